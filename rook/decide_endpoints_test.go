@@ -191,6 +191,12 @@ func TestDecideEndpoints(t *testing.T) {
 			action: rook.Rewrite, code: reason.EndpointsCorrected,
 			corrected: endpointsMap("a=242.0.0.1:6789"), wrong: "a=10.96.0.1:6789",
 		},
+		"a mon that was stopped before its address was recorded keeps its entry": {
+			write: endpointsMap("a=10.96.0.1:6789"), stored: endpointsMap("a=242.0.0.1:6789"),
+			mons:   mons{"a": {Deployed: true, ClusterIPs: aCreated.ClusterIPs}},
+			action: rook.Rewrite, code: reason.EndpointsCorrected,
+			corrected: endpointsMap("a=242.0.0.1:6789"), wrong: "a=10.96.0.1:6789",
+		},
 		"a mon without an export is corrected to its stored address": {
 			write:  endpointsMap("a=10.96.0.1:6789"),
 			mons:   mons{"a": {Export: rook.Export{Record: aCreated.Export.Record}, Deployed: true, ClusterIPs: aCreated.ClusterIPs}},

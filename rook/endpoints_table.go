@@ -66,6 +66,10 @@ func nodeAddresses(endpoints *corev1.ConfigMap) map[string]netip.Addr {
 func (f EndpointsFacts) entry(e Endpoint) monEntry {
 	mon := f.Mons[e.ID]
 	address, known := mon.ActualAddress()
+	if !known && mon.Deployed && slices.Contains(mon.ClusterIPs, e.Addr.Addr()) {
+		// An admin has stopped the mon for maintenance before the leader stored its address.
+		address, known = Listed(f.Stored)[e.ID]
+	}
 	wasDeployed := mon.Deployed || mon.Export.WasCreated(HasHadDeployment(f.New, e.ID))
 	if !CanBeDaemon(f.New, e.ID) || !known && (wasDeployed || mon.Floating) {
 		return monEntry{Endpoint: e, isReached: true}
