@@ -24,6 +24,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 	"github.com/rook-clusterset/rook-clusterset/rook/reason"
+	"github.com/rook-clusterset/rook-clusterset/view/crds"
 )
 
 // served has the version of each installed kind. A test can add kinds.
@@ -106,6 +107,11 @@ func (w fakeCluster) resolver(t testing.TB) *resolver.Resolver {
 		scheme.AddKnownTypeWithName(gvk, &unstructured.UnstructuredList{})
 	}
 	builder := fake.NewClientBuilder().WithScheme(scheme).WithRESTMapper(mapper)
+	for _, k := range resolver.Kinds() {
+		for field, of := range k.Indexes {
+			builder.WithIndex(crds.Object(k.WithVersion(k.Versions[0])), field, of)
+		}
+	}
 	for _, o := range w.objects {
 		builder = builder.WithObjects(cached(o))
 	}

@@ -3,11 +3,13 @@ package resolver
 import (
 	"context"
 	"net/netip"
+	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/rook/reason"
 	"github.com/rook-clusterset/rook-clusterset/view/crds"
@@ -26,13 +28,16 @@ var ingressIPKind = crds.Kind{
 	About: func(o metav1.Object) (types.NamespacedName, bool) {
 		return types.NamespacedName{Namespace: o.GetNamespace(), Name: o.GetName()}, true
 	},
+	Indexes: map[string]client.IndexerFunc{allocatedIndex: func(o client.Object) []string {
+		return strings.Fields(text(o.(*unstructured.Unstructured), allocatedIP))
+	}},
 }
 
 // keepIngressIP keeps the fields that globalIngressIP reads. It only keeps conditions that report a problem, because there is one
 // object for each daemon.
 func keepIngressIP(object *unstructured.Unstructured) *unstructured.Unstructured {
 	kept := crds.KeepIdentity(object)
-	crds.CopyField(kept, object, "status", "allocatedIP")
+	crds.CopyField(kept, object, allocatedIP...)
 	if text(object, serviceRefName) != object.GetName() {
 		crds.CopyField(kept, object, serviceRefName...)
 	}
@@ -42,11 +47,15 @@ func keepIngressIP(object *unstructured.Unstructured) *unstructured.Unstructured
 	return kept
 }
 
-var serviceRefName = []string{"spec", "serviceRef", "name"}
+var (
+	serviceRefName = []string{"spec", "serviceRef", "name"}
+	allocatedIP    = []string{"status", "allocatedIP"}
+)
 
 const (
-	allocated  = "Allocated"
-	maxMessage = 1 << 10
+	allocated      = "Allocated"
+	allocatedIndex = "allocated-ip"
+	maxMessage     = 1 << 10
 )
 
 // globalIngressIP is the best source, because Globalnet itself writes it. If it reports that no address is allocated, the other sources
@@ -66,7 +75,7 @@ func (*Resolver) globalIngressIP(ctx context.Context, from crds.Reader, r Reques
 	if c := crds.Latest(crds.Conditions(object), allocated); c != nil && c.Status == metav1.ConditionFalse {
 		return netip.Addr{}, reason.Errorf(reason.GlobalIPNotAllocated, "%s: %s", owner, reason.Shorten(c.Reason+": "+c.Message, maxMessage))
 	}
-	ip := text(object, []string{"status", "allocatedIP"})
+	ip := text(object, allocatedIP)
 	if ip == "" {
 		return netip.Addr{}, reason.Errorf(reason.GlobalIPNotAllocated, "%s has no allocatedIP yet", owner)
 	}
@@ -76,4 +85,22 @@ func (*Resolver) globalIngressIP(ctx context.Context, from crds.Reader, r Reques
 // Allocated returns the address that Globalnet allocated for the Service, without verifying it.
 func (r *Resolver) Allocated(ctx context.Context, req Request) (netip.Addr, error) {
 	return r.globalIngressIP(ctx, r.cached, req, Membership{})
+}
+
+// verifyUnique returns why a daemon cannot take the address yet, or nil. While Globalnet moves an address, the GlobalIngressIPs of two
+// Services have it. Both daemons could take it then, each before the cache has the Deployment of the other.
+func (r *Resolver) verifyUnique(ctx context.Context, answer Answer, req Request) *reason.Error {
+	if !req.Latest {
+		return nil
+	}
+	found, err := r.cached.List(ctx, ingressIPKind.GroupKind, client.MatchingFields{allocatedIndex: answer.IP.String()})
+	if err != nil {
+		return asReason(err)
+	}
+	for i := range found {
+		if other := client.ObjectKeyFromObject(&found[i]); other.Namespace != req.Namespace || other.Name != req.Name {
+			return reason.Errorf(reason.UsedByAnother, "%s says %s, which GlobalIngressIP %s has too", answer.Source, answer.IP, other)
+		}
+	}
+	return nil
 }

@@ -78,11 +78,13 @@ func (r *Resolver) breakTie(ctx context.Context, req Request, answers []Answer) 
 		first.Source, first.IP, other.Source, other.IP, cmp.Or(joined(ips), "nothing"))
 }
 
-// verifyAllocation returns why an address from Globalnet cannot be used for a mon yet, or nil. Globalnet can still give the Service a
-// second address while the GlobalIngressIP and the internal Service differ.
+// verifyAllocation returns why an address from Globalnet cannot be used yet, or nil. Globalnet can still give the Service a second
+// address while the GlobalIngressIP and the internal Service differ, which a mon could not take. And a ServiceImport can outlive its
+// GlobalIngressIP, while another Service has the address.
 func (r *Resolver) verifyAllocation(ctx context.Context, answer Answer, req Request) *reason.Error {
+	needed := req.Permanent || req.Latest && answer.Source == SourceClusterImport
 	// Submariner without Globalnet creates no internal Service. Guard has already accepted a ClusterIP.
-	if !req.Permanent || isLocal(answer.Source) || answer.IP == req.Known || contains(req.ClusterIPs, answer.IP) {
+	if !needed || isLocal(answer.Source) || answer.IP == req.Known || contains(req.ClusterIPs, answer.IP) {
 		return nil
 	}
 	ips, refusal := r.externalIPs(ctx, req)

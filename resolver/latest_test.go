@@ -43,6 +43,38 @@ func TestAddressOfANewMonIsReadFromTheAPIServer(t *testing.T) {
 	}
 }
 
+func TestOSDTakesNoAddressThatCanBelongToAnotherService(t *testing.T) {
+	const cached, moved = "242.0.255.253", "242.0.255.9"
+	ofAnother := strings.ReplaceAll(ingressIP, "rook-ceph-mon-a", "rook-ceph-osd-7")
+	for name, c := range map[string]struct {
+		cached []string
+		live   []client.Object
+		want   string
+		code   reason.Code
+	}{
+		"the cache is current":                       {[]string{ingressIP}, clientObjects(t, ingressIP), cached, ""},
+		"the cache is behind":                        {[]string{ingressIP}, clientObjects(t, strings.ReplaceAll(ingressIP, cached, moved)), moved, ""},
+		"two GlobalIngressIPs have the address":      {[]string{ingressIP, ofAnother}, clientObjects(t, ingressIP), "", reason.UsedByAnother},
+		"only the ServiceImport is left":             {[]string{clusterImport}, nil, "", reason.GlobalIPNotAllocated},
+		"Globalnet routes that of the ServiceImport": {[]string{clusterImport}, []client.Object{carrying(cached)}, cached, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := fakeCluster{objects: objects(t, append(c.cached, submarinerA)...), live: c.live}.resolver(t)
+			m, err := r.Membership(t.Context())
+			require.NoError(t, err)
+			request := monA()
+			request.Permanent, request.Latest = false, true
+			got, err := r.Resolve(t.Context(), request, m)
+			if c.code != "" {
+				requireRefusal(t, err, c.code)
+				return
+			}
+			require.NoError(t, err)
+			require.Equal(t, c.want, got.IP.String())
+		})
+	}
+}
+
 func clientObjects(t *testing.T, documents ...string) []client.Object {
 	t.Helper()
 	var all []client.Object

@@ -27,7 +27,8 @@ type Request struct {
 	Known netip.Addr
 	// Permanent is true for a mon, which can never change its address.
 	Permanent bool
-	// Latest is true to read the objects from the API server, because a cache can be seconds behind.
+	// Latest is true if a daemon is about to take the address. A cache can be seconds behind, so the GlobalIngressIP is read from the API
+	// server, and for a mon all objects.
 	Latest bool
 }
 
@@ -138,6 +139,9 @@ func (r *Resolver) verify(ctx context.Context, answer Answer, refusal *reason.Er
 	if refusal := r.verifyAllocation(ctx, answer, req); refusal != nil {
 		return refused, refusal
 	}
+	if refusal := r.verifyUnique(ctx, answer, req); refusal != nil {
+		return refused, refusal
+	}
 	return answer, nil
 }
 
@@ -147,11 +151,11 @@ func (r *Resolver) compare(ctx context.Context, req Request, m Membership) (Answ
 	var answers []Answer
 	var detailed *reason.Error
 	var missing []string
-	from := r.cached
-	if req.Latest {
-		from = r.latest
-	}
 	for _, source := range r.sources {
+		from := r.cached
+		if req.Latest && (req.Permanent || source.name == SourceGlobalIngressIP) {
+			from = r.latest
+		}
 		ip, err := source.lookup(ctx, from, req, m)
 		if err != nil {
 			refusal := asReason(err)

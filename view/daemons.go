@@ -129,13 +129,15 @@ func (v *View) daemons(ctx context.Context, namespace client.InNamespace, opts .
 }
 
 func combine(namespace string, exports map[string]rook.Export, services []corev1.Service, deployments []appsv1.Deployment) map[string]rook.DaemonFacts {
-	daemons := map[string]rook.DaemonFacts{}
+	daemons := make(map[string]rook.DaemonFacts, len(exports))
+	// The variable escapes to the heap, so all calls share it.
+	var facts rook.DaemonFacts
 	with := func(name string, add func(*rook.DaemonFacts)) {
 		kind, id, ok := rook.ParseName(name)
 		if !ok {
 			return
 		}
-		facts := daemons[name]
+		facts = daemons[name]
 		facts.Daemon = rook.Daemon{Type: kind, ID: id, Namespace: namespace}
 		add(&facts)
 		daemons[name] = facts
@@ -158,7 +160,7 @@ func combine(namespace string, exports map[string]rook.Export, services []corev1
 			with(d.Name, func(f *rook.DaemonFacts) {
 				f.Daemon.Cluster = daemon.Cluster
 				f.Deployed = true
-				f.Stopped = rook.IsStopped(d)
+				f.Stopped, f.Rollout = rook.IsStopped(d), rook.ReadRollout(d)
 				f.Address, _ = rook.Address(d)
 			})
 		case reason.FloatingMon:

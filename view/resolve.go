@@ -18,10 +18,10 @@ type Sources func(ctx context.Context, daemon rook.DaemonFacts, latest bool) (ne
 func (v *View) SetSources(sources Sources) { v.sources = sources }
 
 // resolveNew gives a new daemon the global IP that the sources report now. The recorded one can be outdated, and a mon can never change
-// its address. A running daemon, and a mon that Rook creates again, keep their address.
+// its address. With latest, it does the same for a daemon that is about to move. A mon that Rook creates again keeps its address.
 func (v *View) resolveNew(ctx context.Context, facts *rook.DaemonFacts, latest bool) error {
 	export, daemon := &facts.Export, facts.Daemon
-	if v.sources == nil || facts.Deployed || facts.Floating {
+	if v.sources == nil || facts.Floating || facts.Deployed && (!latest || !facts.Moves()) {
 		return nil
 	}
 	if daemon.Type == rook.Mon {
@@ -41,7 +41,7 @@ func (v *View) resolveNew(ctx context.Context, facts *rook.DaemonFacts, latest b
 	if !export.Managed || export.Valid != metav1.ConditionTrue {
 		return nil
 	}
-	address, refusal := v.sources(ctx, *facts, latest && daemon.Type == rook.Mon)
+	address, refusal := v.sources(ctx, *facts, latest)
 	export.GlobalIP = address
 	if refusal != nil {
 		export.Refused, export.RefusedDetail = refusal.Code, refusal.Detail

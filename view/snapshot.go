@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -81,7 +80,11 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (Snapshot, error)
 	}
 	s.List = rook.ReadMonList(endpoints)
 	daemons := combine(namespace, exports, services, deployments)
-	s.addRollouts(daemons, deployments)
+	for i := range deployments {
+		_, code := rook.Identify(&deployments[i])
+		s.Placing = s.Placing || code == reason.Canary
+		s.Floating = s.Floating || code == reason.FloatingMon
+	}
 	s.Daemons = inOrder(namespace, daemons, listedDaemons(endpoints), cmp.Or(s.Cluster, &rook.Cluster{EnabledTypes: s.NamespaceSettings.Types}))
 	if v.global != nil {
 		ranges := v.global(ctx)
@@ -98,20 +101,6 @@ func listedDaemons(endpoints *corev1.ConfigMap) map[string]netip.Addr {
 	listed := rook.Listed(endpoints)
 	maps.DeleteFunc(listed, func(id string, _ netip.Addr) bool { return !rook.CanBeDaemon(endpoints, id) })
 	return listed
-}
-
-// addRollouts adds the state of the Deployments, which other callers of combine do not need.
-func (s *Snapshot) addRollouts(daemons map[string]rook.DaemonFacts, deployments []appsv1.Deployment) {
-	for i := range deployments {
-		d := &deployments[i]
-		_, code := rook.Identify(d)
-		s.Placing = s.Placing || code == reason.Canary
-		s.Floating = s.Floating || code == reason.FloatingMon
-		if facts, known := daemons[d.Name]; known && code == "" {
-			facts.Rollout = rook.ReadRollout(d)
-			daemons[d.Name] = facts
-		}
-	}
 }
 
 // inOrder adds the listed addresses and the settings. It removes daemons that only have a Service, because they are not created yet or

@@ -151,6 +151,9 @@ func daemon(name string) rook.Daemon {
 	return rook.Daemon{Type: kind, ID: id, Namespace: namespace}
 }
 
+// starting is the state of a Deployment that the fake client has stored.
+var starting = rook.Rollout{Replicas: 1, Version: "999", Down: true}
+
 func TestMonFactsComeFromItsObjects(t *testing.T) {
 	canary := deployment("rook-ceph-mon-d", "")
 	canary.Name += "-canary"
@@ -174,7 +177,7 @@ func TestMonFactsComeFromItsObjects(t *testing.T) {
 	b.Cluster = "my-cluster"
 	require.Equal(t, map[string]rook.DaemonFacts{
 		"a": {Daemon: of("a"), ClusterIPs: []netip.Addr{addr("10.96.0.1")}},
-		"b": {Daemon: b, Deployed: true, Address: addr("242.0.0.2")},
+		"b": {Daemon: b, Deployed: true, Address: addr("242.0.0.2"), Rollout: starting},
 		"c": {Daemon: of("c"), Export: rook.Export{Exists: true, Managed: true, Record: rook.Record{GlobalIP: addr("242.0.0.3")}}},
 		"e": {Daemon: of("e"), Floating: true, ClusterIPs: []netip.Addr{addr("10.96.0.5")}},
 	}, mons, "what is being deleted is gone for everybody")
@@ -189,7 +192,7 @@ func TestMonIsDeployedWithAnyOwner(t *testing.T) {
 	mons, err := viewOf(t, ownerless).Mons(t.Context(), namespace)
 	require.NoError(t, err)
 	require.Equal(t, map[string]rook.DaemonFacts{
-		"a": {Daemon: rook.Daemon{Type: rook.Mon, ID: "a", Namespace: namespace}, Deployed: true, Address: addr("242.0.0.1")},
+		"a": {Daemon: rook.Daemon{Type: rook.Mon, ID: "a", Namespace: namespace}, Deployed: true, Address: addr("242.0.0.1"), Rollout: starting},
 	}, mons)
 }
 
@@ -355,11 +358,10 @@ func TestSourcesAreReadAgainForANewDaemon(t *testing.T) {
 		stored []client.Object
 		asked  bool
 	}{
-		"a new OSD":                            {osd, rook.Record{GlobalIP: was}, nil, true},
-		"an existing OSD":                      {osd, rook.Record{GlobalIP: was}, []client.Object{deployment(osd, "242.0.0.1")}, false},
-		"an existing OSD with another address": {osd, rook.Record{GlobalIP: was}, []client.Object{deployment(osd, "242.0.0.9")}, false},
-		"a new mon":                            {mon, rook.Record{GlobalIP: was}, nil, true},
-		"a mon with only a record":             {mon, pinned, nil, true},
+		"a new OSD":                {osd, rook.Record{GlobalIP: was}, nil, true},
+		"an existing OSD":          {osd, rook.Record{GlobalIP: was}, []client.Object{deployment(osd, "242.0.0.1")}, false},
+		"a new mon":                {mon, rook.Record{GlobalIP: was}, nil, true},
+		"a mon with only a record": {mon, pinned, nil, true},
 		"a recreated mon with the same address in Rook's list": {mon, pinned, []client.Object{endpoints("a=242.0.0.1:6789")}, false},
 		"a recreated mon with another address in Rook's list":  {mon, pinned, []client.Object{endpoints("a=242.0.0.9:6789")}, true},
 		"a mon that was stopped for maintenance":               {mon, pinned, []client.Object{sleeping}, false},
@@ -386,11 +388,27 @@ func TestSourcesAreReadAgainForANewDaemon(t *testing.T) {
 				require.Equal(t, was, export.GlobalIP)
 				return
 			}
-			require.Equal(t, []bool{false, c.daemon == mon}, asked)
+			require.Equal(t, []bool{false, true}, asked)
 			require.False(t, export.Ready())
 			require.Equal(t, reason.NoAnswer, export.Refused)
 		})
 	}
+}
+
+func TestSourcesAreReadAgainBeforeAnOSDMoves(t *testing.T) {
+	const osd = "rook-ceph-osd-0"
+	valid := export(osd)
+	valid.Object["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Valid", "status": "True"}}}
+	v := viewOf(t, valid, deployment(osd, "242.0.0.9"), recorded(namespace, map[string]rook.Record{osd: {GlobalIP: addr("242.0.0.1")}}))
+	v.SetSources(func(context.Context, rook.DaemonFacts, bool) (netip.Addr, *reason.Error) {
+		return addr("242.0.0.9"), nil
+	})
+	cached, err := v.Export(t.Context(), namespace, osd)
+	require.NoError(t, err)
+	require.Equal(t, addr("242.0.0.1"), cached.GlobalIP)
+	latest, err := v.LatestDaemon(t.Context(), daemon(osd))
+	require.NoError(t, err)
+	require.Equal(t, addr("242.0.0.9"), latest.Export.GlobalIP)
 }
 
 func TestLatestStateOfAMonUsesTheMonEndpointsOfTheAPIServer(t *testing.T) {

@@ -380,6 +380,29 @@ func TestOSDKeepsItsAddressIfTheNewOneIsInUse(t *testing.T) {
 	require.Equal(t, reason.Rewritten, reasonOf(response))
 }
 
+func TestOSDOnlyMovesToAnAddressThatTheSourcesConfirm(t *testing.T) {
+	const current, recorded = "242.1.255.9", "242.1.255.4"
+	for name, c := range map[string]struct {
+		latest     rook.Export
+		unreadable error
+		want       string
+	}{
+		"the status is current":          {ready(recorded), nil, recorded},
+		"the status is outdated":         {ready(current), nil, current},
+		"the sources have no address":    {rook.Export{}, nil, current},
+		"the API server does not answer": {ready(recorded), errors.New("timeout"), current},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newFakeCluster()
+			w.exports["rook-ceph-osd-4"] = ready(recorded)
+			w.latest, w.latestUnreadable = map[string]rook.DaemonFacts{"4": {Deployed: true, Export: c.latest}}, c.unreadable
+			response := newStage(t, w, Options{}).handle(t.Context(), DeploymentPath, update(t, osd("4"), osdAt("4", current)))
+			require.True(t, response.Allowed)
+			require.Contains(t, string(response.Patch), "--public-addr="+c.want)
+		})
+	}
+}
+
 func TestOSDThatTheLeaderMarkedGetsTheAddressFromTheAPIServer(t *testing.T) {
 	written := osd("4")
 	written.Annotations = map[string]string{rook.AskedAnnotation: "242.1.255.4 2026-12-22T03:47:20Z"}

@@ -16,7 +16,6 @@ type guard struct {
 type edit struct{ file, text, replacement string }
 
 // guards are in the order: running daemons, corrections, global IPs.
-// global IP.
 var guards = []guard{
 	{name: "exports are not owned by the CephCluster", seed: 12, edits: []edit{
 		{"exporter/execute.go", "newExport(gvk, f.daemon)); err", "ownedIf(DISABLED, newExport(gvk, f.daemon), t.cluster)); err"},
@@ -65,7 +64,7 @@ func ownedIf(disabled bool, export *unstructured.Unstructured, cluster rook.Clus
 	}},
 
 	{name: "a mon uses an address only after the network routes it", seed: 227, often: "second address,mon killed", edits: []edit{
-		{"resolver/internalservice.go", "if !req.Permanent ||", "if DISABLED || !req.Permanent ||"},
+		{"resolver/internalservice.go", "if !needed ||", "if DISABLED || !needed ||"},
 	}},
 	{name: "a global IP that differs from the pinned address is reported", seed: 1, often: "address replaced", edits: []edit{
 		{"exporter/addresses.go", "wanted.GlobalIP = p.resolution.answer.IP", "if !DISABLED || !wanted.Advertised.IsValid() { wanted.GlobalIP = p.resolution.answer.IP }"},
