@@ -3,6 +3,7 @@ package exporter
 import (
 	"context"
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 	"sync/atomic"
@@ -119,12 +120,15 @@ func (kept) Update(e event.UpdateEvent) bool {
 	return !ok || !too || !reflect.DeepEqual(withoutVersion(before), withoutVersion(after))
 }
 
-// withoutVersion returns a copy without the fields that every write changes.
-func withoutVersion(object *unstructured.Unstructured) *unstructured.Unstructured {
-	object = object.DeepCopy()
-	object.SetResourceVersion("")
-	object.SetGeneration(0)
-	return object
+// withoutVersion returns a shallow copy without the fields that every write changes.
+func withoutVersion(object *unstructured.Unstructured) map[string]any {
+	fields := maps.Clone(object.Object)
+	metadata, _ := fields["metadata"].(map[string]any)
+	metadata = maps.Clone(metadata)
+	delete(metadata, "resourceVersion")
+	delete(metadata, "generation")
+	fields["metadata"] = metadata
+	return fields
 }
 
 // to returns a handler that enqueues the targets of the old and the new object.

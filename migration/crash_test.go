@@ -279,9 +279,16 @@ func (c *aCluster) leader() *loop {
 	c.leads = &loop{
 		store: status.NewWriter(c.client, v).Write,
 		view:  v, live: v.Uncached(), writer: c.client, events: events.NewFakeRecorder(1000), log: logr.Discard(),
-		settings: DefaultSettings, now: func() time.Time { return c.at }, published: map[string]progress{},
+		settings: DefaultSettings, now: func() time.Time { return c.at }, published: map[string]progress{}, next: map[string]time.Time{},
 	}
 	return c.leads
+}
+
+// reconcile reconciles without a pause.
+func (l *loop) reconcile(ctx context.Context, namespace string) error {
+	clear(l.next)
+	_, err := l.Reconcile(ctx, namespace)
+	return err
 }
 
 // isDone returns whether no daemon is being migrated and none remains.
@@ -387,7 +394,7 @@ func withStoppedMon(t *testing.T) (*aCluster, *loop) {
 func TestRookReconcilesAgainAfterItsNamespaceWasDisabled(t *testing.T) {
 	c, leader := withStoppedMon(t)
 	require.NoError(t, c.world.Update(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: ns}}))
-	leader.reconcileAll(t.Context())
+	require.NoError(t, leader.reconcile(t.Context(), ns))
 	require.False(t, c.isPaused())
 }
 
@@ -429,4 +436,34 @@ func TestReplacedMonsCountAsOutdatedIfRooksMemoryIsNotKnown(t *testing.T) {
 	require.NoError(t, view.SetAddresses(object, status))
 	require.NoError(t, c.world.Status().Update(t.Context(), object))
 	require.Equal(t, 1, stale())
+}
+
+func TestClusterIsRequeuedUntilItIsMigrated(t *testing.T) {
+	c := newCluster(t)
+	leader := c.leader()
+	c.passes(time.Minute)
+	for range 500 {
+		result, err := leader.Reconcile(t.Context(), ns)
+		require.NoError(t, err)
+		if result.IsZero() {
+			require.True(t, c.isDone())
+			require.False(t, c.isPaused())
+			return
+		}
+		c.passes(result.RequeueAfter)
+	}
+	require.Fail(t, "a migrated cluster is still requeued")
+}
+
+// The label of the pause is a change of the CephCluster, so it starts the next reconcile.
+func TestMonIsNotStoppedRightAfterRookWasPaused(t *testing.T) {
+	c := newCluster(t)
+	leader := c.leader()
+	c.passes(time.Minute)
+	for range 3 {
+		_, err := leader.Reconcile(t.Context(), ns)
+		require.NoError(t, err)
+		require.True(t, c.isPaused())
+		require.Empty(t, c.passes(time.Second))
+	}
 }

@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"github.com/go-logr/logr"
-	"k8s.io/apimachinery/pkg/util/wait"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	crmetrics "sigs.k8s.io/controller-runtime/pkg/metrics"
@@ -43,43 +42,46 @@ type loop struct {
 	// store stores the records of a namespace, and returns once they are stored.
 	store func(ctx context.Context, namespace string) error
 	now   func() time.Time
+	// next has the earliest time of the next reconcile of each namespace.
+	next map[string]time.Time
 
 	mu sync.Mutex
 	// published has the last published progress of each namespace.
 	published map[string]progress
 }
 
-func (*loop) NeedLeaderElection() bool { return true }
-
-func (l *loop) Start(ctx context.Context) error {
-	l.view.Lead(ctx)
-	wait.UntilWithContext(ctx, l.reconcileAll, max(min(l.settings.Settle, longestPause), shortestPause))
-	return nil
-}
-
-func (l *loop) reconcileAll(ctx context.Context) {
-	namespaces, err := l.view.EnabledNamespaces(ctx)
+// Reconcile implements reconcile.TypedReconciler. It does at most one step, and requeues a cluster whose next step can depend on the clock.
+func (l *loop) Reconcile(ctx context.Context, namespace string) (ctrl.Result, error) {
+	if remaining := l.next[namespace].Sub(l.now()); remaining > 0 {
+		return ctrl.Result{RequeueAfter: remaining}, nil
+	}
+	delete(l.next, namespace)
+	enabled, err := l.view.EnabledByCache(ctx, namespace)
 	if err != nil {
-		l.log.Error(err, "Failed to list the enabled namespaces, so no cluster is migrated")
-		return
+		return ctrl.Result{}, err
 	}
-	l.forgetAllBut(namespaces)
-	for _, namespace := range namespaces {
-		if err := l.reconcile(ctx, namespace); err != nil && ctx.Err() == nil {
-			l.log.Error(err, "Failed to do the next step of a migration", "namespace", namespace)
-		}
+	if !enabled {
+		l.forget(namespace)
+		return ctrl.Result{}, l.resumeDisabled(ctx, namespace)
 	}
-	if err := l.resumeDisabled(ctx, namespaces); err != nil && ctx.Err() == nil {
-		l.log.Error(err, "Failed to resume the reconciles of Rook. Remove the label "+rook.SkipReconcileLabel+" of the CephCluster")
-	}
-}
-
-// reconcile does the next step for the cluster of a namespace, if there is one.
-func (l *loop) reconcile(ctx context.Context, namespace string) error {
+	pause := max(min(l.settings.Settle, longestPause), shortestPause)
+	defer func() { l.next[namespace] = l.now().Add(pause) }()
 	facts, err := ReadFacts(ctx, l.view, namespace, l.settings, l.now())
-	if err != nil {
-		return err
+	if err == nil {
+		err = l.step(ctx, facts)
 	}
+	if err != nil {
+		return ctrl.Result{}, fmt.Errorf("migrate the cluster in %s: %w", namespace, err)
+	}
+	if facts.isFinal() {
+		return ctrl.Result{}, nil
+	}
+	return ctrl.Result{RequeueAfter: pause}, nil
+}
+
+// step does the next step for a cluster, if there is one.
+func (l *loop) step(ctx context.Context, facts Facts) (err error) {
+	namespace := facts.Namespace
 	step, why := Next(facts)
 	if step.Action != Wait || facts.ChangesPause(step) {
 		// The cache can be outdated, and Rook may have started a reconcile since.
@@ -93,7 +95,7 @@ func (l *loop) reconcile(ctx context.Context, namespace string) error {
 	}
 	changesPause := facts.ChangesPause(step)
 	if changesPause && step.Action == StopMon {
-		// Rook may have begun a reconcile just before, so the mon is only stopped when this loop runs again.
+		// Rook may have begun a reconcile just before, so the mon is only stopped after the pause between two reconciles.
 		return l.pause(ctx, *facts.Cluster, !facts.Cluster.Paused())
 	}
 	if step.Action != Wait {
@@ -108,7 +110,7 @@ func (l *loop) reconcile(ctx context.Context, namespace string) error {
 	return nil
 }
 
-// Setup adds the loop, which runs on the leader. Its rights and their reasons are in manifests/base/rbac.yaml, and their limits in
+// Setup adds the controller, which runs on the leader. Its rights and their reasons are in manifests/base/rbac.yaml, and their limits in
 // manifests/base/policy-migration.yaml. With Settings.Disabled it still finishes a step that is under way.
 func Setup(mgr ctrl.Manager, v *view.View, settings Settings, store func(ctx context.Context, namespace string) error) error {
 	l := &loop{
@@ -120,8 +122,9 @@ func Setup(mgr ctrl.Manager, v *view.View, settings Settings, store func(ctx con
 		settings:  settings,
 		store:     store,
 		now:       time.Now,
+		next:      map[string]time.Time{},
 		published: map[string]progress{},
 	}
 	crmetrics.Registry.MustRegister(l)
-	return mgr.Add(l)
+	return v.AddController(mgr, "migration", l)
 }

@@ -2,6 +2,7 @@ package migration
 
 import (
 	"net/netip"
+	"slices"
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/rook"
@@ -80,6 +81,13 @@ func Next(f Facts) (Step, rook.State) {
 	}
 	step := Step{Action: WriteDaemon, Daemon: next.Daemon, For: next.Export.GlobalIP, Move: rook.Move{Failed: next.Export.Move.Failed}}
 	return step, rook.State{Code: reason.DaemonRestarts, Detail: step.For.String()}
+}
+
+// isFinal returns whether no step can follow before an object changes. An MDS or mgr at its global IP can become unusable at any time.
+func (f Facts) isFinal() bool {
+	_, why := Next(f)
+	canFail := slices.ContainsFunc(f.Daemons, func(d rook.DaemonFacts) bool { return !d.Daemon.Type.Waits() })
+	return f.Cluster == nil || why.Code == reason.MigrationDone && !f.Cluster.Paused() && !canFail
 }
 
 // restorePodIP returns the step that gives an MDS or mgr its pod IP again. One that was down at its global IP is tried again after a pause.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"slices"
 
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -59,23 +58,11 @@ func (l *loop) pause(ctx context.Context, cluster rook.Cluster, pause bool) erro
 	return nil
 }
 
-// resumeDisabled resumes the reconciles of CephClusters whose namespaces were disabled during a migration.
-func (l *loop) resumeDisabled(ctx context.Context, enabled []string) error {
-	namespaces, err := l.view.ClusterNamespaces(ctx)
-	if err != nil {
+// resumeDisabled resumes the reconciles of a CephCluster whose namespace was disabled during a migration.
+func (l *loop) resumeDisabled(ctx context.Context, namespace string) error {
+	cluster, err := l.view.Cluster(ctx, namespace)
+	if err != nil || cluster == nil || !cluster.Paused() {
 		return err
 	}
-	for _, namespace := range namespaces {
-		if slices.Contains(enabled, namespace) {
-			continue
-		}
-		cluster, err := l.view.Cluster(ctx, namespace)
-		if err == nil && cluster != nil && cluster.Paused() {
-			err = l.pause(ctx, *cluster, false)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
+	return l.pause(ctx, *cluster, false)
 }

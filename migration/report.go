@@ -1,7 +1,6 @@
 package migration
 
 import (
-	"slices"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -71,14 +70,10 @@ func quiet(before, code reason.Code) bool {
 	return !code.Is(reason.Migration) || code == reason.MigrationDone && !before.Is(reason.Migration)
 }
 
-func (l *loop) forgetAllBut(namespaces []string) {
+func (l *loop) forget(namespace string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for namespace := range l.published {
-		if !slices.Contains(namespaces, namespace) {
-			delete(l.published, namespace)
-		}
-	}
+	delete(l.published, namespace)
 }
 
 var (

@@ -14,7 +14,7 @@ import (
 
 // The indexes of the caches. Without them, the work for one daemon would grow with the number of all daemons.
 const (
-	// typeIndex finds the few mons among many OSDs.
+	// typeIndex finds the few mons among many OSDs. It has no other type, to save memory.
 	typeIndex = "type"
 	// addressIndex finds the daemons that advertise an address.
 	addressIndex = "global-ip"
@@ -66,7 +66,7 @@ func Kinds() []crds.Kind {
 func ofType(t rook.Type) client.MatchingFields { return client.MatchingFields{typeIndex: string(t)} }
 
 func daemonType(object client.Object) []string {
-	if kind, _, ok := rook.ParseName(object.GetName()); ok {
+	if kind, _, ok := rook.ParseName(object.GetName()); ok && kind == rook.Mon {
 		return []string{string(kind)}
 	}
 	return nil

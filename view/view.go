@@ -42,8 +42,8 @@ type View struct {
 	// sources returns the global IPs of new daemons. If it is nil, the recorded ones are used.
 	sources Sources
 	records *records
-	// changed is called for each change in a namespace. It can be nil.
-	changed func(namespace string)
+	// changed are called for each change in a namespace.
+	changed []func(namespace string)
 	// rookMemory has the last rook.Memory of each namespace.
 	rookMemory       *sync.Map
 	listingOperators *semaphore.Weighted
@@ -75,16 +75,6 @@ func (v *View) SetIPv6() { v.ipv6GlobalIPs = true }
 
 // SetRanges sets the function that returns the ranges of global IPs, or none if they are unknown. Call it before the view is used.
 func (v *View) SetRanges(global func(context.Context) []netip.Prefix) { v.global = global }
-
-// OnChange sets the function that Notify calls. It must not block or use the view. Call OnChange before the view is used.
-func (v *View) OnChange(changed func(namespace string)) { v.changed = changed }
-
-// Notify reports that a record or an object of the namespace has changed.
-func (v *View) Notify(namespace string) {
-	if v.changed != nil {
-		v.changed(namespace)
-	}
-}
 
 // Uncached returns a View that only reads from the API server, for decisions that cannot be undone.
 func (v *View) Uncached() *View {

@@ -76,7 +76,7 @@ func (r *Reach) connectAll(ctx context.Context) error {
 	group.SetLimit(maxConnections)
 	for _, namespace := range namespaces {
 		before := r.Attempts(namespace)
-		snapshot, err := r.view.Snapshot(ctx, namespace)
+		mons, err := r.view.Mons(ctx, namespace)
 		if err != nil {
 			failed = append(failed, err)
 			after[namespace] = before
@@ -84,7 +84,7 @@ func (r *Reach) connectAll(ctx context.Context) error {
 		}
 		results := Attempts{}
 		after[namespace] = results
-		for _, mon := range monsToReach(snapshot.Daemons) {
+		for _, mon := range monsToReach(mons) {
 			failures := before[mon.Daemon]
 			if mon.Rollout.Available {
 				group.Go(func() error {
@@ -150,10 +150,9 @@ func (r *Reach) Attempts(namespace string) Attempts {
 }
 
 // monsToReach returns the mons that advertise their global IPs.
-func monsToReach(daemons []rook.DaemonFacts) []rook.DaemonFacts {
-	mons := slices.DeleteFunc(slices.Clone(daemons), func(d rook.DaemonFacts) bool {
-		return d.Daemon.Type != rook.Mon || !d.AtGlobalIP() || d.Port == 0
-	})
+func monsToReach(byID map[string]rook.DaemonFacts) []rook.DaemonFacts {
+	mons := slices.DeleteFunc(slices.Collect(maps.Values(byID)), func(d rook.DaemonFacts) bool { return !d.AtGlobalIP() || d.Port == 0 })
+	slices.SortFunc(mons, func(a, b rook.DaemonFacts) int { return strings.Compare(a.Daemon.ID, b.Daemon.ID) })
 	return mons[:min(len(mons), maxMons)]
 }
 

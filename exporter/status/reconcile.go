@@ -7,10 +7,7 @@ import (
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
-	"sigs.k8s.io/controller-runtime/pkg/controller"
-	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/rook-clusterset/rook-clusterset/rook"
 	"github.com/rook-clusterset/rook-clusterset/rook/reason"
@@ -18,47 +15,34 @@ import (
 )
 
 const (
-	// batchDelay is how long a change waits for more changes.
-	batchDelay = 500 * time.Millisecond
 	// Each reconcile reads all daemons of the namespace. So the pause after it grows with their number, from minPause to maxPause.
 	pausePerDaemon = 20 * time.Millisecond
 	minPause       = 2 * time.Second
 	maxPause       = 10 * time.Second
+	// minGap also limits the writes that a migration asks for.
+	minGap = time.Second
 	// resync is for changes without a notification, such as those of the settings of Rook's operator.
-	resync = 20 * time.Second
-	// writeTimeout limits the time of a reconcile.
-	writeTimeout = 10 * time.Second
+	resync = time.Minute
 )
 
 // Setup adds the controller, which runs on the leader and reconciles a namespace after the view was notified of a change there. reach adds
 // the condition MonsReachable, and can be nil.
 func (w *Writer) Setup(mgr ctrl.Manager, reach *Reach) error {
 	w.reach, w.events = reach, mgr.GetEventRecorder(rook.Manager)
-	// The queue exists before the controller starts, because the exporter can start first.
-	queue := workqueue.NewTypedRateLimitingQueue(workqueue.NewTypedItemExponentialFailureRateLimiter[string](minPause, resync))
-	w.view.OnChange(func(namespace string) { queue.AddAfter(namespace, batchDelay) })
-	c, err := controller.NewTyped("addresses", mgr, controller.TypedOptions[string]{
-		Reconciler: w, ReconciliationTimeout: writeTimeout,
-		NewQueue: func(string, workqueue.TypedRateLimiter[string]) workqueue.TypedRateLimitingInterface[string] {
-			return queue
-		},
-	})
-	if err != nil {
-		return fmt.Errorf("add the controller to the manager: %w", err)
-	}
-	return c.Watch(source.TypedFunc[string](func(ctx context.Context, _ workqueue.TypedRateLimitingInterface[string]) error {
-		w.view.Lead(ctx)
-		return nil
-	}))
+	w.gap = minGap
+	return w.view.AddController(mgr, "addresses", w)
 }
 
 // Reconcile implements reconcile.TypedReconciler. It writes the status in a namespace that is enabled or has a CephCluster, and reports a
 // failed write in an event.
 func (w *Writer) Reconcile(ctx context.Context, namespace string) (ctrl.Result, error) {
-	if remaining := w.next[namespace].Sub(w.now()); remaining > 0 {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if remaining := max(w.next[namespace].Sub(w.now()), w.remainingGap(namespace)); remaining > 0 {
 		return ctrl.Result{RequeueAfter: remaining}, nil
 	}
 	delete(w.next, namespace)
+	delete(w.written, namespace)
 	if used, err := w.isUsed(ctx, namespace); err != nil || !used {
 		return ctrl.Result{}, err
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -27,14 +28,18 @@ type Writer struct {
 	// reach and events can be nil.
 	reach  *Reach
 	events recorder.EventRecorder
-	// next has the earliest time of the next reconcile of each namespace. One reconcile runs at a time.
-	next map[string]time.Time
+	// gap is the minimum time between two writes in a namespace. Each write sends the whole object to every watcher.
+	gap time.Duration
+
+	mu sync.Mutex
+	// next has the earliest time of the next reconcile of each namespace, and written the time of the last write.
+	next, written map[string]time.Time
 }
 
 // NewWriter returns a Writer, which Setup runs. Its rights are in manifests/base/rbac.yaml, and their limits in
 // manifests/base/policy-addresses.yaml.
 func NewWriter(writer crds.Writer, v *view.View) *Writer {
-	return &Writer{view: v, writer: writer, now: time.Now, next: map[string]time.Time{}}
+	return &Writer{view: v, writer: writer, now: time.Now, next: map[string]time.Time{}, written: map[string]time.Time{}}
 }
 
 func (w *Writer) isInstalled() bool {
@@ -42,16 +47,24 @@ func (w *Writer) isInstalled() bool {
 	return served
 }
 
-// Write writes the status of the CephClusterAddresses in a namespace, and creates that of the CephCluster if there is none.
+// Write writes the status of the CephClusterAddresses in a namespace, and creates that of the CephCluster if there is none. It waits
+// until the last write is a second old.
 func (w *Writer) Write(ctx context.Context, namespace string) error {
 	if !w.isInstalled() {
 		return fmt.Errorf("CRD %s.%s is not installed: apply manifests/install.yaml", rook.AddressesResource, rook.AddressesKind.Group)
 	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	time.Sleep(w.remainingGap(namespace))
 	snapshot, err := w.view.Snapshot(ctx, namespace)
 	if err != nil {
 		return fmt.Errorf("read namespace %s: %w", namespace, err)
 	}
 	return w.writeSnapshot(ctx, snapshot)
+}
+
+func (w *Writer) remainingGap(namespace string) time.Duration {
+	return w.written[namespace].Add(w.gap).Sub(w.now())
 }
 
 func (w *Writer) writeSnapshot(ctx context.Context, snapshot view.Snapshot) error {
@@ -110,6 +123,7 @@ func (w *Writer) write(ctx context.Context, facts Facts, object *unstructured.Un
 	if err := w.writer.Status().Patch(ctx, updated, patch, client.FieldOwner(rook.Manager)); err != nil {
 		return fmt.Errorf("write the status of %s %s/%s: %w", rook.AddressesKind.Kind, facts.Namespace, facts.Name, err)
 	}
+	w.written[facts.Namespace] = w.now()
 	w.reportReach(facts.Cluster, before, after)
 	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/netip"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -196,4 +197,26 @@ func TestChangedRecordIsStoredOnce(t *testing.T) {
 	before := w.writes
 	w.looks(t)
 	require.Equal(t, before, w.writes)
+}
+
+func TestStepsOfAMigrationAreStoredASecondApart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		osd := rook.Daemon{Type: rook.OSD, ID: "7", Namespace: "rook-ceph"}
+		export := crds.Object(crds.ServiceExport.WithVersion("v1beta1"))
+		export.SetNamespace(osd.Namespace)
+		export.SetName(osd.Name())
+		w := newFixture(t, "true", cephCluster(), export)
+		w.writer.now, w.writer.gap = time.Now, minGap
+		w.writer.view.Lead(t.Context())
+		w.looks(t)
+		began := time.Now()
+		for step := 1; step <= 3; step++ {
+			require.NoError(t, w.writer.view.SetMigration(t.Context(), osd, rook.Move{Failed: step}, rook.Asked{}))
+			w.looks(t)
+			_, status := w.object(t, "my-cluster")
+			require.Equal(t, step-1, status.Details["osd-7"].Move.Failed, "a reconcile waits too")
+			require.NoError(t, w.writer.Write(t.Context(), osd.Namespace))
+			require.Equal(t, time.Duration(step)*time.Second, time.Since(began))
+		}
+	})
 }
