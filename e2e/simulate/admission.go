@@ -12,8 +12,10 @@ import (
 	admissionv1 "k8s.io/api/admission/v1"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -111,19 +113,28 @@ func needsWebhook(incoming, stored client.Object) bool {
 		asked, askedBefore := updated.Annotations[rook.AskedAnnotation], stored.GetAnnotations()[rook.AskedAnnotation]
 		return !ok || now != before || askedBefore == rook.AskedAtNextUpdate || !slices.Contains([]string{"", rook.AskedAtNextUpdate, askedBefore}, asked)
 	}
-	before := monsIn(stored)
-	return slices.ContainsFunc(monsIn(incoming), func(mon string) bool { return !slices.Contains(before, mon) })
+	now, before := monsIn(incoming), monsIn(stored)
+	if now == before {
+		return false
+	}
+	known := monPattern.FindAllString(before, -1)
+	return slices.ContainsFunc(monPattern.FindAllString(now, -1), func(mon string) bool { return !slices.Contains(known, mon) })
 }
 
+// monPattern matches the address of a mon, with its ID if there is one.
 var monPattern = regexp.MustCompile(`([a-z]+=)?\d+\.\d+\.\d+\.\d+`)
 
-// monsIn returns the mon addresses in an object, with the IDs if it has them.
-func monsIn(o client.Object) []string {
-	text := fmt.Sprint(o)
-	if secret, ok := o.(*corev1.Secret); ok {
-		text = string(secret.Data["mon_host"])
+// monsIn returns the part of an object that has mon addresses.
+func monsIn(o client.Object) string {
+	switch o := o.(type) {
+	case *corev1.Secret:
+		return string(o.Data["mon_host"])
+	case *corev1.ConfigMap:
+		return fmt.Sprint(o.Data)
+	case *discoveryv1.EndpointSlice:
+		return fmt.Sprint(o.Endpoints)
 	}
-	return monPattern.FindAllString(text, -1)
+	return fmt.Sprint(o.(*unstructured.Unstructured).Object["spec"])
 }
 
 func denied(status metav1.Status) error {

@@ -27,7 +27,7 @@ func runSeeds(
 ) summary {
 	ctrl.SetLogger(logr.Discard())
 	// The runs create much garbage and keep little.
-	debug.SetGCPercent(3000)
+	debug.SetGCPercent(800)
 	debug.SetMemoryLimit(2 << 30)
 	s := summary{faults: map[string]int{}}
 	var mu sync.Mutex
