@@ -4,6 +4,7 @@ go 1.26.0
 
 tool (
 	golang.org/x/vuln/cmd/govulncheck
+	// It is never built. It keeps the version of the database in this file.
 	golang.org/x/vulndb/cmd/indexdb
 )
 
