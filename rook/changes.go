@@ -88,13 +88,10 @@ func (c containerChange) appendTo(operations []Operation) []Operation {
 	switch {
 	case c.added != nil && c.index == 0:
 		add("add", list, []corev1.Container{*c.added})
-		return operations
 	case c.added != nil:
 		add("add", container, c.added)
-		return operations
 	case c.removed:
 		add("remove", container, nil)
-		return operations
 	}
 	args := container + "/args/"
 	both := min(len(c.oldArgs), len(c.newArgs))

@@ -36,11 +36,8 @@ func (d Daemon) String() string {
 // ParseName returns the type and the ID of the daemon with this name.
 func ParseName(name string) (Type, string, bool) {
 	rest, ok := strings.CutPrefix(name, namePrefix)
-	if !ok {
-		return "", "", false
-	}
 	kind, id, _ := strings.Cut(rest, "-")
-	if !Type(kind).isID(id) {
+	if !ok || !Type(kind).isID(id) {
 		return "", "", false
 	}
 	return Type(kind), id, true

@@ -1,6 +1,7 @@
 package rook
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -83,9 +84,7 @@ func (e Export) NotReadyReason(d Daemon) *reason.Error {
 		return &reason.Error{Code: reason.ExportMissing, Detail: name}
 	case !e.Managed:
 		return &reason.Error{Code: reason.ExportForeign, Detail: name}
-	case e.Refused == reason.ExportStuck:
-		return &reason.Error{Code: e.Refused, Detail: e.RefusedDetail}
-	case e.Refused != "" && (e.Valid == "" || e.Valid == metav1.ConditionTrue):
+	case e.Refused == reason.ExportStuck, e.Refused != "" && (e.Valid == "" || e.Valid == metav1.ConditionTrue):
 		return &reason.Error{Code: e.Refused, Detail: e.RefusedDetail}
 	case e.Valid == metav1.ConditionFalse && e.ValidReason == restrictedNamespace:
 		return reason.Errorf(reason.NamespaceRestricted, "Submariner 0.24.2 allows openshift-storage, or the namespaces in "+
@@ -113,13 +112,10 @@ func (e Export) otherConditions() string {
 }
 
 func joinReason(code, message string) string {
-	switch {
-	case code != "" && message != "":
+	if code != "" && message != "" {
 		return code + ": " + message
-	case code != "" || message != "":
-		return code + message
 	}
-	return "no reason given"
+	return cmp.Or(code, message, "no reason given")
 }
 
 // obstacle returns why the export is not Ready in a clause that can follow a colon.

@@ -3,6 +3,7 @@ package rook
 import (
 	"fmt"
 	"maps"
+	"net/netip"
 	"slices"
 	"strings"
 	"time"
@@ -22,19 +23,15 @@ func FailoverUnderWay(cluster Cluster, endpoints *corev1.ConfigMap, mons map[str
 	if out := strings.Trim(endpoints.Data[EndpointsOutOfQuorum], ", "); out != "" {
 		return fmt.Sprintf("mon %q is out of quorum", out)
 	}
-	listed := map[string]bool{}
-	for id := range Listed(endpoints) {
-		if CanBeDaemon(endpoints, id) {
-			listed[id] = true
-		}
-	}
+	listed := Listed(endpoints)
+	maps.DeleteFunc(listed, func(id string, _ netip.Addr) bool { return !CanBeDaemon(endpoints, id) })
 	for _, id := range slices.Sorted(maps.Keys(mons)) {
 		switch m := mons[id]; {
 		case m.Deployed && m.Stopped:
 			return fmt.Sprintf("mon %q is scaled to 0", id)
-		case m.Deployed && !listed[id]:
+		case m.Deployed && !listed[id].IsValid():
 			return fmt.Sprintf("mon %q has a Deployment and is not listed", id)
-		case !m.Deployed && !listed[id] && len(m.ClusterIPs) > 0:
+		case !m.Deployed && !listed[id].IsValid() && len(m.ClusterIPs) > 0:
 			return fmt.Sprintf("mon %q has a Service and is not listed", id)
 		}
 	}

@@ -29,7 +29,6 @@ func set(args []string, s setting) ([]string, bool) {
 		}
 		if position < 0 {
 			position = len(out)
-			out = append(out, "")
 		}
 		if s.keep {
 			kept = value
@@ -38,22 +37,16 @@ func set(args []string, s setting) ([]string, bool) {
 	}
 	if position < 0 {
 		position = len(out)
-		out = append(out, "")
 	}
-	out[position] = s.name + "=" + cmp.Or(kept, s.value)
+	out = slices.Insert(out, position, s.name+"="+cmp.Or(kept, s.value))
 	return append(out, args[end:]...), true
 }
 
 // flagValue returns the value of a flag. Like Ceph, it uses the last one if there are several.
-func flagValue(args []string, name string) (string, bool) {
+func flagValue(args []string, name string) (found string, ok bool) {
 	start, end := flagRegion(args)
-	var found string
-	var ok bool
 	for i := start; i < end; i++ {
-		if !isFlag(args[i], name) {
-			continue
-		}
-		if v, _, complete := valueAt(args[:end], i); complete {
+		if v, _, complete := valueAt(args[:end], i); complete && isFlag(args[i], name) {
 			found, ok = v, true
 		}
 	}
@@ -63,13 +56,11 @@ func flagValue(args []string, name string) (string, bool) {
 // flagRegion returns the range of the arguments that Ceph parses as flags. Legacy OSDs on LVM have arguments for Rook's own binary
 // first (`ceph osd start -- `), and Ceph parses no flags after another `--`.
 func flagRegion(args []string) (start, end int) {
-	if len(args) > 3 && args[0] == "ceph" && args[1] == "osd" && args[2] == "start" && args[3] == "--" {
+	if len(args) > 3 && slices.Equal(args[:4], []string{"ceph", "osd", "start", "--"}) {
 		start = 4
 	}
-	for i, arg := range args[start:] {
-		if arg == "--" {
-			return start, start + i
-		}
+	if i := slices.Index(args[start:], "--"); i >= 0 {
+		return start, start + i
 	}
 	return start, len(args)
 }

@@ -43,10 +43,7 @@ var HealthFields = [][]string{
 // ReadHealth reads the status of a CephCluster.
 func ReadHealth(u *unstructured.Unstructured) Health {
 	h := Health{}
-	content, _, err := unstructured.NestedMap(u.Object, "status", "ceph")
-	if err != nil {
-		return h
-	}
+	content, _, _ := unstructured.NestedMap(u.Object, "status", "ceph")
 	h.Status, _, _ = unstructured.NestedString(content, "health")
 	checked, _, _ := unstructured.NestedString(content, "lastChecked")
 	h.Checked = timeOrNone(checked)

@@ -65,23 +65,19 @@ func ReadMemory(memory map[string]string, version string, namespace types.UID) M
 
 // Data returns the data that ReadMemory reads.
 func (r Memory) Data() map[string]string {
-	data := map[string]string{}
-	set := func(key, value string) {
-		if value != "" {
-			data[key] = value
-		}
+	data := map[string]string{
+		monsKey:            FormatEndpoints(r.Mons),
+		operatorKey:        r.Operator,
+		writtenKey:         timeText(r.Written),
+		reloadRequestedKey: timeText(r.ReloadRequested),
+		tokenCorrectKey:    timeText(r.TokenCorrectSince),
 	}
-	at := func(key string, t time.Time) { set(key, timeText(t)) }
-	set(monsKey, FormatEndpoints(r.Mons))
-	set(operatorKey, r.Operator)
-	at(writtenKey, r.Written)
-	at(reloadRequestedKey, r.ReloadRequested)
-	at(tokenCorrectKey, r.TokenCorrectSince)
+	maps.DeleteFunc(data, func(_, value string) bool { return value == "" })
 	if r.ReconcileTook > 0 {
-		set(reconcileTookKey, r.ReconcileTook.String())
+		data[reconcileTookKey] = r.ReconcileTook.String()
 	}
-	if len(data) > 0 {
-		set(namespaceUIDKey, string(r.namespace))
+	if len(data) > 0 && r.namespace != "" {
+		data[namespaceUIDKey] = string(r.namespace)
 	}
 	return data
 }
@@ -127,15 +123,9 @@ func (r Memory) After(w OperatorWrite, now time.Time) (Memory, bool) {
 	if !w.FromMemory {
 		reported = append(reported, r.Mons...)
 	}
-	var mons []Endpoint
-	for _, e := range reported {
-		if !slices.ContainsFunc(mons, func(known Endpoint) bool { return known.ID == e.ID }) {
-			mons = append(mons, e)
-		}
-	}
-	slices.SortFunc(mons, func(a, b Endpoint) int { return strings.Compare(a.ID, b.ID) })
+	slices.SortStableFunc(reported, func(a, b Endpoint) int { return strings.Compare(a.ID, b.ID) })
 	after := r
-	after.Mons = mons
+	after.Mons = slices.CompactFunc(reported, func(a, b Endpoint) bool { return a.ID == b.ID })
 	// Without a stored state the peer token counts as wrong, so that the first write that shows all of Rook's memory is stored.
 	if len(w.Wrong) > 0 || !r.Known() && w.FromMemory && w.NamesGlobalIP {
 		after.Operator, after.TokenCorrectSince = w.Operator, time.Time{}

@@ -300,8 +300,4 @@ func TrimOperator(d *appsv1.Deployment) *appsv1.Deployment {
 	return trimmed
 }
 
-func setFirst(field *string, text string) {
-	if *field == "" {
-		*field = text
-	}
-}
+func setFirst(field *string, text string) { *field = cmp.Or(*field, text) }

@@ -37,7 +37,7 @@ type ReloadFacts struct {
 // one. An operator that is not running reads everything when it starts.
 func DecideReload(f ReloadFacts, now time.Time) (reload bool, requeueAfter time.Duration) {
 	switch {
-	case !f.RookMemory.Stale() && !f.Lost || f.Cluster.Phase != phaseReady || f.Cluster.Paused():
+	case !f.RookMemory.Stale() && !f.Lost || !f.Cluster.IsReady() || f.Cluster.Paused():
 		return false, 0
 	case f.Lost && !f.Operator.Running:
 		// The first reconcile of the operator shows its memory.
@@ -64,7 +64,7 @@ func (f ReloadFacts) isOperatorRunning(now time.Time) bool {
 // IsTokenCorrect returns whether Rook has written the peer token since its memory is correct. Rook writes it in each full reconcile,
 // after it has read the mon endpoints and before the phase becomes Ready. The caller has to read the cluster after the memory.
 func IsTokenCorrect(cluster Cluster, memory Memory) bool {
-	return !memory.Stale() && cluster.Phase == phaseReady && !cluster.Deleting
+	return !memory.Stale() && cluster.IsReady() && !cluster.Deleting
 }
 
 // PeerTokenName returns the name of the Secret with the bootstrap peer token, which contains the addresses of the mons.

@@ -28,12 +28,9 @@ const (
 
 // Address returns the address that the daemon's own container advertises.
 func Address(d *appsv1.Deployment) (netip.Addr, bool) {
-	kind, _, ok := ParseName(d.Name)
-	if !ok {
-		return netip.Addr{}, false
-	}
+	kind, _, isDaemon := ParseName(d.Name)
 	own, ok := find(&d.Spec.Template.Spec, containers, string(kind))
-	if !ok {
+	if !isDaemon || !ok {
 		return netip.Addr{}, false
 	}
 	text, _ := flagValue(own.Args, publicAddrFlag)
@@ -116,7 +113,7 @@ func planContainer(changes Changes, c found, settings ...setting) (Changes, bool
 		}
 	}
 	needsPodIP := slices.ContainsFunc(args, func(arg string) bool { return strings.Contains(arg, podIPValue) })
-	addPodIP := needsPodIP && !hasEnv(c.Container, podIPEnv)
+	addPodIP := needsPodIP && !slices.ContainsFunc(c.Env, func(e corev1.EnvVar) bool { return e.Name == podIPEnv })
 	if !addPodIP && slices.Equal(args, c.Args) {
 		return changes, true
 	}
@@ -157,8 +154,4 @@ func find(pod *corev1.PodSpec, list containerList, name string) (found, bool) {
 		return found{}, false
 	}
 	return found{Container: &all[i], position: position{list: list, index: i}}, true
-}
-
-func hasEnv(c *corev1.Container, name string) bool {
-	return slices.ContainsFunc(c.Env, func(e corev1.EnvVar) bool { return e.Name == name })
 }

@@ -64,13 +64,7 @@ func (s State) IsHealthy() bool {
 
 // State returns reason.Served for a supported CephCluster, and otherwise why it is skipped or why some of its daemons are.
 func (c Cluster) State() State {
-	if skip := c.Skipped(); skip.Code != "" {
-		return skip
-	}
-	if why := cmp.Or(c.Unsupported(), c.UnsupportedType()); why.Code != "" {
-		return why
-	}
-	return State{Code: reason.Served}
+	return cmp.Or(c.Skipped(), c.Unsupported(), c.UnsupportedType(), State{Code: reason.Served})
 }
 
 // Skipped returns why the whole CephCluster is skipped, or an empty State.
