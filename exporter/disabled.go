@@ -82,11 +82,7 @@ func (t clusterReconciler) cleanUp(ctx context.Context, namespace, name string) 
 // makeCleanupPlan returns the plan for an export that is no longer wanted. advertised is true if a daemon advertises its global IP.
 func makeCleanupPlan(f facts, advertised bool) step {
 	p := planner{facts: f}
-	wanted := f.export.Export
-	p.planOrphan(&wanted, f.usesGlobalIP(advertised))
-	if len(p.remove) == 0 {
-		p.recordAs(wanted)
-	}
+	p.planCleanup(f.usesGlobalIP(advertised))
 	return p.step
 }
 

@@ -56,7 +56,7 @@ func (e *Ensurer) applyService(ctx context.Context, service *corev1.Service) err
 	case err == nil && !isManaged(existing):
 		return reason.Errorf(reason.ServiceUnexpected, "Service %s was not created by rook-clusterset", key)
 	}
-	if _, err := e.apply(ctx, service); err != nil {
+	if err := e.apply(ctx, service); err != nil {
 		return fmt.Errorf("ensure Service %s: %w", key, err)
 	}
 	return nil
@@ -82,17 +82,16 @@ func (e *Ensurer) createExport(ctx context.Context, export *unstructured.Unstruc
 	return nil
 }
 
-func (e *Ensurer) apply(ctx context.Context, object runtime.Object) (*unstructured.Unstructured, error) {
+func (e *Ensurer) apply(ctx context.Context, object runtime.Object) error {
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(object)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	// Server-side apply would also own empty fields.
 	delete(content, "status")
 	unstructured.RemoveNestedField(content, "metadata", "creationTimestamp")
 	applied := &unstructured.Unstructured{Object: content}
-	err = e.writer.Apply(ctx, client.ApplyConfigurationFromUnstructured(applied), client.FieldOwner(rook.Manager), client.ForceOwnership)
-	return applied, err
+	return e.writer.Apply(ctx, client.ApplyConfigurationFromUnstructured(applied), client.FieldOwner(rook.Manager), client.ForceOwnership)
 }
 
 func newExport(gvk schema.GroupVersionKind, daemon rook.Daemon) *unstructured.Unstructured {

@@ -29,7 +29,8 @@ func (p *planner) planOrphan(wanted *rook.Export, alive bool) {
 	if wanted.OrphanedSince.IsZero() {
 		wanted.OrphanedSince = p.now.UTC().Truncate(time.Second)
 	}
-	if !p.graceIsOver(wanted.OrphanedSince) {
+	if remaining := p.grace - p.now.Sub(wanted.OrphanedSince); remaining > 0 {
+		p.requeue(remaining)
 		return
 	}
 	// Remove the export last, so that a failed removal is repeated.
@@ -37,14 +38,14 @@ func (p *planner) planOrphan(wanted *rook.Export, alive bool) {
 		p.remove = append(p.remove, serviceObject(p.service))
 	}
 	p.remove = append(p.remove, exportObject(p.export))
-	key := p.daemon.Namespace + "/" + p.daemon.Name()
-	p.notes = append(p.notes, note{code: reason.OrphanRemoved, subject: p.daemon.String(), detail: "ServiceExport " + key})
+	p.report(reason.OrphanRemoved, "ServiceExport %s", p.key())
 }
 
-func (p *planner) graceIsOver(since time.Time) bool {
-	remaining := p.grace - p.now.Sub(since)
-	if remaining > 0 {
-		p.requeue(remaining)
+// planCleanup removes the export after the grace period, or else records since when it is unused.
+func (p *planner) planCleanup(used bool) {
+	wanted := p.export.Export
+	p.planOrphan(&wanted, used)
+	if len(p.remove) == 0 {
+		p.recordAs(wanted)
 	}
-	return remaining <= 0
 }

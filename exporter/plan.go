@@ -109,8 +109,10 @@ func (p *planner) plan() {
 		}
 		return
 	}
-	if p.daemon.Type != rook.Mon {
-		p.planService()
+	if p.daemon.Type != rook.Mon && p.expected() {
+		if wanted := rook.NewService(p.daemon, p.cluster); p.service == nil || !satisfies(p.service, wanted) {
+			p.apply = wanted
+		}
 	}
 	if !p.export.Exists && !p.exportable() {
 		if p.export.Record != (rook.Record{}) && !p.advertised().IsValid() {
@@ -133,7 +135,7 @@ func (p *planner) plan() {
 	}
 	p.recordAs(wanted)
 	p.ask = p.hasOldAddress(wanted)
-	p.notes = append(p.notes, p.changeNotes(wanted)...)
+	p.reportChanges(wanted)
 }
 
 // hasOldAddress returns whether an OSD advertises another address than its global IP, and Rook's next update is not asked for yet.
@@ -147,13 +149,8 @@ func (p *planner) hasOldAddress(wanted rook.Export) bool {
 
 // planWithoutCluster keeps the exports of running daemons and removes orphans. It creates nothing.
 func (p *planner) planWithoutCluster() {
-	if _, obstacle := p.obstacle(); obstacle || !p.export.Exists {
-		return
-	}
-	wanted := p.export.Export
-	p.planOrphan(&wanted, p.alive())
-	if len(p.remove) == 0 {
-		p.recordAs(wanted)
+	if _, obstacle := p.obstacle(); !obstacle && p.export.Exists {
+		p.planCleanup(p.alive())
 	}
 }
 
@@ -168,7 +165,7 @@ func (p *planner) recordAs(wanted rook.Export) {
 
 // obstacle returns whether a daemon is skipped, with a note if an admin has to know.
 func (p *planner) obstacle() (note, bool) {
-	key := p.daemon.Namespace + "/" + p.daemon.Name()
+	key := p.key()
 	warn := func(code reason.Code, detail string) (note, bool) {
 		return note{code: code, subject: p.daemon.String(), detail: detail}, true
 	}
@@ -203,18 +200,7 @@ func (p *planner) exportable() bool {
 // global IP.
 func (p *planner) noteUnexpected() {
 	if p.service != nil && p.daemon.Type == rook.Mon {
-		p.notes = append(p.notes, note{
-			code: reason.ServiceUnexpected, subject: p.daemon.String(), detail: "Service " + p.daemon.Namespace + "/" + p.daemon.Name() + " does not have the owner, selector or ports that Rook gives it",
-		})
-	}
-}
-
-func (p *planner) planService() {
-	if !p.expected() {
-		return
-	}
-	if wanted := rook.NewService(p.daemon, p.cluster); p.service == nil || !satisfies(p.service, wanted) {
-		p.apply = wanted
+		p.report(reason.ServiceUnexpected, "Service %s does not have the owner, selector or ports that Rook gives it", p.key())
 	}
 }
 
@@ -234,30 +220,32 @@ func satisfies(service, wanted *corev1.Service) bool {
 		slices.EqualFunc(service.Spec.Ports, wanted.Spec.Ports, samePort)
 }
 
-func (p *planner) changeNotes(after rook.Export) []note {
-	var notes []note
+// key returns the namespace and the name of the daemon's objects.
+func (f facts) key() string { return f.daemon.Namespace + "/" + f.daemon.Name() }
+
+func (p *planner) report(code reason.Code, format string, args ...any) {
+	p.notes = append(p.notes, note{code: code, subject: p.daemon.String(), detail: fmt.Sprintf(format, args...)})
+}
+
+func (p *planner) reportChanges(after rook.Export) {
 	before := p.export.Export
-	report := func(code reason.Code, format string, args ...any) {
-		notes = append(notes, note{code: code, subject: p.daemon.String(), detail: fmt.Sprintf(format, args...)})
-	}
 	// There can be many OSDs, so only their addresses and problems are reported.
 	if !before.Exists && p.daemon.Type == rook.Mon {
-		report(reason.Exported, "ServiceExport %s/%s", p.daemon.Namespace, p.daemon.Name())
+		p.report(reason.Exported, "ServiceExport %s", p.key())
 	}
 	if after.GlobalIP.IsValid() && after.GlobalIP != before.GlobalIP {
 		switch {
 		case before.GlobalIP.IsValid() && before.GlobalIP == before.Advertised:
-			report(reason.AddressDrifted, "%s instead of %s", after.GlobalIP, after.Advertised)
+			p.report(reason.AddressDrifted, "%s instead of %s", after.GlobalIP, after.Advertised)
 		case before.GlobalIP.IsValid() && p.deployment != nil && p.daemon.Type == rook.OSD:
-			report(reason.AddressResolved, "%s instead of %s, with Rook's next update", after.GlobalIP, before.GlobalIP)
+			p.report(reason.AddressResolved, "%s instead of %s, with Rook's next update", after.GlobalIP, before.GlobalIP)
 		default:
-			report(reason.AddressResolved, "%s from %s", after.GlobalIP, p.resolution.answer.Source)
+			p.report(reason.AddressResolved, "%s from %s", after.GlobalIP, p.resolution.answer.Source)
 		}
 	}
 	if after.Refused != "" && (after.Refused != before.Refused || after.RefusedDetail != before.RefusedDetail) {
-		report(after.Refused, "%s", strings.TrimSpace(after.RefusedDetail))
+		p.report(after.Refused, "%s", strings.TrimSpace(after.RefusedDetail))
 	}
-	return notes
 }
 
 // requeue requests a reconcile after the duration, unless an earlier one is requested.

@@ -105,15 +105,13 @@ type clusterReconciler struct {
 func (t clusterReconciler) clusterGone() bool { return t.cluster.Name == "" || t.cluster.Deleting }
 
 func (t clusterReconciler) run(ctx context.Context, to target) (time.Duration, error) {
-	if to.Name == "" {
-		if t.clusterGone() {
-			return 0, t.enqueueAll(ctx)
-		}
-		return t.runCluster(ctx)
-	}
 	kind, id, ok := rook.ParseName(to.Name)
 	daemon := rook.Daemon{Type: kind, ID: id, Namespace: to.Namespace, Cluster: t.cluster.Name}
 	switch {
+	case to.Name == "" && t.clusterGone():
+		return 0, t.enqueueAll(ctx)
+	case to.Name == "":
+		return t.runCluster(ctx)
 	case !ok:
 		return 0, nil
 	case t.clusterGone():

@@ -131,7 +131,7 @@ func (e *Ensurer) requestReload(ctx context.Context, cluster rook.Cluster) error
 		OwnerReferences: []metav1.OwnerReference{rook.ControlledBy(cluster)},
 	}}
 	// A leader that stopped in between can have left the ConfigMap.
-	if err := e.writer.Create(ctx, signal, client.FieldOwner(rook.Manager)); err != nil && !apierrors.IsAlreadyExists(err) {
+	if err := e.writer.Create(ctx, signal, client.FieldOwner(rook.Manager)); client.IgnoreAlreadyExists(err) != nil {
 		return fmt.Errorf("create ConfigMap %s: %w", key, err)
 	}
 	if err := e.writer.Delete(ctx, signal); client.IgnoreNotFound(err) != nil {
@@ -157,7 +157,7 @@ func (e *Ensurer) storeRookMemory(ctx context.Context, cluster rook.Cluster, ver
 	err := write()
 	if apierrors.IsNotFound(err) {
 		// Without the CRD, the creation fails too and returns the error.
-		if err = e.writer.Create(ctx, view.NewAddresses(cluster), client.FieldOwner(rook.Manager)); err == nil || apierrors.IsAlreadyExists(err) {
+		if err = e.writer.Create(ctx, view.NewAddresses(cluster), client.FieldOwner(rook.Manager)); client.IgnoreAlreadyExists(err) == nil {
 			err = write()
 		}
 	}
