@@ -42,24 +42,16 @@ func NewChecker(cached client.Reader, certDir, namespace string) *Checker {
 
 // Check returns why this replica cannot serve yet, or nil.
 func (c *Checker) Check(req *http.Request) error {
-	chain, err := c.servingCertificate()
-	if err != nil {
-		return err
-	}
-	return c.trusted(req.Context(), chain)
-}
-
-// servingCertificate returns the chain in certDir, leaf first.
-func (c *Checker) servingCertificate() ([]*x509.Certificate, error) {
 	pair, err := tls.LoadX509KeyPair(filepath.Join(c.certDir, "tls.crt"), filepath.Join(c.certDir, "tls.key"))
 	if err != nil {
-		return nil, fmt.Errorf("load the serving certificate: %w", err)
+		return fmt.Errorf("load the serving certificate: %w", err)
 	}
+	// The leaf is the first of the chain.
 	chain, err := x509.ParseCertificates(slices.Concat(pair.Certificate...))
 	if err != nil {
-		return nil, fmt.Errorf("parse the serving certificate: %w", err)
+		return fmt.Errorf("parse the serving certificate: %w", err)
 	}
-	return chain, nil
+	return c.trusted(req.Context(), chain)
 }
 
 // trusted verifies the chain like the API server: with the CA bundle of each webhook, for the name of the webhook's Service.

@@ -68,14 +68,14 @@ func tokenLine(cluster rook.Cluster, rookMemory rook.Memory) string {
 	return fmt.Sprintf("%s contains the global IPs of the mons since %s, and can be copied to a peer", secret, rookMemory.TokenCorrectSince.Format(time.RFC3339))
 }
 
-// readFacts returns the state of a namespace for `status` and `plan`, and the outdated addresses in Rook's memory.
-func readFacts(ctx context.Context, v *view.View, namespace string) (migration.Facts, rook.Memory, error) {
+// readFacts returns the state of a namespace for `status` and `plan`.
+func readFacts(ctx context.Context, v *view.View, namespace string) (migration.Facts, error) {
 	facts, err := migration.ReadFacts(ctx, v, namespace, migration.DefaultSettings, time.Now())
 	if c := facts.Cluster; c != nil {
 		// The flags of the manager contain this too, but the user may not be allowed to read them.
 		c.IPv6GlobalIPs = c.IPv6GlobalIPs || slices.ContainsFunc(facts.Daemons, func(d rook.DaemonFacts) bool { return d.Export.GlobalIP.Is6() })
 	}
-	return facts, facts.RookMemory, err
+	return facts, err
 }
 
 // migrationNotes returns the number of daemons to migrate, and what the next one waits for.

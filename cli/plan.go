@@ -47,7 +47,7 @@ func planCommand(version string) *cobra.Command {
 
 // planFacts reads a namespace that has a CephCluster.
 func (c connection) planFacts(ctx context.Context, namespace string) (migration.Facts, error) {
-	facts, _, err := readFacts(ctx, c.view, namespace)
+	facts, err := readFacts(ctx, c.view, namespace)
 	if err != nil {
 		return migration.Facts{}, err
 	}

@@ -69,7 +69,6 @@ func (f probeFlags) runPod(ctx context.Context, version string, addresses []stri
 	if err != nil {
 		return nil, err
 	}
-	clients := connected.clients
 	image := cmp.Or(f.image, installedImage(connected.manager, version))
 	args := []string{"probe", "--output=json", "--timeout=" + f.timeout.String()}
 	for _, cidr := range f.globalCIDRs {
@@ -77,7 +76,7 @@ func (f probeFlags) runPod(ctx context.Context, version string, addresses []stri
 	}
 	args = append(append(args, "--"), addresses...)
 	pod := probePod(connected.namespace, probeName+"-"+utilrand.String(5), image, args, f.podTimeout)
-	text, err := outputOf(ctx, clients, pod, f.podTimeout, errOut)
+	text, err := outputOf(ctx, connected.clients, pod, f.podTimeout, errOut)
 	if err != nil {
 		return nil, err
 	}

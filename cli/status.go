@@ -61,7 +61,7 @@ func gatherStatus(ctx context.Context, c connection, namespace string, problems 
 	var rows []daemonStatus
 	var warnings, tokens []string
 	for _, ns := range namespaces {
-		facts, rookMemory, err := readFacts(ctx, c.view, ns)
+		facts, err := readFacts(ctx, c.view, ns)
 		if err != nil {
 			return statusForm{}, err
 		}
@@ -72,7 +72,7 @@ func gatherStatus(ctx context.Context, c connection, namespace string, problems 
 		warnings = append(warnings, migrationNotes(facts)...)
 		// No peer can use the token of a cluster without global IPs.
 		if facts.Cluster != nil && slices.ContainsFunc(facts.Daemons, func(d rook.DaemonFacts) bool { return d.Daemon.Type == rook.Mon && d.AtGlobalIP() }) {
-			tokens = append(tokens, tokenLine(*facts.Cluster, rookMemory))
+			tokens = append(tokens, tokenLine(*facts.Cluster, facts.RookMemory))
 		}
 	}
 	form := newStatusForm(time.Now(), rows, problems)

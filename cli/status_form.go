@@ -72,23 +72,19 @@ func statusRow(d rook.DaemonFacts) daemonStatus {
 }
 
 func validText(export rook.Export) string {
-	text := validCondition(export)
+	text := string(export.Valid)
+	switch {
+	case !export.Exists:
+		text = "no export"
+	case export.Valid == "":
+		text = "not reported"
+	case export.Valid != metav1.ConditionTrue && export.ValidReason != "":
+		text += " (" + export.ValidReason + ")"
+	}
 	if export.OtherConditions != "" {
 		text += "; " + export.OtherConditions
 	}
 	return text
-}
-
-func validCondition(export rook.Export) string {
-	switch {
-	case !export.Exists:
-		return "no export"
-	case export.Valid == "":
-		return "not reported"
-	case export.Valid != metav1.ConditionTrue && export.ValidReason != "":
-		return string(export.Valid) + " (" + export.ValidReason + ")"
-	}
-	return string(export.Valid)
 }
 
 // newStatusForm returns the form with the fields that follow from the rows and the notes.

@@ -2,7 +2,6 @@ package migration
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/rook"
@@ -141,7 +140,7 @@ func (f Facts) successor(gone rook.DaemonFacts) string {
 
 // isLater returns whether Rook created mon a after mon b. It gives each new mon the next letter.
 func isLater(a, b string) bool {
-	return len(a) > len(b) || len(a) == len(b) && strings.Compare(a, b) > 0
+	return len(a) > len(b) || len(a) == len(b) && a > b
 }
 
 // retryPauses are the pauses after each failed replacement of a mon, or failed start of an MDS at its global IP.

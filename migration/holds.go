@@ -179,7 +179,7 @@ func unavailable(f Facts, _ rook.DaemonFacts) rook.State {
 func otherMonsWrong(f Facts, _ rook.DaemonFacts) rook.State {
 	for _, mon := range f.mons() {
 		if state := mon.State(); !isOld(mon) && state.Code != reason.OK {
-			return rook.State{Code: state.Code, Detail: strings.TrimPrefix(mon.Daemon.String()+": "+state.Detail, ": ")}
+			return rook.State{Code: state.Code, Detail: mon.Daemon.String() + ": " + state.Detail}
 		}
 	}
 	return rook.State{}

@@ -1,6 +1,7 @@
 package resolver
 
 import (
+	"fmt"
 	"net/netip"
 	"slices"
 	"strings"
@@ -48,7 +49,7 @@ func oneAddress(texts []string, ranges []netip.Prefix, owner string) (netip.Addr
 	return netip.Addr{}, reason.Errorf(reason.SourcesDisagree, "%s says %s", owner, joined(ips))
 }
 
-func joined[T interface{ String() string }](values []T) string {
+func joined[T fmt.Stringer](values []T) string {
 	texts := make([]string, 0, len(values))
 	for _, value := range values {
 		texts = append(texts, value.String())

@@ -185,15 +185,11 @@ func (r *Resolver) submarinerClusters(ctx context.Context) (map[string][]netip.P
 func parseCIDRs(texts ...string) (ranges []netip.Prefix, malformed []string) {
 	for _, text := range texts {
 		text = strings.TrimSpace(text)
-		if text == "" {
-			continue
-		}
-		prefix, err := netip.ParsePrefix(text)
-		if err != nil {
+		if prefix, err := netip.ParsePrefix(text); err == nil {
+			ranges = append(ranges, prefix)
+		} else if text != "" {
 			malformed = append(malformed, text)
-			continue
 		}
-		ranges = append(ranges, prefix)
 	}
 	return masked(ranges), malformed
 }

@@ -1,6 +1,7 @@
 package view
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -43,8 +44,7 @@ func (v *View) LatestCluster(ctx context.Context, namespace string) (*rook.Clust
 	if err != nil || found == nil {
 		return nil, err
 	}
-	cluster := v.readCluster(found, nil)
-	return &cluster, nil
+	return new(v.readCluster(found, nil)), nil
 }
 
 // served returns the oldest CephCluster, because Rook rejects a second one in a namespace.
@@ -57,10 +57,8 @@ func (*View) served(ctx context.Context, reader crds.Reader, namespace string) (
 		return nil, nil
 	}
 	oldest := slices.MinFunc(found, func(a, b unstructured.Unstructured) int {
-		if byAge := a.GetCreationTimestamp().Compare(b.GetCreationTimestamp().Time); byAge != 0 {
-			return byAge
-		}
-		return strings.Compare(a.GetName(), b.GetName())
+		byAge := a.GetCreationTimestamp().Compare(b.GetCreationTimestamp().Time)
+		return cmp.Or(byAge, strings.Compare(a.GetName(), b.GetName()))
 	})
 	return &oldest, nil
 }

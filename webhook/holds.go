@@ -1,6 +1,7 @@
 package webhook
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"sync"
@@ -34,14 +35,10 @@ type holds struct {
 }
 
 func newHolds(opts Options, s *signals, m *metrics) *holds {
-	h := &holds{
-		limit: opts.Hold, slots: int64(opts.MaxHeld), signals: s, metrics: m, clock: opts.Clock,
+	return &holds{
+		limit: opts.Hold, slots: int64(opts.MaxHeld), signals: s, metrics: m, clock: cmp.Or[clock.Clock](opts.Clock, clock.RealClock{}),
 		used: map[share]int64{}, stopping: make(chan struct{}),
 	}
-	if h.clock == nil {
-		h.clock = clock.RealClock{}
-	}
-	return h
 }
 
 // share is what the slots of a namespace are limited for.

@@ -3,6 +3,7 @@ package check
 import (
 	"context"
 	"fmt"
+	"maps"
 	"net/netip"
 	"regexp"
 	"slices"
@@ -158,9 +159,7 @@ func externalIPsGate(ctx context.Context, c client.Client) (string, error) {
 		if err := c.Get(ctx, client.ObjectKey{Namespace: systemNamespace, Name: name}, config); client.IgnoreNotFound(err) != nil {
 			return "", fmt.Errorf("read ConfigMap %s of kube-proxy: %w", name, err)
 		}
-		for _, text := range config.Data {
-			texts = append(texts, text)
-		}
+		texts = slices.AppendSeq(texts, maps.Values(config.Data))
 	}
 	// In k3s and RKE2, the node's process is kube-proxy too, and its flags are in annotations.
 	nodes := &corev1.NodeList{}
@@ -175,15 +174,9 @@ func externalIPsGate(ctx context.Context, c client.Client) (string, error) {
 
 func gateIn(texts []string) string {
 	gate := ""
-	for _, text := range texts {
-		for _, match := range gateSetting.FindAllStringSubmatch(text, -1) {
-			on, err := strconv.ParseBool(match[1])
-			if err != nil {
-				continue
-			}
-			if gate = strconv.FormatBool(on); !on {
-				return gate
-			}
+	for _, match := range gateSetting.FindAllStringSubmatch(strings.Join(texts, "\n"), -1) {
+		if on, err := strconv.ParseBool(match[1]); err == nil && gate != "false" {
+			gate = strconv.FormatBool(on)
 		}
 	}
 	return gate

@@ -15,6 +15,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/certs"
@@ -95,7 +96,7 @@ func configurationFinding(hooks []admissionregistrationv1.MutatingWebhook) Findi
 		if len(hook.ClientConfig.CABundle) == 0 {
 			return failure("See why: kubectl -n cert-manager get pods", "webhook %s has no CA, which cert-manager's cainjector adds", hook.Name)
 		}
-		if hook.Name == deploymentHook && hook.FailurePolicy != nil && *hook.FailurePolicy == admissionregistrationv1.Ignore {
+		if hook.Name == deploymentHook && ptr.Deref(hook.FailurePolicy, "") == admissionregistrationv1.Ignore {
 			return warning(reinstall, "webhook %s has the failure policy Ignore, so a mon can be created with a wrong address during an outage", hook.Name)
 		}
 	}
@@ -137,7 +138,7 @@ func endpointsFinding(all []discoveryv1.EndpointSlice) Finding {
 	ready := 0
 	for _, s := range all {
 		for _, endpoint := range s.Endpoints {
-			if len(endpoint.Addresses) > 0 && (endpoint.Conditions.Ready == nil || *endpoint.Conditions.Ready) {
+			if len(endpoint.Addresses) > 0 && ptr.Deref(endpoint.Conditions.Ready, true) {
 				ready++
 			}
 		}
@@ -163,7 +164,7 @@ func checkLeader(ctx context.Context, e *Env) (Finding, error) {
 const maxRenewal = 75 * time.Second
 
 func leaderFinding(lease coordinationv1.LeaseSpec, now time.Time) Finding {
-	if lease.HolderIdentity == nil || *lease.HolderIdentity == "" || lease.RenewTime == nil || now.Sub(lease.RenewTime.Time) > maxRenewal {
+	if ptr.Deref(lease.HolderIdentity, "") == "" || lease.RenewTime == nil || now.Sub(lease.RenewTime.Time) > maxRenewal {
 		return failure(seeLogs, "no replica is the leader, so new daemons are not exported and their addresses are not updated")
 	}
 	return ok("the leader is %s", *lease.HolderIdentity)

@@ -51,10 +51,8 @@ func converse(ctx context.Context, conn net.Conn, endpoint netip.AddrPort, timeo
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
 	line := line{conn: conn, timeout: timeout}
 	first, err := line.readBanner()
-	if err != nil {
-		return result.ended(ofExchange(ctx, err), err)
-	}
 	switch {
+	case err != nil:
 	case string(first) == bannerV2:
 		err = line.exchangeV2(&result)
 	case bytes.HasPrefix([]byte(bannerV1), first):
@@ -78,7 +76,7 @@ var errNotCeph = errors.New("this is not Ceph")
 
 // ofDial returns the verdict on a failed attempt to connect.
 func ofDial(ctx context.Context, err error) Verdict {
-	var timeout net.Error
+	timeout, isNet := errors.AsType[net.Error](err)
 	switch {
 	case ctx.Err() != nil:
 		return CouldNotBeProbed
@@ -86,7 +84,7 @@ func ofDial(ctx context.Context, err error) Verdict {
 		return ConnRefused
 	case errors.Is(err, syscall.EHOSTUNREACH), errors.Is(err, syscall.ENETUNREACH):
 		return NotRouted
-	case errors.As(err, &timeout) && timeout.Timeout():
+	case isNet && timeout.Timeout():
 		return ConnSwallowed
 	default:
 		return CouldNotBeProbed

@@ -118,26 +118,22 @@ func withoutStandbys(targets []Target, findings [][]Finding) []Finding {
 }
 
 func judge(want Entity, result Conversation, conversations []Conversation, ranges []netip.Prefix) Conversation {
-	advertised, isKnown := advertisedBy(conversations)
+	// A daemon reports the address that it advertises only by msgr v1.
+	var advertised netip.AddrPort
+	v1 := slices.IndexFunc(conversations, func(c Conversation) bool { return c.Verdict == OK && c.Protocol == "v1" })
+	if v1 >= 0 {
+		advertised = conversations[v1].Advertised
+	}
 	switch {
 	case result.Entity != 0 && want != 0 && result.Entity != want:
 		result.Verdict, result.Problem = WrongDaemon, fmt.Sprintf("a daemon of kind %s answers, not %s", result.Entity, want)
 	case result.Verdict == LargeFramesLost:
-	case result.Protocol == "v1" && result.Advertised != result.Endpoint, isKnown && advertised.Addr() != result.Endpoint.Addr():
+	case result.Protocol == "v1" && result.Advertised != result.Endpoint, v1 >= 0 && advertised.Addr() != result.Endpoint.Addr():
 		result.Verdict, result.Problem = AdvertisesOther, fmt.Sprintf("the daemon advertises %s, not %s", advertised, result.Endpoint)
 	case len(ranges) > 0 && !slices.ContainsFunc(ranges, func(r netip.Prefix) bool { return r.Contains(result.Seen.Addr()) }):
 		result.Verdict, result.Problem = EgressNotGlobal, fmt.Sprintf("the daemon sees the source address %s, which is outside of the global IPs of this cluster", result.Seen)
 	}
 	return result
-}
-
-// advertisedBy returns the address that the daemon advertises, or false if it is unknown. A daemon reports it only by msgr v1.
-func advertisedBy(conversations []Conversation) (netip.AddrPort, bool) {
-	i := slices.IndexFunc(conversations, func(c Conversation) bool { return c.Verdict == OK && c.Protocol == "v1" })
-	if i < 0 {
-		return netip.AddrPort{}, false
-	}
-	return conversations[i].Advertised, true
 }
 
 func (c Conversation) isV1() bool {
