@@ -3,9 +3,12 @@ package rook
 import (
 	"cmp"
 	"fmt"
+	"net/netip"
+	"strconv"
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/rook/reason"
@@ -128,4 +131,44 @@ func (e Export) obstacle(d Daemon) (reason.Code, string) {
 		return why.Code, fmt.Sprintf("ServiceExport %s/%s is not Valid (%s)", d.Namespace, d.Name(), e.condition())
 	}
 	return why.Code, "it " + why.Error()
+}
+
+// HasHadDeployment returns whether a mon with this ID ever had a Deployment, according to the mon endpoints, which may be nil. Rook
+// gives each new mon the next letter. It stores the highest letter after it has created the Deployment, and lowers it again if it gives
+// up a new mon.
+func HasHadDeployment(endpoints *corev1.ConfigMap, id string) bool {
+	if endpoints == nil {
+		return false
+	}
+	highest, err := strconv.Atoi(endpoints.Data[EndpointsMaxMonIDKey])
+	index, ok := monIndex(id)
+	return err == nil && ok && index <= highest
+}
+
+// monIndex returns the number of a mon: a to z, and then aa.
+func monIndex(id string) (int, bool) {
+	const longest = 6
+	if !Mon.isID(id) || len(id) > longest {
+		return 0, false
+	}
+	index := 0
+	for _, letter := range id {
+		index = index*26 + int(letter-'a') + 1
+	}
+	return index - 1, true
+}
+
+// WasCreated returns whether the mon of this export was created before, given that a mon of its letter had a Deployment or not.
+func (e Export) WasCreated(hadDeployment bool) bool {
+	return e.Advertised.IsValid() || hadDeployment && !e.New
+}
+
+// CreatedWith returns the address that a mon without a Deployment was created with, or none for a new mon. Rook creates a lost
+// Deployment again with the address in the mon endpoints.
+func (e Export) CreatedWith(endpoints *corev1.ConfigMap, id string) netip.Addr {
+	listed := Listed(endpoints)[id]
+	if e.Advertised == listed || !e.Advertised.IsValid() && e.WasCreated(HasHadDeployment(endpoints, id)) {
+		return listed
+	}
+	return netip.Addr{}
 }
