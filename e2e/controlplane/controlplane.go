@@ -107,7 +107,7 @@ func (p *Plane) start(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if _, err := envtest.InstallCRDs(p.Config, envtest.CRDInstallOptions{Paths: []string{crds}, ErrorIfPathMissing: true}); err != nil {
+	if _, err := envtest.InstallCRDs(p.Config, envtest.CRDInstallOptions{Paths: []string{crds}, ErrorIfPathMissing: true, MaxTime: process.HangTimeout}); err != nil {
 		return fmt.Errorf("install the CRDs of cert-manager: %w", err)
 	}
 	p.controllers, err = p.run(ctx, "controllers", "--kubeconfig="+p.Kubeconfig, "kubernetes", "cert-manager")
@@ -154,7 +154,8 @@ func NewEnvironment(ctx context.Context) (*envtest.Environment, error) {
 	if err != nil {
 		return nil, err
 	}
-	environment := &envtest.Environment{}
+	environment := &envtest.Environment{ControlPlaneStartTimeout: process.HangTimeout, ControlPlaneStopTimeout: process.HangTimeout}
+	environment.CRDInstallOptions.MaxTime = process.HangTimeout
 	environment.ControlPlane.Etcd = &envtest.Etcd{Path: etcd}
 	environment.ControlPlane.GetAPIServer().Path = apiServer
 	return environment, nil

@@ -10,6 +10,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 	mcscrd "sigs.k8s.io/mcs-api/config/crd"
 	"sigs.k8s.io/yaml"
+
+	"github.com/rook-clusterset/rook-clusterset/e2e/process"
 )
 
 // MCSVersions selects the versions of the CRDs in multicluster.x-k8s.io.
@@ -56,7 +58,7 @@ func InstallSubmariner(cfg *rest.Config) error {
 }
 
 func install(cfg *rest.Config, crds []*apiextensionsv1.CustomResourceDefinition) error {
-	if _, err := envtest.InstallCRDs(cfg, envtest.CRDInstallOptions{CRDs: crds}); err != nil {
+	if _, err := envtest.InstallCRDs(cfg, envtest.CRDInstallOptions{CRDs: crds, MaxTime: process.HangTimeout}); err != nil {
 		return fmt.Errorf("install the CRDs of the MCS API: %w", err)
 	}
 	return nil

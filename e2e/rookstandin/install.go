@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
+	"github.com/rook-clusterset/rook-clusterset/e2e/process"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/shapes"
 )
 
@@ -36,7 +37,7 @@ func Install(ctx context.Context, cfg *rest.Config, namespace string) error {
 
 // InstallKinds installs the CRDs of Rook and of the CSI operator that the tests use.
 func InstallKinds(cfg *rest.Config) error {
-	var options envtest.CRDInstallOptions
+	options := envtest.CRDInstallOptions{MaxTime: process.HangTimeout}
 	list := shapes.Make[apiextensionsv1.CustomResourceDefinitionList](nil, "kinds", nil)
 	for i := range list.Items {
 		options.CRDs = append(options.CRDs, &list.Items[i])
