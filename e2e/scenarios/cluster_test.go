@@ -19,7 +19,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
-	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/recorder"
 	"github.com/rook-clusterset/rook-clusterset/e2e/world"
 	"github.com/rook-clusterset/rook-clusterset/exporter/status"
 	"github.com/rook-clusterset/rook-clusterset/rook"
@@ -96,10 +95,12 @@ func (c *cluster) waitForRook() {
 // reconcile makes Rook reconcile, and waits until a reconcile succeeds that began later.
 func (c *cluster) reconcile() {
 	c.t.Helper()
-	started, reconciled := c.Operator.Journal().Count(rookstandin.ReconcileStarted), c.Operator.Reconciled()
+	before := len(c.Operator.Journal().Entries())
 	c.Operator.Reconcile()
 	c.waitUntil("Rook has reconciled again", func() bool {
-		return c.Operator.Journal().Count(rookstandin.ReconcileStarted) > started && c.Operator.Reconciled() > reconciled
+		entries := c.Operator.Journal().Entries()[before:]
+		started := slices.IndexFunc(entries, func(e rookstandin.Entry) bool { return e.Event == rookstandin.ReconcileStarted })
+		return started >= 0 && slices.ContainsFunc(entries[started:], func(e rookstandin.Entry) bool { return e.Event == rookstandin.ReconcileSucceeded })
 	})
 }
 
@@ -155,16 +156,16 @@ func (c *cluster) waitForGlobalIPs(osds int) {
 	c.waitUntil("three mons and all OSDs are at their global IPs", func() bool { return c.monsAtGlobalIPs(3) && c.osdsAtGlobalIPs(osds) })
 }
 
-// requireCopies asserts that each object in which Rook repeats the addresses of the mons has their global IPs.
+// requireCopies waits until each object in which Rook repeats the addresses of the mons has their global IPs.
 func (c *cluster) requireCopies(objects ...string) {
 	c.t.Helper()
-	last := map[string]recorder.Write{}
-	for _, w := range c.Recorder.Writes() {
-		last[w.Kind+" "+w.Object.GetName()] = w
-	}
 	for id, address := range c.endpoints() {
 		for _, object := range append(objects, "ConfigMap rook-ceph-mon-endpoints", "Secret rook-ceph-config", "Deployment rook-ceph-mon-"+id) {
-			require.True(c.t, last[object].Object != nil && last[object].Holds(address), "%s has not mon %s at %s: %s", object, id, address, last[object].Text)
+			kind, name, _ := strings.Cut(object, " ")
+			c.waitUntil(fmt.Sprintf("%s has mon %s at %s", object, id, address), func() bool {
+				writes := c.Recorder.Of(kind, name)
+				return len(writes) > 0 && writes[len(writes)-1].Holds(address)
+			})
 		}
 	}
 }

@@ -52,11 +52,13 @@ func TestExportsWithoutUsableAddress(t *testing.T) {
 		c.waitUntil("the events report it", func() bool {
 			return slices.Contains(c.events(), "AddressResolved") && slices.Contains(c.events(), "AddressDrifted")
 		})
-		c.reconcile()
-		c.waitUntil("the OSD has its new address", func() bool { return c.osdsAtGlobalIPs(3) })
-		require.NotEqual(t, osd, c.globalIP("rook-ceph-osd-0"))
+		// The events can be those of other daemons, so a reconcile can come before the leader knows the new address.
+		c.waitUntil("the OSD has its new address", func() bool {
+			c.reconcile()
+			return c.globalIP("rook-ceph-osd-0") != osd && c.osdsAtGlobalIPs(3)
+		})
 		require.Equal(t, mon, c.endpoints()["c"])
-		require.Equal(t, "address_drifted", c.status().Daemons[2].State)
+		c.waitUntil("status reports the drift", func() bool { return c.status().Daemons[2].State == "address_drifted" })
 	})
 }
 

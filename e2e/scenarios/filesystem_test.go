@@ -37,7 +37,7 @@ func TestMDSAndMgr(t *testing.T) {
 
 	c.patchCephCluster(map[string]any{"cephConfig": map[string]any{"mgr": map[string]any{"ms_bind_port_min": "6900"}}})
 	c.waitUntil("the mgr with other ports has its pod IP again", at(mgr, false))
-	require.Contains(t, c.status().Out, "ms_bind_port_min in spec.cephConfig.mgr")
+	c.waitUntil("status reports the setting", func() bool { return strings.Contains(c.status().Out, "ms_bind_port_min in spec.cephConfig.mgr") })
 	c.label("cephfs", "false")
 	c.waitUntil("the MDS has its pod IP again", at(mds, false))
 }

@@ -147,7 +147,8 @@ func (u user) runPages(name string) {
 		if !u.servesMutatingPolicies() {
 			block.Script = regexp.MustCompile(`.*(keep-addresses|mutatingadmissionpolic).*`).ReplaceAllString(block.Script, "")
 		}
-		u.run(block.Script)
+		// The time limits in the documentation are too short for a slow machine.
+		u.run(regexp.MustCompile(`(--wait|--timeout)[ =]\dm\b`).ReplaceAllString(block.Script, "$1="+waitForCheck))
 	}
 }
 

@@ -80,7 +80,8 @@ func (c *cluster) createClusterWithoutGlobalIPs() {
 	c.createCephCluster(func(spec map[string]any) {
 		spec["healthCheck"] = map[string]any{"daemonHealth": map[string]any{"mon": map[string]any{"timeout": "1s"}}}
 	})
-	c.startOperator(reportsHealth)
+	// Rook reverts a failover if the pod of the new mon starts too late.
+	c.startOperator(reportsHealth, func(o *rookstandin.Options) { o.Timing.QuorumTries = 300 })
 	c.waitForRook()
 	require.Empty(c.t, c.exports(), "without the label, nothing is exported")
 	require.False(c.t, c.monsAtGlobalIPs(3))

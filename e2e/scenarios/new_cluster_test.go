@@ -58,12 +58,7 @@ func TestNewCluster(t *testing.T) {
 		require.NoError(t, c.World.Plane.Client.List(t.Context(), sets, client.InNamespace(c.Namespace), client.MatchingLabels{"ceph-osd-id": "0"}))
 		require.Len(t, sets.Items, 1)
 	})
-	c.step("a mon list that was edited by hand is restored", func(t *testing.T) {
-		before := get(c, rookstandin.EndpointsConfigMap, &corev1.ConfigMap{}).Data["data"]
-		edited := strings.Replace(before, c.globalIP("rook-ceph-mon-b").String(), "10.0.0.6", 1)
-		c.patch(&corev1.ConfigMap{}, rookstandin.EndpointsConfigMap, map[string]any{"data": map[string]string{"data": edited}})
-		require.Equal(t, before, get(c, rookstandin.EndpointsConfigMap, &corev1.ConfigMap{}).Data["data"])
-	})
+	c.step("a mon list that was edited by hand is restored", c.restoresMonList)
 	c.step("other Deployments are admitted unchanged", c.admitsOtherDeployments)
 	c.step("a dry run of a new OSD stores nothing", func(t *testing.T) {
 		osd := c.copyOfOSD("9")
@@ -90,6 +85,15 @@ func TestNewCluster(t *testing.T) {
 		c.patch(&corev1.ConfigMap{}, "rook-config-override", map[string]any{"data": map[string]string{"config": "[osd]\nms_bind_port_min = 6900"}})
 		c.waitUntil("it has the new ports", func() bool { return len(get(c, "rook-ceph-osd-0", &corev1.Service{}).Spec.Ports) == 4 })
 	})
+}
+
+// restoresMonList checks the response to the edit, because Rook can write the list in another order at any time.
+func (c *cluster) restoresMonList(t *testing.T) {
+	list := get(c, rookstandin.EndpointsConfigMap, &corev1.ConfigMap{})
+	before := list.Data["data"]
+	edited := strings.Replace(before, c.globalIP("rook-ceph-mon-b").String(), "10.0.0.6", 1)
+	c.patch(list, list.Name, map[string]any{"data": map[string]string{"data": edited}})
+	require.Equal(t, before, list.Data["data"])
 }
 
 func (c *cluster) knowsMon(id string) bool { return c.endpoints()[id].IsValid() }

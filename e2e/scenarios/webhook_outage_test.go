@@ -52,8 +52,8 @@ func TestWebhookOutage(t *testing.T) {
 	t.Cleanup(c.startReplicas)
 
 	c.step("a deleted pod is created again", func(t *testing.T) {
+		c.waitUntil("the OSD has one pod", func() bool { return len(c.osdPods("0")) == 1 })
 		before := c.osdPods("0")
-		require.Len(t, before, 1)
 		require.NoError(t, c.World.Plane.Client.Delete(t.Context(), &before[0], client.GracePeriodSeconds(0)))
 		c.waitUntil("there is another pod", func() bool {
 			now := c.osdPods("0")
@@ -91,9 +91,8 @@ func TestWebhookOutage(t *testing.T) {
 			taken := fmt.Appendf(nil, `{"spec":{"holderIdentity":"another replica","renewTime":%q}}`, time.Now().UTC().Format(metav1.RFC3339Micro))
 			require.NoError(t, c.World.Plane.Client.Patch(t.Context(), lease(), client.RawPatch(types.MergePatchType, taken)))
 			c.waitUntil("the replica is not ready", func() bool { return replica.Ready(t.Context()) != nil })
-			before := c.Operator.Reconciled()
-			c.Operator.Reconcile()
-			c.waitUntil("Rook's writes succeed", func() bool { return c.Operator.Reconciled() > before })
+			// The replica answers for 20 s more. On a slow machine, that is enough for a write, but not for a reconcile of Rook.
+			c.restoresMonList(t)
 			require.NoError(t, replica.Ended())
 			c.waitUntil("the replica ends", func() bool { return replica.Ended() != nil })
 			require.ErrorContains(t, replica.Ended(), "leader election lost")

@@ -89,8 +89,10 @@ func waitForTurn(t *testing.T, turns *semaphore.Weighted, weight int64) {
 	}
 	t.Parallel()
 	if weight == alone {
-		// In the queue, it would block those that can run together.
-		waitUntil(t, "no other scenario runs", func() bool { return turns.TryAcquire(weight) })
+		// In the queue, it would block those that can run together. The wait has no limit, because it lasts for all other scenarios.
+		for !turns.TryAcquire(weight) {
+			time.Sleep(50 * time.Millisecond)
+		}
 	} else {
 		require.NoError(t, turns.Acquire(t.Context(), weight))
 	}
