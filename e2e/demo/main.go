@@ -79,13 +79,15 @@ func demo(ctx context.Context) (err error) {
 	if wrong := cluster.Recorder.StaleClusterIPs(); len(wrong) > 0 {
 		return fmt.Errorf("an object was stored with the ClusterIP of a running mon: %s", wrong[0])
 	}
+	status, err := finalStatus(ctx, w)
+	if err != nil {
+		return err
+	}
 	stopRook()
 	cluster.Operator.Wait()
 
 	step("4. rook-clusterset status")
-	if err := status(ctx, w); err != nil {
-		return err
-	}
+	fmt.Print(status)
 	step("5. A client in the peer cluster connects to the addresses that Ceph hands out. Globalnet's gateway is a stand-in.")
 	return reachFromPeer(ctx, cluster)
 }
@@ -124,19 +126,17 @@ func logEntry(e rookstandin.Entry) {
 	}
 }
 
-// status prints the status as soon as it reports no fault: the leader stores the addresses with a delay.
-func status(ctx context.Context, w *world.World) error {
-	var printed string
-	err := measure.Until(ctx, pace, func() (bool, error) {
+// finalStatus returns the status as soon as it reports no fault and a correct peer token. Rook must finish its reconcile for that.
+func finalStatus(ctx context.Context, w *world.World) (printed string, err error) {
+	err = measure.Until(ctx, pace, func() (bool, error) {
 		output, err := w.Run(ctx, "status", "-n", namespace)
 		printed = output.Out + output.Err
-		return output.Code == 0, err
+		return output.Code == 0 && strings.Contains(printed, "can be copied to a peer"), err
 	})
-	fmt.Print(printed)
 	if err != nil {
-		return fmt.Errorf("wait for a status without faults: %w", err)
+		return "", fmt.Errorf("wait for a status without faults: %w\n%s", err, printed)
 	}
-	return nil
+	return printed, nil
 }
 
 func step(text string) { fmt.Printf("\n== %s\n", text) }
