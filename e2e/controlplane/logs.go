@@ -1,6 +1,7 @@
 package controlplane
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -29,10 +30,7 @@ func (p *Plane) EndedReplicas() []error {
 
 // KeepLogs copies the logs of all replicas, including ended ones, to a directory with the given name, and returns its path.
 func (p *Plane) KeepLogs(name string) (string, error) {
-	base := os.Getenv(logsVariable)
-	if base == "" {
-		base = filepath.Join(os.TempDir(), "rook-clusterset-logs-"+strconv.Itoa(os.Getpid()))
-	}
+	base := cmp.Or(os.Getenv(logsVariable), filepath.Join(os.TempDir(), "rook-clusterset-logs-"+strconv.Itoa(os.Getpid())))
 	dir, err := filepath.Abs(filepath.Join(base, name))
 	if err != nil {
 		return "", fmt.Errorf("keep logs in %s: %w", base, err)

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apimachinery/pkg/watch"
@@ -60,8 +59,7 @@ func (p *Plane) MountSecret(ctx context.Context, secret types.NamespacedName, di
 
 // followSecret calls write for each change, until the watch ends or write fails.
 func (p *Plane) followSecret(ctx context.Context, name types.NamespacedName, write func(*corev1.Secret) bool) {
-	events, err := p.Client.Watch(ctx, &corev1.SecretList{}, client.InNamespace(name.Namespace),
-		client.MatchingFieldsSelector{Selector: fields.OneTermEqualSelector("metadata.name", name.Name)})
+	events, err := p.Client.Watch(ctx, &corev1.SecretList{}, client.InNamespace(name.Namespace), client.MatchingFields{"metadata.name": name.Name})
 	if err != nil {
 		return
 	}

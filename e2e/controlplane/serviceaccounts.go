@@ -27,13 +27,9 @@ func (p *Plane) scraper(ctx context.Context) (*http.Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	transport, err := rest.TransportFor(&rest.Config{
+	return rest.HTTPClientFor(&rest.Config{
 		BearerToken: reader.Token, TLSClientConfig: rest.TLSClientConfig{CAData: reader.CA, ServerName: reader.ServerName},
 	})
-	if err != nil {
-		return nil, fmt.Errorf("create the client for the metrics: %w", err)
-	}
-	return &http.Client{Transport: transport}, nil
 }
 
 // MetricsReader has the credentials for the metrics.

@@ -8,8 +8,8 @@ import (
 	"crypto/rand"
 	"crypto/x509"
 	"crypto/x509/pkix"
+	"encoding/pem"
 	"fmt"
-	"math/big"
 	"net"
 	"path/filepath"
 	"time"
@@ -38,7 +38,7 @@ func NewAuthority(dir string) (*Authority, error) {
 	if a.certificate, err = cert.NewSelfSignedCACert(cert.Config{CommonName: "control plane"}, a.key); err != nil {
 		return nil, fmt.Errorf("create the certificate of the CA: %w", err)
 	}
-	if err := a.write("ca", a.certificate, a.key); err != nil {
+	if err := a.write("ca", a.certificate.Raw, a.key); err != nil {
 		return nil, err
 	}
 	accountKey, err := keyutil.MakeEllipticPrivateKeyPEM()
@@ -86,31 +86,25 @@ func (a *Authority) Config(host, user string, groups ...string) (*rest.Config, e
 		return nil, err
 	}
 	config := &rest.Config{Host: host, QPS: -1}
-	if config.CAData, err = cert.EncodeCertificates(a.certificate); err != nil {
-		return nil, fmt.Errorf("encode the certificate of the CA: %w", err)
-	}
-	if config.CertData, err = cert.EncodeCertificates(certificate); err != nil {
-		return nil, fmt.Errorf("encode the certificate of %s: %w", user, err)
-	}
+	config.CAData, config.CertData = encode(a.certificate.Raw), encode(certificate)
 	if config.KeyData, err = keyutil.MarshalPrivateKeyToPEM(key); err != nil {
 		return nil, fmt.Errorf("encode the key of %s: %w", user, err)
 	}
 	return config, nil
 }
 
-func (a *Authority) issueClient(user string, groups []string) (*x509.Certificate, crypto.Signer, error) {
+func (a *Authority) issueClient(user string, groups []string) ([]byte, crypto.Signer, error) {
 	return a.issue(x509.Certificate{
 		Subject:     pkix.Name{CommonName: user, Organization: groups},
 		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
 	})
 }
 
-func (a *Authority) issue(template x509.Certificate) (*x509.Certificate, crypto.Signer, error) {
+func (a *Authority) issue(template x509.Certificate) ([]byte, crypto.Signer, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return nil, nil, fmt.Errorf("create the key of %s: %w", template.Subject.CommonName, err)
 	}
-	template.SerialNumber = big.NewInt(time.Now().UnixNano())
 	template.NotBefore = a.certificate.NotBefore
 	template.NotAfter = time.Now().Add(24 * time.Hour)
 	template.KeyUsage = x509.KeyUsageDigitalSignature
@@ -118,19 +112,15 @@ func (a *Authority) issue(template x509.Certificate) (*x509.Certificate, crypto.
 	if err != nil {
 		return nil, nil, fmt.Errorf("issue the certificate of %s: %w", template.Subject.CommonName, err)
 	}
-	certificate, err := x509.ParseCertificate(der)
-	if err != nil {
-		return nil, nil, fmt.Errorf("parse the certificate of %s: %w", template.Subject.CommonName, err)
-	}
-	return certificate, key, nil
+	return der, key, nil
 }
 
-func (a *Authority) write(name string, certificate *x509.Certificate, key crypto.Signer) error {
-	pem, err := cert.EncodeCertificates(certificate)
-	if err != nil {
-		return fmt.Errorf("encode certificate %s: %w", name, err)
-	}
-	if err := cert.WriteCert(a.Path(name+".crt"), pem); err != nil {
+func encode(der []byte) []byte {
+	return pem.EncodeToMemory(&pem.Block{Type: cert.CertificateBlockType, Bytes: der})
+}
+
+func (a *Authority) write(name string, der []byte, key crypto.Signer) error {
+	if err := cert.WriteCert(a.Path(name+".crt"), encode(der)); err != nil {
 		return fmt.Errorf("write certificate %s: %w", name, err)
 	}
 	keyPEM, err := keyutil.MarshalPrivateKeyToPEM(key)

@@ -29,7 +29,6 @@ func reachFromPeer(ctx context.Context, cluster *world.Cluster) error {
 		addresses["rook-ceph-osd-"+id] = netip.AddrPortFrom(address, 6801)
 	}
 	routes := gateway{}
-	defer routes.close()
 	for service, advertised := range addresses {
 		if err := routes.add(ctx, cluster, service, advertised); err != nil {
 			return err
@@ -56,6 +55,7 @@ func (g gateway) add(ctx context.Context, cluster *world.Cluster, service string
 	if err != nil {
 		return fmt.Errorf("listen for the clients of %s: %w", service, err)
 	}
+	context.AfterFunc(ctx, func() { _ = listener.Close() })
 	g[globalIP] = listener
 	greeting := append([]byte("ceph v027"), make([]byte, 2*legacyAddressSize)...)
 	sockaddr := greeting[len("ceph v027")+8:]
@@ -90,10 +90,4 @@ func (g gateway) dial(ctx context.Context, address netip.AddrPort) (probe.Greeti
 		return probe.Greeting{}, fmt.Errorf("read the greeting: %w", err)
 	}
 	return probe.DecodeGreeting(greeting)
-}
-
-func (g gateway) close() {
-	for _, listener := range g {
-		_ = listener.Close()
-	}
 }

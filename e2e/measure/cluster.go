@@ -9,7 +9,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/client-go/kubernetes/scheme"
@@ -206,10 +205,7 @@ func (c *Cluster) CreateOSD(ctx context.Context, node string, id int) (time.Dura
 // PrepareOSD creates the report of a prepare Job for one OSD, if it does not exist.
 func (c *Cluster) PrepareOSD(ctx context.Context, node string, id int) error {
 	_, err := c.prepare(ctx, Node{Name: fmt.Sprintf("%s-%d", node, id), OSDs: []int{id}})
-	if apierrors.IsAlreadyExists(err) {
-		return nil
-	}
-	return err
+	return client.IgnoreAlreadyExists(err)
 }
 
 func (c *Cluster) createOSD(ctx context.Context, node string, id int) (time.Duration, error) {

@@ -12,8 +12,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/kubernetes/scheme"
-	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
@@ -96,18 +94,12 @@ func Advertises(d *appsv1.Deployment) string {
 
 // CreateObjects creates objects in parallel, without client-side rate limits.
 func CreateObjects(ctx context.Context, plane *controlplane.Plane, writers, count int, object func(i int) client.Object) error {
-	config := rest.CopyConfig(plane.Config)
-	config.QPS = -1
-	c, err := client.New(config, client.Options{Scheme: scheme.Scheme})
-	if err != nil {
-		return fmt.Errorf("create a client: %w", err)
-	}
 	group, writing := errgroup.WithContext(ctx)
 	group.SetLimit(writers)
 	for i := range count {
 		group.Go(func() error {
 			o := object(i)
-			if err := c.Create(writing, o); err != nil {
+			if err := plane.Client.Create(writing, o); err != nil {
 				return fmt.Errorf("create %T %s/%s: %w", o, o.GetNamespace(), o.GetName(), err)
 			}
 			return nil

@@ -26,10 +26,7 @@ func (r *Report) Machine() {
 }
 
 func processor() string {
-	text, err := os.ReadFile("/proc/cpuinfo")
-	if err != nil {
-		return "unknown model"
-	}
+	text, _ := os.ReadFile("/proc/cpuinfo")
 	for line := range strings.Lines(string(text)) {
 		if key, value, ok := strings.Cut(line, ":"); ok && strings.TrimSpace(key) == "model name" {
 			return strings.TrimSpace(value)
@@ -96,13 +93,3 @@ func Mebibytes(bytes int64) string { return fmt.Sprintf("%.1f MiB", InMebibytes(
 
 // InMebibytes converts a size to MiB.
 func InMebibytes(bytes int64) float64 { return float64(bytes) / (1 << 20) }
-
-const maxErrorLength = 300
-
-// Shorten returns the beginning of a long text.
-func Shorten(text string) string {
-	if len(text) <= maxErrorLength {
-		return text
-	}
-	return text[:maxErrorLength] + " …"
-}

@@ -1,14 +1,15 @@
 package measure
 
 import (
-	"bytes"
 	"context"
+	"errors"
 	"fmt"
-	"os"
 	"regexp"
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/prometheus/procfs"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/controlplane"
 )
@@ -19,41 +20,19 @@ type Usage struct {
 	Resident, Highest int64
 }
 
-// tick is the unit of CPU times in /proc.
-const tick = time.Second / 100
-
 // UsageOf reads the usage of a replica from /proc.
 func UsageOf(replica *controlplane.Replica) (Usage, error) {
-	dir := "/proc/" + strconv.Itoa(replica.PID())
-	stat, err := os.ReadFile(dir + "/stat")
+	proc, err := procfs.NewProc(replica.PID())
 	if err != nil {
-		return Usage{}, fmt.Errorf("read the CPU time of a replica: %w", err)
+		return Usage{}, fmt.Errorf("find the process of a replica: %w", err)
 	}
-	status, err := os.ReadFile(dir + "/status")
-	if err != nil {
-		return Usage{}, fmt.Errorf("read the memory of a replica: %w", err)
+	stat, statErr := proc.Stat()
+	status, statusErr := proc.NewStatus()
+	if err := errors.Join(statErr, statusErr); err != nil {
+		return Usage{}, fmt.Errorf("read the usage of a replica: %w", err)
 	}
-	var u Usage
-	// The name of the program, in parentheses, is the second field; utime and stime are the 14th and the 15th.
-	fields := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:]))
-	for _, field := range fields[11:13] {
-		ticks, err := strconv.ParseInt(field, 10, 64)
-		if err != nil {
-			return Usage{}, fmt.Errorf("read the CPU time of a replica: %w", err)
-		}
-		u.CPU += time.Duration(ticks) * tick
-	}
-	for line := range strings.Lines(string(status)) {
-		key, value, _ := strings.Cut(line, ":")
-		kibibytes, _ := strconv.ParseInt(strings.TrimSuffix(strings.TrimSpace(value), " kB"), 10, 64)
-		switch key {
-		case "VmRSS":
-			u.Resident = kibibytes << 10
-		case "VmHWM":
-			u.Highest = kibibytes << 10
-		}
-	}
-	return u, nil
+	cpu := time.Duration(stat.CPUTime() * float64(time.Second)).Round(time.Millisecond)
+	return Usage{CPU: cpu, Resident: int64(status.VmRSS), Highest: int64(status.VmHWM)}, nil
 }
 
 // ElectedMetric is 1 on the leader.

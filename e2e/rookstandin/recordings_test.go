@@ -152,9 +152,8 @@ func withoutRepeats(lines []string) []string {
 }
 
 func replicasOf(object map[string]any) float64 {
-	replicas, _, _ := unstructured.NestedFieldNoCopy(object, "spec", "replicas")
-	n, _ := replicas.(float64)
-	return n
+	replicas, _, _ := unstructured.NestedFloat64(object, "spec", "replicas")
+	return replicas
 }
 
 var endpointPattern = regexp.MustCompile(`([a-z]+)=(\d+\.\d+\.\d+\.\d+):\d+`)
@@ -178,8 +177,7 @@ func monsByAddress(calls []call) map[string]string {
 }
 
 func textAt(object map[string]any, path ...string) string {
-	v, _, _ := unstructured.NestedFieldNoCopy(object, path...)
-	text, _ := v.(string)
+	text, _, _ := unstructured.NestedString(object, path...)
 	return text
 }
 

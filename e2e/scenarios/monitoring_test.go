@@ -4,7 +4,6 @@ import (
 	"crypto/tls"
 	"encoding/json"
 	"fmt"
-	"net"
 	"net/http"
 	"net/url"
 	"os"
@@ -100,10 +99,9 @@ func startPrometheus(t *testing.T) string {
 			"static_configs": []any{map[string]any{"targets": targets}},
 		}},
 	})
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	port, err := controlplane.FreePort(t.Context())
 	require.NoError(t, err)
-	address := listener.Addr().String()
-	require.NoError(t, listener.Close())
+	address := fmt.Sprintf("127.0.0.1:%d", port)
 	prometheus, err := process.Start(dir, "prometheus", filepath.Join(programs, "prometheus"), nil,
 		"--config.file="+config, "--storage.tsdb.path="+filepath.Join(dir, "data"), "--web.listen-address="+address)
 	require.NoError(t, err)

@@ -88,7 +88,7 @@ func report(r *measure.Report, title string, results []faultResult) {
 	for _, o := range results {
 		text := fmt.Sprintf("%s: no wrong address, no failed update, and not more failed calls than allowed", o.name)
 		if o.first != "" {
-			text += " (" + measure.Shorten(o.first) + ")"
+			text += fmt.Sprintf(" (%.300s)", o.first)
 		}
 		r.Check(o.ok(), text)
 	}

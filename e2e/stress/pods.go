@@ -11,6 +11,8 @@ import (
 	"sync"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/wait"
+
 	"github.com/rook-clusterset/rook-clusterset/e2e/controlplane"
 	"github.com/rook-clusterset/rook-clusterset/e2e/measure"
 )
@@ -66,12 +68,7 @@ func startPods(ctx context.Context, plane *controlplane.Plane, args ...string) (
 		}
 	}
 	p.updateEndpoints()
-	go func() {
-		for ctx.Err() == nil {
-			p.update(ctx)
-			_ = measure.Pause(ctx, pollInterval)
-		}
-	}()
+	go wait.UntilWithContext(ctx, p.update, pollInterval)
 	return p, nil
 }
 

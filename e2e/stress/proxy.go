@@ -5,7 +5,9 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"sync"
+	"sync/atomic"
+
+	"k8s.io/client-go/util/connrotation"
 )
 
 // proxy is a proxy between the replicas and the API server that can close all connections.
@@ -13,8 +15,8 @@ type proxy struct {
 	listener net.Listener
 	to       string
 
-	mu    sync.Mutex
-	conns map[net.Conn]struct{}
+	dialer *connrotation.Dialer
+	open   atomic.Int32
 }
 
 func startProxy(ctx context.Context, to string) (*proxy, error) {
@@ -22,7 +24,7 @@ func startProxy(ctx context.Context, to string) (*proxy, error) {
 	if err != nil {
 		return nil, fmt.Errorf("start the proxy for the API server: %w", err)
 	}
-	w := &proxy{listener: listener, to: to, conns: map[net.Conn]struct{}{}}
+	w := &proxy{listener: listener, to: to, dialer: connrotation.NewDialer((&net.Dialer{}).DialContext)}
 	context.AfterFunc(ctx, func() { _ = listener.Close(); w.cut() })
 	go func() {
 		for {
@@ -38,30 +40,23 @@ func startProxy(ctx context.Context, to string) (*proxy, error) {
 
 func (w *proxy) address() string { return w.listener.Addr().String() }
 
-func (w *proxy) cut() int {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	for conn := range w.conns {
-		_ = conn.Close()
-	}
-	return len(w.conns)
+// cut closes all connections, and returns their number.
+func (w *proxy) cut() int32 {
+	defer w.dialer.CloseAll()
+	return w.open.Load()
 }
 
 func (w *proxy) carry(ctx context.Context, in net.Conn) {
 	defer func() { _ = in.Close() }()
-	out, err := (&net.Dialer{}).DialContext(ctx, "tcp", w.to)
+	out, err := w.dialer.DialContext(ctx, "tcp", w.to)
 	if err != nil {
 		return
 	}
 	defer func() { _ = out.Close() }()
-	w.mu.Lock()
-	w.conns[in] = struct{}{}
-	w.mu.Unlock()
+	w.open.Add(1)
+	defer w.open.Add(-1)
 	done := make(chan struct{}, 2)
 	go func() { _, _ = io.Copy(out, in); done <- struct{}{} }()
 	go func() { _, _ = io.Copy(in, out); done <- struct{}{} }()
 	<-done
-	w.mu.Lock()
-	delete(w.conns, in)
-	w.mu.Unlock()
 }

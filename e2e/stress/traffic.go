@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -70,10 +71,7 @@ func (t *traffic) load(ctx context.Context, maxRate int, action func(ctx context
 	sendCtx, end := context.WithCancel(ctx)
 	defer end()
 	var group sync.WaitGroup
-	rate := t.rate
-	if maxRate > 0 {
-		rate = min(rate, maxRate)
-	}
+	rate := min(t.rate, cmp.Or(maxRate, t.rate))
 	period := writers * time.Second / time.Duration(rate)
 	for id := range writers {
 		group.Go(func() {
@@ -82,7 +80,7 @@ func (t *traffic) load(ctx context.Context, maxRate int, action func(ctx context
 		})
 	}
 	group.Go(func() {
-		every(sendCtx, 0, createInterval, func() { group.Go(func() { t.createOSD(ctx, counts) }) })
+		every(sendCtx, 0, createInterval, func() { group.Go(func() { t.create(ctx, int(t.osds.Add(1))-1, counts) }) })
 	})
 	err := measure.Pause(ctx, before)
 	if err == nil {
@@ -119,10 +117,6 @@ func every(ctx context.Context, phase, period time.Duration, call func()) {
 // update updates an OSD like Rook, without its address.
 func (t *traffic) update(ctx context.Context, id int, counts *callCounts) {
 	t.write(ctx, id, false, counts, func(ctx context.Context, d *appsv1.Deployment) error { return t.ceph.Rook.Update(ctx, d) })
-}
-
-func (t *traffic) createOSD(ctx context.Context, counts *callCounts) {
-	t.create(ctx, int(t.osds.Add(1))-1, counts)
 }
 
 // create reports whether the OSD was created. Writes of the prepare Job are not counted.
@@ -165,11 +159,9 @@ func (t *traffic) lastGlobalIP(name string) (netip.Addr, bool) {
 		t.globalIPs.Store(name, globalIP)
 		return globalIP, true
 	}
-	before, ok := t.globalIPs.Load(name)
-	if !ok {
-		return netip.Addr{}, false
-	}
-	return before.(netip.Addr), true
+	stored, _ := t.globalIPs.Load(name)
+	globalIP, ok := stored.(netip.Addr)
+	return globalIP, ok
 }
 
 // checkStored compares all stored addresses with the global IPs.
@@ -233,7 +225,7 @@ func (t *callCounts) add(isNew bool, took time.Duration, err error) {
 	if !isNew {
 		t.failedUpdates++
 	}
-	t.note(err.Error())
+	t.first = cmp.Or(t.first, err.Error())
 }
 
 // checkAddress compares a stored address with the global IP of the Service.
@@ -242,13 +234,7 @@ func (t *callCounts) checkAddress(name, address string, globalIP netip.Addr, ok 
 	defer t.mu.Unlock()
 	if !ok || address != globalIP.String() {
 		t.wrong++
-		t.note(fmt.Sprintf("%s was stored with %q, but its Service has %s", name, address, globalIP))
-	}
-}
-
-func (t *callCounts) note(words string) {
-	if t.first == "" {
-		t.first = words
+		t.first = cmp.Or(t.first, fmt.Sprintf("%s was stored with %q, but its Service has %s", name, address, globalIP))
 	}
 }
 
@@ -280,6 +266,6 @@ func (t *callCounts) addConnection(err error) {
 	t.connections++
 	if err != nil {
 		t.failed++
-		t.note(err.Error())
+		t.first = cmp.Or(t.first, err.Error())
 	}
 }

@@ -2,10 +2,8 @@ package shapes
 
 import (
 	"maps"
-	"net"
 	"net/netip"
 	"slices"
-	"strconv"
 	"strings"
 )
 
@@ -55,7 +53,7 @@ func (m Mons) Dialled() []netip.AddrPort {
 func MonHost(endpoints []netip.AddrPort) string {
 	hosts := make([]string, 0, len(endpoints))
 	for _, endpoint := range endpoints {
-		host := "v2:" + net.JoinHostPort(endpoint.Addr().String(), strconv.Itoa(Msgr2Port))
+		host := "v2:" + netip.AddrPortFrom(endpoint.Addr(), Msgr2Port).String()
 		if endpoint.Port() != Msgr2Port {
 			host += ",v1:" + endpoint.String()
 		}

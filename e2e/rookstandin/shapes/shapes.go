@@ -10,11 +10,11 @@ import (
 	"fmt"
 	"maps"
 	"strings"
-	"sync"
 	"text/template"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/lru"
 	"sigs.k8s.io/yaml"
 )
 
@@ -98,11 +98,8 @@ func must[T any](object T, err error) T {
 }
 
 func write(c *Cluster, shape string, v Values) string {
-	all := maps.Clone(v)
-	if all == nil {
-		all = Values{}
-	}
-	all["c"] = c
+	all := Values{"c": c}
+	maps.Copy(all, v)
 	var text strings.Builder
 	if err := templates.ExecuteTemplate(&text, shape, all); err != nil {
 		panic(fmt.Sprintf("write a %s: %v", shape, err))
@@ -111,25 +108,15 @@ func write(c *Cluster, shape string, v Values) string {
 }
 
 // memory caches the created objects, because Rook creates the same objects in every reconcile.
-var memory = struct {
-	sync.Mutex
-	objects map[any]any
-}{objects: map[any]any{}}
+var memory = lru.New(32768)
 
 func cached[T any](key any, compute func() T) T {
-	memory.Lock()
-	result, ok := memory.objects[key].(T)
-	memory.Unlock()
-	if ok {
-		return result
+	stored, _ := memory.Get(key)
+	result, ok := stored.(T)
+	if !ok {
+		// At worst, two goroutines compute the same result.
+		result = compute()
+		memory.Add(key, result)
 	}
-	// Do not hold the lock: at worst, two goroutines compute the same result.
-	result = compute()
-	memory.Lock()
-	defer memory.Unlock()
-	if len(memory.objects) > 32768 {
-		clear(memory.objects)
-	}
-	memory.objects[key] = result
 	return result
 }
