@@ -33,8 +33,11 @@ rules:
   users: ["system:serviceaccount:rook-clusterset:rook-clusterset"]
 `
 
-// Enable makes the API servers that this process starts write audit logs to the directory.
-func Enable(dir string) error { return os.Setenv(dirVariable, dir) }
+// Enable makes the API servers that this process starts write audit logs, and returns the directory of the logs.
+func Enable() (string, error) {
+	dir, err := os.MkdirTemp("", "rook-clusterset-audit-")
+	return dir, errors.Join(err, os.Setenv(dirVariable, dir))
+}
 
 // Flags returns the flags with which kube-apiserver writes its audit log, if audit logs are enabled. It writes the
 // policy to the directory of the control plane.

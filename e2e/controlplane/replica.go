@@ -83,7 +83,10 @@ func (p *Plane) StartReplica(ctx context.Context, name string, args ...string) (
 	p.mu.Lock()
 	p.replicas = append(p.replicas, r)
 	p.mu.Unlock()
-	return r, r.waitReady(ctx)
+	if err := process.Await(ctx, pollInterval, "replica "+name+" is ready", r.Ended, r.Ready); err != nil {
+		return r, fmt.Errorf("%w\n%s", err, r.process.Tail())
+	}
+	return r, nil
 }
 
 // environment returns the environment of the container in the shipped Deployment.
@@ -170,14 +173,6 @@ func (r *Replica) Metrics(ctx context.Context) (string, error) {
 
 // MetricsURL returns the URL of the metrics.
 func (r *Replica) MetricsURL() string { return "https://" + loopback(r.ports.metrics) + "/metrics" }
-
-func (r *Replica) waitReady(ctx context.Context) error {
-	err := process.Await(ctx, pollInterval, "replica "+r.name+" is ready", r.process.Ended, r.Ready)
-	if err != nil {
-		return fmt.Errorf("%w\n%s", err, r.process.Tail())
-	}
-	return nil
-}
 
 // Program returns the path of the rook-clusterset program, built from the tree.
 func (p *Plane) Program(ctx context.Context) (string, error) {

@@ -58,14 +58,8 @@ func demo(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := cluster.CreateCephCluster(ctx); err != nil {
+	if err := measure.BringUp(rook, cluster, rookstandin.Options{OnEntry: logEntry}); err != nil {
 		return err
-	}
-	if err := cluster.StartOperator(rook, rookstandin.Options{OnEntry: logEntry}); err != nil {
-		return err
-	}
-	if err := measure.Until(ctx, pace, func() (bool, error) { return cluster.Operator.Reconciled() > 0, nil }); err != nil {
-		return fmt.Errorf("wait for the CephCluster to be Ready: %w", err)
 	}
 
 	step("3. The CephCluster is Ready. Rook's operator still has ClusterIPs in its memory, so rook-clusterset triggers one\n" +
@@ -114,13 +108,11 @@ func logEntry(e rookstandin.Entry) {
 		if e.Kind == "Deployment" && !strings.Contains(name, "canary") {
 			logf("accepted Deployment %s", name)
 		}
-	case rookstandin.ReconcileFailed:
-		// The message repeats the rejection.
+	case rookstandin.ReconcileStarted, rookstandin.ReconcileFailed:
+		// The message of a failure repeats the rejection.
 		logf("Rook: %s", e.Event)
 	case rookstandin.Triggered:
 		logf("Rook: reconcile triggered: %s %s", e.Kind, e.Message)
-	case rookstandin.ReconcileStarted:
-		logf("Rook: %s", e.Event)
 	case rookstandin.QuorumReached, rookstandin.ReconcileSucceeded:
 		logf("Rook: %s %s", e.Event, e.Message)
 	}

@@ -186,12 +186,6 @@ func (s *scenario) stored() set {
 	return now
 }
 
-// differences returns the lines that only Submariner has written, and those that only this package has.
-func (s *scenario) differences() (missing, added []string) {
-	recorded, written := lines(s.recorded), lines(s.stored().reduced())
-	return sets.List(recorded.Difference(written)), sets.List(written.Difference(recorded))
-}
-
 // lines returns a line for each field of each object.
 func lines(objects set) sets.Set[string] {
 	all := sets.New[string]()
@@ -254,9 +248,9 @@ func compareWithRecordings(t *testing.T, cfg *rest.Config, c client.Client) {
 			}()
 			s.run(ctx)
 			require.EventuallyWithT(t, func(t *assert.CollectT) {
-				missing, added := s.differences()
-				assert.Empty(t, missing, "only in the recording of Submariner")
-				assert.Empty(t, added, "not in the recording of Submariner")
+				wanted, written := lines(s.recorded), lines(s.stored().reduced())
+				assert.Empty(t, sets.List(wanted.Difference(written)), "only in the recording of Submariner")
+				assert.Empty(t, sets.List(written.Difference(wanted)), "not in the recording of Submariner")
 			}, process.HangTimeout, 50*time.Millisecond)
 		})
 	}

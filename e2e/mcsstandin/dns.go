@@ -220,20 +220,13 @@ func (s *Standin) exportsAtMembers(service types.NamespacedName) (exports []remo
 	var members []*Standin
 	s.locked(func() { members = s.members })
 	for _, member := range members {
-		for _, address := range member.registered(service) {
-			exports = append(exports, remoteExport{clusterID: member.options.ClusterID, address: address})
-		}
+		member.locked(func() {
+			if r := member.records[service]; r != nil && r.registered {
+				for _, address := range r.advertised {
+					exports = append(exports, remoteExport{clusterID: member.options.ClusterID, address: address})
+				}
+			}
+		})
 	}
 	return exports
-}
-
-// registered returns the addresses of an exported Service, if the broker has them.
-func (s *Standin) registered(service types.NamespacedName) []netip.Addr {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	r := s.records[service]
-	if r == nil || !r.registered {
-		return nil
-	}
-	return slices.Clone(r.advertised)
 }

@@ -37,15 +37,6 @@ func Install(cfg *rest.Config, versions MCSVersions) error {
 	return InstallSubmariner(cfg)
 }
 
-// InstallMCS installs the CRDs of ServiceExport and ServiceImport.
-func InstallMCS(cfg *rest.Config, versions MCSVersions) error {
-	crds, err := MCSCRDs(versions)
-	if err != nil {
-		return err
-	}
-	return install(cfg, crds)
-}
-
 // InstallSubmariner installs the CRDs of Submariner and ClusterProperty.
 func InstallSubmariner(cfg *rest.Config) error {
 	var kinds struct {
@@ -64,13 +55,13 @@ func install(cfg *rest.Config, crds []*apiextensionsv1.CustomResourceDefinition)
 	return nil
 }
 
-// MCSCRDs returns the CRDs of ServiceExport and ServiceImport.
-func MCSCRDs(versions MCSVersions) ([]*apiextensionsv1.CustomResourceDefinition, error) {
+// InstallMCS installs the CRDs of ServiceExport and ServiceImport.
+func InstallMCS(cfg *rest.Config, versions MCSVersions) error {
 	var crds []*apiextensionsv1.CustomResourceDefinition
 	for _, data := range [][]byte{mcscrd.ServiceExportCRD, mcscrd.ServiceImportCRD} {
 		crd := &apiextensionsv1.CustomResourceDefinition{}
 		if err := yaml.Unmarshal(data, crd); err != nil {
-			return nil, fmt.Errorf("decode the CRDs of the MCS API: %w", err)
+			return fmt.Errorf("decode the CRDs of the MCS API: %w", err)
 		}
 		if versions != V1Beta1 {
 			keepV1Alpha1(crd)
@@ -80,7 +71,7 @@ func MCSCRDs(versions MCSVersions) ([]*apiextensionsv1.CustomResourceDefinition,
 		}
 		crds = append(crds, crd)
 	}
-	return crds, nil
+	return install(cfg, crds)
 }
 
 // keepV1Alpha1 removes other versions.

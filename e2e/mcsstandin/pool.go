@@ -14,7 +14,7 @@ const egressAddresses = 8
 // errExhausted has the text of Submariner.
 var errExhausted = errors.New("insufficient IPs available for allocation")
 
-// pool allocates addresses like Submariner: a single address from the end of the range, and several from its start. A released address is
+// pool allocates addresses like Submariner: from the end of the range. A released address is
 // reused at once, unless fresh is set.
 type pool struct {
 	mu          sync.Mutex
@@ -41,25 +41,6 @@ func (p *pool) Draw() (netip.Addr, error) {
 		}
 	}
 	return netip.Addr{}, errExhausted
-}
-
-// DrawBlock allocates the lowest free block of addresses.
-func (p *pool) DrawBlock(count int) ([]netip.Addr, error) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	var block []netip.Addr
-	for a := p.first; !p.last.Less(a); a = a.Next() {
-		if block = append(block, a); p.used[a] {
-			block = nil
-		}
-		if len(block) == count {
-			for _, taken := range block {
-				p.used[taken] = true
-			}
-			return block, nil
-		}
-	}
-	return nil, errExhausted
 }
 
 // Reserve allocates a given address.

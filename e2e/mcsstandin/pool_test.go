@@ -25,13 +25,3 @@ func TestPoolReusesReleasedAddresses(t *testing.T) {
 	require.NoError(t, p.Reserve(netip.MustParseAddr("242.0.255.251")))
 	require.Equal(t, "242.0.255.250", draw())
 }
-
-func TestBlockHasNoGap(t *testing.T) {
-	p := newPool(netip.MustParsePrefix("242.0.0.0/28"), false)
-	require.NoError(t, p.Reserve(netip.MustParseAddr("242.0.0.2")))
-	block, err := p.DrawBlock(8)
-	require.NoError(t, err)
-	require.Equal(t, []string{"242.0.0.3", "242.0.0.10"}, []string{block[0].String(), block[7].String()})
-	_, err = p.DrawBlock(8)
-	require.ErrorIs(t, err, errExhausted)
-}

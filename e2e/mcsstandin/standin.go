@@ -135,7 +135,9 @@ func newStandin(o Options) *Standin {
 func newRange(prefix netip.Prefix, fresh bool) (pool *pool, egress []netip.Addr, gateway netip.Addr) {
 	pool = newPool(prefix, fresh)
 	// If the range is too small, the pool is exhausted.
-	egress, _ = pool.DrawBlock(egressAddresses)
+	for a := pool.first; len(egress) < egressAddresses; a = a.Next() {
+		egress, pool.used[a] = append(egress, a), true
+	}
 	gateway, _ = pool.Draw()
 	return pool, egress, gateway
 }

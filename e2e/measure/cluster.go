@@ -81,15 +81,8 @@ func NewClusterWithMons(ctx context.Context, w *world.World, namespace string) (
 	if err != nil {
 		return nil, err
 	}
-	if err := cluster.CreateCephCluster(ctx); err != nil {
+	if err := BringUp(rook, cluster, rookstandin.Options{OSDs: []rookstandin.OSD{}}); err != nil {
 		return nil, err
-	}
-	if err := cluster.StartOperator(rook, rookstandin.Options{OSDs: []rookstandin.OSD{}}); err != nil {
-		return nil, err
-	}
-	err = Until(ctx, time.Second, func() (bool, error) { return cluster.Operator.Reconciled() > 0, nil })
-	if err != nil {
-		return nil, fmt.Errorf("wait for three mons: %w", err)
 	}
 	stopRook()
 	cluster.Operator.Wait()
@@ -113,6 +106,20 @@ func NewClusterWithMons(ctx context.Context, w *world.World, namespace string) (
 		}
 	}
 	return c, nil
+}
+
+// BringUp creates the CephCluster, starts its operator, and waits for the first successful reconcile.
+func BringUp(ctx context.Context, cluster *world.Cluster, options rookstandin.Options) error {
+	if err := cluster.CreateCephCluster(ctx); err != nil {
+		return err
+	}
+	if err := cluster.StartOperator(ctx, options); err != nil {
+		return err
+	}
+	if err := Until(ctx, 100*time.Millisecond, func() (bool, error) { return cluster.Operator.Reconciled() > 0, nil }); err != nil {
+		return fmt.Errorf("wait for the CephCluster in %s: %w", cluster.Namespace, err)
+	}
+	return nil
 }
 
 // Node has the OSDs that the prepare Job of a node reports.

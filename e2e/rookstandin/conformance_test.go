@@ -259,13 +259,6 @@ func readCalls(t *testing.T, file string) []call {
 	return calls
 }
 
-// recordedTiming has a long backoff, so that an operator can be stopped between two attempts.
-func recordedTiming() Timing {
-	timing := testTiming()
-	timing.BackoffMax = 300 * time.Millisecond
-	return timing
-}
-
 // reload triggers a reconcile when the cluster is Ready and Rook has outdated addresses.
 func (r *replay) reload(ctx context.Context) {
 	for ; ctx.Err() == nil; time.Sleep(time.Millisecond) {

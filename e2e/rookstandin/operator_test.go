@@ -108,29 +108,23 @@ func (s *fakeCluster) allocate(ctx context.Context, c client.Client, service *co
 	service.Spec.ClusterIPs = []string{service.Spec.ClusterIP}
 }
 
-func stored[T any, P interface {
-	*T
-	client.Object
-}](t *testing.T, s *fakeCluster, name string) P {
+func stored[T client.Object](t *testing.T, s *fakeCluster, name string, o T) T {
 	t.Helper()
-	o := P(new(T))
 	require.NoError(t, s.client.Get(t.Context(), client.ObjectKey{Namespace: "rook-ceph", Name: name}, o))
 	return o
 }
 
 func (s *fakeCluster) deployment(t *testing.T, name string) *appsv1.Deployment {
-	return stored[appsv1.Deployment](t, s, name)
+	return stored(t, s, name, &appsv1.Deployment{})
 }
 
 func (s *fakeCluster) endpoints(t *testing.T) *corev1.ConfigMap {
-	return stored[corev1.ConfigMap](t, s, EndpointsConfigMap)
+	return stored(t, s, EndpointsConfigMap, &corev1.ConfigMap{})
 }
 
 func (s *fakeCluster) cluster(t *testing.T) *unstructured.Unstructured {
 	t.Helper()
-	cluster := NewCephCluster("rook-ceph", "my-cluster")
-	require.NoError(t, s.client.Get(t.Context(), client.ObjectKeyFromObject(cluster), cluster))
-	return cluster
+	return stored(t, s, "my-cluster", NewCephCluster("", ""))
 }
 
 func (s *fakeCluster) createCluster(t testing.TB, spec ...func(map[string]any)) {
@@ -230,7 +224,7 @@ func TestPeerTokenIsSorted(t *testing.T) {
 	s := newFakeCluster(t, nil)
 	operator := s.start(t, nil, func(spec map[string]any) { spec["mon"] = map[string]any{"count": int64(11)} })
 	eventually(t, "a reconcile succeeds", func() bool { return operator.Reconciled() > 0 })
-	secret := stored[corev1.Secret](t, s, "cluster-peer-token-my-cluster")
+	secret := stored(t, s, "cluster-peer-token-my-cluster", &corev1.Secret{})
 	require.Contains(t, decoded(t, string(secret.Data["token"])), `"mon_host":"10.96.0.10:6789,10.96.0.11:6789,10.96.0.1:6789,10.96.0.2:6789,`)
 }
 

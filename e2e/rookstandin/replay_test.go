@@ -11,6 +11,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
@@ -224,8 +225,11 @@ func (r *replay) start(release string) {
 	ctx, end := context.WithCancel(r.t.Context())
 	r.end = end
 	r.reloads.Do(func() { go r.reload(r.t.Context()) })
+	// With a long backoff, an operator can be stopped between two attempts.
+	timing := testTiming()
+	timing.BackoffMax = 300 * time.Millisecond
 	r.operator, err = Start(ctx, Options{
-		Client: r.client, AssumePods: r.cluster.client, Timing: recordedTiming(), Commands: &r.commands, Release: parsed, CephVersion: version,
+		Client: r.client, AssumePods: r.cluster.client, Timing: timing, Commands: &r.commands, Release: parsed, CephVersion: version,
 		Nodes: []Node{{Name: "node-0", Address: "192.0.2.1"}}, OSDs: []OSD{{ID: "0"}},
 		OnEntry: func(e Entry) {
 			if e.Event == Wrote && r.downAfter.CompareAndSwap(e.Kind+" "+e.Object, "") {

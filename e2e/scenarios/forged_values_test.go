@@ -124,12 +124,7 @@ func TestForgedValues(t *testing.T) {
 		osd, forged := c.deployment("rook-ceph-osd-1"), c.copyOfOSD("9")
 		forged.Spec.Replicas, forged.Spec.Template.Spec = new(int32), osd.Spec.Template.Spec
 		require.NoError(t, user.Create(t.Context(), forged))
-		require.NoError(t, c.World.Plane.Client.Delete(t.Context(), osd))
-		c.waitUntil("Rook has created the OSD again", func() bool {
-			created := &appsv1.Deployment{}
-			err := c.World.Plane.Client.Get(t.Context(), client.ObjectKeyFromObject(osd), created)
-			return err == nil && created.UID != osd.UID && c.osdsAtGlobalIPs(3)
-		})
+		c.recreatesOSD(t)
 	})
 }
 

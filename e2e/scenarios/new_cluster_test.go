@@ -72,15 +72,7 @@ func TestNewCluster(t *testing.T) {
 		c.waitUntil("the global IP of the old mon is released", func() bool { return !c.isExported("rook-ceph-mon-b") })
 		c.waitUntil("the token for peers has the new mon", c.peerTokenIsRight)
 	})
-	c.step("Rook creates a deleted OSD again", func(t *testing.T) {
-		deleted := c.deployment("rook-ceph-osd-1")
-		require.NoError(t, c.World.Plane.Client.Delete(t.Context(), deleted))
-		c.waitUntil("the OSD has a new Deployment", func() bool {
-			osd := &appsv1.Deployment{}
-			return c.World.Plane.Client.Get(t.Context(), client.ObjectKeyFromObject(deleted), osd) == nil && osd.UID != deleted.UID
-		})
-		c.waitForGlobalIPs(3)
-	})
+	c.step("Rook creates a deleted OSD again", c.recreatesOSD)
 	c.step("the Service of an OSD follows a change of its ports", func(*testing.T) {
 		c.patch(&corev1.ConfigMap{}, "rook-config-override", map[string]any{"data": map[string]string{"config": "[osd]\nms_bind_port_min = 6900"}})
 		c.waitUntil("it has the new ports", func() bool { return len(get(c, "rook-ceph-osd-0", &corev1.Service{}).Spec.Ports) == 4 })
@@ -156,4 +148,14 @@ func (c *cluster) admitsOtherDeployments(t *testing.T) {
 		require.NoError(t, c.World.Plane.Client.Create(t.Context(), d, client.DryRunAll), name)
 		require.Equal(t, []string{"--foreground"}, d.Spec.Template.Spec.Containers[0].Args, name)
 	}
+}
+
+func (c *cluster) recreatesOSD(t *testing.T) {
+	deleted := c.deployment("rook-ceph-osd-1")
+	require.NoError(t, c.World.Plane.Client.Delete(t.Context(), deleted))
+	c.waitUntil("the OSD has a new Deployment", func() bool {
+		osd := &appsv1.Deployment{}
+		return c.World.Plane.Client.Get(t.Context(), client.ObjectKeyFromObject(deleted), osd) == nil && osd.UID != deleted.UID
+	})
+	c.waitForGlobalIPs(3)
 }

@@ -15,18 +15,6 @@ var rareRights = []string{
 	"patch events in namespace rook-clusterset",
 }
 
-// enableAudit makes the API servers of all scenarios log the requests of rook-clusterset, and returns the directory of the logs.
-func enableAudit() string {
-	dir, err := os.MkdirTemp("", "rook-clusterset-audit-")
-	if err != nil {
-		panic(err)
-	}
-	if err := audit.Enable(dir); err != nil {
-		panic(err)
-	}
-	return dir
-}
-
 // compareRights returns the differences between the requests in the audit logs and the shipped roles. Only a complete run uses
 // all rights.
 func compareRights(dir string, complete bool) (faults []string) {

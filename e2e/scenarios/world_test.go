@@ -18,6 +18,7 @@ import (
 	"golang.org/x/sync/semaphore"
 	ctrl "sigs.k8s.io/controller-runtime"
 
+	"github.com/rook-clusterset/rook-clusterset/e2e/audit"
 	"github.com/rook-clusterset/rook-clusterset/e2e/controlplane"
 	"github.com/rook-clusterset/rook-clusterset/e2e/mcsstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/process"
@@ -58,7 +59,10 @@ func TestMain(m *testing.M) {
 	if err := flag.Set("test.parallel", "100"); err != nil {
 		panic(err)
 	}
-	auditLogs := enableAudit()
+	auditLogs, err := audit.Enable()
+	if err != nil {
+		panic(err)
+	}
 	code := m.Run()
 	for _, fault := range slices.Concat(shared.end(), compareRights(auditLogs, code == 0 && runsAll())) {
 		fmt.Fprintln(os.Stderr, fault)

@@ -53,7 +53,7 @@ var removedCRDs = []string{"clusterproperties.about.k8s.io", "clusters.submarine
 
 func removeCRDs(ctx context.Context, e *environment, _ *callCounts) error {
 	c := e.plane.Client
-	kept := map[string][]unstructured.Unstructured{}
+	var kept []unstructured.Unstructured
 	for _, name := range removedCRDs {
 		crd := &apiextensionsv1.CustomResourceDefinition{}
 		if err := c.Get(ctx, client.ObjectKey{Name: name}, crd); err != nil {
@@ -64,7 +64,7 @@ func removeCRDs(ctx context.Context, e *environment, _ *callCounts) error {
 		if err := c.List(ctx, list); err != nil {
 			return fmt.Errorf("list the objects of %s: %w", name, err)
 		}
-		kept[name] = list.Items
+		kept = append(kept, list.Items...)
 		if err := c.Delete(ctx, crd); err != nil {
 			return fmt.Errorf("delete CRD %s: %w", name, err)
 		}
@@ -75,17 +75,15 @@ func removeCRDs(ctx context.Context, e *environment, _ *callCounts) error {
 	if err := mcsstandin.InstallSubmariner(e.plane.Config); err != nil {
 		return err
 	}
-	for name, items := range kept {
-		for i := range items {
-			items[i].SetResourceVersion("")
-			items[i].SetUID("")
-			err := measure.Until(ctx, pollInterval, func() (bool, error) {
-				err := c.Create(ctx, &items[i])
-				return err == nil || apierrors.IsAlreadyExists(err), nil
-			})
-			if err != nil {
-				return fmt.Errorf("recreate the objects of %s: %w", name, err)
-			}
+	for _, o := range kept {
+		o.SetResourceVersion("")
+		o.SetUID("")
+		err := measure.Until(ctx, pollInterval, func() (bool, error) {
+			err := c.Create(ctx, &o)
+			return err == nil || apierrors.IsAlreadyExists(err), nil
+		})
+		if err != nil {
+			return fmt.Errorf("recreate %s %s: %w", o.GetKind(), o.GetName(), err)
 		}
 	}
 	return nil

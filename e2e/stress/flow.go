@@ -21,18 +21,6 @@ type flow struct {
 
 const priorityLevel = `priority_level="rook-clusterset"`
 
-func (e *environment) flow(ctx context.Context) (flow, error) {
-	c, err := discovery.NewDiscoveryClientForConfig(e.plane.Config)
-	if err != nil {
-		return flow{}, fmt.Errorf("create the discovery client: %w", err)
-	}
-	metrics, err := c.RESTClient().Get().AbsPath("/metrics").Do(ctx).Raw()
-	if err != nil {
-		return flow{}, fmt.Errorf("read the metrics of the API server: %w", err)
-	}
-	return readFlow(string(metrics))
-}
-
 func readFlow(metrics string) (flow, error) {
 	f := flow{rejected: map[string]float64{}}
 	for line := range strings.Lines(metrics) {
@@ -47,7 +35,9 @@ func readFlow(metrics string) (flow, error) {
 		}
 		switch name {
 		case "apiserver_flowcontrol_rejected_requests_total":
-			f.rejected[label(labels, "reason")] += value
+			_, reason, _ := strings.Cut(labels, `reason="`)
+			reason, _, _ = strings.Cut(reason, `"`)
+			f.rejected[reason] += value
 		case "apiserver_flowcontrol_request_wait_duration_seconds_count":
 			f.served += value
 		case "apiserver_flowcontrol_request_wait_duration_seconds_sum":
@@ -59,7 +49,11 @@ func readFlow(metrics string) (flow, error) {
 
 // reportFlow reports how long the API server queued requests of the replicas. A restart of the API server resets the figures.
 func (e *environment) reportFlow(ctx context.Context, report *measure.Report, name string) error {
-	f, err := e.flow(ctx)
+	metrics, err := discovery.NewDiscoveryClientForConfigOrDie(e.plane.Config).RESTClient().Get().AbsPath("/metrics").Do(ctx).Raw()
+	if err != nil {
+		return fmt.Errorf("read the metrics of the API server: %w", err)
+	}
+	f, err := readFlow(string(metrics))
 	if err != nil {
 		return err
 	}
@@ -71,13 +65,6 @@ func (e *environment) reportFlow(ctx context.Context, report *measure.Report, na
 		})
 	report.CheckLimit("requests of the replicas that the API server rejected, "+name, f.totalRejected(), 0, "")
 	return nil
-}
-
-// label returns the value of a label in a line of metrics, or "".
-func label(line, name string) string {
-	_, value, _ := strings.Cut(line, name+`="`)
-	value, _, _ = strings.Cut(value, `"`)
-	return value
 }
 
 func (f flow) totalRejected() float64 {

@@ -93,15 +93,8 @@ func (e *environment) createCluster(ctx context.Context, namespace string) (time
 		return 0, err
 	}
 	started := time.Now()
-	if err := cluster.CreateCephCluster(ctx); err != nil {
+	if err := measure.BringUp(ctx, cluster, rookstandin.Options{}); err != nil {
 		return 0, err
-	}
-	if err := cluster.StartOperator(ctx, rookstandin.Options{}); err != nil {
-		return 0, err
-	}
-	err = measure.Until(ctx, pollInterval, func() (bool, error) { return cluster.Operator.Reconciled() > 0, nil })
-	if err != nil {
-		return 0, fmt.Errorf("wait for the CephCluster in %s: %w", namespace, err)
 	}
 	took := time.Since(started)
 	cancel()

@@ -141,16 +141,12 @@ func (c *Cluster) CreateCephCluster(ctx context.Context, edits ...func(spec map[
 }
 
 // StartOperator starts Rook's operator.
-func (c *Cluster) StartOperator(ctx context.Context, options rookstandin.Options) error {
+func (c *Cluster) StartOperator(ctx context.Context, options rookstandin.Options) (err error) {
 	options.Config = c.World.Plane.Config
 	options.Namespace, options.OperatorNamespace = c.Namespace, c.Namespace
 	options.Ceph = c.Ceph
-	operator, err := rookstandin.Start(ctx, options)
-	if err != nil {
-		return err
-	}
-	c.Operator = operator
-	return nil
+	c.Operator, err = rookstandin.Start(ctx, options)
+	return err
 }
 
 // Object returns an unstructured object without content.
