@@ -5,12 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"net/http"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
+
+	"k8s.io/apimachinery/pkg/util/sets"
 )
 
 // dirVariable names the environment variable with the directory of the audit logs. API servers write none if it is empty.
@@ -94,16 +94,16 @@ func Read(dir string) ([]Right, error) {
 	if err != nil {
 		return nil, err
 	}
-	needed := map[Right]struct{}{}
+	needed := sets.Set[Right]{}
 	for _, file := range files {
 		if err := readLog(file, needed); err != nil {
 			return nil, fmt.Errorf("read audit log %s: %w", file, err)
 		}
 	}
-	return slices.Collect(maps.Keys(needed)), nil
+	return needed.UnsortedList(), nil
 }
 
-func readLog(path string, needed map[Right]struct{}) error {
+func readLog(path string, needed sets.Set[Right]) error {
 	file, err := os.Open(path)
 	if err != nil {
 		return err
@@ -117,8 +117,6 @@ func readLog(path string, needed map[Right]struct{}) error {
 		} else if err != nil {
 			return err
 		}
-		for _, right := range e.needs() {
-			needed[right] = struct{}{}
-		}
+		needed.Insert(e.needs()...)
 	}
 }

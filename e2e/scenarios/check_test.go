@@ -6,7 +6,6 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
@@ -82,8 +81,7 @@ func (c *cluster) checkReportsFaults(t *testing.T) {
 // breakWebhooks removes the last webhook, and makes the API server trust another CA than that of the replicas.
 func (c *cluster) breakWebhooks() {
 	c.t.Helper()
-	configuration := &admissionregistrationv1.MutatingWebhookConfiguration{}
-	require.NoError(c.t, c.World.Plane.Client.Get(c.t.Context(), client.ObjectKey{Name: "rook-clusterset"}, configuration))
+	configuration := c.webhooks()
 	configuration.Webhooks = configuration.Webhooks[:len(configuration.Webhooks)-1]
 	for i := range configuration.Webhooks {
 		configuration.Webhooks[i].ClientConfig.CABundle = c.World.Plane.Config.CAData

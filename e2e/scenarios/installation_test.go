@@ -184,11 +184,9 @@ func (u user) manager() *appsv1.Deployment {
 	return d
 }
 
-func (u user) webhooks() *admissionregistrationv1.MutatingWebhookConfiguration {
-	u.t.Helper()
-	c := &admissionregistrationv1.MutatingWebhookConfiguration{}
-	require.NoError(u.t, u.World.Plane.Client.Get(u.t.Context(), client.ObjectKey{Name: "rook-clusterset"}, c))
-	return c
+func (c *cluster) webhooks() *admissionregistrationv1.MutatingWebhookConfiguration {
+	c.t.Helper()
+	return get(c, "rook-clusterset", &admissionregistrationv1.MutatingWebhookConfiguration{})
 }
 
 // deletion returns a function that waits until an object of the list is deleted, and returns the revision at which it was.

@@ -67,7 +67,7 @@ func runPods(t *testing.T, namespace string) <-chan *corev1.Pod {
 	require.NoError(t, k8s.Status().Update(t.Context(), node))
 
 	ended := make(chan *corev1.Pod, 1)
-	run, err := follow.Start(t.Context(), k8s, &corev1.PodList{}, func(ctx context.Context, event watch.EventType, o client.Object) {
+	err = follow.Namespace(t.Context(), k8s, namespace, func(ctx context.Context, event watch.EventType, o client.Object) {
 		pod := o.(*corev1.Pod)
 		switch {
 		case event == watch.Deleted:
@@ -84,8 +84,7 @@ func runPods(t *testing.T, namespace string) <-chan *corev1.Pod {
 			_ = k8s.Status().Update(ctx, pod)
 			ended <- pod
 		}
-	}, client.InNamespace(namespace))
+	}, &corev1.PodList{})
 	require.NoError(t, err)
-	go run()
 	return ended
 }

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -79,8 +78,7 @@ func removeCRDs(ctx context.Context, e *environment, _ *callCounts) error {
 		o.SetResourceVersion("")
 		o.SetUID("")
 		err := measure.Until(ctx, pollInterval, func() (bool, error) {
-			err := c.Create(ctx, &o)
-			return err == nil || apierrors.IsAlreadyExists(err), nil
+			return client.IgnoreAlreadyExists(c.Create(ctx, &o)) == nil, nil
 		})
 		if err != nil {
 			return fmt.Errorf("recreate %s %s: %w", o.GetKind(), o.GetName(), err)

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -17,7 +16,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/controlplane"
 	"github.com/rook-clusterset/rook-clusterset/e2e/measure"
 )
 
@@ -53,15 +51,6 @@ func (p *peak) watch(ctx context.Context, pods *pods) {
 	}
 }
 
-// resetHighWaterMark resets the kernel's high-water mark for the memory of a replica.
-func resetHighWaterMark(replica *controlplane.Replica) error {
-	const highest = "5"
-	if err := os.WriteFile("/proc/"+strconv.Itoa(replica.PID())+"/clear_refs", []byte(highest), 0o200); err != nil {
-		return fmt.Errorf("reset the high-water mark of a replica: %w", err)
-	}
-	return nil
-}
-
 // memory runs the attacks on replicas that manage 25 OSDs.
 func (r *run) memory(ctx context.Context) (err error) {
 	env, err := newEnvironment(ctx, r.rate, false)
@@ -83,8 +72,9 @@ func (r *run) memory(ctx context.Context) (err error) {
 			return err
 		}
 		for _, replica := range env.pods.replicas() {
-			if err := resetHighWaterMark(replica); err != nil {
-				return err
+			// The value 5 resets the kernel's high-water mark for the memory of a process.
+			if err := os.WriteFile(fmt.Sprintf("/proc/%d/clear_refs", replica.PID()), []byte("5"), 0o200); err != nil {
+				return fmt.Errorf("reset the high-water mark of a replica: %w", err)
 			}
 		}
 		var p peak

@@ -25,12 +25,7 @@ func RunKubelet(ctx context.Context, c client.WithWatch, namespace string, nodes
 		}
 	}
 	k := &kubelet{client: c, nodes: nodes, nextIP: netip.MustParseAddr("10.244.0.1")}
-	run, err := follow.Start(ctx, c, &corev1.PodList{}, k.handle, client.InNamespace(namespace))
-	if err != nil {
-		return err
-	}
-	go run()
-	return nil
+	return follow.Namespace(ctx, c, namespace, k.handle, &corev1.PodList{})
 }
 
 type kubelet struct {

@@ -24,12 +24,7 @@ type Node struct {
 func Start(ctx context.Context, c client.WithWatch, namespace string) (*Cluster, error) {
 	ceph := New()
 	ceph.stored, ceph.namespace = c, namespace
-	run, err := follow.Start(ctx, c, &appsv1.DeploymentList{}, NewStarter(c, ceph).Observe, client.InNamespace(namespace))
-	if err != nil {
-		return nil, err
-	}
-	go run()
-	return ceph, nil
+	return ceph, follow.Namespace(ctx, c, namespace, NewStarter(c, ceph).Observe, &appsv1.DeploymentList{})
 }
 
 // Starter starts and stops the simulated daemons.

@@ -46,6 +46,18 @@ func Start(ctx context.Context, c client.WithWatch, list client.ObjectList, hand
 	return func() { f.run(ctx) }, nil
 }
 
+// Namespace follows the objects of the lists in a namespace, each list in a goroutine, until ctx ends.
+func Namespace(ctx context.Context, c client.WithWatch, namespace string, handler Handler, lists ...client.ObjectList) error {
+	for _, list := range lists {
+		run, err := Start(ctx, c, list, handler, client.InNamespace(namespace))
+		if err != nil {
+			return fmt.Errorf("follow namespace %s: %w", namespace, err)
+		}
+		go run()
+	}
+	return nil
+}
+
 func (f *follower) open(ctx context.Context) error {
 	options := f.options
 	if f.last != "" {

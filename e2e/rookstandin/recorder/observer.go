@@ -2,7 +2,6 @@ package recorder
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -31,14 +30,7 @@ type Observer struct {
 // Watch starts an Observer, which watches until ctx ends.
 func Watch(ctx context.Context, c client.WithWatch, namespace string) (*Observer, error) {
 	w := &Observer{pods: map[string]*corev1.Pod{}, daemons: map[string]string{}, up: map[string]bool{}}
-	for _, list := range []client.ObjectList{&appsv1.DeploymentList{}, &corev1.PodList{}} {
-		run, err := follow.Start(ctx, c, list, w.observe, client.InNamespace(namespace))
-		if err != nil {
-			return nil, fmt.Errorf("watch the pods of %s: %w", namespace, err)
-		}
-		go run()
-	}
-	return w, nil
+	return w, follow.Namespace(ctx, c, namespace, w.observe, &appsv1.DeploymentList{}, &corev1.PodList{})
 }
 
 // Up returns the sorted names of the daemons that have run and still have a Deployment, for example "mon a".

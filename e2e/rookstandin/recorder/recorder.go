@@ -64,17 +64,10 @@ type Recorder struct {
 // Start records the writes in the namespace until ctx ends, starting with the existing objects. The operator must run in the same namespace.
 func Start(ctx context.Context, c client.WithWatch, namespace string) (*Recorder, error) {
 	r := &Recorder{}
-	for _, list := range []client.ObjectList{
+	return r, follow.Namespace(ctx, c, namespace, r.observe,
 		&corev1.ConfigMapList{}, &corev1.SecretList{}, &corev1.ServiceList{}, &discoveryv1.EndpointSliceList{}, &appsv1.DeploymentList{},
 		shapes.ListOf(shapes.CephConnectionKind),
-	} {
-		run, err := follow.Start(ctx, c, list, r.observe, client.InNamespace(namespace))
-		if err != nil {
-			return nil, fmt.Errorf("start the recorder: %w", err)
-		}
-		go run()
-	}
-	return r, nil
+	)
 }
 
 // Writes returns all writes in order.
