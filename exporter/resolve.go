@@ -47,7 +47,7 @@ func (t clusterReconciler) resolve(ctx context.Context, f facts, in membership) 
 		t.memory.ForgetFailure(name)
 		return nil, nil
 	}
-	request := resolver.Request{Namespace: f.daemon.Namespace, Name: name, Known: f.export.GlobalIP}
+	request := resolver.Request{Namespace: f.daemon.Namespace, Name: name, Known: f.export.GlobalIP, New: f.deployment == nil}
 	if f.service != nil {
 		request.ClusterIPs = rook.ClusterIPs(f.service)
 	}
@@ -112,7 +112,7 @@ func Sources(r *resolver.Resolver) view.Sources {
 		if err == nil {
 			answer, err = r.Resolve(ctx, resolver.Request{
 				Namespace: d.Daemon.Namespace, Name: d.Daemon.Name(), ClusterIPs: d.ClusterIPs,
-				Known: d.Export.GlobalIP, Permanent: d.Daemon.Type == rook.Mon, Latest: latest,
+				Known: d.Export.GlobalIP, Permanent: d.Daemon.Type == rook.Mon, New: latest, Latest: latest,
 			}, m)
 		}
 		// Every error of the resolver is a *reason.Error.

@@ -3,7 +3,6 @@ package resolver
 import (
 	"context"
 	"net/netip"
-	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -29,7 +28,12 @@ var ingressIPKind = crds.Kind{
 		return types.NamespacedName{Namespace: o.GetNamespace(), Name: o.GetName()}, true
 	},
 	Indexes: map[string]client.IndexerFunc{allocatedIndex: func(o client.Object) []string {
-		return strings.Fields(text(o.(*unstructured.Unstructured), allocatedIP))
+		if object, ok := o.(*unstructured.Unstructured); ok {
+			if ip, err := allocatedAddress(object, ""); err == nil {
+				return []string{ip.String()}
+			}
+		}
+		return nil
 	}},
 }
 
@@ -69,6 +73,11 @@ func (*Resolver) globalIngressIP(ctx context.Context, from crds.Reader, r Reques
 	if service := text(object, serviceRefName); service != "" && service != r.Name {
 		return netip.Addr{}, reason.Errorf(reason.NoAnswer, "%s is of Service %s", owner, service)
 	}
+	return allocatedAddress(object, owner)
+}
+
+// allocatedAddress returns the address of a GlobalIngressIP, or why it has none. owner is its name for messages.
+func allocatedAddress(object *unstructured.Unstructured, owner string) (netip.Addr, error) {
 	if object.GetDeletionTimestamp() != nil {
 		return netip.Addr{}, reason.Errorf(reason.GlobalIPNotAllocated, "%s is being deleted", owner)
 	}
@@ -90,7 +99,7 @@ func (r *Resolver) Allocated(ctx context.Context, req Request) (netip.Addr, erro
 // verifyUnique returns why a daemon cannot take the address yet, or nil. While Globalnet moves an address, the GlobalIngressIPs of two
 // Services have it. Both daemons could take it then, each before the cache has the Deployment of the other.
 func (r *Resolver) verifyUnique(ctx context.Context, answer Answer, req Request) *reason.Error {
-	if !req.Latest {
+	if !req.New {
 		return nil
 	}
 	found, err := r.cached.List(ctx, ingressIPKind.GroupKind, client.MatchingFields{allocatedIndex: answer.IP.String()})

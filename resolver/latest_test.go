@@ -55,6 +55,7 @@ func TestOSDTakesNoAddressThatCanBelongToAnotherService(t *testing.T) {
 		"the cache is current":                       {[]string{ingressIP}, clientObjects(t, ingressIP), cached, ""},
 		"the cache is behind":                        {[]string{ingressIP}, clientObjects(t, strings.ReplaceAll(ingressIP, cached, moved)), moved, ""},
 		"two GlobalIngressIPs have the address":      {[]string{ingressIP, ofAnother}, clientObjects(t, ingressIP), "", reason.UsedByAnother},
+		"the other one has lost the address":         {[]string{ingressIP, strings.ReplaceAll(ofAnother, "True", "False")}, clientObjects(t, ingressIP), cached, ""},
 		"only the ServiceImport is left":             {[]string{clusterImport}, nil, "", reason.GlobalIPNotAllocated},
 		"Globalnet routes that of the ServiceImport": {[]string{clusterImport}, []client.Object{carrying(cached)}, cached, ""},
 	} {
@@ -63,7 +64,7 @@ func TestOSDTakesNoAddressThatCanBelongToAnotherService(t *testing.T) {
 			m, err := r.Membership(t.Context())
 			require.NoError(t, err)
 			request := monA()
-			request.Permanent, request.Latest = false, true
+			request.Permanent, request.New, request.Latest = false, true, true
 			got, err := r.Resolve(t.Context(), request, m)
 			if c.code != "" {
 				requireRefusal(t, err, c.code)

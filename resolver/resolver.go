@@ -27,8 +27,9 @@ type Request struct {
 	Known netip.Addr
 	// Permanent is true for a mon, which can never change its address.
 	Permanent bool
-	// Latest is true if a daemon is about to take the address. A cache can be seconds behind, so the GlobalIngressIP is read from the API
-	// server, and for a mon all objects.
+	// New is true if the daemon does not advertise the address yet. The checks for it need a cache with the indexes of Kinds.
+	New bool
+	// Latest is true to read the GlobalIngressIP from the API server, and for a mon all objects, because a cache can be seconds behind.
 	Latest bool
 }
 

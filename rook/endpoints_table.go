@@ -21,6 +21,8 @@ import (
 //	has the written address                               | yes             | stays
 //	has another address                                   | no              | is corrected
 //
+// The stored entry is the address of a mon that was stopped for maintenance before it was recorded.
+//
 // A write that adds a new mon waits for its address. If Rook reaches no mon of the list, the corrected list is stored first and the
 // write is refused. Every other write is corrected.
 type monEntry struct {
@@ -67,7 +69,6 @@ func (f EndpointsFacts) entry(e Endpoint) monEntry {
 	mon := f.Mons[e.ID]
 	address, known := mon.ActualAddress()
 	if !known && mon.Deployed && slices.Contains(mon.ClusterIPs, e.Addr.Addr()) {
-		// An admin has stopped the mon for maintenance before the leader stored its address.
 		address, known = Listed(f.Stored)[e.ID]
 	}
 	wasDeployed := mon.Deployed || mon.Export.WasCreated(HasHadDeployment(f.New, e.ID))

@@ -10,8 +10,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/rook/reason"
 )
 
-// Sources returns the global IP that the sources report for a daemon, or why they report none. latest is true to read the sources from the
-// API server, and not from a cache.
+// Sources returns the global IP that the sources report for a daemon, or why they report none. latest is true if the daemon is about to
+// take the address, so that a cache is not enough.
 type Sources func(ctx context.Context, daemon rook.DaemonFacts, latest bool) (netip.Addr, *reason.Error)
 
 // SetSources sets the source of global IPs for new daemons. Call it before the view is used.

@@ -63,7 +63,7 @@ func isOtherClient(ctx context.Context, view View, req admission.Request) (bool,
 	return !isRook, err
 }
 
-// readTimeout limits the reads for one decision. They only wait for a cache that has not synced yet.
+// readTimeout limits the reads for one decision.
 const readTimeout = 3 * time.Second
 
 // reading returns the context of such a read. It outlives the client, because the decision is also logged after the client has gone.
