@@ -37,7 +37,7 @@ func (w *world) finish(ctx context.Context) {
 		if w.violation != "" {
 			return
 		}
-		problems = nil
+		problems, w.waiting = nil, map[string]bool{}
 		for _, c := range w.clusters {
 			problems = append(problems, w.problemsOf(ctx, c)...)
 		}
@@ -93,6 +93,7 @@ func (w *world) problemsOf(ctx context.Context, c *simulatedCluster) []string {
 	snapshot, err := w.replicas[w.leading].view.Snapshot(ctx, c.namespace)
 	w.noError(err)
 	if w.isBlocked(c, snapshot) {
+		w.waiting["new daemon "+string(reason.UsedByAnother)] = true
 		return nil
 	}
 	var problems []string
@@ -174,6 +175,7 @@ func (w *world) isExpected(facts rook.DaemonFacts, state rook.State) bool {
 		return !facts.Deployed || !has || allocated == w.running.at[key]
 	case reason.AddressDrifted, reason.UsedByAnother:
 		// The address was withdrawn, or belongs to another daemon. A failover fixes it.
+		w.waiting[string(facts.Daemon.Type)+" "+string(state.Code)] = true
 		return facts.Deployed
 	}
 	return false

@@ -41,6 +41,7 @@ func main() {
 	fmt.Printf("%d runs, seeds %d to %d, in %s (%s per run and core)\n", s.runs, *first, *first+uint64(s.runs)-1,
 		took.Round(time.Millisecond), (took * time.Duration(*workers) / time.Duration(max(1, s.runs))).Round(10*time.Microsecond))
 	fmt.Println(s.faultsText())
+	fmt.Println("runs that end with a daemon that waits for Rook:", s.waiting)
 	for _, failed := range s.failed {
 		fmt.Printf("seed %d: %s\n", failed.seed, failed.violation)
 	}

@@ -18,7 +18,9 @@ import (
 type summary struct {
 	runs   int
 	faults map[string]int
-	failed []runResult
+	// waiting counts the runs that end with a daemon that waits for Rook.
+	waiting map[string]int
+	failed  []runResult
 }
 
 // runSeeds runs consecutive seeds in parallel until all are done, enough runs have failed, or ctx ends. It reports each failed run at once.
@@ -29,7 +31,7 @@ func runSeeds(
 	// The runs create much garbage and keep little.
 	debug.SetGCPercent(800)
 	debug.SetMemoryLimit(2 << 30)
-	s := summary{faults: map[string]int{}}
+	s := summary{faults: map[string]int{}, waiting: map[string]int{}}
 	var mu sync.Mutex
 	var next atomic.Uint64
 	var stop atomic.Bool
@@ -46,6 +48,9 @@ func runSeeds(
 				s.runs++
 				for name, count := range o.faults {
 					s.faults[name] += count
+				}
+				for name := range o.waiting {
+					s.waiting[name]++
 				}
 				if o.violation != "" {
 					report(o)
@@ -79,6 +84,7 @@ type runResult struct {
 	// violation is empty if the run succeeded.
 	violation string
 	faults    map[string]int
+	waiting   map[string]bool
 	log       []string
 }
 
@@ -119,6 +125,6 @@ func runSeed(ctx context.Context, seed uint64, often []string, rules *cacheRules
 	if w.violation == "" {
 		w.finish(ctx)
 	}
-	o.violation = w.violation
+	o.violation, o.waiting = w.violation, w.waiting
 	return o
 }

@@ -63,6 +63,8 @@ type world struct {
 	eventReasons map[types.NamespacedName]map[string]bool
 	// log has the log lines, or is nil if they are not needed.
 	log *[]string
+	// waiting describes the daemons that wait for Rook at the end.
+	waiting map[string]bool
 	// violation is the first violated invariant.
 	violation string
 }
