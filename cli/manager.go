@@ -7,7 +7,6 @@ import (
 	"io"
 	"net/netip"
 	"os"
-	"runtime"
 	"slices"
 	"time"
 
@@ -159,7 +158,7 @@ func runManager(ctx context.Context, version string, o managerOptions, errOut io
 		return err
 	}
 	logger.Info("starting", "version", version, "hold", o.hold, "maxHeld", o.maxHeld, "orphanGrace", o.orphanGrace)
-	defer runtime.KeepAlive(limitGarbage())
+	go limitMemory(ctx)
 	if err := mgr.Start(ctx); err != nil {
 		return fmt.Errorf("run the manager: %w", err)
 	}

@@ -1,15 +1,20 @@
 package cli
 
 import (
+	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"fmt"
 	"io"
 	"log/slog"
 	"os"
+	"runtime"
 	"runtime/debug"
+	"runtime/metrics"
+	"time"
 
 	"github.com/go-logr/logr"
+	"k8s.io/apimachinery/pkg/util/wait"
 )
 
 func newLogger(w io.Writer, format, level string) (logr.Logger, error) {
@@ -49,13 +54,28 @@ func clientsOf(file string) (func(*tls.Config), error) {
 const (
 	// garbagePercent is GOGC: how much the heap grows before the next collection.
 	garbagePercent = 20
-	// reservedHeap is the size of unused memory, in bytes, that counts as part of the heap. In a small cluster, 7 MiB are in use, and 21 MiB
-	// with 1,000 OSDs. Without the reserve, the collection of garbage takes a third of the CPU time.
+	// reservedHeap is the size of unused memory, in bytes, that counts as part of the heap. Nothing writes to it, so it is not resident.
+	// Without it, the collection of garbage takes a third of the CPU time.
 	reservedHeap = 20 << 20
+	// The process is idle if it allocates fewer than idleBytes in idlePeriod.
+	idleBytes  = 1 << 20
+	idlePeriod = 2 * time.Second
 )
 
-// limitGarbage sets GOGC and returns the reserve, which must stay in use. Nothing writes to it, so it takes no resident memory.
-func limitGarbage() []byte {
+// limitMemory sets GOGC, and returns garbage to the system each time the process becomes idle, until the context ends. Go would keep that
+// memory for the next peak, but daemons rarely change.
+func limitMemory(ctx context.Context) {
 	debug.SetGCPercent(garbagePercent)
-	return make([]byte, reservedHeap)
+	defer runtime.KeepAlive(make([]byte, reservedHeap))
+	allocated := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}}
+	var before, released uint64
+	wait.UntilWithContext(ctx, func(context.Context) {
+		metrics.Read(allocated)
+		now := allocated[0].Value.Uint64()
+		if now-before < idleBytes && now-released > idleBytes {
+			debug.FreeOSMemory()
+			released = now
+		}
+		before = now
+	}, idlePeriod)
 }

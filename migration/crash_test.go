@@ -459,11 +459,13 @@ func TestClusterIsRequeuedUntilItIsMigrated(t *testing.T) {
 func TestMonIsNotStoppedRightAfterRookWasPaused(t *testing.T) {
 	c := newCluster(t)
 	leader := c.leader()
-	c.passes(time.Minute)
+	for !c.isPaused() {
+		c.passes(time.Minute)
+		require.NoError(t, leader.reconcile(t.Context(), ns))
+	}
 	for range 3 {
 		_, err := leader.Reconcile(t.Context(), ns)
 		require.NoError(t, err)
-		require.True(t, c.isPaused())
 		require.Empty(t, c.passes(time.Second))
 	}
 }

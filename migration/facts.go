@@ -141,10 +141,13 @@ func (f Facts) blockedReason(d rook.DaemonFacts) (rook.State, bool) {
 }
 
 // mons returns the mons that have a Deployment.
-func (f Facts) mons() []rook.DaemonFacts {
-	return slices.DeleteFunc(slices.Clone(f.Daemons), func(d rook.DaemonFacts) bool {
-		return !d.Deployed || d.Daemon.Type != rook.Mon || f.isLeftover(d)
-	})
+func (f Facts) mons() (mons []rook.DaemonFacts) {
+	for _, d := range f.Daemons {
+		if d.Deployed && d.Daemon.Type == rook.Mon && !f.isLeftover(d) {
+			mons = append(mons, d)
+		}
+	}
+	return mons
 }
 
 // isLeftover returns whether only the Deployment of a replaced mon remains. Rook removes a mon from the monmap and from its list, and

@@ -27,6 +27,8 @@ const (
 	// longestPause and shortestPause limit the pause between two reconciles.
 	longestPause  = 10 * time.Second
 	shortestPause = 100 * time.Millisecond
+	// pausePerDaemon makes the pause of a large cluster longer after its migration, because each reconcile reads all daemons.
+	pausePerDaemon = 100 * time.Millisecond
 	// stepTimeout limits the time of a step, from reading the facts to the last write. It is shorter than the time in which another
 	// leader takes over.
 	stepTimeout = 5 * time.Second
@@ -74,6 +76,7 @@ func (l *loop) Reconcile(ctx context.Context, namespace string) (ctrl.Result, er
 		return ctrl.Result{}, fmt.Errorf("migrate the cluster in %s: %w", namespace, err)
 	}
 	if facts.isFinal() {
+		pause = max(pause, min(time.Duration(len(facts.Daemons))*pausePerDaemon, time.Minute))
 		return ctrl.Result{}, nil
 	}
 	return ctrl.Result{RequeueAfter: pause}, nil

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -108,6 +109,22 @@ func (v *View) Mons(ctx context.Context, namespace string) (map[string]rook.Daem
 		mons[facts.Daemon.ID] = facts
 	}
 	return mons, nil
+}
+
+// DeployedMons returns the facts of the mons with a Deployment, sorted by ID. Unlike Mons, it asks no sources.
+func (v *View) DeployedMons(ctx context.Context, namespace string) (mons []rook.DaemonFacts, err error) {
+	deployments, err := v.deployments(ctx, client.InNamespace(namespace), client.MatchingLabels{rook.AppLabel: rook.MonApp})
+	for i := range deployments {
+		if mon, code := rook.Identify(&deployments[i]); code == "" {
+			objects, err := v.Daemon(ctx, mon)
+			if err != nil {
+				return nil, err
+			}
+			mons = append(mons, objects.facts(mon))
+		}
+	}
+	slices.SortFunc(mons, func(a, b rook.DaemonFacts) int { return strings.Compare(a.Daemon.ID, b.Daemon.ID) })
+	return mons, err
 }
 
 // daemons returns the facts of the daemons in one namespace, by name.

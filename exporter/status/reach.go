@@ -76,7 +76,7 @@ func (r *Reach) connectAll(ctx context.Context) error {
 	group.SetLimit(maxConnections)
 	for _, namespace := range namespaces {
 		before := r.Attempts(namespace)
-		mons, err := r.view.Mons(ctx, namespace)
+		mons, err := r.view.DeployedMons(ctx, namespace)
 		if err != nil {
 			failed = append(failed, err)
 			after[namespace] = before
@@ -84,7 +84,8 @@ func (r *Reach) connectAll(ctx context.Context) error {
 		}
 		results := Attempts{}
 		after[namespace] = results
-		for _, mon := range monsToReach(mons) {
+		mons = slices.DeleteFunc(mons, func(d rook.DaemonFacts) bool { return !d.AtGlobalIP() || d.Port == 0 })
+		for _, mon := range mons[:min(len(mons), maxMons)] {
 			failures := before[mon.Daemon]
 			if mon.Rollout.Available {
 				group.Go(func() error {
@@ -147,13 +148,6 @@ func (r *Reach) Attempts(namespace string) Attempts {
 		return found
 	}
 	return Attempts{}
-}
-
-// monsToReach returns the mons that advertise their global IPs.
-func monsToReach(byID map[string]rook.DaemonFacts) []rook.DaemonFacts {
-	mons := slices.DeleteFunc(slices.Collect(maps.Values(byID)), func(d rook.DaemonFacts) bool { return !d.AtGlobalIP() || d.Port == 0 })
-	slices.SortFunc(mons, func(a, b rook.DaemonFacts) int { return strings.Compare(a.Daemon.ID, b.Daemon.ID) })
-	return mons[:min(len(mons), maxMons)]
 }
 
 // unreachable returns the mons that count as unreachable. The result is final unless a mon failed too few times to tell.
