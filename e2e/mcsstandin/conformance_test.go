@@ -140,7 +140,7 @@ func (s *scenario) injectFaults(ctx context.Context) {
 		switch o.GetKind() {
 		case "Service":
 			if kind := text(o, "spec", "type"); kind != "ClusterIP" && o.GetLabels()[ExportedServiceLabel] == "" {
-				change := []byte(fmt.Sprintf(`{"spec":{"type":%q}}`, kind))
+				change := fmt.Appendf(nil, `{"spec":{"type":%q}}`, kind)
 				require.NoError(s.t, s.client.Patch(ctx, o.DeepCopy(), client.RawPatch("application/merge-patch+json", change)))
 			}
 		case "ServiceImport":
