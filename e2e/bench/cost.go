@@ -194,7 +194,7 @@ func reportCost(r *measure.Report, costs []cost, s sizes) {
 	for _, c := range costs {
 		rows = append(rows, row(c.osds, c.full, both(perOSD, c.created), both(perOSD, c.updated), resident(c.restartedUsage)))
 	}
-	r.Table(fmt.Sprintf("Cost of two replicas (memory after three idle seconds and %s more)", s.settle), rows...)
+	r.Table(fmt.Sprintf("Cost of two replicas (lowest memory in %s without changes)", s.settle), rows...)
 	first, last := costs[0], costs[len(costs)-1]
 	what := fmt.Sprintf("of the leader, ratio of %d OSDs to %d OSDs", last.osds, first.osds)
 	r.CheckLimit("CPU time per new OSD "+what, ratio(last.created[leader].CPU, first.created[leader].CPU), maxGrowth, "")

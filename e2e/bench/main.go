@@ -16,7 +16,7 @@ type sizes struct {
 	sizes []int
 	// unrelated is the number of unrelated objects of each kind that are added to the largest cluster.
 	unrelated int
-	// settle is the time that a replica stays idle before its memory is read.
+	// settle is the time that a replica stays idle while its memory is read.
 	settle             time.Duration
 	holds              int
 	nodes, osdsPerNode int
@@ -34,7 +34,7 @@ var (
 	}
 	short = sizes{
 		sizes: []int{30, 120}, unrelated: 2_000, settle: 5 * time.Second, holds: 10,
-		nodes: 3, osdsPerNode: 3, allocation: 2 * time.Second, native: 1, requests: 60,
+		nodes: 3, osdsPerNode: 3, allocation: 2 * time.Second, native: 1, requests: perRound,
 	}
 )
 

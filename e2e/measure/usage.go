@@ -86,6 +86,7 @@ const (
 )
 
 // WaitIdle waits until all replicas have used less than 2 % of a CPU for three seconds, then for the given time, and returns their usage.
+// Resident is the lowest value in that time, because a periodic reconcile raises it for seconds. Highest includes these peaks.
 func WaitIdle(ctx context.Context, settle time.Duration, replicas ...*controlplane.Replica) ([]Usage, error) {
 	before := make([]Usage, len(replicas))
 	err := Until(ctx, idlePeriod, func() (bool, error) {
@@ -100,10 +101,16 @@ func WaitIdle(ctx context.Context, settle time.Duration, replicas ...*controlpla
 	if err != nil {
 		return nil, err
 	}
-	if err := Pause(ctx, settle); err != nil {
-		return nil, err
-	}
-	return usagesOf(replicas)
+	end := time.Now().Add(settle)
+	err = Until(ctx, time.Second, func() (bool, error) {
+		now, err := usagesOf(replicas)
+		for i, u := range now {
+			u.Resident = min(u.Resident, before[i].Resident)
+			before[i] = u
+		}
+		return !time.Now().Before(end), err
+	})
+	return before, err
 }
 
 func usagesOf(replicas []*controlplane.Replica) ([]Usage, error) {
