@@ -16,7 +16,7 @@ GOFLAGS ?=
 export GOFLAGS := $(GOFLAGS) -trimpath -gcflags=all=-dwarf=false
 export GOWORK := off
 # `make lint` runs go vet, which would otherwise analyze all dependencies a second time.
-TEST := go test -vet=off
+GOFLAGS += -vet=off
 
 # The cache for programs that are built once. e2e/assets/common.sh has the same.
 ROOK_CLUSTERSET_CACHE ?=
@@ -36,17 +36,17 @@ help: ## Show the targets
 .PHONY: test
 test: ## Run the unit tests and the main scenarios on a real API server, before each commit
 	@e2e/assets/program.sh etcd kube-apiserver controllers >/dev/null
-	$(TEST) -short $$(go list ./... | grep -v /e2e/)
+	go test -short $$(go list ./... | grep -v /e2e/)
 	@# test-all runs all scenarios with the other release of Submariner, so CI covers both.
-	$(TEST) -short -count=1 -timeout 60m ./e2e/scenarios -submariner-0.19
+	go test -short -count=1 -timeout 60m ./e2e/scenarios -submariner-0.19
 
 .PHONY: test-all
 test-all: verify ## Run all tests, before a release and in CI
 	@e2e/assets/program.sh etcd kube-apiserver kubectl controllers >/dev/null
 	@e2e/assets/helm.sh >/dev/null
-	$(TEST) -timeout 80m ./...
+	go test -timeout 80m ./...
 	go -C $(IMAGE_MODULE) test ./...
-	go -C $(CHART_MODULE) test -vet=off ./...
+	go -C $(CHART_MODULE) test ./...
 	go -C $(RELEASE_MODULE) test ./...
 
 .PHONY: race
@@ -63,11 +63,11 @@ e2e: export PATH := $(PATH):/usr/sbin:/sbin
 e2e: ## Test two real clusters with overlapping networks and real Ceph (root, Debian 12)
 	@[ "$$(id -u)" = 0 ] || { echo "make e2e needs root for network namespaces, mounts and cgroups" >&2; exit 1; }
 	@e2e/assets/debian.sh
-	@ROOK_CLUSTERSET_PROOF=1 $(TEST) -count=1 -run '^TestMachineMeetsRequirements$$' ./e2e/node
+	@ROOK_CLUSTERSET_PROOF=1 go test -count=1 -run '^TestMachineMeetsRequirements$$' ./e2e/node
 	@$(MAKE) image
 	@e2e/assets/nodes.sh >/dev/null
 	ROOK_CLUSTERSET_PROOF=1 ROOK_CLUSTERSET_IMAGE=$(CURDIR)/bin/rook-clusterset-image.tar \
-	  $(TEST) -count=1 -p 1 -timeout 40m -v ./e2e/node ./e2e/proof
+	  go test -count=1 -p 1 -timeout 40m -v ./e2e/node ./e2e/proof
 	@e2e/proof/cephfs.sh
 
 .PHONY: bench
@@ -167,7 +167,7 @@ docs: ## Generate docs/reference.md and docs/messages.md from the code
 verify: ## Check go.mod and go.sum of all modules, install.yaml and the copies in the chart
 	@for module in . e2e/assets/programs $(IMAGE_MODULE) $(CHART_MODULE) $(RELEASE_MODULE); do go -C $$module mod tidy -diff; done
 	@e2e/assets/versions.sh
-	@$(TEST) -count=1 -run '$(GENERATED)' ./manifests
+	@go test -count=1 -run '$(GENERATED)' ./manifests
 
 .PHONY: clean
 clean: ## Remove bin and dist

@@ -7,6 +7,8 @@ source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 build_containerd() {
 	local program version module=github.com/containerd/containerd/v2
+	# Other programs use other versions of these packages.
+	local not_inlined=("${not_inlined[@]}" github.com/containerd github.com/prometheus go.opentelemetry.io k8s.io)
 	version=$(version containerd $module)
 	for program in containerd containerd-shim-runc-v2 ctr; do
 		say "compiling $program $version (once) ..."
