@@ -64,5 +64,8 @@ func (l *loop) resumeDisabled(ctx context.Context, namespace string) error {
 	if err != nil || cluster == nil || !cluster.Paused() {
 		return err
 	}
-	return l.pause(ctx, *cluster, false)
+	if err := l.pause(ctx, *cluster, false); err != nil {
+		return fmt.Errorf("resume the reconciles of Rook: %w; remove the label by hand", err)
+	}
+	return nil
 }

@@ -47,8 +47,8 @@ func (w *Writer) isInstalled() bool {
 	return served
 }
 
-// Write writes the status of the CephClusterAddresses in a namespace, and creates that of the CephCluster if there is none. It waits
-// until the last write is a second old.
+// Write writes the status of the CephClusterAddresses in a namespace, and creates that of the CephCluster if there is none. After
+// Setup, it waits until the last write is a second old.
 func (w *Writer) Write(ctx context.Context, namespace string) error {
 	if !w.isInstalled() {
 		return fmt.Errorf("CRD %s.%s is not installed: apply manifests/install.yaml", rook.AddressesResource, rook.AddressesKind.Group)

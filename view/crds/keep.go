@@ -83,7 +83,7 @@ func bound(value any) any {
 var values = lru.New(64)
 
 // Share replaces the fields that most objects of a kind have in common by a shared copy, and returns the object, which must not be changed
-// afterwards. Each map takes 336 bytes.
+// afterwards. This saves memory for each daemon.
 func Share(object *unstructured.Unstructured) *unstructured.Unstructured {
 	metadata, _ := object.Object["metadata"].(map[string]any)
 	share(object.Object, "apiVersion", "kind", "status")
