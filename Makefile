@@ -28,6 +28,8 @@ IMAGE_MODULE := .ci/tools/image
 CHART_MODULE := .ci/tools/chart
 RELEASE_MODULE := .ci/tools/release
 LINTER := $(CACHE)/golangci-lint-$(shell cat $(LINT_MODULE)/go.mod $(LINT_MODULE)/go.sum | sha256sum | cut -c1-12)
+# The linter caches its reports with absolute paths. The exclusions would not match those of another checkout.
+export GOLANGCI_LINT_CACHE := $(CURDIR)/bin/lint-cache
 
 .PHONY: help
 help: ## Show the targets
