@@ -27,6 +27,19 @@ func ReadStoredMons(endpoints *corev1.ConfigMap) StoredMons {
 	return parseStoredMons(endpoints.Data[EndpointsDataKey])
 }
 
+// MonsForCopies is ReadStoredMons, but a new mon that waits at its ClusterIP (see listedAddress) has its global IP. Rook would repeat
+// the ClusterIP in a copy, and admission does not see such an update.
+func MonsForCopies(endpoints *corev1.ConfigMap, mons map[string]DaemonFacts) StoredMons {
+	stored := ReadStoredMons(endpoints)
+	for id, listed := range stored {
+		mon, entry := mons[id], EndpointsFacts{New: endpoints, Mons: mons}.entry(Endpoint{ID: id, Addr: listed})
+		if entry.isNew && mon.Export.GlobalIP.IsValid() && slices.Contains(mon.ClusterIPs, listed.Addr()) {
+			stored[id] = netip.AddrPortFrom(mon.Export.GlobalIP, listed.Port())
+		}
+	}
+	return stored
+}
+
 func parseStoredMons(data string) StoredMons {
 	endpoints, err := ParseEndpoints(data)
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 	discoveryv1 "k8s.io/api/discovery/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	logf "sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	"github.com/rook-clusterset/rook-clusterset/rook"
@@ -71,7 +72,11 @@ func (c *monCopy[T]) storedMons(ctx context.Context, written T) (map[string]rook
 		if err != nil {
 			return nil, err
 		}
-		stored[namespace] = rook.ReadStoredMons(endpoints)
+		mons, err := c.view.Mons(ctx, namespace)
+		if err != nil {
+			logf.FromContext(ctx).Error(err, "Failed to read the mons, using only the mon endpoints")
+		}
+		stored[namespace] = rook.MonsForCopies(endpoints, mons)
 	}
 	return stored, nil
 }

@@ -111,6 +111,17 @@ func TestMonCopies(t *testing.T) {
 			want:   "[v2:10.96.0.9:3300,v1:10.96.0.9:6789],[v2:242.1.255.2:3300,v1:242.1.255.2:6789]",
 			reason: reason.EndpointsCorrected,
 		},
+		"mon_host with a new mon that waits at its ClusterIP, and an old one that runs there": {
+			stored: "a=10.96.0.1:3300,b=10.96.0.2:3300",
+			world: func(w *fakeCluster) {
+				a, b := createdMon("10.96.0.1", "10.96.0.1"), newMon(ready("242.1.255.2"), "10.96.0.2")
+				a.Export = ready("242.1.255.1")
+				w.mons["a"], w.mons["b"] = a, b
+			},
+			object: cephConfig("a,b", "[v2:10.96.0.1:3300],[v2:10.96.0.2:3300]"),
+			want:   "[v2:10.96.0.1:3300],[v2:242.1.255.2:3300]",
+			reason: reason.EndpointsCorrected,
+		},
 		"mon_host with an external mon": {
 			stored: "a=242.1.255.1:6789,vm=192.168.10.5:3300",
 			object: cephConfig("vm,a", "[v2:192.168.10.5:3300],[v2:10.96.0.1:3300,v1:10.96.0.1:6789]"),
