@@ -106,14 +106,3 @@ func (v *View) visitOperators(ctx context.Context, namespace string, visit func(
 	}
 	return fmt.Errorf("namespace %s has too many Deployments to find that of Rook's operator: more than %d", namespace, operatorPage*maxOperatorPages)
 }
-
-// Operators returns the Deployments of Rook's operator in all namespaces. Only the command line uses it, because it reads all Deployments
-// but those of daemons. The API server answers from its cache, which is faster than a read from etcd.
-func (v *View) Operators(ctx context.Context) ([]appsv1.Deployment, error) {
-	list := &appsv1.DeploymentList{}
-	err := v.live.List(ctx, list, &client.ListOptions{Raw: &metav1.ListOptions{LabelSelector: notDaemon, ResourceVersion: "0"}})
-	if err != nil {
-		return nil, fmt.Errorf("list the Deployments of Rook's operator: %w", err)
-	}
-	return slices.DeleteFunc(list.Items, func(d appsv1.Deployment) bool { return !rook.RunsOperator(&d) }), nil
-}

@@ -9,9 +9,12 @@ import (
 	"strings"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/version"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 	"github.com/rook-clusterset/rook-clusterset/rook"
@@ -142,17 +145,20 @@ func checkLabels(ctx context.Context, e *Env) (Finding, error) {
 		return Finding{}, err
 	}
 	found := &corev1.NamespaceList{}
-	if err := e.Client.List(ctx, found); err != nil {
+	if err := ListPaged(ctx, e.Client, found, client.HasLabels{rook.EnabledLabel}); err != nil {
 		return Finding{}, fmt.Errorf("list the namespaces: %w", err)
 	}
 	labels := map[string]string{}
 	for i := range found.Items {
 		labels[found.Items[i].Name] = found.Items[i].Labels[rook.EnabledLabel]
 	}
-	operators, err := e.View.Operators(ctx)
-	if err != nil {
-		return Finding{}, err
+	// Rook's operator can have any labels. The selector omits the mons and OSDs, of which there can be thousands.
+	notDaemon := &client.ListOptions{Raw: &metav1.ListOptions{LabelSelector: "!" + rook.DaemonTypeLabel}}
+	deployments := &appsv1.DeploymentList{}
+	if err := ListPaged(ctx, e.Client, deployments, notDaemon); err != nil {
+		return Finding{}, fmt.Errorf("list the Deployments of Rook's operator: %w", err)
 	}
+	operators := slices.DeleteFunc(deployments.Items, func(d appsv1.Deployment) bool { return !rook.RunsOperator(&d) })
 	total := len(namespaces)
 	missing := slices.DeleteFunc(namespaces, func(name string) bool { return labels[name] == "false" })
 	disabled := total - len(missing)
