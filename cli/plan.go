@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/cli/check"
 	"github.com/rook-clusterset/rook-clusterset/migration"
 	"github.com/rook-clusterset/rook-clusterset/rook"
 )
@@ -26,12 +27,9 @@ func planCommand(version string) *cobra.Command {
 	}
 	output := newOutputFlags(cmd, "")
 	return onCluster(cmd, version, true, func(cmd *cobra.Command, c connection) error {
-		namespaces := []string{c.namespace}
-		if c.namespace == "" {
-			var err error
-			if namespaces, err = c.view.ClusterNamespaces(cmd.Context()); err != nil {
-				return err
-			}
+		namespaces, err := check.Namespaces(cmd.Context(), c.namespace, c.view.ClusterNamespaces)
+		if err != nil {
+			return err
 		}
 		var all []migration.Facts
 		for _, namespace := range namespaces {

@@ -50,12 +50,11 @@ func gatherStatus(ctx context.Context, c connection, namespace string, problems 
 			problems = append(problems, kind.String()+" is not installed")
 		}
 	}
-	namespaces := []string{namespace}
+	namespaces, err := check.Namespaces(ctx, namespace, c.view.EnabledNamespaces)
+	if err != nil {
+		return statusForm{}, err
+	}
 	if namespace == "" {
-		var err error
-		if namespaces, err = c.view.EnabledNamespaces(ctx); err != nil {
-			return statusForm{}, err
-		}
 		problems = append(problems, disabledNotes(ctx, c.view)...)
 	}
 	var rows []daemonStatus

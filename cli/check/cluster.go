@@ -76,12 +76,9 @@ func clustersetFinding(m resolver.Membership) Finding {
 }
 
 func (e *Env) readServed(ctx context.Context) ([]view.Snapshot, error) {
-	namespaces := []string{e.Namespace}
-	if e.Namespace == "" {
-		var err error
-		if namespaces, err = e.View.EnabledNamespaces(ctx); err != nil {
-			return nil, err
-		}
+	namespaces, err := Namespaces(ctx, e.Namespace, e.View.EnabledNamespaces)
+	if err != nil {
+		return nil, err
 	}
 	var served []view.Snapshot
 	for _, namespace := range namespaces {
@@ -96,17 +93,17 @@ func (e *Env) readServed(ctx context.Context) ([]view.Snapshot, error) {
 	return served, nil
 }
 
-// clusterNamespaces returns the namespaces to check that have a CephCluster, enabled or not.
-func (e *Env) clusterNamespaces(ctx context.Context) ([]string, error) {
-	if e.Namespace != "" {
-		return []string{e.Namespace}, nil
+// Namespaces returns the namespace that the user selected. If it is empty, it returns the result of all.
+func Namespaces(ctx context.Context, selected string, all func(context.Context) ([]string, error)) ([]string, error) {
+	if selected != "" {
+		return []string{selected}, nil
 	}
-	return e.View.ClusterNamespaces(ctx)
+	return all(ctx)
 }
 
 // checkPause finds a CephCluster that Rook does not reconcile because a migration has paused that and no leader ends it.
 func checkPause(ctx context.Context, e *Env) (Finding, error) {
-	namespaces, err := e.clusterNamespaces(ctx)
+	namespaces, err := Namespaces(ctx, e.Namespace, e.View.ClusterNamespaces)
 	if err != nil {
 		return Finding{}, err
 	}
@@ -140,7 +137,7 @@ func pauseFinding(c rook.Cluster, hasLeader bool, now time.Time) Finding {
 // checkLabels finds namespaces of Rook without the label. The API server does not call the webhook for them. With the value "false", a
 // CephCluster is not enabled on purpose. The namespace of Rook's operator must be enabled if one of its CephClusters is.
 func checkLabels(ctx context.Context, e *Env) (Finding, error) {
-	namespaces, err := e.clusterNamespaces(ctx)
+	namespaces, err := Namespaces(ctx, e.Namespace, e.View.ClusterNamespaces)
 	if err != nil {
 		return Finding{}, err
 	}

@@ -95,13 +95,11 @@ func checkExternalIPs(ctx context.Context, e *Env) (Finding, error) {
 // tryExternalIP creates a Service with the external IP as a dry run, and returns why that is denied, or an empty text. An error means
 // that a Service without it is denied too.
 func tryExternalIP(ctx context.Context, e *Env, ip netip.Addr) (denied string, err error) {
-	namespaces := []string{e.Namespace}
-	if e.Namespace == "" {
-		if namespaces, err = e.View.EnabledNamespaces(ctx); err != nil {
-			return "", err
-		}
-		namespaces = append(namespaces, metav1.NamespaceDefault)
+	namespaces, err := Namespaces(ctx, e.Namespace, e.View.EnabledNamespaces)
+	if err != nil {
+		return "", err
 	}
+	namespaces = append(namespaces, metav1.NamespaceDefault)
 	create := func(ips ...string) error {
 		return client.NewDryRunClient(e.Client).Create(ctx, &corev1.Service{
 			ObjectMeta: metav1.ObjectMeta{Namespace: namespaces[0], GenerateName: "rook-clusterset-check-"},
