@@ -3,7 +3,6 @@ package probe
 import (
 	"bytes"
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -112,7 +111,8 @@ type line struct {
 	timeout time.Duration
 }
 
-func (l line) read(b []byte) (int, error) {
+// Read implements io.Reader. It fills b, so that a server that sends single bytes cannot extend the time limit.
+func (l line) Read(b []byte) (int, error) {
 	if err := l.conn.SetReadDeadline(time.Now().Add(l.timeout)); err != nil {
 		return 0, err
 	}
@@ -132,12 +132,12 @@ func (l line) write(b []byte) error {
 func (l line) readBanner() ([]byte, error) {
 	first := make([]byte, len(bannerV2))
 	half := line{conn: l.conn, timeout: l.timeout / 2}
-	n, err := half.read(first)
+	n, err := half.Read(first)
 	if n == 0 && errors.Is(err, os.ErrDeadlineExceeded) {
 		if err := l.write(banner(Features{Supported: revision1, Required: revision1})); err != nil {
 			return nil, fmt.Errorf("send a banner to a silent server: %w", err)
 		}
-		n, err = half.read(first)
+		n, err = half.Read(first)
 	}
 	if n > 0 && err != nil {
 		return nil, fmt.Errorf("%w: it only sends %q", errNotCeph, first[:n])
@@ -152,7 +152,7 @@ func (l line) readV1(result *Conversation, first []byte) error {
 	result.Protocol = "v1"
 	all := make([]byte, greetingSize)
 	copy(all, first)
-	if _, err := l.read(all[len(first):]); err != nil {
+	if _, err := l.Read(all[len(first):]); err != nil {
 		return fmt.Errorf("read the rest of the banner of msgr v1: %w", err)
 	}
 	greeting, err := DecodeGreeting(all)
@@ -166,14 +166,14 @@ func (l line) readV1(result *Conversation, first []byte) error {
 // exchangeV2 exchanges banners and HELLOs, and sends two AUTH_REQUESTs that the daemon refuses: a small one and a large one.
 func (l line) exchangeV2(result *Conversation) error {
 	result.Protocol = "v2"
-	if err := l.readFeatures(); err != nil {
+	if err := readFeatures(l); err != nil {
 		return err
 	}
 	own := banner(Features{Supported: revision1, Required: revision1})
 	if err := l.write(appendHello(own, Hello{Entity: EntityClient, Seen: result.Endpoint})); err != nil {
 		return fmt.Errorf("send HELLO: %w", err)
 	}
-	payload, err := l.readFrame(TagHello)
+	payload, err := readFrame(l, TagHello)
 	if err != nil {
 		return fmt.Errorf("read HELLO: %w", err)
 	}
@@ -196,49 +196,11 @@ func (l line) exchangeV2(result *Conversation) error {
 	return nil
 }
 
-func (l line) readFeatures() error {
-	length := make([]byte, 2)
-	if _, err := l.read(length); err != nil {
-		return fmt.Errorf("read the banner of msgr v2: %w", err)
-	}
-	features := make([]byte, binary.LittleEndian.Uint16(length))
-	if _, err := l.read(features); err != nil {
-		return fmt.Errorf("read the banner of msgr v2: %w", err)
-	}
-	if _, err := DecodeFeatures(features); err != nil {
-		return fmt.Errorf("%w that can be probed: %w", errNotCeph, err)
-	}
-	return nil
-}
-
 // sendAuthRequest sends an AUTH_REQUEST with so many bytes of padding, and waits until the daemon refuses it.
 func (l line) sendAuthRequest(padding int) error {
 	if err := l.write(appendAuthRequest(nil, padding)); err != nil {
 		return err
 	}
-	_, err := l.readFrame(TagAuthBadMethod)
+	_, err := readFrame(l, TagAuthBadMethod)
 	return err
-}
-
-func (l line) readFrame(tag Tag) ([]byte, error) {
-	head := make([]byte, preambleSize)
-	if _, err := l.read(head); err != nil {
-		return nil, err
-	}
-	preamble, err := DecodePreamble(head)
-	if err != nil {
-		return nil, fmt.Errorf("%w: %w", errNotCeph, err)
-	}
-	if preamble.Tag != tag {
-		return nil, fmt.Errorf("%w of a known version: it sends a frame with tag %d instead of %d", errNotCeph, preamble.Tag, tag)
-	}
-	body := make([]byte, preamble.Length+crcSize)
-	if _, err := l.read(body); err != nil {
-		return nil, err
-	}
-	payload, err := DecodePayload(body)
-	if err != nil {
-		return nil, fmt.Errorf("%w: %w", errNotCeph, err)
-	}
-	return payload, nil
 }

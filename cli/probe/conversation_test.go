@@ -65,16 +65,16 @@ func ceph(entity Entity, limit int) func(net.Conn) {
 	return func(conn net.Conn) {
 		l := line{conn: conn, timeout: time.Minute}
 		_ = l.write(banner(Features{Supported: 3}))
-		if _, err := l.read(make([]byte, len(bannerV2))); err != nil || l.readFeatures() != nil {
+		if _, err := l.Read(make([]byte, len(bannerV2))); err != nil || readFeatures(l) != nil {
 			return
 		}
 		// Both sides send a HELLO before they read one.
 		go func() { _ = l.write(appendHello(nil, Hello{Entity: entity, Seen: listening})) }()
-		if _, err := l.readFrame(TagHello); err != nil {
+		if _, err := readFrame(l, TagHello); err != nil {
 			return
 		}
 		for {
-			payload, err := l.readFrame(TagAuthRequest)
+			payload, err := readFrame(l, TagAuthRequest)
 			if err != nil || len(payload) > limit {
 				_, _ = io.Copy(io.Discard, conn)
 				return

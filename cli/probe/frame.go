@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"io"
 	"net/netip"
 )
 
@@ -46,44 +47,55 @@ func banner(f Features) []byte {
 	return binary.LittleEndian.AppendUint64(b, f.Required)
 }
 
-// DecodeFeatures decodes the features in the banner of msgr v2, after the prefix and the length. A later Ceph can send more. An error
-// means that the daemon is not supported.
-func DecodeFeatures(b []byte) (Features, error) {
-	if len(b) < 16 {
-		return Features{}, fmt.Errorf("the banner of msgr v2 has %d bytes of features and not 16", len(b))
+// readFeatures reads the banner of msgr v2 after its prefix. It returns an error if the daemon is not supported.
+func readFeatures(r io.Reader) error {
+	var length uint16
+	if err := binary.Read(r, binary.LittleEndian, &length); err != nil {
+		return fmt.Errorf("read the banner of msgr v2: %w", err)
 	}
-	f := Features{Supported: binary.LittleEndian.Uint64(b), Required: binary.LittleEndian.Uint64(b[8:])}
-	if f.Supported&revision1 == 0 {
-		return f, errors.New("msgr 2.1 is not known there: Ceph is older than 14.2.11")
+	// A later Ceph can send more than the known features.
+	b := make([]byte, length)
+	if _, err := io.ReadFull(r, b); err != nil {
+		return fmt.Errorf("read the banner of msgr v2: %w", err)
 	}
-	if f.Required&^revision1 != 0 {
-		return f, fmt.Errorf("features of msgr v2 are required that are not known here: %#x", f.Required)
+	var f Features
+	switch _, err := binary.Decode(b, binary.LittleEndian, &f); {
+	case err != nil:
+		return fmt.Errorf("%w that can be probed: the banner of msgr v2 has %d bytes of features and not 16", errNotCeph, length)
+	case f.Supported&revision1 == 0:
+		return fmt.Errorf("%w that can be probed: msgr 2.1 is not known there: Ceph is older than 14.2.11", errNotCeph)
+	case f.Required&^revision1 != 0:
+		return fmt.Errorf("%w that can be probed: features of msgr v2 are required that are not known here: %#x", errNotCeph, f.Required)
 	}
-	return f, nil
+	return nil
 }
 
-// Preamble is the start of a frame.
-type Preamble struct {
-	Tag    Tag
-	Length uint32
-}
-
-// DecodePreamble reads a preamble. Frames before the authentication have one segment: ControlFrame of frames_v2.h.
-func DecodePreamble(b []byte) (Preamble, error) {
-	if len(b) < preambleSize {
-		return Preamble{}, fmt.Errorf("a frame begins with %d bytes and not with %d", len(b), preambleSize)
+// readFrame returns the payload of the next frame. Frames before the authentication have one segment: ControlFrame of frames_v2.h.
+func readFrame(r io.Reader, want Tag) ([]byte, error) {
+	preamble := make([]byte, preambleSize)
+	if _, err := io.ReadFull(r, preamble); err != nil {
+		return nil, err
 	}
-	if crc := binary.LittleEndian.Uint32(b[preambleSize-crcSize:]); crc != checksum(0, b[:preambleSize-crcSize]) {
-		return Preamble{}, errors.New("the beginning of a frame has a wrong checksum")
+	tag, segments, length := Tag(preamble[0]), preamble[1], binary.LittleEndian.Uint32(preamble[2:])
+	switch {
+	case binary.LittleEndian.Uint32(preamble[preambleSize-crcSize:]) != checksum(0, preamble[:preambleSize-crcSize]):
+		return nil, fmt.Errorf("%w: the beginning of a frame has a wrong checksum", errNotCeph)
+	case segments != 1:
+		return nil, fmt.Errorf("%w: a frame has %d segments and not one", errNotCeph, segments)
+	case length > maxAnswer:
+		return nil, fmt.Errorf("%w: a frame of %d bytes is no answer to a client without a key", errNotCeph, length)
+	case tag != want:
+		return nil, fmt.Errorf("%w of a known version: it sends a frame with tag %d instead of %d", errNotCeph, tag, want)
 	}
-	if b[1] != 1 {
-		return Preamble{}, fmt.Errorf("a frame has %d segments and not one", b[1])
+	body := make([]byte, length+crcSize)
+	if _, err := io.ReadFull(r, body); err != nil {
+		return nil, err
 	}
-	p := Preamble{Tag: Tag(b[0]), Length: binary.LittleEndian.Uint32(b[2:])}
-	if p.Length > maxAnswer {
-		return Preamble{}, fmt.Errorf("a frame of %d bytes is no answer to a client without a key", p.Length)
+	payload, crc := body[:length], binary.LittleEndian.Uint32(body[length:])
+	if crc != checksum(^uint32(0), payload) {
+		return nil, fmt.Errorf("%w: a frame has a wrong checksum", errNotCeph)
 	}
-	return p, nil
+	return payload, nil
 }
 
 // appendFrame writes a frame of one segment: FrameAssembler::asm_crc_rev1.
@@ -95,18 +107,6 @@ func appendFrame(b []byte, tag Tag, payload []byte) []byte {
 	binary.LittleEndian.PutUint32(preamble[preambleSize-crcSize:], checksum(0, preamble[:preambleSize-crcSize]))
 	b = append(append(b, preamble...), payload...)
 	return binary.LittleEndian.AppendUint32(b, checksum(^uint32(0), payload))
-}
-
-// DecodePayload checks and cuts off the checksum behind a payload.
-func DecodePayload(b []byte) ([]byte, error) {
-	if len(b) < crcSize {
-		return nil, errors.New("a frame ends before its checksum")
-	}
-	payload, crc := b[:len(b)-crcSize], binary.LittleEndian.Uint32(b[len(b)-crcSize:])
-	if crc != checksum(^uint32(0), payload) {
-		return nil, errors.New("a frame has a wrong checksum")
-	}
-	return payload, nil
 }
 
 // checksum is ceph_crc32c: Castagnoli's, without the inversions at both ends that Go's has.

@@ -37,30 +37,21 @@ func TestRecordedGreetingIsRead(t *testing.T) {
 func TestRecordedFramesAreRead(t *testing.T) {
 	for name, entity := range map[string]Entity{"mon-v2": EntityMon, "osd-v2": EntityOSD} {
 		t.Run(name, func(t *testing.T) {
-			said := recorded(t, name)
-			prefix := len(bannerV2) + 2 + 16
-			require.Equal(t, bannerV2, string(said[:len(bannerV2)]))
-			features, err := DecodeFeatures(said[len(bannerV2)+2 : prefix])
-			require.NoError(t, err)
-			require.Equal(t, Features{Supported: 3}, features)
+			said := bytes.NewBuffer(recorded(t, name))
+			require.Equal(t, bannerV2, string(said.Next(len(bannerV2))))
+			require.NoError(t, readFeatures(said))
 
-			rest := said[prefix:]
-			var tags []Tag
-			for len(rest) > 0 {
-				preamble, err := DecodePreamble(rest)
+			payload, err := readFrame(said, TagHello)
+			require.NoError(t, err)
+			hello, err := DecodeHello(payload)
+			require.NoError(t, err)
+			require.Equal(t, entity, hello.Entity)
+			require.True(t, hello.Seen.IsValid())
+			for range 2 {
+				_, err := readFrame(said, TagAuthBadMethod)
 				require.NoError(t, err)
-				end := preambleSize + int(preamble.Length) + crcSize
-				payload, err := DecodePayload(rest[preambleSize:end])
-				require.NoError(t, err)
-				if preamble.Tag == TagHello {
-					hello, err := DecodeHello(payload)
-					require.NoError(t, err)
-					require.Equal(t, entity, hello.Entity)
-					require.True(t, hello.Seen.IsValid())
-				}
-				tags, rest = append(tags, preamble.Tag), rest[end:]
 			}
-			require.Equal(t, []Tag{TagHello, TagAuthBadMethod, TagAuthBadMethod}, tags)
+			require.Zero(t, said.Len())
 		})
 	}
 }
@@ -69,11 +60,7 @@ func TestFrameRoundTrip(t *testing.T) {
 	for _, text := range []string{"242.0.0.10:3300", "[fd00::10]:3300"} {
 		t.Run(text, func(t *testing.T) {
 			want := Hello{Entity: EntityClient, Seen: netip.MustParseAddrPort(text)}
-			frame := appendHello(nil, want)
-			preamble, err := DecodePreamble(frame)
-			require.NoError(t, err)
-			require.Equal(t, TagHello, preamble.Tag)
-			payload, err := DecodePayload(frame[preambleSize:])
+			payload, err := readFrame(bytes.NewReader(appendHello(nil, want)), TagHello)
 			require.NoError(t, err)
 			got, err := DecodeHello(payload)
 			require.NoError(t, err)
@@ -93,11 +80,7 @@ func TestInvalidFrames(t *testing.T) {
 		"the frame is too long":       func([]byte) []byte { return appendFrame(nil, TagHello, make([]byte, maxAnswer+1)) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			b := change(bytes.Clone(frame))
-			_, err := DecodePreamble(b)
-			if err == nil {
-				_, err = DecodePayload(b[preambleSize:])
-			}
+			_, err := readFrame(bytes.NewReader(change(bytes.Clone(frame))), TagHello)
 			require.Error(t, err)
 		})
 	}
@@ -114,7 +97,7 @@ func TestUnsupportedFeaturesAreReported(t *testing.T) {
 		"an unknown required feature": {Features{Supported: 7, Required: 4}, "0x4"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			_, err := DecodeFeatures(banner(c.features)[len(bannerV2)+2:])
+			err := readFeatures(bytes.NewReader(banner(c.features)[len(bannerV2):]))
 			if c.wrong == "" {
 				require.NoError(t, err)
 				return
@@ -135,13 +118,10 @@ func FuzzFrames(f *testing.F) {
 			require.GreaterOrEqual(t, len(b), greetingSize)
 			_ = greeting
 		}
-		if preamble, err := DecodePreamble(b); err == nil {
-			require.LessOrEqual(t, preamble.Length, uint32(maxAnswer))
+		if payload, err := readFrame(bytes.NewReader(b), TagHello); err == nil {
+			require.LessOrEqual(t, len(payload), maxAnswer)
 		}
-		if payload, err := DecodePayload(b); err == nil {
-			require.Len(t, payload, len(b)-crcSize)
-		}
-		_, _ = DecodeFeatures(b)
+		_ = readFeatures(bytes.NewReader(b))
 		hello, err := DecodeHello(b)
 		if err != nil || !hello.Seen.IsValid() {
 			return
