@@ -126,12 +126,8 @@ func printProbe(w io.Writer, findings []probe.Finding, output *outputFlags) erro
 	table := newTable(5, "Daemon", "Address", "Advertises", "Sees us as", "Verdict", "Protocol", "Answers")
 	var problems []finding
 	for _, f := range findings {
-		answers := ""
-		if f.Entity != 0 {
-			answers = f.Entity.String()
-		}
 		table.Rows = append(table.Rows, newRow("v1 Daemon", "", f.Address,
-			f.Daemon, f.Address, f.Advertised, f.SeenAs, string(f.Verdict), f.Protocol, answers))
+			f.Daemon, f.Address, f.Advertised, f.SeenAs, string(f.Verdict), f.Protocol, f.Entity))
 		if f.Level != probe.LevelOK {
 			problems = append(problems, finding{string(f.Verdict), f.Daemon + " " + f.Address, fmt.Sprintf("(%s): %s; %s", f.Level, f.Description, f.Do)})
 		}

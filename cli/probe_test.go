@@ -65,9 +65,9 @@ func TestProbeExitCode(t *testing.T) {
 func TestDocumentationShowsTheOutputOfProbe(t *testing.T) {
 	const here, mon, osd = "242.1.255.1", "rook-ceph/mon.a", "rook-ceph/osd.0"
 	findings := []probe.Finding{
-		{Daemon: mon, Address: "242.0.0.10:3300", Protocol: "v2", Entity: probe.EntityMon, SeenAs: here, Verdict: probe.OK, Level: probe.LevelOK},
+		{Daemon: mon, Address: "242.0.0.10:3300", Protocol: "v2", Entity: "mon", SeenAs: here, Verdict: probe.OK, Level: probe.LevelOK},
 		{Daemon: mon, Address: "242.0.0.10:6789", Protocol: "v1", Advertised: "242.0.0.10:6789", SeenAs: here, Verdict: probe.OK, Level: probe.LevelOK},
-		{Daemon: osd, Address: "242.0.0.20:6800", Protocol: "v2", Entity: probe.EntityOSD, SeenAs: here, Verdict: probe.AdvertisesOther, Level: probe.LevelFault},
+		{Daemon: osd, Address: "242.0.0.20:6800", Protocol: "v2", Entity: "osd", SeenAs: here, Verdict: probe.AdvertisesOther, Level: probe.LevelFault},
 		{Daemon: osd, Address: "242.0.0.20:6801", Protocol: "v1", Advertised: "10.244.0.9:6801", SeenAs: here, Verdict: probe.AdvertisesOther, Level: probe.LevelFault},
 	}
 	var out bytes.Buffer

@@ -155,17 +155,3 @@ const (
 var entityNames = map[Entity]string{EntityMon: "mon", EntityMDS: "mds", EntityOSD: "osd", EntityClient: "client", EntityMgr: "mgr"}
 
 func (e Entity) String() string { return cmp.Or(entityNames[e], "unknown") }
-
-// MarshalText writes the name of the kind.
-func (e Entity) MarshalText() ([]byte, error) { return []byte(e.String()), nil }
-
-// UnmarshalText reads what MarshalText writes.
-func (e *Entity) UnmarshalText(text []byte) error {
-	*e = 0
-	for known, name := range entityNames {
-		if name == string(text) {
-			*e = known
-		}
-	}
-	return nil
-}

@@ -66,7 +66,7 @@ type Finding struct {
 	Daemon     string `json:"daemon"`
 	Address    string `json:"address"`
 	Protocol   string `json:"protocol,omitempty"`
-	Entity     Entity `json:"entity,omitempty"`
+	Entity     string `json:"entity,omitempty"`
 	Advertised string `json:"advertised,omitempty"`
 	// SeenAs is the address of the client as the daemon sees it.
 	SeenAs      string  `json:"seenAs,omitempty"`
@@ -142,11 +142,14 @@ func (c Conversation) isV1() bool {
 
 func finding(target Target, result Conversation) Finding {
 	f := Finding{
-		Daemon: target.Daemon, Protocol: result.Protocol, Entity: result.Entity,
+		Daemon: target.Daemon, Protocol: result.Protocol,
 		Verdict: result.Verdict, Level: known[result.Verdict].level, Description: result.Problem, Do: known[result.Verdict].do,
 	}
 	if target.Want == EntityMDS && f.Level != LevelOK {
 		f.Do += mdsAdvice
+	}
+	if result.Entity != 0 {
+		f.Entity = result.Entity.String()
 	}
 	if result.Endpoint.IsValid() {
 		f.Address = result.Endpoint.String()
