@@ -40,9 +40,6 @@ func probeCommand(version string) *cobra.Command {
 			"  " + called + " probe --context west --in-cluster -n rook-ceph \\\n" +
 			"    --status east.json --global-cidr 242.1.0.0/16",
 		RunE: func(cmd *cobra.Command, addresses []string) error {
-			if err := flags.fit(addresses); err != nil {
-				return err
-			}
 			ranges, err := parseRanges(flags.globalCIDRs)
 			if err != nil {
 				return err
@@ -86,27 +83,17 @@ func probeCommand(version string) *cobra.Command {
 	return cmd
 }
 
-func (f probeFlags) fit(addresses []string) error {
-	given := 0
-	for _, is := range []bool{f.tokenFile != "", f.statusFile != "", len(addresses) > 0} {
-		if is {
-			given++
-		}
-	}
-	if given != 1 {
-		return errors.New("give one of --token-file, --status and addresses")
-	}
-	return nil
-}
-
 // addresses returns the texts for probe.ParseTarget from the source that the user chose.
 func (f probeFlags) addresses(in io.Reader, addresses []string) ([]string, error) {
+	if f.tokenFile == "" && f.statusFile == "" && len(addresses) > 0 {
+		return addresses, nil
+	}
+	if hasOneFile := (f.tokenFile != "") != (f.statusFile != ""); !hasOneFile || len(addresses) > 0 {
+		return nil, errors.New("give one of --token-file, --status and addresses")
+	}
 	file, read := f.tokenFile, probe.TargetsOfToken
 	if f.statusFile != "" {
 		file, read = f.statusFile, probe.TargetsOfStatus
-	}
-	if file == "" {
-		return addresses, nil
 	}
 	var text []byte
 	var err error

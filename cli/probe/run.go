@@ -25,9 +25,6 @@ func Run(ctx context.Context, targets []Target, ranges []netip.Prefix, timeout t
 	var group errgroup.Group
 	group.SetLimit(atOnce)
 	for i, target := range targets {
-		if !target.Address.IsValid() {
-			continue
-		}
 		results[i] = make([]Conversation, len(target.Ports))
 		for j, port := range target.Ports {
 			group.Go(func() error {
