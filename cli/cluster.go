@@ -112,6 +112,15 @@ func (c clusterFlags) restConfig(version string) (*rest.Config, error) {
 	return config, nil
 }
 
+// pageSize is the number of objects in one response of the API server, as in kubectl.
+const pageSize = 500
+
+type pagedClient struct{ client.Client }
+
+func (c pagedClient) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
+	return crds.Paged{Reader: c.Client, Size: pageSize}.List(ctx, list, opts...)
+}
+
 // connect returns a connection to the cluster that the flags select, after the API server has answered.
 func (c *clusterFlags) connect(ctx context.Context, version, dnsServer string) (connection, error) {
 	config, err := c.restConfig(version)
@@ -170,6 +179,7 @@ type connection struct {
 
 // connect returns a connection that has the settings of the installed manager, as far as the user may read them.
 func connect(ctx context.Context, c client.Client, dnsServer string) connection {
+	c = pagedClient{c}
 	manager := &appsv1.Deployment{}
 	err := c.Get(ctx, client.ObjectKey{Namespace: check.InstallName, Name: check.InstallName}, manager)
 	settings, ipv6 := managerSettings(manager)

@@ -92,7 +92,7 @@ func (c connection) gather(ctx context.Context, version string, w io.Writer) err
 		if inAll {
 			namespace = ""
 		}
-		err := check.ListPaged(ctx, c, found, client.InNamespace(namespace))
+		err := c.List(ctx, found, client.InNamespace(namespace))
 		addObject(kind.Kind, found, err)
 		if err != nil && len(found.Items) > 0 {
 			// A part of the list is still useful. errors.json reports that it is not complete.
@@ -100,7 +100,7 @@ func (c connection) gather(ctx context.Context, version string, w io.Writer) err
 		}
 	}
 	pods := &corev1.PodList{}
-	if err := check.ListPaged(ctx, c, pods, client.InNamespace(check.InstallName), client.MatchingLabels{"app.kubernetes.io/name": check.InstallName}); err != nil {
+	if err := c.List(ctx, pods, client.InNamespace(check.InstallName), client.MatchingLabels{"app.kubernetes.io/name": check.InstallName}); err != nil {
 		add("logs", nil, err)
 	}
 	for i := range pods.Items {

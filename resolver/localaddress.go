@@ -3,11 +3,11 @@ package resolver
 import (
 	"context"
 	"net/netip"
-	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/rook/reason"
@@ -53,19 +53,18 @@ func (r *Resolver) serviceWith(ctx context.Context, ip netip.Addr) (string, erro
 	err := r.live.List(ctx, services, client.MatchingFields{clusterIPField: ip.String()}, client.Limit(1))
 	if apierrors.IsBadRequest(err) {
 		// Kubernetes 1.30 cannot select Services by this field.
-		err = r.live.List(ctx, services, client.Limit(servicesPerPage))
-	}
-	for ; err == nil; err = r.live.List(ctx, services, client.Limit(servicesPerPage), client.Continue(services.Continue)) {
-		i := slices.IndexFunc(services.Items, func(s corev1.Service) bool { return s.Spec.ClusterIP == ip.String() })
-		if i >= 0 {
-			return "that of Service " + client.ObjectKeyFromObject(&services.Items[i]).String(), nil
-		}
-		if services.Continue == "" {
-			break
-		}
+		err = crds.Paged{Reader: r.live, Size: servicesPerPage, Keep: func(object runtime.Object) runtime.Object {
+			if s, ok := object.(*corev1.Service); ok && s.Spec.ClusterIP == ip.String() {
+				return s
+			}
+			return nil
+		}}.List(ctx, services)
 	}
 	if err != nil {
 		return "", err
+	}
+	if len(services.Items) > 0 {
+		return "that of Service " + client.ObjectKeyFromObject(&services.Items[0]).String(), nil
 	}
 	// Kubernetes before 1.33 does not serve them.
 	cidrs := &networkingv1.ServiceCIDRList{}

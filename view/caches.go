@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/selection"
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
@@ -25,14 +26,13 @@ import (
 // Options limits the caches to the fields and objects that are read, so that memory only grows with the number of daemons. Reading a
 // kind without an informer is an error, because it would start a watch of all objects. wanted are the kinds whose CRDs can be missing.
 func Options(wanted []crds.Kind, webhookConfiguration string) cache.Options {
-	daemons := appIn(append(rook.Apps(), rook.FloatingMonApp)...)
 	return cache.Options{
 		ReaderFailOnMissingInformer: true,
 		NewInformer:                 newInformer,
 		DefaultTransform:            keep(wanted),
 		ByObject: map[client.Object]cache.ByObject{
-			&appsv1.Deployment{}: {Label: daemons, Transform: trim(rook.TrimDeployment)},
-			&corev1.Service{}:    {Label: daemons, Transform: trim(rook.TrimService)},
+			&appsv1.Deployment{}: {Label: ofDaemons, Transform: trim(rook.TrimDeployment)},
+			&corev1.Service{}:    {Label: ofDaemons, Transform: trim(rook.TrimService)},
 			// RBAC allows a watch of objects by name only if it selects them by name.
 			&corev1.ConfigMap{}: {
 				Field:     fields.OneTermEqualSelector("metadata.name", rook.MonEndpointsName),
@@ -50,6 +50,24 @@ func Options(wanted []crds.Kind, webhookConfiguration string) cache.Options {
 		},
 	}
 }
+
+// trimListed trims an object from the API server like the caches do.
+func trimListed(object runtime.Object) runtime.Object {
+	switch o := object.(type) {
+	case *appsv1.Deployment:
+		return rook.TrimDeployment(o)
+	case *corev1.Service:
+		return rook.TrimService(o)
+	case *unstructured.Unstructured:
+		if o.GroupVersionKind().GroupKind() == crds.ServiceExport {
+			return keepExport(o)
+		}
+	}
+	return object
+}
+
+// ofDaemons selects the Deployments and Services of daemons.
+var ofDaemons = appIn(append(rook.Apps(), rook.FloatingMonApp)...)
 
 func appIn(apps ...string) labels.Selector {
 	requirement, err := labels.NewRequirement(rook.AppLabel, selection.In, apps)

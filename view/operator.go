@@ -73,11 +73,8 @@ func (v *View) Operator(ctx context.Context, namespace string) (rook.Operator, e
 	return operator, err
 }
 
-const (
-	// operatorPage is the number of Deployments in one response of the API server, and maxOperatorPages limits the responses.
-	operatorPage     = 20
-	maxOperatorPages = 50
-)
+// maxOperatorPages limits the responses in a search for the operator.
+const maxOperatorPages = 50
 
 // notDaemon omits the mons and OSDs, of which there can be thousands.
 const notDaemon = "!" + rook.DaemonTypeLabel
@@ -90,7 +87,7 @@ func (v *View) visitOperators(ctx context.Context, namespace string, visit func(
 		// Without a ResourceVersion. With "0", the API server ignores the limit.
 		page := &appsv1.DeploymentList{}
 		err := v.live.List(ctx, page, &client.ListOptions{
-			Namespace: namespace, Limit: operatorPage, Continue: next, Raw: &metav1.ListOptions{LabelSelector: notDaemon},
+			Namespace: namespace, Limit: pageSize, Continue: next, Raw: &metav1.ListOptions{LabelSelector: notDaemon},
 		})
 		if err != nil {
 			return fmt.Errorf("list the Deployments of Rook's operator in namespace %s: %w", namespace, err)
@@ -104,5 +101,5 @@ func (v *View) visitOperators(ctx context.Context, namespace string, visit func(
 			return nil
 		}
 	}
-	return fmt.Errorf("namespace %s has too many Deployments to find that of Rook's operator: more than %d", namespace, operatorPage*maxOperatorPages)
+	return fmt.Errorf("namespace %s has too many Deployments to find that of Rook's operator: more than %d", namespace, pageSize*maxOperatorPages)
 }

@@ -46,7 +46,7 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (Snapshot, error)
 	if s.NamespaceUID, err = v.namespaceUID(ctx, namespace); err != nil {
 		return Snapshot{}, err
 	}
-	in := client.InNamespace(namespace)
+	in := &client.ListOptions{Namespace: namespace, LabelSelector: ofDaemons}
 	exports, err := v.Exports(ctx, namespace)
 	if err != nil {
 		return Snapshot{}, err

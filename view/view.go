@@ -76,10 +76,13 @@ func (v *View) SetIPv6() { v.ipv6GlobalIPs = true }
 // SetRanges sets the function that returns the ranges of global IPs, or none if they are unknown. Call it before the view is used.
 func (v *View) SetRanges(global func(context.Context) []netip.Prefix) { v.global = global }
 
+// pageSize is the number of objects in one response of the API server. Each can have more than 1 MiB.
+const pageSize = 20
+
 // Uncached returns a View that only reads from the API server, for decisions that cannot be undone.
 func (v *View) Uncached() *View {
-	live := *v
-	live.cached, live.kinds.Objects = v.live, v.live
+	live, paged := *v, crds.Paged{Reader: v.live, Size: pageSize, Keep: trimListed}
+	live.cached, live.kinds.Objects = paged, paged
 	return &live
 }
 

@@ -72,8 +72,8 @@ func readCephFS(ctx context.Context, c client.Reader, s view.Snapshot) (*cephFSF
 		err  error
 	}{
 		{"the Pod Security level", c.Get(ctx, client.ObjectKey{Name: s.Namespace}, &f.namespace)},
-		{"the pods of MDS daemons and mgrs", ListPaged(ctx, c, &f.pods, in, client.MatchingLabelsSelector{Selector: daemons})},
-		{"the NetworkPolicies", ListPaged(ctx, c, &f.policies, in)},
+		{"the pods of MDS daemons and mgrs", c.List(ctx, &f.pods, in, client.MatchingLabelsSelector{Selector: daemons})},
+		{"the NetworkPolicies", c.List(ctx, &f.policies, in)},
 		{"the pull secrets of rook-clusterset", c.Get(ctx, client.ObjectKey{Namespace: InstallName, Name: InstallName}, &f.manager)},
 		{"SCC rook-ceph", c.Get(ctx, client.ObjectKey{Name: "rook-ceph"}, &f.scc)},
 	} {

@@ -142,7 +142,7 @@ func checkLabels(ctx context.Context, e *Env) (Finding, error) {
 		return Finding{}, err
 	}
 	found := &corev1.NamespaceList{}
-	if err := ListPaged(ctx, e.Client, found, client.HasLabels{rook.EnabledLabel}); err != nil {
+	if err := e.Client.List(ctx, found, client.HasLabels{rook.EnabledLabel}); err != nil {
 		return Finding{}, fmt.Errorf("list the namespaces: %w", err)
 	}
 	labels := map[string]string{}
@@ -152,7 +152,7 @@ func checkLabels(ctx context.Context, e *Env) (Finding, error) {
 	// Rook's operator can have any labels. The selector omits the mons and OSDs, of which there can be thousands.
 	notDaemon := &client.ListOptions{Raw: &metav1.ListOptions{LabelSelector: "!" + rook.DaemonTypeLabel}}
 	deployments := &appsv1.DeploymentList{}
-	if err := ListPaged(ctx, e.Client, deployments, notDaemon); err != nil {
+	if err := e.Client.List(ctx, deployments, notDaemon); err != nil {
 		return Finding{}, fmt.Errorf("list the Deployments of Rook's operator: %w", err)
 	}
 	operators := slices.DeleteFunc(deployments.Items, func(d appsv1.Deployment) bool { return !rook.RunsOperator(&d) })

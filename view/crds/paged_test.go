@@ -1,4 +1,4 @@
-package check
+package crds
 
 import (
 	"context"
@@ -13,6 +13,7 @@ import (
 )
 
 func TestListIsPagedAndLimited(t *testing.T) {
+	const pageSize, maxPages = 500, 50
 	for _, pages := range []int{1, maxPages, maxPages + 1} {
 		api := interceptor.NewClient(nil, interceptor.Funcs{
 			List: func(_ context.Context, _ client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {
@@ -29,7 +30,7 @@ func TestListIsPagedAndLimited(t *testing.T) {
 			},
 		})
 		found := &corev1.PodList{}
-		err := ListPaged(t.Context(), api, found, client.InNamespace("rook-ceph"))
+		err := Paged{Reader: api, Size: pageSize}.List(t.Context(), found, client.InNamespace("rook-ceph"))
 		require.Equal(t, pages > maxPages, err != nil, err)
 		require.Len(t, found.Items, min(pages, maxPages))
 		for i := range found.Items {

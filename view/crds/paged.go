@@ -1,0 +1,54 @@
+package crds
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+)
+
+// maxListed limits the number of objects that a list reads.
+const maxListed = 25_000
+
+// Paged reads lists from the API server one page at a time, because other users can create many large objects.
+type Paged struct {
+	client.Reader
+	// Size is the number of objects in one response.
+	Size int
+	// Keep returns the part of an object that stays in memory, or nil for none. If it is nil, all objects are complete.
+	Keep func(runtime.Object) runtime.Object
+}
+
+// List implements client.Reader. If there are too many objects, it returns an error, and the list has the first ones. With the option
+// client.Limit, it reads only that page.
+func (p Paged) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
+	if (&client.ListOptions{}).ApplyOptions(opts).Limit > 0 {
+		return p.Reader.List(ctx, list, opts...)
+	}
+	var items []runtime.Object
+	keep := func(object runtime.Object) error {
+		if p.Keep != nil {
+			object = p.Keep(object)
+		}
+		if object != nil {
+			// The next page overwrites the list.
+			items = append(items, object.DeepCopyObject())
+		}
+		return nil
+	}
+	for range maxListed / p.Size {
+		if err := p.Reader.List(ctx, list, append(opts, client.Limit(p.Size), client.Continue(list.GetContinue()))...); err != nil {
+			return err
+		}
+		if err := meta.EachListItem(list, keep); err != nil {
+			return err
+		}
+		if list.GetContinue() == "" {
+			return meta.SetList(list, items)
+		}
+	}
+	return errors.Join(fmt.Errorf("there are too many objects: only the first %d were read", maxListed), meta.SetList(list, items))
+}
