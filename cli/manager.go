@@ -216,10 +216,10 @@ func (o *managerOptions) newManager(ctx context.Context, version string, globalC
 	if err != nil {
 		return nil, err
 	}
-	if err := exporter.Setup(leader, []cache.Cache{prepared, overrides}, v, installed, resolves, o.orphanGrace); err != nil {
+	writer := status.NewWriter(mgr.GetClient(), v)
+	if err := exporter.Setup(leader, []cache.Cache{prepared, overrides}, v, installed, resolves, o.orphanGrace, writer.Throttle); err != nil {
 		return nil, fmt.Errorf("set up the exporter: %w", err)
 	}
-	writer := status.NewWriter(mgr.GetClient(), v)
 	var reach *status.Reach
 	if o.connectToMons {
 		reach = status.NewReach(v, probe.Greet, mgr.GetLogger())

@@ -36,6 +36,9 @@ type Resolver interface {
 	Allocated(ctx context.Context, req resolver.Request) (netip.Addr, error)
 }
 
+// Throttle runs a write of the CephClusterAddresses in a namespace as soon as the limit for all writes of the leader allows it.
+type Throttle func(namespace string, write func() error) error
+
 // Reconciler exports the daemons of the CephClusters and records their global IPs. It reconciles several targets at the same time.
 type Reconciler struct {
 	Now     func() time.Time
@@ -47,10 +50,11 @@ type Reconciler struct {
 	// changes counts the changes of the sources that can concern every daemon.
 	changes atomic.Int64
 	// pending are the exports that this process created and that have no address yet.
-	pending pendingExports
-	events  recorder.EventRecorder
-	metrics *counters
-	grace   time.Duration
+	pending  pendingExports
+	events   recorder.EventRecorder
+	metrics  *counters
+	grace    time.Duration
+	throttle Throttle
 
 	// memories holds the *memory of each namespace.
 	memories sync.Map
@@ -61,6 +65,7 @@ func NewReconciler(v *view.View, ensurer *Ensurer, sources Resolver, events reco
 	return &Reconciler{
 		Now: time.Now, view: v, ensurer: ensurer, sources: sources,
 		events: events, metrics: newCounters(), grace: orphanGrace,
+		throttle: func(_ string, write func() error) error { return write() },
 	}
 }
 

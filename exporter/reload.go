@@ -2,6 +2,7 @@ package exporter
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -30,7 +31,7 @@ func (t clusterReconciler) followMemory(ctx context.Context) (time.Duration, err
 	if took := t.memory.ReconcileTook(); isStored && took > 0 && took != rookMemory.ReconcileTook {
 		after := rookMemory
 		after.ReconcileTook = took
-		if err := t.ensurer.StoreRookMemory(ctx, t.cluster, rookMemory, after); err != nil {
+		if err := t.storeMemory(ctx, "", rookMemory, after); err != nil {
 			return 0, err
 		}
 		// The next reconcile continues with the stored state.
@@ -78,7 +79,7 @@ func (t clusterReconciler) reloadFacts(ctx context.Context, rookMemory rook.Memo
 func (t clusterReconciler) reload(ctx context.Context, rookMemory rook.Memory) error {
 	after := rookMemory
 	after.ReloadRequested = t.Now()
-	if err := t.ensurer.StoreRookMemory(ctx, t.cluster, rookMemory, after); err != nil {
+	if err := t.storeMemory(ctx, "", rookMemory, after); err != nil {
 		return err
 	}
 	if err := t.ensurer.requestReload(ctx, t.cluster); err != nil {
@@ -107,7 +108,7 @@ func (t clusterReconciler) followToken(ctx context.Context, rookMemory rook.Memo
 	}
 	after := rookMemory
 	after.TokenCorrectSince = t.Now()
-	err = t.ensurer.storeRookMemory(ctx, t.cluster, rookMemory.Version, rookMemory, after)
+	err = t.storeMemory(ctx, rookMemory.Version, rookMemory, after)
 	if apierrors.IsConflict(err) {
 		return time.Second, nil
 	}
@@ -140,24 +141,36 @@ func (e *Ensurer) requestReload(ctx context.Context, cluster rook.Cluster) error
 	return nil
 }
 
-// StoreRookMemory writes the keys that differ between before and after. Admission and the leader write different keys.
+// storeMemory is StoreRookMemory for the leader.
+func (t clusterReconciler) storeMemory(ctx context.Context, version string, before, after rook.Memory) error {
+	return t.throttle(t.cluster.Namespace, func() error {
+		return t.ensurer.storeRookMemory(ctx, t.cluster, rook.Manager, version, before, after)
+	})
+}
+
+// StoreRookMemory writes the keys that differ between before and after, with the field manager of admission.
 func (e *Ensurer) StoreRookMemory(ctx context.Context, cluster rook.Cluster, before, after rook.Memory) error {
-	return e.storeRookMemory(ctx, cluster, "", before, after)
+	return e.storeRookMemory(ctx, cluster, rook.Manager+"-admission", "", before, after)
 }
 
 // storeRookMemory writes only to that version, if one is given.
-func (e *Ensurer) storeRookMemory(ctx context.Context, cluster rook.Cluster, version string, before, after rook.Memory) error {
+func (e *Ensurer) storeRookMemory(ctx context.Context, cluster rook.Cluster, manager client.FieldOwner, version string, before, after rook.Memory) error {
 	stored, updated := view.NewAddresses(cluster), view.NewAddresses(cluster)
 	updated.SetResourceVersion(version)
 	_ = unstructured.SetNestedStringMap(stored.Object, before.Stored, "status", "rookMemory")
 	_ = unstructured.SetNestedStringMap(updated.Object, after.Data(), "status", "rookMemory")
 	write := func() error {
-		return e.writer.Status().Patch(ctx, updated.DeepCopy(), client.MergeFrom(stored), client.FieldOwner(rook.Manager))
+		result := updated.DeepCopy()
+		err := e.writer.Status().Patch(ctx, result, client.MergeFrom(stored), manager)
+		if _, kept, _ := unstructured.NestedMap(result.Object, "status", "rookMemory"); err == nil && !kept && len(after.Data()) > 0 {
+			return errors.New("the CRD has no field status.rookMemory: apply manifests/install.yaml")
+		}
+		return err
 	}
 	err := write()
 	if apierrors.IsNotFound(err) {
 		// Without the CRD, the creation fails too and returns the error.
-		if err = e.writer.Create(ctx, view.NewAddresses(cluster), client.FieldOwner(rook.Manager)); client.IgnoreAlreadyExists(err) == nil {
+		if err = e.writer.Create(ctx, view.NewAddresses(cluster), manager); client.IgnoreAlreadyExists(err) == nil {
 			err = write()
 		}
 	}

@@ -233,3 +233,24 @@ func TestReloadIsRequestedOnceIfRookMemoryIsUnknown(t *testing.T) {
 	_, writes, _ = l.reconcile()
 	require.NotContains(t, writes, "delete "+rook.ReloadName)
 }
+
+func TestWritesOfRooksMemory(t *testing.T) {
+	l := staleMemory(t)
+	var managers []string
+	l.ensurer.writer = interceptor.NewClient(l.ensurer.writer.(client.WithWatch), interceptor.Funcs{
+		SubResourcePatch: func(_ context.Context, _ client.Client, _ string, o client.Object, _ client.Patch, opts ...client.SubResourcePatchOption) error {
+			managers = append(managers, (&client.SubResourcePatchOptions{}).ApplyOptions(opts).FieldManager)
+			// The API server drops a field that an older CRD does not have.
+			delete(o.(*unstructured.Unstructured).Object, "status")
+			return nil
+		},
+	})
+	throttled := 0
+	l.throttle = func(_ string, write func() error) error { throttled++; return write() }
+
+	_, err := l.Reconcile(t.Context(), target{Namespace: testNamespace})
+	require.ErrorContains(t, err, "apply manifests/install.yaml")
+	require.Error(t, l.ensurer.StoreRookMemory(t.Context(), aCluster().cluster, rook.Memory{}, l.memory()))
+	require.Equal(t, []string{"rook-clusterset", "rook-clusterset-admission"}, managers)
+	require.Equal(t, 1, throttled, "only the leader waits")
+}

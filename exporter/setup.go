@@ -34,7 +34,7 @@ const (
 // view.PreparedOptions and view.OverrideOptions, and orphanGrace is how long an export outlives its daemon. manifests/base/rbac.yaml lists
 // the rights and their reasons. OwnerReferencesPermissionEnforcement needs no more rights, because no owner reference blocks the deletion
 // of its owner.
-func Setup(mgr ctrl.Manager, configMaps []cache.Cache, v *view.View, installed *crds.Watch, res *resolver.Resolver, orphanGrace time.Duration) error {
+func Setup(mgr ctrl.Manager, configMaps []cache.Cache, v *view.View, installed *crds.Watch, res *resolver.Resolver, orphanGrace time.Duration, throttle Throttle) error {
 	for _, object := range []client.Object{&corev1.Namespace{}, &corev1.Service{}, &corev1.ConfigMap{}, &appsv1.Deployment{}} {
 		// The controller would start these informers on the leader only, but admission reads them on every replica.
 		if _, err := mgr.GetCache().GetInformer(context.Background(), object, cache.BlockUntilSynced(false)); err != nil {
@@ -42,6 +42,7 @@ func Setup(mgr ctrl.Manager, configMaps []cache.Cache, v *view.View, installed *
 		}
 	}
 	r := NewReconciler(v, NewEnsurer(mgr.GetClient(), mgr.GetAPIReader(), installed), res, mgr.GetEventRecorder(rook.Manager), orphanGrace)
+	r.throttle = throttle
 	crmetrics.Registry.MustRegister(r.metrics.reloads, r.metrics.orphans, r.metrics.resolutions, view.States{View: v})
 	c, err := controller.NewTyped("exporter", mgr, controller.TypedOptions[target]{
 		Reconciler:              r,

@@ -63,6 +63,15 @@ func (w *Writer) Write(ctx context.Context, namespace string) error {
 	return w.writeSnapshot(ctx, snapshot)
 }
 
+// Throttle runs another write of the leader, and keeps the same gap before and after it.
+func (w *Writer) Throttle(namespace string, write func() error) error {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	time.Sleep(w.remainingGap(namespace))
+	defer func() { w.written[namespace] = w.now() }()
+	return write()
+}
+
 func (w *Writer) remainingGap(namespace string) time.Duration {
 	return w.written[namespace].Add(w.gap).Sub(w.now())
 }

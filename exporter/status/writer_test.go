@@ -218,5 +218,8 @@ func TestStepsOfAMigrationAreStoredASecondApart(t *testing.T) {
 			require.NoError(t, w.writer.Write(t.Context(), osd.Namespace))
 			require.Equal(t, time.Duration(step)*time.Second, time.Since(began))
 		}
+		require.NoError(t, w.writer.Throttle(osd.Namespace, func() error { return nil }))
+		require.NoError(t, w.writer.Write(t.Context(), osd.Namespace))
+		require.Equal(t, 5*time.Second, time.Since(began), "a write of the exporter counts too")
 	})
 }
