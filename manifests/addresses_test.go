@@ -75,7 +75,7 @@ func fullStatus(t *testing.T) rook.AddressesStatus {
 	at := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 	ip := netip.MustParseAddr("242.0.0.1")
 	status := rook.AddressesStatus{
-		ObservedGeneration: 1, NamespaceUID: "u", Total: 6, AtGlobalIPs: 5,
+		ObservedGeneration: 1, NamespaceUID: "u", ObjectUID: "o", Total: 6, AtGlobalIPs: 5,
 		Unhealthy:  map[string]reason.Code{"osd-7": reason.NoAnswer},
 		RookMemory: rook.Memory{Operator: "rook-ceph", Written: at, TokenCorrectSince: at}.Data(),
 		Conditions: []metav1.Condition{{Type: "Ready", Status: metav1.ConditionTrue, Reason: "Ok", Message: "all 6", ObservedGeneration: 1, LastTransitionTime: metav1.NewTime(at.Local())}},

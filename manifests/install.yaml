@@ -202,6 +202,10 @@ spec:
                 description: The UID of the namespace. A status with another UID,
                   for example from a backup, is ignored.
                 type: string
+              objectUID:
+                description: The UID of this object. A status with another UID is
+                  ignored too.
+                type: string
               observedGeneration:
                 description: The generation of the object when the status was written.
                 format: int64

@@ -53,6 +53,8 @@ type AddressesStatus struct {
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 	// NamespaceUID is the UID of the namespace. A status that was restored in another cluster has another one, and is ignored.
 	NamespaceUID types.UID `json:"namespaceUID,omitempty"`
+	// ObjectUID is the UID of the object. An object that was restored in the same namespace has another one, and its status is ignored too.
+	ObjectUID types.UID `json:"objectUID,omitempty"`
 	// Total is the number of daemons, and AtGlobalIPs that of the healthy ones.
 	Total       int `json:"total"`
 	AtGlobalIPs int `json:"atGlobalIPs"`

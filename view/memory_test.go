@@ -60,3 +60,31 @@ func TestExternalMonsAreNotInTheSnapshot(t *testing.T) {
 	require.Len(t, s.Daemons, 1)
 	require.Equal(t, "a", s.Daemons[0].Daemon.ID)
 }
+
+func TestRestoredStatusIsIgnored(t *testing.T) {
+	for name, c := range map[string]struct {
+		namespaceUID, objectUID string
+		used                    bool
+	}{
+		"of this object":       {"namespace", "object", true},
+		"from another cluster": {"other", "object", false},
+		"of an earlier object": {"namespace", "other", false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			enabled, stored := namespaceObject(namespace, "true"), recorded(namespace, nil)
+			enabled.UID = "namespace"
+			stored.SetUID("object")
+			stored.Object["status"] = map[string]any{
+				"namespaceUID": c.namespaceUID, "objectUID": c.objectUID, "daemons": map[string]any{"osd-0": "242.0.0.1"},
+				"rookMemory": map[string]any{"namespaceUID": c.namespaceUID, "written": "2026-01-01T00:00:00Z"},
+			}
+			v := viewOf(t, enabled, cluster(stored.GetName()), stored)
+			found, err := v.Export(t.Context(), namespace, "rook-ceph-osd-0")
+			require.NoError(t, err)
+			require.Equal(t, c.used, found.GlobalIP.IsValid())
+			memory, err := v.RookMemory(t.Context(), namespace)
+			require.NoError(t, err)
+			require.Equal(t, c.used, memory.Known())
+		})
+	}
+}

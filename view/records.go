@@ -164,13 +164,19 @@ func (v *View) Addresses(ctx context.Context, namespace string) ([]unstructured.
 // maxAddresses limits how many objects of a namespace are read. Usually there is one.
 const maxAddresses = 100
 
-// ReadAddresses returns the status of a CephClusterAddresses, or an empty one if it is malformed.
+// ReadAddresses returns the status of a CephClusterAddresses, or an empty one if it is malformed or was restored.
 func ReadAddresses(object *unstructured.Unstructured) (status rook.AddressesStatus) {
 	text, err := json.Marshal(object.Object["status"])
-	if err != nil || json.Unmarshal(text, &status) != nil {
+	if err != nil || isRestored(object) || json.Unmarshal(text, &status) != nil {
 		return rook.AddressesStatus{}
 	}
 	return status
+}
+
+// isRestored returns whether the status was written for an earlier object. It has no UID until the leader writes it.
+func isRestored(object *unstructured.Unstructured) bool {
+	uid, _, _ := unstructured.NestedString(object.Object, "status", "objectUID")
+	return uid != "" && uid != string(object.GetUID())
 }
 
 // SetAddresses sets the status that ReadAddresses returns.

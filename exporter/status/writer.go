@@ -121,6 +121,7 @@ func (w *Writer) write(ctx context.Context, facts Facts, object *unstructured.Un
 	before := view.ReadAddresses(object)
 	facts.RookMemory = rook.ReadMemory(before.RookMemory, object.GetResourceVersion(), facts.NamespaceUID)
 	after := Decide(facts, before, w.now())
+	after.ObjectUID = object.GetUID()
 	if before.Equal(&after) {
 		return nil
 	}

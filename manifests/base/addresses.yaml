@@ -49,6 +49,9 @@ spec:
                 namespaceUID:
                   description: The UID of the namespace. A status with another UID, for example from a backup, is ignored.
                   type: string
+                objectUID:
+                  description: The UID of this object. A status with another UID is ignored too.
+                  type: string
                 total:
                   description: The number of daemons.
                   type: integer
