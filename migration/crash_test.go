@@ -398,6 +398,18 @@ func TestRookReconcilesAgainAfterItsNamespaceWasDisabled(t *testing.T) {
 	require.False(t, c.isPaused())
 }
 
+func TestMonIsStartedIfTheStatusCannotBeStored(t *testing.T) {
+	c, leader := withStoppedMon(t)
+	leader.store = func(context.Context, string) error { return errCrashed }
+	facts, err := ReadFacts(t.Context(), leader.view, ns, leader.settings, leader.now())
+	require.NoError(t, err)
+	mon, _ := facts.moving()
+	require.ErrorIs(t, leader.execute(t.Context(), facts, Step{Action: StartMon, Daemon: mon.Daemon}), errCrashed)
+	stored := &appsv1.Deployment{}
+	require.NoError(t, c.world.Get(t.Context(), client.ObjectKey{Namespace: ns, Name: mon.Daemon.Name()}, stored))
+	require.False(t, rook.IsStopped(stored))
+}
+
 func TestMonIsStartedIfRookCannotBeResumed(t *testing.T) {
 	c, leader := withStoppedMon(t)
 	leader.writer = interceptor.NewClient(c.client, interceptor.Funcs{

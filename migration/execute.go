@@ -39,17 +39,17 @@ func (l *loop) execute(ctx context.Context, f Facts, step Step) (err error) {
 		}
 	}()
 	// The cache can be behind the last write of the status.
-	if err := retry.RetryOnConflict(retry.DefaultBackoff, func() error { return l.store(ctx, step.Daemon.Namespace) }); err != nil {
+	err = retry.RetryOnConflict(retry.DefaultBackoff, func() error { return l.store(ctx, step.Daemon.Namespace) })
+	switch {
+	case step.Action == StartMon:
+		// The quorum must not depend on the status.
+		return errors.Join(err, l.scale(ctx, daemon, 1))
+	case err != nil:
 		return err
-	}
-	switch step.Action {
-	case StopMon:
+	case step.Action == StopMon:
 		return l.scale(ctx, daemon, 0)
-	case StartMon:
-		return l.scale(ctx, daemon, 1)
-	case WriteDaemon:
+	case step.Action == WriteDaemon:
 		return l.write(ctx, daemon, asked)
-	case Wait, NoteMove:
 	}
 	return nil
 }
