@@ -83,6 +83,7 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/rook/reason
             - github.com/rook-clusterset/rook-clusterset/rook
             - github.com/rook-clusterset/rook-clusterset/view/crds
+            - github.com/rook-clusterset/rook-clusterset/resolver
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "view reads objects, and other packages decide"}
         resolver:

@@ -14,7 +14,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/cli/check"
 	"github.com/rook-clusterset/rook-clusterset/cli/probe"
-	"github.com/rook-clusterset/rook-clusterset/exporter"
+	"github.com/rook-clusterset/rook-clusterset/view"
 )
 
 type checkOptions struct {
@@ -106,7 +106,7 @@ func (c connection) checkEnv() check.Env {
 	// The kubelet sets this variable in each pod.
 	_, inPod := os.LookupEnv("KUBERNETES_SERVICE_HOST")
 	return check.Env{
-		Client: c, Installed: c.installed, View: c.view, Membership: c.resolver.Membership, Sources: exporter.Sources(c.resolver),
+		Client: c, Installed: c.installed, View: c.view, Membership: c.resolver.Membership, Sources: view.SourcesOf(c.resolver),
 		Version: c.kubernetes, Namespace: c.namespace, ReachesDNS: inPod, Now: time.Now(),
 	}
 }

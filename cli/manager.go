@@ -211,7 +211,7 @@ func (o *managerOptions) newManager(ctx context.Context, version string, globalC
 	}
 	resolves := resolver.New(mgr.GetCache(), mgr.GetAPIReader(), installed, o.resolverOptions(globalCIDRs))
 	v.SetRanges(resolves.Ranges)
-	v.SetSources(exporter.Sources(resolves))
+	v.SetSources(view.SourcesOf(resolves))
 	leader, err := o.newLeader(mgr)
 	if err != nil {
 		return nil, err

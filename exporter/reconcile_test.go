@@ -812,3 +812,15 @@ func TestDriftIsReportedWhenTheInternalServiceChangesLate(t *testing.T) {
 	l.settle()
 	require.Equal(t, addr("242.0.0.9"), l.export(monA).GlobalIP)
 }
+
+func TestSourcesGetTheChecksOfAdmissionForANewDaemon(t *testing.T) {
+	l := newLoop(t, enabledNamespace(), cephClusterObject(nil), deployment(osd1, "242.0.1.1"))
+	for _, name := range []string{monA, osd0, osd1} {
+		l.create(newExport(serviceExport, rookDaemon(name)))
+		l.report(name, "True", "Valid")
+		_, err := l.Reconcile(t.Context(), target{Namespace: testNamespace, Name: name})
+		require.NoError(t, err)
+		asked := l.questions[len(l.questions)-1]
+		require.Equal(t, resolver.Request{Namespace: testNamespace, Name: name, New: name != osd1, Permanent: name == monA}, asked)
+	}
+}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/netip"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -13,7 +12,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 	"github.com/rook-clusterset/rook-clusterset/rook"
 	"github.com/rook-clusterset/rook-clusterset/rook/reason"
-	"github.com/rook-clusterset/rook-clusterset/view"
 )
 
 // earlyFor is how long a missing address is not reported. One cache can be behind another, so an export can be Valid before its address
@@ -48,6 +46,8 @@ func (t clusterReconciler) resolve(ctx context.Context, f facts, in membership) 
 		return nil, nil
 	}
 	request := resolver.Request{Namespace: f.daemon.Namespace, Name: name, Known: f.export.GlobalIP, New: f.deployment == nil}
+	// The status of a new mon needs the same checks as its admission.
+	request.Permanent = request.New && f.daemon.Type == rook.Mon && !f.export.Advertised.IsValid()
 	if f.service != nil {
 		request.ClusterIPs = rook.ClusterIPs(f.service)
 	}
@@ -102,21 +102,4 @@ func (t clusterReconciler) askSources(ctx context.Context, request resolver.Requ
 		return answer, refusal
 	}
 	return answer, reason.Errorf(reason.SourceUnreadable, "%v", err)
-}
-
-// Sources returns the function for view.SetSources, which asks the resolver.
-func Sources(r *resolver.Resolver) view.Sources {
-	return func(ctx context.Context, d rook.DaemonFacts, latest bool) (netip.Addr, *reason.Error) {
-		m, err := r.Membership(ctx)
-		var answer resolver.Answer
-		if err == nil {
-			answer, err = r.Resolve(ctx, resolver.Request{
-				Namespace: d.Daemon.Namespace, Name: d.Daemon.Name(), ClusterIPs: d.ClusterIPs,
-				Known: d.Export.GlobalIP, Permanent: d.Daemon.Type == rook.Mon, New: latest, Latest: latest,
-			}, m)
-		}
-		// Every error of the resolver is a *reason.Error.
-		refusal, _ := errors.AsType[*reason.Error](err)
-		return answer.IP, refusal
-	}
 }

@@ -23,7 +23,8 @@ type Export struct {
 	Manager string
 }
 
-// Export returns the ServiceExport with that name. For a new daemon, it has the global IP that the sources report now.
+// Export returns the ServiceExport with that name. For a new mon, and for a new daemon without a record, it has the global IP that the
+// sources report now.
 func (v *View) Export(ctx context.Context, namespace, name string) (rook.Export, error) {
 	kind, id, _ := rook.ParseName(name)
 	daemon := rook.Daemon{Type: kind, ID: id, Namespace: namespace}
@@ -32,7 +33,9 @@ func (v *View) Export(ctx context.Context, namespace, name string) (rook.Export,
 		return rook.Export{}, err
 	}
 	facts := objects.facts(daemon)
-	err = v.resolveNew(ctx, &facts, false)
+	if kind == rook.Mon || !facts.Export.Ready() {
+		err = v.resolveNew(ctx, &facts, false)
+	}
 	return facts.Export, err
 }
 

@@ -1,7 +1,6 @@
 package view
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
 	"strings"
@@ -14,12 +13,10 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 	"sigs.k8s.io/yaml"
 
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/view"
 )
 
 // maxKept is the largest size in bytes that a cache keeps of an object of several MiB.
@@ -151,30 +148,4 @@ func TestHugeFieldsOfBuiltInKindsAreDropped(t *testing.T) {
 func TestCephClusterIsFoundAmongManyOwners(t *testing.T) {
 	kept := rook.TrimService(&corev1.Service{ObjectMeta: metav1.ObjectMeta{OwnerReferences: manyOwners()}})
 	require.Equal(t, "u", string(rook.OwnerCluster(kept)))
-}
-
-func TestSnapshotFromTheAPIServerIsSelectedAndPaged(t *testing.T) {
-	const osd = "rook-ceph-osd-0"
-	api := store(t, cluster("my-cluster"), deployment(osd, "242.0.0.1"), service(osd, rook.OSDApp, "10.96.0.1"), export(osd))
-	var listed *appsv1.DeploymentList
-	live := interceptor.NewClient(api, interceptor.Funcs{
-		List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {
-			asked := (&client.ListOptions{}).ApplyOptions(opts)
-			require.EqualValues(t, 20, asked.Limit, "%T", list)
-			require.NoError(t, c.List(ctx, list, opts...))
-			if deployments, ok := list.(*appsv1.DeploymentList); ok {
-				require.Contains(t, fmt.Sprint(asked.LabelSelector), "app in (")
-				listed = deployments
-				listed.Items[0].Annotations = map[string]string{"large": strings.Repeat("x", 1<<18)}
-			}
-			return nil
-		},
-	})
-	v := view.New(view.Readers{Cached: api, Live: live}, everything())
-	cached, err := v.Snapshot(t.Context(), namespace)
-	require.NoError(t, err)
-	latest, err := v.Uncached().Snapshot(t.Context(), namespace)
-	require.NoError(t, err)
-	require.Equal(t, cached, latest)
-	require.Less(t, size(t, listed), 1<<12, "the objects are trimmed")
 }

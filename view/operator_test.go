@@ -2,7 +2,9 @@ package view_test
 
 import (
 	"context"
+	"fmt"
 	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -102,4 +104,30 @@ func TestIsOperator(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, want, got, username)
 	}
+}
+
+func TestSnapshotFromTheAPIServerIsSelectedAndPaged(t *testing.T) {
+	const osd = "rook-ceph-osd-0"
+	api := store(t, cluster("my-cluster"), deployment(osd, "242.0.0.1"), service(osd, rook.OSDApp, "10.96.0.1"), export(osd))
+	var listed *appsv1.DeploymentList
+	live := interceptor.NewClient(api, interceptor.Funcs{
+		List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {
+			asked := (&client.ListOptions{}).ApplyOptions(opts)
+			require.EqualValues(t, 20, asked.Limit, "%T", list)
+			require.NoError(t, c.List(ctx, list, opts...))
+			if deployments, ok := list.(*appsv1.DeploymentList); ok {
+				require.Contains(t, fmt.Sprint(asked.LabelSelector), "app in (")
+				listed = deployments
+				listed.Items[0].Annotations = map[string]string{"large": strings.Repeat("x", 1<<18)}
+			}
+			return nil
+		},
+	})
+	v := view.New(view.Readers{Cached: api, Live: live}, everything())
+	cached, err := v.Snapshot(t.Context(), namespace)
+	require.NoError(t, err)
+	latest, err := v.Uncached().Snapshot(t.Context(), namespace)
+	require.NoError(t, err)
+	require.Equal(t, cached, latest)
+	require.Less(t, listed.Size(), 1<<12, "the objects are trimmed")
 }

@@ -2,10 +2,12 @@ package view
 
 import (
 	"context"
+	"errors"
 	"net/netip"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/resolver"
 	"github.com/rook-clusterset/rook-clusterset/rook"
 	"github.com/rook-clusterset/rook-clusterset/rook/reason"
 )
@@ -13,6 +15,23 @@ import (
 // Sources returns the global IP that the sources report for a daemon, or why they report none. latest is true if the daemon is about to
 // take the address, so that a cache is not enough.
 type Sources func(ctx context.Context, daemon rook.DaemonFacts, latest bool) (netip.Addr, *reason.Error)
+
+// SourcesOf returns the Sources that ask the resolver.
+func SourcesOf(r *resolver.Resolver) Sources {
+	return func(ctx context.Context, d rook.DaemonFacts, latest bool) (netip.Addr, *reason.Error) {
+		m, err := r.Membership(ctx)
+		var answer resolver.Answer
+		if err == nil {
+			answer, err = r.Resolve(ctx, resolver.Request{
+				Namespace: d.Daemon.Namespace, Name: d.Daemon.Name(), ClusterIPs: d.ClusterIPs,
+				Known: d.Export.GlobalIP, Permanent: d.Daemon.Type == rook.Mon, New: latest, Latest: latest,
+			}, m)
+		}
+		// Every error of the resolver is a *reason.Error.
+		refusal, _ := errors.AsType[*reason.Error](err)
+		return answer.IP, refusal
+	}
+}
 
 // SetSources sets the source of global IPs for new daemons. Call it before the view is used.
 func (v *View) SetSources(sources Sources) { v.sources = sources }

@@ -358,10 +358,10 @@ func TestSourcesAreReadAgainForANewDaemon(t *testing.T) {
 		stored []client.Object
 		asked  bool
 	}{
-		"a new OSD":                {osd, rook.Record{GlobalIP: was}, nil, true},
-		"an existing OSD":          {osd, rook.Record{GlobalIP: was}, []client.Object{deployment(osd, "242.0.0.1")}, false},
-		"a new mon":                {mon, rook.Record{GlobalIP: was}, nil, true},
-		"a mon with only a record": {mon, pinned, nil, true},
+		"a new OSD without a record": {osd, rook.Record{}, nil, true},
+		"an existing OSD":            {osd, rook.Record{GlobalIP: was}, []client.Object{deployment(osd, "242.0.0.1")}, false},
+		"a new mon":                  {mon, rook.Record{GlobalIP: was}, nil, true},
+		"a mon with only a record":   {mon, pinned, nil, true},
 		"a recreated mon with the same address in Rook's list": {mon, pinned, []client.Object{endpoints("a=242.0.0.1:6789")}, false},
 		"a recreated mon with another address in Rook's list":  {mon, pinned, []client.Object{endpoints("a=242.0.0.9:6789")}, true},
 		"a mon that was stopped for maintenance":               {mon, pinned, []client.Object{sleeping}, false},
@@ -393,6 +393,24 @@ func TestSourcesAreReadAgainForANewDaemon(t *testing.T) {
 			require.Equal(t, reason.NoAnswer, export.Refused)
 		})
 	}
+}
+
+func TestSourcesAreReadOnceForTheCreationOfARecordedOSD(t *testing.T) {
+	const osd = "rook-ceph-osd-0"
+	valid := export(osd)
+	valid.Object["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Valid", "status": "True"}}}
+	v := viewOf(t, valid, recorded(namespace, map[string]rook.Record{osd: {GlobalIP: addr("242.0.0.1")}}))
+	reads := 0
+	v.SetSources(func(context.Context, rook.DaemonFacts, bool) (netip.Addr, *reason.Error) {
+		reads++
+		return addr("242.0.0.2"), nil
+	})
+	_, err := v.Export(t.Context(), namespace, osd)
+	require.NoError(t, err)
+	latest, err := v.LatestDaemon(t.Context(), daemon(osd))
+	require.NoError(t, err)
+	require.Equal(t, addr("242.0.0.2"), latest.Export.GlobalIP)
+	require.Equal(t, 1, reads)
 }
 
 func TestSourcesAreReadAgainBeforeAnOSDMoves(t *testing.T) {

@@ -43,7 +43,7 @@ func newReplica(w *world, name string) *replica {
 	prepared := lagging{store: w.store, rules: w.rules.preparedOnly(), seen: r.seen}
 	r.view = view.New(view.Readers{Cached: cached, Live: direct, Prepared: prepared}, served)
 	r.resolver = resolver.New(cached, direct, served, resolver.Options{LookupDNS: noDNS})
-	r.view.SetSources(exporter.Sources(r.resolver))
+	r.view.SetSources(view.SourcesOf(r.resolver))
 	r.ensurer = exporter.NewEnsurer(productWriter{world: w}, direct, served)
 	r.handlers = webhook.NewHandlers(r.view, r.ensurer, r.resolver, webhook.Options{
 		Hold: holdLimit, MaxHeld: 100, Sources: resolver.Kinds(), Clock: holdClock{world: w, replica: r},
