@@ -115,8 +115,8 @@ func (p *planner) plan() {
 		}
 	}
 	if !p.export.Exists && !p.exportable() {
-		if p.export.Record != (rook.Record{}) && !p.advertised().IsValid() {
-			p.record = &rook.Record{}
+		if !p.advertised().IsValid() {
+			p.recordAs(rook.Export{Record: rook.Record{New: p.export.New && p.listed.IsValid()}})
 		}
 		p.noteUnexpected()
 		return

@@ -824,3 +824,16 @@ func TestSourcesGetTheChecksOfAdmissionForANewDaemon(t *testing.T) {
 		require.Equal(t, resolver.Request{Namespace: testNamespace, Name: name, New: name != osd1, Permanent: name == monA}, asked)
 	}
 }
+
+// Without its record, a listed mon with a used letter would be created at its listed address, which Globalnet has released.
+func TestListedMonStaysNewWithoutItsExport(t *testing.T) {
+	endpoints := endpointsOf("a=242.0.0.1:6789")
+	endpoints.Data[rook.EndpointsMaxMonIDKey] = "2"
+	l := newLoop(t, enabledNamespace(), cephClusterObject(nil), endpoints)
+	require.NoError(t, l.view.SetRecord(t.Context(), rookDaemon(monA), rook.Record{GlobalIP: addr("242.0.0.1"), New: true}))
+	_, err := l.Reconcile(t.Context(), target{Namespace: testNamespace, Name: monA})
+	require.NoError(t, err)
+	snapshot, err := l.view.Snapshot(t.Context(), testNamespace)
+	require.NoError(t, err)
+	require.Equal(t, rook.Record{New: true}, snapshot.Daemons[0].Export.Record)
+}

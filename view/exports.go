@@ -63,8 +63,8 @@ func (v *View) Exports(ctx context.Context, namespace string, opts ...client.Lis
 	}
 	err = v.withRecords(ctx, namespace, func(records map[string]rook.Record) {
 		for name, record := range records {
-			// A mon keeps its address without its export.
-			if export, exists := exports[name]; exists || record.Advertised.IsValid() {
+			// A mon keeps its address without its export, and a new mon stays new.
+			if export, exists := exports[name]; exists || record.Advertised.IsValid() || record.New {
 				export.Record = record
 				exports[name] = export
 			}
