@@ -325,7 +325,7 @@ linters:
       # The demo and the scenarios write to the terminal.
       - path: (^e2e/|^\.ci/)
         linters: [forbidigo]
-      # A fault of ours on what is no new daemon allows the write, with a warning; Rook itself goes on after some faults.
+      # After an error, admission allows most writes with a warning. Rook also continues after some errors.
       - path: (^webhook/mon_copies\.go$|^e2e/rookstandin/operator\.go$)
         linters: [nilerr]
 

@@ -40,9 +40,9 @@ func configuration(bundles ...[]byte) *admissionregistrationv1.MutatingWebhookCo
 func TestReadiness(t *testing.T) {
 	now := time.Now()
 	hourAgo, inAnHour := now.Add(-time.Hour), now.Add(time.Hour)
-	ours, other := newAuthority(t, newKey(t)), newAuthority(t, newKey(t))
-	renewed := newAuthority(t, ours.key)
-	good := ours.issue(t, servingName, hourAgo, inAnHour)
+	own, other := newAuthority(t, newKey(t)), newAuthority(t, newKey(t))
+	renewed := newAuthority(t, own.key)
+	good := own.issue(t, servingName, hourAgo, inAnHour)
 	otherKey, err := os.ReadFile(filepath.Join(other.issue(t, servingName, hourAgo, inAnHour), "tls.key"))
 	require.NoError(t, err)
 	goodCertificate, err := os.ReadFile(filepath.Join(good, "tls.crt"))
@@ -54,47 +54,47 @@ func TestReadiness(t *testing.T) {
 		want    []string
 	}{
 		"ready with the CA that signed the certificate": {
-			dir: good, objects: []client.Object{configuration(ours.bundle(), ours.bundle())},
+			dir: good, objects: []client.Object{configuration(own.bundle(), own.bundle())},
 		},
 		"ready while the bundle carries the CA before and the CA after a rotation": {
-			dir: good, objects: []client.Object{configuration(slices.Concat(other.bundle(), ours.bundle()))},
+			dir: good, objects: []client.Object{configuration(slices.Concat(other.bundle(), own.bundle()))},
 		},
 		"ready with a renewed CA that kept its key": {
 			dir: good, objects: []client.Object{configuration(renewed.bundle())},
 		},
 		"not ready without a certificate": {
-			dir: t.TempDir(), objects: []client.Object{configuration(ours.bundle())},
+			dir: t.TempDir(), objects: []client.Object{configuration(own.bundle())},
 			want: []string{"load the serving certificate", "no such file"},
 		},
 		"not ready with a file that is no certificate": {
-			dir: writePair(t, []byte("nonsense"), otherKey), objects: []client.Object{configuration(ours.bundle())},
+			dir: writePair(t, []byte("nonsense"), otherKey), objects: []client.Object{configuration(own.bundle())},
 			want: []string{"load the serving certificate", "failed to find any PEM data"},
 		},
 		"not ready with the key of another certificate": {
-			dir: writePair(t, goodCertificate, otherKey), objects: []client.Object{configuration(ours.bundle())},
+			dir: writePair(t, goodCertificate, otherKey), objects: []client.Object{configuration(own.bundle())},
 			want: []string{"load the serving certificate", "private key does not match public key"},
 		},
 		"not ready with an expired certificate": {
-			dir: ours.issue(t, servingName, hourAgo, now.Add(-time.Minute)), objects: []client.Object{configuration(ours.bundle())},
+			dir: own.issue(t, servingName, hourAgo, now.Add(-time.Minute)), objects: []client.Object{configuration(own.bundle())},
 			want: []string{"does not trust the serving certificate", "has expired"},
 		},
 		"not ready with a certificate of the future": {
-			dir: ours.issue(t, servingName, inAnHour, now.Add(2*time.Hour)), objects: []client.Object{configuration(ours.bundle())},
+			dir: own.issue(t, servingName, inAnHour, now.Add(2*time.Hour)), objects: []client.Object{configuration(own.bundle())},
 			want: []string{"does not trust the serving certificate", "is not yet valid"},
 		},
 		"not ready without a webhook configuration": {
 			dir: good, want: []string{"there is no MutatingWebhookConfiguration rook-clusterset, so the API server does not call the webhook"},
 		},
 		"not ready before a CA is injected": {
-			dir: good, objects: []client.Object{configuration(ours.bundle(), nil)},
+			dir: good, objects: []client.Object{configuration(own.bundle(), nil)},
 			want: []string{"webhook mon-endpoints.rook-clusterset.io of MutatingWebhookConfiguration rook-clusterset has no CA yet"},
 		},
 		"not ready with another CA": {
-			dir: good, objects: []client.Object{configuration(ours.bundle(), other.bundle())},
+			dir: good, objects: []client.Object{configuration(own.bundle(), other.bundle())},
 			want: []string{"webhook mon-endpoints.rook-clusterset.io of MutatingWebhookConfiguration rook-clusterset does not trust the serving certificate"},
 		},
 		"not ready with a certificate for another Service": {
-			dir: ours.issue(t, "other.rook-clusterset.svc", hourAgo, inAnHour), objects: []client.Object{configuration(ours.bundle())},
+			dir: own.issue(t, "other.rook-clusterset.svc", hourAgo, inAnHour), objects: []client.Object{configuration(own.bundle())},
 			want: []string{"does not trust the serving certificate", "not " + servingName},
 		},
 	} {

@@ -81,7 +81,7 @@ func readFacts(ctx context.Context, v *view.View, namespace string) (migration.F
 // migrationNotes returns the number of daemons to migrate, and what the next one waits for.
 func migrationNotes(f migration.Facts) []string {
 	plan := migration.MakePlan(f)
-	if len(plan.Moves) == 0 || !f.Enabled {
+	if len(plan.Daemons) == 0 || !f.Enabled {
 		return nil
 	}
 	notes := []string{

@@ -72,10 +72,10 @@ func printPlans(w io.Writer, output *outputFlags, all []migration.Facts) error {
 		}
 		plan := migration.MakePlan(f)
 		now := "Nothing to migrate: it " + plan.Why.String()
-		if len(plan.Moves) > 0 {
+		if len(plan.Daemons) > 0 {
 			now = "Now: " + oneLine(nextStep(f, plan))
 		}
-		table, blocked := planTable(plan.Moves)
+		table, blocked := planTable(plan.Daemons)
 		if !output.forPeople() {
 			rows.Rows = append(rows.Rows, table.Rows...)
 			items = append(items, map[string]any{
@@ -96,7 +96,7 @@ func printPlans(w io.Writer, output *outputFlags, all []migration.Facts) error {
 			printText(w, "", "Nothing is done, because the namespace is not enabled. After it is enabled:")
 		}
 		printText(w, "", now+".")
-		if len(plan.Moves) > 0 {
+		if len(plan.Daemons) > 0 {
 			printText(w, "How long: ", fmt.Sprintf("at least %s if nothing blocks it.%s", plan.AtLeast.Round(time.Minute), aboutReconciles(f, plan)))
 			printEffects(w, f, plan)
 			printMigrationCommands(w, f, enabled)
@@ -122,10 +122,10 @@ func afterEnabling(f migration.Facts) migration.Facts {
 }
 
 // planTable returns the daemons in the order of their migration, and what blocks them.
-func planTable(moves []migration.Planned) (*metav1.Table, []finding) {
+func planTable(daemons []migration.Planned) (*metav1.Table, []finding) {
 	table := newTable(5, "Name", "From", "To", "How", "Blocked")
 	var blocked []finding
-	for _, m := range moves {
+	for _, m := range daemons {
 		from, to, how := cmp.Or(rook.AddressText(m.From), "its pod IP"), "a global IP", "restarts once"
 		if m.To.IsValid() && !m.To.IsUnspecified() {
 			to = m.To.String()

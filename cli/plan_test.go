@@ -76,7 +76,7 @@ func TestPlanOutput(t *testing.T) {
 		"mon-down": func(f *migration.Facts) { f.Health.Status, f.Health.Checks = "HEALTH_WARN", []string{"MON_DOWN"} },
 		"paused":   func(f *migration.Facts) { f.NamespaceSettings.Migrate = "pause" },
 		"mon-being-replaced": func(f *migration.Facts) {
-			f.Daemons[0].Export.Move = rook.Move{Since: f.Now.Add(-time.Minute), Generation: 1, Newest: "c"}
+			f.Daemons[0].Export.Migration = rook.Migration{Since: f.Now.Add(-time.Minute), Generation: 1, Newest: "c"}
 			f.Daemons[0].Rollout = rook.Rollout{Generation: 2}
 		},
 		"an-export-that-is-not-valid": func(f *migration.Facts) {

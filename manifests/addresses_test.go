@@ -82,7 +82,7 @@ func fullStatus(t *testing.T) rook.AddressesStatus {
 	}
 	status.Store("rook-ceph-mon-a", rook.Record{
 		GlobalIP: ip, Advertised: ip, New: true, Refused: reason.NoAnswer, RefusedDetail: "d", OrphanedSince: at,
-		Move: rook.Move{Since: at, Generation: 1, Newest: "c", Undone: 1, Failed: 1, RetryAt: at}, Asked: rook.Asked{For: ip, At: at},
+		Migration: rook.Migration{Since: at, Generation: 1, Newest: "c", Undone: 1, Failed: 1, RetryAt: at}, Asked: rook.Asked{For: ip, At: at},
 	})
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&status)
 	require.NoError(t, err)

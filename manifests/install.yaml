@@ -153,7 +153,7 @@ spec:
                           description: The global IP, or none for the pod IP.
                           type: string
                       type: object
-                    move:
+                    migration:
                       description: The progress of a migration that lets Rook replace
                         the mon. An MDS or mgr has only the last two fields.
                       properties:

@@ -296,8 +296,8 @@ func (c *aCluster) isDone() bool {
 	c.t.Helper()
 	facts, err := ReadFacts(c.t.Context(), c.leads.live, ns, c.leads.settings, c.leads.now())
 	require.NoError(c.t, err)
-	_, moving := facts.moving()
-	return !moving && len(MakePlan(facts).Moves) == 0
+	_, moving := facts.migrating()
+	return !moving && len(MakePlan(facts).Daemons) == 0
 }
 
 // isPaused returns whether the CephCluster has the label with which Rook does not reconcile.
@@ -340,9 +340,9 @@ func TestNewLeaderContinuesAfterACrashAtAnyWrite(t *testing.T) {
 				require.Equal(t, map[string]int{"rook-ceph-mon-a": 1, "rook-ceph-mon-b": 1, "rook-ceph-mon-c": 1}, stopped)
 				facts, err := ReadFacts(t.Context(), leader.live, ns, leader.settings, leader.now())
 				require.NoError(t, err)
-				require.Empty(t, MakePlan(facts).Moves)
+				require.Empty(t, MakePlan(facts).Daemons)
 				for _, d := range facts.Daemons {
-					require.Equal(t, rook.Move{}, d.Export.Move, "%s", d.Daemon)
+					require.Equal(t, rook.Migration{}, d.Export.Migration, "%s", d.Daemon)
 					if d.Daemon.Type == rook.OSD {
 						require.EqualValues(t, 2, d.Rollout.Generation, "%s was written once", d.Daemon)
 					}
@@ -358,12 +358,12 @@ func TestOSDIsNotMarkedAfterAFailedWrite(t *testing.T) {
 	facts, err := ReadFacts(t.Context(), leader.view, ns, leader.settings, leader.now())
 	require.NoError(t, err)
 	i := slices.IndexFunc(facts.Daemons, func(d rook.DaemonFacts) bool { return d.Daemon.Type == rook.OSD })
-	step := Step{Action: WriteDaemon, Daemon: facts.Daemons[i].Daemon, Move: rook.Move{Failed: 1}}
+	step := Step{Action: WriteDaemon, Daemon: facts.Daemons[i].Daemon, Migration: rook.Migration{Failed: 1}}
 	require.ErrorIs(t, leader.execute(t.Context(), facts, step), errCrashed)
 	facts, err = ReadFacts(t.Context(), leader.view, ns, leader.settings, leader.now())
 	require.NoError(t, err)
 	require.Zero(t, facts.Daemons[i].Export.Asked)
-	require.Zero(t, facts.Daemons[i].Export.Move)
+	require.Zero(t, facts.Daemons[i].Export.Migration)
 }
 
 func TestAWriteWithoutAGlobalIPAsksForThePodIP(t *testing.T) {
@@ -403,7 +403,7 @@ func TestMonIsStartedIfTheStatusCannotBeStored(t *testing.T) {
 	leader.store = func(context.Context, string) error { return errCrashed }
 	facts, err := ReadFacts(t.Context(), leader.view, ns, leader.settings, leader.now())
 	require.NoError(t, err)
-	mon, _ := facts.moving()
+	mon, _ := facts.migrating()
 	require.ErrorIs(t, leader.execute(t.Context(), facts, Step{Action: StartMon, Daemon: mon.Daemon}), errCrashed)
 	stored := &appsv1.Deployment{}
 	require.NoError(t, c.world.Get(t.Context(), client.ObjectKey{Namespace: ns, Name: mon.Daemon.Name()}, stored))

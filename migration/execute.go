@@ -29,13 +29,13 @@ func (l *loop) execute(ctx context.Context, f Facts, step Step) (err error) {
 	if step.Action == WriteDaemon {
 		asked = rook.Asked{For: step.For, At: f.Now.UTC().Truncate(time.Second)}
 	}
-	if err := l.view.SetMigration(ctx, step.Daemon, step.Move, asked); err != nil {
+	if err := l.view.SetMigration(ctx, step.Daemon, step.Migration, asked); err != nil {
 		return err
 	}
 	defer func() {
 		if err != nil && step.Action == WriteDaemon {
 			// Otherwise the daemon would count as written, and the next try would wait.
-			err = errors.Join(err, l.view.SetMigration(ctx, step.Daemon, daemon.Export.Move, daemon.Export.Asked))
+			err = errors.Join(err, l.view.SetMigration(ctx, step.Daemon, daemon.Export.Migration, daemon.Export.Asked))
 		}
 	}()
 	// The cache can be behind the last write of the status.

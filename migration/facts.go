@@ -191,9 +191,9 @@ func hasLostAddress(d rook.DaemonFacts) bool {
 	}
 }
 
-// moving returns the mon that is being replaced.
-func (f Facts) moving() (rook.DaemonFacts, bool) {
-	i := slices.IndexFunc(f.Daemons, func(d rook.DaemonFacts) bool { return d.Export.Move.UnderWay() })
+// migrating returns the mon that is being replaced.
+func (f Facts) migrating() (rook.DaemonFacts, bool) {
+	i := slices.IndexFunc(f.Daemons, func(d rook.DaemonFacts) bool { return d.Export.Migration.UnderWay() })
 	if i < 0 {
 		return rook.DaemonFacts{}, false
 	}
@@ -205,7 +205,7 @@ func (f Facts) moving() (rook.DaemonFacts, bool) {
 func (f Facts) stoppedMon() (rook.DaemonFacts, bool) {
 	mons := f.mons()
 	i := slices.IndexFunc(mons, func(mon rook.DaemonFacts) bool {
-		return mon.Rollout.ScaledByUs && mon.Rollout.Replicas == 0 && !mon.Rollout.Skipped
+		return mon.Rollout.ScaledByMigration && mon.Rollout.Replicas == 0 && !mon.Rollout.Skipped
 	})
 	if i < 0 {
 		return rook.DaemonFacts{}, false
@@ -217,7 +217,7 @@ func (f Facts) stoppedMon() (rook.DaemonFacts, bool) {
 func (f Facts) lastStep() time.Time {
 	var last time.Time
 	for _, d := range f.Daemons {
-		for _, at := range []time.Time{d.Rollout.AvailableSince, f.noted(d.Export.Asked.At), f.noted(d.Export.Move.Since)} {
+		for _, at := range []time.Time{d.Rollout.AvailableSince, f.noted(d.Export.Asked.At), f.noted(d.Export.Migration.Since)} {
 			if at.After(last) {
 				last = at
 			}

@@ -10,7 +10,7 @@ import (
 
 // follow returns the next step for a mon whose replacement is under way.
 func (f Facts) follow(mon rook.DaemonFacts) (Step, rook.State) {
-	move := mon.Export.Move
+	attempt := mon.Export.Migration
 	wait := Step{Daemon: mon.Daemon}
 	switch {
 	case !mon.Deployed, f.isLeftover(mon):
@@ -18,25 +18,25 @@ func (f Facts) follow(mon rook.DaemonFacts) (Step, rook.State) {
 	case mon.Rollout.Skipped && mon.Rollout.Replicas == 0:
 		// An admin works on the store of the mon, which a running mon would open too.
 		return wait, rook.State{Code: reason.ReconcileSkipped, Detail: "on " + mon.Daemon.Name()}
-	case !move.RetryAt.IsZero():
+	case !attempt.RetryAt.IsZero():
 		return f.giveUp(mon)
 	case mon.Rollout.Replicas > 0:
 		return f.resume(mon)
 	case f.quorumLost(mon):
 		return f.restart(mon, "without it there is no quorum, because another mon failed")
-	case f.Now.Before(f.noted(move.Since).Add(f.replacementTimeout())):
+	case f.Now.Before(f.noted(attempt.Since).Add(f.replacementTimeout())):
 		return wait, rook.State{Code: reason.MonStopped, Detail: fmt.Sprintf("since %s; Rook takes %s to begin, and has until %s",
-			clock(move.Since), f.Failover.Timeout, clock(move.Since.Add(f.replacementTimeout())))}
+			clock(attempt.Since), f.Failover.Timeout, clock(attempt.Since.Add(f.replacementTimeout())))}
 	}
-	return f.restart(mon, "it was stopped at "+clock(move.Since))
+	return f.restart(mon, "it was stopped at "+clock(attempt.Since))
 }
 
 // restart starts a mon that was not replaced. The replacement stays under way until the mon runs, so that a new leader does not leave
 // it stopped.
 func (f Facts) restart(mon rook.DaemonFacts, why string) (Step, rook.State) {
-	move, failed := mon.Export.Move, f.failed(mon.Export.Move)
-	move.Failed, move.RetryAt = failed.Failed, failed.RetryAt
-	return Step{Action: StartMon, Daemon: mon.Daemon, Move: move}, rook.State{Code: reason.MonNotReplaced, Detail: why}
+	attempt, failed := mon.Export.Migration, f.failed(mon.Export.Migration)
+	attempt.Failed, attempt.RetryAt = failed.Failed, failed.RetryAt
+	return Step{Action: StartMon, Daemon: mon.Daemon, Migration: attempt}, rook.State{Code: reason.MonNotReplaced, Detail: why}
 }
 
 // quorumLost returns whether the mons have no quorum without the stopped one. Without a quorum, Rook replaces no mon. Mons that were
@@ -44,7 +44,7 @@ func (f Facts) restart(mon rook.DaemonFacts, why string) (Step, rook.State) {
 func (f Facts) quorumLost(stopped rook.DaemonFacts) bool {
 	all, up := 0, 0
 	for _, mon := range f.mons() {
-		if isLater(mon.Daemon.ID, stopped.Export.Move.Newest) {
+		if isLater(mon.Daemon.ID, stopped.Export.Migration.Newest) {
 			continue
 		}
 		all++
@@ -57,46 +57,46 @@ func (f Facts) quorumLost(stopped rook.DaemonFacts) bool {
 
 // giveUp starts a mon again that was not replaced in time.
 func (f Facts) giveUp(mon rook.DaemonFacts) (Step, rook.State) {
-	move := mon.Export.Move
-	why := rook.State{Code: reason.MonNotReplaced, Detail: "it is tried again at " + clock(move.RetryAt)}
+	attempt := mon.Export.Migration
+	why := rook.State{Code: reason.MonNotReplaced, Detail: "it is tried again at " + clock(attempt.RetryAt)}
 	if mon.Rollout.Replicas == 0 {
-		return Step{Action: StartMon, Daemon: mon.Daemon, Move: move}, why
+		return Step{Action: StartMon, Daemon: mon.Daemon, Migration: attempt}, why
 	}
-	return Step{Action: NoteMove, Daemon: mon.Daemon, Move: rook.Move{Failed: move.Failed, RetryAt: move.RetryAt}}, why
+	return Step{Action: StoreProgress, Daemon: mon.Daemon, Migration: rook.Migration{Failed: attempt.Failed, RetryAt: attempt.RetryAt}}, why
 }
 
 // resume continues with a mon that runs during its replacement: it was not stopped yet, or Rook has started it again.
 func (f Facts) resume(mon rook.DaemonFacts) (Step, rook.State) {
-	move := mon.Export.Move
-	undone := mon.Rollout.Generation > move.Generation
+	attempt := mon.Export.Migration
+	undone := mon.Rollout.Generation > attempt.Generation
 	switch off := f.disabledReason(); {
 	case !f.remains(mon):
 		// A backup can have restored the progress of an earlier migration.
-		return Step{Action: NoteMove, Daemon: mon.Daemon}, rook.State{Code: reason.AlreadyRight}
+		return Step{Action: StoreProgress, Daemon: mon.Daemon}, rook.State{Code: reason.AlreadyRight}
 	case off.Code != "":
-		return Step{Action: NoteMove, Daemon: mon.Daemon, Move: rook.Move{Failed: move.Failed}}, off
-	case undone && move.Undone >= maxUndone:
-		return Step{Action: NoteMove, Daemon: mon.Daemon, Move: f.failed(move)}, rook.State{Code: reason.MonNotReplaced}
+		return Step{Action: StoreProgress, Daemon: mon.Daemon, Migration: rook.Migration{Failed: attempt.Failed}}, off
+	case undone && attempt.Undone >= maxUndone:
+		return Step{Action: StoreProgress, Daemon: mon.Daemon, Migration: f.failed(attempt)}, rook.State{Code: reason.MonNotReplaced}
 	}
 	if why, held := f.holds(mon); held {
 		return Step{Daemon: mon.Daemon}, why
 	}
 	if !undone {
-		return f.stop(mon, move), rook.State{Code: reason.MonStopped}
+		return f.stop(mon, attempt), rook.State{Code: reason.MonStopped}
 	}
-	move.Undone++
-	return f.stop(mon, move), rook.State{Code: reason.MonStopped, Detail: fmt.Sprintf("for time %d of %d", move.Undone, maxUndone)}
+	attempt.Undone++
+	return f.stop(mon, attempt), rook.State{Code: reason.MonStopped, Detail: fmt.Sprintf("for time %d of %d", attempt.Undone, maxUndone)}
 }
 
 // finish ends the replacement when the new mon is in quorum at its global IP.
 func (f Facts) finish(mon rook.DaemonFacts) (Step, rook.State) {
-	move := mon.Export.Move
+	attempt := mon.Export.Migration
 	if mon.Listed.IsValid() {
 		return Step{Daemon: mon.Daemon}, rook.State{Code: reason.MonStopped, Detail: "Rook is about to remove it"}
 	}
 	if wrong, ok := f.createdWrong(mon); ok {
 		// Otherwise the migration would replace one new mon after the other.
-		return Step{Action: NoteMove, Daemon: wrong.Daemon, Move: f.failed(move)}, rook.State{Code: reason.NotRewritten}
+		return Step{Action: StoreProgress, Daemon: wrong.Daemon, Migration: f.failed(attempt)}, rook.State{Code: reason.NotRewritten}
 	}
 	if why, held := first(f, mon, afterMon); held {
 		return Step{Daemon: mon.Daemon}, why
@@ -105,13 +105,13 @@ func (f Facts) finish(mon rook.DaemonFacts) (Step, rook.State) {
 	if mon.Deployed {
 		code = reason.MonLeftBehind
 	}
-	return Step{Action: NoteMove, Daemon: mon.Daemon}, rook.State{Code: code, Detail: f.successor(mon)}
+	return Step{Action: StoreProgress, Daemon: mon.Daemon}, rook.State{Code: code, Detail: f.successor(mon)}
 }
 
 // createdWrong returns the new mon if it was not created with its global IP, unless that is recorded already.
 func (f Facts) createdWrong(after rook.DaemonFacts) (rook.DaemonFacts, bool) {
 	for _, d := range f.mons() {
-		if isLater(d.Daemon.ID, after.Export.Move.Newest) && isOld(d) && d.Export.Move.RetryAt.IsZero() {
+		if isLater(d.Daemon.ID, after.Export.Migration.Newest) && isOld(d) && d.Export.Migration.RetryAt.IsZero() {
 			return d, true
 		}
 	}
@@ -131,7 +131,7 @@ func (f Facts) newest() rook.Daemon {
 // successor describes the mon that Rook created last, for messages.
 func (f Facts) successor(gone rook.DaemonFacts) string {
 	for _, mon := range f.mons() {
-		if isLater(mon.Daemon.ID, gone.Export.Move.Newest) {
+		if isLater(mon.Daemon.ID, gone.Export.Migration.Newest) {
 			return fmt.Sprintf("by %s at %s", mon.Daemon, mon.Address)
 		}
 	}
@@ -147,17 +147,17 @@ func isLater(a, b string) bool {
 var retryPauses = []time.Duration{30 * time.Minute, 2 * time.Hour, 12 * time.Hour}
 
 // failed returns the record of a daemon whose migration failed.
-func (f Facts) failed(move rook.Move) rook.Move {
-	pause := retryPauses[min(move.Failed, len(retryPauses)-1)]
-	return rook.Move{Failed: move.Failed + 1, RetryAt: f.Now.UTC().Add(pause).Truncate(time.Second)}
+func (f Facts) failed(attempt rook.Migration) rook.Migration {
+	pause := retryPauses[min(attempt.Failed, len(retryPauses)-1)]
+	return rook.Migration{Failed: attempt.Failed + 1, RetryAt: f.Now.UTC().Add(pause).Truncate(time.Second)}
 }
 
 // retryAt returns when the next daemon of the type can be migrated. It ignores the records of removed daemons.
 func (f Facts) retryAt(kind rook.Type) time.Time {
 	var latest time.Time
 	for _, d := range f.Daemons {
-		if d.Daemon.Type == kind && d.Deployed && !f.isLeftover(d) && d.Export.Move.RetryAt.After(latest) {
-			latest = d.Export.Move.RetryAt
+		if d.Daemon.Type == kind && d.Deployed && !f.isLeftover(d) && d.Export.Migration.RetryAt.After(latest) {
+			latest = d.Export.Migration.RetryAt
 		}
 	}
 	return latest

@@ -20,14 +20,14 @@ const (
 	StopMon
 	// StartMon stores that the replacement failed, and starts the mon again.
 	StartMon
-	// NoteMove stores the result of the replacement of a mon.
-	NoteMove
+	// StoreProgress stores the result of the replacement of a mon.
+	StoreProgress
 	// WriteDaemon annotates an OSD, MDS or mgr, so that admission gives it the address Step.For.
 	WriteDaemon
 )
 
 func (a Action) String() string {
-	return [...]string{Wait: "wait", StopMon: "stop mon", StartMon: "start mon", NoteMove: "note move", WriteDaemon: "write daemon"}[a]
+	return [...]string{Wait: "wait", StopMon: "stop mon", StartMon: "start mon", StoreProgress: "store progress", WriteDaemon: "write daemon"}[a]
 }
 
 // Step is the next step of a migration.
@@ -35,8 +35,8 @@ type Step struct {
 	Action Action
 	// Daemon is the daemon to change or to wait for. It has no ID if the step is about the whole cluster.
 	Daemon rook.Daemon
-	// Move is the new progress of the daemon.
-	Move rook.Move
+	// Migration is the new progress of the daemon.
+	Migration rook.Migration
 	// For is the global IP that WriteDaemon gives, or none for the pod IP of an MDS or mgr.
 	For netip.Addr
 }
@@ -52,7 +52,7 @@ func Next(f Facts) (Step, rook.State) {
 	}
 	// An unusable MDS does not wait for a healthy cluster, because the cluster can be unhealthy without it.
 	unusable, isUnusable := f.unusable()
-	if mon, underWay := f.moving(); underWay {
+	if mon, underWay := f.migrating(); underWay {
 		step, why := f.follow(mon)
 		if step.Action == Wait && isUnusable {
 			return f.restorePodIP(unusable)
@@ -74,12 +74,12 @@ func Next(f Facts) (Step, rook.State) {
 		return Step{Daemon: next.Daemon}, why
 	}
 	if next.Daemon.Type == rook.Mon {
-		return f.stop(next, next.Export.Move), rook.State{Code: reason.MonStopped}
+		return f.stop(next, next.Export.Migration), rook.State{Code: reason.MonStopped}
 	}
 	if next.Disabled {
 		return f.restorePodIP(next)
 	}
-	step := Step{Action: WriteDaemon, Daemon: next.Daemon, For: next.Export.GlobalIP, Move: rook.Move{Failed: next.Export.Move.Failed}}
+	step := Step{Action: WriteDaemon, Daemon: next.Daemon, For: next.Export.GlobalIP, Migration: rook.Migration{Failed: next.Export.Migration.Failed}}
 	return step, rook.State{Code: reason.DaemonRestarts, Detail: step.For.String()}
 }
 
@@ -96,13 +96,13 @@ func (f Facts) restorePodIP(d rook.DaemonFacts) (Step, rook.State) {
 	if d.Disabled || hasLostAddress(d) {
 		return step, rook.State{Code: reason.PodIPRestored}
 	}
-	before := d.Export.Move
+	before := d.Export.Migration
 	if d.Rollout.AvailableSince.Sub(d.Export.Asked.At) > retryPauses[0] {
 		// It has run at its global IP, so its node may have failed.
 		before.Failed = 0
 	}
-	step.Move = f.failed(before)
-	return step, rook.State{Code: reason.NotStarted, Detail: "the next try is after " + clock(step.Move.RetryAt)}
+	step.Migration = f.failed(before)
+	return step, rook.State{Code: reason.NotStarted, Detail: "the next try is after " + clock(step.Migration.RetryAt)}
 }
 
 // skipReason returns why the whole cluster is not migrated, or an empty State.
@@ -129,8 +129,8 @@ func (f Facts) disabledReason() rook.State {
 }
 
 // stop returns the step that stops a mon, for the first time or again.
-func (f Facts) stop(mon rook.DaemonFacts, move rook.Move) Step {
-	move.Since, move.Generation, move.RetryAt = f.Now.UTC().Truncate(time.Second), mon.Rollout.Generation, time.Time{}
-	move.Newest = f.newest().ID
-	return Step{Action: StopMon, Daemon: mon.Daemon, Move: move}
+func (f Facts) stop(mon rook.DaemonFacts, attempt rook.Migration) Step {
+	attempt.Since, attempt.Generation, attempt.RetryAt = f.Now.UTC().Truncate(time.Second), mon.Rollout.Generation, time.Time{}
+	attempt.Newest = f.newest().ID
+	return Step{Action: StopMon, Daemon: mon.Daemon, Migration: attempt}
 }

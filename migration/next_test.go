@@ -131,7 +131,7 @@ func TestMigrationWaits(t *testing.T) {
 		"mons on the host network":                        {mon(func(f *migration.Facts) { everyMon(f, func(d *rook.DaemonFacts) { d.Rollout.HostNetwork = true }) }), reason.HostNetwork, ""},
 		"health checks of mons are disabled":              {mon(func(f *migration.Facts) { f.Failover.Off = true }), reason.NoFailover, ""},
 		"failover is disabled":                            {mon(func(f *migration.Facts) { f.Failover.Timeout = 0 }), reason.NoFailover, ""},
-		"the last replacement of a mon failed":            {mon(func(f *migration.Facts) { f.Daemons[monB].Export.Move.RetryAt = now.Add(time.Minute) }), reason.MonNotReplaced, "12:01"},
+		"the last replacement of a mon failed":            {mon(func(f *migration.Facts) { f.Daemons[monB].Export.Migration.RetryAt = now.Add(time.Minute) }), reason.MonNotReplaced, "12:01"},
 		"mon, another mon has the label do-not-reconcile": {mon(func(f *migration.Facts) { f.Daemons[monC].Rollout.Skipped = true }), reason.ReconcileSkipped, `mon "c"`},
 		"CephCluster has the label do-not-reconcile":      {mon(func(f *migration.Facts) { f.Failover.Skipped = true }), reason.ReconcileSkipped, "CephCluster"},
 		"mon, Rook reconciles":                            {mon(func(f *migration.Facts) { f.Cluster.Phase = "Progressing" }), reason.ClusterNotReady, "Progressing"},
@@ -213,7 +213,7 @@ func TestMigrationWaits(t *testing.T) {
 		"MDS, FS_WITH_FAILED_MDS": {mds(unhealthyCluster("FS_WITH_FAILED_MDS")), reason.CephUnhealthy, "FS_WITH_FAILED_MDS"},
 		"MDS, another one did not start": {mds(func(f *migration.Facts) {
 			failed := daemon(rook.MDS, "myfs-b", 13)
-			failed.Export.Move.RetryAt = now.Add(time.Minute)
+			failed.Export.Migration.RetryAt = now.Add(time.Minute)
 			f.Daemons = append(f.Daemons, failed)
 		}), reason.NotStarted, "12:01"},
 		"all OSDs have the label do-not-reconcile": {osd(func(f *migration.Facts) {
@@ -248,7 +248,7 @@ func everyMon(f *migration.Facts, edit func(*rook.DaemonFacts)) {
 func TestNextStep(t *testing.T) {
 	stopped := func(f *migration.Facts, edit func(*rook.DaemonFacts)) *migration.Facts {
 		a := &f.Daemons[monA]
-		a.Export.Move = rook.Move{Since: now.Add(-5 * time.Minute), Generation: 1, Newest: "c"}
+		a.Export.Migration = rook.Migration{Since: now.Add(-5 * time.Minute), Generation: 1, Newest: "c"}
 		a.Rollout.Replicas, a.Rollout.Available, a.Rollout.Generation = 0, false, 2
 		f.Health.Checks, f.List.OutOfQuorum = []string{"MON_DOWN"}, []string{"a"}
 		edit(a)
@@ -257,7 +257,7 @@ func TestNextStep(t *testing.T) {
 	restarted := func(undone int) *migration.Facts {
 		return stopped(healthyCluster(), func(a *rook.DaemonFacts) {
 			a.Rollout.Replicas, a.Rollout.Available, a.Rollout.Generation = 1, true, 3
-			a.Export.Move.Undone = undone
+			a.Export.Migration.Undone = undone
 		})
 	}
 	calm := func(f *migration.Facts) *migration.Facts {
@@ -307,20 +307,20 @@ func TestNextStep(t *testing.T) {
 			f.Settings.Disabled = true
 			return f
 		}(), migration.Wait, "rook-ceph-mon-a", reason.MonStopped, ""},
-		"Rook has its timeout and ten minutes to replace the mon":                    {stopped(healthyCluster(), func(a *rook.DaemonFacts) { a.Export.Move.Since = now.Add(-20*time.Minute + time.Second) }), migration.Wait, "rook-ceph-mon-a", reason.MonStopped, ""},
-		"a stopped mon with a time in the future is started":                         {stopped(healthyCluster(), func(a *rook.DaemonFacts) { a.Export.Move.Since = now.AddDate(100, 0, 0) }), migration.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced, "since=2126-11-25T12:00:00Z generation=1 newest=c failed=1 retry-at=2026-11-25T12:30:00Z"},
-		"a mon that Rook did not replace is started, and retried after half an hour": {stopped(healthyCluster(), func(a *rook.DaemonFacts) { a.Export.Move.Since = now.Add(-20 * time.Minute) }), migration.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced, "since=2026-11-25T11:40:00Z generation=1 newest=c failed=1 retry-at=2026-11-25T12:30:00Z"},
+		"Rook has its timeout and ten minutes to replace the mon":                    {stopped(healthyCluster(), func(a *rook.DaemonFacts) { a.Export.Migration.Since = now.Add(-20*time.Minute + time.Second) }), migration.Wait, "rook-ceph-mon-a", reason.MonStopped, ""},
+		"a stopped mon with a time in the future is started":                         {stopped(healthyCluster(), func(a *rook.DaemonFacts) { a.Export.Migration.Since = now.AddDate(100, 0, 0) }), migration.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced, "since=2126-11-25T12:00:00Z generation=1 newest=c failed=1 retry-at=2026-11-25T12:30:00Z"},
+		"a mon that Rook did not replace is started, and retried after half an hour": {stopped(healthyCluster(), func(a *rook.DaemonFacts) { a.Export.Migration.Since = now.Add(-20 * time.Minute) }), migration.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced, "since=2026-11-25T11:40:00Z generation=1 newest=c failed=1 retry-at=2026-11-25T12:30:00Z"},
 		"a mon with the label do-not-reconcile is not started": {stopped(healthyCluster(), func(a *rook.DaemonFacts) {
-			a.Export.Move.Since, a.Rollout.Skipped = now.Add(-20*time.Minute), true
+			a.Export.Migration.Since, a.Rollout.Skipped = now.Add(-20*time.Minute), true
 		}), migration.Wait, "rook-ceph-mon-a", reason.ReconcileSkipped, ""},
 		"a new leader does not start a mon with the label do-not-reconcile": {stopped(healthyCluster(), func(a *rook.DaemonFacts) {
-			a.Export.Move.RetryAt, a.Rollout.Skipped = now.Add(time.Minute), true
+			a.Export.Migration.RetryAt, a.Rollout.Skipped = now.Add(time.Minute), true
 		}), migration.Wait, "rook-ceph-mon-a", reason.ReconcileSkipped, ""},
 		"after the second failure, the mon is retried after two hours": {stopped(healthyCluster(), func(a *rook.DaemonFacts) {
-			a.Export.Move.Since, a.Export.Move.Failed = now.Add(-20*time.Minute), 1
+			a.Export.Migration.Since, a.Export.Migration.Failed = now.Add(-20*time.Minute), 1
 		}), migration.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced, "since=2026-11-25T11:40:00Z generation=1 newest=c failed=2 retry-at=2026-11-25T14:00:00Z"},
 		"a mon that Rook did not replace is started while the migration is disabled": {func() *migration.Facts {
-			f := stopped(healthyCluster(), func(a *rook.DaemonFacts) { a.Export.Move.Since = now.Add(-20 * time.Minute) })
+			f := stopped(healthyCluster(), func(a *rook.DaemonFacts) { a.Export.Migration.Since = now.Add(-20 * time.Minute) })
 			f.NamespaceSettings.Migrate = "false"
 			return f
 		}(), migration.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced, "since=2026-11-25T11:40:00Z generation=1 newest=c failed=1 retry-at=2026-11-25T12:30:00Z"},
@@ -332,7 +332,7 @@ func TestNextStep(t *testing.T) {
 		"a stopped mon is not started if enough others are in quorum": {func() *migration.Facts {
 			f := healthyCluster()
 			f.Daemons = slices.Insert(f.Daemons, osd0, daemon(rook.Mon, "d", 4), daemon(rook.Mon, "e", 5))
-			f = stopped(f, func(a *rook.DaemonFacts) { a.Export.Move.Newest = "e" })
+			f = stopped(f, func(a *rook.DaemonFacts) { a.Export.Migration.Newest = "e" })
 			f.Daemons[monB].Rollout.Available, f.Daemons[monB].Rollout.Down = false, true
 			return f
 		}(), migration.Wait, "rook-ceph-mon-a", reason.MonStopped, ""},
@@ -349,18 +349,18 @@ func TestNextStep(t *testing.T) {
 			return f
 		}(), migration.Wait, "rook-ceph-mon-a", reason.MonStopped, ""},
 		"a new leader starts the mon that the last leader wanted to start": {stopped(healthyCluster(), func(a *rook.DaemonFacts) {
-			a.Export.Move.Failed, a.Export.Move.RetryAt = 1, now.Add(time.Minute)
+			a.Export.Migration.Failed, a.Export.Migration.RetryAt = 1, now.Add(time.Minute)
 		}), migration.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced, "since=2026-11-25T11:55:00Z generation=1 newest=c failed=1 retry-at=2026-11-25T12:01:00Z"},
 		"a started mon is retried later": {stopped(healthyCluster(), func(a *rook.DaemonFacts) {
 			a.Rollout.Replicas, a.Rollout.Generation = 1, 3
-			a.Export.Move.Failed, a.Export.Move.RetryAt = 1, now.Add(time.Minute)
-		}), migration.NoteMove, "rook-ceph-mon-a", reason.MonNotReplaced, "failed=1 retry-at=2026-11-25T12:01:00Z"},
+			a.Export.Migration.Failed, a.Export.Migration.RetryAt = 1, now.Add(time.Minute)
+		}), migration.StoreProgress, "rook-ceph-mon-a", reason.MonNotReplaced, "failed=1 retry-at=2026-11-25T12:01:00Z"},
 
 		"a stopped mon without a record is started": {stopped(healthyCluster(), func(a *rook.DaemonFacts) {
-			a.Export.Move, a.Rollout.ScaledByUs = rook.Move{}, true
+			a.Export.Migration, a.Rollout.ScaledByMigration = rook.Migration{}, true
 		}), migration.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced, ""},
 		"a stopped mon is started if its CephCluster is being deleted": {func() *migration.Facts {
-			f := stopped(healthyCluster(), func(a *rook.DaemonFacts) { a.Rollout.ScaledByUs = true })
+			f := stopped(healthyCluster(), func(a *rook.DaemonFacts) { a.Rollout.ScaledByMigration = true })
 			f.Cluster.Deleting = true
 			return f
 		}(), migration.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced, ""},
@@ -369,24 +369,24 @@ func TestNextStep(t *testing.T) {
 		})), migration.StopMon, "rook-ceph-mon-a", reason.MonStopped, "since=2026-11-25T12:00:00Z generation=1 newest=c"},
 		"a mon that Rook has started is stopped again":                             {calm(restarted(0)), migration.StopMon, "rook-ceph-mon-a", reason.MonStopped, "since=2026-11-25T12:00:00Z generation=3 newest=c undone=1"},
 		"a mon that Rook has started is not stopped in an unhealthy cluster":       {restarted(0), migration.Wait, "rook-ceph-mon-a", reason.CephUnhealthy, ""},
-		"a mon that Rook has started is not stopped while the migration is paused": {func() *migration.Facts { f := restarted(0); f.NamespaceSettings.Migrate = "pause"; return f }(), migration.NoteMove, "rook-ceph-mon-a", reason.MigrationOff, ""},
+		"a mon that Rook has started is not stopped while the migration is paused": {func() *migration.Facts { f := restarted(0); f.NamespaceSettings.Migrate = "pause"; return f }(), migration.StoreProgress, "rook-ceph-mon-a", reason.MigrationOff, ""},
 		"a mon that Rook has started is not stopped if it has its global IP": {func() *migration.Facts {
 			f := calm(restarted(0))
 			global(&f.Daemons[monA])
 			return f
-		}(), migration.NoteMove, "rook-ceph-mon-a", reason.AlreadyRight, ""},
+		}(), migration.StoreProgress, "rook-ceph-mon-a", reason.AlreadyRight, ""},
 		"a mon that Rook has started twice is stopped a third time": {calm(restarted(2)), migration.StopMon, "rook-ceph-mon-a", reason.MonStopped, "since=2026-11-25T12:00:00Z generation=3 newest=c undone=3"},
-		"a mon that Rook has started three times is retried later":  {calm(restarted(3)), migration.NoteMove, "rook-ceph-mon-a", reason.MonNotReplaced, "failed=1 retry-at=2026-11-25T12:30:00Z"},
+		"a mon that Rook has started three times is retried later":  {calm(restarted(3)), migration.StoreProgress, "rook-ceph-mon-a", reason.MonNotReplaced, "failed=1 retry-at=2026-11-25T12:30:00Z"},
 
 		"a deleted mon must leave Rook's list":        {calm(stopped(healthyCluster(), func(a *rook.DaemonFacts) { a.Deployed = false })), migration.Wait, "rook-ceph-mon-a", reason.MonStopped, ""},
-		"the migration of a replaced mon is finished": {replaced(func(*migration.Facts) {}), migration.NoteMove, "rook-ceph-mon-a", reason.MonReplaced, ""},
+		"the migration of a replaced mon is finished": {replaced(func(*migration.Facts) {}), migration.StoreProgress, "rook-ceph-mon-a", reason.MonReplaced, ""},
 		"the Deployment of a replaced mon is reported if Rook did not delete it": {replaced(func(f *migration.Facts) {
 			f.Daemons[monA].Deployed, f.Daemons[monA].Rollout = true, rook.Rollout{Generation: 2}
-			f.Daemons[monA].Export.Move.Since = now.Add(-time.Hour)
-		}), migration.NoteMove, "rook-ceph-mon-a", reason.MonLeftBehind, ""},
+			f.Daemons[monA].Export.Migration.Since = now.Add(-time.Hour)
+		}), migration.StoreProgress, "rook-ceph-mon-a", reason.MonLeftBehind, ""},
 		"the next mon is stopped, although Rook did not delete a replaced one": {replaced(func(f *migration.Facts) {
 			f.Daemons[monA].Deployed, f.Daemons[monA].Rollout = true, rook.Rollout{Generation: 2}
-			f.Daemons[monA].Export.Move = rook.Move{Failed: 1, RetryAt: now.Add(time.Hour)}
+			f.Daemons[monA].Export.Migration = rook.Migration{Failed: 1, RetryAt: now.Add(time.Hour)}
 		}), migration.StopMon, "rook-ceph-mon-b", reason.MonStopped, "since=2026-11-25T12:00:00Z generation=1 newest=d"},
 		"waits until the new mon is available":                     {replaced(func(f *migration.Facts) { f.Daemons[osd0].Rollout.Available = false }), migration.Wait, "rook-ceph-mon-a", reason.Unavailable, ""},
 		"waits while Rook creates another mon":                     {replaced(func(f *migration.Facts) { f.Placing = true }), migration.Wait, "rook-ceph-mon-a", reason.ClusterNotReady, ""},
@@ -399,7 +399,7 @@ func TestNextStep(t *testing.T) {
 		"waits for a health status after the start of the new mon": {replaced(func(f *migration.Facts) { f.Health.Checked = now.Add(-2 * time.Minute) }), migration.Wait, "rook-ceph-mon-a", reason.Settling, ""},
 		"a new mon with its ClusterIP is a failure": {replaced(func(f *migration.Facts) {
 			f.Daemons[osd0] = daemon(rook.Mon, "d", 4)
-		}), migration.NoteMove, "rook-ceph-mon-d", reason.NotRewritten, "failed=1 retry-at=2026-11-25T12:30:00Z"},
+		}), migration.StoreProgress, "rook-ceph-mon-d", reason.NotRewritten, "failed=1 retry-at=2026-11-25T12:30:00Z"},
 
 		"the first OSD is written after the last mon": {monsDone(), migration.WriteDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
 		"an OSD with the label do-not-reconcile is skipped": {func() *migration.Facts {
@@ -467,12 +467,12 @@ func TestNextStep(t *testing.T) {
 		"an MDS that does not start gets its pod IP": {withMDS(func(d *rook.DaemonFacts) {
 			global(d)
 			d.Export.Asked = rook.Asked{For: d.Address, At: now.Add(-4 * time.Minute)}
-			d.Export.Move.Failed = 1
+			d.Export.Migration.Failed = 1
 			d.Rollout.Available, d.Rollout.Down, d.Rollout.AvailableSince = false, true, now.Add(-4*time.Minute+10*time.Second)
 		}), migration.WriteDaemon, "rook-ceph-mds-myfs-a", reason.NotStarted, "failed=2 retry-at=2026-11-25T14:00:00Z"},
 		"an MDS whose node fails later is tried again sooner": {withMDS(func(d *rook.DaemonFacts) {
 			global(d)
-			d.Export.Move.Failed = 1
+			d.Export.Migration.Failed = 1
 			d.Export.Asked = rook.Asked{For: d.Address, At: now.Add(-time.Hour)}
 			d.Rollout.Available, d.Rollout.Down, d.Rollout.AvailableSince = false, true, now.Add(-10*time.Minute)
 		}), migration.WriteDaemon, "rook-ceph-mds-myfs-a", reason.NotStarted, "failed=1 retry-at=2026-11-25T12:30:00Z"},
@@ -514,10 +514,10 @@ func TestNextStep(t *testing.T) {
 			return f
 		}(), migration.WriteDaemon, "rook-ceph-mds-myfs-a", reason.DaemonRestarts, ""},
 		"an MDS that did not start is tried again after the pause": {withMDS(func(d *rook.DaemonFacts) {
-			d.Export.Asked.At, d.Export.Move = now.Add(-time.Hour), rook.Move{Failed: 1, RetryAt: now}
+			d.Export.Asked.At, d.Export.Migration = now.Add(-time.Hour), rook.Migration{Failed: 1, RetryAt: now}
 		}), migration.WriteDaemon, "rook-ceph-mds-myfs-a", reason.DaemonRestarts, "failed=1"},
 		"an MDS that did not start does not delay a mgr": {func() *migration.Facts {
-			f := withMDS(func(d *rook.DaemonFacts) { d.Export.Move.RetryAt = now.Add(time.Minute) })
+			f := withMDS(func(d *rook.DaemonFacts) { d.Export.Migration.RetryAt = now.Add(time.Minute) })
 			f.Daemons = append(f.Daemons, daemon(rook.Mgr, "a", 13))
 			return f
 		}(), migration.WriteDaemon, "rook-ceph-mgr-a", reason.DaemonRestarts, ""},
@@ -543,7 +543,7 @@ func TestNextStep(t *testing.T) {
 			} else {
 				require.Equal(t, c.daemon, step.Daemon.Name())
 			}
-			require.Equal(t, c.move, written(step.Move))
+			require.Equal(t, c.move, written(step.Migration))
 			require.Equal(t, c.code == reason.DaemonRestarts, step.For.IsValid(), "it gets a global IP")
 		})
 	}
@@ -554,11 +554,11 @@ func TestPlanHasAllRemainingDaemonsInOrder(t *testing.T) {
 	f.Daemons[monB].Export.Valid = metav1.ConditionFalse
 	plan := migration.MakePlan(*f)
 	var order []string
-	for _, m := range plan.Moves {
+	for _, m := range plan.Daemons {
 		order = append(order, m.Daemon.Name())
 	}
 	require.Equal(t, "rook-ceph-mon-a rook-ceph-mon-c rook-ceph-mon-b rook-ceph-osd-0 rook-ceph-osd-1", strings.Join(order, " "))
-	require.Equal(t, reason.ExportNotValid, plan.Moves[2].BlockedBy.Code)
+	require.Equal(t, reason.ExportNotValid, plan.Daemons[2].BlockedBy.Code)
 	require.Equal(t, migration.StopMon, plan.Next.Action)
 	require.Equal(t, map[rook.Type]int{rook.Mon: 3, rook.OSD: 2}, plan.Count())
 	known := 3*(10*time.Minute+45*time.Second+22*time.Second) + 5*90*time.Second
@@ -575,7 +575,7 @@ func TestPlanHasAllRemainingDaemonsInOrder(t *testing.T) {
 }
 
 // written returns the fields of a move that are set.
-func written(m rook.Move) string {
+func written(m rook.Migration) string {
 	var fields []string
 	add := func(set bool, field string, value any) {
 		if set {

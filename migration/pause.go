@@ -20,8 +20,8 @@ func (f Facts) pausesRook(step Step) bool {
 		f.needsReload() || statusOld(f, rook.DaemonFacts{}).Code != "" {
 		return false
 	}
-	if mon, underWay := f.moving(); underWay {
-		return f.Now.Before(f.noted(mon.Export.Move.Since).Add(f.replacementTimeout()))
+	if mon, underWay := f.migrating(); underWay {
+		return f.Now.Before(f.noted(mon.Export.Migration.Since).Add(f.replacementTimeout()))
 	}
 	if f.Cluster.Paused() {
 		return len(f.remaining()) > 0 && f.Now.Sub(f.noted(f.Cluster.PausedSince)) < rook.PauseLimit

@@ -18,7 +18,7 @@ func TestPauseOfRooksReconciles(t *testing.T) {
 		}
 	}
 	stopped := func(f *migration.Facts) {
-		f.Daemons[monA].Export.Move, f.Daemons[monA].Rollout.Replicas = rook.Move{Since: now.Add(-time.Minute)}, 0
+		f.Daemons[monA].Export.Migration, f.Daemons[monA].Rollout.Replicas = rook.Migration{Since: now.Add(-time.Minute)}, 0
 	}
 	for name, c := range map[string]struct {
 		before bool
@@ -65,7 +65,7 @@ func TestPauseOfRooksReconciles(t *testing.T) {
 		}, true},
 		"ends if a mon is not replaced in time": {paused, func(f *migration.Facts) {
 			stopped(f)
-			f.Daemons[monA].Export.Move.Since = now.Add(-20 * time.Minute)
+			f.Daemons[monA].Export.Migration.Since = now.Add(-20 * time.Minute)
 		}, false},
 		"ends if Rook's operator has restarted, and so checks no mon": {paused, func(f *migration.Facts) {
 			stopped(f)

@@ -9,7 +9,7 @@ import (
 
 // Plan is the remaining migration of a cluster, and what the next step waits for.
 type Plan struct {
-	Moves []Planned
+	Daemons []Planned
 	// Next is the next step, and Why the reason for it.
 	Next Step
 	Why  rook.State
@@ -42,12 +42,12 @@ const (
 func MakePlan(f Facts) Plan {
 	p := Plan{}
 	p.Next, p.Why = Next(f)
-	underWay, moving := f.moving()
-	if moving {
+	underWay, migrating := f.migrating()
+	if migrating {
 		p.add(f, underWay, true)
 	}
 	for _, d := range f.remaining() {
-		if !moving || d.Daemon != underWay.Daemon {
+		if !migrating || d.Daemon != underWay.Daemon {
 			p.add(f, d, false)
 		}
 	}
@@ -73,14 +73,14 @@ func (p *Plan) add(f Facts, d rook.DaemonFacts, underWay bool) {
 	} else if !d.Disabled {
 		planned.To = d.Export.GlobalIP
 	}
-	p.Moves = append(p.Moves, planned)
+	p.Daemons = append(p.Daemons, planned)
 	p.AtLeast += statusInterval + f.Settings.Settle
 }
 
 // Count returns the number of daemons to migrate.
 func (p Plan) Count() map[rook.Type]int {
 	counts := map[rook.Type]int{}
-	for _, m := range p.Moves {
+	for _, m := range p.Daemons {
 		counts[m.Daemon.Type]++
 	}
 	return counts

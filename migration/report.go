@@ -25,8 +25,8 @@ func (l *loop) publish(f Facts, step Step, why rook.State) {
 	if f.Cluster != nil {
 		now.cluster = f.Cluster.Name
 	}
-	if underWay, moving := f.moving(); moving {
-		now.since = underWay.Export.Move.Since
+	if underWay, migrating := f.migrating(); migrating {
+		now.since = underWay.Export.Migration.Since
 	}
 	now.remaining = MakePlan(f).Count()
 	l.mu.Lock()

@@ -263,7 +263,7 @@ func (s *schedule) leader() {
 	}
 	s.say("the leader: %s %s (%s)", step.Action, step.Daemon, why.Code)
 	if step.Action != migration.WriteDaemon {
-		p.Export.Move = step.Move
+		p.Export.Migration = step.Migration
 	}
 	if p.Rollout.Generation != generation || s.chance(5) {
 		s.say("the leader ends, or meets a conflict")
@@ -345,7 +345,7 @@ func TestMigrationNeverLosesQuorum(t *testing.T) {
 		}
 		for _, p := range slices.Concat(s.mons, s.osds) {
 			if p.Deployed {
-				require.Equal(t, rook.Move{}, p.Export.Move, "seed %d, %s", seed, p.Daemon)
+				require.Equal(t, rook.Migration{}, p.Export.Migration, "seed %d, %s", seed, p.Daemon)
 			}
 			require.NotEqual(t, metav1.ConditionFalse, p.Export.Valid)
 		}

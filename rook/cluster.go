@@ -163,8 +163,8 @@ func PauseValue(at time.Time) string { return pausePrefix + at.UTC().Format(paus
 // readSkipLabel returns since when a migration has paused the reconciles of a CephCluster, or that another client skips them.
 func readSkipLabel(cluster *unstructured.Unstructured) (pausedSince time.Time, skipped bool) {
 	value, labelled := cluster.GetLabels()[SkipReconcileLabel]
-	since, ours := strings.CutPrefix(value, pausePrefix)
-	if ours {
+	since, paused := strings.CutPrefix(value, pausePrefix)
+	if paused {
 		pausedSince, _ = time.Parse(pauseTime, since)
 	}
 	return pausedSince, labelled && pausedSince.IsZero()

@@ -33,9 +33,9 @@ type Record struct {
 	RefusedDetail string      `json:"refusedDetail,omitempty"`
 	// OrphanedSince is when the daemon was first missing.
 	OrphanedSince time.Time `json:"orphanedSince,omitzero"`
-	// Move and Asked are the progress of the migration.
-	Move  Move  `json:"move,omitzero"`
-	Asked Asked `json:"asked,omitzero"`
+	// Migration and Asked are the progress of the migration.
+	Migration Migration `json:"migration,omitzero"`
+	Asked     Asked     `json:"asked,omitzero"`
 }
 
 // usual returns the record of a healthy daemon, of which only the global IP is stored.
@@ -140,8 +140,8 @@ func timeOrNone(text string) time.Time {
 	return t.UTC()
 }
 
-// Move is the progress of the replacement of a mon. For an MDS or mgr, only Failed and RetryAt are used.
-type Move struct {
+// Migration is the progress of the replacement of a mon. For an MDS or mgr, only Failed and RetryAt are used.
+type Migration struct {
 	// Since is when the replacement began, or zero. It is stored just before the mon is stopped.
 	Since time.Time `json:"since,omitzero"`
 	// Generation is the generation of the Deployment before the mon was stopped. If it has not changed, the mon was not stopped yet.
@@ -156,4 +156,4 @@ type Move struct {
 }
 
 // UnderWay returns whether the replacement has begun and not ended.
-func (m Move) UnderWay() bool { return !m.Since.IsZero() }
+func (m Migration) UnderWay() bool { return !m.Since.IsZero() }

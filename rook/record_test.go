@@ -30,7 +30,7 @@ func TestRecordRoundTrip(t *testing.T) {
 		"a mon whose sources report another address": {"rook-ceph-mon-a", Record{GlobalIP: other, Advertised: ip}, true},
 		"a refused address":                          {"rook-ceph-osd-7", Record{Refused: reason.OutsideGlobalCIDR, RefusedDetail: "243.0.0.1: a detail"}, true},
 		"an export without a daemon is an orphan":    {"rook-ceph-osd-7", Record{GlobalIP: ip, OrphanedSince: at}, true},
-		"a mon that Rook will replace":               {"rook-ceph-mon-a", Record{Advertised: ip, Move: Move{Since: at, Generation: 3, Newest: "c", Undone: 1}}, true},
+		"a mon that Rook will replace":               {"rook-ceph-mon-a", Record{Advertised: ip, Migration: Migration{Since: at, Generation: 3, Newest: "c", Undone: 1}}, true},
 		"an OSD that will get its address":           {"rook-ceph-osd-7", Record{GlobalIP: ip, Asked: Asked{For: ip, At: at}}, true},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -23,8 +23,8 @@ type Rollout struct {
 	Down bool
 	// AvailableSince is when the condition Available last changed.
 	AvailableSince time.Time
-	// ScaledByUs is true if rook-clusterset was the last to scale the Deployment.
-	ScaledByUs bool
+	// ScaledByMigration is true if rook-clusterset was the last to scale the Deployment.
+	ScaledByMigration bool
 	// HostNetwork is true if the daemon uses the address of its node, and Skipped if it has the label SkipReconcileLabel.
 	HostNetwork, Skipped bool
 	// Replaced is true while Rook replaces the disk of the OSD, which can take days. Then Rook creates its Deployment again.
@@ -42,12 +42,12 @@ type Asked struct {
 func ReadRollout(d *appsv1.Deployment) Rollout {
 	_, skipped := d.Labels[SkipReconcileLabel]
 	r := Rollout{
-		Replicas:    1,
-		Generation:  d.Generation,
-		Version:     d.ResourceVersion,
-		HostNetwork: d.Spec.Template.Spec.HostNetwork,
-		Skipped:     skipped,
-		ScaledByUs:  slices.ContainsFunc(d.ManagedFields, isScaledByUs),
+		Replicas:          1,
+		Generation:        d.Generation,
+		Version:           d.ResourceVersion,
+		HostNetwork:       d.Spec.Template.Spec.HostNetwork,
+		Skipped:           skipped,
+		ScaledByMigration: slices.ContainsFunc(d.ManagedFields, isScaledByMigration),
 	}
 	if d.Spec.Replicas != nil {
 		r.Replicas = *d.Spec.Replicas
@@ -63,9 +63,9 @@ func ReadRollout(d *appsv1.Deployment) Rollout {
 	return r
 }
 
-// isScaledByUs returns whether rook-clusterset wrote the subresource scale. The API server removes the entry when another client scales
+// isScaledByMigration returns whether rook-clusterset wrote the subresource scale. The API server removes the entry when another client scales
 // the Deployment.
-func isScaledByUs(entry metav1.ManagedFieldsEntry) bool {
+func isScaledByMigration(entry metav1.ManagedFieldsEntry) bool {
 	return entry.Manager == Manager && entry.Subresource == "scale"
 }
 
@@ -84,7 +84,7 @@ func isAvailable(c appsv1.DeploymentCondition) bool { return c.Type == appsv1.De
 // trimRollout keeps what ReadRollout reads.
 func trimRollout(trimmed, d *appsv1.Deployment) {
 	trimmed.Spec.Replicas = d.Spec.Replicas
-	if slices.ContainsFunc(d.ManagedFields, isScaledByUs) {
+	if slices.ContainsFunc(d.ManagedFields, isScaledByMigration) {
 		trimmed.ManagedFields = []metav1.ManagedFieldsEntry{{Manager: Manager, Subresource: "scale"}}
 	}
 	if isReplaced(d) {

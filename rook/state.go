@@ -32,8 +32,8 @@ func (m DaemonFacts) State() State {
 		return State{Code: reason.AddressForeign, Detail: m.Address.String()}
 	case m.KeepsClusterIP():
 		return State{Code: reason.KeepsClusterIP}
-	case m.Daemon.Type != Mon && !m.Address.IsValid() && !m.Export.Move.RetryAt.IsZero():
-		return State{Code: reason.NotStarted, Detail: "the next try is after " + m.Export.Move.RetryAt.Format(time.RFC3339)}
+	case m.Daemon.Type != Mon && !m.Address.IsValid() && !m.Export.Migration.RetryAt.IsZero():
+		return State{Code: reason.NotStarted, Detail: "the next try is after " + m.Export.Migration.RetryAt.Format(time.RFC3339)}
 	case m.Replacing && (why == nil || !why.Code.Is(reason.Warning)):
 		return State{Code: reason.MonReplacing}
 	case why != nil:

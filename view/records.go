@@ -50,15 +50,15 @@ func (v *View) Lead(ctx context.Context) {
 func (v *View) SetRecord(ctx context.Context, daemon rook.Daemon, record rook.Record) error {
 	return v.changeRecord(ctx, daemon, func(r *rook.Record) {
 		if record != (rook.Record{}) {
-			record.Move, record.Asked = r.Move, r.Asked
+			record.Migration, record.Asked = r.Migration, r.Asked
 		}
 		*r = record
 	})
 }
 
 // SetMigration sets the progress of the migration of a daemon. Only the leader may call it.
-func (v *View) SetMigration(ctx context.Context, daemon rook.Daemon, move rook.Move, asked rook.Asked) error {
-	return v.changeRecord(ctx, daemon, func(r *rook.Record) { r.Move, r.Asked = move, asked })
+func (v *View) SetMigration(ctx context.Context, daemon rook.Daemon, migration rook.Migration, asked rook.Asked) error {
+	return v.changeRecord(ctx, daemon, func(r *rook.Record) { r.Migration, r.Asked = migration, asked })
 }
 
 func (v *View) changeRecord(ctx context.Context, daemon rook.Daemon, change func(*rook.Record)) error {

@@ -46,7 +46,7 @@ func (f defaulter) Default(_ context.Context, d *appsv1.Deployment) error {
 }
 
 const (
-	ours       = "rook-clusterset"
+	product    = "rook-clusterset"
 	noop       = "defaulter that does nothing"
 	sameChange = "defaulter that makes the same change"
 )
@@ -67,7 +67,7 @@ func contenders(t testing.TB, d *appsv1.Deployment, ip netip.Addr) []contender {
 	}
 	change := defaulter(func(d *appsv1.Deployment) { advertise(t, d, ip) })
 	return []contender{
-		{ours, serve(stage.hooks[DeploymentPath]), true},
+		{product, serve(stage.hooks[DeploymentPath]), true},
 		{noop, serve(admission.WithDefaulter(clientgoscheme.Scheme, defaulter(func(*appsv1.Deployment) {}))), false},
 		{sameChange, serve(admission.WithDefaulter(clientgoscheme.Scheme, change)), true},
 	}
@@ -147,8 +147,8 @@ func TestHandlerCostsNoMoreThanADecoder(t *testing.T) {
 		if operation == "UPDATE" {
 			continue
 		}
-		require.LessOrEqual(t, float64(medians[ours].NsPerOp()), maxOfNoopTime*float64(medians[noop].NsPerOp()), "ns for one %s", operation)
-		require.Less(t, medians[ours].AllocsPerOp(), medians[noop].AllocsPerOp(), "allocations for one %s", operation)
+		require.LessOrEqual(t, float64(medians[product].NsPerOp()), maxOfNoopTime*float64(medians[noop].NsPerOp()), "ns for one %s", operation)
+		require.Less(t, medians[product].AllocsPerOp(), medians[noop].AllocsPerOp(), "allocations for one %s", operation)
 	}
 }
 

@@ -103,7 +103,7 @@ func TestFindings(t *testing.T) {
 	_, err = admissionFinding(errors.New("exceeded quota"))
 	require.Error(t, err, "another webhook or a quota denied it")
 
-	ours, west := []netip.Prefix{netip.MustParsePrefix("242.0.0.0/16")}, []netip.Prefix{netip.MustParsePrefix("242.0.128.0/17")}
+	own, west := []netip.Prefix{netip.MustParsePrefix("242.0.0.0/16")}, []netip.Prefix{netip.MustParsePrefix("242.0.128.0/17")}
 	osd := rook.DaemonFacts{Daemon: rook.Daemon{Type: rook.OSD, ID: "1", Namespace: "rook-ceph"}}
 	osd.Export.GlobalIP = netip.MustParseAddr("242.0.0.1")
 	for name, c := range map[string]struct {
@@ -113,10 +113,10 @@ func TestFindings(t *testing.T) {
 	}{
 		"Kubernetes of a provider": {versionFinding(&version.Info{Major: "1", Minor: "30+"}), OK, ""},
 		"Kubernetes is too old":    {versionFinding(&version.Info{Major: "1", Minor: "29"}), Failure, "older than 1.30"},
-		"clusterset":               {clustersetFinding(resolver.Membership{ClusterID: "east", GlobalCIDRs: ours}), OK, "242.0.0.0/16"},
+		"clusterset":               {clustersetFinding(resolver.Membership{ClusterID: "east", GlobalCIDRs: own}), OK, "242.0.0.0/16"},
 		"no range":                 {clustersetFinding(resolver.Membership{ClusterID: "east"}), Warning, "range of global IPs is unknown"},
-		"no cluster ID":            {clustersetFinding(resolver.Membership{GlobalCIDRs: ours}), Warning, "ID of this cluster is unknown"},
-		"overlapping ranges":       {clustersetFinding(resolver.Membership{GlobalCIDRs: ours, PeerCIDRs: map[string][]netip.Prefix{"west": west}}), Failure, "west"},
+		"no cluster ID":            {clustersetFinding(resolver.Membership{GlobalCIDRs: own}), Warning, "ID of this cluster is unknown"},
+		"overlapping ranges":       {clustersetFinding(resolver.Membership{GlobalCIDRs: own, PeerCIDRs: map[string][]netip.Prefix{"west": west}}), Failure, "west"},
 		"external IPs":             {externalIPs{gate: "true", minor: 40}.finding(), OK, ""},
 		"external IPs denied":      {externalIPs{denied: "by admission control"}.finding(), Warning, "by admission control"},
 		"external IPs ignored":     {externalIPs{gate: "false"}.finding(), Failure, "AllowServiceExternalIPs=false"},
@@ -146,7 +146,7 @@ func TestFindings(t *testing.T) {
 		"an MDS can start":          {initContainer("privileged", "PodInitializing"), OK, ""},
 		"Pod Security forbids it":   {initContainer("baseline", ""), Failure, "level baseline of namespace rook-ceph forbids the capability NET_ADMIN"},
 		"an MDS was down": {
-			initContainer("", "", rook.DaemonFacts{Daemon: rook.Daemon{Type: rook.MDS, ID: "myfs-a"}, Export: rook.Export{Record: rook.Record{Move: rook.Move{RetryAt: now}}}}),
+			initContainer("", "", rook.DaemonFacts{Daemon: rook.Daemon{Type: rook.MDS, ID: "myfs-a"}, Export: rook.Export{Record: rook.Record{Migration: rook.Migration{RetryAt: now}}}}),
 			Failure, `mds "myfs-a" in namespace rook-ceph uses its pod IP`,
 		},
 		"its image is not pulled": {initContainer("", "ImagePullBackOff"), Failure, "cannot pull the image rook-clusterset:v1"},

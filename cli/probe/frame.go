@@ -102,7 +102,7 @@ func readFrame(r io.Reader, want Tag) ([]byte, error) {
 func appendFrame(b []byte, tag Tag, payload []byte) []byte {
 	preamble := make([]byte, preambleSize)
 	preamble[0], preamble[1] = byte(tag), 1
-	binary.LittleEndian.PutUint32(preamble[2:], uint32(len(payload))) //nolint:gosec // The payloads are ours, and short.
+	binary.LittleEndian.PutUint32(preamble[2:], uint32(len(payload))) //nolint:gosec // The payloads are constant and short.
 	binary.LittleEndian.PutUint16(preamble[6:], 8)                    // segment_t::DEFAULT_ALIGNMENT
 	binary.LittleEndian.PutUint32(preamble[preambleSize-crcSize:], checksum(0, preamble[:preambleSize-crcSize]))
 	b = append(append(b, preamble...), payload...)
@@ -144,6 +144,6 @@ func appendAuthRequest(b []byte, padding int) []byte {
 	const method, modes = 0, 0
 	payload := binary.LittleEndian.AppendUint32(nil, method)
 	payload = binary.LittleEndian.AppendUint32(payload, modes)
-	payload = binary.LittleEndian.AppendUint32(payload, uint32(padding)) //nolint:gosec // The padding is ours, and short.
+	payload = binary.LittleEndian.AppendUint32(payload, uint32(padding)) //nolint:gosec // The padding is constant and short.
 	return appendFrame(b, TagAuthRequest, append(payload, make([]byte, padding)...))
 }

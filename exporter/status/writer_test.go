@@ -211,10 +211,10 @@ func TestStepsOfAMigrationAreStoredASecondApart(t *testing.T) {
 		w.looks(t)
 		began := time.Now()
 		for step := 1; step <= 3; step++ {
-			require.NoError(t, w.writer.view.SetMigration(t.Context(), osd, rook.Move{Failed: step}, rook.Asked{}))
+			require.NoError(t, w.writer.view.SetMigration(t.Context(), osd, rook.Migration{Failed: step}, rook.Asked{}))
 			w.looks(t)
 			_, status := w.object(t, "my-cluster")
-			require.Equal(t, step-1, status.Details["osd-7"].Move.Failed, "a reconcile waits too")
+			require.Equal(t, step-1, status.Details["osd-7"].Migration.Failed, "a reconcile waits too")
 			require.NoError(t, w.writer.Write(t.Context(), osd.Namespace))
 			require.Equal(t, time.Duration(step)*time.Second, time.Since(began))
 		}

@@ -58,7 +58,7 @@ func NewWatch(mgr ctrl.Manager, wanted []Kind) (*Watch, error) {
 		found := &metav1.PartialObjectMetadataList{}
 		found.SetGroupVersionKind(gvk.GroupVersion().WithKind(gvk.Kind + "List"))
 		return live.List(ctx, found, client.Limit(1))
-	}, mgr.GetLogger().WithName("kinds"), wanted)
+	}, mgr.GetLogger().WithName("crds"), wanted)
 	if err := mgr.Add(k); err != nil {
 		return nil, fmt.Errorf("add the watch of kinds to the manager: %w", err)
 	}

@@ -85,7 +85,7 @@ spec:
                       refused: {type: string, description: Why the address that the sources report is not used.}
                       refusedDetail: {type: string, description: The details of this reason.}
                       orphanedSince: {type: string, format: date-time, description: When the daemon was first missing.}
-                      move:
+                      migration:
                         description: The progress of a migration that lets Rook replace the mon. An MDS or mgr has only the last two fields.
                         type: object
                         properties:
