@@ -105,6 +105,8 @@ func newCluster(t *testing.T) *aCluster {
 			})
 		},
 		SubResourceUpdate: func(ctx context.Context, w client.Client, name string, o client.Object, options ...client.SubResourceUpdateOption) error {
+			// Unlike an API server, the fake client stores the given object with the new scale.
+			require.NoError(t, w.Get(ctx, client.ObjectKeyFromObject(o), o))
 			return c.write(func() error { return w.SubResource(name).Update(ctx, o, options...) })
 		},
 		SubResourcePatch: func(ctx context.Context, w client.Client, name string, o client.Object, p client.Patch, options ...client.SubResourcePatchOption) error {
@@ -383,11 +385,12 @@ func withStoppedMon(t *testing.T) (*aCluster, *loop) {
 	t.Helper()
 	c := newCluster(t)
 	leader := c.leader()
-	for range 2 {
+	for range 3 {
 		c.passes(time.Minute)
 		require.NoError(t, leader.reconcile(t.Context(), ns))
 	}
 	require.True(t, c.isPaused())
+	require.Len(t, c.passes(0), 1)
 	return c, leader
 }
 
