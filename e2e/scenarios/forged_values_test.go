@@ -2,6 +2,7 @@ package scenarios_test
 
 import (
 	"context"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -33,18 +34,26 @@ metadata:
   name: NAME
   labels: {rook-clusterset.io/managed: "MANAGED", app.kubernetes.io/managed-by: forger}
   annotations: {rook-clusterset.io/global-ip: FORGED, rook-clusterset.io/identity: cluster, rook-clusterset.io/pinned: "true"}
+  ownerReferences: [{apiVersion: ceph.rook.io/v1, kind: CephCluster, name: my-cluster, uid: OWNER}]
 status:
-  conditions: [{type: Valid, status: "VALID", reason: Forged, message: forged, lastTransitionTime: "2026-01-01T00:00:00Z"}]
+  conditions:
+    - {type: Valid, status: "VALID", reason: RestrictedNamespace, message: forged, lastTransitionTime: "2026-01-01T00:00:00Z"}
+    - {type: Ready, status: "VALID", reason: Forged, message: forged, lastTransitionTime: "2026-01-01T00:00:00Z"}
+    - {type: Conflict, status: "CONFLICT", reason: Forged, message: forged, lastTransitionTime: "2026-01-01T00:00:00Z"}
 ---
 apiVersion: multicluster.x-k8s.io/v1alpha1
 kind: ServiceImport
-metadata: {name: NAME}
+metadata:
+  name: NAME
+  labels: {multicluster.kubernetes.io/service-name: NAME, multicluster.kubernetes.io/source-cluster: east, lighthouse.submariner.io/sourceNamespace: OPERATOR}
+  annotations: {lighthouse.submariner.io/use-clusterset-ip: "ENFORCED", multicluster.kubernetes.io/derived-service: forged}
 spec: {type: ClusterSetIP, ips: [FORGED], ports: [{port: 3300, protocol: TCP}]}
 status: {clusters: [{cluster: east}]}
 ---
 apiVersion: v1
 kind: Service
 metadata: {name: NAME, labels: {rook-clusterset.io/managed: "MANAGED", rook.io/operator-namespace: OPERATOR}}
+spec: {selector: {app: forged}, ports: [{name: forged, port: 1}]}
 ---
 apiVersion: v1
 kind: Service
@@ -101,9 +110,10 @@ func TestForgedValues(t *testing.T) {
 	})
 	c.step("existing daemons stay as they are", func(t *testing.T) {
 		for _, values := range [][]string{
-			{"VALID", "False", "MANAGED", "false"}, {"ENFORCED", "true", "RANGE", "192.0.2.0/24", "OPERATOR", c.Namespace}, nil,
+			{"VALID", "False", "MANAGED", "false"}, {"CONFLICT", "True", "ENFORCED", "true", "RANGE", "192.0.2.0/24", "OPERATOR", c.Namespace}, nil,
 		} {
 			values = append(values, "VALID", "True", "MANAGED", "true", "ENFORCED", "false", "RANGE", "", "OPERATOR", "forged", "FORGED", forgedIP)
+			values = append(values, "CONFLICT", "False", "OWNER", string(c.deployment("rook-ceph-mon-a").OwnerReferences[0].UID))
 			for name := range before {
 				c.apply(user, strings.NewReplacer(append(values, "NAME", name)...).Replace(forgedObjects))
 				c.forgeDeployment(user, name)
@@ -217,6 +227,11 @@ func (c *cluster) forgeDeployment(user client.Client, name string) {
 		}
 	}
 	d.ResourceVersion, d.Annotations["rook-clusterset.io/asked"], d.Annotations["osd.rook.io/replace"] = "", "pod-ip", "true"
+	d.Labels["rook-version"] = "v9.9.9"
+	d.ManagedFields[0].Manager, d.ManagedFields[0].Subresource = "rook-clusterset", "scale"
+	if name == "rook-ceph-osd-2" {
+		d.Labels["ceph.rook.io/do-not-reconcile"] = "true"
+	}
 	require.NoError(c.t, user.Update(c.t.Context(), d))
 }
 
@@ -227,6 +242,8 @@ func (c *cluster) forgeMonEndpoints(user client.Client) {
 		endpoints.Data["data"] = strings.ReplaceAll(endpoints.Data["data"], address.String(), forgedIP)
 	}
 	endpoints.Data["maxMonId"], endpoints.Data["outOfQuorum"] = "3", "a"
+	endpoints.Data["externalMons"] = "x"
+	endpoints.Data["mapping"] = regexp.MustCompile(`(\d+\.){3}\d+`).ReplaceAllString(endpoints.Data["mapping"], forgedIP)
 	endpoints.ResourceVersion = ""
 	require.NoError(c.t, user.Update(c.t.Context(), endpoints))
 }

@@ -3,16 +3,19 @@ package scenarios_test
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	appsv1 "k8s.io/api/apps/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/e2e/mcsstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/world"
 	"github.com/rook-clusterset/rook-clusterset/manifests"
@@ -24,8 +27,15 @@ func TestLostState(t *testing.T) {
 		c := shared.newNamespace(t, alone, true)
 		c.createRookDeployment()
 		c.createCephCluster()
+		c.World.MCS.SetFault(c.Namespace, "rook-ceph-mon-b", mcsstandin.Fault{NeverValid: &mcsstandin.AwaitingExport})
+		faults := c.briefFaults()
 		c.startOperator(reportsHealth)
-		c.loseState()
+		c.waitUntil("Rook waits for the global IP of mon b", func() bool { return c.isExported("rook-ceph-mon-b") })
+		for _, fault := range faults {
+			fault()
+		}
+		c.World.MCS.SetFault(c.Namespace, "rook-ceph-mon-b", mcsstandin.Fault{})
+		c.requireRecovery()
 		require.Empty(t, c.Recorder.StaleClusterIPs(), "no object had a mon at its ClusterIP after its creation")
 	})
 	for name, begin := range map[string]func(*cluster) (end func()){
@@ -53,30 +63,34 @@ func TestLostState(t *testing.T) {
 		c.createRookDeployment()
 		c.createClusterWithoutGlobalIPs()
 		c.label("enabled", "true")
-		c.loseState()
+		brief := c.briefFaults()
+		// Two faults for each mon. The second one lasts until the mon is replaced or started again.
+		for i, begin := range []func() func(){c.lockStatus, c.rollBackCRD, c.deleteCRD} {
+			c.waitUntil("a mon is stopped", func() bool { return c.hasStoppedMon() || c.monsAtGlobalIPs(3) })
+			brief[i]()
+			func() {
+				defer begin()()
+				c.waitUntil("no mon is stopped", func() bool { return !c.hasStoppedMon() })
+			}()
+		}
+		c.requireRecovery()
 	})
 }
 
-// loseState causes one fault after the other, and then waits until all daemons are at their global IPs.
-func (c *cluster) loseState() {
+// briefFaults returns the faults that need no repair: the object is deleted, its current status is restored, and the leader changes.
+func (c *cluster) briefFaults() []func() {
 	c.t.Helper()
 	c.waitUntil("the leader has stored the state", func() bool { return c.ready() != "" })
 	old := c.storedStatus()
-	faults := []func(){
-		func() {
-			require.NoError(c.t, client.IgnoreNotFound(c.World.Plane.Client.Delete(c.t.Context(), addressesObject(c.Namespace))))
-		},
+	return []func(){
+		func() { require.NoError(c.t, c.World.Plane.Client.Delete(c.t.Context(), addressesObject(c.Namespace))) },
 		func() { c.writeStatus(old) },
 		c.changeLeader,
-		func() { c.deleteCRD()() },
-		func() { c.rollBackCRD()() },
-		func() { c.lockStatus()() },
 	}
-	for _, fault := range faults {
-		fault()
-		c.waitUntil("the leader has stored the state again", func() bool { return c.ready() != "" })
-	}
-	c.requireRecovery()
+}
+
+func (c *cluster) hasStoppedMon() bool {
+	return slices.ContainsFunc(slices.Collect(maps.Values(c.daemonSpecs())), func(d appsv1.DeploymentSpec) bool { return *d.Replicas == 0 })
 }
 
 func (c *cluster) requireRecovery() {
@@ -143,7 +157,7 @@ func (c *cluster) rollBackCRD() (end func()) {
 	crd := &apiextensionsv1.CustomResourceDefinition{}
 	require.NoError(c.t, c.World.Plane.Client.Get(c.t.Context(), client.ObjectKey{Name: "cephclusteraddresses.rook-clusterset.io"}, crd))
 	change := client.MergeFrom(crd.DeepCopy())
-	for _, field := range []string{"namespaceUID", "daemons", "details", "unhealthy", "rookMemory"} {
+	for _, field := range []string{"namespaceUID", "objectUID", "daemons", "details", "unhealthy", "rookMemory"} {
 		delete(crd.Spec.Versions[0].Schema.OpenAPIV3Schema.Properties["status"].Properties, field)
 	}
 	require.NoError(c.t, c.World.Plane.Client.Patch(c.t.Context(), crd, change))

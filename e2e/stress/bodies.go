@@ -42,7 +42,7 @@ func (a *responses) String() string {
 // postAtOnce sends count reviews of the given size to each replica.
 func postAtOnce(count, size int) func(context.Context, *environment) (string, error) {
 	return func(ctx context.Context, e *environment) (string, error) {
-		return postEach(ctx, e, count, "application/json", review(size))
+		return postEach(ctx, e, count, "/mutate-deployment", "application/json", review(size))
 	}
 }
 
@@ -69,24 +69,24 @@ func postYAML(ctx context.Context, e *environment) (string, error) {
 		next, last := rune('b'+i), rune('a'+i)
 		text = fmt.Appendf(text, "%c: &%c [%s]\n", next, next, strings.Repeat(fmt.Sprintf("*%c,", last), 8))
 	}
-	yaml, err := postEach(ctx, e, manyBodies/2, "application/yaml", text)
+	yaml, err := postEach(ctx, e, manyBodies/2, "/mutate-deployment", "application/yaml", text)
 	if err != nil {
 		return "", err
 	}
-	asJSON, err := postEach(ctx, e, manyBodies/2, "application/json", text)
+	asJSON, err := postEach(ctx, e, manyBodies/2, "/mutate-deployment", "application/json", text)
 	if err == nil && (strings.Contains(yaml, "200") || strings.Contains(asJSON, "200")) {
 		err = errors.New("a replica accepted YAML")
 	}
 	return yaml + "; as JSON: " + asJSON, err
 }
 
-func postEach(ctx context.Context, e *environment, count int, contentType string, body []byte) (string, error) {
+func postEach(ctx context.Context, e *environment, count int, path, contentType string, body []byte) (string, error) {
 	responses := responses{count: map[string]int{}}
 	writers, writeCtx := errgroup.WithContext(ctx)
 	for _, pod := range e.pods.active() {
 		for range count {
 			writers.Go(func() error {
-				result, err := post(writeCtx, pod.WebhookURL("/mutate-deployment"), contentType, body)
+				result, err := post(writeCtx, pod.WebhookURL(path), contentType, body)
 				if err != nil {
 					result = "closed by the replica"
 				}

@@ -142,6 +142,7 @@ func attacks() []attack {
 			limit: maxForForeignDeployments, run: addForeign("not-enabled", nil), long: true,
 		},
 		{name: "240 more in an enabled namespace", limit: maxForForeignDeployments, run: addForeign("enabled", measure.Enabled())},
+		{name: "200 reviews at once make a replica search them for Rook", limit: maxForBodies, run: searchForeign},
 		{name: "a replica starts while they exist", limit: maxForForeignDeployments, run: startAnother, long: true},
 	}
 }
@@ -168,6 +169,14 @@ func foreignDeployment(namespace string, i int) *appsv1.Deployment {
 		Name: "osd", Image: "registry.example/osd:1",
 		Args: slices.Repeat([]string{"--x=" + strings.Repeat("x", argument)}, foreignArgs/argument),
 	})
+}
+
+// searchForeign sends reviews in the name of a ServiceAccount beside the foreign Deployments, which a replica reads to identify it.
+func searchForeign(ctx context.Context, e *environment) (string, error) {
+	const review = `{"kind":"AdmissionReview","apiVersion":"admission.k8s.io/v1","request":{"uid":"u","operation":"CREATE","namespace":"enabled",` +
+		`"name":"rook-ceph-mon-endpoints","userInfo":{"username":"system:serviceaccount:enabled:other"},"kind":{"version":"v1","kind":"ConfigMap"},` +
+		`"object":{"metadata":{"ownerReferences":[{"apiVersion":"ceph.rook.io/v1","kind":"CephCluster","name":"c","uid":"u","controller":true}]}}}}`
+	return postEach(ctx, e, 200, "/mutate-mon-endpoints", "application/json", []byte(review))
 }
 
 // startAnother replaces a replica, like a rollout during the attack.
