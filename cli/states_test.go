@@ -175,22 +175,33 @@ func TestStatusAndMetricsHaveTheSameState(t *testing.T) {
 }
 
 func TestStatusAndAdmissionAgreeInEveryState(t *testing.T) {
-	text, err := os.ReadFile("../rook/testdata/mon-v1.15.9-pvc.in.yaml")
+	requireSameAnswers(t, "mon-v1.15.9-pvc")
+	requireSameAnswers(t, "osd-v1.20.6-node")
+}
+
+func requireSameAnswers(t *testing.T, golden string) {
+	t.Helper()
+	text, err := os.ReadFile("../rook/testdata/" + golden + ".in.yaml")
 	require.NoError(t, err)
 	fromRook := &appsv1.Deployment{}
 	require.NoError(t, yaml.Unmarshal(text, fromRook))
-	mon, _ := rook.IdentifyManaged(fromRook)
+	daemon, _ := rook.IdentifyManaged(fromRook)
 	for _, state := range reason.With(reason.State) {
-		t.Run(string(state), func(t *testing.T) {
-			d := daemonIn(state, mon.ID)
+		t.Run(daemon.Name()+" "+string(state), func(t *testing.T) {
+			d := daemonIn(state, daemon.ID)
+			d.Daemon.Type = daemon.Type
 			row := statusRow(d)
-			facts := rook.DeploymentFacts{Daemon: mon, New: fromRook, Cluster: &rook.Cluster{Name: mon.Cluster}, Export: d.Export, Listed: d.Listed}
+			facts := rook.DeploymentFacts{Daemon: daemon, New: fromRook, Cluster: &rook.Cluster{Name: daemon.Cluster}, Export: d.Export, Listed: d.Listed}
 			if d.Address.IsValid() {
 				facts.Stored = fromRook.DeepCopy()
-				facts.Stored.Spec.Template.Spec = corev1.PodSpec{Containers: []corev1.Container{{Name: "mon", Args: []string{"--public-addr=" + d.Address.String()}}}}
+				facts.Stored.Spec.Template.Spec = corev1.PodSpec{Containers: []corev1.Container{{Name: string(daemon.Type), Args: []string{"--public-addr=" + d.Address.String()}}}}
 			}
 			decision := rook.DecideDeployment(facts)
 			shown := cmp.Or(row.Deployment, row.GlobalIP)
+			if daemon.Type == rook.OSD && d.Export.Ready() {
+				// Unlike a mon, an OSD takes its global IP at an update.
+				shown = row.GlobalIP
+			}
 			if shown == "" {
 				require.Equal(t, rook.Hold, decision.Action)
 				require.Equal(t, row.State, string(decision.Code), "both have the same reason")
