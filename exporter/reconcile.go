@@ -152,7 +152,10 @@ func (t clusterReconciler) runCluster(ctx context.Context) (time.Duration, error
 		t.memory.Reshaped("")
 		return 0, nil
 	}
-	in := t.readMembership(ctx)
+	in, err := t.sources.Membership(ctx)
+	if err != nil {
+		ctrl.LoggerFrom(ctx).Error(err, "Failed to read the range of global IPs")
+	}
 	var notes []note
 	if overlaps := in.Overlaps(); len(overlaps) > 0 {
 		notes = append(notes, note{code: reason.PeerCIDROverlaps, subject: whole, detail: strings.Join(overlaps, "; ")})
@@ -200,8 +203,7 @@ func (t clusterReconciler) runDaemon(ctx context.Context, daemon rook.Daemon) (t
 			t.Enqueue(target{Namespace: next.Namespace, Name: next.Name()})
 		}
 	}
-	in := t.readMembership(ctx)
-	if f.resolution, err = t.resolve(ctx, f, in); err != nil {
+	if f.resolution, err = t.resolve(ctx, f); err != nil {
 		return 0, err
 	}
 	if f.lacksGlobalIP() {

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 	"github.com/rook-clusterset/rook-clusterset/rook"
@@ -24,22 +23,8 @@ const (
 	maxRetryPause = time.Minute
 )
 
-// membership is what is known of this cluster in the clusterset, or why it cannot be read. Without it, no address is accepted.
-type membership struct {
-	resolver.Membership
-	unreadable error
-}
-
-func (t clusterReconciler) readMembership(ctx context.Context) membership {
-	m, err := t.sources.Membership(ctx)
-	if err != nil {
-		logf.FromContext(ctx).Error(err, "Failed to read the range of global IPs")
-	}
-	return membership{m, err}
-}
-
 // resolve asks the sources for the global IP of the daemon. It returns nil if the export is not Valid yet.
-func (t clusterReconciler) resolve(ctx context.Context, f facts, in membership) (*resolution, error) {
+func (t clusterReconciler) resolve(ctx context.Context, f facts) (*resolution, error) {
 	name := f.daemon.Name()
 	if !f.export.Managed || f.export.Valid != metav1.ConditionTrue {
 		t.memory.ForgetFailure(name)
@@ -51,7 +36,7 @@ func (t clusterReconciler) resolve(ctx context.Context, f facts, in membership) 
 	if f.service != nil {
 		request.ClusterIPs = rook.ClusterIPs(f.service)
 	}
-	answer, refusal := t.askSources(ctx, request, in)
+	answer, refusal := t.askSources(ctx, request)
 	if err := ctx.Err(); err != nil {
 		return nil, fmt.Errorf("ask for the global IP of %s/%s: %w", f.daemon.Namespace, name, err)
 	}
@@ -89,11 +74,11 @@ func (t clusterReconciler) inUse(ctx context.Context, f facts, answer resolver.A
 	return reason.Errorf(reason.UsedByAnother, "%s says %s, which is that of %s", answer.Source, answer.IP, other), nil
 }
 
-func (t clusterReconciler) askSources(ctx context.Context, request resolver.Request, in membership) (resolver.Answer, *reason.Error) {
+func (t clusterReconciler) askSources(ctx context.Context, request resolver.Request) (resolver.Answer, *reason.Error) {
 	var answer resolver.Answer
-	err := in.unreadable
+	m, err := t.sources.Membership(ctx)
 	if err == nil {
-		answer, err = t.sources.Resolve(ctx, request, in.Membership)
+		answer, err = t.sources.Resolve(ctx, request, m)
 	}
 	if err == nil {
 		return answer, nil
