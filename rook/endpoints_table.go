@@ -2,6 +2,7 @@ package rook
 
 import (
 	"encoding/json"
+	"maps"
 	"net/netip"
 	"slices"
 	"strings"
@@ -131,4 +132,11 @@ func isExternal(endpoints *corev1.ConfigMap, id string) bool {
 // CanBeDaemon returns whether Rook runs the listed mon: it is not external, and has an ID that Rook gives.
 func CanBeDaemon(endpoints *corev1.ConfigMap, id string) bool {
 	return Mon.isID(id) && !isExternal(endpoints, id)
+}
+
+// ListedDaemons is Listed without the mons that Rook does not run.
+func ListedDaemons(endpoints *corev1.ConfigMap) map[string]netip.Addr {
+	listed := Listed(endpoints)
+	maps.DeleteFunc(listed, func(id string, _ netip.Addr) bool { return !CanBeDaemon(endpoints, id) })
+	return listed
 }

@@ -1,10 +1,6 @@
 package rook
 
 import (
-	"fmt"
-	"maps"
-	"net/netip"
-	"slices"
 	"strings"
 	"time"
 
@@ -12,39 +8,27 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// FailoverUnderWay returns a sign that Rook is replacing a mon, or "". The phase of the CephCluster stays Ready during a failover, so
+// FailoverUnderWay returns whether Rook is replacing a mon. The phase of the CephCluster stays Ready during a failover, so
 // the objects have to show it. Rook marks the mon as out of quorum and scales it to 0. It creates the Service of the next letter, lists
 // that mon and creates its Deployment. Last, it removes the old mon's entry, Service and Deployment (rook v1.20
 // pkg/operator/ceph/cluster/mon/health.go).
-func FailoverUnderWay(cluster Cluster, endpoints *corev1.ConfigMap, mons map[string]DaemonFacts) string {
+func FailoverUnderWay(cluster Cluster, endpoints *corev1.ConfigMap, mons map[string]DaemonFacts) bool {
 	if endpoints == nil {
-		return ""
+		return false
 	}
-	if out := strings.Trim(endpoints.Data[EndpointsOutOfQuorum], ", "); out != "" {
-		return fmt.Sprintf("mon %q is out of quorum", out)
-	}
-	listed := Listed(endpoints)
-	maps.DeleteFunc(listed, func(id string, _ netip.Addr) bool { return !CanBeDaemon(endpoints, id) })
-	for _, id := range slices.Sorted(maps.Keys(mons)) {
-		switch m := mons[id]; {
-		case m.Deployed && m.Stopped:
-			return fmt.Sprintf("mon %q is scaled to 0", id)
-		case m.Deployed && !listed[id].IsValid():
-			return fmt.Sprintf("mon %q has a Deployment and is not listed", id)
-		case !m.Deployed && !listed[id].IsValid() && len(m.ClusterIPs) > 0:
-			return fmt.Sprintf("mon %q has a Service and is not listed", id)
+	listed := ListedDaemons(endpoints)
+	for id, m := range mons {
+		if m.Stopped || !listed[id].IsValid() && (m.Deployed || len(m.ClusterIPs) > 0) {
+			return true
 		}
 	}
-	for _, id := range slices.Sorted(maps.Keys(listed)) {
+	for id := range listed {
 		// A floating mon, which keeps its ClusterIP, has a Deployment of another kind.
 		if m := mons[id]; !m.Deployed && !m.Floating {
-			return fmt.Sprintf("mon %q is listed and has no Deployment", id)
+			return true
 		}
 	}
-	if wanted := cluster.MonCount; wanted > 0 && len(listed) > wanted {
-		return fmt.Sprintf("%d mons are listed where %d are wanted", len(listed), wanted)
-	}
-	return ""
+	return strings.Trim(endpoints.Data[EndpointsOutOfQuorum], ", ") != "" || cluster.MonCount > 0 && len(listed) > cluster.MonCount
 }
 
 // Failover contains the settings for the failover of mons (rook v1.20 pkg/operator/ceph/cluster/mon/health.go). Environment variables

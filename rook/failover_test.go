@@ -20,16 +20,16 @@ func TestFailoverIsDetectedFromObjects(t *testing.T) {
 	for name, tc := range map[string]struct {
 		data, out, externals string
 		mons                 mons
-		want                 string
+		want                 bool
 	}{
 		"no failover":                                   {data: three, mons: mons{"a": a, "b": b, "c": c}},
-		"a mon is out of quorum":                        {data: three, out: "b", mons: mons{"a": a, "b": b, "c": c}, want: `mon "b" is out of quorum`},
-		"the failed mon is scaled down":                 {data: three, mons: mons{"a": a, "b": stopped, "c": c}, want: `mon "b" is scaled to 0`},
-		"the new mon has only a Service":                {data: three, mons: mons{"a": a, "b": b, "c": c, "d": d}, want: `mon "d" has a Service and is not listed`},
-		"the new mon is only listed (from v1.20.5)":     {data: four, mons: mons{"a": a, "b": b, "c": c, "d": d}, want: `mon "d" is listed and has no Deployment`},
-		"the new mon is only deployed (before v1.20.5)": {data: three, mons: mons{"a": a, "b": b, "c": c, "d": dCreated}, want: `mon "d" has a Deployment and is not listed`},
-		"the failed mon is still listed":                {data: four, mons: mons{"a": a, "b": b, "c": c, "d": dCreated}, want: "4 mons are listed where 3 are wanted"},
-		"the failed mon still has a Deployment":         {data: "a=242.0.0.1:6789,c=242.0.0.3:6789,d=242.0.0.4:6789", mons: mons{"a": a, "b": b, "c": c, "d": dCreated}, want: `mon "b" has a Deployment and is not listed`},
+		"a mon is out of quorum":                        {data: three, out: "b", mons: mons{"a": a, "b": b, "c": c}, want: true},
+		"the failed mon is scaled down":                 {data: three, mons: mons{"a": a, "b": stopped, "c": c}, want: true},
+		"the new mon has only a Service":                {data: three, mons: mons{"a": a, "b": b, "c": c, "d": d}, want: true},
+		"the new mon is only listed (from v1.20.5)":     {data: four, mons: mons{"a": a, "b": b, "c": c, "d": d}, want: true},
+		"the new mon is only deployed (before v1.20.5)": {data: three, mons: mons{"a": a, "b": b, "c": c, "d": dCreated}, want: true},
+		"the failed mon is still listed":                {data: four, mons: mons{"a": a, "b": b, "c": c, "d": dCreated}, want: true},
+		"the failed mon still has a Deployment":         {data: "a=242.0.0.1:6789,c=242.0.0.3:6789,d=242.0.0.4:6789", mons: mons{"a": a, "b": b, "c": c, "d": dCreated}, want: true},
 		"an external mon has no Deployment":             {data: three + ",x=192.0.2.1:6789", externals: "x", mons: mons{"a": a, "b": b, "c": c}},
 		"a floating mon":                                {data: "a=242.0.0.1:6789,b=242.0.0.2:6789,c=10.96.0.3:6789", mons: mons{"a": a, "b": b, "c": floating}},
 		"a mon with an ID that Rook never gives":        {data: three + ",ext-mon-1=192.0.2.1:6789", mons: mons{"a": a, "b": b, "c": c}},
@@ -42,6 +42,6 @@ func TestFailoverIsDetectedFromObjects(t *testing.T) {
 			require.Equal(t, tc.want, rook.FailoverUnderWay(rook.Cluster{MonCount: 3}, endpoints, tc.mons))
 		})
 	}
-	require.Empty(t, rook.FailoverUnderWay(rook.Cluster{MonCount: 3}, nil, nil))
-	require.Empty(t, rook.FailoverUnderWay(rook.Cluster{}, endpointsMap(four), mons{"a": a, "b": b, "c": c, "d": dCreated}), "how many are wanted is not known")
+	require.False(t, rook.FailoverUnderWay(rook.Cluster{MonCount: 3}, nil, nil))
+	require.False(t, rook.FailoverUnderWay(rook.Cluster{}, endpointsMap(four), mons{"a": a, "b": b, "c": c, "d": dCreated}), "how many are wanted is not known")
 }

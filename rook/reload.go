@@ -27,8 +27,8 @@ type ReloadFacts struct {
 	RookMemory Memory
 	// Lost is true if a mon has its global IP and the addresses in Rook's memory are not known.
 	Lost bool
-	// Failover is a sign that a failover is under way (see FailoverUnderWay), or empty.
-	Failover string
+	// Failover is the result of FailoverUnderWay.
+	Failover bool
 	Operator Operator
 }
 
@@ -44,7 +44,7 @@ func DecideReload(f ReloadFacts, now time.Time) (reload bool, requeueAfter time.
 		return false, 0
 	case !f.isOperatorRunning(now):
 		return false, reloadInterval
-	case f.Failover != "":
+	case f.Failover:
 		return false, failoverRetry
 	}
 	if left := reloadInterval - now.Sub(f.RookMemory.ReloadRequested); left > 0 {

@@ -17,7 +17,7 @@ func TestDecideReload(t *testing.T) {
 		corrected          string
 		requested, written time.Time
 		phase              string
-		failover           string
+		failover           bool
 		operator           rook.Operator
 		reload             bool
 		requeueAfter       time.Duration
@@ -27,7 +27,7 @@ func TestDecideReload(t *testing.T) {
 		"correct memory":                         {phase: "Ready", operator: there},
 		"a reload was requested 30 seconds ago":  {corrected: "b=10.96.0.2:6789", phase: "Ready", operator: there, requested: noon.Add(-30 * time.Second), requeueAfter: 90 * time.Second},
 		"a reload was requested two minutes ago": {corrected: "b=10.96.0.2:6789", phase: "Ready", operator: there, requested: noon.Add(-2 * time.Minute), reload: true, requeueAfter: 2 * time.Minute},
-		"failover":                               {corrected: "b=10.96.0.2:6789", phase: "Ready", operator: there, failover: "mon \"b\" is scaled to 0", requeueAfter: 15 * time.Second},
+		"failover":                               {corrected: "b=10.96.0.2:6789", phase: "Ready", operator: there, failover: true, requeueAfter: 15 * time.Second},
 		"stopped operator":                       {corrected: "b=10.96.0.2:6789", phase: "Ready", operator: rook.Operator{Known: true}, written: noon, requeueAfter: 2 * time.Minute},
 		"unknown operator that wrote 9 minutes ago": {
 			corrected: "b=10.96.0.2:6789", phase: "Ready", written: noon.Add(-9 * time.Minute), reload: true, requeueAfter: 2 * time.Minute,

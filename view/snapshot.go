@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -85,7 +84,7 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (Snapshot, error)
 		s.Placing = s.Placing || code == reason.Canary
 		s.Floating = s.Floating || code == reason.FloatingMon
 	}
-	s.Daemons = inOrder(namespace, daemons, listedDaemons(endpoints), cmp.Or(s.Cluster, &rook.Cluster{EnabledTypes: s.NamespaceSettings.Types}))
+	s.Daemons = inOrder(namespace, daemons, rook.ListedDaemons(endpoints), cmp.Or(s.Cluster, &rook.Cluster{EnabledTypes: s.NamespaceSettings.Types}))
 	if v.global != nil {
 		ranges := v.global(ctx)
 		for i := range s.Daemons {
@@ -94,13 +93,6 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (Snapshot, error)
 	}
 	rook.SetReplacing(s.Daemons)
 	return s, nil
-}
-
-// listedDaemons returns the addresses in Rook's mon endpoints, without external mons.
-func listedDaemons(endpoints *corev1.ConfigMap) map[string]netip.Addr {
-	listed := rook.Listed(endpoints)
-	maps.DeleteFunc(listed, func(id string, _ netip.Addr) bool { return !rook.CanBeDaemon(endpoints, id) })
-	return listed
 }
 
 // inOrder adds the listed addresses and the settings. It removes daemons that only have a Service, because they are not created yet or
