@@ -59,7 +59,7 @@ func (c *monCopy[T]) storedMons(ctx context.Context, written T) (map[string]rook
 	if err != nil {
 		return nil, err
 	}
-	stored := make(map[string]rook.StoredMons, len(namespaces))
+	lists := make(map[string]*corev1.ConfigMap, len(namespaces))
 	for _, namespace := range namespaces {
 		cluster, err := c.view.Cluster(ctx, namespace)
 		if err != nil {
@@ -72,6 +72,11 @@ func (c *monCopy[T]) storedMons(ctx context.Context, written T) (map[string]rook
 		if err != nil {
 			return nil, err
 		}
+		lists[namespace] = endpoints
+	}
+	// This comes last, because a source can use up the time.
+	stored := make(map[string]rook.StoredMons, len(lists))
+	for namespace, endpoints := range lists {
 		mons, err := c.view.Mons(ctx, namespace)
 		if err != nil {
 			logf.FromContext(ctx).Error(err, "Failed to read the mons, using only the mon endpoints")
