@@ -141,9 +141,14 @@ func (e *Ensurer) requestReload(ctx context.Context, cluster rook.Cluster) error
 	return nil
 }
 
+// storeTimeout is short, because the other writes of the leader wait.
+const storeTimeout = 3 * time.Second
+
 // storeMemory is StoreRookMemory for the leader.
 func (t clusterReconciler) storeMemory(ctx context.Context, version string, before, after rook.Memory) error {
 	return t.throttle(t.cluster.Namespace, func() error {
+		ctx, cancel := context.WithTimeout(ctx, storeTimeout)
+		defer cancel()
 		return t.ensurer.storeRookMemory(ctx, t.cluster, rook.Manager, version, before, after)
 	})
 }

@@ -105,6 +105,7 @@ func newCluster(t *testing.T) *aCluster {
 			})
 		},
 		SubResourceUpdate: func(ctx context.Context, w client.Client, name string, o client.Object, options ...client.SubResourceUpdateOption) error {
+			require.NoError(t, ctx.Err())
 			// Unlike an API server, the fake client stores the given object with the new scale.
 			require.NoError(t, w.Get(ctx, client.ObjectKeyFromObject(o), o))
 			return c.write(func() error { return w.SubResource(name).Update(ctx, o, options...) })
@@ -403,11 +404,12 @@ func TestRookReconcilesAgainAfterItsNamespaceWasDisabled(t *testing.T) {
 
 func TestMonIsStartedIfTheStatusCannotBeStored(t *testing.T) {
 	c, leader := withStoppedMon(t)
-	leader.store = func(context.Context, string) error { return errCrashed }
+	ctx, timeOut := context.WithCancel(t.Context())
+	leader.store = func(context.Context, string) error { timeOut(); return ctx.Err() }
 	facts, err := ReadFacts(t.Context(), leader.view, ns, leader.settings, leader.now())
 	require.NoError(t, err)
 	mon, _ := facts.migrating()
-	require.ErrorIs(t, leader.execute(t.Context(), facts, Step{Action: StartMon, Daemon: mon.Daemon}), errCrashed)
+	require.NoError(t, leader.execute(ctx, facts, Step{Action: StartMon, Daemon: mon.Daemon}))
 	stored := &appsv1.Deployment{}
 	require.NoError(t, c.world.Get(t.Context(), client.ObjectKey{Namespace: ns, Name: mon.Daemon.Name()}, stored))
 	require.False(t, rook.IsStopped(stored))

@@ -42,8 +42,13 @@ func (l *loop) execute(ctx context.Context, f Facts, step Step) (err error) {
 	err = retry.RetryOnConflict(retry.DefaultBackoff, func() error { return l.store(ctx, step.Daemon.Namespace) })
 	switch {
 	case step.Action == StartMon:
-		// The quorum must not depend on the status.
-		return errors.Join(err, l.scale(ctx, daemon, 1))
+		// The quorum must not depend on the status, whose write can also have used up the time.
+		if err != nil {
+			l.log.Error(err, "Failed to store the progress, starting the mon anyway", "namespace", f.Namespace)
+		}
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), stepTimeout)
+		defer cancel()
+		return l.scale(ctx, daemon, 1)
 	case err != nil:
 		return err
 	case step.Action == StopMon:

@@ -30,8 +30,9 @@ const (
 	// pausePerDaemon makes the pause of a large cluster longer after its migration, because each reconcile reads all daemons.
 	pausePerDaemon = 100 * time.Millisecond
 	// stepTimeout limits the time of a step, from reading the facts to the last write. It is shorter than the time in which another
-	// leader takes over.
-	stepTimeout = 5 * time.Second
+	// leader takes over. A large cluster also needs timePerDaemon to read its objects page by page.
+	stepTimeout   = 5 * time.Second
+	timePerDaemon = 10 * time.Millisecond
 )
 
 type loop struct {
@@ -89,7 +90,7 @@ func (l *loop) step(ctx context.Context, facts Facts) (err error) {
 	if step.Action != Wait || facts.ChangesPause(step) {
 		// The cache can be outdated, and Rook may have started a reconcile since.
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, stepTimeout)
+		ctx, cancel = context.WithTimeout(ctx, stepTimeout+time.Duration(len(facts.Daemons))*timePerDaemon)
 		defer cancel()
 		if facts, err = ReadFacts(ctx, l.live, namespace, l.settings, l.now()); err != nil {
 			return err
@@ -129,5 +130,5 @@ func Setup(mgr ctrl.Manager, v *view.View, settings Settings, store func(ctx con
 		published: map[string]progress{},
 	}
 	crmetrics.Registry.MustRegister(l)
-	return v.AddController(mgr, "migration", l)
+	return v.AddController(mgr, "migration", time.Minute, l)
 }

@@ -15,9 +15,8 @@ import (
 const (
 	// batchDelay is how long a change waits for more changes.
 	batchDelay = 500 * time.Millisecond
-	// reconcileTimeout limits the time of a reconcile, and maxBackoff the pause after a failed one.
-	reconcileTimeout = 10 * time.Second
-	maxBackoff       = 10 * time.Second
+	// maxBackoff limits the pause after a failed reconcile.
+	maxBackoff = 10 * time.Second
 )
 
 // OnChange adds a function that Notify calls. It must not block or use the view. Call OnChange before the view is used.
@@ -30,13 +29,13 @@ func (v *View) Notify(namespace string) {
 	}
 }
 
-// AddController adds a controller that runs on the leader, and reconciles one namespace at a time after Notify.
-func (v *View) AddController(mgr ctrl.Manager, name string, r reconcile.TypedReconciler[string]) error {
+// AddController adds a controller that runs on the leader, and reconciles one namespace at a time after Notify, within the timeout.
+func (v *View) AddController(mgr ctrl.Manager, name string, timeout time.Duration, r reconcile.TypedReconciler[string]) error {
 	// The queue exists before the controller starts, because the exporter can start first.
 	queue := workqueue.NewTypedRateLimitingQueue(workqueue.NewTypedItemExponentialFailureRateLimiter[string](time.Second, maxBackoff))
 	v.OnChange(func(namespace string) { queue.AddAfter(namespace, batchDelay) })
 	c, err := controller.NewTyped(name, mgr, controller.TypedOptions[string]{
-		Reconciler: r, ReconciliationTimeout: reconcileTimeout,
+		Reconciler: r, ReconciliationTimeout: timeout,
 		NewQueue: func(string, workqueue.TypedRateLimiter[string]) workqueue.TypedRateLimitingInterface[string] {
 			return queue
 		},

@@ -23,6 +23,8 @@ const (
 	minGap = time.Second
 	// resync is for changes without a notification, such as those of the settings of Rook's operator.
 	resync = time.Minute
+	// reconcileTimeout is short, because other writes wait for a reconcile.
+	reconcileTimeout = 10 * time.Second
 )
 
 // Setup adds the controller, which runs on the leader and reconciles a namespace after the view was notified of a change there. reach adds
@@ -30,7 +32,7 @@ const (
 func (w *Writer) Setup(mgr ctrl.Manager, reach *Reach) error {
 	w.reach, w.events = reach, mgr.GetEventRecorder(rook.Manager)
 	w.gap = minGap
-	return w.view.AddController(mgr, "addresses", w)
+	return w.view.AddController(mgr, "addresses", reconcileTimeout, w)
 }
 
 // Reconcile implements reconcile.TypedReconciler. It writes the status in a namespace that is enabled or has a CephCluster, and reports a

@@ -68,8 +68,11 @@ func (w *Writer) Throttle(namespace string, write func() error) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	time.Sleep(w.remainingGap(namespace))
-	defer func() { w.written[namespace] = w.now() }()
-	return write()
+	err := write()
+	if err == nil {
+		w.written[namespace] = w.now()
+	}
+	return err
 }
 
 func (w *Writer) remainingGap(namespace string) time.Duration {

@@ -22,7 +22,7 @@ type Paged struct {
 	Keep func(runtime.Object) runtime.Object
 }
 
-// List implements client.Reader. If there are too many objects, it returns an error, and the list has the first ones. With the option
+// List implements client.Reader. Too many objects are an error. After an error, the list has the first ones. With the option
 // client.Limit, it reads only that page.
 func (p Paged) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
 	if (&client.ListOptions{}).ApplyOptions(opts).Limit > 0 {
@@ -41,6 +41,7 @@ func (p Paged) List(ctx context.Context, list client.ObjectList, opts ...client.
 	}
 	for range maxListed / p.Size {
 		if err := p.Reader.List(ctx, list, append(opts, client.Limit(p.Size), client.Continue(list.GetContinue()))...); err != nil {
+			_ = meta.SetList(list, items)
 			return err
 		}
 		if err := meta.EachListItem(list, keep); err != nil {
