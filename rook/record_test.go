@@ -76,5 +76,6 @@ func TestStatusOfFiveThousandOSDsIsSmall(t *testing.T) {
 	}
 	text, err := json.Marshal(status)
 	require.NoError(t, err)
+	t.Logf("%d bytes", len(text))
 	require.Less(t, len(text), 250_000)
 }
