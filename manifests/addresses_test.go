@@ -42,13 +42,13 @@ func TestManagerCanOnlyWriteTheStatusOfCephClusterAddresses(t *testing.T) {
 	require.Len(t, conditions, 1)
 	require.Equal(t, "Unknown", conditions[0].(map[string]any)["status"], "a new object must not count as ready")
 
-	wanted := fullStatus(t)
 	// An admin can also create objects, even in a disabled namespace.
 	createdByAdmin := []*unstructured.Unstructured{newAddresses("rook-ceph", "my-cluster"), newAddresses("off", "my-cluster")}
 	for _, o := range createdByAdmin {
 		require.NoError(t, admin.Create(ctx, o))
 	}
 	for _, o := range append(createdByAdmin, created) {
+		wanted := fullStatus(t, o.GetUID())
 		updated := o.DeepCopy()
 		require.NoError(t, view.SetAddresses(updated, wanted))
 		require.NoError(t, manager.Status().Patch(ctx, updated, client.MergeFrom(o)))
@@ -70,12 +70,12 @@ func TestManagerCanOnlyWriteTheStatusOfCephClusterAddresses(t *testing.T) {
 }
 
 // fullStatus returns a status with a value in every field.
-func fullStatus(t *testing.T) rook.AddressesStatus {
+func fullStatus(t *testing.T, uid types.UID) rook.AddressesStatus {
 	t.Helper()
 	at := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 	ip := netip.MustParseAddr("242.0.0.1")
 	status := rook.AddressesStatus{
-		ObservedGeneration: 1, NamespaceUID: "u", ObjectUID: "o", Total: 6, AtGlobalIPs: 5,
+		ObservedGeneration: 1, NamespaceUID: "u", ObjectUID: uid, Total: 6, AtGlobalIPs: 5,
 		Unhealthy:  map[string]reason.Code{"osd-7": reason.NoAnswer},
 		RookMemory: rook.Memory{Operator: "rook-ceph", Written: at, TokenCorrectSince: at}.Data(),
 		Conditions: []metav1.Condition{{Type: "Ready", Status: metav1.ConditionTrue, Reason: "Ok", Message: "all 6", ObservedGeneration: 1, LastTransitionTime: metav1.NewTime(at.Local())}},
