@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
-	"os"
+	"syscall"
 
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/kubernetes/scheme"
@@ -90,7 +90,8 @@ func (n *Node) startKubeProxy(args ...string) error {
 
 // RestartKubeProxy restarts kube-proxy with additional arguments.
 func (n *Node) RestartKubeProxy(args ...string) error {
-	if err := n.kubeProxy.Stop(os.Interrupt); err != nil {
+	// A background job of a shell script ignores interrupts, and kube-proxy inherits that.
+	if err := n.kubeProxy.Stop(syscall.SIGTERM); err != nil {
 		return err
 	}
 	return n.startKubeProxy(args...)
