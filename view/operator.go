@@ -73,8 +73,11 @@ func (v *View) Operator(ctx context.Context, namespace string) (rook.Operator, e
 	return operator, err
 }
 
-// maxOperatorPages limits the responses in a search for the operator.
-const maxOperatorPages = 50
+const (
+	// operatorPage is smaller than pageSize, because any client in the network can start a search. maxOperatorPages limits the responses.
+	operatorPage     = 5
+	maxOperatorPages = 200
+)
 
 // notDaemon omits the mons and OSDs, of which there can be thousands.
 const notDaemon = "!" + rook.DaemonTypeLabel
@@ -87,7 +90,7 @@ func (v *View) visitOperators(ctx context.Context, namespace string, visit func(
 		// Without a ResourceVersion. With "0", the API server ignores the limit.
 		page := &appsv1.DeploymentList{}
 		err := v.live.List(ctx, page, &client.ListOptions{
-			Namespace: namespace, Limit: pageSize, Continue: next, Raw: &metav1.ListOptions{LabelSelector: notDaemon},
+			Namespace: namespace, Limit: operatorPage, Continue: next, Raw: &metav1.ListOptions{LabelSelector: notDaemon},
 		})
 		if err != nil {
 			return fmt.Errorf("list the Deployments of Rook's operator in namespace %s: %w", namespace, err)
@@ -101,5 +104,5 @@ func (v *View) visitOperators(ctx context.Context, namespace string, visit func(
 			return nil
 		}
 	}
-	return fmt.Errorf("namespace %s has too many Deployments to find that of Rook's operator: more than %d", namespace, pageSize*maxOperatorPages)
+	return fmt.Errorf("namespace %s has too many Deployments to find that of Rook's operator: more than %d", namespace, operatorPage*maxOperatorPages)
 }

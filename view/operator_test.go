@@ -52,14 +52,14 @@ func TestSearchForTheOperatorIsLimited(t *testing.T) {
 		found       bool
 	}{
 		"it ends with the operator":      {page: 3, reads: 3, found: true},
-		"it ends after 1000 Deployments": {page: 51, reads: 50},
+		"it ends after 1000 Deployments": {page: 201, reads: 200},
 	} {
 		t.Run(name, func(t *testing.T) {
 			reads := 0
 			live := interceptor.NewClient(store(t), interceptor.Funcs{
 				List: func(_ context.Context, _ client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {
 					asked := (&client.ListOptions{}).ApplyOptions(opts).AsListOptions()
-					require.EqualValues(t, 20, asked.Limit)
+					require.EqualValues(t, 5, asked.Limit)
 					require.Empty(t, asked.ResourceVersion, "the API server would ignore the limit")
 					if reads > 0 {
 						require.Equal(t, strconv.Itoa(reads), asked.Continue)
