@@ -614,6 +614,8 @@ spec:
               fieldPath: metadata.namespace
         - name: GODEBUG
           value: memprofilerate=0
+        - name: GOMAXPROCS
+          value: "1"
         - name: GOMEMLIMIT
           valueFrom:
             resourceFieldRef:

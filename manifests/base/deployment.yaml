@@ -64,6 +64,9 @@ spec:
             # The memory profile is not used. Without it, the process needs 1 MiB less.
             - name: GODEBUG
               value: memprofilerate=0
+            # The process mostly waits. With a thread for each core of the node, it needs more CPU time and more memory.
+            - name: GOMAXPROCS
+              value: "1"
             # Near the memory limit, Go collects garbage more often, so that the container is not killed.
             - name: GOMEMLIMIT
               valueFrom:
