@@ -120,7 +120,12 @@ func (p *Plane) run(ctx context.Context, name string, args ...string) (*process.
 	if err != nil {
 		return nil, err
 	}
-	return p.processes.Start(p.dir, name, program, nil, args...)
+	var env []string
+	if name != "kube-apiserver" {
+		// The other programs mostly wait. More threads would use CPU time to look for work.
+		env = []string{"GOMAXPROCS=1"}
+	}
+	return p.processes.Start(p.dir, name, program, env, args...)
 }
 
 // Stop ends all processes, and removes their files.

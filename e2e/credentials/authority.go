@@ -85,7 +85,7 @@ func (a *Authority) Config(host, user string, groups ...string) (*rest.Config, e
 	if err != nil {
 		return nil, err
 	}
-	config := &rest.Config{Host: host, QPS: -1}
+	config := &rest.Config{Host: host, QPS: -1, DisableCompression: true}
 	config.CAData, config.CertData = encode(a.certificate.Raw), encode(certificate)
 	if config.KeyData, err = keyutil.MarshalPrivateKeyToPEM(key); err != nil {
 		return nil, fmt.Errorf("encode the key of %s: %w", user, err)
@@ -140,7 +140,7 @@ func (a *Authority) Path(name string) string { return filepath.Join(a.dir, name)
 func WriteKubeconfig(path string, config *rest.Config) error {
 	const name = "plane"
 	file := clientcmdapi.NewConfig()
-	file.Clusters[name] = &clientcmdapi.Cluster{Server: config.Host, CertificateAuthorityData: config.CAData}
+	file.Clusters[name] = &clientcmdapi.Cluster{Server: config.Host, CertificateAuthorityData: config.CAData, DisableCompression: true}
 	file.AuthInfos[name] = &clientcmdapi.AuthInfo{
 		ClientCertificateData: config.CertData, ClientKeyData: config.KeyData, Token: config.BearerToken,
 	}

@@ -5,9 +5,15 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"net/http"
 	"os"
 	"os/exec"
 	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/client-go/kubernetes/scheme"
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
+	"k8s.io/client-go/tools/remotecommand"
 )
 
 // Command returns a command that runs in the network namespace of the node. Stop kills it.
@@ -19,32 +25,39 @@ func (n *Node) Command(ctx context.Context, program string, args ...string) *exe
 
 // Kubectl runs kubectl as an administrator, and returns its standard output. Its error contains the standard error.
 func (n *Node) Kubectl(ctx context.Context, in []byte, args ...string) (string, error) {
-	return output(n.kubectl(ctx, args...), bytes.NewReader(in), "kubectl "+strings.Join(args, " ")+" in "+n.Name)
+	cmd := n.Command(ctx, n.program("kubectl"), append([]string{"--kubeconfig=" + n.Kubeconfig}, args...)...)
+	return output("kubectl "+strings.Join(args, " ")+" in "+n.Name, func(stdout, stderr io.Writer) error {
+		cmd.Stdin, cmd.Stdout, cmd.Stderr = bytes.NewReader(in), stdout, stderr
+		return cmd.Run()
+	})
 }
 
-// Exec runs a command in a container, or in the first one if the name is empty, and returns its standard output. Its error contains the
-// standard error.
+// Exec runs a command in a container, or in the only one if the name is empty, and returns its standard output. Its error contains the
+// standard error, and wraps client-go's CodeExitError if the command failed.
 func (n *Node) Exec(ctx context.Context, namespace, pod, container string, stdin io.Reader, command ...string) (string, error) {
-	args := []string{"exec", "--quiet", "--namespace=" + namespace, pod}
-	if container != "" {
-		args = append(args, "--container="+container)
+	core, err := typedcorev1.NewForConfig(n.Config)
+	if err != nil {
+		return "", fmt.Errorf("create a client for pods: %w", err)
 	}
-	if stdin != nil {
-		args = append(args, "--stdin")
+	options := &corev1.PodExecOptions{Container: container, Command: command, Stdin: stdin != nil, Stdout: true, Stderr: true}
+	request := core.RESTClient().Post().Namespace(namespace).Resource("pods").Name(pod).SubResource("exec")
+	executor, err := remotecommand.NewSPDYExecutor(n.Config, http.MethodPost, request.VersionedParams(options, scheme.ParameterCodec).URL())
+	if err != nil {
+		return "", fmt.Errorf("create a client for commands: %w", err)
 	}
 	what := fmt.Sprintf("run %s in pod %s/%s of %s", strings.Join(command, " "), namespace, pod, n.Name)
-	return output(n.kubectl(ctx, append(append(args, "--"), command...)...), stdin, what)
+	return output(what, func(stdout, stderr io.Writer) error {
+		// The executor ignores Config.Dial.
+		return n.InNetNS(func() error {
+			return executor.StreamWithContext(ctx, remotecommand.StreamOptions{Stdin: stdin, Stdout: stdout, Stderr: stderr})
+		})
+	})
 }
 
-func output(cmd *exec.Cmd, stdin io.Reader, what string) (string, error) {
+func output(what string, run func(stdout, stderr io.Writer) error) (string, error) {
 	var stdout, stderr bytes.Buffer
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = stdin, &stdout, &stderr
-	if err := cmd.Run(); err != nil {
+	if err := run(&stdout, &stderr); err != nil {
 		return stdout.String(), fmt.Errorf("%s: %w: %s%s", what, err, stdout.String(), stderr.String())
 	}
 	return stdout.String(), nil
-}
-
-func (n *Node) kubectl(ctx context.Context, args ...string) *exec.Cmd {
-	return n.Command(ctx, n.program("kubectl"), append([]string{"--kubeconfig=" + n.Kubeconfig}, args...)...)
 }

@@ -91,11 +91,15 @@ spec:
 // TestKubeProxyWithoutExternalIPsIsReported turns off the feature gate by which Globalnet's addresses work.
 func TestKubeProxyWithoutExternalIPsIsReported(t *testing.T) {
 	assets := programs(t)
-	n, err := start(t.Context(), assets, "clusterset-gate", dirOf("clusterset-gate"))
+	n, err := start(t.Context(), assets, dirOf("clusterset-gate"))
 	if n != nil {
-		t.Cleanup(func() { require.NoError(t, n.Stop()) })
+		t.Cleanup(func() {
+			require.NoError(t, n.Stop())
+			require.NoError(t, n.Stop(), "Stop twice")
+		})
 	}
 	require.NoError(t, err)
+	checkServer(t, n)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	require.NoError(t, mcsstandin.Install(n.Config, mcsstandin.V1Beta1))

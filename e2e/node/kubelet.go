@@ -61,6 +61,8 @@ func (n *Node) startKubelet() error {
 	return n.run("kubelet",
 		"--config="+n.path("kubelet.yaml"), "--kubeconfig="+n.path("kubelet.kubeconfig"), "--root-dir="+n.path("kubelet"),
 		"--hostname-override="+n.Name, "--node-ip="+n.NodeIP.String(),
+		// No test reads the statistics of containers.
+		"--housekeeping-interval=1m",
 	)
 }
 

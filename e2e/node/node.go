@@ -203,6 +203,8 @@ func (n *Node) environment() []string {
 	return []string{
 		marker(n.Name),
 		"PATH=" + n.options.Programs + ":" + os.Getenv("PATH") + ":/usr/sbin:/sbin",
+		// The programs mostly wait. More threads would use CPU time to look for work.
+		"GOMAXPROCS=1",
 		// kubectl stores its cache in the home directory.
 		"HOME=" + n.options.Dir,
 	}

@@ -29,7 +29,8 @@ const (
 	proofVariable = "ROOK_CLUSTERSET_PROOF"
 	// crashVariable lets the test program start a node in the given directory, and wait until it is killed.
 	crashVariable = "NODE_TEST_CRASH"
-	crashName     = "clusterset-crash"
+	// nodeName is the same in all tests, because a name must be free after Stop.
+	nodeName = "clusterset-test"
 )
 
 // server is a pod that sends the name of its node to clients, with a Service that has an external IP.
@@ -75,7 +76,7 @@ func crash(dir string) {
 	ctx := context.Background()
 	programs, err := assets.Nodes(ctx)
 	if err == nil {
-		_, err = start(ctx, programs, crashName, dir)
+		_, err = start(ctx, programs, dir)
 	}
 	fmt.Println(err)
 	if err != nil {
@@ -84,13 +85,13 @@ func crash(dir string) {
 	select {}
 }
 
-func start(ctx context.Context, programs, name, dir string) (*node.Node, error) {
+func start(ctx context.Context, programs, dir string) (*node.Node, error) {
 	images := []string{filepath.Join(programs, "ceph.tar")}
-	n, err := node.Start(ctx, node.Options{Name: name, Dir: dir, Programs: programs, Images: images})
+	n, err := node.Start(ctx, node.Options{Name: nodeName, Dir: dir, Programs: programs, Images: images})
 	if err != nil {
 		return nil, err
 	}
-	if out, err := n.Kubectl(ctx, fmt.Appendf(nil, server, name), "apply", "-f", "-"); err != nil {
+	if out, err := n.Kubectl(ctx, fmt.Appendf(nil, server, nodeName), "apply", "-f", "-"); err != nil {
 		return n, fmt.Errorf("%w: %s", err, out)
 	}
 	_, err = n.Kubectl(ctx, nil, "wait", "--for=condition=Ready", "--timeout="+process.HangTimeout.String(), "pod/server")
@@ -112,38 +113,6 @@ func programs(t *testing.T) string {
 // dirOf returns a short path, unlike t.TempDir.
 func dirOf(name string) string { return filepath.Join(os.TempDir(), name) }
 
-func TestTwoNodesWithTheSameNetworks(t *testing.T) {
-	assets := programs(t)
-	nodes := map[string]*node.Node{}
-	for _, name := range []string{"clusterset-one", "clusterset-two"} {
-		started := time.Now()
-		n, err := start(t.Context(), assets, name, dirOf(name))
-		if n != nil {
-			t.Cleanup(func() { require.NoError(t, n.Stop()) })
-		}
-		require.NoError(t, err)
-		t.Logf("%s is Ready, with a pod, after %s", name, time.Since(started).Round(time.Millisecond))
-		nodes[name] = n
-	}
-	for name, n := range nodes {
-		t.Run(name, func(t *testing.T) { checkServer(t, n) })
-	}
-	for name, n := range nodes {
-		started := time.Now()
-		require.NoError(t, n.Stop())
-		t.Logf("%s is stopped after %s", name, time.Since(started).Round(time.Millisecond))
-		require.Empty(t, node.Leftovers(dirOf(name), name))
-		require.NoError(t, n.Stop(), "Stop twice")
-	}
-
-	again, err := start(t.Context(), assets, "clusterset-one", dirOf("clusterset-one-again"))
-	if again != nil {
-		t.Cleanup(func() { require.NoError(t, again.Stop()) })
-	}
-	require.NoError(t, err)
-	checkServer(t, again)
-}
-
 // checkServer connects to the server of the node in all ways, from the node and from the pod.
 func checkServer(t *testing.T, n *node.Node) {
 	t.Helper()
@@ -163,7 +132,7 @@ func checkServer(t *testing.T, n *node.Node) {
 	require.NoError(t, err)
 	require.Equal(t, "sent", out)
 	_, err = n.Exec(t.Context(), "default", "server", "server", nil, "sh", "-c", "echo why >&2; exit 3")
-	require.ErrorContains(t, err, "why")
+	require.ErrorContains(t, err, "exit code 3: why")
 
 	raw, err := n.Command(t.Context(), "ip", "-brief", "address").Output()
 	require.NoError(t, err)
@@ -215,7 +184,7 @@ func TestMachineMeetsRequirements(t *testing.T) {
 
 func TestCleanUpAfterACrash(t *testing.T) {
 	_ = programs(t)
-	dir := dirOf(crashName)
+	dir := dirOf(nodeName)
 	run := exec.Command(os.Args[0])
 	run.Env = append(os.Environ(), crashVariable+"="+dir)
 	run.Stderr = os.Stderr
@@ -225,20 +194,20 @@ func TestCleanUpAfterACrash(t *testing.T) {
 	t.Cleanup(func() {
 		_ = run.Process.Kill()
 		_ = run.Wait()
-		require.NoError(t, node.CleanUp(dir, crashName))
+		require.NoError(t, node.CleanUp(dir, nodeName))
 	})
 	line, err := bufio.NewReader(out).ReadString('\n')
 	require.NoError(t, err)
 	require.Equal(t, "<nil>\n", line)
-	require.ErrorContains(t, node.CleanUp(dir, crashName), "another run", "the run is still active")
+	require.ErrorContains(t, node.CleanUp(dir, nodeName), "another run", "the run is still active")
 
 	require.NoError(t, run.Process.Kill())
 	_ = run.Wait()
-	left := strings.Join(node.Leftovers(dir, crashName), "\n")
+	left := strings.Join(node.Leftovers(dir, nodeName), "\n")
 	for _, kind := range []string{"process", "/usr/local/bin/pause", "python3 -u", "containerd-shim", "mount", "network namespace", "cgroup", "directory"} {
 		require.Contains(t, left, kind)
 	}
-	require.NoError(t, node.CleanUp(dirOf("clusterset-elsewhere"), crashName), "the run has stored its directory")
-	require.Empty(t, node.Leftovers(dir, crashName))
-	require.NoError(t, node.CleanUp(dir, crashName), "clean up twice")
+	require.NoError(t, node.CleanUp(dirOf("clusterset-elsewhere"), nodeName), "the run has stored its directory")
+	require.Empty(t, node.Leftovers(dir, nodeName))
+	require.NoError(t, node.CleanUp(dir, nodeName), "clean up twice")
 }

@@ -6,12 +6,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os/exec"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"k8s.io/client-go/util/exec"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/realceph"
 )
@@ -79,7 +79,7 @@ func (c *cephCluster) startClients(ctx context.Context, pt point, d disk) *clien
 func (c *clients) connectAndWrite(ctx context.Context, n int) request {
 	started := time.Now()
 	err := c.writeWithNewClient(ctx, fmt.Sprintf("write %d", n))
-	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.ExitCode() == timedOut {
+	if exit, ok := errors.AsType[exec.CodeExitError](err); ok && exit.Code == timedOut {
 		c.hung = append(c.hung, err)
 		err = c.writeWithNewClient(ctx, fmt.Sprintf("write %d again", n))
 	}

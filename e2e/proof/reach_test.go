@@ -154,7 +154,7 @@ func (s shell) doesNotReach(ctx context.Context, pt point) {
 }
 
 // noAnswer matches the errors of ceph if no mon answers or the mon rejects the client.
-const noAnswer = `(?s)exit status \d+: .*(timed out|error connecting to the cluster)`
+const noAnswer = `(?s)exit code \d+: .*(timed out|error connecting to the cluster)`
 
 // checkOtherAddresses checks that the pod IP and the ClusterIP of a mon in east are not reachable from west.
 func (p *proof) checkOtherAddresses(ctx context.Context, pt point, inWest shell) {

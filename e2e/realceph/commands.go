@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/netip"
 	"os/exec"
+	"slices"
 	"strings"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/ceph"
@@ -96,12 +97,26 @@ func (c Commands) NewOSD(ctx context.Context, access ceph.Access, id, uuid strin
 	return nil
 }
 
-// ceph runs a command without a ceph.conf.
+// query runs a command of the mons, as a new client. The program ceph needs much more CPU time, because it parses the list of all commands.
+const query = `
+import json, rados, sys
+client = rados.Rados()
+command, = client.conf_parse_argv(sys.argv[1:])
+client.connect()
+code, output, message = client.mon_command(json.dumps({"prefix": command, "format": "json"}), b"")
+client.shutdown()
+sys.stdout.buffer.write(output)
+sys.exit(code and message)
+`
+
+// ceph runs a command with the program ceph.
 func (c Commands) ceph(ctx context.Context, access ceph.Access, args ...string) ([]byte, error) {
-	cmd := c.Run(ctx, "ceph", append([]string{
-		"--conf=/dev/null", "--mon-host=" + access.MonHost(), "--name=client.admin", "--key=" + access.AdminKey,
-		"--connect-timeout=" + connectTimeout,
-	}, args...)...)
+	return c.run(ctx, []string{"ceph", "--conf=/dev/null", "--connect-timeout=" + connectTimeout}, access, args...)
+}
+
+// run runs a client as client.admin.
+func (c Commands) run(ctx context.Context, program []string, access ceph.Access, args ...string) ([]byte, error) {
+	cmd := c.Run(ctx, program[0], slices.Concat(program[1:], []string{"--mon-host=" + access.MonHost(), "--key=" + access.AdminKey}, args)...)
 	var stderr bytes.Buffer
 	cmd.Stderr = &stderr
 	out, err := cmd.Output()
@@ -113,7 +128,7 @@ func (c Commands) ceph(ctx context.Context, access ceph.Access, args ...string) 
 
 // json runs a command and decodes its output.
 func (c Commands) json(ctx context.Context, access ceph.Access, into any, command string) error {
-	out, err := c.ceph(ctx, access, command, "--format", "json")
+	out, err := c.run(ctx, []string{"timeout", connectTimeout, "python3", "-Ic", query}, access, command)
 	if err != nil {
 		return err
 	}

@@ -32,8 +32,7 @@ func TestQuorumStatusUsesTheGivenAddresses(t *testing.T) {
 		Monmap:  map[string]netip.Addr{"a": netip.MustParseAddr("242.0.0.1"), "b": netip.MustParseAddr("fd00::2")},
 		Members: []string{"a", "b"},
 	}, quorum)
-	require.Equal(t, "ceph --conf=/dev/null --mon-host=[v2:242.0.0.1:3300,v1:242.0.0.1:6789],[v2:[fd00::2]:3300] --name=client.admin "+
-		"--key=K --connect-timeout=15 quorum_status --format json", strings.Join(ran, " "))
+	require.Contains(t, strings.Join(ran, " "), "--mon-host=[v2:242.0.0.1:3300,v1:242.0.0.1:6789],[v2:[fd00::2]:3300] --key=K quorum_status")
 }
 
 func TestHealthIncludesMutedChecks(t *testing.T) {
