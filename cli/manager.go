@@ -1,8 +1,10 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
+	"errors"
 	"fmt"
 	"io"
 	"net/netip"
@@ -75,7 +77,7 @@ func managerCommand(version string) *cobra.Command {
 
 func (o *managerOptions) addTo(f *pflag.FlagSet) {
 	o.cluster = newClusterFlags(f)
-	f.StringVarP(&o.namespace, "namespace", "n", podNamespace(), "namespace that rook-clusterset is installed in")
+	f.StringVarP(&o.namespace, "namespace", "n", cmp.Or(os.Getenv("POD_NAMESPACE"), check.InstallName), "namespace that rook-clusterset is installed in")
 	f.StringVar(&o.clusterID, "cluster-id", "", "ID of this cluster in the clusterset; by default it is read from the ClusterProperty cluster.clusterset.k8s.io or from Submariner")
 	f.StringSliceVar(&o.globalCIDRs, "global-cidr", nil, "range of this cluster's global IPs, such as 242.0.0.0/16; by default it is read from Submariner")
 	f.BoolVar(&o.allowClusterIP, "allow-cluster-ip", false, "accept a Service's own ClusterIP as its global IP: for clustersets whose networks do not overlap")
@@ -185,9 +187,6 @@ func (o *managerOptions) newManager(ctx context.Context, version string, globalC
 	if err != nil {
 		return nil, err
 	}
-	if err := view.IndexPrepared(ctx, prepared); err != nil {
-		return nil, err
-	}
 	operators, err := newCache(ctx, mgr, view.OperatorOptions())
 	if err != nil {
 		return nil, err
@@ -196,7 +195,7 @@ func (o *managerOptions) newManager(ctx context.Context, version string, globalC
 	if err != nil {
 		return nil, err
 	}
-	if err := view.Index(ctx, mgr.GetFieldIndexer()); err != nil {
+	if err := errors.Join(view.Index(ctx, mgr.GetFieldIndexer()), view.IndexPrepared(ctx, prepared)); err != nil {
 		return nil, err
 	}
 	installed, err := crds.NewWatch(mgr, wanted)
@@ -303,10 +302,3 @@ func newCache(ctx context.Context, mgr ctrl.Manager, options cache.Options) (cac
 type awaited struct{ cache.Cache }
 
 func (c awaited) GetCache() cache.Cache { return c.Cache }
-
-func podNamespace() string {
-	if ns := os.Getenv("POD_NAMESPACE"); ns != "" {
-		return ns
-	}
-	return "rook-clusterset"
-}

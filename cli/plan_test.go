@@ -28,9 +28,9 @@ func runningCluster() migration.Facts {
 	f := migration.Facts{
 		Snapshot: view.Snapshot{
 			Namespace: "rook-ceph", Enabled: true,
-			Cluster:  &rook.Cluster{Namespace: "rook-ceph", Name: "my-cluster", Phase: "Ready", CephVersion: "20.2.4-0", RookVersion: "v1.20.6"},
+			Cluster:  &rook.Cluster{Namespace: "rook-ceph", Name: "my-cluster", Phase: "Ready", CephVersion: "20.2.4-0", RookVersion: "v1.20.6", MonCount: 3},
 			Health:   rook.Health{Status: "HEALTH_OK", Checked: now.Add(-time.Minute), Mons: 3},
-			Failover: rook.Failover{Mons: 3, Timeout: 10 * time.Minute, Interval: 45 * time.Second},
+			Failover: rook.Failover{Timeout: 10 * time.Minute, Interval: 45 * time.Second},
 			List:     rook.MonList{Mons: 3},
 		},
 		Settings: migration.DefaultSettings, Now: now,
@@ -72,7 +72,7 @@ func TestPlanOutput(t *testing.T) {
 				f.Daemons[i].Export = rook.Export{}
 			}
 		},
-		"two-mons": func(f *migration.Facts) { f.Failover.Mons = 2; f.Daemons = f.Daemons[1:] },
+		"two-mons": func(f *migration.Facts) { f.Cluster.MonCount = 2; f.Daemons = f.Daemons[1:] },
 		"mon-down": func(f *migration.Facts) { f.Health.Status, f.Health.Checks = "HEALTH_WARN", []string{"MON_DOWN"} },
 		"paused":   func(f *migration.Facts) { f.NamespaceSettings.Migrate = "pause" },
 		"mon-being-replaced": func(f *migration.Facts) {
@@ -146,7 +146,7 @@ func TestStatusShowsNoCommandThatWouldLoseTheQuorum(t *testing.T) {
 		says string
 	}{
 		"with two mons": {func(f *migration.Facts) {
-			f.Failover.Mons, f.Daemons, f.List.Mons, f.Health.Mons = 2, f.Daemons[1:], 2, 2
+			f.Cluster.MonCount, f.Daemons, f.List.Mons, f.Health.Mons = 2, f.Daemons[1:], 2, 2
 		}, "spec.mon.count is 2"},
 		"with a mon down":    {func(f *migration.Facts) { f.Health.Status, f.Health.Checks = "HEALTH_WARN", []string{"MON_DOWN"} }, "MON_DOWN"},
 		"without a failover": {func(f *migration.Facts) { f.Failover.Off = true }, "healthCheck"},

@@ -107,12 +107,13 @@ func outputOf(ctx context.Context, clients kubernetes.Interface, pod *corev1.Pod
 	waiting := "its state is unknown"
 	err = wait.PollUntilContextTimeout(ctx, podInterval, timeout, true, func(ctx context.Context) (bool, error) {
 		found, err := clients.CoreV1().Pods(pod.Namespace).Get(ctx, pod.Name, metav1.GetOptions{})
-		if err != nil {
-			waiting = err.Error()
-			return false, ignoreUnlessGone(err)
-		}
 		var ended bool
-		ended, waiting, err = progressOf(found)
+		if err == nil {
+			ended, waiting, err = progressOf(found)
+		} else if !apierrors.IsNotFound(err) && !apierrors.IsForbidden(err) {
+			// The API server can recover.
+			waiting, err = err.Error(), nil
+		}
 		return ended, err
 	})
 	switch {
@@ -128,14 +129,6 @@ func outputOf(ctx context.Context, clients kubernetes.Interface, pod *corev1.Pod
 		return nil, fmt.Errorf("read what pod %s printed: %w", name, err)
 	}
 	return text, nil
-}
-
-// ignoreUnlessGone ignores errors of the API server, unless the pod does not exist.
-func ignoreUnlessGone(err error) error {
-	if apierrors.IsNotFound(err) || apierrors.IsForbidden(err) {
-		return err
-	}
-	return nil
 }
 
 // hopeless are reasons for which a container will never start.

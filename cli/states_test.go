@@ -207,7 +207,7 @@ func requireSameAnswers(t *testing.T, golden string) {
 				require.Equal(t, row.State, string(decision.Code), "both have the same reason")
 				return
 			}
-			patch, err := json.Marshal(decision.Changes.Operations())
+			patch, err := json.Marshal(decision.Changes)
 			require.NoError(t, err)
 			require.Contains(t, string(patch), `"--public-addr=`+shown+`"`, "both have the same address")
 		})

@@ -77,14 +77,10 @@ func (p *planner) planStuck(wanted *rook.Export) {
 // refuse records why there is no address. If an address is known, it only records a wrong answer, not a missing one.
 func (p *planner) refuse(wanted *rook.Export, refusal *reason.Error) {
 	switch {
-	case refusal == nil:
+	case refusal == nil, wanted.GlobalIP.IsValid() && !refusal.Code.Is(reason.Wrong):
 		wanted.Refused, wanted.RefusedDetail = "", ""
-	case refusal.Code.Is(reason.Wrong):
-		wanted.Refused, wanted.RefusedDetail = refusal.Code, refusal.Detail
-	case wanted.GlobalIP.IsValid():
-		wanted.Refused, wanted.RefusedDetail = "", ""
-	case !p.resolution.early && wanted.Refused != refusal.Code:
-		// The text of the same failure can differ each time, which is not worth a write.
+	case refusal.Code.Is(reason.Wrong), !p.resolution.early && wanted.Refused != refusal.Code:
+		// The text of a missing answer can differ each time, which is not worth a write.
 		wanted.Refused, wanted.RefusedDetail = refusal.Code, refusal.Detail
 	}
 }

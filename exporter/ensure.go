@@ -53,10 +53,17 @@ func (e *Ensurer) applyService(ctx context.Context, service *corev1.Service) err
 	switch err := e.live.Get(ctx, key, existing); {
 	case client.IgnoreNotFound(err) != nil:
 		return fmt.Errorf("ensure Service %s: %w", key, err)
-	case err == nil && !isManaged(existing):
+	case err == nil && !rook.IsManaged(existing.Labels):
 		return reason.Errorf(reason.ServiceUnexpected, "Service %s was not created by rook-clusterset", key)
 	}
-	if err := e.apply(ctx, service); err != nil {
+	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(service)
+	if err == nil {
+		// Server-side apply would also own the empty status.
+		delete(content, "status")
+		applied := client.ApplyConfigurationFromUnstructured(&unstructured.Unstructured{Object: content})
+		err = e.writer.Apply(ctx, applied, client.FieldOwner(rook.Manager), client.ForceOwnership)
+	}
+	if err != nil {
 		return fmt.Errorf("ensure Service %s: %w", key, err)
 	}
 	return nil
@@ -76,32 +83,14 @@ func (e *Ensurer) createExport(ctx context.Context, export *unstructured.Unstruc
 	if err := e.live.Get(ctx, key, existing); err != nil {
 		return fmt.Errorf("ensure ServiceExport %s: %w", key, err)
 	}
-	if !isManaged(existing) {
+	if !rook.IsManaged(existing.Labels) {
 		return reason.Errorf(reason.ExportForeign, "%s", key)
 	}
 	return nil
 }
 
-func (e *Ensurer) apply(ctx context.Context, object runtime.Object) error {
-	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(object)
-	if err != nil {
-		return err
-	}
-	// Server-side apply would also own empty fields.
-	delete(content, "status")
-	unstructured.RemoveNestedField(content, "metadata", "creationTimestamp")
-	applied := &unstructured.Unstructured{Object: content}
-	return e.writer.Apply(ctx, client.ApplyConfigurationFromUnstructured(applied), client.FieldOwner(rook.Manager), client.ForceOwnership)
-}
-
 func newExport(gvk schema.GroupVersionKind, daemon rook.Daemon) *unstructured.Unstructured {
-	export := crds.Object(gvk)
-	export.SetNamespace(daemon.Namespace)
-	export.SetName(daemon.Name())
+	export := crds.Named(gvk, daemon.Namespace, daemon.Name())
 	export.SetLabels(rook.ManagedLabels())
 	return export
-}
-
-func isManaged(object metav1.Object) bool {
-	return rook.IsManaged(object.GetLabels())
 }

@@ -28,7 +28,7 @@ func TestAdmissionCreatesTheSameObjectsAsTheLeader(t *testing.T) {
 	}
 	for _, name := range []string{osd0, monA} {
 		export := l.exportObject(name)
-		require.True(t, isManaged(export))
+		require.True(t, rook.IsManaged(export.GetLabels()))
 		require.Empty(t, export.GetOwnerReferences(), "no object is deleted with the CephCluster")
 	}
 	var services corev1.ServiceList

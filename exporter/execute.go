@@ -3,7 +3,6 @@ package exporter
 import (
 	"context"
 	"errors"
-	"fmt"
 
 	"k8s.io/apimachinery/pkg/runtime"
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
@@ -90,16 +89,11 @@ func (t clusterReconciler) verifyMissing(ctx context.Context, f facts) error {
 	if f.daemon.Type != rook.Mon {
 		return nil
 	}
-	endpoints, certain, err := t.view.LatestMonEndpoints(ctx, f.daemon.Namespace)
-	switch {
-	case err != nil:
-		return err
-	case !certain:
-		return fmt.Errorf("read from the API server whether Rook lists %s/%s: no answer", f.daemon.Namespace, f.daemon.Name())
-	case rook.Listed(endpoints)[f.daemon.ID].IsValid():
+	endpoints, err := t.view.Uncached().MonEndpoints(ctx, f.daemon.Namespace)
+	if rook.Listed(endpoints)[f.daemon.ID].IsValid() {
 		return errOutdated
 	}
-	return nil
+	return err
 }
 
 func (t clusterReconciler) remove(ctx context.Context, f facts, s step) error {

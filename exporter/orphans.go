@@ -34,7 +34,7 @@ func (p *planner) planOrphan(wanted *rook.Export, alive bool) {
 		return
 	}
 	// Remove the export last, so that a failed removal is repeated.
-	if p.daemon.Type != rook.Mon && p.service != nil && isManaged(p.service) {
+	if p.daemon.Type != rook.Mon && p.service != nil && rook.IsManaged(p.service.Labels) {
 		p.remove = append(p.remove, serviceObject(p.service))
 	}
 	p.remove = append(p.remove, exportObject(p.export))

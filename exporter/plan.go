@@ -103,9 +103,9 @@ func (p *planner) plan() {
 	if p.planAdoption() {
 		return
 	}
-	if n, obstacle := p.obstacle(); obstacle {
-		if n.code != "" {
-			p.notes = append(p.notes, n)
+	if why, obstacle := p.obstacle(); obstacle {
+		if why.Code != "" {
+			p.report(why.Code, "%s", why.Detail)
 		}
 		return
 	}
@@ -118,7 +118,10 @@ func (p *planner) plan() {
 		if !p.advertised().IsValid() {
 			p.recordAs(rook.Export{Record: rook.Record{New: p.export.New && p.listed.IsValid()}})
 		}
-		p.noteUnexpected()
+		if p.service != nil && p.daemon.Type == rook.Mon {
+			// If it were exported, any selected pod would get a global IP.
+			p.report(reason.ServiceUnexpected, "Service %s does not have the owner, selector or ports that Rook gives it", p.key())
+		}
 		return
 	}
 
@@ -163,25 +166,20 @@ func (p *planner) recordAs(wanted rook.Export) {
 	}
 }
 
-// obstacle returns whether a daemon is skipped, with a note if an admin has to know.
-func (p *planner) obstacle() (note, bool) {
-	key := p.key()
-	warn := func(code reason.Code, detail string) (note, bool) {
-		return note{code: code, subject: p.daemon.String(), detail: detail}, true
-	}
+// obstacle returns whether a daemon is skipped, and why if an admin has to know.
+func (p *planner) obstacle() (rook.State, bool) {
 	switch service := p.service; {
 	case p.deployment != nil && p.deployment.Spec.Template.Spec.HostNetwork:
-		return note{}, true
+		return rook.State{}, true
 	case p.export.Exists && !p.export.Managed:
-		return warn(reason.ExportForeign, "ServiceExport "+key)
+		return rook.State{Code: reason.ExportForeign, Detail: "ServiceExport " + p.key()}, true
 	case service == nil:
-		return note{}, false
-	case p.daemon.Type != rook.Mon && !isManaged(service):
-		return warn(reason.ServiceUnexpected, "Service "+key+" was not created by rook-clusterset")
+	case p.daemon.Type != rook.Mon && !rook.IsManaged(service.Labels):
+		return rook.State{Code: reason.ServiceUnexpected, Detail: "Service " + p.key() + " was not created by rook-clusterset"}, true
 	case service.Spec.Type != "" && service.Spec.Type != corev1.ServiceTypeClusterIP, service.Spec.ClusterIP == corev1.ClusterIPNone:
-		return warn(reason.ServiceUnexpected, "Service "+key+" is not of type ClusterIP, or is headless")
+		return rook.State{Code: reason.ServiceUnexpected, Detail: "Service " + p.key() + " is not of type ClusterIP, or is headless"}, true
 	}
-	return note{}, false
+	return rook.State{}, false
 }
 
 // expected returns whether the Deployment exists, or is that of an OSD that is about to be created.
@@ -194,14 +192,6 @@ func (p *planner) exportable() bool {
 	}
 	// The Service of a running mon can have lost its owner, if the CephCluster was deleted and created again.
 	return p.service != nil && rook.MonPort(p.service) != 0 && (p.deployment != nil || rook.IsMonServiceOf(p.service, p.cluster))
-}
-
-// noteUnexpected reports a mon Service that Rook did not create for this CephCluster. If it were exported, any selected pod would get a
-// global IP.
-func (p *planner) noteUnexpected() {
-	if p.service != nil && p.daemon.Type == rook.Mon {
-		p.report(reason.ServiceUnexpected, "Service %s does not have the owner, selector or ports that Rook gives it", p.key())
-	}
 }
 
 // satisfies returns whether applying the wanted Service would change nothing.

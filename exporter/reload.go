@@ -27,8 +27,7 @@ func (t clusterReconciler) followMemory(ctx context.Context) (time.Duration, err
 	if err != nil {
 		return 0, err
 	}
-	_, isStored := t.view.Installed().Served(rook.AddressesKind.GroupKind())
-	if took := t.memory.ReconcileTook(); isStored && took > 0 && took != rookMemory.ReconcileTook {
+	if took := t.memory.ReconcileTook(); t.view.CanStore() && took > 0 && took != rookMemory.ReconcileTook {
 		after := rookMemory
 		after.ReconcileTook = took
 		if err := t.storeMemory(ctx, "", rookMemory, after); err != nil {
@@ -65,8 +64,7 @@ func (t clusterReconciler) reloadFacts(ctx context.Context, rookMemory rook.Memo
 	f.Failover = rook.FailoverUnderWay(t.cluster, endpoints, mons)
 	operator := rookMemory.Operator
 	if !rookMemory.Known() {
-		_, isStored := t.view.Installed().Served(rook.AddressesKind.GroupKind())
-		f.Lost = isStored && slices.ContainsFunc(slices.Collect(maps.Values(mons)), rook.DaemonFacts.AtGlobalIP)
+		f.Lost = t.view.CanStore() && slices.ContainsFunc(slices.Collect(maps.Values(mons)), rook.DaemonFacts.AtGlobalIP)
 		if operator, err = t.view.OperatorNamespace(ctx, namespace); err != nil {
 			return f, err
 		}

@@ -2,7 +2,6 @@ package exporter
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
@@ -80,11 +79,5 @@ func (t clusterReconciler) askSources(ctx context.Context, request resolver.Requ
 	if err == nil {
 		answer, err = t.sources.Resolve(ctx, request, m)
 	}
-	if err == nil {
-		return answer, nil
-	}
-	if refusal, ok := errors.AsType[*reason.Error](err); ok {
-		return answer, refusal
-	}
-	return answer, reason.Errorf(reason.SourceUnreadable, "%v", err)
+	return answer, reason.OfSource(err)
 }

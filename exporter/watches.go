@@ -90,7 +90,8 @@ var rewritten = predicate.Or(predicate.GenerationChangedPredicate{}, predicate.L
 
 func (w watches) watch(c cache.Cache, object client.Object) error {
 	targets, changes := w.reconciler.Watched(object)
-	if err := w.controller.Watch(source.TypedKind(c, object, to(targets), changes)); err != nil {
+	enqueue := handler.TypedEnqueueRequestsFromMapFunc(func(_ context.Context, o client.Object) []target { return targets(o) })
+	if err := w.controller.Watch(source.TypedKind(c, object, enqueue, changes)); err != nil {
 		return fmt.Errorf("watch %T: %w", object, err)
 	}
 	return nil
@@ -131,11 +132,6 @@ func withoutVersion(object *unstructured.Unstructured) map[string]any {
 	return fields
 }
 
-// to returns a handler that enqueues the targets of the old and the new object.
-func to(targets func(client.Object) []target) handler.TypedEventHandler[client.Object, target] {
-	return handler.TypedEnqueueRequestsFromMapFunc(func(_ context.Context, object client.Object) []target { return targets(object) })
-}
-
 // targetsOf returns a function that maps an object of another project's kind to targets.
 func (r *Reconciler) targetsOf(kind schema.GroupKind) func(client.Object) []target {
 	switch kind {
@@ -158,10 +154,9 @@ func (r *Reconciler) targetsOf(kind schema.GroupKind) func(client.Object) []targ
 	sources := resolver.Kinds()
 	i := slices.IndexFunc(sources, func(k crds.Kind) bool { return k.GroupKind == kind })
 	return func(o client.Object) []target {
-		if i >= 0 {
-			if service, one := sources[i].Service(o); one {
-				return targetsNamed(service.Namespace, service.Name)
-			}
+		if i >= 0 && sources[i].About != nil {
+			service := sources[i].About(o)
+			return targetsNamed(service.Namespace, service.Name)
 		}
 		r.changes.Add(1)
 		return r.clusters()

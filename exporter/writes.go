@@ -2,12 +2,12 @@ package exporter
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -41,39 +41,28 @@ func (e *Ensurer) remove(ctx context.Context, daemon rook.Daemon, o object) erro
 	}
 	err := e.writer.Delete(ctx, found, client.Preconditions{UID: &o.uid, ResourceVersion: &o.resourceVersion})
 	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("delete %s %s/%s: %w", found.Kind, daemon.Namespace, daemon.Name(), err)
+		return fmt.Errorf("delete %s %s/%s: %w", found.GetKind(), daemon.Namespace, daemon.Name(), err)
 	}
 	return nil
 }
 
 // metadataOf returns the name and the kind of an object, and whether the API server serves that kind.
-func (e *Ensurer) metadataOf(daemon rook.Daemon, o object) (*metav1.PartialObjectMetadata, bool) {
+func (e *Ensurer) metadataOf(daemon rook.Daemon, o object) (*unstructured.Unstructured, bool) {
 	gvk, served := corev1.SchemeGroupVersion.WithKind("Service"), true
 	if !o.service {
 		gvk, served = e.kinds.Served(crds.ServiceExport)
 	}
-	found := &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Namespace: daemon.Namespace, Name: daemon.Name()}}
-	found.SetGroupVersionKind(gvk)
-	return found, served
+	return crds.Named(gvk, daemon.Namespace, daemon.Name()), served
 }
 
 // ask marks the Deployment of an OSD, so that Rook's next update of it goes through admission.
 func (e *Ensurer) ask(ctx context.Context, osd *appsv1.Deployment) error {
-	found := &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Namespace: osd.Namespace, Name: osd.Name}}
-	found.SetGroupVersionKind(appsv1.SchemeGroupVersion.WithKind("Deployment"))
-	err := e.patchMetadata(ctx, found, map[string]any{"annotations": map[string]string{rook.AskedAnnotation: rook.AskedAtNextUpdate}})
+	found := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: osd.Namespace, Name: osd.Name}}
+	err := crds.PatchMetadata(ctx, e.writer, found, rook.Manager, map[string]any{"annotations": map[string]string{rook.AskedAnnotation: rook.AskedAtNextUpdate}})
 	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("annotate Deployment %s/%s: %w", osd.Namespace, osd.Name, err)
 	}
 	return nil
-}
-
-func (e *Ensurer) patchMetadata(ctx context.Context, to client.Object, fields map[string]any) error {
-	patch, err := json.Marshal(map[string]any{"metadata": fields})
-	if err != nil {
-		return err
-	}
-	return e.writer.Patch(ctx, to, client.RawPatch(types.MergePatchType, patch), client.FieldOwner(rook.Manager))
 }
 
 // planAdoption takes over the objects that Rook created in its own multi-cluster mode, after that mode was disabled. New objects would
@@ -94,11 +83,11 @@ func (e *Ensurer) adopt(ctx context.Context, daemon rook.Daemon, o object) error
 	if !served {
 		return nil
 	}
-	err := e.patchMetadata(ctx, found, map[string]any{
+	err := crds.PatchMetadata(ctx, e.writer, found, rook.Manager, map[string]any{
 		"uid": o.uid, "labels": rook.ManagedLabels(), "ownerReferences": rook.WithoutCephClusters(o.owners),
 	})
 	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("take over %s %s/%s from Rook: %w", found.Kind, daemon.Namespace, daemon.Name(), err)
+		return fmt.Errorf("take over %s %s/%s from Rook: %w", found.GetKind(), daemon.Namespace, daemon.Name(), err)
 	}
 	return nil
 }

@@ -57,7 +57,7 @@ func (r *rewriter) Handle(_ context.Context, req admission.Request) admission.Re
 	}
 	decision := rook.DecideDeployment(facts)
 	if decision.Action == rook.Rewrite {
-		response.Patch, _ = json.Marshal(decision.Changes.Operations())
+		response.Patch, _ = json.Marshal(decision.Changes)
 		response.PatchType = new(admissionv1.PatchTypeJSONPatch)
 	}
 	return response

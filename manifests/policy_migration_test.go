@@ -114,7 +114,7 @@ func TestManagerCanAddTheAddressToThePodOfAnMDS(t *testing.T) {
 	mds := golden.object
 	require.NoError(t, admin.Create(t.Context(), mds.DeepCopy()))
 	write := func(changes rook.Changes, more ...rook.Operation) error {
-		operations, err := json.Marshal(append(changes.Operations(), more...))
+		operations, err := json.Marshal(append(changes, more...))
 		require.NoError(t, err)
 		return patch(t, manager, mds.Namespace, mds.Name, types.JSONPatchType, string(operations))
 	}

@@ -43,7 +43,7 @@ var (
 var wanted = map[string]settings{
 	"deployments.rook-clusterset.io": {
 		"/mutate-deployment", "apps", "v1", "deployments", createAndUpdate,
-		rook.Apps(),
+		[]string{rook.MDS.App(), rook.Mgr.App(), rook.MonApp, rook.OSDApp},
 		[]string{"pod-network", "address-can-change"},
 		fail, noneOnDryRun, 30,
 	},

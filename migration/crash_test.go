@@ -24,6 +24,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/rook-clusterset/rook-clusterset/e2e/patch"
 	"github.com/rook-clusterset/rook-clusterset/exporter/status"
 	"github.com/rook-clusterset/rook-clusterset/rook"
 	"github.com/rook-clusterset/rook-clusterset/view"
@@ -182,7 +183,7 @@ func (c *aCluster) write(do func() error) error {
 
 // admit rewrites an OSD as admission does.
 func (c *aCluster) admit(ctx context.Context, w client.Client, o client.Object) error {
-	if o.GetObjectKind().GroupVersionKind().Kind != "Deployment" {
+	if _, ok := o.(*appsv1.Deployment); !ok {
 		return nil
 	}
 	d := &appsv1.Deployment{}
@@ -190,9 +191,9 @@ func (c *aCluster) admit(ctx context.Context, w client.Client, o client.Object) 
 		return err
 	}
 	daemon, _ := rook.IdentifyManaged(d)
-	rook.DecideDeployment(rook.DeploymentFacts{
+	patch.MustApply(d, rook.DecideDeployment(rook.DeploymentFacts{
 		Daemon: daemon, New: d, Stored: &appsv1.Deployment{}, Export: rook.Export{Record: rook.Record{Advertised: globalIP(d.Name)}},
-	}).Changes.Apply(d)
+	}).Changes)
 	d.Generation++
 	return w.Update(ctx, d)
 }
@@ -412,7 +413,7 @@ func TestMonIsStartedIfTheStatusCannotBeStored(t *testing.T) {
 	require.NoError(t, leader.execute(ctx, facts, Step{Action: StartMon, Daemon: mon.Daemon}))
 	stored := &appsv1.Deployment{}
 	require.NoError(t, c.world.Get(t.Context(), client.ObjectKey{Namespace: ns, Name: mon.Daemon.Name()}, stored))
-	require.False(t, rook.IsStopped(stored))
+	require.NotZero(t, rook.ReadRollout(stored).Replicas)
 }
 
 func TestMonIsStartedIfRookCannotBeResumed(t *testing.T) {

@@ -3,29 +3,27 @@ package migration
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	autoscalingv1 "k8s.io/api/autoscaling/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/rook"
+	"github.com/rook-clusterset/rook-clusterset/view/crds"
 )
 
 // execute does a step. It stores the progress first, so that a new leader knows what was begun.
 func (l *loop) execute(ctx context.Context, f Facts, step Step) (err error) {
-	i := slices.IndexFunc(f.Daemons, func(d rook.DaemonFacts) bool { return d.Daemon == step.Daemon })
-	if i < 0 {
+	daemon, exists := find(f.Daemons, func(d rook.DaemonFacts) bool { return d.Daemon == step.Daemon })
+	if !exists {
 		return fmt.Errorf("%s does not exist", step.Daemon)
 	}
-	daemon, asked := f.Daemons[i], rook.Asked{}
+	asked := rook.Asked{}
 	if step.Action == WriteDaemon {
 		asked = rook.Asked{For: step.For, At: f.Now.UTC().Truncate(time.Second)}
 	}
@@ -62,16 +60,12 @@ func (l *loop) execute(ctx context.Context, f Facts, step Step) (err error) {
 // write changes an annotation of the Deployment of an OSD or MDS, so that admission changes its address. It fails if the Deployment has
 // changed since the decision.
 func (l *loop) write(ctx context.Context, osd rook.DaemonFacts, asked rook.Asked) error {
-	patch, err := json.Marshal(map[string]any{"metadata": map[string]any{
+	object := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: osd.Daemon.Namespace, Name: osd.Daemon.Name()}}
+	err := crds.PatchMetadata(ctx, l.writer, object, rook.Manager, map[string]any{
 		"resourceVersion": osd.Rollout.Version,
 		"annotations":     map[string]string{rook.AskedAnnotation: cmp.Or(rook.AddressText(asked.For), rook.AskedForPodIP) + " " + clock(asked.At)},
-	}})
+	})
 	if err != nil {
-		return err
-	}
-	object := &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Namespace: osd.Daemon.Namespace, Name: osd.Daemon.Name()}}
-	object.SetGroupVersionKind(appsv1.SchemeGroupVersion.WithKind("Deployment"))
-	if err := l.writer.Patch(ctx, object, client.RawPatch(types.MergePatchType, patch), client.FieldOwner(rook.Manager)); err != nil {
 		return fmt.Errorf("annotate Deployment %s/%s: %w", osd.Daemon.Namespace, osd.Daemon.Name(), err)
 	}
 	return nil

@@ -98,13 +98,12 @@ func (f Facts) remaining() []rook.DaemonFacts {
 }
 
 func (f Facts) rank(d rook.DaemonFacts) int {
-	_, blocked := f.blockedReason(d)
-	switch {
-	case d.Daemon.Type == rook.Mon && !blocked:
+	switch isBlocked := blocked(f, d).Code != ""; {
+	case d.Daemon.Type == rook.Mon && !isBlocked:
 		return 1
 	case d.Daemon.Type == rook.Mon:
 		return 2
-	case blocked:
+	case isBlocked:
 		return 5
 	case d.Disabled:
 		return 0
@@ -114,30 +113,27 @@ func (f Facts) rank(d rook.DaemonFacts) int {
 	return 4
 }
 
-// blockedReason returns why this daemon cannot be migrated: it has no global IP, or must not be changed.
-func (f Facts) blockedReason(d rook.DaemonFacts) (rook.State, bool) {
-	switch {
+// blocked returns why this daemon cannot be migrated, or an empty State: it has no global IP, or must not be changed.
+func blocked(f Facts, d rook.DaemonFacts) rook.State {
+	switch why := d.Export.NotReadyReason(d.Daemon); {
 	case d.Rollout.HostNetwork:
-		return rook.State{Code: reason.HostNetwork}, true
+		return rook.State{Code: reason.HostNetwork}
 	case d.Rollout.Replaced:
-		return rook.State{Code: reason.Unavailable, Detail: "Rook replaces its disk, and then creates it with its global IP"}, true
+		return rook.State{Code: reason.Unavailable, Detail: "Rook replaces its disk, and then creates it with its global IP"}
 	case d.Rollout.Skipped:
-		return rook.State{Code: reason.ReconcileSkipped, Detail: "on " + d.Daemon.Name()}, true
+		return rook.State{Code: reason.ReconcileSkipped, Detail: "on " + d.Daemon.Name()}
 	case d.Disabled:
-		return rook.State{}, false
+		return rook.State{}
 	case d.Export.Refused != "":
-		return rook.State{Code: d.Export.Refused, Detail: d.Export.RefusedDetail}, true
-	}
-	if why := d.Export.NotReadyReason(d.Daemon); why != nil {
-		return rook.State{Code: why.Code, Detail: why.Detail}, true
-	}
-	if d.Daemon.Type.Waits() {
-		return rook.State{}, false
+		return rook.State{Code: d.Export.Refused, Detail: d.Export.RefusedDetail}
+	case why != nil:
+		return rook.State(*why)
+	case d.Daemon.Type.Waits():
+		return rook.State{}
 	}
 	// After one MDS has failed, the next would probably fail for the same reason.
 	at := f.retryAt(d.Daemon.Type)
-	failed := f.Now.Before(at)
-	return when(failed, reason.NotStarted, "the next try is after %s", clock(at)), failed
+	return when(f.Now.Before(at), reason.NotStarted, "the next try is after %s", clock(at))
 }
 
 // mons returns the mons that have a Deployment.
@@ -164,7 +160,7 @@ const unusableTimeout = 3 * time.Minute
 // unusable returns an MDS or mgr that its own cluster cannot use at its global IP. It also returns one that is down for another reason,
 // because its Deployment does not show the difference.
 func (f Facts) unusable() (rook.DaemonFacts, bool) {
-	i := slices.IndexFunc(f.Daemons, func(d rook.DaemonFacts) bool {
+	return find(f.Daemons, func(d rook.DaemonFacts) bool {
 		if d.Daemon.Type.Waits() || !d.Address.IsValid() || !f.Cluster.Controls(d.Daemon) || f.Now.Sub(f.noted(d.Export.Asked.At)) <= unusableTimeout {
 			return false
 		}
@@ -172,10 +168,6 @@ func (f Facts) unusable() (rook.DaemonFacts, bool) {
 		return hasOtherPorts || d.Rollout.Replicas > 0 && d.Rollout.Down && f.Now.Sub(d.Rollout.AvailableSince) > unusableTimeout ||
 			hasLostAddress(d) && f.Now.Sub(d.Export.Created) > unusableTimeout
 	})
-	if i < 0 {
-		return rook.DaemonFacts{}, false
-	}
-	return f.Daemons[i], true
 }
 
 // hasLostAddress returns whether the global IP that an MDS advertises was released. Then Globalnet does not route it in its own cluster
@@ -193,24 +185,15 @@ func hasLostAddress(d rook.DaemonFacts) bool {
 
 // migrating returns the mon that is being replaced.
 func (f Facts) migrating() (rook.DaemonFacts, bool) {
-	i := slices.IndexFunc(f.Daemons, func(d rook.DaemonFacts) bool { return d.Export.Migration.UnderWay() })
-	if i < 0 {
-		return rook.DaemonFacts{}, false
-	}
-	return f.Daemons[i], true
+	return find(f.Daemons, func(d rook.DaemonFacts) bool { return d.Export.Migration.UnderWay() })
 }
 
 // stoppedMon returns a mon that a leader stopped. If its record was lost with the CephClusterAddresses, only rook-clusterset can start it
 // again.
 func (f Facts) stoppedMon() (rook.DaemonFacts, bool) {
-	mons := f.mons()
-	i := slices.IndexFunc(mons, func(mon rook.DaemonFacts) bool {
+	return find(f.mons(), func(mon rook.DaemonFacts) bool {
 		return mon.Rollout.ScaledByMigration && mon.Rollout.Replicas == 0 && !mon.Rollout.Skipped
 	})
-	if i < 0 {
-		return rook.DaemonFacts{}, false
-	}
-	return mons[i], true
 }
 
 // lastStep returns when a daemon of the cluster last started, stopped, or was changed by a step.
@@ -235,3 +218,11 @@ func (f Facts) noted(at time.Time) time.Time {
 }
 
 func (f Facts) replacementTimeout() time.Duration { return f.Failover.Timeout + f.Settings.Slack }
+
+// find returns the first daemon that matches.
+func find(daemons []rook.DaemonFacts, matches func(rook.DaemonFacts) bool) (rook.DaemonFacts, bool) {
+	if i := slices.IndexFunc(daemons, matches); i >= 0 {
+		return daemons[i], true
+	}
+	return rook.DaemonFacts{}, false
+}

@@ -110,12 +110,9 @@ func (f Facts) finish(mon rook.DaemonFacts) (Step, rook.State) {
 
 // createdWrong returns the new mon if it was not created with its global IP, unless that is recorded already.
 func (f Facts) createdWrong(after rook.DaemonFacts) (rook.DaemonFacts, bool) {
-	for _, d := range f.mons() {
-		if isLater(d.Daemon.ID, after.Export.Migration.Newest) && isOld(d) && d.Export.Migration.RetryAt.IsZero() {
-			return d, true
-		}
-	}
-	return rook.DaemonFacts{}, false
+	return find(f.mons(), func(d rook.DaemonFacts) bool {
+		return isLater(d.Daemon.ID, after.Export.Migration.Newest) && isOld(d) && d.Export.Migration.RetryAt.IsZero()
+	})
 }
 
 func (f Facts) newest() rook.Daemon {

@@ -16,10 +16,10 @@ type hold func(f Facts, d rook.DaemonFacts) rook.State
 
 // The holds, in the order in which they are checked: those that need an admin come first.
 var (
-	beforeMon = slices.Concat([]hold{disabled, noFailover, restricted, outsideNetwork, failedBefore, daemonBlocked, skipped}, afterMon)
+	beforeMon = slices.Concat([]hold{disabled, noFailover, restricted, outsideNetwork, failedBefore, blocked, skipped}, afterMon)
 	beforeOSD = slices.Concat([]hold{disabled, restricted, outsideNetwork}, beforePodIP)
 	// beforePodIP has to pass before an MDS or mgr of a disabled type gets its pod IP, also if migration is disabled.
-	beforePodIP = slices.Concat([]hold{daemonBlocked, notRewritten, skipped}, unrest)
+	beforePodIP = slices.Concat([]hold{blocked, notRewritten, skipped}, unrest)
 	// afterMon has to pass after a mon was replaced, before the next one is stopped.
 	afterMon = slices.Concat([]hold{failoverRunning, monCount, otherMonsWrong}, unrest)
 	// unrest contains the conditions under which no daemon may be stopped.
@@ -59,8 +59,8 @@ func disabled(f Facts, _ rook.DaemonFacts) rook.State { return f.disabledReason(
 func noFailover(f Facts, _ rook.DaemonFacts) rook.State {
 	why := ""
 	switch {
-	case f.Failover.Mons < minMons:
-		why = fmt.Sprintf("spec.mon.count is %d: set it to %d", f.Failover.Mons, minMons)
+	case f.Cluster.MonCount < minMons:
+		why = fmt.Sprintf("spec.mon.count is %d: set it to %d", f.Cluster.MonCount, minMons)
 	case f.Failover.External || f.List.External:
 		why = "some mons run outside of Kubernetes: replace the others by hand"
 	case f.Floating:
@@ -99,11 +99,6 @@ func unreachable(f Facts, _ rook.DaemonFacts) rook.State {
 func failedBefore(f Facts, _ rook.DaemonFacts) rook.State {
 	at := f.retryAt(rook.Mon)
 	return when(f.Now.Before(at), reason.MonNotReplaced, "it is tried again at %s", clock(at))
-}
-
-func daemonBlocked(f Facts, d rook.DaemonFacts) rook.State {
-	why, _ := f.blockedReason(d)
-	return why
 }
 
 // skipped concerns the whole cluster, because the label on the Deployment of one mon disables the failover of all.
@@ -164,7 +159,7 @@ func failoverRunning(f Facts, _ rook.DaemonFacts) rook.State {
 }
 
 func monCount(f Facts, _ rook.DaemonFacts) rook.State {
-	wanted, deployed := f.Failover.Mons, len(f.mons())
+	wanted, deployed := f.Cluster.MonCount, len(f.mons())
 	return when(deployed != wanted || f.List.Mons != wanted || f.Health.Mons != wanted, reason.MonCountDiffers,
 		"%d are wanted, %d deployed, %d listed by Rook, %d in quorum", wanted, deployed, f.List.Mons, f.Health.Mons)
 }

@@ -29,8 +29,8 @@ const (
 	shortestPause = 100 * time.Millisecond
 	// pausePerDaemon makes the pause of a large cluster longer after its migration, because each reconcile reads all daemons.
 	pausePerDaemon = 100 * time.Millisecond
-	// stepTimeout limits the time of a step, from reading the facts to the last write. It is shorter than the time in which another
-	// leader takes over. A large cluster also needs timePerDaemon to read its objects page by page.
+	// stepTimeout limits the time of a step, from reading the facts to the last write. A large cluster also needs timePerDaemon to read
+	// its objects page by page. A lost Lease ends the step earlier.
 	stepTimeout   = 5 * time.Second
 	timePerDaemon = 10 * time.Millisecond
 )

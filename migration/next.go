@@ -10,25 +10,21 @@ import (
 )
 
 // Action is the action of a step.
-type Action int
+type Action string
 
 // The actions.
 const (
 	// Wait changes nothing.
-	Wait Action = iota
+	Wait Action = ""
 	// StopMon stores the start of the replacement, and stops the mon.
-	StopMon
+	StopMon Action = "stop mon"
 	// StartMon stores that the replacement failed, and starts the mon again.
-	StartMon
+	StartMon Action = "start mon"
 	// StoreProgress stores the result of the replacement of a mon.
-	StoreProgress
+	StoreProgress Action = "store progress"
 	// WriteDaemon annotates an OSD, MDS or mgr, so that admission gives it the address Step.For.
-	WriteDaemon
+	WriteDaemon Action = "write daemon"
 )
-
-func (a Action) String() string {
-	return [...]string{Wait: "wait", StopMon: "stop mon", StartMon: "start mon", StoreProgress: "store progress", WriteDaemon: "write daemon"}[a]
-}
 
 // Step is the next step of a migration.
 type Step struct {
@@ -43,7 +39,7 @@ type Step struct {
 
 // Next returns the next step of a migration, and the reason for it.
 func Next(f Facts) (Step, rook.State) {
-	if why := f.skipReason(); why.Code != "" {
+	if why := f.Skipped(); why.Code != "" {
 		if mon, stopped := f.stoppedMon(); stopped && why.Code == reason.ClusterDeleting {
 			// Rook no longer replaces it, and a deletion can hang for long.
 			return Step{Action: StartMon, Daemon: mon.Daemon}, rook.State{Code: reason.MonNotReplaced, Detail: "its CephCluster is being deleted"}
@@ -103,17 +99,6 @@ func (f Facts) restorePodIP(d rook.DaemonFacts) (Step, rook.State) {
 	}
 	step.Migration = f.failed(before)
 	return step, rook.State{Code: reason.NotStarted, Detail: "the next try is after " + clock(step.Migration.RetryAt)}
-}
-
-// skipReason returns why the whole cluster is not migrated, or an empty State.
-func (f Facts) skipReason() rook.State {
-	switch {
-	case !f.Enabled:
-		return rook.State{Code: reason.NamespaceNotEnabled}
-	case f.Cluster == nil:
-		return rook.State{Code: reason.ClusterUnknown}
-	}
-	return f.Cluster.Skipped()
 }
 
 // disabledReason returns why no new step begins, or an empty State. A step that is under way continues.

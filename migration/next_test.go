@@ -53,9 +53,9 @@ func healthyCluster() *migration.Facts {
 		Snapshot: view.Snapshot{
 			Namespace: "rook-ceph",
 			Enabled:   true,
-			Cluster:   &rook.Cluster{Namespace: "rook-ceph", Name: "my-cluster", Phase: "Ready", CephVersion: "20.2.4-0", RookVersion: "v1.20.6"},
-			Health:    rook.Health{Status: rook.HealthOK, Checked: now.Add(-time.Minute), Mons: 3},
-			Failover:  rook.Failover{Mons: 3, Timeout: 10 * time.Minute, Interval: 45 * time.Second},
+			Cluster:   &rook.Cluster{Namespace: "rook-ceph", Name: "my-cluster", Phase: "Ready", CephVersion: "20.2.4-0", RookVersion: "v1.20.6", MonCount: 3},
+			Health:    rook.Health{Status: "HEALTH_OK", Checked: now.Add(-time.Minute), Mons: 3},
+			Failover:  rook.Failover{Timeout: 10 * time.Minute, Interval: 45 * time.Second},
 			List:      rook.MonList{Mons: 3},
 			Daemons: []rook.DaemonFacts{
 				daemon(rook.Mon, "a", 1), daemon(rook.Mon, "b", 2), daemon(rook.Mon, "c", 3),
@@ -123,8 +123,8 @@ func TestMigrationWaits(t *testing.T) {
 		"mon, paused":                    {mon(func(f *migration.Facts) { f.NamespaceSettings.Migrate = "pause" }), reason.MigrationOff, ""},
 		"OSD, paused":                    {osd(func(f *migration.Facts) { f.NamespaceSettings.Migrate = "pause" }), reason.MigrationOff, ""},
 
-		"two mons":                                        {mon(func(f *migration.Facts) { f.Failover.Mons = 2 }), reason.NoFailover, "2"},
-		"unknown number of mons":                          {mon(func(f *migration.Facts) { f.Failover.Mons = 0 }), reason.NoFailover, "0"},
+		"two mons":                                        {mon(func(f *migration.Facts) { f.Cluster.MonCount = 2 }), reason.NoFailover, "2"},
+		"unknown number of mons":                          {mon(func(f *migration.Facts) { f.Cluster.MonCount = 0 }), reason.NoFailover, "0"},
 		"external mons in the CephCluster":                {mon(func(f *migration.Facts) { f.Failover.External = true }), reason.NoFailover, ""},
 		"external mons in Rook's list":                    {mon(func(f *migration.Facts) { f.List.External = true }), reason.NoFailover, ""},
 		"floating mon":                                    {mon(func(f *migration.Facts) { f.Floating = true }), reason.NoFailover, ""},
@@ -151,7 +151,7 @@ func TestMigrationWaits(t *testing.T) {
 		"Rook selects a node for a mon":        {mon(func(f *migration.Facts) { f.Placing = true }), reason.ClusterNotReady, "node"},
 		"a listed mon has no Deployment":       {mon(func(f *migration.Facts) { f.Daemons[monC].Deployed = false }), reason.ClusterNotReady, `mon "c"`},
 		"one mon too many":                     {mon(func(f *migration.Facts) { f.Daemons = append(f.Daemons, daemon(rook.Mon, "d", 4)) }), reason.MonCountDiffers, "4 deployed"},
-		"mons are missing":                     {mon(func(f *migration.Facts) { f.Failover.Mons = 5 }), reason.MonCountDiffers, "5 are wanted"},
+		"mons are missing":                     {mon(func(f *migration.Facts) { f.Cluster.MonCount = 5 }), reason.MonCountDiffers, "5 are wanted"},
 		"a mon is not listed":                  {mon(func(f *migration.Facts) { f.List.Mons = 2 }), reason.MonCountDiffers, "2 listed"},
 		"the monmap has one mon too many":      {mon(func(f *migration.Facts) { f.Health.Mons = 4 }), reason.MonCountDiffers, "4 in quorum"},
 		"mon, another mon is unavailable":      {mon(func(f *migration.Facts) { f.Daemons[monB].Rollout.Available = false }), reason.Unavailable, `mon "b"`},
@@ -443,7 +443,7 @@ func TestNextStep(t *testing.T) {
 		}(), migration.WriteDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
 		"two migrated mons do not delay an OSD": {func() *migration.Facts {
 			f := monsDone()
-			f.Failover.Mons = 2
+			f.Cluster.MonCount = 2
 			return f
 		}(), migration.WriteDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
 		"an MDS gets its global IP after the OSDs": {

@@ -2,21 +2,18 @@ package migration
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
-
-	"k8s.io/apimachinery/pkg/types"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/rook"
 	"github.com/rook-clusterset/rook-clusterset/view"
+	"github.com/rook-clusterset/rook-clusterset/view/crds"
 )
 
 // pausesRook returns whether the full reconciles of Rook have to be paused during the step. They take minutes and start a stopped mon, and
 // each removal of a mon triggers two. Rook's health checks, which replace mons and update the status, continue during a pause. After a
 // restart of the operator, they only begin with its first full reconcile, so a pause ends if the status is old.
 func (f Facts) pausesRook(step Step) bool {
-	if f.skipReason().Code != "" || f.disabledReason().Code != "" || f.Failover.Skipped || !f.Cluster.CanPause() ||
+	if f.Skipped().Code != "" || f.disabledReason().Code != "" || f.Failover.Skipped || !f.Cluster.CanPause() ||
 		f.needsReload() || statusOld(f, rook.DaemonFacts{}).Code != "" {
 		return false
 	}
@@ -47,11 +44,8 @@ func (l *loop) pause(ctx context.Context, cluster rook.Cluster, pause bool) erro
 	if pause {
 		value = rook.PauseValue(l.now())
 	}
-	patch, err := json.Marshal(map[string]any{"metadata": map[string]any{"labels": map[string]any{rook.SkipReconcileLabel: value}}})
-	if err != nil {
-		return err
-	}
-	if err := l.writer.Patch(ctx, view.ClusterReference(cluster), client.RawPatch(types.MergePatchType, patch), client.FieldOwner(rook.Manager)); err != nil {
+	fields := map[string]any{"labels": map[string]any{rook.SkipReconcileLabel: value}}
+	if err := crds.PatchMetadata(ctx, l.writer, view.ClusterReference(cluster), rook.Manager, fields); err != nil {
 		return fmt.Errorf("set label %s of CephCluster %s/%s: %w", rook.SkipReconcileLabel, cluster.Namespace, cluster.Name, err)
 	}
 	l.log.Info("Changed whether Rook reconciles the CephCluster", "namespace", cluster.Namespace, "paused", pause)

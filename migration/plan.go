@@ -66,8 +66,7 @@ func MakePlan(f Facts) Plan {
 }
 
 func (p *Plan) add(f Facts, d rook.DaemonFacts, underWay bool) {
-	planned := Planned{Daemon: d.Daemon, From: d.Address, UnderWay: underWay}
-	planned.BlockedBy, _ = f.blockedReason(d)
+	planned := Planned{Daemon: d.Daemon, From: d.Address, UnderWay: underWay, BlockedBy: blocked(f, d)}
 	if d.Daemon.Type == rook.Mon {
 		p.AtLeast += f.Failover.Timeout + f.Failover.Interval + replacing
 	} else if !d.Disabled {

@@ -21,14 +21,16 @@ type progress struct {
 
 // publish updates the metrics, and creates an event on the CephCluster after a change.
 func (l *loop) publish(f Facts, step Step, why rook.State) {
-	now := progress{daemon: daemonName(step), code: why.Code, since: f.Now}
+	now := progress{code: why.Code, since: f.Now, remaining: MakePlan(f).Count()}
+	if step.Daemon.ID != "" {
+		now.daemon = step.Daemon.Name()
+	}
 	if f.Cluster != nil {
 		now.cluster = f.Cluster.Name
 	}
 	if underWay, migrating := f.migrating(); migrating {
 		now.since = underWay.Export.Migration.Since
 	}
-	now.remaining = MakePlan(f).Count()
 	l.mu.Lock()
 	before := l.published[f.Namespace]
 	same := before.code == now.code && before.daemon == now.daemon
@@ -40,21 +42,9 @@ func (l *loop) publish(f Facts, step Step, why rook.State) {
 	if same || quiet(before.code, why.Code) {
 		return
 	}
-	l.report(f, step, why)
-}
-
-// daemonName returns the name of the daemon's objects, or "" if the step is about the whole cluster.
-func daemonName(step Step) string {
-	if step.Daemon.ID == "" {
-		return ""
-	}
-	return step.Daemon.Name()
-}
-
-func (l *loop) report(f Facts, step Step, why rook.State) {
 	text := Sentence(f.Cluster.Name, step, why)
 	l.log.Info(text, "reason", why.Code, "namespace", f.Namespace)
-	view.CreateEvent(l.events, view.ClusterReference(*f.Cluster), l.view.ExportReference(f.Namespace, daemonName(step)), why.Code, "Migrate", text)
+	view.CreateEvent(l.events, view.ClusterReference(*f.Cluster), l.view.ExportReference(f.Namespace, now.daemon), why.Code, "Migrate", text)
 }
 
 // Sentence describes what a step does or waits for.

@@ -188,7 +188,7 @@ func (s *schedule) status() {
 		return
 	}
 	s.statusAt = s.now.Add(time.Duration(50+s.random.IntN(40)) * time.Second)
-	health := rook.Health{Status: rook.HealthOK, Checked: s.now}
+	health := rook.Health{Status: "HEALTH_OK", Checked: s.now}
 	for _, p := range s.mons {
 		switch {
 		case p.inMonmap && p.up:

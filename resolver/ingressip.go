@@ -24,8 +24,8 @@ var ingressIPKind = crds.Kind{
 	Plural:    "globalingressips",
 	Versions:  []string{"v1"},
 	Keep:      keepIngressIP,
-	About: func(o metav1.Object) (types.NamespacedName, bool) {
-		return types.NamespacedName{Namespace: o.GetNamespace(), Name: o.GetName()}, true
+	About: func(o metav1.Object) types.NamespacedName {
+		return types.NamespacedName{Namespace: o.GetNamespace(), Name: o.GetName()}
 	},
 	Indexes: map[string]client.IndexerFunc{allocatedIndex: func(o client.Object) []string {
 		if object, ok := o.(*unstructured.Unstructured); ok {
@@ -104,7 +104,7 @@ func (r *Resolver) verifyUnique(ctx context.Context, answer Answer, req Request)
 	}
 	found, err := r.cached.List(ctx, ingressIPKind.GroupKind, client.MatchingFields{allocatedIndex: answer.IP.String()})
 	if err != nil {
-		return asReason(err)
+		return reason.OfSource(err)
 	}
 	for i := range found {
 		if other := client.ObjectKeyFromObject(&found[i]); other.Namespace != req.Namespace || other.Name != req.Name {

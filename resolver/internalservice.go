@@ -32,7 +32,7 @@ func (r *Resolver) externalIPs(ctx context.Context, req Request) ([]netip.Addr, 
 		for _, text := range internal.Items[i].Spec.ExternalIPs {
 			ip, err := parseAddress(text, "Service "+internal.Items[i].Name)
 			if err != nil {
-				return nil, asReason(err)
+				return nil, reason.OfSource(err)
 			}
 			if len(ips) < maxExternalIPs && !slices.Contains(ips, ip) {
 				ips = append(ips, ip)

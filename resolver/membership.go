@@ -48,11 +48,11 @@ type Submariner struct {
 func (r *Resolver) Membership(ctx context.Context) (Membership, error) {
 	own, err := r.submariner(ctx)
 	if err != nil {
-		return Membership{}, asReason(err)
+		return Membership{}, reason.OfSource(err)
 	}
 	clusters, err := r.submarinerClusters(ctx)
 	if err != nil {
-		return Membership{}, asReason(err)
+		return Membership{}, reason.OfSource(err)
 	}
 	m := Membership{
 		ClusterID:   r.options.ClusterID,
@@ -66,13 +66,13 @@ func (r *Resolver) Membership(ctx context.Context) (Membership, error) {
 	if m.ClusterID == "" {
 		m.Origin.ClusterID = "ClusterProperty " + clusterPropertyName
 		if m.ClusterID, err = r.clusterProperty(ctx); err != nil {
-			return Membership{}, asReason(err)
+			return Membership{}, reason.OfSource(err)
 		}
 	}
 	if len(m.GlobalCIDRs) == 0 {
 		m.Origin.GlobalCIDRs = own.String()
 		if m.GlobalCIDRs, err = own.ranges(); err != nil {
-			return Membership{}, asReason(err)
+			return Membership{}, reason.OfSource(err)
 		}
 	}
 	return m.withClusters(clusters), nil

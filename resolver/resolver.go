@@ -2,8 +2,8 @@
 package resolver
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"net"
 	"net/netip"
@@ -114,7 +114,13 @@ func (r *Resolver) Resolve(ctx context.Context, req Request, m Membership) (Answ
 	if refusal != nil && hasNoAnswer(refusal.Code) {
 		answer, refusal = r.askDNS(ctx, req, m, refusal)
 	}
-	return r.verify(ctx, answer, refusal, req, m)
+	if refusal == nil {
+		refusal = r.verify(ctx, answer, req, m)
+	}
+	if refusal != nil {
+		return Answer{Source: answer.Source}, refusal
+	}
+	return answer, nil
 }
 
 // read returns the object of a source and its name for messages. If it does not exist, the error has the code NoAnswer.
@@ -126,24 +132,16 @@ func read(ctx context.Context, from crds.Reader, kind crds.Kind, key types.Names
 	return object, name, err
 }
 
-func (r *Resolver) verify(ctx context.Context, answer Answer, refusal *reason.Error, req Request, m Membership) (Answer, error) {
-	refused := Answer{Source: answer.Source}
-	if refusal != nil {
-		return refused, refusal
-	}
+// verify returns why the answer cannot be used, or nil.
+func (r *Resolver) verify(ctx context.Context, answer Answer, req Request, m Membership) *reason.Error {
 	if refusal := Guard(answer.IP, req, m, r.options.AllowClusterIP); refusal != nil {
-		return refused, reason.Errorf(refusal.Code, "%s says %s", answer.Source, refusal.Detail)
+		return reason.Errorf(refusal.Code, "%s says %s", answer.Source, refusal.Detail)
 	}
-	if refusal := r.verifyLocal(ctx, answer, req, m); refusal != nil {
-		return refused, refusal
+	// Each source needs at most one of these two.
+	if refusal := cmp.Or(r.verifyLocal(ctx, answer, req, m), r.verifyAllocation(ctx, answer, req)); refusal != nil {
+		return refusal
 	}
-	if refusal := r.verifyAllocation(ctx, answer, req); refusal != nil {
-		return refused, refusal
-	}
-	if refusal := r.verifyUnique(ctx, answer, req); refusal != nil {
-		return refused, refusal
-	}
-	return answer, nil
+	return r.verifyUnique(ctx, answer, req)
 }
 
 // compare returns the answer if all objects with an address agree. An object with a wrong address is an error, because another one can
@@ -159,7 +157,7 @@ func (r *Resolver) compare(ctx context.Context, req Request, m Membership) (Answ
 		}
 		ip, err := source.lookup(ctx, from, req, m)
 		if err != nil {
-			refusal := asReason(err)
+			refusal := reason.OfSource(err)
 			switch {
 			case !hasNoAnswer(refusal.Code):
 				return Answer{Source: source.name}, refusal
@@ -197,11 +195,4 @@ func (r *Resolver) askDNS(ctx context.Context, req Request, m Membership, missin
 // hasNoAnswer returns whether the code means that a source has no address of this cluster, and not a wrong one.
 func hasNoAnswer(code reason.Code) bool {
 	return code == reason.NoAnswer || code == reason.SeveralExporters || code == reason.ServiceAddress
-}
-
-func asReason(err error) *reason.Error {
-	if refusal, ok := errors.AsType[*reason.Error](err); ok {
-		return refusal
-	}
-	return reason.Errorf(reason.SourceUnreadable, "%v", err)
 }

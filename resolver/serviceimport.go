@@ -24,12 +24,12 @@ var importKind = crds.Kind{
 	Plural:    "serviceimports",
 	Versions:  []string{"v1beta1", "v1alpha1"},
 	Keep:      keepImport,
-	About: func(o metav1.Object) (types.NamespacedName, bool) {
+	About: func(o metav1.Object) types.NamespacedName {
 		labels := o.GetLabels()
 		if namespace := labels[importNamespaceLabel]; namespace != "" && labels[importServiceLabel] != "" {
-			return types.NamespacedName{Namespace: namespace, Name: labels[importServiceLabel]}, true
+			return types.NamespacedName{Namespace: namespace, Name: labels[importServiceLabel]}
 		}
-		return types.NamespacedName{Namespace: o.GetNamespace(), Name: o.GetName()}, true
+		return types.NamespacedName{Namespace: o.GetNamespace(), Name: o.GetName()}
 	},
 }
 

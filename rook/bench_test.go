@@ -45,7 +45,7 @@ func TestRewriteOfAnOSDAllocatesLittle(t *testing.T) {
 
 func requireRewriteOf(t testing.TB, g golden) {
 	changes, code := rook.ChangesFor(g.in, g.ip)
-	patch, err := json.Marshal(changes.Operations())
+	patch, err := json.Marshal(changes)
 	if code != reason.Rewritten || err != nil || len(patch) == 0 {
 		t.Fatal(code, err)
 	}

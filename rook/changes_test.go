@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"testing"
 
-	jsonpatch "github.com/evanphx/json-patch/v5"
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -50,41 +49,25 @@ func TestPatchContainsOnlyChangedArguments(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			changes, _ := rook.ChangesFor(c.d, globalIP)
-			patch, err := json.Marshal(changes.Operations())
+			patch, err := json.Marshal(changes)
 			require.NoError(t, err)
 			require.JSONEq(t, c.patch, string(patch))
 		})
 	}
 }
 
-func TestPatchAndApplyHaveTheSameResult(t *testing.T) {
+func TestPatchChangesOnlyArgumentsAndVariables(t *testing.T) {
 	for _, g := range goldens(t) {
-		after := g.in.DeepCopy()
 		if changes, code := rook.ChangesFor(g.in, g.ip); code == reason.Rewritten {
-			changes.Apply(after)
-			requirePatch(t, g.in, changes, after)
+			requireOnlyArgsAndEnv(t, changes)
 		}
 	}
 }
 
-// requirePatch checks that the changes, written as a patch, turn before into after, and change only arguments and variables.
-func requirePatch(t *testing.T, before *appsv1.Deployment, changes rook.Changes, after *appsv1.Deployment) {
+func requireOnlyArgsAndEnv(t *testing.T, changes rook.Changes) {
 	t.Helper()
-	operations := changes.Operations()
-	require.NotEmpty(t, operations)
-	for _, o := range operations {
+	require.NotEmpty(t, changes)
+	for _, o := range changes {
 		require.Regexp(t, `^/spec/template/spec/(containers|initContainers)/\d+/(args/(\d+|-)|env(/-)?)$`, o.Path)
 	}
-	text, err := json.Marshal(operations)
-	require.NoError(t, err)
-	patch, err := jsonpatch.DecodePatch(text)
-	require.NoError(t, err)
-	was, err := json.Marshal(before)
-	require.NoError(t, err)
-	want, err := json.Marshal(after)
-	require.NoError(t, err)
-	got, err := patch.Apply(was)
-	require.NoError(t, err)
-	require.JSONEq(t, string(want), string(got))
-	require.Equal(t, operations, changes.Operations(), "Apply must not change the operations")
 }

@@ -8,6 +8,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/e2e/patch"
 	"github.com/rook-clusterset/rook-clusterset/rook"
 	"github.com/rook-clusterset/rook-clusterset/rook/reason"
 )
@@ -335,7 +336,7 @@ func TestDecideDeployment(t *testing.T) {
 			before := c.facts.New.DeepCopy()
 			d := decide(c.facts)
 			require.Equal(t, before, c.facts.New)
-			require.Equal(t, c.action.String(), d.Action.String())
+			require.Equal(t, c.action, d.Action)
 			require.Equal(t, c.code, d.Code)
 			require.Equal(t, c.message, d.Message)
 			require.True(t, d.Code.Known())
@@ -343,7 +344,7 @@ func TestDecideDeployment(t *testing.T) {
 			if c.address == "" {
 				return
 			}
-			d.Changes.Apply(before)
+			patch.MustApply(before, d.Changes)
 			address, _ := rook.Address(before)
 			require.Equal(t, c.address, address.String())
 		})

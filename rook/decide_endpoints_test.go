@@ -388,7 +388,7 @@ func TestDecideEndpoints(t *testing.T) {
 			before := c.write.DeepCopy()
 			d := rook.DecideEndpoints(facts)
 			require.Equal(t, before, c.write)
-			require.Equal(t, c.action.String(), d.Action.String())
+			require.Equal(t, c.action, d.Action)
 			require.Equal(t, c.code, d.Code)
 			require.Equal(t, c.message, d.Message)
 			require.Equal(t, c.wrong, rook.FormatEndpoints(d.Wrong))
@@ -409,7 +409,7 @@ func TestDecideEndpoints(t *testing.T) {
 			}
 			// The corrected or stored list is allowed without another correction.
 			next := rook.DecideEndpoints(rook.EndpointsFacts{New: answered, Stored: c.stored, Mons: c.mons, HoldEnded: reason.HoldTimedOut})
-			require.Equal(t, rook.Allow.String(), next.Action.String())
+			require.Equal(t, rook.Allow, next.Action)
 			require.Nil(t, next.Corrected)
 		})
 	}

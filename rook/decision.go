@@ -23,10 +23,6 @@ const (
 	StoreAndRefuse
 )
 
-func (a Action) String() string {
-	return [...]string{Allow: "allow", Rewrite: "rewrite", Hold: "hold", Refuse: "refuse", StoreAndRefuse: "store and refuse"}[a]
-}
-
 // Decision is what happens to a write, and why.
 type Decision struct {
 	Action Action

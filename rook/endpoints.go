@@ -31,9 +31,12 @@ func ParseEndpoints(data string) ([]Endpoint, error) {
 	if isTooLong(data) {
 		return nil, errTooLong
 	}
+	if data == "" {
+		return nil, nil
+	}
 	var endpoints []Endpoint
 	var errs []error
-	for text := range entries(data) {
+	for text := range strings.SplitSeq(data, ",") {
 		e, err := parseEndpoint(text)
 		if err != nil {
 			errs = append(errs, err)
@@ -44,15 +47,19 @@ func ParseEndpoints(data string) ([]Endpoint, error) {
 	return endpoints, errors.Join(errs...)
 }
 
+// validEntries returns the entries of the mon endpoints, which may be nil, without the malformed ones.
+func validEntries(endpoints *corev1.ConfigMap) (valid []Endpoint) {
+	if endpoints != nil {
+		valid, _ = ParseEndpoints(endpoints.Data[EndpointsDataKey])
+	}
+	return valid
+}
+
 // Listed returns the address of each mon in Rook's mon endpoints, which may be nil, by mon ID. It omits malformed entries, which
 // admission has already reported. Like Rook, it uses the last of several entries with the same ID.
 func Listed(endpoints *corev1.ConfigMap) map[string]netip.Addr {
-	if endpoints == nil {
-		return nil
-	}
-	parsed, _ := ParseEndpoints(endpoints.Data[EndpointsDataKey])
-	listed := make(map[string]netip.Addr, len(parsed))
-	for _, e := range parsed {
+	listed := map[string]netip.Addr{}
+	for _, e := range validEntries(endpoints) {
 		listed[e.ID] = e.Addr.Addr()
 	}
 	return listed
@@ -80,30 +87,19 @@ func FormatEndpoints(endpoints []Endpoint) string {
 // CorrectEndpoints replaces the wrong addresses of mons whose actual address is known. It returns the corrected list and the wrong
 // entries as Rook wrote them. Order, ports and malformed entries stay. The error reports the malformed entries.
 func CorrectEndpoints(data string, actual map[string]netip.Addr) (corrected string, wrong []Endpoint, err error) {
-	if isTooLong(data) {
-		return data, nil, errTooLong
+	valid, err := ParseEndpoints(data)
+	if len(valid) == 0 {
+		return data, nil, err
 	}
-	var texts []string
-	var errs []error
-	for text := range entries(data) {
-		e, err := parseEndpoint(text)
-		if err != nil {
-			errs = append(errs, err)
-		} else if addr, known := actual[e.ID]; known && addr != e.Addr.Addr() {
+	texts := strings.Split(data, ",")
+	for i, text := range texts {
+		e, malformed := parseEndpoint(text)
+		if addr, known := actual[e.ID]; malformed == nil && known && addr != e.Addr.Addr() {
 			wrong = append(wrong, e)
-			text = Endpoint{ID: e.ID, Addr: netip.AddrPortFrom(addr, e.Addr.Port())}.String()
+			texts[i] = Endpoint{ID: e.ID, Addr: netip.AddrPortFrom(addr, e.Addr.Port())}.String()
 		}
-		texts = append(texts, text)
 	}
-	return strings.Join(texts, ","), wrong, errors.Join(errs...)
-}
-
-// entries iterates over the entries of a list. An empty list has no entries.
-func entries(data string) func(yield func(string) bool) {
-	if data == "" {
-		return func(func(string) bool) {}
-	}
-	return strings.SplitSeq(data, ",")
+	return strings.Join(texts, ","), wrong, err
 }
 
 func parseEndpoint(text string) (Endpoint, error) {

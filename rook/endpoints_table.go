@@ -83,10 +83,7 @@ func (f EndpointsFacts) entry(e Endpoint) monEntry {
 // key. But if it reaches no mon at all, it would wait in vain for a stored one too. A stored mon without a Service has to pass, because
 // Rook creates the Service only after this write.
 func (f EndpointsFacts) newMons(entries []monEntry, reachesAny bool) []monEntry {
-	var stored []Endpoint
-	if f.Stored != nil {
-		stored, _ = ParseEndpoints(f.Stored.Data[EndpointsDataKey])
-	}
+	stored := validEntries(f.Stored)
 	return slices.DeleteFunc(slices.Clone(entries), func(e monEntry) bool {
 		isRepeated := slices.Contains(stored, e.Endpoint) && (reachesAny || len(f.Mons[e.ID].ClusterIPs) == 0)
 		return !e.isNew || e.isReached || isRepeated

@@ -79,10 +79,11 @@ func (e Export) Ready() bool {
 
 // NotReadyReason returns why the export is not Ready, or nil if it is.
 func (e Export) NotReadyReason(d Daemon) *reason.Error {
+	if e.Ready() {
+		return nil
+	}
 	name := fmt.Sprintf("ServiceExport %s/%s", d.Namespace, d.Name())
 	switch {
-	case e.Ready():
-		return nil
 	case !e.Exists:
 		return &reason.Error{Code: reason.ExportMissing, Detail: name}
 	case !e.Managed:

@@ -34,8 +34,6 @@ func FailoverUnderWay(cluster Cluster, endpoints *corev1.ConfigMap, mons map[str
 // Failover contains the settings for the failover of mons (rook v1.20 pkg/operator/ceph/cluster/mon/health.go). Environment variables
 // of the operator, which are not known here, override Timeout and Interval.
 type Failover struct {
-	// Mons is the number of wanted mons, or zero if the CephCluster does not set it.
-	Mons int
 	// External is true if some mons run outside of Kubernetes.
 	External bool
 	// Off is true if the health check of mons is disabled, and with it the failover.
@@ -56,13 +54,11 @@ const (
 
 // ReadFailover reads a CephCluster. An invalid duration counts as Rook's default.
 func ReadFailover(u *unstructured.Unstructured) Failover {
-	count, _, _ := unstructured.NestedInt64(u.Object, "spec", "mon", "count")
 	external, _, _ := unstructured.NestedSlice(u.Object, "spec", "mon", "externalMonIDs")
 	check, _, _ := unstructured.NestedMap(u.Object, "spec", "healthCheck", "daemonHealth", "mon")
 	off, _, _ := unstructured.NestedBool(check, "disabled")
 	_, skipped := readSkipLabel(u)
 	return Failover{
-		Mons:     int(count),
 		External: len(external) > 0,
 		Off:      off,
 		Timeout:  durationIn(check, "timeout", defaultMonTimeout),

@@ -11,6 +11,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/e2e/patch"
 	"github.com/rook-clusterset/rook-clusterset/rook"
 	"github.com/rook-clusterset/rook-clusterset/rook/reason"
 )
@@ -78,8 +79,8 @@ func requireOnlyOurFlagsRewritten(t *testing.T, d *appsv1.Deployment, ip netip.A
 	if code != reason.Rewritten {
 		return
 	}
-	changes.Apply(d)
-	requirePatch(t, before, changes, d)
+	patch.MustApply(d, changes)
+	requireOnlyArgsAndEnv(t, changes)
 	require.NotEqual(t, before, d)
 	require.Equal(t, withoutOurs(t, before), withoutOurs(t, d))
 
@@ -289,7 +290,7 @@ func FuzzDecideEndpoints(f *testing.F) {
 			merged = stored
 		}
 		second := rook.DecideEndpoints(rook.EndpointsFacts{New: merged, Stored: merged, Mons: mons, HoldEnded: reason.HoldTimedOut})
-		require.Equal(t, rook.Allow.String(), second.Action.String())
+		require.Equal(t, rook.Allow, second.Action)
 		require.Nil(t, second.Corrected)
 	})
 }

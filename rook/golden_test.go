@@ -14,6 +14,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	"sigs.k8s.io/yaml"
 
+	"github.com/rook-clusterset/rook-clusterset/e2e/patch"
 	"github.com/rook-clusterset/rook-clusterset/rook"
 	"github.com/rook-clusterset/rook-clusterset/rook/reason"
 )
@@ -54,7 +55,7 @@ func (g golden) rewrite(d *appsv1.Deployment) reason.Code {
 		New: d, Stored: d, Cluster: &rook.Cluster{Name: "rook-ceph", EnabledTypes: []rook.Type{rook.MDS}}, Export: readyExport(g.ip.String()),
 		Image: "registry.example.net/rook-clusterset:v1",
 	})
-	decision.Changes.Apply(d)
+	patch.MustApply(d, decision.Changes)
 	return decision.Code
 }
 

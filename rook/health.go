@@ -11,7 +11,7 @@ import (
 // Health is the health of Ceph in the status of a CephCluster. Rook updates it once a minute (rook v1.20
 // pkg/operator/ceph/cluster/cephstatus.go).
 type Health struct {
-	// Status is HealthOK, HEALTH_WARN or HealthError, or empty if it is not reported yet.
+	// Status is HEALTH_OK, HEALTH_WARN or HealthError, or empty if it is not reported yet.
 	Status string
 	// Checks are the codes of the failed health checks, sorted.
 	Checks []string
@@ -21,11 +21,8 @@ type Health struct {
 	Mons int
 }
 
-// The best and the worst status.
-const (
-	HealthOK    = "HEALTH_OK"
-	HealthError = "HEALTH_ERR"
-)
+// HealthError is the worst status.
+const HealthError = "HEALTH_ERR"
 
 // HealthFields are the paths that ReadHealth and ReadFailover read, besides the labels.
 var HealthFields = [][]string{
@@ -33,7 +30,6 @@ var HealthFields = [][]string{
 	{"status", "ceph", "lastChecked"},
 	{"status", "ceph", "details"},
 	{"status", "ceph", "versions", "mon"},
-	{"spec", "mon", "count"},
 	{"spec", "mon", "externalMonIDs"},
 	{"spec", "healthCheck", "daemonHealth", "mon", "disabled"},
 	{"spec", "healthCheck", "daemonHealth", "mon", "timeout"},

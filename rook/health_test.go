@@ -68,23 +68,27 @@ func TestPublicNetworkInCephConfHasPriority(t *testing.T) {
 }
 
 func TestReadFailover(t *testing.T) {
-	rooks := rook.Failover{Mons: 3, Timeout: 10 * time.Minute, Interval: 45 * time.Second}
+	rooks := rook.Failover{Timeout: 10 * time.Minute, Interval: 45 * time.Second}
 	with := func(edit func(*rook.Failover)) rook.Failover { f := rooks; edit(&f); return f }
 	for name, c := range map[string]struct {
 		text string
 		want rook.Failover
 	}{
 		"the defaults of Rook": {`{spec: {mon: {count: 3}}}`, rooks},
-		"custom values":        {`{spec: {mon: {count: 5}, healthCheck: {daemonHealth: {mon: {interval: 30s, timeout: 600s}}}}}`, with(func(f *rook.Failover) { f.Mons, f.Interval = 5, 30*time.Second })},
+		"custom values":        {`{spec: {mon: {count: 5}, healthCheck: {daemonHealth: {mon: {interval: 30s, timeout: 600s}}}}}`, with(func(f *rook.Failover) { f.Interval = 30 * time.Second })},
 		"never":                {`{spec: {mon: {count: 3}, healthCheck: {daemonHealth: {mon: {timeout: "0"}}}}}`, with(func(f *rook.Failover) { f.Timeout = 0 })},
 		"a malformed timeout":  {`{spec: {mon: {count: 3}, healthCheck: {daemonHealth: {mon: {timeout: soon}}}}}`, rooks},
 		"disabled":             {`{spec: {mon: {count: 3}, healthCheck: {daemonHealth: {mon: {disabled: true}}}}}`, with(func(f *rook.Failover) { f.Off = true })},
 		"with external mons":   {`{spec: {mon: {count: 3, externalMonIDs: [x]}}}`, with(func(f *rook.Failover) { f.External = true })},
 		"skipped":              {`{metadata: {labels: {ceph.rook.io/do-not-reconcile: ""}}, spec: {mon: {count: 3}}}`, with(func(f *rook.Failover) { f.Skipped = true })},
-		"nothing":              {`{}`, with(func(f *rook.Failover) { f.Mons = 0 })},
+		"nothing":              {`{}`, rooks},
 	} {
 		t.Run(name, func(t *testing.T) { require.Equal(t, c.want, rook.ReadFailover(written(t, c.text))) })
 	}
+}
+
+func TestNumberOfWantedMonsIsRead(t *testing.T) {
+	require.Equal(t, 5, rook.ReadCluster(written(t, `{spec: {mon: {count: 5}}}`)).MonCount)
 }
 
 func TestOtherKeysOfTheMonEndpointsAreRead(t *testing.T) {

@@ -151,16 +151,7 @@ func (o option) daemons() string {
 
 // portsOf returns the field for the ports of a type of daemons, or nil. Mons have fixed ports.
 func (n *Network) portsOf(daemons string) *string {
-	switch Type(daemons) {
-	case OSD, "global":
-		return &n.OSDPorts
-	case MDS:
-		return &n.MDSPorts
-	case Mgr:
-		return &n.MgrPorts
-	default:
-		return nil
-	}
+	return map[Type]*string{"global": &n.OSDPorts, OSD: &n.OSDPorts, MDS: &n.MDSPorts, Mgr: &n.MgrPorts}[Type(daemons)]
 }
 
 // changedBy returns the field that the option changes, or nil. Ceph accepts blanks, dashes and underscores in the name of an option.

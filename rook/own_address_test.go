@@ -7,6 +7,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/e2e/patch"
 	"github.com/rook-clusterset/rook-clusterset/rook"
 	"github.com/rook-clusterset/rook-clusterset/rook/reason"
 )
@@ -29,7 +30,7 @@ func TestAnMDSAdvertisesItsGlobalIPAndNeverWaitsForIt(t *testing.T) {
 		d := decide(f)
 		require.Contains(t, []rook.Action{rook.Allow, rook.Rewrite}, d.Action, d.Message)
 		stored := f.New.DeepCopy()
-		d.Changes.Apply(stored)
+		patch.MustApply(stored, d.Changes)
 		return stored, d.Code
 	}
 	at := func(ip, image string) *appsv1.Deployment {

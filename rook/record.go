@@ -1,6 +1,7 @@
 package rook
 
 import (
+	"bytes"
 	"encoding/json"
 	"net/netip"
 	"strings"
@@ -116,13 +117,11 @@ func (s *AddressesStatus) Records() map[string]Record {
 	return records
 }
 
-// Equal returns whether two statuses are equal, apart from the fields that admission writes.
+// Equal returns whether two statuses are stored as the same text.
 func (s *AddressesStatus) Equal(other *AddressesStatus) bool {
-	a, b := *s, *other
-	a.RookMemory, b.RookMemory = nil, nil
-	textA, errA := json.Marshal(a)
-	textB, errB := json.Marshal(b)
-	return errA == nil && errB == nil && string(textA) == string(textB)
+	a, errA := json.Marshal(s)
+	b, errB := json.Marshal(other)
+	return errA == nil && errB == nil && bytes.Equal(a, b)
 }
 
 // maxDetail bounds the text of a refusal.

@@ -113,13 +113,11 @@ func planContainer(changes Changes, c found, settings ...setting) (Changes, bool
 		}
 	}
 	needsPodIP := slices.ContainsFunc(args, func(arg string) bool { return strings.Contains(arg, podIPValue) })
-	addPodIP := needsPodIP && !slices.ContainsFunc(c.Env, func(e corev1.EnvVar) bool { return e.Name == podIPEnv })
-	if !addPodIP && slices.Equal(args, c.Args) {
-		return changes, true
+	changes = append(changes, c.setArgs(args)...)
+	if needsPodIP && !slices.ContainsFunc(c.Env, func(e corev1.EnvVar) bool { return e.Name == podIPEnv }) {
+		changes = append(changes, appendTo(c.path()+"/env", len(c.Env), podIPEnvVar()))
 	}
-	return append(changes, containerChange{
-		position: c.position, oldArgs: c.Args, newArgs: args, addPodIP: addPodIP, firstEnv: len(c.Env) == 0,
-	}), true
+	return changes, true
 }
 
 // canBind returns whether the daemon can bind an address of this IP family. Without the flags, the Ceph configuration decides, which is
@@ -140,20 +138,6 @@ func hasAddressFlags(command []string) bool {
 		arg = strings.ReplaceAll(arg, "_", "-")
 		return strings.Contains(arg, publicAddrFlag) || strings.Contains(arg, publicBindAddrFlag) || strings.Contains(arg, clusterAddrFlag)
 	})
-}
-
-type found struct {
-	*corev1.Container
-	position
-}
-
-func find(pod *corev1.PodSpec, list containerList, name string) (found, bool) {
-	all := list.of(pod)
-	i := slices.IndexFunc(all, func(c corev1.Container) bool { return c.Name == name })
-	if i < 0 {
-		return found{}, false
-	}
-	return found{Container: &all[i], position: position{list: list, index: i}}, true
 }
 
 const (
@@ -201,11 +185,11 @@ func planOwnAddress(pod *corev1.PodSpec, daemon found, ip netip.Addr, ownAddress
 	existing, exists := find(pod, initContainers, ownAddressContainer)
 	switch {
 	case !ip.IsValid() && exists:
-		changes = append(changes, containerChange{position: existing.position, removed: true})
+		changes = append(changes, Operation{"remove", existing.path(), nil})
 	case ip.IsValid() && !exists:
-		changes = append(changes, containerChange{position: position{list: initContainers, index: len(pod.InitContainers)}, added: &ownAddress})
-	case ip.IsValid() && !slices.Equal(existing.Args, ownAddress.Args):
-		changes = append(changes, containerChange{position: existing.position, oldArgs: existing.Args, newArgs: ownAddress.Args})
+		changes = append(changes, appendTo(initContainers, len(pod.InitContainers), ownAddress))
+	case ip.IsValid():
+		changes = append(changes, existing.setArgs(ownAddress.Args)...)
 	}
 	return changes, true
 }

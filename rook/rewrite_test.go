@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/e2e/patch"
 	"github.com/rook-clusterset/rook-clusterset/rook"
 	"github.com/rook-clusterset/rook-clusterset/rook/reason"
 )
@@ -56,7 +57,7 @@ var podIP = []corev1.EnvVar{{Name: "ROOK_POD_IP", ValueFrom: &corev1.EnvVarSourc
 // rewrite makes the Deployment advertise the address, and says what became of it.
 func rewrite(d *appsv1.Deployment, ip netip.Addr) reason.Code {
 	changes, code := rook.ChangesFor(d, ip)
-	changes.Apply(d)
+	patch.MustApply(d, changes)
 	return code
 }
 

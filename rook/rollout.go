@@ -1,6 +1,7 @@
 package rook
 
 import (
+	"cmp"
 	"net/netip"
 	"slices"
 	"strings"
@@ -42,15 +43,12 @@ type Asked struct {
 func ReadRollout(d *appsv1.Deployment) Rollout {
 	_, skipped := d.Labels[SkipReconcileLabel]
 	r := Rollout{
-		Replicas:          1,
+		Replicas:          *cmp.Or(d.Spec.Replicas, new(int32(1))),
 		Generation:        d.Generation,
 		Version:           d.ResourceVersion,
 		HostNetwork:       d.Spec.Template.Spec.HostNetwork,
 		Skipped:           skipped,
 		ScaledByMigration: slices.ContainsFunc(d.ManagedFields, isScaledByMigration),
-	}
-	if d.Spec.Replicas != nil {
-		r.Replicas = *d.Spec.Replicas
 	}
 	r.Replaced = isReplaced(d) && (skipped || r.Replicas == 0)
 	status := d.Status

@@ -8,15 +8,10 @@ import (
 )
 
 // State is the state of a daemon in all commands, metrics and alerts.
-type State struct {
-	Code   reason.Code
-	Detail string
-}
+type State reason.Error
 
 // String returns the meaning of the state, in words that follow the name of the daemon.
-func (s State) String() string {
-	return (&reason.Error{Code: s.Code, Detail: s.Detail}).Error()
-}
+func (s State) String() string { return (*reason.Error)(&s).Error() }
 
 // State returns reason.OK for a daemon that advertises its global IP, and that Rook lists there. Otherwise it returns the first
 // problem.

@@ -56,9 +56,6 @@ func TrimDeployment(d *appsv1.Deployment) *appsv1.Deployment {
 	return trimmed
 }
 
-// IsStopped returns whether a Deployment is scaled to 0.
-func IsStopped(d *appsv1.Deployment) bool { return d.Spec.Replicas != nil && *d.Spec.Replicas == 0 }
-
 // TrimService keeps the fields of a Service that are read.
 func TrimService(s *corev1.Service) *corev1.Service {
 	trimmed := &corev1.Service{ObjectMeta: trimMeta(s.ObjectMeta, serviceLabels...)}
@@ -77,16 +74,13 @@ func TrimService(s *corev1.Service) *corev1.Service {
 
 // TrimEndpoints keeps the keys of the mon endpoints that are read.
 func TrimEndpoints(c *corev1.ConfigMap) *corev1.ConfigMap {
-	trimmed := &corev1.ConfigMap{ObjectMeta: trimMeta(c.ObjectMeta)}
+	data := map[string]string{}
 	for _, key := range []string{EndpointsDataKey, EndpointsMaxMonIDKey, EndpointsOutOfQuorum, EndpointsExternalMons} {
-		if value, ok := c.Data[key]; ok && len(value) <= maxEndpoints {
-			if trimmed.Data == nil {
-				trimmed.Data = map[string]string{}
-			}
-			trimmed.Data[key] = value
+		if value, ok := c.Data[key]; ok && !isTooLong(value) {
+			data[key] = value
 		}
 	}
-	return trimmed
+	return &corev1.ConfigMap{ObjectMeta: trimMeta(c.ObjectMeta), Data: data}
 }
 
 // TrimOwners omits owner references that are too long.
@@ -122,10 +116,7 @@ func trimMeta(meta metav1.ObjectMeta, labels ...string) metav1.ObjectMeta {
 	}
 	for _, key := range labels {
 		if value, ok := meta.Labels[key]; ok {
-			if trimmed.Labels == nil {
-				trimmed.Labels = make(map[string]string, len(labels))
-			}
-			trimmed.Labels[key] = shared(value)
+			metav1.SetMetaDataLabel(&trimmed, key, shared(value))
 		}
 	}
 	return trimmed

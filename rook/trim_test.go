@@ -109,9 +109,9 @@ func TestTrimmedDeploymentGivesTheSameFacts(t *testing.T) {
 		require.Equal(t, ok, keptOK, g.name)
 		require.Equal(t, g.in.Spec.Template.Spec.HostNetwork, kept.Spec.Template.Spec.HostNetwork, g.name)
 		require.Equal(t, g.in.Labels[rook.RookVersionLabel], kept.Labels[rook.RookVersionLabel], g.name)
-		require.False(t, rook.IsStopped(kept), g.name)
+		require.NotZero(t, rook.ReadRollout(kept).Replicas, g.name)
 		g.in.Spec.Replicas = new(int32(0))
-		require.True(t, rook.IsStopped(rook.TrimDeployment(g.in)), g.name)
+		require.Zero(t, rook.ReadRollout(rook.TrimDeployment(g.in)).Replicas, g.name)
 	}
 }
 

@@ -44,27 +44,11 @@ var traitsOf = map[Type]traits{
 	Mgr: {id: regexp.MustCompile(`^[a-z]$`), owner: CephClusterKind, idLabel: string(Mgr), enabledBy: MgrLabel},
 }
 
-// TypeLabels returns the labels of a namespace that enable types of daemons.
-func TypeLabels() (labels []string) {
-	for _, t := range Types() {
-		if !t.Waits() {
-			labels = append(labels, traitsOf[t].enabledBy)
-		}
-	}
-	return labels
-}
+// EnabledBy returns the label of a namespace that enables the type, or "" for mons and OSDs.
+func (t Type) EnabledBy() string { return traitsOf[t].enabledBy }
 
 // Types returns all types.
 func Types() []Type { return slices.Sorted(maps.Keys(traitsOf)) }
-
-// Apps returns the values of AppLabel for all types.
-func Apps() []string {
-	var apps []string
-	for _, t := range Types() {
-		apps = append(apps, t.App())
-	}
-	return apps
-}
 
 // App returns the value of AppLabel for daemons of the type.
 func (t Type) App() string { return namePrefix + string(t) }

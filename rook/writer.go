@@ -10,9 +10,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// operatorAccount is the ServiceAccount of Rook's operator, by the manifests and by the chart of every release
+// OperatorAccount is the ServiceAccount of Rook's operator, by the manifests and by the chart of every release
 // (rook v1.19 deploy/examples/operator.yaml, deploy/charts/rook-ceph/templates/deployment.yaml). Kustomize and other charts can rename it.
-const operatorAccount = "rook-ceph-system"
+const OperatorAccount = "rook-ceph-system"
 
 // ServiceAccount returns the ServiceAccount with this username, or the zero value for any other user.
 func ServiceAccount(username string) types.NamespacedName {
@@ -23,9 +23,6 @@ func ServiceAccount(username string) types.NamespacedName {
 	}
 	return types.NamespacedName{Namespace: namespace, Name: name}
 }
-
-// HasUsualName returns whether a ServiceAccount has the name that Rook's own manifests give to that of the operator.
-func HasUsualName(account types.NamespacedName) bool { return account.Name == operatorAccount }
 
 // RunsOperator returns whether a Deployment runs Rook's operator. Kustomize and other charts can change the name and the labels.
 func RunsOperator(d *appsv1.Deployment) bool {

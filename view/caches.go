@@ -7,7 +7,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/labels"
@@ -67,13 +66,15 @@ func trimListed(object runtime.Object) runtime.Object {
 }
 
 // ofDaemons selects the Deployments and Services of daemons.
-var ofDaemons = appIn(append(rook.Apps(), rook.FloatingMonApp)...)
-
-func appIn(apps ...string) labels.Selector {
+var ofDaemons = func() labels.Selector {
+	apps := []string{rook.FloatingMonApp}
+	for _, kind := range rook.Types() {
+		apps = append(apps, kind.App())
+	}
 	requirement, err := labels.NewRequirement(rook.AppLabel, selection.In, apps)
 	utilruntime.Must(err)
 	return labels.NewSelector().Add(*requirement)
-}
+}()
 
 // trim returns the transform for a function on one type.
 func trim[T any](what func(T) T) toolscache.TransformFunc {
@@ -101,17 +102,6 @@ func keep(wanted []crds.Kind) toolscache.TransformFunc {
 		}
 		return crds.Share(crds.Bound(kind.Keep(object)))
 	})
-}
-
-func trimNamespace(namespace *corev1.Namespace) *corev1.Namespace {
-	trimmed := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{
-		Name:            namespace.Name,
-		UID:             namespace.UID,
-		ResourceVersion: namespace.ResourceVersion,
-		Labels:          map[string]string{rook.EnabledLabel: namespace.Labels[rook.EnabledLabel]},
-	}}
-	keepNamespaceSettings(trimmed, namespace)
-	return trimmed
 }
 
 // trimDefinition keeps the fields of a CustomResourceDefinition that crds.Watch reads. The schemas are large.

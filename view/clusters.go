@@ -86,9 +86,7 @@ func (v *View) readCluster(u *unstructured.Unstructured, deployments []appsv1.De
 
 // ClusterReference returns an object with only the identity of the CephCluster, for events and patches.
 func ClusterReference(cluster rook.Cluster) *unstructured.Unstructured {
-	object := crds.Object(crds.CephCluster.WithVersion(rook.CephAPIVersion))
-	object.SetNamespace(cluster.Namespace)
-	object.SetName(cluster.Name)
+	object := crds.Named(crds.CephCluster.WithVersion(rook.CephAPIVersion), cluster.Namespace, cluster.Name)
 	object.SetUID(cluster.UID)
 	return object
 }
@@ -112,8 +110,5 @@ func (v *View) ExportReference(namespace, name string) runtime.Object {
 	if name == "" || !served {
 		return nil
 	}
-	export := crds.Object(gvk)
-	export.SetNamespace(namespace)
-	export.SetName(name)
-	return export
+	return crds.Named(gvk, namespace, name)
 }

@@ -4,12 +4,14 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/rook"
@@ -27,15 +29,23 @@ type Objects struct {
 }
 
 func (o Objects) facts(daemon rook.Daemon) rook.DaemonFacts {
-	var services []corev1.Service
-	if o.Service != nil {
-		services = []corev1.Service{*o.Service}
+	f := rook.DaemonFacts{Daemon: rook.Daemon{Type: daemon.Type, ID: daemon.ID, Namespace: daemon.Namespace}, Export: o.Export.Export}
+	if s := o.Service; s != nil {
+		f.ClusterIPs, f.Port, f.ServiceOwner = rook.ClusterIPs(s), rook.MonPort(s), rook.OwnerCluster(s)
+		f.Floating = s.Labels[rook.AppLabel] == rook.FloatingMonApp
 	}
-	var deployments []appsv1.Deployment
-	if o.Deployment != nil {
-		deployments = []appsv1.Deployment{*o.Deployment}
+	if d := o.Deployment; d != nil {
+		switch identified, code := rook.Identify(d); code {
+		case "":
+			f.Daemon, f.Deployed, f.Rollout = identified, true, rook.ReadRollout(d)
+			f.Stopped = f.Rollout.Replicas == 0
+			f.Address, _ = rook.Address(d)
+		case reason.FloatingMon:
+			// Otherwise the mon would count as a new one without a global IP.
+			f.Floating = true
+		}
 	}
-	return combine(daemon.Namespace, map[string]rook.Export{daemon.Name(): o.Export.Export}, services, deployments)[daemon.Name()]
+	return f
 }
 
 // Daemon returns the objects of a daemon.
@@ -72,17 +82,14 @@ func (v *View) service(ctx context.Context, namespace, name string) (*corev1.Ser
 }
 
 // get reads one object, or returns nil if it does not exist.
-func get[T interface {
-	*O
-	client.Object
-}, O any](ctx context.Context, reader client.Reader, namespace, name, kind string, into T) (T, error) {
-	if err := reader.Get(ctx, types.NamespacedName{Namespace: namespace, Name: name}, into, client.UnsafeDisableDeepCopy); err != nil {
-		if crds.Absent(err) {
-			return nil, nil
-		}
-		return nil, fmt.Errorf("read %s %s/%s: %w", kind, namespace, name, err)
+func get[T client.Object](ctx context.Context, reader client.Reader, namespace, name, kind string, into T) (none T, err error) {
+	switch err := reader.Get(ctx, types.NamespacedName{Namespace: namespace, Name: name}, into, client.UnsafeDisableDeepCopy); {
+	case err == nil:
+		return into, nil
+	case !crds.Absent(err):
+		return none, fmt.Errorf("read %s %s: %w", kind, path.Join(namespace, name), err)
 	}
-	return into, nil
+	return none, nil
 }
 
 // isDaemonService returns whether a Service is that of a mon or an OSD, and is not being deleted.
@@ -146,61 +153,31 @@ func (v *View) daemons(ctx context.Context, namespace client.InNamespace, opts .
 }
 
 func combine(namespace string, exports map[string]rook.Export, services []corev1.Service, deployments []appsv1.Deployment) map[string]rook.DaemonFacts {
-	daemons := make(map[string]rook.DaemonFacts, len(exports))
-	// The variable escapes to the heap, so all calls share it.
-	var facts rook.DaemonFacts
-	with := func(name string, add func(*rook.DaemonFacts)) {
-		kind, id, ok := rook.ParseName(name)
-		if !ok {
-			return
-		}
-		facts = daemons[name]
-		facts.Daemon = rook.Daemon{Type: kind, ID: id, Namespace: namespace}
-		add(&facts)
-		daemons[name] = facts
-	}
-	for name, export := range exports {
-		with(name, func(f *rook.DaemonFacts) { f.Export = export })
-	}
+	names, serviceOf, deploymentOf := sets.KeySet(exports), map[string]*corev1.Service{}, map[string]*appsv1.Deployment{}
 	for i := range services {
-		service := &services[i]
-		with(service.Name, func(f *rook.DaemonFacts) {
-			f.ClusterIPs = rook.ClusterIPs(service)
-			f.Port, f.ServiceOwner = rook.MonPort(service), rook.OwnerCluster(service)
-			leaveFloating(f, service)
-		})
+		names.Insert(services[i].Name)
+		serviceOf[services[i].Name] = &services[i]
 	}
 	for i := range deployments {
-		d := &deployments[i]
-		switch daemon, code := rook.Identify(d); code {
-		case "":
-			with(d.Name, func(f *rook.DaemonFacts) {
-				f.Daemon.Cluster = daemon.Cluster
-				f.Deployed = true
-				f.Stopped, f.Rollout = rook.IsStopped(d), rook.ReadRollout(d)
-				f.Address, _ = rook.Address(d)
-			})
-		case reason.FloatingMon:
-			with(d.Name, func(f *rook.DaemonFacts) { leaveFloating(f, d) })
+		if _, code := rook.Identify(&deployments[i]); code == "" || code == reason.FloatingMon {
+			names.Insert(deployments[i].Name)
+			deploymentOf[deployments[i].Name] = &deployments[i]
+		}
+	}
+	daemons := make(map[string]rook.DaemonFacts, len(names))
+	for name := range names {
+		if kind, id, ok := rook.ParseName(name); ok {
+			objects := Objects{Service: serviceOf[name], Deployment: deploymentOf[name], Export: Export{Export: exports[name]}}
+			daemons[name] = objects.facts(rook.Daemon{Type: kind, ID: id, Namespace: namespace})
 		}
 	}
 	return daemons
 }
 
-// leaveFloating sets Floating. Otherwise the mon would count as a new one without a global IP.
-func leaveFloating(facts *rook.DaemonFacts, object client.Object) {
-	if object.GetLabels()[rook.AppLabel] == rook.FloatingMonApp {
-		facts.Floating = true
-	}
-}
-
 // Names returns the sorted names of all daemons in the namespace that have any object.
 func (v *View) Names(ctx context.Context, namespace string) ([]string, error) {
 	daemons, err := v.daemons(ctx, client.InNamespace(namespace))
-	if err != nil {
-		return nil, err
-	}
-	return slices.Sorted(maps.Keys(daemons)), nil
+	return slices.Sorted(maps.Keys(daemons)), err
 }
 
 func (v *View) deployments(ctx context.Context, opts ...client.ListOption) ([]appsv1.Deployment, error) {

@@ -2,6 +2,7 @@ package view
 
 import (
 	"context"
+	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -94,12 +95,10 @@ func readExport(export *unstructured.Unstructured) Export {
 func keepExport(export *unstructured.Unstructured) *unstructured.Unstructured {
 	kept := crds.KeepIdentity(export)
 	kept.SetCreationTimestamp(export.GetCreationTimestamp())
-	if managed := rook.OnlyManagedLabels(export.GetLabels()); len(managed) > 0 {
-		kept.SetLabels(managed)
+	for label := range rook.ManagedLabels() {
+		crds.CopyField(kept, export, "metadata", "labels", label)
 	}
-	if owners := rook.TrimOwners(export.GetOwnerReferences()); len(owners) > 0 {
-		kept.SetOwnerReferences(owners)
-	}
+	kept.SetOwnerReferences(rook.TrimOwners(export.GetOwnerReferences()))
 	if conditions := keepConditions(crds.Conditions(export)); len(conditions) > 0 {
 		kept.Object["status"] = map[string]any{"conditions": conditions}
 	}
@@ -144,12 +143,9 @@ func (v *View) DisabledExports(ctx context.Context) (map[string]int, error) {
 	}
 	exported := map[string]int{}
 	for i := range exports {
-		if exports[i].GetDeletionTimestamp() == nil && rook.IsManaged(exports[i].GetLabels()) {
+		if !slices.Contains(enabled, exports[i].GetNamespace()) && readExport(&exports[i]).Managed {
 			exported[exports[i].GetNamespace()]++
 		}
-	}
-	for _, namespace := range enabled {
-		delete(exported, namespace)
 	}
 	return exported, nil
 }

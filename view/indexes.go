@@ -2,6 +2,7 @@ package view
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -24,13 +25,17 @@ const (
 
 // Index adds the indexes for the built-in kinds. Those of other kinds are added when their CRDs are installed.
 func Index(ctx context.Context, cached client.FieldIndexer) error {
-	for _, object := range []client.Object{&appsv1.Deployment{}, &corev1.Service{}} {
-		if err := cached.IndexField(ctx, object, typeIndex, daemonType); err != nil {
-			return fmt.Errorf("index %T by %s: %w", object, typeIndex, err)
-		}
-	}
-	if err := cached.IndexField(ctx, &appsv1.Deployment{}, addressIndex, advertised); err != nil {
-		return fmt.Errorf("index Deployments by %s: %w", addressIndex, err)
+	return errors.Join(
+		index(ctx, cached, &appsv1.Deployment{}, addressIndex, advertised),
+		index[client.Object](ctx, cached, &appsv1.Deployment{}, typeIndex, daemonType),
+		index[client.Object](ctx, cached, &corev1.Service{}, typeIndex, daemonType),
+	)
+}
+
+func index[T client.Object](ctx context.Context, cached client.FieldIndexer, kind T, name string, keys func(T) []string) error {
+	err := cached.IndexField(ctx, kind, name, func(o client.Object) []string { return keys(o.(T)) }) //nolint:forcetypeassert // The cache has one type.
+	if err != nil {
+		return fmt.Errorf("index %T by %s: %w", kind, name, err)
 	}
 	return nil
 }
@@ -73,15 +78,9 @@ func daemonType(object client.Object) []string {
 }
 
 // advertised returns the address that a daemon advertises. The owner of the Deployment does not matter.
-func advertised(object client.Object) []string {
-	d, ok := object.(*appsv1.Deployment)
-	if !ok {
-		return nil
-	}
-	if _, code := rook.Identify(d); code != "" {
-		return nil
-	}
-	if address, ok := rook.Address(d); ok {
+func advertised(d *appsv1.Deployment) []string {
+	_, code := rook.Identify(d)
+	if address, ok := rook.Address(d); ok && code == "" {
 		return []string{address.String()}
 	}
 	return nil

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/rook"
 )
@@ -40,14 +41,14 @@ func readNamespaceSettings(namespace *corev1.Namespace) NamespaceSettings {
 	return s
 }
 
-// keepNamespaceSettings copies the settings that readNamespaceSettings reads.
-func keepNamespaceSettings(to, from *corev1.Namespace) {
-	if migrate := readNamespaceSettings(from).Migrate; migrate != "" {
-		to.Labels[rook.MigrateKey] = migrate
+// trimNamespace keeps the label that enables the namespace, and what readNamespaceSettings reads.
+func trimNamespace(n *corev1.Namespace) *corev1.Namespace {
+	settings, kept := readNamespaceSettings(n), map[string]string{rook.EnabledLabel: n.Labels[rook.EnabledLabel]}
+	if settings.Migrate != "" {
+		kept[rook.MigrateKey] = settings.Migrate
 	}
-	for _, label := range rook.TypeLabels() {
-		if value, ok := from.Labels[label]; ok {
-			to.Labels[label] = value
-		}
+	for _, kind := range settings.Types {
+		kept[kind.EnabledBy()] = "true"
 	}
+	return &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: n.Name, UID: n.UID, ResourceVersion: n.ResourceVersion, Labels: kept}}
 }

@@ -3,8 +3,6 @@ package view
 import (
 	"context"
 	"fmt"
-	"maps"
-	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -19,23 +17,19 @@ import (
 // if they differ.
 func (v *View) OperatorNamespace(ctx context.Context, namespace string) (string, error) {
 	services, err := v.services(ctx, client.InNamespace(namespace), ofType(rook.Mon))
-	if err != nil {
-		return "", err
-	}
-	return operatorNamespace(services), nil
+	return operatorNamespace(services), err
 }
 
-func operatorNamespace(services []corev1.Service) string {
-	known := map[string]bool{}
+func operatorNamespace(services []corev1.Service) (known string) {
 	for i := range services {
-		if name := services[i].Labels[rook.OperatorNamespaceLabel]; name != "" && rook.MonPort(&services[i]) != 0 {
-			known[name] = true
+		if name := services[i].Labels[rook.OperatorNamespaceLabel]; name != "" && name != known && rook.MonPort(&services[i]) != 0 {
+			if known != "" {
+				return ""
+			}
+			known = name
 		}
 	}
-	if len(known) != 1 {
-		return ""
-	}
-	return slices.Collect(maps.Keys(known))[0]
+	return known
 }
 
 // IsOperator returns whether Rook's operator runs under the ServiceAccount. Only Deployments in the namespace of the account count, so
@@ -44,7 +38,7 @@ func (v *View) IsOperator(ctx context.Context, account types.NamespacedName) (bo
 	switch {
 	case account.Namespace == "":
 		return false, nil
-	case rook.HasUsualName(account):
+	case account.Name == rook.OperatorAccount:
 		return true, nil
 	}
 	// Any client in the network can ask for any namespace. One list at a time limits the memory that this takes.

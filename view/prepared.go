@@ -23,17 +23,7 @@ func PreparedOptions() cache.Options {
 
 // IndexPrepared adds the index by which prepared OSDs are found.
 func IndexPrepared(ctx context.Context, prepared client.FieldIndexer) error {
-	err := prepared.IndexField(ctx, &corev1.ConfigMap{}, osdIndex, func(o client.Object) []string {
-		configMap, ok := o.(*corev1.ConfigMap)
-		if !ok {
-			return nil
-		}
-		return rook.PreparedOSDs(configMap)
-	})
-	if err != nil {
-		return fmt.Errorf("index the ConfigMaps of prepared OSDs: %w", err)
-	}
-	return nil
+	return index(ctx, prepared, &corev1.ConfigMap{}, osdIndex, rook.PreparedOSDs)
 }
 
 // Expected returns whether Rook is about to create the Deployment of a daemon: a prepare Job named the OSD, or the CephCluster owns the

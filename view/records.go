@@ -1,6 +1,7 @@
 package view
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -25,16 +26,14 @@ type records struct {
 	cached crds.Reader
 	// leads returns whether this process is the leader; nil means never.
 	leads func() bool
-	// own are the records of the leader by namespace and name.
-	own map[string]map[string]rook.Record
-	// ownUIDs are the UIDs of these namespaces, because one that is deleted and created again has other daemons.
-	ownUIDs map[string]types.UID
-	// read are the stored records, by namespace.
-	read map[string]readRecords
+	// own are the records of the leader, and read the stored ones, by namespace.
+	own, read map[string]versioned
 }
 
-type readRecords struct {
-	// version consists of the resource versions of the objects.
+// versioned are the records of a namespace, by name.
+type versioned struct {
+	// version has the resource versions of the objects. For the leader it is the UID of the namespace, because one that is deleted and created
+	// again has other daemons.
 	version string
 	of      map[string]rook.Record
 }
@@ -68,7 +67,7 @@ func (v *View) changeRecord(ctx context.Context, daemon rook.Daemon, change func
 	r, name := v.records, daemon.Name()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	own := r.own[daemon.Namespace]
+	own := r.own[daemon.Namespace].of
 	before := own[name]
 	after := before
 	change(&after)
@@ -97,9 +96,10 @@ func (v *View) loadRecords(ctx context.Context, namespace string) error {
 	if err != nil {
 		return err
 	}
+	uid := string(cmp.Or(cached, &corev1.Namespace{}).UID)
 	isLoaded := func() bool {
-		_, loaded := r.own[namespace]
-		return loaded && (cached == nil || r.ownUIDs[namespace] == cached.UID)
+		own, loaded := r.own[namespace]
+		return loaded && (cached == nil || own.version == uid)
 	}
 	r.mu.RLock()
 	loaded := isLoaded()
@@ -111,17 +111,14 @@ func (v *View) loadRecords(ctx context.Context, namespace string) error {
 	if err != nil {
 		return err
 	}
-	stored, err := v.readStatuses(ctx, namespace, found)
+	stored, err := v.recordsIn(ctx, namespace, found)
 	if err != nil {
 		return err
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if !isLoaded() {
-		r.own[namespace] = recordsOf(stored)
-		if cached != nil {
-			r.ownUIDs[namespace] = cached.UID
-		}
+		r.own[namespace] = versioned{version: uid, of: stored}
 	}
 	return nil
 }
@@ -137,23 +134,26 @@ func (v *View) latestAddresses(ctx context.Context, namespace string) ([]unstruc
 	return list.Items, nil
 }
 
-// readStatuses returns the statuses of CephClusterAddresses. It omits those that cannot be read, which the leader overwrites, and those
-// that were written for another namespace of this name, which a backup can restore.
-func (v *View) readStatuses(ctx context.Context, namespace string, found []unstructured.Unstructured) ([]rook.AddressesStatus, error) {
+// recordsIn returns the records in CephClusterAddresses. It omits a status that cannot be read, which the leader overwrites, and one that was
+// written for another namespace of this name, which a backup can restore.
+func (v *View) recordsIn(ctx context.Context, namespace string, found []unstructured.Unstructured) (map[string]rook.Record, error) {
+	all := map[string]rook.Record{}
 	if len(found) == 0 {
-		return nil, nil
+		return all, nil
 	}
 	uid, err := v.namespaceUID(ctx, namespace)
-	if err != nil {
-		return nil, err
-	}
-	var stored []rook.AddressesStatus
 	for i := range found {
 		if status := ReadAddresses(&found[i]); status.NamespaceUID == uid {
-			stored = append(stored, status)
+			maps.Copy(all, status.Records())
 		}
 	}
-	return stored, nil
+	return all, err
+}
+
+// CanStore returns whether the CRD of CephClusterAddresses is installed.
+func (v *View) CanStore() bool {
+	_, served := v.kinds.Installed.Served(rook.AddressesKind.GroupKind())
+	return served
 }
 
 // Addresses returns the CephClusterAddresses of a namespace, as the cache has them.
@@ -193,14 +193,6 @@ func SetAddresses(object *unstructured.Unstructured, status rook.AddressesStatus
 	return nil
 }
 
-func recordsOf(stored []rook.AddressesStatus) map[string]rook.Record {
-	all := map[string]rook.Record{}
-	for i := range stored {
-		maps.Copy(all, stored[i].Records())
-	}
-	return all
-}
-
 // namespaceUID returns the UID of a namespace, or "" if it does not exist.
 func (v *View) namespaceUID(ctx context.Context, namespace string) (types.UID, error) {
 	for _, reader := range []client.Reader{v.cached, v.live} {
@@ -222,7 +214,7 @@ func (v *View) withRecords(ctx context.Context, namespace string, read func(map[
 	if r.isLeader() && v.loadRecords(ctx, namespace) == nil {
 		r.mu.RLock()
 		defer r.mu.RUnlock()
-		read(r.own[namespace])
+		read(r.own[namespace].of)
 		return nil
 	}
 	stored, err := v.readRecords(ctx, namespace)
@@ -253,23 +245,20 @@ func (v *View) readRecords(ctx context.Context, namespace string) (map[string]ro
 	if known.version == versions.String() {
 		return known.of, nil
 	}
-	stored, err := v.readStatuses(ctx, namespace, found)
+	stored, err := v.recordsIn(ctx, namespace, found)
 	if err != nil {
 		return nil, err
 	}
-	read := readRecords{version: versions.String(), of: recordsOf(stored)}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.read[namespace] = read
-	return read.of, nil
+	r.read[namespace] = versioned{version: versions.String(), of: stored}
+	return stored, nil
 }
 
 // NewAddresses returns the CephClusterAddresses of a CephCluster. It has no owner, because Rook's recovery guide deletes the
 // CephCluster and creates it again.
 func NewAddresses(cluster rook.Cluster) *unstructured.Unstructured {
-	object := crds.Object(rook.AddressesKind)
-	object.SetNamespace(cluster.Namespace)
-	object.SetName(cluster.Name)
+	object := crds.Named(rook.AddressesKind, cluster.Namespace, cluster.Name)
 	object.SetLabels(rook.ManagedLabels())
 	return object
 }

@@ -2,7 +2,6 @@ package view
 
 import (
 	"context"
-	"errors"
 	"net/netip"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -27,9 +26,7 @@ func SourcesOf(r *resolver.Resolver) Sources {
 				Known: d.Export.GlobalIP, Permanent: d.Daemon.Type == rook.Mon, New: latest, Latest: latest,
 			}, m)
 		}
-		// Every error of the resolver is a *reason.Error.
-		refusal, _ := errors.AsType[*reason.Error](err)
-		return answer.IP, refusal
+		return answer.IP, reason.OfSource(err)
 	}
 }
 

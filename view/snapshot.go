@@ -35,6 +35,17 @@ type Snapshot struct {
 	Daemons []rook.DaemonFacts
 }
 
+// Skipped returns why no daemon of the namespace is managed, or an empty State.
+func (s Snapshot) Skipped() rook.State {
+	switch {
+	case !s.Enabled:
+		return rook.State{Code: reason.NamespaceNotEnabled}
+	case s.Cluster == nil:
+		return rook.State{Code: reason.ClusterUnknown}
+	}
+	return s.Cluster.Skipped()
+}
+
 // Snapshot reads a namespace. Its cost grows with the number of daemons there.
 func (v *View) Snapshot(ctx context.Context, namespace string) (Snapshot, error) {
 	s := Snapshot{Namespace: namespace}
@@ -101,10 +112,7 @@ func inOrder(namespace string, daemons map[string]rook.DaemonFacts, listed map[s
 	for id, address := range listed {
 		mon := rook.Daemon{Type: rook.Mon, ID: id, Namespace: namespace}
 		facts := daemons[mon.Name()]
-		if facts.Daemon.ID == "" {
-			facts.Daemon = mon
-		}
-		facts.Listed = address
+		facts.Daemon, facts.Listed = cmp.Or(facts.Daemon, mon), address
 		daemons[mon.Name()] = facts
 	}
 	rows := slices.AppendSeq(make([]rook.DaemonFacts, 0, len(daemons)), maps.Values(daemons))

@@ -11,7 +11,6 @@ import (
 
 	"golang.org/x/sync/semaphore"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/rook"
@@ -63,10 +62,7 @@ func New(readers Readers, installed crds.Installed) *View {
 
 		rookMemory:       &sync.Map{},
 		listingOperators: semaphore.NewWeighted(1),
-		records: &records{
-			cached: reader, own: map[string]map[string]rook.Record{}, ownUIDs: map[string]types.UID{},
-			read: map[string]readRecords{},
-		},
+		records:          &records{cached: reader, own: map[string]versioned{}, read: map[string]versioned{}},
 	}
 }
 
@@ -92,17 +88,11 @@ func (v *View) Installed() crds.Installed { return v.kinds.Installed }
 // Enabled returns whether the namespace is enabled. If the cache does not have the label, it asks the API server, because the namespace
 // can have been enabled a moment ago.
 func (v *View) Enabled(ctx context.Context, namespace string) (bool, error) {
-	for _, reader := range []client.Reader{v.cached, v.live} {
-		found := &corev1.Namespace{}
-		err := reader.Get(ctx, types.NamespacedName{Name: namespace}, found)
-		switch {
-		case err == nil && found.Labels[rook.EnabledLabel] == "true":
-			return true, nil
-		case err != nil && !crds.Absent(err):
-			return false, fmt.Errorf("read Namespace %s: %w", namespace, err)
-		}
+	if enabled, err := v.EnabledByCache(ctx, namespace); enabled || err != nil {
+		return enabled, err
 	}
-	return false, nil
+	found, err := get(ctx, v.live, "", namespace, "Namespace", &corev1.Namespace{})
+	return found != nil && found.Labels[rook.EnabledLabel] == "true", err
 }
 
 // Disabled returns whether the namespace exists and is disabled, and whether its unused exports are to be removed. It reads the API

@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/e2e/patch"
 	"github.com/rook-clusterset/rook-clusterset/rook"
 )
 
@@ -77,7 +78,7 @@ func advertise(t testing.TB, d *appsv1.Deployment, ip netip.Addr) {
 		Daemon: daemon, New: d, Stored: &appsv1.Deployment{}, Export: rook.Export{Record: rook.Record{Advertised: ip}},
 	})
 	require.NotEmpty(t, decision.Changes)
-	decision.Changes.Apply(d)
+	patch.MustApply(d, decision.Changes)
 }
 
 func podIP() corev1.EnvVar {

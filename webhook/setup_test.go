@@ -188,12 +188,11 @@ func TestStoppingManagerAnswersHeldAndNewRequests(t *testing.T) {
 
 func TestObjectOfALateInformerEndsHolds(t *testing.T) {
 	const submariner = "submariner-operator"
-	own := func(o metav1.Object) (types.NamespacedName, bool) {
-		return types.NamespacedName{Namespace: o.GetNamespace(), Name: o.GetName()}, true
+	own := func(o metav1.Object) types.NamespacedName {
+		return types.NamespacedName{Namespace: o.GetNamespace(), Name: o.GetName()}
 	}
-	labelled := func(o metav1.Object) (types.NamespacedName, bool) {
-		service := types.NamespacedName{Namespace: o.GetLabels()["namespace"]}
-		return service, service.Namespace != ""
+	labelled := func(o metav1.Object) types.NamespacedName {
+		return types.NamespacedName{Namespace: o.GetLabels()["namespace"]}
 	}
 	reads := []crds.Kind{
 		{GroupKind: schema.GroupKind{Group: "submariner.io", Kind: "GlobalIngressIP"}, About: own},

@@ -86,7 +86,7 @@ func (e *Env) readServed(ctx context.Context) ([]view.Snapshot, error) {
 		if err != nil {
 			return nil, err
 		}
-		if s.Enabled && s.Cluster != nil && s.Cluster.Skipped().Code == "" {
+		if s.Skipped().Code == "" {
 			served = append(served, s)
 		}
 	}

@@ -75,19 +75,16 @@ var errNotCeph = errors.New("this is not Ceph")
 
 // ofDial returns the verdict on a failed attempt to connect.
 func ofDial(ctx context.Context, err error) Verdict {
-	timeout, isNet := errors.AsType[net.Error](err)
 	switch {
 	case ctx.Err() != nil:
-		return CouldNotBeProbed
 	case errors.Is(err, syscall.ECONNREFUSED):
 		return ConnRefused
 	case errors.Is(err, syscall.EHOSTUNREACH), errors.Is(err, syscall.ENETUNREACH):
 		return NotRouted
-	case isNet && timeout.Timeout():
+	case os.IsTimeout(err):
 		return ConnSwallowed
-	default:
-		return CouldNotBeProbed
 	}
+	return CouldNotBeProbed
 }
 
 // ofExchange returns the verdict on a conversation that failed after the connection was established.

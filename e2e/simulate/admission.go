@@ -21,6 +21,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
+	"github.com/rook-clusterset/rook-clusterset/e2e/patch"
 	"github.com/rook-clusterset/rook-clusterset/rook"
 	"github.com/rook-clusterset/rook-clusterset/webhook"
 )
@@ -83,11 +84,11 @@ func (w *world) admit(ctx context.Context, incoming, stored client.Object) (admi
 	case len(response.Patch) == 0:
 		return incoming, bytes.Equal(req.Object.Raw, req.OldObject.Raw), nil
 	}
-	patch, err := jsonpatch.DecodePatch(response.Patch)
+	decoded, err := jsonpatch.DecodePatch(response.Patch)
 	if err != nil {
 		return nil, false, err
 	}
-	content, err := patch.Apply(req.Object.Raw)
+	content, err := decoded.Apply(req.Object.Raw)
 	if err != nil {
 		return nil, false, fmt.Errorf("apply the patch for %s: %w", describe(incoming), err)
 	}
@@ -102,7 +103,7 @@ func (w *world) keepAddress(incoming, stored client.Object) {
 		return
 	}
 	daemon, _ := rook.IdentifyManaged(updated)
-	rook.DecideDeployment(rook.DeploymentFacts{Daemon: daemon, New: updated, Stored: stored.(*appsv1.Deployment)}).Changes.Apply(updated)
+	patch.MustApply(updated, rook.DecideDeployment(rook.DeploymentFacts{Daemon: daemon, New: updated, Stored: stored.(*appsv1.Deployment)}).Changes)
 }
 
 // needsWebhook returns whether an update meets the matchConditions of manifests/base/webhook.yaml.

@@ -95,13 +95,10 @@ const (
 
 // served returns why the CephCluster is skipped, or an empty State.
 func (f Facts) served() rook.State {
-	switch {
-	case !f.Enabled:
-		return rook.State{Code: reason.NamespaceNotEnabled}
-	case f.Cluster == nil || f.Cluster.Name != f.Name:
-		return rook.State{Code: reason.ClusterUnknown}
+	if f.Cluster != nil && f.Cluster.Name != f.Name {
+		f.Cluster = nil
 	}
-	return f.Cluster.Skipped()
+	return f.Skipped()
 }
 
 // complete returns the condition Complete. It stays True while Rook reconciles, as long as no daemon changes.
@@ -126,8 +123,8 @@ func (f Facts) complete(was bool) metav1.Condition {
 	switch {
 	case len(unhealthy) > 0:
 		return no(unhealthy[0].State().Code, f.counted(unhealthy))
-	case mons == 0 || mons < f.Failover.Mons:
-		return no(reason.MonCountDiffers, fmt.Sprintf("it %s: of %d there are %d", reason.MonCountDiffers.Sentence(), f.Failover.Mons, mons))
+	case mons == 0 || mons < f.Cluster.MonCount:
+		return no(reason.MonCountDiffers, fmt.Sprintf("it %s: of %d there are %d", reason.MonCountDiffers.Sentence(), f.Cluster.MonCount, mons))
 	case !was && !f.Cluster.IsReady():
 		return no(reason.ClusterNotReady, "it "+reason.ClusterNotReady.Sentence())
 	}

@@ -23,8 +23,7 @@ func healthy() Facts {
 	f := Facts{
 		Snapshot: view.Snapshot{
 			Namespace: "rook-ceph", Enabled: true,
-			Cluster:  &rook.Cluster{Namespace: "rook-ceph", Name: "my-cluster", UID: "u", Phase: "Ready"},
-			Failover: rook.Failover{Mons: 3},
+			Cluster: &rook.Cluster{Namespace: "rook-ceph", Name: "my-cluster", UID: "u", Phase: "Ready", MonCount: 3},
 		},
 		Name: "my-cluster", Generation: 1, RookMemory: rook.Memory{Version: "1", TokenCorrectSince: noon},
 	}
@@ -84,7 +83,7 @@ func TestConditionsReportTheFirstProblem(t *testing.T) {
 			"False (MonCountDiffers), False (MonCountDiffers), True (PeerTokenRight)", "it waits for the mons to be as many as spec.mon.count says: of 3 there are 2",
 		},
 		"there are no daemons": {
-			func(f *Facts) { f.Daemons, f.Failover.Mons = nil, 0 },
+			func(f *Facts) { f.Daemons, f.Cluster.MonCount = nil, 0 },
 			"False (MonCountDiffers), False (MonCountDiffers), True (PeerTokenRight)", "there are 0",
 		},
 		"Rook has not finished its reconcile": {

@@ -47,13 +47,10 @@ type Reach struct {
 // Attempts is the number of failed attempts since the last success, for each mon that was available and answered at some address.
 type Attempts map[rook.Daemon]int
 
-// NewReach returns a Reach, which the manager has to run.
+// NewReach returns a Reach, which the manager of the leader has to run.
 func NewReach(v *view.View, connect Connect, log logr.Logger) *Reach {
 	return &Reach{view: v, connect: connect, log: log.WithName("reach"), attempts: map[string]Attempts{}}
 }
-
-// NeedLeaderElection implements manager.LeaderElectionRunnable.
-func (*Reach) NeedLeaderElection() bool { return true }
 
 // Start implements manager.Runnable.
 func (r *Reach) Start(ctx context.Context) error {

@@ -48,7 +48,7 @@ func (w *Writer) Reconcile(ctx context.Context, namespace string) (ctrl.Result, 
 	if used, err := w.isUsed(ctx, namespace); err != nil || !used {
 		return ctrl.Result{}, err
 	}
-	if !w.isInstalled() {
+	if !w.view.CanStore() {
 		return ctrl.Result{RequeueAfter: minPause}, nil
 	}
 	snapshot, err := w.view.Snapshot(ctx, namespace)

@@ -42,15 +42,10 @@ func NewWriter(writer crds.Writer, v *view.View) *Writer {
 	return &Writer{view: v, writer: writer, now: time.Now, next: map[string]time.Time{}, written: map[string]time.Time{}}
 }
 
-func (w *Writer) isInstalled() bool {
-	_, served := w.view.Installed().Served(rook.AddressesKind.GroupKind())
-	return served
-}
-
 // Write writes the status of the CephClusterAddresses in a namespace, and creates that of the CephCluster if there is none. After
 // Setup, it waits until the last write is a second old.
 func (w *Writer) Write(ctx context.Context, namespace string) error {
-	if !w.isInstalled() {
+	if !w.view.CanStore() {
 		return fmt.Errorf("CRD %s.%s is not installed: apply manifests/install.yaml", rook.AddressesResource, rook.AddressesKind.Group)
 	}
 	w.mu.Lock()

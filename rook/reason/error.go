@@ -1,6 +1,7 @@
 package reason
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 )
@@ -14,6 +15,14 @@ type Error struct {
 // Errorf returns an Error with a formatted detail.
 func Errorf(code Code, format string, args ...any) *Error {
 	return &Error{Code: code, Detail: fmt.Sprintf(format, args...)}
+}
+
+// OfSource returns the Error in the error of a source, or else SourceUnreadable. It returns nil for nil.
+func OfSource(err error) *Error {
+	if known, ok := errors.AsType[*Error](err); ok || err == nil {
+		return known
+	}
+	return Errorf(SourceUnreadable, "%v", err)
 }
 
 // Error returns the sentence of the code, and the detail in parentheses.

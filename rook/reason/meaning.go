@@ -1,6 +1,9 @@
 package reason
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // Trait is a property of a code. A code can have several.
 type Trait int
@@ -21,7 +24,6 @@ const (
 )
 
 type meaning struct {
-	code   Code
 	traits Trait
 	// retry is the number of seconds after which a rejected request can succeed, because the reason is this replica at this moment.
 	// Each attempt costs the API server a write, and Rook's client makes ten.
@@ -30,52 +32,29 @@ type meaning struct {
 	sentence string
 }
 
-var meanings []meaning
+var (
+	codes    []Code
+	meanings = map[Code]meaning{}
+)
 
 func define(code Code, traits Trait, retry int32, sentence string) Code {
-	meanings = append(meanings, meaning{code, traits, retry, sentence})
+	codes, meanings[code] = append(codes, code), meaning{traits, retry, sentence}
 	return code
 }
 
-func (c Code) meaning() (meaning, bool) {
-	i := slices.IndexFunc(meanings, func(m meaning) bool { return m.code == c })
-	if i < 0 {
-		return meaning{sentence: string(c)}, false
-	}
-	return meanings[i], true
-}
-
 // Sentence returns the meaning of the code, in words that follow the name of the object. For an unknown code it returns the code.
-func (c Code) Sentence() string {
-	m, _ := c.meaning()
-	return m.sentence
-}
+func (c Code) Sentence() string { return cmp.Or(meanings[c].sentence, string(c)) }
 
 // Known returns true for a code of the table.
-func (c Code) Known() bool {
-	_, known := c.meaning()
-	return known
-}
+func (c Code) Known() bool { return meanings[c].sentence != "" }
 
 // Is returns true for a code with the trait.
-func (c Code) Is(t Trait) bool {
-	m, _ := c.meaning()
-	return m.traits&t != 0
-}
+func (c Code) Is(t Trait) bool { return meanings[c].traits&t != 0 }
 
 // RetryAfter returns the seconds after which a rejected request can succeed, or zero.
-func (c Code) RetryAfter() int32 {
-	m, _ := c.meaning()
-	return m.retry
-}
+func (c Code) RetryAfter() int32 { return meanings[c].retry }
 
 // With returns the codes with all of the traits, in the order of the table. With(0) returns every code.
 func With(t Trait) []Code {
-	var codes []Code
-	for _, m := range meanings {
-		if m.traits&t == t {
-			codes = append(codes, m.code)
-		}
-	}
-	return codes
+	return slices.DeleteFunc(slices.Clone(codes), func(c Code) bool { return meanings[c].traits&t != t })
 }

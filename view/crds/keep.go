@@ -23,15 +23,11 @@ func KeepFields(paths ...[]string) func(*unstructured.Unstructured) *unstructure
 
 // KeepIdentity returns an object with only the kind, the name, the UID, the versions and the deletion timestamp of the given one.
 func KeepIdentity(object *unstructured.Unstructured) *unstructured.Unstructured {
-	kept := Object(object.GroupVersionKind())
-	kept.SetNamespace(object.GetNamespace())
-	kept.SetName(object.GetName())
+	kept := Named(object.GroupVersionKind(), object.GetNamespace(), object.GetName())
 	kept.SetUID(object.GetUID())
 	kept.SetResourceVersion(object.GetResourceVersion())
 	kept.SetGeneration(object.GetGeneration())
-	if deleted := object.GetDeletionTimestamp(); deleted != nil {
-		kept.SetDeletionTimestamp(deleted)
-	}
+	kept.SetDeletionTimestamp(object.GetDeletionTimestamp())
 	return kept
 }
 

@@ -24,20 +24,10 @@ type Kind struct {
 	Own bool
 	// Keep returns an object with only the fields that are read. The caches store it. It may share parts with the given object.
 	Keep func(*unstructured.Unstructured) *unstructured.Unstructured
-	// About returns the Service that an object is about. If it is nil or returns false, the object is about all Services.
-	About   func(metav1.Object) (types.NamespacedName, bool)
+	// About returns the Service that an object is about. If it is nil, the object is about all Services.
+	About   func(metav1.Object) types.NamespacedName
 	Indexes map[string]client.IndexerFunc
 }
-
-// Service returns the Service that an object of the kind is about, or false if it is about all Services.
-func (k Kind) Service(object metav1.Object) (types.NamespacedName, bool) {
-	if k.About == nil {
-		return types.NamespacedName{}, false
-	}
-	return k.About(object)
-}
-
-func (k Kind) definition() string { return k.Plural + "." + k.Group }
 
 // The kinds that rook-clusterset needs.
 var (
@@ -59,5 +49,13 @@ type Installed interface {
 func Object(gvk schema.GroupVersionKind) *unstructured.Unstructured {
 	u := &unstructured.Unstructured{}
 	u.SetGroupVersionKind(gvk)
+	return u
+}
+
+// Named returns an object with only a kind and a name.
+func Named(gvk schema.GroupVersionKind, namespace, name string) *unstructured.Unstructured {
+	u := Object(gvk)
+	u.SetNamespace(namespace)
+	u.SetName(name)
 	return u
 }

@@ -2,8 +2,10 @@ package crds
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"path"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -20,6 +22,15 @@ import (
 type Writer interface {
 	client.Writer
 	client.StatusClient
+}
+
+// PatchMetadata merges the fields into the metadata of an object. A UID or a resource version among them is a precondition.
+func PatchMetadata(ctx context.Context, w client.Writer, to client.Object, manager client.FieldOwner, fields map[string]any) error {
+	patch, err := json.Marshal(map[string]any{"metadata": fields})
+	if err != nil {
+		return err
+	}
+	return w.Patch(ctx, to, client.RawPatch(types.MergePatchType, patch), manager)
 }
 
 // Reader reads objects of kinds that may not be installed. The objects belong to the cache and must not be changed.
@@ -39,7 +50,7 @@ func (r Reader) Get(ctx context.Context, gk schema.GroupKind, key types.Namespac
 		if Absent(err) {
 			return nil, nil
 		}
-		return nil, fmt.Errorf("read %s %s: %w", gk.Kind, name(key), err)
+		return nil, fmt.Errorf("read %s %s: %w", gk.Kind, path.Join(key.Namespace, key.Name), err)
 	}
 	return object, nil
 }
@@ -73,14 +84,6 @@ func (r Reader) served(ctx context.Context, gk schema.GroupKind) (schema.GroupVe
 func Absent(err error) bool {
 	_, notCached := errors.AsType[*cache.ErrResourceNotCached](err)
 	return apierrors.IsNotFound(err) || meta.IsNoMatchError(err) || notCached
-}
-
-// name returns the name of an object as kubectl prints it: without a slash if there is no namespace.
-func name(key types.NamespacedName) string {
-	if key.Namespace == "" {
-		return key.Name
-	}
-	return key.String()
 }
 
 // Discovered asks the API server which kinds are installed. It is for commands.

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/go-logr/logr"
+	"k8s.io/apiextensions-apiserver/pkg/apihelpers"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -210,17 +211,12 @@ func (k *Watch) follow(ctx context.Context) (watched map[schema.GroupKind]schema
 // block all reads.
 func (k *Watch) pick(ctx context.Context, kind Kind, watched string) (schema.GroupVersionKind, error) {
 	crd := &apiextensionsv1.CustomResourceDefinition{}
-	if err := k.cache.Get(ctx, types.NamespacedName{Name: kind.definition()}, crd); err != nil {
+	if err := k.cache.Get(ctx, types.NamespacedName{Name: kind.Plural + "." + kind.Group}, crd); err != nil {
 		return schema.GroupVersionKind{}, client.IgnoreNotFound(err)
 	}
-	established := slices.ContainsFunc(crd.Status.Conditions, func(c apiextensionsv1.CustomResourceDefinitionCondition) bool {
-		return c.Type == apiextensionsv1.Established && c.Status == apiextensionsv1.ConditionTrue
-	})
+	established := apihelpers.IsCRDConditionTrue(crd, apiextensionsv1.Established)
 	for _, version := range append([]string{watched}, kind.Versions...) {
-		served := slices.ContainsFunc(crd.Spec.Versions, func(v apiextensionsv1.CustomResourceDefinitionVersion) bool {
-			return v.Name == version && v.Served
-		})
-		if !served || !established && version != watched {
+		if !apihelpers.HasServedCRDVersion(crd, version) || !established && version != watched {
 			continue
 		}
 		gvk := kind.WithVersion(version)

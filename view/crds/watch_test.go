@@ -307,7 +307,7 @@ func TestKindsAreNotReadyBeforeTheFirstList(t *testing.T) {
 func TestForbiddenOptionalKindIsOmittedAndRetried(t *testing.T) {
 	imports := Kind{GroupKind: schema.GroupKind{Group: ServiceExport.Group, Kind: "ServiceImport"}, Plural: "serviceimports", Versions: []string{"v1alpha1"}}
 	d := newDefinitions(t)
-	d.objects[imports.definition()] = definition(imports.definition(), "v1alpha1")
+	d.objects[imports.Plural+"."+imports.Group] = definition(imports.Plural+"."+imports.Group, "v1alpha1")
 	d.forbidden[imports.GroupKind] = true
 	k := newWatch(d, d.list, testr.New(t), append([]Kind{imports}, wanted...))
 	k.resync = time.Millisecond
