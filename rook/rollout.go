@@ -8,7 +8,6 @@ import (
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
@@ -99,8 +98,7 @@ func trimRollout(trimmed, d *appsv1.Deployment) {
 	}
 	if i := slices.IndexFunc(d.Status.Conditions, isAvailable); i >= 0 {
 		trimmed.Status.Conditions = []appsv1.DeploymentCondition{{
-			Type: appsv1.DeploymentAvailable, Status: corev1.ConditionStatus(shared(string(d.Status.Conditions[i].Status))),
-			LastTransitionTime: d.Status.Conditions[i].LastTransitionTime,
+			Type: appsv1.DeploymentAvailable, Status: d.Status.Conditions[i].Status, LastTransitionTime: d.Status.Conditions[i].LastTransitionTime,
 		}}
 	}
 }

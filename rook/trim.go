@@ -2,12 +2,10 @@ package rook
 
 import (
 	"slices"
-	"unique"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 )
 
 // Limits of what the caches keep. Other clients can write texts of any length, and every replica stores them. Longer ones are dropped.
@@ -87,26 +85,17 @@ func TrimEndpoints(c *corev1.ConfigMap) *corev1.ConfigMap {
 func TrimOwners(owners []metav1.OwnerReference) []metav1.OwnerReference {
 	var kept []metav1.OwnerReference
 	for _, owner := range owners {
-		if len(kept) == maxEntries {
-			break
+		if len(kept) < maxEntries && len(owner.APIVersion)+len(owner.Kind)+len(owner.Name)+len(owner.UID) <= maxOwner {
+			kept = append(kept, owner)
 		}
-		if len(owner.APIVersion)+len(owner.Kind)+len(owner.Name)+len(owner.UID) > maxOwner {
-			continue
-		}
-		owner.APIVersion, owner.Kind, owner.Name = shared(owner.APIVersion), shared(owner.Kind), shared(owner.Name)
-		owner.UID = types.UID(shared(string(owner.UID)))
-		kept = append(kept, owner)
 	}
 	return kept
 }
 
-// shared returns one shared copy of a text that many objects contain.
-func shared(text string) string { return unique.Make(text).Value() }
-
 // trimMeta keeps the identity of an object, its owners, and the given labels.
 func trimMeta(meta metav1.ObjectMeta, labels ...string) metav1.ObjectMeta {
 	trimmed := metav1.ObjectMeta{
-		Namespace:         shared(meta.Namespace),
+		Namespace:         meta.Namespace,
 		Name:              meta.Name,
 		UID:               meta.UID,
 		ResourceVersion:   meta.ResourceVersion,
@@ -116,7 +105,7 @@ func trimMeta(meta metav1.ObjectMeta, labels ...string) metav1.ObjectMeta {
 	}
 	for _, key := range labels {
 		if value, ok := meta.Labels[key]; ok {
-			metav1.SetMetaDataLabel(&trimmed, key, shared(value))
+			metav1.SetMetaDataLabel(&trimmed, key, value)
 		}
 	}
 	return trimmed

@@ -100,7 +100,7 @@ func keep(wanted []crds.Kind) toolscache.TransformFunc {
 		case kind.Own:
 			return kind.Keep(object)
 		}
-		return crds.Share(crds.Bound(kind.Keep(object)))
+		return crds.Bound(kind.Keep(object))
 	})
 }
 

@@ -2,7 +2,6 @@ package view
 
 import (
 	"encoding/json"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -17,7 +16,6 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/view/crds"
 )
 
 // fieldsOf returns the paths of all fields of the object, without list indices.
@@ -190,19 +188,4 @@ func TestCachesKeepOnlyTheFieldsOfBuiltInKindsThatAreRead(t *testing.T) {
 	for object, by := range options.ByObject {
 		require.NotNil(t, by.Transform, "%T", object)
 	}
-}
-
-func TestCachedObjectsShareOnlyEqualFields(t *testing.T) {
-	cached := func(labels map[string]string) *unstructured.Unstructured {
-		object := &unstructured.Unstructured{}
-		object.SetLabels(labels)
-		require.Equal(t, object.DeepCopy(), crds.Share(object))
-		return object
-	}
-	labelsOf := func(o *unstructured.Unstructured) string {
-		return fmt.Sprintf("%p", o.Object["metadata"].(map[string]any)["labels"])
-	}
-	first := cached(map[string]string{"a": "b", "c": "d"})
-	require.Equal(t, labelsOf(first), labelsOf(cached(first.GetLabels())))
-	require.NotEqual(t, labelsOf(first), labelsOf(cached(map[string]string{"a": "b c:d"})), "both are printed in the same way")
 }

@@ -9,14 +9,17 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/rook"
+	"github.com/rook-clusterset/rook-clusterset/view/crds"
 )
 
 // Advertisers returns the daemons of all namespaces that advertise the address.
 func (v *View) Advertisers(ctx context.Context, address netip.Addr) ([]types.NamespacedName, error) {
-	deployments, err := v.deployments(ctx, client.MatchingFields{addressIndex: address.String()})
+	deployments, err := v.deployments(ctx, client.MatchingFields{addressIndex: crds.AddressKey(address)})
 	var daemons []types.NamespacedName
 	for i := range deployments {
-		daemons = append(daemons, client.ObjectKeyFromObject(&deployments[i]))
+		if at, _ := rook.Address(&deployments[i]); at == address {
+			daemons = append(daemons, client.ObjectKeyFromObject(&deployments[i]))
+		}
 	}
 	return daemons, err
 }

@@ -2,6 +2,7 @@ package controlplane
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"os"
@@ -188,11 +189,16 @@ func (p *Plane) Program(ctx context.Context) (string, error) {
 		return "", err
 	}
 	// Use the same options as the shipped image, because the memory is measured.
-	cmd := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-trimpath", "-ldflags", "-s -w", "-o", binary, ".")
+	built := filepath.Join(root, "bin", "e2e", "rook-clusterset")
+	cmd := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-trimpath", "-ldflags", "-s -w", "-o", built, ".")
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
 	cmd.Dir = root
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("build rook-clusterset: %w: %s", err, out)
 	}
-	return binary, nil
+	// Linux can keep a file in memory in the blocks in which it was written, and maps whole blocks. containerd writes 32 KiB at a time.
+	if out, err := exec.CommandContext(ctx, "dd", "bs=32k", "if="+built, "of="+binary+".new").CombinedOutput(); err != nil {
+		return "", fmt.Errorf("copy rook-clusterset: %w: %s", err, out)
+	}
+	return binary, errors.Join(os.Chmod(binary+".new", 0o755), os.Rename(binary+".new", binary))
 }

@@ -1,13 +1,10 @@
 package crds
 
 import (
-	"fmt"
 	"maps"
-	"reflect"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/utils/lru"
 )
 
 // KeepFields returns a function that keeps the identity of an object and the fields at the paths.
@@ -73,27 +70,4 @@ func bound(value any) any {
 		}
 	}
 	return value
-}
-
-// values has recent values of fields by their text.
-var values = lru.New(64)
-
-// Share replaces the fields that most objects of a kind have in common by a shared copy, and returns the object, which must not be changed
-// afterwards. This saves memory for each daemon.
-func Share(object *unstructured.Unstructured) *unstructured.Unstructured {
-	metadata, _ := object.Object["metadata"].(map[string]any)
-	share(object.Object, "apiVersion", "kind", "status")
-	share(metadata, "namespace", "labels")
-	return object
-}
-
-func share(fields map[string]any, keys ...string) {
-	for _, key := range keys {
-		value, text := fields[key], fmt.Sprintf("%.256s", fmt.Sprint(fields[key]))
-		if known, ok := values.Get(text); ok && reflect.DeepEqual(known, value) {
-			fields[key] = known
-		} else if value != nil {
-			values.Add(text, value)
-		}
-	}
 }

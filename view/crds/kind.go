@@ -3,6 +3,7 @@ package crds
 
 import (
 	"context"
+	"net/netip"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -59,3 +60,6 @@ func Named(gvk schema.GroupVersionKind, namespace, name string) *unstructured.Un
 	u.SetName(name)
 	return u
 }
+
+// AddressKey returns the key of an address in an index. Eight addresses share it, because each key takes 700 bytes.
+func AddressKey(ip netip.Addr) string { return netip.PrefixFrom(ip, ip.BitLen()-3).Masked().String() }
