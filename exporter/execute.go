@@ -1,6 +1,7 @@
 package exporter
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
@@ -116,11 +117,14 @@ func (t clusterReconciler) remove(ctx context.Context, f facts, s step) error {
 // does not write it each time. If there is no CephCluster, the event is on the ServiceExport of the daemon.
 func (t clusterReconciler) record(ctx context.Context, daemon string, n note) {
 	logf.FromContext(ctx).Info(n.text(), "reason", n.code, "daemon", daemon)
+	if n.common != "" {
+		daemon = ""
+	}
 	about, related := runtime.Object(view.ClusterReference(t.cluster)), t.view.ExportReference(t.cluster.Namespace, daemon)
 	if t.cluster.Name == "" && related != nil {
 		about, related = related, nil
 	}
-	view.CreateEvent(t.events, about, related, n.code, "Export", n.text())
+	view.CreateEvent(t.events, about, related, n.code, "Export", cmp.Or(n.common, n.text()))
 }
 
 func (t clusterReconciler) recordNews(ctx context.Context, daemon string, notes []note) {

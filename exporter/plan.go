@@ -77,6 +77,8 @@ type note struct {
 	code    reason.Code
 	subject string
 	detail  string
+	// common replaces the text of the event, so that one event counts all daemons. The log still names each.
+	common string
 }
 
 func (n note) text() string {
@@ -231,6 +233,9 @@ func (p *planner) reportChanges(after rook.Export) {
 			p.report(reason.AddressResolved, "%s instead of %s, with Rook's next update", after.GlobalIP, before.GlobalIP)
 		default:
 			p.report(reason.AddressResolved, "%s from %s", after.GlobalIP, p.resolution.answer.Source)
+			if p.daemon.Type == rook.OSD {
+				p.notes[len(p.notes)-1].common = "one more OSD has a global IP: see CephClusterAddresses " + p.cluster.Name
+			}
 		}
 	}
 	if after.Refused != "" && (after.Refused != before.Refused || after.RefusedDetail != before.RefusedDetail) {

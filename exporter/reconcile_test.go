@@ -7,6 +7,7 @@ import (
 	"errors"
 	"net/netip"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -223,8 +224,11 @@ func (l *loop) Allocated(_ context.Context, req resolver.Request) (netip.Addr, e
 var _ recorder.EventRecorder = &loop{}
 
 // Eventf merges repeated events, as the recorder of client-go does.
-func (l *loop) Eventf(_, _ runtime.Object, _, code, _, _ string, args ...any) {
+func (l *loop) Eventf(_, related runtime.Object, _, code, _, _ string, args ...any) {
 	event := code + ": " + args[0].(string)
+	if strings.Contains(event, "one more OSD") {
+		require.Nil(l.t, related, "the recorder would keep an event for each OSD")
+	}
 	if last, reported := l.reportedAt[event]; !reported || l.clock.Sub(last) > 6*time.Minute {
 		l.events = append(l.events, event)
 	}
@@ -377,7 +381,7 @@ func TestDaemonIsExportedAndResolvedOnce(t *testing.T) {
 	require.Empty(t, writes, "package status writes the record")
 	require.Equal(t, []string{
 		`AddressResolved: mon "a" has a global IP: 242.0.0.1 from GlobalIngressIP`,
-		`AddressResolved: osd "0" has a global IP: 242.0.1.0 from GlobalIngressIP`,
+		`AddressResolved: one more OSD has a global IP: see CephClusterAddresses my-cluster`,
 	}, events)
 
 	l.create(deployment(monA, "242.0.0.1"))
@@ -478,7 +482,7 @@ func TestExportCreatedByAdmissionIsReportedOnce(t *testing.T) {
 	l.report(osd0, "True", "Valid")
 	_, _, events := l.reconcile()
 	require.Equal(t, []string{
-		`AddressResolved: osd "0" has a global IP: 242.0.1.0 from GlobalIngressIP`,
+		`AddressResolved: one more OSD has a global IP: see CephClusterAddresses my-cluster`,
 	}, events)
 	l.create(deployment(osd0, ""))
 	l.answers[osd0] = "242.0.1.9"
