@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/resolver"
 	"github.com/rook-clusterset/rook-clusterset/rook"
 )
 
@@ -46,16 +47,15 @@ func TestGlobalIPsCanBeIPv6IfASettingAllowsIt(t *testing.T) {
 		want    bool
 	}{
 		"an IPv6 range":        {managerOptions{globalCIDRs: []string{"242.0.0.0/16", "fd42::/64"}}, true},
-		"ClusterIPs":           {managerOptions{allowClusterIP: true}, true},
+		"ClusterIPs":           {managerOptions{resolver: resolver.Options{AllowClusterIP: true}}, true},
 		"an IPv4 range":        {managerOptions{globalCIDRs: []string{"242.0.0.0/16"}}, false},
 		"no setting":           {managerOptions{}, false},
 		"an IPv4-mapped range": {managerOptions{globalCIDRs: []string{"::ffff:242.0.0.0/112"}}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c.options.tlsMinVersion = "1.3"
-			ranges, err := c.options.complete()
-			require.NoError(t, err)
-			require.Equal(t, c.want, c.options.expectsIPv6(ranges))
+			require.NoError(t, c.options.complete())
+			require.Equal(t, c.want, c.options.expectsIPv6())
 		})
 	}
 }

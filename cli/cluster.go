@@ -188,9 +188,7 @@ func connect(ctx context.Context, c client.Client, dnsServer string) connection 
 	resolves := resolver.New(c, c, installed, settings)
 	v := view.New(view.Readers{Cached: c, Live: c, Operators: c, Overrides: c}, installed)
 	v.SetRanges(resolves.Ranges)
-	if ipv6 {
-		v.SetIPv6()
-	}
+	v.SetIPv6(ipv6)
 	return connection{Client: c, manager: manager, missing: apierrors.IsNotFound(err), installed: installed, resolver: resolves, view: v}
 }
 
@@ -205,11 +203,10 @@ func managerSettings(installed *appsv1.Deployment) (settings resolver.Options, i
 			return resolver.Options{}, false
 		}
 	}
-	ranges, err := o.complete()
-	if err != nil {
+	if err := o.complete(); err != nil {
 		return resolver.Options{}, false
 	}
-	return o.resolverOptions(ranges), o.expectsIPv6(ranges)
+	return o.resolver, o.expectsIPv6()
 }
 
 // newScheme returns the Go types of built-in kinds. Those of Rook and of MCS implementations are read as unstructured objects, in any

@@ -37,11 +37,8 @@ import (
 type managerOptions struct {
 	cluster        *clusterFlags
 	namespace      string
-	clusterID      string
+	resolver       resolver.Options
 	globalCIDRs    []string
-	allowClusterIP bool
-	dnsServer      string
-	dnsAnyCluster  bool
 	hold           time.Duration
 	maxHeld        int
 	orphanGrace    time.Duration
@@ -78,11 +75,11 @@ func managerCommand(version string) *cobra.Command {
 func (o *managerOptions) addTo(f *pflag.FlagSet) {
 	o.cluster = newClusterFlags(f)
 	f.StringVarP(&o.namespace, "namespace", "n", cmp.Or(os.Getenv("POD_NAMESPACE"), check.InstallName), "namespace that rook-clusterset is installed in")
-	f.StringVar(&o.clusterID, "cluster-id", "", "ID of this cluster in the clusterset; by default it is read from the ClusterProperty cluster.clusterset.k8s.io or from Submariner")
+	f.StringVar(&o.resolver.ClusterID, "cluster-id", "", "ID of this cluster in the clusterset; by default it is read from the ClusterProperty cluster.clusterset.k8s.io or from Submariner")
 	f.StringSliceVar(&o.globalCIDRs, "global-cidr", nil, "range of this cluster's global IPs, such as 242.0.0.0/16; by default it is read from Submariner")
-	f.BoolVar(&o.allowClusterIP, "allow-cluster-ip", false, "accept a Service's own ClusterIP as its global IP: for clustersets whose networks do not overlap")
-	f.StringVar(&o.dnsServer, "dns-server", "", "DNS server (host or host:port) for clusterset.local; by default those of /etc/resolv.conf")
-	f.BoolVar(&o.dnsAnyCluster, "dns-without-cluster-id", false, "also ask DNS for names without the ID of a cluster; dangerous where a peer has a Service of the same name")
+	f.BoolVar(&o.resolver.AllowClusterIP, "allow-cluster-ip", false, "accept a Service's own ClusterIP as its global IP: for clustersets whose networks do not overlap")
+	f.StringVar(&o.resolver.DNSServer, "dns-server", "", "DNS server (host or host:port) for clusterset.local; by default those of /etc/resolv.conf")
+	f.BoolVar(&o.resolver.DNSWithoutClusterID, "dns-without-cluster-id", false, "also ask DNS for names without the ID of a cluster; dangerous where a peer has a Service of the same name")
 	f.DurationVar(&o.hold, "hold", 20*time.Second, "how long the write of a new daemon waits for its global IP before it is refused; at most 25s")
 	f.IntVar(&o.maxHeld, "max-held", 100, "how many writes may wait at once; a quarter of them in one namespace")
 	f.DurationVar(&o.orphanGrace, "orphan-grace", time.Hour, "how long the export of a missing daemon is kept; its deletion releases the global IP for good")
@@ -105,28 +102,25 @@ func (o *managerOptions) addTo(f *pflag.FlagSet) {
 // maxHold is shorter than the webhook timeout of 30 s, so that the API server receives the refusal.
 const maxHold = 25 * time.Second
 
-// complete checks the flags and returns the ranges in --global-cidr.
-func (o *managerOptions) complete() ([]netip.Prefix, error) {
-	prefixes, err := parseRanges(o.globalCIDRs)
-	if err != nil {
-		return nil, err
-	}
+// complete checks the flags and parses --global-cidr.
+func (o *managerOptions) complete() (err error) {
 	if _, known := tlsVersions[o.tlsMinVersion]; !known {
-		return nil, fmt.Errorf("--tls-min-version %q is not known: give 1.3 or 1.2", o.tlsMinVersion)
+		return fmt.Errorf("--tls-min-version %q is not known: give 1.3 or 1.2", o.tlsMinVersion)
 	}
 	if o.hold < 0 || o.hold > maxHold {
-		return nil, fmt.Errorf("--hold is %s: give 0s to %s, because the API server waits at most 30s", o.hold, maxHold)
+		return fmt.Errorf("--hold is %s: give 0s to %s, because the API server waits at most 30s", o.hold, maxHold)
 	}
 	if o.maxHeld < 0 {
-		return nil, fmt.Errorf("--max-held is %d: give 0 or more", o.maxHeld)
+		return fmt.Errorf("--max-held is %d: give 0 or more", o.maxHeld)
 	}
 	if o.orphanGrace < 0 {
-		return nil, fmt.Errorf("--orphan-grace is %s: give 0s or more", o.orphanGrace)
+		return fmt.Errorf("--orphan-grace is %s: give 0s or more", o.orphanGrace)
 	}
 	if o.settle < 0 || o.slack < 0 {
-		return nil, fmt.Errorf("--migrate-settle is %s and --migrate-slack %s: give 0s or more", o.settle, o.slack)
+		return fmt.Errorf("--migrate-settle is %s and --migrate-slack %s: give 0s or more", o.settle, o.slack)
 	}
-	return prefixes, nil
+	o.resolver.GlobalCIDRs, err = parseRanges(o.globalCIDRs)
+	return err
 }
 
 func parseRanges(texts []string) ([]netip.Prefix, error) {
@@ -144,8 +138,7 @@ func parseRanges(texts []string) ([]netip.Prefix, error) {
 var tlsVersions = map[string]uint16{"1.2": tls.VersionTLS12, "1.3": tls.VersionTLS13}
 
 func runManager(ctx context.Context, version string, o managerOptions, errOut io.Writer) error {
-	globalCIDRs, err := o.complete()
-	if err != nil {
+	if err := o.complete(); err != nil {
 		return err
 	}
 	logger, err := newLogger(errOut, o.logFormat, o.logLevel)
@@ -155,7 +148,7 @@ func runManager(ctx context.Context, version string, o managerOptions, errOut io
 	ctrl.SetLogger(logger)
 	klog.SetLogger(logger)
 
-	mgr, err := o.newManager(ctx, version, globalCIDRs)
+	mgr, err := o.newManager(ctx, version)
 	if err != nil {
 		return err
 	}
@@ -167,7 +160,7 @@ func runManager(ctx context.Context, version string, o managerOptions, errOut io
 	return nil
 }
 
-func (o *managerOptions) newManager(ctx context.Context, version string, globalCIDRs []netip.Prefix) (ctrl.Manager, error) {
+func (o *managerOptions) newManager(ctx context.Context, version string) (ctrl.Manager, error) {
 	config, err := o.cluster.restConfig(version)
 	if err != nil {
 		return nil, err
@@ -205,10 +198,8 @@ func (o *managerOptions) newManager(ctx context.Context, version string, globalC
 	v := view.New(view.Readers{
 		Cached: mgr.GetCache(), Live: mgr.GetAPIReader(), Prepared: prepared, Operators: operators, Overrides: overrides,
 	}, installed)
-	if o.expectsIPv6(globalCIDRs) {
-		v.SetIPv6()
-	}
-	resolves := resolver.New(mgr.GetCache(), mgr.GetAPIReader(), installed, o.resolverOptions(globalCIDRs))
+	v.SetIPv6(o.expectsIPv6())
+	resolves := resolver.New(mgr.GetCache(), mgr.GetAPIReader(), installed, o.resolver)
 	v.SetRanges(resolves.Ranges)
 	v.SetSources(view.SourcesOf(resolves))
 	leader, err := o.newLeader(mgr)
@@ -266,18 +257,8 @@ func (o *managerOptions) tlsOptions() []func(*tls.Config) {
 }
 
 // expectsIPv6 returns whether the settings allow IPv6 addresses as global IPs. Submariner only supports IPv4.
-func (o *managerOptions) expectsIPv6(globalCIDRs []netip.Prefix) bool {
-	return o.allowClusterIP || slices.ContainsFunc(globalCIDRs, func(r netip.Prefix) bool { return r.Addr().Is6() && !r.Addr().Is4In6() })
-}
-
-func (o *managerOptions) resolverOptions(globalCIDRs []netip.Prefix) resolver.Options {
-	return resolver.Options{
-		ClusterID:           o.clusterID,
-		GlobalCIDRs:         globalCIDRs,
-		AllowClusterIP:      o.allowClusterIP,
-		DNSServer:           o.dnsServer,
-		DNSWithoutClusterID: o.dnsAnyCluster,
-	}
+func (o *managerOptions) expectsIPv6() bool {
+	return o.resolver.AllowClusterIP || slices.ContainsFunc(o.resolver.GlobalCIDRs, func(r netip.Prefix) bool { return r.Addr().Is6() && !r.Addr().Is4In6() })
 }
 
 // newCache adds a cache to the manager, because each cache has one selector for a kind.

@@ -18,13 +18,7 @@ import (
 func namespaceNotes(s view.Snapshot) []string {
 	var notes []string
 	if !s.Enabled {
-		exports := 0
-		for _, daemon := range s.Daemons {
-			if daemon.Export.Managed {
-				exports++
-			}
-		}
-		if exports > 0 {
+		if exports := len(rook.Filter(s.Daemons, func(d rook.DaemonFacts) bool { return d.Export.Managed })); exports > 0 {
 			notes = append(notes, disabledNote(s.Namespace, exports))
 		} else {
 			notes = append(notes, fmt.Sprintf("namespace %s has no label %s=true", s.Namespace, rook.EnabledLabel))
@@ -108,11 +102,7 @@ func nextStep(f migration.Facts, plan migration.Plan) string {
 	if plan.Next.Action == migration.StopMon || plan.Next.Action == migration.WriteDaemon {
 		return plan.Next.Daemon.String() + " " + reason.Settling.Sentence()
 	}
-	name := ""
-	if f.Cluster != nil {
-		name = f.Cluster.Name
-	}
-	return migration.Sentence(name, plan.Next, plan.Why)
+	return f.Sentence(plan.Next, plan.Why)
 }
 
 // byHand returns the command with the same effect as the step of the leader.

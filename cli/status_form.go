@@ -81,10 +81,7 @@ func validText(export rook.Export) string {
 	case export.Valid != metav1.ConditionTrue && export.ValidReason != "":
 		text += " (" + export.ValidReason + ")"
 	}
-	if export.OtherConditions != "" {
-		text += "; " + export.OtherConditions
-	}
-	return text
+	return text + export.OtherProblems()
 }
 
 // newStatusForm returns the form with the fields that follow from the rows and the notes.

@@ -72,19 +72,15 @@ func (e *Ensurer) applyService(ctx context.Context, service *corev1.Service) err
 func (e *Ensurer) createExport(ctx context.Context, export *unstructured.Unstructured) error {
 	key := client.ObjectKeyFromObject(export)
 	err := e.writer.Create(ctx, export, client.FieldOwner(rook.Manager))
-	if err == nil {
-		return nil
+	if apierrors.IsAlreadyExists(err) {
+		existing := &metav1.PartialObjectMetadata{}
+		existing.SetGroupVersionKind(export.GroupVersionKind())
+		if err = e.live.Get(ctx, key, existing); err == nil && !rook.IsManaged(existing.Labels) {
+			return reason.Errorf(reason.ExportForeign, "%s", key)
+		}
 	}
-	if !apierrors.IsAlreadyExists(err) {
+	if err != nil {
 		return fmt.Errorf("ensure ServiceExport %s: %w", key, err)
-	}
-	existing := &metav1.PartialObjectMetadata{}
-	existing.SetGroupVersionKind(export.GroupVersionKind())
-	if err := e.live.Get(ctx, key, existing); err != nil {
-		return fmt.Errorf("ensure ServiceExport %s: %w", key, err)
-	}
-	if !rook.IsManaged(existing.Labels) {
-		return reason.Errorf(reason.ExportForeign, "%s", key)
 	}
 	return nil
 }

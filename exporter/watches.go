@@ -206,19 +206,13 @@ func configured(o client.Object) []target {
 		return nil
 	}
 	var targets []target
+	kind, ids := rook.OSD, rook.PreparedOSDs(configMap)
 	if configMap.Name == rook.MonEndpointsName || configMap.Name == rook.OverrideName {
-		targets = append(targets, target{Namespace: o.GetNamespace()})
-		for id := range rook.Listed(configMap) {
-			targets = append(targets, daemonsTarget(rook.Mon, id, o.GetNamespace()))
-		}
-		return targets
+		targets = []target{{Namespace: o.GetNamespace()}}
+		kind, ids = rook.Mon, slices.Collect(maps.Keys(rook.Listed(configMap)))
 	}
-	for _, id := range rook.PreparedOSDs(configMap) {
-		targets = append(targets, daemonsTarget(rook.OSD, id, o.GetNamespace()))
+	for _, id := range ids {
+		targets = append(targets, target{Namespace: o.GetNamespace(), Name: rook.Daemon{Type: kind, ID: id}.Name()})
 	}
 	return targets
-}
-
-func daemonsTarget(kind rook.Type, id, namespace string) target {
-	return target{Namespace: namespace, Name: rook.Daemon{Type: kind, ID: id}.Name()}
 }

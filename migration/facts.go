@@ -45,11 +45,7 @@ func ReadFacts(ctx context.Context, v *view.View, namespace string, settings Set
 	snapshot.List.Stale = len(rookMemory.Mons)
 	if !rookMemory.Known() {
 		// The stored state can be lost. Rook can still have the old address of each replaced mon.
-		for _, d := range snapshot.Daemons {
-			if d.Daemon.Type == rook.Mon && d.AtGlobalIP() {
-				snapshot.List.Stale++
-			}
-		}
+		snapshot.List.Stale += len(rook.Filter(snapshot.Daemons, func(d rook.DaemonFacts) bool { return d.Daemon.Type == rook.Mon && d.AtGlobalIP() }))
 	}
 	return Facts{Snapshot: snapshot, RookMemory: rookMemory, Settings: settings, Now: now}, err
 }
@@ -85,15 +81,8 @@ func isOld(mon rook.DaemonFacts) bool { return mon.KeepsClusterIP() || mon.Forei
 // remaining returns the daemons to migrate: mons, then OSDs, then the others. A blocked mon blocks the others, and any other blocked
 // daemon comes last. Those of disabled types come first, because they do not wait for a migration that is disabled.
 func (f Facts) remaining() []rook.DaemonFacts {
-	var all []rook.DaemonFacts
-	for _, d := range f.Daemons {
-		if f.remains(d) {
-			all = append(all, d)
-		}
-	}
-	slices.SortStableFunc(all, func(a, b rook.DaemonFacts) int {
-		return f.rank(a) - f.rank(b)
-	})
+	all := rook.Filter(f.Daemons, f.remains)
+	slices.SortStableFunc(all, func(a, b rook.DaemonFacts) int { return f.rank(a) - f.rank(b) })
 	return all
 }
 
@@ -137,13 +126,8 @@ func blocked(f Facts, d rook.DaemonFacts) rook.State {
 }
 
 // mons returns the mons that have a Deployment.
-func (f Facts) mons() (mons []rook.DaemonFacts) {
-	for _, d := range f.Daemons {
-		if d.Deployed && d.Daemon.Type == rook.Mon && !f.isLeftover(d) {
-			mons = append(mons, d)
-		}
-	}
-	return mons
+func (f Facts) mons() []rook.DaemonFacts {
+	return rook.Filter(f.Daemons, func(d rook.DaemonFacts) bool { return d.Deployed && d.Daemon.Type == rook.Mon && !f.isLeftover(d) })
 }
 
 // isLeftover returns whether only the Deployment of a replaced mon remains. Rook removes a mon from the monmap and from its list, and

@@ -115,16 +115,6 @@ func (f Facts) createdWrong(after rook.DaemonFacts) (rook.DaemonFacts, bool) {
 	})
 }
 
-func (f Facts) newest() rook.Daemon {
-	var newest rook.Daemon
-	for _, mon := range f.mons() {
-		if isLater(mon.Daemon.ID, newest.ID) {
-			newest = mon.Daemon
-		}
-	}
-	return newest
-}
-
 // successor describes the mon that Rook created last, for messages.
 func (f Facts) successor(gone rook.DaemonFacts) string {
 	for _, mon := range f.mons() {

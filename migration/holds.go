@@ -201,10 +201,8 @@ const rewriteInterval = 30 * time.Minute
 // about returns the code and the names of the daemons for which the function returns true.
 func about(daemons []rook.DaemonFacts, code reason.Code, prefix string, holds func(rook.DaemonFacts) bool) rook.State {
 	var names []string
-	for _, d := range daemons {
-		if holds(d) {
-			names = append(names, d.Daemon.String())
-		}
+	for _, d := range rook.Filter(daemons, holds) {
+		names = append(names, d.Daemon.String())
 	}
 	return when(len(names) > 0, code, "%s%s", prefix, strings.Join(names, ", "))
 }

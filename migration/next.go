@@ -116,6 +116,11 @@ func (f Facts) disabledReason() rook.State {
 // stop returns the step that stops a mon, for the first time or again.
 func (f Facts) stop(mon rook.DaemonFacts, attempt rook.Migration) Step {
 	attempt.Since, attempt.Generation, attempt.RetryAt = f.Now.UTC().Truncate(time.Second), mon.Rollout.Generation, time.Time{}
-	attempt.Newest = f.newest().ID
+	attempt.Newest = ""
+	for _, other := range f.mons() {
+		if isLater(other.Daemon.ID, attempt.Newest) {
+			attempt.Newest = other.Daemon.ID
+		}
+	}
 	return Step{Action: StopMon, Daemon: mon.Daemon, Migration: attempt}
 }

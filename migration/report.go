@@ -1,6 +1,7 @@
 package migration
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -42,15 +43,15 @@ func (l *loop) publish(f Facts, step Step, why rook.State) {
 	if same || quiet(before.code, why.Code) {
 		return
 	}
-	text := Sentence(f.Cluster.Name, step, why)
+	text := f.Sentence(step, why)
 	l.log.Info(text, "reason", why.Code, "namespace", f.Namespace)
 	view.CreateEvent(l.events, view.ClusterReference(*f.Cluster), l.view.ExportReference(f.Namespace, now.daemon), why.Code, "Migrate", text)
 }
 
 // Sentence describes what a step does or waits for.
-func Sentence(cluster string, step Step, why rook.State) string {
+func (f Facts) Sentence(step Step, why rook.State) string {
 	if step.Daemon.ID == "" {
-		return "CephCluster " + cluster + " " + why.String()
+		return "CephCluster " + cmp.Or(f.Cluster, &rook.Cluster{}).Name + " " + why.String()
 	}
 	return step.Daemon.String() + " " + why.String()
 }

@@ -161,9 +161,6 @@ func (s submarinerSelf) ranges() ([]netip.Prefix, error) {
 // this cluster. If the broker is in this cluster, each cluster is listed twice.
 func (r *Resolver) submarinerClusters(ctx context.Context) (map[string][]netip.Prefix, error) {
 	found, err := r.cached.List(ctx, submarinerClusterKind.GroupKind)
-	if err != nil {
-		return nil, err
-	}
 	clusters := make(map[string][]netip.Prefix, len(found))
 	for i := range found {
 		id := text(&found[i], []string{"spec", "cluster_id"})
@@ -178,7 +175,7 @@ func (r *Resolver) submarinerClusters(ctx context.Context) (map[string][]netip.P
 			}
 		}
 	}
-	return clusters, nil
+	return clusters, err
 }
 
 // parseCIDRs returns the valid ranges and the malformed texts. It ignores empty texts.

@@ -69,8 +69,6 @@ type Resolver struct {
 	cached, latest crds.Reader
 	live           client.Reader
 	options        Options
-	// sources are all read and compared, the best first. DNS is only used if none has an address.
-	sources []source
 }
 
 // New returns a Resolver that reads objects of the kinds that are served. The cache has those of the kinds that Kinds returns.
@@ -78,14 +76,12 @@ func New(cached, live client.Reader, installed crds.Installed, opts Options) *Re
 	if opts.LookupDNS == nil {
 		opts.LookupDNS = lookupAt(opts.DNSServer, (&net.Dialer{}).DialContext)
 	}
-	r := &Resolver{
+	return &Resolver{
 		cached:  crds.Reader{Objects: cached, Installed: installed},
 		latest:  crds.Reader{Objects: live, Installed: installed},
 		live:    live,
 		options: opts,
 	}
-	r.sources = []source{{SourceGlobalIngressIP, r.globalIngressIP}, {SourceClusterImport, r.clusterImport}, {SourceServiceImport, r.serviceImport}}
-	return r
 }
 
 // AllowsClusterIP returns whether the global IP of a Service can be its own ClusterIP.
@@ -150,7 +146,8 @@ func (r *Resolver) compare(ctx context.Context, req Request, m Membership) (Answ
 	var answers []Answer
 	var detailed *reason.Error
 	var missing []string
-	for _, source := range r.sources {
+	// The best source comes first.
+	for _, source := range []source{{SourceGlobalIngressIP, r.globalIngressIP}, {SourceClusterImport, r.clusterImport}, {SourceServiceImport, r.serviceImport}} {
 		from := r.cached
 		if req.Latest && (req.Permanent || source.name == SourceGlobalIngressIP) {
 			from = r.latest

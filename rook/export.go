@@ -42,11 +42,8 @@ type Export struct {
 }
 
 // ReadExport reads the labels of a ServiceExport, its condition ValidCondition, and the other conditions. A condition is nil if it is
-// not reported yet. A nil meta means that the export does not exist.
+// not reported yet.
 func ReadExport(meta metav1.Object, valid *metav1.Condition, beside ...*metav1.Condition) Export {
-	if meta == nil {
-		return Export{}
-	}
 	e := Export{Exists: true, Managed: IsManaged(meta.GetLabels()), Created: meta.GetCreationTimestamp().Time}
 	if valid != nil {
 		e.Valid, e.ValidReason, e.ValidMessage = valid.Status, valid.Reason, valid.Message
@@ -96,19 +93,19 @@ func (e Export) NotReadyReason(d Daemon) *reason.Error {
 	case e.Valid != metav1.ConditionTrue:
 		return &reason.Error{Code: reason.ExportNotValid, Detail: name + ": " + e.condition()}
 	}
-	return &reason.Error{Code: reason.AddressUnknown, Detail: name + " is Valid" + e.otherConditions()}
+	return &reason.Error{Code: reason.AddressUnknown, Detail: name + " is Valid" + e.OtherProblems()}
 }
 
 // condition returns the reason and the message of a Valid condition that is not True, and the problems in other conditions.
 func (e Export) condition() string {
 	if e.Valid == "" {
-		return "its condition Valid is not reported yet" + e.otherConditions()
+		return "its condition Valid is not reported yet" + e.OtherProblems()
 	}
-	return joinReason(e.ValidReason, e.ValidMessage) + e.otherConditions()
+	return joinReason(e.ValidReason, e.ValidMessage) + e.OtherProblems()
 }
 
-// otherConditions returns the problems in other conditions as a clause that can follow.
-func (e Export) otherConditions() string {
+// OtherProblems returns the problems in other conditions as a clause that can follow.
+func (e Export) OtherProblems() string {
 	if e.OtherConditions == "" {
 		return ""
 	}

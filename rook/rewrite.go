@@ -147,26 +147,21 @@ const (
 	AddAddressCommand = "add-address"
 )
 
-// newOwnAddress returns the init container that adds an address to the pod. It needs one capability, and root to have it.
-func newOwnAddress(image string) corev1.Container {
+// ownAddressOf returns the init container that adds an address to the pod. It needs one capability, and root to have it.
+func (f DeploymentFacts) ownAddressOf() corev1.Container {
+	if f.Stored != nil {
+		if stored, ok := find(&f.Stored.Spec.Template.Spec, initContainers, ownAddressContainer); ok {
+			// Another release of rook-clusterset must not restart the daemon.
+			f.Image = stored.Image
+		}
+	}
 	return corev1.Container{
-		Name: ownAddressContainer, Image: image, ImagePullPolicy: corev1.PullIfNotPresent,
+		Name: ownAddressContainer, Image: f.Image, ImagePullPolicy: corev1.PullIfNotPresent,
 		SecurityContext: &corev1.SecurityContext{
 			RunAsUser: new(int64(0)), RunAsNonRoot: new(false), AllowPrivilegeEscalation: new(false), ReadOnlyRootFilesystem: new(true),
 			Capabilities: &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}, Add: []corev1.Capability{"NET_ADMIN"}},
 		},
 	}
-}
-
-// ownAddressOf returns the init container for the daemon. It keeps the image of the stored one, so that another release of
-// rook-clusterset does not restart the daemon.
-func (f DeploymentFacts) ownAddressOf() corev1.Container {
-	if f.Stored != nil {
-		if stored, ok := find(&f.Stored.Spec.Template.Spec, initContainers, ownAddressContainer); ok {
-			return newOwnAddress(stored.Image)
-		}
-	}
-	return newOwnAddress(f.Image)
 }
 
 // planOwnAddress makes a daemon advertise an address that it also binds, so that the pod needs it. Without an address, it restores what

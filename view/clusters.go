@@ -25,7 +25,7 @@ func (v *View) Cluster(ctx context.Context, namespace string) (*rook.Cluster, er
 	if err != nil || found == nil {
 		return nil, err
 	}
-	ofMons := []client.ListOption{client.InNamespace(namespace), ofType(rook.Mon)}
+	ofMons := []client.ListOption{client.InNamespace(namespace), onlyMons}
 	mons, err := v.deployments(ctx, ofMons...)
 	if err != nil {
 		return nil, err
@@ -40,7 +40,7 @@ func (v *View) Cluster(ctx context.Context, namespace string) (*rook.Cluster, er
 
 // LatestCluster returns the CephCluster from the API server, without the version of Rook and without the settings in other objects.
 func (v *View) LatestCluster(ctx context.Context, namespace string) (*rook.Cluster, error) {
-	found, err := v.served(ctx, crds.Reader{Objects: v.live, Installed: v.kinds.Installed}, namespace)
+	found, err := v.served(ctx, crds.Reader{Objects: v.from.Live, Installed: v.kinds.Installed}, namespace)
 	if err != nil || found == nil {
 		return nil, err
 	}

@@ -69,12 +69,12 @@ func (v *View) Daemon(ctx context.Context, daemon rook.Daemon) (Objects, error) 
 
 // Deployment returns the Deployment of a daemon, or nil.
 func (v *View) Deployment(ctx context.Context, namespace, name string) (*appsv1.Deployment, error) {
-	return get(ctx, v.cached, namespace, name, "Deployment", &appsv1.Deployment{})
+	return get(ctx, v.from.Cached, namespace, name, "Deployment", &appsv1.Deployment{})
 }
 
 // service returns the Service of a daemon, or nil if there is none or if it is being deleted.
 func (v *View) service(ctx context.Context, namespace, name string) (*corev1.Service, error) {
-	service, err := get(ctx, v.cached, namespace, name, "Service", &corev1.Service{})
+	service, err := get(ctx, v.from.Cached, namespace, name, "Service", &corev1.Service{})
 	if err != nil || service == nil || !isDaemonService(service) {
 		return nil, err
 	}
@@ -101,7 +101,7 @@ func isDaemonService(service *corev1.Service) bool {
 
 // Mons returns the facts of each mon in the namespace with a Service, a ServiceExport or a Deployment, by ID.
 func (v *View) Mons(ctx context.Context, namespace string) (map[string]rook.DaemonFacts, error) {
-	daemons, err := v.daemons(ctx, client.InNamespace(namespace), ofType(rook.Mon))
+	daemons, err := v.daemons(ctx, client.InNamespace(namespace), onlyMons)
 	if err != nil {
 		return nil, err
 	}
@@ -120,7 +120,7 @@ func (v *View) Mons(ctx context.Context, namespace string) (map[string]rook.Daem
 
 // DeployedMons returns the facts of the mons with a Deployment, sorted by ID. Unlike Mons, it asks no sources.
 func (v *View) DeployedMons(ctx context.Context, namespace string) (mons []rook.DaemonFacts, err error) {
-	deployments, err := v.deployments(ctx, client.InNamespace(namespace), client.MatchingLabels{rook.AppLabel: rook.MonApp})
+	deployments, err := v.deployments(ctx, client.InNamespace(namespace), onlyMons)
 	for i := range deployments {
 		if mon, code := rook.Identify(&deployments[i]); code == "" {
 			objects, err := v.Daemon(ctx, mon)
@@ -182,7 +182,7 @@ func (v *View) Names(ctx context.Context, namespace string) ([]string, error) {
 
 func (v *View) deployments(ctx context.Context, opts ...client.ListOption) ([]appsv1.Deployment, error) {
 	list := &appsv1.DeploymentList{}
-	if err := v.cached.List(ctx, list, append(opts, client.UnsafeDisableDeepCopy)...); err != nil {
+	if err := v.from.Cached.List(ctx, list, append(opts, client.UnsafeDisableDeepCopy)...); err != nil {
 		return nil, fmt.Errorf("list the Deployments of daemons: %w", err)
 	}
 	return list.Items, nil
@@ -191,7 +191,7 @@ func (v *View) deployments(ctx context.Context, opts ...client.ListOption) ([]ap
 // services returns the Services of daemons, without those that are being deleted.
 func (v *View) services(ctx context.Context, opts ...client.ListOption) ([]corev1.Service, error) {
 	list := &corev1.ServiceList{}
-	if err := v.cached.List(ctx, list, append(opts, client.UnsafeDisableDeepCopy)...); err != nil {
+	if err := v.from.Cached.List(ctx, list, append(opts, client.UnsafeDisableDeepCopy)...); err != nil {
 		return nil, fmt.Errorf("list the Services of daemons: %w", err)
 	}
 	return slices.DeleteFunc(list.Items, func(s corev1.Service) bool { return !isDaemonService(&s) }), nil

@@ -35,6 +35,7 @@ type encodingInformer struct {
 	empty runtime.Object
 }
 
+// SetTransform needs a transform, which every cache has to limit its memory.
 func (i encodingInformer) SetTransform(trim toolscache.TransformFunc) error {
 	return i.SharedIndexInformer.SetTransform(func(object any) (any, error) {
 		object, err := trim(object)

@@ -17,7 +17,7 @@ const latestTimeout = 1500 * time.Millisecond
 
 // MonEndpoints returns the ConfigMap with the mon addresses from the cache, or nil.
 func (v *View) MonEndpoints(ctx context.Context, namespace string) (*corev1.ConfigMap, error) {
-	return get(ctx, v.cached, namespace, rook.MonEndpointsName, "ConfigMap", &corev1.ConfigMap{})
+	return get(ctx, v.from.Cached, namespace, rook.MonEndpointsName, "ConfigMap", &corev1.ConfigMap{})
 }
 
 // LatestMonEndpoints returns the ConfigMap from the API server, because Rook writes it milliseconds before objects that depend on it.

@@ -108,11 +108,8 @@ func keepExport(export *unstructured.Unstructured) *unstructured.Unstructured {
 // keepConditions keeps the newest condition Valid, and other conditions that report a problem.
 func keepConditions(conditions []metav1.Condition) []any {
 	var kept []any
-	if valid := crds.Latest(conditions, rook.ValidCondition); valid != nil {
-		kept = append(kept, conditionContent(valid))
-	}
-	for _, of := range []string{rook.ReadyCondition, rook.ConflictCondition} {
-		if c := crds.Latest(conditions, of); rook.IsProblem(c) {
+	for _, of := range []string{rook.ValidCondition, rook.ReadyCondition, rook.ConflictCondition} {
+		if c := crds.Latest(conditions, of); c != nil && of == rook.ValidCondition || rook.IsProblem(c) {
 			kept = append(kept, conditionContent(c))
 		}
 	}
@@ -138,14 +135,11 @@ func (v *View) DisabledExports(ctx context.Context) (map[string]int, error) {
 		return nil, err
 	}
 	exports, err := v.kinds.List(ctx, crds.ServiceExport)
-	if err != nil {
-		return nil, err
-	}
 	exported := map[string]int{}
 	for i := range exports {
 		if !slices.Contains(enabled, exports[i].GetNamespace()) && readExport(&exports[i]).Managed {
 			exported[exports[i].GetNamespace()]++
 		}
 	}
-	return exported, nil
+	return exported, err
 }

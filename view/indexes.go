@@ -68,7 +68,7 @@ func Kinds() []crds.Kind {
 	}
 }
 
-func ofType(t rook.Type) client.MatchingFields { return client.MatchingFields{typeIndex: string(t)} }
+var onlyMons = client.MatchingFields{typeIndex: string(rook.Mon)}
 
 func daemonType(object client.Object) []string {
 	if kind, _, ok := rook.ParseName(object.GetName()); ok && kind == rook.Mon {

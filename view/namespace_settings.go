@@ -20,7 +20,7 @@ type NamespaceSettings struct {
 
 // NamespaceSettings returns the settings on the namespace. The cache has none for a namespace that is not enabled.
 func (v *View) NamespaceSettings(ctx context.Context, namespace string) (NamespaceSettings, error) {
-	found, err := get(ctx, v.cached, "", namespace, "Namespace", &corev1.Namespace{})
+	found, err := get(ctx, v.from.Cached, "", namespace, "Namespace", &corev1.Namespace{})
 	if err != nil || found == nil {
 		return NamespaceSettings{}, err
 	}

@@ -46,12 +46,12 @@ func (v *View) addSettings(ctx context.Context, cluster *rook.Cluster, services 
 	}
 	cluster.EnabledTypes = settings.Types
 	s := rook.Settings{Services: services}
-	if v.overrides != nil {
-		if s.Override, err = get(ctx, v.overrides, cluster.Namespace, rook.OverrideName, "ConfigMap", &corev1.ConfigMap{}); err != nil {
+	if v.from.Overrides != nil {
+		if s.Override, err = get(ctx, v.from.Overrides, cluster.Namespace, rook.OverrideName, "ConfigMap", &corev1.ConfigMap{}); err != nil {
 			return err
 		}
 	}
-	if v.operators != nil {
+	if v.from.Operators != nil {
 		namespace := operatorNamespace(services)
 		if namespace == "" {
 			namespace, err = v.findOperator(ctx, cluster.Namespace)
@@ -62,7 +62,7 @@ func (v *View) addSettings(ctx context.Context, cluster *rook.Cluster, services 
 		if err != nil {
 			return err
 		}
-		if s.OperatorConfig, err = get(ctx, v.operators, namespace, rook.OperatorConfigName, "ConfigMap", &corev1.ConfigMap{}); err != nil {
+		if s.OperatorConfig, err = get(ctx, v.from.Operators, namespace, rook.OperatorConfigName, "ConfigMap", &corev1.ConfigMap{}); err != nil {
 			return err
 		}
 	}
@@ -109,7 +109,7 @@ func (v *View) findOperator(ctx context.Context, namespace string) (string, erro
 // only has Deployments with Rook's label. visitOperators also finds others, but reads them from the API server.
 func (v *View) operatorIn(ctx context.Context, namespace string) (*appsv1.Deployment, error) {
 	list := &appsv1.DeploymentList{}
-	err := v.operators.List(ctx, list, client.InNamespace(namespace), client.MatchingLabels(isOperator), client.UnsafeDisableDeepCopy)
+	err := v.from.Operators.List(ctx, list, client.InNamespace(namespace), client.MatchingLabels(isOperator), client.UnsafeDisableDeepCopy)
 	if ignoreForbidden(err) != nil {
 		return nil, fmt.Errorf("list the Deployments of Rook's operator in %s: %w", namespace, err)
 	}

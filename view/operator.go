@@ -16,7 +16,7 @@ import (
 // OperatorNamespace returns the namespace of Rook's operator from the labels of the mon Services. It returns "" if there are none, or
 // if they differ.
 func (v *View) OperatorNamespace(ctx context.Context, namespace string) (string, error) {
-	services, err := v.services(ctx, client.InNamespace(namespace), ofType(rook.Mon))
+	services, err := v.services(ctx, client.InNamespace(namespace), onlyMons)
 	return operatorNamespace(services), err
 }
 
@@ -83,7 +83,7 @@ func (v *View) visitOperators(ctx context.Context, namespace string, visit func(
 	for range maxOperatorPages {
 		// Without a ResourceVersion. With "0", the API server ignores the limit.
 		page := &appsv1.DeploymentList{}
-		err := v.live.List(ctx, page, &client.ListOptions{
+		err := v.from.Live.List(ctx, page, &client.ListOptions{
 			Namespace: namespace, Limit: operatorPage, Continue: next, Raw: &metav1.ListOptions{LabelSelector: notDaemon},
 		})
 		if err != nil {

@@ -37,11 +37,11 @@ func (v *View) Expected(ctx context.Context, daemon rook.Daemon, cluster rook.Cl
 }
 
 func (v *View) isPrepared(ctx context.Context, osd rook.Daemon) (bool, error) {
-	if v.prepared == nil {
+	if v.from.Prepared == nil {
 		return false, nil
 	}
 	list := &corev1.ConfigMapList{}
-	err := v.prepared.List(ctx, list, client.InNamespace(osd.Namespace), client.MatchingFields{osdIndex: osd.ID}, client.UnsafeDisableDeepCopy)
+	err := v.from.Prepared.List(ctx, list, client.InNamespace(osd.Namespace), client.MatchingFields{osdIndex: osd.ID}, client.UnsafeDisableDeepCopy)
 	if err != nil {
 		return false, fmt.Errorf("look for the prepare of OSD %s/%s: %w", osd.Namespace, osd.ID, err)
 	}

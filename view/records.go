@@ -127,7 +127,7 @@ func (v *View) loadRecords(ctx context.Context, namespace string) error {
 func (v *View) latestAddresses(ctx context.Context, namespace string) ([]unstructured.Unstructured, error) {
 	list := &unstructured.UnstructuredList{}
 	list.SetGroupVersionKind(rook.AddressesKind.GroupVersion().WithKind(rook.AddressesKind.Kind + "List"))
-	err := v.live.List(ctx, list, client.InNamespace(namespace), client.Limit(maxAddresses))
+	err := v.from.Live.List(ctx, list, client.InNamespace(namespace), client.Limit(maxAddresses))
 	if err != nil && !crds.Absent(err) {
 		return nil, fmt.Errorf("list the CephClusterAddresses of %s: %w", namespace, err)
 	}
@@ -195,7 +195,7 @@ func SetAddresses(object *unstructured.Unstructured, status rook.AddressesStatus
 
 // namespaceUID returns the UID of a namespace, or "" if it does not exist.
 func (v *View) namespaceUID(ctx context.Context, namespace string) (types.UID, error) {
-	for _, reader := range []client.Reader{v.cached, v.live} {
+	for _, reader := range []client.Reader{v.from.Cached, v.from.Live} {
 		found, err := get(ctx, reader, "", namespace, "Namespace", &corev1.Namespace{})
 		if err != nil {
 			return "", err

@@ -32,10 +32,9 @@ type Readers struct {
 // View reads the state of a cluster. What does not exist is nil or zero. An error means that the state is unknown. Returned objects
 // belong to the cache and must not be changed.
 type View struct {
-	cached, live, prepared client.Reader
-	operators, overrides   client.Reader
-	kinds                  crds.Reader
-	ipv6GlobalIPs          bool
+	from          Readers
+	kinds         crds.Reader
+	ipv6GlobalIPs bool
 	// global returns the ranges of global IPs. It can be nil.
 	global func(context.Context) []netip.Prefix
 	// sources returns the global IPs of new daemons. If it is nil, the recorded ones are used.
@@ -52,22 +51,16 @@ type View struct {
 func New(readers Readers, installed crds.Installed) *View {
 	reader := crds.Reader{Objects: readers.Cached, Installed: installed}
 	return &View{
-		cached:   readers.Cached,
-		live:     readers.Live,
-		prepared: readers.Prepared,
-		kinds:    reader,
-
-		operators: readers.Operators,
-		overrides: readers.Overrides,
-
+		from:             readers,
+		kinds:            reader,
 		rookMemory:       &sync.Map{},
 		listingOperators: semaphore.NewWeighted(1),
 		records:          &records{cached: reader, own: map[string]versioned{}, read: map[string]versioned{}},
 	}
 }
 
-// SetIPv6 allows IPv6 addresses as global IPs. Call it before the view is used.
-func (v *View) SetIPv6() { v.ipv6GlobalIPs = true }
+// SetIPv6 sets whether IPv6 addresses can be global IPs. Call it before the view is used.
+func (v *View) SetIPv6(allowed bool) { v.ipv6GlobalIPs = allowed }
 
 // SetRanges sets the function that returns the ranges of global IPs, or none if they are unknown. Call it before the view is used.
 func (v *View) SetRanges(global func(context.Context) []netip.Prefix) { v.global = global }
@@ -77,8 +70,8 @@ const pageSize = 20
 
 // Uncached returns a View that only reads from the API server, for decisions that cannot be undone.
 func (v *View) Uncached() *View {
-	live, paged := *v, crds.Paged{Reader: v.live, Size: pageSize, Keep: trimListed}
-	live.cached, live.kinds.Objects = paged, paged
+	live, paged := *v, crds.Paged{Reader: v.from.Live, Size: pageSize, Keep: trimListed}
+	live.from.Cached, live.kinds.Objects = paged, paged
 	return &live
 }
 
@@ -91,14 +84,14 @@ func (v *View) Enabled(ctx context.Context, namespace string) (bool, error) {
 	if enabled, err := v.EnabledByCache(ctx, namespace); enabled || err != nil {
 		return enabled, err
 	}
-	found, err := get(ctx, v.live, "", namespace, "Namespace", &corev1.Namespace{})
+	found, err := get(ctx, v.from.Live, "", namespace, "Namespace", &corev1.Namespace{})
 	return found != nil && found.Labels[rook.EnabledLabel] == "true", err
 }
 
 // Disabled returns whether the namespace exists and is disabled, and whether its unused exports are to be removed. It reads the API
 // server, because the cache can be outdated and has no disabled namespaces.
 func (v *View) Disabled(ctx context.Context, namespace string) (disabled, cleanup bool, err error) {
-	found, err := get(ctx, v.live, "", namespace, "Namespace", &corev1.Namespace{})
+	found, err := get(ctx, v.from.Live, "", namespace, "Namespace", &corev1.Namespace{})
 	if err != nil || found == nil || found.DeletionTimestamp != nil || found.Labels[rook.EnabledLabel] == "true" {
 		return false, false, err
 	}
@@ -108,28 +101,25 @@ func (v *View) Disabled(ctx context.Context, namespace string) (disabled, cleanu
 // EnabledByCache returns whether the namespace is enabled according to the cache. It is for the reconciler, which runs again after a
 // change.
 func (v *View) EnabledByCache(ctx context.Context, namespace string) (bool, error) {
-	found, err := get(ctx, v.cached, "", namespace, "Namespace", &corev1.Namespace{})
+	found, err := get(ctx, v.from.Cached, "", namespace, "Namespace", &corev1.Namespace{})
 	return found != nil && found.Labels[rook.EnabledLabel] == "true", err
 }
 
 // ClusterNamespaces returns the sorted names of all namespaces with a CephCluster, enabled or not.
 func (v *View) ClusterNamespaces(ctx context.Context) ([]string, error) {
 	found, err := v.kinds.List(ctx, crds.CephCluster)
-	if err != nil {
-		return nil, err
-	}
 	var names []string
 	for i := range found {
 		names = append(names, found[i].GetNamespace())
 	}
 	slices.Sort(names)
-	return slices.Compact(names), nil
+	return slices.Compact(names), err
 }
 
 // EnabledNamespaces returns the sorted names of the enabled namespaces.
 func (v *View) EnabledNamespaces(ctx context.Context) ([]string, error) {
 	list := &corev1.NamespaceList{}
-	if err := v.cached.List(ctx, list, client.UnsafeDisableDeepCopy, client.MatchingLabels{rook.EnabledLabel: "true"}); err != nil {
+	if err := v.from.Cached.List(ctx, list, client.UnsafeDisableDeepCopy, client.MatchingLabels{rook.EnabledLabel: "true"}); err != nil {
 		return nil, fmt.Errorf("list the enabled namespaces: %w", err)
 	}
 	names := make([]string, 0, len(list.Items))

@@ -548,7 +548,7 @@ func TestIPv6ClusterIsSupportedWithIPv6GlobalIPs(t *testing.T) {
 	found, err := v.Cluster(t.Context(), namespace)
 	require.NoError(t, err)
 	require.Equal(t, reason.NetworkUnsupported, found.SkipReason().Code)
-	v.SetIPv6()
+	v.SetIPv6(true)
 	found, err = v.Cluster(t.Context(), namespace)
 	require.NoError(t, err)
 	require.Empty(t, found.SkipReason().Code)

@@ -2,6 +2,7 @@ package webhook
 
 import (
 	"context"
+	"fmt"
 	"net/netip"
 	"time"
 
@@ -10,7 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/json"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	"github.com/rook-clusterset/rook-clusterset/rook"
@@ -78,6 +78,10 @@ func creating(ctx context.Context) (context.Context, context.CancelFunc) {
 
 // decode decodes an object of a request. It need not check the version, because the API server converts the object to the version in
 // the webhook configuration.
-func decode(raw runtime.RawExtension, into client.Object) error {
-	return json.Unmarshal(raw.Raw, into)
+func decode[T any](raw runtime.RawExtension, what string) (*T, error) {
+	object := new(T)
+	if err := json.Unmarshal(raw.Raw, object); err != nil {
+		return nil, fmt.Errorf("decode the %s: %w", what, err)
+	}
+	return object, nil
 }

@@ -117,7 +117,7 @@ func (*limits) read(w http.ResponseWriter, r *http.Request) ([]byte, error) {
 	// The recorder of a test supports no deadlines.
 	_ = conn.SetReadDeadline(time.Now().Add(bodyTimeout))
 	_ = conn.SetWriteDeadline(time.Now().Add(writeTimeout))
-	var body bytes.Buffer
+	body := bytes.NewBuffer(make([]byte, 0, min(r.ContentLength, minCost)+bytes.MinRead))
 	_, err := body.ReadFrom(http.MaxBytesReader(w, r.Body, maxBody))
 	return body.Bytes(), err
 }

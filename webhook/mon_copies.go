@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/json"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
@@ -28,7 +29,7 @@ type monCopy[T client.Object] struct {
 
 func (c *monCopy[T]) decide(ctx context.Context, req admission.Request) (answer, error) {
 	written := c.newObject()
-	if err := decode(req.Object, written); err != nil {
+	if err := json.Unmarshal(req.Object.Raw, written); err != nil {
 		if req.Kind.Kind == secretKind {
 			// The error of the decoder can contain a part of the Secret.
 			err = errors.New("not a valid Secret")

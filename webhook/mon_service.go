@@ -2,7 +2,6 @@ package webhook
 
 import (
 	"context"
-	"fmt"
 	"net/netip"
 
 	admissionv1 "k8s.io/api/admission/v1"
@@ -21,9 +20,9 @@ type monServices struct {
 }
 
 func (s *monServices) decide(ctx context.Context, req admission.Request) (answer, error) {
-	incoming := &corev1.Service{}
-	if err := decode(req.Object, incoming); err != nil {
-		return answer{}, fmt.Errorf("decode the Service: %w", err)
+	incoming, err := decode[corev1.Service](req.Object, "Service")
+	if err != nil {
+		return answer{}, err
 	}
 	kind, id, known := rook.ParseName(incoming.Name)
 	requested, _ := netip.ParseAddr(incoming.Spec.ClusterIP)

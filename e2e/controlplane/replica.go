@@ -2,13 +2,13 @@ package controlplane
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strconv"
+	"sync"
 	"syscall"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -175,11 +175,15 @@ func (r *Replica) Metrics(ctx context.Context) (string, error) {
 // MetricsURL returns the URL of the metrics.
 func (r *Replica) MetricsURL() string { return "https://" + loopback(r.ports.metrics) + "/metrics" }
 
+var building sync.Mutex
+
 // Program returns the path of the rook-clusterset program, built from the tree.
 func (p *Plane) Program(ctx context.Context) (string, error) {
 	if built := os.Getenv(programVariable); built != "" {
 		return built, nil
 	}
+	building.Lock()
+	defer building.Unlock()
 	binary := filepath.Join(p.dir, "rook-clusterset")
 	if _, err := os.Stat(binary); err == nil {
 		return binary, nil
@@ -197,8 +201,8 @@ func (p *Plane) Program(ctx context.Context) (string, error) {
 		return "", fmt.Errorf("build rook-clusterset: %w: %s", err, out)
 	}
 	// Linux can keep a file in memory in the blocks in which it was written, and maps whole blocks. containerd writes 32 KiB at a time.
-	if out, err := exec.CommandContext(ctx, "dd", "bs=32k", "if="+built, "of="+binary+".new").CombinedOutput(); err != nil {
+	if out, err := exec.CommandContext(ctx, "dd", "bs=32k", "if="+built, "of="+binary).CombinedOutput(); err != nil {
 		return "", fmt.Errorf("copy rook-clusterset: %w: %s", err, out)
 	}
-	return binary, errors.Join(os.Chmod(binary+".new", 0o755), os.Rename(binary+".new", binary))
+	return binary, os.Chmod(binary, 0o755)
 }

@@ -3,6 +3,7 @@ package node
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -56,7 +57,10 @@ func (n *Node) Exec(ctx context.Context, namespace, pod, container string, stdin
 
 func output(what string, run func(stdout, stderr io.Writer) error) (string, error) {
 	var stdout, stderr bytes.Buffer
-	if err := run(&stdout, &stderr); err != nil {
+	if err := run(&stdout, &stderr); errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded) {
+		// The streams can still write to the buffers.
+		return "", fmt.Errorf("%s: %w", what, err)
+	} else if err != nil {
 		return stdout.String(), fmt.Errorf("%s: %w: %s%s", what, err, stdout.String(), stderr.String())
 	}
 	return stdout.String(), nil

@@ -120,19 +120,20 @@ func TestKubeProxyWithoutExternalIPsIsReported(t *testing.T) {
 
 	api, err := client.New(n.Config, client.Options{})
 	require.NoError(t, err)
-	v := view.New(view.Readers{Cached: api, Live: api}, crds.Discovered{Mapper: api.RESTMapper()})
+	mgr, err := ctrl.NewManager(n.Config, ctrl.Options{Metrics: metricsserver.Options{BindAddress: "0"}})
+	require.NoError(t, err)
+	require.NoError(t, view.Index(ctx, mgr.GetFieldIndexer()))
+	v := view.New(view.Readers{Cached: mgr.GetClient(), Live: api}, crds.Discovered{Mapper: api.RESTMapper()})
 	reach := status.NewReach(v, func(ctx context.Context, mon netip.AddrPort, timeout time.Duration) error {
 		return n.InNetNS(func() error { return probe.Greet(ctx, mon, timeout) })
 	}, logr.Discard())
-	ctrl.SetLogger(logr.Discard())
-	mgr, err := ctrl.NewManager(n.Config, ctrl.Options{Metrics: metricsserver.Options{BindAddress: "0"}})
-	require.NoError(t, err)
 	require.NoError(t, status.NewWriter(api, v).Setup(mgr, reach))
+	go func() { _ = mgr.Start(ctx) }()
+	<-mgr.Elected()
 	v.Lead(ctx)
 	ip := netip.MustParseAddr("242.0.0.10")
 	err = v.SetRecord(ctx, rook.Daemon{Type: rook.Mon, ID: "a", Namespace: "rook-ceph"}, rook.Record{GlobalIP: ip, Advertised: ip})
 	require.NoError(t, err)
-	go func() { _ = mgr.Start(ctx) }()
 	go func() { _ = reach.Start(ctx) }()
 
 	reported := func() string {

@@ -99,7 +99,8 @@ func (c Commands) NewOSD(ctx context.Context, access ceph.Access, id, uuid strin
 
 // query runs a command of the mons, as a new client. The program ceph needs much more CPU time, because it parses the list of all commands.
 const query = `
-import json, rados, sys
+import json, rados, signal, sys
+signal.alarm(` + connectTimeout + `)
 client = rados.Rados()
 command, = client.conf_parse_argv(sys.argv[1:])
 client.connect()
@@ -128,7 +129,7 @@ func (c Commands) run(ctx context.Context, program []string, access ceph.Access,
 
 // json runs a command and decodes its output.
 func (c Commands) json(ctx context.Context, access ceph.Access, into any, command string) error {
-	out, err := c.run(ctx, []string{"timeout", connectTimeout, "python3", "-Ic", query}, access, command)
+	out, err := c.run(ctx, []string{"python3", "-Ic", query}, access, command)
 	if err != nil {
 		return err
 	}

@@ -114,12 +114,7 @@ func (f Facts) complete(was bool) metav1.Condition {
 		return no(why.Code, "CephCluster "+f.Name+" "+why.String())
 	}
 	unhealthy := f.unhealthy()
-	mons := 0
-	for _, d := range f.Daemons {
-		if d.Daemon.Type == rook.Mon && d.Deployed {
-			mons++
-		}
-	}
+	mons := len(rook.Filter(f.Daemons, func(d rook.DaemonFacts) bool { return d.Daemon.Type == rook.Mon && d.Deployed }))
 	switch {
 	case len(unhealthy) > 0:
 		return no(unhealthy[0].State().Code, f.counted(unhealthy))
@@ -134,13 +129,8 @@ func (f Facts) complete(was bool) metav1.Condition {
 	}
 }
 
-func (f Facts) unhealthy() (unhealthy []rook.DaemonFacts) {
-	for _, d := range f.Daemons {
-		if !d.State().IsHealthy() {
-			unhealthy = append(unhealthy, d)
-		}
-	}
-	return unhealthy
+func (f Facts) unhealthy() []rook.DaemonFacts {
+	return rook.Filter(f.Daemons, func(d rook.DaemonFacts) bool { return !d.State().IsHealthy() })
 }
 
 // counted returns the number of unhealthy daemons, and the names of the first ones.

@@ -55,8 +55,9 @@ func newFixture(t *testing.T, enabled string, objects ...client.Object) *fixture
 	}
 	w := &fixture{}
 	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "rook-ceph", Labels: map[string]string{rook.EnabledLabel: enabled}}}
-	fakes := fake.NewClientBuilder().WithScheme(scheme).WithRESTMapper(mapper).WithObjects(append(objects, namespace)...).WithStatusSubresource(object("")).Build()
-	w.WithWatch = interceptor.NewClient(fakes, interceptor.Funcs{
+	fakes := fake.NewClientBuilder().WithScheme(scheme).WithRESTMapper(mapper).WithObjects(append(objects, namespace)...).WithStatusSubresource(object(""))
+	require.NoError(t, view.Index(t.Context(), fakeIndexer{fakes}))
+	w.WithWatch = interceptor.NewClient(fakes.Build(), interceptor.Funcs{
 		Create: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.CreateOption) error {
 			w.writes++
 			return c.Create(ctx, o, opts...)
@@ -69,6 +70,13 @@ func newFixture(t *testing.T, enabled string, objects ...client.Object) *fixture
 	w.writer = NewWriter(w, view.New(view.Readers{Cached: w, Live: w}, crds.Discovered{Mapper: mapper}))
 	w.writer.now = func() time.Time { return noon }
 	return w
+}
+
+type fakeIndexer struct{ *fake.ClientBuilder }
+
+func (f fakeIndexer) IndexField(_ context.Context, object client.Object, field string, of client.IndexerFunc) error {
+	f.WithIndex(object, field, of)
+	return nil
 }
 
 func object(name string) *unstructured.Unstructured {
