@@ -6,7 +6,9 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+	"strings"
 	"sync/atomic"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -40,15 +42,15 @@ type watches struct {
 // add watches all kinds, and connects Enqueue to the queue of the controller. Before the controller starts, Enqueue does nothing,
 // because the controller enqueues everything at its start.
 func (w watches) add(installed *crds.Watch) error {
-	var queue atomic.Pointer[workqueue.TypedRateLimitingInterface[target]]
+	var running atomic.Pointer[queue]
 	w.reconciler.Enqueue = func(to target) {
-		if started := queue.Load(); started != nil {
+		if started := running.Load(); started != nil {
 			(*started).Add(to)
 		}
 	}
-	start := source.TypedFunc[target](func(ctx context.Context, started workqueue.TypedRateLimitingInterface[target]) error {
+	start := source.TypedFunc[target](func(ctx context.Context, started queue) error {
 		w.reconciler.view.Lead(ctx)
-		queue.Store(&started)
+		running.Store(&started)
 		return nil
 	})
 	if err := w.controller.Watch(start); err != nil {
@@ -68,7 +70,7 @@ func (w watches) add(installed *crds.Watch) error {
 	// A CRD that is installed or removed concerns every CephCluster.
 	enqueueClusters := func() {
 		w.reconciler.changes.Add(1)
-		if queue.Load() == nil {
+		if running.Load() == nil {
 			return
 		}
 		for _, to := range w.reconciler.clusters() {
@@ -88,9 +90,29 @@ func (w watches) add(installed *crds.Watch) error {
 // rewritten ignores changes of the status of a Deployment, which are frequent and not needed.
 var rewritten = predicate.Or(predicate.GenerationChangedPredicate{}, predicate.LabelChangedPredicate{})
 
+// osdDelay is how long a change of an OSD waits for more. Its six objects change a dozen times while it is created, and admission does not
+// wait for its record.
+const osdDelay = 500 * time.Millisecond
+
+type queue = workqueue.TypedRateLimitingInterface[target]
+
 func (w watches) watch(c cache.Cache, object client.Object) error {
 	targets, changes := w.reconciler.Watched(object)
-	enqueue := handler.TypedEnqueueRequestsFromMapFunc(func(_ context.Context, o client.Object) []target { return targets(o) })
+	_, isConfigMap := object.(*corev1.ConfigMap)
+	add := func(q queue, changed client.Object) {
+		for _, to := range targets(changed) {
+			if strings.HasPrefix(to.Name, rook.OSDApp) && !isConfigMap {
+				q.AddAfter(to, osdDelay)
+			} else {
+				q.Add(to)
+			}
+		}
+	}
+	enqueue := handler.TypedFuncs[client.Object, target]{
+		CreateFunc: func(_ context.Context, e event.CreateEvent, q queue) { add(q, e.Object) },
+		UpdateFunc: func(_ context.Context, e event.UpdateEvent, q queue) { add(q, e.ObjectOld); add(q, e.ObjectNew) },
+		DeleteFunc: func(_ context.Context, e event.DeleteEvent, q queue) { add(q, e.Object) },
+	}
 	if err := w.controller.Watch(source.TypedKind(c, object, enqueue, changes)); err != nil {
 		return fmt.Errorf("watch %T: %w", object, err)
 	}
@@ -169,7 +191,6 @@ func (r *Reconciler) clusters() []target {
 	namespaces, err := r.view.EnabledNamespaces(context.Background())
 	if err != nil {
 		logf.Log.Error(err, "Failed to enqueue the clusters after a change")
-		return nil
 	}
 	var targets []target
 	for _, namespace := range namespaces {
