@@ -56,7 +56,7 @@ const (
 	garbagePercent = 20
 	// reservedHeap is the size of unused memory, in bytes, that counts as part of the heap. Nothing writes to it, so it is not resident.
 	// Without it, the collection of garbage takes a third of the CPU time.
-	reservedHeap = 20 << 20
+	reservedHeap = 12 << 20
 	// The process is idle if it allocates fewer than idleBytes in idlePeriod.
 	idleBytes  = 1 << 20
 	idlePeriod = 2 * time.Second

@@ -32,6 +32,7 @@ type protobuf interface {
 // encodingInformer stores the objects of OSDs as encoded. Indexes, handlers and the readers of controller-runtime get them decoded.
 type encodingInformer struct {
 	toolscache.SharedIndexInformer
+	// empty has the type and the kind of the objects.
 	empty runtime.Object
 }
 
@@ -43,15 +44,26 @@ func (i encodingInformer) SetTransform(trim toolscache.TransformFunc) error {
 		if err != nil || !ok || !strings.HasPrefix(o.GetName(), rook.OSDApp) {
 			return object, err
 		}
+		prefix := o.GetNamespace() + "/" + o.GetName() + "/" + o.GetResourceVersion() + "/"
+		setIdentity(o, "", "", "")
 		var data []byte
 		switch o := o.(type) {
 		case protobuf:
 			data, err = o.Marshal()
 		case *unstructured.Unstructured:
+			delete(o.Object, "apiVersion")
+			delete(o.Object, "kind")
 			data, err = json.Marshal(o.Object)
 		}
-		return encoded(o.GetNamespace() + "/" + o.GetName() + "/" + o.GetResourceVersion() + "/" + string(data)), err
+		return encoded(prefix + string(data)), err
 	})
+}
+
+// setIdentity copies the name, because a queue or a record would otherwise keep the whole encoded object.
+func setIdentity(o metav1.Object, namespace, name, version string) {
+	o.SetNamespace(strings.Clone(namespace))
+	o.SetName(strings.Clone(name))
+	o.SetResourceVersion(version)
 }
 
 // decode cannot fail, because the data comes from an object of the same type.
@@ -60,13 +72,15 @@ func (i encodingInformer) decode(stored any) any {
 	case toolscache.DeletedFinalStateUnknown:
 		return i.decode(stored.Obj)
 	case encoded:
-		object, data := i.empty.DeepCopyObject(), []byte(strings.SplitN(string(stored), "/", 4)[3])
+		object, _ := i.empty.DeepCopyObject().(metav1.Object)
+		fields := strings.SplitN(string(stored), "/", 4)
 		switch object := object.(type) {
 		case protobuf:
-			utilruntime.HandleError(object.Unmarshal(data))
+			utilruntime.HandleError(object.Unmarshal([]byte(fields[3])))
 		case *unstructured.Unstructured:
-			utilruntime.HandleError(json.Unmarshal(data, &object.Object))
+			utilruntime.HandleError(json.Unmarshal([]byte(fields[3]), &object.Object))
 		}
+		setIdentity(object, fields[0], fields[1], fields[2])
 		return object
 	}
 	return stored
