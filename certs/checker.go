@@ -2,7 +2,6 @@
 package certs
 
 import (
-	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"fmt"
@@ -51,13 +50,9 @@ func (c *Checker) Check(req *http.Request) error {
 	if err != nil {
 		return fmt.Errorf("parse the serving certificate: %w", err)
 	}
-	return c.trusted(req.Context(), chain)
-}
-
-// trusted verifies the chain like the API server: with the CA bundle of each webhook, for the name of the webhook's Service.
-func (c *Checker) trusted(ctx context.Context, chain []*x509.Certificate) error {
+	// Verify the chain like the API server: with the CA bundle of each webhook, for the name of the Service.
 	configuration := &admissionregistrationv1.MutatingWebhookConfiguration{}
-	switch err := c.cached.Get(ctx, client.ObjectKey{Name: WebhookConfigurationName}, configuration); {
+	switch err := c.cached.Get(req.Context(), client.ObjectKey{Name: WebhookConfigurationName}, configuration); {
 	case apierrors.IsNotFound(err):
 		return fmt.Errorf("there is no MutatingWebhookConfiguration %s, so the API server does not call the webhook", WebhookConfigurationName)
 	case err != nil:

@@ -99,12 +99,7 @@ func newStatusForm(now time.Time, rows []daemonStatus, problems []string) status
 }
 
 func verdict(rows []daemonStatus, problems []string) error {
-	bad := 0
-	for _, r := range rows {
-		if !r.Healthy {
-			bad++
-		}
-	}
+	bad := len(slices.DeleteFunc(slices.Clone(rows), func(r daemonStatus) bool { return r.Healthy }))
 	switch {
 	case bad > 0:
 		return unhealthyError{fmt.Errorf("%d of %d daemons are not at their global IPs", bad, len(rows))}

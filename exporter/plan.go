@@ -152,13 +152,6 @@ func (p *planner) hasOldAddress(wanted rook.Export) bool {
 	return ok && at != wanted.GlobalIP && p.deployment.Annotations[rook.AskedAnnotation] != rook.AskedAtNextUpdate
 }
 
-// planWithoutCluster keeps the exports of running daemons and removes orphans. It creates nothing.
-func (p *planner) planWithoutCluster() {
-	if _, obstacle := p.obstacle(); !obstacle && p.export.Exists {
-		p.planCleanup(p.alive())
-	}
-}
-
 // createdPause is when to check an export after its creation, because a watch that is interrupted can miss an event.
 const createdPause = 30 * time.Second
 

@@ -140,7 +140,9 @@ func (t clusterReconciler) runOrphan(ctx context.Context, daemon rook.Daemon) (t
 		return 0, err
 	}
 	p := planner{facts: f}
-	p.planWithoutCluster()
+	if _, obstacle := p.obstacle(); !obstacle && p.export.Exists {
+		p.planCleanup(p.alive())
+	}
 	return p.requeueAfter, t.execute(ctx, f, p.step)
 }
 

@@ -64,7 +64,9 @@ func (l *loop) Reconcile(ctx context.Context, namespace string) (ctrl.Result, er
 		return ctrl.Result{}, err
 	}
 	if !enabled {
-		l.forget(namespace)
+		l.mu.Lock()
+		delete(l.published, namespace)
+		l.mu.Unlock()
 		return ctrl.Result{}, l.resumeDisabled(ctx, namespace)
 	}
 	pause := max(min(l.settings.Settle, longestPause), shortestPause)

@@ -61,12 +61,6 @@ func quiet(before, code reason.Code) bool {
 	return !code.Is(reason.Migration) || code == reason.MigrationDone && !before.Is(reason.Migration)
 }
 
-func (l *loop) forget(namespace string) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	delete(l.published, namespace)
-}
-
 var (
 	stepDesc = prometheus.NewDesc("rook_clusterset_migration_step_timestamp_seconds",
 		"Start of the current step of a migration; reason is what is done or waited for.",

@@ -6,6 +6,7 @@ import (
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apiextensions-apiserver/pkg/apihelpers"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/fields"
@@ -112,11 +113,8 @@ func trimDefinition(crd *apiextensionsv1.CustomResourceDefinition) *apiextension
 		trimmed.Spec.Versions = append(trimmed.Spec.Versions,
 			apiextensionsv1.CustomResourceDefinitionVersion{Name: v.Name, Served: v.Served})
 	}
-	for _, c := range crd.Status.Conditions {
-		if c.Type == apiextensionsv1.Established {
-			trimmed.Status.Conditions = append(trimmed.Status.Conditions,
-				apiextensionsv1.CustomResourceDefinitionCondition{Type: c.Type, Status: c.Status})
-		}
+	if apihelpers.IsCRDConditionTrue(crd, apiextensionsv1.Established) {
+		trimmed.Status.Conditions = []apiextensionsv1.CustomResourceDefinitionCondition{{Type: apiextensionsv1.Established, Status: apiextensionsv1.ConditionTrue}}
 	}
 	return trimmed
 }

@@ -100,9 +100,6 @@ var conditionValues = map[metav1.ConditionStatus]float64{metav1.ConditionTrue: 1
 
 func (s States) collectConditions(ctx context.Context, namespace, cluster string, metrics chan<- prometheus.Metric) error {
 	objects, err := s.View.Addresses(ctx, namespace)
-	if err != nil {
-		return err
-	}
 	for i := range objects {
 		if objects[i].GetName() != cluster {
 			continue
@@ -113,5 +110,5 @@ func (s States) collectConditions(ctx context.Context, namespace, cluster string
 			}
 		}
 	}
-	return nil
+	return err
 }
