@@ -9,11 +9,12 @@ build_containerd() {
 	local program version module=github.com/containerd/containerd/v2
 	# Other programs use other versions of these packages.
 	local not_inlined=("${not_inlined[@]}" github.com/containerd github.com/prometheus go.opentelemetry.io k8s.io)
+	# No test uses these plug-ins. The three snapshotters also need C libraries or kernel modules.
+	local unused=no_btrfs,no_devmapper,no_zfs,no_rdt,no_tracing,nri_no_wasm
 	version=$(version containerd $module)
 	for program in containerd containerd-shim-runc-v2 ctr; do
 		say "compiling $program $version (once) ..."
-		# These snapshotters need C libraries or kernel modules.
-		build containerd "$building/$program" "$module/cmd/$program" "-X $module/version.Version=$version" no_btrfs,no_devmapper,no_zfs
+		build containerd "$building/$program" "$module/cmd/$program" "-X $module/version.Version=$version" "$unused"
 	done
 }
 
