@@ -23,8 +23,9 @@ import (
 
 // TestLostState creates a cluster and migrates another, while the object that holds the state is deleted, changed or locked.
 func TestLostState(t *testing.T) {
+	t.Parallel()
 	t.Run("while Rook creates a cluster", func(t *testing.T) {
-		c := shared.newNamespace(t, alone, true)
+		c := damaged.newNamespace(t, alone, true)
 		c.createRookDeployment()
 		c.createCephCluster()
 		c.World.MCS.SetFault(c.Namespace, "rook-ceph-mon-b", mcsstandin.Fault{NeverValid: &mcsstandin.AwaitingExport})
@@ -42,7 +43,7 @@ func TestLostState(t *testing.T) {
 		"without the CRD": (*cluster).deleteCRD, "with an older CRD": (*cluster).rollBackCRD, "while the status is locked": (*cluster).lockStatus,
 	} {
 		t.Run("Rook creates all daemons "+name, func(t *testing.T) {
-			c := shared.newNamespace(t, alone, true)
+			c := damaged.newNamespace(t, alone, true)
 			c.createRookDeployment()
 			c.createCephCluster()
 			c.waitUntil("the leader has stored the state", func() bool { return c.ready() != "" })
@@ -59,7 +60,7 @@ func TestLostState(t *testing.T) {
 		})
 	}
 	t.Run("while a cluster is migrated", func(t *testing.T) {
-		c := shared.newNamespace(t, alone, false)
+		c := damaged.newNamespace(t, alone, false)
 		c.createRookDeployment()
 		c.createClusterWithoutGlobalIPs()
 		c.label("enabled", "true")

@@ -13,6 +13,7 @@ import (
 // A cluster whose settings exclude global IPs comes up as without rook-clusterset, and an event reports the setting before the first mon
 // exists.
 func TestUnsupportedNetworks(t *testing.T) {
+	t.Parallel()
 	for name, tc := range map[string]struct {
 		configMap, key, value string
 		edits                 []func(spec map[string]any)

@@ -17,6 +17,7 @@ import (
 // TestOlderReleasesOfRook creates a cluster and replaces a mon with releases that write other objects, or in another order, than the
 // one of TestNewCluster.
 func TestOlderReleasesOfRook(t *testing.T) {
+	t.Parallel()
 	msgr2 := func(spec map[string]any) {
 		spec["network"] = map[string]any{"connections": map[string]any{"requireMsgr2": true}}
 	}

@@ -47,7 +47,8 @@ type stage struct {
 // submariner019 selects the older release. TestInstallation always runs with it, so one run covers both.
 var submariner019 = flag.Bool("submariner-0.19", false, "run the scenarios with Submariner 0.19 instead of 0.24")
 
-var shared = &stage{turns: semaphore.NewWeighted(atOnce)}
+// damaged is the stage of TestLostState. Its parts remove the CRD and mostly wait, so they would block all other scenarios.
+var shared, damaged = &stage{turns: semaphore.NewWeighted(atOnce)}, &stage{turns: semaphore.NewWeighted(atOnce)}
 
 // managerFlags shorten the waits of the manager that no scenario needs.
 var managerFlags = []string{"--hold=5s", "--orphan-grace=5s", "--migrate-settle=300ms"}
@@ -64,7 +65,7 @@ func TestMain(m *testing.M) {
 		panic(err)
 	}
 	code := m.Run()
-	for _, fault := range slices.Concat(shared.end(), compareRights(auditLogs, code == 0 && runsAll())) {
+	for _, fault := range slices.Concat(shared.end(), damaged.end(), compareRights(auditLogs, code == 0 && runsAll())) {
 		fmt.Fprintln(os.Stderr, fault)
 		code = 1
 	}
