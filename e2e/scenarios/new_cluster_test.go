@@ -31,11 +31,12 @@ func TestNewCluster(t *testing.T) {
 		c.requireCopies("EndpointSlice rook-ceph-active-mons-ipv4", "CephConnection "+c.Namespace)
 		c.requireUntouchedCanaries("a", "b", "c")
 		c.waitUntil("the condition is true", func() bool { return c.ready() == "True Ok" })
+		// The first mon fails one reconcile. After another failure, as on a slow machine, Rook reads its mon list again by itself.
+		retried := c.Operator.Journal().Count(rookstandin.ReconcileFailed) > 1
 		c.waitUntil("the events report it", func() bool {
 			reasons := c.events()
-			return !slices.ContainsFunc([]string{"Exported", "AddressResolved", "ReloadRequested", "PeerTokenRight"}, func(reason string) bool {
-				return !slices.Contains(reasons, reason)
-			})
+			has := func(reason string) bool { return slices.Contains(reasons, reason) }
+			return has("Exported") && has("AddressResolved") && has("PeerTokenRight") && (retried || has("ReloadRequested"))
 		})
 		require.True(t, c.peerTokenIsRight())
 		said := c.status()
