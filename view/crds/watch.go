@@ -81,12 +81,16 @@ func (k *Watch) Served(gk schema.GroupKind) (schema.GroupVersionKind, bool) {
 	return gvk, ok
 }
 
-// Wait implements Installed.
+// Wait implements Installed. Known kinds are never an error, because callers read the cache after the API server has used up their time.
 func (k *Watch) Wait(ctx context.Context) error {
 	select {
 	case <-k.listed:
-		return nil
 	case <-ctx.Done():
+	}
+	select {
+	case <-k.listed:
+		return nil
+	default:
 		return fmt.Errorf("wait for the kinds that are served: %w", ctx.Err())
 	}
 }

@@ -301,6 +301,10 @@ func TestKindsAreNotReadyBeforeTheFirstList(t *testing.T) {
 
 	k = running(t, d)
 	require.NoError(t, k.Ready(httptest.NewRequest("GET", "/readyz", nil)))
+	// A select would choose one of two closed channels at random.
+	for range 100 {
+		require.NoError(t, k.Wait(ctx), "the cache can be read after the API server has used up the time")
+	}
 	require.False(t, k.NeedLeaderElection())
 }
 
