@@ -63,6 +63,8 @@ type fakeCluster struct {
 	liveEndpoints *corev1.ConfigMap
 	// rookMemory is the stored state of the memory of Rook's operator.
 	rookMemory rook.Memory
+	// endpointsReads has the namespace of each read of the mon endpoints from the API server.
+	endpointsReads []string
 	// operatorReads counts the searches for Rook's operator in the API server.
 	operatorReads int
 	// unreachable is set if the API server does not answer.
@@ -145,6 +147,7 @@ func (w *fakeCluster) Deployment(ctx context.Context, _, name string) (*appsv1.D
 func (w *fakeCluster) LatestMonEndpoints(ctx context.Context, namespace string) (*corev1.ConfigMap, bool, error) {
 	done, err := w.read(ctx)
 	defer done()
+	w.endpointsReads = append(w.endpointsReads, namespace)
 	switch {
 	case namespace != rookNamespace:
 		return w.otherEndpoints, true, err

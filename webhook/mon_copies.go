@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
@@ -118,9 +120,13 @@ func newActiveMons(view View) decider {
 // newCSIConfig is for the ConfigMap of the CSI drivers, which contains all CephClusters of an operator.
 func newCSIConfig(view View) decider {
 	return &monCopy[*corev1.ConfigMap]{
-		view:       view,
-		newObject:  func() *corev1.ConfigMap { return &corev1.ConfigMap{} },
-		namespaces: func(ctx context.Context, _ *corev1.ConfigMap) ([]string, error) { return view.EnabledNamespaces(ctx) },
+		view:      view,
+		newObject: func() *corev1.ConfigMap { return &corev1.ConfigMap{} },
+		namespaces: func(ctx context.Context, c *corev1.ConfigMap) ([]string, error) {
+			// Each namespace takes a read from the API server, and all reads share one timeout.
+			enabled, err := view.EnabledNamespaces(ctx)
+			return slices.DeleteFunc(enabled, func(name string) bool { return !strings.Contains(c.Data[rook.EndpointsCSIKey], `"`+name+`"`) }), err
+		},
 		update: func(c *corev1.ConfigMap, stored map[string]rook.StoredMons) (bool, error) {
 			text, changed, err := rook.UpdateCSIConfig(c.Data[rook.EndpointsCSIKey], stored)
 			if changed {

@@ -228,6 +228,24 @@ func TestMonCopies(t *testing.T) {
 	}
 }
 
+func TestCSIConfigDoesNotWaitForOtherCephClusters(t *testing.T) {
+	for name, tc := range map[string]struct {
+		config string
+		reads  []string
+	}{
+		"one of two enabled namespaces": {`[{"clusterID":"rook-ceph","monitors":[]}]`, []string{rookNamespace}},
+		"a subvolume group":             {`[{"clusterID":"5bb6","namespace":"rook-ceph","monitors":[]}]`, []string{rookNamespace}},
+		"both namespaces":               {`[{"clusterID":"rook-ceph"},{"clusterID":"rook-operator"}]`, []string{operatorNamespace, rookNamespace}},
+		"a longer name":                 {`[{"clusterID":"rook-ceph-external","monitors":[]}]`, nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newFakeCluster()
+			require.True(t, newStage(t, w, Options{}).handle(t.Context(), CSIConfigPath, creation(t, csiConfig(tc.config))).Allowed)
+			require.Equal(t, tc.reads, w.endpointsReads)
+		})
+	}
+}
+
 func TestCorrectionsKeepUnknownFields(t *testing.T) {
 	w := newFakeCluster()
 	w.endpoints = monEndpointsOf("a=242.1.255.1:6789")
