@@ -41,11 +41,10 @@ type Record struct {
 
 // usual returns the record of a healthy daemon, of which only the global IP is stored.
 func usual(kind Type, address netip.Addr) Record {
-	r := Record{GlobalIP: address}
 	if kind == Mon {
-		r.Advertised = address
+		return Record{GlobalIP: address, Advertised: address}
 	}
-	return r
+	return Record{GlobalIP: address}
 }
 
 // AddressesStatus is the status of an object of AddressesKind.

@@ -34,7 +34,7 @@ func operatorNamespace(services []corev1.Service) (known string) {
 
 // IsOperator returns whether Rook's operator runs under the ServiceAccount. Only Deployments in the namespace of the account count, so
 // that users of another namespace, such as that of the CephCluster, cannot change the result.
-func (v *View) IsOperator(ctx context.Context, account types.NamespacedName) (bool, error) {
+func (v *View) IsOperator(ctx context.Context, account types.NamespacedName) (isOperator bool, err error) {
 	switch {
 	case account.Namespace == "":
 		return false, nil
@@ -46,8 +46,7 @@ func (v *View) IsOperator(ctx context.Context, account types.NamespacedName) (bo
 		return false, fmt.Errorf("wait for another list of the Deployments of Rook's operator: %w", err)
 	}
 	defer v.listingOperators.Release(1)
-	isOperator := false
-	err := v.visitOperators(ctx, account.Namespace, func(d *appsv1.Deployment) bool {
+	err = v.visitOperators(ctx, account.Namespace, func(d *appsv1.Deployment) bool {
 		isOperator = rook.AccountOf(d) == account
 		return isOperator
 	})
@@ -55,12 +54,11 @@ func (v *View) IsOperator(ctx context.Context, account types.NamespacedName) (bo
 }
 
 // Operator returns the state of Rook's operator in the namespace. It is zero if the namespace is empty, which means that it is unknown.
-func (v *View) Operator(ctx context.Context, namespace string) (rook.Operator, error) {
-	operator := rook.Operator{}
+func (v *View) Operator(ctx context.Context, namespace string) (operator rook.Operator, err error) {
 	if namespace == "" {
 		return operator, nil
 	}
-	err := v.visitOperators(ctx, namespace, func(d *appsv1.Deployment) bool {
+	err = v.visitOperators(ctx, namespace, func(d *appsv1.Deployment) bool {
 		operator.Known, operator.Running = true, d.Status.ReadyReplicas > 0
 		return operator.Running
 	})

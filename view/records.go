@@ -197,11 +197,8 @@ func SetAddresses(object *unstructured.Unstructured, status rook.AddressesStatus
 func (v *View) namespaceUID(ctx context.Context, namespace string) (types.UID, error) {
 	for _, reader := range []client.Reader{v.from.Cached, v.from.Live} {
 		found, err := get(ctx, reader, "", namespace, "Namespace", &corev1.Namespace{})
-		if err != nil {
-			return "", err
-		}
-		if found != nil {
-			return found.UID, nil
+		if err != nil || found != nil {
+			return cmp.Or(found, &corev1.Namespace{}).UID, err
 		}
 	}
 	return "", nil

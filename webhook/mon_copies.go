@@ -71,11 +71,9 @@ func (c *monCopy[T]) storedMons(ctx context.Context, written T) (map[string]rook
 		if cluster != nil && cluster.SkipReason().Code != "" {
 			continue
 		}
-		endpoints, _, err := c.view.LatestMonEndpoints(ctx, namespace)
-		if err != nil {
+		if lists[namespace], _, err = c.view.LatestMonEndpoints(ctx, namespace); err != nil {
 			return nil, err
 		}
-		lists[namespace] = endpoints
 	}
 	// This comes last, because a source can use up the time.
 	stored := make(map[string]rook.StoredMons, len(lists))
