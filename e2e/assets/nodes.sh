@@ -2,6 +2,8 @@
 # Prints the directory that holds the programs of a real node: those of Kubernetes, containerd with its shim and ctr, and the
 # images pause.tar, cert-manager.tar and ceph.tar, with ceph-root/ for chroot. What is missing is built once, into the same
 # cache.
+#
+# If micromamba is installed, the kubelet, the scheduler and the controller manager come from conda-forge. Otherwise they are compiled.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
@@ -29,9 +31,32 @@ pack_program() {
 	rm -r "$staging"
 }
 
-kubernetes=(etcd kube-apiserver kube-controller-manager kube-scheduler kubelet kube-proxy kubectl controllers)
-mapfile -t programs < <("$here/program.sh" --exact "${kubernetes[@]}")
-[ "${#programs[@]}" -eq "${#kubernetes[@]}" ]
+# download_kubernetes prints the path of each program in $packaged, one per line. conda-forge has an older release than programs/go.mod.
+# They only start the pods; admission and the feature gate for external IPs are in the API server and kube-proxy, which stay current.
+download_kubernetes() (
+	version=1.34.3
+	dir=$cache/conda-kubernetes-$version
+	one_at_a_time nodes
+	if [ ! -d "$dir" ]; then
+		command -v micromamba >/dev/null || exit 1
+		say "downloading ${packaged[*]} $version from conda-forge (once) ..."
+		new_directory
+		timeout 600 micromamba create -qy -p "$building/env" --override-channels -c conda-forge "kubernetes-server==$version" >&2 || exit 1
+		mv "${packaged[@]/#/$building/env/bin/}" "$building/" || exit 1
+		rm -r "$building/env"
+		done_with_directory "$dir"
+	fi
+	touch "$dir"
+	printf '%s\n' "${packaged[@]/#/$dir/}"
+)
+
+packaged=(kube-controller-manager kube-scheduler kubelet)
+current=(etcd kube-apiserver kube-proxy kubectl controllers)
+mapfile -t programs < <(
+	download_kubernetes || "$here/program.sh" --exact "${packaged[@]}"
+	"$here/program.sh" --exact "${current[@]}"
+)
+[ "${#programs[@]}" -eq $((${#packaged[@]} + ${#current[@]})) ]
 ceph=$("$here/ceph.sh")
 key=$(keyed "${programs[*]} $ceph" nodes.sh common.sh containerd pause)
 dir=$cache/nodes-$key
@@ -39,7 +64,7 @@ one_at_a_time nodes
 if [ ! -d "$dir" ]; then
 	new_directory
 	ln -s "$ceph"/* "$building/"
-	for i in "${!kubernetes[@]}"; do ln -s "${programs[$i]}" "$building/${kubernetes[$i]}"; done
+	ln -s "${programs[@]}" "$building/"
 	build_containerd
 	build pause "$building/pause" .
 	pack_program pause "$building/pause"
