@@ -72,8 +72,12 @@ func reading(ctx context.Context) (context.Context, context.CancelFunc) {
 }
 
 // creating returns the context of reads and writes in the API server without which a daemon is not created. They may take longer.
+// It keeps only the deadline of the request: controller-runtime cancels all requests when its server begins to stop.
 func creating(ctx context.Context) (context.Context, context.CancelFunc) {
-	return context.WithTimeout(ctx, 10*time.Second)
+	limited, cancel := context.WithTimeout(ctx, 10*time.Second)
+	defer cancel()
+	deadline, _ := limited.Deadline()
+	return context.WithDeadline(context.WithoutCancel(ctx), deadline)
 }
 
 // decode decodes an object of a request. It need not check the version, because the API server converts the object to the version in

@@ -84,6 +84,8 @@ type fakeCluster struct {
 
 	// patient are the timeouts of the reads from the API server for new daemons.
 	patient []time.Duration
+	// beforeLatest is called before a daemon is read from the API server.
+	beforeLatest func()
 
 	ensured []string
 	// ensuring is the duration of each export.
@@ -191,6 +193,9 @@ func (w *fakeCluster) Mons(ctx context.Context, namespace string) (map[string]ro
 }
 
 func (w *fakeCluster) LatestDaemon(ctx context.Context, daemon rook.Daemon) (rook.DaemonFacts, error) {
+	if w.beforeLatest != nil {
+		w.beforeLatest()
+	}
 	done, err := w.read(ctx)
 	defer done()
 	w.patience(ctx)

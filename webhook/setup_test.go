@@ -17,6 +17,7 @@ import (
 
 	"github.com/go-logr/logr"
 	"github.com/prometheus/client_golang/prometheus/testutil"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	admissionv1 "k8s.io/api/admission/v1"
 	appsv1 "k8s.io/api/apps/v1"
@@ -184,6 +185,25 @@ func TestStoppingManagerAnswersHeldAndNewRequests(t *testing.T) {
 	require.NoError(t, <-s.stopped)
 	_, err = s.call(t.Context(), t, DeploymentPath, &late.AdmissionRequest)
 	require.Error(t, err)
+}
+
+func TestStoppingServerFinishesACreation(t *testing.T) {
+	s := startServer(t, Options{})
+	s.change(func(w *fakeCluster) {
+		w.exports["rook-ceph-osd-4"] = ready("242.1.255.9")
+		w.beforeLatest = func() {
+			s.stop()
+			assert.Eventually(t, func() bool {
+				response, err := s.client.Get(s.url)
+				return err != nil || response.Body.Close() != nil
+			}, time.Minute, time.Millisecond, "the server accepts no more connections")
+		}
+	})
+	request := creation(t, osd("4"))
+	response, err := s.call(t.Context(), t, DeploymentPath, &request.AdmissionRequest)
+	require.NoError(t, err)
+	require.Equal(t, string(reason.Rewritten), response.AuditAnnotations["reason"])
+	require.NoError(t, <-s.stopped)
 }
 
 func TestObjectOfALateInformerEndsHolds(t *testing.T) {
