@@ -1,7 +1,8 @@
 version: "2"
 
 run:
-  timeout: 15m
+  # This only catches a hang. On a busy machine, the first run took 20 minutes.
+  timeout: 2h
 
 linters:
   # Named one by one, so that a new release of golangci-lint brings no surprise.
