@@ -72,7 +72,7 @@ func reading(ctx context.Context) (context.Context, context.CancelFunc) {
 }
 
 // creating returns the context of reads and writes in the API server without which a daemon is not created. They may take longer.
-// It keeps only the deadline of the request: controller-runtime cancels all requests when its server begins to stop.
+// It has the deadline of the request but ignores its cancellation, because controller-runtime cancels all requests at shutdown.
 func creating(ctx context.Context) (context.Context, context.CancelFunc) {
 	limited, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()

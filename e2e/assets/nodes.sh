@@ -3,7 +3,8 @@
 # images pause.tar, cert-manager.tar and ceph.tar, with ceph-root/ for chroot. What is missing is built once, into the same
 # cache.
 #
-# If micromamba is installed, the kubelet, the scheduler and the controller manager come from conda-forge. Otherwise they are compiled.
+# If micromamba is installed, the kubelet, the scheduler and the controller manager come from conda-forge, which has Kubernetes 1.34.
+# Otherwise they are compiled. The version skew policy allows 1.34 only for the kubelet, but the tests need the three only to start pods.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
@@ -31,8 +32,7 @@ pack_program() {
 	rm -r "$staging"
 }
 
-# download_kubernetes prints the path of each program in $packaged, one per line. conda-forge has an older release than programs/go.mod.
-# They only start the pods; admission and the feature gate for external IPs are in the API server and kube-proxy, which stay current.
+# download_kubernetes prints the path of each program in $packaged, one per line. It fails if they cannot be downloaded.
 download_kubernetes() (
 	version=1.34.3
 	dir=$cache/conda-kubernetes-$version
@@ -51,6 +51,7 @@ download_kubernetes() (
 )
 
 packaged=(kube-controller-manager kube-scheduler kubelet)
+# kube-proxy 1.34 lacks the feature gate AllowServiceExternalIPs, which a test disables.
 current=(etcd kube-apiserver kube-proxy kubectl controllers)
 mapfile -t programs < <(
 	download_kubernetes || "$here/program.sh" --exact "${packaged[@]}"
