@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
@@ -134,18 +135,17 @@ func fill(into client.Object, found runtime.Object) {
 	switch into := into.(type) {
 	case *metav1.PartialObjectMetadata:
 		accessor, err := meta.Accessor(found)
-		if err != nil {
-			panic(err)
-		}
+		utilruntime.Must(err)
 		copied := meta.AsPartialObjectMetadata(accessor)
 		copied.TypeMeta = into.TypeMeta
 		*into = *copied
 	case *unstructured.Unstructured:
-		u, ok := found.(*unstructured.Unstructured)
-		if !ok {
-			panic(fmt.Sprintf("%T is read as unstructured", found))
+		content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(found)
+		utilruntime.Must(err)
+		kind := into.GroupVersionKind()
+		if into.Object = content; into.GetKind() == "" {
+			into.SetGroupVersionKind(kind)
 		}
-		into.Object = u.Object
 	default:
 		reflect.ValueOf(into).Elem().Set(reflect.ValueOf(found).Elem())
 	}
