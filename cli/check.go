@@ -51,7 +51,7 @@ func checkCommand(version string) *cobra.Command {
 }
 
 func runCheck(cmd *cobra.Command, version string, o checkOptions) error {
-	o.cluster.allNamespaces = o.cluster.allNamespaces || *o.cluster.Namespace == ""
+	o.cluster.allNamespaces = o.cluster.allNamespaces || o.cluster.overrides.Context.Namespace == ""
 	c, err := o.cluster.connect(cmd.Context(), version, o.dnsServer)
 	if err != nil {
 		return err

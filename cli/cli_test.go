@@ -101,8 +101,9 @@ func TestHelpShowsTheNameOfTheCalledProgram(t *testing.T) {
 func TestRequestsAreNotThrottledByTheClient(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "kubeconfig")
 	require.NoError(t, os.WriteFile(file, []byte("clusters: [{name: c, cluster: {server: 'https://127.0.0.1:1'}}]\ncontexts: [{name: c, context: {cluster: c}}]\ncurrent-context: c\n"), 0o600))
-	flags := newClusterFlags(pflag.NewFlagSet("", pflag.ContinueOnError))
-	*flags.KubeConfig = file
+	set := pflag.NewFlagSet("", pflag.ContinueOnError)
+	flags := newClusterFlags(set)
+	require.NoError(t, set.Set("kubeconfig", file))
 	config, err := flags.restConfig("v0.0.0-test")
 	require.NoError(t, err)
 	require.Negative(t, config.QPS)

@@ -21,10 +21,10 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 	apiversion "k8s.io/apimachinery/pkg/version"
-	"k8s.io/cli-runtime/pkg/genericclioptions"
 	"k8s.io/client-go/kubernetes"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/certs"
@@ -38,33 +38,38 @@ import (
 // requestTimeout is the default of --request-timeout: admission takes up to 30 s.
 const requestTimeout = 35 * time.Second
 
-// clusterFlags are the flags of kubectl that select a cluster and a namespace.
+// clusterFlags are the flags of kubectl that select a cluster and a namespace. Those of k8s.io/cli-runtime would link kustomize, which
+// costs each replica memory.
 type clusterFlags struct {
-	*genericclioptions.ConfigFlags
+	config        clientcmd.ClientConfig
+	overrides     *clientcmd.ConfigOverrides
 	allNamespaces bool
 }
 
 // newClusterFlags adds the flags without -n.
 func newClusterFlags(f *pflag.FlagSet) *clusterFlags {
-	flags := genericclioptions.NewConfigFlags(true)
-	flags.Namespace = nil
+	files, overrides := clientcmd.NewDefaultClientConfigLoadingRules(), &clientcmd.ConfigOverrides{ClusterDefaults: clientcmd.ClusterDefaults}
+	// Without this, the default server would hide the ServiceAccount of a pod.
+	files.DefaultClientConfig = &clientcmd.DefaultClientConfig
+	names := clientcmd.RecommendedConfigOverrideFlags("")
+	names.ContextOverrideFlags.Namespace.LongName, names.ClusterOverrideFlags.APIServer.ShortName = "", "s"
 	kubectls := pflag.NewFlagSet("", pflag.ContinueOnError)
-	flags.AddFlags(kubectls)
+	kubectls.StringVar(&files.ExplicitPath, "kubeconfig", "", "Path to the kubeconfig file to use for CLI requests.")
+	clientcmd.BindOverrideFlags(overrides, kubectls, names)
 	kubectls.VisitAll(func(flag *pflag.Flag) { flag.Hidden = flag.Name != "kubeconfig" && flag.Name != "context" })
 	f.AddFlagSet(kubectls)
-	return &clusterFlags{ConfigFlags: flags}
+	return &clusterFlags{config: clientcmd.NewNonInteractiveDeferredLoadingClientConfig(files, overrides), overrides: overrides}
 }
 
 // newNamespaceFlags adds the flags with -n, and -A for a command that can read all namespaces.
 func newNamespaceFlags(cmd *cobra.Command, version string, all bool) *clusterFlags {
 	c := newClusterFlags(cmd.Flags())
-	c.Namespace = new(string)
-	cmd.Flags().StringVarP(c.Namespace, "namespace", "n", "", "namespace; by default that of the context")
+	cmd.Flags().StringVarP(&c.overrides.Context.Namespace, "namespace", "n", "", "namespace; by default that of the context")
 	if all {
 		cmd.Flags().BoolVarP(&c.allNamespaces, "all-namespaces", "A", false, "all namespaces")
 	}
 	completeFlag(cmd, "context", func() []string {
-		config, _ := c.ToRawKubeConfigLoader().RawConfig()
+		config, _ := c.config.RawConfig()
 		return slices.Sorted(maps.Keys(config.Contexts))
 	})
 	completeFlag(cmd, "namespace", func() (names []string) {
@@ -101,7 +106,7 @@ func completeFlag(cmd *cobra.Command, flag string, values func() []string) {
 
 // restConfig returns how to reach the cluster: by the flags, the kubeconfig, or the ServiceAccount of a pod.
 func (c clusterFlags) restConfig(version string) (*rest.Config, error) {
-	config, err := c.ToRESTConfig()
+	config, err := c.config.ClientConfig()
 	if err != nil {
 		return nil, fmt.Errorf("find the cluster: %w", err)
 	}
@@ -143,7 +148,7 @@ func (c *clusterFlags) connect(ctx context.Context, version, dnsServer string) (
 	connected := connect(ctx, api, dnsServer)
 	connected.clients, connected.kubernetes = clients, server
 	if !c.allNamespaces {
-		if connected.namespace, _, err = c.ToRawKubeConfigLoader().Namespace(); err != nil {
+		if connected.namespace, _, err = c.config.Namespace(); err != nil {
 			return connection{}, fmt.Errorf("find the namespace: %w", err)
 		}
 	}

@@ -10,7 +10,6 @@ import (
 	"github.com/spf13/cobra"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/cli-runtime/pkg/genericclioptions"
 	"k8s.io/cli-runtime/pkg/printers"
 )
 
@@ -42,15 +41,19 @@ func newOutputFlags(cmd *cobra.Command, format string) *outputFlags {
 func (o *outputFlags) forPeople() bool { return o.format == "" || o.format == wide }
 
 func (o *outputFlags) printer(withNamespace bool) (printers.ResourcePrinter, error) {
-	if o.forPeople() {
+	byFormat := map[string]printers.ResourcePrinter{"json": &printers.JSONPrinter{}, "yaml": &printers.YAMLPrinter{}, "name": &printers.NamePrinter{}}
+	switch template, isPath := strings.CutPrefix(o.format, "jsonpath="); {
+	case o.forPeople():
 		return printers.NewTablePrinter(printers.PrintOptions{NoHeaders: o.noHeaders, Wide: o.format == wide, WithNamespace: withNamespace}), nil
-	}
-	for _, flags := range []interface {
-		ToPrinter(format string) (printers.ResourcePrinter, error)
-	}{genericclioptions.NewJSONYamlPrintFlags(), genericclioptions.NewNamePrintFlags(""), &genericclioptions.JSONPathPrintFlags{}} {
-		if printer, err := flags.ToPrinter(o.format); !genericclioptions.IsNoCompatiblePrinterError(err) {
-			return printer, err
+	case byFormat[o.format] != nil:
+		return byFormat[o.format], nil
+	case isPath && template != "":
+		printer, err := printers.NewJSONPathPrinter(template)
+		if err != nil {
+			return nil, fmt.Errorf("parse --output %s: %w", o.format, err)
 		}
+		printer.AllowMissingKeys(true)
+		return printer, nil
 	}
 	return nil, fmt.Errorf("--output is %q: give %s", o.format, strings.Join(formats, ", "))
 }
