@@ -40,9 +40,11 @@ func (w *Writer) Setup(mgr ctrl.Manager, reach *Reach) error {
 func (w *Writer) Reconcile(ctx context.Context, namespace string) (ctrl.Result, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if remaining := max(w.next[namespace].Sub(w.now()), w.remainingGap(namespace)); remaining > 0 {
+	if remaining := w.next[namespace].Sub(w.now()); remaining > 0 {
 		return ctrl.Result{RequeueAfter: remaining}, nil
 	}
+	// After a requeue, another write could take the turn again.
+	time.Sleep(w.remainingGap(namespace))
 	delete(w.next, namespace)
 	delete(w.written, namespace)
 	if used, err := w.isUsed(ctx, namespace); err != nil || !used {

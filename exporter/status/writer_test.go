@@ -220,10 +220,14 @@ func TestStepsOfAMigrationAreStoredASecondApart(t *testing.T) {
 		began := time.Now()
 		for step := 1; step <= 3; step++ {
 			require.NoError(t, w.writer.view.SetMigration(t.Context(), osd, rook.Migration{Failed: step}, rook.Asked{}))
-			w.looks(t)
+			if step == 2 {
+				// A reconcile waits for its turn. After a requeue, frequent writes of the exporter would keep it out.
+				w.looks(t)
+			} else {
+				require.NoError(t, w.writer.Write(t.Context(), osd.Namespace))
+			}
 			_, status := w.object(t, "my-cluster")
-			require.Equal(t, step-1, status.Details["osd-7"].Migration.Failed, "a reconcile waits too")
-			require.NoError(t, w.writer.Write(t.Context(), osd.Namespace))
+			require.Equal(t, step, status.Details["osd-7"].Migration.Failed)
 			require.Equal(t, time.Duration(step)*time.Second, time.Since(began))
 		}
 		require.NoError(t, w.writer.Throttle(osd.Namespace, func() error { return nil }))
