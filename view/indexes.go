@@ -63,7 +63,7 @@ func Kinds() []crds.Kind {
 			Plural:    rook.AddressesResource,
 			Versions:  []string{rook.AddressesKind.Version},
 			Own:       true,
-			Keep:      crds.KeepFields([]string{"status"}),
+			Keep:      crds.KeepFields([]string{"status"}, []string{"metadata", "managedFields"}),
 		},
 	}
 }

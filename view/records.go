@@ -6,10 +6,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 	"sync"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
@@ -173,10 +175,13 @@ func ReadAddresses(object *unstructured.Unstructured) (status rook.AddressesStat
 	return status
 }
 
-// isRestored returns whether the status was written for an earlier object. It has no UID until the leader writes it.
+// isRestored returns whether the status was written for an earlier object, or another client wrote what Rook remembers: the leader cannot
+// check that against other objects. The status has no UID until the leader writes it.
 func isRestored(object *unstructured.Unstructured) bool {
 	uid, _, _ := unstructured.NestedString(object.Object, "status", "objectUID")
-	return uid != "" && uid != string(object.GetUID())
+	return uid != "" && uid != string(object.GetUID()) || slices.ContainsFunc(object.GetManagedFields(), func(e metav1.ManagedFieldsEntry) bool {
+		return !strings.HasPrefix(e.Manager, rook.Manager) && strings.Contains(e.FieldsV1.GetRawString(), `"f:rookMemory"`)
+	})
 }
 
 // SetAddresses sets the status that ReadAddresses returns.

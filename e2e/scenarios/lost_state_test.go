@@ -12,6 +12,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -38,6 +39,17 @@ func TestLostState(t *testing.T) {
 		c.World.MCS.SetFault(c.Namespace, "rook-ceph-mon-b", mcsstandin.Fault{})
 		c.requireRecovery()
 		require.Empty(t, c.Recorder.StaleClusterIPs(), "no object had a mon at its ClusterIP after its creation")
+
+		// A backup writes an earlier status into the existing object. It cannot know whether the peer token is correct now.
+		const earlier = "2020-01-01T00:00:00Z"
+		old := c.storedStatus()
+		require.NoError(t, unstructured.SetNestedField(old, earlier, "rookMemory", "peerTokenCorrectSince"))
+		c.writeStatus(old)
+		c.waitUntil("the peer token is confirmed again", func() bool {
+			since, _, _ := unstructured.NestedString(c.storedStatus(), "rookMemory", "peerTokenCorrectSince")
+			return since > earlier
+		})
+		c.requireRecovery()
 	})
 	for name, begin := range map[string]func(*cluster) (end func()){
 		"without the CRD": (*cluster).deleteCRD, "with an older CRD": (*cluster).rollBackCRD, "while the status is locked": (*cluster).lockStatus,
