@@ -8,9 +8,9 @@ import (
 	"maps"
 	"net"
 	"slices"
+	"sync"
 	"time"
 
-	certmanagerv1 "github.com/cert-manager/cert-manager/pkg/apis/certmanager/v1"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
@@ -141,7 +141,7 @@ func (c *clusterFlags) connect(ctx context.Context, version, dnsServer string) (
 	if err != nil {
 		return connection{}, unreachable(config.Host, err)
 	}
-	api, err := client.New(config, client.Options{Scheme: newScheme()})
+	api, err := client.New(config, client.Options{Scheme: scheme()})
 	if err != nil {
 		return connection{}, fmt.Errorf("reach the cluster: %w", err)
 	}
@@ -214,15 +214,11 @@ func managerSettings(installed *appsv1.Deployment) (settings resolver.Options, i
 	return o.resolver, o.expectsIPv6()
 }
 
-// newScheme returns the Go types of built-in kinds. Those of Rook and of MCS implementations are read as unstructured objects, in any
-// version.
-func newScheme() *runtime.Scheme {
-	scheme := runtime.NewScheme()
-	utilruntime.Must(clientgoscheme.AddToScheme(scheme))
-	utilruntime.Must(apiextensionsv1.AddToScheme(scheme))
-	utilruntime.Must(certmanagerv1.AddToScheme(scheme))
-	return scheme
-}
+// scheme returns the Go types of built-in kinds. All others are read as unstructured objects, in any version.
+var scheme = sync.OnceValue(func() *runtime.Scheme {
+	utilruntime.Must(apiextensionsv1.AddToScheme(clientgoscheme.Scheme))
+	return clientgoscheme.Scheme
+})
 
 // requireNamespace returns an error if the namespace does not exist. It ignores other errors, such as a missing permission.
 func requireNamespace(ctx context.Context, c client.Reader, name string) error {

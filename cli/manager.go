@@ -176,16 +176,10 @@ func (o *managerOptions) newManager(ctx context.Context, version string) (ctrl.M
 	if err != nil {
 		return nil, fmt.Errorf("set up the manager: %w", err)
 	}
-	prepared, err := newCache(ctx, mgr, view.PreparedOptions())
-	if err != nil {
-		return nil, err
-	}
-	operators, err := newCache(ctx, mgr, view.OperatorOptions())
-	if err != nil {
-		return nil, err
-	}
-	overrides, err := newCache(ctx, mgr, view.OverrideOptions())
-	if err != nil {
+	prepared, preparedErr := newCache(ctx, mgr, view.PreparedOptions())
+	operators, operatorsErr := newCache(ctx, mgr, view.OperatorOptions())
+	overrides, overridesErr := newCache(ctx, mgr, view.OverrideOptions())
+	if err := errors.Join(preparedErr, operatorsErr, overridesErr); err != nil {
 		return nil, err
 	}
 	if err := errors.Join(view.Index(ctx, mgr.GetFieldIndexer()), view.IndexPrepared(ctx, prepared)); err != nil {
@@ -207,9 +201,6 @@ func (o *managerOptions) newManager(ctx context.Context, version string) (ctrl.M
 		return nil, err
 	}
 	writer := status.NewWriter(mgr.GetClient(), v)
-	if err := exporter.Setup(leader, []cache.Cache{prepared, overrides}, v, installed, resolves, o.orphanGrace, writer.Throttle); err != nil {
-		return nil, fmt.Errorf("set up the exporter: %w", err)
-	}
 	var reach *status.Reach
 	if o.connectToMons {
 		reach = status.NewReach(v, probe.Greet, mgr.GetLogger())
@@ -217,12 +208,12 @@ func (o *managerOptions) newManager(ctx context.Context, version string) (ctrl.M
 			return nil, fmt.Errorf("add the connections to mons to the manager: %w", err)
 		}
 	}
-	if err := writer.Setup(leader, reach); err != nil {
-		return nil, fmt.Errorf("set up the writer of CephClusterAddresses: %w", err)
-	}
-	settings := migration.Settings{Disabled: !o.migrate, Settle: o.settle, Slack: o.slack}
-	if err := migration.Setup(leader, v, settings, writer.Write); err != nil {
-		return nil, fmt.Errorf("set up migration: %w", err)
+	if err := errors.Join(
+		exporter.Setup(leader, []cache.Cache{prepared, overrides}, v, installed, resolves, o.orphanGrace, writer.Throttle),
+		writer.Setup(leader, reach),
+		migration.Setup(leader, v, migration.Settings{Disabled: !o.migrate, Settle: o.settle, Slack: o.slack}, writer.Write),
+	); err != nil {
+		return nil, fmt.Errorf("set up the controllers of the leader: %w", err)
 	}
 	ensurer := exporter.NewEnsurer(mgr.GetClient(), mgr.GetAPIReader(), installed)
 	installation := &appsv1.Deployment{}
@@ -240,7 +231,7 @@ func (o *managerOptions) newManager(ctx context.Context, version string) (ctrl.M
 
 func (o *managerOptions) managerOptions(caches cache.Options, clients func(*tls.Config)) ctrl.Options {
 	return ctrl.Options{
-		Scheme:                 newScheme(),
+		Scheme:                 scheme(),
 		Cache:                  caches,
 		Metrics:                o.metricsOptions(),
 		HealthProbeBindAddress: o.probeAddress,

@@ -14,8 +14,10 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
+	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/yaml"
@@ -47,6 +49,13 @@ func exported(edit func(*rook.Export)) *rook.Export {
 		edit(e)
 	}
 	return e
+}
+
+// newScheme returns a scheme that a fake client may change.
+func newScheme() *runtime.Scheme {
+	own := runtime.NewScheme()
+	utilruntime.Must(clientgoscheme.AddToScheme(own))
+	return own
 }
 
 func (d daemonObjects) stored(t *testing.T, more ...client.Object) client.WithWatch {

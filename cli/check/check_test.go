@@ -23,6 +23,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/version"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
@@ -56,11 +58,16 @@ var now = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 func at(offset time.Duration) *metav1.Time { return &metav1.Time{Time: now.Add(offset)} }
 
 func TestFindings(t *testing.T) {
+	finding := func(c *certmanagerv1.Certificate) Finding {
+		content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(c)
+		require.NoError(t, err)
+		return certificateFinding(&unstructured.Unstructured{Object: content}, now)
+	}
 	certificate := func(ready cmmeta.ConditionStatus, expires, renewal time.Duration) Finding {
-		return certificateFinding(&certmanagerv1.Certificate{Status: certmanagerv1.CertificateStatus{
+		return finding(&certmanagerv1.Certificate{Status: certmanagerv1.CertificateStatus{
 			NotAfter: at(expires), RenewalTime: at(renewal),
 			Conditions: []certmanagerv1.CertificateCondition{{Type: certmanagerv1.CertificateConditionReady, Status: ready, Message: "Issuing"}},
-		}}, now)
+		}})
 	}
 	hooks := func(edit func(*admissionregistrationv1.MutatingWebhook), paths ...string) Finding {
 		var all []admissionregistrationv1.MutatingWebhook
@@ -126,7 +133,7 @@ func TestFindings(t *testing.T) {
 		"certificate not ready":    {certificate(cmmeta.ConditionFalse, time.Hour, time.Hour), Failure, "Issuing"},
 		"certificate expired":      {certificate(cmmeta.ConditionFalse, -time.Minute, -time.Hour), Failure, "has expired"},
 		"certificate overdue":      {certificate(cmmeta.ConditionTrue, 24*time.Hour, -2*time.Hour), Warning, "overdue"},
-		"certificate not reported": {certificateFinding(&certmanagerv1.Certificate{}, now), Failure, "no condition Ready"},
+		"certificate not reported": {finding(&certmanagerv1.Certificate{}), Failure, "no condition Ready"},
 		"webhooks":                 {hooks(unchanged, webhookPaths...), OK, ""},
 		"a webhook is missing":     {hooks(unchanged, webhookPaths[1:]...), Failure, webhookPaths[0]},
 		"a webhook has no CA":      {hooks(func(h *admissionregistrationv1.MutatingWebhook) { h.ClientConfig.CABundle = nil }, webhookPaths...), Failure, "has no CA"},

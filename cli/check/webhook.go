@@ -7,14 +7,14 @@ import (
 	"strings"
 	"time"
 
-	certmanagerv1 "github.com/cert-manager/cert-manager/pkg/apis/certmanager/v1"
-	cmmeta "github.com/cert-manager/cert-manager/pkg/apis/meta/v1"
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	appsv1 "k8s.io/api/apps/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -43,7 +43,7 @@ func WebhookFailures(ctx context.Context, c client.Client) []string {
 }
 
 func checkCertificate(ctx context.Context, e *Env) (Finding, error) {
-	certificate := &certmanagerv1.Certificate{}
+	certificate := crds.Object(schema.GroupVersionKind{Group: "cert-manager.io", Version: "v1", Kind: "Certificate"})
 	if err := e.Client.Get(ctx, client.ObjectKey{Namespace: InstallName, Name: certs.CertificateName}, certificate); err != nil {
 		return Finding{}, fmt.Errorf("read Certificate %s: %w", certs.CertificateName, err)
 	}
@@ -53,21 +53,24 @@ func checkCertificate(ctx context.Context, e *Env) (Finding, error) {
 // renewalGrace is the time that cert-manager may take to renew a certificate.
 const renewalGrace = time.Hour
 
-func certificateFinding(c *certmanagerv1.Certificate, now time.Time) Finding {
-	ready := slices.IndexFunc(c.Status.Conditions, func(c certmanagerv1.CertificateCondition) bool {
-		return c.Type == certmanagerv1.CertificateConditionReady
-	})
-	switch {
-	case c.Status.NotAfter != nil && now.After(c.Status.NotAfter.Time):
-		return failure(describeCertificate, "Certificate %s has expired", c.Name)
-	case ready < 0:
-		return failure(describeCertificate, "Certificate %s has no condition Ready", c.Name)
-	case c.Status.Conditions[ready].Status != cmmeta.ConditionTrue:
-		return failure(describeCertificate, "Certificate %s is not Ready: %s", c.Name, c.Status.Conditions[ready].Message)
-	case c.Status.RenewalTime != nil && now.After(c.Status.RenewalTime.Add(renewalGrace)):
-		return warning(describeCertificate, "Certificate %s is overdue for renewal", c.Name)
+// certificateFinding does not use the Go types of cert-manager, which would link those of the Gateway API.
+func certificateFinding(c *unstructured.Unstructured, now time.Time) Finding {
+	isPast := func(field string, grace time.Duration) bool {
+		text, _, _ := unstructured.NestedString(c.Object, "status", field)
+		at, err := time.Parse(time.RFC3339, text)
+		return err == nil && now.After(at.Add(grace))
 	}
-	return ok("Certificate %s is Ready", c.Name)
+	switch ready := crds.Latest(crds.Conditions(c), "Ready"); {
+	case isPast("notAfter", 0):
+		return failure(describeCertificate, "Certificate %s has expired", c.GetName())
+	case ready == nil:
+		return failure(describeCertificate, "Certificate %s has no condition Ready", c.GetName())
+	case ready.Status != metav1.ConditionTrue:
+		return failure(describeCertificate, "Certificate %s is not Ready: %s", c.GetName(), ready.Message)
+	case isPast("renewalTime", renewalGrace):
+		return warning(describeCertificate, "Certificate %s is overdue for renewal", c.GetName())
+	}
+	return ok("Certificate %s is Ready", c.GetName())
 }
 
 var webhookPaths = []string{
