@@ -53,7 +53,7 @@ func clientsOf(file string) (func(*tls.Config), error) {
 
 const (
 	// garbagePercent is GOGC: how much the heap grows before the next collection.
-	garbagePercent = 20
+	garbagePercent = 40
 	// reservedHeap is the size of unused memory, in bytes, that counts as part of the heap. Nothing writes to it, so it is not resident.
 	// Without it, the collection of garbage takes a third of the CPU time.
 	reservedHeap = 12 << 20
@@ -73,6 +73,7 @@ func limitMemory(ctx context.Context) {
 		metrics.Read(allocated)
 		now := allocated[0].Value.Uint64()
 		if now-before < idleBytes && now-released > idleBytes {
+			runtime.GC() // It takes two collections to empty a sync.Pool.
 			debug.FreeOSMemory()
 			released = now
 		}

@@ -89,7 +89,12 @@ func (i encodingInformer) decode(stored any) any {
 func (i encodingInformer) AddIndexers(indexers toolscache.Indexers) error {
 	decoding := toolscache.Indexers{}
 	for name, keys := range indexers {
-		decoding[name] = func(stored any) ([]string, error) { return keys(i.decode(stored)) }
+		decoding[name] = func(stored any) ([]string, error) {
+			if _, isOSD := stored.(encoded); isOSD && strings.HasSuffix(name, ":"+typeIndex) {
+				return nil, nil
+			}
+			return keys(i.decode(stored))
+		}
 	}
 	return i.SharedIndexInformer.AddIndexers(decoding)
 }
