@@ -67,7 +67,7 @@ func (w *world) editEndpoints(ctx context.Context) bool {
 // restoreCluster follows Rook's guide for a deleted CephCluster: it removes the owner references, then deletes and recreates the CephCluster.
 func (w *world) restoreCluster(ctx context.Context) bool {
 	c := w.randomCluster()
-	stored := c.storedCluster()
+	stored := w.store.get(clusterKind, types.NamespacedName{Namespace: c.namespace, Name: clusterName})
 	if stored == nil || c.stopped || c.reconciled == 0 {
 		return false
 	}

@@ -3,7 +3,9 @@ package main
 import (
 	"bytes"
 	"context"
+	"crypto/sha256"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -16,12 +18,13 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
+	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/patch"
+	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/shapes"
 	"github.com/rook-clusterset/rook-clusterset/rook"
 	"github.com/rook-clusterset/rook-clusterset/webhook"
 )
@@ -84,16 +87,15 @@ func (w *world) admit(ctx context.Context, incoming, stored client.Object) (admi
 	case len(response.Patch) == 0:
 		return incoming, bytes.Equal(req.Object.Raw, req.OldObject.Raw), nil
 	}
-	decoded, err := jsonpatch.DecodePatch(response.Patch)
-	if err != nil {
-		return nil, false, err
-	}
-	content, err := decoded.Apply(req.Object.Raw)
-	if err != nil {
-		return nil, false, fmt.Errorf("apply the patch for %s: %w", describe(incoming), err)
-	}
-	admitted = emptyLike(incoming)
-	return admitted, false, json.Unmarshal(content, admitted)
+	// Rook sends the same objects again and again.
+	patched := shapes.Cached(sha256.Sum256(slices.Concat(req.Object.Raw, response.Patch)), func() client.Object {
+		decoded, err := jsonpatch.DecodePatch(response.Patch)
+		content, applyErr := decoded.Apply(req.Object.Raw)
+		object := emptyLike(incoming)
+		utilruntime.Must(errors.Join(err, applyErr, json.Unmarshal(content, object)))
+		return object
+	})
+	return patched.DeepCopyObject().(client.Object), false, nil
 }
 
 // keepAddress does what manifests/keep-addresses.yaml does.
@@ -118,8 +120,10 @@ func needsWebhook(incoming, stored client.Object) bool {
 	if now == before {
 		return false
 	}
-	known := monPattern.FindAllString(before, -1)
-	return slices.ContainsFunc(monPattern.FindAllString(now, -1), func(mon string) bool { return !slices.Contains(known, mon) })
+	mons := func(text string) []string {
+		return shapes.Cached(text, func() []string { return monPattern.FindAllString(text, -1) })
+	}
+	return slices.ContainsFunc(mons(now), func(mon string) bool { return !slices.Contains(mons(before), mon) })
 }
 
 // monPattern matches the address of a mon, with its ID if there is one.
@@ -144,25 +148,18 @@ func denied(status metav1.Status) error {
 	return &apierrors.StatusError{ErrStatus: status}
 }
 
-func (w *world) request(ctx context.Context, incoming, stored client.Object) (admission.Request, error) {
+func (w *world) request(ctx context.Context, incoming, stored client.Object) (req admission.Request, err error) {
 	gk := kindOf(incoming)
-	req := admission.Request{AdmissionRequest: admissionv1.AdmissionRequest{
+	req = admission.Request{AdmissionRequest: admissionv1.AdmissionRequest{
 		UID: "request", Kind: metav1.GroupVersionKind{Group: gk.Group, Version: "v1", Kind: gk.Kind},
 		Namespace: incoming.GetNamespace(), Name: incoming.GetName(), Operation: admissionv1.Create,
 	}}
 	if req.UserInfo.Username = string(actorOf(ctx)); req.UserInfo.Username == "" {
 		req.UserInfo.Username = "system:serviceaccount:" + operatorNamespace + ":rook-ceph-system"
 	}
-	raw, err := json.Marshal(incoming)
-	if err != nil {
-		return req, err
+	if req.Object.Raw, err = json.Marshal(incoming); err == nil && stored != nil {
+		req.Operation = admissionv1.Update
+		req.OldObject.Raw, err = w.store.encoded(stored)
 	}
-	req.Object = runtime.RawExtension{Raw: raw}
-	if stored == nil {
-		return req, nil
-	}
-	req.Operation = admissionv1.Update
-	raw, err = w.store.encoded(stored)
-	req.OldObject = runtime.RawExtension{Raw: raw}
 	return req, err
 }

@@ -3,15 +3,12 @@ package main
 import (
 	"cmp"
 	"context"
-	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"net/netip"
-	"strings"
 
-	jsonpatch "github.com/evanphx/json-patch/v5"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -19,6 +16,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/json"
+	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 	"k8s.io/client-go/kubernetes/scheme"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
@@ -106,7 +105,7 @@ func (a *apiServer) replace(ctx context.Context, gk schema.GroupKind, key types.
 		return
 	}
 	updated.SetResourceVersion(stored.GetResourceVersion())
-	if equality.Semantic.DeepEqual(stored, updated) {
+	if isEqual(stored, updated) {
 		return
 	}
 	if specDiffers(stored, updated) {
@@ -130,8 +129,7 @@ func (a *apiServer) Delete(ctx context.Context, o client.Object, opts ...client.
 	if len(stored.GetFinalizers()) > 0 {
 		if stored.GetDeletionTimestamp() == nil {
 			terminating, _ := stored.DeepCopyObject().(client.Object)
-			now := a.world.timestamp()
-			terminating.SetDeletionTimestamp(&now)
+			terminating.SetDeletionTimestamp(new(a.world.timestamp()))
 			a.store.put(gk, key, terminating)
 			a.world.observeWrite(ctx, stored, terminating)
 		}
@@ -163,17 +161,15 @@ func (a *apiServer) merged(o client.Object, patch client.Patch) (client.Object, 
 	if err != nil {
 		return nil, err
 	}
-	before, err := json.Marshal(stored)
-	if err != nil {
-		return nil, err
-	}
-	after, err := jsonpatch.MergePatch(before, content)
-	if err != nil {
+	patched, _ := stored.DeepCopyObject().(client.Object)
+	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(patched)
+	var changes map[string]any
+	if err := errors.Join(err, json.Unmarshal(content, &changes)); err != nil {
 		return nil, fmt.Errorf("patch %s: %w", key, err)
 	}
-	patched := emptyLike(stored)
-	if err := json.Unmarshal(after, patched); err != nil {
-		return nil, err
+	merge(fields, changes)
+	if _, custom := patched.(*unstructured.Unstructured); !custom {
+		utilruntime.Must(runtime.DefaultUnstructuredConverter.FromUnstructured(fields, patched))
 	}
 	if patched.GetUID() != stored.GetUID() {
 		return nil, conflict(gk, key.Name, "the UID differs")
@@ -184,49 +180,35 @@ func (a *apiServer) merged(o client.Object, patch client.Patch) (client.Object, 
 	return patched, nil
 }
 
-// Apply implements client.Client for one field manager: fields of an earlier apply are removed if they are missing now.
-func (a *apiServer) Apply(ctx context.Context, configuration runtime.ApplyConfiguration, _ ...client.ApplyOption) error {
-	applied := &unstructured.Unstructured{Object: configuration.(interface{ UnstructuredContent() map[string]any }).UnstructuredContent()}
-	gk, key := kindOf(applied), client.ObjectKeyFromObject(applied)
-	stored := a.store.get(gk, key)
-	var merged client.Object
-	switch {
-	case gk == serviceKind:
-		service := &corev1.Service{}
-		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(applied.Object, service); err != nil {
-			return err
+// merge applies a JSON merge patch (RFC 7386).
+func merge(into, patch map[string]any) map[string]any {
+	for key, value := range patch {
+		if changes, isObject := value.(map[string]any); isObject {
+			fields, _ := into[key].(map[string]any)
+			value = merge(maps.Collect(maps.All(fields)), changes)
 		}
-		service.TypeMeta = metav1.TypeMeta{}
-		merged = applyService(stored, service)
-	case stored == nil:
-		merged = applied.DeepCopy()
-	default:
-		merged = applyExport(stored, applied)
+		if into[key] = value; value == nil {
+			delete(into, key)
+		}
 	}
-	if stored == nil {
-		return a.Create(ctx, merged)
-	}
-	return a.Update(ctx, merged)
+	return into
 }
 
-func applyService(stored client.Object, applied *corev1.Service) client.Object {
-	existing, ok := stored.(*corev1.Service)
-	if !ok {
-		return applied
+// Apply implements client.Client for Services. rook-clusterset applies no other kind.
+func (a *apiServer) Apply(ctx context.Context, configuration runtime.ApplyConfiguration, _ ...client.ApplyOption) error {
+	content, applied := configuration.(interface{ UnstructuredContent() map[string]any }).UnstructuredContent(), &corev1.Service{}
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(content, applied); err != nil {
+		return err
+	}
+	applied.TypeMeta = metav1.TypeMeta{}
+	existing, exists := a.store.get(serviceKind, client.ObjectKeyFromObject(applied)).(*corev1.Service)
+	if !exists {
+		return a.Create(ctx, applied)
 	}
 	merged := existing.DeepCopy()
 	merged.Labels = labels.Merge(merged.Labels, applied.Labels)
 	merged.Spec.Type, merged.Spec.Selector, merged.Spec.Ports = applied.Spec.Type, applied.Spec.Selector, applied.Spec.Ports
-	return merged
-}
-
-func applyExport(stored client.Object, applied *unstructured.Unstructured) client.Object {
-	merged, _ := stored.DeepCopyObject().(client.Object)
-	annotations := merged.GetAnnotations()
-	maps.DeleteFunc(annotations, func(key, _ string) bool { return strings.HasPrefix(key, "rook-clusterset.io/") })
-	merged.SetAnnotations(labels.Merge(annotations, applied.GetAnnotations()))
-	merged.SetLabels(labels.Merge(merged.GetLabels(), applied.GetLabels()))
-	return merged
+	return a.Update(ctx, merged)
 }
 
 // allocateClusterIP sets the requested ClusterIP of a Service, or the next free one.
@@ -235,9 +217,7 @@ func (a *apiServer) allocateClusterIP(o client.Object) error {
 	if !ok || service.Spec.ClusterIP == corev1.ClusterIPNone {
 		return nil
 	}
-	if service.Spec.Type == "" {
-		service.Spec.Type = corev1.ServiceTypeClusterIP
-	}
+	service.Spec.Type = cmp.Or(service.Spec.Type, corev1.ServiceTypeClusterIP)
 	taken := map[string]bool{}
 	for _, other := range a.store.all(serviceKind, "") {
 		taken[other.(*corev1.Service).Spec.ClusterIP] = true

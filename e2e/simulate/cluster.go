@@ -10,7 +10,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
@@ -112,10 +111,6 @@ func (c *simulatedCluster) run(ctx context.Context) {
 		c.world.faults["operator restarted in a reconcile"]++
 		c.world.noError(c.start(ctx))
 	}
-}
-
-func (c *simulatedCluster) storedCluster() client.Object {
-	return c.world.store.get(clusterKind, types.NamespacedName{Namespace: c.namespace, Name: clusterName})
 }
 
 // rookClient is the API client of Rook. Other components act between its writes.

@@ -1,12 +1,12 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"reflect"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -84,11 +84,22 @@ func completeUpdate(incoming, stored client.Object) error {
 func specDiffers(a, b client.Object) bool {
 	switch a := a.(type) {
 	case *appsv1.Deployment:
-		return !equality.Semantic.DeepEqual(a.Spec, b.(*appsv1.Deployment).Spec)
+		return !isEqual(&a.Spec, &b.(*appsv1.Deployment).Spec)
 	case *unstructured.Unstructured:
-		return !equality.Semantic.DeepEqual(a.Object["spec"], b.(*unstructured.Unstructured).Object["spec"])
+		return !isEqual(a.Object["spec"], b.(*unstructured.Unstructured).Object["spec"])
 	}
 	return false
+}
+
+// isEqual compares built-in kinds by their encoding, as the API server does.
+func isEqual(a, b any) bool {
+	type message interface{ Marshal() ([]byte, error) }
+	if typed, ok := a.(message); ok {
+		first, _ := typed.Marshal()
+		second, _ := b.(message).Marshal()
+		return bytes.Equal(first, second)
+	}
+	return reflect.DeepEqual(a, b)
 }
 
 // emptyLike returns an empty object of the same Go type.

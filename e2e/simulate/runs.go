@@ -110,15 +110,11 @@ func runSeed(ctx context.Context, seed uint64, often []string, rules *cacheRules
 	}
 	o.faults = w.faults
 	// In half of the runs the clusters start without faults.
-	calm := 0
-	if w.rng.IntN(2) == 0 {
-		calm = 40
-	}
+	calm := []int{40, 0}[w.rng.IntN(2)]
 	for i := range stepsPerRun {
 		w.faulty = i >= calm
 		w.step(ctx)
-		w.check()
-		if w.violation != "" {
+		if w.check(); w.violation != "" {
 			break
 		}
 	}

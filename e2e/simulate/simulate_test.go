@@ -160,6 +160,14 @@ func TestGlobalnetReusesAReleasedAddressAtOnce(t *testing.T) {
 	require.Equal(t, first, w.mcs.take())
 }
 
+func TestServiceCanBeDeletedByItsName(t *testing.T) {
+	w, ctx := newTestWorld(t), asActor(t.Context(), actorLeader)
+	service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: "orphan"}}
+	require.NoError(t, w.api.Create(ctx, service))
+	require.NoError(t, productWriter{world: w}.Delete(ctx, crds.Named(serviceKind.WithVersion("v1"), service.Namespace, service.Name)))
+	require.Nil(t, w.store.get(serviceKind, client.ObjectKeyFromObject(service)))
+}
+
 func TestCacheLagsUntilItCatchesUp(t *testing.T) {
 	w := newTestWorld(t)
 	r := w.replicas[0]

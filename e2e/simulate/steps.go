@@ -24,9 +24,7 @@ func (w *world) step(ctx context.Context) {
 
 func (w *world) countDown() {
 	for _, steps := range []*int{&w.webhookDown, &w.writesDown, &w.apiServerDown} {
-		if *steps > 0 {
-			*steps--
-		}
+		*steps = max(*steps-1, 0)
 	}
 }
 

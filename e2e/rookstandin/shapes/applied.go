@@ -23,7 +23,7 @@ type archiveKey string
 // SetLastApplied sets the annotation to the current content of the Deployment.
 func SetLastApplied(d *appsv1.Deployment) {
 	text := withoutAnnotation(d)
-	annotation := cached(archiveKey(text), func() string { return zipOf(text) })
+	annotation := Cached(archiveKey(text), func() string { return zipOf(text) })
 	metav1.SetMetaDataAnnotation(&d.ObjectMeta, LastApplied, annotation)
 }
 
@@ -68,7 +68,7 @@ func Differs(stored, wanted *appsv1.Deployment) (bool, error) {
 		patch []byte
 		err   error
 	}
-	computed := cached(comparison{sha256.Sum256(must(stored.Marshal())), sha256.Sum256(must(wanted.Marshal()))}, func() patchResult {
+	computed := Cached(comparison{sha256.Sum256(must(stored.Marshal())), sha256.Sum256(must(wanted.Marshal()))}, func() patchResult {
 		patch, err := patchFor(stored, wanted)
 		return patchResult{patch, err}
 	})

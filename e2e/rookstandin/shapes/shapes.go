@@ -64,7 +64,7 @@ func MakeBare(c *Cluster, shape string, v Values) *appsv1.Deployment {
 // makeAndFinish creates an object and calls finish. finished identifies that function in the cache.
 func makeAndFinish[T any, P Object[T]](c *Cluster, shape string, v Values, finished string, finish func(P)) P {
 	o := P(new(T))
-	cached(keyOf(c, shape, v, finished), func() P {
+	Cached(keyOf(c, shape, v, finished), func() P {
 		object := P(new(T))
 		if err := yaml.UnmarshalStrict([]byte(write(c, shape, v)), object); err != nil {
 			panic(fmt.Sprintf("make a %s: %v", shape, err))
@@ -77,7 +77,7 @@ func makeAndFinish[T any, P Object[T]](c *Cluster, shape string, v Values, finis
 
 // Text returns the shape as text.
 func Text(c *Cluster, shape string, v Values) string {
-	return cached(keyOf(c, shape, v, "text"), func() string { return write(c, shape, v) })
+	return Cached(keyOf(c, shape, v, "text"), func() string { return write(c, shape, v) })
 }
 
 type key struct{ cluster, shape, values, finished string }
@@ -110,7 +110,8 @@ func write(c *Cluster, shape string, v Values) string {
 // memory caches the created objects, because Rook creates the same objects in every reconcile.
 var memory = lru.New(32768)
 
-func cached[T any](key any, compute func() T) T {
+// Cached returns the result for a comparable key, which callers must not change.
+func Cached[T any](key any, compute func() T) T {
 	stored, _ := memory.Get(key)
 	result, ok := stored.(T)
 	if !ok {
