@@ -81,9 +81,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, to target) (ctrl.Result, err
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	if cluster == nil {
-		cluster = &rook.Cluster{Namespace: to.Namespace}
-	}
+	cluster = cmp.Or(cluster, &rook.Cluster{Namespace: to.Namespace})
 	t := clusterReconciler{Reconciler: r, cluster: *cluster, memory: r.memoryOf(to.Namespace)}
 	if !enabled {
 		requeueAfter, err := t.runDisabled(ctx, to)

@@ -127,7 +127,7 @@ func (r *Reconciler) Watched(object client.Object) (func(client.Object) []types.
 	case *corev1.ConfigMap:
 		return configured, predicate.Funcs{}
 	case *corev1.Namespace:
-		return ofNamespace, predicate.Funcs{}
+		return func(o client.Object) []target { return []target{{Namespace: o.GetName()}} }, predicate.Funcs{}
 	case *unstructured.Unstructured:
 		return r.targetsOf(object.GroupVersionKind().GroupKind()), kept{}
 	}
@@ -205,8 +205,6 @@ func targetsNamed(namespace, name string) []target {
 	}
 	return []target{{Namespace: namespace, Name: name}}
 }
-
-func ofNamespace(o client.Object) []target { return []target{{Namespace: o.GetName()}} }
 
 func daemonOf(o client.Object) []target { return targetsNamed(o.GetNamespace(), o.GetName()) }
 

@@ -12,7 +12,6 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/selection"
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 	toolscache "k8s.io/client-go/tools/cache"
@@ -89,19 +88,15 @@ func trim[T any](what func(T) T) toolscache.TransformFunc {
 
 // keep returns the transform for kinds whose CRDs can be missing.
 func keep(wanted []crds.Kind) toolscache.TransformFunc {
-	byKind := map[schema.GroupKind]crds.Kind{}
-	for _, kind := range wanted {
-		byKind[kind.GroupKind] = kind
-	}
 	return trim(func(object *unstructured.Unstructured) *unstructured.Unstructured {
-		kind, ok := byKind[object.GroupVersionKind().GroupKind()]
+		i := slices.IndexFunc(wanted, func(k crds.Kind) bool { return k.GroupKind == object.GroupVersionKind().GroupKind() })
 		switch {
-		case !ok:
+		case i < 0:
 			return object
-		case kind.Own:
-			return kind.Keep(object)
+		case wanted[i].Own:
+			return wanted[i].Keep(object)
 		}
-		return crds.Bound(kind.Keep(object))
+		return crds.Bound(wanted[i].Keep(object))
 	})
 }
 

@@ -78,11 +78,10 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (Snapshot, error)
 		return Snapshot{}, err
 	}
 	if cluster != nil {
-		read := v.readCluster(cluster, deployments)
-		if err := v.addSettings(ctx, &read, services); err != nil {
+		s.Cluster = new(v.readCluster(cluster, deployments))
+		if err := v.addSettings(ctx, s.Cluster, services); err != nil {
 			return Snapshot{}, err
 		}
-		s.Cluster = &read
 		s.Health, s.Failover = rook.ReadHealth(cluster), rook.ReadFailover(cluster)
 	}
 	if s.NamespaceSettings, err = v.NamespaceSettings(ctx, namespace); err != nil {

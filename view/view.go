@@ -117,12 +117,11 @@ func (v *View) ClusterNamespaces(ctx context.Context) ([]string, error) {
 }
 
 // EnabledNamespaces returns the sorted names of the enabled namespaces.
-func (v *View) EnabledNamespaces(ctx context.Context) ([]string, error) {
+func (v *View) EnabledNamespaces(ctx context.Context) (names []string, err error) {
 	list := &corev1.NamespaceList{}
 	if err := v.from.Cached.List(ctx, list, client.UnsafeDisableDeepCopy, client.MatchingLabels{rook.EnabledLabel: "true"}); err != nil {
 		return nil, fmt.Errorf("list the enabled namespaces: %w", err)
 	}
-	names := make([]string, 0, len(list.Items))
 	for i := range list.Items {
 		names = append(names, list.Items[i].Name)
 	}
