@@ -13,6 +13,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/mcsstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/measure"
+	"github.com/rook-clusterset/rook-clusterset/e2e/process"
 )
 
 func clientFaults() []fault {
@@ -90,16 +91,12 @@ func untilClosed(ctx context.Context, conn net.Conn) {
 	_, _ = io.Copy(io.Discard, conn)
 }
 
-const (
-	addressDelay = 5 * time.Second
-	// createTimeout limits the time until all OSDs are created.
-	createTimeout = 3 * time.Minute
-)
+const addressDelay = 5 * time.Second
 
 // createAtOnce creates all OSDs of new clusters at the same moment, and retries each after a second.
 func createAtOnce(clusters, osds int) func(context.Context, *environment, *callCounts) error {
 	return func(ctx context.Context, e *environment, counts *callCounts) error {
-		ctx, cancel := context.WithTimeout(ctx, createTimeout)
+		ctx, cancel := context.WithTimeout(ctx, process.HangTimeout)
 		defer cancel()
 		var all []*traffic
 		for i := range clusters {
