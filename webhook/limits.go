@@ -39,8 +39,8 @@ const (
 	// rejectTimeout is the time in which a rejected client can read the reason. The server reads the rest of a body before it closes
 	// the connection, and would wait for a stalled client without end.
 	rejectTimeout = time.Second
-	// answerTimeout is shorter than timeoutSeconds of the webhook configuration, so that the API server still receives an answer.
-	answerTimeout = 29 * time.Second
+	// answerTimeout counts from the arrival of a request. It is shorter than timeoutSeconds, which also covers the connection.
+	answerTimeout = 27 * time.Second
 	writeTimeout  = answerTimeout + bodyTimeout
 )
 
@@ -58,6 +58,8 @@ func newLimits(m *metrics) *limits {
 // guard passes a request to next when there is enough memory for it.
 func (l *limits) guard(object string, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		ctx, cancel := context.WithTimeout(r.Context(), answerTimeout)
+		defer cancel()
 		reject := func(status int, code reason.Code) {
 			l.metrics.admissions.WithLabelValues(object, "rejected", string(code)).Inc()
 			w.Header().Set("Connection", "close")
@@ -99,8 +101,6 @@ func (l *limits) guard(object string, next http.Handler) http.Handler {
 			}
 			reserved = total
 		}
-		ctx, cancel := context.WithTimeout(r.Context(), answerTimeout)
-		defer cancel()
 		r.Body = io.NopCloser(bytes.NewReader(body))
 		next.ServeHTTP(w, r.WithContext(ctx))
 	})

@@ -288,3 +288,15 @@ func TestRequestsWaitForMemory(t *testing.T) {
 		require.Equal(t, http.StatusOK, status, said)
 	})
 }
+
+func TestWaitForMemoryCountsTowardsTheDeadline(t *testing.T) {
+	bothProtocols(t, func(t *testing.T, http2 bool) {
+		g := newGate(t, http2, func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() })
+		require.True(t, g.limits.memory.TryAcquire(maxMemory))
+		time.AfterFunc(bodyTimeout-time.Second, func() { g.limits.memory.Release(maxMemory) })
+		sent := time.Now()
+		_, _, err := g.post(t, "application/json", strings.NewReader("{}"), 2)
+		require.NoError(t, err)
+		require.Less(t, time.Since(sent), 30*time.Second, "the API server has stopped waiting")
+	})
+}
