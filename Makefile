@@ -93,7 +93,7 @@ simulate-broken: ## Disable each guard in turn, and check that the simulation fi
 	ROOK_CLUSTERSET_ALL_GUARDS=1 go test -count=1 -v -timeout 30m -run '^TestSimulationFindsEachDisabledGuard$$' ./e2e/simulate
 
 .PHONY: stress
-stress: ## Cause faults and attacks while Rook writes, and check for wrong addresses and failed calls (15 minutes)
+stress: ## Cause faults and attacks while Rook writes, and check for wrong addresses and failed calls (20 minutes)
 	@GOGC=400 go run ./e2e/stress
 
 .PHONY: stress-short
