@@ -38,8 +38,7 @@ import (
 // requestTimeout is the default of --request-timeout: admission takes up to 30 s.
 const requestTimeout = 35 * time.Second
 
-// clusterFlags are the flags of kubectl that select a cluster and a namespace. Those of k8s.io/cli-runtime would link kustomize, which
-// costs each replica memory.
+// clusterFlags are the flags of kubectl that select a cluster and a namespace. Those of k8s.io/cli-runtime would link kustomize.
 type clusterFlags struct {
 	config        clientcmd.ClientConfig
 	overrides     *clientcmd.ConfigOverrides
@@ -53,6 +52,7 @@ func newClusterFlags(f *pflag.FlagSet) *clusterFlags {
 	files.DefaultClientConfig = &clientcmd.DefaultClientConfig
 	names := clientcmd.RecommendedConfigOverrideFlags("")
 	names.ContextOverrideFlags.Namespace.LongName, names.ClusterOverrideFlags.APIServer.ShortName = "", "s"
+	names.AuthOverrideFlags.Username.LongName, names.AuthOverrideFlags.Password.LongName = "", ""
 	kubectls := pflag.NewFlagSet("", pflag.ContinueOnError)
 	kubectls.StringVar(&files.ExplicitPath, "kubeconfig", "", "Path to the kubeconfig file to use for CLI requests.")
 	clientcmd.BindOverrideFlags(overrides, kubectls, names)
