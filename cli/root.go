@@ -123,7 +123,7 @@ func usage(cmd *cobra.Command) error {
 	}
 	fmt.Fprintf(out, "\nFlags:\n%s", cmd.LocalFlags().FlagUsagesWrapped(widthOf(out)))
 	if cmd.Flags().Lookup("kubeconfig") != nil {
-		fmt.Fprintln(out, "\nThe connection flags of kubectl, such as --as, also work: see kubectl options.")
+		fmt.Fprintln(out, "\nMost connection flags of kubectl, such as --as, also work: see kubectl options.")
 	}
 	return nil
 }

@@ -43,7 +43,7 @@ func isCurrent(t *testing.T, file, want string) {
 func writeCommands(page *strings.Builder) {
 	program := cli.Root("", "rook-clusterset")
 	page.WriteString("\n## Commands and flags\n\n" +
-		"As a kubectl plugin: `kubectl rook-clusterset COMMAND`. Put the flags after the command. All commands also accept the\n" +
+		"As a kubectl plugin: `kubectl rook-clusterset COMMAND`. Put the flags after the command. All commands also accept most\n" +
 		"connection flags of kubectl, such as `--context`: see `kubectl options`.\n")
 	kubectl := pflag.NewFlagSet("", pflag.ContinueOnError)
 	flags := genericclioptions.NewConfigFlags(true)

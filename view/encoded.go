@@ -91,7 +91,7 @@ func (i encodingInformer) AddIndexers(indexers toolscache.Indexers) error {
 	for name, keys := range indexers {
 		decoding[name] = func(stored any) ([]string, error) {
 			if _, isOSD := stored.(encoded); isOSD && strings.HasSuffix(name, ":"+typeIndex) {
-				return nil, nil
+				return nil, nil // This index has only mons.
 			}
 			return keys(i.decode(stored))
 		}

@@ -43,7 +43,7 @@ func (w *Writer) Reconcile(ctx context.Context, namespace string) (ctrl.Result, 
 	if remaining := w.next[namespace].Sub(w.now()); remaining > 0 {
 		return ctrl.Result{RequeueAfter: remaining}, nil
 	}
-	// After a requeue, another write could take the turn again.
+	// Wait with the lock held. With a requeue, frequent writes of the exporter would always come first.
 	time.Sleep(w.remainingGap(namespace))
 	delete(w.next, namespace)
 	delete(w.written, namespace)
