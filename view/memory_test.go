@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
@@ -85,6 +86,24 @@ func TestRestoredStatusIsIgnored(t *testing.T) {
 			memory, err := v.RookMemory(t.Context(), namespace)
 			require.NoError(t, err)
 			require.Equal(t, c.used, memory.Known())
+		})
+	}
+}
+
+// A restore into the existing object keeps both UIDs. Its status could call a wrong peer token correct.
+func TestStatusIsIgnoredIfAnotherClientWroteWhatRookRemembers(t *testing.T) {
+	for name, c := range map[string]struct {
+		manager, fields string
+		used            bool
+	}{
+		"admission wrote it":           {rook.Manager + "-admission", `{"f:status":{"f:rookMemory":{}}}`, true},
+		"a backup tool wrote it":       {"velero", `{"f:status":{"f:rookMemory":{}}}`, false},
+		"another client added a label": {"kubectl-label", `{"f:metadata":{"f:labels":{}}}`, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			stored := recorded(namespace, map[string]rook.Record{"rook-ceph-osd-0": {GlobalIP: addr("242.0.0.1")}})
+			stored.SetManagedFields([]metav1.ManagedFieldsEntry{{Manager: c.manager, FieldsV1: metav1.NewFieldsV1(c.fields)}})
+			require.Equal(t, c.used, len(view.ReadAddresses(stored).Daemons) > 0)
 		})
 	}
 }
