@@ -31,7 +31,7 @@ type target = types.NamespacedName
 
 // Resolver finds global IPs. It is implemented by *resolver.Resolver.
 type Resolver interface {
-	Resolve(ctx context.Context, req resolver.Request, m resolver.Membership) (resolver.Answer, error)
+	Resolve(ctx context.Context, req resolver.Request) (resolver.Answer, error)
 	Membership(ctx context.Context) (resolver.Membership, error)
 	Allocated(ctx context.Context, req resolver.Request) (netip.Addr, error)
 }

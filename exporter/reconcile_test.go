@@ -197,7 +197,7 @@ func (l *loop) write(verb, kind, name string) error {
 	return nil
 }
 
-func (l *loop) Resolve(_ context.Context, req resolver.Request, _ resolver.Membership) (resolver.Answer, error) {
+func (l *loop) Resolve(_ context.Context, req resolver.Request) (resolver.Answer, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.questions = append(l.questions, req)

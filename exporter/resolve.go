@@ -35,12 +35,12 @@ func (t clusterReconciler) resolve(ctx context.Context, f facts) (*resolution, e
 	if f.service != nil {
 		request.ClusterIPs = rook.ClusterIPs(f.service)
 	}
-	answer, refusal := t.askSources(ctx, request)
+	answer, err := t.sources.Resolve(ctx, request)
+	refusal := reason.OfSource(err)
 	if err := ctx.Err(); err != nil {
 		return nil, fmt.Errorf("ask for the global IP of %s/%s: %w", f.daemon.Namespace, name, err)
 	}
 	if refusal == nil {
-		var err error
 		if refusal, err = t.inUse(ctx, f, answer); err != nil {
 			return nil, err
 		}
@@ -71,13 +71,4 @@ func (t clusterReconciler) inUse(ctx context.Context, f facts, answer resolver.A
 		return nil, err
 	}
 	return reason.Errorf(reason.UsedByAnother, "%s says %s, which is that of %s", answer.Source, answer.IP, other), nil
-}
-
-func (t clusterReconciler) askSources(ctx context.Context, request resolver.Request) (resolver.Answer, *reason.Error) {
-	var answer resolver.Answer
-	m, err := t.sources.Membership(ctx)
-	if err == nil {
-		answer, err = t.sources.Resolve(ctx, request, m)
-	}
-	return answer, reason.OfSource(err)
 }

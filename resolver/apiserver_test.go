@@ -57,6 +57,6 @@ func TestAPIServerFindsServicesAndServiceCIDRs(t *testing.T) {
 		require.NoError(t, live.Create(t.Context(), service))
 	}
 	r := fakeCluster{objects: objects(t, submarinerA, ingressIP), realAPIServer: live}.resolver(t)
-	_, err = r.Resolve(t.Context(), resolver.Request{Namespace: "rook-ceph", Name: "rook-ceph-mon-a", Permanent: true}, resolver.Membership{})
+	_, err = r.Resolve(t.Context(), resolver.Request{Namespace: "rook-ceph", Name: "rook-ceph-mon-a", Permanent: true})
 	requireRefusal(t, err, reason.SourceUnreadable, "too many Services")
 }

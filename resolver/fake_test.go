@@ -49,11 +49,7 @@ func kind(name string) schema.GroupKind {
 
 // resolve resolves the address of mon a, as the exporter does.
 func resolve(ctx context.Context, r *resolver.Resolver) (resolver.Answer, error) {
-	m, err := r.Membership(ctx)
-	if err != nil {
-		return resolver.Answer{}, err
-	}
-	return r.Resolve(ctx, monA(), m)
+	return r.Resolve(ctx, monA())
 }
 
 func everything() served {

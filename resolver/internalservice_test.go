@@ -79,11 +79,9 @@ func TestMonWaitsWhileGlobalnetsInternalServiceDiffers(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			asked := 0
 			r := fakeCluster{objects: objects(t, submarinerA, ingressIP, clusterImport), live: c.live, asked: &asked}.resolver(t)
-			m, err := r.Membership(t.Context())
-			require.NoError(t, err)
 			request := monA()
 			request.Permanent = true
-			_, err = r.Resolve(t.Context(), request, m)
+			_, err := r.Resolve(t.Context(), request)
 			if c.code != "" {
 				requireRefusal(t, err, c.code, c.want)
 			} else {
@@ -92,12 +90,12 @@ func TestMonWaitsWhileGlobalnetsInternalServiceDiffers(t *testing.T) {
 			require.Equal(t, c.reads, asked)
 
 			request.Known = netip.MustParseAddr("242.0.255.253")
-			_, err = r.Resolve(t.Context(), request, m)
+			_, err = r.Resolve(t.Context(), request)
 			require.NoError(t, err, "a known address is not checked")
 			require.Equal(t, c.reads, asked)
 
 			request = monA()
-			_, err = r.Resolve(t.Context(), request, m)
+			_, err = r.Resolve(t.Context(), request)
 			require.NoError(t, err, "an address that can change later is used at once")
 			require.Equal(t, c.reads, asked)
 		})
@@ -106,26 +104,22 @@ func TestMonWaitsWhileGlobalnetsInternalServiceDiffers(t *testing.T) {
 
 func TestNewMonNeedsAnInternalServiceForTheAddressOfAServiceImport(t *testing.T) {
 	r := fakeCluster{objects: objects(t, submarinerA, clusterImport)}.resolver(t)
-	m, err := r.Membership(t.Context())
-	require.NoError(t, err)
 	request := monA()
 	request.Permanent = true
-	_, err = r.Resolve(t.Context(), request, m)
+	_, err := r.Resolve(t.Context(), request)
 	requireRefusal(t, err, reason.GlobalIPNotAllocated, "SubmarinerServiceImport says 242.0.255.253, its internal Service carries nothing")
 }
 
 func TestMonDoesNotUseAStaleServiceImport(t *testing.T) {
 	other := strings.NewReplacer("242.0.255.253", "242.0.255.1").Replace(clusterImport)
 	r := fakeCluster{objects: objects(t, submarinerA, ingressIP, other), live: []client.Object{carrying("242.0.255.1")}}.resolver(t)
-	m, err := r.Membership(t.Context())
-	require.NoError(t, err)
 	request := monA()
 	request.Permanent = true
-	_, err = r.Resolve(t.Context(), request, m)
+	_, err := r.Resolve(t.Context(), request)
 	requireRefusal(t, err, reason.SourcesDisagree)
 
 	request.Known = netip.MustParseAddr("242.0.255.1")
-	got, err := r.Resolve(t.Context(), request, m)
+	got, err := r.Resolve(t.Context(), request)
 	require.NoError(t, err, "the address of an existing mon is confirmed")
 	require.Equal(t, request.Known, got.IP)
 }
@@ -135,16 +129,14 @@ func TestNewMonUsesItsClusterIPIfSubmarinerRunsWithoutGlobalnet(t *testing.T) {
 	own := strings.ReplaceAll(clusterImport, "242.0.255.253", "10.96.7.1")
 	w := fakeCluster{objects: objects(t, submariner, own), options: resolver.Options{AllowClusterIP: true}, live: clientObjects(t, own)}
 	r := w.resolver(t)
-	m, err := r.Membership(t.Context())
-	require.NoError(t, err)
 	request := monA()
 	request.Permanent = true
-	got, err := r.Resolve(t.Context(), request, m)
+	got, err := r.Resolve(t.Context(), request)
 	require.NoError(t, err, "a ClusterIP needs no internal Service")
 	require.Equal(t, resolver.Answer{IP: request.ClusterIPs[0], Source: "SubmarinerServiceImport"}, got)
 
 	request.Latest = true
-	latest, err := r.Resolve(t.Context(), request, m)
+	latest, err := r.Resolve(t.Context(), request)
 	require.NoError(t, err)
 	require.Equal(t, got, latest)
 }

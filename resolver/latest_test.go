@@ -28,11 +28,9 @@ func TestAddressOfANewMonIsReadFromTheAPIServer(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := fakeCluster{objects: objects(t, submarinerA, ingressIP), live: c.live}.resolver(t)
-			m, err := r.Membership(t.Context())
-			require.NoError(t, err)
 			request := monA()
 			request.Permanent, request.Latest = true, true
-			got, err := r.Resolve(t.Context(), request, m)
+			got, err := r.Resolve(t.Context(), request)
 			if c.code != "" {
 				requireRefusal(t, err, c.code)
 				return
@@ -61,11 +59,9 @@ func TestOSDTakesNoAddressThatCanBelongToAnotherService(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := fakeCluster{objects: objects(t, append(c.cached, submarinerA)...), live: c.live}.resolver(t)
-			m, err := r.Membership(t.Context())
-			require.NoError(t, err)
 			request := monA()
 			request.Permanent, request.New, request.Latest = false, true, true
-			got, err := r.Resolve(t.Context(), request, m)
+			got, err := r.Resolve(t.Context(), request)
 			if c.code != "" {
 				requireRefusal(t, err, c.code)
 				return

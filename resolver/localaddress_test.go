@@ -123,11 +123,9 @@ func TestServicesAreOnlyListedForNewAddressesFromOtherSources(t *testing.T) {
 
 	asked = 0
 	r := of(propertyA, serviceImport)
-	m, err := r.Membership(t.Context())
-	require.NoError(t, err)
 	known := monA()
 	known.Known = netip.MustParseAddr("242.0.255.253")
-	_, err = r.Resolve(t.Context(), known, m)
+	_, err = r.Resolve(t.Context(), known)
 	require.NoError(t, err)
 	require.Zero(t, asked, "a known address is not checked again")
 

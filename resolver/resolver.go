@@ -105,7 +105,11 @@ func Kinds() []crds.Kind {
 }
 
 // Resolve returns the global IP of the Service. Every error is a *reason.Error.
-func (r *Resolver) Resolve(ctx context.Context, req Request, m Membership) (Answer, error) {
+func (r *Resolver) Resolve(ctx context.Context, req Request) (Answer, error) {
+	m, err := r.Membership(ctx)
+	if err != nil {
+		return Answer{}, reason.OfSource(err)
+	}
 	answer, refusal := r.compare(ctx, req, m)
 	if refusal != nil && hasNoAnswer(refusal.Code) {
 		answer, refusal = r.askDNS(ctx, req, m, refusal)

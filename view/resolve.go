@@ -18,14 +18,10 @@ type Sources func(ctx context.Context, daemon rook.DaemonFacts, latest bool) (ne
 // SourcesOf returns the Sources that ask the resolver.
 func SourcesOf(r *resolver.Resolver) Sources {
 	return func(ctx context.Context, d rook.DaemonFacts, latest bool) (netip.Addr, *reason.Error) {
-		m, err := r.Membership(ctx)
-		var answer resolver.Answer
-		if err == nil {
-			answer, err = r.Resolve(ctx, resolver.Request{
-				Namespace: d.Daemon.Namespace, Name: d.Daemon.Name(), ClusterIPs: d.ClusterIPs,
-				Known: d.Export.GlobalIP, Permanent: d.Daemon.Type == rook.Mon, New: latest, Latest: latest,
-			}, m)
-		}
+		answer, err := r.Resolve(ctx, resolver.Request{
+			Namespace: d.Daemon.Namespace, Name: d.Daemon.Name(), ClusterIPs: d.ClusterIPs,
+			Known: d.Export.GlobalIP, Permanent: d.Daemon.Type == rook.Mon, New: latest, Latest: latest,
+		})
 		return answer.IP, reason.OfSource(err)
 	}
 }
