@@ -133,17 +133,14 @@ func (c *clusterFlags) connect(ctx context.Context, version, dnsServer string) (
 		return connection{}, err
 	}
 	config.Timeout = cmp.Or(config.Timeout, requestTimeout)
-	clients, err := kubernetes.NewForConfig(config)
-	if err != nil {
+	clients, clientsErr := kubernetes.NewForConfig(config)
+	api, apiErr := client.New(config, client.Options{Scheme: scheme()})
+	if err := cmp.Or(clientsErr, apiErr); err != nil {
 		return connection{}, fmt.Errorf("reach the cluster: %w", err)
 	}
 	server, err := clients.Discovery().ServerVersion()
 	if err != nil {
 		return connection{}, unreachable(config.Host, err)
-	}
-	api, err := client.New(config, client.Options{Scheme: scheme()})
-	if err != nil {
-		return connection{}, fmt.Errorf("reach the cluster: %w", err)
 	}
 	connected := connect(ctx, api, dnsServer)
 	connected.clients, connected.kubernetes = clients, server

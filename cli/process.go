@@ -46,9 +46,7 @@ func clientsOf(file string) (func(*tls.Config), error) {
 	if !authorities.AppendCertsFromPEM(text) {
 		return nil, fmt.Errorf("--webhook-client-ca %s has no certificate: give a file with the CA in PEM", file)
 	}
-	return func(c *tls.Config) {
-		c.ClientCAs, c.ClientAuth = authorities, tls.RequireAndVerifyClientCert
-	}, nil
+	return func(c *tls.Config) { c.ClientCAs, c.ClientAuth = authorities, tls.RequireAndVerifyClientCert }, nil
 }
 
 const (

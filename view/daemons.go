@@ -49,9 +49,7 @@ func (o Objects) facts(daemon rook.Daemon) rook.DaemonFacts {
 }
 
 // Daemon returns the objects of a daemon.
-func (v *View) Daemon(ctx context.Context, daemon rook.Daemon) (Objects, error) {
-	var o Objects
-	var err error
+func (v *View) Daemon(ctx context.Context, daemon rook.Daemon) (o Objects, err error) {
 	if o.Deployment, err = v.Deployment(ctx, daemon.Namespace, daemon.Name()); err != nil {
 		return Objects{}, err
 	}

@@ -60,10 +60,7 @@ func NewWatch(mgr ctrl.Manager, wanted []Kind) (*Watch, error) {
 		found.SetGroupVersionKind(gvk.GroupVersion().WithKind(gvk.Kind + "List"))
 		return live.List(ctx, found, client.Limit(1))
 	}, mgr.GetLogger().WithName("crds"), wanted)
-	if err := mgr.Add(k); err != nil {
-		return nil, fmt.Errorf("add the watch of kinds to the manager: %w", err)
-	}
-	return k, nil
+	return k, mgr.Add(k)
 }
 
 func newWatch(c cache.Cache, list func(context.Context, schema.GroupVersionKind) error, log logr.Logger, wanted []Kind) *Watch {
