@@ -189,11 +189,10 @@ func (o *managerOptions) newManager(ctx context.Context, version string) (ctrl.M
 	if err != nil {
 		return nil, fmt.Errorf("set up the watch of kinds: %w", err)
 	}
-	v := view.New(view.Readers{
-		Cached: mgr.GetCache(), Live: mgr.GetAPIReader(), Prepared: prepared, Operators: operators, Overrides: overrides,
-	}, installed)
+	live := crds.Retrying{Reader: mgr.GetAPIReader()}
+	v := view.New(view.Readers{Cached: mgr.GetCache(), Live: live, Prepared: prepared, Operators: operators, Overrides: overrides}, installed)
 	v.SetIPv6(o.expectsIPv6())
-	resolves := resolver.New(mgr.GetCache(), mgr.GetAPIReader(), installed, o.resolver)
+	resolves := resolver.New(mgr.GetCache(), live, installed, o.resolver)
 	v.SetRanges(resolves.Ranges)
 	v.SetSources(view.SourcesOf(resolves))
 	leader, err := o.newLeader(mgr)
@@ -215,9 +214,9 @@ func (o *managerOptions) newManager(ctx context.Context, version string) (ctrl.M
 	); err != nil {
 		return nil, fmt.Errorf("set up the controllers of the leader: %w", err)
 	}
-	ensurer := exporter.NewEnsurer(mgr.GetClient(), mgr.GetAPIReader(), installed)
+	ensurer := exporter.NewEnsurer(mgr.GetClient(), live, installed)
 	installation := &appsv1.Deployment{}
-	err = mgr.GetAPIReader().Get(ctx, client.ObjectKey{Namespace: check.InstallName, Name: check.InstallName}, installation)
+	err = live.Get(ctx, client.ObjectKey{Namespace: check.InstallName, Name: check.InstallName}, installation)
 	if client.IgnoreNotFound(err) != nil {
 		return nil, fmt.Errorf("read the image of the manager, which MDS daemons and mgrs need: %w", err)
 	}

@@ -4,9 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime"
+	utilnet "k8s.io/apimachinery/pkg/util/net"
+	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
@@ -52,4 +55,22 @@ func (p Paged) List(ctx context.Context, list client.ObjectList, opts ...client.
 		}
 	}
 	return errors.Join(fmt.Errorf("there are too many objects: only the first %d were read", maxListed), meta.SetList(list, items))
+}
+
+// Retrying repeats a read if the connection to the API server closes during the response. client-go only repeats it before the response
+// begins, and admission rejects a new daemon if a read fails.
+type Retrying struct{ client.Reader }
+
+// Get implements client.Reader.
+func (r Retrying) Get(ctx context.Context, key client.ObjectKey, object client.Object, opts ...client.GetOption) error {
+	return retry.OnError(retry.DefaultRetry, isCutOff, func() error { return r.Reader.Get(ctx, key, object, opts...) })
+}
+
+// List implements client.Reader.
+func (r Retrying) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
+	return retry.OnError(retry.DefaultRetry, isCutOff, func() error { return r.Reader.List(ctx, list, opts...) })
+}
+
+func isCutOff(err error) bool {
+	return errors.Is(err, io.ErrUnexpectedEOF) || utilnet.IsProbableEOF(err)
 }
