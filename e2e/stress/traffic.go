@@ -36,6 +36,8 @@ type traffic struct {
 	ceph  *measure.Cluster
 	// rate is the number of updates per second.
 	rate int
+	// updates are the Deployments of the updated OSDs. They are parsed once, because the API server needs the CPU time.
+	updates [writers]*appsv1.Deployment
 	// osds is the number of OSDs, including rejected ones.
 	osds atomic.Int64
 	// globalIPs has the last global IP of each Service, because a stopped Globalnet returns none.
@@ -55,6 +57,9 @@ func startTraffic(ctx context.Context, w *world.World, namespace string, rate in
 			_, err := ceph.CreateOSD(ctx, host, id)
 			return err == nil, nil
 		})
+		if err == nil {
+			t.updates[id], err = ceph.OSD(host, id)
+		}
 		if err != nil {
 			return nil, fmt.Errorf("create OSD %d: %w", id, err)
 		}
@@ -116,7 +121,7 @@ func every(ctx context.Context, phase, period time.Duration, call func()) {
 
 // update updates an OSD like Rook, without its address.
 func (t *traffic) update(ctx context.Context, id int, counts *callCounts) {
-	t.write(ctx, id, false, counts, func(ctx context.Context, d *appsv1.Deployment) error { return t.ceph.Rook.Update(ctx, d) })
+	t.write(ctx, t.updates[id].DeepCopy(), false, counts, func(ctx context.Context, d *appsv1.Deployment) error { return t.ceph.Rook.Update(ctx, d) })
 }
 
 // create reports whether the OSD was created. Writes of the prepare Job are not counted.
@@ -125,7 +130,12 @@ func (t *traffic) create(ctx context.Context, id int, counts *callCounts) bool {
 	if err != nil {
 		return false
 	}
-	return t.write(ctx, id, true, counts, func(ctx context.Context, d *appsv1.Deployment) error {
+	d, err := t.ceph.OSD(host, id)
+	if err != nil {
+		counts.add(true, 0, err)
+		return false
+	}
+	return t.write(ctx, d, true, counts, func(ctx context.Context, d *appsv1.Deployment) error {
 		err := t.ceph.Rook.Create(ctx, d)
 		if apierrors.IsAlreadyExists(err) {
 			// An earlier attempt was stored, but its response was lost.
@@ -135,16 +145,11 @@ func (t *traffic) create(ctx context.Context, id int, counts *callCounts) bool {
 	})
 }
 
-func (t *traffic) write(ctx context.Context, id int, isNew bool, counts *callCounts, write func(context.Context, *appsv1.Deployment) error) bool {
-	d, err := t.ceph.OSD(host, id)
-	if err != nil {
-		counts.add(isNew, 0, err)
-		return false
-	}
+func (t *traffic) write(ctx context.Context, d *appsv1.Deployment, isNew bool, counts *callCounts, write func(context.Context, *appsv1.Deployment) error) bool {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	started := time.Now()
-	err = write(ctx, d)
+	err := write(ctx, d)
 	counts.add(isNew, time.Since(started), err)
 	// If Globalnet has just stopped, checkStored checks the address later.
 	if globalIP, ok := t.lastGlobalIP(d.Name); err == nil && ok {
