@@ -123,8 +123,7 @@ func (o *managerOptions) complete() (err error) {
 	return err
 }
 
-func parseRanges(texts []string) ([]netip.Prefix, error) {
-	var ranges []netip.Prefix
+func parseRanges(texts []string) (ranges []netip.Prefix, _ error) {
 	for _, text := range texts {
 		prefix, err := netip.ParsePrefix(text)
 		if err != nil {
@@ -147,7 +146,6 @@ func runManager(ctx context.Context, version string, o managerOptions, errOut io
 	}
 	ctrl.SetLogger(logger)
 	klog.SetLogger(logger)
-
 	mgr, err := o.newManager(ctx, version)
 	if err != nil {
 		return err

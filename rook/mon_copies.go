@@ -27,14 +27,14 @@ func ReadStoredMons(endpoints *corev1.ConfigMap) StoredMons {
 	return parseStoredMons(endpoints.Data[EndpointsDataKey])
 }
 
-// MonsForCopies is ReadStoredMons, but a new mon that waits at its ClusterIP (see listedAddress) has its global IP. Rook would repeat
-// the ClusterIP in a copy, and admission does not see such an update.
+// MonsForCopies is ReadStoredMons, but a new mon that waits at its ClusterIP (see listedAddress) has its global IP, or the last known
+// one. Rook would repeat the ClusterIP in a copy, and admission does not see such an update.
 func MonsForCopies(endpoints *corev1.ConfigMap, mons map[string]DaemonFacts) StoredMons {
 	stored := ReadStoredMons(endpoints)
 	for id, listed := range stored {
 		mon, entry := mons[id], EndpointsFacts{New: endpoints, Mons: mons}.entry(Endpoint{ID: id, Addr: listed})
-		if entry.isNew && mon.Export.GlobalIP.IsValid() && slices.Contains(mon.ClusterIPs, listed.Addr()) {
-			stored[id] = netip.AddrPortFrom(mon.Export.GlobalIP, listed.Port())
+		if global := cmp.Or(mon.Export.GlobalIP, mon.Recorded); entry.isNew && global.IsValid() && slices.Contains(mon.ClusterIPs, listed.Addr()) {
+			stored[id] = netip.AddrPortFrom(global, listed.Port())
 		}
 	}
 	return stored

@@ -49,7 +49,7 @@ func (v *View) resolveNew(ctx context.Context, facts *rook.DaemonFacts, latest b
 			return nil
 		}
 	}
-	export.GlobalIP, export.Refused, export.RefusedDetail = netip.Addr{}, "", ""
+	facts.Recorded, export.GlobalIP, export.Refused, export.RefusedDetail = export.GlobalIP, netip.Addr{}, "", ""
 	if !export.Managed || export.Valid != metav1.ConditionTrue {
 		return nil
 	}

@@ -395,6 +395,30 @@ func TestSourcesAreReadAgainForANewDaemon(t *testing.T) {
 	}
 }
 
+// Admission does not see an update that repeats mon_host, so a ClusterIP would still be in it when the mon starts.
+func TestCopiesHaveAGlobalIPForANewMonThatWaitsAtItsClusterIP(t *testing.T) {
+	const mon = "rook-ceph-mon-a"
+	for name, c := range map[string]struct {
+		answer  netip.Addr
+		refusal *reason.Error
+		want    string
+	}{
+		"the sources answer":        {answer: addr("242.0.0.2"), want: "242.0.0.2:6789"},
+		"the sources can't be read": {refusal: reason.Errorf(reason.SourceUnreadable, "timeout"), want: "242.0.0.1:6789"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			valid, listed := export(mon), endpoints("a=10.96.0.1:6789")
+			valid.Object["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Valid", "status": "True"}}}
+			record := recorded(namespace, map[string]rook.Record{mon: {GlobalIP: addr("242.0.0.1"), New: true}})
+			v := viewOf(t, valid, listed, record, service(mon, rook.Mon.App(), "10.96.0.1"))
+			v.SetSources(func(context.Context, rook.DaemonFacts, bool) (netip.Addr, *reason.Error) { return c.answer, c.refusal })
+			mons, err := v.Mons(t.Context(), namespace)
+			require.NoError(t, err)
+			require.Equal(t, c.want, rook.MonsForCopies(listed, mons)["a"].String())
+		})
+	}
+}
+
 func TestSourcesAreReadOnceForTheCreationOfARecordedOSD(t *testing.T) {
 	const osd = "rook-ceph-osd-0"
 	valid := export(osd)
