@@ -2,12 +2,14 @@ package crds
 
 import (
 	"context"
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
 	"strconv"
 	"strings"
 	"sync/atomic"
+	"syscall"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -90,4 +92,16 @@ func TestReadIsRepeatedIfTheResponseIsCutOff(t *testing.T) {
 			})
 		}
 	}
+}
+
+// A real reset can also discard the header of the response, and then client-go repeats the read itself.
+func TestReadIsRepeatedIfTheConnectionIsResetDuringTheResponse(t *testing.T) {
+	results := []error{fmt.Errorf("read the response: %w", syscall.ECONNRESET), nil}
+	api := interceptor.NewClient(nil, interceptor.Funcs{
+		List: func(context.Context, client.WithWatch, client.ObjectList, ...client.ListOption) (err error) {
+			err, results = results[0], results[1:]
+			return err
+		},
+	})
+	require.NoError(t, Retrying{api}.List(t.Context(), &corev1.ServiceList{}))
 }
