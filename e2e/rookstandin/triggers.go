@@ -62,12 +62,12 @@ func (t *triggers) observe(ctx context.Context, event watch.EventType, object cl
 		if is, _ := now.(clusterChange); is.Generation != was.Generation && !is.Skipped {
 			t.operator.restart(ctx)
 		}
-		t.trigger(object, "it changed")
+		t.trigger(object, "changed")
 	case cluster, !owned(object), shapes.IsCanary(object), isPrepareStatus(object):
 	case event == watch.Deleted:
 		t.trigger(object, "deleted")
 	case changed:
-		t.trigger(object, "it changed")
+		t.trigger(object, "changed")
 	}
 }
 
