@@ -39,18 +39,18 @@ func Helm(ctx context.Context) (string, error) { return run(ctx, "helm.sh") }
 
 // CertManagerCRDs returns the directory with the CustomResourceDefinitions of cert-manager, in its Go module.
 func CertManagerCRDs(ctx context.Context) (string, error) {
-	dir, err := moduleDirectory(ctx, "github.com/cert-manager/cert-manager")
+	// Unlike `go list -m`, listing a package downloads its module.
+	dir, err := directory(ctx, "-find", "-f", "{{.Module.Dir}}", "github.com/cert-manager/cert-manager/pkg/apis/meta/v1")
 	return filepath.Join(dir, "deploy", "crds"), err
 }
 
 // ModuleRoot returns the directory of the module that the process runs in.
-func ModuleRoot(ctx context.Context) (string, error) { return moduleDirectory(ctx) }
+func ModuleRoot(ctx context.Context) (string, error) { return directory(ctx, "-m", "-f", "{{.Dir}}") }
 
-// moduleDirectory returns the directory of the named module, or of the module that the process runs in.
-func moduleDirectory(ctx context.Context, module ...string) (string, error) {
-	out, err := exec.CommandContext(ctx, "go", append([]string{"list", "-m", "-f", "{{.Dir}}"}, module...)...).Output()
+func directory(ctx context.Context, args ...string) (string, error) {
+	out, err := exec.CommandContext(ctx, "go", append([]string{"list"}, args...)...).Output()
 	if err != nil {
-		return "", fmt.Errorf("find the directory of the Go module %s: %w", strings.Join(module, ""), err)
+		return "", fmt.Errorf("find a Go module with go list %s: %w", strings.Join(args, " "), err)
 	}
 	return strings.TrimSpace(string(out)), nil
 }
