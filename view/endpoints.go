@@ -65,7 +65,7 @@ func (v *View) latestMemory(ctx context.Context, namespace string) (rook.Memory,
 	uid, err := v.namespaceUID(ctx, namespace)
 	latest := rook.ReadMemory(nil, "", uid)
 	for i := range found {
-		if cluster != nil && found[i].GetName() == cluster.GetName() && !isRestored(&found[i]) {
+		if cluster != nil && found[i].GetName() == cluster.GetName() && !IsRestored(&found[i]) {
 			stored, _, _ := unstructured.NestedStringMap(found[i].Object, "status", "rookMemory")
 			latest = rook.ReadMemory(stored, found[i].GetResourceVersion(), uid)
 		}

@@ -90,15 +90,18 @@ func TestRestoredStatusIsIgnored(t *testing.T) {
 	}
 }
 
-// A restore into the existing object keeps both UIDs. Its status could call a wrong peer token correct.
-func TestStatusIsIgnoredIfAnotherClientWroteWhatRookRemembers(t *testing.T) {
+// A restore into the existing object keeps both UIDs. Its status could have old addresses, or call a wrong peer token correct.
+func TestStatusIsIgnoredIfAnotherClientWroteIt(t *testing.T) {
 	for name, c := range map[string]struct {
 		manager, fields string
 		used            bool
 	}{
-		"admission wrote it":           {rook.Manager + "-admission", `{"f:status":{"f:rookMemory":{}}}`, true},
-		"a backup tool wrote it":       {"velero", `{"f:status":{"f:rookMemory":{}}}`, false},
-		"another client added a label": {"kubectl-label", `{"f:metadata":{"f:labels":{}}}`, true},
+		"admission wrote it":                {rook.Manager + "-admission", `{"f:status":{"f:rookMemory":{}}}`, true},
+		"a backup tool wrote it":            {"velero", `{"f:status":{"f:rookMemory":{}}}`, false},
+		"a backup tool wrote old addresses": {"velero", `{"f:status":{"f:daemons":{}}}`, false},
+		"a backup tool wrote old progress":  {"velero", `{"f:status":{"f:details":{}}}`, false},
+		"another client added a condition":  {"kubectl-patch", `{"f:status":{"f:conditions":{}}}`, true},
+		"another client added a label":      {"kubectl-label", `{"f:metadata":{"f:labels":{}}}`, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			stored := recorded(namespace, map[string]rook.Record{"rook-ceph-osd-0": {GlobalIP: addr("242.0.0.1")}})

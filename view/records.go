@@ -169,18 +169,19 @@ const maxAddresses = 100
 // ReadAddresses returns the status of a CephClusterAddresses, or an empty one if it is malformed or was restored.
 func ReadAddresses(object *unstructured.Unstructured) (status rook.AddressesStatus) {
 	text, err := json.Marshal(object.Object["status"])
-	if err != nil || isRestored(object) || json.Unmarshal(text, &status) != nil {
+	if err != nil || IsRestored(object) || json.Unmarshal(text, &status) != nil {
 		return rook.AddressesStatus{}
 	}
 	return status
 }
 
-// isRestored returns whether the status was written for an earlier object, or another client wrote what Rook remembers: the leader cannot
-// check that against other objects. The status has no UID until the leader writes it.
-func isRestored(object *unstructured.Unstructured) bool {
+// IsRestored returns whether the status was written for an earlier object, or another client wrote records or Rook's in-memory endpoints.
+// A restore into the existing object keeps its UID. The status has no UID until the leader writes it.
+func IsRestored(object *unstructured.Unstructured) bool {
 	uid, _, _ := unstructured.NestedString(object.Object, "status", "objectUID")
 	return uid != "" && uid != string(object.GetUID()) || slices.ContainsFunc(object.GetManagedFields(), func(e metav1.ManagedFieldsEntry) bool {
-		return !strings.HasPrefix(e.Manager, rook.Manager) && strings.Contains(e.FieldsV1.GetRawString(), `"f:rookMemory"`)
+		owns := func(field string) bool { return strings.Contains(e.FieldsV1.GetRawString(), `"f:`+field+`"`) }
+		return !strings.HasPrefix(e.Manager, rook.Manager) && (owns("daemons") || owns("details") || owns("rookMemory"))
 	})
 }
 

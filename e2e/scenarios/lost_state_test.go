@@ -2,7 +2,6 @@ package scenarios_test
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -30,12 +29,13 @@ func TestLostState(t *testing.T) {
 		c.createRookDeployment()
 		c.createCephCluster()
 		c.World.MCS.SetFault(c.Namespace, "rook-ceph-mon-b", mcsstandin.Fault{NeverValid: &mcsstandin.AwaitingExport})
-		faults := c.briefFaults()
+		restore := c.backUp()
 		c.startOperator(reportsHealth)
 		c.waitUntil("Rook waits for the global IP of mon b", func() bool { return c.isExported("rook-ceph-mon-b") })
-		for _, fault := range faults {
-			fault()
-		}
+		restore()
+		c.changeLeader()
+		c.deleteObject()
+		restore() // This time into another object.
 		c.World.MCS.SetFault(c.Namespace, "rook-ceph-mon-b", mcsstandin.Fault{})
 		c.requireRecovery()
 		require.Empty(t, c.Recorder.StaleClusterIPs(), "no object had a mon at its ClusterIP after its creation")
@@ -63,9 +63,9 @@ func TestLostState(t *testing.T) {
 				defer begin(c)()
 				c.startOperator(reportsHealth)
 				c.waitForRook()
-				c.waitUntil("a rejected write is reported", func() bool {
-					return !strings.Contains(name, "locked") || slices.Contains(c.events(), "StatusNotStored")
-				})
+				if strings.Contains(name, "locked") {
+					c.waitForRejectedWrite()
+				}
 			}()
 			c.requireRecovery()
 			require.Empty(t, c.Recorder.StaleClusterIPs())
@@ -76,13 +76,18 @@ func TestLostState(t *testing.T) {
 		c.createRookDeployment()
 		c.createClusterWithoutGlobalIPs()
 		c.label("enabled", "true")
-		brief := c.briefFaults()
-		// Two faults for each mon. The second one lasts until the mon is replaced or started again.
-		for i, begin := range []func() func(){c.lockStatus, c.rollBackCRD, c.deleteCRD} {
-			c.waitUntil("a mon is stopped", func() bool { return c.hasStoppedMon() || c.monsAtGlobalIPs(3) })
-			brief[i]()
+		restore := c.backUp()
+		// A long fault for each mon, which lasts until the mon is replaced or started again. The first new leader finds no state.
+		before, during := []func(){restore, c.deleteObject, c.changeLeader}, []func(){c.waitForRejectedWrite, c.changeLeader, func() {}}
+		for i, begin := range []func() func(){c.lockStatus, c.deleteCRD, c.rollBackCRD} {
+			c.waitUntil("a mon is stopped", c.hasStoppedMon)
+			// The next mon must be left for the next faults. Without the CRD, or with a locked status, no step begins either.
+			c.label("migrate", "pause")
+			before[i]()
 			func() {
 				defer begin()()
+				c.label("migrate", nil)
+				during[i]()
 				c.waitUntil("no mon is stopped", func() bool { return !c.hasStoppedMon() })
 			}()
 		}
@@ -90,16 +95,20 @@ func TestLostState(t *testing.T) {
 	})
 }
 
-// briefFaults returns the faults that need no repair: the object is deleted, its current status is restored, and the leader changes.
-func (c *cluster) briefFaults() []func() {
-	c.t.Helper()
+// backUp returns a function that restores the status of an earlier time, at which the daemons had other addresses.
+func (c *cluster) backUp() (restore func()) {
 	c.waitUntil("the leader has stored the state", func() bool { return c.ready() != "" })
 	old := c.storedStatus()
-	return []func(){
-		func() { require.NoError(c.t, c.World.Plane.Client.Delete(c.t.Context(), addressesObject(c.Namespace))) },
-		func() { c.writeStatus(old) },
-		c.changeLeader,
-	}
+	old["daemons"] = map[string]any{"mon-a": forgedIP, "mon-b": "242.0.200.67", "osd-0": "242.0.200.68"}
+	return func() { c.writeStatus(old) }
+}
+
+func (c *cluster) deleteObject() {
+	require.NoError(c.t, c.World.Plane.Client.Delete(c.t.Context(), addressesObject(c.Namespace)))
+}
+
+func (c *cluster) waitForRejectedWrite() {
+	c.waitUntil("a rejected write is reported", func() bool { return slices.Contains(c.events(), "StatusNotStored") })
 }
 
 func (c *cluster) hasStoppedMon() bool {
@@ -110,7 +119,7 @@ func (c *cluster) requireRecovery() {
 	c.t.Helper()
 	c.waitForGlobalIPs(3)
 	// The leader asks Rook to reload its mon list, which confirms the peer token.
-	c.waitUntil("the condition is true", func() bool { return c.ready() == "True Ok" })
+	c.waitUntil("the condition is true", func() bool { return c.ready() == "True Ok" && len(c.addresses().Daemons) >= 6 })
 	for _, refused := range c.Operator.Journal().Of(rookstandin.Refused) {
 		require.NotRegexp(c.t, "failed calling webhook|internal error", refused.Message)
 	}
@@ -123,23 +132,17 @@ func (c *cluster) storedStatus() map[string]any {
 	return status
 }
 
-// writeStatus replaces the status as a backup does.
+// writeStatus applies a status as a GitOps tool does, which also becomes a manager of the fields that it does not change.
 func (c *cluster) writeStatus(status map[string]any) {
-	c.t.Helper()
+	object := addressesObject(c.Namespace)
+	object.Object["status"] = status
 	c.waitUntil("the old status is stored", func() bool {
-		object := addressesObject(c.Namespace)
-		err := c.World.Plane.Client.Get(c.t.Context(), client.ObjectKeyFromObject(object), object)
-		if err == nil {
-			object.Object["status"] = status
-			err = c.World.Plane.Client.Status().Update(c.t.Context(), object)
-		}
-		return err == nil
+		return c.World.Plane.Client.Status().Apply(c.t.Context(), client.ApplyConfigurationFromUnstructured(object), client.FieldOwner("backup"), client.ForceOwnership) == nil
 	})
 }
 
 // changeLeader replaces the older replica, and then the other one if that leads.
 func (c *cluster) changeLeader() {
-	c.t.Helper()
 	for before := c.leader(); before != "" && c.leader() == before; {
 		oldest := c.World.Replicas[0]
 		c.World.Replicas = c.World.Replicas[1:]
@@ -151,7 +154,6 @@ func (c *cluster) changeLeader() {
 
 // deleteCRD deletes the CRD, and with it all objects.
 func (c *cluster) deleteCRD() (end func()) {
-	c.t.Helper()
 	crd := &apiextensionsv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: "cephclusteraddresses.rook-clusterset.io"}}
 	require.NoError(c.t, c.World.Plane.Client.Delete(c.t.Context(), crd))
 	c.waitUntil("the CRD is deleted", func() bool {
@@ -188,12 +190,11 @@ func (c *cluster) lockStatus() (end func()) {
 			require.NoError(c.t, c.World.Plane.Client.Delete(context.WithoutCancel(c.t.Context()), object))
 		}
 	}
-	rejected := func(object client.Object) bool {
-		patch := client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"status":{"total":1}}`))
-		err := c.World.Plane.Client.Status().Patch(c.t.Context(), object, patch, client.DryRunAll)
+	c.waitUntil("the status is locked", func() bool {
+		patch := client.RawPatch(types.MergePatchType, []byte(`{"status":{"total":1}}`))
+		err := c.World.Plane.Client.Status().Patch(c.t.Context(), addressesObject(c.Namespace), patch, client.DryRunAll)
 		return err != nil && strings.Contains(err.Error(), "locked")
-	}
-	c.waitUntil("the status is locked", func() bool { return rejected(addressesObject(c.Namespace)) })
+	})
 	return end
 }
 

@@ -119,7 +119,10 @@ func (w *Writer) write(ctx context.Context, facts Facts, object *unstructured.Un
 	before := view.ReadAddresses(object)
 	facts.RookMemory = rook.ReadMemory(before.RookMemory, object.GetResourceVersion(), facts.NamespaceUID)
 	after := Decide(facts, before, w.now())
-	after.ObjectUID = object.GetUID()
+	if after.ObjectUID = object.GetUID(); view.IsRestored(object) {
+		// A field keeps its manager if its value does not change. So remove the records first; the next reconcile writes them.
+		after.Daemons, after.Details = nil, nil
+	}
 	if before.Equal(&after) {
 		return nil
 	}
