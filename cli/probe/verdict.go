@@ -86,7 +86,7 @@ func Judge(target Target, conversations []Conversation, ranges []netip.Prefix) [
 	var findings []Finding
 	for _, result := range conversations {
 		// Daemons need not listen for msgr v1, and a daemon of unknown kind listens only at the ports of its own kind.
-		if result.Verdict == ConnRefused && answers && (target.Want == 0 || result.isV1()) {
+		if result.Verdict == ConnRefused && answers && (target.Want == 0 || result.Endpoint.Port() == portMonV1 || result.Endpoint.Port() == portOSDV1) {
 			continue
 		}
 		if result.Verdict == OK || result.Verdict == LargeFramesLost {
@@ -134,10 +134,6 @@ func judge(want Entity, result Conversation, conversations []Conversation, range
 		result.Verdict, result.Problem = EgressNotGlobal, fmt.Sprintf("the daemon sees the source address %s, which is outside of the global IPs of this cluster", result.Seen)
 	}
 	return result
-}
-
-func (c Conversation) isV1() bool {
-	return c.Endpoint.Port() == portMonV1 || c.Endpoint.Port() == portOSDV1
 }
 
 func finding(target Target, result Conversation) Finding {

@@ -66,28 +66,27 @@ func Decide(f Facts, before Status, now time.Time) Status {
 
 // store adds the record of each daemon, and the state of those that are not healthy.
 func (f Facts) store(status *Status) {
+	status.Unhealthy = map[string]reason.Code{}
 	for _, d := range f.Daemons {
 		record := d.Export.Record
 		if len(status.Details) >= maxExplained {
-			// With many refusals, the object would become larger than etcd accepts.
-			record.RefusedDetail = ""
+			// With many refusals or false ServiceExports, the object would become larger than etcd accepts.
+			if record.RefusedDetail = ""; !record.OrphanedSince.IsZero() {
+				continue
+			}
 		}
 		status.Store(d.Daemon.Name(), record)
 		if state := d.State(); !state.IsHealthy() && f.served().Code == "" {
-			if status.Unhealthy == nil {
-				status.Unhealthy = map[string]reason.Code{}
-			}
 			status.Unhealthy[rook.StoredName(d.Daemon.Name())] = state.Code
 		}
 	}
 }
 
-// maxExplained limits the number of daemons whose refusal is stored with its detail.
-const maxExplained = 500
-
 var conditionTypes = []string{Ready, Complete, TokenRight, Reachable}
 
 const (
+	// maxExplained limits the number of orphans that are stored, and of refusals with their detail.
+	maxExplained = 500
 	// maxMessage limits the length of the message of a condition, and maxNamed the number of daemons in it.
 	maxMessage = 1000
 	maxNamed   = 3

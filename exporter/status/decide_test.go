@@ -1,6 +1,7 @@
 package status
 
 import (
+	"encoding/json"
 	"fmt"
 	"net/netip"
 	"strings"
@@ -195,4 +196,25 @@ func TestConditionsOfOtherClientsAreRemoved(t *testing.T) {
 	after := Decide(healthy(), before, noon)
 	require.Len(t, after.Conditions, 3, "the CRD allows eight conditions")
 	require.Equal(t, after, Decide(healthy(), after, noon.Add(time.Hour)))
+}
+
+// A user who can only write ServiceExports must not be able to block each write of the status.
+func TestFalseExportsDoNotMakeTheStatusTooLarge(t *testing.T) {
+	f := healthy()
+	daemons := f.Daemons
+	f.Daemons = nil
+	for i := range 10_000 {
+		f.Daemons = append(f.Daemons, rook.DaemonFacts{
+			Daemon: rook.Daemon{Namespace: "rook-ceph", Type: rook.Mon, ID: fmt.Sprintf("%s%d", strings.Repeat("x", 200), i)},
+			Export: rook.Export{Exists: true, Managed: true, Record: rook.Record{OrphanedSince: noon}},
+		})
+	}
+	daemons[0].Export.Migration.Since = noon
+	f.Daemons = append(f.Daemons, daemons...)
+	status := Decide(f, Status{}, noon)
+	text, err := json.Marshal(status)
+	require.NoError(t, err)
+	require.Less(t, len(text), 250_000)
+	require.Len(t, status.Daemons, len(daemons))
+	require.True(t, status.Details["mon-a"].Migration.UnderWay(), "the records of existing daemons are complete")
 }
