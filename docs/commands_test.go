@@ -57,7 +57,7 @@ func TestWhatCIIsSaidToRunItRuns(t *testing.T) {
 
 var ourCommand = regexp.MustCompile(`\brook-clusterset (check|gather|manager|peer-secret|plan|probe|status|version)\b([^|\n#]*)`)
 
-func TestEachCommandOfOursIsCalledWithFlagsThatItHas(t *testing.T) {
+func TestDocumentedCommandsUseExistingFlags(t *testing.T) {
 	commands := map[string]*cobra.Command{}
 	for _, command := range cli.Root("", "rook-clusterset").Commands() {
 		commands[command.Name()] = command
@@ -80,7 +80,7 @@ func TestEachCommandOfOursIsCalledWithFlagsThatItHas(t *testing.T) {
 	require.NotZero(t, called)
 }
 
-// has says whether the word is a flag that is there, or none.
+// has returns false if the word is a flag that does not exist.
 func has(flags *pflag.FlagSet, word string) bool {
 	name, _, _ := strings.Cut(word, "=")
 	if long, ok := strings.CutPrefix(name, "--"); ok {

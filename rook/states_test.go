@@ -31,7 +31,7 @@ func identifiers(t *testing.T, file string, functions ...string) []string {
 		}
 		ast.Inspect(declaration, func(node ast.Node) bool {
 			if selector, ok := node.(*ast.SelectorExpr); ok {
-				if room, ok := selector.X.(*ast.Ident); ok && room.Name == "reason" {
+				if pkg, ok := selector.X.(*ast.Ident); ok && pkg.Name == "reason" {
 					names = append(names, selector.Sel.Name)
 				}
 			}

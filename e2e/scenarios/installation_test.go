@@ -31,7 +31,7 @@ import (
 
 // TestInstallation runs the commands of the documentation on a cluster with cert-manager, Submariner and Rook's operator.
 func TestInstallation(t *testing.T) {
-	waitForTurn(t, semaphore.NewWeighted(1), 1)
+	waitForSlots(t, semaphore.NewWeighted(1), 1)
 	plane, err := controlplane.Start(t.Context())
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, plane.Stop()) })
@@ -65,7 +65,7 @@ func TestInstallation(t *testing.T) {
 		u.runPages("install")
 		u.waitForGlobalIPs(3)
 		u.stopReplicas()
-		u.runPages("leaving")
+		u.runPages("uninstall")
 		u.requireUninstalled()
 	})
 	u.step("Helm upgrades an earlier release", func(*testing.T) {

@@ -40,7 +40,7 @@ const (
 // stage is a World that scenarios share, each with a namespace of its own.
 type stage struct {
 	*world.World
-	turns *semaphore.Weighted
+	slots *semaphore.Weighted
 	begun sync.Once
 }
 
@@ -48,7 +48,7 @@ type stage struct {
 var submariner019 = flag.Bool("submariner-0.19", false, "run the scenarios with Submariner 0.19 instead of 0.24")
 
 // damaged is the stage of TestLostState. Its parts remove the CRD and mostly wait, so they would block all other scenarios.
-var shared, damaged = &stage{turns: semaphore.NewWeighted(atOnce)}, &stage{turns: semaphore.NewWeighted(atOnce)}
+var shared, damaged = &stage{slots: semaphore.NewWeighted(atOnce)}, &stage{slots: semaphore.NewWeighted(atOnce)}
 
 // managerFlags shorten the waits of the manager that no scenario needs.
 var managerFlags = []string{"--hold=5s", "--orphan-grace=5s", "--migrate-settle=300ms"}
@@ -56,7 +56,7 @@ var managerFlags = []string{"--hold=5s", "--orphan-grace=5s", "--migrate-settle=
 func TestMain(m *testing.M) {
 	flag.Parse()
 	ctrl.SetLogger(logr.Discard())
-	// A scenario that waits for its turn must not block others.
+	// A scenario that waits for slots must not block others.
 	if err := flag.Set("test.parallel", "100"); err != nil {
 		panic(err)
 	}
@@ -86,8 +86,8 @@ func (s *stage) end() (faults []string) {
 	return faults
 }
 
-// waitForTurn skips the test if -short excludes it, and returns when it may run.
-func waitForTurn(t *testing.T, turns *semaphore.Weighted, weight int64) {
+// waitForSlots skips the test if -short excludes it, and returns when it may run.
+func waitForSlots(t *testing.T, slots *semaphore.Weighted, weight int64) {
 	t.Helper()
 	if testing.Short() && !slices.Contains(mainScenarios, t.Name()) {
 		t.Skip("not a main scenario")
@@ -95,23 +95,23 @@ func waitForTurn(t *testing.T, turns *semaphore.Weighted, weight int64) {
 	t.Parallel()
 	if weight == alone {
 		// In the queue, it would block those that can run together. The wait has no limit, because it lasts for all other scenarios.
-		for !turns.TryAcquire(weight) {
+		for !slots.TryAcquire(weight) {
 			time.Sleep(50 * time.Millisecond)
 		}
 	} else {
-		require.NoError(t, turns.Acquire(t.Context(), weight))
+		require.NoError(t, slots.Acquire(t.Context(), weight))
 	}
 	began := time.Now()
 	t.Cleanup(func() {
-		turns.Release(weight)
+		slots.Release(weight)
 		t.Logf("ran for %s", time.Since(began).Round(100*time.Millisecond))
 	})
 }
 
-// enter waits for the turn of the test. The first test starts the World, which outlives it.
+// enter waits until the test may run. The first test starts the World, which outlives it.
 func (s *stage) enter(t *testing.T, weight int64) {
 	t.Helper()
-	waitForTurn(t, s.turns, weight)
+	waitForSlots(t, s.slots, weight)
 	s.begun.Do(func() {
 		ctx := context.WithoutCancel(t.Context())
 		release := mcsstandin.V024

@@ -147,7 +147,7 @@ func (r *Reach) Attempts(namespace string) Attempts {
 	return Attempts{}
 }
 
-// unreachable returns the mons that count as unreachable. The result is final unless a mon failed too few times to tell.
+// unreachable returns the mons that count as unreachable. The result is final unless a mon needs more attempts.
 func (a Attempts) unreachable() (mons []rook.Daemon, final bool) {
 	final = len(a) > 0
 	for mon, failures := range a {
