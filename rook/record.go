@@ -14,7 +14,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/rook/reason"
 )
 
-// AddressesKind is the kind that holds all state of rook-clusterset. An object has the name and the namespace of its CephCluster.
+// AddressesKind is the kind that holds the state of rook-clusterset. An object has the name and the namespace of its CephCluster.
 var AddressesKind = schema.GroupVersionKind{Group: "rook-clusterset.io", Version: "v1alpha1", Kind: "CephClusterAddresses"}
 
 // AddressesResource is the plural of AddressesKind.

@@ -1,6 +1,6 @@
 {{- /* Generated from manifests/base/addresses.yaml by `make manifests`. Do not edit. */}}
 {{- if .Values.enabled }}
-# Each CephCluster has an object of this kind with the same name, which stores all state of rook-clusterset. rook-clusterset creates it.
+# Each CephCluster has an object of this kind with the same name, which stores the state of rook-clusterset. rook-clusterset creates it.
 # An admin can also create it, so that GitOps tools can wait for it.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
