@@ -3,6 +3,7 @@ package view_test
 import (
 	"context"
 	"errors"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -102,10 +103,15 @@ func TestStatusIsIgnoredIfAnotherClientWroteIt(t *testing.T) {
 		"a backup tool wrote old progress":  {"velero", `{"f:status":{"f:details":{}}}`, false},
 		"another client added a condition":  {"kubectl-patch", `{"f:status":{"f:conditions":{}}}`, true},
 		"another client added a label":      {"kubectl-label", `{"f:metadata":{"f:labels":{}}}`, true},
+		"a label has the name of a field":   {"kubectl-label", `{"f:metadata":{"f:labels":{"f:details":{}}}}`, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			stored := recorded(namespace, map[string]rook.Record{"rook-ceph-osd-0": {GlobalIP: addr("242.0.0.1")}})
-			stored.SetManagedFields([]metav1.ManagedFieldsEntry{{Manager: c.manager, FieldsV1: metav1.NewFieldsV1(c.fields)}})
+			entry := metav1.ManagedFieldsEntry{Manager: c.manager, FieldsV1: metav1.NewFieldsV1(c.fields)}
+			if strings.HasPrefix(c.fields, `{"f:status"`) {
+				entry.Subresource = "status"
+			}
+			stored.SetManagedFields([]metav1.ManagedFieldsEntry{entry})
 			require.Equal(t, c.used, len(view.ReadAddresses(stored).Daemons) > 0)
 		})
 	}
