@@ -71,9 +71,10 @@ func (f Facts) store(status *Status) {
 		record := d.Export.Record
 		if len(status.Details) >= maxExplained {
 			// With many refusals or false ServiceExports, the object would become larger than etcd accepts.
-			if record.RefusedDetail = ""; !record.OrphanedSince.IsZero() {
+			if !record.OrphanedSince.IsZero() {
 				continue
 			}
+			record.RefusedDetail = ""
 		}
 		status.Store(d.Daemon.Name(), record)
 		if state := d.State(); !state.IsHealthy() && f.served().Code == "" {

@@ -75,9 +75,8 @@ func (w *Writer) remainingGap(namespace string) time.Duration {
 }
 
 func (w *Writer) writeSnapshot(ctx context.Context, snapshot view.Snapshot) error {
-	namespace := snapshot.Namespace
-	facts := Facts{Snapshot: snapshot, Attempts: w.reach.Attempts(namespace)}
-	objects, err := w.view.Addresses(ctx, namespace)
+	facts := Facts{Snapshot: snapshot, Attempts: w.reach.Attempts(snapshot.Namespace)}
+	objects, err := w.view.Addresses(ctx, facts.Namespace)
 	if err != nil {
 		return err
 	}
@@ -92,7 +91,7 @@ func (w *Writer) writeSnapshot(ctx context.Context, snapshot view.Snapshot) erro
 			return nil
 		}
 		if err != nil {
-			return fmt.Errorf("create %s %s/%s: %w", rook.AddressesKind.Kind, namespace, facts.Cluster.Name, err)
+			return fmt.Errorf("create %s %s/%s: %w", rook.AddressesKind.Kind, facts.Namespace, facts.Cluster.Name, err)
 		}
 		objects = append(objects, *created)
 	}
@@ -119,7 +118,8 @@ func (w *Writer) write(ctx context.Context, facts Facts, object *unstructured.Un
 	before := view.ReadAddresses(object)
 	facts.RookMemory = rook.ReadMemory(before.RookMemory, object.GetResourceVersion(), facts.NamespaceUID)
 	after := Decide(facts, before, w.now())
-	if after.ObjectUID = object.GetUID(); view.IsRestored(object) {
+	after.ObjectUID = object.GetUID()
+	if view.IsRestored(object) {
 		// A field keeps its manager if its value does not change. So remove the records first; the next reconcile writes them.
 		after.Daemons, after.Details = nil, nil
 	}
