@@ -40,14 +40,14 @@ func Helm(ctx context.Context) (string, error) { return run(ctx, "helm.sh") }
 // CertManagerCRDs returns the directory with the CustomResourceDefinitions of cert-manager, in its Go module.
 func CertManagerCRDs(ctx context.Context) (string, error) {
 	// Unlike `go list -m`, listing a package downloads its module.
-	dir, err := directory(ctx, "-find", "-f", "{{.Module.Dir}}", "github.com/cert-manager/cert-manager/pkg/apis/meta/v1")
+	dir, err := goList(ctx, "-find", "-f", "{{.Module.Dir}}", "github.com/cert-manager/cert-manager/pkg/apis/meta/v1")
 	return filepath.Join(dir, "deploy", "crds"), err
 }
 
 // ModuleRoot returns the directory of the module that the process runs in.
-func ModuleRoot(ctx context.Context) (string, error) { return directory(ctx, "-m", "-f", "{{.Dir}}") }
+func ModuleRoot(ctx context.Context) (string, error) { return goList(ctx, "-m", "-f", "{{.Dir}}") }
 
-func directory(ctx context.Context, args ...string) (string, error) {
+func goList(ctx context.Context, args ...string) (string, error) {
 	out, err := exec.CommandContext(ctx, "go", append([]string{"list"}, args...)...).Output()
 	if err != nil {
 		return "", fmt.Errorf("find a Go module with go list %s: %w", strings.Join(args, " "), err)
