@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/netip"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -217,4 +218,21 @@ func TestFalseExportsDoNotMakeTheStatusTooLarge(t *testing.T) {
 	require.Less(t, len(text), 250_000)
 	require.Len(t, status.Daemons, len(daemons))
 	require.True(t, status.Details["mon-a"].Migration.UnderWay(), "the records of existing daemons are complete")
+}
+
+// An outage of Submariner refuses all daemons at once, and etcd accepts 1.5 MiB.
+func TestManyRefusalsDoNotMakeTheStatusTooLarge(t *testing.T) {
+	f := healthy()
+	record := rook.Record{Refused: reason.NoAnswer, RefusedDetail: strings.Repeat("x", 400)}
+	for i := range 5000 {
+		f.Daemons = append(f.Daemons, rook.DaemonFacts{
+			Daemon: rook.Daemon{Namespace: "rook-ceph", Type: rook.OSD, ID: strconv.Itoa(100 + i)},
+			Export: rook.Export{Exists: true, Managed: true, Record: record},
+		})
+	}
+	status := Decide(f, Status{}, noon)
+	text, err := json.Marshal(status)
+	require.NoError(t, err)
+	require.Less(t, len(text), 1<<20)
+	require.Equal(t, reason.NoAnswer, status.Details["osd-5099"].Refused, "the last OSD keeps its reason")
 }
