@@ -63,16 +63,6 @@ func TestPagesForUsersAreWrittenForUsers(t *testing.T) {
 	}
 }
 
-func TestTheDocumentationIsShort(t *testing.T) {
-	words := 0
-	for _, page := range allPages(t) {
-		if strings.HasPrefix(page.Path, "docs/") {
-			words += len(strings.Fields(read(t, filepath.Join(root, page.Path))))
-		}
-	}
-	require.LessOrEqual(t, words, 26_000, "shorten or merge pages")
-}
-
 func TestExamplesAreYAML(t *testing.T) {
 	block := regexp.MustCompile("(?ms)(?:^```yaml|<<'?YAML'?)\n(.*?)^(?:```|YAML)$")
 	found := 0

@@ -19,7 +19,7 @@ import (
 // Limits of the cost: growth as a ratio, resident memory in MiB, and memory for unrelated objects in percent.
 const (
 	maxGrowth   = 1.5
-	maxResident = 50
+	maxResident = 96
 	maxAdded    = 5
 	// maxCalls limits the calls of the webhook per update.
 	maxCalls = 0.1

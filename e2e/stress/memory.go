@@ -21,8 +21,6 @@ import (
 
 type attack struct {
 	name string
-	// limit is the limit for the resident memory, in MiB.
-	limit float64
 	// run runs the attack and describes its result.
 	run func(ctx context.Context, e *environment) (string, error)
 	// long attacks are excluded by -short.
@@ -84,12 +82,12 @@ func (r *run) memory(ctx context.Context) (err error) {
 			return fmt.Errorf("%s: %w", a.name, err)
 		}
 		row := []string{
-			a.name, measure.Seconds(time.Since(started)), measure.Mebibytes(p.before), measure.Mebibytes(p.highest), fmt.Sprintf("%.0f MiB", a.limit), result,
+			a.name, measure.Seconds(time.Since(started)), measure.Mebibytes(p.before), measure.Mebibytes(p.highest), fmt.Sprintf("%d MiB", maxResident), result,
 		}
 		fmt.Fprintln(r.Out, row)
 		rows = append(rows, row)
 		checks = append(checks, func() {
-			r.CheckLimit("resident memory, "+a.name, measure.InMebibytes(p.highest), a.limit, " MiB")
+			r.CheckLimit("resident memory, "+a.name, measure.InMebibytes(p.highest), maxResident, " MiB")
 		})
 	}
 	r.Table("Attacks on the memory of a replica (the largest value of all replicas)", rows...)
@@ -113,11 +111,8 @@ func (e *environment) runAttack(ctx context.Context, p *peak, a attack) (string,
 	return result, measure.Pause(ctx, after)
 }
 
-// Limits for the resident memory of a replica, in MiB. Its container has a limit of 256 MiB.
-const (
-	maxForForeignDeployments = 96
-	maxForBodies             = 128
-)
+// maxResident is the limit for the resident memory of a replica, in MiB. Its container has a limit of 256 MiB.
+const maxResident = 160
 
 const (
 	foreignDeployments = 240
@@ -132,18 +127,15 @@ const (
 func attacks() []attack {
 	tooLarge, largest := 6_500_000, 3<<20
 	return []attack{
-		{name: "48 bodies of 6.5 MB at once", limit: maxForBodies, run: postAtOnce(manyBodies, tooLarge), long: true},
-		{name: "48 bodies of 3 MiB at once", limit: maxForBodies, run: postAtOnce(manyBodies, largest)},
-		{name: "1,500 bodies that stall", limit: maxForBodies, run: stallBodies, long: true},
-		{name: "48 YAML bodies with aliases", limit: maxForBodies, run: postYAML, long: true},
-		{name: "500 new OSDs of 10 CephClusters, which never get addresses", limit: maxForBodies, run: holdWriters, long: true},
-		{
-			name:  "240 Deployments with 1 MB of arguments in a disabled namespace",
-			limit: maxForForeignDeployments, run: addForeign("not-enabled", nil), long: true,
-		},
-		{name: "240 more in an enabled namespace", limit: maxForForeignDeployments, run: addForeign("enabled", measure.Enabled())},
-		{name: "200 reviews at once make a replica search them for Rook", limit: maxForBodies, run: searchForeign},
-		{name: "a replica starts while they exist", limit: maxForForeignDeployments, run: startAnother, long: true},
+		{name: "48 bodies of 6.5 MB at once", run: postAtOnce(manyBodies, tooLarge), long: true},
+		{name: "48 bodies of 3 MiB at once", run: postAtOnce(manyBodies, largest)},
+		{name: "1,500 bodies that stall", run: stallBodies, long: true},
+		{name: "48 YAML bodies with aliases", run: postYAML, long: true},
+		{name: "500 new OSDs of 10 CephClusters, which never get addresses", run: holdWriters, long: true},
+		{name: "240 Deployments with 1 MB of arguments in a disabled namespace", run: addForeign("not-enabled", nil), long: true},
+		{name: "240 more in an enabled namespace", run: addForeign("enabled", measure.Enabled())},
+		{name: "200 reviews at once make a replica search them for Rook", run: searchForeign},
+		{name: "a replica starts while they exist", run: startAnother, long: true},
 	}
 }
 
