@@ -1452,15 +1452,15 @@ webhooks:
   - expression: '!object.spec.template.spec.?hostNetwork.orValue(false)'
     name: pod-network
   - expression: |-
-      request.operation == 'CREATE' ? !(object.metadata.labels.app in ['rook-ceph-mds', 'rook-ceph-mgr']) : [[object, oldObject].map(o, (o.spec.template.spec.containers + o.spec.template.spec.?initContainers.orValue([]))
+      request.operation == 'CREATE' ? !(object.metadata.labels.app in ['rook-ceph-mds', 'rook-ceph-mgr']) : [[object, oldObject].map(o, o.metadata.?annotations[?'rook-clusterset.io/asked'].orValue('')) ].exists(asked, asked[0] != asked[1] && (asked[1] == 'next-update' || !(asked[0] in ['', 'next-update']))) || ([[object, oldObject].map(o, (o.spec.template.spec.containers + o.spec.template.spec.?initContainers.orValue([]))
 
         .filter(c, c.name in ['mds', 'mgr', 'mon', 'osd', 'init-mon-fs'])
         .map(c, c.?args.orValue([]).filter(a, a.matches('^--(public|cluster)[-_]') &&
           (!(c.name in ['mds', 'mgr']) || a.matches('^--public-addr=[0-9a-f:]')))))
-      ].exists(flags, flags[0] != flags[1] || !(object.metadata.labels.app in ['rook-ceph-mds', 'rook-ceph-mgr']) &&
+      ].exists(flags, flags[0] != flags[1] || (!(object.metadata.?labels.?app.orValue('') in ['rook-ceph-mds', 'rook-ceph-mgr']) &&
 
-        !flags[0].exists(c, c.exists(a, a.startsWith('--public-addr=')))) ||
-      [[object, oldObject].map(o, o.metadata.?annotations[?'rook-clusterset.io/asked'].orValue('')) ].exists(asked, asked[1] == 'next-update' || !(asked[0] in ['', 'next-update', asked[1]]))
+        !flags[0].exists(c, c.exists(a, a.startsWith('--public-addr='))))) &&
+      object.spec.template != oldObject.spec.template)
     name: address-can-change
   matchPolicy: Equivalent
   name: deployments.rook-clusterset.io

@@ -19,11 +19,13 @@ import (
 	admissionv1 "k8s.io/api/admission/v1"
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 	"sigs.k8s.io/yaml"
 
+	patchtest "github.com/rook-clusterset/rook-clusterset/e2e/patch"
 	"github.com/rook-clusterset/rook-clusterset/rook"
 )
 
@@ -52,8 +54,7 @@ func (r *rewriter) Handle(_ context.Context, req admission.Request) admission.Re
 		Export: rook.Export{Managed: true, Valid: metav1.ConditionTrue, Record: rook.Record{GlobalIP: r.ip, Advertised: r.ip}},
 	}
 	if daemon.Type == rook.MDS {
-		// Only an MDS that exists gets a global IP.
-		facts.Stored, facts.Cluster = d, &rook.Cluster{EnabledTypes: []rook.Type{rook.MDS}}
+		facts.Cluster = &rook.Cluster{EnabledTypes: []rook.Type{rook.MDS}}
 	}
 	decision := rook.DecideDeployment(facts)
 	if decision.Action == rook.Rewrite {
@@ -157,11 +158,6 @@ func TestPolicyStoresTheSameAsTheWebhook(t *testing.T) {
 	}
 	installPolicy(t, admin)
 	require.Eventually(t, func() bool { _, called := osd.updated(t, admin, hook); return !called }, timeout, interval, "the policy is installed")
-	disabled := all["cephfs/v1.20.6"]
-	disabled.object = disabled.object.DeepCopy()
-	disabled.object.Namespace = "enabled"
-	_, sent := disabled.updated(t, admin, hook)
-	require.True(t, sent, "the policy does not keep the address of an MDS in a namespace without the label for them")
 	var called []string
 	for name, g := range all {
 		stored, sent := g.updated(t, admin, hook)
@@ -171,14 +167,55 @@ func TestPolicyStoresTheSameAsTheWebhook(t *testing.T) {
 		}
 	}
 	require.ElementsMatch(t, []string{
-		// Rook does not update a canary.
-		"mon-v1.16.9-canary",
-		// The OSD has no global IP.
-		"osd-v1.16.9-ipv6-given-ipv4", "osd-v1.20.6-flag-without-value",
 		// Rook's own multi-cluster mode wrote another address.
 		"osd-v1.17.9-native-flags",
 		// Rook does not write these shapes.
-		"mon-v1.20.6-flags-in-command", "mon-v1.20.6-without-bind-addr", "osd-v1.15.9-without-pod-ip",
-		"osd-v1.19.10-odd-flags-pvc-lvm", "osd-v1.20.6-odd-flags",
+		"mon-v1.20.6-without-bind-addr", "osd-v1.15.9-without-pod-ip", "osd-v1.19.10-odd-flags-pvc-lvm", "osd-v1.20.6-odd-flags",
 	}, called, "the updates that still need the webhook")
+}
+
+func TestUpdatesWithoutAReplicaKeepThePodTemplate(t *testing.T) {
+	_, admin := apiServer(t)
+	all := goldens(t)
+	osd, mds := all["osd-v1.20.6-recorded"].object, all["cephfs/v1.20.6"].object
+	// stored returns the daemon with its global IP and a change.
+	stored := func(d *appsv1.Deployment, change func(*corev1.PodSpec)) *appsv1.Deployment {
+		daemon, _ := rook.IdentifyManaged(d)
+		d = d.DeepCopy()
+		patchtest.MustApply(d, rook.DecideDeployment(rook.DeploymentFacts{
+			Daemon: daemon, New: d, Stored: &appsv1.Deployment{}, Image: "any",
+			Export: rook.Export{Record: rook.Record{Advertised: netip.MustParseAddr("242.0.0.9")}},
+		}).Changes)
+		change(&d.Spec.Template.Spec)
+		return d
+	}
+	marked := stored(osd, func(*corev1.PodSpec) {})
+	metav1.SetMetaDataAnnotation(&marked.ObjectMeta, rook.AskedAnnotation, rook.AskedAtNextUpdate)
+	cases := []struct {
+		name            string
+		stored, written *appsv1.Deployment
+	}{
+		{"an OSD that is not migrated", osd, osd},
+		{"an OSD that waits for Rook's next update", marked, marked},
+		{"an OSD whose address flags come first", stored(osd, func(pod *corev1.PodSpec) {
+			args := pod.Containers[0].Args
+			pod.Containers[0].Args = slices.Concat(args[len(args)-3:], args[:len(args)-3])
+		}), osd},
+		{"an MDS with a seccomp profile, in a namespace without the label for it", stored(mds, func(pod *corev1.PodSpec) {
+			pod.InitContainers[1].SecurityContext.SeccompProfile = &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault}
+		}), mds},
+	}
+	installPolicy(t, admin)
+	for _, c := range cases {
+		t.Run(c.name, func(t *testing.T) {
+			before, written := c.stored.DeepCopy(), c.written.DeepCopy()
+			before.Namespace, written.Namespace = "enabled", "enabled"
+			require.NoError(t, admin.Create(t.Context(), before))
+			t.Cleanup(func() { require.NoError(t, admin.Delete(context.WithoutCancel(t.Context()), before)) })
+			installWebhooks(t, admin)
+			written.Labels["cost-center"] = "storage"
+			require.NoError(t, admin.Update(t.Context(), written))
+			require.Equal(t, before.Spec.Template, written.Spec.Template)
+		})
+	}
 }

@@ -119,7 +119,7 @@ func TestManagerCanAddTheAddressToThePodOfAnMDS(t *testing.T) {
 		return patch(t, manager, mds.Namespace, mds.Name, types.JSONPatchType, string(operations))
 	}
 	facts := rook.DeploymentFacts{
-		Daemon: rook.Daemon{Type: rook.MDS, Cluster: "myfs"}, New: mds, Stored: mds, Image: one[*appsv1.Deployment](t, "rook-clusterset").Spec.Template.Spec.Containers[0].Image,
+		Daemon: rook.Daemon{Type: rook.MDS, Cluster: "myfs"}, New: mds, Stored: &appsv1.Deployment{}, Image: one[*appsv1.Deployment](t, "rook-clusterset").Spec.Template.Spec.Containers[0].Image,
 		Cluster: &rook.Cluster{EnabledTypes: []rook.Type{rook.MDS}},
 		Export:  rook.Export{Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: rook.Record{GlobalIP: golden.ip}},
 	}
@@ -144,7 +144,7 @@ func TestManagerCanAddTheAddressToThePodOfAnMDS(t *testing.T) {
 	require.NoError(t, write(added))
 	stored := &appsv1.Deployment{}
 	require.NoError(t, admin.Get(t.Context(), client.ObjectKeyFromObject(mds), stored))
-	facts.New, facts.Stored, facts.Cluster = stored, stored, &rook.Cluster{}
+	facts.New, facts.Cluster = stored, &rook.Cluster{}
 	require.NoError(t, write(rook.DecideDeployment(facts).Changes))
 	require.NoError(t, admin.Delete(t.Context(), stored))
 }

@@ -333,6 +333,10 @@ func TestDecideDeployment(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if c.facts.Stored != nil {
+				// TestOnlyAnIntendedRestartChangesAnAddress has the other updates.
+				c.facts.New = restarted(c.facts.New)
+			}
 			before := c.facts.New.DeepCopy()
 			d := decide(c.facts)
 			require.Equal(t, before, c.facts.New)

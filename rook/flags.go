@@ -42,6 +42,22 @@ func set(args []string, s setting) ([]string, bool) {
 	return append(out, args[end:]...), true
 }
 
+// without returns the arguments without a flag. If the setting has a value, the flag stays where it has another one.
+func without(args []string, s setting) []string {
+	start, end := flagRegion(args)
+	out := slices.Clone(args[:start])
+	for i := start; i < end; i++ {
+		value, width, complete := valueAt(args[:end], i)
+		hasValue := s.value == "" || s.value == value
+		if complete && hasValue && isFlag(args[i], s.name) {
+			i += width - 1
+			continue
+		}
+		out = append(out, args[i])
+	}
+	return append(out, args[end:]...)
+}
+
 // flagValue returns the value of a flag. Like Ceph, it uses the last one if there are several.
 func flagValue(args []string, name string) (found string, ok bool) {
 	start, end := flagRegion(args)

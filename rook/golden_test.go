@@ -52,7 +52,7 @@ func (g golden) rewrite(d *appsv1.Deployment) reason.Code {
 		return rewrite(d, g.ip)
 	}
 	decision := decide(rook.DeploymentFacts{
-		New: d, Stored: d, Cluster: &rook.Cluster{Name: "rook-ceph", EnabledTypes: []rook.Type{rook.MDS}}, Export: readyExport(g.ip.String()),
+		New: asked(d, "by-hand"), Stored: d, Cluster: &rook.Cluster{Name: "rook-ceph", EnabledTypes: []rook.Type{rook.MDS}}, Export: readyExport(g.ip.String()),
 		Image: "registry.example.net/rook-clusterset:v1",
 	})
 	patch.MustApply(d, decision.Changes)

@@ -27,6 +27,10 @@ func TestAnMDSAdvertisesItsGlobalIPAndNeverWaitsForIt(t *testing.T) {
 	// write returns what is stored after a write.
 	write := func(t *testing.T, f rook.DeploymentFacts) (*appsv1.Deployment, reason.Code) {
 		t.Helper()
+		if f.Stored != nil {
+			// The stored pod differs, so the write restarts it anyway.
+			f.Stored = restarted(f.Stored)
+		}
 		d := decide(f)
 		require.Contains(t, []rook.Action{rook.Allow, rook.Rewrite}, d.Action, d.Message)
 		stored := f.New.DeepCopy()
@@ -52,17 +56,17 @@ func TestAnMDSAdvertisesItsGlobalIPAndNeverWaitsForIt(t *testing.T) {
 		want  *appsv1.Deployment
 		code  reason.Code
 	}{
-		"without a global IP, it keeps its pod IP":             {rook.DeploymentFacts{New: fromRook, Stored: fromRook, Cluster: cluster}, fromRook, reason.AddressUnknown},
-		"it is created without waiting":                        {rook.DeploymentFacts{New: fromRook, Cluster: cluster}, fromRook, reason.AddressUnknown},
-		"it does so if its CephCluster is unknown":             {rook.DeploymentFacts{New: fromRook, Stored: fromRook}, fromRook, reason.AddressUnknown},
-		"it gets its pod IP back when the leader asks":         {rook.DeploymentFacts{New: askedForPodIP(global), Stored: global, Cluster: cluster, Export: ready}, askedForPodIP(fromRook), reason.PodIPRestored},
-		"an update of Rook does not change its pod":            {rook.DeploymentFacts{New: fromRook, Stored: global, Cluster: cluster, Export: ready}, global, reason.Rewritten},
-		"an update of Rook without the export does not either": {rook.DeploymentFacts{New: fromRook, Stored: global, Cluster: cluster}, global, reason.AddressKept},
-		"it follows its export to another address":             {rook.DeploymentFacts{New: global, Stored: global, Cluster: cluster, Export: readyExport("242.0.0.11")}, at("242.0.0.11", older), reason.Rewritten},
-		"it takes its global IP when the leader asks":          {rook.DeploymentFacts{New: fromRook, Stored: fromRook, Cluster: cluster, Export: ready}, at("242.0.0.10", image), reason.Rewritten},
-		"it gets its pod IP back after its type is disabled":   {rook.DeploymentFacts{New: global, Stored: global, Cluster: &disabled, Export: ready}, fromRook, reason.PodIPRestored},
-		"one of a type that was never enabled is not changed":  {rook.DeploymentFacts{New: fromRook, Stored: fromRook, Cluster: &disabled, Export: ready}, fromRook, reason.NotRookDaemon},
-		"its container is created anew from the stored image":  {rook.DeploymentFacts{New: fromRook, Stored: mounting, Cluster: cluster, Export: ready}, global, reason.Rewritten},
+		"without a global IP, it keeps its pod IP":            {rook.DeploymentFacts{New: fromRook, Stored: fromRook, Cluster: cluster}, fromRook, reason.AddressUnknown},
+		"it is created without waiting":                       {rook.DeploymentFacts{New: fromRook, Cluster: cluster}, fromRook, reason.AddressUnknown},
+		"it does so if its CephCluster is unknown":            {rook.DeploymentFacts{New: fromRook, Stored: fromRook}, fromRook, reason.AddressUnknown},
+		"it gets its pod IP back when the leader asks":        {rook.DeploymentFacts{New: askedForPodIP(global), Stored: global, Cluster: cluster, Export: ready}, askedForPodIP(fromRook), reason.PodIPRestored},
+		"an update of Rook gets its address again":            {rook.DeploymentFacts{New: fromRook, Stored: global, Cluster: cluster, Export: ready}, global, reason.Rewritten},
+		"an update of Rook without the export gets it too":    {rook.DeploymentFacts{New: fromRook, Stored: global, Cluster: cluster}, global, reason.AddressKept},
+		"it follows its export to another address":            {rook.DeploymentFacts{New: global, Stored: global, Cluster: cluster, Export: readyExport("242.0.0.11")}, at("242.0.0.11", older), reason.Rewritten},
+		"it takes its global IP when the leader asks":         {rook.DeploymentFacts{New: fromRook, Stored: fromRook, Cluster: cluster, Export: ready}, at("242.0.0.10", image), reason.Rewritten},
+		"it gets its pod IP back after its type is disabled":  {rook.DeploymentFacts{New: global, Stored: global, Cluster: &disabled, Export: ready}, fromRook, reason.PodIPRestored},
+		"one of a type that was never enabled is not changed": {rook.DeploymentFacts{New: fromRook, Stored: fromRook, Cluster: &disabled, Export: ready}, fromRook, reason.NotRookDaemon},
+		"its container is created anew from the stored image": {rook.DeploymentFacts{New: fromRook, Stored: mounting, Cluster: cluster, Export: ready}, global, reason.Rewritten},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c.facts.Image = image

@@ -114,7 +114,7 @@ func planContainer(changes Changes, c found, settings ...setting) (Changes, bool
 	}
 	needsPodIP := slices.ContainsFunc(args, func(arg string) bool { return strings.Contains(arg, podIPValue) })
 	changes = append(changes, c.setArgs(args)...)
-	if needsPodIP && !slices.ContainsFunc(c.Env, func(e corev1.EnvVar) bool { return e.Name == podIPEnv }) {
+	if needsPodIP && !slices.ContainsFunc(c.Env, isPodIPEnv) {
 		changes = append(changes, appendTo(c.path()+"/env", len(c.Env), podIPEnvVar()))
 	}
 	return changes, true

@@ -70,6 +70,13 @@ func osdAt(id, globalIP string) *appsv1.Deployment {
 	return d
 }
 
+// upgraded returns a copy with another image, so that its write restarts the daemon.
+func upgraded(d *appsv1.Deployment) *appsv1.Deployment {
+	d = d.DeepCopy()
+	d.Spec.Template.Spec.Containers[0].Image = "ceph:next"
+	return d
+}
+
 // advertise adds the address to a daemon that does not advertise one.
 func advertise(t testing.TB, d *appsv1.Deployment, ip netip.Addr) {
 	t.Helper()

@@ -27,7 +27,7 @@ func TestRulesOfAdmissionForDeployments(t *testing.T) {
 		return func(t *testing.T) admission.Request { return creation(t, d) }
 	}
 	replace := func(d, old *appsv1.Deployment) func(*testing.T) admission.Request {
-		return func(t *testing.T) admission.Request { return update(t, d, old) }
+		return func(t *testing.T) admission.Request { return update(t, upgraded(d), old) }
 	}
 	for name, tc := range map[string]struct {
 		world   func(*fakeCluster)
@@ -291,7 +291,7 @@ func TestNewDaemonUsesTheExportFromTheAPIServer(t *testing.T) {
 	require.False(t, response.Allowed, "another daemon can have the former address")
 	require.Equal(t, reason.ExportNotValid, reasonOf(response))
 	w.deployments["rook-ceph-osd-4"] = osd("4")
-	require.True(t, s.handle(t.Context(), DeploymentPath, update(t, osd("4"), osd("4"))).Allowed, "an existing OSD can change its address later")
+	require.True(t, s.handle(t.Context(), DeploymentPath, update(t, upgraded(osd("4")), osd("4"))).Allowed, "an existing OSD can change its address later")
 
 	w.change(func(w *fakeCluster) { w.latest["d"] = rook.DaemonFacts{Export: ready("242.1.255.9")} })
 	req := creation(t, mon("d", "10.96.0.4"))
@@ -324,7 +324,7 @@ func TestOSDIsRefusedWhileTheAPIServerDoesNotAnswer(t *testing.T) {
 	response := s.handle(t.Context(), DeploymentPath, creation(t, osd("4")))
 	require.False(t, response.Allowed, "another daemon can have the address of a deleted OSD")
 	require.Contains(t, response.Result.Message, "the API server does not answer")
-	require.True(t, s.handle(t.Context(), DeploymentPath, update(t, osd("4"), osd("4"))).Allowed, "an update contains the stored Deployment")
+	require.True(t, s.handle(t.Context(), DeploymentPath, update(t, upgraded(osd("4")), osd("4"))).Allowed, "an update contains the stored Deployment")
 	require.True(t, s.handle(t.Context(), DeploymentPath, creation(t, mon("d", "242.1.255.1"))).Allowed, "a mon always keeps its address")
 }
 
@@ -369,14 +369,14 @@ func TestOSDKeepsItsAddressIfTheNewOneIsInUse(t *testing.T) {
 	w.exports["rook-ceph-osd-4"] = ready("242.1.255.4")
 	w.inUseBy = map[netip.Addr]string{netip.MustParseAddr("242.1.255.4"): "other/rook-ceph-mon-b"}
 	s := newStage(t, w, Options{Hold: shortHold, MaxHeld: 1})
-	response := s.handle(t.Context(), DeploymentPath, update(t, osd("4"), osdAt("4", "242.1.255.9")))
+	response := s.handle(t.Context(), DeploymentPath, update(t, upgraded(osd("4")), osdAt("4", "242.1.255.9")))
 	require.Equal(t, reason.AddressKept, reasonOf(response))
-	response = s.handle(t.Context(), DeploymentPath, update(t, osd("4"), osd("4")))
+	response = s.handle(t.Context(), DeploymentPath, update(t, upgraded(osd("4")), osd("4")))
 	require.True(t, response.Allowed)
 	require.Equal(t, reason.UsedByAnother, reasonOf(response))
 
 	w.change(func(w *fakeCluster) { w.inUseBy = nil })
-	response = s.handle(t.Context(), DeploymentPath, update(t, osd("4"), osdAt("4", "242.1.255.9")))
+	response = s.handle(t.Context(), DeploymentPath, update(t, upgraded(osd("4")), osdAt("4", "242.1.255.9")))
 	require.Equal(t, reason.Rewritten, reasonOf(response))
 }
 
@@ -396,9 +396,30 @@ func TestOSDOnlyMovesToAnAddressThatTheSourcesConfirm(t *testing.T) {
 			w := newFakeCluster()
 			w.exports["rook-ceph-osd-4"] = ready(recorded)
 			w.latest, w.latestUnreadable = map[string]rook.DaemonFacts{"4": {Deployed: true, Export: c.latest}}, c.unreadable
-			response := newStage(t, w, Options{}).handle(t.Context(), DeploymentPath, update(t, osd("4"), osdAt("4", current)))
+			response := newStage(t, w, Options{}).handle(t.Context(), DeploymentPath, update(t, upgraded(osd("4")), osdAt("4", current)))
 			require.True(t, response.Allowed)
 			require.Contains(t, string(response.Patch), "--public-addr="+c.want)
+		})
+	}
+}
+
+func TestOnlyRooksUpdateMovesAMarkedOSD(t *testing.T) {
+	const current, next = "242.1.255.9", "242.1.255.4"
+	marked := osdAt("4", current)
+	marked.Annotations = map[string]string{rook.AskedAnnotation: rook.AskedAtNextUpdate}
+	for name, c := range map[string]struct {
+		req  admission.Request
+		want string
+	}{
+		"Rook":                    {update(t, osd("4"), marked), next},
+		"an admin":                {byHand(update(t, osd("4"), marked)), current},
+		"the dry run of an admin": {dryRun(byHand(update(t, osd("4"), marked))), current},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newFakeCluster()
+			w.exports["rook-ceph-osd-4"] = ready(next)
+			response := newStage(t, w, Options{}).handle(t.Context(), DeploymentPath, c.req)
+			require.Equal(t, osdAt("4", c.want).Spec, patchedObject[appsv1.Deployment](t, c.req, response).Spec)
 		})
 	}
 }
@@ -421,7 +442,7 @@ func TestOSDThatTheLeaderMarkedGetsTheAddressFromTheAPIServer(t *testing.T) {
 			response := s.handle(t.Context(), DeploymentPath, update(t, written, osd("4")))
 			require.True(t, response.Allowed)
 			require.Equal(t, c.want, reasonOf(response))
-			response = s.handle(t.Context(), DeploymentPath, update(t, written, written))
+			response = s.handle(t.Context(), DeploymentPath, update(t, upgraded(written), written))
 			require.Equal(t, reason.AddressUnknown, reasonOf(response), "other writes do not ask the API server")
 		})
 	}

@@ -63,6 +63,13 @@ func isOtherClient(ctx context.Context, view View, req admission.Request) (bool,
 	return !isRook, err
 }
 
+// isOperator returns whether the client is certainly Rook's operator.
+func isOperator(ctx context.Context, view View, req admission.Request) (bool, error) {
+	ctx, cancel := reading(ctx)
+	defer cancel()
+	return view.IsOperator(ctx, rook.ServiceAccount(req.UserInfo.Username))
+}
+
 // readTimeout limits the reads for one decision.
 const readTimeout = 3 * time.Second
 

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	admissionv1 "k8s.io/api/admission/v1"
+	appsv1 "k8s.io/api/apps/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
@@ -71,7 +73,11 @@ func TestInternalErrorsOnlyRefuseNewDaemons(t *testing.T) {
 				response := s.handle(t.Context(), tc.path, req)
 				require.Equal(t, reason.InternalFault, reasonOf(response))
 				require.Equal(t, tc.refused, !response.Allowed)
-				require.Empty(t, response.Patch)
+				if tc.req.Operation == admissionv1.Update && f.spoilRequest == nil {
+					require.Equal(t, osdAt("3", "242.1.255.9").Spec, patchedObject[appsv1.Deployment](t, req, response).Spec, "the OSD does not restart")
+				} else {
+					require.Empty(t, response.Patch)
+				}
 				if tc.refused {
 					require.Contains(t, response.Result.Message, "Deployment rook-ceph/"+req.Name+" caused an internal error in rook-clusterset (")
 					require.Contains(t, response.Result.Message, f.said)

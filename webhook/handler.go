@@ -61,11 +61,12 @@ func (h handler) attempt(ctx context.Context, req admission.Request) (a answer, 
 }
 
 // failed returns the answer to a request that could not be decided on. Only the creation of a daemon is refused, because a mon could
-// never change a wrong address. Everything else can be corrected later.
+// never change a wrong address. An updated daemon keeps its address. Everything else can be corrected later.
 func failed(req admission.Request, a answer, err error) answer {
 	_, _, isDaemon := rook.ParseName(req.Name)
 	a.refuse = req.Kind.Kind == "Deployment" && req.Operation == admissionv1.Create && isDaemon && !a.exists
 	a.code, a.message, a.fault = reason.InternalFault, err.Error(), err
+	a.patch = keptAddress(req)
 	if a.refuse {
 		a.code = faultCode(err)
 		a.message = fmt.Sprintf("%s %s/%s %s (%v); Rook will retry", req.Kind.Kind, req.Namespace, req.Name, a.code.Sentence(), err)

@@ -15,6 +15,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -111,10 +112,14 @@ func (w *world) keepAddress(incoming, stored client.Object) {
 // needsWebhook returns whether an update meets the matchConditions of manifests/base/webhook.yaml.
 func needsWebhook(incoming, stored client.Object) bool {
 	if updated, isDeployment := incoming.(*appsv1.Deployment); isDeployment {
+		old := stored.(*appsv1.Deployment)
+		asked, askedBefore := updated.Annotations[rook.AskedAnnotation], old.Annotations[rook.AskedAnnotation]
+		if asked != askedBefore && (askedBefore == rook.AskedAtNextUpdate || !slices.Contains([]string{"", rook.AskedAtNextUpdate}, asked)) {
+			return true
+		}
 		now, ok := rook.Address(updated)
-		before, _ := rook.Address(stored.(*appsv1.Deployment))
-		asked, askedBefore := updated.Annotations[rook.AskedAnnotation], stored.GetAnnotations()[rook.AskedAnnotation]
-		return !ok || now != before || askedBefore == rook.AskedAtNextUpdate || !slices.Contains([]string{"", rook.AskedAtNextUpdate, askedBefore}, asked)
+		before, _ := rook.Address(old)
+		return (!ok || now != before) && !equality.Semantic.DeepEqual(updated.Spec.Template, old.Spec.Template)
 	}
 	now, before := monsIn(incoming), monsIn(stored)
 	if now == before {

@@ -34,18 +34,22 @@ spec:
     - name: not-asked
       expression: >-
         [[object, oldObject].map(o, o.metadata.?annotations[?'rook-clusterset.io/asked'].orValue(''))
-        ].exists(asked, asked[1] != 'next-update' && asked[0] in ['', asked[1]])
+        ].exists(asked, asked[0] == asked[1] || (asked[1] != 'next-update' && asked[0] in ['', 'next-update']))
     - name: loses-address
       expression: >-
         oldObject.spec.template.spec.containers.exists(c, c.name in ['mds', 'mgr', 'mon', 'osd'] && c.?args.orValue([]).exists(a,
         a.startsWith('--public-addr=') && !object.spec.template.spec.containers.exists(n, n.name == c.name && a in n.?args.orValue([]))))
   variables:
-    # The flag --public-addr of the stored daemon. An MDS or mgr whose type is no longer enabled does not keep it.
-    - name: stored
+    # The args of the stored daemon, and its flag --public-addr.
+    - name: storedArgs
       expression: >-
-        oldObject.spec.template.spec.containers.filter(c, c.name in ['mon', 'osd'] || c.name in ['mds', 'mgr'] &&
-          namespaceObject.metadata.?labels[?('rook-clusterset.io/' + (c.name == 'mds' ? 'cephfs' : 'mgr'))].orValue('') == 'true')
-        .map(c, c.?args.orValue([]).filter(a, a.matches('^--public-addr=.'))).flatten().map(a, string(a))
+        oldObject.spec.template.spec.containers.filter(c, c.name in ['mds', 'mgr', 'mon', 'osd'])
+        .map(c, c.?args.orValue([])).flatten().map(a, string(a))
+    - name: stored
+      expression: variables.storedArgs.filter(a, a.matches('^--public-addr=.'))
+    # The flags that the webhook adds to an OSD.
+    - name: osdFlags
+      expression: variables.stored + ['--public-bind-addr=$(ROOK_POD_IP)', '--cluster-addr=$(ROOK_POD_IP)']
     - name: initContainers
       expression: object.spec.template.spec.?initContainers.orValue([])
     # The container that adds the address to the pod of an MDS or mgr, unless the update has it.
@@ -61,6 +65,7 @@ spec:
           'limits': r.?limits.orValue({}).transformMap(k, v, string(v))})[0]
   mutations:
     # Rook writes the flag for a mon, with an address that can be outdated, for an MDS or mgr with its pod IP, and no address flag for an OSD.
+    # If the other args of an OSD are unchanged, it gets its stored args, because another order would restart it.
     - patchType: JSONPatch
       jsonPatch:
         expression: >-
@@ -76,13 +81,14 @@ spec:
             'name': dyn(c.name), 'image': dyn(c.image), 'imagePullPolicy': dyn(c.imagePullPolicy), 'args': dyn(c.args.map(a, a)),
             'resources': dyn(variables.resources),
             'securityContext': dyn({'runAsUser': dyn(0), 'runAsNonRoot': dyn(false), 'allowPrivilegeEscalation': dyn(false),
-              'readOnlyRootFilesystem': dyn(true), 'capabilities': dyn({'add': ['NET_ADMIN'], 'drop': ['ALL']})})}}) +
+              'readOnlyRootFilesystem': dyn(true), 'capabilities': dyn({'add': ['NET_ADMIN'], 'drop': ['ALL']}),
+              ?'seccompProfile': c.?securityContext.?seccompProfile.optMap(p, dyn({'type': string(p.type)}))})}}) +
           object.spec.template.spec.containers.transformList(i, c, c.name == 'osd' && has(c.args) &&
               c.?env.orValue([]).exists(e, e.name == 'ROOK_POD_IP') &&
               !c.args.exists(a, a.matches('^--(public|cluster)[-_]') && !a.startsWith('--cluster-addr=')),
             JSONPatch{op: 'replace', path: '/spec/template/spec/containers/' + string(i) + '/args',
-              value: c.args + [variables.stored[0], '--public-bind-addr=$(ROOK_POD_IP)'] +
-                (c.args.exists(a, a.startsWith('--cluster-addr=')) ? [] : ['--cluster-addr=$(ROOK_POD_IP)'])})
+              value: variables.storedArgs.filter(a, !(a in variables.osdFlags)) == c.args.map(a, string(a)) ? variables.storedArgs :
+                c.args + variables.osdFlags.filter(flag, !c.args.exists(a, a.startsWith('--cluster-addr=') && flag.startsWith('--cluster-addr=')))})
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingAdmissionPolicyBinding

@@ -51,19 +51,22 @@ webhooks:
     matchConditions:
       - name: pod-network
         expression: "!object.spec.template.spec.?hostNetwork.orValue(false)"
-      # The webhook decides on a new mon or OSD, on other address flags, and on an OSD without a global IP. exists() binds a name to a value.
-      # MDS daemons and mgrs do not wait for it: one at its pod IP is not sent until the leader sets the annotation.
+      # An update is sent if it changes the annotation "asked", except to next-update or by removing another value. It is also sent if it
+      # changes the pod template, and either changes address flags or is of a mon or OSD without an address. So labels, annotations and
+      # unchanged objects need no replica. MDS daemons and mgrs do not wait for the webhook: one at its pod IP is not sent until the leader
+      # sets the annotation. exists() binds a name to a value.
       - name: address-can-change
         expression: >-
           request.operation == 'CREATE' ? !(object.metadata.labels.app in ['rook-ceph-mds', 'rook-ceph-mgr']) :
-          [[object, oldObject].map(o, (o.spec.template.spec.containers + o.spec.template.spec.?initContainers.orValue([]))
+          [[object, oldObject].map(o, o.metadata.?annotations[?'rook-clusterset.io/asked'].orValue(''))
+          ].exists(asked, asked[0] != asked[1] && (asked[1] == 'next-update' || !(asked[0] in ['', 'next-update']))) ||
+          ([[object, oldObject].map(o, (o.spec.template.spec.containers + o.spec.template.spec.?initContainers.orValue([]))
             .filter(c, c.name in ['mds', 'mgr', 'mon', 'osd', 'init-mon-fs'])
             .map(c, c.?args.orValue([]).filter(a, a.matches('^--(public|cluster)[-_]') &&
               (!(c.name in ['mds', 'mgr']) || a.matches('^--public-addr=[0-9a-f:]')))))
-          ].exists(flags, flags[0] != flags[1] || !(object.metadata.labels.app in ['rook-ceph-mds', 'rook-ceph-mgr']) &&
-            !flags[0].exists(c, c.exists(a, a.startsWith('--public-addr=')))) ||
-          [[object, oldObject].map(o, o.metadata.?annotations[?'rook-clusterset.io/asked'].orValue(''))
-          ].exists(asked, asked[1] == 'next-update' || !(asked[0] in ['', 'next-update', asked[1]]))
+          ].exists(flags, flags[0] != flags[1] || (!(object.metadata.?labels.?app.orValue('') in ['rook-ceph-mds', 'rook-ceph-mgr']) &&
+            !flags[0].exists(c, c.exists(a, a.startsWith('--public-addr='))))) &&
+          object.spec.template != oldObject.spec.template)
     failurePolicy: Fail
     matchPolicy: Equivalent
     reinvocationPolicy: IfNeeded
