@@ -62,10 +62,32 @@ func addAddress(ip netip.Addr) error {
 	rules.AddTable(table)
 	rules.DelTable(table)
 	rules.AddTable(table)
-	chain := rules.AddChain(&nftables.Chain{
-		Name: "prerouting", Table: table, Type: nftables.ChainTypeNAT, Hooknum: nftables.ChainHookPrerouting, Priority: nftables.ChainPriorityNATDest,
-	})
-	rules.AddRule(&nftables.Rule{Table: table, Chain: chain, Exprs: []expr.Any{
+	incoming := rules.AddChain(natChain(table, "prerouting", nftables.ChainHookPrerouting))
+	rules.AddRule(&nftables.Rule{Table: table, Chain: incoming, Exprs: redirectTo(ip, family)})
+	// A proxy in the pod dials the pod IP. Only connections within the pod use lo, so those to other daemons are not redirected.
+	local := rules.AddChain(natChain(table, "output", nftables.ChainHookOutput))
+	viaLoopback := []expr.Any{
+		&expr.Meta{Key: expr.MetaKeyOIFTYPE, Register: 1},
+		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: binaryutil.NativeEndian.PutUint16(unix.ARPHRD_LOOPBACK)},
+	}
+	rules.AddRule(&nftables.Rule{Table: table, Chain: local, Exprs: append(viaLoopback, redirectTo(ip, family)...)})
+	if err := rules.Flush(); err != nil {
+		return fmt.Errorf("redirect the ports of Ceph to %s with nftables: %w", ip, err)
+	}
+	return nil
+}
+
+// natPriority lets the redirect come before the rules of a service mesh, which have the usual priority -100. Of chains with the same
+// priority, the one that was added last comes first, and the first that translates a connection decides.
+const natPriority = -150
+
+func natChain(table *nftables.Table, name string, hook *nftables.ChainHook) *nftables.Chain {
+	return &nftables.Chain{Name: name, Table: table, Type: nftables.ChainTypeNAT, Hooknum: hook, Priority: nftables.ChainPriorityRef(natPriority)}
+}
+
+// redirectTo returns the rule that gives TCP connections to Ceph's ports this destination address.
+func redirectTo(ip netip.Addr, family nftables.TableFamily) []expr.Any {
+	return []expr.Any{
 		&expr.Meta{Key: expr.MetaKeyL4PROTO, Register: 1},
 		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: []byte{unix.IPPROTO_TCP}},
 		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseTransportHeader, Offset: 2, Len: 2},
@@ -74,9 +96,5 @@ func addAddress(ip netip.Addr) error {
 		},
 		&expr.Immediate{Register: 1, Data: ip.AsSlice()},
 		&expr.NAT{Type: expr.NATTypeDestNAT, Family: uint32(family), RegAddrMin: 1},
-	}})
-	if err := rules.Flush(); err != nil {
-		return fmt.Errorf("redirect the ports of Ceph to %s with nftables: %w", ip, err)
 	}
-	return nil
 }

@@ -8,6 +8,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/nftables"
+	"github.com/google/nftables/binaryutil"
+	"github.com/google/nftables/expr"
 	"github.com/stretchr/testify/require"
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
@@ -83,17 +86,48 @@ func TestAPeerReachesADaemonThatBindsAnAddressOfItsPod(t *testing.T) {
 					t.Cleanup(func() { require.NoError(t, daemon.Close()) })
 				}
 			})
-			dial := func(port uint16) error {
-				connection, err := net.DialTimeout("tcp", netip.AddrPortFrom(netip.MustParsePrefix(c.pod).Addr(), port).String(), 5*time.Second)
+			dial := func(address string, port uint16) error {
+				connection, err := net.DialTimeout("tcp", netip.AddrPortFrom(netip.MustParsePrefix(address).Addr(), port).String(), 5*time.Second)
 				if err == nil {
 					err = connection.Close()
 				}
 				return err
 			}
 			inPeer(func() {
-				require.NoError(t, dial(6800), "the connection to the pod IP reaches the daemon")
-				require.Error(t, dial(7000), "other ports are not redirected")
+				require.NoError(t, dial(c.pod, 6800), "the connection to the pod IP reaches the daemon")
+				require.Error(t, dial(c.pod, 7000), "other ports are not redirected")
+				osd, err := net.Listen("tcp", ":6801")
+				require.NoError(t, err)
+				t.Cleanup(func() { require.NoError(t, osd.Close()) })
 			})
+			inPod(func() {
+				require.NoError(t, dial(c.pod, 6800), "a proxy in the pod reaches the daemon at the pod IP")
+				require.NoError(t, dial(c.peer, 6801), "the daemon reaches other daemons")
+				addMeshRule(t, global)
+			})
+			inPeer(func() { require.NoError(t, dial(c.pod, 6800), "rules that are added later do not come first") })
 		})
 	}
+}
+
+// addMeshRule sends all incoming TCP connections to the port of a sidecar, at the priority of iptables. No sidecar listens there.
+func addMeshRule(t *testing.T, ip netip.Addr) {
+	t.Helper()
+	rules, err := nftables.New()
+	require.NoError(t, err)
+	table := &nftables.Table{Family: nftables.TableFamilyIPv4, Name: "mesh"}
+	if ip.Is6() {
+		table.Family = nftables.TableFamilyIPv6
+	}
+	chain := rules.AddChain(&nftables.Chain{
+		Name: "prerouting", Table: rules.AddTable(table), Type: nftables.ChainTypeNAT,
+		Hooknum: nftables.ChainHookPrerouting, Priority: nftables.ChainPriorityNATDest,
+	})
+	rules.AddRule(&nftables.Rule{Table: table, Chain: chain, Exprs: []expr.Any{
+		&expr.Meta{Key: expr.MetaKeyL4PROTO, Register: 1},
+		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: []byte{unix.IPPROTO_TCP}},
+		&expr.Immediate{Register: 1, Data: binaryutil.BigEndian.PutUint16(15006)},
+		&expr.NAT{Type: expr.NATTypeDestNAT, Family: uint32(table.Family), RegProtoMin: 1},
+	}})
+	require.NoError(t, rules.Flush())
 }

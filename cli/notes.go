@@ -32,6 +32,9 @@ func namespaceNotes(s view.Snapshot) []string {
 		} else if why := s.Cluster.UnsupportedType(); why.Code != "" {
 			notes = append(notes, fmt.Sprintf("CephCluster %s/%s: %s. Remove this setting", s.Namespace, s.Cluster.Name, why.Detail))
 		}
+		if invalid := s.Cluster.ServiceMetadata.Invalid; invalid != "" {
+			notes = append(notes, fmt.Sprintf("%s: %s", s.Namespace, invalid))
+		}
 	}
 	return notes
 }

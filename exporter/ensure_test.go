@@ -35,7 +35,7 @@ func TestAdmissionCreatesTheSameObjectsAsTheLeader(t *testing.T) {
 	require.NoError(t, l.client.List(t.Context(), &services))
 	require.Len(t, services.Items, 1, "only Rook creates the Service of a mon")
 	require.Empty(t, services.Items[0].OwnerReferences)
-	require.True(t, satisfies(&services.Items[0], rook.NewService(rookDaemon(osd0), cluster)))
+	require.Equal(t, rook.NewService(rookDaemon(osd0), cluster).Spec, services.Items[0].Spec)
 }
 
 func TestEnsureExportDoesNotChangeObjectsOfOtherOwners(t *testing.T) {

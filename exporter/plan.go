@@ -112,9 +112,7 @@ func (p *planner) plan() {
 		return
 	}
 	if p.daemon.Type != rook.Mon && p.expected() {
-		if wanted := rook.NewService(p.daemon, p.cluster); p.service == nil || !satisfies(p.service, wanted) {
-			p.apply = wanted
-		}
+		p.planService()
 	}
 	if !p.export.Exists && !p.exportable() {
 		if !p.advertised().IsValid() {
@@ -189,20 +187,52 @@ func (p *planner) exportable() bool {
 	return p.service != nil && rook.MonPort(p.service) != 0 && (p.deployment != nil || rook.IsMonServiceOf(p.service, p.cluster))
 }
 
-// satisfies returns whether applying the wanted Service would change nothing.
-func satisfies(service, wanted *corev1.Service) bool {
+// allocationPause is when to check again whether an export has its address, so that its Service can be updated.
+const allocationPause = 5 * time.Second
+
+// planService creates the Service of a daemon other than a mon, or updates it.
+func (p *planner) planService() {
+	wanted := rook.NewService(p.daemon, p.cluster)
+	if p.service == nil {
+		p.apply = wanted
+		return
+	}
+	// A write while Globalnet allocates can give the Service a second address.
+	isAllocating := p.export.Exists && !p.export.Ready()
+	rook.KeepPorts(wanted, p.service)
+	switch {
+	case p.satisfies(wanted):
+	case p.cluster.ServiceMetadata.Invalid != "":
+		// A typing error must not remove the labels that the Service has.
+	case isAllocating:
+		p.requeue(allocationPause)
+	default:
+		p.apply = wanted
+	}
+}
+
+// satisfies returns whether applying the wanted Service would change nothing. The cache has only a hash of what an admin adds.
+func (p *planner) satisfies(wanted *corev1.Service) bool {
+	service := p.service
 	for key, value := range wanted.Labels {
-		// Policy engines can overwrite this label.
-		if key != rook.ManagedByLabel && service.Labels[key] != value {
+		_, isAdded := p.cluster.ServiceMetadata.Labels[key]
+		// Policy engines can overwrite ManagedByLabel.
+		if !isAdded && key != rook.ManagedByLabel && service.Labels[key] != value {
 			return false
 		}
 	}
-	samePort := func(a, b corev1.ServicePort) bool {
-		return a.Name == b.Name && a.Port == b.Port && a.TargetPort == b.TargetPort && a.Protocol == b.Protocol
+	for _, port := range wanted.Spec.Ports {
+		isPort := func(other corev1.ServicePort) bool {
+			return other.Name == port.Name && other.Port == port.Port && other.TargetPort == port.TargetPort && other.Protocol == port.Protocol
+		}
+		if !slices.ContainsFunc(service.Spec.Ports, isPort) {
+			return false
+		}
 	}
-	return service.Spec.Type == wanted.Spec.Type &&
-		maps.Equal(service.Spec.Selector, wanted.Spec.Selector) &&
-		slices.EqualFunc(service.Spec.Ports, wanted.Spec.Ports, samePort)
+	return service.Annotations[rook.MetadataHashAnnotation] == wanted.Annotations[rook.MetadataHashAnnotation] &&
+		service.Spec.Type == wanted.Spec.Type &&
+		service.Spec.PublishNotReadyAddresses == wanted.Spec.PublishNotReadyAddresses &&
+		maps.Equal(service.Spec.Selector, wanted.Spec.Selector)
 }
 
 // key returns the namespace and the name of the daemon's objects.

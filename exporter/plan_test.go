@@ -66,6 +66,28 @@ func ownService(f clusterFacts, name, clusterIP string) *corev1.Service {
 	return s
 }
 
+// exportedOSD adds OSD 0 at its global IP.
+func exportedOSD(f *clusterFacts) {
+	f.deployments[osd0] = deployment(osd0, "242.0.1.0")
+	f.services[osd0] = ownService(*f, osd0, "10.96.1.0")
+	f.exports[osd0] = known(osd0, resolvedTo("242.0.1.0"))
+}
+
+func TestServiceKeepsThePortsOfAnEarlierSetting(t *testing.T) {
+	f := aCluster()
+	f.cluster.LowestOSDPort = 6900
+	exportedOSD(&f)
+	f.cluster.LowestOSDPort = 0
+	require.Nil(t, makePlan(f.of(osd0)).apply, "the OSD listens on 6900 until it restarts")
+
+	f.cluster.LowestOSDPort = 7000
+	var ports []int32
+	for _, port := range makePlan(f.of(osd0)).apply.Spec.Ports {
+		ports = append(ports, port.Port)
+	}
+	require.ElementsMatch(t, []int32{6800, 6801, 6900, 6901, 7000, 7001}, ports)
+}
+
 func TestPlanForAMon(t *testing.T) {
 	type record = map[string]string
 	for name, c := range map[string]struct {
@@ -326,14 +348,43 @@ func TestPlanForAnOSD(t *testing.T) {
 			},
 			want: outcome{},
 		},
-		"the Service is updated when the CephCluster requires msgr2": {
+		"a Service that has no endpoint while the OSD is not Ready is updated": {
 			facts: func(f *clusterFacts) {
-				f.deployments[osd0] = deployment(osd0, "242.0.1.0")
-				f.services[osd0] = ownService(*f, osd0, "10.96.1.0")
-				f.exports[osd0] = known(osd0, resolvedTo("242.0.1.0"))
-				f.cluster.Msgr2Only = true
+				exportedOSD(f)
+				f.services[osd0].Spec.PublishNotReadyAddresses = false
 			},
 			want: outcome{service: true},
+		},
+		"the Service is updated when the admin adds a label": {
+			facts: func(f *clusterFacts) {
+				exportedOSD(f)
+				f.cluster.ServiceMetadata.Labels = map[string]string{"owner": "storage"}
+			},
+			want: outcome{service: true},
+		},
+		"the Service is not written again for a label that the cache does not keep": {
+			facts: func(f *clusterFacts) {
+				f.cluster.ServiceMetadata.Labels = map[string]string{"owner": "storage"}
+				exportedOSD(f)
+				f.services[osd0] = rook.TrimService(f.services[osd0])
+			},
+			want: outcome{},
+		},
+		"the Service keeps its labels while the setting is invalid": {
+			facts: func(f *clusterFacts) {
+				f.cluster.ServiceMetadata.Labels = map[string]string{"owner": "storage"}
+				exportedOSD(f)
+				f.cluster.ServiceMetadata = rook.ServiceMetadata{Invalid: "no JSON"}
+			},
+			want: outcome{},
+		},
+		"the Service is not written while Globalnet allocates": {
+			facts: func(f *clusterFacts) {
+				exportedOSD(f)
+				f.exports[osd0] = known(osd0, nil)
+				f.cluster.LowestOSDPort = 6900
+			},
+			want: outcome{},
 		},
 		"a Service of another client is reported and not exported": {
 			facts: func(f *clusterFacts) {

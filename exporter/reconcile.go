@@ -166,6 +166,9 @@ func (t clusterReconciler) runCluster(ctx context.Context) (time.Duration, error
 	if why := cmp.Or(t.cluster.Unsupported(), t.cluster.UnsupportedType()); why.Code != "" {
 		notes = append(notes, note{code: why.Code, subject: whole, detail: why.Detail})
 	}
+	if invalid := t.cluster.ServiceMetadata.Invalid; invalid != "" {
+		notes = append(notes, note{code: reason.SettingInvalid, subject: whole, detail: invalid})
+	}
 	t.recordNews(ctx, "", notes)
 	if err := t.enqueueAll(ctx); err != nil {
 		return 0, err
@@ -237,7 +240,7 @@ func (t clusterReconciler) gather(ctx context.Context, v *view.View, daemon rook
 			f.deployment = d
 		}
 	}
-	if s := objects.Service; s != nil && s.Labels[rook.AppLabel] == daemon.Type.App() {
+	if s := objects.Service; s != nil && s.Labels[rook.AppLabel] == daemon.Type.ServiceApp() {
 		f.service = s
 	}
 	if daemon.Type == rook.Mon {

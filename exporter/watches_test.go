@@ -147,7 +147,7 @@ func TestChangeOfSharedStateEnqueuesAllDaemons(t *testing.T) {
 	}
 	setCeph([]string{"status", "phase"}, "Progressing")
 	require.Empty(t, cluster(), "the phase does not enqueue the daemons")
-	setCeph([]string{"spec", "network", "connections", "requireMsgr2"}, true)
+	setCeph([]string{"spec", "cephConfig", "mds", "ms_bind_port_min"}, "6900")
 	require.Equal(t, both, cluster())
 	require.NoError(t, l.client.Delete(t.Context(), enabledNamespace()))
 	require.Empty(t, cluster())

@@ -25,6 +25,8 @@ type Cluster struct {
 	External           bool
 	// EnabledTypes are the types of daemons that get global IPs besides mons and OSDs. This is a setting of the namespace.
 	EnabledTypes []Type
+	// ServiceMetadata is also a setting of the namespace.
+	ServiceMetadata ServiceMetadata
 	// IPv6GlobalIPs is true if global IPs can be IPv6. This is a setting of rook-clusterset, because Submariner only supports IPv4.
 	IPv6GlobalIPs bool
 	// CephVersion is as Rook writes it, for example 18.2.7-0.
@@ -69,10 +71,6 @@ func ReadCluster(u *unstructured.Unstructured) Cluster {
 		Deleting:           u.GetDeletionTimestamp() != nil,
 	}
 	c.PausedSince, _ = readSkipLabel(u)
-	// This is RequireMsgr2() of Rook: only version 2 supports encryption and compression.
-	c.Msgr2Only = is("spec", "network", "connections", "requireMsgr2") ||
-		is("spec", "network", "connections", "encryption", "enabled") ||
-		is("spec", "network", "connections", "compression", "enabled")
 	provider := text("spec", "network", "provider")
 	for _, s := range []struct {
 		isSet   bool

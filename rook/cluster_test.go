@@ -44,9 +44,9 @@ status: {phase: Ready, version: {version: 18.2.7-0, image: x}}
 		`spec: {network: {ipFamily: IPv6, dualStack: true}}`:             func(*rook.Cluster) {},
 		`spec: {network: {multiClusterService: {enabled: true}}}`:        func(c *rook.Cluster) { c.NativeMultiCluster = true },
 		`spec: {external: {enable: true}}`:                               func(c *rook.Cluster) { c.External = true },
-		`spec: {network: {connections: {requireMsgr2: true}}}`:           func(c *rook.Cluster) { c.Msgr2Only = true },
-		`spec: {network: {connections: {encryption: {enabled: true}}}}`:  func(c *rook.Cluster) { c.Msgr2Only = true },
-		`spec: {network: {connections: {compression: {enabled: true}}}}`: func(c *rook.Cluster) { c.Msgr2Only = true },
+		`spec: {network: {connections: {requireMsgr2: true}}}`:           func(*rook.Cluster) {},
+		`spec: {network: {connections: {encryption: {enabled: true}}}}`:  func(*rook.Cluster) {},
+		`spec: {network: {connections: {compression: {enabled: true}}}}`: func(*rook.Cluster) {},
 	} {
 		var want rook.Cluster
 		change(&want)

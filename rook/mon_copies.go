@@ -140,7 +140,10 @@ func updateCSIEntry(entry map[string]json.RawMessage, stored map[string]StoredMo
 // monitors returns the endpoints for the CSI drivers, and whether they differ from those that Rook wrote. If the CephCluster
 // requires msgr2, Rook writes its port for mons that are stored with the port of msgr1.
 func (m StoredMons) monitors(written []string) (monitors []string, changed bool) {
-	requiresMsgr2 := len(written) > 0 && !slices.ContainsFunc(written, func(endpoint string) bool { return strings.HasSuffix(endpoint, ":6789") })
+	hasPort := func(port string) bool {
+		return slices.ContainsFunc(written, func(endpoint string) bool { return strings.HasSuffix(endpoint, port) })
+	}
+	requiresMsgr2 := hasPort(":3300") && !hasPort(":6789")
 	for _, id := range m.ids() {
 		mon := m[id]
 		if requiresMsgr2 && mon.Port() == monPortV1 {

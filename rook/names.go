@@ -99,6 +99,17 @@ const (
 	MigrateKey = "rook-clusterset.io/migrate"
 	// CleanupLabel is a label. With the value "true" on a disabled namespace, exports that no daemon uses are removed.
 	CleanupLabel = "rook-clusterset.io/cleanup"
+
+	// ServiceLabelsAnnotation on an enabled namespace has more labels for the Services that rook-clusterset creates there, as a JSON
+	// object such as {"owner":"storage"}.
+	ServiceLabelsAnnotation = "rook-clusterset.io/service-labels"
+	// ServiceAnnotationsAnnotation on an enabled namespace has more annotations for these Services, also as a JSON object.
+	ServiceAnnotationsAnnotation = "rook-clusterset.io/service-annotations"
+	// MetadataHashAnnotation on these Services is a hash of the added labels and annotations. It shows the leader when they change.
+	MetadataHashAnnotation = "rook-clusterset.io/metadata-hash"
+	// ImagePrefixesAnnotation on an enabled namespace lists the prefixes, separated by commas, with which another admission policy may
+	// rewrite images in the writes of rook-clusterset, for example mirror.example/.
+	ImagePrefixesAnnotation = "rook-clusterset.io/image-prefixes"
 )
 
 // The values of MigrateKey.

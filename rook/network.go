@@ -37,8 +37,6 @@ type Network struct {
 	// PublicNetwork is Ceph's setting public_network for the mons, or empty. They report an OSD with another address as OSD_UNREACHABLE,
 	// with HEALTH_ERR (ceph v19 src/osd/OSDMap.cc).
 	PublicNetwork string
-	// Msgr2Only is true if the daemons only use version 2 of Ceph's protocol.
-	Msgr2Only bool
 }
 
 // Settings are the objects besides the CephCluster that decide where its daemons listen. Missing ones are nil.

@@ -31,7 +31,7 @@ var serviceLabels = []string{AppLabel, clusterLabel, DaemonTypeLabel, DaemonIDLa
 func NewService(d Daemon, cluster Cluster) *corev1.Service {
 	idLabel := traitsOf[d.Type].idLabel
 	labels := map[string]string{
-		AppLabel:        d.Type.App(),
+		AppLabel:        d.Type.ServiceApp(),
 		clusterLabel:    d.Namespace,
 		DaemonTypeLabel: string(d.Type),
 		DaemonIDLabel:   d.ID,
@@ -39,35 +39,48 @@ func NewService(d Daemon, cluster Cluster) *corev1.Service {
 		idLabel:         d.ID,
 	}
 	maps.Copy(labels, ManagedLabels())
-	selector := map[string]string{AppLabel: d.Type.App(), idLabel: d.ID}
-	if d.Type == Mgr {
-		// Otherwise Rook adds it (rook v1.20 pkg/operator/ceph/cluster/mgr/mgr.go). A standby accepts no connections.
-		selector["mgr_role"] = "active"
-	}
-	ports := []corev1.ServicePort{servicePort(string(d.Type)+portV2Name, portV2)}
-	if !cluster.Msgr2Only {
-		ports = slices.Insert(ports, 0, servicePort(string(d.Type)+portV1Name, portV1))
-	}
+	maps.Copy(labels, cluster.ServiceMetadata.Labels)
+	// The daemons listen on both ports, and advertise both, also if the CephCluster requires msgr2 (measured with Rook 1.20.6).
+	ports := []corev1.ServicePort{servicePort(string(d.Type)+portV1Name, portV1), servicePort(string(d.Type)+portV2Name, portV2)}
 	// The OSDs of a cluster with global IPs use other ports after their next restart, if the setting has changed.
 	if lowest := int32(cluster.LowestOSDPort); lowest != 0 && d.Type == OSD {
 		for port := lowest; port <= min(lowest+1, math.MaxUint16); port++ {
 			if port != portV1 && port != portV2 {
-				ports = append(ports, servicePort(fmt.Sprintf("osd-port-%d", port), port))
+				ports = append(ports, configuredPort(port))
 			}
 		}
 	}
 	return &corev1.Service{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Service"},
 		ObjectMeta: metav1.ObjectMeta{
-			Name:      d.Name(),
-			Namespace: d.Namespace,
-			Labels:    labels,
+			Name:        d.Name(),
+			Namespace:   d.Namespace,
+			Labels:      labels,
+			Annotations: cluster.ServiceMetadata.serviceAnnotations(),
 		},
 		Spec: corev1.ServiceSpec{
 			Type:     corev1.ServiceTypeClusterIP,
-			Selector: selector,
+			Selector: map[string]string{AppLabel: d.Type.App(), idLabel: d.ID},
 			Ports:    ports,
+			// Ceph sends clients to an OSD as soon as it is up, whether its pod is Ready or not. Unlike an OSD, an MDS or mgr can get its next
+			// pod while the old one still terminates on a failed node, and both would be endpoints.
+			PublishNotReadyAddresses: d.Type == OSD,
 		},
+	}
+}
+
+func configuredPort(port int32) corev1.ServicePort {
+	return servicePort(fmt.Sprintf("osd-port-%d", port), port)
+}
+
+// KeepPorts adds the ports of earlier settings that the existing Service has to the wanted one. An OSD advertises them until it
+// restarts, and no object shows when it did.
+func KeepPorts(wanted, existing *corev1.Service) {
+	for _, port := range existing.Spec.Ports {
+		isWanted := slices.ContainsFunc(wanted.Spec.Ports, func(p corev1.ServicePort) bool { return p.Port == port.Port })
+		if kept := configuredPort(port.Port); !isWanted && port.Name == kept.Name && len(wanted.Spec.Ports) < maxEntries {
+			wanted.Spec.Ports = append(wanted.Spec.Ports, kept)
+		}
 	}
 }
 
@@ -90,6 +103,8 @@ func ClusterIPs(service *corev1.Service) []netip.Addr {
 const (
 	monPortV2 = 3300
 	monPortV1 = 6789
+	// monPortV1Old is the port of msgr1 of mons that Rook 0.9 created. Rook keeps it in their Services until it replaces them.
+	monPortV1Old = 6790
 )
 
 // MonPort returns the port under which Rook lists the mon of a Service: that of msgr1, or of msgr2 if the mon has no msgr1. It returns
@@ -107,11 +122,14 @@ func MonPort(service *corev1.Service) uint16 {
 	}
 	port := uint16(0)
 	for _, p := range service.Spec.Ports {
-		isMons := p.Protocol == corev1.ProtocolTCP && p.TargetPort == intstr.FromInt32(p.Port)
+		isV1 := slices.Contains([]int32{monPortV1, monPortV1Old}, p.Port) && (p.TargetPort.IntVal == p.Port || p.TargetPort.IntVal == monPortV1)
+		isV2 := p.Port == monPortV2 && p.TargetPort.IntVal == monPortV2
 		switch {
-		case isMons && p.Port == monPortV1:
-			port = monPortV1
-		case isMons && p.Port == monPortV2:
+		case p.Protocol != corev1.ProtocolTCP:
+			return 0
+		case isV1:
+			port = uint16(p.Port) //nolint:gosec // It is one of two constants.
+		case isV2:
 			port = max(port, monPortV2)
 		default:
 			return 0

@@ -1,6 +1,7 @@
 package rook_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -37,12 +38,40 @@ func TestServiceOfAnOSDEqualsThatOfRooksMultiClusterMode(t *testing.T) {
 			{Name: "osd-port-v1", Port: 6801, TargetPort: intstr.FromInt32(6801), Protocol: corev1.ProtocolTCP},
 			{Name: "osd-port-v2", Port: 6800, TargetPort: intstr.FromInt32(6800), Protocol: corev1.ProtocolTCP},
 		},
+		PublishNotReadyAddresses: true,
 	}, svc.Spec)
+}
 
-	cluster.Msgr2Only = true
-	require.Equal(t, []corev1.ServicePort{
-		{Name: "osd-port-v2", Port: 6800, TargetPort: intstr.FromInt32(6800), Protocol: corev1.ProtocolTCP},
-	}, rook.NewService(osd, cluster).Spec.Ports)
+func TestServiceOfAMgrDoesNotWaitForTheLabelOfTheActiveOne(t *testing.T) {
+	service := rook.NewService(rook.Daemon{Type: rook.Mgr, ID: "a"}, rook.Cluster{})
+	require.Equal(t, map[string]string{"app": "rook-ceph-mgr", "mgr": "a"}, service.Spec.Selector)
+	require.NotEqual(t, "rook-ceph-mgr", service.Labels["app"], "Rook would add mgr_role to the selector")
+	require.False(t, service.Spec.PublishNotReadyAddresses)
+}
+
+func TestServiceHasTheLabelsAndAnnotationsOfTheNamespace(t *testing.T) {
+	const labels, annotations = rook.ServiceLabelsAnnotation, rook.ServiceAnnotationsAnnotation
+	read := func(ofNamespace map[string]string) rook.ServiceMetadata {
+		return rook.ReadServiceMetadata(rook.KeepServiceMetadata(ofNamespace))
+	}
+	added := read(map[string]string{labels: `{"owner":"storage"}`, annotations: `{"example.com/contact":"a, b"}`})
+	service := rook.NewService(rook.Daemon{Type: rook.OSD, ID: "3"}, rook.Cluster{ServiceMetadata: added})
+	require.Equal(t, "storage", service.Labels["owner"])
+	require.Equal(t, "a, b", service.Annotations["example.com/contact"])
+
+	for name, c := range map[string]struct{ annotation, value, remedy string }{
+		"no JSON":               {labels, "owner=storage", `write it like {"owner":"storage"}`},
+		"a number":              {annotations, `{"a":1}`, "not a JSON object of strings"},
+		"a label that we set":   {labels, `{"app":"storage"}`, "has the key app, which rook-clusterset or Rook sets: remove it"},
+		"a blank in a label":    {labels, `{"owner":"a b"}`, `owner: Invalid value: "a b"`},
+		"a text that is longer": {annotations, `{"a":"` + strings.Repeat("x", 5000) + `"}`, "shorten it"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			invalid := read(map[string]string{c.annotation: c.value}).Invalid
+			require.Contains(t, invalid, c.annotation)
+			require.Contains(t, invalid, c.remedy)
+		})
+	}
 }
 
 func TestServiceOfAnOSDHasItsConfiguredPorts(t *testing.T) {
@@ -77,6 +106,8 @@ func TestServiceOfAMonNeedsItsPortsAndSelector(t *testing.T) {
 		owned  bool
 	}{
 		"as Rook creates it":                      {func(*corev1.Service) {}, 6789, true},
+		"with the port of Rook 0.9":               {func(s *corev1.Service) { s.Spec.Ports[0] = port(6790) }, 6790, true},
+		"with that port before the default one":   {func(s *corev1.Service) { s.Spec.Ports[0].Port = 6790 }, 6790, true},
 		"with only the port of msgr2":             {func(s *corev1.Service) { s.Spec.Ports = s.Spec.Ports[1:] }, 3300, true},
 		"with another port":                       {func(s *corev1.Service) { s.Spec.Ports = append(s.Spec.Ports, port(22)) }, 0, false},
 		"to another port of the pod":              {func(s *corev1.Service) { s.Spec.Ports[0].TargetPort = intstr.FromInt32(22) }, 0, false},

@@ -6,6 +6,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/validation"
 )
 
 // Limits of what the caches keep. Other clients can write texts of any length, and every replica stores them. Longer ones are dropped.
@@ -29,9 +30,6 @@ var ClusterFields = [][]string{
 	{"spec", "network", "ipFamily"},
 	{"spec", "network", "dualStack"},
 	{"spec", "network", "multiClusterService", "enabled"},
-	{"spec", "network", "connections", "requireMsgr2"},
-	{"spec", "network", "connections", "encryption", "enabled"},
-	{"spec", "network", "connections", "compression", "enabled"},
 	{"spec", "external", "enable"},
 	{"spec", "mon", "count"},
 	{"status", "version", "version"},
@@ -63,6 +61,11 @@ func TrimService(s *corev1.Service) *corev1.Service {
 		ClusterIP:  s.Spec.ClusterIP,
 		ClusterIPs: s.Spec.ClusterIPs,
 		Ports:      slices.Clone(s.Spec.Ports[:min(len(s.Spec.Ports), maxEntries)]),
+
+		PublishNotReadyAddresses: s.Spec.PublishNotReadyAddresses,
+	}
+	if hash := s.Annotations[MetadataHashAnnotation]; hash != "" && len(hash) <= validation.LabelValueMaxLength {
+		trimmed.Annotations = map[string]string{MetadataHashAnnotation: hash}
 	}
 	if len(s.Spec.Selector) <= maxEntries {
 		trimmed.Spec.Selector = s.Spec.Selector

@@ -139,9 +139,6 @@ func TestTrimmedCephClusterGivesTheSameFacts(t *testing.T) {
 				"provider": "host", "hostNetwork": true, "selectors": map[string]any{"public": "rook-ceph/public"},
 				"addressRanges": map[string]any{"public": []any{"192.168.0.0/24"}, "cluster": []any{"192.168.1.0/24"}},
 				"ipFamily":      "IPv6", "dualStack": true, "multiClusterService": map[string]any{"enabled": true},
-				"connections": map[string]any{
-					"requireMsgr2": true, "encryption": map[string]any{"enabled": true}, "compression": map[string]any{"enabled": true},
-				},
 			},
 		},
 		"status": map[string]any{"phase": "Ready", "version": map[string]any{"version": "18.2.7-0"}},

@@ -53,6 +53,16 @@ func Types() []Type { return slices.Sorted(maps.Keys(traitsOf)) }
 // App returns the value of AppLabel for daemons of the type.
 func (t Type) App() string { return namePrefix + string(t) }
 
+// ServiceApp returns the value of AppLabel for the Services of daemons of the type. That of a mgr differs from App, because Rook adds
+// mgr_role=active to the selector of each Service with that value (rook v1.20 pkg/operator/ceph/cluster/mgr/mgr.go). Rook moves that
+// label up to 15 s after a failover, and the new active mgr could not be reached meanwhile.
+func (t Type) ServiceApp() string {
+	if t == Mgr {
+		return Manager + "-" + string(Mgr)
+	}
+	return t.App()
+}
+
 // Waits returns whether a new daemon is only created with its global IP. An MDS or mgr must not wait, because its own cluster needs it.
 func (t Type) Waits() bool { return traitsOf[t].enabledBy == "" }
 

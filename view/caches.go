@@ -69,9 +69,9 @@ func trimListed(object runtime.Object) runtime.Object {
 var ofDaemons = func() labels.Selector {
 	apps := []string{rook.FloatingMonApp}
 	for _, kind := range rook.Types() {
-		apps = append(apps, kind.App())
+		apps = append(apps, kind.App(), kind.ServiceApp())
 	}
-	requirement, err := labels.NewRequirement(rook.AppLabel, selection.In, apps)
+	requirement, err := labels.NewRequirement(rook.AppLabel, selection.In, slices.Compact(apps))
 	utilruntime.Must(err)
 	return labels.NewSelector().Add(*requirement)
 }()

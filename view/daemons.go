@@ -94,7 +94,7 @@ func get[T client.Object](ctx context.Context, reader client.Reader, namespace, 
 func isDaemonService(service *corev1.Service) bool {
 	kind, _, ok := rook.ParseName(service.Name)
 	app := service.Labels[rook.AppLabel]
-	return ok && service.DeletionTimestamp == nil && (app == rook.FloatingMonApp || app == kind.App())
+	return ok && service.DeletionTimestamp == nil && (app == rook.FloatingMonApp || app == kind.ServiceApp())
 }
 
 // Mons returns the facts of each mon in the namespace with a Service, a ServiceExport or a Deployment, by ID.

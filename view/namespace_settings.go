@@ -16,6 +16,8 @@ type NamespaceSettings struct {
 	Migrate string
 	// Types are those that the namespace enables besides mons and OSDs.
 	Types []rook.Type
+	// ServiceMetadata is added to the Services of daemons.
+	ServiceMetadata rook.ServiceMetadata
 }
 
 // NamespaceSettings returns the settings on the namespace. The cache has none for a namespace that is not enabled.
@@ -30,7 +32,7 @@ func (v *View) NamespaceSettings(ctx context.Context, namespace string) (Namespa
 // readNamespaceSettings reads the labels and the annotation. For the migration, the one that stops it wins, because an admin may not know of
 // the other. An unknown value pauses the migration.
 func readNamespaceSettings(namespace *corev1.Namespace) NamespaceSettings {
-	s := NamespaceSettings{Types: rook.EnabledTypes(namespace.Labels)}
+	s := NamespaceSettings{Types: rook.EnabledTypes(namespace.Labels), ServiceMetadata: rook.ReadServiceMetadata(namespace.Annotations)}
 	values := []string{namespace.Labels[rook.MigrateKey], namespace.Annotations[rook.MigrateKey]}
 	switch {
 	case slices.Contains(values, rook.MigrateDisabled):
@@ -50,5 +52,7 @@ func trimNamespace(n *corev1.Namespace) *corev1.Namespace {
 	for _, kind := range settings.Types {
 		kept[kind.EnabledBy()] = "true"
 	}
-	return &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: n.Name, UID: n.UID, ResourceVersion: n.ResourceVersion, Labels: kept}}
+	return &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{
+		Name: n.Name, UID: n.UID, ResourceVersion: n.ResourceVersion, Labels: kept, Annotations: rook.KeepServiceMetadata(n.Annotations),
+	}}
 }

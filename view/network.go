@@ -45,6 +45,7 @@ func (v *View) addSettings(ctx context.Context, cluster *rook.Cluster, services 
 		return err
 	}
 	cluster.EnabledTypes = settings.Types
+	cluster.ServiceMetadata = settings.ServiceMetadata
 	s := rook.Settings{Services: services}
 	if v.from.Overrides != nil {
 		if s.Override, err = get(ctx, v.from.Overrides, cluster.Namespace, rook.OverrideName, "ConfigMap", &corev1.ConfigMap{}); err != nil {

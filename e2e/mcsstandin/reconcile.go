@@ -96,6 +96,7 @@ func (s *Standin) globalnet(
 	ctx context.Context, export *mcsv1alpha1.ServiceExport, service *corev1.Service, r *record, f Fault,
 ) (time.Duration, error) {
 	e := exportedService{Cluster: s.options.ClusterID, Service: service}
+	e.PublishNotReady = service.Spec.PublishNotReadyAddresses && s.options.Release != V019
 	if wait := s.remaining(&s.globalnetBack); wait > 0 {
 		if !r.own.IsValid() {
 			return wait, s.setConditions(ctx, export, noAddressYet)

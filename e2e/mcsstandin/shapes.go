@@ -77,6 +77,8 @@ type exportedService struct {
 	// External is the address of the internal Service, and Advertised has those that Lighthouse publishes.
 	External   netip.Addr
 	Advertised []netip.Addr
+	// PublishNotReady is publishNotReadyAddresses of the internal Service. Globalnet copies it since 0.19.1.
+	PublishNotReady bool
 	// DualStack adds the IPv6 address of a dual-stack Service to its ServiceImport.
 	DualStack bool
 	// Ready is set if a pod of the Service is ready.

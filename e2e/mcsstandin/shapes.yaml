@@ -22,7 +22,11 @@ metadata:
   namespace: {{.Namespace}}
   labels: {submariner.io/exportedServiceRef: {{json .Name}}}
   finalizers: [submariner.io/globalnet-internal-service]
-spec: {selector: {{json .Spec.Selector}}, ports: {{json .Spec.Ports}}, externalIPs: [{{json .External}}]}
+spec:
+  selector: {{json .Spec.Selector}}
+  ports: {{json .Spec.Ports}}
+  externalIPs: [{{json .External}}]
+  {{if .PublishNotReady}}publishNotReadyAddresses: true{{end}}
 {{end}}
 
 {{define "ClusterImport"}}

@@ -76,14 +76,14 @@ func (c *cluster) install(ctx context.Context, m member) error {
 	if _, err := envtest.InstallCRDs(c.node.Config, envtest.CRDInstallOptions{Paths: []string{crds}, ErrorIfPathMissing: true}); err != nil {
 		return fmt.Errorf("install cert-manager's CRDs in %s: %w", m.id, err)
 	}
-	if err := mcsstandin.Install(c.node.Config, mcsstandin.V1Beta1); err != nil {
+	if err := mcsstandin.Install(c.node.Config, mcsstandin.V024.MCSVersions()); err != nil {
 		return err
 	}
 	if err := rookstandin.InstallKinds(c.node.Config); err != nil {
 		return err
 	}
 	c.mcs, err = mcsstandin.Start(ctx, mcsstandin.Options{
-		Config: c.node.Config, ClusterID: m.id, GlobalCIDR: c.global, Peers: []mcsstandin.Peer{m.peer},
+		Config: c.node.Config, ClusterID: m.id, GlobalCIDR: c.global, Peers: []mcsstandin.Peer{m.peer}, Release: mcsstandin.V024,
 		DNSAddress: net.JoinHostPort(c.node.NodeIP.String(), "53"), Inside: c.node.InNetNS,
 	})
 	if err != nil {

@@ -65,6 +65,7 @@ var (
 	ExternalCluster     = define("external_cluster", Warning, 0, "belongs to an external CephCluster, which has no daemons here")
 	VersionTooOld       = define("version_too_old", Warning, 0, "belongs to a CephCluster of a release that is too old")
 	NoServiceExportKind = define("no_service_export_kind", Warning, 0, "cannot be exported: the ServiceExport kind (multicluster.x-k8s.io) is not installed")
+	SettingInvalid      = define("setting_invalid", Warning, 0, "is in a namespace with an invalid setting, which is ignored")
 	PeerCIDROverlaps    = define("peer_cidr_overlaps", Warning, 0, "shares its range of global IPs with a peer")
 	StatusNotStored     = define("status_not_stored", Warning, 0, "has an outdated CephClusterAddresses, because a write failed")
 	MonsReachable       = define("mons_reachable", 0, 0, "has mons that answer at their global IPs")

@@ -128,7 +128,7 @@ spec:
         variables.keepsSpec || (has(object.spec.selector) &&
         object.spec.selector in [{'app': 'rook-ceph-osd', 'ceph-osd-id': request.name.substring(14)},
           {'app': 'rook-ceph-mds', 'mds': request.name.substring(14)},
-          {'app': 'rook-ceph-mgr', 'mgr': request.name.substring(14), 'mgr_role': 'active'}])
+          {'app': 'rook-ceph-mgr', 'mgr': request.name.substring(14)}])
       message: the Service of a daemon must select exactly this daemon
     - expression: variables.keepsSpec || object.spec.ports.all(p, p.port >= 1024 && p.protocol == 'TCP')
       message: the Service of a daemon may only have TCP ports from 1024
