@@ -24,8 +24,8 @@ const (
 	ServiceName              = "rook-clusterset-webhook"
 )
 
-// Checker is the readiness check of the webhook. It fails until the serving certificate is loaded and the webhook configuration
-// contains the CA that signed it.
+// Checker is the readiness check of the webhook. It fails until the serving certificate is loaded and a webhook of the configuration
+// has the CA that signed it.
 type Checker struct {
 	cached    client.Reader
 	certDir   string
@@ -62,20 +62,30 @@ func (c *Checker) Check(req *http.Request) error {
 	for _, certificate := range chain[1:] {
 		intermediates.AddCert(certificate)
 	}
-	for _, hook := range configuration.Webhooks {
-		roots := x509.NewCertPool()
-		if !roots.AppendCertsFromPEM(hook.ClientConfig.CABundle) {
-			return fmt.Errorf("webhook %s of MutatingWebhookConfiguration %s has no CA yet: cert-manager's cainjector puts it there", hook.Name, WebhookConfigurationName)
+	options := x509.VerifyOptions{DNSName: ServiceName + "." + c.namespace + ".svc", Intermediates: intermediates, CurrentTime: c.now()}
+	// One webhook is enough. A release can add one while cert-manager's cainjector is down, and a replica that is not ready would fail
+	// the calls of all others too.
+	var first error
+	for i := range configuration.Webhooks {
+		err := verify(chain[0], &configuration.Webhooks[i], options)
+		if err == nil {
+			return nil
 		}
-		_, err := chain[0].Verify(x509.VerifyOptions{
-			DNSName:       ServiceName + "." + c.namespace + ".svc",
-			Roots:         roots,
-			Intermediates: intermediates,
-			CurrentTime:   c.now(),
-		})
-		if err != nil {
-			return fmt.Errorf("webhook %s of MutatingWebhookConfiguration %s does not trust the serving certificate: %w", hook.Name, WebhookConfigurationName, err)
+		if first == nil {
+			first = err
 		}
+	}
+	return first
+}
+
+// verify returns why the API server does not trust the certificate when it calls the webhook, or nil.
+func verify(certificate *x509.Certificate, hook *admissionregistrationv1.MutatingWebhook, options x509.VerifyOptions) error {
+	options.Roots = x509.NewCertPool()
+	if !options.Roots.AppendCertsFromPEM(hook.ClientConfig.CABundle) {
+		return fmt.Errorf("webhook %s of MutatingWebhookConfiguration %s has no CA yet: cert-manager's cainjector puts it there", hook.Name, WebhookConfigurationName)
+	}
+	if _, err := certificate.Verify(options); err != nil {
+		return fmt.Errorf("webhook %s of MutatingWebhookConfiguration %s does not trust the serving certificate: %w", hook.Name, WebhookConfigurationName, err)
 	}
 	return nil
 }

@@ -62,6 +62,9 @@ func TestReadiness(t *testing.T) {
 		"ready with a renewed CA that kept its key": {
 			dir: good, objects: []client.Object{configuration(renewed.bundle())},
 		},
+		"ready while a new webhook has no CA yet": {
+			dir: good, objects: []client.Object{configuration(nil, own.bundle())},
+		},
 		"not ready without a certificate": {
 			dir: t.TempDir(), objects: []client.Object{configuration(own.bundle())},
 			want: []string{"load the serving certificate", "no such file"},
@@ -86,12 +89,12 @@ func TestReadiness(t *testing.T) {
 			dir: good, want: []string{"there is no MutatingWebhookConfiguration rook-clusterset, so the API server does not call the webhook"},
 		},
 		"not ready before a CA is injected": {
-			dir: good, objects: []client.Object{configuration(own.bundle(), nil)},
-			want: []string{"webhook mon-endpoints.rook-clusterset.io of MutatingWebhookConfiguration rook-clusterset has no CA yet"},
+			dir: good, objects: []client.Object{configuration(nil, nil)},
+			want: []string{"webhook deployments.rook-clusterset.io of MutatingWebhookConfiguration rook-clusterset has no CA yet"},
 		},
 		"not ready with another CA": {
-			dir: good, objects: []client.Object{configuration(own.bundle(), other.bundle())},
-			want: []string{"webhook mon-endpoints.rook-clusterset.io of MutatingWebhookConfiguration rook-clusterset does not trust the serving certificate"},
+			dir: good, objects: []client.Object{configuration(other.bundle(), other.bundle())},
+			want: []string{"webhook deployments.rook-clusterset.io of MutatingWebhookConfiguration rook-clusterset does not trust the serving certificate"},
 		},
 		"not ready with a certificate for another Service": {
 			dir: own.issue(t, "other.rook-clusterset.svc", hourAgo, inAnHour), objects: []client.Object{configuration(own.bundle())},

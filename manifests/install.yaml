@@ -1513,9 +1513,11 @@ webhooks:
   matchConditions:
   - expression: has(request.name) && request.name == 'rook-ceph-mon-endpoints'
     name: mon-endpoints
-  - expression: '[''data'', ''csi-cluster-config-json''].exists(key, [[object, oldObject].map(o,
-      o.?data[?key].orValue('''').replace('','', ''"'').split(''"'').filter(mon, mon.matches(''.:[0-9]+$'')))
-      ].exists(mons, !sets.contains(mons[1], mons[0])))'
+  - expression: |-
+      ['data', 'csi-cluster-config-json'].map(key, [object, oldObject].map(o, o.?data[?key].orValue(''))) .exists(texts, texts[0] != texts[1] && (texts.exists(text, text.size() > 2048) ||
+
+        [texts.map(text, text.replace(',', '"').split('"').filter(mon, mon.matches('.:[0-9]+$')))
+        ].exists(mons, !sets.contains(mons[1], mons[0]))))
     name: mons-differ
   matchPolicy: Equivalent
   name: mon-endpoints.rook-clusterset.io
@@ -1600,12 +1602,13 @@ webhooks:
   - expression: has(request.name) && request.name == 'rook-ceph-config'
     name: ceph-config
   - expression: |-
-      request.operation == 'CREATE' || [[object, oldObject].map(o, o.?data[?'mon_host'].orValue('').split('').filter(c, c != '=')
+      request.operation == 'CREATE' || [[object, oldObject].map(o, o.?data[?'mon_host'].orValue('')) ].exists(texts, texts[0] != texts[1] && (texts.exists(text, text.size() > 2048) ||
 
-        .map(c, 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/'.indexOf(c))
-        .map(i, string(i / 32) + string(i / 16 % 2) + string(i / 8 % 2) + string(i / 4 % 2) + string(i / 2 % 2) + string(i % 2)).join(''))
-        .map(bits, ('0101110100101100' + bits.substring(0, bits.size() / 8 * 8) + '0010110001011011').split('010111010010110001011011'))
-      ].exists(mons, !sets.contains(mons[1], mons[0]))
+        [texts.map(text, text.split('').filter(c, c != '=')
+          .map(c, 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/'.indexOf(c))
+          .map(i, string(i / 32) + string(i / 16 % 2) + string(i / 8 % 2) + string(i / 4 % 2) + string(i / 2 % 2) + string(i % 2)).join(''))
+          .map(bits, ('0101110100101100' + bits.substring(0, bits.size() / 8 * 8) + '0010110001011011').split('010111010010110001011011'))
+        ].exists(mons, !sets.contains(mons[1], mons[0]))))
     name: mons-differ
   matchPolicy: Equivalent
   name: ceph-config.rook-clusterset.io
@@ -1650,8 +1653,10 @@ webhooks:
   - expression: has(request.name) && request.name in ['rook-ceph-active-mons-ipv4',
       'rook-ceph-active-mons-ipv6']
     name: active-mons
-  - expression: '[[object, oldObject].map(o, optional.ofNonZeroValue(o.endpoints).orValue([]))
-      ].exists(e, !e[0].all(now, now.addresses.all(a, e[1].exists(before, a in before.addresses))))'
+  - expression: |-
+      [[object, oldObject].map(o, optional.ofNonZeroValue(o.endpoints).orValue([])) ].exists(e, e.exists(endpoints, endpoints.size() > 5) ||
+
+        !e[0].all(now, now.addresses.all(a, e[1].exists(before, a in before.addresses))))
     name: mons-differ
   matchPolicy: Equivalent
   name: active-mons.rook-clusterset.io
@@ -1737,10 +1742,10 @@ webhooks:
   - expression: has(request.name) && request.name == 'rook-ceph-csi-config'
     name: csi-config
   - expression: |-
-      [[object, oldObject].map(o, o == null ? [] :
+      [[object, oldObject].map(o, o == null ? '' : o.?data[?'csi-cluster-config-json'].orValue('')) ].exists(texts, texts[0] != texts[1] && (texts.exists(text, text.size() > 32768) ||
 
-        o.?data[?'csi-cluster-config-json'].orValue('').split('"').filter(mon, mon.matches('.:[0-9]+$')))
-      ].exists(mons, !sets.contains(mons[1], mons[0]))
+        [texts.map(text, text.findAll('[^"]+:[0-9]+"'))
+        ].exists(mons, mons.exists(list, list.size() > 500) || !sets.contains(mons[1], mons[0]))))
     name: mons-differ
   matchPolicy: Equivalent
   name: csi-config.rook-clusterset.io
@@ -1782,8 +1787,9 @@ webhooks:
       port: 443
   failurePolicy: Fail
   matchConditions:
-  - expression: request.operation == 'CREATE' || !sets.contains(oldObject.?spec.?monitors.orValue([]),
-      object.?spec.?monitors.orValue([]))
+  - expression: request.operation == 'CREATE' || [[object, oldObject].map(o, o.?spec.?monitors.orValue([]))
+      ].exists(mons, mons.exists(list, list.size() > 500) || !sets.contains(mons[1],
+      mons[0]))
     name: mons-differ
   matchPolicy: Equivalent
   name: ceph-connections.rook-clusterset.io

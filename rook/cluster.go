@@ -16,7 +16,7 @@ type Cluster struct {
 	Namespace, Name string
 	UID             types.UID
 	Network
-	// HasGlobalIPs is true if a mon was created, and its global IP is recorded. It is only set if the network does not support global IPs.
+	// HasGlobalIPs is true if a mon was created with a global IP. It is only set if the network does not support global IPs.
 	HasGlobalIPs bool
 	// NoExportKind is true if the ServiceExport CRD is not installed.
 	NoExportKind bool
@@ -54,9 +54,8 @@ func ReadCluster(u *unstructured.Unstructured) Cluster {
 	}
 	has := func(path ...string) bool {
 		value, _, _ := unstructured.NestedFieldNoCopy(u.Object, path...)
-		entries, _ := value.(map[string]any)
 		items, _ := value.([]any)
-		return len(entries) > 0 || len(items) > 0
+		return len(items) > 0
 	}
 	count, _, _ := unstructured.NestedInt64(u.Object, "spec", "mon", "count")
 	c := Cluster{
@@ -71,6 +70,7 @@ func ReadCluster(u *unstructured.Unstructured) Cluster {
 		Deleting:           u.GetDeletionTimestamp() != nil,
 	}
 	c.PausedSince, _ = readSkipLabel(u)
+	// Rook reads spec.network.selectors only with the provider multus.
 	provider := text("spec", "network", "provider")
 	for _, s := range []struct {
 		isSet   bool
@@ -80,7 +80,6 @@ func ReadCluster(u *unstructured.Unstructured) Cluster {
 		{provider == "host", &c.HostNetwork, "provider"},
 		{is("spec", "network", "hostNetwork"), &c.HostNetwork, "hostNetwork"},
 		{provider == "multus", &c.Multus, "provider"},
-		{has("spec", "network", "selectors"), &c.Multus, "selectors"},
 		{has("spec", "network", "addressRanges", "public"), &c.AddressRanges, "addressRanges.public"},
 		{has("spec", "network", "addressRanges", "cluster"), &c.AddressRanges, "addressRanges.cluster"},
 		{text("spec", "network", "ipFamily") == "IPv6" && !is("spec", "network", "dualStack"), &c.IPv6, "ipFamily"},

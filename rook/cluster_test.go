@@ -34,7 +34,7 @@ status: {phase: Ready, version: {version: 18.2.7-0, image: x}}
 		`spec: {network: {provider: host}}`:                              func(c *rook.Cluster) { c.HostNetwork = "spec.network.provider" },
 		`spec: {network: {hostNetwork: true}}`:                           func(c *rook.Cluster) { c.HostNetwork = "spec.network.hostNetwork" },
 		`spec: {network: {provider: multus}}`:                            func(c *rook.Cluster) { c.Multus = "spec.network.provider" },
-		`spec: {network: {selectors: {public: a/b}}}`:                    func(c *rook.Cluster) { c.Multus = "spec.network.selectors" },
+		`spec: {network: {selectors: {public: a/b}}}`:                    func(*rook.Cluster) {},
 		`spec: {network: {selectors: {}}}`:                               func(*rook.Cluster) {},
 		`spec: {network: {addressRanges: {public: [10.0.0.0/8]}}}`:       func(c *rook.Cluster) { c.AddressRanges = "spec.network.addressRanges.public" },
 		`spec: {network: {addressRanges: {cluster: [10.0.0.0/8]}}}`:      func(c *rook.Cluster) { c.AddressRanges = "spec.network.addressRanges.cluster" },

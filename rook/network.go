@@ -107,7 +107,8 @@ func (n Network) obstacle(ipv6GlobalIPs bool) string {
 type option struct {
 	section, name string
 	// value is a string, or the reference to a key of a Secret.
-	value any
+	value        any
+	isAnnotation bool
 }
 
 // text returns the value without quotes, or "" if it is not known.
@@ -116,23 +117,9 @@ func (o option) text() string {
 	return strings.Trim(value, `"' `)
 }
 
-// read adds an option that was found at the source.
-func (n *Network) read(o option, source string) {
-	switch changed := n.changedBy(o); changed {
-	case nil:
-	case &n.PublicNetwork:
-		// The options are in the order of their priority.
-		*changed = o.text()
-	default:
-		if port, err := strconv.ParseUint(o.text(), 10, 16); err == nil && port >= 1024 && changed == &n.OSDPorts && n.OSDPorts == "" {
-			n.LowestOSDPort = uint16(port)
-		}
-		setFirst(changed, o.name+" in "+source)
-		if changed == &n.OSDPorts && o.daemons() == "global" {
-			setFirst(&n.MDSPorts, o.name+" in "+source)
-			setFirst(&n.MgrPorts, o.name+" in "+source)
-		}
-	}
+// cephName returns the name as Ceph stores it. Ceph accepts blanks, dashes and underscores in the name of an option.
+func (o option) cephName() string {
+	return strings.Join(strings.FieldsFunc(o.name, func(r rune) bool { return unicode.IsSpace(r) || r == '-' || r == '_' }), "_")
 }
 
 // daemons returns the type of daemons that the option is for, or "global". Ceph accepts sections such as osd.3 and osd/class:ssd.
@@ -147,39 +134,101 @@ func (o option) daemons() string {
 	return daemons
 }
 
-// portsOf returns the field for the ports of a type of daemons, or nil. Mons have fixed ports.
-func (n *Network) portsOf(daemons string) *string {
-	return map[Type]*string{"global": &n.OSDPorts, OSD: &n.OSDPorts, MDS: &n.MDSPorts, Mgr: &n.MgrPorts}[Type(daemons)]
+// effect is what an option changes in the network of the daemons.
+type effect int
+
+const (
+	noEffect effect = iota
+	setsPublicNetwork
+	setsAddresses
+	setsPorts
+	disablesIPv4
+	addsMultus
+)
+
+// addressOptions are the options with which Ceph chooses the addresses of a daemon, besides public_network.
+var addressOptions = []string{
+	"public_addr", "public_addrv", "public_bind_addr", "public_network_interface",
+	"cluster_addr", "cluster_network", "cluster_network_interface",
 }
 
-// changedBy returns the field that the option changes, or nil. Ceph accepts blanks, dashes and underscores in the name of an option.
-func (n *Network) changedBy(o option) *string {
-	name := strings.Join(strings.FieldsFunc(o.name, func(r rune) bool { return unicode.IsSpace(r) || r == '-' || r == '_' }), "_")
-	if name == "public_network" {
+// multusAnnotations are the only annotations of a pod that change its network.
+var multusAnnotations = []string{"k8s.v1.cni.cncf.io/networks", "v1.multus-cni.io/default-network"}
+
+func (o option) effect() effect {
+	_, isText := o.value.(string)
+	isEmpty := isText && o.text() == ""
+	isForMonsOrOSDs := slices.Contains([]string{"global", "all", "mon", "osd"}, o.daemons())
+	if o.isAnnotation {
+		if !isEmpty && isForMonsOrOSDs && slices.Contains(multusAnnotations, o.name) {
+			return addsMultus
+		}
+		return noEffect
+	}
+	// Mons have fixed ports.
+	hasPorts := slices.Contains([]string{"global", "osd", "mds", "mgr"}, o.daemons())
+	switch name := o.cephName(); {
+	case name == "public_network" && (o.section == "global" || o.section == "mon"):
 		// --public-addr of the daemons overrides it, and only the mons compare it with the addresses of OSDs.
-		if o.section == "global" || o.section == "mon" {
-			return &n.PublicNetwork
-		}
-		return nil
-	}
-	value := o.text()
-	_, known := o.value.(string)
-	switch {
-	case known && value == "":
-	case name == "ms_bind_port_min" && value != strconv.Itoa(portV2):
-		return n.portsOf(o.daemons())
-	case !slices.Contains([]string{"global", "all", "mon", "osd"}, o.daemons()):
-	case name == "k8s.v1.cni.cncf.io/networks", name == "v1.multus_cni.io/default_network":
-		return &n.Multus
-	case strings.HasPrefix(name, "public_"), strings.HasPrefix(name, "cluster_"):
-		// These are the cluster network, the interfaces of networks, and single addresses.
-		return &n.AddressRanges
-	case name == "ms_bind_ipv4":
-		if on, err := strconv.ParseBool(value); err == nil && !on {
-			return &n.IPv6
+		return setsPublicNetwork
+	case isEmpty:
+	case name == "ms_bind_port_min" && hasPorts && o.text() != strconv.Itoa(portV2):
+		return setsPorts
+	case isForMonsOrOSDs && slices.Contains(addressOptions, name):
+		return setsAddresses
+	case isForMonsOrOSDs && name == "ms_bind_ipv4":
+		if on, err := strconv.ParseBool(o.text()); err == nil && !on {
+			return disablesIPv4
 		}
 	}
-	return nil
+	return noEffect
+}
+
+// read adds an option that was found at the source.
+func (n *Network) read(o option, source string) {
+	setting := o.name + " in " + source
+	switch o.effect() {
+	case noEffect:
+	case setsPublicNetwork:
+		// The options are in the order of their priority.
+		n.PublicNetwork = o.text()
+	case setsAddresses:
+		if o.cephName() == "cluster_network" {
+			setting += "; if it is the pod network, remove it, because the OSDs use that network anyway"
+		}
+		setFirst(&n.AddressRanges, setting)
+	case setsPorts:
+		n.readPorts(o, setting)
+	case disablesIPv4:
+		setFirst(&n.IPv6, setting)
+	case addsMultus:
+		setFirst(&n.Multus, setting)
+	}
+}
+
+// readPorts adds ms_bind_port_min for the daemons of its section.
+func (n *Network) readPorts(o option, setting string) {
+	isFor := func(t Type) bool { return o.daemons() == "global" || o.daemons() == string(t) }
+	if isFor(OSD) && n.OSDPorts == "" {
+		n.OSDPorts = setting
+		if port, err := strconv.ParseUint(o.text(), 10, 16); err == nil && port >= 1024 {
+			n.LowestOSDPort = uint16(port)
+		}
+	}
+	if isFor(MDS) {
+		setFirst(&n.MDSPorts, setting)
+	}
+	if isFor(Mgr) {
+		setFirst(&n.MgrPorts, setting)
+	}
+}
+
+// otherPorts returns the setting because of which an MDS or mgr does not use the ports 6800 and 6801, or "".
+func (n Network) otherPorts(t Type) string {
+	if t == MDS {
+		return n.MDSPorts
+	}
+	return n.MgrPorts
 }
 
 // optionFields are the fields in the spec of a CephCluster that have options by section.
@@ -193,7 +242,7 @@ func options(u *unstructured.Unstructured, field string) []option {
 	for section, value := range sections {
 		values, _ := value.(map[string]any)
 		for name, value := range values {
-			if o := (option{section, name, value}); new(Network).changedBy(o) != nil {
+			if o := (option{section, name, value, field == "annotations"}); o.effect() != noEffect {
 				found = append(found, o)
 			}
 		}
@@ -227,8 +276,8 @@ func overrides(text string) []option {
 			continue
 		}
 		name, value, _ := strings.Cut(line, "=")
-		o := option{section, strings.TrimSpace(name), strings.TrimSpace(value)}
-		if new(Network).changedBy(o) != nil {
+		o := option{section: section, name: strings.TrimSpace(name), value: strings.TrimSpace(value)}
+		if o.effect() != noEffect {
 			found = append(found, o)
 		}
 	}

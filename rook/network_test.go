@@ -24,33 +24,36 @@ func requireSkipped(t *testing.T, c rook.Cluster, setting string) {
 		return
 	}
 	require.Equal(t, reason.NetworkUnsupported, skip.Code)
-	require.True(t, strings.HasSuffix(skip.Detail, setting), "%s", skip.Detail)
+	require.Contains(t, skip.Detail, setting)
 }
 
 func TestOptionsThatChangeTheNetworkOfDaemons(t *testing.T) {
 	for spec, setting := range map[string]string{
-		"cephConfig: {global: {cluster_network: 192.168.200.0/24}}":               "cluster_network in spec.cephConfig.global",
-		"cephConfig: {osd: {cluster network: 192.168.200.0/24}}":                  "cluster network in spec.cephConfig.osd",
-		"cephConfig: {osd.3: {cluster-addr: 192.168.200.3}}":                      "cluster-addr in spec.cephConfig.osd.3",
-		"cephConfig: {mon: {public_addr: 192.168.200.3}}":                         "public_addr in spec.cephConfig.mon",
-		"cephConfig: {mgr: {cluster_network: 192.168.200.0/24}}":                  "",
-		"cephConfig: {global: {public_network: '10.244.0.0/16,242.0.0.0/16'}}":    "",
-		"cephConfig: {global: {cluster_network: ''}}":                             "",
-		"cephConfig: {global: {osd_pool_default_size: '3'}}":                      "",
-		"cephConfig: {osd: {ms_bind_port_min: '6900', ms_bind_port_max: '7568'}}": "ms_bind_port_min in spec.cephConfig.osd",
-		"cephConfig: {'osd/class:ssd': {ms-bind-port-min: '6900'}}":               "ms-bind-port-min in spec.cephConfig.osd/class:ssd",
-		"cephConfig: {'host:node-1': {ms bind port min: '6900'}}":                 "ms bind port min in spec.cephConfig.host:node-1",
-		"cephConfig: {osd: {ms_bind_port_min: '6800', ms_bind_port_max: '7300'}}": "",
-		"cephConfig: {client: {ms_bind_port_min: '6900'}}":                        "",
-		"cephConfig: {mon: {ms_bind_port_min: '6900'}}":                           "",
-		"cephConfig: {global: {ms_bind_ipv4: 'false', ms_bind_ipv6: 'true'}}":     "ms_bind_ipv4 in spec.cephConfig.global",
-		"cephConfig: {global: {ms_bind_ipv4: 'true', ms_bind_ipv6: 'true'}}":      "",
-		"cephConfigFromSecret: {osd: {ms_bind_port_min: {name: s, key: k}}}":      "ms_bind_port_min in spec.cephConfigFromSecret.osd",
-		"annotations: {osd: {k8s.v1.cni.cncf.io/networks: rook-ceph/net}}":        "k8s.v1.cni.cncf.io/networks in spec.annotations.osd",
-		"annotations: {all: {v1.multus-cni.io/default-network: a/b}}":             "v1.multus-cni.io/default-network in spec.annotations.all",
-		"annotations: {mgr: {k8s.v1.cni.cncf.io/networks: rook-ceph/net}}":        "",
-		"annotations: {osd: {team: storage}}":                                     "",
-		"cephConfig: odd, annotations: {osd: odd}":                                "",
+		"cephConfig: {global: {cluster_network: 192.168.200.0/24}}":                            "cluster_network in spec.cephConfig.global; if it is the pod network, remove it",
+		"cephConfig: {osd: {cluster network: 192.168.200.0/24}}":                               "cluster network in spec.cephConfig.osd",
+		"cephConfig: {osd.3: {cluster-addr: 192.168.200.3}}":                                   "cluster-addr in spec.cephConfig.osd.3",
+		"cephConfig: {mon: {public_addr: 192.168.200.3}}":                                      "public_addr in spec.cephConfig.mon",
+		"cephConfig: {mgr: {cluster_network: 192.168.200.0/24}}":                               "",
+		"cephConfig: {global: {public_network: '10.244.0.0/16,242.0.0.0/16'}}":                 "",
+		"cephConfig: {global: {cluster_network: ''}}":                                          "",
+		"cephConfig: {global: {osd_pool_default_size: '3'}}":                                   "",
+		"cephConfig: {osd: {ms_bind_port_min: '6900', ms_bind_port_max: '7568'}}":              "ms_bind_port_min in spec.cephConfig.osd",
+		"cephConfig: {'osd/class:ssd': {ms-bind-port-min: '6900'}}":                            "ms-bind-port-min in spec.cephConfig.osd/class:ssd",
+		"cephConfig: {'host:node-1': {ms bind port min: '6900'}}":                              "ms bind port min in spec.cephConfig.host:node-1",
+		"cephConfig: {osd: {ms_bind_port_min: '6800', ms_bind_port_max: '7300'}}":              "",
+		"cephConfig: {client: {ms_bind_port_min: '6900'}}":                                     "",
+		"cephConfig: {mon: {ms_bind_port_min: '6900'}}":                                        "",
+		"cephConfig: {global: {ms_bind_ipv4: 'false', ms_bind_ipv6: 'true'}}":                  "ms_bind_ipv4 in spec.cephConfig.global",
+		"cephConfig: {global: {ms_bind_ipv4: 'true', ms_bind_ipv6: 'true'}}":                   "",
+		"cephConfigFromSecret: {osd: {ms_bind_port_min: {name: s, key: k}}}":                   "ms_bind_port_min in spec.cephConfigFromSecret.osd",
+		"annotations: {osd: {k8s.v1.cni.cncf.io/networks: rook-ceph/net}}":                     "k8s.v1.cni.cncf.io/networks in spec.annotations.osd",
+		"annotations: {all: {v1.multus-cni.io/default-network: a/b}}":                          "v1.multus-cni.io/default-network in spec.annotations.all",
+		"annotations: {mgr: {k8s.v1.cni.cncf.io/networks: rook-ceph/net}}":                     "",
+		"annotations: {osd: {cluster-autoscaler.kubernetes.io/safe-to-evict: 'false'}}":        "",
+		"annotations: {all: {public-dashboard: a, cluster_network: b, ms_bind_port_min: '1'}}": "",
+		"cephConfig: {global: {cluster_name: east, k8s.v1.cni.cncf.io/networks: a}}":           "",
+		"annotations: {osd: {team: storage}}":                                                  "",
+		"cephConfig: odd, annotations: {osd: odd}":                                             "",
 	} {
 		t.Run(spec, func(t *testing.T) {
 			full := &unstructured.Unstructured{Object: map[string]any{}}

@@ -24,7 +24,6 @@ const (
 var ClusterFields = [][]string{
 	{"spec", "network", "provider"},
 	{"spec", "network", "hostNetwork"},
-	{"spec", "network", "selectors"},
 	{"spec", "network", "addressRanges", "public"},
 	{"spec", "network", "addressRanges", "cluster"},
 	{"spec", "network", "ipFamily"},
@@ -40,7 +39,7 @@ var ClusterFields = [][]string{
 // annotations contain a copy of the whole object, and the args can be of any length.
 func TrimDeployment(d *appsv1.Deployment) *appsv1.Deployment {
 	trimmed := &appsv1.Deployment{ObjectMeta: trimMeta(d.ObjectMeta,
-		AppLabel, DaemonTypeLabel, DaemonIDLabel, CanaryLabel, RookVersionLabel, SkipReconcileLabel)}
+		AppLabel, DaemonTypeLabel, DaemonIDLabel, CanaryLabel, RookVersionLabel, SkipReconcileLabel, OperatorNamespaceLabel)}
 	trimRollout(trimmed, d)
 	trimmed.Spec.Template.Spec.HostNetwork = d.Spec.Template.Spec.HostNetwork
 	if addr, ok := Address(d); ok {

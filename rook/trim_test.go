@@ -66,7 +66,7 @@ func TestCacheKeepsOnlyTheFieldsOfADeploymentThatAreRead(t *testing.T) {
 	require.Equal(t, []string{
 		"metadata.annotations.osd.rook.io/replace", "metadata.annotations.rook-clusterset.io/asked", "metadata.generation", "metadata.labels.app",
 		"metadata.labels.ceph.rook.io/do-not-reconcile", "metadata.labels.ceph_daemon_id", "metadata.labels.ceph_daemon_type",
-		"metadata.labels.rook-version", "metadata.name", "metadata.namespace", "metadata.ownerReferences[].apiVersion",
+		"metadata.labels.rook-version", "metadata.labels.rook.io/operator-namespace", "metadata.name", "metadata.namespace", "metadata.ownerReferences[].apiVersion",
 		"metadata.ownerReferences[].blockOwnerDeletion", "metadata.ownerReferences[].controller", "metadata.ownerReferences[].kind",
 		"metadata.ownerReferences[].name", "metadata.ownerReferences[].uid", "metadata.resourceVersion", "metadata.uid",
 		"spec.replicas", "spec.template.spec.containers[].args[]", "spec.template.spec.containers[].name",
@@ -136,7 +136,7 @@ func TestTrimmedCephClusterGivesTheSameFacts(t *testing.T) {
 			"external": map[string]any{"enable": true},
 			"mon":      map[string]any{"count": int64(5)},
 			"network": map[string]any{
-				"provider": "host", "hostNetwork": true, "selectors": map[string]any{"public": "rook-ceph/public"},
+				"provider": "host", "hostNetwork": true,
 				"addressRanges": map[string]any{"public": []any{"192.168.0.0/24"}, "cluster": []any{"192.168.1.0/24"}},
 				"ipFamily":      "IPv6", "dualStack": true, "multiClusterService": map[string]any{"enabled": true},
 			},

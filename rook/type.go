@@ -79,7 +79,7 @@ func EnabledTypes(labels map[string]string) []Type {
 
 // Serves returns whether daemons of the type get global IPs in the CephCluster.
 func (c Cluster) Serves(t Type) bool {
-	return t.Waits() || slices.Contains(c.EnabledTypes, t) && *c.portsOf(string(t)) == ""
+	return t.Waits() || slices.Contains(c.EnabledTypes, t) && c.otherPorts(t) == ""
 }
 
 // UnsupportedType returns the setting because of which the daemons of an enabled type keep their pod IPs, or an empty State. At their
@@ -87,7 +87,7 @@ func (c Cluster) Serves(t Type) bool {
 func (c Cluster) UnsupportedType() State {
 	for _, t := range c.EnabledTypes {
 		if !c.Serves(t) {
-			why := fmt.Sprintf("each %s keeps its pod IP, because it does not listen on ports %d and %d: %s", t, portV2, portV1, *c.portsOf(string(t)))
+			why := fmt.Sprintf("each %s keeps its pod IP, because it does not listen on ports %d and %d: %s", t, portV2, portV1, c.otherPorts(t))
 			return State{reason.NetworkUnsupported, reason.Shorten(why, maxDetail)}
 		}
 	}

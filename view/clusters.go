@@ -35,7 +35,7 @@ func (v *View) Cluster(ctx context.Context, namespace string) (*rook.Cluster, er
 		return nil, err
 	}
 	cluster := v.readCluster(found, mons)
-	return &cluster, v.addSettings(ctx, &cluster, services)
+	return &cluster, v.addSettings(ctx, &cluster, services, mons)
 }
 
 // LatestCluster returns the CephCluster from the API server, without the version of Rook and without the settings in other objects.

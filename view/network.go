@@ -1,8 +1,10 @@
 package view
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"net/netip"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -38,8 +40,8 @@ func configMaps(selected cache.ByObject) cache.Options {
 	}
 }
 
-// addSettings adds the settings of other objects to a CephCluster, given the Services of its daemons.
-func (v *View) addSettings(ctx context.Context, cluster *rook.Cluster, services []corev1.Service) error {
+// addSettings adds the settings of other objects to a CephCluster, given the Services and Deployments of at least its mons.
+func (v *View) addSettings(ctx context.Context, cluster *rook.Cluster, services []corev1.Service, deployments []appsv1.Deployment) error {
 	settings, err := v.NamespaceSettings(ctx, cluster.Namespace)
 	if err != nil {
 		return err
@@ -53,7 +55,8 @@ func (v *View) addSettings(ctx context.Context, cluster *rook.Cluster, services 
 		}
 	}
 	if v.from.Operators != nil {
-		namespace := operatorNamespace(services)
+		// Mons on the host network have no Services.
+		namespace := cmp.Or(operatorNamespace(services), operatorNamespaceOfMons(deployments))
 		if namespace == "" {
 			namespace, err = v.findOperator(ctx, cluster.Namespace)
 		}
@@ -71,16 +74,38 @@ func (v *View) addSettings(ctx context.Context, cluster *rook.Cluster, services 
 	if cluster.Unsupported().Code == "" {
 		return nil
 	}
+	var ranges []netip.Prefix
+	if v.global != nil {
+		ranges = v.global(ctx)
+	}
+	for _, d := range combine(cluster.Namespace, nil, services, deployments) {
+		if d.Daemon.Type == rook.Mon && d.AdvertisesGlobalIP(ranges) {
+			cluster.HasGlobalIPs = true
+		}
+	}
+	// The records also know a mon whose Deployment is lost or stopped, and a global IP that is also a ClusterIP.
 	return v.withRecords(ctx, cluster.Namespace, func(records map[string]rook.Record) {
 		for _, r := range records {
 			// Only the record of a mon has both.
-			cluster.HasGlobalIPs = cluster.HasGlobalIPs || r.GlobalIP.IsValid() && r.Advertised.IsValid()
+			if r.GlobalIP.IsValid() && r.Advertised.IsValid() {
+				cluster.HasGlobalIPs = true
+			}
 		}
 	})
 }
 
-// findOperator returns the namespace of the operator if the Services of the mons do not name it. On the host network, Rook creates no such
-// Services. The result is the namespace of the CephCluster, or the only other enabled namespace with an operator. Other namespaces are
+// operatorNamespaceOfMons returns the namespace of Rook's operator from the label of a mon, or "".
+func operatorNamespaceOfMons(deployments []appsv1.Deployment) string {
+	for i := range deployments {
+		if mon, code := rook.IdentifyManaged(&deployments[i]); code == "" && mon.Type == rook.Mon {
+			return deployments[i].Labels[rook.OperatorNamespaceLabel]
+		}
+	}
+	return ""
+}
+
+// findOperator returns the namespace of the operator if no mon names it, because there is none yet.
+// The result is the namespace of the CephCluster, or the only other enabled namespace with an operator. Other namespaces are
 // ignored, because anyone can label a Deployment there.
 func (v *View) findOperator(ctx context.Context, namespace string) (string, error) {
 	if own, err := v.operatorIn(ctx, namespace); err != nil || own != nil {

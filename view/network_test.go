@@ -1,6 +1,7 @@
 package view_test
 
 import (
+	"context"
 	"net/netip"
 	"testing"
 
@@ -44,6 +45,7 @@ func TestSettingsInOtherObjectsAreFound(t *testing.T) {
 		"operator beside the CephCluster":       {[]client.Object{operator(namespace), operator("other"), enforced(namespace)}, "host network"},
 		"operator in another namespace":         {[]client.Object{ofOperator, operator("rook-system"), enforced("rook-system")}, "host network"},
 		"operator in another enabled namespace": {[]client.Object{namespaceObject("rook-system", "true"), operator("rook-system"), enforced("rook-system")}, "host network"},
+		"operator that only a mon names":        {[]client.Object{mon("192.168.0.1", true), operator("rook-system"), enforced("rook-system")}, "host network"},
 		"operators of other clusters":           {[]client.Object{namespaceObject("one", "true"), operator("one"), enforced("one"), namespaceObject("two", "true"), operator("two")}, ""},
 		"a Deployment of a tenant":              {[]client.Object{operator("tenant"), enforced("tenant")}, ""},
 		"another operator":                      {[]client.Object{operator(namespace), operator("other"), enforced("other")}, ""},
@@ -85,6 +87,47 @@ func TestClusterWithGlobalIPsStaysSupportedAfterItsNetworkChanged(t *testing.T) 
 			require.NoError(t, err)
 			require.Equal(t, c.want, found.SkipReason().Code)
 			require.Equal(t, reason.NetworkUnsupported, found.State().Code, "it is reported")
+		})
+	}
+}
+
+// mon returns the Deployment of mon a, whose operator runs in namespace rook-system.
+func mon(address string, hostNetwork bool) *appsv1.Deployment {
+	d := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{
+		Namespace: namespace, Name: "rook-ceph-mon-a",
+		Labels:          map[string]string{"app": "rook-ceph-mon", "ceph_daemon_type": "mon", "ceph_daemon_id": "a", "rook.io/operator-namespace": "rook-system"},
+		OwnerReferences: []metav1.OwnerReference{rook.ControlledBy(rook.Cluster{Name: "my-cluster"})},
+	}}
+	d.Spec.Template.Spec = corev1.PodSpec{HostNetwork: hostNetwork, Containers: []corev1.Container{{Name: "mon", Args: []string{"--public-addr=" + address}}}}
+	return rook.TrimDeployment(d)
+}
+
+func TestDeploymentsShowThatAClusterHasGlobalIPs(t *testing.T) {
+	settings := &corev1.ConfigMap{
+		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "rook-config-override"}, Data: map[string]string{"config": "cluster_network = 192.168.200.0/24"},
+	}
+	service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "rook-ceph-mon-a", Labels: map[string]string{"app": "rook-ceph-mon"}}}
+	service.Spec.ClusterIP = "10.96.0.1"
+	global := []netip.Prefix{netip.MustParsePrefix("242.0.0.0/16")}
+	for name, c := range map[string]struct {
+		objects []client.Object
+		ranges  []netip.Prefix
+		want    bool
+	}{
+		"a mon in the range, without a Service":  {[]client.Object{mon("242.0.0.1", false)}, global, true},
+		"a mon that is not at its ClusterIP":     {[]client.Object{mon("242.0.0.1", false), service}, nil, true},
+		"a mon at its ClusterIP":                 {[]client.Object{mon("10.96.0.1", false), service}, nil, false},
+		"a mon at an earlier ClusterIP":          {[]client.Object{mon("10.96.0.9", false), service}, global, false},
+		"a mon on the host network":              {[]client.Object{mon("192.168.0.1", true), service}, nil, false},
+		"a mon without a Service, and no ranges": {[]client.Object{mon("10.96.0.1", false)}, nil, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			stored := store(t, append(c.objects, cluster("my-cluster"), settings)...)
+			v := view.New(view.Readers{Cached: stored, Live: stored, Overrides: stored}, everything())
+			v.SetRanges(func(context.Context) []netip.Prefix { return c.ranges })
+			found, err := v.Cluster(t.Context(), namespace)
+			require.NoError(t, err)
+			require.Equal(t, c.want, found.SkipReason().Code == "", "no status is stored")
 		})
 	}
 }

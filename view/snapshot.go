@@ -79,7 +79,7 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (Snapshot, error)
 	}
 	if cluster != nil {
 		s.Cluster = new(v.readCluster(cluster, deployments))
-		if err := v.addSettings(ctx, s.Cluster, services); err != nil {
+		if err := v.addSettings(ctx, s.Cluster, services, deployments); err != nil {
 			return Snapshot{}, err
 		}
 		s.Health, s.Failover = rook.ReadHealth(cluster), rook.ReadFailover(cluster)

@@ -5,6 +5,9 @@
 #
 # An update that changes no address does not need a webhook, so Rook can also write it while no replica runs. Mons are compared as sets,
 # because Rook writes them in random order. keep-addresses.yaml restores the addresses of existing daemons before these conditions.
+#
+# The cost of such a comparison is the product of the two sizes, and the API server rejects the write if it exceeds a limit. So a text that
+# is unchanged is not compared, and one that is too long is sent without a comparison.
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
 metadata:
@@ -93,9 +96,10 @@ webhooks:
         expression: has(request.name) && request.name == 'rook-ceph-mon-endpoints'
       - name: mons-differ
         expression: >-
-          ['data', 'csi-cluster-config-json'].exists(key,
-          [[object, oldObject].map(o, o.?data[?key].orValue('').replace(',', '"').split('"').filter(mon, mon.matches('.:[0-9]+$')))
-          ].exists(mons, !sets.contains(mons[1], mons[0])))
+          ['data', 'csi-cluster-config-json'].map(key, [object, oldObject].map(o, o.?data[?key].orValue('')))
+          .exists(texts, texts[0] != texts[1] && (texts.exists(text, text.size() > 2048) ||
+            [texts.map(text, text.replace(',', '"').split('"').filter(mon, mon.matches('.:[0-9]+$')))
+            ].exists(mons, !sets.contains(mons[1], mons[0]))))
     failurePolicy: Fail
     matchPolicy: Equivalent
     reinvocationPolicy: IfNeeded
@@ -150,11 +154,13 @@ webhooks:
       - name: mons-differ
         expression: >-
           request.operation == 'CREATE' ||
-          [[object, oldObject].map(o, o.?data[?'mon_host'].orValue('').split('').filter(c, c != '=')
-            .map(c, 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/'.indexOf(c))
-            .map(i, string(i / 32) + string(i / 16 % 2) + string(i / 8 % 2) + string(i / 4 % 2) + string(i / 2 % 2) + string(i % 2)).join(''))
-            .map(bits, ('0101110100101100' + bits.substring(0, bits.size() / 8 * 8) + '0010110001011011').split('010111010010110001011011'))
-          ].exists(mons, !sets.contains(mons[1], mons[0]))
+          [[object, oldObject].map(o, o.?data[?'mon_host'].orValue(''))
+          ].exists(texts, texts[0] != texts[1] && (texts.exists(text, text.size() > 2048) ||
+            [texts.map(text, text.split('').filter(c, c != '=')
+              .map(c, 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/'.indexOf(c))
+              .map(i, string(i / 32) + string(i / 16 % 2) + string(i / 8 % 2) + string(i / 4 % 2) + string(i / 2 % 2) + string(i % 2)).join(''))
+              .map(bits, ('0101110100101100' + bits.substring(0, bits.size() / 8 * 8) + '0010110001011011').split('010111010010110001011011'))
+            ].exists(mons, !sets.contains(mons[1], mons[0]))))
     failurePolicy: Fail
     matchPolicy: Equivalent
     reinvocationPolicy: IfNeeded
@@ -181,7 +187,8 @@ webhooks:
       - name: mons-differ
         expression: >-
           [[object, oldObject].map(o, optional.ofNonZeroValue(o.endpoints).orValue([]))
-          ].exists(e, !e[0].all(now, now.addresses.all(a, e[1].exists(before, a in before.addresses))))
+          ].exists(e, e.exists(endpoints, endpoints.size() > 5) ||
+            !e[0].all(now, now.addresses.all(a, e[1].exists(before, a in before.addresses))))
     failurePolicy: Fail
     matchPolicy: Equivalent
     reinvocationPolicy: IfNeeded
@@ -232,9 +239,10 @@ webhooks:
       # Rook creates it with an empty list at each start.
       - name: mons-differ
         expression: >-
-          [[object, oldObject].map(o, o == null ? [] :
-            o.?data[?'csi-cluster-config-json'].orValue('').split('"').filter(mon, mon.matches('.:[0-9]+$')))
-          ].exists(mons, !sets.contains(mons[1], mons[0]))
+          [[object, oldObject].map(o, o == null ? '' : o.?data[?'csi-cluster-config-json'].orValue(''))
+          ].exists(texts, texts[0] != texts[1] && (texts.exists(text, text.size() > 32768) ||
+            [texts.map(text, text.findAll('[^"]+:[0-9]+"'))
+            ].exists(mons, mons.exists(list, list.size() > 500) || !sets.contains(mons[1], mons[0]))))
     failurePolicy: Fail
     matchPolicy: Equivalent
     reinvocationPolicy: IfNeeded
@@ -259,7 +267,9 @@ webhooks:
     matchConditions:
       - name: mons-differ
         expression: >-
-          request.operation == 'CREATE' || !sets.contains(oldObject.?spec.?monitors.orValue([]), object.?spec.?monitors.orValue([]))
+          request.operation == 'CREATE' ||
+          [[object, oldObject].map(o, o.?spec.?monitors.orValue([]))
+          ].exists(mons, mons.exists(list, list.size() > 500) || !sets.contains(mons[1], mons[0]))
     failurePolicy: Fail
     matchPolicy: Equivalent
     reinvocationPolicy: IfNeeded
