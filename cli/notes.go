@@ -36,6 +36,11 @@ func namespaceNotes(s view.Snapshot) []string {
 			notes = append(notes, fmt.Sprintf("%s: %s", s.Namespace, invalid))
 		}
 	}
+	for i := range s.Denied {
+		if _, ofDaemon := s.Denied[i].Daemon(s.Namespace); !ofDaemon {
+			notes = append(notes, fmt.Sprintf("namespace %s %s", s.Namespace, s.Denied[i].State(s.Namespace)))
+		}
+	}
 	return notes
 }
 
@@ -57,10 +62,13 @@ func disabledNote(namespace string, exports int) string {
 }
 
 // tokenLine returns whether the peer token can be copied to a peer, and since when.
-func tokenLine(cluster rook.Cluster, rookMemory rook.Memory) string {
+func tokenLine(cluster rook.Cluster, rookMemory rook.Memory, daemons []rook.DaemonFacts) string {
 	secret := "Secret " + cluster.Namespace + "/" + rook.PeerTokenName(cluster.Name)
 	if rookMemory.TokenCorrectSince.IsZero() {
 		return secret + " " + reason.PeerTokenStale.Sentence()
+	}
+	if mon, found := rook.MonWithoutGlobalIP(daemons); found {
+		return fmt.Sprintf("%s contains %s, which is not at its global IP: do not copy it to a peer", secret, mon)
 	}
 	return fmt.Sprintf("%s contains the global IPs of the mons since %s, and can be copied to a peer", secret, rookMemory.TokenCorrectSince.Format(time.RFC3339))
 }
@@ -93,7 +101,7 @@ func migrationNotes(f migration.Facts) []string {
 
 // manualStep returns the command for the next step, or what it has to wait for. Without waiting, the quorum could be lost.
 func manualStep(f migration.Facts) string {
-	f.NamespaceSettings.Migrate = ""
+	f = f.ByHand()
 	plan := migration.MakePlan(f)
 	if plan.Next.Action == migration.StopMon || plan.Next.Action == migration.WriteDaemon {
 		return "to do it by hand: " + byHand(plan.Next.Daemon)
@@ -102,6 +110,11 @@ func manualStep(f migration.Facts) string {
 }
 
 func nextStep(f migration.Facts, plan migration.Plan) string {
+	for _, d := range f.Daemons {
+		if d.Daemon == plan.Next.Daemon && d.Denial != nil {
+			return f.Sentence(plan.Next, d.State())
+		}
+	}
 	if plan.Next.Action == migration.StopMon || plan.Next.Action == migration.WriteDaemon {
 		return plan.Next.Daemon.String() + " " + reason.Settling.Sentence()
 	}

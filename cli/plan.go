@@ -165,6 +165,9 @@ func printEffects(w io.Writer, f migration.Facts, plan migration.Plan) {
 			"clients continue. Ceph reports MON_DOWN, so silence alerts for it. Clients outside of the cluster that are configured with ClusterIPs "+
 			"of mons need the global IPs afterwards.", f.Failover.Timeout, f.Settings.Slack))
 	}
+	if daemons[rook.Mon] > 0 && f.Failover.Stretch {
+		printText(w, "Stretch cluster: ", "While a mon is stopped, the loss of a site can cost the quorum. Do no maintenance on a site meanwhile.")
+	}
 	if daemons[rook.OSD] > 0 {
 		printText(w, "OSDs: ", "One restarts at a time. Reads and writes of its primary PGs pause until another OSD takes over, as at any restart. "+
 			"Ceph reports OSD_DOWN and PG_DEGRADED meanwhile.")

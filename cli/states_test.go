@@ -196,6 +196,10 @@ func requireSameAnswers(t *testing.T, golden string) {
 	require.NoError(t, yaml.Unmarshal(text, fromRook))
 	daemon, _ := rook.IdentifyManaged(fromRook)
 	for _, state := range reason.With(reason.State) {
+		if state == reason.WriteDenied || state == reason.HostNetwork {
+			// Admission learns these from its own write and from the request, not from the facts of the daemon.
+			continue
+		}
 		t.Run(daemon.Name()+" "+string(state), func(t *testing.T) {
 			d := daemonIn(state, daemon.ID)
 			d.Daemon.Type = daemon.Type

@@ -71,7 +71,7 @@ func gatherStatus(ctx context.Context, c connection, namespace string, problems 
 		warnings = append(warnings, migrationNotes(facts)...)
 		// No peer can use the token of a cluster without global IPs.
 		if facts.Cluster != nil && slices.ContainsFunc(facts.Daemons, func(d rook.DaemonFacts) bool { return d.Daemon.Type == rook.Mon && d.AtGlobalIP() }) {
-			tokens = append(tokens, tokenLine(*facts.Cluster, facts.RookMemory))
+			tokens = append(tokens, tokenLine(*facts.Cluster, facts.RookMemory, facts.Daemons))
 		}
 	}
 	form := newStatusForm(time.Now(), rows, problems)

@@ -64,7 +64,7 @@ func statusRow(d rook.DaemonFacts) daemonStatus {
 		row.Exported = &metav1.Time{Time: d.Export.Created.UTC()}
 	}
 	state := d.State()
-	row.State, row.Healthy = string(state.Code), state.IsHealthy()
+	row.State, row.Healthy = string(state.Code), d.IsHealthy()
 	if state.Code != reason.OK {
 		row.Message = state.String()
 	}

@@ -38,6 +38,12 @@ func daemonIn(state reason.Code, id string) rook.DaemonFacts {
 	}
 	switch state {
 	case reason.OK:
+	case reason.WriteDenied:
+		newMon()
+		d.Export = rook.Export{}
+		d.Denial = &rook.Denial{Kind: "ServiceExport", Name: d.Daemon.Name(), Message: "exports need the label owner"}
+	case reason.HostNetwork:
+		d.Export, d.Rollout.HostNetwork, d.Address = rook.Export{}, true, netip.MustParseAddr(nodeIP)
 	case reason.ExportMissing:
 		d.Export = rook.Export{}
 	case reason.ExportForeign:
@@ -136,7 +142,7 @@ func TestREADMEShowsTheOutputOfStatus(t *testing.T) {
 		rows = append(rows, statusRow(d))
 	}
 	f := newStatusForm(lookedAt, rows, nil)
-	f.PeerTokens = []string{tokenLine(rook.Cluster{Namespace: "rook-ceph", Name: "my-cluster"}, rook.Memory{TokenCorrectSince: lookedAt.Add(-time.Hour)})}
+	f.PeerTokens = []string{tokenLine(rook.Cluster{Namespace: "rook-ceph", Name: "my-cluster"}, rook.Memory{TokenCorrectSince: lookedAt.Add(-time.Hour)}, nil)}
 	shown, err := pages.Shown("..", "README.md")
 	require.NoError(t, err)
 	var out bytes.Buffer

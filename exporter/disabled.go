@@ -2,6 +2,7 @@ package exporter
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -45,17 +46,22 @@ func (t clusterReconciler) runDisabled(ctx context.Context, to target) (time.Dur
 	}
 	t.recordNews(ctx, slices.Min(remaining), []note{{
 		code: reason.NamespaceDisabled, subject: "Namespace " + to.Namespace,
-		detail: "label it " + rook.EnabledLabel + "=true again, or delete its ServiceExports once no daemon advertises a global IP",
+		detail: "label it " + rook.EnabledLabel + "=true again, which migrates daemons that lost their global IPs, or delete its ServiceExports once no daemon advertises a global IP",
 	}})
+	if !cleanup {
+		return t.disabledPause(), nil
+	}
+	slices.Sort(remaining)
+	var denied error
 	for _, name := range remaining {
-		if !cleanup {
-			break
-		}
-		if err := t.cleanUp(ctx, to.Namespace, name); err != nil {
+		err := t.cleanUp(ctx, to.Namespace, name)
+		if _, isDenied := errors.AsType[*rook.Denial](err); isDenied {
+			denied = err
+		} else if err != nil {
 			logf.FromContext(ctx).Error(err, "Failed to clean up a ServiceExport", "daemon", name)
 		}
 	}
-	return t.disabledPause(), nil
+	return t.disabledPause(), denied
 }
 
 func (t clusterReconciler) disabledPause() time.Duration {

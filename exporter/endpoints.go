@@ -35,7 +35,7 @@ func (e *Ensurer) StoreEndpoints(ctx context.Context, cluster rook.Cluster, mons
 		return nil
 	})
 	if err != nil {
-		return fmt.Errorf("store ConfigMap %s: %w", key, err)
+		return fmt.Errorf("store ConfigMap %s: %w", key, rook.DeniedWrite("ConfigMap", key.Name, err))
 	}
 	return nil
 }
@@ -64,7 +64,7 @@ func (t clusterReconciler) correctEndpoints(ctx context.Context) error {
 		return nil
 	}
 	if err := t.ensurer.writer.Update(ctx, corrected, client.FieldOwner(rook.Manager)); err != nil && !lostRace(err) {
-		return fmt.Errorf("correct ConfigMap %s/%s: %w", corrected.Namespace, corrected.Name, err)
+		return fmt.Errorf("correct ConfigMap %s/%s: %w", corrected.Namespace, corrected.Name, rook.DeniedWrite("ConfigMap", corrected.Name, err))
 	}
 	return nil
 }

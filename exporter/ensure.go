@@ -62,6 +62,7 @@ func (e *Ensurer) applyService(ctx context.Context, service *corev1.Service) err
 		delete(content, "status")
 		applied := client.ApplyConfigurationFromUnstructured(&unstructured.Unstructured{Object: content})
 		err = e.writer.Apply(ctx, applied, client.FieldOwner(rook.Manager), client.ForceOwnership)
+		err = rook.DeniedWrite("Service", key.Name, err)
 	}
 	if err != nil {
 		return fmt.Errorf("ensure Service %s: %w", key, err)
@@ -71,7 +72,7 @@ func (e *Ensurer) applyService(ctx context.Context, service *corev1.Service) err
 
 func (e *Ensurer) createExport(ctx context.Context, export *unstructured.Unstructured) error {
 	key := client.ObjectKeyFromObject(export)
-	err := e.writer.Create(ctx, export, client.FieldOwner(rook.Manager))
+	err := rook.DeniedWrite(export.GetKind(), key.Name, e.writer.Create(ctx, export, client.FieldOwner(rook.Manager)))
 	if apierrors.IsAlreadyExists(err) {
 		existing := &metav1.PartialObjectMetadata{}
 		existing.SetGroupVersionKind(export.GroupVersionKind())

@@ -17,6 +17,12 @@ import (
 // execute does a step. It reports a refusal (*reason.Error) and does not retry it before something changes.
 func (t clusterReconciler) execute(ctx context.Context, f facts, s step) error {
 	err := t.write(ctx, f, s)
+	if err == nil {
+		for _, n := range s.notes {
+			t.record(ctx, f.daemon.Name(), n)
+		}
+		err = t.update(ctx, f, s)
+	}
 	if refusal, ok := errors.AsType[*reason.Error](err); ok {
 		t.record(ctx, f.daemon.Name(), note{code: refusal.Code, subject: f.daemon.String(), detail: refusal.Detail})
 		return nil
@@ -24,11 +30,18 @@ func (t clusterReconciler) execute(ctx context.Context, f facts, s step) error {
 	if errors.Is(err, errOutdated) {
 		return nil
 	}
-	if err != nil {
-		return err
+	return err
+}
+
+// update changes existing objects of a daemon. It comes last, so that its denial does not keep a new address out of the record.
+func (t clusterReconciler) update(ctx context.Context, f facts, s step) error {
+	if s.apply != nil && !s.appliesFirst(f) {
+		if err := t.ensurer.applyService(ctx, s.apply); err != nil {
+			return err
+		}
 	}
-	for _, n := range s.notes {
-		t.record(ctx, f.daemon.Name(), n)
+	if s.ask {
+		return t.ensurer.ask(ctx, f.deployment)
 	}
 	return nil
 }
@@ -48,7 +61,7 @@ func (t clusterReconciler) write(ctx context.Context, f facts, s step) error {
 			return err
 		}
 	}
-	if s.apply != nil {
+	if s.appliesFirst(f) {
 		if err := t.ensurer.applyService(ctx, s.apply); err != nil {
 			return err
 		}
@@ -61,11 +74,6 @@ func (t clusterReconciler) write(ctx context.Context, f facts, s step) error {
 	}
 	if s.record != nil {
 		if err := t.view.SetRecord(ctx, f.daemon, *s.record); err != nil {
-			return err
-		}
-	}
-	if s.ask {
-		if err := t.ensurer.ask(ctx, f.deployment); err != nil {
 			return err
 		}
 	}

@@ -49,7 +49,7 @@ type resolution struct {
 	requeueAfter time.Duration
 }
 
-// step contains the writes for a daemon, in this order. The first failure ends it. It is empty if nothing has to change.
+// step contains the writes for a daemon. The first failure ends it. It is empty if nothing has to change.
 type step struct {
 	// adopt are the objects that Rook created in its own multi-cluster mode.
 	adopt []object
@@ -66,6 +66,9 @@ type step struct {
 	// requeueAfter is when to reconcile again if nothing changes. Zero means never.
 	requeueAfter time.Duration
 }
+
+// appliesFirst returns whether the Service is written before the export and the record: it is missing, or Globalnet is about to allocate.
+func (s step) appliesFirst(f facts) bool { return s.apply != nil && (f.service == nil || s.create) }
 
 // forgetsMon returns whether the step removes the address that a mon was created with.
 func (s step) forgetsMon(f facts) bool {

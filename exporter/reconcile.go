@@ -83,12 +83,12 @@ func (r *Reconciler) Reconcile(ctx context.Context, to target) (ctrl.Result, err
 	}
 	cluster = cmp.Or(cluster, &rook.Cluster{Namespace: to.Namespace})
 	t := clusterReconciler{Reconciler: r, cluster: *cluster, memory: r.memoryOf(to.Namespace)}
+	run := t.run
 	if !enabled {
-		requeueAfter, err := t.runDisabled(ctx, to)
-		return ctrl.Result{RequeueAfter: requeueAfter}, err
+		run = t.runDisabled
 	}
-	requeueAfter, err := t.run(ctx, to)
-	if err != nil {
+	requeueAfter, err := run(ctx, to)
+	if requeueAfter, err = t.reportDenial(ctx, to, requeueAfter, err); err != nil {
 		return ctrl.Result{}, fmt.Errorf("export %s of CephCluster %s/%s: %w", whatOf(to), to.Namespace, cluster.Name, err)
 	}
 	return ctrl.Result{RequeueAfter: requeueAfter}, nil
@@ -201,6 +201,9 @@ func (t clusterReconciler) runDaemon(ctx context.Context, daemon rook.Daemon) (t
 	if err != nil {
 		return 0, err
 	}
+	if t.waitsForRook(f) {
+		return maxRetryPause, errPostponed
+	}
 	if f.export.Valid == metav1.ConditionTrue {
 		if next, found := t.pending.end(daemon); found {
 			t.Enqueue(target{Namespace: next.Namespace, Name: next.Name()})
@@ -215,7 +218,7 @@ func (t clusterReconciler) runDaemon(ctx context.Context, daemon rook.Daemon) (t
 	}
 	s := makePlan(f)
 	if s.create && !t.pending.begin(daemon, f.now) {
-		return pendingTimeout, nil
+		return pendingTimeout, errPostponed
 	}
 	if err := t.execute(ctx, f, s); err != nil {
 		return 0, err

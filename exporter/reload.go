@@ -34,7 +34,7 @@ func (t clusterReconciler) followMemory(ctx context.Context) (time.Duration, err
 			return 0, err
 		}
 		// The next reconcile continues with the stored state.
-		return time.Second, nil
+		return time.Second, errPostponed
 	}
 	if rookMemory.Known() && !rookMemory.Stale() {
 		return t.followToken(ctx, rookMemory)
@@ -44,10 +44,13 @@ func (t clusterReconciler) followMemory(ctx context.Context) (time.Duration, err
 		return 0, err
 	}
 	reload, requeueAfter := rook.DecideReload(f, t.Now())
-	if !reload {
-		return requeueAfter, nil
+	switch {
+	case reload:
+		return requeueAfter, t.reload(ctx, rookMemory)
+	case rookMemory.Stale() || f.Lost:
+		return requeueAfter, errPostponed
 	}
-	return requeueAfter, t.reload(ctx, rookMemory)
+	return requeueAfter, nil
 }
 
 func (t clusterReconciler) reloadFacts(ctx context.Context, rookMemory rook.Memory) (rook.ReloadFacts, error) {
@@ -113,6 +116,14 @@ func (t clusterReconciler) followToken(ctx context.Context, rookMemory rook.Memo
 	if err != nil {
 		return 0, err
 	}
+	snapshot, err := t.view.Snapshot(ctx, t.cluster.Namespace)
+	if err != nil {
+		return 0, err
+	}
+	if _, found := rook.MonWithoutGlobalIP(snapshot.Daemons); found {
+		// The token has what Rook lists, but a peer cannot use that yet.
+		return 0, nil
+	}
 	t.record(ctx, "", note{
 		code:    reason.PeerTokenRight,
 		subject: "Secret " + t.cluster.Namespace + "/" + rook.PeerTokenName(t.cluster.Name),
@@ -131,10 +142,10 @@ func (e *Ensurer) requestReload(ctx context.Context, cluster rook.Cluster) error
 	}}
 	// A leader that stopped in between can have left the ConfigMap.
 	if err := e.writer.Create(ctx, signal, client.FieldOwner(rook.Manager)); client.IgnoreAlreadyExists(err) != nil {
-		return fmt.Errorf("create ConfigMap %s: %w", key, err)
+		return fmt.Errorf("create ConfigMap %s: %w", key, rook.DeniedWrite("ConfigMap", rook.ReloadName, err))
 	}
 	if err := e.writer.Delete(ctx, signal); client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("delete ConfigMap %s: %w", key, err)
+		return fmt.Errorf("delete ConfigMap %s: %w", key, rook.DeniedWrite("ConfigMap", rook.ReloadName, err))
 	}
 	return nil
 }
@@ -166,7 +177,7 @@ func (e *Ensurer) storeRookMemory(ctx context.Context, cluster rook.Cluster, man
 		result := updated.DeepCopy()
 		err := e.writer.Status().Patch(ctx, result, client.MergeFrom(stored), manager)
 		if _, kept, _ := unstructured.NestedMap(result.Object, "status", "rookMemory"); err == nil && !kept && len(after.Data()) > 0 {
-			return errors.New("the CRD has no field status.rookMemory: apply manifests/install.yaml")
+			return errors.New("the CRD has no field status.rookMemory: install the CRD of this release")
 		}
 		return err
 	}

@@ -249,7 +249,7 @@ func TestWritesOfRooksMemory(t *testing.T) {
 	l.throttle = func(_ string, write func() error) error { throttled++; return write() }
 
 	_, err := l.Reconcile(t.Context(), target{Namespace: testNamespace})
-	require.ErrorContains(t, err, "apply manifests/install.yaml")
+	require.ErrorContains(t, err, "install the CRD of this release")
 	require.Error(t, l.ensurer.StoreRookMemory(t.Context(), aCluster().cluster, rook.Memory{}, l.memory()))
 	require.Equal(t, []string{"rook-clusterset", "rook-clusterset-admission"}, managers)
 	require.Equal(t, 1, throttled, "only the leader waits")

@@ -41,7 +41,8 @@ func (e *Ensurer) remove(ctx context.Context, daemon rook.Daemon, o object) erro
 	}
 	err := e.writer.Delete(ctx, found, client.Preconditions{UID: &o.uid, ResourceVersion: &o.resourceVersion})
 	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("delete %s %s/%s: %w", found.GetKind(), daemon.Namespace, daemon.Name(), err)
+		return fmt.Errorf("delete %s %s/%s: %w", found.GetKind(), daemon.Namespace, daemon.Name(),
+			rook.DeniedWrite(found.GetKind(), daemon.Name(), err))
 	}
 	return nil
 }
@@ -60,7 +61,7 @@ func (e *Ensurer) ask(ctx context.Context, osd *appsv1.Deployment) error {
 	found := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: osd.Namespace, Name: osd.Name}}
 	err := crds.PatchMetadata(ctx, e.writer, found, rook.Manager, map[string]any{"annotations": map[string]string{rook.AskedAnnotation: rook.AskedAtNextUpdate}})
 	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("annotate Deployment %s/%s: %w", osd.Namespace, osd.Name, err)
+		return fmt.Errorf("annotate Deployment %s/%s: %w", osd.Namespace, osd.Name, rook.DeniedWrite("Deployment", osd.Name, err))
 	}
 	return nil
 }
@@ -87,7 +88,8 @@ func (e *Ensurer) adopt(ctx context.Context, daemon rook.Daemon, o object) error
 		"uid": o.uid, "labels": rook.ManagedLabels(), "ownerReferences": rook.WithoutCephClusters(o.owners),
 	})
 	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("take over %s %s/%s from Rook: %w", found.GetKind(), daemon.Namespace, daemon.Name(), err)
+		return fmt.Errorf("take over %s %s/%s from Rook: %w", found.GetKind(), daemon.Namespace, daemon.Name(),
+			rook.DeniedWrite(found.GetKind(), daemon.Name(), err))
 	}
 	return nil
 }

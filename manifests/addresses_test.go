@@ -77,6 +77,7 @@ func fullStatus(t *testing.T, uid types.UID) rook.AddressesStatus {
 	status := rook.AddressesStatus{
 		ObservedGeneration: 1, NamespaceUID: "u", ObjectUID: uid, Total: 6, AtGlobalIPs: 5,
 		Unhealthy:  map[string]reason.Code{"osd-7": reason.NoAnswer},
+		Denied:     []rook.Denial{{Kind: "Service", Name: "rook-ceph-osd-7", Message: "m", Since: at}},
 		RookMemory: rook.Memory{Operator: "rook-ceph", Written: at, TokenCorrectSince: at}.Data(),
 		Conditions: []metav1.Condition{{Type: "Ready", Status: metav1.ConditionTrue, Reason: "Ok", Message: "all 6", ObservedGeneration: 1, LastTransitionTime: metav1.NewTime(at.Local())}},
 	}

@@ -134,6 +134,27 @@ spec:
                 description: 'The global IP of each daemon, for example osd-7: 242.0.0.9.'
                 type: object
                 x-kubernetes-map-type: atomic
+              denied:
+                description: The writes of rook-clusterset that the API server denies,
+                  for example because of an admission policy.
+                items:
+                  properties:
+                    kind:
+                      description: The kind of the object.
+                      type: string
+                    message:
+                      description: The message of the API server.
+                      type: string
+                    name:
+                      description: The name of the object.
+                      type: string
+                    since:
+                      description: When the write was first denied.
+                      format: date-time
+                      type: string
+                  type: object
+                type: array
+                x-kubernetes-list-type: atomic
               details:
                 additionalProperties:
                   properties:
@@ -833,7 +854,7 @@ spec:
       - events
       scope: Namespaced
   validations:
-  - expression: object.reason == 'NamespaceDisabled' || has(namespaceObject.metadata.labels)
+  - expression: object.reason in ['NamespaceDisabled', 'WriteDenied'] || has(namespaceObject.metadata.labels)
       && 'rook-clusterset.io/enabled' in namespaceObject.metadata.labels && namespaceObject.metadata.labels['rook-clusterset.io/enabled']
       == 'true'
     message: rook-clusterset may only create events in enabled namespaces. Label the

@@ -107,6 +107,9 @@ func newCluster(t *testing.T) *aCluster {
 		},
 		SubResourceUpdate: func(ctx context.Context, w client.Client, name string, o client.Object, options ...client.SubResourceUpdateOption) error {
 			require.NoError(t, ctx.Err())
+			if len((&client.SubResourceUpdateOptions{}).ApplyOptions(options).DryRun) > 0 {
+				return nil
+			}
 			// Unlike an API server, the fake client stores the given object with the new scale.
 			require.NoError(t, w.Get(ctx, client.ObjectKeyFromObject(o), o))
 			return c.write(func() error { return w.SubResource(name).Update(ctx, o, options...) })

@@ -56,6 +56,8 @@ const (
 	statusAge = rook.MaxHealthAge
 	// maxUndone limits how often a mon is stopped again after Rook has started it.
 	maxUndone = 3
+	// maxFailed limits how often a mon is stopped in vain. Each time, the cluster bears one failure less for as long as the mon is stopped.
+	maxFailed = 3
 	// minMons are so many that one can be down.
 	minMons = 3
 )
@@ -69,6 +71,9 @@ func (f Facts) remains(d rook.DaemonFacts) bool {
 	switch {
 	case d.Daemon.Type == rook.Mon:
 		return isOld(d)
+	case d.Rollout.HostNetwork && !d.Daemon.Type.Waits():
+		// The CephCluster asks for this, and only for this type.
+		return false
 	case d.Disabled:
 		return d.Address.IsValid()
 	}
@@ -123,6 +128,11 @@ func blocked(f Facts, d rook.DaemonFacts) rook.State {
 	// After one MDS has failed, the next would probably fail for the same reason.
 	at := f.retryAt(d.Daemon.Type)
 	return when(f.Now.Before(at), reason.NotStarted, "the next try is after %s", clock(at))
+}
+
+// daemon returns the facts of a daemon.
+func (f Facts) daemon(daemon rook.Daemon) (rook.DaemonFacts, bool) {
+	return find(f.Daemons, func(d rook.DaemonFacts) bool { return d.Daemon == daemon })
 }
 
 // mons returns the mons that have a Deployment.

@@ -59,6 +59,9 @@ func (f Facts) quorumLost(stopped rook.DaemonFacts) bool {
 func (f Facts) giveUp(mon rook.DaemonFacts) (Step, rook.State) {
 	attempt := mon.Export.Migration
 	why := rook.State{Code: reason.MonNotReplaced, Detail: "it is tried again at " + clock(attempt.RetryAt)}
+	if attempt.Failed >= maxFailed {
+		why = failedBefore(f, mon)
+	}
 	if mon.Rollout.Replicas == 0 {
 		return Step{Action: StartMon, Daemon: mon.Daemon, Migration: attempt}, why
 	}

@@ -69,6 +69,8 @@ func noFailover(f Facts, _ rook.DaemonFacts) rook.State {
 		why = "spec.healthCheck.daemonHealth.mon.disabled is true"
 	case f.Failover.Timeout == 0:
 		why = "spec.healthCheck.daemonHealth.mon.timeout is 0"
+	case f.Failover.Stretch && !f.Cluster.ReplacesArbiter():
+		why = fmt.Sprintf("Rook %s never replaces the arbiter of a stretch cluster: upgrade Rook to 1.15.6 or later", f.Cluster.RookVersion)
 	}
 	return when(why != "", reason.NoFailover, "%s", why)
 }
@@ -96,7 +98,12 @@ func unreachable(f Facts, _ rook.DaemonFacts) rook.State {
 	return when(f.Health.Status == rook.HealthError && slices.Contains(f.Health.Checks, check), reason.OutsideNetwork, "Ceph reports %s", check)
 }
 
+// failedBefore holds all mons after Rook has not replaced one: for a while, and after maxFailed attempts until an admin replaces it.
 func failedBefore(f Facts, _ rook.DaemonFacts) rook.State {
+	if mon, gaveUp := find(f.mons(), func(d rook.DaemonFacts) bool { return isOld(d) && d.Export.Migration.Failed >= maxFailed }); gaveUp {
+		return rook.State{Code: reason.MonNotReplaced, Detail: fmt.Sprintf("%s is not tried again after %d attempts. Remove the cause, and "+
+			"replace it by hand: with %s=%s on the namespace, status shows the command", mon.Daemon, maxFailed, rook.MigrateKey, rook.MigratePaused)}
+	}
 	at := f.retryAt(rook.Mon)
 	return when(f.Now.Before(at), reason.MonNotReplaced, "it is tried again at %s", clock(at))
 }

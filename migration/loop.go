@@ -9,17 +9,20 @@ package migration
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"time"
 
 	"github.com/go-logr/logr"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	crmetrics "sigs.k8s.io/controller-runtime/pkg/metrics"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
 	"github.com/rook-clusterset/rook-clusterset/rook"
+	"github.com/rook-clusterset/rook-clusterset/rook/reason"
 	"github.com/rook-clusterset/rook-clusterset/view"
 )
 
@@ -67,6 +70,7 @@ func (l *loop) Reconcile(ctx context.Context, namespace string) (ctrl.Result, er
 		l.mu.Lock()
 		delete(l.published, namespace)
 		l.mu.Unlock()
+		l.view.ClearDenial(namespace, stepTask)
 		return ctrl.Result{}, l.resumeDisabled(ctx, namespace)
 	}
 	pause := max(min(l.settings.Settle, longestPause), shortestPause)
@@ -74,6 +78,8 @@ func (l *loop) Reconcile(ctx context.Context, namespace string) (ctrl.Result, er
 	facts, err := ReadFacts(ctx, l.view, namespace, l.settings, l.now())
 	if err == nil {
 		err = l.step(ctx, facts)
+	} else {
+		err = errors.Join(err, l.resumeOverdue(ctx, namespace))
 	}
 	if err != nil {
 		return ctrl.Result{}, fmt.Errorf("migrate the cluster in %s: %w", namespace, err)
@@ -85,33 +91,61 @@ func (l *loop) Reconcile(ctx context.Context, namespace string) (ctrl.Result, er
 	return ctrl.Result{RequeueAfter: pause}, nil
 }
 
-// step does the next step for a cluster, if there is one.
-func (l *loop) step(ctx context.Context, facts Facts) (err error) {
-	namespace := facts.Namespace
+// step does the next step for a cluster, if there is one, and begins or ends the pause of Rook's reconciles.
+func (l *loop) step(ctx context.Context, facts Facts) error {
 	step, why := Next(facts)
+	stepCtx, cancel := context.WithTimeout(ctx, stepTimeout+time.Duration(len(facts.Daemons))*timePerDaemon)
+	defer cancel()
 	if step.Action != Wait || facts.ChangesPause(step) {
 		// The cache can be outdated, and Rook may have started a reconcile since.
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, stepTimeout+time.Duration(len(facts.Daemons))*timePerDaemon)
-		defer cancel()
-		if facts, err = ReadFacts(ctx, l.live, namespace, l.settings, l.now()); err != nil {
-			return err
+		live, err := ReadFacts(stepCtx, l.live, facts.Namespace, l.settings, l.now())
+		if err != nil {
+			return errors.Join(err, l.resumeOverdue(ctx, facts.Namespace))
 		}
+		facts = live
 		step, why = Next(facts)
 	}
-	changesPause := facts.ChangesPause(step)
-	if changesPause && step.Action == StopMon {
-		// Rook may have begun a reconcile just before, so the mon is only stopped after the pause between two reconciles.
-		return l.pause(ctx, *facts.Cluster, !facts.Cluster.Paused())
+	// Rook may have begun a reconcile just before its pause changes, so the mon is only stopped after the next read.
+	isPostponed := step.Action == StopMon && facts.ChangesPause(step)
+	err := l.try(stepCtx, facts, step, isPostponed)
+	denial := l.noteDenial(facts, step, why, err)
+	switch {
+	case denial != nil:
+		l.publish(facts, step, denial.State(facts.Namespace))
+	case err != nil && !apierrors.IsConflict(err):
+		l.publish(facts, step, rook.State{Code: reason.StepFailed, Detail: err.Error()})
+	case err == nil && !isPostponed:
+		l.publish(facts, step, why)
 	}
-	if step.Action != Wait {
-		if err := l.execute(ctx, facts, step); err != nil {
-			return fmt.Errorf("%s %s/%s: %w", step.Action, namespace, step.Daemon.Name(), err)
-		}
+	if facts.Cluster == nil {
+		return err
 	}
-	l.publish(facts, step, why)
-	if changesPause {
-		return l.pause(ctx, *facts.Cluster, !facts.Cluster.Paused())
+	pause := facts.pausesRook(step)
+	switch {
+	case apierrors.IsConflict(err):
+		// The next try has the newer object.
+		pause = pause && facts.Cluster.Paused()
+	case err != nil, denial != nil:
+		// Rook must not wait for a migration that makes no progress.
+		pause = false
+	}
+	return errors.Join(err, l.setPause(ctx, *facts.Cluster, pause))
+}
+
+// try does a step, unless it is postponed. It begins with a dry run if Rook is about to be paused for the step, or if it was denied before.
+func (l *loop) try(ctx context.Context, facts Facts, step Step, isPostponed bool) (err error) {
+	if step.Action == Wait {
+		return nil
+	}
+	restarts := step.Action == StopMon || step.Action == WriteDaemon
+	if restarts && (isPostponed || l.view.Denial(facts.Namespace, stepTask) != nil) {
+		err = l.dryRun(ctx, facts, step)
+	}
+	if err == nil && !isPostponed {
+		err = l.execute(ctx, facts, step)
+	}
+	if err != nil {
+		return fmt.Errorf("%s %s/%s: %w", step.Action, facts.Namespace, step.Daemon.Name(), err)
 	}
 	return nil
 }

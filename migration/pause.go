@@ -21,9 +21,21 @@ func (f Facts) pausesRook(step Step) bool {
 		return f.Now.Before(f.noted(mon.Export.Migration.Since).Add(f.replacementTimeout()))
 	}
 	if f.Cluster.Paused() {
-		return len(f.remaining()) > 0 && f.Now.Sub(f.noted(f.Cluster.PausedSince)) < rook.PauseLimit
+		remaining := f.remaining()
+		canContinue := len(remaining) > 0 && !f.needsAdmin(remaining[0])
+		return canContinue && f.Now.Sub(f.noted(f.Cluster.PausedSince)) < rook.PauseLimit
 	}
 	return step.Action == StopMon
+}
+
+// needsAdmin returns whether the next daemon waits for something that does not end by itself within a pause.
+func (f Facts) needsAdmin(next rook.DaemonFacts) bool {
+	holds := []hold{restricted, outsideNetwork, blocked, notRewritten}
+	if next.Daemon.Type == rook.Mon {
+		holds = []hold{noFailover, restricted, outsideNetwork, failedBefore, blocked}
+	}
+	_, held := first(f, next, holds)
+	return held
 }
 
 // ChangesPause returns whether the reconciles of Rook have to be paused or resumed before the step.
@@ -38,14 +50,24 @@ func (f Facts) needsReload() bool {
 	return f.List.Stale > 0 && (!f.Cluster.Paused() || f.List.Mons-f.List.Stale < 2)
 }
 
-// pause pauses or resumes the full reconciles of Rook. policy-migration.yaml prevents that the label of another client is changed.
-func (l *loop) pause(ctx context.Context, cluster rook.Cluster, pause bool) error {
+// setPause pauses or resumes the full reconciles of Rook, unless they are so already. policy-migration.yaml prevents that the label of
+// another client is changed.
+func (l *loop) setPause(ctx context.Context, cluster rook.Cluster, pause bool) error {
+	if pause == cluster.Paused() {
+		l.notePauseDenial(cluster, nil)
+		return nil
+	}
 	var value any
 	if pause {
 		value = rook.PauseValue(l.now())
 	}
+	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
+	defer cancel()
 	fields := map[string]any{"labels": map[string]any{rook.SkipReconcileLabel: value}}
-	if err := crds.PatchMetadata(ctx, l.writer, view.ClusterReference(cluster), rook.Manager, fields); err != nil {
+	err := crds.PatchMetadata(ctx, l.writer, view.ClusterReference(cluster), rook.Manager, fields)
+	err = rook.DeniedWrite(rook.CephClusterKind, cluster.Name, err)
+	l.notePauseDenial(cluster, err)
+	if err != nil {
 		return fmt.Errorf("set label %s of CephCluster %s/%s: %w", rook.SkipReconcileLabel, cluster.Namespace, cluster.Name, err)
 	}
 	l.log.Info("Changed whether Rook reconciles the CephCluster", "namespace", cluster.Namespace, "paused", pause)
@@ -55,11 +77,20 @@ func (l *loop) pause(ctx context.Context, cluster rook.Cluster, pause bool) erro
 // resumeDisabled resumes the reconciles of a CephCluster whose namespace was disabled during a migration.
 func (l *loop) resumeDisabled(ctx context.Context, namespace string) error {
 	cluster, err := l.view.Cluster(ctx, namespace)
-	if err != nil || cluster == nil || !cluster.Paused() {
+	if err != nil || cluster == nil {
 		return err
 	}
-	if err := l.pause(ctx, *cluster, false); err != nil {
-		return fmt.Errorf("resume the reconciles of Rook: %w; remove the label by hand", err)
+	return l.setPause(ctx, *cluster, false)
+}
+
+// resumeOverdue ends a pause at its limit while the facts of the migration cannot be read. It needs only the CephCluster.
+func (l *loop) resumeOverdue(ctx context.Context, namespace string) error {
+	cluster, err := l.view.LatestCluster(ctx, namespace)
+	if err != nil {
+		return err
 	}
-	return nil
+	if cluster == nil || l.now().Sub(cluster.PausedSince).Abs() < rook.PauseLimit {
+		return nil
+	}
+	return l.setPause(ctx, *cluster, false)
 }

@@ -2,6 +2,7 @@ package migration
 
 import (
 	"net/netip"
+	"slices"
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/rook"
@@ -74,6 +75,19 @@ func (p *Plan) add(f Facts, d rook.DaemonFacts, underWay bool) {
 	}
 	p.Daemons = append(p.Daemons, planned)
 	p.AtLeast += statusInterval + f.Settings.Settle
+}
+
+// ByHand returns the facts for an admin who does the next step: without the settings and the failed attempts that hold the leader.
+func (f Facts) ByHand() Facts {
+	f.NamespaceSettings.Migrate = ""
+	f.Daemons = slices.Clone(f.Daemons)
+	for i := range f.Daemons {
+		f.Daemons[i].Denial = nil
+		if progress := &f.Daemons[i].Export.Migration; f.Daemons[i].Daemon.Type == rook.Mon && !progress.UnderWay() {
+			*progress = rook.Migration{}
+		}
+	}
+	return f
 }
 
 // Count returns the number of daemons to migrate.

@@ -170,5 +170,14 @@ func readSkipLabel(cluster *unstructured.Unstructured) (pausedSince time.Time, s
 // Paused returns whether a migration has paused the full reconciles of Rook.
 func (c Cluster) Paused() bool { return !c.PausedSince.IsZero() }
 
+// ReplacesArbiter returns whether this release of Rook replaces the arbiter of a stretch cluster. From 1.13.9 and from 1.14.4 to 1.15.5
+// it does not (read in pkg/operator/ceph/cluster/mon/health.go). An unknown release counts as one that does.
+func (c Cluster) ReplacesArbiter() bool {
+	isBetween := func(first, fixed string) bool {
+		return olderThan(c.RookVersion, version.MustParseGeneric(fixed)) && !olderThan(c.RookVersion, version.MustParseGeneric(first))
+	}
+	return !isBetween("1.13.9", "1.14.0") && !isBetween("1.14.4", "1.15.6")
+}
+
 // CanPause returns whether this release of Rook supports a pause. An unknown release counts as supported.
 func (c Cluster) CanPause() bool { return !olderThan(c.RookVersion, minPause) }

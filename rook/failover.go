@@ -36,6 +36,8 @@ func FailoverUnderWay(cluster Cluster, endpoints *corev1.ConfigMap, mons map[str
 type Failover struct {
 	// External is true if some mons run outside of Kubernetes.
 	External bool
+	// Stretch is true for a stretch cluster, which has two sites and an arbiter.
+	Stretch bool
 	// Off is true if the health check of mons is disabled, and with it the failover.
 	Off bool
 	// Timeout is how long a mon is out of quorum before Rook replaces it. Zero means never.
@@ -55,11 +57,13 @@ const (
 // ReadFailover reads a CephCluster. An invalid duration counts as Rook's default.
 func ReadFailover(u *unstructured.Unstructured) Failover {
 	external, _, _ := unstructured.NestedSlice(u.Object, "spec", "mon", "externalMonIDs")
+	zones, _, _ := unstructured.NestedSlice(u.Object, "spec", "mon", "stretchCluster", "zones")
 	check, _, _ := unstructured.NestedMap(u.Object, "spec", "healthCheck", "daemonHealth", "mon")
 	off, _, _ := unstructured.NestedBool(check, "disabled")
 	_, skipped := readSkipLabel(u)
 	return Failover{
 		External: len(external) > 0,
+		Stretch:  len(zones) > 0,
 		Off:      off,
 		Timeout:  durationIn(check, "timeout", defaultMonTimeout),
 		Interval: durationIn(check, "interval", defaultMonInterval),

@@ -31,6 +31,7 @@ var HealthFields = [][]string{
 	{"status", "ceph", "details"},
 	{"status", "ceph", "versions", "mon"},
 	{"spec", "mon", "externalMonIDs"},
+	{"spec", "mon", "stretchCluster", "zones"},
 	{"spec", "healthCheck", "daemonHealth", "mon", "disabled"},
 	{"spec", "healthCheck", "daemonHealth", "mon", "timeout"},
 	{"spec", "healthCheck", "daemonHealth", "mon", "interval"},

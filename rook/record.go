@@ -64,6 +64,8 @@ type AddressesStatus struct {
 	Details map[string]Record `json:"details,omitempty"`
 	// Unhealthy has the state of each daemon that is not healthy.
 	Unhealthy map[string]reason.Code `json:"unhealthy,omitempty"`
+	// Denied has the writes of the leader that the API server denies.
+	Denied []Denial `json:"denied,omitempty"`
 	// RookMemory is written by admission. ReadMemory reads it.
 	RookMemory map[string]string  `json:"rookMemory,omitempty"`
 	Conditions []metav1.Condition `json:"conditions"`

@@ -18,6 +18,10 @@ func (s State) String() string { return (*reason.Error)(&s).Error() }
 func (m DaemonFacts) State() State {
 	why := m.Export.NotReadyReason(m.Daemon)
 	switch {
+	case m.Denial != nil:
+		return m.Denial.State(m.Daemon.Namespace)
+	case m.Rollout.HostNetwork:
+		return State{Code: reason.HostNetwork}
 	case m.isOrphaned():
 		if m.Export.OrphanedSince.IsZero() {
 			return State{Code: reason.Leaving}
@@ -55,6 +59,26 @@ func (m DaemonFacts) isOrphaned() bool {
 // IsHealthy returns whether the state needs no action.
 func (s State) IsHealthy() bool {
 	return s.Code == reason.OK || s.Code == reason.Leaving || s.Code == reason.MonReplacing
+}
+
+// IsHealthy returns whether the daemon needs no action. An MDS or mgr on the host network needs none, because the CephCluster asks for
+// that, and peers can mirror without it.
+func (m DaemonFacts) IsHealthy() bool {
+	state := m.State()
+	return state.IsHealthy() || (state.Code == reason.HostNetwork && !m.Daemon.Type.Waits())
+}
+
+// MonWithoutGlobalIP returns a mon in Rook's list that advertises another address than its global IP. A peer cannot use a token with
+// this mon.
+func MonWithoutGlobalIP(daemons []DaemonFacts) (Daemon, bool) {
+	for _, d := range daemons {
+		isLocal := d.Rollout.HostNetwork || d.KeepsClusterIP() || d.Foreign
+		hasDrifted := d.Address.IsValid() && d.Export.GlobalIP.IsValid() && d.Address != d.Export.GlobalIP
+		if d.Daemon.Type == Mon && d.Listed.IsValid() && (isLocal || hasDrifted) {
+			return d.Daemon, true
+		}
+	}
+	return Daemon{}, false
 }
 
 // State returns reason.Served for a supported CephCluster, and otherwise why it is skipped or why some of its daemons are.

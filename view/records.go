@@ -181,7 +181,7 @@ func IsRestored(object *unstructured.Unstructured) bool {
 	uid, _, _ := unstructured.NestedString(object.Object, "status", "objectUID")
 	return uid != "" && uid != string(object.GetUID()) || slices.ContainsFunc(object.GetManagedFields(), func(e metav1.ManagedFieldsEntry) bool {
 		owns := func(field string) bool { return strings.Contains(e.FieldsV1.GetRawString(), `"f:`+field+`"`) }
-		return e.Subresource == "status" && !strings.HasPrefix(e.Manager, rook.Manager) && (owns("daemons") || owns("details") || owns("rookMemory"))
+		return e.Subresource == "status" && !strings.HasPrefix(e.Manager, rook.Manager) && (owns("daemons") || owns("details") || owns("rookMemory") || owns("denied"))
 	})
 }
 

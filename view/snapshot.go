@@ -31,8 +31,10 @@ type Snapshot struct {
 	List rook.MonList
 	// Placing is true while Rook looks for a node for a mon, and Floating if there is a floating mon.
 	Placing, Floating bool
-	// Daemons has each daemon with an export, a Deployment or an entry in the mon endpoints: first mons, then OSDs by number.
+	// Daemons has each daemon with an export, a Deployment, a denied write or an entry in the mon endpoints: first mons, then OSDs by number.
 	Daemons []rook.DaemonFacts
+	// Denied has the writes of the leader that the API server denies.
+	Denied []rook.Denial
 }
 
 // Skipped returns why no daemon of the namespace is managed, or an empty State.
@@ -87,8 +89,12 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (Snapshot, error)
 	if s.NamespaceSettings, err = v.NamespaceSettings(ctx, namespace); err != nil {
 		return Snapshot{}, err
 	}
+	if s.Denied, err = v.readDenials(ctx, namespace, s.NamespaceUID); err != nil {
+		return Snapshot{}, err
+	}
 	s.List = rook.ReadMonList(endpoints)
 	daemons := combine(namespace, exports, services, deployments)
+	addDenials(namespace, daemons, s.Denied)
 	for i := range deployments {
 		_, code := rook.Identify(&deployments[i])
 		s.Placing = s.Placing || code == reason.Canary
@@ -119,7 +125,9 @@ func inOrder(namespace string, daemons map[string]rook.DaemonFacts, listed map[s
 		rows[i].Disabled = !cluster.Serves(rows[i].Daemon.Type)
 	}
 	rows = slices.DeleteFunc(rows, func(f rook.DaemonFacts) bool {
-		return !f.Export.Exists && !f.Deployed && !f.Listed.IsValid() || f.Disabled && !f.Address.IsValid()
+		hasOnlyService := !f.Export.Exists && !f.Deployed && !f.Listed.IsValid()
+		isAtPodIP := f.Disabled && !f.Address.IsValid()
+		return f.Denial == nil && (hasOnlyService || isAtPodIP)
 	})
 	slices.SortFunc(rows, func(a, b rook.DaemonFacts) int {
 		return cmp.Or(strings.Compare(string(a.Daemon.Type), string(b.Daemon.Type)),

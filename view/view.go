@@ -40,6 +40,7 @@ type View struct {
 	// sources returns the global IPs of new daemons. If it is nil, the recorded ones are used.
 	sources Sources
 	records *records
+	denials *denials
 	// changed are called for each change in a namespace.
 	changed []func(namespace string)
 	// rookMemory has the last rook.Memory of each namespace.
@@ -54,6 +55,7 @@ func New(readers Readers, installed crds.Installed) *View {
 		from:             readers,
 		kinds:            reader,
 		rookMemory:       &sync.Map{},
+		denials:          &denials{of: map[string]map[string]rook.Denial{}},
 		listingOperators: semaphore.NewWeighted(1),
 		records:          &records{cached: reader, own: map[string]versioned{}, read: map[string]versioned{}},
 	}

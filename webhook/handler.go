@@ -76,6 +76,9 @@ func failed(req admission.Request, a answer, err error) answer {
 
 // faultCode returns the reason for a request that is refused after an internal error.
 func faultCode(fault error) reason.Code {
+	if _, isDenied := errors.AsType[*rook.Denial](fault); isDenied {
+		return reason.WriteDenied
+	}
 	if errors.Is(fault, context.DeadlineExceeded) {
 		return reason.APIServerSilent
 	}

@@ -67,6 +67,7 @@ func Decide(f Facts, before Status, now time.Time) Status {
 // store adds the record of each daemon, and the state of those that are not healthy.
 func (f Facts) store(status *Status) {
 	status.Unhealthy = map[string]reason.Code{}
+	status.Denied = f.Denied[:min(len(f.Denied), maxDenied)]
 	for _, d := range f.Daemons {
 		record := d.Export.Record
 		if len(status.Details) >= maxExplained {
@@ -77,8 +78,8 @@ func (f Facts) store(status *Status) {
 			record.RefusedDetail = ""
 		}
 		status.Store(d.Daemon.Name(), record)
-		if state := d.State(); !state.IsHealthy() && f.served().Code == "" {
-			status.Unhealthy[rook.StoredName(d.Daemon.Name())] = state.Code
+		if !d.IsHealthy() && f.served().Code == "" {
+			status.Unhealthy[rook.StoredName(d.Daemon.Name())] = d.State().Code
 		}
 	}
 }
@@ -88,6 +89,8 @@ var conditionTypes = []string{Ready, Complete, TokenRight, Reachable}
 const (
 	// maxExplained limits the number of orphans that are stored, and of refusals with their detail.
 	maxExplained = 500
+	// maxDenied limits the number of denied writes that are stored.
+	maxDenied = 100
 	// maxMessage limits the length of the message of a condition, and maxNamed the number of daemons in it.
 	maxMessage = 1000
 	maxNamed   = 3
@@ -130,7 +133,7 @@ func (f Facts) complete(was bool) metav1.Condition {
 }
 
 func (f Facts) unhealthy() []rook.DaemonFacts {
-	return rook.Filter(f.Daemons, func(d rook.DaemonFacts) bool { return !d.State().IsHealthy() })
+	return rook.Filter(f.Daemons, func(d rook.DaemonFacts) bool { return !d.IsHealthy() })
 }
 
 // counted returns the number of unhealthy daemons, and the names of the first ones.
@@ -151,6 +154,10 @@ func (f Facts) token(complete metav1.Condition) metav1.Condition {
 	switch {
 	case f.served().Code != "":
 		condition.Status, condition.Reason, condition.Message = metav1.ConditionUnknown, complete.Reason, complete.Message
+	case slices.ContainsFunc(f.Daemons, isListedAtNode):
+		condition.Status = metav1.ConditionFalse
+		condition.Reason = reason.HostNetwork.Event()
+		condition.Message = f.secret() + " has a mon that " + reason.HostNetwork.Sentence()
 	case f.RookMemory.Stale(), f.RookMemory.TokenCorrectSince.IsZero():
 		condition.Status, condition.Reason = metav1.ConditionFalse, reason.PeerTokenStale.Event()
 		condition.Message = f.secret() + " " + reason.PeerTokenStale.Sentence()
@@ -159,6 +166,8 @@ func (f Facts) token(complete metav1.Condition) metav1.Condition {
 	}
 	return condition
 }
+
+func isListedAtNode(d rook.DaemonFacts) bool { return d.Listed.IsValid() && d.Rollout.HostNetwork }
 
 // reachable returns the condition MonsReachable, or nil if there is none. It does not change before the result is final, so that neither a
 // restart of a mon nor a new leader changes it.

@@ -46,7 +46,7 @@ func NewWriter(writer crds.Writer, v *view.View) *Writer {
 // Setup, it waits until the last write is a second old.
 func (w *Writer) Write(ctx context.Context, namespace string) error {
 	if !w.view.CanStore() {
-		return fmt.Errorf("CRD %s.%s is not installed: apply manifests/install.yaml", rook.AddressesResource, rook.AddressesKind.Group)
+		return fmt.Errorf("CRD %s.%s is not installed: apply your installation of rook-clusterset again", rook.AddressesResource, rook.AddressesKind.Group)
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -121,7 +121,7 @@ func (w *Writer) write(ctx context.Context, facts Facts, object *unstructured.Un
 	after.ObjectUID = object.GetUID()
 	if view.IsRestored(object) {
 		// A field keeps its manager if its value does not change. So remove the records first; the next reconcile writes them.
-		after.Daemons, after.Details = nil, nil
+		after.Daemons, after.Details, after.Denied = nil, nil, nil
 	}
 	if before.Equal(&after) {
 		return nil
@@ -132,7 +132,8 @@ func (w *Writer) write(ctx context.Context, facts Facts, object *unstructured.Un
 	}
 	patch := client.MergeFromWithOptions(object, client.MergeFromWithOptimisticLock{})
 	if err := w.writer.Status().Patch(ctx, updated, patch, client.FieldOwner(rook.Manager)); err != nil {
-		return fmt.Errorf("write the status of %s %s/%s: %w", rook.AddressesKind.Kind, facts.Namespace, facts.Name, err)
+		return fmt.Errorf("write the status of %s %s/%s: %w", rook.AddressesKind.Kind, facts.Namespace, facts.Name,
+			rook.DeniedWrite(rook.AddressesKind.Kind, facts.Name, err))
 	}
 	w.written[facts.Namespace] = w.now()
 	w.reportReach(facts.Cluster, before, after)

@@ -70,7 +70,9 @@ spec:
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetmonsunreachable
         - alert: RookClustersetGlobalIPNotAdvertised
           # The excluded states need no action, or have an alert of their own.
-          expr: max by (namespace, daemon) (rook_clusterset_daemon_state{state!~"ok|leaving|mon_keeps_cluster_ip|address_drifted"}) == 1
+          expr: >-
+            max by (namespace, daemon) (rook_clusterset_daemon_state{state!~"ok|leaving|mon_keeps_cluster_ip|address_drifted"}
+            unless rook_clusterset_daemon_state{state="host_network",daemon=~"rook-ceph-(mds|mgr)-.*"}) == 1
           for: 15m
           labels: {severity: warning}
           annotations:

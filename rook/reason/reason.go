@@ -15,7 +15,6 @@ var (
 	ForeignOwner          = define("foreign_owner", WarnsWriter, 0, "is not controlled by a CephCluster of its namespace")
 	Canary                = define("mon_canary", 0, 0, "is a mon canary, which never serves")
 	FloatingMon           = define("floating_mon", 0, 0, "is a floating mon, whose address is in a shell script")
-	HostNetwork           = define("host_network", 0, 0, "runs on the host network and advertises the address of its node")
 	AddressKept           = define("address_kept", 0, 0, "keeps the address that it already advertises")
 	AddressFamilyMismatch = define("address_family_mismatch", WarnsWriter, 0, "cannot bind an address of the family of its global IP")
 	MalformedDeployment   = define("malformed_deployment", WarnsWriter, 0, "is not written as Rook writes it")
@@ -23,6 +22,8 @@ var (
 
 // States of a daemon.
 var (
+	WriteDenied         = define("write_denied", State|Warning|Migration, 0, "is blocked, because the API server denies a write of rook-clusterset")
+	HostNetwork         = define("host_network", State, 0, "runs on the host network and advertises the address of its node")
 	ExportMissing       = define("export_missing", State, 0, "has no ServiceExport yet")
 	ExportForeign       = define("export_foreign", State|Warning, 0, "has a ServiceExport that rook-clusterset did not create, and does not change")
 	ExportNotValid      = define("export_not_valid", State, 0, "has a ServiceExport that is not Valid")
@@ -126,6 +127,7 @@ var (
 	MonLeftBehind    = define("mon_left_behind", Migration|Warning, 0, "was replaced, but Rook failed to delete its Deployment: delete it")
 	DaemonRestarts   = define("daemon_restarts", Migration, 0, "gets its global IP and restarts once")
 	PodIPRestored    = define("pod_ip_restored", Migration, 0, "gets its pod IP again and restarts once")
+	StepFailed       = define("step_failed", Migration|Warning, 0, "is not migrated yet, because a request to the API server failed; Rook is not paused meanwhile")
 	NotRewritten     = define("not_rewritten", Migration|Warning, 0, "was written without its global IP: check the webhook")
 )
 

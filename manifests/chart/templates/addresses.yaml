@@ -101,6 +101,17 @@ spec:
                         properties:
                           for: {type: string, description: "The global IP, or none for the pod IP."}
                           at: {type: string, format: date-time, description: The time.}
+                denied:
+                  description: The writes of rook-clusterset that the API server denies, for example because of an admission policy.
+                  type: array
+                  x-kubernetes-list-type: atomic
+                  items:
+                    type: object
+                    properties:
+                      kind: {type: string, description: The kind of the object.}
+                      name: {type: string, description: The name of the object.}
+                      message: {type: string, description: The message of the API server.}
+                      since: {type: string, format: date-time, description: When the write was first denied.}
                 rookMemory:
                   description: Outdated mon addresses in the memory of Rook's operator, and since when the peer token is correct.
                   type: object

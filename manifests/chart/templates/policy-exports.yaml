@@ -216,7 +216,7 @@ spec:
   validations:
     # The event NamespaceDisabled reports ServiceExports in a disabled namespace.
     - expression: >-
-        object.reason == 'NamespaceDisabled' || has(namespaceObject.metadata.labels) &&
+        object.reason in ['NamespaceDisabled', 'WriteDenied'] || has(namespaceObject.metadata.labels) &&
         'rook-clusterset.io/enabled' in namespaceObject.metadata.labels &&
         namespaceObject.metadata.labels['rook-clusterset.io/enabled'] == 'true'
       message: rook-clusterset may only create events in enabled namespaces. Label the namespace rook-clusterset.io/enabled=true

@@ -1,0 +1,55 @@
+package exporter
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/rook"
+	"github.com/rook-clusterset/rook-clusterset/rook/reason"
+)
+
+// errPostponed means that a reconcile did not try a write that may still be needed. So an earlier denial of that write stays.
+var errPostponed = errors.New("the write is postponed")
+
+// creationRetry is longer than Rook waits before it tries again to create an OSD. Its backoff ends at 1,000 s.
+const creationRetry = 30 * time.Minute
+
+// taskOf returns the name under which the view has the denied write of a target.
+func taskOf(to target) string { return "export " + to.Name }
+
+// reportDenial records whether a reconcile ended with a denied write, and creates an event for a new denial. It returns the result of
+// the reconcile. A denied write is repeated after as long as it has been denied, within limits.
+func (t clusterReconciler) reportDenial(ctx context.Context, to target, requeueAfter time.Duration, err error) (time.Duration, error) {
+	denial, isDenied := errors.AsType[*rook.Denial](err)
+	switch {
+	case err == nil:
+		t.view.ClearDenial(to.Namespace, taskOf(to))
+		return requeueAfter, nil
+	case errors.Is(err, errPostponed):
+		return requeueAfter, nil
+	case !isDenied:
+		return 0, err
+	}
+	if t.view.SetDenial(to.Namespace, taskOf(to), *denial, t.Now()) {
+		n := note{code: reason.WriteDenied, subject: "CephCluster " + t.cluster.Name, detail: denial.State(to.Namespace).Detail}
+		name := ""
+		if daemon, ofDaemon := denial.Daemon(to.Namespace); ofDaemon {
+			n.subject = daemon.String()
+			name = daemon.Name()
+		}
+		t.record(ctx, name, n)
+	}
+	denied := t.Now().Sub(t.view.Denial(to.Namespace, taskOf(to)).Since)
+	return min(max(denied, minRetryPause), maxRetryPause), nil
+}
+
+// waitsForRook returns whether the export of a new OSD was denied, and Rook has not tried the OSD again yet. Between its attempts, no
+// object of the cluster names the OSD.
+func (t clusterReconciler) waitsForRook(f facts) bool {
+	if f.daemon.Type != rook.OSD || f.deployment != nil || f.prepared || f.export.Exists {
+		return false
+	}
+	denial := t.view.Denial(f.daemon.Namespace, taskOf(target{Name: f.daemon.Name()}))
+	return denial != nil && f.now.Sub(denial.Last) < creationRetry
+}
