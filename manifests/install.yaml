@@ -822,11 +822,54 @@ spec:
         (!(k in dyn(object).metadata) || dyn(object).metadata[k] == dyn(oldObject).metadata[k]))
     message: rook-clusterset may not change labels, ownerReferences and finalizers
       of ConfigMap rook-ceph-mon-endpoints
+  - expression: request.operation != 'UPDATE' || object.metadata.?annotations.orValue({})
+      == oldObject.metadata.?annotations.orValue({})
+    message: rook-clusterset may not change the annotations of ConfigMap rook-ceph-mon-endpoints
+  - expression: request.operation != 'CREATE' || object.metadata.?finalizers.orValue([]).all(f,
+      variables.endpoints && f == 'ceph.rook.io/disaster-protection') && object.metadata.?ownerReferences.orValue([]).all(o,
+      o.kind == 'CephCluster' && o.apiVersion.startsWith('ceph.rook.io/'))
+    message: rook-clusterset may only create a ConfigMap with the owner and the finalizer
+      that Rook gives it
+  - expression: request.operation != 'DELETE' || oldObject.metadata.?labels[?'rook-clusterset.io/managed'].orValue('')
+      == 'true'
+    message: rook-clusterset may only delete a ConfigMap with the label rook-clusterset.io/managed=true
+  - expression: |-
+      request.operation == 'DELETE' || dyn(object).all(k, k in ['apiVersion', 'kind', 'metadata', 'data'] ||
+
+        request.operation == 'UPDATE' && k in dyn(oldObject) && dyn(object)[k] == dyn(oldObject)[k])
+    message: rook-clusterset may only write the field data of a ConfigMap
+  - expression: |-
+      !variables.endpoints || request.operation == 'DELETE' || variables.dataBefore.all(k, k in variables.data) && variables.data.all(k, k in ['data', 'csi-cluster-config-json'] ||
+
+        k in variables.dataBefore && variables.data[k] == variables.dataBefore[k])
+    message: rook-clusterset may only change the keys data and csi-cluster-config-json
+      of ConfigMap rook-ceph-mon-endpoints
+  - expression: |-
+      !variables.endpoints || request.operation == 'DELETE' || [[variables.data, variables.dataBefore].map(d, d[?'data'].orValue('').split(','))].all(mons,
+
+        mons[0].all(mon, mon in mons[1] || mon.matches('^[a-z]+=' + variables.endpoint + '$')) &&
+        mons[1].all(mon, !mon.matches('^[^=]+=' + variables.endpoint + '$') || mons[0].exists(m, m.startsWith(mon.split('=')[0] + '='))))
+    message: rook-clusterset may only write mons as ID=IP:PORT into ConfigMap rook-ceph-mon-endpoints,
+      and may not remove one
+  - expression: |-
+      !variables.endpoints || request.operation == 'DELETE' || [[variables.data, variables.dataBefore].map(d, d[?'csi-cluster-config-json'].orValue(''))].all(texts,
+
+        texts[0].findAll('"[^"]*"').all(text, texts[1].contains(text) || text.matches('^"' + variables.endpoint + '"$')))
+    message: rook-clusterset may only change the addresses of mons in the key csi-cluster-config-json
   variables:
   - expression: request.name == 'rook-ceph-mon-endpoints'
     name: endpoints
   - expression: request.name == 'rook-clusterset-reload'
     name: reload
+  - expression: dyn(object).?data.orValue({})
+    name: data
+  - expression: |-
+      request.operation != 'CREATE' ? dyn(oldObject).?data.orValue({}) : dyn({'maxMonId': '-1', 'mapping': '{"node":{}}', 'outOfQuorum': '', 'externalMons': '',
+
+        'csi-cluster-config-json': '[{"clusterID":"' + request.namespace + '","monitors":[],"namespace":""}]'})
+    name: dataBefore
+  - expression: '''([0-9]{1,3}([.][0-9]{1,3}){3}|[[][0-9a-f]{0,4}(:[0-9a-f]{0,4}){2,7}[]]):[0-9]{1,5}'''
+    name: endpoint
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -859,6 +902,12 @@ spec:
       == 'true'
     message: rook-clusterset may only create events in enabled namespaces. Label the
       namespace rook-clusterset.io/enabled=true
+  - expression: |-
+      [object, oldObject].all(e, e == null || e.reportingController == 'rook-clusterset' &&
+
+        e.regarding.kind in ['CephCluster', 'ServiceExport'] && !has(e.metadata.finalizers) && !has(e.metadata.ownerReferences))
+    message: rook-clusterset may only write its own events, about a CephCluster or
+      a ServiceExport
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -899,6 +948,14 @@ spec:
       && !has(object.metadata.finalizers))
     message: rook-clusterset may not create ServiceExports with ownerReferences or
       finalizers
+  - expression: request.operation != 'UPDATE' || object.metadata.?finalizers.orValue([])
+      == oldObject.metadata.?finalizers.orValue([]) && object.metadata.?ownerReferences.orValue([]).all(o,
+      o in oldObject.metadata.?ownerReferences.orValue([]))
+    message: rook-clusterset may not change the finalizers of a ServiceExport, or
+      add an owner
+  - expression: 'request.operation == ''DELETE'' || dyn(object).?spec.orValue({})
+      == (request.operation == ''CREATE'' ? dyn({}) : dyn(oldObject).?spec.orValue({}))'
+    message: rook-clusterset may not set the spec of a ServiceExport
   variables:
   - expression: |-
       has(namespaceObject.metadata.labels) && (['enabled'] + (request.name.startsWith('rook-ceph-mds-') ? ['cephfs'] :
@@ -962,9 +1019,15 @@ spec:
   - expression: |-
       object.spec.template.spec.initContainers.all(c, c.name != 'rook-clusterset-address' ||
 
-        params.spec.template.spec.containers.exists(m, m.image == c.image))
+        params.spec.template.spec.containers.exists(m, c.image == m.image || variables.imagePrefixes.exists(prefix,
+          c.image in [prefix + m.image, prefix + m.image.substring(m.image.indexOf('/') + 1)])))
     message: the container rook-clusterset-address must have the image of Deployment
-      rook-clusterset/rook-clusterset
+      rook-clusterset/rook-clusterset. If a policy sends it to a mirror, set the annotation
+      rook-clusterset.io/image-prefixes of the namespace to the prefix of the mirror
+  variables:
+  - expression: 'namespaceObject.metadata.?annotations[?''rook-clusterset.io/image-prefixes''].orValue('''').split('','')
+      .map(p, p.trim()).filter(p, p != '''').map(p, p.endsWith(''/'') ? p : p + ''/'')'
+    name: imagePrefixes
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -1010,20 +1073,36 @@ spec:
   - expression: '!variables.scaled || !has(variables.now.spec) || !has(variables.now.spec.replicas)
       || variables.now.spec.replicas <= 1'
     message: rook-clusterset may only scale a mon to 0 or 1
+  - expression: variables.scaled || variables.before.metadata.?labels.?app.orValue('')
+      == 'rook-ceph-' + variables.daemonType && variables.before.metadata.?ownerReferences.orValue([]).all(o,
+      !o.?controller.orValue(false) || o.apiVersion.startsWith('ceph.rook.io/'))
+    message: rook-clusterset may only patch Deployments of Rook
   - expression: |-
-      variables.scaled || variables.now.metadata.all(k, k in ['annotations', 'generation', 'managedFields', 'resourceVersion'] ||
+      variables.scaled || variables.now.metadata.all(k, k in ['labels', 'annotations', 'generation', 'managedFields', 'resourceVersion'] ||
 
         k in variables.before.metadata && variables.now.metadata[k] == variables.before.metadata[k]) &&
       variables.before.metadata.all(k, k in variables.now.metadata || k in ['annotations', 'managedFields'])
     message: rook-clusterset may not change the metadata of a Deployment, except for
-      one annotation
+      labels and annotations
   - expression: |-
-      variables.scaled || variables.annotations.all(k, k == 'rook-clusterset.io/asked' ||
+      variables.scaled || [{'now': variables.now.metadata.?labels.orValue({}), 'before': variables.before.metadata.?labels.orValue({})}].all(labels,
 
-        k in variables.annotationsBefore && variables.annotations[k] == variables.annotationsBefore[k]) &&
-      variables.annotationsBefore.all(k, k == 'rook-clusterset.io/asked' || k in variables.annotations)
+        labels.before.all(k, k in labels.now && labels.now[k] == labels.before[k]) &&
+        labels.now.all(k, k in labels.before || !k.matches(variables.reservedKey)))
+    message: rook-clusterset may only add labels to a Deployment, and none that Rook,
+      Kubernetes or rook-clusterset read
+  - expression: |-
+      variables.scaled || [{'now': variables.now.metadata.?annotations.orValue({}), 'before': variables.before.metadata.?annotations.orValue({})}].all(notes,
+
+        notes.before.all(k, k == 'rook-clusterset.io/asked' || k in notes.now && notes.now[k] == notes.before[k]) &&
+        notes.now.all(k, k == 'rook-clusterset.io/asked' || k in notes.before || !k.matches(variables.reservedKey)))
     message: rook-clusterset may only change the annotation rook-clusterset.io/asked
-      of a Deployment
+      of a Deployment, and add annotations that Rook, Kubernetes and rook-clusterset
+      do not read
+  - expression: variables.scaled || variables.asked in ['', 'next-update', variables.askedBefore]
+      || variables.asked.matches('^(pod-ip|' + variables.address + ')( [0-9T:-]{19}Z)?$')
+    message: rook-clusterset may only set the annotation rook-clusterset.io/asked
+      to next-update, or to an address and a time
   - expression: |-
       variables.scaled || variables.now.spec.all(k, k == 'template' || k in variables.before.spec && variables.now.spec[k] == variables.before.spec[k]) && variables.before.spec.all(k, k in variables.now.spec) && variables.now.spec.template.all(k, k == 'spec' ||
 
@@ -1031,34 +1110,73 @@ spec:
       variables.before.spec.template.all(k, k in variables.now.spec.template)
     message: rook-clusterset may only change spec.template.spec of a Deployment
   - expression: |-
-      variables.scaled || variables.pod.all(k, k in ['containers', 'initContainers'] || k in variables.podBefore && variables.pod[k] == variables.podBefore[k]) && variables.podBefore.all(k, k in variables.pod) && variables.pod.containers.size() == variables.podBefore.containers.size() && variables.containers.map(c, c.name) == variables.containersBefore.map(c, c.name) && variables.containers.all(c, variables.containersBefore.exists(b, b.name == c.name &&
+      variables.scaled || variables.pod.all(k, k in ['containers', 'initContainers', 'securityContext'] ||
 
-        c.all(k, k in ['args', 'env'] || k in b && b[k] == c[k]) && b.all(k, k in ['args', 'env'] || k in c)))
+        k in variables.podBefore && variables.pod[k] == variables.podBefore[k]) &&
+      variables.podBefore.all(k, k == 'initContainers' || k in variables.pod) && variables.pod.containers.map(c, c.name) == variables.podBefore.containers.map(c, c.name) && variables.initContainers.map(c, c.name) == variables.initContainersBefore.map(c, c.name) && variables.containers.all(c,
+
+        c.now.all(k, k in ['args', 'env', 'image', 'securityContext'] || k in c.before && c.before[k] == c.now[k]) &&
+        c.before.all(k, k in c.now))
     message: rook-clusterset may only change args and env of the containers of a Deployment
   - expression: |-
-      variables.scaled || variables.containers.all(c, variables.containersBefore.exists(b, b.name == c.name &&
+      variables.scaled || variables.containers.all(c, c.now.image == c.before.image || variables.imagePrefixes.exists(prefix,
 
-        (has(c.args) ? c.args : []).filter(a, !a.matches('^--(public-addr|public-bind-addr|cluster-addr)=')) ==
-        (has(b.args) ? b.args : []).filter(a, !a.matches('^--(public-addr|public-bind-addr|cluster-addr)=')) &&
-        (has(c.env) ? c.env : []) in [has(b.env) ? b.env : [], dyn((has(b.env) ? b.env : []) + [variables.podIP])]))
-    message: rook-clusterset may only change the address flags of a container, and
-      add the variable ROOK_POD_IP
+        c.now.image in [prefix + c.before.image, prefix + c.before.image.substring(c.before.image.indexOf('/') + 1)]))
+    message: rook-clusterset may not change the image of a container. If a policy
+      sends it to a mirror, set the annotation rook-clusterset.io/image-prefixes of
+      the namespace to the prefix of the mirror
   - expression: |-
-      variables.scaled || variables.allContainers.all(c, c.name != 'rook-clusterset-address' || request.name.matches('^rook-ceph-m(ds|gr)-') &&
+      variables.scaled || variables.containers.all(c, [{'now': c.now.?args.orValue([]), 'before': c.before.?args.orValue([])}].all(args,
 
-        c.all(k, k in ['name', 'image', 'imagePullPolicy', 'args', 'resources', 'securityContext', 'terminationMessagePath', 'terminationMessagePolicy']) &&
-        c.args.size() == 2 && c.args[0] == 'add-address' && has(c.securityContext) &&
-        c.securityContext == dyn({'runAsUser': dyn(0), 'runAsNonRoot': dyn(false), 'allowPrivilegeEscalation': dyn(false),
-          'readOnlyRootFilesystem': dyn(true), 'capabilities': dyn({'add': ['NET_ADMIN'], 'drop': ['ALL']})}))
+        args.now == args.before ||
+        c.now.name == variables.daemonType &&
+        args.now.filter(a, !a.matches(variables.addressFlag)) == args.before.filter(a, !a.matches(variables.addressFlag)) &&
+        args.now.filter(a, a.startsWith('--public-addr=')).size() == 1 &&
+        args.now.all(a, a in args.before || a.matches('^--public-addr=' + variables.address + '$') ||
+          a in (variables.daemonType == 'osd' ? ['--public-bind-addr=$(ROOK_POD_IP)', '--cluster-addr=$(ROOK_POD_IP)'] :
+            ['--public-addr=$(ROOK_POD_IP)']))))
+    message: rook-clusterset may only change the address flags of the daemon's own
+      container, to an IP address or to the pod IP
+  - expression: |-
+      variables.scaled || variables.containers.all(c, c.now.?env.orValue([]) == c.before.?env.orValue([]) ||
+
+        c.now.name == variables.daemonType && c.now.?env.orValue([]) == c.before.?env.orValue([]) + [variables.podIP])
+    message: rook-clusterset may only change the address flags of the daemon's own
+      container, and add the variable ROOK_POD_IP
+  - expression: |-
+      variables.scaled || variables.added.all(c, variables.daemonType in ['mds', 'mgr'] &&
+
+        c.args.size() == 2 && c.args[0] == 'add-address' && c.args[1].matches('^' + variables.address + '$') &&
+        c.all(k, k in ['name', 'image', 'imagePullPolicy', 'args', 'securityContext'] ||
+          variables.addedBefore.exists(b, k in b && b[k] == c[k]) ||
+          k == 'resources' && variables.pod.containers.exists(d, d.name == variables.daemonType && d.resources == c.resources) ||
+          k == 'terminationMessagePath' && c[k] == '/dev/termination-log' ||
+          k == 'terminationMessagePolicy' && c[k] == 'File'))
     message: rook-clusterset may only add the container rook-clusterset-address to
-      an MDS or mgr, with the capability NET_ADMIN and no volume
+      an MDS or mgr, with an IP address, the resources of the daemon and no volume
   - expression: |-
-      variables.scaled || variables.getsGlobalIP || variables.allContainers.all(c, c.name != 'rook-clusterset-address' &&
+      variables.scaled || variables.securityContexts.all(s, s.before.all(k, k in s.now) && s.now.all(k,
 
-        (has(c.args) ? c.args : []).all(a, a.endsWith('=$(ROOK_POD_IP)') || !a.matches('^--(public-addr|public-bind-addr|cluster-addr)=')))
+        k in s.before && s.now[k] == s.before[k] ||
+        k in ['allowPrivilegeEscalation', 'privileged'] && s.now[k] == false ||
+        k in ['readOnlyRootFilesystem', 'runAsNonRoot'] && s.now[k] == true ||
+        k == 'seccompProfile' && s.now[k].type == 'RuntimeDefault' && s.before.?seccompProfile.?type.orValue('') != 'Localhost' ||
+        k == 'capabilities' &&
+          s.now[k].?add.orValue([]).all(c, c in s.before.?capabilities.?add.orValue([])) &&
+          s.before.?capabilities.?drop.orValue([]).all(c, c in s.now[k].?drop.orValue([]) || 'ALL' in s.now[k].?drop.orValue([]))))
+    message: rook-clusterset may only make a securityContext stricter, and give its
+      own container only the capability NET_ADMIN
+  - expression: |-
+      variables.scaled || variables.getsGlobalIP || variables.added.size() == 0 && variables.pod.containers.all(c,
+
+        c.?args.orValue([]).all(a, a.endsWith('=$(ROOK_POD_IP)') || !a.matches(variables.addressFlag)))
     message: rook-clusterset may only give this daemon its pod IP. For a global IP,
       label the namespace rook-clusterset.io/cephfs=true for an MDS, or rook-clusterset.io/mgr=true
       for a mgr
+  - expression: variables.scaled || variables.now.spec.template == variables.before.spec.template
+      || !(variables.asked in ['', 'next-update', variables.askedBefore])
+    message: rook-clusterset may only restart a daemon with a new address in the annotation
+      rook-clusterset.io/asked
   variables:
   - expression: |-
       [['mds', 'cephfs'], ['mgr', 'mgr']].all(t, !request.name.startsWith('rook-ceph-' + t[0] + '-') ||
@@ -1076,22 +1194,46 @@ spec:
     name: pod
   - expression: dyn(oldObject).spec.template.spec
     name: podBefore
-  - expression: 'variables.pod.containers + (has(variables.pod.initContainers) ? variables.pod.initContainers
-      : [])'
-    name: allContainers
-  - expression: 'variables.podBefore.containers + (has(variables.podBefore.initContainers)
-      ? variables.podBefore.initContainers : [])'
-    name: allContainersBefore
-  - expression: variables.allContainers.filter(c, c.name != 'rook-clusterset-address')
+  - expression: request.name.substring(10, 13)
+    name: daemonType
+  - expression: variables.pod.?initContainers.orValue([]).filter(c, c.name == 'rook-clusterset-address')
+    name: added
+  - expression: variables.podBefore.?initContainers.orValue([]).filter(c, c.name ==
+      'rook-clusterset-address')
+    name: addedBefore
+  - expression: variables.pod.?initContainers.orValue([]).filter(c, c.name != 'rook-clusterset-address')
+    name: initContainers
+  - expression: variables.podBefore.?initContainers.orValue([]).filter(c, c.name !=
+      'rook-clusterset-address')
+    name: initContainersBefore
+  - expression: |-
+      (variables.pod.containers + variables.initContainers).map(c, {'now': dyn(c),
+
+        'before': dyn((variables.podBefore.containers + variables.initContainersBefore).filter(b, b.name == c.name)[0])})
     name: containers
-  - expression: variables.allContainersBefore.filter(c, c.name != 'rook-clusterset-address')
-    name: containersBefore
-  - expression: 'has(variables.now.metadata.annotations) ? variables.now.metadata.annotations
-      : {}'
-    name: annotations
-  - expression: 'has(variables.before.metadata.annotations) ? variables.before.metadata.annotations
-      : {}'
-    name: annotationsBefore
+  - expression: |-
+      ([{'now': dyn(variables.pod), 'before': dyn(variables.podBefore)}] + variables.containers +
+
+        variables.added.map(c, {'now': dyn(c), 'before': variables.addedBefore.size() > 0 ? dyn(variables.addedBefore[0]) :
+          dyn({'securityContext': {'runAsUser': dyn(0), 'runAsNonRoot': dyn(false), 'allowPrivilegeEscalation': dyn(false),
+            'readOnlyRootFilesystem': dyn(true), 'capabilities': dyn({'add': ['NET_ADMIN'], 'drop': ['ALL']})}})}))
+      .map(c, {'now': dyn(c.now.?securityContext.orValue({})), 'before': dyn(c.before.?securityContext.orValue({}))})
+    name: securityContexts
+  - expression: 'namespaceObject.metadata.?annotations[?''rook-clusterset.io/image-prefixes''].orValue('''').split('','')
+      .map(p, p.trim()).filter(p, p != '''').map(p, p.endsWith(''/'') ? p : p + ''/'')'
+    name: imagePrefixes
+  - expression: variables.now.metadata.?annotations[?'rook-clusterset.io/asked'].orValue('')
+    name: asked
+  - expression: variables.before.metadata.?annotations[?'rook-clusterset.io/asked'].orValue('')
+    name: askedBefore
+  - expression: '''([0-9]{1,3}([.][0-9]{1,3}){3}|[0-9a-f]{0,4}(:[0-9a-f]{0,4}){2,7})'''
+    name: address
+  - expression: '''^--(public-addr|public-bind-addr|cluster-addr)='''
+    name: addressFlag
+  - expression: '''^(([a-z0-9.-]+[.])?(rook[.]io|rook-clusterset[.]io|banzaicloud[.]com)/|(deployment|kubectl)[.]kubernetes[.]io/|deprecated[.]deployment[.]|''
+      + ''(rook|ceph|cephx|mon|mgr|mds|osd|pvc|device|topology-location)([-_][^/]*)?$|''
+      + ''(app|instance|operator|portable|encrypted|zone|stretch-zone|failure-domain|do_not_reconcile)$)'''
+    name: reservedKey
   - expression: 'dyn({''name'': dyn(''ROOK_POD_IP''), ''valueFrom'': dyn({''fieldRef'':
       {''apiVersion'': ''v1'', ''fieldPath'': ''status.podIP''}})})'
     name: podIP
@@ -1124,15 +1266,24 @@ spec:
       scope: Namespaced
   validations:
   - expression: |-
-      request.operation == 'UPDATE' && (!has(request.subResource) || request.subResource == '') && variables.now.all(k, k == 'metadata' || k in variables.before && variables.now[k] == variables.before[k]) && variables.before.all(k, k in variables.now) && variables.now.metadata.all(k, k in ['labels', 'managedFields', 'resourceVersion'] ||
+      request.operation == 'UPDATE' && (!has(request.subResource) || request.subResource == '') && variables.now.all(k, k == 'metadata' || k in variables.before && variables.now[k] == variables.before[k]) && variables.before.all(k, k in variables.now) && variables.now.metadata.all(k, k in ['labels', 'annotations', 'managedFields', 'resourceVersion'] ||
 
         k in variables.before.metadata && variables.now.metadata[k] == variables.before.metadata[k]) &&
-      variables.before.metadata.all(k, k in variables.now.metadata || k in ['labels', 'managedFields']) && variables.labels.all(k, k == variables.pause || k in variables.labelsBefore && variables.labels[k] == variables.labelsBefore[k]) && variables.labelsBefore.all(k, k == variables.pause || k in variables.labels)
+      variables.before.metadata.all(k, k in variables.now.metadata || k in ['labels', 'managedFields']) && variables.labelsBefore.all(k, k == variables.pause || k in variables.labels && variables.labels[k] == variables.labelsBefore[k]) && variables.labels.all(k, k == variables.pause || k in variables.labelsBefore ||
+
+        variables.endsPause && !k.matches(variables.reservedKey)) &&
+      variables.annotationsBefore.all(k, k in variables.annotations && variables.annotations[k] == variables.annotationsBefore[k]) && variables.annotations.all(k, k in variables.annotationsBefore || variables.endsPause && !k.matches(variables.reservedKey))
     message: rook-clusterset may only change the label ceph.rook.io/do-not-reconcile
       of a CephCluster
-  - expression: '[variables.labels, variables.labelsBefore].all(l, !(variables.pause
-      in l) || l[variables.pause].startsWith(''rook-clusterset-''))'
+  - expression: |-
+      [variables.labels, variables.labelsBefore].all(l, !(variables.pause in l) ||
+
+        l[variables.pause].matches('^rook-clusterset-[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{6}Z$'))
     message: rook-clusterset may only change its own value of the label ceph.rook.io/do-not-reconcile
+  - expression: '!(variables.pause in variables.labels) || namespaceObject.metadata.?labels[?''rook-clusterset.io/enabled''].orValue('''')
+      == ''true'''
+    message: rook-clusterset may only pause Rook in enabled namespaces. Label the
+      namespace rook-clusterset.io/enabled=true
   variables:
   - expression: dyn(object)
     name: now
@@ -1144,8 +1295,17 @@ spec:
   - expression: 'has(variables.before.metadata.labels) ? variables.before.metadata.labels
       : {}'
     name: labelsBefore
+  - expression: variables.now.metadata.?annotations.orValue({})
+    name: annotations
+  - expression: variables.before.metadata.?annotations.orValue({})
+    name: annotationsBefore
   - expression: '''ceph.rook.io/do-not-reconcile'''
     name: pause
+  - expression: variables.pause in variables.labelsBefore && !(variables.pause in
+      variables.labels)
+    name: endsPause
+  - expression: '''rook|ceph|^do_not_reconcile$|^kubectl[.]kubernetes[.]io/'''
+    name: reservedKey
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -1186,14 +1346,35 @@ spec:
     message: the Service of a daemon must have the type ClusterIP, and neither externalIPs
       nor an externalName
   - expression: |-
-      variables.keepsSpec || (has(object.spec.selector) && object.spec.selector in [{'app': 'rook-ceph-osd', 'ceph-osd-id': request.name.substring(14)},
+      variables.keepsSpec || (has(object.spec.selector) && object.spec.selector == {'app': 'rook-ceph-' + variables.daemonType,
 
-        {'app': 'rook-ceph-mds', 'mds': request.name.substring(14)},
-        {'app': 'rook-ceph-mgr', 'mgr': request.name.substring(14)}])
+        (variables.daemonType == 'osd' ? 'ceph-osd-id' : variables.daemonType): request.name.substring(14)})
     message: the Service of a daemon must select exactly this daemon
-  - expression: variables.keepsSpec || object.spec.ports.all(p, p.port >= 1024 &&
-      p.protocol == 'TCP')
-    message: the Service of a daemon may only have TCP ports from 1024
+  - expression: |-
+      variables.keepsSpec || variables.spec.ports.all(p, p in variables.specBefore.?ports.orValue([]) ||
+
+        p.protocol == 'TCP' && p.targetPort == p.port && (p.port in [6800, 6801] || variables.daemonType == 'osd' && p.port >= 1024))
+    message: the Service of a daemon may only have TCP ports from 1024 that lead to
+      the same port, and that of an MDS or mgr only 6800 and 6801
+  - expression: |-
+      variables.keepsSpec || variables.spec.all(k,
+
+        k in ['type', 'selector', 'ports', 'clusterIPs', 'ipFamilies', 'ipFamilyPolicy'] ||
+        k in variables.specBefore && variables.spec[k] == variables.specBefore[k] ||
+        k == 'clusterIP' && variables.spec[k] != 'None' ||
+        k == 'sessionAffinity' && variables.spec[k] == 'None' ||
+        k == 'internalTrafficPolicy' && variables.spec[k] == 'Cluster' ||
+        k == 'publishNotReadyAddresses' && variables.daemonType == 'osd')
+    message: rook-clusterset may only set the selector and the ports of a Service,
+      and publishNotReadyAddresses for an OSD
+  - expression: request.operation != 'CREATE' || (!has(object.metadata.ownerReferences)
+      && !has(object.metadata.finalizers))
+    message: rook-clusterset may not create Services with ownerReferences or finalizers
+  - expression: request.operation != 'UPDATE' || object.metadata.?finalizers.orValue([])
+      == oldObject.metadata.?finalizers.orValue([]) && object.metadata.?ownerReferences.orValue([]).all(o,
+      o in oldObject.metadata.?ownerReferences.orValue([]))
+    message: rook-clusterset may not change the finalizers of a Service, or add an
+      owner
   variables:
   - expression: |-
       has(namespaceObject.metadata.labels) && (['enabled'] + (request.name.startsWith('rook-ceph-mds-') ? ['cephfs'] :
@@ -1217,6 +1398,12 @@ spec:
   - expression: request.operation == 'DELETE' || variables.createdByRook && object.spec
       == oldObject.spec
     name: keepsSpec
+  - expression: request.name.substring(10, 13)
+    name: daemonType
+  - expression: dyn(object).spec
+    name: spec
+  - expression: 'request.operation == ''CREATE'' ? dyn({}) : dyn(oldObject).spec'
+    name: specBefore
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -1,6 +1,7 @@
 package manifests
 
 import (
+	"net/netip"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -108,8 +109,15 @@ func TestManagerCanExportDaemons(t *testing.T) {
 	require.NoError(t, manager.Delete(ctx, reload))
 	endpoints := &corev1.ConfigMap{}
 	require.NoError(t, manager.Get(ctx, client.ObjectKey{Namespace: "rook-ceph", Name: rook.MonEndpointsName}, endpoints))
-	endpoints.Data["data"] = "a=242.0.0.1:6789"
+	endpoints.Data["data"] = "a=242.0.0.1:6789,b=[fd42::2]:3300"
 	require.NoError(t, manager.Update(ctx, endpoints))
+	require.NoError(t, admin.Delete(ctx, endpoints))
+	cluster := rook.Cluster{Namespace: "rook-ceph", Name: "rook-ceph", UID: "u"}
+	first := rook.FirstEndpoints(nil, cluster, map[string]rook.DaemonFacts{"a": {
+		Port: 6789, ServiceOwner: "u", Export: rook.Export{Record: rook.Record{Advertised: netip.MustParseAddr("242.0.0.1")}},
+	}})
+	require.NoError(t, manager.Create(ctx, first, client.DryRunAll))
+	require.NoError(t, manager.Create(ctx, rook.NewService(rook.Daemon{Type: rook.MDS, ID: "fs-a", Namespace: "rook-ceph"}, cluster)))
 	// Objects that Rook created with its own multiClusterService are taken over with their spec.
 	cephCluster := []metav1.OwnerReference{{APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "rook-ceph", UID: "u"}}
 	adopted := osdService("rook-ceph", "5", func(s *corev1.Service) {
@@ -162,6 +170,10 @@ func TestManagerCannotWriteOtherObjects(t *testing.T) {
 	}
 	managed := osdService("rook-ceph", "0", nil)
 	require.NoError(t, manager.Create(t.Context(), managed))
+	exported := serviceExport(named("rook-ceph", "rook-ceph-osd-0", rook.ManagedLabels()))
+	require.NoError(t, manager.Create(t.Context(), exported))
+	foreignEvent := event("rook-ceph", reason.Exported)
+	foreignEvent.ReportingController = "other"
 	dns := service(named("kube-system", "kube-dns", nil))
 	kubernetes := service(named("default", "kubernetes", nil))
 	for name, c := range map[string]struct {
@@ -181,6 +193,22 @@ func TestManagerCannotWriteOtherObjects(t *testing.T) {
 		"remove the labels of the mon endpoints":              {endpoints("rook-ceph", func(c *corev1.ConfigMap) { c.Labels = nil }), "may not change labels, ownerReferences and finalizers"},
 		"add a finalizer to the mon endpoints":                {endpoints("rook-ceph", func(c *corev1.ConfigMap) { c.Finalizers = []string{"a.b/c"} }), "may not change labels, ownerReferences and finalizers"},
 		"create the reload ConfigMap with data":               {create(&corev1.ConfigMap{ObjectMeta: named("rook-ceph", rook.ReloadName, rook.ManagedLabels()), Data: map[string]string{"a": "b"}}), "must be empty"},
+		"make the mon endpoints immutable":                    {endpoints("rook-ceph", func(c *corev1.ConfigMap) { c.Immutable = new(true) }), "may only write the field data"},
+		"annotate the mon endpoints":                          {endpoints("rook-ceph", func(c *corev1.ConfigMap) { c.Annotations = map[string]string{"a": "b"} }), "may not change the annotations"},
+		"set another key of the mon endpoints":                {endpoints("rook-ceph", func(c *corev1.ConfigMap) { c.Data["maxMonId"] = "9" }), "may only change the keys data and"},
+		"put a text into the mon list":                        {endpoints("rook-ceph", func(c *corev1.ConfigMap) { c.Data["data"] += ",b=text" }), "as ID=IP:PORT"},
+		"remove a mon":                                        {endpoints("rook-ceph", func(c *corev1.ConfigMap) { c.Data["data"] = "b=10.96.0.1:6789" }), "may not remove one"},
+		"put a text into the CSI configuration":               {endpoints("rook-ceph", func(c *corev1.ConfigMap) { c.Data[rook.EndpointsCSIKey] = `[{"a":"b"}]` }), "may only change the addresses of mons"},
+		"create the reload ConfigMap with a finalizer":        {create(&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: rook.ReloadName, Finalizers: []string{"a.b/c"}}}), "with the owner and the finalizer that Rook gives it"},
+		"create a Service with a finalizer":                   {create(osdService("rook-ceph", "9", func(s *corev1.Service) { s.Finalizers = []string{"a.b/c"} })), "may not create Services with ownerReferences or finalizers"},
+		"add a finalizer to a Service":                        {patch(managed, `{"metadata":{"finalizers":["a.b/c"]}}`), "may not change the finalizers of a Service"},
+		"add an owner to a Service":                           {patch(managed, `{"metadata":{"ownerReferences":[{"apiVersion":"v1","kind":"Pod","name":"p","uid":"u"}]}}`), "or add an owner"},
+		"add a finalizer to a ServiceExport":                  {patch(exported, `{"metadata":{"finalizers":["a.b/c"]}}`), "may not change the finalizers of a ServiceExport"},
+		"set the spec of a ServiceExport":                     {patch(exported, `{"spec":{"exportedLabels":{"a":"b"}}}`), "may not set the spec"},
+		"keep the traffic of a Service on its node":           {patch(managed, `{"spec":{"internalTrafficPolicy":"Local"}}`), "may only set the selector and the ports"},
+		"create a headless Service":                           {create(osdService("rook-ceph", "9", func(s *corev1.Service) { s.Spec.ClusterIP = corev1.ClusterIPNone })), "may only set the selector and the ports"},
+		"create a Service that leads to another port":         {create(osdService("rook-ceph", "9", func(s *corev1.Service) { s.Spec.Ports[0].TargetPort.IntVal = 22 })), "that lead to the same port"},
+		"create an event of another controller":               {create(foreignEvent), "may only write its own events"},
 		"create the Service of a mon":                         {create(service(named("rook-ceph", "rook-ceph-mon-z", rook.ManagedLabels()))), "may only write the Services of OSDs"},
 		"change the Service of a mon":                         {patch(service(named("rook-ceph", "rook-ceph-mon-a", nil)), `{"metadata":{"annotations":{"a":"b"}}}`), "may only write the Services of OSDs"},
 		"delete the Service of a mon":                         {remove(service(named("rook-ceph", "rook-ceph-mon-a", nil))), "may only write the Services of OSDs"},

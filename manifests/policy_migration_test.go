@@ -1,10 +1,14 @@
 package manifests
 
 import (
+	"context"
 	"encoding/json"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	autoscalingv1 "k8s.io/api/autoscaling/v1"
@@ -44,6 +48,7 @@ func withPolicies(t *testing.T) (manager, admin client.Client) {
 			d.Annotations = map[string]string{"of": "Rook"}
 			pod := &d.Spec.Template.Spec
 			pod.InitContainers = []corev1.Container{{Name: "init", Image: "i", Args: []string{"--public-addr=10.96.0.1"}}, {Name: "last", Image: "i"}}
+			pod.Containers[0].Name = strings.Split(name, "-")[2]
 			pod.Containers[0].Args = []string{"--id=a", "--public-addr=10.96.0.1", "--foreground"}
 			pod.Containers[0].Env = []corev1.EnvVar{{Name: "A", Value: "b"}, {Name: "B", Value: "$(A)"}}
 			require.NoError(t, admin.Create(t.Context(), d))
@@ -88,7 +93,12 @@ func patch(t *testing.T, c client.Client, namespace, name string, kind types.Pat
 	return c.Patch(t.Context(), d, client.RawPatch(kind, []byte(text)))
 }
 
-const changeAnnotation = `{"metadata":{"annotations":{"rook-clusterset.io/asked":"242.0.0.1"}}}`
+const changeAnnotation = `{"metadata":{"annotations":{"rook-clusterset.io/asked":"242.0.0.1 2026-12-26T12:00:00Z"}}}`
+
+// ask is the operation with which the leader restarts a daemon.
+func ask(address string) rook.Operation {
+	return rook.Operation{Op: "add", Path: "/metadata/annotations/rook-clusterset.io~1asked", Value: address + " 2026-12-26T12:00:00Z"}
+}
 
 func TestManagerCanScaleMonsAndAnnotateOSDs(t *testing.T) {
 	manager, _ := withPolicies(t)
@@ -102,10 +112,46 @@ func TestManagerCanScaleMonsAndAnnotateOSDs(t *testing.T) {
 		  {"op":"add","path":"/spec/template/spec/containers/0/args/-","value":"--cluster-addr=$(ROOK_POD_IP)"},
 		  {"op":"add","path":"/spec/template/spec/containers/0/env/-","value":{"name":"ROOK_POD_IP","valueFrom":{"fieldRef":{"apiVersion":"v1","fieldPath":"status.podIP"}}}},
 		  {"op":"replace","path":"/metadata/annotations/rook-clusterset.io~1asked","value":"242.0.0.2"}]`,
-		`[{"op":"remove","path":"/metadata/annotations/rook-clusterset.io~1asked"}]`,
+		`[{"op":"replace","path":"/metadata/annotations/rook-clusterset.io~1asked","value":"next-update"}]`,
 	} {
 		require.NoError(t, patch(t, manager, "rook-ceph", "rook-ceph-osd-0", types.JSONPatchType, rewritten))
 	}
+}
+
+func TestOtherPoliciesCanChangeTheWriteOfTheManager(t *testing.T) {
+	manager, admin := withPolicies(t)
+	setImagePrefixes(t, admin, "other.example/, mirror.example")
+	const pod, asked = `"/spec/template/spec`, `{"op":"add","path":"/metadata/annotations/rook-clusterset.io~1asked","value":"fd42::1"}`
+	for name, operation := range map[string]string{
+		"a label":               `{"op":"add","path":"/metadata/labels/cost-center","value":"storage"}`,
+		"a label like Rook's":   `{"op":"add","path":"/metadata/labels/monitoring","value":"true"}`,
+		"an annotation":         `{"op":"add","path":"/metadata/annotations/policies.example~1patches","value":"a"}`,
+		"a profile for the pod": `{"op":"add","path":` + pod + `/securityContext/seccompProfile","value":{"type":"RuntimeDefault"}}`,
+		"fewer privileges": `{"op":"add","path":` + pod + `/containers/0/securityContext",
+			"value":{"allowPrivilegeEscalation":false,"readOnlyRootFilesystem":true,"capabilities":{"drop":["NET_RAW"]}}}`,
+		"an image from the mirror": `{"op":"replace","path":` + pod + `/initContainers/0/image","value":"mirror.example/i"}`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			require.EventuallyWithT(t, func(c *assert.CollectT) {
+				require.NoError(c, patch(t, client.NewDryRunClient(manager), "rook-ceph", "rook-ceph-osd-0", types.JSONPatchType, "["+asked+","+operation+"]"))
+			}, time.Minute, interval)
+		})
+	}
+	other := `{"op":"replace","path":` + pod + `/initContainers/0/image","value":"mirror.example/other"}`
+	require.ErrorContains(t, patch(t, manager, "rook-ceph", "rook-ceph-osd-0", types.JSONPatchType, "["+asked+","+other+"]"), "may not change the image")
+}
+
+// setImagePrefixes annotates namespace rook-ceph until the end of the test.
+func setImagePrefixes(t *testing.T, admin client.Client, prefixes string) {
+	t.Helper()
+	set := func(value any) {
+		text, err := json.Marshal(map[string]any{"metadata": map[string]any{"annotations": map[string]any{rook.ImagePrefixesAnnotation: value}}})
+		require.NoError(t, err)
+		namespace := &corev1.Namespace{ObjectMeta: named("", "rook-ceph", nil)}
+		require.NoError(t, admin.Patch(context.WithoutCancel(t.Context()), namespace, client.RawPatch(types.MergePatchType, text)))
+	}
+	set(prefixes)
+	t.Cleanup(func() { set(nil) })
 }
 
 func TestManagerCanAddTheAddressToThePodOfAnMDS(t *testing.T) {
@@ -123,14 +169,24 @@ func TestManagerCanAddTheAddressToThePodOfAnMDS(t *testing.T) {
 		Cluster: &rook.Cluster{EnabledTypes: []rook.Type{rook.MDS}},
 		Export:  rook.Export{Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: rook.Record{GlobalIP: golden.ip}},
 	}
-	added := rook.DecideDeployment(facts).Changes
+	added := slices.Clip(append(rook.DecideDeployment(facts).Changes, ask("242.0.0.1")))
 	const container = "/spec/template/spec/initContainers/1"
 	evil := rook.Operation{Op: "replace", Path: container + "/image", Value: "evil"}
 	writer := manager
 	manager = client.NewDryRunClient(writer)
 	require.Eventually(t, func() bool { return write(added, evil) != nil }, timeout, interval, "the policy knows the image")
 	require.ErrorContains(t, write(added, rook.Operation{Op: "add", Path: container + "/volumeMounts", Value: []corev1.VolumeMount{{Name: "rook-ceph-log", MountPath: "/log"}}}), "no volume")
-	require.ErrorContains(t, write(added, rook.Operation{Op: "add", Path: container + "/securityContext/procMount", Value: "Default"}), "no volume")
+	require.ErrorContains(t, write(added, rook.Operation{Op: "add", Path: container + "/securityContext/procMount", Value: "Default"}), "only the capability NET_ADMIN")
+	require.ErrorContains(t, write(added, rook.Operation{Op: "add", Path: container + "/securityContext/capabilities/add/-", Value: "NET_RAW"}), "only the capability NET_ADMIN")
+	require.ErrorContains(t, write(added, rook.Operation{Op: "replace", Path: container + "/args/1", Value: "text"}), "with an IP address")
+	require.ErrorContains(t, write(added,
+		rook.Operation{Op: "add", Path: "/spec/template/spec/containers/-", Value: corev1.Container{Name: "rook-clusterset-address", Image: "i"}},
+		rook.Operation{Op: "remove", Path: container}), "may only change args and env")
+	require.NoError(t, write(added, rook.Operation{Op: "add", Path: container + "/securityContext/seccompProfile", Value: corev1.SeccompProfile{Type: "RuntimeDefault"}}))
+	mirrored := rook.Operation{Op: "replace", Path: container + "/image", Value: "mirror.example/" + facts.Image}
+	require.ErrorContains(t, write(added, mirrored), "set the annotation rook-clusterset.io/image-prefixes")
+	setImagePrefixes(t, admin, "mirror.example/")
+	require.Eventually(t, func() bool { return write(added, mirrored) == nil }, timeout, interval, "the policy knows the mirror")
 	require.ErrorContains(t, write(added, evil), "must have the image of Deployment rook-clusterset/rook-clusterset")
 
 	// Without rook-clusterset, the policy must not prevent the updates of others.
@@ -145,7 +201,7 @@ func TestManagerCanAddTheAddressToThePodOfAnMDS(t *testing.T) {
 	stored := &appsv1.Deployment{}
 	require.NoError(t, admin.Get(t.Context(), client.ObjectKeyFromObject(mds), stored))
 	facts.New, facts.Cluster = stored, &rook.Cluster{}
-	require.NoError(t, write(rook.DecideDeployment(facts).Changes))
+	require.NoError(t, write(rook.DecideDeployment(facts).Changes, ask(rook.AskedForPodIP)))
 	require.NoError(t, admin.Delete(t.Context(), stored))
 }
 
@@ -183,21 +239,36 @@ func TestManagerCannotChangeOtherFieldsOfDeployments(t *testing.T) {
 		"give a mgr a global IP without its label": {func() error {
 			return patch(t, manager, "rook-ceph", "rook-ceph-mgr-a", types.JSONPatchType, `[{"op":"replace","path":`+containers+`/args/1","value":"--public-addr=242.0.0.1"}]`)
 		}, "may only give this daemon its pod IP"},
-		"annotate a mon":                           {annotate("rook-ceph", "rook-ceph-mon-a"), "and patch those of OSDs"},
-		"set another annotation":                   {osd(`[{"op":"add","path":"/metadata/annotations/x","value":"y"}]`), "may only change the annotation rook-clusterset.io/asked"},
-		"change another annotation":                {osd(`[{"op":"replace","path":"/metadata/annotations/of","value":"us"}]`), "may only change the annotation rook-clusterset.io/asked"},
-		"remove another annotation":                {osd(`[{"op":"remove","path":"/metadata/annotations/of"}]`), "may only change the annotation rook-clusterset.io/asked"},
-		"set a label":                              {osd(`[{"op":"add","path":"/metadata/labels/x","value":"y"}]`), "may not change the metadata"},
+		"annotate a mon":                          {annotate("rook-ceph", "rook-ceph-mon-a"), "and patch those of OSDs"},
+		"set an annotation of Rook":               {osd(`[{"op":"add","path":"/metadata/annotations/osd.rook.io~1replace","value":"y"}]`), "may only change the annotation rook-clusterset.io/asked"},
+		"put a text into the annotation":          {osd(`[{"op":"add","path":"/metadata/annotations/rook-clusterset.io~1asked","value":"text"}]`), "or to an address and a time"},
+		"change another annotation":               {osd(`[{"op":"replace","path":"/metadata/annotations/of","value":"us"}]`), "may only change the annotation rook-clusterset.io/asked"},
+		"remove another annotation":               {osd(`[{"op":"remove","path":"/metadata/annotations/of"}]`), "may only change the annotation rook-clusterset.io/asked"},
+		"set a label of Rook":                     {osd(`[{"op":"add","path":"/metadata/labels/ceph.rook.io~1do-not-reconcile","value":"y"}]`), "may only add labels"},
+		"set a label of Rook without a prefix":    {osd(`[{"op":"add","path":"/metadata/labels/mon_canary","value":"y"}]`), "may only add labels"},
+		"set a label of rook-clusterset":          {osd(`[{"op":"add","path":"/metadata/labels/rook-clusterset.io~1managed","value":"true"}]`), "may only add labels"},
+		"change a label":                          {osd(`[{"op":"replace","path":"/metadata/labels/app","value":"y"}]`), "may only add labels"},
+		"put a text into an address flag":         {osd(`[{"op":"replace","path":` + containers + `/args/1","value":"--public-addr=text"}]`), "to an IP address or to the pod IP"},
+		"bind another address":                    {osd(`[{"op":"add","path":` + containers + `/args/-","value":"--cluster-addr=192.0.2.1"}]`), "to an IP address or to the pod IP"},
+		"remove the address":                      {osd(`[{"op":"remove","path":` + containers + `/args/1"}]`), "to an IP address or to the pod IP"},
+		"change the address of an init container": {osd(`[{"op":"replace","path":"/spec/template/spec/initContainers/0/args/0","value":"--public-addr=242.0.0.1"}]`), "of the daemon's own container"},
+		"restart an OSD that is only marked": {osd(`[{"op":"add","path":"/metadata/annotations/rook-clusterset.io~1asked","value":"next-update"},
+			{"op":"add","path":` + containers + `/securityContext","value":{"readOnlyRootFilesystem":true}}]`), "may only restart a daemon with a new address"},
+		"run the pod as another user": {osd(`[{"op":"add","path":"/spec/template/spec/securityContext/runAsUser","value":0}]`), "may only make a securityContext stricter"},
+		"annotate a Deployment of another application": {func() error {
+			require.NoError(t, admin.Create(t.Context(), deployment(named("rook-ceph", "rook-ceph-osd-9", map[string]string{rook.AppLabel: "web"}))))
+			return annotate("rook-ceph", "rook-ceph-osd-9")()
+		}, "may only patch Deployments of Rook"},
 		"add an owner":                             {osd(`[{"op":"add","path":"/metadata/ownerReferences","value":[{"apiVersion":"v1","kind":"Pod","name":"p","uid":"u"}]}]`), "may not change the metadata"},
 		"add a finalizer":                          {osd(`[{"op":"add","path":"/metadata/finalizers","value":["rook-clusterset.io/x"]}]`), "may not change the metadata"},
 		"patch the replicas of an OSD":             {osd(`[{"op":"replace","path":"/spec/replicas","value":0}]`), "may only change spec.template.spec"},
 		"pause the rollout":                        {osd(`[{"op":"add","path":"/spec/paused","value":true}]`), "may only change spec.template.spec"},
 		"annotate the pods":                        {osd(`[{"op":"add","path":"/spec/template/metadata/annotations","value":{"a":"b"}}]`), "may only change spec.template.spec"},
-		"change the image":                         {osd(`[{"op":"replace","path":` + containers + `/image","value":"evil"}]`), "may only change args and env"},
+		"change the image":                         {osd(`[{"op":"replace","path":` + containers + `/image","value":"evil"}]`), "may not change the image"},
 		"change the command":                       {osd(`[{"op":"add","path":` + containers + `/command","value":["sh"]}]`), "may only change args and env"},
-		"run a privileged container":               {osd(`[{"op":"add","path":` + containers + `/securityContext","value":{"privileged":true}}]`), "may only change args and env"},
+		"run a privileged container":               {osd(`[{"op":"add","path":` + containers + `/securityContext","value":{"privileged":true}}]`), "may only make a securityContext stricter"},
 		"add a container":                          {osd(`[{"op":"add","path":"/spec/template/spec/containers/-","value":{"name":"d","image":"i"}}]`), "may only change args and env"},
-		"change the image of an init container":    {osd(`[{"op":"replace","path":"/spec/template/spec/initContainers/0/image","value":"evil"}]`), "may only change args and env"},
+		"change the image of an init container":    {osd(`[{"op":"replace","path":"/spec/template/spec/initContainers/0/image","value":"evil"}]`), "may not change the image"},
 		"remove an init container":                 {osd(`[{"op":"remove","path":"/spec/template/spec/initContainers"}]`), "may only change args and env"},
 		"turn an init container into a container":  {osd(`[{"op":"move","from":"/spec/template/spec/initContainers/0","path":"/spec/template/spec/containers/-"}]`), "may only change args and env"},
 		"use the PID namespace of the node":        {osd(`[{"op":"add","path":"/spec/template/spec/hostPID","value":true}]`), "may only change args and env"},

@@ -39,13 +39,29 @@ func TestManagerCanOnlyPauseTheReconcilesOfACephCluster(t *testing.T) {
 	require.NoError(t, patch(manager, label(`"`+rook.PauseValue(time.Now())+`"`)))
 	require.NoError(t, patch(manager, label("null")))
 
+	pause := label(`"` + rook.PauseValue(time.Now()) + `"`)
+	require.NoError(t, patch(manager, pause))
+	withLabelOfAPolicy := `{"metadata":{"labels":{"cost-center":"storage","` + rook.SkipReconcileLabel + `":null}}}`
+	require.NoError(t, patch(manager, withLabelOfAPolicy), "the pause ends although another policy changes the write")
+
+	disabled := rookstandin.NewCephCluster("unlabelled", "my-cluster")
+	require.NoError(t, admin.Create(t.Context(), disabled))
+	t.Cleanup(func() { require.NoError(t, admin.Delete(context.WithoutCancel(t.Context()), disabled)) })
+	patchDisabled := func(c client.Client, text string) error {
+		return c.Patch(t.Context(), disabled.DeepCopy(), client.RawPatch(types.MergePatchType, []byte(text)))
+	}
+	require.ErrorContains(t, patchDisabled(manager, pause), "may only pause Rook in enabled namespaces")
+	require.NoError(t, patchDisabled(admin, pause))
+	require.NoError(t, patchDisabled(manager, label("null")), "a pause can end in every namespace")
+
 	const onlyLabel = "may only change the label"
 	for name, c := range map[string]struct{ text, message string }{
-		"set another label":       {`{"metadata":{"labels":{"a":"b"}}}`, onlyLabel},
-		"remove another label":    {`{"metadata":{"labels":{"team":null}}}`, onlyLabel},
-		"set an annotation":       {`{"metadata":{"annotations":{"a":"b"}}}`, onlyLabel},
-		"add a finalizer":         {`{"metadata":{"finalizers":["rook-clusterset.io/x"]}}`, onlyLabel},
-		"use the value of others": {label(`"true"`), "may only change its own value"},
+		"set another label":          {`{"metadata":{"labels":{"a":"b"}}}`, onlyLabel},
+		"remove another label":       {`{"metadata":{"labels":{"team":null}}}`, onlyLabel},
+		"set an annotation":          {`{"metadata":{"annotations":{"a":"b"}}}`, onlyLabel},
+		"add a finalizer":            {`{"metadata":{"finalizers":["rook-clusterset.io/x"]}}`, onlyLabel},
+		"set a pause without a time": {label(`"rook-clusterset-x"`), "may only change its own value"},
+		"use the value of others":    {label(`"true"`), "may only change its own value"},
 	} {
 		require.ErrorContains(t, patch(manager, c.text), c.message, name)
 	}

@@ -53,6 +53,15 @@ spec:
     - expression: >-
         request.operation != 'CREATE' || (!has(object.metadata.ownerReferences) && !has(object.metadata.finalizers))
       message: rook-clusterset may not create ServiceExports with ownerReferences or finalizers
+    - expression: >-
+        request.operation != 'UPDATE' ||
+        object.metadata.?finalizers.orValue([]) == oldObject.metadata.?finalizers.orValue([]) &&
+        object.metadata.?ownerReferences.orValue([]).all(o, o in oldObject.metadata.?ownerReferences.orValue([]))
+      message: rook-clusterset may not change the finalizers of a ServiceExport, or add an owner
+    - expression: >-
+        request.operation == 'DELETE' ||
+        dyn(object).?spec.orValue({}) == (request.operation == 'CREATE' ? dyn({}) : dyn(oldObject).?spec.orValue({}))
+      message: rook-clusterset may not set the spec of a ServiceExport
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -105,6 +114,13 @@ spec:
     # The spec of a Service that is taken over must not change.
     - name: keepsSpec
       expression: request.operation == 'DELETE' || variables.createdByRook && object.spec == oldObject.spec
+    - name: daemonType
+      expression: request.name.substring(10, 13)
+    # A map makes it possible to compare all fields, also those that later versions of Kubernetes add.
+    - name: spec
+      expression: dyn(object).spec
+    - name: specBefore
+      expression: "request.operation == 'CREATE' ? dyn({}) : dyn(oldObject).spec"
   validations:
     - expression: request.operation == 'DELETE' || variables.enabled
       message: rook-clusterset may only write Services in enabled namespaces. Label the namespace rook-clusterset.io/enabled=true
@@ -117,13 +133,32 @@ spec:
         (!has(object.spec.externalIPs) || object.spec.externalIPs.size() == 0) && !has(object.spec.externalName))
       message: the Service of a daemon must have the type ClusterIP, and neither externalIPs nor an externalName
     - expression: >-
-        variables.keepsSpec || (has(object.spec.selector) &&
-        object.spec.selector in [{'app': 'rook-ceph-osd', 'ceph-osd-id': request.name.substring(14)},
-          {'app': 'rook-ceph-mds', 'mds': request.name.substring(14)},
-          {'app': 'rook-ceph-mgr', 'mgr': request.name.substring(14)}])
+        variables.keepsSpec || (has(object.spec.selector) && object.spec.selector == {'app': 'rook-ceph-' + variables.daemonType,
+          (variables.daemonType == 'osd' ? 'ceph-osd-id' : variables.daemonType): request.name.substring(14)})
       message: the Service of a daemon must select exactly this daemon
-    - expression: variables.keepsSpec || object.spec.ports.all(p, p.port >= 1024 && p.protocol == 'TCP')
-      message: the Service of a daemon may only have TCP ports from 1024
+    # An OSD can have other ports, if ms_bind_port_min is set.
+    - expression: >-
+        variables.keepsSpec || variables.spec.ports.all(p, p in variables.specBefore.?ports.orValue([]) ||
+          p.protocol == 'TCP' && p.targetPort == p.port && (p.port in [6800, 6801] || variables.daemonType == 'osd' && p.port >= 1024))
+      message: the Service of a daemon may only have TCP ports from 1024 that lead to the same port, and that of an MDS or mgr only 6800 and 6801
+    # The API server sets the addresses, the IP families and the defaults.
+    - expression: >-
+        variables.keepsSpec || variables.spec.all(k,
+          k in ['type', 'selector', 'ports', 'clusterIPs', 'ipFamilies', 'ipFamilyPolicy'] ||
+          k in variables.specBefore && variables.spec[k] == variables.specBefore[k] ||
+          k == 'clusterIP' && variables.spec[k] != 'None' ||
+          k == 'sessionAffinity' && variables.spec[k] == 'None' ||
+          k == 'internalTrafficPolicy' && variables.spec[k] == 'Cluster' ||
+          k == 'publishNotReadyAddresses' && variables.daemonType == 'osd')
+      message: rook-clusterset may only set the selector and the ports of a Service, and publishNotReadyAddresses for an OSD
+    - expression: >-
+        request.operation != 'CREATE' || (!has(object.metadata.ownerReferences) && !has(object.metadata.finalizers))
+      message: rook-clusterset may not create Services with ownerReferences or finalizers
+    - expression: >-
+        request.operation != 'UPDATE' ||
+        object.metadata.?finalizers.orValue([]) == oldObject.metadata.?finalizers.orValue([]) &&
+        object.metadata.?ownerReferences.orValue([]).all(o, o in oldObject.metadata.?ownerReferences.orValue([]))
+      message: rook-clusterset may not change the finalizers of a Service, or add an owner
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -154,6 +189,17 @@ spec:
       expression: request.name == 'rook-ceph-mon-endpoints'
     - name: reload
       expression: request.name == 'rook-clusterset-reload'
+    - name: data
+      expression: dyn(object).?data.orValue({})
+    # New mon endpoints are compared with those that Rook stores before the first mon.
+    - name: dataBefore
+      expression: >-
+        request.operation != 'CREATE' ? dyn(oldObject).?data.orValue({}) :
+        dyn({'maxMonId': '-1', 'mapping': '{"node":{}}', 'outOfQuorum': '', 'externalMons': '',
+          'csi-cluster-config-json': '[{"clusterID":"' + request.namespace + '","monitors":[],"namespace":""}]'})
+    # The pattern of an IP address with a port.
+    - name: endpoint
+      expression: "'([0-9]{1,3}([.][0-9]{1,3}){3}|[[][0-9a-f]{0,4}(:[0-9a-f]{0,4}){2,7}[]]):[0-9]{1,5}'"
   validations:
     - expression: >-
         has(namespaceObject.metadata.labels) && 'rook-clusterset.io/enabled' in namespaceObject.metadata.labels &&
@@ -170,6 +216,38 @@ spec:
           (k in dyn(object).metadata) == (k in dyn(oldObject).metadata) &&
           (!(k in dyn(object).metadata) || dyn(object).metadata[k] == dyn(oldObject).metadata[k]))
       message: rook-clusterset may not change labels, ownerReferences and finalizers of ConfigMap rook-ceph-mon-endpoints
+    - expression: >-
+        request.operation != 'UPDATE' || object.metadata.?annotations.orValue({}) == oldObject.metadata.?annotations.orValue({})
+      message: rook-clusterset may not change the annotations of ConfigMap rook-ceph-mon-endpoints
+    - expression: >-
+        request.operation != 'CREATE' ||
+        object.metadata.?finalizers.orValue([]).all(f, variables.endpoints && f == 'ceph.rook.io/disaster-protection') &&
+        object.metadata.?ownerReferences.orValue([]).all(o, o.kind == 'CephCluster' && o.apiVersion.startsWith('ceph.rook.io/'))
+      message: rook-clusterset may only create a ConfigMap with the owner and the finalizer that Rook gives it
+    - expression: >-
+        request.operation != 'DELETE' || oldObject.metadata.?labels[?'rook-clusterset.io/managed'].orValue('') == 'true'
+      message: rook-clusterset may only delete a ConfigMap with the label rook-clusterset.io/managed=true
+    - expression: >-
+        request.operation == 'DELETE' || dyn(object).all(k, k in ['apiVersion', 'kind', 'metadata', 'data'] ||
+          request.operation == 'UPDATE' && k in dyn(oldObject) && dyn(object)[k] == dyn(oldObject)[k])
+      message: rook-clusterset may only write the field data of a ConfigMap
+    - expression: >-
+        !variables.endpoints || request.operation == 'DELETE' ||
+        variables.dataBefore.all(k, k in variables.data) && variables.data.all(k, k in ['data', 'csi-cluster-config-json'] ||
+          k in variables.dataBefore && variables.data[k] == variables.dataBefore[k])
+      message: rook-clusterset may only change the keys data and csi-cluster-config-json of ConfigMap rook-ceph-mon-endpoints
+    - expression: >-
+        !variables.endpoints || request.operation == 'DELETE' ||
+        [[variables.data, variables.dataBefore].map(d, d[?'data'].orValue('').split(','))].all(mons,
+          mons[0].all(mon, mon in mons[1] || mon.matches('^[a-z]+=' + variables.endpoint + '$')) &&
+          mons[1].all(mon, !mon.matches('^[^=]+=' + variables.endpoint + '$') || mons[0].exists(m, m.startsWith(mon.split('=')[0] + '='))))
+      message: rook-clusterset may only write mons as ID=IP:PORT into ConfigMap rook-ceph-mon-endpoints, and may not remove one
+    # CEL cannot parse JSON, so this checks each string in it.
+    - expression: >-
+        !variables.endpoints || request.operation == 'DELETE' ||
+        [[variables.data, variables.dataBefore].map(d, d[?'csi-cluster-config-json'].orValue(''))].all(texts,
+          texts[0].findAll('"[^"]*"').all(text, texts[1].contains(text) || text.matches('^"' + variables.endpoint + '"$')))
+      message: rook-clusterset may only change the addresses of mons in the key csi-cluster-config-json
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -198,12 +276,16 @@ spec:
     - name: service-account
       expression: request.userInfo.username == 'system:serviceaccount:rook-clusterset:rook-clusterset'
   validations:
-    # The event NamespaceDisabled reports ServiceExports in a disabled namespace.
+    # In a disabled namespace, NamespaceDisabled reports ServiceExports, and WriteDenied a pause or a cleanup that cannot end.
     - expression: >-
         object.reason in ['NamespaceDisabled', 'WriteDenied'] || has(namespaceObject.metadata.labels) &&
         'rook-clusterset.io/enabled' in namespaceObject.metadata.labels &&
         namespaceObject.metadata.labels['rook-clusterset.io/enabled'] == 'true'
       message: rook-clusterset may only create events in enabled namespaces. Label the namespace rook-clusterset.io/enabled=true
+    - expression: >-
+        [object, oldObject].all(e, e == null || e.reportingController == 'rook-clusterset' &&
+          e.regarding.kind in ['CephCluster', 'ServiceExport'] && !has(e.metadata.finalizers) && !has(e.metadata.ownerReferences))
+      message: rook-clusterset may only write its own events, about a CephCluster or a ServiceExport
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

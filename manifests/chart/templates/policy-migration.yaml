@@ -1,9 +1,12 @@
 {{- /* Generated from manifests/base/policy-migration.yaml by `make manifests`. Do not edit. */}}
 {{- if .Values.enabled }}
 # The right to patch Deployments is enough to run any program, and RBAC cannot restrict a right by field. This policy restricts only the
-# service account of rook-clusterset: it may scale mons and set one annotation on OSDs, MDS daemons and mgrs, in enabled namespaces. The
-# webhook rewrites the same request before this policy sees it, so the policy also allows changes of the address flags, of the variable that
-# they need, and of the container that adds the address to the pod of an MDS or mgr.
+# service account of rook-clusterset: it may scale mons and set one annotation on OSDs, MDS daemons and mgrs, in enabled namespaces.
+#
+# The policy sees only the final object, and lists what may differ from the stored one:
+# * what the webhook adds: the address flags, the variable that they need, and the init container of an MDS or mgr;
+# * what other admission policies often add: labels and annotations of the Deployment, a stricter securityContext, and an image from a
+#   mirror that the admin has named.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -40,18 +43,49 @@ spec:
       expression: dyn(object).spec.template.spec
     - name: podBefore
       expression: dyn(oldObject).spec.template.spec
-    - name: allContainers
-      expression: "variables.pod.containers + (has(variables.pod.initContainers) ? variables.pod.initContainers : [])"
-    - name: allContainersBefore
-      expression: "variables.podBefore.containers + (has(variables.podBefore.initContainers) ? variables.podBefore.initContainers : [])"
+    # The type of the daemon is also the name of its container.
+    - name: daemonType
+      expression: request.name.substring(10, 13)
+    # The init container that adds the address to the pod, as a list of at most one. It is checked apart from Rook's containers.
+    - name: added
+      expression: variables.pod.?initContainers.orValue([]).filter(c, c.name == 'rook-clusterset-address')
+    - name: addedBefore
+      expression: variables.podBefore.?initContainers.orValue([]).filter(c, c.name == 'rook-clusterset-address')
+    - name: initContainers
+      expression: variables.pod.?initContainers.orValue([]).filter(c, c.name != 'rook-clusterset-address')
+    - name: initContainersBefore
+      expression: variables.podBefore.?initContainers.orValue([]).filter(c, c.name != 'rook-clusterset-address')
+    # Each container of Rook, as it is written and as it is stored.
     - name: containers
-      expression: variables.allContainers.filter(c, c.name != 'rook-clusterset-address')
-    - name: containersBefore
-      expression: variables.allContainersBefore.filter(c, c.name != 'rook-clusterset-address')
-    - name: annotations
-      expression: "has(variables.now.metadata.annotations) ? variables.now.metadata.annotations : {}"
-    - name: annotationsBefore
-      expression: "has(variables.before.metadata.annotations) ? variables.before.metadata.annotations : {}"
+      expression: >-
+        (variables.pod.containers + variables.initContainers).map(c, {'now': dyn(c),
+          'before': dyn((variables.podBefore.containers + variables.initContainersBefore).filter(b, b.name == c.name)[0])})
+    # Each securityContext, as it is written and as it is stored. A new init container is compared with what the webhook writes.
+    - name: securityContexts
+      expression: >-
+        ([{'now': dyn(variables.pod), 'before': dyn(variables.podBefore)}] + variables.containers +
+          variables.added.map(c, {'now': dyn(c), 'before': variables.addedBefore.size() > 0 ? dyn(variables.addedBefore[0]) :
+            dyn({'securityContext': {'runAsUser': dyn(0), 'runAsNonRoot': dyn(false), 'allowPrivilegeEscalation': dyn(false),
+              'readOnlyRootFilesystem': dyn(true), 'capabilities': dyn({'add': ['NET_ADMIN'], 'drop': ['ALL']})}})}))
+        .map(c, {'now': dyn(c.now.?securityContext.orValue({})), 'before': dyn(c.before.?securityContext.orValue({}))})
+    - name: imagePrefixes
+      expression: >-
+        namespaceObject.metadata.?annotations[?'rook-clusterset.io/image-prefixes'].orValue('').split(',')
+        .map(p, p.trim()).filter(p, p != '').map(p, p.endsWith('/') ? p : p + '/')
+    - name: asked
+      expression: variables.now.metadata.?annotations[?'rook-clusterset.io/asked'].orValue('')
+    - name: askedBefore
+      expression: variables.before.metadata.?annotations[?'rook-clusterset.io/asked'].orValue('')
+    # Patterns of an IP address, of the flags that the webhook writes, and of keys that Rook, Kubernetes or rook-clusterset read.
+    - name: address
+      expression: "'([0-9]{1,3}([.][0-9]{1,3}){3}|[0-9a-f]{0,4}(:[0-9a-f]{0,4}){2,7})'"
+    - name: addressFlag
+      expression: "'^--(public-addr|public-bind-addr|cluster-addr)='"
+    - name: reservedKey
+      expression: >-
+        '^(([a-z0-9.-]+[.])?(rook[.]io|rook-clusterset[.]io|banzaicloud[.]com)/|(deployment|kubectl)[.]kubernetes[.]io/|deprecated[.]deployment[.]|' +
+        '(rook|ceph|cephx|mon|mgr|mds|osd|pvc|device|topology-location)([-_][^/]*)?$|' +
+        '(app|instance|operator|portable|encrypted|zone|stretch-zone|failure-domain|do_not_reconcile)$)'
     - name: podIP
       expression: >-
         dyn({'name': dyn('ROOK_POD_IP'),
@@ -69,18 +103,36 @@ spec:
     - expression: >-
         !variables.scaled || !has(variables.now.spec) || !has(variables.now.spec.replicas) || variables.now.spec.replicas <= 1
       message: rook-clusterset may only scale a mon to 0 or 1
+    # The owner is missing after a CephCluster was restored.
     - expression: >-
         variables.scaled ||
-        variables.now.metadata.all(k, k in ['annotations', 'generation', 'managedFields', 'resourceVersion'] ||
+        variables.before.metadata.?labels.?app.orValue('') == 'rook-ceph-' + variables.daemonType &&
+        variables.before.metadata.?ownerReferences.orValue([]).all(o, !o.?controller.orValue(false) || o.apiVersion.startsWith('ceph.rook.io/'))
+      message: rook-clusterset may only patch Deployments of Rook
+    - expression: >-
+        variables.scaled ||
+        variables.now.metadata.all(k, k in ['labels', 'annotations', 'generation', 'managedFields', 'resourceVersion'] ||
           k in variables.before.metadata && variables.now.metadata[k] == variables.before.metadata[k]) &&
         variables.before.metadata.all(k, k in variables.now.metadata || k in ['annotations', 'managedFields'])
-      message: rook-clusterset may not change the metadata of a Deployment, except for one annotation
+      message: rook-clusterset may not change the metadata of a Deployment, except for labels and annotations
     - expression: >-
         variables.scaled ||
-        variables.annotations.all(k, k == 'rook-clusterset.io/asked' ||
-          k in variables.annotationsBefore && variables.annotations[k] == variables.annotationsBefore[k]) &&
-        variables.annotationsBefore.all(k, k == 'rook-clusterset.io/asked' || k in variables.annotations)
-      message: rook-clusterset may only change the annotation rook-clusterset.io/asked of a Deployment
+        [{'now': variables.now.metadata.?labels.orValue({}), 'before': variables.before.metadata.?labels.orValue({})}].all(labels,
+          labels.before.all(k, k in labels.now && labels.now[k] == labels.before[k]) &&
+          labels.now.all(k, k in labels.before || !k.matches(variables.reservedKey)))
+      message: rook-clusterset may only add labels to a Deployment, and none that Rook, Kubernetes or rook-clusterset read
+    - expression: >-
+        variables.scaled ||
+        [{'now': variables.now.metadata.?annotations.orValue({}), 'before': variables.before.metadata.?annotations.orValue({})}].all(notes,
+          notes.before.all(k, k == 'rook-clusterset.io/asked' || k in notes.now && notes.now[k] == notes.before[k]) &&
+          notes.now.all(k, k == 'rook-clusterset.io/asked' || k in notes.before || !k.matches(variables.reservedKey)))
+      message: >-
+        rook-clusterset may only change the annotation rook-clusterset.io/asked of a Deployment, and add annotations that Rook, Kubernetes
+        and rook-clusterset do not read
+    - expression: >-
+        variables.scaled || variables.asked in ['', 'next-update', variables.askedBefore] ||
+        variables.asked.matches('^(pod-ip|' + variables.address + ')( [0-9T:-]{19}Z)?$')
+      message: rook-clusterset may only set the annotation rook-clusterset.io/asked to next-update, or to an address and a time
     - expression: >-
         variables.scaled ||
         variables.now.spec.all(k, k == 'template' || k in variables.before.spec && variables.now.spec[k] == variables.before.spec[k]) &&
@@ -91,34 +143,74 @@ spec:
       message: rook-clusterset may only change spec.template.spec of a Deployment
     - expression: >-
         variables.scaled ||
-        variables.pod.all(k, k in ['containers', 'initContainers'] || k in variables.podBefore && variables.pod[k] == variables.podBefore[k]) &&
-        variables.podBefore.all(k, k in variables.pod) &&
-        variables.pod.containers.size() == variables.podBefore.containers.size() &&
-        variables.containers.map(c, c.name) == variables.containersBefore.map(c, c.name) &&
-        variables.containers.all(c, variables.containersBefore.exists(b, b.name == c.name &&
-          c.all(k, k in ['args', 'env'] || k in b && b[k] == c[k]) && b.all(k, k in ['args', 'env'] || k in c)))
+        variables.pod.all(k, k in ['containers', 'initContainers', 'securityContext'] ||
+          k in variables.podBefore && variables.pod[k] == variables.podBefore[k]) &&
+        variables.podBefore.all(k, k == 'initContainers' || k in variables.pod) &&
+        variables.pod.containers.map(c, c.name) == variables.podBefore.containers.map(c, c.name) &&
+        variables.initContainers.map(c, c.name) == variables.initContainersBefore.map(c, c.name) &&
+        variables.containers.all(c,
+          c.now.all(k, k in ['args', 'env', 'image', 'securityContext'] || k in c.before && c.before[k] == c.now[k]) &&
+          c.before.all(k, k in c.now))
       message: rook-clusterset may only change args and env of the containers of a Deployment
+    # A mirror either precedes the whole image, or replaces its registry.
     - expression: >-
         variables.scaled ||
-        variables.containers.all(c, variables.containersBefore.exists(b, b.name == c.name &&
-          (has(c.args) ? c.args : []).filter(a, !a.matches('^--(public-addr|public-bind-addr|cluster-addr)=')) ==
-          (has(b.args) ? b.args : []).filter(a, !a.matches('^--(public-addr|public-bind-addr|cluster-addr)=')) &&
-          (has(c.env) ? c.env : []) in [has(b.env) ? b.env : [], dyn((has(b.env) ? b.env : []) + [variables.podIP])]))
-      message: rook-clusterset may only change the address flags of a container, and add the variable ROOK_POD_IP
+        variables.containers.all(c, c.now.image == c.before.image || variables.imagePrefixes.exists(prefix,
+          c.now.image in [prefix + c.before.image, prefix + c.before.image.substring(c.before.image.indexOf('/') + 1)]))
+      message: >-
+        rook-clusterset may not change the image of a container. If a policy sends it to a mirror, set the annotation
+        rook-clusterset.io/image-prefixes of the namespace to the prefix of the mirror
     - expression: >-
         variables.scaled ||
-        variables.allContainers.all(c, c.name != 'rook-clusterset-address' || request.name.matches('^rook-ceph-m(ds|gr)-') &&
-          c.all(k, k in ['name', 'image', 'imagePullPolicy', 'args', 'resources', 'securityContext', 'terminationMessagePath', 'terminationMessagePolicy']) &&
-          c.args.size() == 2 && c.args[0] == 'add-address' && has(c.securityContext) &&
-          c.securityContext == dyn({'runAsUser': dyn(0), 'runAsNonRoot': dyn(false), 'allowPrivilegeEscalation': dyn(false),
-            'readOnlyRootFilesystem': dyn(true), 'capabilities': dyn({'add': ['NET_ADMIN'], 'drop': ['ALL']})}))
-      message: rook-clusterset may only add the container rook-clusterset-address to an MDS or mgr, with the capability NET_ADMIN and no volume
+        variables.containers.all(c, [{'now': c.now.?args.orValue([]), 'before': c.before.?args.orValue([])}].all(args,
+          args.now == args.before ||
+          c.now.name == variables.daemonType &&
+          args.now.filter(a, !a.matches(variables.addressFlag)) == args.before.filter(a, !a.matches(variables.addressFlag)) &&
+          args.now.filter(a, a.startsWith('--public-addr=')).size() == 1 &&
+          args.now.all(a, a in args.before || a.matches('^--public-addr=' + variables.address + '$') ||
+            a in (variables.daemonType == 'osd' ? ['--public-bind-addr=$(ROOK_POD_IP)', '--cluster-addr=$(ROOK_POD_IP)'] :
+              ['--public-addr=$(ROOK_POD_IP)']))))
+      message: rook-clusterset may only change the address flags of the daemon's own container, to an IP address or to the pod IP
     - expression: >-
-        variables.scaled || variables.getsGlobalIP || variables.allContainers.all(c, c.name != 'rook-clusterset-address' &&
-          (has(c.args) ? c.args : []).all(a, a.endsWith('=$(ROOK_POD_IP)') || !a.matches('^--(public-addr|public-bind-addr|cluster-addr)=')))
+        variables.scaled ||
+        variables.containers.all(c, c.now.?env.orValue([]) == c.before.?env.orValue([]) ||
+          c.now.name == variables.daemonType && c.now.?env.orValue([]) == c.before.?env.orValue([]) + [variables.podIP])
+      message: rook-clusterset may only change the address flags of the daemon's own container, and add the variable ROOK_POD_IP
+    # The policy rook-clusterset-image checks the image.
+    - expression: >-
+        variables.scaled ||
+        variables.added.all(c, variables.daemonType in ['mds', 'mgr'] &&
+          c.args.size() == 2 && c.args[0] == 'add-address' && c.args[1].matches('^' + variables.address + '$') &&
+          c.all(k, k in ['name', 'image', 'imagePullPolicy', 'args', 'securityContext'] ||
+            variables.addedBefore.exists(b, k in b && b[k] == c[k]) ||
+            k == 'resources' && variables.pod.containers.exists(d, d.name == variables.daemonType && d.resources == c.resources) ||
+            k == 'terminationMessagePath' && c[k] == '/dev/termination-log' ||
+            k == 'terminationMessagePolicy' && c[k] == 'File'))
+      message: >-
+        rook-clusterset may only add the container rook-clusterset-address to an MDS or mgr, with an IP address, the resources of the daemon
+        and no volume
+    - expression: >-
+        variables.scaled ||
+        variables.securityContexts.all(s, s.before.all(k, k in s.now) && s.now.all(k,
+          k in s.before && s.now[k] == s.before[k] ||
+          k in ['allowPrivilegeEscalation', 'privileged'] && s.now[k] == false ||
+          k in ['readOnlyRootFilesystem', 'runAsNonRoot'] && s.now[k] == true ||
+          k == 'seccompProfile' && s.now[k].type == 'RuntimeDefault' && s.before.?seccompProfile.?type.orValue('') != 'Localhost' ||
+          k == 'capabilities' &&
+            s.now[k].?add.orValue([]).all(c, c in s.before.?capabilities.?add.orValue([])) &&
+            s.before.?capabilities.?drop.orValue([]).all(c, c in s.now[k].?drop.orValue([]) || 'ALL' in s.now[k].?drop.orValue([]))))
+      message: rook-clusterset may only make a securityContext stricter, and give its own container only the capability NET_ADMIN
+    - expression: >-
+        variables.scaled || variables.getsGlobalIP || variables.added.size() == 0 && variables.pod.containers.all(c,
+          c.?args.orValue([]).all(a, a.endsWith('=$(ROOK_POD_IP)') || !a.matches(variables.addressFlag)))
       message: >-
         rook-clusterset may only give this daemon its pod IP. For a global IP, label the namespace rook-clusterset.io/cephfs=true for an MDS,
         or rook-clusterset.io/mgr=true for a mgr
+    # The leader marks many OSDs at once with next-update. If another policy changed their pods in that write, all would restart.
+    - expression: >-
+        variables.scaled || variables.now.spec.template == variables.before.spec.template ||
+        !(variables.asked in ['', 'next-update', variables.askedBefore])
+      message: rook-clusterset may only restart a daemon with a new address in the annotation rook-clusterset.io/asked
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -161,11 +253,19 @@ spec:
       expression: >-
         object.spec.template.spec.?initContainers.orValue([]).exists(c, c.name == 'rook-clusterset-address' &&
           !oldObject.spec.template.spec.?initContainers.orValue([]).exists(b, b.name == c.name && b.image == c.image))
+  variables:
+    - name: imagePrefixes
+      expression: >-
+        namespaceObject.metadata.?annotations[?'rook-clusterset.io/image-prefixes'].orValue('').split(',')
+        .map(p, p.trim()).filter(p, p != '').map(p, p.endsWith('/') ? p : p + '/')
   validations:
     - expression: >-
         object.spec.template.spec.initContainers.all(c, c.name != 'rook-clusterset-address' ||
-          params.spec.template.spec.containers.exists(m, m.image == c.image))
-      message: the container rook-clusterset-address must have the image of Deployment rook-clusterset/rook-clusterset
+          params.spec.template.spec.containers.exists(m, c.image == m.image || variables.imagePrefixes.exists(prefix,
+            c.image in [prefix + m.image, prefix + m.image.substring(m.image.indexOf('/') + 1)])))
+      message: >-
+        the container rook-clusterset-address must have the image of Deployment rook-clusterset/rook-clusterset. If a policy sends it to a
+        mirror, set the annotation rook-clusterset.io/image-prefixes of the namespace to the prefix of the mirror
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -210,22 +310,38 @@ spec:
       expression: "has(variables.now.metadata.labels) ? variables.now.metadata.labels : {}"
     - name: labelsBefore
       expression: "has(variables.before.metadata.labels) ? variables.before.metadata.labels : {}"
+    - name: annotations
+      expression: variables.now.metadata.?annotations.orValue({})
+    - name: annotationsBefore
+      expression: variables.before.metadata.?annotations.orValue({})
     - name: pause
       expression: "'ceph.rook.io/do-not-reconcile'"
+    # A pause must also end if another policy adds a label or an annotation to that write.
+    - name: endsPause
+      expression: variables.pause in variables.labelsBefore && !(variables.pause in variables.labels)
+    - name: reservedKey
+      expression: "'rook|ceph|^do_not_reconcile$|^kubectl[.]kubernetes[.]io/'"
   validations:
     - expression: >-
         request.operation == 'UPDATE' && (!has(request.subResource) || request.subResource == '') &&
         variables.now.all(k, k == 'metadata' || k in variables.before && variables.now[k] == variables.before[k]) &&
         variables.before.all(k, k in variables.now) &&
-        variables.now.metadata.all(k, k in ['labels', 'managedFields', 'resourceVersion'] ||
+        variables.now.metadata.all(k, k in ['labels', 'annotations', 'managedFields', 'resourceVersion'] ||
           k in variables.before.metadata && variables.now.metadata[k] == variables.before.metadata[k]) &&
         variables.before.metadata.all(k, k in variables.now.metadata || k in ['labels', 'managedFields']) &&
-        variables.labels.all(k, k == variables.pause || k in variables.labelsBefore && variables.labels[k] == variables.labelsBefore[k]) &&
-        variables.labelsBefore.all(k, k == variables.pause || k in variables.labels)
+        variables.labelsBefore.all(k, k == variables.pause || k in variables.labels && variables.labels[k] == variables.labelsBefore[k]) &&
+        variables.labels.all(k, k == variables.pause || k in variables.labelsBefore ||
+          variables.endsPause && !k.matches(variables.reservedKey)) &&
+        variables.annotationsBefore.all(k, k in variables.annotations && variables.annotations[k] == variables.annotationsBefore[k]) &&
+        variables.annotations.all(k, k in variables.annotationsBefore || variables.endsPause && !k.matches(variables.reservedKey))
       message: rook-clusterset may only change the label ceph.rook.io/do-not-reconcile of a CephCluster
     - expression: >-
-        [variables.labels, variables.labelsBefore].all(l, !(variables.pause in l) || l[variables.pause].startsWith('rook-clusterset-'))
+        [variables.labels, variables.labelsBefore].all(l, !(variables.pause in l) ||
+          l[variables.pause].matches('^rook-clusterset-[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{6}Z$'))
       message: rook-clusterset may only change its own value of the label ceph.rook.io/do-not-reconcile
+    - expression: >-
+        !(variables.pause in variables.labels) || namespaceObject.metadata.?labels[?'rook-clusterset.io/enabled'].orValue('') == 'true'
+      message: rook-clusterset may only pause Rook in enabled namespaces. Label the namespace rook-clusterset.io/enabled=true
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
