@@ -32,7 +32,7 @@ func (t clusterReconciler) reportDenial(ctx context.Context, to target, requeueA
 		return 0, err
 	}
 	if t.view.SetDenial(to.Namespace, taskOf(to), *denial, t.Now()) {
-		n := note{code: reason.WriteDenied, subject: "CephCluster " + t.cluster.Name, detail: denial.State(to.Namespace).Detail}
+		n := note{code: reason.WriteDenied, action: denial.Action(), subject: "CephCluster " + t.cluster.Name, detail: denial.State(to.Namespace).Detail}
 		name := ""
 		if daemon, ofDaemon := denial.Daemon(to.Namespace); ofDaemon {
 			n.subject = daemon.String()

@@ -132,7 +132,7 @@ func (t clusterReconciler) record(ctx context.Context, daemon string, n note) {
 	if t.cluster.Name == "" && related != nil {
 		about, related = related, nil
 	}
-	view.CreateEvent(t.events, about, related, n.code, "Export", cmp.Or(n.common, n.text()))
+	view.CreateEvent(t.events, about, related, n.code, cmp.Or(n.action, "Export"), cmp.Or(n.common, n.text()))
 }
 
 func (t clusterReconciler) recordNews(ctx context.Context, daemon string, notes []note) {

@@ -82,6 +82,8 @@ type note struct {
 	detail  string
 	// common replaces the text of the event, so that one event counts all daemons. The log still names each.
 	common string
+	// action is that of the event. The default is Export.
+	action string
 }
 
 func (n note) text() string {

@@ -287,6 +287,7 @@ func (c *aCluster) leader() *loop {
 		store: status.NewWriter(c.client, v).Write,
 		view:  v, live: v.Uncached(), writer: c.client, events: events.NewFakeRecorder(1000), log: logr.Discard(),
 		settings: DefaultSettings, now: func() time.Time { return c.at }, published: map[string]progress{}, next: map[string]time.Time{},
+		backoffs: map[string]backoff{},
 	}
 	return c.leads
 }

@@ -43,6 +43,6 @@ func (l *loop) notePauseDenial(cluster rook.Cluster, err error) {
 		l.view.ClearDenial(cluster.Namespace, pauseTask)
 	case isDenied && l.view.SetDenial(cluster.Namespace, pauseTask, *denial, l.now()):
 		why := denial.State(cluster.Namespace)
-		view.CreateEvent(l.events, view.ClusterReference(cluster), nil, why.Code, "Pause", "CephCluster "+cluster.Name+" "+why.String())
+		view.CreateEvent(l.events, view.ClusterReference(cluster), nil, why.Code, denial.Action(), "CephCluster "+cluster.Name+" "+why.String())
 	}
 }

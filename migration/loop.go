@@ -50,6 +50,8 @@ type loop struct {
 	now   func() time.Time
 	// next has the earliest time of the next reconcile of each namespace.
 	next map[string]time.Time
+	// backoffs has the namespaces in which the last step failed during a pause.
+	backoffs map[string]backoff
 
 	mu sync.Mutex
 	// published has the last published progress of each namespace.
@@ -70,6 +72,7 @@ func (l *loop) Reconcile(ctx context.Context, namespace string) (ctrl.Result, er
 		l.mu.Lock()
 		delete(l.published, namespace)
 		l.mu.Unlock()
+		delete(l.backoffs, namespace)
 		l.view.ClearDenial(namespace, stepTask)
 		return ctrl.Result{}, l.resumeDisabled(ctx, namespace)
 	}
@@ -107,11 +110,14 @@ func (l *loop) step(ctx context.Context, facts Facts) error {
 	}
 	// Rook may have begun a reconcile just before its pause changes, so the mon is only stopped after the next read.
 	isPostponed := step.Action == StopMon && facts.ChangesPause(step)
+	if isPostponed && !facts.Cluster.Paused() && facts.Now.Before(l.backoffs[facts.Namespace].until) {
+		return nil
+	}
 	err := l.try(stepCtx, facts, step, isPostponed)
 	denial := l.noteDenial(facts, step, why, err)
 	switch {
 	case denial != nil:
-		l.publish(facts, step, denial.State(facts.Namespace))
+		l.publishDenial(facts, step, *denial)
 	case err != nil && !apierrors.IsConflict(err):
 		l.publish(facts, step, rook.State{Code: reason.StepFailed, Detail: err.Error()})
 	case err == nil && !isPostponed:
@@ -128,6 +134,11 @@ func (l *loop) step(ctx context.Context, facts Facts) error {
 	case err != nil, denial != nil:
 		// Rook must not wait for a migration that makes no progress.
 		pause = false
+		if facts.Cluster.Paused() {
+			l.backoffs[facts.Namespace] = l.backoffs[facts.Namespace].afterFailure(facts.Now, max(l.settings.Settle, time.Second))
+		}
+	case step.Action != Wait && !isPostponed:
+		delete(l.backoffs, facts.Namespace)
 	}
 	return errors.Join(err, l.setPause(ctx, *facts.Cluster, pause))
 }
@@ -163,6 +174,7 @@ func Setup(mgr ctrl.Manager, v *view.View, settings Settings, store func(ctx con
 		store:     store,
 		now:       time.Now,
 		next:      map[string]time.Time{},
+		backoffs:  map[string]backoff{},
 		published: map[string]progress{},
 	}
 	crmetrics.Registry.MustRegister(l)

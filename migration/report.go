@@ -16,13 +16,24 @@ type progress struct {
 	cluster   string
 	daemon    string
 	code      reason.Code
+	action    string
 	since     time.Time
 	remaining map[rook.Type]int
 }
 
 // publish updates the metrics, and creates an event on the CephCluster after a change.
 func (l *loop) publish(f Facts, step Step, why rook.State) {
-	now := progress{code: why.Code, since: f.Now, remaining: MakePlan(f).Count()}
+	l.publishAs(f, step, why, "Migrate")
+}
+
+// publishDenial is publish for a step whose write was denied.
+func (l *loop) publishDenial(f Facts, step Step, denial rook.Denial) {
+	l.publishAs(f, step, denial.State(f.Namespace), denial.Action())
+}
+
+// publishAs is publish with the action of the event.
+func (l *loop) publishAs(f Facts, step Step, why rook.State, action string) {
+	now := progress{code: why.Code, action: action, since: f.Now, remaining: MakePlan(f).Count()}
 	if step.Daemon.ID != "" {
 		now.daemon = step.Daemon.Name()
 	}
@@ -34,7 +45,7 @@ func (l *loop) publish(f Facts, step Step, why rook.State) {
 	}
 	l.mu.Lock()
 	before := l.published[f.Namespace]
-	same := before.code == now.code && before.daemon == now.daemon
+	same := before.code == now.code && before.daemon == now.daemon && before.action == now.action
 	if same {
 		now.since = before.since
 	}
@@ -45,7 +56,7 @@ func (l *loop) publish(f Facts, step Step, why rook.State) {
 	}
 	text := f.Sentence(step, why)
 	l.log.Info(text, "reason", why.Code, "namespace", f.Namespace)
-	view.CreateEvent(l.events, view.ClusterReference(*f.Cluster), l.view.ExportReference(f.Namespace, now.daemon), why.Code, "Migrate", text)
+	view.CreateEvent(l.events, view.ClusterReference(*f.Cluster), l.view.ExportReference(f.Namespace, now.daemon), why.Code, action, text)
 }
 
 // Sentence describes what a step does or waits for.

@@ -50,10 +50,14 @@ func (d *Denial) Error() string { return "the API server denied the write: " + d
 
 // State returns the denial with its remedy.
 func (d *Denial) State(namespace string) State {
-	return State{Code: reason.WriteDenied, Detail: fmt.Sprintf("%s %s: %s. %s", d.Kind, d.Name, strings.TrimSuffix(d.Message, "."), d.remedy(namespace))}
+	return State{Code: reason.WriteDenied, Detail: fmt.Sprintf("%s %s: %s. %s", d.Kind, d.Name, strings.TrimSuffix(d.Message, "."), d.Remedy(namespace))}
 }
 
-func (d *Denial) remedy(namespace string) string {
+// Action returns the action of the event. Kubernetes counts events with the same reason and action as one, and keeps the first text.
+func (d *Denial) Action() string { return "Write" + d.Kind }
+
+// Remedy returns what an admin can do, without a full stop.
+func (d *Denial) Remedy(namespace string) string {
 	exempt := "Exempt ServiceAccount rook-clusterset/rook-clusterset from that rule"
 	if strings.Contains(d.Message, "ValidatingAdmissionPolicy '"+Manager+"-") {
 		exempt = "Another admission policy has probably changed the write: exempt ServiceAccount rook-clusterset/rook-clusterset from it"

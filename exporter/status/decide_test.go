@@ -80,6 +80,13 @@ func TestConditionsReportTheFirstProblem(t *testing.T) {
 			},
 			"True (Ok), True (Ok), True (PeerTokenRight)", "all 6 daemons",
 		},
+		"a mon is on the host network": {
+			func(f *Facts) {
+				mon, node := &f.Daemons[0], netip.MustParseAddr("192.168.0.1")
+				mon.Address, mon.Listed, mon.Export, mon.Rollout.HostNetwork = node, node, rook.Export{}, true
+			},
+			"False (HostNetwork), False (HostNetwork), False (HostNetwork)", `mon "a" runs on the host network`,
+		},
 		"one of three mons is missing": {
 			func(f *Facts) { f.Daemons = f.Daemons[1:] },
 			"False (MonCountDiffers), False (MonCountDiffers), True (PeerTokenRight)", "it waits for the mons to be as many as spec.mon.count says: of 3 there are 2",
