@@ -58,7 +58,7 @@ rights: Add it.
 }
 
 func TestCheckOutput(t *testing.T) {
-	const reinstall = "Apply manifests/install.yaml again."
+	const reinstall = "Apply your installation again."
 	report := check.Report{
 		{Check: "kubernetes", Finding: check.Finding{Verdict: check.OK, Found: "Kubernetes v1.37.2"}},
 		{Check: "rights", Finding: check.Finding{Verdict: check.Failure, Found: "rook-clusterset lacks 2 of its 61 rights: list servicecidrs.networking.k8s.io, update deployments.apps", Do: reinstall}},

@@ -104,7 +104,7 @@ func manualStep(f migration.Facts) string {
 	f = f.ByHand()
 	plan := migration.MakePlan(f)
 	if plan.Next.Action == migration.StopMon || plan.Next.Action == migration.WriteDaemon {
-		return "to do it by hand: " + byHand(plan.Next.Daemon)
+		return "to do it by hand: " + byHand(plan.Next.Daemon, f.Now)
 	}
 	return "not to be done by hand either: " + nextStep(f, plan)
 }
@@ -121,12 +121,12 @@ func nextStep(f migration.Facts, plan migration.Plan) string {
 	return f.Sentence(plan.Next, plan.Why)
 }
 
-// byHand returns the command with the same effect as the step of the leader.
-func byHand(d rook.Daemon) string {
+// byHand returns the command with the same effect as the step of the leader. The time makes the value of the annotation a new one.
+func byHand(d rook.Daemon, now time.Time) string {
 	if d.Type == rook.Mon {
 		return fmt.Sprintf("kubectl -n %s scale deployment %s --replicas=0", d.Namespace, d.Name())
 	}
-	return fmt.Sprintf("kubectl -n %s annotate deployment %s --overwrite %s=by-hand", d.Namespace, d.Name(), rook.AskedAnnotation)
+	return fmt.Sprintf("kubectl -n %s annotate deployment %s --overwrite %s=by-hand-%d", d.Namespace, d.Name(), rook.AskedAnnotation, now.Unix())
 }
 
 func counted(daemons map[rook.Type]int) string {

@@ -135,6 +135,16 @@ func TestStatusReportsThePeerToken(t *testing.T) {
 	}
 }
 
+func TestStatusDoesNotOfferATokenWithAMonOnTheHostNetwork(t *testing.T) {
+	f := runningCluster()
+	f.Daemons = f.Daemons[:1]
+	mon := &f.Daemons[0]
+	mon.Address, mon.Listed = netip.MustParseAddr(nodeIP), netip.MustParseAddr(nodeIP)
+	mon.Export, mon.Rollout.HostNetwork = rook.Export{}, true
+	line := tokenLine(*f.Cluster, rook.Memory{TokenCorrectSince: f.Now}, f.Daemons)
+	require.Contains(t, line, `contains mon "a", which is not at its global IP: do not copy it to a peer`)
+}
+
 func TestOrphanIsNoFailure(t *testing.T) {
 	rows := []daemonStatus{{State: string(reason.OK), Healthy: true}, {State: string(reason.Leaving), Healthy: true}}
 	require.NoError(t, verdict(rows, nil))

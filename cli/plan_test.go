@@ -72,6 +72,7 @@ func TestPlanOutput(t *testing.T) {
 				f.Daemons[i].Export = rook.Export{}
 			}
 		},
+		"stretch-cluster-under-old-rook": func(f *migration.Facts) { f.Failover.Stretch, f.Cluster.RookVersion = true, "v1.15.5" },
 		"two-mons": func(f *migration.Facts) { f.Cluster.MonCount = 2; f.Daemons = f.Daemons[1:] },
 		"mon-down": func(f *migration.Facts) { f.Health.Status, f.Health.Checks = "HEALTH_WARN", []string{"MON_DOWN"} },
 		"paused":   func(f *migration.Facts) { f.NamespaceSettings.Migrate = "pause" },
@@ -133,7 +134,7 @@ func TestStatusReportsTheRemainingMigration(t *testing.T) {
 	require.Equal(t, []string{
 		"rook-ceph: 0 mons and 1 OSD remain to be migrated to global IPs",
 		`rook-ceph: osd "1" is not migrated, because migration is disabled (rook-clusterset.io/migrate on the namespace is false)`,
-		"rook-ceph: to do it by hand: kubectl -n rook-ceph annotate deployment rook-ceph-osd-1 --overwrite rook-clusterset.io/asked=by-hand",
+		"rook-ceph: to do it by hand: kubectl -n rook-ceph annotate deployment rook-ceph-osd-1 --overwrite rook-clusterset.io/asked=by-hand-1795608000",
 	}, migrationNotes(f))
 	f.Daemons = nil
 	require.Empty(t, migrationNotes(f))

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -81,10 +82,22 @@ func (f probeFlags) runPod(ctx context.Context, version string, addresses []stri
 		return nil, err
 	}
 	var found []probe.Finding
-	if err := json.Unmarshal(text, &found); err != nil {
+	if err := json.Unmarshal(onlyJSON(text), &found); err != nil {
 		return nil, fmt.Errorf("read the result of the pod: it printed %q", text[:min(len(text), 500)])
 	}
 	return found, nil
+}
+
+// onlyJSON returns the lines of a log that belong to indented JSON. The log of a pod also has the standard error, in any order, and the
+// probe prints a line there if a connection fails.
+func onlyJSON(log []byte) []byte {
+	var kept []byte
+	for line := range bytes.Lines(log) {
+		if text := bytes.TrimSpace(line); len(text) > 0 && bytes.ContainsAny(text[:1], `[]{}"`) {
+			kept = append(kept, line...)
+		}
+	}
+	return kept
 }
 
 // installedImage returns the image that runs in the cluster, or that of this release.

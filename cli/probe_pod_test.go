@@ -135,3 +135,15 @@ func TestPodHasTheImageOfTheManager(t *testing.T) {
 	require.Equal(t, "registry.example/rook-clusterset:v9", installedImage(installed, "v1"))
 	require.Equal(t, "ghcr.io/rook-clusterset/rook-clusterset:v1", installedImage(&appsv1.Deployment{}, "v1"))
 }
+
+func TestResultIsFoundInALogWithErrors(t *testing.T) {
+	const result, failed = "[\n    {\n        \"verdict\": \"refused\"\n    }\n]\n", "error: 1 of 1 connections failed\n"
+	for name, log := range map[string]string{
+		"no error":            result,
+		"the error follows":   result + failed,
+		"the error is first":  failed + result,
+		"the error is within": result[:8] + failed + result[8:],
+	} {
+		t.Run(name, func(t *testing.T) { require.JSONEq(t, result, string(onlyJSON([]byte(log)))) })
+	}
+}

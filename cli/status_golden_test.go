@@ -153,7 +153,7 @@ func TestREADMEShowsTheOutputOfStatus(t *testing.T) {
 func TestProbeReadsTheJSONOfStatus(t *testing.T) {
 	targets, err := probe.TargetsOfStatus([]byte(printed(t, everyState(t), "json")))
 	require.NoError(t, err)
-	require.Len(t, targets, len(reason.With(reason.State)))
+	require.Len(t, targets, len(reason.With(reason.State))-2, "a mon that leaves or is being replaced does not answer")
 }
 
 func TestStatusWithoutDaemons(t *testing.T) {

@@ -91,8 +91,16 @@ func TestFindings(t *testing.T) {
 	leader := func(name string, renewed time.Duration) Finding {
 		return leaderFinding(coordinationv1.LeaseSpec{HolderIdentity: &name, RenewTime: &metav1.MicroTime{Time: now.Add(renewed)}}, now)
 	}
-	pause := func(since time.Duration, hasLeader bool) Finding {
-		return pauseFinding(rook.Cluster{Namespace: "rook-ceph", Name: "my-cluster", PausedSince: now.Add(since)}, hasLeader, now)
+	pause := func(since time.Duration, hasLeader bool, s view.Snapshot) Finding {
+		return pauseFinding(rook.Cluster{Namespace: "rook-ceph", Name: "my-cluster", PausedSince: now.Add(since)}, s, hasLeader, now)
+	}
+	replacing := view.Snapshot{Daemons: []rook.DaemonFacts{{Export: rook.Export{Record: rook.Record{Migration: rook.Migration{Since: now}}}}}}
+	denied := view.Snapshot{Denied: []rook.Denial{{Kind: "CephCluster", Name: "my-cluster", Message: "changes are frozen"}}}
+	policy := func(name, boundTo string, action admissionregistrationv1.ValidationAction) Finding {
+		binding := admissionregistrationv1.ValidatingAdmissionPolicyBinding{}
+		binding.Spec.PolicyName, binding.Spec.ValidationActions = boundTo, []admissionregistrationv1.ValidationAction{action}
+		return policiesFinding([]string{"wanted"}, []admissionregistrationv1.ValidatingAdmissionPolicy{{ObjectMeta: metav1.ObjectMeta{Name: name}}},
+			[]admissionregistrationv1.ValidatingAdmissionPolicyBinding{binding})
 	}
 	initContainer := func(level, waiting string, daemons ...rook.DaemonFacts) Finding {
 		namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "rook-ceph", Labels: map[string]string{podSecurityLabel: level}}}
@@ -147,9 +155,15 @@ func TestFindings(t *testing.T) {
 		"a leader":                  {leader("rook-clusterset-1", -2*time.Second), OK, "rook-clusterset-1"},
 		"the leader is gone":        {leader("rook-clusterset-1", -10*time.Minute), Failure, "no replica is the leader"},
 		"the Lease was released":    {leader("", 0), Failure, "no replica is the leader"},
-		"a migration":               {pause(-time.Minute, true), OK, ""},
-		"a pause without a leader":  {pause(-time.Minute, false), Failure, "paused Rook's reconciles of CephCluster rook-ceph/my-cluster"},
-		"a pause that does not end": {pause(-time.Hour, true), Failure, "did not resume them"},
+		"a migration":               {pause(-time.Minute, true, view.Snapshot{}), OK, ""},
+		"a pause without a leader":  {pause(-time.Minute, false, view.Snapshot{}), Failure, "paused Rook's reconciles of CephCluster rook-ceph/my-cluster"},
+		"a pause that does not end": {pause(-35*time.Minute, true, view.Snapshot{}), Failure, "did not resume them"},
+		"a pause for a stopped mon": {pause(-35*time.Minute, true, replacing), OK, ""},
+		"a pause that cannot end":   {pause(-time.Minute, true, denied), Failure, "changes are frozen"},
+		"a policy":                  {policy("wanted", "wanted", admissionregistrationv1.Deny), OK, ""},
+		"a policy is missing":       {policy("other", "wanted", admissionregistrationv1.Deny), Failure, "wanted"},
+		"a policy is not bound":     {policy("wanted", "other", admissionregistrationv1.Deny), Failure, "wanted"},
+		"a policy only warns":       {policy("wanted", "wanted", admissionregistrationv1.Warn), Failure, "wanted"},
 		"an MDS can start":          {initContainer("privileged", "PodInitializing"), OK, ""},
 		"Pod Security forbids it":   {initContainer("baseline", ""), Failure, "level baseline of namespace rook-ceph forbids the capability NET_ADMIN"},
 		"an MDS was down": {
@@ -294,4 +308,13 @@ func TestNamespacesOfRookNeedALabel(t *testing.T) {
 			require.Equal(t, "namespaces of Rook without the label "+label+"=true: "+c.missing, finding.Found)
 		})
 	}
+}
+
+func TestAdviceStartsNoMigration(t *testing.T) {
+	mons := []appsv1.Deployment{{ObjectMeta: metav1.ObjectMeta{Namespace: "running"}}}
+	require.Contains(t, labelsFinding([]string{"new"}, mons).Do, "kubectl label namespace new rook-clusterset.io/enabled=true")
+	advice := labelsFinding([]string{"new", "running"}, mons).Do
+	require.NotContains(t, advice, "kubectl label")
+	require.Contains(t, advice, "starts a migration")
+	require.Contains(t, advice, "rook-clusterset plan -n running")
 }

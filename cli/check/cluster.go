@@ -49,7 +49,7 @@ func checkKinds(_ context.Context, e *Env) (Finding, error) {
 		}
 	}
 	if len(missing) > 0 {
-		return failure("Install Rook, an implementation of the Multi-Cluster Services API, cert-manager, and manifests/install.yaml.", "not installed: %s", strings.Join(missing, ", ")), nil
+		return failure("Install the project that has the kind: Rook, an implementation of the Multi-Cluster Services API, cert-manager or rook-clusterset.", "not installed: %s", strings.Join(missing, ", ")), nil
 	}
 	return ok("%s", strings.Join(served, ", ")), nil
 }
@@ -116,22 +116,40 @@ func checkPause(ctx context.Context, e *Env) (Finding, error) {
 		if err != nil {
 			return Finding{}, err
 		}
-		if cluster != nil && cluster.Paused() {
-			if finding := pauseFinding(*cluster, leader.Verdict == OK, e.Now); finding.Verdict != OK {
-				return finding, nil
-			}
+		if cluster == nil || !cluster.Paused() {
+			continue
+		}
+		snapshot, err := e.View.Snapshot(ctx, namespace)
+		if err != nil {
+			return Finding{}, err
+		}
+		if finding := pauseFinding(*cluster, snapshot, leader.Verdict == OK, e.Now); finding.Verdict != OK {
+			return finding, nil
 		}
 	}
 	return ok("no migration has left Rook's reconciles paused"), nil
 }
 
-// pauseFinding allows twice the usual limit, because a pause does not end while a mon is being replaced.
-func pauseFinding(c rook.Cluster, hasLeader bool, now time.Time) Finding {
-	if hasLeader && now.Sub(c.PausedSince) < 2*rook.PauseLimit {
-		return Finding{Verdict: OK}
+// pauseSlack is the time that the leader may take to end a pause at its limit.
+const pauseSlack = 2 * time.Minute
+
+// pauseFinding reports a pause that the leader cannot end, or has not ended in time.
+func pauseFinding(c rook.Cluster, s view.Snapshot, hasLeader bool, now time.Time) Finding {
+	resume := "Let Rook reconcile again: " + rook.ResumeCommand(c.Namespace, c.Name)
+	found := fmt.Sprintf("a migration has paused Rook's reconciles of CephCluster %s/%s since %s, and did not resume them",
+		c.Namespace, c.Name, c.PausedSince.Format(time.RFC3339))
+	if i := slices.IndexFunc(s.Denied, func(d rook.Denial) bool { return d.Kind == rook.CephClusterKind }); i >= 0 {
+		return failure(resume, "%s: %s", found, s.Denied[i].Message)
 	}
-	return failure(fmt.Sprintf("Let Rook reconcile again: kubectl -n %s label cephcluster %s %s-", c.Namespace, c.Name, rook.SkipReconcileLabel),
-		"a migration has paused Rook's reconciles of CephCluster %s/%s since %s, and did not resume them", c.Namespace, c.Name, c.PausedSince.Format(time.RFC3339))
+	limit := rook.PauseLimit + pauseSlack
+	if slices.ContainsFunc(s.Daemons, func(d rook.DaemonFacts) bool { return d.Export.Migration.UnderWay() }) {
+		// A pause does not end while a mon is being replaced.
+		limit = 2*rook.PauseLimit + s.Failover.Timeout
+	}
+	if !hasLeader || now.Sub(c.PausedSince) >= limit {
+		return failure(resume, "%s", found)
+	}
+	return Finding{Verdict: OK}
 }
 
 // checkLabels finds namespaces of Rook without the label. The API server does not call the webhook for them. With the value "false", a
@@ -168,10 +186,23 @@ func checkLabels(ctx context.Context, e *Env) (Finding, error) {
 	slices.Sort(missing)
 	missing = slices.Compact(missing)
 	if len(missing) > 0 {
-		return warning("Label them before the CephCluster is created: kubectl label namespace "+strings.Join(missing, " ")+" "+rook.EnabledLabel+"=true",
-			"namespaces of Rook without the label %s=true: %s", rook.EnabledLabel, strings.Join(missing, ", ")), nil
+		mons := &appsv1.DeploymentList{}
+		if err := e.Client.List(ctx, mons, client.MatchingLabels{rook.AppLabel: rook.MonApp}); err != nil {
+			return Finding{}, fmt.Errorf("list the Deployments of mons: %w", err)
+		}
+		return labelsFinding(missing, mons.Items), nil
 	}
 	return ok("each namespace of Rook has the label %s; disabled: %d", rook.EnabledLabel, disabled), nil
+}
+
+// labelsFinding reports namespaces without the label. It prints no command that starts the migration of a running cluster.
+func labelsFinding(missing []string, mons []appsv1.Deployment) Finding {
+	do := "Label them before the CephCluster is created: kubectl label namespace " + strings.Join(missing, " ") + " " + rook.EnabledLabel + "=true"
+	if i := slices.IndexFunc(mons, func(d appsv1.Deployment) bool { return slices.Contains(missing, d.Namespace) }); i >= 0 {
+		do = fmt.Sprintf("Mons run in %s, so the label starts a migration there: it stops one mon after the other, and restarts each OSD. "+
+			"This command shows the steps, and how to start them: rook-clusterset plan -n %[1]s", mons[i].Namespace)
+	}
+	return warning(do, "namespaces of Rook without the label %s=true: %s", rook.EnabledLabel, strings.Join(missing, ", "))
 }
 
 // maxAsked limits how many daemons checkSources asks for. The command status reports all of them.

@@ -77,17 +77,23 @@ func managerMay(ctx context.Context, c client.Client, right authorizationv1.Reso
 }
 
 func managerRoles(install []byte) ([]*unstructured.Unstructured, error) {
-	var roles []*unstructured.Unstructured
-	for document := range strings.SplitSeq(string(install), "\n---\n") {
-		role := &unstructured.Unstructured{}
-		if err := yaml.Unmarshal([]byte(document), &role.Object); err != nil {
-			return nil, fmt.Errorf("read the roles of install.yaml: %w", err)
+	objects, err := objectsOf(install)
+	return slices.DeleteFunc(objects, func(o *unstructured.Unstructured) bool {
+		return o.GetName() != InstallName || !strings.HasSuffix(o.GetKind(), "Role")
+	}), err
+}
+
+// objectsOf returns the objects of a manifest.
+func objectsOf(manifest []byte) ([]*unstructured.Unstructured, error) {
+	var objects []*unstructured.Unstructured
+	for document := range strings.SplitSeq(string(manifest), "\n---\n") {
+		object := &unstructured.Unstructured{}
+		if err := yaml.Unmarshal([]byte(document), &object.Object); err != nil {
+			return nil, fmt.Errorf("read the manifest of this release: %w", err)
 		}
-		if role.GetName() == InstallName && strings.HasSuffix(role.GetKind(), "Role") {
-			roles = append(roles, role)
-		}
+		objects = append(objects, object)
 	}
-	return roles, nil
+	return objects, nil
 }
 
 func rightsOf(object *unstructured.Unstructured) []authorizationv1.ResourceAttributes {

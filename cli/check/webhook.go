@@ -26,7 +26,8 @@ import (
 )
 
 const (
-	reinstall           = "Apply manifests/install.yaml again."
+	// reinstall names no file, because the stock manifest would reset the image and the flags of any other installation.
+	reinstall           = "Apply your installation again, with the tool and the settings that you installed it with, for example helm upgrade with your values."
 	seeLogs             = "See why: kubectl -n rook-clusterset logs -l app.kubernetes.io/name=rook-clusterset | grep readiness"
 	describeCertificate = "See why: kubectl -n rook-clusterset describe certificate"
 )
@@ -122,7 +123,7 @@ func checkKeepAddresses(ctx context.Context, e *Env) (Finding, error) {
 	case err != nil:
 		return Finding{}, fmt.Errorf("read MutatingAdmissionPolicyBinding %s: %w", keepAddresses, err)
 	case len(found.Items) == 0:
-		return warning("Run kubectl apply -f manifests/keep-addresses.yaml, or with Helm: helm upgrade.",
+		return warning("With Helm, run helm upgrade with your values. Without Helm, add manifests/keep-addresses.yaml to your installation.",
 			"MutatingAdmissionPolicyBinding %s is not installed, so Rook needs a replica to update mons and OSDs", keepAddresses), nil
 	}
 	return ok("Rook can update existing mons and OSDs without a replica"), nil

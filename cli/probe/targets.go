@@ -73,7 +73,15 @@ var ipAddress = regexp.MustCompile(`[0-9]+\.[0-9]+\.[0-9]+\.[0-9]+|[0-9a-f]*:[0-
 // StatusVersion is the version of the output of status that is read.
 const StatusVersion = "status.rook-clusterset.io/v1"
 
-// TargetsOfStatus returns the daemons in the output of status -o json as ParseTarget reads them.
+// States in the output of status, of daemons that need not answer at a global IP.
+const (
+	stateLeaving     = "leaving"
+	stateReplaced    = "mon_being_replaced"
+	stateHostNetwork = "host_network"
+)
+
+// TargetsOfStatus returns the daemons in the output of status -o json as ParseTarget reads them. It omits removed daemons, the mons of a
+// failover, and MDS daemons and mgrs on the host network.
 func TargetsOfStatus(status []byte) ([]string, error) {
 	var form struct {
 		APIVersion string `json:"apiVersion"`
@@ -82,6 +90,7 @@ func TargetsOfStatus(status []byte) ([]string, error) {
 			Type      string `json:"type"`
 			ID        string `json:"id"`
 			GlobalIP  string `json:"globalIP"`
+			State     string `json:"state"`
 		} `json:"daemons"`
 	}
 	if err := json.Unmarshal(status, &form); err != nil {
@@ -90,12 +99,16 @@ func TargetsOfStatus(status []byte) ([]string, error) {
 	if form.APIVersion != StatusVersion {
 		return nil, fmt.Errorf("read the output of status -o json: its apiVersion is %q, and %s is read: use the same release on both sides", form.APIVersion, StatusVersion)
 	}
-	if len(form.Daemons) == 0 {
-		return nil, errors.New("the output of status -o json has no daemons")
-	}
 	var targets []string
 	for _, d := range form.Daemons {
-		targets = append(targets, fmt.Sprintf("%s/%s.%s=%s", d.Namespace, d.Type, d.ID, d.GlobalIP))
+		isRemoved := d.State == stateLeaving || d.State == stateReplaced
+		isOptional := d.State == stateHostNetwork && (d.Type == "mds" || d.Type == "mgr")
+		if !isRemoved && !isOptional {
+			targets = append(targets, fmt.Sprintf("%s/%s.%s=%s", d.Namespace, d.Type, d.ID, d.GlobalIP))
+		}
+	}
+	if len(targets) == 0 {
+		return nil, errors.New("the output of status -o json has no daemons")
 	}
 	return targets, nil
 }

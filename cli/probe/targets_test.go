@@ -65,6 +65,9 @@ func TestTargetsOfStatus(t *testing.T) {
 	const form = `{"apiVersion": "status.rook-clusterset.io/v1", "kind": "Status", "fieldOfTomorrow": true, "daemons": `
 	targets, err := TargetsOfStatus([]byte(form + `[
 	  {"namespace": "rook-ceph", "type": "mon", "id": "a", "globalIP": "242.0.0.10", "state": "ok"},
+	  {"namespace": "rook-ceph", "type": "mon", "id": "b", "globalIP": "242.0.0.11", "state": "leaving"},
+	  {"namespace": "rook-ceph", "type": "mon", "id": "c", "globalIP": "242.0.0.12", "state": "mon_being_replaced"},
+	  {"namespace": "rook-ceph", "type": "mgr", "id": "a", "globalIP": "", "state": "host_network"},
 	  {"namespace": "rook-ceph", "type": "osd", "id": "12", "globalIP": "242.0.0.20"},
 	  {"namespace": "rook-ceph", "type": "osd", "id": "13", "globalIP": ""}]}`))
 	require.NoError(t, err)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
@@ -54,6 +55,7 @@ var foundInFaultyCluster = map[string]string{
 	"clusterset":            "shares its range of global IPs with a peer",
 	"external-ips":          "Cilium replaces kube-proxy",
 	"rights":                "lacks 1 of its",
+	"policies":              "no binding that denies: rook-clusterset-events",
 	"webhook-configuration": "no webhook calls",
 	"webhook-endpoints":     "has no ready endpoints",
 	"leader":                "no replica is the leader",
@@ -109,6 +111,8 @@ func (c *cluster) breakCluster() (repair func()) {
 			}
 		}
 	})
+	binding := &admissionregistrationv1.ValidatingAdmissionPolicyBinding{ObjectMeta: metav1.ObjectMeta{Name: "rook-clusterset-events"}}
+	require.NoError(c.t, k8s.Delete(ctx, binding))
 	peer := world.Object("submariner.io/v1", "Cluster", "", "")
 	change(mcsstandin.OperatorNamespace, "west", peer, func() {
 		require.NoError(c.t, unstructured.SetNestedStringSlice(peer.Object, []string{"242.0.128.0/17"}, "spec", "global_cidr"))

@@ -76,7 +76,7 @@ func runPods(t *testing.T, namespace string) <-chan *corev1.Pod {
 		case pod.Spec.NodeName == "":
 			_ = k8s.SubResource("binding").Create(ctx, pod, &corev1.Binding{Target: corev1.ObjectReference{Kind: "Node", Name: node.Name}})
 		case pod.Status.Phase == corev1.PodPending:
-			output, _ = exec.CommandContext(ctx, program, pod.Spec.Containers[0].Args...).Output()
+			output, _ = exec.CommandContext(ctx, program, pod.Spec.Containers[0].Args...).CombinedOutput()
 			pod.Status.Phase = corev1.PodFailed
 			pod.Status.ContainerStatuses = []corev1.ContainerStatus{{
 				Name: pod.Spec.Containers[0].Name, State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 1, Reason: "Error"}},

@@ -14,6 +14,7 @@ tests:
       - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-mon-a",state="ok",instance="1"}', values: 1x240}
       - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-mon-b",state="leaving",instance="1"}', values: 1x240}
       - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-mon-c",state="mon_keeps_cluster_ip",instance="1"}', values: 1x240}
+      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-mgr-a",state="host_network",instance="1"}', values: 1x240}
       - {series: 'rook_clusterset_cluster_state{namespace="rook-ceph",cluster="rook-ceph",state="served",instance="1"}', values: 1x240}
       - {series: 'rook_clusterset_migration_step_timestamp_seconds{namespace="rook-ceph",cluster="rook-ceph",daemon="",reason="migration_done"}', values: 0x240}
       - {series: 'rook_clusterset_admissions_total{object="deployment",action="patched",reason="rewritten"}', values: 0+5x240}

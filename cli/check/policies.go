@@ -1,0 +1,69 @@
+package check
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/manifests"
+)
+
+// checkPolicies finds missing ValidatingAdmissionPolicies. RBAC alone lets the ServiceAccount change every Deployment and Service.
+func checkPolicies(ctx context.Context, e *Env) (Finding, error) {
+	shipped, err := objectsOf(manifests.Install)
+	if err != nil {
+		return Finding{}, err
+	}
+	var wanted []string
+	for _, object := range shipped {
+		if object.GetKind() == "ValidatingAdmissionPolicy" {
+			wanted = append(wanted, object.GetName())
+		}
+	}
+	policies := &admissionregistrationv1.ValidatingAdmissionPolicyList{}
+	if err := e.Client.List(ctx, policies); err != nil {
+		return Finding{}, fmt.Errorf("list the ValidatingAdmissionPolicies: %w", err)
+	}
+	bindings := &admissionregistrationv1.ValidatingAdmissionPolicyBindingList{}
+	if err := e.Client.List(ctx, bindings); err != nil {
+		return Finding{}, fmt.Errorf("list the ValidatingAdmissionPolicyBindings: %w", err)
+	}
+	return policiesFinding(wanted, policies.Items, bindings.Items), nil
+}
+
+func policiesFinding(wanted []string, policies []admissionregistrationv1.ValidatingAdmissionPolicy, bindings []admissionregistrationv1.ValidatingAdmissionPolicyBinding) Finding {
+	var missing []string
+	for _, name := range wanted {
+		exists := slices.ContainsFunc(policies, func(p admissionregistrationv1.ValidatingAdmissionPolicy) bool { return p.Name == name })
+		denies := slices.ContainsFunc(bindings, func(b admissionregistrationv1.ValidatingAdmissionPolicyBinding) bool {
+			return b.Spec.PolicyName == name && slices.Contains(b.Spec.ValidationActions, admissionregistrationv1.Deny)
+		})
+		if !exists || !denies {
+			missing = append(missing, name)
+		}
+	}
+	if len(missing) > 0 {
+		return failure(reinstall, "the ServiceAccount of rook-clusterset can change objects of others, because these "+
+			"ValidatingAdmissionPolicies are missing or have no binding that denies: %s", strings.Join(missing, ", "))
+	}
+	return ok("%d policies limit the writes of rook-clusterset", len(wanted))
+}
+
+// checkWrites reports writes of the leader that the API server denies.
+func checkWrites(_ context.Context, e *Env) (Finding, error) {
+	served, err := e.served()
+	if err != nil {
+		return Finding{}, err
+	}
+	for _, s := range served {
+		if len(s.Denied) > 0 {
+			first := &s.Denied[0]
+			return failure(first.Remedy(s.Namespace)+".", "the API server denies writes in namespace %s (%d), first that of %s %s: %s",
+				s.Namespace, len(s.Denied), first.Kind, first.Name, first.Message), nil
+		}
+	}
+	return ok("the API server denies no write of the leader"), nil
+}
