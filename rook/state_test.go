@@ -199,6 +199,14 @@ func TestStatesDuringAFailover(t *testing.T) {
 	}
 }
 
+func TestDaemonsOnTheHostNetwork(t *testing.T) {
+	for kind, isHealthy := range map[rook.Type]bool{rook.Mon: false, rook.OSD: false, rook.MDS: true, rook.Mgr: true} {
+		facts := rook.DaemonFacts{Daemon: rook.Daemon{Type: kind, ID: "1"}, Deployed: true, Rollout: rook.Rollout{HostNetwork: true}}
+		require.Equal(t, reason.HostNetwork, facts.State().Code, kind)
+		require.Equal(t, isHealthy, facts.IsHealthy(), kind)
+	}
+}
+
 func TestHealthyStates(t *testing.T) {
 	for _, code := range reason.With(0) {
 		require.Equal(t, slices.Contains([]reason.Code{reason.OK, reason.Leaving, reason.MonReplacing}, code), rook.State{Code: code}.IsHealthy(), code)

@@ -182,6 +182,12 @@ func TestMonCopies(t *testing.T) {
 			want:   `[{"clusterID":"rook-ceph","monitors":["242.1.255.1:3300","[fd42::2]:3300"]}]`,
 			reason: reason.EndpointsCorrected,
 		},
+		"CSI config with the port of Rook 0.9": {
+			stored: "a=10.96.0.1:6790,d=242.1.255.4:6789",
+			object: csiConfig(`[{"clusterID":"rook-ceph","monitors":["10.96.0.1:6790"]}]`),
+			want:   `[{"clusterID":"rook-ceph","monitors":["10.96.0.1:6790","242.1.255.4:6789"]}]`,
+			reason: reason.EndpointsCorrected,
+		},
 		"CSI config of a skipped CephCluster": {
 			stored: stored, world: skipped, object: csiConfig(`[{"clusterID":"rook-ceph","monitors":["10.96.0.1:6789"]}]`),
 			want: `[{"clusterID":"rook-ceph","monitors":["10.96.0.1:6789"]}]`, reason: reason.AlreadyRight,

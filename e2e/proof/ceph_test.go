@@ -121,7 +121,7 @@ func (c *cephCluster) prepare(ctx context.Context, p clusterOptions) error {
 		return fmt.Errorf("configure the Ceph cluster of %s: %w", p.name, err)
 	}
 	var err error
-	c.shell, err = startToolbox(ctx, c.node, p.namespace)
+	c.shell, err = startToolbox(ctx, c.node, p.namespace, "toolbox")
 	return err
 }
 

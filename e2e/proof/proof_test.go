@@ -74,6 +74,7 @@ func TestProof(t *testing.T) {
 		{"6", "Rook replaces a mon while a client continues", p.replaceMon},
 		{"7", "simpler ways to set the address fail", p.trySimplerWays},
 		{"8", "the Ceph cluster of point 3 is migrated while clients use it, and mirrored", p.migrate},
+		{"9", "new clients read and write while a running OSD is not Ready", p.useUnreadyOSD},
 	} {
 		if !ok {
 			p.report.skip(step.number, step.text)

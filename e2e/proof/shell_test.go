@@ -77,8 +77,8 @@ func (s shell) within(timeout time.Duration) shell {
 }
 
 // startToolbox starts a pod with the programs of Ceph, and returns its shell.
-func startToolbox(ctx context.Context, n *node.Node, namespace string) (shell, error) {
-	s := shell{node: n, namespace: namespace, pod: "toolbox"}
+func startToolbox(ctx context.Context, n *node.Node, namespace, name string) (shell, error) {
+	s := shell{node: n, namespace: namespace, pod: name}
 	pod := &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: s.pod},
 		Spec: corev1.PodSpec{

@@ -75,6 +75,7 @@ func TestInstallation(t *testing.T) {
 		u.run(`cp -R manifests/chart old; sed -i -E 's/^(appV|v)ersion.*/\1ersion: 0.0.1/' old/Chart.yaml
 			helm install rook-clusterset ./old --namespace rook-clusterset --create-namespace`)
 		u.runPages("helm")
+		u.label("enabled", "true")
 		u.waitForGlobalIPs(3)
 	})
 	u.step("Helm moves it to the host network", func(t *testing.T) {

@@ -2,6 +2,7 @@ package scenarios_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -91,4 +92,18 @@ func (c *cluster) createClusterWithoutGlobalIPs() {
 // Rook, a reconcile takes longer than a status.
 func reportsHealth(o *rookstandin.Options) {
 	o.Timing.StatusInterval, o.Timing.PrepareJob = 300*time.Millisecond, 3*time.Second
+}
+
+// Rook 0.9 gave mons the port 6790. Later releases keep it in the list, and write it into the Services.
+func TestMonsWithTheOldPortAreMigrated(t *testing.T) {
+	c := shared.newNamespace(t, 1, false)
+	c.createClusterWithoutGlobalIPs()
+	list := get(c, rookstandin.EndpointsConfigMap, &corev1.ConfigMap{}).Data["data"]
+	c.patch(&corev1.ConfigMap{}, rookstandin.EndpointsConfigMap, map[string]any{"data": map[string]any{"data": strings.ReplaceAll(list, ":6789", ":6790")}})
+	c.reconcile()
+	require.EqualValues(t, 6790, get(c, "rook-ceph-mon-a", &corev1.Service{}).Spec.Ports[0].Port)
+
+	c.label("enabled", "true")
+	c.waitForGlobalIPs(3)
+	require.NotContains(t, get(c, rookstandin.EndpointsConfigMap, &corev1.ConfigMap{}).Data["data"], ":6790")
 }

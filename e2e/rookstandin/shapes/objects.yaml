@@ -6,7 +6,7 @@ metadata: {
 }
 spec: {
   type: ClusterIP, selector: { {{template "monSelector" .}} }, ports: [
-    {{if ne .port 3300}}{name: tcp-msgr1, port: 6789, targetPort: 6789, protocol: TCP},{{end}}
+    {{if ne .port 3300}}{name: tcp-msgr1, port: {{.port}}, targetPort: {{.port}}, protocol: TCP},{{end}}
     {name: tcp-msgr2, port: 3300, targetPort: 3300, protocol: TCP},
   ],
   {{with .c.Spec.Network.IPFamily}}ipFamilies: [{{.}}],{{end}}
