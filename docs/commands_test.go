@@ -4,6 +4,7 @@ import (
 	"io/fs"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -90,4 +91,32 @@ func has(flags *pflag.FlagSet, word string) bool {
 		return flags.ShorthandLookup(short[:1]) != nil
 	}
 	return true
+}
+
+// unsafeAdvice has commands that do harm in some clusters, and the pages whose text makes sure that they do not.
+var unsafeAdvice = map[string]struct {
+	pattern *regexp.Regexp
+	pages   []string
+}{
+	"the stock manifest resets the image and the flags of another installation": {
+		regexp.MustCompile(`kubectl[^\n]* apply -f manifests/install\.yaml`), []string{"README.md", "install.md", "mirror.md"},
+	},
+	"the label starts a migration": {
+		regexp.MustCompile(`label (ns|namespace) [^\n]*rook-clusterset\.io/enabled=true`), []string{"README.md", "install.md", "migration.md", "mirror.md", "recovery.md"},
+	},
+	"another group can have a kind with this name, and kubectl then shows nothing": {
+		regexp.MustCompile(`(get|delete|describe) (\S+,)?service(ex|im)ports?[^.\w]`), nil,
+	},
+}
+
+func TestAdviceIsSafeToPaste(t *testing.T) {
+	files, err := filepath.Glob("*.md")
+	require.NoError(t, err)
+	for _, file := range append(files, filepath.Join(root, "README.md"), filepath.Join(root, "manifests", "chart", "templates", "NOTES.txt")) {
+		for why, advice := range unsafeAdvice {
+			if !slices.Contains(advice.pages, filepath.Base(file)) {
+				require.Empty(t, advice.pattern.FindString(read(t, file)), "%s: %s", file, why)
+			}
+		}
+	}
 }

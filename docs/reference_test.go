@@ -89,6 +89,8 @@ func cell(text string) string {
 // ofManifests are the labels that no Go file names.
 var ofManifests = []constant{
 	{value: domain + "reads-metrics", words: "on a namespace, with the value \"true\", lets its pods reach the metrics through the NetworkPolicy."},
+	{value: domain + "image-prefixes", words: "is an annotation of a namespace: registry prefixes, separated by commas, that another admission policy " +
+		"may put before the images in a write of rook-clusterset."},
 }
 
 func writeNames(t *testing.T, page *strings.Builder) {
@@ -103,8 +105,8 @@ func writeNames(t *testing.T, page *strings.Builder) {
 
 func writeMetrics(t *testing.T, page *strings.Builder) {
 	t.Helper()
-	page.WriteString("\n## Events\n\nThe CephCluster has the events. Their action is `Export` or `Migrate`, and their reason is one of [these](messages.md). `related` is the\n" +
-		"ServiceExport of the daemon.\n" +
+	page.WriteString("\n## Events\n\nThe CephCluster has the events. Their action is `Export`, `Migrate`, or for a denied write `Write` and the kind, such as\n" +
+		"`WriteService`. Their reason is one of [these](messages.md). `related` is the ServiceExport of the daemon.\n" +
 		"\n## Metrics\n\nThe labels `state` and `reason` contain [codes](messages.md). Each replica also has the metrics of controller-runtime and of Go.\n\n" +
 		"| metric | type | labels | meaning |\n|---|---|---|---|\n")
 	for _, m := range metrics(t) {
