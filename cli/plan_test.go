@@ -73,9 +73,9 @@ func TestPlanOutput(t *testing.T) {
 			}
 		},
 		"stretch-cluster-under-old-rook": func(f *migration.Facts) { f.Failover.Stretch, f.Cluster.RookVersion = true, "v1.15.5" },
-		"two-mons": func(f *migration.Facts) { f.Cluster.MonCount = 2; f.Daemons = f.Daemons[1:] },
-		"mon-down": func(f *migration.Facts) { f.Health.Status, f.Health.Checks = "HEALTH_WARN", []string{"MON_DOWN"} },
-		"paused":   func(f *migration.Facts) { f.NamespaceSettings.Migrate = "pause" },
+		"two-mons":                       func(f *migration.Facts) { f.Cluster.MonCount = 2; f.Daemons = f.Daemons[1:] },
+		"mon-down":                       func(f *migration.Facts) { f.Health.Status, f.Health.Checks = "HEALTH_WARN", []string{"MON_DOWN"} },
+		"paused":                         func(f *migration.Facts) { f.NamespaceSettings.Migrate = "pause" },
 		"mon-being-replaced": func(f *migration.Facts) {
 			f.Daemons[0].Export.Migration = rook.Migration{Since: f.Now.Add(-time.Minute), Generation: 1, Newest: "c"}
 			f.Daemons[0].Rollout = rook.Rollout{Generation: 2}

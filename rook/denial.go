@@ -3,7 +3,6 @@ package rook
 import (
 	"errors"
 	"fmt"
-	"net/http"
 	"strings"
 	"time"
 
@@ -35,8 +34,8 @@ func DeniedWrite(kind, name string, err error) error {
 	if !fromServer || apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) {
 		return err
 	}
-	code, message := status.ErrStatus.Code, status.ErrStatus.Message
-	isRejected := code == http.StatusBadRequest || code == http.StatusForbidden || code == http.StatusUnprocessableEntity
+	message := status.ErrStatus.Message
+	isRejected := apierrors.IsBadRequest(err) || apierrors.IsForbidden(err) || apierrors.IsInvalid(err)
 	// A webhook can deny with any code, and one that cannot be called fails the write with an internal error.
 	isByWebhook := strings.Contains(message, "denied the request") || strings.Contains(message, "failed calling webhook")
 	if !isRejected && !isByWebhook {
