@@ -151,7 +151,6 @@ func runManager(ctx context.Context, version string, o managerOptions, errOut io
 		return err
 	}
 	logger.Info("starting", "version", version, "hold", o.hold, "maxHeld", o.maxHeld, "orphanGrace", o.orphanGrace)
-	go limitMemory(ctx)
 	if err := mgr.Start(ctx); err != nil {
 		return fmt.Errorf("run the manager: %w", err)
 	}
@@ -163,7 +162,7 @@ func (o *managerOptions) newManager(ctx context.Context, version string) (ctrl.M
 	if err != nil {
 		return nil, err
 	}
-	// Each watch would keep 50 KiB for this, and the API server is near.
+	// The API server is near, so compression only costs CPU time.
 	config.DisableCompression = true
 	clients, err := clientsOf(o.clientCA)
 	if err != nil {

@@ -49,32 +49,3 @@ func clientsOf(file string) (func(*tls.Config), error) {
 	return func(c *tls.Config) { c.ClientCAs, c.ClientAuth = authorities, tls.RequireAndVerifyClientCert }, nil
 }
 
-const (
-	// garbagePercent is GOGC: how much the heap grows before the next collection.
-	garbagePercent = 40
-	// reservedHeap is the size of unused memory, in bytes, that counts as part of the heap. Nothing writes to it, so it is not resident.
-	// Without it, the collection of garbage takes a third of the CPU time.
-	reservedHeap = 12 << 20
-	// The process is idle if it allocates fewer than idleBytes in idlePeriod.
-	idleBytes  = 1 << 20
-	idlePeriod = 2 * time.Second
-)
-
-// limitMemory sets GOGC, and returns garbage to the system each time the process becomes idle, until the context ends. Go would keep that
-// memory for the next peak, but daemons rarely change.
-func limitMemory(ctx context.Context) {
-	debug.SetGCPercent(garbagePercent)
-	defer runtime.KeepAlive(make([]byte, reservedHeap))
-	allocated := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}}
-	var before, released uint64
-	wait.UntilWithContext(ctx, func(context.Context) {
-		metrics.Read(allocated)
-		now := allocated[0].Value.Uint64()
-		if now-before < idleBytes && now-released > idleBytes {
-			runtime.GC() // It takes two collections to empty a sync.Pool.
-			debug.FreeOSMemory()
-			released = now
-		}
-		before = now
-	}, idlePeriod)
-}

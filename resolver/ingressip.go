@@ -30,7 +30,7 @@ var ingressIPKind = crds.Kind{
 	Indexes: map[string]client.IndexerFunc{allocatedIndex: func(o client.Object) []string {
 		if object, ok := o.(*unstructured.Unstructured); ok {
 			if ip, err := allocatedAddress(object, ""); err == nil {
-				return []string{crds.AddressKey(ip)}
+				return []string{ip.String()}
 			}
 		}
 		return nil
@@ -102,13 +102,12 @@ func (r *Resolver) verifyUnique(ctx context.Context, answer Answer, req Request)
 	if !req.New {
 		return nil
 	}
-	found, err := r.cached.List(ctx, ingressIPKind.GroupKind, client.MatchingFields{allocatedIndex: crds.AddressKey(answer.IP)})
+	found, err := r.cached.List(ctx, ingressIPKind.GroupKind, client.MatchingFields{allocatedIndex: answer.IP.String()})
 	if err != nil {
 		return reason.OfSource(err)
 	}
 	for i := range found {
-		ip, _ := allocatedAddress(&found[i], "")
-		if other := client.ObjectKeyFromObject(&found[i]); ip == answer.IP && (other.Namespace != req.Namespace || other.Name != req.Name) {
+		if other := client.ObjectKeyFromObject(&found[i]); other.Namespace != req.Namespace || other.Name != req.Name {
 			return reason.Errorf(reason.UsedByAnother, "%s says %s, which GlobalIngressIP %s has too", answer.Source, answer.IP, other)
 		}
 	}

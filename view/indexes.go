@@ -17,7 +17,7 @@ import (
 const (
 	// typeIndex finds the few mons among many OSDs. It has no other type, to save memory.
 	typeIndex = "type"
-	// addressIndex finds the daemons that advertise an address, by crds.AddressKey.
+	// addressIndex finds the daemons that advertise an address.
 	addressIndex = "global-ip"
 	// osdIndex finds whether an OSD was prepared.
 	osdIndex = "osd"
@@ -81,7 +81,7 @@ func daemonType(object client.Object) []string {
 func advertised(d *appsv1.Deployment) []string {
 	_, code := rook.Identify(d)
 	if address, ok := rook.Address(d); ok && code == "" {
-		return []string{crds.AddressKey(address)}
+		return []string{address.String()}
 	}
 	return nil
 }

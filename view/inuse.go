@@ -14,12 +14,10 @@ import (
 
 // Advertisers returns the daemons of all namespaces that advertise the address.
 func (v *View) Advertisers(ctx context.Context, address netip.Addr) ([]types.NamespacedName, error) {
-	deployments, err := v.deployments(ctx, client.MatchingFields{addressIndex: crds.AddressKey(address)})
+	deployments, err := v.deployments(ctx, client.MatchingFields{addressIndex: address.String()})
 	var daemons []types.NamespacedName
 	for i := range deployments {
-		if at, _ := rook.Address(&deployments[i]); at == address {
-			daemons = append(daemons, client.ObjectKeyFromObject(&deployments[i]))
-		}
+		daemons = append(daemons, client.ObjectKeyFromObject(&deployments[i]))
 	}
 	return daemons, err
 }

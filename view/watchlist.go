@@ -26,7 +26,7 @@ var errListInstead = errors.New("the API server streams no objects, so that they
 func newInformer(lw toolscache.ListerWatcher, object runtime.Object, resync time.Duration, indexers toolscache.Indexers) toolscache.SharedIndexInformer {
 	both := toolscache.ToListerWatcherWithContext(lw)
 	asked := 0
-	informer := toolscache.NewSharedIndexInformer(&toolscache.ListWatch{
+	return toolscache.NewSharedIndexInformer(&toolscache.ListWatch{
 		ListWithContextFunc: both.ListWithContext,
 		WatchFuncWithContext: func(ctx context.Context, options metav1.ListOptions) (watch.Interface, error) {
 			if options.SendInitialEvents == nil || !*options.SendInitialEvents {
@@ -43,5 +43,4 @@ func newInformer(lw toolscache.ListerWatcher, object runtime.Object, resync time
 			return both.WatchWithContext(ctx, options)
 		},
 	}, object, resync, indexers)
-	return encodingInformer{informer, object}
 }

@@ -61,5 +61,3 @@ func Named(gvk schema.GroupVersionKind, namespace, name string) *unstructured.Un
 	return u
 }
 
-// AddressKey returns the key of an address in an index. Eight addresses share it, because each key takes 700 bytes.
-func AddressKey(ip netip.Addr) string { return netip.PrefixFrom(ip, ip.BitLen()-3).Masked().String() }
