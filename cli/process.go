@@ -1,20 +1,14 @@
 package cli
 
 import (
-	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"fmt"
 	"io"
 	"log/slog"
 	"os"
-	"runtime"
-	"runtime/debug"
-	"runtime/metrics"
-	"time"
 
 	"github.com/go-logr/logr"
-	"k8s.io/apimachinery/pkg/util/wait"
 )
 
 func newLogger(w io.Writer, format, level string) (logr.Logger, error) {
@@ -48,4 +42,3 @@ func clientsOf(file string) (func(*tls.Config), error) {
 	}
 	return func(c *tls.Config) { c.ClientCAs, c.ClientAuth = authorities, tls.RequireAndVerifyClientCert }, nil
 }
-

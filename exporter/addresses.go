@@ -40,6 +40,7 @@ func (p *planner) planAddress(wanted *rook.Export) {
 		p.planStuck(wanted)
 	case p.resolution == nil:
 	default:
+		// +guard=drift-is-reported
 		if p.resolution.answer.IP.IsValid() {
 			wanted.GlobalIP = p.resolution.answer.IP
 		}

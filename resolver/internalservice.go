@@ -82,6 +82,7 @@ func (r *Resolver) breakTie(ctx context.Context, req Request, answers []Answer) 
 // address while the GlobalIngressIP and the internal Service differ, which a mon could not take. And a ServiceImport can outlive its
 // GlobalIngressIP, while another Service has the address.
 func (r *Resolver) verifyAllocation(ctx context.Context, answer Answer, req Request) *reason.Error {
+	// +guard=address-is-routed
 	needed := req.Permanent || req.New && answer.Source == SourceClusterImport
 	// Submariner without Globalnet creates no internal Service. Guard has already accepted a ClusterIP.
 	if !needed || isLocal(answer.Source) || answer.IP == req.Known || contains(req.ClusterIPs, answer.IP) {

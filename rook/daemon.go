@@ -68,6 +68,7 @@ func Identify(d *appsv1.Deployment) (Daemon, reason.Code) {
 		return Daemon{}, reason.NotRookDaemon
 	}
 	daemon := Daemon{Type: kind, ID: id, Namespace: d.Namespace}
+	// +guard=daemon-without-owner
 	if owner := metav1.GetControllerOfNoCopy(d); owner != nil && isOfRook(*owner, traitsOf[kind].owner) {
 		daemon.Cluster = owner.Name
 	}

@@ -85,7 +85,9 @@ func (f EndpointsFacts) entry(e Endpoint) monEntry {
 func (f EndpointsFacts) newMons(entries []monEntry, reachesAny bool) []monEntry {
 	stored := validEntries(f.Stored)
 	return slices.DeleteFunc(slices.Clone(entries), func(e monEntry) bool {
-		isRepeated := slices.Contains(stored, e.Endpoint) && (reachesAny || len(f.Mons[e.ID].ClusterIPs) == 0)
+		hasService := len(f.Mons[e.ID].ClusterIPs) > 0
+		// +guard=mon-without-service
+		isRepeated := slices.Contains(stored, e.Endpoint) && (reachesAny || !hasService)
 		return !e.isNew || e.isReached || isRepeated
 	})
 }

@@ -24,6 +24,7 @@ func (v *View) MonEndpoints(ctx context.Context, namespace string) (*corev1.Conf
 // If the API server does not answer, it returns the cached one and latest is false. That is good enough for a correction, but not for
 // the creation of a mon.
 func (v *View) LatestMonEndpoints(ctx context.Context, namespace string) (endpoints *corev1.ConfigMap, latest bool, err error) {
+	// +guard=latest-mon-endpoints
 	live, cancel := context.WithTimeout(ctx, latestTimeout)
 	defer cancel()
 	endpoints, err = v.Uncached().MonEndpoints(live, namespace)

@@ -9,7 +9,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/view/crds"
 )
 
 // Advertisers returns the daemons of all namespaces that advertise the address.
@@ -44,10 +43,12 @@ func (v *View) InUseBy(ctx context.Context, facts rook.DaemonFacts) (string, err
 		}
 		others = append(others, sleeping...)
 	}
+	// +guard=address-in-use
 	for _, other := range others {
 		if other == (types.NamespacedName{Namespace: facts.Daemon.Namespace, Name: facts.Daemon.Name()}) || !slices.Contains(namespaces, other.Namespace) {
 			continue
 		}
+		// +guard=address-in-other-namespace
 		if kind, _, _ := rook.ParseName(other.Name); kind != rook.Mon && facts.Daemon.Type != rook.Mon {
 			// An OSD that lost its global IP to this one gets another at its next update. If two were swapped, neither has to wait.
 			record, err := v.record(ctx, other.Namespace, other.Name)

@@ -33,6 +33,7 @@ func (v *View) SetSources(sources Sources) { v.sources = sources }
 // its address. With latest, it does the same for a daemon that is about to move. A mon that Rook creates again keeps its address.
 func (v *View) resolveNew(ctx context.Context, facts *rook.DaemonFacts, latest bool) error {
 	export, daemon := &facts.Export, facts.Daemon
+	// +guard=resolve-new-mon
 	if v.sources == nil || facts.Floating || facts.Deployed && (!latest || !facts.Moves()) {
 		return nil
 	}

@@ -98,6 +98,7 @@ func newCephConfig(view View) decider {
 		newObject:  func() *corev1.Secret { return &corev1.Secret{} },
 		namespaces: ownNamespace[*corev1.Secret],
 		update: func(s *corev1.Secret, stored map[string]rook.StoredMons) (bool, error) {
+			// +guard=mon-host
 			return stored[s.Namespace].UpdateMonHost(s), nil
 		},
 	}
@@ -110,6 +111,7 @@ func newActiveMons(view View) decider {
 		newObject:  func() *discoveryv1.EndpointSlice { return &discoveryv1.EndpointSlice{} },
 		namespaces: ownNamespace[*discoveryv1.EndpointSlice],
 		update: func(s *discoveryv1.EndpointSlice, stored map[string]rook.StoredMons) (bool, error) {
+			// +guard=endpoint-slices
 			return stored[s.Namespace].UpdateEndpointSlice(s), nil
 		},
 	}
@@ -126,6 +128,7 @@ func newCSIConfig(view View) decider {
 			return slices.DeleteFunc(enabled, func(name string) bool { return !strings.Contains(c.Data[rook.EndpointsCSIKey], `"`+name+`"`) }), err
 		},
 		update: func(c *corev1.ConfigMap, stored map[string]rook.StoredMons) (bool, error) {
+			// +guard=csi-config
 			text, changed, err := rook.UpdateCSIConfig(c.Data[rook.EndpointsCSIKey], stored)
 			if changed {
 				c.Data[rook.EndpointsCSIKey] = text
@@ -147,6 +150,7 @@ func newCephConnection(view View) decider {
 			return []string{u.GetName()}, nil
 		},
 		update: func(u *unstructured.Unstructured, stored map[string]rook.StoredMons) (bool, error) {
+			// +guard=ceph-connection
 			return stored[u.GetName()].UpdateCephConnection(u), nil
 		},
 	}

@@ -30,6 +30,7 @@ func (s *monServices) decide(ctx context.Context, req admission.Request) (answer
 		return answer{code: reason.AlreadyRight}, nil
 	}
 	isClusterIP, err := s.isClusterIP(ctx, req.Namespace, id, requested.Unmap())
+	// +guard=requested-cluster-ip
 	if err != nil || isClusterIP {
 		return answer{code: reason.AlreadyRight}, err
 	}

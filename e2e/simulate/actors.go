@@ -69,6 +69,7 @@ func (o productWriter) write(ctx context.Context, object client.Object, write fu
 }
 
 func (o productWriter) Create(ctx context.Context, object client.Object, opts ...client.CreateOption) error {
+	// +guard=export-without-owner
 	return o.write(ctx, object, func(ctx context.Context, c client.Client) error { return c.Create(ctx, object, opts...) })
 }
 

@@ -3,9 +3,12 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -63,8 +66,10 @@ func buildWithGuards(t *testing.T) string {
 	}
 	for file, source := range guardedSources(t, root) {
 		replace(file, source)
-		directory := filepath.Dir(file)
-		replace(filepath.Join(directory, "disabled_guard.go"), fmt.Sprintf("package %s\n\nimport \"os\"\n\nvar disabledGuard = os.Getenv(%q)\n", directory, disabledVariable))
+		// A file cannot get another import in the middle, so the switch is in a file of its own.
+		clause := packageClause.FindString(source)
+		replace(filepath.Join(filepath.Dir(file), "disabled_guard.go"),
+			fmt.Sprintf("%s\n\nimport \"os\"\n\nvar disabledGuard = os.Getenv(%q)\n", clause, disabledVariable))
 	}
 	text, err := json.Marshal(overlay)
 	require.NoError(t, err)
@@ -77,21 +82,37 @@ func buildWithGuards(t *testing.T) string {
 	return program
 }
 
-// guardedSources returns the source files with guards, with the switches added.
+var (
+	markerLine    = regexp.MustCompile(`(?m)^\t+// \+guard=(\S+)$`)
+	packageClause = regexp.MustCompile(`(?m)^package \w+`)
+)
+
+// guardedSources returns the source files with markers, in which a switch replaces each marker.
 func guardedSources(t *testing.T, root string) map[string]string {
 	t.Helper()
 	sources := map[string]string{}
-	for _, g := range guards {
-		for _, e := range g.edits {
-			if _, read := sources[e.file]; !read {
-				source, err := os.ReadFile(filepath.Join(root, e.file))
-				require.NoError(t, err)
-				sources[e.file] = string(source)
-			}
-			require.Equal(t, 1, strings.Count(sources[e.file], e.text), "%s: %q must occur once in %s", g.name, e.text, e.file)
-			disabled := fmt.Sprintf("(disabledGuard == %q)", g.name)
-			sources[e.file] = strings.Replace(sources[e.file], e.text, strings.ReplaceAll(e.replacement, "DISABLED", disabled), 1)
-		}
+	var found, wanted []string
+	addSwitch := func(line string) string {
+		marker := markerLine.FindStringSubmatch(line)[1]
+		found = append(found, marker)
+		i := slices.IndexFunc(guards, func(g guard) bool { return g.marker == marker })
+		require.GreaterOrEqual(t, i, 0, "no guard has the marker %s", marker)
+		return fmt.Sprintf("if disabledGuard == %q { %s }", guards[i].name, guards[i].bypass)
 	}
+	tree := os.DirFS(root)
+	require.NoError(t, fs.WalkDir(tree, ".", func(file string, _ fs.DirEntry, err error) error {
+		if err != nil || filepath.Ext(file) != ".go" {
+			return err
+		}
+		source, err := fs.ReadFile(tree, file)
+		if markerLine.Match(source) {
+			sources[file] = markerLine.ReplaceAllStringFunc(string(source), addSwitch)
+		}
+		return err
+	}))
+	for _, g := range guards {
+		wanted = append(wanted, g.marker)
+	}
+	require.ElementsMatch(t, wanted, found, "each marker must occur once")
 	return sources
 }

@@ -3,7 +3,6 @@ package crds
 
 import (
 	"context"
-	"net/netip"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -60,4 +59,3 @@ func Named(gvk schema.GroupVersionKind, namespace, name string) *unstructured.Un
 	u.SetName(name)
 	return u
 }
-
