@@ -139,12 +139,12 @@ format: $(LINTER) ## Format the code
 	$(LINTER) fmt ./...
 
 .PHONY: unit
-unit: ## Run all unit tests with the fuzz seeds, and the benchmark of package rook
+unit: ## Run all unit tests with the fuzz seeds, and the benchmark of package advertise
 	go test $$(go list ./... | grep -v /e2e)
 	go -C $(IMAGE_MODULE) test ./...
 	go -C $(CHART_MODULE) test -count=1 ./...
 	go -C $(RELEASE_MODULE) test ./...
-	go test -run '^$$' -bench . -benchmem ./rook
+	go test -run '^$$' -bench . -benchmem ./internal/advertise
 
 .PHONY: fuzz
 fuzz: ## Run each fuzz test for FUZZ_TIME (10s)

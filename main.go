@@ -6,7 +6,7 @@ import (
 
 	ctrl "sigs.k8s.io/controller-runtime"
 
-	"github.com/rook-clusterset/rook-clusterset/cli"
+	"github.com/rook-clusterset/rook-clusterset/internal/cli"
 )
 
 // version is set by the linker when a release is built.

@@ -12,8 +12,8 @@ import (
 	"github.com/spf13/pflag"
 	"github.com/stretchr/testify/require"
 
-	"github.com/rook-clusterset/rook-clusterset/cli"
 	"github.com/rook-clusterset/rook-clusterset/e2e/pages"
+	"github.com/rook-clusterset/rook-clusterset/internal/cli"
 )
 
 // ofCI is the name of the blocks that .ci/run runs.

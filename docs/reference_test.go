@@ -16,7 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 
-	"github.com/rook-clusterset/rook-clusterset/cli"
+	"github.com/rook-clusterset/rook-clusterset/internal/cli"
 )
 
 var update = flag.Bool("update", false, "write the pages that are made from the code anew")

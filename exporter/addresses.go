@@ -8,8 +8,10 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // advertised returns the address that a mon was created with. It returns none for an OSD and for a new mon.
@@ -21,7 +23,7 @@ func (p *planner) advertised() netip.Addr {
 		// Without the mon endpoints, keep the recorded address.
 		return p.export.Advertised
 	case p.deployment == nil:
-		return p.export.CreatedWith(p.endpoints, p.daemon.ID)
+		return monlist.CreatedWith(p.export.Export, p.endpoints, p.daemon.ID)
 	}
 	if address, ok := rook.Address(p.deployment); ok {
 		return address
@@ -30,7 +32,7 @@ func (p *planner) advertised() netip.Addr {
 	return cmp.Or(p.export.Advertised, p.listed)
 }
 
-func (p *planner) planAddress(wanted *rook.Export) {
+func (p *planner) planAddress(wanted *inventory.Export) {
 	switch {
 	case !p.export.Exists:
 		// Its new export gets an address of its own.
@@ -63,7 +65,7 @@ func (f facts) lacksGlobalIP() bool {
 
 // planStuck reports an export that does not have the global IP that Globalnet allocated for it. The API server rejects the status of a
 // Lighthouse that does not match the ServiceExport CRD, and Lighthouse only retries after a restart.
-func (p *planner) planStuck(wanted *rook.Export) {
+func (p *planner) planStuck(wanted *inventory.Export) {
 	if !p.lacksGlobalIP() || !p.allocated.IsValid() {
 		return
 	}
@@ -76,7 +78,7 @@ func (p *planner) planStuck(wanted *rook.Export) {
 }
 
 // refuse records why there is no address. If an address is known, it only records a wrong answer, not a missing one.
-func (p *planner) refuse(wanted *rook.Export, refusal *reason.Error) {
+func (p *planner) refuse(wanted *inventory.Export, refusal *reason.Error) {
 	switch {
 	case refusal == nil, wanted.GlobalIP.IsValid() && !refusal.Code.Is(reason.Wrong):
 		wanted.Refused, wanted.RefusedDetail = "", ""

@@ -7,7 +7,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // rooksOwner returns the ownerReferences that Rook sets in its own multi-cluster mode.
@@ -16,9 +18,9 @@ func rooksOwner() []metav1.OwnerReference {
 }
 
 func rooksService(name string) *corev1.Service {
-	service := rook.NewService(rookDaemon(name), aCluster().cluster)
-	service.Labels[rook.ManagedByLabel] = "rook-ceph-operator"
-	delete(service.Labels, rook.ManagedLabel)
+	service := inventory.NewService(rookDaemon(name), aCluster().cluster)
+	service.Labels[v1alpha1.ManagedByLabel] = "rook-ceph-operator"
+	delete(service.Labels, v1alpha1.ManagedLabel)
 	service.OwnerReferences = rooksOwner()
 	service.Spec.ClusterIP, service.Spec.ClusterIPs = "10.96.1.0", []string{"10.96.1.0"}
 	return service
@@ -33,10 +35,10 @@ func TestObjectsOfRooksMultiClusterModeAreAdopted(t *testing.T) {
 	before := l.exportObject(osd0)
 	l.settle()
 	taken := l.exportObject(osd0)
-	require.Equal(t, rook.Manager, taken.GetLabels()[rook.ManagedByLabel])
+	require.Equal(t, v1alpha1.Manager, taken.GetLabels()[v1alpha1.ManagedByLabel])
 	require.Empty(t, taken.GetOwnerReferences())
 	require.Equal(t, before.GetUID(), taken.GetUID(), "the export is not recreated, so it keeps its address")
-	require.Equal(t, rook.Manager, l.service(osd0).Labels[rook.ManagedByLabel])
+	require.Equal(t, v1alpha1.Manager, l.service(osd0).Labels[v1alpha1.ManagedByLabel])
 	require.Empty(t, l.service(osd0).OwnerReferences)
 }
 
@@ -66,5 +68,5 @@ func TestNothingIsAdoptedInRooksMultiClusterMode(t *testing.T) {
 	l.create(export, rooksService(osd0), deployment(osd0, "242.0.1.0"))
 	l.settle()
 	require.Equal(t, rooksOwner(), l.exportObject(osd0).GetOwnerReferences())
-	require.Equal(t, "rook-ceph-operator", l.service(osd0).Labels[rook.ManagedByLabel])
+	require.Equal(t, "rook-ceph-operator", l.service(osd0).Labels[v1alpha1.ManagedByLabel])
 }

@@ -10,7 +10,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // oldList is a cache with an old mon list.
@@ -39,7 +40,7 @@ func TestMonIsNotForgottenIfTheCacheIsOld(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLoop(t, enabledNamespace(), cephClusterObject(nil), endpointsOf(c.list))
-			l.record(rookDaemon(monA), rook.Record{GlobalIP: addr("242.0.0.1"), Advertised: addr("242.0.0.1")})
+			l.record(rookDaemon(monA), inventory.Record{GlobalIP: addr("242.0.0.1"), Advertised: addr("242.0.0.1")})
 			if c.deployed {
 				l.create(deployment(monA, "242.0.0.1"))
 			}

@@ -6,13 +6,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 )
 
 func TestRestoredOrphanRecordOfARunningDaemonIsRemoved(t *testing.T) {
 	l := newLoop(t, enabledNamespace(), cephClusterObject(nil), deployment(osd0, "242.0.1.0"))
 	l.answers = map[string]string{osd0: "242.0.1.0"}
-	l.record(rookDaemon(osd0), rook.Record{GlobalIP: addr("242.0.1.0"), OrphanedSince: noon.Add(-24 * time.Hour)})
+	l.record(rookDaemon(osd0), inventory.Record{GlobalIP: addr("242.0.1.0"), OrphanedSince: noon.Add(-24 * time.Hour)})
 	l.report(osd0, "True", "Valid")
 	l.settle()
 	require.NoError(t, l.client.Delete(t.Context(), deployment(osd0, "")))
@@ -25,7 +25,7 @@ func TestRestoredOrphanRecordOfARunningDaemonIsRemoved(t *testing.T) {
 func TestRestoredAddressOfANewMonIsRemoved(t *testing.T) {
 	l := newLoop(t, enabledNamespace(), cephClusterObject(nil), monService(monA, "10.96.0.1"), endpointsOf(""))
 	l.answers = map[string]string{monA: "242.0.0.7"}
-	l.record(rookDaemon(monA), rook.Record{GlobalIP: addr("242.0.0.1"), Advertised: addr("242.0.0.1")})
+	l.record(rookDaemon(monA), inventory.Record{GlobalIP: addr("242.0.0.1"), Advertised: addr("242.0.0.1")})
 	l.report(monA, "True", "Valid")
 	l.settle()
 	require.False(t, l.export(monA).Advertised.IsValid())

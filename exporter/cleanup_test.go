@@ -8,14 +8,15 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 )
 
 func TestUnusedExportIsRemovedAfterTheGracePeriod(t *testing.T) {
 	const grace = time.Hour
 	at, clusterIP := "242.0.0.1", "10.96.0.1"
 	orphan := func(name string, edit func(*facts)) facts {
-		f := facts{now: noon, grace: grace, daemon: rookDaemon(name), export: known(name, func(e *rook.Export) {
+		f := facts{now: noon, grace: grace, daemon: rookDaemon(name), export: known(name, func(e *inventory.Export) {
 			e.GlobalIP, e.OrphanedSince = addr(at), noon.Add(-grace)
 			if name == monA {
 				e.Advertised = e.GlobalIP
@@ -63,10 +64,10 @@ func TestUnusedExportIsRemovedAfterTheGracePeriod(t *testing.T) {
 
 func TestFailedCleanupDoesNotBlockOthers(t *testing.T) {
 	l := newLoop(t, enabledNamespace(), cephClusterObject(nil), endpointsOf(""))
-	l.relabel(map[string]string{rook.CleanupLabel: "true"})
+	l.relabel(map[string]string{v1alpha1.CleanupLabel: "true"})
 	mons := []string{monA, "rook-ceph-mon-b", "rook-ceph-mon-c", "rook-ceph-mon-d", "rook-ceph-mon-e", "rook-ceph-mon-f"}
 	for _, name := range mons {
-		l.record(rookDaemon(name), rook.Record{OrphanedSince: noon.Add(-2 * time.Hour)})
+		l.record(rookDaemon(name), inventory.Record{OrphanedSince: noon.Add(-2 * time.Hour)})
 	}
 	l.deny = func(write string) error {
 		if write == "delete ServiceExport rook-ceph-mon-a" {

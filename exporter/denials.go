@@ -5,8 +5,9 @@ import (
 	"errors"
 	"time"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // errPostponed means that a reconcile did not try a write that may still be needed. So an earlier denial of that write stays.
@@ -21,7 +22,7 @@ func taskOf(to target) string { return "export " + to.Name }
 // reportDenial records whether a reconcile ended with a denied write, and creates an event for a new denial. It returns the result of
 // the reconcile. A denied write is repeated after as long as it has been denied, within limits.
 func (t clusterReconciler) reportDenial(ctx context.Context, to target, requeueAfter time.Duration, err error) (time.Duration, error) {
-	denial, isDenied := errors.AsType[*rook.Denial](err)
+	denial, isDenied := errors.AsType[*inventory.Denial](err)
 	switch {
 	case err == nil:
 		t.view.ClearDenial(to.Namespace, taskOf(to))

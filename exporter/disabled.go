@@ -8,8 +8,10 @@ import (
 
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // The bounds of the pause between two checks of a disabled namespace, or of a daemon of a disabled type, that has exports.
@@ -46,7 +48,7 @@ func (t clusterReconciler) runDisabled(ctx context.Context, to target) (time.Dur
 	}
 	t.recordNews(ctx, slices.Min(remaining), []note{{
 		code: reason.NamespaceDisabled, subject: "Namespace " + to.Namespace,
-		detail: "label it " + rook.EnabledLabel + "=true again, which migrates daemons that lost their global IPs, or delete its ServiceExports once no daemon advertises a global IP",
+		detail: "label it " + v1alpha1.EnabledLabel + "=true again, which migrates daemons that lost their global IPs, or delete its ServiceExports once no daemon advertises a global IP",
 	}})
 	if !cleanup {
 		return t.disabledPause(), nil
@@ -55,7 +57,7 @@ func (t clusterReconciler) runDisabled(ctx context.Context, to target) (time.Dur
 	var denied error
 	for _, name := range remaining {
 		err := t.cleanUp(ctx, to.Namespace, name)
-		if _, isDenied := errors.AsType[*rook.Denial](err); isDenied {
+		if _, isDenied := errors.AsType[*inventory.Denial](err); isDenied {
 			denied = err
 		} else if err != nil {
 			logf.FromContext(ctx).Error(err, "Failed to clean up a ServiceExport", "daemon", name)

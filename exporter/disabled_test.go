@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/view"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
 // foreignExport returns a ServiceExport of another client.

@@ -10,32 +10,35 @@ import (
 	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // StoreEndpoints stores the mon endpoints with which Rook can start the first mon of a CephCluster. It writes nothing if they are
 // already correct.
-func (e *Ensurer) StoreEndpoints(ctx context.Context, cluster rook.Cluster, mons map[string]rook.DaemonFacts) error {
+func (e *Ensurer) StoreEndpoints(ctx context.Context, cluster inventory.Cluster, mons map[string]inventory.DaemonFacts) error {
 	key := client.ObjectKey{Namespace: cluster.Namespace, Name: rook.MonEndpointsName}
 	err := retry.OnError(retry.DefaultBackoff, lostRace, func() error {
 		live := &corev1.ConfigMap{}
 		err := e.live.Get(ctx, key, live)
 		if apierrors.IsNotFound(err) {
-			if first := rook.FirstEndpoints(nil, cluster, mons); first != nil {
-				return e.writer.Create(ctx, first, client.FieldOwner(rook.Manager))
+			if first := monlist.FirstEndpoints(nil, cluster, mons); first != nil {
+				return e.writer.Create(ctx, first, client.FieldOwner(v1alpha1.Manager))
 			}
 			return nil
 		}
 		if err != nil {
 			return err
 		}
-		if first := rook.FirstEndpoints(live, cluster, mons); first != nil && !maps.Equal(first.Data, live.Data) {
-			return e.writer.Update(ctx, first, client.FieldOwner(rook.Manager))
+		if first := monlist.FirstEndpoints(live, cluster, mons); first != nil && !maps.Equal(first.Data, live.Data) {
+			return e.writer.Update(ctx, first, client.FieldOwner(v1alpha1.Manager))
 		}
 		return nil
 	})
 	if err != nil {
-		return fmt.Errorf("store ConfigMap %s: %w", key, rook.DeniedWrite("ConfigMap", key.Name, err))
+		return fmt.Errorf("store ConfigMap %s: %w", key, inventory.DeniedWrite("ConfigMap", key.Name, err))
 	}
 	return nil
 }
@@ -63,16 +66,16 @@ func (t clusterReconciler) correctEndpoints(ctx context.Context) error {
 	if corrected == nil {
 		return nil
 	}
-	if err := t.ensurer.writer.Update(ctx, corrected, client.FieldOwner(rook.Manager)); err != nil && !lostRace(err) {
-		return fmt.Errorf("correct ConfigMap %s/%s: %w", corrected.Namespace, corrected.Name, rook.DeniedWrite("ConfigMap", corrected.Name, err))
+	if err := t.ensurer.writer.Update(ctx, corrected, client.FieldOwner(v1alpha1.Manager)); err != nil && !lostRace(err) {
+		return fmt.Errorf("correct ConfigMap %s/%s: %w", corrected.Namespace, corrected.Name, inventory.DeniedWrite("ConfigMap", corrected.Name, err))
 	}
 	return nil
 }
 
 // corrected returns the mon endpoints with the addresses of the mons, or nil if they are correct.
-func (t clusterReconciler) corrected(endpoints *corev1.ConfigMap, mons map[string]rook.DaemonFacts) *corev1.ConfigMap {
-	return rook.DecideEndpoints(rook.EndpointsFacts{
-		New: endpoints, Stored: endpoints, Mons: mons, SkipReason: rook.EndpointsSkipReason(endpoints, &t.cluster, mons),
+func (t clusterReconciler) corrected(endpoints *corev1.ConfigMap, mons map[string]inventory.DaemonFacts) *corev1.ConfigMap {
+	return monlist.DecideEndpoints(monlist.EndpointsFacts{
+		New: endpoints, Stored: endpoints, Mons: mons, SkipReason: monlist.EndpointsSkipReason(endpoints, &t.cluster, mons),
 	}).Corrected
 }
 

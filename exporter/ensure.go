@@ -12,33 +12,35 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
-	"github.com/rook-clusterset/rook-clusterset/view/crds"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // Ensurer makes the writes that admission needs at once, without waiting for the leader's reconcile loop. Every replica
 // may make them: each is idempotent.
 type Ensurer struct {
-	writer crds.Writer
+	writer kube.Writer
 	live   client.Reader
-	kinds  crds.Installed
+	kinds  kube.Installed
 }
 
 // NewEnsurer returns an Ensurer. It reads objects with the live reader before it overwrites them.
-func NewEnsurer(writer crds.Writer, live client.Reader, installed crds.Installed) *Ensurer {
+func NewEnsurer(writer kube.Writer, live client.Reader, installed kube.Installed) *Ensurer {
 	return &Ensurer{writer: writer, live: live, kinds: installed}
 }
 
 // EnsureExport creates the ServiceExport of a daemon, and its Service unless it is a mon, if they do not exist. It does not change objects of
 // other owners, and then returns a *reason.Error.
-func (e *Ensurer) EnsureExport(ctx context.Context, daemon rook.Daemon, cluster rook.Cluster) error {
-	gvk, ok := e.kinds.Served(crds.ServiceExport)
+func (e *Ensurer) EnsureExport(ctx context.Context, daemon rook.Daemon, cluster inventory.Cluster) error {
+	gvk, ok := e.kinds.Served(kube.ServiceExport)
 	if !ok {
 		return reason.Errorf(reason.NoServiceExportKind, "%s/%s", daemon.Namespace, daemon.Name())
 	}
 	if daemon.Type != rook.Mon {
-		if err := e.applyService(ctx, rook.NewService(daemon, cluster)); err != nil {
+		if err := e.applyService(ctx, inventory.NewService(daemon, cluster)); err != nil {
 			return err
 		}
 	}
@@ -53,7 +55,7 @@ func (e *Ensurer) applyService(ctx context.Context, service *corev1.Service) err
 	switch err := e.live.Get(ctx, key, existing); {
 	case client.IgnoreNotFound(err) != nil:
 		return fmt.Errorf("ensure Service %s: %w", key, err)
-	case err == nil && !rook.IsManaged(existing.Labels):
+	case err == nil && !v1alpha1.IsManaged(existing.Labels):
 		return reason.Errorf(reason.ServiceUnexpected, "Service %s was not created by rook-clusterset", key)
 	}
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(service)
@@ -61,8 +63,8 @@ func (e *Ensurer) applyService(ctx context.Context, service *corev1.Service) err
 		// Server-side apply would also own the empty status.
 		delete(content, "status")
 		applied := client.ApplyConfigurationFromUnstructured(&unstructured.Unstructured{Object: content})
-		err = e.writer.Apply(ctx, applied, client.FieldOwner(rook.Manager), client.ForceOwnership)
-		err = rook.DeniedWrite("Service", key.Name, err)
+		err = e.writer.Apply(ctx, applied, client.FieldOwner(v1alpha1.Manager), client.ForceOwnership)
+		err = inventory.DeniedWrite("Service", key.Name, err)
 	}
 	if err != nil {
 		return fmt.Errorf("ensure Service %s: %w", key, err)
@@ -72,11 +74,11 @@ func (e *Ensurer) applyService(ctx context.Context, service *corev1.Service) err
 
 func (e *Ensurer) createExport(ctx context.Context, export *unstructured.Unstructured) error {
 	key := client.ObjectKeyFromObject(export)
-	err := rook.DeniedWrite(export.GetKind(), key.Name, e.writer.Create(ctx, export, client.FieldOwner(rook.Manager)))
+	err := inventory.DeniedWrite(export.GetKind(), key.Name, e.writer.Create(ctx, export, client.FieldOwner(v1alpha1.Manager)))
 	if apierrors.IsAlreadyExists(err) {
 		existing := &metav1.PartialObjectMetadata{}
 		existing.SetGroupVersionKind(export.GroupVersionKind())
-		if err = e.live.Get(ctx, key, existing); err == nil && !rook.IsManaged(existing.Labels) {
+		if err = e.live.Get(ctx, key, existing); err == nil && !v1alpha1.IsManaged(existing.Labels) {
 			return reason.Errorf(reason.ExportForeign, "%s", key)
 		}
 	}
@@ -87,7 +89,7 @@ func (e *Ensurer) createExport(ctx context.Context, export *unstructured.Unstruc
 }
 
 func newExport(gvk schema.GroupVersionKind, daemon rook.Daemon) *unstructured.Unstructured {
-	export := crds.Named(gvk, daemon.Namespace, daemon.Name())
-	export.SetLabels(rook.ManagedLabels())
+	export := kube.Named(gvk, daemon.Namespace, daemon.Name())
+	export.SetLabels(v1alpha1.ManagedLabels())
 	return export
 }

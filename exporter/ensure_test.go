@@ -14,9 +14,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
-	"github.com/rook-clusterset/rook-clusterset/view/crds"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 func TestAdmissionCreatesTheSameObjectsAsTheLeader(t *testing.T) {
@@ -28,19 +30,19 @@ func TestAdmissionCreatesTheSameObjectsAsTheLeader(t *testing.T) {
 	}
 	for _, name := range []string{osd0, monA} {
 		export := l.exportObject(name)
-		require.True(t, rook.IsManaged(export.GetLabels()))
+		require.True(t, v1alpha1.IsManaged(export.GetLabels()))
 		require.Empty(t, export.GetOwnerReferences(), "no object is deleted with the CephCluster")
 	}
 	var services corev1.ServiceList
 	require.NoError(t, l.client.List(t.Context(), &services))
 	require.Len(t, services.Items, 1, "only Rook creates the Service of a mon")
 	require.Empty(t, services.Items[0].OwnerReferences)
-	require.Equal(t, rook.NewService(rookDaemon(osd0), cluster).Spec, services.Items[0].Spec)
+	require.Equal(t, inventory.NewService(rookDaemon(osd0), cluster).Spec, services.Items[0].Spec)
 }
 
 func TestEnsureExportDoesNotChangeObjectsOfOtherOwners(t *testing.T) {
 	meta := metav1.ObjectMeta{Namespace: testNamespace, Name: osd0}
-	export := crds.Object(serviceExport)
+	export := kube.Object(serviceExport)
 	export.SetNamespace(testNamespace)
 	export.SetName(osd0)
 	for name, c := range map[string]struct {
@@ -63,7 +65,7 @@ func TestEnsureExportDoesNotChangeObjectsOfOtherOwners(t *testing.T) {
 
 func TestNothingIsCreatedIfServiceExportIsNotInstalled(t *testing.T) {
 	l := newLoop(t)
-	delete(l.kinds, crds.ServiceExport)
+	delete(l.kinds, kube.ServiceExport)
 	err := l.ensurer.EnsureExport(t.Context(), rookDaemon(osd0), aCluster().cluster)
 	refusal, ok := errors.AsType[*reason.Error](err)
 	require.True(t, ok, "got %v", err)
@@ -72,9 +74,9 @@ func TestNothingIsCreatedIfServiceExportIsNotInstalled(t *testing.T) {
 }
 
 // firstMon returns the facts of a mon that Rook will create.
-func firstMon() map[string]rook.DaemonFacts {
-	return map[string]rook.DaemonFacts{"a": {
-		Export:     rook.Export{Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: rook.Record{GlobalIP: addr("242.0.0.1")}},
+func firstMon() map[string]inventory.DaemonFacts {
+	return map[string]inventory.DaemonFacts{"a": {
+		Export:     inventory.Export{Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: inventory.Record{GlobalIP: addr("242.0.0.1")}},
 		ClusterIPs: []netip.Addr{addr("10.96.0.1")}, Port: 6789, ServiceOwner: testUID,
 	}}
 }
@@ -108,7 +110,7 @@ func TestFirstMonIsStoredAfterAConflict(t *testing.T) {
 
 func TestFirstMonIsStoredIfThereIsNoList(t *testing.T) {
 	l := newLoop(t)
-	require.NoError(t, l.ensurer.StoreEndpoints(t.Context(), aCluster().cluster, map[string]rook.DaemonFacts{}))
+	require.NoError(t, l.ensurer.StoreEndpoints(t.Context(), aCluster().cluster, map[string]inventory.DaemonFacts{}))
 	require.Empty(t, l.writes)
 	require.NoError(t, l.ensurer.StoreEndpoints(t.Context(), aCluster().cluster, firstMon()))
 	stored := &corev1.ConfigMap{}

@@ -8,10 +8,12 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
-	"github.com/rook-clusterset/rook-clusterset/view"
-	"github.com/rook-clusterset/rook-clusterset/view/crds"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
 // execute does a step. It reports a refusal (*reason.Error) and does not retry it before something changes.
@@ -67,7 +69,7 @@ func (t clusterReconciler) write(ctx context.Context, f facts, s step) error {
 		}
 	}
 	if s.create {
-		gvk, _ := t.view.Installed().Served(crds.ServiceExport)
+		gvk, _ := t.view.Installed().Served(kube.ServiceExport)
 		if err := t.ensurer.createExport(ctx, newExport(gvk, f.daemon)); err != nil {
 			return err
 		}
@@ -99,7 +101,7 @@ func (t clusterReconciler) verifyMissing(ctx context.Context, f facts) error {
 		return nil
 	}
 	endpoints, err := t.view.Uncached().MonEndpoints(ctx, f.daemon.Namespace)
-	if rook.Listed(endpoints)[f.daemon.ID].IsValid() {
+	if monlist.Listed(endpoints)[f.daemon.ID].IsValid() {
 		return errOutdated
 	}
 	return err
@@ -114,7 +116,7 @@ func (t clusterReconciler) remove(ctx context.Context, f facts, s step) error {
 			return err
 		}
 	}
-	if err := t.view.SetRecord(ctx, f.daemon, rook.Record{}); err != nil {
+	if err := t.view.SetRecord(ctx, f.daemon, inventory.Record{}); err != nil {
 		return err
 	}
 	t.metrics.orphans.WithLabelValues(f.daemon.Namespace).Inc()

@@ -10,9 +10,12 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/view"
 )
 
 const (
@@ -27,7 +30,7 @@ func addr(text string) netip.Addr { return netip.MustParseAddr(text) }
 
 // clusterFacts are the facts of all daemons of a CephCluster, by name.
 type clusterFacts struct {
-	cluster     rook.Cluster
+	cluster     inventory.Cluster
 	services    map[string]*corev1.Service
 	deployments map[string]*appsv1.Deployment
 	exports     map[string]view.Export
@@ -40,7 +43,7 @@ type clusterFacts struct {
 // aCluster returns the facts of a CephCluster without daemons.
 func aCluster() clusterFacts {
 	return clusterFacts{
-		cluster:     rook.Cluster{Namespace: testNamespace, Name: testCluster, UID: testUID, CephVersion: "18.2.7-0", RookVersion: "v1.17.9", Phase: "Ready"},
+		cluster:     inventory.Cluster{Namespace: testNamespace, Name: testCluster, UID: testUID, CephVersion: "18.2.7-0", RookVersion: "v1.17.9", Phase: "Ready"},
 		services:    map[string]*corev1.Service{},
 		deployments: map[string]*appsv1.Deployment{},
 		exports:     map[string]view.Export{},
@@ -53,7 +56,7 @@ func (c clusterFacts) of(name string) facts {
 	f := facts{
 		now: noon, grace: time.Hour, cluster: c.cluster, daemon: d,
 		service: c.services[name], deployment: c.deployments[name], export: c.exports[name],
-		listed: rook.Listed(c.endpoints)[d.ID], endpoints: c.endpoints, prepared: c.prepared == name,
+		listed: monlist.Listed(c.endpoints)[d.ID], endpoints: c.endpoints, prepared: c.prepared == name,
 	}
 	if answer, asked := c.answers[name]; asked {
 		f.resolution = &answer
@@ -75,7 +78,7 @@ func monService(name, clusterIP string) *corev1.Service {
 	return &corev1.Service{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: testNamespace, Name: name, UID: types.UID(name + "-service"), ResourceVersion: "1",
-			Labels:          map[string]string{rook.AppLabel: rook.MonApp, rook.ManagedByLabel: "rook-ceph-operator"},
+			Labels:          map[string]string{rook.AppLabel: rook.MonApp, v1alpha1.ManagedByLabel: "rook-ceph-operator"},
 			OwnerReferences: []metav1.OwnerReference{{APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: testCluster, UID: testUID}},
 		},
 		Spec: corev1.ServiceSpec{
@@ -97,7 +100,7 @@ func deployment(name, publicAddr string) *appsv1.Deployment {
 	d := rookDaemon(name)
 	labels := map[string]string{
 		rook.AppLabel: "rook-ceph-" + string(d.Type), rook.DaemonTypeLabel: string(d.Type), rook.DaemonIDLabel: d.ID,
-		rook.ManagedByLabel: "rook-ceph-operator", rook.RookVersionLabel: "v1.17.9",
+		v1alpha1.ManagedByLabel: "rook-ceph-operator", rook.RookVersionLabel: "v1.17.9",
 	}
 	if d.Type == rook.OSD {
 		labels[rook.OSDIDLabel] = d.ID
@@ -135,9 +138,9 @@ func usedUpTo(highest, data string) *corev1.ConfigMap {
 }
 
 // known returns a managed export as the cache has it.
-func known(name string, change func(*rook.Export)) view.Export {
+func known(name string, change func(*inventory.Export)) view.Export {
 	e := view.Export{
-		Export:          rook.Export{Exists: true, Managed: true},
+		Export:          inventory.Export{Exists: true, Managed: true},
 		UID:             types.UID(name + "-export"),
 		ResourceVersion: "7",
 	}
@@ -147,7 +150,7 @@ func known(name string, change func(*rook.Export)) view.Export {
 	return e
 }
 
-func validExport(e *rook.Export) { e.Valid = metav1.ConditionTrue }
+func validExport(e *inventory.Export) { e.Valid = metav1.ConditionTrue }
 
 func resolutionOf(ip string) resolution {
 	return resolution{answer: resolver.Answer{IP: addr(ip), Source: "GlobalIngressIP"}}

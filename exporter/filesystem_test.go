@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 )
 
 func TestAnMDSIsExportedWhileItsNamespaceEnablesThat(t *testing.T) {
@@ -20,7 +20,7 @@ func TestAnMDSIsExportedWhileItsNamespaceEnablesThat(t *testing.T) {
 
 	enable := func(value string) {
 		require.NoError(t, l.client.Get(t.Context(), client.ObjectKeyFromObject(namespace), namespace))
-		namespace.Labels[rook.CephFSLabel] = value
+		namespace.Labels[v1alpha1.CephFSLabel] = value
 		require.NoError(t, l.client.Update(t.Context(), namespace))
 	}
 	enable("true")

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 )
 
 // memory is the state of a namespace that the leader keeps between reconciles. It is lost at a restart, and then the sources are read
@@ -65,7 +65,7 @@ func (m *memory) HasNews(notes []note) bool {
 }
 
 // ObservePhase measures Rook's reconciles by the phase of the CephCluster. The next one can begin a few milliseconds after the last.
-func (m *memory) ObservePhase(cluster rook.Cluster, now time.Time) {
+func (m *memory) ObservePhase(cluster inventory.Cluster, now time.Time) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	switch isReady := cluster.IsReady(); {

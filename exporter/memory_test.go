@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 )
 
 func TestDurationOfRooksReconciles(t *testing.T) {
@@ -25,7 +25,7 @@ func TestDurationOfRooksReconciles(t *testing.T) {
 		{4*time.Minute + 30*time.Millisecond, "Progressing", 2 * time.Minute},
 		{5 * time.Minute, "Ready", time.Minute},
 	} {
-		m.ObservePhase(rook.Cluster{Phase: s.phase}, began.Add(s.after))
+		m.ObservePhase(inventory.Cluster{Phase: s.phase}, began.Add(s.after))
 		require.Equal(t, s.want, m.ReconcileTook(), "after %s", s.after)
 	}
 }

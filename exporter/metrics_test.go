@@ -10,16 +10,16 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
-	"github.com/rook-clusterset/rook-clusterset/view"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
 func TestMetricsContainTheStateOfEachDaemon(t *testing.T) {
 	l := newLoop(t, enabledNamespace(), cephClusterObject(nil))
-	l.record(rookDaemon(monA), rook.Record{GlobalIP: addr("242.0.0.9"), Advertised: addr("242.0.0.1")})
-	l.record(rookDaemon("rook-ceph-mon-b"), rook.Record{GlobalIP: addr("242.0.0.2"), Advertised: addr("242.0.0.2"), Refused: reason.SourcesDisagree})
-	l.record(rookDaemon(osd1), rook.Record{GlobalIP: addr("242.0.1.1")})
+	l.record(rookDaemon(monA), inventory.Record{GlobalIP: addr("242.0.0.9"), Advertised: addr("242.0.0.1")})
+	l.record(rookDaemon("rook-ceph-mon-b"), inventory.Record{GlobalIP: addr("242.0.0.2"), Advertised: addr("242.0.0.2"), Refused: reason.SourcesDisagree})
+	l.record(rookDaemon(osd1), inventory.Record{GlobalIP: addr("242.0.1.1")})
 	l.create(deployment(osd1, "242.0.1.1"), newExport(serviceExport, rookDaemon(osd0)))
 	l.report(osd1, "True", "Valid")
 	registry := prometheus.NewRegistry()

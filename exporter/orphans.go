@@ -4,8 +4,10 @@ import (
 	"net/netip"
 	"time"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // alive returns whether the daemon exists or can be created at any moment. While the Service of a mon exists, Rook is creating or
@@ -17,7 +19,7 @@ func (p *planner) alive() bool {
 
 // planOrphan records since when a daemon is missing, and removes its managed objects after the grace period. An earlier removal would
 // release the global IP for good.
-func (p *planner) planOrphan(wanted *rook.Export, alive bool) {
+func (p *planner) planOrphan(wanted *inventory.Export, alive bool) {
 	if alive {
 		wanted.OrphanedSince = time.Time{}
 		return
@@ -34,7 +36,7 @@ func (p *planner) planOrphan(wanted *rook.Export, alive bool) {
 		return
 	}
 	// Remove the export last, so that a failed removal is repeated.
-	if p.daemon.Type != rook.Mon && p.service != nil && rook.IsManaged(p.service.Labels) {
+	if p.daemon.Type != rook.Mon && p.service != nil && v1alpha1.IsManaged(p.service.Labels) {
 		p.remove = append(p.remove, serviceObject(p.service))
 	}
 	p.remove = append(p.remove, exportObject(p.export))

@@ -8,7 +8,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 )
 
 func (l *loop) service(name string) *corev1.Service {
@@ -31,7 +32,7 @@ func TestExportsOfRunningDaemonsStayAfterTheirCephClusterIsDeleted(t *testing.T)
 	l.report(monA, "True", "Valid")
 	l.report(osd0, "True", "Valid")
 	l.settle()
-	before := []rook.Export{l.export(monA), l.export(osd0)}
+	before := []inventory.Export{l.export(monA), l.export(osd0)}
 
 	require.NoError(t, l.client.Delete(t.Context(), cephClusterObject(nil)))
 	for _, later := range []time.Duration{0, time.Hour, 24 * time.Hour} {
@@ -44,7 +45,7 @@ func TestExportsOfRunningDaemonsStayAfterTheirCephClusterIsDeleted(t *testing.T)
 	recreated.SetUID("another-uid")
 	l.create(recreated)
 	l.settle()
-	after := []rook.Export{l.export(monA), l.export(osd0)}
+	after := []inventory.Export{l.export(monA), l.export(osd0)}
 	require.Equal(t, before, after)
 }
 
@@ -91,10 +92,10 @@ func TestNothingIsCreatedWithoutACephCluster(t *testing.T) {
 // Policy engines set the label app.kubernetes.io/managed-by to a value of their own.
 func TestObjectStaysManagedAfterAPolicyEngineChangesManagedBy(t *testing.T) {
 	l := newLoop(t, enabledNamespace(), cephClusterObject(nil))
-	export, service := newExport(serviceExport, rookDaemon(osd0)), rook.NewService(rookDaemon(osd0), aCluster().cluster)
+	export, service := newExport(serviceExport, rookDaemon(osd0)), inventory.NewService(rookDaemon(osd0), aCluster().cluster)
 	for _, o := range []client.Object{export, service} {
 		labels := o.GetLabels()
-		labels[rook.ManagedByLabel] = "a-policy-engine"
+		labels[v1alpha1.ManagedByLabel] = "a-policy-engine"
 		o.SetLabels(labels)
 	}
 	l.create(export, service, deployment(osd0, ""))

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 const (

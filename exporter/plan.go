@@ -11,16 +11,19 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
-	"github.com/rook-clusterset/rook-clusterset/view"
 )
 
 type facts struct {
 	now     time.Time
 	grace   time.Duration
-	cluster rook.Cluster
+	cluster inventory.Cluster
 	daemon  rook.Daemon
 	// live is true if the API server was read, and not a cache.
 	live bool
@@ -57,7 +60,7 @@ type step struct {
 	apply  *corev1.Service
 	create bool
 	// record is the new record of the daemon, or nil if it has not changed.
-	record *rook.Record
+	record *inventory.Record
 	// ask is true if Rook's next update of the OSD has to go through admission, although it changes no address.
 	ask    bool
 	remove []object
@@ -121,7 +124,7 @@ func (p *planner) plan() {
 	}
 	if !p.export.Exists && !p.exportable() {
 		if !p.advertised().IsValid() {
-			p.recordAs(rook.Export{Record: rook.Record{New: p.export.New && p.listed.IsValid()}})
+			p.recordAs(inventory.Export{Record: inventory.Record{New: p.export.New && p.listed.IsValid()}})
 		}
 		if p.service != nil && p.daemon.Type == rook.Mon {
 			// If it were exported, any selected pod would get a global IP.
@@ -132,7 +135,7 @@ func (p *planner) plan() {
 
 	wanted := p.export.Export
 	wanted.Advertised = p.advertised()
-	wanted.New = p.daemon.Type == rook.Mon && !wanted.Advertised.IsValid() && (wanted.New || !rook.HasHadDeployment(p.endpoints, p.daemon.ID))
+	wanted.New = p.daemon.Type == rook.Mon && !wanted.Advertised.IsValid() && (wanted.New || !monlist.HasHadDeployment(p.endpoints, p.daemon.ID))
 	p.planAddress(&wanted)
 	p.planOrphan(&wanted, p.alive())
 	if len(p.remove) > 0 {
@@ -147,37 +150,37 @@ func (p *planner) plan() {
 }
 
 // hasOldAddress returns whether an OSD advertises another address than its global IP, and Rook's next update is not asked for yet.
-func (p *planner) hasOldAddress(wanted rook.Export) bool {
+func (p *planner) hasOldAddress(wanted inventory.Export) bool {
 	if p.daemon.Type != rook.OSD || p.deployment == nil || !wanted.Ready() {
 		return false
 	}
 	at, ok := rook.Address(p.deployment)
-	return ok && at != wanted.GlobalIP && p.deployment.Annotations[rook.AskedAnnotation] != rook.AskedAtNextUpdate
+	return ok && at != wanted.GlobalIP && p.deployment.Annotations[v1alpha1.AskedAnnotation] != v1alpha1.AskedAtNextUpdate
 }
 
 // createdPause is when to check an export after its creation, because a watch that is interrupted can miss an event.
 const createdPause = 30 * time.Second
 
-func (p *planner) recordAs(wanted rook.Export) {
+func (p *planner) recordAs(wanted inventory.Export) {
 	if wanted.Record != p.export.Record {
 		p.record = &wanted.Record
 	}
 }
 
 // obstacle returns whether a daemon is skipped, and why if an admin has to know.
-func (p *planner) obstacle() (rook.State, bool) {
+func (p *planner) obstacle() (inventory.State, bool) {
 	switch service := p.service; {
 	case p.deployment != nil && p.deployment.Spec.Template.Spec.HostNetwork:
-		return rook.State{}, true
+		return inventory.State{}, true
 	case p.export.Exists && !p.export.Managed:
-		return rook.State{Code: reason.ExportForeign, Detail: "ServiceExport " + p.key()}, true
+		return inventory.State{Code: reason.ExportForeign, Detail: "ServiceExport " + p.key()}, true
 	case service == nil:
-	case p.daemon.Type != rook.Mon && !rook.IsManaged(service.Labels):
-		return rook.State{Code: reason.ServiceUnexpected, Detail: "Service " + p.key() + " was not created by rook-clusterset"}, true
+	case p.daemon.Type != rook.Mon && !v1alpha1.IsManaged(service.Labels):
+		return inventory.State{Code: reason.ServiceUnexpected, Detail: "Service " + p.key() + " was not created by rook-clusterset"}, true
 	case service.Spec.Type != "" && service.Spec.Type != corev1.ServiceTypeClusterIP, service.Spec.ClusterIP == corev1.ClusterIPNone:
-		return rook.State{Code: reason.ServiceUnexpected, Detail: "Service " + p.key() + " is not of type ClusterIP, or is headless"}, true
+		return inventory.State{Code: reason.ServiceUnexpected, Detail: "Service " + p.key() + " is not of type ClusterIP, or is headless"}, true
 	}
-	return rook.State{}, false
+	return inventory.State{}, false
 }
 
 // expected returns whether the Deployment exists, or is that of an OSD that is about to be created.
@@ -189,7 +192,7 @@ func (p *planner) exportable() bool {
 		return p.expected()
 	}
 	// The Service of a running mon can have lost its owner, if the CephCluster was deleted and created again.
-	return p.service != nil && rook.MonPort(p.service) != 0 && (p.deployment != nil || rook.IsMonServiceOf(p.service, p.cluster))
+	return p.service != nil && rook.MonPort(p.service) != 0 && (p.deployment != nil || inventory.IsMonServiceOf(p.service, p.cluster))
 }
 
 // allocationPause is when to check again whether an export has its address, so that its Service can be updated.
@@ -197,14 +200,14 @@ const allocationPause = 5 * time.Second
 
 // planService creates the Service of a daemon other than a mon, or updates it.
 func (p *planner) planService() {
-	wanted := rook.NewService(p.daemon, p.cluster)
+	wanted := inventory.NewService(p.daemon, p.cluster)
 	if p.service == nil {
 		p.apply = wanted
 		return
 	}
 	// A write while Globalnet allocates can give the Service a second address.
 	isAllocating := p.export.Exists && !p.export.Ready()
-	rook.KeepPorts(wanted, p.service)
+	inventory.KeepPorts(wanted, p.service)
 	switch {
 	case p.satisfies(wanted):
 	case p.cluster.ServiceMetadata.Invalid != "":
@@ -222,7 +225,7 @@ func (p *planner) satisfies(wanted *corev1.Service) bool {
 	for key, value := range wanted.Labels {
 		_, isAdded := p.cluster.ServiceMetadata.Labels[key]
 		// Policy engines can overwrite ManagedByLabel.
-		if !isAdded && key != rook.ManagedByLabel && service.Labels[key] != value {
+		if !isAdded && key != v1alpha1.ManagedByLabel && service.Labels[key] != value {
 			return false
 		}
 	}
@@ -234,7 +237,7 @@ func (p *planner) satisfies(wanted *corev1.Service) bool {
 			return false
 		}
 	}
-	return service.Annotations[rook.MetadataHashAnnotation] == wanted.Annotations[rook.MetadataHashAnnotation] &&
+	return service.Annotations[v1alpha1.MetadataHashAnnotation] == wanted.Annotations[v1alpha1.MetadataHashAnnotation] &&
 		service.Spec.Type == wanted.Spec.Type &&
 		service.Spec.PublishNotReadyAddresses == wanted.Spec.PublishNotReadyAddresses &&
 		maps.Equal(service.Spec.Selector, wanted.Spec.Selector)
@@ -247,7 +250,7 @@ func (p *planner) report(code reason.Code, format string, args ...any) {
 	p.notes = append(p.notes, note{code: code, subject: p.daemon.String(), detail: fmt.Sprintf(format, args...)})
 }
 
-func (p *planner) reportChanges(after rook.Export) {
+func (p *planner) reportChanges(after inventory.Export) {
 	before := p.export.Export
 	// There can be many OSDs, so only their addresses and problems are reported.
 	if !before.Exists && p.daemon.Type == rook.Mon {

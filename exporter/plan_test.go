@@ -9,8 +9,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // outcome is the content of a plan for one daemon, in a form that a table can have.
@@ -37,7 +39,7 @@ func outcomeOf(s step) outcome {
 }
 
 // recordText returns the fields of a record that are set.
-func recordText(r rook.Record) map[string]string {
+func recordText(r inventory.Record) map[string]string {
 	text := map[string]string{"global-ip": rook.AddressText(r.GlobalIP), "advertised": rook.AddressText(r.Advertised)}
 	if r.New {
 		text["new"] = "true"
@@ -60,7 +62,7 @@ const (
 
 // ownService returns the Service that the exporter creates for an OSD.
 func ownService(f clusterFacts, name, clusterIP string) *corev1.Service {
-	s := rook.NewService(rookDaemon(name), f.cluster)
+	s := inventory.NewService(rookDaemon(name), f.cluster)
 	s.UID, s.ResourceVersion = types.UID(name+"-service"), "3"
 	s.Spec.ClusterIP, s.Spec.ClusterIPs = clusterIP, []string{clusterIP}
 	return s
@@ -125,7 +127,7 @@ func TestPlanForAMon(t *testing.T) {
 		},
 		"a resolved address is stored as the global IP": {
 			facts: func(f *clusterFacts) {
-				f.exports[monA] = known(monA, func(e *rook.Export) { validExport(e); e.New = true })
+				f.exports[monA] = known(monA, func(e *inventory.Export) { validExport(e); e.New = true })
 				f.answers = map[string]resolution{monA: resolutionOf("242.0.0.1")}
 			},
 			want: outcome{record: record{"new": "true", "global-ip": "242.0.0.1"}, notes: []reason.Code{reason.AddressResolved}},
@@ -133,7 +135,7 @@ func TestPlanForAMon(t *testing.T) {
 		"the address of a new Deployment is stored": {
 			facts: func(f *clusterFacts) {
 				f.deployments[monA] = deployment(monA, "242.0.0.1")
-				f.exports[monA] = known(monA, func(e *rook.Export) { resolvedTo("242.0.0.1")(e); e.New = true })
+				f.exports[monA] = known(monA, func(e *inventory.Export) { resolvedTo("242.0.0.1")(e); e.New = true })
 			},
 			want: outcome{record: record{"advertised": "242.0.0.1", "global-ip": "242.0.0.1"}},
 		},
@@ -196,7 +198,7 @@ func TestPlanForAMon(t *testing.T) {
 		"a new mon stays new if a mon with a later ID was created first": {
 			facts: func(f *clusterFacts) {
 				f.endpoints = usedUpTo("1", "a=242.0.0.9:6789,b=242.0.0.2:6789")
-				f.exports[monA] = known(monA, func(e *rook.Export) { resolvedTo("242.0.0.1")(e); e.New = true })
+				f.exports[monA] = known(monA, func(e *inventory.Export) { resolvedTo("242.0.0.1")(e); e.New = true })
 			},
 		},
 	} {
@@ -209,15 +211,15 @@ func TestPlanForAMon(t *testing.T) {
 	}
 }
 
-func pinnedAt(ip string) func(*rook.Export) {
-	return func(e *rook.Export) {
+func pinnedAt(ip string) func(*inventory.Export) {
+	return func(e *inventory.Export) {
 		validExport(e)
 		e.GlobalIP, e.Advertised = addr(ip), addr(ip)
 	}
 }
 
-func resolvedTo(ip string) func(*rook.Export) {
-	return func(e *rook.Export) {
+func resolvedTo(ip string) func(*inventory.Export) {
+	return func(e *inventory.Export) {
 		validExport(e)
 		e.GlobalIP = addr(ip)
 	}
@@ -261,7 +263,7 @@ func TestPlanForAnOSD(t *testing.T) {
 		"an address is stored for an OSD without a Deployment": {
 			facts: func(f *clusterFacts) {
 				f.services[osd0] = ownService(*f, osd0, "10.96.1.0")
-				f.exports[osd0] = known(osd0, func(e *rook.Export) { validExport(e); e.OrphanedSince = noon.Add(-time.Minute) })
+				f.exports[osd0] = known(osd0, func(e *inventory.Export) { validExport(e); e.OrphanedSince = noon.Add(-time.Minute) })
 				f.answers = map[string]resolution{osd0: resolutionOf("242.0.1.0")}
 			},
 			want: outcome{
@@ -340,7 +342,7 @@ func TestPlanForAnOSD(t *testing.T) {
 			facts: func(f *clusterFacts) {
 				f.deployments[osd0] = deployment(osd0, "")
 				f.services[osd0] = ownService(*f, osd0, "10.96.1.0")
-				f.exports[osd0] = known(osd0, func(e *rook.Export) {
+				f.exports[osd0] = known(osd0, func(e *inventory.Export) {
 					validExport(e)
 					e.Refused, e.RefusedDetail = reason.DNSFailed, "from port 4711"
 				})
@@ -366,7 +368,7 @@ func TestPlanForAnOSD(t *testing.T) {
 			facts: func(f *clusterFacts) {
 				f.cluster.ServiceMetadata.Labels = map[string]string{"owner": "storage"}
 				exportedOSD(f)
-				f.services[osd0] = rook.TrimService(f.services[osd0])
+				f.services[osd0] = inventory.TrimService(f.services[osd0])
 			},
 			want: outcome{},
 		},
@@ -374,7 +376,7 @@ func TestPlanForAnOSD(t *testing.T) {
 			facts: func(f *clusterFacts) {
 				f.cluster.ServiceMetadata.Labels = map[string]string{"owner": "storage"}
 				exportedOSD(f)
-				f.cluster.ServiceMetadata = rook.ServiceMetadata{Invalid: "no JSON"}
+				f.cluster.ServiceMetadata = inventory.ServiceMetadata{Invalid: "no JSON"}
 			},
 			want: outcome{},
 		},
@@ -390,15 +392,15 @@ func TestPlanForAnOSD(t *testing.T) {
 			facts: func(f *clusterFacts) {
 				f.deployments[osd0] = deployment(osd0, "")
 				f.services[osd0] = ownService(*f, osd0, "10.96.1.0")
-				f.services[osd0].Labels[rook.ManagedByLabel] = "rook-ceph-operator"
-				delete(f.services[osd0].Labels, rook.ManagedLabel)
+				f.services[osd0].Labels[v1alpha1.ManagedByLabel] = "rook-ceph-operator"
+				delete(f.services[osd0].Labels, v1alpha1.ManagedLabel)
 			},
 			want: outcome{notes: []reason.Code{reason.ServiceUnexpected}},
 		},
 		"an export of another client is reported": {
 			facts: func(f *clusterFacts) {
 				f.deployments[osd0] = deployment(osd0, "")
-				f.exports[osd0] = known(osd0, func(e *rook.Export) { e.Managed = false })
+				f.exports[osd0] = known(osd0, func(e *inventory.Export) { e.Managed = false })
 			},
 			want: outcome{notes: []reason.Code{reason.ExportForeign}},
 		},
@@ -445,7 +447,7 @@ func TestOrphansAreRemovedAfterTheGracePeriod(t *testing.T) {
 			daemon: osd0,
 			facts: func(f *clusterFacts) {
 				f.services[osd0] = ownService(*f, osd0, "10.96.1.0")
-				f.exports[osd0] = known(osd0, func(e *rook.Export) { e.OrphanedSince = noon.Add(-59 * time.Minute) })
+				f.exports[osd0] = known(osd0, func(e *inventory.Export) { e.OrphanedSince = noon.Add(-59 * time.Minute) })
 			},
 			requeueAfter: time.Minute,
 		},
@@ -453,7 +455,7 @@ func TestOrphansAreRemovedAfterTheGracePeriod(t *testing.T) {
 			daemon: osd0,
 			facts: func(f *clusterFacts) {
 				f.services[osd0] = ownService(*f, osd0, "10.96.1.0")
-				f.exports[osd0] = known(osd0, func(e *rook.Export) { e.OrphanedSince = noon.Add(-time.Hour) })
+				f.exports[osd0] = known(osd0, func(e *inventory.Export) { e.OrphanedSince = noon.Add(-time.Hour) })
 			},
 			want: outcome{removed: []types.UID{osd0 + "-service", osd0 + "-export"}, notes: []reason.Code{reason.OrphanRemoved}},
 		},
@@ -462,14 +464,14 @@ func TestOrphansAreRemovedAfterTheGracePeriod(t *testing.T) {
 			facts: func(f *clusterFacts) {
 				f.deployments[osd0] = deployment(osd0, "")
 				f.services[osd0] = ownService(*f, osd0, "10.96.1.0")
-				f.exports[osd0] = known(osd0, func(e *rook.Export) { e.OrphanedSince = noon.Add(-time.Hour) })
+				f.exports[osd0] = known(osd0, func(e *inventory.Export) { e.OrphanedSince = noon.Add(-time.Hour) })
 			},
 			want: outcome{record: map[string]string{}},
 		},
 		"an export of another client is not removed": {
 			daemon: osd0,
 			facts: func(f *clusterFacts) {
-				f.exports[osd0] = known(osd0, func(e *rook.Export) { e.Managed, e.OrphanedSince = false, noon.Add(-24*time.Hour) })
+				f.exports[osd0] = known(osd0, func(e *inventory.Export) { e.Managed, e.OrphanedSince = false, noon.Add(-24*time.Hour) })
 			},
 			want: outcome{notes: []reason.Code{reason.ExportForeign}},
 		},
@@ -477,7 +479,7 @@ func TestOrphansAreRemovedAfterTheGracePeriod(t *testing.T) {
 			daemon: monA,
 			facts: func(f *clusterFacts) {
 				f.endpoints = endpointsOf("b=242.0.0.2:6789")
-				f.exports[monA] = known(monA, func(e *rook.Export) { pinnedAt("242.0.0.1")(e); e.OrphanedSince = noon.Add(-time.Hour) })
+				f.exports[monA] = known(monA, func(e *inventory.Export) { pinnedAt("242.0.0.1")(e); e.OrphanedSince = noon.Add(-time.Hour) })
 			},
 			want: outcome{removed: []types.UID{monA + "-export"}, notes: []reason.Code{reason.OrphanRemoved}},
 		},
@@ -486,7 +488,7 @@ func TestOrphansAreRemovedAfterTheGracePeriod(t *testing.T) {
 			facts: func(f *clusterFacts) {
 				f.endpoints = endpointsOf("b=242.0.0.2:6789")
 				f.endpoints.Data[rook.EndpointsMaxMonIDKey] = "1"
-				f.exports[monA] = known(monA, func(e *rook.Export) {
+				f.exports[monA] = known(monA, func(e *inventory.Export) {
 					validExport(e)
 					e.GlobalIP, e.Refused, e.RefusedDetail = addr("242.0.0.1"), reason.UsedByAnother, "osd"
 				})
@@ -505,7 +507,7 @@ func TestOrphansAreRemovedAfterTheGracePeriod(t *testing.T) {
 			daemon: monA,
 			facts: func(f *clusterFacts) {
 				f.services[monA] = monService(monA, "10.96.0.1")
-				f.exports[monA] = known(monA, func(e *rook.Export) { e.New = true })
+				f.exports[monA] = known(monA, func(e *inventory.Export) { e.New = true })
 			},
 		},
 		"the Service of a mon without an export stays, because Rook manages it": {
@@ -520,7 +522,7 @@ func TestOrphansAreRemovedAfterTheGracePeriod(t *testing.T) {
 			daemon: osd0,
 			facts: func(f *clusterFacts) {
 				f.services[osd0] = ownService(*f, osd0, "10.96.1.0")
-				f.services[osd0].Labels[rook.ManagedLabel] = "false"
+				f.services[osd0].Labels[v1alpha1.ManagedLabel] = "false"
 			},
 			want: outcome{notes: []reason.Code{reason.ServiceUnexpected}},
 		},

@@ -19,10 +19,12 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
-	"github.com/rook-clusterset/rook-clusterset/view"
 )
 
 // target is what to reconcile: one daemon by the name of its objects, or without a name the state that all daemons of the namespace
@@ -81,7 +83,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, to target) (ctrl.Result, err
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	cluster = cmp.Or(cluster, &rook.Cluster{Namespace: to.Namespace})
+	cluster = cmp.Or(cluster, &inventory.Cluster{Namespace: to.Namespace})
 	t := clusterReconciler{Reconciler: r, cluster: *cluster, memory: r.memoryOf(to.Namespace)}
 	run := t.run
 	if !enabled {
@@ -99,7 +101,7 @@ func whatOf(to target) string { return cmp.Or(to.Name, "the daemons") }
 type clusterReconciler struct {
 	*Reconciler
 	// cluster has no name if there is no CephCluster.
-	cluster rook.Cluster
+	cluster inventory.Cluster
 	memory  *memory
 }
 
@@ -243,14 +245,14 @@ func (t clusterReconciler) gather(ctx context.Context, v *view.View, daemon rook
 			f.deployment = d
 		}
 	}
-	if s := objects.Service; s != nil && s.Labels[rook.AppLabel] == daemon.Type.ServiceApp() {
+	if s := objects.Service; s != nil && s.Labels[rook.AppLabel] == inventory.ServiceApp(daemon.Type) {
 		f.service = s
 	}
 	if daemon.Type == rook.Mon {
 		if f.endpoints, err = t.view.MonEndpoints(ctx, daemon.Namespace); err != nil {
 			return facts{}, err
 		}
-		f.listed = rook.Listed(f.endpoints)[daemon.ID]
+		f.listed = monlist.Listed(f.endpoints)[daemon.ID]
 	}
 	return f, nil
 }

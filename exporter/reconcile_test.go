@@ -28,17 +28,19 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/exporter/status"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
-	"github.com/rook-clusterset/rook-clusterset/view"
-	"github.com/rook-clusterset/rook-clusterset/view/crds"
 )
 
 var (
-	serviceExport = crds.ServiceExport.WithVersion("v1alpha1")
-	cephCluster   = crds.CephCluster.WithVersion("v1")
+	serviceExport = kube.ServiceExport.WithVersion("v1alpha1")
+	cephCluster   = kube.CephCluster.WithVersion("v1")
 )
 
 // servedKinds are the installed kinds with their watched versions.
@@ -80,7 +82,7 @@ func newLoop(t *testing.T, objects ...client.Object) *loop {
 	l := &loop{
 		t: t,
 		kinds: servedKinds{
-			crds.CephCluster: cephCluster, crds.ServiceExport: serviceExport, rook.AddressesKind.GroupKind(): rook.AddressesKind,
+			kube.CephCluster: cephCluster, kube.ServiceExport: serviceExport, v1alpha1.AddressesKind.GroupKind(): v1alpha1.AddressesKind,
 		},
 		answers: map[string]string{},
 		cidrs:   []netip.Prefix{netip.MustParsePrefix("242.0.0.0/16")},
@@ -89,11 +91,11 @@ func newLoop(t *testing.T, objects ...client.Object) *loop {
 	scheme := runtime.NewScheme()
 	require.NoError(t, corev1.AddToScheme(scheme))
 	require.NoError(t, appsv1.AddToScheme(scheme))
-	for _, gvk := range []schema.GroupVersionKind{serviceExport, cephCluster, rook.AddressesKind} {
+	for _, gvk := range []schema.GroupVersionKind{serviceExport, cephCluster, v1alpha1.AddressesKind} {
 		scheme.AddKnownTypeWithName(gvk, &unstructured.Unstructured{})
 		scheme.AddKnownTypeWithName(gvk.GroupVersion().WithKind(gvk.Kind+"List"), &unstructured.UnstructuredList{})
 	}
-	l.client = interceptor.NewClient(indexed(scheme).WithStatusSubresource(crds.Object(rook.AddressesKind)).WithObjects(objects...).Build(), interceptor.Funcs{
+	l.client = interceptor.NewClient(indexed(scheme).WithStatusSubresource(kube.Object(v1alpha1.AddressesKind)).WithObjects(objects...).Build(), interceptor.Funcs{
 		Create: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.CreateOption) error {
 			if err := l.write("create", o.GetObjectKind().GroupVersionKind().Kind, o.GetName()); err != nil {
 				return err
@@ -176,7 +178,7 @@ func (l *loop) store() {
 }
 
 // record stores the record of a daemon, and creates its export if there is none.
-func (l *loop) record(daemon rook.Daemon, record rook.Record) {
+func (l *loop) record(daemon rook.Daemon, record inventory.Record) {
 	l.t.Helper()
 	require.NoError(l.t, l.ensurer.createExport(l.t.Context(), newExport(serviceExport, daemon)))
 	err := l.view.SetRecord(l.t.Context(), daemon, record)
@@ -294,7 +296,7 @@ func (l *loop) asked() []string {
 	return names
 }
 
-func (l *loop) export(name string) rook.Export {
+func (l *loop) export(name string) inventory.Export {
 	l.t.Helper()
 	e, err := l.view.Export(l.t.Context(), testNamespace, name)
 	require.NoError(l.t, err)
@@ -304,7 +306,7 @@ func (l *loop) export(name string) rook.Export {
 // report writes the status of an export as an MCS implementation does.
 func (l *loop) report(name, status, why string) {
 	l.t.Helper()
-	export := crds.Object(serviceExport)
+	export := kube.Object(serviceExport)
 	require.NoError(l.t, l.client.Get(l.t.Context(), types.NamespacedName{Namespace: testNamespace, Name: name}, export))
 	condition := map[string]any{"type": "Valid", "status": status, "reason": why, "message": "", "lastTransitionTime": "2026-03-01T12:00:00Z"}
 	require.NoError(l.t, unstructured.SetNestedSlice(export.Object, []any{condition}, "status", "conditions"))
@@ -327,7 +329,7 @@ func indexed(scheme *runtime.Scheme) *fake.ClientBuilder {
 	_ = view.Index(context.Background(), index)
 	for _, kind := range view.Kinds() {
 		for field, of := range kind.Indexes {
-			builder.WithIndex(crds.Object(kind.WithVersion("v1alpha1")), field, of)
+			builder.WithIndex(kube.Object(kind.WithVersion("v1alpha1")), field, of)
 		}
 	}
 	return builder
@@ -341,11 +343,11 @@ func (f fakeIndexer) IndexField(_ context.Context, object client.Object, field s
 }
 
 func enabledNamespace() *corev1.Namespace {
-	return &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: testNamespace, Labels: map[string]string{rook.EnabledLabel: "true"}}}
+	return &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: testNamespace, Labels: map[string]string{v1alpha1.EnabledLabel: "true"}}}
 }
 
 func cephClusterObject(change func(map[string]any)) *unstructured.Unstructured {
-	u := crds.Object(cephCluster)
+	u := kube.Object(cephCluster)
 	u.SetNamespace(testNamespace)
 	u.SetName(testCluster)
 	u.SetUID(testUID)
@@ -516,7 +518,7 @@ func TestUnsupportedClusterIsReportedOnce(t *testing.T) {
 		"an old Ceph": {cluster: func(o map[string]any) {
 			o["status"] = map[string]any{"version": map[string]any{"version": "16.2.15-0"}}
 		}, want: "VersionTooOld"},
-		"no ServiceExport yet": {change: func(l *loop) { delete(l.kinds, crds.ServiceExport) }, want: "NoServiceExportKind"},
+		"no ServiceExport yet": {change: func(l *loop) { delete(l.kinds, kube.ServiceExport) }, want: "NoServiceExportKind"},
 		"an old Rook": {change: func(l *loop) {
 			d := deployment("rook-ceph-mon-b", "")
 			d.Labels[rook.RookVersionLabel] = "v1.10.13"
@@ -580,10 +582,10 @@ func TestOldVersionLabelOfOneDeploymentIsIgnored(t *testing.T) {
 func TestKindThatIsInstalledLaterIsUsed(t *testing.T) {
 	l := newLoop(t, enabledNamespace(), cephClusterObject(nil))
 	l.create(monService(monA, "10.96.0.1"))
-	delete(l.kinds, crds.ServiceExport)
+	delete(l.kinds, kube.ServiceExport)
 	_, _, events := l.reconcile()
 	require.Len(t, events, 1)
-	l.kinds[crds.ServiceExport] = serviceExport
+	l.kinds[kube.ServiceExport] = serviceExport
 	l.settle()
 	require.True(t, l.export(monA).Managed)
 }
@@ -676,7 +678,7 @@ func (h hides[T, L]) List(ctx context.Context, list client.ObjectList, opts ...c
 
 func TestExportOfAnotherClientIsReportedOnce(t *testing.T) {
 	l := newLoop(t, enabledNamespace(), cephClusterObject(nil))
-	foreign := crds.Object(serviceExport)
+	foreign := kube.Object(serviceExport)
 	foreign.SetNamespace(testNamespace)
 	foreign.SetName(monA)
 	l.create(foreign, monService(monA, "10.96.0.1"))
@@ -773,7 +775,7 @@ func TestChangedOrphanIsNotRemoved(t *testing.T) {
 
 func (l *loop) exportObject(name string) *unstructured.Unstructured {
 	l.t.Helper()
-	export := crds.Object(serviceExport)
+	export := kube.Object(serviceExport)
 	require.NoError(l.t, l.client.Get(l.t.Context(), types.NamespacedName{Namespace: testNamespace, Name: name}, export))
 	return export
 }
@@ -834,10 +836,10 @@ func TestListedMonStaysNewWithoutItsExport(t *testing.T) {
 	endpoints := endpointsOf("a=242.0.0.1:6789")
 	endpoints.Data[rook.EndpointsMaxMonIDKey] = "2"
 	l := newLoop(t, enabledNamespace(), cephClusterObject(nil), endpoints)
-	require.NoError(t, l.view.SetRecord(t.Context(), rookDaemon(monA), rook.Record{GlobalIP: addr("242.0.0.1"), New: true}))
+	require.NoError(t, l.view.SetRecord(t.Context(), rookDaemon(monA), inventory.Record{GlobalIP: addr("242.0.0.1"), New: true}))
 	_, err := l.Reconcile(t.Context(), target{Namespace: testNamespace, Name: monA})
 	require.NoError(t, err)
 	snapshot, err := l.view.Snapshot(t.Context(), testNamespace)
 	require.NoError(t, err)
-	require.Equal(t, rook.Record{New: true}, snapshot.Daemons[0].Export.Record)
+	require.Equal(t, inventory.Record{New: true}, snapshot.Daemons[0].Export.Record)
 }

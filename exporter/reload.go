@@ -14,9 +14,11 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
-	"github.com/rook-clusterset/rook-clusterset/view"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
 // followMemory requests a reload while Rook has outdated mon addresses in its memory, and reports when the peer token, which Rook
@@ -43,7 +45,7 @@ func (t clusterReconciler) followMemory(ctx context.Context) (time.Duration, err
 	if err != nil {
 		return 0, err
 	}
-	reload, requeueAfter := rook.DecideReload(f, t.Now())
+	reload, requeueAfter := monlist.DecideReload(f, t.Now())
 	switch {
 	case reload:
 		return requeueAfter, t.reload(ctx, rookMemory)
@@ -53,9 +55,9 @@ func (t clusterReconciler) followMemory(ctx context.Context) (time.Duration, err
 	return requeueAfter, nil
 }
 
-func (t clusterReconciler) reloadFacts(ctx context.Context, rookMemory rook.Memory) (rook.ReloadFacts, error) {
+func (t clusterReconciler) reloadFacts(ctx context.Context, rookMemory monlist.Memory) (monlist.ReloadFacts, error) {
 	namespace := t.cluster.Namespace
-	f := rook.ReloadFacts{Cluster: t.cluster, RookMemory: rookMemory}
+	f := monlist.ReloadFacts{Cluster: t.cluster, RookMemory: rookMemory}
 	mons, err := t.view.Mons(ctx, namespace)
 	if err != nil {
 		return f, err
@@ -64,10 +66,10 @@ func (t clusterReconciler) reloadFacts(ctx context.Context, rookMemory rook.Memo
 	if err != nil {
 		return f, err
 	}
-	f.Failover = rook.FailoverUnderWay(t.cluster, endpoints, mons)
+	f.Failover = monlist.FailoverUnderWay(t.cluster, endpoints, mons)
 	operator := rookMemory.Operator
 	if !rookMemory.Known() {
-		f.Lost = t.view.CanStore() && slices.ContainsFunc(slices.Collect(maps.Values(mons)), rook.DaemonFacts.AtGlobalIP)
+		f.Lost = t.view.CanStore() && slices.ContainsFunc(slices.Collect(maps.Values(mons)), inventory.DaemonFacts.AtGlobalIP)
 		if operator, err = t.view.OperatorNamespace(ctx, namespace); err != nil {
 			return f, err
 		}
@@ -77,7 +79,7 @@ func (t clusterReconciler) reloadFacts(ctx context.Context, rookMemory rook.Memo
 }
 
 // reload makes Rook read its mon endpoints again. It stores the time first, so that a failure is not repeated too soon.
-func (t clusterReconciler) reload(ctx context.Context, rookMemory rook.Memory) error {
+func (t clusterReconciler) reload(ctx context.Context, rookMemory monlist.Memory) error {
 	after := rookMemory
 	after.ReloadRequested = t.Now()
 	if err := t.storeMemory(ctx, "", rookMemory, after); err != nil {
@@ -87,7 +89,7 @@ func (t clusterReconciler) reload(ctx context.Context, rookMemory rook.Memory) e
 		return err
 	}
 	t.metrics.reloads.WithLabelValues(t.cluster.Namespace).Inc()
-	detail := "Rook last wrote " + rook.FormatEndpoints(rookMemory.Mons)
+	detail := "Rook last wrote " + monlist.FormatEndpoints(rookMemory.Mons)
 	if !rookMemory.Known() {
 		detail = "the mon addresses in its memory are not known"
 	}
@@ -99,12 +101,12 @@ func (t clusterReconciler) reload(ctx context.Context, rookMemory rook.Memory) e
 
 // followToken records and reports since when the peer token is correct. It reads the CephCluster after the memory, and only writes if
 // the memory has not changed since, because the token could become wrong in between.
-func (t clusterReconciler) followToken(ctx context.Context, rookMemory rook.Memory) (time.Duration, error) {
-	if !rookMemory.TokenCorrectSince.IsZero() || !rook.IsTokenCorrect(t.cluster, rookMemory) {
+func (t clusterReconciler) followToken(ctx context.Context, rookMemory monlist.Memory) (time.Duration, error) {
+	if !rookMemory.TokenCorrectSince.IsZero() || !monlist.IsTokenCorrect(t.cluster, rookMemory) {
 		return 0, nil
 	}
 	cluster, err := t.view.LatestCluster(ctx, t.cluster.Namespace)
-	if err != nil || cluster == nil || !rook.IsTokenCorrect(*cluster, rookMemory) {
+	if err != nil || cluster == nil || !monlist.IsTokenCorrect(*cluster, rookMemory) {
 		return 0, err
 	}
 	after := rookMemory
@@ -120,32 +122,32 @@ func (t clusterReconciler) followToken(ctx context.Context, rookMemory rook.Memo
 	if err != nil {
 		return 0, err
 	}
-	if _, found := rook.MonWithoutGlobalIP(snapshot.Daemons); found {
+	if _, found := inventory.MonWithoutGlobalIP(snapshot.Daemons); found {
 		// The token has what Rook lists, but a peer cannot use that yet.
 		return 0, nil
 	}
 	t.record(ctx, "", note{
 		code:    reason.PeerTokenRight,
-		subject: "Secret " + t.cluster.Namespace + "/" + rook.PeerTokenName(t.cluster.Name),
+		subject: "Secret " + t.cluster.Namespace + "/" + monlist.PeerTokenName(t.cluster.Name),
 	})
 	return 0, nil
 }
 
 // requestReload creates and deletes a ConfigMap that the CephCluster controls. Rook reconciles after such a deletion.
-func (e *Ensurer) requestReload(ctx context.Context, cluster rook.Cluster) error {
-	key := cluster.Namespace + "/" + rook.ReloadName
+func (e *Ensurer) requestReload(ctx context.Context, cluster inventory.Cluster) error {
+	key := cluster.Namespace + "/" + v1alpha1.ReloadName
 	signal := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{
 		Namespace:       cluster.Namespace,
-		Name:            rook.ReloadName,
-		Labels:          rook.ManagedLabels(),
-		OwnerReferences: []metav1.OwnerReference{rook.ControlledBy(cluster)},
+		Name:            v1alpha1.ReloadName,
+		Labels:          v1alpha1.ManagedLabels(),
+		OwnerReferences: []metav1.OwnerReference{inventory.ControlledBy(cluster)},
 	}}
 	// A leader that stopped in between can have left the ConfigMap.
-	if err := e.writer.Create(ctx, signal, client.FieldOwner(rook.Manager)); client.IgnoreAlreadyExists(err) != nil {
-		return fmt.Errorf("create ConfigMap %s: %w", key, rook.DeniedWrite("ConfigMap", rook.ReloadName, err))
+	if err := e.writer.Create(ctx, signal, client.FieldOwner(v1alpha1.Manager)); client.IgnoreAlreadyExists(err) != nil {
+		return fmt.Errorf("create ConfigMap %s: %w", key, inventory.DeniedWrite("ConfigMap", v1alpha1.ReloadName, err))
 	}
 	if err := e.writer.Delete(ctx, signal); client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("delete ConfigMap %s: %w", key, rook.DeniedWrite("ConfigMap", rook.ReloadName, err))
+		return fmt.Errorf("delete ConfigMap %s: %w", key, inventory.DeniedWrite("ConfigMap", v1alpha1.ReloadName, err))
 	}
 	return nil
 }
@@ -154,21 +156,21 @@ func (e *Ensurer) requestReload(ctx context.Context, cluster rook.Cluster) error
 const storeTimeout = 3 * time.Second
 
 // storeMemory is StoreRookMemory for the leader.
-func (t clusterReconciler) storeMemory(ctx context.Context, version string, before, after rook.Memory) error {
+func (t clusterReconciler) storeMemory(ctx context.Context, version string, before, after monlist.Memory) error {
 	return t.throttle(t.cluster.Namespace, func() error {
 		ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 		defer cancel()
-		return t.ensurer.storeRookMemory(ctx, t.cluster, rook.Manager, version, before, after)
+		return t.ensurer.storeRookMemory(ctx, t.cluster, v1alpha1.Manager, version, before, after)
 	})
 }
 
 // StoreRookMemory writes the keys that differ between before and after, with the field manager of admission.
-func (e *Ensurer) StoreRookMemory(ctx context.Context, cluster rook.Cluster, before, after rook.Memory) error {
-	return e.storeRookMemory(ctx, cluster, rook.Manager+"-admission", "", before, after)
+func (e *Ensurer) StoreRookMemory(ctx context.Context, cluster inventory.Cluster, before, after monlist.Memory) error {
+	return e.storeRookMemory(ctx, cluster, v1alpha1.Manager+"-admission", "", before, after)
 }
 
 // storeRookMemory writes only to that version, if one is given.
-func (e *Ensurer) storeRookMemory(ctx context.Context, cluster rook.Cluster, manager client.FieldOwner, version string, before, after rook.Memory) error {
+func (e *Ensurer) storeRookMemory(ctx context.Context, cluster inventory.Cluster, manager client.FieldOwner, version string, before, after monlist.Memory) error {
 	stored, updated := view.NewAddresses(cluster), view.NewAddresses(cluster)
 	updated.SetResourceVersion(version)
 	_ = unstructured.SetNestedStringMap(stored.Object, before.Stored, "status", "rookMemory")

@@ -17,9 +17,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/view"
-	"github.com/rook-clusterset/rook-clusterset/view/crds"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
 // staleMemory returns a cluster with two mons. Rook has a wrong address of one in memory.
@@ -28,17 +31,17 @@ func staleMemory(t *testing.T) *loop {
 	l := newLoop(t, enabledNamespace(), cephClusterObject(nil), deployment(monA, "242.0.0.1"), deployment("rook-ceph-mon-b", "242.0.0.2"),
 		endpointsOf("a=242.0.0.1:6789,b=242.0.0.2:6789"))
 	l.settle()
-	l.storeMemory(rook.OperatorWrite{Operator: "rook-system", FromMemory: true, Wrong: []rook.Endpoint{endpointB}})
+	l.storeMemory(monlist.OperatorWrite{Operator: "rook-system", FromMemory: true, Wrong: []monlist.Endpoint{endpointB}})
 	return l
 }
 
-var endpointB = func() rook.Endpoint {
-	listed, _ := rook.ParseEndpoints("b=10.96.0.2:6789")
+var endpointB = func() monlist.Endpoint {
+	listed, _ := monlist.ParseEndpoints("b=10.96.0.2:6789")
 	return listed[0]
 }()
 
 // storeMemory stores the memory of Rook, as admission does after a write of Rook.
-func (l *loop) storeMemory(w rook.OperatorWrite) {
+func (l *loop) storeMemory(w monlist.OperatorWrite) {
 	l.t.Helper()
 	before, err := l.view.RookMemory(l.t.Context(), testNamespace)
 	require.NoError(l.t, err)
@@ -47,7 +50,7 @@ func (l *loop) storeMemory(w rook.OperatorWrite) {
 	require.NoError(l.t, l.ensurer.StoreRookMemory(l.t.Context(), aCluster().cluster, before, after))
 }
 
-func (l *loop) memory() rook.Memory {
+func (l *loop) memory() monlist.Memory {
 	l.t.Helper()
 	r, err := l.view.RookMemory(l.t.Context(), testNamespace)
 	require.NoError(l.t, err)
@@ -63,7 +66,7 @@ func operator(ready int32) *appsv1.Deployment {
 
 const patchAddresses = "patch CephClusterAddresses " + testCluster
 
-var asksForReload = []string{patchAddresses, "create " + rook.ReloadName, "delete " + rook.ReloadName}
+var asksForReload = []string{patchAddresses, "create " + v1alpha1.ReloadName, "delete " + v1alpha1.ReloadName}
 
 func TestReloadIsRequestedAtMostOnceInTwoMinutes(t *testing.T) {
 	l := staleMemory(t)
@@ -117,7 +120,7 @@ func TestNoReloadIsRequestedDuringAFailover(t *testing.T) {
 func TestCorrectPeerTokenIsReportedAfterAReconcileOfRook(t *testing.T) {
 	l := staleMemory(t)
 	phase := func(phase string) {
-		u := crds.Object(cephCluster)
+		u := kube.Object(cephCluster)
 		require.NoError(t, l.client.Get(t.Context(), types.NamespacedName{Namespace: testNamespace, Name: testCluster}, u))
 		require.NoError(t, unstructured.SetNestedField(u.Object, phase, "status", "phase"))
 		require.NoError(t, l.client.Update(t.Context(), u))
@@ -126,7 +129,7 @@ func TestCorrectPeerTokenIsReportedAfterAReconcileOfRook(t *testing.T) {
 	require.Zero(t, l.memory().TokenCorrectSince)
 
 	phase("Progressing")
-	l.storeMemory(rook.OperatorWrite{FromMemory: true})
+	l.storeMemory(monlist.OperatorWrite{FromMemory: true})
 	_, writes, events := l.reconcile()
 	require.Empty(t, writes)
 	require.Empty(t, events, "the token is written later in the same reconcile")
@@ -141,13 +144,13 @@ func TestCorrectPeerTokenIsReportedAfterAReconcileOfRook(t *testing.T) {
 	require.Empty(t, writes)
 	require.Empty(t, events)
 
-	l.storeMemory(rook.OperatorWrite{FromMemory: true, Wrong: []rook.Endpoint{endpointB}})
+	l.storeMemory(monlist.OperatorWrite{FromMemory: true, Wrong: []monlist.Endpoint{endpointB}})
 	require.Zero(t, l.memory().TokenCorrectSince, "a new wrong write makes the token stale again")
 }
 
 func TestPhaseFromTheCacheDoesNotConfirmTheToken(t *testing.T) {
 	l := staleMemory(t)
-	l.storeMemory(rook.OperatorWrite{FromMemory: true})
+	l.storeMemory(monlist.OperatorWrite{FromMemory: true})
 	progressing := interceptor.NewClient(l.client, interceptor.Funcs{
 		List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {
 			err := c.List(ctx, list, opts...)
@@ -167,10 +170,10 @@ func TestPhaseFromTheCacheDoesNotConfirmTheToken(t *testing.T) {
 
 func TestTokenIsNotConfirmedIfRookWroteMeanwhile(t *testing.T) {
 	l := staleMemory(t)
-	l.storeMemory(rook.OperatorWrite{FromMemory: true})
+	l.storeMemory(monlist.OperatorWrite{FromMemory: true})
 	l.deny = func(write string) error {
 		if write == patchAddresses {
-			return apierrors.NewConflict(schema.GroupResource{Resource: rook.AddressesResource}, testCluster, nil)
+			return apierrors.NewConflict(schema.GroupResource{Resource: v1alpha1.AddressesResource}, testCluster, nil)
 		}
 		return nil
 	}
@@ -195,10 +198,10 @@ func TestReloadConfigMapIsControlledByTheCephCluster(t *testing.T) {
 			return c.Create(ctx, o, opts...)
 		},
 	})
-	cluster := rook.Cluster{Namespace: testNamespace, Name: testCluster, UID: testUID}
+	cluster := inventory.Cluster{Namespace: testNamespace, Name: testCluster, UID: testUID}
 	require.NoError(t, NewEnsurer(watching, l.client, l.kinds).requestReload(t.Context(), cluster))
-	require.Equal(t, []metav1.OwnerReference{rook.ControlledBy(cluster)}, created.OwnerReferences)
-	require.Equal(t, rook.Manager, created.Labels[rook.ManagedByLabel])
+	require.Equal(t, []metav1.OwnerReference{inventory.ControlledBy(cluster)}, created.OwnerReferences)
+	require.Equal(t, v1alpha1.Manager, created.Labels[v1alpha1.ManagedByLabel])
 	err := l.client.Get(t.Context(), client.ObjectKeyFromObject(created), &corev1.ConfigMap{})
 	require.True(t, apierrors.IsNotFound(err))
 }
@@ -227,11 +230,11 @@ func TestReloadIsRequestedOnceIfRookMemoryIsUnknown(t *testing.T) {
 	l.report(monA, "True", "Valid")
 	l.reconcile()
 	_, writes, events := l.reconcile()
-	require.Contains(t, writes, "delete "+rook.ReloadName)
+	require.Contains(t, writes, "delete "+v1alpha1.ReloadName)
 	require.Len(t, events, 1)
 	require.Contains(t, events[0], "ReloadRequested: ")
 	_, writes, _ = l.reconcile()
-	require.NotContains(t, writes, "delete "+rook.ReloadName)
+	require.NotContains(t, writes, "delete "+v1alpha1.ReloadName)
 }
 
 func TestWritesOfRooksMemory(t *testing.T) {
@@ -250,7 +253,7 @@ func TestWritesOfRooksMemory(t *testing.T) {
 
 	_, err := l.Reconcile(t.Context(), target{Namespace: testNamespace})
 	require.ErrorContains(t, err, "install the CRD of this release")
-	require.Error(t, l.ensurer.StoreRookMemory(t.Context(), aCluster().cluster, rook.Memory{}, l.memory()))
+	require.Error(t, l.ensurer.StoreRookMemory(t.Context(), aCluster().cluster, monlist.Memory{}, l.memory()))
 	require.Equal(t, []string{"rook-clusterset", "rook-clusterset-admission"}, managers)
 	require.Equal(t, 1, throttled, "only the leader waits")
 }

@@ -7,9 +7,10 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
 )
 
 // earlyFor is how long a missing address is not reported. One cache can be behind another, so an export can be Valid before its address
@@ -61,7 +62,7 @@ func (t clusterReconciler) resolve(ctx context.Context, f facts) (*resolution, e
 
 // inUse returns a refusal if another daemon advertises the address.
 func (t clusterReconciler) inUse(ctx context.Context, f facts, answer resolver.Answer) (*reason.Error, error) {
-	daemon := rook.DaemonFacts{Daemon: f.daemon, Deployed: f.deployment != nil, Export: f.export.Export}
+	daemon := inventory.DaemonFacts{Daemon: f.daemon, Deployed: f.deployment != nil, Export: f.export.Export}
 	daemon.Export.GlobalIP, daemon.Export.Refused = answer.IP, ""
 	if daemon.Deployed {
 		daemon.Address, _ = rook.Address(f.deployment)

@@ -16,11 +16,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	crmetrics "sigs.k8s.io/controller-runtime/pkg/metrics"
 
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
-	"github.com/rook-clusterset/rook-clusterset/view"
-	"github.com/rook-clusterset/rook-clusterset/view/crds"
 )
 
 const (
@@ -34,14 +34,14 @@ const (
 // view.PreparedOptions and view.OverrideOptions, and orphanGrace is how long an export outlives its daemon. manifests/base/rbac.yaml lists
 // the rights and their reasons. OwnerReferencesPermissionEnforcement needs no more rights, because no owner reference blocks the deletion
 // of its owner.
-func Setup(mgr ctrl.Manager, configMaps []cache.Cache, v *view.View, installed *crds.Watch, res *resolver.Resolver, orphanGrace time.Duration, throttle Throttle) error {
+func Setup(mgr ctrl.Manager, configMaps []cache.Cache, v *view.View, installed *kube.Watch, res *resolver.Resolver, orphanGrace time.Duration, throttle Throttle) error {
 	for _, object := range []client.Object{&corev1.Namespace{}, &corev1.Service{}, &corev1.ConfigMap{}, &appsv1.Deployment{}} {
 		// The controller would start these informers on the leader only, but admission reads them on every replica.
 		if _, err := mgr.GetCache().GetInformer(context.Background(), object, cache.BlockUntilSynced(false)); err != nil {
 			return fmt.Errorf("watch %T: %w", object, err)
 		}
 	}
-	r := NewReconciler(v, NewEnsurer(mgr.GetClient(), mgr.GetAPIReader(), installed), res, mgr.GetEventRecorder(rook.Manager), orphanGrace)
+	r := NewReconciler(v, NewEnsurer(mgr.GetClient(), mgr.GetAPIReader(), installed), res, mgr.GetEventRecorder(v1alpha1.Manager), orphanGrace)
 	r.throttle = throttle
 	crmetrics.Registry.MustRegister(r.metrics.reloads, r.metrics.orphans, r.metrics.resolutions, view.States{View: v})
 	c, err := controller.NewTyped("exporter", mgr, controller.TypedOptions[target]{

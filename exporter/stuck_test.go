@@ -7,17 +7,17 @@ import (
 	"github.com/stretchr/testify/require"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 )
 
 func TestStuckExportIsReportedAfterAMoment(t *testing.T) {
-	none := func(e *rook.Export) {
+	none := func(e *inventory.Export) {
 		e.Valid, e.ValidReason, e.ValidMessage = metav1.ConditionFalse, "ServiceGlobalIPUnavailable", "Service doesn't have a global IP yet"
 		e.New = true
 	}
 	for name, c := range map[string]struct {
-		export       func(*rook.Export)
+		export       func(*inventory.Export)
 		age          time.Duration
 		allocated    string
 		want         reason.Code
@@ -26,9 +26,9 @@ func TestStuckExportIsReportedAfterAMoment(t *testing.T) {
 		"Globalnet has allocated an address for a mon": {none, 15 * time.Second, "242.0.0.1", reason.ExportStuck, 0},
 		"the export is new":                            {none, 5 * time.Second, "242.0.0.1", "", 10 * time.Second},
 		"Globalnet has allocated no address":           {none, time.Minute, "", "", 0},
-		"the export has another reason":                {func(e *rook.Export) { none(e); e.ValidReason = "ServiceUnavailable" }, time.Minute, "242.0.0.1", "", 0},
-		"the export is Valid":                          {func(e *rook.Export) { none(e); e.Valid = metav1.ConditionTrue }, time.Minute, "242.0.0.1", "", 0},
-		"the export is not managed":                    {func(e *rook.Export) { none(e); e.Managed = false }, time.Minute, "242.0.0.1", "", 0},
+		"the export has another reason":                {func(e *inventory.Export) { none(e); e.ValidReason = "ServiceUnavailable" }, time.Minute, "242.0.0.1", "", 0},
+		"the export is Valid":                          {func(e *inventory.Export) { none(e); e.Valid = metav1.ConditionTrue }, time.Minute, "242.0.0.1", "", 0},
+		"the export is not managed":                    {func(e *inventory.Export) { none(e); e.Managed = false }, time.Minute, "242.0.0.1", "", 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := aCluster()
@@ -49,7 +49,7 @@ func TestStuckExportIsReportedAfterAMoment(t *testing.T) {
 			require.Equal(t, c.requeueAfter, p.requeueAfter)
 			if c.want != "" {
 				require.Equal(t, "the GlobalIngressIP has 242.0.0.1, and the ServiceExport says ServiceGlobalIPUnavailable: Service doesn't have a global IP yet", p.record.RefusedDetail)
-				require.Equal(t, c.want, (rook.Export{Exists: true, Managed: true, Valid: metav1.ConditionFalse, Record: *p.record}).NotReadyReason(facts.daemon).Code)
+				require.Equal(t, c.want, (inventory.Export{Exists: true, Managed: true, Valid: metav1.ConditionFalse, Record: *p.record}).NotReadyReason(facts.daemon).Code)
 			}
 		})
 	}

@@ -7,7 +7,8 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // The API server does not send an update to admission that changes no address.
@@ -31,7 +32,7 @@ func TestStoredMonEndpointsAreCorrected(t *testing.T) {
 func TestOSDWithAnOldAddressIsMarkedOnce(t *testing.T) {
 	for name, c := range map[string]struct{ at, mark string }{
 		"an OSD at its global IP":        {"242.0.0.5", ""},
-		"an OSD at another address":      {"242.0.0.9", rook.AskedAtNextUpdate},
+		"an OSD at another address":      {"242.0.0.9", v1alpha1.AskedAtNextUpdate},
 		"an OSD that has no address yet": {"", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -42,7 +43,7 @@ func TestOSDWithAnOldAddressIsMarkedOnce(t *testing.T) {
 			l.settle()
 			osd := &appsv1.Deployment{}
 			require.NoError(t, l.client.Get(t.Context(), client.ObjectKey{Namespace: testNamespace, Name: osd0}, osd))
-			require.Equal(t, c.mark, osd.Annotations[rook.AskedAnnotation])
+			require.Equal(t, c.mark, osd.Annotations[v1alpha1.AskedAnnotation])
 		})
 	}
 }

@@ -26,9 +26,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/view/crds"
 )
 
 // watches enqueue the targets that a change concerns.
@@ -41,7 +44,7 @@ type watches struct {
 
 // add watches all kinds, and connects Enqueue to the queue of the controller. Before the controller starts, Enqueue does nothing,
 // because the controller enqueues everything at its start.
-func (w watches) add(installed *crds.Watch) error {
+func (w watches) add(installed *kube.Watch) error {
 	var running atomic.Pointer[queue]
 	w.reconciler.Enqueue = func(to target) {
 		if started := running.Load(); started != nil {
@@ -79,7 +82,7 @@ func (w watches) add(installed *crds.Watch) error {
 	}
 	installed.SubscribeLoss(func(schema.GroupKind) { enqueueClusters() })
 	installed.Subscribe(func(gvk schema.GroupVersionKind) {
-		if err := w.watch(w.mgr.GetCache(), crds.Object(gvk)); err != nil {
+		if err := w.watch(w.mgr.GetCache(), kube.Object(gvk)); err != nil {
 			w.mgr.GetLogger().Error(err, "Failed to watch objects, so their changes do not trigger a reconcile", "kind", gvk.String())
 		}
 		enqueueClusters()
@@ -157,24 +160,24 @@ func withoutVersion(object *unstructured.Unstructured) map[string]any {
 // targetsOf returns a function that maps an object of another project's kind to targets.
 func (r *Reconciler) targetsOf(kind schema.GroupKind) func(client.Object) []target {
 	switch kind {
-	case crds.CephCluster:
+	case kube.CephCluster:
 		return func(o client.Object) []target {
 			// A reconcile can miss a phase.
 			if cluster, ok := o.(*unstructured.Unstructured); ok {
-				r.memoryOf(o.GetNamespace()).ObservePhase(rook.ReadCluster(cluster), r.Now())
+				r.memoryOf(o.GetNamespace()).ObservePhase(inventory.ReadCluster(cluster), r.Now())
 			}
 			return []target{{Namespace: o.GetNamespace()}}
 		}
-	case crds.ServiceExport:
+	case kube.ServiceExport:
 		return daemonOf
-	case rook.AddressesKind.GroupKind():
+	case v1alpha1.AddressesKind.GroupKind():
 		return func(o client.Object) []target {
 			r.view.Notify(o.GetNamespace())
 			return nil
 		}
 	}
 	sources := resolver.Kinds()
-	i := slices.IndexFunc(sources, func(k crds.Kind) bool { return k.GroupKind == kind })
+	i := slices.IndexFunc(sources, func(k kube.Kind) bool { return k.GroupKind == kind })
 	return func(o client.Object) []target {
 		if i >= 0 && sources[i].About != nil {
 			service := sources[i].About(o)
@@ -228,7 +231,7 @@ func configured(o client.Object) []target {
 	kind, ids := rook.OSD, rook.PreparedOSDs(configMap)
 	if configMap.Name == rook.MonEndpointsName || configMap.Name == rook.OverrideName {
 		targets = []target{{Namespace: o.GetNamespace()}}
-		kind, ids = rook.Mon, slices.Collect(maps.Keys(rook.Listed(configMap)))
+		kind, ids = rook.Mon, slices.Collect(maps.Keys(monlist.Listed(configMap)))
 	}
 	for _, id := range ids {
 		targets = append(targets, target{Namespace: o.GetNamespace(), Name: rook.Daemon{Type: kind, ID: id}.Name()})

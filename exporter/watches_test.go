@@ -10,9 +10,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
-	"github.com/rook-clusterset/rook-clusterset/view"
-	"github.com/rook-clusterset/rook-clusterset/view/crds"
 )
 
 // enqueued returns the targets that a new object enqueues.
@@ -86,7 +86,7 @@ func TestStatusUpdateOfADeploymentIsIgnored(t *testing.T) {
 
 func TestUpdateWithoutAChangeOfCachedFieldsIsIgnored(t *testing.T) {
 	object := func(version, ip string) client.Object {
-		u := crds.Object(schema.GroupVersionKind{Group: "submariner.io", Version: "v1", Kind: "GlobalIngressIP"})
+		u := kube.Object(schema.GroupVersionKind{Group: "submariner.io", Version: "v1", Kind: "GlobalIngressIP"})
 		u.SetName(monA)
 		u.SetResourceVersion(version)
 		u.Object["status"] = map[string]any{"allocatedIP": ip}
@@ -97,13 +97,13 @@ func TestUpdateWithoutAChangeOfCachedFieldsIsIgnored(t *testing.T) {
 }
 
 func sourceObject(kind, namespace, name string, labels map[string]string) client.Object {
-	gk := map[string]schema.GroupKind{"ServiceExport": crds.ServiceExport, "CephCluster": crds.CephCluster}[kind]
+	gk := map[string]schema.GroupKind{"ServiceExport": kube.ServiceExport, "CephCluster": kube.CephCluster}[kind]
 	for _, k := range resolver.Kinds() {
 		if k.Kind == kind {
 			gk = k.GroupKind
 		}
 	}
-	object := crds.Object(gk.WithVersion("v1"))
+	object := kube.Object(gk.WithVersion("v1"))
 	object.SetNamespace(namespace)
 	object.SetName(name)
 	object.SetLabels(labels)

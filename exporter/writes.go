@@ -11,9 +11,11 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/view"
-	"github.com/rook-clusterset/rook-clusterset/view/crds"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
 // object is the Service or the ServiceExport of a daemon, as it was when the plan was made.
@@ -42,7 +44,7 @@ func (e *Ensurer) remove(ctx context.Context, daemon rook.Daemon, o object) erro
 	err := e.writer.Delete(ctx, found, client.Preconditions{UID: &o.uid, ResourceVersion: &o.resourceVersion})
 	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("delete %s %s/%s: %w", found.GetKind(), daemon.Namespace, daemon.Name(),
-			rook.DeniedWrite(found.GetKind(), daemon.Name(), err))
+			inventory.DeniedWrite(found.GetKind(), daemon.Name(), err))
 	}
 	return nil
 }
@@ -51,17 +53,17 @@ func (e *Ensurer) remove(ctx context.Context, daemon rook.Daemon, o object) erro
 func (e *Ensurer) metadataOf(daemon rook.Daemon, o object) (*unstructured.Unstructured, bool) {
 	gvk, served := corev1.SchemeGroupVersion.WithKind("Service"), true
 	if !o.service {
-		gvk, served = e.kinds.Served(crds.ServiceExport)
+		gvk, served = e.kinds.Served(kube.ServiceExport)
 	}
-	return crds.Named(gvk, daemon.Namespace, daemon.Name()), served
+	return kube.Named(gvk, daemon.Namespace, daemon.Name()), served
 }
 
 // ask marks the Deployment of an OSD, so that Rook's next update of it goes through admission.
 func (e *Ensurer) ask(ctx context.Context, osd *appsv1.Deployment) error {
 	found := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: osd.Namespace, Name: osd.Name}}
-	err := crds.PatchMetadata(ctx, e.writer, found, rook.Manager, map[string]any{"annotations": map[string]string{rook.AskedAnnotation: rook.AskedAtNextUpdate}})
+	err := kube.PatchMetadata(ctx, e.writer, found, v1alpha1.Manager, map[string]any{"annotations": map[string]string{v1alpha1.AskedAnnotation: v1alpha1.AskedAtNextUpdate}})
 	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("annotate Deployment %s/%s: %w", osd.Namespace, osd.Name, rook.DeniedWrite("Deployment", osd.Name, err))
+		return fmt.Errorf("annotate Deployment %s/%s: %w", osd.Namespace, osd.Name, inventory.DeniedWrite("Deployment", osd.Name, err))
 	}
 	return nil
 }
@@ -69,7 +71,7 @@ func (e *Ensurer) ask(ctx context.Context, osd *appsv1.Deployment) error {
 // planAdoption takes over the objects that Rook created in its own multi-cluster mode, after that mode was disabled. New objects would
 // get another global IP. It returns whether there are such objects.
 func (p *planner) planAdoption() bool {
-	if p.service != nil && p.daemon.Type == rook.OSD && rook.IsRooks(p.service.Labels[rook.ManagedByLabel], p.service.OwnerReferences) {
+	if p.service != nil && p.daemon.Type == rook.OSD && rook.IsRooks(p.service.Labels[v1alpha1.ManagedByLabel], p.service.OwnerReferences) {
 		p.adopt = append(p.adopt, serviceObject(p.service))
 	}
 	if p.export.Exists && rook.IsRooks(p.export.Manager, p.export.Owners) {
@@ -84,12 +86,12 @@ func (e *Ensurer) adopt(ctx context.Context, daemon rook.Daemon, o object) error
 	if !served {
 		return nil
 	}
-	err := crds.PatchMetadata(ctx, e.writer, found, rook.Manager, map[string]any{
-		"uid": o.uid, "labels": rook.ManagedLabels(), "ownerReferences": rook.WithoutCephClusters(o.owners),
+	err := kube.PatchMetadata(ctx, e.writer, found, v1alpha1.Manager, map[string]any{
+		"uid": o.uid, "labels": v1alpha1.ManagedLabels(), "ownerReferences": rook.WithoutCephClusters(o.owners),
 	})
 	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("take over %s %s/%s from Rook: %w", found.GetKind(), daemon.Namespace, daemon.Name(),
-			rook.DeniedWrite(found.GetKind(), daemon.Name(), err))
+			inventory.DeniedWrite(found.GetKind(), daemon.Name(), err))
 	}
 	return nil
 }

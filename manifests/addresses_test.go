@@ -14,9 +14,10 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
-	"github.com/rook-clusterset/rook-clusterset/view"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
 func newAddresses(namespace, name string, owners ...metav1.OwnerReference) *unstructured.Unstructured {
@@ -70,25 +71,25 @@ func TestManagerCanOnlyWriteTheStatusOfCephClusterAddresses(t *testing.T) {
 }
 
 // fullStatus returns a status with a value in every field.
-func fullStatus(t *testing.T, uid types.UID) rook.AddressesStatus {
+func fullStatus(t *testing.T, uid types.UID) inventory.AddressesStatus {
 	t.Helper()
 	at := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 	ip := netip.MustParseAddr("242.0.0.1")
-	status := rook.AddressesStatus{
+	status := inventory.AddressesStatus{
 		ObservedGeneration: 1, NamespaceUID: "u", ObjectUID: uid, Total: 6, AtGlobalIPs: 5,
 		Unhealthy:  map[string]reason.Code{"osd-7": reason.NoAnswer},
-		Denied:     []rook.Denial{{Kind: "Service", Name: "rook-ceph-osd-7", Message: "m", Since: at}},
-		RookMemory: rook.Memory{Operator: "rook-ceph", Written: at, TokenCorrectSince: at}.Data(),
+		Denied:     []inventory.Denial{{Kind: "Service", Name: "rook-ceph-osd-7", Message: "m", Since: at}},
+		RookMemory: monlist.Memory{Operator: "rook-ceph", Written: at, TokenCorrectSince: at}.Data(),
 		Conditions: []metav1.Condition{{Type: "Ready", Status: metav1.ConditionTrue, Reason: "Ok", Message: "all 6", ObservedGeneration: 1, LastTransitionTime: metav1.NewTime(at.Local())}},
 	}
-	status.Store("rook-ceph-mon-a", rook.Record{
+	status.Store("rook-ceph-mon-a", inventory.Record{
 		GlobalIP: ip, Advertised: ip, New: true, Refused: reason.NoAnswer, RefusedDetail: "d", OrphanedSince: at,
-		Migration: rook.Migration{Since: at, Generation: 1, Newest: "c", Undone: 1, Failed: 1, RetryAt: at}, Asked: rook.Asked{For: ip, At: at},
+		Migration: inventory.Migration{Since: at, Generation: 1, Newest: "c", Undone: 1, Failed: 1, RetryAt: at}, Asked: inventory.Asked{For: ip, At: at},
 	})
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&status)
 	require.NoError(t, err)
-	require.Len(t, content, reflect.TypeFor[rook.AddressesStatus]().NumField())
-	require.Len(t, content["details"].(map[string]any)["mon-a"], reflect.TypeFor[rook.Record]().NumField()-1)
+	require.Len(t, content, reflect.TypeFor[inventory.AddressesStatus]().NumField())
+	require.Len(t, content["details"].(map[string]any)["mon-a"], reflect.TypeFor[inventory.Record]().NumField()-1)
 	// The global IP is only stored in the field daemons.
 	detail := status.Details["mon-a"]
 	detail.GlobalIP = netip.Addr{}

@@ -21,10 +21,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/e2e/assets"
 	"github.com/rook-clusterset/rook-clusterset/e2e/controlplane"
 	"github.com/rook-clusterset/rook-clusterset/e2e/process"
-	"github.com/rook-clusterset/rook-clusterset/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 const (
@@ -75,10 +76,10 @@ func apiServer(t *testing.T) (*rest.Config, client.Client) {
 			}
 		}
 		require.NoError(t, admin.Create(t.Context(), serviceExportKind()))
-		enabled := map[string]string{rook.EnabledLabel: "true"}
+		enabled := map[string]string{v1alpha1.EnabledLabel: "true"}
 		for name, labels := range map[string]map[string]string{
-			"enabled": enabled, "disabled": {rook.EnabledLabel: "false"}, "unlabelled": nil,
-			"rook-ceph": {rook.EnabledLabel: "true", rook.CephFSLabel: "true"}, "off": {rook.EnabledLabel: "false"}, "cleanup": {rook.EnabledLabel: "false", rook.CleanupLabel: "true"},
+			"enabled": enabled, "disabled": {v1alpha1.EnabledLabel: "false"}, "unlabelled": nil,
+			"rook-ceph": {v1alpha1.EnabledLabel: "true", v1alpha1.CephFSLabel: "true"}, "off": {v1alpha1.EnabledLabel: "false"}, "cleanup": {v1alpha1.EnabledLabel: "false", v1alpha1.CleanupLabel: "true"},
 		} {
 			require.NoError(t, admin.Create(t.Context(), &corev1.Namespace{ObjectMeta: named("", name, labels)}))
 		}
@@ -131,7 +132,7 @@ func requests(namespace string) []request {
 		{"the empty CSI configuration", &corev1.ConfigMap{
 			ObjectMeta: named(namespace, rook.CSIConfigName, nil), Data: map[string]string{rook.EndpointsCSIKey: "[]"},
 		}, ""},
-		{"the reload ConfigMap", &corev1.ConfigMap{ObjectMeta: named(namespace, rook.ReloadName, nil)}, ""},
+		{"the reload ConfigMap", &corev1.ConfigMap{ObjectMeta: named(namespace, v1alpha1.ReloadName, nil)}, ""},
 		{"a ConfigMap with a generated name", &corev1.ConfigMap{ObjectMeta: generated}, ""},
 		{"the Secret with mon_host", &corev1.Secret{ObjectMeta: named(namespace, rook.ConfigSecretName, nil)}, "ceph-config"},
 		{"the Secret with the keys", &corev1.Secret{ObjectMeta: named(namespace, "rook-ceph-mon", nil)}, ""},

@@ -13,7 +13,7 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 )
 
 func manager(t *testing.T) (*appsv1.Deployment, corev1.Container) {
@@ -110,11 +110,11 @@ func TestCertificates(t *testing.T) {
 
 func TestInstalledObjectsAreNotManaged(t *testing.T) {
 	for _, object := range installed(t) {
-		require.NotContains(t, object.GetLabels(), rook.ManagedByLabel, object.GetName())
+		require.NotContains(t, object.GetLabels(), v1alpha1.ManagedByLabel, object.GetName())
 		require.Equal(t, "rook-clusterset", object.GetLabels()["app.kubernetes.io/name"], object.GetName())
 	}
 }
 
 func TestWebhookIgnoresItsOwnNamespace(t *testing.T) {
-	require.NotContains(t, one[*corev1.Namespace](t, "rook-clusterset").Labels, rook.EnabledLabel)
+	require.NotContains(t, one[*corev1.Namespace](t, "rook-clusterset").Labels, v1alpha1.EnabledLabel)
 }

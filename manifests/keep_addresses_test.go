@@ -25,8 +25,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 	"sigs.k8s.io/yaml"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	patchtest "github.com/rook-clusterset/rook-clusterset/e2e/patch"
-	"github.com/rook-clusterset/rook-clusterset/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/admit"
+	"github.com/rook-clusterset/rook-clusterset/internal/advertise"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // rewriter answers the webhook for Deployments like rook-clusterset, if the global IP of each daemon is known.
@@ -49,15 +53,15 @@ func (r *rewriter) Handle(_ context.Context, req admission.Request) admission.Re
 	}
 	response := admission.Allowed("")
 	daemon, _ := rook.IdentifyManaged(d)
-	facts := rook.DeploymentFacts{
+	facts := advertise.DeploymentFacts{
 		Daemon: daemon, New: d, Stored: &appsv1.Deployment{}, Image: "any",
-		Export: rook.Export{Managed: true, Valid: metav1.ConditionTrue, Record: rook.Record{GlobalIP: r.ip, Advertised: r.ip}},
+		Export: inventory.Export{Managed: true, Valid: metav1.ConditionTrue, Record: inventory.Record{GlobalIP: r.ip, Advertised: r.ip}},
 	}
 	if daemon.Type == rook.MDS {
-		facts.Cluster = &rook.Cluster{EnabledTypes: []rook.Type{rook.MDS}}
+		facts.Cluster = &inventory.Cluster{EnabledTypes: []rook.Type{rook.MDS}}
 	}
-	decision := rook.DecideDeployment(facts)
-	if decision.Action == rook.Rewrite {
+	decision := advertise.DecideDeployment(facts)
+	if decision.Action == admit.Rewrite {
 		response.Patch, _ = json.Marshal(decision.Changes)
 		response.PatchType = new(admissionv1.PatchTypeJSONPatch)
 	}
@@ -107,9 +111,9 @@ type golden struct {
 
 func goldens(t *testing.T) map[string]golden {
 	t.Helper()
-	files, err := filepath.Glob("../rook/testdata/*.in.yaml")
+	files, err := filepath.Glob("../internal/advertise/testdata/*.in.yaml")
 	require.NoError(t, err)
-	ofFileSystems, err := filepath.Glob("../rook/testdata/cephfs/*.in.yaml")
+	ofFileSystems, err := filepath.Glob("../internal/advertise/testdata/cephfs/*.in.yaml")
 	require.NoError(t, err)
 	all := map[string]golden{}
 	for _, file := range append(files, ofFileSystems...) {
@@ -120,7 +124,7 @@ func goldens(t *testing.T) map[string]golden {
 		require.NoError(t, yaml.Unmarshal(body, g.object))
 		// The API server rejects hostPID together with shareProcessNamespace, which Rook sets with a log collector.
 		g.object.Spec.Template.Spec.HostPID = false
-		all[strings.TrimSuffix(strings.TrimPrefix(file, "../rook/testdata/"), ".in.yaml")] = g
+		all[strings.TrimSuffix(strings.TrimPrefix(file, "../internal/advertise/testdata/"), ".in.yaml")] = g
 	}
 	require.NotEmpty(t, all)
 	return all
@@ -135,7 +139,7 @@ func (g golden) updated(t *testing.T, admin client.Client, hook *rewriter) (apps
 	require.NoError(t, admin.Create(t.Context(), created))
 	if created.Labels[rook.AppLabel] == rook.MDS.App() {
 		// The leader asks for the address of an MDS.
-		metav1.SetMetaDataAnnotation(&created.ObjectMeta, rook.AskedAnnotation, g.ip.String())
+		metav1.SetMetaDataAnnotation(&created.ObjectMeta, v1alpha1.AskedAnnotation, g.ip.String())
 		require.NoError(t, admin.Update(t.Context(), created))
 		require.Equal(t, []string{created.Name}, hook.take(g.ip))
 	}
@@ -182,15 +186,15 @@ func TestUpdatesWithoutAReplicaKeepThePodTemplate(t *testing.T) {
 	stored := func(d *appsv1.Deployment, change func(*corev1.PodSpec)) *appsv1.Deployment {
 		daemon, _ := rook.IdentifyManaged(d)
 		d = d.DeepCopy()
-		patchtest.MustApply(d, rook.DecideDeployment(rook.DeploymentFacts{
+		patchtest.MustApply(d, advertise.DecideDeployment(advertise.DeploymentFacts{
 			Daemon: daemon, New: d, Stored: &appsv1.Deployment{}, Image: "any",
-			Export: rook.Export{Record: rook.Record{Advertised: netip.MustParseAddr("242.0.0.9")}},
+			Export: inventory.Export{Record: inventory.Record{Advertised: netip.MustParseAddr("242.0.0.9")}},
 		}).Changes)
 		change(&d.Spec.Template.Spec)
 		return d
 	}
 	marked := stored(osd, func(*corev1.PodSpec) {})
-	metav1.SetMetaDataAnnotation(&marked.ObjectMeta, rook.AskedAnnotation, rook.AskedAtNextUpdate)
+	metav1.SetMetaDataAnnotation(&marked.ObjectMeta, v1alpha1.AskedAnnotation, v1alpha1.AskedAtNextUpdate)
 	cases := []struct {
 		name            string
 		stored, written *appsv1.Deployment

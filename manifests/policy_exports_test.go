@@ -14,8 +14,11 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // serviceExportKind returns the CRD of ServiceExports, without a schema.
@@ -51,7 +54,7 @@ func serviceExport(meta metav1.ObjectMeta) *unstructured.Unstructured {
 
 // osdService returns the Service that the leader creates for an OSD, with a change.
 func osdService(namespace, id string, change func(*corev1.Service)) *corev1.Service {
-	s := rook.NewService(rook.Daemon{Type: rook.OSD, ID: id, Namespace: namespace}, rook.Cluster{})
+	s := inventory.NewService(rook.Daemon{Type: rook.OSD, ID: id, Namespace: namespace}, inventory.Cluster{})
 	if change != nil {
 		change(s)
 	}
@@ -62,7 +65,7 @@ func event(namespace string, code reason.Code) *eventsv1.Event {
 	return &eventsv1.Event{
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, GenerateName: "rook-ceph-"}, EventTime: metav1.NowMicro(), Type: corev1.EventTypeNormal,
 		Regarding: corev1.ObjectReference{Kind: "CephCluster", Namespace: namespace, Name: "rook-ceph"}, Reason: code.Event(),
-		Action: "Export", ReportingController: rook.Manager, ReportingInstance: "a",
+		Action: "Export", ReportingController: v1alpha1.Manager, ReportingInstance: "a",
 	}
 }
 
@@ -72,7 +75,7 @@ func withObjectsOfOthers(t *testing.T) (manager, admin client.Client) {
 	t.Helper()
 	manager, admin = withPolicies(t)
 	require.Eventually(t, func() bool {
-		err := manager.Create(t.Context(), serviceExport(named("off", "rook-ceph-mon-a", rook.ManagedLabels())))
+		err := manager.Create(t.Context(), serviceExport(named("off", "rook-ceph-mon-a", v1alpha1.ManagedLabels())))
 		return apierrors.IsInvalid(err)
 	}, timeout, interval, "the kind is served, and the policy is enforced")
 	dns := &corev1.Service{ObjectMeta: named("kube-system", "kube-dns", nil), Spec: corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 53}}}}
@@ -82,7 +85,7 @@ func withObjectsOfOthers(t *testing.T) (manager, admin client.Client) {
 		service(named("rook-ceph", "rook-ceph-mon-a", nil)),
 		service(named("rook-ceph", "rook-ceph-osd-7", otherLabels)),
 		serviceExport(named("rook-ceph", "rook-ceph-mon-b", otherLabels)),
-		serviceExport(named("off", "rook-ceph-osd-3", rook.ManagedLabels())),
+		serviceExport(named("off", "rook-ceph-osd-3", v1alpha1.ManagedLabels())),
 		&corev1.ConfigMap{ObjectMeta: named("rook-ceph", rook.MonEndpointsName, otherLabels), Data: map[string]string{"data": "a=10.96.0.1:6789"}},
 		&corev1.ConfigMap{ObjectMeta: named("off", rook.MonEndpointsName, otherLabels), Data: map[string]string{"data": "a=10.96.0.1:6789"}},
 	} {
@@ -94,7 +97,7 @@ func withObjectsOfOthers(t *testing.T) (manager, admin client.Client) {
 func TestManagerCanExportDaemons(t *testing.T) {
 	manager, admin := withObjectsOfOthers(t)
 	ctx := t.Context()
-	mon, osd := serviceExport(named("rook-ceph", "rook-ceph-mon-a", rook.ManagedLabels())), serviceExport(named("rook-ceph", "rook-ceph-osd-0", rook.ManagedLabels()))
+	mon, osd := serviceExport(named("rook-ceph", "rook-ceph-mon-a", v1alpha1.ManagedLabels())), serviceExport(named("rook-ceph", "rook-ceph-osd-0", v1alpha1.ManagedLabels()))
 	osds := osdService("rook-ceph", "0", nil)
 	annotate := client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"annotations":{"a":"b"}}}`))
 	for _, o := range []client.Object{mon, osds, osd} {
@@ -104,7 +107,7 @@ func TestManagerCanExportDaemons(t *testing.T) {
 	}
 	require.NoError(t, manager.Create(ctx, event("rook-ceph", reason.Exported)))
 	require.NoError(t, manager.Create(ctx, event("off", reason.NamespaceDisabled)))
-	reload := &corev1.ConfigMap{ObjectMeta: named("rook-ceph", rook.ReloadName, rook.ManagedLabels())}
+	reload := &corev1.ConfigMap{ObjectMeta: named("rook-ceph", v1alpha1.ReloadName, v1alpha1.ManagedLabels())}
 	require.NoError(t, manager.Create(ctx, reload))
 	require.NoError(t, manager.Delete(ctx, reload))
 	endpoints := &corev1.ConfigMap{}
@@ -112,12 +115,12 @@ func TestManagerCanExportDaemons(t *testing.T) {
 	endpoints.Data["data"] = "a=242.0.0.1:6789,b=[fd42::2]:3300"
 	require.NoError(t, manager.Update(ctx, endpoints))
 	require.NoError(t, admin.Delete(ctx, endpoints))
-	cluster := rook.Cluster{Namespace: "rook-ceph", Name: "rook-ceph", UID: "u"}
-	first := rook.FirstEndpoints(nil, cluster, map[string]rook.DaemonFacts{"a": {
-		Port: 6789, ServiceOwner: "u", Export: rook.Export{Record: rook.Record{Advertised: netip.MustParseAddr("242.0.0.1")}},
+	cluster := inventory.Cluster{Namespace: "rook-ceph", Name: "rook-ceph", UID: "u"}
+	first := monlist.FirstEndpoints(nil, cluster, map[string]inventory.DaemonFacts{"a": {
+		Port: 6789, ServiceOwner: "u", Export: inventory.Export{Record: inventory.Record{Advertised: netip.MustParseAddr("242.0.0.1")}},
 	}})
 	require.NoError(t, manager.Create(ctx, first, client.DryRunAll))
-	require.NoError(t, manager.Create(ctx, rook.NewService(rook.Daemon{Type: rook.MDS, ID: "fs-a", Namespace: "rook-ceph"}, cluster)))
+	require.NoError(t, manager.Create(ctx, inventory.NewService(rook.Daemon{Type: rook.MDS, ID: "fs-a", Namespace: "rook-ceph"}, cluster)))
 	// Objects that Rook created with its own multiClusterService are taken over with their spec.
 	cephCluster := []metav1.OwnerReference{{APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "rook-ceph", UID: "u"}}
 	adopted := osdService("rook-ceph", "5", func(s *corev1.Service) {
@@ -130,12 +133,12 @@ func TestManagerCanExportDaemons(t *testing.T) {
 			[]byte(`{"metadata":{"labels":{"app.kubernetes.io/managed-by":"rook-clusterset","rook-clusterset.io/managed":"true"},"ownerReferences":[]}}`))))
 	}
 	// A policy engine may change the label app.kubernetes.io/managed-by.
-	relabelled := serviceExport(named("rook-ceph", "rook-ceph-osd-6", map[string]string{rook.ManagedLabel: "true", rook.ManagedByLabel: "a-policy-engine"}))
+	relabelled := serviceExport(named("rook-ceph", "rook-ceph-osd-6", map[string]string{v1alpha1.ManagedLabel: "true", v1alpha1.ManagedByLabel: "a-policy-engine"}))
 	require.NoError(t, admin.Create(ctx, relabelled))
 	require.NoError(t, manager.Patch(ctx, relabelled, annotate))
 	require.NoError(t, manager.Delete(ctx, relabelled))
 	// Managed objects can be deleted in a disabled namespace.
-	leftover, service := serviceExport(named("cleanup", "rook-ceph-osd-3", rook.ManagedLabels())), osdService("cleanup", "3", nil)
+	leftover, service := serviceExport(named("cleanup", "rook-ceph-osd-3", v1alpha1.ManagedLabels())), osdService("cleanup", "3", nil)
 	for _, o := range []client.Object{leftover, service} {
 		require.NoError(t, admin.Create(ctx, o))
 	}
@@ -170,7 +173,7 @@ func TestManagerCannotWriteOtherObjects(t *testing.T) {
 	}
 	managed := osdService("rook-ceph", "0", nil)
 	require.NoError(t, manager.Create(t.Context(), managed))
-	exported := serviceExport(named("rook-ceph", "rook-ceph-osd-0", rook.ManagedLabels()))
+	exported := serviceExport(named("rook-ceph", "rook-ceph-osd-0", v1alpha1.ManagedLabels()))
 	require.NoError(t, manager.Create(t.Context(), exported))
 	foreignEvent := event("rook-ceph", reason.Exported)
 	foreignEvent.ReportingController = "other"
@@ -180,7 +183,7 @@ func TestManagerCannotWriteOtherObjects(t *testing.T) {
 		try     func() error
 		message string
 	}{
-		"export a mgr without the label for mgrs":             {create(serviceExport(named("rook-ceph", "rook-ceph-mgr-a", rook.ManagedLabels()))), "may only export in enabled namespaces"},
+		"export a mgr without the label for mgrs":             {create(serviceExport(named("rook-ceph", "rook-ceph-mgr-a", v1alpha1.ManagedLabels()))), "may only export in enabled namespaces"},
 		"create an event in a disabled namespace":             {create(event("off", reason.Exported)), "may only create events in enabled namespaces"},
 		"change the selector of kube-dns":                     {patch(dns, `{"spec":{"selector":{"app":"evil"}}}`), "may only write Services in enabled namespaces"},
 		"add an external IP to the Service of the API server": {patch(kubernetes, `{"spec":{"externalIPs":["192.0.2.1"]}}`), "may only write Services in enabled namespaces"},
@@ -192,14 +195,14 @@ func TestManagerCannotWriteOtherObjects(t *testing.T) {
 		"label the mon endpoints":                             {endpoints("rook-ceph", func(c *corev1.ConfigMap) { c.Labels["x"] = "y" }), "may not change labels, ownerReferences and finalizers"},
 		"remove the labels of the mon endpoints":              {endpoints("rook-ceph", func(c *corev1.ConfigMap) { c.Labels = nil }), "may not change labels, ownerReferences and finalizers"},
 		"add a finalizer to the mon endpoints":                {endpoints("rook-ceph", func(c *corev1.ConfigMap) { c.Finalizers = []string{"a.b/c"} }), "may not change labels, ownerReferences and finalizers"},
-		"create the reload ConfigMap with data":               {create(&corev1.ConfigMap{ObjectMeta: named("rook-ceph", rook.ReloadName, rook.ManagedLabels()), Data: map[string]string{"a": "b"}}), "must be empty"},
+		"create the reload ConfigMap with data":               {create(&corev1.ConfigMap{ObjectMeta: named("rook-ceph", v1alpha1.ReloadName, v1alpha1.ManagedLabels()), Data: map[string]string{"a": "b"}}), "must be empty"},
 		"make the mon endpoints immutable":                    {endpoints("rook-ceph", func(c *corev1.ConfigMap) { c.Immutable = new(true) }), "may only write the field data"},
 		"annotate the mon endpoints":                          {endpoints("rook-ceph", func(c *corev1.ConfigMap) { c.Annotations = map[string]string{"a": "b"} }), "may not change the annotations"},
 		"set another key of the mon endpoints":                {endpoints("rook-ceph", func(c *corev1.ConfigMap) { c.Data["maxMonId"] = "9" }), "may only change the keys data and"},
 		"put a text into the mon list":                        {endpoints("rook-ceph", func(c *corev1.ConfigMap) { c.Data["data"] += ",b=text" }), "as ID=IP:PORT"},
 		"remove a mon":                                        {endpoints("rook-ceph", func(c *corev1.ConfigMap) { c.Data["data"] = "b=10.96.0.1:6789" }), "may not remove one"},
 		"put a text into the CSI configuration":               {endpoints("rook-ceph", func(c *corev1.ConfigMap) { c.Data[rook.EndpointsCSIKey] = `[{"a":"b"}]` }), "may only change the addresses of mons"},
-		"create the reload ConfigMap with a finalizer":        {create(&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: rook.ReloadName, Finalizers: []string{"a.b/c"}}}), "with the owner and the finalizer that Rook gives it"},
+		"create the reload ConfigMap with a finalizer":        {create(&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: v1alpha1.ReloadName, Finalizers: []string{"a.b/c"}}}), "with the owner and the finalizer that Rook gives it"},
 		"create a Service with a finalizer":                   {create(osdService("rook-ceph", "9", func(s *corev1.Service) { s.Finalizers = []string{"a.b/c"} })), "may not create Services with ownerReferences or finalizers"},
 		"add a finalizer to a Service":                        {patch(managed, `{"metadata":{"finalizers":["a.b/c"]}}`), "may not change the finalizers of a Service"},
 		"add an owner to a Service":                           {patch(managed, `{"metadata":{"ownerReferences":[{"apiVersion":"v1","kind":"Pod","name":"p","uid":"u"}]}}`), "or add an owner"},
@@ -209,7 +212,7 @@ func TestManagerCannotWriteOtherObjects(t *testing.T) {
 		"create a headless Service":                           {create(osdService("rook-ceph", "9", func(s *corev1.Service) { s.Spec.ClusterIP = corev1.ClusterIPNone })), "may only set the selector and the ports"},
 		"create a Service that leads to another port":         {create(osdService("rook-ceph", "9", func(s *corev1.Service) { s.Spec.Ports[0].TargetPort.IntVal = 22 })), "that lead to the same port"},
 		"create an event of another controller":               {create(foreignEvent), "may only write its own events"},
-		"create the Service of a mon":                         {create(service(named("rook-ceph", "rook-ceph-mon-z", rook.ManagedLabels()))), "may only write the Services of OSDs"},
+		"create the Service of a mon":                         {create(service(named("rook-ceph", "rook-ceph-mon-z", v1alpha1.ManagedLabels()))), "may only write the Services of OSDs"},
 		"change the Service of a mon":                         {patch(service(named("rook-ceph", "rook-ceph-mon-a", nil)), `{"metadata":{"annotations":{"a":"b"}}}`), "may only write the Services of OSDs"},
 		"delete the Service of a mon":                         {remove(service(named("rook-ceph", "rook-ceph-mon-a", nil))), "may only write the Services of OSDs"},
 		"delete the Service of another owner":                 {remove(service(named("rook-ceph", "rook-ceph-osd-7", nil))), "may only write Services with the label"},
@@ -230,10 +233,10 @@ func TestManagerCannotWriteOtherObjects(t *testing.T) {
 		"create a Service for an OSD with an ID that is too long": {create(osdService("rook-ceph", "12345678901", nil)), "may only write the Services of OSDs"},
 		"change the selector of a managed Service":                {patch(managed, `{"spec":{"selector":{"app":"evil"}}}`), "must select exactly this daemon"},
 		"remove the label managed from a Service":                 {patch(managed, `{"metadata":{"labels":{"rook-clusterset.io/managed":null}}}`), "may only write Services with the label"},
-		"export another Service":                                  {create(serviceExport(named("rook-ceph", "rook-ceph-mgr-dashboard", rook.ManagedLabels()))), "may only export the Services of mons, OSDs, MDS daemons and mgrs"},
-		"export in a disabled namespace":                          {create(serviceExport(named("off", "rook-ceph-mon-a", rook.ManagedLabels()))), "may only export in enabled namespaces"},
+		"export another Service":                                  {create(serviceExport(named("rook-ceph", "rook-ceph-mgr-dashboard", v1alpha1.ManagedLabels()))), "may only export the Services of mons, OSDs, MDS daemons and mgrs"},
+		"export in a disabled namespace":                          {create(serviceExport(named("off", "rook-ceph-mon-a", v1alpha1.ManagedLabels()))), "may only export in enabled namespaces"},
 		"export without the label managed":                        {create(serviceExport(named("rook-ceph", "rook-ceph-mon-a", nil))), "may only write ServiceExports with the label"},
-		"export with an owner":                                    {create(serviceExport(metav1.ObjectMeta{Namespace: "rook-ceph", Name: "rook-ceph-mon-a", Labels: rook.ManagedLabels(), OwnerReferences: []metav1.OwnerReference{{APIVersion: "v1", Kind: "Pod", Name: "p", UID: "u"}}})), "may not create ServiceExports with ownerReferences"},
+		"export with an owner":                                    {create(serviceExport(metav1.ObjectMeta{Namespace: "rook-ceph", Name: "rook-ceph-mon-a", Labels: v1alpha1.ManagedLabels(), OwnerReferences: []metav1.OwnerReference{{APIVersion: "v1", Kind: "Pod", Name: "p", UID: "u"}}})), "may not create ServiceExports with ownerReferences"},
 		"change the ServiceExport of another owner":               {patch(serviceExport(named("rook-ceph", "rook-ceph-mon-b", nil)), `{"metadata":{"annotations":{"a":"b"}}}`), "may only write ServiceExports with the label"},
 		"delete the ServiceExport of another owner":               {remove(serviceExport(named("rook-ceph", "rook-ceph-mon-b", nil))), "may only write ServiceExports with the label"},
 	} {

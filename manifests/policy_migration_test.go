@@ -20,7 +20,11 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/admit"
+	"github.com/rook-clusterset/rook-clusterset/internal/advertise"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // managerClient returns a client that impersonates the ServiceAccount of the manager.
@@ -96,8 +100,8 @@ func patch(t *testing.T, c client.Client, namespace, name string, kind types.Pat
 const changeAnnotation = `{"metadata":{"annotations":{"rook-clusterset.io/asked":"242.0.0.1 2026-12-26T12:00:00Z"}}}`
 
 // ask is the operation with which the leader restarts a daemon.
-func ask(address string) rook.Operation {
-	return rook.Operation{Op: "add", Path: "/metadata/annotations/rook-clusterset.io~1asked", Value: address + " 2026-12-26T12:00:00Z"}
+func ask(address string) admit.Operation {
+	return admit.Operation{Op: "add", Path: "/metadata/annotations/rook-clusterset.io~1asked", Value: address + " 2026-12-26T12:00:00Z"}
 }
 
 func TestManagerCanScaleMonsAndAnnotateOSDs(t *testing.T) {
@@ -145,7 +149,7 @@ func TestOtherPoliciesCanChangeTheWriteOfTheManager(t *testing.T) {
 func setImagePrefixes(t *testing.T, admin client.Client, prefixes string) {
 	t.Helper()
 	set := func(value any) {
-		text, err := json.Marshal(map[string]any{"metadata": map[string]any{"annotations": map[string]any{rook.ImagePrefixesAnnotation: value}}})
+		text, err := json.Marshal(map[string]any{"metadata": map[string]any{"annotations": map[string]any{v1alpha1.ImagePrefixesAnnotation: value}}})
 		require.NoError(t, err)
 		namespace := &corev1.Namespace{ObjectMeta: named("", "rook-ceph", nil)}
 		require.NoError(t, admin.Patch(context.WithoutCancel(t.Context()), namespace, client.RawPatch(types.MergePatchType, text)))
@@ -159,31 +163,31 @@ func TestManagerCanAddTheAddressToThePodOfAnMDS(t *testing.T) {
 	golden := goldens(t)["cephfs/v1.20.6"]
 	mds := golden.object
 	require.NoError(t, admin.Create(t.Context(), mds.DeepCopy()))
-	write := func(changes rook.Changes, more ...rook.Operation) error {
+	write := func(changes admit.Changes, more ...admit.Operation) error {
 		operations, err := json.Marshal(append(changes, more...))
 		require.NoError(t, err)
 		return patch(t, manager, mds.Namespace, mds.Name, types.JSONPatchType, string(operations))
 	}
-	facts := rook.DeploymentFacts{
+	facts := advertise.DeploymentFacts{
 		Daemon: rook.Daemon{Type: rook.MDS, Cluster: "myfs"}, New: mds, Stored: &appsv1.Deployment{}, Image: one[*appsv1.Deployment](t, "rook-clusterset").Spec.Template.Spec.Containers[0].Image,
-		Cluster: &rook.Cluster{EnabledTypes: []rook.Type{rook.MDS}},
-		Export:  rook.Export{Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: rook.Record{GlobalIP: golden.ip}},
+		Cluster: &inventory.Cluster{EnabledTypes: []rook.Type{rook.MDS}},
+		Export:  inventory.Export{Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: inventory.Record{GlobalIP: golden.ip}},
 	}
-	added := slices.Clip(append(rook.DecideDeployment(facts).Changes, ask("242.0.0.1")))
+	added := slices.Clip(append(advertise.DecideDeployment(facts).Changes, ask("242.0.0.1")))
 	const container = "/spec/template/spec/initContainers/1"
-	evil := rook.Operation{Op: "replace", Path: container + "/image", Value: "evil"}
+	evil := admit.Operation{Op: "replace", Path: container + "/image", Value: "evil"}
 	writer := manager
 	manager = client.NewDryRunClient(writer)
 	require.Eventually(t, func() bool { return write(added, evil) != nil }, timeout, interval, "the policy knows the image")
-	require.ErrorContains(t, write(added, rook.Operation{Op: "add", Path: container + "/volumeMounts", Value: []corev1.VolumeMount{{Name: "rook-ceph-log", MountPath: "/log"}}}), "no volume")
-	require.ErrorContains(t, write(added, rook.Operation{Op: "add", Path: container + "/securityContext/procMount", Value: "Default"}), "only the capability NET_ADMIN")
-	require.ErrorContains(t, write(added, rook.Operation{Op: "add", Path: container + "/securityContext/capabilities/add/-", Value: "NET_RAW"}), "only the capability NET_ADMIN")
-	require.ErrorContains(t, write(added, rook.Operation{Op: "replace", Path: container + "/args/1", Value: "text"}), "with an IP address")
+	require.ErrorContains(t, write(added, admit.Operation{Op: "add", Path: container + "/volumeMounts", Value: []corev1.VolumeMount{{Name: "rook-ceph-log", MountPath: "/log"}}}), "no volume")
+	require.ErrorContains(t, write(added, admit.Operation{Op: "add", Path: container + "/securityContext/procMount", Value: "Default"}), "only the capability NET_ADMIN")
+	require.ErrorContains(t, write(added, admit.Operation{Op: "add", Path: container + "/securityContext/capabilities/add/-", Value: "NET_RAW"}), "only the capability NET_ADMIN")
+	require.ErrorContains(t, write(added, admit.Operation{Op: "replace", Path: container + "/args/1", Value: "text"}), "with an IP address")
 	require.ErrorContains(t, write(added,
-		rook.Operation{Op: "add", Path: "/spec/template/spec/containers/-", Value: corev1.Container{Name: "rook-clusterset-address", Image: "i"}},
-		rook.Operation{Op: "remove", Path: container}), "may only change args and env")
-	require.NoError(t, write(added, rook.Operation{Op: "add", Path: container + "/securityContext/seccompProfile", Value: corev1.SeccompProfile{Type: "RuntimeDefault"}}))
-	mirrored := rook.Operation{Op: "replace", Path: container + "/image", Value: "mirror.example/" + facts.Image}
+		admit.Operation{Op: "add", Path: "/spec/template/spec/containers/-", Value: corev1.Container{Name: "rook-clusterset-address", Image: "i"}},
+		admit.Operation{Op: "remove", Path: container}), "may only change args and env")
+	require.NoError(t, write(added, admit.Operation{Op: "add", Path: container + "/securityContext/seccompProfile", Value: corev1.SeccompProfile{Type: "RuntimeDefault"}}))
+	mirrored := admit.Operation{Op: "replace", Path: container + "/image", Value: "mirror.example/" + facts.Image}
 	require.ErrorContains(t, write(added, mirrored), "set the annotation rook-clusterset.io/image-prefixes")
 	setImagePrefixes(t, admin, "mirror.example/")
 	require.Eventually(t, func() bool { return write(added, mirrored) == nil }, timeout, interval, "the policy knows the mirror")
@@ -200,8 +204,8 @@ func TestManagerCanAddTheAddressToThePodOfAnMDS(t *testing.T) {
 	require.NoError(t, write(added))
 	stored := &appsv1.Deployment{}
 	require.NoError(t, admin.Get(t.Context(), client.ObjectKeyFromObject(mds), stored))
-	facts.New, facts.Cluster = stored, &rook.Cluster{}
-	require.NoError(t, write(rook.DecideDeployment(facts).Changes, ask(rook.AskedForPodIP)))
+	facts.New, facts.Cluster = stored, &inventory.Cluster{}
+	require.NoError(t, write(advertise.DecideDeployment(facts).Changes, ask(v1alpha1.AskedForPodIP)))
 	require.NoError(t, admin.Delete(t.Context(), stored))
 }
 

@@ -12,7 +12,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
-	"github.com/rook-clusterset/rook-clusterset/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 func TestManagerCanOnlyPauseTheReconcilesOfACephCluster(t *testing.T) {
@@ -36,10 +37,10 @@ func TestManagerCanOnlyPauseTheReconcilesOfACephCluster(t *testing.T) {
 		return `{"metadata":{"labels":{"` + rook.SkipReconcileLabel + `":` + value + `}}}`
 	}
 	require.Eventually(t, func() bool { return apierrors.IsInvalid(patch(manager, `{"spec":{"mon":{"count":5}}}`)) }, timeout, interval, "the policy is enforced")
-	require.NoError(t, patch(manager, label(`"`+rook.PauseValue(time.Now())+`"`)))
+	require.NoError(t, patch(manager, label(`"`+inventory.PauseValue(time.Now())+`"`)))
 	require.NoError(t, patch(manager, label("null")))
 
-	pause := label(`"` + rook.PauseValue(time.Now()) + `"`)
+	pause := label(`"` + inventory.PauseValue(time.Now()) + `"`)
 	require.NoError(t, patch(manager, pause))
 	withLabelOfAPolicy := `{"metadata":{"labels":{"cost-center":"storage","` + rook.SkipReconcileLabel + `":null}}}`
 	require.NoError(t, patch(manager, withLabelOfAPolicy), "the pause ends although another policy changes the write")

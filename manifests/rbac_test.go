@@ -8,7 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 	rbacv1 "k8s.io/api/rbac/v1"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 func rules(t *testing.T) []rbacv1.PolicyRule {
@@ -92,7 +93,7 @@ func TestObjectsOfRookCannotBeDeleted(t *testing.T) {
 	require.Equal(t, map[string][]string{
 		"serviceexports": nil,
 		"services":       nil,
-		"configmaps":     {rook.ReloadName},
+		"configmaps":     {v1alpha1.ReloadName},
 	}, deletable)
 }
 
@@ -103,7 +104,7 @@ func TestOtherConfigMapsCannotBeChanged(t *testing.T) {
 			continue
 		}
 		for _, verb := range rule.Verbs {
-			require.True(t, slices.Contains([]string{"get", "list", "watch", "create"}, verb) || verb == "delete" && slices.Equal(rule.ResourceNames, []string{rook.ReloadName}), rule)
+			require.True(t, slices.Contains([]string{"get", "list", "watch", "create"}, verb) || verb == "delete" && slices.Equal(rule.ResourceNames, []string{v1alpha1.ReloadName}), rule)
 		}
 	}
 }

@@ -10,7 +10,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // holdLimit is the longest hold that the manager allows.
@@ -98,7 +99,7 @@ func TestWebhookRules(t *testing.T) {
 				},
 			}}, hook.Rules)
 			require.Equal(t, &metav1.LabelSelector{MatchExpressions: []metav1.LabelSelectorRequirement{
-				{Key: rook.EnabledLabel, Operator: metav1.LabelSelectorOpIn, Values: []string{"true"}},
+				{Key: v1alpha1.EnabledLabel, Operator: metav1.LabelSelectorOpIn, Values: []string{"true"}},
 				{Key: "control-plane", Operator: metav1.LabelSelectorOpNotIn, Values: []string{"true"}},
 				{Key: "kubernetes.azure.com/managedby", Operator: metav1.LabelSelectorOpNotIn, Values: []string{"aks"}},
 			}}, hook.NamespaceSelector)

@@ -9,8 +9,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
-	"github.com/rook-clusterset/rook-clusterset/view/crds"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 )
 
 // SourceClusterImport is the name of the source with the ServiceImports that Submariner syncs to its broker.
@@ -24,7 +24,7 @@ const (
 )
 
 // clusterImport reads the ServiceImport that Submariner keeps of each Service that this cluster exports.
-func (*Resolver) clusterImport(ctx context.Context, from crds.Reader, r Request, m Membership) (netip.Addr, error) {
+func (*Resolver) clusterImport(ctx context.Context, from kube.Reader, r Request, m Membership) (netip.Addr, error) {
 	id := cmp.Or(m.Submariner.ID, m.ClusterID)
 	if id == "" {
 		return netip.Addr{}, reason.Errorf(reason.NoAnswer, "Submariner's ServiceImport is named after the cluster ID")

@@ -22,9 +22,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 	"sigs.k8s.io/yaml"
 
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
-	"github.com/rook-clusterset/rook-clusterset/view/crds"
 )
 
 // served has the version of each installed kind. A test can add kinds.
@@ -105,7 +105,7 @@ func (w fakeCluster) resolver(t testing.TB) *resolver.Resolver {
 	builder := fake.NewClientBuilder().WithScheme(scheme).WithRESTMapper(mapper)
 	for _, k := range resolver.Kinds() {
 		for field, of := range k.Indexes {
-			builder.WithIndex(crds.Object(k.WithVersion(k.Versions[0])), field, of)
+			builder.WithIndex(kube.Object(k.WithVersion(k.Versions[0])), field, of)
 		}
 	}
 	for _, o := range w.objects {

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
 )
 
 // Guard returns why the address must not be advertised for the Service, or nil. A mon can never change its address, so a wrong one is

@@ -10,8 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
-	"github.com/rook-clusterset/rook-clusterset/view/crds"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 )
 
 // SourceGlobalIngressIP is the name of the source with the allocations of Globalnet.
@@ -19,7 +19,7 @@ const SourceGlobalIngressIP = "GlobalIngressIP"
 
 // ingressIPKind is the kind that Globalnet creates for each ServiceExport, with the name of its Service (submariner 0.19
 // pkg/globalnet/controllers).
-var ingressIPKind = crds.Kind{
+var ingressIPKind = kube.Kind{
 	GroupKind: schema.GroupKind{Group: submarinerGroup, Kind: "GlobalIngressIP"},
 	Plural:    "globalingressips",
 	Versions:  []string{"v1"},
@@ -40,13 +40,13 @@ var ingressIPKind = crds.Kind{
 // keepIngressIP keeps the fields that globalIngressIP reads. It only keeps conditions that report a problem, because there is one
 // object for each daemon.
 func keepIngressIP(object *unstructured.Unstructured) *unstructured.Unstructured {
-	kept := crds.KeepIdentity(object)
-	crds.CopyField(kept, object, allocatedIP...)
+	kept := kube.KeepIdentity(object)
+	kube.CopyField(kept, object, allocatedIP...)
 	if text(object, serviceRefName) != object.GetName() {
-		crds.CopyField(kept, object, serviceRefName...)
+		kube.CopyField(kept, object, serviceRefName...)
 	}
-	if c := crds.Latest(crds.Conditions(object), allocated); c != nil && c.Status == metav1.ConditionFalse {
-		crds.CopyField(kept, object, "status", "conditions")
+	if c := kube.Latest(kube.Conditions(object), allocated); c != nil && c.Status == metav1.ConditionFalse {
+		kube.CopyField(kept, object, "status", "conditions")
 	}
 	return kept
 }
@@ -64,7 +64,7 @@ const (
 
 // globalIngressIP is the best source, because Globalnet itself writes it. If it reports that no address is allocated, the other sources
 // are ignored, because they can have an old address.
-func (*Resolver) globalIngressIP(ctx context.Context, from crds.Reader, r Request, _ Membership) (netip.Addr, error) {
+func (*Resolver) globalIngressIP(ctx context.Context, from kube.Reader, r Request, _ Membership) (netip.Addr, error) {
 	key := types.NamespacedName{Namespace: r.Namespace, Name: r.Name}
 	object, owner, err := read(ctx, from, ingressIPKind, key)
 	if err != nil {
@@ -81,7 +81,7 @@ func allocatedAddress(object *unstructured.Unstructured, owner string) (netip.Ad
 	if object.GetDeletionTimestamp() != nil {
 		return netip.Addr{}, reason.Errorf(reason.GlobalIPNotAllocated, "%s is being deleted", owner)
 	}
-	if c := crds.Latest(crds.Conditions(object), allocated); c != nil && c.Status == metav1.ConditionFalse {
+	if c := kube.Latest(kube.Conditions(object), allocated); c != nil && c.Status == metav1.ConditionFalse {
 		return netip.Addr{}, reason.Errorf(reason.GlobalIPNotAllocated, "%s: %s", owner, reason.Shorten(c.Reason+": "+c.Message, maxMessage))
 	}
 	ip := text(object, allocatedIP)

@@ -10,8 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
-	"github.com/rook-clusterset/rook-clusterset/view/crds"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 )
 
 // clusterIPField is the field selector for Services with an address.
@@ -53,7 +53,7 @@ func (r *Resolver) serviceWith(ctx context.Context, ip netip.Addr) (string, erro
 	err := r.live.List(ctx, services, client.MatchingFields{clusterIPField: ip.String()}, client.Limit(1))
 	if apierrors.IsBadRequest(err) {
 		// Kubernetes 1.30 cannot select Services by this field.
-		err = crds.Paged{Reader: r.live, Size: servicesPerPage, Keep: func(object runtime.Object) runtime.Object {
+		err = kube.Paged{Reader: r.live, Size: servicesPerPage, Keep: func(object runtime.Object) runtime.Object {
 			if s, ok := object.(*corev1.Service); ok && s.Spec.ClusterIP == ip.String() {
 				return s
 			}
@@ -68,7 +68,7 @@ func (r *Resolver) serviceWith(ctx context.Context, ip netip.Addr) (string, erro
 	}
 	// Kubernetes before 1.33 does not serve them.
 	cidrs := &networkingv1.ServiceCIDRList{}
-	if err := r.live.List(ctx, cidrs); err != nil && !crds.Absent(err) {
+	if err := r.live.List(ctx, cidrs); err != nil && !kube.Absent(err) {
 		return "", err
 	}
 	for i := range cidrs.Items {

@@ -13,8 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
-	"github.com/rook-clusterset/rook-clusterset/view/crds"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 )
 
 // clusterPropertyName is the property of the About API with the ID of this cluster.
@@ -240,24 +240,24 @@ const (
 
 // The kinds that Membership reads. Their changes concern every Service.
 var (
-	submarinerKind = crds.Kind{
+	submarinerKind = kube.Kind{
 		GroupKind: schema.GroupKind{Group: submarinerGroup, Kind: "Submariner"},
 		Plural:    "submariners",
 		Versions:  []string{"v1alpha1"},
-		Keep: crds.KeepFields(
+		Keep: kube.KeepFields(
 			[]string{"spec", "clusterID"}, []string{"spec", "globalCIDR"},
 			[]string{"status", "clusterID"}, []string{"status", "globalCIDR"}),
 	}
-	submarinerClusterKind = crds.Kind{
+	submarinerClusterKind = kube.Kind{
 		GroupKind: schema.GroupKind{Group: submarinerGroup, Kind: "Cluster"},
 		Plural:    "clusters",
 		Versions:  []string{"v1"},
-		Keep:      crds.KeepFields([]string{"spec", "cluster_id"}, []string{"spec", "global_cidr"}),
+		Keep:      kube.KeepFields([]string{"spec", "cluster_id"}, []string{"spec", "global_cidr"}),
 	}
-	clusterPropertyKind = crds.Kind{
+	clusterPropertyKind = kube.Kind{
 		GroupKind: schema.GroupKind{Group: "about.k8s.io", Kind: "ClusterProperty"},
 		Plural:    "clusterproperties",
 		Versions:  []string{"v1beta1", "v1alpha1"},
-		Keep:      crds.KeepFields([]string{"spec", "value"}),
+		Keep:      kube.KeepFields([]string{"spec", "value"}),
 	}
 )

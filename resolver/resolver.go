@@ -14,8 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
-	"github.com/rook-clusterset/rook-clusterset/view/crds"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 )
 
 // Request is a request for the global IP of an exported Service.
@@ -44,7 +44,7 @@ type Answer struct {
 // the Service.
 type source struct {
 	name   string
-	lookup func(ctx context.Context, from crds.Reader, r Request, m Membership) (netip.Addr, error)
+	lookup func(ctx context.Context, from kube.Reader, r Request, m Membership) (netip.Addr, error)
 }
 
 // Options are the settings that a user makes.
@@ -66,19 +66,19 @@ type Options struct {
 // Resolver finds global IPs. It has no state and is safe for concurrent use.
 type Resolver struct {
 	// cached reads objects from the caches, and latest from the API server.
-	cached, latest crds.Reader
+	cached, latest kube.Reader
 	live           client.Reader
 	options        Options
 }
 
 // New returns a Resolver that reads objects of the kinds that are served. The cache has those of the kinds that Kinds returns.
-func New(cached, live client.Reader, installed crds.Installed, opts Options) *Resolver {
+func New(cached, live client.Reader, installed kube.Installed, opts Options) *Resolver {
 	if opts.LookupDNS == nil {
 		opts.LookupDNS = lookupAt(opts.DNSServer, (&net.Dialer{}).DialContext)
 	}
 	return &Resolver{
-		cached:  crds.Reader{Objects: cached, Installed: installed},
-		latest:  crds.Reader{Objects: live, Installed: installed},
+		cached:  kube.Reader{Objects: cached, Installed: installed},
+		latest:  kube.Reader{Objects: live, Installed: installed},
 		live:    live,
 		options: opts,
 	}
@@ -100,8 +100,8 @@ func (r *Resolver) IsGlobal(ctx context.Context, address netip.Addr) bool {
 }
 
 // Kinds returns the kinds that the resolver reads.
-func Kinds() []crds.Kind {
-	return []crds.Kind{submarinerKind, submarinerClusterKind, clusterPropertyKind, ingressIPKind, importKind}
+func Kinds() []kube.Kind {
+	return []kube.Kind{submarinerKind, submarinerClusterKind, clusterPropertyKind, ingressIPKind, importKind}
 }
 
 // Resolve returns the global IP of the Service. Every error is a *reason.Error.
@@ -124,7 +124,7 @@ func (r *Resolver) Resolve(ctx context.Context, req Request) (Answer, error) {
 }
 
 // read returns the object of a source and its name for messages. If it does not exist, the error has the code NoAnswer.
-func read(ctx context.Context, from crds.Reader, kind crds.Kind, key types.NamespacedName) (object *unstructured.Unstructured, name string, err error) {
+func read(ctx context.Context, from kube.Reader, kind kube.Kind, key types.NamespacedName) (object *unstructured.Unstructured, name string, err error) {
 	name = fmt.Sprintf("%s %s", kind.Kind, key)
 	if object, err = from.Get(ctx, kind.GroupKind, key); err == nil && object == nil {
 		err = reason.Errorf(reason.NoAnswer, "there is no %s", name)

@@ -11,16 +11,16 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
-	"github.com/rook-clusterset/rook-clusterset/view/crds"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 )
 
 // SourceServiceImport is the name of the source with the ServiceImport in the namespace of the Service.
 const SourceServiceImport = "ServiceImport"
 
 // importKind is the kind that an MCS implementation creates for exported Services (KEP-1645).
-var importKind = crds.Kind{
-	GroupKind: schema.GroupKind{Group: crds.ServiceExport.Group, Kind: "ServiceImport"},
+var importKind = kube.Kind{
+	GroupKind: schema.GroupKind{Group: kube.ServiceExport.Group, Kind: "ServiceImport"},
 	Plural:    "serviceimports",
 	Versions:  []string{"v1beta1", "v1alpha1"},
 	Keep:      keepImport,
@@ -37,7 +37,7 @@ var importKind = crds.Kind{
 // only keeps its identity.
 func keepImport(object *unstructured.Unstructured) *unstructured.Unstructured {
 	if len(importIPs(object)) == 0 {
-		return crds.KeepIdentity(object)
+		return kube.KeepIdentity(object)
 	}
 	if object.GetLabels()[importNamespaceLabel] != "" {
 		return keepOfSubmariner(object)
@@ -46,9 +46,9 @@ func keepImport(object *unstructured.Unstructured) *unstructured.Unstructured {
 }
 
 var (
-	keepOfSubmariner = crds.KeepFields([]string{"spec", "ips"}, []string{"metadata", "labels", importServiceLabel},
+	keepOfSubmariner = kube.KeepFields([]string{"spec", "ips"}, []string{"metadata", "labels", importServiceLabel},
 		[]string{"metadata", "labels", importNamespaceLabel}, []string{"metadata", "labels", importClusterLabel})
-	keepPlain = crds.KeepFields([]string{"spec", "ips"}, []string{"status", "clusters"},
+	keepPlain = kube.KeepFields([]string{"spec", "ips"}, []string{"status", "clusters"},
 		[]string{"metadata", "annotations", clustersetIPAnnotation}, []string{"metadata", "annotations", derivedServiceAnnotation})
 )
 
@@ -62,7 +62,7 @@ const (
 
 // serviceImport reads the ServiceImport of the MCS API. All clusters that export the name share its addresses, so they are only used if
 // this cluster is the only one.
-func (r *Resolver) serviceImport(ctx context.Context, from crds.Reader, req Request, m Membership) (netip.Addr, error) {
+func (r *Resolver) serviceImport(ctx context.Context, from kube.Reader, req Request, m Membership) (netip.Addr, error) {
 	key := types.NamespacedName{Namespace: req.Namespace, Name: req.Name}
 	object, owner, err := read(ctx, from, importKind, key)
 	if err != nil {

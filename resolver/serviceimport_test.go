@@ -7,13 +7,13 @@ import (
 	"github.com/stretchr/testify/require"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
-	"github.com/rook-clusterset/rook-clusterset/view/crds"
 )
 
 func TestCacheKeepsOnlyTheFieldsOfAServiceImportThatAreRead(t *testing.T) {
 	all := resolver.Kinds()
-	imports := all[slices.IndexFunc(all, func(k crds.Kind) bool { return k.Kind == "ServiceImport" })]
+	imports := all[slices.IndexFunc(all, func(k kube.Kind) bool { return k.Kind == "ServiceImport" })]
 	has := func(o *unstructured.Unstructured, path ...string) bool {
 		_, found, _ := unstructured.NestedFieldNoCopy(o.Object, path...)
 		return found

@@ -65,7 +65,7 @@ func contenders(t testing.TB, d *appsv1.Deployment, ip netip.Addr) []contender {
 			},
 		}
 	}
-	change := defaulter(func(d *appsv1.Deployment) { advertise(t, d, ip) })
+	change := defaulter(func(d *appsv1.Deployment) { withAddress(t, d, ip) })
 	return []contender{
 		{product, serve(stage.hooks[DeploymentPath]), true},
 		{noop, serve(admission.WithDefaulter(clientgoscheme.Scheme, defaulter(func(*appsv1.Deployment) {}))), false},
@@ -78,7 +78,7 @@ var operations = []string{"CREATE", "UPDATE"}
 // reviewsOf returns the requests of the API server when Rook creates and updates the OSD.
 func reviewsOf(t testing.TB, d *appsv1.Deployment, ip netip.Addr) map[string][]byte {
 	stored := d.DeepCopy()
-	advertise(t, stored, ip)
+	withAddress(t, stored, ip)
 	reviews := map[string][]byte{}
 	for name, req := range map[string]admission.Request{"CREATE": creation(t, d), "UPDATE": update(t, d, stored)} {
 		review, err := json.Marshal(admissionv1.AdmissionReview{Request: &req.AdmissionRequest})
@@ -104,7 +104,7 @@ func (c contender) benchmark(review []byte) func(*testing.B) {
 }
 
 func benchmarkedOSD(t testing.TB) (*appsv1.Deployment, netip.Addr) {
-	ip, d := golden(t, "../rook/testdata/osd-v1.20.6-node.in.yaml")
+	ip, d := golden(t, "../internal/advertise/testdata/osd-v1.20.6-node.in.yaml")
 	return d, netip.MustParseAddr(ip)
 }
 

@@ -10,7 +10,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/patch"
-	"github.com/rook-clusterset/rook-clusterset/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/advertise"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // daemon returns a Deployment as Rook v1.17 writes it, without unrelated fields of its containers.
@@ -77,12 +79,12 @@ func upgraded(d *appsv1.Deployment) *appsv1.Deployment {
 	return d
 }
 
-// advertise adds the address to a daemon that does not advertise one.
-func advertise(t testing.TB, d *appsv1.Deployment, ip netip.Addr) {
+// withAddress adds the address to a daemon that does not advertise one.
+func withAddress(t testing.TB, d *appsv1.Deployment, ip netip.Addr) {
 	t.Helper()
 	daemon, _ := rook.IdentifyManaged(d)
-	decision := rook.DecideDeployment(rook.DeploymentFacts{
-		Daemon: daemon, New: d, Stored: &appsv1.Deployment{}, Export: rook.Export{Record: rook.Record{Advertised: ip}},
+	decision := advertise.DecideDeployment(advertise.DeploymentFacts{
+		Daemon: daemon, New: d, Stored: &appsv1.Deployment{}, Export: inventory.Export{Record: inventory.Record{Advertised: ip}},
 	})
 	require.NotEmpty(t, decision.Changes)
 	patch.MustApply(d, decision.Changes)

@@ -14,8 +14,9 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 )
 
 func TestRulesOfAdmissionForDeployments(t *testing.T) {
@@ -112,7 +113,7 @@ func TestRulesOfAdmissionForDeployments(t *testing.T) {
 			ensured: []string{"rook-ceph-osd-3"},
 		},
 		"a new OSD whose export has another owner is rejected": {
-			world:   func(w *fakeCluster) { w.exports["rook-ceph-osd-3"] = rook.Export{Exists: true} },
+			world:   func(w *fakeCluster) { w.exports["rook-ceph-osd-3"] = inventory.Export{Exists: true} },
 			request: create(osd("3")),
 			reason:  reason.ExportForeign,
 			refused: `osd "3" is not ready for its global IP: it has a ServiceExport that rook-clusterset did not create, and does not change (ServiceExport rook-ceph/rook-ceph-osd-3); Rook will retry`,
@@ -160,7 +161,7 @@ func TestRulesOfAdmissionForDeployments(t *testing.T) {
 		},
 		"an updated mon at its ClusterIP is not changed": {
 			world: func(w *fakeCluster) {
-				w.exports["rook-ceph-mon-a"] = rook.Export{Exists: true, Managed: true}
+				w.exports["rook-ceph-mon-a"] = inventory.Export{Exists: true, Managed: true}
 			},
 			request: replace(mon("a", "10.96.0.1"), mon("a", "10.96.0.1")),
 			reason:  reason.AlreadyRight,
@@ -282,7 +283,7 @@ func TestNewMonIsRefusedIfItsListedAddressDiffers(t *testing.T) {
 func TestNewDaemonUsesTheExportFromTheAPIServer(t *testing.T) {
 	w := newFakeCluster()
 	w.exports["rook-ceph-mon-d"], w.exports["rook-ceph-osd-4"] = ready("242.1.255.4"), ready("242.1.255.5")
-	w.latest = map[string]rook.DaemonFacts{"d": {Export: waiting()}, "4": {Export: waiting()}}
+	w.latest = map[string]inventory.DaemonFacts{"d": {Export: waiting()}, "4": {Export: waiting()}}
 	s := newStage(t, w, Options{Hold: shortHold, MaxHeld: 1})
 	response := s.handle(t.Context(), DeploymentPath, creation(t, mon("d", "10.96.0.4")))
 	require.False(t, response.Allowed, "the export was recreated, and the cache is old")
@@ -293,7 +294,7 @@ func TestNewDaemonUsesTheExportFromTheAPIServer(t *testing.T) {
 	w.deployments["rook-ceph-osd-4"] = osd("4")
 	require.True(t, s.handle(t.Context(), DeploymentPath, update(t, upgraded(osd("4")), osd("4"))).Allowed, "an existing OSD can change its address later")
 
-	w.change(func(w *fakeCluster) { w.latest["d"] = rook.DaemonFacts{Export: ready("242.1.255.9")} })
+	w.change(func(w *fakeCluster) { w.latest["d"] = inventory.DaemonFacts{Export: ready("242.1.255.9")} })
 	req := creation(t, mon("d", "10.96.0.4"))
 	response = s.handle(t.Context(), DeploymentPath, req)
 	require.Contains(t, string(patchedRaw(t, req, response)), "--public-addr=242.1.255.9")
@@ -304,7 +305,7 @@ func TestDeletedDeploymentInTheCacheIsTreatedAsNew(t *testing.T) {
 	for _, d := range []*appsv1.Deployment{mon("d", "242.1.255.1"), osd("4")} {
 		w.deployments[d.Name], w.exports[d.Name] = d, ready("242.1.255.9")
 	}
-	w.latest = map[string]rook.DaemonFacts{"d": {Export: ready("242.1.255.9")}, "4": {Export: waiting()}}
+	w.latest = map[string]inventory.DaemonFacts{"d": {Export: ready("242.1.255.9")}, "4": {Export: waiting()}}
 	s := newStage(t, w, Options{Hold: shortHold, MaxHeld: 1})
 	req := creation(t, mon("d", "10.96.0.4"))
 	response := s.handle(t.Context(), DeploymentPath, req)
@@ -383,19 +384,19 @@ func TestOSDKeepsItsAddressIfTheNewOneIsInUse(t *testing.T) {
 func TestOSDOnlyMovesToAnAddressThatTheSourcesConfirm(t *testing.T) {
 	const current, recorded = "242.1.255.9", "242.1.255.4"
 	for name, c := range map[string]struct {
-		latest     rook.Export
+		latest     inventory.Export
 		unreadable error
 		want       string
 	}{
 		"the status is current":          {ready(recorded), nil, recorded},
 		"the status is outdated":         {ready(current), nil, current},
-		"the sources have no address":    {rook.Export{}, nil, current},
+		"the sources have no address":    {inventory.Export{}, nil, current},
 		"the API server does not answer": {ready(recorded), errors.New("timeout"), current},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newFakeCluster()
 			w.exports["rook-ceph-osd-4"] = ready(recorded)
-			w.latest, w.latestUnreadable = map[string]rook.DaemonFacts{"4": {Deployed: true, Export: c.latest}}, c.unreadable
+			w.latest, w.latestUnreadable = map[string]inventory.DaemonFacts{"4": {Deployed: true, Export: c.latest}}, c.unreadable
 			response := newStage(t, w, Options{}).handle(t.Context(), DeploymentPath, update(t, upgraded(osd("4")), osdAt("4", current)))
 			require.True(t, response.Allowed)
 			require.Contains(t, string(response.Patch), "--public-addr="+c.want)
@@ -406,7 +407,7 @@ func TestOSDOnlyMovesToAnAddressThatTheSourcesConfirm(t *testing.T) {
 func TestOnlyRooksUpdateMovesAMarkedOSD(t *testing.T) {
 	const current, next = "242.1.255.9", "242.1.255.4"
 	marked := osdAt("4", current)
-	marked.Annotations = map[string]string{rook.AskedAnnotation: rook.AskedAtNextUpdate}
+	marked.Annotations = map[string]string{v1alpha1.AskedAnnotation: v1alpha1.AskedAtNextUpdate}
 	for name, c := range map[string]struct {
 		req  admission.Request
 		want string
@@ -426,7 +427,7 @@ func TestOnlyRooksUpdateMovesAMarkedOSD(t *testing.T) {
 
 func TestOSDThatTheLeaderMarkedGetsTheAddressFromTheAPIServer(t *testing.T) {
 	written := osd("4")
-	written.Annotations = map[string]string{rook.AskedAnnotation: "242.1.255.4 2026-12-22T03:47:20Z"}
+	written.Annotations = map[string]string{v1alpha1.AskedAnnotation: "242.1.255.4 2026-12-22T03:47:20Z"}
 	for name, c := range map[string]struct {
 		unreadable error
 		want       reason.Code
@@ -436,7 +437,7 @@ func TestOSDThatTheLeaderMarkedGetsTheAddressFromTheAPIServer(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newFakeCluster()
-			w.latest = map[string]rook.DaemonFacts{"4": {Deployed: true, Export: ready("242.1.255.4")}}
+			w.latest = map[string]inventory.DaemonFacts{"4": {Deployed: true, Export: ready("242.1.255.4")}}
 			w.latestUnreadable = c.unreadable
 			s := newStage(t, w, Options{})
 			response := s.handle(t.Context(), DeploymentPath, update(t, written, osd("4")))
@@ -477,7 +478,7 @@ func TestRewriteOnlyChangesAddresses(t *testing.T) {
 			// Decoded into our types, the result differs only in the rewrite.
 			patched := patchedRaw(t, req, response)
 			wanted := d.DeepCopy()
-			advertise(t, wanted, netip.MustParseAddr("242.1.255.9"))
+			withAddress(t, wanted, netip.MustParseAddr("242.1.255.9"))
 			stored := &appsv1.Deployment{}
 			require.NoError(t, json.Unmarshal(patched, stored))
 			require.Equal(t, wanted, stored)

@@ -13,24 +13,26 @@ import (
 	"k8s.io/apimachinery/pkg/util/json"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // View reads the state of the cluster. It is implemented by *view.View.
 type View interface {
 	Enabled(ctx context.Context, namespace string) (bool, error)
 	EnabledNamespaces(ctx context.Context) ([]string, error)
-	Cluster(ctx context.Context, namespace string) (*rook.Cluster, error)
-	Expected(ctx context.Context, daemon rook.Daemon, cluster rook.Cluster) (bool, error)
+	Cluster(ctx context.Context, namespace string) (*inventory.Cluster, error)
+	Expected(ctx context.Context, daemon rook.Daemon, cluster inventory.Cluster) (bool, error)
 	OperatorNamespace(ctx context.Context, namespace string) (string, error)
 	IsOperator(ctx context.Context, account types.NamespacedName) (bool, error)
 	Deployment(ctx context.Context, namespace, name string) (*appsv1.Deployment, error)
 	LatestMonEndpoints(ctx context.Context, namespace string) (endpoints *corev1.ConfigMap, latest bool, err error)
-	RookMemory(ctx context.Context, namespace string) (rook.Memory, error)
-	Export(ctx context.Context, namespace, name string) (rook.Export, error)
-	Mons(ctx context.Context, namespace string) (map[string]rook.DaemonFacts, error)
-	LatestDaemon(ctx context.Context, daemon rook.Daemon) (rook.DaemonFacts, error)
-	InUseBy(ctx context.Context, facts rook.DaemonFacts) (string, error)
+	RookMemory(ctx context.Context, namespace string) (monlist.Memory, error)
+	Export(ctx context.Context, namespace, name string) (inventory.Export, error)
+	Mons(ctx context.Context, namespace string) (map[string]inventory.DaemonFacts, error)
+	LatestDaemon(ctx context.Context, daemon rook.Daemon) (inventory.DaemonFacts, error)
+	InUseBy(ctx context.Context, facts inventory.DaemonFacts) (string, error)
 }
 
 // GlobalRange is the range of this cluster's global IPs. It is implemented by *resolver.Resolver.
@@ -41,9 +43,9 @@ type GlobalRange interface {
 
 // Ensurer does the writes of admission. It is implemented by *exporter.Ensurer.
 type Ensurer interface {
-	EnsureExport(ctx context.Context, daemon rook.Daemon, cluster rook.Cluster) error
-	StoreEndpoints(ctx context.Context, cluster rook.Cluster, mons map[string]rook.DaemonFacts) error
-	StoreRookMemory(ctx context.Context, cluster rook.Cluster, before, after rook.Memory) error
+	EnsureExport(ctx context.Context, daemon rook.Daemon, cluster inventory.Cluster) error
+	StoreEndpoints(ctx context.Context, cluster inventory.Cluster, mons map[string]inventory.DaemonFacts) error
+	StoreRookMemory(ctx context.Context, cluster inventory.Cluster, before, after monlist.Memory) error
 }
 
 // isOtherClient returns whether the client is certainly not Rook. For a dry run it returns false, so that any client can see the result

@@ -29,8 +29,10 @@ import (
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 const (
@@ -44,14 +46,14 @@ var errCacheNotReady = errors.New("the cache is not started, can not read object
 type fakeCluster struct {
 	mu          sync.Mutex
 	enabled     map[string]bool
-	cluster     *rook.Cluster
+	cluster     *inventory.Cluster
 	deployments map[string]*appsv1.Deployment
-	exports     map[string]rook.Export
-	mons        map[string]rook.DaemonFacts
+	exports     map[string]inventory.Export
+	mons        map[string]inventory.DaemonFacts
 	// otherEndpoints are the mon endpoints of another CephCluster, in the namespace of the operator.
 	otherEndpoints *corev1.ConfigMap
 	// latest are daemons whose state in the API server differs from the cache.
-	latest map[string]rook.DaemonFacts
+	latest map[string]inventory.DaemonFacts
 	// inUseBy is the other daemon that advertises an address.
 	inUseBy map[netip.Addr]string
 	// globalCIDR is the range of global IPs, and invalid if it is unknown.
@@ -62,7 +64,7 @@ type fakeCluster struct {
 	endpoints     *corev1.ConfigMap
 	liveEndpoints *corev1.ConfigMap
 	// rookMemory is the stored state of the memory of Rook's operator.
-	rookMemory rook.Memory
+	rookMemory monlist.Memory
 	// endpointsReads has the namespace of each read of the mon endpoints from the API server.
 	endpointsReads []string
 	// operatorReads counts the searches for Rook's operator in the API server.
@@ -96,10 +98,10 @@ type fakeCluster struct {
 func newFakeCluster() *fakeCluster {
 	return &fakeCluster{
 		enabled:     map[string]bool{rookNamespace: true, operatorNamespace: true},
-		cluster:     &rook.Cluster{Namespace: rookNamespace, Name: rookNamespace, UID: "cluster-uid", CephVersion: "18.2.7-0", Phase: "Ready", RookVersion: "v1.17.9"},
+		cluster:     &inventory.Cluster{Namespace: rookNamespace, Name: rookNamespace, UID: "cluster-uid", CephVersion: "18.2.7-0", Phase: "Ready", RookVersion: "v1.17.9"},
 		deployments: map[string]*appsv1.Deployment{},
-		exports:     map[string]rook.Export{},
-		mons:        map[string]rook.DaemonFacts{},
+		exports:     map[string]inventory.Export{},
+		mons:        map[string]inventory.DaemonFacts{},
 	}
 }
 
@@ -131,7 +133,7 @@ func (w *fakeCluster) EnabledNamespaces(ctx context.Context) ([]string, error) {
 	return []string{operatorNamespace, rookNamespace}, err
 }
 
-func (w *fakeCluster) Cluster(ctx context.Context, namespace string) (*rook.Cluster, error) {
+func (w *fakeCluster) Cluster(ctx context.Context, namespace string) (*inventory.Cluster, error) {
 	done, err := w.read(ctx)
 	defer done()
 	if namespace != rookNamespace {
@@ -159,16 +161,16 @@ func (w *fakeCluster) LatestMonEndpoints(ctx context.Context, namespace string) 
 	return w.endpoints, !w.unreachable, err
 }
 
-func (w *fakeCluster) RookMemory(ctx context.Context, namespace string) (rook.Memory, error) {
+func (w *fakeCluster) RookMemory(ctx context.Context, namespace string) (monlist.Memory, error) {
 	done, err := w.read(ctx)
 	defer done()
 	if namespace != rookNamespace {
-		return rook.Memory{}, err
+		return monlist.Memory{}, err
 	}
 	return w.rookMemory, err
 }
 
-func (w *fakeCluster) StoreRookMemory(_ context.Context, _ rook.Cluster, _, after rook.Memory) error {
+func (w *fakeCluster) StoreRookMemory(_ context.Context, _ inventory.Cluster, _, after monlist.Memory) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.unwritable == nil {
@@ -177,13 +179,13 @@ func (w *fakeCluster) StoreRookMemory(_ context.Context, _ rook.Cluster, _, afte
 	return w.unwritable
 }
 
-func (w *fakeCluster) Export(ctx context.Context, _, name string) (rook.Export, error) {
+func (w *fakeCluster) Export(ctx context.Context, _, name string) (inventory.Export, error) {
 	done, err := w.read(ctx)
 	defer done()
 	return w.exports[name], err
 }
 
-func (w *fakeCluster) Mons(ctx context.Context, namespace string) (map[string]rook.DaemonFacts, error) {
+func (w *fakeCluster) Mons(ctx context.Context, namespace string) (map[string]inventory.DaemonFacts, error) {
 	done, err := w.read(ctx)
 	defer done()
 	if namespace != rookNamespace {
@@ -192,7 +194,7 @@ func (w *fakeCluster) Mons(ctx context.Context, namespace string) (map[string]ro
 	return maps.Clone(w.mons), err
 }
 
-func (w *fakeCluster) LatestDaemon(ctx context.Context, daemon rook.Daemon) (rook.DaemonFacts, error) {
+func (w *fakeCluster) LatestDaemon(ctx context.Context, daemon rook.Daemon) (inventory.DaemonFacts, error) {
 	if w.beforeLatest != nil {
 		w.beforeLatest()
 	}
@@ -207,7 +209,7 @@ func (w *fakeCluster) LatestDaemon(ctx context.Context, daemon rook.Daemon) (roo
 		return m, err
 	}
 	export := w.exports[daemon.Name()]
-	return rook.DaemonFacts{Export: export, InUseBy: w.inUseBy[export.GlobalIP], Deployed: w.deployments[daemon.Name()] != nil}, err
+	return inventory.DaemonFacts{Export: export, InUseBy: w.inUseBy[export.GlobalIP], Deployed: w.deployments[daemon.Name()] != nil}, err
 }
 
 // patience records the timeout of a read from the API server.
@@ -223,7 +225,7 @@ func (w *fakeCluster) IsGlobal(_ context.Context, address netip.Addr) bool {
 
 func (w *fakeCluster) AllowsClusterIP() bool { return w.allowsClusterIP }
 
-func (w *fakeCluster) InUseBy(ctx context.Context, facts rook.DaemonFacts) (string, error) {
+func (w *fakeCluster) InUseBy(ctx context.Context, facts inventory.DaemonFacts) (string, error) {
 	done, err := w.read(ctx)
 	defer done()
 	if facts.Address == facts.Export.GlobalIP {
@@ -232,7 +234,7 @@ func (w *fakeCluster) InUseBy(ctx context.Context, facts rook.DaemonFacts) (stri
 	return w.inUseBy[facts.Export.GlobalIP], err
 }
 
-func (w *fakeCluster) EnsureExport(_ context.Context, daemon rook.Daemon, _ rook.Cluster) error {
+func (w *fakeCluster) EnsureExport(_ context.Context, daemon rook.Daemon, _ inventory.Cluster) error {
 	w.mu.Lock()
 	w.ensured = append(w.ensured, daemon.Name())
 	takes, err := w.ensuring, w.unwritable
@@ -248,11 +250,11 @@ func (w *fakeCluster) exported() []string {
 	return slices.Clone(w.ensured)
 }
 
-func (w *fakeCluster) StoreEndpoints(ctx context.Context, cluster rook.Cluster, mons map[string]rook.DaemonFacts) error {
+func (w *fakeCluster) StoreEndpoints(ctx context.Context, cluster inventory.Cluster, mons map[string]inventory.DaemonFacts) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.patience(ctx)
-	if first := rook.FirstEndpoints(w.endpoints, cluster, mons); first != nil {
+	if first := monlist.FirstEndpoints(w.endpoints, cluster, mons); first != nil {
 		w.stored = append(w.stored, first)
 	}
 	return w.unwritable
@@ -271,7 +273,7 @@ func (w *fakeCluster) IsOperator(_ context.Context, account types.NamespacedName
 	return account == types.NamespacedName{Namespace: operatorNamespace, Name: "rook-ceph-system"}, nil
 }
 
-func (w *fakeCluster) Expected(_ context.Context, daemon rook.Daemon, _ rook.Cluster) (bool, error) {
+func (w *fakeCluster) Expected(_ context.Context, daemon rook.Daemon, _ inventory.Cluster) (bool, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return !w.unexpected, nil
@@ -389,13 +391,13 @@ func patchedObject[T any](t testing.TB, req admission.Request, response admissio
 }
 
 // ready returns an export with an address.
-func ready(ip string) rook.Export {
-	return rook.Export{Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: rook.Record{New: true, GlobalIP: netip.MustParseAddr(ip)}}
+func ready(ip string) inventory.Export {
+	return inventory.Export{Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: inventory.Record{New: true, GlobalIP: netip.MustParseAddr(ip)}}
 }
 
 // waiting returns an export without an address.
-func waiting() rook.Export {
-	return rook.Export{Exists: true, Managed: true, Valid: metav1.ConditionFalse, ValidReason: "AwaitingExport", ValidMessage: "awaiting aggregation on the broker", Record: rook.Record{New: true}}
+func waiting() inventory.Export {
+	return inventory.Export{Exists: true, Managed: true, Valid: metav1.ConditionFalse, ValidReason: "AwaitingExport", ValidMessage: "awaiting aggregation on the broker", Record: inventory.Record{New: true}}
 }
 
 const (

@@ -12,8 +12,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // golden reads a file of the golden Deployments of package rook, and the value that its first line names.
@@ -33,13 +34,13 @@ func golden(t testing.TB, file string) (string, *appsv1.Deployment) {
 const recordedCluster = "my-cluster"
 
 func TestAdmissionReturnsTheGoldenDeployments(t *testing.T) {
-	files, err := filepath.Glob("../rook/testdata/*.in.yaml")
+	files, err := filepath.Glob("../internal/advertise/testdata/*.in.yaml")
 	require.NoError(t, err)
-	ofFileSystems, err := filepath.Glob("../rook/testdata/cephfs/*.in.yaml")
+	ofFileSystems, err := filepath.Glob("../internal/advertise/testdata/cephfs/*.in.yaml")
 	require.NoError(t, err)
 	require.NotEmpty(t, ofFileSystems)
 	for _, file := range append(files, ofFileSystems...) {
-		t.Run(strings.TrimSuffix(strings.TrimPrefix(file, "../rook/testdata/"), ".in.yaml"), func(t *testing.T) {
+		t.Run(strings.TrimSuffix(strings.TrimPrefix(file, "../internal/advertise/testdata/"), ".in.yaml"), func(t *testing.T) {
 			ip, incoming := golden(t, file)
 			code, wanted := golden(t, strings.Replace(file, ".in.yaml", ".out.yaml", 1))
 			w := newFakeCluster()
@@ -52,8 +53,8 @@ func TestAdmissionReturnsTheGoldenDeployments(t *testing.T) {
 			if strings.Contains(file, "/cephfs/") {
 				w.cluster.EnabledTypes = []rook.Type{rook.MDS}
 				stored := incoming.DeepCopy()
-				metav1.SetMetaDataAnnotation(&incoming.ObjectMeta, rook.AskedAnnotation, ip)
-				metav1.SetMetaDataAnnotation(&wanted.ObjectMeta, rook.AskedAnnotation, ip)
+				metav1.SetMetaDataAnnotation(&incoming.ObjectMeta, v1alpha1.AskedAnnotation, ip)
+				metav1.SetMetaDataAnnotation(&wanted.ObjectMeta, v1alpha1.AskedAnnotation, ip)
 				req = update(t, incoming, stored)
 			}
 			response := newStage(t, w, Options{Hold: longHold, MaxHeld: 1, Image: "registry.example.net/rook-clusterset:v1"}).handle(t.Context(), DeploymentPath, req)

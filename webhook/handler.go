@@ -12,9 +12,10 @@ import (
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
-	"github.com/rook-clusterset/rook-clusterset/view/crds"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 type decider interface {
@@ -76,7 +77,7 @@ func failed(req admission.Request, a answer, err error) answer {
 
 // faultCode returns the reason for a request that is refused after an internal error.
 func faultCode(fault error) reason.Code {
-	if _, isDenied := errors.AsType[*rook.Denial](fault); isDenied {
+	if _, isDenied := errors.AsType[*inventory.Denial](fault); isDenied {
 		return reason.WriteDenied
 	}
 	if errors.Is(fault, context.DeadlineExceeded) {
@@ -100,7 +101,7 @@ type Handlers struct {
 	byPath  map[string]handler
 	holds   *holds
 	changes *signals
-	sources []crds.Kind
+	sources []kube.Kind
 }
 
 // NewHandlers returns the handlers of all paths.

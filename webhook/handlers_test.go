@@ -8,8 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
-	"github.com/rook-clusterset/rook-clusterset/view/crds"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 )
 
 func TestHandlersAnswerWithoutAServer(t *testing.T) {
@@ -35,6 +35,6 @@ func TestChangeEndsAHold(t *testing.T) {
 		return len(h.holds.used) == 1
 	}, time.Minute, time.Millisecond)
 	w.change(func(w *fakeCluster) { w.exports["rook-ceph-osd-3"] = ready("242.1.255.9") })
-	require.Equal(t, rookNamespace, h.Changed(crds.ServiceExport, &metav1.ObjectMeta{Namespace: rookNamespace}))
+	require.Equal(t, rookNamespace, h.Changed(kube.ServiceExport, &metav1.ObjectMeta{Namespace: rookNamespace}))
 	require.Equal(t, reason.Rewritten, <-answer)
 }

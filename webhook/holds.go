@@ -11,7 +11,7 @@ import (
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
 )
 
 const (

@@ -10,8 +10,9 @@ import (
 	"github.com/stretchr/testify/require"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // Any client in the network can send a short text that needs much memory when it is parsed.
@@ -61,7 +62,7 @@ type countingReads struct {
 	reads map[string]int
 }
 
-func (c countingReads) LatestDaemon(ctx context.Context, daemon rook.Daemon) (rook.DaemonFacts, error) {
+func (c countingReads) LatestDaemon(ctx context.Context, daemon rook.Daemon) (inventory.DaemonFacts, error) {
 	c.reads[daemon.ID]++
 	return c.fakeCluster.LatestDaemon(ctx, daemon)
 }

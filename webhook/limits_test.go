@@ -22,7 +22,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"sigs.k8s.io/yaml"
 
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
 )
 
 // gate is a server whose handler answers the requests that pass the limits.
@@ -245,7 +245,7 @@ func TestCostOfABody(t *testing.T) {
 }
 
 func TestDeploymentsOfRookHaveTheMinimalCost(t *testing.T) {
-	files, err := filepath.Glob("../rook/testdata/*.yaml")
+	files, err := filepath.Glob("../internal/advertise/testdata/*.yaml")
 	require.NoError(t, err)
 	require.NotEmpty(t, files)
 	for _, file := range files {

@@ -15,8 +15,9 @@ import (
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // monCopy corrects an object into which Rook copies the addresses of its mons. It never denies a request.
@@ -26,7 +27,7 @@ type monCopy[T client.Object] struct {
 	// namespaces returns the namespaces of the CephClusters whose mons the object contains.
 	namespaces func(context.Context, T) ([]string, error)
 	// update replaces the mons in the object with the stored mons, which it gets by namespace.
-	update func(T, map[string]rook.StoredMons) (changed bool, err error)
+	update func(T, map[string]monlist.StoredMons) (changed bool, err error)
 }
 
 func (c *monCopy[T]) decide(ctx context.Context, req admission.Request) (answer, error) {
@@ -55,7 +56,7 @@ func (c *monCopy[T]) decide(ctx context.Context, req admission.Request) (answer,
 }
 
 // storedMons returns the stored mons of all CephClusters in the object, by namespace. It omits CephClusters that are skipped.
-func (c *monCopy[T]) storedMons(ctx context.Context, written T) (map[string]rook.StoredMons, error) {
+func (c *monCopy[T]) storedMons(ctx context.Context, written T) (map[string]monlist.StoredMons, error) {
 	ctx, cancel := reading(ctx)
 	defer cancel()
 	namespaces, err := c.namespaces(ctx, written)
@@ -76,13 +77,13 @@ func (c *monCopy[T]) storedMons(ctx context.Context, written T) (map[string]rook
 		}
 	}
 	// This comes last, because a source can use up the time.
-	stored := make(map[string]rook.StoredMons, len(lists))
+	stored := make(map[string]monlist.StoredMons, len(lists))
 	for namespace, endpoints := range lists {
 		mons, err := c.view.Mons(ctx, namespace)
 		if err != nil {
 			logf.FromContext(ctx).Error(err, "Failed to read the mons, using only the mon endpoints")
 		}
-		stored[namespace] = rook.MonsForCopies(endpoints, mons)
+		stored[namespace] = monlist.MonsForCopies(endpoints, mons)
 	}
 	return stored, nil
 }
@@ -97,7 +98,7 @@ func newCephConfig(view View) decider {
 		view:       view,
 		newObject:  func() *corev1.Secret { return &corev1.Secret{} },
 		namespaces: ownNamespace[*corev1.Secret],
-		update: func(s *corev1.Secret, stored map[string]rook.StoredMons) (bool, error) {
+		update: func(s *corev1.Secret, stored map[string]monlist.StoredMons) (bool, error) {
 			// +guard=mon-host
 			return stored[s.Namespace].UpdateMonHost(s), nil
 		},
@@ -110,7 +111,7 @@ func newActiveMons(view View) decider {
 		view:       view,
 		newObject:  func() *discoveryv1.EndpointSlice { return &discoveryv1.EndpointSlice{} },
 		namespaces: ownNamespace[*discoveryv1.EndpointSlice],
-		update: func(s *discoveryv1.EndpointSlice, stored map[string]rook.StoredMons) (bool, error) {
+		update: func(s *discoveryv1.EndpointSlice, stored map[string]monlist.StoredMons) (bool, error) {
 			// +guard=endpoint-slices
 			return stored[s.Namespace].UpdateEndpointSlice(s), nil
 		},
@@ -127,9 +128,9 @@ func newCSIConfig(view View) decider {
 			enabled, err := view.EnabledNamespaces(ctx)
 			return slices.DeleteFunc(enabled, func(name string) bool { return !strings.Contains(c.Data[rook.EndpointsCSIKey], `"`+name+`"`) }), err
 		},
-		update: func(c *corev1.ConfigMap, stored map[string]rook.StoredMons) (bool, error) {
+		update: func(c *corev1.ConfigMap, stored map[string]monlist.StoredMons) (bool, error) {
 			// +guard=csi-config
-			text, changed, err := rook.UpdateCSIConfig(c.Data[rook.EndpointsCSIKey], stored)
+			text, changed, err := monlist.UpdateCSIConfig(c.Data[rook.EndpointsCSIKey], stored)
 			if changed {
 				c.Data[rook.EndpointsCSIKey] = text
 			}
@@ -149,7 +150,7 @@ func newCephConnection(view View) decider {
 			}
 			return []string{u.GetName()}, nil
 		},
-		update: func(u *unstructured.Unstructured, stored map[string]rook.StoredMons) (bool, error) {
+		update: func(u *unstructured.Unstructured, stored map[string]monlist.StoredMons) (bool, error) {
 			// +guard=ceph-connection
 			return stored[u.GetName()].UpdateCephConnection(u), nil
 		},

@@ -8,8 +8,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // monServices lets Rook create a lost Service of a mon again. Rook requests the address in the mon endpoints as ClusterIP. The API
@@ -62,6 +63,6 @@ func (s *monServices) isClusterIP(ctx context.Context, namespace, id string, req
 	// A mon that was deployed at another address than its global IP keeps its ClusterIP.
 	mon := mons[id]
 	at, _ := mon.ActualAddress()
-	wasDeployed := mon.Deployed || mon.Export.WasCreated(rook.HasHadDeployment(endpoints, id))
+	wasDeployed := mon.Deployed || mon.Export.WasCreated(monlist.HasHadDeployment(endpoints, id))
 	return mon.Floating || wasDeployed && (!at.IsValid() || at != mon.Export.GlobalIP), nil
 }

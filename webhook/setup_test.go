@@ -35,8 +35,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
 	crwebhook "sigs.k8s.io/controller-runtime/pkg/webhook"
 
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
-	"github.com/rook-clusterset/rook-clusterset/view/crds"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 )
 
 // kindsLater lets a test add a kind later.
@@ -214,7 +214,7 @@ func TestObjectOfALateInformerEndsHolds(t *testing.T) {
 	labelled := func(o metav1.Object) types.NamespacedName {
 		return types.NamespacedName{Namespace: o.GetLabels()["namespace"]}
 	}
-	reads := []crds.Kind{
+	reads := []kube.Kind{
 		{GroupKind: schema.GroupKind{Group: "submariner.io", Kind: "GlobalIngressIP"}, About: own},
 		{GroupKind: schema.GroupKind{Group: "multicluster.x-k8s.io", Kind: "ServiceImport"}, About: labelled},
 		{GroupKind: schema.GroupKind{Group: "submariner.io", Kind: "Cluster"}},
@@ -241,7 +241,7 @@ func TestObjectOfALateInformerEndsHolds(t *testing.T) {
 }
 
 // endsAHold asserts that a new object of the kind ends a hold, or that it does not if not is set.
-func endsAHold(t *testing.T, reads []crds.Kind, gvk schema.GroupVersionKind, namespace string, labels map[string]string, not bool) {
+func endsAHold(t *testing.T, reads []kube.Kind, gvk schema.GroupVersionKind, namespace string, labels map[string]string, not bool) {
 	t.Helper()
 	s, _ := newServer(t, 0, Options{Hold: time.Second, MaxHeld: 10, Sources: reads})
 	held := s.hold(t.Context(), t, osd("3"))

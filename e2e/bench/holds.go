@@ -15,7 +15,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/mcsstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/measure"
 	"github.com/rook-clusterset/rook-clusterset/e2e/world"
-	"github.com/rook-clusterset/rook-clusterset/view/crds"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 )
 
 const (
@@ -64,7 +64,7 @@ func hold(ctx context.Context, c *measure.Cluster, id int) (time.Duration, error
 		defer close(validAt)
 		for event := range events.ResultChan() {
 			export, ok := event.Object.(*unstructured.Unstructured)
-			if ok && event.Type != watch.Deleted && export.GetName() == measure.OSDName(id) && meta.IsStatusConditionTrue(crds.Conditions(export), "Valid") {
+			if ok && event.Type != watch.Deleted && export.GetName() == measure.OSDName(id) && meta.IsStatusConditionTrue(kube.Conditions(export), "Valid") {
 				validAt <- time.Now()
 				return
 			}

@@ -8,8 +8,8 @@ import (
 	"net"
 	"net/netip"
 
-	"github.com/rook-clusterset/rook-clusterset/cli/probe"
 	"github.com/rook-clusterset/rook-clusterset/e2e/world"
+	"github.com/rook-clusterset/rook-clusterset/internal/probe"
 )
 
 // legacyAddressSize is the size in bytes of an address in the greeting of Ceph's msgr v1: type, nonce and sockaddr_storage.

@@ -16,16 +16,18 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
-	"github.com/rook-clusterset/rook-clusterset/cli/check"
-	"github.com/rook-clusterset/rook-clusterset/cli/probe"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/e2e/mcsstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/process"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
 	"github.com/rook-clusterset/rook-clusterset/exporter/status"
+	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/probe"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/view"
-	"github.com/rook-clusterset/rook-clusterset/view/crds"
 )
 
 // monAtGlobalIP is a server with the banner of a mon, and the Services of Rook and Globalnet.
@@ -123,7 +125,7 @@ func TestKubeProxyWithoutExternalIPsIsReported(t *testing.T) {
 	mgr, err := ctrl.NewManager(n.Config, ctrl.Options{Metrics: metricsserver.Options{BindAddress: "0"}})
 	require.NoError(t, err)
 	require.NoError(t, view.Index(ctx, mgr.GetFieldIndexer()))
-	v := view.New(view.Readers{Cached: mgr.GetClient(), Live: api}, crds.Discovered{Mapper: api.RESTMapper()})
+	v := view.New(view.Readers{Cached: mgr.GetClient(), Live: api}, kube.Discovered{Mapper: api.RESTMapper()})
 	reach := status.NewReach(v, func(ctx context.Context, mon netip.AddrPort, timeout time.Duration) error {
 		return n.InNetNS(func() error { return probe.Greet(ctx, mon, timeout) })
 	}, logr.Discard())
@@ -132,16 +134,16 @@ func TestKubeProxyWithoutExternalIPsIsReported(t *testing.T) {
 	<-mgr.Elected()
 	v.Lead(ctx)
 	ip := netip.MustParseAddr("242.0.0.10")
-	err = v.SetRecord(ctx, rook.Daemon{Type: rook.Mon, ID: "a", Namespace: "rook-ceph"}, rook.Record{GlobalIP: ip, Advertised: ip})
+	err = v.SetRecord(ctx, rook.Daemon{Type: rook.Mon, ID: "a", Namespace: "rook-ceph"}, inventory.Record{GlobalIP: ip, Advertised: ip})
 	require.NoError(t, err)
 	go func() { _ = reach.Start(ctx) }()
 
 	reported := func() string {
-		object := crds.Object(rook.AddressesKind)
+		object := kube.Object(v1alpha1.AddressesKind)
 		if api.Get(ctx, client.ObjectKeyFromObject(cluster), object) != nil {
 			return ""
 		}
-		if c := meta.FindStatusCondition(crds.Conditions(object), status.Reachable); c != nil {
+		if c := meta.FindStatusCondition(kube.Conditions(object), status.Reachable); c != nil {
 			return c.Reason
 		}
 		return ""

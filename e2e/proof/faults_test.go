@@ -9,8 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/rook-clusterset/rook-clusterset/cli/probe"
 	"github.com/rook-clusterset/rook-clusterset/e2e/node"
+	"github.com/rook-clusterset/rook-clusterset/internal/probe"
 )
 
 // TestProbeRecognizesEachFault causes faults between the probe and real daemons. docs/probe.md explains them.

@@ -14,10 +14,10 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/cli/check"
 	"github.com/rook-clusterset/rook-clusterset/e2e/mcsstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/process"
 	"github.com/rook-clusterset/rook-clusterset/e2e/world"
+	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
 	"github.com/rook-clusterset/rook-clusterset/manifests"
 )
 

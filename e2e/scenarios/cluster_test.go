@@ -21,9 +21,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/world"
 	"github.com/rook-clusterset/rook-clusterset/exporter/status"
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/view"
-	"github.com/rook-clusterset/rook-clusterset/view/crds"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
 var globalRange = netip.MustParsePrefix("242.0.0.0/16")
@@ -218,7 +218,7 @@ func (c *cluster) exports() map[string]unstructured.Unstructured {
 }
 
 // addresses returns the status of the CephClusterAddresses.
-func (c *cluster) addresses() rook.AddressesStatus {
+func (c *cluster) addresses() inventory.AddressesStatus {
 	c.t.Helper()
 	return view.ReadAddresses(get(c, "my-cluster", addressesObject("")))
 }
@@ -245,7 +245,7 @@ func addressesObject(namespace string) *unstructured.Unstructured {
 func (c *cluster) ready() string {
 	object := addressesObject(c.Namespace)
 	_ = c.World.Plane.Client.Get(c.t.Context(), client.ObjectKeyFromObject(object), object)
-	if ready := meta.FindStatusCondition(crds.Conditions(object), status.Ready); ready != nil {
+	if ready := meta.FindStatusCondition(kube.Conditions(object), status.Ready); ready != nil {
 		return string(ready.Status) + " " + ready.Reason
 	}
 	return ""

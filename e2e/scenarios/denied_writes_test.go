@@ -13,9 +13,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/cli/check"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
-	"github.com/rook-clusterset/rook-clusterset/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
 )
 
 // denyPolicy denies the writes of rook-clusterset to one resource in one namespace, unless an expression is true.
@@ -138,7 +138,7 @@ func TestDeniedWrites(t *testing.T) {
 		allowLast()
 		allowLast = allowDeployments
 		c.requireReported(frozenDeployments)
-		require.NotContains(t, c.deployment("rook-ceph-osd-0").Annotations, rook.AskedAnnotation)
+		require.NotContains(t, c.deployment("rook-ceph-osd-0").Annotations, v1alpha1.AskedAnnotation)
 	})
 	c.step("Services", func(*testing.T) {
 		message := denyNext("services", "'owner' in object.metadata.labels")

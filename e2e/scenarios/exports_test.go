@@ -7,9 +7,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/e2e/mcsstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
 )
 
 func TestExportsWithoutUsableAddress(t *testing.T) {

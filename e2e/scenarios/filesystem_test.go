@@ -9,7 +9,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	"sigs.k8s.io/yaml"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 func TestMDSAndMgr(t *testing.T) {
@@ -45,7 +45,7 @@ func TestMDSAndMgr(t *testing.T) {
 // createDaemon creates the Deployment of a golden file. The stand-in of Rook creates no MDS, and its mgr has the ID a.
 func (c *cluster) createDaemon(golden string) *appsv1.Deployment {
 	c.t.Helper()
-	text, err := os.ReadFile("../../rook/testdata/" + golden + ".in.yaml")
+	text, err := os.ReadFile("../../internal/advertise/testdata/" + golden + ".in.yaml")
 	require.NoError(c.t, err)
 	d := &appsv1.Deployment{}
 	require.NoError(c.t, yaml.Unmarshal([]byte(strings.NewReplacer("mgr-a", "mgr-b", ": a\n", ": b\n").Replace(string(text))), d))

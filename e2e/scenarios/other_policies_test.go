@@ -9,7 +9,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // mutatePolicy changes each write of a Deployment in one namespace with a JSON patch, as Kyverno or Gatekeeper would.
@@ -103,7 +104,7 @@ func TestServicesGetTheMetadataThatTheAdminNames(t *testing.T) {
 	address := c.globalIP("rook-ceph-osd-0")
 
 	c.annotate("service-annotations", "owner=storage")
-	c.waitUntil("an event names the annotation", func() bool { return c.hasWarning("SettingInvalid", rook.ServiceAnnotationsAnnotation) })
+	c.waitUntil("an event names the annotation", func() bool { return c.hasWarning("SettingInvalid", v1alpha1.ServiceAnnotationsAnnotation) })
 	c.annotate("service-annotations", `{"example.com/owner":"storage"}`)
 	c.waitUntil("an existing Service has the annotation", func() bool {
 		return get(c, "rook-ceph-osd-0", &corev1.Service{}).Annotations["example.com/owner"] == "storage"

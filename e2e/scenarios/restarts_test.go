@@ -9,7 +9,8 @@ import (
 	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // requireHarmlessWrites writes a label, an annotation and the unchanged object to the Deployment of each daemon, and asserts that none of
@@ -89,7 +90,7 @@ func TestHarmlessWritesRestartNoDaemon(t *testing.T) {
 		export := c.exports()["rook-ceph-osd-1"]
 		require.NoError(t, c.World.Plane.Client.Delete(t.Context(), &export))
 		c.waitUntil("the leader has marked the OSD", func() bool {
-			return c.deployment("rook-ceph-osd-1").Annotations[rook.AskedAnnotation] == rook.AskedAtNextUpdate
+			return c.deployment("rook-ceph-osd-1").Annotations[v1alpha1.AskedAnnotation] == v1alpha1.AskedAtNextUpdate
 		})
 		c.requireHarmlessWrites()
 		c.reconcile()

@@ -24,9 +24,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/e2e/patch"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/shapes"
-	"github.com/rook-clusterset/rook-clusterset/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/advertise"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/webhook"
 )
 
@@ -55,7 +57,7 @@ func pathOf(o client.Object, creation bool) string {
 func (w *world) admit(ctx context.Context, incoming, stored client.Object) (admitted client.Object, same bool, err error) {
 	path := pathOf(incoming, stored == nil)
 	namespace := w.store.get(namespaceKind, types.NamespacedName{Name: incoming.GetNamespace()})
-	if path == "" || namespace == nil || namespace.GetLabels()[rook.EnabledLabel] != "true" {
+	if path == "" || namespace == nil || namespace.GetLabels()[v1alpha1.EnabledLabel] != "true" {
 		return incoming, false, nil
 	}
 	if stored != nil {
@@ -106,15 +108,15 @@ func (w *world) keepAddress(incoming, stored client.Object) {
 		return
 	}
 	daemon, _ := rook.IdentifyManaged(updated)
-	patch.MustApply(updated, rook.DecideDeployment(rook.DeploymentFacts{Daemon: daemon, New: updated, Stored: stored.(*appsv1.Deployment)}).Changes)
+	patch.MustApply(updated, advertise.DecideDeployment(advertise.DeploymentFacts{Daemon: daemon, New: updated, Stored: stored.(*appsv1.Deployment)}).Changes)
 }
 
 // needsWebhook returns whether an update meets the matchConditions of manifests/base/webhook.yaml.
 func needsWebhook(incoming, stored client.Object) bool {
 	if updated, isDeployment := incoming.(*appsv1.Deployment); isDeployment {
 		old := stored.(*appsv1.Deployment)
-		asked, askedBefore := updated.Annotations[rook.AskedAnnotation], old.Annotations[rook.AskedAnnotation]
-		if asked != askedBefore && (askedBefore == rook.AskedAtNextUpdate || !slices.Contains([]string{"", rook.AskedAtNextUpdate}, asked)) {
+		asked, askedBefore := updated.Annotations[v1alpha1.AskedAnnotation], old.Annotations[v1alpha1.AskedAnnotation]
+		if asked != askedBefore && (askedBefore == v1alpha1.AskedAtNextUpdate || !slices.Contains([]string{"", v1alpha1.AskedAtNextUpdate}, asked)) {
 			return true
 		}
 		now, ok := rook.Address(updated)

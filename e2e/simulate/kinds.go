@@ -12,10 +12,10 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 	"sigs.k8s.io/controller-runtime/pkg/client/apiutil"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/e2e/mcsstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/view/crds"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 )
 
 var (
@@ -25,30 +25,30 @@ var (
 	secretKind     = schema.GroupKind{Kind: "Secret"}
 	namespaceKind  = schema.GroupKind{Kind: "Namespace"}
 	sliceKind      = schema.GroupKind{Group: "discovery.k8s.io", Kind: "EndpointSlice"}
-	importKind     = schema.GroupKind{Group: crds.ServiceExport.Group, Kind: "ServiceImport"}
+	importKind     = schema.GroupKind{Group: kube.ServiceExport.Group, Kind: "ServiceImport"}
 	ingressIPKind  = mcsstandin.GlobalIngressIPKind.GroupKind()
 	submarinerKind = mcsstandin.SubmarinerKind.GroupKind()
 	clusterKind    = rookstandin.CephClusterKind.GroupKind()
-	addressesKind  = rook.AddressesKind.GroupKind()
+	addressesKind  = v1alpha1.AddressesKind.GroupKind()
 	connectionKind = rookstandin.CephConnectionKind.GroupKind()
 )
 
 // exportVersion is the version in which ServiceExports are written and read.
-var exportVersion = crds.ServiceExport.WithVersion("v1alpha1")
+var exportVersion = kube.ServiceExport.WithVersion("v1alpha1")
 
 // served has the served version of each third-party kind.
 var served = installed{
-	crds.ServiceExport: exportVersion,
+	kube.ServiceExport: exportVersion,
 	importKind:         importKind.WithVersion("v1alpha1"),
 	ingressIPKind:      mcsstandin.GlobalIngressIPKind,
 	submarinerKind:     mcsstandin.SubmarinerKind,
 	clusterKind:        rookstandin.CephClusterKind,
-	addressesKind:      rook.AddressesKind,
+	addressesKind:      v1alpha1.AddressesKind,
 }
 
 // cachedKinds are the kinds in the caches of a replica.
 var cachedKinds = []schema.GroupKind{
-	namespaceKind, deploymentKind, serviceKind, configMapKind, crds.ServiceExport, clusterKind, ingressIPKind, importKind, submarinerKind,
+	namespaceKind, deploymentKind, serviceKind, configMapKind, kube.ServiceExport, clusterKind, ingressIPKind, importKind, submarinerKind,
 	addressesKind,
 }
 
@@ -77,7 +77,7 @@ func kindOf(o runtime.Object) schema.GroupKind {
 
 // newObject returns an empty object of a third-party kind.
 func newObject(gvk schema.GroupVersionKind, namespace, name string) *unstructured.Unstructured {
-	u := crds.Object(gvk)
+	u := kube.Object(gvk)
 	u.SetNamespace(namespace)
 	u.SetName(name)
 	return u

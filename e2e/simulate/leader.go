@@ -14,7 +14,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/exporter"
 	"github.com/rook-clusterset/rook-clusterset/exporter/status"
-	"github.com/rook-clusterset/rook-clusterset/view"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
 // leader simulates the controllers of the leading replica.

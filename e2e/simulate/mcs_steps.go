@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/mcsstandin"
-	"github.com/rook-clusterset/rook-clusterset/view/crds"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 )
 
 // release releases the address of a Service that was recreated or is no longer exported.
@@ -127,7 +127,7 @@ func (g *globalnet) setValid(ctx context.Context, export *unstructured.Unstructu
 }
 
 func validStatus(export *unstructured.Unstructured) string {
-	for _, c := range crds.Conditions(export) {
+	for _, c := range kube.Conditions(export) {
 		if c.Type == "Valid" {
 			return string(c.Status)
 		}

@@ -14,9 +14,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/view"
-	"github.com/rook-clusterset/rook-clusterset/view/crds"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
 const shortRuns = 250
@@ -58,7 +58,7 @@ func newTestWorld(t *testing.T) *world {
 	})
 	for name, address := range map[string]string{"mon-a": "242.1.0.9", "osd-0": "242.1.0.8", "osd-1": "242.1.0.9"} {
 		export := newObject(exportVersion, "rook-ceph", "rook-ceph-"+name)
-		w.store.put(crds.ServiceExport, client.ObjectKeyFromObject(export), export)
+		w.store.put(kube.ServiceExport, client.ObjectKeyFromObject(export), export)
 		if w.mcs.routed[client.ObjectKeyFromObject(export)] = map[netip.Addr]bool{netip.MustParseAddr(address): true}; name == "mon-a" {
 			w.mcs.allocated[client.ObjectKeyFromObject(export)] = netip.MustParseAddr(address)
 		}
@@ -83,8 +83,8 @@ func deploymentAt(name, address string) *appsv1.Deployment {
 
 func TestViolationsAreDetected(t *testing.T) {
 	recorded := func(address string) client.Object {
-		object := view.NewAddresses(rook.Cluster{Namespace: "rook-ceph", Name: "rook-ceph"})
-		status := rook.AddressesStatus{Daemons: map[string]string{"mon-a": address}}
+		object := view.NewAddresses(inventory.Cluster{Namespace: "rook-ceph", Name: "rook-ceph"})
+		status := inventory.AddressesStatus{Daemons: map[string]string{"mon-a": address}}
 		require.NoError(t, view.SetAddresses(object, status))
 		return object
 	}
@@ -137,7 +137,7 @@ func TestNewMonAtAFormerAddressIsAViolation(t *testing.T) {
 		w := newTestWorld(t)
 		key := types.NamespacedName{Namespace: "rook-ceph", Name: "rook-ceph-mon-b"}
 		export := newObject(exportVersion, key.Namespace, key.Name)
-		w.store.put(crds.ServiceExport, key, export)
+		w.store.put(kube.ServiceExport, key, export)
 		if published != "" {
 			ingress := newObject(served[ingressIPKind], key.Namespace, key.Name)
 			ingress.Object["status"] = map[string]any{"allocatedIP": published}
@@ -164,7 +164,7 @@ func TestServiceCanBeDeletedByItsName(t *testing.T) {
 	w, ctx := newTestWorld(t), asActor(t.Context(), actorLeader)
 	service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: "orphan"}}
 	require.NoError(t, w.api.Create(ctx, service))
-	require.NoError(t, productWriter{world: w}.Delete(ctx, crds.Named(serviceKind.WithVersion("v1"), service.Namespace, service.Name)))
+	require.NoError(t, productWriter{world: w}.Delete(ctx, kube.Named(serviceKind.WithVersion("v1"), service.Namespace, service.Name)))
 	require.Nil(t, w.store.get(serviceKind, client.ObjectKeyFromObject(service)))
 }
 

@@ -12,9 +12,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/e2e/mcsstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
-	"github.com/rook-clusterset/rook-clusterset/rook"
 )
 
 const (
@@ -125,7 +125,7 @@ func monCount(count int) func(map[string]any) {
 func namespaceOf(name string) client.Object {
 	labels := map[string]string{}
 	if name != mcsstandin.OperatorNamespace {
-		labels[rook.EnabledLabel] = "true"
+		labels[v1alpha1.EnabledLabel] = "true"
 	}
 	return &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: labels}}
 }

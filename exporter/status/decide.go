@@ -12,16 +12,18 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
-	"github.com/rook-clusterset/rook-clusterset/view"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
 // Facts are the input of Decide.
 type Facts struct {
 	view.Snapshot
 	// RookMemory has the outdated mon addresses in the memory of Rook's operator.
-	RookMemory rook.Memory
+	RookMemory monlist.Memory
 	// Attempts are those to connect to the mons. It is nil if that is disabled.
 	Attempts Attempts
 	// Name and Generation are those of the object.
@@ -79,7 +81,7 @@ func (f Facts) store(status *Status) {
 		}
 		status.Store(d.Daemon.Name(), record)
 		if !d.IsHealthy() && f.served().Code == "" {
-			status.Unhealthy[rook.StoredName(d.Daemon.Name())] = d.State().Code
+			status.Unhealthy[inventory.StoredName(d.Daemon.Name())] = d.State().Code
 		}
 	}
 }
@@ -97,7 +99,7 @@ const (
 )
 
 // served returns why the CephCluster is skipped, or an empty State.
-func (f Facts) served() rook.State {
+func (f Facts) served() inventory.State {
 	if f.Cluster != nil && f.Cluster.Name != f.Name {
 		f.Cluster = nil
 	}
@@ -117,7 +119,7 @@ func (f Facts) complete(was bool) metav1.Condition {
 		return no(why.Code, "CephCluster "+f.Name+" "+why.String())
 	}
 	unhealthy := f.unhealthy()
-	mons := len(rook.Filter(f.Daemons, func(d rook.DaemonFacts) bool { return d.Daemon.Type == rook.Mon && d.Deployed }))
+	mons := len(inventory.Filter(f.Daemons, func(d inventory.DaemonFacts) bool { return d.Daemon.Type == rook.Mon && d.Deployed }))
 	switch {
 	case len(unhealthy) > 0:
 		return no(unhealthy[0].State().Code, f.counted(unhealthy))
@@ -132,12 +134,12 @@ func (f Facts) complete(was bool) metav1.Condition {
 	}
 }
 
-func (f Facts) unhealthy() []rook.DaemonFacts {
-	return rook.Filter(f.Daemons, func(d rook.DaemonFacts) bool { return !d.IsHealthy() })
+func (f Facts) unhealthy() []inventory.DaemonFacts {
+	return inventory.Filter(f.Daemons, func(d inventory.DaemonFacts) bool { return !d.IsHealthy() })
 }
 
 // counted returns the number of unhealthy daemons, and the names of the first ones.
-func (f Facts) counted(unhealthy []rook.DaemonFacts) string {
+func (f Facts) counted(unhealthy []inventory.DaemonFacts) string {
 	var named []string
 	for _, d := range unhealthy[:min(len(unhealthy), maxNamed)] {
 		named = append(named, d.Daemon.String()+" "+d.State().String())
@@ -167,7 +169,7 @@ func (f Facts) token(complete metav1.Condition) metav1.Condition {
 	return condition
 }
 
-func isListedAtNode(d rook.DaemonFacts) bool { return d.Listed.IsValid() && d.Rollout.HostNetwork }
+func isListedAtNode(d inventory.DaemonFacts) bool { return d.Listed.IsValid() && d.Rollout.HostNetwork }
 
 // reachable returns the condition MonsReachable, or nil if there is none. It does not change before the result is final, so that neither a
 // restart of a mon nor a new leader changes it.
@@ -180,7 +182,7 @@ func (f Facts) reachable(before *metav1.Condition, now time.Time) *metav1.Condit
 		return before
 	}
 	condition := &metav1.Condition{Type: Reachable, Status: metav1.ConditionTrue}
-	state := rook.State{Code: reason.MonsReachable}
+	state := inventory.State{Code: reason.MonsReachable}
 	if len(unreachable) > 0 {
 		condition.Status = metav1.ConditionFalse
 		state.Code = reason.MonsUnreachable
@@ -197,7 +199,7 @@ func (f Facts) reachable(before *metav1.Condition, now time.Time) *metav1.Condit
 	return condition
 }
 
-func (f Facts) secret() string { return "Secret " + f.Namespace + "/" + rook.PeerTokenName(f.Name) }
+func (f Facts) secret() string { return "Secret " + f.Namespace + "/" + monlist.PeerTokenName(f.Name) }
 
 // The types of the conditions. kstatus, and the tools that use it, read Ready.
 const (
@@ -212,4 +214,4 @@ const (
 )
 
 // Status is the status of an object.
-type Status = rook.AddressesStatus
+type Status = inventory.AddressesStatus

@@ -13,9 +13,11 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
-	"github.com/rook-clusterset/rook-clusterset/view"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
 var noon = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
@@ -25,14 +27,14 @@ func healthy() Facts {
 	f := Facts{
 		Snapshot: view.Snapshot{
 			Namespace: "rook-ceph", Enabled: true,
-			Cluster: &rook.Cluster{Namespace: "rook-ceph", Name: "my-cluster", UID: "u", Phase: "Ready", MonCount: 3},
+			Cluster: &inventory.Cluster{Namespace: "rook-ceph", Name: "my-cluster", UID: "u", Phase: "Ready", MonCount: 3},
 		},
-		Name: "my-cluster", Generation: 1, RookMemory: rook.Memory{Version: "1", TokenCorrectSince: noon},
+		Name: "my-cluster", Generation: 1, RookMemory: monlist.Memory{Version: "1", TokenCorrectSince: noon},
 	}
 	for i, d := range []rook.Daemon{{Type: rook.Mon, ID: "a"}, {Type: rook.Mon, ID: "b"}, {Type: rook.Mon, ID: "c"}, {Type: rook.OSD, ID: "0"}, {Type: rook.OSD, ID: "1"}} {
 		d.Namespace = "rook-ceph"
 		ip := netip.AddrFrom4([4]byte{242, 0, 0, byte(i + 1)})
-		facts := rook.DaemonFacts{Daemon: d, Deployed: true, Address: ip, Export: rook.Export{Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: rook.Record{GlobalIP: ip}}}
+		facts := inventory.DaemonFacts{Daemon: d, Deployed: true, Address: ip, Export: inventory.Export{Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: inventory.Record{GlobalIP: ip}}}
 		if d.Type == rook.Mon {
 			facts.Listed = ip
 		}
@@ -83,7 +85,7 @@ func TestConditionsReportTheFirstProblem(t *testing.T) {
 		"a mon is on the host network": {
 			func(f *Facts) {
 				mon, node := &f.Daemons[0], netip.MustParseAddr("192.168.0.1")
-				mon.Address, mon.Listed, mon.Export, mon.Rollout.HostNetwork = node, node, rook.Export{}, true
+				mon.Address, mon.Listed, mon.Export, mon.Rollout.HostNetwork = node, node, inventory.Export{}, true
 			},
 			"False (HostNetwork), False (HostNetwork), False (HostNetwork)", `mon "a" runs on the host network`,
 		},
@@ -101,16 +103,16 @@ func TestConditionsReportTheFirstProblem(t *testing.T) {
 		},
 		"Rook has a wrong address in memory": {
 			func(f *Facts) {
-				f.RookMemory = rook.Memory{Version: "1", Mons: []rook.Endpoint{{ID: "b"}}, TokenCorrectSince: noon}
+				f.RookMemory = monlist.Memory{Version: "1", Mons: []monlist.Endpoint{{ID: "b"}}, TokenCorrectSince: noon}
 			},
 			"False (PeerTokenStale), True (Ok), False (PeerTokenStale)", "Secret rook-ceph/cluster-peer-token-my-cluster can contain ClusterIPs",
 		},
 		"Rook has reloaded, and not written the token yet": {
-			func(f *Facts) { f.RookMemory = rook.Memory{Version: "1"} },
+			func(f *Facts) { f.RookMemory = monlist.Memory{Version: "1"} },
 			"False (PeerTokenStale), True (Ok), False (PeerTokenStale)", "can contain ClusterIPs",
 		},
 		"the memory of Rook is unknown": {
-			func(f *Facts) { f.RookMemory = rook.Memory{} },
+			func(f *Facts) { f.RookMemory = monlist.Memory{} },
 			"False (PeerTokenStale), True (Ok), False (PeerTokenStale)", "can contain ClusterIPs",
 		},
 		"the namespace was disabled": {
@@ -187,7 +189,7 @@ func TestMessageForAThousandOSDsIsShort(t *testing.T) {
 func TestReasonOfAConditionIsValidForAnyStoredCode(t *testing.T) {
 	for _, refused := range []reason.Code{reason.Code(strings.Repeat("x", 2000)), "_", "öl_éa"} {
 		f := healthy()
-		stored := rook.AddressesStatus{Details: map[string]rook.Record{"osd-1": {Refused: refused}}}
+		stored := inventory.AddressesStatus{Details: map[string]inventory.Record{"osd-1": {Refused: refused}}}
 		f.Daemons[4].Export.Record = stored.Records()["rook-ceph-osd-1"]
 		for _, c := range Decide(f, Status{}, noon).Conditions {
 			require.Regexp(t, "^[A-Za-z0-9]+$", c.Reason, c.Type)
@@ -212,9 +214,9 @@ func TestFalseExportsDoNotMakeTheStatusTooLarge(t *testing.T) {
 	daemons := f.Daemons
 	f.Daemons = nil
 	for i := range 10_000 {
-		f.Daemons = append(f.Daemons, rook.DaemonFacts{
+		f.Daemons = append(f.Daemons, inventory.DaemonFacts{
 			Daemon: rook.Daemon{Namespace: "rook-ceph", Type: rook.Mon, ID: fmt.Sprintf("%s%d", strings.Repeat("x", 200), i)},
-			Export: rook.Export{Exists: true, Managed: true, Record: rook.Record{OrphanedSince: noon}},
+			Export: inventory.Export{Exists: true, Managed: true, Record: inventory.Record{OrphanedSince: noon}},
 		})
 	}
 	daemons[0].Export.Migration.Since = noon
@@ -230,11 +232,11 @@ func TestFalseExportsDoNotMakeTheStatusTooLarge(t *testing.T) {
 // An outage of Submariner refuses all daemons at once, and etcd accepts 1.5 MiB.
 func TestManyRefusalsDoNotMakeTheStatusTooLarge(t *testing.T) {
 	f := healthy()
-	record := rook.Record{Refused: reason.NoAnswer, RefusedDetail: strings.Repeat("x", 400)}
+	record := inventory.Record{Refused: reason.NoAnswer, RefusedDetail: strings.Repeat("x", 400)}
 	for i := range 5000 {
-		f.Daemons = append(f.Daemons, rook.DaemonFacts{
+		f.Daemons = append(f.Daemons, inventory.DaemonFacts{
 			Daemon: rook.Daemon{Namespace: "rook-ceph", Type: rook.OSD, ID: strconv.Itoa(100 + i)},
-			Export: rook.Export{Exists: true, Managed: true, Record: record},
+			Export: inventory.Export{Exists: true, Managed: true, Record: record},
 		})
 	}
 	status := Decide(f, Status{}, noon)

@@ -20,8 +20,10 @@ import (
 	"k8s.io/client-go/tools/events"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/view/crds"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // network is a fake network with global IPs.
@@ -67,10 +69,10 @@ func monObjects(id string, address string) []client.Object {
 		},
 		Ports: []corev1.ServicePort{{Port: 6789, TargetPort: intstr.FromInt32(6789), Protocol: corev1.ProtocolTCP}},
 	}
-	export := crds.Object(crds.ServiceExport.WithVersion("v1beta1"))
+	export := kube.Object(kube.ServiceExport.WithVersion("v1beta1"))
 	export.SetNamespace(mon.Namespace)
 	export.SetName(mon.Name())
-	export.SetLabels(rook.ManagedLabels())
+	export.SetLabels(v1alpha1.ManagedLabels())
 	return []client.Object{d, service, export}
 }
 
@@ -86,7 +88,7 @@ func newReachFixture(t *testing.T) *reachFixture {
 	f.looks(t)
 	for i, id := range []string{"a", "b", "c"} {
 		ip := netip.AddrFrom4([4]byte{242, 0, 0, byte(i + 1)})
-		err := f.writer.view.SetRecord(t.Context(), rook.Daemon{Type: rook.Mon, ID: id, Namespace: "rook-ceph"}, rook.Record{GlobalIP: ip, Advertised: ip})
+		err := f.writer.view.SetRecord(t.Context(), rook.Daemon{Type: rook.Mon, ID: id, Namespace: "rook-ceph"}, inventory.Record{GlobalIP: ip, Advertised: ip})
 		require.NoError(t, err)
 	}
 	f.newLeader()

@@ -9,9 +9,10 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	ctrl "sigs.k8s.io/controller-runtime"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/rook/reason"
-	"github.com/rook-clusterset/rook-clusterset/view"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
 const (
@@ -30,7 +31,7 @@ const (
 // Setup adds the controller, which runs on the leader and reconciles a namespace after the view was notified of a change there. reach adds
 // the condition MonsReachable, and can be nil.
 func (w *Writer) Setup(mgr ctrl.Manager, reach *Reach) error {
-	w.reach, w.events = reach, mgr.GetEventRecorder(rook.Manager)
+	w.reach, w.events = reach, mgr.GetEventRecorder(v1alpha1.Manager)
 	w.gap = minGap
 	return w.view.AddController(mgr, "addresses", reconcileTimeout, w)
 }
@@ -63,7 +64,7 @@ func (w *Writer) Reconcile(ctx context.Context, namespace string) (ctrl.Result, 
 		return ctrl.Result{RequeueAfter: resync}, nil
 	}
 	if w.events != nil && snapshot.Enabled && snapshot.Cluster != nil {
-		why := rook.State{Code: reason.StatusNotStored, Detail: err.Error()}
+		why := inventory.State{Code: reason.StatusNotStored, Detail: err.Error()}
 		view.CreateEvent(w.events, view.ClusterReference(*snapshot.Cluster), nil, why.Code, "Store", "CephCluster "+snapshot.Cluster.Name+" "+why.String())
 	}
 	return ctrl.Result{}, err

@@ -15,15 +15,17 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/view"
-	"github.com/rook-clusterset/rook-clusterset/view/crds"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
 // Writer writes the status of CephClusterAddresses on the leader: the records of all daemons, and the conditions.
 type Writer struct {
 	view   *view.View
-	writer crds.Writer
+	writer kube.Writer
 	now    func() time.Time
 	// reach and events can be nil.
 	reach  *Reach
@@ -38,7 +40,7 @@ type Writer struct {
 
 // NewWriter returns a Writer, which Setup runs. Its rights are in manifests/base/rbac.yaml, and their limits in
 // manifests/base/policy-addresses.yaml.
-func NewWriter(writer crds.Writer, v *view.View) *Writer {
+func NewWriter(writer kube.Writer, v *view.View) *Writer {
 	return &Writer{view: v, writer: writer, now: time.Now, next: map[string]time.Time{}, written: map[string]time.Time{}}
 }
 
@@ -46,7 +48,7 @@ func NewWriter(writer crds.Writer, v *view.View) *Writer {
 // Setup, it waits until the last write is a second old.
 func (w *Writer) Write(ctx context.Context, namespace string) error {
 	if !w.view.CanStore() {
-		return fmt.Errorf("CRD %s.%s is not installed: apply your installation of rook-clusterset again", rook.AddressesResource, rook.AddressesKind.Group)
+		return fmt.Errorf("CRD %s.%s is not installed: apply your installation of rook-clusterset again", v1alpha1.AddressesResource, v1alpha1.AddressesKind.Group)
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -85,13 +87,13 @@ func (w *Writer) writeSnapshot(ctx context.Context, snapshot view.Snapshot) erro
 	}
 	if facts.Enabled && facts.Cluster != nil && !slices.ContainsFunc(objects, isOwn) {
 		created := view.NewAddresses(*facts.Cluster)
-		err := w.writer.Create(ctx, created, client.FieldOwner(rook.Manager))
+		err := w.writer.Create(ctx, created, client.FieldOwner(v1alpha1.Manager))
 		if apierrors.IsAlreadyExists(err) {
 			// Admission has created it, and the cache has it at the next reconcile.
 			return nil
 		}
 		if err != nil {
-			return fmt.Errorf("create %s %s/%s: %w", rook.AddressesKind.Kind, facts.Namespace, facts.Cluster.Name, err)
+			return fmt.Errorf("create %s %s/%s: %w", v1alpha1.AddressesKind.Kind, facts.Namespace, facts.Cluster.Name, err)
 		}
 		objects = append(objects, *created)
 	}
@@ -116,7 +118,7 @@ const maxOthers = 4
 func (w *Writer) write(ctx context.Context, facts Facts, object *unstructured.Unstructured) error {
 	facts.Name, facts.Generation = object.GetName(), object.GetGeneration()
 	before := view.ReadAddresses(object)
-	facts.RookMemory = rook.ReadMemory(before.RookMemory, object.GetResourceVersion(), facts.NamespaceUID)
+	facts.RookMemory = monlist.ReadMemory(before.RookMemory, object.GetResourceVersion(), facts.NamespaceUID)
 	after := Decide(facts, before, w.now())
 	after.ObjectUID = object.GetUID()
 	if view.IsRestored(object) {
@@ -131,9 +133,9 @@ func (w *Writer) write(ctx context.Context, facts Facts, object *unstructured.Un
 		return err
 	}
 	patch := client.MergeFromWithOptions(object, client.MergeFromWithOptimisticLock{})
-	if err := w.writer.Status().Patch(ctx, updated, patch, client.FieldOwner(rook.Manager)); err != nil {
-		return fmt.Errorf("write the status of %s %s/%s: %w", rook.AddressesKind.Kind, facts.Namespace, facts.Name,
-			rook.DeniedWrite(rook.AddressesKind.Kind, facts.Name, err))
+	if err := w.writer.Status().Patch(ctx, updated, patch, client.FieldOwner(v1alpha1.Manager)); err != nil {
+		return fmt.Errorf("write the status of %s %s/%s: %w", v1alpha1.AddressesKind.Kind, facts.Namespace, facts.Name,
+			inventory.DeniedWrite(v1alpha1.AddressesKind.Kind, facts.Name, err))
 	}
 	w.written[facts.Namespace] = w.now()
 	w.reportReach(facts.Cluster, before, after)
@@ -141,7 +143,7 @@ func (w *Writer) write(ctx context.Context, facts Facts, object *unstructured.Un
 }
 
 // reportReach creates an event if the mons became unreachable, or can be reached again.
-func (w *Writer) reportReach(cluster *rook.Cluster, before, after Status) {
+func (w *Writer) reportReach(cluster *inventory.Cluster, before, after Status) {
 	was, is := meta.FindStatusCondition(before.Conditions, Reachable), meta.FindStatusCondition(after.Conditions, Reachable)
 	if w.events == nil || is == nil || was == nil && is.Status == metav1.ConditionTrue || was != nil && was.Reason == is.Reason {
 		return

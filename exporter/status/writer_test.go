@@ -19,9 +19,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
-	"github.com/rook-clusterset/rook-clusterset/rook"
-	"github.com/rook-clusterset/rook-clusterset/view"
-	"github.com/rook-clusterset/rook-clusterset/view/crds"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
 // world is a namespace with a CephCluster, and the writes of the test.
@@ -36,15 +38,15 @@ func newFixture(t *testing.T, enabled string, objects ...client.Object) *fixture
 	scheme := runtime.NewScheme()
 	require.NoError(t, clientgoscheme.AddToScheme(scheme))
 	for _, gvk := range []string{"CephCluster", "ServiceExport"} {
-		group := map[string]string{"CephCluster": rook.CephGroup, "ServiceExport": crds.ServiceExport.Group}[gvk]
+		group := map[string]string{"CephCluster": rook.CephGroup, "ServiceExport": kube.ServiceExport.Group}[gvk]
 		version := map[string]string{"CephCluster": "v1", "ServiceExport": "v1beta1"}[gvk]
-		of := rook.AddressesKind
+		of := v1alpha1.AddressesKind
 		of.Group, of.Version, of.Kind = group, version, gvk
 		scheme.AddKnownTypeWithName(of, &unstructured.Unstructured{})
 		scheme.AddKnownTypeWithName(of.GroupVersion().WithKind(gvk+"List"), &unstructured.UnstructuredList{})
 	}
-	scheme.AddKnownTypeWithName(rook.AddressesKind, &unstructured.Unstructured{})
-	scheme.AddKnownTypeWithName(rook.AddressesKind.GroupVersion().WithKind(rook.AddressesKind.Kind+"List"), &unstructured.UnstructuredList{})
+	scheme.AddKnownTypeWithName(v1alpha1.AddressesKind, &unstructured.Unstructured{})
+	scheme.AddKnownTypeWithName(v1alpha1.AddressesKind.GroupVersion().WithKind(v1alpha1.AddressesKind.Kind+"List"), &unstructured.UnstructuredList{})
 	mapper := meta.NewDefaultRESTMapper(scheme.PrioritizedVersionsAllGroups())
 	for gvk := range scheme.AllKnownTypes() {
 		scope := meta.RESTScope(meta.RESTScopeNamespace)
@@ -54,7 +56,7 @@ func newFixture(t *testing.T, enabled string, objects ...client.Object) *fixture
 		mapper.Add(gvk, scope)
 	}
 	w := &fixture{}
-	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "rook-ceph", Labels: map[string]string{rook.EnabledLabel: enabled}}}
+	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "rook-ceph", Labels: map[string]string{v1alpha1.EnabledLabel: enabled}}}
 	fakes := fake.NewClientBuilder().WithScheme(scheme).WithRESTMapper(mapper).WithObjects(append(objects, namespace)...).WithStatusSubresource(object(""))
 	require.NoError(t, view.Index(t.Context(), fakeIndexer{fakes}))
 	w.WithWatch = interceptor.NewClient(fakes.Build(), interceptor.Funcs{
@@ -67,7 +69,7 @@ func newFixture(t *testing.T, enabled string, objects ...client.Object) *fixture
 			return c.SubResource(sub).Patch(ctx, o, p, opts...)
 		},
 	})
-	w.writer = NewWriter(w, view.New(view.Readers{Cached: w, Live: w}, crds.Discovered{Mapper: mapper}))
+	w.writer = NewWriter(w, view.New(view.Readers{Cached: w, Live: w}, kube.Discovered{Mapper: mapper}))
 	w.writer.now = func() time.Time { return noon }
 	return w
 }
@@ -80,14 +82,14 @@ func (f fakeIndexer) IndexField(_ context.Context, object client.Object, field s
 }
 
 func object(name string) *unstructured.Unstructured {
-	o := crds.Object(rook.AddressesKind)
+	o := kube.Object(v1alpha1.AddressesKind)
 	o.SetNamespace("rook-ceph")
 	o.SetName(name)
 	return o
 }
 
 func cephCluster() *unstructured.Unstructured {
-	cluster := crds.Object(crds.CephCluster.WithVersion("v1"))
+	cluster := kube.Object(kube.CephCluster.WithVersion("v1"))
 	cluster.SetNamespace("rook-ceph")
 	cluster.SetName("my-cluster")
 	cluster.SetUID("u")
@@ -113,7 +115,7 @@ func TestCephClusterAddressesStayAfterTheirCephClusterIsDeleted(t *testing.T) {
 	w.looks(t)
 	made, status := w.object(t, "my-cluster")
 	require.Empty(t, made.GetOwnerReferences(), "Rook's recovery guide deletes the CephCluster and creates it again")
-	require.Equal(t, "true", made.GetLabels()[rook.ManagedLabel])
+	require.Equal(t, "true", made.GetLabels()[v1alpha1.ManagedLabel])
 	require.Equal(t, "False (MonCountDiffers), False (MonCountDiffers), False (PeerTokenStale)", conditionsOf(status))
 
 	before := w.writes
@@ -169,7 +171,7 @@ func TestDisabledNamespaceGetsNoObjects(t *testing.T) {
 
 func TestNothingIsWrittenWithoutTheCRD(t *testing.T) {
 	w := newFixture(t, "true", cephCluster())
-	w.writer.view = view.New(view.Readers{Cached: w, Live: w}, crds.Discovered{Mapper: meta.NewDefaultRESTMapper(nil)})
+	w.writer.view = view.New(view.Readers{Cached: w, Live: w}, kube.Discovered{Mapper: meta.NewDefaultRESTMapper(nil)})
 	w.looks(t)
 	require.Zero(t, w.writes)
 	require.ErrorContains(t, w.writer.Write(t.Context(), "rook-ceph"), "is not installed")
@@ -177,16 +179,16 @@ func TestNothingIsWrittenWithoutTheCRD(t *testing.T) {
 
 func TestChangedRecordIsStoredOnce(t *testing.T) {
 	osd := rook.Daemon{Type: rook.OSD, ID: "7", Namespace: "rook-ceph"}
-	export := crds.Object(crds.ServiceExport.WithVersion("v1beta1"))
+	export := kube.Object(kube.ServiceExport.WithVersion("v1beta1"))
 	export.SetNamespace(osd.Namespace)
 	export.SetName(osd.Name())
-	export.SetLabels(rook.ManagedLabels())
+	export.SetLabels(v1alpha1.ManagedLabels())
 	w := newFixture(t, "true", cephCluster(), export)
 	w.writer.view.Lead(t.Context())
 	w.looks(t)
 	var notified []string
 	w.writer.view.OnChange(func(namespace string) { notified = append(notified, namespace) })
-	err := w.writer.view.SetRecord(t.Context(), osd, rook.Record{GlobalIP: netip.MustParseAddr("242.0.0.9")})
+	err := w.writer.view.SetRecord(t.Context(), osd, inventory.Record{GlobalIP: netip.MustParseAddr("242.0.0.9")})
 	require.NoError(t, err)
 	require.Equal(t, []string{"rook-ceph"}, notified)
 	result, err := w.writer.Reconcile(t.Context(), "rook-ceph")
@@ -210,7 +212,7 @@ func TestChangedRecordIsStoredOnce(t *testing.T) {
 func TestStepsOfAMigrationAreStoredASecondApart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		osd := rook.Daemon{Type: rook.OSD, ID: "7", Namespace: "rook-ceph"}
-		export := crds.Object(crds.ServiceExport.WithVersion("v1beta1"))
+		export := kube.Object(kube.ServiceExport.WithVersion("v1beta1"))
 		export.SetNamespace(osd.Namespace)
 		export.SetName(osd.Name())
 		w := newFixture(t, "true", cephCluster(), export)
@@ -219,7 +221,7 @@ func TestStepsOfAMigrationAreStoredASecondApart(t *testing.T) {
 		w.looks(t)
 		began := time.Now()
 		for step := 1; step <= 3; step++ {
-			require.NoError(t, w.writer.view.SetMigration(t.Context(), osd, rook.Migration{Failed: step}, rook.Asked{}))
+			require.NoError(t, w.writer.view.SetMigration(t.Context(), osd, inventory.Migration{Failed: step}, inventory.Asked{}))
 			if step == 2 {
 				// A reconcile waits for its turn. After a requeue, frequent writes of the exporter would keep it out.
 				w.looks(t)

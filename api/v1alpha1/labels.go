@@ -1,0 +1,61 @@
+package v1alpha1
+
+// The names that rook-clusterset uses.
+const (
+	// EnabledLabel on a namespace, with the value "true", enables rook-clusterset there.
+	EnabledLabel = "rook-clusterset.io/enabled"
+	// CephFSLabel on an enabled namespace, with the value "true", also gives MDS daemons global IPs.
+	CephFSLabel = "rook-clusterset.io/cephfs"
+	// MgrLabel on an enabled namespace, with the value "true", also gives mgrs global IPs.
+	MgrLabel = "rook-clusterset.io/mgr"
+	// ManagedLabel with the value "true" is on every object that rook-clusterset created. It deletes no other objects.
+	ManagedLabel = "rook-clusterset.io/managed"
+	// ManagedByLabel with the value Manager is for other tools. Policy engines can overwrite it.
+	ManagedByLabel = "app.kubernetes.io/managed-by"
+	// Manager is the value of ManagedByLabel and the one field manager of every write.
+	Manager = "rook-clusterset"
+	// ReloadName is the ConfigMap whose deletion triggers a reconcile of Rook (rook v1.20 watches the objects that a CephCluster owns).
+	ReloadName = "rook-clusterset-reload"
+
+	// AskedAnnotation on the Deployment of an OSD, MDS or mgr changes with each write of the leader. The write goes through admission, which
+	// changes the address. With the value AskedAtNextUpdate, only the next update of Rook goes through admission. Rook's updates remove the
+	// annotation.
+	AskedAnnotation   = "rook-clusterset.io/asked"
+	AskedAtNextUpdate = "next-update"
+	// AskedForPodIP begins the value of AskedAnnotation if an MDS or mgr gets its pod IP.
+	AskedForPodIP = "pod-ip"
+
+	// MigrateKey is a label or an annotation on a namespace. MigrateDisabled disables the migration of an existing cluster. MigratePaused,
+	// and any other value except MigrateEnabled, stops it after the current step.
+	MigrateKey = "rook-clusterset.io/migrate"
+	// CleanupLabel is a label. With the value "true" on a disabled namespace, exports that no daemon uses are removed.
+	CleanupLabel = "rook-clusterset.io/cleanup"
+
+	// ServiceLabelsAnnotation on an enabled namespace has more labels for the Services that rook-clusterset creates there, as a JSON
+	// object such as {"owner":"storage"}.
+	ServiceLabelsAnnotation = "rook-clusterset.io/service-labels"
+	// ServiceAnnotationsAnnotation on an enabled namespace has more annotations for these Services, also as a JSON object.
+	ServiceAnnotationsAnnotation = "rook-clusterset.io/service-annotations"
+	// MetadataHashAnnotation on these Services is a hash of the added labels and annotations. It shows the leader when they change.
+	MetadataHashAnnotation = "rook-clusterset.io/metadata-hash"
+	// ImagePrefixesAnnotation on an enabled namespace lists the prefixes, separated by commas, with which another admission policy may
+	// rewrite images in the writes of rook-clusterset, for example mirror.example/.
+	ImagePrefixesAnnotation = "rook-clusterset.io/image-prefixes"
+)
+
+// The values of MigrateKey.
+const (
+	MigrateDisabled = "false"
+	MigratePaused   = "pause"
+	MigrateEnabled  = "true"
+)
+
+const managedValue = "true"
+
+// ManagedLabels returns the labels of everything that rook-clusterset creates.
+func ManagedLabels() map[string]string {
+	return map[string]string{ManagedLabel: managedValue, ManagedByLabel: Manager}
+}
+
+// IsManaged returns whether rook-clusterset manages the object with these labels. It never changes or deletes another one.
+func IsManaged(labels map[string]string) bool { return labels[ManagedLabel] == managedValue }

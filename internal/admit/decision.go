@@ -1,0 +1,59 @@
+package admit
+
+import (
+	"fmt"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// Action is what happens to a write.
+type Action int
+
+// The actions.
+const (
+	// Allow does not change the write.
+	Allow Action = iota
+	// Rewrite lets it through corrected.
+	Rewrite
+	// Hold waits for the facts to change.
+	Hold
+	// Refuse denies it.
+	Refuse
+	// StoreAndRefuse stores a corrected object before the refusal, so that Rook reads it when it retries.
+	StoreAndRefuse
+)
+
+// Decision is what happens to a write, and why.
+type Decision struct {
+	Action Action
+	Code   reason.Code
+	// Message contains the details. For a refusal, it is the whole message to the client.
+	Message string
+	Changes Changes
+}
+
+func Allowed(code reason.Code) Decision {
+	return Decision{Action: Allow, Code: code}
+}
+
+// HoldOrRefuse holds the request of a new daemon, or refuses it after the hold has ended.
+func HoldOrRefuse(d rook.Daemon, code reason.Code, obstacle string, holdEnded reason.Code) Decision {
+	decision := Decision{Action: Hold, Code: code, Message: NotReady(d, obstacle)}
+	switch holdEnded {
+	case "":
+		return decision
+	case reason.HoldTimedOut, reason.DryRun:
+		// The obstacle is more useful than the fact that the hold has ended.
+	default:
+		// This reason is about this replica at this moment, not about the daemon: the client can retry at once.
+		decision.Code = holdEnded
+		decision.Message = NotReady(d, obstacle+"; it "+holdEnded.Sentence())
+	}
+	decision.Action = Refuse
+	return decision
+}
+
+func NotReady(d rook.Daemon, obstacle string) string {
+	return fmt.Sprintf("%s is not ready for its global IP: %s; Rook will retry", d, obstacle)
+}

@@ -1,0 +1,70 @@
+package advertise
+
+import (
+	"slices"
+	"strconv"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/admit"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// The paths of the containers in a Deployment.
+const (
+	initContainers = "/spec/template/spec/initContainers"
+	containers     = "/spec/template/spec/containers"
+)
+
+// found is a container and its index in one of these lists.
+type found struct {
+	*corev1.Container
+	list  string
+	index int
+}
+
+func find(pod *corev1.PodSpec, list, name string) (found, bool) {
+	all := pod.Containers
+	if list == initContainers {
+		all = pod.InitContainers
+	}
+	i := slices.IndexFunc(all, func(c corev1.Container) bool { return c.Name == name })
+	if i < 0 {
+		return found{}, false
+	}
+	return found{&all[i], list, i}, true
+}
+
+func (c found) path() string { return c.list + "/" + strconv.Itoa(c.index) }
+
+// setArgs returns the changes for the arguments that differ.
+func (c found) setArgs(args []string) (changes admit.Changes) {
+	path, both := c.path()+"/args/", min(len(c.Args), len(args))
+	for i := range both {
+		if c.Args[i] != args[i] {
+			changes = append(changes, admit.Operation{"replace", path + strconv.Itoa(i), args[i]})
+		}
+	}
+	// Remove the last one first, so that the indexes of the others stay valid.
+	for i := len(c.Args) - 1; i >= both; i-- {
+		changes = append(changes, admit.Operation{"remove", path + strconv.Itoa(i), nil})
+	}
+	for i := both; i < len(args); i++ {
+		changes = append(changes, appendTo(c.path()+"/args", i, args[i]))
+	}
+	return changes
+}
+
+// appendTo returns the operation that appends an item to the list with this path and length. An empty list is missing in JSON.
+func appendTo(path string, length int, item any) admit.Operation {
+	if length == 0 {
+		return admit.Operation{"add", path, []any{item}}
+	}
+	return admit.Operation{"add", path + "/-", item}
+}
+
+func podIPEnvVar() corev1.EnvVar {
+	return corev1.EnvVar{Name: rook.PodIPEnv, ValueFrom: &corev1.EnvVarSource{
+		FieldRef: &corev1.ObjectFieldSelector{APIVersion: "v1", FieldPath: "status.podIP"},
+	}}
+}

@@ -1,0 +1,167 @@
+package advertise
+
+import (
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/admit"
+	"github.com/rook-clusterset/rook-clusterset/internal/cephflag"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// plan returns the changes that make an identified daemon advertise the address. ownAddress is the init container that adds the
+// address to the pod of an MDS or mgr. Without an address, these get their pod IP again.
+func plan(daemon rook.Daemon, d *appsv1.Deployment, ip netip.Addr, ownAddress corev1.Container) (admit.Changes, reason.Code) {
+	ip = ip.Unmap()
+	pod := &d.Spec.Template.Spec
+	own, ok := find(pod, containers, string(daemon.Type))
+	if !ok || hasAddressFlags(own.Command) {
+		return nil, reason.MalformedDeployment
+	}
+	if ip.IsValid() && !canBind(own.Args, ip) {
+		return nil, reason.AddressFamilyMismatch
+	}
+	var changes admit.Changes
+	switch daemon.Type {
+	case rook.Mon:
+		changes, ok = planMon(pod, own, ip.String())
+	case rook.OSD:
+		changes, ok = planOSD(own, ip.String())
+	case rook.MDS, rook.Mgr:
+		changes, ok = planOwnAddress(pod, own, ip, ownAddress)
+	}
+	switch {
+	case !ok:
+		return nil, reason.MalformedDeployment
+	case len(changes) == 0:
+		return nil, reason.AlreadyRight
+	}
+	return changes, reason.Rewritten
+}
+
+// planMon sets the address in both containers: one writes it into the store of the mon, the other serves. If only one had it, the mon
+// would keep its ClusterIP or never get a rank.
+func planMon(pod *corev1.PodSpec, mon found, ip string) (admit.Changes, bool) {
+	mkfs, ok := find(pod, initContainers, rook.InitMonFSContainer)
+	if !ok || hasAddressFlags(mkfs.Command) {
+		return nil, false
+	}
+	// Without an address, this is not a Deployment of a known Rook release.
+	for _, args := range [][]string{mkfs.Args, mon.Args} {
+		if _, ok := cephflag.FlagValue(args, rook.PublicAddrFlag); !ok {
+			return nil, false
+		}
+	}
+	changes, ok := planContainer(nil, mkfs, cephflag.Setting{Name: rook.PublicAddrFlag, Value: ip})
+	if !ok {
+		return nil, false
+	}
+	return planContainer(changes, mon,
+		cephflag.Setting{Name: rook.PublicAddrFlag, Value: ip},
+		// Rook's own value can have a port, and brackets around an IPv6 address.
+		cephflag.Setting{Name: rook.PublicBindAddrFlag, Value: rook.PodIPValue, Keep: true})
+}
+
+func planOSD(osd found, ip string) (admit.Changes, bool) {
+	if len(osd.Args) == 0 {
+		return nil, false
+	}
+	return planContainer(nil, osd,
+		cephflag.Setting{Name: rook.PublicAddrFlag, Value: ip},
+		cephflag.Setting{Name: rook.PublicBindAddrFlag, Value: rook.PodIPValue},
+		// Without this flag an OSD would also bind the global IP on the cluster network. Keep a value of the user, whose OSDs can have
+		// a separate cluster network.
+		cephflag.Setting{Name: rook.ClusterAddrFlag, Value: rook.PodIPValue, Keep: true})
+}
+
+// planContainer adds the change of the container to the changes, if there is one.
+func planContainer(changes admit.Changes, c found, settings ...cephflag.Setting) (admit.Changes, bool) {
+	args := c.Args
+	for _, s := range settings {
+		var ok bool
+		if args, ok = cephflag.Set(args, s); !ok {
+			return nil, false
+		}
+	}
+	needsPodIP := slices.ContainsFunc(args, func(arg string) bool { return strings.Contains(arg, rook.PodIPValue) })
+	changes = append(changes, c.setArgs(args)...)
+	if needsPodIP && !slices.ContainsFunc(c.Env, isPodIPEnv) {
+		changes = append(changes, appendTo(c.path()+"/env", len(c.Env), podIPEnvVar()))
+	}
+	return changes, true
+}
+
+// canBind returns whether the daemon can bind an address of this IP family. Without the flags, the Ceph configuration decides, which is
+// not known here.
+func canBind(args []string, ip netip.Addr) bool {
+	name := rook.BindIPv4Flag
+	if ip.Is6() {
+		name = rook.BindIPv6Flag
+	}
+	text, _ := cephflag.FlagValue(args, name)
+	on, err := strconv.ParseBool(text)
+	return err != nil || on
+}
+
+// hasAddressFlags returns whether a command contains an address flag. It may be a shell script, so the flag cannot be changed there.
+func hasAddressFlags(command []string) bool {
+	return slices.ContainsFunc(command, func(arg string) bool {
+		arg = strings.ReplaceAll(arg, "_", "-")
+		return strings.Contains(arg, rook.PublicAddrFlag) || strings.Contains(arg, rook.PublicBindAddrFlag) || strings.Contains(arg, rook.ClusterAddrFlag)
+	})
+}
+
+const (
+	// ownAddressContainer is the init container that adds the global IP of an MDS to its pod.
+	ownAddressContainer = "rook-clusterset-address"
+	// AddAddressCommand is the command that it runs.
+	AddAddressCommand = "add-address"
+)
+
+// ownAddressOf returns the init container that adds an address to the pod. It needs one capability, and root to have it.
+func (f DeploymentFacts) ownAddressOf() corev1.Container {
+	if f.Stored != nil {
+		if stored, ok := find(&f.Stored.Spec.Template.Spec, initContainers, ownAddressContainer); ok {
+			// Another release of rook-clusterset must not restart the daemon.
+			f.Image = stored.Image
+		}
+	}
+	return corev1.Container{
+		Name: ownAddressContainer, Image: f.Image, ImagePullPolicy: corev1.PullIfNotPresent,
+		SecurityContext: &corev1.SecurityContext{
+			RunAsUser: new(int64(0)), RunAsNonRoot: new(false), AllowPrivilegeEscalation: new(false), ReadOnlyRootFilesystem: new(true),
+			Capabilities: &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}, Add: []corev1.Capability{"NET_ADMIN"}},
+		},
+	}
+}
+
+// planOwnAddress makes a daemon advertise an address that it also binds, so that the pod needs it. Without an address, it restores what
+// Rook writes.
+func planOwnAddress(pod *corev1.PodSpec, daemon found, ip netip.Addr, ownAddress corev1.Container) (admit.Changes, bool) {
+	value := rook.PodIPValue
+	if ip.IsValid() {
+		value = ip.String()
+	}
+	changes, ok := planContainer(nil, daemon, cephflag.Setting{Name: rook.PublicAddrFlag, Value: value})
+	if !ok {
+		return nil, false
+	}
+	// With other resources than those of the daemon, the pod could get another QoS class or request.
+	ownAddress.Args, ownAddress.Resources = []string{AddAddressCommand, value}, daemon.Resources
+	existing, exists := find(pod, initContainers, ownAddressContainer)
+	switch {
+	case !ip.IsValid() && exists:
+		changes = append(changes, admit.Operation{"remove", existing.path(), nil})
+	case ip.IsValid() && !exists:
+		changes = append(changes, appendTo(initContainers, len(pod.InitContainers), ownAddress))
+	case ip.IsValid():
+		changes = append(changes, existing.setArgs(ownAddress.Args)...)
+	}
+	return changes, true
+}

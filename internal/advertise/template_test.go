@@ -1,0 +1,130 @@
+package advertise_test
+
+import (
+	"encoding/json"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/e2e/patch"
+	"github.com/rook-clusterset/rook-clusterset/internal/advertise"
+	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// asked returns a copy with this value of the annotation.
+func asked(d *appsv1.Deployment, value string) *appsv1.Deployment {
+	d = d.DeepCopy()
+	metav1.SetMetaDataAnnotation(&d.ObjectMeta, v1alpha1.AskedAnnotation, value)
+	return d
+}
+
+// restarted returns a copy as kubectl rollout restart writes it.
+func restarted(d *appsv1.Deployment) *appsv1.Deployment {
+	d = d.DeepCopy()
+	metav1.SetMetaDataAnnotation(&d.Spec.Template.ObjectMeta, "kubectl.kubernetes.io/restartedAt", "now")
+	return d
+}
+
+// admitted returns the Deployment that is stored after the write.
+func admitted(f advertise.DeploymentFacts) *appsv1.Deployment {
+	stored := f.New.DeepCopy()
+	patch.MustApply(stored, decide(f).Changes)
+	return stored
+}
+
+func TestOnlyAnIntendedRestartChangesAnAddress(t *testing.T) {
+	const global, old, next = "242.0.0.10", "242.0.0.77", v1alpha1.AskedAtNextUpdate
+	plain, drifted := osdWith("--foreground"), osdAt(old)
+	reordered := osdWith("--cluster-addr=$(ROOK_POD_IP)", "--public-addr", old, "--foreground", "--public-bind-addr=$(ROOK_POD_IP)")
+	withoutVariable := fixture.Changed(osdWith("--foreground"), func(d *appsv1.Deployment) { d.Spec.Template.Spec.Containers[0].Env = nil })
+	oldMon := fixture.Changed(monAt("10.96.0.1"), func(d *appsv1.Deployment) {
+		d.Spec.Template.Spec.Containers[0].Args = []string{"--id=a", "--public-addr=10.96.0.1"}
+	})
+	for name, c := range map[string]struct {
+		written, stored *appsv1.Deployment
+		byOperator      bool
+		cluster         inventory.Cluster
+		// moves is true if the daemon gets its global IP. Otherwise its pod template must not change.
+		moves bool
+	}{
+		"an unchanged OSD without an address":         {written: plain, stored: plain},
+		"an unchanged OSD that waits for Rook":        {written: asked(drifted, next), stored: asked(drifted, next)},
+		"the leader marks an OSD for the next update": {written: asked(drifted, next), stored: drifted},
+		"an admin removes the mark":                   {written: drifted, stored: asked(drifted, next)},
+		"an admin replaces a marked OSD":              {written: plain, stored: asked(drifted, next)},
+		"Rook changes the stored object":              {written: asked(drifted, next), stored: asked(drifted, next), byOperator: true},
+		"Rook updates an OSD that is not marked":      {written: plain, stored: drifted, byOperator: true},
+		"Rook updates an OSD without an address":      {written: plain, stored: plain, byOperator: true},
+		"an old value of the annotation is repeated":  {written: asked(plain, "by-hand"), stored: asked(plain, "by-hand")},
+		"the stored flags have another order":         {written: plain, stored: reordered},
+		"the update lacks the variable":               {written: withoutVariable, stored: drifted},
+		"only an address flag is added":               {written: osdAt(global), stored: withoutVariable},
+		"only an address flag is changed":             {written: osdAt(global), stored: drifted},
+		"a mon without the flag for its pod IP":       {written: asked(oldMon, "by-hand"), stored: oldMon},
+		"the cluster is no longer supported":          {written: plain, stored: drifted, cluster: inventory.Cluster{CephVersion: "16.2.0"}},
+
+		"the leader asks":                 {written: asked(plain, global+" 12:00"), stored: plain, moves: true},
+		"an admin asks for a marked OSD":  {written: asked(drifted, "by-hand"), stored: asked(drifted, next), moves: true},
+		"the pod restarts anyway":         {written: restarted(plain), stored: plain, moves: true},
+		"another cluster network is set":  {written: osdWith("--foreground", "--cluster-addr=10.9.0.1"), stored: drifted, moves: true},
+		"Rook updates a marked OSD":       {written: plain, stored: asked(drifted, next), byOperator: true, moves: true},
+		"Rook's own mode sets an address": {written: osdAt(global), stored: plain, cluster: inventory.Cluster{NativeMultiCluster: true}, moves: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c.cluster.Name = "rook-ceph"
+			after := admitted(advertise.DeploymentFacts{
+				New: c.written, Stored: c.stored, ByOperator: c.byOperator, Cluster: &c.cluster, Export: fixture.ReadyExport(global),
+			})
+			if c.moves {
+				address, _ := rook.Address(after)
+				require.Equal(t, global, address.String())
+				return
+			}
+			require.JSONEq(t, templateOf(t, c.stored), templateOf(t, after))
+		})
+	}
+}
+
+func templateOf(t *testing.T, d *appsv1.Deployment) string {
+	t.Helper()
+	text, err := json.Marshal(d.Spec.Template)
+	require.NoError(t, err)
+	return string(text)
+}
+
+func TestAnUpdateOfRookKeepsThePodOfAnMDS(t *testing.T) {
+	enabled := &inventory.Cluster{Name: "rook-ceph", EnabledTypes: []rook.Type{rook.MDS}}
+	fromRook := fixture.GoldenNamed(t, "cephfs/v1.20.6").In
+	global := admitted(advertise.DeploymentFacts{New: asked(fromRook, "by-hand"), Stored: fromRook, Cluster: enabled, Export: fixture.ReadyExport("242.0.0.10")})
+	for name, c := range map[string]struct {
+		change  func(pod *corev1.PodSpec)
+		cluster *inventory.Cluster
+	}{
+		"its export has another address": {func(*corev1.PodSpec) {}, enabled},
+		"its type is disabled":           {func(*corev1.PodSpec) {}, &inventory.Cluster{Name: "rook-ceph"}},
+		"its init container comes first": {func(pod *corev1.PodSpec) { slices.Reverse(pod.InitContainers) }, enabled},
+		"a policy changed its init container": {func(pod *corev1.PodSpec) {
+			pod.InitContainers[1].SecurityContext.SeccompProfile = &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault}
+		}, enabled},
+	} {
+		t.Run(name, func(t *testing.T) {
+			stored := global.DeepCopy()
+			c.change(&stored.Spec.Template.Spec)
+			after := admitted(advertise.DeploymentFacts{New: fromRook, Stored: stored, Cluster: c.cluster, Export: fixture.ReadyExport("242.0.0.11"), Image: "newer"})
+			require.Equal(t, stored.Spec.Template, after.Spec.Template)
+		})
+	}
+	t.Run("an admin can change the image of its init container", func(t *testing.T) {
+		written := global.DeepCopy()
+		written.Spec.Template.Spec.InitContainers[1].Image = "newer"
+		after := admitted(advertise.DeploymentFacts{New: written, Stored: global, Cluster: enabled, Export: fixture.ReadyExport("242.0.0.10")})
+		require.Equal(t, written.Spec.Template, after.Spec.Template)
+	})
+}

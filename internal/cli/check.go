@@ -1,0 +1,148 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"time"
+
+	"github.com/spf13/cobra"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
+	"github.com/rook-clusterset/rook-clusterset/internal/probe"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
+)
+
+type checkOptions struct {
+	cluster   *clusterFlags
+	output    *outputFlags
+	dnsServer string
+	before    bool
+	wait      time.Duration
+}
+
+// checkInterval is the time between two runs with --wait.
+const checkInterval = 2 * time.Second
+
+func checkCommand(version string) *cobra.Command {
+	var o checkOptions
+	cmd := &cobra.Command{
+		Use:   "check",
+		Short: "Check the requirements of rook-clusterset",
+		Long: "check verifies what rook-clusterset needs: the installed kinds, the clusterset, rights, the webhook, the leader, and the " +
+			"sources of global IPs. It writes only dry runs and access reviews. For each mon and OSD, see status.\n" +
+			"The exit code is 0 if all checks succeed, 1 after a failure or warning, and 2 if a result is unknown.",
+		Example: "  " + called + " check --pre                    # before the installation\n" +
+			"  " + called + " check -n rook-ceph --wait 1m   # after it",
+		Args: noArguments,
+		RunE: func(cmd *cobra.Command, _ []string) error { return runCheck(cmd, version, o) },
+	}
+	o.cluster = newNamespaceFlags(cmd, version, true)
+	cmd.Flags().Lookup("namespace").Usage = "only this namespace; by default all, because the cluster is checked"
+	o.output = newOutputFlags(cmd, "")
+	cmd.Flags().BoolVar(&o.before, "pre", false, "only check what must exist before the installation")
+	cmd.Flags().DurationVar(&o.wait, "wait", 0, "how long to repeat the checks until all succeed")
+	cmd.Flags().StringVar(&o.dnsServer, "dns-server", "", "DNS server (host or host:port) for clusterset.local; by default the manager's, and in a pod those of /etc/resolv.conf")
+	return cmd
+}
+
+func runCheck(cmd *cobra.Command, version string, o checkOptions) error {
+	o.cluster.allNamespaces = o.cluster.allNamespaces || o.cluster.overrides.Context.Namespace == ""
+	c, err := o.cluster.connect(cmd.Context(), version, o.dnsServer)
+	if err != nil {
+		return err
+	}
+	if !o.before {
+		if err := requireInstall(cmd.Context(), c); err != nil {
+			return err
+		}
+	}
+	env := c.checkEnv()
+	env.ReachesDNS, env.Before = env.ReachesDNS || o.dnsServer != "", o.before
+	var report check.Report
+	waitFor(cmd, o.wait, func(ctx context.Context) string {
+		env.Now = time.Now()
+		report = check.Run(ctx, &env)
+		for _, r := range report {
+			if r.Verdict != check.OK {
+				return r.Check + ": " + r.Found
+			}
+		}
+		return ""
+	})
+	if o.output.forPeople() {
+		printReport(cmd.OutOrStdout(), report, o.output)
+		return checkVerdict(report)
+	}
+	names := &metav1.Table{}
+	for _, r := range report {
+		names.Rows = append(names.Rows, newRow(probe.StatusVersion+" Check", "", r.Check))
+	}
+	_, err = o.output.print(cmd.OutOrStdout(), report, names, false)
+	return cmp.Or(err, checkVerdict(report))
+}
+
+// waitFor tries until nothing is missing, and at least once. It prints what it waits for.
+func waitFor(cmd *cobra.Command, timeout time.Duration, try func(context.Context) (missing string)) {
+	deadline, printed := time.Now().Add(timeout), ""
+	_ = wait.PollUntilContextCancel(cmd.Context(), checkInterval, true, func(ctx context.Context) (bool, error) {
+		missing := try(ctx)
+		if missing == "" || !time.Now().Before(deadline) {
+			return true, nil
+		}
+		if missing != printed {
+			printText(cmd.ErrOrStderr(), "waiting: ", missing)
+			printed = missing
+		}
+		return false, nil
+	})
+}
+
+func (c connection) checkEnv() check.Env {
+	// The kubelet sets this variable in each pod.
+	_, inPod := os.LookupEnv("KUBERNETES_SERVICE_HOST")
+	return check.Env{
+		Client: c, Installed: c.installed, View: c.view, Membership: c.resolver.Membership, Sources: view.SourcesOf(c.resolver),
+		Version: c.kubernetes, Namespace: c.namespace, ReachesDNS: inPod, Now: time.Now(),
+	}
+}
+
+var marks = map[check.Verdict]string{check.OK: "✓", check.Warning: "!", check.Failure: "✗", check.Unknown: "?"}
+
+// printReport prints a line for each check and, without --no-headers, what to do about those that did not succeed.
+func printReport(w io.Writer, report check.Report, output *outputFlags) {
+	var help []finding
+	for _, r := range report {
+		mark := fmt.Sprintf("%-9s", r.Verdict)
+		if t, ok := w.(terminal); ok && t.colours {
+			mark = marks[r.Verdict] + " "
+		}
+		printText(w, mark, r.Check+": "+r.Found)
+		if r.Verdict != check.OK {
+			help = append(help, finding{r.Do, r.Check + ":", cmp.Or(r.Do, "See the page below.")})
+		}
+	}
+	if len(help) > 0 && !output.noHeaders {
+		fmt.Fprintln(w)
+		printFindings(w, help)
+		fmt.Fprintln(w, check.Page)
+	}
+}
+
+func checkVerdict(report check.Report) error {
+	count := map[check.Verdict]int{}
+	for _, r := range report {
+		count[r.Verdict]++
+	}
+	if problems := count[check.Failure] + count[check.Warning]; problems > 0 {
+		return unhealthyError{fmt.Errorf("%d of %d checks found a problem. Solve the first one first", problems, len(report))}
+	}
+	if unknown := count[check.Unknown]; unknown > 0 {
+		return fmt.Errorf("the result of %d of %d checks is unknown", unknown, len(report))
+	}
+	return nil
+}

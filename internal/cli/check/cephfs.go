@@ -1,0 +1,160 @@
+package check
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
+)
+
+// podSecurityLabel is the label of a namespace with the Pod Security level that its pods must have.
+const podSecurityLabel = "pod-security.kubernetes.io/enforce"
+
+// checkCephFS checks whether the pods of MDS daemons and mgrs can run the init container that adds their global IP, and what else
+// the mirroring of file systems needs.
+func checkCephFS(ctx context.Context, e *Env) (Finding, error) {
+	served, err := e.served()
+	if err != nil {
+		return Finding{}, err
+	}
+	enabled := 0
+	for _, s := range served {
+		if len(s.NamespaceSettings.Types) == 0 {
+			continue
+		}
+		enabled++
+		facts, err := readCephFS(ctx, e.Client, s)
+		if err != nil {
+			return Finding{}, err
+		}
+		if finding := facts.finding(); finding.Verdict != OK {
+			return finding, nil
+		}
+	}
+	return ok("namespaces that give MDS daemons or mgrs global IPs: %d; nothing known prevents their init container", enabled), nil
+}
+
+// cephFSFacts are the objects that decide whether file systems of a namespace can be mirrored. Missing ones are empty.
+type cephFSFacts struct {
+	view.Snapshot
+	namespace corev1.Namespace
+	// pods are those of MDS daemons and mgrs.
+	pods     corev1.PodList
+	policies networkingv1.NetworkPolicyList
+	manager  appsv1.Deployment
+	// scc are Rook's SecurityContextConstraints on OpenShift.
+	scc unstructured.Unstructured
+}
+
+func readCephFS(ctx context.Context, c client.Reader, s view.Snapshot) (*cephFSFacts, error) {
+	f, in := &cephFSFacts{Snapshot: s}, client.InNamespace(s.Namespace)
+	f.scc.SetGroupVersionKind(schema.GroupVersionKind{Group: "security.openshift.io", Version: "v1", Kind: "SecurityContextConstraints"})
+	daemons, err := labels.Parse(fmt.Sprintf("%s in (%s,%s)", rook.AppLabel, rook.MDS.App(), rook.Mgr.App()))
+	if err != nil {
+		return nil, fmt.Errorf("select the pods: %w", err)
+	}
+	for _, read := range []struct {
+		what string
+		err  error
+	}{
+		{"the Pod Security level", c.Get(ctx, client.ObjectKey{Name: s.Namespace}, &f.namespace)},
+		{"the pods of MDS daemons and mgrs", c.List(ctx, &f.pods, in, client.MatchingLabelsSelector{Selector: daemons})},
+		{"the NetworkPolicies", c.List(ctx, &f.policies, in)},
+		{"the pull secrets of rook-clusterset", c.Get(ctx, client.ObjectKey{Namespace: v1alpha1.Name, Name: v1alpha1.Name}, &f.manager)},
+		{"SCC rook-ceph", c.Get(ctx, client.ObjectKey{Name: "rook-ceph"}, &f.scc)},
+	} {
+		if read.err != nil && !kube.Absent(read.err) {
+			return nil, fmt.Errorf("read %s: %w", read.what, read.err)
+		}
+	}
+	return f, nil
+}
+
+func (f *cephFSFacts) finding() Finding {
+	if why := f.Cluster.UnsupportedType(); why.Code != "" {
+		return failure("Remove this setting.", "in namespace %s, %s", f.Namespace, why.Detail)
+	}
+	if finding := initContainerFinding(&f.namespace, f.pods.Items, f.Daemons); finding.Verdict != OK {
+		return finding
+	}
+	allowed, _, _ := unstructured.NestedStringSlice(f.scc.Object, "allowedCapabilities")
+	if f.scc.GetName() != "" && !slices.Contains(allowed, "NET_ADMIN") && !slices.Contains(allowed, "*") {
+		return warning("Add NET_ADMIN to its allowedCapabilities.", "SCC %s does not allow the capability NET_ADMIN", f.scc.GetName())
+	}
+	for i := range f.pods.Items {
+		pod := &f.pods.Items[i]
+		kind := rook.Type(pod.Labels[rook.DaemonTypeLabel])
+		// The API server copies the pull secrets of the ServiceAccount into the pod.
+		if slices.Contains(f.Cluster.EnabledTypes, kind) && len(f.manager.Spec.Template.Spec.ImagePullSecrets) > 0 && len(pod.Spec.ImagePullSecrets) == 0 {
+			return warning("Add the pull secret to ServiceAccount "+pod.Spec.ServiceAccountName+". The pod gets it when it restarts.",
+				"rook-clusterset pulls its image with a secret, but pod %s/%s has none for its init container", f.Namespace, pod.Name)
+		}
+		if policy := confiningPolicy(f.policies.Items, pod); policy != "" && kind == rook.Mgr && f.Cluster.Serves(rook.MDS) {
+			return warning("Allow egress to the global IPs of the peer. The mgr connects to the mons and the MDS there when it imports a peer token.",
+				"NetworkPolicy %s/%s lets pod %s reach no other cluster", f.Namespace, policy, pod.Name)
+		}
+	}
+	if i := slices.IndexFunc(f.Daemons, func(d inventory.DaemonFacts) bool {
+		return d.Daemon.Type == rook.MDS && d.Deployed && !d.Address.IsValid()
+	}); i >= 0 {
+		return warning(`Run rook-clusterset status. Until the MDS has its global IP, a peer can reach a daemon of its own, which logs `+
+			`"could not decrypt ticket info" although the keys are correct.`, "%s in namespace %s advertises its pod IP", f.Daemons[i].Daemon, f.Namespace)
+	}
+	return Finding{Verdict: OK}
+}
+
+// confiningPolicy returns the name of a NetworkPolicy that limits the egress of the pod, if no policy allows other destinations than pods.
+// It does not compare ranges and ports.
+func confiningPolicy(policies []networkingv1.NetworkPolicy, pod *corev1.Pod) (name string) {
+	for i := range policies {
+		spec := &policies[i].Spec
+		selector, err := metav1.LabelSelectorAsSelector(&spec.PodSelector)
+		if err != nil || !selector.Matches(labels.Set(pod.Labels)) || !slices.Contains(spec.PolicyTypes, networkingv1.PolicyTypeEgress) {
+			continue
+		}
+		for _, rule := range spec.Egress {
+			if len(rule.To) == 0 || slices.ContainsFunc(rule.To, func(p networkingv1.NetworkPolicyPeer) bool { return p.IPBlock != nil }) {
+				return ""
+			}
+		}
+		name = policies[i].Name
+	}
+	return name
+}
+
+func initContainerFinding(namespace *corev1.Namespace, pods []corev1.Pod, daemons []inventory.DaemonFacts) Finding {
+	if level := namespace.Labels[podSecurityLabel]; level == "baseline" || level == "restricted" {
+		return failure(fmt.Sprintf("kubectl label namespace %s --overwrite %s=privileged", namespace.Name, podSecurityLabel),
+			"the Pod Security level %s of namespace %s forbids the capability NET_ADMIN", level, namespace.Name)
+	}
+	for i := range pods {
+		pod := &pods[i]
+		for _, container := range pod.Status.InitContainerStatuses {
+			// The reason is ErrImagePull, ImagePullBackOff or InvalidImageName, for example.
+			if waiting := container.State.Waiting; waiting != nil && strings.Contains(waiting.Reason, "Image") {
+				return failure("Make the image available to the nodes, or add its pull secret to ServiceAccount "+pod.Spec.ServiceAccountName+".",
+					"pod %s/%s cannot pull the image %s: %s", namespace.Name, pod.Name, container.Image, waiting.Message)
+			}
+		}
+	}
+	if i := slices.IndexFunc(daemons, func(d inventory.DaemonFacts) bool { return d.State().Code == reason.NotStarted }); i >= 0 {
+		return failure("Read the events of its ReplicaSet and pods.", "%s in namespace %s %s", daemons[i].Daemon, namespace.Name, daemons[i].State())
+	}
+	return Finding{Verdict: OK}
+}

@@ -1,0 +1,145 @@
+// Package check checks what rook-clusterset needs in a cluster: its prerequisites, the webhook, and the sources of global IPs. It
+// changes nothing. The state of the daemons is part of the command status.
+package check
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"k8s.io/apimachinery/pkg/version"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
+)
+
+// Env is the cluster to check, with the rights of the user.
+type Env struct {
+	Client     client.Client
+	Installed  kube.Installed
+	View       *view.View
+	Membership func(context.Context) (resolver.Membership, error)
+	Sources    view.Sources
+	Version    *version.Info
+	// Namespace is the only one to check, or empty.
+	Namespace string
+	// ReachesDNS is true if the clusterset DNS can be asked, which a workstation cannot do.
+	ReachesDNS bool
+	// Before is true if rook-clusterset is not installed yet.
+	Before bool
+	Now    time.Time
+
+	// served returns the enabled namespaces with a supported CephCluster. They are read once for all checks.
+	served func() ([]view.Snapshot, error)
+}
+
+// Check is one requirement.
+type Check struct {
+	// Name is also the anchor of its section in docs/troubleshooting.md.
+	Name string
+	// Before is true if the check also applies before the installation.
+	Before bool
+	// Run returns an error if the result is unknown.
+	Run func(context.Context, *Env) (Finding, error)
+}
+
+// Checks returns all checks, each after those that it depends on.
+func Checks() []Check {
+	return []Check{
+		{"kubernetes", true, checkVersion},
+		{"kinds", true, checkKinds},
+		{"clusterset", true, checkClusterset},
+		{"external-ips", true, checkExternalIPs},
+		{"rights", false, checkRights},
+		{"policies", false, checkPolicies},
+		{"certificate", false, checkCertificate},
+		{"webhook-configuration", false, checkConfiguration},
+		{"webhook-endpoints", false, checkEndpoints},
+		{"keep-addresses", false, checkKeepAddresses},
+		{"leader", false, checkLeader},
+		{"pause", false, checkPause},
+		{"writes", false, checkWrites},
+		{"labels", false, checkLabels},
+		{"cephfs", false, checkCephFS},
+		{"admission", false, checkAdmission},
+		{"sources", false, checkSources},
+	}
+}
+
+// Verdict is the result of a check.
+type Verdict string
+
+// The verdicts.
+const (
+	OK      Verdict = "ok"
+	Warning Verdict = "warning"
+	Failure Verdict = "failure"
+	Unknown Verdict = "unknown"
+)
+
+// Finding is what a check found, and what to do about it.
+type Finding struct {
+	Verdict Verdict `json:"verdict"`
+	Found   string  `json:"found"`
+	Do      string  `json:"do,omitempty"`
+}
+
+// Result is the finding of a check, with a link to its documentation if there is something to do.
+type Result struct {
+	Check string `json:"check"`
+	Finding
+	Link string `json:"link,omitempty"`
+}
+
+// Report has a result for each check.
+type Report []Result
+
+// Page has a section for each check.
+const Page = "https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/troubleshooting.md"
+
+// Run runs all checks at the same time, or those that apply before the installation.
+func Run(ctx context.Context, env *Env) Report {
+	env.served = sync.OnceValues(func() ([]view.Snapshot, error) { return env.readServed(ctx) })
+	checks := slices.DeleteFunc(Checks(), func(c Check) bool { return env.Before && !c.Before })
+	report := make(Report, len(checks))
+	var running sync.WaitGroup
+	for i, check := range checks {
+		running.Go(func() {
+			finding, err := check.Run(ctx, env)
+			if err != nil {
+				finding = unknown(err)
+			}
+			report[i] = Result{Check: check.Name, Finding: finding}
+			if finding.Verdict != OK {
+				report[i].Link = Page + "#" + check.Name
+			}
+		})
+	}
+	running.Wait()
+	return report
+}
+
+// unknown returns the finding for an error. For a missing right, it replaces the details of the API server by the remedy.
+func unknown(err error) Finding {
+	if action, _, _ := strings.Cut(err.Error(), ":"); strings.Contains(err.Error(), "is forbidden: User ") {
+		return Finding{Verdict: Unknown, Found: "needs the rights of an admin to " + action, Do: "Run check with the kubeconfig of an admin."}
+	}
+	return Finding{Verdict: Unknown, Found: err.Error()}
+}
+
+func ok(format string, args ...any) Finding {
+	return Finding{Verdict: OK, Found: fmt.Sprintf(format, args...)}
+}
+
+func warning(do, format string, args ...any) Finding {
+	return Finding{Verdict: Warning, Found: fmt.Sprintf(format, args...), Do: do}
+}
+
+func failure(do, format string, args ...any) Finding {
+	return Finding{Verdict: Failure, Found: fmt.Sprintf(format, args...), Do: do}
+}

@@ -1,0 +1,121 @@
+package check
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"golang.org/x/sync/errgroup"
+	authorizationv1 "k8s.io/api/authorization/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/yaml"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/manifests"
+)
+
+const maxReviews = 8
+
+// checkRights compares the rights of the manager with those of this release.
+func checkRights(ctx context.Context, e *Env) (Finding, error) {
+	roles, err := managerRoles(manifests.Install)
+	if err != nil {
+		return Finding{}, err
+	}
+	var mu sync.Mutex
+	var missing []string
+	reviews, ctx := errgroup.WithContext(ctx)
+	reviews.SetLimit(maxReviews)
+	total := 0
+	for _, role := range roles {
+		installed := role.DeepCopy()
+		if e.Client.Get(ctx, client.ObjectKeyFromObject(role), installed) != nil {
+			installed.Object = nil
+		}
+		rights, granted := rightsOf(role), rightsOf(installed)
+		total += len(rights)
+		for i, right := range rights {
+			// One review shows that the installed role is bound. Then the manager has all of its rights.
+			if i > 0 && slices.Contains(granted, right) {
+				continue
+			}
+			reviews.Go(func() error {
+				allowed, err := managerMay(ctx, e.Client, right)
+				if err == nil && !allowed {
+					mu.Lock()
+					defer mu.Unlock()
+					missing = append(missing, fmt.Sprintf("%s %s", right.Verb, strings.TrimSuffix(right.Resource+"."+right.Group, ".")))
+				}
+				return err
+			})
+		}
+	}
+	if err := reviews.Wait(); err != nil {
+		return Finding{}, err
+	}
+	if len(missing) > 0 {
+		slices.Sort(missing)
+		return failure(reinstall, "rook-clusterset lacks %d of its %d rights: %s", len(missing), total, strings.Join(missing, ", ")), nil
+	}
+	return ok("rook-clusterset has its %d rights", total), nil
+}
+
+func managerMay(ctx context.Context, c client.Client, right authorizationv1.ResourceAttributes) (bool, error) {
+	review := &authorizationv1.SubjectAccessReview{Spec: authorizationv1.SubjectAccessReviewSpec{
+		User:               "system:serviceaccount:" + v1alpha1.Name + ":" + v1alpha1.Name,
+		Groups:             []string{"system:serviceaccounts", "system:serviceaccounts:" + v1alpha1.Name, "system:authenticated"},
+		ResourceAttributes: &right,
+	}}
+	if err := c.Create(ctx, review); err != nil {
+		return false, fmt.Errorf("review the rights of rook-clusterset: %w", err)
+	}
+	return review.Status.Allowed, nil
+}
+
+func managerRoles(install []byte) ([]*unstructured.Unstructured, error) {
+	objects, err := objectsOf(install)
+	return slices.DeleteFunc(objects, func(o *unstructured.Unstructured) bool {
+		return o.GetName() != v1alpha1.Name || !strings.HasSuffix(o.GetKind(), "Role")
+	}), err
+}
+
+// objectsOf returns the objects of a manifest.
+func objectsOf(manifest []byte) ([]*unstructured.Unstructured, error) {
+	var objects []*unstructured.Unstructured
+	for document := range strings.SplitSeq(string(manifest), "\n---\n") {
+		object := &unstructured.Unstructured{}
+		if err := yaml.Unmarshal([]byte(document), &object.Object); err != nil {
+			return nil, fmt.Errorf("read the manifest of this release: %w", err)
+		}
+		objects = append(objects, object)
+	}
+	return objects, nil
+}
+
+func rightsOf(object *unstructured.Unstructured) []authorizationv1.ResourceAttributes {
+	var role rbacv1.Role
+	_ = runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &role)
+	var rights []authorizationv1.ResourceAttributes
+	for _, rule := range role.Rules {
+		names := rule.ResourceNames
+		if len(names) == 0 {
+			names = []string{""}
+		}
+		for _, path := range rule.Resources {
+			resource, subresource, _ := strings.Cut(path, "/")
+			for _, name := range names {
+				for _, verb := range rule.Verbs {
+					rights = append(rights, authorizationv1.ResourceAttributes{
+						Namespace: role.Namespace, Verb: verb, Group: rule.APIGroups[0], Resource: resource, Subresource: subresource, Name: name,
+					})
+				}
+			}
+		}
+	}
+	return rights
+}

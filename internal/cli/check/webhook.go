@@ -1,0 +1,224 @@
+package check
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
+	appsv1 "k8s.io/api/apps/v1"
+	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/certs"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/webhook"
+)
+
+const (
+	// reinstall names no file, because the stock manifest would reset the image and the flags of any other installation.
+	reinstall           = "Apply your installation again, with the tool and the settings that you installed it with, for example helm upgrade with your values."
+	seeLogs             = "See why: kubectl -n rook-clusterset logs -l app.kubernetes.io/name=rook-clusterset | grep readiness"
+	describeCertificate = "See why: kubectl -n rook-clusterset describe certificate"
+)
+
+// WebhookFailures returns what prevents the API server from calling the webhook, as far as the user may read it.
+func WebhookFailures(ctx context.Context, c client.Client) []string {
+	var failures []string
+	for _, run := range []func(context.Context, *Env) (Finding, error){checkConfiguration, checkEndpoints} {
+		if finding, err := run(ctx, &Env{Client: c}); err == nil && finding.Verdict == Failure {
+			failures = append(failures, finding.Found)
+		}
+	}
+	return failures
+}
+
+func checkCertificate(ctx context.Context, e *Env) (Finding, error) {
+	certificate := kube.Object(schema.GroupVersionKind{Group: "cert-manager.io", Version: "v1", Kind: "Certificate"})
+	if err := e.Client.Get(ctx, client.ObjectKey{Namespace: v1alpha1.Name, Name: certs.CertificateName}, certificate); err != nil {
+		return Finding{}, fmt.Errorf("read Certificate %s: %w", certs.CertificateName, err)
+	}
+	return certificateFinding(certificate, e.Now), nil
+}
+
+// renewalGrace is the time that cert-manager may take to renew a certificate.
+const renewalGrace = time.Hour
+
+// certificateFinding does not use the Go types of cert-manager, which would link those of the Gateway API.
+func certificateFinding(c *unstructured.Unstructured, now time.Time) Finding {
+	isPast := func(field string, grace time.Duration) bool {
+		text, _, _ := unstructured.NestedString(c.Object, "status", field)
+		at, err := time.Parse(time.RFC3339, text)
+		return err == nil && now.After(at.Add(grace))
+	}
+	switch ready := kube.Latest(kube.Conditions(c), "Ready"); {
+	case isPast("notAfter", 0):
+		return failure(describeCertificate, "Certificate %s has expired", c.GetName())
+	case ready == nil:
+		return failure(describeCertificate, "Certificate %s has no condition Ready", c.GetName())
+	case ready.Status != metav1.ConditionTrue:
+		return failure(describeCertificate, "Certificate %s is not Ready: %s", c.GetName(), ready.Message)
+	case isPast("renewalTime", renewalGrace):
+		return warning(describeCertificate, "Certificate %s is overdue for renewal", c.GetName())
+	}
+	return ok("Certificate %s is Ready", c.GetName())
+}
+
+var webhookPaths = []string{
+	webhook.DeploymentPath, webhook.MonEndpointsPath, webhook.CephConfigPath, webhook.ActiveMonsPath,
+	webhook.CSIConfigPath, webhook.CephConnectionPath, webhook.MonServicePath,
+}
+
+// checkConfiguration lists the configuration, because the manager may list but not get it.
+func checkConfiguration(ctx context.Context, e *Env) (Finding, error) {
+	found := &admissionregistrationv1.MutatingWebhookConfigurationList{}
+	if err := e.Client.List(ctx, found, client.MatchingFields{"metadata.name": certs.WebhookConfigurationName}); err != nil {
+		return Finding{}, fmt.Errorf("read MutatingWebhookConfiguration %s: %w", certs.WebhookConfigurationName, err)
+	}
+	if len(found.Items) == 0 {
+		return failure(reinstall, "MutatingWebhookConfiguration %s is not installed: what Rook writes is not corrected", certs.WebhookConfigurationName), nil
+	}
+	return configurationFinding(found.Items[0].Webhooks), nil
+}
+
+func configurationFinding(hooks []admissionregistrationv1.MutatingWebhook) Finding {
+	missing := slices.Clone(webhookPaths)
+	for _, hook := range hooks {
+		if service := hook.ClientConfig.Service; service != nil && service.Path != nil {
+			missing = slices.DeleteFunc(missing, func(path string) bool { return path == *service.Path })
+		}
+		if len(hook.ClientConfig.CABundle) == 0 {
+			return failure("See why: kubectl -n cert-manager get pods", "webhook %s has no CA, which cert-manager's cainjector adds", hook.Name)
+		}
+		if hook.Name == deploymentHook && ptr.Deref(hook.FailurePolicy, "") == admissionregistrationv1.Ignore {
+			return warning(reinstall, "webhook %s has the failure policy Ignore, so a mon can be created with a wrong address during an outage", hook.Name)
+		}
+	}
+	if len(missing) > 0 {
+		return failure(reinstall, "no webhook calls %s", strings.Join(missing, ", "))
+	}
+	return ok("%d webhooks have a CA", len(hooks))
+}
+
+// keepAddresses is the name of the objects in keep-addresses.yaml.
+const keepAddresses = "rook-clusterset-keep-addresses"
+
+// checkKeepAddresses reports whether Rook can update existing daemons without a replica.
+func checkKeepAddresses(ctx context.Context, e *Env) (Finding, error) {
+	found := &admissionregistrationv1.MutatingAdmissionPolicyBindingList{}
+	err := e.Client.List(ctx, found, client.MatchingFields{"metadata.name": keepAddresses})
+	switch {
+	case kube.Absent(err):
+		return ok("Kubernetes before 1.36 has no MutatingAdmissionPolicy, so Rook needs a replica to update mons and OSDs"), nil
+	case err != nil:
+		return Finding{}, fmt.Errorf("read MutatingAdmissionPolicyBinding %s: %w", keepAddresses, err)
+	case len(found.Items) == 0:
+		return warning("With Helm, run helm upgrade with your values. Without Helm, add manifests/keep-addresses.yaml to your installation.",
+			"MutatingAdmissionPolicyBinding %s is not installed, so Rook needs a replica to update mons and OSDs", keepAddresses), nil
+	}
+	return ok("Rook can update existing mons and OSDs without a replica"), nil
+}
+
+func checkEndpoints(ctx context.Context, e *Env) (Finding, error) {
+	found := &discoveryv1.EndpointSliceList{}
+	err := e.Client.List(ctx, found, client.InNamespace(v1alpha1.Name), client.MatchingLabels{discoveryv1.LabelServiceName: certs.ServiceName})
+	if err != nil {
+		return Finding{}, fmt.Errorf("list the endpoints of Service %s: %w", certs.ServiceName, err)
+	}
+	return endpointsFinding(found.Items), nil
+}
+
+func endpointsFinding(all []discoveryv1.EndpointSlice) Finding {
+	ready := 0
+	for _, s := range all {
+		for _, endpoint := range s.Endpoints {
+			if len(endpoint.Addresses) > 0 && ptr.Deref(endpoint.Conditions.Ready, true) {
+				ready++
+			}
+		}
+	}
+	switch ready {
+	case 0:
+		return failure(seeLogs, "Service %s/%s %s", v1alpha1.Name, certs.ServiceName, reason.WebhookUnserved.Sentence())
+	case 1:
+		return warning(seeLogs, "only one endpoint is ready. Without it, Rook cannot create mons or OSDs")
+	}
+	return ok("%d endpoints are ready", ready)
+}
+
+func checkLeader(ctx context.Context, e *Env) (Finding, error) {
+	lease := &coordinationv1.Lease{}
+	if err := e.Client.Get(ctx, client.ObjectKey{Namespace: v1alpha1.Name, Name: v1alpha1.LeaseName}, lease); client.IgnoreNotFound(err) != nil {
+		return Finding{}, fmt.Errorf("read Lease %s: %w", v1alpha1.LeaseName, err)
+	}
+	return leaderFinding(lease.Spec, e.Now), nil
+}
+
+// maxRenewal is the lease duration, and a minute for clocks that differ.
+const maxRenewal = 75 * time.Second
+
+func leaderFinding(lease coordinationv1.LeaseSpec, now time.Time) Finding {
+	if ptr.Deref(lease.HolderIdentity, "") == "" || lease.RenewTime == nil || now.Sub(lease.RenewTime.Time) > maxRenewal {
+		return failure(seeLogs, "no replica is the leader, so new daemons are not exported and their addresses are not updated")
+	}
+	return ok("the leader is %s", *lease.HolderIdentity)
+}
+
+const (
+	// deploymentHook is the name of the webhook in errors of the API server.
+	deploymentHook = "deployments.rook-clusterset.io"
+	// testOSD is the ID of an OSD that no cluster has.
+	testOSD = "99999"
+)
+
+// checkAdmission creates an OSD as a dry run. The webhook must deny it, because it has no global IP.
+func checkAdmission(ctx context.Context, e *Env) (Finding, error) {
+	served, err := e.served()
+	if err != nil {
+		return Finding{}, err
+	}
+	if len(served) == 0 {
+		return ok("there is no supported CephCluster yet"), nil
+	}
+	return admissionFinding(client.NewDryRunClient(e.Client).Create(ctx, newOSD(*served[0].Cluster)))
+}
+
+func newOSD(cluster inventory.Cluster) *appsv1.Deployment {
+	osd := rook.Daemon{Type: rook.OSD, ID: testOSD, Namespace: cluster.Namespace}
+	labels := map[string]string{rook.AppLabel: rook.OSDApp, rook.DaemonTypeLabel: string(rook.OSD), rook.DaemonIDLabel: testOSD, rook.OSDIDLabel: testOSD}
+	return &appsv1.Deployment{
+		ObjectMeta: metav1.ObjectMeta{Namespace: osd.Namespace, Name: osd.Name(), Labels: labels, OwnerReferences: []metav1.OwnerReference{inventory.ControlledBy(cluster)}},
+		Spec: appsv1.DeploymentSpec{
+			Replicas: new(int32(0)),
+			Selector: &metav1.LabelSelector{MatchLabels: labels},
+			Template: corev1.PodTemplateSpec{
+				ObjectMeta: metav1.ObjectMeta{Labels: labels},
+				Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: string(rook.OSD), Image: "none"}}},
+			},
+		},
+	}
+}
+
+func admissionFinding(err error) (Finding, error) {
+	switch {
+	case err == nil:
+		return failure(reinstall, "the API server accepted the dry run of an OSD without a global IP, so it does not call the webhook"), nil
+	case !strings.Contains(err.Error(), deploymentHook):
+		return Finding{}, fmt.Errorf("create an OSD as a dry run: %w", err)
+	case strings.Contains(err.Error(), "denied the request"):
+		return ok("the webhook denies the dry run of an OSD without a global IP"), nil
+	}
+	return failure(seeLogs, "the API server cannot call the webhook: %v", err), nil
+}

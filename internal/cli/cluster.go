@@ -1,0 +1,218 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"net"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	apiversion "k8s.io/apimachinery/pkg/version"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/clientcmd"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/certs"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/manager"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
+)
+
+// requestTimeout is the default of --request-timeout: admission takes up to 30 s.
+const requestTimeout = 35 * time.Second
+
+// clusterFlags are the flags of kubectl that select a cluster and a namespace. Those of k8s.io/cli-runtime would link kustomize.
+type clusterFlags struct {
+	config        clientcmd.ClientConfig
+	overrides     *clientcmd.ConfigOverrides
+	allNamespaces bool
+}
+
+// newClusterFlags adds the flags without -n.
+func newClusterFlags(f *pflag.FlagSet) *clusterFlags {
+	files, overrides := clientcmd.NewDefaultClientConfigLoadingRules(), &clientcmd.ConfigOverrides{ClusterDefaults: clientcmd.ClusterDefaults}
+	// Without this, the default server would hide the ServiceAccount of a pod.
+	files.DefaultClientConfig = &clientcmd.DefaultClientConfig
+	names := clientcmd.RecommendedConfigOverrideFlags("")
+	names.ContextOverrideFlags.Namespace.LongName, names.ClusterOverrideFlags.APIServer.ShortName = "", "s"
+	names.AuthOverrideFlags.Username.LongName, names.AuthOverrideFlags.Password.LongName = "", ""
+	kubectls := pflag.NewFlagSet("", pflag.ContinueOnError)
+	kubectls.StringVar(&files.ExplicitPath, "kubeconfig", "", "Path to the kubeconfig file to use for CLI requests.")
+	clientcmd.BindOverrideFlags(overrides, kubectls, names)
+	kubectls.VisitAll(func(flag *pflag.Flag) { flag.Hidden = flag.Name != "kubeconfig" && flag.Name != "context" })
+	f.AddFlagSet(kubectls)
+	return &clusterFlags{config: clientcmd.NewNonInteractiveDeferredLoadingClientConfig(files, overrides), overrides: overrides}
+}
+
+// newNamespaceFlags adds the flags with -n, and -A for a command that can read all namespaces.
+func newNamespaceFlags(cmd *cobra.Command, version string, all bool) *clusterFlags {
+	c := newClusterFlags(cmd.Flags())
+	cmd.Flags().StringVarP(&c.overrides.Context.Namespace, "namespace", "n", "", "namespace; by default that of the context")
+	if all {
+		cmd.Flags().BoolVarP(&c.allNamespaces, "all-namespaces", "A", false, "all namespaces")
+	}
+	completeFlag(cmd, "context", func() []string {
+		config, _ := c.config.RawConfig()
+		return slices.Sorted(maps.Keys(config.Contexts))
+	})
+	completeFlag(cmd, "namespace", func() (names []string) {
+		found := &corev1.NamespaceList{}
+		if connected, err := c.connect(cmd.Context(), version, ""); err == nil && connected.List(cmd.Context(), found) == nil {
+			for i := range found.Items {
+				names = append(names, found.Items[i].Name)
+			}
+		}
+		return names
+	})
+	return c
+}
+
+// onCluster makes a command run with a connection to the selected cluster.
+func onCluster(cmd *cobra.Command, version string, all bool, run func(*cobra.Command, connection) error) *cobra.Command {
+	cluster := newNamespaceFlags(cmd, version, all)
+	cmd.Args = noArguments
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		c, err := cluster.connect(cmd.Context(), version, "")
+		if err != nil {
+			return err
+		}
+		return run(cmd, c)
+	}
+	return cmd
+}
+
+func completeFlag(cmd *cobra.Command, flag string, values func() []string) {
+	_ = cmd.RegisterFlagCompletionFunc(flag, func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
+		return values(), cobra.ShellCompDirectiveNoFileComp
+	})
+}
+
+// restConfig returns how to reach the cluster: by the flags, the kubeconfig, or the ServiceAccount of a pod.
+func (c clusterFlags) restConfig(version string) (*rest.Config, error) {
+	config, err := c.config.ClientConfig()
+	if err != nil {
+		return nil, fmt.Errorf("find the cluster: %w", err)
+	}
+	config = rest.CopyConfig(config)
+	config.UserAgent = "rook-clusterset/" + version
+	// The API server limits requests itself. The default of five requests per second would delay the responses of the webhook.
+	config.QPS = -1
+	return config, nil
+}
+
+// pageSize is the number of objects in one response of the API server, as in kubectl.
+const pageSize = 500
+
+type pagedClient struct{ client.Client }
+
+func (c pagedClient) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
+	return kube.Paged{Reader: c.Client, Size: pageSize}.List(ctx, list, opts...)
+}
+
+// connect returns a connection to the cluster that the flags select, after the API server has answered.
+func (c *clusterFlags) connect(ctx context.Context, version, dnsServer string) (connection, error) {
+	config, err := c.restConfig(version)
+	if err != nil {
+		return connection{}, err
+	}
+	config.Timeout = cmp.Or(config.Timeout, requestTimeout)
+	clients, clientsErr := kubernetes.NewForConfig(config)
+	api, apiErr := client.New(config, client.Options{Scheme: kube.Scheme()})
+	if err := cmp.Or(clientsErr, apiErr); err != nil {
+		return connection{}, fmt.Errorf("reach the cluster: %w", err)
+	}
+	server, err := clients.Discovery().ServerVersion()
+	if err != nil {
+		return connection{}, unreachable(config.Host, err)
+	}
+	connected := connect(ctx, api, dnsServer)
+	connected.clients, connected.kubernetes = clients, server
+	if !c.allNamespaces {
+		if connected.namespace, _, err = c.config.Namespace(); err != nil {
+			return connection{}, fmt.Errorf("find the namespace: %w", err)
+		}
+	}
+	return connected, nil
+}
+
+// unreachable returns the cause of an error of a client in one line.
+func unreachable(host string, err error) error {
+	for cause := err; cause != nil; cause = errors.Unwrap(cause) {
+		err = cause
+	}
+	cause := err.Error()
+	if lookup, failed := errors.AsType[*net.DNSError](err); failed {
+		cause = lookup.Err
+	}
+	return errors.New(reason.Shorten(fmt.Sprintf("cannot use the API server: %s (%s)", cause, host), maxWidth-len("error: ...")))
+}
+
+type connection struct {
+	client.Client
+	clients kubernetes.Interface
+	// kubernetes is the version of the API server.
+	kubernetes *apiversion.Info
+	// namespace is the selected one, or empty for all.
+	namespace string
+	// manager is the installed Deployment, and missing is true if there is none. The user may not be allowed to read it.
+	manager   *appsv1.Deployment
+	missing   bool
+	installed kube.Installed
+	resolver  *resolver.Resolver
+	view      *view.View
+}
+
+// connect returns a connection that has the settings of the installed manager, as far as the user may read them.
+func connect(ctx context.Context, c client.Client, dnsServer string) connection {
+	c = pagedClient{c}
+	deployment := &appsv1.Deployment{}
+	err := c.Get(ctx, client.ObjectKey{Namespace: v1alpha1.Name, Name: v1alpha1.Name}, deployment)
+	settings, ipv6 := manager.Settings(deployment)
+	settings.DNSServer = cmp.Or(dnsServer, settings.DNSServer)
+	installed := kube.Discovered{Mapper: c.RESTMapper()}
+	resolves := resolver.New(c, c, installed, settings)
+	v := view.New(view.Readers{Cached: c, Live: c, Operators: c, Overrides: c}, installed)
+	v.SetRanges(resolves.Ranges)
+	v.SetIPv6(ipv6)
+	return connection{Client: c, manager: deployment, missing: apierrors.IsNotFound(err), installed: installed, resolver: resolves, view: v}
+}
+
+// requireNamespace returns an error if the namespace does not exist. It ignores other errors, such as a missing permission.
+func requireNamespace(ctx context.Context, c client.Reader, name string) error {
+	if err := c.Get(ctx, client.ObjectKey{Name: name}, &corev1.Namespace{}); apierrors.IsNotFound(err) {
+		return fmt.Errorf("namespace %q not found", name)
+	}
+	return nil
+}
+
+// requireInstall returns an error if the selected namespace does not exist or rook-clusterset is not installed.
+// A webhook configuration without the Deployment is no such error: it blocks Rook, so the user needs the details.
+func requireInstall(ctx context.Context, c connection) error {
+	if c.namespace != "" {
+		if err := requireNamespace(ctx, c, c.namespace); err != nil {
+			return err
+		}
+	}
+	if !c.missing {
+		return nil
+	}
+	configurations := &admissionregistrationv1.MutatingWebhookConfigurationList{}
+	err := c.List(ctx, configurations, client.MatchingFields{"metadata.name": certs.WebhookConfigurationName})
+	if err == nil && len(configurations.Items) > 0 {
+		return nil
+	}
+	return unhealthyError{errors.New("rook-clusterset is not installed. To install it: kubectl apply -f manifests/install.yaml")}
+}

@@ -1,0 +1,151 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
+)
+
+// namespaceNotes returns why the daemons of a namespace are not managed.
+func namespaceNotes(s view.Snapshot) []string {
+	var notes []string
+	if !s.Enabled {
+		if exports := len(inventory.Filter(s.Daemons, func(d inventory.DaemonFacts) bool { return d.Export.Managed })); exports > 0 {
+			notes = append(notes, disabledNote(s.Namespace, exports))
+		} else {
+			notes = append(notes, fmt.Sprintf("namespace %s has no label %s=true", s.Namespace, v1alpha1.EnabledLabel))
+		}
+	}
+	if s.Cluster != nil {
+		if skip := s.Cluster.Skipped(); skip.Code != "" {
+			notes = append(notes, fmt.Sprintf("CephCluster %s/%s is skipped: each daemon %s", s.Namespace, s.Cluster.Name, skip))
+		} else if why := s.Cluster.Unsupported(); why.Code != "" {
+			notes = append(notes, fmt.Sprintf("CephCluster %s/%s keeps its global IPs, but new OSDs get none: each %s", s.Namespace, s.Cluster.Name, why))
+		} else if why := s.Cluster.UnsupportedType(); why.Code != "" {
+			notes = append(notes, fmt.Sprintf("CephCluster %s/%s: %s. Remove this setting", s.Namespace, s.Cluster.Name, why.Detail))
+		}
+		if invalid := s.Cluster.ServiceMetadata.Invalid; invalid != "" {
+			notes = append(notes, fmt.Sprintf("%s: %s", s.Namespace, invalid))
+		}
+	}
+	for i := range s.Denied {
+		if _, ofDaemon := s.Denied[i].Daemon(s.Namespace); !ofDaemon {
+			notes = append(notes, fmt.Sprintf("namespace %s %s", s.Namespace, s.Denied[i].State(s.Namespace)))
+		}
+	}
+	return notes
+}
+
+// disabledNotes returns the namespaces that were disabled while daemons are exported there. It needs the right to list all of them.
+func disabledNotes(ctx context.Context, v *view.View) []string {
+	exported, err := v.DisabledExports(ctx)
+	if err != nil {
+		return nil
+	}
+	var notes []string
+	for _, namespace := range slices.Sorted(maps.Keys(exported)) {
+		notes = append(notes, disabledNote(namespace, exported[namespace]))
+	}
+	return notes
+}
+
+func disabledNote(namespace string, exports int) string {
+	return fmt.Sprintf("namespace %s %s (ServiceExports: %d)", namespace, reason.NamespaceDisabled.Sentence(), exports)
+}
+
+// tokenLine returns whether the peer token can be copied to a peer, and since when.
+func tokenLine(cluster inventory.Cluster, rookMemory monlist.Memory, daemons []inventory.DaemonFacts) string {
+	secret := "Secret " + cluster.Namespace + "/" + monlist.PeerTokenName(cluster.Name)
+	if rookMemory.TokenCorrectSince.IsZero() {
+		return secret + " " + reason.PeerTokenStale.Sentence()
+	}
+	if mon, found := inventory.MonWithoutGlobalIP(daemons); found {
+		return fmt.Sprintf("%s contains %s, which is not at its global IP: do not copy it to a peer", secret, mon)
+	}
+	return fmt.Sprintf("%s contains the global IPs of the mons since %s, and can be copied to a peer", secret, rookMemory.TokenCorrectSince.Format(time.RFC3339))
+}
+
+// readFacts returns the state of a namespace for `status` and `plan`.
+func readFacts(ctx context.Context, v *view.View, namespace string) (migration.Facts, error) {
+	facts, err := migration.ReadFacts(ctx, v, namespace, migration.DefaultSettings, time.Now())
+	if c := facts.Cluster; c != nil {
+		// The flags of the manager contain this too, but the user may not be allowed to read them.
+		c.IPv6GlobalIPs = c.IPv6GlobalIPs || slices.ContainsFunc(facts.Daemons, func(d inventory.DaemonFacts) bool { return d.Export.GlobalIP.Is6() })
+	}
+	return facts, err
+}
+
+// migrationNotes returns the number of daemons to migrate, and what the next one waits for.
+func migrationNotes(f migration.Facts) []string {
+	plan := migration.MakePlan(f)
+	if len(plan.Daemons) == 0 || !f.Enabled {
+		return nil
+	}
+	notes := []string{
+		fmt.Sprintf("%s: %s remain to be migrated to global IPs", f.Namespace, counted(plan.Count())),
+		fmt.Sprintf("%s: %s", f.Namespace, nextStep(f, plan)),
+	}
+	if plan.Why.Code == reason.MigrationOff {
+		notes = append(notes, fmt.Sprintf("%s: %s", f.Namespace, manualStep(f)))
+	}
+	return notes
+}
+
+// manualStep returns the command for the next step, or what it has to wait for. Without waiting, the quorum could be lost.
+func manualStep(f migration.Facts) string {
+	f = f.ByHand()
+	plan := migration.MakePlan(f)
+	if plan.Next.Action == migration.StopMon || plan.Next.Action == migration.WriteDaemon {
+		return "to do it by hand: " + byHand(plan.Next.Daemon, f.Now)
+	}
+	return "not to be done by hand either: " + nextStep(f, plan)
+}
+
+func nextStep(f migration.Facts, plan migration.Plan) string {
+	for _, d := range f.Daemons {
+		if d.Daemon == plan.Next.Daemon && d.Denial != nil {
+			return f.Sentence(plan.Next, d.State())
+		}
+	}
+	if plan.Next.Action == migration.StopMon || plan.Next.Action == migration.WriteDaemon {
+		return plan.Next.Daemon.String() + " " + reason.Settling.Sentence()
+	}
+	return f.Sentence(plan.Next, plan.Why)
+}
+
+// byHand returns the command with the same effect as the step of the leader. The time makes the value of the annotation a new one.
+func byHand(d rook.Daemon, now time.Time) string {
+	if d.Type == rook.Mon {
+		return fmt.Sprintf("kubectl -n %s scale deployment %s --replicas=0", d.Namespace, d.Name())
+	}
+	return fmt.Sprintf("kubectl -n %s annotate deployment %s --overwrite %s=by-hand-%d", d.Namespace, d.Name(), v1alpha1.AskedAnnotation, now.Unix())
+}
+
+func counted(daemons map[rook.Type]int) string {
+	texts := []string{count(daemons[rook.Mon], "mon"), count(daemons[rook.OSD], "OSD")}
+	if n := daemons[rook.MDS]; n > 0 {
+		texts = append(texts, count(n, "MDS daemon"))
+	}
+	if n := daemons[rook.Mgr]; n > 0 {
+		texts = append(texts, count(n, "mgr"))
+	}
+	return strings.Join(texts, " and ")
+}
+
+func count(n int, what string) string {
+	if n == 1 {
+		return "1 " + what
+	}
+	return fmt.Sprintf("%d %ss", n, what)
+}

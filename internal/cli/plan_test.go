@@ -1,0 +1,167 @@
+package cli
+
+import (
+	"bytes"
+	"flag"
+	"fmt"
+	"io"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
+)
+
+var update = flag.Bool("update", false, "update testdata/*.txt")
+
+// runningCluster returns a healthy cluster with three mons and two OSDs without global IPs.
+func runningCluster() migration.Facts {
+	now := time.Date(2026, 11, 25, 12, 0, 0, 0, time.UTC)
+	f := migration.Facts{
+		Snapshot: view.Snapshot{
+			Namespace: "rook-ceph", Enabled: true,
+			Cluster:  &inventory.Cluster{Namespace: "rook-ceph", Name: "my-cluster", Phase: "Ready", CephVersion: "20.2.4-0", RookVersion: "v1.20.6", MonCount: 3},
+			Health:   rook.Health{Status: "HEALTH_OK", Checked: now.Add(-time.Minute), Mons: 3},
+			Failover: inventory.Failover{Timeout: 10 * time.Minute, Interval: 45 * time.Second},
+			List:     monlist.MonList{Mons: 3},
+		},
+		Settings: migration.DefaultSettings, Now: now,
+	}
+	for i, d := range []rook.Daemon{{Type: rook.Mon, ID: "a"}, {Type: rook.Mon, ID: "b"}, {Type: rook.Mon, ID: "c"}, {Type: rook.OSD, ID: "0"}, {Type: rook.OSD, ID: "1"}} {
+		d.Namespace, d.Cluster = "rook-ceph", "my-cluster"
+		facts := inventory.DaemonFacts{
+			Daemon: d, Deployed: true,
+			Export:  inventory.Export{Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: inventory.Record{GlobalIP: netip.AddrFrom4([4]byte{242, 0, 0, byte(i + 1)})}},
+			Rollout: inventory.Rollout{Replicas: 1, Generation: 1, Available: true, AvailableSince: now.Add(-time.Hour)},
+		}
+		if d.Type == rook.Mon {
+			facts.Address = netip.AddrFrom4([4]byte{10, 96, 0, byte(i + 1)})
+			facts.Listed, facts.ClusterIPs = facts.Address, []netip.Addr{facts.Address}
+		}
+		f.Daemons = append(f.Daemons, facts)
+	}
+	return f
+}
+
+func TestPlanOutput(t *testing.T) {
+	for name, edit := range map[string]func(*migration.Facts){
+		"healthy": func(f *migration.Facts) { f.RookMemory.ReconcileTook = 220 * time.Second },
+		"not-enabled": func(f *migration.Facts) {
+			f.Enabled = false
+			for i := range f.Daemons {
+				f.Daemons[i].Export = inventory.Export{}
+			}
+		},
+		"not-enabled-and-unhealthy": func(f *migration.Facts) {
+			f.Enabled, f.Health.Checks = false, []string{"MON_DOWN"}
+			for i := range f.Daemons {
+				f.Daemons[i].Export = inventory.Export{}
+			}
+		},
+		"not-enabled-with-another-public-network": func(f *migration.Facts) {
+			f.Enabled, f.Cluster.PublicNetwork = false, "10.244.0.0/16"
+			for i := range f.Daemons {
+				f.Daemons[i].Export = inventory.Export{}
+			}
+		},
+		"stretch-cluster-under-old-rook": func(f *migration.Facts) { f.Failover.Stretch, f.Cluster.RookVersion = true, "v1.15.5" },
+		"two-mons":                       func(f *migration.Facts) { f.Cluster.MonCount = 2; f.Daemons = f.Daemons[1:] },
+		"mon-down":                       func(f *migration.Facts) { f.Health.Status, f.Health.Checks = "HEALTH_WARN", []string{"MON_DOWN"} },
+		"paused":                         func(f *migration.Facts) { f.NamespaceSettings.Migrate = "pause" },
+		"mon-being-replaced": func(f *migration.Facts) {
+			f.Daemons[0].Export.Migration = inventory.Migration{Since: f.Now.Add(-time.Minute), Generation: 1, Newest: "c"}
+			f.Daemons[0].Rollout = inventory.Rollout{Generation: 2}
+		},
+		"an-export-that-is-not-valid": func(f *migration.Facts) {
+			f.Daemons = f.Daemons[3:]
+			f.Failover.Timeout = 20 * time.Minute
+			f.Daemons[0].Export.Valid, f.Daemons[0].Export.ValidReason = metav1.ConditionFalse, "NoBroker"
+		},
+		"done": func(f *migration.Facts) { f.Daemons = nil },
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := runningCluster()
+			edit(&f)
+			compareText(t, "plan-"+name, func(w io.Writer) error { return printPlans(w, as(""), []migration.Facts{f}) })
+		})
+	}
+}
+
+// compareText compares the output at 80 and at 100 columns with testdata.
+func compareText(t *testing.T, name string, printTo func(io.Writer) error) {
+	t.Helper()
+	var both bytes.Buffer
+	for _, width := range []int{80, 100} {
+		var out bytes.Buffer
+		require.NoError(t, printTo(terminal{Writer: &out, width: width}))
+		for line := range strings.Lines(out.String()) {
+			require.LessOrEqual(t, len([]rune(line))-1, maxWidth, line)
+		}
+		fmt.Fprintf(&both, "=== %d columns\n%s", width, out.String())
+	}
+	compareGolden(t, name, both.Bytes())
+}
+
+// compareGolden compares the output with testdata, or updates testdata.
+func compareGolden(t *testing.T, name string, got []byte) {
+	t.Helper()
+	file := filepath.Join("testdata", name+".txt")
+	if *update {
+		require.NoError(t, os.WriteFile(file, got, 0o600))
+	}
+	want, err := os.ReadFile(file)
+	require.NoError(t, err)
+	require.Equal(t, string(want), string(got))
+}
+
+func TestStatusReportsTheRemainingMigration(t *testing.T) {
+	f := runningCluster()
+	require.Equal(t, []string{
+		"rook-ceph: 3 mons and 2 OSDs remain to be migrated to global IPs",
+		`rook-ceph: mon "a" is next, after the cluster has been healthy for a while`,
+	}, migrationNotes(f))
+	f.NamespaceSettings.Migrate = "false"
+	require.Equal(t, "rook-ceph: to do it by hand: kubectl -n rook-ceph scale deployment rook-ceph-mon-a --replicas=0", migrationNotes(f)[2])
+	f.Daemons = f.Daemons[4:]
+	require.Equal(t, []string{
+		"rook-ceph: 0 mons and 1 OSD remain to be migrated to global IPs",
+		`rook-ceph: osd "1" is not migrated, because migration is disabled (rook-clusterset.io/migrate on the namespace is false)`,
+		"rook-ceph: to do it by hand: kubectl -n rook-ceph annotate deployment rook-ceph-osd-1 --overwrite rook-clusterset.io/asked=by-hand-1795608000",
+	}, migrationNotes(f))
+	f.Daemons = nil
+	require.Empty(t, migrationNotes(f))
+	require.Equal(t, "0 mons and 1 OSD and 2 MDS daemons and 1 mgr", counted(map[rook.Type]int{rook.OSD: 1, rook.MDS: 2, rook.Mgr: 1}))
+}
+
+func TestStatusShowsNoCommandThatWouldLoseTheQuorum(t *testing.T) {
+	for name, c := range map[string]struct {
+		edit func(*migration.Facts)
+		says string
+	}{
+		"with two mons": {func(f *migration.Facts) {
+			f.Cluster.MonCount, f.Daemons, f.List.Mons, f.Health.Mons = 2, f.Daemons[1:], 2, 2
+		}, "spec.mon.count is 2"},
+		"with a mon down":    {func(f *migration.Facts) { f.Health.Status, f.Health.Checks = "HEALTH_WARN", []string{"MON_DOWN"} }, "MON_DOWN"},
+		"without a failover": {func(f *migration.Facts) { f.Failover.Off = true }, "healthCheck"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := runningCluster()
+			f.NamespaceSettings.Migrate = "pause"
+			c.edit(&f)
+			notes := migrationNotes(f)
+			require.Len(t, notes, 3)
+			require.NotContains(t, notes[2], "kubectl")
+			require.Contains(t, notes[2], c.says)
+		})
+	}
+}

@@ -1,0 +1,117 @@
+package inventory_test
+
+import (
+	"net/netip"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+func TestMissingExportIsEmpty(t *testing.T) {
+}
+
+func TestReasonAndMessageOfValidAreRead(t *testing.T) {
+	e := inventory.ReadExport(&metav1.ObjectMeta{}, &metav1.Condition{Status: metav1.ConditionFalse, Reason: "AwaitingExport", Message: "m"})
+	require.Equal(t, metav1.ConditionFalse, e.Valid)
+	require.Equal(t, "AwaitingExport", e.ValidReason)
+	require.Equal(t, "m", e.ValidMessage)
+	require.Empty(t, inventory.ReadExport(&metav1.ObjectMeta{}, nil).Valid, "the condition is not reported")
+}
+
+func TestOtherConditionsWithProblemsAreReported(t *testing.T) {
+	of := func(kind, status, why, message string) *metav1.Condition {
+		return &metav1.Condition{Type: kind, Status: metav1.ConditionStatus(status), Reason: why, Message: message}
+	}
+	for name, c := range map[string]struct {
+		valid  *metav1.Condition
+		beside []*metav1.Condition
+		want   string
+		why    string
+	}{
+		"neither Ready nor Conflict is reported":       {of("Valid", "False", "NoService", "m"), []*metav1.Condition{nil, nil}, "", "ServiceExport ns/rook-ceph-mon-a: NoService: m"},
+		"Ready without a conflict":                     {of("Valid", "False", "NoService", "m"), []*metav1.Condition{of("Ready", "True", "Ready", ""), of("Conflict", "False", "NoConflicts", "")}, "", "ServiceExport ns/rook-ceph-mon-a: NoService: m"},
+		"not Ready":                                    {of("Valid", "False", "NoService", "m"), []*metav1.Condition{of("Ready", "False", "Pending", "p")}, "Ready False (Pending: p)", "ServiceExport ns/rook-ceph-mon-a: NoService: m; Ready False (Pending: p)"},
+		"Valid with a conflict":                        {of("Valid", "True", "", ""), []*metav1.Condition{nil, of("Conflict", "True", "PortConflict", "")}, "Conflict True (PortConflict)", "ServiceExport ns/rook-ceph-mon-a is Valid; Conflict True (PortConflict)"},
+		"not Ready and with a conflict, without Valid": {nil, []*metav1.Condition{of("Ready", "Unknown", "", ""), of("Conflict", "True", "", "c")}, "Ready Unknown (no reason given), Conflict True (c)", "ServiceExport ns/rook-ceph-mon-a: its condition Valid is not reported yet; Ready Unknown (no reason given), Conflict True (c)"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			meta := &metav1.ObjectMeta{Labels: v1alpha1.ManagedLabels()}
+			e := inventory.ReadExport(meta, c.valid, c.beside...)
+			require.Equal(t, c.want, e.OtherConditions)
+			require.Equal(t, c.why, e.NotReadyReason(rook.Daemon{Type: rook.Mon, ID: "a", Namespace: "ns"}).Detail)
+		})
+	}
+}
+
+func TestDaemonNeedsAnAddressOfAValidManagedExport(t *testing.T) {
+	const export = "ServiceExport rook-ceph/rook-ceph-mon-a"
+	for name, c := range map[string]struct {
+		change func(e *inventory.Export)
+		why    *reason.Error
+	}{
+		"ready":  {change: func(*inventory.Export) {}},
+		"absent": {change: func(e *inventory.Export) { *e = inventory.Export{} }, why: reason.Errorf(reason.ExportMissing, export)},
+		"foreign": {
+			change: func(e *inventory.Export) { e.Managed = false }, why: reason.Errorf(reason.ExportForeign, export),
+		},
+		"not valid": {
+			change: func(e *inventory.Export) { *e = fixture.WaitingExport() },
+			why:    reason.Errorf(reason.ExportNotValid, "%s: AwaitingExport: awaiting aggregation on the broker", export),
+		},
+		"no longer valid": {
+			change: func(e *inventory.Export) { e.Valid, e.ValidReason = metav1.ConditionFalse, "NoService" },
+			why:    reason.Errorf(reason.ExportNotValid, "%s: NoService", export),
+		},
+		"in a namespace that Submariner denies": {
+			change: func(e *inventory.Export) { e.Valid, e.ValidReason = metav1.ConditionFalse, "RestrictedNamespace" },
+			why: reason.Errorf(reason.NamespaceRestricted, "Submariner 0.24.2 allows openshift-storage, or the namespaces in "+
+				"import-namespace-allow-list of ConfigMap submariner-operator/submariner-lighthouse-agent"),
+		},
+		"not valid without a reason": {
+			change: func(e *inventory.Export) { e.Valid = metav1.ConditionUnknown }, why: reason.Errorf(reason.ExportNotValid, "%s: no reason given", export),
+		},
+		"not valid with only a message": {
+			change: func(e *inventory.Export) { e.Valid, e.ValidMessage = metav1.ConditionFalse, "soon" }, why: reason.Errorf(reason.ExportNotValid, "%s: soon", export),
+		},
+		"not reported": {
+			change: func(e *inventory.Export) { e.Valid = "" },
+			why:    reason.Errorf(reason.ExportNotValid, "%s: its condition Valid is not reported yet", export),
+		},
+		"refused": {
+			change: func(e *inventory.Export) {
+				e.GlobalIP, e.Refused, e.RefusedDetail = netip.Addr{}, reason.OutsideGlobalCIDR, "1.2.3.4"
+			},
+			why: reason.Errorf(reason.OutsideGlobalCIDR, "1.2.3.4"),
+		},
+		"refused, and no longer Valid": {
+			change: func(e *inventory.Export) {
+				*e = fixture.WaitingExport()
+				e.Refused = reason.NoAnswer
+			},
+			why: reason.Errorf(reason.ExportNotValid, "%s: AwaitingExport: awaiting aggregation on the broker", export),
+		},
+		"refused, and Valid is not reported": {
+			change: func(e *inventory.Export) {
+				*e = inventory.Export{Exists: true, Managed: true, Record: inventory.Record{Refused: reason.NoAnswer}}
+			},
+			why: &reason.Error{Code: reason.NoAnswer},
+		},
+		"valid without an address": {
+			change: func(e *inventory.Export) { e.GlobalIP = netip.Addr{} }, why: reason.Errorf(reason.AddressUnknown, "%s is Valid", export),
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			e := fixture.ReadyExport("242.0.0.1")
+			c.change(&e)
+			require.Equal(t, c.why == nil, e.Ready())
+			require.Equal(t, c.why, e.NotReadyReason(fixture.MonA))
+		})
+	}
+}

@@ -1,0 +1,102 @@
+package inventory
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// State is the state of a daemon in all commands, metrics and alerts.
+type State reason.Error
+
+// String returns the meaning of the state, in words that follow the name of the daemon.
+func (s State) String() string { return (*reason.Error)(&s).Error() }
+
+// State returns reason.OK for a daemon that advertises its global IP, and that Rook lists there. Otherwise it returns the first
+// problem.
+func (m DaemonFacts) State() State {
+	why := m.Export.NotReadyReason(m.Daemon)
+	switch {
+	case m.Denial != nil:
+		return m.Denial.State(m.Daemon.Namespace)
+	case m.Rollout.HostNetwork:
+		return State{Code: reason.HostNetwork}
+	case m.isOrphaned():
+		if m.Export.OrphanedSince.IsZero() {
+			return State{Code: reason.Leaving}
+		}
+		return State{Code: reason.Leaving, Detail: "missed since " + m.Export.OrphanedSince.Format(time.RFC3339)}
+	case m.Foreign:
+		return State{Code: reason.AddressForeign, Detail: m.Address.String()}
+	case m.KeepsClusterIP():
+		return State{Code: reason.KeepsClusterIP}
+	case m.Daemon.Type != rook.Mon && !m.Address.IsValid() && !m.Export.Migration.RetryAt.IsZero():
+		return State{Code: reason.NotStarted, Detail: "the next try is after " + m.Export.Migration.RetryAt.Format(time.RFC3339)}
+	case m.Replacing && (why == nil || !why.Code.Is(reason.Warning)):
+		return State{Code: reason.MonReplacing}
+	case why != nil:
+		return State{Code: why.Code, Detail: why.Detail}
+	case m.Daemon.Type == rook.Mon && m.Address.IsValid() && m.Address != m.Export.GlobalIP:
+		return State{Code: reason.AddressDrifted, Detail: m.Export.GlobalIP.String()}
+	case !m.Deployed:
+		return State{Code: reason.NoDeployment}
+	case m.Address != m.Export.GlobalIP:
+		return State{Code: reason.NotAdvertised, Detail: "it advertises " + cmp.Or(rook.AddressText(m.Address), "none")}
+	case m.Daemon.Type == rook.Mon && m.Listed != m.Export.GlobalIP:
+		return State{Code: reason.EndpointWrong, Detail: "Rook keeps " + cmp.Or(rook.AddressText(m.Listed), "none")}
+	}
+	return State{Code: reason.OK}
+}
+
+// isOrphaned returns whether the export waits for the end of the grace period, because Rook replaced the mon or removed the OSD. An OSD
+// that cannot be created without an address is not orphaned. Rook creates the Service of a mon first, and deletes it with the mon.
+func (m DaemonFacts) isOrphaned() bool {
+	missed := !m.Export.OrphanedSince.IsZero() || m.Daemon.Type == rook.Mon && len(m.ClusterIPs) == 0
+	return m.Export.Managed && missed && !m.Deployed && !m.Listed.IsValid() && m.Export.Refused == ""
+}
+
+// IsHealthy returns whether the state needs no action.
+func (s State) IsHealthy() bool {
+	return s.Code == reason.OK || s.Code == reason.Leaving || s.Code == reason.MonReplacing
+}
+
+// IsHealthy returns whether the daemon needs no action. An MDS or mgr on the host network needs none, because the CephCluster asks for
+// that, and peers can mirror without it.
+func (m DaemonFacts) IsHealthy() bool {
+	state := m.State()
+	return state.IsHealthy() || (state.Code == reason.HostNetwork && !m.Daemon.Type.IsMonOrOSD())
+}
+
+// MonWithoutGlobalIP returns a mon in Rook's list that advertises another address than its global IP. A peer cannot use a token with
+// this mon.
+func MonWithoutGlobalIP(daemons []DaemonFacts) (rook.Daemon, bool) {
+	for _, d := range daemons {
+		isLocal := d.Rollout.HostNetwork || d.KeepsClusterIP() || d.Foreign
+		hasDrifted := d.Address.IsValid() && d.Export.GlobalIP.IsValid() && d.Address != d.Export.GlobalIP
+		if d.Daemon.Type == rook.Mon && d.Listed.IsValid() && (isLocal || hasDrifted) {
+			return d.Daemon, true
+		}
+	}
+	return rook.Daemon{}, false
+}
+
+// State returns reason.Served for a supported CephCluster, and otherwise why it is skipped or why some of its daemons are.
+func (c Cluster) State() State {
+	return cmp.Or(c.Skipped(), c.Unsupported(), c.UnsupportedType(), State{Code: reason.Served})
+}
+
+// Skipped returns why the whole CephCluster is skipped, or an empty State.
+func (c Cluster) Skipped() State {
+	if c.Deleting {
+		return State{reason.ClusterDeleting, "if that lasts, its condition DeletionIsBlocked names what Rook waits for"}
+	}
+	if skip := c.SkipReason(); skip.Code != "" {
+		return skip
+	}
+	if c.NoExportKind {
+		return State{Code: reason.NoServiceExportKind}
+	}
+	return State{}
+}

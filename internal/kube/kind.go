@@ -1,0 +1,61 @@
+// Package kube watches and reads kinds of other projects. Their CRDs can be installed, upgraded and removed while this process runs.
+package kube
+
+import (
+	"context"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	mcsv1beta1 "sigs.k8s.io/mcs-api/pkg/apis/v1beta1"
+)
+
+// Kind is a kind whose CRD can be missing.
+type Kind struct {
+	schema.GroupKind
+	Plural string
+	// Versions are the supported versions, the best first.
+	Versions []string
+	// Needed is true if rook-clusterset does nothing without the kind.
+	Needed bool
+	// Own is true if only rook-clusterset writes the objects, so that they need no limits.
+	Own bool
+	// Keep returns an object with only the fields that are read. The caches store it. It may share parts with the given object.
+	Keep func(*unstructured.Unstructured) *unstructured.Unstructured
+	// About returns the Service that an object is about. If it is nil, the object is about all Services.
+	About   func(metav1.Object) types.NamespacedName
+	Indexes map[string]client.IndexerFunc
+}
+
+// The kinds that rook-clusterset needs.
+var (
+	// CephCluster is the kind that owns the daemons.
+	CephCluster = schema.GroupKind{Group: "ceph.rook.io", Kind: "CephCluster"}
+	// ServiceExport is the kind by which a Service is exported (KEP-1645).
+	ServiceExport = schema.GroupKind{Group: mcsv1beta1.GroupName, Kind: "ServiceExport"}
+)
+
+// Installed knows which kinds are installed.
+type Installed interface {
+	// Served returns the version in which a kind is read, or false if it is not installed.
+	Served(gk schema.GroupKind) (schema.GroupVersionKind, bool)
+	// Wait returns when the installed kinds are known.
+	Wait(ctx context.Context) error
+}
+
+// Object returns an empty object of a kind, to read into or to write.
+func Object(gvk schema.GroupVersionKind) *unstructured.Unstructured {
+	u := &unstructured.Unstructured{}
+	u.SetGroupVersionKind(gvk)
+	return u
+}
+
+// Named returns an object with only a kind and a name.
+func Named(gvk schema.GroupVersionKind, namespace, name string) *unstructured.Unstructured {
+	u := Object(gvk)
+	u.SetNamespace(namespace)
+	u.SetName(name)
+	return u
+}

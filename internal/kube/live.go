@@ -1,0 +1,76 @@
+package kube
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/runtime"
+	utilnet "k8s.io/apimachinery/pkg/util/net"
+	"k8s.io/client-go/util/retry"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+)
+
+// maxListed limits the number of objects that a list reads.
+const maxListed = 25_000
+
+// Paged reads lists from the API server one page at a time, because other users can create many large objects.
+type Paged struct {
+	client.Reader
+	// Size is the number of objects in one response.
+	Size int
+	// Keep returns the part of an object that stays in memory, or nil for none. If it is nil, all objects are complete.
+	Keep func(runtime.Object) runtime.Object
+}
+
+// List implements client.Reader. Too many objects are an error. After an error, the list has the first ones. With the option
+// client.Limit, it reads only that page.
+func (p Paged) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
+	if (&client.ListOptions{}).ApplyOptions(opts).Limit > 0 {
+		return p.Reader.List(ctx, list, opts...)
+	}
+	var items []runtime.Object
+	keep := func(object runtime.Object) error {
+		if p.Keep != nil {
+			object = p.Keep(object)
+		}
+		if object != nil {
+			// The next page overwrites the list.
+			items = append(items, object.DeepCopyObject())
+		}
+		return nil
+	}
+	for range maxListed / p.Size {
+		if err := p.Reader.List(ctx, list, append(opts, client.Limit(p.Size), client.Continue(list.GetContinue()))...); err != nil {
+			_ = meta.SetList(list, items)
+			return err
+		}
+		if err := meta.EachListItem(list, keep); err != nil {
+			return err
+		}
+		if list.GetContinue() == "" {
+			return meta.SetList(list, items)
+		}
+	}
+	return errors.Join(fmt.Errorf("there are too many objects: only the first %d were read", maxListed), meta.SetList(list, items))
+}
+
+// Retrying repeats a read if the connection to the API server closes during the response. client-go only repeats it before the response
+// begins, and admission rejects a new daemon if a read fails.
+type Retrying struct{ client.Reader }
+
+// Get implements client.Reader.
+func (r Retrying) Get(ctx context.Context, key client.ObjectKey, object client.Object, opts ...client.GetOption) error {
+	return retry.OnError(retry.DefaultRetry, isCutOff, func() error { return r.Reader.Get(ctx, key, object, opts...) })
+}
+
+// List implements client.Reader.
+func (r Retrying) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
+	return retry.OnError(retry.DefaultRetry, isCutOff, func() error { return r.Reader.List(ctx, list, opts...) })
+}
+
+func isCutOff(err error) bool {
+	return errors.Is(err, io.ErrUnexpectedEOF) || utilnet.IsProbableEOF(err)
+}

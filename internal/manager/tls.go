@@ -1,0 +1,31 @@
+package manager
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"fmt"
+	"os"
+)
+
+// clientsOf returns a TLS option that requires a client certificate from the CA in the file. Without a file, none is required. The file
+// is read once, so another CA needs a restart.
+func clientsOf(file string) (func(*tls.Config), error) {
+	if file == "" {
+		return func(*tls.Config) {}, nil
+	}
+	text, err := os.ReadFile(file)
+	if err != nil {
+		return nil, fmt.Errorf("read --webhook-client-ca: %w", err)
+	}
+	authorities := x509.NewCertPool()
+	if !authorities.AppendCertsFromPEM(text) {
+		return nil, fmt.Errorf("--webhook-client-ca %s has no certificate: give a file with the CA in PEM", file)
+	}
+	return func(c *tls.Config) { c.ClientCAs, c.ClientAuth = authorities, tls.RequireAndVerifyClientCert }, nil
+}
+
+var tlsVersions = map[string]uint16{"1.2": tls.VersionTLS12, "1.3": tls.VersionTLS13}
+
+func (o *Options) tlsOptions() []func(*tls.Config) {
+	return []func(*tls.Config){func(c *tls.Config) { c.MinVersion = tlsVersions[o.tlsMinVersion] }}
+}

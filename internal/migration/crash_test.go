@@ -1,0 +1,497 @@
+package migration
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/go-logr/logr"
+	"github.com/stretchr/testify/require"
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/tools/events"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/e2e/patch"
+	"github.com/rook-clusterset/rook-clusterset/exporter/status"
+	"github.com/rook-clusterset/rook-clusterset/internal/advertise"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
+)
+
+const ns = "rook-ceph"
+
+var (
+	clusterKind = kube.CephCluster.WithVersion("v1")
+	exportKind  = kube.ServiceExport.WithVersion("v1beta1")
+	began       = time.Date(2026, 11, 25, 12, 0, 0, 0, time.UTC)
+)
+
+type allServed map[schema.GroupKind]schema.GroupVersionKind
+
+func (s allServed) Served(gk schema.GroupKind) (schema.GroupVersionKind, bool) {
+	gvk, ok := s[gk]
+	return gvk, ok
+}
+
+func (allServed) Wait(context.Context) error { return nil }
+
+var everythingServed = allServed{
+	kube.CephCluster: clusterKind, kube.ServiceExport: exportKind, v1alpha1.AddressesKind.GroupKind(): v1alpha1.AddressesKind,
+}
+
+// aCluster is a fake API server with three mons and two OSDs without global IPs. The test sets its clock.
+type aCluster struct {
+	t *testing.T
+	// world is the client of all other components, and client that of the leader.
+	world, client client.WithWatch
+	at            time.Time
+	// crashAt is the number of the write at which the leader ends. If afterwards is set, the write is done.
+	crashAt, writes int
+	afterwards      bool
+	// leads is the loop of the current leader.
+	leads *loop
+	// missed counts how often each mon was down.
+	missed map[string]int
+}
+
+var errCrashed = errors.New("the leader has ended")
+
+func newCluster(t *testing.T) *aCluster {
+	t.Helper()
+	scheme := runtime.NewScheme()
+	require.NoError(t, corev1.AddToScheme(scheme))
+	require.NoError(t, appsv1.AddToScheme(scheme))
+	for _, gvk := range everythingServed {
+		scheme.AddKnownTypeWithName(gvk, &unstructured.Unstructured{})
+		scheme.AddKnownTypeWithName(gvk.GroupVersion().WithKind(gvk.Kind+"List"), &unstructured.UnstructuredList{})
+	}
+	c := &aCluster{t: t, at: began, missed: map[string]int{}}
+	objects := []client.Object{
+		&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: ns, Labels: map[string]string{v1alpha1.EnabledLabel: "true"}}},
+		&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: rook.MonEndpointsName}},
+		kube.Object(clusterKind),
+	}
+	objects[2].SetNamespace(ns)
+	objects[2].SetName("my-cluster")
+	for i, id := range []string{"a", "b", "c"} {
+		objects = append(objects, daemonObjects(rook.Mon, id, "10.96.0."+strconv.Itoa(i+1))...)
+	}
+	objects = append(objects, daemonObjects(rook.OSD, "0", "")...)
+	objects = append(objects, daemonObjects(rook.OSD, "1", "")...)
+	addresses := view.NewAddresses(inventory.Cluster{Namespace: ns, Name: "my-cluster"})
+	require.NoError(t, view.SetAddresses(addresses, inventory.AddressesStatus{RookMemory: monlist.Memory{Written: began}.Data()}))
+	objects = append(objects, addresses)
+	c.world = fake.NewClientBuilder().WithScheme(scheme).WithObjects(objects...).WithStatusSubresource(&appsv1.Deployment{}, addresses).
+		WithIndex(&appsv1.Deployment{}, "type", typeOf).WithIndex(&corev1.Service{}, "type", typeOf).Build()
+	c.client = interceptor.NewClient(c.world, interceptor.Funcs{
+		Patch: func(ctx context.Context, w client.WithWatch, o client.Object, patch client.Patch, options ...client.PatchOption) error {
+			return c.write(func() error {
+				if err := w.Patch(ctx, o, patch, options...); err != nil {
+					return err
+				}
+				return c.admit(ctx, w, o)
+			})
+		},
+		SubResourceUpdate: func(ctx context.Context, w client.Client, name string, o client.Object, options ...client.SubResourceUpdateOption) error {
+			require.NoError(t, ctx.Err())
+			if len((&client.SubResourceUpdateOptions{}).ApplyOptions(options).DryRun) > 0 {
+				return nil
+			}
+			// Unlike an API server, the fake client stores the given object with the new scale.
+			require.NoError(t, w.Get(ctx, client.ObjectKeyFromObject(o), o))
+			return c.write(func() error { return w.SubResource(name).Update(ctx, o, options...) })
+		},
+		SubResourcePatch: func(ctx context.Context, w client.Client, name string, o client.Object, p client.Patch, options ...client.SubResourcePatchOption) error {
+			return c.write(func() error { return w.SubResource(name).Patch(ctx, o, p, options...) })
+		},
+	})
+	return c
+}
+
+func typeOf(o client.Object) []string { return []string{o.GetLabels()[rook.DaemonTypeLabel]} }
+
+func daemonObjects(kind rook.Type, id, address string) []client.Object {
+	daemon := rook.Daemon{Type: kind, ID: id, Namespace: ns}
+	d := &appsv1.Deployment{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: ns, Name: daemon.Name(), Generation: 1,
+			Labels:          map[string]string{rook.AppLabel: kind.App(), rook.DaemonTypeLabel: string(kind), rook.DaemonIDLabel: id, rook.RookVersionLabel: "v1.20.6"},
+			OwnerReferences: []metav1.OwnerReference{{APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "my-cluster", Controller: new(true)}},
+		},
+		Spec: appsv1.DeploymentSpec{Replicas: new(int32(1))},
+	}
+	container := corev1.Container{Name: string(kind), Args: []string{"--foreground"}}
+	if address != "" {
+		container.Args = append(container.Args, "--public-addr="+address)
+	}
+	d.Spec.Template.Spec.Containers = []corev1.Container{container}
+	export := kube.Object(exportKind)
+	export.SetNamespace(ns)
+	export.SetName(daemon.Name())
+	export.SetLabels(v1alpha1.ManagedLabels())
+	export.Object["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Valid", "status": "True"}}}
+	service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: daemon.Name(), Labels: d.Labels}, Spec: corev1.ServiceSpec{ClusterIP: address}}
+	return []client.Object{d, export, service}
+}
+
+// globalIP returns the global IP of a daemon: 242.0.0.1 for mon a, and 242.0.1.0 for OSD 0.
+func globalIP(name string) netip.Addr {
+	kind, id, _ := rook.ParseName(name)
+	if kind == rook.Mon {
+		return netip.AddrFrom4([4]byte{242, 0, 0, id[0] - 'a' + 1})
+	}
+	return netip.AddrFrom4([4]byte{242, 0, 1, id[0] - '0'})
+}
+
+// records stores the addresses of the daemons, as the exporter does.
+func (c *aCluster) records(mons *appsv1.DeploymentList) {
+	c.t.Helper()
+	for i := range mons.Items {
+		d := &mons.Items[i]
+		kind, id, _ := rook.ParseName(d.Name)
+		record := inventory.Record{GlobalIP: globalIP(d.Name)}
+		if address, _ := rook.Address(d); kind == rook.Mon {
+			record.Advertised = address
+		}
+		err := c.leads.view.SetRecord(c.t.Context(), rook.Daemon{Type: kind, ID: id, Namespace: ns}, record)
+		require.NoError(c.t, err)
+	}
+}
+
+// write runs a write of the leader. The leader ends before or after the write with number crashAt.
+func (c *aCluster) write(do func() error) error {
+	c.writes++
+	if c.writes == c.crashAt && !c.afterwards {
+		return errCrashed
+	}
+	err := do()
+	if c.writes == c.crashAt {
+		return errCrashed
+	}
+	return err
+}
+
+// admit rewrites an OSD as admission does.
+func (c *aCluster) admit(ctx context.Context, w client.Client, o client.Object) error {
+	if _, ok := o.(*appsv1.Deployment); !ok {
+		return nil
+	}
+	d := &appsv1.Deployment{}
+	if err := w.Get(ctx, client.ObjectKeyFromObject(o), d); err != nil {
+		return err
+	}
+	daemon, _ := rook.IdentifyManaged(d)
+	patch.MustApply(d, advertise.DecideDeployment(advertise.DeploymentFacts{
+		Daemon: daemon, New: d, Stored: &appsv1.Deployment{}, Export: inventory.Export{Record: inventory.Record{Advertised: globalIP(d.Name)}},
+	}).Changes)
+	d.Generation++
+	return w.Update(ctx, d)
+}
+
+// patience is the number of checks with a mon down before Rook replaces it.
+const patience = 2
+
+// passes moves the clock. Pods start, Rook replaces stopped mons and updates the health of Ceph. It returns the stopped daemons.
+func (c *aCluster) passes(d time.Duration) (down []string) {
+	c.t.Helper()
+	ctx := c.t.Context()
+	c.at = c.at.Add(d)
+	list := &appsv1.DeploymentList{}
+	require.NoError(c.t, c.world.List(ctx, list))
+	var endpoints []monlist.Endpoint
+	var out []string
+	mons := 3
+	for i := range list.Items {
+		item := &list.Items[i]
+		kind, id, _ := rook.ParseName(item.Name)
+		if *item.Spec.Replicas == 0 {
+			down = append(down, item.Name)
+			if c.missed[id]++; c.missed[id] > patience {
+				item = c.replace(item, id)
+				id = item.Labels[rook.DaemonIDLabel]
+			} else {
+				out = append(out, id)
+				mons--
+			}
+		}
+		c.comesUp(item)
+		if address, ok := rook.Address(item); ok && kind == rook.Mon {
+			endpoints = append(endpoints, monlist.Endpoint{ID: id, Addr: netip.AddrPortFrom(address, 6789)})
+		}
+	}
+	stored := &corev1.ConfigMap{}
+	require.NoError(c.t, c.world.Get(ctx, client.ObjectKey{Namespace: ns, Name: rook.MonEndpointsName}, stored))
+	stored.Data = map[string]string{"data": monlist.FormatEndpoints(endpoints), "outOfQuorum": strings.Join(out, ",")}
+	require.NoError(c.t, c.world.Update(ctx, stored))
+	cluster := kube.Object(clusterKind)
+	require.NoError(c.t, c.world.Get(ctx, client.ObjectKey{Namespace: ns, Name: "my-cluster"}, cluster))
+	cluster.Object["spec"] = map[string]any{"mon": map[string]any{"count": int64(3)}}
+	health := map[string]any{
+		"health": "HEALTH_OK", "lastChecked": c.at.Add(time.Second).Format(time.RFC3339), "versions": map[string]any{"mon": map[string]any{"v": int64(mons)}},
+	}
+	if len(out) > 0 {
+		health["health"], health["details"] = "HEALTH_WARN", map[string]any{"MON_DOWN": map[string]any{}}
+	}
+	cluster.Object["status"] = map[string]any{"phase": "Ready", "ceph": health}
+	require.NoError(c.t, c.world.Update(ctx, cluster))
+	c.at = c.at.Add(2 * time.Second)
+	require.NoError(c.t, c.world.List(ctx, list))
+	c.records(list)
+	return down
+}
+
+// replace replaces a stopped mon as Rook's failover does. The ID of the new mon is three letters later.
+func (c *aCluster) replace(mon *appsv1.Deployment, id string) *appsv1.Deployment {
+	c.t.Helper()
+	successor := string(rune(id[0] + 3))
+	objects := daemonObjects(rook.Mon, successor, globalIP("rook-ceph-mon-"+successor).String())
+	for _, o := range objects {
+		require.NoError(c.t, c.world.Create(c.t.Context(), o))
+	}
+	require.NoError(c.t, c.world.Delete(c.t.Context(), mon))
+	d, _ := objects[0].(*appsv1.Deployment)
+	return d
+}
+
+func (c *aCluster) comesUp(d *appsv1.Deployment) {
+	c.t.Helper()
+	if d.Status.ObservedGeneration == d.Generation {
+		return
+	}
+	n := *d.Spec.Replicas
+	d.Status = appsv1.DeploymentStatus{
+		ObservedGeneration: d.Generation, Replicas: n, UpdatedReplicas: n, AvailableReplicas: n,
+		Conditions: []appsv1.DeploymentCondition{{Type: appsv1.DeploymentAvailable, Status: corev1.ConditionTrue, LastTransitionTime: metav1.NewTime(c.at)}},
+	}
+	require.NoError(c.t, c.world.Status().Update(c.t.Context(), d))
+}
+
+// leader returns the loop of a new leader, which reads the stored state.
+func (c *aCluster) leader() *loop {
+	v := view.New(view.Readers{Cached: c.client, Live: c.client}, everythingServed)
+	v.Lead(c.t.Context())
+	c.leads = &loop{
+		store: status.NewWriter(c.client, v).Write,
+		view:  v, live: v.Uncached(), writer: c.client, events: events.NewFakeRecorder(1000), log: logr.Discard(),
+		settings: DefaultSettings, now: func() time.Time { return c.at }, published: map[string]progress{}, next: map[string]time.Time{},
+		backoffs: map[string]backoff{},
+	}
+	return c.leads
+}
+
+// reconcile reconciles without a pause.
+func (l *loop) reconcile(ctx context.Context, namespace string) error {
+	clear(l.next)
+	_, err := l.Reconcile(ctx, namespace)
+	return err
+}
+
+// isDone returns whether no daemon is being migrated and none remains.
+func (c *aCluster) isDone() bool {
+	c.t.Helper()
+	facts, err := ReadFacts(c.t.Context(), c.leads.live, ns, c.leads.settings, c.leads.now())
+	require.NoError(c.t, err)
+	_, moving := facts.migrating()
+	return !moving && len(MakePlan(facts).Daemons) == 0
+}
+
+// isPaused returns whether the CephCluster has the label with which Rook does not reconcile.
+func (c *aCluster) isPaused() bool {
+	c.t.Helper()
+	cluster, err := c.leads.live.LatestCluster(c.t.Context(), ns)
+	require.NoError(c.t, err)
+	return cluster.Paused()
+}
+
+// allWrites is the number of writes of a migration: progress, scale and end for each mon, progress and annotation for each OSD,
+// and the start and end of the pause of Rook's reconciles.
+const allWrites = 3*3 + 2*2 + 2
+
+func TestNewLeaderContinuesAfterACrashAtAnyWrite(t *testing.T) {
+	for at := range allWrites + 1 {
+		for _, afterwards := range []bool{false, true} {
+			t.Run(fmt.Sprintf("write %d, done %t", at, afterwards), func(t *testing.T) {
+				c := newCluster(t)
+				c.crashAt, c.afterwards = at, afterwards
+				leader := c.leader()
+				c.passes(0)
+				crashes, stopped := 0, map[string]int{}
+				for range 200 {
+					if c.isDone() && !c.isPaused() {
+						break
+					}
+					if err := leader.reconcile(t.Context(), ns); err != nil {
+						require.ErrorIs(t, err, errCrashed)
+						crashes++
+						leader = c.leader()
+					}
+					down := c.passes(15 * time.Second)
+					require.LessOrEqual(t, len(down), 1, "%s are down", down)
+					for _, name := range down {
+						stopped[name] = 1
+					}
+				}
+				require.Equal(t, min(at, 1), crashes)
+				require.Equal(t, map[string]int{"rook-ceph-mon-a": 1, "rook-ceph-mon-b": 1, "rook-ceph-mon-c": 1}, stopped)
+				facts, err := ReadFacts(t.Context(), leader.live, ns, leader.settings, leader.now())
+				require.NoError(t, err)
+				require.Empty(t, MakePlan(facts).Daemons)
+				for _, d := range facts.Daemons {
+					require.Equal(t, inventory.Migration{}, d.Export.Migration, "%s", d.Daemon)
+					if d.Daemon.Type == rook.OSD {
+						require.EqualValues(t, 2, d.Rollout.Generation, "%s was written once", d.Daemon)
+					}
+				}
+			})
+		}
+	}
+}
+
+func TestOSDIsNotMarkedAfterAFailedWrite(t *testing.T) {
+	leader := newCluster(t).leader()
+	leader.store = func(context.Context, string) error { return errCrashed }
+	facts, err := ReadFacts(t.Context(), leader.view, ns, leader.settings, leader.now())
+	require.NoError(t, err)
+	i := slices.IndexFunc(facts.Daemons, func(d inventory.DaemonFacts) bool { return d.Daemon.Type == rook.OSD })
+	step := Step{Action: WriteDaemon, Daemon: facts.Daemons[i].Daemon, Migration: inventory.Migration{Failed: 1}}
+	require.ErrorIs(t, leader.execute(t.Context(), facts, step), errCrashed)
+	facts, err = ReadFacts(t.Context(), leader.view, ns, leader.settings, leader.now())
+	require.NoError(t, err)
+	require.Zero(t, facts.Daemons[i].Export.Asked)
+	require.Zero(t, facts.Daemons[i].Export.Migration)
+}
+
+func TestAWriteWithoutAGlobalIPAsksForThePodIP(t *testing.T) {
+	c := newCluster(t)
+	leader := c.leader()
+	facts, err := ReadFacts(t.Context(), leader.view, ns, leader.settings, leader.now())
+	require.NoError(t, err)
+	osd := facts.Daemons[len(facts.Daemons)-1].Daemon
+	require.NoError(t, leader.execute(t.Context(), facts, Step{Action: WriteDaemon, Daemon: osd}))
+	stored := &appsv1.Deployment{}
+	require.NoError(t, c.world.Get(t.Context(), client.ObjectKey{Namespace: ns, Name: osd.Name()}, stored))
+	require.Regexp(t, "^"+v1alpha1.AskedForPodIP, stored.Annotations[v1alpha1.AskedAnnotation])
+}
+
+// withStoppedMon returns a cluster whose first mon is stopped, and whose reconciles are paused.
+func withStoppedMon(t *testing.T) (*aCluster, *loop) {
+	t.Helper()
+	c := newCluster(t)
+	leader := c.leader()
+	for range 3 {
+		c.passes(time.Minute)
+		require.NoError(t, leader.reconcile(t.Context(), ns))
+	}
+	require.True(t, c.isPaused())
+	require.Len(t, c.passes(0), 1)
+	return c, leader
+}
+
+func TestRookReconcilesAgainAfterItsNamespaceWasDisabled(t *testing.T) {
+	c, leader := withStoppedMon(t)
+	require.NoError(t, c.world.Update(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: ns}}))
+	require.NoError(t, leader.reconcile(t.Context(), ns))
+	require.False(t, c.isPaused())
+}
+
+func TestMonIsStartedIfTheStatusCannotBeStored(t *testing.T) {
+	c, leader := withStoppedMon(t)
+	ctx, timeOut := context.WithCancel(t.Context())
+	leader.store = func(context.Context, string) error { timeOut(); return ctx.Err() }
+	facts, err := ReadFacts(t.Context(), leader.view, ns, leader.settings, leader.now())
+	require.NoError(t, err)
+	mon, _ := facts.migrating()
+	require.NoError(t, leader.execute(ctx, facts, Step{Action: StartMon, Daemon: mon.Daemon}))
+	stored := &appsv1.Deployment{}
+	require.NoError(t, c.world.Get(t.Context(), client.ObjectKey{Namespace: ns, Name: mon.Daemon.Name()}, stored))
+	require.NotZero(t, inventory.ReadRollout(stored).Replicas)
+}
+
+func TestMonIsStartedIfRookCannotBeResumed(t *testing.T) {
+	c, leader := withStoppedMon(t)
+	leader.writer = interceptor.NewClient(c.client, interceptor.Funcs{
+		Patch: func(ctx context.Context, w client.WithWatch, o client.Object, patch client.Patch, options ...client.PatchOption) error {
+			if o.GetName() == "my-cluster" {
+				return errors.New("denied")
+			}
+			return w.Patch(ctx, o, patch, options...)
+		},
+	})
+	c.at = c.at.Add(time.Hour)
+	require.ErrorContains(t, leader.reconcile(t.Context(), ns), "denied")
+	require.Empty(t, c.passes(0))
+}
+
+func TestReplacedMonsCountAsOutdatedIfRooksMemoryIsNotKnown(t *testing.T) {
+	c := newCluster(t)
+	leader := c.leader()
+	object := view.NewAddresses(inventory.Cluster{Namespace: ns, Name: "my-cluster"})
+	require.NoError(t, c.world.Get(t.Context(), client.ObjectKeyFromObject(object), object))
+	stale := func() int {
+		facts, err := ReadFacts(t.Context(), leader.view, ns, leader.settings, leader.now())
+		require.NoError(t, err)
+		return facts.List.Stale
+	}
+	mon := &appsv1.Deployment{}
+	require.NoError(t, c.world.Get(t.Context(), client.ObjectKey{Namespace: ns, Name: "rook-ceph-mon-a"}, mon))
+	mon.Spec.Template.Spec.Containers[0].Args = []string{"--public-addr=242.0.0.1"}
+	require.NoError(t, c.world.Update(t.Context(), mon))
+	status := view.ReadAddresses(object)
+	status.Store("rook-ceph-mon-a", inventory.Record{GlobalIP: netip.MustParseAddr("242.0.0.1"), Advertised: netip.MustParseAddr("242.0.0.1")})
+	require.NoError(t, view.SetAddresses(object, status))
+	require.NoError(t, c.world.Status().Update(t.Context(), object))
+	require.Zero(t, stale())
+	status.RookMemory = nil
+	require.NoError(t, view.SetAddresses(object, status))
+	require.NoError(t, c.world.Status().Update(t.Context(), object))
+	require.Equal(t, 1, stale())
+}
+
+func TestClusterIsRequeuedUntilItIsMigrated(t *testing.T) {
+	c := newCluster(t)
+	leader := c.leader()
+	c.passes(time.Minute)
+	for range 500 {
+		result, err := leader.Reconcile(t.Context(), ns)
+		require.NoError(t, err)
+		if result.IsZero() {
+			require.True(t, c.isDone())
+			require.False(t, c.isPaused())
+			return
+		}
+		c.passes(result.RequeueAfter)
+	}
+	require.Fail(t, "a migrated cluster is still requeued")
+}
+
+// The label of the pause is a change of the CephCluster, so it starts the next reconcile.
+func TestMonIsNotStoppedRightAfterRookWasPaused(t *testing.T) {
+	c := newCluster(t)
+	leader := c.leader()
+	for !c.isPaused() {
+		c.passes(time.Minute)
+		require.NoError(t, leader.reconcile(t.Context(), ns))
+	}
+	for range 3 {
+		_, err := leader.Reconcile(t.Context(), ns)
+		require.NoError(t, err)
+		require.Empty(t, c.passes(time.Second))
+	}
+}

@@ -1,0 +1,48 @@
+package migration
+
+import (
+	"errors"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
+)
+
+// The names under which the view has the denied write of a step, and of the label that pauses Rook.
+const (
+	stepTask  = "migration step"
+	pauseTask = "migration pause"
+)
+
+// noteDenial records the result of a step, and returns the denial that blocks the migration, or nil. A denial stays while the migration
+// waits for the same daemon, for example because Rook reconciles after the pause.
+func (l *loop) noteDenial(f Facts, step Step, why inventory.State, err error) *inventory.Denial {
+	denial, isDenied := errors.AsType[*inventory.Denial](err)
+	switch {
+	case isDenied:
+		l.view.SetDenial(f.Namespace, stepTask, *denial, f.Now)
+	case err != nil:
+	case step.Action != Wait, why.Code == reason.MigrationOff, !l.waitsForSameDaemon(f.Namespace, step):
+		l.view.ClearDenial(f.Namespace, stepTask)
+	}
+	return l.view.Denial(f.Namespace, stepTask)
+}
+
+// waitsForSameDaemon returns whether the last published step was about the daemon of this one.
+func (l *loop) waitsForSameDaemon(namespace string, step Step) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return step.Daemon.ID != "" && l.published[namespace].daemon == step.Daemon.Name()
+}
+
+// notePauseDenial records the result of a write of the pause. For a new denial it creates an event with the command that ends the pause.
+func (l *loop) notePauseDenial(cluster inventory.Cluster, err error) {
+	denial, isDenied := errors.AsType[*inventory.Denial](err)
+	switch {
+	case err == nil:
+		l.view.ClearDenial(cluster.Namespace, pauseTask)
+	case isDenied && l.view.SetDenial(cluster.Namespace, pauseTask, *denial, l.now()):
+		why := denial.State(cluster.Namespace)
+		view.CreateEvent(l.events, view.ClusterReference(cluster), nil, why.Code, denial.Action(), "CephCluster "+cluster.Name+" "+why.String())
+	}
+}

@@ -1,0 +1,224 @@
+package migration
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
+)
+
+// Settings are those of the manager.
+type Settings struct {
+	// Disabled is true if no cluster is migrated.
+	Disabled bool
+	// Settle is how long after the last change of a daemon Rook must have updated the status, before the next step.
+	Settle time.Duration
+	// Slack is how much longer than Rook's own timeout the replacement of a mon may take.
+	Slack time.Duration
+}
+
+// DefaultSettings are the defaults of the manager's flags.
+var DefaultSettings = Settings{Settle: 30 * time.Second, Slack: 10 * time.Minute}
+
+// Facts is the input of Next.
+type Facts struct {
+	view.Snapshot
+	// RookMemory has the outdated mon addresses in the memory of Rook's operator, and the duration of its last full reconcile.
+	RookMemory monlist.Memory
+	Settings   Settings
+	Now        time.Time
+}
+
+// ReadFacts reads a namespace.
+func ReadFacts(ctx context.Context, v *view.View, namespace string, settings Settings, now time.Time) (Facts, error) {
+	snapshot, err := v.Snapshot(ctx, namespace)
+	if err != nil {
+		return Facts{}, fmt.Errorf("read namespace %s: %w", namespace, err)
+	}
+	rookMemory, err := v.RookMemory(ctx, namespace)
+	snapshot.List.Stale = len(rookMemory.Mons)
+	if !rookMemory.Known() {
+		// The stored state can be lost. Rook can still have the old address of each replaced mon.
+		snapshot.List.Stale += len(inventory.Filter(snapshot.Daemons, func(d inventory.DaemonFacts) bool { return d.Daemon.Type == rook.Mon && d.AtGlobalIP() }))
+	}
+	return Facts{Snapshot: snapshot, RookMemory: rookMemory, Settings: settings, Now: now}, err
+}
+
+const (
+	// statusAge is the maximum age of the status of a CephCluster, which Rook writes once a minute. It is also the maximum difference
+	// of clocks.
+	statusAge = rook.MaxHealthAge
+	// maxUndone limits how often a mon is stopped again after Rook has started it.
+	maxUndone = 3
+	// maxFailed limits how often a mon is stopped in vain. Each time, the cluster bears one failure less for as long as the mon is stopped.
+	maxFailed = 3
+	// minMons are so many that one can be down.
+	minMons = 3
+)
+
+// remains returns whether a daemon has to be migrated: it exists, the CephCluster controls it, and it is not at the address that it should
+// advertise.
+func (f Facts) remains(d inventory.DaemonFacts) bool {
+	if !d.Deployed || f.isLeftover(d) || f.Cluster == nil || !f.Cluster.Controls(d.Daemon) {
+		return false
+	}
+	switch {
+	case d.Daemon.Type == rook.Mon:
+		return isOld(d)
+	case d.Rollout.HostNetwork && !d.Daemon.Type.IsMonOrOSD():
+		// The CephCluster asks for this, and only for this type.
+		return false
+	case d.Disabled:
+		return d.Address.IsValid()
+	}
+	return !d.Export.GlobalIP.IsValid() || d.Address != d.Export.GlobalIP
+}
+
+// isOld returns whether a mon was created with another address than a global IP.
+func isOld(mon inventory.DaemonFacts) bool { return mon.KeepsClusterIP() || mon.Foreign }
+
+// remaining returns the daemons to migrate: mons, then OSDs, then the others. A blocked mon blocks the others, and any other blocked
+// daemon comes last. Those of disabled types come first, because they do not wait for a migration that is disabled.
+func (f Facts) remaining() []inventory.DaemonFacts {
+	all := inventory.Filter(f.Daemons, f.remains)
+	slices.SortStableFunc(all, func(a, b inventory.DaemonFacts) int { return f.rank(a) - f.rank(b) })
+	return all
+}
+
+func (f Facts) rank(d inventory.DaemonFacts) int {
+	switch isBlocked := blocked(f, d).Code != ""; {
+	case d.Daemon.Type == rook.Mon && !isBlocked:
+		return 1
+	case d.Daemon.Type == rook.Mon:
+		return 2
+	case isBlocked:
+		return 5
+	case d.Disabled:
+		return 0
+	case d.Daemon.Type == rook.OSD:
+		return 3
+	}
+	return 4
+}
+
+// blocked returns why this daemon cannot be migrated, or an empty State: it has no global IP, or must not be changed.
+func blocked(f Facts, d inventory.DaemonFacts) inventory.State {
+	switch why := d.Export.NotReadyReason(d.Daemon); {
+	case d.Rollout.HostNetwork:
+		return inventory.State{Code: reason.HostNetwork}
+	case d.Rollout.Replaced:
+		return inventory.State{Code: reason.Unavailable, Detail: "Rook replaces its disk, and then creates it with its global IP"}
+	case d.Rollout.Skipped:
+		return inventory.State{Code: reason.ReconcileSkipped, Detail: "on " + d.Daemon.Name()}
+	case d.Disabled:
+		return inventory.State{}
+	case d.Export.Refused != "":
+		return inventory.State{Code: d.Export.Refused, Detail: d.Export.RefusedDetail}
+	case why != nil:
+		return inventory.State(*why)
+	case d.Daemon.Type.IsMonOrOSD():
+		return inventory.State{}
+	}
+	// After one MDS has failed, the next would probably fail for the same reason.
+	at := f.retryAt(d.Daemon.Type)
+	return when(f.Now.Before(at), reason.NotStarted, "the next try is after %s", clock(at))
+}
+
+// daemon returns the facts of a daemon.
+func (f Facts) daemon(daemon rook.Daemon) (inventory.DaemonFacts, bool) {
+	return find(f.Daemons, func(d inventory.DaemonFacts) bool { return d.Daemon == daemon })
+}
+
+// mons returns the mons that have a Deployment.
+func (f Facts) mons() []inventory.DaemonFacts {
+	return inventory.Filter(f.Daemons, func(d inventory.DaemonFacts) bool { return d.Deployed && d.Daemon.Type == rook.Mon && !f.isLeftover(d) })
+}
+
+// isLeftover returns whether only the Deployment of a replaced mon remains. Rook removes a mon from the monmap and from its list, and
+// deletes the Deployment last. If that fails, Rook does not retry. Such a mon must not be started.
+func (f Facts) isLeftover(d inventory.DaemonFacts) bool {
+	return d.Daemon.Type == rook.Mon && d.Deployed && d.Rollout.Replicas == 0 && f.List.Mons > 0 && !d.Listed.IsValid()
+}
+
+// unusableTimeout is how long an MDS or mgr may be down at its global IP, or advertise one that a new export does not have. The image of its
+// init container can be unavailable, or a policy can forbid the capability, and a file system without an MDS is worse than one that peers
+// do not reach.
+const unusableTimeout = 3 * time.Minute
+
+// unusable returns an MDS or mgr that its own cluster cannot use at its global IP. It also returns one that is down for another reason,
+// because its Deployment does not show the difference.
+func (f Facts) unusable() (inventory.DaemonFacts, bool) {
+	return find(f.Daemons, func(d inventory.DaemonFacts) bool {
+		if d.Daemon.Type.IsMonOrOSD() || !d.Address.IsValid() || !f.Cluster.Controls(d.Daemon) || f.Now.Sub(f.noted(d.Export.Asked.At)) <= unusableTimeout {
+			return false
+		}
+		hasOtherPorts := d.Disabled && slices.Contains(f.Cluster.EnabledTypes, d.Daemon.Type)
+		return hasOtherPorts || d.Rollout.Replicas > 0 && d.Rollout.Down && f.Now.Sub(d.Rollout.AvailableSince) > unusableTimeout ||
+			hasLostAddress(d) && f.Now.Sub(d.Export.Created) > unusableTimeout
+	})
+}
+
+// hasLostAddress returns whether the global IP that an MDS advertises was released. Then Globalnet does not route it in its own cluster
+// either. While the export is Valid, an address that the sources do not report is not lost: a source can have failed.
+func hasLostAddress(d inventory.DaemonFacts) bool {
+	switch export := d.Export; {
+	case !export.Managed:
+		return true
+	case export.Ready():
+		return d.Address != export.GlobalIP
+	default:
+		return !export.GlobalIP.IsValid() && export.Valid != metav1.ConditionTrue
+	}
+}
+
+// migrating returns the mon that is being replaced.
+func (f Facts) migrating() (inventory.DaemonFacts, bool) {
+	return find(f.Daemons, func(d inventory.DaemonFacts) bool { return d.Export.Migration.UnderWay() })
+}
+
+// stoppedMon returns a mon that a leader stopped. If its record was lost with the CephClusterAddresses, only rook-clusterset can start it
+// again.
+func (f Facts) stoppedMon() (inventory.DaemonFacts, bool) {
+	return find(f.mons(), func(mon inventory.DaemonFacts) bool {
+		return mon.Rollout.ScaledByMigration && mon.Rollout.Replicas == 0 && !mon.Rollout.Skipped
+	})
+}
+
+// lastStep returns when a daemon of the cluster last started, stopped, or was changed by a step.
+func (f Facts) lastStep() time.Time {
+	var last time.Time
+	for _, d := range f.Daemons {
+		for _, at := range []time.Time{d.Rollout.AvailableSince, f.noted(d.Export.Asked.At), f.noted(d.Export.Migration.Since)} {
+			if at.After(last) {
+				last = at
+			}
+		}
+	}
+	return last
+}
+
+// noted returns a stored time, or none if it is in the future, because of a wrong clock or a manual change.
+func (f Facts) noted(at time.Time) time.Time {
+	if at.After(f.Now.Add(statusAge)) {
+		return time.Time{}
+	}
+	return at
+}
+
+func (f Facts) replacementTimeout() time.Duration { return f.Failover.Timeout + f.Settings.Slack }
+
+// find returns the first daemon that matches.
+func find(daemons []inventory.DaemonFacts, matches func(inventory.DaemonFacts) bool) (inventory.DaemonFacts, bool) {
+	if i := slices.IndexFunc(daemons, matches); i >= 0 {
+		return daemons[i], true
+	}
+	return inventory.DaemonFacts{}, false
+}

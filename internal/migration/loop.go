@@ -1,0 +1,183 @@
+// Package migration migrates an existing cluster to global IPs: one daemon at a time, and only while the cluster is healthy.
+//
+// It stops a mon, so that Rook's failover replaces it by a new one with a global IP. It annotates the Deployment of any other daemon, so
+// that admission changes its address.
+//
+// Next decides and is a pure function: no client, clock or log. Its input is stored in objects, so that a new leader continues where
+// the last one ended.
+package migration
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/go-logr/logr"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	crmetrics "sigs.k8s.io/controller-runtime/pkg/metrics"
+	"sigs.k8s.io/controller-runtime/pkg/recorder"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
+)
+
+const (
+	// longestPause and shortestPause limit the pause between two reconciles.
+	longestPause  = 10 * time.Second
+	shortestPause = 100 * time.Millisecond
+	// pausePerDaemon makes the pause of a large cluster longer after its migration, because each reconcile reads all daemons.
+	pausePerDaemon = 100 * time.Millisecond
+	// stepTimeout limits the time of a step, from reading the facts to the last write. A large cluster also needs timePerDaemon to read
+	// its objects page by page. A lost Lease ends the step earlier.
+	stepTimeout   = 5 * time.Second
+	timePerDaemon = 10 * time.Millisecond
+)
+
+type loop struct {
+	view     *view.View
+	live     *view.View
+	writer   client.Client
+	events   recorder.EventRecorder
+	log      logr.Logger
+	settings Settings
+	// store stores the records of a namespace, and returns once they are stored.
+	store func(ctx context.Context, namespace string) error
+	now   func() time.Time
+	// next has the earliest time of the next reconcile of each namespace.
+	next map[string]time.Time
+	// backoffs has the namespaces in which the last step failed during a pause.
+	backoffs map[string]backoff
+
+	mu sync.Mutex
+	// published has the last published progress of each namespace.
+	published map[string]progress
+}
+
+// Reconcile implements reconcile.TypedReconciler. It does at most one step, and requeues a cluster whose next step can depend on the clock.
+func (l *loop) Reconcile(ctx context.Context, namespace string) (ctrl.Result, error) {
+	if remaining := l.next[namespace].Sub(l.now()); remaining > 0 {
+		return ctrl.Result{RequeueAfter: remaining}, nil
+	}
+	delete(l.next, namespace)
+	enabled, err := l.view.EnabledByCache(ctx, namespace)
+	if err != nil {
+		return ctrl.Result{}, err
+	}
+	if !enabled {
+		l.mu.Lock()
+		delete(l.published, namespace)
+		l.mu.Unlock()
+		delete(l.backoffs, namespace)
+		l.view.ClearDenial(namespace, stepTask)
+		return ctrl.Result{}, l.resumeDisabled(ctx, namespace)
+	}
+	pause := max(min(l.settings.Settle, longestPause), shortestPause)
+	defer func() { l.next[namespace] = l.now().Add(pause) }()
+	facts, err := ReadFacts(ctx, l.view, namespace, l.settings, l.now())
+	if err == nil {
+		err = l.step(ctx, facts)
+	} else {
+		err = errors.Join(err, l.resumeOverdue(ctx, namespace))
+	}
+	if err != nil {
+		return ctrl.Result{}, fmt.Errorf("migrate the cluster in %s: %w", namespace, err)
+	}
+	if facts.isFinal() {
+		pause = max(pause, min(time.Duration(len(facts.Daemons))*pausePerDaemon, time.Minute))
+		return ctrl.Result{}, nil
+	}
+	return ctrl.Result{RequeueAfter: pause}, nil
+}
+
+// step does the next step for a cluster, if there is one, and begins or ends the pause of Rook's reconciles.
+func (l *loop) step(ctx context.Context, facts Facts) error {
+	step, why := Next(facts)
+	stepCtx, cancel := context.WithTimeout(ctx, stepTimeout+time.Duration(len(facts.Daemons))*timePerDaemon)
+	defer cancel()
+	if step.Action != Wait || facts.ChangesPause(step) {
+		// The cache can be outdated, and Rook may have started a reconcile since.
+		live, err := ReadFacts(stepCtx, l.live, facts.Namespace, l.settings, l.now())
+		if err != nil {
+			return errors.Join(err, l.resumeOverdue(ctx, facts.Namespace))
+		}
+		facts = live
+		step, why = Next(facts)
+	}
+	// Rook may have begun a reconcile just before its pause changes, so the mon is only stopped after the next read.
+	isPostponed := step.Action == StopMon && facts.ChangesPause(step)
+	if isPostponed && !facts.Cluster.Paused() && facts.Now.Before(l.backoffs[facts.Namespace].until) {
+		return nil
+	}
+	err := l.try(stepCtx, facts, step, isPostponed)
+	denial := l.noteDenial(facts, step, why, err)
+	switch {
+	case denial != nil:
+		l.publishDenial(facts, step, *denial)
+	case err != nil && !apierrors.IsConflict(err):
+		l.publish(facts, step, inventory.State{Code: reason.StepFailed, Detail: err.Error()})
+	case err == nil && !isPostponed:
+		l.publish(facts, step, why)
+	}
+	if facts.Cluster == nil {
+		return err
+	}
+	pause := facts.pausesRook(step)
+	switch {
+	case apierrors.IsConflict(err):
+		// The next try has the newer object.
+		pause = pause && facts.Cluster.Paused()
+	case err != nil, denial != nil:
+		// Rook must not wait for a migration that makes no progress.
+		pause = false
+		if facts.Cluster.Paused() {
+			l.backoffs[facts.Namespace] = l.backoffs[facts.Namespace].afterFailure(facts.Now, max(l.settings.Settle, time.Second))
+		}
+	case step.Action != Wait && !isPostponed:
+		delete(l.backoffs, facts.Namespace)
+	}
+	return errors.Join(err, l.setPause(ctx, *facts.Cluster, pause))
+}
+
+// try does a step, unless it is postponed. It begins with a dry run if Rook is about to be paused for the step, or if it was denied before.
+func (l *loop) try(ctx context.Context, facts Facts, step Step, isPostponed bool) (err error) {
+	if step.Action == Wait {
+		return nil
+	}
+	restarts := step.Action == StopMon || step.Action == WriteDaemon
+	if restarts && (isPostponed || l.view.Denial(facts.Namespace, stepTask) != nil) {
+		err = l.dryRun(ctx, facts, step)
+	}
+	if err == nil && !isPostponed {
+		err = l.execute(ctx, facts, step)
+	}
+	if err != nil {
+		return fmt.Errorf("%s %s/%s: %w", step.Action, facts.Namespace, step.Daemon.Name(), err)
+	}
+	return nil
+}
+
+// Setup adds the controller, which runs on the leader. Its rights and their reasons are in manifests/base/rbac.yaml, and their limits in
+// manifests/base/policy-migration.yaml. With Settings.Disabled it still finishes a step that is under way.
+func Setup(mgr ctrl.Manager, v *view.View, settings Settings, store func(ctx context.Context, namespace string) error) error {
+	l := &loop{
+		view:      v,
+		live:      v.Uncached(),
+		writer:    mgr.GetClient(),
+		events:    mgr.GetEventRecorder(v1alpha1.Manager),
+		log:       mgr.GetLogger().WithName("migration"),
+		settings:  settings,
+		store:     store,
+		now:       time.Now,
+		next:      map[string]time.Time{},
+		backoffs:  map[string]backoff{},
+		published: map[string]progress{},
+	}
+	crmetrics.Registry.MustRegister(l)
+	return v.AddController(mgr, "migration", time.Minute, l)
+}

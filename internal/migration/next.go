@@ -1,0 +1,128 @@
+package migration
+
+import (
+	"net/netip"
+	"slices"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// Action is the action of a step.
+type Action string
+
+// The actions.
+const (
+	// Wait changes nothing.
+	Wait Action = ""
+	// StopMon stores the start of the replacement, and stops the mon.
+	StopMon Action = "stop mon"
+	// StartMon stores that the replacement failed, and starts the mon again.
+	StartMon Action = "start mon"
+	// StoreProgress stores the result of the replacement of a mon.
+	StoreProgress Action = "store progress"
+	// WriteDaemon annotates an OSD, MDS or mgr, so that admission gives it the address Step.For.
+	WriteDaemon Action = "write daemon"
+)
+
+// Step is the next step of a migration.
+type Step struct {
+	Action Action
+	// Daemon is the daemon to change or to wait for. It has no ID if the step is about the whole cluster.
+	Daemon rook.Daemon
+	// Migration is the new progress of the daemon.
+	Migration inventory.Migration
+	// For is the global IP that WriteDaemon gives, or none for the pod IP of an MDS or mgr.
+	For netip.Addr
+}
+
+// Next returns the next step of a migration, and the reason for it.
+func Next(f Facts) (Step, inventory.State) {
+	if why := f.Skipped(); why.Code != "" {
+		if mon, stopped := f.stoppedMon(); stopped && why.Code == reason.ClusterDeleting {
+			// Rook no longer replaces it, and a deletion can hang for long.
+			return Step{Action: StartMon, Daemon: mon.Daemon}, inventory.State{Code: reason.MonNotReplaced, Detail: "its CephCluster is being deleted"}
+		}
+		return Step{}, why
+	}
+	// An unusable MDS does not wait for a healthy cluster, because the cluster can be unhealthy without it.
+	unusable, isUnusable := f.unusable()
+	if mon, underWay := f.migrating(); underWay {
+		step, why := f.follow(mon)
+		if step.Action == Wait && isUnusable {
+			return f.restorePodIP(unusable)
+		}
+		return step, why
+	}
+	if mon, stopped := f.stoppedMon(); stopped {
+		return Step{Action: StartMon, Daemon: mon.Daemon}, inventory.State{Code: reason.MonNotReplaced, Detail: "its record is lost"}
+	}
+	if isUnusable {
+		return f.restorePodIP(unusable)
+	}
+	remaining := f.remaining()
+	if len(remaining) == 0 {
+		return Step{}, inventory.State{Code: reason.MigrationDone}
+	}
+	next := remaining[0]
+	if why, held := f.holds(next); held {
+		return Step{Daemon: next.Daemon}, why
+	}
+	if next.Daemon.Type == rook.Mon {
+		return f.stop(next, next.Export.Migration), inventory.State{Code: reason.MonStopped}
+	}
+	if next.Disabled {
+		return f.restorePodIP(next)
+	}
+	step := Step{Action: WriteDaemon, Daemon: next.Daemon, For: next.Export.GlobalIP, Migration: inventory.Migration{Failed: next.Export.Migration.Failed}}
+	return step, inventory.State{Code: reason.DaemonRestarts, Detail: step.For.String()}
+}
+
+// isFinal returns whether no step can follow before an object changes. An MDS or mgr at its global IP can become unusable at any time.
+func (f Facts) isFinal() bool {
+	_, why := Next(f)
+	canFail := slices.ContainsFunc(f.Daemons, func(d inventory.DaemonFacts) bool { return !d.Daemon.Type.IsMonOrOSD() })
+	return f.Cluster == nil || why.Code == reason.MigrationDone && !f.Cluster.Paused() && !canFail
+}
+
+// restorePodIP returns the step that gives an MDS or mgr its pod IP again. One that was down at its global IP is tried again after a pause.
+func (f Facts) restorePodIP(d inventory.DaemonFacts) (Step, inventory.State) {
+	step := Step{Action: WriteDaemon, Daemon: d.Daemon}
+	if d.Disabled || hasLostAddress(d) {
+		return step, inventory.State{Code: reason.PodIPRestored}
+	}
+	before := d.Export.Migration
+	if d.Rollout.AvailableSince.Sub(d.Export.Asked.At) > retryPauses[0] {
+		// It has run at its global IP, so its node may have failed.
+		before.Failed = 0
+	}
+	step.Migration = f.failed(before)
+	return step, inventory.State{Code: reason.NotStarted, Detail: "the next try is after " + clock(step.Migration.RetryAt)}
+}
+
+// disabledReason returns why no new step begins, or an empty State. A step that is under way continues.
+func (f Facts) disabledReason() inventory.State {
+	if f.Settings.Disabled {
+		return inventory.State{Code: reason.MigrationOff, Detail: "--migrate of the manager is false"}
+	}
+	if why := f.Cluster.Unsupported(); why.Code != "" {
+		return why
+	}
+	off := f.NamespaceSettings.Migrate == v1alpha1.MigrateDisabled || f.NamespaceSettings.Migrate == v1alpha1.MigratePaused
+	return when(off, reason.MigrationOff, "%s on the namespace is %s", v1alpha1.MigrateKey, f.NamespaceSettings.Migrate)
+}
+
+// stop returns the step that stops a mon, for the first time or again.
+func (f Facts) stop(mon inventory.DaemonFacts, attempt inventory.Migration) Step {
+	attempt.Since, attempt.Generation, attempt.RetryAt = f.Now.UTC().Truncate(time.Second), mon.Rollout.Generation, time.Time{}
+	attempt.Newest = ""
+	for _, other := range f.mons() {
+		if isLater(other.Daemon.ID, attempt.Newest) {
+			attempt.Newest = other.Daemon.ID
+		}
+	}
+	return Step{Action: StopMon, Daemon: mon.Daemon, Migration: attempt}
+}

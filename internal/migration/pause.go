@@ -1,0 +1,98 @@
+package migration
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
+)
+
+// pausesRook returns whether the full reconciles of Rook have to be paused during the step. They take minutes and start a stopped mon, and
+// each removal of a mon triggers two. Rook's health checks, which replace mons and update the status, continue during a pause. After a
+// restart of the operator, they only begin with its first full reconcile, so a pause ends if the status is old.
+func (f Facts) pausesRook(step Step) bool {
+	if f.Skipped().Code != "" || f.disabledReason().Code != "" || f.Failover.Skipped || !f.Cluster.CanPause() ||
+		f.needsReload() || statusOld(f, inventory.DaemonFacts{}).Code != "" {
+		return false
+	}
+	if mon, underWay := f.migrating(); underWay {
+		return f.Now.Before(f.noted(mon.Export.Migration.Since).Add(f.replacementTimeout()))
+	}
+	if f.Cluster.Paused() {
+		remaining := f.remaining()
+		canContinue := len(remaining) > 0 && !f.needsAdmin(remaining[0])
+		return canContinue && f.Now.Sub(f.noted(f.Cluster.PausedSince)) < inventory.PauseLimit
+	}
+	return step.Action == StopMon
+}
+
+// needsAdmin returns whether the next daemon waits for something that does not end by itself within a pause.
+func (f Facts) needsAdmin(next inventory.DaemonFacts) bool {
+	holds := []hold{restricted, outsideNetwork, blocked, notRewritten}
+	if next.Daemon.Type == rook.Mon {
+		holds = []hold{noFailover, restricted, outsideNetwork, failedBefore, blocked}
+	}
+	_, held := first(f, next, holds)
+	return held
+}
+
+// ChangesPause returns whether the reconciles of Rook have to be paused or resumed before the step.
+func (f Facts) ChangesPause(step Step) bool {
+	return f.Cluster != nil && f.pausesRook(step) != f.Cluster.Paused()
+}
+
+// needsReload returns whether Rook has to read its mon endpoints before the next step. During a pause, it is enough that it has the correct
+// address of one mon besides the next one, because it then reaches the cluster. After a pause, an outdated address shows that Rook has not
+// reconciled yet, for example because its operator reconciles another CephCluster. So no new pause begins.
+func (f Facts) needsReload() bool {
+	return f.List.Stale > 0 && (!f.Cluster.Paused() || f.List.Mons-f.List.Stale < 2)
+}
+
+// setPause pauses or resumes the full reconciles of Rook, unless they are so already. policy-migration.yaml prevents that the label of
+// another client is changed.
+func (l *loop) setPause(ctx context.Context, cluster inventory.Cluster, pause bool) error {
+	if pause == cluster.Paused() {
+		l.notePauseDenial(cluster, nil)
+		return nil
+	}
+	var value any
+	if pause {
+		value = inventory.PauseValue(l.now())
+	}
+	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
+	defer cancel()
+	fields := map[string]any{"labels": map[string]any{rook.SkipReconcileLabel: value}}
+	err := kube.PatchMetadata(ctx, l.writer, view.ClusterReference(cluster), v1alpha1.Manager, fields)
+	err = inventory.DeniedWrite(rook.CephClusterKind, cluster.Name, err)
+	l.notePauseDenial(cluster, err)
+	if err != nil {
+		return fmt.Errorf("set label %s of CephCluster %s/%s: %w", rook.SkipReconcileLabel, cluster.Namespace, cluster.Name, err)
+	}
+	l.log.Info("Changed whether Rook reconciles the CephCluster", "namespace", cluster.Namespace, "paused", pause)
+	return nil
+}
+
+// resumeDisabled resumes the reconciles of a CephCluster whose namespace was disabled during a migration.
+func (l *loop) resumeDisabled(ctx context.Context, namespace string) error {
+	cluster, err := l.view.Cluster(ctx, namespace)
+	if err != nil || cluster == nil {
+		return err
+	}
+	return l.setPause(ctx, *cluster, false)
+}
+
+// resumeOverdue ends a pause at its limit while the facts of the migration cannot be read. It needs only the CephCluster.
+func (l *loop) resumeOverdue(ctx context.Context, namespace string) error {
+	cluster, err := l.view.LatestCluster(ctx, namespace)
+	if err != nil {
+		return err
+	}
+	if cluster == nil || l.now().Sub(cluster.PausedSince).Abs() < inventory.PauseLimit {
+		return nil
+	}
+	return l.setPause(ctx, *cluster, false)
+}

@@ -1,0 +1,112 @@
+package migration
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
+)
+
+// progress is the published progress of a cluster.
+type progress struct {
+	cluster   string
+	daemon    string
+	code      reason.Code
+	action    string
+	since     time.Time
+	remaining map[rook.Type]int
+}
+
+// publish updates the metrics, and creates an event on the CephCluster after a change.
+func (l *loop) publish(f Facts, step Step, why inventory.State) {
+	l.publishAs(f, step, why, "Migrate")
+}
+
+// publishDenial is publish for a step whose write was denied.
+func (l *loop) publishDenial(f Facts, step Step, denial inventory.Denial) {
+	l.publishAs(f, step, denial.State(f.Namespace), denial.Action())
+}
+
+// publishAs is publish with the action of the event.
+func (l *loop) publishAs(f Facts, step Step, why inventory.State, action string) {
+	now := progress{code: why.Code, action: action, since: f.Now, remaining: MakePlan(f).Count()}
+	if step.Daemon.ID != "" {
+		now.daemon = step.Daemon.Name()
+	}
+	if f.Cluster != nil {
+		now.cluster = f.Cluster.Name
+	}
+	if underWay, migrating := f.migrating(); migrating {
+		now.since = underWay.Export.Migration.Since
+	}
+	l.mu.Lock()
+	before := l.published[f.Namespace]
+	same := before.code == now.code && before.daemon == now.daemon && before.action == now.action
+	if same {
+		now.since = before.since
+	}
+	l.published[f.Namespace] = now
+	l.mu.Unlock()
+	if same || quiet(before.code, why.Code) {
+		return
+	}
+	text := f.Sentence(step, why)
+	l.log.Info(text, "reason", why.Code, "namespace", f.Namespace)
+	view.CreateEvent(l.events, view.ClusterReference(*f.Cluster), l.view.ExportReference(f.Namespace, now.daemon), why.Code, action, text)
+}
+
+// Sentence describes what a step does or waits for.
+func (f Facts) Sentence(step Step, why inventory.State) string {
+	if step.Daemon.ID == "" {
+		return "CephCluster " + cmp.Or(f.Cluster, &inventory.Cluster{}).Name + " " + why.String()
+	}
+	return step.Daemon.String() + " " + why.String()
+}
+
+// quiet returns whether a change needs no event: other events report it, or the cluster had no daemons to migrate.
+func quiet(before, code reason.Code) bool {
+	return !code.Is(reason.Migration) || code == reason.MigrationDone && !before.Is(reason.Migration)
+}
+
+var (
+	stepDesc = prometheus.NewDesc("rook_clusterset_migration_step_timestamp_seconds",
+		"Start of the current step of a migration; reason is what is done or waited for.",
+		[]string{
+			"namespace",
+			"cluster", // the name of the CephCluster
+			"daemon",  // the name of its Deployment; empty for the whole cluster
+			"reason",  // the code of the step, or of what blocks it
+		}, nil)
+	remainingDesc = prometheus.NewDesc("rook_clusterset_migration_remaining_daemons",
+		"Number of daemons that still have to be migrated to their global IPs.",
+		[]string{
+			"namespace",
+			"cluster", // the name of the CephCluster
+			"type",    // mds, mgr, mon, osd
+		}, nil)
+)
+
+func (*loop) Describe(descs chan<- *prometheus.Desc) {
+	descs <- stepDesc
+	descs <- remainingDesc
+}
+
+// Collect implements prometheus.Collector. Only the leader has metrics.
+func (l *loop) Collect(metrics chan<- prometheus.Metric) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for namespace, t := range l.published {
+		gauge := func(desc *prometheus.Desc, value float64, labels ...string) {
+			metrics <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value, append([]string{namespace, t.cluster}, labels...)...)
+		}
+		gauge(stepDesc, float64(t.since.Unix()), t.daemon, string(t.code))
+		for _, kind := range rook.Types() {
+			gauge(remainingDesc, float64(t.remaining[kind]), string(kind))
+		}
+	}
+}

@@ -1,0 +1,131 @@
+package monlist
+
+import (
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/admit"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// EndpointsFacts is the input of DecideEndpoints.
+type EndpointsFacts struct {
+	New *corev1.ConfigMap
+	// Stored is the object that New replaces, also if Rook creates an object that exists. It is nil if there is none.
+	Stored *corev1.ConfigMap
+	Mons   map[string]inventory.DaemonFacts
+	// SkipReason is the result of EndpointsSkipReason.
+	SkipReason reason.Code
+	// HoldEnded is why the request cannot wait longer.
+	HoldEnded reason.Code
+	// ByHand is true if the client is not Rook. It gets a warning if its write is corrected.
+	ByHand bool
+}
+
+// EndpointsSkipReason returns why written mon endpoints are stored as they are, or "". The CephCluster is nil if there is none. The facts
+// of the mons are by their IDs.
+func EndpointsSkipReason(written *corev1.ConfigMap, cluster *inventory.Cluster, mons map[string]inventory.DaemonFacts) reason.Code {
+	if cluster != nil {
+		return cluster.SkipReason().Code
+	}
+	if rook.OwnerCluster(written) != "" {
+		return ""
+	}
+	// The script that imports an external cluster creates them before the CephCluster, and without an owner (rook v1.20
+	// deploy/examples/external/import-external-cluster.sh). They also have no owner after Rook's guide to restore a deleted CephCluster,
+	// but then the mons still run.
+	for _, mon := range mons {
+		if mon.Deployed {
+			return ""
+		}
+	}
+	return reason.ExternalCluster
+}
+
+// NamesGlobalIP returns whether the write contains the global IP of a mon.
+func (f EndpointsFacts) NamesGlobalIP() bool {
+	for id, listed := range Listed(f.New) {
+		if listed == f.Mons[id].Export.GlobalIP {
+			return true
+		}
+	}
+	return false
+}
+
+// EndpointsDecision is the decision on a write of the mon endpoints.
+type EndpointsDecision struct {
+	admit.Decision
+	// Corrected is the corrected write, or nil. It is also nil with StoreAndRefuse, which stores FirstEndpoints.
+	Corrected *corev1.ConfigMap
+	// Wrong are the entries that were corrected, as the client wrote them.
+	Wrong []Endpoint
+}
+
+// DecideEndpoints decides on a write of the mon endpoints by the table at monEntry. It only holds or refuses a write that adds a new
+// mon, because Rook retries that at once. Every other write must never fail.
+func DecideEndpoints(f EndpointsFacts) EndpointsDecision {
+	if f.SkipReason != "" {
+		return EndpointsDecision{Decision: admit.Allowed(f.SkipReason)}
+	}
+	entries := f.entries()
+	reachesAny := slices.ContainsFunc(entries, func(e monEntry) bool { return e.isReached })
+	newMons := f.newMons(entries, reachesAny)
+	for _, e := range newMons {
+		if !e.address.IsValid() {
+			mon := rook.Daemon{Type: rook.Mon, ID: e.ID, Namespace: f.New.Namespace}
+			return EndpointsDecision{Decision: admit.HoldOrRefuse(mon, reason.EndpointUnknown, f.Mons[e.ID].Obstacle(mon), f.HoldEnded)}
+		}
+	}
+	if len(newMons) > 0 && !reachesAny {
+		// Otherwise Rook would wait for quorum for 20 minutes. After the refusal it reads the stored list.
+		return EndpointsDecision{Decision: admit.Decision{Action: admit.StoreAndRefuse, Code: reason.FirstMonStored, Message: fmt.Sprintf(
+			"ConfigMap %s/%s %s (mon %q at %s)", f.New.Namespace, f.New.Name, reason.FirstMonStored.Sentence(), newMons[0].ID, newMons[0].address)}}
+	}
+	return f.correct(entries)
+}
+
+// correct corrects the mon list and the copy of it for CSI. It does not change what it cannot parse, and reports that.
+func (f EndpointsFacts) correct(entries []monEntry) EndpointsDecision {
+	stored, addresses := Listed(f.Stored), map[string]netip.Addr{}
+	var malformed []string
+	for _, e := range entries {
+		if e.address.IsValid() {
+			addresses[e.ID] = f.listedAddress(e, stored[e.ID])
+		}
+		if !rook.Mon.IsID(e.ID) && !isExternal(f.New, e.ID) {
+			malformed = append(malformed, fmt.Sprintf("mon endpoint %q has an ID that Rook gives to no mon, and that %s does not list", e.Endpoint, rook.EndpointsExternalMons))
+		}
+	}
+	data, wrong, err := CorrectEndpoints(f.New.Data[rook.EndpointsDataKey], addresses)
+	csi, csiChanged, csiErr := UpdateCSIConfig(f.New.Data[rook.EndpointsCSIKey], map[string]StoredMons{f.New.Namespace: parseStoredMons(data)})
+	for _, err := range []error{err, csiErr} {
+		if err != nil {
+			malformed = append(malformed, strings.ReplaceAll(err.Error(), "\n", "; "))
+		}
+	}
+
+	d := EndpointsDecision{Decision: admit.Allowed(reason.AlreadyRight), Wrong: wrong}
+	if len(wrong) > 0 || csiChanged {
+		d.Action, d.Code = admit.Rewrite, reason.EndpointsCorrected
+		d.Corrected = f.New.DeepCopy()
+		d.Corrected.Data[rook.EndpointsDataKey], d.Corrected.Data[rook.EndpointsCSIKey] = data, csi
+		if f.ByHand {
+			d.Code = reason.HandEditCorrected
+		}
+		if f.ByHand && len(wrong) > 0 {
+			d.Message = reason.Shorten(FormatEndpoints(wrong), reason.MaxDetail) + " was replaced. To restore the list of an earlier cluster, " +
+				"first remove the label " + v1alpha1.EnabledLabel + " from the namespace"
+		}
+	}
+	if len(malformed) > 0 {
+		d.Code, d.Message = reason.MalformedEndpoints, reason.Shorten(strings.Join(malformed, "; "), reason.MaxDetail)
+	}
+	return d
+}

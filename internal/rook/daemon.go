@@ -1,0 +1,76 @@
+package rook
+
+import (
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+)
+
+// Daemon is one daemon of a Rook cluster.
+type Daemon struct {
+	Type      Type
+	ID        string
+	Namespace string
+	// Cluster is the name of the CephCluster that controls the daemon, or of the CephFilesystem of an MDS. It can be empty.
+	Cluster string
+}
+
+const (
+	NamePrefix   = "rook-ceph-"
+	canarySuffix = "-canary"
+)
+
+// Name returns the name of the Deployment, the Service and the ServiceExport.
+func (d Daemon) Name() string {
+	return NamePrefix + string(d.Type) + "-" + d.ID
+}
+
+// String returns the daemon as messages name it, for example: mon "a".
+func (d Daemon) String() string {
+	return string(d.Type) + ` "` + d.ID + `"`
+}
+
+// ParseName returns the type and the ID of the daemon with this name.
+func ParseName(name string) (Type, string, bool) {
+	rest, ok := strings.CutPrefix(name, NamePrefix)
+	kind, id, _ := strings.Cut(rest, "-")
+	if !ok || !Type(kind).IsID(id) {
+		return "", "", false
+	}
+	return Type(kind), id, true
+}
+
+// IdentifyManaged returns the daemon of a Deployment that Rook controls. For any other Deployment it returns the reason.
+func IdentifyManaged(d *appsv1.Deployment) (Daemon, reason.Code) {
+	daemon, code := Identify(d)
+	if code == "" && daemon.Cluster == "" {
+		return Daemon{}, reason.ForeignOwner
+	}
+	return daemon, code
+}
+
+// Identify returns the daemon of the Deployment by the name and the labels that Rook sets. The owner does not matter. For any other
+// Deployment it returns the reason.
+func Identify(d *appsv1.Deployment) (Daemon, reason.Code) {
+	app := d.Labels[AppLabel]
+	if app == FloatingMonApp {
+		return Daemon{}, reason.FloatingMon
+	}
+	// Canaries have this label in every release. Rook marks the other mons only since v1.15.7.
+	if _, canary := d.Labels[CanaryLabel]; canary || app == MonApp && strings.HasSuffix(d.Name, canarySuffix) {
+		return Daemon{}, reason.Canary
+	}
+	kind, id, ok := ParseName(d.Name)
+	if !ok || app != kind.App() || d.Labels[DaemonTypeLabel] != string(kind) || d.Labels[DaemonIDLabel] != id {
+		return Daemon{}, reason.NotRookDaemon
+	}
+	daemon := Daemon{Type: kind, ID: id, Namespace: d.Namespace}
+	// +guard=daemon-without-owner
+	if owner := metav1.GetControllerOfNoCopy(d); owner != nil && isOfRook(*owner, traitsOf[kind].owner) {
+		daemon.Cluster = owner.Name
+	}
+	return daemon, ""
+}

@@ -1,0 +1,68 @@
+package rook
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+)
+
+// Health is the health of Ceph in the status of a CephCluster. Rook updates it once a minute (rook v1.20
+// pkg/operator/ceph/cluster/cephstatus.go).
+type Health struct {
+	// Status is HEALTH_OK, HEALTH_WARN or HealthError, or empty if it is not reported yet.
+	Status string
+	// Checks are the codes of the failed health checks, sorted.
+	Checks []string
+	// Checked is when Rook last read the health.
+	Checked time.Time
+	// Mons is the number of mons that reported their version, which are those in quorum.
+	Mons int
+}
+
+// HealthError is the worst status.
+const HealthError = "HEALTH_ERR"
+
+// HealthFields are the paths that ReadHealth and ReadFailover read, besides the labels.
+var HealthFields = [][]string{
+	{"status", "ceph", "health"},
+	{"status", "ceph", "lastChecked"},
+	{"status", "ceph", "details"},
+	{"status", "ceph", "versions", "mon"},
+	{"spec", "mon", "externalMonIDs"},
+	{"spec", "mon", "stretchCluster", "zones"},
+	{"spec", "healthCheck", "daemonHealth", "mon", "disabled"},
+	{"spec", "healthCheck", "daemonHealth", "mon", "timeout"},
+	{"spec", "healthCheck", "daemonHealth", "mon", "interval"},
+}
+
+// ReadHealth reads the status of a CephCluster.
+func ReadHealth(u *unstructured.Unstructured) Health {
+	h := Health{}
+	content, _, _ := unstructured.NestedMap(u.Object, "status", "ceph")
+	h.Status, _, _ = unstructured.NestedString(content, "health")
+	checked, _, _ := unstructured.NestedString(content, "lastChecked")
+	h.Checked = TimeOrNone(checked)
+	details, _, _ := unstructured.NestedMap(content, "details")
+	h.Checks = slices.Sorted(maps.Keys(details))
+	versions, _, _ := unstructured.NestedMap(content, "versions", "mon")
+	for _, count := range versions {
+		number, _ := count.(int64)
+		h.Mons += int(number)
+	}
+	return h
+}
+
+// MaxHealthAge is the age after which the health counts as unknown.
+const MaxHealthAge = 3 * time.Minute
+
+// HasQuorum returns whether all mons are known to be in quorum. Rook reports the check "error" if it gets no answer from them.
+func (h Health) HasQuorum(now time.Time) bool {
+	return now.Sub(h.Checked) <= MaxHealthAge && !slices.Contains(h.Checks, "MON_DOWN") && !slices.Contains(h.Checks, "error")
+}
+
+func TimeOrNone(text string) time.Time {
+	t, _ := time.Parse(time.RFC3339, text)
+	return t.UTC()
+}

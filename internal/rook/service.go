@@ -1,0 +1,81 @@
+package rook
+
+import (
+	"maps"
+	"net/netip"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+)
+
+// The ports of a daemon other than a mon. Ceph uses the ports from 6800 in the network namespace of the pod.
+const (
+	PortV1 = 6801
+	PortV2 = 6800
+)
+
+// ClusterIPs returns the Service's own addresses.
+func ClusterIPs(service *corev1.Service) []netip.Addr {
+	texts := service.Spec.ClusterIPs
+	if len(texts) == 0 {
+		texts = []string{service.Spec.ClusterIP}
+	}
+	var addrs []netip.Addr
+	for _, text := range texts {
+		if addr := AddressOrNone(text); addr.IsValid() {
+			addrs = append(addrs, addr)
+		}
+	}
+	return addrs
+}
+
+// The ports of a mon, by the second and the first version of Ceph's protocol (rook v1.19 pkg/operator/ceph/cluster/mon/service.go).
+const (
+	MonPortV2 = 3300
+	MonPortV1 = 6789
+	// monPortV1Old is the port of msgr1 of mons that Rook 0.9 created. Rook keeps it in their Services until it replaces them.
+	monPortV1Old = 6790
+)
+
+// MonPort returns the port under which Rook lists the mon of a Service: that of msgr1, or of msgr2 if the mon has no msgr1. It returns
+// zero if the ports or the selector are not Rook's, because such a Service would export something else than a mon.
+func MonPort(service *corev1.Service) uint16 {
+	kind, id, ok := ParseName(service.Name)
+	if !ok || kind != Mon || service.Labels[AppLabel] != MonApp {
+		return 0
+	}
+	selected := map[string]string{
+		AppLabel: MonApp, DaemonIDLabel: id, string(Mon): id, ClusterLabel: service.Namespace, monClusterLabel: service.Namespace,
+	}
+	if !maps.Equal(service.Spec.Selector, selected) {
+		return 0
+	}
+	port := uint16(0)
+	for _, p := range service.Spec.Ports {
+		isV1 := slices.Contains([]int32{MonPortV1, monPortV1Old}, p.Port) && (p.TargetPort.IntVal == p.Port || p.TargetPort.IntVal == MonPortV1)
+		isV2 := p.Port == MonPortV2 && p.TargetPort.IntVal == MonPortV2
+		switch {
+		case p.Protocol != corev1.ProtocolTCP:
+			return 0
+		case isV1:
+			port = uint16(p.Port) //nolint:gosec // It is one of two constants.
+		case isV2:
+			port = max(port, MonPortV2)
+		default:
+			return 0
+		}
+	}
+	return port
+}
+
+// OwnerCluster returns the UID of the CephCluster that owns an object, or "".
+func OwnerCluster(object metav1.Object) types.UID {
+	for _, owner := range object.GetOwnerReferences() {
+		if isCephCluster(owner) {
+			return owner.UID
+		}
+	}
+	return ""
+}

@@ -1,0 +1,115 @@
+package view
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/recorder"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// Cluster returns the CephCluster that Rook manages in the namespace, or nil.
+func (v *View) Cluster(ctx context.Context, namespace string) (*inventory.Cluster, error) {
+	found, err := v.served(ctx, v.kinds, namespace)
+	if err != nil || found == nil {
+		return nil, err
+	}
+	ofMons := []client.ListOption{client.InNamespace(namespace), onlyMons}
+	mons, err := v.deployments(ctx, ofMons...)
+	if err != nil {
+		return nil, err
+	}
+	services, err := v.services(ctx, ofMons...)
+	if err != nil {
+		return nil, err
+	}
+	cluster := v.readCluster(found, mons)
+	return &cluster, v.addSettings(ctx, &cluster, services, mons)
+}
+
+// LatestCluster returns the CephCluster from the API server, without the version of Rook and without the settings in other objects.
+func (v *View) LatestCluster(ctx context.Context, namespace string) (*inventory.Cluster, error) {
+	found, err := v.served(ctx, kube.Reader{Objects: v.from.Live, Installed: v.kinds.Installed}, namespace)
+	if err != nil || found == nil {
+		return nil, err
+	}
+	return new(v.readCluster(found, nil)), nil
+}
+
+// served returns the oldest CephCluster, because Rook rejects a second one in a namespace.
+func (*View) served(ctx context.Context, reader kube.Reader, namespace string) (*unstructured.Unstructured, error) {
+	found, err := reader.List(ctx, kube.CephCluster, client.InNamespace(namespace))
+	if err != nil {
+		return nil, fmt.Errorf("look for the CephCluster of %s: %w", namespace, err)
+	}
+	if len(found) == 0 {
+		return nil, nil
+	}
+	oldest := slices.MinFunc(found, func(a, b unstructured.Unstructured) int {
+		byAge := a.GetCreationTimestamp().Compare(b.GetCreationTimestamp().Time)
+		return cmp.Or(byAge, strings.Compare(a.GetName(), b.GetName()))
+	})
+	return &oldest, nil
+}
+
+// readCluster reads a CephCluster, and adds the settings of rook-clusterset and the version of Rook, which is a label of the
+// Deployments.
+func (v *View) readCluster(u *unstructured.Unstructured, deployments []appsv1.Deployment) inventory.Cluster {
+	cluster := inventory.ReadCluster(u)
+	cluster.IPv6GlobalIPs = v.ipv6GlobalIPs
+	_, hasExportKind := v.kinds.Installed.Served(kube.ServiceExport)
+	cluster.NoExportKind = !hasExportKind
+	for i := range deployments {
+		version := deployments[i].Labels[rook.RookVersionLabel]
+		if version == "" {
+			continue
+		}
+		cluster.RookVersion = version
+		// During an upgrade of Rook, some Deployments still have the old version. One with a supported version is enough.
+		if !cluster.RookTooOld() {
+			break
+		}
+	}
+	return cluster
+}
+
+// ClusterReference returns an object with only the identity of the CephCluster, for events and patches.
+func ClusterReference(cluster inventory.Cluster) *unstructured.Unstructured {
+	object := kube.Named(kube.CephCluster.WithVersion(rook.CephAPIVersion), cluster.Namespace, cluster.Name)
+	object.SetUID(cluster.UID)
+	return object
+}
+
+// maxEvent is the maximum length of the note of an event.
+const maxEvent = 1000
+
+// CreateEvent creates an event with the severity of the code.
+func CreateEvent(events recorder.EventRecorder, about, related runtime.Object, code reason.Code, action, text string) {
+	kind := corev1.EventTypeNormal
+	if code.Is(reason.Warning) {
+		kind = corev1.EventTypeWarning
+	}
+	events.Eventf(about, related, kind, code.Event(), action, "%s", reason.Shorten(text, maxEvent))
+}
+
+// ExportReference returns the ServiceExport of a daemon as the related object of an event, or nil if there is no name or no such kind.
+// Without it, events with the same reason on one object would be counted as one.
+func (v *View) ExportReference(namespace, name string) runtime.Object {
+	gvk, served := v.kinds.Installed.Served(kube.ServiceExport)
+	if name == "" || !served {
+		return nil
+	}
+	return kube.Named(gvk, namespace, name)
+}

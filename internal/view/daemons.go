@@ -1,0 +1,211 @@
+package view
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// Objects are the objects of one daemon. Missing ones are nil, or an Export that does not exist.
+type Objects struct {
+	Service    *corev1.Service
+	Deployment *appsv1.Deployment
+	Export     Export
+	// Prepared is true if Rook's prepare Job named the OSD, so that Rook will create its Deployment.
+	Prepared bool
+}
+
+func (o Objects) facts(daemon rook.Daemon) inventory.DaemonFacts {
+	f := inventory.DaemonFacts{Daemon: rook.Daemon{Type: daemon.Type, ID: daemon.ID, Namespace: daemon.Namespace}, Export: o.Export.Export}
+	if s := o.Service; s != nil {
+		f.ClusterIPs, f.Port, f.ServiceOwner = rook.ClusterIPs(s), rook.MonPort(s), rook.OwnerCluster(s)
+		f.Floating = s.Labels[rook.AppLabel] == rook.FloatingMonApp
+	}
+	if d := o.Deployment; d != nil {
+		switch identified, code := rook.Identify(d); code {
+		case "":
+			f.Daemon, f.Deployed, f.Rollout = identified, true, inventory.ReadRollout(d)
+			f.Stopped = f.Rollout.Replicas == 0
+			f.Address, _ = rook.Address(d)
+		case reason.FloatingMon:
+			// Otherwise the mon would count as a new one without a global IP.
+			f.Floating = true
+		}
+	}
+	return f
+}
+
+// Daemon returns the objects of a daemon.
+func (v *View) Daemon(ctx context.Context, daemon rook.Daemon) (o Objects, err error) {
+	if o.Deployment, err = v.Deployment(ctx, daemon.Namespace, daemon.Name()); err != nil {
+		return Objects{}, err
+	}
+	if o.Service, err = v.service(ctx, daemon.Namespace, daemon.Name()); err != nil {
+		return Objects{}, err
+	}
+	if o.Export, err = v.export(ctx, daemon.Namespace, daemon.Name()); err != nil {
+		return Objects{}, err
+	}
+	if o.Deployment == nil && daemon.Type == rook.OSD {
+		o.Prepared, err = v.isPrepared(ctx, daemon)
+	}
+	return o, err
+}
+
+// Deployment returns the Deployment of a daemon, or nil.
+func (v *View) Deployment(ctx context.Context, namespace, name string) (*appsv1.Deployment, error) {
+	return get(ctx, v.from.Cached, namespace, name, "Deployment", &appsv1.Deployment{})
+}
+
+// service returns the Service of a daemon, or nil if there is none or if it is being deleted.
+func (v *View) service(ctx context.Context, namespace, name string) (*corev1.Service, error) {
+	service, err := get(ctx, v.from.Cached, namespace, name, "Service", &corev1.Service{})
+	if err != nil || service == nil || !isDaemonService(service) {
+		return nil, err
+	}
+	return service, nil
+}
+
+// get reads one object, or returns nil if it does not exist.
+func get[T client.Object](ctx context.Context, reader client.Reader, namespace, name, kind string, into T) (none T, err error) {
+	switch err := reader.Get(ctx, types.NamespacedName{Namespace: namespace, Name: name}, into, client.UnsafeDisableDeepCopy); {
+	case err == nil:
+		return into, nil
+	case !kube.Absent(err):
+		return none, fmt.Errorf("read %s %s: %w", kind, path.Join(namespace, name), err)
+	}
+	return none, nil
+}
+
+// isDaemonService returns whether a Service is that of a mon or an OSD, and is not being deleted.
+func isDaemonService(service *corev1.Service) bool {
+	kind, _, ok := rook.ParseName(service.Name)
+	app := service.Labels[rook.AppLabel]
+	return ok && service.DeletionTimestamp == nil && (app == rook.FloatingMonApp || app == inventory.ServiceApp(kind))
+}
+
+// Mons returns the facts of each mon in the namespace with a Service, a ServiceExport or a Deployment, by ID.
+func (v *View) Mons(ctx context.Context, namespace string) (map[string]inventory.DaemonFacts, error) {
+	daemons, err := v.daemons(ctx, client.InNamespace(namespace), onlyMons)
+	if err != nil {
+		return nil, err
+	}
+	mons := make(map[string]inventory.DaemonFacts, len(daemons))
+	for _, facts := range daemons {
+		if err := v.resolveNew(ctx, &facts, false); err != nil {
+			return nil, err
+		}
+		if facts.InUseBy, err = v.InUseBy(ctx, facts); err != nil {
+			return nil, err
+		}
+		mons[facts.Daemon.ID] = facts
+	}
+	return mons, nil
+}
+
+// DeployedMons returns the facts of the mons with a Deployment, sorted by ID. Unlike Mons, it asks no sources.
+func (v *View) DeployedMons(ctx context.Context, namespace string) (mons []inventory.DaemonFacts, err error) {
+	deployments, err := v.deployments(ctx, client.InNamespace(namespace), onlyMons)
+	for i := range deployments {
+		if mon, code := rook.Identify(&deployments[i]); code == "" {
+			objects, err := v.Daemon(ctx, mon)
+			if err != nil {
+				return nil, err
+			}
+			mons = append(mons, objects.facts(mon))
+		}
+	}
+	slices.SortFunc(mons, func(a, b inventory.DaemonFacts) int { return strings.Compare(a.Daemon.ID, b.Daemon.ID) })
+	return mons, err
+}
+
+// daemons returns the facts of the daemons in one namespace, by name.
+func (v *View) daemons(ctx context.Context, namespace client.InNamespace, opts ...client.ListOption) (map[string]inventory.DaemonFacts, error) {
+	exports, err := v.Exports(ctx, string(namespace), opts...)
+	if err != nil {
+		return nil, err
+	}
+	opts = append(opts, namespace)
+	services, err := v.services(ctx, opts...)
+	if err != nil {
+		return nil, err
+	}
+	deployments, err := v.deployments(ctx, opts...)
+	if err != nil {
+		return nil, err
+	}
+	return combine(string(namespace), exports, services, deployments), nil
+}
+
+func combine(namespace string, exports map[string]inventory.Export, services []corev1.Service, deployments []appsv1.Deployment) map[string]inventory.DaemonFacts {
+	names, serviceOf, deploymentOf := sets.KeySet(exports), map[string]*corev1.Service{}, map[string]*appsv1.Deployment{}
+	for i := range services {
+		names.Insert(services[i].Name)
+		serviceOf[services[i].Name] = &services[i]
+	}
+	for i := range deployments {
+		if _, code := rook.Identify(&deployments[i]); code == "" || code == reason.FloatingMon {
+			names.Insert(deployments[i].Name)
+			deploymentOf[deployments[i].Name] = &deployments[i]
+		}
+	}
+	daemons := make(map[string]inventory.DaemonFacts, len(names))
+	for name := range names {
+		if kind, id, ok := rook.ParseName(name); ok {
+			objects := Objects{Service: serviceOf[name], Deployment: deploymentOf[name], Export: Export{Export: exports[name]}}
+			daemons[name] = objects.facts(rook.Daemon{Type: kind, ID: id, Namespace: namespace})
+		}
+	}
+	return daemons
+}
+
+// Names returns the sorted names of all daemons in the namespace that have any object.
+func (v *View) Names(ctx context.Context, namespace string) ([]string, error) {
+	daemons, err := v.daemons(ctx, client.InNamespace(namespace))
+	return slices.Sorted(maps.Keys(daemons)), err
+}
+
+func (v *View) deployments(ctx context.Context, opts ...client.ListOption) ([]appsv1.Deployment, error) {
+	list := &appsv1.DeploymentList{}
+	if err := v.from.Cached.List(ctx, list, append(opts, client.UnsafeDisableDeepCopy)...); err != nil {
+		return nil, fmt.Errorf("list the Deployments of daemons: %w", err)
+	}
+	return list.Items, nil
+}
+
+// services returns the Services of daemons, without those that are being deleted.
+func (v *View) services(ctx context.Context, opts ...client.ListOption) ([]corev1.Service, error) {
+	list := &corev1.ServiceList{}
+	if err := v.from.Cached.List(ctx, list, append(opts, client.UnsafeDisableDeepCopy)...); err != nil {
+		return nil, fmt.Errorf("list the Services of daemons: %w", err)
+	}
+	return slices.DeleteFunc(list.Items, func(s corev1.Service) bool { return !isDaemonService(&s) }), nil
+}
+
+// LatestDaemon returns the state of a daemon from the API server. Use it for decisions that cannot be corrected later.
+func (v *View) LatestDaemon(ctx context.Context, daemon rook.Daemon) (inventory.DaemonFacts, error) {
+	objects, err := v.Uncached().Daemon(ctx, daemon)
+	if err != nil {
+		return inventory.DaemonFacts{}, err
+	}
+	facts := objects.facts(daemon)
+	if err := v.resolveNew(ctx, &facts, true); err != nil {
+		return inventory.DaemonFacts{}, err
+	}
+	facts.InUseBy, err = v.InUseBy(ctx, facts)
+	return facts, err
+}

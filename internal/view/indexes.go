@@ -1,0 +1,88 @@
+package view
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// The indexes of the caches. Without them, the work for one daemon would grow with the number of all daemons.
+const (
+	// typeIndex finds the few mons among many OSDs. It has no other type, to save memory.
+	typeIndex = "type"
+	// addressIndex finds the daemons that advertise an address.
+	addressIndex = "global-ip"
+	// osdIndex finds whether an OSD was prepared.
+	osdIndex = "osd"
+)
+
+// Index adds the indexes for the built-in kinds. Those of other kinds are added when their CRDs are installed.
+func Index(ctx context.Context, cached client.FieldIndexer) error {
+	return errors.Join(
+		index(ctx, cached, &appsv1.Deployment{}, addressIndex, advertised),
+		index[client.Object](ctx, cached, &appsv1.Deployment{}, typeIndex, daemonType),
+		index[client.Object](ctx, cached, &corev1.Service{}, typeIndex, daemonType),
+	)
+}
+
+func index[T client.Object](ctx context.Context, cached client.FieldIndexer, kind T, name string, keys func(T) []string) error {
+	err := cached.IndexField(ctx, kind, name, func(o client.Object) []string { return keys(o.(T)) }) //nolint:forcetypeassert // The cache has one type.
+	if err != nil {
+		return fmt.Errorf("index %T by %s: %w", kind, name, err)
+	}
+	return nil
+}
+
+// Kinds returns the kinds that a View reads and whose CRDs can be missing.
+func Kinds() []kube.Kind {
+	return []kube.Kind{
+		{
+			GroupKind: kube.CephCluster,
+			Plural:    "cephclusters",
+			Versions:  []string{rook.CephAPIVersion},
+			Needed:    true,
+			Keep:      keepCluster,
+		},
+		{
+			GroupKind: kube.ServiceExport,
+			Plural:    "serviceexports",
+			Versions:  []string{"v1beta1", "v1alpha1"},
+			Needed:    true,
+			Keep:      keepExport,
+			Indexes:   map[string]client.IndexerFunc{typeIndex: daemonType},
+		},
+		{
+			GroupKind: v1alpha1.AddressesKind.GroupKind(),
+			Plural:    v1alpha1.AddressesResource,
+			Versions:  []string{v1alpha1.AddressesKind.Version},
+			Own:       true,
+			Keep:      kube.KeepFields([]string{"status"}, []string{"metadata", "managedFields"}),
+		},
+	}
+}
+
+var onlyMons = client.MatchingFields{typeIndex: string(rook.Mon)}
+
+func daemonType(object client.Object) []string {
+	if kind, _, ok := rook.ParseName(object.GetName()); ok && kind == rook.Mon {
+		return []string{string(kind)}
+	}
+	return nil
+}
+
+// advertised returns the address that a daemon advertises. The owner of the Deployment does not matter.
+func advertised(d *appsv1.Deployment) []string {
+	_, code := rook.Identify(d)
+	if address, ok := rook.Address(d); ok && code == "" {
+		return []string{address.String()}
+	}
+	return nil
+}

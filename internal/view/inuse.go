@@ -1,0 +1,89 @@
+package view
+
+import (
+	"context"
+	"net/netip"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// Advertisers returns the daemons of all namespaces that advertise the address.
+func (v *View) Advertisers(ctx context.Context, address netip.Addr) ([]types.NamespacedName, error) {
+	deployments, err := v.deployments(ctx, client.MatchingFields{addressIndex: address.String()})
+	var daemons []types.NamespacedName
+	for i := range deployments {
+		daemons = append(daemons, client.ObjectKeyFromObject(&deployments[i]))
+	}
+	return daemons, err
+}
+
+// InUseBy returns the daemon in an enabled namespace that prevents the given daemon from advertising the global IP of its export, or
+// "". A running mon never changes its address, so it is never blocked.
+func (v *View) InUseBy(ctx context.Context, facts inventory.DaemonFacts) (string, error) {
+	wanted := facts.Export.GlobalIP
+	if !facts.Export.Ready() || facts.Deployed && (facts.Daemon.Type == rook.Mon || facts.Address == wanted) {
+		return "", nil
+	}
+	others, err := v.Advertisers(ctx, wanted)
+	if err != nil {
+		return "", err
+	}
+	namespaces, err := v.EnabledNamespaces(ctx)
+	if err != nil {
+		return "", err
+	}
+	for _, namespace := range namespaces {
+		sleeping, err := v.sleepingMonAt(ctx, namespace, wanted)
+		if err != nil {
+			return "", err
+		}
+		others = append(others, sleeping...)
+	}
+	// +guard=address-in-use
+	for _, other := range others {
+		if other == (types.NamespacedName{Namespace: facts.Daemon.Namespace, Name: facts.Daemon.Name()}) || !slices.Contains(namespaces, other.Namespace) {
+			continue
+		}
+		// +guard=address-in-other-namespace
+		if kind, _, _ := rook.ParseName(other.Name); kind != rook.Mon && facts.Daemon.Type != rook.Mon {
+			// An OSD that lost its global IP to this one gets another at its next update. If two were swapped, neither has to wait.
+			record, err := v.record(ctx, other.Namespace, other.Name)
+			if err != nil {
+				return "", err
+			}
+			if record.GlobalIP != wanted {
+				continue
+			}
+		}
+		return other.String(), nil
+	}
+	return "", nil
+}
+
+// sleepingMonAt returns the mon that Rook lists at the address, and whose Deployment has no address because it runs sleep instead of
+// the mon.
+func (v *View) sleepingMonAt(ctx context.Context, namespace string, address netip.Addr) ([]types.NamespacedName, error) {
+	endpoints, err := v.MonEndpoints(ctx, namespace)
+	if err != nil {
+		return nil, err
+	}
+	id := monlist.ListedAt(endpoints, address, "")
+	if id == "" {
+		return nil, nil
+	}
+	name := rook.Daemon{Type: rook.Mon, ID: id}.Name()
+	deployment, err := v.Deployment(ctx, namespace, name)
+	if err != nil || deployment == nil {
+		return nil, err
+	}
+	if _, hasAddress := rook.Address(deployment); hasAddress {
+		return nil, nil
+	}
+	return []types.NamespacedName{{Namespace: namespace, Name: name}}, nil
+}

@@ -1,0 +1,50 @@
+package view
+
+import (
+	"context"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// PreparedOptions limits the cache of the results of Rook's prepare Jobs. It is a separate cache, because the other one selects
+// ConfigMaps by another selector.
+func PreparedOptions() cache.Options {
+	return configMaps(cache.ByObject{
+		Label:     labels.SelectorFromSet(labels.Set{rook.AppLabel: rook.OSDApp, rook.PrepareStatusLabel: rook.PrepareStatusValue}),
+		Transform: trim(rook.TrimPrepared),
+	})
+}
+
+// IndexPrepared adds the index by which prepared OSDs are found.
+func IndexPrepared(ctx context.Context, prepared client.FieldIndexer) error {
+	return index(ctx, prepared, &corev1.ConfigMap{}, osdIndex, rook.PreparedOSDs)
+}
+
+// Expected returns whether Rook is about to create the Deployment of a daemon: a prepare Job named the OSD, or the CephCluster owns the
+// Service of the mon.
+func (v *View) Expected(ctx context.Context, daemon rook.Daemon, cluster inventory.Cluster) (bool, error) {
+	if daemon.Type == rook.OSD {
+		return v.isPrepared(ctx, daemon)
+	}
+	service, err := v.service(ctx, daemon.Namespace, daemon.Name())
+	return service != nil && inventory.IsMonServiceOf(service, cluster), err
+}
+
+func (v *View) isPrepared(ctx context.Context, osd rook.Daemon) (bool, error) {
+	if v.from.Prepared == nil {
+		return false, nil
+	}
+	list := &corev1.ConfigMapList{}
+	err := v.from.Prepared.List(ctx, list, client.InNamespace(osd.Namespace), client.MatchingFields{osdIndex: osd.ID}, client.UnsafeDisableDeepCopy)
+	if err != nil {
+		return false, fmt.Errorf("look for the prepare of OSD %s/%s: %w", osd.Namespace, osd.ID, err)
+	}
+	return len(list.Items) > 0, nil
+}

@@ -1,0 +1,139 @@
+package view
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// Snapshot is the state of a namespace.
+type Snapshot struct {
+	Namespace    string
+	NamespaceUID types.UID
+	Enabled      bool
+	// Cluster is nil if there is no CephCluster.
+	Cluster *inventory.Cluster
+	// NamespaceSettings are the other settings on the namespace.
+	NamespaceSettings NamespaceSettings
+	// Health is the health of Ceph, and Failover the settings for the failover of mons.
+	Health   rook.Health
+	Failover inventory.Failover
+	// List has the fields of Rook's mon endpoints besides the addresses.
+	List monlist.MonList
+	// Placing is true while Rook looks for a node for a mon, and Floating if there is a floating mon.
+	Placing, Floating bool
+	// Daemons has each daemon with an export, a Deployment, a denied write or an entry in the mon endpoints: first mons, then OSDs by number.
+	Daemons []inventory.DaemonFacts
+	// Denied has the writes of the leader that the API server denies.
+	Denied []inventory.Denial
+}
+
+// Skipped returns why no daemon of the namespace is managed, or an empty State.
+func (s Snapshot) Skipped() inventory.State {
+	switch {
+	case !s.Enabled:
+		return inventory.State{Code: reason.NamespaceNotEnabled}
+	case s.Cluster == nil:
+		return inventory.State{Code: reason.ClusterUnknown}
+	}
+	return s.Cluster.Skipped()
+}
+
+// Snapshot reads a namespace. Its cost grows with the number of daemons there.
+func (v *View) Snapshot(ctx context.Context, namespace string) (Snapshot, error) {
+	s := Snapshot{Namespace: namespace}
+	var err error
+	if s.Enabled, err = v.Enabled(ctx, namespace); err != nil {
+		return Snapshot{}, err
+	}
+	if s.NamespaceUID, err = v.namespaceUID(ctx, namespace); err != nil {
+		return Snapshot{}, err
+	}
+	in := &client.ListOptions{Namespace: namespace, LabelSelector: ofDaemons}
+	exports, err := v.Exports(ctx, namespace)
+	if err != nil {
+		return Snapshot{}, err
+	}
+	services, err := v.services(ctx, in)
+	if err != nil {
+		return Snapshot{}, err
+	}
+	deployments, err := v.deployments(ctx, in)
+	if err != nil {
+		return Snapshot{}, err
+	}
+	endpoints, err := v.MonEndpoints(ctx, namespace)
+	if err != nil {
+		return Snapshot{}, err
+	}
+	cluster, err := v.served(ctx, v.kinds, namespace)
+	if err != nil {
+		return Snapshot{}, err
+	}
+	if cluster != nil {
+		s.Cluster = new(v.readCluster(cluster, deployments))
+		if err := v.addSettings(ctx, s.Cluster, services, deployments); err != nil {
+			return Snapshot{}, err
+		}
+		s.Health, s.Failover = rook.ReadHealth(cluster), inventory.ReadFailover(cluster)
+	}
+	if s.NamespaceSettings, err = v.NamespaceSettings(ctx, namespace); err != nil {
+		return Snapshot{}, err
+	}
+	if s.Denied, err = v.readDenials(ctx, namespace, s.NamespaceUID); err != nil {
+		return Snapshot{}, err
+	}
+	s.List = monlist.ReadMonList(endpoints)
+	daemons := combine(namespace, exports, services, deployments)
+	addDenials(namespace, daemons, s.Denied)
+	for i := range deployments {
+		_, code := rook.Identify(&deployments[i])
+		s.Placing = s.Placing || code == reason.Canary
+		s.Floating = s.Floating || code == reason.FloatingMon
+	}
+	s.Daemons = inOrder(namespace, daemons, monlist.ListedDaemons(endpoints), cmp.Or(s.Cluster, &inventory.Cluster{EnabledTypes: s.NamespaceSettings.Types}))
+	if v.global != nil {
+		ranges := v.global(ctx)
+		for i := range s.Daemons {
+			s.Daemons[i].SetForeign(ranges)
+		}
+	}
+	inventory.SetReplacing(s.Daemons)
+	return s, nil
+}
+
+// inOrder adds the listed addresses and the settings. It removes daemons that only have a Service, because they are not created yet or
+// already removed, and those of disabled types at their pod IPs.
+func inOrder(namespace string, daemons map[string]inventory.DaemonFacts, listed map[string]netip.Addr, cluster *inventory.Cluster) []inventory.DaemonFacts {
+	for id, address := range listed {
+		mon := rook.Daemon{Type: rook.Mon, ID: id, Namespace: namespace}
+		facts := daemons[mon.Name()]
+		facts.Daemon, facts.Listed = cmp.Or(facts.Daemon, mon), address
+		daemons[mon.Name()] = facts
+	}
+	rows := slices.AppendSeq(make([]inventory.DaemonFacts, 0, len(daemons)), maps.Values(daemons))
+	for i := range rows {
+		rows[i].Disabled = !cluster.Serves(rows[i].Daemon.Type)
+	}
+	rows = slices.DeleteFunc(rows, func(f inventory.DaemonFacts) bool {
+		hasOnlyService := !f.Export.Exists && !f.Deployed && !f.Listed.IsValid()
+		isAtPodIP := f.Disabled && !f.Address.IsValid()
+		return f.Denial == nil && (hasOnlyService || isAtPodIP)
+	})
+	slices.SortFunc(rows, func(a, b inventory.DaemonFacts) int {
+		return cmp.Or(strings.Compare(string(a.Daemon.Type), string(b.Daemon.Type)),
+			cmp.Compare(len(a.Daemon.ID), len(b.Daemon.ID)), strings.Compare(a.Daemon.ID, b.Daemon.ID))
+	})
+	return rows
+}
