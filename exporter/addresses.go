@@ -59,7 +59,7 @@ const (
 )
 
 // lacksGlobalIP returns whether the export is not Valid because it has no global IP.
-func (f facts) lacksGlobalIP() bool {
+func (f input) lacksGlobalIP() bool {
 	return f.export.Managed && f.export.Valid == metav1.ConditionFalse && f.export.ValidReason == noAddress
 }
 

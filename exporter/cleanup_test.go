@@ -15,8 +15,8 @@ import (
 func TestUnusedExportIsRemovedAfterTheGracePeriod(t *testing.T) {
 	const grace = time.Hour
 	at, clusterIP := "242.0.0.1", "10.96.0.1"
-	orphan := func(name string, edit func(*facts)) facts {
-		f := facts{now: noon, grace: grace, daemon: rookDaemon(name), export: known(name, func(e *inventory.Export) {
+	orphan := func(name string, edit func(*input)) input {
+		f := input{now: noon, grace: grace, daemon: rookDaemon(name), export: known(name, func(e *inventory.Export) {
 			e.GlobalIP, e.OrphanedSince = addr(at), noon.Add(-grace)
 			if name == monA {
 				e.Advertised = e.GlobalIP
@@ -25,14 +25,14 @@ func TestUnusedExportIsRemovedAfterTheGracePeriod(t *testing.T) {
 		edit(&f)
 		return f
 	}
-	deployed := func(name, address string) facts {
-		return orphan(name, func(f *facts) { f.deployment = deployment(name, address) })
+	deployed := func(name, address string) input {
+		return orphan(name, func(f *input) { f.deployment = deployment(name, address) })
 	}
-	with := func(f facts, edit func(*facts)) facts { edit(&f); return f }
-	withService := func(f *facts) { f.service = monService(monA, clusterIP) }
-	without := func(f *facts) { f.export.GlobalIP, f.export.Advertised = netip.Addr{}, netip.Addr{} }
+	with := func(f input, edit func(*input)) input { edit(&f); return f }
+	withService := func(f *input) { f.service = monService(monA, clusterIP) }
+	without := func(f *input) { f.export.GlobalIP, f.export.Advertised = netip.Addr{}, netip.Addr{} }
 	for name, c := range map[string]struct {
-		facts      facts
+		facts      input
 		advertised bool
 		remove     bool
 	}{
@@ -41,11 +41,11 @@ func TestUnusedExportIsRemovedAfterTheGracePeriod(t *testing.T) {
 		"an address that another daemon advertises":       {facts: deployed(osd0, ""), advertised: true},
 		"a deleted OSD without a stored address":          {facts: orphan(osd0, without), remove: true},
 		"a mon that advertises the address":               {facts: deployed(monA, at)},
-		"a mon whose address is in Rook's list":           {facts: orphan(monA, func(f *facts) { f.listed = addr(at) })},
+		"a mon whose address is in Rook's list":           {facts: orphan(monA, func(f *input) { f.listed = addr(at) })},
 		"a stopped mon":                                   {facts: deployed(monA, "")},
-		"a deleted mon":                                   {facts: orphan(monA, func(*facts) {}), remove: true},
+		"a deleted mon":                                   {facts: orphan(monA, func(*input) {}), remove: true},
 		"a mon that advertises its ClusterIP":             {facts: with(deployed(monA, clusterIP), withService), remove: true},
-		"a mon on the host network":                       {facts: with(deployed(monA, "192.168.0.1"), func(f *facts) { f.deployment.Spec.Template.Spec.HostNetwork = true }), remove: true},
+		"a mon on the host network":                       {facts: with(deployed(monA, "192.168.0.1"), func(f *input) { f.deployment.Spec.Template.Spec.HostNetwork = true }), remove: true},
 		"an OSD with an address, and no stored address":   {facts: with(deployed(osd0, at), without)},
 		"an OSD with another address than the stored one": {facts: deployed(osd0, "242.0.0.9")},
 		"a mon with an address, and no stored address":    {facts: with(with(deployed(monA, at), withService), without)},

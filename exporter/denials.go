@@ -47,7 +47,7 @@ func (t clusterReconciler) reportDenial(ctx context.Context, to target, requeueA
 
 // waitsForRook returns whether the export of a new OSD was denied, and Rook has not tried the OSD again yet. Between its attempts, no
 // object of the cluster names the OSD.
-func (t clusterReconciler) waitsForRook(f facts) bool {
+func (t clusterReconciler) waitsForRook(f input) bool {
 	if f.daemon.Type != rook.OSD || f.deployment != nil || f.prepared || f.export.Exists {
 		return false
 	}

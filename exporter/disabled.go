@@ -28,7 +28,7 @@ func (t clusterReconciler) runDisabled(ctx context.Context, to target) (time.Dur
 		return 0, nil
 	}
 	// All daemons are reconciled after the namespace is enabled again.
-	t.memory.Reshaped("")
+	t.state.Reshaped("")
 	exports, err := t.view.Exports(ctx, to.Namespace)
 	if err != nil {
 		return 0, err
@@ -88,14 +88,14 @@ func (t clusterReconciler) cleanUp(ctx context.Context, namespace, name string) 
 }
 
 // makeCleanupPlan returns the plan for an export that is no longer wanted. advertised is true if a daemon advertises its global IP.
-func makeCleanupPlan(f facts, advertised bool) step {
-	p := planner{facts: f}
+func makeCleanupPlan(f input, advertised bool) step {
+	p := planner{input: f}
 	p.planCleanup(f.usesGlobalIP(advertised))
 	return p.step
 }
 
 // usesGlobalIP returns whether a daemon can be at the global IP of the export.
-func (f facts) usesGlobalIP(advertised bool) bool {
+func (f input) usesGlobalIP(advertised bool) bool {
 	at := f.export.GlobalIP
 	if at.IsValid() && (f.listed == at || advertised) {
 		return true

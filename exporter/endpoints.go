@@ -18,13 +18,13 @@ import (
 
 // StoreEndpoints stores the mon endpoints with which Rook can start the first mon of a CephCluster. It writes nothing if they are
 // already correct.
-func (e *Ensurer) StoreEndpoints(ctx context.Context, cluster inventory.Cluster, mons map[string]inventory.DaemonFacts) error {
+func (e *Ensurer) StoreEndpoints(ctx context.Context, cluster inventory.Cluster, mons map[string]inventory.Daemon) error {
 	key := client.ObjectKey{Namespace: cluster.Namespace, Name: rook.MonEndpointsName}
 	err := retry.OnError(retry.DefaultBackoff, lostRace, func() error {
 		live := &corev1.ConfigMap{}
 		err := e.live.Get(ctx, key, live)
 		if apierrors.IsNotFound(err) {
-			if first := monlist.FirstEndpoints(nil, cluster, mons); first != nil {
+			if first := monlist.WithFirstMon(nil, cluster, mons); first != nil {
 				return e.writer.Create(ctx, first, client.FieldOwner(v1alpha1.Manager))
 			}
 			return nil
@@ -32,7 +32,7 @@ func (e *Ensurer) StoreEndpoints(ctx context.Context, cluster inventory.Cluster,
 		if err != nil {
 			return err
 		}
-		if first := monlist.FirstEndpoints(live, cluster, mons); first != nil && !maps.Equal(first.Data, live.Data) {
+		if first := monlist.WithFirstMon(live, cluster, mons); first != nil && !maps.Equal(first.Data, live.Data) {
 			return e.writer.Update(ctx, first, client.FieldOwner(v1alpha1.Manager))
 		}
 		return nil
@@ -73,9 +73,9 @@ func (t clusterReconciler) correctEndpoints(ctx context.Context) error {
 }
 
 // corrected returns the mon endpoints with the addresses of the mons, or nil if they are correct.
-func (t clusterReconciler) corrected(endpoints *corev1.ConfigMap, mons map[string]inventory.DaemonFacts) *corev1.ConfigMap {
-	return monlist.DecideEndpoints(monlist.EndpointsFacts{
-		New: endpoints, Stored: endpoints, Mons: mons, SkipReason: monlist.EndpointsSkipReason(endpoints, &t.cluster, mons),
+func (t clusterReconciler) corrected(endpoints *corev1.ConfigMap, mons map[string]inventory.Daemon) *corev1.ConfigMap {
+	return monlist.Decide(monlist.Input{
+		New: endpoints, Stored: endpoints, Mons: mons, SkipReason: monlist.SkipReason(endpoints, &t.cluster, mons),
 	}).Corrected
 }
 

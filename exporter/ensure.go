@@ -35,7 +35,7 @@ func NewEnsurer(writer kube.Writer, live client.Reader, installed kube.Installed
 // EnsureExport creates the ServiceExport of a daemon, and its Service unless it is a mon, if they do not exist. It does not change objects of
 // other owners, and then returns a *reason.Error.
 func (e *Ensurer) EnsureExport(ctx context.Context, daemon rook.Daemon, cluster inventory.Cluster) error {
-	gvk, ok := e.kinds.Served(kube.ServiceExport)
+	gvk, ok := e.kinds.InstalledAs(kube.ServiceExport)
 	if !ok {
 		return reason.Errorf(reason.NoServiceExportKind, "%s/%s", daemon.Namespace, daemon.Name())
 	}

@@ -74,8 +74,8 @@ func TestNothingIsCreatedIfServiceExportIsNotInstalled(t *testing.T) {
 }
 
 // firstMon returns the facts of a mon that Rook will create.
-func firstMon() map[string]inventory.DaemonFacts {
-	return map[string]inventory.DaemonFacts{"a": {
+func firstMon() map[string]inventory.Daemon {
+	return map[string]inventory.Daemon{"a": {
 		Export:     inventory.Export{Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: inventory.Record{GlobalIP: addr("242.0.0.1")}},
 		ClusterIPs: []netip.Addr{addr("10.96.0.1")}, Port: 6789, ServiceOwner: testUID,
 	}}
@@ -110,7 +110,7 @@ func TestFirstMonIsStoredAfterAConflict(t *testing.T) {
 
 func TestFirstMonIsStoredIfThereIsNoList(t *testing.T) {
 	l := newLoop(t)
-	require.NoError(t, l.ensurer.StoreEndpoints(t.Context(), aCluster().cluster, map[string]inventory.DaemonFacts{}))
+	require.NoError(t, l.ensurer.StoreEndpoints(t.Context(), aCluster().cluster, map[string]inventory.Daemon{}))
 	require.Empty(t, l.writes)
 	require.NoError(t, l.ensurer.StoreEndpoints(t.Context(), aCluster().cluster, firstMon()))
 	stored := &corev1.ConfigMap{}

@@ -17,7 +17,7 @@ import (
 )
 
 // execute does a step. It reports a refusal (*reason.Error) and does not retry it before something changes.
-func (t clusterReconciler) execute(ctx context.Context, f facts, s step) error {
+func (t clusterReconciler) execute(ctx context.Context, f input, s step) error {
 	err := t.write(ctx, f, s)
 	if err == nil {
 		for _, n := range s.notes {
@@ -36,7 +36,7 @@ func (t clusterReconciler) execute(ctx context.Context, f facts, s step) error {
 }
 
 // update changes existing objects of a daemon. It comes last, so that its denial does not keep a new address out of the record.
-func (t clusterReconciler) update(ctx context.Context, f facts, s step) error {
+func (t clusterReconciler) update(ctx context.Context, f input, s step) error {
 	if s.apply != nil && !s.appliesFirst(f) {
 		if err := t.ensurer.applyService(ctx, s.apply); err != nil {
 			return err
@@ -51,7 +51,7 @@ func (t clusterReconciler) update(ctx context.Context, f facts, s step) error {
 // errOutdated means that a step was not carried out because the cache is behind. Its next change starts another reconcile.
 var errOutdated = errors.New("the cache is outdated")
 
-func (t clusterReconciler) write(ctx context.Context, f facts, s step) error {
+func (t clusterReconciler) write(ctx context.Context, f input, s step) error {
 	for _, rooks := range s.adopt {
 		if err := t.ensurer.adopt(ctx, f.daemon, rooks); err != nil {
 			return err
@@ -69,7 +69,7 @@ func (t clusterReconciler) write(ctx context.Context, f facts, s step) error {
 		}
 	}
 	if s.create {
-		gvk, _ := t.view.Installed().Served(kube.ServiceExport)
+		gvk, _ := t.view.Installed().InstalledAs(kube.ServiceExport)
 		if err := t.ensurer.createExport(ctx, newExport(gvk, f.daemon)); err != nil {
 			return err
 		}
@@ -86,7 +86,7 @@ func (t clusterReconciler) write(ctx context.Context, f facts, s step) error {
 }
 
 // verifyMissing returns errOutdated if the API server has the daemon, or another export of it, although the cache lacks them.
-func (t clusterReconciler) verifyMissing(ctx context.Context, f facts) error {
+func (t clusterReconciler) verifyMissing(ctx context.Context, f input) error {
 	if f.live {
 		return nil
 	}
@@ -107,7 +107,7 @@ func (t clusterReconciler) verifyMissing(ctx context.Context, f facts) error {
 	return err
 }
 
-func (t clusterReconciler) remove(ctx context.Context, f facts, s step) error {
+func (t clusterReconciler) remove(ctx context.Context, f input, s step) error {
 	if err := t.verifyMissing(ctx, f); err != nil {
 		return err
 	}
@@ -138,7 +138,7 @@ func (t clusterReconciler) record(ctx context.Context, daemon string, n note) {
 }
 
 func (t clusterReconciler) recordNews(ctx context.Context, daemon string, notes []note) {
-	if !t.memory.HasNews(notes) {
+	if !t.state.HasNews(notes) {
 		return
 	}
 	for _, n := range notes {

@@ -51,9 +51,9 @@ func aCluster() clusterFacts {
 }
 
 // of returns the facts of one daemon.
-func (c clusterFacts) of(name string) facts {
+func (c clusterFacts) of(name string) input {
 	d := rookDaemon(name)
-	f := facts{
+	f := input{
 		now: noon, grace: time.Hour, cluster: c.cluster, daemon: d,
 		service: c.services[name], deployment: c.deployments[name], export: c.exports[name],
 		listed: monlist.Listed(c.endpoints)[d.ID], endpoints: c.endpoints, prepared: c.prepared == name,

@@ -11,7 +11,7 @@ import (
 
 func TestDurationOfRooksReconciles(t *testing.T) {
 	began := time.Date(2026, 11, 25, 12, 0, 0, 0, time.UTC)
-	m := &memory{}
+	m := &namespaceState{}
 	for _, s := range []struct {
 		after time.Duration
 		phase string

@@ -20,7 +20,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-type facts struct {
+type input struct {
 	now     time.Time
 	grace   time.Duration
 	cluster inventory.Cluster
@@ -71,10 +71,10 @@ type step struct {
 }
 
 // appliesFirst returns whether the Service is written before the export and the record: it is missing, or Globalnet is about to allocate.
-func (s step) appliesFirst(f facts) bool { return s.apply != nil && (f.service == nil || s.create) }
+func (s step) appliesFirst(f input) bool { return s.apply != nil && (f.service == nil || s.create) }
 
 // forgetsMon returns whether the step removes the address that a mon was created with.
-func (s step) forgetsMon(f facts) bool {
+func (s step) forgetsMon(f input) bool {
 	return f.export.Advertised.IsValid() && s.record != nil && !s.record.Advertised.IsValid()
 }
 
@@ -98,14 +98,14 @@ func (n note) text() string {
 }
 
 // makePlan returns the step for a daemon of a supported CephCluster.
-func makePlan(f facts) step {
-	p := planner{facts: f}
+func makePlan(f input) step {
+	p := planner{input: f}
 	p.plan()
 	return p.step
 }
 
 type planner struct {
-	facts
+	input
 	step
 }
 
@@ -244,7 +244,7 @@ func (p *planner) satisfies(wanted *corev1.Service) bool {
 }
 
 // key returns the namespace and the name of the daemon's objects.
-func (f facts) key() string { return f.daemon.Namespace + "/" + f.daemon.Name() }
+func (f input) key() string { return f.daemon.Namespace + "/" + f.daemon.Name() }
 
 func (p *planner) report(code reason.Code, format string, args ...any) {
 	p.notes = append(p.notes, note{code: code, subject: p.daemon.String(), detail: fmt.Sprintf(format, args...)})

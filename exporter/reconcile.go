@@ -58,8 +58,8 @@ type Reconciler struct {
 	grace    time.Duration
 	throttle Throttle
 
-	// memories holds the *memory of each namespace.
-	memories sync.Map
+	// states holds the *memory of each namespace.
+	states sync.Map
 }
 
 // NewReconciler returns a Reconciler. Set Enqueue before using it.
@@ -84,7 +84,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, to target) (ctrl.Result, err
 		return ctrl.Result{}, err
 	}
 	cluster = cmp.Or(cluster, &inventory.Cluster{Namespace: to.Namespace})
-	t := clusterReconciler{Reconciler: r, cluster: *cluster, memory: r.memoryOf(to.Namespace)}
+	t := clusterReconciler{Reconciler: r, cluster: *cluster, state: r.stateOf(to.Namespace)}
 	run := t.run
 	if !enabled {
 		run = t.runDisabled
@@ -102,7 +102,7 @@ type clusterReconciler struct {
 	*Reconciler
 	// cluster has no name if there is no CephCluster.
 	cluster inventory.Cluster
-	memory  *memory
+	state   *namespaceState
 }
 
 // clusterGone returns whether the CephCluster does not exist or is being deleted. Its daemons can still run, and a new CephCluster can
@@ -121,10 +121,10 @@ func (t clusterReconciler) run(ctx context.Context, to target) (time.Duration, e
 		return 0, nil
 	case t.clusterGone():
 		return t.runOrphan(ctx, daemon)
-	case t.cluster.Skipped().Code != "":
+	case t.cluster.SkipReason().Code != "":
 		// The objects of a daemon can be the reason, and nothing else triggers a reconcile of the cluster then.
 		return t.runCluster(ctx)
-	case !t.cluster.Serves(kind):
+	case !t.cluster.GivesGlobalIPs(kind):
 		if export, err := t.view.Export(ctx, to.Namespace, to.Name); err != nil || !export.Managed {
 			return 0, err
 		}
@@ -139,7 +139,7 @@ func (t clusterReconciler) runOrphan(ctx context.Context, daemon rook.Daemon) (t
 	if err != nil {
 		return 0, err
 	}
-	p := planner{facts: f}
+	p := planner{input: f}
 	if _, obstacle := p.obstacle(); !obstacle && p.export.Exists {
 		p.planCleanup(p.alive())
 	}
@@ -149,9 +149,9 @@ func (t clusterReconciler) runOrphan(ctx context.Context, daemon rook.Daemon) (t
 // runCluster reconciles the shared state of a namespace, and enqueues all daemons if it changed.
 func (t clusterReconciler) runCluster(ctx context.Context) (time.Duration, error) {
 	whole := "CephCluster " + t.cluster.Namespace + "/" + t.cluster.Name
-	if state := t.cluster.Skipped(); state.Code != "" {
+	if state := t.cluster.SkipReason(); state.Code != "" {
 		t.recordNews(ctx, "", []note{{code: state.Code, subject: whole, detail: state.Detail}})
-		t.memory.Reshaped("")
+		t.state.Reshaped("")
 		return 0, nil
 	}
 	in, err := t.sources.Membership(ctx)
@@ -165,7 +165,7 @@ func (t clusterReconciler) runCluster(ctx context.Context) (time.Duration, error
 	if !t.cluster.AcceptsAny(in.GlobalCIDRs) {
 		notes = append(notes, note{code: reason.OutsideNetwork, subject: whole, detail: "it is " + t.cluster.PublicNetwork})
 	}
-	if why := cmp.Or(t.cluster.Unsupported(), t.cluster.UnsupportedType()); why.Code != "" {
+	if why := cmp.Or(t.cluster.NetworkProblem(), t.cluster.PortProblem()); why.Code != "" {
 		notes = append(notes, note{code: why.Code, subject: whole, detail: why.Detail})
 	}
 	if invalid := t.cluster.ServiceMetadata.Invalid; invalid != "" {
@@ -185,7 +185,7 @@ func (t clusterReconciler) runCluster(ctx context.Context) (time.Duration, error
 func (t clusterReconciler) enqueueAll(ctx context.Context) error {
 	shared := t.cluster
 	shared.Phase, shared.PausedSince = "", time.Time{}
-	if !t.memory.Reshaped(fmt.Sprintf("%+v %d", shared, t.changes.Load())) {
+	if !t.state.Reshaped(fmt.Sprintf("%+v %d", shared, t.changes.Load())) {
 		return nil
 	}
 	names, err := t.view.Names(ctx, t.cluster.Namespace)
@@ -231,12 +231,12 @@ func (t clusterReconciler) runDaemon(ctx context.Context, daemon rook.Daemon) (t
 	return s.requeueAfter, nil
 }
 
-func (t clusterReconciler) gather(ctx context.Context, v *view.View, daemon rook.Daemon) (facts, error) {
+func (t clusterReconciler) gather(ctx context.Context, v *view.View, daemon rook.Daemon) (input, error) {
 	objects, err := v.Daemon(ctx, daemon)
 	if err != nil {
-		return facts{}, err
+		return input{}, err
 	}
-	f := facts{
+	f := input{
 		now: t.Now(), grace: t.grace, cluster: t.cluster, daemon: daemon, live: v != t.view,
 		export: objects.Export, prepared: objects.Prepared,
 	}
@@ -250,7 +250,7 @@ func (t clusterReconciler) gather(ctx context.Context, v *view.View, daemon rook
 	}
 	if daemon.Type == rook.Mon {
 		if f.endpoints, err = t.view.MonEndpoints(ctx, daemon.Namespace); err != nil {
-			return facts{}, err
+			return input{}, err
 		}
 		f.listed = monlist.Listed(f.endpoints)[daemon.ID]
 	}

@@ -46,7 +46,7 @@ var (
 // servedKinds are the installed kinds with their watched versions.
 type servedKinds map[schema.GroupKind]schema.GroupVersionKind
 
-func (s servedKinds) Served(gk schema.GroupKind) (schema.GroupVersionKind, bool) {
+func (s servedKinds) InstalledAs(gk schema.GroupKind) (schema.GroupVersionKind, bool) {
 	gvk, ok := s[gk]
 	return gvk, ok
 }

@@ -29,7 +29,7 @@ func (t clusterReconciler) followMemory(ctx context.Context) (time.Duration, err
 	if err != nil {
 		return 0, err
 	}
-	if took := t.memory.ReconcileTook(); t.view.CanStore() && took > 0 && took != rookMemory.ReconcileTook {
+	if took := t.state.ReconcileTook(); t.view.CanStore() && took > 0 && took != rookMemory.ReconcileTook {
 		after := rookMemory
 		after.ReconcileTook = took
 		if err := t.storeMemory(ctx, "", rookMemory, after); err != nil {
@@ -55,9 +55,9 @@ func (t clusterReconciler) followMemory(ctx context.Context) (time.Duration, err
 	return requeueAfter, nil
 }
 
-func (t clusterReconciler) reloadFacts(ctx context.Context, rookMemory monlist.Memory) (monlist.ReloadFacts, error) {
+func (t clusterReconciler) reloadFacts(ctx context.Context, rookMemory monlist.RookMemory) (monlist.ReloadInput, error) {
 	namespace := t.cluster.Namespace
-	f := monlist.ReloadFacts{Cluster: t.cluster, RookMemory: rookMemory}
+	f := monlist.ReloadInput{Cluster: t.cluster, RookMemory: rookMemory}
 	mons, err := t.view.Mons(ctx, namespace)
 	if err != nil {
 		return f, err
@@ -69,7 +69,7 @@ func (t clusterReconciler) reloadFacts(ctx context.Context, rookMemory monlist.M
 	f.Failover = monlist.FailoverUnderWay(t.cluster, endpoints, mons)
 	operator := rookMemory.Operator
 	if !rookMemory.Known() {
-		f.Lost = t.view.CanStore() && slices.ContainsFunc(slices.Collect(maps.Values(mons)), inventory.DaemonFacts.AtGlobalIP)
+		f.Lost = t.view.CanStore() && slices.ContainsFunc(slices.Collect(maps.Values(mons)), inventory.Daemon.AtGlobalIP)
 		if operator, err = t.view.OperatorNamespace(ctx, namespace); err != nil {
 			return f, err
 		}
@@ -79,7 +79,7 @@ func (t clusterReconciler) reloadFacts(ctx context.Context, rookMemory monlist.M
 }
 
 // reload makes Rook read its mon endpoints again. It stores the time first, so that a failure is not repeated too soon.
-func (t clusterReconciler) reload(ctx context.Context, rookMemory monlist.Memory) error {
+func (t clusterReconciler) reload(ctx context.Context, rookMemory monlist.RookMemory) error {
 	after := rookMemory
 	after.ReloadRequested = t.Now()
 	if err := t.storeMemory(ctx, "", rookMemory, after); err != nil {
@@ -89,7 +89,7 @@ func (t clusterReconciler) reload(ctx context.Context, rookMemory monlist.Memory
 		return err
 	}
 	t.metrics.reloads.WithLabelValues(t.cluster.Namespace).Inc()
-	detail := "Rook last wrote " + monlist.FormatEndpoints(rookMemory.Mons)
+	detail := "Rook last wrote " + monlist.Format(rookMemory.Mons)
 	if !rookMemory.Known() {
 		detail = "the mon addresses in its memory are not known"
 	}
@@ -101,7 +101,7 @@ func (t clusterReconciler) reload(ctx context.Context, rookMemory monlist.Memory
 
 // followToken records and reports since when the peer token is correct. It reads the CephCluster after the memory, and only writes if
 // the memory has not changed since, because the token could become wrong in between.
-func (t clusterReconciler) followToken(ctx context.Context, rookMemory monlist.Memory) (time.Duration, error) {
+func (t clusterReconciler) followToken(ctx context.Context, rookMemory monlist.RookMemory) (time.Duration, error) {
 	if !rookMemory.TokenCorrectSince.IsZero() || !monlist.IsTokenCorrect(t.cluster, rookMemory) {
 		return 0, nil
 	}
@@ -156,7 +156,7 @@ func (e *Ensurer) requestReload(ctx context.Context, cluster inventory.Cluster) 
 const storeTimeout = 3 * time.Second
 
 // storeMemory is StoreRookMemory for the leader.
-func (t clusterReconciler) storeMemory(ctx context.Context, version string, before, after monlist.Memory) error {
+func (t clusterReconciler) storeMemory(ctx context.Context, version string, before, after monlist.RookMemory) error {
 	return t.throttle(t.cluster.Namespace, func() error {
 		ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 		defer cancel()
@@ -165,12 +165,12 @@ func (t clusterReconciler) storeMemory(ctx context.Context, version string, befo
 }
 
 // StoreRookMemory writes the keys that differ between before and after, with the field manager of admission.
-func (e *Ensurer) StoreRookMemory(ctx context.Context, cluster inventory.Cluster, before, after monlist.Memory) error {
+func (e *Ensurer) StoreRookMemory(ctx context.Context, cluster inventory.Cluster, before, after monlist.RookMemory) error {
 	return e.storeRookMemory(ctx, cluster, v1alpha1.Manager+"-admission", "", before, after)
 }
 
 // storeRookMemory writes only to that version, if one is given.
-func (e *Ensurer) storeRookMemory(ctx context.Context, cluster inventory.Cluster, manager client.FieldOwner, version string, before, after monlist.Memory) error {
+func (e *Ensurer) storeRookMemory(ctx context.Context, cluster inventory.Cluster, manager client.FieldOwner, version string, before, after monlist.RookMemory) error {
 	stored, updated := view.NewAddresses(cluster), view.NewAddresses(cluster)
 	updated.SetResourceVersion(version)
 	_ = unstructured.SetNestedStringMap(stored.Object, before.Stored, "status", "rookMemory")

@@ -36,7 +36,7 @@ func staleMemory(t *testing.T) *loop {
 }
 
 var endpointB = func() monlist.Endpoint {
-	listed, _ := monlist.ParseEndpoints("b=10.96.0.2:6789")
+	listed, _ := monlist.Parse("b=10.96.0.2:6789")
 	return listed[0]
 }()
 
@@ -50,7 +50,7 @@ func (l *loop) storeMemory(w monlist.OperatorWrite) {
 	require.NoError(l.t, l.ensurer.StoreRookMemory(l.t.Context(), aCluster().cluster, before, after))
 }
 
-func (l *loop) memory() monlist.Memory {
+func (l *loop) memory() monlist.RookMemory {
 	l.t.Helper()
 	r, err := l.view.RookMemory(l.t.Context(), testNamespace)
 	require.NoError(l.t, err)
@@ -253,7 +253,7 @@ func TestWritesOfRooksMemory(t *testing.T) {
 
 	_, err := l.Reconcile(t.Context(), target{Namespace: testNamespace})
 	require.ErrorContains(t, err, "install the CRD of this release")
-	require.Error(t, l.ensurer.StoreRookMemory(t.Context(), aCluster().cluster, monlist.Memory{}, l.memory()))
+	require.Error(t, l.ensurer.StoreRookMemory(t.Context(), aCluster().cluster, monlist.RookMemory{}, l.memory()))
 	require.Equal(t, []string{"rook-clusterset", "rook-clusterset-admission"}, managers)
 	require.Equal(t, 1, throttled, "only the leader waits")
 }

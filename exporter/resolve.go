@@ -24,10 +24,10 @@ const (
 )
 
 // resolve asks the sources for the global IP of the daemon. It returns nil if the export is not Valid yet.
-func (t clusterReconciler) resolve(ctx context.Context, f facts) (*resolution, error) {
+func (t clusterReconciler) resolve(ctx context.Context, f input) (*resolution, error) {
 	name := f.daemon.Name()
 	if !f.export.Managed || f.export.Valid != metav1.ConditionTrue {
-		t.memory.ForgetFailure(name)
+		t.state.ForgetFailure(name)
 		return nil, nil
 	}
 	request := resolver.Request{Namespace: f.daemon.Namespace, Name: name, Known: f.export.GlobalIP, New: f.deployment == nil}
@@ -48,10 +48,10 @@ func (t clusterReconciler) resolve(ctx context.Context, f facts) (*resolution, e
 	}
 	t.metrics.resolved(answer.Source, refusal)
 	if refusal == nil {
-		t.memory.ForgetFailure(name)
+		t.state.ForgetFailure(name)
 		return &resolution{answer: answer}, nil
 	}
-	failing := f.now.Sub(t.memory.Failed(name, f.now))
+	failing := f.now.Sub(t.state.Failed(name, f.now))
 	requeueAfter := min(max(failing, minRetryPause), maxRetryPause)
 	if f.export.GlobalIP.IsValid() && !isUnverified(refusal.Code) {
 		// The address is known, and a change of the sources starts the next reconcile.
@@ -61,8 +61,8 @@ func (t clusterReconciler) resolve(ctx context.Context, f facts) (*resolution, e
 }
 
 // inUse returns a refusal if another daemon advertises the address.
-func (t clusterReconciler) inUse(ctx context.Context, f facts, answer resolver.Answer) (*reason.Error, error) {
-	daemon := inventory.DaemonFacts{Daemon: f.daemon, Deployed: f.deployment != nil, Export: f.export.Export}
+func (t clusterReconciler) inUse(ctx context.Context, f input, answer resolver.Answer) (*reason.Error, error) {
+	daemon := inventory.Daemon{Daemon: f.daemon, Deployed: f.deployment != nil, Export: f.export.Export}
 	daemon.Export.GlobalIP, daemon.Export.Refused = answer.IP, ""
 	if daemon.Deployed {
 		daemon.Address, _ = rook.Address(f.deployment)

@@ -164,7 +164,7 @@ func (r *Reconciler) targetsOf(kind schema.GroupKind) func(client.Object) []targ
 		return func(o client.Object) []target {
 			// A reconcile can miss a phase.
 			if cluster, ok := o.(*unstructured.Unstructured); ok {
-				r.memoryOf(o.GetNamespace()).ObservePhase(inventory.ReadCluster(cluster), r.Now())
+				r.stateOf(o.GetNamespace()).ObservePhase(inventory.ReadCluster(cluster), r.Now())
 			}
 			return []target{{Namespace: o.GetNamespace()}}
 		}

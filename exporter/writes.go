@@ -53,7 +53,7 @@ func (e *Ensurer) remove(ctx context.Context, daemon rook.Daemon, o object) erro
 func (e *Ensurer) metadataOf(daemon rook.Daemon, o object) (*unstructured.Unstructured, bool) {
 	gvk, served := corev1.SchemeGroupVersion.WithKind("Service"), true
 	if !o.service {
-		gvk, served = e.kinds.Served(kube.ServiceExport)
+		gvk, served = e.kinds.InstalledAs(kube.ServiceExport)
 	}
 	return kube.Named(gvk, daemon.Namespace, daemon.Name()), served
 }

@@ -79,7 +79,7 @@ func fullStatus(t *testing.T, uid types.UID) inventory.AddressesStatus {
 		ObservedGeneration: 1, NamespaceUID: "u", ObjectUID: uid, Total: 6, AtGlobalIPs: 5,
 		Unhealthy:  map[string]reason.Code{"osd-7": reason.NoAnswer},
 		Denied:     []inventory.Denial{{Kind: "Service", Name: "rook-ceph-osd-7", Message: "m", Since: at}},
-		RookMemory: monlist.Memory{Operator: "rook-ceph", Written: at, TokenCorrectSince: at}.Data(),
+		RookMemory: monlist.RookMemory{Operator: "rook-ceph", Written: at, TokenCorrectSince: at}.Data(),
 		Conditions: []metav1.Condition{{Type: "Ready", Status: metav1.ConditionTrue, Reason: "Ok", Message: "all 6", ObservedGeneration: 1, LastTransitionTime: metav1.NewTime(at.Local())}},
 	}
 	status.Store("rook-ceph-mon-a", inventory.Record{

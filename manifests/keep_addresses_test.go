@@ -53,14 +53,14 @@ func (r *rewriter) Handle(_ context.Context, req admission.Request) admission.Re
 	}
 	response := admission.Allowed("")
 	daemon, _ := rook.IdentifyManaged(d)
-	facts := advertise.DeploymentFacts{
+	facts := advertise.Input{
 		Daemon: daemon, New: d, Stored: &appsv1.Deployment{}, Image: "any",
 		Export: inventory.Export{Managed: true, Valid: metav1.ConditionTrue, Record: inventory.Record{GlobalIP: r.ip, Advertised: r.ip}},
 	}
 	if daemon.Type == rook.MDS {
 		facts.Cluster = &inventory.Cluster{EnabledTypes: []rook.Type{rook.MDS}}
 	}
-	decision := advertise.DecideDeployment(facts)
+	decision := advertise.Decide(facts)
 	if decision.Action == admit.Rewrite {
 		response.Patch, _ = json.Marshal(decision.Changes)
 		response.PatchType = new(admissionv1.PatchTypeJSONPatch)
@@ -186,7 +186,7 @@ func TestUpdatesWithoutAReplicaKeepThePodTemplate(t *testing.T) {
 	stored := func(d *appsv1.Deployment, change func(*corev1.PodSpec)) *appsv1.Deployment {
 		daemon, _ := rook.IdentifyManaged(d)
 		d = d.DeepCopy()
-		patchtest.MustApply(d, advertise.DecideDeployment(advertise.DeploymentFacts{
+		patchtest.MustApply(d, advertise.Decide(advertise.Input{
 			Daemon: daemon, New: d, Stored: &appsv1.Deployment{}, Image: "any",
 			Export: inventory.Export{Record: inventory.Record{Advertised: netip.MustParseAddr("242.0.0.9")}},
 		}).Changes)

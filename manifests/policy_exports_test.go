@@ -116,7 +116,7 @@ func TestManagerCanExportDaemons(t *testing.T) {
 	require.NoError(t, manager.Update(ctx, endpoints))
 	require.NoError(t, admin.Delete(ctx, endpoints))
 	cluster := inventory.Cluster{Namespace: "rook-ceph", Name: "rook-ceph", UID: "u"}
-	first := monlist.FirstEndpoints(nil, cluster, map[string]inventory.DaemonFacts{"a": {
+	first := monlist.WithFirstMon(nil, cluster, map[string]inventory.Daemon{"a": {
 		Port: 6789, ServiceOwner: "u", Export: inventory.Export{Record: inventory.Record{Advertised: netip.MustParseAddr("242.0.0.1")}},
 	}})
 	require.NoError(t, manager.Create(ctx, first, client.DryRunAll))

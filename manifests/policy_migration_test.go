@@ -168,12 +168,12 @@ func TestManagerCanAddTheAddressToThePodOfAnMDS(t *testing.T) {
 		require.NoError(t, err)
 		return patch(t, manager, mds.Namespace, mds.Name, types.JSONPatchType, string(operations))
 	}
-	facts := advertise.DeploymentFacts{
+	facts := advertise.Input{
 		Daemon: rook.Daemon{Type: rook.MDS, Cluster: "myfs"}, New: mds, Stored: &appsv1.Deployment{}, Image: one[*appsv1.Deployment](t, "rook-clusterset").Spec.Template.Spec.Containers[0].Image,
 		Cluster: &inventory.Cluster{EnabledTypes: []rook.Type{rook.MDS}},
 		Export:  inventory.Export{Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: inventory.Record{GlobalIP: golden.ip}},
 	}
-	added := slices.Clip(append(advertise.DecideDeployment(facts).Changes, ask("242.0.0.1")))
+	added := slices.Clip(append(advertise.Decide(facts).Changes, ask("242.0.0.1")))
 	const container = "/spec/template/spec/initContainers/1"
 	evil := admit.Operation{Op: "replace", Path: container + "/image", Value: "evil"}
 	writer := manager
@@ -205,7 +205,7 @@ func TestManagerCanAddTheAddressToThePodOfAnMDS(t *testing.T) {
 	stored := &appsv1.Deployment{}
 	require.NoError(t, admin.Get(t.Context(), client.ObjectKeyFromObject(mds), stored))
 	facts.New, facts.Cluster = stored, &inventory.Cluster{}
-	require.NoError(t, write(advertise.DecideDeployment(facts).Changes, ask(v1alpha1.AskedForPodIP)))
+	require.NoError(t, write(advertise.Decide(facts).Changes, ask(v1alpha1.AskedForPodIP)))
 	require.NoError(t, admin.Delete(t.Context(), stored))
 }
 

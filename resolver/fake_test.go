@@ -30,7 +30,7 @@ import (
 // served has the version of each installed kind. A test can add kinds.
 type served map[schema.GroupKind]string
 
-func (s served) Served(gk schema.GroupKind) (schema.GroupVersionKind, bool) {
+func (s served) InstalledAs(gk schema.GroupKind) (schema.GroupVersionKind, bool) {
 	version, ok := s[gk]
 	return gk.WithVersion(version), ok
 }

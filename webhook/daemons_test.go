@@ -83,7 +83,7 @@ func upgraded(d *appsv1.Deployment) *appsv1.Deployment {
 func withAddress(t testing.TB, d *appsv1.Deployment, ip netip.Addr) {
 	t.Helper()
 	daemon, _ := rook.IdentifyManaged(d)
-	decision := advertise.DecideDeployment(advertise.DeploymentFacts{
+	decision := advertise.Decide(advertise.Input{
 		Daemon: daemon, New: d, Stored: &appsv1.Deployment{}, Export: inventory.Export{Record: inventory.Record{Advertised: ip}},
 	})
 	require.NotEmpty(t, decision.Changes)

@@ -41,22 +41,22 @@ func monEndpointsOf(data string) *corev1.ConfigMap {
 }
 
 // createdMon returns an existing mon at its global IP.
-func createdMon(globalIP, clusterIP string) inventory.DaemonFacts {
+func createdMon(globalIP, clusterIP string) inventory.Daemon {
 	m := newMon(ready(globalIP), clusterIP)
 	m.Deployed, m.Address = true, netip.MustParseAddr(globalIP)
 	return m
 }
 
 // newMon returns a mon without a Deployment.
-func newMon(export inventory.Export, clusterIP string) inventory.DaemonFacts {
-	return inventory.DaemonFacts{
+func newMon(export inventory.Export, clusterIP string) inventory.Daemon {
+	return inventory.Daemon{
 		Export: export, ClusterIPs: []netip.Addr{netip.MustParseAddr(clusterIP)}, Port: 6789, ServiceOwner: "cluster-uid",
 	}
 }
 
 func TestRulesOfAdmissionForMonEndpoints(t *testing.T) {
 	for name, tc := range map[string]struct {
-		mons     map[string]inventory.DaemonFacts
+		mons     map[string]inventory.Daemon
 		world    func(*fakeCluster)
 		data     string
 		stored   *corev1.ConfigMap
@@ -69,7 +69,7 @@ func TestRulesOfAdmissionForMonEndpoints(t *testing.T) {
 		warned   bool
 	}{
 		"the first mon is stored with its global IP, and the write is rejected once": {
-			mons:    map[string]inventory.DaemonFacts{"a": newMon(ready("242.1.255.1"), "10.96.0.1")},
+			mons:    map[string]inventory.Daemon{"a": newMon(ready("242.1.255.1"), "10.96.0.1")},
 			data:    "a=10.96.0.1:6789",
 			stored:  monEndpointsOf(""),
 			reason:  reason.FirstMonStored,
@@ -77,7 +77,7 @@ func TestRulesOfAdmissionForMonEndpoints(t *testing.T) {
 			inStore: "a=242.1.255.1:6789",
 		},
 		"the entry of a second mon is corrected": {
-			mons: map[string]inventory.DaemonFacts{
+			mons: map[string]inventory.Daemon{
 				"a": createdMon("242.1.255.1", "10.96.0.1"), "b": newMon(ready("242.1.255.2"), "10.96.0.2"),
 			},
 			data:     "a=242.1.255.1:6789,b=10.96.0.2:6789",
@@ -88,7 +88,7 @@ func TestRulesOfAdmissionForMonEndpoints(t *testing.T) {
 			keptNote: "b=10.96.0.2:6789",
 		},
 		"a new mon without an address after the hold is rejected": {
-			mons: map[string]inventory.DaemonFacts{
+			mons: map[string]inventory.Daemon{
 				"a": createdMon("242.1.255.1", "10.96.0.1"), "b": newMon(waiting(), "10.96.0.2"),
 			},
 			data:    "a=242.1.255.1:6789,b=10.96.0.2:6789",
@@ -102,7 +102,7 @@ func TestRulesOfAdmissionForMonEndpoints(t *testing.T) {
 			csi:    "[]",
 		},
 		"a correct list is allowed": {
-			mons:   map[string]inventory.DaemonFacts{"a": createdMon("242.1.255.1", "10.96.0.9")},
+			mons:   map[string]inventory.Daemon{"a": createdMon("242.1.255.1", "10.96.0.9")},
 			data:   "a=242.1.255.1:6789",
 			stored: monEndpointsOf("a=242.1.255.1:6789"),
 			reason: reason.AlreadyRight,
@@ -110,7 +110,7 @@ func TestRulesOfAdmissionForMonEndpoints(t *testing.T) {
 			csi:    "242.1.255.1:6789",
 		},
 		"the entry of a mon at its ClusterIP stays": {
-			mons: map[string]inventory.DaemonFacts{
+			mons: map[string]inventory.Daemon{
 				"a": {Deployed: true, Address: netip.MustParseAddr("10.96.0.1"), Export: inventory.Export{Exists: true, Managed: true}},
 			},
 			data:   "a=10.96.0.1:6789",
@@ -120,7 +120,7 @@ func TestRulesOfAdmissionForMonEndpoints(t *testing.T) {
 			csi:    "10.96.0.1:6789",
 		},
 		"a cluster on the host network is skipped": {
-			mons:   map[string]inventory.DaemonFacts{"a": newMon(waiting(), "10.96.0.1")},
+			mons:   map[string]inventory.Daemon{"a": newMon(waiting(), "10.96.0.1")},
 			world:  func(w *fakeCluster) { w.cluster.HostNetwork = "spec.network.provider" },
 			data:   "a=10.96.0.1:6789",
 			stored: monEndpointsOf(""),
@@ -129,7 +129,7 @@ func TestRulesOfAdmissionForMonEndpoints(t *testing.T) {
 			csi:    "10.96.0.1:6789",
 		},
 		"the entry of a mon is corrected after its CephCluster was deleted": {
-			mons:   map[string]inventory.DaemonFacts{"a": createdMon("242.1.255.1", "10.96.0.1")},
+			mons:   map[string]inventory.Daemon{"a": createdMon("242.1.255.1", "10.96.0.1")},
 			world:  func(w *fakeCluster) { w.cluster = nil },
 			data:   "a=10.96.0.1:6789",
 			stored: monEndpointsOf("a=242.1.255.1:6789"),
@@ -146,7 +146,7 @@ func TestRulesOfAdmissionForMonEndpoints(t *testing.T) {
 		},
 		"a ClusterIP is corrected before the cache has the restored CephCluster": {
 			world:  func(w *fakeCluster) { w.cluster = nil },
-			mons:   map[string]inventory.DaemonFacts{"a": createdMon("242.1.255.1", "10.96.0.9")},
+			mons:   map[string]inventory.Daemon{"a": createdMon("242.1.255.1", "10.96.0.9")},
 			data:   "a=10.96.0.9:6789",
 			stored: monEndpointsOf("a=242.1.255.1:6789"),
 			reason: reason.HandEditCorrected,
@@ -193,7 +193,7 @@ func TestRulesOfAdmissionForMonEndpoints(t *testing.T) {
 				patched := patchedObject[corev1.ConfigMap](t, req, response)
 				require.Equal(t, tc.wanted, patched.Data[rook.EndpointsDataKey])
 				require.Contains(t, patched.Data[rook.EndpointsCSIKey], tc.csi)
-				require.Equal(t, tc.keptNote, monlist.FormatEndpoints(w.rookMemory.Mons))
+				require.Equal(t, tc.keptNote, monlist.Format(w.rookMemory.Mons))
 				require.Empty(t, patched.Annotations, "a write of another client does not change the stored memory of Rook")
 
 				again := req
@@ -207,8 +207,8 @@ func TestRulesOfAdmissionForMonEndpoints(t *testing.T) {
 func TestMonMissingInTheCacheIsReadFromTheAPIServer(t *testing.T) {
 	// Before v1.20.5 a failover lists the new mon only after its Deployment, milliseconds later, out of Rook's memory.
 	w := newFakeCluster()
-	w.mons = map[string]inventory.DaemonFacts{"b": createdMon("242.1.255.2", "10.96.0.2")}
-	w.latest = map[string]inventory.DaemonFacts{"d": createdMon("242.1.255.4", "10.96.0.4")}
+	w.mons = map[string]inventory.Daemon{"b": createdMon("242.1.255.2", "10.96.0.2")}
+	w.latest = map[string]inventory.Daemon{"d": createdMon("242.1.255.4", "10.96.0.4")}
 	w.endpoints = monEndpointsOf("b=242.1.255.2:6789")
 	s := newStage(t, w, Options{Hold: shortHold, MaxHeld: 1})
 	written := monEndpointsOf("b=242.1.255.2:6789,d=10.96.0.4:6789")
@@ -251,7 +251,7 @@ func TestManualEditOfMonEndpointsGetsAWarning(t *testing.T) {
 	response := s.handle(t.Context(), MonEndpointsPath, req)
 	require.Equal(t, reason.EndpointsCorrected, reasonOf(response))
 	require.Empty(t, response.Warnings)
-	w.rookMemory = monlist.Memory{}
+	w.rookMemory = monlist.RookMemory{}
 
 	response = s.handle(t.Context(), MonEndpointsPath, byHand(req))
 	require.Equal(t, reason.HandEditCorrected, reasonOf(response))
@@ -290,7 +290,7 @@ func TestOnlyWritesOfRookChangeItsMemory(t *testing.T) {
 	w := newFakeCluster()
 	w.mons["a"], w.mons["b"] = createdMon("242.1.255.1", "10.96.0.1"), createdMon("242.1.255.2", "10.96.0.2")
 	s := newStage(t, w, Options{Hold: longHold, MaxHeld: 1})
-	memory := func() string { return monlist.FormatEndpoints(w.rookMemory.Mons) }
+	memory := func() string { return monlist.Format(w.rookMemory.Mons) }
 	stored := monEndpointsOf("a=242.1.255.1:6789,b=242.1.255.2:6789")
 	write := func(data, version string, edits ...func(admission.Request) admission.Request) {
 		written := monEndpointsOf(data)
@@ -371,20 +371,20 @@ func TestFirstMonIsRejectedIfItsEndpointCannotBeStored(t *testing.T) {
 // Otherwise each response would say that the entry was stored, and hide the cause.
 func TestFirstMonIsNotStoredIfItsAddressWasLost(t *testing.T) {
 	for name, c := range map[string]struct {
-		change func(*inventory.DaemonFacts)
+		change func(*inventory.Daemon)
 		says   string
 	}{
-		"the sources cannot be read": {func(m *inventory.DaemonFacts) {
+		"the sources cannot be read": {func(m *inventory.Daemon) {
 			m.Export.GlobalIP, m.Export.Refused, m.Export.RefusedDetail = netip.Addr{}, reason.SourceUnreadable, "cannot get globalingressips"
 		}, "cannot get globalingressips"},
-		"another daemon advertises the address": {func(m *inventory.DaemonFacts) { m.InUseBy = "rook-b/rook-ceph-mon-k" }, "rook-b/rook-ceph-mon-k"},
+		"another daemon advertises the address": {func(m *inventory.Daemon) { m.InUseBy = "rook-b/rook-ceph-mon-k" }, "rook-b/rook-ceph-mon-k"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newFakeCluster()
 			w.mons["a"] = newMon(ready("242.1.255.1"), "10.96.0.1")
 			latest := w.mons["a"]
 			c.change(&latest)
-			w.latest = map[string]inventory.DaemonFacts{"a": latest}
+			w.latest = map[string]inventory.Daemon{"a": latest}
 			s := newStage(t, w, Options{Hold: shortHold, MaxHeld: 1})
 			first := monEndpointsOf("a=10.96.0.1:6789")
 			first.Data[rook.EndpointsMaxMonIDKey] = "-1"
@@ -402,7 +402,7 @@ func TestMonEndpointsThatAReplicaStoresAreNotHeld(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newFakeCluster()
 		w.mons["a"] = newMon(waiting(), "10.96.0.1")
-		w.latest = map[string]inventory.DaemonFacts{"a": newMon(ready("242.1.255.1"), "10.96.0.1")}
+		w.latest = map[string]inventory.Daemon{"a": newMon(ready("242.1.255.1"), "10.96.0.1")}
 		s := newStage(t, w, Options{Hold: longHold, MaxHeld: 1})
 		before, written := monEndpointsOf(""), monEndpointsOf("a=242.1.255.1:6789")
 		before.Data[rook.EndpointsMaxMonIDKey], written.Data[rook.EndpointsMaxMonIDKey] = "-1", "-1"
@@ -419,13 +419,13 @@ func TestMonEndpointsThatAReplicaStoresAreNotHeld(t *testing.T) {
 
 func TestRooksOutdatedMemoryIsStoredWhenTheCacheLacksTheService(t *testing.T) {
 	w := newFakeCluster()
-	w.mons = map[string]inventory.DaemonFacts{
+	w.mons = map[string]inventory.Daemon{
 		"a": createdMon("242.1.255.1", "10.96.0.1"), "b": newMon(ready("242.1.255.2"), "10.96.0.12"), "c": newMon(ready("242.1.255.3"), "10.96.0.3"),
 	}
-	w.latest = map[string]inventory.DaemonFacts{"b": newMon(ready("242.1.255.2"), "10.96.0.2")}
+	w.latest = map[string]inventory.Daemon{"b": newMon(ready("242.1.255.2"), "10.96.0.2")}
 	w.endpoints = monEndpointsOf("a=242.1.255.1:6789,b=242.1.255.8:6789")
 	s := newStage(t, w, Options{Hold: shortHold, MaxHeld: 1})
 	written := monEndpointsOf("a=242.1.255.1:6789,b=10.96.0.2:6789,c=198.51.100.66:6789")
 	require.True(t, s.handle(t.Context(), MonEndpointsPath, creation(t, written)).Allowed)
-	require.Equal(t, "b=10.96.0.2:6789", monlist.FormatEndpoints(w.rookMemory.Mons), "Rook cannot have read the address of mon c")
+	require.Equal(t, "b=10.96.0.2:6789", monlist.Format(w.rookMemory.Mons), "Rook cannot have read the address of mon c")
 }

@@ -49,11 +49,11 @@ type fakeCluster struct {
 	cluster     *inventory.Cluster
 	deployments map[string]*appsv1.Deployment
 	exports     map[string]inventory.Export
-	mons        map[string]inventory.DaemonFacts
+	mons        map[string]inventory.Daemon
 	// otherEndpoints are the mon endpoints of another CephCluster, in the namespace of the operator.
 	otherEndpoints *corev1.ConfigMap
 	// latest are daemons whose state in the API server differs from the cache.
-	latest map[string]inventory.DaemonFacts
+	latest map[string]inventory.Daemon
 	// inUseBy is the other daemon that advertises an address.
 	inUseBy map[netip.Addr]string
 	// globalCIDR is the range of global IPs, and invalid if it is unknown.
@@ -64,7 +64,7 @@ type fakeCluster struct {
 	endpoints     *corev1.ConfigMap
 	liveEndpoints *corev1.ConfigMap
 	// rookMemory is the stored state of the memory of Rook's operator.
-	rookMemory monlist.Memory
+	rookMemory monlist.RookMemory
 	// endpointsReads has the namespace of each read of the mon endpoints from the API server.
 	endpointsReads []string
 	// operatorReads counts the searches for Rook's operator in the API server.
@@ -101,7 +101,7 @@ func newFakeCluster() *fakeCluster {
 		cluster:     &inventory.Cluster{Namespace: rookNamespace, Name: rookNamespace, UID: "cluster-uid", CephVersion: "18.2.7-0", Phase: "Ready", RookVersion: "v1.17.9"},
 		deployments: map[string]*appsv1.Deployment{},
 		exports:     map[string]inventory.Export{},
-		mons:        map[string]inventory.DaemonFacts{},
+		mons:        map[string]inventory.Daemon{},
 	}
 }
 
@@ -161,16 +161,16 @@ func (w *fakeCluster) LatestMonEndpoints(ctx context.Context, namespace string) 
 	return w.endpoints, !w.unreachable, err
 }
 
-func (w *fakeCluster) RookMemory(ctx context.Context, namespace string) (monlist.Memory, error) {
+func (w *fakeCluster) RookMemory(ctx context.Context, namespace string) (monlist.RookMemory, error) {
 	done, err := w.read(ctx)
 	defer done()
 	if namespace != rookNamespace {
-		return monlist.Memory{}, err
+		return monlist.RookMemory{}, err
 	}
 	return w.rookMemory, err
 }
 
-func (w *fakeCluster) StoreRookMemory(_ context.Context, _ inventory.Cluster, _, after monlist.Memory) error {
+func (w *fakeCluster) StoreRookMemory(_ context.Context, _ inventory.Cluster, _, after monlist.RookMemory) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.unwritable == nil {
@@ -185,7 +185,7 @@ func (w *fakeCluster) Export(ctx context.Context, _, name string) (inventory.Exp
 	return w.exports[name], err
 }
 
-func (w *fakeCluster) Mons(ctx context.Context, namespace string) (map[string]inventory.DaemonFacts, error) {
+func (w *fakeCluster) Mons(ctx context.Context, namespace string) (map[string]inventory.Daemon, error) {
 	done, err := w.read(ctx)
 	defer done()
 	if namespace != rookNamespace {
@@ -194,7 +194,7 @@ func (w *fakeCluster) Mons(ctx context.Context, namespace string) (map[string]in
 	return maps.Clone(w.mons), err
 }
 
-func (w *fakeCluster) LatestDaemon(ctx context.Context, daemon rook.Daemon) (inventory.DaemonFacts, error) {
+func (w *fakeCluster) LatestDaemon(ctx context.Context, daemon rook.Daemon) (inventory.Daemon, error) {
 	if w.beforeLatest != nil {
 		w.beforeLatest()
 	}
@@ -209,7 +209,7 @@ func (w *fakeCluster) LatestDaemon(ctx context.Context, daemon rook.Daemon) (inv
 		return m, err
 	}
 	export := w.exports[daemon.Name()]
-	return inventory.DaemonFacts{Export: export, InUseBy: w.inUseBy[export.GlobalIP], Deployed: w.deployments[daemon.Name()] != nil}, err
+	return inventory.Daemon{Export: export, InUseBy: w.inUseBy[export.GlobalIP], Deployed: w.deployments[daemon.Name()] != nil}, err
 }
 
 // patience records the timeout of a read from the API server.
@@ -225,7 +225,7 @@ func (w *fakeCluster) IsGlobal(_ context.Context, address netip.Addr) bool {
 
 func (w *fakeCluster) AllowsClusterIP() bool { return w.allowsClusterIP }
 
-func (w *fakeCluster) InUseBy(ctx context.Context, facts inventory.DaemonFacts) (string, error) {
+func (w *fakeCluster) InUseBy(ctx context.Context, facts inventory.Daemon) (string, error) {
 	done, err := w.read(ctx)
 	defer done()
 	if facts.Address == facts.Export.GlobalIP {
@@ -250,11 +250,11 @@ func (w *fakeCluster) exported() []string {
 	return slices.Clone(w.ensured)
 }
 
-func (w *fakeCluster) StoreEndpoints(ctx context.Context, cluster inventory.Cluster, mons map[string]inventory.DaemonFacts) error {
+func (w *fakeCluster) StoreEndpoints(ctx context.Context, cluster inventory.Cluster, mons map[string]inventory.Daemon) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.patience(ctx)
-	if first := monlist.FirstEndpoints(w.endpoints, cluster, mons); first != nil {
+	if first := monlist.WithFirstMon(w.endpoints, cluster, mons); first != nil {
 		w.stored = append(w.stored, first)
 	}
 	return w.unwritable

@@ -62,7 +62,7 @@ type countingReads struct {
 	reads map[string]int
 }
 
-func (c countingReads) LatestDaemon(ctx context.Context, daemon rook.Daemon) (inventory.DaemonFacts, error) {
+func (c countingReads) LatestDaemon(ctx context.Context, daemon rook.Daemon) (inventory.Daemon, error) {
 	c.reads[daemon.ID]++
 	return c.fakeCluster.LatestDaemon(ctx, daemon)
 }

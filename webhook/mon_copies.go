@@ -69,7 +69,7 @@ func (c *monCopy[T]) storedMons(ctx context.Context, written T) (map[string]monl
 		if err != nil {
 			return nil, err
 		}
-		if cluster != nil && cluster.SkipReason().Code != "" {
+		if cluster != nil && cluster.Unsupported().Code != "" {
 			continue
 		}
 		if lists[namespace], _, err = c.view.LatestMonEndpoints(ctx, namespace); err != nil {

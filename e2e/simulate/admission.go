@@ -108,7 +108,7 @@ func (w *world) keepAddress(incoming, stored client.Object) {
 		return
 	}
 	daemon, _ := rook.IdentifyManaged(updated)
-	patch.MustApply(updated, advertise.DecideDeployment(advertise.DeploymentFacts{Daemon: daemon, New: updated, Stored: stored.(*appsv1.Deployment)}).Changes)
+	patch.MustApply(updated, advertise.Decide(advertise.Input{Daemon: daemon, New: updated, Stored: stored.(*appsv1.Deployment)}).Changes)
 }
 
 // needsWebhook returns whether an update meets the matchConditions of manifests/base/webhook.yaml.

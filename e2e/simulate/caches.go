@@ -126,7 +126,7 @@ func (r *rule) indexed(of *revision, kept client.Object, field string) []string 
 // installed has the served version of each third-party kind.
 type installed map[schema.GroupKind]schema.GroupVersionKind
 
-func (i installed) Served(gk schema.GroupKind) (schema.GroupVersionKind, bool) {
+func (i installed) InstalledAs(gk schema.GroupKind) (schema.GroupVersionKind, bool) {
 	gvk, ok := i[gk]
 	return gvk, ok
 }

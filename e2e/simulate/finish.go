@@ -129,7 +129,7 @@ func (w *world) problemsOf(ctx context.Context, c *simulatedCluster) []string {
 }
 
 // leftoverExport reports the export of a removed mon, unless its grace period runs or Rook has kept the Service.
-func (w *world) leftoverExport(c *simulatedCluster, facts inventory.DaemonFacts) []string {
+func (w *world) leftoverExport(c *simulatedCluster, facts inventory.Daemon) []string {
 	key := types.NamespacedName{Namespace: c.namespace, Name: facts.Daemon.Name()}
 	if !facts.Export.OrphanedSince.IsZero() || w.store.get(serviceKind, key) != nil {
 		return nil
@@ -141,7 +141,7 @@ func (w *world) leftoverExport(c *simulatedCluster, facts inventory.DaemonFacts)
 // daemon still uses, and only a failover of that one helps. If that one is a listed mon without a Deployment, a failover can fail
 // in the same way, because each replacement gets the address that the previous one released.
 func (w *world) isBlocked(c *simulatedCluster, snapshot view.Snapshot) bool {
-	return slices.ContainsFunc(snapshot.Daemons, func(d inventory.DaemonFacts) bool {
+	return slices.ContainsFunc(snapshot.Daemons, func(d inventory.Daemon) bool {
 		key := types.NamespacedName{Namespace: c.namespace, Name: d.Daemon.Name()}
 		_, running := w.running.at[key]
 		address, allocated := w.mcs.allocated[key]
@@ -167,7 +167,7 @@ func (w *world) hasReportedDriftAt(c *simulatedCluster, address netip.Addr) bool
 }
 
 // isExpected reports whether a daemon is healthy, or has a problem that only an admin can fix.
-func (w *world) isExpected(facts inventory.DaemonFacts, state inventory.State) bool {
+func (w *world) isExpected(facts inventory.Daemon, state inventory.State) bool {
 	switch state.Code {
 	case reason.OK:
 		// An event reports it if Globalnet has allocated another address meanwhile.

@@ -19,11 +19,11 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
-// Facts are the input of Decide.
-type Facts struct {
+// Input are the input of Decide.
+type Input struct {
 	view.Snapshot
 	// RookMemory has the outdated mon addresses in the memory of Rook's operator.
-	RookMemory monlist.Memory
+	RookMemory monlist.RookMemory
 	// Attempts are those to connect to the mons. It is nil if that is disabled.
 	Attempts Attempts
 	// Name and Generation are those of the object.
@@ -32,7 +32,7 @@ type Facts struct {
 }
 
 // Decide returns the new status of an object. A condition that does not change keeps its lastTransitionTime.
-func Decide(f Facts, before Status, now time.Time) Status {
+func Decide(f Input, before Status, now time.Time) Status {
 	complete := f.complete(meta.IsStatusConditionTrue(before.Conditions, Complete))
 	token := f.token(complete)
 	// Remove conditions of other clients and releases, which nothing would update.
@@ -59,7 +59,7 @@ func Decide(f Facts, before Status, now time.Time) Status {
 		condition.Message = reason.Shorten(condition.Message, maxMessage)
 		meta.SetStatusCondition(&after.Conditions, condition)
 	}
-	if f.served().Code == "" {
+	if f.skipReason().Code == "" {
 		after.Total = len(f.Daemons)
 		after.AtGlobalIPs = after.Total - len(f.unhealthy())
 	}
@@ -67,7 +67,7 @@ func Decide(f Facts, before Status, now time.Time) Status {
 }
 
 // store adds the record of each daemon, and the state of those that are not healthy.
-func (f Facts) store(status *Status) {
+func (f Input) store(status *Status) {
 	status.Unhealthy = map[string]reason.Code{}
 	status.Denied = f.Denied[:min(len(f.Denied), maxDenied)]
 	for _, d := range f.Daemons {
@@ -80,7 +80,7 @@ func (f Facts) store(status *Status) {
 			record.RefusedDetail = ""
 		}
 		status.Store(d.Daemon.Name(), record)
-		if !d.IsHealthy() && f.served().Code == "" {
+		if !d.IsHealthy() && f.skipReason().Code == "" {
 			status.Unhealthy[inventory.StoredName(d.Daemon.Name())] = d.State().Code
 		}
 	}
@@ -98,28 +98,28 @@ const (
 	maxNamed   = 3
 )
 
-// served returns why the CephCluster is skipped, or an empty State.
-func (f Facts) served() inventory.State {
+// skipReason returns why the CephCluster is skipped, or an empty State.
+func (f Input) skipReason() inventory.State {
 	if f.Cluster != nil && f.Cluster.Name != f.Name {
 		f.Cluster = nil
 	}
-	return f.Skipped()
+	return f.SkipReason()
 }
 
 // complete returns the condition Complete. It stays True while Rook reconciles, as long as no daemon changes.
-func (f Facts) complete(was bool) metav1.Condition {
+func (f Input) complete(was bool) metav1.Condition {
 	no := func(code reason.Code, message string) metav1.Condition {
 		return metav1.Condition{Type: Complete, Status: metav1.ConditionFalse, Reason: code.Event(), Message: message}
 	}
-	why := f.served()
+	why := f.skipReason()
 	if why.Code == "" {
-		why = cmp.Or(f.Cluster.Unsupported(), f.Cluster.UnsupportedType())
+		why = cmp.Or(f.Cluster.NetworkProblem(), f.Cluster.PortProblem())
 	}
 	if why.Code != "" {
 		return no(why.Code, "CephCluster "+f.Name+" "+why.String())
 	}
 	unhealthy := f.unhealthy()
-	mons := len(inventory.Filter(f.Daemons, func(d inventory.DaemonFacts) bool { return d.Daemon.Type == rook.Mon && d.Deployed }))
+	mons := len(inventory.Filter(f.Daemons, func(d inventory.Daemon) bool { return d.Daemon.Type == rook.Mon && d.Deployed }))
 	switch {
 	case len(unhealthy) > 0:
 		return no(unhealthy[0].State().Code, f.counted(unhealthy))
@@ -134,12 +134,12 @@ func (f Facts) complete(was bool) metav1.Condition {
 	}
 }
 
-func (f Facts) unhealthy() []inventory.DaemonFacts {
-	return inventory.Filter(f.Daemons, func(d inventory.DaemonFacts) bool { return !d.IsHealthy() })
+func (f Input) unhealthy() []inventory.Daemon {
+	return inventory.Filter(f.Daemons, func(d inventory.Daemon) bool { return !d.IsHealthy() })
 }
 
 // counted returns the number of unhealthy daemons, and the names of the first ones.
-func (f Facts) counted(unhealthy []inventory.DaemonFacts) string {
+func (f Input) counted(unhealthy []inventory.Daemon) string {
 	var named []string
 	for _, d := range unhealthy[:min(len(unhealthy), maxNamed)] {
 		named = append(named, d.Daemon.String()+" "+d.State().String())
@@ -151,10 +151,10 @@ func (f Facts) counted(unhealthy []inventory.DaemonFacts) string {
 }
 
 // token returns the condition TokenRight. The token counts as wrong until a write of Rook has shown that it is correct.
-func (f Facts) token(complete metav1.Condition) metav1.Condition {
+func (f Input) token(complete metav1.Condition) metav1.Condition {
 	condition := metav1.Condition{Type: TokenRight, Status: metav1.ConditionTrue, Reason: reason.PeerTokenRight.Event()}
 	switch {
-	case f.served().Code != "":
+	case f.skipReason().Code != "":
 		condition.Status, condition.Reason, condition.Message = metav1.ConditionUnknown, complete.Reason, complete.Message
 	case slices.ContainsFunc(f.Daemons, isListedAtNode):
 		condition.Status = metav1.ConditionFalse
@@ -169,11 +169,11 @@ func (f Facts) token(complete metav1.Condition) metav1.Condition {
 	return condition
 }
 
-func isListedAtNode(d inventory.DaemonFacts) bool { return d.Listed.IsValid() && d.Rollout.HostNetwork }
+func isListedAtNode(d inventory.Daemon) bool { return d.Listed.IsValid() && d.Rollout.HostNetwork }
 
 // reachable returns the condition MonsReachable, or nil if there is none. It does not change before the result is final, so that neither a
 // restart of a mon nor a new leader changes it.
-func (f Facts) reachable(before *metav1.Condition, now time.Time) *metav1.Condition {
+func (f Input) reachable(before *metav1.Condition, now time.Time) *metav1.Condition {
 	if f.Attempts == nil || f.Cluster == nil || f.Cluster.Name != f.Name {
 		return nil
 	}
@@ -199,7 +199,7 @@ func (f Facts) reachable(before *metav1.Condition, now time.Time) *metav1.Condit
 	return condition
 }
 
-func (f Facts) secret() string { return "Secret " + f.Namespace + "/" + monlist.PeerTokenName(f.Name) }
+func (f Input) secret() string { return "Secret " + f.Namespace + "/" + monlist.PeerTokenName(f.Name) }
 
 // The types of the conditions. kstatus, and the tools that use it, read Ready.
 const (

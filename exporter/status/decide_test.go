@@ -23,18 +23,18 @@ import (
 var noon = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 
 // healthy returns a healthy cluster with three mons and two OSDs at their global IPs.
-func healthy() Facts {
-	f := Facts{
+func healthy() Input {
+	f := Input{
 		Snapshot: view.Snapshot{
 			Namespace: "rook-ceph", Enabled: true,
 			Cluster: &inventory.Cluster{Namespace: "rook-ceph", Name: "my-cluster", UID: "u", Phase: "Ready", MonCount: 3},
 		},
-		Name: "my-cluster", Generation: 1, RookMemory: monlist.Memory{Version: "1", TokenCorrectSince: noon},
+		Name: "my-cluster", Generation: 1, RookMemory: monlist.RookMemory{Version: "1", TokenCorrectSince: noon},
 	}
 	for i, d := range []rook.Daemon{{Type: rook.Mon, ID: "a"}, {Type: rook.Mon, ID: "b"}, {Type: rook.Mon, ID: "c"}, {Type: rook.OSD, ID: "0"}, {Type: rook.OSD, ID: "1"}} {
 		d.Namespace = "rook-ceph"
 		ip := netip.AddrFrom4([4]byte{242, 0, 0, byte(i + 1)})
-		facts := inventory.DaemonFacts{Daemon: d, Deployed: true, Address: ip, Export: inventory.Export{Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: inventory.Record{GlobalIP: ip}}}
+		facts := inventory.Daemon{Daemon: d, Deployed: true, Address: ip, Export: inventory.Export{Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: inventory.Record{GlobalIP: ip}}}
 		if d.Type == rook.Mon {
 			facts.Listed = ip
 		}
@@ -55,18 +55,18 @@ func conditionsOf(s Status) string {
 
 func TestConditionsReportTheFirstProblem(t *testing.T) {
 	for name, c := range map[string]struct {
-		edit func(*Facts)
+		edit func(*Input)
 		// want has the conditions Ready, Complete and TokenRight.
 		want    string
 		message string
 	}{
-		"all daemons are at their global IPs": {func(*Facts) {}, "True (Ok), True (Ok), True (PeerTokenRight)", "all 5 daemons advertise their global IPs"},
+		"all daemons are at their global IPs": {func(*Input) {}, "True (Ok), True (Ok), True (PeerTokenRight)", "all 5 daemons advertise their global IPs"},
 		"an OSD has no address": {
-			func(f *Facts) { f.Daemons[4].Export.GlobalIP, f.Daemons[4].Deployed = netip.Addr{}, false },
+			func(f *Input) { f.Daemons[4].Export.GlobalIP, f.Daemons[4].Deployed = netip.Addr{}, false },
 			"False (AddressUnknown), False (AddressUnknown), True (PeerTokenRight)", `1 of 5 daemons are not at their global IPs: osd "1" has no global IP yet`,
 		},
 		"several daemons have another address": {
-			func(f *Facts) {
+			func(f *Input) {
 				f.Daemons = append(f.Daemons, f.Daemons[4])
 				for i := 2; i < 6; i++ {
 					f.Daemons[i].Address = netip.MustParseAddr("10.96.0.9")
@@ -75,7 +75,7 @@ func TestConditionsReportTheFirstProblem(t *testing.T) {
 			"False (AddressDrifted), False (AddressDrifted), True (PeerTokenRight)", "; and 1 more",
 		},
 		"a replaced mon is an orphan": {
-			func(f *Facts) {
+			func(f *Input) {
 				gone := f.Daemons[0]
 				gone.Daemon.ID, gone.Deployed, gone.Listed, gone.Export.OrphanedSince = "x", false, netip.Addr{}, noon
 				f.Daemons = append(f.Daemons, gone)
@@ -83,60 +83,60 @@ func TestConditionsReportTheFirstProblem(t *testing.T) {
 			"True (Ok), True (Ok), True (PeerTokenRight)", "all 6 daemons",
 		},
 		"a mon is on the host network": {
-			func(f *Facts) {
+			func(f *Input) {
 				mon, node := &f.Daemons[0], netip.MustParseAddr("192.168.0.1")
 				mon.Address, mon.Listed, mon.Export, mon.Rollout.HostNetwork = node, node, inventory.Export{}, true
 			},
 			"False (HostNetwork), False (HostNetwork), False (HostNetwork)", `mon "a" runs on the host network`,
 		},
 		"one of three mons is missing": {
-			func(f *Facts) { f.Daemons = f.Daemons[1:] },
+			func(f *Input) { f.Daemons = f.Daemons[1:] },
 			"False (MonCountDiffers), False (MonCountDiffers), True (PeerTokenRight)", "it waits for the mons to be as many as spec.mon.count says: of 3 there are 2",
 		},
 		"there are no daemons": {
-			func(f *Facts) { f.Daemons, f.Cluster.MonCount = nil, 0 },
+			func(f *Input) { f.Daemons, f.Cluster.MonCount = nil, 0 },
 			"False (MonCountDiffers), False (MonCountDiffers), True (PeerTokenRight)", "there are 0",
 		},
 		"Rook has not finished its reconcile": {
-			func(f *Facts) { f.Cluster.Phase = "Progressing" },
+			func(f *Input) { f.Cluster.Phase = "Progressing" },
 			"False (CephClusterNotReady), False (CephClusterNotReady), True (PeerTokenRight)", "it waits for Rook to finish its work on the CephCluster",
 		},
 		"Rook has a wrong address in memory": {
-			func(f *Facts) {
-				f.RookMemory = monlist.Memory{Version: "1", Mons: []monlist.Endpoint{{ID: "b"}}, TokenCorrectSince: noon}
+			func(f *Input) {
+				f.RookMemory = monlist.RookMemory{Version: "1", Mons: []monlist.Endpoint{{ID: "b"}}, TokenCorrectSince: noon}
 			},
 			"False (PeerTokenStale), True (Ok), False (PeerTokenStale)", "Secret rook-ceph/cluster-peer-token-my-cluster can contain ClusterIPs",
 		},
 		"Rook has reloaded, and not written the token yet": {
-			func(f *Facts) { f.RookMemory = monlist.Memory{Version: "1"} },
+			func(f *Input) { f.RookMemory = monlist.RookMemory{Version: "1"} },
 			"False (PeerTokenStale), True (Ok), False (PeerTokenStale)", "can contain ClusterIPs",
 		},
 		"the memory of Rook is unknown": {
-			func(f *Facts) { f.RookMemory = monlist.Memory{} },
+			func(f *Input) { f.RookMemory = monlist.RookMemory{} },
 			"False (PeerTokenStale), True (Ok), False (PeerTokenStale)", "can contain ClusterIPs",
 		},
 		"the namespace was disabled": {
-			func(f *Facts) { f.Enabled = false },
+			func(f *Input) { f.Enabled = false },
 			"False (NamespaceNotEnabled), False (NamespaceNotEnabled), Unknown (NamespaceNotEnabled)", "is in a namespace without the label",
 		},
 		"there is no CephCluster": {
-			func(f *Facts) { f.Cluster = nil },
+			func(f *Input) { f.Cluster = nil },
 			"False (CephClusterUnknown), False (CephClusterUnknown), Unknown (CephClusterUnknown)", "CephCluster my-cluster",
 		},
 		"the CephCluster is being deleted": {
-			func(f *Facts) { f.Cluster.Deleting = true },
+			func(f *Input) { f.Cluster.Deleting = true },
 			"False (CephClusterDeleting), False (CephClusterDeleting), Unknown (CephClusterDeleting)", "DeletionIsBlocked",
 		},
 		"the CephCluster has another name": {
-			func(f *Facts) { f.Name = "my-clustre" },
+			func(f *Input) { f.Name = "my-clustre" },
 			"False (CephClusterUnknown), False (CephClusterUnknown), Unknown (CephClusterUnknown)", "CephCluster my-clustre",
 		},
 		"the CephCluster is skipped": {
-			func(f *Facts) { f.Cluster.HostNetwork = "spec.network.provider" },
+			func(f *Input) { f.Cluster.HostNetwork = "spec.network.provider" },
 			"False (NetworkUnsupported), False (NetworkUnsupported), Unknown (NetworkUnsupported)", "use the host network",
 		},
 		"ServiceExport is not installed": {
-			func(f *Facts) { f.Cluster.NoExportKind = true },
+			func(f *Input) { f.Cluster.NoExportKind = true },
 			"False (NoServiceExportKind), False (NoServiceExportKind), Unknown (NoServiceExportKind)", "is not installed",
 		},
 	} {
@@ -214,7 +214,7 @@ func TestFalseExportsDoNotMakeTheStatusTooLarge(t *testing.T) {
 	daemons := f.Daemons
 	f.Daemons = nil
 	for i := range 10_000 {
-		f.Daemons = append(f.Daemons, inventory.DaemonFacts{
+		f.Daemons = append(f.Daemons, inventory.Daemon{
 			Daemon: rook.Daemon{Namespace: "rook-ceph", Type: rook.Mon, ID: fmt.Sprintf("%s%d", strings.Repeat("x", 200), i)},
 			Export: inventory.Export{Exists: true, Managed: true, Record: inventory.Record{OrphanedSince: noon}},
 		})
@@ -234,7 +234,7 @@ func TestManyRefusalsDoNotMakeTheStatusTooLarge(t *testing.T) {
 	f := healthy()
 	record := inventory.Record{Refused: reason.NoAnswer, RefusedDetail: strings.Repeat("x", 400)}
 	for i := range 5000 {
-		f.Daemons = append(f.Daemons, inventory.DaemonFacts{
+		f.Daemons = append(f.Daemons, inventory.Daemon{
 			Daemon: rook.Daemon{Namespace: "rook-ceph", Type: rook.OSD, ID: strconv.Itoa(100 + i)},
 			Export: inventory.Export{Exists: true, Managed: true, Record: record},
 		})

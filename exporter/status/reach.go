@@ -82,7 +82,7 @@ func (r *Reach) connectAll(ctx context.Context) error {
 		}
 		results := Attempts{}
 		after[namespace] = results
-		mons = slices.DeleteFunc(mons, func(d inventory.DaemonFacts) bool { return !d.AtGlobalIP() || d.Port == 0 })
+		mons = slices.DeleteFunc(mons, func(d inventory.Daemon) bool { return !d.AtGlobalIP() || d.Port == 0 })
 		for _, mon := range mons[:min(len(mons), maxMons)] {
 			failures := before[mon.Daemon]
 			if mon.Rollout.Available {
@@ -113,7 +113,7 @@ func (r *Reach) connectAll(ctx context.Context) error {
 
 // try connects to a mon, and sets the new number of failures. A failure only counts if the mon answers at its ClusterIP. Otherwise the mon
 // is down, or a NetworkPolicy blocks this pod.
-func (r *Reach) try(ctx context.Context, mon inventory.DaemonFacts, failures int, results Attempts) {
+func (r *Reach) try(ctx context.Context, mon inventory.Daemon, failures int, results Attempts) {
 	connect := func(ip netip.Addr) error { return r.connect(ctx, netip.AddrPortFrom(ip, mon.Port), reachTimeout) }
 	err := connect(mon.Address)
 	switch {

@@ -225,9 +225,9 @@ func TestOnlyMonsAtGlobalIPsAreDialed(t *testing.T) {
 func TestUnreachableMonsOfASkippedClusterAreReported(t *testing.T) {
 	f := healthy()
 	f.Attempts = Attempts{f.Daemons[0].Daemon: maxFailures}
-	for name, edit := range map[string]func(*Facts){
-		"skipped":  func(f *Facts) { f.Cluster.External = true },
-		"deleting": func(f *Facts) { f.Cluster.Deleting = true },
+	for name, edit := range map[string]func(*Input){
+		"skipped":  func(f *Input) { f.Cluster.External = true },
+		"deleting": func(f *Input) { f.Cluster.Deleting = true },
 	} {
 		edited := f
 		edited.Cluster = new(*f.Cluster)

@@ -77,7 +77,7 @@ func (w *Writer) remainingGap(namespace string) time.Duration {
 }
 
 func (w *Writer) writeSnapshot(ctx context.Context, snapshot view.Snapshot) error {
-	facts := Facts{Snapshot: snapshot, Attempts: w.reach.Attempts(snapshot.Namespace)}
+	facts := Input{Snapshot: snapshot, Attempts: w.reach.Attempts(snapshot.Namespace)}
 	objects, err := w.view.Addresses(ctx, facts.Namespace)
 	if err != nil {
 		return err
@@ -115,10 +115,10 @@ func (w *Writer) writeSnapshot(ctx context.Context, snapshot view.Snapshot) erro
 const maxOthers = 4
 
 // write updates the status of an object if it differs. It does not touch what admission writes.
-func (w *Writer) write(ctx context.Context, facts Facts, object *unstructured.Unstructured) error {
+func (w *Writer) write(ctx context.Context, facts Input, object *unstructured.Unstructured) error {
 	facts.Name, facts.Generation = object.GetName(), object.GetGeneration()
 	before := view.ReadAddresses(object)
-	facts.RookMemory = monlist.ReadMemory(before.RookMemory, object.GetResourceVersion(), facts.NamespaceUID)
+	facts.RookMemory = monlist.ReadRookMemory(before.RookMemory, object.GetResourceVersion(), facts.NamespaceUID)
 	after := Decide(facts, before, w.now())
 	after.ObjectUID = object.GetUID()
 	if view.IsRestored(object) {

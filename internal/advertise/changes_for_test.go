@@ -19,7 +19,7 @@ func ChangesFor(d *appsv1.Deployment, ip netip.Addr) (admit.Changes, reason.Code
 	switch {
 	case code != "":
 		return nil, code
-	case !(inventory.Cluster{}).Serves(daemon.Type):
+	case !(inventory.Cluster{}).GivesGlobalIPs(daemon.Type):
 		return nil, reason.NotRookDaemon
 	case d.Spec.Template.Spec.HostNetwork:
 		return nil, reason.HostNetwork

@@ -16,8 +16,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// DeploymentFacts is the input of DecideDeployment.
-type DeploymentFacts struct {
+// Input is the input of Decide.
+type Input struct {
 	// Daemon is the daemon of New, by IdentifyManaged.
 	Daemon rook.Daemon
 	New    *appsv1.Deployment
@@ -41,9 +41,9 @@ type DeploymentFacts struct {
 	HoldEnded reason.Code
 }
 
-// DecideDeployment decides on the write of a Deployment. It only holds or refuses new mons and OSDs. An existing daemon keeps its pod
+// Decide decides on the write of a Deployment. It only holds or refuses new mons and OSDs. An existing daemon keeps its pod
 // template, unless the write is meant to restart it.
-func DecideDeployment(f DeploymentFacts) admit.Decision {
+func Decide(f Input) admit.Decision {
 	if f.New.Spec.Template.Spec.HostNetwork {
 		return admit.Allowed(reason.HostNetwork)
 	}
@@ -54,13 +54,13 @@ func DecideDeployment(f DeploymentFacts) admit.Decision {
 		return f.keepTemplate()
 	}
 	if f.Cluster != nil {
-		if skip := f.cluster().SkipReason(); skip.Code != "" {
+		if skip := f.cluster().Unsupported(); skip.Code != "" {
 			return admit.Allowed(skip.Code)
 		}
-		if !f.Cluster.Serves(f.Daemon.Type) {
+		if !f.Cluster.GivesGlobalIPs(f.Daemon.Type) {
 			return f.atPodIP(reason.NotRookDaemon)
 		}
-		if why := f.Cluster.Unsupported(); why.Code != "" && f.Daemon.Type != rook.Mon && !f.isRewritten() {
+		if why := f.Cluster.NetworkProblem(); why.Code != "" && f.Daemon.Type != rook.Mon && !f.isRewritten() {
 			return admit.Allowed(why.Code)
 		}
 	}
@@ -78,7 +78,7 @@ func DecideDeployment(f DeploymentFacts) admit.Decision {
 }
 
 // IsAsked returns whether the leader or an admin writes an existing daemon so that admission changes its address now.
-func (f DeploymentFacts) IsAsked() bool {
+func (f Input) IsAsked() bool {
 	if f.Stored == nil {
 		return false
 	}
@@ -88,7 +88,7 @@ func (f DeploymentFacts) IsAsked() bool {
 
 // DropsNextUpdate returns whether the write removes the value AskedAtNextUpdate from an OSD. Rook does that in an update that it builds
 // anew, before which it asks Ceph whether the OSD is ok to stop. Its other writes change the stored object, and keep the annotation.
-func (f DeploymentFacts) DropsNextUpdate() bool {
+func (f Input) DropsNextUpdate() bool {
 	if f.Stored == nil || f.Daemon.Type != rook.OSD {
 		return false
 	}
@@ -96,7 +96,7 @@ func (f DeploymentFacts) DropsNextUpdate() bool {
 }
 
 // keepsTemplate returns whether the write must not restart an existing daemon, because no client means it to.
-func (f DeploymentFacts) keepsTemplate() bool {
+func (f Input) keepsTemplate() bool {
 	if f.Stored == nil {
 		return false
 	}
@@ -114,7 +114,7 @@ func (f DeploymentFacts) keepsTemplate() bool {
 }
 
 // keepTemplate returns the decision to store the pod template as it is stored already.
-func (f DeploymentFacts) keepTemplate() admit.Decision {
+func (f Input) keepTemplate() admit.Decision {
 	changes := restoreTemplate(f.Daemon.Type, &f.New.Spec.Template.Spec, &f.Stored.Spec.Template.Spec)
 	if len(changes) == 0 {
 		return admit.Allowed(reason.AlreadyRight)
@@ -123,7 +123,7 @@ func (f DeploymentFacts) keepTemplate() admit.Decision {
 }
 
 // isRewritten returns whether the daemon runs at a fixed address, which an OSD has only from rook-clusterset.
-func (f DeploymentFacts) isRewritten() bool {
+func (f Input) isRewritten() bool {
 	if f.Stored == nil {
 		return false
 	}
@@ -132,7 +132,7 @@ func (f DeploymentFacts) isRewritten() bool {
 }
 
 // cluster adds the versions in the labels of the Deployment, because the status of the CephCluster may not have them yet.
-func (f DeploymentFacts) cluster() inventory.Cluster {
+func (f Input) cluster() inventory.Cluster {
 	c := *f.Cluster
 	c.RookVersion = cmp.Or(c.RookVersion, f.New.Labels[rook.RookVersionLabel])
 	c.CephVersion = cmp.Or(c.CephVersion, f.New.Labels[rook.CephVersionLabel])
@@ -140,7 +140,7 @@ func (f DeploymentFacts) cluster() inventory.Cluster {
 }
 
 // atPodIP returns the decision to let an MDS or mgr use its pod IP. unchanged is the reason if it already does.
-func (f DeploymentFacts) atPodIP(unchanged reason.Code) admit.Decision {
+func (f Input) atPodIP(unchanged reason.Code) admit.Decision {
 	if _, fixed := rook.Address(f.New); !fixed {
 		return admit.Allowed(unchanged)
 	}
@@ -149,7 +149,7 @@ func (f DeploymentFacts) atPodIP(unchanged reason.Code) admit.Decision {
 
 // decideUpdate decides on an update that restarts the daemon. It keeps the address of a mon, and gives any other daemon the global IP
 // of its export.
-func decideUpdate(f DeploymentFacts) admit.Decision {
+func decideUpdate(f Input) admit.Decision {
 	otherwise := admit.Allowed(reason.AddressUnknown)
 	switch {
 	case f.Daemon.Type == rook.Mon:
@@ -175,7 +175,7 @@ func decideUpdate(f DeploymentFacts) admit.Decision {
 }
 
 // decideCreation gives a new daemon its global IP, or waits for it.
-func decideCreation(f DeploymentFacts) admit.Decision {
+func decideCreation(f Input) admit.Decision {
 	daemon := f.Daemon
 	switch {
 	case f.Cluster == nil:
@@ -205,7 +205,7 @@ func decideCreation(f DeploymentFacts) admit.Decision {
 	return f.create(f.Export.GlobalIP, reason.Rewritten)
 }
 
-func (f DeploymentFacts) create(address netip.Addr, why reason.Code) admit.Decision {
+func (f Input) create(address netip.Addr, why reason.Code) admit.Decision {
 	d := f.rewriteTo(address, why)
 	// An OSD can take its global IP at a later update. A mon that cannot be rewritten would keep its ClusterIP forever, while
 	// everything that Rook writes contains its global IP.
@@ -217,13 +217,13 @@ func (f DeploymentFacts) create(address netip.Addr, why reason.Code) admit.Decis
 	return d
 }
 
-func (f DeploymentFacts) hasOtherOwner() bool {
+func (f Input) hasOtherOwner() bool {
 	owner := metav1.GetControllerOfNoCopy(f.New)
 	return f.Cluster.UID != "" && owner.UID != "" && owner.UID != f.Cluster.UID
 }
 
 // rewriteTo returns the decision to give the Deployment the address, or why it is not changed.
-func (f DeploymentFacts) rewriteTo(ip netip.Addr, why reason.Code) admit.Decision {
+func (f Input) rewriteTo(ip netip.Addr, why reason.Code) admit.Decision {
 	changes, code := plan(f.Daemon, f.New, ip, f.ownAddressOf())
 	switch code {
 	case reason.Rewritten:

@@ -26,7 +26,7 @@ func rewriteGolden(g fixture.Golden, d *appsv1.Deployment) reason.Code {
 	if !strings.Contains(g.Name, "/") {
 		return rewrite(d, g.IP)
 	}
-	decision := decide(advertise.DeploymentFacts{
+	decision := decide(advertise.Input{
 		New: asked(d, "by-hand"), Stored: d, Cluster: &inventory.Cluster{Name: "rook-ceph", EnabledTypes: []rook.Type{rook.MDS}}, Export: fixture.ReadyExport(g.IP.String()),
 		Image: "registry.example.net/rook-clusterset:v1",
 	})

@@ -54,7 +54,7 @@ func planMon(pod *corev1.PodSpec, mon found, ip string) (admit.Changes, bool) {
 	}
 	// Without an address, this is not a Deployment of a known Rook release.
 	for _, args := range [][]string{mkfs.Args, mon.Args} {
-		if _, ok := cephflag.FlagValue(args, rook.PublicAddrFlag); !ok {
+		if _, ok := cephflag.Value(args, rook.PublicAddrFlag); !ok {
 			return nil, false
 		}
 	}
@@ -104,7 +104,7 @@ func canBind(args []string, ip netip.Addr) bool {
 	if ip.Is6() {
 		name = rook.BindIPv6Flag
 	}
-	text, _ := cephflag.FlagValue(args, name)
+	text, _ := cephflag.Value(args, name)
 	on, err := strconv.ParseBool(text)
 	return err != nil || on
 }
@@ -125,7 +125,7 @@ const (
 )
 
 // ownAddressOf returns the init container that adds an address to the pod. It needs one capability, and root to have it.
-func (f DeploymentFacts) ownAddressOf() corev1.Container {
+func (f Input) ownAddressOf() corev1.Container {
 	if f.Stored != nil {
 		if stored, ok := find(&f.Stored.Spec.Template.Spec, initContainers, ownAddressContainer); ok {
 			// Another release of rook-clusterset must not restart the daemon.

@@ -33,7 +33,7 @@ func restarted(d *appsv1.Deployment) *appsv1.Deployment {
 }
 
 // admitted returns the Deployment that is stored after the write.
-func admitted(f advertise.DeploymentFacts) *appsv1.Deployment {
+func admitted(f advertise.Input) *appsv1.Deployment {
 	stored := f.New.DeepCopy()
 	patch.MustApply(stored, decide(f).Changes)
 	return stored
@@ -79,7 +79,7 @@ func TestOnlyAnIntendedRestartChangesAnAddress(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			c.cluster.Name = "rook-ceph"
-			after := admitted(advertise.DeploymentFacts{
+			after := admitted(advertise.Input{
 				New: c.written, Stored: c.stored, ByOperator: c.byOperator, Cluster: &c.cluster, Export: fixture.ReadyExport(global),
 			})
 			if c.moves {
@@ -102,7 +102,7 @@ func templateOf(t *testing.T, d *appsv1.Deployment) string {
 func TestAnUpdateOfRookKeepsThePodOfAnMDS(t *testing.T) {
 	enabled := &inventory.Cluster{Name: "rook-ceph", EnabledTypes: []rook.Type{rook.MDS}}
 	fromRook := fixture.GoldenNamed(t, "cephfs/v1.20.6").In
-	global := admitted(advertise.DeploymentFacts{New: asked(fromRook, "by-hand"), Stored: fromRook, Cluster: enabled, Export: fixture.ReadyExport("242.0.0.10")})
+	global := admitted(advertise.Input{New: asked(fromRook, "by-hand"), Stored: fromRook, Cluster: enabled, Export: fixture.ReadyExport("242.0.0.10")})
 	for name, c := range map[string]struct {
 		change  func(pod *corev1.PodSpec)
 		cluster *inventory.Cluster
@@ -117,14 +117,14 @@ func TestAnUpdateOfRookKeepsThePodOfAnMDS(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			stored := global.DeepCopy()
 			c.change(&stored.Spec.Template.Spec)
-			after := admitted(advertise.DeploymentFacts{New: fromRook, Stored: stored, Cluster: c.cluster, Export: fixture.ReadyExport("242.0.0.11"), Image: "newer"})
+			after := admitted(advertise.Input{New: fromRook, Stored: stored, Cluster: c.cluster, Export: fixture.ReadyExport("242.0.0.11"), Image: "newer"})
 			require.Equal(t, stored.Spec.Template, after.Spec.Template)
 		})
 	}
 	t.Run("an admin can change the image of its init container", func(t *testing.T) {
 		written := global.DeepCopy()
 		written.Spec.Template.Spec.InitContainers[1].Image = "newer"
-		after := admitted(advertise.DeploymentFacts{New: written, Stored: global, Cluster: enabled, Export: fixture.ReadyExport("242.0.0.10")})
+		after := admitted(advertise.Input{New: written, Stored: global, Cluster: enabled, Export: fixture.ReadyExport("242.0.0.10")})
 		require.Equal(t, written.Spec.Template, after.Spec.Template)
 	})
 }

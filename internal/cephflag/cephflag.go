@@ -59,8 +59,8 @@ func Without(args []string, s Setting) []string {
 	return append(out, args[end:]...)
 }
 
-// FlagValue returns the value of a flag. Like Ceph, it uses the last one if there are several.
-func FlagValue(args []string, name string) (found string, ok bool) {
+// Value returns the value of a flag. Like Ceph, it uses the last one if there are several.
+func Value(args []string, name string) (found string, ok bool) {
 	start, end := flagRegion(args)
 	for i := start; i < end; i++ {
 		if v, _, complete := valueAt(args[:end], i); complete && isFlag(args[i], name) {

@@ -91,7 +91,7 @@ func TestRequestsAreNotThrottledByTheClient(t *testing.T) {
 }
 
 func TestStatusFailsIfADaemonIsNotAtItsGlobalIP(t *testing.T) {
-	mon := inventory.DaemonFacts{Daemon: rook.Daemon{Type: rook.Mon, ID: "a", Namespace: "rook-ceph"}}
+	mon := inventory.Daemon{Daemon: rook.Daemon{Type: rook.Mon, ID: "a", Namespace: "rook-ceph"}}
 	rows := []daemonStatus{statusRow(mon)}
 	require.EqualError(t, verdict(rows, nil), "1 of 1 daemons are not at their global IPs")
 	require.Error(t, verdict(nil, nil))

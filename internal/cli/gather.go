@@ -86,7 +86,7 @@ func (c connection) gather(ctx context.Context, version string, w io.Writer) err
 	env := c.checkEnv()
 	addObject("check", check.Run(ctx, &env), nil)
 	for kind, inAll := range gathered {
-		gvk, _ := c.installed.Served(kind)
+		gvk, _ := c.installed.InstalledAs(kind)
 		found, namespace := &unstructured.UnstructuredList{}, c.namespace
 		found.SetGroupVersionKind(gvk)
 		if inAll {

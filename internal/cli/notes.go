@@ -21,18 +21,18 @@ import (
 func namespaceNotes(s view.Snapshot) []string {
 	var notes []string
 	if !s.Enabled {
-		if exports := len(inventory.Filter(s.Daemons, func(d inventory.DaemonFacts) bool { return d.Export.Managed })); exports > 0 {
+		if exports := len(inventory.Filter(s.Daemons, func(d inventory.Daemon) bool { return d.Export.Managed })); exports > 0 {
 			notes = append(notes, disabledNote(s.Namespace, exports))
 		} else {
 			notes = append(notes, fmt.Sprintf("namespace %s has no label %s=true", s.Namespace, v1alpha1.EnabledLabel))
 		}
 	}
 	if s.Cluster != nil {
-		if skip := s.Cluster.Skipped(); skip.Code != "" {
+		if skip := s.Cluster.SkipReason(); skip.Code != "" {
 			notes = append(notes, fmt.Sprintf("CephCluster %s/%s is skipped: each daemon %s", s.Namespace, s.Cluster.Name, skip))
-		} else if why := s.Cluster.Unsupported(); why.Code != "" {
+		} else if why := s.Cluster.NetworkProblem(); why.Code != "" {
 			notes = append(notes, fmt.Sprintf("CephCluster %s/%s keeps its global IPs, but new OSDs get none: each %s", s.Namespace, s.Cluster.Name, why))
-		} else if why := s.Cluster.UnsupportedType(); why.Code != "" {
+		} else if why := s.Cluster.PortProblem(); why.Code != "" {
 			notes = append(notes, fmt.Sprintf("CephCluster %s/%s: %s. Remove this setting", s.Namespace, s.Cluster.Name, why.Detail))
 		}
 		if invalid := s.Cluster.ServiceMetadata.Invalid; invalid != "" {
@@ -65,7 +65,7 @@ func disabledNote(namespace string, exports int) string {
 }
 
 // tokenLine returns whether the peer token can be copied to a peer, and since when.
-func tokenLine(cluster inventory.Cluster, rookMemory monlist.Memory, daemons []inventory.DaemonFacts) string {
+func tokenLine(cluster inventory.Cluster, rookMemory monlist.RookMemory, daemons []inventory.Daemon) string {
 	secret := "Secret " + cluster.Namespace + "/" + monlist.PeerTokenName(cluster.Name)
 	if rookMemory.TokenCorrectSince.IsZero() {
 		return secret + " " + reason.PeerTokenStale.Sentence()
@@ -77,17 +77,17 @@ func tokenLine(cluster inventory.Cluster, rookMemory monlist.Memory, daemons []i
 }
 
 // readFacts returns the state of a namespace for `status` and `plan`.
-func readFacts(ctx context.Context, v *view.View, namespace string) (migration.Facts, error) {
-	facts, err := migration.ReadFacts(ctx, v, namespace, migration.DefaultSettings, time.Now())
+func readFacts(ctx context.Context, v *view.View, namespace string) (migration.Input, error) {
+	facts, err := migration.ReadInput(ctx, v, namespace, migration.DefaultSettings, time.Now())
 	if c := facts.Cluster; c != nil {
 		// The flags of the manager contain this too, but the user may not be allowed to read them.
-		c.IPv6GlobalIPs = c.IPv6GlobalIPs || slices.ContainsFunc(facts.Daemons, func(d inventory.DaemonFacts) bool { return d.Export.GlobalIP.Is6() })
+		c.IPv6GlobalIPs = c.IPv6GlobalIPs || slices.ContainsFunc(facts.Daemons, func(d inventory.Daemon) bool { return d.Export.GlobalIP.Is6() })
 	}
 	return facts, err
 }
 
 // migrationNotes returns the number of daemons to migrate, and what the next one waits for.
-func migrationNotes(f migration.Facts) []string {
+func migrationNotes(f migration.Input) []string {
 	plan := migration.MakePlan(f)
 	if len(plan.Daemons) == 0 || !f.Enabled {
 		return nil
@@ -103,7 +103,7 @@ func migrationNotes(f migration.Facts) []string {
 }
 
 // manualStep returns the command for the next step, or what it has to wait for. Without waiting, the quorum could be lost.
-func manualStep(f migration.Facts) string {
+func manualStep(f migration.Input) string {
 	f = f.ByHand()
 	plan := migration.MakePlan(f)
 	if plan.Next.Action == migration.StopMon || plan.Next.Action == migration.WriteDaemon {
@@ -112,7 +112,7 @@ func manualStep(f migration.Facts) string {
 	return "not to be done by hand either: " + nextStep(f, plan)
 }
 
-func nextStep(f migration.Facts, plan migration.Plan) string {
+func nextStep(f migration.Input, plan migration.Plan) string {
 	for _, d := range f.Daemons {
 		if d.Daemon == plan.Next.Daemon && d.Denial != nil {
 			return f.Sentence(plan.Next, d.State())

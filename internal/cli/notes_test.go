@@ -114,17 +114,17 @@ func TestStatusReportsThePeerToken(t *testing.T) {
 	const wrong = secret + "can contain ClusterIPs until Rook reconciles: do not copy it to a peer yet"
 	for name, test := range map[string]struct {
 		mon        string
-		rookMemory monlist.Memory
+		rookMemory monlist.RookMemory
 		want       []string
 	}{
-		"Rook has a wrong address in memory": {globalIP, monlist.Memory{Mons: []monlist.Endpoint{{ID: "b", Addr: netip.MustParseAddrPort("10.96.0.2:6789")}}}, []string{wrong}},
-		"the memory of Rook is not known":    {globalIP, monlist.Memory{}, []string{wrong}},
+		"Rook has a wrong address in memory": {globalIP, monlist.RookMemory{Mons: []monlist.Endpoint{{ID: "b", Addr: netip.MustParseAddrPort("10.96.0.2:6789")}}}, []string{wrong}},
+		"the memory of Rook is not known":    {globalIP, monlist.RookMemory{}, []string{wrong}},
 		"the token is correct": {
 			globalIP,
-			monlist.Memory{TokenCorrectSince: time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)},
+			monlist.RookMemory{TokenCorrectSince: time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)},
 			[]string{secret + "contains the global IPs of the mons since 2026-03-01T12:00:00Z, and can be copied to a peer"},
 		},
-		"the CephCluster is not migrated": {clusterIP, monlist.Memory{ReconcileTook: time.Minute}, []string{}},
+		"the CephCluster is not migrated": {clusterIP, monlist.RookMemory{ReconcileTook: time.Minute}, []string{}},
 	} {
 		c := daemonObjects{export: exported(nil), valid: "True", advertised: test.mon, listed: test.mon}.stored(t)
 		object := view.NewAddresses(inventory.Cluster{Namespace: "rook-ceph", Name: "my-cluster"})
@@ -143,7 +143,7 @@ func TestStatusDoesNotOfferATokenWithAMonOnTheHostNetwork(t *testing.T) {
 	mon := &f.Daemons[0]
 	mon.Address, mon.Listed = netip.MustParseAddr(nodeIP), netip.MustParseAddr(nodeIP)
 	mon.Export, mon.Rollout.HostNetwork = inventory.Export{}, true
-	line := tokenLine(*f.Cluster, monlist.Memory{TokenCorrectSince: f.Now}, f.Daemons)
+	line := tokenLine(*f.Cluster, monlist.RookMemory{TokenCorrectSince: f.Now}, f.Daemons)
 	require.Contains(t, line, `contains mon "a", which is not at its global IP: do not copy it to a peer`)
 }
 

@@ -33,7 +33,7 @@ func planCommand(version string) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		var all []migration.Facts
+		var all []migration.Input
 		for _, namespace := range namespaces {
 			facts, err := c.planFacts(cmd.Context(), namespace)
 			if err != nil {
@@ -46,16 +46,16 @@ func planCommand(version string) *cobra.Command {
 }
 
 // planFacts reads a namespace that has a CephCluster.
-func (c connection) planFacts(ctx context.Context, namespace string) (migration.Facts, error) {
+func (c connection) planFacts(ctx context.Context, namespace string) (migration.Input, error) {
 	facts, err := readFacts(ctx, c.view, namespace)
 	if err != nil {
-		return migration.Facts{}, err
+		return migration.Input{}, err
 	}
 	if facts.Cluster == nil {
 		if err := requireNamespace(ctx, c, namespace); err != nil {
-			return migration.Facts{}, err
+			return migration.Input{}, err
 		}
-		return migration.Facts{}, fmt.Errorf("no CephCluster was found in namespace %s: select another one with -n", namespace)
+		return migration.Input{}, fmt.Errorf("no CephCluster was found in namespace %s: select another one with -n", namespace)
 	}
 	if m, err := c.resolver.Membership(ctx); !facts.Enabled && (err != nil || facts.Cluster.AcceptsAny(m.GlobalCIDRs)) {
 		// The addresses that afterEnabling assumes are in no network.
@@ -65,7 +65,7 @@ func (c connection) planFacts(ctx context.Context, namespace string) (migration.
 }
 
 // printPlans prints the migration of each CephCluster. For a namespace that is not enabled, it prints what would happen after enabling it.
-func printPlans(w io.Writer, output *outputFlags, all []migration.Facts) error {
+func printPlans(w io.Writer, output *outputFlags, all []migration.Input) error {
 	items, rows := []map[string]any{}, &metav1.Table{}
 	for _, f := range all {
 		enabled := f.Enabled
@@ -112,7 +112,7 @@ func printPlans(w io.Writer, output *outputFlags, all []migration.Facts) error {
 }
 
 // afterEnabling returns the facts as they will be after the namespace is enabled and all Services are exported.
-func afterEnabling(f migration.Facts) migration.Facts {
+func afterEnabling(f migration.Input) migration.Input {
 	f.Enabled = true
 	f.Daemons = slices.Clone(f.Daemons)
 	for i := range f.Daemons {
@@ -147,7 +147,7 @@ func planTable(daemons []migration.Planned) (*metav1.Table, []finding) {
 }
 
 // printMigrationCommands prints how to start and to pause the migration. The setting can be a label or an annotation.
-func printMigrationCommands(w io.Writer, f migration.Facts, enabled bool) {
+func printMigrationCommands(w io.Writer, f migration.Input, enabled bool) {
 	fmt.Fprintln(w, "To start it, or to continue after a pause:")
 	if !enabled {
 		fmt.Fprintf(w, "  kubectl label ns %s --overwrite %s=true\n", f.Namespace, v1alpha1.EnabledLabel)
@@ -159,7 +159,7 @@ func printMigrationCommands(w io.Writer, f migration.Facts, enabled bool) {
 	fmt.Fprintf(w, "To pause it after the current step:\n  kubectl annotate ns %s --overwrite %s=%s\n", f.Namespace, v1alpha1.MigrateKey, v1alpha1.MigratePaused)
 }
 
-func printEffects(w io.Writer, f migration.Facts, plan migration.Plan) {
+func printEffects(w io.Writer, f migration.Input, plan migration.Plan) {
 	daemons := plan.Count()
 	if daemons[rook.Mon] > 0 {
 		printText(w, "Mons: ", fmt.Sprintf("Rook replaces a mon %s after it was stopped (spec.healthCheck.daemonHealth.mon.timeout, or "+
@@ -180,7 +180,7 @@ func printEffects(w io.Writer, f migration.Facts, plan migration.Plan) {
 }
 
 // aboutReconciles returns how the full reconciles of Rook count in the estimate.
-func aboutReconciles(f migration.Facts, plan migration.Plan) string {
+func aboutReconciles(f migration.Input, plan migration.Plan) string {
 	reconciles := count(plan.Reconciles, "full reconcile")
 	switch {
 	case plan.Reconciles == 0:

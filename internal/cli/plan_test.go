@@ -25,21 +25,21 @@ import (
 var update = flag.Bool("update", false, "update testdata/*.txt")
 
 // runningCluster returns a healthy cluster with three mons and two OSDs without global IPs.
-func runningCluster() migration.Facts {
+func runningCluster() migration.Input {
 	now := time.Date(2026, 11, 25, 12, 0, 0, 0, time.UTC)
-	f := migration.Facts{
+	f := migration.Input{
 		Snapshot: view.Snapshot{
 			Namespace: "rook-ceph", Enabled: true,
 			Cluster:  &inventory.Cluster{Namespace: "rook-ceph", Name: "my-cluster", Phase: "Ready", CephVersion: "20.2.4-0", RookVersion: "v1.20.6", MonCount: 3},
 			Health:   rook.Health{Status: "HEALTH_OK", Checked: now.Add(-time.Minute), Mons: 3},
 			Failover: inventory.Failover{Timeout: 10 * time.Minute, Interval: 45 * time.Second},
-			List:     monlist.MonList{Mons: 3},
+			List:     monlist.Summary{Mons: 3},
 		},
 		Settings: migration.DefaultSettings, Now: now,
 	}
 	for i, d := range []rook.Daemon{{Type: rook.Mon, ID: "a"}, {Type: rook.Mon, ID: "b"}, {Type: rook.Mon, ID: "c"}, {Type: rook.OSD, ID: "0"}, {Type: rook.OSD, ID: "1"}} {
 		d.Namespace, d.Cluster = "rook-ceph", "my-cluster"
-		facts := inventory.DaemonFacts{
+		facts := inventory.Daemon{
 			Daemon: d, Deployed: true,
 			Export:  inventory.Export{Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: inventory.Record{GlobalIP: netip.AddrFrom4([4]byte{242, 0, 0, byte(i + 1)})}},
 			Rollout: inventory.Rollout{Replicas: 1, Generation: 1, Available: true, AvailableSince: now.Add(-time.Hour)},
@@ -54,45 +54,45 @@ func runningCluster() migration.Facts {
 }
 
 func TestPlanOutput(t *testing.T) {
-	for name, edit := range map[string]func(*migration.Facts){
-		"healthy": func(f *migration.Facts) { f.RookMemory.ReconcileTook = 220 * time.Second },
-		"not-enabled": func(f *migration.Facts) {
+	for name, edit := range map[string]func(*migration.Input){
+		"healthy": func(f *migration.Input) { f.RookMemory.ReconcileTook = 220 * time.Second },
+		"not-enabled": func(f *migration.Input) {
 			f.Enabled = false
 			for i := range f.Daemons {
 				f.Daemons[i].Export = inventory.Export{}
 			}
 		},
-		"not-enabled-and-unhealthy": func(f *migration.Facts) {
+		"not-enabled-and-unhealthy": func(f *migration.Input) {
 			f.Enabled, f.Health.Checks = false, []string{"MON_DOWN"}
 			for i := range f.Daemons {
 				f.Daemons[i].Export = inventory.Export{}
 			}
 		},
-		"not-enabled-with-another-public-network": func(f *migration.Facts) {
+		"not-enabled-with-another-public-network": func(f *migration.Input) {
 			f.Enabled, f.Cluster.PublicNetwork = false, "10.244.0.0/16"
 			for i := range f.Daemons {
 				f.Daemons[i].Export = inventory.Export{}
 			}
 		},
-		"stretch-cluster-under-old-rook": func(f *migration.Facts) { f.Failover.Stretch, f.Cluster.RookVersion = true, "v1.15.5" },
-		"two-mons":                       func(f *migration.Facts) { f.Cluster.MonCount = 2; f.Daemons = f.Daemons[1:] },
-		"mon-down":                       func(f *migration.Facts) { f.Health.Status, f.Health.Checks = "HEALTH_WARN", []string{"MON_DOWN"} },
-		"paused":                         func(f *migration.Facts) { f.NamespaceSettings.Migrate = "pause" },
-		"mon-being-replaced": func(f *migration.Facts) {
+		"stretch-cluster-under-old-rook": func(f *migration.Input) { f.Failover.Stretch, f.Cluster.RookVersion = true, "v1.15.5" },
+		"two-mons":                       func(f *migration.Input) { f.Cluster.MonCount = 2; f.Daemons = f.Daemons[1:] },
+		"mon-down":                       func(f *migration.Input) { f.Health.Status, f.Health.Checks = "HEALTH_WARN", []string{"MON_DOWN"} },
+		"paused":                         func(f *migration.Input) { f.NamespaceSettings.Migrate = "pause" },
+		"mon-being-replaced": func(f *migration.Input) {
 			f.Daemons[0].Export.Migration = inventory.Migration{Since: f.Now.Add(-time.Minute), Generation: 1, Newest: "c"}
 			f.Daemons[0].Rollout = inventory.Rollout{Generation: 2}
 		},
-		"an-export-that-is-not-valid": func(f *migration.Facts) {
+		"an-export-that-is-not-valid": func(f *migration.Input) {
 			f.Daemons = f.Daemons[3:]
 			f.Failover.Timeout = 20 * time.Minute
 			f.Daemons[0].Export.Valid, f.Daemons[0].Export.ValidReason = metav1.ConditionFalse, "NoBroker"
 		},
-		"done": func(f *migration.Facts) { f.Daemons = nil },
+		"done": func(f *migration.Input) { f.Daemons = nil },
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := runningCluster()
 			edit(&f)
-			compareText(t, "plan-"+name, func(w io.Writer) error { return printPlans(w, as(""), []migration.Facts{f}) })
+			compareText(t, "plan-"+name, func(w io.Writer) error { return printPlans(w, as(""), []migration.Input{f}) })
 		})
 	}
 }
@@ -145,14 +145,14 @@ func TestStatusReportsTheRemainingMigration(t *testing.T) {
 
 func TestStatusShowsNoCommandThatWouldLoseTheQuorum(t *testing.T) {
 	for name, c := range map[string]struct {
-		edit func(*migration.Facts)
+		edit func(*migration.Input)
 		says string
 	}{
-		"with two mons": {func(f *migration.Facts) {
+		"with two mons": {func(f *migration.Input) {
 			f.Cluster.MonCount, f.Daemons, f.List.Mons, f.Health.Mons = 2, f.Daemons[1:], 2, 2
 		}, "spec.mon.count is 2"},
-		"with a mon down":    {func(f *migration.Facts) { f.Health.Status, f.Health.Checks = "HEALTH_WARN", []string{"MON_DOWN"} }, "MON_DOWN"},
-		"without a failover": {func(f *migration.Facts) { f.Failover.Off = true }, "healthCheck"},
+		"with a mon down":    {func(f *migration.Input) { f.Health.Status, f.Health.Checks = "HEALTH_WARN", []string{"MON_DOWN"} }, "MON_DOWN"},
+		"without a failover": {func(f *migration.Input) { f.Failover.Off = true }, "healthCheck"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := runningCluster()

@@ -208,12 +208,12 @@ func requireSameAnswers(t *testing.T, golden string) {
 			d := daemonIn(state, daemon.ID)
 			d.Daemon.Type = daemon.Type
 			row := statusRow(d)
-			facts := advertise.DeploymentFacts{Daemon: daemon, New: fromRook, Cluster: &inventory.Cluster{Name: daemon.Cluster}, Export: d.Export, Listed: d.Listed}
+			facts := advertise.Input{Daemon: daemon, New: fromRook, Cluster: &inventory.Cluster{Name: daemon.Cluster}, Export: d.Export, Listed: d.Listed}
 			if d.Address.IsValid() {
 				facts.Stored = fromRook.DeepCopy()
 				facts.Stored.Spec.Template.Spec = corev1.PodSpec{Containers: []corev1.Container{{Name: string(daemon.Type), Args: []string{"--public-addr=" + d.Address.String()}}}}
 			}
-			decision := advertise.DecideDeployment(facts)
+			decision := advertise.Decide(facts)
 			shown := cmp.Or(row.Deployment, row.GlobalIP)
 			if daemon.Type == rook.OSD && d.Export.Ready() {
 				// Unlike a mon, an OSD takes its global IP at an update.

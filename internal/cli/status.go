@@ -47,7 +47,7 @@ func statusCommand(version string) *cobra.Command {
 // gatherStatus returns the status of a namespace, or of all that are enabled. The problems are added to those that it finds.
 func gatherStatus(ctx context.Context, c connection, namespace string, problems []string) (statusForm, error) {
 	for _, kind := range view.Kinds() {
-		if _, served := c.installed.Served(kind.GroupKind); !served && kind.Needed {
+		if _, served := c.installed.InstalledAs(kind.GroupKind); !served && kind.Needed {
 			problems = append(problems, kind.String()+" is not installed")
 		}
 	}
@@ -71,7 +71,7 @@ func gatherStatus(ctx context.Context, c connection, namespace string, problems 
 		problems = append(problems, namespaceNotes(facts.Snapshot)...)
 		warnings = append(warnings, migrationNotes(facts)...)
 		// No peer can use the token of a cluster without global IPs.
-		if facts.Cluster != nil && slices.ContainsFunc(facts.Daemons, func(d inventory.DaemonFacts) bool { return d.Daemon.Type == rook.Mon && d.AtGlobalIP() }) {
+		if facts.Cluster != nil && slices.ContainsFunc(facts.Daemons, func(d inventory.Daemon) bool { return d.Daemon.Type == rook.Mon && d.AtGlobalIP() }) {
 			tokens = append(tokens, tokenLine(*facts.Cluster, facts.RookMemory, facts.Daemons))
 		}
 	}

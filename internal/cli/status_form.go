@@ -56,7 +56,7 @@ type daemonStatus struct {
 	Message string `json:"message,omitempty"`
 }
 
-func statusRow(d inventory.DaemonFacts) daemonStatus {
+func statusRow(d inventory.Daemon) daemonStatus {
 	row := daemonStatus{
 		Namespace: d.Daemon.Namespace, Type: string(d.Daemon.Type), ID: d.Daemon.ID, Service: d.Daemon.Name(),
 		Valid: validText(d.Export), GlobalIP: rook.AddressText(d.Export.GlobalIP),

@@ -25,9 +25,9 @@ import (
 var lookedAt = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 
 // daemonIn returns a mon in the state.
-func daemonIn(state reason.Code, id string) inventory.DaemonFacts {
+func daemonIn(state reason.Code, id string) inventory.Daemon {
 	ip := netip.MustParseAddr(globalIP)
-	d := inventory.DaemonFacts{
+	d := inventory.Daemon{
 		Daemon: rook.Daemon{Type: rook.Mon, ID: id, Namespace: "rook-ceph"},
 		Export: *exported(func(e *inventory.Export) {
 			e.Exists, e.Managed, e.Valid, e.Created = true, true, metav1.ConditionTrue, lookedAt.Add(-90*time.Minute)
@@ -144,7 +144,7 @@ func TestREADMEShowsTheOutputOfStatus(t *testing.T) {
 		rows = append(rows, statusRow(d))
 	}
 	f := newStatusForm(lookedAt, rows, nil)
-	f.PeerTokens = []string{tokenLine(inventory.Cluster{Namespace: "rook-ceph", Name: "my-cluster"}, monlist.Memory{TokenCorrectSince: lookedAt.Add(-time.Hour)}, nil)}
+	f.PeerTokens = []string{tokenLine(inventory.Cluster{Namespace: "rook-ceph", Name: "my-cluster"}, monlist.RookMemory{TokenCorrectSince: lookedAt.Add(-time.Hour)}, nil)}
 	shown, err := pages.Shown("../..", "README.md")
 	require.NoError(t, err)
 	var out bytes.Buffer

@@ -75,25 +75,25 @@ func ReadCluster(u *unstructured.Unstructured) Cluster {
 // IsReady returns whether the last reconcile of Rook succeeded and no other one is running.
 func (c Cluster) IsReady() bool { return c.Phase == phaseReady }
 
-// Unsupported returns the setting that excludes global IPs, or an empty State.
-func (c Cluster) Unsupported() State {
+// NetworkProblem returns the setting that excludes global IPs, or an empty State.
+func (c Cluster) NetworkProblem() State {
 	if why := c.Obstacle(c.IPv6GlobalIPs); why != "" {
 		return State{reason.NetworkUnsupported, why}
 	}
 	return State{}
 }
 
-// SkipReason returns why the cluster is not supported, or an empty State. An unknown version counts as supported, because Rook writes
+// Unsupported returns why the cluster is not supported, or an empty State. An unknown version counts as supported, because Rook writes
 // the version only after it has inspected the image. A cluster with global IPs stays supported if its network changes, because its mons
 // would lose each other at other addresses.
-func (c Cluster) SkipReason() State {
+func (c Cluster) Unsupported() State {
 	switch {
 	case c.External:
 		return State{Code: reason.ExternalCluster}
 	case c.NativeMultiCluster:
 		return State{reason.NetworkUnsupported, "Rook exports its daemons itself: spec.network.multiClusterService is enabled"}
-	case c.Unsupported().Code != "" && !c.HasGlobalIPs:
-		return c.Unsupported()
+	case c.NetworkProblem().Code != "" && !c.HasGlobalIPs:
+		return c.NetworkProblem()
 	case c.RookTooOld():
 		return State{reason.VersionTooOld, "Rook " + c.RookVersion + ": upgrade to v1.11 or later"}
 	case rook.OlderThan(c.CephVersion, rook.MinCeph):

@@ -81,7 +81,7 @@ func TestUnsupportedClustersAreSkipped(t *testing.T) {
 		"malformed versions are supported": {inventory.Cluster{RookVersion: "v1", CephVersion: "16-2-1.0"}, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			require.Equal(t, c.want, c.cluster.SkipReason().Code)
+			require.Equal(t, c.want, c.cluster.Unsupported().Code)
 		})
 	}
 }

@@ -12,8 +12,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// DaemonFacts is the known state of one daemon.
-type DaemonFacts struct {
+// Daemon is the known state of one daemon.
+type Daemon struct {
 	Daemon rook.Daemon
 	Export Export
 	// Deployed is true if the daemon has a Deployment. Address is the address that it advertises there.
@@ -48,7 +48,7 @@ type DaemonFacts struct {
 
 // ActualAddress returns the address at which the mon answers, or will answer. It returns false if the address is not known yet, and for
 // a floating mon.
-func (m DaemonFacts) ActualAddress() (netip.Addr, bool) {
+func (m Daemon) ActualAddress() (netip.Addr, bool) {
 	var address netip.Addr
 	switch {
 	case m.Floating:
@@ -63,19 +63,19 @@ func (m DaemonFacts) ActualAddress() (netip.Addr, bool) {
 }
 
 // KeepsClusterIP returns whether the daemon is a mon that was created with its ClusterIP, which is not its global IP.
-func (m DaemonFacts) KeepsClusterIP() bool {
+func (m Daemon) KeepsClusterIP() bool {
 	at, _ := m.ActualAddress()
 	return m.Floating || m.Daemon.Type == rook.Mon && at != m.Export.GlobalIP && slices.Contains(m.ClusterIPs, at)
 }
 
 // AtGlobalIP returns whether the daemon advertises its global IP.
-func (m DaemonFacts) AtGlobalIP() bool {
+func (m Daemon) AtGlobalIP() bool {
 	return m.Deployed && m.Address.IsValid() && m.Address == m.Export.GlobalIP
 }
 
 // AdvertisesGlobalIP returns whether the Deployment has a global IP, given their ranges. It needs no record. If the ranges are unknown,
 // each address counts that is not a ClusterIP of the daemon.
-func (m DaemonFacts) AdvertisesGlobalIP(global []netip.Prefix) bool {
+func (m Daemon) AdvertisesGlobalIP(global []netip.Prefix) bool {
 	if !m.Address.IsValid() || m.Rollout.HostNetwork {
 		return false
 	}
@@ -86,19 +86,19 @@ func (m DaemonFacts) AdvertisesGlobalIP(global []netip.Prefix) bool {
 }
 
 // Moves returns whether the next update of the daemon replaces one global IP by another.
-func (m DaemonFacts) Moves() bool {
+func (m Daemon) Moves() bool {
 	return m.Daemon.Type != rook.Mon && m.Address.IsValid() && m.Export.Ready() && m.Address != m.Export.GlobalIP
 }
 
 // SetForeign sets Foreign, given the ranges of global IPs. It is false if they are unknown.
-func (m *DaemonFacts) SetForeign(global []netip.Prefix) {
+func (m *Daemon) SetForeign(global []netip.Prefix) {
 	isGlobal := len(global) == 0 || slices.ContainsFunc(global, func(r netip.Prefix) bool { return r.Contains(m.Address) })
 	// A daemon whose Service was lost can still be at its old ClusterIP.
 	m.Foreign = m.Deployed && m.Address.IsValid() && len(m.ClusterIPs) > 0 && !isGlobal && !slices.Contains(m.ClusterIPs, m.Address)
 }
 
 // Filter returns the daemons that match.
-func Filter(daemons []DaemonFacts, matches func(DaemonFacts) bool) (found []DaemonFacts) {
+func Filter(daemons []Daemon, matches func(Daemon) bool) (found []Daemon) {
 	for _, d := range daemons {
 		if matches(d) {
 			found = append(found, d)
@@ -108,8 +108,8 @@ func Filter(daemons []DaemonFacts, matches func(DaemonFacts) bool) (found []Daem
 }
 
 // SetReplacing sets Replacing. In a failover, one mon is stopped until the new one is in the quorum and in Rook's mon endpoints.
-func SetReplacing(daemons []DaemonFacts) {
-	stopped := len(Filter(daemons, func(d DaemonFacts) bool { return d.Daemon.Type == rook.Mon && d.Stopped }))
+func SetReplacing(daemons []Daemon) {
+	stopped := len(Filter(daemons, func(d Daemon) bool { return d.Daemon.Type == rook.Mon && d.Stopped }))
 	for i := range daemons {
 		d := &daemons[i]
 		// A listed mon that was created before has lost its Deployment, which is no part of the failover.
@@ -119,7 +119,7 @@ func SetReplacing(daemons []DaemonFacts) {
 }
 
 // Obstacle returns why a new mon has no address, in a clause that can follow a colon.
-func (m DaemonFacts) Obstacle(d rook.Daemon) string {
+func (m Daemon) Obstacle(d rook.Daemon) string {
 	if m.InUseBy != "" {
 		return InUseMessage(m.Export.GlobalIP, m.InUseBy)
 	}
@@ -128,7 +128,7 @@ func (m DaemonFacts) Obstacle(d rook.Daemon) string {
 }
 
 // AddressLost returns why a new mon no longer has the address that it had before, or nil.
-func (m DaemonFacts) AddressLost(before DaemonFacts) error {
+func (m Daemon) AddressLost(before Daemon) error {
 	_, was := before.ActualAddress()
 	if _, known := m.ActualAddress(); known || !was {
 		return nil

@@ -19,7 +19,7 @@ import (
 // requireSkipped asserts that the cluster is skipped because of a setting, or served if the setting is empty.
 func requireSkipped(t *testing.T, c inventory.Cluster, setting string) {
 	t.Helper()
-	skip := c.SkipReason()
+	skip := c.Unsupported()
 	if setting == "" {
 		require.Equal(t, inventory.State{}, skip)
 		return
@@ -146,11 +146,11 @@ func TestMDSAndMgrWithOtherPortsKeepTheirPodIPs(t *testing.T) {
 		t.Run(config, func(t *testing.T) {
 			c := inventory.Cluster{EnabledTypes: []rook.Type{rook.MDS, rook.Mgr}}
 			c.Add(rook.Settings{Override: rook.TrimSettings(&corev1.ConfigMap{Data: map[string]string{"config": config}})})
-			require.Equal(t, want.mds, c.Serves(rook.MDS))
-			require.Equal(t, want.mgr, c.Serves(rook.Mgr))
-			require.Equal(t, want.mds && want.mgr, c.UnsupportedType().Code == "")
+			require.Equal(t, want.mds, c.GivesGlobalIPs(rook.MDS))
+			require.Equal(t, want.mgr, c.GivesGlobalIPs(rook.Mgr))
+			require.Equal(t, want.mds && want.mgr, c.PortProblem().Code == "")
 			c.EnabledTypes = nil
-			require.Empty(t, c.UnsupportedType(), "the ports of a type that is not enabled do not matter")
+			require.Empty(t, c.PortProblem(), "the ports of a type that is not enabled do not matter")
 		})
 	}
 }

@@ -88,7 +88,7 @@ func TestServiceOfAnOSDHasItsConfiguredPorts(t *testing.T) {
 		t.Run(setting, func(t *testing.T) {
 			cluster := inventory.Cluster{HasGlobalIPs: true}
 			cluster.Add(rook.Settings{Override: &corev1.ConfigMap{Data: map[string]string{"config": "[osd]\n" + setting}}})
-			require.Empty(t, cluster.SkipReason())
+			require.Empty(t, cluster.Unsupported())
 			var ports []int32
 			for _, p := range inventory.NewService(rook.Daemon{Type: rook.OSD, ID: "3"}, cluster).Spec.Ports {
 				require.Equal(t, p.Port, p.TargetPort.IntVal)

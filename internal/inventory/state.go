@@ -16,7 +16,7 @@ func (s State) String() string { return (*reason.Error)(&s).Error() }
 
 // State returns reason.OK for a daemon that advertises its global IP, and that Rook lists there. Otherwise it returns the first
 // problem.
-func (m DaemonFacts) State() State {
+func (m Daemon) State() State {
 	why := m.Export.NotReadyReason(m.Daemon)
 	switch {
 	case m.Denial != nil:
@@ -52,7 +52,7 @@ func (m DaemonFacts) State() State {
 
 // isOrphaned returns whether the export waits for the end of the grace period, because Rook replaced the mon or removed the OSD. An OSD
 // that cannot be created without an address is not orphaned. Rook creates the Service of a mon first, and deletes it with the mon.
-func (m DaemonFacts) isOrphaned() bool {
+func (m Daemon) isOrphaned() bool {
 	missed := !m.Export.OrphanedSince.IsZero() || m.Daemon.Type == rook.Mon && len(m.ClusterIPs) == 0
 	return m.Export.Managed && missed && !m.Deployed && !m.Listed.IsValid() && m.Export.Refused == ""
 }
@@ -64,14 +64,14 @@ func (s State) IsHealthy() bool {
 
 // IsHealthy returns whether the daemon needs no action. An MDS or mgr on the host network needs none, because the CephCluster asks for
 // that, and peers can mirror without it.
-func (m DaemonFacts) IsHealthy() bool {
+func (m Daemon) IsHealthy() bool {
 	state := m.State()
 	return state.IsHealthy() || (state.Code == reason.HostNetwork && !m.Daemon.Type.IsMonOrOSD())
 }
 
 // MonWithoutGlobalIP returns a mon in Rook's list that advertises another address than its global IP. A peer cannot use a token with
 // this mon.
-func MonWithoutGlobalIP(daemons []DaemonFacts) (rook.Daemon, bool) {
+func MonWithoutGlobalIP(daemons []Daemon) (rook.Daemon, bool) {
 	for _, d := range daemons {
 		isLocal := d.Rollout.HostNetwork || d.KeepsClusterIP() || d.Foreign
 		hasDrifted := d.Address.IsValid() && d.Export.GlobalIP.IsValid() && d.Address != d.Export.GlobalIP
@@ -84,15 +84,15 @@ func MonWithoutGlobalIP(daemons []DaemonFacts) (rook.Daemon, bool) {
 
 // State returns reason.Served for a supported CephCluster, and otherwise why it is skipped or why some of its daemons are.
 func (c Cluster) State() State {
-	return cmp.Or(c.Skipped(), c.Unsupported(), c.UnsupportedType(), State{Code: reason.Served})
+	return cmp.Or(c.SkipReason(), c.NetworkProblem(), c.PortProblem(), State{Code: reason.Served})
 }
 
-// Skipped returns why the whole CephCluster is skipped, or an empty State.
-func (c Cluster) Skipped() State {
+// SkipReason returns why the whole CephCluster is skipped, or an empty State.
+func (c Cluster) SkipReason() State {
 	if c.Deleting {
 		return State{reason.ClusterDeleting, "if that lasts, its condition DeletionIsBlocked names what Rook waits for"}
 	}
-	if skip := c.SkipReason(); skip.Code != "" {
+	if skip := c.Unsupported(); skip.Code != "" {
 		return skip
 	}
 	if c.NoExportKind {

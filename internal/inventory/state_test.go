@@ -16,32 +16,32 @@ import (
 func TestDaemonState(t *testing.T) {
 	ip, other := netip.MustParseAddr("242.0.0.10"), netip.MustParseAddr("10.96.0.7")
 	for name, c := range map[string]struct {
-		change func(m *inventory.DaemonFacts)
+		change func(m *inventory.Daemon)
 		want   inventory.State
 		text   string
 	}{
 		"all addresses are the same": {
-			change: func(*inventory.DaemonFacts) {},
+			change: func(*inventory.Daemon) {},
 			want:   inventory.State{Code: reason.OK}, text: "advertises its global IP wherever it should",
 		},
 		"the mon is at its ClusterIP without an export": {
-			change: func(m *inventory.DaemonFacts) {
-				*m = inventory.DaemonFacts{Daemon: m.Daemon, Deployed: true, Address: other, ClusterIPs: []netip.Addr{other}}
+			change: func(m *inventory.Daemon) {
+				*m = inventory.Daemon{Daemon: m.Daemon, Deployed: true, Address: other, ClusterIPs: []netip.Addr{other}}
 			},
 			want: inventory.State{Code: reason.KeepsClusterIP}, text: "was created with its ClusterIP and keeps it until Rook replaces it",
 		},
 		"a missing export is reported before a wrong address": {
-			change: func(m *inventory.DaemonFacts) { m.Export, m.Address = inventory.Export{}, other },
+			change: func(m *inventory.Daemon) { m.Export, m.Address = inventory.Export{}, other },
 			want:   inventory.State{Code: reason.ExportMissing, Detail: "ServiceExport rook-ceph/rook-ceph-mon-a"},
 			text:   "has no ServiceExport yet (ServiceExport rook-ceph/rook-ceph-mon-a)",
 		},
 		"the export has another owner": {
-			change: func(m *inventory.DaemonFacts) { m.Export.Managed = false },
+			change: func(m *inventory.Daemon) { m.Export.Managed = false },
 			want:   inventory.State{Code: reason.ExportForeign, Detail: "ServiceExport rook-ceph/rook-ceph-mon-a"},
 			text:   "has a ServiceExport that rook-clusterset did not create, and does not change (ServiceExport rook-ceph/rook-ceph-mon-a)",
 		},
 		"the export is not Valid": {
-			change: func(m *inventory.DaemonFacts) { m.Export = fixture.WaitingExport() },
+			change: func(m *inventory.Daemon) { m.Export = fixture.WaitingExport() },
 			want: inventory.State{
 				Code:   reason.ExportNotValid,
 				Detail: "ServiceExport rook-ceph/rook-ceph-mon-a: AwaitingExport: awaiting aggregation on the broker",
@@ -49,79 +49,79 @@ func TestDaemonState(t *testing.T) {
 			text: "has a ServiceExport that is not Valid (ServiceExport rook-ceph/rook-ceph-mon-a: AwaitingExport: awaiting aggregation on the broker)",
 		},
 		"the address was refused": {
-			change: func(m *inventory.DaemonFacts) {
+			change: func(m *inventory.Daemon) {
 				m.Export.GlobalIP, m.Export.Refused, m.Export.RefusedDetail = netip.Addr{}, reason.OutsideGlobalCIDR, "1.2.3.4"
 			},
 			want: inventory.State{Code: reason.OutsideGlobalCIDR, Detail: "1.2.3.4"},
 			text: "was given an address outside this cluster's global CIDR (1.2.3.4)",
 		},
 		"no source has an address": {
-			change: func(m *inventory.DaemonFacts) { m.Export.GlobalIP = netip.Addr{} },
+			change: func(m *inventory.Daemon) { m.Export.GlobalIP = netip.Addr{} },
 			want:   inventory.State{Code: reason.AddressUnknown, Detail: "ServiceExport rook-ceph/rook-ceph-mon-a is Valid"},
 			text:   "has no global IP yet (ServiceExport rook-ceph/rook-ceph-mon-a is Valid)",
 		},
 		"the export has a new address": {
-			change: func(m *inventory.DaemonFacts) { m.Export.GlobalIP = other },
+			change: func(m *inventory.Daemon) { m.Export.GlobalIP = other },
 			want:   inventory.State{Code: reason.AddressDrifted, Detail: "10.96.0.7"},
 			text:   "was created with another global IP than its export has now, and keeps it until Rook replaces it (10.96.0.7)",
 		},
 		"a missing Deployment is reported before a wrong entry": {
-			change: func(m *inventory.DaemonFacts) { m.Deployed, m.Address, m.Listed = false, netip.Addr{}, other },
+			change: func(m *inventory.Daemon) { m.Deployed, m.Address, m.Listed = false, netip.Addr{}, other },
 			want:   inventory.State{Code: reason.NoDeployment}, text: "has no Deployment",
 		},
 		"the Deployment of an OSD advertises another address": {
-			change: func(m *inventory.DaemonFacts) { m.Daemon.Type, m.Daemon.ID, m.Address = rook.OSD, "0", other },
+			change: func(m *inventory.Daemon) { m.Daemon.Type, m.Daemon.ID, m.Address = rook.OSD, "0", other },
 			want:   inventory.State{Code: reason.NotAdvertised, Detail: "it advertises 10.96.0.7"},
 			text:   "does not advertise its global IP (it advertises 10.96.0.7)",
 		},
 		"the Deployment advertises no address": {
-			change: func(m *inventory.DaemonFacts) { m.Address = netip.Addr{} },
+			change: func(m *inventory.Daemon) { m.Address = netip.Addr{} },
 			want:   inventory.State{Code: reason.NotAdvertised, Detail: "it advertises none"},
 			text:   "does not advertise its global IP (it advertises none)",
 		},
 		"Rook's list has another address": {
-			change: func(m *inventory.DaemonFacts) { m.Listed = other },
+			change: func(m *inventory.Daemon) { m.Listed = other },
 			want:   inventory.State{Code: reason.EndpointWrong, Detail: "Rook keeps 10.96.0.7"},
 			text:   "has another address in Rook's mon endpoints (Rook keeps 10.96.0.7)",
 		},
 		"Rook's list does not have the mon": {
-			change: func(m *inventory.DaemonFacts) { m.Listed = netip.Addr{} },
+			change: func(m *inventory.Daemon) { m.Listed = netip.Addr{} },
 			want:   inventory.State{Code: reason.EndpointWrong, Detail: "Rook keeps none"},
 			text:   "has another address in Rook's mon endpoints (Rook keeps none)",
 		},
 		"the daemon was deleted, and its export is an orphan": {
-			change: func(m *inventory.DaemonFacts) {
+			change: func(m *inventory.Daemon) {
 				m.Deployed, m.Address, m.Listed, m.Export.OrphanedSince = false, netip.Addr{}, netip.Addr{}, fixture.Noon
 			},
 			want: inventory.State{Code: reason.Leaving, Detail: "missed since 2026-03-01T12:00:00Z"},
 			text: "no longer exists, and its export is removed after the grace period (missed since 2026-03-01T12:00:00Z)",
 		},
 		"Rook deleted the mon a moment ago": {
-			change: func(m *inventory.DaemonFacts) {
+			change: func(m *inventory.Daemon) {
 				m.Deployed, m.Address, m.Listed, m.ClusterIPs, m.Export.Valid = false, netip.Addr{}, netip.Addr{}, nil, "False"
 			},
 			want: inventory.State{Code: reason.Leaving}, text: "no longer exists, and its export is removed after the grace period",
 		},
 		"the daemon was recreated": {
-			change: func(m *inventory.DaemonFacts) { m.Export.OrphanedSince = fixture.Noon },
+			change: func(m *inventory.Daemon) { m.Export.OrphanedSince = fixture.Noon },
 			want:   inventory.State{Code: reason.OK}, text: "advertises its global IP wherever it should",
 		},
 		"the address is neither a ClusterIP nor global, although the export has the same": {
-			change: func(m *inventory.DaemonFacts) {
+			change: func(m *inventory.Daemon) {
 				m.Address, m.Export.GlobalIP, m.Listed, m.Foreign = nodeIP, nodeIP, nodeIP, true
 			},
 			want: inventory.State{Code: reason.AddressForeign, Detail: "192.168.0.1"},
 			text: "advertises an address that is neither its ClusterIP nor a global IP of this cluster (192.168.0.1)",
 		},
 		"an OSD is not in Rook's list": {
-			change: func(m *inventory.DaemonFacts) {
+			change: func(m *inventory.Daemon) {
 				m.Daemon, m.Listed = rook.Daemon{Type: rook.OSD, ID: "0"}, netip.Addr{}
 			},
 			want: inventory.State{Code: reason.OK}, text: "advertises its global IP wherever it should",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			m := inventory.DaemonFacts{Daemon: fixture.MonA, Export: fixture.ReadyExport(ip.String()), Deployed: true, Address: ip, Listed: ip}
+			m := inventory.Daemon{Daemon: fixture.MonA, Export: fixture.ReadyExport(ip.String()), Deployed: true, Address: ip, Listed: ip}
 			c.change(&m)
 			require.Equal(t, c.want, m.State())
 			require.Equal(t, c.text, m.State().String())
@@ -133,12 +133,12 @@ func TestDaemonState(t *testing.T) {
 var nodeIP = netip.MustParseAddr("192.168.0.1")
 
 func TestAddressIsForeignIfItIsNeitherAClusterIPNorGlobal(t *testing.T) {
-	at := func(m inventory.DaemonFacts, address netip.Addr) inventory.DaemonFacts { m.Address = address; return m }
+	at := func(m inventory.Daemon, address netip.Addr) inventory.Daemon { m.Address = address; return m }
 	old := fixture.OldMon("10.96.0.1")
 	lost := old
 	lost.ClusterIPs = nil
 	for name, c := range map[string]struct {
-		daemon inventory.DaemonFacts
+		daemon inventory.Daemon
 		want   bool
 	}{
 		"a mon at its global IP":                        {fixture.CreatedMon("242.0.0.1", "10.96.0.1"), false},
@@ -147,7 +147,7 @@ func TestAddressIsForeignIfItIsNeitherAClusterIPNorGlobal(t *testing.T) {
 		"a mon at the address of a node":                {at(old, nodeIP), true},
 		"a mon that was moved to the address of a node": {at(fixture.CreatedMon("242.0.0.1", "10.96.0.1"), nodeIP), true},
 		"a mon without an address":                      {at(old, netip.Addr{}), false},
-		"a mon without a Deployment":                    {inventory.DaemonFacts{Address: nodeIP}, false},
+		"a mon without a Deployment":                    {inventory.Daemon{Address: nodeIP}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c.daemon.SetForeign([]netip.Prefix{netip.MustParsePrefix("242.0.0.0/16")})
@@ -159,41 +159,41 @@ func TestAddressIsForeignIfItIsNeitherAClusterIPNorGlobal(t *testing.T) {
 // Mon a failed, and Rook replaces it with mon d.
 func TestStatesDuringAFailover(t *testing.T) {
 	ip := func(last byte) netip.Addr { return netip.AddrFrom4([4]byte{242, 0, 0, last}) }
-	mon := func(id string, last byte) inventory.DaemonFacts {
-		return inventory.DaemonFacts{
+	mon := func(id string, last byte) inventory.Daemon {
+		return inventory.Daemon{
 			Daemon: rook.Daemon{Type: rook.Mon, ID: id, Namespace: "rook-ceph"}, Export: fixture.ReadyExport(ip(last).String()),
 			Deployed: true, Address: ip(last), Listed: ip(last), ClusterIPs: []netip.Addr{netip.MustParseAddr("10.96.0.7")},
 		}
 	}
 	for name, c := range map[string]struct {
-		change func(a, d *inventory.DaemonFacts)
+		change func(a, d *inventory.Daemon)
 		a, d   reason.Code
 	}{
 		"the new mon has no global IP yet": {
-			func(_, d *inventory.DaemonFacts) {
+			func(_, d *inventory.Daemon) {
 				d.Export, d.Deployed, d.Address, d.Listed = fixture.WaitingExport(), false, netip.Addr{}, netip.Addr{}
 			}, reason.MonReplacing, reason.MonReplacing,
 		},
 		"the new mon cannot get a global IP": {
-			func(_, d *inventory.DaemonFacts) {
+			func(_, d *inventory.Daemon) {
 				d.Export.GlobalIP, d.Export.Refused = netip.Addr{}, reason.OutsideGlobalCIDR
 				d.Deployed, d.Address, d.Listed = false, netip.Addr{}, netip.Addr{}
 			}, reason.MonReplacing, reason.OutsideGlobalCIDR,
 		},
 		"another mon has lost its Deployment": {
-			func(_, d *inventory.DaemonFacts) {
+			func(_, d *inventory.Daemon) {
 				d.Deployed, d.Address, d.Export.Advertised = false, netip.Addr{}, ip(4)
 			}, reason.MonReplacing, reason.NoDeployment,
 		},
-		"Rook lists the new mon after its start": {func(_, d *inventory.DaemonFacts) { d.Listed = netip.Addr{} }, reason.MonReplacing, reason.MonReplacing},
-		"Rook no longer lists the old mon":       {func(a, _ *inventory.DaemonFacts) { a.Listed = netip.Addr{} }, reason.MonReplacing, reason.OK},
+		"Rook lists the new mon after its start": {func(_, d *inventory.Daemon) { d.Listed = netip.Addr{} }, reason.MonReplacing, reason.MonReplacing},
+		"Rook no longer lists the old mon":       {func(a, _ *inventory.Daemon) { a.Listed = netip.Addr{} }, reason.MonReplacing, reason.OK},
 		"no mon is stopped": {
-			func(a, d *inventory.DaemonFacts) { a.Stopped, d.Listed = false, netip.Addr{} }, reason.OK, reason.EndpointWrong,
+			func(a, d *inventory.Daemon) { a.Stopped, d.Listed = false, netip.Addr{} }, reason.OK, reason.EndpointWrong,
 		},
-		"the old mon is at its ClusterIP": {func(a, _ *inventory.DaemonFacts) { a.Address = a.ClusterIPs[0] }, reason.KeepsClusterIP, reason.OK},
+		"the old mon is at its ClusterIP": {func(a, _ *inventory.Daemon) { a.Address = a.ClusterIPs[0] }, reason.KeepsClusterIP, reason.OK},
 	} {
 		t.Run(name, func(t *testing.T) {
-			mons := []inventory.DaemonFacts{mon("a", 1), mon("b", 2), mon("c", 3), mon("d", 4)}
+			mons := []inventory.Daemon{mon("a", 1), mon("b", 2), mon("c", 3), mon("d", 4)}
 			mons[0].Stopped = true
 			c.change(&mons[0], &mons[3])
 			inventory.SetReplacing(mons)
@@ -205,7 +205,7 @@ func TestStatesDuringAFailover(t *testing.T) {
 
 func TestDaemonsOnTheHostNetwork(t *testing.T) {
 	for kind, isHealthy := range map[rook.Type]bool{rook.Mon: false, rook.OSD: false, rook.MDS: true, rook.Mgr: true} {
-		facts := inventory.DaemonFacts{Daemon: rook.Daemon{Type: kind, ID: "1"}, Deployed: true, Rollout: inventory.Rollout{HostNetwork: true}}
+		facts := inventory.Daemon{Daemon: rook.Daemon{Type: kind, ID: "1"}, Deployed: true, Rollout: inventory.Rollout{HostNetwork: true}}
 		require.Equal(t, reason.HostNetwork, facts.State().Code, kind)
 		require.Equal(t, isHealthy, facts.IsHealthy(), kind)
 	}

@@ -31,16 +31,16 @@ func EnabledTypes(labels map[string]string) []rook.Type {
 	return slices.DeleteFunc(rook.Types(), func(t rook.Type) bool { return labels[enabledBy[t]] != "true" })
 }
 
-// Serves returns whether daemons of the type get global IPs in the CephCluster.
-func (c Cluster) Serves(t rook.Type) bool {
+// GivesGlobalIPs returns whether daemons of the type get global IPs in the CephCluster.
+func (c Cluster) GivesGlobalIPs(t rook.Type) bool {
 	return t.IsMonOrOSD() || slices.Contains(c.EnabledTypes, t) && c.OtherPorts(t) == ""
 }
 
-// UnsupportedType returns the setting because of which the daemons of an enabled type keep their pod IPs, or an empty State. At their
+// PortProblem returns the setting because of which the daemons of an enabled type keep their pod IPs, or an empty State. At their
 // global IPs, not even their own cluster would reach them.
-func (c Cluster) UnsupportedType() State {
+func (c Cluster) PortProblem() State {
 	for _, t := range c.EnabledTypes {
-		if !c.Serves(t) {
+		if !c.GivesGlobalIPs(t) {
 			why := fmt.Sprintf("each %s keeps its pod IP, because it does not listen on ports %d and %d: %s", t, rook.PortV2, rook.PortV1, c.OtherPorts(t))
 			return State{reason.NetworkUnsupported, reason.Shorten(why, reason.MaxDetail)}
 		}

@@ -39,8 +39,8 @@ var (
 
 // Installed knows which kinds are installed.
 type Installed interface {
-	// Served returns the version in which a kind is read, or false if it is not installed.
-	Served(gk schema.GroupKind) (schema.GroupVersionKind, bool)
+	// InstalledAs returns the version in which a kind is read, or false if it is not installed.
+	InstalledAs(gk schema.GroupKind) (schema.GroupVersionKind, bool)
 	// Wait returns when the installed kinds are known.
 	Wait(ctx context.Context) error
 }

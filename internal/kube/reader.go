@@ -41,8 +41,8 @@ type Reader struct {
 
 // Get returns nil without an error if the object or its CRD does not exist.
 func (r Reader) Get(ctx context.Context, gk schema.GroupKind, key types.NamespacedName) (*unstructured.Unstructured, error) {
-	gvk, served, err := r.served(ctx, gk)
-	if err != nil || !served {
+	gvk, installed, err := r.installedAs(ctx, gk)
+	if err != nil || !installed {
 		return nil, err
 	}
 	object := Object(gvk)
@@ -57,8 +57,8 @@ func (r Reader) Get(ctx context.Context, gk schema.GroupKind, key types.Namespac
 
 // List returns nothing without an error if the CRD does not exist.
 func (r Reader) List(ctx context.Context, gk schema.GroupKind, opts ...client.ListOption) ([]unstructured.Unstructured, error) {
-	gvk, served, err := r.served(ctx, gk)
-	if err != nil || !served {
+	gvk, installed, err := r.installedAs(ctx, gk)
+	if err != nil || !installed {
 		return nil, err
 	}
 	found := &unstructured.UnstructuredList{}
@@ -72,12 +72,12 @@ func (r Reader) List(ctx context.Context, gk schema.GroupKind, opts ...client.Li
 	return found.Items, nil
 }
 
-func (r Reader) served(ctx context.Context, gk schema.GroupKind) (schema.GroupVersionKind, bool, error) {
+func (r Reader) installedAs(ctx context.Context, gk schema.GroupKind) (schema.GroupVersionKind, bool, error) {
 	if err := r.Installed.Wait(ctx); err != nil {
 		return schema.GroupVersionKind{}, false, err
 	}
-	gvk, served := r.Installed.Served(gk)
-	return gvk, served, nil
+	gvk, installed := r.Installed.InstalledAs(gk)
+	return gvk, installed, nil
 }
 
 // Absent returns whether the error means that an object or its CRD does not exist. A CRD can be removed between discovery and a read.
@@ -89,8 +89,8 @@ func Absent(err error) bool {
 // Discovered asks the API server which kinds are installed. It is for commands.
 type Discovered struct{ Mapper meta.RESTMapper }
 
-// Served implements Installed, with the version that the API server prefers.
-func (d Discovered) Served(gk schema.GroupKind) (schema.GroupVersionKind, bool) {
+// InstalledAs implements Installed, with the version that the API server prefers.
+func (d Discovered) InstalledAs(gk schema.GroupKind) (schema.GroupVersionKind, bool) {
 	mapping, err := d.Mapper.RESTMapping(gk)
 	if err != nil {
 		return schema.GroupVersionKind{}, false

@@ -70,8 +70,8 @@ func newWatch(c cache.Cache, list func(context.Context, schema.GroupVersionKind)
 // NeedLeaderElection implements manager.LeaderElectionRunnable: admission needs the kinds on every replica.
 func (*Watch) NeedLeaderElection() bool { return false }
 
-// Served implements Installed.
-func (k *Watch) Served(gk schema.GroupKind) (schema.GroupVersionKind, bool) {
+// InstalledAs implements Installed.
+func (k *Watch) InstalledAs(gk schema.GroupKind) (schema.GroupVersionKind, bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	gvk, ok := k.watched[gk]
@@ -187,7 +187,7 @@ func (k *Watch) Start(ctx context.Context) error {
 func (k *Watch) follow(ctx context.Context) (watched map[schema.GroupKind]schema.GroupVersionKind, pause time.Duration) {
 	watched, pause = map[schema.GroupKind]schema.GroupVersionKind{}, k.resync
 	for _, kind := range k.wanted {
-		was, _ := k.Served(kind.GroupKind)
+		was, _ := k.InstalledAs(kind.GroupKind)
 		is, err := k.pick(ctx, kind, was.Version)
 		if err != nil {
 			is = was

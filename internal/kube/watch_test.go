@@ -163,7 +163,7 @@ func start(t *testing.T, k *Watch) {
 func missing(k *Watch) []string {
 	var names []string
 	for _, kind := range k.wanted {
-		if _, served := k.Served(kind.GroupKind); !served {
+		if _, served := k.InstalledAs(kind.GroupKind); !served {
 			names = append(names, kind.String())
 		}
 	}
@@ -188,7 +188,7 @@ func TestNewestKnownVersionOfAKindIsWatched(t *testing.T) {
 			d := newDefinitions(t)
 			d.objects[exportsCRD] = definition(exportsCRD, c.served...)
 			k := running(t, d)
-			gvk, served := k.Served(ServiceExport)
+			gvk, served := k.InstalledAs(ServiceExport)
 			require.Equal(t, c.want, gvk.Version)
 			require.Equal(t, c.want != "", served)
 			require.Equal(t, c.want != "", d.runs(gvk))
@@ -239,7 +239,7 @@ func TestKindThatIsRemovedAndInstalledAgain(t *testing.T) {
 		defer mu.Unlock()
 		return slices.Equal(gone, []schema.GroupKind{ServiceExport})
 	})
-	_, served := k.Served(ServiceExport)
+	_, served := k.InstalledAs(ServiceExport)
 	require.False(t, served)
 	require.False(t, d.runs(alpha), "its informer would log errors")
 	d.set(t, exportsCRD, "v1beta1")
@@ -316,7 +316,7 @@ func TestForbiddenOptionalKindIsOmittedAndRetried(t *testing.T) {
 	k := newWatch(d, d.list, testr.New(t), append([]Kind{imports}, wanted...))
 	k.resync = time.Millisecond
 	start(t, k)
-	_, served := k.Served(imports.GroupKind)
+	_, served := k.InstalledAs(imports.GroupKind)
 	require.False(t, served)
 	require.False(t, d.runs(imports.WithVersion("v1alpha1")), "its informer would never sync")
 	require.NoError(t, k.Ready(httptest.NewRequest("GET", "/readyz", nil)))
@@ -325,7 +325,7 @@ func TestForbiddenOptionalKindIsOmittedAndRetried(t *testing.T) {
 	delete(d.forbidden, imports.GroupKind)
 	d.mu.Unlock()
 	eventually(t, func() bool {
-		_, served := k.Served(imports.GroupKind)
+		_, served := k.InstalledAs(imports.GroupKind)
 		return served
 	})
 }
@@ -335,6 +335,6 @@ func TestForbiddenRequiredKindIsServed(t *testing.T) {
 	d.objects[exportsCRD] = definition(exportsCRD, "v1alpha1")
 	d.forbidden[ServiceExport] = true
 	k := running(t, d)
-	_, served := k.Served(ServiceExport)
+	_, served := k.InstalledAs(ServiceExport)
 	require.True(t, served)
 }

@@ -45,7 +45,7 @@ var (
 
 type allServed map[schema.GroupKind]schema.GroupVersionKind
 
-func (s allServed) Served(gk schema.GroupKind) (schema.GroupVersionKind, bool) {
+func (s allServed) InstalledAs(gk schema.GroupKind) (schema.GroupVersionKind, bool) {
 	gvk, ok := s[gk]
 	return gvk, ok
 }
@@ -96,7 +96,7 @@ func newCluster(t *testing.T) *aCluster {
 	objects = append(objects, daemonObjects(rook.OSD, "0", "")...)
 	objects = append(objects, daemonObjects(rook.OSD, "1", "")...)
 	addresses := view.NewAddresses(inventory.Cluster{Namespace: ns, Name: "my-cluster"})
-	require.NoError(t, view.SetAddresses(addresses, inventory.AddressesStatus{RookMemory: monlist.Memory{Written: began}.Data()}))
+	require.NoError(t, view.SetAddresses(addresses, inventory.AddressesStatus{RookMemory: monlist.RookMemory{Written: began}.Data()}))
 	objects = append(objects, addresses)
 	c.world = fake.NewClientBuilder().WithScheme(scheme).WithObjects(objects...).WithStatusSubresource(&appsv1.Deployment{}, addresses).
 		WithIndex(&appsv1.Deployment{}, "type", typeOf).WithIndex(&corev1.Service{}, "type", typeOf).Build()
@@ -198,7 +198,7 @@ func (c *aCluster) admit(ctx context.Context, w client.Client, o client.Object) 
 		return err
 	}
 	daemon, _ := rook.IdentifyManaged(d)
-	patch.MustApply(d, advertise.DecideDeployment(advertise.DeploymentFacts{
+	patch.MustApply(d, advertise.Decide(advertise.Input{
 		Daemon: daemon, New: d, Stored: &appsv1.Deployment{}, Export: inventory.Export{Record: inventory.Record{Advertised: globalIP(d.Name)}},
 	}).Changes)
 	d.Generation++
@@ -238,7 +238,7 @@ func (c *aCluster) passes(d time.Duration) (down []string) {
 	}
 	stored := &corev1.ConfigMap{}
 	require.NoError(c.t, c.world.Get(ctx, client.ObjectKey{Namespace: ns, Name: rook.MonEndpointsName}, stored))
-	stored.Data = map[string]string{"data": monlist.FormatEndpoints(endpoints), "outOfQuorum": strings.Join(out, ",")}
+	stored.Data = map[string]string{"data": monlist.Format(endpoints), "outOfQuorum": strings.Join(out, ",")}
 	require.NoError(c.t, c.world.Update(ctx, stored))
 	cluster := kube.Object(clusterKind)
 	require.NoError(c.t, c.world.Get(ctx, client.ObjectKey{Namespace: ns, Name: "my-cluster"}, cluster))
@@ -306,7 +306,7 @@ func (l *loop) reconcile(ctx context.Context, namespace string) error {
 // isDone returns whether no daemon is being migrated and none remains.
 func (c *aCluster) isDone() bool {
 	c.t.Helper()
-	facts, err := ReadFacts(c.t.Context(), c.leads.live, ns, c.leads.settings, c.leads.now())
+	facts, err := ReadInput(c.t.Context(), c.leads.live, ns, c.leads.settings, c.leads.now())
 	require.NoError(c.t, err)
 	_, moving := facts.migrating()
 	return !moving && len(MakePlan(facts).Daemons) == 0
@@ -350,7 +350,7 @@ func TestNewLeaderContinuesAfterACrashAtAnyWrite(t *testing.T) {
 				}
 				require.Equal(t, min(at, 1), crashes)
 				require.Equal(t, map[string]int{"rook-ceph-mon-a": 1, "rook-ceph-mon-b": 1, "rook-ceph-mon-c": 1}, stopped)
-				facts, err := ReadFacts(t.Context(), leader.live, ns, leader.settings, leader.now())
+				facts, err := ReadInput(t.Context(), leader.live, ns, leader.settings, leader.now())
 				require.NoError(t, err)
 				require.Empty(t, MakePlan(facts).Daemons)
 				for _, d := range facts.Daemons {
@@ -367,12 +367,12 @@ func TestNewLeaderContinuesAfterACrashAtAnyWrite(t *testing.T) {
 func TestOSDIsNotMarkedAfterAFailedWrite(t *testing.T) {
 	leader := newCluster(t).leader()
 	leader.store = func(context.Context, string) error { return errCrashed }
-	facts, err := ReadFacts(t.Context(), leader.view, ns, leader.settings, leader.now())
+	facts, err := ReadInput(t.Context(), leader.view, ns, leader.settings, leader.now())
 	require.NoError(t, err)
-	i := slices.IndexFunc(facts.Daemons, func(d inventory.DaemonFacts) bool { return d.Daemon.Type == rook.OSD })
+	i := slices.IndexFunc(facts.Daemons, func(d inventory.Daemon) bool { return d.Daemon.Type == rook.OSD })
 	step := Step{Action: WriteDaemon, Daemon: facts.Daemons[i].Daemon, Migration: inventory.Migration{Failed: 1}}
 	require.ErrorIs(t, leader.execute(t.Context(), facts, step), errCrashed)
-	facts, err = ReadFacts(t.Context(), leader.view, ns, leader.settings, leader.now())
+	facts, err = ReadInput(t.Context(), leader.view, ns, leader.settings, leader.now())
 	require.NoError(t, err)
 	require.Zero(t, facts.Daemons[i].Export.Asked)
 	require.Zero(t, facts.Daemons[i].Export.Migration)
@@ -381,7 +381,7 @@ func TestOSDIsNotMarkedAfterAFailedWrite(t *testing.T) {
 func TestAWriteWithoutAGlobalIPAsksForThePodIP(t *testing.T) {
 	c := newCluster(t)
 	leader := c.leader()
-	facts, err := ReadFacts(t.Context(), leader.view, ns, leader.settings, leader.now())
+	facts, err := ReadInput(t.Context(), leader.view, ns, leader.settings, leader.now())
 	require.NoError(t, err)
 	osd := facts.Daemons[len(facts.Daemons)-1].Daemon
 	require.NoError(t, leader.execute(t.Context(), facts, Step{Action: WriteDaemon, Daemon: osd}))
@@ -415,7 +415,7 @@ func TestMonIsStartedIfTheStatusCannotBeStored(t *testing.T) {
 	c, leader := withStoppedMon(t)
 	ctx, timeOut := context.WithCancel(t.Context())
 	leader.store = func(context.Context, string) error { timeOut(); return ctx.Err() }
-	facts, err := ReadFacts(t.Context(), leader.view, ns, leader.settings, leader.now())
+	facts, err := ReadInput(t.Context(), leader.view, ns, leader.settings, leader.now())
 	require.NoError(t, err)
 	mon, _ := facts.migrating()
 	require.NoError(t, leader.execute(ctx, facts, Step{Action: StartMon, Daemon: mon.Daemon}))
@@ -445,7 +445,7 @@ func TestReplacedMonsCountAsOutdatedIfRooksMemoryIsNotKnown(t *testing.T) {
 	object := view.NewAddresses(inventory.Cluster{Namespace: ns, Name: "my-cluster"})
 	require.NoError(t, c.world.Get(t.Context(), client.ObjectKeyFromObject(object), object))
 	stale := func() int {
-		facts, err := ReadFacts(t.Context(), leader.view, ns, leader.settings, leader.now())
+		facts, err := ReadInput(t.Context(), leader.view, ns, leader.settings, leader.now())
 		require.NoError(t, err)
 		return facts.List.Stale
 	}

@@ -21,7 +21,7 @@ import (
 )
 
 // execute does a step. It stores the progress first, so that a new leader knows what was begun.
-func (l *loop) execute(ctx context.Context, f Facts, step Step) error {
+func (l *loop) execute(ctx context.Context, f Input, step Step) error {
 	daemon, exists := f.daemon(step.Daemon)
 	if !exists {
 		return fmt.Errorf("%s does not exist", step.Daemon)
@@ -57,7 +57,7 @@ func (l *loop) execute(ctx context.Context, f Facts, step Step) error {
 }
 
 // dryRun returns why a step that restarts a daemon would fail, and changes no daemon. So Rook is not paused for a step that is denied.
-func (l *loop) dryRun(ctx context.Context, f Facts, step Step) error {
+func (l *loop) dryRun(ctx context.Context, f Input, step Step) error {
 	daemon, _ := f.daemon(step.Daemon)
 	if err := restart(ctx, client.NewDryRunClient(l.writer), step, daemon, f.askedBy(step)); err != nil {
 		return err
@@ -71,7 +71,7 @@ func (l *loop) storeProgress(ctx context.Context, namespace string) error {
 }
 
 // askedBy returns the record of the annotation that the step writes, or none.
-func (f Facts) askedBy(step Step) inventory.Asked {
+func (f Input) askedBy(step Step) inventory.Asked {
 	if step.Action != WriteDaemon {
 		return inventory.Asked{}
 	}
@@ -79,7 +79,7 @@ func (f Facts) askedBy(step Step) inventory.Asked {
 }
 
 // restart does the write of a step that stops a mon or restarts another daemon. Other steps have none.
-func restart(ctx context.Context, writer client.Client, step Step, daemon inventory.DaemonFacts, asked inventory.Asked) error {
+func restart(ctx context.Context, writer client.Client, step Step, daemon inventory.Daemon, asked inventory.Asked) error {
 	if step.Action == StopMon {
 		return scale(ctx, writer, daemon, 0)
 	}
@@ -91,7 +91,7 @@ func restart(ctx context.Context, writer client.Client, step Step, daemon invent
 
 // write changes an annotation of the Deployment of an OSD or MDS, so that admission changes its address. It fails if the Deployment has
 // changed since the decision.
-func write(ctx context.Context, writer client.Client, osd inventory.DaemonFacts, asked inventory.Asked) error {
+func write(ctx context.Context, writer client.Client, osd inventory.Daemon, asked inventory.Asked) error {
 	object := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: osd.Daemon.Namespace, Name: osd.Daemon.Name()}}
 	err := kube.PatchMetadata(ctx, writer, object, v1alpha1.Manager, map[string]any{
 		"resourceVersion": osd.Rollout.Version,
@@ -104,7 +104,7 @@ func write(ctx context.Context, writer client.Client, osd inventory.DaemonFacts,
 }
 
 // scale scales the Deployment of a mon. It fails if the Deployment has changed since the decision.
-func scale(ctx context.Context, writer client.Client, mon inventory.DaemonFacts, replicas int32) error {
+func scale(ctx context.Context, writer client.Client, mon inventory.Daemon, replicas int32) error {
 	meta := metav1.ObjectMeta{Namespace: mon.Daemon.Namespace, Name: mon.Daemon.Name(), ResourceVersion: mon.Rollout.Version}
 	body := &autoscalingv1.Scale{ObjectMeta: meta, Spec: autoscalingv1.ScaleSpec{Replicas: replicas}}
 	err := writer.SubResource("scale").Update(ctx, &appsv1.Deployment{ObjectMeta: meta}, client.WithSubResourceBody(body), client.FieldOwner(v1alpha1.Manager))

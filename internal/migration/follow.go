@@ -10,7 +10,7 @@ import (
 )
 
 // follow returns the next step for a mon whose replacement is under way.
-func (f Facts) follow(mon inventory.DaemonFacts) (Step, inventory.State) {
+func (f Input) follow(mon inventory.Daemon) (Step, inventory.State) {
 	attempt := mon.Export.Migration
 	wait := Step{Daemon: mon.Daemon}
 	switch {
@@ -34,7 +34,7 @@ func (f Facts) follow(mon inventory.DaemonFacts) (Step, inventory.State) {
 
 // restart starts a mon that was not replaced. The replacement stays under way until the mon runs, so that a new leader does not leave
 // it stopped.
-func (f Facts) restart(mon inventory.DaemonFacts, why string) (Step, inventory.State) {
+func (f Input) restart(mon inventory.Daemon, why string) (Step, inventory.State) {
 	attempt, failed := mon.Export.Migration, f.failed(mon.Export.Migration)
 	attempt.Failed, attempt.RetryAt = failed.Failed, failed.RetryAt
 	return Step{Action: StartMon, Daemon: mon.Daemon, Migration: attempt}, inventory.State{Code: reason.MonNotReplaced, Detail: why}
@@ -42,7 +42,7 @@ func (f Facts) restart(mon inventory.DaemonFacts, why string) (Step, inventory.S
 
 // quorumLost returns whether the mons have no quorum without the stopped one. Without a quorum, Rook replaces no mon. Mons that were
 // created since do not count, because they may not have joined.
-func (f Facts) quorumLost(stopped inventory.DaemonFacts) bool {
+func (f Input) quorumLost(stopped inventory.Daemon) bool {
 	all, up := 0, 0
 	for _, mon := range f.mons() {
 		if isLater(mon.Daemon.ID, stopped.Export.Migration.Newest) {
@@ -57,7 +57,7 @@ func (f Facts) quorumLost(stopped inventory.DaemonFacts) bool {
 }
 
 // giveUp starts a mon again that was not replaced in time.
-func (f Facts) giveUp(mon inventory.DaemonFacts) (Step, inventory.State) {
+func (f Input) giveUp(mon inventory.Daemon) (Step, inventory.State) {
 	attempt := mon.Export.Migration
 	why := inventory.State{Code: reason.MonNotReplaced, Detail: "it is tried again at " + clock(attempt.RetryAt)}
 	if attempt.Failed >= maxFailed {
@@ -70,7 +70,7 @@ func (f Facts) giveUp(mon inventory.DaemonFacts) (Step, inventory.State) {
 }
 
 // resume continues with a mon that runs during its replacement: it was not stopped yet, or Rook has started it again.
-func (f Facts) resume(mon inventory.DaemonFacts) (Step, inventory.State) {
+func (f Input) resume(mon inventory.Daemon) (Step, inventory.State) {
 	attempt := mon.Export.Migration
 	undone := mon.Rollout.Generation > attempt.Generation
 	switch off := f.disabledReason(); {
@@ -82,7 +82,7 @@ func (f Facts) resume(mon inventory.DaemonFacts) (Step, inventory.State) {
 	case undone && attempt.Undone >= maxUndone:
 		return Step{Action: StoreProgress, Daemon: mon.Daemon, Migration: f.failed(attempt)}, inventory.State{Code: reason.MonNotReplaced}
 	}
-	if why, held := f.holds(mon); held {
+	if why, isBlocked := f.blocker(mon); isBlocked {
 		return Step{Daemon: mon.Daemon}, why
 	}
 	if !undone {
@@ -93,7 +93,7 @@ func (f Facts) resume(mon inventory.DaemonFacts) (Step, inventory.State) {
 }
 
 // finish ends the replacement when the new mon is in quorum at its global IP.
-func (f Facts) finish(mon inventory.DaemonFacts) (Step, inventory.State) {
+func (f Input) finish(mon inventory.Daemon) (Step, inventory.State) {
 	attempt := mon.Export.Migration
 	if mon.Listed.IsValid() {
 		return Step{Daemon: mon.Daemon}, inventory.State{Code: reason.MonStopped, Detail: "Rook is about to remove it"}
@@ -102,7 +102,7 @@ func (f Facts) finish(mon inventory.DaemonFacts) (Step, inventory.State) {
 		// Otherwise the migration would replace one new mon after the other.
 		return Step{Action: StoreProgress, Daemon: wrong.Daemon, Migration: f.failed(attempt)}, inventory.State{Code: reason.NotRewritten}
 	}
-	if why, held := first(f, mon, afterMon); held {
+	if why, isBlocked := first(f, mon, afterMon); isBlocked {
 		return Step{Daemon: mon.Daemon}, why
 	}
 	code := reason.MonReplaced
@@ -113,14 +113,14 @@ func (f Facts) finish(mon inventory.DaemonFacts) (Step, inventory.State) {
 }
 
 // createdWrong returns the new mon if it was not created with its global IP, unless that is recorded already.
-func (f Facts) createdWrong(after inventory.DaemonFacts) (inventory.DaemonFacts, bool) {
-	return find(f.mons(), func(d inventory.DaemonFacts) bool {
+func (f Input) createdWrong(after inventory.Daemon) (inventory.Daemon, bool) {
+	return find(f.mons(), func(d inventory.Daemon) bool {
 		return isLater(d.Daemon.ID, after.Export.Migration.Newest) && isOld(d) && d.Export.Migration.RetryAt.IsZero()
 	})
 }
 
 // successor describes the mon that Rook created last, for messages.
-func (f Facts) successor(gone inventory.DaemonFacts) string {
+func (f Input) successor(gone inventory.Daemon) string {
 	for _, mon := range f.mons() {
 		if isLater(mon.Daemon.ID, gone.Export.Migration.Newest) {
 			return fmt.Sprintf("by %s at %s", mon.Daemon, mon.Address)
@@ -138,13 +138,13 @@ func isLater(a, b string) bool {
 var retryPauses = []time.Duration{30 * time.Minute, 2 * time.Hour, 12 * time.Hour}
 
 // failed returns the record of a daemon whose migration failed.
-func (f Facts) failed(attempt inventory.Migration) inventory.Migration {
+func (f Input) failed(attempt inventory.Migration) inventory.Migration {
 	pause := retryPauses[min(attempt.Failed, len(retryPauses)-1)]
 	return inventory.Migration{Failed: attempt.Failed + 1, RetryAt: f.Now.UTC().Add(pause).Truncate(time.Second)}
 }
 
 // retryAt returns when the next daemon of the type can be migrated. It ignores the records of removed daemons.
-func (f Facts) retryAt(kind rook.Type) time.Time {
+func (f Input) retryAt(kind rook.Type) time.Time {
 	var latest time.Time
 	for _, d := range f.Daemons {
 		if d.Daemon.Type == kind && d.Deployed && !f.isLeftover(d) && d.Export.Migration.RetryAt.After(latest) {

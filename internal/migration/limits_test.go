@@ -45,7 +45,7 @@ func TestMonIsNotStoppedAgainAfterThreeFailures(t *testing.T) {
 }
 
 func TestMgrOnTheHostNetworkIsNotMigrated(t *testing.T) {
-	f := withMDS(func(d *inventory.DaemonFacts) {
+	f := withMDS(func(d *inventory.Daemon) {
 		d.Daemon = rook.Daemon{Type: rook.Mgr, ID: "a", Cluster: "my-cluster"}
 		d.Export, d.Rollout.HostNetwork = inventory.Export{}, true
 		require.Equal(t, reason.HostNetwork, d.State().Code)

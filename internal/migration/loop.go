@@ -79,7 +79,7 @@ func (l *loop) Reconcile(ctx context.Context, namespace string) (ctrl.Result, er
 	}
 	pause := max(min(l.settings.Settle, longestPause), shortestPause)
 	defer func() { l.next[namespace] = l.now().Add(pause) }()
-	facts, err := ReadFacts(ctx, l.view, namespace, l.settings, l.now())
+	facts, err := ReadInput(ctx, l.view, namespace, l.settings, l.now())
 	if err == nil {
 		err = l.step(ctx, facts)
 	} else {
@@ -96,13 +96,13 @@ func (l *loop) Reconcile(ctx context.Context, namespace string) (ctrl.Result, er
 }
 
 // step does the next step for a cluster, if there is one, and begins or ends the pause of Rook's reconciles.
-func (l *loop) step(ctx context.Context, facts Facts) error {
+func (l *loop) step(ctx context.Context, facts Input) error {
 	step, why := Next(facts)
 	stepCtx, cancel := context.WithTimeout(ctx, stepTimeout+time.Duration(len(facts.Daemons))*timePerDaemon)
 	defer cancel()
 	if step.Action != Wait || facts.ChangesPause(step) {
 		// The cache can be outdated, and Rook may have started a reconcile since.
-		live, err := ReadFacts(stepCtx, l.live, facts.Namespace, l.settings, l.now())
+		live, err := ReadInput(stepCtx, l.live, facts.Namespace, l.settings, l.now())
 		if err != nil {
 			return errors.Join(err, l.resumeOverdue(ctx, facts.Namespace))
 		}
@@ -145,7 +145,7 @@ func (l *loop) step(ctx context.Context, facts Facts) error {
 }
 
 // try does a step, unless it is postponed. It begins with a dry run if Rook is about to be paused for the step, or if it was denied before.
-func (l *loop) try(ctx context.Context, facts Facts, step Step, isPostponed bool) (err error) {
+func (l *loop) try(ctx context.Context, facts Input, step Step, isPostponed bool) (err error) {
 	if step.Action == Wait {
 		return nil
 	}

@@ -40,8 +40,8 @@ type Step struct {
 }
 
 // Next returns the next step of a migration, and the reason for it.
-func Next(f Facts) (Step, inventory.State) {
-	if why := f.Skipped(); why.Code != "" {
+func Next(f Input) (Step, inventory.State) {
+	if why := f.SkipReason(); why.Code != "" {
 		if mon, stopped := f.stoppedMon(); stopped && why.Code == reason.ClusterDeleting {
 			// Rook no longer replaces it, and a deletion can hang for long.
 			return Step{Action: StartMon, Daemon: mon.Daemon}, inventory.State{Code: reason.MonNotReplaced, Detail: "its CephCluster is being deleted"}
@@ -68,7 +68,7 @@ func Next(f Facts) (Step, inventory.State) {
 		return Step{}, inventory.State{Code: reason.MigrationDone}
 	}
 	next := remaining[0]
-	if why, held := f.holds(next); held {
+	if why, isBlocked := f.blocker(next); isBlocked {
 		return Step{Daemon: next.Daemon}, why
 	}
 	if next.Daemon.Type == rook.Mon {
@@ -82,14 +82,14 @@ func Next(f Facts) (Step, inventory.State) {
 }
 
 // isFinal returns whether no step can follow before an object changes. An MDS or mgr at its global IP can become unusable at any time.
-func (f Facts) isFinal() bool {
+func (f Input) isFinal() bool {
 	_, why := Next(f)
-	canFail := slices.ContainsFunc(f.Daemons, func(d inventory.DaemonFacts) bool { return !d.Daemon.Type.IsMonOrOSD() })
+	canFail := slices.ContainsFunc(f.Daemons, func(d inventory.Daemon) bool { return !d.Daemon.Type.IsMonOrOSD() })
 	return f.Cluster == nil || why.Code == reason.MigrationDone && !f.Cluster.Paused() && !canFail
 }
 
 // restorePodIP returns the step that gives an MDS or mgr its pod IP again. One that was down at its global IP is tried again after a pause.
-func (f Facts) restorePodIP(d inventory.DaemonFacts) (Step, inventory.State) {
+func (f Input) restorePodIP(d inventory.Daemon) (Step, inventory.State) {
 	step := Step{Action: WriteDaemon, Daemon: d.Daemon}
 	if d.Disabled || hasLostAddress(d) {
 		return step, inventory.State{Code: reason.PodIPRestored}
@@ -104,11 +104,11 @@ func (f Facts) restorePodIP(d inventory.DaemonFacts) (Step, inventory.State) {
 }
 
 // disabledReason returns why no new step begins, or an empty State. A step that is under way continues.
-func (f Facts) disabledReason() inventory.State {
+func (f Input) disabledReason() inventory.State {
 	if f.Settings.Disabled {
 		return inventory.State{Code: reason.MigrationOff, Detail: "--migrate of the manager is false"}
 	}
-	if why := f.Cluster.Unsupported(); why.Code != "" {
+	if why := f.Cluster.NetworkProblem(); why.Code != "" {
 		return why
 	}
 	off := f.NamespaceSettings.Migrate == v1alpha1.MigrateDisabled || f.NamespaceSettings.Migrate == v1alpha1.MigratePaused
@@ -116,7 +116,7 @@ func (f Facts) disabledReason() inventory.State {
 }
 
 // stop returns the step that stops a mon, for the first time or again.
-func (f Facts) stop(mon inventory.DaemonFacts, attempt inventory.Migration) Step {
+func (f Input) stop(mon inventory.Daemon, attempt inventory.Migration) Step {
 	attempt.Since, attempt.Generation, attempt.RetryAt = f.Now.UTC().Truncate(time.Second), mon.Rollout.Generation, time.Time{}
 	attempt.Newest = ""
 	for _, other := range f.mons() {

@@ -14,9 +14,9 @@ import (
 // pausesRook returns whether the full reconciles of Rook have to be paused during the step. They take minutes and start a stopped mon, and
 // each removal of a mon triggers two. Rook's health checks, which replace mons and update the status, continue during a pause. After a
 // restart of the operator, they only begin with its first full reconcile, so a pause ends if the status is old.
-func (f Facts) pausesRook(step Step) bool {
-	if f.Skipped().Code != "" || f.disabledReason().Code != "" || f.Failover.Skipped || !f.Cluster.CanPause() ||
-		f.needsReload() || statusOld(f, inventory.DaemonFacts{}).Code != "" {
+func (f Input) pausesRook(step Step) bool {
+	if f.SkipReason().Code != "" || f.disabledReason().Code != "" || f.Failover.Skipped || !f.Cluster.CanPause() ||
+		f.needsReload() || statusOld(f, inventory.Daemon{}).Code != "" {
 		return false
 	}
 	if mon, underWay := f.migrating(); underWay {
@@ -31,24 +31,24 @@ func (f Facts) pausesRook(step Step) bool {
 }
 
 // needsAdmin returns whether the next daemon waits for something that does not end by itself within a pause.
-func (f Facts) needsAdmin(next inventory.DaemonFacts) bool {
-	holds := []hold{restricted, outsideNetwork, blocked, notRewritten}
+func (f Input) needsAdmin(next inventory.Daemon) bool {
+	preconditions := []precondition{restricted, outsideNetwork, blocked, notRewritten}
 	if next.Daemon.Type == rook.Mon {
-		holds = []hold{noFailover, restricted, outsideNetwork, failedBefore, blocked}
+		preconditions = []precondition{noFailover, restricted, outsideNetwork, failedBefore, blocked}
 	}
-	_, held := first(f, next, holds)
-	return held
+	_, isBlocked := first(f, next, preconditions)
+	return isBlocked
 }
 
 // ChangesPause returns whether the reconciles of Rook have to be paused or resumed before the step.
-func (f Facts) ChangesPause(step Step) bool {
+func (f Input) ChangesPause(step Step) bool {
 	return f.Cluster != nil && f.pausesRook(step) != f.Cluster.Paused()
 }
 
 // needsReload returns whether Rook has to read its mon endpoints before the next step. During a pause, it is enough that it has the correct
 // address of one mon besides the next one, because it then reaches the cluster. After a pause, an outdated address shows that Rook has not
 // reconciled yet, for example because its operator reconciles another CephCluster. So no new pause begins.
-func (f Facts) needsReload() bool {
+func (f Input) needsReload() bool {
 	return f.List.Stale > 0 && (!f.Cluster.Paused() || f.List.Mons-f.List.Stale < 2)
 }
 

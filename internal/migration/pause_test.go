@@ -14,75 +14,75 @@ import (
 
 func TestPauseOfRooksReconciles(t *testing.T) {
 	const before, paused = false, true
-	replaced := func(f *migration.Facts, mons ...int) {
+	replaced := func(f *migration.Input, mons ...int) {
 		for _, i := range mons {
 			global(&f.Daemons[i])
 		}
 	}
-	stopped := func(f *migration.Facts) {
+	stopped := func(f *migration.Input) {
 		f.Daemons[monA].Export.Migration, f.Daemons[monA].Rollout.Replicas = inventory.Migration{Since: now.Add(-time.Minute)}, 0
 	}
 	for name, c := range map[string]struct {
 		before bool
-		edit   func(f *migration.Facts)
+		edit   func(f *migration.Input)
 		want   bool
 	}{
-		"begins before the first mon is stopped": {before, func(*migration.Facts) {}, true},
-		"does not begin while the cluster is unhealthy": {before, func(f *migration.Facts) {
+		"begins before the first mon is stopped": {before, func(*migration.Input) {}, true},
+		"does not begin while the cluster is unhealthy": {before, func(f *migration.Input) {
 			f.Health.Status = rook.HealthError
 		}, false},
-		"does not begin while a new cluster is created": {before, func(f *migration.Facts) { f.Cluster.Phase = "Progressing" }, false},
-		"does not begin if only OSDs remain":            {before, func(f *migration.Facts) { replaced(f, monA, monB, monC) }, false},
-		"does not begin with a Rook that ignores it":    {before, func(f *migration.Facts) { f.Cluster.RookVersion = "v1.18.8" }, false},
-		"begins while Rook corrects the peer token": {before, func(f *migration.Facts) {
+		"does not begin while a new cluster is created": {before, func(f *migration.Input) { f.Cluster.Phase = "Progressing" }, false},
+		"does not begin if only OSDs remain":            {before, func(f *migration.Input) { replaced(f, monA, monB, monC) }, false},
+		"does not begin with a Rook that ignores it":    {before, func(f *migration.Input) { f.Cluster.RookVersion = "v1.18.8" }, false},
+		"begins while Rook corrects the peer token": {before, func(f *migration.Input) {
 			replaced(f, monB)
 			stopped(f)
 			f.Cluster.Phase = "Progressing"
 		}, true},
-		"does not begin before Rook has read its list": {before, func(f *migration.Facts) {
+		"does not begin before Rook has read its list": {before, func(f *migration.Input) {
 			replaced(f, monB)
 			stopped(f)
 			f.Cluster.Phase, f.List.Stale = "Progressing", 2
 		}, false},
-		"does not begin again before Rook has reconciled": {before, func(f *migration.Facts) {
+		"does not begin again before Rook has reconciled": {before, func(f *migration.Input) {
 			replaced(f, monA)
 			f.List.Stale = 1
 		}, false},
-		"continues while Rook knows another mon": {paused, func(f *migration.Facts) {
+		"continues while Rook knows another mon": {paused, func(f *migration.Input) {
 			replaced(f, monA)
 			f.List.Stale = 1
 		}, true},
-		"ends if Rook would reach no other mon": {paused, func(f *migration.Facts) {
+		"ends if Rook would reach no other mon": {paused, func(f *migration.Input) {
 			replaced(f, monA, monB)
 			f.List.Stale = 2
 		}, false},
-		"continues with the OSDs": {paused, func(f *migration.Facts) {
+		"continues with the OSDs": {paused, func(f *migration.Input) {
 			replaced(f, monA, monB, monC)
 			f.List.Stale = 1
 		}, true},
-		"ends after half an hour": {paused, func(f *migration.Facts) { f.Cluster.PausedSince = now.Add(-30 * time.Minute) }, false},
-		"does not end while a mon is stopped": {paused, func(f *migration.Facts) {
+		"ends after half an hour": {paused, func(f *migration.Input) { f.Cluster.PausedSince = now.Add(-30 * time.Minute) }, false},
+		"does not end while a mon is stopped": {paused, func(f *migration.Input) {
 			f.Cluster.PausedSince = now.Add(-30 * time.Minute)
 			stopped(f)
 		}, true},
-		"ends if a mon is not replaced in time": {paused, func(f *migration.Facts) {
+		"ends if a mon is not replaced in time": {paused, func(f *migration.Input) {
 			stopped(f)
 			f.Daemons[monA].Export.Migration.Since = now.Add(-20 * time.Minute)
 		}, false},
-		"ends if Rook's operator has restarted, and so checks no mon": {paused, func(f *migration.Facts) {
+		"ends if Rook's operator has restarted, and so checks no mon": {paused, func(f *migration.Input) {
 			stopped(f)
 			f.Health.Checked = now.Add(-4 * time.Minute)
 		}, false},
-		"ends if another client skips the reconciles": {paused, func(f *migration.Facts) {
+		"ends if another client skips the reconciles": {paused, func(f *migration.Input) {
 			stopped(f)
 			f.Cluster.PausedSince, f.Failover.Skipped = time.Time{}, true
 		}, false},
-		"ends if its time is in the future":    {paused, func(f *migration.Facts) { f.Cluster.PausedSince = now.Add(time.Hour) }, false},
-		"ends with the migration":              {paused, func(f *migration.Facts) { replaced(f, monA, monB, monC, osd0, osd1) }, false},
-		"ends if an admin stops the migration": {paused, func(f *migration.Facts) { f.NamespaceSettings.Migrate = v1alpha1.MigratePaused }, false},
-		"ends if the namespace is disabled":    {paused, func(f *migration.Facts) { f.Enabled = false }, false},
-		"ends if the CephCluster is deleted":   {paused, func(f *migration.Facts) { f.Cluster.Deleting = true }, false},
-		"ends if the flag disables migrations": {paused, func(f *migration.Facts) { f.Settings.Disabled = true }, false},
+		"ends if its time is in the future":    {paused, func(f *migration.Input) { f.Cluster.PausedSince = now.Add(time.Hour) }, false},
+		"ends with the migration":              {paused, func(f *migration.Input) { replaced(f, monA, monB, monC, osd0, osd1) }, false},
+		"ends if an admin stops the migration": {paused, func(f *migration.Input) { f.NamespaceSettings.Migrate = v1alpha1.MigratePaused }, false},
+		"ends if the namespace is disabled":    {paused, func(f *migration.Input) { f.Enabled = false }, false},
+		"ends if the CephCluster is deleted":   {paused, func(f *migration.Input) { f.Cluster.Deleting = true }, false},
+		"ends if the flag disables migrations": {paused, func(f *migration.Input) { f.Settings.Disabled = true }, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := healthyCluster()

@@ -41,7 +41,7 @@ const (
 )
 
 // MakePlan returns the remaining migration.
-func MakePlan(f Facts) Plan {
+func MakePlan(f Input) Plan {
 	p := Plan{}
 	p.Next, p.Why = Next(f)
 	underWay, migrating := f.migrating()
@@ -67,7 +67,7 @@ func MakePlan(f Facts) Plan {
 	return p
 }
 
-func (p *Plan) add(f Facts, d inventory.DaemonFacts, underWay bool) {
+func (p *Plan) add(f Input, d inventory.Daemon, underWay bool) {
 	planned := Planned{Daemon: d.Daemon, From: d.Address, UnderWay: underWay, BlockedBy: blocked(f, d)}
 	if d.Daemon.Type == rook.Mon {
 		p.AtLeast += f.Failover.Timeout + f.Failover.Interval + replacing
@@ -79,7 +79,7 @@ func (p *Plan) add(f Facts, d inventory.DaemonFacts, underWay bool) {
 }
 
 // ByHand returns the facts for an admin who does the next step: without the settings and the failed attempts that hold the leader.
-func (f Facts) ByHand() Facts {
+func (f Input) ByHand() Input {
 	f.NamespaceSettings.Migrate = ""
 	f.Daemons = slices.Clone(f.Daemons)
 	for i := range f.Daemons {

@@ -23,17 +23,17 @@ type progress struct {
 }
 
 // publish updates the metrics, and creates an event on the CephCluster after a change.
-func (l *loop) publish(f Facts, step Step, why inventory.State) {
+func (l *loop) publish(f Input, step Step, why inventory.State) {
 	l.publishAs(f, step, why, "Migrate")
 }
 
 // publishDenial is publish for a step whose write was denied.
-func (l *loop) publishDenial(f Facts, step Step, denial inventory.Denial) {
+func (l *loop) publishDenial(f Input, step Step, denial inventory.Denial) {
 	l.publishAs(f, step, denial.State(f.Namespace), denial.Action())
 }
 
 // publishAs is publish with the action of the event.
-func (l *loop) publishAs(f Facts, step Step, why inventory.State, action string) {
+func (l *loop) publishAs(f Input, step Step, why inventory.State, action string) {
 	now := progress{code: why.Code, action: action, since: f.Now, remaining: MakePlan(f).Count()}
 	if step.Daemon.ID != "" {
 		now.daemon = step.Daemon.Name()
@@ -61,7 +61,7 @@ func (l *loop) publishAs(f Facts, step Step, why inventory.State, action string)
 }
 
 // Sentence describes what a step does or waits for.
-func (f Facts) Sentence(step Step, why inventory.State) string {
+func (f Input) Sentence(step Step, why inventory.State) string {
 	if step.Daemon.ID == "" {
 		return "CephCluster " + cmp.Or(f.Cluster, &inventory.Cluster{}).Name + " " + why.String()
 	}

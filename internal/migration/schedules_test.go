@@ -20,7 +20,7 @@ import (
 
 // player is a daemon in a simulated run.
 type player struct {
-	inventory.DaemonFacts
+	daemonState
 	// up is set if its pod runs, and inMonmap if it is in the monmap.
 	up, inMonmap bool
 	// stale is true for a mon whose global IP Rook has not read yet.
@@ -36,7 +36,7 @@ type schedule struct {
 	now    time.Time
 	mons   []*player
 	osds   []*player
-	facts  migration.Facts
+	facts  migration.Input
 	// failing is the mon that Rook replaces, and successor the new one.
 	failing, successor *player
 	// reconcileAt is the start of Rook's next reconcile, and reconciling the end of the current one.
@@ -58,7 +58,7 @@ const monOutTimeout = time.Minute
 func newSchedule(seed uint64) *schedule {
 	s := &schedule{random: rand.New(rand.NewPCG(seed, 0)), now: now, facts: *healthyCluster()}
 	for i := range s.facts.Daemons {
-		p := &player{DaemonFacts: s.facts.Daemons[i], up: true, inMonmap: true}
+		p := &player{daemonState: s.facts.Daemons[i], up: true, inMonmap: true}
 		if p.Daemon.Type == rook.Mon {
 			s.mons = append(s.mons, p)
 		} else {
@@ -165,7 +165,7 @@ func (s *schedule) replace(failing *player) {
 	d := daemon(rook.Mon, string(rune('a'+len(s.mons))), number)
 	global(&d)
 	d.Rollout.Available, d.Rollout.Down, d.Rollout.AvailableSince = false, true, s.now
-	s.failing, s.successor = failing, &player{DaemonFacts: d, stale: true}
+	s.failing, s.successor = failing, &player{daemonState: d, stale: true}
 	s.mons = append(s.mons, s.successor)
 	s.say("Rook replaces %s by %s", failing.Daemon, d.Daemon)
 	failing.Rollout.Replicas = 0
@@ -208,7 +208,7 @@ func (s *schedule) status() {
 	s.facts.Health = health
 }
 
-func (s *schedule) read() migration.Facts {
+func (s *schedule) read() migration.Input {
 	f := s.facts
 	f.Now = s.now
 	cluster := *f.Cluster
@@ -217,9 +217,9 @@ func (s *schedule) read() migration.Facts {
 	if s.now.Before(s.reconciling) {
 		f.Cluster.Phase = "Progressing"
 	}
-	f.Daemons, f.List = nil, monlist.MonList{Mons: len(s.listed())}
+	f.Daemons, f.List = nil, monlist.Summary{Mons: len(s.listed())}
 	for _, p := range slices.Concat(s.mons, s.osds) {
-		f.Daemons = append(f.Daemons, p.DaemonFacts)
+		f.Daemons = append(f.Daemons, p.daemonState)
 		if p.stale && p.Listed.IsValid() {
 			f.List.Stale++
 		}
@@ -353,3 +353,6 @@ func TestMigrationNeverLosesQuorum(t *testing.T) {
 		}
 	}
 }
+
+// daemonState lets player embed the type although it has a field of the same name.
+type daemonState = inventory.Daemon

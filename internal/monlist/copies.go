@@ -32,10 +32,10 @@ func ReadStoredMons(endpoints *corev1.ConfigMap) StoredMons {
 
 // MonsForCopies is ReadStoredMons, but a new mon that waits at its ClusterIP (see listedAddress) has its global IP, or the last known
 // one. Rook would repeat the ClusterIP in a copy, and admission does not see such an update.
-func MonsForCopies(endpoints *corev1.ConfigMap, mons map[string]inventory.DaemonFacts) StoredMons {
+func MonsForCopies(endpoints *corev1.ConfigMap, mons map[string]inventory.Daemon) StoredMons {
 	stored := ReadStoredMons(endpoints)
 	for id, listed := range stored {
-		mon, entry := mons[id], EndpointsFacts{New: endpoints, Mons: mons}.entry(Endpoint{ID: id, Addr: listed})
+		mon, entry := mons[id], Input{New: endpoints, Mons: mons}.entry(Endpoint{ID: id, Addr: listed})
 		if global := cmp.Or(mon.Export.GlobalIP, mon.Recorded); entry.isNew && global.IsValid() && slices.Contains(mon.ClusterIPs, listed.Addr()) {
 			stored[id] = netip.AddrPortFrom(global, listed.Port())
 		}
@@ -44,7 +44,7 @@ func MonsForCopies(endpoints *corev1.ConfigMap, mons map[string]inventory.Daemon
 }
 
 func parseStoredMons(data string) StoredMons {
-	endpoints, err := ParseEndpoints(data)
+	endpoints, err := Parse(data)
 	if err != nil {
 		return nil
 	}

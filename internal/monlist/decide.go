@@ -15,13 +15,13 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// EndpointsFacts is the input of DecideEndpoints.
-type EndpointsFacts struct {
+// Input is the input of Decide.
+type Input struct {
 	New *corev1.ConfigMap
 	// Stored is the object that New replaces, also if Rook creates an object that exists. It is nil if there is none.
 	Stored *corev1.ConfigMap
-	Mons   map[string]inventory.DaemonFacts
-	// SkipReason is the result of EndpointsSkipReason.
+	Mons   map[string]inventory.Daemon
+	// SkipReason is the result of SkipReason.
 	SkipReason reason.Code
 	// HoldEnded is why the request cannot wait longer.
 	HoldEnded reason.Code
@@ -29,11 +29,11 @@ type EndpointsFacts struct {
 	ByHand bool
 }
 
-// EndpointsSkipReason returns why written mon endpoints are stored as they are, or "". The CephCluster is nil if there is none. The facts
+// SkipReason returns why written mon endpoints are stored as they are, or "". The CephCluster is nil if there is none. The facts
 // of the mons are by their IDs.
-func EndpointsSkipReason(written *corev1.ConfigMap, cluster *inventory.Cluster, mons map[string]inventory.DaemonFacts) reason.Code {
+func SkipReason(written *corev1.ConfigMap, cluster *inventory.Cluster, mons map[string]inventory.Daemon) reason.Code {
 	if cluster != nil {
-		return cluster.SkipReason().Code
+		return cluster.Unsupported().Code
 	}
 	if rook.OwnerCluster(written) != "" {
 		return ""
@@ -50,7 +50,7 @@ func EndpointsSkipReason(written *corev1.ConfigMap, cluster *inventory.Cluster, 
 }
 
 // NamesGlobalIP returns whether the write contains the global IP of a mon.
-func (f EndpointsFacts) NamesGlobalIP() bool {
+func (f Input) NamesGlobalIP() bool {
 	for id, listed := range Listed(f.New) {
 		if listed == f.Mons[id].Export.GlobalIP {
 			return true
@@ -59,20 +59,20 @@ func (f EndpointsFacts) NamesGlobalIP() bool {
 	return false
 }
 
-// EndpointsDecision is the decision on a write of the mon endpoints.
-type EndpointsDecision struct {
+// Decision is the decision on a write of the mon endpoints.
+type Decision struct {
 	admit.Decision
-	// Corrected is the corrected write, or nil. It is also nil with StoreAndRefuse, which stores FirstEndpoints.
+	// Corrected is the corrected write, or nil. It is also nil with StoreAndRefuse, which stores WithFirstMon.
 	Corrected *corev1.ConfigMap
 	// Wrong are the entries that were corrected, as the client wrote them.
 	Wrong []Endpoint
 }
 
-// DecideEndpoints decides on a write of the mon endpoints by the table at monEntry. It only holds or refuses a write that adds a new
+// Decide decides on a write of the mon endpoints by the table at monEntry. It only holds or refuses a write that adds a new
 // mon, because Rook retries that at once. Every other write must never fail.
-func DecideEndpoints(f EndpointsFacts) EndpointsDecision {
+func Decide(f Input) Decision {
 	if f.SkipReason != "" {
-		return EndpointsDecision{Decision: admit.Allowed(f.SkipReason)}
+		return Decision{Decision: admit.Allowed(f.SkipReason)}
 	}
 	entries := f.entries()
 	reachesAny := slices.ContainsFunc(entries, func(e monEntry) bool { return e.isReached })
@@ -80,19 +80,19 @@ func DecideEndpoints(f EndpointsFacts) EndpointsDecision {
 	for _, e := range newMons {
 		if !e.address.IsValid() {
 			mon := rook.Daemon{Type: rook.Mon, ID: e.ID, Namespace: f.New.Namespace}
-			return EndpointsDecision{Decision: admit.HoldOrRefuse(mon, reason.EndpointUnknown, f.Mons[e.ID].Obstacle(mon), f.HoldEnded)}
+			return Decision{Decision: admit.HoldOrRefuse(mon, reason.EndpointUnknown, f.Mons[e.ID].Obstacle(mon), f.HoldEnded)}
 		}
 	}
 	if len(newMons) > 0 && !reachesAny {
 		// Otherwise Rook would wait for quorum for 20 minutes. After the refusal it reads the stored list.
-		return EndpointsDecision{Decision: admit.Decision{Action: admit.StoreAndRefuse, Code: reason.FirstMonStored, Message: fmt.Sprintf(
+		return Decision{Decision: admit.Decision{Action: admit.StoreAndRefuse, Code: reason.FirstMonStored, Message: fmt.Sprintf(
 			"ConfigMap %s/%s %s (mon %q at %s)", f.New.Namespace, f.New.Name, reason.FirstMonStored.Sentence(), newMons[0].ID, newMons[0].address)}}
 	}
 	return f.correct(entries)
 }
 
 // correct corrects the mon list and the copy of it for CSI. It does not change what it cannot parse, and reports that.
-func (f EndpointsFacts) correct(entries []monEntry) EndpointsDecision {
+func (f Input) correct(entries []monEntry) Decision {
 	stored, addresses := Listed(f.Stored), map[string]netip.Addr{}
 	var malformed []string
 	for _, e := range entries {
@@ -103,7 +103,7 @@ func (f EndpointsFacts) correct(entries []monEntry) EndpointsDecision {
 			malformed = append(malformed, fmt.Sprintf("mon endpoint %q has an ID that Rook gives to no mon, and that %s does not list", e.Endpoint, rook.EndpointsExternalMons))
 		}
 	}
-	data, wrong, err := CorrectEndpoints(f.New.Data[rook.EndpointsDataKey], addresses)
+	data, wrong, err := Correct(f.New.Data[rook.EndpointsDataKey], addresses)
 	csi, csiChanged, csiErr := UpdateCSIConfig(f.New.Data[rook.EndpointsCSIKey], map[string]StoredMons{f.New.Namespace: parseStoredMons(data)})
 	for _, err := range []error{err, csiErr} {
 		if err != nil {
@@ -111,7 +111,7 @@ func (f EndpointsFacts) correct(entries []monEntry) EndpointsDecision {
 		}
 	}
 
-	d := EndpointsDecision{Decision: admit.Allowed(reason.AlreadyRight), Wrong: wrong}
+	d := Decision{Decision: admit.Allowed(reason.AlreadyRight), Wrong: wrong}
 	if len(wrong) > 0 || csiChanged {
 		d.Action, d.Code = admit.Rewrite, reason.EndpointsCorrected
 		d.Corrected = f.New.DeepCopy()
@@ -120,7 +120,7 @@ func (f EndpointsFacts) correct(entries []monEntry) EndpointsDecision {
 			d.Code = reason.HandEditCorrected
 		}
 		if f.ByHand && len(wrong) > 0 {
-			d.Message = reason.Shorten(FormatEndpoints(wrong), reason.MaxDetail) + " was replaced. To restore the list of an earlier cluster, " +
+			d.Message = reason.Shorten(Format(wrong), reason.MaxDetail) + " was replaced. To restore the list of an earlier cluster, " +
 				"first remove the label " + v1alpha1.EnabledLabel + " from the namespace"
 		}
 	}

@@ -22,7 +22,7 @@ import (
 // endpointsMap returns the ConfigMap that Rook writes for a list of mons, including the CSI config.
 func endpointsMap(data string, annotations ...string) *corev1.ConfigMap {
 	var monitors []string
-	listed, _ := monlist.ParseEndpoints(data)
+	listed, _ := monlist.Parse(data)
 	slices.SortStableFunc(listed, func(a, b monlist.Endpoint) int { return strings.Compare(a.ID, b.ID) })
 	for _, e := range listed {
 		monitors = append(monitors, `"`+e.Addr.String()+`"`)
@@ -48,16 +48,16 @@ func highest(c *corev1.ConfigMap, number string) *corev1.ConfigMap {
 	return c
 }
 
-func newMonWith(actual, clusterIP string) inventory.DaemonFacts {
-	return inventory.DaemonFacts{
+func newMonWith(actual, clusterIP string) inventory.Daemon {
+	return inventory.Daemon{
 		Export: fixture.ReadyExport(actual), ClusterIPs: []netip.Addr{netip.MustParseAddr(clusterIP)}, Port: 6789, ServiceOwner: fixture.TheCluster.UID,
 	}
 }
 
 func TestDecideEndpoints(t *testing.T) {
-	aCreated, aNew, aWaiting := fixture.CreatedMon("242.0.0.1", "10.96.0.1"), newMonWith("242.0.0.1", "10.96.0.1"), inventory.DaemonFacts{Export: fixture.WaitingExport()}
-	bCreated, bNew, bWaiting := fixture.CreatedMon("242.0.0.2", "10.96.0.2"), newMonWith("242.0.0.2", "10.96.0.2"), inventory.DaemonFacts{Export: fixture.WaitingExport()}
-	type mons = map[string]inventory.DaemonFacts
+	aCreated, aNew, aWaiting := fixture.CreatedMon("242.0.0.1", "10.96.0.1"), newMonWith("242.0.0.1", "10.96.0.1"), inventory.Daemon{Export: fixture.WaitingExport()}
+	bCreated, bNew, bWaiting := fixture.CreatedMon("242.0.0.2", "10.96.0.2"), newMonWith("242.0.0.2", "10.96.0.2"), inventory.Daemon{Export: fixture.WaitingExport()}
+	type mons = map[string]inventory.Daemon
 	const firstStored = `ConfigMap rook-ceph/rook-ceph-mon-endpoints has been stored with the global IP of the first mon; ` +
 		`this write is refused once so that Rook reloads it (mon "a" at 242.0.0.1)`
 
@@ -371,14 +371,14 @@ func TestDecideEndpoints(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			facts := monlist.EndpointsFacts{New: c.write, Stored: c.stored, Mons: c.mons, SkipReason: c.skip, HoldEnded: c.holdEnded}
+			facts := monlist.Input{New: c.write, Stored: c.stored, Mons: c.mons, SkipReason: c.skip, HoldEnded: c.holdEnded}
 			before := c.write.DeepCopy()
-			d := monlist.DecideEndpoints(facts)
+			d := monlist.Decide(facts)
 			require.Equal(t, before, c.write)
 			require.Equal(t, c.action, d.Action)
 			require.Equal(t, c.code, d.Code)
 			require.Equal(t, c.message, d.Message)
-			require.Equal(t, c.wrong, monlist.FormatEndpoints(d.Wrong))
+			require.Equal(t, c.wrong, monlist.Format(d.Wrong))
 			if c.corrected != nil && len(c.corrected.Annotations) == 0 {
 				c.corrected.Annotations = nil
 			}
@@ -388,14 +388,14 @@ func TestDecideEndpoints(t *testing.T) {
 			require.Equal(t, c.corrected, d.Corrected)
 			answered := d.Corrected
 			if d.Action == admit.StoreAndRefuse {
-				answered = monlist.FirstEndpoints(c.stored, fixture.TheCluster, c.mons)
+				answered = monlist.WithFirstMon(c.stored, fixture.TheCluster, c.mons)
 				require.Equal(t, c.first, dataOf(answered))
 			}
 			if answered == nil {
 				return
 			}
 			// The corrected or stored list is allowed without another correction.
-			next := monlist.DecideEndpoints(monlist.EndpointsFacts{New: answered, Stored: c.stored, Mons: c.mons, HoldEnded: reason.HoldTimedOut})
+			next := monlist.Decide(monlist.Input{New: answered, Stored: c.stored, Mons: c.mons, HoldEnded: reason.HoldTimedOut})
 			require.Equal(t, admit.Allow, next.Action)
 			require.Nil(t, next.Corrected)
 		})
@@ -408,12 +408,12 @@ func TestMonEndpointsOfAnExternalClusterAreSkipped(t *testing.T) {
 	written.OwnerReferences = []metav1.OwnerReference{inventory.ControlledBy(fixture.TheCluster)}
 	skipped := fixture.TheCluster
 	skipped.HostNetwork = "spec.network.provider"
-	running := map[string]inventory.DaemonFacts{"a": {Deployed: true}}
-	leftover := map[string]inventory.DaemonFacts{"a": {Export: inventory.Export{Record: inventory.Record{Advertised: netip.MustParseAddr("242.0.0.1")}}}}
+	running := map[string]inventory.Daemon{"a": {Deployed: true}}
+	leftover := map[string]inventory.Daemon{"a": {Export: inventory.Export{Record: inventory.Record{Advertised: netip.MustParseAddr("242.0.0.1")}}}}
 	for name, tc := range map[string]struct {
 		written *corev1.ConfigMap
 		cluster *inventory.Cluster
-		mons    map[string]inventory.DaemonFacts
+		mons    map[string]inventory.Daemon
 		reason  reason.Code
 	}{
 		"an import before the CephCluster":                        {written: imported, reason: reason.ExternalCluster},
@@ -425,24 +425,24 @@ func TestMonEndpointsOfAnExternalClusterAreSkipped(t *testing.T) {
 		"a CephCluster on the host network": {written: written, cluster: &skipped, mons: running, reason: reason.NetworkUnsupported},
 	} {
 		t.Run(name, func(t *testing.T) {
-			require.Equal(t, tc.reason, monlist.EndpointsSkipReason(tc.written, tc.cluster, tc.mons))
+			require.Equal(t, tc.reason, monlist.SkipReason(tc.written, tc.cluster, tc.mons))
 		})
 	}
 }
 
 // The test simulates a new cluster and a failover. Rook's memory and the stored list can differ.
 func TestNewClusterIsRejectedExactlyOnce(t *testing.T) {
-	mons := map[string]inventory.DaemonFacts{}
+	mons := map[string]inventory.Daemon{}
 	var stored *corev1.ConfigMap
-	var after monlist.Memory
+	var after monlist.RookMemory
 	refused := 0
 	// write is a write of Rook, which reads the stored list again if it is rejected.
 	write := func(memory string) string {
-		d := monlist.DecideEndpoints(monlist.EndpointsFacts{New: endpointsMap(memory), Stored: stored, Mons: mons, HoldEnded: reason.HoldTimedOut})
+		d := monlist.Decide(monlist.Input{New: endpointsMap(memory), Stored: stored, Mons: mons, HoldEnded: reason.HoldTimedOut})
 		switch d.Action {
 		case admit.StoreAndRefuse:
 			refused++
-			stored = monlist.FirstEndpoints(stored, fixture.TheCluster, mons)
+			stored = monlist.WithFirstMon(stored, fixture.TheCluster, mons)
 			return stored.Data[rook.EndpointsDataKey]
 		case admit.Rewrite:
 			stored = d.Corrected
@@ -460,7 +460,7 @@ func TestNewClusterIsRejectedExactlyOnce(t *testing.T) {
 		mons[id] = m
 	}
 	data := func() string { return stored.Data[rook.EndpointsDataKey] }
-	stale := func() string { return monlist.FormatEndpoints(after.Mons) }
+	stale := func() string { return monlist.Format(after.Mons) }
 
 	write("")
 	mons["a"] = newMonWith("242.0.0.1", "10.96.0.1")
@@ -499,19 +499,19 @@ func TestNewClusterIsRejectedExactlyOnce(t *testing.T) {
 
 // If such a write fails, a reconcile or a failover of Rook stops.
 func TestWritesWithoutANewMonAreNeverHeldOrRejected(t *testing.T) {
-	facts := []inventory.DaemonFacts{
+	facts := []inventory.Daemon{
 		{}, {Deployed: true}, {Export: fixture.WaitingExport()}, {Export: fixture.ReadyExport("242.0.0.1")}, fixture.CreatedMon("242.0.0.1", "10.96.0.1"), fixture.OldMon("10.96.0.1"),
 	}
 	for _, stored := range []string{"", "a=10.96.0.1:6789", "b=10.96.0.2:6789,a=10.96.0.1:6789,c=242.0.0.3:6789"} {
 		for _, a := range facts {
 			for _, b := range facts {
-				mons := map[string]inventory.DaemonFacts{"a": a, "b": b}
+				mons := map[string]inventory.Daemon{"a": a, "b": b}
 				writes := []string{stored, ""}
 				if head, _, several := strings.Cut(stored, ","); several {
 					writes = append(writes, head)
 				}
 				for _, data := range writes {
-					d := monlist.DecideEndpoints(monlist.EndpointsFacts{
+					d := monlist.Decide(monlist.Input{
 						New: endpointsMap(data), Stored: endpointsMap(stored), Mons: mons, HoldEnded: reason.HoldTimedOut,
 					})
 					require.Contains(t, []admit.Action{admit.Allow, admit.Rewrite}, d.Action, "%s after %s", data, stored)
@@ -527,16 +527,16 @@ func TestUnverifiedMonsAreReadFromTheAPIServer(t *testing.T) {
 		list     string
 		maxMonID string
 		external string
-		mon      inventory.DaemonFacts
+		mon      inventory.Daemon
 		byHand   bool
 		unsure   []string
 	}{
 		"a used ID without a Deployment":                          {list: "a=10.96.0.1:6789", maxMonID: "0", unsure: []string{"a"}},
-		"a mon with a Deployment":                                 {list: "a=10.96.0.1:6789", maxMonID: "0", mon: inventory.DaemonFacts{Deployed: true}},
+		"a mon with a Deployment":                                 {list: "a=10.96.0.1:6789", maxMonID: "0", mon: inventory.Daemon{Deployed: true}},
 		"a new mon without an address, written by Rook":           {list: "a=10.96.0.1:6789", maxMonID: "-1"},
 		"a new mon without an address, written by another client": {list: "a=242.1.255.1:6789", maxMonID: "-1", byHand: true, unsure: []string{"a"}},
 		"a new mon twice, written by another client":              {list: "a=242.1.255.1:6789,a=242.1.255.2:6789", maxMonID: "-1", byHand: true, unsure: []string{"a"}},
-		"a new mon with a global IP, written by another client":   {list: "a=242.1.255.1:6789", maxMonID: "-1", byHand: true, mon: inventory.DaemonFacts{Export: ready}},
+		"a new mon with a global IP, written by another client":   {list: "a=242.1.255.1:6789", maxMonID: "-1", byHand: true, mon: inventory.Daemon{Export: ready}},
 		"an external mon, written by another client":              {list: "a=192.0.2.1:6789", maxMonID: "-1", external: "a", byHand: true},
 		"an ID that Rook never gives, written by another client":  {list: "ext-1=192.0.2.1:6789", maxMonID: "-1", byHand: true},
 	} {
@@ -544,7 +544,7 @@ func TestUnverifiedMonsAreReadFromTheAPIServer(t *testing.T) {
 			written := &corev1.ConfigMap{Data: map[string]string{
 				rook.EndpointsDataKey: c.list, rook.EndpointsMaxMonIDKey: c.maxMonID, rook.EndpointsExternalMons: c.external,
 			}}
-			facts := monlist.EndpointsFacts{New: written, Mons: map[string]inventory.DaemonFacts{"a": c.mon}, ByHand: c.byHand}
+			facts := monlist.Input{New: written, Mons: map[string]inventory.Daemon{"a": c.mon}, ByHand: c.byHand}
 			require.Equal(t, c.unsure, facts.Unverified())
 		})
 	}

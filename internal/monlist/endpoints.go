@@ -31,8 +31,8 @@ var errTooLong = fmt.Errorf("the mon endpoints are longer than %d characters", m
 
 func isTooLong(data string) bool { return len(data) > maxEndpoints }
 
-// ParseEndpoints parses the list in EndpointsDataKey. With an error, it also returns the valid entries.
-func ParseEndpoints(data string) ([]Endpoint, error) {
+// Parse parses the list in EndpointsDataKey. With an error, it also returns the valid entries.
+func Parse(data string) ([]Endpoint, error) {
 	if isTooLong(data) {
 		return nil, errTooLong
 	}
@@ -55,7 +55,7 @@ func ParseEndpoints(data string) ([]Endpoint, error) {
 // validEntries returns the entries of the mon endpoints, which may be nil, without the malformed ones.
 func validEntries(endpoints *corev1.ConfigMap) (valid []Endpoint) {
 	if endpoints != nil {
-		valid, _ = ParseEndpoints(endpoints.Data[rook.EndpointsDataKey])
+		valid, _ = Parse(endpoints.Data[rook.EndpointsDataKey])
 	}
 	return valid
 }
@@ -80,8 +80,8 @@ func ListedAt(endpoints *corev1.ConfigMap, address netip.Addr, but string) strin
 	return ""
 }
 
-// FormatEndpoints writes a list as Rook does.
-func FormatEndpoints(endpoints []Endpoint) string {
+// Format writes a list as Rook does.
+func Format(endpoints []Endpoint) string {
 	texts := make([]string, len(endpoints))
 	for i, e := range endpoints {
 		texts[i] = e.String()
@@ -89,10 +89,10 @@ func FormatEndpoints(endpoints []Endpoint) string {
 	return strings.Join(texts, ",")
 }
 
-// CorrectEndpoints replaces the wrong addresses of mons whose actual address is known. It returns the corrected list and the wrong
+// Correct replaces the wrong addresses of mons whose actual address is known. It returns the corrected list and the wrong
 // entries as Rook wrote them. Order, ports and malformed entries stay. The error reports the malformed entries.
-func CorrectEndpoints(data string, actual map[string]netip.Addr) (corrected string, wrong []Endpoint, err error) {
-	valid, err := ParseEndpoints(data)
+func Correct(data string, actual map[string]netip.Addr) (corrected string, wrong []Endpoint, err error) {
+	valid, err := Parse(data)
 	if len(valid) == 0 {
 		return data, nil, err
 	}
@@ -120,8 +120,8 @@ func parseEndpoint(text string) (Endpoint, error) {
 	return Endpoint{ID: id, Addr: netip.AddrPortFrom(addr.Addr().Unmap(), addr.Port())}, nil
 }
 
-// MonList has the fields of Rook's mon endpoints besides the addresses.
-type MonList struct {
+// Summary has the fields of Rook's mon endpoints besides the addresses.
+type Summary struct {
 	// Mons is how many they list.
 	Mons int
 	// OutOfQuorum are the mons that Rook last found out of quorum.
@@ -131,12 +131,12 @@ type MonList struct {
 	Stale int
 }
 
-// ReadMonList reads the mon endpoints, which may be nil. It does not set Stale, which comes from Memory.
-func ReadMonList(endpoints *corev1.ConfigMap) MonList {
+// Summarize reads the mon endpoints, which may be nil. It does not set Stale, which comes from Memory.
+func Summarize(endpoints *corev1.ConfigMap) Summary {
 	if endpoints == nil {
-		return MonList{}
+		return Summary{}
 	}
-	l := MonList{
+	l := Summary{
 		Mons:     len(Listed(endpoints)),
 		External: endpoints.Data[rook.EndpointsExternalMons] != "",
 	}
@@ -146,8 +146,8 @@ func ReadMonList(endpoints *corev1.ConfigMap) MonList {
 	return l
 }
 
-// TrimEndpoints keeps the keys of the mon endpoints that are read.
-func TrimEndpoints(c *corev1.ConfigMap) *corev1.ConfigMap {
+// Trim keeps the keys of the mon endpoints that are read.
+func Trim(c *corev1.ConfigMap) *corev1.ConfigMap {
 	data := map[string]string{}
 	for _, key := range []string{rook.EndpointsDataKey, rook.EndpointsMaxMonIDKey, rook.EndpointsOutOfQuorum, rook.EndpointsExternalMons} {
 		if value, ok := c.Data[key]; ok && !isTooLong(value) {

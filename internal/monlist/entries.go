@@ -37,8 +37,8 @@ type monEntry struct {
 	isNew bool
 }
 
-func (f EndpointsFacts) entries() []monEntry {
-	endpoints, _ := ParseEndpoints(f.New.Data[rook.EndpointsDataKey])
+func (f Input) entries() []monEntry {
+	endpoints, _ := Parse(f.New.Data[rook.EndpointsDataKey])
 	nodes := nodeAddresses(f.New)
 	entries := make([]monEntry, len(endpoints))
 	for i, e := range endpoints {
@@ -68,7 +68,7 @@ func nodeAddresses(endpoints *corev1.ConfigMap) map[string]netip.Addr {
 	return addresses
 }
 
-func (f EndpointsFacts) entry(e Endpoint) monEntry {
+func (f Input) entry(e Endpoint) monEntry {
 	mon := f.Mons[e.ID]
 	address, known := mon.ActualAddress()
 	if !known && mon.Deployed && slices.Contains(mon.ClusterIPs, e.Addr.Addr()) {
@@ -84,7 +84,7 @@ func (f EndpointsFacts) entry(e Endpoint) monEntry {
 // newMons returns the new mons that the write adds and that Rook does not reach. Rook repeats a stored mon if it only updates another
 // key. But if it reaches no mon at all, it would wait in vain for a stored one too. A stored mon without a Service has to pass, because
 // Rook creates the Service only after this write.
-func (f EndpointsFacts) newMons(entries []monEntry, reachesAny bool) []monEntry {
+func (f Input) newMons(entries []monEntry, reachesAny bool) []monEntry {
 	stored := validEntries(f.Stored)
 	return slices.DeleteFunc(slices.Clone(entries), func(e monEntry) bool {
 		hasService := len(f.Mons[e.ID].ClusterIPs) > 0
@@ -97,7 +97,7 @@ func (f EndpointsFacts) newMons(entries []monEntry, reachesAny bool) []monEntry 
 // listedAddress returns the address to store for a mon. If the global IP of a new mon has changed, Rook can already have copied the stored
 // one to mon_host, and a mon that starts with that never gets a rank. So the ClusterIP is stored first. Admission refuses the mon until Rook
 // has written the list and mon_host again.
-func (f EndpointsFacts) listedAddress(e monEntry, stored netip.Addr) netip.Addr {
+func (f Input) listedAddress(e monEntry, stored netip.Addr) netip.Addr {
 	clusterIPs := f.Mons[e.ID].ClusterIPs
 	if e.isNew && !e.isReached && stored.IsValid() && stored != e.address && len(clusterIPs) > 0 && !slices.Contains(clusterIPs, stored) {
 		return clusterIPs[0]
@@ -111,7 +111,7 @@ const maxUnverified = 16
 // Unverified returns the IDs of listed mons for which the cache is not enough: mons that were deployed according to their ID, and
 // have no Deployment in the cache; and mons with an unknown address that a client other than Rook wrote. Such a client is this webhook
 // on another replica, whose cache can be newer.
-func (f EndpointsFacts) Unverified() []string {
+func (f Input) Unverified() []string {
 	var ids []string
 	for _, e := range f.entries() {
 		isUnverified := HasHadDeployment(f.New, e.ID) || f.ByHand && !e.isReached && !e.address.IsValid()

@@ -21,9 +21,9 @@ func dataOf(c *corev1.ConfigMap) string {
 }
 
 func TestFirstEndpoints(t *testing.T) {
-	type mons = map[string]inventory.DaemonFacts
+	type mons = map[string]inventory.Daemon
 	a, b := newMonWith("242.0.0.1", "10.96.0.1"), newMonWith("242.0.0.2", "10.96.0.2")
-	with := func(m inventory.DaemonFacts, change func(*inventory.DaemonFacts)) inventory.DaemonFacts {
+	with := func(m inventory.Daemon, change func(*inventory.Daemon)) inventory.Daemon {
 		change(&m)
 		return m
 	}
@@ -34,19 +34,19 @@ func TestFirstEndpoints(t *testing.T) {
 	}{
 		"the first mon gets its global IP": {endpointsMap(""), mons{"a": a}, "a=242.0.0.1:6789"},
 		"a mon with only msgr2 is listed with port 3300": {
-			endpointsMap(""), mons{"a": with(a, func(m *inventory.DaemonFacts) { m.Port = 3300 })}, "a=242.0.0.1:3300",
+			endpointsMap(""), mons{"a": with(a, func(m *inventory.Daemon) { m.Port = 3300 })}, "a=242.0.0.1:3300",
 		},
 		"a wrong entry is replaced": {endpointsMap("a=10.96.0.1:6789"), mons{"a": a}, "a=242.0.0.1:6789"},
 		"a mon whose Service has no port of a mon is omitted": {
-			endpointsMap(""), mons{"a": a, "zz": with(b, func(m *inventory.DaemonFacts) { m.Port = 0 })}, "a=242.0.0.1:6789",
+			endpointsMap(""), mons{"a": a, "zz": with(b, func(m *inventory.Daemon) { m.Port = 0 })}, "a=242.0.0.1:6789",
 		},
 		"a mon whose Service belongs to another CephCluster is omitted": {
-			endpointsMap(""), mons{"a": with(a, func(m *inventory.DaemonFacts) { m.ServiceOwner = "another" })}, "",
+			endpointsMap(""), mons{"a": with(a, func(m *inventory.Daemon) { m.ServiceOwner = "another" })}, "",
 		},
-		"a mon whose Service has no owner is omitted": {endpointsMap(""), mons{"a": with(a, func(m *inventory.DaemonFacts) { m.ServiceOwner = "" })}, ""},
+		"a mon whose Service has no owner is omitted": {endpointsMap(""), mons{"a": with(a, func(m *inventory.Daemon) { m.ServiceOwner = "" })}, ""},
 
 		"a mon without a global IP is omitted": {
-			endpointsMap(""), mons{"a": a, "b": with(b, func(m *inventory.DaemonFacts) { m.Export = fixture.WaitingExport() })}, "a=242.0.0.1:6789",
+			endpointsMap(""), mons{"a": a, "b": with(b, func(m *inventory.Daemon) { m.Export = fixture.WaitingExport() })}, "a=242.0.0.1:6789",
 		},
 		"nothing is stored if Rook reaches a mon": {
 			endpointsMap("a=242.0.0.1:6789,b=242.0.0.2:6789"), mons{"a": fixture.CreatedMon("242.0.0.1", "10.96.0.1"), "b": fixture.CreatedMon("242.0.0.2", "10.96.0.2"), "d": newMonWith("242.0.0.4", "10.96.0.4")}, "",
@@ -56,7 +56,7 @@ func TestFirstEndpoints(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			live := c.live.DeepCopy()
-			first := monlist.FirstEndpoints(c.live, fixture.TheCluster, c.mons)
+			first := monlist.WithFirstMon(c.live, fixture.TheCluster, c.mons)
 			require.Equal(t, live, c.live)
 			require.Equal(t, c.stored, dataOf(first))
 			if first == nil {
@@ -65,13 +65,13 @@ func TestFirstEndpoints(t *testing.T) {
 			wanted := endpointsMap(c.stored)
 			require.Equal(t, c.live.ObjectMeta, first.ObjectMeta)
 			require.Equal(t, wanted.Data, first.Data)
-			require.Nil(t, monlist.FirstEndpoints(first, fixture.TheCluster, c.mons), "the result needs no change")
+			require.Nil(t, monlist.WithFirstMon(first, fixture.TheCluster, c.mons), "the result needs no change")
 		})
 	}
 }
 
 func TestFirstEndpointsCreateTheConfigMap(t *testing.T) {
-	first := monlist.FirstEndpoints(nil, fixture.TheCluster, map[string]inventory.DaemonFacts{"a": newMonWith("242.0.0.1", "10.96.0.1")})
+	first := monlist.WithFirstMon(nil, fixture.TheCluster, map[string]inventory.Daemon{"a": newMonWith("242.0.0.1", "10.96.0.1")})
 	require.Equal(t, &corev1.ConfigMap{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: "rook-ceph", Name: rook.MonEndpointsName, Finalizers: []string{"ceph.rook.io/disaster-protection"},
@@ -89,7 +89,7 @@ func TestFirstEndpointsCreateTheConfigMap(t *testing.T) {
 
 func TestFirstEndpointsKeepTheCSIConfigOfOtherClusters(t *testing.T) {
 	live := endpointsMap("")
-	mons := map[string]inventory.DaemonFacts{"a": newMonWith("242.0.0.1", "10.96.0.1")}
+	mons := map[string]inventory.Daemon{"a": newMonWith("242.0.0.1", "10.96.0.1")}
 	for text, wanted := range map[string]string{
 		`[{"clusterID":"other","monitors":["10.0.0.1:6789"]},{"clusterID":"fs","namespace":"rook-ceph","x":1.0,"monitors":[]}]`: `[{"clusterID":"other","monitors":["10.0.0.1:6789"]},{"clusterID":"fs","monitors":["242.0.0.1:6789"],"namespace":"rook-ceph","x":1.0}]`,
 		`[null,{"clusterID":"rook-ceph","monitors":null}]`:                                                                      `[null,{"clusterID":"rook-ceph","monitors":["242.0.0.1:6789"]}]`,
@@ -97,6 +97,6 @@ func TestFirstEndpointsKeepTheCSIConfigOfOtherClusters(t *testing.T) {
 		"":         "",
 	} {
 		live.Data[rook.EndpointsCSIKey] = text
-		require.Equal(t, wanted, monlist.FirstEndpoints(live, fixture.TheCluster, mons).Data[rook.EndpointsCSIKey])
+		require.Equal(t, wanted, monlist.WithFirstMon(live, fixture.TheCluster, mons).Data[rook.EndpointsCSIKey])
 	}
 }

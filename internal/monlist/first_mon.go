@@ -15,10 +15,10 @@ import (
 // disasterProtection is the finalizer of the mon endpoints (rook v1.19 pkg/operator/ceph/cluster/mon/mon.go).
 const disasterProtection = "ceph.rook.io/disaster-protection"
 
-// FirstEndpoints returns the mon endpoints with which Rook can start its first mon: the stored ones, which may be nil, with corrected
+// WithFirstMon returns the mon endpoints with which Rook can start its first mon: the stored ones, which may be nil, with corrected
 // addresses, and the new mons whose Services the CephCluster owns. It returns nil if nothing has to be stored, because Rook reaches a
 // stored mon or no address is known. It uses nothing of the write, because any client in the network can send one.
-func FirstEndpoints(live *corev1.ConfigMap, cluster inventory.Cluster, mons map[string]inventory.DaemonFacts) *corev1.ConfigMap {
+func WithFirstMon(live *corev1.ConfigMap, cluster inventory.Cluster, mons map[string]inventory.Daemon) *corev1.ConfigMap {
 	stored := emptyEndpoints(cluster)
 	if live != nil {
 		stored = live.DeepCopy()
@@ -31,7 +31,7 @@ func FirstEndpoints(live *corev1.ConfigMap, cluster inventory.Cluster, mons map[
 	}
 	var endpoints []Endpoint
 	changed := false
-	for _, e := range (EndpointsFacts{New: stored, Mons: mons}).entries() {
+	for _, e := range (Input{New: stored, Mons: mons}).entries() {
 		if e.isReached {
 			return nil
 		}
@@ -58,7 +58,7 @@ func FirstEndpoints(live *corev1.ConfigMap, cluster inventory.Cluster, mons map[
 	if !changed {
 		return nil
 	}
-	stored.Data[rook.EndpointsDataKey] = FormatEndpoints(endpoints)
+	stored.Data[rook.EndpointsDataKey] = Format(endpoints)
 	stored.Data[rook.EndpointsCSIKey], _, _ = UpdateCSIConfig(stored.Data[rook.EndpointsCSIKey], map[string]StoredMons{stored.Namespace: ReadStoredMons(stored)})
 	return stored
 }

@@ -29,14 +29,14 @@ func TestParseEndpoints(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			endpoints, err := monlist.ParseEndpoints(c.data)
+			endpoints, err := monlist.Parse(c.data)
 			require.Equal(t, c.want, endpoints)
 			if c.err != "" {
 				require.ErrorContains(t, err, c.err)
 				return
 			}
 			require.NoError(t, err)
-			require.Equal(t, c.data, monlist.FormatEndpoints(endpoints))
+			require.Equal(t, c.data, monlist.Format(endpoints))
 		})
 	}
 }
@@ -64,9 +64,9 @@ func TestCorrectEndpoints(t *testing.T) {
 		"an empty list stays empty":           {},
 	} {
 		t.Run(name, func(t *testing.T) {
-			corrected, wrong, err := monlist.CorrectEndpoints(c.data, actual)
+			corrected, wrong, err := monlist.Correct(c.data, actual)
 			require.Equal(t, c.want, corrected)
-			require.Equal(t, c.wrong, monlist.FormatEndpoints(wrong))
+			require.Equal(t, c.wrong, monlist.Format(wrong))
 			require.Equal(t, name == "malformed entries stay", err != nil)
 		})
 	}

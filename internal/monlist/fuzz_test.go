@@ -25,21 +25,21 @@ func FuzzEndpoints(f *testing.F) {
 	}
 	actual := map[string]netip.Addr{"a": netip.MustParseAddr("242.0.0.1"), "b": netip.MustParseAddr("fd42::1")}
 	f.Fuzz(func(t *testing.T, data string) {
-		endpoints, err := monlist.ParseEndpoints(data)
-		requeueAfter, againErr := monlist.ParseEndpoints(monlist.FormatEndpoints(endpoints))
+		endpoints, err := monlist.Parse(data)
+		requeueAfter, againErr := monlist.Parse(monlist.Format(endpoints))
 		require.NoError(t, againErr)
 		require.Equal(t, endpoints, requeueAfter)
 
-		corrected, wrong, correctErr := monlist.CorrectEndpoints(data, actual)
+		corrected, wrong, correctErr := monlist.Correct(data, actual)
 		require.Equal(t, err, correctErr)
 		require.Equal(t, strings.Count(data, ","), strings.Count(corrected, ","))
 		if len(wrong) == 0 {
 			require.Equal(t, data, corrected)
 		}
-		twice, wrong, _ := monlist.CorrectEndpoints(corrected, actual)
+		twice, wrong, _ := monlist.Correct(corrected, actual)
 		require.Equal(t, corrected, twice)
 		require.Empty(t, wrong)
-		after, _ := monlist.ParseEndpoints(corrected)
+		after, _ := monlist.Parse(corrected)
 		require.Len(t, after, len(endpoints))
 		for i, e := range after {
 			require.Equal(t, endpoints[i].ID, e.ID)
@@ -115,18 +115,18 @@ func FuzzDecideEndpoints(f *testing.F) {
 	f.Add("a=242.0.0.1:6789,b=10.96.0.2:6789", "a=242.0.0.1:6789", "x,b", uint8(4), uint8(1))
 	f.Add("a=10.96.0.1:6789,?", "a=10.96.0.1:6789", "", uint8(5), uint8(5))
 	f.Fuzz(func(t *testing.T, data, storedData, external string, a, b uint8) {
-		kinds := []inventory.DaemonFacts{
+		kinds := []inventory.Daemon{
 			{}, {Export: fixture.WaitingExport()}, newMonWith("242.0.0.1", "10.96.0.1"), fixture.CreatedMon("242.0.0.1", "10.96.0.1"), fixture.OldMon("10.96.0.1"), {Deployed: true},
 		}
-		mons := map[string]inventory.DaemonFacts{"a": kinds[int(a)%len(kinds)], "b": kinds[int(b)%len(kinds)]}
+		mons := map[string]inventory.Daemon{"a": kinds[int(a)%len(kinds)], "b": kinds[int(b)%len(kinds)]}
 		write, stored := endpointsMap(data), endpointsMap(storedData)
 		write.Data[rook.EndpointsExternalMons] = external
-		facts := monlist.EndpointsFacts{New: write, Stored: stored, Mons: mons}
-		d := monlist.DecideEndpoints(facts)
+		facts := monlist.Input{New: write, Stored: stored, Mons: mons}
+		d := monlist.Decide(facts)
 		require.True(t, d.Code.Known(), d.Code)
 		require.Equal(t, d.Action == admit.Rewrite, d.Corrected != nil)
 		facts.HoldEnded = reason.HoldTimedOut
-		after := monlist.DecideEndpoints(facts)
+		after := monlist.Decide(facts)
 		require.NotEqual(t, admit.Hold, after.Action)
 		if data == storedData {
 			require.Contains(t, []admit.Action{admit.Allow, admit.Rewrite}, after.Action)
@@ -135,11 +135,11 @@ func FuzzDecideEndpoints(f *testing.F) {
 			return
 		}
 		// Rook reads the stored list again, so it is not rejected twice.
-		merged := monlist.FirstEndpoints(stored, fixture.TheCluster, mons)
+		merged := monlist.WithFirstMon(stored, fixture.TheCluster, mons)
 		if merged == nil {
 			merged = stored
 		}
-		second := monlist.DecideEndpoints(monlist.EndpointsFacts{New: merged, Stored: merged, Mons: mons, HoldEnded: reason.HoldTimedOut})
+		second := monlist.Decide(monlist.Input{New: merged, Stored: merged, Mons: mons, HoldEnded: reason.HoldTimedOut})
 		require.Equal(t, admit.Allow, second.Action)
 		require.Nil(t, second.Corrected)
 	})

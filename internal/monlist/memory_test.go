@@ -13,7 +13,7 @@ import (
 
 func entriesOf(t *testing.T, data string) []monlist.Endpoint {
 	t.Helper()
-	listed, err := monlist.ParseEndpoints(data)
+	listed, err := monlist.Parse(data)
 	require.NoError(t, err)
 	return listed
 }
@@ -37,9 +37,9 @@ func TestRookMemoryAfterAWrite(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			c.write.Operator, c.write.Wrong = "rook-ceph", entriesOf(t, c.wrong)
-			before := stored(monlist.Memory{Mons: entriesOf(t, c.known), ReloadRequested: fixture.Noon, TokenCorrectSince: fixture.Noon, Written: fixture.Noon, Operator: "rook-ceph"})
+			before := stored(monlist.RookMemory{Mons: entriesOf(t, c.known), ReloadRequested: fixture.Noon, TokenCorrectSince: fixture.Noon, Written: fixture.Noon, Operator: "rook-ceph"})
 			after, news := before.After(c.write, fixture.Noon)
-			require.Equal(t, c.want, monlist.FormatEndpoints(after.Mons))
+			require.Equal(t, c.want, monlist.Format(after.Mons))
 			require.Equal(t, c.isNews, news)
 			require.Equal(t, c.token, !after.TokenCorrectSince.IsZero(), "Rook writes the token from the same memory")
 			require.Equal(t, fixture.Noon, after.ReloadRequested, "only the leader changes it")
@@ -47,15 +47,17 @@ func TestRookMemoryAfterAWrite(t *testing.T) {
 	}
 }
 
-func stored(r monlist.Memory) monlist.Memory { return monlist.ReadMemory(r.Data(), "7", "") }
+func stored(r monlist.RookMemory) monlist.RookMemory {
+	return monlist.ReadRookMemory(r.Data(), "7", "")
+}
 
 func TestTokenIsStaleWithoutAStoredState(t *testing.T) {
-	of := func(memory map[string]string) monlist.Memory {
-		return monlist.ReadMemory(memory, "7", "this namespace")
+	of := func(memory map[string]string) monlist.RookMemory {
+		return monlist.ReadRookMemory(memory, "7", "this namespace")
 	}
 	right := monlist.OperatorWrite{Operator: "rook-ceph", FromMemory: true, NamesGlobalIP: true}
 	elsewhere := map[string]string{"mons": "b=10.96.0.2:6789", "peerTokenCorrectSince": "2026-03-01T12:00:00Z", "namespaceUID": "another namespace"}
-	for name, lost := range map[string]monlist.Memory{"the object was deleted": of(nil), "the object was restored from another cluster": of(elsewhere)} {
+	for name, lost := range map[string]monlist.RookMemory{"the object was deleted": of(nil), "the object was restored from another cluster": of(elsewhere)} {
 		t.Run(name, func(t *testing.T) {
 			require.Empty(t, lost.Version)
 			require.Empty(t, lost.Mons)
@@ -75,7 +77,7 @@ func TestTokenIsStaleWithoutAStoredState(t *testing.T) {
 
 func TestRepeatedWriteIsStoredAtMostOnceInAMinute(t *testing.T) {
 	write := monlist.OperatorWrite{Operator: "rook-ceph", FromMemory: true, Wrong: entriesOf(t, "b=10.96.0.2:6789")}
-	known, news := monlist.Memory{}.After(write, fixture.Noon)
+	known, news := monlist.RookMemory{}.After(write, fixture.Noon)
 	require.True(t, news)
 	require.Equal(t, fixture.Noon, known.Written)
 	known = stored(known)
@@ -86,20 +88,20 @@ func TestRepeatedWriteIsStoredAtMostOnceInAMinute(t *testing.T) {
 }
 
 func TestRookMemoryRoundTrip(t *testing.T) {
-	written := monlist.Memory{
+	written := monlist.RookMemory{
 		Mons: entriesOf(t, "b=10.96.0.2:6789"), Operator: "rook-system", Written: fixture.Noon, ReloadRequested: fixture.Noon.Add(time.Second),
 		TokenCorrectSince: fixture.Noon.Add(time.Minute),
 	}
 	r := stored(written)
 	require.Equal(t, written.Data(), r.Data())
 	require.Equal(t, "7", r.Version)
-	require.Empty(t, monlist.ReadMemory(map[string]string{"written": "once"}, "7", "").Data())
+	require.Empty(t, monlist.ReadRookMemory(map[string]string{"written": "once"}, "7", "").Data())
 }
 
 func TestCanBeInMemory(t *testing.T) {
-	mons := map[string]inventory.DaemonFacts{"a": newMonWith("242.0.0.1", "10.96.0.1")}
+	mons := map[string]inventory.Daemon{"a": newMonWith("242.0.0.1", "10.96.0.1")}
 	parse := func(data string) []monlist.Endpoint {
-		parsed, err := monlist.ParseEndpoints(data)
+		parsed, err := monlist.Parse(data)
 		require.NoError(t, err)
 		return parsed
 	}
@@ -110,7 +112,7 @@ func TestCanBeInMemory(t *testing.T) {
 		"a=10.96.0.1:22,a=198.51.100.66:6789,b=10.96.0.1:6789,evil=198.51.100.66:6789": "",
 	} {
 		found := monlist.CanBeInMemory(parse(written), parse("a=10.96.0.8:6789"), endpointsMap("a=10.96.0.9:6789"), mons)
-		require.Equal(t, wanted, monlist.FormatEndpoints(found))
+		require.Equal(t, wanted, monlist.Format(found))
 	}
 	require.Empty(t, monlist.CanBeInMemory(parse("a=10.96.0.9:6789"), nil, nil, mons))
 }

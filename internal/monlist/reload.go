@@ -16,10 +16,10 @@ const (
 	operatorTimeout = 10 * time.Minute
 )
 
-// ReloadFacts is the input of DecideReload.
-type ReloadFacts struct {
+// ReloadInput is the input of DecideReload.
+type ReloadInput struct {
 	Cluster    inventory.Cluster
-	RookMemory Memory
+	RookMemory RookMemory
 	// Lost is true if a mon has its global IP and the addresses in Rook's memory are not known.
 	Lost bool
 	// Failover is the result of FailoverUnderWay.
@@ -30,7 +30,7 @@ type ReloadFacts struct {
 // DecideReload returns whether Rook has to read its mon endpoints again, and when to check again (zero means never). A reload is needed
 // while Rook has outdated addresses in its memory. During a failover, a reload would make Rook forget the new mon and scale up the old
 // one. An operator that is not running reads everything when it starts.
-func DecideReload(f ReloadFacts, now time.Time) (reload bool, requeueAfter time.Duration) {
+func DecideReload(f ReloadInput, now time.Time) (reload bool, requeueAfter time.Duration) {
 	switch {
 	case !f.RookMemory.Stale() && !f.Lost || !f.Cluster.IsReady() || f.Cluster.Paused():
 		return false, 0
@@ -49,7 +49,7 @@ func DecideReload(f ReloadFacts, now time.Time) (reload bool, requeueAfter time.
 }
 
 // isOperatorRunning checks the Deployment of the operator. An operator without the usual Deployment counts as running while it writes.
-func (f ReloadFacts) isOperatorRunning(now time.Time) bool {
+func (f ReloadInput) isOperatorRunning(now time.Time) bool {
 	if f.Operator.Known {
 		return f.Operator.Running
 	}
@@ -58,7 +58,7 @@ func (f ReloadFacts) isOperatorRunning(now time.Time) bool {
 
 // IsTokenCorrect returns whether Rook has written the peer token since its memory is correct. Rook writes it in each full reconcile,
 // after it has read the mon endpoints and before the phase becomes Ready. The caller has to read the cluster after the memory.
-func IsTokenCorrect(cluster inventory.Cluster, memory Memory) bool {
+func IsTokenCorrect(cluster inventory.Cluster, memory RookMemory) bool {
 	return !memory.Stale() && cluster.IsReady() && !cluster.Deleting
 }
 

@@ -38,11 +38,11 @@ func TestDecideReload(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			mons, err := monlist.ParseEndpoints(c.corrected)
+			mons, err := monlist.Parse(c.corrected)
 			require.NoError(t, err)
-			reload, requeueAfter := monlist.DecideReload(monlist.ReloadFacts{
+			reload, requeueAfter := monlist.DecideReload(monlist.ReloadInput{
 				Cluster:    inventory.Cluster{Phase: c.phase},
-				RookMemory: monlist.Memory{Mons: mons, ReloadRequested: c.requested, Written: c.written},
+				RookMemory: monlist.RookMemory{Mons: mons, ReloadRequested: c.requested, Written: c.written},
 				Failover:   c.failover, Operator: c.operator,
 			}, fixture.Noon)
 			require.Equal(t, c.reload, reload)
@@ -52,9 +52,9 @@ func TestDecideReload(t *testing.T) {
 }
 
 func TestTokenIsCorrectAfterAReconcileWithCorrectMemory(t *testing.T) {
-	stale := monlist.Memory{Mons: []monlist.Endpoint{{ID: "b"}}}
-	require.True(t, monlist.IsTokenCorrect(inventory.Cluster{Phase: "Ready"}, monlist.Memory{}))
+	stale := monlist.RookMemory{Mons: []monlist.Endpoint{{ID: "b"}}}
+	require.True(t, monlist.IsTokenCorrect(inventory.Cluster{Phase: "Ready"}, monlist.RookMemory{}))
 	require.False(t, monlist.IsTokenCorrect(inventory.Cluster{Phase: "Ready"}, stale))
-	require.False(t, monlist.IsTokenCorrect(inventory.Cluster{Phase: "Progressing"}, monlist.Memory{}))
-	require.False(t, monlist.IsTokenCorrect(inventory.Cluster{Phase: "Ready", Deleting: true}, monlist.Memory{}))
+	require.False(t, monlist.IsTokenCorrect(inventory.Cluster{Phase: "Progressing"}, monlist.RookMemory{}))
+	require.False(t, monlist.IsTokenCorrect(inventory.Cluster{Phase: "Ready", Deleting: true}, monlist.RookMemory{}))
 }

@@ -24,8 +24,8 @@ const (
 	namespaceUIDKey    = "namespaceUID"
 )
 
-// Memory contains the outdated mon addresses in the memory of Rook's operator, as far as its writes have shown them.
-type Memory struct {
+// RookMemory contains the outdated mon addresses in the memory of Rook's operator, as far as its writes have shown them.
+type RookMemory struct {
 	// Mons are the entries that were corrected when Rook last wrote its memory.
 	Mons []Endpoint
 	// Operator is the namespace of the operator that wrote them, and Written the time.
@@ -46,15 +46,15 @@ type Memory struct {
 	namespace types.UID
 }
 
-// ReadMemory reads the status of the CephClusterAddresses with that resource version. It ignores data of another namespace, which a
+// ReadRookMemory reads the status of the CephClusterAddresses with that resource version. It ignores data of another namespace, which a
 // backup can restore.
-func ReadMemory(memory map[string]string, version string, namespace types.UID) Memory {
+func ReadRookMemory(memory map[string]string, version string, namespace types.UID) RookMemory {
 	if len(memory) == 0 || memory[namespaceUIDKey] != string(namespace) {
-		return Memory{namespace: namespace, Stored: memory}
+		return RookMemory{namespace: namespace, Stored: memory}
 	}
-	mons, _ := ParseEndpoints(memory[monsKey])
+	mons, _ := Parse(memory[monsKey])
 	took, _ := time.ParseDuration(memory[reconcileTookKey])
-	return Memory{
+	return RookMemory{
 		namespace: namespace, Stored: memory,
 		Mons:              mons,
 		Operator:          memory[operatorKey],
@@ -66,10 +66,10 @@ func ReadMemory(memory map[string]string, version string, namespace types.UID) M
 	}
 }
 
-// Data returns the data that ReadMemory reads.
-func (r Memory) Data() map[string]string {
+// Data returns the data that ReadRookMemory reads.
+func (r RookMemory) Data() map[string]string {
 	data := map[string]string{
-		monsKey:            FormatEndpoints(r.Mons),
+		monsKey:            Format(r.Mons),
 		operatorKey:        r.Operator,
 		writtenKey:         timeText(r.Written),
 		reloadRequestedKey: timeText(r.ReloadRequested),
@@ -86,10 +86,10 @@ func (r Memory) Data() map[string]string {
 }
 
 // Known returns whether a write of Rook has shown its memory. If not, no mon had to be corrected yet, or the stored state is lost.
-func (r Memory) Known() bool { return !r.Written.IsZero() }
+func (r RookMemory) Known() bool { return !r.Written.IsZero() }
 
 // Stale returns whether Rook has an outdated address of a mon in its memory.
-func (r Memory) Stale() bool { return len(r.Mons) > 0 }
+func (r RookMemory) Stale() bool { return len(r.Mons) > 0 }
 
 // OperatorWrite is a write of the mon endpoints by Rook's operator.
 type OperatorWrite struct {
@@ -105,7 +105,7 @@ type OperatorWrite struct {
 
 // CanBeInMemory returns the entries that can come from Rook's memory. Rook takes the address of a mon from its Service or from the
 // stored mon endpoints (live, which may be nil), and can keep an older one. Another client made up the other entries.
-func CanBeInMemory(written, before []Endpoint, live *corev1.ConfigMap, mons map[string]inventory.DaemonFacts) []Endpoint {
+func CanBeInMemory(written, before []Endpoint, live *corev1.ConfigMap, mons map[string]inventory.Daemon) []Endpoint {
 	listed := validEntries(live)
 	return slices.DeleteFunc(slices.Clone(written), func(e Endpoint) bool {
 		m := mons[e.ID]
@@ -116,7 +116,7 @@ func CanBeInMemory(written, before []Endpoint, live *corev1.ConfigMap, mons map[
 
 // After returns Rook's memory after a write, and whether it changed. A write that is not from memory does not show the rest of the
 // memory.
-func (r Memory) After(w OperatorWrite, now time.Time) (Memory, bool) {
+func (r RookMemory) After(w OperatorWrite, now time.Time) (RookMemory, bool) {
 	// Like Rook, use the last of several entries with the same ID.
 	reported := slices.Clone(w.Wrong)
 	slices.Reverse(reported)

@@ -44,7 +44,7 @@ func Address(d *appsv1.Deployment) (netip.Addr, bool) {
 	if !isDaemon || own < 0 {
 		return netip.Addr{}, false
 	}
-	text, _ := cephflag.FlagValue(all[own].Args, PublicAddrFlag)
+	text, _ := cephflag.Value(all[own].Args, PublicAddrFlag)
 	addr := AddressOrNone(text)
 	return addr, addr.IsValid()
 }

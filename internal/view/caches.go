@@ -38,7 +38,7 @@ func Options(wanted []kube.Kind, webhookConfiguration string) cache.Options {
 			// RBAC allows a watch of objects by name only if it selects them by name.
 			&corev1.ConfigMap{}: {
 				Field:     fields.OneTermEqualSelector("metadata.name", rook.MonEndpointsName),
-				Transform: trim(monlist.TrimEndpoints),
+				Transform: trim(monlist.Trim),
 			},
 			&corev1.Namespace{}: {
 				Label:     labels.SelectorFromSet(labels.Set{v1alpha1.EnabledLabel: "true"}),

@@ -22,7 +22,7 @@ import (
 
 // Cluster returns the CephCluster that Rook manages in the namespace, or nil.
 func (v *View) Cluster(ctx context.Context, namespace string) (*inventory.Cluster, error) {
-	found, err := v.served(ctx, v.kinds, namespace)
+	found, err := v.oldestCluster(ctx, v.kinds, namespace)
 	if err != nil || found == nil {
 		return nil, err
 	}
@@ -41,15 +41,15 @@ func (v *View) Cluster(ctx context.Context, namespace string) (*inventory.Cluste
 
 // LatestCluster returns the CephCluster from the API server, without the version of Rook and without the settings in other objects.
 func (v *View) LatestCluster(ctx context.Context, namespace string) (*inventory.Cluster, error) {
-	found, err := v.served(ctx, kube.Reader{Objects: v.from.Live, Installed: v.kinds.Installed}, namespace)
+	found, err := v.oldestCluster(ctx, kube.Reader{Objects: v.from.Live, Installed: v.kinds.Installed}, namespace)
 	if err != nil || found == nil {
 		return nil, err
 	}
 	return new(v.readCluster(found, nil)), nil
 }
 
-// served returns the oldest CephCluster, because Rook rejects a second one in a namespace.
-func (*View) served(ctx context.Context, reader kube.Reader, namespace string) (*unstructured.Unstructured, error) {
+// oldestCluster returns the oldest CephCluster, because Rook rejects a second one in a namespace.
+func (*View) oldestCluster(ctx context.Context, reader kube.Reader, namespace string) (*unstructured.Unstructured, error) {
 	found, err := reader.List(ctx, kube.CephCluster, client.InNamespace(namespace))
 	if err != nil {
 		return nil, fmt.Errorf("look for the CephCluster of %s: %w", namespace, err)
@@ -69,7 +69,7 @@ func (*View) served(ctx context.Context, reader kube.Reader, namespace string) (
 func (v *View) readCluster(u *unstructured.Unstructured, deployments []appsv1.Deployment) inventory.Cluster {
 	cluster := inventory.ReadCluster(u)
 	cluster.IPv6GlobalIPs = v.ipv6GlobalIPs
-	_, hasExportKind := v.kinds.Installed.Served(kube.ServiceExport)
+	_, hasExportKind := v.kinds.Installed.InstalledAs(kube.ServiceExport)
 	cluster.NoExportKind = !hasExportKind
 	for i := range deployments {
 		version := deployments[i].Labels[rook.RookVersionLabel]
@@ -107,7 +107,7 @@ func CreateEvent(events recorder.EventRecorder, about, related runtime.Object, c
 // ExportReference returns the ServiceExport of a daemon as the related object of an event, or nil if there is no name or no such kind.
 // Without it, events with the same reason on one object would be counted as one.
 func (v *View) ExportReference(namespace, name string) runtime.Object {
-	gvk, served := v.kinds.Installed.Served(kube.ServiceExport)
+	gvk, served := v.kinds.Installed.InstalledAs(kube.ServiceExport)
 	if name == "" || !served {
 		return nil
 	}

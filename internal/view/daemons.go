@@ -29,8 +29,8 @@ type Objects struct {
 	Prepared bool
 }
 
-func (o Objects) facts(daemon rook.Daemon) inventory.DaemonFacts {
-	f := inventory.DaemonFacts{Daemon: rook.Daemon{Type: daemon.Type, ID: daemon.ID, Namespace: daemon.Namespace}, Export: o.Export.Export}
+func (o Objects) facts(daemon rook.Daemon) inventory.Daemon {
+	f := inventory.Daemon{Daemon: rook.Daemon{Type: daemon.Type, ID: daemon.ID, Namespace: daemon.Namespace}, Export: o.Export.Export}
 	if s := o.Service; s != nil {
 		f.ClusterIPs, f.Port, f.ServiceOwner = rook.ClusterIPs(s), rook.MonPort(s), rook.OwnerCluster(s)
 		f.Floating = s.Labels[rook.AppLabel] == rook.FloatingMonApp
@@ -99,12 +99,12 @@ func isDaemonService(service *corev1.Service) bool {
 }
 
 // Mons returns the facts of each mon in the namespace with a Service, a ServiceExport or a Deployment, by ID.
-func (v *View) Mons(ctx context.Context, namespace string) (map[string]inventory.DaemonFacts, error) {
+func (v *View) Mons(ctx context.Context, namespace string) (map[string]inventory.Daemon, error) {
 	daemons, err := v.daemons(ctx, client.InNamespace(namespace), onlyMons)
 	if err != nil {
 		return nil, err
 	}
-	mons := make(map[string]inventory.DaemonFacts, len(daemons))
+	mons := make(map[string]inventory.Daemon, len(daemons))
 	for _, facts := range daemons {
 		if err := v.resolveNew(ctx, &facts, false); err != nil {
 			return nil, err
@@ -118,7 +118,7 @@ func (v *View) Mons(ctx context.Context, namespace string) (map[string]inventory
 }
 
 // DeployedMons returns the facts of the mons with a Deployment, sorted by ID. Unlike Mons, it asks no sources.
-func (v *View) DeployedMons(ctx context.Context, namespace string) (mons []inventory.DaemonFacts, err error) {
+func (v *View) DeployedMons(ctx context.Context, namespace string) (mons []inventory.Daemon, err error) {
 	deployments, err := v.deployments(ctx, client.InNamespace(namespace), onlyMons)
 	for i := range deployments {
 		if mon, code := rook.Identify(&deployments[i]); code == "" {
@@ -129,12 +129,12 @@ func (v *View) DeployedMons(ctx context.Context, namespace string) (mons []inven
 			mons = append(mons, objects.facts(mon))
 		}
 	}
-	slices.SortFunc(mons, func(a, b inventory.DaemonFacts) int { return strings.Compare(a.Daemon.ID, b.Daemon.ID) })
+	slices.SortFunc(mons, func(a, b inventory.Daemon) int { return strings.Compare(a.Daemon.ID, b.Daemon.ID) })
 	return mons, err
 }
 
 // daemons returns the facts of the daemons in one namespace, by name.
-func (v *View) daemons(ctx context.Context, namespace client.InNamespace, opts ...client.ListOption) (map[string]inventory.DaemonFacts, error) {
+func (v *View) daemons(ctx context.Context, namespace client.InNamespace, opts ...client.ListOption) (map[string]inventory.Daemon, error) {
 	exports, err := v.Exports(ctx, string(namespace), opts...)
 	if err != nil {
 		return nil, err
@@ -151,7 +151,7 @@ func (v *View) daemons(ctx context.Context, namespace client.InNamespace, opts .
 	return combine(string(namespace), exports, services, deployments), nil
 }
 
-func combine(namespace string, exports map[string]inventory.Export, services []corev1.Service, deployments []appsv1.Deployment) map[string]inventory.DaemonFacts {
+func combine(namespace string, exports map[string]inventory.Export, services []corev1.Service, deployments []appsv1.Deployment) map[string]inventory.Daemon {
 	names, serviceOf, deploymentOf := sets.KeySet(exports), map[string]*corev1.Service{}, map[string]*appsv1.Deployment{}
 	for i := range services {
 		names.Insert(services[i].Name)
@@ -163,7 +163,7 @@ func combine(namespace string, exports map[string]inventory.Export, services []c
 			deploymentOf[deployments[i].Name] = &deployments[i]
 		}
 	}
-	daemons := make(map[string]inventory.DaemonFacts, len(names))
+	daemons := make(map[string]inventory.Daemon, len(names))
 	for name := range names {
 		if kind, id, ok := rook.ParseName(name); ok {
 			objects := Objects{Service: serviceOf[name], Deployment: deploymentOf[name], Export: Export{Export: exports[name]}}
@@ -197,14 +197,14 @@ func (v *View) services(ctx context.Context, opts ...client.ListOption) ([]corev
 }
 
 // LatestDaemon returns the state of a daemon from the API server. Use it for decisions that cannot be corrected later.
-func (v *View) LatestDaemon(ctx context.Context, daemon rook.Daemon) (inventory.DaemonFacts, error) {
+func (v *View) LatestDaemon(ctx context.Context, daemon rook.Daemon) (inventory.Daemon, error) {
 	objects, err := v.Uncached().Daemon(ctx, daemon)
 	if err != nil {
-		return inventory.DaemonFacts{}, err
+		return inventory.Daemon{}, err
 	}
 	facts := objects.facts(daemon)
 	if err := v.resolveNew(ctx, &facts, true); err != nil {
-		return inventory.DaemonFacts{}, err
+		return inventory.Daemon{}, err
 	}
 	facts.InUseBy, err = v.InUseBy(ctx, facts)
 	return facts, err

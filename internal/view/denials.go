@@ -100,7 +100,7 @@ func (v *View) readDenials(ctx context.Context, namespace string, uid types.UID)
 }
 
 // addDenials gives each daemon its denied write. It adds an OSD that has no object yet, because its Service was denied.
-func addDenials(namespace string, daemons map[string]inventory.DaemonFacts, denied []inventory.Denial) {
+func addDenials(namespace string, daemons map[string]inventory.Daemon, denied []inventory.Denial) {
 	for i := range denied {
 		if daemon, ofDaemon := denied[i].Daemon(namespace); ofDaemon {
 			facts := daemons[daemon.Name()]

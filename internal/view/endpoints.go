@@ -39,37 +39,37 @@ func (v *View) LatestMonEndpoints(ctx context.Context, namespace string) (endpoi
 
 // RookMemory returns the outdated mon addresses in the memory of Rook's operator. It reads them from the API server, because Rook
 // writes its mon list milliseconds before objects that depend on it. If the API server does not answer, it returns the last result.
-func (v *View) RookMemory(ctx context.Context, namespace string) (monlist.Memory, error) {
+func (v *View) RookMemory(ctx context.Context, namespace string) (monlist.RookMemory, error) {
 	latest, err := v.latestMemory(ctx, namespace)
 	if err == nil {
 		v.rookMemory.Store(namespace, latest)
 		return latest, nil
 	}
 	last, _ := v.rookMemory.Load(namespace)
-	if memory, ok := last.(monlist.Memory); ok {
+	if memory, ok := last.(monlist.RookMemory); ok {
 		return memory, nil
 	}
-	return monlist.Memory{}, fmt.Errorf("read the mon addresses in Rook's memory: %w", err)
+	return monlist.RookMemory{}, fmt.Errorf("read the mon addresses in Rook's memory: %w", err)
 }
 
 // latestMemory reads only the object of the current CephCluster, because that of a deleted one can remain.
-func (v *View) latestMemory(ctx context.Context, namespace string) (monlist.Memory, error) {
+func (v *View) latestMemory(ctx context.Context, namespace string) (monlist.RookMemory, error) {
 	ctx, cancel := context.WithTimeout(ctx, latestTimeout)
 	defer cancel()
 	found, err := v.latestAddresses(ctx, namespace)
 	if err != nil {
-		return monlist.Memory{}, err
+		return monlist.RookMemory{}, err
 	}
-	cluster, err := v.served(ctx, v.kinds, namespace)
+	cluster, err := v.oldestCluster(ctx, v.kinds, namespace)
 	if err != nil {
-		return monlist.Memory{}, err
+		return monlist.RookMemory{}, err
 	}
 	uid, err := v.namespaceUID(ctx, namespace)
-	latest := monlist.ReadMemory(nil, "", uid)
+	latest := monlist.ReadRookMemory(nil, "", uid)
 	for i := range found {
 		if cluster != nil && found[i].GetName() == cluster.GetName() && !IsRestored(&found[i]) {
 			stored, _, _ := unstructured.NestedStringMap(found[i].Object, "status", "rookMemory")
-			latest = monlist.ReadMemory(stored, found[i].GetResourceVersion(), uid)
+			latest = monlist.ReadRookMemory(stored, found[i].GetResourceVersion(), uid)
 		}
 	}
 	return latest, err

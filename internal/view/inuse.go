@@ -25,7 +25,7 @@ func (v *View) Advertisers(ctx context.Context, address netip.Addr) ([]types.Nam
 
 // InUseBy returns the daemon in an enabled namespace that prevents the given daemon from advertising the global IP of its export, or
 // "". A running mon never changes its address, so it is never blocked.
-func (v *View) InUseBy(ctx context.Context, facts inventory.DaemonFacts) (string, error) {
+func (v *View) InUseBy(ctx context.Context, facts inventory.Daemon) (string, error) {
 	wanted := facts.Export.GlobalIP
 	if !facts.Export.Ready() || facts.Deployed && (facts.Daemon.Type == rook.Mon || facts.Address == wanted) {
 		return "", nil

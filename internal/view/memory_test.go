@@ -19,8 +19,8 @@ import (
 )
 
 func TestRookMemoryUsesTheLastResultDuringAnOutage(t *testing.T) {
-	written := monlist.Memory{Operator: "rook-system"}
-	written.Mons, _ = monlist.ParseEndpoints("b=10.96.0.2:6789")
+	written := monlist.RookMemory{Operator: "rook-system"}
+	written.Mons, _ = monlist.Parse("b=10.96.0.2:6789")
 	noted := view.NewAddresses(inventory.Cluster{Namespace: namespace, Name: "my-cluster"})
 	require.NoError(t, view.SetAddresses(noted, inventory.AddressesStatus{RookMemory: written.Data()}))
 	silent := false

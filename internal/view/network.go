@@ -72,7 +72,7 @@ func (v *View) addSettings(ctx context.Context, cluster *inventory.Cluster, serv
 		}
 	}
 	cluster.Add(s)
-	if cluster.Unsupported().Code == "" {
+	if cluster.NetworkProblem().Code == "" {
 		return nil
 	}
 	var ranges []netip.Prefix

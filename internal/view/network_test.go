@@ -62,8 +62,8 @@ func TestSettingsInOtherObjectsAreFound(t *testing.T) {
 			snapshot, err := v.Snapshot(t.Context(), namespace)
 			require.NoError(t, err)
 			for _, of := range []*inventory.Cluster{found, snapshot.Cluster} {
-				require.Equal(t, c.want == "", of.SkipReason().Code == "")
-				require.Contains(t, of.SkipReason().Detail, c.want)
+				require.Equal(t, c.want == "", of.Unsupported().Code == "")
+				require.Contains(t, of.Unsupported().Detail, c.want)
 			}
 		})
 	}
@@ -85,7 +85,7 @@ func TestClusterWithGlobalIPsStaysSupportedAfterItsNetworkChanged(t *testing.T) 
 			stored := store(t, cluster("my-cluster"), settings, recorded(namespace, map[string]inventory.Record{"rook-ceph-mon-a": c.mon}))
 			found, err := view.New(view.Readers{Cached: stored, Live: stored, Overrides: stored}, everything()).Cluster(t.Context(), namespace)
 			require.NoError(t, err)
-			require.Equal(t, c.want, found.SkipReason().Code)
+			require.Equal(t, c.want, found.Unsupported().Code)
 			require.Equal(t, reason.NetworkUnsupported, found.State().Code, "it is reported")
 		})
 	}
@@ -127,7 +127,7 @@ func TestDeploymentsShowThatAClusterHasGlobalIPs(t *testing.T) {
 			v.SetRanges(func(context.Context) []netip.Prefix { return c.ranges })
 			found, err := v.Cluster(t.Context(), namespace)
 			require.NoError(t, err)
-			require.Equal(t, c.want, found.SkipReason().Code == "", "no status is stored")
+			require.Equal(t, c.want, found.Unsupported().Code == "", "no status is stored")
 		})
 	}
 }

@@ -156,7 +156,7 @@ func (v *View) recordsIn(ctx context.Context, namespace string, found []unstruct
 
 // CanStore returns whether the CRD of CephClusterAddresses is installed.
 func (v *View) CanStore() bool {
-	_, served := v.kinds.Installed.Served(v1alpha1.AddressesKind.GroupKind())
+	_, served := v.kinds.Installed.InstalledAs(v1alpha1.AddressesKind.GroupKind())
 	return served
 }
 

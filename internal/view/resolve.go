@@ -15,11 +15,11 @@ import (
 
 // Sources returns the global IP that the sources report for a daemon, or why they report none. latest is true if the daemon is about to
 // take the address, so that a cache is not enough.
-type Sources func(ctx context.Context, daemon inventory.DaemonFacts, latest bool) (netip.Addr, *reason.Error)
+type Sources func(ctx context.Context, daemon inventory.Daemon, latest bool) (netip.Addr, *reason.Error)
 
 // SourcesOf returns the Sources that ask the resolver.
 func SourcesOf(r *resolver.Resolver) Sources {
-	return func(ctx context.Context, d inventory.DaemonFacts, latest bool) (netip.Addr, *reason.Error) {
+	return func(ctx context.Context, d inventory.Daemon, latest bool) (netip.Addr, *reason.Error) {
 		answer, err := r.Resolve(ctx, resolver.Request{
 			Namespace: d.Daemon.Namespace, Name: d.Daemon.Name(), ClusterIPs: d.ClusterIPs,
 			Known: d.Export.GlobalIP, Permanent: d.Daemon.Type == rook.Mon, New: latest, Latest: latest,
@@ -33,7 +33,7 @@ func (v *View) SetSources(sources Sources) { v.sources = sources }
 
 // resolveNew gives a new daemon the global IP that the sources report now. The recorded one can be outdated, and a mon can never change
 // its address. With latest, it does the same for a daemon that is about to move. A mon that Rook creates again keeps its address.
-func (v *View) resolveNew(ctx context.Context, facts *inventory.DaemonFacts, latest bool) error {
+func (v *View) resolveNew(ctx context.Context, facts *inventory.Daemon, latest bool) error {
 	export, daemon := &facts.Export, facts.Daemon
 	// +guard=resolve-new-mon
 	if v.sources == nil || facts.Floating || facts.Deployed && (!latest || !facts.Moves()) {

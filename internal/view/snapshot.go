@@ -30,24 +30,24 @@ type Snapshot struct {
 	Health   rook.Health
 	Failover inventory.Failover
 	// List has the fields of Rook's mon endpoints besides the addresses.
-	List monlist.MonList
+	List monlist.Summary
 	// Placing is true while Rook looks for a node for a mon, and Floating if there is a floating mon.
 	Placing, Floating bool
 	// Daemons has each daemon with an export, a Deployment, a denied write or an entry in the mon endpoints: first mons, then OSDs by number.
-	Daemons []inventory.DaemonFacts
+	Daemons []inventory.Daemon
 	// Denied has the writes of the leader that the API server denies.
 	Denied []inventory.Denial
 }
 
-// Skipped returns why no daemon of the namespace is managed, or an empty State.
-func (s Snapshot) Skipped() inventory.State {
+// SkipReason returns why no daemon of the namespace is managed, or an empty State.
+func (s Snapshot) SkipReason() inventory.State {
 	switch {
 	case !s.Enabled:
 		return inventory.State{Code: reason.NamespaceNotEnabled}
 	case s.Cluster == nil:
 		return inventory.State{Code: reason.ClusterUnknown}
 	}
-	return s.Cluster.Skipped()
+	return s.Cluster.SkipReason()
 }
 
 // Snapshot reads a namespace. Its cost grows with the number of daemons there.
@@ -77,7 +77,7 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (Snapshot, error)
 	if err != nil {
 		return Snapshot{}, err
 	}
-	cluster, err := v.served(ctx, v.kinds, namespace)
+	cluster, err := v.oldestCluster(ctx, v.kinds, namespace)
 	if err != nil {
 		return Snapshot{}, err
 	}
@@ -94,7 +94,7 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (Snapshot, error)
 	if s.Denied, err = v.readDenials(ctx, namespace, s.NamespaceUID); err != nil {
 		return Snapshot{}, err
 	}
-	s.List = monlist.ReadMonList(endpoints)
+	s.List = monlist.Summarize(endpoints)
 	daemons := combine(namespace, exports, services, deployments)
 	addDenials(namespace, daemons, s.Denied)
 	for i := range deployments {
@@ -115,23 +115,23 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (Snapshot, error)
 
 // inOrder adds the listed addresses and the settings. It removes daemons that only have a Service, because they are not created yet or
 // already removed, and those of disabled types at their pod IPs.
-func inOrder(namespace string, daemons map[string]inventory.DaemonFacts, listed map[string]netip.Addr, cluster *inventory.Cluster) []inventory.DaemonFacts {
+func inOrder(namespace string, daemons map[string]inventory.Daemon, listed map[string]netip.Addr, cluster *inventory.Cluster) []inventory.Daemon {
 	for id, address := range listed {
 		mon := rook.Daemon{Type: rook.Mon, ID: id, Namespace: namespace}
 		facts := daemons[mon.Name()]
 		facts.Daemon, facts.Listed = cmp.Or(facts.Daemon, mon), address
 		daemons[mon.Name()] = facts
 	}
-	rows := slices.AppendSeq(make([]inventory.DaemonFacts, 0, len(daemons)), maps.Values(daemons))
+	rows := slices.AppendSeq(make([]inventory.Daemon, 0, len(daemons)), maps.Values(daemons))
 	for i := range rows {
-		rows[i].Disabled = !cluster.Serves(rows[i].Daemon.Type)
+		rows[i].Disabled = !cluster.GivesGlobalIPs(rows[i].Daemon.Type)
 	}
-	rows = slices.DeleteFunc(rows, func(f inventory.DaemonFacts) bool {
+	rows = slices.DeleteFunc(rows, func(f inventory.Daemon) bool {
 		hasOnlyService := !f.Export.Exists && !f.Deployed && !f.Listed.IsValid()
 		isAtPodIP := f.Disabled && !f.Address.IsValid()
 		return f.Denial == nil && (hasOnlyService || isAtPodIP)
 	})
-	slices.SortFunc(rows, func(a, b inventory.DaemonFacts) int {
+	slices.SortFunc(rows, func(a, b inventory.Daemon) int {
 		return cmp.Or(strings.Compare(string(a.Daemon.Type), string(b.Daemon.Type)),
 			cmp.Compare(len(a.Daemon.ID), len(b.Daemon.ID)), strings.Compare(a.Daemon.ID, b.Daemon.ID))
 	})

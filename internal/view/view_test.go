@@ -39,7 +39,7 @@ func addr(text string) netip.Addr { return netip.MustParseAddr(text) }
 // served are the installed kinds.
 type served map[schema.GroupKind]schema.GroupVersionKind
 
-func (s served) Served(gk schema.GroupKind) (schema.GroupVersionKind, bool) {
+func (s served) InstalledAs(gk schema.GroupKind) (schema.GroupVersionKind, bool) {
 	gvk, ok := s[gk]
 	return gvk, ok
 }
@@ -178,7 +178,7 @@ func TestMonFactsComeFromItsObjects(t *testing.T) {
 	of := func(id string) rook.Daemon { return rook.Daemon{Type: rook.Mon, ID: id, Namespace: namespace} }
 	b := of("b")
 	b.Cluster = "my-cluster"
-	require.Equal(t, map[string]inventory.DaemonFacts{
+	require.Equal(t, map[string]inventory.Daemon{
 		"a": {Daemon: of("a"), ClusterIPs: []netip.Addr{addr("10.96.0.1")}},
 		"b": {Daemon: b, Deployed: true, Address: addr("242.0.0.2"), Rollout: starting},
 		"c": {Daemon: of("c"), Export: inventory.Export{Exists: true, Managed: true, Record: inventory.Record{GlobalIP: addr("242.0.0.3")}}},
@@ -194,7 +194,7 @@ func TestMonIsDeployedWithAnyOwner(t *testing.T) {
 	ownerless.OwnerReferences = nil
 	mons, err := viewOf(t, ownerless).Mons(t.Context(), namespace)
 	require.NoError(t, err)
-	require.Equal(t, map[string]inventory.DaemonFacts{
+	require.Equal(t, map[string]inventory.Daemon{
 		"a": {Daemon: rook.Daemon{Type: rook.Mon, ID: "a", Namespace: namespace}, Deployed: true, Address: addr("242.0.0.1"), Rollout: starting},
 	}, mons)
 }
@@ -213,7 +213,7 @@ func TestLatestDaemonReadsTheAPIServer(t *testing.T) {
 	require.Equal(t, addr("242.0.0.1"), facts.Export.GlobalIP)
 	facts, err = v.LatestDaemon(t.Context(), daemon("rook-ceph-mon-b"))
 	require.NoError(t, err)
-	require.Equal(t, inventory.DaemonFacts{Daemon: daemon("rook-ceph-mon-b")}, facts)
+	require.Equal(t, inventory.Daemon{Daemon: daemon("rook-ceph-mon-b")}, facts)
 }
 
 func TestSnapshotHasEachDaemonOnceInOrder(t *testing.T) {
@@ -319,7 +319,7 @@ func TestAddressIsInUseWhileADaemonOfAnEnabledNamespaceAdvertisesIt(t *testing.T
 	}
 	canary := deployment("rook-ceph-mon-c", "242.0.0.1")
 	canary.Labels[rook.CanaryLabel] = "true"
-	osd := inventory.DaemonFacts{
+	osd := inventory.Daemon{
 		Daemon: rook.Daemon{Type: rook.OSD, ID: "0", Namespace: namespace},
 		Export: inventory.Export{Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: inventory.Record{GlobalIP: wanted}},
 	}
@@ -340,7 +340,7 @@ func TestAddressIsInUseWhileADaemonOfAnEnabledNamespaceAdvertisesIt(t *testing.T
 		t.Run(name, func(t *testing.T) {
 			v := viewOf(t, c.other, endpoints("a=242.0.0.1:6789"), namespaceObject("on", "true"), namespaceObject("off", "false"), namespaceObject(namespace, "true"),
 				recorded(namespace, map[string]inventory.Record{"rook-ceph-osd-1": {GlobalIP: wanted}, "rook-ceph-osd-2": {GlobalIP: addr("242.0.0.9")}}))
-			for facts, want := range map[*inventory.DaemonFacts]string{&osd: c.osd, &moving: c.moving} {
+			for facts, want := range map[*inventory.Daemon]string{&osd: c.osd, &moving: c.moving} {
 				held, err := v.InUseBy(t.Context(), *facts)
 				require.NoError(t, err)
 				require.Equal(t, want, held)
@@ -375,7 +375,7 @@ func TestSourcesAreReadAgainForANewDaemon(t *testing.T) {
 			valid.Object["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Valid", "status": "True"}}}
 			v := viewOf(t, append(c.stored, valid, recorded(namespace, map[string]inventory.Record{c.daemon: c.record}))...)
 			var asked []bool
-			v.SetSources(func(_ context.Context, d inventory.DaemonFacts, latest bool) (netip.Addr, *reason.Error) {
+			v.SetSources(func(_ context.Context, d inventory.Daemon, latest bool) (netip.Addr, *reason.Error) {
 				require.Equal(t, daemon(c.daemon), d.Daemon)
 				require.False(t, d.Export.GlobalIP.IsValid())
 				asked = append(asked, latest)
@@ -414,7 +414,7 @@ func TestCopiesHaveAGlobalIPForANewMonThatWaitsAtItsClusterIP(t *testing.T) {
 			valid.Object["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Valid", "status": "True"}}}
 			record := recorded(namespace, map[string]inventory.Record{mon: {GlobalIP: addr("242.0.0.1"), New: true}})
 			v := viewOf(t, valid, listed, record, service(mon, rook.Mon.App(), "10.96.0.1"))
-			v.SetSources(func(context.Context, inventory.DaemonFacts, bool) (netip.Addr, *reason.Error) {
+			v.SetSources(func(context.Context, inventory.Daemon, bool) (netip.Addr, *reason.Error) {
 				return c.answer, c.refusal
 			})
 			mons, err := v.Mons(t.Context(), namespace)
@@ -430,7 +430,7 @@ func TestSourcesAreReadOnceForTheCreationOfARecordedOSD(t *testing.T) {
 	valid.Object["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Valid", "status": "True"}}}
 	v := viewOf(t, valid, recorded(namespace, map[string]inventory.Record{osd: {GlobalIP: addr("242.0.0.1")}}))
 	reads := 0
-	v.SetSources(func(context.Context, inventory.DaemonFacts, bool) (netip.Addr, *reason.Error) {
+	v.SetSources(func(context.Context, inventory.Daemon, bool) (netip.Addr, *reason.Error) {
 		reads++
 		return addr("242.0.0.2"), nil
 	})
@@ -447,7 +447,7 @@ func TestSourcesAreReadAgainBeforeAnOSDMoves(t *testing.T) {
 	valid := export(osd)
 	valid.Object["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Valid", "status": "True"}}}
 	v := viewOf(t, valid, deployment(osd, "242.0.0.9"), recorded(namespace, map[string]inventory.Record{osd: {GlobalIP: addr("242.0.0.1")}}))
-	v.SetSources(func(context.Context, inventory.DaemonFacts, bool) (netip.Addr, *reason.Error) {
+	v.SetSources(func(context.Context, inventory.Daemon, bool) (netip.Addr, *reason.Error) {
 		return addr("242.0.0.9"), nil
 	})
 	cached, err := v.Export(t.Context(), namespace, osd)
@@ -463,7 +463,7 @@ func TestLatestStateOfAMonUsesTheMonEndpointsOfTheAPIServer(t *testing.T) {
 	was := addr("242.0.0.1")
 	objects := []client.Object{export(mon), recorded(namespace, map[string]inventory.Record{mon: {GlobalIP: was, Advertised: was}})}
 	v := view.New(view.Readers{Cached: store(t, objects...), Live: store(t, append(objects, endpoints("a=242.0.0.1:6789"))...)}, everything())
-	v.SetSources(func(context.Context, inventory.DaemonFacts, bool) (netip.Addr, *reason.Error) {
+	v.SetSources(func(context.Context, inventory.Daemon, bool) (netip.Addr, *reason.Error) {
 		return addr("242.0.0.9"), nil
 	})
 	latest, err := v.LatestDaemon(t.Context(), daemon(mon))
@@ -576,12 +576,12 @@ func TestIPv6ClusterIsSupportedWithIPv6GlobalIPs(t *testing.T) {
 	v := viewOf(t, single)
 	found, err := v.Cluster(t.Context(), namespace)
 	require.NoError(t, err)
-	require.Equal(t, reason.NetworkUnsupported, found.SkipReason().Code)
+	require.Equal(t, reason.NetworkUnsupported, found.Unsupported().Code)
 	v.SetIPv6(true)
 	found, err = v.Cluster(t.Context(), namespace)
 	require.NoError(t, err)
-	require.Empty(t, found.SkipReason().Code)
+	require.Empty(t, found.Unsupported().Code)
 	s, err := v.Snapshot(t.Context(), namespace)
 	require.NoError(t, err)
-	require.Empty(t, s.Cluster.SkipReason().Code)
+	require.Empty(t, s.Cluster.Unsupported().Code)
 }

@@ -29,12 +29,12 @@ const podSecurityLabel = "pod-security.kubernetes.io/enforce"
 // checkCephFS checks whether the pods of MDS daemons and mgrs can run the init container that adds their global IP, and what else
 // the mirroring of file systems needs.
 func checkCephFS(ctx context.Context, e *Env) (Finding, error) {
-	served, err := e.served()
+	supported, err := e.supported()
 	if err != nil {
 		return Finding{}, err
 	}
 	enabled := 0
-	for _, s := range served {
+	for _, s := range supported {
 		if len(s.NamespaceSettings.Types) == 0 {
 			continue
 		}
@@ -50,8 +50,8 @@ func checkCephFS(ctx context.Context, e *Env) (Finding, error) {
 	return ok("namespaces that give MDS daemons or mgrs global IPs: %d; nothing known prevents their init container", enabled), nil
 }
 
-// cephFSFacts are the objects that decide whether file systems of a namespace can be mirrored. Missing ones are empty.
-type cephFSFacts struct {
+// cephFSObjects are the objects that decide whether file systems of a namespace can be mirrored. Missing ones are empty.
+type cephFSObjects struct {
 	view.Snapshot
 	namespace corev1.Namespace
 	// pods are those of MDS daemons and mgrs.
@@ -62,8 +62,8 @@ type cephFSFacts struct {
 	scc unstructured.Unstructured
 }
 
-func readCephFS(ctx context.Context, c client.Reader, s view.Snapshot) (*cephFSFacts, error) {
-	f, in := &cephFSFacts{Snapshot: s}, client.InNamespace(s.Namespace)
+func readCephFS(ctx context.Context, c client.Reader, s view.Snapshot) (*cephFSObjects, error) {
+	f, in := &cephFSObjects{Snapshot: s}, client.InNamespace(s.Namespace)
 	f.scc.SetGroupVersionKind(schema.GroupVersionKind{Group: "security.openshift.io", Version: "v1", Kind: "SecurityContextConstraints"})
 	daemons, err := labels.Parse(fmt.Sprintf("%s in (%s,%s)", rook.AppLabel, rook.MDS.App(), rook.Mgr.App()))
 	if err != nil {
@@ -86,8 +86,8 @@ func readCephFS(ctx context.Context, c client.Reader, s view.Snapshot) (*cephFSF
 	return f, nil
 }
 
-func (f *cephFSFacts) finding() Finding {
-	if why := f.Cluster.UnsupportedType(); why.Code != "" {
+func (f *cephFSObjects) finding() Finding {
+	if why := f.Cluster.PortProblem(); why.Code != "" {
 		return failure("Remove this setting.", "in namespace %s, %s", f.Namespace, why.Detail)
 	}
 	if finding := initContainerFinding(&f.namespace, f.pods.Items, f.Daemons); finding.Verdict != OK {
@@ -105,12 +105,12 @@ func (f *cephFSFacts) finding() Finding {
 			return warning("Add the pull secret to ServiceAccount "+pod.Spec.ServiceAccountName+". The pod gets it when it restarts.",
 				"rook-clusterset pulls its image with a secret, but pod %s/%s has none for its init container", f.Namespace, pod.Name)
 		}
-		if policy := confiningPolicy(f.policies.Items, pod); policy != "" && kind == rook.Mgr && f.Cluster.Serves(rook.MDS) {
+		if policy := confiningPolicy(f.policies.Items, pod); policy != "" && kind == rook.Mgr && f.Cluster.GivesGlobalIPs(rook.MDS) {
 			return warning("Allow egress to the global IPs of the peer. The mgr connects to the mons and the MDS there when it imports a peer token.",
 				"NetworkPolicy %s/%s lets pod %s reach no other cluster", f.Namespace, policy, pod.Name)
 		}
 	}
-	if i := slices.IndexFunc(f.Daemons, func(d inventory.DaemonFacts) bool {
+	if i := slices.IndexFunc(f.Daemons, func(d inventory.Daemon) bool {
 		return d.Daemon.Type == rook.MDS && d.Deployed && !d.Address.IsValid()
 	}); i >= 0 {
 		return warning(`Run rook-clusterset status. Until the MDS has its global IP, a peer can reach a daemon of its own, which logs `+
@@ -138,7 +138,7 @@ func confiningPolicy(policies []networkingv1.NetworkPolicy, pod *corev1.Pod) (na
 	return name
 }
 
-func initContainerFinding(namespace *corev1.Namespace, pods []corev1.Pod, daemons []inventory.DaemonFacts) Finding {
+func initContainerFinding(namespace *corev1.Namespace, pods []corev1.Pod, daemons []inventory.Daemon) Finding {
 	if level := namespace.Labels[podSecurityLabel]; level == "baseline" || level == "restricted" {
 		return failure(fmt.Sprintf("kubectl label namespace %s --overwrite %s=privileged", namespace.Name, podSecurityLabel),
 			"the Pod Security level %s of namespace %s forbids the capability NET_ADMIN", level, namespace.Name)
@@ -153,7 +153,7 @@ func initContainerFinding(namespace *corev1.Namespace, pods []corev1.Pod, daemon
 			}
 		}
 	}
-	if i := slices.IndexFunc(daemons, func(d inventory.DaemonFacts) bool { return d.State().Code == reason.NotStarted }); i >= 0 {
+	if i := slices.IndexFunc(daemons, func(d inventory.Daemon) bool { return d.State().Code == reason.NotStarted }); i >= 0 {
 		return failure("Read the events of its ReplicaSet and pods.", "%s in namespace %s %s", daemons[i].Daemon, namespace.Name, daemons[i].State())
 	}
 	return Finding{Verdict: OK}

@@ -53,16 +53,16 @@ func TestCheckOfCephFS(t *testing.T) {
 				require.NoError(t, yaml.Unmarshal([]byte(text), object))
 				stored.WithObjects(object)
 			}
-			daemon := inventory.DaemonFacts{Daemon: rook.Daemon{Type: rook.MDS, ID: "myfs-a"}, Deployed: true}
+			daemon := inventory.Daemon{Daemon: rook.Daemon{Type: rook.MDS, ID: "myfs-a"}, Deployed: true}
 			if !c.atPodIP {
 				daemon.Address = netip.MustParseAddr("242.0.0.10")
 			}
 			types := []rook.Type{rook.MDS}
-			served := []view.Snapshot{{
-				Namespace: "rook-ceph", NamespaceSettings: view.NamespaceSettings{Types: types}, Daemons: []inventory.DaemonFacts{daemon},
+			supported := []view.Snapshot{{
+				Namespace: "rook-ceph", NamespaceSettings: view.NamespaceSettings{Types: types}, Daemons: []inventory.Daemon{daemon},
 				Cluster: &inventory.Cluster{EnabledTypes: types, Network: rook.Network{MDSPorts: c.ports}},
 			}}
-			finding, err := checkCephFS(t.Context(), &Env{Client: stored.Build(), served: func() ([]view.Snapshot, error) { return served, nil }})
+			finding, err := checkCephFS(t.Context(), &Env{Client: stored.Build(), supported: func() ([]view.Snapshot, error) { return supported, nil }})
 			require.NoError(t, err)
 			require.Equal(t, c.found == "", finding.Verdict == OK, finding.Found)
 			require.Contains(t, finding.Found+finding.Do, c.found)

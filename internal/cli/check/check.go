@@ -34,8 +34,8 @@ type Env struct {
 	Before bool
 	Now    time.Time
 
-	// served returns the enabled namespaces with a supported CephCluster. They are read once for all checks.
-	served func() ([]view.Snapshot, error)
+	// supported returns the enabled namespaces with a supported CephCluster. They are read once for all checks.
+	supported func() ([]view.Snapshot, error)
 }
 
 // Check is one requirement.
@@ -104,7 +104,7 @@ const Page = "https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/
 
 // Run runs all checks at the same time, or those that apply before the installation.
 func Run(ctx context.Context, env *Env) Report {
-	env.served = sync.OnceValues(func() ([]view.Snapshot, error) { return env.readServed(ctx) })
+	env.supported = sync.OnceValues(func() ([]view.Snapshot, error) { return env.readSupported(ctx) })
 	checks := slices.DeleteFunc(Checks(), func(c Check) bool { return env.Before && !c.Before })
 	report := make(Report, len(checks))
 	var running sync.WaitGroup

@@ -96,7 +96,7 @@ func TestFindings(t *testing.T) {
 	pause := func(since time.Duration, hasLeader bool, s view.Snapshot) Finding {
 		return pauseFinding(inventory.Cluster{Namespace: "rook-ceph", Name: "my-cluster", PausedSince: now.Add(since)}, s, hasLeader, now)
 	}
-	replacing := view.Snapshot{Daemons: []inventory.DaemonFacts{{Export: inventory.Export{Record: inventory.Record{Migration: inventory.Migration{Since: now}}}}}}
+	replacing := view.Snapshot{Daemons: []inventory.Daemon{{Export: inventory.Export{Record: inventory.Record{Migration: inventory.Migration{Since: now}}}}}}
 	denied := view.Snapshot{Denied: []inventory.Denial{{Kind: "CephCluster", Name: "my-cluster", Message: "changes are frozen"}}}
 	policy := func(name, boundTo string, action admissionregistrationv1.ValidationAction) Finding {
 		binding := admissionregistrationv1.ValidatingAdmissionPolicyBinding{}
@@ -104,7 +104,7 @@ func TestFindings(t *testing.T) {
 		return policiesFinding([]string{"wanted"}, []admissionregistrationv1.ValidatingAdmissionPolicy{{ObjectMeta: metav1.ObjectMeta{Name: name}}},
 			[]admissionregistrationv1.ValidatingAdmissionPolicyBinding{binding})
 	}
-	initContainer := func(level, waiting string, daemons ...inventory.DaemonFacts) Finding {
+	initContainer := func(level, waiting string, daemons ...inventory.Daemon) Finding {
 		namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "rook-ceph", Labels: map[string]string{podSecurityLabel: level}}}
 		return initContainerFinding(namespace, []corev1.Pod{{Spec: corev1.PodSpec{ServiceAccountName: "rook-ceph-mgr"}, Status: corev1.PodStatus{InitContainerStatuses: []corev1.ContainerStatus{{
 			Image: "rook-clusterset:v1", State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: waiting}},
@@ -121,7 +121,7 @@ func TestFindings(t *testing.T) {
 	require.Error(t, err, "another webhook or a quota denied it")
 
 	own, west := []netip.Prefix{netip.MustParsePrefix("242.0.0.0/16")}, []netip.Prefix{netip.MustParsePrefix("242.0.128.0/17")}
-	osd := inventory.DaemonFacts{Daemon: rook.Daemon{Type: rook.OSD, ID: "1", Namespace: "rook-ceph"}}
+	osd := inventory.Daemon{Daemon: rook.Daemon{Type: rook.OSD, ID: "1", Namespace: "rook-ceph"}}
 	osd.Export.GlobalIP = netip.MustParseAddr("242.0.0.1")
 	for name, c := range map[string]struct {
 		finding Finding
@@ -169,7 +169,7 @@ func TestFindings(t *testing.T) {
 		"an MDS can start":          {initContainer("privileged", "PodInitializing"), OK, ""},
 		"Pod Security forbids it":   {initContainer("baseline", ""), Failure, "level baseline of namespace rook-ceph forbids the capability NET_ADMIN"},
 		"an MDS was down": {
-			initContainer("", "", inventory.DaemonFacts{Daemon: rook.Daemon{Type: rook.MDS, ID: "myfs-a"}, Export: inventory.Export{Record: inventory.Record{Migration: inventory.Migration{RetryAt: now}}}}),
+			initContainer("", "", inventory.Daemon{Daemon: rook.Daemon{Type: rook.MDS, ID: "myfs-a"}, Export: inventory.Export{Record: inventory.Record{Migration: inventory.Migration{RetryAt: now}}}}),
 			Failure, `mds "myfs-a" in namespace rook-ceph uses its pod IP`,
 		},
 		"its image is not pulled": {initContainer("", "ImagePullBackOff"), Failure, "cannot pull the image rook-clusterset:v1"},

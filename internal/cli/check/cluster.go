@@ -40,12 +40,12 @@ func versionFinding(v *version.Info) Finding {
 
 func checkKinds(_ context.Context, e *Env) (Finding, error) {
 	certificate := kube.Kind{GroupKind: schema.GroupKind{Group: "cert-manager.io", Kind: "Certificate"}, Versions: []string{"v1"}, Needed: true}
-	var served, missing []string
+	var supported, missing []string
 	for _, kind := range append(view.Kinds(), certificate) {
-		gvk, isServed := e.Installed.Served(kind.GroupKind)
+		gvk, isServed := e.Installed.InstalledAs(kind.GroupKind)
 		switch {
 		case isServed && slices.Contains(kind.Versions, gvk.Version):
-			served = append(served, kind.Kind+" "+gvk.Version)
+			supported = append(supported, kind.Kind+" "+gvk.Version)
 		case kind.Needed || kind.Own && !e.Before:
 			missing = append(missing, fmt.Sprintf("%s (%s)", kind, strings.Join(kind.Versions, " or ")))
 		}
@@ -53,7 +53,7 @@ func checkKinds(_ context.Context, e *Env) (Finding, error) {
 	if len(missing) > 0 {
 		return failure("Install the project that has the kind: Rook, an implementation of the Multi-Cluster Services API, cert-manager or rook-clusterset.", "not installed: %s", strings.Join(missing, ", ")), nil
 	}
-	return ok("%s", strings.Join(served, ", ")), nil
+	return ok("%s", strings.Join(supported, ", ")), nil
 }
 
 func checkClusterset(ctx context.Context, e *Env) (Finding, error) {
@@ -77,22 +77,22 @@ func clustersetFinding(m resolver.Membership) Finding {
 	return ok("cluster %q (%s) has the global IPs %v (%s)", m.ClusterID, m.Origin.ClusterID, m.GlobalCIDRs, m.Origin.GlobalCIDRs)
 }
 
-func (e *Env) readServed(ctx context.Context) ([]view.Snapshot, error) {
+func (e *Env) readSupported(ctx context.Context) ([]view.Snapshot, error) {
 	namespaces, err := Namespaces(ctx, e.Namespace, e.View.EnabledNamespaces)
 	if err != nil {
 		return nil, err
 	}
-	var served []view.Snapshot
+	var supported []view.Snapshot
 	for _, namespace := range namespaces {
 		s, err := e.View.Snapshot(ctx, namespace)
 		if err != nil {
 			return nil, err
 		}
-		if s.Skipped().Code == "" {
-			served = append(served, s)
+		if s.SkipReason().Code == "" {
+			supported = append(supported, s)
 		}
 	}
-	return served, nil
+	return supported, nil
 }
 
 // Namespaces returns the namespace that the user selected. If it is empty, it returns the result of all.
@@ -144,7 +144,7 @@ func pauseFinding(c inventory.Cluster, s view.Snapshot, hasLeader bool, now time
 		return failure(resume, "%s: %s", found, s.Denied[i].Message)
 	}
 	limit := inventory.PauseLimit + pauseSlack
-	if slices.ContainsFunc(s.Daemons, func(d inventory.DaemonFacts) bool { return d.Export.Migration.UnderWay() }) {
+	if slices.ContainsFunc(s.Daemons, func(d inventory.Daemon) bool { return d.Export.Migration.UnderWay() }) {
 		// A pause does not end while a mon is being replaced.
 		limit = 2*inventory.PauseLimit + s.Failover.Timeout
 	}
@@ -212,13 +212,13 @@ const maxAsked = 3
 
 // checkSources compares the stored global IPs of some daemons with what the sources report now.
 func checkSources(ctx context.Context, e *Env) (Finding, error) {
-	served, err := e.served()
+	supported, err := e.supported()
 	if err != nil {
 		return Finding{}, err
 	}
 	findings := make(chan Finding, maxAsked)
 	asked := 0
-	for _, s := range served {
+	for _, s := range supported {
 		for _, d := range s.Daemons {
 			if d.Export.Managed && !d.KeepsClusterIP() && len(d.ClusterIPs) > 0 && asked < maxAsked {
 				asked++
@@ -234,7 +234,7 @@ func checkSources(ctx context.Context, e *Env) (Finding, error) {
 	return ok("the sources report the global IPs of %d daemons", asked), nil
 }
 
-func (e *Env) askSources(ctx context.Context, d inventory.DaemonFacts) Finding {
+func (e *Env) askSources(ctx context.Context, d inventory.Daemon) Finding {
 	address, refusal := e.Sources(ctx, d, false)
 	if refusal != nil && refusal.Code == reason.DNSFailed && !e.ReachesDNS {
 		return Finding{Verdict: OK}
@@ -242,7 +242,7 @@ func (e *Env) askSources(ctx context.Context, d inventory.DaemonFacts) Finding {
 	return sourceFinding(d, address, refusal)
 }
 
-func sourceFinding(d inventory.DaemonFacts, address netip.Addr, refusal *reason.Error) Finding {
+func sourceFinding(d inventory.Daemon, address netip.Addr, refusal *reason.Error) Finding {
 	const do = "If this lasts for minutes: kubectl -n submariner-operator rollout restart deployment/submariner-lighthouse-agent"
 	name, stored := d.Daemon.Namespace+"/"+d.Daemon.Name(), d.Export.GlobalIP
 	switch {

@@ -54,11 +54,11 @@ func policiesFinding(wanted []string, policies []admissionregistrationv1.Validat
 
 // checkWrites reports writes of the leader that the API server denies.
 func checkWrites(_ context.Context, e *Env) (Finding, error) {
-	served, err := e.served()
+	supported, err := e.supported()
 	if err != nil {
 		return Finding{}, err
 	}
-	for _, s := range served {
+	for _, s := range supported {
 		if len(s.Denied) > 0 {
 			first := &s.Denied[0]
 			return failure(first.Remedy(s.Namespace)+".", "the API server denies writes in namespace %s (%d), first that of %s %s: %s",

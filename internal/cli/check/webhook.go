@@ -185,14 +185,14 @@ const (
 
 // checkAdmission creates an OSD as a dry run. The webhook must deny it, because it has no global IP.
 func checkAdmission(ctx context.Context, e *Env) (Finding, error) {
-	served, err := e.served()
+	supported, err := e.supported()
 	if err != nil {
 		return Finding{}, err
 	}
-	if len(served) == 0 {
+	if len(supported) == 0 {
 		return ok("there is no supported CephCluster yet"), nil
 	}
-	return admissionFinding(client.NewDryRunClient(e.Client).Create(ctx, newOSD(*served[0].Cluster)))
+	return admissionFinding(client.NewDryRunClient(e.Client).Create(ctx, newOSD(*supported[0].Cluster)))
 }
 
 func newOSD(cluster inventory.Cluster) *appsv1.Deployment {

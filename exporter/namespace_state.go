@@ -8,9 +8,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 )
 
-// memory is the state of a namespace that the leader keeps between reconciles. It is lost at a restart, and then the sources are read
+// namespaceState is the state of a namespace that the leader keeps between reconciles. It is lost at a restart, and then the sources are read
 // and reported once more.
-type memory struct {
+type namespaceState struct {
 	mu sync.Mutex
 	// failing holds since when the sources have no address for a daemon, by its name.
 	failing map[string]time.Time
@@ -25,13 +25,13 @@ type memory struct {
 	notes []note
 }
 
-func (r *Reconciler) memoryOf(namespace string) *memory {
-	found, _ := r.memories.LoadOrStore(namespace, &memory{failing: map[string]time.Time{}})
-	return found.(*memory) //nolint:forcetypeassert // Only this function stores.
+func (r *Reconciler) stateOf(namespace string) *namespaceState {
+	found, _ := r.states.LoadOrStore(namespace, &namespaceState{failing: map[string]time.Time{}})
+	return found.(*namespaceState) //nolint:forcetypeassert // Only this function stores.
 }
 
 // Failed returns since when the sources have no address for a daemon.
-func (m *memory) Failed(name string, now time.Time) time.Time {
+func (m *namespaceState) Failed(name string, now time.Time) time.Time {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if _, failing := m.failing[name]; !failing {
@@ -40,14 +40,14 @@ func (m *memory) Failed(name string, now time.Time) time.Time {
 	return m.failing[name]
 }
 
-func (m *memory) ForgetFailure(name string) {
+func (m *namespaceState) ForgetFailure(name string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	delete(m.failing, name)
 }
 
 // Reshaped returns whether the state on which all daemons depend has changed.
-func (m *memory) Reshaped(shape string) bool {
+func (m *namespaceState) Reshaped(shape string) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	changed := m.shape != shape
@@ -56,7 +56,7 @@ func (m *memory) Reshaped(shape string) bool {
 }
 
 // HasNews returns whether the notes of the whole namespace have changed. Its objects change each minute.
-func (m *memory) HasNews(notes []note) bool {
+func (m *namespaceState) HasNews(notes []note) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	changed := !slices.Equal(m.notes, notes)
@@ -65,7 +65,7 @@ func (m *memory) HasNews(notes []note) bool {
 }
 
 // ObservePhase measures Rook's reconciles by the phase of the CephCluster. The next one can begin a few milliseconds after the last.
-func (m *memory) ObservePhase(cluster inventory.Cluster, now time.Time) {
+func (m *namespaceState) ObservePhase(cluster inventory.Cluster, now time.Time) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	switch isReady := cluster.IsReady(); {
@@ -78,7 +78,7 @@ func (m *memory) ObservePhase(cluster inventory.Cluster, now time.Time) {
 }
 
 // ReconcileTook returns the duration of Rook's last reconcile, or zero if this process has not observed one.
-func (m *memory) ReconcileTook() time.Duration {
+func (m *namespaceState) ReconcileTook() time.Duration {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.reconcileTook

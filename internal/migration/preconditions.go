@@ -13,23 +13,23 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// hold returns what blocks the step for a daemon, or an empty State.
-type hold func(f Facts, d inventory.DaemonFacts) inventory.State
+// precondition returns what blocks the step for a daemon, or an empty State.
+type precondition func(f Input, d inventory.Daemon) inventory.State
 
-// The holds, in the order in which they are checked: those that need an admin come first.
+// The preconditions, in the order in which they are checked: those that need an admin come first.
 var (
-	beforeMon = slices.Concat([]hold{disabled, noFailover, restricted, outsideNetwork, failedBefore, blocked, skipped}, afterMon)
-	beforeOSD = slices.Concat([]hold{disabled, restricted, outsideNetwork}, beforePodIP)
+	beforeMon = slices.Concat([]precondition{disabled, noFailover, restricted, outsideNetwork, failedBefore, blocked, skipped}, afterMon)
+	beforeOSD = slices.Concat([]precondition{disabled, restricted, outsideNetwork}, beforePodIP)
 	// beforePodIP has to pass before an MDS or mgr of a disabled type gets its pod IP, also if migration is disabled.
-	beforePodIP = slices.Concat([]hold{blocked, notRewritten, skipped}, unrest)
+	beforePodIP = slices.Concat([]precondition{blocked, notRewritten, skipped}, unrest)
 	// afterMon has to pass after a mon was replaced, before the next one is stopped.
-	afterMon = slices.Concat([]hold{failoverRunning, monCount, otherMonsWrong}, unrest)
+	afterMon = slices.Concat([]precondition{failoverRunning, monCount, otherMonsWrong}, unrest)
 	// unrest contains the conditions under which no daemon may be stopped.
-	unrest = []hold{notReady, statusOld, unreachable, unhealthy, unavailable, settling}
+	unrest = []precondition{notReady, statusOld, unreachable, unhealthy, unavailable, settling}
 )
 
-// holds returns the first reason that blocks the step for a daemon.
-func (f Facts) holds(d inventory.DaemonFacts) (inventory.State, bool) {
+// blocker returns the first reason that blocks the step for a daemon.
+func (f Input) blocker(d inventory.Daemon) (inventory.State, bool) {
 	switch {
 	case d.Daemon.Type == rook.Mon:
 		return first(f, d, beforeMon)
@@ -39,26 +39,26 @@ func (f Facts) holds(d inventory.DaemonFacts) (inventory.State, bool) {
 	return first(f, d, beforeOSD)
 }
 
-func first(f Facts, d inventory.DaemonFacts, holds []hold) (inventory.State, bool) {
-	for _, h := range holds {
-		if why := h(f, d); why.Code != "" {
+func first(f Input, d inventory.Daemon, preconditions []precondition) (inventory.State, bool) {
+	for _, check := range preconditions {
+		if why := check(f, d); why.Code != "" {
 			return why, true
 		}
 	}
 	return inventory.State{}, false
 }
 
-func when(held bool, code reason.Code, format string, args ...any) inventory.State {
-	if !held {
+func when(isBlocked bool, code reason.Code, format string, args ...any) inventory.State {
+	if !isBlocked {
 		return inventory.State{}
 	}
 	return inventory.State{Code: code, Detail: fmt.Sprintf(format, args...)}
 }
 
-func disabled(f Facts, _ inventory.DaemonFacts) inventory.State { return f.disabledReason() }
+func disabled(f Input, _ inventory.Daemon) inventory.State { return f.disabledReason() }
 
 // noFailover returns why Rook cannot replace a mon.
-func noFailover(f Facts, _ inventory.DaemonFacts) inventory.State {
+func noFailover(f Input, _ inventory.Daemon) inventory.State {
 	why := ""
 	switch {
 	case f.Cluster.MonCount < minMons:
@@ -77,9 +77,9 @@ func noFailover(f Facts, _ inventory.DaemonFacts) inventory.State {
 	return when(why != "", reason.NoFailover, "%s", why)
 }
 
-// restricted holds the whole cluster if the MCS implementation refuses one of its exports because of the namespace. Some exports can still
+// restricted blocks the whole cluster if the MCS implementation refuses one of its exports because of the namespace. Some exports can still
 // be Valid, but that of a new mon would be refused.
-func restricted(f Facts, _ inventory.DaemonFacts) inventory.State {
+func restricted(f Input, _ inventory.Daemon) inventory.State {
 	for _, d := range f.Daemons {
 		if why := d.Export.NotReadyReason(d.Daemon); why != nil && why.Code == reason.NamespaceRestricted {
 			return inventory.State{Code: why.Code, Detail: why.Detail}
@@ -89,20 +89,20 @@ func restricted(f Facts, _ inventory.DaemonFacts) inventory.State {
 }
 
 // outsideNetwork reports a setting with which Ceph would be at HEALTH_ERR after the first OSD was migrated.
-func outsideNetwork(f Facts, d inventory.DaemonFacts) inventory.State {
+func outsideNetwork(f Input, d inventory.Daemon) inventory.State {
 	ip := d.Export.GlobalIP
 	return when(ip.IsValid() && !f.Cluster.Accepts(ip), reason.OutsideNetwork, "it is %s", f.Cluster.PublicNetwork)
 }
 
 // unreachable reports the same from Ceph, because public_network can also be set with ceph config set. An admin can mute the check.
-func unreachable(f Facts, _ inventory.DaemonFacts) inventory.State {
+func unreachable(f Input, _ inventory.Daemon) inventory.State {
 	const check = "OSD_UNREACHABLE"
 	return when(f.Health.Status == rook.HealthError && slices.Contains(f.Health.Checks, check), reason.OutsideNetwork, "Ceph reports %s", check)
 }
 
-// failedBefore holds all mons after Rook has not replaced one: for a while, and after maxFailed attempts until an admin replaces it.
-func failedBefore(f Facts, _ inventory.DaemonFacts) inventory.State {
-	if mon, gaveUp := find(f.mons(), func(d inventory.DaemonFacts) bool { return isOld(d) && d.Export.Migration.Failed >= maxFailed }); gaveUp {
+// failedBefore blocks all mons after Rook has not replaced one: for a while, and after maxFailed attempts until an admin replaces it.
+func failedBefore(f Input, _ inventory.Daemon) inventory.State {
+	if mon, gaveUp := find(f.mons(), func(d inventory.Daemon) bool { return isOld(d) && d.Export.Migration.Failed >= maxFailed }); gaveUp {
 		return inventory.State{Code: reason.MonNotReplaced, Detail: fmt.Sprintf("%s is not tried again after %d attempts. Remove the cause, and "+
 			"replace it by hand: with %s=%s on the namespace, status shows the command", mon.Daemon, maxFailed, v1alpha1.MigrateKey, v1alpha1.MigratePaused)}
 	}
@@ -111,18 +111,18 @@ func failedBefore(f Facts, _ inventory.DaemonFacts) inventory.State {
 }
 
 // skipped concerns the whole cluster, because the label on the Deployment of one mon disables the failover of all.
-func skipped(f Facts, _ inventory.DaemonFacts) inventory.State {
+func skipped(f Input, _ inventory.Daemon) inventory.State {
 	if f.Failover.Skipped {
 		return inventory.State{Code: reason.ReconcileSkipped, Detail: "on the CephCluster"}
 	}
-	return about(f.mons(), reason.ReconcileSkipped, "on ", func(mon inventory.DaemonFacts) bool { return mon.Rollout.Skipped })
+	return about(f.mons(), reason.ReconcileSkipped, "on ", func(mon inventory.Daemon) bool { return mon.Rollout.Skipped })
 }
 
-func notReady(f Facts, _ inventory.DaemonFacts) inventory.State {
+func notReady(f Input, _ inventory.Daemon) inventory.State {
 	return when(!f.Cluster.IsReady(), reason.ClusterNotReady, "its phase is %s", f.Cluster.Phase)
 }
 
-func statusOld(f Facts, _ inventory.DaemonFacts) inventory.State {
+func statusOld(f Input, _ inventory.Daemon) inventory.State {
 	if f.Health.Checked.IsZero() {
 		return inventory.State{Code: reason.StatusOld, Detail: "there is none"}
 	}
@@ -130,7 +130,7 @@ func statusOld(f Facts, _ inventory.DaemonFacts) inventory.State {
 }
 
 // unhealthy reports failed health checks with which no daemon may be stopped.
-func unhealthy(f Facts, d inventory.DaemonFacts) inventory.State {
+func unhealthy(f Input, d inventory.Daemon) inventory.State {
 	blocking := blockingChecks
 	if d.Daemon.Type == rook.MDS {
 		blocking = slices.Concat(blocking, fileSystemChecks)
@@ -157,30 +157,30 @@ var blockingChecks = []string{
 var fileSystemChecks = []string{"FS_DEGRADED", "FS_WITH_FAILED_MDS"}
 
 // failoverRunning reports a mon that Rook is creating, and a full reconcile to come, in which Rook would start a stopped mon.
-func failoverRunning(f Facts, _ inventory.DaemonFacts) inventory.State {
+func failoverRunning(f Input, _ inventory.Daemon) inventory.State {
 	switch {
 	case f.needsReload():
 		return inventory.State{Code: reason.ClusterNotReady, Detail: "it has to read its mon endpoints again"}
 	case f.Placing:
 		return inventory.State{Code: reason.ClusterNotReady, Detail: "it looks for a node for a mon"}
 	}
-	return about(f.Daemons, reason.ClusterNotReady, "it is about to create ", func(d inventory.DaemonFacts) bool { return d.Listed.IsValid() && !d.Deployed })
+	return about(f.Daemons, reason.ClusterNotReady, "it is about to create ", func(d inventory.Daemon) bool { return d.Listed.IsValid() && !d.Deployed })
 }
 
-func monCount(f Facts, _ inventory.DaemonFacts) inventory.State {
+func monCount(f Input, _ inventory.Daemon) inventory.State {
 	wanted, deployed := f.Cluster.MonCount, len(f.mons())
 	return when(deployed != wanted || f.List.Mons != wanted || f.Health.Mons != wanted, reason.MonCountDiffers,
 		"%d are wanted, %d deployed, %d listed by Rook, %d in quorum", wanted, deployed, f.List.Mons, f.Health.Mons)
 }
 
-func unavailable(f Facts, _ inventory.DaemonFacts) inventory.State {
-	return about(f.Daemons, reason.Unavailable, "", func(d inventory.DaemonFacts) bool {
+func unavailable(f Input, _ inventory.Daemon) inventory.State {
+	return about(f.Daemons, reason.Unavailable, "", func(d inventory.Daemon) bool {
 		return d.Deployed && !f.isLeftover(d) && !d.Rollout.Available && !d.Rollout.Replaced
 	})
 }
 
 // otherMonsWrong reports a migrated mon that is not healthy.
-func otherMonsWrong(f Facts, _ inventory.DaemonFacts) inventory.State {
+func otherMonsWrong(f Input, _ inventory.Daemon) inventory.State {
 	for _, mon := range f.mons() {
 		if state := mon.State(); !isOld(mon) && state.Code != reason.OK {
 			return inventory.State{Code: state.Code, Detail: mon.Daemon.String() + ": " + state.Detail}
@@ -190,13 +190,13 @@ func otherMonsWrong(f Facts, _ inventory.DaemonFacts) inventory.State {
 }
 
 // settling waits until Rook has read the health of Ceph some time after the last change of a daemon.
-func settling(f Facts, _ inventory.DaemonFacts) inventory.State {
+func settling(f Input, _ inventory.Daemon) inventory.State {
 	settled := f.lastStep().Add(f.Settings.Settle)
 	return when(!f.Health.Checked.After(settled), reason.Settling, "it needs a status of the CephCluster that is newer than %s", clock(settled))
 }
 
 // notRewritten reports a daemon that was annotated, but whose address admission did not change.
-func notRewritten(f Facts, d inventory.DaemonFacts) inventory.State {
+func notRewritten(f Input, d inventory.Daemon) inventory.State {
 	asked, wanted := d.Export.Asked, d.Export.GlobalIP
 	if d.Disabled {
 		wanted = netip.Addr{}
@@ -208,9 +208,9 @@ func notRewritten(f Facts, d inventory.DaemonFacts) inventory.State {
 const rewriteInterval = 30 * time.Minute
 
 // about returns the code and the names of the daemons for which the function returns true.
-func about(daemons []inventory.DaemonFacts, code reason.Code, prefix string, holds func(inventory.DaemonFacts) bool) inventory.State {
+func about(daemons []inventory.Daemon, code reason.Code, prefix string, matches func(inventory.Daemon) bool) inventory.State {
 	var names []string
-	for _, d := range inventory.Filter(daemons, holds) {
+	for _, d := range inventory.Filter(daemons, matches) {
 		names = append(names, d.Daemon.String())
 	}
 	return when(len(names) > 0, code, "%s%s", prefix, strings.Join(names, ", "))

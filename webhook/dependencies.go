@@ -28,11 +28,11 @@ type View interface {
 	IsOperator(ctx context.Context, account types.NamespacedName) (bool, error)
 	Deployment(ctx context.Context, namespace, name string) (*appsv1.Deployment, error)
 	LatestMonEndpoints(ctx context.Context, namespace string) (endpoints *corev1.ConfigMap, latest bool, err error)
-	RookMemory(ctx context.Context, namespace string) (monlist.Memory, error)
+	RookMemory(ctx context.Context, namespace string) (monlist.RookMemory, error)
 	Export(ctx context.Context, namespace, name string) (inventory.Export, error)
-	Mons(ctx context.Context, namespace string) (map[string]inventory.DaemonFacts, error)
-	LatestDaemon(ctx context.Context, daemon rook.Daemon) (inventory.DaemonFacts, error)
-	InUseBy(ctx context.Context, facts inventory.DaemonFacts) (string, error)
+	Mons(ctx context.Context, namespace string) (map[string]inventory.Daemon, error)
+	LatestDaemon(ctx context.Context, daemon rook.Daemon) (inventory.Daemon, error)
+	InUseBy(ctx context.Context, facts inventory.Daemon) (string, error)
 }
 
 // GlobalRange is the range of this cluster's global IPs. It is implemented by *resolver.Resolver.
@@ -44,8 +44,8 @@ type GlobalRange interface {
 // Ensurer does the writes of admission. It is implemented by *exporter.Ensurer.
 type Ensurer interface {
 	EnsureExport(ctx context.Context, daemon rook.Daemon, cluster inventory.Cluster) error
-	StoreEndpoints(ctx context.Context, cluster inventory.Cluster, mons map[string]inventory.DaemonFacts) error
-	StoreRookMemory(ctx context.Context, cluster inventory.Cluster, before, after monlist.Memory) error
+	StoreEndpoints(ctx context.Context, cluster inventory.Cluster, mons map[string]inventory.Daemon) error
+	StoreRookMemory(ctx context.Context, cluster inventory.Cluster, before, after monlist.RookMemory) error
 }
 
 // isOtherClient returns whether the client is certainly not Rook. For a dry run it returns false, so that any client can see the result

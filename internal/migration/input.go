@@ -28,28 +28,28 @@ type Settings struct {
 // DefaultSettings are the defaults of the manager's flags.
 var DefaultSettings = Settings{Settle: 30 * time.Second, Slack: 10 * time.Minute}
 
-// Facts is the input of Next.
-type Facts struct {
+// Input is the input of Next.
+type Input struct {
 	view.Snapshot
 	// RookMemory has the outdated mon addresses in the memory of Rook's operator, and the duration of its last full reconcile.
-	RookMemory monlist.Memory
+	RookMemory monlist.RookMemory
 	Settings   Settings
 	Now        time.Time
 }
 
-// ReadFacts reads a namespace.
-func ReadFacts(ctx context.Context, v *view.View, namespace string, settings Settings, now time.Time) (Facts, error) {
+// ReadInput reads a namespace.
+func ReadInput(ctx context.Context, v *view.View, namespace string, settings Settings, now time.Time) (Input, error) {
 	snapshot, err := v.Snapshot(ctx, namespace)
 	if err != nil {
-		return Facts{}, fmt.Errorf("read namespace %s: %w", namespace, err)
+		return Input{}, fmt.Errorf("read namespace %s: %w", namespace, err)
 	}
 	rookMemory, err := v.RookMemory(ctx, namespace)
 	snapshot.List.Stale = len(rookMemory.Mons)
 	if !rookMemory.Known() {
 		// The stored state can be lost. Rook can still have the old address of each replaced mon.
-		snapshot.List.Stale += len(inventory.Filter(snapshot.Daemons, func(d inventory.DaemonFacts) bool { return d.Daemon.Type == rook.Mon && d.AtGlobalIP() }))
+		snapshot.List.Stale += len(inventory.Filter(snapshot.Daemons, func(d inventory.Daemon) bool { return d.Daemon.Type == rook.Mon && d.AtGlobalIP() }))
 	}
-	return Facts{Snapshot: snapshot, RookMemory: rookMemory, Settings: settings, Now: now}, err
+	return Input{Snapshot: snapshot, RookMemory: rookMemory, Settings: settings, Now: now}, err
 }
 
 const (
@@ -66,7 +66,7 @@ const (
 
 // remains returns whether a daemon has to be migrated: it exists, the CephCluster controls it, and it is not at the address that it should
 // advertise.
-func (f Facts) remains(d inventory.DaemonFacts) bool {
+func (f Input) remains(d inventory.Daemon) bool {
 	if !d.Deployed || f.isLeftover(d) || f.Cluster == nil || !f.Cluster.Controls(d.Daemon) {
 		return false
 	}
@@ -83,17 +83,17 @@ func (f Facts) remains(d inventory.DaemonFacts) bool {
 }
 
 // isOld returns whether a mon was created with another address than a global IP.
-func isOld(mon inventory.DaemonFacts) bool { return mon.KeepsClusterIP() || mon.Foreign }
+func isOld(mon inventory.Daemon) bool { return mon.KeepsClusterIP() || mon.Foreign }
 
 // remaining returns the daemons to migrate: mons, then OSDs, then the others. A blocked mon blocks the others, and any other blocked
 // daemon comes last. Those of disabled types come first, because they do not wait for a migration that is disabled.
-func (f Facts) remaining() []inventory.DaemonFacts {
+func (f Input) remaining() []inventory.Daemon {
 	all := inventory.Filter(f.Daemons, f.remains)
-	slices.SortStableFunc(all, func(a, b inventory.DaemonFacts) int { return f.rank(a) - f.rank(b) })
+	slices.SortStableFunc(all, func(a, b inventory.Daemon) int { return f.rank(a) - f.rank(b) })
 	return all
 }
 
-func (f Facts) rank(d inventory.DaemonFacts) int {
+func (f Input) rank(d inventory.Daemon) int {
 	switch isBlocked := blocked(f, d).Code != ""; {
 	case d.Daemon.Type == rook.Mon && !isBlocked:
 		return 1
@@ -110,7 +110,7 @@ func (f Facts) rank(d inventory.DaemonFacts) int {
 }
 
 // blocked returns why this daemon cannot be migrated, or an empty State: it has no global IP, or must not be changed.
-func blocked(f Facts, d inventory.DaemonFacts) inventory.State {
+func blocked(f Input, d inventory.Daemon) inventory.State {
 	switch why := d.Export.NotReadyReason(d.Daemon); {
 	case d.Rollout.HostNetwork:
 		return inventory.State{Code: reason.HostNetwork}
@@ -133,18 +133,18 @@ func blocked(f Facts, d inventory.DaemonFacts) inventory.State {
 }
 
 // daemon returns the facts of a daemon.
-func (f Facts) daemon(daemon rook.Daemon) (inventory.DaemonFacts, bool) {
-	return find(f.Daemons, func(d inventory.DaemonFacts) bool { return d.Daemon == daemon })
+func (f Input) daemon(daemon rook.Daemon) (inventory.Daemon, bool) {
+	return find(f.Daemons, func(d inventory.Daemon) bool { return d.Daemon == daemon })
 }
 
 // mons returns the mons that have a Deployment.
-func (f Facts) mons() []inventory.DaemonFacts {
-	return inventory.Filter(f.Daemons, func(d inventory.DaemonFacts) bool { return d.Deployed && d.Daemon.Type == rook.Mon && !f.isLeftover(d) })
+func (f Input) mons() []inventory.Daemon {
+	return inventory.Filter(f.Daemons, func(d inventory.Daemon) bool { return d.Deployed && d.Daemon.Type == rook.Mon && !f.isLeftover(d) })
 }
 
 // isLeftover returns whether only the Deployment of a replaced mon remains. Rook removes a mon from the monmap and from its list, and
 // deletes the Deployment last. If that fails, Rook does not retry. Such a mon must not be started.
-func (f Facts) isLeftover(d inventory.DaemonFacts) bool {
+func (f Input) isLeftover(d inventory.Daemon) bool {
 	return d.Daemon.Type == rook.Mon && d.Deployed && d.Rollout.Replicas == 0 && f.List.Mons > 0 && !d.Listed.IsValid()
 }
 
@@ -155,8 +155,8 @@ const unusableTimeout = 3 * time.Minute
 
 // unusable returns an MDS or mgr that its own cluster cannot use at its global IP. It also returns one that is down for another reason,
 // because its Deployment does not show the difference.
-func (f Facts) unusable() (inventory.DaemonFacts, bool) {
-	return find(f.Daemons, func(d inventory.DaemonFacts) bool {
+func (f Input) unusable() (inventory.Daemon, bool) {
+	return find(f.Daemons, func(d inventory.Daemon) bool {
 		if d.Daemon.Type.IsMonOrOSD() || !d.Address.IsValid() || !f.Cluster.Controls(d.Daemon) || f.Now.Sub(f.noted(d.Export.Asked.At)) <= unusableTimeout {
 			return false
 		}
@@ -168,7 +168,7 @@ func (f Facts) unusable() (inventory.DaemonFacts, bool) {
 
 // hasLostAddress returns whether the global IP that an MDS advertises was released. Then Globalnet does not route it in its own cluster
 // either. While the export is Valid, an address that the sources do not report is not lost: a source can have failed.
-func hasLostAddress(d inventory.DaemonFacts) bool {
+func hasLostAddress(d inventory.Daemon) bool {
 	switch export := d.Export; {
 	case !export.Managed:
 		return true
@@ -180,20 +180,20 @@ func hasLostAddress(d inventory.DaemonFacts) bool {
 }
 
 // migrating returns the mon that is being replaced.
-func (f Facts) migrating() (inventory.DaemonFacts, bool) {
-	return find(f.Daemons, func(d inventory.DaemonFacts) bool { return d.Export.Migration.UnderWay() })
+func (f Input) migrating() (inventory.Daemon, bool) {
+	return find(f.Daemons, func(d inventory.Daemon) bool { return d.Export.Migration.UnderWay() })
 }
 
 // stoppedMon returns a mon that a leader stopped. If its record was lost with the CephClusterAddresses, only rook-clusterset can start it
 // again.
-func (f Facts) stoppedMon() (inventory.DaemonFacts, bool) {
-	return find(f.mons(), func(mon inventory.DaemonFacts) bool {
+func (f Input) stoppedMon() (inventory.Daemon, bool) {
+	return find(f.mons(), func(mon inventory.Daemon) bool {
 		return mon.Rollout.ScaledByMigration && mon.Rollout.Replicas == 0 && !mon.Rollout.Skipped
 	})
 }
 
 // lastStep returns when a daemon of the cluster last started, stopped, or was changed by a step.
-func (f Facts) lastStep() time.Time {
+func (f Input) lastStep() time.Time {
 	var last time.Time
 	for _, d := range f.Daemons {
 		for _, at := range []time.Time{d.Rollout.AvailableSince, f.noted(d.Export.Asked.At), f.noted(d.Export.Migration.Since)} {
@@ -206,19 +206,19 @@ func (f Facts) lastStep() time.Time {
 }
 
 // noted returns a stored time, or none if it is in the future, because of a wrong clock or a manual change.
-func (f Facts) noted(at time.Time) time.Time {
+func (f Input) noted(at time.Time) time.Time {
 	if at.After(f.Now.Add(statusAge)) {
 		return time.Time{}
 	}
 	return at
 }
 
-func (f Facts) replacementTimeout() time.Duration { return f.Failover.Timeout + f.Settings.Slack }
+func (f Input) replacementTimeout() time.Duration { return f.Failover.Timeout + f.Settings.Slack }
 
 // find returns the first daemon that matches.
-func find(daemons []inventory.DaemonFacts, matches func(inventory.DaemonFacts) bool) (inventory.DaemonFacts, bool) {
+func find(daemons []inventory.Daemon, matches func(inventory.Daemon) bool) (inventory.Daemon, bool) {
 	if i := slices.IndexFunc(daemons, matches); i >= 0 {
 		return daemons[i], true
 	}
-	return inventory.DaemonFacts{}, false
+	return inventory.Daemon{}, false
 }
