@@ -3,7 +3,7 @@ SHELL := bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 
-# The release version. `make manifests` copies it to the other files.
+# The release version. `make generate` copies it to the other files.
 VERSION := $(shell cat VERSION)
 ARCH ?= $(shell go env GOARCH)
 IMAGE ?= ghcr.io/rook-clusterset/rook-clusterset:$(VERSION)
@@ -154,24 +154,16 @@ fuzz: ## Run each fuzz test for FUZZ_TIME (10s)
 	  done; \
 	done
 
-# The tests that compare the generated manifests, or write them.
-GENERATED := TestInstallManifestIsCurrent|TestChartHasCurrentCopies
-
-.PHONY: manifests
-manifests: ## Build manifests/install.yaml, and copy the manifests and the version to the chart
-	@sed -i -E 's#(newTag: |/version: )v.*#\1$(VERSION)#' manifests/base/kustomization.yaml
-	@sed -i -E 's#^version: .*#version: $(VERSION:v%=%)#; s#^(appVersion: ).*#\1$(VERSION)#' manifests/chart/Chart.yaml
-	@go test -count=1 -run '$(GENERATED)' ./manifests -update
-
-.PHONY: docs
-docs: ## Generate docs/reference.md and docs/messages.md from the code
-	go test -count=1 -run 'TestTheReferenceIsCurrent|TestEveryReasonIsExplainedAndNoOther' ./docs -update
+.PHONY: generate
+generate: ## Generate the CRD and deep copies from api/, the manifests from the chart, and the reference pages
+	go generate .
 
 .PHONY: verify
-verify: ## Check go.mod and go.sum of all modules, install.yaml and the copies in the chart
-	@for module in . e2e/assets/programs $(IMAGE_MODULE) $(CHART_MODULE) $(RELEASE_MODULE); do go -C $$module mod tidy -diff; done
+verify: ## Check go.mod and go.sum of all modules, and that the generated files are current
+	@for module in . e2e/assets/programs hack/tools $(IMAGE_MODULE) $(CHART_MODULE) $(RELEASE_MODULE); do go -C $$module mod tidy -diff; done
 	@e2e/assets/versions.sh
-	@go test -count=1 -run '$(GENERATED)' ./manifests
+	@sums() { find api docs manifests -type f -exec sha256sum {} + | sort; }; before=$$(sums); go generate .; \
+	  diff <(echo "$$before") <(sums) || { echo "These files were outdated, and are generated again now. Commit them." >&2; exit 1; }
 
 .PHONY: clean
 clean: ## Remove bin and dist

@@ -12,6 +12,9 @@ import (
 // version is set by the linker when a release is built.
 var version = "devel"
 
+//go:generate go tool -modfile=hack/tools/go.mod controller-gen object crd paths=./api/v1alpha1 output:crd:dir=manifests/chart/files
+//go:generate go run ./hack/generate
+
 func main() {
 	os.Exit(cli.Main(ctrl.SetupSignalHandler(), version, os.Args, os.Stdin, os.Stdout, os.Stderr))
 }

@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/pages"
+	"github.com/rook-clusterset/rook-clusterset/hack/reference"
 )
 
 const (
@@ -176,12 +177,14 @@ var (
 	ownName   = regexp.MustCompile(`(?:^|[^.a-z-])(rook-clusterset\.io/[a-z-]+)`)
 )
 
+var metricRow = regexp.MustCompile("(?m)^\\| `(rook_clusterset_\\w+)` \\| (\\w+) ")
+
 func TestPagesNameMetricsThatThereAre(t *testing.T) {
 	var names []string
-	for _, m := range metrics(t) {
-		names = append(names, m.name)
-		if m.kind == "histogram" {
-			names = append(names, m.name+"_bucket", m.name+"_sum", m.name+"_count")
+	for _, row := range metricRow.FindAllStringSubmatch(read(t, "reference.md"), -1) {
+		names = append(names, row[1])
+		if row[2] == "histogram" {
+			names = append(names, row[1]+"_bucket", row[1]+"_sum", row[1]+"_count")
 		}
 	}
 	for _, page := range allPages(t) {
@@ -192,7 +195,8 @@ func TestPagesNameMetricsThatThereAre(t *testing.T) {
 }
 
 func TestTheReferenceHasEachLabelAndAnnotation(t *testing.T) {
-	files := productFiles(t)
+	files, err := reference.ProductFiles(root)
+	require.NoError(t, err)
 	for _, pattern := range []string{"*.yaml", "*/*.yaml", "*/*/*.yaml"} {
 		found, err := filepath.Glob(filepath.Join(root, "manifests", pattern))
 		require.NoError(t, err)

@@ -2,7 +2,6 @@ package exporter
 
 import (
 	"cmp"
-	"fmt"
 	"net/netip"
 	"time"
 
@@ -36,9 +35,9 @@ func (p *planner) planAddress(wanted *inventory.Export) {
 	switch {
 	case !p.export.Exists:
 		// Its new export gets an address of its own.
-		wanted.GlobalIP, wanted.Refused, wanted.RefusedDetail = netip.Addr{}, "", ""
+		wanted.ForgetAddress()
 	case wanted.Valid != metav1.ConditionTrue:
-		wanted.Refused, wanted.RefusedDetail = "", ""
+		wanted.SetRefusal(nil)
 		p.planStuck(wanted)
 	case p.resolution == nil:
 	default:
@@ -50,41 +49,29 @@ func (p *planner) planAddress(wanted *inventory.Export) {
 	}
 }
 
-const (
-	// noAddress is the reason of Lighthouse for an export that is not Valid because it has no global IP (lighthouse 0.19
-	// pkg/agent/controller/globalingressip.go).
-	noAddress = "ServiceGlobalIPUnavailable"
-	// stuckAfter is the age after which an export should have its global IP. A healthy one has it within seconds.
-	stuckAfter = 15 * time.Second
-)
+// stuckAfter is the age after which an export should be Valid. A healthy one is within seconds.
+const stuckAfter = 15 * time.Second
 
-// lacksGlobalIP returns whether the export is not Valid because it has no global IP.
-func (f input) lacksGlobalIP() bool {
-	return f.export.Managed && f.export.Valid == metav1.ConditionFalse && f.export.ValidReason == noAddress
-}
-
-// planStuck reports an export that does not have the global IP that Globalnet allocated for it. The API server rejects the status of a
-// Lighthouse that does not match the ServiceExport CRD, and Lighthouse only retries after a restart.
+// planStuck reports an export that the provider has found to be stuck, unless it is new.
 func (p *planner) planStuck(wanted *inventory.Export) {
-	if !p.lacksGlobalIP() || !p.allocated.IsValid() {
+	if p.stuck == nil {
 		return
 	}
 	if remaining := stuckAfter - p.now.Sub(p.export.Created); remaining > 0 {
 		p.requeue(remaining)
 		return
 	}
-	wanted.Refused = reason.ExportStuck
-	wanted.RefusedDetail = fmt.Sprintf("the GlobalIngressIP has %s, and the ServiceExport says %s: %s", p.allocated, wanted.ValidReason, wanted.ValidMessage)
+	wanted.SetRefusal(p.stuck)
 }
 
 // refuse records why there is no address. If an address is known, it only records a wrong answer, not a missing one.
 func (p *planner) refuse(wanted *inventory.Export, refusal *reason.Error) {
 	switch {
 	case refusal == nil, wanted.GlobalIP.IsValid() && !refusal.Code.Is(reason.Wrong):
-		wanted.Refused, wanted.RefusedDetail = "", ""
+		wanted.SetRefusal(nil)
 	case refusal.Code.Is(reason.Wrong), !p.resolution.early && wanted.Refused != refusal.Code:
 		// The text of a missing answer can differ each time, which is not worth a write.
-		wanted.Refused, wanted.RefusedDetail = refusal.Code, refusal.Detail
+		wanted.SetRefusal(refusal)
 	}
 }
 

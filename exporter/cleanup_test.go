@@ -52,7 +52,7 @@ func TestUnusedExportIsRemovedAfterTheGracePeriod(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := makeCleanupPlan(c.facts, c.advertised)
-			require.Equal(t, c.remove, len(s.remove) > 0)
+			require.Equal(t, c.remove, !s.remove.isEmpty())
 			if !c.remove {
 				require.Zero(t, s.record.OrphanedSince, "the grace period starts again")
 			}

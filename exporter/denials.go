@@ -25,14 +25,14 @@ func (t clusterReconciler) reportDenial(ctx context.Context, to target, requeueA
 	denial, isDenied := errors.AsType[*inventory.Denial](err)
 	switch {
 	case err == nil:
-		t.view.ClearDenial(to.Namespace, taskOf(to))
+		t.view.Store.ClearDenial(to.Namespace, taskOf(to))
 		return requeueAfter, nil
 	case errors.Is(err, errPostponed):
 		return requeueAfter, nil
 	case !isDenied:
 		return 0, err
 	}
-	if t.view.SetDenial(to.Namespace, taskOf(to), *denial, t.Now()) {
+	if t.view.Store.SetDenial(to.Namespace, taskOf(to), *denial, t.Now()) {
 		n := note{code: reason.WriteDenied, action: denial.Action(), subject: "CephCluster " + t.cluster.Name, detail: denial.State(to.Namespace).Detail}
 		name := ""
 		if daemon, ofDaemon := denial.Daemon(to.Namespace); ofDaemon {
@@ -41,7 +41,7 @@ func (t clusterReconciler) reportDenial(ctx context.Context, to target, requeueA
 		}
 		t.record(ctx, name, n)
 	}
-	denied := t.Now().Sub(t.view.Denial(to.Namespace, taskOf(to)).Since)
+	denied := t.Now().Sub(t.view.Store.Denial(to.Namespace, taskOf(to)).Since)
 	return min(max(denied, minRetryPause), maxRetryPause), nil
 }
 
@@ -51,6 +51,6 @@ func (t clusterReconciler) waitsForRook(f input) bool {
 	if f.daemon.Type != rook.OSD || f.deployment != nil || f.prepared || f.export.Exists {
 		return false
 	}
-	denial := t.view.Denial(f.daemon.Namespace, taskOf(target{Name: f.daemon.Name()}))
+	denial := t.view.Store.Denial(f.daemon.Namespace, taskOf(target{Name: f.daemon.Name()}))
 	return denial != nil && f.now.Sub(denial.Last) < creationRetry
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
 // The bounds of the pause between two checks of a disabled namespace, or of a daemon of a disabled type, that has exports.
@@ -28,16 +29,10 @@ func (t clusterReconciler) runDisabled(ctx context.Context, to target) (time.Dur
 		return 0, nil
 	}
 	// All daemons are reconciled after the namespace is enabled again.
-	t.state.Reshaped("")
-	exports, err := t.view.Exports(ctx, to.Namespace)
+	t.state.SetSharedInput(nil)
+	remaining, err := t.view.ManagedExports(ctx, to.Namespace)
 	if err != nil {
 		return 0, err
-	}
-	var remaining []string
-	for name, export := range exports {
-		if export.Managed {
-			remaining = append(remaining, name)
-		}
 	}
 	if len(remaining) == 0 {
 		return 0, nil
@@ -46,21 +41,23 @@ func (t clusterReconciler) runDisabled(ctx context.Context, to target) (time.Dur
 	if err != nil || !disabled {
 		return 0, err
 	}
-	t.recordNews(ctx, slices.Min(remaining), []note{{
+	t.recordNews(ctx, remaining[0], []note{{
 		code: reason.NamespaceDisabled, subject: "Namespace " + to.Namespace,
 		detail: "label it " + v1alpha1.EnabledLabel + "=true again, which migrates daemons that lost their global IPs, or delete its ServiceExports once no daemon advertises a global IP",
 	}})
 	if !cleanup {
 		return t.disabledPause(), nil
 	}
-	slices.Sort(remaining)
+	if err := t.view.AwaitCaches(ctx, to.Namespace); err != nil {
+		return 0, err
+	}
 	var denied error
 	for _, name := range remaining {
 		err := t.cleanUp(ctx, to.Namespace, name)
 		if _, isDenied := errors.AsType[*inventory.Denial](err); isDenied {
 			denied = err
 		} else if err != nil {
-			logf.FromContext(ctx).Error(err, "Failed to clean up a ServiceExport", "daemon", name)
+			logf.FromContext(ctx).Error(err, "Failed to clean up an export", "daemon", name)
 		}
 	}
 	return t.disabledPause(), denied
@@ -76,7 +73,7 @@ func (t clusterReconciler) cleanUp(ctx context.Context, namespace, name string) 
 	if !ok {
 		return nil
 	}
-	f, err := t.gather(ctx, t.view.Uncached(), rook.Daemon{Type: kind, ID: id, Namespace: namespace, Cluster: t.cluster.Name})
+	f, err := t.gather(ctx, resolver.Live, rook.Daemon{Type: kind, ID: id, Namespace: namespace, Cluster: t.cluster.Name})
 	if err != nil || !f.export.Exists || !f.export.Managed {
 		return err
 	}

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
@@ -51,7 +52,7 @@ func TestOutdatedCacheDoesNotDisableANamespace(t *testing.T) {
 	l := newLoop(t, enabledNamespace(), cephClusterObject(nil), monService(monA, "10.96.0.1"))
 	l.settle()
 	behind := newLoop(t, cephClusterObject(nil), newExport(serviceExport, rookDaemon(monA)))
-	l.Reconciler.view = view.New(view.Readers{Cached: behind.client, Live: l.client}, l.kinds)
+	l.Reconciler.view = fixture.View(view.Readers{Cached: behind.client, Live: l.client}, l.kinds)
 	_, _, events := l.reconcile()
 	require.Empty(t, events)
 }

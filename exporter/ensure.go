@@ -5,46 +5,47 @@ import (
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist/keeper"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// Ensurer makes the writes that admission needs at once, without waiting for the leader's reconcile loop. Every replica
-// may make them: each is idempotent.
+// Ensurer makes the writes that admission needs at once, without waiting for the leader's reconcile loop. Every replica may make them:
+// each is idempotent.
 type Ensurer struct {
-	writer kube.Writer
-	live   client.Reader
-	kinds  kube.Installed
+	*keeper.Keeper
+	provider resolver.Provider
+	writer   kube.Writer
+	live     client.Reader
 }
 
 // NewEnsurer returns an Ensurer. It reads objects with the live reader before it overwrites them.
-func NewEnsurer(writer kube.Writer, live client.Reader, installed kube.Installed) *Ensurer {
-	return &Ensurer{writer: writer, live: live, kinds: installed}
+func NewEnsurer(v *view.View, writer kube.Writer, live client.Reader) *Ensurer {
+	return &Ensurer{Keeper: keeper.New(v, writer, live), provider: v.Resolver.Provider, writer: writer, live: live}
 }
 
-// EnsureExport creates the ServiceExport of a daemon, and its Service unless it is a mon, if they do not exist. It does not change objects of
+// EnsureExport creates the export of a daemon, and its Service unless it is a mon, if they do not exist. It does not change objects of
 // other owners, and then returns a *reason.Error.
 func (e *Ensurer) EnsureExport(ctx context.Context, daemon rook.Daemon, cluster inventory.Cluster) error {
-	gvk, ok := e.kinds.InstalledAs(kube.ServiceExport)
-	if !ok {
-		return reason.Errorf(reason.NoServiceExportKind, "%s/%s", daemon.Namespace, daemon.Name())
+	if _, installed := e.provider.ExportKind(); !installed {
+		return reason.Errorf(reason.NoServiceExportKind, "%s", daemon.Key())
 	}
 	if daemon.Type != rook.Mon {
 		if err := e.applyService(ctx, inventory.NewService(daemon, cluster)); err != nil {
 			return err
 		}
 	}
-	return e.createExport(ctx, newExport(gvk, daemon))
+	return e.provider.Ensure(ctx, daemon.Key())
 }
 
 func (e *Ensurer) applyService(ctx context.Context, service *corev1.Service) error {
@@ -70,26 +71,4 @@ func (e *Ensurer) applyService(ctx context.Context, service *corev1.Service) err
 		return fmt.Errorf("ensure Service %s: %w", key, err)
 	}
 	return nil
-}
-
-func (e *Ensurer) createExport(ctx context.Context, export *unstructured.Unstructured) error {
-	key := client.ObjectKeyFromObject(export)
-	err := inventory.DeniedWrite(export.GetKind(), key.Name, e.writer.Create(ctx, export, client.FieldOwner(v1alpha1.Manager)))
-	if apierrors.IsAlreadyExists(err) {
-		existing := &metav1.PartialObjectMetadata{}
-		existing.SetGroupVersionKind(export.GroupVersionKind())
-		if err = e.live.Get(ctx, key, existing); err == nil && !v1alpha1.IsManaged(existing.Labels) {
-			return reason.Errorf(reason.ExportForeign, "%s", key)
-		}
-	}
-	if err != nil {
-		return fmt.Errorf("ensure ServiceExport %s: %w", key, err)
-	}
-	return nil
-}
-
-func newExport(gvk schema.GroupVersionKind, daemon rook.Daemon) *unstructured.Unstructured {
-	export := kube.Named(gvk, daemon.Namespace, daemon.Name())
-	export.SetLabels(v1alpha1.ManagedLabels())
-	return export
 }

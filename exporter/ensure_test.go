@@ -19,6 +19,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 )
 
 func TestAdmissionCreatesTheSameObjectsAsTheLeader(t *testing.T) {
@@ -65,7 +66,7 @@ func TestEnsureExportDoesNotChangeObjectsOfOtherOwners(t *testing.T) {
 
 func TestNothingIsCreatedIfServiceExportIsNotInstalled(t *testing.T) {
 	l := newLoop(t)
-	delete(l.kinds, kube.ServiceExport)
+	delete(l.kinds, mcs.ServiceExport)
 	err := l.ensurer.EnsureExport(t.Context(), rookDaemon(osd0), aCluster().cluster)
 	refusal, ok := errors.AsType[*reason.Error](err)
 	require.True(t, ok, "got %v", err)
@@ -97,7 +98,7 @@ func TestFirstMonIsStoredAfterAConflict(t *testing.T) {
 			return c.Update(ctx, o, opts...)
 		},
 	})
-	ensurer := NewEnsurer(racing, l.client, l.kinds)
+	ensurer := NewEnsurer(l.view, racing, l.client)
 	require.NoError(t, ensurer.StoreEndpoints(t.Context(), aCluster().cluster, firstMon()))
 	stored := &corev1.ConfigMap{}
 	require.NoError(t, l.client.Get(t.Context(), key, stored))

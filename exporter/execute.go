@@ -10,10 +10,10 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
-	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/report"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-	"github.com/rook-clusterset/rook-clusterset/internal/view"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
 // execute does a step. It reports a refusal (*reason.Error) and does not retry it before something changes.
@@ -52,10 +52,8 @@ func (t clusterReconciler) update(ctx context.Context, f input, s step) error {
 var errOutdated = errors.New("the cache is outdated")
 
 func (t clusterReconciler) write(ctx context.Context, f input, s step) error {
-	for _, rooks := range s.adopt {
-		if err := t.ensurer.adopt(ctx, f.daemon, rooks); err != nil {
-			return err
-		}
+	if err := t.adopt(ctx, f, s.adopt); err != nil {
+		return err
 	}
 	if s.forgetsMon(f) {
 		// The address of a mon cannot be restored once its record lacks it.
@@ -69,20 +67,31 @@ func (t clusterReconciler) write(ctx context.Context, f input, s step) error {
 		}
 	}
 	if s.create {
-		gvk, _ := t.view.Installed().InstalledAs(kube.ServiceExport)
-		if err := t.ensurer.createExport(ctx, newExport(gvk, f.daemon)); err != nil {
+		if err := t.ensurer.provider.Ensure(ctx, f.daemon.Key()); err != nil {
 			return err
 		}
 	}
 	if s.record != nil {
-		if err := t.view.SetRecord(ctx, f.daemon, *s.record); err != nil {
+		if err := t.view.Store.SetRecord(ctx, f.daemon, *s.record); err != nil {
 			return err
 		}
 	}
-	if len(s.remove) == 0 {
+	if s.remove.isEmpty() {
 		return nil
 	}
 	return t.remove(ctx, f, s)
+}
+
+func (t clusterReconciler) adopt(ctx context.Context, f input, ofRook objects) error {
+	if ofRook.service {
+		if err := t.ensurer.adoptService(ctx, f.service); err != nil {
+			return err
+		}
+	}
+	if adopter, adopts := t.ensurer.provider.(resolver.Adopter); adopts && ofRook.export {
+		return adopter.Adopt(ctx, f.daemon.Key(), f.export)
+	}
+	return nil
 }
 
 // verifyMissing returns errOutdated if the API server has the daemon, or another export of it, although the cache lacks them.
@@ -111,12 +120,16 @@ func (t clusterReconciler) remove(ctx context.Context, f input, s step) error {
 	if err := t.verifyMissing(ctx, f); err != nil {
 		return err
 	}
-	for _, o := range s.remove {
-		if err := t.ensurer.remove(ctx, f.daemon, o); err != nil {
+	// The export comes last, so that a failed removal is repeated.
+	if s.remove.service {
+		if err := t.ensurer.removeService(ctx, f.service); err != nil {
 			return err
 		}
 	}
-	if err := t.view.SetRecord(ctx, f.daemon, inventory.Record{}); err != nil {
+	if err := t.ensurer.provider.Release(ctx, f.daemon.Key(), f.export); err != nil {
+		return err
+	}
+	if err := t.view.Store.SetRecord(ctx, f.daemon, inventory.Record{}); err != nil {
 		return err
 	}
 	t.metrics.orphans.WithLabelValues(f.daemon.Namespace).Inc()
@@ -124,17 +137,18 @@ func (t clusterReconciler) remove(ctx context.Context, f input, s step) error {
 }
 
 // record logs a note and creates an event on the CephCluster. The event recorder counts an event that repeats and
-// does not write it each time. If there is no CephCluster, the event is on the ServiceExport of the daemon.
+// does not write it each time. If there is no CephCluster, the event is on the export of the daemon.
 func (t clusterReconciler) record(ctx context.Context, daemon string, n note) {
 	logf.FromContext(ctx).Info(n.text(), "reason", n.code, "daemon", daemon)
 	if n.common != "" {
 		daemon = ""
 	}
-	about, related := runtime.Object(view.ClusterReference(t.cluster)), t.view.ExportReference(t.cluster.Namespace, daemon)
+	var about runtime.Object = report.ClusterReference(t.cluster)
+	related := report.ExportReference(t.ensurer.provider, t.cluster.Namespace, daemon)
 	if t.cluster.Name == "" && related != nil {
 		about, related = related, nil
 	}
-	view.CreateEvent(t.events, about, related, n.code, cmp.Or(n.action, "Export"), cmp.Or(n.common, n.text()))
+	report.Event(t.events, about, related, n.code, cmp.Or(n.action, "Export"), cmp.Or(n.common, n.text()))
 }
 
 func (t clusterReconciler) recordNews(ctx context.Context, daemon string, notes []note) {

@@ -7,14 +7,16 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
@@ -33,7 +35,7 @@ type clusterFacts struct {
 	cluster     inventory.Cluster
 	services    map[string]*corev1.Service
 	deployments map[string]*appsv1.Deployment
-	exports     map[string]view.Export
+	exports     map[string]resolver.Export
 	endpoints   *corev1.ConfigMap
 	answers     map[string]resolution
 	// prepared is the OSD that Rook will create next.
@@ -46,7 +48,7 @@ func aCluster() clusterFacts {
 		cluster:     inventory.Cluster{Namespace: testNamespace, Name: testCluster, UID: testUID, CephVersion: "18.2.7-0", RookVersion: "v1.17.9", Phase: "Ready"},
 		services:    map[string]*corev1.Service{},
 		deployments: map[string]*appsv1.Deployment{},
-		exports:     map[string]view.Export{},
+		exports:     map[string]resolver.Export{},
 	}
 }
 
@@ -138,8 +140,8 @@ func usedUpTo(highest, data string) *corev1.ConfigMap {
 }
 
 // known returns a managed export as the cache has it.
-func known(name string, change func(*inventory.Export)) view.Export {
-	e := view.Export{
+func known(name string, change func(*inventory.Export)) resolver.Export {
+	e := resolver.Export{
 		Export:          inventory.Export{Exists: true, Managed: true},
 		UID:             types.UID(name + "-export"),
 		ResourceVersion: "7",
@@ -154,4 +156,10 @@ func validExport(e *inventory.Export) { e.Valid = metav1.ConditionTrue }
 
 func resolutionOf(ip string) resolution {
 	return resolution{answer: resolver.Answer{IP: addr(ip), Source: "GlobalIngressIP"}}
+}
+
+func newExport(gvk schema.GroupVersionKind, daemon rook.Daemon) *unstructured.Unstructured {
+	export := kube.Named(gvk, daemon.Namespace, daemon.Name())
+	export.SetLabels(v1alpha1.ManagedLabels())
+	return export
 }

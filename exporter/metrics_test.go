@@ -11,8 +11,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/exporter/status"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
-	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
 func TestMetricsContainTheStateOfEachDaemon(t *testing.T) {
@@ -23,7 +23,7 @@ func TestMetricsContainTheStateOfEachDaemon(t *testing.T) {
 	l.create(deployment(osd1, "242.0.1.1"), newExport(serviceExport, rookDaemon(osd0)))
 	l.report(osd1, "True", "Valid")
 	registry := prometheus.NewRegistry()
-	require.NoError(t, registry.Register(view.States{View: l.view}))
+	require.NoError(t, registry.Register(status.States{View: l.view}))
 	require.NoError(t, testutil.GatherAndCompare(registry, bytes.NewBufferString(`
 # HELP rook_clusterset_cluster_state 1 for each CephCluster in an enabled namespace; state is served, or why it is skipped.
 # TYPE rook_clusterset_cluster_state gauge
@@ -65,7 +65,7 @@ func TestMetricOfExportsInDisabledNamespaces(t *testing.T) {
 	l := newLoop(t, cephClusterObject(nil), newExport(serviceExport, rookDaemon(monA)), newExport(serviceExport, rookDaemon(osd0)), foreignExport(osd1))
 	require.NoError(t, l.client.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: testNamespace}}))
 	registry := prometheus.NewRegistry()
-	require.NoError(t, registry.Register(view.States{View: l.view}))
+	require.NoError(t, registry.Register(status.States{View: l.view}))
 	require.NoError(t, testutil.GatherAndCompare(registry, bytes.NewBufferString(`
 # HELP rook_clusterset_exports_in_disabled_namespace Number of managed ServiceExports in a namespace that is not enabled.
 # TYPE rook_clusterset_exports_in_disabled_namespace gauge

@@ -1,6 +1,7 @@
 package exporter
 
 import (
+	"reflect"
 	"slices"
 	"sync"
 	"time"
@@ -19,8 +20,8 @@ type namespaceState struct {
 	wasReady         bool
 	reconcilingSince time.Time
 	reconcileTook    time.Duration
-	// shape is the state on which all daemons depend, at the last reconcile of the namespace.
-	shape string
+	// shared is that of the last reconcile of the namespace. It is nil if the daemons were not reconciled then.
+	shared *sharedInput
 	// notes are those that were last reported of the whole namespace.
 	notes []note
 }
@@ -46,12 +47,26 @@ func (m *namespaceState) ForgetFailure(name string) {
 	delete(m.failing, name)
 }
 
-// Reshaped returns whether the state on which all daemons depend has changed.
-func (m *namespaceState) Reshaped(shape string) bool {
+// sharedInput is what the plans of all daemons in a namespace depend on.
+type sharedInput struct {
+	cluster inventory.Cluster
+	// providerChanges is the number of changes of the provider's objects that can concern every daemon.
+	providerChanges int64
+}
+
+func newSharedInput(cluster inventory.Cluster, providerChanges int64) *sharedInput {
+	// These change with each reconcile of Rook, and no plan reads them.
+	cluster.Phase = ""
+	cluster.PausedSince = time.Time{}
+	return &sharedInput{cluster: cluster, providerChanges: providerChanges}
+}
+
+// SetSharedInput stores the input, which can be nil, and returns whether it has changed.
+func (m *namespaceState) SetSharedInput(shared *sharedInput) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	changed := m.shape != shape
-	m.shape = shape
+	changed := !reflect.DeepEqual(m.shared, shared)
+	m.shared = shared
 	return changed
 }
 

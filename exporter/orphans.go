@@ -1,7 +1,6 @@
 package exporter
 
 import (
-	"net/netip"
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
@@ -26,7 +25,7 @@ func (p *planner) planOrphan(wanted *inventory.Export, alive bool) {
 	}
 	if p.daemon.Type == rook.Mon {
 		// Rook has deleted its Service, so another daemon can have its global IP.
-		wanted.GlobalIP, wanted.Refused, wanted.RefusedDetail = netip.Addr{}, "", ""
+		wanted.ForgetAddress()
 	}
 	if wanted.OrphanedSince.IsZero() {
 		wanted.OrphanedSince = p.now.UTC().Truncate(time.Second)
@@ -35,19 +34,16 @@ func (p *planner) planOrphan(wanted *inventory.Export, alive bool) {
 		p.requeue(remaining)
 		return
 	}
-	// Remove the export last, so that a failed removal is repeated.
-	if p.daemon.Type != rook.Mon && p.service != nil && v1alpha1.IsManaged(p.service.Labels) {
-		p.remove = append(p.remove, serviceObject(p.service))
-	}
-	p.remove = append(p.remove, exportObject(p.export))
-	p.report(reason.OrphanRemoved, "ServiceExport %s", p.key())
+	p.remove.service = p.daemon.Type != rook.Mon && p.service != nil && v1alpha1.IsManaged(p.service.Labels)
+	p.remove.export = true
+	p.report(reason.OrphanRemoved, "%s %s", p.exportKind, p.key())
 }
 
 // planCleanup removes the export after the grace period, or else records since when it is unused.
 func (p *planner) planCleanup(used bool) {
 	wanted := p.export.Export
 	p.planOrphan(&wanted, used)
-	if len(p.remove) == 0 {
+	if p.remove.isEmpty() {
 		p.recordAs(wanted)
 	}
 }

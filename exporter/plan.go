@@ -16,7 +16,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
@@ -30,15 +29,17 @@ type input struct {
 	// service is the Service of the daemon. Rook creates that of a mon, and rook-clusterset the others.
 	service    *corev1.Service
 	deployment *appsv1.Deployment
-	export     view.Export
+	export     resolver.Export
+	// exportKind is the kind of the object that stores the export, for messages.
+	exportKind string
 	// prepared is true if Rook is about to create the Deployment of the OSD.
 	prepared bool
 	// listed is the address in the mon endpoints. It is invalid if the mon is not listed.
 	listed netip.Addr
 	// endpoints are the mon endpoints. It is nil for an OSD, and if they do not exist.
 	endpoints *corev1.ConfigMap
-	// allocated is the global IP from Globalnet, for an export that reports none.
-	allocated netip.Addr
+	// stuck is why an export that is not Valid will stay so, or nil.
+	stuck *reason.Error
 	// resolution is the result of asking the sources for the global IP, or nil if they were not asked.
 	resolution *resolution
 }
@@ -55,7 +56,7 @@ type resolution struct {
 // step contains the writes for a daemon. The first failure ends it. It is empty if nothing has to change.
 type step struct {
 	// adopt are the objects that Rook created in its own multi-cluster mode.
-	adopt []object
+	adopt objects
 	// apply is the wanted Service, or nil if it is correct or that of a mon.
 	apply  *corev1.Service
 	create bool
@@ -63,12 +64,17 @@ type step struct {
 	record *inventory.Record
 	// ask is true if Rook's next update of the OSD has to go through admission, although it changes no address.
 	ask    bool
-	remove []object
+	remove objects
 	// notes are reported once the rest has succeeded.
 	notes []note
 	// requeueAfter is when to reconcile again if nothing changes. Zero means never.
 	requeueAfter time.Duration
 }
+
+// objects selects the Service and the export of a daemon.
+type objects struct{ service, export bool }
+
+func (o objects) isEmpty() bool { return o == objects{} }
 
 // appliesFirst returns whether the Service is written before the export and the record: it is missing, or Globalnet is about to allocate.
 func (s step) appliesFirst(f input) bool { return s.apply != nil && (f.service == nil || s.create) }
@@ -138,15 +144,26 @@ func (p *planner) plan() {
 	wanted.New = p.daemon.Type == rook.Mon && !wanted.Advertised.IsValid() && (wanted.New || !monlist.HasHadDeployment(p.endpoints, p.daemon.ID))
 	p.planAddress(&wanted)
 	p.planOrphan(&wanted, p.alive())
-	if len(p.remove) > 0 {
+	if !p.remove.isEmpty() {
 		return
 	}
-	if p.create = !p.export.Exists; p.create {
+	if !p.export.Exists {
+		p.create = true
 		p.requeue(createdPause)
 	}
 	p.recordAs(wanted)
 	p.ask = p.hasOldAddress(wanted)
 	p.reportChanges(wanted)
+}
+
+// planAdoption takes over the objects that Rook created in its own multi-cluster mode, after that mode was disabled. New objects would
+// get another global IP. It returns whether there are such objects.
+func (p *planner) planAdoption() bool {
+	if service := p.service; service != nil && p.daemon.Type == rook.OSD {
+		p.adopt.service = rook.IsRooks(service.Labels[v1alpha1.ManagedByLabel], service.OwnerReferences)
+	}
+	p.adopt.export = p.export.Exists && rook.IsRooks(p.export.Manager, p.export.Owners)
+	return !p.adopt.isEmpty()
 }
 
 // hasOldAddress returns whether an OSD advertises another address than its global IP, and Rook's next update is not asked for yet.
@@ -173,7 +190,7 @@ func (p *planner) obstacle() (inventory.State, bool) {
 	case p.deployment != nil && p.deployment.Spec.Template.Spec.HostNetwork:
 		return inventory.State{}, true
 	case p.export.Exists && !p.export.Managed:
-		return inventory.State{Code: reason.ExportForeign, Detail: "ServiceExport " + p.key()}, true
+		return inventory.State{Code: reason.ExportForeign, Detail: p.export.Name(p.daemon)}, true
 	case service == nil:
 	case p.daemon.Type != rook.Mon && !v1alpha1.IsManaged(service.Labels):
 		return inventory.State{Code: reason.ServiceUnexpected, Detail: "Service " + p.key() + " was not created by rook-clusterset"}, true
@@ -254,7 +271,7 @@ func (p *planner) reportChanges(after inventory.Export) {
 	before := p.export.Export
 	// There can be many OSDs, so only their addresses and problems are reported.
 	if !before.Exists && p.daemon.Type == rook.Mon {
-		p.report(reason.Exported, "ServiceExport %s", p.key())
+		p.report(reason.Exported, "%s %s", p.exportKind, p.key())
 	}
 	if after.GlobalIP.IsValid() && after.GlobalIP != before.GlobalIP {
 		switch {

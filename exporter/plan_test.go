@@ -20,7 +20,7 @@ type outcome struct {
 	service, create bool
 	// record is the new record, and nil if it does not change.
 	record  map[string]string
-	removed []types.UID
+	removed objects
 	notes   []reason.Code
 }
 
@@ -29,9 +29,7 @@ func outcomeOf(s step) outcome {
 	if s.record != nil {
 		o.record = recordText(*s.record)
 	}
-	for _, r := range s.remove {
-		o.removed = append(o.removed, r.uid)
-	}
+	o.removed = s.remove
 	for _, n := range s.notes {
 		o.notes = append(o.notes, n.code)
 	}
@@ -457,7 +455,7 @@ func TestOrphansAreRemovedAfterTheGracePeriod(t *testing.T) {
 				f.services[osd0] = ownService(*f, osd0, "10.96.1.0")
 				f.exports[osd0] = known(osd0, func(e *inventory.Export) { e.OrphanedSince = noon.Add(-time.Hour) })
 			},
-			want: outcome{removed: []types.UID{osd0 + "-service", osd0 + "-export"}, notes: []reason.Code{reason.OrphanRemoved}},
+			want: outcome{removed: objects{service: true, export: true}, notes: []reason.Code{reason.OrphanRemoved}},
 		},
 		"a recreated OSD is no orphan": {
 			daemon: osd0,
@@ -481,7 +479,7 @@ func TestOrphansAreRemovedAfterTheGracePeriod(t *testing.T) {
 				f.endpoints = endpointsOf("b=242.0.0.2:6789")
 				f.exports[monA] = known(monA, func(e *inventory.Export) { pinnedAt("242.0.0.1")(e); e.OrphanedSince = noon.Add(-time.Hour) })
 			},
-			want: outcome{removed: []types.UID{monA + "-export"}, notes: []reason.Code{reason.OrphanRemoved}},
+			want: outcome{removed: objects{export: true}, notes: []reason.Code{reason.OrphanRemoved}},
 		},
 		"the global IP of a deleted mon is cleared if another daemon uses it": {
 			daemon: monA,

@@ -8,7 +8,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"net/netip"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -35,55 +34,50 @@ type target = types.NamespacedName
 type Resolver interface {
 	Resolve(ctx context.Context, req resolver.Request) (resolver.Answer, error)
 	Membership(ctx context.Context) (resolver.Membership, error)
-	Allocated(ctx context.Context, req resolver.Request) (netip.Addr, error)
+	Stuck(ctx context.Context, service types.NamespacedName, export resolver.Export) *reason.Error
 }
-
-// Throttle runs a write of the CephClusterAddresses in a namespace as soon as the limit for all writes of the leader allows it.
-type Throttle func(namespace string, write func() error) error
 
 // Reconciler exports the daemons of the CephClusters and records their global IPs. It reconciles several targets at the same time.
 type Reconciler struct {
 	Now     func() time.Time
 	Enqueue func(types.NamespacedName)
 
-	view    *view.View
-	ensurer *Ensurer
-	sources Resolver
+	view     *view.View
+	ensurer  *Ensurer
+	resolver Resolver
 	// changes counts the changes of the sources that can concern every daemon.
 	changes atomic.Int64
 	// pending are the exports that this process created and that have no address yet.
-	pending  pendingExports
-	events   recorder.EventRecorder
-	metrics  *counters
-	grace    time.Duration
-	throttle Throttle
+	pending pendingExports
+	events  recorder.EventRecorder
+	metrics *counters
+	grace   time.Duration
 
 	// states holds the *memory of each namespace.
 	states sync.Map
 }
 
 // NewReconciler returns a Reconciler. Set Enqueue before using it.
-func NewReconciler(v *view.View, ensurer *Ensurer, sources Resolver, events recorder.EventRecorder, orphanGrace time.Duration) *Reconciler {
-	return &Reconciler{
-		Now: time.Now, view: v, ensurer: ensurer, sources: sources,
-		events: events, metrics: newCounters(), grace: orphanGrace,
-		throttle: func(_ string, write func() error) error { return write() },
-	}
+func NewReconciler(v *view.View, ensurer *Ensurer, resolver Resolver, events recorder.EventRecorder, orphanGrace time.Duration) *Reconciler {
+	return &Reconciler{Now: time.Now, view: v, ensurer: ensurer, resolver: resolver, events: events, metrics: newCounters(), grace: orphanGrace}
 }
 
 // Reconcile implements reconcile.TypedReconciler.
 func (r *Reconciler) Reconcile(ctx context.Context, to target) (ctrl.Result, error) {
 	// The status of the namespace depends on the same objects.
-	defer r.view.Notify(to.Namespace)
-	cluster, err := r.view.Cluster(ctx, to.Namespace)
-	if err != nil {
-		return ctrl.Result{}, err
-	}
+	defer r.view.Store.Notify(to.Namespace)
+	// This comes first, because it waits for the objects of a namespace that was just enabled.
 	enabled, err := r.view.EnabledByCache(ctx, to.Namespace)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	cluster = cmp.Or(cluster, &inventory.Cluster{Namespace: to.Namespace})
+	cluster, err := r.view.Cluster(ctx, to.Namespace)
+	if err != nil {
+		return ctrl.Result{}, err
+	}
+	if cluster == nil {
+		cluster = &inventory.Cluster{Namespace: to.Namespace}
+	}
 	t := clusterReconciler{Reconciler: r, cluster: *cluster, state: r.stateOf(to.Namespace)}
 	run := t.run
 	if !enabled {
@@ -135,7 +129,7 @@ func (t clusterReconciler) run(ctx context.Context, to target) (time.Duration, e
 
 // runOrphan keeps the export of a running daemon, and removes that of a missing one.
 func (t clusterReconciler) runOrphan(ctx context.Context, daemon rook.Daemon) (time.Duration, error) {
-	f, err := t.gather(ctx, t.view, daemon)
+	f, err := t.gather(ctx, resolver.Cached, daemon)
 	if err != nil {
 		return 0, err
 	}
@@ -151,10 +145,10 @@ func (t clusterReconciler) runCluster(ctx context.Context) (time.Duration, error
 	whole := "CephCluster " + t.cluster.Namespace + "/" + t.cluster.Name
 	if state := t.cluster.SkipReason(); state.Code != "" {
 		t.recordNews(ctx, "", []note{{code: state.Code, subject: whole, detail: state.Detail}})
-		t.state.Reshaped("")
+		t.state.SetSharedInput(nil)
 		return 0, nil
 	}
-	in, err := t.sources.Membership(ctx)
+	in, err := t.resolver.Membership(ctx)
 	if err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "Failed to read the range of global IPs")
 	}
@@ -175,17 +169,34 @@ func (t clusterReconciler) runCluster(ctx context.Context) (time.Duration, error
 	if err := t.enqueueAll(ctx); err != nil {
 		return 0, err
 	}
-	if err := t.correctEndpoints(ctx); err != nil {
+	if err := t.ensurer.Correct(ctx, t.cluster); err != nil {
 		return 0, err
 	}
-	return t.followMemory(ctx)
+	return t.followRookMemory(ctx)
+}
+
+// followRookMemory makes Rook read a corrected mon list. A reconcile of Rook changes the phase of the CephCluster, which triggers the next
+// reconcile here.
+func (t clusterReconciler) followRookMemory(ctx context.Context) (time.Duration, error) {
+	outcome, err := t.ensurer.FollowRookMemory(ctx, t.cluster, t.Now(), t.state.ReconcileTook())
+	if err != nil {
+		return 0, err
+	}
+	if outcome.Code == reason.ReloadRequested {
+		t.metrics.reloads.WithLabelValues(t.cluster.Namespace).Inc()
+	}
+	if outcome.Code != "" {
+		t.record(ctx, "", note{code: outcome.Code, subject: outcome.Subject, detail: outcome.Detail})
+	}
+	if outcome.IsPostponed {
+		return outcome.RequeueAfter, errPostponed
+	}
+	return outcome.RequeueAfter, nil
 }
 
 // enqueueAll enqueues every daemon if the state on which all daemons depend has changed.
 func (t clusterReconciler) enqueueAll(ctx context.Context) error {
-	shared := t.cluster
-	shared.Phase, shared.PausedSince = "", time.Time{}
-	if !t.state.Reshaped(fmt.Sprintf("%+v %d", shared, t.changes.Load())) {
+	if !t.state.SetSharedInput(newSharedInput(t.cluster, t.changes.Load())) {
 		return nil
 	}
 	names, err := t.view.Names(ctx, t.cluster.Namespace)
@@ -199,7 +210,7 @@ func (t clusterReconciler) enqueueAll(ctx context.Context) error {
 }
 
 func (t clusterReconciler) runDaemon(ctx context.Context, daemon rook.Daemon) (time.Duration, error) {
-	f, err := t.gather(ctx, t.view, daemon)
+	f, err := t.gather(ctx, resolver.Cached, daemon)
 	if err != nil {
 		return 0, err
 	}
@@ -214,9 +225,8 @@ func (t clusterReconciler) runDaemon(ctx context.Context, daemon rook.Daemon) (t
 	if f.resolution, err = t.resolve(ctx, f); err != nil {
 		return 0, err
 	}
-	if f.lacksGlobalIP() {
-		// If this fails, the message contains only the condition of the export.
-		f.allocated, _ = t.sources.Allocated(ctx, resolver.Request{Namespace: daemon.Namespace, Name: daemon.Name()})
+	if f.export.Managed && f.export.Valid != metav1.ConditionTrue {
+		f.stuck = t.resolver.Stuck(ctx, daemon.Key(), f.export)
 	}
 	s := makePlan(f)
 	if s.create && !t.pending.begin(daemon, f.now) {
@@ -231,14 +241,19 @@ func (t clusterReconciler) runDaemon(ctx context.Context, daemon rook.Daemon) (t
 	return s.requeueAfter, nil
 }
 
-func (t clusterReconciler) gather(ctx context.Context, v *view.View, daemon rook.Daemon) (input, error) {
+func (t clusterReconciler) gather(ctx context.Context, from resolver.Freshness, daemon rook.Daemon) (input, error) {
+	v := t.view
+	if from == resolver.Live {
+		v = v.Uncached()
+	}
 	objects, err := v.Daemon(ctx, daemon)
 	if err != nil {
 		return input{}, err
 	}
+	exportKind, _ := t.ensurer.provider.ExportKind()
 	f := input{
-		now: t.Now(), grace: t.grace, cluster: t.cluster, daemon: daemon, live: v != t.view,
-		export: objects.Export, prepared: objects.Prepared,
+		now: t.Now(), grace: t.grace, cluster: t.cluster, daemon: daemon, live: from == resolver.Live,
+		export: objects.Export, exportKind: exportKind.Kind, prepared: objects.Prepared,
 	}
 	if d := objects.Deployment; d != nil {
 		if _, code := rook.Identify(d); code == "" {

@@ -31,15 +31,17 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/exporter/status"
+	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
+	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 )
 
 var (
-	serviceExport = kube.ServiceExport.WithVersion("v1alpha1")
+	serviceExport = mcs.ServiceExport.WithVersion("v1alpha1")
 	cephCluster   = kube.CephCluster.WithVersion("v1")
 )
 
@@ -82,7 +84,7 @@ func newLoop(t *testing.T, objects ...client.Object) *loop {
 	l := &loop{
 		t: t,
 		kinds: servedKinds{
-			kube.CephCluster: cephCluster, kube.ServiceExport: serviceExport, v1alpha1.AddressesKind.GroupKind(): v1alpha1.AddressesKind,
+			kube.CephCluster: cephCluster, mcs.ServiceExport: serviceExport, v1alpha1.AddressesKind.GroupKind(): v1alpha1.AddressesKind,
 		},
 		answers: map[string]string{},
 		cidrs:   []netip.Prefix{netip.MustParsePrefix("242.0.0.0/16")},
@@ -147,7 +149,8 @@ func (l *loop) restart() {
 	if l.Reconciler != nil {
 		l.store()
 	}
-	l.Reconciler = NewReconciler(l.leadersView(l.client), NewEnsurer(l.client, l.client, l.kinds), l, l, time.Hour)
+	v := l.leadersView(l.client)
+	l.Reconciler = NewReconciler(v, NewEnsurer(v, l.client, l.client), l, l, time.Hour)
 	l.reportedAt = map[string]time.Time{}
 	l.Now = func() time.Time { return l.clock }
 	l.Enqueue = func(to target) { l.enqueued = append(l.enqueued, to) }
@@ -155,8 +158,8 @@ func (l *loop) restart() {
 
 // leadersView returns the view of a leader that reads from the cache.
 func (l *loop) leadersView(cached client.Reader) *view.View {
-	v := view.New(view.Readers{Cached: cached, Live: l.client}, l.kinds)
-	v.Lead(l.t.Context())
+	v := fixture.View(view.Readers{Cached: cached, Live: l.client}, l.kinds)
+	v.Store.Lead(l.t.Context())
 	return v
 }
 
@@ -164,12 +167,13 @@ func (l *loop) leadersView(cached client.Reader) *view.View {
 func (l *loop) readFrom(cached client.Reader) {
 	l.store()
 	l.Reconciler.view = l.leadersView(cached)
+	l.ensurer = NewEnsurer(l.view, l.client, l.client)
 }
 
 // store stores the records, as the writer of the CephClusterAddresses does.
 func (l *loop) store() {
 	l.t.Helper()
-	writer := status.NewWriter(l.client, l.view)
+	writer := status.NewWriter(l.view)
 	namespaces, err := l.view.EnabledNamespaces(l.t.Context())
 	require.NoError(l.t, err)
 	for _, namespace := range namespaces {
@@ -180,8 +184,8 @@ func (l *loop) store() {
 // record stores the record of a daemon, and creates its export if there is none.
 func (l *loop) record(daemon rook.Daemon, record inventory.Record) {
 	l.t.Helper()
-	require.NoError(l.t, l.ensurer.createExport(l.t.Context(), newExport(serviceExport, daemon)))
-	err := l.view.SetRecord(l.t.Context(), daemon, record)
+	require.NoError(l.t, l.ensurer.provider.Ensure(l.t.Context(), daemon.Key()))
+	err := l.view.Store.SetRecord(l.t.Context(), daemon, record)
 	require.NoError(l.t, err)
 }
 
@@ -216,11 +220,16 @@ func (l *loop) Membership(context.Context) (resolver.Membership, error) {
 	return resolver.Membership{GlobalCIDRs: l.cidrs, PeerCIDRs: l.peers}, nil
 }
 
-func (l *loop) Allocated(_ context.Context, req resolver.Request) (netip.Addr, error) {
-	if ip, ok := l.allocated[req.Name]; ok {
-		return addr(ip), nil
+// Stuck asks the real provider, with a cache that has the GlobalIngressIP.
+func (l *loop) Stuck(ctx context.Context, service types.NamespacedName, export resolver.Export) *reason.Error {
+	kind := schema.GroupVersionKind{Group: "submariner.io", Version: "v1", Kind: "GlobalIngressIP"}
+	cached := fake.NewClientBuilder()
+	if ip, ok := l.allocated[service.Name]; ok {
+		ingressIP := kube.Named(kind, service.Namespace, service.Name)
+		ingressIP.Object["status"] = map[string]any{"allocatedIP": ip}
+		cached.WithObjects(ingressIP)
 	}
-	return netip.Addr{}, reason.Errorf(reason.NoAnswer, "nothing")
+	return mcs.New(resolver.Clients{Cached: cached.Build(), Installed: servedKinds{kind.GroupKind(): kind}}, mcs.Options{}).Stuck(ctx, service, export)
 }
 
 var _ recorder.EventRecorder = &loop{}
@@ -327,7 +336,7 @@ func indexed(scheme *runtime.Scheme) *fake.ClientBuilder {
 	builder := fake.NewClientBuilder().WithScheme(scheme)
 	index := fakeIndexer{builder}
 	_ = view.Index(context.Background(), index)
-	for _, kind := range view.Kinds() {
+	for _, kind := range fixture.Kinds() {
 		for field, of := range kind.Indexes {
 			builder.WithIndex(kube.Object(kind.WithVersion("v1alpha1")), field, of)
 		}
@@ -518,7 +527,7 @@ func TestUnsupportedClusterIsReportedOnce(t *testing.T) {
 		"an old Ceph": {cluster: func(o map[string]any) {
 			o["status"] = map[string]any{"version": map[string]any{"version": "16.2.15-0"}}
 		}, want: "VersionTooOld"},
-		"no ServiceExport yet": {change: func(l *loop) { delete(l.kinds, kube.ServiceExport) }, want: "NoServiceExportKind"},
+		"no ServiceExport yet": {change: func(l *loop) { delete(l.kinds, mcs.ServiceExport) }, want: "NoServiceExportKind"},
 		"an old Rook": {change: func(l *loop) {
 			d := deployment("rook-ceph-mon-b", "")
 			d.Labels[rook.RookVersionLabel] = "v1.10.13"
@@ -582,10 +591,10 @@ func TestOldVersionLabelOfOneDeploymentIsIgnored(t *testing.T) {
 func TestKindThatIsInstalledLaterIsUsed(t *testing.T) {
 	l := newLoop(t, enabledNamespace(), cephClusterObject(nil))
 	l.create(monService(monA, "10.96.0.1"))
-	delete(l.kinds, kube.ServiceExport)
+	delete(l.kinds, mcs.ServiceExport)
 	_, _, events := l.reconcile()
 	require.Len(t, events, 1)
-	l.kinds[kube.ServiceExport] = serviceExport
+	l.kinds[mcs.ServiceExport] = serviceExport
 	l.settle()
 	require.True(t, l.export(monA).Managed)
 }
@@ -766,9 +775,9 @@ func TestChangedOrphanIsNotRemoved(t *testing.T) {
 	l.create(deployment(osd0, ""))
 	l.settle()
 	export := l.exportObject(osd0)
-	seen := object{uid: export.GetUID(), resourceVersion: export.GetResourceVersion()}
+	seen := resolver.Export{UID: export.GetUID(), ResourceVersion: export.GetResourceVersion()}
 	l.report(osd0, "True", "Valid")
-	err := l.ensurer.remove(t.Context(), rookDaemon(osd0), seen)
+	err := l.ensurer.provider.Release(t.Context(), rookDaemon(osd0).Key(), seen)
 	require.True(t, apierrors.IsConflict(errors.Unwrap(err)), "got %v", err)
 	require.True(t, l.export(osd0).Exists)
 }
@@ -836,7 +845,7 @@ func TestListedMonStaysNewWithoutItsExport(t *testing.T) {
 	endpoints := endpointsOf("a=242.0.0.1:6789")
 	endpoints.Data[rook.EndpointsMaxMonIDKey] = "2"
 	l := newLoop(t, enabledNamespace(), cephClusterObject(nil), endpoints)
-	require.NoError(t, l.view.SetRecord(t.Context(), rookDaemon(monA), inventory.Record{GlobalIP: addr("242.0.0.1"), New: true}))
+	require.NoError(t, l.view.Store.SetRecord(t.Context(), rookDaemon(monA), inventory.Record{GlobalIP: addr("242.0.0.1"), New: true}))
 	_, err := l.Reconcile(t.Context(), target{Namespace: testNamespace, Name: monA})
 	require.NoError(t, err)
 	snapshot, err := l.view.Snapshot(t.Context(), testNamespace)

@@ -8,7 +8,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
-	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -18,10 +17,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/store"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
@@ -162,7 +162,7 @@ func TestPhaseFromTheCacheDoesNotConfirmTheToken(t *testing.T) {
 			return err
 		},
 	})
-	l.Reconciler.view = view.New(view.Readers{Cached: l.client, Live: progressing}, l.kinds)
+	l.Reconciler.view = fixture.View(view.Readers{Cached: l.client, Live: progressing}, l.kinds)
 	_, writes, events := l.reconcile()
 	require.Empty(t, writes)
 	require.Empty(t, events)
@@ -189,23 +189,6 @@ func TestNoTokenReportWithoutOutdatedMemory(t *testing.T) {
 	require.Empty(t, events)
 }
 
-func TestReloadConfigMapIsControlledByTheCephCluster(t *testing.T) {
-	l := newLoop(t, enabledNamespace(), cephClusterObject(nil))
-	var created *corev1.ConfigMap
-	watching := interceptor.NewClient(l.client, interceptor.Funcs{
-		Create: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.CreateOption) error {
-			created = o.DeepCopyObject().(*corev1.ConfigMap)
-			return c.Create(ctx, o, opts...)
-		},
-	})
-	cluster := inventory.Cluster{Namespace: testNamespace, Name: testCluster, UID: testUID}
-	require.NoError(t, NewEnsurer(watching, l.client, l.kinds).requestReload(t.Context(), cluster))
-	require.Equal(t, []metav1.OwnerReference{inventory.ControlledBy(cluster)}, created.OwnerReferences)
-	require.Equal(t, v1alpha1.Manager, created.Labels[v1alpha1.ManagedByLabel])
-	err := l.client.Get(t.Context(), client.ObjectKeyFromObject(created), &corev1.ConfigMap{})
-	require.True(t, apierrors.IsNotFound(err))
-}
-
 func TestConcurrentWritesOfRookMemoryAreMerged(t *testing.T) {
 	l := staleMemory(t)
 	before := l.memory()
@@ -214,9 +197,9 @@ func TestConcurrentWritesOfRookMemoryAreMerged(t *testing.T) {
 	wrote.Mons = nil
 	require.NoError(t, l.ensurer.StoreRookMemory(t.Context(), aCluster().cluster, before, asked))
 	require.NoError(t, l.ensurer.StoreRookMemory(t.Context(), aCluster().cluster, before, wrote))
-	found := view.NewAddresses(aCluster().cluster)
+	found := store.NewObject(aCluster().cluster)
 	require.NoError(t, l.client.Get(t.Context(), client.ObjectKeyFromObject(found), found))
-	status := view.ReadAddresses(found)
+	status := store.Decode(found).Status
 	require.Equal(t, map[string]string{"operatorNamespace": "rook-system", "written": "2026-03-01T12:00:00Z", "reloadRequested": "2026-03-01T12:00:00Z"}, status.RookMemory)
 	require.Empty(t, found.GetOwnerReferences(), "its deletion must not make Rook reconcile")
 }
@@ -240,7 +223,7 @@ func TestReloadIsRequestedOnceIfRookMemoryIsUnknown(t *testing.T) {
 func TestWritesOfRooksMemory(t *testing.T) {
 	l := staleMemory(t)
 	var managers []string
-	l.ensurer.writer = interceptor.NewClient(l.ensurer.writer.(client.WithWatch), interceptor.Funcs{
+	l.client = interceptor.NewClient(l.client, interceptor.Funcs{
 		SubResourcePatch: func(_ context.Context, _ client.Client, _ string, o client.Object, _ client.Patch, opts ...client.SubResourcePatchOption) error {
 			managers = append(managers, (&client.SubResourcePatchOptions{}).ApplyOptions(opts).FieldManager)
 			// The API server drops a field that an older CRD does not have.
@@ -248,12 +231,11 @@ func TestWritesOfRooksMemory(t *testing.T) {
 			return nil
 		},
 	})
-	throttled := 0
-	l.throttle = func(_ string, write func() error) error { throttled++; return write() }
+	l.view = l.leadersView(l.client)
+	l.ensurer = NewEnsurer(l.view, l.client, l.client)
 
 	_, err := l.Reconcile(t.Context(), target{Namespace: testNamespace})
 	require.ErrorContains(t, err, "install the CRD of this release")
 	require.Error(t, l.ensurer.StoreRookMemory(t.Context(), aCluster().cluster, monlist.RookMemory{}, l.memory()))
 	require.Equal(t, []string{"rook-clusterset", "rook-clusterset-admission"}, managers)
-	require.Equal(t, 1, throttled, "only the leader waits")
 }

@@ -36,7 +36,7 @@ func (t clusterReconciler) resolve(ctx context.Context, f input) (*resolution, e
 	if f.service != nil {
 		request.ClusterIPs = rook.ClusterIPs(f.service)
 	}
-	answer, err := t.sources.Resolve(ctx, request)
+	answer, err := t.resolver.Resolve(ctx, request)
 	refusal := reason.OfSource(err)
 	if err := ctx.Err(); err != nil {
 		return nil, fmt.Errorf("ask for the global IP of %s/%s: %w", f.daemon.Namespace, name, err)

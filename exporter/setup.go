@@ -11,6 +11,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
@@ -20,7 +21,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
-	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
 const (
@@ -30,31 +30,38 @@ const (
 	maxReconciles = 16
 )
 
-// Setup adds the controller, which runs on the leader, and the caches and metrics of every replica. configMaps are the caches with
-// view.PreparedOptions and view.OverrideOptions, and orphanGrace is how long an export outlives its daemon. manifests/base/rbac.yaml lists
+// Setup adds the controller, which runs on the leader, and the caches of every replica. configMaps are the caches with
+// view.PreparedOptions and view.OverrideOptions, and orphanGrace is how long an export outlives its daemon. manifests/chart/templates/rbac.yaml lists
 // the rights and their reasons. OwnerReferencesPermissionEnforcement needs no more rights, because no owner reference blocks the deletion
 // of its owner.
-func Setup(mgr ctrl.Manager, configMaps []cache.Cache, v *view.View, installed *kube.Watch, res *resolver.Resolver, orphanGrace time.Duration, throttle Throttle) error {
-	for _, object := range []client.Object{&corev1.Namespace{}, &corev1.Service{}, &corev1.ConfigMap{}, &appsv1.Deployment{}} {
+func Setup(mgr ctrl.Manager, configMaps []cache.Cache, v *view.View, installed *kube.Watch, orphanGrace time.Duration) error {
+	builtIn := []client.Object{&corev1.Namespace{}, &corev1.Service{}, &corev1.ConfigMap{}, &appsv1.Deployment{}}
+	for _, object := range builtIn {
 		// The controller would start these informers on the leader only, but admission reads them on every replica.
 		if _, err := mgr.GetCache().GetInformer(context.Background(), object, cache.BlockUntilSynced(false)); err != nil {
 			return fmt.Errorf("watch %T: %w", object, err)
 		}
 	}
-	r := NewReconciler(v, NewEnsurer(mgr.GetClient(), mgr.GetAPIReader(), installed), res, mgr.GetEventRecorder(v1alpha1.Manager), orphanGrace)
-	r.throttle = throttle
-	crmetrics.Registry.MustRegister(r.metrics.reloads, r.metrics.orphans, r.metrics.resolutions, view.States{View: v})
-	c, err := controller.NewTyped("exporter", mgr, controller.TypedOptions[target]{
-		Reconciler:              r,
-		ReconciliationTimeout:   reconcileTimeout,
-		MaxConcurrentReconciles: maxReconciles,
-		LogConstructor:          logOf(mgr.GetLogger().WithName("exporter")),
-	})
-	if err != nil {
-		return fmt.Errorf("add the loop to the manager: %w", err)
+	r := NewReconciler(v, NewEnsurer(v, mgr.GetClient(), mgr.GetAPIReader()), v.Resolver, mgr.GetEventRecorder(v1alpha1.Manager), orphanGrace)
+	crmetrics.Registry.MustRegister(r.metrics.reloads, r.metrics.orphans, r.metrics.resolutions)
+	w := newWatches(mgr.GetCache(), r)
+	b := builder.TypedControllerManagedBy[target](mgr).
+		Named("exporter").
+		WithOptions(controller.TypedOptions[target]{ReconciliationTimeout: reconcileTimeout, MaxConcurrentReconciles: maxReconciles}).
+		WithLogConstructor(logOf(mgr.GetLogger().WithName("exporter"))).
+		WatchesRawSource(w.enqueued())
+	for _, object := range builtIn {
+		b = b.WatchesRawSource(w.source(mgr.GetCache(), object))
 	}
-	w := watches{mgr: mgr, configMaps: configMaps, controller: c, reconciler: r}
-	return w.add(installed)
+	for _, c := range configMaps {
+		b = b.WatchesRawSource(w.source(c, &corev1.ConfigMap{}))
+	}
+	c, err := b.Build(r)
+	if err != nil {
+		return fmt.Errorf("add the exporter to the manager: %w", err)
+	}
+	w.followCRDs(c, installed)
+	return nil
 }
 
 func logOf(log logr.Logger) func(*target) logr.Logger {

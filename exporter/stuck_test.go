@@ -37,9 +37,11 @@ func TestStuckExportIsReportedAfterAMoment(t *testing.T) {
 			e.Created = noon.Add(-c.age)
 			f.exports[monA] = e
 			facts := f.of(monA)
+			provider := &loop{allocated: map[string]string{}}
 			if c.allocated != "" {
-				facts.allocated = addr(c.allocated)
+				provider.allocated[monA] = c.allocated
 			}
+			facts.stuck = provider.Stuck(t.Context(), facts.daemon.Key(), facts.export)
 			p := makePlan(facts)
 			var refused reason.Code
 			if p.record != nil {

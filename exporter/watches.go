@@ -2,7 +2,6 @@ package exporter
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"reflect"
 	"slices"
@@ -16,7 +15,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/workqueue"
-	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
@@ -31,49 +29,41 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
 // watches enqueue the targets that a change concerns.
 type watches struct {
-	mgr        ctrl.Manager
-	configMaps []cache.Cache
-	controller controller.TypedController[target]
+	cache      cache.Cache
 	reconciler *Reconciler
+	// queue is that of the controller. It is nil until the controller starts, which enqueues everything.
+	queue atomic.Pointer[queue]
 }
 
-// add watches all kinds, and connects Enqueue to the queue of the controller. Before the controller starts, Enqueue does nothing,
-// because the controller enqueues everything at its start.
-func (w watches) add(installed *kube.Watch) error {
-	var running atomic.Pointer[queue]
-	w.reconciler.Enqueue = func(to target) {
-		if started := running.Load(); started != nil {
+// newWatches connects Enqueue of the reconciler to the queue.
+func newWatches(c cache.Cache, r *Reconciler) *watches {
+	w := &watches{cache: c, reconciler: r}
+	r.Enqueue = func(to target) {
+		if started := w.queue.Load(); started != nil {
 			(*started).Add(to)
 		}
 	}
-	start := source.TypedFunc[target](func(ctx context.Context, started queue) error {
-		w.reconciler.view.Lead(ctx)
-		running.Store(&started)
+	return w
+}
+
+// enqueued returns the source of the targets that reconciles enqueue.
+func (w *watches) enqueued() source.TypedSource[target] {
+	return source.TypedFunc[target](func(ctx context.Context, started queue) error {
+		w.reconciler.view.Store.Lead(ctx)
+		w.queue.Store(&started)
 		return nil
 	})
-	if err := w.controller.Watch(start); err != nil {
-		return fmt.Errorf("get the queue of the controller: %w", err)
-	}
-	for _, object := range []client.Object{&appsv1.Deployment{}, &corev1.Service{}, &corev1.ConfigMap{}, &corev1.Namespace{}} {
-		if err := w.watch(w.mgr.GetCache(), object); err != nil {
-			return err
-		}
-	}
-	for _, c := range w.configMaps {
-		if err := w.watch(c, &corev1.ConfigMap{}); err != nil {
-			return err
-		}
-	}
+}
 
-	// A CRD that is installed or removed concerns every CephCluster.
+// followCRDs watches each kind while its CRD is installed. A CRD that is installed or removed concerns every CephCluster.
+func (w *watches) followCRDs(c controller.TypedController[target], installed *kube.Watch) {
 	enqueueClusters := func() {
 		w.reconciler.changes.Add(1)
-		if running.Load() == nil {
+		if w.queue.Load() == nil {
 			return
 		}
 		for _, to := range w.reconciler.clusters() {
@@ -82,12 +72,11 @@ func (w watches) add(installed *kube.Watch) error {
 	}
 	installed.SubscribeLoss(func(schema.GroupKind) { enqueueClusters() })
 	installed.Subscribe(func(gvk schema.GroupVersionKind) {
-		if err := w.watch(w.mgr.GetCache(), kube.Object(gvk)); err != nil {
-			w.mgr.GetLogger().Error(err, "Failed to watch objects, so their changes do not trigger a reconcile", "kind", gvk.String())
+		if err := c.Watch(w.source(w.cache, kube.Object(gvk))); err != nil {
+			c.GetLogger().Error(err, "Failed to watch objects, so their changes do not trigger a reconcile", "kind", gvk.String())
 		}
 		enqueueClusters()
 	})
-	return nil
 }
 
 // rewritten ignores changes of the status of a Deployment, which are frequent and not needed.
@@ -99,7 +88,8 @@ const osdDelay = 500 * time.Millisecond
 
 type queue = workqueue.TypedRateLimitingInterface[target]
 
-func (w watches) watch(c cache.Cache, object client.Object) error {
+// source returns the source of the targets that the objects of one kind concern.
+func (w *watches) source(c cache.Cache, object client.Object) source.TypedSource[target] {
 	targets, changes := w.reconciler.Watched(object)
 	_, isConfigMap := object.(*corev1.ConfigMap)
 	add := func(q queue, changed client.Object) {
@@ -116,10 +106,7 @@ func (w watches) watch(c cache.Cache, object client.Object) error {
 		UpdateFunc: func(_ context.Context, e event.UpdateEvent, q queue) { add(q, e.ObjectOld); add(q, e.ObjectNew) },
 		DeleteFunc: func(_ context.Context, e event.DeleteEvent, q queue) { add(q, e.Object) },
 	}
-	if err := w.controller.Watch(source.TypedKind(c, object, enqueue, changes)); err != nil {
-		return fmt.Errorf("watch %T: %w", object, err)
-	}
-	return nil
+	return source.TypedKind(c, object, enqueue, changes)
 }
 
 // Watched returns, for the type of the object, a function that maps a changed object to its targets, and a filter of changes.
@@ -168,15 +155,13 @@ func (r *Reconciler) targetsOf(kind schema.GroupKind) func(client.Object) []targ
 			}
 			return []target{{Namespace: o.GetNamespace()}}
 		}
-	case kube.ServiceExport:
-		return daemonOf
 	case v1alpha1.AddressesKind.GroupKind():
 		return func(o client.Object) []target {
-			r.view.Notify(o.GetNamespace())
+			r.view.Store.Notify(o.GetNamespace())
 			return nil
 		}
 	}
-	sources := resolver.Kinds()
+	sources := r.view.Resolver.Kinds()
 	i := slices.IndexFunc(sources, func(k kube.Kind) bool { return k.GroupKind == kind })
 	return func(o client.Object) []target {
 		if i >= 0 && sources[i].About != nil {

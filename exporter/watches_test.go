@@ -10,9 +10,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 
+	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
-	"github.com/rook-clusterset/rook-clusterset/resolver"
+	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 )
 
 // enqueued returns the targets that a new object enqueues.
@@ -97,8 +98,8 @@ func TestUpdateWithoutAChangeOfCachedFieldsIsIgnored(t *testing.T) {
 }
 
 func sourceObject(kind, namespace, name string, labels map[string]string) client.Object {
-	gk := map[string]schema.GroupKind{"ServiceExport": kube.ServiceExport, "CephCluster": kube.CephCluster}[kind]
-	for _, k := range resolver.Kinds() {
+	gk := map[string]schema.GroupKind{"ServiceExport": mcs.ServiceExport, "CephCluster": kube.CephCluster}[kind]
+	for _, k := range mcs.Kinds(mcs.DefaultSubmarinerNamespace) {
 		if k.Kind == kind {
 			gk = k.GroupKind
 		}
@@ -119,7 +120,7 @@ func (neverLooked) Wait(ctx context.Context) error {
 }
 
 func TestEventHandlersDoNotWaitForKinds(t *testing.T) {
-	r := NewReconciler(view.New(view.Readers{Cached: newLoop(t).client}, neverLooked{}), nil, nil, nil, 0)
+	r := NewReconciler(fixture.View(view.Readers{Cached: newLoop(t).client}, neverLooked{}), nil, nil, nil, 0)
 	submariner := sourceObject("Submariner", "submariner-operator", "submariner", nil)
 	require.Empty(t, enqueued(r, submariner))
 }

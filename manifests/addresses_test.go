@@ -15,9 +15,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
-	"github.com/rook-clusterset/rook-clusterset/internal/view"
+	"github.com/rook-clusterset/rook-clusterset/internal/store"
 )
 
 func newAddresses(namespace, name string, owners ...metav1.OwnerReference) *unstructured.Unstructured {
@@ -51,9 +52,9 @@ func TestManagerCanOnlyWriteTheStatusOfCephClusterAddresses(t *testing.T) {
 	for _, o := range append(createdByAdmin, created) {
 		wanted := fullStatus(t, o.GetUID())
 		updated := o.DeepCopy()
-		require.NoError(t, view.SetAddresses(updated, wanted))
+		require.NoError(t, store.SetStatus(updated, wanted))
 		require.NoError(t, manager.Status().Patch(ctx, updated, client.MergeFrom(o)))
-		stored := view.ReadAddresses(updated)
+		stored := store.Decode(updated).Status
 		require.Equal(t, wanted, stored, "the schema must have every field")
 	}
 
@@ -71,28 +72,25 @@ func TestManagerCanOnlyWriteTheStatusOfCephClusterAddresses(t *testing.T) {
 }
 
 // fullStatus returns a status with a value in every field.
-func fullStatus(t *testing.T, uid types.UID) inventory.AddressesStatus {
+func fullStatus(t *testing.T, uid types.UID) v1alpha1.CephClusterAddressesStatus {
 	t.Helper()
 	at := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 	ip := netip.MustParseAddr("242.0.0.1")
-	status := inventory.AddressesStatus{
+	status := v1alpha1.CephClusterAddressesStatus{
 		ObservedGeneration: 1, NamespaceUID: "u", ObjectUID: uid, Total: 6, AtGlobalIPs: 5,
 		Unhealthy:  map[string]reason.Code{"osd-7": reason.NoAnswer},
-		Denied:     []inventory.Denial{{Kind: "Service", Name: "rook-ceph-osd-7", Message: "m", Since: at}},
+		Denied:     store.DeniedWrites([]inventory.Denial{{Kind: "Service", Name: "rook-ceph-osd-7", Message: "m", Since: at}}),
+		Migration:  &v1alpha1.MigrationStatus{Reason: reason.MonStopped, Message: "m", Daemon: "rook-ceph-mon-a", Since: metav1.NewTime(at), Remaining: 1},
 		RookMemory: monlist.RookMemory{Operator: "rook-ceph", Written: at, TokenCorrectSince: at}.Data(),
 		Conditions: []metav1.Condition{{Type: "Ready", Status: metav1.ConditionTrue, Reason: "Ok", Message: "all 6", ObservedGeneration: 1, LastTransitionTime: metav1.NewTime(at.Local())}},
 	}
-	status.Store("rook-ceph-mon-a", inventory.Record{
+	store.AddRecord(&status, "rook-ceph-mon-a", inventory.Record{
 		GlobalIP: ip, Advertised: ip, New: true, Refused: reason.NoAnswer, RefusedDetail: "d", OrphanedSince: at,
 		Migration: inventory.Migration{Since: at, Generation: 1, Newest: "c", Undone: 1, Failed: 1, RetryAt: at}, Asked: inventory.Asked{For: ip, At: at},
 	})
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&status)
 	require.NoError(t, err)
-	require.Len(t, content, reflect.TypeFor[inventory.AddressesStatus]().NumField())
+	require.Len(t, content, reflect.TypeFor[v1alpha1.CephClusterAddressesStatus]().NumField())
 	require.Len(t, content["details"].(map[string]any)["mon-a"], reflect.TypeFor[inventory.Record]().NumField()-1)
-	// The global IP is only stored in the field daemons.
-	detail := status.Details["mon-a"]
-	detail.GlobalIP = netip.Addr{}
-	status.Details["mon-a"] = detail
 	return status
 }

@@ -1,3 +1,4 @@
+# Generated from manifests/chart by `go generate`. Do not edit.
 # Since Kubernetes 1.36, this policy restores the addresses of existing daemons in the updates of Rook, so that these updates do not
 # need the webhook. Older API servers do not have its kind. For what the policy skips, the API server calls the webhook.
 apiVersion: admissionregistration.k8s.io/v1
@@ -6,6 +7,7 @@ metadata:
   name: rook-clusterset-keep-addresses
   labels:
     app.kubernetes.io/name: rook-clusterset
+    app.kubernetes.io/version: v0.1.0
 spec:
   failurePolicy: Ignore
   # The webhook catches a later change. A second evaluation would take as long as the first.
@@ -94,5 +96,6 @@ metadata:
   name: rook-clusterset-keep-addresses
   labels:
     app.kubernetes.io/name: rook-clusterset
+    app.kubernetes.io/version: v0.1.0
 spec:
   policyName: rook-clusterset-keep-addresses

@@ -1,4 +1,4 @@
-// Package manifests has the objects that `kubectl apply` installs. `make manifests` generates install.yaml from base/.
+// Package manifests has the objects that `kubectl apply` installs. `go generate` renders them from the chart.
 package manifests
 
 import _ "embed"

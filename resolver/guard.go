@@ -21,16 +21,16 @@ func Guard(ip netip.Addr, req Request, m Membership, allowClusterIP bool) *reaso
 	if kind := unroutable(ip); kind != "" {
 		return reason.Errorf(reason.Unroutable, "%s is a %s address", ip, kind)
 	}
-	isClusterIP := contains(req.ClusterIPs, ip)
+	isClusterIP := Contains(req.ClusterIPs, ip)
 	if isClusterIP && !allowClusterIP {
 		return reason.Errorf(reason.ServiceAddress,
 			"%s; where the networks of the clusters do not overlap, set --allow-cluster-ip", ip)
 	}
-	own, inside := within(m.GlobalCIDRs, ip)
+	own, inside := Within(m.GlobalCIDRs, ip)
 	for _, peer := range slices.Sorted(maps.Keys(m.PeerCIDRs)) {
 		// A peer with a range that is too large must not stop this cluster. If the peer's range is within this cluster's, this cluster
 		// has the wrong one.
-		if r, ok := within(m.PeerCIDRs[peer], ip); ok && (!inside || r.Bits() > own.Bits()) {
+		if r, ok := Within(m.PeerCIDRs[peer], ip); ok && (!inside || r.Bits() > own.Bits()) {
 			return reason.Errorf(reason.OutsideGlobalCIDR,
 				"%s is in %s of cluster %s, and this one is %s: is --cluster-id right?", ip, r, peer, cmp.Or(m.ClusterID, "not known"))
 		}
@@ -40,9 +40,9 @@ func Guard(ip netip.Addr, req Request, m Membership, allowClusterIP bool) *reaso
 		// An allowed ClusterIP is in the range of Services, and not in that of global IPs.
 		return nil
 	case len(m.GlobalCIDRs) > 0:
-		return reason.Errorf(reason.OutsideGlobalCIDR, "%s is not in %s: is --global-cidr right?", ip, joined(m.GlobalCIDRs))
+		return reason.Errorf(reason.OutsideGlobalCIDR, "%s is not in %s: is --global-cidr right?", ip, Joined(m.GlobalCIDRs))
 	}
-	if r, special := within(specialPurpose, ip); special {
+	if r, special := Within(specialPurpose, ip); special {
 		return reason.Errorf(reason.Unroutable,
 			"%s is in the special-purpose range %s, and it is not known to be of this cluster's range: set --global-cidr if it is", ip, r)
 	}
@@ -51,7 +51,7 @@ func Guard(ip netip.Addr, req Request, m Membership, allowClusterIP bool) *reaso
 
 // specialPurpose are the ranges of RFC 6890 that peers cannot reach. 240.0.0.0/4 is omitted, because Globalnet's default range is
 // 242.0.0.0/8.
-var specialPurpose, _ = parseCIDRs("0.0.0.0/8", "10.0.0.0/8", "100.64.0.0/10", "169.254.0.0/16", "172.16.0.0/12", "192.0.0.0/24",
+var specialPurpose, _ = ParseCIDRs("0.0.0.0/8", "10.0.0.0/8", "100.64.0.0/10", "169.254.0.0/16", "172.16.0.0/12", "192.0.0.0/24",
 	"192.0.2.0/24", "192.88.99.0/24", "192.168.0.0/16", "198.18.0.0/15", "198.51.100.0/24", "203.0.113.0/24",
 	"64:ff9b::/96", "100::/64", "2001::/23", "2001:db8::/32", "2002::/16", "fc00::/7", "fe80::/10")
 
@@ -72,14 +72,15 @@ func unroutable(ip netip.Addr) string {
 	return ""
 }
 
-func contains(ips []netip.Addr, ip netip.Addr) bool {
+// Contains returns whether the list has the address, in any notation.
+func Contains(ips []netip.Addr, ip netip.Addr) bool {
 	return slices.ContainsFunc(ips, func(other netip.Addr) bool { return other.Unmap() == ip })
 }
 
-// within returns the narrowest of the ranges that the address is in.
-func within(ranges []netip.Prefix, ip netip.Addr) (netip.Prefix, bool) {
+// Within returns the narrowest of the ranges that the address is in.
+func Within(ranges []netip.Prefix, ip netip.Addr) (netip.Prefix, bool) {
 	var narrowest netip.Prefix
-	for _, r := range masked(ranges) {
+	for _, r := range Masked(ranges) {
 		if r.Contains(ip) && (!narrowest.IsValid() || r.Bits() > narrowest.Bits()) {
 			narrowest = r
 		}
@@ -87,47 +88,8 @@ func within(ranges []netip.Prefix, ip netip.Addr) (netip.Prefix, bool) {
 	return narrowest, narrowest.IsValid()
 }
 
-// maxAddressShown limits the shown length of an invalid address. Any client can write one of any length.
-const maxAddressShown = 64
-
-// parseAddress parses an address in the given object (owner). It converts an IPv4-mapped IPv6 address to IPv4, so that two sources with
-// different notations agree.
-func parseAddress(text, owner string) (netip.Addr, error) {
-	ip, err := netip.ParseAddr(strings.TrimSpace(text))
-	if err != nil {
-		return netip.Addr{}, reason.Errorf(reason.Unroutable, "%s says %q, which is no IP address", owner, reason.Shorten(text, maxAddressShown))
-	}
-	return ip.Unmap(), nil
-}
-
-// oneAddress returns the global IP from the list of a dual-stack ServiceImport. It prefers IPv4, because Globalnet does not support
-// IPv6 and keeps the ClusterIP there, unless all known ranges of global IPs are IPv6. Several addresses of one family are an error.
-func oneAddress(texts []string, ranges []netip.Prefix, owner string) (netip.Addr, error) {
-	var ips []netip.Addr
-	for _, text := range texts {
-		ip, err := parseAddress(text, owner)
-		if err != nil {
-			return netip.Addr{}, err
-		}
-		if !slices.Contains(ips, ip) {
-			ips = append(ips, ip)
-		}
-	}
-	isIPv4 := len(ranges) == 0 || slices.ContainsFunc(ranges, func(r netip.Prefix) bool { return r.Addr().Is4() })
-	other := func(ip netip.Addr) bool { return ip.Is4() != isIPv4 }
-	if preferred := slices.DeleteFunc(slices.Clone(ips), other); len(preferred) > 0 {
-		ips = preferred
-	}
-	switch len(ips) {
-	case 0:
-		return netip.Addr{}, reason.Errorf(reason.NoAnswer, "%s has no IP", owner)
-	case 1:
-		return ips[0], nil
-	}
-	return netip.Addr{}, reason.Errorf(reason.SourcesDisagree, "%s says %s", owner, joined(ips))
-}
-
-func joined[T fmt.Stringer](values []T) string {
+// Joined returns the values, separated by commas.
+func Joined[T fmt.Stringer](values []T) string {
 	texts := make([]string, 0, len(values))
 	for _, value := range values {
 		texts = append(texts, value.String())

@@ -164,3 +164,12 @@ func TestSpecialPurposeAddressNeedsAConfiguredRange(t *testing.T) {
 	own := resolver.Request{ClusterIPs: []netip.Addr{netip.MustParseAddr("10.96.0.7")}}
 	require.Nil(t, resolver.Guard(own.ClusterIPs[0], own, resolver.Membership{}, true), "with --allow-cluster-ip, a private ClusterIP is allowed")
 }
+
+func requireRefusal(t *testing.T, refusal *reason.Error, code reason.Code, particulars ...string) {
+	t.Helper()
+	require.NotNil(t, refusal)
+	require.Equal(t, code, refusal.Code, refusal.Detail)
+	for _, p := range particulars {
+		require.Contains(t, refusal.Detail, p)
+	}
+}

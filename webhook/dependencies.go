@@ -80,13 +80,16 @@ func reading(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(context.WithoutCancel(ctx), readTimeout)
 }
 
-// creating returns the context of reads and writes in the API server without which a daemon is not created. They may take longer.
-// It has the deadline of the request but ignores its cancellation, because controller-runtime cancels all requests at shutdown.
-func creating(ctx context.Context) (context.Context, context.CancelFunc) {
-	limited, cancel := context.WithTimeout(ctx, 10*time.Second)
-	defer cancel()
-	deadline, _ := limited.Deadline()
-	return context.WithDeadline(context.WithoutCancel(ctx), deadline)
+// creationTimeout limits the reads and writes in the API server without which a daemon is not created.
+const creationTimeout = 10 * time.Second
+
+// detach returns a context that ends after the limit or at the deadline of the request, but is not cancelled with the request.
+// controller-runtime cancels all requests at shutdown, and they are still answered.
+func detach(ctx context.Context, limit time.Duration) (context.Context, context.CancelFunc) {
+	if deadline, hasDeadline := ctx.Deadline(); hasDeadline {
+		limit = min(limit, time.Until(deadline))
+	}
+	return context.WithTimeout(context.WithoutCancel(ctx), limit)
 }
 
 // decode decodes an object of a request. It need not check the version, because the API server converts the object to the version in

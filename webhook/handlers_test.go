@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
-	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 )
 
 func TestHandlersAnswerWithoutAServer(t *testing.T) {
@@ -35,6 +35,6 @@ func TestChangeEndsAHold(t *testing.T) {
 		return len(h.holds.used) == 1
 	}, time.Minute, time.Millisecond)
 	w.change(func(w *fakeCluster) { w.exports["rook-ceph-osd-3"] = ready("242.1.255.9") })
-	require.Equal(t, rookNamespace, h.Changed(kube.ServiceExport, &metav1.ObjectMeta{Namespace: rookNamespace}))
+	require.Equal(t, rookNamespace, h.Changed(mcs.ServiceExport, &metav1.ObjectMeta{Namespace: rookNamespace}))
 	require.Equal(t, reason.Rewritten, <-answer)
 }

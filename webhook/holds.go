@@ -23,11 +23,12 @@ const (
 
 // holds limits how many requests wait for a change at the same time, and for how long.
 type holds struct {
-	limit   time.Duration
-	slots   int64
-	signals *signals
-	metrics *metrics
-	clock   clock.Clock
+	limit time.Duration
+	// capacity is the number of slots.
+	capacity int64
+	signals  *signals
+	metrics  *metrics
+	clock    clock.Clock
 
 	mu       sync.Mutex
 	used     map[share]int64
@@ -37,7 +38,7 @@ type holds struct {
 
 func newHolds(opts Options, s *signals, m *metrics) *holds {
 	return &holds{
-		limit: opts.Hold, slots: int64(opts.MaxHeld), signals: s, metrics: m, clock: cmp.Or[clock.Clock](opts.Clock, clock.RealClock{}),
+		limit: opts.Hold, capacity: int64(opts.MaxHeld), signals: s, metrics: m, clock: cmp.Or[clock.Clock](opts.Clock, clock.RealClock{}),
 		used: map[share]int64{}, stopping: make(chan struct{}),
 	}
 }
@@ -50,11 +51,11 @@ type share struct {
 
 // hold is one request that may have to wait. The caller repeats: watch, read, decide, and if the decision is to wait, enter and wait.
 type hold struct {
-	*holds
-	share
+	all    *holds
+	share  share
 	dryRun bool
-	// slots is the memory of the request in units of minCost, so that a few large requests do not use the memory of all others.
-	slots   int64
+	// cost is the number of slots that the request takes: its memory in units of minCost, so that a few large requests do not use the memory of all others.
+	cost    int64
 	changed <-chan struct{}
 	timer   clock.Timer // nil until the request has its slots
 	began   time.Time
@@ -62,22 +63,22 @@ type hold struct {
 
 func (h *holds) newHold(req admission.Request) *hold {
 	counted := share{namespace: req.Namespace, mons: req.Resource.Resource == "configmaps"}
-	return &hold{holds: h, share: counted, dryRun: isDryRun(req), slots: cost(req.Object.Raw) / minCost}
+	return &hold{all: h, share: counted, dryRun: isDryRun(req), cost: cost(req.Object.Raw) / minCost}
 }
 
 // watch makes wait return after any change from now on. Call it before reading, so that no change is missed.
-func (h *hold) watch() { h.changed = h.signals.next(h.namespace) }
+func (h *hold) watch() { h.changed = h.all.signals.next(h.share.namespace) }
 
 // enter takes the slots of the request, or returns why it cannot wait.
 func (h *hold) enter() reason.Code {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	total := h.slots
-	for _, used := range h.used {
+	h.all.mu.Lock()
+	defer h.all.mu.Unlock()
+	total := h.cost
+	for _, used := range h.all.used {
 		total += used
 	}
-	available := h.holds.slots
-	if !h.mons {
+	available := h.all.capacity
+	if !h.share.mons {
 		available -= available / monShare
 	}
 	switch {
@@ -85,14 +86,14 @@ func (h *hold) enter() reason.Code {
 		return ""
 	case h.dryRun:
 		return reason.DryRun
-	case h.stopped:
+	case h.all.stopped:
 		return reason.ShuttingDown
-	case total > available || h.used[h.share]+h.slots > max(1, h.holds.slots/namespaceShare):
+	case total > available || h.all.used[h.share]+h.cost > max(1, h.all.capacity/namespaceShare):
 		return reason.TooManyHeld
 	}
-	h.used[h.share] += h.slots
-	h.metrics.held.Inc()
-	h.began, h.timer = h.clock.Now(), h.clock.NewTimer(h.limit)
+	h.all.used[h.share] += h.cost
+	h.all.metrics.held.Inc()
+	h.began, h.timer = h.all.clock.Now(), h.all.clock.NewTimer(h.all.limit)
 	return ""
 }
 
@@ -103,7 +104,7 @@ func (h *hold) wait(ctx context.Context) reason.Code {
 		return ""
 	case <-h.timer.C():
 		return reason.HoldTimedOut
-	case <-h.stopping:
+	case <-h.all.stopping:
 		return reason.ShuttingDown
 	case <-ctx.Done():
 		if errors.Is(ctx.Err(), context.DeadlineExceeded) {
@@ -119,14 +120,14 @@ func (h *hold) end() time.Duration {
 		return 0
 	}
 	h.timer.Stop()
-	waited := h.clock.Since(h.began)
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if h.used[h.share] -= h.slots; h.used[h.share] == 0 {
-		delete(h.used, h.share)
+	waited := h.all.clock.Since(h.began)
+	h.all.mu.Lock()
+	defer h.all.mu.Unlock()
+	if h.all.used[h.share] -= h.cost; h.all.used[h.share] == 0 {
+		delete(h.all.used, h.share)
 	}
-	h.metrics.held.Dec()
-	h.metrics.holdSeconds.Observe(waited.Seconds())
+	h.all.metrics.held.Dec()
+	h.all.metrics.holdSeconds.Observe(waited.Seconds())
 	return waited
 }
 

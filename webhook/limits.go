@@ -18,11 +18,8 @@ const (
 	// maxBody is more than the largest review of an object that Rook writes. A ConfigMap has up to 1 MiB, and the review of an update
 	// contains the old object too.
 	maxBody = 3 << 20
-	// maxMemory limits the total cost of the reviews that are read, decided on and held.
+	// maxMemory limits the total cost of the reviews that are decided on and held.
 	maxMemory = 20 << 20
-	// largeMemory is the part of it that bodies over smallBody can use, so that a few clients that send slowly do not delay all others.
-	largeMemory = 12 << 20
-	smallBody   = 256 << 10
 	// minCost limits the number of small reviews to 160, of which 100 can be held.
 	minCost = 128 << 10
 	maxCost = 2 * maxBody
@@ -46,80 +43,80 @@ const (
 
 // limits bounds the memory and the time of requests before they are decoded, because any client in the network can send one.
 type limits struct {
-	memory  *semaphore.Weighted
-	large   *semaphore.Weighted
-	metrics *metrics
+	arriving arrivals
+	memory   *semaphore.Weighted
+	metrics  *metrics
 }
 
 func newLimits(m *metrics) *limits {
-	return &limits{memory: semaphore.NewWeighted(maxMemory), large: semaphore.NewWeighted(largeMemory), metrics: m}
+	return &limits{memory: semaphore.NewWeighted(maxMemory), metrics: m}
 }
 
-// guard passes a request to next when there is enough memory for it.
+// rejection is the answer to a request that is not decoded.
+type rejection struct {
+	status int
+	code   reason.Code
+}
+
+// guard passes a request to next when its body has arrived and there is enough memory to decode it.
 func (l *limits) guard(object string, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		ctx, cancel := context.WithTimeout(r.Context(), answerTimeout)
 		defer cancel()
-		reject := func(status int, code reason.Code) {
-			l.metrics.admissions.WithLabelValues(object, "rejected", string(code)).Inc()
+		body, reserved, rejected := l.receive(w, r)
+		if rejected != nil {
+			l.metrics.admissions.WithLabelValues(object, "rejected", string(rejected.code)).Inc()
 			w.Header().Set("Connection", "close")
 			_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(rejectTimeout))
-			http.Error(w, fmt.Sprintf("%s: the body %s", code, code.Sentence()), status)
-		}
-		length := r.ContentLength
-		if length < 0 || length > maxBody {
-			length = maxBody
-		}
-		reserved := max(length, minCost)
-		if length > smallBody {
-			if !l.reserve(r.Context(), l.large, length) {
-				reject(http.StatusServiceUnavailable, reason.TooBusy)
-				return
-			}
-			defer l.large.Release(length)
-		}
-		if !l.reserve(r.Context(), l.memory, reserved) {
-			reject(http.StatusServiceUnavailable, reason.TooBusy)
+			http.Error(w, fmt.Sprintf("%s: the body %s", rejected.code, rejected.code.Sentence()), rejected.status)
 			return
 		}
-		defer func() { l.memory.Release(reserved) }()
-		body, err := l.read(w, r)
-		total := cost(body)
-		_, isTooLong := errors.AsType[*http.MaxBytesError](err)
-		switch {
-		case isTooLong || total > maxCost:
-			reject(http.StatusRequestEntityTooLarge, reason.BodyRejected)
-			return
-		case err != nil || !bytes.HasPrefix(body, []byte("{")):
-			// The library would decode it as YAML, whose aliases can make it very large.
-			reject(http.StatusBadRequest, reason.BodyRejected)
-			return
-		case total > reserved:
-			if !l.reserve(r.Context(), l.memory, total-reserved) {
-				reject(http.StatusServiceUnavailable, reason.TooBusy)
-				return
-			}
-			reserved = total
-		}
+		defer l.memory.Release(reserved)
+		markAnswering(r)
 		r.Body = io.NopCloser(bytes.NewReader(body))
 		next.ServeHTTP(w, r.WithContext(ctx))
 	})
 }
 
-func (l *limits) reserve(ctx context.Context, from *semaphore.Weighted, memory int64) bool {
-	ctx, cancel := context.WithTimeout(ctx, bodyTimeout)
-	defer cancel()
-	return from.Acquire(ctx, memory) == nil
-}
-
-func (*limits) read(w http.ResponseWriter, r *http.Request) ([]byte, error) {
+// receive reads the body, and reserves the memory to decode it. The caller has to release that, unless the request is rejected.
+func (l *limits) receive(w http.ResponseWriter, r *http.Request) (body []byte, reserved int64, _ *rejection) {
 	conn := http.NewResponseController(w)
 	// The recorder of a test supports no deadlines.
 	_ = conn.SetReadDeadline(time.Now().Add(bodyTimeout))
 	_ = conn.SetWriteDeadline(time.Now().Add(writeTimeout))
-	body := bytes.NewBuffer(make([]byte, 0, min(r.ContentLength, minCost)+bytes.MinRead))
-	_, err := body.ReadFrom(http.MaxBytesReader(w, r.Body, maxBody))
-	return body.Bytes(), err
+	ctx, cancel := context.WithCancel(r.Context())
+	defer cancel()
+	arriving := l.arriving.begin(r, func() {
+		_ = conn.SetReadDeadline(time.Now())
+		cancel()
+	})
+	body, err := l.arriving.read(arriving, http.MaxBytesReader(w, r.Body, maxBody))
+	reserved = cost(body)
+	var rejected *rejection
+	switch _, isTooLong := errors.AsType[*http.MaxBytesError](err); {
+	case isTooLong || reserved > maxCost:
+		rejected = &rejection{http.StatusRequestEntityTooLarge, reason.BodyRejected}
+	case err != nil:
+		rejected = &rejection{http.StatusBadRequest, reason.BodyRejected}
+	case !bytes.HasPrefix(body, []byte("{")):
+		// The library would decode it as YAML, whose aliases can make it very large.
+		rejected = &rejection{http.StatusBadRequest, reason.BodyRejected}
+	case !l.reserve(ctx, reserved):
+		rejected = &rejection{http.StatusServiceUnavailable, reason.TooBusy}
+	}
+	if !l.arriving.end(arriving) {
+		if rejected == nil {
+			l.memory.Release(reserved)
+		}
+		rejected = &rejection{http.StatusServiceUnavailable, reason.TooBusy}
+	}
+	return body, reserved, rejected
+}
+
+func (l *limits) reserve(ctx context.Context, memory int64) bool {
+	ctx, cancel := context.WithTimeout(ctx, bodyTimeout)
+	defer cancel()
+	return l.memory.Acquire(ctx, memory) == nil
 }
 
 // cost returns the memory that JSON needs when it is decoded: its length, and more if it has very many objects or values.

@@ -63,6 +63,9 @@ func (s *monServices) isClusterIP(ctx context.Context, namespace, id string, req
 	// A mon that was deployed at another address than its global IP keeps its ClusterIP.
 	mon := mons[id]
 	at, _ := mon.ActualAddress()
-	wasDeployed := mon.Deployed || mon.Export.WasCreated(monlist.HasHadDeployment(endpoints, id))
-	return mon.Floating || wasDeployed && (!at.IsValid() || at != mon.Export.GlobalIP), nil
+	if mon.Floating {
+		return true, nil
+	}
+	isAtGlobalIP := at.IsValid() && at == mon.Export.GlobalIP
+	return monlist.LifeOf(mon, endpoints, id) != monlist.Planned && !isAtGlobalIP, nil
 }

@@ -32,7 +32,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/cache/informertest"
-	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
+	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 	crwebhook "sigs.k8s.io/controller-runtime/pkg/webhook"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
@@ -73,7 +73,7 @@ func newServer(t *testing.T, port int, opts Options) (*serverUnderTest, ctrl.Man
 
 	mgr, err := ctrl.NewManager(&rest.Config{Host: "http://127.0.0.1:1"}, ctrl.Options{
 		Logger:  logr.Discard(),
-		Metrics: server.Options{BindAddress: "0"},
+		Metrics: metricsserver.Options{BindAddress: "0"},
 		// The manager uses the clock of the test.
 		GracefulShutdownTimeout: new(time.Duration(-1)),
 		MapperProvider:          func(*rest.Config, *http.Client) (meta.RESTMapper, error) { return meta.NewDefaultRESTMapper(nil), nil },
@@ -291,7 +291,7 @@ func TestHoldsEndOnEveryReplicaAndBeforeTheLeaderStops(t *testing.T) {
 func TestSetupReportsAFailedInformer(t *testing.T) {
 	mgr, err := ctrl.NewManager(&rest.Config{Host: "http://127.0.0.1:1"}, ctrl.Options{
 		Logger:         logr.Discard(),
-		Metrics:        server.Options{BindAddress: "0"},
+		Metrics:        metricsserver.Options{BindAddress: "0"},
 		MapperProvider: func(*rest.Config, *http.Client) (meta.RESTMapper, error) { return meta.NewDefaultRESTMapper(nil), nil },
 		NewCache: func(*rest.Config, cache.Options) (cache.Cache, error) {
 			return &informertest.FakeInformers{Error: errCacheNotReady}, nil

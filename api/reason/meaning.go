@@ -38,7 +38,8 @@ var (
 )
 
 func define(code Code, traits Trait, retry int32, sentence string) Code {
-	codes, meanings[code] = append(codes, code), meaning{traits, retry, sentence}
+	codes = append(codes, code)
+	meanings[code] = meaning{traits, retry, sentence}
 	return code
 }
 

@@ -1,9 +1,24 @@
 package v1alpha1
 
-import "k8s.io/apimachinery/pkg/runtime/schema"
+import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+)
 
-// AddressesKind is the kind that holds the state of rook-clusterset. An object has the name and the namespace of its CephCluster.
-var AddressesKind = schema.GroupVersionKind{Group: "rook-clusterset.io", Version: "v1alpha1", Kind: "CephClusterAddresses"}
+var (
+	// GroupVersion is the group and the version of this API.
+	GroupVersion = schema.GroupVersion{Group: "rook-clusterset.io", Version: "v1alpha1"}
+	// AddressesKind is the kind of CephClusterAddresses.
+	AddressesKind = GroupVersion.WithKind("CephClusterAddresses")
+)
 
 // AddressesResource is the plural of AddressesKind.
 const AddressesResource = "cephclusteraddresses"
+
+// AddToScheme adds the types of this API to a scheme.
+func AddToScheme(scheme *runtime.Scheme) error {
+	scheme.AddKnownTypes(GroupVersion, &CephClusterAddresses{}, &CephClusterAddressesList{})
+	metav1.AddToGroupVersion(scheme, GroupVersion)
+	return nil
+}

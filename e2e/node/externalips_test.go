@@ -4,7 +4,6 @@ import (
 	"context"
 	"net/netip"
 	"os"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -12,6 +11,7 @@ import (
 	"github.com/go-logr/logr"
 	"github.com/stretchr/testify/require"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
@@ -21,13 +21,14 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/process"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
 	"github.com/rook-clusterset/rook-clusterset/exporter/status"
-	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
+	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/probe"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
+	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 )
 
 // monAtGlobalIP is a server with the banner of a mon, and the Services of Rook and Globalnet.
@@ -106,7 +107,7 @@ func TestKubeProxyWithoutExternalIPsIsReported(t *testing.T) {
 	defer cancel()
 	require.NoError(t, mcsstandin.Install(n.Config, mcsstandin.V1Beta1))
 	require.NoError(t, rookstandin.InstallKinds(n.Config))
-	kind, err := os.ReadFile("../../manifests/base/addresses.yaml")
+	kind, err := os.ReadFile("../../manifests/chart/files/rook-clusterset.io_cephclusteraddresses.yaml")
 	require.NoError(t, err)
 	namespace := "apiVersion: v1\nkind: Namespace\nmetadata: {name: rook-ceph, labels: {rook-clusterset.io/enabled: \"true\"}}\n---\n"
 	_, err = n.Kubectl(ctx, append([]byte(namespace), kind...), "apply", "-f", "-")
@@ -125,16 +126,16 @@ func TestKubeProxyWithoutExternalIPsIsReported(t *testing.T) {
 	mgr, err := ctrl.NewManager(n.Config, ctrl.Options{Metrics: metricsserver.Options{BindAddress: "0"}})
 	require.NoError(t, err)
 	require.NoError(t, view.Index(ctx, mgr.GetFieldIndexer()))
-	v := view.New(view.Readers{Cached: mgr.GetClient(), Live: api}, kube.Discovered{Mapper: api.RESTMapper()})
+	v := fixture.View(view.Readers{Cached: mgr.GetClient(), Live: api}, kube.Discovered{Mapper: api.RESTMapper()})
 	reach := status.NewReach(v, func(ctx context.Context, mon netip.AddrPort, timeout time.Duration) error {
 		return n.InNetNS(func() error { return probe.Greet(ctx, mon, timeout) })
 	}, logr.Discard())
-	require.NoError(t, status.NewWriter(api, v).Setup(mgr, reach))
+	require.NoError(t, status.NewWriter(v).Setup(mgr, reach))
 	go func() { _ = mgr.Start(ctx) }()
 	<-mgr.Elected()
-	v.Lead(ctx)
+	v.Store.Lead(ctx)
 	ip := netip.MustParseAddr("242.0.0.10")
-	err = v.SetRecord(ctx, rook.Daemon{Type: rook.Mon, ID: "a", Namespace: "rook-ceph"}, inventory.Record{GlobalIP: ip, Advertised: ip})
+	err = v.Store.SetRecord(ctx, rook.Daemon{Type: rook.Mon, ID: "a", Namespace: "rook-ceph"}, inventory.Record{GlobalIP: ip, Advertised: ip})
 	require.NoError(t, err)
 	go func() { _ = reach.Start(ctx) }()
 
@@ -143,7 +144,7 @@ func TestKubeProxyWithoutExternalIPsIsReported(t *testing.T) {
 		if api.Get(ctx, client.ObjectKeyFromObject(cluster), object) != nil {
 			return ""
 		}
-		if c := meta.FindStatusCondition(kube.Conditions(object), status.Reachable); c != nil {
+		if c := meta.FindStatusCondition(kube.Conditions(object), v1alpha1.ConditionMonsReachable); c != nil {
 			return c.Reason
 		}
 		return ""
@@ -156,11 +157,11 @@ func TestKubeProxyWithoutExternalIPsIsReported(t *testing.T) {
 	t.Logf("reported after %s", time.Since(stopped).Round(time.Second))
 	_, err = n.Kubectl(ctx, []byte(kubeProxyPod), "apply", "-f", "-")
 	require.NoError(t, err)
-	globalnet := resolver.Membership{GlobalCIDRs: []netip.Prefix{netip.PrefixFrom(ip, 16)}, Submariner: resolver.Submariner{Namespace: "submariner-operator"}}
-	checks := check.Checks()
-	finding, err := checks[slices.IndexFunc(checks, func(c check.Check) bool { return c.Name == "external-ips" })].Run(ctx, &check.Env{
-		Client: api, Namespace: "rook-ceph", Membership: func(context.Context) (resolver.Membership, error) { return globalnet, nil },
-	})
+	clients := resolver.Clients{Cached: api, Live: api, Installed: kube.Discovered{Mapper: api.RESTMapper()}}
+	submariner := kube.Named(mcsstandin.SubmarinerKind, metav1.NamespaceDefault, "submariner")
+	submariner.Object["spec"] = map[string]any{"clusterID": "east", "globalCIDR": netip.PrefixFrom(ip, 16).String()}
+	require.NoError(t, api.Create(ctx, submariner))
+	finding, err := mcs.New(clients, mcs.Options{SubmarinerNamespace: metav1.NamespaceDefault}).CheckNetwork(ctx, api, "rook-ceph", 0)
 	require.NoError(t, err)
 	require.Contains(t, finding.Found, "kube-proxy ignores external IPs")
 	require.NoError(t, n.RestartKubeProxy())

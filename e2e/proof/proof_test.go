@@ -130,7 +130,7 @@ func need[T any](value T, err error) func(t require.TestingT) T {
 
 // stop stops everything, and checks that nothing is left.
 func (p *proof) stop(t *testing.T, before machine) {
-	p.report.run(t, "9", "no process, mount, namespace, loop device, cgroup or iptables rule is left", func(pt point) {
+	p.report.run(t, "-", "no process, mount, namespace, loop device, cgroup or iptables rule is left", func(pt point) {
 		for _, c := range []*cephCluster{p.eastCeph, p.westCeph, p.plain} {
 			if c != nil && c.operator != nil {
 				c.operator.Wait()

@@ -18,6 +18,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/process"
 	"github.com/rook-clusterset/rook-clusterset/e2e/world"
 	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
+	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
 	"github.com/rook-clusterset/rook-clusterset/manifests"
 )
 
@@ -73,9 +74,9 @@ func (c *cluster) checkReportsFaults(t *testing.T) {
 	for _, result := range report {
 		if found, broken := foundInFaultyCluster[result.Check]; broken {
 			assert.Contains(t, result.Found, found, result.Check)
-			assert.Contains(t, []check.Verdict{check.Failure, check.Warning}, result.Verdict, result.Check)
+			assert.Contains(t, []diagnosis.Verdict{diagnosis.Failure, diagnosis.Warning}, result.Verdict, result.Check)
 		} else {
-			assert.Equal(t, check.OK, result.Verdict, "%+v", result)
+			assert.Equal(t, diagnosis.OK, result.Verdict, "%+v", result)
 		}
 	}
 }

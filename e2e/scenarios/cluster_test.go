@@ -18,12 +18,11 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/world"
-	"github.com/rook-clusterset/rook-clusterset/exporter/status"
-	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
-	"github.com/rook-clusterset/rook-clusterset/internal/view"
+	"github.com/rook-clusterset/rook-clusterset/internal/store"
 )
 
 var globalRange = netip.MustParsePrefix("242.0.0.0/16")
@@ -218,9 +217,9 @@ func (c *cluster) exports() map[string]unstructured.Unstructured {
 }
 
 // addresses returns the status of the CephClusterAddresses.
-func (c *cluster) addresses() inventory.AddressesStatus {
+func (c *cluster) addresses() v1alpha1.CephClusterAddressesStatus {
 	c.t.Helper()
-	return view.ReadAddresses(get(c, "my-cluster", addressesObject("")))
+	return store.Decode(get(c, "my-cluster", addressesObject(""))).Status
 }
 
 // events returns the reasons of the events of rook-clusterset on the CephCluster.
@@ -245,7 +244,7 @@ func addressesObject(namespace string) *unstructured.Unstructured {
 func (c *cluster) ready() string {
 	object := addressesObject(c.Namespace)
 	_ = c.World.Plane.Client.Get(c.t.Context(), client.ObjectKeyFromObject(object), object)
-	if ready := meta.FindStatusCondition(kube.Conditions(object), status.Ready); ready != nil {
+	if ready := meta.FindStatusCondition(kube.Conditions(object), v1alpha1.ConditionReady); ready != nil {
 		return string(ready.Status) + " " + ready.Reason
 	}
 	return ""

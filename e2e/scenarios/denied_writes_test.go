@@ -80,7 +80,7 @@ func (c *cluster) hasWarning(texts ...string) bool {
 // requireReported waits until an event and status quote the denial and name the way out, and Rook is not paused.
 func (c *cluster) requireReported(message string) {
 	c.t.Helper()
-	const wayOut = "Exempt ServiceAccount rook-clusterset/rook-clusterset"
+	const wayOut = "Exempt the ServiceAccount of rook-clusterset"
 	c.waitUntil("an event quotes the denial", func() bool { return c.hasWarning("WriteDenied", message, wayOut) })
 	c.waitUntil("status quotes the denial", func() bool {
 		status := c.status()

@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
-	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
+	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
 )
 
 func TestNewCluster(t *testing.T) {
@@ -48,7 +48,7 @@ func TestNewCluster(t *testing.T) {
 		report, code := c.check(append(args, "--wait="+waitForCheck)...)
 		require.Zero(t, code, "%+v", report)
 		for _, result := range report {
-			require.Equal(t, check.OK, result.Verdict, "%+v", result)
+			require.Equal(t, diagnosis.OK, result.Verdict, "%+v", result)
 		}
 	})
 	c.step("a reconcile restarts no pod", func(t *testing.T) {

@@ -29,11 +29,11 @@ func compareRights(dir string, complete bool) (faults []string) {
 	}
 	missing, unused := audit.Compare(given, needed)
 	for _, right := range missing {
-		faults = append(faults, "rook-clusterset lacks a right: "+right.String()+". Add it to manifests/base/rbac.yaml")
+		faults = append(faults, "rook-clusterset lacks a right: "+right.String()+". Add it to manifests/chart/templates/rbac.yaml")
 	}
 	for _, right := range unused {
 		if complete && !slices.Contains(rareRights, right.String()) {
-			faults = append(faults, "no scenario uses the right: "+right.String()+". Remove it from manifests/base/rbac.yaml")
+			faults = append(faults, "no scenario uses the right: "+right.String()+". Remove it from manifests/chart/templates/rbac.yaml")
 		}
 	}
 	return faults

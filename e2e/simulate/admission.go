@@ -32,7 +32,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/webhook"
 )
 
-// pathOf returns the webhook path for a write, by the rules of manifests/base/webhook.yaml. It is empty if no rule matches.
+// pathOf returns the webhook path for a write, by the rules of manifests/chart/templates/webhook.yaml. It is empty if no rule matches.
 func pathOf(o client.Object, creation bool) string {
 	switch gk, name, app := kindOf(o), o.GetName(), o.GetLabels()[rook.AppLabel]; {
 	case gk == deploymentKind && (app == rook.MonApp || app == rook.OSDApp):
@@ -111,7 +111,7 @@ func (w *world) keepAddress(incoming, stored client.Object) {
 	patch.MustApply(updated, advertise.Decide(advertise.Input{Daemon: daemon, New: updated, Stored: stored.(*appsv1.Deployment)}).Changes)
 }
 
-// needsWebhook returns whether an update meets the matchConditions of manifests/base/webhook.yaml.
+// needsWebhook returns whether an update meets the matchConditions of manifests/chart/templates/webhook.yaml.
 func needsWebhook(incoming, stored client.Object) bool {
 	if updated, isDeployment := incoming.(*appsv1.Deployment); isDeployment {
 		old := stored.(*appsv1.Deployment)

@@ -13,7 +13,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/certs"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
-	"github.com/rook-clusterset/rook-clusterset/resolver"
+	mcsprovider "github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 )
 
 // rule has the cache options of the product for one kind.
@@ -37,8 +37,8 @@ type cacheRules struct {
 
 // newCacheRules reads the cache options of the product.
 func newCacheRules() (*cacheRules, error) {
-	others := append(view.Kinds(), resolver.Kinds()...)
-	options := view.Options(others, certs.WebhookConfigurationName)
+	others := view.Kinds(mcsprovider.Kinds(mcsprovider.DefaultSubmarinerNamespace))
+	options := view.CacheOptions(others, nil, certs.WebhookConfigurationName)
 	rules := &cacheRules{main: map[schema.GroupKind]*rule{}}
 	for object, by := range options.ByObject {
 		gk := kindOf(object)
@@ -52,7 +52,7 @@ func newCacheRules() (*cacheRules, error) {
 	if err := view.Index(context.Background(), rules); err != nil {
 		return nil, fmt.Errorf("index the caches: %w", err)
 	}
-	for object, by := range view.PreparedOptions().ByObject {
+	for object, by := range view.PreparedOptions(nil).ByObject {
 		rules.prepared = newRule("prepared", kindOf(object), by)
 	}
 	if err := view.IndexPrepared(context.Background(), &cacheRules{main: rules.preparedOnly()}); err != nil {

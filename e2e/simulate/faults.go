@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	mcsprovider "github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 )
 
 // faultAction is a fault of a component, or an action of an admin.
@@ -170,7 +170,7 @@ func (w *world) keepOldImport(context.Context) bool {
 func (w *world) restartLighthouse(ctx context.Context) bool {
 	clear(w.mcs.stale)
 	ctx = asActor(ctx, actorMCS)
-	for _, o := range w.store.all(kube.ServiceExport, "") {
+	for _, o := range w.store.all(mcsprovider.ServiceExport, "") {
 		if export := o.(*unstructured.Unstructured); validStatus(export) == "True" && w.rng.IntN(2) == 0 {
 			w.mcs.setValid(ctx, export, "False", "ServiceGlobalIPUnavailable", "Service doesn't have a global IP yet")
 		}
@@ -236,7 +236,7 @@ func (w *world) deleteByHand(ctx context.Context, o client.Object) bool {
 }
 
 func (w *world) deleteExport(ctx context.Context) bool {
-	return w.deleteByHand(ctx, w.randomObject(kube.ServiceExport, "rook-ceph-"))
+	return w.deleteByHand(ctx, w.randomObject(mcsprovider.ServiceExport, "rook-ceph-"))
 }
 
 func (w *world) deleteService(ctx context.Context) bool {

@@ -42,7 +42,7 @@ var guards = []guard{
 	},
 	{
 		name: "the sources are read again before a mon is created", seed: 275, often: "address replaced,mon killed",
-		marker: "resolve-new-mon", bypass: "return nil",
+		marker: "resolve-new-mon", bypass: "return d, nil",
 	},
 	{
 		name: "a stored entry does not wait for a mon without a Service", seed: 237,

@@ -20,7 +20,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/ceph"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/shapes"
-	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	mcsprovider "github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 )
 
 // runningDaemons has the address of each running daemon, by the name of its Deployment.
@@ -73,7 +73,7 @@ func (w *world) observeWrite(ctx context.Context, before, after client.Object) {
 		w.running.clusterIPs[key][after.(*corev1.Service).Spec.ClusterIP] = true
 	case gk == serviceKind && after == nil && isDaemon(some) && isProduct(ctx):
 		w.checkNotRunning(key, "its Service was removed")
-	case gk == kube.ServiceExport && isProduct(ctx) && after == nil:
+	case gk == mcsprovider.ServiceExport && isProduct(ctx) && after == nil:
 		w.checkNotRunning(key, "its export was removed")
 	case gk == addressesKind && after != nil && isProduct(ctx):
 		w.checkRecords(key.Namespace, after)

@@ -16,6 +16,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/mcsstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	mcsprovider "github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 )
 
 var (
@@ -25,7 +26,7 @@ var (
 	secretKind     = schema.GroupKind{Kind: "Secret"}
 	namespaceKind  = schema.GroupKind{Kind: "Namespace"}
 	sliceKind      = schema.GroupKind{Group: "discovery.k8s.io", Kind: "EndpointSlice"}
-	importKind     = schema.GroupKind{Group: kube.ServiceExport.Group, Kind: "ServiceImport"}
+	importKind     = schema.GroupKind{Group: mcsprovider.ServiceExport.Group, Kind: "ServiceImport"}
 	ingressIPKind  = mcsstandin.GlobalIngressIPKind.GroupKind()
 	submarinerKind = mcsstandin.SubmarinerKind.GroupKind()
 	clusterKind    = rookstandin.CephClusterKind.GroupKind()
@@ -34,21 +35,21 @@ var (
 )
 
 // exportVersion is the version in which ServiceExports are written and read.
-var exportVersion = kube.ServiceExport.WithVersion("v1alpha1")
+var exportVersion = mcsprovider.ServiceExport.WithVersion("v1alpha1")
 
 // served has the served version of each third-party kind.
 var served = installed{
-	kube.ServiceExport: exportVersion,
-	importKind:         importKind.WithVersion("v1alpha1"),
-	ingressIPKind:      mcsstandin.GlobalIngressIPKind,
-	submarinerKind:     mcsstandin.SubmarinerKind,
-	clusterKind:        rookstandin.CephClusterKind,
-	addressesKind:      v1alpha1.AddressesKind,
+	mcsprovider.ServiceExport: exportVersion,
+	importKind:                importKind.WithVersion("v1alpha1"),
+	ingressIPKind:             mcsstandin.GlobalIngressIPKind,
+	submarinerKind:            mcsstandin.SubmarinerKind,
+	clusterKind:               rookstandin.CephClusterKind,
+	addressesKind:             v1alpha1.AddressesKind,
 }
 
 // cachedKinds are the kinds in the caches of a replica.
 var cachedKinds = []schema.GroupKind{
-	namespaceKind, deploymentKind, serviceKind, configMapKind, kube.ServiceExport, clusterKind, ingressIPKind, importKind, submarinerKind,
+	namespaceKind, deploymentKind, serviceKind, configMapKind, mcsprovider.ServiceExport, clusterKind, ingressIPKind, importKind, submarinerKind,
 	addressesKind,
 }
 

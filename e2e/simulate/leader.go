@@ -14,7 +14,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/exporter"
 	"github.com/rook-clusterset/rook-clusterset/exporter/status"
-	"github.com/rook-clusterset/rook-clusterset/internal/view"
+	productstore "github.com/rook-clusterset/rook-clusterset/internal/store"
 )
 
 // leader simulates the controllers of the leading replica.
@@ -36,8 +36,8 @@ func newLeader(r *replica) *leader {
 	}
 	ctx, stop := context.WithCancel(context.Background())
 	r.leader, r.stopLeading = l, stop
-	r.view.Lead(ctx)
-	l.writer = status.NewWriter(productWriter{world: r.world}, r.view)
+	r.view.Store.Lead(ctx)
+	l.writer = status.NewWriter(r.view)
 	l.reconciler = exporter.NewReconciler(r.view, r.ensurer, r.resolver, eventRecorder{world: r.world}, orphanGrace)
 	l.reconciler.Now = func() time.Time { return r.world.now }
 	l.reconciler.Enqueue = func(to types.NamespacedName) { l.due[to] = true }
@@ -107,8 +107,8 @@ func (l *leader) writeStatus(ctx context.Context) {
 
 // checkRecords compares the mon addresses that the leader stores with those of the running mons.
 func (w *world) checkRecords(namespace string, after client.Object) {
-	stored := view.ReadAddresses(after.(*unstructured.Unstructured))
-	for name, record := range stored.Records() {
+	stored := productstore.Decode(after.(*unstructured.Unstructured)).Status
+	for name, record := range productstore.RecordsOf(stored) {
 		key := types.NamespacedName{Namespace: namespace, Name: name}
 		if current, running := w.running.at[key]; running && isMon(key) && record.Advertised.IsValid() && record.Advertised != current {
 			w.violate("%s runs at %s, but %s is stored", key, current, record.GlobalIP)

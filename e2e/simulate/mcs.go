@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/mcsstandin"
-	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	mcsprovider "github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 )
 
 const (
@@ -69,7 +69,7 @@ func (g *globalnet) giveBack(address netip.Addr) {
 // keys returns every Service with a ServiceExport or a GlobalIngressIP.
 func (g *globalnet) keys() []types.NamespacedName {
 	var keys []types.NamespacedName
-	for _, gk := range []schema.GroupKind{kube.ServiceExport, ingressIPKind} {
+	for _, gk := range []schema.GroupKind{mcsprovider.ServiceExport, ingressIPKind} {
 		for _, o := range g.world.store.all(gk, "") {
 			keys = append(keys, client.ObjectKeyFromObject(o))
 		}
@@ -102,7 +102,7 @@ type exportedService struct {
 func (g *globalnet) read(key types.NamespacedName) exportedService {
 	s := g.world.store
 	var e exportedService
-	e.export, _ = s.get(kube.ServiceExport, key).(*unstructured.Unstructured)
+	e.export, _ = s.get(mcsprovider.ServiceExport, key).(*unstructured.Unstructured)
 	e.service, _ = s.get(serviceKind, key).(*corev1.Service)
 	e.ingress, _ = s.get(ingressIPKind, key).(*unstructured.Unstructured)
 	e.internal, _ = s.get(serviceKind, internalName(key)).(*corev1.Service)

@@ -11,8 +11,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/exporter"
+	productstore "github.com/rook-clusterset/rook-clusterset/internal/store"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
+	mcsprovider "github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 	"github.com/rook-clusterset/rook-clusterset/webhook"
 )
 
@@ -41,12 +43,18 @@ func newReplica(w *world, name string) *replica {
 	cached := lagging{store: w.store, rules: w.rules.main, seen: r.seen}
 	direct := live{store: w.store, down: &w.apiServerDown}
 	prepared := lagging{store: w.store, rules: w.rules.preparedOnly(), seen: r.seen}
-	r.view = view.New(view.Readers{Cached: cached, Live: direct, Prepared: prepared}, served)
-	r.resolver = resolver.New(cached, direct, served, resolver.Options{LookupDNS: noDNS})
-	r.view.SetSources(view.SourcesOf(r.resolver))
-	r.ensurer = exporter.NewEnsurer(productWriter{world: w}, direct, served)
+	clients := resolver.Clients{Cached: cached, Live: direct, Writer: productWriter{world: w}, Installed: served}
+	r.resolver = resolver.New(mcsprovider.New(clients, mcsprovider.Options{LookupDNS: noDNS}), resolver.Options{})
+	r.view = view.New(view.Options{
+		Readers:            view.Readers{Cached: cached, Live: direct, Prepared: prepared},
+		Installed:          served,
+		Store:              productstore.New(productstore.Options{Cached: cached, Live: direct, Writer: clients.Writer, Installed: served}),
+		Resolver:           r.resolver,
+		ResolvesNewDaemons: true,
+	})
+	r.ensurer = exporter.NewEnsurer(r.view, clients.Writer, direct)
 	r.handlers = webhook.NewHandlers(r.view, r.ensurer, r.resolver, webhook.Options{
-		Hold: holdLimit, MaxHeld: 100, Sources: resolver.Kinds(), Clock: holdClock{world: w, replica: r},
+		Hold: holdLimit, MaxHeld: 100, Sources: r.resolver.Kinds(), Clock: holdClock{world: w, replica: r},
 	})
 	return r
 }

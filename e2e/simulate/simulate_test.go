@@ -14,9 +14,11 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
-	"github.com/rook-clusterset/rook-clusterset/internal/view"
+	productstore "github.com/rook-clusterset/rook-clusterset/internal/store"
+	mcsprovider "github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 )
 
 const shortRuns = 250
@@ -58,7 +60,7 @@ func newTestWorld(t *testing.T) *world {
 	})
 	for name, address := range map[string]string{"mon-a": "242.1.0.9", "osd-0": "242.1.0.8", "osd-1": "242.1.0.9"} {
 		export := newObject(exportVersion, "rook-ceph", "rook-ceph-"+name)
-		w.store.put(kube.ServiceExport, client.ObjectKeyFromObject(export), export)
+		w.store.put(mcsprovider.ServiceExport, client.ObjectKeyFromObject(export), export)
 		if w.mcs.routed[client.ObjectKeyFromObject(export)] = map[netip.Addr]bool{netip.MustParseAddr(address): true}; name == "mon-a" {
 			w.mcs.allocated[client.ObjectKeyFromObject(export)] = netip.MustParseAddr(address)
 		}
@@ -83,9 +85,9 @@ func deploymentAt(name, address string) *appsv1.Deployment {
 
 func TestViolationsAreDetected(t *testing.T) {
 	recorded := func(address string) client.Object {
-		object := view.NewAddresses(inventory.Cluster{Namespace: "rook-ceph", Name: "rook-ceph"})
-		status := inventory.AddressesStatus{Daemons: map[string]string{"mon-a": address}}
-		require.NoError(t, view.SetAddresses(object, status))
+		object := productstore.NewObject(inventory.Cluster{Namespace: "rook-ceph", Name: "rook-ceph"})
+		status := v1alpha1.CephClusterAddressesStatus{Daemons: map[string]string{"mon-a": address}}
+		require.NoError(t, productstore.SetStatus(object, status))
 		return object
 	}
 	endpoints := func(data string) client.Object {
@@ -137,7 +139,7 @@ func TestNewMonAtAFormerAddressIsAViolation(t *testing.T) {
 		w := newTestWorld(t)
 		key := types.NamespacedName{Namespace: "rook-ceph", Name: "rook-ceph-mon-b"}
 		export := newObject(exportVersion, key.Namespace, key.Name)
-		w.store.put(kube.ServiceExport, key, export)
+		w.store.put(mcsprovider.ServiceExport, key, export)
 		if published != "" {
 			ingress := newObject(served[ingressIPKind], key.Namespace, key.Name)
 			ingress.Object["status"] = map[string]any{"allocatedIP": published}

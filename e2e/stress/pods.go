@@ -25,7 +25,7 @@ const (
 	pollInterval = 100 * time.Millisecond
 	probeTimeout = 5 * time.Second
 	readyTimeout = 5 * time.Minute
-	// probePeriod is the period of the readiness probe in manifests/base.
+	// probePeriod is the period of the readiness probe in the chart.
 	probePeriod = 5 * time.Second
 )
 

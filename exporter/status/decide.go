@@ -13,9 +13,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/store"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
@@ -24,6 +26,8 @@ type Input struct {
 	view.Snapshot
 	// RookMemory has the outdated mon addresses in the memory of Rook's operator.
 	RookMemory monlist.RookMemory
+	// Migration is the state of the migration. It is nil if this leader has not looked at it yet.
+	Migration *v1alpha1.MigrationStatus
 	// Attempts are those to connect to the mons. It is nil if that is disabled.
 	Attempts Attempts
 	// Name and Generation are those of the object.
@@ -32,20 +36,28 @@ type Input struct {
 }
 
 // Decide returns the new status of an object. A condition that does not change keeps its lastTransitionTime.
-func Decide(f Input, before Status, now time.Time) Status {
-	complete := f.complete(meta.IsStatusConditionTrue(before.Conditions, Complete))
+func Decide(f Input, before v1alpha1.CephClusterAddressesStatus, now time.Time) v1alpha1.CephClusterAddressesStatus {
+	complete := f.complete(meta.IsStatusConditionTrue(before.Conditions, v1alpha1.ConditionAddressesComplete))
 	token := f.token(complete)
 	// Remove conditions of other clients and releases, which nothing would update.
 	own := slices.DeleteFunc(slices.Clone(before.Conditions), func(c metav1.Condition) bool { return !slices.Contains(conditionTypes, c.Type) })
-	after := Status{ObservedGeneration: f.Generation, NamespaceUID: f.NamespaceUID, RookMemory: before.RookMemory, Conditions: own}
-	if f.Cluster == nil || f.Cluster.Name == f.Name {
-		f.store(&after)
+	after := v1alpha1.CephClusterAddressesStatus{ObservedGeneration: f.Generation, NamespaceUID: f.NamespaceUID, RookMemory: before.RookMemory, Conditions: own}
+	switch {
+	case f.IsPartial:
+		// The daemons are not known, and a cleanup needs their records.
+		after.Daemons = before.Daemons
+		after.Details = before.Details
+	case f.Cluster == nil || f.Cluster.Name == f.Name:
+		f.addDaemons(&after)
+	}
+	if f.skipReason().Code == "" {
+		after.Migration = cmp.Or(f.Migration, before.Migration)
 	}
 	conditions := []metav1.Condition{complete, token}
-	if reachable := f.reachable(meta.FindStatusCondition(own, Reachable), now); reachable != nil {
+	if reachable := f.reachable(meta.FindStatusCondition(own, v1alpha1.ConditionMonsReachable), now); reachable != nil {
 		conditions = append(conditions, *reachable)
 	} else {
-		meta.RemoveStatusCondition(&after.Conditions, Reachable)
+		meta.RemoveStatusCondition(&after.Conditions, v1alpha1.ConditionMonsReachable)
 	}
 	ready := complete
 	if i := slices.IndexFunc(conditions, func(c metav1.Condition) bool { return c.Status != metav1.ConditionTrue }); i >= 0 {
@@ -53,7 +65,7 @@ func Decide(f Input, before Status, now time.Time) Status {
 	} else {
 		ready.Message += ", and the peer token is not known to be wrong"
 	}
-	ready.Type = Ready
+	ready.Type = v1alpha1.ConditionReady
 	for _, condition := range slices.Insert(conditions, 0, ready) {
 		condition.ObservedGeneration, condition.LastTransitionTime = f.Generation, metav1.Time{Time: now.UTC().Truncate(time.Second)}
 		condition.Message = reason.Shorten(condition.Message, maxMessage)
@@ -66,27 +78,27 @@ func Decide(f Input, before Status, now time.Time) Status {
 	return after
 }
 
-// store adds the record of each daemon, and the state of those that are not healthy.
-func (f Input) store(status *Status) {
+// addDaemons adds the record of each daemon, and the state of those that are not healthy.
+func (f Input) addDaemons(status *v1alpha1.CephClusterAddressesStatus) {
 	status.Unhealthy = map[string]reason.Code{}
-	status.Denied = f.Denied[:min(len(f.Denied), maxDenied)]
+	status.Denied = store.DeniedWrites(f.Denied[:min(len(f.Denied), maxDenied)])
 	for _, d := range f.Daemons {
 		record := d.Export.Record
 		if len(status.Details) >= maxExplained {
-			// With many refusals or false ServiceExports, the object would become larger than etcd accepts.
+			// With many refusals or false exports, the object would become larger than etcd accepts.
 			if !record.OrphanedSince.IsZero() {
 				continue
 			}
 			record.RefusedDetail = ""
 		}
-		status.Store(d.Daemon.Name(), record)
+		store.AddRecord(status, d.Daemon.Name(), record)
 		if !d.IsHealthy() && f.skipReason().Code == "" {
-			status.Unhealthy[inventory.StoredName(d.Daemon.Name())] = d.State().Code
+			status.Unhealthy[store.Key(d.Daemon.Name())] = d.State().Code
 		}
 	}
 }
 
-var conditionTypes = []string{Ready, Complete, TokenRight, Reachable}
+var conditionTypes = []string{v1alpha1.ConditionReady, v1alpha1.ConditionAddressesComplete, v1alpha1.ConditionPeerTokenRight, v1alpha1.ConditionMonsReachable}
 
 const (
 	// maxExplained limits the number of orphans that are stored, and of refusals with their detail.
@@ -106,10 +118,10 @@ func (f Input) skipReason() inventory.State {
 	return f.SkipReason()
 }
 
-// complete returns the condition Complete. It stays True while Rook reconciles, as long as no daemon changes.
+// complete returns the condition AddressesComplete. It stays True while Rook reconciles, as long as no daemon changes.
 func (f Input) complete(was bool) metav1.Condition {
 	no := func(code reason.Code, message string) metav1.Condition {
-		return metav1.Condition{Type: Complete, Status: metav1.ConditionFalse, Reason: code.Event(), Message: message}
+		return metav1.Condition{Type: v1alpha1.ConditionAddressesComplete, Status: metav1.ConditionFalse, Reason: code.Event(), Message: message}
 	}
 	why := f.skipReason()
 	if why.Code == "" {
@@ -129,7 +141,7 @@ func (f Input) complete(was bool) metav1.Condition {
 		return no(reason.ClusterNotReady, "it "+reason.ClusterNotReady.Sentence())
 	}
 	return metav1.Condition{
-		Type: Complete, Status: metav1.ConditionTrue, Reason: reason.OK.Event(),
+		Type: v1alpha1.ConditionAddressesComplete, Status: metav1.ConditionTrue, Reason: reason.OK.Event(),
 		Message: fmt.Sprintf("all %d daemons advertise their global IPs", len(f.Daemons)),
 	}
 }
@@ -150,9 +162,9 @@ func (f Input) counted(unhealthy []inventory.Daemon) string {
 	return fmt.Sprintf("%d of %d daemons are not at their global IPs: %s", len(unhealthy), len(f.Daemons), strings.Join(named, "; "))
 }
 
-// token returns the condition TokenRight. The token counts as wrong until a write of Rook has shown that it is correct.
+// token returns the condition PeerTokenRight. The token counts as wrong until a write of Rook has shown that it is correct.
 func (f Input) token(complete metav1.Condition) metav1.Condition {
-	condition := metav1.Condition{Type: TokenRight, Status: metav1.ConditionTrue, Reason: reason.PeerTokenRight.Event()}
+	condition := metav1.Condition{Type: v1alpha1.ConditionPeerTokenRight, Status: metav1.ConditionTrue, Reason: reason.PeerTokenRight.Event()}
 	switch {
 	case f.skipReason().Code != "":
 		condition.Status, condition.Reason, condition.Message = metav1.ConditionUnknown, complete.Reason, complete.Message
@@ -181,7 +193,7 @@ func (f Input) reachable(before *metav1.Condition, now time.Time) *metav1.Condit
 	if !final {
 		return before
 	}
-	condition := &metav1.Condition{Type: Reachable, Status: metav1.ConditionTrue}
+	condition := &metav1.Condition{Type: v1alpha1.ConditionMonsReachable, Status: metav1.ConditionTrue}
 	state := inventory.State{Code: reason.MonsReachable}
 	if len(unreachable) > 0 {
 		condition.Status = metav1.ConditionFalse
@@ -200,18 +212,3 @@ func (f Input) reachable(before *metav1.Condition, now time.Time) *metav1.Condit
 }
 
 func (f Input) secret() string { return "Secret " + f.Namespace + "/" + monlist.PeerTokenName(f.Name) }
-
-// The types of the conditions. kstatus, and the tools that use it, read Ready.
-const (
-	// Ready is True if no other condition is False, so that a peer can mirror from here.
-	Ready = "Ready"
-	// Complete is True if Rook has reconciled the cluster and each daemon has its global IP.
-	Complete = "AddressesComplete"
-	// TokenRight is True if the bootstrap peer token contains the global IPs of the mons.
-	TokenRight = "PeerTokenRight"
-	// Reachable is True if the leader can connect to the mons at their global IPs. It is missing until that is known.
-	Reachable = "MonsReachable"
-)
-
-// Status is the status of an object.
-type Status = inventory.AddressesStatus

@@ -14,9 +14,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/store"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
@@ -44,9 +46,9 @@ func healthy() Input {
 }
 
 // conditionsOf returns the status and reason of each condition.
-func conditionsOf(s Status) string {
+func conditionsOf(s v1alpha1.CephClusterAddressesStatus) string {
 	var words []string
-	for _, name := range []string{Ready, Complete, TokenRight} {
+	for _, name := range []string{v1alpha1.ConditionReady, v1alpha1.ConditionAddressesComplete, v1alpha1.ConditionPeerTokenRight} {
 		c := meta.FindStatusCondition(s.Conditions, name)
 		words = append(words, fmt.Sprintf("%s (%s)", c.Status, c.Reason))
 	}
@@ -56,7 +58,7 @@ func conditionsOf(s Status) string {
 func TestConditionsReportTheFirstProblem(t *testing.T) {
 	for name, c := range map[string]struct {
 		edit func(*Input)
-		// want has the conditions Ready, Complete and TokenRight.
+		// want has the conditions Ready, AddressesComplete and PeerTokenRight.
 		want    string
 		message string
 	}{
@@ -143,9 +145,9 @@ func TestConditionsReportTheFirstProblem(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			f := healthy()
 			c.edit(&f)
-			decided := Decide(f, Status{}, noon)
+			decided := Decide(f, v1alpha1.CephClusterAddressesStatus{}, noon)
 			require.Equal(t, c.want, conditionsOf(decided))
-			require.Contains(t, meta.FindStatusCondition(decided.Conditions, Ready).Message, c.message)
+			require.Contains(t, meta.FindStatusCondition(decided.Conditions, v1alpha1.ConditionReady).Message, c.message)
 			require.EqualValues(t, 1, decided.ObservedGeneration)
 			require.Equal(t, decided, Decide(f, decided, noon.Add(time.Hour)), "without a change, the status stays the same")
 		})
@@ -154,21 +156,21 @@ func TestConditionsReportTheFirstProblem(t *testing.T) {
 
 func TestConditionsStayDuringAReconcileOfRook(t *testing.T) {
 	f := healthy()
-	before := Decide(f, Status{}, noon)
+	before := Decide(f, v1alpha1.CephClusterAddressesStatus{}, noon)
 	f.Cluster.Phase = "Progressing"
 	require.Equal(t, before, Decide(f, before, noon.Add(time.Hour)))
 }
 
 func TestTransitionTimeIsTheTimeOfTheChange(t *testing.T) {
 	f := healthy()
-	before := Decide(f, Status{}, noon)
+	before := Decide(f, v1alpha1.CephClusterAddressesStatus{}, noon)
 	f.Daemons[3].Address = netip.MustParseAddr("10.244.0.9")
 	after := Decide(f, before, noon.Add(time.Hour))
-	at := func(s Status, name string) time.Time {
+	at := func(s v1alpha1.CephClusterAddressesStatus, name string) time.Time {
 		return meta.FindStatusCondition(s.Conditions, name).LastTransitionTime.Time
 	}
-	require.Equal(t, noon.Add(time.Hour), at(after, Ready))
-	require.Equal(t, noon, at(after, TokenRight))
+	require.Equal(t, noon.Add(time.Hour), at(after, v1alpha1.ConditionReady))
+	require.Equal(t, noon, at(after, v1alpha1.ConditionPeerTokenRight))
 	require.Equal(t, 5, after.Total)
 	require.Equal(t, 4, after.AtGlobalIPs)
 }
@@ -180,7 +182,7 @@ func TestMessageForAThousandOSDsIsShort(t *testing.T) {
 		d.Daemon.ID, d.Address = fmt.Sprint(i+2), netip.Addr{}
 		f.Daemons = append(f.Daemons, d)
 	}
-	message := meta.FindStatusCondition(Decide(f, Status{}, noon).Conditions, Ready).Message
+	message := meta.FindStatusCondition(Decide(f, v1alpha1.CephClusterAddressesStatus{}, noon).Conditions, v1alpha1.ConditionReady).Message
 	require.Less(t, len(message), 500)
 	require.Contains(t, message, "and 997 more")
 }
@@ -189,9 +191,9 @@ func TestMessageForAThousandOSDsIsShort(t *testing.T) {
 func TestReasonOfAConditionIsValidForAnyStoredCode(t *testing.T) {
 	for _, refused := range []reason.Code{reason.Code(strings.Repeat("x", 2000)), "_", "öl_éa"} {
 		f := healthy()
-		stored := inventory.AddressesStatus{Details: map[string]inventory.Record{"osd-1": {Refused: refused}}}
-		f.Daemons[4].Export.Record = stored.Records()["rook-ceph-osd-1"]
-		for _, c := range Decide(f, Status{}, noon).Conditions {
+		stored := v1alpha1.CephClusterAddressesStatus{Details: map[string]v1alpha1.DaemonDetails{"osd-1": {Refused: refused}}}
+		f.Daemons[4].Export.Record = store.RecordsOf(stored)["rook-ceph-osd-1"]
+		for _, c := range Decide(f, v1alpha1.CephClusterAddressesStatus{}, noon).Conditions {
 			require.Regexp(t, "^[A-Za-z0-9]+$", c.Reason, c.Type)
 			require.LessOrEqual(t, len(c.Reason), 1024, c.Type)
 		}
@@ -199,7 +201,7 @@ func TestReasonOfAConditionIsValidForAnyStoredCode(t *testing.T) {
 }
 
 func TestConditionsOfOtherClientsAreRemoved(t *testing.T) {
-	var before Status
+	var before v1alpha1.CephClusterAddressesStatus
 	for i := range 8 {
 		before.Conditions = append(before.Conditions, metav1.Condition{Type: fmt.Sprint("Other", i), Status: metav1.ConditionTrue})
 	}
@@ -221,12 +223,12 @@ func TestFalseExportsDoNotMakeTheStatusTooLarge(t *testing.T) {
 	}
 	daemons[0].Export.Migration.Since = noon
 	f.Daemons = append(f.Daemons, daemons...)
-	status := Decide(f, Status{}, noon)
+	status := Decide(f, v1alpha1.CephClusterAddressesStatus{}, noon)
 	text, err := json.Marshal(status)
 	require.NoError(t, err)
 	require.Less(t, len(text), 250_000)
 	require.Len(t, status.Daemons, len(daemons))
-	require.True(t, status.Details["mon-a"].Migration.UnderWay(), "the records of existing daemons are complete")
+	require.True(t, store.RecordsOf(status)["rook-ceph-mon-a"].Migration.UnderWay(), "the records of existing daemons are complete")
 }
 
 // An outage of Submariner refuses all daemons at once, and etcd accepts 1.5 MiB.
@@ -239,7 +241,7 @@ func TestManyRefusalsDoNotMakeTheStatusTooLarge(t *testing.T) {
 			Export: inventory.Export{Exists: true, Managed: true, Record: record},
 		})
 	}
-	status := Decide(f, Status{}, noon)
+	status := Decide(f, v1alpha1.CephClusterAddressesStatus{}, noon)
 	text, err := json.Marshal(status)
 	require.NoError(t, err)
 	require.Less(t, len(text), 1<<20)

@@ -104,7 +104,7 @@ func (r *Reach) connectAll(ctx context.Context) error {
 	defer r.mu.Unlock()
 	for namespace, results := range after {
 		if !maps.Equal(results, r.attempts[namespace]) {
-			r.view.Notify(namespace)
+			r.view.Store.Notify(namespace)
 		}
 	}
 	r.attempts = after

@@ -24,6 +24,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 )
 
 // network is a fake network with global IPs.
@@ -47,7 +48,7 @@ func (n *network) connect(_ context.Context, mon netip.AddrPort, timeout time.Du
 
 // reachFixture is a cluster with three mons at 242.0.0.1 to 242.0.0.3.
 type reachFixture struct {
-	*fixture
+	*apiServer
 	network *network
 	reach   *Reach
 	events  *events.FakeRecorder
@@ -69,7 +70,7 @@ func monObjects(id string, address string) []client.Object {
 		},
 		Ports: []corev1.ServicePort{{Port: 6789, TargetPort: intstr.FromInt32(6789), Protocol: corev1.ProtocolTCP}},
 	}
-	export := kube.Object(kube.ServiceExport.WithVersion("v1beta1"))
+	export := kube.Object(mcs.ServiceExport.WithVersion("v1beta1"))
 	export.SetNamespace(mon.Namespace)
 	export.SetName(mon.Name())
 	export.SetLabels(v1alpha1.ManagedLabels())
@@ -82,13 +83,13 @@ func newReachFixture(t *testing.T) *reachFixture {
 	for i, id := range []string{"a", "b", "c"} {
 		objects = append(objects, monObjects(id, fmt.Sprintf("242.0.0.%d", i+1))...)
 	}
-	f := &reachFixture{fixture: newFixture(t, "true", objects...), network: &network{dead: map[string]bool{}}, events: events.NewFakeRecorder(100)}
+	f := &reachFixture{apiServer: newAPIServer(t, "true", objects...), network: &network{dead: map[string]bool{}}, events: events.NewFakeRecorder(100)}
 	f.setHealth(t, noon, "")
-	f.writer.view.Lead(t.Context())
+	f.writer.view.Store.Lead(t.Context())
 	f.looks(t)
 	for i, id := range []string{"a", "b", "c"} {
 		ip := netip.AddrFrom4([4]byte{242, 0, 0, byte(i + 1)})
-		err := f.writer.view.SetRecord(t.Context(), rook.Daemon{Type: rook.Mon, ID: id, Namespace: "rook-ceph"}, inventory.Record{GlobalIP: ip, Advertised: ip})
+		err := f.writer.view.Store.SetRecord(t.Context(), rook.Daemon{Type: rook.Mon, ID: id, Namespace: "rook-ceph"}, inventory.Record{GlobalIP: ip, Advertised: ip})
 		require.NoError(t, err)
 	}
 	f.newLeader()
@@ -109,7 +110,7 @@ func (f *reachFixture) rounds(t *testing.T, count int) string {
 		f.looks(t)
 	}
 	_, status := f.object(t, "my-cluster")
-	c := meta.FindStatusCondition(status.Conditions, Reachable)
+	c := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionMonsReachable)
 	if c == nil {
 		return "none"
 	}
@@ -154,10 +155,10 @@ func TestDeadGlobalIPsAreReportedWithinTwoMinutes(t *testing.T) {
 	f.network.dead = map[string]bool{"242.0.0.1": true, "242.0.0.2": true, "242.0.0.3": true}
 	require.Equal(t, "True (MonsReachable)", f.rounds(t, maxFailures-1))
 	require.Equal(t, "False (MonsUnreachable)", f.rounds(t, 1))
-	require.Less(t, maxFailures*reachInterval+reachTimeout+minGap+maxPause, 2*time.Minute)
+	require.Less(t, maxFailures*reachInterval+reachTimeout+time.Second+maxPause, 2*time.Minute)
 	require.Contains(t, f.event(), `Warning MonsUnreachable CephCluster my-cluster has mons that do not answer at their global IPs`)
 	_, status := f.object(t, "my-cluster")
-	require.Equal(t, metav1.ConditionFalse, meta.FindStatusCondition(status.Conditions, Ready).Status)
+	require.Equal(t, metav1.ConditionFalse, meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionReady).Status)
 
 	f.setHealth(t, noon.Add(-4*time.Minute), "")
 	require.Equal(t, "False (QuorumEndangered)", f.rounds(t, 1), "nothing shows a quorum")
@@ -219,7 +220,7 @@ func TestOnlyMonsAtGlobalIPsAreDialed(t *testing.T) {
 	f.writer.reach = nil
 	f.looks(t)
 	_, status := f.object(t, "my-cluster")
-	require.Nil(t, meta.FindStatusCondition(status.Conditions, Reachable), "--connect-to-mons=false removes the condition")
+	require.Nil(t, meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionMonsReachable), "--connect-to-mons=false removes the condition")
 }
 
 func TestUnreachableMonsOfASkippedClusterAreReported(t *testing.T) {
@@ -232,10 +233,10 @@ func TestUnreachableMonsOfASkippedClusterAreReported(t *testing.T) {
 		edited := f
 		edited.Cluster = new(*f.Cluster)
 		edit(&edited)
-		c := meta.FindStatusCondition(Decide(edited, Status{}, noon).Conditions, Reachable)
+		c := meta.FindStatusCondition(Decide(edited, v1alpha1.CephClusterAddressesStatus{}, noon).Conditions, v1alpha1.ConditionMonsReachable)
 		require.NotNil(t, c, name)
 		require.Equal(t, metav1.ConditionFalse, c.Status, name)
 	}
 	f.Cluster = nil
-	require.Nil(t, meta.FindStatusCondition(Decide(f, Status{}, noon).Conditions, Reachable))
+	require.Nil(t, meta.FindStatusCondition(Decide(f, v1alpha1.CephClusterAddressesStatus{}, noon).Conditions, v1alpha1.ConditionMonsReachable))
 }

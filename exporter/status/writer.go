@@ -8,10 +8,8 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
@@ -19,138 +17,134 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/report"
+	"github.com/rook-clusterset/rook-clusterset/internal/store"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
 // Writer writes the status of CephClusterAddresses on the leader: the records of all daemons, and the conditions.
 type Writer struct {
-	view   *view.View
-	writer kube.Writer
-	now    func() time.Time
+	view  *view.View
+	store *store.Store
+	now   func() time.Time
 	// reach and events can be nil.
 	reach  *Reach
 	events recorder.EventRecorder
-	// gap is the minimum time between two writes in a namespace. Each write sends the whole object to every watcher.
-	gap time.Duration
-
+	// reconciles limits how often a namespace is read.
+	reconciles *kube.Limiters
+	// mu is held from reading a namespace to writing its status. Otherwise an older snapshot could overwrite the records of a newer one.
 	mu sync.Mutex
-	// next has the earliest time of the next reconcile of each namespace, and written the time of the last write.
-	next, written map[string]time.Time
 }
 
-// NewWriter returns a Writer, which Setup runs. Its rights are in manifests/base/rbac.yaml, and their limits in
-// manifests/base/policy-addresses.yaml.
-func NewWriter(writer kube.Writer, v *view.View) *Writer {
-	return &Writer{view: v, writer: writer, now: time.Now, next: map[string]time.Time{}, written: map[string]time.Time{}}
+// NewWriter returns a Writer, which Setup runs. Its rights are in manifests/chart/templates/rbac.yaml, and their limits in
+// policy-addresses.yaml there.
+func NewWriter(v *view.View) *Writer {
+	return &Writer{view: v, store: v.Store, now: time.Now, reconciles: kube.NewLimiters(minPause)}
 }
 
-// Write writes the status of the CephClusterAddresses in a namespace, and creates that of the CephCluster if there is none. After
-// Setup, it waits until the last write is a second old.
+// Write writes the status of the CephClusterAddresses in a namespace, and creates that of the CephCluster if there is none. It first waits
+// for the limit of the leader's writes.
 func (w *Writer) Write(ctx context.Context, namespace string) error {
-	if !w.view.CanStore() {
+	if !w.store.IsInstalled() {
 		return fmt.Errorf("CRD %s.%s is not installed: apply your installation of rook-clusterset again", v1alpha1.AddressesResource, v1alpha1.AddressesKind.Group)
 	}
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	time.Sleep(w.remainingGap(namespace))
-	snapshot, err := w.view.Snapshot(ctx, namespace)
-	if err != nil {
-		return fmt.Errorf("read namespace %s: %w", namespace, err)
-	}
-	return w.writeSnapshot(ctx, snapshot)
-}
-
-// Throttle runs another write of the leader, and keeps the same gap before and after it.
-func (w *Writer) Throttle(namespace string, write func() error) error {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	time.Sleep(w.remainingGap(namespace))
-	err := write()
-	if err == nil {
-		w.written[namespace] = w.now()
-	}
+	_, err := w.readAndWrite(ctx, namespace)
 	return err
 }
 
-func (w *Writer) remainingGap(namespace string) time.Duration {
-	return w.written[namespace].Add(w.gap).Sub(w.now())
+// readAndWrite is Write, and returns what it has read.
+func (w *Writer) readAndWrite(ctx context.Context, namespace string) (view.Snapshot, error) {
+	if err := w.store.WaitForWrite(ctx, namespace); err != nil {
+		return view.Snapshot{}, err
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	snapshot, err := w.view.Snapshot(ctx, namespace)
+	if err != nil {
+		return view.Snapshot{}, fmt.Errorf("read namespace %s: %w", namespace, err)
+	}
+	return snapshot, w.writeSnapshot(ctx, snapshot)
 }
 
 func (w *Writer) writeSnapshot(ctx context.Context, snapshot view.Snapshot) error {
-	facts := Input{Snapshot: snapshot, Attempts: w.reach.Attempts(snapshot.Namespace)}
-	objects, err := w.view.Addresses(ctx, facts.Namespace)
+	in := Input{Snapshot: snapshot, Attempts: w.reach.Attempts(snapshot.Namespace), Migration: w.store.MigrationStatus(snapshot.Namespace)}
+	objects, err := w.objects(ctx, snapshot)
 	if err != nil {
 		return err
 	}
-	isOwn := func(o unstructured.Unstructured) bool {
-		return facts.Cluster != nil && o.GetName() == facts.Cluster.Name
-	}
-	if facts.Enabled && facts.Cluster != nil && !slices.ContainsFunc(objects, isOwn) {
-		created := view.NewAddresses(*facts.Cluster)
-		err := w.writer.Create(ctx, created, client.FieldOwner(v1alpha1.Manager))
-		if apierrors.IsAlreadyExists(err) {
-			// Admission has created it, and the cache has it at the next reconcile.
-			return nil
-		}
+	isOwn := func(o store.Object) bool { return in.Cluster != nil && o.Name == in.Cluster.Name }
+	if in.Enabled && in.Cluster != nil && !slices.ContainsFunc(objects, isOwn) {
+		created, err := w.store.Create(ctx, *in.Cluster)
 		if err != nil {
-			return fmt.Errorf("create %s %s/%s: %w", v1alpha1.AddressesKind.Kind, facts.Namespace, facts.Cluster.Name, err)
+			// If admission has created it, the cache has it at the next reconcile.
+			return client.IgnoreAlreadyExists(err)
 		}
-		objects = append(objects, *created)
+		objects = append(objects, created)
 	}
 	others := 0
-	for i := range objects {
-		if !isOwn(objects[i]) {
-			if others++; others > maxOthers {
+	for _, object := range objects {
+		if !isOwn(object) {
+			others++
+			if others > maxOthers {
 				continue
 			}
 		}
-		if err := w.write(ctx, facts, &objects[i]); err != nil {
+		if err := w.write(ctx, in, object); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
+// objects returns the CephClusterAddresses whose status is written.
+func (w *Writer) objects(ctx context.Context, snapshot view.Snapshot) ([]store.Object, error) {
+	switch {
+	case !snapshot.IsPartial:
+		return w.store.Objects(ctx, snapshot.Namespace)
+	case snapshot.Cluster == nil:
+		return nil, nil
+	}
+	// The cache has no status of such a namespace.
+	return w.store.LatestObjects(ctx, snapshot.Namespace, client.MatchingFields{"metadata.name": snapshot.Cluster.Name})
+}
+
 // maxOthers limits how many objects without a CephCluster of their name get a status. It shows an admin that the name is wrong.
 const maxOthers = 4
 
 // write updates the status of an object if it differs. It does not touch what admission writes.
-func (w *Writer) write(ctx context.Context, facts Input, object *unstructured.Unstructured) error {
-	facts.Name, facts.Generation = object.GetName(), object.GetGeneration()
-	before := view.ReadAddresses(object)
-	facts.RookMemory = monlist.ReadRookMemory(before.RookMemory, object.GetResourceVersion(), facts.NamespaceUID)
-	after := Decide(facts, before, w.now())
-	after.ObjectUID = object.GetUID()
-	if view.IsRestored(object) {
+func (w *Writer) write(ctx context.Context, in Input, object store.Object) error {
+	in.Name = object.Name
+	in.Generation = object.Generation
+	in.RookMemory = monlist.ReadRookMemory(object.Status.RookMemory, object.ResourceVersion, in.NamespaceUID)
+	after := Decide(in, object.Status, w.now())
+	after.ObjectUID = object.UID
+	if object.IsRestored {
 		// A field keeps its manager if its value does not change. So remove the records first; the next reconcile writes them.
-		after.Daemons, after.Details, after.Denied = nil, nil, nil
+		after.Daemons = nil
+		after.Details = nil
+		after.Denied = nil
 	}
-	if before.Equal(&after) {
-		return nil
+	written, err := w.store.WriteStatus(ctx, object, after)
+	if written {
+		w.reportReach(in.Cluster, object.Status, after)
 	}
-	updated := object.DeepCopy()
-	if err := view.SetAddresses(updated, after); err != nil {
-		return err
-	}
-	patch := client.MergeFromWithOptions(object, client.MergeFromWithOptimisticLock{})
-	if err := w.writer.Status().Patch(ctx, updated, patch, client.FieldOwner(v1alpha1.Manager)); err != nil {
-		return fmt.Errorf("write the status of %s %s/%s: %w", v1alpha1.AddressesKind.Kind, facts.Namespace, facts.Name,
-			inventory.DeniedWrite(v1alpha1.AddressesKind.Kind, facts.Name, err))
-	}
-	w.written[facts.Namespace] = w.now()
-	w.reportReach(facts.Cluster, before, after)
-	return nil
+	return err
 }
 
 // reportReach creates an event if the mons became unreachable, or can be reached again.
-func (w *Writer) reportReach(cluster *inventory.Cluster, before, after Status) {
-	was, is := meta.FindStatusCondition(before.Conditions, Reachable), meta.FindStatusCondition(after.Conditions, Reachable)
-	if w.events == nil || is == nil || was == nil && is.Status == metav1.ConditionTrue || was != nil && was.Reason == is.Reason {
+func (w *Writer) reportReach(cluster *inventory.Cluster, before, after v1alpha1.CephClusterAddressesStatus) {
+	was, is := meta.FindStatusCondition(before.Conditions, v1alpha1.ConditionMonsReachable), meta.FindStatusCondition(after.Conditions, v1alpha1.ConditionMonsReachable)
+	if w.events == nil || is == nil {
+		return
+	}
+	isFirstAndHealthy := was == nil && is.Status == metav1.ConditionTrue
+	isUnchanged := was != nil && was.Reason == is.Reason
+	if isFirstAndHealthy || isUnchanged {
 		return
 	}
 	kind := corev1.EventTypeNormal
 	if is.Status != metav1.ConditionTrue {
 		kind = corev1.EventTypeWarning
 	}
-	w.events.Eventf(view.ClusterReference(*cluster), nil, kind, is.Reason, "Connect", "%s", is.Message)
+	w.events.Eventf(report.ClusterReference(*cluster), nil, kind, is.Reason, "Connect", "%s", is.Message)
 }

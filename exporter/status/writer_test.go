@@ -20,25 +20,28 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/store"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
+	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 )
 
 // world is a namespace with a CephCluster, and the writes of the test.
-type fixture struct {
+type apiServer struct {
 	client.WithWatch
 	writer *Writer
 	writes int
 }
 
-func newFixture(t *testing.T, enabled string, objects ...client.Object) *fixture {
+func newAPIServer(t *testing.T, enabled string, objects ...client.Object) *apiServer {
 	t.Helper()
 	scheme := runtime.NewScheme()
 	require.NoError(t, clientgoscheme.AddToScheme(scheme))
 	for _, gvk := range []string{"CephCluster", "ServiceExport"} {
-		group := map[string]string{"CephCluster": rook.CephGroup, "ServiceExport": kube.ServiceExport.Group}[gvk]
+		group := map[string]string{"CephCluster": rook.CephGroup, "ServiceExport": mcs.ServiceExport.Group}[gvk]
 		version := map[string]string{"CephCluster": "v1", "ServiceExport": "v1beta1"}[gvk]
 		of := v1alpha1.AddressesKind
 		of.Group, of.Version, of.Kind = group, version, gvk
@@ -55,7 +58,7 @@ func newFixture(t *testing.T, enabled string, objects ...client.Object) *fixture
 		}
 		mapper.Add(gvk, scope)
 	}
-	w := &fixture{}
+	w := &apiServer{}
 	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "rook-ceph", Labels: map[string]string{v1alpha1.EnabledLabel: enabled}}}
 	fakes := fake.NewClientBuilder().WithScheme(scheme).WithRESTMapper(mapper).WithObjects(append(objects, namespace)...).WithStatusSubresource(object(""))
 	require.NoError(t, view.Index(t.Context(), fakeIndexer{fakes}))
@@ -69,7 +72,7 @@ func newFixture(t *testing.T, enabled string, objects ...client.Object) *fixture
 			return c.SubResource(sub).Patch(ctx, o, p, opts...)
 		},
 	})
-	w.writer = NewWriter(w, view.New(view.Readers{Cached: w, Live: w}, kube.Discovered{Mapper: mapper}))
+	w.writer = NewWriter(fixture.View(view.Readers{Cached: w, Live: w}, kube.Discovered{Mapper: mapper}))
 	w.writer.now = func() time.Time { return noon }
 	return w
 }
@@ -96,22 +99,22 @@ func cephCluster() *unstructured.Unstructured {
 	return cluster
 }
 
-func (w *fixture) looks(t *testing.T) {
+func (w *apiServer) looks(t *testing.T) {
 	t.Helper()
-	clear(w.writer.next)
+	w.writer.reconciles = kube.NewLimiters(0)
 	_, err := w.writer.Reconcile(t.Context(), "rook-ceph")
 	require.NoError(t, err)
 }
 
-func (w *fixture) object(t *testing.T, name string) (*unstructured.Unstructured, Status) {
+func (w *apiServer) object(t *testing.T, name string) (*unstructured.Unstructured, v1alpha1.CephClusterAddressesStatus) {
 	t.Helper()
 	found := object(name)
 	require.NoError(t, w.Get(t.Context(), client.ObjectKeyFromObject(found), found))
-	return found, view.ReadAddresses(found)
+	return found, store.Decode(found).Status
 }
 
 func TestCephClusterAddressesStayAfterTheirCephClusterIsDeleted(t *testing.T) {
-	w := newFixture(t, "true", cephCluster())
+	w := newAPIServer(t, "true", cephCluster())
 	w.looks(t)
 	made, status := w.object(t, "my-cluster")
 	require.Empty(t, made.GetOwnerReferences(), "Rook's recovery guide deletes the CephCluster and creates it again")
@@ -126,7 +129,7 @@ func TestCephClusterAddressesStayAfterTheirCephClusterIsDeleted(t *testing.T) {
 func TestObjectOfAnAdminOnlyGetsAStatus(t *testing.T) {
 	admins := object("my-cluster")
 	admins.SetLabels(map[string]string{"argocd.argoproj.io/instance": "storage"})
-	w := newFixture(t, "true", cephCluster(), admins, object("my-clustre"))
+	w := newAPIServer(t, "true", cephCluster(), admins, object("my-clustre"))
 	w.looks(t)
 	kept, status := w.object(t, "my-cluster")
 	require.Empty(t, kept.GetOwnerReferences())
@@ -142,7 +145,7 @@ func TestObjectsOfOtherProgramsAreNotCached(t *testing.T) {
 	for i := range 200 {
 		objects = append(objects, object(fmt.Sprintf("a-other client-%d", i)))
 	}
-	w := newFixture(t, "true", objects...)
+	w := newAPIServer(t, "true", objects...)
 	w.looks(t)
 	_, status := w.object(t, "my-cluster")
 	require.Contains(t, conditionsOf(status), "MonCountDiffers", "the object of the CephCluster is cached, although it is the last one")
@@ -150,28 +153,28 @@ func TestObjectsOfOtherProgramsAreNotCached(t *testing.T) {
 }
 
 func TestEnabledNamespaceWithoutClusterIsReported(t *testing.T) {
-	w := newFixture(t, "true", object("my-cluster"))
+	w := newAPIServer(t, "true", object("my-cluster"))
 	w.looks(t)
 	_, status := w.object(t, "my-cluster")
 	require.Contains(t, conditionsOf(status), "False (CephClusterUnknown)")
 }
 
 func TestDisabledNamespaceGetsNoObjects(t *testing.T) {
-	w := newFixture(t, "false", cephCluster(), object("my-cluster"))
+	w := newAPIServer(t, "false", cephCluster(), object("my-cluster"))
 	w.looks(t)
 	_, status := w.object(t, "my-cluster")
 	require.Contains(t, conditionsOf(status), "False (NamespaceNotEnabled)")
 
 	for _, others := range [][]client.Object{nil, {object("my-clustre")}} {
-		w := newFixture(t, "false", append(others, cephCluster())...)
+		w := newAPIServer(t, "false", append(others, cephCluster())...)
 		w.looks(t)
 		require.Error(t, w.Get(t.Context(), client.ObjectKeyFromObject(object("my-cluster")), object("my-cluster")))
 	}
 }
 
 func TestNothingIsWrittenWithoutTheCRD(t *testing.T) {
-	w := newFixture(t, "true", cephCluster())
-	w.writer.view = view.New(view.Readers{Cached: w, Live: w}, kube.Discovered{Mapper: meta.NewDefaultRESTMapper(nil)})
+	w := newAPIServer(t, "true", cephCluster())
+	w.writer.view = fixture.View(view.Readers{Cached: w, Live: w}, kube.Discovered{Mapper: meta.NewDefaultRESTMapper(nil)})
 	w.looks(t)
 	require.Zero(t, w.writes)
 	require.ErrorContains(t, w.writer.Write(t.Context(), "rook-ceph"), "is not installed")
@@ -179,16 +182,16 @@ func TestNothingIsWrittenWithoutTheCRD(t *testing.T) {
 
 func TestChangedRecordIsStoredOnce(t *testing.T) {
 	osd := rook.Daemon{Type: rook.OSD, ID: "7", Namespace: "rook-ceph"}
-	export := kube.Object(kube.ServiceExport.WithVersion("v1beta1"))
+	export := kube.Object(mcs.ServiceExport.WithVersion("v1beta1"))
 	export.SetNamespace(osd.Namespace)
 	export.SetName(osd.Name())
 	export.SetLabels(v1alpha1.ManagedLabels())
-	w := newFixture(t, "true", cephCluster(), export)
-	w.writer.view.Lead(t.Context())
+	w := newAPIServer(t, "true", cephCluster(), export)
+	w.writer.view.Store.Lead(t.Context())
 	w.looks(t)
 	var notified []string
-	w.writer.view.OnChange(func(namespace string) { notified = append(notified, namespace) })
-	err := w.writer.view.SetRecord(t.Context(), osd, inventory.Record{GlobalIP: netip.MustParseAddr("242.0.0.9")})
+	w.writer.view.Store.OnChange(func(namespace string) { notified = append(notified, namespace) })
+	err := w.writer.view.Store.SetRecord(t.Context(), osd, inventory.Record{GlobalIP: netip.MustParseAddr("242.0.0.9")})
 	require.NoError(t, err)
 	require.Equal(t, []string{"rook-ceph"}, notified)
 	result, err := w.writer.Reconcile(t.Context(), "rook-ceph")
@@ -212,16 +215,18 @@ func TestChangedRecordIsStoredOnce(t *testing.T) {
 func TestStepsOfAMigrationAreStoredASecondApart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		osd := rook.Daemon{Type: rook.OSD, ID: "7", Namespace: "rook-ceph"}
-		export := kube.Object(kube.ServiceExport.WithVersion("v1beta1"))
+		export := kube.Object(mcs.ServiceExport.WithVersion("v1beta1"))
 		export.SetNamespace(osd.Namespace)
 		export.SetName(osd.Name())
-		w := newFixture(t, "true", cephCluster(), export)
-		w.writer.now, w.writer.gap = time.Now, minGap
-		w.writer.view.Lead(t.Context())
+		w := newAPIServer(t, "true", cephCluster(), export)
+		options := fixture.ViewOptions(view.Readers{Cached: w, Live: w}, kube.Discovered{Mapper: w.RESTMapper()})
+		options.Store = store.New(store.Options{Cached: w, Live: w, Writer: w, Installed: options.Installed, WriteInterval: time.Second})
+		w.writer = NewWriter(view.New(options))
+		w.writer.view.Store.Lead(t.Context())
 		w.looks(t)
 		began := time.Now()
 		for step := 1; step <= 3; step++ {
-			require.NoError(t, w.writer.view.SetMigration(t.Context(), osd, inventory.Migration{Failed: step}, inventory.Asked{}))
+			require.NoError(t, w.writer.view.Store.SetMigration(t.Context(), osd, inventory.Migration{Failed: step}, inventory.Asked{}))
 			if step == 2 {
 				// A reconcile waits for its turn. After a requeue, frequent writes of the exporter would keep it out.
 				w.looks(t)
@@ -232,7 +237,7 @@ func TestStepsOfAMigrationAreStoredASecondApart(t *testing.T) {
 			require.Equal(t, step, status.Details["osd-7"].Migration.Failed)
 			require.Equal(t, time.Duration(step)*time.Second, time.Since(began))
 		}
-		require.NoError(t, w.writer.Throttle(osd.Namespace, func() error { return nil }))
+		require.NoError(t, w.writer.store.WaitForWrite(t.Context(), osd.Namespace))
 		require.NoError(t, w.writer.Write(t.Context(), osd.Namespace))
 		require.Equal(t, 5*time.Second, time.Since(began), "a write of the exporter counts too")
 	})

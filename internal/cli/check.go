@@ -13,8 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
+	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
 	"github.com/rook-clusterset/rook-clusterset/internal/probe"
-	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
 type checkOptions struct {
@@ -68,7 +68,7 @@ func runCheck(cmd *cobra.Command, version string, o checkOptions) error {
 		env.Now = time.Now()
 		report = check.Run(ctx, &env)
 		for _, r := range report {
-			if r.Verdict != check.OK {
+			if r.Verdict != diagnosis.OK {
 				return r.Check + ": " + r.Found
 			}
 		}
@@ -106,12 +106,18 @@ func (c connection) checkEnv() check.Env {
 	// The kubelet sets this variable in each pod.
 	_, inPod := os.LookupEnv("KUBERNETES_SERVICE_HOST")
 	return check.Env{
-		Client: c, Installed: c.installed, View: c.view, Membership: c.resolver.Membership, Sources: view.SourcesOf(c.resolver),
-		Version: c.kubernetes, Namespace: c.namespace, ReachesDNS: inPod, Now: time.Now(),
+		Client:           c,
+		Installed:        c.installed,
+		View:             c.view,
+		Version:          c.kubernetes,
+		Namespace:        c.namespace,
+		ManagerNamespace: c.managerNamespace,
+		ReachesDNS:       inPod,
+		Now:              time.Now(),
 	}
 }
 
-var marks = map[check.Verdict]string{check.OK: "✓", check.Warning: "!", check.Failure: "✗", check.Unknown: "?"}
+var marks = map[diagnosis.Verdict]string{diagnosis.OK: "✓", diagnosis.Warning: "!", diagnosis.Failure: "✗", diagnosis.Unknown: "?"}
 
 // printReport prints a line for each check and, without --no-headers, what to do about those that did not succeed.
 func printReport(w io.Writer, report check.Report, output *outputFlags) {
@@ -122,7 +128,7 @@ func printReport(w io.Writer, report check.Report, output *outputFlags) {
 			mark = marks[r.Verdict] + " "
 		}
 		printText(w, mark, r.Check+": "+r.Found)
-		if r.Verdict != check.OK {
+		if r.Verdict != diagnosis.OK {
 			help = append(help, finding{r.Do, r.Check + ":", cmp.Or(r.Do, "See the page below.")})
 		}
 	}
@@ -134,14 +140,14 @@ func printReport(w io.Writer, report check.Report, output *outputFlags) {
 }
 
 func checkVerdict(report check.Report) error {
-	count := map[check.Verdict]int{}
+	count := map[diagnosis.Verdict]int{}
 	for _, r := range report {
 		count[r.Verdict]++
 	}
-	if problems := count[check.Failure] + count[check.Warning]; problems > 0 {
+	if problems := count[diagnosis.Failure] + count[diagnosis.Warning]; problems > 0 {
 		return unhealthyError{fmt.Errorf("%d of %d checks found a problem. Solve the first one first", problems, len(report))}
 	}
-	if unknown := count[check.Unknown]; unknown > 0 {
+	if unknown := count[diagnosis.Unknown]; unknown > 0 {
 		return fmt.Errorf("the result of %d of %d checks is unknown", unknown, len(report))
 	}
 	return nil

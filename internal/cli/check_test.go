@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
+	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
 )
 
 const nowhere = `apiVersion: v1
@@ -34,12 +35,12 @@ func TestCheckWithoutAnAPIServerIsUnknown(t *testing.T) {
 
 func TestReportContainsTheRemedy(t *testing.T) {
 	report := check.Report{
-		{Check: "kinds", Finding: check.Finding{Verdict: check.OK, Found: "all are installed"}},
-		{Check: "leader", Finding: check.Finding{Verdict: check.Unknown, Found: "forbidden:\nok  leader"}, Link: "https://page#leader"},
+		{Check: "kinds", Finding: diagnosis.Finding{Verdict: diagnosis.OK, Found: "all are installed"}},
+		{Check: "leader", Finding: diagnosis.Finding{Verdict: diagnosis.Unknown, Found: "forbidden:\nok  leader"}, Link: "https://page#leader"},
 	}
 	require.NoError(t, checkVerdict(report[:1]))
 	require.Equal(t, exitUnknown, exitCode(checkVerdict(report)))
-	report = append(report, check.Result{Check: "rights", Finding: check.Finding{Verdict: check.Warning, Found: "one is missing", Do: "Add it."}, Link: "https://page#rights"})
+	report = append(report, check.Result{Check: "rights", Finding: diagnosis.Finding{Verdict: diagnosis.Warning, Found: "one is missing", Do: "Add it."}, Link: "https://page#rights"})
 	require.Equal(t, exitUnhealthy, exitCode(checkVerdict(report)))
 	var out bytes.Buffer
 	printReport(&out, report, as(""))
@@ -55,10 +56,10 @@ rights: Add it.
 func TestCheckOutput(t *testing.T) {
 	const reinstall = "Apply your installation again."
 	report := check.Report{
-		{Check: "kubernetes", Finding: check.Finding{Verdict: check.OK, Found: "Kubernetes v1.37.2"}},
-		{Check: "rights", Finding: check.Finding{Verdict: check.Failure, Found: "rook-clusterset lacks 2 of its 61 rights: list servicecidrs.networking.k8s.io, update deployments.apps", Do: reinstall}},
-		{Check: "webhook-configuration", Finding: check.Finding{Verdict: check.Warning, Found: "no webhook calls /mutate-deployment", Do: reinstall}},
-		{Check: "leader", Finding: check.Finding{Verdict: check.Unknown, Found: "read Lease rook-clusterset-exporter: forbidden"}},
+		{Check: "kubernetes", Finding: diagnosis.Finding{Verdict: diagnosis.OK, Found: "Kubernetes v1.37.2"}},
+		{Check: "rights", Finding: diagnosis.Finding{Verdict: diagnosis.Failure, Found: "rook-clusterset lacks 2 of its 61 rights: list servicecidrs.networking.k8s.io, update deployments.apps", Do: reinstall}},
+		{Check: "webhook-configuration", Finding: diagnosis.Finding{Verdict: diagnosis.Warning, Found: "no webhook calls /mutate-deployment", Do: reinstall}},
+		{Check: "leader", Finding: diagnosis.Finding{Verdict: diagnosis.Unknown, Found: "read Lease rook-clusterset-exporter: forbidden"}},
 	}
 	compareText(t, "check", func(w io.Writer) error { printReport(w, report, as("")); return nil })
 

@@ -27,6 +27,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/certs"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/manager"
+	"github.com/rook-clusterset/rook-clusterset/internal/store"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
@@ -167,27 +168,64 @@ type connection struct {
 	kubernetes *apiversion.Info
 	// namespace is the selected one, or empty for all.
 	namespace string
+	// managerNamespace is the namespace of the installation.
+	managerNamespace string
 	// manager is the installed Deployment, and missing is true if there is none. The user may not be allowed to read it.
-	manager   *appsv1.Deployment
-	missing   bool
-	installed kube.Installed
-	resolver  *resolver.Resolver
-	view      *view.View
+	manager *appsv1.Deployment
+	missing bool
+	// settings are those of the leader. If they cannot be read, they are the defaults, and settingsErr is the reason.
+	settings    v1alpha1.ManagerSettings
+	settingsErr error
+	installed   kube.Installed
+	resolver    *resolver.Resolver
+	view        *view.View
 }
 
 // connect returns a connection that has the settings of the installed manager, as far as the user may read them.
-func connect(ctx context.Context, c client.Client, dnsServer string) connection {
-	c = pagedClient{c}
-	deployment := &appsv1.Deployment{}
-	err := c.Get(ctx, client.ObjectKey{Namespace: v1alpha1.Name, Name: v1alpha1.Name}, deployment)
-	settings, ipv6 := manager.Settings(deployment)
-	settings.DNSServer = cmp.Or(dnsServer, settings.DNSServer)
-	installed := kube.Discovered{Mapper: c.RESTMapper()}
-	resolves := resolver.New(c, c, installed, settings)
-	v := view.New(view.Readers{Cached: c, Live: c, Operators: c, Overrides: c}, installed)
-	v.SetRanges(resolves.Ranges)
-	v.SetIPv6(ipv6)
-	return connection{Client: c, manager: deployment, missing: apierrors.IsNotFound(err), installed: installed, resolver: resolves, view: v}
+func connect(ctx context.Context, api client.Client, dnsServer string) connection {
+	c := connection{
+		Client:           pagedClient{api},
+		managerNamespace: findManager(ctx, api),
+		manager:          &appsv1.Deployment{},
+		installed:        kube.Discovered{Mapper: api.RESTMapper()},
+	}
+	err := c.Get(ctx, client.ObjectKey{Namespace: c.managerNamespace, Name: v1alpha1.Name}, c.manager)
+	c.missing = apierrors.IsNotFound(err)
+	c.settings, c.settingsErr = manager.PublishedSettings(ctx, c, c.managerNamespace)
+	c.settings.DNSServer = cmp.Or(dnsServer, c.settings.DNSServer)
+	c.resolver = manager.NewResolver(manager.DefaultProvider, c.settings, resolver.Clients{Cached: c.Client, Live: c.Client, Installed: c.installed})
+	c.view = view.New(view.Options{
+		Readers:   view.Readers{Cached: c.Client, Live: c.Client, Operators: c.Client, Overrides: c.Client},
+		Installed: c.installed,
+		Store:     store.New(store.Options{Cached: c.Client, Live: c.Client, Installed: c.installed}),
+		Resolver:  c.resolver,
+	})
+	return c
+}
+
+// findManager returns the namespace of the installation, which the webhook configuration names. If the user cannot read that, it returns
+// the default.
+func findManager(ctx context.Context, c client.Reader) string {
+	configurations := &admissionregistrationv1.MutatingWebhookConfigurationList{}
+	if c.List(ctx, configurations, client.MatchingFields{"metadata.name": certs.WebhookConfigurationName}) != nil {
+		return v1alpha1.Name
+	}
+	for i := range configurations.Items {
+		for _, hook := range configurations.Items[i].Webhooks {
+			if service := hook.ClientConfig.Service; service != nil {
+				return cmp.Or(service.Namespace, v1alpha1.Name)
+			}
+		}
+	}
+	return v1alpha1.Name
+}
+
+// settingsNote returns a warning if the commands have to assume the default settings, or "".
+func (c connection) settingsNote() string {
+	if c.settingsErr == nil || c.missing {
+		return ""
+	}
+	return fmt.Sprintf("the default settings of the manager are assumed, such as --migrate=true: %v", c.settingsErr)
 }
 
 // requireNamespace returns an error if the namespace does not exist. It ignores other errors, such as a missing permission.

@@ -19,18 +19,17 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
-	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 )
 
-// gathered has the kinds whose objects are in the archive, and true for those of all namespaces. The kind Submariner is missing, because
-// it contains keys.
-var gathered = map[schema.GroupKind]bool{
-	{Kind: "Event"}:                                          false,
-	kube.ServiceExport:                                       false,
-	v1alpha1.AddressesKind.GroupKind():                       false,
-	{Group: "submariner.io", Kind: "GlobalIngressIP"}:        false,
-	{Group: "submariner.io", Kind: "Cluster"}:                true,
-	{Group: kube.ServiceExport.Group, Kind: "ServiceImport"}: true,
+// gathered returns the kinds whose objects are in the archive, and true for those of all namespaces.
+func (c connection) gathered() map[schema.GroupKind]bool {
+	kinds := map[schema.GroupKind]bool{{Kind: "Event"}: false, v1alpha1.AddressesKind.GroupKind(): false}
+	for _, kind := range c.resolver.Kinds() {
+		if _, installed := c.installed.InstalledAs(kind.GroupKind); !kind.HasSecrets && (installed || kind.Needed) {
+			kinds[kind.GroupKind] = kind.Home != ""
+		}
+	}
+	return kinds
 }
 
 // maxLog limits the log of a pod.
@@ -81,11 +80,12 @@ func (c connection) gather(ctx context.Context, version string, w io.Writer) err
 		add(name+".json", text, errors.Join(err, encoding))
 	}
 	addObject("version", map[string]any{"client": version, "kubernetes": c.kubernetes}, nil)
-	form, err := gatherStatus(ctx, c, c.namespace, check.WebhookFailures(ctx, c.Client))
+	addObject("settings", c.settings, c.settingsErr)
+	form, err := gatherStatus(ctx, c, c.namespace, check.WebhookFailures(ctx, c.Client, c.managerNamespace))
 	addObject("status", form, err)
 	env := c.checkEnv()
 	addObject("check", check.Run(ctx, &env), nil)
-	for kind, inAll := range gathered {
+	for kind, inAll := range c.gathered() {
 		gvk, _ := c.installed.InstalledAs(kind)
 		found, namespace := &unstructured.UnstructuredList{}, c.namespace
 		found.SetGroupVersionKind(gvk)
@@ -100,13 +100,13 @@ func (c connection) gather(ctx context.Context, version string, w io.Writer) err
 		}
 	}
 	pods := &corev1.PodList{}
-	if err := c.List(ctx, pods, client.InNamespace(v1alpha1.Name), client.MatchingLabels{"app.kubernetes.io/name": v1alpha1.Name}); err != nil {
+	if err := c.List(ctx, pods, client.InNamespace(c.managerNamespace), client.MatchingLabels{"app.kubernetes.io/name": v1alpha1.Name}); err != nil {
 		add("logs", nil, err)
 	}
 	for i := range pods.Items {
 		for name, options := range map[string]*corev1.PodLogOptions{".log": {}, "-previous.log": {Previous: true}} {
 			options.LimitBytes = new(int64(maxLog))
-			text, err := c.clients.CoreV1().Pods(v1alpha1.Name).GetLogs(pods.Items[i].Name, options).DoRaw(ctx)
+			text, err := c.clients.CoreV1().Pods(c.managerNamespace).GetLogs(pods.Items[i].Name, options).DoRaw(ctx)
 			add(pods.Items[i].Name+name, text, err)
 		}
 	}

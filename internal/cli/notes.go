@@ -11,6 +11,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/manager"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
@@ -76,11 +77,11 @@ func tokenLine(cluster inventory.Cluster, rookMemory monlist.RookMemory, daemons
 	return fmt.Sprintf("%s contains the global IPs of the mons since %s, and can be copied to a peer", secret, rookMemory.TokenCorrectSince.Format(time.RFC3339))
 }
 
-// readFacts returns the state of a namespace for `status` and `plan`.
-func readFacts(ctx context.Context, v *view.View, namespace string) (migration.Input, error) {
-	facts, err := migration.ReadInput(ctx, v, namespace, migration.DefaultSettings, time.Now())
+// readNamespace returns the state of a namespace for `status` and `plan`.
+func (c connection) readNamespace(ctx context.Context, namespace string) (migration.Input, error) {
+	facts, err := migration.ReadInput(ctx, c.view, namespace, manager.MigrationSettings(c.settings), time.Now())
 	if c := facts.Cluster; c != nil {
-		// The flags of the manager contain this too, but the user may not be allowed to read them.
+		// The settings of the manager contain this too, but the user may not be allowed to read them.
 		c.IPv6GlobalIPs = c.IPv6GlobalIPs || slices.ContainsFunc(facts.Daemons, func(d inventory.Daemon) bool { return d.Export.GlobalIP.Is6() })
 	}
 	return facts, err

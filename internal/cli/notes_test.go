@@ -18,12 +18,15 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/store"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
+	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 	"github.com/rook-clusterset/rook-clusterset/webhook"
 )
 
@@ -71,7 +74,7 @@ func TestStatusReportsAnUnavailableWebhook(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			stored := fake.NewClientBuilder().WithScheme(newScheme()).WithObjects(c.stored...).
 				WithIndex(configuration, "metadata.name", func(o client.Object) []string { return []string{o.GetName()} }).Build()
-			require.Equal(t, c.want, check.WebhookFailures(t.Context(), stored))
+			require.Equal(t, c.want, check.WebhookFailures(t.Context(), stored, v1alpha1.Name))
 		})
 	}
 }
@@ -94,7 +97,7 @@ func TestStatusReportsADisabledNamespaceWithExports(t *testing.T) {
 	require.Empty(t, statusOf(t, c, "").Problems)
 }
 
-func exportKind() client.Object { return kube.Object(kube.ServiceExport.WithVersion("v1beta1")) }
+func exportKind() client.Object { return kube.Object(mcs.ServiceExport.WithVersion("v1beta1")) }
 
 func TestStatusWithRightsInOneNamespace(t *testing.T) {
 	c := interceptor.NewClient(daemonObjects{export: exported(nil), valid: "True", advertised: globalIP, listed: globalIP}.stored(t), interceptor.Funcs{
@@ -106,7 +109,7 @@ func TestStatusWithRightsInOneNamespace(t *testing.T) {
 		},
 	})
 	require.True(t, statusOf(t, c, "rook-ceph").Healthy)
-	require.Empty(t, check.WebhookFailures(t.Context(), c))
+	require.Empty(t, check.WebhookFailures(t.Context(), c, v1alpha1.Name))
 }
 
 func TestStatusReportsThePeerToken(t *testing.T) {
@@ -127,11 +130,11 @@ func TestStatusReportsThePeerToken(t *testing.T) {
 		"the CephCluster is not migrated": {clusterIP, monlist.RookMemory{ReconcileTook: time.Minute}, []string{}},
 	} {
 		c := daemonObjects{export: exported(nil), valid: "True", advertised: test.mon, listed: test.mon}.stored(t)
-		object := view.NewAddresses(inventory.Cluster{Namespace: "rook-ceph", Name: "my-cluster"})
+		object := store.NewObject(inventory.Cluster{Namespace: "rook-ceph", Name: "my-cluster"})
 		require.NoError(t, c.Get(t.Context(), client.ObjectKeyFromObject(object), object))
-		stored := view.ReadAddresses(object)
+		stored := store.Decode(object).Status
 		stored.RookMemory = test.rookMemory.Data()
-		require.NoError(t, view.SetAddresses(object, stored))
+		require.NoError(t, store.SetStatus(object, stored))
 		require.NoError(t, c.Update(t.Context(), object))
 		require.Equal(t, test.want, statusOf(t, c, "").PeerTokens, name)
 	}

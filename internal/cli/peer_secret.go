@@ -63,7 +63,7 @@ func peerSecretCommand(version string) *cobra.Command {
 
 // peerSecret returns the Secret for the peer. The error is an unhealthyError if Rook has to write the token again.
 func (c connection) peerSecret(ctx context.Context, what mirrored) (*corev1.Secret, error) {
-	facts, err := c.planFacts(ctx, c.namespace)
+	facts, err := c.planInput(ctx, c.namespace)
 	if err != nil {
 		return nil, err
 	}

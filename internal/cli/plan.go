@@ -35,19 +35,22 @@ func planCommand(version string) *cobra.Command {
 		}
 		var all []migration.Input
 		for _, namespace := range namespaces {
-			facts, err := c.planFacts(cmd.Context(), namespace)
+			facts, err := c.planInput(cmd.Context(), namespace)
 			if err != nil {
 				return err
 			}
 			all = append(all, facts)
 		}
+		if note := c.settingsNote(); note != "" {
+			printText(cmd.ErrOrStderr(), "WARNING: ", note)
+		}
 		return printPlans(cmd.OutOrStdout(), output, all)
 	})
 }
 
-// planFacts reads a namespace that has a CephCluster.
-func (c connection) planFacts(ctx context.Context, namespace string) (migration.Input, error) {
-	facts, err := readFacts(ctx, c.view, namespace)
+// planInput reads a namespace that has a CephCluster.
+func (c connection) planInput(ctx context.Context, namespace string) (migration.Input, error) {
+	facts, err := c.readNamespace(ctx, namespace)
 	if err != nil {
 		return migration.Input{}, err
 	}

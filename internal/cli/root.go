@@ -58,7 +58,17 @@ func Root(version, program string) *cobra.Command {
 			}
 		},
 	}
-	for _, cmd := range []*cobra.Command{managerCommand(version), statusCommand(version), checkCommand(version), planCommand(version), probeCommand(version), versionCommand(version), peerSecretCommand(version), gatherCommand(version)} {
+	commands := []*cobra.Command{
+		managerCommand(version),
+		statusCommand(version),
+		checkCommand(version),
+		planCommand(version),
+		probeCommand(version),
+		versionCommand(version),
+		peerSecretCommand(version),
+		gatherCommand(version),
+	}
+	for _, cmd := range commands {
 		helped(cmd, displayName(program))
 		root.AddCommand(cmd)
 	}

@@ -24,12 +24,16 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/exporter/status"
 	"github.com/rook-clusterset/rook-clusterset/internal/admit"
 	"github.com/rook-clusterset/rook-clusterset/internal/advertise"
+	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/store"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
+	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 )
 
 const (
@@ -65,12 +69,12 @@ func newScheme() *runtime.Scheme {
 func (d daemonObjects) stored(t *testing.T, more ...client.Object) client.WithWatch {
 	t.Helper()
 	scheme := newScheme()
-	mapper := meta.NewDefaultRESTMapper([]schema.GroupVersion{{Group: kube.CephCluster.Group, Version: "v1"}, {Group: kube.ServiceExport.Group, Version: "v1beta1"}, {Group: "submariner.io", Version: "v1alpha1"}, v1alpha1.AddressesKind.GroupVersion(), corev1.SchemeGroupVersion})
+	mapper := meta.NewDefaultRESTMapper([]schema.GroupVersion{{Group: kube.CephCluster.Group, Version: "v1"}, {Group: mcs.ServiceExport.Group, Version: "v1beta1"}, {Group: "submariner.io", Version: "v1alpha1"}, v1alpha1.AddressesKind.GroupVersion(), corev1.SchemeGroupVersion})
 	mapper.Add(corev1.SchemeGroupVersion.WithKind("Namespace"), meta.RESTScopeRoot)
 	for _, gk := range []struct {
 		name string
 		kind kube.Kind
-	}{{"v1", view.Kinds()[0]}, {"v1beta1", view.Kinds()[1]}, {v1alpha1.AddressesKind.Version, view.Kinds()[2]}} {
+	}{{"v1", fixture.Kinds()[0]}, {"v1beta1", fixture.Kinds()[1]}, {v1alpha1.AddressesKind.Version, fixture.Kinds()[2]}} {
 		gvk := gk.kind.WithVersion(gk.name)
 		mapper.Add(gvk, meta.RESTScopeNamespace)
 		scheme.AddKnownTypeWithName(gvk, &unstructured.Unstructured{})
@@ -97,17 +101,17 @@ func (d daemonObjects) objects() []client.Object {
 		cluster,
 	}
 	if d.export != nil {
-		export := kube.Object(kube.ServiceExport.WithVersion("v1beta1"))
+		export := kube.Object(mcs.ServiceExport.WithVersion("v1beta1"))
 		export.SetNamespace(namespace)
 		export.SetName(name)
 		export.SetLabels(v1alpha1.ManagedLabels())
 		if d.valid != "" {
 			export.Object["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Valid", "status": d.valid, "reason": "Said"}}}
 		}
-		var status inventory.AddressesStatus
-		status.Store(name, d.export.Record)
-		addresses := view.NewAddresses(inventory.Cluster{Namespace: namespace, Name: "my-cluster"})
-		utilruntime.Must(view.SetAddresses(addresses, status))
+		var status v1alpha1.CephClusterAddressesStatus
+		store.AddRecord(&status, name, d.export.Record)
+		addresses := store.NewObject(inventory.Cluster{Namespace: namespace, Name: "my-cluster"})
+		utilruntime.Must(store.SetStatus(addresses, status))
 		objects = append(objects, export, addresses)
 	}
 	if d.advertised != "" {
@@ -134,8 +138,8 @@ func (d daemonObjects) objects() []client.Object {
 func metric(t *testing.T, c client.Client) string {
 	t.Helper()
 	registry := prometheus.NewRegistry()
-	v := view.New(view.Readers{Cached: c, Live: c}, kube.Discovered{Mapper: c.RESTMapper()})
-	require.NoError(t, registry.Register(view.States{View: v}))
+	v := fixture.View(view.Readers{Cached: c, Live: c}, kube.Discovered{Mapper: c.RESTMapper()})
+	require.NoError(t, registry.Register(status.States{View: v}))
 	families, err := registry.Gather()
 	require.NoError(t, err)
 	for _, family := range families {

@@ -27,7 +27,7 @@ func statusCommand(version string) *cobra.Command {
 		if err := requireInstall(cmd.Context(), c); err != nil {
 			return err
 		}
-		form, err := gatherStatus(cmd.Context(), c, c.namespace, check.WebhookFailures(cmd.Context(), c.Client))
+		form, err := gatherStatus(cmd.Context(), c, c.namespace, check.WebhookFailures(cmd.Context(), c.Client, c.managerNamespace))
 		if err != nil {
 			return err
 		}
@@ -46,7 +46,7 @@ func statusCommand(version string) *cobra.Command {
 
 // gatherStatus returns the status of a namespace, or of all that are enabled. The problems are added to those that it finds.
 func gatherStatus(ctx context.Context, c connection, namespace string, problems []string) (statusForm, error) {
-	for _, kind := range view.Kinds() {
+	for _, kind := range view.Kinds(c.resolver.Kinds()) {
 		if _, served := c.installed.InstalledAs(kind.GroupKind); !served && kind.Needed {
 			problems = append(problems, kind.String()+" is not installed")
 		}
@@ -61,7 +61,7 @@ func gatherStatus(ctx context.Context, c connection, namespace string, problems 
 	var rows []daemonStatus
 	var warnings, tokens []string
 	for _, ns := range namespaces {
-		facts, err := readFacts(ctx, c.view, ns)
+		facts, err := c.readNamespace(ctx, ns)
 		if err != nil {
 			return statusForm{}, err
 		}
@@ -69,7 +69,11 @@ func gatherStatus(ctx context.Context, c connection, namespace string, problems 
 			rows = append(rows, statusRow(daemon))
 		}
 		problems = append(problems, namespaceNotes(facts.Snapshot)...)
-		warnings = append(warnings, migrationNotes(facts)...)
+		notes := migrationNotes(facts)
+		if note := c.settingsNote(); note != "" && len(notes) > 0 {
+			notes = append(notes, note)
+		}
+		warnings = append(warnings, notes...)
 		// No peer can use the token of a cluster without global IPs.
 		if facts.Cluster != nil && slices.ContainsFunc(facts.Daemons, func(d inventory.Daemon) bool { return d.Daemon.Type == rook.Mon && d.AtGlobalIP() }) {
 			tokens = append(tokens, tokenLine(*facts.Cluster, facts.RookMemory, facts.Daemons))

@@ -21,7 +21,7 @@ type Cluster struct {
 	rook.Network
 	// HasGlobalIPs is true if a mon was created with a global IP. It is only set if the network does not support global IPs.
 	HasGlobalIPs bool
-	// NoExportKind is true if the ServiceExport CRD is not installed.
+	// NoExportKind is true if the provider lacks the CRD in which it stores exports.
 	NoExportKind bool
 	// NativeMultiCluster is true if Rook itself exports the daemons.
 	NativeMultiCluster bool

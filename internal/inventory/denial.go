@@ -17,13 +17,13 @@ import (
 // Denial is a write of rook-clusterset that the API server denied, for example because of an admission policy or a quota. It is an error.
 type Denial struct {
 	// Kind and Name are those of the object. The scale of a Deployment has the kind Deployment.
-	Kind string `json:"kind"`
-	Name string `json:"name"`
+	Kind string
+	Name string
 	// Message is that of the API server.
-	Message string `json:"message"`
+	Message string
 	// Since is when the leader first got a denial of this write, and Last when it got the latest one.
-	Since time.Time `json:"since,omitzero"`
-	Last  time.Time `json:"-"`
+	Since time.Time
+	Last  time.Time
 }
 
 // maxDenial limits the message, so that an event has room for the remedy.
@@ -59,9 +59,9 @@ func (d *Denial) Action() string { return "Write" + d.Kind }
 
 // Remedy returns what an admin can do, without a full stop.
 func (d *Denial) Remedy(namespace string) string {
-	exempt := "Exempt ServiceAccount rook-clusterset/rook-clusterset from that rule"
+	exempt := "Exempt the ServiceAccount of rook-clusterset from that rule"
 	if strings.Contains(d.Message, "ValidatingAdmissionPolicy '"+v1alpha1.Manager+"-") {
-		exempt = "Another admission policy has probably changed the write: exempt ServiceAccount rook-clusterset/rook-clusterset from it"
+		exempt = "Another admission policy has probably changed the write: exempt the ServiceAccount of rook-clusterset from it"
 	}
 	switch d.Kind {
 	case "Service":

@@ -8,46 +8,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
-	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
-	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 func TestMissingExportIsEmpty(t *testing.T) {
-}
-
-func TestReasonAndMessageOfValidAreRead(t *testing.T) {
-	e := inventory.ReadExport(&metav1.ObjectMeta{}, &metav1.Condition{Status: metav1.ConditionFalse, Reason: "AwaitingExport", Message: "m"})
-	require.Equal(t, metav1.ConditionFalse, e.Valid)
-	require.Equal(t, "AwaitingExport", e.ValidReason)
-	require.Equal(t, "m", e.ValidMessage)
-	require.Empty(t, inventory.ReadExport(&metav1.ObjectMeta{}, nil).Valid, "the condition is not reported")
-}
-
-func TestOtherConditionsWithProblemsAreReported(t *testing.T) {
-	of := func(kind, status, why, message string) *metav1.Condition {
-		return &metav1.Condition{Type: kind, Status: metav1.ConditionStatus(status), Reason: why, Message: message}
-	}
-	for name, c := range map[string]struct {
-		valid  *metav1.Condition
-		beside []*metav1.Condition
-		want   string
-		why    string
-	}{
-		"neither Ready nor Conflict is reported":       {of("Valid", "False", "NoService", "m"), []*metav1.Condition{nil, nil}, "", "ServiceExport ns/rook-ceph-mon-a: NoService: m"},
-		"Ready without a conflict":                     {of("Valid", "False", "NoService", "m"), []*metav1.Condition{of("Ready", "True", "Ready", ""), of("Conflict", "False", "NoConflicts", "")}, "", "ServiceExport ns/rook-ceph-mon-a: NoService: m"},
-		"not Ready":                                    {of("Valid", "False", "NoService", "m"), []*metav1.Condition{of("Ready", "False", "Pending", "p")}, "Ready False (Pending: p)", "ServiceExport ns/rook-ceph-mon-a: NoService: m; Ready False (Pending: p)"},
-		"Valid with a conflict":                        {of("Valid", "True", "", ""), []*metav1.Condition{nil, of("Conflict", "True", "PortConflict", "")}, "Conflict True (PortConflict)", "ServiceExport ns/rook-ceph-mon-a is Valid; Conflict True (PortConflict)"},
-		"not Ready and with a conflict, without Valid": {nil, []*metav1.Condition{of("Ready", "Unknown", "", ""), of("Conflict", "True", "", "c")}, "Ready Unknown (no reason given), Conflict True (c)", "ServiceExport ns/rook-ceph-mon-a: its condition Valid is not reported yet; Ready Unknown (no reason given), Conflict True (c)"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			meta := &metav1.ObjectMeta{Labels: v1alpha1.ManagedLabels()}
-			e := inventory.ReadExport(meta, c.valid, c.beside...)
-			require.Equal(t, c.want, e.OtherConditions)
-			require.Equal(t, c.why, e.NotReadyReason(rook.Daemon{Type: rook.Mon, ID: "a", Namespace: "ns"}).Detail)
-		})
-	}
 }
 
 func TestDaemonNeedsAnAddressOfAValidManagedExport(t *testing.T) {

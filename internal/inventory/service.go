@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -89,4 +90,10 @@ func IsMonServiceOf(service *corev1.Service, cluster Cluster) bool {
 
 func servicePort(name string, port int32) corev1.ServicePort {
 	return corev1.ServicePort{Name: name, Port: port, TargetPort: intstr.FromInt32(port), Protocol: corev1.ProtocolTCP}
+}
+
+// Adoption returns the metadata that makes an object of Rook a managed one: our labels, and its owners without the CephCluster. The UID is
+// the precondition of the patch.
+func Adoption(uid types.UID, owners []metav1.OwnerReference) map[string]any {
+	return map[string]any{"uid": uid, "labels": v1alpha1.ManagedLabels(), "ownerReferences": rook.WithoutCephClusters(owners)}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"reflect"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -23,6 +24,20 @@ type Paged struct {
 	Size int
 	// Keep returns the part of an object that stays in memory, or nil for none. If it is nil, all objects are complete.
 	Keep func(runtime.Object) runtime.Object
+}
+
+// Get implements client.Reader. The object has the part that Keep returns.
+func (p Paged) Get(ctx context.Context, key client.ObjectKey, object client.Object, opts ...client.GetOption) error {
+	if err := p.Reader.Get(ctx, key, object, opts...); err != nil {
+		return err
+	}
+	if p.Keep == nil {
+		return nil
+	}
+	if kept := p.Keep(object); kept != nil {
+		reflect.ValueOf(object).Elem().Set(reflect.ValueOf(kept).Elem())
+	}
+	return nil
 }
 
 // List implements client.Reader. Too many objects are an error. After an error, the list has the first ones. With the option

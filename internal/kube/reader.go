@@ -134,3 +134,14 @@ func Latest(conditions []metav1.Condition, conditionType string) *metav1.Conditi
 	}
 	return newest
 }
+
+// Get reads one object, or returns nil if it does not exist. kind is its name in an error. The object must not be changed.
+func Get[T client.Object](ctx context.Context, reader client.Reader, namespace, name, kind string, into T) (none T, err error) {
+	switch err := reader.Get(ctx, types.NamespacedName{Namespace: namespace, Name: name}, into, client.UnsafeDisableDeepCopy); {
+	case err == nil:
+		return into, nil
+	case !Absent(err):
+		return none, fmt.Errorf("read %s %s: %w", kind, path.Join(namespace, name), err)
+	}
+	return none, nil
+}

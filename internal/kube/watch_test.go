@@ -25,7 +25,7 @@ const exportsCRD = "serviceexports.multicluster.x-k8s.io"
 
 var wanted = []Kind{
 	{GroupKind: CephCluster, Plural: "cephclusters", Versions: []string{"v1"}, Needed: true},
-	{GroupKind: ServiceExport, Plural: "serviceexports", Versions: []string{"v1beta1", "v1alpha1"}, Needed: true},
+	{GroupKind: serviceExport, Plural: "serviceexports", Versions: []string{"v1beta1", "v1alpha1"}, Needed: true},
 }
 
 // definitions is a cache with CustomResourceDefinitions, and informers that do nothing.
@@ -188,7 +188,7 @@ func TestNewestKnownVersionOfAKindIsWatched(t *testing.T) {
 			d := newDefinitions(t)
 			d.objects[exportsCRD] = definition(exportsCRD, c.served...)
 			k := running(t, d)
-			gvk, served := k.InstalledAs(ServiceExport)
+			gvk, served := k.InstalledAs(serviceExport)
 			require.Equal(t, c.want, gvk.Version)
 			require.Equal(t, c.want != "", served)
 			require.Equal(t, c.want != "", d.runs(gvk))
@@ -223,7 +223,7 @@ func TestKindThatIsRemovedAndInstalledAgain(t *testing.T) {
 		defer mu.Unlock()
 		gone = append(gone, gk)
 	})
-	alpha, beta := ServiceExport.WithVersion("v1alpha1"), ServiceExport.WithVersion("v1beta1")
+	alpha, beta := serviceExport.WithVersion("v1alpha1"), serviceExport.WithVersion("v1beta1")
 	sofar := func() []schema.GroupVersionKind {
 		mu.Lock()
 		defer mu.Unlock()
@@ -237,9 +237,9 @@ func TestKindThatIsRemovedAndInstalledAgain(t *testing.T) {
 	eventually(t, func() bool {
 		mu.Lock()
 		defer mu.Unlock()
-		return slices.Equal(gone, []schema.GroupKind{ServiceExport})
+		return slices.Equal(gone, []schema.GroupKind{serviceExport})
 	})
-	_, served := k.InstalledAs(ServiceExport)
+	_, served := k.InstalledAs(serviceExport)
 	require.False(t, served)
 	require.False(t, d.runs(alpha), "its informer would log errors")
 	d.set(t, exportsCRD, "v1beta1")
@@ -259,18 +259,18 @@ func TestAnotherVersionIsWatchedIfTheCurrentOneIsRemoved(t *testing.T) {
 	require.Equal(t, "v1alpha1", (<-came).Version)
 	d.set(t, exportsCRD, "v1beta1")
 	require.Equal(t, "v1beta1", (<-came).Version)
-	require.False(t, d.runs(ServiceExport.WithVersion("v1alpha1")))
-	require.True(t, d.runs(ServiceExport.WithVersion("v1beta1")))
+	require.False(t, d.runs(serviceExport.WithVersion("v1alpha1")))
+	require.True(t, d.runs(serviceExport.WithVersion("v1beta1")))
 }
 
 func TestWatchOfAKindIsRetried(t *testing.T) {
 	d := newDefinitions(t)
 	d.objects[exportsCRD] = definition(exportsCRD, "v1alpha1")
-	d.unwatchable[ServiceExport] = errors.New("no matches for kind")
+	d.unwatchable[serviceExport] = errors.New("no matches for kind")
 	k := running(t, d)
 	require.Len(t, missing(k), 2)
 	d.mu.Lock()
-	delete(d.unwatchable, ServiceExport)
+	delete(d.unwatchable, serviceExport)
 	d.mu.Unlock()
 	eventually(t, func() bool { return len(missing(k)) == 1 })
 }
@@ -309,7 +309,7 @@ func TestKindsAreNotReadyBeforeTheFirstList(t *testing.T) {
 }
 
 func TestForbiddenOptionalKindIsOmittedAndRetried(t *testing.T) {
-	imports := Kind{GroupKind: schema.GroupKind{Group: ServiceExport.Group, Kind: "ServiceImport"}, Plural: "serviceimports", Versions: []string{"v1alpha1"}}
+	imports := Kind{GroupKind: schema.GroupKind{Group: serviceExport.Group, Kind: "ServiceImport"}, Plural: "serviceimports", Versions: []string{"v1alpha1"}}
 	d := newDefinitions(t)
 	d.objects[imports.Plural+"."+imports.Group] = definition(imports.Plural+"."+imports.Group, "v1alpha1")
 	d.forbidden[imports.GroupKind] = true
@@ -333,8 +333,10 @@ func TestForbiddenOptionalKindIsOmittedAndRetried(t *testing.T) {
 func TestForbiddenRequiredKindIsServed(t *testing.T) {
 	d := newDefinitions(t)
 	d.objects[exportsCRD] = definition(exportsCRD, "v1alpha1")
-	d.forbidden[ServiceExport] = true
+	d.forbidden[serviceExport] = true
 	k := running(t, d)
-	_, served := k.InstalledAs(ServiceExport)
+	_, served := k.InstalledAs(serviceExport)
 	require.True(t, served)
 }
+
+var serviceExport = schema.GroupKind{Group: "multicluster.x-k8s.io", Kind: "ServiceExport"}

@@ -3,10 +3,10 @@ package manager
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	"k8s.io/client-go/rest"
@@ -14,7 +14,6 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	webhookserver "sigs.k8s.io/controller-runtime/pkg/webhook"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/certs"
@@ -23,14 +22,18 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
 	"github.com/rook-clusterset/rook-clusterset/internal/probe"
+	"github.com/rook-clusterset/rook-clusterset/internal/store"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 	"github.com/rook-clusterset/rook-clusterset/webhook"
 )
 
+// statusInterval is the minimum time between two writes of one CephClusterAddresses by the leader.
+const statusInterval = time.Second
+
 // Run runs a replica until the context ends. restConfig returns how to reach the API server, and errOut gets the log.
 func Run(ctx context.Context, restConfig func() (*rest.Config, error), version string, o Options, errOut io.Writer) error {
-	if err := o.complete(); err != nil {
+	if err := o.validate(); err != nil {
 		return err
 	}
 	logger, err := newLogger(errOut, o.logFormat, o.logLevel)
@@ -47,110 +50,127 @@ func Run(ctx context.Context, restConfig func() (*rest.Config, error), version s
 	if err != nil {
 		return err
 	}
-	logger.Info("starting", "version", version, "hold", o.hold, "maxHeld", o.maxHeld, "orphanGrace", o.orphanGrace)
+	logger.Info("starting", "version", version, "hold", o.settings.Hold.Duration, "maxHeld", o.settings.MaxHeld, "orphanGrace", o.settings.OrphanGrace.Duration)
 	if err := mgr.Start(ctx); err != nil {
 		return fmt.Errorf("run the manager: %w", err)
 	}
 	return nil
 }
 
+// replica has the parts that admission and the leader share.
+type replica struct {
+	mgr       ctrl.Manager
+	caches    caches
+	installed *kube.Watch
+	live      client.Reader
+	view      *view.View
+}
+
 func (o *Options) newManager(ctx context.Context, config *rest.Config, version string) (ctrl.Manager, error) {
 	// The API server is near, so compression only costs CPU time.
 	config.DisableCompression = true
-	clients, err := clientsOf(o.clientCA)
+	r, err := o.newReplica(ctx, config)
 	if err != nil {
 		return nil, err
 	}
-	wanted := append(view.Kinds(), resolver.Kinds()...)
-	mgr, err := ctrl.NewManager(config, o.managerOptions(view.Options(wanted, certs.WebhookConfigurationName), clients))
-	if err != nil {
-		return nil, fmt.Errorf("set up the manager: %w", err)
-	}
-	prepared, preparedErr := newCache(ctx, mgr, view.PreparedOptions())
-	operators, operatorsErr := newCache(ctx, mgr, view.OperatorOptions())
-	overrides, overridesErr := newCache(ctx, mgr, view.OverrideOptions())
-	if err := errors.Join(preparedErr, operatorsErr, overridesErr); err != nil {
-		return nil, err
-	}
-	if err := errors.Join(view.Index(ctx, mgr.GetFieldIndexer()), view.IndexPrepared(ctx, prepared)); err != nil {
-		return nil, err
-	}
-	installed, err := kube.NewWatch(mgr, wanted)
-	if err != nil {
-		return nil, fmt.Errorf("set up the watch of kinds: %w", err)
-	}
-	live := kube.Retrying{Reader: mgr.GetAPIReader()}
-	v := view.New(view.Readers{Cached: mgr.GetCache(), Live: live, Prepared: prepared, Operators: operators, Overrides: overrides}, installed)
-	v.SetIPv6(o.expectsIPv6())
-	resolves := resolver.New(mgr.GetCache(), live, installed, o.resolver)
-	v.SetRanges(resolves.Ranges)
-	v.SetSources(view.SourcesOf(resolves))
-	leader, err := o.newLeader(mgr)
-	if err != nil {
-		return nil, err
-	}
-	writer := status.NewWriter(mgr.GetClient(), v)
-	var reach *status.Reach
-	if o.connectToMons {
-		reach = status.NewReach(v, probe.Greet, mgr.GetLogger())
-		if err := leader.Add(reach); err != nil {
-			return nil, fmt.Errorf("add the connections to mons to the manager: %w", err)
-		}
-	}
-	if err := errors.Join(
-		exporter.Setup(leader, []cache.Cache{prepared, overrides}, v, installed, resolves, o.orphanGrace, writer.Throttle),
-		writer.Setup(leader, reach),
-		migration.Setup(leader, v, migration.Settings{Disabled: !o.migrate, Settle: o.settle, Slack: o.slack}, writer.Write),
-	); err != nil {
+	if err := o.addLeader(r); err != nil {
 		return nil, fmt.Errorf("set up the controllers of the leader: %w", err)
 	}
-	ensurer := exporter.NewEnsurer(mgr.GetClient(), live, installed)
-	installation := &appsv1.Deployment{}
-	err = live.Get(ctx, client.ObjectKey{Namespace: v1alpha1.Name, Name: v1alpha1.Name}, installation)
-	if client.IgnoreNotFound(err) != nil {
-		return nil, fmt.Errorf("read the image of the manager, which MDS daemons and mgrs need: %w", err)
-	}
-	if err := webhook.Setup(mgr, v, ensurer, resolves, installed.Subscribe, webhook.Options{
-		Hold: o.hold, MaxHeld: o.maxHeld, ShutdownDelay: webhook.ShutdownDelay, Sources: resolver.Kinds(), Image: InstalledImage(installation, version),
-	}); err != nil {
+	if err := o.addWebhook(ctx, r, version); err != nil {
 		return nil, fmt.Errorf("set up the webhook: %w", err)
 	}
-	return mgr, addProbes(ctx, mgr, installed, o)
+	return r.mgr, addProbes(ctx, r.mgr, r.installed, o)
 }
 
-func (o *Options) managerOptions(caches cache.Options, clients func(*tls.Config)) ctrl.Options {
-	return ctrl.Options{
+func (o *Options) newReplica(ctx context.Context, config *rest.Config) (replica, error) {
+	requireClientCA, err := clientsOf(o.clientCA)
+	if err != nil {
+		return replica{}, err
+	}
+	scope := kube.NewScope()
+	// The caches need the kinds, and the provider needs the caches.
+	wanted := view.Kinds(o.NewProvider(o.settings, resolver.Clients{}).Kinds())
+	mgr, err := ctrl.NewManager(config, ctrl.Options{
 		Scheme:                 kube.Scheme(),
-		Cache:                  caches,
+		Cache:                  view.CacheOptions(wanted, scope, certs.WebhookConfigurationName),
 		Metrics:                o.metricsOptions(),
 		HealthProbeBindAddress: o.probeAddress,
-		WebhookServer: webhookserver.NewServer(webhookserver.Options{
+		WebhookServer: webhook.NewServer(webhook.ServerOptions{
 			Port:    o.webhookPort,
 			CertDir: o.certDir,
-			TLSOpts: append(o.tlsOptions(), clients),
+			TLSOpts: append(o.tlsOptions(), requireClientCA),
+			MaxHeld: o.settings.MaxHeld,
 		}),
+	})
+	if err != nil {
+		return replica{}, fmt.Errorf("set up the manager: %w", err)
 	}
+	r := replica{mgr: mgr, live: kube.NewShared(kube.Retrying{Reader: mgr.GetAPIReader()})}
+	if r.caches, err = addCaches(ctx, mgr, scope); err != nil {
+		return replica{}, err
+	}
+	if r.installed, err = kube.NewWatch(mgr, wanted); err != nil {
+		return replica{}, fmt.Errorf("set up the watch of kinds: %w", err)
+	}
+	clients := resolver.Clients{Cached: mgr.GetCache(), Live: r.live, Writer: mgr.GetClient(), Installed: r.installed}
+	r.view = view.New(view.Options{
+		Readers: view.Readers{
+			Cached:    clients.Cached,
+			Live:      clients.Live,
+			Prepared:  r.caches.prepared,
+			Operators: r.caches.operators,
+			Overrides: r.caches.overrides,
+		},
+		Installed: r.installed,
+		Store: store.New(store.Options{
+			Cached:        clients.Cached,
+			Live:          clients.Live,
+			Writer:        clients.Writer,
+			Installed:     r.installed,
+			WriteInterval: statusInterval,
+		}),
+		Resolver:           NewResolver(o.NewProvider, o.settings, clients),
+		Scope:              scope,
+		ResolvesNewDaemons: true,
+	})
+	return r, nil
 }
 
-// newCache adds a cache to the manager, because each cache has one selector for a kind.
-func newCache(ctx context.Context, mgr ctrl.Manager, options cache.Options) (cache.Cache, error) {
-	options.HTTPClient, options.Scheme, options.Mapper = mgr.GetHTTPClient(), mgr.GetScheme(), mgr.GetRESTMapper()
-	added, err := cache.New(mgr.GetConfig(), options)
+// addLeader adds everything that only the leader runs.
+func (o *Options) addLeader(r replica) error {
+	leader, err := o.newLeader(r.mgr)
 	if err != nil {
-		return nil, fmt.Errorf("set up a cache: %w", err)
+		return err
 	}
-	for object := range options.ByObject {
-		if _, err := added.GetInformer(ctx, object, cache.BlockUntilSynced(false)); err != nil {
-			return nil, fmt.Errorf("watch %T: %w", object, err)
+	var reach *status.Reach
+	if o.connectToMons {
+		reach = status.NewReach(r.view, probe.Greet, r.mgr.GetLogger())
+		if err := leader.Add(reach); err != nil {
+			return fmt.Errorf("add the connections to mons: %w", err)
 		}
 	}
-	if err := mgr.Add(awaited{added}); err != nil {
-		return nil, fmt.Errorf("add a cache to the manager: %w", err)
-	}
-	return added, nil
+	writer := status.NewWriter(r.view)
+	configMaps := []cache.Cache{r.caches.prepared, r.caches.overrides}
+	return errors.Join(
+		exporter.Setup(leader, configMaps, r.view, r.installed, o.settings.OrphanGrace.Duration),
+		writer.Setup(leader, reach),
+		migration.Setup(leader, r.view, MigrationSettings(o.settings), writer.Write),
+		leader.Add(&publisher{mgr: r.mgr, namespace: o.namespace, settings: o.settings}),
+	)
 }
 
-// awaited is a cache that has to sync before the manager starts the watch of kinds, without which a replica is not ready.
-type awaited struct{ cache.Cache }
-
-func (c awaited) GetCache() cache.Cache { return c.Cache }
+func (o *Options) addWebhook(ctx context.Context, r replica, version string) error {
+	deployment := &appsv1.Deployment{}
+	err := r.live.Get(ctx, client.ObjectKey{Namespace: o.namespace, Name: v1alpha1.Name}, deployment)
+	if client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("read the image of the manager, which MDS daemons and mgrs need: %w", err)
+	}
+	ensurer := exporter.NewEnsurer(r.view, r.mgr.GetClient(), r.live)
+	return webhook.Setup(r.mgr, r.view, ensurer, r.view.Resolver, r.installed.Subscribe, webhook.Options{
+		Hold:          o.settings.Hold.Duration,
+		MaxHeld:       o.settings.MaxHeld,
+		ShutdownDelay: webhook.ShutdownDelay,
+		Sources:       r.view.Resolver.Kinds(),
+		Image:         InstalledImage(deployment, version),
+	})
+}

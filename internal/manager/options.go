@@ -5,26 +5,20 @@ import (
 	"fmt"
 	"net/netip"
 	"os"
-	"slices"
 	"time"
 
 	"github.com/spf13/pflag"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/internal/migration"
-	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
 // Options are the flags of the manager. Their help texts are the documentation.
 type Options struct {
+	// NewProvider is DefaultProvider after AddFlags.
+	NewProvider NewProviderFunc
+
 	namespace      string
-	resolver       resolver.Options
-	globalCIDRs    []string
-	hold           time.Duration
-	maxHeld        int
-	orphanGrace    time.Duration
-	migrate        bool
-	settle, slack  time.Duration
+	settings       v1alpha1.ManagerSettings
 	connectToMons  bool
 	leaderElect    bool
 	webhookPort    int
@@ -40,18 +34,22 @@ type Options struct {
 
 // AddFlags adds the flags, and sets the options to their defaults.
 func (o *Options) AddFlags(f *pflag.FlagSet) {
+	o.NewProvider = DefaultProvider
+	o.settings = DefaultSettings()
+	s := &o.settings
 	f.StringVarP(&o.namespace, "namespace", "n", cmp.Or(os.Getenv("POD_NAMESPACE"), v1alpha1.Name), "namespace that rook-clusterset is installed in")
-	f.StringVar(&o.resolver.ClusterID, "cluster-id", "", "ID of this cluster in the clusterset; by default it is read from the ClusterProperty cluster.clusterset.k8s.io or from Submariner")
-	f.StringSliceVar(&o.globalCIDRs, "global-cidr", nil, "range of this cluster's global IPs, such as 242.0.0.0/16; by default it is read from Submariner")
-	f.BoolVar(&o.resolver.AllowClusterIP, "allow-cluster-ip", false, "accept a Service's own ClusterIP as its global IP: for clustersets whose networks do not overlap")
-	f.StringVar(&o.resolver.DNSServer, "dns-server", "", "DNS server (host or host:port) for clusterset.local; by default those of /etc/resolv.conf")
-	f.BoolVar(&o.resolver.DNSWithoutClusterID, "dns-without-cluster-id", false, "also ask DNS for names without the ID of a cluster; dangerous where a peer has a Service of the same name")
-	f.DurationVar(&o.hold, "hold", 20*time.Second, "how long the write of a new daemon waits for its global IP before it is refused; at most 25s")
-	f.IntVar(&o.maxHeld, "max-held", 100, "how many writes may wait at once; a quarter of them in one namespace")
-	f.DurationVar(&o.orphanGrace, "orphan-grace", time.Hour, "how long the export of a missing daemon is kept; its deletion releases the global IP for good")
-	f.BoolVar(&o.migrate, "migrate", true, "migrate existing clusters to global IPs, one mon or OSD at a time")
-	f.DurationVar(&o.settle, "migrate-settle", migration.DefaultSettings.Settle, "how long after the last restart of a daemon Rook must have updated the status, before the next mon or OSD is migrated")
-	f.DurationVar(&o.slack, "migrate-slack", migration.DefaultSettings.Slack, "how much longer than its own timeout Rook may take to replace a mon, before the mon is started again")
+	f.StringVar(&s.ClusterID, "cluster-id", "", "ID of this cluster in the clusterset; by default it is read from the ClusterProperty cluster.clusterset.k8s.io or from Submariner")
+	f.StringSliceVar(&s.GlobalCIDRs, "global-cidr", nil, "range of this cluster's global IPs, such as 242.0.0.0/16; by default it is read from Submariner")
+	f.BoolVar(&s.AllowClusterIP, "allow-cluster-ip", false, "accept a Service's own ClusterIP as its global IP: for clustersets whose networks do not overlap")
+	f.StringVar(&s.DNSServer, "dns-server", "", "DNS server (host or host:port) for clusterset.local; by default those of /etc/resolv.conf")
+	f.BoolVar(&s.DNSWithoutClusterID, "dns-without-cluster-id", false, "also ask DNS for names without the ID of a cluster; dangerous where a peer has a Service of the same name")
+	f.StringVar(&s.SubmarinerNamespace, "submariner-namespace", s.SubmarinerNamespace, "namespace of Submariner; its objects in other namespaces are ignored")
+	f.DurationVar(&s.Hold.Duration, "hold", s.Hold.Duration, "how long the write of a new daemon waits for its global IP before it is refused; at most 25s")
+	f.IntVar(&s.MaxHeld, "max-held", s.MaxHeld, "how many writes may wait at once; a quarter of them in one namespace")
+	f.DurationVar(&s.OrphanGrace.Duration, "orphan-grace", s.OrphanGrace.Duration, "how long the export of a missing daemon is kept; its deletion releases the global IP for good")
+	f.BoolVar(&s.Migrate, "migrate", s.Migrate, "migrate existing clusters to global IPs, one mon or OSD at a time")
+	f.DurationVar(&s.MigrateSettle.Duration, "migrate-settle", s.MigrateSettle.Duration, "how long after the last restart of a daemon Rook must have updated the status, before the next mon or OSD is migrated")
+	f.DurationVar(&s.MigrateSlack.Duration, "migrate-slack", s.MigrateSlack.Duration, "how much longer than its own timeout Rook may take to replace a mon, before the mon is started again")
 	f.BoolVar(&o.connectToMons, "connect-to-mons", true, "regularly connect to the mons at their global IPs, and report those that do not answer; disable it if the pods may not open connections")
 	f.BoolVar(&o.leaderElect, "leader-elect", true, "let one replica at a time run the exporter")
 	f.IntVar(&o.webhookPort, "webhook-port", 9443, "port of the admission webhook")
@@ -68,24 +66,25 @@ func (o *Options) AddFlags(f *pflag.FlagSet) {
 // maxHold is shorter than the webhook timeout of 30 s, so that the API server receives the refusal.
 const maxHold = 25 * time.Second
 
-// complete checks the flags and parses --global-cidr.
-func (o *Options) complete() (err error) {
+// validate returns an error for the first flag with an invalid value.
+func (o *Options) validate() error {
+	s := o.settings
 	if _, known := tlsVersions[o.tlsMinVersion]; !known {
 		return fmt.Errorf("--tls-min-version %q is not known: give 1.3 or 1.2", o.tlsMinVersion)
 	}
-	if o.hold < 0 || o.hold > maxHold {
-		return fmt.Errorf("--hold is %s: give 0s to %s, because the API server waits at most 30s", o.hold, maxHold)
+	if s.Hold.Duration < 0 || s.Hold.Duration > maxHold {
+		return fmt.Errorf("--hold is %s: give 0s to %s, because the API server waits at most 30s", s.Hold.Duration, maxHold)
 	}
-	if o.maxHeld < 0 {
-		return fmt.Errorf("--max-held is %d: give 0 or more", o.maxHeld)
+	if s.MaxHeld < 0 {
+		return fmt.Errorf("--max-held is %d: give 0 or more", s.MaxHeld)
 	}
-	if o.orphanGrace < 0 {
-		return fmt.Errorf("--orphan-grace is %s: give 0s or more", o.orphanGrace)
+	if s.OrphanGrace.Duration < 0 {
+		return fmt.Errorf("--orphan-grace is %s: give 0s or more", s.OrphanGrace.Duration)
 	}
-	if o.settle < 0 || o.slack < 0 {
-		return fmt.Errorf("--migrate-settle is %s and --migrate-slack %s: give 0s or more", o.settle, o.slack)
+	if s.MigrateSettle.Duration < 0 || s.MigrateSlack.Duration < 0 {
+		return fmt.Errorf("--migrate-settle is %s and --migrate-slack %s: give 0s or more", s.MigrateSettle.Duration, s.MigrateSlack.Duration)
 	}
-	o.resolver.GlobalCIDRs, err = ParseRanges(o.globalCIDRs)
+	_, err := ParseRanges(s.GlobalCIDRs)
 	return err
 }
 
@@ -99,9 +98,4 @@ func ParseRanges(texts []string) (ranges []netip.Prefix, _ error) {
 		ranges = append(ranges, prefix.Masked())
 	}
 	return ranges, nil
-}
-
-// expectsIPv6 returns whether the settings allow IPv6 addresses as global IPs. Submariner only supports IPv4.
-func (o *Options) expectsIPv6() bool {
-	return o.resolver.AllowClusterIP || slices.ContainsFunc(o.resolver.GlobalCIDRs, func(r netip.Prefix) bool { return r.Addr().Is6() && !r.Addr().Is4In6() })
 }

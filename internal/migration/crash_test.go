@@ -28,18 +28,21 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/patch"
 	"github.com/rook-clusterset/rook-clusterset/exporter/status"
 	"github.com/rook-clusterset/rook-clusterset/internal/advertise"
+	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/store"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
+	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 )
 
 const ns = "rook-ceph"
 
 var (
 	clusterKind = kube.CephCluster.WithVersion("v1")
-	exportKind  = kube.ServiceExport.WithVersion("v1beta1")
+	exportKind  = mcs.ServiceExport.WithVersion("v1beta1")
 	began       = time.Date(2026, 11, 25, 12, 0, 0, 0, time.UTC)
 )
 
@@ -53,7 +56,7 @@ func (s allServed) InstalledAs(gk schema.GroupKind) (schema.GroupVersionKind, bo
 func (allServed) Wait(context.Context) error { return nil }
 
 var everythingServed = allServed{
-	kube.CephCluster: clusterKind, kube.ServiceExport: exportKind, v1alpha1.AddressesKind.GroupKind(): v1alpha1.AddressesKind,
+	kube.CephCluster: clusterKind, mcs.ServiceExport: exportKind, v1alpha1.AddressesKind.GroupKind(): v1alpha1.AddressesKind,
 }
 
 // aCluster is a fake API server with three mons and two OSDs without global IPs. The test sets its clock.
@@ -95,8 +98,8 @@ func newCluster(t *testing.T) *aCluster {
 	}
 	objects = append(objects, daemonObjects(rook.OSD, "0", "")...)
 	objects = append(objects, daemonObjects(rook.OSD, "1", "")...)
-	addresses := view.NewAddresses(inventory.Cluster{Namespace: ns, Name: "my-cluster"})
-	require.NoError(t, view.SetAddresses(addresses, inventory.AddressesStatus{RookMemory: monlist.RookMemory{Written: began}.Data()}))
+	addresses := store.NewObject(inventory.Cluster{Namespace: ns, Name: "my-cluster"})
+	require.NoError(t, store.SetStatus(addresses, v1alpha1.CephClusterAddressesStatus{RookMemory: monlist.RookMemory{Written: began}.Data()}))
 	objects = append(objects, addresses)
 	c.world = fake.NewClientBuilder().WithScheme(scheme).WithObjects(objects...).WithStatusSubresource(&appsv1.Deployment{}, addresses).
 		WithIndex(&appsv1.Deployment{}, "type", typeOf).WithIndex(&corev1.Service{}, "type", typeOf).Build()
@@ -170,7 +173,7 @@ func (c *aCluster) records(mons *appsv1.DeploymentList) {
 		if address, _ := rook.Address(d); kind == rook.Mon {
 			record.Advertised = address
 		}
-		err := c.leads.view.SetRecord(c.t.Context(), rook.Daemon{Type: kind, ID: id, Namespace: ns}, record)
+		err := c.leads.view.Store.SetRecord(c.t.Context(), rook.Daemon{Type: kind, ID: id, Namespace: ns}, record)
 		require.NoError(c.t, err)
 	}
 }
@@ -285,12 +288,12 @@ func (c *aCluster) comesUp(d *appsv1.Deployment) {
 
 // leader returns the loop of a new leader, which reads the stored state.
 func (c *aCluster) leader() *loop {
-	v := view.New(view.Readers{Cached: c.client, Live: c.client}, everythingServed)
-	v.Lead(c.t.Context())
+	v := fixture.View(view.Readers{Cached: c.client, Live: c.client}, everythingServed)
+	v.Store.Lead(c.t.Context())
 	c.leads = &loop{
-		store: status.NewWriter(c.client, v).Write,
+		store: status.NewWriter(v).Write,
 		view:  v, live: v.Uncached(), writer: c.client, events: events.NewFakeRecorder(1000), log: logr.Discard(),
-		settings: DefaultSettings, now: func() time.Time { return c.at }, published: map[string]progress{}, next: map[string]time.Time{},
+		settings: DefaultSettings, now: func() time.Time { return c.at }, published: map[string]progress{}, reconciles: kube.NewLimiters(DefaultSettings.pause()),
 		backoffs: map[string]backoff{},
 	}
 	return c.leads
@@ -298,7 +301,7 @@ func (c *aCluster) leader() *loop {
 
 // reconcile reconciles without a pause.
 func (l *loop) reconcile(ctx context.Context, namespace string) error {
-	clear(l.next)
+	l.reconciles = kube.NewLimiters(0)
 	_, err := l.Reconcile(ctx, namespace)
 	return err
 }
@@ -442,7 +445,7 @@ func TestMonIsStartedIfRookCannotBeResumed(t *testing.T) {
 func TestReplacedMonsCountAsOutdatedIfRooksMemoryIsNotKnown(t *testing.T) {
 	c := newCluster(t)
 	leader := c.leader()
-	object := view.NewAddresses(inventory.Cluster{Namespace: ns, Name: "my-cluster"})
+	object := store.NewObject(inventory.Cluster{Namespace: ns, Name: "my-cluster"})
 	require.NoError(t, c.world.Get(t.Context(), client.ObjectKeyFromObject(object), object))
 	stale := func() int {
 		facts, err := ReadInput(t.Context(), leader.view, ns, leader.settings, leader.now())
@@ -453,13 +456,13 @@ func TestReplacedMonsCountAsOutdatedIfRooksMemoryIsNotKnown(t *testing.T) {
 	require.NoError(t, c.world.Get(t.Context(), client.ObjectKey{Namespace: ns, Name: "rook-ceph-mon-a"}, mon))
 	mon.Spec.Template.Spec.Containers[0].Args = []string{"--public-addr=242.0.0.1"}
 	require.NoError(t, c.world.Update(t.Context(), mon))
-	status := view.ReadAddresses(object)
-	status.Store("rook-ceph-mon-a", inventory.Record{GlobalIP: netip.MustParseAddr("242.0.0.1"), Advertised: netip.MustParseAddr("242.0.0.1")})
-	require.NoError(t, view.SetAddresses(object, status))
+	status := store.Decode(object).Status
+	store.AddRecord(&status, "rook-ceph-mon-a", inventory.Record{GlobalIP: netip.MustParseAddr("242.0.0.1"), Advertised: netip.MustParseAddr("242.0.0.1")})
+	require.NoError(t, store.SetStatus(object, status))
 	require.NoError(t, c.world.Status().Update(t.Context(), object))
 	require.Zero(t, stale())
-	status.RookMemory = nil
-	require.NoError(t, view.SetAddresses(object, status))
+	status.RookMemory = v1alpha1.RookMemory{}
+	require.NoError(t, store.SetStatus(object, status))
 	require.NoError(t, c.world.Status().Update(t.Context(), object))
 	require.Equal(t, 1, stale())
 }

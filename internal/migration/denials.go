@@ -5,7 +5,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
-	"github.com/rook-clusterset/rook-clusterset/internal/view"
+	"github.com/rook-clusterset/rook-clusterset/internal/report"
 )
 
 // The names under which the view has the denied write of a step, and of the label that pauses Rook.
@@ -20,12 +20,12 @@ func (l *loop) noteDenial(f Input, step Step, why inventory.State, err error) *i
 	denial, isDenied := errors.AsType[*inventory.Denial](err)
 	switch {
 	case isDenied:
-		l.view.SetDenial(f.Namespace, stepTask, *denial, f.Now)
+		l.view.Store.SetDenial(f.Namespace, stepTask, *denial, f.Now)
 	case err != nil:
 	case step.Action != Wait, why.Code == reason.MigrationOff, !l.waitsForSameDaemon(f.Namespace, step):
-		l.view.ClearDenial(f.Namespace, stepTask)
+		l.view.Store.ClearDenial(f.Namespace, stepTask)
 	}
-	return l.view.Denial(f.Namespace, stepTask)
+	return l.view.Store.Denial(f.Namespace, stepTask)
 }
 
 // waitsForSameDaemon returns whether the last published step was about the daemon of this one.
@@ -40,9 +40,9 @@ func (l *loop) notePauseDenial(cluster inventory.Cluster, err error) {
 	denial, isDenied := errors.AsType[*inventory.Denial](err)
 	switch {
 	case err == nil:
-		l.view.ClearDenial(cluster.Namespace, pauseTask)
-	case isDenied && l.view.SetDenial(cluster.Namespace, pauseTask, *denial, l.now()):
+		l.view.Store.ClearDenial(cluster.Namespace, pauseTask)
+	case isDenied && l.view.Store.SetDenial(cluster.Namespace, pauseTask, *denial, l.now()):
 		why := denial.State(cluster.Namespace)
-		view.CreateEvent(l.events, view.ClusterReference(cluster), nil, why.Code, denial.Action(), "CephCluster "+cluster.Name+" "+why.String())
+		report.Event(l.events, report.ClusterReference(cluster), nil, why.Code, denial.Action(), "CephCluster "+cluster.Name+" "+why.String())
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
@@ -81,7 +82,7 @@ func TestFailedStepDoesNotLeaveRookPaused(t *testing.T) {
 			leader.writer, leader.store = writer, store
 			c.run(leader, 12*time.Minute)
 			require.True(t, c.isDone(), "the migration continues when the write succeeds")
-			require.Nil(t, leader.view.Denial(ns, stepTask))
+			require.Nil(t, leader.view.Store.Denial(ns, stepTask))
 		})
 	}
 }
@@ -116,7 +117,7 @@ func TestPauseEndsAtItsLimitIfTheFactsCannotBeRead(t *testing.T) {
 			return w.List(ctx, list, options...)
 		},
 	})
-	leader.view = view.New(view.Readers{Cached: unreadable, Live: unreadable}, everythingServed)
+	leader.view = fixture.View(view.Readers{Cached: unreadable, Live: unreadable}, everythingServed)
 	require.Error(t, leader.reconcile(t.Context(), ns))
 	require.True(t, c.isPaused())
 	c.at = c.at.Add(30 * time.Minute)

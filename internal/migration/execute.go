@@ -27,7 +27,7 @@ func (l *loop) execute(ctx context.Context, f Input, step Step) error {
 		return fmt.Errorf("%s does not exist", step.Daemon)
 	}
 	asked := f.askedBy(step)
-	if err := l.view.SetMigration(ctx, step.Daemon, step.Migration, asked); err != nil {
+	if err := l.view.Store.SetMigration(ctx, step.Daemon, step.Migration, asked); err != nil {
 		return err
 	}
 	storeErr := l.storeProgress(ctx, f.Namespace)
@@ -51,7 +51,7 @@ func (l *loop) execute(ctx context.Context, f Input, step Step) error {
 	isNotStopped := storeErr != nil || isDenied || apierrors.IsConflict(err)
 	if step.Action == WriteDaemon || isNotStopped {
 		// Otherwise the daemon would count as written, and the next try would wait. A mon would count as being replaced, and keep Rook paused.
-		err = errors.Join(err, l.view.SetMigration(ctx, step.Daemon, daemon.Export.Migration, daemon.Export.Asked))
+		err = errors.Join(err, l.view.Store.SetMigration(ctx, step.Daemon, daemon.Export.Migration, daemon.Export.Asked))
 	}
 	return err
 }

@@ -82,8 +82,11 @@ func (f Input) remains(d inventory.Daemon) bool {
 	return !d.Export.GlobalIP.IsValid() || d.Address != d.Export.GlobalIP
 }
 
-// isOld returns whether a mon was created with another address than a global IP.
-func isOld(mon inventory.Daemon) bool { return mon.KeepsClusterIP() || mon.Foreign }
+// isOld returns whether a mon was created with another address than a global IP. One that advertises its recorded global IP never is,
+// whatever the range of global IPs is said to be now.
+func isOld(mon inventory.Daemon) bool {
+	return mon.KeepsClusterIP() || (mon.Foreign && !mon.AtGlobalIP())
+}
 
 // remaining returns the daemons to migrate: mons, then OSDs, then the others. A blocked mon blocks the others, and any other blocked
 // daemon comes last. Those of disabled types come first, because they do not wait for a migration that is disabled.
@@ -93,20 +96,30 @@ func (f Input) remaining() []inventory.Daemon {
 	return all
 }
 
+// The groups of daemons, in the order of their migration.
+const (
+	rankBackToPodIP = iota
+	rankMon
+	rankBlockedMon
+	rankOSD
+	rankMDSOrMgr
+	rankBlocked
+)
+
 func (f Input) rank(d inventory.Daemon) int {
 	switch isBlocked := blocked(f, d).Code != ""; {
 	case d.Daemon.Type == rook.Mon && !isBlocked:
-		return 1
+		return rankMon
 	case d.Daemon.Type == rook.Mon:
-		return 2
+		return rankBlockedMon
 	case isBlocked:
-		return 5
+		return rankBlocked
 	case d.Disabled:
-		return 0
+		return rankBackToPodIP
 	case d.Daemon.Type == rook.OSD:
-		return 3
+		return rankOSD
 	}
-	return 4
+	return rankMDSOrMgr
 }
 
 // blocked returns why this daemon cannot be migrated, or an empty State: it has no global IP, or must not be changed.
@@ -157,12 +170,15 @@ const unusableTimeout = 3 * time.Minute
 // because its Deployment does not show the difference.
 func (f Input) unusable() (inventory.Daemon, bool) {
 	return find(f.Daemons, func(d inventory.Daemon) bool {
-		if d.Daemon.Type.IsMonOrOSD() || !d.Address.IsValid() || !f.Cluster.Controls(d.Daemon) || f.Now.Sub(f.noted(d.Export.Asked.At)) <= unusableTimeout {
+		isAtGlobalIP := !d.Daemon.Type.IsMonOrOSD() && d.Address.IsValid() && f.Cluster.Controls(d.Daemon)
+		isLongAgo := func(at time.Time) bool { return f.Now.Sub(at) > unusableTimeout }
+		if !isAtGlobalIP || !isLongAgo(f.noted(d.Export.Asked.At)) {
 			return false
 		}
 		hasOtherPorts := d.Disabled && slices.Contains(f.Cluster.EnabledTypes, d.Daemon.Type)
-		return hasOtherPorts || d.Rollout.Replicas > 0 && d.Rollout.Down && f.Now.Sub(d.Rollout.AvailableSince) > unusableTimeout ||
-			hasLostAddress(d) && f.Now.Sub(d.Export.Created) > unusableTimeout
+		isDownTooLong := d.Rollout.Replicas > 0 && d.Rollout.Down && isLongAgo(d.Rollout.AvailableSince)
+		isAddressLost := hasLostAddress(d) && isLongAgo(d.Export.Created)
+		return hasOtherPorts || isDownTooLong || isAddressLost
 	})
 }
 

@@ -17,13 +17,17 @@ import (
 	"github.com/go-logr/logr"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller"
 	crmetrics "sigs.k8s.io/controller-runtime/pkg/metrics"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/store"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
@@ -49,8 +53,8 @@ type loop struct {
 	// store stores the records of a namespace, and returns once they are stored.
 	store func(ctx context.Context, namespace string) error
 	now   func() time.Time
-	// next has the earliest time of the next reconcile of each namespace.
-	next map[string]time.Time
+	// reconciles limits how often a namespace is read.
+	reconciles *kube.Limiters
 	// backoffs has the namespaces in which the last step failed during a pause.
 	backoffs map[string]backoff
 
@@ -61,10 +65,9 @@ type loop struct {
 
 // Reconcile implements reconcile.TypedReconciler. It does at most one step, and requeues a cluster whose next step can depend on the clock.
 func (l *loop) Reconcile(ctx context.Context, namespace string) (ctrl.Result, error) {
-	if remaining := l.next[namespace].Sub(l.now()); remaining > 0 {
-		return ctrl.Result{RequeueAfter: remaining}, nil
+	if delay := l.reconciles.Take(namespace, l.now()); delay > 0 {
+		return ctrl.Result{RequeueAfter: delay}, nil
 	}
-	delete(l.next, namespace)
 	enabled, err := l.view.EnabledByCache(ctx, namespace)
 	if err != nil {
 		return ctrl.Result{}, err
@@ -74,11 +77,9 @@ func (l *loop) Reconcile(ctx context.Context, namespace string) (ctrl.Result, er
 		delete(l.published, namespace)
 		l.mu.Unlock()
 		delete(l.backoffs, namespace)
-		l.view.ClearDenial(namespace, stepTask)
+		l.view.Store.ClearDenial(namespace, stepTask)
 		return ctrl.Result{}, l.resumeDisabled(ctx, namespace)
 	}
-	pause := max(min(l.settings.Settle, longestPause), shortestPause)
-	defer func() { l.next[namespace] = l.now().Add(pause) }()
 	facts, err := ReadInput(ctx, l.view, namespace, l.settings, l.now())
 	if err == nil {
 		err = l.step(ctx, facts)
@@ -88,12 +89,17 @@ func (l *loop) Reconcile(ctx context.Context, namespace string) (ctrl.Result, er
 	if err != nil {
 		return ctrl.Result{}, fmt.Errorf("migrate the cluster in %s: %w", namespace, err)
 	}
+	pause := l.settings.pause()
 	if facts.isFinal() {
-		pause = max(pause, min(time.Duration(len(facts.Daemons))*pausePerDaemon, time.Minute))
+		l.reconciles.SetInterval(namespace, l.now(), max(pause, min(time.Duration(len(facts.Daemons))*pausePerDaemon, time.Minute)))
 		return ctrl.Result{}, nil
 	}
+	l.reconciles.SetInterval(namespace, l.now(), pause)
 	return ctrl.Result{RequeueAfter: pause}, nil
 }
+
+// pause returns the time between two reconciles during a migration.
+func (s Settings) pause() time.Duration { return max(min(s.Settle, longestPause), shortestPause) }
 
 // step does the next step for a cluster, if there is one, and begins or ends the pause of Rook's reconciles.
 func (l *loop) step(ctx context.Context, facts Input) error {
@@ -150,7 +156,7 @@ func (l *loop) try(ctx context.Context, facts Input, step Step, isPostponed bool
 		return nil
 	}
 	restarts := step.Action == StopMon || step.Action == WriteDaemon
-	if restarts && (isPostponed || l.view.Denial(facts.Namespace, stepTask) != nil) {
+	if restarts && (isPostponed || l.view.Store.Denial(facts.Namespace, stepTask) != nil) {
 		err = l.dryRun(ctx, facts, step)
 	}
 	if err == nil && !isPostponed {
@@ -162,22 +168,26 @@ func (l *loop) try(ctx context.Context, facts Input, step Step, isPostponed bool
 	return nil
 }
 
-// Setup adds the controller, which runs on the leader. Its rights and their reasons are in manifests/base/rbac.yaml, and their limits in
-// manifests/base/policy-migration.yaml. With Settings.Disabled it still finishes a step that is under way.
-func Setup(mgr ctrl.Manager, v *view.View, settings Settings, store func(ctx context.Context, namespace string) error) error {
+// Setup adds the controller, which runs on the leader. Its rights and their reasons are in manifests/chart/templates/rbac.yaml, and their limits in
+// manifests/chart/templates/policy-migration.yaml. With Settings.Disabled it still finishes a step that is under way.
+func Setup(mgr ctrl.Manager, v *view.View, settings Settings, writeStatus func(ctx context.Context, namespace string) error) error {
 	l := &loop{
-		view:      v,
-		live:      v.Uncached(),
-		writer:    mgr.GetClient(),
-		events:    mgr.GetEventRecorder(v1alpha1.Manager),
-		log:       mgr.GetLogger().WithName("migration"),
-		settings:  settings,
-		store:     store,
-		now:       time.Now,
-		next:      map[string]time.Time{},
-		backoffs:  map[string]backoff{},
-		published: map[string]progress{},
+		view:       v,
+		live:       v.Uncached(),
+		writer:     mgr.GetClient(),
+		events:     mgr.GetEventRecorder(v1alpha1.Manager),
+		log:        mgr.GetLogger().WithName("migration"),
+		settings:   settings,
+		store:      writeStatus,
+		now:        time.Now,
+		reconciles: kube.NewLimiters(settings.pause()),
+		backoffs:   map[string]backoff{},
+		published:  map[string]progress{},
 	}
 	crmetrics.Registry.MustRegister(l)
-	return v.AddController(mgr, "migration", time.Minute, l)
+	return builder.TypedControllerManagedBy[string](mgr).
+		Named("migration").
+		WatchesRawSource(v.Store.Changes()).
+		WithOptions(controller.TypedOptions[string]{RateLimiter: store.Backoff(), ReconciliationTimeout: time.Minute}).
+		Complete(l)
 }

@@ -7,8 +7,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/report"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
 // pausesRook returns whether the full reconciles of Rook have to be paused during the step. They take minutes and start a stopped mon, and
@@ -66,7 +66,7 @@ func (l *loop) setPause(ctx context.Context, cluster inventory.Cluster, pause bo
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	fields := map[string]any{"labels": map[string]any{rook.SkipReconcileLabel: value}}
-	err := kube.PatchMetadata(ctx, l.writer, view.ClusterReference(cluster), v1alpha1.Manager, fields)
+	err := kube.PatchMetadata(ctx, l.writer, report.ClusterReference(cluster), v1alpha1.Manager, fields)
 	err = inventory.DeniedWrite(rook.CephClusterKind, cluster.Name, err)
 	l.notePauseDenial(cluster, err)
 	if err != nil {

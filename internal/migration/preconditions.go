@@ -135,13 +135,18 @@ func unhealthy(f Input, d inventory.Daemon) inventory.State {
 	if d.Daemon.Type == rook.MDS {
 		blocking = slices.Concat(blocking, fileSystemChecks)
 	}
-	complaints := slices.DeleteFunc(slices.Clone(f.Health.Checks), func(check string) bool {
-		return f.Health.Status != rook.HealthError && !slices.Contains(blocking, check) && (!strings.HasPrefix(check, "OSD_") || !strings.HasSuffix(check, "_DOWN"))
-	})
+	isError := f.Health.Status == rook.HealthError
+	var complaints []string
+	for _, check := range f.Health.Checks {
+		areOSDsDown := strings.HasPrefix(check, "OSD_") && strings.HasSuffix(check, "_DOWN")
+		if isError || areOSDsDown || slices.Contains(blocking, check) {
+			complaints = append(complaints, check)
+		}
+	}
 	for _, mon := range f.List.OutOfQuorum {
 		complaints = append(complaints, "mon "+mon+" out of quorum")
 	}
-	bad := f.Health.Status == rook.HealthError || f.Health.Status == "" || len(complaints) > 0
+	bad := isError || f.Health.Status == "" || len(complaints) > 0
 	return when(bad, reason.CephUnhealthy, "%s", strings.Join(complaints, ", "))
 }
 

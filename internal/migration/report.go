@@ -1,15 +1,17 @@
 package migration
 
 import (
-	"cmp"
+	"maps"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/report"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
 // progress is the published progress of a cluster.
@@ -22,7 +24,16 @@ type progress struct {
 	remaining map[rook.Type]int
 }
 
-// publish updates the metrics, and creates an event on the CephCluster after a change.
+// status returns the progress as CephClusterAddresses has it.
+func (p progress) status(message string) v1alpha1.MigrationStatus {
+	status := v1alpha1.MigrationStatus{Reason: p.code, Message: reason.Shorten(message, reason.MaxDetail), Daemon: p.daemon, Since: kube.Time(p.since)}
+	for _, count := range p.remaining {
+		status.Remaining += count
+	}
+	return status
+}
+
+// publish updates the metrics and the status, and creates an event on the CephCluster after a change.
 func (l *loop) publish(f Input, step Step, why inventory.State) {
 	l.publishAs(f, step, why, "Migrate")
 }
@@ -52,18 +63,24 @@ func (l *loop) publishAs(f Input, step Step, why inventory.State, action string)
 	}
 	l.published[f.Namespace] = now
 	l.mu.Unlock()
+	text := f.Sentence(step, why)
+	if !same || !maps.Equal(before.remaining, now.remaining) {
+		l.view.Store.SetMigrationStatus(f.Namespace, now.status(text))
+	}
 	if same || quiet(before.code, why.Code) {
 		return
 	}
-	text := f.Sentence(step, why)
 	l.log.Info(text, "reason", why.Code, "namespace", f.Namespace)
-	view.CreateEvent(l.events, view.ClusterReference(*f.Cluster), l.view.ExportReference(f.Namespace, now.daemon), why.Code, action, text)
+	report.Event(l.events, report.ClusterReference(*f.Cluster), report.ExportReference(l.view.Resolver, f.Namespace, now.daemon), why.Code, action, text)
 }
 
 // Sentence describes what a step does or waits for.
 func (f Input) Sentence(step Step, why inventory.State) string {
 	if step.Daemon.ID == "" {
-		return "CephCluster " + cmp.Or(f.Cluster, &inventory.Cluster{}).Name + " " + why.String()
+		if f.Cluster == nil {
+			return "namespace " + f.Namespace + " " + why.String()
+		}
+		return "CephCluster " + f.Cluster.Name + " " + why.String()
 	}
 	return step.Daemon.String() + " " + why.String()
 }

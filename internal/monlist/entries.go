@@ -74,11 +74,12 @@ func (f Input) entry(e Endpoint) monEntry {
 	if !known && mon.Deployed && slices.Contains(mon.ClusterIPs, e.Addr.Addr()) {
 		address, known = Listed(f.Stored)[e.ID]
 	}
-	wasDeployed := mon.Deployed || mon.Export.WasCreated(HasHadDeployment(f.New, e.ID))
-	if !CanBeDaemon(f.New, e.ID) || !known && (wasDeployed || mon.Floating) {
+	isPlanned := LifeOf(mon, f.New, e.ID) == Planned
+	isChosenByRook := !known && (!isPlanned || mon.Floating)
+	if isChosenByRook || !CanBeDaemon(f.New, e.ID) {
 		return monEntry{Endpoint: e, isReached: true}
 	}
-	return monEntry{Endpoint: e, address: address, isReached: known && address == e.Addr.Addr(), isNew: !wasDeployed}
+	return monEntry{Endpoint: e, address: address, isReached: known && address == e.Addr.Addr(), isNew: isPlanned}
 }
 
 // newMons returns the new mons that the write adds and that Rook does not reach. Rook repeats a stored mon if it only updates another

@@ -35,12 +35,41 @@ func monIndex(id string) (int, bool) {
 	return index - 1, true
 }
 
-// CreatedWith returns the address that a mon without a Deployment was created with, or none for a new mon. Rook creates a lost
-// Deployment again with the address in the mon endpoints.
+// Life is how far a mon has come. A mon stores the address of its first start, so only a Planned one can still get another address.
+type Life int
+
+const (
+	// Planned is a mon that never had a Deployment.
+	Planned Life = iota
+	// Deployed is a mon that has a Deployment.
+	Deployed
+	// LostDeployment is a mon that had one. Rook creates it again, with the address in the mon list.
+	LostDeployment
+)
+
+// LifeOf returns how far the mon with this ID has come. The mon list can be nil.
+func LifeOf(mon inventory.Daemon, endpoints *corev1.ConfigMap, id string) Life {
+	switch {
+	case mon.Deployed:
+		return Deployed
+	case mon.Export.Advertised.IsValid():
+		return LostDeployment
+	case mon.Export.New:
+		// The leader has seen it before its creation. Its letter can mislead, because a mon with a later one can be created first.
+		return Planned
+	case HasHadDeployment(endpoints, id):
+		return LostDeployment
+	}
+	return Planned
+}
+
+// CreatedWith returns the address that a mon without a Deployment was created with. It returns none for a Planned mon, and if the record
+// and the mon list have different addresses.
 func CreatedWith(e inventory.Export, endpoints *corev1.ConfigMap, id string) netip.Addr {
 	listed := Listed(endpoints)[id]
-	if e.Advertised == listed || !e.Advertised.IsValid() && e.WasCreated(HasHadDeployment(endpoints, id)) {
-		return listed
+	isContradicted := e.Advertised.IsValid() && e.Advertised != listed
+	if isContradicted || LifeOf(inventory.Daemon{Export: e}, endpoints, id) == Planned {
+		return netip.Addr{}
 	}
-	return netip.Addr{}
+	return listed
 }

@@ -5,7 +5,9 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
@@ -52,12 +54,12 @@ func stored(r monlist.RookMemory) monlist.RookMemory {
 }
 
 func TestTokenIsStaleWithoutAStoredState(t *testing.T) {
-	of := func(memory map[string]string) monlist.RookMemory {
+	of := func(memory v1alpha1.RookMemory) monlist.RookMemory {
 		return monlist.ReadRookMemory(memory, "7", "this namespace")
 	}
 	right := monlist.OperatorWrite{Operator: "rook-ceph", FromMemory: true, NamesGlobalIP: true}
-	elsewhere := map[string]string{"mons": "b=10.96.0.2:6789", "peerTokenCorrectSince": "2026-03-01T12:00:00Z", "namespaceUID": "another namespace"}
-	for name, lost := range map[string]monlist.RookMemory{"the object was deleted": of(nil), "the object was restored from another cluster": of(elsewhere)} {
+	elsewhere := v1alpha1.RookMemory{Mons: []string{"b=10.96.0.2:6789"}, PeerTokenCorrectSince: metav1.NewTime(fixture.Noon), NamespaceUID: "another namespace"}
+	for name, lost := range map[string]monlist.RookMemory{"the object was deleted": of(v1alpha1.RookMemory{}), "the object was restored from another cluster": of(elsewhere)} {
 		t.Run(name, func(t *testing.T) {
 			require.Empty(t, lost.Version)
 			require.Empty(t, lost.Mons)
@@ -69,7 +71,7 @@ func TestTokenIsStaleWithoutAStoredState(t *testing.T) {
 			after, news := lost.After(right, fixture.Noon)
 			require.True(t, news)
 			written := after.Data()
-			require.Equal(t, map[string]string{"operatorNamespace": "rook-ceph", "written": "2026-03-01T12:00:00Z", "namespaceUID": "this namespace"}, written)
+			require.Equal(t, v1alpha1.RookMemory{OperatorNamespace: "rook-ceph", Written: metav1.NewTime(fixture.Noon), NamespaceUID: "this namespace"}, written)
 			require.Equal(t, "7", of(written).Version)
 		})
 	}
@@ -95,7 +97,6 @@ func TestRookMemoryRoundTrip(t *testing.T) {
 	r := stored(written)
 	require.Equal(t, written.Data(), r.Data())
 	require.Equal(t, "7", r.Version)
-	require.Empty(t, monlist.ReadRookMemory(map[string]string{"written": "once"}, "7", "").Data())
 }
 
 func TestCanBeInMemory(t *testing.T) {

@@ -1,27 +1,17 @@
 package monlist
 
 import (
-	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
-	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-)
-
-// The keys of AddressesStatus.RookMemory.
-const (
-	monsKey            = "mons"
-	operatorKey        = "operatorNamespace"
-	writtenKey         = "written"
-	reloadRequestedKey = "reloadRequested"
-	tokenCorrectKey    = "peerTokenCorrectSince"
-	reconcileTookKey   = "reconcileTook"
-	namespaceUIDKey    = "namespaceUID"
 )
 
 // RookMemory contains the outdated mon addresses in the memory of Rook's operator, as far as its writes have shown them.
@@ -42,47 +32,51 @@ type RookMemory struct {
 	// yet or because the object was lost.
 	Version string
 	// Stored is the data in the status, and namespace the UID of the namespace.
-	Stored    map[string]string
+	Stored    v1alpha1.RookMemory
 	namespace types.UID
 }
 
 // ReadRookMemory reads the status of the CephClusterAddresses with that resource version. It ignores data of another namespace, which a
 // backup can restore.
-func ReadRookMemory(memory map[string]string, version string, namespace types.UID) RookMemory {
-	if len(memory) == 0 || memory[namespaceUIDKey] != string(namespace) {
-		return RookMemory{namespace: namespace, Stored: memory}
+func ReadRookMemory(stored v1alpha1.RookMemory, version string, namespace types.UID) RookMemory {
+	if isEmpty(stored) || stored.NamespaceUID != namespace {
+		return RookMemory{namespace: namespace, Stored: stored}
 	}
-	mons, _ := Parse(memory[monsKey])
-	took, _ := time.ParseDuration(memory[reconcileTookKey])
+	mons, _ := Parse(strings.Join(stored.Mons, ","))
 	return RookMemory{
-		namespace: namespace, Stored: memory,
 		Mons:              mons,
-		Operator:          memory[operatorKey],
-		Written:           rook.TimeOrNone(memory[writtenKey]),
-		ReloadRequested:   rook.TimeOrNone(memory[reloadRequestedKey]),
-		TokenCorrectSince: rook.TimeOrNone(memory[tokenCorrectKey]),
-		ReconcileTook:     max(took, 0),
+		Operator:          stored.OperatorNamespace,
+		Written:           stored.Written.UTC(),
+		ReloadRequested:   stored.ReloadRequested.UTC(),
+		TokenCorrectSince: stored.PeerTokenCorrectSince.UTC(),
+		ReconcileTook:     max(stored.ReconcileTook.Duration, 0),
 		Version:           version,
+		Stored:            stored,
+		namespace:         namespace,
 	}
 }
 
 // Data returns the data that ReadRookMemory reads.
-func (r RookMemory) Data() map[string]string {
-	data := map[string]string{
-		monsKey:            Format(r.Mons),
-		operatorKey:        r.Operator,
-		writtenKey:         timeText(r.Written),
-		reloadRequestedKey: timeText(r.ReloadRequested),
-		tokenCorrectKey:    timeText(r.TokenCorrectSince),
+func (r RookMemory) Data() v1alpha1.RookMemory {
+	toSecond := func(t time.Time) metav1.Time { return metav1.NewTime(t.UTC().Truncate(time.Second)) }
+	data := v1alpha1.RookMemory{
+		OperatorNamespace:     r.Operator,
+		Written:               toSecond(r.Written),
+		ReloadRequested:       toSecond(r.ReloadRequested),
+		PeerTokenCorrectSince: toSecond(r.TokenCorrectSince),
+		ReconcileTook:         metav1.Duration{Duration: r.ReconcileTook},
 	}
-	maps.DeleteFunc(data, func(_, value string) bool { return value == "" })
-	if r.ReconcileTook > 0 {
-		data[reconcileTookKey] = r.ReconcileTook.String()
+	for _, mon := range r.Mons {
+		data.Mons = append(data.Mons, mon.String())
 	}
-	if len(data) > 0 && r.namespace != "" {
-		data[namespaceUIDKey] = string(r.namespace)
+	if !isEmpty(data) {
+		data.NamespaceUID = r.namespace
 	}
 	return data
+}
+
+func isEmpty(data v1alpha1.RookMemory) bool {
+	return equality.Semantic.DeepEqual(data, v1alpha1.RookMemory{})
 }
 
 // Known returns whether a write of Rook has shown its memory. If not, no mon had to be corrected yet, or the stored state is lost.
@@ -134,15 +128,8 @@ func (r RookMemory) After(w OperatorWrite, now time.Time) (RookMemory, bool) {
 			after.Written = now.UTC().Truncate(time.Second)
 		}
 	}
-	return after, !maps.Equal(r.Stored, after.Data())
+	return after, !equality.Semantic.DeepEqual(r.Stored, after.Data())
 }
 
 // writtenGrain limits how often the time of a write is stored. Rook writes its list several times in a reconcile.
 const writtenGrain = time.Minute
-
-func timeText(t time.Time) string {
-	if t.IsZero() {
-		return ""
-	}
-	return t.UTC().Format(time.RFC3339)
-}

@@ -5,6 +5,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 )
@@ -23,9 +24,14 @@ const (
 	canarySuffix = "-canary"
 )
 
-// Name returns the name of the Deployment, the Service and the ServiceExport.
+// Name returns the name of the Deployment, the Service and the export.
 func (d Daemon) Name() string {
 	return NamePrefix + string(d.Type) + "-" + d.ID
+}
+
+// Key returns the namespace and the name of these objects.
+func (d Daemon) Key() types.NamespacedName {
+	return types.NamespacedName{Namespace: d.Namespace, Name: d.Name()}
 }
 
 // String returns the daemon as messages name it, for example: mon "a".

@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apiextensions-apiserver/pkg/apihelpers"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/labels"
@@ -23,14 +24,29 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/store"
 )
 
-// Options limits the caches to the fields and objects that are read, so that memory only grows with the number of daemons. Reading a
-// kind without an informer is an error, because it would start a watch of all objects. wanted are the kinds whose CRDs can be missing.
-func Options(wanted []kube.Kind, webhookConfiguration string) cache.Options {
+// Kinds returns the kinds whose CRDs can be missing, given those of the provider.
+func Kinds(ofProvider []kube.Kind) []kube.Kind {
+	cephCluster := kube.Kind{
+		GroupKind: kube.CephCluster,
+		Plural:    "cephclusters",
+		Versions:  []string{rook.CephAPIVersion},
+		Needed:    true,
+		Keep:      keepCluster,
+		Stub:      stubCluster,
+		MaxStubs:  kube.FewStubs,
+	}
+	return slices.Concat([]kube.Kind{cephCluster}, ofProvider, []kube.Kind{store.Kind()})
+}
+
+// CacheOptions limits the caches to the fields and objects that are read, so that memory only grows with the number of daemons in the
+// scope. Reading a kind without an informer is an error, because it would start a watch of all objects. wanted is the result of Kinds.
+func CacheOptions(wanted []kube.Kind, scope *kube.Scope, webhookConfiguration string) cache.Options {
 	return cache.Options{
 		ReaderFailOnMissingInformer: true,
-		NewInformer:                 newInformer,
+		NewInformer:                 scope.NewInformer(func(empty runtime.Object) kube.Policy { return policyOf(wanted, empty) }),
 		DefaultTransform:            keep(wanted),
 		ByObject: map[client.Object]cache.ByObject{
 			&appsv1.Deployment{}: {Label: ofDaemons, Transform: trim(inventory.TrimDeployment)},
@@ -40,10 +56,7 @@ func Options(wanted []kube.Kind, webhookConfiguration string) cache.Options {
 				Field:     fields.OneTermEqualSelector("metadata.name", rook.MonEndpointsName),
 				Transform: trim(monlist.Trim),
 			},
-			&corev1.Namespace{}: {
-				Label:     labels.SelectorFromSet(labels.Set{v1alpha1.EnabledLabel: "true"}),
-				Transform: trim(trimNamespace),
-			},
+			&corev1.Namespace{}: {Transform: trim(trimNamespace)},
 			&admissionregistrationv1.MutatingWebhookConfiguration{}: {
 				Field:     fields.OneTermEqualSelector("metadata.name", webhookConfiguration),
 				Transform: cache.TransformStripManagedFields(),
@@ -53,17 +66,35 @@ func Options(wanted []kube.Kind, webhookConfiguration string) cache.Options {
 	}
 }
 
-// trimListed trims an object from the API server like the caches do.
-func trimListed(object runtime.Object) runtime.Object {
+// policyOf returns what the caches hold of a kind outside of their scope.
+func policyOf(wanted []kube.Kind, empty runtime.Object) kube.Policy {
+	if _, isNamespace := empty.(*corev1.Namespace); isNamespace {
+		// A label selector cannot ask for one of two labels.
+		return kube.Policy{Subject: func(namespace metav1.Object) (string, bool) { return "", IsInScope(namespace) }}
+	}
+	for _, kind := range wanted {
+		if kind.GroupKind == empty.GetObjectKind().GroupVersionKind().GroupKind() {
+			return kind.Policy()
+		}
+	}
+	return kube.Policy{}
+}
+
+// IsInScope returns whether the caches hold the objects of a namespace. Both labels are set by admins of the Kubernetes cluster.
+func IsInScope(namespace metav1.Object) bool {
+	labels := namespace.GetLabels()
+	return labels[v1alpha1.EnabledLabel] == "true" || labels[v1alpha1.CleanupLabel] == "true"
+}
+
+// trimLive trims an object from the API server like the caches do. Requests that admission holds keep such objects in memory.
+func trimLive(object runtime.Object) runtime.Object {
 	switch o := object.(type) {
 	case *appsv1.Deployment:
 		return inventory.TrimDeployment(o)
 	case *corev1.Service:
 		return inventory.TrimService(o)
-	case *unstructured.Unstructured:
-		if o.GroupVersionKind().GroupKind() == kube.ServiceExport {
-			return keepExport(o)
-		}
+	case *corev1.ConfigMap:
+		return monlist.Trim(o)
 	}
 	return object
 }
@@ -126,4 +157,12 @@ func keepCluster(cluster *unstructured.Unstructured) *unstructured.Unstructured 
 		kept.SetLabels(map[string]string{rook.SkipReconcileLabel: skip})
 	}
 	return kept
+}
+
+// stubCluster keeps what is needed to end a pause, and to create events about a CephCluster in a namespace that is not enabled.
+func stubCluster(cluster *unstructured.Unstructured) *unstructured.Unstructured {
+	stub := kube.KeepIdentity(cluster)
+	stub.SetCreationTimestamp(cluster.GetCreationTimestamp())
+	kube.CopyField(stub, cluster, "metadata", "labels", rook.SkipReconcileLabel)
+	return stub
 }

@@ -16,7 +16,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-	"github.com/rook-clusterset/rook-clusterset/resolver"
+	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 )
 
 // fieldsOf returns the paths of all fields of the object, without list indices.
@@ -111,8 +111,8 @@ spec: {value: c}`,
 
 func TestCachesKeepOnlyTheFieldsOfCustomResourcesThatAreRead(t *testing.T) {
 	identity := []string{"apiVersion", "kind", "metadata.name", "metadata.namespace", "metadata.resourceVersion", "metadata.uid"}
-	wanted := append(Kinds(), resolver.Kinds()...)
-	transform := Options(wanted, "rook-clusterset").DefaultTransform
+	wanted := Kinds(mcs.Kinds(mcs.DefaultSubmarinerNamespace))
+	transform := CacheOptions(wanted, nil, "rook-clusterset").DefaultTransform
 	seen := map[string]bool{}
 	for kind, more := range map[string][]string{
 		"CephCluster": {
@@ -151,16 +151,6 @@ func TestCachesKeepOnlyTheFieldsOfCustomResourcesThatAreRead(t *testing.T) {
 	}
 }
 
-func TestTrimmedExportGivesTheSameFacts(t *testing.T) {
-	full := &unstructured.Unstructured{}
-	require.NoError(t, yaml.Unmarshal([]byte(ofOthers["ServiceExport"]), &full.Object))
-	read := readExport(full)
-	require.Equal(t, read, readExport(keepExport(full)))
-	require.Equal(t, "Ready False (Pending: m), Conflict True (PortConflict: m)", read.OtherConditions)
-	require.Len(t, keepExport(full).Object["status"].(map[string]any)["conditions"], 3, "conditions without a problem are not cached")
-	require.Equal(t, "NoService", read.ValidReason)
-}
-
 func TestCachesKeepOnlyTheFieldsOfBuiltInKindsThatAreRead(t *testing.T) {
 	crd := &apiextensionsv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: "n", Annotations: map[string]string{"big": "yes"}}}
 	crd.Spec.Versions = []apiextensionsv1.CustomResourceDefinitionVersion{
@@ -174,7 +164,7 @@ func TestCachesKeepOnlyTheFieldsOfBuiltInKindsThatAreRead(t *testing.T) {
 	}}
 	require.Equal(t, []string{"metadata.labels.enabled", "metadata.name"}, fieldsOf(t, trimNamespace(namespace)))
 	namespace.Annotations[v1alpha1.MigrateKey], namespace.Labels[v1alpha1.CleanupLabel] = "pause", "true"
-	require.Equal(t, []string{"metadata.labels.enabled", "metadata.labels.migrate", "metadata.name"}, fieldsOf(t, trimNamespace(namespace)))
+	require.Equal(t, []string{"metadata.labels.cleanup", "metadata.labels.enabled", "metadata.labels.migrate", "metadata.name"}, fieldsOf(t, trimNamespace(namespace)))
 	namespace.Labels[v1alpha1.CephFSLabel], namespace.Labels[v1alpha1.MgrLabel] = "true", "true"
 	require.Equal(t, []rook.Type{rook.MDS, rook.Mgr}, readNamespaceSettings(trimNamespace(namespace)).Types)
 	kept := trimDefinition(crd)
@@ -183,9 +173,9 @@ func TestCachesKeepOnlyTheFieldsOfBuiltInKindsThatAreRead(t *testing.T) {
 	require.Len(t, kept.Status.Conditions, 1)
 	require.Empty(t, kept.Status.Conditions[0].Message)
 
-	options := Options(nil, "rook-clusterset")
+	options := CacheOptions(nil, nil, "rook-clusterset")
 	require.True(t, options.ReaderFailOnMissingInformer, "a read must not start another watch")
-	require.True(t, PreparedOptions().ReaderFailOnMissingInformer)
+	require.True(t, PreparedOptions(nil).ReaderFailOnMissingInformer)
 	for object, by := range options.ByObject {
 		require.NotNil(t, by.Transform, "%T", object)
 	}

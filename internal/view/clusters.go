@@ -8,25 +8,26 @@ import (
 	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
-	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// Cluster returns the CephCluster that Rook manages in the namespace, or nil.
+// Cluster returns the CephCluster that Rook manages in the namespace, or nil. Outside of the scope of the caches, it has only its identity
+// and the pause.
 func (v *View) Cluster(ctx context.Context, namespace string) (*inventory.Cluster, error) {
 	found, err := v.oldestCluster(ctx, v.kinds, namespace)
 	if err != nil || found == nil {
 		return nil, err
 	}
-	ofMons := []client.ListOption{client.InNamespace(namespace), onlyMons}
+	if !v.scope.IsComplete(namespace) {
+		return new(v.readCluster(found, nil)), nil
+	}
+	ofMons := []client.ListOption{client.InNamespace(namespace), resolver.OnlyMons}
 	mons, err := v.deployments(ctx, ofMons...)
 	if err != nil {
 		return nil, err
@@ -68,8 +69,8 @@ func (*View) oldestCluster(ctx context.Context, reader kube.Reader, namespace st
 // Deployments.
 func (v *View) readCluster(u *unstructured.Unstructured, deployments []appsv1.Deployment) inventory.Cluster {
 	cluster := inventory.ReadCluster(u)
-	cluster.IPv6GlobalIPs = v.ipv6GlobalIPs
-	_, hasExportKind := v.kinds.Installed.InstalledAs(kube.ServiceExport)
+	cluster.IPv6GlobalIPs = v.Resolver.AllowsIPv6()
+	_, hasExportKind := v.Resolver.ExportKind()
 	cluster.NoExportKind = !hasExportKind
 	for i := range deployments {
 		version := deployments[i].Labels[rook.RookVersionLabel]
@@ -83,33 +84,4 @@ func (v *View) readCluster(u *unstructured.Unstructured, deployments []appsv1.De
 		}
 	}
 	return cluster
-}
-
-// ClusterReference returns an object with only the identity of the CephCluster, for events and patches.
-func ClusterReference(cluster inventory.Cluster) *unstructured.Unstructured {
-	object := kube.Named(kube.CephCluster.WithVersion(rook.CephAPIVersion), cluster.Namespace, cluster.Name)
-	object.SetUID(cluster.UID)
-	return object
-}
-
-// maxEvent is the maximum length of the note of an event.
-const maxEvent = 1000
-
-// CreateEvent creates an event with the severity of the code.
-func CreateEvent(events recorder.EventRecorder, about, related runtime.Object, code reason.Code, action, text string) {
-	kind := corev1.EventTypeNormal
-	if code.Is(reason.Warning) {
-		kind = corev1.EventTypeWarning
-	}
-	events.Eventf(about, related, kind, code.Event(), action, "%s", reason.Shorten(text, maxEvent))
-}
-
-// ExportReference returns the ServiceExport of a daemon as the related object of an event, or nil if there is no name or no such kind.
-// Without it, events with the same reason on one object would be counted as one.
-func (v *View) ExportReference(namespace, name string) runtime.Object {
-	gvk, served := v.kinds.Installed.InstalledAs(kube.ServiceExport)
-	if name == "" || !served {
-		return nil
-	}
-	return kube.Named(gvk, namespace, name)
 }

@@ -4,13 +4,11 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"path"
 	"slices"
 	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -18,13 +16,14 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
 // Objects are the objects of one daemon. Missing ones are nil, or an Export that does not exist.
 type Objects struct {
 	Service    *corev1.Service
 	Deployment *appsv1.Deployment
-	Export     Export
+	Export     resolver.Export
 	// Prepared is true if Rook's prepare Job named the OSD, so that Rook will create its Deployment.
 	Prepared bool
 }
@@ -68,27 +67,16 @@ func (v *View) Daemon(ctx context.Context, daemon rook.Daemon) (o Objects, err e
 
 // Deployment returns the Deployment of a daemon, or nil.
 func (v *View) Deployment(ctx context.Context, namespace, name string) (*appsv1.Deployment, error) {
-	return get(ctx, v.from.Cached, namespace, name, "Deployment", &appsv1.Deployment{})
+	return kube.Get(ctx, v.from.Cached, namespace, name, "Deployment", &appsv1.Deployment{})
 }
 
 // service returns the Service of a daemon, or nil if there is none or if it is being deleted.
 func (v *View) service(ctx context.Context, namespace, name string) (*corev1.Service, error) {
-	service, err := get(ctx, v.from.Cached, namespace, name, "Service", &corev1.Service{})
+	service, err := kube.Get(ctx, v.from.Cached, namespace, name, "Service", &corev1.Service{})
 	if err != nil || service == nil || !isDaemonService(service) {
 		return nil, err
 	}
 	return service, nil
-}
-
-// get reads one object, or returns nil if it does not exist.
-func get[T client.Object](ctx context.Context, reader client.Reader, namespace, name, kind string, into T) (none T, err error) {
-	switch err := reader.Get(ctx, types.NamespacedName{Namespace: namespace, Name: name}, into, client.UnsafeDisableDeepCopy); {
-	case err == nil:
-		return into, nil
-	case !kube.Absent(err):
-		return none, fmt.Errorf("read %s %s: %w", kind, path.Join(namespace, name), err)
-	}
-	return none, nil
 }
 
 // isDaemonService returns whether a Service is that of a mon or an OSD, and is not being deleted.
@@ -100,13 +88,13 @@ func isDaemonService(service *corev1.Service) bool {
 
 // Mons returns the facts of each mon in the namespace with a Service, a ServiceExport or a Deployment, by ID.
 func (v *View) Mons(ctx context.Context, namespace string) (map[string]inventory.Daemon, error) {
-	daemons, err := v.daemons(ctx, client.InNamespace(namespace), onlyMons)
+	daemons, err := v.daemons(ctx, resolver.Selection{Namespace: namespace, OnlyMons: true})
 	if err != nil {
 		return nil, err
 	}
 	mons := make(map[string]inventory.Daemon, len(daemons))
 	for _, facts := range daemons {
-		if err := v.resolveNew(ctx, &facts, false); err != nil {
+		if facts, err = v.withCurrentAddress(ctx, facts, resolver.Cached); err != nil {
 			return nil, err
 		}
 		if facts.InUseBy, err = v.InUseBy(ctx, facts); err != nil {
@@ -119,7 +107,7 @@ func (v *View) Mons(ctx context.Context, namespace string) (map[string]inventory
 
 // DeployedMons returns the facts of the mons with a Deployment, sorted by ID. Unlike Mons, it asks no sources.
 func (v *View) DeployedMons(ctx context.Context, namespace string) (mons []inventory.Daemon, err error) {
-	deployments, err := v.deployments(ctx, client.InNamespace(namespace), onlyMons)
+	deployments, err := v.deployments(ctx, client.InNamespace(namespace), resolver.OnlyMons)
 	for i := range deployments {
 		if mon, code := rook.Identify(&deployments[i]); code == "" {
 			objects, err := v.Daemon(ctx, mon)
@@ -134,12 +122,15 @@ func (v *View) DeployedMons(ctx context.Context, namespace string) (mons []inven
 }
 
 // daemons returns the facts of the daemons in one namespace, by name.
-func (v *View) daemons(ctx context.Context, namespace client.InNamespace, opts ...client.ListOption) (map[string]inventory.Daemon, error) {
-	exports, err := v.Exports(ctx, string(namespace), opts...)
+func (v *View) daemons(ctx context.Context, selected resolver.Selection) (map[string]inventory.Daemon, error) {
+	exports, err := v.exports(ctx, selected)
 	if err != nil {
 		return nil, err
 	}
-	opts = append(opts, namespace)
+	opts := []client.ListOption{client.InNamespace(selected.Namespace)}
+	if selected.OnlyMons {
+		opts = append(opts, resolver.OnlyMons)
+	}
 	services, err := v.services(ctx, opts...)
 	if err != nil {
 		return nil, err
@@ -148,7 +139,7 @@ func (v *View) daemons(ctx context.Context, namespace client.InNamespace, opts .
 	if err != nil {
 		return nil, err
 	}
-	return combine(string(namespace), exports, services, deployments), nil
+	return combine(selected.Namespace, exports, services, deployments), nil
 }
 
 func combine(namespace string, exports map[string]inventory.Export, services []corev1.Service, deployments []appsv1.Deployment) map[string]inventory.Daemon {
@@ -166,7 +157,7 @@ func combine(namespace string, exports map[string]inventory.Export, services []c
 	daemons := make(map[string]inventory.Daemon, len(names))
 	for name := range names {
 		if kind, id, ok := rook.ParseName(name); ok {
-			objects := Objects{Service: serviceOf[name], Deployment: deploymentOf[name], Export: Export{Export: exports[name]}}
+			objects := Objects{Service: serviceOf[name], Deployment: deploymentOf[name], Export: resolver.Export{Export: exports[name]}}
 			daemons[name] = objects.facts(rook.Daemon{Type: kind, ID: id, Namespace: namespace})
 		}
 	}
@@ -175,7 +166,7 @@ func combine(namespace string, exports map[string]inventory.Export, services []c
 
 // Names returns the sorted names of all daemons in the namespace that have any object.
 func (v *View) Names(ctx context.Context, namespace string) ([]string, error) {
-	daemons, err := v.daemons(ctx, client.InNamespace(namespace))
+	daemons, err := v.daemons(ctx, resolver.Selection{Namespace: namespace})
 	return slices.Sorted(maps.Keys(daemons)), err
 }
 
@@ -202,8 +193,8 @@ func (v *View) LatestDaemon(ctx context.Context, daemon rook.Daemon) (inventory.
 	if err != nil {
 		return inventory.Daemon{}, err
 	}
-	facts := objects.facts(daemon)
-	if err := v.resolveNew(ctx, &facts, true); err != nil {
+	facts, err := v.withCurrentAddress(ctx, objects.facts(daemon), resolver.Live)
+	if err != nil {
 		return inventory.Daemon{}, err
 	}
 	facts.InUseBy, err = v.InUseBy(ctx, facts)

@@ -2,13 +2,12 @@ package view
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
@@ -18,7 +17,7 @@ const latestTimeout = 1500 * time.Millisecond
 
 // MonEndpoints returns the ConfigMap with the mon addresses from the cache, or nil.
 func (v *View) MonEndpoints(ctx context.Context, namespace string) (*corev1.ConfigMap, error) {
-	return get(ctx, v.from.Cached, namespace, rook.MonEndpointsName, "ConfigMap", &corev1.ConfigMap{})
+	return kube.Get(ctx, v.from.Cached, namespace, rook.MonEndpointsName, "ConfigMap", &corev1.ConfigMap{})
 }
 
 // LatestMonEndpoints returns the ConfigMap from the API server, because Rook writes it milliseconds before objects that depend on it.
@@ -37,40 +36,17 @@ func (v *View) LatestMonEndpoints(ctx context.Context, namespace string) (endpoi
 	return endpoints, false, err
 }
 
-// RookMemory returns the outdated mon addresses in the memory of Rook's operator. It reads them from the API server, because Rook
-// writes its mon list milliseconds before objects that depend on it. If the API server does not answer, it returns the last result.
+// RookMemory returns the outdated mon addresses in the memory of Rook's operator.
 func (v *View) RookMemory(ctx context.Context, namespace string) (monlist.RookMemory, error) {
-	latest, err := v.latestMemory(ctx, namespace)
-	if err == nil {
-		v.rookMemory.Store(namespace, latest)
-		return latest, nil
-	}
-	last, _ := v.rookMemory.Load(namespace)
-	if memory, ok := last.(monlist.RookMemory); ok {
-		return memory, nil
-	}
-	return monlist.RookMemory{}, fmt.Errorf("read the mon addresses in Rook's memory: %w", err)
-}
-
-// latestMemory reads only the object of the current CephCluster, because that of a deleted one can remain.
-func (v *View) latestMemory(ctx context.Context, namespace string) (monlist.RookMemory, error) {
 	ctx, cancel := context.WithTimeout(ctx, latestTimeout)
 	defer cancel()
-	found, err := v.latestAddresses(ctx, namespace)
-	if err != nil {
-		return monlist.RookMemory{}, err
-	}
 	cluster, err := v.oldestCluster(ctx, v.kinds, namespace)
 	if err != nil {
 		return monlist.RookMemory{}, err
 	}
-	uid, err := v.namespaceUID(ctx, namespace)
-	latest := monlist.ReadRookMemory(nil, "", uid)
-	for i := range found {
-		if cluster != nil && found[i].GetName() == cluster.GetName() && !IsRestored(&found[i]) {
-			stored, _, _ := unstructured.NestedStringMap(found[i].Object, "status", "rookMemory")
-			latest = monlist.ReadRookMemory(stored, found[i].GetResourceVersion(), uid)
-		}
+	name := ""
+	if cluster != nil {
+		name = cluster.GetName()
 	}
-	return latest, err
+	return v.Store.RookMemory(ctx, namespace, name)
 }

@@ -18,7 +18,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-	"github.com/rook-clusterset/rook-clusterset/resolver"
+	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 )
 
 // maxKept is the largest size in bytes that a cache keeps of an object of several MiB.
@@ -57,8 +57,8 @@ func inflate(value any) any {
 }
 
 func TestHugeFieldsOfOtherKindsAreDropped(t *testing.T) {
-	wanted := append(Kinds(), resolver.Kinds()...)
-	transform := Options(wanted, "rook-clusterset").DefaultTransform
+	wanted := Kinds(mcs.Kinds(mcs.DefaultSubmarinerNamespace))
+	transform := CacheOptions(wanted, nil, "rook-clusterset").DefaultTransform
 	for kind, text := range ofOthers {
 		if kind == v1alpha1.AddressesKind.Kind {
 			// Only rook-clusterset writes its status.
@@ -123,13 +123,13 @@ func TestHugeFieldsOfBuiltInKindsAreDropped(t *testing.T) {
 		object client.Object
 		of     cache.Options
 	}{
-		"a Service":                   {service, Options(nil, "rook-clusterset")},
-		"a Deployment":                {d, Options(nil, "rook-clusterset")},
-		"the mon endpoints":           {endpoints, Options(nil, "rook-clusterset")},
-		"the result of a prepare Job": {prepared, PreparedOptions()},
-		"settings of Ceph":            {settings, OverrideOptions()},
-		"Rook's operator":             {operator, OperatorOptions()},
-		"a Namespace":                 {&corev1.Namespace{ObjectMeta: meta}, Options(nil, "rook-clusterset")},
+		"a Service":                   {service, CacheOptions(nil, nil, "rook-clusterset")},
+		"a Deployment":                {d, CacheOptions(nil, nil, "rook-clusterset")},
+		"the mon endpoints":           {endpoints, CacheOptions(nil, nil, "rook-clusterset")},
+		"the result of a prepare Job": {prepared, PreparedOptions(nil)},
+		"settings of Ceph":            {settings, OverrideOptions(nil)},
+		"Rook's operator":             {operator, OperatorOptions(nil)},
+		"a Namespace":                 {&corev1.Namespace{ObjectMeta: meta}, CacheOptions(nil, nil, "rook-clusterset")},
 	} {
 		t.Run(name, func(t *testing.T) {
 			was := size(t, tc.object)

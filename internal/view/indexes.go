@@ -9,15 +9,12 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
 // The indexes of the caches. Without them, the work for one daemon would grow with the number of all daemons.
 const (
-	// typeIndex finds the few mons among many OSDs. It has no other type, to save memory.
-	typeIndex = "type"
 	// addressIndex finds the daemons that advertise an address.
 	addressIndex = "global-ip"
 	// osdIndex finds whether an OSD was prepared.
@@ -28,8 +25,8 @@ const (
 func Index(ctx context.Context, cached client.FieldIndexer) error {
 	return errors.Join(
 		index(ctx, cached, &appsv1.Deployment{}, addressIndex, advertised),
-		index[client.Object](ctx, cached, &appsv1.Deployment{}, typeIndex, daemonType),
-		index[client.Object](ctx, cached, &corev1.Service{}, typeIndex, daemonType),
+		index[client.Object](ctx, cached, &appsv1.Deployment{}, resolver.MonIndex, resolver.IndexMons),
+		index[client.Object](ctx, cached, &corev1.Service{}, resolver.MonIndex, resolver.IndexMons),
 	)
 }
 
@@ -37,43 +34,6 @@ func index[T client.Object](ctx context.Context, cached client.FieldIndexer, kin
 	err := cached.IndexField(ctx, kind, name, func(o client.Object) []string { return keys(o.(T)) }) //nolint:forcetypeassert // The cache has one type.
 	if err != nil {
 		return fmt.Errorf("index %T by %s: %w", kind, name, err)
-	}
-	return nil
-}
-
-// Kinds returns the kinds that a View reads and whose CRDs can be missing.
-func Kinds() []kube.Kind {
-	return []kube.Kind{
-		{
-			GroupKind: kube.CephCluster,
-			Plural:    "cephclusters",
-			Versions:  []string{rook.CephAPIVersion},
-			Needed:    true,
-			Keep:      keepCluster,
-		},
-		{
-			GroupKind: kube.ServiceExport,
-			Plural:    "serviceexports",
-			Versions:  []string{"v1beta1", "v1alpha1"},
-			Needed:    true,
-			Keep:      keepExport,
-			Indexes:   map[string]client.IndexerFunc{typeIndex: daemonType},
-		},
-		{
-			GroupKind: v1alpha1.AddressesKind.GroupKind(),
-			Plural:    v1alpha1.AddressesResource,
-			Versions:  []string{v1alpha1.AddressesKind.Version},
-			Own:       true,
-			Keep:      kube.KeepFields([]string{"status"}, []string{"metadata", "managedFields"}),
-		},
-	}
-}
-
-var onlyMons = client.MatchingFields{typeIndex: string(rook.Mon)}
-
-func daemonType(object client.Object) []string {
-	if kind, _, ok := rook.ParseName(object.GetName()); ok && kind == rook.Mon {
-		return []string{string(kind)}
 	}
 	return nil
 }

@@ -53,7 +53,7 @@ func (v *View) InUseBy(ctx context.Context, facts inventory.Daemon) (string, err
 		// +guard=address-in-other-namespace
 		if kind, _, _ := rook.ParseName(other.Name); kind != rook.Mon && facts.Daemon.Type != rook.Mon {
 			// An OSD that lost its global IP to this one gets another at its next update. If two were swapped, neither has to wait.
-			record, err := v.record(ctx, other.Namespace, other.Name)
+			record, err := v.Store.Record(ctx, other.Namespace, other.Name)
 			if err != nil {
 				return "", err
 			}

@@ -12,19 +12,21 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/store"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
 func TestRookMemoryUsesTheLastResultDuringAnOutage(t *testing.T) {
 	written := monlist.RookMemory{Operator: "rook-system"}
 	written.Mons, _ = monlist.Parse("b=10.96.0.2:6789")
-	noted := view.NewAddresses(inventory.Cluster{Namespace: namespace, Name: "my-cluster"})
-	require.NoError(t, view.SetAddresses(noted, inventory.AddressesStatus{RookMemory: written.Data()}))
+	noted := store.NewObject(inventory.Cluster{Namespace: namespace, Name: "my-cluster"})
+	require.NoError(t, store.SetStatus(noted, v1alpha1.CephClusterAddressesStatus{RookMemory: written.Data()}))
 	silent := false
-	live := interceptor.NewClient(store(t, noted), interceptor.Funcs{
+	live := interceptor.NewClient(newClient(t, noted), interceptor.Funcs{
 		List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {
 			if silent {
 				return errors.New("no answer")
@@ -32,7 +34,7 @@ func TestRookMemoryUsesTheLastResultDuringAnOutage(t *testing.T) {
 			return c.List(ctx, list, opts...)
 		},
 	})
-	v := view.New(view.Readers{Cached: store(t, cluster("my-cluster")), Live: live}, everything())
+	v := fixture.View(view.Readers{Cached: newClient(t, cluster("my-cluster")), Live: live}, everything())
 	silent = true
 	_, err := v.RookMemory(t.Context(), namespace)
 	require.ErrorContains(t, err, "read the mon addresses in Rook's memory")
@@ -115,7 +117,7 @@ func TestStatusIsIgnoredIfAnotherClientWroteIt(t *testing.T) {
 				entry.Subresource = "status"
 			}
 			stored.SetManagedFields([]metav1.ManagedFieldsEntry{entry})
-			require.Equal(t, c.used, len(view.ReadAddresses(stored).Daemons) > 0)
+			require.Equal(t, c.used, len(store.Decode(stored).Status.Daemons) > 0)
 		})
 	}
 }

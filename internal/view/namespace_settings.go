@@ -9,6 +9,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
@@ -24,7 +25,7 @@ type NamespaceSettings struct {
 
 // NamespaceSettings returns the settings on the namespace. The cache has none for a namespace that is not enabled.
 func (v *View) NamespaceSettings(ctx context.Context, namespace string) (NamespaceSettings, error) {
-	found, err := get(ctx, v.from.Cached, "", namespace, "Namespace", &corev1.Namespace{})
+	found, err := kube.Get(ctx, v.from.Cached, "", namespace, "Namespace", &corev1.Namespace{})
 	if err != nil || found == nil {
 		return NamespaceSettings{}, err
 	}
@@ -45,9 +46,12 @@ func readNamespaceSettings(namespace *corev1.Namespace) NamespaceSettings {
 	return s
 }
 
-// trimNamespace keeps the label that enables the namespace, and what readNamespaceSettings reads.
+// trimNamespace keeps the labels that IsInScope reads, and what readNamespaceSettings reads.
 func trimNamespace(n *corev1.Namespace) *corev1.Namespace {
 	settings, kept := readNamespaceSettings(n), map[string]string{v1alpha1.EnabledLabel: n.Labels[v1alpha1.EnabledLabel]}
+	if cleanup, isSet := n.Labels[v1alpha1.CleanupLabel]; isSet {
+		kept[v1alpha1.CleanupLabel] = cleanup
+	}
 	if settings.Migrate != "" {
 		kept[v1alpha1.MigrateKey] = settings.Migrate
 	}

@@ -4,40 +4,49 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"net/netip"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 var isOperator = labels.Set{rook.OperatorLabel: rook.OperatorLabelValue}
 
-// OperatorOptions limits the cache of the Deployments and the settings of Rook's operators.
-func OperatorOptions() cache.Options {
-	options := configMapNamed(rook.OperatorConfigName)
+// OperatorOptions limits the cache of the Deployments and the settings of Rook's operators. The namespace of an operator need not be
+// enabled, so the cache holds a few of these small objects of every namespace.
+func OperatorOptions(scope *kube.Scope) cache.Options {
+	options := configMapNamed(rook.OperatorConfigName, scope)
 	options.ByObject[&appsv1.Deployment{}] = cache.ByObject{Label: labels.SelectorFromSet(isOperator), Transform: trim(rook.TrimOperator)}
+	options.NewInformer = scope.NewInformer(func(runtime.Object) kube.Policy {
+		return kube.Policy{MaxStubs: kube.FewStubs, Stub: func(object client.Object) client.Object { return object }}
+	})
 	return options
 }
 
 // OverrideOptions limits the cache of the ConfigMaps with which people change the configuration of Ceph.
-func OverrideOptions() cache.Options { return configMapNamed(rook.OverrideName) }
-
-func configMapNamed(name string) cache.Options {
-	return configMaps(cache.ByObject{Field: fields.OneTermEqualSelector("metadata.name", name), Transform: trim(rook.TrimSettings)})
+func OverrideOptions(scope *kube.Scope) cache.Options {
+	return configMapNamed(rook.OverrideName, scope)
 }
 
-// configMaps limits a cache to the selected ConfigMaps.
-func configMaps(selected cache.ByObject) cache.Options {
+func configMapNamed(name string, scope *kube.Scope) cache.Options {
+	return configMaps(scope, cache.ByObject{Field: fields.OneTermEqualSelector("metadata.name", name), Transform: trim(rook.TrimSettings)})
+}
+
+// configMaps limits a cache to the selected ConfigMaps in the scope.
+func configMaps(scope *kube.Scope, selected cache.ByObject) cache.Options {
 	return cache.Options{
-		ReaderFailOnMissingInformer: true, NewInformer: newInformer, ByObject: map[client.Object]cache.ByObject{&corev1.ConfigMap{}: selected},
+		ReaderFailOnMissingInformer: true,
+		NewInformer:                 scope.NewInformer(func(runtime.Object) kube.Policy { return kube.Policy{} }),
+		ByObject:                    map[client.Object]cache.ByObject{&corev1.ConfigMap{}: selected},
 	}
 }
 
@@ -51,7 +60,7 @@ func (v *View) addSettings(ctx context.Context, cluster *inventory.Cluster, serv
 	cluster.ServiceMetadata = settings.ServiceMetadata
 	s := rook.Settings{Services: services}
 	if v.from.Overrides != nil {
-		if s.Override, err = get(ctx, v.from.Overrides, cluster.Namespace, rook.OverrideName, "ConfigMap", &corev1.ConfigMap{}); err != nil {
+		if s.Override, err = kube.Get(ctx, v.from.Overrides, cluster.Namespace, rook.OverrideName, "ConfigMap", &corev1.ConfigMap{}); err != nil {
 			return err
 		}
 	}
@@ -67,7 +76,7 @@ func (v *View) addSettings(ctx context.Context, cluster *inventory.Cluster, serv
 		if err != nil {
 			return err
 		}
-		if s.OperatorConfig, err = get(ctx, v.from.Operators, namespace, rook.OperatorConfigName, "ConfigMap", &corev1.ConfigMap{}); err != nil {
+		if s.OperatorConfig, err = kube.Get(ctx, v.from.Operators, namespace, rook.OperatorConfigName, "ConfigMap", &corev1.ConfigMap{}); err != nil {
 			return err
 		}
 	}
@@ -75,17 +84,14 @@ func (v *View) addSettings(ctx context.Context, cluster *inventory.Cluster, serv
 	if cluster.NetworkProblem().Code == "" {
 		return nil
 	}
-	var ranges []netip.Prefix
-	if v.global != nil {
-		ranges = v.global(ctx)
-	}
+	ranges := v.Resolver.Ranges(ctx)
 	for _, d := range combine(cluster.Namespace, nil, services, deployments) {
 		if d.Daemon.Type == rook.Mon && d.AdvertisesGlobalIP(ranges) {
 			cluster.HasGlobalIPs = true
 		}
 	}
 	// The records also know a mon whose Deployment is lost or stopped, and a global IP that is also a ClusterIP.
-	return v.withRecords(ctx, cluster.Namespace, func(records map[string]inventory.Record) {
+	return v.Store.WithRecords(ctx, cluster.Namespace, func(records map[string]inventory.Record) {
 		for _, r := range records {
 			// Only the record of a mon has both.
 			if r.GlobalIP.IsValid() && r.Advertised.IsValid() {

@@ -1,7 +1,6 @@
 package view_test
 
 import (
-	"context"
 	"net/netip"
 	"testing"
 
@@ -13,8 +12,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
+	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 )
 
 func TestSettingsInOtherObjectsAreFound(t *testing.T) {
@@ -55,8 +57,8 @@ func TestSettingsInOtherObjectsAreFound(t *testing.T) {
 		"IPv6 is the first family":              {[]client.Object{service}, "listen on IPv6"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			stored := store(t, append(c.objects, cluster("my-cluster"))...)
-			v := view.New(view.Readers{Cached: stored, Live: stored, Operators: stored, Overrides: stored}, everything())
+			stored := newClient(t, append(c.objects, cluster("my-cluster"))...)
+			v := fixture.View(view.Readers{Cached: stored, Live: stored, Operators: stored, Overrides: stored}, everything())
 			found, err := v.Cluster(t.Context(), namespace)
 			require.NoError(t, err)
 			snapshot, err := v.Snapshot(t.Context(), namespace)
@@ -82,8 +84,8 @@ func TestClusterWithGlobalIPsStaysSupportedAfterItsNetworkChanged(t *testing.T) 
 		"a new mon":     {inventory.Record{GlobalIP: ip, New: true}, reason.NetworkUnsupported},
 	} {
 		t.Run(name, func(t *testing.T) {
-			stored := store(t, cluster("my-cluster"), settings, recorded(namespace, map[string]inventory.Record{"rook-ceph-mon-a": c.mon}))
-			found, err := view.New(view.Readers{Cached: stored, Live: stored, Overrides: stored}, everything()).Cluster(t.Context(), namespace)
+			stored := newClient(t, cluster("my-cluster"), settings, recorded(namespace, map[string]inventory.Record{"rook-ceph-mon-a": c.mon}))
+			found, err := fixture.View(view.Readers{Cached: stored, Live: stored, Overrides: stored}, everything()).Cluster(t.Context(), namespace)
 			require.NoError(t, err)
 			require.Equal(t, c.want, found.Unsupported().Code)
 			require.Equal(t, reason.NetworkUnsupported, found.State().Code, "it is reported")
@@ -122,9 +124,9 @@ func TestDeploymentsShowThatAClusterHasGlobalIPs(t *testing.T) {
 		"a mon without a Service, and no ranges": {[]client.Object{mon("10.96.0.1", false)}, nil, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			stored := store(t, append(c.objects, cluster("my-cluster"), settings)...)
-			v := view.New(view.Readers{Cached: stored, Live: stored, Overrides: stored}, everything())
-			v.SetRanges(func(context.Context) []netip.Prefix { return c.ranges })
+			stored := newClient(t, append(c.objects, cluster("my-cluster"), settings)...)
+			v := fixture.View(view.Readers{Cached: stored, Live: stored, Overrides: stored}, everything())
+			v.Resolver = resolver.New(mcs.New(resolver.Clients{Cached: stored, Installed: everything()}, mcs.Options{GlobalCIDRs: c.ranges}), resolver.Options{})
 			found, err := v.Cluster(t.Context(), namespace)
 			require.NoError(t, err)
 			require.Equal(t, c.want, found.Unsupported().Code == "", "no status is stored")

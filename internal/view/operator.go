@@ -11,12 +11,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
 // OperatorNamespace returns the namespace of Rook's operator from the labels of the mon Services. It returns "" if there are none, or
 // if they differ.
 func (v *View) OperatorNamespace(ctx context.Context, namespace string) (string, error) {
-	services, err := v.services(ctx, client.InNamespace(namespace), onlyMons)
+	services, err := v.services(ctx, client.InNamespace(namespace), resolver.OnlyMons)
 	return operatorNamespace(services), err
 }
 

@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
@@ -56,7 +57,7 @@ func TestSearchForTheOperatorIsLimited(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			reads := 0
-			live := interceptor.NewClient(store(t), interceptor.Funcs{
+			live := interceptor.NewClient(newClient(t), interceptor.Funcs{
 				List: func(_ context.Context, _ client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {
 					asked := (&client.ListOptions{}).ApplyOptions(opts).AsListOptions()
 					require.EqualValues(t, 5, asked.Limit)
@@ -74,7 +75,7 @@ func TestSearchForTheOperatorIsLimited(t *testing.T) {
 					return nil
 				},
 			})
-			v := view.New(view.Readers{Cached: live, Live: live}, everything())
+			v := fixture.View(view.Readers{Cached: live, Live: live}, everything())
 			found, err := v.IsOperator(t.Context(), types.NamespacedName{Namespace: "rook-system", Name: "renamed"})
 			require.Equal(t, c.found, found)
 			require.Equal(t, c.found, err == nil, "the result is unknown")
@@ -108,7 +109,7 @@ func TestIsOperator(t *testing.T) {
 
 func TestSnapshotFromTheAPIServerIsSelectedAndPaged(t *testing.T) {
 	const osd = "rook-ceph-osd-0"
-	api := store(t, cluster("my-cluster"), deployment(osd, "242.0.0.1"), service(osd, rook.OSDApp, "10.96.0.1"), export(osd))
+	api := newClient(t, cluster("my-cluster"), deployment(osd, "242.0.0.1"), service(osd, rook.OSDApp, "10.96.0.1"), export(osd))
 	var listed *appsv1.DeploymentList
 	live := interceptor.NewClient(api, interceptor.Funcs{
 		List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {
@@ -123,7 +124,7 @@ func TestSnapshotFromTheAPIServerIsSelectedAndPaged(t *testing.T) {
 			return nil
 		},
 	})
-	v := view.New(view.Readers{Cached: api, Live: live}, everything())
+	v := fixture.View(view.Readers{Cached: api, Live: live}, everything())
 	cached, err := v.Snapshot(t.Context(), namespace)
 	require.NoError(t, err)
 	latest, err := v.Uncached().Snapshot(t.Context(), namespace)

@@ -10,13 +10,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // PreparedOptions limits the cache of the results of Rook's prepare Jobs. It is a separate cache, because the other one selects
 // ConfigMaps by another selector.
-func PreparedOptions() cache.Options {
-	return configMaps(cache.ByObject{
+func PreparedOptions(scope *kube.Scope) cache.Options {
+	return configMaps(scope, cache.ByObject{
 		Label:     labels.SelectorFromSet(labels.Set{rook.AppLabel: rook.OSDApp, rook.PrepareStatusLabel: rook.PrepareStatusValue}),
 		Transform: trim(rook.TrimPrepared),
 	})

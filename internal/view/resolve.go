@@ -13,53 +13,52 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// Sources returns the global IP that the sources report for a daemon, or why they report none. latest is true if the daemon is about to
-// take the address, so that a cache is not enough.
-type Sources func(ctx context.Context, daemon inventory.Daemon, latest bool) (netip.Addr, *reason.Error)
-
-// SourcesOf returns the Sources that ask the resolver.
-func SourcesOf(r *resolver.Resolver) Sources {
-	return func(ctx context.Context, d inventory.Daemon, latest bool) (netip.Addr, *reason.Error) {
-		answer, err := r.Resolve(ctx, resolver.Request{
-			Namespace: d.Daemon.Namespace, Name: d.Daemon.Name(), ClusterIPs: d.ClusterIPs,
-			Known: d.Export.GlobalIP, Permanent: d.Daemon.Type == rook.Mon, New: latest, Latest: latest,
-		})
-		return answer.IP, reason.OfSource(err)
-	}
+// CurrentAddress returns the global IP that the provider reports for a daemon now, or why it reports none. With resolver.Live, it makes the
+// checks for a daemon that is about to take the address.
+func (v *View) CurrentAddress(ctx context.Context, d inventory.Daemon, from resolver.Freshness) (netip.Addr, *reason.Error) {
+	answer, err := v.Resolver.Resolve(ctx, resolver.Request{
+		Namespace:  d.Daemon.Namespace,
+		Name:       d.Daemon.Name(),
+		ClusterIPs: d.ClusterIPs,
+		Known:      d.Export.GlobalIP,
+		Permanent:  d.Daemon.Type == rook.Mon,
+		New:        from == resolver.Live,
+		Latest:     from == resolver.Live,
+	})
+	return answer.IP, reason.OfSource(err)
 }
 
-// SetSources sets the source of global IPs for new daemons. Call it before the view is used.
-func (v *View) SetSources(sources Sources) { v.sources = sources }
-
-// resolveNew gives a new daemon the global IP that the sources report now. The recorded one can be outdated, and a mon can never change
-// its address. With latest, it does the same for a daemon that is about to move. A mon that Rook creates again keeps its address.
-func (v *View) resolveNew(ctx context.Context, facts *inventory.Daemon, latest bool) error {
-	export, daemon := &facts.Export, facts.Daemon
+// withCurrentAddress returns a daemon that has no Deployment with the global IP that the provider reports now. The recorded one can be
+// outdated, and a mon stores the address of its first start. With resolver.Live, it does the same for a daemon that is about to change its
+// address. A mon that Rook creates again keeps its address. Other daemons are returned as they are.
+func (v *View) withCurrentAddress(ctx context.Context, d inventory.Daemon, from resolver.Freshness) (inventory.Daemon, error) {
 	// +guard=resolve-new-mon
-	if v.sources == nil || facts.Floating || facts.Deployed && (!latest || !facts.Moves()) {
-		return nil
+	isAboutToMove := from == resolver.Live && d.Moves()
+	takesAddress := !d.Deployed || isAboutToMove
+	if !v.resolvesNewDaemons || d.Floating || !takesAddress {
+		return d, nil
 	}
-	if daemon.Type == rook.Mon {
-		from := v
-		if latest {
-			from = v.Uncached()
+	if d.Daemon.Type == rook.Mon {
+		reader := v
+		if from == resolver.Live {
+			reader = v.Uncached()
 		}
-		endpoints, err := from.MonEndpoints(ctx, daemon.Namespace)
+		endpoints, err := reader.MonEndpoints(ctx, d.Daemon.Namespace)
 		if err != nil {
-			return err
+			return d, err
 		}
-		if export.Advertised = monlist.CreatedWith(*export, endpoints, daemon.ID); export.Advertised.IsValid() {
-			return nil
+		d.Export.Advertised = monlist.CreatedWith(d.Export, endpoints, d.Daemon.ID)
+		if d.Export.Advertised.IsValid() {
+			return d, nil
 		}
 	}
-	facts.Recorded, export.GlobalIP, export.Refused, export.RefusedDetail = export.GlobalIP, netip.Addr{}, "", ""
-	if !export.Managed || export.Valid != metav1.ConditionTrue {
-		return nil
+	d.Recorded = d.Export.GlobalIP
+	d.Export.ForgetAddress()
+	if !d.Export.Managed || d.Export.Valid != metav1.ConditionTrue {
+		return d, nil
 	}
-	address, refusal := v.sources(ctx, *facts, latest)
-	export.GlobalIP = address
-	if refusal != nil {
-		export.Refused, export.RefusedDetail = refusal.Code, refusal.Detail
-	}
-	return nil
+	address, refusal := v.CurrentAddress(ctx, d, from)
+	d.Export.GlobalIP = address
+	d.Export.SetRefusal(refusal)
+	return d, nil
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
 // Snapshot is the state of a namespace.
@@ -22,6 +23,9 @@ type Snapshot struct {
 	Namespace    string
 	NamespaceUID types.UID
 	Enabled      bool
+	// IsPartial is true if the namespace is outside of the scope of the caches. Then only the fields above are known, and of the
+	// CephCluster its identity and the pause.
+	IsPartial bool
 	// Cluster is nil if there is no CephCluster.
 	Cluster *inventory.Cluster
 	// NamespaceSettings are the other settings on the namespace.
@@ -57,11 +61,16 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (Snapshot, error)
 	if s.Enabled, err = v.Enabled(ctx, namespace); err != nil {
 		return Snapshot{}, err
 	}
-	if s.NamespaceUID, err = v.namespaceUID(ctx, namespace); err != nil {
+	if s.NamespaceUID, err = v.Store.NamespaceUID(ctx, namespace); err != nil {
 		return Snapshot{}, err
 	}
+	if !v.scope.IsComplete(namespace) {
+		s.IsPartial = true
+		s.Cluster, err = v.Cluster(ctx, namespace)
+		return s, err
+	}
 	in := &client.ListOptions{Namespace: namespace, LabelSelector: ofDaemons}
-	exports, err := v.Exports(ctx, namespace)
+	exports, err := v.exports(ctx, resolver.Selection{Namespace: namespace})
 	if err != nil {
 		return Snapshot{}, err
 	}
@@ -91,7 +100,7 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (Snapshot, error)
 	if s.NamespaceSettings, err = v.NamespaceSettings(ctx, namespace); err != nil {
 		return Snapshot{}, err
 	}
-	if s.Denied, err = v.readDenials(ctx, namespace, s.NamespaceUID); err != nil {
+	if s.Denied, err = v.Store.Denials(ctx, namespace, s.NamespaceUID); err != nil {
 		return Snapshot{}, err
 	}
 	s.List = monlist.Summarize(endpoints)
@@ -102,12 +111,14 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (Snapshot, error)
 		s.Placing = s.Placing || code == reason.Canary
 		s.Floating = s.Floating || code == reason.FloatingMon
 	}
-	s.Daemons = inOrder(namespace, daemons, monlist.ListedDaemons(endpoints), cmp.Or(s.Cluster, &inventory.Cluster{EnabledTypes: s.NamespaceSettings.Types}))
-	if v.global != nil {
-		ranges := v.global(ctx)
-		for i := range s.Daemons {
-			s.Daemons[i].SetForeign(ranges)
-		}
+	settings := &inventory.Cluster{EnabledTypes: s.NamespaceSettings.Types}
+	if s.Cluster != nil {
+		settings = s.Cluster
+	}
+	s.Daemons = inOrder(namespace, daemons, monlist.ListedDaemons(endpoints), settings)
+	ranges := v.Resolver.Ranges(ctx)
+	for i := range s.Daemons {
+		s.Daemons[i].SetForeign(ranges)
 	}
 	inventory.SetReplacing(s.Daemons)
 	return s, nil
@@ -136,4 +147,16 @@ func inOrder(namespace string, daemons map[string]inventory.Daemon, listed map[s
 			cmp.Compare(len(a.Daemon.ID), len(b.Daemon.ID)), strings.Compare(a.Daemon.ID, b.Daemon.ID))
 	})
 	return rows
+}
+
+// addDenials gives each daemon its denied write. It adds an OSD that has no object yet, because its Service was denied.
+func addDenials(namespace string, daemons map[string]inventory.Daemon, denied []inventory.Denial) {
+	for i := range denied {
+		if daemon, ofDaemon := denied[i].Daemon(namespace); ofDaemon {
+			facts := daemons[daemon.Name()]
+			facts.Daemon = cmp.Or(facts.Daemon, daemon)
+			facts.Denial = &denied[i]
+			daemons[daemon.Name()] = facts
+		}
+	}
 }

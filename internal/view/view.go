@@ -1,26 +1,25 @@
-// Package view reads the state of a namespace and its daemons. All other packages use it, so that they see the same state. It decides
-// nothing.
+// Package view reads the state of a namespace and its daemons from the objects of Rook, the exports of the provider and the records of the
+// store. All other packages use it, so that they see the same state. It decides nothing and writes nothing.
 package view
 
 import (
 	"context"
 	"fmt"
-	"net/netip"
 	"slices"
-	"sync"
 
 	"golang.org/x/sync/semaphore"
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/store"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
 // Readers are the sources of a View. A command uses the API server for all but Prepared.
 type Readers struct {
-	// Cached reads from the caches with Options.
+	// Cached reads from the caches with CacheOptions.
 	Cached client.Reader
 	// Live reads from the API server, for data that must not be outdated.
 	Live client.Reader
@@ -30,71 +29,94 @@ type Readers struct {
 	Operators, Overrides client.Reader
 }
 
+// Options are the parts of a View.
+type Options struct {
+	Readers
+	Installed kube.Installed
+	Store     *store.Store
+	Resolver  *resolver.Resolver
+	// Scope has the namespaces whose objects the caches hold. It is nil if there are no caches.
+	Scope *kube.Scope
+	// ResolvesNewDaemons asks the provider for the global IP of a daemon that is about to take it. Otherwise the record is used.
+	ResolvesNewDaemons bool
+}
+
 // View reads the state of a cluster. What does not exist is nil or zero. An error means that the state is unknown. Returned objects
 // belong to the cache and must not be changed.
 type View struct {
-	from          Readers
-	kinds         kube.Reader
-	ipv6GlobalIPs bool
-	// global returns the ranges of global IPs. It can be nil.
-	global func(context.Context) []netip.Prefix
-	// sources returns the global IPs of new daemons. If it is nil, the recorded ones are used.
-	sources Sources
-	records *records
-	denials *denials
-	// changed are called for each change in a namespace.
-	changed []func(namespace string)
-	// rookMemory has the last rook.Memory of each namespace.
-	rookMemory       *sync.Map
-	listingOperators *semaphore.Weighted
+	// Store has the records, and Resolver the exports.
+	Store    *store.Store
+	Resolver *resolver.Resolver
+
+	from               Readers
+	kinds              kube.Reader
+	freshness          resolver.Freshness
+	scope              *kube.Scope
+	resolvesNewDaemons bool
+	listingOperators   *semaphore.Weighted
 }
 
 // New returns a View.
-func New(readers Readers, installed kube.Installed) *View {
-	reader := kube.Reader{Objects: readers.Cached, Installed: installed}
+func New(o Options) *View {
 	return &View{
-		from:             readers,
-		kinds:            reader,
-		rookMemory:       &sync.Map{},
-		denials:          &denials{of: map[string]map[string]inventory.Denial{}},
-		listingOperators: semaphore.NewWeighted(1),
-		records:          &records{cached: reader, own: map[string]versioned{}, read: map[string]versioned{}},
+		Store:              o.Store,
+		Resolver:           o.Resolver,
+		from:               o.Readers,
+		kinds:              kube.Reader{Objects: o.Cached, Installed: o.Installed},
+		scope:              o.Scope,
+		resolvesNewDaemons: o.ResolvesNewDaemons,
+		listingOperators:   semaphore.NewWeighted(1),
 	}
 }
 
-// SetIPv6 sets whether IPv6 addresses can be global IPs. Call it before the view is used.
-func (v *View) SetIPv6(allowed bool) { v.ipv6GlobalIPs = allowed }
-
-// SetRanges sets the function that returns the ranges of global IPs, or none if they are unknown. Call it before the view is used.
-func (v *View) SetRanges(global func(context.Context) []netip.Prefix) { v.global = global }
-
-// pageSize is the number of objects in one response of the API server. Each can have more than 1 MiB.
-const pageSize = 20
-
-// Uncached returns a View that only reads from the API server, for decisions that cannot be undone.
+// Uncached returns a View that only reads from the API server, for decisions that cannot be undone. Its objects have the same fields as
+// those in the caches.
 func (v *View) Uncached() *View {
-	live, paged := *v, kube.Paged{Reader: v.from.Live, Size: pageSize, Keep: trimListed}
-	live.from.Cached, live.kinds.Objects = paged, paged
+	reader := kube.Paged{Reader: v.from.Live, Size: kube.PageSize, Keep: trimLive}
+	live := *v
+	live.from.Cached = reader
+	live.kinds.Objects = reader
+	live.freshness = resolver.Live
+	live.scope = nil
 	return &live
 }
 
-// Installed returns which CRDs are installed.
-func (v *View) Installed() kube.Installed { return v.kinds.Installed }
-
 // Enabled returns whether the namespace is enabled. If the cache does not have the label, it asks the API server, because the namespace
-// can have been enabled a moment ago.
+// can have been enabled a moment ago. It returns true only when the caches hold the objects of the namespace.
 func (v *View) Enabled(ctx context.Context, namespace string) (bool, error) {
-	if enabled, err := v.EnabledByCache(ctx, namespace); enabled || err != nil {
-		return enabled, err
+	enabled, err := v.EnabledByCache(ctx, namespace)
+	if err != nil {
+		return false, err
 	}
-	found, err := get(ctx, v.from.Live, "", namespace, "Namespace", &corev1.Namespace{})
-	return found != nil && found.Labels[v1alpha1.EnabledLabel] == "true", err
+	if enabled {
+		return true, nil
+	}
+	return v.isEnabled(ctx, v.from.Live, namespace)
+}
+
+func (v *View) isEnabled(ctx context.Context, from client.Reader, namespace string) (bool, error) {
+	found, err := kube.Get(ctx, from, "", namespace, "Namespace", &corev1.Namespace{})
+	if err != nil {
+		return false, err
+	}
+	if found == nil || found.Labels[v1alpha1.EnabledLabel] != "true" {
+		return false, nil
+	}
+	if err := v.AwaitCaches(ctx, namespace); err != nil {
+		return false, err
+	}
+	return true, nil
+}
+
+// AwaitCaches returns when the caches hold all objects of a namespace that has a label of IsInScope.
+func (v *View) AwaitCaches(ctx context.Context, namespace string) error {
+	return v.scope.Await(ctx, namespace)
 }
 
 // Disabled returns whether the namespace exists and is disabled, and whether its unused exports are to be removed. It reads the API
-// server, because the cache can be outdated and has no disabled namespaces.
+// server, because the cache can be outdated.
 func (v *View) Disabled(ctx context.Context, namespace string) (disabled, cleanup bool, err error) {
-	found, err := get(ctx, v.from.Live, "", namespace, "Namespace", &corev1.Namespace{})
+	found, err := kube.Get(ctx, v.from.Live, "", namespace, "Namespace", &corev1.Namespace{})
 	if err != nil || found == nil || found.DeletionTimestamp != nil || found.Labels[v1alpha1.EnabledLabel] == "true" {
 		return false, false, err
 	}
@@ -104,8 +126,7 @@ func (v *View) Disabled(ctx context.Context, namespace string) (disabled, cleanu
 // EnabledByCache returns whether the namespace is enabled according to the cache. It is for the reconciler, which runs again after a
 // change.
 func (v *View) EnabledByCache(ctx context.Context, namespace string) (bool, error) {
-	found, err := get(ctx, v.from.Cached, "", namespace, "Namespace", &corev1.Namespace{})
-	return found != nil && found.Labels[v1alpha1.EnabledLabel] == "true", err
+	return v.isEnabled(ctx, v.from.Cached, namespace)
 }
 
 // ClusterNamespaces returns the sorted names of all namespaces with a CephCluster, enabled or not.
@@ -119,14 +140,16 @@ func (v *View) ClusterNamespaces(ctx context.Context) ([]string, error) {
 	return slices.Compact(names), err
 }
 
-// EnabledNamespaces returns the sorted names of the enabled namespaces.
+// EnabledNamespaces returns the sorted names of the enabled namespaces. It omits one whose objects the caches are still reading.
 func (v *View) EnabledNamespaces(ctx context.Context) (names []string, err error) {
 	list := &corev1.NamespaceList{}
 	if err := v.from.Cached.List(ctx, list, client.UnsafeDisableDeepCopy, client.MatchingLabels{v1alpha1.EnabledLabel: "true"}); err != nil {
 		return nil, fmt.Errorf("list the enabled namespaces: %w", err)
 	}
 	for i := range list.Items {
-		names = append(names, list.Items[i].Name)
+		if name := list.Items[i].Name; v.scope.IsComplete(name) {
+			names = append(names, name)
+		}
 	}
 	slices.Sort(names)
 	return names, nil

@@ -20,17 +20,21 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/store"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
+	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 )
 
 const namespace = "rook-ceph"
 
 var (
-	serviceExport = kube.ServiceExport.WithVersion("v1alpha1")
+	serviceExport = mcs.ServiceExport.WithVersion("v1alpha1")
 	cephCluster   = kube.CephCluster.WithVersion("v1")
 )
 
@@ -47,11 +51,11 @@ func (s served) InstalledAs(gk schema.GroupKind) (schema.GroupVersionKind, bool)
 func (served) Wait(context.Context) error { return nil }
 
 func everything() served {
-	return served{kube.CephCluster: cephCluster, kube.ServiceExport: serviceExport, v1alpha1.AddressesKind.GroupKind(): v1alpha1.AddressesKind}
+	return served{kube.CephCluster: cephCluster, mcs.ServiceExport: serviceExport, v1alpha1.AddressesKind.GroupKind(): v1alpha1.AddressesKind}
 }
 
-// store returns a fake API server with the indexes of the caches.
-func store(t *testing.T, objects ...client.Object) client.WithWatch {
+// newClient returns a fake API server with the indexes of the caches.
+func newClient(t *testing.T, objects ...client.Object) client.WithWatch {
 	t.Helper()
 	scheme := runtime.NewScheme()
 	require.NoError(t, corev1.AddToScheme(scheme))
@@ -64,7 +68,7 @@ func store(t *testing.T, objects ...client.Object) client.WithWatch {
 	index := indexer{builder}
 	require.NoError(t, view.Index(t.Context(), index))
 	require.NoError(t, view.IndexPrepared(t.Context(), index))
-	for _, kind := range view.Kinds() {
+	for _, kind := range fixture.Kinds() {
 		for field, of := range kind.Indexes {
 			builder.WithIndex(kube.Object(kind.WithVersion(kind.Versions[len(kind.Versions)-1])), field, of)
 		}
@@ -81,8 +85,8 @@ func (i indexer) IndexField(_ context.Context, object client.Object, field strin
 
 func viewOf(t *testing.T, objects ...client.Object) *view.View {
 	t.Helper()
-	c := store(t, objects...)
-	return view.New(view.Readers{Cached: c, Live: c, Prepared: c}, everything())
+	c := newClient(t, objects...)
+	return fixture.View(view.Readers{Cached: c, Live: c, Prepared: c}, everything())
 }
 
 func namespaceObject(name, enabled string) *corev1.Namespace {
@@ -99,12 +103,12 @@ func cluster(name string) *unstructured.Unstructured {
 
 // recorded returns the object in which the leader has stored the records of a namespace.
 func recorded(where string, records map[string]inventory.Record) *unstructured.Unstructured {
-	var status inventory.AddressesStatus
+	var status v1alpha1.CephClusterAddressesStatus
 	for name, record := range records {
-		status.Store(name, record)
+		store.AddRecord(&status, name, record)
 	}
-	object := view.NewAddresses(inventory.Cluster{Namespace: where, Name: "my-cluster"})
-	utilruntime.Must(view.SetAddresses(object, status))
+	object := store.NewObject(inventory.Cluster{Namespace: where, Name: "my-cluster"})
+	utilruntime.Must(store.SetStatus(object, status))
 	return object
 }
 
@@ -200,11 +204,11 @@ func TestMonIsDeployedWithAnyOwner(t *testing.T) {
 }
 
 func TestLatestDaemonReadsTheAPIServer(t *testing.T) {
-	cached := store(t, service("rook-ceph-mon-a", rook.MonApp, "10.96.0.1"),
+	cached := newClient(t, service("rook-ceph-mon-a", rook.MonApp, "10.96.0.1"),
 		recorded(namespace, map[string]inventory.Record{"rook-ceph-mon-a": {GlobalIP: addr("242.0.0.1")}}))
-	live := store(t, service("rook-ceph-mon-a", rook.MonApp, "10.96.0.9"), deployment("rook-ceph-mon-a", "242.0.0.1"),
+	live := newClient(t, service("rook-ceph-mon-a", rook.MonApp, "10.96.0.9"), deployment("rook-ceph-mon-a", "242.0.0.1"),
 		export("rook-ceph-mon-a"))
-	v := view.New(view.Readers{Cached: cached, Live: live}, everything())
+	v := fixture.View(view.Readers{Cached: cached, Live: live}, everything())
 	facts, err := v.LatestDaemon(t.Context(), daemon("rook-ceph-mon-a"))
 	require.NoError(t, err)
 	require.True(t, facts.Deployed)
@@ -237,8 +241,8 @@ func TestSnapshotHasEachDaemonOnceInOrder(t *testing.T) {
 }
 
 func TestMissingObjectsAreNil(t *testing.T) {
-	c := store(t)
-	v := view.New(view.Readers{Cached: c, Live: c}, served{})
+	c := newClient(t)
+	v := fixture.View(view.Readers{Cached: c, Live: c}, served{})
 	ctx := t.Context()
 	enabled, err := v.Enabled(ctx, namespace)
 	require.NoError(t, err)
@@ -253,7 +257,7 @@ func TestMissingObjectsAreNil(t *testing.T) {
 	require.NoError(t, err)
 	require.True(t, latest)
 	require.Nil(t, endpoints)
-	exports, err := v.Exports(ctx, namespace)
+	exports, err := v.Mons(ctx, namespace)
 	require.NoError(t, err)
 	require.Empty(t, exports)
 }
@@ -268,8 +272,8 @@ func TestOldestCephClusterOfANamespaceIsUsed(t *testing.T) {
 }
 
 func TestOutdatedCacheDoesNotDisableANamespace(t *testing.T) {
-	behind, now := store(t), store(t, namespaceObject(namespace, "true"), namespaceObject("off", "false"))
-	v := view.New(view.Readers{Cached: behind, Live: now}, everything())
+	behind, now := newClient(t), newClient(t, namespaceObject(namespace, "true"), namespaceObject("off", "false"))
+	v := fixture.View(view.Readers{Cached: behind, Live: now}, everything())
 	enabled, err := v.Enabled(t.Context(), namespace)
 	require.NoError(t, err)
 	require.True(t, enabled)
@@ -291,8 +295,8 @@ func TestClusterNamespacesIncludeDisabledOnes(t *testing.T) {
 }
 
 func TestLatestMonEndpointsComeFromTheCacheIfTheAPIServerDoesNotAnswer(t *testing.T) {
-	cached, live := store(t, endpoints("a=10.96.0.1:6789")), store(t, endpoints("a=242.0.0.1:6789"))
-	v := view.New(view.Readers{Cached: cached, Live: live}, everything())
+	cached, live := newClient(t, endpoints("a=10.96.0.1:6789")), newClient(t, endpoints("a=242.0.0.1:6789"))
+	v := fixture.View(view.Readers{Cached: cached, Live: live}, everything())
 	found, latest, err := v.LatestMonEndpoints(t.Context(), namespace)
 	require.NoError(t, err)
 	require.True(t, latest)
@@ -304,7 +308,7 @@ func TestLatestMonEndpointsComeFromTheCacheIfTheAPIServerDoesNotAnswer(t *testin
 			return ctx.Err()
 		},
 	})
-	v = view.New(view.Readers{Cached: cached, Live: silent}, everything())
+	v = fixture.View(view.Readers{Cached: cached, Live: silent}, everything())
 	found, latest, err = v.LatestMonEndpoints(t.Context(), namespace)
 	require.NoError(t, err)
 	require.False(t, latest, "the result shows that it is from the cache")
@@ -375,10 +379,10 @@ func TestSourcesAreReadAgainForANewDaemon(t *testing.T) {
 			valid.Object["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Valid", "status": "True"}}}
 			v := viewOf(t, append(c.stored, valid, recorded(namespace, map[string]inventory.Record{c.daemon: c.record}))...)
 			var asked []bool
-			v.SetSources(func(_ context.Context, d inventory.Daemon, latest bool) (netip.Addr, *reason.Error) {
-				require.Equal(t, daemon(c.daemon), d.Daemon)
-				require.False(t, d.Export.GlobalIP.IsValid())
-				asked = append(asked, latest)
+			answerWith(v, func(req resolver.Request) (netip.Addr, *reason.Error) {
+				require.Equal(t, c.daemon, req.Name)
+				require.False(t, req.Known.IsValid())
+				asked = append(asked, req.Latest)
 				return netip.Addr{}, reason.Errorf(reason.NoAnswer, "nothing")
 			})
 			export, err := v.Export(t.Context(), namespace, c.daemon)
@@ -414,7 +418,7 @@ func TestCopiesHaveAGlobalIPForANewMonThatWaitsAtItsClusterIP(t *testing.T) {
 			valid.Object["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Valid", "status": "True"}}}
 			record := recorded(namespace, map[string]inventory.Record{mon: {GlobalIP: addr("242.0.0.1"), New: true}})
 			v := viewOf(t, valid, listed, record, service(mon, rook.Mon.App(), "10.96.0.1"))
-			v.SetSources(func(context.Context, inventory.Daemon, bool) (netip.Addr, *reason.Error) {
+			answerWith(v, func(resolver.Request) (netip.Addr, *reason.Error) {
 				return c.answer, c.refusal
 			})
 			mons, err := v.Mons(t.Context(), namespace)
@@ -430,7 +434,7 @@ func TestSourcesAreReadOnceForTheCreationOfARecordedOSD(t *testing.T) {
 	valid.Object["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Valid", "status": "True"}}}
 	v := viewOf(t, valid, recorded(namespace, map[string]inventory.Record{osd: {GlobalIP: addr("242.0.0.1")}}))
 	reads := 0
-	v.SetSources(func(context.Context, inventory.Daemon, bool) (netip.Addr, *reason.Error) {
+	answerWith(v, func(resolver.Request) (netip.Addr, *reason.Error) {
 		reads++
 		return addr("242.0.0.2"), nil
 	})
@@ -447,7 +451,7 @@ func TestSourcesAreReadAgainBeforeAnOSDMoves(t *testing.T) {
 	valid := export(osd)
 	valid.Object["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Valid", "status": "True"}}}
 	v := viewOf(t, valid, deployment(osd, "242.0.0.9"), recorded(namespace, map[string]inventory.Record{osd: {GlobalIP: addr("242.0.0.1")}}))
-	v.SetSources(func(context.Context, inventory.Daemon, bool) (netip.Addr, *reason.Error) {
+	answerWith(v, func(resolver.Request) (netip.Addr, *reason.Error) {
 		return addr("242.0.0.9"), nil
 	})
 	cached, err := v.Export(t.Context(), namespace, osd)
@@ -462,8 +466,8 @@ func TestLatestStateOfAMonUsesTheMonEndpointsOfTheAPIServer(t *testing.T) {
 	const mon = "rook-ceph-mon-a"
 	was := addr("242.0.0.1")
 	objects := []client.Object{export(mon), recorded(namespace, map[string]inventory.Record{mon: {GlobalIP: was, Advertised: was}})}
-	v := view.New(view.Readers{Cached: store(t, objects...), Live: store(t, append(objects, endpoints("a=242.0.0.1:6789"))...)}, everything())
-	v.SetSources(func(context.Context, inventory.Daemon, bool) (netip.Addr, *reason.Error) {
+	v := fixture.View(view.Readers{Cached: newClient(t, objects...), Live: newClient(t, append(objects, endpoints("a=242.0.0.1:6789"))...)}, everything())
+	answerWith(v, func(resolver.Request) (netip.Addr, *reason.Error) {
 		return addr("242.0.0.9"), nil
 	})
 	latest, err := v.LatestDaemon(t.Context(), daemon(mon))
@@ -474,19 +478,19 @@ func TestLatestStateOfAMonUsesTheMonEndpointsOfTheAPIServer(t *testing.T) {
 func TestRecordsOfADeletedNamespaceAreDropped(t *testing.T) {
 	first, second := namespaceObject(namespace, "true"), namespaceObject(namespace, "true")
 	first.UID, second.UID = "first", "second"
-	c := store(t, first)
-	v := view.New(view.Readers{Cached: c, Live: c}, everything())
-	v.Lead(t.Context())
+	c := newClient(t, first)
+	v := fixture.View(view.Readers{Cached: c, Live: c}, everything())
+	v.Store.Lead(t.Context())
 	ip := addr("242.0.0.1")
-	err := v.SetRecord(t.Context(), daemon("rook-ceph-mon-a"), inventory.Record{GlobalIP: ip, Advertised: ip})
+	err := v.Store.SetRecord(t.Context(), daemon("rook-ceph-mon-a"), inventory.Record{GlobalIP: ip, Advertised: ip})
 	require.NoError(t, err)
-	exports, err := v.Exports(t.Context(), namespace)
+	exports, err := v.Mons(t.Context(), namespace)
 	require.NoError(t, err)
-	require.Equal(t, ip, exports["rook-ceph-mon-a"].Advertised)
+	require.Equal(t, ip, exports["a"].Export.Advertised)
 
 	require.NoError(t, c.Delete(t.Context(), first))
 	require.NoError(t, c.Create(t.Context(), second))
-	exports, err = v.Exports(t.Context(), namespace)
+	exports, err = v.Mons(t.Context(), namespace)
 	require.NoError(t, err)
 	require.Empty(t, exports, "the new namespace has other daemons")
 }
@@ -577,11 +581,31 @@ func TestIPv6ClusterIsSupportedWithIPv6GlobalIPs(t *testing.T) {
 	found, err := v.Cluster(t.Context(), namespace)
 	require.NoError(t, err)
 	require.Equal(t, reason.NetworkUnsupported, found.Unsupported().Code)
-	v.SetIPv6(true)
+	v.Resolver = resolver.New(v.Resolver.Provider, resolver.Options{AllowClusterIP: true})
 	found, err = v.Cluster(t.Context(), namespace)
 	require.NoError(t, err)
 	require.Empty(t, found.Unsupported().Code)
 	s, err := v.Snapshot(t.Context(), namespace)
 	require.NoError(t, err)
 	require.Empty(t, s.Cluster.Unsupported().Code)
+}
+
+// answering is a provider whose addresses come from a function.
+type answering struct {
+	resolver.Provider
+	answer func(resolver.Request) (netip.Addr, *reason.Error)
+}
+
+func (a answering) Lookup(_ context.Context, req resolver.Request) (resolver.Answer, error) {
+	ip, refusal := a.answer(req)
+	if refusal != nil {
+		return resolver.Answer{}, refusal
+	}
+	return resolver.Answer{IP: ip}, nil
+}
+
+// answerWith makes the view ask the function for the addresses of new daemons.
+func answerWith(v *view.View, answer func(resolver.Request) (netip.Addr, *reason.Error)) {
+	v.Resolver = resolver.New(answering{v.Resolver.Provider, answer}, resolver.Options{})
+	v.ResolveNewDaemons()
 }

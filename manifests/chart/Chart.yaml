@@ -2,7 +2,7 @@ apiVersion: v2
 name: rook-clusterset
 description: Gives the mons and OSDs of Rook global IPs in a clusterset
 type: application
-# `make manifests` writes both versions from the file VERSION.
+# `make generate` writes both versions from the file VERSION.
 version: 0.1.0
 appVersion: v0.1.0
 kubeVersion: ">=1.30.0-0"

@@ -17,6 +17,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
@@ -28,10 +29,10 @@ const podSecurityLabel = "pod-security.kubernetes.io/enforce"
 
 // checkCephFS checks whether the pods of MDS daemons and mgrs can run the init container that adds their global IP, and what else
 // the mirroring of file systems needs.
-func checkCephFS(ctx context.Context, e *Env) (Finding, error) {
+func checkCephFS(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 	supported, err := e.supported()
 	if err != nil {
-		return Finding{}, err
+		return diagnosis.Finding{}, err
 	}
 	enabled := 0
 	for _, s := range supported {
@@ -39,15 +40,15 @@ func checkCephFS(ctx context.Context, e *Env) (Finding, error) {
 			continue
 		}
 		enabled++
-		facts, err := readCephFS(ctx, e.Client, s)
+		facts, err := readCephFS(ctx, e.Client, e.ManagerNamespace, s)
 		if err != nil {
-			return Finding{}, err
+			return diagnosis.Finding{}, err
 		}
-		if finding := facts.finding(); finding.Verdict != OK {
+		if finding := facts.finding(); finding.Verdict != diagnosis.OK {
 			return finding, nil
 		}
 	}
-	return ok("namespaces that give MDS daemons or mgrs global IPs: %d; nothing known prevents their init container", enabled), nil
+	return diagnosis.Pass("namespaces that give MDS daemons or mgrs global IPs: %d; nothing known prevents their init container", enabled), nil
 }
 
 // cephFSObjects are the objects that decide whether file systems of a namespace can be mirrored. Missing ones are empty.
@@ -62,7 +63,7 @@ type cephFSObjects struct {
 	scc unstructured.Unstructured
 }
 
-func readCephFS(ctx context.Context, c client.Reader, s view.Snapshot) (*cephFSObjects, error) {
+func readCephFS(ctx context.Context, c client.Reader, managerNamespace string, s view.Snapshot) (*cephFSObjects, error) {
 	f, in := &cephFSObjects{Snapshot: s}, client.InNamespace(s.Namespace)
 	f.scc.SetGroupVersionKind(schema.GroupVersionKind{Group: "security.openshift.io", Version: "v1", Kind: "SecurityContextConstraints"})
 	daemons, err := labels.Parse(fmt.Sprintf("%s in (%s,%s)", rook.AppLabel, rook.MDS.App(), rook.Mgr.App()))
@@ -76,7 +77,7 @@ func readCephFS(ctx context.Context, c client.Reader, s view.Snapshot) (*cephFSO
 		{"the Pod Security level", c.Get(ctx, client.ObjectKey{Name: s.Namespace}, &f.namespace)},
 		{"the pods of MDS daemons and mgrs", c.List(ctx, &f.pods, in, client.MatchingLabelsSelector{Selector: daemons})},
 		{"the NetworkPolicies", c.List(ctx, &f.policies, in)},
-		{"the pull secrets of rook-clusterset", c.Get(ctx, client.ObjectKey{Namespace: v1alpha1.Name, Name: v1alpha1.Name}, &f.manager)},
+		{"the pull secrets of rook-clusterset", c.Get(ctx, client.ObjectKey{Namespace: managerNamespace, Name: v1alpha1.Name}, &f.manager)},
 		{"SCC rook-ceph", c.Get(ctx, client.ObjectKey{Name: "rook-ceph"}, &f.scc)},
 	} {
 		if read.err != nil && !kube.Absent(read.err) {
@@ -86,37 +87,37 @@ func readCephFS(ctx context.Context, c client.Reader, s view.Snapshot) (*cephFSO
 	return f, nil
 }
 
-func (f *cephFSObjects) finding() Finding {
+func (f *cephFSObjects) finding() diagnosis.Finding {
 	if why := f.Cluster.PortProblem(); why.Code != "" {
-		return failure("Remove this setting.", "in namespace %s, %s", f.Namespace, why.Detail)
+		return diagnosis.Fail("Remove this setting.", "in namespace %s, %s", f.Namespace, why.Detail)
 	}
-	if finding := initContainerFinding(&f.namespace, f.pods.Items, f.Daemons); finding.Verdict != OK {
+	if finding := initContainerFinding(&f.namespace, f.pods.Items, f.Daemons); finding.Verdict != diagnosis.OK {
 		return finding
 	}
 	allowed, _, _ := unstructured.NestedStringSlice(f.scc.Object, "allowedCapabilities")
 	if f.scc.GetName() != "" && !slices.Contains(allowed, "NET_ADMIN") && !slices.Contains(allowed, "*") {
-		return warning("Add NET_ADMIN to its allowedCapabilities.", "SCC %s does not allow the capability NET_ADMIN", f.scc.GetName())
+		return diagnosis.Warn("Add NET_ADMIN to its allowedCapabilities.", "SCC %s does not allow the capability NET_ADMIN", f.scc.GetName())
 	}
 	for i := range f.pods.Items {
 		pod := &f.pods.Items[i]
 		kind := rook.Type(pod.Labels[rook.DaemonTypeLabel])
 		// The API server copies the pull secrets of the ServiceAccount into the pod.
 		if slices.Contains(f.Cluster.EnabledTypes, kind) && len(f.manager.Spec.Template.Spec.ImagePullSecrets) > 0 && len(pod.Spec.ImagePullSecrets) == 0 {
-			return warning("Add the pull secret to ServiceAccount "+pod.Spec.ServiceAccountName+". The pod gets it when it restarts.",
+			return diagnosis.Warn("Add the pull secret to ServiceAccount "+pod.Spec.ServiceAccountName+". The pod gets it when it restarts.",
 				"rook-clusterset pulls its image with a secret, but pod %s/%s has none for its init container", f.Namespace, pod.Name)
 		}
 		if policy := confiningPolicy(f.policies.Items, pod); policy != "" && kind == rook.Mgr && f.Cluster.GivesGlobalIPs(rook.MDS) {
-			return warning("Allow egress to the global IPs of the peer. The mgr connects to the mons and the MDS there when it imports a peer token.",
+			return diagnosis.Warn("Allow egress to the global IPs of the peer. The mgr connects to the mons and the MDS there when it imports a peer token.",
 				"NetworkPolicy %s/%s lets pod %s reach no other cluster", f.Namespace, policy, pod.Name)
 		}
 	}
 	if i := slices.IndexFunc(f.Daemons, func(d inventory.Daemon) bool {
 		return d.Daemon.Type == rook.MDS && d.Deployed && !d.Address.IsValid()
 	}); i >= 0 {
-		return warning(`Run rook-clusterset status. Until the MDS has its global IP, a peer can reach a daemon of its own, which logs `+
+		return diagnosis.Warn(`Run rook-clusterset status. Until the MDS has its global IP, a peer can reach a daemon of its own, which logs `+
 			`"could not decrypt ticket info" although the keys are correct.`, "%s in namespace %s advertises its pod IP", f.Daemons[i].Daemon, f.Namespace)
 	}
-	return Finding{Verdict: OK}
+	return diagnosis.Finding{Verdict: diagnosis.OK}
 }
 
 // confiningPolicy returns the name of a NetworkPolicy that limits the egress of the pod, if no policy allows other destinations than pods.
@@ -138,9 +139,9 @@ func confiningPolicy(policies []networkingv1.NetworkPolicy, pod *corev1.Pod) (na
 	return name
 }
 
-func initContainerFinding(namespace *corev1.Namespace, pods []corev1.Pod, daemons []inventory.Daemon) Finding {
+func initContainerFinding(namespace *corev1.Namespace, pods []corev1.Pod, daemons []inventory.Daemon) diagnosis.Finding {
 	if level := namespace.Labels[podSecurityLabel]; level == "baseline" || level == "restricted" {
-		return failure(fmt.Sprintf("kubectl label namespace %s --overwrite %s=privileged", namespace.Name, podSecurityLabel),
+		return diagnosis.Fail(fmt.Sprintf("kubectl label namespace %s --overwrite %s=privileged", namespace.Name, podSecurityLabel),
 			"the Pod Security level %s of namespace %s forbids the capability NET_ADMIN", level, namespace.Name)
 	}
 	for i := range pods {
@@ -148,13 +149,13 @@ func initContainerFinding(namespace *corev1.Namespace, pods []corev1.Pod, daemon
 		for _, container := range pod.Status.InitContainerStatuses {
 			// The reason is ErrImagePull, ImagePullBackOff or InvalidImageName, for example.
 			if waiting := container.State.Waiting; waiting != nil && strings.Contains(waiting.Reason, "Image") {
-				return failure("Make the image available to the nodes, or add its pull secret to ServiceAccount "+pod.Spec.ServiceAccountName+".",
+				return diagnosis.Fail("Make the image available to the nodes, or add its pull secret to ServiceAccount "+pod.Spec.ServiceAccountName+".",
 					"pod %s/%s cannot pull the image %s: %s", namespace.Name, pod.Name, container.Image, waiting.Message)
 			}
 		}
 	}
 	if i := slices.IndexFunc(daemons, func(d inventory.Daemon) bool { return d.State().Code == reason.NotStarted }); i >= 0 {
-		return failure("Read the events of its ReplicaSet and pods.", "%s in namespace %s %s", daemons[i].Daemon, namespace.Name, daemons[i].State())
+		return diagnosis.Fail("Read the events of its ReplicaSet and pods.", "%s in namespace %s %s", daemons[i].Daemon, namespace.Name, daemons[i].State())
 	}
-	return Finding{Verdict: OK}
+	return diagnosis.Finding{Verdict: diagnosis.OK}
 }

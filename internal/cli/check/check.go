@@ -4,7 +4,6 @@ package check
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -13,21 +12,21 @@ import (
 	"k8s.io/apimachinery/pkg/version"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
-	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
 // Env is the cluster to check, with the rights of the user.
 type Env struct {
-	Client     client.Client
-	Installed  kube.Installed
-	View       *view.View
-	Membership func(context.Context) (resolver.Membership, error)
-	Sources    view.Sources
-	Version    *version.Info
+	Client    client.Client
+	Installed kube.Installed
+	View      *view.View
+	Version   *version.Info
 	// Namespace is the only one to check, or empty.
 	Namespace string
+	// ManagerNamespace is the namespace of the installation.
+	ManagerNamespace string
 	// ReachesDNS is true if the clusterset DNS can be asked, which a workstation cannot do.
 	ReachesDNS bool
 	// Before is true if rook-clusterset is not installed yet.
@@ -45,7 +44,7 @@ type Check struct {
 	// Before is true if the check also applies before the installation.
 	Before bool
 	// Run returns an error if the result is unknown.
-	Run func(context.Context, *Env) (Finding, error)
+	Run func(context.Context, *Env) (diagnosis.Finding, error)
 }
 
 // Checks returns all checks, each after those that it depends on.
@@ -54,7 +53,7 @@ func Checks() []Check {
 		{"kubernetes", true, checkVersion},
 		{"kinds", true, checkKinds},
 		{"clusterset", true, checkClusterset},
-		{"external-ips", true, checkExternalIPs},
+		{"external-ips", true, checkNetwork},
 		{"rights", false, checkRights},
 		{"policies", false, checkPolicies},
 		{"certificate", false, checkCertificate},
@@ -71,28 +70,10 @@ func Checks() []Check {
 	}
 }
 
-// Verdict is the result of a check.
-type Verdict string
-
-// The verdicts.
-const (
-	OK      Verdict = "ok"
-	Warning Verdict = "warning"
-	Failure Verdict = "failure"
-	Unknown Verdict = "unknown"
-)
-
-// Finding is what a check found, and what to do about it.
-type Finding struct {
-	Verdict Verdict `json:"verdict"`
-	Found   string  `json:"found"`
-	Do      string  `json:"do,omitempty"`
-}
-
 // Result is the finding of a check, with a link to its documentation if there is something to do.
 type Result struct {
 	Check string `json:"check"`
-	Finding
+	diagnosis.Finding
 	Link string `json:"link,omitempty"`
 }
 
@@ -115,7 +96,7 @@ func Run(ctx context.Context, env *Env) Report {
 				finding = unknown(err)
 			}
 			report[i] = Result{Check: check.Name, Finding: finding}
-			if finding.Verdict != OK {
+			if finding.Verdict != diagnosis.OK {
 				report[i].Link = Page + "#" + check.Name
 			}
 		})
@@ -125,21 +106,9 @@ func Run(ctx context.Context, env *Env) Report {
 }
 
 // unknown returns the finding for an error. For a missing right, it replaces the details of the API server by the remedy.
-func unknown(err error) Finding {
+func unknown(err error) diagnosis.Finding {
 	if action, _, _ := strings.Cut(err.Error(), ":"); strings.Contains(err.Error(), "is forbidden: User ") {
-		return Finding{Verdict: Unknown, Found: "needs the rights of an admin to " + action, Do: "Run check with the kubeconfig of an admin."}
+		return diagnosis.Finding{Verdict: diagnosis.Unknown, Found: "needs the rights of an admin to " + action, Do: "Run check with the kubeconfig of an admin."}
 	}
-	return Finding{Verdict: Unknown, Found: err.Error()}
-}
-
-func ok(format string, args ...any) Finding {
-	return Finding{Verdict: OK, Found: fmt.Sprintf(format, args...)}
-}
-
-func warning(do, format string, args ...any) Finding {
-	return Finding{Verdict: Warning, Found: fmt.Sprintf(format, args...), Do: do}
-}
-
-func failure(do, format string, args ...any) Finding {
-	return Finding{Verdict: Failure, Found: fmt.Sprintf(format, args...), Do: do}
+	return diagnosis.Finding{Verdict: diagnosis.Unknown, Found: err.Error()}
 }

@@ -34,12 +34,15 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
+	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	"github.com/rook-clusterset/rook-clusterset/manifests"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
+	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 )
 
 func TestEachCheckHasASectionInItsOrder(t *testing.T) {
@@ -60,18 +63,18 @@ var now = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 func at(offset time.Duration) *metav1.Time { return &metav1.Time{Time: now.Add(offset)} }
 
 func TestFindings(t *testing.T) {
-	finding := func(c *certmanagerv1.Certificate) Finding {
+	finding := func(c *certmanagerv1.Certificate) diagnosis.Finding {
 		content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(c)
 		require.NoError(t, err)
 		return certificateFinding(&unstructured.Unstructured{Object: content}, now)
 	}
-	certificate := func(ready cmmeta.ConditionStatus, expires, renewal time.Duration) Finding {
+	certificate := func(ready cmmeta.ConditionStatus, expires, renewal time.Duration) diagnosis.Finding {
 		return finding(&certmanagerv1.Certificate{Status: certmanagerv1.CertificateStatus{
 			NotAfter: at(expires), RenewalTime: at(renewal),
 			Conditions: []certmanagerv1.CertificateCondition{{Type: certmanagerv1.CertificateConditionReady, Status: ready, Message: "Issuing"}},
 		}})
 	}
-	hooks := func(edit func(*admissionregistrationv1.MutatingWebhook), paths ...string) Finding {
+	hooks := func(edit func(*admissionregistrationv1.MutatingWebhook), paths ...string) diagnosis.Finding {
 		var all []admissionregistrationv1.MutatingWebhook
 		for _, path := range paths {
 			hook := admissionregistrationv1.MutatingWebhook{ClientConfig: admissionregistrationv1.WebhookClientConfig{
@@ -83,125 +86,120 @@ func TestFindings(t *testing.T) {
 		return configurationFinding(all)
 	}
 	unchanged := func(*admissionregistrationv1.MutatingWebhook) {}
-	endpoints := func(ready ...bool) Finding {
+	endpoints := func(ready ...bool) diagnosis.Finding {
 		var s discoveryv1.EndpointSlice
 		for _, r := range ready {
 			s.Endpoints = append(s.Endpoints, discoveryv1.Endpoint{Addresses: []string{"10.244.0.9"}, Conditions: discoveryv1.EndpointConditions{Ready: &r}})
 		}
-		return endpointsFinding([]discoveryv1.EndpointSlice{s})
+		return endpointsFinding(v1alpha1.Name, []discoveryv1.EndpointSlice{s})
 	}
-	leader := func(name string, renewed time.Duration) Finding {
-		return leaderFinding(coordinationv1.LeaseSpec{HolderIdentity: &name, RenewTime: &metav1.MicroTime{Time: now.Add(renewed)}}, now)
+	leader := func(name string, renewed time.Duration) diagnosis.Finding {
+		return leaderFinding(v1alpha1.Name, coordinationv1.LeaseSpec{HolderIdentity: &name, RenewTime: &metav1.MicroTime{Time: now.Add(renewed)}}, now)
 	}
-	pause := func(since time.Duration, hasLeader bool, s view.Snapshot) Finding {
+	pause := func(since time.Duration, hasLeader bool, s view.Snapshot) diagnosis.Finding {
 		return pauseFinding(inventory.Cluster{Namespace: "rook-ceph", Name: "my-cluster", PausedSince: now.Add(since)}, s, hasLeader, now)
 	}
 	replacing := view.Snapshot{Daemons: []inventory.Daemon{{Export: inventory.Export{Record: inventory.Record{Migration: inventory.Migration{Since: now}}}}}}
 	denied := view.Snapshot{Denied: []inventory.Denial{{Kind: "CephCluster", Name: "my-cluster", Message: "changes are frozen"}}}
-	policy := func(name, boundTo string, action admissionregistrationv1.ValidationAction) Finding {
+	policy := func(name, boundTo string, action admissionregistrationv1.ValidationAction) diagnosis.Finding {
 		binding := admissionregistrationv1.ValidatingAdmissionPolicyBinding{}
 		binding.Spec.PolicyName, binding.Spec.ValidationActions = boundTo, []admissionregistrationv1.ValidationAction{action}
 		return policiesFinding([]string{"wanted"}, []admissionregistrationv1.ValidatingAdmissionPolicy{{ObjectMeta: metav1.ObjectMeta{Name: name}}},
 			[]admissionregistrationv1.ValidatingAdmissionPolicyBinding{binding})
 	}
-	initContainer := func(level, waiting string, daemons ...inventory.Daemon) Finding {
+	initContainer := func(level, waiting string, daemons ...inventory.Daemon) diagnosis.Finding {
 		namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "rook-ceph", Labels: map[string]string{podSecurityLabel: level}}}
 		return initContainerFinding(namespace, []corev1.Pod{{Spec: corev1.PodSpec{ServiceAccountName: "rook-ceph-mgr"}, Status: corev1.PodStatus{InitContainerStatuses: []corev1.ContainerStatus{{
 			Image: "rook-clusterset:v1", State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: waiting}},
 		}}}}}, daemons)
 	}
-	admission := func(message string) Finding {
-		finding, err := admissionFinding(errors.New(message))
+	admission := func(message string) diagnosis.Finding {
+		finding, err := admissionFinding(v1alpha1.Name, errors.New(message))
 		require.NoError(t, err)
 		return finding
 	}
-	accepted, err := admissionFinding(nil)
+	accepted, err := admissionFinding(v1alpha1.Name, nil)
 	require.NoError(t, err)
-	_, err = admissionFinding(errors.New("exceeded quota"))
+	_, err = admissionFinding(v1alpha1.Name, errors.New("exceeded quota"))
 	require.Error(t, err, "another webhook or a quota denied it")
 
 	own, west := []netip.Prefix{netip.MustParsePrefix("242.0.0.0/16")}, []netip.Prefix{netip.MustParsePrefix("242.0.128.0/17")}
 	osd := inventory.Daemon{Daemon: rook.Daemon{Type: rook.OSD, ID: "1", Namespace: "rook-ceph"}}
 	osd.Export.GlobalIP = netip.MustParseAddr("242.0.0.1")
 	for name, c := range map[string]struct {
-		finding Finding
-		verdict Verdict
+		finding diagnosis.Finding
+		verdict diagnosis.Verdict
 		found   string
 	}{
-		"Kubernetes of a provider": {versionFinding(&version.Info{Major: "1", Minor: "30+"}), OK, ""},
-		"Kubernetes is too old":    {versionFinding(&version.Info{Major: "1", Minor: "29"}), Failure, "older than 1.30"},
-		"clusterset":               {clustersetFinding(resolver.Membership{ClusterID: "east", GlobalCIDRs: own}), OK, "242.0.0.0/16"},
-		"no range":                 {clustersetFinding(resolver.Membership{ClusterID: "east"}), Warning, "range of global IPs is unknown"},
-		"no cluster ID":            {clustersetFinding(resolver.Membership{GlobalCIDRs: own}), Warning, "ID of this cluster is unknown"},
-		"overlapping ranges":       {clustersetFinding(resolver.Membership{GlobalCIDRs: own, PeerCIDRs: map[string][]netip.Prefix{"west": west}}), Failure, "west"},
-		"external IPs":             {externalIPs{gate: "true", minor: 40}.finding(), OK, ""},
-		"external IPs denied":      {externalIPs{denied: "by admission control"}.finding(), Warning, "by admission control"},
-		"external IPs ignored":     {externalIPs{gate: "false"}.finding(), Failure, "AllowServiceExternalIPs=false"},
-		"ignored by default":       {externalIPs{minor: 40}.finding(), Warning, "Kubernetes 1.40"},
-		"Cilium":                   {externalIPs{ciliumReplacesKubeProxy: true, gate: "false"}.finding(), Warning, "Cilium replaces kube-proxy"},
-		"certificate":              {certificate(cmmeta.ConditionTrue, 24*time.Hour, time.Hour), OK, ""},
-		"certificate not ready":    {certificate(cmmeta.ConditionFalse, time.Hour, time.Hour), Failure, "Issuing"},
-		"certificate expired":      {certificate(cmmeta.ConditionFalse, -time.Minute, -time.Hour), Failure, "has expired"},
-		"certificate overdue":      {certificate(cmmeta.ConditionTrue, 24*time.Hour, -2*time.Hour), Warning, "overdue"},
-		"certificate not reported": {finding(&certmanagerv1.Certificate{}), Failure, "no condition Ready"},
-		"webhooks":                 {hooks(unchanged, webhookPaths...), OK, ""},
-		"a webhook is missing":     {hooks(unchanged, webhookPaths[1:]...), Failure, webhookPaths[0]},
-		"a webhook has no CA":      {hooks(func(h *admissionregistrationv1.MutatingWebhook) { h.ClientConfig.CABundle = nil }, webhookPaths...), Failure, "has no CA"},
+		"Kubernetes of a provider": {versionFinding(&version.Info{Major: "1", Minor: "30+"}), diagnosis.OK, ""},
+		"Kubernetes is too old":    {versionFinding(&version.Info{Major: "1", Minor: "29"}), diagnosis.Failure, "older than 1.30"},
+		"clusterset":               {clustersetFinding(resolver.Membership{ClusterID: "east", GlobalCIDRs: own}), diagnosis.OK, "242.0.0.0/16"},
+		"no range":                 {clustersetFinding(resolver.Membership{ClusterID: "east"}), diagnosis.Warning, "range of global IPs is unknown"},
+		"no cluster ID":            {clustersetFinding(resolver.Membership{GlobalCIDRs: own}), diagnosis.Warning, "ID of this cluster is unknown"},
+		"overlapping ranges":       {clustersetFinding(resolver.Membership{GlobalCIDRs: own, PeerCIDRs: map[string][]netip.Prefix{"west": west}}), diagnosis.Failure, "west"},
+		"certificate":              {certificate(cmmeta.ConditionTrue, 24*time.Hour, time.Hour), diagnosis.OK, ""},
+		"certificate not ready":    {certificate(cmmeta.ConditionFalse, time.Hour, time.Hour), diagnosis.Failure, "Issuing"},
+		"certificate expired":      {certificate(cmmeta.ConditionFalse, -time.Minute, -time.Hour), diagnosis.Failure, "has expired"},
+		"certificate overdue":      {certificate(cmmeta.ConditionTrue, 24*time.Hour, -2*time.Hour), diagnosis.Warning, "overdue"},
+		"certificate not reported": {finding(&certmanagerv1.Certificate{}), diagnosis.Failure, "no condition Ready"},
+		"webhooks":                 {hooks(unchanged, webhookPaths...), diagnosis.OK, ""},
+		"a webhook is missing":     {hooks(unchanged, webhookPaths[1:]...), diagnosis.Failure, webhookPaths[0]},
+		"a webhook has no CA":      {hooks(func(h *admissionregistrationv1.MutatingWebhook) { h.ClientConfig.CABundle = nil }, webhookPaths...), diagnosis.Failure, "has no CA"},
 		"a webhook may be ignored": {hooks(func(h *admissionregistrationv1.MutatingWebhook) {
 			h.FailurePolicy = new(admissionregistrationv1.Ignore)
 			h.Name = deploymentHook
-		}, webhookPaths...), Warning, "Ignore"},
-		"two replicas":              {endpoints(true, true), OK, ""},
-		"one of two replicas":       {endpoints(true, false), Warning, "only one endpoint"},
-		"no replica":                {endpoints(false), Failure, "no ready endpoints"},
-		"a leader":                  {leader("rook-clusterset-1", -2*time.Second), OK, "rook-clusterset-1"},
-		"the leader is gone":        {leader("rook-clusterset-1", -10*time.Minute), Failure, "no replica is the leader"},
-		"the Lease was released":    {leader("", 0), Failure, "no replica is the leader"},
-		"a migration":               {pause(-time.Minute, true, view.Snapshot{}), OK, ""},
-		"a pause without a leader":  {pause(-time.Minute, false, view.Snapshot{}), Failure, "paused Rook's reconciles of CephCluster rook-ceph/my-cluster"},
-		"a pause that does not end": {pause(-35*time.Minute, true, view.Snapshot{}), Failure, "did not resume them"},
-		"a pause for a stopped mon": {pause(-35*time.Minute, true, replacing), OK, ""},
-		"a pause that cannot end":   {pause(-time.Minute, true, denied), Failure, "changes are frozen"},
-		"a policy":                  {policy("wanted", "wanted", admissionregistrationv1.Deny), OK, ""},
-		"a policy is missing":       {policy("other", "wanted", admissionregistrationv1.Deny), Failure, "wanted"},
-		"a policy is not bound":     {policy("wanted", "other", admissionregistrationv1.Deny), Failure, "wanted"},
-		"a policy only warns":       {policy("wanted", "wanted", admissionregistrationv1.Warn), Failure, "wanted"},
-		"an MDS can start":          {initContainer("privileged", "PodInitializing"), OK, ""},
-		"Pod Security forbids it":   {initContainer("baseline", ""), Failure, "level baseline of namespace rook-ceph forbids the capability NET_ADMIN"},
+		}, webhookPaths...), diagnosis.Warning, "Ignore"},
+		"two replicas":              {endpoints(true, true), diagnosis.OK, ""},
+		"one of two replicas":       {endpoints(true, false), diagnosis.Warning, "only one endpoint"},
+		"no replica":                {endpoints(false), diagnosis.Failure, "no ready endpoints"},
+		"a leader":                  {leader("rook-clusterset-1", -2*time.Second), diagnosis.OK, "rook-clusterset-1"},
+		"the leader is gone":        {leader("rook-clusterset-1", -10*time.Minute), diagnosis.Failure, "no replica is the leader"},
+		"the Lease was released":    {leader("", 0), diagnosis.Failure, "no replica is the leader"},
+		"a migration":               {pause(-time.Minute, true, view.Snapshot{}), diagnosis.OK, ""},
+		"a pause without a leader":  {pause(-time.Minute, false, view.Snapshot{}), diagnosis.Failure, "paused Rook's reconciles of CephCluster rook-ceph/my-cluster"},
+		"a pause that does not end": {pause(-35*time.Minute, true, view.Snapshot{}), diagnosis.Failure, "did not resume them"},
+		"a pause for a stopped mon": {pause(-35*time.Minute, true, replacing), diagnosis.OK, ""},
+		"a pause that cannot end":   {pause(-time.Minute, true, denied), diagnosis.Failure, "changes are frozen"},
+		"a policy":                  {policy("wanted", "wanted", admissionregistrationv1.Deny), diagnosis.OK, ""},
+		"a policy is missing":       {policy("other", "wanted", admissionregistrationv1.Deny), diagnosis.Failure, "wanted"},
+		"a policy is not bound":     {policy("wanted", "other", admissionregistrationv1.Deny), diagnosis.Failure, "wanted"},
+		"a policy only warns":       {policy("wanted", "wanted", admissionregistrationv1.Warn), diagnosis.Failure, "wanted"},
+		"an MDS can start":          {initContainer("privileged", "PodInitializing"), diagnosis.OK, ""},
+		"Pod Security forbids it":   {initContainer("baseline", ""), diagnosis.Failure, "level baseline of namespace rook-ceph forbids the capability NET_ADMIN"},
 		"an MDS was down": {
 			initContainer("", "", inventory.Daemon{Daemon: rook.Daemon{Type: rook.MDS, ID: "myfs-a"}, Export: inventory.Export{Record: inventory.Record{Migration: inventory.Migration{RetryAt: now}}}}),
-			Failure, `mds "myfs-a" in namespace rook-ceph uses its pod IP`,
+			diagnosis.Failure, `mds "myfs-a" in namespace rook-ceph uses its pod IP`,
 		},
-		"its image is not pulled": {initContainer("", "ImagePullBackOff"), Failure, "cannot pull the image rook-clusterset:v1"},
+		"its image is not pulled": {initContainer("", "ImagePullBackOff"), diagnosis.Failure, "cannot pull the image rook-clusterset:v1"},
 		"a right is missing": {
 			unknown(fmt.Errorf("list the pods of type mds: %w", apierrors.NewForbidden(corev1.Resource("pods"), "", errors.New(`User "manager" cannot list resource "pods"`)))),
-			Unknown, "needs the rights of an admin to list the pods of type mds",
+			diagnosis.Unknown, "needs the rights of an admin to list the pods of type mds",
 		},
-		"the webhook denies an OSD": {admission(`admission webhook "deployments.rook-clusterset.io" denied the request: no global IP`), OK, ""},
-		"the webhook is not called": {accepted, Failure, "does not call the webhook"},
-		"the webhook is down":       {admission(`failed calling webhook "deployments.rook-clusterset.io": connection refused`), Failure, "connection refused"},
-		"the source agrees":         {sourceFinding(osd, osd.Export.GlobalIP, nil), OK, ""},
-		"the source differs":        {sourceFinding(osd, netip.MustParseAddr("242.0.0.2"), nil), Failure, "sources report 242.0.0.2"},
-		"the source fails":          {sourceFinding(osd, netip.Addr{}, reason.Errorf(reason.NoAnswer, "none")), Failure, reason.NoAnswer.Sentence()},
+		"the webhook denies an OSD": {admission(`admission webhook "deployments.rook-clusterset.io" denied the request: no global IP`), diagnosis.OK, ""},
+		"the webhook is not called": {accepted, diagnosis.Failure, "does not call the webhook"},
+		"the webhook is down":       {admission(`failed calling webhook "deployments.rook-clusterset.io": connection refused`), diagnosis.Failure, "connection refused"},
+		"the source agrees":         {sourceFinding(osd, osd.Export.GlobalIP, nil), diagnosis.OK, ""},
+		"the source differs":        {sourceFinding(osd, netip.MustParseAddr("242.0.0.2"), nil), diagnosis.Failure, "sources report 242.0.0.2"},
+		"the source fails":          {sourceFinding(osd, netip.Addr{}, reason.Errorf(reason.NoAnswer, "none")), diagnosis.Failure, reason.NoAnswer.Sentence()},
 	} {
 		t.Run(name, func(t *testing.T) {
 			require.Equal(t, c.verdict, c.finding.Verdict, c.finding.Found)
 			require.Contains(t, c.finding.Found, c.found)
-			require.Equal(t, c.verdict == OK, c.finding.Do == "")
+			require.Equal(t, c.verdict == diagnosis.OK, c.finding.Do == "")
 		})
 	}
 	require.Contains(t, initContainer("", "ErrImagePull").Do, "ServiceAccount rook-ceph-mgr", "the pods of MDS daemons have another one")
 }
 
 func TestMissingKinds(t *testing.T) {
-	cluster, export := kube.CephCluster.WithVersion("v1"), kube.ServiceExport.WithVersion("v2")
+	cluster, export := kube.CephCluster.WithVersion("v1"), mcs.ServiceExport.WithVersion("v2")
 	mapper := meta.NewDefaultRESTMapper([]schema.GroupVersion{cluster.GroupVersion(), export.GroupVersion()})
 	mapper.Add(cluster, meta.RESTScopeNamespace)
 	mapper.Add(export, meta.RESTScopeNamespace)
 	for before, own := range map[bool]string{true: "", false: "CephClusterAddresses.rook-clusterset.io (v1alpha1), "} {
 		finding, err := checkKinds(t.Context(), &Env{Installed: kube.Discovered{Mapper: mapper}, Before: before})
 		require.NoError(t, err)
-		require.Equal(t, Failure, finding.Verdict)
+		require.Equal(t, diagnosis.Failure, finding.Verdict)
 		require.Equal(t, "not installed: ServiceExport.multicluster.x-k8s.io (v1beta1 or v1alpha1), "+own+"Certificate.cert-manager.io (v1)", finding.Found)
 	}
 }
@@ -210,12 +208,12 @@ func TestKeepAddresses(t *testing.T) {
 	for name, c := range map[string]struct {
 		err     error
 		objects []client.Object
-		verdict Verdict
+		verdict diagnosis.Verdict
 		found   string
 	}{
-		"installed":              {nil, []client.Object{&admissionregistrationv1.MutatingAdmissionPolicyBinding{ObjectMeta: metav1.ObjectMeta{Name: keepAddresses}}}, OK, "without a replica"},
-		"not installed":          {nil, nil, Warning, "is not installed"},
-		"Kubernetes before 1.36": {&meta.NoKindMatchError{}, nil, OK, "before 1.36"},
+		"installed":              {nil, []client.Object{&admissionregistrationv1.MutatingAdmissionPolicyBinding{ObjectMeta: metav1.ObjectMeta{Name: keepAddresses}}}, diagnosis.OK, "without a replica"},
+		"not installed":          {nil, nil, diagnosis.Warning, "is not installed"},
+		"Kubernetes before 1.36": {&meta.NoKindMatchError{}, nil, diagnosis.OK, "before 1.36"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			api := fake.NewClientBuilder().WithScheme(clientgoscheme.Scheme).WithObjects(c.objects...).
@@ -257,7 +255,7 @@ func TestMissingRights(t *testing.T) {
 			}).Build()
 			finding, err := checkRights(t.Context(), &Env{Client: api})
 			require.NoError(t, err)
-			require.Equal(t, Failure, finding.Verdict)
+			require.Equal(t, diagnosis.Failure, finding.Verdict)
 			require.Contains(t, finding.Found, c.want)
 		})
 	}
@@ -301,10 +299,10 @@ func TestNamespacesOfRookNeedALabel(t *testing.T) {
 			}
 			stored := fake.NewClientBuilder().WithScheme(clientgoscheme.Scheme).WithRESTMapper(mapper).WithObjects(objects...).Build()
 			installed := kube.Discovered{Mapper: mapper}
-			finding, err := checkLabels(t.Context(), &Env{Client: stored, View: view.New(view.Readers{Cached: stored, Live: stored, Operators: stored, Overrides: stored}, installed)})
+			finding, err := checkLabels(t.Context(), &Env{Client: stored, View: fixture.View(view.Readers{Cached: stored, Live: stored, Operators: stored, Overrides: stored}, installed)})
 			require.NoError(t, err)
 			if c.missing == "" {
-				require.Equal(t, OK, finding.Verdict, finding.Found)
+				require.Equal(t, diagnosis.OK, finding.Verdict, finding.Found)
 				return
 			}
 			require.Equal(t, "namespaces of Rook without the label "+label+"=true: "+c.missing, finding.Found)

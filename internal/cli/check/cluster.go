@@ -18,6 +18,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
@@ -28,53 +29,76 @@ import (
 // minMinor is the oldest Kubernetes 1.x that has matchConditions, which the webhook configuration uses.
 const minMinor = 30
 
-func checkVersion(_ context.Context, e *Env) (Finding, error) { return versionFinding(e.Version), nil }
-
-func versionFinding(v *version.Info) Finding {
-	minor, err := strconv.Atoi(strings.TrimRight(v.Minor, "+"))
-	if err == nil && v.Major == "1" && minor < minMinor {
-		return failure("Upgrade Kubernetes.", "Kubernetes %s is older than 1.%d", v.GitVersion, minMinor)
-	}
-	return ok("Kubernetes %s", v.GitVersion)
+func checkVersion(_ context.Context, e *Env) (diagnosis.Finding, error) {
+	return versionFinding(e.Version), nil
 }
 
-func checkKinds(_ context.Context, e *Env) (Finding, error) {
+func versionFinding(v *version.Info) diagnosis.Finding {
+	minor, err := strconv.Atoi(strings.TrimRight(v.Minor, "+"))
+	if err == nil && v.Major == "1" && minor < minMinor {
+		return diagnosis.Fail("Upgrade Kubernetes.", "Kubernetes %s is older than 1.%d", v.GitVersion, minMinor)
+	}
+	return diagnosis.Pass("Kubernetes %s", v.GitVersion)
+}
+
+func checkKinds(_ context.Context, e *Env) (diagnosis.Finding, error) {
 	certificate := kube.Kind{GroupKind: schema.GroupKind{Group: "cert-manager.io", Kind: "Certificate"}, Versions: []string{"v1"}, Needed: true}
 	var supported, missing []string
-	for _, kind := range append(view.Kinds(), certificate) {
+	for _, kind := range append(view.Kinds(e.View.Resolver.Kinds()), certificate) {
+		if !kind.Needed && !kind.Own {
+			continue
+		}
 		gvk, isServed := e.Installed.InstalledAs(kind.GroupKind)
 		switch {
 		case isServed && slices.Contains(kind.Versions, gvk.Version):
 			supported = append(supported, kind.Kind+" "+gvk.Version)
-		case kind.Needed || kind.Own && !e.Before:
+		case kind.Needed || !e.Before:
 			missing = append(missing, fmt.Sprintf("%s (%s)", kind, strings.Join(kind.Versions, " or ")))
 		}
 	}
 	if len(missing) > 0 {
-		return failure("Install the project that has the kind: Rook, an implementation of the Multi-Cluster Services API, cert-manager or rook-clusterset.", "not installed: %s", strings.Join(missing, ", ")), nil
+		return diagnosis.Fail("Install the project that has the kind: Rook, an implementation of the Multi-Cluster Services API, cert-manager or rook-clusterset.", "not installed: %s", strings.Join(missing, ", ")), nil
 	}
-	return ok("%s", strings.Join(supported, ", ")), nil
+	return diagnosis.Pass("%s", strings.Join(supported, ", ")), nil
 }
 
-func checkClusterset(ctx context.Context, e *Env) (Finding, error) {
-	m, err := e.Membership(ctx)
+func checkClusterset(ctx context.Context, e *Env) (diagnosis.Finding, error) {
+	m, err := e.View.Resolver.Membership(ctx)
 	if err != nil {
-		return failure("Correct this object, or set --global-cidr in the Deployment rook-clusterset.", "%v", err), nil
+		return diagnosis.Fail("Correct this object, or set --global-cidr in the Deployment rook-clusterset.", "%v", err), nil
 	}
 	return clustersetFinding(m), nil
 }
 
-func clustersetFinding(m resolver.Membership) Finding {
+func clustersetFinding(m resolver.Membership) diagnosis.Finding {
 	switch overlaps := m.Overlaps(); {
 	case len(overlaps) > 0:
-		return failure("Give each cluster its own range: subctl join --globalnet-cidr", "this cluster %s: %s", reason.PeerCIDROverlaps.Sentence(), strings.Join(overlaps, "; "))
+		return diagnosis.Fail("Give each cluster its own range: subctl join --globalnet-cidr", "this cluster %s: %s", reason.PeerCIDROverlaps.Sentence(), strings.Join(overlaps, "; "))
 	case len(m.GlobalCIDRs) == 0:
-		return warning("Run Submariner with Globalnet, or set --global-cidr in the Deployment rook-clusterset.",
+		return diagnosis.Warn("Run Submariner with Globalnet, or set --global-cidr in the Deployment rook-clusterset.",
 			"the range of global IPs is unknown, so addresses from ServiceImports and DNS are rejected")
 	case m.ClusterID == "":
-		return warning("Set --cluster-id in the Deployment rook-clusterset.", "the ID of this cluster is unknown, so the clusterset DNS is not asked")
+		return diagnosis.Warn("Set --cluster-id in the Deployment rook-clusterset.", "the ID of this cluster is unknown, so the clusterset DNS is not asked")
 	}
-	return ok("cluster %q (%s) has the global IPs %v (%s)", m.ClusterID, m.Origin.ClusterID, m.GlobalCIDRs, m.Origin.GlobalCIDRs)
+	return diagnosis.Pass("cluster %q (%s) has the global IPs %v (%s)", m.ClusterID, m.Origin.ClusterID, m.GlobalCIDRs, m.Origin.GlobalCIDRs)
+}
+
+// checkNetwork runs the provider's own check.
+func checkNetwork(ctx context.Context, e *Env) (diagnosis.Finding, error) {
+	checker, hasCheck := e.View.Resolver.Provider.(resolver.Checker)
+	if !hasCheck {
+		return diagnosis.Pass("not needed by this provider"), nil
+	}
+	namespaces, err := Namespaces(ctx, e.Namespace, e.View.EnabledNamespaces)
+	if err != nil {
+		return diagnosis.Finding{}, err
+	}
+	namespaces = append(namespaces, metav1.NamespaceDefault)
+	minor := 0
+	if e.Version != nil {
+		minor, _ = strconv.Atoi(strings.TrimRight(e.Version.Minor, "+"))
+	}
+	return checker.CheckNetwork(ctx, e.Client, namespaces[0], minor)
 }
 
 func (e *Env) readSupported(ctx context.Context) ([]view.Snapshot, error) {
@@ -104,44 +128,44 @@ func Namespaces(ctx context.Context, selected string, all func(context.Context) 
 }
 
 // checkPause finds a CephCluster that Rook does not reconcile because a migration has paused that and no leader ends it.
-func checkPause(ctx context.Context, e *Env) (Finding, error) {
+func checkPause(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 	namespaces, err := Namespaces(ctx, e.Namespace, e.View.ClusterNamespaces)
 	if err != nil {
-		return Finding{}, err
+		return diagnosis.Finding{}, err
 	}
 	leader, err := checkLeader(ctx, e)
 	if err != nil {
-		return Finding{}, err
+		return diagnosis.Finding{}, err
 	}
 	for _, namespace := range namespaces {
 		cluster, err := e.View.LatestCluster(ctx, namespace)
 		if err != nil {
-			return Finding{}, err
+			return diagnosis.Finding{}, err
 		}
 		if cluster == nil || !cluster.Paused() {
 			continue
 		}
 		snapshot, err := e.View.Snapshot(ctx, namespace)
 		if err != nil {
-			return Finding{}, err
+			return diagnosis.Finding{}, err
 		}
-		if finding := pauseFinding(*cluster, snapshot, leader.Verdict == OK, e.Now); finding.Verdict != OK {
+		if finding := pauseFinding(*cluster, snapshot, leader.Verdict == diagnosis.OK, e.Now); finding.Verdict != diagnosis.OK {
 			return finding, nil
 		}
 	}
-	return ok("no migration has left Rook's reconciles paused"), nil
+	return diagnosis.Pass("no migration has left Rook's reconciles paused"), nil
 }
 
 // pauseSlack is the time that the leader may take to end a pause at its limit.
 const pauseSlack = 2 * time.Minute
 
 // pauseFinding reports a pause that the leader cannot end, or has not ended in time.
-func pauseFinding(c inventory.Cluster, s view.Snapshot, hasLeader bool, now time.Time) Finding {
+func pauseFinding(c inventory.Cluster, s view.Snapshot, hasLeader bool, now time.Time) diagnosis.Finding {
 	resume := "Let Rook reconcile again: " + inventory.ResumeCommand(c.Namespace, c.Name)
 	found := fmt.Sprintf("a migration has paused Rook's reconciles of CephCluster %s/%s since %s, and did not resume them",
 		c.Namespace, c.Name, c.PausedSince.Format(time.RFC3339))
 	if i := slices.IndexFunc(s.Denied, func(d inventory.Denial) bool { return d.Kind == rook.CephClusterKind }); i >= 0 {
-		return failure(resume, "%s: %s", found, s.Denied[i].Message)
+		return diagnosis.Fail(resume, "%s: %s", found, s.Denied[i].Message)
 	}
 	limit := inventory.PauseLimit + pauseSlack
 	if slices.ContainsFunc(s.Daemons, func(d inventory.Daemon) bool { return d.Export.Migration.UnderWay() }) {
@@ -149,21 +173,21 @@ func pauseFinding(c inventory.Cluster, s view.Snapshot, hasLeader bool, now time
 		limit = 2*inventory.PauseLimit + s.Failover.Timeout
 	}
 	if !hasLeader || now.Sub(c.PausedSince) >= limit {
-		return failure(resume, "%s", found)
+		return diagnosis.Fail(resume, "%s", found)
 	}
-	return Finding{Verdict: OK}
+	return diagnosis.Finding{Verdict: diagnosis.OK}
 }
 
 // checkLabels finds namespaces of Rook without the label. The API server does not call the webhook for them. With the value "false", a
 // CephCluster is not enabled on purpose. The namespace of Rook's operator must be enabled if one of its CephClusters is.
-func checkLabels(ctx context.Context, e *Env) (Finding, error) {
+func checkLabels(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 	namespaces, err := Namespaces(ctx, e.Namespace, e.View.ClusterNamespaces)
 	if err != nil {
-		return Finding{}, err
+		return diagnosis.Finding{}, err
 	}
 	found := &corev1.NamespaceList{}
 	if err := e.Client.List(ctx, found, client.HasLabels{v1alpha1.EnabledLabel}); err != nil {
-		return Finding{}, fmt.Errorf("list the namespaces: %w", err)
+		return diagnosis.Finding{}, fmt.Errorf("list the namespaces: %w", err)
 	}
 	labels := map[string]string{}
 	for i := range found.Items {
@@ -173,7 +197,7 @@ func checkLabels(ctx context.Context, e *Env) (Finding, error) {
 	notDaemon := &client.ListOptions{Raw: &metav1.ListOptions{LabelSelector: "!" + rook.DaemonTypeLabel}}
 	deployments := &appsv1.DeploymentList{}
 	if err := e.Client.List(ctx, deployments, notDaemon); err != nil {
-		return Finding{}, fmt.Errorf("list the Deployments of Rook's operator: %w", err)
+		return diagnosis.Finding{}, fmt.Errorf("list the Deployments of Rook's operator: %w", err)
 	}
 	operators := slices.DeleteFunc(deployments.Items, func(d appsv1.Deployment) bool { return !rook.RunsOperator(&d) })
 	total := len(namespaces)
@@ -190,33 +214,33 @@ func checkLabels(ctx context.Context, e *Env) (Finding, error) {
 	if len(missing) > 0 {
 		mons := &appsv1.DeploymentList{}
 		if err := e.Client.List(ctx, mons, client.MatchingLabels{rook.AppLabel: rook.MonApp}); err != nil {
-			return Finding{}, fmt.Errorf("list the Deployments of mons: %w", err)
+			return diagnosis.Finding{}, fmt.Errorf("list the Deployments of mons: %w", err)
 		}
 		return labelsFinding(missing, mons.Items), nil
 	}
-	return ok("each namespace of Rook has the label %s; disabled: %d", v1alpha1.EnabledLabel, disabled), nil
+	return diagnosis.Pass("each namespace of Rook has the label %s; disabled: %d", v1alpha1.EnabledLabel, disabled), nil
 }
 
 // labelsFinding reports namespaces without the label. It prints no command that starts the migration of a running cluster.
-func labelsFinding(missing []string, mons []appsv1.Deployment) Finding {
+func labelsFinding(missing []string, mons []appsv1.Deployment) diagnosis.Finding {
 	do := "Label them before the CephCluster is created: kubectl label namespace " + strings.Join(missing, " ") + " " + v1alpha1.EnabledLabel + "=true"
 	if i := slices.IndexFunc(mons, func(d appsv1.Deployment) bool { return slices.Contains(missing, d.Namespace) }); i >= 0 {
 		do = fmt.Sprintf("Mons run in %s, so the label starts a migration there: it stops one mon after the other, and restarts each OSD. "+
 			"This command shows the steps, and how to start them: rook-clusterset plan -n %[1]s", mons[i].Namespace)
 	}
-	return warning(do, "namespaces of Rook without the label %s=true: %s", v1alpha1.EnabledLabel, strings.Join(missing, ", "))
+	return diagnosis.Warn(do, "namespaces of Rook without the label %s=true: %s", v1alpha1.EnabledLabel, strings.Join(missing, ", "))
 }
 
 // maxAsked limits how many daemons checkSources asks for. The command status reports all of them.
 const maxAsked = 3
 
 // checkSources compares the stored global IPs of some daemons with what the sources report now.
-func checkSources(ctx context.Context, e *Env) (Finding, error) {
+func checkSources(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 	supported, err := e.supported()
 	if err != nil {
-		return Finding{}, err
+		return diagnosis.Finding{}, err
 	}
-	findings := make(chan Finding, maxAsked)
+	findings := make(chan diagnosis.Finding, maxAsked)
 	asked := 0
 	for _, s := range supported {
 		for _, d := range s.Daemons {
@@ -227,29 +251,29 @@ func checkSources(ctx context.Context, e *Env) (Finding, error) {
 		}
 	}
 	for range asked {
-		if finding := <-findings; finding.Verdict != OK {
+		if finding := <-findings; finding.Verdict != diagnosis.OK {
 			return finding, nil
 		}
 	}
-	return ok("the sources report the global IPs of %d daemons", asked), nil
+	return diagnosis.Pass("the sources report the global IPs of %d daemons", asked), nil
 }
 
-func (e *Env) askSources(ctx context.Context, d inventory.Daemon) Finding {
-	address, refusal := e.Sources(ctx, d, false)
+func (e *Env) askSources(ctx context.Context, d inventory.Daemon) diagnosis.Finding {
+	address, refusal := e.View.CurrentAddress(ctx, d, resolver.Cached)
 	if refusal != nil && refusal.Code == reason.DNSFailed && !e.ReachesDNS {
-		return Finding{Verdict: OK}
+		return diagnosis.Finding{Verdict: diagnosis.OK}
 	}
 	return sourceFinding(d, address, refusal)
 }
 
-func sourceFinding(d inventory.Daemon, address netip.Addr, refusal *reason.Error) Finding {
+func sourceFinding(d inventory.Daemon, address netip.Addr, refusal *reason.Error) diagnosis.Finding {
 	const do = "If this lasts for minutes: kubectl -n submariner-operator rollout restart deployment/submariner-lighthouse-agent"
 	name, stored := d.Daemon.Namespace+"/"+d.Daemon.Name(), d.Export.GlobalIP
 	switch {
 	case refusal != nil:
-		return failure(do, "%s %v", name, refusal)
+		return diagnosis.Fail(do, "%s %v", name, refusal)
 	case stored.IsValid() && stored != address:
-		return failure(do, "%s has the global IP %s, but the sources report %s", name, stored, address)
+		return diagnosis.Fail(do, "%s has the global IP %s, but the sources report %s", name, stored, address)
 	}
-	return Finding{Verdict: OK}
+	return diagnosis.Finding{Verdict: diagnosis.OK}
 }

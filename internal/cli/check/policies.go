@@ -8,14 +8,15 @@ import (
 
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
 	"github.com/rook-clusterset/rook-clusterset/manifests"
 )
 
 // checkPolicies finds missing ValidatingAdmissionPolicies. RBAC alone lets the ServiceAccount change every Deployment and Service.
-func checkPolicies(ctx context.Context, e *Env) (Finding, error) {
+func checkPolicies(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 	shipped, err := objectsOf(manifests.Install)
 	if err != nil {
-		return Finding{}, err
+		return diagnosis.Finding{}, err
 	}
 	var wanted []string
 	for _, object := range shipped {
@@ -25,16 +26,16 @@ func checkPolicies(ctx context.Context, e *Env) (Finding, error) {
 	}
 	policies := &admissionregistrationv1.ValidatingAdmissionPolicyList{}
 	if err := e.Client.List(ctx, policies); err != nil {
-		return Finding{}, fmt.Errorf("list the ValidatingAdmissionPolicies: %w", err)
+		return diagnosis.Finding{}, fmt.Errorf("list the ValidatingAdmissionPolicies: %w", err)
 	}
 	bindings := &admissionregistrationv1.ValidatingAdmissionPolicyBindingList{}
 	if err := e.Client.List(ctx, bindings); err != nil {
-		return Finding{}, fmt.Errorf("list the ValidatingAdmissionPolicyBindings: %w", err)
+		return diagnosis.Finding{}, fmt.Errorf("list the ValidatingAdmissionPolicyBindings: %w", err)
 	}
 	return policiesFinding(wanted, policies.Items, bindings.Items), nil
 }
 
-func policiesFinding(wanted []string, policies []admissionregistrationv1.ValidatingAdmissionPolicy, bindings []admissionregistrationv1.ValidatingAdmissionPolicyBinding) Finding {
+func policiesFinding(wanted []string, policies []admissionregistrationv1.ValidatingAdmissionPolicy, bindings []admissionregistrationv1.ValidatingAdmissionPolicyBinding) diagnosis.Finding {
 	var missing []string
 	for _, name := range wanted {
 		exists := slices.ContainsFunc(policies, func(p admissionregistrationv1.ValidatingAdmissionPolicy) bool { return p.Name == name })
@@ -46,24 +47,24 @@ func policiesFinding(wanted []string, policies []admissionregistrationv1.Validat
 		}
 	}
 	if len(missing) > 0 {
-		return failure(reinstall, "the ServiceAccount of rook-clusterset can change objects of others, because these "+
+		return diagnosis.Fail(reinstall, "the ServiceAccount of rook-clusterset can change objects of others, because these "+
 			"ValidatingAdmissionPolicies are missing or have no binding that denies: %s", strings.Join(missing, ", "))
 	}
-	return ok("%d policies limit the writes of rook-clusterset", len(wanted))
+	return diagnosis.Pass("%d policies limit the writes of rook-clusterset", len(wanted))
 }
 
 // checkWrites reports writes of the leader that the API server denies.
-func checkWrites(_ context.Context, e *Env) (Finding, error) {
+func checkWrites(_ context.Context, e *Env) (diagnosis.Finding, error) {
 	supported, err := e.supported()
 	if err != nil {
-		return Finding{}, err
+		return diagnosis.Finding{}, err
 	}
 	for _, s := range supported {
 		if len(s.Denied) > 0 {
 			first := &s.Denied[0]
-			return failure(first.Remedy(s.Namespace)+".", "the API server denies writes in namespace %s (%d), first that of %s %s: %s",
+			return diagnosis.Fail(first.Remedy(s.Namespace)+".", "the API server denies writes in namespace %s (%d), first that of %s %s: %s",
 				s.Namespace, len(s.Denied), first.Kind, first.Name, first.Message), nil
 		}
 	}
-	return ok("the API server denies no write of the leader"), nil
+	return diagnosis.Pass("the API server denies no write of the leader"), nil
 }

@@ -16,16 +16,17 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
 	"github.com/rook-clusterset/rook-clusterset/manifests"
 )
 
 const maxReviews = 8
 
 // checkRights compares the rights of the manager with those of this release.
-func checkRights(ctx context.Context, e *Env) (Finding, error) {
+func checkRights(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 	roles, err := managerRoles(manifests.Install)
 	if err != nil {
-		return Finding{}, err
+		return diagnosis.Finding{}, err
 	}
 	var mu sync.Mutex
 	var missing []string
@@ -33,6 +34,9 @@ func checkRights(ctx context.Context, e *Env) (Finding, error) {
 	reviews.SetLimit(maxReviews)
 	total := 0
 	for _, role := range roles {
+		if role.GetNamespace() != "" {
+			role.SetNamespace(e.ManagerNamespace)
+		}
 		installed := role.DeepCopy()
 		if e.Client.Get(ctx, client.ObjectKeyFromObject(role), installed) != nil {
 			installed.Object = nil
@@ -45,7 +49,7 @@ func checkRights(ctx context.Context, e *Env) (Finding, error) {
 				continue
 			}
 			reviews.Go(func() error {
-				allowed, err := managerMay(ctx, e.Client, right)
+				allowed, err := managerMay(ctx, e, right)
 				if err == nil && !allowed {
 					mu.Lock()
 					defer mu.Unlock()
@@ -56,22 +60,22 @@ func checkRights(ctx context.Context, e *Env) (Finding, error) {
 		}
 	}
 	if err := reviews.Wait(); err != nil {
-		return Finding{}, err
+		return diagnosis.Finding{}, err
 	}
 	if len(missing) > 0 {
 		slices.Sort(missing)
-		return failure(reinstall, "rook-clusterset lacks %d of its %d rights: %s", len(missing), total, strings.Join(missing, ", ")), nil
+		return diagnosis.Fail(reinstall, "rook-clusterset lacks %d of its %d rights: %s", len(missing), total, strings.Join(missing, ", ")), nil
 	}
-	return ok("rook-clusterset has its %d rights", total), nil
+	return diagnosis.Pass("rook-clusterset has its %d rights", total), nil
 }
 
-func managerMay(ctx context.Context, c client.Client, right authorizationv1.ResourceAttributes) (bool, error) {
+func managerMay(ctx context.Context, e *Env, right authorizationv1.ResourceAttributes) (bool, error) {
 	review := &authorizationv1.SubjectAccessReview{Spec: authorizationv1.SubjectAccessReviewSpec{
-		User:               "system:serviceaccount:" + v1alpha1.Name + ":" + v1alpha1.Name,
-		Groups:             []string{"system:serviceaccounts", "system:serviceaccounts:" + v1alpha1.Name, "system:authenticated"},
+		User:               "system:serviceaccount:" + e.ManagerNamespace + ":" + v1alpha1.Name,
+		Groups:             []string{"system:serviceaccounts", "system:serviceaccounts:" + e.ManagerNamespace, "system:authenticated"},
 		ResourceAttributes: &right,
 	}}
-	if err := c.Create(ctx, review); err != nil {
+	if err := e.Client.Create(ctx, review); err != nil {
 		return false, fmt.Errorf("review the rights of rook-clusterset: %w", err)
 	}
 	return review.Status.Allowed, nil

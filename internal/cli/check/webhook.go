@@ -21,6 +21,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/certs"
+	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
@@ -29,26 +30,28 @@ import (
 
 const (
 	// reinstall names no file, because the stock manifest would reset the image and the flags of any other installation.
-	reinstall           = "Apply your installation again, with the tool and the settings that you installed it with, for example helm upgrade with your values."
-	seeLogs             = "See why: kubectl -n rook-clusterset logs -l app.kubernetes.io/name=rook-clusterset | grep readiness"
-	describeCertificate = "See why: kubectl -n rook-clusterset describe certificate"
+	reinstall = "Apply your installation again, with the tool and the settings that you installed it with, for example helm upgrade with your values."
 )
 
+func seeLogs(namespace string) string {
+	return "See why: kubectl -n " + namespace + " logs -l app.kubernetes.io/name=rook-clusterset | grep readiness"
+}
+
 // WebhookFailures returns what prevents the API server from calling the webhook, as far as the user may read it.
-func WebhookFailures(ctx context.Context, c client.Client) []string {
+func WebhookFailures(ctx context.Context, c client.Client, managerNamespace string) []string {
 	var failures []string
-	for _, run := range []func(context.Context, *Env) (Finding, error){checkConfiguration, checkEndpoints} {
-		if finding, err := run(ctx, &Env{Client: c}); err == nil && finding.Verdict == Failure {
+	for _, run := range []func(context.Context, *Env) (diagnosis.Finding, error){checkConfiguration, checkEndpoints} {
+		if finding, err := run(ctx, &Env{Client: c, ManagerNamespace: managerNamespace}); err == nil && finding.Verdict == diagnosis.Failure {
 			failures = append(failures, finding.Found)
 		}
 	}
 	return failures
 }
 
-func checkCertificate(ctx context.Context, e *Env) (Finding, error) {
+func checkCertificate(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 	certificate := kube.Object(schema.GroupVersionKind{Group: "cert-manager.io", Version: "v1", Kind: "Certificate"})
-	if err := e.Client.Get(ctx, client.ObjectKey{Namespace: v1alpha1.Name, Name: certs.CertificateName}, certificate); err != nil {
-		return Finding{}, fmt.Errorf("read Certificate %s: %w", certs.CertificateName, err)
+	if err := e.Client.Get(ctx, client.ObjectKey{Namespace: e.ManagerNamespace, Name: certs.CertificateName}, certificate); err != nil {
+		return diagnosis.Finding{}, fmt.Errorf("read Certificate %s: %w", certs.CertificateName, err)
 	}
 	return certificateFinding(certificate, e.Now), nil
 }
@@ -57,7 +60,8 @@ func checkCertificate(ctx context.Context, e *Env) (Finding, error) {
 const renewalGrace = time.Hour
 
 // certificateFinding does not use the Go types of cert-manager, which would link those of the Gateway API.
-func certificateFinding(c *unstructured.Unstructured, now time.Time) Finding {
+func certificateFinding(c *unstructured.Unstructured, now time.Time) diagnosis.Finding {
+	describeCertificate := "See why: kubectl -n " + c.GetNamespace() + " describe certificate"
 	isPast := func(field string, grace time.Duration) bool {
 		text, _, _ := unstructured.NestedString(c.Object, "status", field)
 		at, err := time.Parse(time.RFC3339, text)
@@ -65,15 +69,15 @@ func certificateFinding(c *unstructured.Unstructured, now time.Time) Finding {
 	}
 	switch ready := kube.Latest(kube.Conditions(c), "Ready"); {
 	case isPast("notAfter", 0):
-		return failure(describeCertificate, "Certificate %s has expired", c.GetName())
+		return diagnosis.Fail(describeCertificate, "Certificate %s has expired", c.GetName())
 	case ready == nil:
-		return failure(describeCertificate, "Certificate %s has no condition Ready", c.GetName())
+		return diagnosis.Fail(describeCertificate, "Certificate %s has no condition Ready", c.GetName())
 	case ready.Status != metav1.ConditionTrue:
-		return failure(describeCertificate, "Certificate %s is not Ready: %s", c.GetName(), ready.Message)
+		return diagnosis.Fail(describeCertificate, "Certificate %s is not Ready: %s", c.GetName(), ready.Message)
 	case isPast("renewalTime", renewalGrace):
-		return warning(describeCertificate, "Certificate %s is overdue for renewal", c.GetName())
+		return diagnosis.Warn(describeCertificate, "Certificate %s is overdue for renewal", c.GetName())
 	}
-	return ok("Certificate %s is Ready", c.GetName())
+	return diagnosis.Pass("Certificate %s is Ready", c.GetName())
 }
 
 var webhookPaths = []string{
@@ -82,65 +86,65 @@ var webhookPaths = []string{
 }
 
 // checkConfiguration lists the configuration, because the manager may list but not get it.
-func checkConfiguration(ctx context.Context, e *Env) (Finding, error) {
+func checkConfiguration(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 	found := &admissionregistrationv1.MutatingWebhookConfigurationList{}
 	if err := e.Client.List(ctx, found, client.MatchingFields{"metadata.name": certs.WebhookConfigurationName}); err != nil {
-		return Finding{}, fmt.Errorf("read MutatingWebhookConfiguration %s: %w", certs.WebhookConfigurationName, err)
+		return diagnosis.Finding{}, fmt.Errorf("read MutatingWebhookConfiguration %s: %w", certs.WebhookConfigurationName, err)
 	}
 	if len(found.Items) == 0 {
-		return failure(reinstall, "MutatingWebhookConfiguration %s is not installed: what Rook writes is not corrected", certs.WebhookConfigurationName), nil
+		return diagnosis.Fail(reinstall, "MutatingWebhookConfiguration %s is not installed: what Rook writes is not corrected", certs.WebhookConfigurationName), nil
 	}
 	return configurationFinding(found.Items[0].Webhooks), nil
 }
 
-func configurationFinding(hooks []admissionregistrationv1.MutatingWebhook) Finding {
+func configurationFinding(hooks []admissionregistrationv1.MutatingWebhook) diagnosis.Finding {
 	missing := slices.Clone(webhookPaths)
 	for _, hook := range hooks {
 		if service := hook.ClientConfig.Service; service != nil && service.Path != nil {
 			missing = slices.DeleteFunc(missing, func(path string) bool { return path == *service.Path })
 		}
 		if len(hook.ClientConfig.CABundle) == 0 {
-			return failure("See why: kubectl -n cert-manager get pods", "webhook %s has no CA, which cert-manager's cainjector adds", hook.Name)
+			return diagnosis.Fail("See why: kubectl -n cert-manager get pods", "webhook %s has no CA, which cert-manager's cainjector adds", hook.Name)
 		}
 		if hook.Name == deploymentHook && ptr.Deref(hook.FailurePolicy, "") == admissionregistrationv1.Ignore {
-			return warning(reinstall, "webhook %s has the failure policy Ignore, so a mon can be created with a wrong address during an outage", hook.Name)
+			return diagnosis.Warn(reinstall, "webhook %s has the failure policy Ignore, so a mon can be created with a wrong address during an outage", hook.Name)
 		}
 	}
 	if len(missing) > 0 {
-		return failure(reinstall, "no webhook calls %s", strings.Join(missing, ", "))
+		return diagnosis.Fail(reinstall, "no webhook calls %s", strings.Join(missing, ", "))
 	}
-	return ok("%d webhooks have a CA", len(hooks))
+	return diagnosis.Pass("%d webhooks have a CA", len(hooks))
 }
 
 // keepAddresses is the name of the objects in keep-addresses.yaml.
 const keepAddresses = "rook-clusterset-keep-addresses"
 
 // checkKeepAddresses reports whether Rook can update existing daemons without a replica.
-func checkKeepAddresses(ctx context.Context, e *Env) (Finding, error) {
+func checkKeepAddresses(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 	found := &admissionregistrationv1.MutatingAdmissionPolicyBindingList{}
 	err := e.Client.List(ctx, found, client.MatchingFields{"metadata.name": keepAddresses})
 	switch {
 	case kube.Absent(err):
-		return ok("Kubernetes before 1.36 has no MutatingAdmissionPolicy, so Rook needs a replica to update mons and OSDs"), nil
+		return diagnosis.Pass("Kubernetes before 1.36 has no MutatingAdmissionPolicy, so Rook needs a replica to update mons and OSDs"), nil
 	case err != nil:
-		return Finding{}, fmt.Errorf("read MutatingAdmissionPolicyBinding %s: %w", keepAddresses, err)
+		return diagnosis.Finding{}, fmt.Errorf("read MutatingAdmissionPolicyBinding %s: %w", keepAddresses, err)
 	case len(found.Items) == 0:
-		return warning("With Helm, run helm upgrade with your values. Without Helm, add manifests/keep-addresses.yaml to your installation.",
+		return diagnosis.Warn("With Helm, run helm upgrade with your values. Without Helm, add manifests/keep-addresses.yaml to your installation.",
 			"MutatingAdmissionPolicyBinding %s is not installed, so Rook needs a replica to update mons and OSDs", keepAddresses), nil
 	}
-	return ok("Rook can update existing mons and OSDs without a replica"), nil
+	return diagnosis.Pass("Rook can update existing mons and OSDs without a replica"), nil
 }
 
-func checkEndpoints(ctx context.Context, e *Env) (Finding, error) {
+func checkEndpoints(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 	found := &discoveryv1.EndpointSliceList{}
-	err := e.Client.List(ctx, found, client.InNamespace(v1alpha1.Name), client.MatchingLabels{discoveryv1.LabelServiceName: certs.ServiceName})
+	err := e.Client.List(ctx, found, client.InNamespace(e.ManagerNamespace), client.MatchingLabels{discoveryv1.LabelServiceName: certs.ServiceName})
 	if err != nil {
-		return Finding{}, fmt.Errorf("list the endpoints of Service %s: %w", certs.ServiceName, err)
+		return diagnosis.Finding{}, fmt.Errorf("list the endpoints of Service %s: %w", certs.ServiceName, err)
 	}
-	return endpointsFinding(found.Items), nil
+	return endpointsFinding(e.ManagerNamespace, found.Items), nil
 }
 
-func endpointsFinding(all []discoveryv1.EndpointSlice) Finding {
+func endpointsFinding(namespace string, all []discoveryv1.EndpointSlice) diagnosis.Finding {
 	ready := 0
 	for _, s := range all {
 		for _, endpoint := range s.Endpoints {
@@ -151,29 +155,29 @@ func endpointsFinding(all []discoveryv1.EndpointSlice) Finding {
 	}
 	switch ready {
 	case 0:
-		return failure(seeLogs, "Service %s/%s %s", v1alpha1.Name, certs.ServiceName, reason.WebhookUnserved.Sentence())
+		return diagnosis.Fail(seeLogs(namespace), "Service %s/%s %s", namespace, certs.ServiceName, reason.WebhookUnserved.Sentence())
 	case 1:
-		return warning(seeLogs, "only one endpoint is ready. Without it, Rook cannot create mons or OSDs")
+		return diagnosis.Warn(seeLogs(namespace), "only one endpoint is ready. Without it, Rook cannot create mons or OSDs")
 	}
-	return ok("%d endpoints are ready", ready)
+	return diagnosis.Pass("%d endpoints are ready", ready)
 }
 
-func checkLeader(ctx context.Context, e *Env) (Finding, error) {
+func checkLeader(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 	lease := &coordinationv1.Lease{}
-	if err := e.Client.Get(ctx, client.ObjectKey{Namespace: v1alpha1.Name, Name: v1alpha1.LeaseName}, lease); client.IgnoreNotFound(err) != nil {
-		return Finding{}, fmt.Errorf("read Lease %s: %w", v1alpha1.LeaseName, err)
+	if err := e.Client.Get(ctx, client.ObjectKey{Namespace: e.ManagerNamespace, Name: v1alpha1.LeaseName}, lease); client.IgnoreNotFound(err) != nil {
+		return diagnosis.Finding{}, fmt.Errorf("read Lease %s: %w", v1alpha1.LeaseName, err)
 	}
-	return leaderFinding(lease.Spec, e.Now), nil
+	return leaderFinding(e.ManagerNamespace, lease.Spec, e.Now), nil
 }
 
 // maxRenewal is the lease duration, and a minute for clocks that differ.
 const maxRenewal = 75 * time.Second
 
-func leaderFinding(lease coordinationv1.LeaseSpec, now time.Time) Finding {
+func leaderFinding(namespace string, lease coordinationv1.LeaseSpec, now time.Time) diagnosis.Finding {
 	if ptr.Deref(lease.HolderIdentity, "") == "" || lease.RenewTime == nil || now.Sub(lease.RenewTime.Time) > maxRenewal {
-		return failure(seeLogs, "no replica is the leader, so new daemons are not exported and their addresses are not updated")
+		return diagnosis.Fail(seeLogs(namespace), "no replica is the leader, so new daemons are not exported and their addresses are not updated")
 	}
-	return ok("the leader is %s", *lease.HolderIdentity)
+	return diagnosis.Pass("the leader is %s", *lease.HolderIdentity)
 }
 
 const (
@@ -184,15 +188,15 @@ const (
 )
 
 // checkAdmission creates an OSD as a dry run. The webhook must deny it, because it has no global IP.
-func checkAdmission(ctx context.Context, e *Env) (Finding, error) {
+func checkAdmission(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 	supported, err := e.supported()
 	if err != nil {
-		return Finding{}, err
+		return diagnosis.Finding{}, err
 	}
 	if len(supported) == 0 {
-		return ok("there is no supported CephCluster yet"), nil
+		return diagnosis.Pass("there is no supported CephCluster yet"), nil
 	}
-	return admissionFinding(client.NewDryRunClient(e.Client).Create(ctx, newOSD(*supported[0].Cluster)))
+	return admissionFinding(e.ManagerNamespace, client.NewDryRunClient(e.Client).Create(ctx, newOSD(*supported[0].Cluster)))
 }
 
 func newOSD(cluster inventory.Cluster) *appsv1.Deployment {
@@ -211,14 +215,14 @@ func newOSD(cluster inventory.Cluster) *appsv1.Deployment {
 	}
 }
 
-func admissionFinding(err error) (Finding, error) {
+func admissionFinding(namespace string, err error) (diagnosis.Finding, error) {
 	switch {
 	case err == nil:
-		return failure(reinstall, "the API server accepted the dry run of an OSD without a global IP, so it does not call the webhook"), nil
+		return diagnosis.Fail(reinstall, "the API server accepted the dry run of an OSD without a global IP, so it does not call the webhook"), nil
 	case !strings.Contains(err.Error(), deploymentHook):
-		return Finding{}, fmt.Errorf("create an OSD as a dry run: %w", err)
+		return diagnosis.Finding{}, fmt.Errorf("create an OSD as a dry run: %w", err)
 	case strings.Contains(err.Error(), "denied the request"):
-		return ok("the webhook denies the dry run of an OSD without a global IP"), nil
+		return diagnosis.Pass("the webhook denies the dry run of an OSD without a global IP"), nil
 	}
-	return failure(seeLogs, "the API server cannot call the webhook: %v", err), nil
+	return diagnosis.Fail(seeLogs(namespace), "the API server cannot call the webhook: %v", err), nil
 }

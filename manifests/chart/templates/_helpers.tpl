@@ -33,9 +33,6 @@
 {{- end }}
 
 {{- define "rook-clusterset.validate" }}
-{{- if ne .Release.Namespace "rook-clusterset" }}
-{{- fail (printf "the namespace is %q, but policies and certificates need the namespace rook-clusterset: use --namespace rook-clusterset --create-namespace" .Release.Namespace) }}
-{{- end }}
 {{- if and .Values.networkPolicy.enabled (not .Values.networkPolicy.apiServers) }}
 {{- fail "networkPolicy.apiServers is empty, so Rook could not create mons and OSDs: set the ranges from which API servers reach pods" }}
 {{- end }}

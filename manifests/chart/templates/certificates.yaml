@@ -1,10 +1,9 @@
-{{- /* Generated from manifests/base/certificates.yaml by `make manifests`. Do not edit. */}}
 {{- if .Values.enabled }}
 apiVersion: cert-manager.io/v1
 kind: Issuer
 metadata:
   name: rook-clusterset-selfsigned
-  namespace: rook-clusterset
+  namespace: {{ .Release.Namespace }}
   labels:
     {{- include "rook-clusterset.labels" . | nindent 4 }}
 spec:
@@ -14,7 +13,7 @@ apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:
   name: rook-clusterset-ca
-  namespace: rook-clusterset
+  namespace: {{ .Release.Namespace }}
   labels:
     {{- include "rook-clusterset.labels" . | nindent 4 }}
 spec:
@@ -39,7 +38,7 @@ apiVersion: cert-manager.io/v1
 kind: Issuer
 metadata:
   name: rook-clusterset-ca
-  namespace: rook-clusterset
+  namespace: {{ .Release.Namespace }}
   labels:
     {{- include "rook-clusterset.labels" . | nindent 4 }}
 spec:
@@ -50,12 +49,12 @@ apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:
   name: rook-clusterset-serving
-  namespace: rook-clusterset
+  namespace: {{ .Release.Namespace }}
   labels:
     {{- include "rook-clusterset.labels" . | nindent 4 }}
 spec:
   secretName: rook-clusterset-serving-cert
-  dnsNames: [rook-clusterset-webhook.rook-clusterset.svc, rook-clusterset-metrics.rook-clusterset.svc]
+  dnsNames: [rook-clusterset-webhook.{{ .Release.Namespace }}.svc, rook-clusterset-metrics.{{ .Release.Namespace }}.svc]
   duration: 2160h
   renewBefore: 720h
   privateKey:

@@ -3,7 +3,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: rook-clusterset-dashboard
-  namespace: rook-clusterset
+  namespace: {{ .Release.Namespace }}
   labels:
     {{- include "rook-clusterset.labels-with" (list . (dict "grafana_dashboard" "1")) | nindent 4 }}
 data:

@@ -1,11 +1,10 @@
-{{- /* manifests/base/deployment.yaml in the repository has the reasons for the fixed settings. */}}
 {{- if .Values.enabled }}
 {{- include "rook-clusterset.validate" . }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: rook-clusterset
-  namespace: rook-clusterset
+  namespace: {{ .Release.Namespace }}
   labels:
     {{- include "rook-clusterset.labels" . | nindent 4 }}
 spec:
@@ -34,8 +33,10 @@ spec:
         {{- . | nindent 8 }}
       {{- end }}
       {{- with .Values.priorityClassName }}
+      # Without a replica, Rook cannot create mons and OSDs.
       priorityClassName: {{ . }}
       {{- end }}
+      # 10 s for preStop, and up to 30 s in which the manager stops.
       terminationGracePeriodSeconds: 45
       {{- if .Values.hostNetwork }}
       hostNetwork: true
@@ -59,6 +60,7 @@ spec:
         {{- toYaml . | nindent 8 }}
       {{- end }}
       securityContext:
+        # There is no runAsUser, because OpenShift sets its own. The image has user 65532.
         runAsNonRoot: true
         seccompProfile:
           type: RuntimeDefault
@@ -90,10 +92,13 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
-            - name: GODEBUG
-              value: memprofilerate=0
+            # The heap grows by half before the next collection, instead of doubling.
+            - name: GOGC
+              value: "50"
+            # The process mostly waits. With a thread for each core of the node, it needs more CPU time and more memory.
             - name: GOMAXPROCS
               value: "1"
+            # Near the memory limit, Go collects garbage more often, so that the container is not killed.
             - name: GOMEMLIMIT
               valueFrom:
                 resourceFieldRef:
@@ -108,6 +113,7 @@ spec:
               containerPort: {{ .Values.ports.metrics }}
             - name: health
               containerPort: {{ .Values.ports.health }}
+          # It does not check the certificate or the API server, because a restart would not solve such a problem.
           livenessProbe:
             httpGet:
               path: /healthz
@@ -115,6 +121,7 @@ spec:
             initialDelaySeconds: 10
             periodSeconds: 20
             timeoutSeconds: 5
+          # It checks the certificate, the caches and the CA in the webhook configuration.
           readinessProbe:
             httpGet:
               path: /readyz
@@ -123,6 +130,7 @@ spec:
             timeoutSeconds: 5
           lifecycle:
             preStop:
+              # API servers still call the replica until all nodes have the new endpoints.
               sleep:
                 seconds: 10
           resources:
@@ -142,6 +150,7 @@ spec:
               readOnly: true
             {{- end }}
       volumes:
+        # The Secret is not optional. So the pod waits until cert-manager has issued the certificate.
         - name: certs
           secret:
             secretName: rook-clusterset-serving-cert

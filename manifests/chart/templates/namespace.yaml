@@ -7,7 +7,7 @@
 apiVersion: v1
 kind: Namespace
 metadata:
-  name: rook-clusterset
+  name: {{ .Release.Namespace }}
   labels:
     {{- include "rook-clusterset.labels-with" (list . $security) | nindent 4 }}
 {{- end }}

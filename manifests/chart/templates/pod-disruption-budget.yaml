@@ -4,7 +4,7 @@ apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: rook-clusterset
-  namespace: rook-clusterset
+  namespace: {{ .Release.Namespace }}
   labels:
     {{- include "rook-clusterset.labels" . | nindent 4 }}
 spec:
@@ -12,5 +12,6 @@ spec:
   selector:
     matchLabels:
       app.kubernetes.io/name: rook-clusterset
+  # A replica that is not ready must not block the drain of a node.
   unhealthyPodEvictionPolicy: AlwaysAllow
 {{- end }}

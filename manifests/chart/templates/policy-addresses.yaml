@@ -1,4 +1,3 @@
-{{- /* Generated from manifests/base/policy-addresses.yaml by `make manifests`. Do not edit. */}}
 {{- if .Values.enabled }}
 # rook-clusterset may only create CephClusterAddresses in enabled namespaces, and write their status.
 apiVersion: admissionregistration.k8s.io/v1
@@ -18,7 +17,7 @@ spec:
         scope: Namespaced
   matchConditions:
     - name: service-account
-      expression: request.userInfo.username == 'system:serviceaccount:rook-clusterset:rook-clusterset'
+      expression: request.userInfo.username == 'system:serviceaccount:{{ .Release.Namespace }}:rook-clusterset'
   validations:
     - expression: >-
         request.operation == 'CREATE' || request.operation == 'UPDATE' && has(request.subResource) && request.subResource == 'status'

@@ -1,4 +1,3 @@
-{{- /* Generated from manifests/base/policy-exports.yaml by `make manifests`. Do not edit. */}}
 {{- if .Values.enabled }}
 # RBAC cannot restrict a right by label or by a part of the name, so the ServiceAccount has rights on all Services, ServiceExports and
 # ConfigMaps. These policies restrict them to the objects of daemons in enabled namespaces. In disabled namespaces, managed
@@ -20,7 +19,7 @@ spec:
         scope: Namespaced
   matchConditions:
     - name: service-account
-      expression: request.userInfo.username == 'system:serviceaccount:rook-clusterset:rook-clusterset'
+      expression: request.userInfo.username == 'system:serviceaccount:{{ .Release.Namespace }}:rook-clusterset'
   variables:
     # MDS daemons and mgrs need a label of their own.
     - name: enabled
@@ -94,7 +93,7 @@ spec:
         scope: Namespaced
   matchConditions:
     - name: service-account
-      expression: request.userInfo.username == 'system:serviceaccount:rook-clusterset:rook-clusterset'
+      expression: request.userInfo.username == 'system:serviceaccount:{{ .Release.Namespace }}:rook-clusterset'
   variables:
     # MDS daemons and mgrs need a label of their own.
     - name: enabled
@@ -195,7 +194,11 @@ spec:
         scope: Namespaced
   matchConditions:
     - name: service-account
-      expression: request.userInfo.username == 'system:serviceaccount:rook-clusterset:rook-clusterset'
+      expression: request.userInfo.username == 'system:serviceaccount:{{ .Release.Namespace }}:rook-clusterset'
+    # RBAC restricts this write by the name, and nothing decides by its content.
+    - name: not-the-settings
+      expression: >-
+        request.operation != 'UPDATE' || request.namespace != '{{ .Release.Namespace }}' || request.name != 'rook-clusterset-settings'
   variables:
     - name: endpoints
       expression: request.name == 'rook-ceph-mon-endpoints'
@@ -290,7 +293,7 @@ spec:
         scope: Namespaced
   matchConditions:
     - name: service-account
-      expression: request.userInfo.username == 'system:serviceaccount:rook-clusterset:rook-clusterset'
+      expression: request.userInfo.username == 'system:serviceaccount:{{ .Release.Namespace }}:rook-clusterset'
   validations:
     # In a disabled namespace, NamespaceDisabled reports ServiceExports, and WriteDenied a pause or a cleanup that cannot end.
     - expression: >-

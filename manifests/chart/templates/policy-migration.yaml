@@ -1,4 +1,3 @@
-{{- /* Generated from manifests/base/policy-migration.yaml by `make manifests`. Do not edit. */}}
 {{- if .Values.enabled }}
 # The right to patch Deployments is enough to run any program, and RBAC cannot restrict a right by field. This policy restricts only the
 # service account of rook-clusterset: it may scale mons and set one annotation on OSDs, MDS daemons and mgrs, in enabled namespaces.
@@ -24,7 +23,7 @@ spec:
         scope: Namespaced
   matchConditions:
     - name: service-account
-      expression: request.userInfo.username == 'system:serviceaccount:rook-clusterset:rook-clusterset'
+      expression: request.userInfo.username == 'system:serviceaccount:{{ .Release.Namespace }}:rook-clusterset'
   variables:
     # MDS daemons and mgrs need a label of their own.
     - name: getsGlobalIP
@@ -248,7 +247,7 @@ spec:
         - {key: app, operator: In, values: [rook-ceph-mds, rook-ceph-mgr]}
   matchConditions:
     - name: service-account
-      expression: request.userInfo.username == 'system:serviceaccount:rook-clusterset:rook-clusterset'
+      expression: request.userInfo.username == 'system:serviceaccount:{{ .Release.Namespace }}:rook-clusterset'
     - name: new-image
       expression: >-
         object.spec.template.spec.?initContainers.orValue([]).exists(c, c.name == 'rook-clusterset-address' &&
@@ -264,7 +263,7 @@ spec:
           params.spec.template.spec.containers.exists(m, c.image == m.image || variables.imagePrefixes.exists(prefix,
             c.image in [prefix + m.image, prefix + m.image.substring(m.image.indexOf('/') + 1)])))
       message: >-
-        the container rook-clusterset-address must have the image of Deployment rook-clusterset/rook-clusterset. If a policy sends it to a
+        the container rook-clusterset-address must have the image of Deployment {{ .Release.Namespace }}/rook-clusterset. If a policy sends it to a
         mirror, set the annotation rook-clusterset.io/image-prefixes of the namespace to the prefix of the mirror
 ---
 apiVersion: admissionregistration.k8s.io/v1
@@ -277,7 +276,7 @@ spec:
   policyName: rook-clusterset-image
   paramRef:
     name: rook-clusterset
-    namespace: rook-clusterset
+    namespace: {{ .Release.Namespace }}
     parameterNotFoundAction: Allow
   validationActions: [Deny]
 ---
@@ -300,7 +299,7 @@ spec:
         scope: Namespaced
   matchConditions:
     - name: service-account
-      expression: request.userInfo.username == 'system:serviceaccount:rook-clusterset:rook-clusterset'
+      expression: request.userInfo.username == 'system:serviceaccount:{{ .Release.Namespace }}:rook-clusterset'
   variables:
     - name: now
       expression: dyn(object)

@@ -1,4 +1,3 @@
-{{- /* Generated from manifests/base/priority.yaml by `make manifests`. Do not edit. */}}
 {{- if .Values.enabled }}
 # While the webhook holds a write of Rook, the write occupies a seat of its priority level in the API server. rook-clusterset has its own
 # level, because its requests end these holds and must not queue behind them.
@@ -39,7 +38,7 @@ spec:
     - subjects:
         - kind: ServiceAccount
           serviceAccount:
-            namespace: rook-clusterset
+            namespace: {{ .Release.Namespace }}
             name: rook-clusterset
       resourceRules:
         - apiGroups: ["*"]

@@ -18,7 +18,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: rook-clusterset-prometheus
-  namespace: rook-clusterset
+  namespace: {{ .Release.Namespace }}
   labels:
     {{- include "rook-clusterset.labels" . | nindent 4 }}
 rules:
@@ -33,7 +33,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: rook-clusterset-prometheus
-  namespace: rook-clusterset
+  namespace: {{ .Release.Namespace }}
   labels:
     {{- include "rook-clusterset.labels" . | nindent 4 }}
 roleRef:

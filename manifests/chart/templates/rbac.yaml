@@ -1,4 +1,3 @@
-{{- /* Generated from manifests/base/rbac.yaml by `make manifests`. Do not edit. */}}
 {{- if .Values.enabled }}
 # An admin can enable any namespace later, so the rights apply to all namespaces. There are no rights for Secrets: admission receives the
 # only Secret that is corrected. docs/security.md has an overview.
@@ -120,13 +119,13 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: rook-clusterset
-    namespace: rook-clusterset
+    namespace: {{ .Release.Namespace }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: rook-clusterset
-  namespace: rook-clusterset
+  namespace: {{ .Release.Namespace }}
   labels:
     {{- include "rook-clusterset.labels" . | nindent 4 }}
 rules:
@@ -141,6 +140,11 @@ rules:
   - apiGroups: [""]
     resources: [events]
     verbs: [create, patch]
+  # The leader publishes its settings, and the commands read them if they run in a pod.
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [rook-clusterset-settings]
+    verbs: [get, patch]
   # The commands status and check read the endpoints of the webhook if they run in a pod.
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
@@ -150,7 +154,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: rook-clusterset
-  namespace: rook-clusterset
+  namespace: {{ .Release.Namespace }}
   labels:
     {{- include "rook-clusterset.labels" . | nindent 4 }}
 roleRef:
@@ -160,7 +164,7 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: rook-clusterset
-    namespace: rook-clusterset
+    namespace: {{ .Release.Namespace }}
 ---
 # Bind the ServiceAccount of Prometheus to this role.
 apiVersion: rbac.authorization.k8s.io/v1

@@ -4,7 +4,7 @@ apiVersion: v1
 kind: ResourceQuota
 metadata:
   name: rook-clusterset
-  namespace: rook-clusterset
+  namespace: {{ .Release.Namespace }}
   labels:
     {{- include "rook-clusterset.labels" . | nindent 4 }}
 spec:

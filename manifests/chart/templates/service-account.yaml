@@ -3,7 +3,7 @@ apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: rook-clusterset
-  namespace: rook-clusterset
+  namespace: {{ .Release.Namespace }}
   labels:
     {{- include "rook-clusterset.labels" . | nindent 4 }}
   {{- with .Values.serviceAccount.annotations }}

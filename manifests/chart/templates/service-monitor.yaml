@@ -3,9 +3,10 @@ apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
   name: rook-clusterset
-  namespace: rook-clusterset
+  namespace: {{ .Release.Namespace }}
   labels:
     {{- include "rook-clusterset.labels-with" (list . .Values.monitoring.labels) | nindent 4 }}
 spec:
-  {{- (.Files.Get "files/service-monitor.yaml" | fromYaml).spec | toYaml | nindent 2 }}
+  {{- $service := printf "rook-clusterset-metrics.%s.svc" .Release.Namespace }}
+  {{- (.Files.Get "files/service-monitor.yaml" | replace "rook-clusterset-metrics.rook-clusterset.svc" $service | fromYaml).spec | toYaml | nindent 2 }}
 {{- end }}

@@ -1,10 +1,9 @@
-{{- /* Generated from manifests/base/services.yaml by `make manifests`. Do not edit. */}}
 {{- if .Values.enabled }}
 apiVersion: v1
 kind: Service
 metadata:
   name: rook-clusterset-webhook
-  namespace: rook-clusterset
+  namespace: {{ .Release.Namespace }}
   labels:
     {{- include "rook-clusterset.labels" . | nindent 4 }}
 spec:
@@ -20,7 +19,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: rook-clusterset-metrics
-  namespace: rook-clusterset
+  namespace: {{ .Release.Namespace }}
   labels:
     {{- include "rook-clusterset.labels" . | nindent 4 }}
     # The ServiceMonitor selects this label, and so not the Service of the webhook.

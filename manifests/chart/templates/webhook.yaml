@@ -1,4 +1,3 @@
-{{- /* Generated from manifests/base/webhook.yaml by `make manifests`. Do not edit. */}}
 {{- if .Values.enabled }}
 # The webhooks only match objects with addresses of daemons, in enabled namespaces. Pods and ReplicaSets are not matched. Objects without
 # a suitable label are matched by their name, which a request with generateName does not have.
@@ -16,7 +15,7 @@ metadata:
     {{- include "rook-clusterset.labels" . | nindent 4 }}
   annotations:
     # The CA comes from the Secret of the serving certificate, so both always match.
-    cert-manager.io/inject-ca-from: rook-clusterset/rook-clusterset-serving
+    cert-manager.io/inject-ca-from: {{ .Release.Namespace }}/rook-clusterset-serving
     # AKS adds expressions to the namespaceSelector of each webhook without this annotation.
     admissions.enforcer/disabled: "true"
 webhooks:
@@ -25,7 +24,7 @@ webhooks:
     clientConfig:
       service:
         name: rook-clusterset-webhook
-        namespace: rook-clusterset
+        namespace: {{ .Release.Namespace }}
         path: /mutate-deployment
         port: 443
     rules:
@@ -81,7 +80,7 @@ webhooks:
     clientConfig:
       service:
         name: rook-clusterset-webhook
-        namespace: rook-clusterset
+        namespace: {{ .Release.Namespace }}
         path: /mutate-mon-endpoints
         port: 443
     rules:
@@ -113,7 +112,7 @@ webhooks:
     clientConfig:
       service:
         name: rook-clusterset-webhook
-        namespace: rook-clusterset
+        namespace: {{ .Release.Namespace }}
         path: /mutate-mon-endpoints
         port: 443
     rules:
@@ -137,7 +136,7 @@ webhooks:
     clientConfig:
       service:
         name: rook-clusterset-webhook
-        namespace: rook-clusterset
+        namespace: {{ .Release.Namespace }}
         path: /mutate-ceph-config
         port: 443
     rules:
@@ -150,16 +149,14 @@ webhooks:
     matchConditions:
       - name: ceph-config
         expression: has(request.name) && request.name == 'rook-ceph-config'
-      # The value is base64, for which CEL has no function. So this compares the bits between the entries, which "],[" separates.
+      # The update is sent if mon_host has an entry that the stored one lacks. _mon-host.tpl in the chart explains the expression.
       - name: mons-differ
         expression: >-
           request.operation == 'CREATE' ||
           [[object, oldObject].map(o, o.?data[?'mon_host'].orValue(''))
           ].exists(texts, texts[0] != texts[1] && (texts.exists(text, text.size() > 2048) ||
-            [texts.map(text, text.split('').filter(c, c != '=')
-              .map(c, 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/'.indexOf(c))
-              .map(i, string(i / 32) + string(i / 16 % 2) + string(i / 8 % 2) + string(i / 4 % 2) + string(i / 2 % 2) + string(i % 2)).join(''))
-              .map(bits, ('0101110100101100' + bits.substring(0, bits.size() / 8 * 8) + '0010110001011011').split('010111010010110001011011'))
+            [texts.map(text, {{ include "rook-clusterset.cel.bits-of-base64" "text" }})
+              .map(bits, {{ include "rook-clusterset.cel.mon-host-entries" "bits" }})
             ].exists(mons, !sets.contains(mons[1], mons[0]))))
     failurePolicy: Fail
     matchPolicy: Equivalent
@@ -171,7 +168,7 @@ webhooks:
     clientConfig:
       service:
         name: rook-clusterset-webhook
-        namespace: rook-clusterset
+        namespace: {{ .Release.Namespace }}
         path: /mutate-active-mons
         port: 443
     rules:
@@ -200,7 +197,7 @@ webhooks:
     clientConfig:
       service:
         name: rook-clusterset-webhook
-        namespace: rook-clusterset
+        namespace: {{ .Release.Namespace }}
         path: /mutate-active-mons
         port: 443
     rules:
@@ -223,7 +220,7 @@ webhooks:
     clientConfig:
       service:
         name: rook-clusterset-webhook
-        namespace: rook-clusterset
+        namespace: {{ .Release.Namespace }}
         path: /mutate-csi-config
         port: 443
     rules:
@@ -253,7 +250,7 @@ webhooks:
     clientConfig:
       service:
         name: rook-clusterset-webhook
-        namespace: rook-clusterset
+        namespace: {{ .Release.Namespace }}
         path: /mutate-ceph-connection
         port: 443
     rules:
@@ -281,7 +278,7 @@ webhooks:
     clientConfig:
       service:
         name: rook-clusterset-webhook
-        namespace: rook-clusterset
+        namespace: {{ .Release.Namespace }}
         path: /mutate-mon-service
         port: 443
     rules:

@@ -1,0 +1,185 @@
+package v1alpha1
+
+import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+)
+
+// CephClusterAddresses has the global IPs of the daemons of the CephCluster with the same name. rook-clusterset creates it. An admin can
+// also create it, so that GitOps tools can wait for it.
+//
+// +kubebuilder:object:root=true
+// +kubebuilder:resource:path=cephclusteraddresses,singular=cephclusteraddresses,shortName=cephaddr
+// +kubebuilder:subresource:status
+// +kubebuilder:printcolumn:name="Ready",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].status`
+// +kubebuilder:printcolumn:name="Reason",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`
+// +kubebuilder:printcolumn:name="Daemons",type=integer,JSONPath=`.status.total`
+// +kubebuilder:printcolumn:name="At Global IPs",type=integer,JSONPath=`.status.atGlobalIPs`
+// +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
+// +kubebuilder:printcolumn:name="Migration",type=string,priority=1,JSONPath=`.status.migration.reason`
+// +kubebuilder:printcolumn:name="Message",type=string,priority=1,JSONPath=`.status.conditions[?(@.type=="Ready")].message`
+type CephClusterAddresses struct {
+	metav1.TypeMeta   `json:",inline"`
+	metav1.ObjectMeta `json:"metadata,omitzero"`
+
+	// Status is the state that rook-clusterset observed. It is rebuilt if it is lost. A new object has the condition Ready with the status
+	// Unknown, because some GitOps tools treat an object without conditions as healthy.
+	//
+	// +kubebuilder:default={conditions: {{type: "Ready", status: "Unknown", reason: "Pending", message: "rook-clusterset has not written the status yet", lastTransitionTime: "1970-01-01T00:00:00Z"}}}
+	Status CephClusterAddressesStatus `json:"status,omitzero"`
+}
+
+// CephClusterAddressesList is a list of CephClusterAddresses.
+//
+// +kubebuilder:object:root=true
+type CephClusterAddressesList struct {
+	metav1.TypeMeta `json:",inline"`
+	metav1.ListMeta `json:"metadata,omitzero"`
+
+	Items []CephClusterAddresses `json:"items"`
+}
+
+// CephClusterAddressesStatus has all state of rook-clusterset for one CephCluster. Its maps are atomic, so that each has one entry in
+// managedFields instead of one for each daemon. Their keys are daemons, such as mon-a and osd-7.
+type CephClusterAddressesStatus struct {
+	// ObservedGeneration is the generation of the object when the status was written.
+	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
+	// NamespaceUID is the UID of the namespace. A status with another UID, for example from a backup, is ignored.
+	NamespaceUID types.UID `json:"namespaceUID,omitempty"`
+	// ObjectUID is the UID of this object. A status with another UID is ignored too.
+	ObjectUID types.UID `json:"objectUID,omitempty"`
+	// Total is the number of daemons.
+	Total int `json:"total"`
+	// AtGlobalIPs is the number of daemons that advertise their global IPs, or are being removed.
+	AtGlobalIPs int `json:"atGlobalIPs"`
+	// Daemons has the global IP of each daemon, for example osd-7: 242.0.0.9.
+	//
+	// +mapType=atomic
+	Daemons map[string]string `json:"daemons,omitempty"`
+	// Details has more about each daemon for which its global IP does not say everything.
+	//
+	// +mapType=atomic
+	Details map[string]DaemonDetails `json:"details,omitempty"`
+	// Unhealthy has the state of each daemon that is not healthy.
+	//
+	// +mapType=atomic
+	Unhealthy map[string]reason.Code `json:"unhealthy,omitempty"`
+	// Denied has the writes of rook-clusterset that the API server denies, for example because of an admission policy.
+	//
+	// +listType=atomic
+	Denied []DeniedWrite `json:"denied,omitempty"`
+	// Migration is the state of the migration to global IPs.
+	Migration *MigrationStatus `json:"migration,omitempty"`
+	// RookMemory is what the writes of Rook's operator have shown of the mon addresses in its memory.
+	RookMemory RookMemory `json:"rookMemory,omitzero"`
+	// Conditions has these types. AddressesComplete is True if the CephCluster has all its mons, and every daemon advertises its global IP.
+	// PeerTokenRight is True if the peer token is not known to contain wrong addresses. MonsReachable is True if the mons answer at their
+	// global IPs. Ready is True if all others are.
+	//
+	// +listType=map
+	// +listMapKey=type
+	// +kubebuilder:validation:MaxItems=8
+	Conditions []metav1.Condition `json:"conditions"`
+}
+
+// The types of the conditions. kstatus, and the tools that use it, read ConditionReady.
+const (
+	// ConditionReady is True if no other condition is False, so that a peer can mirror from here.
+	ConditionReady = "Ready"
+	// ConditionAddressesComplete is True if Rook has reconciled the cluster and each daemon has its global IP.
+	ConditionAddressesComplete = "AddressesComplete"
+	// ConditionPeerTokenRight is True if the bootstrap peer token contains the global IPs of the mons.
+	ConditionPeerTokenRight = "PeerTokenRight"
+	// ConditionMonsReachable is True if the leader can connect to the mons at their global IPs. It is missing until that is known.
+	ConditionMonsReachable = "MonsReachable"
+)
+
+// DaemonDetails is what the leader stores about a daemon besides its global IP.
+type DaemonDetails struct {
+	// Advertised is the address that a mon was created with.
+	Advertised string `json:"advertised,omitempty"`
+	// New is true for a mon that is not created yet.
+	New bool `json:"new,omitempty"`
+	// Refused is why the address that the provider reports is not used.
+	Refused reason.Code `json:"refused,omitempty"`
+	// RefusedDetail has the details of this reason.
+	RefusedDetail string `json:"refusedDetail,omitempty"`
+	// OrphanedSince is when the daemon was first missing.
+	OrphanedSince metav1.Time `json:"orphanedSince,omitzero"`
+	// Migration is the progress of the replacement of a mon. An MDS or mgr has only failed and retryAt.
+	Migration DaemonMigration `json:"migration,omitzero"`
+	// Asked is the last attempt to change the address of an OSD, MDS or mgr.
+	Asked AddressChange `json:"asked,omitzero"`
+}
+
+// DaemonMigration is the progress of the migration of one daemon.
+type DaemonMigration struct {
+	// Since is when the mon was stopped.
+	Since metav1.Time `json:"since,omitzero"`
+	// Generation is the generation of its Deployment before that.
+	Generation int64 `json:"generation,omitempty"`
+	// Newest is the ID of the newest mon at that time.
+	Newest string `json:"newest,omitempty"`
+	// Undone is how often Rook has started the mon again.
+	Undone int `json:"undone,omitempty"`
+	// Failed is how often the migration failed.
+	Failed int `json:"failed,omitempty"`
+	// RetryAt is when the next attempt begins.
+	RetryAt metav1.Time `json:"retryAt,omitzero"`
+}
+
+// AddressChange is a write of the leader that makes admission change the address of a daemon.
+type AddressChange struct {
+	// For is the new global IP. It is empty for the pod IP.
+	For string `json:"for,omitempty"`
+	// At is the time of the write.
+	At metav1.Time `json:"at,omitzero"`
+}
+
+// DeniedWrite is a write of rook-clusterset that the API server denies.
+type DeniedWrite struct {
+	// Kind is the kind of the object.
+	Kind string `json:"kind"`
+	// Name is the name of the object.
+	Name string `json:"name"`
+	// Message is the message of the API server.
+	Message string `json:"message"`
+	// Since is when the write was first denied.
+	Since metav1.Time `json:"since,omitzero"`
+}
+
+// MigrationStatus is the state of the migration of a CephCluster.
+type MigrationStatus struct {
+	// Reason is what the migration does or waits for, such as mon_stopped, migration_off or migration_done.
+	Reason reason.Code `json:"reason"`
+	// Message is the same for people.
+	Message string `json:"message,omitempty"`
+	// Daemon is the Deployment that the current step is about. It is empty if the step is about the whole cluster.
+	Daemon string `json:"daemon,omitempty"`
+	// Since is when the current step began.
+	Since metav1.Time `json:"since,omitzero"`
+	// Remaining is the number of daemons that still have to be migrated.
+	Remaining int `json:"remaining"`
+}
+
+// RookMemory describes the mon addresses in the memory of Rook's operator. Admission and the leader write single fields of it.
+type RookMemory struct {
+	// NamespaceUID is the UID of the namespace. With another UID, the other fields are ignored.
+	NamespaceUID types.UID `json:"namespaceUID,omitempty"`
+	// Mons are the outdated entries that Rook last wrote, each as ID=IP:PORT.
+	//
+	// +listType=atomic
+	Mons []string `json:"mons,omitempty"`
+	// OperatorNamespace is the namespace of the operator that wrote them.
+	OperatorNamespace string `json:"operatorNamespace,omitempty"`
+	// Written is when it wrote them, to the minute.
+	Written metav1.Time `json:"written,omitzero"`
+	// ReloadRequested is when Rook was last asked to read its mon list again.
+	ReloadRequested metav1.Time `json:"reloadRequested,omitzero"`
+	// PeerTokenCorrectSince is since when the peer token has the addresses of the mon list. It is missing if that is not known.
+	PeerTokenCorrectSince metav1.Time `json:"peerTokenCorrectSince,omitzero"`
+	// ReconcileTook is the duration of the last full reconcile of Rook that the leader observed.
+	ReconcileTook metav1.Duration `json:"reconcileTook,omitzero"`
+}

@@ -1,0 +1,25 @@
+package v1alpha1
+
+import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+// The leader publishes its ManagerSettings as JSON, in the key SettingsKey of ConfigMap SettingsName in its own namespace.
+const (
+	SettingsName = "rook-clusterset-settings"
+	SettingsKey  = "settings.json"
+)
+
+// ManagerSettings are the flags of the manager that decide what it does with daemons. docs/reference.md explains each flag.
+type ManagerSettings struct {
+	ClusterID           string          `json:"clusterID,omitempty"`
+	GlobalCIDRs         []string        `json:"globalCIDRs,omitempty"`
+	AllowClusterIP      bool            `json:"allowClusterIP"`
+	DNSServer           string          `json:"dnsServer,omitempty"`
+	DNSWithoutClusterID bool            `json:"dnsWithoutClusterID"`
+	SubmarinerNamespace string          `json:"submarinerNamespace"`
+	Hold                metav1.Duration `json:"hold"`
+	MaxHeld             int             `json:"maxHeld"`
+	OrphanGrace         metav1.Duration `json:"orphanGrace"`
+	Migrate             bool            `json:"migrate"`
+	MigrateSettle       metav1.Duration `json:"migrateSettle"`
+	MigrateSlack        metav1.Duration `json:"migrateSlack"`
+}

@@ -1,0 +1,60 @@
+// Command generate writes the manifests that follow from the chart, and the pages that follow from the code. Run it with go generate in the
+// root of the repository.
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"github.com/rook-clusterset/rook-clusterset/hack/reference"
+)
+
+func main() {
+	if err := run(context.Background()); err != nil {
+		fmt.Fprintln(os.Stderr, "generate:", err)
+		os.Exit(1)
+	}
+}
+
+func run(ctx context.Context) error {
+	// The chart has copies instead of symbolic links, because Flux and vendored charts lose links.
+	for _, name := range []string{"dashboard.json", "prometheus-rule.yaml", "service-monitor.yaml"} {
+		text, err := os.ReadFile(filepath.Join("manifests/monitoring", name))
+		if err != nil {
+			return err
+		}
+		if err := write(filepath.Join(chart, "files", name), string(text)); err != nil {
+			return err
+		}
+	}
+	if err := writeVersion(); err != nil {
+		return err
+	}
+	if err := writeManifests(ctx); err != nil {
+		return err
+	}
+	return writePages()
+}
+
+func writePages() error {
+	page, err := reference.Page(".")
+	if err != nil {
+		return err
+	}
+	old, err := os.ReadFile("docs/messages.md")
+	if err != nil {
+		return err
+	}
+	messages, err := reference.Messages(".", string(old))
+	if err != nil {
+		return err
+	}
+	return errors.Join(write("docs/reference.md", page), write("docs/messages.md", messages))
+}
+
+func write(file, text string) error {
+	return os.WriteFile(file, []byte(text), 0o644) //nolint:gosec // The files of the repository are public.
+}

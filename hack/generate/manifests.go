@@ -1,0 +1,75 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/e2e/assets"
+)
+
+const (
+	chart  = "manifests/chart"
+	header = "# Generated from manifests/chart by `go generate`. Do not edit."
+)
+
+var (
+	chartVersion = regexp.MustCompile(`(?m)^version: .*$`)
+	appVersion   = regexp.MustCompile(`(?m)^appVersion: .*$`)
+	// separator is what Helm prints before each object.
+	separator = regexp.MustCompile(`\n*---\n# Source: .*\n+`)
+)
+
+// writeVersion copies the file VERSION to the chart.
+func writeVersion() error {
+	text, err := os.ReadFile("VERSION")
+	if err != nil {
+		return err
+	}
+	version := strings.TrimSpace(string(text))
+	file := filepath.Join(chart, "Chart.yaml")
+	if text, err = os.ReadFile(file); err != nil {
+		return err
+	}
+	updated := chartVersion.ReplaceAllLiteralString(string(text), "version: "+strings.TrimPrefix(version, "v"))
+	return write(file, appVersion.ReplaceAllLiteralString(updated, "appVersion: "+version))
+}
+
+// writeManifests renders the chart with its default values.
+func writeManifests(ctx context.Context) error {
+	directory, err := assets.Helm(ctx)
+	if err != nil {
+		return err
+	}
+	helm := filepath.Join(directory, "helm")
+	install, err := render(ctx, helm, "--set=createNamespace=true")
+	if err != nil {
+		return err
+	}
+	policy, err := render(ctx, helm, "--api-versions=admissionregistration.k8s.io/v1/MutatingAdmissionPolicy", "--show-only=templates/keep-addresses.yaml")
+	if err != nil {
+		return err
+	}
+	return errors.Join(
+		write("manifests/install.yaml", header+" Install cert-manager first.\n"+install),
+		write("manifests/keep-addresses.yaml", header+"\n"+policy),
+		write("manifests/keep-addresses/policy.yaml", header+"\n"+policy),
+	)
+}
+
+func render(ctx context.Context, helm string, args ...string) (string, error) {
+	cmd := exec.CommandContext(ctx, helm, append([]string{"template", v1alpha1.Name, chart, "--namespace=" + v1alpha1.Name}, args...)...)
+	cmd.Stderr = os.Stderr
+	out, err := cmd.Output()
+	if err != nil {
+		return "", fmt.Errorf("render the chart: %w", err)
+	}
+	objects := separator.Split(string(out), -1)[1:]
+	return strings.TrimSpace(strings.Join(objects, "\n---\n")) + "\n", nil
+}

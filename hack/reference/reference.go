@@ -1,0 +1,136 @@
+// Package reference makes the pages of the documentation that follow from the code.
+package reference
+
+import (
+	"bytes"
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+	"k8s.io/cli-runtime/pkg/genericclioptions"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/cli"
+)
+
+const domain = "rook-clusterset.io/"
+
+// Page returns docs/reference.md, given the root of the repository.
+func Page(root string) (string, error) {
+	s := &source{root: root}
+	var page strings.Builder
+	page.WriteString("# Reference\n\n<!-- Made from the code by `go generate`. -->\n\n" +
+		"All flags, labels, annotations and metrics. [Messages](messages.md) has the reasons and states.\n")
+	writeCommands(&page)
+	s.writeNames(&page)
+	s.writeMetrics(&page)
+	return page.String(), s.err
+}
+
+func writeCommands(page *strings.Builder) {
+	program := cli.Root("", "rook-clusterset")
+	page.WriteString("\n## Commands and flags\n\n" +
+		"As a kubectl plugin: `kubectl rook-clusterset COMMAND`. Put the flags after the command. All commands also accept most\n" +
+		"connection flags of kubectl, such as `--context`: see `kubectl options`.\n")
+	kubectl := pflag.NewFlagSet("", pflag.ContinueOnError)
+	flags := genericclioptions.NewConfigFlags(true)
+	flags.Namespace = nil
+	flags.AddFlags(kubectl)
+	for _, command := range program.Commands() {
+		if !command.IsAvailableCommand() {
+			continue
+		}
+		fmt.Fprintf(page, "\n### %s\n\n%s\n\n", command.Name(), sentence(command))
+		page.WriteString("| flag | default | meaning |\n|---|---|---|\n")
+		command.Flags().VisitAll(func(f *pflag.Flag) {
+			if kubectl.Lookup(f.Name) == nil {
+				writeFlag(page, f)
+			}
+		})
+	}
+}
+
+func sentence(command *cobra.Command) string {
+	if command.Long != "" {
+		return command.Long
+	}
+	return command.Short + "."
+}
+
+func writeFlag(page *strings.Builder, f *pflag.Flag) {
+	name := "`--" + f.Name + "`"
+	if f.Shorthand != "" {
+		name = "`-" + f.Shorthand + "`, " + name
+	}
+	value := "`" + f.DefValue + "`"
+	if slices.Contains([]string{"", "[]", "false", "0s"}, f.DefValue) {
+		value = ""
+	}
+	fmt.Fprintf(page, "| %s | %s | %s |\n", name, value, cell(f.Usage))
+}
+
+func cell(text string) string {
+	return strings.NewReplacer("|", `\|`, "<", "&lt;").Replace(oneLine(text))
+}
+
+// ofManifests are the labels that no Go file names.
+var ofManifests = []constant{
+	{value: domain + "reads-metrics", words: "on a namespace, with the value \"true\", lets its pods reach the metrics through the NetworkPolicy."},
+}
+
+func (s *source) writeNames(page *strings.Builder) {
+	page.WriteString("\n## Labels and annotations\n\n| name | meaning |\n|---|---|\n")
+	for _, c := range append(s.constants(filepath.Join(s.root, "api", "v1alpha1", "labels.go")), ofManifests...) {
+		if strings.Contains(c.value, "/") && c.value != domain && c.words != "" && !strings.Contains(c.value, "rook.io/") {
+			fmt.Fprintf(page, "| `%s` | %s |\n", c.value, cell(c.words))
+		}
+	}
+}
+
+func (s *source) writeMetrics(page *strings.Builder) {
+	page.WriteString("\n## Events\n\nThe CephCluster has the events. Their action is `Export`, `Migrate`, or for a denied write `Write` and the kind, such as\n" +
+		"`WriteService`. Their reason is one of [these](messages.md). `related` is the ServiceExport of the daemon.\n" +
+		"\n## Metrics\n\nThe labels `state` and `reason` contain [codes](messages.md). Each replica also has the metrics of controller-runtime and of Go.\n\n" +
+		"| metric | type | labels | meaning |\n|---|---|---|---|\n")
+	for _, m := range s.metrics() {
+		var cells []string
+		for _, l := range m.labels {
+			if l.name == "namespace" {
+				cells = append(cells, "`namespace`")
+				continue
+			}
+			s.require(l.words != "", "add a comment behind the label %s of %s", l.name, m.name)
+			cells = append(cells, "`"+l.name+"`: "+cell(l.words))
+		}
+		fmt.Fprintf(page, "| `%s` | %s | %s | %s |\n", m.name, m.kind, strings.Join(cells, "<br>"), cell(m.help))
+	}
+}
+
+// generated begins what is made from the code in messages.md. What stands above it, and the last column below, are written by hand.
+const generated = "<!-- Made from the code by `go generate`, but for the last column. -->\n"
+
+var reasonRow = regexp.MustCompile("(?m)^\\| <a id=\"([a-z_]+)\"></a>.* \\| ([^|]*) \\|$")
+
+// Messages returns docs/messages.md, given the root of the repository and the current page.
+func Messages(root, old string) (string, error) {
+	s := &source{root: root}
+	head, _, marked := strings.Cut(old, generated)
+	s.require(marked, "messages.md lacks the line %s", generated)
+	explained := map[string]string{}
+	for _, match := range reasonRow.FindAllStringSubmatch(old, -1) {
+		explained[match[1]] = match[2]
+	}
+	page := bytes.NewBufferString(head + generated)
+	for _, g := range s.reasons() {
+		fmt.Fprintf(page, "\n## %s\n\n| code | event | message | cause and remedy |\n|---|---|---|---|\n", g.title)
+		for _, code := range g.codes {
+			why := explained[string(code)]
+			s.require(strings.TrimSpace(why) != "", "messages.md: add the cause and the remedy in the last column of %s: | <a id=%q></a> | … |", code, code)
+			fmt.Fprintf(page, "| <a id=\"%s\"></a>`%s` | `%s` | %s | %s |\n", code, code, code.Event(), cell(code.Sentence()), why)
+		}
+	}
+	return page.String(), s.err
+}

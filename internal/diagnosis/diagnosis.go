@@ -1,0 +1,37 @@
+// Package diagnosis has the result of a check, so that a provider can bring checks of its own.
+package diagnosis
+
+import "fmt"
+
+// Verdict is the result of a check.
+type Verdict string
+
+// The verdicts.
+const (
+	OK      Verdict = "ok"
+	Warning Verdict = "warning"
+	Failure Verdict = "failure"
+	Unknown Verdict = "unknown"
+)
+
+// Finding is what a check found, and what to do about it.
+type Finding struct {
+	Verdict Verdict `json:"verdict"`
+	Found   string  `json:"found"`
+	Do      string  `json:"do,omitempty"`
+}
+
+// Pass returns a finding that needs no action.
+func Pass(format string, args ...any) Finding {
+	return Finding{Verdict: OK, Found: fmt.Sprintf(format, args...)}
+}
+
+// Warn returns a finding that is a risk. do is the remedy.
+func Warn(do, format string, args ...any) Finding {
+	return Finding{Verdict: Warning, Found: fmt.Sprintf(format, args...), Do: do}
+}
+
+// Fail returns a finding that is a fault. do is the remedy.
+func Fail(do, format string, args ...any) Finding {
+	return Finding{Verdict: Failure, Found: fmt.Sprintf(format, args...), Do: do}
+}

@@ -1,0 +1,37 @@
+package manager
+
+import (
+	"net/netip"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
+	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
+)
+
+// NewProviderFunc returns a provider of global IPs. It must not use the clients yet.
+type NewProviderFunc func(v1alpha1.ManagerSettings, resolver.Clients) resolver.Provider
+
+// DefaultProvider returns the provider for the Multi-Cluster Services API. It is the only place that names an implementation.
+func DefaultProvider(settings v1alpha1.ManagerSettings, clients resolver.Clients) resolver.Provider {
+	return mcs.New(clients, mcs.Options{
+		ClusterID:           settings.ClusterID,
+		GlobalCIDRs:         globalCIDRs(settings),
+		AllowClusterIP:      settings.AllowClusterIP,
+		DNSServer:           settings.DNSServer,
+		DNSWithoutClusterID: settings.DNSWithoutClusterID,
+		SubmarinerNamespace: settings.SubmarinerNamespace,
+	})
+}
+
+const defaultSubmarinerNamespace = mcs.DefaultSubmarinerNamespace
+
+// NewResolver returns the Resolver of a manager with these settings.
+func NewResolver(newProvider NewProviderFunc, settings v1alpha1.ManagerSettings, clients resolver.Clients) *resolver.Resolver {
+	return resolver.New(newProvider(settings, clients), resolver.Options{GlobalCIDRs: globalCIDRs(settings), AllowClusterIP: settings.AllowClusterIP})
+}
+
+// globalCIDRs returns none if a range is malformed. A manager does not start with such a setting.
+func globalCIDRs(settings v1alpha1.ManagerSettings) []netip.Prefix {
+	ranges, _ := ParseRanges(settings.GlobalCIDRs)
+	return ranges
+}

@@ -1,0 +1,338 @@
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  annotations:
+    controller-gen.kubebuilder.io/version: v0.22.0
+  name: cephclusteraddresses.rook-clusterset.io
+spec:
+  group: rook-clusterset.io
+  names:
+    kind: CephClusterAddresses
+    listKind: CephClusterAddressesList
+    plural: cephclusteraddresses
+    shortNames:
+    - cephaddr
+    singular: cephclusteraddresses
+  scope: Namespaced
+  versions:
+  - additionalPrinterColumns:
+    - jsonPath: .status.conditions[?(@.type=="Ready")].status
+      name: Ready
+      type: string
+    - jsonPath: .status.conditions[?(@.type=="Ready")].reason
+      name: Reason
+      type: string
+    - jsonPath: .status.total
+      name: Daemons
+      type: integer
+    - jsonPath: .status.atGlobalIPs
+      name: At Global IPs
+      type: integer
+    - jsonPath: .metadata.creationTimestamp
+      name: Age
+      type: date
+    - jsonPath: .status.migration.reason
+      name: Migration
+      priority: 1
+      type: string
+    - jsonPath: .status.conditions[?(@.type=="Ready")].message
+      name: Message
+      priority: 1
+      type: string
+    name: v1alpha1
+    schema:
+      openAPIV3Schema:
+        description: |-
+          CephClusterAddresses has the global IPs of the daemons of the CephCluster with the same name. rook-clusterset creates it. An admin can
+          also create it, so that GitOps tools can wait for it.
+        properties:
+          apiVersion:
+            description: |-
+              APIVersion defines the versioned schema of this representation of an object.
+              Servers should convert recognized schemas to the latest internal value, and
+              may reject unrecognized values.
+              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources
+            type: string
+          kind:
+            description: |-
+              Kind is a string value representing the REST resource this object represents.
+              Servers may infer this from the endpoint the client submits requests to.
+              Cannot be updated.
+              In CamelCase.
+              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds
+            type: string
+          metadata:
+            type: object
+          status:
+            default:
+              conditions:
+              - lastTransitionTime: "1970-01-01T00:00:00Z"
+                message: rook-clusterset has not written the status yet
+                reason: Pending
+                status: Unknown
+                type: Ready
+            description: |-
+              Status is the state that rook-clusterset observed. It is rebuilt if it is lost. A new object has the condition Ready with the status
+              Unknown, because some GitOps tools treat an object without conditions as healthy.
+            properties:
+              atGlobalIPs:
+                description: AtGlobalIPs is the number of daemons that advertise their
+                  global IPs, or are being removed.
+                type: integer
+              conditions:
+                description: |-
+                  Conditions has these types. AddressesComplete is True if the CephCluster has all its mons, and every daemon advertises its global IP.
+                  PeerTokenRight is True if the peer token is not known to contain wrong addresses. MonsReachable is True if the mons answer at their
+                  global IPs. Ready is True if all others are.
+                items:
+                  description: Condition contains details for one aspect of the current
+                    state of this API Resource.
+                  properties:
+                    lastTransitionTime:
+                      description: |-
+                        lastTransitionTime is the last time the condition transitioned from one status to another.
+                        This should be when the underlying condition changed.  If that is not known, then using the time when the API field changed is acceptable.
+                      format: date-time
+                      type: string
+                    message:
+                      description: |-
+                        message is a human readable message indicating details about the transition.
+                        This may be an empty string.
+                      maxLength: 32768
+                      type: string
+                    observedGeneration:
+                      description: |-
+                        observedGeneration represents the .metadata.generation that the condition was set based upon.
+                        For instance, if .metadata.generation is currently 12, but the .status.conditions[x].observedGeneration is 9, the condition is out of date
+                        with respect to the current state of the instance.
+                      format: int64
+                      minimum: 0
+                      type: integer
+                    reason:
+                      description: |-
+                        reason contains a programmatic identifier indicating the reason for the condition's last transition.
+                        Producers of specific condition types may define expected values and meanings for this field,
+                        and whether the values are considered a guaranteed API.
+                        The value should be a CamelCase string.
+                        This field may not be empty.
+                      maxLength: 1024
+                      minLength: 1
+                      pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
+                      type: string
+                    status:
+                      description: status of the condition, one of True, False, Unknown.
+                      enum:
+                      - "True"
+                      - "False"
+                      - Unknown
+                      type: string
+                    type:
+                      description: type of condition in CamelCase or in foo.example.com/CamelCase.
+                      maxLength: 316
+                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])$
+                      type: string
+                  required:
+                  - lastTransitionTime
+                  - message
+                  - reason
+                  - status
+                  - type
+                  type: object
+                maxItems: 8
+                type: array
+                x-kubernetes-list-map-keys:
+                - type
+                x-kubernetes-list-type: map
+              daemons:
+                additionalProperties:
+                  type: string
+                description: 'Daemons has the global IP of each daemon, for example
+                  osd-7: 242.0.0.9.'
+                type: object
+                x-kubernetes-map-type: atomic
+              denied:
+                description: Denied has the writes of rook-clusterset that the API
+                  server denies, for example because of an admission policy.
+                items:
+                  description: DeniedWrite is a write of rook-clusterset that the
+                    API server denies.
+                  properties:
+                    kind:
+                      description: Kind is the kind of the object.
+                      type: string
+                    message:
+                      description: Message is the message of the API server.
+                      type: string
+                    name:
+                      description: Name is the name of the object.
+                      type: string
+                    since:
+                      description: Since is when the write was first denied.
+                      format: date-time
+                      type: string
+                  type: object
+                type: array
+                x-kubernetes-list-type: atomic
+              details:
+                additionalProperties:
+                  description: DaemonDetails is what the leader stores about a daemon
+                    besides its global IP.
+                  properties:
+                    advertised:
+                      description: Advertised is the address that a mon was created
+                        with.
+                      type: string
+                    asked:
+                      description: Asked is the last attempt to change the address
+                        of an OSD, MDS or mgr.
+                      properties:
+                        at:
+                          description: At is the time of the write.
+                          format: date-time
+                          type: string
+                        for:
+                          description: For is the new global IP. It is empty for the
+                            pod IP.
+                          type: string
+                      type: object
+                    migration:
+                      description: Migration is the progress of the replacement of
+                        a mon. An MDS or mgr has only failed and retryAt.
+                      properties:
+                        failed:
+                          description: Failed is how often the migration failed.
+                          type: integer
+                        generation:
+                          description: Generation is the generation of its Deployment
+                            before that.
+                          format: int64
+                          type: integer
+                        newest:
+                          description: Newest is the ID of the newest mon at that
+                            time.
+                          type: string
+                        retryAt:
+                          description: RetryAt is when the next attempt begins.
+                          format: date-time
+                          type: string
+                        since:
+                          description: Since is when the mon was stopped.
+                          format: date-time
+                          type: string
+                        undone:
+                          description: Undone is how often Rook has started the mon
+                            again.
+                          type: integer
+                      type: object
+                    new:
+                      description: New is true for a mon that is not created yet.
+                      type: boolean
+                    orphanedSince:
+                      description: OrphanedSince is when the daemon was first missing.
+                      format: date-time
+                      type: string
+                    refused:
+                      description: Refused is why the address that the provider reports
+                        is not used.
+                      type: string
+                    refusedDetail:
+                      description: RefusedDetail has the details of this reason.
+                      type: string
+                  type: object
+                description: Details has more about each daemon for which its global
+                  IP does not say everything.
+                type: object
+                x-kubernetes-map-type: atomic
+              migration:
+                description: Migration is the state of the migration to global IPs.
+                properties:
+                  daemon:
+                    description: Daemon is the Deployment that the current step is
+                      about. It is empty if the step is about the whole cluster.
+                    type: string
+                  message:
+                    description: Message is the same for people.
+                    type: string
+                  reason:
+                    description: Reason is what the migration does or waits for, such
+                      as mon_stopped, migration_off or migration_done.
+                    type: string
+                  remaining:
+                    description: Remaining is the number of daemons that still have
+                      to be migrated.
+                    type: integer
+                  since:
+                    description: Since is when the current step began.
+                    format: date-time
+                    type: string
+                type: object
+              namespaceUID:
+                description: NamespaceUID is the UID of the namespace. A status with
+                  another UID, for example from a backup, is ignored.
+                type: string
+              objectUID:
+                description: ObjectUID is the UID of this object. A status with another
+                  UID is ignored too.
+                type: string
+              observedGeneration:
+                description: ObservedGeneration is the generation of the object when
+                  the status was written.
+                format: int64
+                type: integer
+              rookMemory:
+                description: RookMemory is what the writes of Rook's operator have
+                  shown of the mon addresses in its memory.
+                properties:
+                  mons:
+                    description: Mons are the outdated entries that Rook last wrote,
+                      each as ID=IP:PORT.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  namespaceUID:
+                    description: NamespaceUID is the UID of the namespace. With another
+                      UID, the other fields are ignored.
+                    type: string
+                  operatorNamespace:
+                    description: OperatorNamespace is the namespace of the operator
+                      that wrote them.
+                    type: string
+                  peerTokenCorrectSince:
+                    description: PeerTokenCorrectSince is since when the peer token
+                      has the addresses of the mon list. It is missing if that is
+                      not known.
+                    format: date-time
+                    type: string
+                  reconcileTook:
+                    description: ReconcileTook is the duration of the last full reconcile
+                      of Rook that the leader observed.
+                    type: string
+                  reloadRequested:
+                    description: ReloadRequested is when Rook was last asked to read
+                      its mon list again.
+                    format: date-time
+                    type: string
+                  written:
+                    description: Written is when it wrote them, to the minute.
+                    format: date-time
+                    type: string
+                type: object
+              total:
+                description: Total is the number of daemons.
+                type: integer
+              unhealthy:
+                additionalProperties:
+                  description: Code is a stable snake_case name of a reason. An empty
+                    Code means that there is none.
+                  type: string
+                description: Unhealthy has the state of each daemon that is not healthy.
+                type: object
+                x-kubernetes-map-type: atomic
+            type: object
+        type: object
+    served: true
+    storage: true
+    subresources:
+      status: {}

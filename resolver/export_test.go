@@ -1,4 +1,0 @@
-package resolver
-
-// LookupAt lets a test replace the connections to DNS servers.
-var LookupAt = lookupAt

@@ -1,0 +1,57 @@
+package mcs
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/netip"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
+)
+
+// SourceClusterImport is the name of the source with the ServiceImports that Submariner syncs to its broker.
+const SourceClusterImport = "SubmarinerServiceImport"
+
+// The labels of a ServiceImport in Submariner's namespace that identify the Service (lighthouse 0.19 pkg/agent/controller).
+const (
+	importServiceLabel   = "multicluster.kubernetes.io/service-name"
+	importNamespaceLabel = "lighthouse.submariner.io/sourceNamespace"
+	importClusterLabel   = "multicluster.kubernetes.io/source-cluster"
+)
+
+// clusterImport reads the ServiceImport that Submariner keeps of each Service that this cluster exports.
+func (p *Provider) clusterImport(ctx context.Context, from kube.Reader, r resolver.Request, m Membership) (netip.Addr, error) {
+	id := cmp.Or(m.Submariner.ID, m.ClusterID)
+	if id == "" {
+		return netip.Addr{}, reason.Errorf(reason.NoAnswer, "Submariner's ServiceImport is named after the cluster ID")
+	}
+	key := types.NamespacedName{
+		Namespace: p.options.SubmarinerNamespace,
+		Name:      fmt.Sprintf("%s-%s-%s", r.Name, r.Namespace, id),
+	}
+	object, owner, err := read(ctx, from, importKind, key)
+	if err != nil {
+		return netip.Addr{}, err
+	}
+	// The name is ambiguous: a-b in namespace c and a in namespace b-c have the same one.
+	for _, label := range []struct{ key, want string }{
+		{importServiceLabel, r.Name},
+		{importNamespaceLabel, r.Namespace},
+		{importClusterLabel, id},
+	} {
+		if got, ok := object.GetLabels()[label.key]; ok && got != label.want {
+			return netip.Addr{}, reason.Errorf(reason.NoAnswer, "%s belongs to another Service: %s is %s", owner, label.key, got)
+		}
+	}
+	return oneAddress(importIPs(object), m.GlobalCIDRs, owner)
+}
+
+func importIPs(object *unstructured.Unstructured) []string {
+	ips, _, _ := unstructured.NestedStringSlice(object.Object, "spec", "ips")
+	return ips
+}

@@ -1,0 +1,232 @@
+package mcs
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	mcsv1beta1 "sigs.k8s.io/mcs-api/pkg/apis/v1beta1"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
+)
+
+// ServiceExport is the kind by which a Service is exported.
+var ServiceExport = schema.GroupKind{Group: mcsv1beta1.GroupName, Kind: "ServiceExport"}
+
+// maxOtherExports limits the managed ServiceExports that are held, and so counted, of a namespace that is not enabled.
+const maxOtherExports = 2_000
+
+var exportKind = kube.Kind{
+	GroupKind: ServiceExport,
+	Plural:    "serviceexports",
+	Versions:  []string{"v1beta1", "v1alpha1"},
+	Needed:    true,
+	Keep:      keepExport,
+	About:     kube.SameName,
+	Indexes:   map[string]client.IndexerFunc{resolver.MonIndex: resolver.IndexMons},
+	Stub:      stubExport,
+	MaxStubs:  maxOtherExports,
+}
+
+// ExportKind implements resolver.Provider.
+func (p *Provider) ExportKind() (schema.GroupVersionKind, bool) {
+	return p.cached.Installed.InstalledAs(ServiceExport)
+}
+
+// Ensure implements resolver.Provider.
+func (p *Provider) Ensure(ctx context.Context, service types.NamespacedName) error {
+	gvk, installed := p.ExportKind()
+	if !installed {
+		return reason.Errorf(reason.NoServiceExportKind, "%s", service)
+	}
+	export := kube.Named(gvk, service.Namespace, service.Name)
+	export.SetLabels(v1alpha1.ManagedLabels())
+	err := inventory.DeniedWrite(gvk.Kind, service.Name, p.writer.Create(ctx, export, client.FieldOwner(v1alpha1.Manager)))
+	if apierrors.IsAlreadyExists(err) {
+		existing := &metav1.PartialObjectMetadata{}
+		existing.SetGroupVersionKind(gvk)
+		err = p.live.Get(ctx, service, existing)
+		if err == nil && !v1alpha1.IsManaged(existing.Labels) {
+			return reason.Errorf(reason.ExportForeign, "%s", service)
+		}
+	}
+	if err != nil {
+		return fmt.Errorf("ensure ServiceExport %s: %w", service, err)
+	}
+	return nil
+}
+
+// Get implements resolver.Provider.
+func (p *Provider) Get(ctx context.Context, service types.NamespacedName, from resolver.Freshness) (resolver.Export, error) {
+	found, err := p.exports(from).Get(ctx, ServiceExport, service)
+	return readExport(found), err
+}
+
+// List implements resolver.Provider.
+func (p *Provider) List(ctx context.Context, selected resolver.Selection, from resolver.Freshness) (map[types.NamespacedName]resolver.Export, error) {
+	opts := []client.ListOption{client.InNamespace(selected.Namespace)}
+	if selected.OnlyMons {
+		opts = append(opts, resolver.OnlyMons)
+	}
+	found, err := p.exports(from).List(ctx, ServiceExport, opts...)
+	exports := make(map[types.NamespacedName]resolver.Export, len(found))
+	for i := range found {
+		if export := readExport(&found[i]); export.Exists {
+			exports[client.ObjectKeyFromObject(&found[i])] = export
+		}
+	}
+	return exports, err
+}
+
+// exports returns the reader of ServiceExports.
+func (p *Provider) exports(from resolver.Freshness) kube.Reader {
+	if from == resolver.Cached {
+		return p.cached
+	}
+	keep := func(object runtime.Object) runtime.Object {
+		export, _ := object.(*unstructured.Unstructured)
+		return keepExport(export)
+	}
+	return kube.Reader{Objects: kube.Paged{Reader: p.live, Size: kube.PageSize, Keep: keep}, Installed: p.latest.Installed}
+}
+
+// Release implements resolver.Provider.
+func (p *Provider) Release(ctx context.Context, service types.NamespacedName, export resolver.Export) error {
+	gvk, installed := p.ExportKind()
+	if !installed {
+		return nil
+	}
+	unchanged := client.Preconditions{UID: &export.UID, ResourceVersion: &export.ResourceVersion}
+	err := p.writer.Delete(ctx, kube.Named(gvk, service.Namespace, service.Name), unchanged)
+	if client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("delete ServiceExport %s: %w", service, inventory.DeniedWrite(gvk.Kind, service.Name, err))
+	}
+	return nil
+}
+
+// Adopt implements resolver.Adopter, for the ServiceExports of Rook's own multi-cluster mode.
+func (p *Provider) Adopt(ctx context.Context, service types.NamespacedName, export resolver.Export) error {
+	gvk, installed := p.ExportKind()
+	if !installed {
+		return nil
+	}
+	err := kube.PatchMetadata(ctx, p.writer, kube.Named(gvk, service.Namespace, service.Name), v1alpha1.Manager, inventory.Adoption(export.UID, export.Owners))
+	if client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("take over ServiceExport %s from Rook: %w", service, inventory.DeniedWrite(gvk.Kind, service.Name, err))
+	}
+	return nil
+}
+
+// The condition types of a ServiceExport (KEP-1645): it can be exported, it is exported, and clusters export it with different
+// settings. Only ValidCondition is required.
+const (
+	ValidCondition    = "Valid"
+	ReadyCondition    = "Ready"
+	ConflictCondition = "Conflict"
+)
+
+// restrictedNamespace is the reason of ValidCondition for an export in a namespace that Submariner denies. By default, these are openshift,
+// openshift-* and kube-* since August 2026 (lighthouse pkg/agent/controller/namespace_validator.go).
+const restrictedNamespace = "RestrictedNamespace"
+
+// readExport reads a ServiceExport, which can be nil. One that is being deleted counts as missing.
+func readExport(object *unstructured.Unstructured) resolver.Export {
+	if object == nil || object.GetDeletionTimestamp() != nil {
+		return resolver.Export{}
+	}
+	labels, conditions := object.GetLabels(), kube.Conditions(object)
+	e := resolver.Export{
+		Export: inventory.Export{
+			Kind: ServiceExport.Kind, Exists: true, Managed: v1alpha1.IsManaged(labels), Created: object.GetCreationTimestamp().Time,
+		},
+		UID:             object.GetUID(),
+		ResourceVersion: object.GetResourceVersion(),
+		Owners:          object.GetOwnerReferences(),
+		Manager:         labels[v1alpha1.ManagedByLabel],
+	}
+	if valid := kube.Latest(conditions, ValidCondition); valid != nil {
+		e.Valid = valid.Status
+		e.ValidReason = valid.Reason
+		e.ValidMessage = valid.Message
+	}
+	if e.Valid == metav1.ConditionFalse && e.ValidReason == restrictedNamespace {
+		e.Blocker = reason.Error{Code: reason.NamespaceRestricted, Detail: "Submariner 0.24.2 allows openshift-storage, or the namespaces in " +
+			"import-namespace-allow-list of ConfigMap submariner-operator/submariner-lighthouse-agent"}
+	}
+	var problems []string
+	for _, of := range []string{ReadyCondition, ConflictCondition} {
+		if c := kube.Latest(conditions, of); IsProblem(c) {
+			problems = append(problems, fmt.Sprintf("%s %s (%s)", c.Type, c.Status, inventory.JoinReason(c.Reason, c.Message)))
+		}
+	}
+	e.OtherConditions = strings.Join(problems, ", ")
+	return e
+}
+
+// stubExport keeps only the identity of a managed ServiceExport, which shows that a disabled namespace still has exports.
+func stubExport(export *unstructured.Unstructured) *unstructured.Unstructured {
+	if !v1alpha1.IsManaged(export.GetLabels()) {
+		return nil
+	}
+	stub := kube.KeepIdentity(export)
+	kube.CopyField(stub, export, "metadata", "labels", v1alpha1.ManagedLabel)
+	return stub
+}
+
+// IsProblem returns whether ReadyCondition or ConflictCondition reports a problem.
+func IsProblem(c *metav1.Condition) bool {
+	switch {
+	case c == nil:
+		return false
+	case c.Type == ConflictCondition:
+		return c.Status == metav1.ConditionTrue
+	}
+	return c.Status != metav1.ConditionTrue
+}
+
+// keepExport keeps the fields of a ServiceExport that readExport reads.
+func keepExport(export *unstructured.Unstructured) *unstructured.Unstructured {
+	kept := kube.KeepIdentity(export)
+	kept.SetCreationTimestamp(export.GetCreationTimestamp())
+	for label := range v1alpha1.ManagedLabels() {
+		kube.CopyField(kept, export, "metadata", "labels", label)
+	}
+	kept.SetOwnerReferences(rook.TrimOwners(export.GetOwnerReferences()))
+	if conditions := keepConditions(kube.Conditions(export)); len(conditions) > 0 {
+		kept.Object["status"] = map[string]any{"conditions": conditions}
+	}
+	return kept
+}
+
+// keepConditions keeps the newest condition Valid, and other conditions that report a problem.
+func keepConditions(conditions []metav1.Condition) []any {
+	var kept []any
+	for _, of := range []string{ValidCondition, ReadyCondition, ConflictCondition} {
+		c := kube.Latest(conditions, of)
+		if c != nil && (of == ValidCondition || IsProblem(c)) {
+			kept = append(kept, conditionContent(c))
+		}
+	}
+	return kept
+}
+
+func conditionContent(c *metav1.Condition) map[string]any {
+	content := map[string]any{"type": c.Type, "status": string(c.Status)}
+	if c.Status != metav1.ConditionTrue || c.Type == ConflictCondition {
+		// These fields are only read if there is a problem.
+		content["reason"], content["message"] = reason.Shorten(c.Reason, maxMessage), reason.Shorten(c.Message, maxMessage)
+	}
+	return content
+}

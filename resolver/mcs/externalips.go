@@ -1,0 +1,174 @@
+package mcs
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"net/netip"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
+)
+
+const (
+	systemNamespace = "kube-system"
+	// maxRead limits how many nodes, and how many of their kube-proxies, are read. They usually have the same settings.
+	maxRead = 100
+	// gateOffMinor is the Kubernetes 1.x that is planned to turn the gate AllowServiceExternalIPs off by default (KEP-5707).
+	gateOffMinor = 40
+	// deniedForAll is the message of the admission plug-in DenyServiceExternalIPs, which has no exceptions. Other policies can have one for
+	// Globalnet.
+	deniedForAll = "Use of external IPs is denied by admission control"
+)
+
+// externalIPs is what a cluster does with Service.spec.externalIPs. Submariner's Globalnet routes global IPs by that field.
+type externalIPs struct {
+	// denied is why the API server rejects a Service with an external IP from this user, or empty. Other users can have the right, such as
+	// Globalnet on OpenShift.
+	denied string
+	// gate is the kube-proxy setting AllowServiceExternalIPs: true, false, or empty if it is not set or cannot be read.
+	gate                    string
+	ciliumReplacesKubeProxy bool
+	minor                   int
+}
+
+func (e externalIPs) finding() diagnosis.Finding {
+	const otherwise = ", or use a Submariner that routes without external IPs."
+	switch {
+	case e.denied != "":
+		return diagnosis.Warn("If Globalnet is denied too, allow it to use spec.externalIPs of Services: remove DenyServiceExternalIPs from the API server's admission plugins, or add an exception for the global CIDR to the policy"+otherwise,
+			"Services with external IPs are denied for this user, and Globalnet needs them: %s", e.denied)
+	case e.ciliumReplacesKubeProxy:
+		return diagnosis.Warn("Run rook-clusterset probe in a peer. If it reaches no daemon, run kube-proxy and set kubeProxyReplacement=false in Cilium"+otherwise,
+			"Cilium replaces kube-proxy (ConfigMap cilium-config), and peers may not reach the global IPs of Globalnet")
+	case e.gate == "false":
+		return diagnosis.Fail("Set featureGates.AllowServiceExternalIPs to true in the configuration of kube-proxy, and restart it"+otherwise,
+			"kube-proxy ignores external IPs (feature gate AllowServiceExternalIPs=false), so no global IP can be reached")
+	case e.gate == "" && e.minor >= gateOffMinor:
+		return diagnosis.Warn("Set featureGates.AllowServiceExternalIPs to true in the configuration of kube-proxy, and restart it"+otherwise,
+			"kube-proxy of Kubernetes 1.%d can ignore external IPs by default, and then no global IP can be reached", e.minor)
+	}
+	return diagnosis.Pass("Services can have external IPs, by which Globalnet routes global IPs")
+}
+
+// CheckNetwork implements resolver.Checker. It finds out whether global IPs of Globalnet can be reached. Other implementations need no
+// external IPs.
+func (p *Provider) CheckNetwork(ctx context.Context, c client.Client, namespace string, kubernetesMinor int) (diagnosis.Finding, error) {
+	m, err := p.ReadMembership(ctx)
+	if err != nil {
+		return diagnosis.Finding{}, err
+	}
+	if m.Submariner.Namespace == "" || len(m.GlobalCIDRs) == 0 {
+		return diagnosis.Pass("not needed, because Submariner's Globalnet is not installed"), nil
+	}
+	found := externalIPs{minor: kubernetesMinor}
+	isAllowed, err := UsesExternalIPs(ctx, c)
+	if err != nil {
+		return diagnosis.Finding{}, err
+	}
+	found.denied, err = tryExternalIP(ctx, c, namespace, m.GlobalCIDRs[0].Addr())
+	// Services that existed before the plug-in was enabled keep their external IPs.
+	if isAllowed && !strings.Contains(found.denied, deniedForAll) {
+		found.denied, err = "", nil
+	}
+	if found.denied != "" || err != nil {
+		return found.finding(), err
+	}
+	if found.ciliumReplacesKubeProxy, err = ciliumReplacesKubeProxy(ctx, c); err != nil {
+		return diagnosis.Finding{}, err
+	}
+	if found.gate, err = externalIPsGate(ctx, c); err != nil {
+		return diagnosis.Finding{}, err
+	}
+	return found.finding(), nil
+}
+
+// tryExternalIP creates a Service with the external IP as a dry run, and returns why that is denied, or an empty text. An error means
+// that a Service without it is denied too.
+func tryExternalIP(ctx context.Context, c client.Client, namespace string, ip netip.Addr) (denied string, err error) {
+	create := func(ips ...string) error {
+		return client.NewDryRunClient(c).Create(ctx, &corev1.Service{
+			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, GenerateName: "rook-clusterset-check-"},
+			Spec:       corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 6789}}, ExternalIPs: ips},
+		})
+	}
+	refused := create(ip.Next().String())
+	if refused == nil {
+		return "", nil
+	}
+	if err := create(); err != nil {
+		return "", fmt.Errorf("create a Service in namespace %s as a dry run: %w", namespace, err)
+	}
+	return refused.Error(), nil
+}
+
+// ciliumReplacesKubeProxy reads Cilium's configuration, which can be in any namespace.
+func ciliumReplacesKubeProxy(ctx context.Context, c client.Client) (bool, error) {
+	found := &corev1.ConfigMapList{}
+	if err := c.List(ctx, found, client.MatchingFields{"metadata.name": "cilium-config"}); err != nil {
+		return false, fmt.Errorf("read ConfigMap cilium-config: %w", err)
+	}
+	return slices.ContainsFunc(found.Items, func(config corev1.ConfigMap) bool {
+		// Cilium before 1.14 has the value strict.
+		return slices.Contains([]string{"true", "strict"}, config.Data["kube-proxy-replacement"])
+	}), nil
+}
+
+// gateSetting finds the gate in flags, in YAML and in JSON, but not in comments.
+var gateSetting = regexp.MustCompile(`(?m)^[^#\n]*\bAllowServiceExternalIPs[^\w\n]+(\w+)`)
+
+// externalIPsGate returns the gate of kube-proxy: true, false, or empty if no kube-proxy sets it. A single false wins.
+func externalIPsGate(ctx context.Context, c client.Client) (string, error) {
+	var texts []string
+	configs := map[string]bool{}
+	// The labels of the DaemonSets and static pods of kubeadm and of the large providers.
+	for _, label := range []string{"k8s-app", "component"} {
+		proxies := &corev1.PodList{}
+		if err := c.List(ctx, proxies, client.InNamespace(systemNamespace), client.MatchingLabels{label: "kube-proxy"}, client.Limit(maxRead)); err != nil {
+			return "", fmt.Errorf("list the pods of kube-proxy: %w", err)
+		}
+		for i := range proxies.Items {
+			for _, container := range proxies.Items[i].Spec.Containers {
+				texts = append(texts, slices.Concat(container.Command, container.Args)...)
+			}
+			for _, volume := range proxies.Items[i].Spec.Volumes {
+				if volume.ConfigMap != nil {
+					configs[volume.ConfigMap.Name] = true
+				}
+			}
+		}
+	}
+	for name := range configs {
+		config := &corev1.ConfigMap{}
+		if err := c.Get(ctx, client.ObjectKey{Namespace: systemNamespace, Name: name}, config); client.IgnoreNotFound(err) != nil {
+			return "", fmt.Errorf("read ConfigMap %s of kube-proxy: %w", name, err)
+		}
+		texts = slices.AppendSeq(texts, maps.Values(config.Data))
+	}
+	// In k3s and RKE2, the node's process is kube-proxy too, and its flags are in annotations.
+	nodes := &corev1.NodeList{}
+	if err := c.List(ctx, nodes, client.Limit(maxRead)); err != nil {
+		return "", fmt.Errorf("list the nodes: %w", err)
+	}
+	for i := range nodes.Items {
+		texts = append(texts, nodes.Items[i].Annotations["k3s.io/node-args"], nodes.Items[i].Annotations["rke2.io/node-args"])
+	}
+	return gateIn(texts), nil
+}
+
+func gateIn(texts []string) string {
+	gate := ""
+	for _, match := range gateSetting.FindAllStringSubmatch(strings.Join(texts, "\n"), -1) {
+		if on, err := strconv.ParseBool(match[1]); err == nil && gate != "false" {
+			gate = strconv.FormatBool(on)
+		}
+	}
+	return gate
+}

@@ -1,0 +1,142 @@
+package mcs
+
+import (
+	"context"
+	"net/netip"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
+)
+
+// SourceGlobalIngressIP is the name of the source with the allocations of Globalnet.
+const SourceGlobalIngressIP = "GlobalIngressIP"
+
+// ingressIPKind is the kind that Globalnet creates for each ServiceExport, with the name of its Service (submariner 0.19
+// pkg/globalnet/controllers).
+var ingressIPKind = kube.Kind{
+	GroupKind: schema.GroupKind{Group: submarinerGroup, Kind: "GlobalIngressIP"},
+	Plural:    "globalingressips",
+	Versions:  []string{"v1"},
+	Keep:      keepIngressIP,
+	About:     kube.SameName,
+	Stub:      stubIngressIP,
+	MaxStubs:  maxOtherIngressIPs,
+	Indexes: map[string]client.IndexerFunc{allocatedIndex: func(o client.Object) []string {
+		if object, ok := o.(*unstructured.Unstructured); ok {
+			if ip, err := allocatedAddress(object, ""); err == nil {
+				return []string{ip.String()}
+			}
+		}
+		return nil
+	}},
+}
+
+// maxOtherIngressIPs limits the GlobalIngressIPs that are held of a namespace that is not enabled.
+const maxOtherIngressIPs = 10_000
+
+// stubIngressIP keeps only the address of a GlobalIngressIP, which shows that the address is taken. Without an address it returns nil.
+func stubIngressIP(object *unstructured.Unstructured) *unstructured.Unstructured {
+	ip, err := allocatedAddress(object, "")
+	if err != nil || ip.Zone() != "" {
+		return nil
+	}
+	stub := kube.KeepIdentity(object)
+	_ = unstructured.SetNestedField(stub.Object, ip.String(), allocatedIP...)
+	return stub
+}
+
+// keepIngressIP keeps the fields that globalIngressIP reads. It only keeps conditions that report a problem, because there is one
+// object for each daemon.
+func keepIngressIP(object *unstructured.Unstructured) *unstructured.Unstructured {
+	kept := kube.KeepIdentity(object)
+	kube.CopyField(kept, object, allocatedIP...)
+	if text(object, serviceRefName) != object.GetName() {
+		kube.CopyField(kept, object, serviceRefName...)
+	}
+	if c := kube.Latest(kube.Conditions(object), allocated); c != nil && c.Status == metav1.ConditionFalse {
+		kube.CopyField(kept, object, "status", "conditions")
+	}
+	return kept
+}
+
+var (
+	serviceRefName = []string{"spec", "serviceRef", "name"}
+	allocatedIP    = []string{"status", "allocatedIP"}
+)
+
+const (
+	allocated      = "Allocated"
+	allocatedIndex = "allocated-ip"
+	maxMessage     = 1 << 10
+)
+
+// globalIngressIP is the best source, because Globalnet itself writes it. If it reports that no address is allocated, the other sources
+// are ignored, because they can have an old address.
+func (*Provider) globalIngressIP(ctx context.Context, from kube.Reader, r resolver.Request, _ Membership) (netip.Addr, error) {
+	key := types.NamespacedName{Namespace: r.Namespace, Name: r.Name}
+	object, owner, err := read(ctx, from, ingressIPKind, key)
+	if err != nil {
+		return netip.Addr{}, err
+	}
+	if service := text(object, serviceRefName); service != "" && service != r.Name {
+		return netip.Addr{}, reason.Errorf(reason.NoAnswer, "%s is of Service %s", owner, service)
+	}
+	return allocatedAddress(object, owner)
+}
+
+// allocatedAddress returns the address of a GlobalIngressIP, or why it has none. owner is its name for messages.
+func allocatedAddress(object *unstructured.Unstructured, owner string) (netip.Addr, error) {
+	if object.GetDeletionTimestamp() != nil {
+		return netip.Addr{}, reason.Errorf(reason.GlobalIPNotAllocated, "%s is being deleted", owner)
+	}
+	if c := kube.Latest(kube.Conditions(object), allocated); c != nil && c.Status == metav1.ConditionFalse {
+		return netip.Addr{}, reason.Errorf(reason.GlobalIPNotAllocated, "%s: %s", owner, reason.Shorten(c.Reason+": "+c.Message, maxMessage))
+	}
+	ip := text(object, allocatedIP)
+	if ip == "" {
+		return netip.Addr{}, reason.Errorf(reason.GlobalIPNotAllocated, "%s has no allocatedIP yet", owner)
+	}
+	return parseAddress(ip, owner)
+}
+
+// noAddress is the reason of Lighthouse for an export that is not Valid because it has no global IP (lighthouse 0.19
+// pkg/agent/controller/globalingressip.go).
+const noAddress = "ServiceGlobalIPUnavailable"
+
+// Stuck implements resolver.Diagnoser. It finds an export that lacks the global IP that Globalnet has allocated for it. The API server
+// rejects the status of a Lighthouse that does not match the ServiceExport CRD, and Lighthouse only retries after a restart.
+func (p *Provider) Stuck(ctx context.Context, service types.NamespacedName, export resolver.Export) *reason.Error {
+	if export.Valid != metav1.ConditionFalse || export.ValidReason != noAddress {
+		return nil
+	}
+	ip, _ := p.globalIngressIP(ctx, p.cached, resolver.Request{Namespace: service.Namespace, Name: service.Name}, Membership{})
+	if !ip.IsValid() {
+		return nil
+	}
+	return reason.Errorf(reason.ExportStuck, "the GlobalIngressIP has %s, and the ServiceExport says %s: %s", ip, export.ValidReason, export.ValidMessage)
+}
+
+// verifyUnique returns why a daemon cannot take the address yet, or nil. While Globalnet moves an address, the GlobalIngressIPs of two
+// Services have it. Both daemons could take it then, each before the cache has the Deployment of the other.
+func (p *Provider) verifyUnique(ctx context.Context, answer resolver.Answer, req resolver.Request) *reason.Error {
+	if !req.New {
+		return nil
+	}
+	found, err := p.cached.List(ctx, ingressIPKind.GroupKind, client.MatchingFields{allocatedIndex: answer.IP.String()})
+	if err != nil {
+		return reason.OfSource(err)
+	}
+	for i := range found {
+		if other := client.ObjectKeyFromObject(&found[i]); other.Namespace != req.Namespace || other.Name != req.Name {
+			return reason.Errorf(reason.UsedByAnother, "%s says %s, which GlobalIngressIP %s has too", answer.Source, answer.IP, other)
+		}
+	}
+	return nil
+}
