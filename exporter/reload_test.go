@@ -20,6 +20,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist/keeper"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/store"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
@@ -163,6 +164,7 @@ func TestPhaseFromTheCacheDoesNotConfirmTheToken(t *testing.T) {
 		},
 	})
 	l.Reconciler.view = fixture.View(view.Readers{Cached: l.client, Live: progressing}, l.kinds)
+	l.ensurer.Keeper = keeper.New(l.Reconciler.view, l.client, progressing)
 	_, writes, events := l.reconcile()
 	require.Empty(t, writes)
 	require.Empty(t, events)
@@ -200,7 +202,9 @@ func TestConcurrentWritesOfRookMemoryAreMerged(t *testing.T) {
 	found := store.NewObject(aCluster().cluster)
 	require.NoError(t, l.client.Get(t.Context(), client.ObjectKeyFromObject(found), found))
 	status := store.Decode(found).Status
-	require.Equal(t, map[string]string{"operatorNamespace": "rook-system", "written": "2026-03-01T12:00:00Z", "reloadRequested": "2026-03-01T12:00:00Z"}, status.RookMemory)
+	require.Empty(t, status.RookMemory.Mons)
+	require.Equal(t, "rook-system", status.RookMemory.OperatorNamespace)
+	require.True(t, noon.Equal(status.RookMemory.ReloadRequested.Time))
 	require.Empty(t, found.GetOwnerReferences(), "its deletion must not make Rook reconcile")
 }
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -55,7 +56,7 @@ func TestManagerCanOnlyWriteTheStatusOfCephClusterAddresses(t *testing.T) {
 		require.NoError(t, store.SetStatus(updated, wanted))
 		require.NoError(t, manager.Status().Patch(ctx, updated, client.MergeFrom(o)))
 		stored := store.Decode(updated).Status
-		require.Equal(t, wanted, stored, "the schema must have every field")
+		require.True(t, equality.Semantic.DeepEqual(wanted, stored), "the schema must have every field: %+v", stored)
 	}
 
 	withFinalizer := newAddresses("rook-ceph", "with-finalizer")

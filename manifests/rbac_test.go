@@ -45,6 +45,7 @@ func TestRights(t *testing.T) {
 	watched := []string{"list", "watch"}
 	require.Equal(t, map[string][]string{
 		"namespaces":                           {"get", "list", "watch"},
+		"configmaps rook-clusterset-settings":  {"get", "patch"},
 		"deployments.apps":                     {"get", "list", "watch", "patch"},
 		"deployments/scale.apps":               {"update"},
 		"services":                             {"get", "list", "watch", "create", "patch", "delete"},
@@ -99,7 +100,8 @@ func TestObjectsOfRookCannotBeDeleted(t *testing.T) {
 
 func TestOtherConfigMapsCannotBeChanged(t *testing.T) {
 	for _, rule := range rules(t) {
-		changed := slices.Equal(rule.ResourceNames, []string{rook.MonEndpointsName})
+		changed := slices.Equal(rule.ResourceNames, []string{rook.MonEndpointsName}) ||
+			slices.Equal(rule.ResourceNames, []string{v1alpha1.SettingsName})
 		if !slices.Contains(rule.Resources, "configmaps") || changed {
 			continue
 		}

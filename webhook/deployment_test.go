@@ -77,7 +77,7 @@ func TestRulesOfAdmissionForDeployments(t *testing.T) {
 			world:   func(w *fakeCluster) { w.unexpected = true },
 			request: create(osd("777")),
 			reason:  reason.ExportMissing,
-			refused: `osd "777" is not ready for its global IP: it has no ServiceExport yet (ServiceExport rook-ceph/rook-ceph-osd-777); Rook will retry`,
+			refused: `osd "777" is not ready for its global IP: it has no ServiceExport yet (export rook-ceph/rook-ceph-osd-777); Rook will retry`,
 		},
 		"a Deployment whose OSD ID has 56 digits is skipped with a warning": {
 			request: create(osd("11111111111111111111111111111111111111111111111111111111")),
@@ -94,13 +94,13 @@ func TestRulesOfAdmissionForDeployments(t *testing.T) {
 			world:   func(w *fakeCluster) { w.operator = "forged" },
 			request: create(osd("3")),
 			reason:  reason.ExportMissing,
-			refused: `osd "3" is not ready for its global IP: it has no ServiceExport yet (ServiceExport rook-ceph/rook-ceph-osd-3); Rook will retry`,
+			refused: `osd "3" is not ready for its global IP: it has no ServiceExport yet (export rook-ceph/rook-ceph-osd-3); Rook will retry`,
 			ensured: []string{"rook-ceph-osd-3"},
 		},
 		"a new OSD without an export is exported, and rejected if it has no address after the hold": {
 			request: create(osd("3")),
 			reason:  reason.ExportMissing,
-			refused: `osd "3" is not ready for its global IP: it has no ServiceExport yet (ServiceExport rook-ceph/rook-ceph-osd-3); Rook will retry`,
+			refused: `osd "3" is not ready for its global IP: it has no ServiceExport yet (export rook-ceph/rook-ceph-osd-3); Rook will retry`,
 			ensured: []string{"rook-ceph-osd-3"},
 		},
 		"a new OSD whose Service has another owner is rejected": {
@@ -113,7 +113,9 @@ func TestRulesOfAdmissionForDeployments(t *testing.T) {
 			ensured: []string{"rook-ceph-osd-3"},
 		},
 		"a new OSD whose export has another owner is rejected": {
-			world:   func(w *fakeCluster) { w.exports["rook-ceph-osd-3"] = inventory.Export{Exists: true} },
+			world: func(w *fakeCluster) {
+				w.exports["rook-ceph-osd-3"] = inventory.Export{Kind: "ServiceExport", Exists: true}
+			},
 			request: create(osd("3")),
 			reason:  reason.ExportForeign,
 			refused: `osd "3" is not ready for its global IP: it has a ServiceExport that rook-clusterset did not create, and does not change (ServiceExport rook-ceph/rook-ceph-osd-3); Rook will retry`,
@@ -161,7 +163,7 @@ func TestRulesOfAdmissionForDeployments(t *testing.T) {
 		},
 		"an updated mon at its ClusterIP is not changed": {
 			world: func(w *fakeCluster) {
-				w.exports["rook-ceph-mon-a"] = inventory.Export{Exists: true, Managed: true}
+				w.exports["rook-ceph-mon-a"] = inventory.Export{Kind: "ServiceExport", Exists: true, Managed: true}
 			},
 			request: replace(mon("a", "10.96.0.1"), mon("a", "10.96.0.1")),
 			reason:  reason.AlreadyRight,

@@ -111,7 +111,7 @@ func TestRulesOfAdmissionForMonEndpoints(t *testing.T) {
 		},
 		"the entry of a mon at its ClusterIP stays": {
 			mons: map[string]inventory.Daemon{
-				"a": {Deployed: true, Address: netip.MustParseAddr("10.96.0.1"), Export: inventory.Export{Exists: true, Managed: true}},
+				"a": {Deployed: true, Address: netip.MustParseAddr("10.96.0.1"), Export: inventory.Export{Kind: "ServiceExport", Exists: true, Managed: true}},
 			},
 			data:   "a=10.96.0.1:6789",
 			stored: monEndpointsOf(""),

@@ -392,12 +392,12 @@ func patchedObject[T any](t testing.TB, req admission.Request, response admissio
 
 // ready returns an export with an address.
 func ready(ip string) inventory.Export {
-	return inventory.Export{Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: inventory.Record{New: true, GlobalIP: netip.MustParseAddr(ip)}}
+	return inventory.Export{Kind: "ServiceExport", Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: inventory.Record{New: true, GlobalIP: netip.MustParseAddr(ip)}}
 }
 
 // waiting returns an export without an address.
 func waiting() inventory.Export {
-	return inventory.Export{Exists: true, Managed: true, Valid: metav1.ConditionFalse, ValidReason: "AwaitingExport", ValidMessage: "awaiting aggregation on the broker", Record: inventory.Record{New: true}}
+	return inventory.Export{Kind: "ServiceExport", Exists: true, Managed: true, Valid: metav1.ConditionFalse, ValidReason: "AwaitingExport", ValidMessage: "awaiting aggregation on the broker", Record: inventory.Record{New: true}}
 }
 
 const (

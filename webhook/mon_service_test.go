@@ -41,7 +41,7 @@ func TestClusterIPThatRookRequestsForANewMonService(t *testing.T) {
 			w.mons["a"] = createdMon("242.1.255.1", "10.96.0.1")
 			w.mons["b"] = inventory.Daemon{
 				Deployed: true, Address: netip.MustParseAddr("10.96.0.2"), ClusterIPs: []netip.Addr{netip.MustParseAddr("10.96.0.2")},
-				Export: inventory.Export{Exists: true, Managed: true},
+				Export: inventory.Export{Kind: "ServiceExport", Exists: true, Managed: true},
 			}
 			w.mons["d"] = inventory.Daemon{Export: waiting()}
 			w.endpoints = monEndpointsOf("a=242.1.255.1:6789,b=10.96.0.2:6789,d=242.1.255.4:6789,e=198.18.0.5:6789,c=10.96.0.3:6789")

@@ -27,18 +27,14 @@ func (g *gate) dial(t *testing.T) net.Conn {
 func TestRejectedStalledBodyClosesItsConnection(t *testing.T) {
 	for name, tc := range map[string]struct {
 		contentType string
-		full        bool
 		status      int
 	}{
-		"without free memory":       {"application/json", true, http.StatusServiceUnavailable},
-		"with a wrong content type": {"application/yaml", false, http.StatusBadRequest},
+		"that stops arriving":       {"application/json", http.StatusBadRequest},
+		"with a wrong content type": {"application/yaml", http.StatusBadRequest},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				g := newGate(t, false, readAll)
-				if tc.full {
-					require.True(t, g.limits.memory.TryAcquire(maxMemory))
-				}
 				conn := g.dial(t)
 				_, err := fmt.Fprintf(conn, "POST / HTTP/1.1\r\nHost: x\r\nContent-Type: %s\r\nContent-Length: 100000\r\n\r\n{", tc.contentType)
 				require.NoError(t, err)

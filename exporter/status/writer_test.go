@@ -101,7 +101,7 @@ func cephCluster() *unstructured.Unstructured {
 
 func (w *apiServer) looks(t *testing.T) {
 	t.Helper()
-	w.writer.reconciles = kube.NewLimiters(0)
+	w.writer.reconciles = kube.NewLimiters(minPause)
 	_, err := w.writer.Reconcile(t.Context(), "rook-ceph")
 	require.NoError(t, err)
 }
@@ -174,7 +174,7 @@ func TestDisabledNamespaceGetsNoObjects(t *testing.T) {
 
 func TestNothingIsWrittenWithoutTheCRD(t *testing.T) {
 	w := newAPIServer(t, "true", cephCluster())
-	w.writer.view = fixture.View(view.Readers{Cached: w, Live: w}, kube.Discovered{Mapper: meta.NewDefaultRESTMapper(nil)})
+	w.writer = NewWriter(fixture.View(view.Readers{Cached: w, Live: w}, kube.Discovered{Mapper: meta.NewDefaultRESTMapper(nil)}))
 	w.looks(t)
 	require.Zero(t, w.writes)
 	require.ErrorContains(t, w.writer.Write(t.Context(), "rook-ceph"), "is not installed")

@@ -91,12 +91,12 @@ func TestDecideDeployment(t *testing.T) {
 		"a new OSD without an export is held": {
 			facts:  advertise.Input{New: newOSD, Cluster: cluster},
 			action: admit.Hold, code: reason.ExportMissing,
-			message: `osd "0" is not ready for its global IP: it has no ServiceExport yet (ServiceExport rook-ceph/rook-ceph-osd-0); Rook will retry`,
+			message: `osd "0" is not ready for its global IP: it has no ServiceExport yet (export rook-ceph/rook-ceph-osd-0); Rook will retry`,
 		},
 		"a new OSD without an export is rejected after the hold": {
 			facts:  advertise.Input{New: newOSD, Cluster: cluster, HoldEnded: reason.HoldTimedOut},
 			action: admit.Refuse, code: reason.ExportMissing,
-			message: `osd "0" is not ready for its global IP: it has no ServiceExport yet (ServiceExport rook-ceph/rook-ceph-osd-0); Rook will retry`,
+			message: `osd "0" is not ready for its global IP: it has no ServiceExport yet (export rook-ceph/rook-ceph-osd-0); Rook will retry`,
 		},
 		"a new mon whose address is in use is held": {
 			facts:  advertise.Input{New: newMon, Cluster: cluster, Export: ready, InUseBy: "other/rook-ceph-mon-b"},

@@ -97,7 +97,7 @@ func TestStatusFailsIfADaemonIsNotAtItsGlobalIP(t *testing.T) {
 	require.Error(t, verdict(nil, nil))
 
 	ip := netip.MustParseAddr("242.0.0.10")
-	mon.Export = inventory.Export{Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: inventory.Record{GlobalIP: ip}}
+	mon.Export = inventory.Export{Kind: "ServiceExport", Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: inventory.Record{GlobalIP: ip}}
 	mon.Deployed, mon.Address, mon.Listed = true, ip, ip
 	require.NoError(t, verdict([]daemonStatus{statusRow(mon)}, nil))
 	require.EqualError(t, verdict([]daemonStatus{statusRow(mon)}, []string{"something is missing"}), "something is missing")

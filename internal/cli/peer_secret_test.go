@@ -12,12 +12,13 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/version"
 	"k8s.io/client-go/kubernetes/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 )
 
 // peerToken returns a peer token with one mon, as Rook writes it.
@@ -33,9 +34,11 @@ func TestPeerSecretNeedsATokenWithGlobalIPs(t *testing.T) {
 	daemon := daemonObjects{export: exported(nil), valid: "True", advertised: globalIP, listed: globalIP}
 	what := mirrored{"pool", "Replica_Pool"}
 	peerSecret := func(stored ...client.Object) (*corev1.Secret, error) {
-		manager := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: "rook-clusterset", Name: "rook-clusterset"}}
-		manager.Spec.Template.Spec.Containers = []corev1.Container{{Args: []string{"manager", "--cluster-id=east"}}}
-		c := connect(t.Context(), daemon.stored(t, append(stored, manager)...), "")
+		settings := &corev1.ConfigMap{
+			ObjectMeta: metav1.ObjectMeta{Namespace: "rook-clusterset", Name: v1alpha1.SettingsName},
+			Data:       map[string]string{v1alpha1.SettingsKey: `{"clusterID": "east"}`},
+		}
+		c := connect(t.Context(), daemon.stored(t, append(stored, settings)...), "")
 		c.namespace = "rook-ceph"
 		return c.peerSecret(t.Context(), what)
 	}

@@ -41,7 +41,7 @@ func runningCluster() migration.Input {
 		d.Namespace, d.Cluster = "rook-ceph", "my-cluster"
 		facts := inventory.Daemon{
 			Daemon: d, Deployed: true,
-			Export:  inventory.Export{Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: inventory.Record{GlobalIP: netip.AddrFrom4([4]byte{242, 0, 0, byte(i + 1)})}},
+			Export:  inventory.Export{Kind: "ServiceExport", Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: inventory.Record{GlobalIP: netip.AddrFrom4([4]byte{242, 0, 0, byte(i + 1)})}},
 			Rollout: inventory.Rollout{Replicas: 1, Generation: 1, Available: true, AvailableSince: now.Add(-time.Hour)},
 		}
 		if d.Type == rook.Mon {

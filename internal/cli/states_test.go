@@ -52,7 +52,7 @@ type daemonObjects struct {
 }
 
 func exported(edit func(*inventory.Export)) *inventory.Export {
-	e := &inventory.Export{Record: inventory.Record{GlobalIP: netip.MustParseAddr(globalIP)}}
+	e := &inventory.Export{Kind: "ServiceExport", Record: inventory.Record{GlobalIP: netip.MustParseAddr(globalIP)}}
 	if edit != nil {
 		edit(e)
 	}

@@ -22,7 +22,7 @@ func TestDaemonNeedsAnAddressOfAValidManagedExport(t *testing.T) {
 		why    *reason.Error
 	}{
 		"ready":  {change: func(*inventory.Export) {}},
-		"absent": {change: func(e *inventory.Export) { *e = inventory.Export{} }, why: reason.Errorf(reason.ExportMissing, export)},
+		"absent": {change: func(e *inventory.Export) { *e = inventory.Export{} }, why: reason.Errorf(reason.ExportMissing, "export rook-ceph/rook-ceph-mon-a")},
 		"foreign": {
 			change: func(e *inventory.Export) { e.Managed = false }, why: reason.Errorf(reason.ExportForeign, export),
 		},
@@ -34,10 +34,12 @@ func TestDaemonNeedsAnAddressOfAValidManagedExport(t *testing.T) {
 			change: func(e *inventory.Export) { e.Valid, e.ValidReason = metav1.ConditionFalse, "NoService" },
 			why:    reason.Errorf(reason.ExportNotValid, "%s: NoService", export),
 		},
-		"in a namespace that Submariner denies": {
-			change: func(e *inventory.Export) { e.Valid, e.ValidReason = metav1.ConditionFalse, "RestrictedNamespace" },
-			why: reason.Errorf(reason.NamespaceRestricted, "Submariner 0.24.2 allows openshift-storage, or the namespaces in "+
-				"import-namespace-allow-list of ConfigMap submariner-operator/submariner-lighthouse-agent"),
+		"blocked by the provider": {
+			change: func(e *inventory.Export) {
+				e.Valid = metav1.ConditionFalse
+				e.Blocker = reason.Error{Code: reason.NamespaceRestricted, Detail: "allow the namespace"}
+			},
+			why: reason.Errorf(reason.NamespaceRestricted, "allow the namespace"),
 		},
 		"not valid without a reason": {
 			change: func(e *inventory.Export) { e.Valid = metav1.ConditionUnknown }, why: reason.Errorf(reason.ExportNotValid, "%s: no reason given", export),

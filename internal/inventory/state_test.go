@@ -32,8 +32,8 @@ func TestDaemonState(t *testing.T) {
 		},
 		"a missing export is reported before a wrong address": {
 			change: func(m *inventory.Daemon) { m.Export, m.Address = inventory.Export{}, other },
-			want:   inventory.State{Code: reason.ExportMissing, Detail: "ServiceExport rook-ceph/rook-ceph-mon-a"},
-			text:   "has no ServiceExport yet (ServiceExport rook-ceph/rook-ceph-mon-a)",
+			want:   inventory.State{Code: reason.ExportMissing, Detail: "export rook-ceph/rook-ceph-mon-a"},
+			text:   "has no ServiceExport yet (export rook-ceph/rook-ceph-mon-a)",
 		},
 		"the export has another owner": {
 			change: func(m *inventory.Daemon) { m.Export.Managed = false },

@@ -43,10 +43,12 @@ func identifiers(t *testing.T, file string, functions ...string) []string {
 
 // The test reads the source, because a new state is easily forgotten in the table of reasons.
 func TestAllStatesOfADaemonAreInTheList(t *testing.T) {
-	can := slices.Concat(identifiers(t, "state.go", "State"), identifiers(t, "denial.go", "State"), identifiers(t, "export.go", "NotReadyReason"), identifiers(t, "../exporter/addresses.go"), identifiers(t, "../exporter/resolve.go", "inUse"))
-	sources, err := filepath.Glob("../resolver/*.go")
+	can := slices.Concat(identifiers(t, "state.go", "State"), identifiers(t, "denial.go", "State"), identifiers(t, "export.go", "NotReadyReason"), identifiers(t, "../../exporter/addresses.go"), identifiers(t, "../../exporter/resolve.go", "inUse"))
+	common, err := filepath.Glob("../../resolver/*.go")
 	require.NoError(t, err)
-	for _, file := range sources {
+	providers, err := filepath.Glob("../../resolver/*/*.go")
+	require.NoError(t, err)
+	for _, file := range slices.Concat(common, providers) {
 		if !strings.HasSuffix(file, "_test.go") {
 			can = append(can, identifiers(t, file)...)
 		}
@@ -55,7 +57,7 @@ func TestAllStatesOfADaemonAreInTheList(t *testing.T) {
 	others := []string{"Served", "NoServiceExportKind", "ClusterDeleting", "ClientGone"}
 	can = slices.DeleteFunc(can, func(name string) bool { return slices.Contains(others, name) })
 	codes := map[string]reason.Code{}
-	for _, declaration := range parse(t, "reason/reason.go").Decls {
+	for _, declaration := range parse(t, "../../api/reason/reason.go").Decls {
 		if variables, ok := declaration.(*ast.GenDecl); ok && variables.Tok == token.VAR {
 			for _, spec := range variables.Specs {
 				code := spec.(*ast.ValueSpec).Values[0].(*ast.CallExpr).Args[0].(*ast.BasicLit)

@@ -301,7 +301,7 @@ func (c *aCluster) leader() *loop {
 
 // reconcile reconciles without a pause.
 func (l *loop) reconcile(ctx context.Context, namespace string) error {
-	l.reconciles = kube.NewLimiters(0)
+	l.reconciles = kube.NewLimiters(DefaultSettings.pause())
 	_, err := l.Reconcile(ctx, namespace)
 	return err
 }

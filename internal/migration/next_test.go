@@ -164,11 +164,13 @@ func TestMigrationWaits(t *testing.T) {
 		}), reason.AddressDrifted, `mon "c"`},
 
 		"mon, Submariner denies the namespace": {mon(func(f *migration.Input) {
-			f.Daemons[osd1].Export.Valid, f.Daemons[osd1].Export.ValidReason = metav1.ConditionFalse, "RestrictedNamespace"
-		}), reason.NamespaceRestricted, "import-namespace-allow-list"},
+			f.Daemons[osd1].Export.Valid = metav1.ConditionFalse
+			f.Daemons[osd1].Export.Blocker = reason.Error{Code: reason.NamespaceRestricted, Detail: "allow the namespace"}
+		}), reason.NamespaceRestricted, "allow the namespace"},
 		"OSD, Submariner denies the namespace": {osd(func(f *migration.Input) {
-			f.Daemons[osd1].Export.Valid, f.Daemons[osd1].Export.ValidReason = metav1.ConditionFalse, "RestrictedNamespace"
-		}), reason.NamespaceRestricted, "0.24.2"},
+			f.Daemons[osd1].Export.Valid = metav1.ConditionFalse
+			f.Daemons[osd1].Export.Blocker = reason.Error{Code: reason.NamespaceRestricted, Detail: "allow the namespace"}
+		}), reason.NamespaceRestricted, "allow the namespace"},
 		"mon, the public network does not contain the global IPs": {mon(func(f *migration.Input) { f.Cluster.PublicNetwork = "10.244.0.0/16" }), reason.OutsideNetwork, "10.244.0.0/16"},
 		"OSD, the public network does not contain the global IPs": {osd(func(f *migration.Input) { f.Cluster.PublicNetwork = "10.244.0.0/16" }), reason.OutsideNetwork, "10.244.0.0/16"},
 		"Ceph reports OSDs outside of its public network": {osd(func(f *migration.Input) {

@@ -221,7 +221,7 @@ func TestDecideEndpoints(t *testing.T) {
 		"a mon with an unused ID is new": {
 			write: highest(endpointsMap("q=10.99.1.10:6789"), "15"), mons: mons{}, holdEnded: reason.HoldTimedOut,
 			action: admit.Refuse, code: reason.EndpointUnknown,
-			message: `mon "q" is not ready for its global IP: it has no ServiceExport yet (ServiceExport rook-ceph/rook-ceph-mon-q); Rook will retry`,
+			message: `mon "q" is not ready for its global IP: it has no ServiceExport yet (export rook-ceph/rook-ceph-mon-q); Rook will retry`,
 		},
 
 		// New mons without an address.
@@ -238,7 +238,7 @@ func TestDecideEndpoints(t *testing.T) {
 		"a new mon without an export is rejected in a dry run": {
 			write: endpointsMap("a=10.96.0.1:6789"), mons: mons{}, holdEnded: reason.DryRun,
 			action: admit.Refuse, code: reason.EndpointUnknown,
-			message: `mon "a" is not ready for its global IP: it has no ServiceExport yet (ServiceExport rook-ceph/rook-ceph-mon-a); Rook will retry`,
+			message: `mon "a" is not ready for its global IP: it has no ServiceExport yet (export rook-ceph/rook-ceph-mon-a); Rook will retry`,
 		},
 		"a new mon whose address is in use is held": {
 			write: endpointsMap("a=242.0.0.1:6789,b=10.96.0.2:6789"), stored: endpointsMap("a=242.0.0.1:6789"),

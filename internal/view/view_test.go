@@ -185,7 +185,7 @@ func TestMonFactsComeFromItsObjects(t *testing.T) {
 	require.Equal(t, map[string]inventory.Daemon{
 		"a": {Daemon: of("a"), ClusterIPs: []netip.Addr{addr("10.96.0.1")}},
 		"b": {Daemon: b, Deployed: true, Address: addr("242.0.0.2"), Rollout: starting},
-		"c": {Daemon: of("c"), Export: inventory.Export{Exists: true, Managed: true, Record: inventory.Record{GlobalIP: addr("242.0.0.3")}}},
+		"c": {Daemon: of("c"), Export: inventory.Export{Kind: "ServiceExport", Exists: true, Managed: true, Record: inventory.Record{GlobalIP: addr("242.0.0.3")}}},
 		"e": {Daemon: of("e"), Floating: true, ClusterIPs: []netip.Addr{addr("10.96.0.5")}},
 	}, mons, "what is being deleted is gone for everybody")
 	g, err := v.Export(t.Context(), namespace, "rook-ceph-mon-g")
@@ -325,7 +325,7 @@ func TestAddressIsInUseWhileADaemonOfAnEnabledNamespaceAdvertisesIt(t *testing.T
 	canary.Labels[rook.CanaryLabel] = "true"
 	osd := inventory.Daemon{
 		Daemon: rook.Daemon{Type: rook.OSD, ID: "0", Namespace: namespace},
-		Export: inventory.Export{Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: inventory.Record{GlobalIP: wanted}},
+		Export: inventory.Export{Kind: "ServiceExport", Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: inventory.Record{GlobalIP: wanted}},
 	}
 	moving := osd
 	moving.Deployed, moving.Address = true, addr("242.0.0.9")

@@ -110,6 +110,7 @@ func TestResolveObjects(t *testing.T) {
 		},
 		{
 			name:    "the ServiceImport is found by the namespace and cluster ID of Submariner",
+			options: mcs.Options{SubmarinerNamespace: "elsewhere"},
 			objects: []string{edit("submariner-operator", "elsewhere").Replace(submarinerA), edit("cluster-a", "east").Replace(propertyA), edit("submariner-operator", "elsewhere").Replace(clusterImport)},
 			want:    "242.0.255.253", source: "SubmarinerServiceImport",
 		},

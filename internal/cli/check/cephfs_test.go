@@ -63,7 +63,7 @@ func TestCheckOfCephFS(t *testing.T) {
 				Namespace: "rook-ceph", NamespaceSettings: view.NamespaceSettings{Types: types}, Daemons: []inventory.Daemon{daemon},
 				Cluster: &inventory.Cluster{EnabledTypes: types, Network: rook.Network{MDSPorts: c.ports}},
 			}}
-			finding, err := checkCephFS(t.Context(), &Env{Client: stored.Build(), supported: func() ([]view.Snapshot, error) { return supported, nil }})
+			finding, err := checkCephFS(t.Context(), &Env{Client: stored.Build(), ManagerNamespace: "rook-clusterset", supported: func() ([]view.Snapshot, error) { return supported, nil }})
 			require.NoError(t, err)
 			require.Equal(t, c.found == "", finding.Verdict == diagnosis.OK, finding.Found)
 			require.Contains(t, finding.Found+finding.Do, c.found)

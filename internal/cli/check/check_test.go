@@ -196,8 +196,9 @@ func TestMissingKinds(t *testing.T) {
 	mapper := meta.NewDefaultRESTMapper([]schema.GroupVersion{cluster.GroupVersion(), export.GroupVersion()})
 	mapper.Add(cluster, meta.RESTScopeNamespace)
 	mapper.Add(export, meta.RESTScopeNamespace)
+	installed := kube.Discovered{Mapper: mapper}
 	for before, own := range map[bool]string{true: "", false: "CephClusterAddresses.rook-clusterset.io (v1alpha1), "} {
-		finding, err := checkKinds(t.Context(), &Env{Installed: kube.Discovered{Mapper: mapper}, Before: before})
+		finding, err := checkKinds(t.Context(), &Env{Installed: installed, View: fixture.View(view.Readers{}, installed), Before: before})
 		require.NoError(t, err)
 		require.Equal(t, diagnosis.Failure, finding.Verdict)
 		require.Equal(t, "not installed: ServiceExport.multicluster.x-k8s.io (v1beta1 or v1alpha1), "+own+"Certificate.cert-manager.io (v1)", finding.Found)
@@ -253,7 +254,7 @@ func TestMissingRights(t *testing.T) {
 					return nil
 				},
 			}).Build()
-			finding, err := checkRights(t.Context(), &Env{Client: api})
+			finding, err := checkRights(t.Context(), &Env{Client: api, ManagerNamespace: v1alpha1.Name})
 			require.NoError(t, err)
 			require.Equal(t, diagnosis.Failure, finding.Verdict)
 			require.Contains(t, finding.Found, c.want)
