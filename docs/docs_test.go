@@ -28,7 +28,7 @@ const (
 )
 
 var (
-	directoryRow = regexp.MustCompile("(?m)^\\| `([a-z0-9.-]+/|main\\.go)` \\|")
+	directoryRow = regexp.MustCompile("(?m)^\\| `([a-z0-9./-]+/|main\\.go)` \\|")
 	nameRow      = regexp.MustCompile("(?m)^\\| `(" + regexp.QuoteMeta(domain) + "[a-z-]+)` \\|")
 )
 
@@ -233,13 +233,23 @@ func firstColumn(page string, row *regexp.Regexp) []string {
 	return cells
 }
 
-// goDirectories returns main.go and the top directories with Go files, as the design lists them.
+// goDirectories returns main.go and the directories with Go files, as the design lists them: e2e and .ci have one row.
 func goDirectories(t *testing.T) []string {
 	t.Helper()
 	found := []string{"main.go"}
-	for _, directory := range directories(t, root) {
-		found = append(found, directory+"/")
-	}
+	require.NoError(t, fs.WalkDir(os.DirFS(root), ".", func(file string, _ fs.DirEntry, err error) error {
+		if err != nil || path.Ext(file) != ".go" {
+			return err
+		}
+		directory := path.Dir(file)
+		if top, _, _ := strings.Cut(directory, "/"); top == "e2e" || top == ".ci" {
+			directory = top
+		}
+		if directory != "." && !slices.Contains(found, directory+"/") {
+			found = append(found, directory+"/")
+		}
+		return nil
+	}))
 	return found
 }
 
@@ -261,10 +271,11 @@ func directories(t *testing.T, parent string) []string {
 	return found
 }
 
-// namesOfOurDomain returns the labels and annotations of rook-clusterset in package rook.
+// namesOfOurDomain returns the labels and annotations of rook-clusterset in package v1alpha1.
 func namesOfOurDomain(t *testing.T) []string {
 	t.Helper()
-	file, err := parser.ParseFile(token.NewFileSet(), filepath.Join(root, "rook", "names.go"), nil, 0)
+	labels := filepath.Join(root, "api", "v1alpha1", "labels.go")
+	file, err := parser.ParseFile(token.NewFileSet(), labels, nil, 0)
 	require.NoError(t, err)
 	var names []string
 	ast.Inspect(file, func(node ast.Node) bool {
