@@ -38,8 +38,11 @@ func (t clusterReconciler) runDisabled(ctx context.Context, to target) (time.Dur
 		return 0, nil
 	}
 	disabled, cleanup, err := t.view.Disabled(ctx, to.Namespace)
-	if err != nil || !disabled {
+	if err != nil {
 		return 0, err
+	}
+	if !disabled {
+		return 0, nil
 	}
 	t.recordNews(ctx, remaining[0], []note{{
 		code: reason.NamespaceDisabled, subject: "Namespace " + to.Namespace,
@@ -74,8 +77,11 @@ func (t clusterReconciler) cleanUp(ctx context.Context, namespace, name string) 
 		return nil
 	}
 	f, err := t.gather(ctx, resolver.Live, rook.Daemon{Type: kind, ID: id, Namespace: namespace, Cluster: t.cluster.Name})
-	if err != nil || !f.export.Exists || !f.export.Managed {
+	if err != nil {
 		return err
+	}
+	if !f.export.Exists || !f.export.Managed {
+		return nil
 	}
 	advertisers, err := t.view.Advertisers(ctx, f.export.GlobalIP)
 	if err != nil {

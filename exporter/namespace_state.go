@@ -87,7 +87,8 @@ func (m *namespaceState) ObservePhase(cluster inventory.Cluster, now time.Time) 
 	case m.wasReady && !isReady:
 		m.reconcilingSince = now
 	case isReady && !m.reconcilingSince.IsZero():
-		m.reconcileTook, m.reconcilingSince = now.Sub(m.reconcilingSince).Round(time.Second), time.Time{}
+		m.reconcileTook = now.Sub(m.reconcilingSince).Round(time.Second)
+		m.reconcilingSince = time.Time{}
 	}
 	m.wasReady = cluster.IsReady()
 }

@@ -13,7 +13,8 @@ import (
 // removing the mon, which can take long. The Service of an OSD is no sign, because rook-clusterset creates it. An OSD that Rook does
 // not create within the grace period is an orphan.
 func (p *planner) alive() bool {
-	return p.expected() || p.daemon.Type == rook.Mon && (p.listed.IsValid() || p.service != nil)
+	isKnownMon := p.daemon.Type == rook.Mon && (p.listed.IsValid() || p.service != nil)
+	return p.expected() || isKnownMon
 }
 
 // planOrphan records since when a daemon is missing, and removes its managed objects after the grace period. An earlier removal would

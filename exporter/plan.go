@@ -298,7 +298,7 @@ func (p *planner) requeue(after time.Duration) {
 
 // sooner returns the shorter of two durations, where zero means never.
 func sooner(a, b time.Duration) time.Duration {
-	if a == 0 || b != 0 && b < a {
+	if a == 0 || (b != 0 && b < a) {
 		return b
 	}
 	return a

@@ -119,8 +119,12 @@ func (t clusterReconciler) run(ctx context.Context, to target) (time.Duration, e
 		// The objects of a daemon can be the reason, and nothing else triggers a reconcile of the cluster then.
 		return t.runCluster(ctx)
 	case !t.cluster.GivesGlobalIPs(kind):
-		if export, err := t.view.Export(ctx, to.Namespace, to.Name); err != nil || !export.Managed {
+		export, err := t.view.Export(ctx, to.Namespace, to.Name)
+		if err != nil {
 			return 0, err
+		}
+		if !export.Managed {
+			return 0, nil
 		}
 		return t.disabledPause(), t.cleanUp(ctx, to.Namespace, to.Name)
 	}

@@ -63,13 +63,17 @@ func (t clusterReconciler) resolve(ctx context.Context, f input) (*resolution, e
 // inUse returns a refusal if another daemon advertises the address.
 func (t clusterReconciler) inUse(ctx context.Context, f input, answer resolver.Answer) (*reason.Error, error) {
 	daemon := inventory.Daemon{Daemon: f.daemon, Deployed: f.deployment != nil, Export: f.export.Export}
-	daemon.Export.GlobalIP, daemon.Export.Refused = answer.IP, ""
+	daemon.Export.GlobalIP = answer.IP
+	daemon.Export.Refused = ""
 	if daemon.Deployed {
 		daemon.Address, _ = rook.Address(f.deployment)
 	}
 	other, err := t.view.InUseBy(ctx, daemon)
-	if err != nil || other == "" {
+	if err != nil {
 		return nil, err
+	}
+	if other == "" {
+		return nil, nil
 	}
 	return reason.Errorf(reason.UsedByAnother, "%s says %s, which is that of %s", answer.Source, answer.IP, other), nil
 }

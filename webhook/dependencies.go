@@ -58,8 +58,11 @@ func isOtherClient(ctx context.Context, view View, req admission.Request) (bool,
 	defer cancel()
 	account := rook.ServiceAccount(req.UserInfo.Username)
 	operator, err := view.OperatorNamespace(ctx, req.Namespace)
-	if err != nil || operator == "" || operator == account.Namespace {
+	if err != nil {
 		return false, err
+	}
+	if operator == "" || operator == account.Namespace {
+		return false, nil
 	}
 	isRook, err := view.IsOperator(ctx, account)
 	return !isRook, err

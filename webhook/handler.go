@@ -66,7 +66,9 @@ func (h handler) attempt(ctx context.Context, req admission.Request) (a answer, 
 func failed(req admission.Request, a answer, err error) answer {
 	_, _, isDaemon := rook.ParseName(req.Name)
 	a.refuse = req.Kind.Kind == "Deployment" && req.Operation == admissionv1.Create && isDaemon && !a.exists
-	a.code, a.message, a.fault = reason.InternalFault, err.Error(), err
+	a.code = reason.InternalFault
+	a.message = err.Error()
+	a.fault = err
 	a.patch = keptAddress(req)
 	if a.refuse {
 		a.code = faultCode(err)

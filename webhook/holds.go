@@ -93,7 +93,8 @@ func (h *hold) enter() reason.Code {
 	}
 	h.all.used[h.share] += h.cost
 	h.all.metrics.held.Inc()
-	h.began, h.timer = h.all.clock.Now(), h.all.clock.NewTimer(h.all.limit)
+	h.began = h.all.clock.Now()
+	h.timer = h.all.clock.NewTimer(h.all.limit)
 	return ""
 }
 

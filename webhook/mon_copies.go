@@ -145,8 +145,12 @@ func newCephConnection(view View) decider {
 		view:      view,
 		newObject: func() *unstructured.Unstructured { return &unstructured.Unstructured{} },
 		namespaces: func(ctx context.Context, u *unstructured.Unstructured) ([]string, error) {
-			if enabled, err := view.Enabled(ctx, u.GetName()); err != nil || !enabled {
+			enabled, err := view.Enabled(ctx, u.GetName())
+			if err != nil {
 				return nil, err
+			}
+			if !enabled {
+				return nil, nil
 			}
 			return []string{u.GetName()}, nil
 		},

@@ -32,11 +32,15 @@ func (s *monServices) decide(ctx context.Context, req admission.Request) (answer
 	}
 	isClusterIP, err := s.isClusterIP(ctx, req.Namespace, id, requested.Unmap())
 	// +guard=requested-cluster-ip
-	if err != nil || isClusterIP {
+	if err != nil {
 		return answer{code: reason.AlreadyRight}, err
 	}
+	if isClusterIP {
+		return answer{code: reason.AlreadyRight}, nil
+	}
 	corrected := incoming.DeepCopy()
-	corrected.Spec.ClusterIP, corrected.Spec.ClusterIPs = "", nil
+	corrected.Spec.ClusterIP = ""
+	corrected.Spec.ClusterIPs = nil
 	patch, err := objectPatch(incoming, corrected)
 	return answer{code: reason.ClusterIPDropped, patch: patch}, err
 }

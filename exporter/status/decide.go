@@ -67,7 +67,8 @@ func Decide(f Input, before v1alpha1.CephClusterAddressesStatus, now time.Time) 
 	}
 	ready.Type = v1alpha1.ConditionReady
 	for _, condition := range slices.Insert(conditions, 0, ready) {
-		condition.ObservedGeneration, condition.LastTransitionTime = f.Generation, metav1.Time{Time: now.UTC().Truncate(time.Second)}
+		condition.ObservedGeneration = f.Generation
+		condition.LastTransitionTime = metav1.Time{Time: now.UTC().Truncate(time.Second)}
 		condition.Message = reason.Shorten(condition.Message, maxMessage)
 		meta.SetStatusCondition(&after.Conditions, condition)
 	}
@@ -167,13 +168,16 @@ func (f Input) token(complete metav1.Condition) metav1.Condition {
 	condition := metav1.Condition{Type: v1alpha1.ConditionPeerTokenRight, Status: metav1.ConditionTrue, Reason: reason.PeerTokenRight.Event()}
 	switch {
 	case f.skipReason().Code != "":
-		condition.Status, condition.Reason, condition.Message = metav1.ConditionUnknown, complete.Reason, complete.Message
+		condition.Status = metav1.ConditionUnknown
+		condition.Reason = complete.Reason
+		condition.Message = complete.Message
 	case slices.ContainsFunc(f.Daemons, isListedAtNode):
 		condition.Status = metav1.ConditionFalse
 		condition.Reason = reason.HostNetwork.Event()
 		condition.Message = f.secret() + " has a mon that " + reason.HostNetwork.Sentence()
 	case f.RookMemory.Stale(), f.RookMemory.TokenCorrectSince.IsZero():
-		condition.Status, condition.Reason = metav1.ConditionFalse, reason.PeerTokenStale.Event()
+		condition.Status = metav1.ConditionFalse
+		condition.Reason = reason.PeerTokenStale.Event()
 		condition.Message = f.secret() + " " + reason.PeerTokenStale.Sentence()
 	default:
 		condition.Message = f.secret() + " contains the mon addresses in Rook's memory, of which none is known to be wrong"
@@ -207,7 +211,8 @@ func (f Input) reachable(before *metav1.Condition, now time.Time) *metav1.Condit
 		}
 		state.Detail = strings.Join(names, ", ") + "; rook-clusterset check finds the cause"
 	}
-	condition.Reason, condition.Message = state.Code.Event(), "CephCluster "+f.Name+" "+state.String()
+	condition.Reason = state.Code.Event()
+	condition.Message = "CephCluster " + f.Name + " " + state.String()
 	return condition
 }
 

@@ -74,8 +74,12 @@ func (w *Writer) Reconcile(ctx context.Context, namespace string) (ctrl.Result, 
 // isUsed returns whether a namespace is enabled or has a CephCluster. It only reads caches, because any user can cause a change in another
 // namespace.
 func (w *Writer) isUsed(ctx context.Context, namespace string) (bool, error) {
-	if enabled, err := w.view.EnabledByCache(ctx, namespace); err != nil || enabled {
+	enabled, err := w.view.EnabledByCache(ctx, namespace)
+	if err != nil {
 		return enabled, err
+	}
+	if enabled {
+		return enabled, nil
 	}
 	cluster, err := w.view.Cluster(ctx, namespace)
 	return cluster != nil, err

@@ -153,7 +153,8 @@ func planOwnAddress(pod *corev1.PodSpec, daemon found, ip netip.Addr, ownAddress
 		return nil, false
 	}
 	// With other resources than those of the daemon, the pod could get another QoS class or request.
-	ownAddress.Args, ownAddress.Resources = []string{AddAddressCommand, value}, daemon.Resources
+	ownAddress.Args = []string{AddAddressCommand, value}
+	ownAddress.Resources = daemon.Resources
 	existing, exists := find(pod, initContainers, ownAddressContainer)
 	switch {
 	case !ip.IsValid() && exists:

@@ -62,7 +62,8 @@ func runCheck(cmd *cobra.Command, version string, o checkOptions) error {
 		}
 	}
 	env := c.checkEnv()
-	env.ReachesDNS, env.Before = env.ReachesDNS || o.dnsServer != "", o.before
+	env.ReachesDNS = env.ReachesDNS || o.dnsServer != ""
+	env.Before = o.before
 	var report check.Report
 	waitFor(cmd, o.wait, func(ctx context.Context) string {
 		env.Now = time.Now()
@@ -82,8 +83,10 @@ func runCheck(cmd *cobra.Command, version string, o checkOptions) error {
 	for _, r := range report {
 		names.Rows = append(names.Rows, newRow(probe.StatusVersion+" Check", "", r.Check))
 	}
-	_, err = o.output.print(cmd.OutOrStdout(), report, names, false)
-	return cmp.Or(err, checkVerdict(report))
+	if _, err := o.output.print(cmd.OutOrStdout(), report, names, false); err != nil {
+		return err
+	}
+	return checkVerdict(report)
 }
 
 // waitFor tries until nothing is missing, and at least once. It prints what it waits for.

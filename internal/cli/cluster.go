@@ -48,8 +48,10 @@ func newClusterFlags(f *pflag.FlagSet) *clusterFlags {
 	// Without this, the default server would hide the ServiceAccount of a pod.
 	files.DefaultClientConfig = &clientcmd.DefaultClientConfig
 	names := clientcmd.RecommendedConfigOverrideFlags("")
-	names.ContextOverrideFlags.Namespace.LongName, names.ClusterOverrideFlags.APIServer.ShortName = "", "s"
-	names.AuthOverrideFlags.Username.LongName, names.AuthOverrideFlags.Password.LongName = "", ""
+	names.ContextOverrideFlags.Namespace.LongName = ""
+	names.ClusterOverrideFlags.APIServer.ShortName = "s"
+	names.AuthOverrideFlags.Username.LongName = ""
+	names.AuthOverrideFlags.Password.LongName = ""
 	kubectls := pflag.NewFlagSet("", pflag.ContinueOnError)
 	kubectls.StringVar(&files.ExplicitPath, "kubeconfig", "", "Path to the kubeconfig file to use for CLI requests.")
 	clientcmd.BindOverrideFlags(overrides, kubectls, names)
@@ -130,9 +132,12 @@ func (c *clusterFlags) connect(ctx context.Context, version, dnsServer string) (
 		return connection{}, err
 	}
 	config.Timeout = cmp.Or(config.Timeout, requestTimeout)
-	clients, clientsErr := kubernetes.NewForConfig(config)
-	api, apiErr := client.New(config, client.Options{Scheme: kube.Scheme()})
-	if err := cmp.Or(clientsErr, apiErr); err != nil {
+	clients, err := kubernetes.NewForConfig(config)
+	if err != nil {
+		return connection{}, fmt.Errorf("reach the cluster: %w", err)
+	}
+	api, err := client.New(config, client.Options{Scheme: kube.Scheme()})
+	if err != nil {
 		return connection{}, fmt.Errorf("reach the cluster: %w", err)
 	}
 	server, err := clients.Discovery().ServerVersion()
@@ -140,7 +145,8 @@ func (c *clusterFlags) connect(ctx context.Context, version, dnsServer string) (
 		return connection{}, unreachable(config.Host, err)
 	}
 	connected := connect(ctx, api, dnsServer)
-	connected.clients, connected.kubernetes = clients, server
+	connected.clients = clients
+	connected.kubernetes = server
 	if !c.allNamespaces {
 		if connected.namespace, _, err = c.config.Namespace(); err != nil {
 			return connection{}, fmt.Errorf("find the namespace: %w", err)

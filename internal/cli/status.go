@@ -80,6 +80,7 @@ func gatherStatus(ctx context.Context, c connection, namespace string, problems 
 		}
 	}
 	form := newStatusForm(time.Now(), rows, problems)
-	form.Warnings, form.PeerTokens = append(form.Warnings, warnings...), append(form.PeerTokens, tokens...)
+	form.Warnings = append(form.Warnings, warnings...)
+	form.PeerTokens = append(form.PeerTokens, tokens...)
 	return form, nil
 }

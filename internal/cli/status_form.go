@@ -66,7 +66,8 @@ func statusRow(d inventory.Daemon) daemonStatus {
 		row.Exported = &metav1.Time{Time: d.Export.Created.UTC()}
 	}
 	state := d.State()
-	row.State, row.Healthy = string(state.Code), d.IsHealthy()
+	row.State = string(state.Code)
+	row.Healthy = d.IsHealthy()
 	if state.Code != reason.OK {
 		row.Message = state.String()
 	}

@@ -33,9 +33,13 @@ func versionCommand(version string) *cobra.Command {
 		v := versions{Client: version}
 		c, err := cluster.connect(cmd.Context(), version, "")
 		if err == nil {
-			v.Server, v.Kubernetes = cmp.Or(c.manager.Labels["app.kubernetes.io/version"], unknownVersion), c.kubernetes.String()
+			v.Server = cmp.Or(c.manager.Labels["app.kubernetes.io/version"], unknownVersion)
+			v.Kubernetes = c.kubernetes.String()
 		}
-		return cmp.Or(v.print(cmd.OutOrStdout(), cmd.ErrOrStderr(), output), err)
+		if printErr := v.print(cmd.OutOrStdout(), cmd.ErrOrStderr(), output); printErr != nil {
+			return printErr
+		}
+		return err
 	}
 	return cmd
 }

@@ -65,7 +65,8 @@ func (m Daemon) ActualAddress() (netip.Addr, bool) {
 // KeepsClusterIP returns whether the daemon is a mon that was created with its ClusterIP, which is not its global IP.
 func (m Daemon) KeepsClusterIP() bool {
 	at, _ := m.ActualAddress()
-	return m.Floating || m.Daemon.Type == rook.Mon && at != m.Export.GlobalIP && slices.Contains(m.ClusterIPs, at)
+	isAtClusterIP := at != m.Export.GlobalIP && slices.Contains(m.ClusterIPs, at)
+	return m.Floating || (m.Daemon.Type == rook.Mon && isAtClusterIP)
 }
 
 // AtGlobalIP returns whether the daemon advertises its global IP.

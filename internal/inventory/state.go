@@ -53,7 +53,8 @@ func (m Daemon) State() State {
 // isOrphaned returns whether the export waits for the end of the grace period, because Rook replaced the mon or removed the OSD. An OSD
 // that cannot be created without an address is not orphaned. Rook creates the Service of a mon first, and deletes it with the mon.
 func (m Daemon) isOrphaned() bool {
-	missed := !m.Export.OrphanedSince.IsZero() || m.Daemon.Type == rook.Mon && len(m.ClusterIPs) == 0
+	isMonWithoutService := m.Daemon.Type == rook.Mon && len(m.ClusterIPs) == 0
+	missed := !m.Export.OrphanedSince.IsZero() || isMonWithoutService
 	return m.Export.Managed && missed && !m.Deployed && !m.Listed.IsValid() && m.Export.Refused == ""
 }
 

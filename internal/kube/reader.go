@@ -42,8 +42,11 @@ type Reader struct {
 // Get returns nil without an error if the object or its CRD does not exist.
 func (r Reader) Get(ctx context.Context, gk schema.GroupKind, key types.NamespacedName) (*unstructured.Unstructured, error) {
 	gvk, installed, err := r.installedAs(ctx, gk)
-	if err != nil || !installed {
+	if err != nil {
 		return nil, err
+	}
+	if !installed {
+		return nil, nil
 	}
 	object := Object(gvk)
 	if err := r.Objects.Get(ctx, key, object, client.UnsafeDisableDeepCopy); err != nil {
@@ -58,8 +61,11 @@ func (r Reader) Get(ctx context.Context, gk schema.GroupKind, key types.Namespac
 // List returns nothing without an error if the CRD does not exist.
 func (r Reader) List(ctx context.Context, gk schema.GroupKind, opts ...client.ListOption) ([]unstructured.Unstructured, error) {
 	gvk, installed, err := r.installedAs(ctx, gk)
-	if err != nil || !installed {
+	if err != nil {
 		return nil, err
+	}
+	if !installed {
+		return nil, nil
 	}
 	found := &unstructured.UnstructuredList{}
 	found.SetGroupVersionKind(gvk.GroupVersion().WithKind(gvk.Kind + "List"))

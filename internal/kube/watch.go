@@ -217,7 +217,7 @@ func (k *Watch) pick(ctx context.Context, kind Kind, watched string) (schema.Gro
 	}
 	established := apihelpers.IsCRDConditionTrue(crd, apiextensionsv1.Established)
 	for _, version := range append([]string{watched}, kind.Versions...) {
-		if !apihelpers.HasServedCRDVersion(crd, version) || !established && version != watched {
+		if !apihelpers.HasServedCRDVersion(crd, version) || (!established && version != watched) {
 			continue
 		}
 		gvk := kind.WithVersion(version)

@@ -79,10 +79,14 @@ func release(ctx context.Context, lock resourcelock.Interface) error {
 		return nil
 	}
 	record, _, err := lock.Get(ctx)
-	if err != nil || record.HolderIdentity != lock.Identity() {
+	if err != nil {
 		return client.IgnoreNotFound(err)
 	}
-	record.HolderIdentity, record.LeaseDurationSeconds = "", 1
+	if record.HolderIdentity != lock.Identity() {
+		return nil
+	}
+	record.HolderIdentity = ""
+	record.LeaseDurationSeconds = 1
 	return lock.Update(ctx, *record)
 }
 

@@ -36,7 +36,8 @@ func (f Input) follow(mon inventory.Daemon) (Step, inventory.State) {
 // it stopped.
 func (f Input) restart(mon inventory.Daemon, why string) (Step, inventory.State) {
 	attempt, failed := mon.Export.Migration, f.failed(mon.Export.Migration)
-	attempt.Failed, attempt.RetryAt = failed.Failed, failed.RetryAt
+	attempt.Failed = failed.Failed
+	attempt.RetryAt = failed.RetryAt
 	return Step{Action: StartMon, Daemon: mon.Daemon, Migration: attempt}, inventory.State{Code: reason.MonNotReplaced, Detail: why}
 }
 

@@ -85,7 +85,10 @@ func Next(f Input) (Step, inventory.State) {
 func (f Input) isFinal() bool {
 	_, why := Next(f)
 	canFail := slices.ContainsFunc(f.Daemons, func(d inventory.Daemon) bool { return !d.Daemon.Type.IsMonOrOSD() })
-	return f.Cluster == nil || why.Code == reason.MigrationDone && !f.Cluster.Paused() && !canFail
+	if f.Cluster == nil {
+		return true
+	}
+	return why.Code == reason.MigrationDone && !f.Cluster.Paused() && !canFail
 }
 
 // restorePodIP returns the step that gives an MDS or mgr its pod IP again. One that was down at its global IP is tried again after a pause.
@@ -117,7 +120,9 @@ func (f Input) disabledReason() inventory.State {
 
 // stop returns the step that stops a mon, for the first time or again.
 func (f Input) stop(mon inventory.Daemon, attempt inventory.Migration) Step {
-	attempt.Since, attempt.Generation, attempt.RetryAt = f.Now.UTC().Truncate(time.Second), mon.Rollout.Generation, time.Time{}
+	attempt.Since = f.Now.UTC().Truncate(time.Second)
+	attempt.Generation = mon.Rollout.Generation
+	attempt.RetryAt = time.Time{}
 	attempt.Newest = ""
 	for _, other := range f.mons() {
 		if isLater(other.Daemon.ID, attempt.Newest) {

@@ -79,8 +79,11 @@ func (l *loop) setPause(ctx context.Context, cluster inventory.Cluster, pause bo
 // resumeDisabled resumes the reconciles of a CephCluster whose namespace was disabled during a migration.
 func (l *loop) resumeDisabled(ctx context.Context, namespace string) error {
 	cluster, err := l.view.Cluster(ctx, namespace)
-	if err != nil || cluster == nil {
+	if err != nil {
 		return err
+	}
+	if cluster == nil {
+		return nil
 	}
 	return l.setPause(ctx, *cluster, false)
 }

@@ -87,7 +87,8 @@ func (f Input) Sentence(step Step, why inventory.State) string {
 
 // quiet returns whether a change needs no event: other events report it, or the cluster had no daemons to migrate.
 func quiet(before, code reason.Code) bool {
-	return !code.Is(reason.Migration) || code == reason.MigrationDone && !before.Is(reason.Migration)
+	wasNeverMigrating := code == reason.MigrationDone && !before.Is(reason.Migration)
+	return !code.Is(reason.Migration) || wasNeverMigrating
 }
 
 var (

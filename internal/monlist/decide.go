@@ -113,7 +113,8 @@ func (f Input) correct(entries []monEntry) Decision {
 
 	d := Decision{Decision: admit.Allowed(reason.AlreadyRight), Wrong: wrong}
 	if len(wrong) > 0 || csiChanged {
-		d.Action, d.Code = admit.Rewrite, reason.EndpointsCorrected
+		d.Action = admit.Rewrite
+		d.Code = reason.EndpointsCorrected
 		d.Corrected = f.New.DeepCopy()
 		d.Corrected.Data[rook.EndpointsDataKey], d.Corrected.Data[rook.EndpointsCSIKey] = data, csi
 		if f.ByHand {
@@ -125,7 +126,8 @@ func (f Input) correct(entries []monEntry) Decision {
 		}
 	}
 	if len(malformed) > 0 {
-		d.Code, d.Message = reason.MalformedEndpoints, reason.Shorten(strings.Join(malformed, "; "), reason.MaxDetail)
+		d.Code = reason.MalformedEndpoints
+		d.Message = reason.Shorten(strings.Join(malformed, "; "), reason.MaxDetail)
 	}
 	return d
 }

@@ -115,7 +115,8 @@ const maxUnverified = 16
 func (f Input) Unverified() []string {
 	var ids []string
 	for _, e := range f.entries() {
-		isUnverified := HasHadDeployment(f.New, e.ID) || f.ByHand && !e.isReached && !e.address.IsValid()
+		isUnknownByHand := f.ByHand && !e.isReached && !e.address.IsValid()
+		isUnverified := HasHadDeployment(f.New, e.ID) || isUnknownByHand
 		if isUnverified && !f.Mons[e.ID].Deployed && CanBeDaemon(f.New, e.ID) && !slices.Contains(ids, e.ID) && len(ids) < maxUnverified {
 			ids = append(ids, e.ID)
 		}

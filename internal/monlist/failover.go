@@ -29,5 +29,7 @@ func FailoverUnderWay(cluster inventory.Cluster, endpoints *corev1.ConfigMap, mo
 			return true
 		}
 	}
-	return strings.Trim(endpoints.Data[rook.EndpointsOutOfQuorum], ", ") != "" || cluster.MonCount > 0 && len(listed) > cluster.MonCount
+	hasMonOutOfQuorum := strings.Trim(endpoints.Data[rook.EndpointsOutOfQuorum], ", ") != ""
+	hasExtraMon := cluster.MonCount > 0 && len(listed) > cluster.MonCount
+	return hasMonOutOfQuorum || hasExtraMon
 }

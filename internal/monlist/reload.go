@@ -32,7 +32,7 @@ type ReloadInput struct {
 // one. An operator that is not running reads everything when it starts.
 func DecideReload(f ReloadInput, now time.Time) (reload bool, requeueAfter time.Duration) {
 	switch {
-	case !f.RookMemory.Stale() && !f.Lost || !f.Cluster.IsReady() || f.Cluster.Paused():
+	case !f.RookMemory.Stale() && !f.Lost, !f.Cluster.IsReady(), f.Cluster.Paused():
 		return false, 0
 	case f.Lost && !f.Operator.Running:
 		// The first reconcile of the operator shows its memory.

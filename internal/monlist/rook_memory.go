@@ -122,7 +122,8 @@ func (r RookMemory) After(w OperatorWrite, now time.Time) (RookMemory, bool) {
 	after.Mons = slices.CompactFunc(reported, func(a, b Endpoint) bool { return a.ID == b.ID })
 	// Without a stored state the peer token counts as wrong, so that the first write that shows all of Rook's memory is stored.
 	if len(w.Wrong) > 0 || !r.Known() && w.FromMemory && w.NamesGlobalIP {
-		after.Operator, after.TokenCorrectSince = w.Operator, time.Time{}
+		after.Operator = w.Operator
+		after.TokenCorrectSince = time.Time{}
 		// This time only shows that the operator is running, so it need not be exact.
 		if now.Sub(r.Written) > writtenGrain {
 			after.Written = now.UTC().Truncate(time.Second)

@@ -66,7 +66,8 @@ func converse(ctx context.Context, conn net.Conn, endpoint netip.AddrPort, timeo
 }
 
 func (c Conversation) ended(verdict Verdict, err error) Conversation {
-	c.Verdict, c.Problem = verdict, err.Error()
+	c.Verdict = verdict
+	c.Problem = err.Error()
 	return c
 }
 
@@ -156,7 +157,8 @@ func (l line) readV1(result *Conversation, first []byte) error {
 	if err != nil {
 		return fmt.Errorf("%w: %w", errNotCeph, err)
 	}
-	result.Advertised, result.Seen = greeting.Advertised, greeting.Seen
+	result.Advertised = greeting.Advertised
+	result.Seen = greeting.Seen
 	return nil
 }
 
@@ -178,13 +180,15 @@ func (l line) exchangeV2(result *Conversation) error {
 	if err != nil {
 		return fmt.Errorf("%w: %w", errNotCeph, err)
 	}
-	result.Entity, result.Seen = hello.Entity, hello.Seen
+	result.Entity = hello.Entity
+	result.Seen = hello.Seen
 	if err := l.sendAuthRequest(0); err != nil {
 		return fmt.Errorf("send a small frame: %w", err)
 	}
 	err = l.sendAuthRequest(largeFrame)
 	if errors.Is(err, os.ErrDeadlineExceeded) {
-		result.Verdict, result.Problem = LargeFramesLost, fmt.Sprintf("it answers small frames, but not one of %d bytes", largeFrame)
+		result.Verdict = LargeFramesLost
+		result.Problem = fmt.Sprintf("it answers small frames, but not one of %d bytes", largeFrame)
 		return nil
 	}
 	if err != nil {

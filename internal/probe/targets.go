@@ -131,7 +131,8 @@ func ParseTarget(text string) (Target, error) {
 		address = text
 	}
 	if endpoint, err := netip.ParseAddrPort(address); err == nil {
-		target.Address, target.Ports = endpoint.Addr().Unmap(), []uint16{endpoint.Port()}
+		target.Address = endpoint.Addr().Unmap()
+		target.Ports = []uint16{endpoint.Port()}
 		if !named {
 			target.Want = kindAt(endpoint.Port())
 		}
@@ -141,7 +142,8 @@ func ParseTarget(text string) (Target, error) {
 	if err != nil {
 		return Target{}, fmt.Errorf("%q is no IP address: give one, with or without a port", text)
 	}
-	target.Address, target.Ports = ip.Unmap(), portsOf(target.Want)
+	target.Address = ip.Unmap()
+	target.Ports = portsOf(target.Want)
 	return target, nil
 }
 

@@ -126,12 +126,15 @@ func judge(want Entity, result Conversation, conversations []Conversation, range
 	}
 	switch {
 	case result.Entity != 0 && want != 0 && result.Entity != want:
-		result.Verdict, result.Problem = WrongDaemon, fmt.Sprintf("a daemon of kind %s answers, not %s", result.Entity, want)
+		result.Verdict = WrongDaemon
+		result.Problem = fmt.Sprintf("a daemon of kind %s answers, not %s", result.Entity, want)
 	case result.Verdict == LargeFramesLost:
 	case result.Protocol == "v1" && result.Advertised != result.Endpoint, v1 >= 0 && advertised.Addr() != result.Endpoint.Addr():
-		result.Verdict, result.Problem = AdvertisesOther, fmt.Sprintf("the daemon advertises %s, not %s", advertised, result.Endpoint)
+		result.Verdict = AdvertisesOther
+		result.Problem = fmt.Sprintf("the daemon advertises %s, not %s", advertised, result.Endpoint)
 	case len(ranges) > 0 && !slices.ContainsFunc(ranges, func(r netip.Prefix) bool { return r.Contains(result.Seen.Addr()) }):
-		result.Verdict, result.Problem = EgressNotGlobal, fmt.Sprintf("the daemon sees the source address %s, which is outside of the global IPs of this cluster", result.Seen)
+		result.Verdict = EgressNotGlobal
+		result.Problem = fmt.Sprintf("the daemon sees the source address %s, which is outside of the global IPs of this cluster", result.Seen)
 	}
 	return result
 }

@@ -66,7 +66,9 @@ func Identify(d *appsv1.Deployment) (Daemon, reason.Code) {
 		return Daemon{}, reason.FloatingMon
 	}
 	// Canaries have this label in every release. Rook marks the other mons only since v1.15.7.
-	if _, canary := d.Labels[CanaryLabel]; canary || app == MonApp && strings.HasSuffix(d.Name, canarySuffix) {
+	_, hasCanaryLabel := d.Labels[CanaryLabel]
+	hasCanaryName := app == MonApp && strings.HasSuffix(d.Name, canarySuffix)
+	if hasCanaryLabel || hasCanaryName {
 		return Daemon{}, reason.Canary
 	}
 	kind, id, ok := ParseName(d.Name)

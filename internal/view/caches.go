@@ -137,7 +137,9 @@ func keep(wanted []kube.Kind) toolscache.TransformFunc {
 // trimDefinition keeps the fields of a CustomResourceDefinition that kube.Watch reads. The schemas are large.
 func trimDefinition(crd *apiextensionsv1.CustomResourceDefinition) *apiextensionsv1.CustomResourceDefinition {
 	trimmed := &apiextensionsv1.CustomResourceDefinition{}
-	trimmed.Name, trimmed.UID, trimmed.ResourceVersion = crd.Name, crd.UID, crd.ResourceVersion
+	trimmed.Name = crd.Name
+	trimmed.UID = crd.UID
+	trimmed.ResourceVersion = crd.ResourceVersion
 	for _, v := range crd.Spec.Versions {
 		trimmed.Spec.Versions = append(trimmed.Spec.Versions,
 			apiextensionsv1.CustomResourceDefinitionVersion{Name: v.Name, Served: v.Served})

@@ -21,8 +21,11 @@ import (
 // and the pause.
 func (v *View) Cluster(ctx context.Context, namespace string) (*inventory.Cluster, error) {
 	found, err := v.oldestCluster(ctx, v.kinds, namespace)
-	if err != nil || found == nil {
+	if err != nil {
 		return nil, err
+	}
+	if found == nil {
+		return nil, nil
 	}
 	if !v.scope.IsComplete(namespace) {
 		return new(v.readCluster(found, nil)), nil
@@ -43,8 +46,11 @@ func (v *View) Cluster(ctx context.Context, namespace string) (*inventory.Cluste
 // LatestCluster returns the CephCluster from the API server, without the version of Rook and without the settings in other objects.
 func (v *View) LatestCluster(ctx context.Context, namespace string) (*inventory.Cluster, error) {
 	found, err := v.oldestCluster(ctx, kube.Reader{Objects: v.from.Live, Installed: v.kinds.Installed}, namespace)
-	if err != nil || found == nil {
+	if err != nil {
 		return nil, err
+	}
+	if found == nil {
+		return nil, nil
 	}
 	return new(v.readCluster(found, nil)), nil
 }

@@ -31,13 +31,17 @@ type Objects struct {
 func (o Objects) facts(daemon rook.Daemon) inventory.Daemon {
 	f := inventory.Daemon{Daemon: rook.Daemon{Type: daemon.Type, ID: daemon.ID, Namespace: daemon.Namespace}, Export: o.Export.Export}
 	if s := o.Service; s != nil {
-		f.ClusterIPs, f.Port, f.ServiceOwner = rook.ClusterIPs(s), rook.MonPort(s), rook.OwnerCluster(s)
+		f.ClusterIPs = rook.ClusterIPs(s)
+		f.Port = rook.MonPort(s)
+		f.ServiceOwner = rook.OwnerCluster(s)
 		f.Floating = s.Labels[rook.AppLabel] == rook.FloatingMonApp
 	}
 	if d := o.Deployment; d != nil {
 		switch identified, code := rook.Identify(d); code {
 		case "":
-			f.Daemon, f.Deployed, f.Rollout = identified, true, inventory.ReadRollout(d)
+			f.Daemon = identified
+			f.Deployed = true
+			f.Rollout = inventory.ReadRollout(d)
 			f.Stopped = f.Rollout.Replicas == 0
 			f.Address, _ = rook.Address(d)
 		case reason.FloatingMon:
@@ -73,8 +77,11 @@ func (v *View) Deployment(ctx context.Context, namespace, name string) (*appsv1.
 // service returns the Service of a daemon, or nil if there is none or if it is being deleted.
 func (v *View) service(ctx context.Context, namespace, name string) (*corev1.Service, error) {
 	service, err := kube.Get(ctx, v.from.Cached, namespace, name, "Service", &corev1.Service{})
-	if err != nil || service == nil || !isDaemonService(service) {
+	if err != nil {
 		return nil, err
+	}
+	if service == nil || !isDaemonService(service) {
+		return nil, nil
 	}
 	return service, nil
 }

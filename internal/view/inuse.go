@@ -27,7 +27,8 @@ func (v *View) Advertisers(ctx context.Context, address netip.Addr) ([]types.Nam
 // "". A running mon never changes its address, so it is never blocked.
 func (v *View) InUseBy(ctx context.Context, facts inventory.Daemon) (string, error) {
 	wanted := facts.Export.GlobalIP
-	if !facts.Export.Ready() || facts.Deployed && (facts.Daemon.Type == rook.Mon || facts.Address == wanted) {
+	keepsAddress := facts.Deployed && (facts.Daemon.Type == rook.Mon || facts.Address == wanted)
+	if !facts.Export.Ready() || keepsAddress {
 		return "", nil
 	}
 	others, err := v.Advertisers(ctx, wanted)
@@ -79,8 +80,11 @@ func (v *View) sleepingMonAt(ctx context.Context, namespace string, address neti
 	}
 	name := rook.Daemon{Type: rook.Mon, ID: id}.Name()
 	deployment, err := v.Deployment(ctx, namespace, name)
-	if err != nil || deployment == nil {
+	if err != nil {
 		return nil, err
+	}
+	if deployment == nil {
+		return nil, nil
 	}
 	if _, hasAddress := rook.Address(deployment); hasAddress {
 		return nil, nil

@@ -26,8 +26,11 @@ type NamespaceSettings struct {
 // NamespaceSettings returns the settings on the namespace. The cache has none for a namespace that is not enabled.
 func (v *View) NamespaceSettings(ctx context.Context, namespace string) (NamespaceSettings, error) {
 	found, err := kube.Get(ctx, v.from.Cached, "", namespace, "Namespace", &corev1.Namespace{})
-	if err != nil || found == nil {
+	if err != nil {
 		return NamespaceSettings{}, err
+	}
+	if found == nil {
+		return NamespaceSettings{}, nil
 	}
 	return readNamespaceSettings(found), nil
 }

@@ -115,8 +115,12 @@ func operatorNamespaceOfMons(deployments []appsv1.Deployment) string {
 // The result is the namespace of the CephCluster, or the only other enabled namespace with an operator. Other namespaces are
 // ignored, because anyone can label a Deployment there.
 func (v *View) findOperator(ctx context.Context, namespace string) (string, error) {
-	if own, err := v.operatorIn(ctx, namespace); err != nil || own != nil {
+	own, err := v.operatorIn(ctx, namespace)
+	if err != nil {
 		return namespace, err
+	}
+	if own != nil {
+		return namespace, nil
 	}
 	enabled, err := v.EnabledNamespaces(ctx)
 	if err != nil {

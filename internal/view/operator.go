@@ -60,7 +60,8 @@ func (v *View) Operator(ctx context.Context, namespace string) (operator rook.Op
 		return operator, nil
 	}
 	err = v.visitOperators(ctx, namespace, func(d *appsv1.Deployment) bool {
-		operator.Known, operator.Running = true, d.Status.ReadyReplicas > 0
+		operator.Known = true
+		operator.Running = d.Status.ReadyReplicas > 0
 		return operator.Running
 	})
 	return operator, err

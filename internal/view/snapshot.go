@@ -95,7 +95,8 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (Snapshot, error)
 		if err := v.addSettings(ctx, s.Cluster, services, deployments); err != nil {
 			return Snapshot{}, err
 		}
-		s.Health, s.Failover = rook.ReadHealth(cluster), inventory.ReadFailover(cluster)
+		s.Health = rook.ReadHealth(cluster)
+		s.Failover = inventory.ReadFailover(cluster)
 	}
 	if s.NamespaceSettings, err = v.NamespaceSettings(ctx, namespace); err != nil {
 		return Snapshot{}, err
@@ -130,7 +131,8 @@ func inOrder(namespace string, daemons map[string]inventory.Daemon, listed map[s
 	for id, address := range listed {
 		mon := rook.Daemon{Type: rook.Mon, ID: id, Namespace: namespace}
 		facts := daemons[mon.Name()]
-		facts.Daemon, facts.Listed = cmp.Or(facts.Daemon, mon), address
+		facts.Daemon = cmp.Or(facts.Daemon, mon)
+		facts.Listed = address
 		daemons[mon.Name()] = facts
 	}
 	rows := slices.AppendSeq(make([]inventory.Daemon, 0, len(daemons)), maps.Values(daemons))

@@ -117,8 +117,11 @@ func (v *View) AwaitCaches(ctx context.Context, namespace string) error {
 // server, because the cache can be outdated.
 func (v *View) Disabled(ctx context.Context, namespace string) (disabled, cleanup bool, err error) {
 	found, err := kube.Get(ctx, v.from.Live, "", namespace, "Namespace", &corev1.Namespace{})
-	if err != nil || found == nil || found.DeletionTimestamp != nil || found.Labels[v1alpha1.EnabledLabel] == "true" {
+	if err != nil {
 		return false, false, err
+	}
+	if found == nil || found.DeletionTimestamp != nil || found.Labels[v1alpha1.EnabledLabel] == "true" {
+		return false, false, nil
 	}
 	return true, found.Labels[v1alpha1.CleanupLabel] == "true", nil
 }

@@ -76,7 +76,8 @@ func (p *Provider) CheckNetwork(ctx context.Context, c client.Client, namespace 
 	found.denied, err = tryExternalIP(ctx, c, namespace, m.GlobalCIDRs[0].Addr())
 	// Services that existed before the plug-in was enabled keep their external IPs.
 	if isAllowed && !strings.Contains(found.denied, deniedForAll) {
-		found.denied, err = "", nil
+		found.denied = ""
+		err = nil
 	}
 	if found.denied != "" || err != nil {
 		return found.finding(), err

@@ -69,7 +69,8 @@ func (p *Provider) breakTie(ctx context.Context, req resolver.Request, answers [
 	if len(ips) == 1 {
 		i := slices.IndexFunc(answers, func(a resolver.Answer) bool { return a.IP == ips[0] })
 		// For a mon, use no address that differs from the GlobalIngressIP, which is the first answer.
-		if i == 0 || i > 0 && (!req.Permanent || ips[0] == req.Known) {
+		mayUseLater := !req.Permanent || ips[0] == req.Known
+		if i == 0 || (i > 0 && mayUseLater) {
 			return answers[i], nil
 		}
 	}
@@ -84,7 +85,8 @@ func (p *Provider) breakTie(ctx context.Context, req resolver.Request, answers [
 // GlobalIngressIP, while another Service has the address.
 func (p *Provider) verifyAllocation(ctx context.Context, answer resolver.Answer, req resolver.Request) *reason.Error {
 	// +guard=address-is-routed
-	needed := req.Permanent || req.New && answer.Source == SourceClusterImport
+	isNewFromImport := req.New && answer.Source == SourceClusterImport
+	needed := req.Permanent || isNewFromImport
 	// Submariner without Globalnet creates no internal Service. Guard has already accepted a ClusterIP.
 	if !needed || isLocal(answer.Source) || answer.IP == req.Known || resolver.Contains(req.ClusterIPs, answer.IP) {
 		return nil

@@ -65,7 +65,8 @@ func (p *Provider) ReadMembership(ctx context.Context) (Membership, error) {
 		Origin:      resolver.Origin{ClusterID: "--cluster-id", GlobalCIDRs: "--global-cidr"},
 	}
 	if m.ClusterID == "" {
-		m.ClusterID, m.Origin.ClusterID = own.ID, own.String()
+		m.ClusterID = own.ID
+		m.Origin.ClusterID = own.String()
 	}
 	if m.ClusterID == "" {
 		m.Origin.ClusterID = "ClusterProperty " + clusterPropertyName
@@ -103,7 +104,8 @@ func (m Membership) withClusters(all map[string][]netip.Prefix) Membership {
 	for id, ranges := range all {
 		switch {
 		case self[id] && len(m.GlobalCIDRs) == 0:
-			m.GlobalCIDRs, m.Origin.GlobalCIDRs = ranges, "Submariner's Cluster "+id
+			m.GlobalCIDRs = ranges
+			m.Origin.GlobalCIDRs = "Submariner's Cluster " + id
 		case !self[id] && known && len(ranges) > 0:
 			if m.PeerCIDRs == nil {
 				m.PeerCIDRs = map[string][]netip.Prefix{}
@@ -117,8 +119,11 @@ func (m Membership) withClusters(all map[string][]netip.Prefix) Membership {
 // clusterProperty returns the cluster ID from the About API, or "".
 func (p *Provider) clusterProperty(ctx context.Context) (string, error) {
 	object, err := p.cached.Get(ctx, clusterPropertyKind.GroupKind, types.NamespacedName{Name: clusterPropertyName})
-	if err != nil || object == nil {
+	if err != nil {
 		return "", err
+	}
+	if object == nil {
+		return "", nil
 	}
 	return strings.TrimSpace(text(object, []string{"spec", "value"})), nil
 }
@@ -134,8 +139,11 @@ func (s submarinerSelf) String() string { return "Submariner " + s.Namespace + "
 // submariner reads the Submariner object. The status has the current values, and the spec the wanted ones.
 func (p *Provider) submariner(ctx context.Context) (submarinerSelf, error) {
 	found, err := p.cached.List(ctx, submarinerKind.GroupKind, client.InNamespace(p.options.SubmarinerNamespace))
-	if err != nil || len(found) == 0 {
+	if err != nil {
 		return submarinerSelf{}, err
+	}
+	if len(found) == 0 {
+		return submarinerSelf{}, nil
 	}
 	object := slices.MinFunc(found, func(a, b unstructured.Unstructured) int {
 		return strings.Compare(a.GetName(), b.GetName())
