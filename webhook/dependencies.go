@@ -32,7 +32,7 @@ type View interface {
 	Export(ctx context.Context, namespace, name string) (inventory.Export, error)
 	Mons(ctx context.Context, namespace string) (map[string]inventory.Daemon, error)
 	LatestDaemon(ctx context.Context, daemon rook.Daemon) (inventory.Daemon, error)
-	InUseBy(ctx context.Context, facts inventory.Daemon) (string, error)
+	InUseBy(ctx context.Context, input inventory.Daemon) (string, error)
 }
 
 // GlobalRange is the range of this cluster's global IPs. It is implemented by *resolver.Resolver.

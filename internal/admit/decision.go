@@ -1,3 +1,4 @@
+// Package admit has the result of a decision of admission: allow, rewrite, hold or reject, and the JSON patch of a rewrite.
 package admit
 
 import (
@@ -16,7 +17,7 @@ const (
 	Allow Action = iota
 	// Rewrite lets it through corrected.
 	Rewrite
-	// Hold waits for the facts to change.
+	// Hold waits for the input to change.
 	Hold
 	// Refuse denies it.
 	Refuse

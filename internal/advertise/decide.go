@@ -1,3 +1,5 @@
+// Package advertise decides which address the Deployment of a daemon advertises, and writes it into the pod template. Its functions are
+// pure: no client, no clock, no log.
 package advertise
 
 import (

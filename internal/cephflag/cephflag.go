@@ -1,3 +1,4 @@
+// Package cephflag reads and sets the flags in the arguments of a Ceph daemon.
 package cephflag
 
 import (

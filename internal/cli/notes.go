@@ -79,12 +79,12 @@ func tokenLine(cluster inventory.Cluster, rookMemory monlist.RookMemory, daemons
 
 // readNamespace returns the state of a namespace for `status` and `plan`.
 func (c connection) readNamespace(ctx context.Context, namespace string) (migration.Input, error) {
-	facts, err := migration.ReadInput(ctx, c.view, namespace, manager.MigrationSettings(c.settings), time.Now())
-	if c := facts.Cluster; c != nil {
+	input, err := migration.ReadInput(ctx, c.view, namespace, manager.MigrationSettings(c.settings), time.Now())
+	if c := input.Cluster; c != nil {
 		// The settings of the manager contain this too, but the user may not be allowed to read them.
-		c.IPv6GlobalIPs = c.IPv6GlobalIPs || slices.ContainsFunc(facts.Daemons, func(d inventory.Daemon) bool { return d.Export.GlobalIP.Is6() })
+		c.IPv6GlobalIPs = c.IPv6GlobalIPs || slices.ContainsFunc(input.Daemons, func(d inventory.Daemon) bool { return d.Export.GlobalIP.Is6() })
 	}
-	return facts, err
+	return input, err
 }
 
 // migrationNotes returns the number of daemons to migrate, and what the next one waits for.

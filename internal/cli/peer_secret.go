@@ -63,7 +63,7 @@ func peerSecretCommand(version string) *cobra.Command {
 
 // peerSecret returns the Secret for the peer. The error is an unhealthyError if Rook has to write the token again.
 func (c connection) peerSecret(ctx context.Context, what mirrored) (*corev1.Secret, error) {
-	facts, err := c.planInput(ctx, c.namespace)
+	input, err := c.planInput(ctx, c.namespace)
 	if err != nil {
 		return nil, err
 	}
@@ -75,7 +75,7 @@ func (c connection) peerSecret(ctx context.Context, what mirrored) (*corev1.Secr
 		// Two peers of a cluster would get the same name.
 		return nil, errors.New("the name of the Secret needs the ID of this cluster, which is unknown. Set --cluster-id in the Deployment rook-clusterset")
 	}
-	tokenName, prefix, corrected := monlist.PeerTokenName(facts.Cluster.Name), monlist.PeerTokenName(m.ClusterID), "Rook reconciles"
+	tokenName, prefix, corrected := monlist.PeerTokenName(input.Cluster.Name), monlist.PeerTokenName(m.ClusterID), "Rook reconciles"
 	if what.key == "fs" {
 		// The mgr writes the mon_host of its last start into this token.
 		tokenName, prefix, corrected = "fs-peer-token-"+what.name, "fs-peer-token-"+m.ClusterID, "you restart the mgrs, and then Rook's operator"
@@ -95,7 +95,7 @@ func (c connection) peerSecret(ctx context.Context, what mirrored) (*corev1.Secr
 		return nil, err
 	}
 	var missing []string
-	for _, d := range facts.Daemons {
+	for _, d := range input.Daemons {
 		if d.Daemon.Type != rook.Mon {
 			continue
 		}

@@ -35,11 +35,11 @@ func planCommand(version string) *cobra.Command {
 		}
 		var all []migration.Input
 		for _, namespace := range namespaces {
-			facts, err := c.planInput(cmd.Context(), namespace)
+			input, err := c.planInput(cmd.Context(), namespace)
 			if err != nil {
 				return err
 			}
-			all = append(all, facts)
+			all = append(all, input)
 		}
 		if note := c.settingsNote(); note != "" {
 			printText(cmd.ErrOrStderr(), "WARNING: ", note)
@@ -50,21 +50,21 @@ func planCommand(version string) *cobra.Command {
 
 // planInput reads a namespace that has a CephCluster.
 func (c connection) planInput(ctx context.Context, namespace string) (migration.Input, error) {
-	facts, err := c.readNamespace(ctx, namespace)
+	input, err := c.readNamespace(ctx, namespace)
 	if err != nil {
 		return migration.Input{}, err
 	}
-	if facts.Cluster == nil {
+	if input.Cluster == nil {
 		if err := requireNamespace(ctx, c, namespace); err != nil {
 			return migration.Input{}, err
 		}
 		return migration.Input{}, fmt.Errorf("no CephCluster was found in namespace %s: select another one with -n", namespace)
 	}
-	if m, err := c.resolver.Membership(ctx); !facts.Enabled && (err != nil || facts.Cluster.AcceptsAny(m.GlobalCIDRs)) {
+	if m, err := c.resolver.Membership(ctx); !input.Enabled && (err != nil || input.Cluster.AcceptsAny(m.GlobalCIDRs)) {
 		// The addresses that afterEnabling assumes are in no network.
-		facts.Cluster.PublicNetwork = ""
+		input.Cluster.PublicNetwork = ""
 	}
-	return facts, nil
+	return input, nil
 }
 
 // printPlans prints the migration of each CephCluster. For a namespace that is not enabled, it prints what would happen after enabling it.
@@ -114,7 +114,7 @@ func printPlans(w io.Writer, output *outputFlags, all []migration.Input) error {
 	return err
 }
 
-// afterEnabling returns the facts as they will be after the namespace is enabled and all Services are exported.
+// afterEnabling returns the input as they will be after the namespace is enabled and all Services are exported.
 func afterEnabling(f migration.Input) migration.Input {
 	f.Enabled = true
 	f.Daemons = slices.Clone(f.Daemons)

@@ -61,22 +61,22 @@ func gatherStatus(ctx context.Context, c connection, namespace string, problems 
 	var rows []daemonStatus
 	var warnings, tokens []string
 	for _, ns := range namespaces {
-		facts, err := c.readNamespace(ctx, ns)
+		input, err := c.readNamespace(ctx, ns)
 		if err != nil {
 			return statusForm{}, err
 		}
-		for _, daemon := range facts.Daemons {
+		for _, daemon := range input.Daemons {
 			rows = append(rows, statusRow(daemon))
 		}
-		problems = append(problems, namespaceNotes(facts.Snapshot)...)
-		notes := migrationNotes(facts)
+		problems = append(problems, namespaceNotes(input.Snapshot)...)
+		notes := migrationNotes(input)
 		if note := c.settingsNote(); note != "" && len(notes) > 0 {
 			notes = append(notes, note)
 		}
 		warnings = append(warnings, notes...)
 		// No peer can use the token of a cluster without global IPs.
-		if facts.Cluster != nil && slices.ContainsFunc(facts.Daemons, func(d inventory.Daemon) bool { return d.Daemon.Type == rook.Mon && d.AtGlobalIP() }) {
-			tokens = append(tokens, tokenLine(*facts.Cluster, facts.RookMemory, facts.Daemons))
+		if input.Cluster != nil && slices.ContainsFunc(input.Daemons, func(d inventory.Daemon) bool { return d.Daemon.Type == rook.Mon && d.AtGlobalIP() }) {
+			tokens = append(tokens, tokenLine(*input.Cluster, input.RookMemory, input.Daemons))
 		}
 	}
 	form := newStatusForm(time.Now(), rows, problems)

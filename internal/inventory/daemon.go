@@ -1,3 +1,5 @@
+// Package inventory has what is known about a CephCluster, its daemons and their exports, and the state that follows from it. Its
+// functions are pure: no client, no clock, no log.
 package inventory
 
 import (

@@ -145,7 +145,7 @@ func blocked(f Input, d inventory.Daemon) inventory.State {
 	return when(f.Now.Before(at), reason.NotStarted, "the next try is after %s", clock(at))
 }
 
-// daemon returns the facts of a daemon.
+// daemon returns the state of a daemon.
 func (f Input) daemon(daemon rook.Daemon) (inventory.Daemon, bool) {
 	return find(f.Daemons, func(d inventory.Daemon) bool { return d.Daemon == daemon })
 }

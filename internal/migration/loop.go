@@ -37,7 +37,7 @@ const (
 	shortestPause = 100 * time.Millisecond
 	// pausePerDaemon makes the pause of a large cluster longer after its migration, because each reconcile reads all daemons.
 	pausePerDaemon = 100 * time.Millisecond
-	// stepTimeout limits the time of a step, from reading the facts to the last write. A large cluster also needs timePerDaemon to read
+	// stepTimeout limits the time of a step, from reading the input to the last write. A large cluster also needs timePerDaemon to read
 	// its objects page by page. A lost Lease ends the step earlier.
 	stepTimeout   = 5 * time.Second
 	timePerDaemon = 10 * time.Millisecond
@@ -80,9 +80,9 @@ func (l *loop) Reconcile(ctx context.Context, namespace string) (ctrl.Result, er
 		l.view.Store.ClearDenial(namespace, stepTask)
 		return ctrl.Result{}, l.resumeDisabled(ctx, namespace)
 	}
-	facts, err := ReadInput(ctx, l.view, namespace, l.settings, l.now())
+	input, err := ReadInput(ctx, l.view, namespace, l.settings, l.now())
 	if err == nil {
-		err = l.step(ctx, facts)
+		err = l.step(ctx, input)
 	} else {
 		err = errors.Join(err, l.resumeOverdue(ctx, namespace))
 	}
@@ -90,8 +90,8 @@ func (l *loop) Reconcile(ctx context.Context, namespace string) (ctrl.Result, er
 		return ctrl.Result{}, fmt.Errorf("migrate the cluster in %s: %w", namespace, err)
 	}
 	pause := l.settings.pause()
-	if facts.isFinal() {
-		l.reconciles.SetInterval(namespace, l.now(), max(pause, min(time.Duration(len(facts.Daemons))*pausePerDaemon, time.Minute)))
+	if input.isFinal() {
+		l.reconciles.SetInterval(namespace, l.now(), max(pause, min(time.Duration(len(input.Daemons))*pausePerDaemon, time.Minute)))
 		return ctrl.Result{}, nil
 	}
 	l.reconciles.SetInterval(namespace, l.now(), pause)
@@ -102,68 +102,68 @@ func (l *loop) Reconcile(ctx context.Context, namespace string) (ctrl.Result, er
 func (s Settings) pause() time.Duration { return max(min(s.Settle, longestPause), shortestPause) }
 
 // step does the next step for a cluster, if there is one, and begins or ends the pause of Rook's reconciles.
-func (l *loop) step(ctx context.Context, facts Input) error {
-	step, why := Next(facts)
-	stepCtx, cancel := context.WithTimeout(ctx, stepTimeout+time.Duration(len(facts.Daemons))*timePerDaemon)
+func (l *loop) step(ctx context.Context, input Input) error {
+	step, why := Next(input)
+	stepCtx, cancel := context.WithTimeout(ctx, stepTimeout+time.Duration(len(input.Daemons))*timePerDaemon)
 	defer cancel()
-	if step.Action != Wait || facts.ChangesPause(step) {
+	if step.Action != Wait || input.ChangesPause(step) {
 		// The cache can be outdated, and Rook may have started a reconcile since.
-		live, err := ReadInput(stepCtx, l.live, facts.Namespace, l.settings, l.now())
+		live, err := ReadInput(stepCtx, l.live, input.Namespace, l.settings, l.now())
 		if err != nil {
-			return errors.Join(err, l.resumeOverdue(ctx, facts.Namespace))
+			return errors.Join(err, l.resumeOverdue(ctx, input.Namespace))
 		}
-		facts = live
-		step, why = Next(facts)
+		input = live
+		step, why = Next(input)
 	}
 	// Rook may have begun a reconcile just before its pause changes, so the mon is only stopped after the next read.
-	isPostponed := step.Action == StopMon && facts.ChangesPause(step)
-	if isPostponed && !facts.Cluster.Paused() && facts.Now.Before(l.backoffs[facts.Namespace].until) {
+	isPostponed := step.Action == StopMon && input.ChangesPause(step)
+	if isPostponed && !input.Cluster.Paused() && input.Now.Before(l.backoffs[input.Namespace].until) {
 		return nil
 	}
-	err := l.try(stepCtx, facts, step, isPostponed)
-	denial := l.noteDenial(facts, step, why, err)
+	err := l.try(stepCtx, input, step, isPostponed)
+	denial := l.noteDenial(input, step, why, err)
 	switch {
 	case denial != nil:
-		l.publishDenial(facts, step, *denial)
+		l.publishDenial(input, step, *denial)
 	case err != nil && !apierrors.IsConflict(err):
-		l.publish(facts, step, inventory.State{Code: reason.StepFailed, Detail: err.Error()})
+		l.publish(input, step, inventory.State{Code: reason.StepFailed, Detail: err.Error()})
 	case err == nil && !isPostponed:
-		l.publish(facts, step, why)
+		l.publish(input, step, why)
 	}
-	if facts.Cluster == nil {
+	if input.Cluster == nil {
 		return err
 	}
-	pause := facts.pausesRook(step)
+	pause := input.pausesRook(step)
 	switch {
 	case apierrors.IsConflict(err):
 		// The next try has the newer object.
-		pause = pause && facts.Cluster.Paused()
+		pause = pause && input.Cluster.Paused()
 	case err != nil, denial != nil:
 		// Rook must not wait for a migration that makes no progress.
 		pause = false
-		if facts.Cluster.Paused() {
-			l.backoffs[facts.Namespace] = l.backoffs[facts.Namespace].afterFailure(facts.Now, max(l.settings.Settle, time.Second))
+		if input.Cluster.Paused() {
+			l.backoffs[input.Namespace] = l.backoffs[input.Namespace].afterFailure(input.Now, max(l.settings.Settle, time.Second))
 		}
 	case step.Action != Wait && !isPostponed:
-		delete(l.backoffs, facts.Namespace)
+		delete(l.backoffs, input.Namespace)
 	}
-	return errors.Join(err, l.setPause(ctx, *facts.Cluster, pause))
+	return errors.Join(err, l.setPause(ctx, *input.Cluster, pause))
 }
 
 // try does a step, unless it is postponed. It begins with a dry run if Rook is about to be paused for the step, or if it was denied before.
-func (l *loop) try(ctx context.Context, facts Input, step Step, isPostponed bool) (err error) {
+func (l *loop) try(ctx context.Context, input Input, step Step, isPostponed bool) (err error) {
 	if step.Action == Wait {
 		return nil
 	}
 	restarts := step.Action == StopMon || step.Action == WriteDaemon
-	if restarts && (isPostponed || l.view.Store.Denial(facts.Namespace, stepTask) != nil) {
-		err = l.dryRun(ctx, facts, step)
+	if restarts && (isPostponed || l.view.Store.Denial(input.Namespace, stepTask) != nil) {
+		err = l.dryRun(ctx, input, step)
 	}
 	if err == nil && !isPostponed {
-		err = l.execute(ctx, facts, step)
+		err = l.execute(ctx, input, step)
 	}
 	if err != nil {
-		return fmt.Errorf("%s %s/%s: %w", step.Action, facts.Namespace, step.Daemon.Name(), err)
+		return fmt.Errorf("%s %s/%s: %w", step.Action, input.Namespace, step.Daemon.Name(), err)
 	}
 	return nil
 }

@@ -88,7 +88,7 @@ func (l *loop) resumeDisabled(ctx context.Context, namespace string) error {
 	return l.setPause(ctx, *cluster, false)
 }
 
-// resumeOverdue ends a pause at its limit while the facts of the migration cannot be read. It needs only the CephCluster.
+// resumeOverdue ends a pause at its limit while the input of the migration cannot be read. It needs only the CephCluster.
 func (l *loop) resumeOverdue(ctx context.Context, namespace string) error {
 	cluster, err := l.view.LatestCluster(ctx, namespace)
 	if err != nil {

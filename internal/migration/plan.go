@@ -78,7 +78,7 @@ func (p *Plan) add(f Input, d inventory.Daemon, underWay bool) {
 	p.AtLeast += statusInterval + f.Settings.Settle
 }
 
-// ByHand returns the facts for an admin who does the next step: without the settings and the failed attempts that hold the leader.
+// ByHand returns the input for an admin who does the next step: without the settings and the failed attempts that hold the leader.
 func (f Input) ByHand() Input {
 	f.NamespaceSettings.Migrate = ""
 	f.Daemons = slices.Clone(f.Daemons)

@@ -29,7 +29,7 @@ type Input struct {
 	ByHand bool
 }
 
-// SkipReason returns why written mon endpoints are stored as they are, or "". The CephCluster is nil if there is none. The facts
+// SkipReason returns why written mon endpoints are stored as they are, or "". The CephCluster is nil if there is none. The input
 // of the mons are by their IDs.
 func SkipReason(written *corev1.ConfigMap, cluster *inventory.Cluster, mons map[string]inventory.Daemon) reason.Code {
 	if cluster != nil {

@@ -1,3 +1,5 @@
+// Package monlist reads Rook's mon list and its copies, and decides how to correct them and when Rook has to read the list again. Its
+// functions are pure: no client, no clock, no log.
 package monlist
 
 import (

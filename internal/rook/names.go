@@ -1,5 +1,5 @@
-// Package rook contains what rook-clusterset knows about Rook: names, labels, the objects with mon and OSD addresses, and how to
-// correct them. Its functions are pure: no client, no clock, no log.
+// Package rook knows the objects of Rook: their names and labels, the daemons that they stand for, and the network settings of a
+// CephCluster. Its functions are pure: no client, no clock, no log.
 package rook
 
 // The names that Rook uses, from v1.11 to v1.20.

@@ -28,7 +28,7 @@ type Objects struct {
 	Prepared bool
 }
 
-func (o Objects) facts(daemon rook.Daemon) inventory.Daemon {
+func (o Objects) state(daemon rook.Daemon) inventory.Daemon {
 	f := inventory.Daemon{Daemon: rook.Daemon{Type: daemon.Type, ID: daemon.ID, Namespace: daemon.Namespace}, Export: o.Export.Export}
 	if s := o.Service; s != nil {
 		f.ClusterIPs = rook.ClusterIPs(s)
@@ -93,26 +93,26 @@ func isDaemonService(service *corev1.Service) bool {
 	return ok && service.DeletionTimestamp == nil && (app == rook.FloatingMonApp || app == inventory.ServiceApp(kind))
 }
 
-// Mons returns the facts of each mon in the namespace with a Service, a ServiceExport or a Deployment, by ID.
+// Mons returns the state of each mon in the namespace with a Service, a ServiceExport or a Deployment, by ID.
 func (v *View) Mons(ctx context.Context, namespace string) (map[string]inventory.Daemon, error) {
 	daemons, err := v.daemons(ctx, resolver.Selection{Namespace: namespace, OnlyMons: true})
 	if err != nil {
 		return nil, err
 	}
 	mons := make(map[string]inventory.Daemon, len(daemons))
-	for _, facts := range daemons {
-		if facts, err = v.withCurrentAddress(ctx, facts, resolver.Cached); err != nil {
+	for _, state := range daemons {
+		if state, err = v.withCurrentAddress(ctx, state, resolver.Cached); err != nil {
 			return nil, err
 		}
-		if facts.InUseBy, err = v.InUseBy(ctx, facts); err != nil {
+		if state.InUseBy, err = v.InUseBy(ctx, state); err != nil {
 			return nil, err
 		}
-		mons[facts.Daemon.ID] = facts
+		mons[state.Daemon.ID] = state
 	}
 	return mons, nil
 }
 
-// DeployedMons returns the facts of the mons with a Deployment, sorted by ID. Unlike Mons, it asks no sources.
+// DeployedMons returns the state of the mons with a Deployment, sorted by ID. Unlike Mons, it asks no sources.
 func (v *View) DeployedMons(ctx context.Context, namespace string) (mons []inventory.Daemon, err error) {
 	deployments, err := v.deployments(ctx, client.InNamespace(namespace), resolver.OnlyMons)
 	for i := range deployments {
@@ -121,14 +121,14 @@ func (v *View) DeployedMons(ctx context.Context, namespace string) (mons []inven
 			if err != nil {
 				return nil, err
 			}
-			mons = append(mons, objects.facts(mon))
+			mons = append(mons, objects.state(mon))
 		}
 	}
 	slices.SortFunc(mons, func(a, b inventory.Daemon) int { return strings.Compare(a.Daemon.ID, b.Daemon.ID) })
 	return mons, err
 }
 
-// daemons returns the facts of the daemons in one namespace, by name.
+// daemons returns the state of the daemons in one namespace, by name.
 func (v *View) daemons(ctx context.Context, selected resolver.Selection) (map[string]inventory.Daemon, error) {
 	exports, err := v.exports(ctx, selected)
 	if err != nil {
@@ -165,7 +165,7 @@ func combine(namespace string, exports map[string]inventory.Export, services []c
 	for name := range names {
 		if kind, id, ok := rook.ParseName(name); ok {
 			objects := Objects{Service: serviceOf[name], Deployment: deploymentOf[name], Export: resolver.Export{Export: exports[name]}}
-			daemons[name] = objects.facts(rook.Daemon{Type: kind, ID: id, Namespace: namespace})
+			daemons[name] = objects.state(rook.Daemon{Type: kind, ID: id, Namespace: namespace})
 		}
 	}
 	return daemons
@@ -200,10 +200,10 @@ func (v *View) LatestDaemon(ctx context.Context, daemon rook.Daemon) (inventory.
 	if err != nil {
 		return inventory.Daemon{}, err
 	}
-	facts, err := v.withCurrentAddress(ctx, objects.facts(daemon), resolver.Live)
+	state, err := v.withCurrentAddress(ctx, objects.state(daemon), resolver.Live)
 	if err != nil {
 		return inventory.Daemon{}, err
 	}
-	facts.InUseBy, err = v.InUseBy(ctx, facts)
-	return facts, err
+	state.InUseBy, err = v.InUseBy(ctx, state)
+	return state, err
 }

@@ -20,11 +20,11 @@ func (v *View) Export(ctx context.Context, namespace, name string) (inventory.Ex
 	if err != nil {
 		return inventory.Export{}, err
 	}
-	facts := objects.facts(daemon)
-	if kind == rook.Mon || !facts.Export.Ready() {
-		facts, err = v.withCurrentAddress(ctx, facts, resolver.Cached)
+	state := objects.state(daemon)
+	if kind == rook.Mon || !state.Export.Ready() {
+		state, err = v.withCurrentAddress(ctx, state, resolver.Cached)
 	}
-	return facts.Export, err
+	return state.Export, err
 }
 
 func (v *View) export(ctx context.Context, namespace, name string) (resolver.Export, error) {

@@ -25,10 +25,10 @@ func (v *View) Advertisers(ctx context.Context, address netip.Addr) ([]types.Nam
 
 // InUseBy returns the daemon in an enabled namespace that prevents the given daemon from advertising the global IP of its export, or
 // "". A running mon never changes its address, so it is never blocked.
-func (v *View) InUseBy(ctx context.Context, facts inventory.Daemon) (string, error) {
-	wanted := facts.Export.GlobalIP
-	keepsAddress := facts.Deployed && (facts.Daemon.Type == rook.Mon || facts.Address == wanted)
-	if !facts.Export.Ready() || keepsAddress {
+func (v *View) InUseBy(ctx context.Context, state inventory.Daemon) (string, error) {
+	wanted := state.Export.GlobalIP
+	keepsAddress := state.Deployed && (state.Daemon.Type == rook.Mon || state.Address == wanted)
+	if !state.Export.Ready() || keepsAddress {
 		return "", nil
 	}
 	others, err := v.Advertisers(ctx, wanted)
@@ -48,11 +48,11 @@ func (v *View) InUseBy(ctx context.Context, facts inventory.Daemon) (string, err
 	}
 	// +guard=address-in-use
 	for _, other := range others {
-		if other == (types.NamespacedName{Namespace: facts.Daemon.Namespace, Name: facts.Daemon.Name()}) || !slices.Contains(namespaces, other.Namespace) {
+		if other == (types.NamespacedName{Namespace: state.Daemon.Namespace, Name: state.Daemon.Name()}) || !slices.Contains(namespaces, other.Namespace) {
 			continue
 		}
 		// +guard=address-in-other-namespace
-		if kind, _, _ := rook.ParseName(other.Name); kind != rook.Mon && facts.Daemon.Type != rook.Mon {
+		if kind, _, _ := rook.ParseName(other.Name); kind != rook.Mon && state.Daemon.Type != rook.Mon {
 			// An OSD that lost its global IP to this one gets another at its next update. If two were swapped, neither has to wait.
 			record, err := v.Store.Record(ctx, other.Namespace, other.Name)
 			if err != nil {

@@ -130,10 +130,10 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (Snapshot, error)
 func inOrder(namespace string, daemons map[string]inventory.Daemon, listed map[string]netip.Addr, cluster *inventory.Cluster) []inventory.Daemon {
 	for id, address := range listed {
 		mon := rook.Daemon{Type: rook.Mon, ID: id, Namespace: namespace}
-		facts := daemons[mon.Name()]
-		facts.Daemon = cmp.Or(facts.Daemon, mon)
-		facts.Listed = address
-		daemons[mon.Name()] = facts
+		state := daemons[mon.Name()]
+		state.Daemon = cmp.Or(state.Daemon, mon)
+		state.Listed = address
+		daemons[mon.Name()] = state
 	}
 	rows := slices.AppendSeq(make([]inventory.Daemon, 0, len(daemons)), maps.Values(daemons))
 	for i := range rows {
@@ -155,10 +155,10 @@ func inOrder(namespace string, daemons map[string]inventory.Daemon, listed map[s
 func addDenials(namespace string, daemons map[string]inventory.Daemon, denied []inventory.Denial) {
 	for i := range denied {
 		if daemon, ofDaemon := denied[i].Daemon(namespace); ofDaemon {
-			facts := daemons[daemon.Name()]
-			facts.Daemon = cmp.Or(facts.Daemon, daemon)
-			facts.Denial = &denied[i]
-			daemons[daemon.Name()] = facts
+			state := daemons[daemon.Name()]
+			state.Daemon = cmp.Or(state.Daemon, daemon)
+			state.Denial = &denied[i]
+			daemons[daemon.Name()] = state
 		}
 	}
 }

@@ -40,11 +40,11 @@ func checkCephFS(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 			continue
 		}
 		enabled++
-		facts, err := readCephFS(ctx, e.Client, e.ManagerNamespace, s)
+		objects, err := readCephFS(ctx, e.Client, e.ManagerNamespace, s)
 		if err != nil {
 			return diagnosis.Finding{}, err
 		}
-		if finding := facts.finding(); finding.Verdict != diagnosis.OK {
+		if finding := objects.finding(); finding.Verdict != diagnosis.OK {
 			return finding, nil
 		}
 	}

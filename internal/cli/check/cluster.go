@@ -267,7 +267,7 @@ func (e *Env) askSources(ctx context.Context, d inventory.Daemon) diagnosis.Find
 }
 
 func sourceFinding(d inventory.Daemon, address netip.Addr, refusal *reason.Error) diagnosis.Finding {
-	const do = "If this lasts for minutes: kubectl -n submariner-operator rollout restart deployment/submariner-lighthouse-agent"
+	const do = "If this lasts for minutes, restart the controller that publishes the addresses, such as Submariner's Lighthouse agent."
 	name, stored := d.Daemon.Namespace+"/"+d.Daemon.Name(), d.Export.GlobalIP
 	switch {
 	case refusal != nil:
