@@ -23,7 +23,8 @@ import (
 const (
 	// PageSize is the number of objects in one response of the API server. Each can have more than 1 MiB.
 	PageSize = 20
-	// storeInterval is the time between two looks whether an informer has stored an object, and storeTimeout limits the wait.
+	// storeInterval is the time between two looks whether an informer has stored an object, and storeTimeout limits the
+	// wait.
 	storeInterval = 5 * time.Millisecond
 	storeTimeout  = 30 * time.Second
 )
@@ -112,7 +113,8 @@ type filteredWatch struct {
 
 var errStopped = errors.New("the watch was stopped")
 
-// run passes on events until the watch ends. Between two events, it lists the namespaces that entered or left the Scope.
+// run passes on events until the watch ends. Between two events, it lists the namespaces that entered or left the
+// Scope.
 func (w *filteredWatch) run(ctx context.Context, upstream <-chan watch.Event) {
 	for {
 		var changed <-chan struct{}
@@ -133,6 +135,11 @@ func (w *filteredWatch) run(ctx context.Context, upstream <-chan watch.Event) {
 		select {
 		case event, isOpen := <-upstream:
 			if !isOpen || w.forward(event) != nil {
+				return
+			}
+			// The informer reads nothing after an error, and can start the next watch without a list. The filter must
+			// not count objects as held that this watch can no longer deliver.
+			if event.Type == watch.Error {
 				return
 			}
 		case <-changed:
@@ -189,11 +196,11 @@ func (w *filteredWatch) forward(event watch.Event) error {
 	return nil
 }
 
-// listAgain sends the events that give the informer the objects about a namespace in the form that the Scope now asks for. held are those
-// that it has. It returns when the informer has stored them.
+// listAgain sends the events that give the informer the objects about a namespace in the form that the Scope now asks
+// for. held are those that it has. It returns when the informer has stored them.
 //
-// A new list of all namespaces would be simpler. But an informer waits for up to a minute before it repeats one, and meanwhile its cache
-// would be outdated for every namespace.
+// A new list of all namespaces would be simpler. But an informer waits for up to a minute before it repeats one, and
+// meanwhile its cache would be outdated for every namespace.
 func (w *filteredWatch) listAgain(ctx context.Context, namespace string, held sets.Set[types.NamespacedName]) error {
 	var last client.Object
 	err := w.eachAbout(ctx, namespace, func(object client.Object) error {
