@@ -1,0 +1,71 @@
+package mcs_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
+	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
+)
+
+// movedTo returns an object of Submariner's namespace in another one.
+func movedTo(namespace, text string) string {
+	return strings.ReplaceAll(text, mcs.DefaultSubmarinerNamespace, namespace)
+}
+
+func TestSubmarinerIsTrustedOnlyInItsNamespace(t *testing.T) {
+	for name, tc := range map[string]struct {
+		setting, objectsIn string
+		isTrusted          bool
+	}{
+		"the default namespace":                    {"", mcs.DefaultSubmarinerNamespace, true},
+		"the configured namespace":                 {"elsewhere", "elsewhere", true},
+		"the namespace of a tenant":                {"", "a-tenant", false},
+		"the namespace of the CephCluster":         {"", "rook-ceph", false},
+		"the default if another one is configured": {"elsewhere", mcs.DefaultSubmarinerNamespace, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := fakeCluster{
+				options: mcs.Options{SubmarinerNamespace: tc.setting},
+				objects: objects(t, propertyA, movedTo(tc.objectsIn, submarinerA), movedTo(tc.objectsIn, clusterA),
+					movedTo(tc.objectsIn, clusterB), movedTo(tc.objectsIn, clusterImport)),
+			}.resolver(t)
+			membership, err := r.Membership(t.Context())
+			require.NoError(t, err)
+			require.Equal(t, tc.isTrusted, len(membership.GlobalCIDRs) > 0, "the range of this cluster")
+			require.Equal(t, tc.isTrusted, len(membership.PeerCIDRs) > 0, "the ranges of the peers")
+
+			answer, err := r.Resolve(t.Context(), monA())
+			require.Equal(t, tc.isTrusted, answer.IP.IsValid(), "the address in the ServiceImport: %v", err)
+		})
+	}
+}
+
+func TestCachesIgnoreWhatObjectsOutsideOfSubmarinersNamespaceClaim(t *testing.T) {
+	kinds := mcs.New(resolver.Clients{}, mcs.Options{SubmarinerNamespace: "elsewhere"}).Kinds()
+	for name, tc := range map[string]struct {
+		text string
+		// about is the namespace that has to be enabled for the caches to hold the object. It is empty for none.
+		about  string
+		isHeld bool
+	}{
+		"Submariner in its namespace":             {movedTo("elsewhere", submarinerA), "", true},
+		"Submariner of a tenant":                  {movedTo("a-tenant", submarinerA), "", false},
+		"Cluster in Submariner's namespace":       {movedTo("elsewhere", clusterB), "", true},
+		"Cluster of a tenant":                     {movedTo("a-tenant", clusterB), "", false},
+		"ServiceImport in Submariner's namespace": {movedTo("elsewhere", clusterImport), "rook-ceph", true},
+		"ServiceImport of a tenant":               {movedTo("a-tenant", clusterImport), "a-tenant", true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			o := object(t, tc.text)
+			i := slices.IndexFunc(kinds, func(k kube.Kind) bool { return k.Kind == o.GetKind() })
+			about, isHeld := kinds[i].Policy().Subject(o)
+			require.Equal(t, tc.about, about)
+			require.Equal(t, tc.isHeld, isHeld)
+		})
+	}
+}
