@@ -1,4 +1,5 @@
-// Package certs checks the serving certificate of the webhook, so that a replica is only ready if the API server can reach it over TLS.
+// Package certs checks the serving certificate of the webhook, so that a replica is only ready if the API server can
+// reach it over TLS.
 package certs
 
 import (
@@ -24,8 +25,8 @@ const (
 	ServiceName              = "rook-clusterset-webhook"
 )
 
-// Checker is the readiness check of the webhook. It fails until the serving certificate is loaded and a webhook of the configuration
-// has the CA that signed it.
+// Checker is the readiness check of the webhook. It fails until the serving certificate is loaded and a webhook of the
+// configuration has the CA that signed it.
 type Checker struct {
 	cached    client.Reader
 	certDir   string
@@ -54,7 +55,8 @@ func (c *Checker) Check(req *http.Request) error {
 	configuration := &admissionregistrationv1.MutatingWebhookConfiguration{}
 	switch err := c.cached.Get(req.Context(), client.ObjectKey{Name: WebhookConfigurationName}, configuration); {
 	case apierrors.IsNotFound(err):
-		return fmt.Errorf("there is no MutatingWebhookConfiguration %s, so the API server does not call the webhook", WebhookConfigurationName)
+		return fmt.Errorf("there is no MutatingWebhookConfiguration %s, so the API server does not call the webhook",
+			WebhookConfigurationName)
 	case err != nil:
 		return fmt.Errorf("read MutatingWebhookConfiguration %s: %w", WebhookConfigurationName, err)
 	}
@@ -62,9 +64,11 @@ func (c *Checker) Check(req *http.Request) error {
 	for _, certificate := range chain[1:] {
 		intermediates.AddCert(certificate)
 	}
-	options := x509.VerifyOptions{DNSName: ServiceName + "." + c.namespace + ".svc", Intermediates: intermediates, CurrentTime: c.now()}
-	// One webhook is enough. A release can add one while cert-manager's cainjector is down, and a replica that is not ready would fail
-	// the calls of all others too.
+	options := x509.VerifyOptions{
+		DNSName: ServiceName + "." + c.namespace + ".svc", Intermediates: intermediates, CurrentTime: c.now(),
+	}
+	// One webhook is enough. A release can add one while cert-manager's cainjector is down, and a replica that is not
+	// ready would fail the calls of all others too.
 	var first error
 	for i := range configuration.Webhooks {
 		err := verify(chain[0], &configuration.Webhooks[i], options)
@@ -79,19 +83,25 @@ func (c *Checker) Check(req *http.Request) error {
 }
 
 // verify returns why the API server does not trust the certificate when it calls the webhook, or nil.
-func verify(certificate *x509.Certificate, hook *admissionregistrationv1.MutatingWebhook, options x509.VerifyOptions) error {
+func verify(
+	certificate *x509.Certificate, hook *admissionregistrationv1.MutatingWebhook, options x509.VerifyOptions,
+) error {
 	options.Roots = x509.NewCertPool()
 	if !options.Roots.AppendCertsFromPEM(hook.ClientConfig.CABundle) {
-		return fmt.Errorf("webhook %s of MutatingWebhookConfiguration %s has no CA yet: cert-manager's cainjector puts it there", hook.Name, WebhookConfigurationName)
+		return fmt.Errorf(
+			"webhook %s of MutatingWebhookConfiguration %s has no CA yet: cert-manager's cainjector puts it there",
+			hook.Name, WebhookConfigurationName)
 	}
 	if _, err := certificate.Verify(options); err != nil {
-		return fmt.Errorf("webhook %s of MutatingWebhookConfiguration %s does not trust the serving certificate: %w", hook.Name, WebhookConfigurationName, err)
+		return fmt.Errorf("webhook %s of MutatingWebhookConfiguration %s does not trust the serving certificate: %w",
+			hook.Name, WebhookConfigurationName, err)
 	}
 	return nil
 }
 
 var expiryDesc = prometheus.NewDesc("rook_clusterset_certificate_expiry_timestamp_seconds",
-	"When the serving certificate of the webhook and of the metrics expires; there is none while there is no certificate.", nil, nil)
+	"When the serving certificate of the webhook and of the metrics expires; there is none while there is no "+
+		"certificate.", nil, nil)
 
 // Expiry reports when the serving certificate in CertDir expires. It reads the file at each scrape.
 type Expiry struct{ CertDir string }
@@ -99,7 +109,8 @@ type Expiry struct{ CertDir string }
 // Describe implements prometheus.Collector.
 func (Expiry) Describe(descs chan<- *prometheus.Desc) { descs <- expiryDesc }
 
-// Collect implements prometheus.Collector. If the certificate cannot be read, there is no metric, and the readiness probe reports the reason.
+// Collect implements prometheus.Collector. If the certificate cannot be read, there is no metric, and the readiness
+// probe reports the reason.
 func (e Expiry) Collect(metrics chan<- prometheus.Metric) {
 	if chain, err := cert.CertsFromFile(filepath.Join(e.CertDir, "tls.crt")); err == nil {
 		metrics <- prometheus.MustNewConstMetric(expiryDesc, prometheus.GaugeValue, float64(chain[0].NotAfter.Unix()))

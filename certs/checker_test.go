@@ -27,7 +27,9 @@ func builder(t *testing.T, objects ...client.Object) *fake.ClientBuilder {
 
 // configuration has one webhook for each bundle.
 func configuration(bundles ...[]byte) *admissionregistrationv1.MutatingWebhookConfiguration {
-	c := &admissionregistrationv1.MutatingWebhookConfiguration{ObjectMeta: metav1.ObjectMeta{Name: WebhookConfigurationName}}
+	c := &admissionregistrationv1.MutatingWebhookConfiguration{
+		ObjectMeta: metav1.ObjectMeta{Name: WebhookConfigurationName},
+	}
 	for i, bundle := range bundles {
 		c.Webhooks = append(c.Webhooks, admissionregistrationv1.MutatingWebhook{
 			Name:         []string{"deployments.rook-clusterset.io", "mon-endpoints.rook-clusterset.io"}[i],
@@ -78,27 +80,38 @@ func TestReadiness(t *testing.T) {
 			want: []string{"load the serving certificate", "private key does not match public key"},
 		},
 		"not ready with an expired certificate": {
-			dir: own.issue(t, servingName, hourAgo, now.Add(-time.Minute)), objects: []client.Object{configuration(own.bundle())},
-			want: []string{"does not trust the serving certificate", "has expired"},
+			dir:     own.issue(t, servingName, hourAgo, now.Add(-time.Minute)),
+			objects: []client.Object{configuration(own.bundle())},
+			want:    []string{"does not trust the serving certificate", "has expired"},
 		},
 		"not ready with a certificate of the future": {
-			dir: own.issue(t, servingName, inAnHour, now.Add(2*time.Hour)), objects: []client.Object{configuration(own.bundle())},
-			want: []string{"does not trust the serving certificate", "is not yet valid"},
+			dir:     own.issue(t, servingName, inAnHour, now.Add(2*time.Hour)),
+			objects: []client.Object{configuration(own.bundle())},
+			want:    []string{"does not trust the serving certificate", "is not yet valid"},
 		},
 		"not ready without a webhook configuration": {
-			dir: good, want: []string{"there is no MutatingWebhookConfiguration rook-clusterset, so the API server does not call the webhook"},
+			dir: good,
+			want: []string{
+				"there is no MutatingWebhookConfiguration rook-clusterset, so the API server does not call the webhook",
+			},
 		},
 		"not ready before a CA is injected": {
 			dir: good, objects: []client.Object{configuration(nil, nil)},
-			want: []string{"webhook deployments.rook-clusterset.io of MutatingWebhookConfiguration rook-clusterset has no CA yet"},
+			want: []string{
+				"webhook deployments.rook-clusterset.io of MutatingWebhookConfiguration rook-clusterset has no CA yet",
+			},
 		},
 		"not ready with another CA": {
 			dir: good, objects: []client.Object{configuration(other.bundle(), other.bundle())},
-			want: []string{"webhook deployments.rook-clusterset.io of MutatingWebhookConfiguration rook-clusterset does not trust the serving certificate"},
+			want: []string{
+				"webhook deployments.rook-clusterset.io of MutatingWebhookConfiguration rook-clusterset does not " +
+					"trust the serving certificate",
+			},
 		},
 		"not ready with a certificate for another Service": {
-			dir: own.issue(t, "other.rook-clusterset.svc", hourAgo, inAnHour), objects: []client.Object{configuration(own.bundle())},
-			want: []string{"does not trust the serving certificate", "not " + servingName},
+			dir:     own.issue(t, "other.rook-clusterset.svc", hourAgo, inAnHour),
+			objects: []client.Object{configuration(own.bundle())},
+			want:    []string{"does not trust the serving certificate", "not " + servingName},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -56,7 +56,8 @@ func TestWhatCIIsSaidToRunItRuns(t *testing.T) {
 	}
 }
 
-var ourCommand = regexp.MustCompile(`\brook-clusterset (check|gather|manager|peer-secret|plan|probe|status|version)\b([^|\n#]*)`)
+var ourCommand = regexp.MustCompile(
+	`\brook-clusterset (check|gather|manager|peer-secret|plan|probe|status|version)\b([^|\n#]*)`)
 
 func TestDocumentedCommandsUseExistingFlags(t *testing.T) {
 	commands := map[string]*cobra.Command{}
@@ -73,7 +74,8 @@ func TestDocumentedCommandsUseExistingFlags(t *testing.T) {
 			for _, match := range ourCommand.FindAllStringSubmatch(text, -1) {
 				called++
 				for word := range strings.FieldsSeq(match[2]) {
-					require.True(t, has(commands[match[1]].Flags(), word), "%s: %s has no flag %s", page.Path, match[1], word)
+					require.True(t, has(commands[match[1]].Flags(), word),
+						"%s: %s has no flag %s", page.Path, match[1], word)
 				}
 			}
 		}
@@ -99,10 +101,12 @@ var unsafeAdvice = map[string]struct {
 	pages   []string
 }{
 	"the stock manifest resets the image and the flags of another installation": {
-		regexp.MustCompile(`kubectl[^\n]* apply -f manifests/install\.yaml`), []string{"README.md", "install.md", "mirror.md"},
+		regexp.MustCompile(`kubectl[^\n]* apply -f manifests/install\.yaml`),
+		[]string{"README.md", "install.md", "mirror.md"},
 	},
 	"the label starts a migration": {
-		regexp.MustCompile(`label (ns|namespace) [^\n]*rook-clusterset\.io/enabled=true`), []string{"README.md", "install.md", "migration.md", "mirror.md", "recovery.md"},
+		regexp.MustCompile(`label (ns|namespace) [^\n]*rook-clusterset\.io/enabled=true`),
+		[]string{"README.md", "install.md", "migration.md", "mirror.md", "recovery.md"},
 	},
 	"another group can have a kind with this name, and kubectl then shows nothing": {
 		regexp.MustCompile(`(get|delete|describe) (\S+,)?service(ex|im)ports?[^.\w]`), nil,
@@ -112,7 +116,8 @@ var unsafeAdvice = map[string]struct {
 func TestAdviceIsSafeToPaste(t *testing.T) {
 	files, err := filepath.Glob("*.md")
 	require.NoError(t, err)
-	for _, file := range append(files, filepath.Join(root, "README.md"), filepath.Join(root, "manifests", "chart", "templates", "NOTES.txt")) {
+	for _, file := range append(files, filepath.Join(root, "README.md"),
+		filepath.Join(root, "manifests", "chart", "templates", "NOTES.txt")) {
 		for why, advice := range unsafeAdvice {
 			if !slices.Contains(advice.pages, filepath.Base(file)) {
 				require.Empty(t, advice.pattern.FindString(read(t, file)), "%s: %s", file, why)

@@ -53,10 +53,12 @@ func TestTheDesignNamesEachDirectoryOfTheEndToEndTests(t *testing.T) {
 var developerPages = []string{"design.md", "performance.md", "proof.md", "reliability.md", "simulation.md"}
 
 func TestPagesForUsersAreWrittenForUsers(t *testing.T) {
-	unclear := regexp.MustCompile(`(?i)switched (on|off)|stands? aside|left alone|whoever|nobody|(is|are) born|for want of|(is|are) told of`)
+	unclear := regexp.MustCompile(
+		`(?i)switched (on|off)|stands? aside|left alone|whoever|nobody|(is|are) born|for want of|(is|are) told of`)
 	for _, page := range userPages(t) {
 		text := read(t, filepath.Join(root, page))
-		require.Empty(t, unclear.FindAllString(text, -1), "%s: use subject, verb, object, and the terms of Kubernetes", page)
+		require.Empty(t, unclear.FindAllString(text, -1),
+			"%s: use subject, verb, object, and the terms of Kubernetes", page)
 		// networks.md names the test of each setting.
 		if page != "docs/networks.md" {
 			require.NotRegexp(t, `\bTest[A-Z]\w+`, text, "%s names a test", page)
@@ -81,9 +83,11 @@ func TestExamplesAreYAML(t *testing.T) {
 
 // TestPagesNameTheTestedVersions keeps the images and manifests of the tutorial at the versions that the tests use.
 func TestPagesNameTheTestedVersions(t *testing.T) {
-	certManager := regexp.MustCompile(`cert-manager/cert-manager (v[\d.]+)`).FindStringSubmatch(read(t, filepath.Join(root, "go.mod")))[1]
+	certManager := regexp.MustCompile(`cert-manager/cert-manager (v[\d.]+)`).FindStringSubmatch(
+		read(t, filepath.Join(root, "go.mod")))[1]
 	own := strings.TrimSpace(read(t, filepath.Join(root, "VERSION")))
-	named := regexp.MustCompile(`(?:cert-manager-[a-z]+:|cert-manager/releases/download/|(rook-clusterset):)(v[\d.]+\d)`)
+	named := regexp.MustCompile(
+		`(?:cert-manager-[a-z]+:|cert-manager/releases/download/|(rook-clusterset):)(v[\d.]+\d)`)
 	for _, page := range userPages(t) {
 		for _, match := range named.FindAllStringSubmatch(read(t, filepath.Join(root, page)), -1) {
 			want := certManager
@@ -100,7 +104,8 @@ func userPages(t *testing.T) []string {
 	t.Helper()
 	paths := []string{"README.md", "SECURITY.md"}
 	for _, page := range allPages(t) {
-		if name, ok := strings.CutPrefix(page.Path, "docs/"); ok && !strings.Contains(name, "/") && !slices.Contains(developerPages, name) {
+		if name, ok := strings.CutPrefix(page.Path, "docs/"); ok && !strings.Contains(name, "/") &&
+			!slices.Contains(developerPages, name) {
 			paths = append(paths, page.Path)
 		}
 	}
@@ -166,7 +171,8 @@ func TestEachTestThatAPageNamesIsThere(t *testing.T) {
 		return err
 	}))
 	for _, page := range allPages(t) {
-		for _, name := range regexp.MustCompile(`\bTest[A-Z]\w+`).FindAllString(read(t, filepath.Join(root, page.Path)), -1) {
+		for _, name := range regexp.MustCompile(`\bTest[A-Z]\w+`).FindAllString(read(t, filepath.Join(root, page.Path)),
+			-1) {
 			require.True(t, tests[name], "%s names %s, which is no test", page.Path, name)
 		}
 	}

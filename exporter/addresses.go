@@ -75,8 +75,8 @@ func (p *planner) refuse(wanted *inventory.Export, refusal *reason.Error) {
 	}
 }
 
-// isUnverified returns whether another daemon may have the known address by now. Then the sources are checked again after a while,
-// because Globalnet's internal Service is not watched.
+// isUnverified returns whether another daemon may have the known address by now. Then the sources are checked again
+// after a while, because Globalnet's internal Service is not watched.
 func isUnverified(code reason.Code) bool {
 	return code.Is(reason.Wrong) || code == reason.SourceUnreadable || code == reason.GlobalIPNotAllocated
 }

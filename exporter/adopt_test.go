@@ -14,7 +14,9 @@ import (
 
 // rooksOwner returns the ownerReferences that Rook sets in its own multi-cluster mode.
 func rooksOwner() []metav1.OwnerReference {
-	return []metav1.OwnerReference{{APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: testCluster, UID: testUID}}
+	return []metav1.OwnerReference{
+		{APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: testCluster, UID: testUID},
+	}
 }
 
 func rooksService(name string) *corev1.Service {
@@ -48,10 +50,12 @@ func TestOnlyObjectsOfRookCanBeAdopted(t *testing.T) {
 		owners  []metav1.OwnerReference
 		rooks   bool
 	}{
-		"a ServiceExport of Rook":                 {"", rooksOwner(), true},
-		"a Service of Rook":                       {"rook-ceph-operator", rooksOwner(), true},
-		"an object without an owner":              {"", nil, false},
-		"an object with another owner":            {"", []metav1.OwnerReference{{APIVersion: "v1", Kind: "ConfigMap", Name: "c"}}, false},
+		"a ServiceExport of Rook":    {"", rooksOwner(), true},
+		"a Service of Rook":          {"rook-ceph-operator", rooksOwner(), true},
+		"an object without an owner": {"", nil, false},
+		"an object with another owner": {
+			"", []metav1.OwnerReference{{APIVersion: "v1", Kind: "ConfigMap", Name: "c"}}, false,
+		},
 		"an object with another managed-by label": {"argocd", rooksOwner(), false},
 	} {
 		t.Run(name, func(t *testing.T) { require.Equal(t, c.rooks, rook.IsRooks(c.manager, c.owners)) })
@@ -60,7 +64,9 @@ func TestOnlyObjectsOfRookCanBeAdopted(t *testing.T) {
 
 func TestNothingIsAdoptedInRooksMultiClusterMode(t *testing.T) {
 	l := newLoop(t, enabledNamespace(), cephClusterObject(func(content map[string]any) {
-		content["spec"] = map[string]any{"network": map[string]any{"multiClusterService": map[string]any{"enabled": true}}}
+		content["spec"] = map[string]any{
+			"network": map[string]any{"multiClusterService": map[string]any{"enabled": true}},
+		}
 	}))
 	export := newExport(serviceExport, rookDaemon(osd0))
 	export.SetLabels(nil)

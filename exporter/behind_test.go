@@ -44,7 +44,9 @@ func TestMonIsNotForgottenIfTheCacheIsOld(t *testing.T) {
 			if c.deployed {
 				l.create(deployment(monA, "242.0.0.1"))
 			}
-			behind := oldList{hides[*appsv1.Deployment, *appsv1.DeploymentList]{l.client}, endpointsOf("b=242.0.0.2:6789")}
+			behind := oldList{
+				hides[*appsv1.Deployment, *appsv1.DeploymentList]{l.client}, endpointsOf("b=242.0.0.2:6789"),
+			}
 			l.readFrom(behind)
 			l.reconcile()
 			require.Equal(t, c.lives, l.export(monA).Advertised.IsValid())

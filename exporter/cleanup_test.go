@@ -36,19 +36,27 @@ func TestUnusedExportIsRemovedAfterTheGracePeriod(t *testing.T) {
 		advertised bool
 		remove     bool
 	}{
-		"an OSD that advertises the address":              {facts: deployed(osd0, at)},
-		"an OSD that no longer advertises the address":    {facts: deployed(osd0, ""), remove: true},
-		"an address that another daemon advertises":       {facts: deployed(osd0, ""), advertised: true},
-		"a deleted OSD without a stored address":          {facts: orphan(osd0, without), remove: true},
-		"a mon that advertises the address":               {facts: deployed(monA, at)},
-		"a mon whose address is in Rook's list":           {facts: orphan(monA, func(f *input) { f.listed = addr(at) })},
-		"a stopped mon":                                   {facts: deployed(monA, "")},
-		"a deleted mon":                                   {facts: orphan(monA, func(*input) {}), remove: true},
-		"a mon that advertises its ClusterIP":             {facts: with(deployed(monA, clusterIP), withService), remove: true},
-		"a mon on the host network":                       {facts: with(deployed(monA, "192.168.0.1"), func(f *input) { f.deployment.Spec.Template.Spec.HostNetwork = true }), remove: true},
+		"an OSD that advertises the address":           {facts: deployed(osd0, at)},
+		"an OSD that no longer advertises the address": {facts: deployed(osd0, ""), remove: true},
+		"an address that another daemon advertises":    {facts: deployed(osd0, ""), advertised: true},
+		"a deleted OSD without a stored address":       {facts: orphan(osd0, without), remove: true},
+		"a mon that advertises the address":            {facts: deployed(monA, at)},
+		"a mon whose address is in Rook's list":        {facts: orphan(monA, func(f *input) { f.listed = addr(at) })},
+		"a stopped mon":                                {facts: deployed(monA, "")},
+		"a deleted mon":                                {facts: orphan(monA, func(*input) {}), remove: true},
+		"a mon that advertises its ClusterIP": {
+			facts: with(deployed(monA, clusterIP), withService), remove: true,
+		},
+		"a mon on the host network": {
+			facts: with(deployed(monA, "192.168.0.1"), func(f *input) {
+				f.deployment.Spec.Template.Spec.HostNetwork = true
+			}), remove: true,
+		},
 		"an OSD with an address, and no stored address":   {facts: with(deployed(osd0, at), without)},
 		"an OSD with another address than the stored one": {facts: deployed(osd0, "242.0.0.9")},
-		"a mon with an address, and no stored address":    {facts: with(with(deployed(monA, at), withService), without)},
+		"a mon with an address, and no stored address": {
+			facts: with(with(deployed(monA, at), withService), without),
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := makeCleanupPlan(c.facts, c.advertised)
@@ -65,7 +73,9 @@ func TestUnusedExportIsRemovedAfterTheGracePeriod(t *testing.T) {
 func TestFailedCleanupDoesNotBlockOthers(t *testing.T) {
 	l := newLoop(t, enabledNamespace(), cephClusterObject(nil), endpointsOf(""))
 	l.relabel(map[string]string{v1alpha1.CleanupLabel: "true"})
-	mons := []string{monA, "rook-ceph-mon-b", "rook-ceph-mon-c", "rook-ceph-mon-d", "rook-ceph-mon-e", "rook-ceph-mon-f"}
+	mons := []string{
+		monA, "rook-ceph-mon-b", "rook-ceph-mon-c", "rook-ceph-mon-d", "rook-ceph-mon-e", "rook-ceph-mon-f",
+	}
 	for _, name := range mons {
 		l.record(rookDaemon(name), inventory.Record{OrphanedSince: noon.Add(-2 * time.Hour)})
 	}

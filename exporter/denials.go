@@ -10,7 +10,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// errPostponed means that a reconcile did not try a write that may still be needed. So an earlier denial of that write stays.
+// errPostponed means that a reconcile did not try a write that may still be needed. So an earlier denial of that write
+// stays.
 var errPostponed = errors.New("the write is postponed")
 
 // creationRetry is longer than Rook waits before it tries again to create an OSD. Its backoff ends at 1,000 s.
@@ -19,9 +20,11 @@ const creationRetry = 30 * time.Minute
 // taskOf returns the name under which the view has the denied write of a target.
 func taskOf(to target) string { return "export " + to.Name }
 
-// reportDenial records whether a reconcile ended with a denied write, and creates an event for a new denial. It returns the result of
-// the reconcile. A denied write is repeated after as long as it has been denied, within limits.
-func (t clusterReconciler) reportDenial(ctx context.Context, to target, requeueAfter time.Duration, err error) (time.Duration, error) {
+// reportDenial records whether a reconcile ended with a denied write, and creates an event for a new denial. It returns
+// the result of the reconcile. A denied write is repeated after as long as it has been denied, within limits.
+func (t clusterReconciler) reportDenial(
+	ctx context.Context, to target, requeueAfter time.Duration, err error,
+) (time.Duration, error) {
 	denial, isDenied := errors.AsType[*inventory.Denial](err)
 	switch {
 	case err == nil:
@@ -33,7 +36,10 @@ func (t clusterReconciler) reportDenial(ctx context.Context, to target, requeueA
 		return 0, err
 	}
 	if t.view.Store.SetDenial(to.Namespace, taskOf(to), *denial, t.Now()) {
-		n := note{code: reason.WriteDenied, action: denial.Action(), subject: "CephCluster " + t.cluster.Name, detail: denial.State(to.Namespace).Detail}
+		n := note{
+			code: reason.WriteDenied, action: denial.Action(), subject: "CephCluster " + t.cluster.Name,
+			detail: denial.State(to.Namespace).Detail,
+		}
 		name := ""
 		if daemon, ofDaemon := denial.Daemon(to.Namespace); ofDaemon {
 			n.subject = daemon.String()
@@ -45,8 +51,8 @@ func (t clusterReconciler) reportDenial(ctx context.Context, to target, requeueA
 	return min(max(denied, minRetryPause), maxRetryPause), nil
 }
 
-// waitsForRook returns whether the export of a new OSD was denied, and Rook has not tried the OSD again yet. Between its attempts, no
-// object of the cluster names the OSD.
+// waitsForRook returns whether the export of a new OSD was denied, and Rook has not tried the OSD again yet. Between
+// its attempts, no object of the cluster names the OSD.
 func (t clusterReconciler) waitsForRook(f input) bool {
 	if f.daemon.Type != rook.OSD || f.deployment != nil || f.prepared || f.export.Exists {
 		return false

@@ -15,13 +15,15 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// The bounds of the pause between two checks of a disabled namespace, or of a daemon of a disabled type, that has exports.
+// The bounds of the pause between two checks of a disabled namespace, or of a daemon of a disabled type, that has
+// exports.
 const (
 	maxDisabledPause = 10 * time.Minute
 	minDisabledPause = 500 * time.Millisecond
 )
 
-// runDisabled reports the exports that remain in a disabled namespace. If an admin asks for it, it removes those that no daemon uses.
+// runDisabled reports the exports that remain in a disabled namespace. If an admin asks for it, it removes those that
+// no daemon uses.
 func (t clusterReconciler) runDisabled(ctx context.Context, to target) (time.Duration, error) {
 	if to.Name != "" {
 		// One event reports all exports.
@@ -46,7 +48,9 @@ func (t clusterReconciler) runDisabled(ctx context.Context, to target) (time.Dur
 	}
 	t.recordNews(ctx, remaining[0], []note{{
 		code: reason.NamespaceDisabled, subject: "Namespace " + to.Namespace,
-		detail: "label it " + v1alpha1.EnabledLabel + "=true again, which migrates daemons that lost their global IPs, or delete its ServiceExports once no daemon advertises a global IP",
+		detail: "label it " + v1alpha1.EnabledLabel +
+			"=true again, which migrates daemons that lost their global IPs, or delete its ServiceExports once no " +
+			"daemon advertises a global IP",
 	}})
 	if !cleanup {
 		return t.disabledPause(), nil
@@ -76,7 +80,8 @@ func (t clusterReconciler) cleanUp(ctx context.Context, namespace, name string) 
 	if !ok {
 		return nil
 	}
-	f, err := t.gather(ctx, resolver.Live, rook.Daemon{Type: kind, ID: id, Namespace: namespace, Cluster: t.cluster.Name})
+	f, err := t.gather(ctx, resolver.Live,
+		rook.Daemon{Type: kind, ID: id, Namespace: namespace, Cluster: t.cluster.Name})
 	if err != nil {
 		return err
 	}
@@ -90,7 +95,8 @@ func (t clusterReconciler) cleanUp(ctx context.Context, namespace, name string) 
 	return t.execute(ctx, f, makeCleanupPlan(f, len(advertisers) > 0))
 }
 
-// makeCleanupPlan returns the plan for an export that is no longer wanted. advertised is true if a daemon advertises its global IP.
+// makeCleanupPlan returns the plan for an export that is no longer wanted. advertised is true if a daemon advertises
+// its global IP.
 func makeCleanupPlan(f input, advertised bool) step {
 	p := planner{input: f}
 	p.planCleanup(f.usesGlobalIP(advertised))

@@ -34,8 +34,13 @@ func TestDisabledNamespaceWithExportsIsReportedOnce(t *testing.T) {
 	l.relabel(nil)
 	_, writes, events := l.reconcile()
 	require.Empty(t, writes)
-	require.Equal(t, []string{"NamespaceDisabled: Namespace rook-ceph is disabled but has exported daemons: their addresses are no longer kept, " +
-		"and what Rook writes is not corrected: label it rook-clusterset.io/enabled=true again, which migrates daemons that lost their global IPs, or delete its ServiceExports once no daemon advertises a global IP"}, events)
+	require.Equal(
+		t, []string{
+			"NamespaceDisabled: Namespace rook-ceph is disabled but has exported daemons: their addresses are no " +
+				"longer kept, and what Rook writes is not corrected: label it rook-clusterset.io/enabled=true again, " +
+				"which migrates daemons that lost their global IPs, or delete its ServiceExports once no daemon " +
+				"advertises a global IP",
+		}, events)
 	_, _, events = l.reconcile()
 	require.Empty(t, events)
 }

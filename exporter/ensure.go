@@ -20,8 +20,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// Ensurer makes the writes that admission needs at once, without waiting for the leader's reconcile loop. Every replica may make them:
-// each is idempotent.
+// Ensurer makes the writes that admission needs at once, without waiting for the leader's reconcile loop. Every replica
+// may make them: each is idempotent.
 type Ensurer struct {
 	*keeper.Keeper
 	provider resolver.Provider
@@ -34,8 +34,8 @@ func NewEnsurer(v *view.View, writer kube.Writer, live client.Reader) *Ensurer {
 	return &Ensurer{Keeper: keeper.New(v, writer, live), provider: v.Resolver.Provider, writer: writer, live: live}
 }
 
-// EnsureExport creates the export of a daemon, and its Service unless it is a mon, if they do not exist. It does not change objects of
-// other owners, and then returns a *reason.Error.
+// EnsureExport creates the export of a daemon, and its Service unless it is a mon, if they do not exist. It does not
+// change objects of other owners, and then returns a *reason.Error.
 func (e *Ensurer) EnsureExport(ctx context.Context, daemon rook.Daemon, cluster inventory.Cluster) error {
 	if _, installed := e.provider.ExportKind(); !installed {
 		return reason.Errorf(reason.NoServiceExportKind, "%s", daemon.Key())

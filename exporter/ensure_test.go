@@ -77,7 +77,10 @@ func TestNothingIsCreatedIfServiceExportIsNotInstalled(t *testing.T) {
 // firstMon returns the facts of a mon that Rook will create.
 func firstMon() map[string]inventory.Daemon {
 	return map[string]inventory.Daemon{"a": {
-		Export:     inventory.Export{Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: inventory.Record{GlobalIP: addr("242.0.0.1")}},
+		Export: inventory.Export{
+			Exists: true, Managed: true, Valid: metav1.ConditionTrue,
+			Record: inventory.Record{GlobalIP: addr("242.0.0.1")},
+		},
 		ClusterIPs: []netip.Addr{addr("10.96.0.1")}, Port: 6789, ServiceOwner: testUID,
 	}}
 }
@@ -102,7 +105,10 @@ func TestFirstMonIsStoredAfterAConflict(t *testing.T) {
 	require.NoError(t, ensurer.StoreEndpoints(t.Context(), aCluster().cluster, firstMon()))
 	stored := &corev1.ConfigMap{}
 	require.NoError(t, l.client.Get(t.Context(), key, stored))
-	require.Equal(t, map[string]string{rook.EndpointsDataKey: "a=242.0.0.1:6789", rook.EndpointsMaxMonIDKey: "-1", rook.EndpointsCSIKey: ""}, stored.Data)
+	require.Equal(
+		t, map[string]string{
+			rook.EndpointsDataKey: "a=242.0.0.1:6789", rook.EndpointsMaxMonIDKey: "-1", rook.EndpointsCSIKey: "",
+		}, stored.Data)
 
 	before := writes
 	require.NoError(t, ensurer.StoreEndpoints(t.Context(), aCluster().cluster, firstMon()))
@@ -115,7 +121,8 @@ func TestFirstMonIsStoredIfThereIsNoList(t *testing.T) {
 	require.Empty(t, l.writes)
 	require.NoError(t, l.ensurer.StoreEndpoints(t.Context(), aCluster().cluster, firstMon()))
 	stored := &corev1.ConfigMap{}
-	require.NoError(t, l.client.Get(t.Context(), types.NamespacedName{Namespace: testNamespace, Name: rook.MonEndpointsName}, stored))
+	require.NoError(t,
+		l.client.Get(t.Context(), types.NamespacedName{Namespace: testNamespace, Name: rook.MonEndpointsName}, stored))
 	require.Equal(t, "a=242.0.0.1:6789", stored.Data[rook.EndpointsDataKey])
 }
 

@@ -35,7 +35,8 @@ func (t clusterReconciler) execute(ctx context.Context, f input, s step) error {
 	return err
 }
 
-// update changes existing objects of a daemon. It comes last, so that its denial does not keep a new address out of the record.
+// update changes existing objects of a daemon. It comes last, so that its denial does not keep a new address out of the
+// record.
 func (t clusterReconciler) update(ctx context.Context, f input, s step) error {
 	if s.apply != nil && !s.appliesFirst(f) {
 		if err := t.ensurer.applyService(ctx, s.apply); err != nil {
@@ -48,7 +49,8 @@ func (t clusterReconciler) update(ctx context.Context, f input, s step) error {
 	return nil
 }
 
-// errOutdated means that a step was not carried out because the cache is behind. Its next change starts another reconcile.
+// errOutdated means that a step was not carried out because the cache is behind. Its next change starts another
+// reconcile.
 var errOutdated = errors.New("the cache is outdated")
 
 func (t clusterReconciler) write(ctx context.Context, f input, s step) error {
@@ -94,7 +96,8 @@ func (t clusterReconciler) adopt(ctx context.Context, f input, ofRook objects) e
 	return nil
 }
 
-// verifyMissing returns errOutdated if the API server has the daemon, or another export of it, although the cache lacks them.
+// verifyMissing returns errOutdated if the API server has the daemon, or another export of it, although the cache lacks
+// them.
 func (t clusterReconciler) verifyMissing(ctx context.Context, f input) error {
 	if f.live {
 		return nil

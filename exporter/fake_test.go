@@ -45,7 +45,10 @@ type clusterFacts struct {
 // aCluster returns the facts of a CephCluster without daemons.
 func aCluster() clusterFacts {
 	return clusterFacts{
-		cluster:     inventory.Cluster{Namespace: testNamespace, Name: testCluster, UID: testUID, CephVersion: "18.2.7-0", RookVersion: "v1.17.9", Phase: "Ready"},
+		cluster: inventory.Cluster{
+			Namespace: testNamespace, Name: testCluster, UID: testUID, CephVersion: "18.2.7-0", RookVersion: "v1.17.9",
+			Phase: "Ready",
+		},
 		services:    map[string]*corev1.Service{},
 		deployments: map[string]*appsv1.Deployment{},
 		exports:     map[string]resolver.Export{},
@@ -80,13 +83,16 @@ func monService(name, clusterIP string) *corev1.Service {
 	return &corev1.Service{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: testNamespace, Name: name, UID: types.UID(name + "-service"), ResourceVersion: "1",
-			Labels:          map[string]string{rook.AppLabel: rook.MonApp, v1alpha1.ManagedByLabel: "rook-ceph-operator"},
-			OwnerReferences: []metav1.OwnerReference{{APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: testCluster, UID: testUID}},
+			Labels: map[string]string{rook.AppLabel: rook.MonApp, v1alpha1.ManagedByLabel: "rook-ceph-operator"},
+			OwnerReferences: []metav1.OwnerReference{
+				{APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: testCluster, UID: testUID},
+			},
 		},
 		Spec: corev1.ServiceSpec{
 			Type: corev1.ServiceTypeClusterIP, ClusterIP: clusterIP, ClusterIPs: []string{clusterIP},
 			Selector: map[string]string{
-				"app": "rook-ceph-mon", "ceph_daemon_id": id, "mon": id, "mon_cluster": testNamespace, "rook_cluster": testNamespace,
+				"app": "rook-ceph-mon", "ceph_daemon_id": id, "mon": id, "mon_cluster": testNamespace,
+				"rook_cluster": testNamespace,
 			},
 			Ports: []corev1.ServicePort{monPort(6789), monPort(3300)},
 		},
@@ -115,12 +121,15 @@ func deployment(name, publicAddr string) *appsv1.Deployment {
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: testNamespace, Name: name, UID: types.UID(name + "-deployment"), Labels: labels,
 			OwnerReferences: []metav1.OwnerReference{{
-				APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: testCluster, UID: testUID, Controller: new(true),
+				APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: testCluster, UID: testUID,
+				Controller: new(true),
 			}},
 		},
 		Spec: appsv1.DeploymentSpec{Template: corev1.PodTemplateSpec{Spec: corev1.PodSpec{
 			InitContainers: []corev1.Container{{Name: "init-mon-fs", Command: []string{"ceph-mon"}, Args: args}},
-			Containers:     []corev1.Container{{Name: string(d.Type), Command: []string{"ceph-" + string(d.Type)}, Args: args}},
+			Containers: []corev1.Container{
+				{Name: string(d.Type), Command: []string{"ceph-" + string(d.Type)}, Args: args},
+			},
 		}}},
 	}
 }

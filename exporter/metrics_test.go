@@ -18,7 +18,8 @@ import (
 func TestMetricsContainTheStateOfEachDaemon(t *testing.T) {
 	l := newLoop(t, enabledNamespace(), cephClusterObject(nil))
 	l.record(rookDaemon(monA), inventory.Record{GlobalIP: addr("242.0.0.9"), Advertised: addr("242.0.0.1")})
-	l.record(rookDaemon("rook-ceph-mon-b"), inventory.Record{GlobalIP: addr("242.0.0.2"), Advertised: addr("242.0.0.2"), Refused: reason.SourcesDisagree})
+	l.record(rookDaemon("rook-ceph-mon-b"),
+		inventory.Record{GlobalIP: addr("242.0.0.2"), Advertised: addr("242.0.0.2"), Refused: reason.SourcesDisagree})
 	l.record(rookDaemon(osd1), inventory.Record{GlobalIP: addr("242.0.1.1")})
 	l.create(deployment(osd1, "242.0.1.1"), newExport(serviceExport, rookDaemon(osd0)))
 	l.report(osd1, "True", "Valid")
@@ -53,17 +54,21 @@ rook_clusterset_resolutions_total{reason="sources_disagree",source="none"} 1
 }
 
 func TestReconcileCountsResolutions(t *testing.T) {
-	l := newLoop(t, enabledNamespace(), cephClusterObject(nil), deployment(osd0, "10.0.0.1"), newExport(serviceExport, rookDaemon(osd0)))
+	l := newLoop(t, enabledNamespace(), cephClusterObject(nil), deployment(osd0, "10.0.0.1"),
+		newExport(serviceExport, rookDaemon(osd0)))
 	l.settle()
 	l.report(osd0, "True", "Valid")
 	l.answers[osd0] = "242.0.1.0"
 	l.settle()
-	require.Positive(t, testutil.ToFloat64(l.metrics.resolutions.WithLabelValues("GlobalIngressIP", string(reason.AddressResolved))))
+	require.Positive(t,
+		testutil.ToFloat64(l.metrics.resolutions.WithLabelValues("GlobalIngressIP", string(reason.AddressResolved))))
 }
 
 func TestMetricOfExportsInDisabledNamespaces(t *testing.T) {
-	l := newLoop(t, cephClusterObject(nil), newExport(serviceExport, rookDaemon(monA)), newExport(serviceExport, rookDaemon(osd0)), foreignExport(osd1))
-	require.NoError(t, l.client.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: testNamespace}}))
+	l := newLoop(t, cephClusterObject(nil), newExport(serviceExport, rookDaemon(monA)),
+		newExport(serviceExport, rookDaemon(osd0)), foreignExport(osd1))
+	require.NoError(t,
+		l.client.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: testNamespace}}))
 	registry := prometheus.NewRegistry()
 	require.NoError(t, registry.Register(status.States{View: l.view}))
 	require.NoError(t, testutil.GatherAndCompare(registry, bytes.NewBufferString(`

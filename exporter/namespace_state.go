@@ -9,14 +9,14 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 )
 
-// namespaceState is the state of a namespace that the leader keeps between reconciles. It is lost at a restart, and then the sources are read
-// and reported once more.
+// namespaceState is the state of a namespace that the leader keeps between reconciles. It is lost at a restart, and
+// then the sources are read and reported once more.
 type namespaceState struct {
 	mu sync.Mutex
 	// failing holds since when the sources have no address for a daemon, by its name.
 	failing map[string]time.Time
-	// wasReady is true if the CephCluster was last seen Ready, reconcilingSince is when Rook's running reconcile began, and reconcileTook the
-	// duration of the last one.
+	// wasReady is true if the CephCluster was last seen Ready, reconcilingSince is when Rook's running reconcile began,
+	// and reconcileTook the duration of the last one.
 	wasReady         bool
 	reconcilingSince time.Time
 	reconcileTook    time.Duration
@@ -79,7 +79,8 @@ func (m *namespaceState) HasNews(notes []note) bool {
 	return changed
 }
 
-// ObservePhase measures Rook's reconciles by the phase of the CephCluster. The next one can begin a few milliseconds after the last.
+// ObservePhase measures Rook's reconciles by the phase of the CephCluster. The next one can begin a few milliseconds
+// after the last.
 func (m *namespaceState) ObservePhase(cluster inventory.Cluster, now time.Time) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -9,16 +9,16 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// alive returns whether the daemon exists or can be created at any moment. While the Service of a mon exists, Rook is creating or
-// removing the mon, which can take long. The Service of an OSD is no sign, because rook-clusterset creates it. An OSD that Rook does
-// not create within the grace period is an orphan.
+// alive returns whether the daemon exists or can be created at any moment. While the Service of a mon exists, Rook is
+// creating or removing the mon, which can take long. The Service of an OSD is no sign, because rook-clusterset creates
+// it. An OSD that Rook does not create within the grace period is an orphan.
 func (p *planner) alive() bool {
 	isKnownMon := p.daemon.Type == rook.Mon && (p.listed.IsValid() || p.service != nil)
 	return p.expected() || isKnownMon
 }
 
-// planOrphan records since when a daemon is missing, and removes its managed objects after the grace period. An earlier removal would
-// release the global IP for good.
+// planOrphan records since when a daemon is missing, and removes its managed objects after the grace period. An earlier
+// removal would release the global IP for good.
 func (p *planner) planOrphan(wanted *inventory.Export, alive bool) {
 	if alive {
 		wanted.OrphanedSince = time.Time{}

@@ -69,7 +69,11 @@ func TestOrphansAreRemovedWithoutACephCluster(t *testing.T) {
 	l.restart()
 	_, writes, events := l.reconcile()
 	require.Equal(t, []string{"delete Service " + osd0, "delete ServiceExport " + osd0}, writes)
-	require.Equal(t, []string{`OrphanRemoved: osd "0" lost its daemon and was removed after the grace period: ServiceExport rook-ceph/rook-ceph-osd-0`}, events)
+	require.Equal(
+		t, []string{
+			`OrphanRemoved: osd "0" lost its daemon and was removed after the grace period: ServiceExport ` +
+				`rook-ceph/rook-ceph-osd-0`,
+		}, events)
 	require.True(t, l.export(monA).Exists, "its grace period began later")
 
 	l.clock = noon.Add(2 * time.Hour)
@@ -79,7 +83,8 @@ func TestOrphansAreRemovedWithoutACephCluster(t *testing.T) {
 
 func TestNothingIsCreatedWithoutACephCluster(t *testing.T) {
 	l := newLoop(t, enabledNamespace())
-	l.create(monService(monA, "10.96.0.1"), deployment(osd0, ""), newExport(serviceExport, rookDaemon(osd1)), deployment(osd1, ""))
+	l.create(monService(monA, "10.96.0.1"), deployment(osd0, ""), newExport(serviceExport, rookDaemon(osd1)),
+		deployment(osd1, ""))
 	l.answers = map[string]string{osd1: "242.0.1.1"}
 	l.report(osd1, "True", "Valid")
 	_, writes, events := l.reconcile()
@@ -92,7 +97,8 @@ func TestNothingIsCreatedWithoutACephCluster(t *testing.T) {
 // Policy engines set the label app.kubernetes.io/managed-by to a value of their own.
 func TestObjectStaysManagedAfterAPolicyEngineChangesManagedBy(t *testing.T) {
 	l := newLoop(t, enabledNamespace(), cephClusterObject(nil))
-	export, service := newExport(serviceExport, rookDaemon(osd0)), inventory.NewService(rookDaemon(osd0), aCluster().cluster)
+	export, service := newExport(serviceExport, rookDaemon(osd0)),
+		inventory.NewService(rookDaemon(osd0), aCluster().cluster)
 	for _, o := range []client.Object{export, service} {
 		labels := o.GetLabels()
 		labels[v1alpha1.ManagedByLabel] = "a-policy-engine"

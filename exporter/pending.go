@@ -10,15 +10,16 @@ import (
 )
 
 const (
-	// maxPendingExports is how many exports of a namespace can wait for an address at the same time. Rook creates OSDs one after the
-	// other, and admission exports those that it holds.
+	// maxPendingExports is how many exports of a namespace can wait for an address at the same time. Rook creates OSDs
+	// one after the other, and admission exports those that it holds.
 	maxPendingExports = 16
 	// pendingTimeout is how long an export without an address can delay others.
 	pendingTimeout = 20 * time.Second
 )
 
-// pendingExports limits how many exports of a namespace wait for an address at the same time. MCS implementations process one export
-// after the other (Globalnet: five writes per second), so hundreds of OSDs in one namespace would delay the first mon in another one.
+// pendingExports limits how many exports of a namespace wait for an address at the same time. MCS implementations
+// process one export after the other (Globalnet: five writes per second), so hundreds of OSDs in one namespace would
+// delay the first mon in another one.
 type pendingExports struct {
 	mu sync.Mutex
 	// since is when each export without an address was created, and waiting are the daemons to export next.

@@ -76,7 +76,8 @@ type objects struct{ service, export bool }
 
 func (o objects) isEmpty() bool { return o == objects{} }
 
-// appliesFirst returns whether the Service is written before the export and the record: it is missing, or Globalnet is about to allocate.
+// appliesFirst returns whether the Service is written before the export and the record: it is missing, or Globalnet is
+// about to allocate.
 func (s step) appliesFirst(f input) bool { return s.apply != nil && (f.service == nil || s.create) }
 
 // forgetsMon returns whether the step removes the address that a mon was created with.
@@ -134,14 +135,16 @@ func (p *planner) plan() {
 		}
 		if p.service != nil && p.daemon.Type == rook.Mon {
 			// If it were exported, any selected pod would get a global IP.
-			p.report(reason.ServiceUnexpected, "Service %s does not have the owner, selector or ports that Rook gives it", p.key())
+			p.report(reason.ServiceUnexpected,
+				"Service %s does not have the owner, selector or ports that Rook gives it", p.key())
 		}
 		return
 	}
 
 	wanted := p.export.Export
 	wanted.Advertised = p.advertised()
-	wanted.New = p.daemon.Type == rook.Mon && !wanted.Advertised.IsValid() && (wanted.New || !monlist.HasHadDeployment(p.endpoints, p.daemon.ID))
+	wanted.New = p.daemon.Type == rook.Mon && !wanted.Advertised.IsValid() &&
+		(wanted.New || !monlist.HasHadDeployment(p.endpoints, p.daemon.ID))
 	p.planAddress(&wanted)
 	p.planOrphan(&wanted, p.alive())
 	if !p.remove.isEmpty() {
@@ -156,8 +159,8 @@ func (p *planner) plan() {
 	p.reportChanges(wanted)
 }
 
-// planAdoption takes over the objects that Rook created in its own multi-cluster mode, after that mode was disabled. New objects would
-// get another global IP. It returns whether there are such objects.
+// planAdoption takes over the objects that Rook created in its own multi-cluster mode, after that mode was disabled.
+// New objects would get another global IP. It returns whether there are such objects.
 func (p *planner) planAdoption() bool {
 	if service := p.service; service != nil && p.daemon.Type == rook.OSD {
 		p.adopt.service = rook.IsRooks(service.Labels[v1alpha1.ManagedByLabel], service.OwnerReferences)
@@ -166,13 +169,15 @@ func (p *planner) planAdoption() bool {
 	return !p.adopt.isEmpty()
 }
 
-// hasOldAddress returns whether an OSD advertises another address than its global IP, and Rook's next update is not asked for yet.
+// hasOldAddress returns whether an OSD advertises another address than its global IP, and Rook's next update is not
+// asked for yet.
 func (p *planner) hasOldAddress(wanted inventory.Export) bool {
 	if p.daemon.Type != rook.OSD || p.deployment == nil || !wanted.Ready() {
 		return false
 	}
 	at, ok := rook.Address(p.deployment)
-	return ok && at != wanted.GlobalIP && p.deployment.Annotations[v1alpha1.AskedAnnotation] != v1alpha1.AskedAtNextUpdate
+	return ok && at != wanted.GlobalIP &&
+		p.deployment.Annotations[v1alpha1.AskedAnnotation] != v1alpha1.AskedAtNextUpdate
 }
 
 // createdPause is when to check an export after its creation, because a watch that is interrupted can miss an event.
@@ -193,9 +198,14 @@ func (p *planner) obstacle() (inventory.State, bool) {
 		return inventory.State{Code: reason.ExportForeign, Detail: p.export.Name(p.daemon)}, true
 	case service == nil:
 	case p.daemon.Type != rook.Mon && !v1alpha1.IsManaged(service.Labels):
-		return inventory.State{Code: reason.ServiceUnexpected, Detail: "Service " + p.key() + " was not created by rook-clusterset"}, true
-	case service.Spec.Type != "" && service.Spec.Type != corev1.ServiceTypeClusterIP, service.Spec.ClusterIP == corev1.ClusterIPNone:
-		return inventory.State{Code: reason.ServiceUnexpected, Detail: "Service " + p.key() + " is not of type ClusterIP, or is headless"}, true
+		return inventory.State{
+			Code: reason.ServiceUnexpected, Detail: "Service " + p.key() + " was not created by rook-clusterset",
+		}, true
+	case service.Spec.Type != "" && service.Spec.Type != corev1.ServiceTypeClusterIP,
+		service.Spec.ClusterIP == corev1.ClusterIPNone:
+		return inventory.State{
+			Code: reason.ServiceUnexpected, Detail: "Service " + p.key() + " is not of type ClusterIP, or is headless",
+		}, true
 	}
 	return inventory.State{}, false
 }
@@ -209,7 +219,8 @@ func (p *planner) exportable() bool {
 		return p.expected()
 	}
 	// The Service of a running mon can have lost its owner, if the CephCluster was deleted and created again.
-	return p.service != nil && rook.MonPort(p.service) != 0 && (p.deployment != nil || inventory.IsMonServiceOf(p.service, p.cluster))
+	return p.service != nil && rook.MonPort(p.service) != 0 &&
+		(p.deployment != nil || inventory.IsMonServiceOf(p.service, p.cluster))
 }
 
 // allocationPause is when to check again whether an export has its address, so that its Service can be updated.
@@ -236,7 +247,8 @@ func (p *planner) planService() {
 	}
 }
 
-// satisfies returns whether applying the wanted Service would change nothing. The cache has only a hash of what an admin adds.
+// satisfies returns whether applying the wanted Service would change nothing. The cache has only a hash of what an
+// admin adds.
 func (p *planner) satisfies(wanted *corev1.Service) bool {
 	service := p.service
 	for key, value := range wanted.Labels {
@@ -248,13 +260,15 @@ func (p *planner) satisfies(wanted *corev1.Service) bool {
 	}
 	for _, port := range wanted.Spec.Ports {
 		isPort := func(other corev1.ServicePort) bool {
-			return other.Name == port.Name && other.Port == port.Port && other.TargetPort == port.TargetPort && other.Protocol == port.Protocol
+			return other.Name == port.Name && other.Port == port.Port && other.TargetPort == port.TargetPort &&
+				other.Protocol == port.Protocol
 		}
 		if !slices.ContainsFunc(service.Spec.Ports, isPort) {
 			return false
 		}
 	}
-	return service.Annotations[v1alpha1.MetadataHashAnnotation] == wanted.Annotations[v1alpha1.MetadataHashAnnotation] &&
+	return service.Annotations[v1alpha1.MetadataHashAnnotation] ==
+		wanted.Annotations[v1alpha1.MetadataHashAnnotation] &&
 		service.Spec.Type == wanted.Spec.Type &&
 		service.Spec.PublishNotReadyAddresses == wanted.Spec.PublishNotReadyAddresses &&
 		maps.Equal(service.Spec.Selector, wanted.Spec.Selector)
@@ -278,11 +292,13 @@ func (p *planner) reportChanges(after inventory.Export) {
 		case before.GlobalIP.IsValid() && before.GlobalIP == before.Advertised:
 			p.report(reason.AddressDrifted, "%s instead of %s", after.GlobalIP, after.Advertised)
 		case before.GlobalIP.IsValid() && p.deployment != nil && p.daemon.Type == rook.OSD:
-			p.report(reason.AddressResolved, "%s instead of %s, with Rook's next update", after.GlobalIP, before.GlobalIP)
+			p.report(reason.AddressResolved,
+				"%s instead of %s, with Rook's next update", after.GlobalIP, before.GlobalIP)
 		default:
 			p.report(reason.AddressResolved, "%s from %s", after.GlobalIP, p.resolution.answer.Source)
 			if p.daemon.Type == rook.OSD {
-				p.notes[len(p.notes)-1].common = "one more OSD has a global IP: see CephClusterAddresses " + p.cluster.Name
+				p.notes[len(p.notes)-1].common = "one more OSD has a global IP: see CephClusterAddresses " +
+					p.cluster.Name
 			}
 		}
 	}

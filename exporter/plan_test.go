@@ -121,14 +121,18 @@ func TestPlanForAMon(t *testing.T) {
 		},
 		"a deployed mon is exported with its address": {
 			facts: func(f *clusterFacts) { f.deployments[monA] = deployment(monA, "10.96.0.1") },
-			want:  outcome{create: true, record: record{"advertised": "10.96.0.1"}, notes: []reason.Code{reason.Exported}},
+			want: outcome{
+				create: true, record: record{"advertised": "10.96.0.1"}, notes: []reason.Code{reason.Exported},
+			},
 		},
 		"a resolved address is stored as the global IP": {
 			facts: func(f *clusterFacts) {
 				f.exports[monA] = known(monA, func(e *inventory.Export) { validExport(e); e.New = true })
 				f.answers = map[string]resolution{monA: resolutionOf("242.0.0.1")}
 			},
-			want: outcome{record: record{"new": "true", "global-ip": "242.0.0.1"}, notes: []reason.Code{reason.AddressResolved}},
+			want: outcome{
+				record: record{"new": "true", "global-ip": "242.0.0.1"}, notes: []reason.Code{reason.AddressResolved},
+			},
 		},
 		"the address of a new Deployment is stored": {
 			facts: func(f *clusterFacts) {
@@ -143,13 +147,18 @@ func TestPlanForAMon(t *testing.T) {
 				f.exports[monA] = known(monA, pinnedAt("242.0.0.1"))
 				f.answers = map[string]resolution{monA: resolutionOf("242.0.0.9")}
 			},
-			want: outcome{record: record{"advertised": "242.0.0.1", "global-ip": "242.0.0.9"}, notes: []reason.Code{reason.AddressDrifted}},
+			want: outcome{
+				record: record{"advertised": "242.0.0.1", "global-ip": "242.0.0.9"},
+				notes:  []reason.Code{reason.AddressDrifted},
+			},
 		},
 		"a conflict of sources is reported for a running mon": {
 			facts: func(f *clusterFacts) {
 				f.deployments[monA] = deployment(monA, "242.0.0.1")
 				f.exports[monA] = known(monA, pinnedAt("242.0.0.1"))
-				f.answers = map[string]resolution{monA: {refusal: reason.Errorf(reason.SourcesDisagree, "two"), early: true}}
+				f.answers = map[string]resolution{
+					monA: {refusal: reason.Errorf(reason.SourcesDisagree, "two"), early: true},
+				}
 			},
 			want: outcome{
 				record: record{"advertised": "242.0.0.1", "global-ip": "242.0.0.1", "refused": "sources_disagree: two"},
@@ -187,7 +196,9 @@ func TestPlanForAMon(t *testing.T) {
 		},
 		"a restored mon is exported with its address from Rook's list": {
 			facts: func(f *clusterFacts) { f.endpoints = usedUpTo("15", "a=10.99.1.10:6789") },
-			want:  outcome{create: true, record: record{"advertised": "10.99.1.10"}, notes: []reason.Code{reason.Exported}},
+			want: outcome{
+				create: true, record: record{"advertised": "10.99.1.10"}, notes: []reason.Code{reason.Exported},
+			},
 		},
 		"a restored mon is not new, although Rook's list does not have it yet": {
 			facts: func(f *clusterFacts) { f.endpoints = usedUpTo("15", "b=242.0.0.2:6789") },
@@ -261,7 +272,10 @@ func TestPlanForAnOSD(t *testing.T) {
 		"an address is stored for an OSD without a Deployment": {
 			facts: func(f *clusterFacts) {
 				f.services[osd0] = ownService(*f, osd0, "10.96.1.0")
-				f.exports[osd0] = known(osd0, func(e *inventory.Export) { validExport(e); e.OrphanedSince = noon.Add(-time.Minute) })
+				f.exports[osd0] = known(osd0, func(e *inventory.Export) {
+					validExport(e)
+					e.OrphanedSince = noon.Add(-time.Minute)
+				})
 				f.answers = map[string]resolution{osd0: resolutionOf("242.0.1.0")}
 			},
 			want: outcome{
@@ -445,7 +459,9 @@ func TestOrphansAreRemovedAfterTheGracePeriod(t *testing.T) {
 			daemon: osd0,
 			facts: func(f *clusterFacts) {
 				f.services[osd0] = ownService(*f, osd0, "10.96.1.0")
-				f.exports[osd0] = known(osd0, func(e *inventory.Export) { e.OrphanedSince = noon.Add(-59 * time.Minute) })
+				f.exports[osd0] = known(osd0, func(e *inventory.Export) {
+					e.OrphanedSince = noon.Add(-59 * time.Minute)
+				})
 			},
 			requeueAfter: time.Minute,
 		},
@@ -469,7 +485,9 @@ func TestOrphansAreRemovedAfterTheGracePeriod(t *testing.T) {
 		"an export of another client is not removed": {
 			daemon: osd0,
 			facts: func(f *clusterFacts) {
-				f.exports[osd0] = known(osd0, func(e *inventory.Export) { e.Managed, e.OrphanedSince = false, noon.Add(-24*time.Hour) })
+				f.exports[osd0] = known(osd0, func(e *inventory.Export) {
+					e.Managed, e.OrphanedSince = false, noon.Add(-24*time.Hour)
+				})
 			},
 			want: outcome{notes: []reason.Code{reason.ExportForeign}},
 		},
@@ -477,7 +495,10 @@ func TestOrphansAreRemovedAfterTheGracePeriod(t *testing.T) {
 			daemon: monA,
 			facts: func(f *clusterFacts) {
 				f.endpoints = endpointsOf("b=242.0.0.2:6789")
-				f.exports[monA] = known(monA, func(e *inventory.Export) { pinnedAt("242.0.0.1")(e); e.OrphanedSince = noon.Add(-time.Hour) })
+				f.exports[monA] = known(monA, func(e *inventory.Export) {
+					pinnedAt("242.0.0.1")(e)
+					e.OrphanedSince = noon.Add(-time.Hour)
+				})
 			},
 			want: outcome{removed: objects{export: true}, notes: []reason.Code{reason.OrphanRemoved}},
 		},

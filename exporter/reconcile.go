@@ -1,7 +1,7 @@
 // Package exporter exports the daemons of each CephCluster, and records their global IPs.
 //
-// The Reconciler runs on the leader. It reconciles single daemons, and the state that all daemons of a namespace share. The Ensurer
-// runs on every replica, and does the writes that admission needs at once.
+// The Reconciler runs on the leader. It reconciles single daemons, and the state that all daemons of a namespace share.
+// The Ensurer runs on every replica, and does the writes that admission needs at once.
 package exporter
 
 import (
@@ -26,8 +26,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// target is what to reconcile: one daemon by the name of its objects, or without a name the state that all daemons of the namespace
-// share.
+// target is what to reconcile: one daemon by the name of its objects, or without a name the state that all daemons of
+// the namespace share.
 type target = types.NamespacedName
 
 // Resolver finds global IPs. It is implemented by *resolver.Resolver.
@@ -37,7 +37,8 @@ type Resolver interface {
 	Stuck(ctx context.Context, service types.NamespacedName, export resolver.Export) *reason.Error
 }
 
-// Reconciler exports the daemons of the CephClusters and records their global IPs. It reconciles several targets at the same time.
+// Reconciler exports the daemons of the CephClusters and records their global IPs. It reconciles several targets at the
+// same time.
 type Reconciler struct {
 	Now     func() time.Time
 	Enqueue func(types.NamespacedName)
@@ -58,8 +59,13 @@ type Reconciler struct {
 }
 
 // NewReconciler returns a Reconciler. Set Enqueue before using it.
-func NewReconciler(v *view.View, ensurer *Ensurer, resolver Resolver, events recorder.EventRecorder, orphanGrace time.Duration) *Reconciler {
-	return &Reconciler{Now: time.Now, view: v, ensurer: ensurer, resolver: resolver, events: events, metrics: newCounters(), grace: orphanGrace}
+func NewReconciler(
+	v *view.View, ensurer *Ensurer, resolver Resolver, events recorder.EventRecorder, orphanGrace time.Duration,
+) *Reconciler {
+	return &Reconciler{
+		Now: time.Now, view: v, ensurer: ensurer, resolver: resolver, events: events, metrics: newCounters(),
+		grace: orphanGrace,
+	}
 }
 
 // Reconcile implements reconcile.TypedReconciler.
@@ -85,7 +91,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, to target) (ctrl.Result, err
 	}
 	requeueAfter, err := run(ctx, to)
 	if requeueAfter, err = t.reportDenial(ctx, to, requeueAfter, err); err != nil {
-		return ctrl.Result{}, fmt.Errorf("export %s of CephCluster %s/%s: %w", whatOf(to), to.Namespace, cluster.Name, err)
+		return ctrl.Result{}, fmt.Errorf("export %s of CephCluster %s/%s: %w",
+			whatOf(to), to.Namespace, cluster.Name, err)
 	}
 	return ctrl.Result{RequeueAfter: requeueAfter}, nil
 }
@@ -99,8 +106,8 @@ type clusterReconciler struct {
 	state   *namespaceState
 }
 
-// clusterGone returns whether the CephCluster does not exist or is being deleted. Its daemons can still run, and a new CephCluster can
-// take them over.
+// clusterGone returns whether the CephCluster does not exist or is being deleted. Its daemons can still run, and a new
+// CephCluster can take them over.
 func (t clusterReconciler) clusterGone() bool { return t.cluster.Name == "" || t.cluster.Deleting }
 
 func (t clusterReconciler) run(ctx context.Context, to target) (time.Duration, error) {
@@ -161,7 +168,8 @@ func (t clusterReconciler) runCluster(ctx context.Context) (time.Duration, error
 		notes = append(notes, note{code: reason.PeerCIDROverlaps, subject: whole, detail: strings.Join(overlaps, "; ")})
 	}
 	if !t.cluster.AcceptsAny(in.GlobalCIDRs) {
-		notes = append(notes, note{code: reason.OutsideNetwork, subject: whole, detail: "it is " + t.cluster.PublicNetwork})
+		notes = append(notes,
+			note{code: reason.OutsideNetwork, subject: whole, detail: "it is " + t.cluster.PublicNetwork})
 	}
 	if why := cmp.Or(t.cluster.NetworkProblem(), t.cluster.PortProblem()); why.Code != "" {
 		notes = append(notes, note{code: why.Code, subject: whole, detail: why.Detail})
@@ -179,8 +187,8 @@ func (t clusterReconciler) runCluster(ctx context.Context) (time.Duration, error
 	return t.followRookMemory(ctx)
 }
 
-// followRookMemory makes Rook read a corrected mon list. A reconcile of Rook changes the phase of the CephCluster, which triggers the next
-// reconcile here.
+// followRookMemory makes Rook read a corrected mon list. A reconcile of Rook changes the phase of the CephCluster,
+// which triggers the next reconcile here.
 func (t clusterReconciler) followRookMemory(ctx context.Context) (time.Duration, error) {
 	outcome, err := t.ensurer.FollowRookMemory(ctx, t.cluster, t.Now(), t.state.ReconcileTook())
 	if err != nil {

@@ -84,7 +84,8 @@ func newLoop(t *testing.T, objects ...client.Object) *loop {
 	l := &loop{
 		t: t,
 		kinds: servedKinds{
-			kube.CephCluster: cephCluster, mcs.ServiceExport: serviceExport, v1alpha1.AddressesKind.GroupKind(): v1alpha1.AddressesKind,
+			kube.CephCluster: cephCluster, mcs.ServiceExport: serviceExport,
+			v1alpha1.AddressesKind.GroupKind(): v1alpha1.AddressesKind,
 		},
 		answers: map[string]string{},
 		cidrs:   []netip.Prefix{netip.MustParsePrefix("242.0.0.0/16")},
@@ -97,49 +98,58 @@ func newLoop(t *testing.T, objects ...client.Object) *loop {
 		scheme.AddKnownTypeWithName(gvk, &unstructured.Unstructured{})
 		scheme.AddKnownTypeWithName(gvk.GroupVersion().WithKind(gvk.Kind+"List"), &unstructured.UnstructuredList{})
 	}
-	l.client = interceptor.NewClient(indexed(scheme).WithStatusSubresource(kube.Object(v1alpha1.AddressesKind)).WithObjects(objects...).Build(), interceptor.Funcs{
-		Create: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.CreateOption) error {
-			if err := l.write("create", o.GetObjectKind().GroupVersionKind().Kind, o.GetName()); err != nil {
-				return err
-			}
-			if o.GetUID() == "" {
-				o.SetUID(uuid.NewUUID())
-			}
-			return c.Create(ctx, o, opts...)
-		},
-		Patch: func(ctx context.Context, c client.WithWatch, o client.Object, p client.Patch, opts ...client.PatchOption) error {
-			if err := l.write("patch", o.GetObjectKind().GroupVersionKind().Kind, o.GetName()); err != nil {
-				return err
-			}
-			return c.Patch(ctx, o, p, opts...)
-		},
-		SubResourcePatch: func(ctx context.Context, c client.Client, sub string, o client.Object, p client.Patch, opts ...client.SubResourcePatchOption) error {
-			if err := l.write("patch", o.GetObjectKind().GroupVersionKind().Kind, o.GetName()); err != nil {
-				return err
-			}
-			return c.SubResource(sub).Patch(ctx, o, p, opts...)
-		},
-		Apply: func(ctx context.Context, c client.WithWatch, o runtime.ApplyConfiguration, opts ...client.ApplyOption) error {
-			content, err := json.Marshal(o)
-			if err != nil {
-				return err
-			}
-			var applied unstructured.Unstructured
-			if err := json.Unmarshal(content, &applied); err != nil {
-				return err
-			}
-			if err := l.write("apply", applied.GetKind(), applied.GetName()); err != nil {
-				return err
-			}
-			return c.Apply(ctx, o, opts...)
-		},
-		Delete: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.DeleteOption) error {
-			if err := l.write("delete", o.GetObjectKind().GroupVersionKind().Kind, o.GetName()); err != nil {
-				return err
-			}
-			return c.Delete(ctx, o, opts...)
-		},
-	})
+	l.client = interceptor.NewClient(
+		indexed(scheme).WithStatusSubresource(kube.Object(v1alpha1.AddressesKind)).WithObjects(objects...).Build(),
+		interceptor.Funcs{
+			Create: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.CreateOption) error {
+				if err := l.write("create", o.GetObjectKind().GroupVersionKind().Kind, o.GetName()); err != nil {
+					return err
+				}
+				if o.GetUID() == "" {
+					o.SetUID(uuid.NewUUID())
+				}
+				return c.Create(ctx, o, opts...)
+			},
+			Patch: func(
+				ctx context.Context, c client.WithWatch, o client.Object, p client.Patch, opts ...client.PatchOption,
+			) error {
+				if err := l.write("patch", o.GetObjectKind().GroupVersionKind().Kind, o.GetName()); err != nil {
+					return err
+				}
+				return c.Patch(ctx, o, p, opts...)
+			},
+			SubResourcePatch: func(
+				ctx context.Context, c client.Client, sub string, o client.Object, p client.Patch,
+				opts ...client.SubResourcePatchOption,
+			) error {
+				if err := l.write("patch", o.GetObjectKind().GroupVersionKind().Kind, o.GetName()); err != nil {
+					return err
+				}
+				return c.SubResource(sub).Patch(ctx, o, p, opts...)
+			},
+			Apply: func(
+				ctx context.Context, c client.WithWatch, o runtime.ApplyConfiguration, opts ...client.ApplyOption,
+			) error {
+				content, err := json.Marshal(o)
+				if err != nil {
+					return err
+				}
+				var applied unstructured.Unstructured
+				if err := json.Unmarshal(content, &applied); err != nil {
+					return err
+				}
+				if err := l.write("apply", applied.GetKind(), applied.GetName()); err != nil {
+					return err
+				}
+				return c.Apply(ctx, o, opts...)
+			},
+			Delete: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.DeleteOption) error {
+				if err := l.write("delete", o.GetObjectKind().GroupVersionKind().Kind, o.GetName()); err != nil {
+					return err
+				}
+				return c.Delete(ctx, o, opts...)
+			},
+		})
 	l.restart()
 	return l
 }
@@ -229,7 +239,8 @@ func (l *loop) Stuck(ctx context.Context, service types.NamespacedName, export r
 		ingressIP.Object["status"] = map[string]any{"allocatedIP": ip}
 		cached.WithObjects(ingressIP)
 	}
-	return mcs.New(resolver.Clients{Cached: cached.Build(), Installed: servedKinds{kind.GroupKind(): kind}}, mcs.Options{}).Stuck(ctx, service, export)
+	return mcs.New(resolver.Clients{Cached: cached.Build(), Installed: servedKinds{kind.GroupKind(): kind}},
+		mcs.Options{}).Stuck(ctx, service, export)
 }
 
 var _ recorder.EventRecorder = &loop{}
@@ -246,7 +257,9 @@ func (l *loop) Eventf(_, related runtime.Object, _, code, _, _ string, args ...a
 	l.reportedAt[event] = l.clock
 }
 
-func (l *loop) AnnotatedEventf(runtime.Object, runtime.Object, map[string]string, string, string, string, string, ...any) {
+func (l *loop) AnnotatedEventf(
+	runtime.Object, runtime.Object, map[string]string, string, string, string, string, ...any,
+) {
 	l.t.Fatal("no event is annotated")
 }
 
@@ -316,8 +329,11 @@ func (l *loop) export(name string) inventory.Export {
 func (l *loop) report(name, status, why string) {
 	l.t.Helper()
 	export := kube.Object(serviceExport)
-	require.NoError(l.t, l.client.Get(l.t.Context(), types.NamespacedName{Namespace: testNamespace, Name: name}, export))
-	condition := map[string]any{"type": "Valid", "status": status, "reason": why, "message": "", "lastTransitionTime": "2026-03-01T12:00:00Z"}
+	require.NoError(l.t,
+		l.client.Get(l.t.Context(), types.NamespacedName{Namespace: testNamespace, Name: name}, export))
+	condition := map[string]any{
+		"type": "Valid", "status": status, "reason": why, "message": "", "lastTransitionTime": "2026-03-01T12:00:00Z",
+	}
 	require.NoError(l.t, unstructured.SetNestedSlice(export.Object, []any{condition}, "status", "conditions"))
 	require.NoError(l.t, l.client.Update(l.t.Context(), export))
 }
@@ -352,7 +368,9 @@ func (f fakeIndexer) IndexField(_ context.Context, object client.Object, field s
 }
 
 func enabledNamespace() *corev1.Namespace {
-	return &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: testNamespace, Labels: map[string]string{v1alpha1.EnabledLabel: "true"}}}
+	return &corev1.Namespace{
+		ObjectMeta: metav1.ObjectMeta{Name: testNamespace, Labels: map[string]string{v1alpha1.EnabledLabel: "true"}},
+	}
 }
 
 func cephClusterObject(change func(map[string]any)) *unstructured.Unstructured {
@@ -499,7 +517,9 @@ func TestExportCreatedByAdmissionIsReportedOnce(t *testing.T) {
 	l.answers[osd0] = "242.0.1.9"
 	l.changes.Add(1)
 	_, _, events = l.reconcile()
-	require.Equal(t, []string{`AddressResolved: osd "0" has a global IP: 242.0.1.9 instead of 242.0.1.0, with Rook's next update`}, events)
+	require.Equal(t,
+		[]string{`AddressResolved: osd "0" has a global IP: 242.0.1.9 instead of 242.0.1.0, with Rook's next update`},
+		events)
 }
 
 func inSeconds(waits []time.Duration) []time.Duration {
@@ -519,15 +539,22 @@ func TestUnsupportedClusterIsReportedOnce(t *testing.T) {
 		change  func(*loop)
 		want    string
 	}{
-		"Multus":            {cluster: network("provider", "multus"), want: "NetworkUnsupported"},
-		"address ranges":    {cluster: network("addressRanges", map[string]any{"public": []any{"192.168.0.0/24"}}), want: "NetworkUnsupported"},
-		"IPv6 alone":        {cluster: network("ipFamily", "IPv6"), want: "NetworkUnsupported"},
-		"host networking":   {cluster: network("provider", "host"), want: "NetworkUnsupported"},
-		"Rook's own export": {cluster: network("multiClusterService", map[string]any{"enabled": true}), want: "NetworkUnsupported"},
+		"Multus": {cluster: network("provider", "multus"), want: "NetworkUnsupported"},
+		"address ranges": {
+			cluster: network("addressRanges", map[string]any{"public": []any{"192.168.0.0/24"}}),
+			want:    "NetworkUnsupported",
+		},
+		"IPv6 alone":      {cluster: network("ipFamily", "IPv6"), want: "NetworkUnsupported"},
+		"host networking": {cluster: network("provider", "host"), want: "NetworkUnsupported"},
+		"Rook's own export": {
+			cluster: network("multiClusterService", map[string]any{"enabled": true}), want: "NetworkUnsupported",
+		},
 		"an old Ceph": {cluster: func(o map[string]any) {
 			o["status"] = map[string]any{"version": map[string]any{"version": "16.2.15-0"}}
 		}, want: "VersionTooOld"},
-		"no ServiceExport yet": {change: func(l *loop) { delete(l.kinds, mcs.ServiceExport) }, want: "NoServiceExportKind"},
+		"no ServiceExport yet": {
+			change: func(l *loop) { delete(l.kinds, mcs.ServiceExport) }, want: "NoServiceExportKind",
+		},
 		"an old Rook": {change: func(l *loop) {
 			d := deployment("rook-ceph-mon-b", "")
 			d.Labels[rook.RookVersionLabel] = "v1.10.13"
@@ -562,10 +589,16 @@ func TestServiceOfAMonReportsAnUnsupportedIPFamily(t *testing.T) {
 
 func TestPublicNetworkWithoutGlobalIPsIsReportedForANewCluster(t *testing.T) {
 	l := newLoop(t, enabledNamespace(), cephClusterObject(func(o map[string]any) {
-		o["spec"] = map[string]any{"cephConfig": map[string]any{"global": map[string]any{"public network": "10.244.0.0/16"}}}
+		o["spec"] = map[string]any{
+			"cephConfig": map[string]any{"global": map[string]any{"public network": "10.244.0.0/16"}},
+		}
 	}))
 	_, _, events := l.reconcile()
-	require.Equal(t, []string{"OutsidePublicNetwork: CephCluster rook-ceph/my-cluster waits until Ceph's public_network contains the range of global IPs: it is 10.244.0.0/16"}, events)
+	require.Equal(
+		t, []string{
+			"OutsidePublicNetwork: CephCluster rook-ceph/my-cluster waits until Ceph's public_network contains the " +
+				"range of global IPs: it is 10.244.0.0/16",
+		}, events)
 }
 
 func TestOverlappingPeerIsReportedOnceAndBlocksNothing(t *testing.T) {
@@ -601,7 +634,9 @@ func TestKindThatIsInstalledLaterIsUsed(t *testing.T) {
 
 func TestRequestsOutsideOfTheScopeAreIgnored(t *testing.T) {
 	for name, objects := range map[string][]client.Object{
-		"a namespace that is not enabled":     {&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: testNamespace}}, cephClusterObject(nil)},
+		"a namespace that is not enabled": {
+			&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: testNamespace}}, cephClusterObject(nil),
+		},
 		"a namespace without a CephCluster":   {enabledNamespace()},
 		"a CephCluster that is being deleted": {enabledNamespace(), dying(cephClusterObject(nil))},
 	} {
@@ -620,12 +655,14 @@ func TestRunningDaemonKeepsItsExportWithAnyOwner(t *testing.T) {
 	for name, owners := range map[string][]metav1.OwnerReference{
 		"no owner": nil,
 		"a deleted CephCluster": {{
-			APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: testCluster, UID: "another-uid", Controller: new(true),
+			APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: testCluster, UID: "another-uid",
+			Controller: new(true),
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLoop(t, enabledNamespace(), cephClusterObject(nil))
-			service, mon, osd := monService(monA, "10.96.0.1"), deployment(monA, "242.0.0.1"), deployment(osd0, "242.0.1.0")
+			service, mon, osd := monService(monA, "10.96.0.1"), deployment(monA, "242.0.0.1"),
+				deployment(osd0, "242.0.1.0")
 			for _, o := range []client.Object{service, mon, osd} {
 				o.SetOwnerReferences(owners)
 			}
@@ -652,7 +689,10 @@ func dying(u *unstructured.Unstructured) *unstructured.Unstructured {
 
 func TestServiceOfAnotherClientIsReportedIfTheCacheDoesNotHaveIt(t *testing.T) {
 	l := newLoop(t, enabledNamespace(), cephClusterObject(nil))
-	foreign := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: testNamespace, Name: osd0}, Spec: corev1.ServiceSpec{ClusterIP: "10.96.9.9"}}
+	foreign := &corev1.Service{
+		ObjectMeta: metav1.ObjectMeta{Namespace: testNamespace, Name: osd0},
+		Spec:       corev1.ServiceSpec{ClusterIP: "10.96.9.9"},
+	}
 	l.create(foreign, deployment(osd0, ""))
 	l.readFrom(hides[*corev1.Service, *corev1.ServiceList]{l.client})
 	for i := range 3 {
@@ -671,7 +711,9 @@ func TestServiceOfAnotherClientIsReportedIfTheCacheDoesNotHaveIt(t *testing.T) {
 // hides is a cache without the objects of type T, which are in lists of type L.
 type hides[T client.Object, L client.ObjectList] struct{ client.Reader }
 
-func (h hides[T, L]) Get(ctx context.Context, key client.ObjectKey, object client.Object, opts ...client.GetOption) error {
+func (h hides[T, L]) Get(
+	ctx context.Context, key client.ObjectKey, object client.Object, opts ...client.GetOption,
+) error {
 	if _, ok := object.(T); ok {
 		return apierrors.NewNotFound(schema.GroupResource{}, key.Name)
 	}
@@ -693,7 +735,11 @@ func TestExportOfAnotherClientIsReportedOnce(t *testing.T) {
 	l.create(foreign, monService(monA, "10.96.0.1"))
 	_, writes, events := l.reconcile()
 	require.Empty(t, writes)
-	require.Equal(t, []string{`ExportForeign: mon "a" has a ServiceExport that rook-clusterset did not create, and does not change: ServiceExport rook-ceph/rook-ceph-mon-a`}, events)
+	require.Equal(
+		t, []string{
+			`ExportForeign: mon "a" has a ServiceExport that rook-clusterset did not create, and does not change: ` +
+				`ServiceExport rook-ceph/rook-ceph-mon-a`,
+		}, events)
 	_, _, events = l.reconcile()
 	require.Empty(t, events)
 }
@@ -708,7 +754,9 @@ func TestFailedWriteIsRetriedAndDoesNotBlockOtherDaemons(t *testing.T) {
 		return nil
 	}
 	_, _, _, err := l.tryReconcile()
-	require.ErrorContains(t, err, "export rook-ceph-osd-0 of CephCluster rook-ceph/my-cluster: ensure ServiceExport rook-ceph/rook-ceph-osd-0: etcd has no leader")
+	require.ErrorContains(t, err,
+		"export rook-ceph-osd-0 of CephCluster rook-ceph/my-cluster: ensure ServiceExport rook-ceph/rook-ceph-osd-0: "+
+			"etcd has no leader")
 	require.False(t, l.export(osd0).Exists)
 	require.True(t, l.export(osd1).Exists)
 	l.deny = nil
@@ -735,7 +783,11 @@ func TestGracePeriodOfAnOrphanContinuesWithANewLeader(t *testing.T) {
 	l.clock = noon.Add(time.Hour)
 	_, writes, events := l.reconcile()
 	require.Equal(t, []string{"delete Service " + osd0, "delete ServiceExport " + osd0}, writes)
-	require.Equal(t, []string{`OrphanRemoved: osd "0" lost its daemon and was removed after the grace period: ServiceExport rook-ceph/rook-ceph-osd-0`}, events)
+	require.Equal(
+		t, []string{
+			`OrphanRemoved: osd "0" lost its daemon and was removed after the grace period: ServiceExport ` +
+				`rook-ceph/rook-ceph-osd-0`,
+		}, events)
 	require.Equal(t, 1.0, testutil.ToFloat64(l.metrics.orphans.WithLabelValues(testNamespace)))
 	_, writes, events = l.reconcile()
 	require.Empty(t, writes)
@@ -785,12 +837,14 @@ func TestChangedOrphanIsNotRemoved(t *testing.T) {
 func (l *loop) exportObject(name string) *unstructured.Unstructured {
 	l.t.Helper()
 	export := kube.Object(serviceExport)
-	require.NoError(l.t, l.client.Get(l.t.Context(), types.NamespacedName{Namespace: testNamespace, Name: name}, export))
+	require.NoError(l.t,
+		l.client.Get(l.t.Context(), types.NamespacedName{Namespace: testNamespace, Name: name}, export))
 	return export
 }
 
 func TestUnverifiedAddressIsResolvedAgain(t *testing.T) {
-	l := newLoop(t, enabledNamespace(), cephClusterObject(nil), monService(monA, "10.96.0.1"), deployment(monA, "242.0.0.1"))
+	l := newLoop(t, enabledNamespace(), cephClusterObject(nil), monService(monA, "10.96.0.1"),
+		deployment(monA, "242.0.0.1"))
 	l.answers = map[string]string{monA: "242.0.0.1"}
 	l.settle()
 	l.report(monA, "True", "Valid")
@@ -803,21 +857,24 @@ func TestUnverifiedAddressIsResolvedAgain(t *testing.T) {
 	require.Len(t, events, 1)
 	require.NotZero(t, requeueAfter)
 	early, _, _ := l.reconcile()
-	require.Equal(t, requeueAfter, early, "the change enqueues the mon, and that reconcile must return requeueAfter again")
+	require.Equal(t, requeueAfter, early,
+		"the change enqueues the mon, and that reconcile must return requeueAfter again")
 	l.answers, l.clock = map[string]string{monA: "242.0.0.1"}, l.clock.Add(time.Minute)
 	l.settle()
 	require.Empty(t, l.export(monA).Refused)
 }
 
 func TestDriftIsReportedWhenTheInternalServiceChangesLate(t *testing.T) {
-	l := newLoop(t, enabledNamespace(), cephClusterObject(nil), monService(monA, "10.96.0.1"), deployment(monA, "242.0.0.1"))
+	l := newLoop(t, enabledNamespace(), cephClusterObject(nil), monService(monA, "10.96.0.1"),
+		deployment(monA, "242.0.0.1"))
 	l.answers = map[string]string{monA: "242.0.0.1"}
 	l.settle()
 	l.report(monA, "True", "Valid")
 	l.settle()
 
 	l.answers = nil
-	l.refusal = reason.Errorf(reason.GlobalIPNotAllocated, "GlobalIngressIP says 242.0.0.9, its internal Service carries 242.0.0.1")
+	l.refusal = reason.Errorf(reason.GlobalIPNotAllocated,
+		"GlobalIngressIP says 242.0.0.9, its internal Service carries 242.0.0.1")
 	requeueAfter, _, events := l.reconcile()
 	require.Empty(t, events, "the GlobalIngressIP does not change the address")
 	require.NotZero(t, requeueAfter, "no watch will report a change")
@@ -836,16 +893,19 @@ func TestSourcesGetTheChecksOfAdmissionForANewDaemon(t *testing.T) {
 		_, err := l.Reconcile(t.Context(), target{Namespace: testNamespace, Name: name})
 		require.NoError(t, err)
 		asked := l.questions[len(l.questions)-1]
-		require.Equal(t, resolver.Request{Namespace: testNamespace, Name: name, New: name != osd1, Permanent: name == monA}, asked)
+		require.Equal(t,
+			resolver.Request{Namespace: testNamespace, Name: name, New: name != osd1, Permanent: name == monA}, asked)
 	}
 }
 
-// Without its record, a listed mon with a used letter would be created at its listed address, which Globalnet has released.
+// Without its record, a listed mon with a used letter would be created at its listed address, which Globalnet has
+// released.
 func TestListedMonStaysNewWithoutItsExport(t *testing.T) {
 	endpoints := endpointsOf("a=242.0.0.1:6789")
 	endpoints.Data[rook.EndpointsMaxMonIDKey] = "2"
 	l := newLoop(t, enabledNamespace(), cephClusterObject(nil), endpoints)
-	require.NoError(t, l.view.Store.SetRecord(t.Context(), rookDaemon(monA), inventory.Record{GlobalIP: addr("242.0.0.1"), New: true}))
+	require.NoError(t,
+		l.view.Store.SetRecord(t.Context(), rookDaemon(monA), inventory.Record{GlobalIP: addr("242.0.0.1"), New: true}))
 	_, err := l.Reconcile(t.Context(), target{Namespace: testNamespace, Name: monA})
 	require.NoError(t, err)
 	snapshot, err := l.view.Snapshot(t.Context(), testNamespace)

@@ -29,10 +29,12 @@ import (
 // staleMemory returns a cluster with two mons. Rook has a wrong address of one in memory.
 func staleMemory(t *testing.T) *loop {
 	t.Helper()
-	l := newLoop(t, enabledNamespace(), cephClusterObject(nil), deployment(monA, "242.0.0.1"), deployment("rook-ceph-mon-b", "242.0.0.2"),
+	l := newLoop(t, enabledNamespace(), cephClusterObject(nil), deployment(monA, "242.0.0.1"),
+		deployment("rook-ceph-mon-b", "242.0.0.2"),
 		endpointsOf("a=242.0.0.1:6789,b=242.0.0.2:6789"))
 	l.settle()
-	l.storeMemory(monlist.OperatorWrite{Operator: "rook-system", FromMemory: true, Wrong: []monlist.Endpoint{endpointB}})
+	l.storeMemory(
+		monlist.OperatorWrite{Operator: "rook-system", FromMemory: true, Wrong: []monlist.Endpoint{endpointB}})
 	return l
 }
 
@@ -73,7 +75,11 @@ func TestReloadIsRequestedAtMostOnceInTwoMinutes(t *testing.T) {
 	l := staleMemory(t)
 	requeueAfter, writes, events := l.reconcile()
 	require.Equal(t, asksForReload, writes)
-	require.Equal(t, []string{"ReloadRequested: CephCluster rook-ceph/my-cluster has to read the mon endpoints again: Rook last wrote b=10.96.0.2:6789"}, events)
+	require.Equal(
+		t, []string{
+			"ReloadRequested: CephCluster rook-ceph/my-cluster has to read the mon endpoints again: Rook last wrote " +
+				"b=10.96.0.2:6789",
+		}, events)
 	require.Equal(t, 2*time.Minute, requeueAfter)
 	require.Equal(t, 1.0, testutil.ToFloat64(l.metrics.reloads.WithLabelValues(testNamespace)))
 
@@ -122,7 +128,8 @@ func TestCorrectPeerTokenIsReportedAfterAReconcileOfRook(t *testing.T) {
 	l := staleMemory(t)
 	phase := func(phase string) {
 		u := kube.Object(cephCluster)
-		require.NoError(t, l.client.Get(t.Context(), types.NamespacedName{Namespace: testNamespace, Name: testCluster}, u))
+		require.NoError(t,
+			l.client.Get(t.Context(), types.NamespacedName{Namespace: testNamespace, Name: testCluster}, u))
 		require.NoError(t, unstructured.SetNestedField(u.Object, phase, "status", "phase"))
 		require.NoError(t, l.client.Update(t.Context(), u))
 	}
@@ -139,7 +146,11 @@ func TestCorrectPeerTokenIsReportedAfterAReconcileOfRook(t *testing.T) {
 	l.clock = noon.Add(time.Minute)
 	_, writes, events = l.reconcile()
 	require.Equal(t, []string{patchAddresses}, writes)
-	require.Equal(t, []string{"PeerTokenRight: Secret rook-ceph/cluster-peer-token-my-cluster contains the global IPs of the mons from now on, and can be copied to a peer"}, events)
+	require.Equal(
+		t, []string{
+			"PeerTokenRight: Secret rook-ceph/cluster-peer-token-my-cluster contains the global IPs of the mons from " +
+				"now on, and can be copied to a peer",
+		}, events)
 	require.Equal(t, noon.Add(time.Minute), l.memory().TokenCorrectSince)
 	_, writes, events = l.reconcile()
 	require.Empty(t, writes)
@@ -185,7 +196,8 @@ func TestTokenIsNotConfirmedIfRookWroteMeanwhile(t *testing.T) {
 }
 
 func TestNoTokenReportWithoutOutdatedMemory(t *testing.T) {
-	l := newLoop(t, enabledNamespace(), cephClusterObject(nil), deployment(monA, "242.0.0.1"), endpointsOf("a=242.0.0.1:6789"))
+	l := newLoop(t, enabledNamespace(), cephClusterObject(nil), deployment(monA, "242.0.0.1"),
+		endpointsOf("a=242.0.0.1:6789"))
 	_, writes, events := l.reconcile()
 	require.Empty(t, writes)
 	require.Empty(t, events)
@@ -211,7 +223,8 @@ func TestConcurrentWritesOfRookMemoryAreMerged(t *testing.T) {
 func TestReloadIsRequestedOnceIfRookMemoryIsUnknown(t *testing.T) {
 	service := monService(monA, "10.96.0.1")
 	service.Labels[rook.OperatorNamespaceLabel] = "rook-system"
-	l := newLoop(t, enabledNamespace(), cephClusterObject(nil), deployment(monA, "242.0.0.1"), service, endpointsOf("a=242.0.0.1:6789"), operator(1))
+	l := newLoop(t, enabledNamespace(), cephClusterObject(nil), deployment(monA, "242.0.0.1"), service,
+		endpointsOf("a=242.0.0.1:6789"), operator(1))
 	l.answers = map[string]string{monA: "242.0.0.1"}
 	l.settle()
 	l.report(monA, "True", "Valid")
@@ -228,7 +241,10 @@ func TestWritesOfRooksMemory(t *testing.T) {
 	l := staleMemory(t)
 	var managers []string
 	l.client = interceptor.NewClient(l.client, interceptor.Funcs{
-		SubResourcePatch: func(_ context.Context, _ client.Client, _ string, o client.Object, _ client.Patch, opts ...client.SubResourcePatchOption) error {
+		SubResourcePatch: func(
+			_ context.Context, _ client.Client, _ string, o client.Object, _ client.Patch,
+			opts ...client.SubResourcePatchOption,
+		) error {
 			managers = append(managers, (&client.SubResourcePatchOptions{}).ApplyOptions(opts).FieldManager)
 			// The API server drops a field that an older CRD does not have.
 			delete(o.(*unstructured.Unstructured).Object, "status")

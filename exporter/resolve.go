@@ -13,11 +13,12 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// earlyFor is how long a missing address is not reported. One cache can be behind another, so an export can be Valid before its address
-// arrives.
+// earlyFor is how long a missing address is not reported. One cache can be behind another, so an export can be Valid
+// before its address arrives.
 const earlyFor = 3 * time.Second
 
-// The limits of the pause before the sources are asked again. In between, it is as long as the address has been missing.
+// The limits of the pause before the sources are asked again. In between, it is as long as the address has been
+// missing.
 const (
 	minRetryPause = 5 * time.Second
 	maxRetryPause = time.Minute
@@ -30,7 +31,9 @@ func (t clusterReconciler) resolve(ctx context.Context, f input) (*resolution, e
 		t.state.ForgetFailure(name)
 		return nil, nil
 	}
-	request := resolver.Request{Namespace: f.daemon.Namespace, Name: name, Known: f.export.GlobalIP, New: f.deployment == nil}
+	request := resolver.Request{
+		Namespace: f.daemon.Namespace, Name: name, Known: f.export.GlobalIP, New: f.deployment == nil,
+	}
 	// The status of a new mon needs the same checks as its admission.
 	request.Permanent = request.New && f.daemon.Type == rook.Mon && !f.export.Advertised.IsValid()
 	if f.service != nil {

@@ -31,23 +31,29 @@ const (
 )
 
 // Setup adds the controller, which runs on the leader, and the caches of every replica. configMaps are the caches with
-// view.PreparedOptions and view.OverrideOptions, and orphanGrace is how long an export outlives its daemon. manifests/chart/templates/rbac.yaml lists
-// the rights and their reasons. OwnerReferencesPermissionEnforcement needs no more rights, because no owner reference blocks the deletion
-// of its owner.
-func Setup(mgr ctrl.Manager, configMaps []cache.Cache, v *view.View, installed *kube.Watch, orphanGrace time.Duration) error {
+// view.PreparedOptions and view.OverrideOptions, and orphanGrace is how long an export outlives its daemon.
+// manifests/chart/templates/rbac.yaml lists the rights and their reasons. OwnerReferencesPermissionEnforcement needs no
+// more rights, because no owner reference blocks the deletion of its owner.
+func Setup(
+	mgr ctrl.Manager, configMaps []cache.Cache, v *view.View, installed *kube.Watch, orphanGrace time.Duration,
+) error {
 	builtIn := []client.Object{&corev1.Namespace{}, &corev1.Service{}, &corev1.ConfigMap{}, &appsv1.Deployment{}}
 	for _, object := range builtIn {
 		// The controller would start these informers on the leader only, but admission reads them on every replica.
-		if _, err := mgr.GetCache().GetInformer(context.Background(), object, cache.BlockUntilSynced(false)); err != nil {
+		if _, err := mgr.GetCache().
+			GetInformer(context.Background(), object, cache.BlockUntilSynced(false)); err != nil {
 			return fmt.Errorf("watch %T: %w", object, err)
 		}
 	}
-	r := NewReconciler(v, NewEnsurer(v, mgr.GetClient(), mgr.GetAPIReader()), v.Resolver, mgr.GetEventRecorder(v1alpha1.Manager), orphanGrace)
+	r := NewReconciler(v, NewEnsurer(v, mgr.GetClient(), mgr.GetAPIReader()), v.Resolver,
+		mgr.GetEventRecorder(v1alpha1.Manager), orphanGrace)
 	crmetrics.Registry.MustRegister(r.metrics.reloads, r.metrics.orphans, r.metrics.resolutions)
 	w := newWatches(mgr.GetCache(), r)
 	b := builder.TypedControllerManagedBy[target](mgr).
 		Named("exporter").
-		WithOptions(controller.TypedOptions[target]{ReconciliationTimeout: reconcileTimeout, MaxConcurrentReconciles: maxReconciles}).
+		WithOptions(controller.TypedOptions[target]{
+			ReconciliationTimeout: reconcileTimeout, MaxConcurrentReconciles: maxReconciles,
+		}).
 		WithLogConstructor(logOf(mgr.GetLogger().WithName("exporter"))).
 		WatchesRawSource(w.enqueued())
 	for _, object := range builtIn {
@@ -91,7 +97,9 @@ func newCounters() *counters {
 			Name: "rook_clusterset_resolutions_total",
 			Help: "Requests for a global IP, by the source and the reason of the result.",
 		}, []string{
-			"source", // GlobalIngressIP, SubmarinerServiceImport, ServiceImport, DNS; none if the result comes from several sources
+			// GlobalIngressIP, SubmarinerServiceImport, ServiceImport, DNS; none if the result comes from several
+			// sources
+			"source",
 			"reason", // address_resolved, or the code of a problem
 		}),
 	}

@@ -13,7 +13,8 @@ import (
 
 func TestStuckExportIsReportedAfterAMoment(t *testing.T) {
 	none := func(e *inventory.Export) {
-		e.Valid, e.ValidReason, e.ValidMessage = metav1.ConditionFalse, "ServiceGlobalIPUnavailable", "Service doesn't have a global IP yet"
+		e.Valid, e.ValidReason, e.ValidMessage = metav1.ConditionFalse, "ServiceGlobalIPUnavailable",
+			"Service doesn't have a global IP yet"
 		e.New = true
 	}
 	for name, c := range map[string]struct {
@@ -26,9 +27,16 @@ func TestStuckExportIsReportedAfterAMoment(t *testing.T) {
 		"Globalnet has allocated an address for a mon": {none, 15 * time.Second, "242.0.0.1", reason.ExportStuck, 0},
 		"the export is new":                            {none, 5 * time.Second, "242.0.0.1", "", 10 * time.Second},
 		"Globalnet has allocated no address":           {none, time.Minute, "", "", 0},
-		"the export has another reason":                {func(e *inventory.Export) { none(e); e.ValidReason = "ServiceUnavailable" }, time.Minute, "242.0.0.1", "", 0},
-		"the export is Valid":                          {func(e *inventory.Export) { none(e); e.Valid = metav1.ConditionTrue }, time.Minute, "242.0.0.1", "", 0},
-		"the export is not managed":                    {func(e *inventory.Export) { none(e); e.Managed = false }, time.Minute, "242.0.0.1", "", 0},
+		"the export has another reason": {
+			func(e *inventory.Export) { none(e); e.ValidReason = "ServiceUnavailable" }, time.Minute, "242.0.0.1", "",
+			0,
+		},
+		"the export is Valid": {
+			func(e *inventory.Export) { none(e); e.Valid = metav1.ConditionTrue }, time.Minute, "242.0.0.1", "", 0,
+		},
+		"the export is not managed": {
+			func(e *inventory.Export) { none(e); e.Managed = false }, time.Minute, "242.0.0.1", "", 0,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := aCluster()
@@ -50,8 +58,13 @@ func TestStuckExportIsReportedAfterAMoment(t *testing.T) {
 			require.Equal(t, c.want, refused)
 			require.Equal(t, c.requeueAfter, p.requeueAfter)
 			if c.want != "" {
-				require.Equal(t, "the GlobalIngressIP has 242.0.0.1, and the ServiceExport says ServiceGlobalIPUnavailable: Service doesn't have a global IP yet", p.record.RefusedDetail)
-				require.Equal(t, c.want, (inventory.Export{Exists: true, Managed: true, Valid: metav1.ConditionFalse, Record: *p.record}).NotReadyReason(facts.daemon).Code)
+				require.Equal(
+					t, "the GlobalIngressIP has 242.0.0.1, and the ServiceExport says ServiceGlobalIPUnavailable: "+
+						"Service doesn't have a global IP yet", p.record.RefusedDetail)
+				require.Equal(t, c.want,
+					(inventory.Export{
+						Exists: true, Managed: true, Valid: metav1.ConditionFalse, Record: *p.record,
+					}).NotReadyReason(facts.daemon).Code)
 			}
 		})
 	}

@@ -15,11 +15,14 @@ import (
 
 func TestStoredMonEndpointsAreCorrected(t *testing.T) {
 	for name, c := range map[string]struct{ stored, want string }{
-		"Rook has stored the ClusterIP of a mon": {"a=10.96.0.1:6789,b=242.0.0.2:6789", "a=242.0.0.1:6789,b=242.0.0.2:6789"},
-		"a mon keeps its ClusterIP":              {"a=242.0.0.1:6789,c=10.96.0.3:6789", "a=242.0.0.1:6789,c=10.96.0.3:6789"},
+		"Rook has stored the ClusterIP of a mon": {
+			"a=10.96.0.1:6789,b=242.0.0.2:6789", "a=242.0.0.1:6789,b=242.0.0.2:6789",
+		},
+		"a mon keeps its ClusterIP": {"a=242.0.0.1:6789,c=10.96.0.3:6789", "a=242.0.0.1:6789,c=10.96.0.3:6789"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			l := newLoop(t, enabledNamespace(), cephClusterObject(nil), endpointsOf(c.stored), deployment(monA, "242.0.0.1"),
+			l := newLoop(t, enabledNamespace(), cephClusterObject(nil), endpointsOf(c.stored),
+				deployment(monA, "242.0.0.1"),
 				deployment("rook-ceph-mon-b", "242.0.0.2"), deployment("rook-ceph-mon-c", "10.96.0.3"))
 			l.settle()
 			stored := endpointsOf("")

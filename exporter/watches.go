@@ -59,7 +59,8 @@ func (w *watches) enqueued() source.TypedSource[target] {
 	})
 }
 
-// followCRDs watches each kind while its CRD is installed. A CRD that is installed or removed concerns every CephCluster.
+// followCRDs watches each kind while its CRD is installed. A CRD that is installed or removed concerns every
+// CephCluster.
 func (w *watches) followCRDs(c controller.TypedController[target], installed *kube.Watch) {
 	enqueueClusters := func() {
 		w.reconciler.changes.Add(1)
@@ -73,7 +74,8 @@ func (w *watches) followCRDs(c controller.TypedController[target], installed *ku
 	installed.SubscribeLoss(func(schema.GroupKind) { enqueueClusters() })
 	installed.Subscribe(func(gvk schema.GroupVersionKind) {
 		if err := c.Watch(w.source(w.cache, kube.Object(gvk))); err != nil {
-			c.GetLogger().Error(err, "Failed to watch objects, so their changes do not trigger a reconcile", "kind", gvk.String())
+			c.GetLogger().Error(err, "Failed to watch objects, so their changes do not trigger a reconcile", "kind",
+				gvk.String())
 		}
 		enqueueClusters()
 	})
@@ -82,8 +84,8 @@ func (w *watches) followCRDs(c controller.TypedController[target], installed *ku
 // rewritten ignores changes of the status of a Deployment, which are frequent and not needed.
 var rewritten = predicate.Or(predicate.GenerationChangedPredicate{}, predicate.LabelChangedPredicate{})
 
-// osdDelay is how long a change of an OSD waits for more. Its six objects change a dozen times while it is created, and admission does not
-// wait for its record.
+// osdDelay is how long a change of an OSD waits for more. Its six objects change a dozen times while it is created, and
+// admission does not wait for its record.
 const osdDelay = 500 * time.Millisecond
 
 type queue = workqueue.TypedRateLimitingInterface[target]
@@ -109,7 +111,8 @@ func (w *watches) source(c cache.Cache, object client.Object) source.TypedSource
 	return source.TypedKind(c, object, enqueue, changes)
 }
 
-// Watched returns, for the type of the object, a function that maps a changed object to its targets, and a filter of changes.
+// Watched returns, for the type of the object, a function that maps a changed object to its targets, and a filter of
+// changes.
 func (r *Reconciler) Watched(object client.Object) (func(client.Object) []types.NamespacedName, predicate.Predicate) {
 	switch object := object.(type) {
 	case *appsv1.Deployment:
@@ -173,8 +176,8 @@ func (r *Reconciler) targetsOf(kind schema.GroupKind) func(client.Object) []targ
 	}
 }
 
-// clusters returns a target for each enabled namespace, also for those without a CephCluster, because daemons of a deleted one can
-// still run.
+// clusters returns a target for each enabled namespace, also for those without a CephCluster, because daemons of a
+// deleted one can still run.
 func (r *Reconciler) clusters() []target {
 	namespaces, err := r.view.EnabledNamespaces(context.Background())
 	if err != nil {
@@ -196,7 +199,8 @@ func targetsNamed(namespace, name string) []target {
 
 func daemonOf(o client.Object) []target { return targetsNamed(o.GetNamespace(), o.GetName()) }
 
-// daemonAndRook returns the targets of a Deployment. That of a mon also has the version of Rook, which concerns the cluster.
+// daemonAndRook returns the targets of a Deployment. That of a mon also has the version of Rook, which concerns the
+// cluster.
 func daemonAndRook(o client.Object) []target {
 	targets := daemonOf(o)
 	if kind, _, ok := rook.ParseName(o.GetName()); ok && kind == rook.Mon {
@@ -205,8 +209,8 @@ func daemonAndRook(o client.Object) []target {
 	return targets
 }
 
-// configured returns the daemons that a ConfigMap of Rook names: the mon endpoints, or the result of a prepare Job. The configuration of Ceph
-// concerns the cluster.
+// configured returns the daemons that a ConfigMap of Rook names: the mon endpoints, or the result of a prepare Job. The
+// configuration of Ceph concerns the cluster.
 func configured(o client.Object) []target {
 	configMap, ok := o.(*corev1.ConfigMap)
 	if !ok {

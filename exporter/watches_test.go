@@ -36,13 +36,21 @@ func TestSourceChangeEnqueuesItsDaemon(t *testing.T) {
 		targets  []target
 		aboutAll bool
 	}{
-		"a GlobalIngressIP":                         {sourceObject("GlobalIngressIP", testNamespace, monA, nil), []target{toMonA}, false},
-		"a GlobalIngressIP of no daemon":            {sourceObject("GlobalIngressIP", testNamespace, "my-app", nil), nil, false},
-		"a ServiceImport":                           {sourceObject("ServiceImport", testNamespace, monA, nil), []target{toMonA}, false},
-		"a ServiceImport in Submariner's namespace": {sourceObject("ServiceImport", "submariner-operator", "x", importedBySubmariner), []target{toMonA}, false},
-		"a Submariner":                              {sourceObject("Submariner", "submariner-operator", "submariner", nil), []target{toCluster}, true},
-		"a ServiceExport":                           {sourceObject("ServiceExport", testNamespace, monA, nil), []target{toMonA}, false},
-		"a CephCluster":                             {sourceObject("CephCluster", testNamespace, testCluster, nil), []target{toCluster}, false},
+		"a GlobalIngressIP": {
+			sourceObject("GlobalIngressIP", testNamespace, monA, nil), []target{toMonA}, false,
+		},
+		"a GlobalIngressIP of no daemon": {sourceObject("GlobalIngressIP", testNamespace, "my-app", nil), nil, false},
+		"a ServiceImport": {
+			sourceObject("ServiceImport", testNamespace, monA, nil), []target{toMonA}, false,
+		},
+		"a ServiceImport in Submariner's namespace": {
+			sourceObject("ServiceImport", "submariner-operator", "x", importedBySubmariner), []target{toMonA}, false,
+		},
+		"a Submariner": {
+			sourceObject("Submariner", "submariner-operator", "submariner", nil), []target{toCluster}, true,
+		},
+		"a ServiceExport": {sourceObject("ServiceExport", testNamespace, monA, nil), []target{toMonA}, false},
+		"a CephCluster":   {sourceObject("CephCluster", testNamespace, testCluster, nil), []target{toCluster}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLoop(t, enabledNamespace(), cephClusterObject(nil))
@@ -61,11 +69,13 @@ func TestChangedObjectOfRookEnqueuesItsDaemons(t *testing.T) {
 		object client.Object
 		want   []target
 	}{
-		"the Deployment of an OSD":    {deployment(osd0, ""), []target{osd}},
-		"the Deployment of a mon":     {deployment(monA, ""), []target{toMonA, toCluster}},
-		"the Service of a mon":        {monService(monA, "10.96.0.1"), []target{toMonA}},
-		"another Service":             {monService("my-app", "10.96.0.1"), nil},
-		"the mon endpoints":           {endpointsOf("a=10.96.0.1:6789,b=10.96.0.2:6789"), []target{toCluster, toMonA, monB}},
+		"the Deployment of an OSD": {deployment(osd0, ""), []target{osd}},
+		"the Deployment of a mon":  {deployment(monA, ""), []target{toMonA, toCluster}},
+		"the Service of a mon":     {monService(monA, "10.96.0.1"), []target{toMonA}},
+		"another Service":          {monService("my-app", "10.96.0.1"), nil},
+		"the mon endpoints": {
+			endpointsOf("a=10.96.0.1:6789,b=10.96.0.2:6789"), []target{toCluster, toMonA, monB},
+		},
 		"the result of a prepare Job": {prepared, []target{osd, {Namespace: testNamespace, Name: "rook-ceph-osd-7"}}},
 		"a namespace":                 {enabledNamespace(), []target{toCluster}},
 	} {
@@ -93,8 +103,10 @@ func TestUpdateWithoutAChangeOfCachedFieldsIsIgnored(t *testing.T) {
 		u.Object["status"] = map[string]any{"allocatedIP": ip}
 		return u
 	}
-	require.False(t, kept{}.Update(event.UpdateEvent{ObjectOld: object("1", "242.0.0.1"), ObjectNew: object("2", "242.0.0.1")}))
-	require.True(t, kept{}.Update(event.UpdateEvent{ObjectOld: object("1", "242.0.0.1"), ObjectNew: object("2", "242.0.0.2")}))
+	require.False(t,
+		kept{}.Update(event.UpdateEvent{ObjectOld: object("1", "242.0.0.1"), ObjectNew: object("2", "242.0.0.1")}))
+	require.True(t,
+		kept{}.Update(event.UpdateEvent{ObjectOld: object("1", "242.0.0.1"), ObjectNew: object("2", "242.0.0.2")}))
 }
 
 func sourceObject(kind, namespace, name string, labels map[string]string) client.Object {

@@ -17,9 +17,11 @@ import (
 // ask marks the Deployment of an OSD, so that Rook's next update of it goes through admission.
 func (e *Ensurer) ask(ctx context.Context, osd *appsv1.Deployment) error {
 	found := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: osd.Namespace, Name: osd.Name}}
-	err := kube.PatchMetadata(ctx, e.writer, found, v1alpha1.Manager, map[string]any{"annotations": map[string]string{v1alpha1.AskedAnnotation: v1alpha1.AskedAtNextUpdate}})
+	err := kube.PatchMetadata(ctx, e.writer, found, v1alpha1.Manager,
+		map[string]any{"annotations": map[string]string{v1alpha1.AskedAnnotation: v1alpha1.AskedAtNextUpdate}})
 	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("annotate Deployment %s/%s: %w", osd.Namespace, osd.Name, inventory.DeniedWrite("Deployment", osd.Name, err))
+		return fmt.Errorf("annotate Deployment %s/%s: %w",
+			osd.Namespace, osd.Name, inventory.DeniedWrite("Deployment", osd.Name, err))
 	}
 	return nil
 }
@@ -28,16 +30,19 @@ func (e *Ensurer) ask(ctx context.Context, osd *appsv1.Deployment) error {
 func (e *Ensurer) removeService(ctx context.Context, service *corev1.Service) error {
 	unchanged := client.Preconditions{UID: &service.UID, ResourceVersion: &service.ResourceVersion}
 	if err := e.writer.Delete(ctx, namedService(service), unchanged); client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("delete Service %s/%s: %w", service.Namespace, service.Name, inventory.DeniedWrite("Service", service.Name, err))
+		return fmt.Errorf("delete Service %s/%s: %w",
+			service.Namespace, service.Name, inventory.DeniedWrite("Service", service.Name, err))
 	}
 	return nil
 }
 
 // adoptService makes a Service of Rook a managed one.
 func (e *Ensurer) adoptService(ctx context.Context, service *corev1.Service) error {
-	err := kube.PatchMetadata(ctx, e.writer, namedService(service), v1alpha1.Manager, inventory.Adoption(service.UID, service.OwnerReferences))
+	err := kube.PatchMetadata(ctx, e.writer, namedService(service), v1alpha1.Manager,
+		inventory.Adoption(service.UID, service.OwnerReferences))
 	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("take over Service %s/%s from Rook: %w", service.Namespace, service.Name, inventory.DeniedWrite("Service", service.Name, err))
+		return fmt.Errorf("take over Service %s/%s from Rook: %w",
+			service.Namespace, service.Name, inventory.DeniedWrite("Service", service.Name, err))
 	}
 	return nil
 }

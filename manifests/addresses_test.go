@@ -46,7 +46,9 @@ func TestManagerCanOnlyWriteTheStatusOfCephClusterAddresses(t *testing.T) {
 	require.Equal(t, "Unknown", conditions[0].(map[string]any)["status"], "a new object must not count as ready")
 
 	// An admin can also create objects, even in a disabled namespace.
-	createdByAdmin := []*unstructured.Unstructured{newAddresses("rook-ceph", "my-cluster"), newAddresses("off", "my-cluster")}
+	createdByAdmin := []*unstructured.Unstructured{
+		newAddresses("rook-ceph", "my-cluster"), newAddresses("off", "my-cluster"),
+	}
 	for _, o := range createdByAdmin {
 		require.NoError(t, admin.Create(ctx, o))
 	}
@@ -62,9 +64,12 @@ func TestManagerCanOnlyWriteTheStatusOfCephClusterAddresses(t *testing.T) {
 	withFinalizer := newAddresses("rook-ceph", "with-finalizer")
 	withFinalizer.SetFinalizers([]string{"a.b/c"})
 	for name, attempt := range map[string]error{
-		"delete one":                         manager.Delete(ctx, created.DeepCopy()),
-		"label one":                          manager.Patch(ctx, created.DeepCopy(), client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"labels":{"a":"b"}}}`))),
-		"create one with an owner":           manager.Create(ctx, newAddresses("rook-ceph", "a", metav1.OwnerReference{APIVersion: "v1", Kind: "Secret", Name: "s", UID: "u"})),
+		"delete one": manager.Delete(ctx, created.DeepCopy()),
+		"label one": manager.Patch(ctx, created.DeepCopy(),
+			client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"labels":{"a":"b"}}}`))),
+		"create one with an owner": manager.Create(
+			ctx, newAddresses("rook-ceph", "a",
+				metav1.OwnerReference{APIVersion: "v1", Kind: "Secret", Name: "s", UID: "u"})),
 		"create one with a finalizer":        manager.Create(ctx, withFinalizer),
 		"create one in a disabled namespace": manager.Create(ctx, newAddresses("off", "rook-ceph")),
 	} {
@@ -79,15 +84,24 @@ func fullStatus(t *testing.T, uid types.UID) v1alpha1.CephClusterAddressesStatus
 	ip := netip.MustParseAddr("242.0.0.1")
 	status := v1alpha1.CephClusterAddressesStatus{
 		ObservedGeneration: 1, NamespaceUID: "u", ObjectUID: uid, Total: 6, AtGlobalIPs: 5,
-		Unhealthy:  map[string]reason.Code{"osd-7": reason.NoAnswer},
-		Denied:     store.DeniedWrites([]inventory.Denial{{Kind: "Service", Name: "rook-ceph-osd-7", Message: "m", Since: at}}),
-		Migration:  &v1alpha1.MigrationStatus{Reason: reason.MonStopped, Message: "m", Daemon: "rook-ceph-mon-a", Since: metav1.NewTime(at), Remaining: 1},
+		Unhealthy: map[string]reason.Code{"osd-7": reason.NoAnswer},
+		Denied: store.DeniedWrites(
+			[]inventory.Denial{{Kind: "Service", Name: "rook-ceph-osd-7", Message: "m", Since: at}}),
+		Migration: &v1alpha1.MigrationStatus{
+			Reason: reason.MonStopped, Message: "m", Daemon: "rook-ceph-mon-a", Since: metav1.NewTime(at), Remaining: 1,
+		},
 		RookMemory: monlist.RookMemory{Operator: "rook-ceph", Written: at, TokenCorrectSince: at}.Data(),
-		Conditions: []metav1.Condition{{Type: "Ready", Status: metav1.ConditionTrue, Reason: "Ok", Message: "all 6", ObservedGeneration: 1, LastTransitionTime: metav1.NewTime(at.Local())}},
+		Conditions: []metav1.Condition{
+			{
+				Type: "Ready", Status: metav1.ConditionTrue, Reason: "Ok", Message: "all 6", ObservedGeneration: 1,
+				LastTransitionTime: metav1.NewTime(at.Local()),
+			},
+		},
 	}
 	store.AddRecord(&status, "rook-ceph-mon-a", inventory.Record{
 		GlobalIP: ip, Advertised: ip, New: true, Refused: reason.NoAnswer, RefusedDetail: "d", OrphanedSince: at,
-		Migration: inventory.Migration{Since: at, Generation: 1, Newest: "c", Undone: 1, Failed: 1, RetryAt: at}, Asked: inventory.Asked{For: ip, At: at},
+		Migration: inventory.Migration{Since: at, Generation: 1, Newest: "c", Undone: 1, Failed: 1, RetryAt: at},
+		Asked:     inventory.Asked{For: ip, At: at},
 	})
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&status)
 	require.NoError(t, err)

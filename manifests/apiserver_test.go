@@ -52,8 +52,8 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// apiServer returns the configuration and a client of an admin. The API server has the namespaces of the tests and all objects of
-// install.yaml, except for the webhooks, because no replica runs.
+// apiServer returns the configuration and a client of an admin. The API server has the namespaces of the tests and all
+// objects of install.yaml, except for the webhooks, because no replica runs.
 func apiServer(t *testing.T) (*rest.Config, client.Client) {
 	t.Helper()
 	if testing.Short() {
@@ -72,14 +72,18 @@ func apiServer(t *testing.T) (*rest.Config, client.Client) {
 		require.NoError(t, err)
 		for _, object := range installed(t) {
 			if _, isWebhook := object.(*admissionregistrationv1.MutatingWebhookConfiguration); !isWebhook {
-				require.NoError(t, admin.Create(t.Context(), object, client.FieldValidation(metav1.FieldValidationStrict)), object.GetName())
+				require.NoError(t,
+					admin.Create(t.Context(), object, client.FieldValidation(metav1.FieldValidationStrict)),
+					object.GetName())
 			}
 		}
 		require.NoError(t, admin.Create(t.Context(), serviceExportKind()))
 		enabled := map[string]string{v1alpha1.EnabledLabel: "true"}
 		for name, labels := range map[string]map[string]string{
 			"enabled": enabled, "disabled": {v1alpha1.EnabledLabel: "false"}, "unlabelled": nil,
-			"rook-ceph": {v1alpha1.EnabledLabel: "true", v1alpha1.CephFSLabel: "true"}, "off": {v1alpha1.EnabledLabel: "false"}, "cleanup": {v1alpha1.EnabledLabel: "false", v1alpha1.CleanupLabel: "true"},
+			"rook-ceph": {v1alpha1.EnabledLabel: "true", v1alpha1.CephFSLabel: "true"},
+			"off":       {v1alpha1.EnabledLabel: "false"},
+			"cleanup":   {v1alpha1.EnabledLabel: "false", v1alpha1.CleanupLabel: "true"},
 		} {
 			require.NoError(t, admin.Create(t.Context(), &corev1.Namespace{ObjectMeta: named("", name, labels)}))
 		}
@@ -97,10 +101,12 @@ func emptyNamespaces(t *testing.T, admin client.Client) {
 	t.Helper()
 	for _, namespace := range []string{"rook-ceph", "off", "cleanup"} {
 		for _, kind := range []client.Object{
-			&appsv1.Deployment{}, &corev1.Service{}, &corev1.ConfigMap{}, &corev1.Secret{}, &discoveryv1.EndpointSlice{},
+			&appsv1.Deployment{}, &corev1.Service{}, &corev1.ConfigMap{}, &corev1.Secret{},
+			&discoveryv1.EndpointSlice{},
 			serviceExport(metav1.ObjectMeta{}), newAddresses("", ""),
 		} {
-			require.NoError(t, admin.DeleteAllOf(context.WithoutCancel(t.Context()), kind, client.InNamespace(namespace)))
+			require.NoError(t,
+				admin.DeleteAllOf(context.WithoutCancel(t.Context()), kind, client.InNamespace(namespace)))
 		}
 	}
 }
@@ -125,23 +131,39 @@ func requests(namespace string) []request {
 		{"a Deployment of an MDS", deployment(named(namespace, "rook-ceph-mds-a-a", app(rook.MDS.App()))), ""},
 		{"a Deployment of the manager", deployment(named(namespace, "rook-ceph-mgr-a", app("rook-ceph-mgr"))), ""},
 		{"a Deployment without labels", deployment(named(namespace, "rook-ceph-mon-b", nil)), ""},
-		{"the mon endpoints", &corev1.ConfigMap{ObjectMeta: named(namespace, rook.MonEndpointsName, nil)}, "created-mon-endpoints"},
+		{
+			"the mon endpoints", &corev1.ConfigMap{ObjectMeta: named(namespace, rook.MonEndpointsName, nil)},
+			"created-mon-endpoints",
+		},
 		{"the CSI configuration", &corev1.ConfigMap{
-			ObjectMeta: named(namespace, rook.CSIConfigName, nil), Data: map[string]string{rook.EndpointsCSIKey: `[{"monitors":["10.0.0.9:6789"]}]`},
+			ObjectMeta: named(namespace, rook.CSIConfigName, nil),
+			Data:       map[string]string{rook.EndpointsCSIKey: `[{"monitors":["10.0.0.9:6789"]}]`},
 		}, "csi-config"},
 		{"the empty CSI configuration", &corev1.ConfigMap{
 			ObjectMeta: named(namespace, rook.CSIConfigName, nil), Data: map[string]string{rook.EndpointsCSIKey: "[]"},
 		}, ""},
 		{"the reload ConfigMap", &corev1.ConfigMap{ObjectMeta: named(namespace, v1alpha1.ReloadName, nil)}, ""},
 		{"a ConfigMap with a generated name", &corev1.ConfigMap{ObjectMeta: generated}, ""},
-		{"the Secret with mon_host", &corev1.Secret{ObjectMeta: named(namespace, rook.ConfigSecretName, nil)}, "ceph-config"},
+		{
+			"the Secret with mon_host", &corev1.Secret{ObjectMeta: named(namespace, rook.ConfigSecretName, nil)},
+			"ceph-config",
+		},
 		{"the Secret with the keys", &corev1.Secret{ObjectMeta: named(namespace, "rook-ceph-mon", nil)}, ""},
 		{"a Secret with a generated name", &corev1.Secret{ObjectMeta: generated}, ""},
-		{"the EndpointSlice of the mons", slice(named(namespace, rook.ActiveMonsIPv4Name, nil), discoveryv1.AddressTypeIPv4), "created-active-mons"},
-		{"the EndpointSlice of the mons, IPv6", slice(named(namespace, rook.ActiveMonsIPv6Name, nil), discoveryv1.AddressTypeIPv6), "created-active-mons"},
+		{
+			"the EndpointSlice of the mons",
+			slice(named(namespace, rook.ActiveMonsIPv4Name, nil), discoveryv1.AddressTypeIPv4), "created-active-mons",
+		},
+		{
+			"the EndpointSlice of the mons, IPv6",
+			slice(named(namespace, rook.ActiveMonsIPv6Name, nil), discoveryv1.AddressTypeIPv6), "created-active-mons",
+		},
 		{"another EndpointSlice", slice(named(namespace, "rook-ceph-mgr-x", nil), discoveryv1.AddressTypeIPv4), ""},
 		{"the Service of a mon", service(named(namespace, "rook-ceph-mon-a", app(rook.MonApp))), ""},
-		{"the Service of a mon with an address", serviceAt("10.0.0.9", named(namespace, "rook-ceph-mon-b", app(rook.MonApp))), "mon-services"},
+		{
+			"the Service of a mon with an address",
+			serviceAt("10.0.0.9", named(namespace, "rook-ceph-mon-b", app(rook.MonApp))), "mon-services",
+		},
 		{"the Service of an OSD", service(named(namespace, "rook-ceph-osd-0", app(rook.OSDApp))), ""},
 	}
 }
@@ -171,8 +193,8 @@ func serviceAt(address string, meta metav1.ObjectMeta) *corev1.Service {
 	return s
 }
 
-// installWebhooks installs the webhooks until the end of the test, and waits until the API server calls them. All fail closed, so that
-// an error shows each call.
+// installWebhooks installs the webhooks until the end of the test, and waits until the API server calls them. All fail
+// closed, so that an error shows each call.
 func installWebhooks(t *testing.T, admin client.Client) {
 	t.Helper()
 	isCalled := func() bool {
@@ -201,7 +223,8 @@ func TestWebhooksReceiveOnlyTheirObjects(t *testing.T) {
 			t.Run(fmt.Sprintf("%s in the namespace %s", r.name, namespace), func(t *testing.T) {
 				err := admin.Create(t.Context(), r.object, client.DryRunAll)
 				if namespace == "enabled" && r.webhook != "" {
-					require.ErrorContains(t, err, fmt.Sprintf("failed calling webhook %q", r.webhook+".rook-clusterset.io"))
+					require.ErrorContains(t, err,
+						fmt.Sprintf("failed calling webhook %q", r.webhook+".rook-clusterset.io"))
 					return
 				}
 				require.NoError(t, err)
@@ -221,13 +244,21 @@ func TestWebhooksReceiveOnlyChangesOfAddresses(t *testing.T) {
 	}
 	configMap := func(name, key string) func(...string) client.Object {
 		return func(mons ...string) client.Object {
-			return &corev1.ConfigMap{ObjectMeta: named("rook-ceph", name, nil), Data: map[string]string{key: strings.Join(mons, ","), "maxMonId": mons[0]}}
+			return &corev1.ConfigMap{
+				ObjectMeta: named("rook-ceph", name, nil),
+				Data:       map[string]string{key: strings.Join(mons, ","), "maxMonId": mons[0]},
+			}
 		}
 	}
-	const a, b, other = "[v2:242.0.0.9:3300,v1:242.0.0.9:6789]", "[v2:242.0.0.10:3300,v1:242.0.0.10:6789]", "[v2:242.0.0.11:3300,v1:242.0.0.11:6789]"
+	const a, b, other = "[v2:242.0.0.9:3300,v1:242.0.0.9:6789]", "[v2:242.0.0.10:3300,v1:242.0.0.10:6789]",
+		"[v2:242.0.0.11:3300,v1:242.0.0.11:6789]"
 	// Admission writes the keys in another order than Rook.
-	csi := []string{`[{"clusterID":"rook-ceph","monitors":["242.0.0.9:6789","242.0.0.10:6789"],"rbd":{"mirrorDaemonCount":0}}]`}
-	sameCSI := []string{`[{"rbd":{"mirrorDaemonCount":0},"monitors":["242.0.0.10:6789","242.0.0.9:6789"],"clusterID":"rook-ceph"}]`}
+	csi := []string{
+		`[{"clusterID":"rook-ceph","monitors":["242.0.0.9:6789","242.0.0.10:6789"],"rbd":{"mirrorDaemonCount":0}}]`,
+	}
+	sameCSI := []string{
+		`[{"rbd":{"mirrorDaemonCount":0},"monitors":["242.0.0.10:6789","242.0.0.9:6789"],"clusterID":"rook-ceph"}]`,
+	}
 	changedCSI := []string{strings.Replace(csi[0], "242.0.0.10", "10.0.0.9", 1)}
 	for _, c := range []struct {
 		webhook string
@@ -253,11 +284,19 @@ func TestWebhooksReceiveOnlyChangesOfAddresses(t *testing.T) {
 			[]string{"--public-addr=$(POD_IP)", "--public-bind-addr=$(POD_IP)"},
 			[]string{"--public-addr=10.0.0.9"},
 		},
-		{"mon-endpoints", configMap(rook.MonEndpointsName, "data"), []string{"a=242.0.0.9:6789", "b=242.0.0.10:6789"}, []string{"b=242.0.0.10:6789", "a=242.0.0.9:6789"}, []string{"a=242.0.0.10:6789"}},
+		{
+			"mon-endpoints", configMap(rook.MonEndpointsName, "data"),
+			[]string{"a=242.0.0.9:6789", "b=242.0.0.10:6789"},
+			[]string{"b=242.0.0.10:6789", "a=242.0.0.9:6789"},
+			[]string{"a=242.0.0.10:6789"},
+		},
 		{"mon-endpoints", configMap(rook.MonEndpointsName, rook.EndpointsCSIKey), csi, sameCSI, changedCSI},
 		{"csi-config", configMap(rook.CSIConfigName, rook.EndpointsCSIKey), csi, sameCSI, changedCSI},
 		{"ceph-config", func(hosts ...string) client.Object {
-			return &corev1.Secret{ObjectMeta: named("rook-ceph", rook.ConfigSecretName, nil), StringData: map[string]string{"mon_host": strings.Join(hosts, ",")}}
+			return &corev1.Secret{
+				ObjectMeta: named("rook-ceph", rook.ConfigSecretName, nil),
+				StringData: map[string]string{"mon_host": strings.Join(hosts, ",")},
+			}
 		}, []string{a, b, other}, []string{other, a, b}, []string{b, a, strings.Replace(other, "11", "12", 1)}},
 		{"active-mons", func(addresses ...string) client.Object {
 			s := slice(named("rook-ceph", rook.ActiveMonsIPv4Name, nil), discoveryv1.AddressTypeIPv4)
@@ -269,7 +308,8 @@ func TestWebhooksReceiveOnlyChangesOfAddresses(t *testing.T) {
 			require.NoError(t, admin.Create(t.Context(), c.object(c.before...)))
 			installWebhooks(t, admin)
 			require.NoError(t, admin.Update(t.Context(), c.object(c.same...)))
-			require.ErrorContains(t, admin.Update(t.Context(), c.object(c.changed...)), fmt.Sprintf("failed calling webhook %q", c.webhook+".rook-clusterset.io"))
+			require.ErrorContains(t, admin.Update(t.Context(), c.object(c.changed...)),
+				fmt.Sprintf("failed calling webhook %q", c.webhook+".rook-clusterset.io"))
 		})
 		emptyNamespaces(t, admin)
 	}

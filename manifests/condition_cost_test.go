@@ -38,7 +38,9 @@ func formatEach(format string, addresses []string) []string {
 func csiConfigOf(entries int, monitors []string) string {
 	var texts []string
 	for i := range entries {
-		texts = append(texts, fmt.Sprintf(`{"clusterID":"%032x","monitors":["%s"],"namespace":"rook-ceph"}`, i, strings.Join(monitors, `","`)))
+		texts = append(texts,
+			fmt.Sprintf(`{"clusterID":"%032x","monitors":["%s"],"namespace":"rook-ceph"}`,
+				i, strings.Join(monitors, `","`)))
 	}
 	return "[" + strings.Join(texts, ",") + "]"
 }
@@ -63,7 +65,10 @@ func TestConditionsStayWithinTheCostLimit(t *testing.T) {
 	}
 	monHost := func(mons []string) client.Object {
 		hosts := strings.Join(formatEach("[v2:[%[1]s]:3300,v1:[%[1]s]:6789]", mons), ",")
-		return &corev1.Secret{ObjectMeta: named("rook-ceph", rook.ConfigSecretName, nil), StringData: map[string]string{"mon_host": hosts}}
+		return &corev1.Secret{
+			ObjectMeta: named("rook-ceph", rook.ConfigSecretName, nil),
+			StringData: map[string]string{"mon_host": hosts},
+		}
 	}
 	activeMons := func(mons []string) client.Object {
 		s := slice(named("rook-ceph", rook.ActiveMonsIPv6Name, nil), discoveryv1.AddressTypeIPv6)
@@ -73,10 +78,13 @@ func TestConditionsStayWithinTheCostLimit(t *testing.T) {
 		return s
 	}
 	connection := func(mons []string) client.Object {
-		u := &unstructured.Unstructured{Object: map[string]any{"apiVersion": "csi.ceph.io/v1", "kind": "CephConnection"}}
+		u := &unstructured.Unstructured{
+			Object: map[string]any{"apiVersion": "csi.ceph.io/v1", "kind": "CephConnection"},
+		}
 		u.SetNamespace("rook-ceph")
 		u.SetName(fmt.Sprintf("mons-%d", len(mons)))
-		require.NoError(t, unstructured.SetNestedStringSlice(u.Object, formatEach("[%s]:6789", mons), "spec", "monitors"))
+		require.NoError(t,
+			unstructured.SetNestedStringSlice(u.Object, formatEach("[%s]:6789", mons), "spec", "monitors"))
 		return u
 	}
 	// Rook runs up to 9 mons, and one more in a failover.
@@ -98,8 +106,16 @@ func TestConditionsStayWithinTheCostLimit(t *testing.T) {
 		{"3,000 active mons", activeMons, monsOf(3000), false},
 		{"a CephConnection", connection, monsOf(most), true},
 		{"a CephConnection with 3,000 mons", connection, monsOf(3000), false},
-		{"100 CSI entries with five mons", csi(100, "%s:6789"), []string{"242.0.0.1", "242.0.0.2", "242.0.0.3", "242.0.0.4", "242.0.0.5"}, true},
-		{"190 CSI entries with five mons", csi(190, "%s:6789"), []string{"242.0.0.1", "242.0.0.2", "242.0.0.3", "242.0.0.4", "242.0.0.5"}, false},
+		{
+			"100 CSI entries with five mons", csi(100, "%s:6789"),
+			[]string{"242.0.0.1", "242.0.0.2", "242.0.0.3", "242.0.0.4", "242.0.0.5"},
+			true,
+		},
+		{
+			"190 CSI entries with five mons", csi(190, "%s:6789"),
+			[]string{"242.0.0.1", "242.0.0.2", "242.0.0.3", "242.0.0.4", "242.0.0.5"},
+			false,
+		},
 		{"a CSI configuration of almost 1 MiB", csi(1800, "[%s]:6789"), monsOf(most), false},
 	} {
 		t.Run(c.name, func(t *testing.T) {

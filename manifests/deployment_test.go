@@ -42,16 +42,20 @@ func TestPodMeetsPodSecurityRestricted(t *testing.T) {
 func TestRollingUpdateKeepsReplicasAvailable(t *testing.T) {
 	deployment, container := manager(t)
 	require.EqualValues(t, 2, *deployment.Spec.Replicas)
-	require.Equal(t, &appsv1.RollingUpdateDeployment{MaxUnavailable: new(intstr.FromInt32(0)), MaxSurge: new(intstr.FromInt32(1))}, deployment.Spec.Strategy.RollingUpdate)
+	require.Equal(t,
+		&appsv1.RollingUpdateDeployment{MaxUnavailable: new(intstr.FromInt32(0)), MaxSurge: new(intstr.FromInt32(1))},
+		deployment.Spec.Strategy.RollingUpdate)
 	sleep := container.Lifecycle.PreStop.Sleep.Seconds
 	require.GreaterOrEqual(t, sleep, int64(5))
-	require.Greater(t, *deployment.Spec.Template.Spec.TerminationGracePeriodSeconds, sleep+30, "the manager takes up to 30 s to stop")
+	require.Greater(t, *deployment.Spec.Template.Spec.TerminationGracePeriodSeconds, sleep+30,
+		"the manager takes up to 30 s to stop")
 	budget := one[*policyv1.PodDisruptionBudget](t, "rook-clusterset")
 	require.Equal(t, new(intstr.FromInt32(1)), budget.Spec.MinAvailable)
 	require.Equal(t, deployment.Spec.Selector, budget.Spec.Selector)
 	for _, constraint := range deployment.Spec.Template.Spec.TopologySpreadConstraints {
 		require.Equal(t, deployment.Spec.Selector, constraint.LabelSelector)
-		require.Equal(t, corev1.ScheduleAnyway, constraint.WhenUnsatisfiable, "a cluster with one node must also get both replicas")
+		require.Equal(t, corev1.ScheduleAnyway, constraint.WhenUnsatisfiable,
+			"a cluster with one node must also get both replicas")
 	}
 }
 
@@ -61,7 +65,9 @@ func TestPodWaitsForItsCertificate(t *testing.T) {
 	volume := deployment.Spec.Template.Spec.Volumes[0]
 	require.Equal(t, certificate.Spec.SecretName, volume.Secret.SecretName)
 	require.Nil(t, volume.Secret.Optional)
-	require.Equal(t, []corev1.VolumeMount{{Name: volume.Name, ReadOnly: true, MountPath: "/var/run/rook-clusterset/certs"}}, container.VolumeMounts)
+	require.Equal(t,
+		[]corev1.VolumeMount{{Name: volume.Name, ReadOnly: true, MountPath: "/var/run/rook-clusterset/certs"}},
+		container.VolumeMounts)
 }
 
 func TestOnlyReadinessDependsOnTheCertificate(t *testing.T) {
@@ -77,11 +83,14 @@ func TestServicesSelectThePods(t *testing.T) {
 		ports[port.Name] = port.ContainerPort
 	}
 	require.Equal(t, map[string]int32{"webhook": 9443, "metrics": 8443, "health": 8081}, ports)
-	for name, want := range map[string]string{"rook-clusterset-webhook": "443->webhook", "rook-clusterset-metrics": "8443->metrics"} {
+	for name, want := range map[string]string{
+		"rook-clusterset-webhook": "443->webhook", "rook-clusterset-metrics": "8443->metrics",
+	} {
 		service := one[*corev1.Service](t, name)
 		require.Equal(t, deployment.Spec.Selector.MatchLabels, service.Spec.Selector)
 		require.Len(t, service.Spec.Ports, 1)
-		require.Equal(t, want, strconv.Itoa(int(service.Spec.Ports[0].Port))+"->"+service.Spec.Ports[0].TargetPort.StrVal)
+		require.Equal(t, want,
+			strconv.Itoa(int(service.Spec.Ports[0].Port))+"->"+service.Spec.Ports[0].TargetPort.StrVal)
 	}
 }
 
@@ -100,9 +109,12 @@ func TestCertificates(t *testing.T) {
 	require.Equal(t, ca.Spec.SecretName, issuer.Spec.CA.SecretName)
 	require.True(t, ca.Spec.IsCA)
 	require.NotNil(t, one[*certmanagerv1.Issuer](t, ca.Spec.IssuerRef.Name).Spec.SelfSigned)
-	require.Equal(t, certmanagerv1.RotationPolicyNever, ca.Spec.PrivateKey.RotationPolicy, "existing serving certificates must remain valid when the CA is renewed")
-	require.Greater(t, ca.Spec.RenewBefore.Duration, serving.Spec.Duration.Duration, "a serving certificate must expire before its CA")
-	require.GreaterOrEqual(t, serving.Spec.RenewBefore.Duration, 7*24*time.Hour, "an admin must have time to notice that a renewal fails")
+	require.Equal(t, certmanagerv1.RotationPolicyNever, ca.Spec.PrivateKey.RotationPolicy,
+		"existing serving certificates must remain valid when the CA is renewed")
+	require.Greater(t, ca.Spec.RenewBefore.Duration, serving.Spec.Duration.Duration,
+		"a serving certificate must expire before its CA")
+	require.GreaterOrEqual(t, serving.Spec.RenewBefore.Duration, 7*24*time.Hour,
+		"an admin must have time to notice that a renewal fails")
 
 	configuration := one[*admissionregistrationv1.MutatingWebhookConfiguration](t, "rook-clusterset")
 	require.Equal(t, serving.Namespace+"/"+serving.Name, configuration.Annotations["cert-manager.io/inject-ca-from"])

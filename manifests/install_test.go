@@ -11,7 +11,8 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/filesys"
 )
 
-// kustomize returns what `kubectl kustomize` prints for an overlay. MANIFESTS in its text is the path of this directory.
+// kustomize returns what `kubectl kustomize` prints for an overlay. MANIFESTS in its text is the path of this
+// directory.
 func kustomize(t *testing.T, kustomization string) (string, error) {
 	t.Helper()
 	here, err := filepath.Abs(".")
@@ -21,7 +22,9 @@ func kustomize(t *testing.T, kustomization string) (string, error) {
 	up, err := filepath.Rel(overlay, here)
 	require.NoError(t, err)
 	kustomization = "resources: [MANIFESTS]\n" + kustomization
-	require.NoError(t, os.WriteFile(filepath.Join(overlay, "kustomization.yaml"), []byte(strings.ReplaceAll(kustomization, "MANIFESTS", up)), 0o600))
+	require.NoError(
+		t, os.WriteFile(filepath.Join(overlay, "kustomization.yaml"),
+			[]byte(strings.ReplaceAll(kustomization, "MANIFESTS", up)), 0o600))
 	resources, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(filesys.MakeFsOnDisk(), overlay)
 	if err != nil {
 		return "", err
@@ -42,13 +45,17 @@ func TestOverlays(t *testing.T) {
 		kustomization string
 		want          []string
 	}{
-		"the base":       {"", []string{"kind: MutatingWebhookConfiguration\n"}},
-		"keep-addresses": {"components: [MANIFESTS/keep-addresses]", []string{"kind: MutatingAdmissionPolicyBinding\n"}},
+		"the base": {"", []string{"kind: MutatingWebhookConfiguration\n"}},
+		"keep-addresses": {
+			"components: [MANIFESTS/keep-addresses]", []string{"kind: MutatingAdmissionPolicyBinding\n"},
+		},
 		"monitoring": {"components: [MANIFESTS/monitoring]", []string{
-			"kind: ServiceMonitor\n", "kind: PrometheusRule\n", "name: rook-clusterset-dashboard\n", "name: rook-clusterset-prometheus\n",
+			"kind: ServiceMonitor\n", "kind: PrometheusRule\n", "name: rook-clusterset-dashboard\n",
+			"name: rook-clusterset-prometheus\n",
 		}},
 		"another image": {
-			"images: [{name: ghcr.io/rook-clusterset/rook-clusterset, newName: registry.example/copy}]", []string{"image: registry.example/copy:"},
+			"images: [{name: ghcr.io/rook-clusterset/rook-clusterset, newName: registry.example/copy}]",
+			[]string{"image: registry.example/copy:"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -55,7 +55,9 @@ func (r *rewriter) Handle(_ context.Context, req admission.Request) admission.Re
 	daemon, _ := rook.IdentifyManaged(d)
 	facts := advertise.Input{
 		Daemon: daemon, New: d, Stored: &appsv1.Deployment{}, Image: "any",
-		Export: inventory.Export{Managed: true, Valid: metav1.ConditionTrue, Record: inventory.Record{GlobalIP: r.ip, Advertised: r.ip}},
+		Export: inventory.Export{
+			Managed: true, Valid: metav1.ConditionTrue, Record: inventory.Record{GlobalIP: r.ip, Advertised: r.ip},
+		},
 	}
 	if daemon.Type == rook.MDS {
 		facts.Cluster = &inventory.Cluster{EnabledTypes: []rook.Type{rook.MDS}}
@@ -84,11 +86,13 @@ func serveDeployments(t *testing.T, admin client.Client) *rewriter {
 	server := httptest.NewTLSServer(&admission.Webhook{Handler: r})
 	t.Cleanup(server.Close)
 	configuration := one[*admissionregistrationv1.MutatingWebhookConfiguration](t, "rook-clusterset")
-	configuration.Webhooks = slices.DeleteFunc(configuration.Webhooks, func(w admissionregistrationv1.MutatingWebhook) bool {
-		return w.Name != "deployments.rook-clusterset.io"
-	})
+	configuration.Webhooks = slices.DeleteFunc(configuration.Webhooks,
+		func(w admissionregistrationv1.MutatingWebhook) bool {
+			return w.Name != "deployments.rook-clusterset.io"
+		})
 	configuration.Webhooks[0].ClientConfig = admissionregistrationv1.WebhookClientConfig{
-		URL: &server.URL, CABundle: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}),
+		URL:      &server.URL,
+		CABundle: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}),
 	}
 	require.NoError(t, admin.Create(t.Context(), configuration))
 	t.Cleanup(func() { require.NoError(t, admin.Delete(context.WithoutCancel(t.Context()), configuration)) })
@@ -120,7 +124,9 @@ func goldens(t *testing.T) map[string]golden {
 		text, err := os.ReadFile(file)
 		require.NoError(t, err)
 		first, body, _ := bytes.Cut(text, []byte("\n"))
-		g := golden{ip: netip.MustParseAddr(strings.TrimPrefix(string(first), "# global-ip: ")), object: &appsv1.Deployment{}}
+		g := golden{
+			ip: netip.MustParseAddr(strings.TrimPrefix(string(first), "# global-ip: ")), object: &appsv1.Deployment{},
+		}
 		require.NoError(t, yaml.Unmarshal(body, g.object))
 		// The API server rejects hostPID together with shareProcessNamespace, which Rook sets with a log collector.
 		g.object.Spec.Template.Spec.HostPID = false
@@ -130,8 +136,8 @@ func goldens(t *testing.T) map[string]golden {
 	return all
 }
 
-// updated creates the Deployment and updates it with the content that Rook writes. It returns the stored spec, and whether the API server
-// called the webhook for the update.
+// updated creates the Deployment and updates it with the content that Rook writes. It returns the stored spec, and
+// whether the API server called the webhook for the update.
 func (g golden) updated(t *testing.T, admin client.Client, hook *rewriter) (appsv1.DeploymentSpec, bool) {
 	t.Helper()
 	hook.take(g.ip)
@@ -155,13 +161,15 @@ func TestPolicyStoresTheSameAsTheWebhook(t *testing.T) {
 	hook := serveDeployments(t, admin)
 	all := goldens(t)
 	osd := all["osd-v1.20.6-recorded"]
-	require.Eventually(t, func() bool { _, called := osd.updated(t, admin, hook); return called }, timeout, interval, "the webhook is installed")
+	require.Eventually(t, func() bool { _, called := osd.updated(t, admin, hook); return called }, timeout, interval,
+		"the webhook is installed")
 	want := map[string]appsv1.DeploymentSpec{}
 	for name, g := range all {
 		want[name], _ = g.updated(t, admin, hook)
 	}
 	installPolicy(t, admin)
-	require.Eventually(t, func() bool { _, called := osd.updated(t, admin, hook); return !called }, timeout, interval, "the policy is installed")
+	require.Eventually(t, func() bool { _, called := osd.updated(t, admin, hook); return !called }, timeout, interval,
+		"the policy is installed")
 	var called []string
 	for name, g := range all {
 		stored, sent := g.updated(t, admin, hook)
@@ -174,7 +182,8 @@ func TestPolicyStoresTheSameAsTheWebhook(t *testing.T) {
 		// Rook's own multi-cluster mode wrote another address.
 		"osd-v1.17.9-native-flags",
 		// Rook does not write these shapes.
-		"mon-v1.20.6-without-bind-addr", "osd-v1.15.9-without-pod-ip", "osd-v1.19.10-odd-flags-pvc-lvm", "osd-v1.20.6-odd-flags",
+		"mon-v1.20.6-without-bind-addr", "osd-v1.15.9-without-pod-ip", "osd-v1.19.10-odd-flags-pvc-lvm",
+		"osd-v1.20.6-odd-flags",
 	}, called, "the updates that still need the webhook")
 }
 
@@ -205,9 +214,14 @@ func TestUpdatesWithoutAReplicaKeepThePodTemplate(t *testing.T) {
 			args := pod.Containers[0].Args
 			pod.Containers[0].Args = slices.Concat(args[len(args)-3:], args[:len(args)-3])
 		}), osd},
-		{"an MDS with a seccomp profile, in a namespace without the label for it", stored(mds, func(pod *corev1.PodSpec) {
-			pod.InitContainers[1].SecurityContext.SeccompProfile = &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault}
-		}), mds},
+		{
+			"an MDS with a seccomp profile, in a namespace without the label for it",
+			stored(mds, func(pod *corev1.PodSpec) {
+				pod.InitContainers[1].SecurityContext.SeccompProfile = &corev1.SeccompProfile{
+					Type: corev1.SeccompProfileTypeRuntimeDefault,
+				}
+			}), mds,
+		},
 	}
 	installPolicy(t, admin)
 	for _, c := range cases {

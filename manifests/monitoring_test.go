@@ -22,10 +22,13 @@ import (
 )
 
 // libraryMetrics are the metrics of libraries that the rules and the dashboard use.
-var libraryMetrics = []string{"leader_election_master_status", "process_cpu_seconds_total", "process_resident_memory_bytes"}
+var libraryMetrics = []string{
+	"leader_election_master_status", "process_cpu_seconds_total", "process_resident_memory_bytes",
+}
 
 var (
-	metricName      = regexp.MustCompile(`\b(?:rook_clusterset|leader_election|process|go|workqueue|controller_runtime)_[a-z_]+\b`)
+	metricName = regexp.MustCompile(
+		`\b(?:rook_clusterset|leader_election|process|go|workqueue|controller_runtime)_[a-z_]+\b`)
 	histogramSuffix = regexp.MustCompile(`_(bucket|sum|count)$`)
 )
 
@@ -72,7 +75,8 @@ func registeredMetrics(t *testing.T) []string {
 		}
 		ast.Inspect(file, func(node ast.Node) bool {
 			if literal, ok := node.(*ast.BasicLit); ok && literal.Kind == token.STRING {
-				if value, err := strconv.Unquote(literal.Value); err == nil && value != "" && metricName.FindString(value) == value {
+				if value, err := strconv.Unquote(literal.Value); err == nil && value != "" &&
+					metricName.FindString(value) == value {
 					names = append(names, value)
 				}
 			}
@@ -143,7 +147,9 @@ func TestEachAlertHasARunbookAndATest(t *testing.T) {
 		require.Contains(t, string(testCases), "- alertname: "+name+"\n", "no test case in which the alert fires")
 		require.Contains(t, []any{"critical", "warning"}, alert["labels"].(map[string]any)["severity"], name)
 		annotations := alert["annotations"].(map[string]any)
-		require.Equal(t, "https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#"+strings.ToLower(name), annotations["runbook_url"])
+		require.Equal(t,
+			"https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#"+strings.ToLower(name),
+			annotations["runbook_url"])
 		require.NotEmpty(t, annotations["summary"], name)
 		require.NotEmpty(t, annotations["description"], name)
 	}
@@ -164,7 +170,9 @@ func TestAlertRules(t *testing.T) {
 	testCases, err := os.ReadFile("monitoring/testdata/rules_test.yaml")
 	require.NoError(t, err)
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "rules_test.yaml"), testCases, 0o600))
-	for _, args := range [][]string{{"check", "rules", "--lint-fatal", "rules.yaml"}, {"test", "rules", "rules_test.yaml"}} {
+	for _, args := range [][]string{
+		{"check", "rules", "--lint-fatal", "rules.yaml"}, {"test", "rules", "rules_test.yaml"},
+	} {
 		promtool := exec.CommandContext(t.Context(), filepath.Join(programs, "promtool"), args...)
 		promtool.Dir = dir
 		out, err := promtool.CombinedOutput()

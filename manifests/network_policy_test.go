@@ -26,7 +26,8 @@ func TestNetworkPolicyCoversAllPorts(t *testing.T) {
 		for _, port := range rule.Ports {
 			require.Equal(t, intstr.String, port.Port.Type)
 			opened = append(opened, port.Port.StrVal)
-			require.Equal(t, port.Port.StrVal == "health", len(rule.From) == 0, "only the port health is open to all clients: %s", port.Port.StrVal)
+			require.Equal(t, port.Port.StrVal == "health", len(rule.From) == 0,
+				"only the port health is open to all clients: %s", port.Port.StrVal)
 		}
 	}
 	require.ElementsMatch(t, ports, opened)

@@ -22,7 +22,10 @@ func TestManagerCanOnlyPauseTheReconcilesOfACephCluster(t *testing.T) {
 	grantAllRights(t, admin)
 	role := &rbacv1.ClusterRole{}
 	require.NoError(t, admin.Get(t.Context(), client.ObjectKey{Name: "all-rights"}, role))
-	role.Rules = append(role.Rules, rbacv1.PolicyRule{APIGroups: []string{"ceph.rook.io"}, Resources: []string{"cephclusters", "cephclusters/status"}, Verbs: []string{"*"}})
+	role.Rules = append(role.Rules, rbacv1.PolicyRule{
+		APIGroups: []string{"ceph.rook.io"}, Resources: []string{"cephclusters", "cephclusters/status"},
+		Verbs: []string{"*"},
+	})
 	require.NoError(t, admin.Update(t.Context(), role))
 	cluster := rookstandin.NewCephCluster("rook-ceph", "my-cluster")
 	cluster.SetLabels(map[string]string{"team": "storage"})
@@ -36,7 +39,8 @@ func TestManagerCanOnlyPauseTheReconcilesOfACephCluster(t *testing.T) {
 	label := func(value string) string {
 		return `{"metadata":{"labels":{"` + rook.SkipReconcileLabel + `":` + value + `}}}`
 	}
-	require.Eventually(t, func() bool { return apierrors.IsInvalid(patch(manager, `{"spec":{"mon":{"count":5}}}`)) }, timeout, interval, "the policy is enforced")
+	require.Eventually(t, func() bool { return apierrors.IsInvalid(patch(manager, `{"spec":{"mon":{"count":5}}}`)) },
+		timeout, interval, "the policy is enforced")
 	require.NoError(t, patch(manager, label(`"`+inventory.PauseValue(time.Now())+`"`)))
 	require.NoError(t, patch(manager, label("null")))
 
@@ -68,5 +72,6 @@ func TestManagerCanOnlyPauseTheReconcilesOfACephCluster(t *testing.T) {
 	}
 	require.ErrorContains(t, manager.Delete(t.Context(), cluster.DeepCopy()), onlyLabel)
 	require.NoError(t, patch(admin, label(`"true"`)))
-	require.ErrorContains(t, patch(manager, label("null")), "may only change its own value", "an admin has skipped the reconciles")
+	require.ErrorContains(t, patch(manager, label("null")), "may only change its own value",
+		"an admin has skipped the reconciles")
 }

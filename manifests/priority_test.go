@@ -30,9 +30,12 @@ func TestManagerHasItsOwnPriorityLevel(t *testing.T) {
 	own := &flowcontrolv1.FlowSchema{}
 	require.NoError(t, admin.Get(t.Context(), client.ObjectKey{Name: "rook-clusterset"}, own))
 	flow := func(namespace, name string) string {
-		return flowOf(t, config, "system:serviceaccount:"+namespace+":"+name, "system:serviceaccounts", "system:serviceaccounts:"+namespace)
+		return flowOf(t, config, "system:serviceaccount:"+namespace+":"+name, "system:serviceaccounts",
+			"system:serviceaccounts:"+namespace)
 	}
-	require.Eventually(t, func() bool { return flow("rook-clusterset", "rook-clusterset") == string(own.UID) }, timeout, interval)
-	require.NotEqual(t, string(own.UID), flow("rook-ceph", "rook-ceph-system"), "the webhook holds the writes of this client")
+	require.Eventually(t, func() bool { return flow("rook-clusterset", "rook-clusterset") == string(own.UID) }, timeout,
+		interval)
+	require.NotEqual(t, string(own.UID), flow("rook-ceph", "rook-ceph-system"),
+		"the webhook holds the writes of this client")
 	require.NotEqual(t, string(own.UID), flow("rook-clusterset", "default"))
 }

@@ -14,7 +14,8 @@ import (
 
 func rules(t *testing.T) []rbacv1.PolicyRule {
 	t.Helper()
-	return slices.Concat(one[*rbacv1.ClusterRole](t, "rook-clusterset").Rules, one[*rbacv1.Role](t, "rook-clusterset").Rules)
+	return slices.Concat(one[*rbacv1.ClusterRole](t, "rook-clusterset").Rules,
+		one[*rbacv1.Role](t, "rook-clusterset").Rules)
 }
 
 func TestRolesHaveNoWildcards(t *testing.T) {
@@ -106,7 +107,8 @@ func TestOtherConfigMapsCannotBeChanged(t *testing.T) {
 			continue
 		}
 		for _, verb := range rule.Verbs {
-			require.True(t, slices.Contains([]string{"get", "list", "watch", "create"}, verb) || verb == "delete" && slices.Equal(rule.ResourceNames, []string{v1alpha1.ReloadName}), rule)
+			require.True(t, slices.Contains([]string{"get", "list", "watch", "create"}, verb) ||
+				verb == "delete" && slices.Equal(rule.ResourceNames, []string{v1alpha1.ReloadName}), rule)
 		}
 	}
 }
@@ -115,7 +117,8 @@ func TestRolesAreOnlyBoundToTheServiceAccount(t *testing.T) {
 	want := []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Name: "rook-clusterset", Namespace: "rook-clusterset"}}
 	cluster := one[*rbacv1.ClusterRoleBinding](t, "rook-clusterset")
 	require.Equal(t, want, cluster.Subjects)
-	require.Equal(t, rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "rook-clusterset"}, cluster.RoleRef)
+	require.Equal(t, rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "rook-clusterset"},
+		cluster.RoleRef)
 	own := one[*rbacv1.RoleBinding](t, "rook-clusterset")
 	require.Equal(t, want, own.Subjects)
 	require.Equal(t, rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: "rook-clusterset"}, own.RoleRef)

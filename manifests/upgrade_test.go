@@ -23,8 +23,12 @@ func enforceAdmissions(t *testing.T, admin client.Client, name string) {
 	for i := range found.Webhooks {
 		selector := found.Webhooks[i].NamespaceSelector
 		selector.MatchExpressions = append(selector.MatchExpressions,
-			metav1.LabelSelectorRequirement{Key: "control-plane", Operator: metav1.LabelSelectorOpNotIn, Values: []string{"true"}},
-			metav1.LabelSelectorRequirement{Key: "kubernetes.azure.com/managedby", Operator: metav1.LabelSelectorOpNotIn, Values: []string{"aks"}})
+			metav1.LabelSelectorRequirement{
+				Key: "control-plane", Operator: metav1.LabelSelectorOpNotIn, Values: []string{"true"},
+			},
+			metav1.LabelSelectorRequirement{
+				Key: "kubernetes.azure.com/managedby", Operator: metav1.LabelSelectorOpNotIn, Values: []string{"aks"},
+			})
 	}
 	require.NoError(t, admin.Update(t.Context(), found, client.FieldOwner("admissionsenforcer")))
 }
@@ -38,13 +42,16 @@ func TestUpgradeAfterAKSHasChangedTheWebhooks(t *testing.T) {
 	apply := func(c *admissionregistrationv1.MutatingWebhookConfiguration) error {
 		object, err := runtime.DefaultUnstructuredConverter.ToUnstructured(c)
 		require.NoError(t, err)
-		return admin.Apply(t.Context(), client.ApplyConfigurationFromUnstructured(&unstructured.Unstructured{Object: object}), client.FieldOwner("helm"))
+		return admin.Apply(t.Context(),
+			client.ApplyConfigurationFromUnstructured(&unstructured.Unstructured{Object: object}),
+			client.FieldOwner("helm"))
 	}
 	// An older installation selects namespaces only by the label rook-clusterset.io/enabled.
 	before := current.DeepCopy()
 	before.Annotations = nil
 	for i := range before.Webhooks {
-		before.Webhooks[i].NamespaceSelector.MatchExpressions = before.Webhooks[i].NamespaceSelector.MatchExpressions[:1]
+		selector := before.Webhooks[i].NamespaceSelector
+		selector.MatchExpressions = selector.MatchExpressions[:1]
 	}
 	require.NoError(t, apply(before))
 	t.Cleanup(func() { require.NoError(t, admin.Delete(context.WithoutCancel(t.Context()), current)) })

@@ -17,7 +17,8 @@ import (
 // holdLimit is the longest hold that the manager allows.
 const holdLimit = 25
 
-// settings are the settings in which the webhooks differ. TestWebhooksReceiveOnlyChangesOfAddresses tests the conditions.
+// settings are the settings in which the webhooks differ. TestWebhooksReceiveOnlyChangesOfAddresses tests the
+// conditions.
 type settings struct {
 	path, group, version, resource string
 	operations                     []admissionregistrationv1.OperationType
@@ -36,9 +37,11 @@ const (
 )
 
 var (
-	createAndUpdate = []admissionregistrationv1.OperationType{admissionregistrationv1.Create, admissionregistrationv1.Update}
-	createOnly      = createAndUpdate[:1]
-	updateOnly      = createAndUpdate[1:]
+	createAndUpdate = []admissionregistrationv1.OperationType{
+		admissionregistrationv1.Create, admissionregistrationv1.Update,
+	}
+	createOnly = createAndUpdate[:1]
+	updateOnly = createAndUpdate[1:]
 )
 
 var wanted = map[string]settings{
@@ -49,28 +52,48 @@ var wanted = map[string]settings{
 		fail, noneOnDryRun, 30,
 	},
 	"mon-endpoints.rook-clusterset.io": {
-		"/mutate-mon-endpoints", "", "v1", "configmaps", updateOnly, nil, []string{"mon-endpoints", "mons-differ"}, fail, noneOnDryRun, 30,
+		"/mutate-mon-endpoints", "", "v1", "configmaps", updateOnly, nil,
+		[]string{"mon-endpoints", "mons-differ"},
+		fail, noneOnDryRun, 30,
 	},
 	"created-mon-endpoints.rook-clusterset.io": {
-		"/mutate-mon-endpoints", "", "v1", "configmaps", createOnly, nil, []string{"mon-endpoints"}, ignore, noneOnDryRun, 30,
+		"/mutate-mon-endpoints", "", "v1", "configmaps", createOnly, nil,
+		[]string{"mon-endpoints"},
+		ignore,
+		noneOnDryRun, 30,
 	},
 	"ceph-config.rook-clusterset.io": {
-		"/mutate-ceph-config", "", "v1", "secrets", createAndUpdate, nil, []string{"ceph-config", "mons-differ"}, fail, none, 10,
+		"/mutate-ceph-config", "", "v1", "secrets", createAndUpdate, nil,
+		[]string{"ceph-config", "mons-differ"},
+		fail,
+		none, 10,
 	},
 	"active-mons.rook-clusterset.io": {
-		"/mutate-active-mons", "discovery.k8s.io", "v1", "endpointslices", updateOnly, nil, []string{"active-mons", "mons-differ"}, fail, none, 10,
+		"/mutate-active-mons", "discovery.k8s.io", "v1", "endpointslices", updateOnly, nil,
+		[]string{"active-mons", "mons-differ"},
+		fail, none, 10,
 	},
 	"created-active-mons.rook-clusterset.io": {
-		"/mutate-active-mons", "discovery.k8s.io", "v1", "endpointslices", createOnly, nil, []string{"active-mons"}, ignore, none, 10,
+		"/mutate-active-mons", "discovery.k8s.io", "v1", "endpointslices", createOnly, nil,
+		[]string{"active-mons"},
+		ignore, none, 10,
 	},
 	"csi-config.rook-clusterset.io": {
-		"/mutate-csi-config", "", "v1", "configmaps", createAndUpdate, nil, []string{"csi-config", "mons-differ"}, fail, none, 10,
+		"/mutate-csi-config", "", "v1", "configmaps", createAndUpdate, nil,
+		[]string{"csi-config", "mons-differ"},
+		fail,
+		none, 10,
 	},
 	"ceph-connections.rook-clusterset.io": {
-		"/mutate-ceph-connection", "csi.ceph.io", "*", "cephconnections", createAndUpdate, nil, []string{"mons-differ"}, fail, none, 10,
+		"/mutate-ceph-connection", "csi.ceph.io", "*", "cephconnections", createAndUpdate, nil,
+		[]string{"mons-differ"},
+		fail, none, 10,
 	},
 	"mon-services.rook-clusterset.io": {
-		"/mutate-mon-service", "", "v1", "services", createOnly, []string{rook.MonApp}, []string{"requests-address"}, ignore, none, 10,
+		"/mutate-mon-service", "", "v1", "services", createOnly,
+		[]string{rook.MonApp},
+		[]string{"requests-address"},
+		ignore, none, 10,
 	},
 }
 
@@ -94,8 +117,9 @@ func TestWebhookRules(t *testing.T) {
 			require.Equal(t, []admissionregistrationv1.RuleWithOperations{{
 				Operations: want.operations,
 				Rule: admissionregistrationv1.Rule{
-					APIGroups: []string{want.group}, APIVersions: []string{want.version}, Resources: []string{want.resource},
-					Scope: new(admissionregistrationv1.NamespacedScope),
+					APIGroups: []string{want.group}, APIVersions: []string{want.version},
+					Resources: []string{want.resource},
+					Scope:     new(admissionregistrationv1.NamespacedScope),
 				},
 			}}, hook.Rules)
 			require.Equal(t, &metav1.LabelSelector{MatchExpressions: []metav1.LabelSelectorRequirement{
@@ -138,7 +162,8 @@ func TestWebhookFailures(t *testing.T) {
 			require.Equal(t, wanted[hook.Name].sideEffects, *hook.SideEffects)
 			require.Equal(t, wanted[hook.Name].timeout, *hook.TimeoutSeconds)
 			if wanted[hook.Name].sideEffects == noneOnDryRun {
-				require.Greater(t, int(*hook.TimeoutSeconds), holdLimit, "the API server must receive the answer after the longest hold")
+				require.Greater(t, int(*hook.TimeoutSeconds), holdLimit,
+					"the API server must receive the answer after the longest hold")
 			}
 		})
 	}
@@ -149,7 +174,8 @@ func TestWebhooksCallTheService(t *testing.T) {
 	for _, hook := range hooks(t) {
 		t.Run(hook.Name, func(t *testing.T) {
 			require.Equal(t, &admissionregistrationv1.ServiceReference{
-				Namespace: service.Namespace, Name: service.Name, Path: new(wanted[hook.Name].path), Port: new(service.Spec.Ports[0].Port),
+				Namespace: service.Namespace, Name: service.Name, Path: new(wanted[hook.Name].path),
+				Port: new(service.Spec.Ports[0].Port),
 			}, hook.ClientConfig.Service)
 			require.Empty(t, hook.ClientConfig.CABundle, "an apply must not remove the CA that cert-manager injects")
 		})

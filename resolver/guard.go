@@ -11,8 +11,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 )
 
-// Guard returns why the address must not be advertised for the Service, or nil. A mon can never change its address, so a wrong one is
-// worse than none.
+// Guard returns why the address must not be advertised for the Service, or nil. A mon can never change its address, so
+// a wrong one is worse than none.
 func Guard(ip netip.Addr, req Request, m Membership, allowClusterIP bool) *reason.Error {
 	if !ip.IsValid() {
 		return reason.Errorf(reason.Unroutable, "there is none")
@@ -28,11 +28,12 @@ func Guard(ip netip.Addr, req Request, m Membership, allowClusterIP bool) *reaso
 	}
 	own, inside := Within(m.GlobalCIDRs, ip)
 	for _, peer := range slices.Sorted(maps.Keys(m.PeerCIDRs)) {
-		// A peer with a range that is too large must not stop this cluster. If the peer's range is within this cluster's, this cluster
-		// has the wrong one.
+		// A peer with a range that is too large must not stop this cluster. If the peer's range is within this
+		// cluster's, this cluster has the wrong one.
 		if r, ok := Within(m.PeerCIDRs[peer], ip); ok && (!inside || r.Bits() > own.Bits()) {
 			return reason.Errorf(reason.OutsideGlobalCIDR,
-				"%s is in %s of cluster %s, and this one is %s: is --cluster-id right?", ip, r, peer, cmp.Or(m.ClusterID, "not known"))
+				"%s is in %s of cluster %s, and this one is %s: is --cluster-id right?",
+				ip, r, peer, cmp.Or(m.ClusterID, "not known"))
 		}
 	}
 	switch {
@@ -40,18 +41,21 @@ func Guard(ip netip.Addr, req Request, m Membership, allowClusterIP bool) *reaso
 		// An allowed ClusterIP is in the range of Services, and not in that of global IPs.
 		return nil
 	case len(m.GlobalCIDRs) > 0:
-		return reason.Errorf(reason.OutsideGlobalCIDR, "%s is not in %s: is --global-cidr right?", ip, Joined(m.GlobalCIDRs))
+		return reason.Errorf(reason.OutsideGlobalCIDR,
+			"%s is not in %s: is --global-cidr right?", ip, Joined(m.GlobalCIDRs))
 	}
 	if r, special := Within(specialPurpose, ip); special {
 		return reason.Errorf(reason.Unroutable,
-			"%s is in the special-purpose range %s, and it is not known to be of this cluster's range: set --global-cidr if it is", ip, r)
+			"%s is in the special-purpose range %s, and it is not known to be of this cluster's range: set "+
+				"--global-cidr if it is", ip, r)
 	}
 	return nil
 }
 
-// specialPurpose are the ranges of RFC 6890 that peers cannot reach. 240.0.0.0/4 is omitted, because Globalnet's default range is
-// 242.0.0.0/8.
-var specialPurpose, _ = ParseCIDRs("0.0.0.0/8", "10.0.0.0/8", "100.64.0.0/10", "169.254.0.0/16", "172.16.0.0/12", "192.0.0.0/24",
+// specialPurpose are the ranges of RFC 6890 that peers cannot reach. 240.0.0.0/4 is omitted, because Globalnet's
+// default range is 242.0.0.0/8.
+var specialPurpose, _ = ParseCIDRs("0.0.0.0/8", "10.0.0.0/8", "100.64.0.0/10", "169.254.0.0/16", "172.16.0.0/12",
+	"192.0.0.0/24",
 	"192.0.2.0/24", "192.88.99.0/24", "192.168.0.0/16", "198.18.0.0/15", "198.51.100.0/24", "203.0.113.0/24",
 	"64:ff9b::/96", "100::/64", "2001::/23", "2001:db8::/32", "2002::/16", "fc00::/7", "fe80::/10")
 

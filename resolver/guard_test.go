@@ -35,7 +35,10 @@ func TestGuard(t *testing.T) {
 	}{
 		{name: "an address in the range of this cluster is allowed", ip: addr("242.0.255.253"), member: member},
 		{name: "an address in the second range of this cluster is allowed", ip: addr("242.5.0.1"), member: member},
-		{name: "an IPv4-mapped address in the range of this cluster is allowed", ip: addr("::ffff:242.0.0.1"), member: member},
+		{
+			name: "an IPv4-mapped address in the range of this cluster is allowed", ip: addr("::ffff:242.0.0.1"),
+			member: member,
+		},
 		{name: "a public address is allowed if the range is unknown", ip: addr("8.8.4.4")},
 		{name: "a public IPv6 address is allowed if the range is unknown", ip: addr("2a00:1450::7")},
 		{name: "an address in Globalnet's default range is allowed if the range is unknown", ip: addr("242.0.0.7")},
@@ -82,22 +85,26 @@ func TestGuard(t *testing.T) {
 		},
 		{
 			name: "an address outside of the ranges of this cluster is rejected", ip: addr("243.0.0.1"), member: member,
-			code: reason.OutsideGlobalCIDR, particulars: []string{"243.0.0.1", "242.0.0.0/16, 242.5.0.0/24", "--global-cidr"},
+			code:        reason.OutsideGlobalCIDR,
+			particulars: []string{"243.0.0.1", "242.0.0.0/16, 242.5.0.0/24", "--global-cidr"},
 		},
 		{
 			name: "an IPv6 address is rejected if only IPv4 ranges are known", ip: addr("2001:db8::7"), member: member,
 			code: reason.OutsideGlobalCIDR, particulars: []string{"2001:db8::7"},
 		},
 		{
-			name: "an address in the range of a peer is rejected, and the message names the peer", ip: addr("242.1.3.4"), member: member,
-			code: reason.OutsideGlobalCIDR, particulars: []string{"242.1.3.4", "242.1.0.0/16", "cluster-b", "cluster-a", "--cluster-id"},
+			name: "an address in the range of a peer is rejected, and the message names the peer",
+			ip:   addr("242.1.3.4"), member: member,
+			code:        reason.OutsideGlobalCIDR,
+			particulars: []string{"242.1.3.4", "242.1.0.0/16", "cluster-b", "cluster-a", "--cluster-id"},
 		},
 		{
 			name: "an IPv6 address in the range of a peer is rejected", ip: addr("fd00:2::1"), member: member,
 			code: reason.OutsideGlobalCIDR, particulars: []string{"cluster-c"},
 		},
 		{
-			name: "an address of a peer is rejected if --global-cidr includes the range of the peer", ip: addr("242.1.3.4"),
+			name: "an address of a peer is rejected if --global-cidr includes the range of the peer",
+			ip:   addr("242.1.3.4"),
 			member: resolver.Membership{
 				GlobalCIDRs: []netip.Prefix{prefix("242.0.0.0/8")},
 				PeerCIDRs:   member.PeerCIDRs,
@@ -112,30 +119,53 @@ func TestGuard(t *testing.T) {
 			code: reason.OutsideGlobalCIDR, particulars: []string{"cluster-b", "242.1.0.0/16"},
 		},
 		{
-			name: "an address in the range of this cluster is allowed if a peer has a wider range", ip: addr("242.0.3.4"),
+			name: "an address in the range of this cluster is allowed if a peer has a wider range",
+			ip:   addr("242.0.3.4"),
 			member: resolver.Membership{
 				GlobalCIDRs: []netip.Prefix{prefix("242.0.0.0/16")},
 				PeerCIDRs:   map[string][]netip.Prefix{"cluster-b": {prefix("0.0.0.0/0")}},
 			},
 		},
 		{
-			name: "an address in the range of this cluster is allowed if a peer has the same range", ip: addr("242.0.3.4"),
+			name: "an address in the range of this cluster is allowed if a peer has the same range",
+			ip:   addr("242.0.3.4"),
 			member: resolver.Membership{
 				GlobalCIDRs: []netip.Prefix{prefix("242.0.0.0/16")},
 				PeerCIDRs:   map[string][]netip.Prefix{"cluster-b": {prefix("242.0.0.0/16")}},
 			},
 		},
-		{name: "0.0.0.0 is rejected", ip: addr("0.0.0.0"), code: reason.Unroutable, particulars: []string{"unspecified"}},
+		{
+			name: "0.0.0.0 is rejected", ip: addr("0.0.0.0"), code: reason.Unroutable,
+			particulars: []string{"unspecified"},
+		},
 		{name: ":: is rejected", ip: addr("::"), code: reason.Unroutable, particulars: []string{"unspecified"}},
-		{name: "127.0.0.1 is rejected", ip: addr("127.0.0.1"), code: reason.Unroutable, particulars: []string{"loopback"}},
-		{name: "IPv4-mapped 127.0.0.1 is rejected", ip: addr("::ffff:127.0.0.1"), code: reason.Unroutable, particulars: []string{"127.0.0.1 is a loopback"}},
+		{
+			name: "127.0.0.1 is rejected", ip: addr("127.0.0.1"), code: reason.Unroutable,
+			particulars: []string{"loopback"},
+		},
+		{
+			name: "IPv4-mapped 127.0.0.1 is rejected", ip: addr("::ffff:127.0.0.1"), code: reason.Unroutable,
+			particulars: []string{"127.0.0.1 is a loopback"},
+		},
 		{name: "::1 is rejected", ip: addr("::1"), code: reason.Unroutable, particulars: []string{"loopback"}},
-		{name: "169.254.1.1 is rejected", ip: addr("169.254.1.1"), code: reason.Unroutable, particulars: []string{"169.254.0.0/16"}},
+		{
+			name: "169.254.1.1 is rejected", ip: addr("169.254.1.1"), code: reason.Unroutable,
+			particulars: []string{"169.254.0.0/16"},
+		},
 		{name: "fe80::1 is rejected", ip: addr("fe80::1"), code: reason.Unroutable, particulars: []string{"fe80::/10"}},
-		{name: "an address with a zone is rejected", ip: addr("2001:db8::1%eth0"), code: reason.Unroutable, particulars: []string{"link-local"}},
-		{name: "224.0.0.1 is rejected", ip: addr("224.0.0.1"), code: reason.Unroutable, particulars: []string{"multicast"}},
+		{
+			name: "an address with a zone is rejected", ip: addr("2001:db8::1%eth0"), code: reason.Unroutable,
+			particulars: []string{"link-local"},
+		},
+		{
+			name: "224.0.0.1 is rejected", ip: addr("224.0.0.1"), code: reason.Unroutable,
+			particulars: []string{"multicast"},
+		},
 		{name: "ff05::1 is rejected", ip: addr("ff05::1"), code: reason.Unroutable, particulars: []string{"multicast"}},
-		{name: "255.255.255.255 is rejected", ip: addr("255.255.255.255"), code: reason.Unroutable, particulars: []string{"broadcast"}},
+		{
+			name: "255.255.255.255 is rejected", ip: addr("255.255.255.255"), code: reason.Unroutable,
+			particulars: []string{"broadcast"},
+		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -151,18 +181,21 @@ func TestGuard(t *testing.T) {
 
 func TestSpecialPurposeAddressNeedsAConfiguredRange(t *testing.T) {
 	for _, address := range []string{
-		"0.1.2.3", "10.1.2.3", "100.64.0.7", "172.16.0.7", "192.0.0.7", "192.0.2.7", "192.88.99.7", "192.168.0.7", "198.18.0.7",
+		"0.1.2.3", "10.1.2.3", "100.64.0.7", "172.16.0.7", "192.0.0.7", "192.0.2.7", "192.88.99.7", "192.168.0.7",
+		"198.18.0.7",
 		"198.51.100.7", "203.0.113.7", "64:ff9b::7", "100::7", "2001::7", "2001:db8::7", "2002::7", "fd00::7",
 	} {
 		t.Run(address, func(t *testing.T) {
 			ip := netip.MustParseAddr(address)
-			requireRefusal(t, resolver.Guard(ip, resolver.Request{}, resolver.Membership{}, false), reason.Unroutable, address, "--global-cidr")
+			requireRefusal(t, resolver.Guard(ip, resolver.Request{}, resolver.Membership{}, false), reason.Unroutable,
+				address, "--global-cidr")
 			given := resolver.Membership{GlobalCIDRs: []netip.Prefix{netip.PrefixFrom(ip, ip.BitLen()-8)}}
 			require.Nil(t, resolver.Guard(ip, resolver.Request{}, given, false))
 		})
 	}
 	own := resolver.Request{ClusterIPs: []netip.Addr{netip.MustParseAddr("10.96.0.7")}}
-	require.Nil(t, resolver.Guard(own.ClusterIPs[0], own, resolver.Membership{}, true), "with --allow-cluster-ip, a private ClusterIP is allowed")
+	require.Nil(t, resolver.Guard(own.ClusterIPs[0], own, resolver.Membership{}, true),
+		"with --allow-cluster-ip, a private ClusterIP is allowed")
 }
 
 func requireRefusal(t *testing.T, refusal *reason.Error, code reason.Code, particulars ...string) {

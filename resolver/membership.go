@@ -21,7 +21,8 @@ type Membership struct {
 // Origin names the flag or the object that a value comes from.
 type Origin struct{ ClusterID, GlobalCIDRs string }
 
-// Overlaps describes the ranges of peers that overlap with this cluster's. The route to an address in both is undefined.
+// Overlaps describes the ranges of peers that overlap with this cluster's. The route to an address in both is
+// undefined.
 func (m Membership) Overlaps() []string {
 	var overlaps []string
 	for _, peer := range slices.Sorted(maps.Keys(m.PeerCIDRs)) {

@@ -1,5 +1,5 @@
-// Package resolver finds the global IP of the Service of a daemon. A Provider asks for, reads and releases addresses. The Resolver adds the
-// checks that apply to the addresses of every Provider.
+// Package resolver finds the global IP of the Service of a daemon. A Provider asks for, reads and releases addresses.
+// The Resolver adds the checks that apply to the addresses of every Provider.
 package resolver
 
 import (
@@ -19,19 +19,19 @@ import (
 
 // Provider is a source of global IPs. An export is its stored request for the global IP of one Service.
 //
-// All replicas call its methods at the same time. The exporter decides when a daemon needs an export and when an export is released, and it
-// keeps the records. A Provider can also implement Verifier, Adopter, Diagnoser and Checker.
+// All replicas call its methods at the same time. The exporter decides when a daemon needs an export and when an export
+// is released, and it keeps the records. A Provider can also implement Verifier, Adopter, Diagnoser and Checker.
 type Provider interface {
-	// Kinds returns the kinds that the caches have to watch for the Provider. A change of such an object reconciles the daemon that it is
-	// about, and wakes the requests that admission holds. The Services of daemons are always watched.
+	// Kinds returns the kinds that the caches have to watch for the Provider. A change of such an object reconciles the
+	// daemon that it is about, and wakes the requests that admission holds. The Services of daemons are always watched.
 	Kinds() []kube.Kind
 	// ExportKind returns the kind of the objects that store exports. It returns false if their CRD is not installed.
 	ExportKind() (schema.GroupVersionKind, bool)
 	// Membership returns the identity of this cluster and the ranges of global IPs.
 	Membership(ctx context.Context) (Membership, error)
 
-	// Ensure creates the export of a Service if there is none. It returns a *reason.Error if somebody else owns an existing one, and an
-	// *inventory.Denial if the API server denies the write.
+	// Ensure creates the export of a Service if there is none. It returns a *reason.Error if somebody else owns an
+	// existing one, and an *inventory.Denial if the API server denies the write.
 	Ensure(ctx context.Context, service types.NamespacedName) error
 	// Get returns the export of a Service. One that is missing or being deleted does not exist.
 	Get(ctx context.Context, service types.NamespacedName, from Freshness) (Export, error)
@@ -39,11 +39,13 @@ type Provider interface {
 	List(ctx context.Context, selected Selection, from Freshness) (map[types.NamespacedName]Export, error)
 	// Lookup returns the address of an export that is Valid. Every error is a *reason.Error.
 	Lookup(ctx context.Context, req Request) (Answer, error)
-	// Release deletes an export, unless it has changed since it was read. The address can then be given to any other Service.
+	// Release deletes an export, unless it has changed since it was read. The address can then be given to any other
+	// Service.
 	Release(ctx context.Context, service types.NamespacedName, export Export) error
 }
 
-// Verifier is a Provider with checks of its own. They run after Guard has accepted the address, so they can be expensive.
+// Verifier is a Provider with checks of its own. They run after Guard has accepted the address, so they can be
+// expensive.
 type Verifier interface {
 	// Verify returns why the answer cannot be used, or nil.
 	Verify(ctx context.Context, answer Answer, req Request) *reason.Error
@@ -57,14 +59,15 @@ type Adopter interface {
 
 // Diagnoser is a Provider whose exports can get stuck.
 type Diagnoser interface {
-	// Stuck returns why an export that is not Valid will stay so, or nil. The exporter reports it only if the export is not new.
+	// Stuck returns why an export that is not Valid will stay so, or nil. The exporter reports it only if the export is
+	// not new.
 	Stuck(ctx context.Context, service types.NamespacedName, export Export) *reason.Error
 }
 
 // Checker is a Provider that needs more of a cluster than its kinds.
 type Checker interface {
-	// CheckNetwork returns whether the cluster routes the addresses of the Provider. It writes only dry runs, in the namespace. An error
-	// means that the result is unknown.
+	// CheckNetwork returns whether the cluster routes the addresses of the Provider. It writes only dry runs, in the
+	// namespace. An error means that the result is unknown.
 	CheckNetwork(ctx context.Context, c client.Client, namespace string, kubernetesMinor int) (diagnosis.Finding, error)
 }
 
@@ -113,14 +116,15 @@ type Request struct {
 	Known netip.Addr
 	// Permanent is true for a mon, which can never change its address.
 	Permanent bool
-	// New is true if the daemon does not advertise the address yet. The checks for it can need the indexes of the caches.
+	// New is true if the daemon does not advertise the address yet. The checks for it can need the indexes of the
+	// caches.
 	New bool
 	// Latest is true if the daemon is about to take the address, so that a cache is not enough.
 	Latest bool
 }
 
-// Answer is a global IP and its source. If an error is returned too, it has no address, and has a source only if the error comes from a
-// single one.
+// Answer is a global IP and its source. If an error is returned too, it has no address, and has a source only if the
+// error comes from a single one.
 type Answer struct {
 	IP     netip.Addr
 	Source string

@@ -31,7 +31,8 @@ type answer struct {
 	// patch is a JSON patch. It is empty if the object does not change.
 	patch []byte
 	held  time.Duration
-	// fault is the internal error behind the codes InternalFault and APIServerSilent, for the log. message contains it for the client.
+	// fault is the internal error behind the codes InternalFault and APIServerSilent, for the log. message contains it
+	// for the client.
 	fault error
 }
 
@@ -50,7 +51,8 @@ func (a answer) action() string {
 // respond returns the response for an answer, and writes its log line and its metric.
 func respond(ctx context.Context, m *metrics, object string, req admission.Request, a answer) admission.Response {
 	m.admissions.WithLabelValues(object, a.action(), string(a.code)).Inc()
-	log := logf.FromContext(ctx).WithValues("action", a.action(), "reason", a.code, "operation", req.Operation, "dryRun", isDryRun(req))
+	log := logf.FromContext(ctx).WithValues("action", a.action(), "reason", a.code, "operation", req.Operation,
+		"dryRun", isDryRun(req))
 	if a.held > 0 {
 		log = log.WithValues("held", a.held.Round(time.Millisecond).String())
 	}
@@ -100,8 +102,8 @@ func isDryRun(req admission.Request) bool {
 	return req.DryRun != nil && *req.DryRun
 }
 
-// objectPatch returns the JSON patch from before to after, which must differ. It compares the encoded Go types and not the request, so
-// that unknown fields stay.
+// objectPatch returns the JSON patch from before to after, which must differ. It compares the encoded Go types and not
+// the request, so that unknown fields stay.
 func objectPatch(before, after any) ([]byte, error) {
 	was, errBefore := json.Marshal(before)
 	is, errAfter := json.Marshal(after)
@@ -129,7 +131,8 @@ func newMetrics() *metrics {
 	return &metrics{
 		admissions: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "rook_clusterset_admissions_total",
-			Help: "Admission requests by the object they are for, what was done (allowed, patched, refused, rejected unread) and why.",
+			Help: "Admission requests by the object they are for, what was done (allowed, patched, refused, rejected " +
+				"unread) and why.",
 		}, []string{
 			"object", // deployment, mon-endpoints, ceph-config, active-mons, csi-config, ceph-connection, mon-service
 			"action", // allowed, patched, refused, rejected

@@ -96,7 +96,8 @@ func (c contender) benchmark(review []byte) func(*testing.B) {
 			call.Header.Set("Content-Type", "application/json")
 			answer := httptest.NewRecorder()
 			c.handler.ServeHTTP(answer, call)
-			if body := answer.Body.String(); !strings.Contains(body, `"allowed":true`) || strings.Contains(body, `"patch":`) != c.patches {
+			if body := answer.Body.String(); !strings.Contains(body, `"allowed":true`) ||
+				strings.Contains(body, `"patch":`) != c.patches {
 				b.Fatal(body)
 			}
 		}
@@ -147,8 +148,10 @@ func TestHandlerCostsNoMoreThanADecoder(t *testing.T) {
 		if operation == "UPDATE" {
 			continue
 		}
-		require.LessOrEqual(t, float64(medians[product].NsPerOp()), maxOfNoopTime*float64(medians[noop].NsPerOp()), "ns for one %s", operation)
-		require.Less(t, medians[product].AllocsPerOp(), medians[noop].AllocsPerOp(), "allocations for one %s", operation)
+		require.LessOrEqual(t, float64(medians[product].NsPerOp()), maxOfNoopTime*float64(medians[noop].NsPerOp()),
+			"ns for one %s", operation)
+		require.Less(t, medians[product].AllocsPerOp(), medians[noop].AllocsPerOp(),
+			"allocations for one %s", operation)
 	}
 }
 
@@ -175,13 +178,17 @@ func TestReadsFromTheAPIServerForAKnownAddress(t *testing.T) {
 		request   func(*testing.T) admission.Request
 		questions int
 	}{
-		"a new OSD":           {func(t *testing.T) admission.Request { return creation(t, osd("3")) }, 0},
-		"an update of an OSD": {func(t *testing.T) admission.Request { return update(t, osd("3"), osdAt("3", "242.1.255.9")) }, 0},
+		"a new OSD": {func(t *testing.T) admission.Request { return creation(t, osd("3")) }, 0},
+		"an update of an OSD": {
+			func(t *testing.T) admission.Request { return update(t, osd("3"), osdAt("3", "242.1.255.9")) }, 0,
+		},
 		"an update of a mon": {func(t *testing.T) admission.Request {
 			return update(t, mon("a", "10.96.0.1"), mon("a", "242.1.255.1"))
 		}, 0},
 		// A mon keeps its address, so the latest mon list of Rook must have the same.
-		"a new mon reads Rook's list": {func(t *testing.T) admission.Request { return creation(t, mon("a", "10.96.0.1")) }, 1},
+		"a new mon reads Rook's list": {
+			func(t *testing.T) admission.Request { return creation(t, mon("a", "10.96.0.1")) }, 1,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newFakeCluster()

@@ -20,9 +20,9 @@ const (
 // errTooSlow means that a body was dropped, because others needed its memory.
 var errTooSlow = errors.New("the body arrives too slowly")
 
-// arrivals limits the memory of the bodies that are being read. A body is charged for what has arrived, not for the length that its client
-// announces. When the memory is used up, the source address that holds the most loses its oldest body. An API server sends a body within
-// milliseconds, so slow clients lose theirs first.
+// arrivals limits the memory of the bodies that are being read. A body is charged for what has arrived, not for the
+// length that its client announces. When the memory is used up, the source address that holds the most loses its oldest
+// body. An API server sends a body within milliseconds, so slow clients lose theirs first.
 type arrivals struct {
 	mu sync.Mutex
 	// all has the oldest body first.
@@ -85,7 +85,9 @@ func (a *arrivals) grow(body *arrival, bytes int64) bool {
 	a.charge(body, bytes)
 	for a.total > maxArriving {
 		// MaxFunc returns the first of equal ones, which is the oldest.
-		dropped := slices.MaxFunc(a.all, func(x, y *arrival) int { return cmp.Compare(a.bySource[x.source], a.bySource[y.source]) })
+		dropped := slices.MaxFunc(a.all, func(x, y *arrival) int {
+			return cmp.Compare(a.bySource[x.source], a.bySource[y.source])
+		})
 		a.remove(dropped)
 		dropped.isDropped = true
 		dropped.drop()

@@ -13,15 +13,15 @@ import (
 // connectionLimits are the numbers of open connections. Each needs about 35 KiB.
 type connectionLimits struct{ perSource, total int }
 
-// connectionLimitsFor returns limits with which one API server can have all held requests and many others, and a few API servers together
-// stay below the total.
+// connectionLimitsFor returns limits with which one API server can have all held requests and many others, and a few
+// API servers together stay below the total.
 func connectionLimitsFor(maxHeld int) connectionLimits {
 	perSource := max(256, 2*maxHeld)
 	return connectionLimits{perSource: perSource, total: 4 * perSource}
 }
 
-// limitedListener limits the connections of each source address, and of all together. At a limit it closes an old connection and not the
-// new one, so that clients which keep connections open cannot lock out an API server.
+// limitedListener limits the connections of each source address, and of all together. At a limit it closes an old
+// connection and not the new one, so that clients which keep connections open cannot lock out an API server.
 type limitedListener struct {
 	net.Listener
 	limits connectionLimits
@@ -41,8 +41,8 @@ type connection struct {
 	net.Conn
 	listener *limitedListener
 	source   netip.Addr
-	// isAnswering is true from the arrival of a whole request to its answer. Such a connection is never closed for another one. The mutex of
-	// the listener guards it.
+	// isAnswering is true from the arrival of a whole request to its answer. Such a connection is never closed for
+	// another one. The mutex of the listener guards it.
 	isAnswering bool
 }
 
@@ -65,7 +65,8 @@ func (l *limitedListener) Accept() (net.Conn, error) {
 	}
 }
 
-// add counts a new connection. Above a limit, it returns the connection to close. That is the new one if all others are being answered.
+// add counts a new connection. Above a limit, it returns the connection to close. That is the new one if all others are
+// being answered.
 func (l *limitedListener) add(c *connection) (surplus *connection) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

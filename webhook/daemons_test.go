@@ -19,7 +19,8 @@ import (
 func daemon(kind rook.Type, id string) *appsv1.Deployment {
 	name := "rook-ceph-" + string(kind) + "-" + id
 	labels := map[string]string{
-		"app": "rook-ceph-" + string(kind), "ceph_daemon_type": string(kind), "ceph_daemon_id": id, "rook_cluster": rookNamespace,
+		"app": "rook-ceph-" + string(kind), "ceph_daemon_type": string(kind), "ceph_daemon_id": id,
+		"rook_cluster":                 rookNamespace,
 		"app.kubernetes.io/managed-by": "rook-ceph-operator", "app.kubernetes.io/part-of": rookNamespace,
 		"rook-version": "v1.17.9", "ceph-version": "18.2.7-0",
 	}
@@ -44,13 +45,22 @@ func daemon(kind rook.Type, id string) *appsv1.Deployment {
 func mon(id, publicAddr string) *appsv1.Deployment {
 	d := daemon(rook.Mon, id)
 	d.Spec.Template.Spec.InitContainers = []corev1.Container{
-		{Name: "chown-container-data-dir", Command: []string{"chown"}, Args: []string{"--verbose", "ceph:ceph", "/var/lib/ceph/mon/ceph-" + id}},
-		{Name: "init-mon-fs", Command: []string{"ceph-mon"}, Args: []string{"--fsid=f", "--id=" + id, "--public-addr=" + publicAddr, "--mkfs"}},
+		{
+			Name: "chown-container-data-dir", Command: []string{"chown"},
+			Args: []string{"--verbose", "ceph:ceph", "/var/lib/ceph/mon/ceph-" + id},
+		},
+		{
+			Name: "init-mon-fs", Command: []string{"ceph-mon"},
+			Args: []string{"--fsid=f", "--id=" + id, "--public-addr=" + publicAddr, "--mkfs"},
+		},
 	}
 	d.Spec.Template.Spec.Containers = []corev1.Container{{
 		Name: "mon", Command: []string{"ceph-mon"},
-		Args: []string{"--fsid=f", "--id=" + id, "--foreground", "--public-addr=" + publicAddr, "--public-bind-addr=$(ROOK_POD_IP)"},
-		Env:  []corev1.EnvVar{podIP()},
+		Args: []string{
+			"--fsid=f", "--id=" + id, "--foreground", "--public-addr=" + publicAddr,
+			"--public-bind-addr=$(ROOK_POD_IP)",
+		},
+		Env: []corev1.EnvVar{podIP()},
 	}}
 	return d
 }
@@ -59,8 +69,11 @@ func osd(id string) *appsv1.Deployment {
 	d := daemon(rook.OSD, id)
 	d.Spec.Template.Spec.Containers = []corev1.Container{{
 		Name: "osd", Command: []string{"ceph-osd"},
-		Args: []string{"--foreground", "--id", id, "--fsid", "f", "--crush-location=root=default host=n1", "--ms-learn-addr-from-peer=false"},
-		Env:  []corev1.EnvVar{podIP()},
+		Args: []string{
+			"--foreground", "--id", id, "--fsid", "f", "--crush-location=root=default host=n1",
+			"--ms-learn-addr-from-peer=false",
+		},
+		Env: []corev1.EnvVar{podIP()},
 	}}
 	return d
 }
@@ -68,7 +81,8 @@ func osd(id string) *appsv1.Deployment {
 func osdAt(id, globalIP string) *appsv1.Deployment {
 	d := osd(id)
 	c := &d.Spec.Template.Spec.Containers[0]
-	c.Args = append(c.Args, "--public-addr="+globalIP, "--public-bind-addr=$(ROOK_POD_IP)", "--cluster-addr=$(ROOK_POD_IP)")
+	c.Args = append(c.Args, "--public-addr="+globalIP, "--public-bind-addr=$(ROOK_POD_IP)",
+		"--cluster-addr=$(ROOK_POD_IP)")
 	return d
 }
 
@@ -84,14 +98,20 @@ func withAddress(t testing.TB, d *appsv1.Deployment, ip netip.Addr) {
 	t.Helper()
 	daemon, _ := rook.IdentifyManaged(d)
 	decision := advertise.Decide(advertise.Input{
-		Daemon: daemon, New: d, Stored: &appsv1.Deployment{}, Export: inventory.Export{Record: inventory.Record{Advertised: ip}},
+		Daemon: daemon, New: d, Stored: &appsv1.Deployment{},
+		Export: inventory.Export{Record: inventory.Record{Advertised: ip}},
 	})
 	require.NotEmpty(t, decision.Changes)
 	patch.MustApply(d, decision.Changes)
 }
 
 func podIP() corev1.EnvVar {
-	return corev1.EnvVar{Name: "ROOK_POD_IP", ValueFrom: &corev1.EnvVarSource{FieldRef: &corev1.ObjectFieldSelector{APIVersion: "v1", FieldPath: "status.podIP"}}}
+	return corev1.EnvVar{
+		Name: "ROOK_POD_IP",
+		ValueFrom: &corev1.EnvVarSource{
+			FieldRef: &corev1.ObjectFieldSelector{APIVersion: "v1", FieldPath: "status.podIP"},
+		},
+	}
 }
 
 func argsOf(d *appsv1.Deployment, container string) []string {

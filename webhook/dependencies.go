@@ -48,8 +48,9 @@ type Ensurer interface {
 	StoreRookMemory(ctx context.Context, cluster inventory.Cluster, before, after monlist.RookMemory) error
 }
 
-// isOtherClient returns whether the client is certainly not Rook. For a dry run it returns false, so that any client can see the result
-// for Rook. The namespace of the operator comes from labels that other clients can change, so it does not decide alone.
+// isOtherClient returns whether the client is certainly not Rook. For a dry run it returns false, so that any client
+// can see the result for Rook. The namespace of the operator comes from labels that other clients can change, so it
+// does not decide alone.
 func isOtherClient(ctx context.Context, view View, req admission.Request) (bool, error) {
 	if isDryRun(req) {
 		return false, nil
@@ -78,7 +79,8 @@ func isOperator(ctx context.Context, view View, req admission.Request) (bool, er
 // readTimeout limits the reads for one decision.
 const readTimeout = 3 * time.Second
 
-// reading returns the context of such a read. It outlives the client, because the decision is also logged after the client has gone.
+// reading returns the context of such a read. It outlives the client, because the decision is also logged after the
+// client has gone.
 func reading(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(context.WithoutCancel(ctx), readTimeout)
 }
@@ -86,8 +88,8 @@ func reading(ctx context.Context) (context.Context, context.CancelFunc) {
 // creationTimeout limits the reads and writes in the API server without which a daemon is not created.
 const creationTimeout = 10 * time.Second
 
-// detach returns a context that ends after the limit or at the deadline of the request, but is not cancelled with the request.
-// controller-runtime cancels all requests at shutdown, and they are still answered.
+// detach returns a context that ends after the limit or at the deadline of the request, but is not cancelled with the
+// request. controller-runtime cancels all requests at shutdown, and they are still answered.
 func detach(ctx context.Context, limit time.Duration) (context.Context, context.CancelFunc) {
 	if deadline, hasDeadline := ctx.Deadline(); hasDeadline {
 		limit = min(limit, time.Until(deadline))
@@ -95,8 +97,8 @@ func detach(ctx context.Context, limit time.Duration) (context.Context, context.
 	return context.WithTimeout(context.WithoutCancel(ctx), limit)
 }
 
-// decode decodes an object of a request. It need not check the version, because the API server converts the object to the version in
-// the webhook configuration.
+// decode decodes an object of a request. It need not check the version, because the API server converts the object to
+// the version in the webhook configuration.
 func decode[T any](raw runtime.RawExtension, what string) (*T, error) {
 	object := new(T)
 	if err := json.Unmarshal(raw.Raw, object); err != nil {

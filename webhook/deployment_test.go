@@ -46,7 +46,9 @@ func TestRulesOfAdmissionForDeployments(t *testing.T) {
 			request:   create(osd("3")),
 			reason:    reason.Rewritten,
 			container: "osd",
-			args:      []string{"--public-addr=242.1.255.9", "--public-bind-addr=$(ROOK_POD_IP)", "--cluster-addr=$(ROOK_POD_IP)"},
+			args: []string{
+				"--public-addr=242.1.255.9", "--public-bind-addr=$(ROOK_POD_IP)", "--cluster-addr=$(ROOK_POD_IP)",
+			},
 		},
 		"container mon of a new mon gets the global IP": {
 			world:     func(w *fakeCluster) { w.exports["rook-ceph-mon-a"] = ready("242.1.255.1") },
@@ -71,13 +73,15 @@ func TestRulesOfAdmissionForDeployments(t *testing.T) {
 			world:   func(w *fakeCluster) { w.exports["rook-ceph-mon-a"] = waiting() },
 			request: create(mon("a", "10.96.0.1")),
 			reason:  reason.ExportNotValid,
-			refused: `mon "a" is not ready for its global IP: ServiceExport rook-ceph/rook-ceph-mon-a is not Valid (AwaitingExport: awaiting aggregation on the broker); Rook will retry`,
+			refused: `mon "a" is not ready for its global IP: ServiceExport rook-ceph/rook-ceph-mon-a is not Valid ` +
+				`(AwaitingExport: awaiting aggregation on the broker); Rook will retry`,
 		},
 		"a new OSD that no object of the cluster announces is not exported": {
 			world:   func(w *fakeCluster) { w.unexpected = true },
 			request: create(osd("777")),
 			reason:  reason.ExportMissing,
-			refused: `osd "777" is not ready for its global IP: it has no ServiceExport yet (export rook-ceph/rook-ceph-osd-777); Rook will retry`,
+			refused: `osd "777" is not ready for its global IP: it has no ServiceExport yet (export ` +
+				`rook-ceph/rook-ceph-osd-777); Rook will retry`,
 		},
 		"a Deployment whose OSD ID has 56 digits is skipped with a warning": {
 			request: create(osd("11111111111111111111111111111111111111111111111111111111")),
@@ -94,13 +98,15 @@ func TestRulesOfAdmissionForDeployments(t *testing.T) {
 			world:   func(w *fakeCluster) { w.operator = "forged" },
 			request: create(osd("3")),
 			reason:  reason.ExportMissing,
-			refused: `osd "3" is not ready for its global IP: it has no ServiceExport yet (export rook-ceph/rook-ceph-osd-3); Rook will retry`,
+			refused: `osd "3" is not ready for its global IP: it has no ServiceExport yet (export ` +
+				`rook-ceph/rook-ceph-osd-3); Rook will retry`,
 			ensured: []string{"rook-ceph-osd-3"},
 		},
 		"a new OSD without an export is exported, and rejected if it has no address after the hold": {
 			request: create(osd("3")),
 			reason:  reason.ExportMissing,
-			refused: `osd "3" is not ready for its global IP: it has no ServiceExport yet (export rook-ceph/rook-ceph-osd-3); Rook will retry`,
+			refused: `osd "3" is not ready for its global IP: it has no ServiceExport yet (export ` +
+				`rook-ceph/rook-ceph-osd-3); Rook will retry`,
 			ensured: []string{"rook-ceph-osd-3"},
 		},
 		"a new OSD whose Service has another owner is rejected": {
@@ -109,7 +115,8 @@ func TestRulesOfAdmissionForDeployments(t *testing.T) {
 			},
 			request: create(osd("3")),
 			reason:  reason.ServiceUnexpected,
-			refused: `osd "3" could not be exported: has a Service that is not as it should be, and so is not exported (rook-ceph/rook-ceph-osd-3); Rook will retry`,
+			refused: `osd "3" could not be exported: has a Service that is not as it should be, and so is not ` +
+				`exported (rook-ceph/rook-ceph-osd-3); Rook will retry`,
 			ensured: []string{"rook-ceph-osd-3"},
 		},
 		"a new OSD whose export has another owner is rejected": {
@@ -118,7 +125,8 @@ func TestRulesOfAdmissionForDeployments(t *testing.T) {
 			},
 			request: create(osd("3")),
 			reason:  reason.ExportForeign,
-			refused: `osd "3" is not ready for its global IP: it has a ServiceExport that rook-clusterset did not create, and does not change (ServiceExport rook-ceph/rook-ceph-osd-3); Rook will retry`,
+			refused: `osd "3" is not ready for its global IP: it has a ServiceExport that rook-clusterset did not ` +
+				`create, and does not change (ServiceExport rook-ceph/rook-ceph-osd-3); Rook will retry`,
 		},
 		"a new OSD of an unknown CephCluster is rejected and not exported": {
 			world:   func(w *fakeCluster) { w.cluster = nil },
@@ -138,13 +146,17 @@ func TestRulesOfAdmissionForDeployments(t *testing.T) {
 			request:   replace(osd("3"), osdAt("3", "242.1.255.9")),
 			reason:    reason.Rewritten,
 			container: "osd",
-			args:      []string{"--public-addr=242.1.255.10", "--public-bind-addr=$(ROOK_POD_IP)", "--cluster-addr=$(ROOK_POD_IP)"},
+			args: []string{
+				"--public-addr=242.1.255.10", "--public-bind-addr=$(ROOK_POD_IP)", "--cluster-addr=$(ROOK_POD_IP)",
+			},
 		},
 		"an updated OSD keeps its stored address if its export has none": {
 			request:   replace(osd("3"), osdAt("3", "242.1.255.9")),
 			reason:    reason.AddressKept,
 			container: "osd",
-			args:      []string{"--public-addr=242.1.255.9", "--public-bind-addr=$(ROOK_POD_IP)", "--cluster-addr=$(ROOK_POD_IP)"},
+			args: []string{
+				"--public-addr=242.1.255.9", "--public-bind-addr=$(ROOK_POD_IP)", "--cluster-addr=$(ROOK_POD_IP)",
+			},
 		},
 		"an updated OSD without a global IP is allowed at once": {
 			world:   func(w *fakeCluster) { w.exports["rook-ceph-osd-3"] = waiting() },
@@ -159,7 +171,9 @@ func TestRulesOfAdmissionForDeployments(t *testing.T) {
 			request:   create(osd("3")),
 			reason:    reason.AddressKept,
 			container: "osd",
-			args:      []string{"--public-addr=242.1.255.9", "--public-bind-addr=$(ROOK_POD_IP)", "--cluster-addr=$(ROOK_POD_IP)"},
+			args: []string{
+				"--public-addr=242.1.255.9", "--public-bind-addr=$(ROOK_POD_IP)", "--cluster-addr=$(ROOK_POD_IP)",
+			},
 		},
 		"an updated mon at its ClusterIP is not changed": {
 			world: func(w *fakeCluster) {
@@ -176,8 +190,9 @@ func TestRulesOfAdmissionForDeployments(t *testing.T) {
 			reason: reason.Canary,
 		},
 		"a floating mon is skipped": {
-			request: create(with(mon("f", ""), func(d *appsv1.Deployment) { d.Labels["app"] = "rook-ceph-floating-mon" })),
-			reason:  reason.FloatingMon,
+			request: create(
+				with(mon("f", ""), func(d *appsv1.Deployment) { d.Labels["app"] = "rook-ceph-floating-mon" })),
+			reason: reason.FloatingMon,
 		},
 		"a daemon on the host network is skipped": {
 			request: create(with(osd("3"), func(d *appsv1.Deployment) { d.Spec.Template.Spec.HostNetwork = true })),
@@ -190,7 +205,8 @@ func TestRulesOfAdmissionForDeployments(t *testing.T) {
 		},
 		"an OSD without container osd is skipped with a warning": {
 			world: func(w *fakeCluster) { w.exports["rook-ceph-osd-3"] = ready("242.1.255.9") },
-			request: replace(with(osd("3"), func(d *appsv1.Deployment) { d.Spec.Template.Spec.Containers[0].Name = "else" }),
+			request: replace(
+				with(osd("3"), func(d *appsv1.Deployment) { d.Spec.Template.Spec.Containers[0].Name = "else" }),
 				osd("3")),
 			reason: reason.MalformedDeployment,
 			warned: true,
@@ -265,16 +281,20 @@ func TestNewMonIsRefusedIfItsListedAddressDiffers(t *testing.T) {
 	require.Contains(t, response.Result.Message, `mon "a" cannot be given its global IP 242.1.255.1`)
 	require.Contains(t, response.Result.Message, "242.1.255.9; Rook will retry")
 	response = s.handle(t.Context(), DeploymentPath, creation(t, mon("b", "242.1.255.8")))
-	require.Equal(t, reason.EndpointWrong, reasonOf(response), "the list is corrected, but Rook still has the lost address")
+	require.Equal(t, reason.EndpointWrong, reasonOf(response),
+		"the list is corrected, but Rook still has the lost address")
 	require.False(t, response.Allowed)
-	require.True(t, s.handle(t.Context(), DeploymentPath, creation(t, mon("b", "242.1.255.2"))).Allowed, "Rook has read the list again")
+	require.True(t, s.handle(t.Context(), DeploymentPath, creation(t, mon("b", "242.1.255.2"))).Allowed,
+		"Rook has read the list again")
 	for name, d := range map[string]*appsv1.Deployment{
-		"a mon with a correct entry": mon("b", "10.96.0.2"), "a mon without an entry": mon("c", "10.96.0.3"), "an OSD": osd("3"),
+		"a mon with a correct entry": mon("b", "10.96.0.2"), "a mon without an entry": mon("c", "10.96.0.3"),
+		"an OSD": osd("3"),
 	} {
 		require.Equal(t, reason.Rewritten, reasonOf(s.handle(t.Context(), DeploymentPath, creation(t, d))), name)
 	}
 	w.deployments["rook-ceph-mon-a"] = mon("a", "242.1.255.1")
-	require.Equal(t, reason.AddressKept, reasonOf(s.handle(t.Context(), DeploymentPath, creation(t, mon("a", "242.1.255.9")))), "an existing mon")
+	require.Equal(t, reason.AddressKept,
+		reasonOf(s.handle(t.Context(), DeploymentPath, creation(t, mon("a", "242.1.255.9")))), "an existing mon")
 
 	w.unreachable = true
 	response = s.handle(t.Context(), DeploymentPath, creation(t, mon("b", "10.96.0.2")))
@@ -294,7 +314,8 @@ func TestNewDaemonUsesTheExportFromTheAPIServer(t *testing.T) {
 	require.False(t, response.Allowed, "another daemon can have the former address")
 	require.Equal(t, reason.ExportNotValid, reasonOf(response))
 	w.deployments["rook-ceph-osd-4"] = osd("4")
-	require.True(t, s.handle(t.Context(), DeploymentPath, update(t, upgraded(osd("4")), osd("4"))).Allowed, "an existing OSD can change its address later")
+	require.True(t, s.handle(t.Context(), DeploymentPath, update(t, upgraded(osd("4")), osd("4"))).Allowed,
+		"an existing OSD can change its address later")
 
 	w.change(func(w *fakeCluster) { w.latest["d"] = inventory.Daemon{Export: ready("242.1.255.9")} })
 	req := creation(t, mon("d", "10.96.0.4"))
@@ -311,7 +332,8 @@ func TestDeletedDeploymentInTheCacheIsTreatedAsNew(t *testing.T) {
 	s := newStage(t, w, Options{Hold: shortHold, MaxHeld: 1})
 	req := creation(t, mon("d", "10.96.0.4"))
 	response := s.handle(t.Context(), DeploymentPath, req)
-	require.Contains(t, string(patchedRaw(t, req, response)), "--public-addr=242.1.255.9", "another daemon can have the former address")
+	require.Contains(t, string(patchedRaw(t, req, response)), "--public-addr=242.1.255.9",
+		"another daemon can have the former address")
 	response = s.handle(t.Context(), DeploymentPath, creation(t, osd("4")))
 	require.False(t, response.Allowed)
 	require.Equal(t, reason.ExportNotValid, reasonOf(response))
@@ -327,8 +349,10 @@ func TestOSDIsRefusedWhileTheAPIServerDoesNotAnswer(t *testing.T) {
 	response := s.handle(t.Context(), DeploymentPath, creation(t, osd("4")))
 	require.False(t, response.Allowed, "another daemon can have the address of a deleted OSD")
 	require.Contains(t, response.Result.Message, "the API server does not answer")
-	require.True(t, s.handle(t.Context(), DeploymentPath, update(t, upgraded(osd("4")), osd("4"))).Allowed, "an update contains the stored Deployment")
-	require.True(t, s.handle(t.Context(), DeploymentPath, creation(t, mon("d", "242.1.255.1"))).Allowed, "a mon always keeps its address")
+	require.True(t, s.handle(t.Context(), DeploymentPath, update(t, upgraded(osd("4")), osd("4"))).Allowed,
+		"an update contains the stored Deployment")
+	require.True(t, s.handle(t.Context(), DeploymentPath, creation(t, mon("d", "242.1.255.1"))).Allowed,
+		"a mon always keeps its address")
 }
 
 func TestNewMonIsRejectedIfRooksListHasItsAddressForAnotherMon(t *testing.T) {
@@ -398,8 +422,10 @@ func TestOSDOnlyMovesToAnAddressThatTheSourcesConfirm(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w := newFakeCluster()
 			w.exports["rook-ceph-osd-4"] = ready(recorded)
-			w.latest, w.latestUnreadable = map[string]inventory.Daemon{"4": {Deployed: true, Export: c.latest}}, c.unreadable
-			response := newStage(t, w, Options{}).handle(t.Context(), DeploymentPath, update(t, upgraded(osd("4")), osdAt("4", current)))
+			w.latest, w.latestUnreadable = map[string]inventory.Daemon{"4": {Deployed: true, Export: c.latest}},
+				c.unreadable
+			response := newStage(t, w, Options{}).handle(t.Context(), DeploymentPath,
+				update(t, upgraded(osd("4")), osdAt("4", current)))
 			require.True(t, response.Allowed)
 			require.Contains(t, string(response.Patch), "--public-addr="+c.want)
 		})
@@ -511,7 +537,9 @@ func withUnknownFields(t *testing.T, raw []byte) []byte {
 		env[0].(map[string]any)["fieldOfTheFuture"] = future
 	}
 	require.NoError(t, unstructured.SetNestedSlice(u.Object, containers, "spec", "template", "spec", "containers"))
-	for _, path := range [][]string{{"fieldOfTheFuture"}, {"spec", "fieldOfTheFuture"}, {"spec", "template", "spec", "fieldOfTheFuture"}} {
+	for _, path := range [][]string{
+		{"fieldOfTheFuture"}, {"spec", "fieldOfTheFuture"}, {"spec", "template", "spec", "fieldOfTheFuture"},
+	} {
 		require.NoError(t, unstructured.SetNestedField(u.Object, future, path...))
 	}
 	raw, err = u.MarshalJSON()
@@ -554,14 +582,16 @@ func TestPatchContainsOnlyChangedFields(t *testing.T) {
 func TestDryRunCreatesNothingAndDoesNotWait(t *testing.T) {
 	w := newFakeCluster()
 	w.exports["rook-ceph-osd-3"] = waiting()
-	response := newStage(t, w, Options{Hold: longHold, MaxHeld: 1}).handle(t.Context(), DeploymentPath, dryRun(creation(t, osd("3"))))
+	response := newStage(t, w, Options{Hold: longHold, MaxHeld: 1}).handle(t.Context(), DeploymentPath,
+		dryRun(creation(t, osd("3"))))
 	require.False(t, response.Allowed)
 	require.Equal(t, reason.ExportNotValid, reasonOf(response))
 	require.Contains(t, response.Result.Message, "is not Valid (AwaitingExport: awaiting aggregation on the broker)")
 	require.Empty(t, w.ensured)
 
 	w.exports["rook-ceph-osd-3"] = ready("242.1.255.9")
-	response = newStage(t, w, Options{Hold: longHold, MaxHeld: 1}).handle(t.Context(), DeploymentPath, dryRun(creation(t, osd("3"))))
+	response = newStage(t, w, Options{Hold: longHold, MaxHeld: 1}).handle(t.Context(), DeploymentPath,
+		dryRun(creation(t, osd("3"))))
 	require.Equal(t, reason.Rewritten, reasonOf(response))
 	require.NotEmpty(t, response.Patch)
 }

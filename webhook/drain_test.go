@@ -16,10 +16,13 @@ import (
 func TestStoppingReplicaClosesConnectionsAfterTheirResponses(t *testing.T) {
 	bothProtocols(t, func(t *testing.T, http2 bool) {
 		waiting := newHolds(Options{Hold: time.Minute, MaxHeld: 1}, newSignals(), newMetrics())
-		server := serveInMemory(t, http2, waiting.closeConnections(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "ok") })))
+		server := serveInMemory(t, http2,
+			waiting.closeConnections(
+				http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "ok") })))
 		reused := func() bool {
 			var info httptrace.GotConnInfo
-			ctx := httptrace.WithClientTrace(t.Context(), &httptrace.ClientTrace{GotConn: func(got httptrace.GotConnInfo) { info = got }})
+			ctx := httptrace.WithClientTrace(t.Context(),
+				&httptrace.ClientTrace{GotConn: func(got httptrace.GotConnInfo) { info = got }})
 			req, err := http.NewRequestWithContext(ctx, http.MethodGet, server.URL, nil)
 			require.NoError(t, err)
 			answer, err := server.Client().Do(req)

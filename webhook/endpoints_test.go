@@ -36,7 +36,9 @@ func monEndpointsOf(data string) *corev1.ConfigMap {
 	return &corev1.ConfigMap{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"},
 		ObjectMeta: metav1.ObjectMeta{Name: rook.MonEndpointsName, Namespace: rookNamespace},
-		Data:       map[string]string{rook.EndpointsDataKey: data, rook.EndpointsMaxMonIDKey: "0", rook.EndpointsCSIKey: csi},
+		Data: map[string]string{
+			rook.EndpointsDataKey: data, rook.EndpointsMaxMonIDKey: "0", rook.EndpointsCSIKey: csi,
+		},
 	}
 }
 
@@ -50,7 +52,8 @@ func createdMon(globalIP, clusterIP string) inventory.Daemon {
 // newMon returns a mon without a Deployment.
 func newMon(export inventory.Export, clusterIP string) inventory.Daemon {
 	return inventory.Daemon{
-		Export: export, ClusterIPs: []netip.Addr{netip.MustParseAddr(clusterIP)}, Port: 6789, ServiceOwner: "cluster-uid",
+		Export: export, ClusterIPs: []netip.Addr{netip.MustParseAddr(clusterIP)}, Port: 6789,
+		ServiceOwner: "cluster-uid",
 	}
 }
 
@@ -91,10 +94,11 @@ func TestRulesOfAdmissionForMonEndpoints(t *testing.T) {
 			mons: map[string]inventory.Daemon{
 				"a": createdMon("242.1.255.1", "10.96.0.1"), "b": newMon(waiting(), "10.96.0.2"),
 			},
-			data:    "a=242.1.255.1:6789,b=10.96.0.2:6789",
-			stored:  monEndpointsOf("a=242.1.255.1:6789"),
-			reason:  reason.EndpointUnknown,
-			refused: `mon "b" is not ready for its global IP: ServiceExport rook-ceph/rook-ceph-mon-b is not Valid (AwaitingExport: awaiting aggregation on the broker); Rook will retry`,
+			data:   "a=242.1.255.1:6789,b=10.96.0.2:6789",
+			stored: monEndpointsOf("a=242.1.255.1:6789"),
+			reason: reason.EndpointUnknown,
+			refused: `mon "b" is not ready for its global IP: ServiceExport rook-ceph/rook-ceph-mon-b is not Valid ` +
+				`(AwaitingExport: awaiting aggregation on the broker); Rook will retry`,
 		},
 		"a list without mons is allowed": {
 			data:   "",
@@ -111,7 +115,10 @@ func TestRulesOfAdmissionForMonEndpoints(t *testing.T) {
 		},
 		"the entry of a mon at its ClusterIP stays": {
 			mons: map[string]inventory.Daemon{
-				"a": {Deployed: true, Address: netip.MustParseAddr("10.96.0.1"), Export: inventory.Export{Kind: "ServiceExport", Exists: true, Managed: true}},
+				"a": {
+					Deployed: true, Address: netip.MustParseAddr("10.96.0.1"),
+					Export: inventory.Export{Kind: "ServiceExport", Exists: true, Managed: true},
+				},
 			},
 			data:   "a=10.96.0.1:6789",
 			stored: monEndpointsOf(""),
@@ -194,7 +201,8 @@ func TestRulesOfAdmissionForMonEndpoints(t *testing.T) {
 				require.Equal(t, tc.wanted, patched.Data[rook.EndpointsDataKey])
 				require.Contains(t, patched.Data[rook.EndpointsCSIKey], tc.csi)
 				require.Equal(t, tc.keptNote, monlist.Format(w.rookMemory.Mons))
-				require.Empty(t, patched.Annotations, "a write of another client does not change the stored memory of Rook")
+				require.Empty(t, patched.Annotations,
+					"a write of another client does not change the stored memory of Rook")
 
 				again := req
 				again.Object.Raw = patchedRaw(t, req, response)
@@ -215,7 +223,8 @@ func TestMonMissingInTheCacheIsReadFromTheAPIServer(t *testing.T) {
 	written.Data[rook.EndpointsMaxMonIDKey] = "3"
 	req := update(t, written, w.endpoints)
 	response := s.handle(t.Context(), MonEndpointsPath, req)
-	require.Equal(t, "b=242.1.255.2:6789,d=242.1.255.4:6789", patchedObject[corev1.ConfigMap](t, req, response).Data[rook.EndpointsDataKey])
+	require.Equal(t, "b=242.1.255.2:6789,d=242.1.255.4:6789",
+		patchedObject[corev1.ConfigMap](t, req, response).Data[rook.EndpointsDataKey])
 }
 
 func TestRestoredListOfDeployedMonsIsNotChanged(t *testing.T) {
@@ -256,8 +265,9 @@ func TestManualEditOfMonEndpointsGetsAWarning(t *testing.T) {
 	response = s.handle(t.Context(), MonEndpointsPath, byHand(req))
 	require.Equal(t, reason.HandEditCorrected, reasonOf(response))
 	require.Equal(t, []string{
-		"rook-clusterset: ConfigMap rook-ceph/rook-ceph-mon-endpoints was edited by hand; the mon addresses were restored: e=10.0.0.6:6789 was replaced. " +
-			"To restore the list of an earlier cluster, first remove the label rook-clusterset.io/enabled from the namespace",
+		"rook-clusterset: ConfigMap rook-ceph/rook-ceph-mon-endpoints was edited by hand; the mon addresses were " +
+			"restored: e=10.0.0.6:6789 was replaced. To restore the list of an earlier cluster, first remove the " +
+			"label rook-clusterset.io/enabled from the namespace",
 	}, response.Warnings)
 	require.Equal(t, "e=242.0.0.5:6789", patchedObject[corev1.ConfigMap](t, req, response).Data[rook.EndpointsDataKey])
 	require.False(t, w.rookMemory.Stale(), "a manual edit does not change the stored memory of Rook")
@@ -282,7 +292,9 @@ func TestInvalidMonIDIsAllowedAndReported(t *testing.T) {
 		require.True(t, response.Allowed)
 		require.Equal(t, reason.MalformedEndpoints, reasonOf(response))
 		require.Len(t, response.Warnings, 1)
-		require.Contains(t, response.Warnings[0], `mon endpoint "ext-mon-1=203.0.113.9:6789" has an ID that Rook gives to no mon, and that externalMons does not list`)
+		require.Contains(t, response.Warnings[0],
+			`mon endpoint "ext-mon-1=203.0.113.9:6789" has an ID that Rook gives to no mon, and that externalMons `+
+				`does not list`)
 	})
 }
 
@@ -357,8 +369,9 @@ func TestFirstMonIsRejectedIfItsEndpointCannotBeStored(t *testing.T) {
 	w.mons["a"] = newMon(ready("242.1.255.1"), "10.96.0.1")
 	s := newStage(t, w, Options{Hold: shortHold, MaxHeld: 1})
 	for fault, code := range map[error]reason.Code{
-		errors.New("etcdserver: request timed out"):                                                   reason.InternalFault,
-		fmt.Errorf("store ConfigMap rook-ceph/rook-ceph-mon-endpoints: %w", context.DeadlineExceeded): reason.APIServerSilent,
+		errors.New("etcdserver: request timed out"): reason.InternalFault,
+		fmt.Errorf("store ConfigMap rook-ceph/rook-ceph-mon-endpoints: %w",
+			context.DeadlineExceeded): reason.APIServerSilent,
 	} {
 		w.unwritable = fault
 		response := s.handle(t.Context(), MonEndpointsPath, creation(t, monEndpointsOf("a=10.96.0.1:6789")))
@@ -375,9 +388,12 @@ func TestFirstMonIsNotStoredIfItsAddressWasLost(t *testing.T) {
 		says   string
 	}{
 		"the sources cannot be read": {func(m *inventory.Daemon) {
-			m.Export.GlobalIP, m.Export.Refused, m.Export.RefusedDetail = netip.Addr{}, reason.SourceUnreadable, "cannot get globalingressips"
+			m.Export.GlobalIP, m.Export.Refused, m.Export.RefusedDetail = netip.Addr{}, reason.SourceUnreadable,
+				"cannot get globalingressips"
 		}, "cannot get globalingressips"},
-		"another daemon advertises the address": {func(m *inventory.Daemon) { m.InUseBy = "rook-b/rook-ceph-mon-k" }, "rook-b/rook-ceph-mon-k"},
+		"another daemon advertises the address": {
+			func(m *inventory.Daemon) { m.InUseBy = "rook-b/rook-ceph-mon-k" }, "rook-b/rook-ceph-mon-k",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newFakeCluster()
@@ -420,12 +436,14 @@ func TestMonEndpointsThatAReplicaStoresAreNotHeld(t *testing.T) {
 func TestRooksOutdatedMemoryIsStoredWhenTheCacheLacksTheService(t *testing.T) {
 	w := newFakeCluster()
 	w.mons = map[string]inventory.Daemon{
-		"a": createdMon("242.1.255.1", "10.96.0.1"), "b": newMon(ready("242.1.255.2"), "10.96.0.12"), "c": newMon(ready("242.1.255.3"), "10.96.0.3"),
+		"a": createdMon("242.1.255.1", "10.96.0.1"), "b": newMon(ready("242.1.255.2"), "10.96.0.12"),
+		"c": newMon(ready("242.1.255.3"), "10.96.0.3"),
 	}
 	w.latest = map[string]inventory.Daemon{"b": newMon(ready("242.1.255.2"), "10.96.0.2")}
 	w.endpoints = monEndpointsOf("a=242.1.255.1:6789,b=242.1.255.8:6789")
 	s := newStage(t, w, Options{Hold: shortHold, MaxHeld: 1})
 	written := monEndpointsOf("a=242.1.255.1:6789,b=10.96.0.2:6789,c=198.51.100.66:6789")
 	require.True(t, s.handle(t.Context(), MonEndpointsPath, creation(t, written)).Allowed)
-	require.Equal(t, "b=10.96.0.2:6789", monlist.Format(w.rookMemory.Mons), "Rook cannot have read the address of mon c")
+	require.Equal(t, "b=10.96.0.2:6789", monlist.Format(w.rookMemory.Mons),
+		"Rook cannot have read the address of mon c")
 }

@@ -71,8 +71,8 @@ type fakeCluster struct {
 	operatorReads int
 	// unreachable is set if the API server does not answer.
 	unreachable bool
-	// unreadable and panicking make all reads fail, namespaceUnreadable that of the namespace, latestUnreadable those from the API
-	// server, and unwritable makes exports fail.
+	// unreadable and panicking make all reads fail, namespaceUnreadable that of the namespace, latestUnreadable those
+	// from the API server, and unwritable makes exports fail.
 	unreadable          error
 	latestUnreadable    error
 	namespaceUnreadable error
@@ -97,8 +97,11 @@ type fakeCluster struct {
 
 func newFakeCluster() *fakeCluster {
 	return &fakeCluster{
-		enabled:     map[string]bool{rookNamespace: true, operatorNamespace: true},
-		cluster:     &inventory.Cluster{Namespace: rookNamespace, Name: rookNamespace, UID: "cluster-uid", CephVersion: "18.2.7-0", Phase: "Ready", RookVersion: "v1.17.9"},
+		enabled: map[string]bool{rookNamespace: true, operatorNamespace: true},
+		cluster: &inventory.Cluster{
+			Namespace: rookNamespace, Name: rookNamespace, UID: "cluster-uid", CephVersion: "18.2.7-0", Phase: "Ready",
+			RookVersion: "v1.17.9",
+		},
 		deployments: map[string]*appsv1.Deployment{},
 		exports:     map[string]inventory.Export{},
 		mons:        map[string]inventory.Daemon{},
@@ -209,7 +212,9 @@ func (w *fakeCluster) LatestDaemon(ctx context.Context, daemon rook.Daemon) (inv
 		return m, err
 	}
 	export := w.exports[daemon.Name()]
-	return inventory.Daemon{Export: export, InUseBy: w.inUseBy[export.GlobalIP], Deployed: w.deployments[daemon.Name()] != nil}, err
+	return inventory.Daemon{
+		Export: export, InUseBy: w.inUseBy[export.GlobalIP], Deployed: w.deployments[daemon.Name()] != nil,
+	}, err
 }
 
 // patience records the timeout of a read from the API server.
@@ -250,7 +255,9 @@ func (w *fakeCluster) exported() []string {
 	return slices.Clone(w.ensured)
 }
 
-func (w *fakeCluster) StoreEndpoints(ctx context.Context, cluster inventory.Cluster, mons map[string]inventory.Daemon) error {
+func (w *fakeCluster) StoreEndpoints(
+	ctx context.Context, cluster inventory.Cluster, mons map[string]inventory.Daemon,
+) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.patience(ctx)
@@ -294,7 +301,10 @@ func newStage(t testing.TB, w *fakeCluster, opts Options) *stage {
 	m := newMetrics()
 	changes := newSignals()
 	waiting := newHolds(opts, changes, m)
-	s := &stage{fakeCluster: w, changes: changes, holds: waiting, metrics: m, log: &bytes.Buffer{}, hooks: map[string]*admission.Webhook{}}
+	s := &stage{
+		fakeCluster: w, changes: changes, holds: waiting, metrics: m, log: &bytes.Buffer{},
+		hooks: map[string]*admission.Webhook{},
+	}
 	for path, d := range newDeciders(w, w, w, waiting, opts.Image) {
 		s.hooks[path] = &admission.Webhook{
 			Handler: handler{decider: d, object: strings.TrimPrefix(path, "/mutate-"), view: w, metrics: m},
@@ -354,7 +364,9 @@ func requestOf(t testing.TB, operation admissionv1.Operation, object, old client
 		Namespace: object.GetNamespace(),
 		Name:      object.GetName(),
 		Object:    rawOf(t, object),
-		UserInfo:  authenticationv1.UserInfo{Username: "system:serviceaccount:" + operatorNamespace + ":rook-ceph-system"},
+		UserInfo: authenticationv1.UserInfo{
+			Username: "system:serviceaccount:" + operatorNamespace + ":rook-ceph-system",
+		},
 	}}
 	if old != nil {
 		req.OldObject = rawOf(t, old)
@@ -392,12 +404,18 @@ func patchedObject[T any](t testing.TB, req admission.Request, response admissio
 
 // ready returns an export with an address.
 func ready(ip string) inventory.Export {
-	return inventory.Export{Kind: "ServiceExport", Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: inventory.Record{New: true, GlobalIP: netip.MustParseAddr(ip)}}
+	return inventory.Export{
+		Kind: "ServiceExport", Exists: true, Managed: true, Valid: metav1.ConditionTrue,
+		Record: inventory.Record{New: true, GlobalIP: netip.MustParseAddr(ip)},
+	}
 }
 
 // waiting returns an export without an address.
 func waiting() inventory.Export {
-	return inventory.Export{Kind: "ServiceExport", Exists: true, Managed: true, Valid: metav1.ConditionFalse, ValidReason: "AwaitingExport", ValidMessage: "awaiting aggregation on the broker", Record: inventory.Record{New: true}}
+	return inventory.Export{
+		Kind: "ServiceExport", Exists: true, Managed: true, Valid: metav1.ConditionFalse, ValidReason: "AwaitingExport",
+		ValidMessage: "awaiting aggregation on the broker", Record: inventory.Record{New: true},
+	}
 }
 
 const (

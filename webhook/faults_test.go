@@ -33,7 +33,8 @@ func TestInternalErrorsOnlyRefuseNewDaemons(t *testing.T) {
 			breakCluster: func(w *fakeCluster) { w.unreadable = errCacheNotReady }, said: errCacheNotReady.Error(),
 		},
 		"a namespace that cannot be read": {
-			breakCluster: func(w *fakeCluster) { w.namespaceUnreadable = errCacheNotReady }, said: errCacheNotReady.Error(),
+			breakCluster: func(w *fakeCluster) { w.namespaceUnreadable = errCacheNotReady },
+			said:         errCacheNotReady.Error(),
 		},
 		"a panic": {
 			breakCluster: func(w *fakeCluster) { w.panicking = "index out of range" }, said: "panic",
@@ -53,10 +54,17 @@ func TestInternalErrorsOnlyRefuseNewDaemons(t *testing.T) {
 			"an update of an OSD": {DeploymentPath, update(t, osd("3"), osdAt("3", "242.1.255.9")), false},
 			"mon endpoints":       {MonEndpointsPath, creation(t, monEndpointsOf("a=10.96.0.1:6789")), false},
 			"the Secret":          {CephConfigPath, creation(t, cephConfig("a", "[v2:10.96.0.1:3300]")), false},
-			"an EndpointSlice":    {ActiveMonsPath, creation(t, activeMons(rook.ActiveMonsIPv4Name, "10.96.0.1")), false},
-			"the CSI ConfigMap":   {CSIConfigPath, creation(t, csiConfig(`[{"clusterID":"rook-ceph","monitors":["10.96.0.1:3300"]}]`)), false},
-			"a CephConnection":    {CephConnectionPath, creation(t, cephConnection(rookNamespace, "10.96.0.1:3300")), false},
-			"a mon Service":       {MonServicePath, creation(t, monService("a", "242.1.255.1")), false},
+			"an EndpointSlice": {
+				ActiveMonsPath, creation(t, activeMons(rook.ActiveMonsIPv4Name, "10.96.0.1")), false,
+			},
+			"the CSI ConfigMap": {
+				CSIConfigPath, creation(t, csiConfig(`[{"clusterID":"rook-ceph","monitors":["10.96.0.1:3300"]}]`)),
+				false,
+			},
+			"a CephConnection": {
+				CephConnectionPath, creation(t, cephConnection(rookNamespace, "10.96.0.1:3300")), false,
+			},
+			"a mon Service": {MonServicePath, creation(t, monService("a", "242.1.255.1")), false},
 		} {
 			if fault == "an object that cannot be decoded" && request == "a CephConnection" {
 				continue // Any JSON object is one.
@@ -74,12 +82,14 @@ func TestInternalErrorsOnlyRefuseNewDaemons(t *testing.T) {
 				require.Equal(t, reason.InternalFault, reasonOf(response))
 				require.Equal(t, tc.refused, !response.Allowed)
 				if tc.req.Operation == admissionv1.Update && f.spoilRequest == nil {
-					require.Equal(t, osdAt("3", "242.1.255.9").Spec, patchedObject[appsv1.Deployment](t, req, response).Spec, "the OSD does not restart")
+					require.Equal(t, osdAt("3", "242.1.255.9").Spec,
+						patchedObject[appsv1.Deployment](t, req, response).Spec, "the OSD does not restart")
 				} else {
 					require.Empty(t, response.Patch)
 				}
 				if tc.refused {
-					require.Contains(t, response.Result.Message, "Deployment rook-ceph/"+req.Name+" caused an internal error in rook-clusterset (")
+					require.Contains(t, response.Result.Message,
+						"Deployment rook-ceph/"+req.Name+" caused an internal error in rook-clusterset (")
 					require.Contains(t, response.Result.Message, f.said)
 					require.Contains(t, response.Result.Message, "Rook will retry")
 				} else {
@@ -98,14 +108,19 @@ func TestInternalErrorsOnlyRefuseNewDaemons(t *testing.T) {
 		s := newStage(t, w, Options{Hold: shortHold, MaxHeld: 1})
 		response := s.handle(t.Context(), DeploymentPath, creation(t, osd("3")))
 		require.False(t, response.Allowed)
-		require.Equal(t, reason.APIServerSilent, reasonOf(response), "the cause is the API server, and not rook-clusterset")
-		require.Contains(t, response.Result.Message, "Deployment rook-ceph/rook-ceph-osd-3 cannot be decided on while the API server does not answer (read Service")
+		require.Equal(t, reason.APIServerSilent, reasonOf(response),
+			"the cause is the API server, and not rook-clusterset")
+		require.Contains(t, response.Result.Message,
+			"Deployment rook-ceph/rook-ceph-osd-3 cannot be decided on while the API server does not answer (read "+
+				"Service")
 		require.Contains(t, response.Result.Message, "Rook will retry")
 	})
 	t.Run("a creation while the API server is slow", func(t *testing.T) {
 		first := monEndpointsOf("a=10.96.0.1:6789")
 		first.Data[rook.EndpointsMaxMonIDKey] = "-1"
-		for left, wanted := range map[time.Duration]time.Duration{29 * time.Second: 10 * time.Second, 6 * time.Second: 6 * time.Second, time.Second: time.Second} {
+		for left, wanted := range map[time.Duration]time.Duration{
+			29 * time.Second: 10 * time.Second, 6 * time.Second: 6 * time.Second, time.Second: time.Second,
+		} {
 			synctest.Test(t, func(t *testing.T) {
 				w := newFakeCluster()
 				w.mons["a"] = newMon(ready("242.1.255.1"), "10.96.0.1")
@@ -115,7 +130,8 @@ func TestInternalErrorsOnlyRefuseNewDaemons(t *testing.T) {
 				defer cancel()
 				s.handle(ctx, MonEndpointsPath, creation(t, first))
 				s.handle(ctx, DeploymentPath, creation(t, osd("3")))
-				require.Equal(t, []time.Duration{wanted, wanted, wanted}, w.patient, "the mon is read and stored, and the OSD is read")
+				require.Equal(t, []time.Duration{wanted, wanted, wanted}, w.patient,
+					"the mon is read and stored, and the OSD is read")
 			})
 		}
 	})
@@ -125,7 +141,8 @@ func TestInternalErrorsOnlyRefuseNewDaemons(t *testing.T) {
 		s := newStage(t, w, Options{Hold: shortHold, MaxHeld: 1})
 		response := s.handle(t.Context(), DeploymentPath, update(t, osd("3"), osdAt("3", "242.1.255.9")))
 		require.True(t, response.Allowed)
-		require.Equal(t, reason.InternalFault, reasonOf(response), "the alert RookClustersetInternalError uses this reason")
+		require.Equal(t, reason.InternalFault, reasonOf(response),
+			"the alert RookClustersetInternalError uses this reason")
 	})
 	t.Run("a canary that cannot be decoded", func(t *testing.T) {
 		s := newStage(t, newFakeCluster(), Options{})
@@ -142,7 +159,8 @@ func TestExportFailureIsReportedAfterTheHold(t *testing.T) {
 	response := s.handle(t.Context(), DeploymentPath, creation(t, osd("3")))
 	require.False(t, response.Allowed)
 	require.Equal(t, reason.InternalFault, reasonOf(response))
-	require.Equal(t, `osd "3" could not be exported: serviceexports is forbidden; Rook will retry`, response.Result.Message)
+	require.Equal(t, `osd "3" could not be exported: serviceexports is forbidden; Rook will retry`,
+		response.Result.Message)
 }
 
 func TestSecretsAreNotLogged(t *testing.T) {
@@ -151,7 +169,9 @@ func TestSecretsAreNotLogged(t *testing.T) {
 		world *fakeCluster
 		req   admission.Request
 	}{
-		"after a correction":                      {world: newFakeCluster(), req: creation(t, cephConfig("a", "[v2:10.96.0.1:3300]"+secret))},
+		"after a correction": {
+			world: newFakeCluster(), req: creation(t, cephConfig("a", "[v2:10.96.0.1:3300]"+secret)),
+		},
 		"after a panic whose message contains it": {world: newFakeCluster(), req: creation(t, cephConfig("a", secret))},
 		"after a decoding error": {world: newFakeCluster(), req: func() admission.Request {
 			req := creation(t, cephConfig("", ""))

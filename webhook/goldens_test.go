@@ -40,33 +40,37 @@ func TestAdmissionReturnsTheGoldenDeployments(t *testing.T) {
 	require.NoError(t, err)
 	require.NotEmpty(t, ofFileSystems)
 	for _, file := range append(files, ofFileSystems...) {
-		t.Run(strings.TrimSuffix(strings.TrimPrefix(file, "../internal/advertise/testdata/"), ".in.yaml"), func(t *testing.T) {
-			ip, incoming := golden(t, file)
-			code, wanted := golden(t, strings.Replace(file, ".in.yaml", ".out.yaml", 1))
-			w := newFakeCluster()
-			w.cluster.UID = ""
-			if owner := metav1.GetControllerOf(incoming); owner != nil && owner.Name == recordedCluster {
-				w.cluster.Name = recordedCluster
-			}
-			w.exports[incoming.Name] = ready(ip)
-			req := creation(t, incoming)
-			if strings.Contains(file, "/cephfs/") {
-				w.cluster.EnabledTypes = []rook.Type{rook.MDS}
-				stored := incoming.DeepCopy()
-				metav1.SetMetaDataAnnotation(&incoming.ObjectMeta, v1alpha1.AskedAnnotation, ip)
-				metav1.SetMetaDataAnnotation(&wanted.ObjectMeta, v1alpha1.AskedAnnotation, ip)
-				req = update(t, incoming, stored)
-			}
-			response := newStage(t, w, Options{Hold: longHold, MaxHeld: 1, Image: "registry.example.net/rook-clusterset:v1"}).handle(t.Context(), DeploymentPath, req)
-			require.Equal(t, code, string(reasonOf(response)))
-			if reason.Code(code) == reason.Rewritten {
-				require.Equal(t, wanted, patchedObject[appsv1.Deployment](t, req, response))
-				return
-			}
-			require.Empty(t, response.Patch)
-			kind, _, _ := rook.ParseName(incoming.Name)
-			createdWrong := reason.Code(code) == reason.MalformedDeployment || reason.Code(code) == reason.AddressFamilyMismatch
-			require.Equal(t, kind == rook.Mon && createdWrong, !response.Allowed)
-		})
+		t.Run(strings.TrimSuffix(strings.TrimPrefix(file, "../internal/advertise/testdata/"), ".in.yaml"),
+			func(t *testing.T) {
+				ip, incoming := golden(t, file)
+				code, wanted := golden(t, strings.Replace(file, ".in.yaml", ".out.yaml", 1))
+				w := newFakeCluster()
+				w.cluster.UID = ""
+				if owner := metav1.GetControllerOf(incoming); owner != nil && owner.Name == recordedCluster {
+					w.cluster.Name = recordedCluster
+				}
+				w.exports[incoming.Name] = ready(ip)
+				req := creation(t, incoming)
+				if strings.Contains(file, "/cephfs/") {
+					w.cluster.EnabledTypes = []rook.Type{rook.MDS}
+					stored := incoming.DeepCopy()
+					metav1.SetMetaDataAnnotation(&incoming.ObjectMeta, v1alpha1.AskedAnnotation, ip)
+					metav1.SetMetaDataAnnotation(&wanted.ObjectMeta, v1alpha1.AskedAnnotation, ip)
+					req = update(t, incoming, stored)
+				}
+				response := newStage(t, w, Options{
+					Hold: longHold, MaxHeld: 1, Image: "registry.example.net/rook-clusterset:v1",
+				}).handle(t.Context(), DeploymentPath, req)
+				require.Equal(t, code, string(reasonOf(response)))
+				if reason.Code(code) == reason.Rewritten {
+					require.Equal(t, wanted, patchedObject[appsv1.Deployment](t, req, response))
+					return
+				}
+				require.Empty(t, response.Patch)
+				kind, _, _ := rook.ParseName(incoming.Name)
+				createdWrong := reason.Code(code) == reason.MalformedDeployment ||
+					reason.Code(code) == reason.AddressFamilyMismatch
+				require.Equal(t, kind == rook.Mon && createdWrong, !response.Allowed)
+			})
 	}
 }

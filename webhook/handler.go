@@ -61,8 +61,9 @@ func (h handler) attempt(ctx context.Context, req admission.Request) (a answer, 
 	return h.decide(ctx, req)
 }
 
-// failed returns the answer to a request that could not be decided on. Only the creation of a daemon is refused, because a mon could
-// never change a wrong address. An updated daemon keeps its address. Everything else can be corrected later.
+// failed returns the answer to a request that could not be decided on. Only the creation of a daemon is refused,
+// because a mon could never change a wrong address. An updated daemon keeps its address. Everything else can be
+// corrected later.
 func failed(req admission.Request, a answer, err error) answer {
 	_, _, isDaemon := rook.ParseName(req.Name)
 	a.refuse = req.Kind.Kind == "Deployment" && req.Operation == admissionv1.Create && isDaemon && !a.exists
@@ -72,7 +73,8 @@ func failed(req admission.Request, a answer, err error) answer {
 	a.patch = keptAddress(req)
 	if a.refuse {
 		a.code = faultCode(err)
-		a.message = fmt.Sprintf("%s %s/%s %s (%v); Rook will retry", req.Kind.Kind, req.Namespace, req.Name, a.code.Sentence(), err)
+		a.message = fmt.Sprintf("%s %s/%s %s (%v); Rook will retry",
+			req.Kind.Kind, req.Namespace, req.Name, a.code.Sentence(), err)
 	}
 	return a
 }
@@ -88,7 +90,8 @@ func faultCode(fault error) reason.Code {
 	return reason.InternalFault
 }
 
-// panicked logs the stack of a panic and returns it as an error. For a Secret it omits the value, which can be a part of the Secret.
+// panicked logs the stack of a panic and returns it as an error. For a Secret it omits the value, which can be a part
+// of the Secret.
 func panicked(ctx context.Context, req admission.Request, cause any) error {
 	err := fmt.Errorf("panic: %v", cause)
 	if req.Kind.Kind == secretKind {
@@ -109,7 +112,9 @@ type Handlers struct {
 // NewHandlers returns the handlers of all paths.
 func NewHandlers(view View, ensurer Ensurer, global GlobalRange, opts Options) *Handlers {
 	m, changes := registeredMetrics(), newSignals()
-	h := &Handlers{byPath: map[string]handler{}, holds: newHolds(opts, changes, m), changes: changes, sources: opts.Sources}
+	h := &Handlers{
+		byPath: map[string]handler{}, holds: newHolds(opts, changes, m), changes: changes, sources: opts.Sources,
+	}
 	for path, d := range newDeciders(view, ensurer, global, h.holds, opts.Image) {
 		h.byPath[path] = handler{decider: d, object: strings.TrimPrefix(path, "/mutate-"), view: view, metrics: m}
 	}

@@ -15,7 +15,8 @@ import (
 )
 
 const (
-	// namespaceShare is the part of all slots that one namespace can use, so that its users cannot block other CephClusters.
+	// namespaceShare is the part of all slots that one namespace can use, so that its users cannot block other
+	// CephClusters.
 	namespaceShare = 4
 	// monShare is the part of all slots that only mon endpoints can use: a rejected mon list ends a failover.
 	monShare = 10
@@ -38,8 +39,9 @@ type holds struct {
 
 func newHolds(opts Options, s *signals, m *metrics) *holds {
 	return &holds{
-		limit: opts.Hold, capacity: int64(opts.MaxHeld), signals: s, metrics: m, clock: cmp.Or[clock.Clock](opts.Clock, clock.RealClock{}),
-		used: map[share]int64{}, stopping: make(chan struct{}),
+		limit: opts.Hold, capacity: int64(opts.MaxHeld), signals: s, metrics: m,
+		clock: cmp.Or[clock.Clock](opts.Clock, clock.RealClock{}),
+		used:  map[share]int64{}, stopping: make(chan struct{}),
 	}
 }
 
@@ -49,12 +51,14 @@ type share struct {
 	mons      bool
 }
 
-// hold is one request that may have to wait. The caller repeats: watch, read, decide, and if the decision is to wait, enter and wait.
+// hold is one request that may have to wait. The caller repeats: watch, read, decide, and if the decision is to wait,
+// enter and wait.
 type hold struct {
 	all    *holds
 	share  share
 	dryRun bool
-	// cost is the number of slots that the request takes: its memory in units of minCost, so that a few large requests do not use the memory of all others.
+	// cost is the number of slots that the request takes: its memory in units of minCost, so that a few large requests
+	// do not use the memory of all others.
 	cost    int64
 	changed <-chan struct{}
 	timer   clock.Timer // nil until the request has its slots
@@ -177,8 +181,8 @@ func (s *signals) notify(namespace string) {
 // ShutdownDelay is longer than an API server usually needs to stop sending requests to a replica.
 const ShutdownDelay = 3 * time.Second
 
-// drain ends all holds when the manager stops. The manager stops the caches and the webhook server only after Start has returned, so
-// that requests are still answered during the delay.
+// drain ends all holds when the manager stops. The manager stops the caches and the webhook server only after Start has
+// returned, so that requests are still answered during the delay.
 type drain struct {
 	holds *holds
 	delay time.Duration
@@ -194,8 +198,8 @@ func (d drain) Start(ctx context.Context) error {
 	return nil
 }
 
-// closeConnections makes each response close its connection while the replica stops. A request that an API server sends while the
-// server closes the connection would fail.
+// closeConnections makes each response close its connection while the replica stops. A request that an API server sends
+// while the server closes the connection would fail.
 func (h *holds) closeConnections(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		next.ServeHTTP(closingWriter{ResponseWriter: w, stopping: h.stopping}, r)

@@ -130,7 +130,8 @@ func TestHoldEnds(t *testing.T) {
 				require.Equal(t, tc.after, got.after)
 				require.Equal(t, tc.reason, reasonOf(got.response))
 				require.Equal(t, tc.code, got.response.Result.Code)
-				require.Equal(t, tc.retry, got.response.Result.Details != nil && got.response.Result.Details.RetryAfterSeconds > 0)
+				require.Equal(t, tc.retry,
+					got.response.Result.Details != nil && got.response.Result.Details.RetryAfterSeconds > 0)
 				require.Zero(t, s.heldNow())
 				require.Equal(t, 1, testutil.CollectAndCount(s.metrics.holdSeconds))
 				require.Empty(t, w.ensured, "an existing export is not created")
@@ -254,7 +255,8 @@ func TestRequestIsRejectedIfOtherNamespacesUseAllSlots(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newFakeCluster()
 		s := newStage(t, w, Options{Hold: time.Second, MaxHeld: 1})
-		elsewhere := s.holds.newHold(admission.Request{AdmissionRequest: admissionv1.AdmissionRequest{Namespace: "rook-elsewhere"}})
+		elsewhere := s.holds.newHold(
+			admission.Request{AdmissionRequest: admissionv1.AdmissionRequest{Namespace: "rook-elsewhere"}})
 		require.Empty(t, elsewhere.enter())
 		second := <-s.hold(t.Context(), DeploymentPath, creation(t, osd("3")))
 		require.Zero(t, second.after)
@@ -305,7 +307,11 @@ func TestChangeDuringAReadEndsTheHoldAtOnce(t *testing.T) {
 func TestSlotsOfNamespaces(t *testing.T) {
 	h := newHolds(Options{Hold: longHold, MaxHeld: 100}, newSignals(), newMetrics())
 	request := func(namespace string, size int) admission.Request {
-		return admission.Request{AdmissionRequest: admissionv1.AdmissionRequest{Namespace: namespace, Object: runtime.RawExtension{Raw: jsonOf(size)}}}
+		return admission.Request{
+			AdmissionRequest: admissionv1.AdmissionRequest{
+				Namespace: namespace, Object: runtime.RawExtension{Raw: jsonOf(size)},
+			},
+		}
 	}
 	enterAll := func(namespace string, size int) (entered []*hold) {
 		for {
@@ -369,10 +375,12 @@ func TestEachInformerEventNotifiesWaiters(t *testing.T) {
 	s, informer := h.changes, h.observer(schema.GroupKind{Group: "apps", Kind: "Deployment"})
 	object := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Name: "x", Namespace: rookNamespace}}
 	for name, event := range map[string]func(){
-		"addition":               func() { informer.OnAdd(object, false) },
-		"update":                 func() { informer.OnUpdate(object, object) },
-		"deletion":               func() { informer.OnDelete(object) },
-		"deletion seen too late": func() { informer.OnDelete(toolscache.DeletedFinalStateUnknown{Key: "x", Obj: object}) },
+		"addition": func() { informer.OnAdd(object, false) },
+		"update":   func() { informer.OnUpdate(object, object) },
+		"deletion": func() { informer.OnDelete(object) },
+		"deletion seen too late": func() {
+			informer.OnDelete(toolscache.DeletedFinalStateUnknown{Key: "x", Obj: object})
+		},
 	} {
 		changed, elsewhere := s.next(rookNamespace), s.next("elsewhere")
 		event()

@@ -32,14 +32,18 @@ func TestHugeTextsNeedBoundedMemory(t *testing.T) {
 		path   string
 		object client.Object
 	}{
-		"a mon list of commas":           {MonEndpointsPath, monEndpointsOf(strings.Repeat(",", size))},
-		"a short mon list of commas":     {MonEndpointsPath, monEndpointsOf(strings.Repeat(",", 16<<10))},
-		"a list of many mons":            {MonEndpointsPath, monEndpointsOf(letters(size / 20))},
-		"a list that repeats one mon":    {MonEndpointsPath, monEndpointsOf(strings.Repeat("a=1.1.1.1:1,", 1000) + "a=1.1.1.1:1")},
+		"a mon list of commas":       {MonEndpointsPath, monEndpointsOf(strings.Repeat(",", size))},
+		"a short mon list of commas": {MonEndpointsPath, monEndpointsOf(strings.Repeat(",", 16<<10))},
+		"a list of many mons":        {MonEndpointsPath, monEndpointsOf(letters(size / 20))},
+		"a list that repeats one mon": {
+			MonEndpointsPath, monEndpointsOf(strings.Repeat("a=1.1.1.1:1,", 1000) + "a=1.1.1.1:1"),
+		},
 		"a long list of external mons":   {MonEndpointsPath, external},
 		"a deeply nested CSI config":     {CSIConfigPath, csiConfig(strings.Repeat("[", size))},
 		"a CSI config of empty clusters": {CSIConfigPath, csiConfig("[" + strings.Repeat("{},", size/3) + "{}]")},
-		"a mon_host of commas":           {CephConfigPath, cephConfig(strings.Repeat(",", size), strings.Repeat("],[", size/3))},
+		"a mon_host of commas": {
+			CephConfigPath, cephConfig(strings.Repeat(",", size), strings.Repeat("],[", size/3)),
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newFakeCluster()

@@ -15,8 +15,8 @@ import (
 )
 
 const (
-	// maxBody is more than the largest review of an object that Rook writes. A ConfigMap has up to 1 MiB, and the review of an update
-	// contains the old object too.
+	// maxBody is more than the largest review of an object that Rook writes. A ConfigMap has up to 1 MiB, and the
+	// review of an update contains the old object too.
 	maxBody = 3 << 20
 	// maxMemory limits the total cost of the reviews that are decided on and held.
 	maxMemory = 20 << 20
@@ -33,15 +33,17 @@ const (
 
 	// bodyTimeout limits how long a client may take to send a body, and how long a request waits for memory.
 	bodyTimeout = 5 * time.Second
-	// rejectTimeout is the time in which a rejected client can read the reason. The server reads the rest of a body before it closes
-	// the connection, and would wait for a stalled client without end.
+	// rejectTimeout is the time in which a rejected client can read the reason. The server reads the rest of a body
+	// before it closes the connection, and would wait for a stalled client without end.
 	rejectTimeout = time.Second
-	// answerTimeout counts from the arrival of a request. It is shorter than timeoutSeconds, which also covers the connection.
+	// answerTimeout counts from the arrival of a request. It is shorter than timeoutSeconds, which also covers the
+	// connection.
 	answerTimeout = 27 * time.Second
 	writeTimeout  = answerTimeout + bodyTimeout
 )
 
-// limits bounds the memory and the time of requests before they are decoded, because any client in the network can send one.
+// limits bounds the memory and the time of requests before they are decoded, because any client in the network can send
+// one.
 type limits struct {
 	arriving arrivals
 	memory   *semaphore.Weighted
@@ -78,7 +80,8 @@ func (l *limits) guard(object string, next http.Handler) http.Handler {
 	})
 }
 
-// receive reads the body, and reserves the memory to decode it. The caller has to release that, unless the request is rejected.
+// receive reads the body, and reserves the memory to decode it. The caller has to release that, unless the request is
+// rejected.
 func (l *limits) receive(w http.ResponseWriter, r *http.Request) (body []byte, reserved int64, _ *rejection) {
 	conn := http.NewResponseController(w)
 	// The recorder of a test supports no deadlines.
@@ -119,13 +122,15 @@ func (l *limits) reserve(ctx context.Context, memory int64) bool {
 	return l.memory.Acquire(ctx, memory) == nil
 }
 
-// cost returns the memory that JSON needs when it is decoded: its length, and more if it has very many objects or values.
+// cost returns the memory that JSON needs when it is decoded: its length, and more if it has very many objects or
+// values.
 func cost(body []byte) int64 {
 	objects, values := countJSON(body, "{"), countJSON(body, ",")
 	return max(minCost, int64(len(body))+objectCost*max(0, objects-freeObjects)+valueCost*max(0, values-freeValues))
 }
 
-// countJSON omits JSON inside of strings, such as the CSI configuration in a ConfigMap: a backslash follows the character there.
+// countJSON omits JSON inside of strings, such as the CSI configuration in a ConfigMap: a backslash follows the
+// character there.
 func countJSON(body []byte, character string) int64 {
 	return int64(bytes.Count(body, []byte(character)) - bytes.Count(body, []byte(character+`\`)))
 }

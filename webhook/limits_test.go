@@ -139,15 +139,25 @@ func TestInvalidBodiesAreRejectedBeforeDecoding(t *testing.T) {
 		status      int
 		code        reason.Code
 	}{
-		"a review is read":                                   {asJSON, jsonOf(4096), 4096, http.StatusOK, ""},
-		"the largest review is read":                         {asJSON, jsonOf(maxBody), maxBody, http.StatusOK, ""},
-		"a body with too large a Content-Length":             {asJSON, jsonOf(maxBody + 1), maxBody + 1, http.StatusRequestEntityTooLarge, reason.BodyRejected},
-		"a body that is too large, without a Content-Length": {asJSON, jsonOf(maxBody + 1), -1, http.StatusRequestEntityTooLarge, reason.BodyRejected},
-		"YAML with the content type of JSON":                 {asJSON, []byte("a: &a [x,x]\nb: [*a,*a]\n"), 23, http.StatusBadRequest, reason.BodyRejected},
-		"protobuf with the content type of JSON":             {asJSON, []byte("k8s\x00\n\x0c"), 6, http.StatusBadRequest, reason.BodyRejected},
-		"a list":                                             {asJSON, []byte(`[{}]`), 4, http.StatusBadRequest, reason.BodyRejected},
-		"an empty body":                                      {asJSON, nil, 0, http.StatusBadRequest, reason.BodyRejected},
-		"YAML with the content type of YAML":                 {"application/yaml", []byte("a: b"), 4, http.StatusBadRequest, reason.BodyRejected},
+		"a review is read":           {asJSON, jsonOf(4096), 4096, http.StatusOK, ""},
+		"the largest review is read": {asJSON, jsonOf(maxBody), maxBody, http.StatusOK, ""},
+		"a body with too large a Content-Length": {
+			asJSON, jsonOf(maxBody + 1), maxBody + 1, http.StatusRequestEntityTooLarge, reason.BodyRejected,
+		},
+		"a body that is too large, without a Content-Length": {
+			asJSON, jsonOf(maxBody + 1), -1, http.StatusRequestEntityTooLarge, reason.BodyRejected,
+		},
+		"YAML with the content type of JSON": {
+			asJSON, []byte("a: &a [x,x]\nb: [*a,*a]\n"), 23, http.StatusBadRequest, reason.BodyRejected,
+		},
+		"protobuf with the content type of JSON": {
+			asJSON, []byte("k8s\x00\n\x0c"), 6, http.StatusBadRequest, reason.BodyRejected,
+		},
+		"a list":        {asJSON, []byte(`[{}]`), 4, http.StatusBadRequest, reason.BodyRejected},
+		"an empty body": {asJSON, nil, 0, http.StatusBadRequest, reason.BodyRejected},
+		"YAML with the content type of YAML": {
+			"application/yaml", []byte("a: b"), 4, http.StatusBadRequest, reason.BodyRejected,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			bothProtocols(t, func(t *testing.T, http2 bool) {
@@ -229,9 +239,11 @@ func TestCostOfABody(t *testing.T) {
 		body     []byte
 		min, max int64
 	}{
-		"empty":                          {nil, minCost, minCost},
-		"long string":                    {jsonOf(1 << 20), 1 << 20, 1<<20 + 16},
-		"JSON in a string":               {[]byte(`{"x":"` + strings.Repeat(`[{\"a\":[\"b\",\"c\"]},`, many) + `"}`), many * 20, many * 100},
+		"empty":       {nil, minCost, minCost},
+		"long string": {jsonOf(1 << 20), 1 << 20, 1<<20 + 16},
+		"JSON in a string": {
+			[]byte(`{"x":"` + strings.Repeat(`[{\"a\":[\"b\",\"c\"]},`, many) + `"}`), many * 20, many * 100,
+		},
 		"list of empty objects":          {listOf(`{}`, many), many * 1000, many * 1200},
 		"few empty objects":              {listOf(`{}`, freeObjects-1), minCost, minCost},
 		"list of short strings":          {listOf(`""`, many), many * 50, many * 70},
@@ -262,7 +274,9 @@ func TestDeploymentsOfRookHaveTheMinimalCost(t *testing.T) {
 func TestBodyThatNeedsTooMuchMemoryIsRejected(t *testing.T) {
 	bothProtocols(t, func(t *testing.T, http2 bool) {
 		g := newGate(t, http2, readAll)
-		for name, body := range map[string][]byte{"empty containers": listOf(`{}`, 60_000), "short args": listOf(`"x"`, 700_000)} {
+		for name, body := range map[string][]byte{
+			"empty containers": listOf(`{}`, 60_000), "short args": listOf(`"x"`, 700_000),
+		} {
 			status, said, err := g.post(t, "application/json", bytes.NewReader(body), int64(len(body)))
 			require.NoError(t, err, name)
 			require.Equal(t, http.StatusRequestEntityTooLarge, status, name)

@@ -96,7 +96,9 @@ func goodRequests(t testing.TB) map[string]struct {
 		"endpoints":  {MonEndpointsPath, update(t, listed, monEndpointsOf("a=242.1.255.1:6789"))},
 		"secret":     {CephConfigPath, creation(t, cephConfig("a", "[v2:10.96.0.1:3300,v1:10.96.0.1:6789]"))},
 		"slice":      {ActiveMonsPath, creation(t, activeMons(rook.ActiveMonsIPv4Name, "10.96.0.1"))},
-		"csi":        {CSIConfigPath, creation(t, csiConfig(`[{"clusterID":"rook-ceph","monitors":["10.96.0.1:3300"]}]`))},
+		"csi": {
+			CSIConfigPath, creation(t, csiConfig(`[{"clusterID":"rook-ceph","monitors":["10.96.0.1:3300"]}]`)),
+		},
 		"connection": {CephConnectionPath, creation(t, cephConnection(rookNamespace, "10.96.0.1:3300"))},
 		"service":    {MonServicePath, creation(t, monService("a", "242.1.255.1"))},
 	}
@@ -107,7 +109,9 @@ func malformedCluster() *fakeCluster {
 	w := newFakeCluster()
 	w.exports["rook-ceph-osd-3"] = ready("242.1.255.9")
 	w.exports["rook-ceph-mon-b"] = ready("242.1.255.2")
-	w.mons = map[string]inventory.Daemon{"a": createdMon("242.1.255.1", "10.96.0.1"), "b": newMon(ready("242.1.255.2"), "10.96.0.2")}
+	w.mons = map[string]inventory.Daemon{
+		"a": createdMon("242.1.255.1", "10.96.0.1"), "b": newMon(ready("242.1.255.2"), "10.96.0.2"),
+	}
 	w.endpoints = monEndpointsOf("a=242.1.255.1:6789,b=242.1.255.2:6789")
 	return w
 }
@@ -116,7 +120,8 @@ func malformedCluster() *fakeCluster {
 func reviewOf(t testing.TB, req admission.Request) map[string]any {
 	t.Helper()
 	text, err := json.Marshal(admissionv1.AdmissionReview{
-		TypeMeta: metav1.TypeMeta{APIVersion: "admission.k8s.io/v1", Kind: "AdmissionReview"}, Request: &req.AdmissionRequest,
+		TypeMeta: metav1.TypeMeta{APIVersion: "admission.k8s.io/v1", Kind: "AdmissionReview"},
+		Request:  &req.AdmissionRequest,
 	})
 	require.NoError(t, err)
 	var review map[string]any

@@ -55,7 +55,8 @@ func (c *monCopy[T]) decide(ctx context.Context, req admission.Request) (answer,
 	return answer{code: reason.EndpointsCorrected, patch: patch}, err
 }
 
-// storedMons returns the stored mons of all CephClusters in the object, by namespace. It omits CephClusters that are skipped.
+// storedMons returns the stored mons of all CephClusters in the object, by namespace. It omits CephClusters that are
+// skipped.
 func (c *monCopy[T]) storedMons(ctx context.Context, written T) (map[string]monlist.StoredMons, error) {
 	ctx, cancel := reading(ctx)
 	defer cancel()
@@ -91,8 +92,8 @@ func (c *monCopy[T]) storedMons(ctx context.Context, written T) (map[string]monl
 // secretKind is the kind of objects whose content must not be logged.
 const secretKind = "Secret"
 
-// newCephConfig is for the Secret whose mon_host every daemon reads when it starts. A mon whose own address is not in it never
-// joins the quorum.
+// newCephConfig is for the Secret whose mon_host every daemon reads when it starts. A mon whose own address is not in
+// it never joins the quorum.
 func newCephConfig(view View) decider {
 	return &monCopy[*corev1.Secret]{
 		view:       view,
@@ -126,7 +127,9 @@ func newCSIConfig(view View) decider {
 		namespaces: func(ctx context.Context, c *corev1.ConfigMap) ([]string, error) {
 			// Each namespace takes a read from the API server, and all reads share one timeout.
 			enabled, err := view.EnabledNamespaces(ctx)
-			return slices.DeleteFunc(enabled, func(name string) bool { return !strings.Contains(c.Data[rook.EndpointsCSIKey], `"`+name+`"`) }), err
+			return slices.DeleteFunc(enabled, func(name string) bool {
+				return !strings.Contains(c.Data[rook.EndpointsCSIKey], `"`+name+`"`)
+			}), err
 		},
 		update: func(c *corev1.ConfigMap, stored map[string]monlist.StoredMons) (bool, error) {
 			// +guard=csi-config
@@ -139,7 +142,8 @@ func newCSIConfig(view View) decider {
 	}
 }
 
-// newCephConnection is for the objects that the CSI operator reads. Rook names each after the namespace of its CephCluster.
+// newCephConnection is for the objects that the CSI operator reads. Rook names each after the namespace of its
+// CephCluster.
 func newCephConnection(view View) decider {
 	return &monCopy[*unstructured.Unstructured]{
 		view:      view,

@@ -95,13 +95,15 @@ func TestMonCopies(t *testing.T) {
 		},
 		"mon_host with the address that another mon has now": {
 			stored: stored,
-			object: cephConfig("a,b", "[v2:242.1.255.2:3300,v1:242.1.255.2:6789],[v2:10.96.0.2:3300,v1:10.96.0.2:6789]"),
+			object: cephConfig("a,b",
+				"[v2:242.1.255.2:3300,v1:242.1.255.2:6789],[v2:10.96.0.2:3300,v1:10.96.0.2:6789]"),
 			want:   "[v2:242.1.255.1:3300,v1:242.1.255.1:6789],[v2:242.1.255.2:3300,v1:242.1.255.2:6789]",
 			reason: reason.EndpointsCorrected,
 		},
 		"mon_host with msgr2 only and IPv6": {
 			stored: "a=242.1.255.1:3300,b=[fd42::2]:6789,c=[fd42::3]:3300",
-			object: cephConfig("a,b,c", "[v2:10.96.0.1:3300],[v2:[fd00::2]:3300,v1:[fd00::2]:6789],[v2:[fd00::3]:3300]"),
+			object: cephConfig("a,b,c",
+				"[v2:10.96.0.1:3300],[v2:[fd00::2]:3300,v1:[fd00::2]:6789],[v2:[fd00::3]:3300]"),
 			want:   "[v2:242.1.255.1:3300],[v2:[fd42::2]:3300,v1:[fd42::2]:6789],[v2:[fd42::3]:3300]",
 			reason: reason.EndpointsCorrected,
 		},
@@ -133,11 +135,13 @@ func TestMonCopies(t *testing.T) {
 			want: "[v2:242.1.255.2:3300,v1:242.1.255.2:6789]", reason: reason.AlreadyRight,
 		},
 		"mon_host with fewer mons than mon_initial_members": {
-			stored: stored, object: cephConfig("a,b", "[v2:10.96.0.1:3300]"), want: "[v2:10.96.0.1:3300]", reason: reason.AlreadyRight,
+			stored: stored, object: cephConfig("a,b", "[v2:10.96.0.1:3300]"), want: "[v2:10.96.0.1:3300]",
+			reason: reason.AlreadyRight,
 		},
 		"mon_host before the first mon": {stored: stored, object: cephConfig("", ""), reason: reason.AlreadyRight},
 		"mon_host of a skipped CephCluster": {
-			stored: stored, world: skipped, object: cephConfig("a", "[v2:10.96.0.1:3300]"), want: "[v2:10.96.0.1:3300]", reason: reason.AlreadyRight,
+			stored: stored, world: skipped, object: cephConfig("a", "[v2:10.96.0.1:3300]"), want: "[v2:10.96.0.1:3300]",
+			reason: reason.AlreadyRight,
 		},
 
 		"EndpointSlice without a new mon": {
@@ -149,7 +153,8 @@ func TestMonCopies(t *testing.T) {
 			want: "fd42::3", reason: reason.EndpointsCorrected,
 		},
 		"EndpointSlice for an IP family without mons": {
-			stored: stored, object: activeMons(rook.ActiveMonsIPv6Name, "fd00::1", "fd00::2"), reason: reason.EndpointsCorrected,
+			stored: stored, object: activeMons(rook.ActiveMonsIPv6Name, "fd00::1", "fd00::2"),
+			reason: reason.EndpointsCorrected,
 		},
 		"EndpointSlice in another order": {
 			stored: stored, object: activeMons(rook.ActiveMonsIPv4Name, "242.1.255.2", "242.1.255.1"),
@@ -163,17 +168,20 @@ func TestMonCopies(t *testing.T) {
 			object: activeMons(rook.ActiveMonsIPv4Name, "10.96.0.1"), want: "10.96.0.1", reason: reason.AlreadyRight,
 		},
 		"EndpointSlice of a skipped CephCluster": {
-			stored: stored, world: skipped, object: activeMons(rook.ActiveMonsIPv4Name, "10.96.0.1"), want: "10.96.0.1", reason: reason.AlreadyRight,
+			stored: stored, world: skipped, object: activeMons(rook.ActiveMonsIPv4Name, "10.96.0.1"), want: "10.96.0.1",
+			reason: reason.AlreadyRight,
 		},
 
 		"CSI config with several CephClusters": {
 			stored: stored,
 			object: csiConfig(`[ {"clusterID":"rook-ceph","monitors":["10.96.0.1:6789"],"rbd":{"mirrorCount":0}},` +
 				`{"clusterID":"a1b2c3","monitors":["10.96.0.1:6789"],"namespace":"rook-ceph"},` +
-				`{"clusterID":"rook-operator","monitors":["10.96.0.1:6789"],"namespace":""}, {"clusterID":"disabled","monitors":["10.96.0.1:6789"]} ]`),
-			want: `[{"clusterID":"rook-ceph","monitors":["242.1.255.1:6789","242.1.255.2:6789"],"rbd":{"mirrorCount":0}},` +
-				`{"clusterID":"a1b2c3","monitors":["242.1.255.1:6789","242.1.255.2:6789"],"namespace":"rook-ceph"},` +
-				`{"clusterID":"rook-operator","monitors":["242.1.255.9:6789"],"namespace":""},{"clusterID":"disabled","monitors":["10.96.0.1:6789"]}]`,
+				`{"clusterID":"rook-operator","monitors":["10.96.0.1:6789"],"namespace":""}, ` +
+				`{"clusterID":"disabled","monitors":["10.96.0.1:6789"]} ]`),
+			want: `[{"clusterID":"rook-ceph","monitors":["242.1.255.1:6789","242.1.255.2:6789"],` +
+				`"rbd":{"mirrorCount":0}},{"clusterID":"a1b2c3","monitors":["242.1.255.1:6789","242.1.255.2:6789"],` +
+				`"namespace":"rook-ceph"},{"clusterID":"rook-operator","monitors":["242.1.255.9:6789"],` +
+				`"namespace":""},{"clusterID":"disabled","monitors":["10.96.0.1:6789"]}]`,
 			reason: reason.EndpointsCorrected,
 		},
 		"CSI config of a CephCluster that requires msgr2": {
@@ -189,24 +197,32 @@ func TestMonCopies(t *testing.T) {
 			reason: reason.EndpointsCorrected,
 		},
 		"CSI config of a skipped CephCluster": {
-			stored: stored, world: skipped, object: csiConfig(`[{"clusterID":"rook-ceph","monitors":["10.96.0.1:6789"]}]`),
-			want: `[{"clusterID":"rook-ceph","monitors":["10.96.0.1:6789"]}]`, reason: reason.AlreadyRight,
+			stored: stored, world: skipped,
+			object: csiConfig(`[{"clusterID":"rook-ceph","monitors":["10.96.0.1:6789"]}]`),
+			want:   `[{"clusterID":"rook-ceph","monitors":["10.96.0.1:6789"]}]`, reason: reason.AlreadyRight,
 		},
-		"CSI config without CephClusters": {stored: stored, object: csiConfig("[]"), want: "[]", reason: reason.AlreadyRight},
-		"CSI config that is not JSON":     {stored: stored, object: csiConfig(`["`), want: `["`, reason: reason.MalformedEndpoints},
+		"CSI config without CephClusters": {
+			stored: stored, object: csiConfig("[]"), want: "[]", reason: reason.AlreadyRight,
+		},
+		"CSI config that is not JSON": {
+			stored: stored, object: csiConfig(`["`), want: `["`, reason: reason.MalformedEndpoints,
+		},
 
 		"CephConnection": {
 			stored: stored, object: cephConnection(rookNamespace, "10.96.0.1:6789", "242.1.255.2:6789"),
 			want: "242.1.255.1:6789,242.1.255.2:6789", reason: reason.EndpointsCorrected,
 		},
 		"CephConnection of another CephCluster": {
-			stored: stored, object: cephConnection(operatorNamespace, "10.96.0.1:3300"), want: "242.1.255.9:3300", reason: reason.EndpointsCorrected,
+			stored: stored, object: cephConnection(operatorNamespace, "10.96.0.1:3300"), want: "242.1.255.9:3300",
+			reason: reason.EndpointsCorrected,
 		},
 		"CephConnection of a disabled namespace": {
-			stored: stored, object: cephConnection("disabled", "10.96.0.1:6789"), want: "10.96.0.1:6789", reason: reason.AlreadyRight,
+			stored: stored, object: cephConnection("disabled", "10.96.0.1:6789"), want: "10.96.0.1:6789",
+			reason: reason.AlreadyRight,
 		},
 		"CephConnection of a skipped CephCluster": {
-			stored: stored, world: skipped, object: cephConnection(rookNamespace, "10.96.0.1:6789"), want: "10.96.0.1:6789", reason: reason.AlreadyRight,
+			stored: stored, world: skipped, object: cephConnection(rookNamespace, "10.96.0.1:6789"),
+			want: "10.96.0.1:6789", reason: reason.AlreadyRight,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -240,13 +256,18 @@ func TestCSIConfigDoesNotWaitForOtherCephClusters(t *testing.T) {
 		reads  []string
 	}{
 		"one of two enabled namespaces": {`[{"clusterID":"rook-ceph","monitors":[]}]`, []string{rookNamespace}},
-		"a subvolume group":             {`[{"clusterID":"5bb6","namespace":"rook-ceph","monitors":[]}]`, []string{rookNamespace}},
-		"both namespaces":               {`[{"clusterID":"rook-ceph"},{"clusterID":"rook-operator"}]`, []string{operatorNamespace, rookNamespace}},
-		"a longer name":                 {`[{"clusterID":"rook-ceph-external","monitors":[]}]`, nil},
+		"a subvolume group": {
+			`[{"clusterID":"5bb6","namespace":"rook-ceph","monitors":[]}]`, []string{rookNamespace},
+		},
+		"both namespaces": {
+			`[{"clusterID":"rook-ceph"},{"clusterID":"rook-operator"}]`, []string{operatorNamespace, rookNamespace},
+		},
+		"a longer name": {`[{"clusterID":"rook-ceph-external","monitors":[]}]`, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newFakeCluster()
-			require.True(t, newStage(t, w, Options{}).handle(t.Context(), CSIConfigPath, creation(t, csiConfig(tc.config))).Allowed)
+			require.True(t,
+				newStage(t, w, Options{}).handle(t.Context(), CSIConfigPath, creation(t, csiConfig(tc.config))).Allowed)
 			require.Equal(t, tc.reads, w.endpointsReads)
 		})
 	}

@@ -13,8 +13,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// monServices lets Rook create a lost Service of a mon again. Rook requests the address in the mon endpoints as ClusterIP. The API
-// server would reject a global IP there, and every reconcile of Rook would fail.
+// monServices lets Rook create a lost Service of a mon again. Rook requests the address in the mon endpoints as
+// ClusterIP. The API server would reject a global IP there, and every reconcile of Rook would fail.
 type monServices struct {
 	view   View
 	global GlobalRange
@@ -45,8 +45,8 @@ func (s *monServices) decide(ctx context.Context, req admission.Request) (answer
 	return answer{code: reason.ClusterIPDropped, patch: patch}, err
 }
 
-// isClusterIP returns whether the requested address can be a ClusterIP of this cluster. A mon that was deployed with its ClusterIP must
-// get the same one again, because it can never change its address.
+// isClusterIP returns whether the requested address can be a ClusterIP of this cluster. A mon that was deployed with
+// its ClusterIP must get the same one again, because it can never change its address.
 func (s *monServices) isClusterIP(ctx context.Context, namespace, id string, requested netip.Addr) (bool, error) {
 	ctx, cancel := reading(ctx)
 	defer cancel()

@@ -18,7 +18,9 @@ func monService(id, clusterIP string) *corev1.Service {
 	return &corev1.Service{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Service"},
 		ObjectMeta: metav1.ObjectMeta{Name: "rook-ceph-mon-" + id, Namespace: rookNamespace},
-		Spec:       corev1.ServiceSpec{ClusterIP: clusterIP, ClusterIPs: []string{clusterIP}, Selector: map[string]string{"mon": id}},
+		Spec: corev1.ServiceSpec{
+			ClusterIP: clusterIP, ClusterIPs: []string{clusterIP}, Selector: map[string]string{"mon": id},
+		},
 	}
 }
 
@@ -40,21 +42,25 @@ func TestClusterIPThatRookRequestsForANewMonService(t *testing.T) {
 			w := newFakeCluster()
 			w.mons["a"] = createdMon("242.1.255.1", "10.96.0.1")
 			w.mons["b"] = inventory.Daemon{
-				Deployed: true, Address: netip.MustParseAddr("10.96.0.2"), ClusterIPs: []netip.Addr{netip.MustParseAddr("10.96.0.2")},
-				Export: inventory.Export{Kind: "ServiceExport", Exists: true, Managed: true},
+				Deployed: true, Address: netip.MustParseAddr("10.96.0.2"),
+				ClusterIPs: []netip.Addr{netip.MustParseAddr("10.96.0.2")},
+				Export:     inventory.Export{Kind: "ServiceExport", Exists: true, Managed: true},
 			}
 			w.mons["d"] = inventory.Daemon{Export: waiting()}
-			w.endpoints = monEndpointsOf("a=242.1.255.1:6789,b=10.96.0.2:6789,d=242.1.255.4:6789,e=198.18.0.5:6789,c=10.96.0.3:6789")
+			w.endpoints = monEndpointsOf(
+				"a=242.1.255.1:6789,b=10.96.0.2:6789,d=242.1.255.4:6789,e=198.18.0.5:6789,c=10.96.0.3:6789")
 			w.endpoints.Data[rook.EndpointsMaxMonIDKey] = "3"
 			w.globalCIDR = netip.MustParsePrefix("242.1.0.0/16")
-			response := newStage(t, w, Options{}).handle(t.Context(), MonServicePath, creation(t, monService(tc.mon, tc.clusterIP)))
+			response := newStage(t, w, Options{}).handle(t.Context(), MonServicePath,
+				creation(t, monService(tc.mon, tc.clusterIP)))
 			require.True(t, response.Allowed)
 			require.Equal(t, tc.reason, reasonOf(response))
 			if tc.reason == reason.AlreadyRight {
 				require.Empty(t, response.Patch)
 				return
 			}
-			requireSamePatch(t, `[{"op":"remove","path":"/spec/clusterIP"},{"op":"remove","path":"/spec/clusterIPs"}]`, response.Patch)
+			requireSamePatch(t, `[{"op":"remove","path":"/spec/clusterIP"},{"op":"remove","path":"/spec/clusterIPs"}]`,
+				response.Patch)
 		})
 	}
 }
@@ -63,7 +69,8 @@ func TestUpdateOfAMonServiceIsNotChanged(t *testing.T) {
 	w := newFakeCluster()
 	w.mons["a"] = createdMon("242.1.255.1", "10.96.0.1")
 	s := newStage(t, w, Options{})
-	response := s.handle(t.Context(), MonServicePath, requestOf(t, admissionv1.Update, monService("a", "242.1.255.1"), monService("a", "10.96.0.1")))
+	response := s.handle(t.Context(), MonServicePath,
+		requestOf(t, admissionv1.Update, monService("a", "242.1.255.1"), monService("a", "10.96.0.1")))
 	require.Empty(t, response.Patch)
 	require.NotEmpty(t, s.handle(t.Context(), MonServicePath, creation(t, monService("a", "242.1.255.1"))).Patch)
 }
@@ -97,7 +104,8 @@ func TestRestoredServiceOfAMonKeepsItsClusterIP(t *testing.T) {
 			w.endpoints = monEndpointsOf("a=" + clusterIP + ":6789")
 			w.endpoints.Data[rook.EndpointsMaxMonIDKey] = "0"
 			prepare(w)
-			response := newStage(t, w, Options{}).handle(t.Context(), MonServicePath, creation(t, monService("a", clusterIP)))
+			response := newStage(t, w, Options{}).handle(t.Context(), MonServicePath,
+				creation(t, monService("a", clusterIP)))
 			require.Equal(t, reason.AlreadyRight, reasonOf(response))
 			require.Empty(t, response.Patch)
 		})
@@ -107,6 +115,7 @@ func TestRestoredServiceOfAMonKeepsItsClusterIP(t *testing.T) {
 func TestGlobalIPIsRemovedFromAMonServiceIfClusterIPsAreAllowed(t *testing.T) {
 	w := newFakeCluster()
 	w.allowsClusterIP, w.globalCIDR = true, netip.MustParsePrefix("242.1.0.0/16")
-	response := newStage(t, w, Options{}).handle(t.Context(), MonServicePath, creation(t, monService("a", "242.1.255.1")))
+	response := newStage(t, w, Options{}).handle(t.Context(), MonServicePath,
+		creation(t, monService("a", "242.1.255.1")))
 	require.Equal(t, reason.ClusterIPDropped, reasonOf(response))
 }

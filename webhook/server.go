@@ -25,7 +25,8 @@ const (
 	headerTimeout = 10 * time.Second
 	// idleTimeout is that of controller-runtime's server. API servers close their idle connections after the same time.
 	idleTimeout = 90 * time.Second
-	// maxHeader limits the memory of a request whose header has not ended. An API server sends a few hundred bytes, and perhaps a token.
+	// maxHeader limits the memory of a request whose header has not ended. An API server sends a few hundred bytes, and
+	// perhaps a token.
 	maxHeader = 8 << 10
 	// stopTimeout is how long requests can still be answered after the manager has stopped.
 	stopTimeout = time.Minute
@@ -51,7 +52,9 @@ type limitedServer struct {
 
 // NewServer returns the webhook server for a manager.
 func NewServer(options ServerOptions) webhookserver.Server {
-	return &limitedServer{Server: webhookserver.NewServer(webhookserver.Options{WebhookMux: http.NewServeMux()}), options: options}
+	return &limitedServer{
+		Server: webhookserver.NewServer(webhookserver.Options{WebhookMux: http.NewServeMux()}), options: options,
+	}
 }
 
 // StartedChecker implements webhookserver.Server.
@@ -81,7 +84,8 @@ func (s *limitedServer) Start(ctx context.Context) error {
 		ReadHeaderTimeout: headerTimeout,
 		IdleTimeout:       idleTimeout,
 		MaxHeaderBytes:    maxHeader,
-		// With HTTP/2, one connection could have any number of requests. API servers call the Service of a webhook with HTTP/1.1.
+		// With HTTP/2, one connection could have any number of requests. API servers call the Service of a webhook with
+		// HTTP/1.1.
 		Protocols: new(http.Protocols),
 		// Any client in the network could fill the log with failed handshakes.
 		ErrorLog: slog.NewLogLogger(logr.ToSlogHandler(log), slog.LevelDebug),
@@ -110,7 +114,8 @@ func (s *limitedServer) Start(ctx context.Context) error {
 
 // tlsConfig returns a configuration that follows the files of the certificate until the context ends.
 func (s *limitedServer) tlsConfig(ctx context.Context) (*tls.Config, error) {
-	watcher, err := certwatcher.New(filepath.Join(s.options.CertDir, "tls.crt"), filepath.Join(s.options.CertDir, "tls.key"))
+	watcher, err := certwatcher.New(filepath.Join(s.options.CertDir, "tls.crt"),
+		filepath.Join(s.options.CertDir, "tls.key"))
 	if err != nil {
 		return nil, fmt.Errorf("read the serving certificate: %w", err)
 	}

@@ -66,7 +66,8 @@ type serverUnderTest struct {
 func newServer(t *testing.T, port int, opts Options) (*serverUnderTest, ctrl.Manager) {
 	t.Helper()
 	s := &serverUnderTest{
-		fakeCluster: newFakeCluster(), kinds: &kindsLater{}, informers: &informertest.FakeInformers{}, stopped: make(chan error, 1),
+		fakeCluster: newFakeCluster(), kinds: &kindsLater{}, informers: &informertest.FakeInformers{},
+		stopped: make(chan error, 1),
 	}
 	certificate := httptest.NewTLSServer(http.NotFoundHandler())
 	certificate.Close()
@@ -76,12 +77,16 @@ func newServer(t *testing.T, port int, opts Options) (*serverUnderTest, ctrl.Man
 		Metrics: metricsserver.Options{BindAddress: "0"},
 		// The manager uses the clock of the test.
 		GracefulShutdownTimeout: new(time.Duration(-1)),
-		MapperProvider:          func(*rest.Config, *http.Client) (meta.RESTMapper, error) { return meta.NewDefaultRESTMapper(nil), nil },
-		NewCache:                func(*rest.Config, cache.Options) (cache.Cache, error) { return s.informers, nil },
+		MapperProvider: func(*rest.Config, *http.Client) (meta.RESTMapper, error) {
+			return meta.NewDefaultRESTMapper(nil), nil
+		},
+		NewCache: func(*rest.Config, cache.Options) (cache.Cache, error) { return s.informers, nil },
 		WebhookServer: crwebhook.NewServer(crwebhook.Options{
 			Host: "127.0.0.1", Port: port,
 			TLSOpts: []func(*tls.Config){func(c *tls.Config) {
-				c.GetCertificate = func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return &certificate.TLS.Certificates[0], nil }
+				c.GetCertificate = func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
+					return &certificate.TLS.Certificates[0], nil
+				}
 			}},
 		}),
 	})
@@ -124,7 +129,9 @@ func startServer(t *testing.T, opts Options) *serverUnderTest {
 }
 
 // call sends a request over HTTPS, as the API server does.
-func (s *serverUnderTest) call(ctx context.Context, t *testing.T, path string, request *admissionv1.AdmissionRequest) (*admissionv1.AdmissionResponse, error) {
+func (s *serverUnderTest) call(
+	ctx context.Context, t *testing.T, path string, request *admissionv1.AdmissionRequest,
+) (*admissionv1.AdmissionResponse, error) {
 	t.Helper()
 	body, err := json.Marshal(admissionv1.AdmissionReview{Request: request})
 	require.NoError(t, err)
@@ -141,7 +148,9 @@ func (s *serverUnderTest) call(ctx context.Context, t *testing.T, path string, r
 	return review.Response, nil
 }
 
-func (s *serverUnderTest) hold(ctx context.Context, t *testing.T, deployment *appsv1.Deployment) <-chan *admissionv1.AdmissionResponse {
+func (s *serverUnderTest) hold(
+	ctx context.Context, t *testing.T, deployment *appsv1.Deployment,
+) <-chan *admissionv1.AdmissionResponse {
 	t.Helper()
 	answer := make(chan *admissionv1.AdmissionResponse, 1)
 	request := creation(t, deployment)
@@ -225,14 +234,37 @@ func TestObjectOfALateInformerEndsHolds(t *testing.T) {
 		labels    map[string]string
 		not       bool
 	}{
-		"ServiceExport of the daemon":                          {gvk: schema.GroupVersionKind{Group: "multicluster.x-k8s.io", Version: "v1beta1", Kind: "ServiceExport"}, namespace: rookNamespace},
-		"ServiceExport in another namespace does not":          {gvk: schema.GroupVersionKind{Group: "multicluster.x-k8s.io", Version: "v1beta1", Kind: "ServiceExport"}, namespace: submariner, not: true},
-		"GlobalIngressIP that arrives after the ServiceExport": {gvk: schema.GroupVersionKind{Group: "submariner.io", Version: "v1", Kind: "GlobalIngressIP"}, namespace: rookNamespace},
-		"ServiceImport in another namespace with the labels of the Service": {
-			gvk: schema.GroupVersionKind{Group: "multicluster.x-k8s.io", Version: "v1beta1", Kind: "ServiceImport"}, namespace: submariner, labels: map[string]string{"namespace": rookNamespace},
+		"ServiceExport of the daemon": {
+			gvk: schema.GroupVersionKind{
+				Group: "multicluster.x-k8s.io", Version: "v1beta1", Kind: "ServiceExport",
+			},
+			namespace: rookNamespace,
 		},
-		"ServiceImport without labels": {gvk: schema.GroupVersionKind{Group: "multicluster.x-k8s.io", Version: "v1beta1", Kind: "ServiceImport"}, namespace: submariner},
-		"Cluster of Submariner":        {gvk: schema.GroupVersionKind{Group: "submariner.io", Version: "v1", Kind: "Cluster"}, namespace: submariner},
+		"ServiceExport in another namespace does not": {
+			gvk: schema.GroupVersionKind{
+				Group: "multicluster.x-k8s.io", Version: "v1beta1", Kind: "ServiceExport",
+			},
+			namespace: submariner, not: true,
+		},
+		"GlobalIngressIP that arrives after the ServiceExport": {
+			gvk:       schema.GroupVersionKind{Group: "submariner.io", Version: "v1", Kind: "GlobalIngressIP"},
+			namespace: rookNamespace,
+		},
+		"ServiceImport in another namespace with the labels of the Service": {
+			gvk: schema.GroupVersionKind{
+				Group: "multicluster.x-k8s.io", Version: "v1beta1", Kind: "ServiceImport",
+			},
+			namespace: submariner, labels: map[string]string{"namespace": rookNamespace},
+		},
+		"ServiceImport without labels": {
+			gvk: schema.GroupVersionKind{
+				Group: "multicluster.x-k8s.io", Version: "v1beta1", Kind: "ServiceImport",
+			},
+			namespace: submariner,
+		},
+		"Cluster of Submariner": {
+			gvk: schema.GroupVersionKind{Group: "submariner.io", Version: "v1", Kind: "Cluster"}, namespace: submariner,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { endsAHold(t, reads, c.gvk, c.namespace, c.labels, c.not) })
@@ -241,14 +273,18 @@ func TestObjectOfALateInformerEndsHolds(t *testing.T) {
 }
 
 // endsAHold asserts that a new object of the kind ends a hold, or that it does not if not is set.
-func endsAHold(t *testing.T, reads []kube.Kind, gvk schema.GroupVersionKind, namespace string, labels map[string]string, not bool) {
+func endsAHold(
+	t *testing.T, reads []kube.Kind, gvk schema.GroupVersionKind, namespace string, labels map[string]string, not bool,
+) {
 	t.Helper()
 	s, _ := newServer(t, 0, Options{Hold: time.Second, MaxHeld: 10, Sources: reads})
 	held := s.hold(t.Context(), t, osd("3"))
 	began := time.Now()
 
 	s.kinds.subscriber(gvk)
-	watched := []schema.GroupVersionKind{appsv1.SchemeGroupVersion.WithKind("Deployment"), corev1.SchemeGroupVersion.WithKind("Service"), gvk}
+	watched := []schema.GroupVersionKind{
+		appsv1.SchemeGroupVersion.WithKind("Deployment"), corev1.SchemeGroupVersion.WithKind("Service"), gvk,
+	}
 	require.ElementsMatch(t, watched, slices.Collect(maps.Keys(s.informers.InformersByGVK)), "no other kind is watched")
 	object := &unstructured.Unstructured{}
 	object.SetGroupVersionKind(gvk)
@@ -273,7 +309,8 @@ func TestCancelledRequestFreesItsSlot(t *testing.T) {
 	cancelled := s.hold(ctx, t, osd("3"))
 	cancel()
 	require.Nil(t, <-cancelled)
-	require.Eventually(t, func() bool { return testutil.ToFloat64(registeredMetrics().held) == 0 }, time.Minute, time.Millisecond)
+	require.Eventually(t, func() bool { return testutil.ToFloat64(registeredMetrics().held) == 0 }, time.Minute,
+		time.Millisecond)
 
 	s.change(func(w *fakeCluster) { w.ensured = nil })
 	held := s.hold(t.Context(), t, osd("3"))
@@ -290,9 +327,11 @@ func TestHoldsEndOnEveryReplicaAndBeforeTheLeaderStops(t *testing.T) {
 
 func TestSetupReportsAFailedInformer(t *testing.T) {
 	mgr, err := ctrl.NewManager(&rest.Config{Host: "http://127.0.0.1:1"}, ctrl.Options{
-		Logger:         logr.Discard(),
-		Metrics:        metricsserver.Options{BindAddress: "0"},
-		MapperProvider: func(*rest.Config, *http.Client) (meta.RESTMapper, error) { return meta.NewDefaultRESTMapper(nil), nil },
+		Logger:  logr.Discard(),
+		Metrics: metricsserver.Options{BindAddress: "0"},
+		MapperProvider: func(*rest.Config, *http.Client) (meta.RESTMapper, error) {
+			return meta.NewDefaultRESTMapper(nil), nil
+		},
 		NewCache: func(*rest.Config, cache.Options) (cache.Cache, error) {
 			return &informertest.FakeInformers{Error: errCacheNotReady}, nil
 		},

@@ -36,7 +36,8 @@ func TestRejectedStalledBodyClosesItsConnection(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				g := newGate(t, false, readAll)
 				conn := g.dial(t)
-				_, err := fmt.Fprintf(conn, "POST / HTTP/1.1\r\nHost: x\r\nContent-Type: %s\r\nContent-Length: 100000\r\n\r\n{", tc.contentType)
+				_, err := fmt.Fprintf(conn,
+					"POST / HTTP/1.1\r\nHost: x\r\nContent-Type: %s\r\nContent-Length: 100000\r\n\r\n{", tc.contentType)
 				require.NoError(t, err)
 				require.NoError(t, conn.SetReadDeadline(time.Now().Add(2*bodyTimeout)))
 				said, err := io.ReadAll(conn)
@@ -55,7 +56,8 @@ func TestManyStalledBodiesAllEnd(t *testing.T) {
 		for range many {
 			conn := g.dial(t)
 			go func() {
-				_, _ = io.WriteString(conn, "POST / HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: 100000\r\n\r\n{")
+				_, _ = io.WriteString(conn,
+					"POST / HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: 100000\r\n\r\n{")
 				_ = conn.SetReadDeadline(time.Now().Add(3 * bodyTimeout))
 				_, err := io.Copy(io.Discard, conn)
 				ended <- err

@@ -12,8 +12,8 @@ type Trait int
 const (
 	// Warning makes the event a Warning, because an admin has to act.
 	Warning Trait = 1 << iota
-	// WarnsWriter makes the API server return a warning to the client if the request is allowed. Rook logs each warning at each
-	// reconcile.
+	// WarnsWriter makes the API server return a warning to the client if the request is allowed. Rook logs each warning
+	// at each reconcile.
 	WarnsWriter
 	// State is a state of a daemon, in status, metrics and check.
 	State
@@ -25,8 +25,8 @@ const (
 
 type meaning struct {
 	traits Trait
-	// retry is the number of seconds after which a rejected request can succeed, because the reason is this replica at this moment.
-	// Each attempt costs the API server a write, and Rook's client makes ten.
+	// retry is the number of seconds after which a rejected request can succeed, because the reason is this replica at
+	// this moment. Each attempt costs the API server a write, and Rook's client makes ten.
 	retry int32
 	// sentence follows the name of the object, for example: mon "a" has no global IP yet.
 	sentence string
@@ -43,7 +43,8 @@ func define(code Code, traits Trait, retry int32, sentence string) Code {
 	return code
 }
 
-// Sentence returns the meaning of the code, in words that follow the name of the object. For an unknown code it returns the code.
+// Sentence returns the meaning of the code, in words that follow the name of the object. For an unknown code it returns
+// the code.
 func (c Code) Sentence() string { return cmp.Or(meanings[c].sentence, string(c)) }
 
 // Known returns true for a code of the table.

@@ -1,5 +1,5 @@
-// Package reason is the table of all reasons. The same code is used in admission responses, log lines, metric labels, events and the
-// output of the commands.
+// Package reason is the table of all reasons. The same code is used in admission responses, log lines, metric labels,
+// events and the output of the commands.
 package reason
 
 import "strings"
@@ -9,69 +9,101 @@ type Code string
 
 // Decisions on a Deployment.
 var (
-	Rewritten             = define("rewritten", 0, 0, "now advertises its global IP")
-	AlreadyRight          = define("already_right", 0, 0, "is already as it should be")
-	NotRookDaemon         = define("not_a_rook_daemon", WarnsWriter, 0, "is not a mon or OSD that Rook wrote")
-	ForeignOwner          = define("foreign_owner", WarnsWriter, 0, "is not controlled by a CephCluster of its namespace")
+	Rewritten     = define("rewritten", 0, 0, "now advertises its global IP")
+	AlreadyRight  = define("already_right", 0, 0, "is already as it should be")
+	NotRookDaemon = define("not_a_rook_daemon", WarnsWriter, 0, "is not a mon or OSD that Rook wrote")
+	ForeignOwner  = define("foreign_owner", WarnsWriter, 0,
+		"is not controlled by a CephCluster of its namespace")
 	Canary                = define("mon_canary", 0, 0, "is a mon canary, which never serves")
 	FloatingMon           = define("floating_mon", 0, 0, "is a floating mon, whose address is in a shell script")
 	AddressKept           = define("address_kept", 0, 0, "keeps the address that it already advertises")
-	AddressFamilyMismatch = define("address_family_mismatch", WarnsWriter, 0, "cannot bind an address of the family of its global IP")
-	MalformedDeployment   = define("malformed_deployment", WarnsWriter, 0, "is not written as Rook writes it")
+	AddressFamilyMismatch = define("address_family_mismatch", WarnsWriter, 0,
+		"cannot bind an address of the family of its global IP")
+	MalformedDeployment = define("malformed_deployment", WarnsWriter, 0, "is not written as Rook writes it")
 )
 
 // States of a daemon.
 var (
-	WriteDenied         = define("write_denied", State|Warning|Migration, 0, "is blocked, because the API server denies a write of rook-clusterset")
-	HostNetwork         = define("host_network", State, 0, "runs on the host network and advertises the address of its node")
-	ExportMissing       = define("export_missing", State, 0, "has no ServiceExport yet")
-	ExportForeign       = define("export_foreign", State|Warning, 0, "has a ServiceExport that rook-clusterset did not create, and does not change")
+	WriteDenied = define("write_denied", State|Warning|Migration, 0,
+		"is blocked, because the API server denies a write of rook-clusterset")
+	HostNetwork = define("host_network", State, 0,
+		"runs on the host network and advertises the address of its node")
+	ExportMissing = define("export_missing", State, 0, "has no ServiceExport yet")
+	ExportForeign = define("export_foreign", State|Warning, 0,
+		"has a ServiceExport that rook-clusterset did not create, and does not change")
 	ExportNotValid      = define("export_not_valid", State, 0, "has a ServiceExport that is not Valid")
-	NamespaceRestricted = define("namespace_restricted", State|Warning|Migration, 0, "is in a namespace from which Submariner exports nothing")
-	ExportStuck         = define("export_stuck", State|Warning, 0, "has a ServiceExport without the global IP that Globalnet allocated; "+
-		"most likely the releases of Lighthouse and of the ServiceExport CRD do not match")
+	NamespaceRestricted = define("namespace_restricted", State|Warning|Migration, 0,
+		"is in a namespace from which Submariner exports nothing")
+	ExportStuck = define("export_stuck", State|Warning, 0,
+		"has a ServiceExport without the global IP that Globalnet allocated; "+
+			"most likely the releases of Lighthouse and of the ServiceExport CRD do not match")
 	AddressUnknown       = define("address_unknown", State, 0, "has no global IP yet")
 	NoAnswer             = define("no_answer", State|Warning, 0, "has no global IP in any source")
-	GlobalIPNotAllocated = define("global_ip_not_allocated", State|Warning, 0, "has no global IP from Submariner's Globalnet yet")
-	ClusterIDUnknown     = define("cluster_id_unknown", State|Warning, 0, "cannot be looked up: the ID of this cluster is not known")
-	DNSFailed            = define("dns_failed", State|Warning, 0, "could not be looked up: the DNS server failed or did not answer in time")
-	SourceUnreadable     = define("source_unreadable", State|Warning, 0, "could not be looked up: a source failed")
-	SeveralExporters     = define("several_exporters", State|Warning, 0, "shares its ServiceImport with another cluster")
-	SourcesDisagree      = define("sources_disagree", State|Warning|Wrong, 0, "has more than one global IP in its sources")
-	Unroutable           = define("unroutable_address", State|Warning|Wrong, 0, "was given an address that no peer can reach")
-	ServiceAddress       = define("service_address", State|Warning|Wrong, 0, "was given an address of a Service, which is only valid in this cluster")
-	OutsideGlobalCIDR    = define("outside_global_cidr", State|Warning|Wrong, 0, "was given an address outside this cluster's global CIDR")
-	UsedByAnother        = define("used_by_another_daemon", State|Warning|Wrong, 0, "was given the global IP of another daemon")
-	NoDeployment         = define("no_deployment", State, 0, "has no Deployment")
-	KeepsClusterIP       = define("mon_keeps_cluster_ip", State, 0, "was created with its ClusterIP and keeps it until Rook replaces it")
-	AddressForeign       = define("address_foreign", State, 0, "advertises an address that is neither its ClusterIP nor a global IP of this cluster")
-	NotStarted           = define("not_started", State|Warning|Migration, 0, "uses its pod IP for now, because a daemon of this type was down at its global IP")
-	NotAdvertised        = define("not_advertised", State, 0, "does not advertise its global IP")
-	EndpointWrong        = define("endpoint_wrong", State, 0, "has another address in Rook's mon endpoints")
-	AddressDrifted       = define("address_drifted", State|Warning, 0, "was created with another global IP than its export has now, and keeps it until Rook replaces it")
-	MonReplacing         = define("mon_being_replaced", State, 0, "belongs to a failover, in which Rook replaces a stopped mon by a new one")
-	Leaving              = define("leaving", State, 0, "no longer exists, and its export is removed after the grace period")
-	OK                   = define("ok", State, 0, "advertises its global IP wherever it should")
+	GlobalIPNotAllocated = define("global_ip_not_allocated", State|Warning, 0,
+		"has no global IP from Submariner's Globalnet yet")
+	ClusterIDUnknown = define("cluster_id_unknown", State|Warning, 0,
+		"cannot be looked up: the ID of this cluster is not known")
+	DNSFailed = define("dns_failed", State|Warning, 0,
+		"could not be looked up: the DNS server failed or did not answer in time")
+	SourceUnreadable = define("source_unreadable", State|Warning, 0, "could not be looked up: a source failed")
+	SeveralExporters = define("several_exporters", State|Warning, 0,
+		"shares its ServiceImport with another cluster")
+	SourcesDisagree = define("sources_disagree", State|Warning|Wrong, 0,
+		"has more than one global IP in its sources")
+	Unroutable = define("unroutable_address", State|Warning|Wrong, 0,
+		"was given an address that no peer can reach")
+	ServiceAddress = define("service_address", State|Warning|Wrong, 0,
+		"was given an address of a Service, which is only valid in this cluster")
+	OutsideGlobalCIDR = define("outside_global_cidr", State|Warning|Wrong, 0,
+		"was given an address outside this cluster's global CIDR")
+	UsedByAnother = define("used_by_another_daemon", State|Warning|Wrong, 0,
+		"was given the global IP of another daemon")
+	NoDeployment   = define("no_deployment", State, 0, "has no Deployment")
+	KeepsClusterIP = define("mon_keeps_cluster_ip", State, 0,
+		"was created with its ClusterIP and keeps it until Rook replaces it")
+	AddressForeign = define("address_foreign", State, 0,
+		"advertises an address that is neither its ClusterIP nor a global IP of this cluster")
+	NotStarted = define("not_started", State|Warning|Migration, 0,
+		"uses its pod IP for now, because a daemon of this type was down at its global IP")
+	NotAdvertised  = define("not_advertised", State, 0, "does not advertise its global IP")
+	EndpointWrong  = define("endpoint_wrong", State, 0, "has another address in Rook's mon endpoints")
+	AddressDrifted = define("address_drifted", State|Warning, 0,
+		"was created with another global IP than its export has now, and keeps it until Rook replaces it")
+	MonReplacing = define("mon_being_replaced", State, 0,
+		"belongs to a failover, in which Rook replaces a stopped mon by a new one")
+	Leaving = define("leaving", State, 0,
+		"no longer exists, and its export is removed after the grace period")
+	OK = define("ok", State, 0, "advertises its global IP wherever it should")
 )
 
 // States of a CephCluster or a namespace.
 var (
 	Served              = define("served", 0, 0, "belongs to a supported CephCluster")
-	NamespaceNotEnabled = define("namespace_not_enabled", 0, 0, "is in a namespace without the label rook-clusterset.io/enabled=true")
-	NamespaceDisabled   = define("namespace_disabled", Warning, 0, "is disabled but has exported daemons: their addresses are no longer kept, and what Rook writes is not corrected")
-	WebhookUnserved     = define("webhook_unserved", 0, 0, "has no ready endpoints, so Rook cannot create mons or OSDs")
-	ClusterUnknown      = define("cephcluster_unknown", 0, 0, "belongs to an unknown CephCluster")
-	ClusterDeleting     = define("cephcluster_deleting", 0, 0, "belongs to a CephCluster that is being deleted")
-	NetworkUnsupported  = define("network_unsupported", Warning, 0, "belongs to a CephCluster whose network does not support global IPs")
-	ExternalCluster     = define("external_cluster", Warning, 0, "belongs to an external CephCluster, which has no daemons here")
+	NamespaceNotEnabled = define("namespace_not_enabled", 0, 0,
+		"is in a namespace without the label rook-clusterset.io/enabled=true")
+	NamespaceDisabled = define("namespace_disabled", Warning, 0,
+		"is disabled but has exported daemons: their addresses are no longer kept, and what Rook writes is not "+
+			"corrected")
+	WebhookUnserved    = define("webhook_unserved", 0, 0, "has no ready endpoints, so Rook cannot create mons or OSDs")
+	ClusterUnknown     = define("cephcluster_unknown", 0, 0, "belongs to an unknown CephCluster")
+	ClusterDeleting    = define("cephcluster_deleting", 0, 0, "belongs to a CephCluster that is being deleted")
+	NetworkUnsupported = define("network_unsupported", Warning, 0,
+		"belongs to a CephCluster whose network does not support global IPs")
+	ExternalCluster = define("external_cluster", Warning, 0,
+		"belongs to an external CephCluster, which has no daemons here")
 	VersionTooOld       = define("version_too_old", Warning, 0, "belongs to a CephCluster of a release that is too old")
-	NoServiceExportKind = define("no_service_export_kind", Warning, 0, "cannot be exported: the ServiceExport kind (multicluster.x-k8s.io) is not installed")
-	SettingInvalid      = define("setting_invalid", Warning, 0, "is in a namespace with an invalid setting, which is ignored")
-	PeerCIDROverlaps    = define("peer_cidr_overlaps", Warning, 0, "shares its range of global IPs with a peer")
-	StatusNotStored     = define("status_not_stored", Warning, 0, "has an outdated CephClusterAddresses, because a write failed")
-	MonsReachable       = define("mons_reachable", 0, 0, "has mons that answer at their global IPs")
-	MonsUnreachable     = define("mons_unreachable", Warning, 0, "has mons that do not answer at their global IPs: peers cannot use them, but they have their quorum")
-	QuorumEndangered    = define("quorum_endangered", Warning, 0, "can lose its quorum, because its mons do not answer at their global IPs")
+	NoServiceExportKind = define("no_service_export_kind", Warning, 0,
+		"cannot be exported: the ServiceExport kind (multicluster.x-k8s.io) is not installed")
+	SettingInvalid = define("setting_invalid", Warning, 0,
+		"is in a namespace with an invalid setting, which is ignored")
+	PeerCIDROverlaps = define("peer_cidr_overlaps", Warning, 0, "shares its range of global IPs with a peer")
+	StatusNotStored  = define("status_not_stored", Warning, 0,
+		"has an outdated CephClusterAddresses, because a write failed")
+	MonsReachable   = define("mons_reachable", 0, 0, "has mons that answer at their global IPs")
+	MonsUnreachable = define("mons_unreachable", Warning, 0,
+		"has mons that do not answer at their global IPs: peers cannot use them, but they have their quorum")
+	QuorumEndangered = define("quorum_endangered", Warning, 0,
+		"can lose its quorum, because its mons do not answer at their global IPs")
 )
 
 // Requests that were rejected before a decision, or that did not wait.
@@ -83,52 +115,71 @@ var (
 	DryRun          = define("dry_run", 0, 0, "was not held because this is a dry run")
 	InternalFault   = define("internal_fault", WarnsWriter, 0, "caused an internal error in rook-clusterset")
 	APIServerSilent = define("api_server_silent", 0, 0, "cannot be decided on while the API server does not answer")
-	BodyRejected    = define("body_rejected", 0, 0, "is not an AdmissionReview in JSON of at most 3 MiB, needs too much memory, or did not arrive in time")
-	TooBusy         = define("too_busy", 0, 0, "needs more memory than is free now: try again")
+	BodyRejected    = define("body_rejected", 0, 0,
+		"is not an AdmissionReview in JSON of at most 3 MiB, needs too much memory, or did not arrive in time")
+	TooBusy = define("too_busy", 0, 0, "needs more memory than is free now: try again")
 )
 
 // Events about exports.
 var (
 	Exported          = define("exported", 0, 0, "is exported")
-	ServiceUnexpected = define("service_unexpected", Warning, 0, "has a Service that is not as it should be, and so is not exported")
-	AddressResolved   = define("address_resolved", 0, 0, "has a global IP")
-	OrphanRemoved     = define("orphan_removed", 0, 0, "lost its daemon and was removed after the grace period")
+	ServiceUnexpected = define("service_unexpected", Warning, 0,
+		"has a Service that is not as it should be, and so is not exported")
+	AddressResolved = define("address_resolved", 0, 0, "has a global IP")
+	OrphanRemoved   = define("orphan_removed", 0, 0, "lost its daemon and was removed after the grace period")
 )
 
 // Changes of mon addresses.
 var (
 	EndpointsCorrected = define("endpoints_corrected", 0, 0, "now contains the global IPs of the mons")
-	HandEditCorrected  = define("hand_edit_corrected", WarnsWriter, 0, "was edited by hand; the mon addresses were restored")
-	FirstMonStored     = define("first_mon_stored", 0, 0, "has been stored with the global IP of the first mon; this write is refused once so that Rook reloads it")
+	HandEditCorrected  = define("hand_edit_corrected", WarnsWriter, 0,
+		"was edited by hand; the mon addresses were restored")
+	FirstMonStored = define("first_mon_stored", 0, 0,
+		"has been stored with the global IP of the first mon; this write is refused once so that Rook reloads it")
 	EndpointUnknown    = define("endpoint_unknown", 0, 0, "names a new mon whose global IP is not known yet")
 	MalformedEndpoints = define("malformed_endpoints", WarnsWriter, 0, "is not written as Rook writes it")
-	ClusterIPDropped   = define("cluster_ip_dropped", 0, 0, "requested a global IP as its ClusterIP, which the API server would reject")
-	ReloadRequested    = define("reload_requested", 0, 0, "has to read the mon endpoints again")
-	PeerTokenRight     = define("peer_token_right", 0, 0, "contains the global IPs of the mons from now on, and can be copied to a peer")
-	PeerTokenStale     = define("peer_token_stale", 0, 0, "can contain ClusterIPs until Rook reconciles: do not copy it to a peer yet")
+	ClusterIPDropped   = define("cluster_ip_dropped", 0, 0,
+		"requested a global IP as its ClusterIP, which the API server would reject")
+	ReloadRequested = define("reload_requested", 0, 0, "has to read the mon endpoints again")
+	PeerTokenRight  = define("peer_token_right", 0, 0,
+		"contains the global IPs of the mons from now on, and can be copied to a peer")
+	PeerTokenStale = define("peer_token_stale", 0, 0,
+		"can contain ClusterIPs until Rook reconciles: do not copy it to a peer yet")
 )
 
 // Steps of a migration.
 var (
-	MigrationDone    = define("migration_done", Migration, 0, "has all its mons and OSDs at their global IPs")
-	MigrationOff     = define("migration_off", Migration, 0, "is not migrated, because migration is disabled")
-	NoFailover       = define("no_failover", Migration|Warning, 0, "is not migrated, because Rook cannot replace its mons")
-	ReconcileSkipped = define("do_not_reconcile", Migration, 0, "waits, because Rook does not reconcile with the label ceph.rook.io/do-not-reconcile")
-	ClusterNotReady  = define("cephcluster_not_ready", Migration, 0, "waits for Rook to finish its work on the CephCluster")
-	StatusOld        = define("status_old", Migration|Warning, 0, "waits for a recent status of the CephCluster: Rook's operator and a mgr have to run")
-	OutsideNetwork   = define("outside_public_network", Migration|Warning, 0, "waits until Ceph's public_network contains the range of global IPs")
-	CephUnhealthy    = define("ceph_unhealthy", Migration, 0, "waits for Ceph to be healthy")
-	MonCountDiffers  = define("mon_count_differs", Migration, 0, "waits for the mons to be as many as spec.mon.count says")
-	Unavailable      = define("daemon_unavailable", Migration, 0, "waits for a daemon whose Deployment is not available")
-	Settling         = define("settling", 0, 0, "is next, after the cluster has been healthy for a while")
-	MonStopped       = define("mon_stopped", Migration, 0, "is stopped, so that Rook replaces it by one with a global IP")
-	MonReplaced      = define("mon_replaced", Migration, 0, "was replaced by Rook")
-	MonNotReplaced   = define("mon_not_replaced", Migration|Warning, 0, "was not replaced by Rook: the log of its operator says why")
-	MonLeftBehind    = define("mon_left_behind", Migration|Warning, 0, "was replaced, but Rook failed to delete its Deployment: delete it")
-	DaemonRestarts   = define("daemon_restarts", Migration, 0, "gets its global IP and restarts once")
-	PodIPRestored    = define("pod_ip_restored", Migration, 0, "gets its pod IP again and restarts once")
-	StepFailed       = define("step_failed", Migration|Warning, 0, "is not migrated yet, because a request to the API server failed; Rook is not paused meanwhile")
-	NotRewritten     = define("not_rewritten", Migration|Warning, 0, "was written without its global IP: check the webhook")
+	MigrationDone = define("migration_done", Migration, 0, "has all its mons and OSDs at their global IPs")
+	MigrationOff  = define("migration_off", Migration, 0, "is not migrated, because migration is disabled")
+	NoFailover    = define("no_failover", Migration|Warning, 0,
+		"is not migrated, because Rook cannot replace its mons")
+	ReconcileSkipped = define("do_not_reconcile", Migration, 0,
+		"waits, because Rook does not reconcile with the label ceph.rook.io/do-not-reconcile")
+	ClusterNotReady = define("cephcluster_not_ready", Migration, 0,
+		"waits for Rook to finish its work on the CephCluster")
+	StatusOld = define("status_old", Migration|Warning, 0,
+		"waits for a recent status of the CephCluster: Rook's operator and a mgr have to run")
+	OutsideNetwork = define("outside_public_network", Migration|Warning, 0,
+		"waits until Ceph's public_network contains the range of global IPs")
+	CephUnhealthy   = define("ceph_unhealthy", Migration, 0, "waits for Ceph to be healthy")
+	MonCountDiffers = define("mon_count_differs", Migration, 0,
+		"waits for the mons to be as many as spec.mon.count says")
+	Unavailable = define("daemon_unavailable", Migration, 0,
+		"waits for a daemon whose Deployment is not available")
+	Settling   = define("settling", 0, 0, "is next, after the cluster has been healthy for a while")
+	MonStopped = define("mon_stopped", Migration, 0,
+		"is stopped, so that Rook replaces it by one with a global IP")
+	MonReplaced    = define("mon_replaced", Migration, 0, "was replaced by Rook")
+	MonNotReplaced = define("mon_not_replaced", Migration|Warning, 0,
+		"was not replaced by Rook: the log of its operator says why")
+	MonLeftBehind = define("mon_left_behind", Migration|Warning, 0,
+		"was replaced, but Rook failed to delete its Deployment: delete it")
+	DaemonRestarts = define("daemon_restarts", Migration, 0, "gets its global IP and restarts once")
+	PodIPRestored  = define("pod_ip_restored", Migration, 0, "gets its pod IP again and restarts once")
+	StepFailed     = define("step_failed", Migration|Warning, 0,
+		"is not migrated yet, because a request to the API server failed; Rook is not paused meanwhile")
+	NotRewritten = define("not_rewritten", Migration|Warning, 0,
+		"was written without its global IP: check the webhook")
 )
 
 // Event returns the code in CamelCase, for the reason of a Kubernetes event.

@@ -7,8 +7,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 )
 
-// CephClusterAddresses has the global IPs of the daemons of the CephCluster with the same name. rook-clusterset creates it. An admin can
-// also create it, so that GitOps tools can wait for it.
+// CephClusterAddresses has the global IPs of the daemons of the CephCluster with the same name. rook-clusterset creates
+// it. An admin can also create it, so that GitOps tools can wait for it.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:resource:path=cephclusteraddresses,singular=cephclusteraddresses,shortName=cephaddr
@@ -24,8 +24,8 @@ type CephClusterAddresses struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitzero"`
 
-	// Status is the state that rook-clusterset observed. It is rebuilt if it is lost. A new object has the condition Ready with the status
-	// Unknown, because some GitOps tools treat an object without conditions as healthy.
+	// Status is the state that rook-clusterset observed. It is rebuilt if it is lost. A new object has the condition
+	// Ready with the status Unknown, because some GitOps tools treat an object without conditions as healthy.
 	//
 	// +kubebuilder:default={conditions: {{type: "Ready", status: "Unknown", reason: "Pending", message: "rook-clusterset has not written the status yet", lastTransitionTime: "1970-01-01T00:00:00Z"}}}
 	Status CephClusterAddressesStatus `json:"status,omitzero"`
@@ -41,8 +41,8 @@ type CephClusterAddressesList struct {
 	Items []CephClusterAddresses `json:"items"`
 }
 
-// CephClusterAddressesStatus has all state of rook-clusterset for one CephCluster. Its maps are atomic, so that each has one entry in
-// managedFields instead of one for each daemon. Their keys are daemons, such as mon-a and osd-7.
+// CephClusterAddressesStatus has all state of rook-clusterset for one CephCluster. Its maps are atomic, so that each
+// has one entry in managedFields instead of one for each daemon. Their keys are daemons, such as mon-a and osd-7.
 type CephClusterAddressesStatus struct {
 	// ObservedGeneration is the generation of the object when the status was written.
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
@@ -74,9 +74,9 @@ type CephClusterAddressesStatus struct {
 	Migration *MigrationStatus `json:"migration,omitempty"`
 	// RookMemory is what the writes of Rook's operator have shown of the mon addresses in its memory.
 	RookMemory RookMemory `json:"rookMemory,omitzero"`
-	// Conditions has these types. AddressesComplete is True if the CephCluster has all its mons, and every daemon advertises its global IP.
-	// PeerTokenRight is True if the peer token is not known to contain wrong addresses. MonsReachable is True if the mons answer at their
-	// global IPs. Ready is True if all others are.
+	// Conditions has these types. AddressesComplete is True if the CephCluster has all its mons, and every daemon
+	// advertises its global IP. PeerTokenRight is True if the peer token is not known to contain wrong addresses.
+	// MonsReachable is True if the mons answer at their global IPs. Ready is True if all others are.
 	//
 	// +listType=map
 	// +listMapKey=type
@@ -92,7 +92,8 @@ const (
 	ConditionAddressesComplete = "AddressesComplete"
 	// ConditionPeerTokenRight is True if the bootstrap peer token contains the global IPs of the mons.
 	ConditionPeerTokenRight = "PeerTokenRight"
-	// ConditionMonsReachable is True if the leader can connect to the mons at their global IPs. It is missing until that is known.
+	// ConditionMonsReachable is True if the leader can connect to the mons at their global IPs. It is missing until
+	// that is known.
 	ConditionMonsReachable = "MonsReachable"
 )
 
@@ -164,7 +165,8 @@ type MigrationStatus struct {
 	Remaining int `json:"remaining"`
 }
 
-// RookMemory describes the mon addresses in the memory of Rook's operator. Admission and the leader write single fields of it.
+// RookMemory describes the mon addresses in the memory of Rook's operator. Admission and the leader write single fields
+// of it.
 type RookMemory struct {
 	// NamespaceUID is the UID of the namespace. With another UID, the other fields are ignored.
 	NamespaceUID types.UID `json:"namespaceUID,omitempty"`
@@ -178,7 +180,8 @@ type RookMemory struct {
 	Written metav1.Time `json:"written,omitzero"`
 	// ReloadRequested is when Rook was last asked to read its mon list again.
 	ReloadRequested metav1.Time `json:"reloadRequested,omitzero"`
-	// PeerTokenCorrectSince is since when the peer token has the addresses of the mon list. It is missing if that is not known.
+	// PeerTokenCorrectSince is since when the peer token has the addresses of the mon list. It is missing if that is
+	// not known.
 	PeerTokenCorrectSince metav1.Time `json:"peerTokenCorrectSince,omitzero"`
 	// ReconcileTook is the duration of the last full reconcile of Rook that the leader observed.
 	ReconcileTook metav1.Duration `json:"reconcileTook,omitzero"`

@@ -14,32 +14,35 @@ const (
 	ManagedByLabel = "app.kubernetes.io/managed-by"
 	// Manager is the value of ManagedByLabel and the one field manager of every write.
 	Manager = "rook-clusterset"
-	// ReloadName is the ConfigMap whose deletion triggers a reconcile of Rook (rook v1.20 watches the objects that a CephCluster owns).
+	// ReloadName is the ConfigMap whose deletion triggers a reconcile of Rook (rook v1.20 watches the objects that a
+	// CephCluster owns).
 	ReloadName = "rook-clusterset-reload"
 
-	// AskedAnnotation on the Deployment of an OSD, MDS or mgr changes with each write of the leader. The write goes through admission, which
-	// changes the address. With the value AskedAtNextUpdate, only the next update of Rook goes through admission. Rook's updates remove the
-	// annotation.
+	// AskedAnnotation on the Deployment of an OSD, MDS or mgr changes with each write of the leader. The write goes
+	// through admission, which changes the address. With the value AskedAtNextUpdate, only the next update of Rook goes
+	// through admission. Rook's updates remove the annotation.
 	AskedAnnotation   = "rook-clusterset.io/asked"
 	AskedAtNextUpdate = "next-update"
 	// AskedForPodIP begins the value of AskedAnnotation if an MDS or mgr gets its pod IP.
 	AskedForPodIP = "pod-ip"
 
-	// MigrateKey is a label or an annotation on a namespace. MigrateDisabled disables the migration of an existing cluster. MigratePaused,
-	// and any other value except MigrateEnabled, stops it after the current step.
+	// MigrateKey is a label or an annotation on a namespace. MigrateDisabled disables the migration of an existing
+	// cluster. MigratePaused, and any other value except MigrateEnabled, stops it after the current step.
 	MigrateKey = "rook-clusterset.io/migrate"
 	// CleanupLabel is a label. With the value "true" on a disabled namespace, exports that no daemon uses are removed.
 	CleanupLabel = "rook-clusterset.io/cleanup"
 
-	// ServiceLabelsAnnotation on an enabled namespace has more labels for the Services that rook-clusterset creates there, as a JSON
-	// object such as {"owner":"storage"}.
+	// ServiceLabelsAnnotation on an enabled namespace has more labels for the Services that rook-clusterset creates
+	// there, as a JSON object such as {"owner":"storage"}.
 	ServiceLabelsAnnotation = "rook-clusterset.io/service-labels"
-	// ServiceAnnotationsAnnotation on an enabled namespace has more annotations for these Services, also as a JSON object.
+	// ServiceAnnotationsAnnotation on an enabled namespace has more annotations for these Services, also as a JSON
+	// object.
 	ServiceAnnotationsAnnotation = "rook-clusterset.io/service-annotations"
-	// MetadataHashAnnotation on these Services is a hash of the added labels and annotations. It shows the leader when they change.
+	// MetadataHashAnnotation on these Services is a hash of the added labels and annotations. It shows the leader when
+	// they change.
 	MetadataHashAnnotation = "rook-clusterset.io/metadata-hash"
-	// ImagePrefixesAnnotation on an enabled namespace lists the prefixes, separated by commas, with which another admission policy may
-	// rewrite images in the writes of rook-clusterset, for example mirror.example/.
+	// ImagePrefixesAnnotation on an enabled namespace lists the prefixes, separated by commas, with which another
+	// admission policy may rewrite images in the writes of rook-clusterset, for example mirror.example/.
 	ImagePrefixesAnnotation = "rook-clusterset.io/image-prefixes"
 )
 
@@ -57,5 +60,6 @@ func ManagedLabels() map[string]string {
 	return map[string]string{ManagedLabel: managedValue, ManagedByLabel: Manager}
 }
 
-// IsManaged returns whether rook-clusterset manages the object with these labels. It never changes or deletes another one.
+// IsManaged returns whether rook-clusterset manages the object with these labels. It never changes or deletes another
+// one.
 func IsManaged(labels map[string]string) bool { return labels[ManagedLabel] == managedValue }

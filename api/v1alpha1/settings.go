@@ -2,13 +2,15 @@ package v1alpha1
 
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// The leader publishes its ManagerSettings as JSON, in the key SettingsKey of ConfigMap SettingsName in its own namespace.
+// The leader publishes its ManagerSettings as JSON, in the key SettingsKey of ConfigMap SettingsName in its own
+// namespace.
 const (
 	SettingsName = "rook-clusterset-settings"
 	SettingsKey  = "settings.json"
 )
 
-// ManagerSettings are the flags of the manager that decide what it does with daemons. docs/reference.md explains each flag.
+// ManagerSettings are the flags of the manager that decide what it does with daemons. docs/reference.md explains each
+// flag.
 type ManagerSettings struct {
 	ClusterID           string          `json:"clusterID,omitempty"`
 	GlobalCIDRs         []string        `json:"globalCIDRs,omitempty"`

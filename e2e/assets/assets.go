@@ -11,8 +11,9 @@ import (
 	"sync"
 )
 
-// Program returns the path of a program: etcd, kube-apiserver, kubectl, controllers (of cert-manager and Kubernetes), or
-// another program of Kubernetes. Compiling one for the first time takes minutes; the progress goes to the standard error.
+// Program returns the path of a program: etcd, kube-apiserver, kubectl, controllers (of cert-manager and Kubernetes),
+// or another program of Kubernetes. Compiling one for the first time takes minutes; the progress goes to the standard
+// error.
 func Program(ctx context.Context, name string) (string, error) {
 	if path, ok := programs.Load(name); ok {
 		return path.(string), nil

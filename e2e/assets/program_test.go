@@ -31,8 +31,8 @@ func installPrograms(t *testing.T, version string) string {
 
 func script(version string) string { return "#!/bin/sh\necho Kubernetes " + version + "\n" }
 
-// serveArchives serves an archive of these programs, as the download site of setup-envtest does, and returns the URL of the
-// index.
+// serveArchives serves an archive of these programs, as the download site of setup-envtest does, and returns the URL of
+// the index.
 func serveArchives(t *testing.T, version string) string {
 	t.Helper()
 	var archive bytes.Buffer
@@ -40,7 +40,11 @@ func serveArchives(t *testing.T, version string) string {
 	files := tar.NewWriter(compressed)
 	for _, name := range []string{"etcd", "kube-apiserver", "kubectl"} {
 		text := script(version)
-		require.NoError(t, files.WriteHeader(&tar.Header{Name: "controller-tools/envtest/" + name, Mode: 0o755, Size: int64(len(text)), Typeflag: tar.TypeReg}))
+		require.NoError(
+			t,
+			files.WriteHeader(&tar.Header{
+				Name: "controller-tools/envtest/" + name, Mode: 0o755, Size: int64(len(text)), Typeflag: tar.TypeReg,
+			}))
 		_, err := files.Write([]byte(text))
 		require.NoError(t, err)
 	}
@@ -53,7 +57,9 @@ func serveArchives(t *testing.T, version string) string {
 			_, _ = w.Write(archive.Bytes())
 			return
 		}
-		_, _ = fmt.Fprintf(w, "releases:\n  %[1]s:\n    envtest-%[1]s-%[2]s-%[3]s.tar.gz:\n      hash: %[4]s\n      selfLink: %[5]s/archive.tar.gz\n",
+		_, _ = fmt.Fprintf(
+			w, "releases:\n  %[1]s:\n    envtest-%[1]s-%[2]s-%[3]s.tar.gz:\n      hash: %[4]s\n      selfLink: "+
+				"%[5]s/archive.tar.gz\n",
 			version, runtime.GOOS, runtime.GOARCH, hex.EncodeToString(hash[:]), server.URL)
 	}))
 	t.Cleanup(server.Close)
@@ -61,7 +67,8 @@ func serveArchives(t *testing.T, version string) string {
 }
 
 func TestInstalledProgramsAreUsedBeforeDownloadedOnes(t *testing.T) {
-	version, err := exec.Command("go", "-C", "programs", "list", "-m", "-f", "{{.Version}}", "k8s.io/kubernetes").Output()
+	version, err := exec.Command("go", "-C", "programs", "list", "-m", "-f", "{{.Version}}", "k8s.io/kubernetes").
+		Output()
 	require.NoError(t, err)
 	wanted := strings.TrimSpace(string(version))
 	index := serveArchives(t, wanted)

@@ -13,7 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 )
 
-// dirVariable names the environment variable with the directory of the audit logs. API servers write none if it is empty.
+// dirVariable names the environment variable with the directory of the audit logs. API servers write none if it is
+// empty.
 const dirVariable = "ROOK_CLUSTERSET_AUDIT"
 
 // policy selects the requests that rook-clusterset authenticates itself, each once. So it excludes those of an
@@ -50,7 +51,9 @@ func Flags(planeDir string) ([]string, error) {
 	if err := os.WriteFile(file, []byte(policy), 0o600); err != nil {
 		return nil, fmt.Errorf("write the audit policy: %w", err)
 	}
-	return []string{"--audit-policy-file=" + file, "--audit-log-path=" + filepath.Join(dir, filepath.Base(planeDir)+".log")}, nil
+	return []string{
+		"--audit-policy-file=" + file, "--audit-log-path=" + filepath.Join(dir, filepath.Base(planeDir)+".log"),
+	}, nil
 }
 
 // event has the fields of an audit event that matter here.
@@ -82,7 +85,10 @@ func (e event) needs() []Right {
 	}
 	var rights []Right
 	for _, verb := range verbs {
-		rights = append(rights, Right{Verb: verb, Group: e.ObjectRef.APIGroup, Resource: resource, Name: e.ObjectRef.Name, Namespace: e.ObjectRef.Namespace})
+		rights = append(rights, Right{
+			Verb: verb, Group: e.ObjectRef.APIGroup, Resource: resource, Name: e.ObjectRef.Name,
+			Namespace: e.ObjectRef.Namespace,
+		})
 	}
 	return rights
 }

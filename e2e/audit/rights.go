@@ -96,7 +96,8 @@ func split(rule rbacv1.PolicyRule, namespace string) []Right {
 		for _, resource := range rule.Resources {
 			for _, name := range names {
 				for _, verb := range rule.Verbs {
-					rights = append(rights, Right{Verb: verb, Group: group, Resource: resource, Name: name, Namespace: namespace})
+					rights = append(rights,
+						Right{Verb: verb, Group: group, Resource: resource, Name: name, Namespace: namespace})
 				}
 			}
 		}

@@ -19,13 +19,22 @@ func TestCompare(t *testing.T) {
 	otherInRook := Right{Verb: "delete", Resource: "configmaps", Name: "other", Namespace: "rook"}
 	leaseInRook := Right{Verb: "create", Group: "coordination.k8s.io", Resource: "leases", Namespace: "rook"}
 	for name, c := range map[string]struct{ given, needed, missing, unused []Right }{
-		"a right without a name allows each name":         {given: []Right{scale}, needed: []Right{mon}},
-		"a right that is not needed":                      {given: []Right{scale, reload}, needed: []Right{mon}, unused: []Right{reload}},
-		"a right to one name":                             {given: []Right{reload}, needed: []Right{reloadInRook}},
-		"a right to one name does not allow another name": {given: []Right{reload}, needed: []Right{otherInRook}, missing: []Right{otherInRook}, unused: []Right{reload}},
-		"a right in one namespace":                        {given: []Right{lease}, needed: []Right{lease}},
-		"a right in one namespace does not allow another": {given: []Right{lease}, needed: []Right{leaseInRook}, missing: []Right{leaseInRook}, unused: []Right{lease}},
-		"a missing right is returned once":                {needed: []Right{reloadInRook, otherInRook, mon}, missing: []Right{reloadInRook, mon}},
+		"a right without a name allows each name": {given: []Right{scale}, needed: []Right{mon}},
+		"a right that is not needed": {
+			given: []Right{scale, reload}, needed: []Right{mon}, unused: []Right{reload},
+		},
+		"a right to one name": {given: []Right{reload}, needed: []Right{reloadInRook}},
+		"a right to one name does not allow another name": {
+			given: []Right{reload}, needed: []Right{otherInRook}, missing: []Right{otherInRook},
+			unused: []Right{reload},
+		},
+		"a right in one namespace": {given: []Right{lease}, needed: []Right{lease}},
+		"a right in one namespace does not allow another": {
+			given: []Right{lease}, needed: []Right{leaseInRook}, missing: []Right{leaseInRook}, unused: []Right{lease},
+		},
+		"a missing right is returned once": {
+			needed: []Right{reloadInRook, otherInRook, mon}, missing: []Right{reloadInRook, mon},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			missing, unused := Compare(c.given, c.needed)
@@ -53,20 +62,31 @@ func TestRightsAreThoseOfBothRoles(t *testing.T) {
 
 func TestReadReturnsTheRightsThatRequestsNeed(t *testing.T) {
 	const (
-		byUs     = `"annotations":{"authorization.k8s.io/decision":"allow","authorization.k8s.io/reason":"RBAC: allowed by ClusterRoleBinding \"rook-clusterset\" of ClusterRole \"rook-clusterset\" to ServiceAccount \"rook-clusterset/rook-clusterset\""}}`
-		byOthers = `"annotations":{"authorization.k8s.io/decision":"allow","authorization.k8s.io/reason":"RBAC: allowed by ClusterRoleBinding \"system:basic-user\" of ClusterRole \"system:basic-user\" to Group \"system:authenticated\""}}`
-		denied   = `"annotations":{"authorization.k8s.io/decision":"forbid","authorization.k8s.io/reason":""}}`
-		pods     = `{"verb":"get","objectRef":{"resource":"pods","namespace":"rook","name":"mon-a"},`
+		byUs = `"annotations":{"authorization.k8s.io/decision":"allow","authorization.k8s.io/reason":"RBAC: ` +
+			`allowed by ClusterRoleBinding \"rook-clusterset\" of ClusterRole \"rook-clusterset\" to ServiceAccount ` +
+			`\"rook-clusterset/rook-clusterset\""}}`
+		byOthers = `"annotations":{"authorization.k8s.io/decision":"allow","authorization.k8s.io/reason":"RBAC: ` +
+			`allowed by ClusterRoleBinding \"system:basic-user\" of ClusterRole \"system:basic-user\" to Group ` +
+			`\"system:authenticated\""}}`
+		denied = `"annotations":{"authorization.k8s.io/decision":"forbid","authorization.k8s.io/reason":""}}`
+		pods   = `{"verb":"get","objectRef":{"resource":"pods","namespace":"rook","name":"mon-a"},`
 	)
 	for name, c := range map[string]struct {
 		log  string
 		want []Right
 	}{
-		"a request":                       {pods + byUs, []Right{{Verb: "get", Resource: "pods", Name: "mon-a", Namespace: "rook"}}},
-		"a denied request":                {pods + denied, []Right{{Verb: "get", Resource: "pods", Name: "mon-a", Namespace: "rook"}}},
+		"a request": {
+			pods + byUs, []Right{{Verb: "get", Resource: "pods", Name: "mon-a", Namespace: "rook"}},
+		},
+		"a denied request": {
+			pods + denied, []Right{{Verb: "get", Resource: "pods", Name: "mon-a", Namespace: "rook"}},
+		},
 		"a request that all users may do": {pods + byOthers, nil},
-		"the same request twice":          {pods + byUs + "\n" + pods + byUs, []Right{{Verb: "get", Resource: "pods", Name: "mon-a", Namespace: "rook"}}},
-		"a request that is cut off":       {pods, nil},
+		"the same request twice": {
+			pods + byUs + "\n" + pods + byUs,
+			[]Right{{Verb: "get", Resource: "pods", Name: "mon-a", Namespace: "rook"}},
+		},
+		"a request that is cut off": {pods, nil},
 		"a subresource": {
 			`{"verb":"update","objectRef":{"apiGroup":"apps","resource":"deployments","subresource":"scale"},` + byUs,
 			[]Right{{Verb: "update", Group: "apps", Resource: "deployments/scale"}},
@@ -79,7 +99,10 @@ func TestReadReturnsTheRightsThatRequestsNeed(t *testing.T) {
 			`{"verb":"patch","objectRef":{"resource":"services"},"responseStatus":{"code":200},` + byUs,
 			[]Right{{Verb: "patch", Resource: "services"}},
 		},
-		"a watch": {`{"verb":"watch","objectRef":{"resource":"pods"},` + byUs, []Right{{Verb: "list", Resource: "pods"}, {Verb: "watch", Resource: "pods"}}},
+		"a watch": {
+			`{"verb":"watch","objectRef":{"resource":"pods"},` + byUs,
+			[]Right{{Verb: "list", Resource: "pods"}, {Verb: "watch", Resource: "pods"}},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()

@@ -33,8 +33,8 @@ const osdsPerCostNode = 10
 // cost is the result for one size of a cluster.
 type cost struct {
 	osds int
-	// empty is the usage of both replicas before the first OSD, and full the usage at the end. created and updated have the CPU time per OSD
-	// for the creation and for an update.
+	// empty is the usage of both replicas before the first OSD, and full the usage at the end. created and updated have
+	// the CPU time per OSD for the creation and for an update.
 	empty, full, created, updated []measure.Usage
 	took                          time.Duration
 	restartedUsage                measure.Usage
@@ -83,7 +83,8 @@ func costOf(ctx context.Context, osds, unrelated int, settle time.Duration, r *m
 		return cost{}, err
 	}
 	fmt.Fprintf(r.Out, "%d OSDs in %s: CPU time of the leader %s per OSD and %s per update, resident memory %s\n", osds,
-		measure.Seconds(c.took), measure.Milliseconds(c.created[leader].CPU), measure.Milliseconds(c.updated[leader].CPU), measure.Mebibytes(c.full[leader].Resident))
+		measure.Seconds(c.took), measure.Milliseconds(c.created[leader].CPU),
+		measure.Milliseconds(c.updated[leader].CPU), measure.Mebibytes(c.full[leader].Resident))
 	if c.restartedUsage, err = restartedUsage(ctx, w.Plane, settle); err != nil {
 		return cost{}, err
 	}
@@ -93,7 +94,9 @@ func costOf(ctx context.Context, osds, unrelated int, settle time.Duration, r *m
 	return c, err
 }
 
-func createOSDs(ctx context.Context, cluster *measure.Cluster, pair []*controlplane.Replica, osds int, settle time.Duration) (cost, error) {
+func createOSDs(
+	ctx context.Context, cluster *measure.Cluster, pair []*controlplane.Replica, osds int, settle time.Duration,
+) (cost, error) {
 	c := cost{osds: osds}
 	nodes := measure.NodesOf(osds, osdsPerCostNode)
 	if err := runKubelets(ctx, cluster, nodes); err != nil {
@@ -147,7 +150,8 @@ func createOSDs(ctx context.Context, cluster *measure.Cluster, pair []*controlpl
 func runKubelets(ctx context.Context, c *measure.Cluster, nodes []measure.Node) error {
 	var simulated []rookstandin.Node
 	for i, n := range nodes {
-		simulated = append(simulated, rookstandin.Node{Name: n.Name, Address: fmt.Sprintf("192.168.%d.%d", i/250, 1+i%250)})
+		simulated = append(simulated,
+			rookstandin.Node{Name: n.Name, Address: fmt.Sprintf("192.168.%d.%d", i/250, 1+i%250)})
 	}
 	return ceph.RunKubelet(ctx, c.World.Plane.Client, c.Namespace, simulated)
 }
@@ -176,7 +180,10 @@ func restartedUsage(ctx context.Context, plane *controlplane.Plane, settle time.
 
 func reportCost(r *measure.Report, costs []cost, s sizes) {
 	rows := [][]string{
-		{"OSDs", "total CPU time", "per new OSD", "per update without a change", "resident memory", "peak", "after a restart"},
+		{
+			"OSDs", "total CPU time", "per new OSD", "per update without a change", "resident memory", "peak",
+			"after a restart",
+		},
 		{"", "leader / other", "leader / other", "leader / other", "leader / other", "leader / other", ""},
 	}
 	both := func(format func(measure.Usage) string, u []measure.Usage) string {
@@ -186,27 +193,37 @@ func reportCost(r *measure.Report, costs []cost, s sizes) {
 	perOSD := func(u measure.Usage) string { return measure.Milliseconds(u.CPU) }
 	row := func(osds int, u []measure.Usage, rest ...string) []string {
 		return append([]string{
-			strconv.Itoa(osds), both(func(u measure.Usage) string { return measure.Seconds(u.CPU) }, u), rest[0], rest[1],
+			strconv.Itoa(osds), both(func(u measure.Usage) string { return measure.Seconds(u.CPU) }, u), rest[0],
+			rest[1],
 			both(resident, u), both(func(u measure.Usage) string { return measure.Mebibytes(u.Highest) }, u),
 		}, rest[2:]...)
 	}
 	rows = append(rows, row(0, costs[0].empty, "-", "-", "-"))
 	for _, c := range costs {
-		rows = append(rows, row(c.osds, c.full, both(perOSD, c.created), both(perOSD, c.updated), resident(c.restartedUsage)))
+		rows = append(rows,
+			row(c.osds, c.full, both(perOSD, c.created), both(perOSD, c.updated), resident(c.restartedUsage)))
 	}
 	r.Table(fmt.Sprintf("Cost of two replicas (lowest memory in %s without changes)", s.settle), rows...)
 	first, last := costs[0], costs[len(costs)-1]
 	what := fmt.Sprintf("of the leader, ratio of %d OSDs to %d OSDs", last.osds, first.osds)
-	r.CheckLimit("CPU time per new OSD "+what, ratio(last.created[leader].CPU, first.created[leader].CPU), maxGrowth, "")
-	r.CheckLimit("CPU time per update without a change "+what, ratio(last.updated[leader].CPU, first.updated[leader].CPU), maxGrowth, "")
+	r.CheckLimit("CPU time per new OSD "+what, ratio(last.created[leader].CPU, first.created[leader].CPU), maxGrowth,
+		"")
+	r.CheckLimit("CPU time per update without a change "+what,
+		ratio(last.updated[leader].CPU, first.updated[leader].CPU), maxGrowth, "")
 	for _, c := range costs {
-		r.CheckLimit(fmt.Sprintf("calls of the webhook per update without a change, with %d OSDs", c.osds), c.calls, maxCalls, "")
+		r.CheckLimit(fmt.Sprintf("calls of the webhook per update without a change, with %d OSDs", c.osds), c.calls,
+			maxCalls, "")
 	}
 	for _, m := range []struct {
 		of string
 		measure.Usage
-	}{{"the leader", last.full[leader]}, {"the other replica", last.full[other]}, {"a restarted replica", last.restartedUsage}} {
-		r.CheckLimit(fmt.Sprintf("resident memory of %s with %d OSDs", m.of, last.osds), measure.InMebibytes(m.Resident), maxResident, " MiB")
+	}{
+		{"the leader", last.full[leader]},
+		{"the other replica", last.full[other]},
+		{"a restarted replica", last.restartedUsage},
+	} {
+		r.CheckLimit(fmt.Sprintf("resident memory of %s with %d OSDs", m.of, last.osds),
+			measure.InMebibytes(m.Resident), maxResident, " MiB")
 	}
 	reportUnrelated(r, last)
 }

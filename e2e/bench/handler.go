@@ -22,7 +22,8 @@ func measureHandler(ctx context.Context, r *measure.Report) error {
 	if err != nil {
 		return err
 	}
-	cmd := exec.CommandContext(ctx, "go", "test", "-count=1", "-v", "-benchtime=300ms", "-run", "^TestHandlerCostsNoMoreThanADecoder$", "./webhook")
+	cmd := exec.CommandContext(ctx, "go", "test", "-count=1", "-v", "-benchtime=300ms", "-run",
+		"^TestHandlerCostsNoMoreThanADecoder$", "./webhook")
 	cmd.Dir = root
 	cmd.Env = append(os.Environ(), handlerVariable+"=1")
 	out, failed := cmd.CombinedOutput()
@@ -39,6 +40,7 @@ func measureHandler(ctx context.Context, r *measure.Report) error {
 	if failed != nil {
 		fmt.Fprintf(r.Out, "%s\n", out)
 	}
-	r.Check(failed == nil, "the handler needs at most 1.15 times the time of a handler that does nothing, and fewer allocations")
+	r.Check(failed == nil,
+		"the handler needs at most 1.15 times the time of a handler that does nothing, and fewer allocations")
 	return nil
 }

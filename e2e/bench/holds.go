@@ -25,7 +25,8 @@ const (
 	watchTimeout = 30 * time.Second
 )
 
-// measureHolds creates OSDs that get their addresses late, and measures from the condition Valid of the ServiceExport to the response.
+// measureHolds creates OSDs that get their addresses late, and measures from the condition Valid of the ServiceExport
+// to the response.
 func measureHolds(ctx context.Context, w *world.World, s sizes, r *measure.Report) error {
 	ceph, err := measure.NewCluster(ctx, w, "hold", measure.Enabled())
 	if err != nil {
@@ -41,8 +42,12 @@ func measureHolds(ctx context.Context, w *world.World, s sizes, r *measure.Repor
 	}
 	r.Table("Time from the condition Valid to the response for a held OSD",
 		[]string{"holds", "p50", "p95", "max"},
-		[]string{strconv.Itoa(s.holds), measure.Milliseconds(measure.Percentile(after, 50)), measure.Milliseconds(measure.Percentile(after, 95)), measure.Milliseconds(measure.Percentile(after, 100))})
-	r.CheckLimit("response after the address is known, p95", float64(measure.Percentile(after, 95).Microseconds())/1000, maxResponseTime, " ms")
+		[]string{
+			strconv.Itoa(s.holds), measure.Milliseconds(measure.Percentile(after, 50)),
+			measure.Milliseconds(measure.Percentile(after, 95)), measure.Milliseconds(measure.Percentile(after, 100)),
+		})
+	r.CheckLimit("response after the address is known, p95", float64(measure.Percentile(after, 95).Microseconds())/1000,
+		maxResponseTime, " ms")
 	return nil
 }
 
@@ -64,7 +69,8 @@ func hold(ctx context.Context, c *measure.Cluster, id int) (time.Duration, error
 		defer close(validAt)
 		for event := range events.ResultChan() {
 			export, ok := event.Object.(*unstructured.Unstructured)
-			if ok && event.Type != watch.Deleted && export.GetName() == measure.OSDName(id) && meta.IsStatusConditionTrue(kube.Conditions(export), "Valid") {
+			if ok && event.Type != watch.Deleted && export.GetName() == measure.OSDName(id) &&
+				meta.IsStatusConditionTrue(kube.Conditions(export), "Valid") {
 				validAt <- time.Now()
 				return
 			}

@@ -1,5 +1,5 @@
-// Command bench measures the cost of rook-clusterset on a real API server, with Deployments of real size. It fails if a value exceeds its
-// limit. Submariner and the writes of Rook's operator are simulated.
+// Command bench measures the cost of rook-clusterset on a real API server, with Deployments of real size. It fails if a
+// value exceeds its limit. Submariner and the writes of Rook's operator are simulated.
 package main
 
 import (
@@ -64,7 +64,9 @@ func (b *bench) currentSizes() sizes {
 	return long
 }
 
-func (b *bench) withSharedWorld(part func(context.Context, *world.World, sizes, *measure.Report) error) func(context.Context) error {
+func (b *bench) withSharedWorld(
+	part func(context.Context, *world.World, sizes, *measure.Report) error,
+) func(context.Context) error {
 	return func(ctx context.Context) (err error) {
 		if b.world == nil {
 			if b.world, err = world.Start(ctx, mcsstandin.Options{}); err != nil {

@@ -19,8 +19,8 @@ import (
 // maxDelays limits the additional time, as a multiple of one delay per node.
 const maxDelays = 1.1
 
-// measureNodes creates OSDs on several nodes in Rook's serial order, with and without a delay for each global IP, and some in Rook's
-// native mode.
+// measureNodes creates OSDs on several nodes in Rook's serial order, with and without a delay for each global IP, and
+// some in Rook's native mode.
 func measureNodes(ctx context.Context, w *world.World, s sizes, r *measure.Report) error {
 	osds := s.nodes * s.osdsPerNode
 	nodes := measure.NodesOf(osds, s.osdsPerNode)
@@ -45,15 +45,22 @@ func measureNodes(ctx context.Context, w *world.World, s sizes, r *measure.Repor
 	r.Table(fmt.Sprintf("Time to create OSDs one after the other, on %d nodes", s.nodes),
 		[]string{"", "time for a global IP", "OSDs", "total", "per OSD"},
 		[]string{"rook-clusterset", "none", fmt.Sprint(osds), measure.Seconds(took[0]), each(took[0], osds)},
-		[]string{"rook-clusterset", s.allocation.String(), fmt.Sprint(osds), measure.Seconds(took[1]), each(took[1], osds)},
-		[]string{"model of Rook's multiClusterService", s.allocation.String(), fmt.Sprint(s.native), measure.Seconds(native), each(native, s.native)})
+		[]string{
+			"rook-clusterset", s.allocation.String(), fmt.Sprint(osds), measure.Seconds(took[1]), each(took[1], osds),
+		},
+		[]string{
+			"model of Rook's multiClusterService", s.allocation.String(), fmt.Sprint(s.native), measure.Seconds(native),
+			each(native, s.native),
+		})
 	delays := time.Duration(s.nodes) * s.allocation
 	r.CheckLimit(fmt.Sprintf("time that %s per global IP adds to %d OSDs on %d nodes", s.allocation, osds, s.nodes),
 		(took[1] - took[0]).Seconds(), maxDelays*delays.Seconds(), " s")
 	return nil
 }
 
-func timeProvision(ctx context.Context, c *measure.Cluster, nodes []measure.Node, delay time.Duration) (time.Duration, error) {
+func timeProvision(
+	ctx context.Context, c *measure.Cluster, nodes []measure.Node, delay time.Duration,
+) (time.Duration, error) {
 	for _, n := range nodes {
 		for _, id := range n.OSDs {
 			c.World.MCS.SetFault(c.Namespace, measure.OSDName(id), mcsstandin.Fault{Delay: delay})
@@ -70,8 +77,9 @@ const (
 	nativeInterval = 5 * time.Second
 )
 
-// measureNative creates OSDs like Rook with spec.network.multiClusterService, one after the other: a Deployment without an address, a
-// Service and its export, DNS queries, then an update of the Deployment. The rest of Rook's reconcile is not simulated.
+// measureNative creates OSDs like Rook with spec.network.multiClusterService, one after the other: a Deployment without
+// an address, a Service and its export, DNS queries, then an update of the Deployment. The rest of Rook's reconcile is
+// not simulated.
 func measureNative(ctx context.Context, w *world.World, s sizes) (time.Duration, error) {
 	c, err := measure.NewCluster(ctx, w, "native", nil)
 	if err != nil {
@@ -93,7 +101,11 @@ func createNativeOSD(ctx context.Context, c *measure.Cluster, id int) error {
 	if _, err := c.CreateOSD(ctx, "node-0", id); err != nil {
 		return err
 	}
-	service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: measure.OSDName(id), OwnerReferences: c.OwnerReferences()}}
+	service := &corev1.Service{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: c.Namespace, Name: measure.OSDName(id), OwnerReferences: c.OwnerReferences(),
+		},
+	}
 	service.Spec.Ports = []corev1.ServicePort{{Name: "osd-port-v2", Port: 6800}, {Name: "osd-port-v1", Port: 6801}}
 	service.Spec.Selector = map[string]string{"ceph-osd-id": fmt.Sprint(id)}
 	if err := c.Rook.Create(ctx, service); err != nil {
@@ -112,7 +124,8 @@ func createNativeOSD(ctx context.Context, c *measure.Cluster, id int) error {
 		return err
 	}
 	osd := &d.Spec.Template.Spec.Containers[0]
-	osd.Args = append(osd.Args, "--public-addr="+address.String(), "--public-bind-addr=$(ROOK_POD_IP)", "--cluster-addr=$(ROOK_POD_IP)")
+	osd.Args = append(osd.Args, "--public-addr="+address.String(), "--public-bind-addr=$(ROOK_POD_IP)",
+		"--cluster-addr=$(ROOK_POD_IP)")
 	if err := c.Rook.Update(ctx, d); err != nil {
 		return fmt.Errorf("set its address: %w", err)
 	}

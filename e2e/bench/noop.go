@@ -50,7 +50,8 @@ webhooks:
   - name: noop.rook-clusterset.io
     clientConfig: {service: {name: bench-noop, namespace: rook-clusterset, path: /noop, port: 443}}
     rules:
-      - {apiGroups: [apps], apiVersions: [v1], resources: [deployments], operations: [CREATE, UPDATE], scope: Namespaced}
+      - {apiGroups: [apps], apiVersions: [v1], resources: [deployments], operations: [CREATE, UPDATE],
+          scope: Namespaced}
     namespaceSelector: {matchLabels: {bench-noop: "true"}}
     objectSelector: {matchExpressions: [{key: app, operator: In, values: [rook-ceph-mon, rook-ceph-osd]}]}
     failurePolicy: Fail
@@ -73,7 +74,8 @@ func startNoop(ctx context.Context, w *world.World) (*noop, error) {
 		return nil, fmt.Errorf("make a directory for a certificate: %w", err)
 	}
 	context.AfterFunc(ctx, func() { _ = os.RemoveAll(certs) })
-	if err := w.Plane.MountSecret(ctx, types.NamespacedName{Namespace: controlplane.Namespace, Name: noopName}, certs); err != nil {
+	if err := w.Plane.MountSecret(ctx, types.NamespacedName{Namespace: controlplane.Namespace, Name: noopName},
+		certs); err != nil {
 		return nil, err
 	}
 	port, err := controlplane.FreePort(ctx)
@@ -92,7 +94,8 @@ func startNoop(ctx context.Context, w *world.World) (*noop, error) {
 			fmt.Fprintln(os.Stderr, "run the webhook that does nothing:", err)
 		}
 	}()
-	w.Plane.Route(types.NamespacedName{Namespace: controlplane.Namespace, Name: noopName}, net.JoinHostPort("127.0.0.1", strconv.Itoa(port)))
+	w.Plane.Route(types.NamespacedName{Namespace: controlplane.Namespace, Name: noopName},
+		net.JoinHostPort("127.0.0.1", strconv.Itoa(port)))
 	return n, waitForCA(ctx, w.Plane.Client)
 }
 

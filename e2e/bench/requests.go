@@ -110,7 +110,9 @@ func deleteOSDs(ctx context.Context, c *measure.Cluster) error {
 
 func reportRequests(r *measure.Report, setups []*setup) {
 	product, noop, none := setups[0], setups[1], setups[2]
-	rows := [][]string{{"", "", "requests", "p50", "p95", "p99", "p50, ratio to no webhook", "p50, ratio to one that does nothing"}}
+	rows := [][]string{
+		{"", "", "requests", "p50", "p95", "p99", "p50, ratio to no webhook", "p50, ratio to one that does nothing"},
+	}
 	for _, kind := range []struct {
 		name string
 		of   func(s *setup) []time.Duration
@@ -123,8 +125,10 @@ func reportRequests(r *measure.Report, setups []*setup) {
 			took := kind.of(s)
 			rows = append(rows, []string{
 				kind.name, s.name, fmt.Sprint(len(took)),
-				measure.Milliseconds(measure.Percentile(took, 50)), measure.Milliseconds(measure.Percentile(took, 95)), measure.Milliseconds(measure.Percentile(took, 99)),
-				fmt.Sprintf("%.2f", ratio(median(s), median(none))), fmt.Sprintf("%.2f", ratio(median(s), median(noop))),
+				measure.Milliseconds(measure.Percentile(took, 50)), measure.Milliseconds(measure.Percentile(took, 95)),
+				measure.Milliseconds(measure.Percentile(took, 99)),
+				fmt.Sprintf("%.2f", ratio(median(s), median(none))),
+				fmt.Sprintf("%.2f", ratio(median(s), median(noop))),
 			})
 		}
 	}

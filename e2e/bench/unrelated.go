@@ -28,7 +28,8 @@ const (
 
 // addUnrelated creates objects of each kind, a tenth of them in the namespace of Rook.
 func addUnrelated(
-	ctx context.Context, ceph *measure.Cluster, pair []*controlplane.Replica, before []measure.Usage, count int, settle time.Duration,
+	ctx context.Context, ceph *measure.Cluster, pair []*controlplane.Replica, before []measure.Usage, count int,
+	settle time.Duration,
 ) ([]added, error) {
 	plane, namespaces := ceph.World.Plane, []string{ceph.Namespace}
 	for i := range unrelatedNamespaces {
@@ -46,7 +47,9 @@ func addUnrelated(
 	}{{"Deployments", unrelatedDeployment}, {"Services", unrelatedService}, {"ConfigMaps", unrelatedConfigMap}} {
 		err := measure.CreateObjects(ctx, plane, unrelatedWriters, count, func(i int) client.Object {
 			name := "app-" + strconv.Itoa(i)
-			return kind.of(metav1.ObjectMeta{Namespace: namespaces[i%len(namespaces)], Name: name, Labels: map[string]string{"app": name}})
+			return kind.of(metav1.ObjectMeta{
+				Namespace: namespaces[i%len(namespaces)], Name: name, Labels: map[string]string{"app": name},
+			})
 		})
 		if err != nil {
 			return nil, err
@@ -70,11 +73,18 @@ func unrelatedDeployment(meta metav1.ObjectMeta) client.Object {
 
 // unrelatedService is headless, because the allocation of a ClusterIP takes longer than the rest.
 func unrelatedService(meta metav1.ObjectMeta) client.Object {
-	return &corev1.Service{ObjectMeta: meta, Spec: corev1.ServiceSpec{ClusterIP: corev1.ClusterIPNone, Ports: []corev1.ServicePort{{Name: "http", Port: 80}}}}
+	return &corev1.Service{
+		ObjectMeta: meta,
+		Spec: corev1.ServiceSpec{
+			ClusterIP: corev1.ClusterIPNone, Ports: []corev1.ServicePort{{Name: "http", Port: 80}},
+		},
+	}
 }
 
 func unrelatedConfigMap(meta metav1.ObjectMeta) client.Object {
-	return &corev1.ConfigMap{ObjectMeta: meta, Data: map[string]string{"settings": "name: " + meta.Name + "\nverbose: true\n"}}
+	return &corev1.ConfigMap{
+		ObjectMeta: meta, Data: map[string]string{"settings": "name: " + meta.Name + "\nverbose: true\n"},
+	}
 }
 
 func reportUnrelated(r *measure.Report, c cost) {

@@ -1,7 +1,8 @@
-// Package controlplane starts a real etcd and kube-apiserver, the controllers of Kubernetes and cert-manager that the tests need, and replicas
-// of rook-clusterset. All are processes on loopback, without root.
+// Package controlplane starts a real etcd and kube-apiserver, the controllers of Kubernetes and cert-manager that the
+// tests need, and replicas of rook-clusterset. All are processes on loopback, without root.
 //
-// It simulates the kubelet and kube-proxy: Secrets are written to directories, and Services forward connections to processes.
+// It simulates the kubelet and kube-proxy: Secrets are written to directories, and Services forward connections to
+// processes.
 package controlplane
 
 import (
@@ -56,7 +57,8 @@ type Plane struct {
 	scraperToken string
 }
 
-// Start builds missing programs, and starts everything except rook-clusterset. The caller must call Stop. After an error, the logs remain.
+// Start builds missing programs, and starts everything except rook-clusterset. The caller must call Stop. After an
+// error, the logs remain.
 func Start(ctx context.Context) (*Plane, error) {
 	dir, err := os.MkdirTemp("", "clusterset")
 	if err != nil {
@@ -107,7 +109,9 @@ func (p *Plane) start(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if _, err := envtest.InstallCRDs(p.Config, envtest.CRDInstallOptions{Paths: []string{crds}, ErrorIfPathMissing: true, MaxTime: process.HangTimeout}); err != nil {
+	if _, err := envtest.InstallCRDs(p.Config, envtest.CRDInstallOptions{
+		Paths: []string{crds}, ErrorIfPathMissing: true, MaxTime: process.HangTimeout,
+	}); err != nil {
 		return fmt.Errorf("install the CRDs of cert-manager: %w", err)
 	}
 	p.controllers, err = p.run(ctx, "controllers", "--kubeconfig="+p.Kubeconfig, "kubernetes", "cert-manager")
@@ -159,7 +163,9 @@ func NewEnvironment(ctx context.Context) (*envtest.Environment, error) {
 	if err != nil {
 		return nil, err
 	}
-	environment := &envtest.Environment{ControlPlaneStartTimeout: process.HangTimeout, ControlPlaneStopTimeout: process.HangTimeout}
+	environment := &envtest.Environment{
+		ControlPlaneStartTimeout: process.HangTimeout, ControlPlaneStopTimeout: process.HangTimeout,
+	}
 	environment.CRDInstallOptions.MaxTime = process.HangTimeout
 	environment.ControlPlane.Etcd = &envtest.Etcd{Path: etcd}
 	environment.ControlPlane.GetAPIServer().Path = apiServer

@@ -15,8 +15,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// egress simulates kube-proxy. An egress selector makes the API server send all connections to Services through it, and egress forwards them
-// to processes on loopback.
+// egress simulates kube-proxy. An egress selector makes the API server send all connections to Services through it, and
+// egress forwards them to processes on loopback.
 type egress struct {
 	socket string
 	server *http.Server
@@ -54,8 +54,8 @@ egressSelections:
 `, e.socket)
 }
 
-// Route sets the endpoints of a Service for the API server, as addresses on loopback. Like kube-proxy, each connection uses one of them without
-// a retry, and existing connections stay open.
+// Route sets the endpoints of a Service for the API server, as addresses on loopback. Like kube-proxy, each connection
+// uses one of them without a retry, and existing connections stay open.
 func (p *Plane) Route(service types.NamespacedName, backends ...string) {
 	p.egress.mu.Lock()
 	defer p.egress.mu.Unlock()

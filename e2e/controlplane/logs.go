@@ -28,9 +28,11 @@ func (p *Plane) EndedReplicas() []error {
 	return all
 }
 
-// KeepLogs copies the logs of all replicas, including ended ones, to a directory with the given name, and returns its path.
+// KeepLogs copies the logs of all replicas, including ended ones, to a directory with the given name, and returns its
+// path.
 func (p *Plane) KeepLogs(name string) (string, error) {
-	base := cmp.Or(os.Getenv(logsVariable), filepath.Join(os.TempDir(), "rook-clusterset-logs-"+strconv.Itoa(os.Getpid())))
+	base := cmp.Or(os.Getenv(logsVariable),
+		filepath.Join(os.TempDir(), "rook-clusterset-logs-"+strconv.Itoa(os.Getpid())))
 	dir, err := filepath.Abs(filepath.Join(base, name))
 	if err != nil {
 		return "", fmt.Errorf("keep logs in %s: %w", base, err)

@@ -9,7 +9,8 @@ import (
 	"sync"
 )
 
-// The kernel does not use these ports for outgoing connections, which could otherwise take a port before the process listens.
+// The kernel does not use these ports for outgoing connections, which could otherwise take a port before the process
+// listens.
 const (
 	lowestPort  = 15000
 	highestPort = 32000

@@ -121,9 +121,13 @@ func (p *Plane) Serve(replicas ...*Replica) {
 	}
 	p.Route(types.NamespacedName{Namespace: Namespace, Name: webhookService}, backends...)
 	// The replicas are not pods, so the EndpointSlice controller does not know them.
-	slice := &discoveryv1.EndpointSlice{ObjectMeta: metav1.ObjectMeta{Namespace: Namespace, Name: webhookService + "-replicas"}}
+	slice := &discoveryv1.EndpointSlice{
+		ObjectMeta: metav1.ObjectMeta{Namespace: Namespace, Name: webhookService + "-replicas"},
+	}
 	_, err := controllerutil.CreateOrUpdate(p.lifetime, p.Client, slice, func() error {
-		slice.Labels = map[string]string{discoveryv1.LabelServiceName: webhookService, discoveryv1.LabelManagedBy: "e2e"}
+		slice.Labels = map[string]string{
+			discoveryv1.LabelServiceName: webhookService, discoveryv1.LabelManagedBy: "e2e",
+		}
 		slice.AddressType = discoveryv1.AddressTypeIPv4
 		slice.Endpoints = nil
 		for i := range backends {
@@ -194,13 +198,15 @@ func (p *Plane) Program(ctx context.Context) (string, error) {
 	}
 	// Use the same options as the shipped image, because the memory is measured.
 	built := filepath.Join(root, "bin", "e2e", "rook-clusterset")
-	cmd := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-trimpath", "-ldflags", "-s -w", "-o", built, ".")
+	cmd := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-trimpath", "-ldflags", "-s -w", "-o", built,
+		".")
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
 	cmd.Dir = root
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("build rook-clusterset: %w: %s", err, out)
 	}
-	// Linux can keep a file in memory in the blocks in which it was written, and maps whole blocks. containerd writes 32 KiB at a time.
+	// Linux can keep a file in memory in the blocks in which it was written, and maps whole blocks. containerd writes
+	// 32 KiB at a time.
 	if out, err := exec.CommandContext(ctx, "dd", "bs=32k", "if="+built, "of="+binary).CombinedOutput(); err != nil {
 		return "", fmt.Errorf("copy rook-clusterset: %w: %s", err, out)
 	}

@@ -23,8 +23,8 @@ const (
 	rewatchPause = time.Second
 )
 
-// MountSecret simulates a Secret volume of the kubelet: it waits for the Secret, writes it into the directory, and updates the files until
-// Stop.
+// MountSecret simulates a Secret volume of the kubelet: it waits for the Secret, writes it into the directory, and
+// updates the files until Stop.
 func (p *Plane) MountSecret(ctx context.Context, secret types.NamespacedName, dir string) error {
 	ctx, cancel := context.WithTimeout(ctx, process.HangTimeout)
 	defer cancel()
@@ -45,7 +45,8 @@ func (p *Plane) MountSecret(ctx context.Context, secret types.NamespacedName, di
 		return true
 	}
 	p.background.Go(func() {
-		wait.UntilWithContext(p.lifetime, func(ctx context.Context) { p.followSecret(ctx, secret, write) }, rewatchPause)
+		wait.UntilWithContext(p.lifetime, func(ctx context.Context) { p.followSecret(ctx, secret, write) },
+			rewatchPause)
 	})
 	select {
 	case <-mounted:
@@ -59,7 +60,8 @@ func (p *Plane) MountSecret(ctx context.Context, secret types.NamespacedName, di
 
 // followSecret calls write for each change, until the watch ends or write fails.
 func (p *Plane) followSecret(ctx context.Context, name types.NamespacedName, write func(*corev1.Secret) bool) {
-	events, err := p.Client.Watch(ctx, &corev1.SecretList{}, client.InNamespace(name.Namespace), client.MatchingFields{"metadata.name": name.Name})
+	events, err := p.Client.Watch(ctx, &corev1.SecretList{}, client.InNamespace(name.Namespace),
+		client.MatchingFields{"metadata.name": name.Name})
 	if err != nil {
 		return
 	}
@@ -71,7 +73,8 @@ func (p *Plane) followSecret(ctx context.Context, name types.NamespacedName, wri
 	}
 }
 
-// writeVolume replaces all files of the directory atomically, with a link to a new directory, and removes the old files.
+// writeVolume replaces all files of the directory atomically, with a link to a new directory, and removes the old
+// files.
 func writeVolume(dir string, files map[string][]byte) error {
 	link := filepath.Join(dir, dataLink)
 	before, err := os.Readlink(link)

@@ -21,14 +21,16 @@ import (
 // scraperAccount is the ServiceAccount of the simulated Prometheus.
 const scraperAccount = "scraper"
 
-// scraper returns a client that reads metrics like Prometheus, with the shipped ClusterRole and the CA of the shipped Certificate.
+// scraper returns a client that reads metrics like Prometheus, with the shipped ClusterRole and the CA of the shipped
+// Certificate.
 func (p *Plane) scraper(ctx context.Context) (*http.Client, error) {
 	reader, err := p.MetricsReader(ctx)
 	if err != nil {
 		return nil, err
 	}
 	return rest.HTTPClientFor(&rest.Config{
-		BearerToken: reader.Token, TLSClientConfig: rest.TLSClientConfig{CAData: reader.CA, ServerName: reader.ServerName},
+		BearerToken:     reader.Token,
+		TLSClientConfig: rest.TLSClientConfig{CAData: reader.CA, ServerName: reader.ServerName},
 	})
 }
 
@@ -53,7 +55,9 @@ func (p *Plane) MetricsReader(ctx context.Context) (MetricsReader, error) {
 			return MetricsReader{}, err
 		}
 	}
-	return MetricsReader{Token: p.scraperToken, CA: secret.Data["ca.crt"], ServerName: "rook-clusterset-metrics." + Namespace + ".svc"}, nil
+	return MetricsReader{
+		Token: p.scraperToken, CA: secret.Data["ca.crt"], ServerName: "rook-clusterset-metrics." + Namespace + ".svc",
+	}, nil
 }
 
 func (p *Plane) newScraper(ctx context.Context) (string, error) {
@@ -62,8 +66,10 @@ func (p *Plane) newScraper(ctx context.Context) (string, error) {
 		&corev1.ServiceAccount{ObjectMeta: meta},
 		&rbacv1.ClusterRoleBinding{
 			ObjectMeta: metav1.ObjectMeta{Name: scraperAccount},
-			RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "rook-clusterset-metrics-reader"},
-			Subjects:   []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Namespace: Namespace, Name: scraperAccount}},
+			RoleRef: rbacv1.RoleRef{
+				APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "rook-clusterset-metrics-reader",
+			},
+			Subjects: []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Namespace: Namespace, Name: scraperAccount}},
 		},
 	} {
 		if err := client.IgnoreAlreadyExists(p.Client.Create(ctx, o)); err != nil {
@@ -82,14 +88,18 @@ func (p *Plane) ServiceAccountKubeconfig(ctx context.Context, namespace, name st
 		return "", err
 	}
 	path := filepath.Join(p.dir, namespace+"-"+name+"-"+rand.Text()+".kubeconfig")
-	config := &rest.Config{Host: p.Config.Host, TLSClientConfig: rest.TLSClientConfig{CAData: p.Config.CAData}, BearerToken: token}
+	config := &rest.Config{
+		Host: p.Config.Host, TLSClientConfig: rest.TLSClientConfig{CAData: p.Config.CAData}, BearerToken: token,
+	}
 	return path, credentials.WriteKubeconfig(path, config)
 }
 
 func (p *Plane) token(ctx context.Context, namespace, name string) (string, error) {
 	account := &corev1.ServiceAccount{}
 	account.Namespace, account.Name = namespace, name
-	token := &authenticationv1.TokenRequest{Spec: authenticationv1.TokenRequestSpec{ExpirationSeconds: new(tokenSeconds)}}
+	token := &authenticationv1.TokenRequest{
+		Spec: authenticationv1.TokenRequestSpec{ExpirationSeconds: new(tokenSeconds)},
+	}
 	if err := p.Client.SubResource("token").Create(ctx, account, token); err != nil {
 		return "", fmt.Errorf("create a token of ServiceAccount %s/%s: %w", namespace, name, err)
 	}

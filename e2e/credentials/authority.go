@@ -140,7 +140,9 @@ func (a *Authority) Path(name string) string { return filepath.Join(a.dir, name)
 func WriteKubeconfig(path string, config *rest.Config) error {
 	const name = "plane"
 	file := clientcmdapi.NewConfig()
-	file.Clusters[name] = &clientcmdapi.Cluster{Server: config.Host, CertificateAuthorityData: config.CAData, DisableCompression: true}
+	file.Clusters[name] = &clientcmdapi.Cluster{
+		Server: config.Host, CertificateAuthorityData: config.CAData, DisableCompression: true,
+	}
 	file.AuthInfos[name] = &clientcmdapi.AuthInfo{
 		ClientCertificateData: config.CertData, ClientKeyData: config.KeyData, Token: config.BearerToken,
 	}

@@ -1,5 +1,5 @@
-// Command demo shows on a real API server how the daemons of a new Ceph cluster get their global IPs. Rook's operator, Ceph
-// and Submariner Globalnet are stand-ins. etcd, kube-apiserver, cert-manager and rook-clusterset are real.
+// Command demo shows on a real API server how the daemons of a new Ceph cluster get their global IPs. Rook's operator,
+// Ceph and Submariner Globalnet are stand-ins. etcd, kube-apiserver, cert-manager and rook-clusterset are real.
 package main
 
 import (
@@ -49,8 +49,8 @@ func demo(ctx context.Context) (err error) {
 	defer func() { err = errors.Join(err, w.Stop()) }()
 	logf("both replicas are ready")
 
-	step("2. Label the namespace with rook-clusterset.io/enabled=true and create a CephCluster with 3 mons and 3 OSDs.\n" +
-		"   A stand-in of Rook's operator brings it up. Globalnet needs a second for each global IP.")
+	step("2. Label the namespace with rook-clusterset.io/enabled=true and create a CephCluster with 3 mons and 3 " +
+		"OSDs.\n   A stand-in of Rook's operator brings it up. Globalnet needs a second for each global IP.")
 	// The operator stops before the API server, which waits for open watches.
 	rook, stopRook := context.WithCancel(ctx)
 	defer stopRook()
@@ -62,8 +62,8 @@ func demo(ctx context.Context) (err error) {
 		return err
 	}
 
-	step("3. The CephCluster is Ready. Rook's operator still has ClusterIPs in its memory, so rook-clusterset triggers one\n" +
-		"   more reconcile, in which Rook reads the corrected mon endpoints.")
+	step("3. The CephCluster is Ready. Rook's operator still has ClusterIPs in its memory, so rook-clusterset " +
+		"triggers one\n   more reconcile, in which Rook reads the corrected mon endpoints.")
 	if err := measure.Until(ctx, pace, func() (bool, error) { return usesGlobalIPs(cluster), nil }); err != nil {
 		return fmt.Errorf("wait for Rook to read the global IPs: %w", err)
 	}
@@ -82,7 +82,8 @@ func demo(ctx context.Context) (err error) {
 
 	step("4. rook-clusterset status")
 	fmt.Print(status)
-	step("5. A client in the peer cluster connects to the addresses that Ceph hands out. Globalnet's gateway is a stand-in.")
+	step("5. A client in the peer cluster connects to the addresses that Ceph hands out. Globalnet's gateway is a " +
+		"stand-in.")
 	return reachFromPeer(ctx, cluster)
 }
 
@@ -102,7 +103,8 @@ func logEntry(e rookstandin.Entry) {
 	case rookstandin.Refused:
 		logf("rejected %s %s: %s", e.Kind, name, e.Message)
 		if name == "rook-ceph-mon-endpoints" {
-			logf("         This is expected, once for each new cluster: Rook tries again and reads the global IP of its first mon.")
+			logf("         This is expected, once for each new cluster: Rook tries again and reads the global IP of " +
+				"its first mon.")
 		}
 	case rookstandin.Wrote:
 		if e.Kind == "Deployment" && !strings.Contains(name, "canary") {
@@ -118,7 +120,8 @@ func logEntry(e rookstandin.Entry) {
 	}
 }
 
-// finalStatus returns the status as soon as it reports no fault and a correct peer token. Rook must finish its reconcile for that.
+// finalStatus returns the status as soon as it reports no fault and a correct peer token. Rook must finish its
+// reconcile for that.
 func finalStatus(ctx context.Context, w *world.World) (printed string, err error) {
 	err = measure.Until(ctx, pace, func() (bool, error) {
 		output, err := w.Run(ctx, "status", "-n", namespace)

@@ -12,7 +12,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/probe"
 )
 
-// legacyAddressSize is the size in bytes of an address in the greeting of Ceph's msgr v1: type, nonce and sockaddr_storage.
+// legacyAddressSize is the size in bytes of an address in the greeting of Ceph's msgr v1: type, nonce and
+// sockaddr_storage.
 const legacyAddressSize = 4 + 4 + 128
 
 // gateway stands in for Globalnet's gateway. It maps the global IP of a Service to the daemon behind that Service.
@@ -39,13 +40,14 @@ func reachFromPeer(ctx context.Context, cluster *world.Cluster) error {
 		if err != nil {
 			return fmt.Errorf("connect to %s from the peer cluster: %w", service, err)
 		}
-		logf("peer cluster: connected to %s at %s, which advertises %s", service, addresses[service], greeting.Advertised)
+		logf("peer cluster: connected to %s at %s, which advertises %s",
+			service, addresses[service], greeting.Advertised)
 	}
 	return nil
 }
 
-// add starts a daemon on loopback that greets its clients with the address that it advertises, and routes the global IP of
-// the Service to it.
+// add starts a daemon on loopback that greets its clients with the address that it advertises, and routes the global IP
+// of the Service to it.
 func (g gateway) add(ctx context.Context, cluster *world.Cluster, service string, advertised netip.AddrPort) error {
 	globalIP, ok := cluster.World.MCS.GlobalIP(cluster.Namespace, service)
 	if !ok {

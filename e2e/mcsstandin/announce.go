@@ -37,7 +37,10 @@ func (s *Standin) announce(ctx context.Context) error {
 			return fmt.Errorf("create Namespace %s: %w", name, err)
 		}
 	}
-	a := announcement{Version: s.options.Release.terms().version, Own: Peer{ClusterID: s.options.ClusterID}, Peers: slices.Clone(s.options.Peers), Now: metav1.Now()}
+	a := announcement{
+		Version: s.options.Release.terms().version, Own: Peer{ClusterID: s.options.ClusterID},
+		Peers: slices.Clone(s.options.Peers), Now: metav1.Now(),
+	}
 	if s.options.NoGlobalnet {
 		for i := range a.Peers {
 			a.Peers[i].GlobalCIDR = netip.Prefix{}

@@ -94,7 +94,8 @@ func TestRestartOfGlobalnet(t *testing.T) {
 			require.Equal(t, []string{first}, s.importIPs(t), "Lighthouse keeps the address")
 			require.Equal(t, "True", string(s.conditionOf(t, "Valid").Status))
 			if c.lost {
-				internal := object(corev1.SchemeGroupVersion.WithKind("Service"), monA.Namespace, InternalServiceName(monA.Name))
+				internal := object(corev1.SchemeGroupVersion.WithKind("Service"), monA.Namespace,
+					InternalServiceName(monA.Name))
 				require.NoError(t, s.remove(t.Context(), internal))
 			}
 			s.globalnetBack = time.Now()
@@ -155,7 +156,8 @@ func TestServiceTypeIsChanged(t *testing.T) {
 	list := &discoveryv1.EndpointSliceList{}
 	require.NoError(t, s.client.List(t.Context(), list))
 	require.Empty(t, list.Items)
-	require.Equal(t, dns.RcodeNameError, s.query(t, "udp", "east.rook-ceph-mon-a.rook-ceph.svc.clusterset.local.", dns.TypeA).Rcode)
+	require.Equal(t, dns.RcodeNameError,
+		s.query(t, "udp", "east.rook-ceph-mon-a.rook-ceph.svc.clusterset.local.", dns.TypeA).Rcode)
 
 	changed.Spec.Type = corev1.ServiceTypeClusterIP
 	require.NoError(t, s.client.Update(t.Context(), changed))

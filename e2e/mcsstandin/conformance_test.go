@@ -38,7 +38,10 @@ type scenario struct {
 
 func newScenario(t *testing.T, cfg *rest.Config, c client.Client, recorded set) *scenario {
 	t.Helper()
-	s := &scenario{t: t, recorded: recorded, client: c, options: Options{Config: cfg, EmptyReasons: true, StaleImports: true, Peers: []Peer{}}}
+	s := &scenario{
+		t: t, recorded: recorded, client: c,
+		options: Options{Config: cfg, EmptyReasons: true, StaleImports: true, Peers: []Peer{}},
+	}
 	for _, o := range recorded {
 		if o.GetKind() == "Submariner" {
 			s.options.ClusterID = text(o, "spec", "clusterID")
@@ -52,7 +55,8 @@ func newScenario(t *testing.T, cfg *rest.Config, c client.Client, recorded set) 
 		}
 		subnets, _, _ := unstructured.NestedStringSlice(o.Object, "spec", "subnets")
 		if id := text(o, "spec", "cluster_id"); id != s.options.ClusterID {
-			s.options.Peers = append(s.options.Peers, Peer{ClusterID: id, GlobalCIDR: netip.MustParsePrefix(subnets[0])})
+			s.options.Peers = append(s.options.Peers,
+				Peer{ClusterID: id, GlobalCIDR: netip.MustParsePrefix(subnets[0])})
 		} else if len(subnets) == 1 {
 			s.options.GlobalCIDR = netip.MustParsePrefix(subnets[0])
 		}
@@ -86,7 +90,8 @@ func (s *scenario) run(ctx context.Context) {
 	}
 	for _, kind := range []string{"Service", "EndpointSlice", "ServiceExport"} {
 		for _, o := range s.recorded {
-			if o.GetKind() == kind && o.GetLabels()[ExportedServiceLabel] == "" && o.GetLabels()[sliceManagerLabel] != SliceManager {
+			if o.GetKind() == kind && o.GetLabels()[ExportedServiceLabel] == "" &&
+				o.GetLabels()[sliceManagerLabel] != SliceManager {
 				s.create(ctx, o.DeepCopy())
 			}
 		}
@@ -115,7 +120,8 @@ func (s *scenario) create(ctx context.Context, o *unstructured.Unstructured) {
 	require.NoError(s.t, client.IgnoreAlreadyExists(s.client.Create(ctx, namespace)))
 	if o.GetKind() == "ServiceExport" {
 		for _, aggregated := range s.recorded {
-			if aggregated.GetKind() == "ServiceImport" && client.ObjectKeyFromObject(aggregated) == client.ObjectKeyFromObject(o) {
+			if aggregated.GetKind() == "ServiceImport" &&
+				client.ObjectKeyFromObject(aggregated) == client.ObjectKeyFromObject(o) {
 				s.exportAtPeers(aggregated)
 			}
 		}
@@ -141,7 +147,8 @@ func (s *scenario) injectFaults(ctx context.Context) {
 		case "Service":
 			if kind := text(o, "spec", "type"); kind != "ClusterIP" && o.GetLabels()[ExportedServiceLabel] == "" {
 				change := fmt.Appendf(nil, `{"spec":{"type":%q}}`, kind)
-				require.NoError(s.t, s.client.Patch(ctx, o.DeepCopy(), client.RawPatch("application/merge-patch+json", change)))
+				require.NoError(s.t,
+					s.client.Patch(ctx, o.DeepCopy(), client.RawPatch("application/merge-patch+json", change)))
 			}
 		case "ServiceImport":
 			ips, _, _ := unstructured.NestedStringSlice(o.Object, "spec", "ips")
@@ -235,7 +242,8 @@ func (s *scenario) cleanUp(ctx context.Context) {
 	}
 }
 
-// compareWithRecordings compares all objects with those of the real Submariner, after the same actions. No difference is allowed.
+// compareWithRecordings compares all objects with those of the real Submariner, after the same actions. No difference
+// is allowed.
 func compareWithRecordings(t *testing.T, cfg *rest.Config, c client.Client) {
 	for name, recorded := range readSets(t) {
 		t.Run(name, func(t *testing.T) {
@@ -281,7 +289,8 @@ func TestObjectsMatchTheRecordings(t *testing.T) {
 		require.NoError(t, c.Create(t.Context(), exported))
 		require.NoError(t, c.Create(t.Context(), export("")))
 		imported := &mcsv1alpha1.ServiceImport{}
-		require.Eventually(t, func() bool { return c.Get(t.Context(), importKey, imported) == nil }, process.HangTimeout, 10*time.Millisecond)
+		require.Eventually(t, func() bool { return c.Get(t.Context(), importKey, imported) == nil },
+			process.HangTimeout, 10*time.Millisecond)
 		_, ok := s.GlobalIP(monA.Namespace, monA.Name)
 		require.True(t, ok)
 		stored := export("")

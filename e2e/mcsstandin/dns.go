@@ -171,8 +171,8 @@ func parseName(name string) (service types.NamespacedName, clusterID string, ok 
 	}
 }
 
-// lookup works like Lighthouse's CoreDNS plugin. With a cluster ID, it returns the address of that cluster, even if no pod is ready. Without
-// one, it returns the address of this cluster if a pod is ready, or those of the peers in turn.
+// lookup works like Lighthouse's CoreDNS plugin. With a cluster ID, it returns the address of that cluster, even if no
+// pod is ready. Without one, it returns the address of this cluster if a pod is ready, or those of the peers in turn.
 func (d *dnsServer) lookup(service types.NamespacedName, clusterID string) (addresses []netip.Addr, known bool) {
 	s := d.standin
 	// Call this before the lock: two clusters can query each other at the same time.

@@ -48,14 +48,15 @@ func (s *Standin) Reallocate(namespace, name string) {
 	s.enqueue(key)
 }
 
-// RestartGlobalnet stops Globalnet for some time, in which no GlobalIngressIP has an address. A real restart takes 8 to 18 s. Then each
-// Service gets its previous address. With Submariner 0.19, it gets a new one if its internal Service is missing.
+// RestartGlobalnet stops Globalnet for some time, in which no GlobalIngressIP has an address. A real restart takes 8 to
+// 18 s. Then each Service gets its previous address. With Submariner 0.19, it gets a new one if its internal Service is
+// missing.
 func (s *Standin) RestartGlobalnet(remaining time.Duration) {
 	s.restart(&s.globalnetBack, remaining, func(r *record) { r.stored, r.restarted = netip.Addr{}, true })
 }
 
-// RestartLighthouse stops the agent for some time, in which no export is Valid. A real restart takes tens of seconds. Then Lighthouse reads
-// the GlobalIngressIPs and its configuration again.
+// RestartLighthouse stops the agent for some time, in which no export is Valid. A real restart takes tens of seconds.
+// Then Lighthouse reads the GlobalIngressIPs and its configuration again.
 func (s *Standin) RestartLighthouse(remaining time.Duration) {
 	s.locked(func() { s.lists = nil })
 	s.restart(&s.lighthouseBack, remaining, func(r *record) { r.stale = false })

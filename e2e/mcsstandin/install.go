@@ -49,7 +49,8 @@ func InstallSubmariner(cfg *rest.Config) error {
 }
 
 func install(cfg *rest.Config, crds []*apiextensionsv1.CustomResourceDefinition) error {
-	if _, err := envtest.InstallCRDs(cfg, envtest.CRDInstallOptions{CRDs: crds, MaxTime: process.HangTimeout}); err != nil {
+	if _, err := envtest.InstallCRDs(cfg,
+		envtest.CRDInstallOptions{CRDs: crds, MaxTime: process.HangTimeout}); err != nil {
 		return fmt.Errorf("install the CRDs of the MCS API: %w", err)
 	}
 	return nil
@@ -76,15 +77,18 @@ func InstallMCS(cfg *rest.Config, versions MCSVersions) error {
 
 // keepV1Alpha1 removes other versions.
 func keepV1Alpha1(crd *apiextensionsv1.CustomResourceDefinition) {
-	crd.Spec.Versions = slices.DeleteFunc(crd.Spec.Versions, func(v apiextensionsv1.CustomResourceDefinitionVersion) bool {
-		return v.Name != "v1alpha1"
-	})
+	crd.Spec.Versions = slices.DeleteFunc(crd.Spec.Versions,
+		func(v apiextensionsv1.CustomResourceDefinitionVersion) bool {
+			return v.Name != "v1alpha1"
+		})
 	crd.Spec.Versions[0].Storage = true
 }
 
 // allowNoReason makes the reason of a condition optional, as before mcs-api v0.2.
 func allowNoReason(crd *apiextensionsv1.CustomResourceDefinition) {
 	condition := crd.Spec.Versions[0].Schema.OpenAPIV3Schema.Properties["status"].Properties["conditions"].Items.Schema
-	condition.Required = slices.DeleteFunc(condition.Required, func(name string) bool { return name == "reason" || name == "message" })
+	condition.Required = slices.DeleteFunc(condition.Required, func(name string) bool {
+		return name == "reason" || name == "message"
+	})
 	condition.Properties["reason"] = apiextensionsv1.JSONSchemaProps{Type: "string"}
 }

@@ -53,7 +53,8 @@ func (s *Standin) distribute(ctx context.Context, e exportedService) error {
 	}
 	for _, peer := range remote {
 		copied := exportedService{
-			Cluster: peer.clusterID, Service: e.Service, Advertised: []netip.Addr{peer.address}, Ready: true, Copied: true,
+			Cluster: peer.clusterID, Service: e.Service, Advertised: []netip.Addr{peer.address}, Ready: true,
+			Copied: true,
 		}
 		if err := s.putSlice(ctx, copied); err != nil {
 			return err
@@ -96,15 +97,21 @@ func (s *Standin) withdraw(ctx context.Context, key types.NamespacedName) error 
 	if r == nil {
 		return nil
 	}
-	e := exportedService{Cluster: s.options.ClusterID, Service: &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}}}
+	e := exportedService{
+		Cluster: s.options.ClusterID,
+		Service: &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}},
+	}
 	for _, shape := range []string{clusterImport, aggregatedImport, brokerImport} {
 		if err := s.remove(ctx, render(shape, e)[0]); err != nil {
 			return err
 		}
 	}
 	for _, namespace := range []string{key.Namespace, BrokerNamespace} {
-		selector := client.MatchingLabels{sliceManagerLabel: SliceManager, serviceNameLabel: key.Name, sourceNamespaceLabel: key.Namespace}
-		if err := s.client.DeleteAllOf(ctx, &discoveryv1.EndpointSlice{}, client.InNamespace(namespace), selector); err != nil {
+		selector := client.MatchingLabels{
+			sliceManagerLabel: SliceManager, serviceNameLabel: key.Name, sourceNamespaceLabel: key.Namespace,
+		}
+		if err := s.client.DeleteAllOf(ctx, &discoveryv1.EndpointSlice{}, client.InNamespace(namespace),
+			selector); err != nil {
 			return fmt.Errorf("delete the exported EndpointSlices of %s: %w", key, err)
 		}
 	}

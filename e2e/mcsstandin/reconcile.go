@@ -24,15 +24,16 @@ const retryAllocation = time.Second
 
 // Conditions of Submariner.
 var (
-	noAddressYet = condition("Valid", metav1.ConditionFalse, "ServiceGlobalIPUnavailable", "Service doesn't have a global IP yet")
-	exhausted    = condition("Allocated", metav1.ConditionFalse, "IPPoolAllocationFailed",
+	noAddressYet = condition("Valid", metav1.ConditionFalse, "ServiceGlobalIPUnavailable",
+		"Service doesn't have a global IP yet")
+	exhausted = condition("Allocated", metav1.ConditionFalse, "IPPoolAllocationFailed",
 		"Error allocating a global IP from the pool: "+errExhausted.Error())
 	success       = condition("Allocated", metav1.ConditionTrue, "Success", "Allocated global IP")
 	importDeleted = condition("Ready", metav1.ConditionFalse, "NoServiceImport", "ServiceImport was deleted")
 )
 
-// Reconcile handles one export in the order of Submariner: GlobalIngressIP, internal Service, Valid, ServiceImport and EndpointSlice,
-// aggregation, Ready.
+// Reconcile handles one export in the order of Submariner: GlobalIngressIP, internal Service, Valid, ServiceImport and
+// EndpointSlice, aggregation, Ready.
 func (s *Standin) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
 	wait, err := s.step(ctx, req.NamespacedName)
 	return reconcile.Result{RequeueAfter: wait}, err
@@ -49,11 +50,13 @@ func (s *Standin) step(ctx context.Context, key types.NamespacedName) (time.Dura
 	if exists, err := s.read(ctx, key, service); err != nil {
 		return 0, err
 	} else if !exists {
-		return 0, s.invalidate(ctx, export, s.release, s.options.Release.terms().noService, "Service to be exported doesn't exist")
+		return 0, s.invalidate(ctx, export, s.release, s.options.Release.terms().noService,
+			"Service to be exported doesn't exist")
 	}
 	if kind := service.Spec.Type; kind != "" && kind != corev1.ServiceTypeClusterIP {
 		// Globalnet keeps the address in this case.
-		return 0, s.invalidate(ctx, export, s.withdraw, s.options.Release.terms().wrongType, fmt.Sprintf("Service of type %s not supported", kind))
+		return 0, s.invalidate(ctx, export, s.withdraw, s.options.Release.terms().wrongType,
+			fmt.Sprintf("Service of type %s not supported", kind))
 	}
 	r, err := s.recordOf(ctx, export, service)
 	if err != nil {
@@ -74,7 +77,8 @@ func (s *Standin) step(ctx context.Context, key types.NamespacedName) (time.Dura
 		return 0, s.invalidate(ctx, export, s.withdraw, c.Reason, c.Message)
 	}
 	if f.NeverValid != nil {
-		return 0, s.setConditions(ctx, export, condition("Valid", metav1.ConditionFalse, f.NeverValid.Reason, f.NeverValid.Message))
+		return 0, s.setConditions(ctx, export,
+			condition("Valid", metav1.ConditionFalse, f.NeverValid.Reason, f.NeverValid.Message))
 	}
 	if wait := s.remaining(&s.lighthouseBack); wait > 0 {
 		return wait, s.setConditions(ctx, export, noAddressYet)
@@ -102,7 +106,8 @@ func (s *Standin) globalnet(
 			return wait, s.setConditions(ctx, export, noAddressYet)
 		}
 		return wait, s.putIngress(ctx, r, e, condition("Allocated", metav1.ConditionFalse, "ReserveAllocatedIPsFailed",
-			fmt.Sprintf("Error reserving the allocated global IP(s) from the pool: requested IP %s already allocated", r.own)))
+			fmt.Sprintf("Error reserving the allocated global IP(s) from the pool: requested IP %s already allocated",
+				r.own)))
 	}
 	if wait := s.untilAllocation(r, f); wait > 0 {
 		if err := s.putShape(ctx, globalIngressIP, e); err != nil {
@@ -118,7 +123,8 @@ func (s *Standin) globalnet(
 			return 0, err
 		}
 		return retryAllocation, s.setConditions(ctx, export,
-			condition("Valid", metav1.ConditionFalse, exhausted.Reason, "Unable to obtain global IP: "+exhausted.Message))
+			condition("Valid", metav1.ConditionFalse, exhausted.Reason,
+				"Unable to obtain global IP: "+exhausted.Message))
 	}
 	e.External = r.published
 	if err := s.putShape(ctx, internalService, e); err != nil {
@@ -143,7 +149,8 @@ func (s *Standin) publish(
 	}
 	s.locked(func() { r.ready = ready })
 	e := exportedService{
-		Cluster: s.options.ClusterID, Service: service, Advertised: r.advertised, Ready: ready, DualStack: s.options.Release != V019,
+		Cluster: s.options.ClusterID, Service: service, Advertised: r.advertised, Ready: ready,
+		DualStack: s.options.Release != V019,
 		Exporters: map[string]time.Time{s.options.ClusterID: export.CreationTimestamp.Time},
 	}
 	valid := condition("Valid", metav1.ConditionTrue, s.trueReason("Valid"), "")
@@ -179,18 +186,22 @@ func (s *Standin) trueReason(reason string) string {
 // backendReady reports whether a pod of the Service is ready.
 func (s *Standin) backendReady(ctx context.Context, key types.NamespacedName) (bool, error) {
 	list := &discoveryv1.EndpointSliceList{}
-	err := s.client.List(ctx, list, client.InNamespace(key.Namespace), client.MatchingLabels{discoveryv1.LabelServiceName: key.Name})
+	err := s.client.List(ctx, list, client.InNamespace(key.Namespace),
+		client.MatchingLabels{discoveryv1.LabelServiceName: key.Name})
 	if err != nil {
 		return false, fmt.Errorf("list the EndpointSlices of Service %s: %w", key, err)
 	}
 	return slices.ContainsFunc(list.Items, func(slice discoveryv1.EndpointSlice) bool {
-		return slices.ContainsFunc(slice.Endpoints, func(e discoveryv1.Endpoint) bool { return ptr.Deref(e.Conditions.Ready, false) })
+		return slices.ContainsFunc(slice.Endpoints, func(e discoveryv1.Endpoint) bool {
+			return ptr.Deref(e.Conditions.Ready, false)
+		})
 	}), nil
 }
 
 // invalidate deletes the objects of an export, and sets the reason.
 func (s *Standin) invalidate(
-	ctx context.Context, export *mcsv1alpha1.ServiceExport, what func(context.Context, types.NamespacedName) error, reason, message string,
+	ctx context.Context, export *mcsv1alpha1.ServiceExport, what func(context.Context, types.NamespacedName) error,
+	reason, message string,
 ) error {
 	if err := what(ctx, client.ObjectKeyFromObject(export)); err != nil {
 		return err
@@ -202,8 +213,11 @@ func (s *Standin) invalidate(
 	return s.setConditions(ctx, export, conditions...)
 }
 
-// setConditions sets conditions of the export. If the API server rejects those without a reason, it skips them, like Lighthouse.
-func (s *Standin) setConditions(ctx context.Context, export *mcsv1alpha1.ServiceExport, conditions ...metav1.Condition) error {
+// setConditions sets conditions of the export. If the API server rejects those without a reason, it skips them, like
+// Lighthouse.
+func (s *Standin) setConditions(
+	ctx context.Context, export *mcsv1alpha1.ServiceExport, conditions ...metav1.Condition,
+) error {
 	denied, err := s.denies(ctx, export.Namespace)
 	if err != nil {
 		return err

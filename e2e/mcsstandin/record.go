@@ -17,24 +17,30 @@ type record struct {
 	exportUID, serviceUID types.UID
 	created               time.Time
 	own                   netip.Addr
-	// published is the address in the GlobalIngressIP. advertised has those in the ServiceImport, the EndpointSlice and DNS.
+	// published is the address in the GlobalIngressIP. advertised has those in the ServiceImport, the EndpointSlice and
+	// DNS.
 	published  netip.Addr
 	advertised []netip.Addr
 	// allocation has the conditions of the GlobalIngressIP.
 	allocation []metav1.Condition
 	// stored is the address that the API server has.
 	stored netip.Addr
-	// stale is set if Lighthouse keeps the old address, and restarted until Globalnet has checked the internal Service after a restart.
+	// stale is set if Lighthouse keeps the old address, and restarted until Globalnet has checked the internal Service
+	// after a restart.
 	ready, registered, stale, restarted bool
 }
 
-// recordOf returns the record of the export. It first deletes the objects of an earlier export or Service with the same name.
-func (s *Standin) recordOf(ctx context.Context, export *mcsv1alpha1.ServiceExport, service *corev1.Service) (*record, error) {
+// recordOf returns the record of the export. It first deletes the objects of an earlier export or Service with the same
+// name.
+func (s *Standin) recordOf(
+	ctx context.Context, export *mcsv1alpha1.ServiceExport, service *corev1.Service,
+) (*record, error) {
 	key := client.ObjectKeyFromObject(export)
 	s.mu.Lock()
 	r := s.records[key]
 	// Adopted records have no UIDs.
-	recreated := r != nil && r.exportUID+r.serviceUID != "" && (r.exportUID != export.UID || r.serviceUID != service.UID)
+	recreated := r != nil && r.exportUID+r.serviceUID != "" &&
+		(r.exportUID != export.UID || r.serviceUID != service.UID)
 	s.mu.Unlock()
 	if recreated {
 		if err := s.release(ctx, key); err != nil {
@@ -70,8 +76,8 @@ func (s *Standin) useClusterIP(r *record, service *corev1.Service) {
 	}
 }
 
-// loseAddress replaces the address if Globalnet 0.19 restarts and does not find the internal Service. Later releases create the Service again
-// with the same address.
+// loseAddress replaces the address if Globalnet 0.19 restarts and does not find the internal Service. Later releases
+// create the Service again with the same address.
 func (s *Standin) loseAddress(ctx context.Context, r *record, e exportedService) error {
 	var restarted bool
 	s.locked(func() { restarted = r.restarted })

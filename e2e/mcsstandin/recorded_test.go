@@ -20,7 +20,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-var objectsFrom = flag.String("objects", "", "directory with recorded objects: one directory for each set, with lists in JSON")
+var objectsFrom = flag.String("objects", "",
+	"directory with recorded objects: one directory for each set, with lists in JSON")
 
 // podsPrefix is the name prefix of the EndpointSlices that show whether a pod is ready.
 const podsPrefix = "pods-of-"
@@ -90,7 +91,8 @@ func (all set) reduced() set {
 	for _, o := range all {
 		o = o.DeepCopy()
 		for _, name := range []string{
-			"uid", "resourceVersion", "creationTimestamp", "deletionGracePeriodSeconds", "generation", "generateName", "managedFields",
+			"uid", "resourceVersion", "creationTimestamp", "deletionGracePeriodSeconds", "generation", "generateName",
+			"managedFields",
 			"selfLink", "ownerReferences",
 		} {
 			unstructured.RemoveNestedField(o.Object, "metadata", name)
@@ -143,12 +145,16 @@ func reduceByKind(o *unstructured.Unstructured) bool {
 			ready = ready || is
 		}
 		namespace := o.GetNamespace()
-		o.Object = map[string]any{"apiVersion": "discovery.k8s.io/v1", "kind": "EndpointSlice", "addressType": "IPv4", "endpoints": []any{
-			map[string]any{"addresses": []any{"192.0.2.1"}, "conditions": map[string]any{"ready": ready}},
-		}}
+		o.Object = map[string]any{
+			"apiVersion": "discovery.k8s.io/v1", "kind": "EndpointSlice", "addressType": "IPv4", "endpoints": []any{
+				map[string]any{"addresses": []any{"192.0.2.1"}, "conditions": map[string]any{"ready": ready}},
+			},
+		}
 		o.SetNamespace(namespace)
 		o.SetName(podsPrefix + service)
-		o.SetLabels(map[string]string{discoveryv1.LabelServiceName: service, sliceManagerLabel: "endpointslice-controller.k8s.io"})
+		o.SetLabels(map[string]string{
+			discoveryv1.LabelServiceName: service, sliceManagerLabel: "endpointslice-controller.k8s.io",
+		})
 	}
 	return true
 }
@@ -272,7 +278,8 @@ func (b *placeholders) replaceText(o *unstructured.Unstructured, path, text stri
 		return "ANOTHER-GLOBAL-IP"
 	case slices.ContainsFunc(b.peers, func(p netip.Prefix) bool { return p.Contains(address) }):
 		return "GLOBAL-IP-OF-A-PEER"
-	case strings.HasPrefix(path, ".spec.ips"), o.GetKind() == "EndpointSlice" && o.GetLabels()[sliceManagerLabel] == SliceManager:
+	case strings.HasPrefix(path, ".spec.ips"),
+		o.GetKind() == "EndpointSlice" && o.GetLabels()[sliceManagerLabel] == SliceManager:
 		return "CLUSTER-IP"
 	default:
 		return text

@@ -37,7 +37,8 @@ func (r Release) terms() terms {
 	return terms{"0.24.2", "NoService", "InvalidServiceType", "Pending"}
 }
 
-// MCSVersions returns the versions of the kinds of the MCS API with which the release works. Submariner 0.24 installs v1alpha1 only.
+// MCSVersions returns the versions of the kinds of the MCS API with which the release works. Submariner 0.24 installs
+// v1alpha1 only.
 func (r Release) MCSVersions() MCSVersions {
 	if r == V019 {
 		return V1Beta1
@@ -90,7 +91,8 @@ func restricted(namespace string) metav1.Condition {
 		fmt.Sprintf("Service in namespace %q cannot be exported due to namespace restriction", namespace))
 }
 
-// ImportIPs returns the addresses in the ServiceImport of this cluster. Since 0.21, that of a dual-stack Service has its IPv6 ClusterIP too.
+// ImportIPs returns the addresses in the ServiceImport of this cluster. Since 0.21, that of a dual-stack Service has
+// its IPv6 ClusterIP too.
 func (e exportedService) ImportIPs() []netip.Addr {
 	ips := slices.Clone(e.Advertised)
 	for i, text := range e.Spec.ClusterIPs {

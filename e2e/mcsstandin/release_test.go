@@ -10,7 +10,8 @@ import (
 
 func TestDeniedNamespaces(t *testing.T) {
 	for namespace, denied := range map[string]bool{
-		"rook-ceph": false, "openshift": true, "openshift-storage": false, "openshift-rook": true, "openshifted": false, "kube-system": true,
+		"rook-ceph": false, "openshift": true, "openshift-storage": false, "openshift-rook": true, "openshifted": false,
+		"kube-system": true,
 	} {
 		s := newTestStandin(t, Options{Release: V024})
 		got, err := s.denies(t.Context(), namespace)

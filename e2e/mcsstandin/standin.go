@@ -1,11 +1,12 @@
-// Package mcsstandin simulates Submariner 0.19 or 0.24 in tests and in the demo: the Globalnet controllers, the Lighthouse agent and
-// Lighthouse's CoreDNS plugin.
+// Package mcsstandin simulates Submariner 0.19 or 0.24 in tests and in the demo: the Globalnet controllers, the
+// Lighthouse agent and Lighthouse's CoreDNS plugin.
 //
-// It allocates a global IP for each exported Service, and publishes it in a GlobalIngressIP, ServiceImports, an EndpointSlice and DNS. It
-// sets the conditions of the ServiceExport like Submariner. It routes no packets. Tests can delay allocations, cause faults and restart
-// components.
+// It allocates a global IP for each exported Service, and publishes it in a GlobalIngressIP, ServiceImports, an
+// EndpointSlice and DNS. It sets the conditions of the ServiceExport like Submariner. It routes no packets. Tests can
+// delay allocations, cause faults and restart components.
 //
-// Its objects are compared with recordings of the real Submariner in testdata/objects. It shares no code with the product.
+// Its objects are compared with recordings of the real Submariner in testdata/objects. It shares no code with the
+// product.
 package mcsstandin
 
 import (
@@ -62,17 +63,18 @@ type Options struct {
 	NoGlobalnet bool
 	// AllocationDelay is the time until a global IP is allocated.
 	AllocationDelay time.Duration
-	// EmptyReasons leaves the reason of conditions with status True empty, like Lighthouse 0.19. The API server accepts that only with the CRDs
-	// of V1Alpha1Only.
+	// EmptyReasons leaves the reason of conditions with status True empty, like Lighthouse 0.19. The API server accepts
+	// that only with the CRDs of V1Alpha1Only.
 	EmptyReasons bool
-	// FreshAddresses never reuses an address, so that tests see each change. Globalnet reuses released addresses at once.
+	// FreshAddresses never reuses an address, so that tests see each change. Globalnet reuses released addresses at
+	// once.
 	FreshAddresses bool
 	// StaleImports keeps old addresses in ServiceImports until RestartLighthouse, like lighthouse#1740.
 	StaleImports bool
 	// Broker adds the objects of the broker to this cluster.
 	Broker bool
-	// DNSAddress is the address of the DNS server, by default a free port on loopback. Inside runs the function that listens, for example in
-	// another network namespace.
+	// DNSAddress is the address of the DNS server, by default a free port on loopback. Inside runs the function that
+	// listens, for example in another network namespace.
 	DNSAddress string
 	Inside     func(listen func() error) error
 }
@@ -142,7 +144,8 @@ func newRange(prefix netip.Prefix, fresh bool) (pool *pool, egress []netip.Addr,
 	return pool, egress, gateway
 }
 
-// Start runs the simulation until ctx ends. The CRDs must be installed before. It returns when the caches are synced and DNS answers.
+// Start runs the simulation until ctx ends. The CRDs must be installed before. It returns when the caches are synced
+// and DNS answers.
 func Start(ctx context.Context, o Options) (*Standin, error) {
 	s := newStandin(o)
 	cfg := rest.CopyConfig(o.Config)
@@ -228,7 +231,9 @@ func (s *Standin) ExportAtPeer(namespace, name, clusterID string) (netip.Addr, e
 }
 
 func (s *Standin) enqueue(key types.NamespacedName) {
-	s.queue <- event.GenericEvent{Object: &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}}}
+	s.queue <- event.GenericEvent{
+		Object: &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}},
+	}
 }
 
 // locked runs a function with the lock.
@@ -260,7 +265,8 @@ func (s *Standin) newManager(cfg *rest.Config) (ctrl.Manager, error) {
 		Named("globalnet").
 		For(&mcsv1alpha1.ServiceExport{}, builder.WithPredicates(changed)).
 		Watches(&corev1.Service{}, handler.EnqueueRequestsFromMapFunc(s.mapToExport(mgr.GetClient(), exportOfService))).
-		Watches(&discoveryv1.EndpointSlice{}, handler.EnqueueRequestsFromMapFunc(s.mapToExport(mgr.GetClient(), exportOfSlice))).
+		Watches(&discoveryv1.EndpointSlice{},
+			handler.EnqueueRequestsFromMapFunc(s.mapToExport(mgr.GetClient(), exportOfSlice))).
 		WatchesRawSource(source.Channel(s.queue, &handler.EnqueueRequestForObject{})).
 		WithOptions(controller.Options{MaxConcurrentReconciles: maxReconciles}).
 		Complete(s)

@@ -66,7 +66,9 @@ func (s *Standin) importIPs(t *testing.T) []string {
 }
 
 func export(uid string) *mcsv1alpha1.ServiceExport {
-	return &mcsv1alpha1.ServiceExport{ObjectMeta: metav1.ObjectMeta{Namespace: monA.Namespace, Name: monA.Name, UID: types.UID(uid)}}
+	return &mcsv1alpha1.ServiceExport{
+		ObjectMeta: metav1.ObjectMeta{Namespace: monA.Namespace, Name: monA.Name, UID: types.UID(uid)},
+	}
 }
 
 func service(uid string) *corev1.Service {
@@ -89,13 +91,22 @@ func TestReasonsOfConditions(t *testing.T) {
 		// reasons are those of Valid in 0.19 and 0.24.
 		reasons [2]string
 	}{
-		"no Service":                      {reasons: [2]string{"ServiceUnavailable", "NoService"}},
-		"NodePort Service":                {service: nodePort, reasons: [2]string{"UnsupportedServiceType", "InvalidServiceType"}},
-		"allocation delayed by an option": {service: service("s1"), options: Options{AllocationDelay: time.Hour}, reasons: both("ServiceGlobalIPUnavailable")},
-		"allocation delayed by a fault":   {service: service("s1"), fault: Fault{Delay: time.Hour}, reasons: both("ServiceGlobalIPUnavailable")},
-		"range exhausted":                 {service: service("s1"), fault: Fault{NoAllocation: true}, reasons: both("IPPoolAllocationFailed")},
-		"broker down":                     {service: service("s1"), fault: Fault{NeverValid: &AwaitingExport}, reasons: both("AwaitingExport")},
-		"exported":                        {service: service("s1"), reasons: both("Valid")},
+		"no Service":       {reasons: [2]string{"ServiceUnavailable", "NoService"}},
+		"NodePort Service": {service: nodePort, reasons: [2]string{"UnsupportedServiceType", "InvalidServiceType"}},
+		"allocation delayed by an option": {
+			service: service("s1"), options: Options{AllocationDelay: time.Hour},
+			reasons: both("ServiceGlobalIPUnavailable"),
+		},
+		"allocation delayed by a fault": {
+			service: service("s1"), fault: Fault{Delay: time.Hour}, reasons: both("ServiceGlobalIPUnavailable"),
+		},
+		"range exhausted": {
+			service: service("s1"), fault: Fault{NoAllocation: true}, reasons: both("IPPoolAllocationFailed"),
+		},
+		"broker down": {
+			service: service("s1"), fault: Fault{NeverValid: &AwaitingExport}, reasons: both("AwaitingExport"),
+		},
+		"exported": {service: service("s1"), reasons: both("Valid")},
 	} {
 		for i, release := range []Release{V019, V024} {
 			t.Run(name+", "+release.terms().version, func(t *testing.T) {
@@ -205,7 +216,8 @@ func TestDNS(t *testing.T) {
 	s := newTestStandin(t, Options{}, export("e1"), service("s1"))
 	s.reconcileOnce(t)
 
-	require.Equal(t, []string{"242.0.255.253"}, addressesIn(s.query(t, "udp", "east."+name, dns.TypeA)), "also if no pod is ready")
+	require.Equal(t, []string{"242.0.255.253"}, addressesIn(s.query(t, "udp", "east."+name, dns.TypeA)),
+		"also if no pod is ready")
 	require.Equal(t, []string{"242.0.255.253"}, addressesIn(s.query(t, "tcp", "EAST."+name, dns.TypeA)))
 	require.Equal(t, dns.RcodeNameError, s.query(t, "udp", "north."+name, dns.TypeA).Rcode, "unknown cluster")
 	require.Equal(t, dns.RcodeNameError, s.query(t, "udp", "x."+name[5:], dns.TypeA).Rcode, "unknown Service")
@@ -218,17 +230,22 @@ func TestDNS(t *testing.T) {
 
 	peer, err := s.ExportAtPeer(monA.Namespace, monA.Name, "west")
 	require.NoError(t, err)
-	require.Equal(t, []string{peer.String()}, addressesIn(s.query(t, "udp", name, dns.TypeA)), "address of the peer, because no pod is ready")
+	require.Equal(t, []string{peer.String()}, addressesIn(s.query(t, "udp", name, dns.TypeA)),
+		"address of the peer, because no pod is ready")
 	require.Equal(t, []string{peer.String()}, addressesIn(s.query(t, "udp", "west."+name, dns.TypeA)))
 
 	require.NoError(t, s.client.Create(t.Context(), &discoveryv1.EndpointSlice{
 		ObjectMeta: metav1.ObjectMeta{
-			Namespace: monA.Namespace, Name: "backend", Labels: map[string]string{discoveryv1.LabelServiceName: monA.Name},
+			Namespace: monA.Namespace, Name: "backend",
+			Labels: map[string]string{discoveryv1.LabelServiceName: monA.Name},
 		},
-		Endpoints: []discoveryv1.Endpoint{{Addresses: []string{"10.244.0.3"}, Conditions: discoveryv1.EndpointConditions{Ready: new(true)}}},
+		Endpoints: []discoveryv1.Endpoint{
+			{Addresses: []string{"10.244.0.3"}, Conditions: discoveryv1.EndpointConditions{Ready: new(true)}},
+		},
 	}))
 	s.reconcileOnce(t)
-	require.Equal(t, []string{"242.0.255.253"}, addressesIn(s.query(t, "udp", name, dns.TypeA)), "own address, because a pod is ready")
+	require.Equal(t, []string{"242.0.255.253"}, addressesIn(s.query(t, "udp", name, dns.TypeA)),
+		"own address, because a pod is ready")
 }
 
 func TestDNSFaults(t *testing.T) {
@@ -245,7 +262,8 @@ func TestDNSFaults(t *testing.T) {
 	require.Equal(t, []string{"242.0.255.253"}, addressesIn(s.query(t, "udp", name, dns.TypeA)))
 	require.GreaterOrEqual(t, time.Since(started), slowDelay)
 	s.SetDNSFault(DNSLying)
-	require.Equal(t, []string{"242.0.255.253"}, addressesIn(s.query(t, "udp", "east.rook-ceph-mon-b.rook-ceph.svc.clusterset.local.", dns.TypeA)))
+	require.Equal(t, []string{"242.0.255.253"},
+		addressesIn(s.query(t, "udp", "east.rook-ceph-mon-b.rook-ceph.svc.clusterset.local.", dns.TypeA)))
 	s.SetDNSFault(DNSSilent)
 	client := &dns.Client{Timeout: 50 * time.Millisecond}
 	_, _, err := client.ExchangeContext(t.Context(), new(dns.Msg).SetQuestion(name, dns.TypeA), s.DNSAddr())
@@ -262,6 +280,7 @@ func TestJoin(t *testing.T) {
 
 	east.reconcileOnce(t)
 	require.Equal(t, []string{"242.0.255.253"}, addressesIn(west.query(t, "udp", "east."+name, dns.TypeA)))
-	require.Equal(t, []string{"242.0.255.253"}, addressesIn(west.query(t, "udp", name, dns.TypeA)), "without a cluster ID")
+	require.Equal(t, []string{"242.0.255.253"}, addressesIn(west.query(t, "udp", name, dns.TypeA)),
+		"without a cluster ID")
 	require.Equal(t, dns.RcodeNameError, west.query(t, "udp", "west."+name, dns.TypeA).Rcode)
 }

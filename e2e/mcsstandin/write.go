@@ -14,8 +14,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// put creates or updates an object. It keeps fields that wanted does not contain, and removes those that are null. It ignores kinds that
-// are not installed.
+// put creates or updates an object. It keeps fields that wanted does not contain, and removes those that are null. It
+// ignores kinds that are not installed.
 func (s *Standin) put(ctx context.Context, wanted *unstructured.Unstructured) error {
 	current := wanted.DeepCopy()
 	err := s.client.Get(ctx, client.ObjectKeyFromObject(wanted), current)
@@ -29,7 +29,9 @@ func (s *Standin) put(ctx context.Context, wanted *unstructured.Unstructured) er
 		err = change(current, content, func(patch client.Patch) error { return s.client.Patch(ctx, current, patch) })
 	}
 	if err == nil && status != nil {
-		err = change(current, map[string]any{"status": status}, func(patch client.Patch) error { return s.client.Status().Patch(ctx, current, patch) })
+		err = change(current, map[string]any{"status": status}, func(patch client.Patch) error {
+			return s.client.Status().Patch(ctx, current, patch)
+		})
 	}
 	if err != nil && !meta.IsNoMatchError(err) {
 		return fmt.Errorf("write %s %s/%s: %w", wanted.GetKind(), wanted.GetNamespace(), wanted.GetName(), err)

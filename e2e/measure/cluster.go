@@ -72,8 +72,8 @@ func (c *Cluster) OperatorConfig() *rest.Config {
 	return rookstandin.ConfigOf(c.World.Plane.Config, c.Namespace, rookstandin.OperatorServiceAccount)
 }
 
-// NewClusterWithMons creates a CephCluster in an enabled namespace. The simulated Rook operator creates three mons and stops. Then
-// their Deployments get the size of real ones.
+// NewClusterWithMons creates a CephCluster in an enabled namespace. The simulated Rook operator creates three mons and
+// stops. Then their Deployments get the size of real ones.
 func NewClusterWithMons(ctx context.Context, w *world.World, namespace string) (*Cluster, error) {
 	rook, stopRook := context.WithCancel(ctx)
 	defer stopRook()
@@ -116,7 +116,9 @@ func BringUp(ctx context.Context, cluster *world.Cluster, options rookstandin.Op
 	if err := cluster.StartOperator(ctx, options); err != nil {
 		return err
 	}
-	if err := Until(ctx, 100*time.Millisecond, func() (bool, error) { return cluster.Operator.Reconciled() > 0, nil }); err != nil {
+	if err := Until(ctx, 100*time.Millisecond, func() (bool, error) {
+		return cluster.Operator.Reconciled() > 0, nil
+	}); err != nil {
 		return fmt.Errorf("wait for the CephCluster in %s: %w", cluster.Namespace, err)
 	}
 	return nil
@@ -144,7 +146,8 @@ func NodesOf(osds, perNode int) []Node {
 // writePause is Rook's pause between the end of a prepare Job and the first Deployment.
 const writePause = 22 * time.Millisecond
 
-// Provision creates the OSDs in Rook's order: for each node the report of the prepare Job, then one Deployment after the other.
+// Provision creates the OSDs in Rook's order: for each node the report of the prepare Job, then one Deployment after
+// the other.
 func (c *Cluster) Provision(ctx context.Context, nodes []Node) error {
 	for _, n := range nodes {
 		if err := c.provisionNode(ctx, n); err != nil {
@@ -194,9 +197,13 @@ func (c *Cluster) prepare(ctx context.Context, n Node) (*corev1.ConfigMap, error
 func completed(n Node) string {
 	var osds []string
 	for _, id := range n.OSDs {
-		osds = append(osds, fmt.Sprintf(`{"id":%d,"cluster":"ceph","uuid":"8c04c316-726b-4cd2-a906-%012d","device-part-uuid":"","device-class":"hdd",`+
-			`"lv-path":"/dev/vdb","metadata-path":"","wal-path":"","skip-lv-release":true,"location":"root=default host=%s",`+
-			`"lv-backed-pv":false,"lv-mode":"raw","store":"bluestore"}`, id, id, n.Name))
+		osds = append(osds,
+			fmt.Sprintf(
+				`{"id":%d,"cluster":"ceph","uuid":"8c04c316-726b-4cd2-a906-%012d","device-part-uuid":"",`+
+					`"device-class":"hdd","lv-path":"/dev/vdb","metadata-path":"","wal-path":"",`+
+					`"skip-lv-release":true,"location":"root=default `+
+					`host=%s","lv-backed-pv":false,"lv-mode":"raw","store":"bluestore"}`, id,
+				id, n.Name))
 	}
 	return `{"osds":[` + strings.Join(osds, ",") + `],"status":"completed","pvc-backed-osd":false,"message":""}`
 }
@@ -239,7 +246,8 @@ func (c *Cluster) writeOSD(node string, id int, write func(*appsv1.Deployment) e
 // OSDs returns the stored Deployments of the OSDs.
 func (c *Cluster) OSDs(ctx context.Context) ([]appsv1.Deployment, error) {
 	list := &appsv1.DeploymentList{}
-	if err := c.Rook.List(ctx, list, client.InNamespace(c.Namespace), client.MatchingLabels{"app": "rook-ceph-osd"}); err != nil {
+	if err := c.Rook.List(ctx, list, client.InNamespace(c.Namespace),
+		client.MatchingLabels{"app": "rook-ceph-osd"}); err != nil {
 		return nil, fmt.Errorf("list the OSDs: %w", err)
 	}
 	return list.Items, nil

@@ -1,5 +1,5 @@
-// Package measure is shared by the programs bench and stress: CephClusters with Deployments of real size, the resource usage of
-// replicas, and reports with limits.
+// Package measure is shared by the programs bench and stress: CephClusters with Deployments of real size, the resource
+// usage of replicas, and reports with limits.
 package measure
 
 import (

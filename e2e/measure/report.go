@@ -22,7 +22,8 @@ type Report struct {
 // Machine prints the time, the machine and the version of Go.
 func (r *Report) Machine() {
 	fmt.Fprintf(r.Out, "%s, %d CPUs (%s), %s/%s, %s\n",
-		time.Now().UTC().Format("2006-01-02 15:04 UTC"), runtime.NumCPU(), processor(), runtime.GOOS, runtime.GOARCH, runtime.Version())
+		time.Now().UTC().Format("2006-01-02 15:04 UTC"), runtime.NumCPU(), processor(), runtime.GOOS, runtime.GOARCH,
+		runtime.Version())
 }
 
 func processor() string {

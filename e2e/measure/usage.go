@@ -85,8 +85,9 @@ const (
 	maxIdleCPU = 60 * time.Millisecond
 )
 
-// WaitIdle waits until all replicas have used less than 2 % of a CPU for three seconds, then for the given time, and returns their usage.
-// Resident is the lowest value in that time, because a periodic reconcile raises it for seconds. Highest includes these peaks.
+// WaitIdle waits until all replicas have used less than 2 % of a CPU for three seconds, then for the given time, and
+// returns their usage. Resident is the lowest value in that time, because a periodic reconcile raises it for seconds.
+// Highest includes these peaks.
 func WaitIdle(ctx context.Context, settle time.Duration, replicas ...*controlplane.Replica) ([]Usage, error) {
 	before := make([]Usage, len(replicas))
 	err := Until(ctx, idlePeriod, func() (bool, error) {

@@ -15,8 +15,8 @@ import (
 
 const endTimeout = time.Minute
 
-// CleanUp removes what an interrupted run has left of the node: in dir, and in the directory that the run has used. It returns an error
-// while that run is active.
+// CleanUp removes what an interrupted run has left of the node: in dir, and in the directory that the run has used. It
+// returns an error while that run is active.
 func CleanUp(dir, name string) error {
 	if err := (Options{Name: name, Dir: dir}).check(); err != nil {
 		return fmt.Errorf("clean up after node %s: %w", name, err)
@@ -28,8 +28,8 @@ func CleanUp(dir, name string) error {
 	return unlock(lock, cleanUp(name, dir, savedDir(lock)))
 }
 
-// cleanUp kills the processes of the node first, then removes what they used. It recognizes them by their environment, cgroup or root
-// directory.
+// cleanUp kills the processes of the node first, then removes what they used. It recognizes them by their environment,
+// cgroup or root directory.
 func cleanUp(name string, dirs ...string) error {
 	if err := endProcesses(name, dirs); err != nil {
 		return err
@@ -136,8 +136,8 @@ func detach(device string) error {
 	return nil
 }
 
-// filesElsewhere returns the files outside of the node's directory, whose paths are not configurable: the CNI cache and the kubelet's links
-// to logs.
+// filesElsewhere returns the files outside of the node's directory, whose paths are not configurable: the CNI cache and
+// the kubelet's links to logs.
 func filesElsewhere(dir, name string) []string {
 	found, _ := filepath.Glob("/var/lib/cni/results/" + cniNetwork(name) + "-*")
 	links, _ := filepath.Glob("/var/log/containers/*.log")

@@ -33,16 +33,21 @@ func (n *Node) Kubectl(ctx context.Context, in []byte, args ...string) (string, 
 	})
 }
 
-// Exec runs a command in a container, or in the only one if the name is empty, and returns its standard output. Its error contains the
-// standard error, and wraps client-go's CodeExitError if the command failed.
-func (n *Node) Exec(ctx context.Context, namespace, pod, container string, stdin io.Reader, command ...string) (string, error) {
+// Exec runs a command in a container, or in the only one if the name is empty, and returns its standard output. Its
+// error contains the standard error, and wraps client-go's CodeExitError if the command failed.
+func (n *Node) Exec(
+	ctx context.Context, namespace, pod, container string, stdin io.Reader, command ...string,
+) (string, error) {
 	core, err := typedcorev1.NewForConfig(n.Config)
 	if err != nil {
 		return "", fmt.Errorf("create a client for pods: %w", err)
 	}
-	options := &corev1.PodExecOptions{Container: container, Command: command, Stdin: stdin != nil, Stdout: true, Stderr: true}
+	options := &corev1.PodExecOptions{
+		Container: container, Command: command, Stdin: stdin != nil, Stdout: true, Stderr: true,
+	}
 	request := core.RESTClient().Post().Namespace(namespace).Resource("pods").Name(pod).SubResource("exec")
-	executor, err := remotecommand.NewSPDYExecutor(n.Config, http.MethodPost, request.VersionedParams(options, scheme.ParameterCodec).URL())
+	executor, err := remotecommand.NewSPDYExecutor(n.Config, http.MethodPost,
+		request.VersionedParams(options, scheme.ParameterCodec).URL())
 	if err != nil {
 		return "", fmt.Errorf("create a client for commands: %w", err)
 	}
@@ -50,7 +55,8 @@ func (n *Node) Exec(ctx context.Context, namespace, pod, container string, stdin
 	return output(what, func(stdout, stderr io.Writer) error {
 		// The executor ignores Config.Dial.
 		return n.InNetNS(func() error {
-			return executor.StreamWithContext(ctx, remotecommand.StreamOptions{Stdin: stdin, Stdout: stdout, Stderr: stderr})
+			return executor.StreamWithContext(ctx,
+				remotecommand.StreamOptions{Stdin: stdin, Stdout: stdout, Stderr: stderr})
 		})
 	})
 }

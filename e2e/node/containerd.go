@@ -15,7 +15,8 @@ version = 3
 root = "{{.Dir}}/containerd"
 state = "{{.Dir}}/run"
 imports = []
-disabled_plugins = ["io.containerd.internal.v1.opt", "io.containerd.nri.v1.nri", "io.containerd.image-verifier.v1.bindir"]
+disabled_plugins = ["io.containerd.internal.v1.opt", "io.containerd.nri.v1.nri",
+  "io.containerd.image-verifier.v1.bindir"]
 
 [grpc]
   address = "{{.Dir}}/containerd.sock"
@@ -51,7 +52,8 @@ disabled_plugins = ["io.containerd.internal.v1.opt", "io.containerd.nri.v1.nri",
 const cniConfiguration = `
 {"cniVersion": "1.0.0", "name": "{{.CNINetwork}}", "plugins": [{
   "type": "bridge", "bridge": "{{.CNIDevice}}", "isGateway": true, "hairpinMode": true, "ipMasq": false,
-  "ipam": {"type": "host-local", "dataDir": "{{.Dir}}/addresses", "subnet": "{{.PodCIDR}}", "routes": [{"dst": "0.0.0.0/0"}]}
+  "ipam": {"type": "host-local", "dataDir": "{{.Dir}}/addresses", "subnet": "{{.PodCIDR}}",
+    "routes": [{"dst": "0.0.0.0/0"}]}
 }]}
 `
 

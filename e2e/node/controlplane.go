@@ -56,7 +56,8 @@ func (n *Node) startControlPlane(ctx context.Context) error {
 	if err := n.run("etcd",
 		"--name="+n.Name, "--data-dir="+n.path("etcd"), "--unsafe-no-fsync", "--log-level=warn",
 		"--listen-client-urls="+etcdURL, "--advertise-client-urls="+etcdURL,
-		"--listen-peer-urls="+etcdPeersURL, "--initial-advertise-peer-urls="+etcdPeersURL, "--initial-cluster="+n.Name+"="+etcdPeersURL,
+		"--listen-peer-urls="+etcdPeersURL, "--initial-advertise-peer-urls="+etcdPeersURL,
+		"--initial-cluster="+n.Name+"="+etcdPeersURL,
 	); err != nil {
 		return err
 	}
@@ -66,7 +67,8 @@ func (n *Node) startControlPlane(ctx context.Context) error {
 	if err := n.run("kube-controller-manager",
 		"--kubeconfig="+n.Kubeconfig, "--leader-elect=false", "--secure-port=0",
 		"--kube-api-qps=200", "--kube-api-burst=400",
-		"--service-account-private-key-file="+n.credentials.Path("sa.key"), "--root-ca-file="+n.credentials.Path("ca.crt"),
+		"--service-account-private-key-file="+n.credentials.Path("sa.key"),
+		"--root-ca-file="+n.credentials.Path("ca.crt"),
 	); err != nil {
 		return err
 	}
@@ -107,7 +109,8 @@ func (n *Node) startAPIServer(ctx context.Context) error {
 		"--client-ca-file="+pki.Path("ca.crt"),
 		// The name of the node cannot be resolved.
 		"--kubelet-preferred-address-types=InternalIP",
-		"--kubelet-client-certificate="+pki.Path("apiserver-kubelet.crt"), "--kubelet-client-key="+pki.Path("apiserver-kubelet.key"),
+		"--kubelet-client-certificate="+pki.Path("apiserver-kubelet.crt"),
+		"--kubelet-client-key="+pki.Path("apiserver-kubelet.key"),
 		"--authorization-mode=Node,RBAC", "--allow-privileged",
 		"--service-account-issuer=https://kubernetes.default.svc",
 		"--service-account-key-file="+pki.Path("sa.key"), "--service-account-signing-key-file="+pki.Path("sa.key"),

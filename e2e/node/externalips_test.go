@@ -62,7 +62,8 @@ metadata:
 spec:
   selector: {matchLabels: {ceph_daemon_id: a}}
   template:
-    metadata: {labels: {app: rook-ceph-mon, ceph_daemon_type: mon, ceph_daemon_id: a, mon: a, mon_cluster: rook-ceph, rook_cluster: rook-ceph}}
+    metadata: {labels: {app: rook-ceph-mon, ceph_daemon_type: mon, ceph_daemon_id: a, mon: a, mon_cluster: rook-ceph,
+      rook_cluster: rook-ceph}}
     spec:
       terminationGracePeriodSeconds: 0
       containers:
@@ -88,7 +89,8 @@ kind: Pod
 metadata: {name: kube-proxy, namespace: kube-system, labels: {k8s-app: kube-proxy}}
 spec:
   schedulerName: none
-  containers: [{name: kube-proxy, image: kube-proxy, command: [kube-proxy, --feature-gates=AllowServiceExternalIPs=false]}]
+  containers: [{name: kube-proxy, image: kube-proxy,
+    command: [kube-proxy, --feature-gates=AllowServiceExternalIPs=false]}]
 `
 
 // TestKubeProxyWithoutExternalIPsIsReported turns off the feature gate by which Globalnet's addresses work.
@@ -109,16 +111,19 @@ func TestKubeProxyWithoutExternalIPsIsReported(t *testing.T) {
 	require.NoError(t, rookstandin.InstallKinds(n.Config))
 	kind, err := os.ReadFile("../../manifests/chart/files/rook-clusterset.io_cephclusteraddresses.yaml")
 	require.NoError(t, err)
-	namespace := "apiVersion: v1\nkind: Namespace\nmetadata: {name: rook-ceph, labels: {rook-clusterset.io/enabled: \"true\"}}\n---\n"
+	namespace := "apiVersion: v1\nkind: Namespace\nmetadata: {name: rook-ceph, labels: {rook-clusterset.io/enabled: " +
+		"\"true\"}}\n---\n"
 	_, err = n.Kubectl(ctx, append([]byte(namespace), kind...), "apply", "-f", "-")
 	require.NoError(t, err)
 	_, err = n.Kubectl(ctx, nil, "wait", "--for=condition=Established", "crd", "--all")
 	require.NoError(t, err)
 	cluster := rookstandin.NewCephCluster("rook-ceph", "my-cluster")
 	require.NoError(t, n.Client.Create(ctx, cluster))
-	_, err = n.Kubectl(ctx, []byte(strings.Replace(monAtGlobalIP, "UID", string(cluster.GetUID()), 1)), "apply", "-f", "-")
+	_, err = n.Kubectl(ctx, []byte(strings.Replace(monAtGlobalIP, "UID", string(cluster.GetUID()), 1)), "apply", "-f",
+		"-")
 	require.NoError(t, err)
-	_, err = n.Kubectl(ctx, nil, "-n", "rook-ceph", "wait", "--for=condition=Available", "--timeout="+process.HangTimeout.String(), "deployment/rook-ceph-mon-a")
+	_, err = n.Kubectl(ctx, nil, "-n", "rook-ceph", "wait", "--for=condition=Available",
+		"--timeout="+process.HangTimeout.String(), "deployment/rook-ceph-mon-a")
 	require.NoError(t, err)
 
 	api, err := client.New(n.Config, client.Options{})
@@ -135,7 +140,8 @@ func TestKubeProxyWithoutExternalIPsIsReported(t *testing.T) {
 	<-mgr.Elected()
 	v.Store.Lead(ctx)
 	ip := netip.MustParseAddr("242.0.0.10")
-	err = v.Store.SetRecord(ctx, rook.Daemon{Type: rook.Mon, ID: "a", Namespace: "rook-ceph"}, inventory.Record{GlobalIP: ip, Advertised: ip})
+	err = v.Store.SetRecord(ctx, rook.Daemon{Type: rook.Mon, ID: "a", Namespace: "rook-ceph"},
+		inventory.Record{GlobalIP: ip, Advertised: ip})
 	require.NoError(t, err)
 	go func() { _ = reach.Start(ctx) }()
 
@@ -161,7 +167,8 @@ func TestKubeProxyWithoutExternalIPsIsReported(t *testing.T) {
 	submariner := kube.Named(mcsstandin.SubmarinerKind, metav1.NamespaceDefault, "submariner")
 	submariner.Object["spec"] = map[string]any{"clusterID": "east", "globalCIDR": netip.PrefixFrom(ip, 16).String()}
 	require.NoError(t, api.Create(ctx, submariner))
-	finding, err := mcs.New(clients, mcs.Options{SubmarinerNamespace: metav1.NamespaceDefault}).CheckNetwork(ctx, api, "rook-ceph", 0)
+	finding, err := mcs.New(clients, mcs.Options{SubmarinerNamespace: metav1.NamespaceDefault}).CheckNetwork(ctx, api,
+		"rook-ceph", 0)
 	require.NoError(t, err)
 	require.Contains(t, finding.Found, "kube-proxy ignores external IPs")
 	require.NoError(t, n.RestartKubeProxy())

@@ -22,8 +22,8 @@ tlsPrivateKeyFile: {{.Dir}}/pki/kubelet.key
 containerRuntimeEndpoint: unix://{{.Dir}}/containerd.sock
 podLogsDir: {{.Dir}}/podlogs
 volumePluginDir: {{.Dir}}/volumeplugins
-# The machine can lack systemd, and have cgroups of version 1 or 2. cgroupsPerQOS puts all containers below one cgroup, by which the
-# cleanup finds them.
+# The machine can lack systemd, and have cgroups of version 1 or 2. cgroupsPerQOS puts all containers
+# below one cgroup, by which the cleanup finds them.
 cgroupDriver: cgroupfs
 cgroupRoot: /{{.CGroup}}
 cgroupsPerQOS: true
@@ -59,7 +59,8 @@ func (n *Node) startKubelet() error {
 		return err
 	}
 	return n.run("kubelet",
-		"--config="+n.path("kubelet.yaml"), "--kubeconfig="+n.path("kubelet.kubeconfig"), "--root-dir="+n.path("kubelet"),
+		"--config="+n.path("kubelet.yaml"), "--kubeconfig="+n.path("kubelet.kubeconfig"),
+		"--root-dir="+n.path("kubelet"),
 		"--hostname-override="+n.Name, "--node-ip="+n.NodeIP.String(),
 		// No test reads the statistics of containers.
 		"--housekeeping-interval=1m",
@@ -77,7 +78,8 @@ func makeCgroups(name string) error {
 		if !slices.Contains(strings.Fields(string(controllers)), controller) {
 			continue
 		}
-		if err := os.WriteFile(filepath.Join(cgroupRoot, "cgroup.subtree_control"), []byte("+"+controller), 0o600); err != nil {
+		if err := os.WriteFile(filepath.Join(cgroupRoot, "cgroup.subtree_control"), []byte("+"+controller),
+			0o600); err != nil {
 			return fmt.Errorf("enable cgroup controller %s: %w", controller, err)
 		}
 	}

@@ -20,7 +20,8 @@ func cniNetwork(name string) string { return "clusterset-" + name }
 // marker is in the environment of all processes of the node outside of containers.
 func marker(name string) string { return "ROOK_CLUSTERSET_NODE=" + name }
 
-// Leftovers returns what still exists of the node: processes, mounts, the network namespace, loop devices, cgroups and files.
+// Leftovers returns what still exists of the node: processes, mounts, the network namespace, loop devices, cgroups and
+// files.
 func Leftovers(dir, name string) []string {
 	var all []string
 	for _, p := range processes(name, dir) {
@@ -74,8 +75,8 @@ func (p found) kill() error {
 	return nil
 }
 
-// processes returns the processes with the marker in their environment, those in the cgroups of the node, and those whose root directory is
-// an image in one of the directories.
+// processes returns the processes with the marker in their environment, those in the cgroups of the node, and those
+// whose root directory is an image in one of the directories.
 func processes(name string, dirs ...string) []found {
 	byNumber := map[int]found{}
 	note := func(pid int, belongs func() bool) {
@@ -116,7 +117,9 @@ func isRootedIn(pid int, dirs []string) bool {
 	}
 	for line := range strings.Lines(string(mounts)) {
 		if fields := strings.Fields(line); len(fields) > mountPoint && fields[mountPoint] == "/" {
-			return slices.ContainsFunc(dirs, func(dir string) bool { return dir != "" && strings.Contains(line, "upperdir="+dir+"/") })
+			return slices.ContainsFunc(dirs, func(dir string) bool {
+				return dir != "" && strings.Contains(line, "upperdir="+dir+"/")
+			})
 		}
 	}
 	return false

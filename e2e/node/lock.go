@@ -16,7 +16,8 @@ func lockName(name string) (*os.File, error) {
 		return nil, fmt.Errorf("lock the name of node %s: %w", name, err)
 	}
 	if err := unix.Flock(int(file.Fd()), unix.LOCK_EX|unix.LOCK_NB); err != nil {
-		return nil, errors.Join(fmt.Errorf("another run uses node %s (%s is locked): %w", name, path, err), file.Close())
+		return nil, errors.Join(fmt.Errorf("another run uses node %s (%s is locked): %w", name, path, err),
+			file.Close())
 	}
 	return file, nil
 }

@@ -1,5 +1,5 @@
-// Package node starts a real Kubernetes cluster with one node in its own network namespace: etcd, the control plane, containerd, kubelet and
-// kube-proxy run as processes, without a container engine on the machine. It needs root.
+// Package node starts a real Kubernetes cluster with one node in its own network namespace: etcd, the control plane,
+// containerd, kubelet and kube-proxy run as processes, without a container engine on the machine. It needs root.
 //
 // Several nodes can have the same pod and service networks. The caller connects them.
 package node
@@ -71,7 +71,8 @@ type Node struct {
 	kubeProxy   *process.Process
 }
 
-// Start starts a node and waits until it is Ready. It first removes the rest of a crashed run. The caller must call Stop.
+// Start starts a node and waits until it is Ready. It first removes the rest of a crashed run. The caller must call
+// Stop.
 func Start(ctx context.Context, o Options) (*Node, error) {
 	if err := o.check(); err != nil {
 		return nil, fmt.Errorf("start node %s: %w", o.Name, err)
@@ -92,7 +93,8 @@ func Start(ctx context.Context, o Options) (*Node, error) {
 		return nil, unlock(lock, fmt.Errorf("clean up node %s: %w", o.Name, err))
 	}
 	if err := n.start(ctx); err != nil {
-		return nil, errors.Join(fmt.Errorf("start node %s (set %s to keep its logs): %w", o.Name, keepVariable, err), n.Stop())
+		return nil, errors.Join(fmt.Errorf("start node %s (set %s to keep its logs): %w", o.Name, keepVariable, err),
+			n.Stop())
 	}
 	return n, nil
 }
@@ -184,18 +186,20 @@ func (n *Node) keepLogs() error {
 	}
 	fmt.Fprintln(os.Stderr, "the logs of node", n.Name, "are kept in", kept)
 	// Copy the logs of the containers, not the kubelet's links to them.
-	return errors.Join(os.CopyFS(kept, os.DirFS(n.Logs)), os.CopyFS(filepath.Join(kept, "pods"), os.DirFS(n.path("podlogs"))))
+	return errors.Join(os.CopyFS(kept, os.DirFS(n.Logs)),
+		os.CopyFS(filepath.Join(kept, "pods"), os.DirFS(n.path("podlogs"))))
 }
 
-// run starts a program in the network namespace, until Stop. It uses nsenter, because `ip netns exec` would mount another /sys without
-// cgroups.
+// run starts a program in the network namespace, until Stop. It uses nsenter, because `ip netns exec` would mount
+// another /sys without cgroups.
 func (n *Node) run(name string, args ...string) error {
 	_, err := n.startProgram(name, args...)
 	return err
 }
 
 func (n *Node) startProgram(name string, args ...string) (*process.Process, error) {
-	return n.processes.Start(n.Logs, name, "nsenter", n.environment(), append([]string{"--net=" + n.NetNS, n.program(name)}, args...)...)
+	return n.processes.Start(n.Logs, name, "nsenter", n.environment(),
+		append([]string{"--net=" + n.NetNS, n.program(name)}, args...)...)
 }
 
 // environment returns variables that also mark the process as one of this node.

@@ -94,7 +94,8 @@ func start(ctx context.Context, programs, dir string) (*node.Node, error) {
 	if out, err := n.Kubectl(ctx, fmt.Appendf(nil, server, nodeName), "apply", "-f", "-"); err != nil {
 		return n, fmt.Errorf("%w: %s", err, out)
 	}
-	_, err = n.Kubectl(ctx, nil, "wait", "--for=condition=Ready", "--timeout="+process.HangTimeout.String(), "pod/server")
+	_, err = n.Kubectl(ctx, nil, "wait", "--for=condition=Ready", "--timeout="+process.HangTimeout.String(),
+		"pod/server")
 	return n, err
 }
 
@@ -120,9 +121,12 @@ func checkServer(t *testing.T, n *node.Node) {
 	require.NoError(t, n.Client.Get(t.Context(), client.ObjectKey{Namespace: "default", Name: "server"}, &pod))
 	var service corev1.Service
 	require.NoError(t, n.Client.Get(t.Context(), client.ObjectKey{Namespace: "default", Name: "server"}, &service))
-	for what, ip := range map[string]string{"pod": pod.Status.PodIP, "Service": service.Spec.ClusterIP, "external": "242.0.0.10"} {
+	for what, ip := range map[string]string{
+		"pod": pod.Status.PodIP, "Service": service.Spec.ClusterIP, "external": "242.0.0.10",
+	} {
 		address := net.JoinHostPort(ip, "7000")
-		require.Eventually(t, func() bool { return fromNode(t, n, address) == n.Name }, process.HangTimeout, 100*time.Millisecond, "%s IP, from the node", what)
+		require.Eventually(t, func() bool { return fromNode(t, n, address) == n.Name }, process.HangTimeout,
+			100*time.Millisecond, "%s IP, from the node", what)
 		// The only pod is the only endpoint, so it connects to itself.
 		out, err := n.Exec(t.Context(), "default", "server", "", nil, "bash", "-c", "cat < /dev/tcp/"+ip+"/7000")
 		require.NoError(t, err, "%s IP, from the pod", what)
@@ -204,7 +208,10 @@ func TestCleanUpAfterACrash(t *testing.T) {
 	require.NoError(t, run.Process.Kill())
 	_ = run.Wait()
 	left := strings.Join(node.Leftovers(dir, nodeName), "\n")
-	for _, kind := range []string{"process", "/usr/local/bin/pause", "python3 -u", "containerd-shim", "mount", "network namespace", "cgroup", "directory"} {
+	for _, kind := range []string{
+		"process", "/usr/local/bin/pause", "python3 -u", "containerd-shim", "mount", "network namespace", "cgroup",
+		"directory",
+	} {
 		require.Contains(t, left, kind)
 	}
 	require.NoError(t, node.CleanUp(dirOf("clusterset-elsewhere"), nodeName), "the run has stored its directory")

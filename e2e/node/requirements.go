@@ -102,7 +102,8 @@ func missingNetwork() []string {
 			"PREROUTING -p tcp -m statistic --mode random --probability 0.5 -j DNAT --to-destination 192.0.2.1:1",
 			"PREROUTING -m mark --mark 0x4000/0x4000 -j RETURN",
 		} {
-			out, err := exec.Command("iptables", append([]string{"-w", "-t", "nat", "-A"}, strings.Fields(rule)...)...).CombinedOutput()
+			out, err := exec.Command("iptables",
+				append([]string{"-w", "-t", "nat", "-A"}, strings.Fields(rule)...)...).CombinedOutput()
 			if err != nil {
 				all = append(all, "iptables support for the rule "+rule+": "+string(bytes.TrimSpace(out)))
 			}

@@ -27,8 +27,8 @@ type Page struct {
 // Link is a link to a file of the module, an anchor, or both.
 type Link struct{ Path, Anchor string }
 
-// Block is a block of shell commands. The words after ```sh are invisible to readers: "run: NAME" is for the test that runs the blocks with
-// this name, and "not run: REASON" for blocks without a test.
+// Block is a block of shell commands. The words after ```sh are invisible to readers: "run: NAME" is for the test that
+// runs the blocks with this name, and "not run: REASON" for blocks without a test.
 type Block struct {
 	Page   string
 	Line   int
@@ -163,7 +163,8 @@ func (p *Page) anchor(text string) string {
 		switch {
 		case r == ' ':
 			b.WriteByte('-')
-		case r == '-' || r == '_' || r >= '0' && r <= '9' || r >= 'a' && r <= 'z' || r > 127 && !strings.ContainsRune("«»–—…“”’·", r):
+		case r == '-' || r == '_' || r >= '0' && r <= '9' || r >= 'a' && r <= 'z' ||
+			r > 127 && !strings.ContainsRune("«»–—…“”’·", r):
 			b.WriteRune(r)
 		}
 	}

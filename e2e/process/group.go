@@ -52,7 +52,9 @@ func (g *Group) Kill() error {
 }
 
 // Await waits until the check passes. It fails as soon as ended returns an error, and when the check hangs.
-func Await(ctx context.Context, interval time.Duration, what string, ended func() error, check func(context.Context) error) error {
+func Await(
+	ctx context.Context, interval time.Duration, what string, ended func() error, check func(context.Context) error,
+) error {
 	ctx, cancel := context.WithTimeout(ctx, HangTimeout)
 	defer cancel()
 	for {

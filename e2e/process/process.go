@@ -13,7 +13,8 @@ import (
 	"time"
 )
 
-// HangTimeout ends a wait that hangs. The longest wait is for a whole migration, which took over 10 minutes at a load of 38 on two cores.
+// HangTimeout ends a wait that hangs. The longest wait is for a whole migration, which took over 10 minutes at a load
+// of 38 on two cores.
 const HangTimeout = 25 * time.Minute
 
 // Process is a running program. The kernel kills it when the current process ends.

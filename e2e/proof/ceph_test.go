@@ -135,7 +135,8 @@ func (c *cephCluster) waitForMemory(ctx context.Context) error {
 		memory := c.operator.Memory()
 		for id, addresses := range mons {
 			if memory[id].Addr() != addresses.Addr() {
-				return fmt.Errorf("Rook uses mon %s of %s at %s, but the monmap has %s", id, c.name, memory[id], addresses.Addr())
+				return fmt.Errorf("Rook uses mon %s of %s at %s, but the monmap has %s",
+					id, c.name, memory[id], addresses.Addr())
 			}
 		}
 		return nil
@@ -157,7 +158,8 @@ func (c *cephCluster) journal() string {
 // podOf returns the pod of a daemon that is not being deleted.
 func (c *cephCluster) podOf(ctx context.Context, labels map[string]string) (*corev1.Pod, error) {
 	list := &corev1.PodList{}
-	if err := c.node.Client.List(ctx, list, client.InNamespace(c.namespace), client.MatchingLabels(labels)); err != nil {
+	if err := c.node.Client.List(ctx, list, client.InNamespace(c.namespace),
+		client.MatchingLabels(labels)); err != nil {
 		return nil, fmt.Errorf("list the pods %v of %s: %w", labels, c.name, err)
 	}
 	for i := range list.Items {

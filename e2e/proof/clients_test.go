@@ -33,14 +33,15 @@ type request struct {
 	Start   float64 `json:"began"`
 	Took    float64 `json:"took"`
 	Failure string  `json:"failure"`
-	// Quorum and Mons are the numbers of mons in quorum and in the monmap, and OSDsUp is the number of OSDs that are up.
+	// Quorum and Mons are the numbers of mons in quorum and in the monmap, and OSDsUp is the number of OSDs that are
+	// up.
 	Quorum int `json:"quorum"`
 	Mons   int `json:"mons"`
 	OSDsUp int `json:"osdsUp"`
 }
 
-// clients use a Ceph cluster once a second from a pod. One stays connected; the others are new processes that read the mon addresses from
-// Rook's Secret each time.
+// clients use a Ceph cluster once a second from a pod. One stays connected; the others are new processes that read the
+// mon addresses from Rook's Secret each time.
 type clients struct {
 	cluster *cephCluster
 	disk    disk
@@ -60,7 +61,8 @@ func (c *cephCluster) startClients(ctx context.Context, pt point, d disk) *clien
 	var requestCtx context.Context
 	requestCtx, clients.end = context.WithCancel(ctx)
 	clients.done.Go(func() {
-		clients.output, clients.failed = c.shell.within(connectedTimeout).Run(ctx, nil, "python3", "-c", connectedClient, d.pool, d.image, stopFile)
+		clients.output, clients.failed = c.shell.within(connectedTimeout).Run(ctx, nil, "python3", "-c",
+			connectedClient, d.pool, d.image, stopFile)
 	})
 	clients.done.Go(func() {
 		for n := 0; requestCtx.Err() == nil; n++ {
@@ -74,8 +76,8 @@ func (c *cephCluster) startClients(ctx context.Context, pt point, d disk) *clien
 	return clients
 }
 
-// connectAndWrite runs one request with a new client, and takes a second or more. rados has no timeout of its own and can hang, so
-// it gets two attempts within maxPause.
+// connectAndWrite runs one request with a new client, and takes a second or more. rados has no timeout of its own and
+// can hang, so it gets two attempts within maxPause.
 func (c *clients) connectAndWrite(ctx context.Context, n int) request {
 	started := time.Now()
 	err := c.writeWithNewClient(ctx, fmt.Sprintf("write %d", n))

@@ -73,7 +73,8 @@ func (c *cluster) install(ctx context.Context, m member) error {
 	if err != nil {
 		return err
 	}
-	if _, err := envtest.InstallCRDs(c.node.Config, envtest.CRDInstallOptions{Paths: []string{crds}, ErrorIfPathMissing: true}); err != nil {
+	if _, err := envtest.InstallCRDs(c.node.Config,
+		envtest.CRDInstallOptions{Paths: []string{crds}, ErrorIfPathMissing: true}); err != nil {
 		return fmt.Errorf("install cert-manager's CRDs in %s: %w", m.id, err)
 	}
 	if err := mcsstandin.Install(c.node.Config, mcsstandin.V024.MCSVersions()); err != nil {
@@ -83,7 +84,8 @@ func (c *cluster) install(ctx context.Context, m member) error {
 		return err
 	}
 	c.mcs, err = mcsstandin.Start(ctx, mcsstandin.Options{
-		Config: c.node.Config, ClusterID: m.id, GlobalCIDR: c.global, Peers: []mcsstandin.Peer{m.peer}, Release: mcsstandin.V024,
+		Config: c.node.Config, ClusterID: m.id, GlobalCIDR: c.global, Peers: []mcsstandin.Peer{m.peer},
+		Release:    mcsstandin.V024,
 		DNSAddress: net.JoinHostPort(c.node.NodeIP.String(), "53"), Inside: c.node.InNetNS,
 	})
 	if err != nil {
@@ -108,7 +110,8 @@ func withShortSettle(install []byte) []byte {
 
 // waitForRollout waits for a Deployment. Its error contains the state and the logs of the pods.
 func (c *cluster) waitForRollout(ctx context.Context, namespace, deployment string) error {
-	_, err := c.node.Kubectl(ctx, nil, "-n", namespace, "rollout", "status", deployment, "--timeout="+process.HangTimeout.String())
+	_, err := c.node.Kubectl(ctx, nil, "-n", namespace, "rollout", "status", deployment,
+		"--timeout="+process.HangTimeout.String())
 	if err == nil {
 		return nil
 	}
@@ -118,7 +121,8 @@ func (c *cluster) waitForRollout(ctx context.Context, namespace, deployment stri
 }
 
 type paths struct {
-	// root has the files of the run, programs those that are built once, and image is the image archive of rook-clusterset.
+	// root has the files of the run, programs those that are built once, and image is the image archive of
+	// rook-clusterset.
 	root, programs, image string
 }
 

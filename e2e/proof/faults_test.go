@@ -62,22 +62,50 @@ func faults(l lab) []fault {
 	return []fault{
 		{"no fault", nil, nil, both, 0, []probe.Verdict{probe.OK, probe.OK, probe.OK, probe.OK}},
 		{"no route", nil, nil, []string{"mon=242.9.0.10"}, 1, []probe.Verdict{probe.NotRouted, probe.NotRouted}},
-		{"no process listens", nil, nil, []string{"mon=" + labUnused}, 1, []probe.Verdict{probe.ConnRefused, probe.ConnRefused}},
-		{"a firewall drops packets", drop, undoDrop, both, 1, []probe.Verdict{probe.ConnSwallowed, probe.ConnSwallowed, probe.OK, probe.OK}},
-		{"a web server at the port of a mon", nil, nil, []string{"mon=" + labWeb + ":3300"}, 1, []probe.Verdict{probe.OtherServer}},
-		{"a mon at the address of an OSD", nil, nil, []string{"osd=" + labMon + ":3300"}, 1, []probe.Verdict{probe.WrongDaemon}},
-		{"the OSD advertises another global IP", nil, nil, []string{"osd=" + labOther}, 1, []probe.Verdict{probe.AdvertisesOther, probe.AdvertisesOther}},
+		{
+			"no process listens", nil, nil,
+			[]string{"mon=" + labUnused},
+			1,
+			[]probe.Verdict{probe.ConnRefused, probe.ConnRefused},
+		},
+		{
+			"a firewall drops packets", drop, undoDrop, both, 1,
+			[]probe.Verdict{probe.ConnSwallowed, probe.ConnSwallowed, probe.OK, probe.OK},
+		},
+		{
+			"a web server at the port of a mon", nil, nil,
+			[]string{"mon=" + labWeb + ":3300"},
+			1,
+			[]probe.Verdict{probe.OtherServer},
+		},
+		{
+			"a mon at the address of an OSD", nil, nil,
+			[]string{"osd=" + labMon + ":3300"},
+			1,
+			[]probe.Verdict{probe.WrongDaemon},
+		},
+		{
+			"the OSD advertises another global IP", nil, nil,
+			[]string{"osd=" + labOther},
+			1,
+			[]probe.Verdict{probe.AdvertisesOther, probe.AdvertisesOther},
+		},
 		{"the source address is not global", setSource(labLocal), setSource(labEgress), both, 0, []probe.Verdict{
 			probe.EgressNotGlobal, probe.EgressNotGlobal, probe.EgressNotGlobal, probe.EgressNotGlobal,
 		}},
-		{"large packets are dropped", dropLarge, undoDropLarge, both, 1, []probe.Verdict{probe.LargeFramesLost, probe.OK, probe.LargeFramesLost, probe.OK}},
+		{
+			"large packets are dropped", dropLarge, undoDropLarge, both, 1,
+			[]probe.Verdict{probe.LargeFramesLost, probe.OK, probe.LargeFramesLost, probe.OK},
+		},
 		{"no fault again", nil, nil, both, 0, []probe.Verdict{probe.OK, probe.OK, probe.OK, probe.OK}},
 	}
 }
 
 // check runs the probe in west and compares its result.
 func (f fault) check(t *testing.T, l lab) {
-	args := append([]string{"netns", "exec", labWest, l.program, "probe", "-o", "json", "--timeout", "10s", "--global-cidr", "242.1.0.0/16"}, f.addresses...)
+	args := append([]string{
+		"netns", "exec", labWest, l.program, "probe", "-o", "json", "--timeout", "10s", "--global-cidr", "242.1.0.0/16",
+	}, f.addresses...)
 	out, err := exec.CommandContext(t.Context(), "ip", args...).Output()
 	code := 0
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok {

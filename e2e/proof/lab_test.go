@@ -54,16 +54,19 @@ func newLab(t *testing.T) lab {
 func (l lab) mount(lower, dir string) {
 	upper, work := filepath.Join(dir, "top", "upper"), filepath.Join(dir, "top", "work")
 	require.NoError(l.t, os.MkdirAll(filepath.Join(dir, "top"), 0o755))
-	l.runWithCleanup([]string{"mount", "-t", "tmpfs", "tmpfs", filepath.Join(dir, "top")}, "umount", "-l", filepath.Join(dir, "top"))
+	l.runWithCleanup([]string{"mount", "-t", "tmpfs", "tmpfs", filepath.Join(dir, "top")}, "umount", "-l",
+		filepath.Join(dir, "top"))
 	for _, d := range []string{upper, work, l.root} {
 		require.NoError(l.t, os.MkdirAll(d, 0o755))
 	}
 	overlay := fmt.Sprintf("lowerdir=%s,upperdir=%s,workdir=%s", lower, upper, work)
 	l.runWithCleanup([]string{"mount", "-t", "overlay", "-o", overlay, "overlay", l.root}, "umount", "-l", l.root)
 	for kind, where := range map[string]string{"proc": "proc", "tmpfs": "run"} {
-		l.runWithCleanup([]string{"mount", "-t", kind, kind, filepath.Join(l.root, where)}, "umount", "-l", filepath.Join(l.root, where))
+		l.runWithCleanup([]string{"mount", "-t", kind, kind, filepath.Join(l.root, where)}, "umount", "-l",
+			filepath.Join(l.root, where))
 	}
-	l.runWithCleanup([]string{"mount", "--bind", "/dev", filepath.Join(l.root, "dev")}, "umount", "-l", filepath.Join(l.root, "dev"))
+	l.runWithCleanup([]string{"mount", "--bind", "/dev", filepath.Join(l.root, "dev")}, "umount", "-l",
+		filepath.Join(l.root, "dev"))
 }
 
 // connect connects west with east, and routes global IPs like Globalnet.
@@ -83,7 +86,8 @@ func (l lab) connect() {
 	}
 	for _, global := range []string{labOSD, labOther} {
 		for _, chain := range []string{"PREROUTING", "OUTPUT"} {
-			l.in(labEast, "iptables", "-w", "-t", "nat", "-A", chain, "-d", global, "-j", "DNAT", "--to-destination", labPod)
+			l.in(labEast, "iptables", "-w", "-t", "nat", "-A", chain, "-d", global, "-j", "DNAT", "--to-destination",
+				labPod)
 		}
 	}
 	l.in(labEast, "ip", "route", "add", "242.1.0.0/16", "via", labLocal)
@@ -102,20 +106,26 @@ const monsAddresses = "[v2:" + labMon + ":3300,v1:" + labMon + ":6789]"
 
 func (l lab) startMon() {
 	l.ceph("ceph-authtool", "--create-keyring", "/keyring", "--gen-key", "--name=mon.", "--cap", "mon", "allow *")
-	l.ceph("ceph-authtool", "/keyring", "--gen-key", "--name=client.admin", "--cap", "mon", "allow *", "--cap", "osd", "allow *")
-	l.ceph("monmaptool", "--create", "--fsid=11111111-2222-3333-4444-555555555555", "--addv", "a", monsAddresses, "/monmap")
+	l.ceph("ceph-authtool", "/keyring", "--gen-key", "--name=client.admin", "--cap", "mon", "allow *", "--cap", "osd",
+		"allow *")
+	l.ceph("monmaptool", "--create", "--fsid=11111111-2222-3333-4444-555555555555", "--addv", "a", monsAddresses,
+		"/monmap")
 	l.ceph("ceph-mon", cephArgs("--mkfs", "--id=a", "--keyring=/keyring", "--monmap=/monmap", "--mon-data=/mon")...)
-	l.start("mon", "ceph-mon", cephArgs("-f", "--id=a", "--keyring=/keyring", "--mon-data=/mon", "--public-addr="+labMon)...)
+	l.start("mon", "ceph-mon",
+		cephArgs("-f", "--id=a", "--keyring=/keyring", "--mon-data=/mon", "--public-addr="+labMon)...)
 }
 
 func (l lab) startOSD() {
 	const uuid = "22222222-2222-3333-4444-555555555555"
 	admin := func(args ...string) []string {
-		return cephArgs(append([]string{"--name=client.admin", "--keyring=/keyring", "--connect-timeout=60"}, args...)...)
+		return cephArgs(
+			append([]string{"--name=client.admin", "--keyring=/keyring", "--connect-timeout=60"}, args...)...)
 	}
 	l.ceph("ceph", admin("osd", "new", uuid)...)
-	l.ceph("ceph", admin("auth", "get-or-create", "osd.0", "mon", "allow profile osd", "osd", "allow *", "-o", "/osd.keyring")...)
-	osd := cephArgs("--id=0", "--osd-data=/osd", "--keyring=/osd.keyring", "--osd-objectstore=memstore", "--memstore-device-bytes=67108864")
+	l.ceph("ceph",
+		admin("auth", "get-or-create", "osd.0", "mon", "allow profile osd", "osd", "allow *", "-o", "/osd.keyring")...)
+	osd := cephArgs("--id=0", "--osd-data=/osd", "--keyring=/osd.keyring", "--osd-objectstore=memstore",
+		"--memstore-device-bytes=67108864")
 	require.NoError(l.t, os.Mkdir(filepath.Join(l.root, "osd"), 0o755))
 	l.ceph("ceph-osd", append([]string{"--mkfs", "--osd-uuid=" + uuid}, osd...)...)
 	l.start("osd", "ceph-osd", append([]string{
@@ -138,7 +148,8 @@ func (l lab) ceph(program string, args ...string) string {
 // start runs a program in east until the test ends.
 func (l lab) start(what, program string, args ...string) {
 	ctx, end := context.WithCancel(context.WithoutCancel(l.t.Context()))
-	cmd := exec.CommandContext(ctx, "ip", append([]string{"netns", "exec", labEast, "chroot", l.root, program}, args...)...)
+	cmd := exec.CommandContext(ctx, "ip",
+		append([]string{"netns", "exec", labEast, "chroot", l.root, program}, args...)...)
 	cmd.Stdout, cmd.Stderr = io.Discard, io.Discard
 	require.NoError(l.t, cmd.Start(), what)
 	l.t.Cleanup(func() {

@@ -21,11 +21,12 @@ type linkEnd struct {
 	egress netip.Addr
 }
 
-// connect creates the link between both clusters. Each end only accepts packets from the range of its peer to its own range, and counts
-// the others.
+// connect creates the link between both clusters. Each end only accepts packets from the range of its peer to its own
+// range, and counts the others.
 func connect(ctx context.Context, east, west linkEnd) error {
 	peer := west.node.NetNS
-	if err := east.run(ctx, "ip", "link", "add", east.device, "type", "veth", "peer", "name", west.device, "netns", peer); err != nil {
+	if err := east.run(ctx, "ip", "link", "add", east.device, "type", "veth", "peer", "name", west.device, "netns",
+		peer); err != nil {
 		return err
 	}
 	if err := east.attach(ctx, west); err != nil {
@@ -43,9 +44,16 @@ func (e linkEnd) attach(ctx context.Context, peer linkEnd) error {
 		{"ip", "addr", "add", e.address.String() + "/30", "dev", e.device},
 		{"ip", "link", "set", e.device, "up"},
 		{"ip", "route", "add", peer.global.String(), "via", peer.address.String(), "dev", e.device, "onlink"},
-		// Globalnet does the same for packets without a global source address. This rule must precede those of kube-proxy.
-		{"iptables", "-w", "-t", "nat", "-I", "POSTROUTING", "1", "-o", e.device, "-j", "SNAT", "--to-source", e.egress.String()},
-		{"iptables", "-w", "-t", "raw", "-A", "PREROUTING", "-i", e.device, "!", "-s", peer.global.String(), "-j", "DROP"},
+		// Globalnet does the same for packets without a global source address. This rule must precede those of
+		// kube-proxy.
+		{
+			"iptables", "-w", "-t", "nat", "-I", "POSTROUTING", "1", "-o", e.device, "-j", "SNAT", "--to-source",
+			e.egress.String(),
+		},
+		{
+			"iptables", "-w", "-t", "raw", "-A", "PREROUTING", "-i", e.device, "!", "-s", peer.global.String(), "-j",
+			"DROP",
+		},
 		{"iptables", "-w", "-t", "raw", "-A", "PREROUTING", "-i", e.device, "!", "-d", e.global.String(), "-j", "DROP"},
 		{"iptables", "-w", "-t", "raw", "-A", "PREROUTING", "-i", e.device, "-j", "ACCEPT"},
 	} {

@@ -10,7 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// machine lists loop devices, network namespaces, links, iptables rules and mounts, one per line. A run must not change them.
+// machine lists loop devices, network namespaces, links, iptables rules and mounts, one per line. A run must not change
+// them.
 type machine []string
 
 func readMachine(t *testing.T) machine {
@@ -22,8 +23,10 @@ func readMachine(t *testing.T) machine {
 		}
 	}
 	for what, command := range map[string]string{
-		"loop device": "losetup --all --noheadings", "network namespace": "ip netns list", "link": "ip -o link show type veth",
-		"iptables rule": "iptables -S", "iptables nat rule": "iptables -t nat -S", "iptables raw rule": "iptables -t raw -S",
+		"loop device": "losetup --all --noheadings", "network namespace": "ip netns list",
+		"link":          "ip -o link show type veth",
+		"iptables rule": "iptables -S", "iptables nat rule": "iptables -t nat -S",
+		"iptables raw rule": "iptables -t raw -S",
 	} {
 		program := strings.Fields(command)
 		out, err := exec.CommandContext(t.Context(), program[0], program[1:]...).Output()

@@ -13,8 +13,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/recorder"
 )
 
-// maxPause is the time after which a client that waits for Ceph counts as failed. An election takes up to 15 s, and longer on a busy
-// machine.
+// maxPause is the time after which a client that waits for Ceph counts as failed. An election takes up to 15 s, and
+// longer on a busy machine.
 const maxPause = 2 * time.Minute
 
 // migrated is the image that clients use during the migration.
@@ -88,8 +88,9 @@ func checkClients(pt point, all []request) {
 	checkQuorumOverTime(pt, slices.DeleteFunc(slices.Clone(all), func(r request) bool { return r.Kind != "status" }))
 }
 
-// checkQuorumOverTime asserts that at most one mon was out of quorum. Exception: while a new mon joins, there is no quorum for a short time, because
-// the monmap already contains the new mon besides the removed one. Connected clients continue.
+// checkQuorumOverTime asserts that at most one mon was out of quorum. Exception: while a new mon joins, there is no
+// quorum for a short time, because the monmap already contains the new mon besides the removed one. Connected clients
+// continue.
 func checkQuorumOverTime(pt point, requests []request) {
 	fewest, slowest, since := requests[0].OSDsUp, 0.0, requests[0].Start
 	for _, r := range requests {
@@ -113,6 +114,7 @@ func (p *proof) mirrorMigrated(ctx context.Context, pt point, c *cephCluster) {
 	written := need(realceph.ImageSum(ctx, c.shell, migrated.pool, migrated.image))(pt)
 	started := time.Now()
 	require.NoError(pt, p.westCeph.waitForImage(ctx, migrated, written))
-	pt.logf("the data of the migration is in west after %.0fs, SHA-256 %s...", time.Since(started).Seconds(), written[:16])
+	pt.logf("the data of the migration is in west after %.0fs, SHA-256 %s...",
+		time.Since(started).Seconds(), written[:16])
 	c.writeAndMirror(ctx, pt, p.westCeph, migrated, writeSize)
 }

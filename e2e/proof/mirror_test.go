@@ -60,7 +60,8 @@ func (c *cephCluster) writeAndMirror(ctx context.Context, pt point, peer *cephCl
 	written := need(realceph.ImageSum(ctx, c.shell, d.pool, d.image))(pt)
 	started := time.Now()
 	require.NoError(pt, peer.waitForImage(ctx, d, written))
-	pt.logf("16 MiB of new data in %s are in %s after %.0fs, SHA-256 %s...", c.name, peer.name, time.Since(started).Seconds(), written[:16])
+	pt.logf("16 MiB of new data in %s are in %s after %.0fs, SHA-256 %s...",
+		c.name, peer.name, time.Since(started).Seconds(), written[:16])
 }
 
 func (c *cephCluster) waitForImage(ctx context.Context, d disk, sum string) error {

@@ -33,7 +33,8 @@ func (p *proof) restartPods(ctx context.Context, pt point) {
 	require.NoError(pt, until(ctx, func() error { return c.checkQuorum(ctx, inWest, "a", "b", "c") }))
 	again := need(realceph.MonDump(ctx, c.shell))(pt)
 	require.Equal(pt, mons, again)
-	pt.logf("mon.b: the pod IP changed from %s to %s, and the mon is in quorum at %s again", before, after, mons["b"].Addr())
+	pt.logf("mon.b: the pod IP changed from %s to %s, and the mon is in quorum at %s again",
+		before, after, mons["b"].Addr())
 
 	osds := need(realceph.OSDDump(ctx, c.shell))(pt)
 	before, after = c.deletePod(ctx, pt, osdLabels("1"))
@@ -47,7 +48,8 @@ func (p *proof) restartPods(ctx context.Context, pt point) {
 		}
 		return err
 	}))
-	pt.logf("osd.1: the pod IP changed from %s to %s, and the OSD is up at %s again", before, after, osds["1"].Public.V2)
+	pt.logf("osd.1: the pod IP changed from %s to %s, and the OSD is up at %s again",
+		before, after, osds["1"].Public.V2)
 	p.reachAllDaemons(ctx, pt, inWest)
 	p.writeFromWest(ctx, pt, inWest, "after-the-pods")
 	p.scaleWebhook(ctx, pt, 2)
@@ -65,10 +67,12 @@ func (p *proof) writeFromWest(ctx context.Context, pt point, inWest shell, objec
 }
 
 func (p *proof) scaleWebhook(ctx context.Context, pt point, replicas int) {
-	need(p.east.node.Kubectl(ctx, nil, "-n", "rook-clusterset", "scale", "deployment/rook-clusterset", fmt.Sprintf("--replicas=%d", replicas)))(pt)
+	need(p.east.node.Kubectl(ctx, nil, "-n", "rook-clusterset", "scale", "deployment/rook-clusterset",
+		fmt.Sprintf("--replicas=%d", replicas)))(pt)
 	require.NoError(pt, p.east.waitForRollout(ctx, "rook-clusterset", "deployment/rook-clusterset"))
 	if replicas == 0 {
-		need(p.east.node.Kubectl(ctx, nil, "-n", "rook-clusterset", "wait", "--for=delete", "pod", "--all", "--timeout="+process.HangTimeout.String()))(pt)
+		need(p.east.node.Kubectl(ctx, nil, "-n", "rook-clusterset", "wait", "--for=delete", "pod", "--all",
+			"--timeout="+process.HangTimeout.String()))(pt)
 	}
 }
 

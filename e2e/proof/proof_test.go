@@ -1,5 +1,5 @@
-// Package proof_test tests rook-clusterset with real Ceph, in two Kubernetes clusters with the same pod and service networks. Only global
-// IPs are routed between them. docs/proof.md describes the test.
+// Package proof_test tests rook-clusterset with real Ceph, in two Kubernetes clusters with the same pod and service
+// networks. Only global IPs are routed between them. docs/proof.md describes the test.
 package proof_test
 
 import (
@@ -93,7 +93,8 @@ func (p *proof) startClusters(ctx context.Context, pt point) {
 	var err error
 	p.east, p.west, err = both(func(_ int, m member) (*cluster, error) { return startNode(ctx, m, p.paths) })
 	require.NoError(pt, err)
-	pt.logf("both nodes are Ready after %.0fs, with pods in 10.244.0.0/24 and Services in 10.96.0.0/16", time.Since(started).Seconds())
+	pt.logf("both nodes are Ready after %.0fs, with pods in 10.244.0.0/24 and Services in 10.96.0.0/16",
+		time.Since(started).Seconds())
 	require.NoError(pt, connect(ctx, p.east.linkEnd, p.west.linkEnd))
 
 	installed := time.Now()
@@ -103,10 +104,12 @@ func (p *proof) startClusters(ctx context.Context, pt point) {
 	})
 	require.NoError(pt, err)
 	mcsstandin.Join(p.east.mcs, p.west.mcs)
-	pt.logf("after kubectl apply -f manifests/install.yaml, all replicas are Ready after %.0fs", time.Since(installed).Seconds())
+	pt.logf("after kubectl apply -f manifests/install.yaml, all replicas are Ready after %.0fs",
+		time.Since(installed).Seconds())
 }
 
-// both runs a function for both clusters in parallel. It returns the results even after an error, so that they can be cleaned up.
+// both runs a function for both clusters in parallel. It returns the results even after an error, so that they can be
+// cleaned up.
 func both[T any](do func(i int, m member) (T, error)) (east, west T, err error) {
 	var results [2]T
 	var group errgroup.Group

@@ -33,7 +33,8 @@ const (
 func (p *proof) createCephClusters(ctx context.Context, pt point) {
 	var err error
 	p.eastCeph, p.westCeph, err = both(func(i int, m member) (*cephCluster, error) {
-		return createCephCluster(ctx, [2]*cluster{p.east, p.west}[i], p.report, clusterOptions{name: m.id, namespace: cephNamespace, enabled: true})
+		return createCephCluster(ctx, [2]*cluster{p.east, p.west}[i], p.report,
+			clusterOptions{name: m.id, namespace: cephNamespace, enabled: true})
 	})
 	require.NoError(pt, err)
 	for _, c := range []*cephCluster{p.eastCeph, p.westCeph} {
@@ -68,7 +69,8 @@ func (c *cephCluster) checkAddresses(ctx context.Context, pt point) {
 		own := netip.MustParseAddr(pod.Status.PodIP)
 		c.global(pt, "rook-ceph-osd-"+id, osds[id].Public.Addr())
 		for what, address := range map[string]realceph.Addresses{
-			"cluster": osds[id].Cluster, "heartbeat_front": osds[id].HeartbeatFront, "heartbeat_back": osds[id].HeartbeatBack,
+			"cluster": osds[id].Cluster, "heartbeat_front": osds[id].HeartbeatFront,
+			"heartbeat_back": osds[id].HeartbeatBack,
 		} {
 			require.Equal(pt, own.String(), address.Addr().String(), "the %s address of osd.%s in %s", what, id, c.name)
 		}
@@ -77,7 +79,8 @@ func (c *cephCluster) checkAddresses(ctx context.Context, pt point) {
 	pt.logf("%s: ceph osd dump: %s", c.name, join(texts))
 }
 
-// checkUse asserts that a client can use the Ceph cluster, and that no stored object ever had a wrong address of a running mon.
+// checkUse asserts that a client can use the Ceph cluster, and that no stored object ever had a wrong address of a
+// running mon.
 func (c *cephCluster) checkUse(ctx context.Context, pt point) {
 	require.NoError(pt, realceph.CreatePool(ctx, c.shell, pool))
 	text := "written in " + c.name
@@ -90,7 +93,8 @@ func (c *cephCluster) checkUse(ctx context.Context, pt point) {
 	require.Equal(pt, []string{"a", "b", "c"}, c.recorder.Mons())
 	require.Empty(pt, c.recorder.StaleClusterIPs(), "ClusterIPs of running mons in stored objects")
 	require.Equal(pt, 1, c.operator.Journal().Refusals()["ConfigMap"], "rejected writes of Rook in %s", c.name)
-	pt.logf("%s: one write of Rook was rejected, its memory is correct, and no stored object had the ClusterIP of a running mon", c.name)
+	pt.logf("%s: one write of Rook was rejected, its memory is correct, and no stored object had the ClusterIP of a "+
+		"running mon", c.name)
 }
 
 // reachEast uses east from a pod in west, and checks that only global IPs are reachable.
@@ -120,7 +124,8 @@ func (p *proof) reachEast(ctx context.Context, pt point) {
 	require.Equal(pt, sumOf(data), there)
 	here := need(realceph.ObjectSum(ctx, p.eastCeph.shell, pool, "big"))(pt)
 	require.Equal(pt, sumOf(data), here)
-	pt.logf("64 MiB written (%.1fs) and read (%.1fs) from west, SHA-256 %s... in west and in east", put.Seconds(), get.Seconds(), there[:16])
+	pt.logf("64 MiB written (%.1fs) and read (%.1fs) from west, SHA-256 %s... in west and in east",
+		put.Seconds(), get.Seconds(), there[:16])
 
 	p.reachAllDaemons(ctx, pt, inWest)
 	p.checkOtherAddresses(ctx, pt, inWest)
@@ -171,12 +176,14 @@ func (p *proof) checkOtherAddresses(ctx context.Context, pt point, inWest shell)
 	p.checkFirewall(ctx, pt)
 }
 
-// checkFirewall sends a packet from west to a pod IP in east, with an extra route, and checks that the firewall drops it.
+// checkFirewall sends a packet from west to a pod IP in east, with an extra route, and checks that the firewall drops
+// it.
 func (p *proof) checkFirewall(ctx context.Context, pt point) {
 	const podIP = "10.244.0.250"
 	route := []string{podIP + "/32", "via", p.east.address.String(), "dev", p.west.device, "onlink"}
 	require.NoError(pt, p.west.run(ctx, "ip", append([]string{"route", "add"}, route...)...))
-	out, err := p.west.node.Command(ctx, "timeout", "3", "bash", "-c", "exec 3<>/dev/tcp/"+podIP+"/3300").CombinedOutput()
+	out, err := p.west.node.Command(ctx, "timeout", "3", "bash", "-c", "exec 3<>/dev/tcp/"+podIP+"/3300").
+		CombinedOutput()
 	require.Error(pt, err, string(out))
 	require.NoError(pt, p.west.run(ctx, "ip", append([]string{"route", "del"}, route...)...))
 	t := need(p.east.traffic(ctx))(pt)
@@ -188,17 +195,20 @@ func (p *proof) checkFirewall(ctx context.Context, pt point) {
 func (c *cephCluster) localAddresses(ctx context.Context, pt point, mon string) map[string]netip.Addr {
 	pod := need(c.podOf(ctx, map[string]string{"app": "rook-ceph-mon", "mon": mon}))(pt)
 	service := &corev1.Service{}
-	require.NoError(pt, c.node.Client.Get(ctx, client.ObjectKey{Namespace: c.namespace, Name: "rook-ceph-mon-" + mon}, service))
+	require.NoError(pt,
+		c.node.Client.Get(ctx, client.ObjectKey{Namespace: c.namespace, Name: "rook-ceph-mon-" + mon}, service))
 	return map[string]netip.Addr{
 		"the pod IP":    netip.MustParseAddr(pod.Status.PodIP),
 		"the ClusterIP": netip.MustParseAddr(service.Spec.ClusterIP),
 	}
 }
 
-// failWithoutProduct creates a Ceph cluster in east that rook-clusterset does not manage, and fails to reach it from west.
+// failWithoutProduct creates a Ceph cluster in east that rook-clusterset does not manage, and fails to reach it from
+// west.
 func (p *proof) failWithoutProduct(ctx context.Context, pt point) {
 	var err error
-	p.plain, err = createCephCluster(ctx, p.east, p.report, clusterOptions{name: "plain", namespace: plainNamespace, fastFailover: true})
+	p.plain, err = createCephCluster(ctx, p.east, p.report,
+		clusterOptions{name: "plain", namespace: plainNamespace, fastFailover: true})
 	require.NoError(pt, err)
 	need(p.plain.shell.Run(ctx, nil, "ceph", "fsid"))(pt)
 	pt.logf("a client in east reaches the mons at %s", p.plain.shell.access.monHost)
@@ -211,7 +221,8 @@ func (p *proof) failWithoutProduct(ctx context.Context, pt point) {
 	global := p.east.export(ctx, pt, plainNamespace, "rook-ceph-mon-a")
 	require.NoError(pt, until(ctx, func() error { return inWest.connects(ctx, global) }))
 	inWest.at(global).doesNotReach(ctx, pt)
-	pt.logf("nor with a ServiceExport: the mon accepts connections at %s, but does not answer, because it advertises another address", global)
+	pt.logf("nor with a ServiceExport: the mon accepts connections at %s, but does not answer, because it advertises "+
+		"another address", global)
 	need(p.east.node.Kubectl(ctx, nil, "-n", plainNamespace, "delete", "serviceexport", "rook-ceph-mon-a"))(pt)
 }
 
@@ -223,7 +234,9 @@ func (s shell) connects(ctx context.Context, address netip.Addr) error {
 
 // export exports a Service and returns its global IP.
 func (c *cluster) export(ctx context.Context, pt point, namespace, service string) netip.Addr {
-	manifest := fmt.Sprintf("apiVersion: multicluster.x-k8s.io/v1alpha1\nkind: ServiceExport\nmetadata: {namespace: %s, name: %s}\n", namespace, service)
+	manifest := fmt.Sprintf(
+		"apiVersion: multicluster.x-k8s.io/v1alpha1\nkind: ServiceExport\nmetadata: {namespace: %s, name: %s}\n",
+		namespace, service)
 	need(c.node.Kubectl(ctx, []byte(manifest), "apply", "-f", "-"))(pt)
 	var global netip.Addr
 	require.NoError(pt, until(ctx, func() error {

@@ -15,24 +15,27 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/realceph"
 )
 
-// useUnreadyOSD keeps the pod of a running OSD from becoming Ready. Ceph sends clients to it all the same, so its Service must lead to it.
-// The clients are new pods, because an established connection does not need an endpoint.
+// useUnreadyOSD keeps the pod of a running OSD from becoming Ready. Ceph sends clients to it all the same, so its
+// Service must lead to it. The clients are new pods, because an established connection does not need an endpoint.
 func (p *proof) useUnreadyOSD(ctx context.Context, pt point) {
 	const id = "2"
 	c := p.eastCeph
 	// Nobody sets the condition of this gate.
 	gate := `{"spec":{"template":{"spec":{"readinessGates":[{"conditionType":"example.com/never"}]}}}}`
-	need(c.node.Kubectl(ctx, nil, "-n", c.namespace, "patch", "deployment", "rook-ceph-osd-"+id, "--type=merge", "-p", gate))(pt)
+	need(c.node.Kubectl(ctx, nil, "-n", c.namespace, "patch", "deployment", "rook-ceph-osd-"+id, "--type=merge", "-p",
+		gate))(pt)
 	require.NoError(pt, until(ctx, func() error { return c.checkUpButNotReady(ctx, id) }))
 
 	object := c.objectWithPrimary(ctx, pt, id)
 	for _, from := range []*cephCluster{p.eastCeph, p.westCeph} {
-		client := need(startToolbox(ctx, from.node, from.namespace, "new-client"))(pt).to(c.shell.access).within(time.Minute)
+		client := need(startToolbox(ctx, from.node, from.namespace, "new-client"))(pt).to(c.shell.access).
+			within(time.Minute)
 		text := "written in " + from.name
 		started := time.Now()
 		require.NoError(pt, realceph.PutObject(ctx, client, pool, object, strings.NewReader(text)))
 		require.Equal(pt, sumOf([]byte(text)), need(realceph.ObjectSum(ctx, client, pool, object))(pt))
-		pt.logf("a new pod in %s wrote and read an object of osd.%s in %.1fs", from.name, id, time.Since(started).Seconds())
+		pt.logf("a new pod in %s wrote and read an object of osd.%s in %.1fs",
+			from.name, id, time.Since(started).Seconds())
 	}
 	require.NoError(pt, c.checkUpButNotReady(ctx, id))
 }

@@ -27,7 +27,9 @@ var keyLine = regexp.MustCompile(`key\s*=\s*(\S+)`)
 // readAccess reads them from the Secrets of Rook.
 func readAccess(ctx context.Context, c client.Reader, namespace string) (access, error) {
 	var config, keyring corev1.Secret
-	for name, secret := range map[string]*corev1.Secret{"rook-ceph-config": &config, "rook-ceph-admin-keyring": &keyring} {
+	for name, secret := range map[string]*corev1.Secret{
+		"rook-ceph-config": &config, "rook-ceph-admin-keyring": &keyring,
+	} {
 		if err := c.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, secret); err != nil {
 			return access{}, fmt.Errorf("read the credentials of the Ceph cluster in %s: %w", namespace, err)
 		}
@@ -53,7 +55,8 @@ type shell struct {
 func (s shell) Run(ctx context.Context, stdin io.Reader, args ...string) (string, error) {
 	command := []string{
 		"timeout", "--kill-after=5", strconv.Itoa(int(cmp.Or(s.timeout, 2*time.Minute).Seconds())),
-		"env", "CEPH_CONF=/dev/null", "CEPH_ARGS=--name=client.admin --mon-host=" + s.access.monHost + " --key=" + s.access.key + s.flags,
+		"env", "CEPH_CONF=/dev/null",
+		"CEPH_ARGS=--name=client.admin --mon-host=" + s.access.monHost + " --key=" + s.access.key + s.flags,
 	}
 	return s.node.Exec(ctx, s.namespace, s.pod, "toolbox", stdin, append(command, args...)...)
 }
@@ -92,6 +95,7 @@ func startToolbox(ctx context.Context, n *node.Node, namespace, name string) (sh
 	if err := n.Client.Create(ctx, pod); err != nil {
 		return shell{}, fmt.Errorf("create the toolbox of %s: %w", namespace, err)
 	}
-	_, err := n.Kubectl(ctx, nil, "-n", namespace, "wait", "--for=condition=Ready", "pod/"+s.pod, "--timeout="+process.HangTimeout.String())
+	_, err := n.Kubectl(ctx, nil, "-n", namespace, "wait", "--for=condition=Ready", "pod/"+s.pod,
+		"--timeout="+process.HangTimeout.String())
 	return s, err
 }

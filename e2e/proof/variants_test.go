@@ -34,7 +34,8 @@ var variants = []variant{
 // trySimplerWays starts a mon in each way, and checks whether it answers at its global IP.
 func (p *proof) trySimplerWays(ctx context.Context, pt point) {
 	template := &appsv1.Deployment{}
-	require.NoError(pt, p.east.node.Client.Get(ctx, client.ObjectKey{Namespace: plainNamespace, Name: "rook-ceph-mon-a"}, template))
+	require.NoError(pt,
+		p.east.node.Client.Get(ctx, client.ObjectKey{Namespace: plainNamespace, Name: "rook-ceph-mon-a"}, template))
 	for _, v := range variants {
 		pt.Run(v.name, func(t *testing.T) { p.tryVariant(ctx, point{T: t, report: pt.report}, v, template) })
 	}
@@ -53,7 +54,8 @@ func (p *proof) tryVariant(ctx context.Context, pt point, v variant, template *a
 		inEast.at(m.global).doesNotReach(ctx, pt)
 		// By now it would have joined its monmap.
 		status := need(m.status(ctx))(pt)
-		require.True(pt, status.Rank < 0 || status.address() == m.clusterIP, "rank %d at %s", status.Rank, status.address())
+		require.True(pt, status.Rank < 0 || status.address() == m.clusterIP,
+			"rank %d at %s", status.Rank, status.address())
 		known := "no address"
 		if address := status.address(); address.IsValid() {
 			known = "its ClusterIP " + address.String()
@@ -84,7 +86,9 @@ func (p *proof) startMon(ctx context.Context, pt point, v variant, template *app
 	c := p.east.node.Client
 	m := testMon{cluster: p.east, namespace: "naive-" + v.name}
 	require.NoError(pt, c.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: m.namespace}}))
-	require.NoError(pt, c.Create(ctx, &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: m.namespace, Name: "rook-ceph-default"}}))
+	require.NoError(
+		pt, c.Create(ctx,
+			&corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: m.namespace, Name: "rook-ceph-default"}}))
 	copied := func(o client.Object, meta *metav1.ObjectMeta, name string, edit func()) {
 		require.NoError(pt, c.Get(ctx, client.ObjectKey{Namespace: plainNamespace, Name: name}, o))
 		*meta = metav1.ObjectMeta{Namespace: m.namespace, Name: name}
@@ -92,7 +96,9 @@ func (p *proof) startMon(ctx context.Context, pt point, v variant, template *app
 		require.NoError(pt, c.Create(ctx, o))
 	}
 	service := &corev1.Service{}
-	copied(service, &service.ObjectMeta, template.Name, func() { service.Spec.ClusterIP, service.Spec.ClusterIPs = "", nil })
+	copied(service, &service.ObjectMeta, template.Name, func() {
+		service.Spec.ClusterIP, service.Spec.ClusterIPs = "", nil
+	})
 	m.clusterIP = netip.MustParseAddr(service.Spec.ClusterIP)
 	m.global = p.east.export(ctx, pt, m.namespace, service.Name)
 
@@ -102,7 +108,8 @@ func (p *proof) startMon(ctx context.Context, pt point, v variant, template *app
 		copied(secret, &secret.ObjectMeta, name, func() {
 			if _, ok := secret.Data["mon_host"]; ok {
 				// The mon must not find the two other mons of the original cluster.
-				secret.Data["mon_host"], secret.Data["mon_initial_members"] = []byte(monHost(address[v.monHost])), []byte("a")
+				secret.Data["mon_host"], secret.Data["mon_initial_members"] = []byte(monHost(address[v.monHost])),
+					[]byte("a")
 			}
 		})
 	}
@@ -116,7 +123,8 @@ func (p *proof) startMon(ctx context.Context, pt point, v variant, template *app
 		for i := range containers {
 			for j, arg := range containers[i].Args {
 				if strings.HasPrefix(arg, "--public-addr=") {
-					containers[i].Args[j] = "--public-addr=" + address[slices.Contains(v.containers, containers[i].Name)].String()
+					containers[i].Args[j] = "--public-addr=" +
+						address[slices.Contains(v.containers, containers[i].Name)].String()
 				}
 			}
 		}

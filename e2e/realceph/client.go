@@ -1,7 +1,8 @@
-// Package realceph replaces the simulated Ceph of package rookstandin with real Ceph. It runs the operator's commands with the program ceph, and has
-// functions for the tasks of an admin.
+// Package realceph replaces the simulated Ceph of package rookstandin with real Ceph. It runs the operator's commands
+// with the program ceph, and has functions for the tasks of an admin.
 //
-// The caller decides where programs run: a Runner runs commands of the operator outside of pods, and a Client runs commands in a pod.
+// The caller decides where programs run: a Runner runs commands of the operator outside of pods, and a Client runs
+// commands in a pod.
 package realceph
 
 import (
@@ -12,8 +13,8 @@ import (
 	"strings"
 )
 
-// Client runs a program of Ceph, which is the first of args, with access to a cluster, and returns its standard output. Errors contain the
-// command and its standard error.
+// Client runs a program of Ceph, which is the first of args, with access to a cluster, and returns its standard output.
+// Errors contain the command and its standard error.
 type Client interface {
 	Run(ctx context.Context, stdin io.Reader, args ...string) (string, error)
 }

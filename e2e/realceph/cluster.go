@@ -22,16 +22,19 @@ var smallMachine string
 
 // ConfigOverride returns the ConfigMap with the ceph.conf. It must exist before the CephCluster.
 func ConfigOverride(namespace string) *corev1.ConfigMap {
-	// Without these object classes, OSDs do not support RBD images. Debian's default path is relative, but Rook's containers have another
-	// working directory.
+	// Without these object classes, OSDs do not support RBD images. Debian's default path is relative, but Rook's
+	// containers have another working directory.
 	machine := map[string]string{"amd64": "x86_64", "arm64": "aarch64"}[runtime.GOARCH]
 	return &corev1.ConfigMap{
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: rookstandin.ConfigOverride},
-		Data:       map[string]string{"config": smallMachine + "osd_class_dir = /usr/lib/" + machine + "-linux-gnu/rados-classes\n"},
+		Data: map[string]string{
+			"config": smallMachine + "osd_class_dir = /usr/lib/" + machine + "-linux-gnu/rados-classes\n",
+		},
 	}
 }
 
-// OneNode adapts a CephCluster to a single node. It disables the probes, because they start a Python program every few seconds.
+// OneNode adapts a CephCluster to a single node. It disables the probes, because they start a Python program every few
+// seconds.
 func OneNode(image, dataDir string) func(spec map[string]any) {
 	return func(spec map[string]any) {
 		spec["cephVersion"] = map[string]any{"image": image, "allowUnsupported": true}

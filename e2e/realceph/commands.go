@@ -97,7 +97,8 @@ func (c Commands) NewOSD(ctx context.Context, access ceph.Access, id, uuid strin
 	return nil
 }
 
-// query runs a command of the mons, as a new client. The program ceph needs much more CPU time, because it parses the list of all commands.
+// query runs a command of the mons, as a new client. The program ceph needs much more CPU time, because it parses the
+// list of all commands.
 const query = `
 import json, rados, signal, sys
 signal.alarm(` + connectTimeout + `)
@@ -117,12 +118,14 @@ func (c Commands) ceph(ctx context.Context, access ceph.Access, args ...string) 
 
 // run runs a client as client.admin.
 func (c Commands) run(ctx context.Context, program []string, access ceph.Access, args ...string) ([]byte, error) {
-	cmd := c.Run(ctx, program[0], slices.Concat(program[1:], []string{"--mon-host=" + access.MonHost(), "--key=" + access.AdminKey}, args)...)
+	cmd := c.Run(ctx, program[0],
+		slices.Concat(program[1:], []string{"--mon-host=" + access.MonHost(), "--key=" + access.AdminKey}, args)...)
 	var stderr bytes.Buffer
 	cmd.Stderr = &stderr
 	out, err := cmd.Output()
 	if err != nil {
-		return nil, fmt.Errorf("run ceph %s at %s: %w: %s", strings.Join(args, " "), access.MonHost(), err, strings.TrimSpace(stderr.String()))
+		return nil, fmt.Errorf("run ceph %s at %s: %w: %s",
+			strings.Join(args, " "), access.MonHost(), err, strings.TrimSpace(stderr.String()))
 	}
 	return out, nil
 }

@@ -18,7 +18,8 @@ var mirrorDaemon = template.Must(template.New("mirror").Parse(mirrorText))
 
 // MirrorDaemon returns the manifest of the mirror daemon.
 func MirrorDaemon(ctx context.Context, c Client, namespace, image string) ([]byte, error) {
-	key, err := c.Run(ctx, nil, "ceph", "auth", "get-or-create-key", "client.rbd-mirror.a", "mon", "profile rbd-mirror", "osd", "profile rbd")
+	key, err := c.Run(ctx, nil, "ceph", "auth", "get-or-create-key", "client.rbd-mirror.a", "mon", "profile rbd-mirror",
+		"osd", "profile rbd")
 	if err != nil {
 		return nil, err
 	}
@@ -51,8 +52,8 @@ func ImportToken(ctx context.Context, c Client, pool, siteName, token string) er
 	return err
 }
 
-// FailOver demotes an image on one side, and promotes it on the other without data loss. It waits until all changes are replayed, and until the
-// demotion has arrived; otherwise, the image would have a split brain.
+// FailOver demotes an image on one side, and promotes it on the other without data loss. It waits until all changes are
+// replayed, and until the demotion has arrived; otherwise, the image would have a split brain.
 func FailOver(ctx context.Context, from, to Client, pool, image string) error {
 	if err := awaitMirror(ctx, to, pool, image, "up+replaying", `"entries_behind_primary":0`); err != nil {
 		return err
@@ -75,7 +76,8 @@ func awaitMirror(ctx context.Context, c Client, pool, image, state, description 
 		}
 		err := runJSON(ctx, c, &now, "rbd", "mirror", "image", "status", pool+"/"+image)
 		if err == nil && (now.State != state || !strings.Contains(now.Description, description)) {
-			err = fmt.Errorf("the mirror of image %s/%s is %s (%s), not %s (%s)", pool, image, now.State, now.Description, state, description)
+			err = fmt.Errorf("the mirror of image %s/%s is %s (%s), not %s (%s)",
+				pool, image, now.State, now.Description, state, description)
 		}
 		return err
 	})

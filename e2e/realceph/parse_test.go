@@ -13,10 +13,13 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/ceph"
 )
 
-const quorumStatus = `{"election_epoch":8,"quorum":[0,1],"quorum_names":["a","b"],"quorum_leader_name":"a","quorum_age":3,
+const quorumStatus = `{"election_epoch":8,"quorum":[0,1],"quorum_names":["a","b"],"quorum_leader_name":"a",
+  "quorum_age":3,
 "monmap":{"epoch":2,"fsid":"264adfcd-027a-4c37-91cc-e27b1b9b6755","mons":[
-{"rank":0,"name":"a","public_addrs":{"addrvec":[{"type":"v2","addr":"242.0.0.1:3300","nonce":0},{"type":"v1","addr":"242.0.0.1:6789","nonce":0}]},"addr":"242.0.0.1:6789/0"},
-{"rank":1,"name":"b","public_addrs":{"addrvec":[{"type":"v2","addr":"[fd00::2]:3300","nonce":0}]},"addr":"[fd00::2]:3300/0"}]}}`
+{"rank":0,"name":"a","public_addrs":{"addrvec":[{"type":"v2","addr":"242.0.0.1:3300","nonce":0},
+  {"type":"v1","addr":"242.0.0.1:6789","nonce":0}]},"addr":"242.0.0.1:6789/0"},
+{"rank":1,"name":"b","public_addrs":{"addrvec":[{"type":"v2","addr":"[fd00::2]:3300","nonce":0}]},
+  "addr":"[fd00::2]:3300/0"}]}}`
 
 func TestQuorumStatusUsesTheGivenAddresses(t *testing.T) {
 	var ran []string
@@ -25,21 +28,26 @@ func TestQuorumStatusUsesTheGivenAddresses(t *testing.T) {
 		return exec.CommandContext(ctx, "printf", "%s", quorumStatus)
 	}}
 	quorum, err := commands.QuorumStatus(t.Context(), ceph.Access{
-		Dial: []netip.AddrPort{netip.MustParseAddrPort("242.0.0.1:6789"), netip.MustParseAddrPort("[fd00::2]:3300")}, AdminKey: "K",
+		Dial: []netip.AddrPort{
+			netip.MustParseAddrPort("242.0.0.1:6789"), netip.MustParseAddrPort("[fd00::2]:3300"),
+		},
+		AdminKey: "K",
 	})
 	require.NoError(t, err)
 	require.Equal(t, ceph.Quorum{
 		Monmap:  map[string]netip.Addr{"a": netip.MustParseAddr("242.0.0.1"), "b": netip.MustParseAddr("fd00::2")},
 		Members: []string{"a", "b"},
 	}, quorum)
-	require.Contains(t, strings.Join(ran, " "), "--mon-host=[v2:242.0.0.1:3300,v1:242.0.0.1:6789],[v2:[fd00::2]:3300] --key=K quorum_status")
+	require.Contains(t, strings.Join(ran, " "),
+		"--mon-host=[v2:242.0.0.1:3300,v1:242.0.0.1:6789],[v2:[fd00::2]:3300] --key=K quorum_status")
 }
 
 func TestHealthIncludesMutedChecks(t *testing.T) {
 	commands := Commands{Run: func(ctx context.Context, _ string, _ ...string) *exec.Cmd {
 		return exec.CommandContext(ctx, "echo", `{"quorum_names":["a","b"],"health":{"status":"HEALTH_WARN","checks":{
 "MON_DOWN":{"severity":"HEALTH_WARN","summary":{"message":"1/3 mons down, quorum a,b","count":1},"muted":false},
-"MGR_MODULE_ERROR":{"severity":"HEALTH_ERR","summary":{"message":"a module has failed","count":1},"muted":true}},"mutes":[]}}`)
+"MGR_MODULE_ERROR":{"severity":"HEALTH_ERR","summary":{"message":"a module has failed","count":1},"muted":true}},
+  "mutes":[]}}`)
 	}}
 	health, err := commands.Health(t.Context(), ceph.Access{})
 	require.NoError(t, err)
@@ -64,5 +72,6 @@ func TestNewOSDHasNoAddress(t *testing.T) {
 }
 
 func TestImageDiff(t *testing.T) {
-	require.Equal(t, "rbd diff v1\nw\x00\x01\x00\x00\x00\x00\x00\x00\x02\x00\x00\x00\x00\x00\x00\x00xye", string(imageDiff(256, []byte("xy"))))
+	require.Equal(t, "rbd diff v1\nw\x00\x01\x00\x00\x00\x00\x00\x00\x02\x00\x00\x00\x00\x00\x00\x00xye",
+		string(imageDiff(256, []byte("xy"))))
 }

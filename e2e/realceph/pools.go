@@ -50,7 +50,8 @@ func CreateImage(ctx context.Context, c Client, pool, image string, mebibytes in
 
 // WriteImage writes data into an image.
 func WriteImage(ctx context.Context, c Client, pool, image string, offset uint64, data []byte) error {
-	_, err := c.Run(ctx, bytes.NewReader(imageDiff(offset, data)), "rbd", "import-diff", "--no-progress", "-", pool+"/"+image)
+	_, err := c.Run(ctx, bytes.NewReader(imageDiff(offset, data)), "rbd", "import-diff", "--no-progress", "-",
+		pool+"/"+image)
 	return err
 }
 

@@ -16,7 +16,8 @@ import (
 
 const canaryError = "error deleting canary deployment"
 
-// assignMons finds a node for each new mon with a canary Deployment. All canaries stay until the end, so that they run on different nodes.
+// assignMons finds a node for each new mon with a canary Deployment. All canaries stay until the end, so that they run
+// on different nodes.
 func (o *Operator) assignMons(ctx context.Context, mons []mon) error {
 	var canaries []*appsv1.Deployment
 	defer func() {

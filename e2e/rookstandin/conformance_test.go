@@ -23,7 +23,8 @@ import (
 // difference is an allowed difference to a recording.
 type difference struct {
 	name string
-	// recording and line select the recording and the line. Lines start with - for the recording, and with + for the simulated operator.
+	// recording and line select the recording and the line. Lines start with - for the recording, and with + for the
+	// simulated operator.
 	recording, line *regexp.Regexp
 	why             string
 }
@@ -100,7 +101,8 @@ var (
 	stoppedMon      = regexp.MustCompile(`^update deployments rook-ceph-mon-([a-z]+) .*replicas=0`)
 )
 
-// derivedScenario derives the actions from a recording: a new cluster, mons that are scaled to 0, additional mons, and further reconciles.
+// derivedScenario derives the actions from a recording: a new cluster, mons that are scaled to 0, additional mons, and
+// further reconciles.
 func derivedScenario(release string, recorded []string) func(*replay) {
 	var managed, created, stopped []string
 	for _, line := range recorded {
@@ -146,7 +148,9 @@ func derivedScenario(release string, recorded []string) func(*replay) {
 
 // reconciles counts the reconciles by their first write.
 func reconciles(lines []string) int {
-	return len(slices.DeleteFunc(slices.Clone(lines), func(line string) bool { return line != "update secrets rook-ceph-mon" }))
+	return len(slices.DeleteFunc(slices.Clone(lines), func(line string) bool {
+		return line != "update secrets rook-ceph-mon"
+	}))
 }
 
 func TestWritesMatchTheRecordings(t *testing.T) {
@@ -175,16 +179,19 @@ func TestWritesMatchTheRecordings(t *testing.T) {
 					written.writes = written.writes[:min(len(recorded), len(written.writes))]
 				}
 				lines := diff(recorded, written.writes)
-				known := slices.DeleteFunc(readLines(t, filepath.Join(recordings, release[0]+".shapes")), func(line string) bool {
-					class, _, _ := strings.Cut(line, ": ")
-					return written.shapes[class] == nil
-				})
+				known := slices.DeleteFunc(readLines(t, filepath.Join(recordings, release[0]+".shapes")),
+					func(line string) bool {
+						class, _, _ := strings.Cut(line, ": ")
+						return written.shapes[class] == nil
+					})
 				lines = append(lines, diff(known, written.shapeLines())...)
 				mu.Lock()
 				defer mu.Unlock()
 				runs++
 				for _, line := range lines {
-					i := slices.IndexFunc(allowed, func(d difference) bool { return d.recording.MatchString(name) && d.line.MatchString(line) })
+					i := slices.IndexFunc(allowed, func(d difference) bool {
+						return d.recording.MatchString(name) && d.line.MatchString(line)
+					})
 					if i < 0 {
 						t.Error(line)
 						continue
@@ -263,7 +270,8 @@ func readCalls(t *testing.T, file string) []call {
 func (r *replay) reload(ctx context.Context) {
 	for ; ctx.Err() == nil; time.Sleep(time.Millisecond) {
 		cluster := NewCephCluster("", "")
-		if !r.stale.Load() || r.cluster.client.Get(ctx, client.ObjectKey{Namespace: "rook-ceph", Name: "my-cluster"}, cluster) != nil {
+		if !r.stale.Load() ||
+			r.cluster.client.Get(ctx, client.ObjectKey{Namespace: "rook-ceph", Name: "my-cluster"}, cluster) != nil {
 			continue
 		}
 		if textAt(cluster.Object, "status", "phase") != "Ready" {

@@ -32,7 +32,8 @@ func (o *Operator) monValues(m mon) shapes.Values {
 	return v
 }
 
-// monDeployment returns the Deployment of a mon. Like Rook, it sets the last-applied annotation before the storage and the node.
+// monDeployment returns the Deployment of a mon. Like Rook, it sets the last-applied annotation before the storage and
+// the node.
 func (o *Operator) monDeployment(m mon) *appsv1.Deployment {
 	v := o.monValues(m)
 	withoutPlacement := o.deployment("mon", v)
@@ -68,5 +69,7 @@ func (osd OSD) uuid() string {
 
 func (o *Operator) osdValues(osd OSD) shapes.Values {
 	backing := map[bool]string{false: "device", true: "file"}[osd.OnFile]
-	return shapes.Values{"type": "osd", "id": osd.ID, "fsid": o.fsid, "uuid": osd.uuid(), "node": osd.node, "backing": backing}
+	return shapes.Values{
+		"type": "osd", "id": osd.ID, "fsid": o.fsid, "uuid": osd.uuid(), "node": osd.node, "backing": backing,
+	}
 }

@@ -50,8 +50,10 @@ func (o *Operator) startReplacement(ctx context.Context, replacement []mon) (may
 func (o *Operator) revertFailover(ctx context.Context, failed, replacement string, mayBeInQuorum bool) {
 	o.journal.add(FailoverReverted, "", "", "of mon %q, cleaning up replacement mon %q", failed, replacement)
 	o.logError("failed to restart the failed mon", shapes.MonResource(failed), o.scaleMon(ctx, failed, 1))
-	o.logError("failed to remove the mon from quorum", shapes.MonResource(replacement), o.removeMon(ctx, replacement, mayBeInQuorum))
-	o.logError("failed to revert maxMonId", shapes.MonResource(replacement), o.commitMaxMonID(ctx, o.memory.maxMonID, false))
+	o.logError("failed to remove the mon from quorum", shapes.MonResource(replacement),
+		o.removeMon(ctx, replacement, mayBeInQuorum))
+	o.logError("failed to revert maxMonId", shapes.MonResource(replacement),
+		o.commitMaxMonID(ctx, o.memory.maxMonID, false))
 }
 
 // scaleMon only changes the replicas of the stored Deployment.
@@ -67,7 +69,8 @@ func (o *Operator) scaleMon(ctx context.Context, id string, replicas int32) erro
 // removeMon removes the mon from the cluster, from memory and from all stored objects. Its Deployment is deleted last.
 func (o *Operator) removeMon(ctx context.Context, id string, fromQuorum bool) error {
 	if fromQuorum {
-		o.logError("failed to remove the mon from quorum", shapes.MonResource(id), o.commands.RemoveMon(ctx, o.memory.access(), id))
+		o.logError("failed to remove the mon from quorum", shapes.MonResource(id),
+			o.commands.RemoveMon(ctx, o.memory.access(), id))
 	}
 	o.memory.forget(id)
 	if err := o.saveMonConfig(ctx); err != nil {
@@ -78,7 +81,8 @@ func (o *Operator) removeMon(ctx context.Context, id string, fromQuorum bool) er
 	}
 	name := metav1.ObjectMeta{Namespace: o.cluster.Namespace, Name: shapes.MonResource(id)}
 	for _, object := range []client.Object{
-		&corev1.Service{ObjectMeta: name}, &corev1.PersistentVolumeClaim{ObjectMeta: name}, &appsv1.Deployment{ObjectMeta: name},
+		&corev1.Service{ObjectMeta: name}, &corev1.PersistentVolumeClaim{ObjectMeta: name},
+		&appsv1.Deployment{ObjectMeta: name},
 	} {
 		o.remove(ctx, object, "failed to remove an object of the mon")
 	}

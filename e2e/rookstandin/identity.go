@@ -39,7 +39,9 @@ func (o *Operator) ensureIdentity(ctx context.Context) (monKey string, err error
 	secret := &corev1.Secret{}
 	err = o.write.get(ctx, o.cluster.Namespace, shapes.IdentitySecret, secret)
 	if apierrors.IsNotFound(err) {
-		keys := shapes.Values{"monKey": ceph.Key(o.cluster.UID + "mon."), "adminKey": ceph.Key(o.cluster.UID + "client.admin")}
+		keys := shapes.Values{
+			"monKey": ceph.Key(o.cluster.UID + "mon."), "adminKey": ceph.Key(o.cluster.UID + "client.admin"),
+		}
 		secret = shapes.Make[corev1.Secret](o.cluster, "identity", keys)
 		err = o.write.create(ctx, secret)
 	}

@@ -16,8 +16,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/shapes"
 )
 
-// memory is the state that the operator keeps between two reconciles. Each reconcile loads it from the ConfigMap of the mon endpoints, nothing
-// else does.
+// memory is the state that the operator keeps between two reconciles. Each reconcile loads it from the ConfigMap of the
+// mon endpoints, nothing else does.
 type memory struct {
 	// These fields are protected by Operator.orchestration.
 	maxMonID int
@@ -25,7 +25,8 @@ type memory struct {
 
 	mu   sync.Mutex
 	mons shapes.Mons
-	// conf is the operator's own ceph.conf. It is written from memory, and from the ConfigMap at the start of a reconcile.
+	// conf is the operator's own ceph.conf. It is written from memory, and from the ConfigMap at the start of a
+	// reconcile.
 	conf ceph.Access
 }
 

@@ -21,7 +21,8 @@ func TestReadMemory(t *testing.T) {
 		"d": {Endpoint: netip.MustParseAddrPort("[fd00::4]:6789"), OutOfQuorum: true},
 	}, m.mons)
 	require.Equal(t, 3, m.maxMonID, "mon d counts although it has no Deployment")
-	require.Equal(t, map[string]*nodeInfo{"b": {Name: "n1", Hostname: "n1", Address: "192.168.0.1"}, "d": nil}, m.mapping)
+	require.Equal(t, map[string]*nodeInfo{"b": {Name: "n1", Hostname: "n1", Address: "192.168.0.1"}, "d": nil},
+		m.mapping)
 
 	m, err = readMemory(&corev1.ConfigMap{})
 	require.NoError(t, err)

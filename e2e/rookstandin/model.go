@@ -33,8 +33,8 @@ func (o *Operator) sleep(ctx context.Context, d time.Duration) error {
 	}
 }
 
-// Model is an Operator without goroutines, in virtual time, so that a simulation is reproducible. The caller decides when it reconciles. It uses
-// the code of the Operator, so its writes are the same.
+// Model is an Operator without goroutines, in virtual time, so that a simulation is reproducible. The caller decides
+// when it reconciles. It uses the code of the Operator, so its writes are the same.
 type Model struct {
 	operator *Operator
 	// pauses is the backoff after a failed reconcile, or nil.

@@ -19,7 +19,8 @@ func TestModelWritesMatchARecording(t *testing.T) {
 	r.manage("a", "b", "c")
 	started := time.Now()
 	m, err := NewModel(ctx, Options{
-		Client: r.client, AssumePods: r.cluster.client, Nodes: []Node{{Name: "node-0", Address: "192.0.2.1"}}, OSDs: []OSD{{ID: "0"}},
+		Client: r.client, AssumePods: r.cluster.client, Nodes: []Node{{Name: "node-0", Address: "192.0.2.1"}},
+		OSDs: []OSD{{ID: "0"}},
 	})
 	require.NoError(t, err)
 	require.Error(t, m.Reconcile(ctx), "the first write is rejected")
@@ -32,7 +33,9 @@ func TestModelWritesMatchARecording(t *testing.T) {
 			r.stale.Store(false)
 		}
 	}
-	written := slices.DeleteFunc(reduce(r.recordedCalls()).writes, func(line string) bool { return strings.HasSuffix(line, " reload") })
+	written := slices.DeleteFunc(reduce(r.recordedCalls()).writes, func(line string) bool {
+		return strings.HasSuffix(line, " reload")
+	})
 	for _, line := range diff(readLines(t, "testdata/recordings/rook-1.20.6-new-cluster.writes"), written) {
 		require.Regexp(t, allowed[1].line, line)
 	}

@@ -29,8 +29,8 @@ func (o *Operator) storedMemory(ctx context.Context) (*memory, error) {
 	return stored, nil
 }
 
-// detectVersion writes ceph.conf from the ConfigMap, and asks an existing cluster for its versions. A reconcile does this while another one can
-// still work on the mons.
+// detectVersion writes ceph.conf from the ConfigMap, and asks an existing cluster for its versions. A reconcile does
+// this while another one can still work on the mons.
 func (o *Operator) detectVersion(ctx context.Context) error {
 	if err := o.sleep(ctx, o.options.Timing.DetectVersion); err != nil {
 		return err
@@ -57,7 +57,8 @@ func (o *Operator) loadClusterInfo(ctx context.Context) error {
 	}
 	m := o.memory
 	m.change(func() { m.mons, m.maxMonID, m.mapping = stored.mons, stored.maxMonID, stored.mapping })
-	o.journal.add(Loaded, "ConfigMap", o.cluster.Namespace+"/"+EndpointsConfigMap, "%s", o.formatMons(o.memory.snapshot()))
+	o.journal.add(Loaded, "ConfigMap", o.cluster.Namespace+"/"+EndpointsConfigMap,
+		"%s", o.formatMons(o.memory.snapshot()))
 	return nil
 }
 
@@ -131,9 +132,15 @@ func (o *Operator) ensureMonsRunning(ctx context.Context, mons []mon, target int
 		expected++
 	}
 	return inOrder(ctx,
-		step{"failed to init mon services", func(ctx context.Context) error { return o.initMonIPs(ctx, mons[:expected]) }},
+		step{
+			"failed to init mon services",
+			func(ctx context.Context) error { return o.initMonIPs(ctx, mons[:expected]) },
+		},
 		step{"failed to save mons", o.saveMonConfig},
-		step{"failed to start mon pods", func(ctx context.Context) error { return o.startDeployments(ctx, mons[:expected], requireAll) }},
+		step{
+			"failed to start mon pods",
+			func(ctx context.Context) error { return o.startDeployments(ctx, mons[:expected], requireAll) },
+		},
 	)
 }
 
@@ -181,7 +188,8 @@ func (o *Operator) initMonIP(ctx context.Context, m *mon) error {
 // startDeployments creates or updates the Deployments. It only logs their errors, because the quorum decides.
 func (o *Operator) startDeployments(ctx context.Context, mons []mon, requireAll bool) error {
 	list := &appsv1.DeploymentList{}
-	err := o.write.client.List(ctx, list, client.InNamespace(o.cluster.Namespace), client.MatchingLabels{"app": shapes.MonApp})
+	err := o.write.client.List(ctx, list, client.InNamespace(o.cluster.Namespace),
+		client.MatchingLabels{"app": shapes.MonApp})
 	o.logError("failed to list mon deployments", "", err)
 	ready := slices.ContainsFunc(list.Items, func(d appsv1.Deployment) bool { return d.Status.AvailableReplicas > 0 })
 	checkOnce := len(list.Items) < len(mons) || !ready

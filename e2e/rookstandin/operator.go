@@ -43,7 +43,8 @@ type Operator struct {
 	monOutSince map[string]time.Time
 
 	mu sync.Mutex
-	// life is the context of all reconciles and health checks. It ends when the spec of the CephCluster changes, because Rook then starts over.
+	// life is the context of all reconciles and health checks. It ends when the spec of the CephCluster changes,
+	// because Rook then starts over.
 	life  context.Context
 	abort context.CancelFunc
 
@@ -161,7 +162,9 @@ func (o *Operator) reconcileLoop(ctx context.Context) {
 
 // backoff returns the delays after failures.
 func (o *Operator) backoff() *wait.Backoff {
-	return &wait.Backoff{Duration: o.options.Timing.BackoffBase, Factor: 2, Steps: math.MaxInt, Cap: o.options.Timing.BackoffMax}
+	return &wait.Backoff{
+		Duration: o.options.Timing.BackoffBase, Factor: 2, Steps: math.MaxInt, Cap: o.options.Timing.BackoffMax,
+	}
 }
 
 func (o *Operator) healthLoop(ctx context.Context) {
@@ -205,7 +208,8 @@ func (o *Operator) reconcile(ctx context.Context) error {
 			return err
 		}
 		o.journal.add(ReconcileFailed, "CephCluster", name, "%v", err)
-		return errors.Join(err, o.setCondition(ctx, u, "Progressing", metav1.ConditionFalse, "ClusterProgressing", err.Error()))
+		return errors.Join(err,
+			o.setCondition(ctx, u, "Progressing", metav1.ConditionFalse, "ClusterProgressing", err.Error()))
 	}
 	o.journal.add(ReconcileSucceeded, "CephCluster", name, "after %s", o.now().Sub(started).Round(time.Millisecond))
 	o.monitoring.Store(true)
@@ -246,7 +250,10 @@ func (o *Operator) reconcileCluster(ctx context.Context, u *unstructured.Unstruc
 		progress("Configuring Ceph Mons"),
 		step{"failed to create the config override", o.ensureConfigOverride},
 		step{"failed to initialize ceph cluster info", o.initClusterInfo},
-		step{"failed to start ceph monitors", func(ctx context.Context) error { return o.startMons(ctx, o.cluster.Spec.Mon.Count) }},
+		step{
+			"failed to start ceph monitors",
+			func(ctx context.Context) error { return o.startMons(ctx, o.cluster.Spec.Mon.Count) },
+		},
 	)
 	o.orchestration.Unlock()
 	if err != nil {
@@ -264,7 +271,8 @@ func (o *Operator) reconcileCluster(ctx context.Context, u *unstructured.Unstruc
 			})
 		}},
 		step{"failed to set the condition Ready", func(ctx context.Context) error {
-			return o.setCondition(ctx, u, "Ready", metav1.ConditionTrue, "ClusterCreated", "Cluster created successfully")
+			return o.setCondition(ctx, u, "Ready", metav1.ConditionTrue, "ClusterCreated",
+				"Cluster created successfully")
 		}},
 	)
 }

@@ -56,7 +56,9 @@ func newFakeCluster(t testing.TB, a admission) *fakeCluster {
 	s.client = fake.NewClientBuilder().WithScheme(scheme).WithObjectTracker(tracker).
 		WithStatusSubresource(NewCephCluster("", ""), &appsv1.Deployment{}, &corev1.Pod{}).
 		WithInterceptorFuncs(interceptor.Funcs{
-			Create: func(ctx context.Context, c client.WithWatch, o client.Object, options ...client.CreateOption) error {
+			Create: func(
+				ctx context.Context, c client.WithWatch, o client.Object, options ...client.CreateOption,
+			) error {
 				if err := s.call(c, o); err != nil {
 					return err
 				}
@@ -65,7 +67,9 @@ func newFakeCluster(t testing.TB, a admission) *fakeCluster {
 				}
 				return c.Create(ctx, o, options...)
 			},
-			Update: func(ctx context.Context, c client.WithWatch, o client.Object, options ...client.UpdateOption) error {
+			Update: func(
+				ctx context.Context, c client.WithWatch, o client.Object, options ...client.UpdateOption,
+			) error {
 				if err := s.call(c, o); err != nil {
 					return err
 				}
@@ -190,7 +194,8 @@ func TestRejectedMonDeployment(t *testing.T) {
 	eventually(t, "a reconcile fails", func() bool { return operator.Journal().Count(ReconcileFailed) > 0 })
 	var events []Event
 	for _, e := range operator.Journal().Entries() {
-		if e.Event == Refused || e.Event == Continued || e.Event == Waiting || e.Event == QuorumGivenUp || e.Event == ReconcileFailed {
+		if e.Event == Refused || e.Event == Continued || e.Event == Waiting || e.Event == QuorumGivenUp ||
+			e.Event == ReconcileFailed {
 			events = append(events, e.Event)
 		}
 	}
@@ -213,9 +218,12 @@ func TestReconcileStartsDuringAHealthCheck(t *testing.T) {
 	require.NoError(t, s.client.Update(t.Context(), cm))
 	operator.Reconcile()
 	stored := netip.MustParseAddrPort("242.0.0.2:6789")
-	eventually(t, "ceph.conf has the stored address", func() bool { return slices.Contains(operator.memory.access().Dial, stored) })
+	eventually(t, "ceph.conf has the stored address", func() bool {
+		return slices.Contains(operator.memory.access().Dial, stored)
+	})
 	require.Equal(t, "Progressing", textAt(s.cluster(t).Object, "status", "phase"))
-	require.Equal(t, "10.96.0.2:6789", operator.Memory()["b"].String(), "the memory does not change during a health check")
+	require.Equal(t, "10.96.0.2:6789", operator.Memory()["b"].String(),
+		"the memory does not change during a health check")
 	operator.orchestration.Unlock()
 	eventually(t, "the memory has the stored address", func() bool { return operator.Memory()["b"] == stored })
 }
@@ -225,7 +233,8 @@ func TestPeerTokenIsSorted(t *testing.T) {
 	operator := s.start(t, nil, func(spec map[string]any) { spec["mon"] = map[string]any{"count": int64(11)} })
 	eventually(t, "a reconcile succeeds", func() bool { return operator.Reconciled() > 0 })
 	secret := stored(t, s, "cluster-peer-token-my-cluster", &corev1.Secret{})
-	require.Contains(t, decoded(t, string(secret.Data["token"])), `"mon_host":"10.96.0.10:6789,10.96.0.11:6789,10.96.0.1:6789,10.96.0.2:6789,`)
+	require.Contains(t, decoded(t, string(secret.Data["token"])),
+		`"mon_host":"10.96.0.10:6789,10.96.0.11:6789,10.96.0.1:6789,10.96.0.2:6789,`)
 }
 
 func TestExtraMon(t *testing.T) {
@@ -258,7 +267,11 @@ func TestRejectedFailoverIsReverted(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newFakeCluster(t, nil)
-			operator := s.start(t, func(o *Options) { o.Release = c.release; o.Timing.MonOutTimeout = time.Hour; withShortWait(o) })
+			operator := s.start(t, func(o *Options) {
+				o.Release = c.release
+				o.Timing.MonOutTimeout = time.Hour
+				withShortWait(o)
+			})
 			eventually(t, "a reconcile succeeds", func() bool { return operator.Reconciled() > 0 })
 			s.setAdmission(func(_ client.WithWatch, o client.Object) error {
 				if o.GetName() == "rook-ceph-mon-d" && reflect.TypeOf(o) == reflect.TypeOf(c.refused) {

@@ -17,14 +17,16 @@ import (
 
 // Options configure an Operator.
 type Options struct {
-	// Config is the configuration for the API server. It must allow impersonation, because the operator and its prepare jobs use their own
-	// ServiceAccounts. It is not needed with Client.
+	// Config is the configuration for the API server. It must allow impersonation, because the operator and its prepare
+	// jobs use their own ServiceAccounts. It is not needed with Client.
 	Config *rest.Config
 	// Client replaces the clients of the operator and of the prepare jobs.
 	Client client.WithWatch
-	// Namespace is the namespace of the CephCluster, and OperatorNamespace that of the operator. Both default to rook-ceph.
+	// Namespace is the namespace of the CephCluster, and OperatorNamespace that of the operator. Both default to
+	// rook-ceph.
 	Namespace, OperatorNamespace string
-	// ServiceAccount is the ServiceAccount of the operator, and defaults to OperatorServiceAccount. Install only gives rights to the default.
+	// ServiceAccount is the ServiceAccount of the operator, and defaults to OperatorServiceAccount. Install only gives
+	// rights to the default.
 	ServiceAccount string
 	// Release defaults to v1.20.6, and CephVersion to 20.2.4-0.
 	Release     Release
@@ -35,7 +37,8 @@ type Options struct {
 	Nodes  []Node
 	OSDs   []OSD
 	Timing Timing
-	// AssumePods reads Deployments whose pods are assumed to run. Without it, a Deployment controller and a kubelet are needed.
+	// AssumePods reads Deployments whose pods are assumed to run. Without it, a Deployment controller and a kubelet are
+	// needed.
 	AssumePods client.Reader
 	// Ceph is the simulated Ceph cluster, which a restarted operator shares with the previous one.
 	Ceph *ceph.Cluster
@@ -105,15 +108,19 @@ type Timing struct {
 	OKToStopInterval time.Duration
 	// PrepareJob is the duration of a prepare job (about 1 s).
 	PrepareJob time.Duration
-	// UpdateInterval is the time between two checks of an updated Deployment (2 s), and UpdateTimeout the limit (20 min).
+	// UpdateInterval is the time between two checks of an updated Deployment (2 s), and UpdateTimeout the limit (20
+	// min).
 	UpdateInterval, UpdateTimeout time.Duration
 	// BackoffBase is the delay after a failed reconcile (5 ms). It doubles up to BackoffMax (1000 s).
 	BackoffBase, BackoffMax time.Duration
-	// HealthInterval is the time between two health checks of the mons (45 s). It takes precedence over the CephCluster.
+	// HealthInterval is the time between two health checks of the mons (45 s). It takes precedence over the
+	// CephCluster.
 	HealthInterval time.Duration
-	// StatusInterval is the time between two checks of Ceph's health (60 s). If it is zero, the health is always HEALTH_OK.
+	// StatusInterval is the time between two checks of Ceph's health (60 s). If it is zero, the health is always
+	// HEALTH_OK.
 	StatusInterval time.Duration
-	// MonOutTimeout is the time out of quorum after which a mon is replaced (10 min), unless the CephCluster has another value.
+	// MonOutTimeout is the time out of quorum after which a mon is replaced (10 min), unless the CephCluster has
+	// another value.
 	MonOutTimeout time.Duration
 	// LookupTries and LookupInterval limit the wait for an exported address in native mode (20 of 5 s).
 	LookupTries    int
@@ -136,7 +143,8 @@ func RealTiming() Timing {
 	}
 }
 
-// withDefaults uses short timeouts for steps that can fail, and long ones for steps that only need time on a slow machine.
+// withDefaults uses short timeouts for steps that can fail, and long ones for steps that only need time on a slow
+// machine.
 func (t Timing) withDefaults() Timing {
 	t.QuorumTries = cmp.Or(t.QuorumTries, 60)
 	t.QuorumInterval = cmp.Or(t.QuorumInterval, 200*time.Millisecond)

@@ -15,7 +15,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/shapes"
 )
 
-// osdRun is the state while the OSDs are created and updated. The reconcile continues after the error of an OSD, and fails at the end.
+// osdRun is the state while the OSDs are created and updated. The reconcile continues after the error of an OSD, and
+// fails at the end.
 type osdRun struct {
 	// existing has the OSDs with a Deployment.
 	existing map[string]bool
@@ -30,10 +31,12 @@ func (r *osdRun) fail(err error) {
 	}
 }
 
-// startOSDs runs all prepare jobs in parallel, updates the existing OSDs, and creates new OSDs when their job has reported them.
+// startOSDs runs all prepare jobs in parallel, updates the existing OSDs, and creates new OSDs when their job has
+// reported them.
 func (o *Operator) startOSDs(ctx context.Context) error {
 	list := &appsv1.DeploymentList{}
-	err := o.write.client.List(ctx, list, client.InNamespace(o.cluster.Namespace), client.MatchingLabels{"app": shapes.OSDApp})
+	err := o.write.client.List(ctx, list, client.InNamespace(o.cluster.Namespace),
+		client.MatchingLabels{"app": shapes.OSDApp})
 	if err != nil {
 		return fmt.Errorf("failed to query existing OSD deployments to see if they need updated: %w", err)
 	}
@@ -153,7 +156,8 @@ func (o *Operator) updateOSD(ctx context.Context, run *osdRun, osd OSD) error {
 
 // startMgr creates or updates the mgr.
 func (o *Operator) startMgr(ctx context.Context) error {
-	key, err := o.commands.CreateKey(ctx, o.memory.access(), "mgr."+mgrID, "mon", "allow profile mgr", "mds", "allow *", "osd", "allow *")
+	key, err := o.commands.CreateKey(ctx, o.memory.access(), "mgr."+mgrID, "mon", "allow profile mgr", "mds", "allow *",
+		"osd", "allow *")
 	if err != nil {
 		return fmt.Errorf("failed to create the key of mgr %s: %w", mgrID, err)
 	}

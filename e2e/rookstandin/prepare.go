@@ -72,14 +72,17 @@ func (o *Operator) prepare(ctx context.Context, p preparation) error {
 	}
 	for _, osd := range p.osds {
 		if err := o.commands.NewOSD(ctx, o.memory.access(), osd.ID, osd.uuid()); err != nil {
-			return o.report(ctx, o.prepareWrite, p, prepareFailed, nil, fmt.Sprintf("failed to prepare OSD %s: %v", osd.ID, err))
+			return o.report(ctx, o.prepareWrite, p, prepareFailed, nil,
+				fmt.Sprintf("failed to prepare OSD %s: %v", osd.ID, err))
 		}
 	}
 	return o.report(ctx, o.prepareWrite, p, "completed", p.osds, "")
 }
 
 // report writes the ConfigMap with the report of a job.
-func (o *Operator) report(ctx context.Context, writer *writer, p preparation, state string, found []OSD, message string) error {
+func (o *Operator) report(
+	ctx context.Context, writer *writer, p preparation, state string, found []OSD, message string,
+) error {
 	var osds, ids []string
 	for _, osd := range found {
 		osds, ids = append(osds, shapes.Text(o.cluster, "preparedOSD", o.osdValues(osd))), append(ids, osd.ID)

@@ -39,7 +39,9 @@ func of(steps []string, names ...string) []string {
 
 func TestReportPrecedesTheFirstOSD(t *testing.T) {
 	s := newFakeCluster(t, nil)
-	operator := s.start(t, func(o *Options) { o.OSDs = []OSD{{ID: "0"}, {ID: "1"}, {ID: "2"}, {ID: "3"}, {ID: "4"}, {ID: "5"}} })
+	operator := s.start(t, func(o *Options) {
+		o.OSDs = []OSD{{ID: "0"}, {ID: "1"}, {ID: "2"}, {ID: "3"}, {ID: "4"}, {ID: "5"}}
+	})
 	eventually(t, "a reconcile succeeds", func() bool { return operator.Reconciled() > 0 })
 	steps := osdSteps(operator)
 	require.Len(t, steps, 3*(3+2+1))
@@ -100,5 +102,6 @@ func TestOldReportIsDeleted(t *testing.T) {
 	require.NoError(t, s.client.Create(t.Context(), old))
 	operator := s.start(t, nil)
 	eventually(t, "a reconcile succeeds", func() bool { return operator.Reconciled() > 0 })
-	require.Equal(t, []string{"delete rook-ceph-osd-node-9-status"}, of(osdSteps(operator), old.Name, "rook-ceph-osd-7"))
+	require.Equal(t, []string{"delete rook-ceph-osd-node-9-status"},
+		of(osdSteps(operator), old.Name, "rook-ceph-osd-7"))
 }

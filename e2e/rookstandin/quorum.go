@@ -66,7 +66,8 @@ func (o *Operator) waitForQuorum(ctx context.Context, mons []mon, requireAll boo
 		if missing := slices.DeleteFunc(slices.Clone(ids), status.In); requireAll && len(missing) > 0 {
 			return fmt.Errorf("monitors %v are not in quorum list", missing)
 		}
-		o.journal.add(QuorumReached, "", "", "%v after %s", status.Members, o.now().Sub(started).Round(time.Millisecond))
+		o.journal.add(QuorumReached, "", "",
+			"%v after %s", status.Members, o.now().Sub(started).Round(time.Millisecond))
 		return nil
 	})
 	if err == nil || ctx.Err() != nil {
@@ -90,7 +91,8 @@ func (o *Operator) podsRunning(ctx context.Context, ids []string) (bool, error) 
 func (o *Operator) isMonRunning(ctx context.Context, id string) (bool, error) {
 	if o.options.AssumePods != nil {
 		d := &appsv1.Deployment{}
-		err := o.options.AssumePods.Get(ctx, client.ObjectKey{Namespace: o.cluster.Namespace, Name: shapes.MonResource(id)}, d)
+		err := o.options.AssumePods.Get(ctx,
+			client.ObjectKey{Namespace: o.cluster.Namespace, Name: shapes.MonResource(id)}, d)
 		return err == nil && ptr.Deref(d.Spec.Replicas, 1) > 0, client.IgnoreNotFound(err)
 	}
 	pods, err := o.pods(ctx, map[string]string{"app": shapes.MonApp, "mon": id})
@@ -117,7 +119,8 @@ func (o *Operator) setDefaultConfigs(ctx context.Context) error {
 	return o.command(ctx, "failed to set Rook and/or user-defined Ceph config options")
 }
 
-// okToStopMon waits until the cluster keeps its quorum without the mon. Clusters with less than three mons in the monmap are not checked.
+// okToStopMon waits until the cluster keeps its quorum without the mon. Clusters with less than three mons in the
+// monmap are not checked.
 func (o *Operator) okToStopMon(ctx context.Context, id string) error {
 	err := o.try(ctx, o.options.Timing.OKToStopTries, o.options.Timing.OKToStopInterval, func() error {
 		status, err := o.quorumStatus(ctx)

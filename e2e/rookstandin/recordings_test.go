@@ -39,9 +39,15 @@ type omission struct {
 // omitted has the objects that are ignored, because they contain no mon addresses.
 var omitted = []omission{
 	{"version detection", "a temporary Job", regexp.MustCompile(`detect-version`)},
-	{"CephCluster", "finalizer and status; repeated updates are not recorded", regexp.MustCompile(`^(cephclusters|events) `)},
+	{
+		"CephCluster", "finalizer and status; repeated updates are not recorded",
+		regexp.MustCompile(`^(cephclusters|events) `),
+	},
 	{"prepare Jobs", "only their reports are simulated", regexp.MustCompile(`^(jobs|cronjobs) `)},
-	{"exporter and crash collector", "not rewritten by the webhook", regexp.MustCompile(`rook-ceph-exporter|crash-collector`)},
+	{
+		"exporter and crash collector", "not rewritten by the webhook",
+		regexp.MustCompile(`rook-ceph-exporter|crash-collector`),
+	},
 	{"keys and mapping of CSI", "keys and pool names", regexp.MustCompile(`rook-csi-|csi-mapping-config`)},
 	{"Services of the mgr", "not for mons", regexp.MustCompile(`services rook-ceph-mgr|secrets rook-ceph-mgr-a$`)},
 	{
@@ -54,7 +60,8 @@ var omitted = []omission{
 // csiController matches objects that another controller of Rook writes at any time.
 var csiController = regexp.MustCompile(`rook-ceph-csi-config`)
 
-// reduced is a reduced recording: the writes in order with the mon addresses, and the common fields of each class of objects.
+// reduced is a reduced recording: the writes in order with the mon addresses, and the common fields of each class of
+// objects.
 type reduced struct {
 	writes []string
 	shapes map[string][]string
@@ -191,7 +198,8 @@ func monAddresses(c call, mons map[string]string) string {
 		return ""
 	case c.Name == EndpointsConfigMap:
 		text = textAt(c.Object, "data", "data")
-		more = "max=" + textAt(c.Object, "data", shapes.MaxMonIDKey) + " out=" + textAt(c.Object, "data", shapes.OutOfQuorumKey)
+		more = "max=" + textAt(c.Object, "data", shapes.MaxMonIDKey) + " out=" +
+			textAt(c.Object, "data", shapes.OutOfQuorumKey)
 	case c.Name == ConfigSecret:
 		hosts, _ := base64.StdEncoding.DecodeString(textAt(c.Object, "data", "mon_host"))
 		text = string(hosts)
@@ -232,10 +240,13 @@ func classOf(name string) string {
 	return classPattern.ReplaceAllString(name, "$1-ID$2")
 }
 
-// facts matches the fields that are compared: labels, owners, keys, selectors, ports, and the commands, arguments and variable names of containers.
-var facts = regexp.MustCompile(`^(metadata\.(labels\.|ownerReferences.*\.(kind|controller)=|finalizers)|type=|data\.|ports.*\.port=|` +
-	`spec\.(selector\.|ports.*\.port=|cephConnectionRef\.|cephFs\.|rbd\.)|spec\.template\.(metadata\.labels\.|spec\.(serviceAccountName=|` +
-	`(initContainers|containers)\[[^]]*\](=|\.(command|args)|\.ports.*\.containerPort=|\.env\[[^]]*\]=))))`)
+// facts matches the fields that are compared: labels, owners, keys, selectors, ports, and the commands, arguments and
+// variable names of containers.
+var facts = regexp.MustCompile(
+	`^(metadata\.(labels\.|ownerReferences.*\.(kind|controller)=|finalizers)|type=|data\.|ports.*\.port=|` +
+		`spec\.(selector\.|ports.*\.port=|cephConnectionRef\.|cephFs\.|rbd\.)|` +
+		`spec\.template\.(metadata\.labels\.|spec\.(serviceAccountName=|` +
+		`(initContainers|containers)\[[^]]*\](=|\.(command|args)|\.ports.*\.containerPort=|\.env\[[^]]*\]=))))`)
 
 // shapeOf returns the fields of an object that are compared.
 func shapeOf(object map[string]any) []string {

@@ -28,7 +28,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/shapes"
 )
 
-// replay repeats a recording with a fake API server, one node, a simulated webhook and the operator, and records the calls.
+// replay repeats a recording with a fake API server, one node, a simulated webhook and the operator, and records the
+// calls.
 type replay struct {
 	t        *testing.T
 	cluster  *fakeCluster
@@ -68,8 +69,11 @@ func newReplay(t *testing.T) *replay {
 		Delete: func(ctx context.Context, c client.WithWatch, o client.Object, options ...client.DeleteOption) error {
 			return r.record(ctx, "delete", o, func() error { return c.Delete(ctx, o, options...) })
 		},
-		Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, o client.Object, options ...client.GetOption) error {
-			if kind := o.GetObjectKind().GroupVersionKind(); kind.Group == CephConnectionKind.Group && r.hideCephConnection.Load() {
+		Get: func(
+			ctx context.Context, c client.WithWatch, key client.ObjectKey, o client.Object, options ...client.GetOption,
+		) error {
+			if kind := o.GetObjectKind().GroupVersionKind(); kind.Group == CephConnectionKind.Group &&
+				r.hideCephConnection.Load() {
 				return &meta.NoKindMatchError{GroupKind: kind.GroupKind()}
 			}
 			return c.Get(ctx, key, o, options...)
@@ -135,7 +139,9 @@ func decoded(t *testing.T, text string) string {
 func (r *replay) recordedCalls() []call {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	i := slices.IndexFunc(r.calls, func(c call) bool { return strings.HasPrefix(c.Verb+" "+c.Kind+" "+c.Name, r.firstCall) })
+	i := slices.IndexFunc(r.calls, func(c call) bool {
+		return strings.HasPrefix(c.Verb+" "+c.Kind+" "+c.Name, r.firstCall)
+	})
 	return r.calls[max(i, 0):]
 }
 
@@ -146,7 +152,8 @@ func (r *replay) correct(c client.Client, text string) string {
 		return text
 	}
 	for i := range services.Items {
-		if ip := services.Items[i].Spec.ClusterIP; r.isManaged(strings.TrimPrefix(services.Items[i].Name, "rook-ceph-mon-")) {
+		if ip := services.Items[i].Spec.ClusterIP; r.isManaged(
+			strings.TrimPrefix(services.Items[i].Name, "rook-ceph-mon-")) {
 			text = strings.ReplaceAll(text, ip, globalOf(ip))
 		}
 	}
@@ -229,8 +236,9 @@ func (r *replay) start(release string) {
 	timing := testTiming()
 	timing.BackoffMax = 300 * time.Millisecond
 	r.operator, err = Start(ctx, Options{
-		Client: r.client, AssumePods: r.cluster.client, Timing: timing, Commands: &r.commands, Release: parsed, CephVersion: version,
-		Nodes: []Node{{Name: "node-0", Address: "192.0.2.1"}}, OSDs: []OSD{{ID: "0"}},
+		Client: r.client, AssumePods: r.cluster.client, Timing: timing, Commands: &r.commands, Release: parsed,
+		CephVersion: version,
+		Nodes:       []Node{{Name: "node-0", Address: "192.0.2.1"}}, OSDs: []OSD{{ID: "0"}},
 		OnEntry: func(e Entry) {
 			if e.Event == Wrote && r.downAfter.CompareAndSwap(e.Kind+" "+e.Object, "") {
 				r.webhookDown.Store(true)
@@ -281,7 +289,9 @@ func (r *replay) waitIdle() {
 		if len(entries) != lastEntries || r.stale.Load() || len(r.operator.trigger) > 0 {
 			lastEntries, since = len(entries), r.commands.quorumStatus.Load()
 		}
-		reconciles := slices.DeleteFunc(entries, func(e Entry) bool { return !strings.HasPrefix(string(e.Event), "reconcile ") })
+		reconciles := slices.DeleteFunc(entries, func(e Entry) bool {
+			return !strings.HasPrefix(string(e.Event), "reconcile ")
+		})
 		return r.commands.quorumStatus.Load()-since > 100 && reconciles[len(reconciles)-1].Event == ReconcileSucceeded
 	})
 }

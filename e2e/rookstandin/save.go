@@ -16,7 +16,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/shapes"
 )
 
-// saveMonConfig writes the addresses in memory to all objects that contain them, in Rook's order, and to the operator's ceph.conf.
+// saveMonConfig writes the addresses in memory to all objects that contain them, in Rook's order, and to the operator's
+// ceph.conf.
 func (o *Operator) saveMonConfig(ctx context.Context) error {
 	// The CSI drivers of older releases read a ConfigMap.
 	csi := step{"failed to update csi cluster config", o.saveCSIConfig}
@@ -53,8 +54,9 @@ func (o *Operator) persistExpectedMons(ctx context.Context) error {
 	mons := o.memory.snapshot()
 	csi := shapes.Values{"monitors": o.ordered(mons.Monitors(false)), "namespace": ""}
 	cm := shapes.Make[corev1.ConfigMap](o.cluster, "endpoints", shapes.Values{
-		"data": o.formatMons(mons), "maxMonID": stored, "mapping": o.memory.mapping, "outOfQuorum": strings.Join(mons.OutOfQuorum(), ","),
-		"csi": shapes.Text(o.cluster, "csiConfigJSON", csi),
+		"data": o.formatMons(mons), "maxMonID": stored, "mapping": o.memory.mapping,
+		"outOfQuorum": strings.Join(mons.OutOfQuorum(), ","),
+		"csi":         shapes.Text(o.cluster, "csiConfigJSON", csi),
 	})
 	if err := o.write.createOrUpdate(ctx, cm); err != nil {
 		return err
@@ -165,7 +167,8 @@ func (o *Operator) changeEndpoints(ctx context.Context, key, value string) error
 	return o.write.update(ctx, cm)
 }
 
-// savePeerToken writes the Secret with the bootstrap token for peers. It contains all endpoints in memory, sorted as text.
+// savePeerToken writes the Secret with the bootstrap token for peers. It contains all endpoints in memory, sorted as
+// text.
 func (o *Operator) savePeerToken(ctx context.Context) error {
 	endpoints := o.memory.snapshot().Monitors(false)
 	slices.Sort(endpoints)
@@ -174,8 +177,8 @@ func (o *Operator) savePeerToken(ctx context.Context) error {
 	return o.write.createOrUpdate(ctx, secret)
 }
 
-// controlCSI ensures that the ConfigMap for the CSI drivers exists, and retries after errors. Rook runs this at its start and for each new
-// CephCluster.
+// controlCSI ensures that the ConfigMap for the CSI drivers exists, and retries after errors. Rook runs this at its
+// start and for each new CephCluster.
 func (o *Operator) controlCSI(ctx context.Context) {
 	if o.ensureCSIConfigMap(ctx) == nil || o.synchronous {
 		return
@@ -188,9 +191,11 @@ func (o *Operator) controlCSI(ctx context.Context) {
 	})
 }
 
-// ensureCSIConfigMap creates the ConfigMap. Releases 1.18 and 1.19 delete it again because the CSI operator replaces it; 1.20 leaves it empty.
+// ensureCSIConfigMap creates the ConfigMap. Releases 1.18 and 1.19 delete it again because the CSI operator replaces
+// it; 1.20 leaves it empty.
 func (o *Operator) ensureCSIConfigMap(ctx context.Context) error {
-	cm := shapes.Make[corev1.ConfigMap](nil, "csiConfig", shapes.Values{"operatorNamespace": o.options.OperatorNamespace})
+	cm := shapes.Make[corev1.ConfigMap](nil, "csiConfig",
+		shapes.Values{"operatorNamespace": o.options.OperatorNamespace})
 	if err := o.write.create(ctx, cm); err != nil && !apierrors.IsAlreadyExists(err) {
 		return err
 	}

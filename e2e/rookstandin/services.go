@@ -12,8 +12,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/shapes"
 )
 
-// ensureMonService creates or updates the Service of a mon, and returns its ClusterIP. If the Service of an existing mon is missing, Rook requests
-// the address of the mon as its ClusterIP.
+// ensureMonService creates or updates the Service of a mon, and returns its ClusterIP. If the Service of an existing
+// mon is missing, Rook requests the address of the mon as its ClusterIP.
 func (o *Operator) ensureMonService(ctx context.Context, m mon) (netip.Addr, error) {
 	v := o.monValues(m)
 	if m.endpoint.Addr().IsValid() {
@@ -53,7 +53,8 @@ func (o *Operator) export(ctx context.Context, service string) (netip.Addr, erro
 	if err := o.write.create(ctx, export); err != nil && !apierrors.IsAlreadyExists(err) {
 		return netip.Addr{}, err
 	}
-	name := fmt.Sprintf("%s.%s.%s.svc.clusterset.local", o.cluster.Spec.Network.MultiClusterService.ClusterID, service, o.cluster.Namespace)
+	name := fmt.Sprintf("%s.%s.%s.svc.clusterset.local",
+		o.cluster.Spec.Network.MultiClusterService.ClusterID, service, o.cluster.Namespace)
 	var address netip.Addr
 	err := o.try(ctx, o.options.Timing.LookupTries, o.options.Timing.LookupInterval, func() (err error) {
 		address, err = o.options.Lookup(ctx, name)

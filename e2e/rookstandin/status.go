@@ -31,7 +31,8 @@ func (o *Operator) setCondition(
 	ctx context.Context, of client.Object, kind string, status metav1.ConditionStatus, reason, message string,
 ) error {
 	return o.changeStatus(ctx, of, func(s *clusterStatus) {
-		meta.SetStatusCondition(&s.Conditions, metav1.Condition{Type: kind, Status: status, Reason: reason, Message: message})
+		meta.SetStatusCondition(&s.Conditions,
+			metav1.Condition{Type: kind, Status: status, Reason: reason, Message: message})
 		s.Message = message
 		if status == metav1.ConditionTrue {
 			s.Phase, s.State = kind, "Creating"
@@ -100,7 +101,8 @@ func (o *Operator) cephStatus(ctx context.Context) *cephStatus {
 	}
 	health, err := o.commands.Health(ctx, o.memory.access())
 	if err != nil {
-		status.Health, status.Details = "HEALTH_ERR", map[string]ceph.Check{"error": {Severity: "Urgent", Message: err.Error()}}
+		status.Health, status.Details = "HEALTH_ERR",
+			map[string]ceph.Check{"error": {Severity: "Urgent", Message: err.Error()}}
 		return status
 	}
 	status.Health, status.Details = health.Status, health.Checks

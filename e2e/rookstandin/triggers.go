@@ -21,9 +21,11 @@ import (
 // watchTriggers watches the CephCluster and the objects that it owns.
 func (o *Operator) watchTriggers(ctx context.Context) error {
 	for _, list := range []client.ObjectList{
-		shapes.ListOf(CephClusterKind), &appsv1.DeploymentList{}, &corev1.ConfigMapList{}, &corev1.ServiceList{}, &corev1.SecretList{},
+		shapes.ListOf(CephClusterKind), &appsv1.DeploymentList{}, &corev1.ConfigMapList{}, &corev1.ServiceList{},
+		&corev1.SecretList{},
 	} {
-		run, err := follow.Start(ctx, o.options.Client, list, (&triggers{o, map[string]any{}}).observe, client.InNamespace(o.options.Namespace))
+		run, err := follow.Start(ctx, o.options.Client, list, (&triggers{o, map[string]any{}}).observe,
+			client.InNamespace(o.options.Namespace))
 		if err != nil {
 			return err
 		}
@@ -71,7 +73,8 @@ func (t *triggers) observe(ctx context.Context, event watch.EventType, object cl
 	}
 }
 
-// changing returns the part of an object whose change triggers a reconcile, or nil. Rook ignores changes of the Secrets for its daemons.
+// changing returns the part of an object whose change triggers a reconcile, or nil. Rook ignores changes of the Secrets
+// for its daemons.
 func changing(object client.Object) any {
 	switch o := object.(type) {
 	case *unstructured.Unstructured:

@@ -93,7 +93,8 @@ func (w *writer) describe(o client.Object) (kind, name string) {
 
 // remove deletes the object and its dependents, and only logs errors.
 func (o *Operator) remove(ctx context.Context, object client.Object, failed string) {
-	err := o.write.delete(ctx, object, client.PropagationPolicy(metav1.DeletePropagationForeground), client.GracePeriodSeconds(0))
+	err := o.write.delete(ctx, object, client.PropagationPolicy(metav1.DeletePropagationForeground),
+		client.GracePeriodSeconds(0))
 	o.logError(failed, object.GetName(), err)
 }
 

@@ -35,7 +35,8 @@ func (c *cluster) check(args ...string) (check.Report, int) {
 	return report, said.Code
 }
 
-// createRookDeployment creates the Deployment of Rook's operator, which runs in the test. rook-clusterset looks for its pod.
+// createRookDeployment creates the Deployment of Rook's operator, which runs in the test. rook-clusterset looks for its
+// pod.
 func (c *cluster) createRookDeployment() {
 	c.t.Helper()
 	require.NoError(c.t, c.World.Plane.Client.Create(c.t.Context(), rookDeployment(c.Namespace, 1)))
@@ -44,7 +45,8 @@ func (c *cluster) createRookDeployment() {
 func rookDeployment(namespace string, replicas int32) *appsv1.Deployment {
 	labels := map[string]string{"app": "rook-ceph-operator"}
 	d := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "rook-ceph-operator"}}
-	d.Spec.Replicas, d.Spec.Selector, d.Spec.Template.Labels = &replicas, &metav1.LabelSelector{MatchLabels: labels}, labels
+	d.Spec.Replicas, d.Spec.Selector, d.Spec.Template.Labels = &replicas, &metav1.LabelSelector{MatchLabels: labels},
+		labels
 	d.Spec.Template.Spec.Containers = []corev1.Container{{Name: d.Name, Image: "rook"}}
 	return d
 }
@@ -112,23 +114,30 @@ func (c *cluster) breakCluster() (repair func()) {
 			}
 		}
 	})
-	binding := &admissionregistrationv1.ValidatingAdmissionPolicyBinding{ObjectMeta: metav1.ObjectMeta{Name: "rook-clusterset-events"}}
+	binding := &admissionregistrationv1.ValidatingAdmissionPolicyBinding{
+		ObjectMeta: metav1.ObjectMeta{Name: "rook-clusterset-events"},
+	}
 	require.NoError(c.t, k8s.Delete(ctx, binding))
 	peer := world.Object("submariner.io/v1", "Cluster", "", "")
 	change(mcsstandin.OperatorNamespace, "west", peer, func() {
-		require.NoError(c.t, unstructured.SetNestedStringSlice(peer.Object, []string{"242.0.128.0/17"}, "spec", "global_cidr"))
+		require.NoError(c.t,
+			unstructured.SetNestedStringSlice(peer.Object, []string{"242.0.128.0/17"}, "spec", "global_cidr"))
 	})
 	disabled := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: c.Namespace + "-disabled"}}
 	require.NoError(c.t, k8s.Create(ctx, disabled))
 	operator := rookDeployment(disabled.Name, 0)
 	require.NoError(c.t, k8s.Create(ctx, operator))
-	cilium := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "kube-system", Name: "cilium-config"}, Data: map[string]string{"kube-proxy-replacement": "true"}}
+	cilium := &corev1.ConfigMap{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "kube-system", Name: "cilium-config"},
+		Data:       map[string]string{"kube-proxy-replacement": "true"},
+	}
 	require.NoError(c.t, k8s.Create(ctx, cilium))
 	return func() {
 		c.t.Helper()
 		require.NoError(c.t, c.World.Plane.Apply(ctx, manifests.Install))
 		change(mcsstandin.OperatorNamespace, "west", peer, func() {
-			require.NoError(c.t, unstructured.SetNestedStringSlice(peer.Object, []string{"242.1.0.0/16"}, "spec", "global_cidr"))
+			require.NoError(c.t,
+				unstructured.SetNestedStringSlice(peer.Object, []string{"242.1.0.0/16"}, "spec", "global_cidr"))
 		})
 		require.NoError(c.t, k8s.Delete(ctx, operator))
 		require.NoError(c.t, k8s.Delete(ctx, cilium))

@@ -35,7 +35,8 @@ type cluster struct {
 	t *testing.T
 }
 
-// newNamespace returns a cluster without a CephCluster and without an operator. The label enables the namespace, or not.
+// newNamespace returns a cluster without a CephCluster and without an operator. The label enables the namespace, or
+// not.
 func (s *stage) newNamespace(t *testing.T, weight int64, enabled bool) *cluster {
 	t.Helper()
 	s.enter(t, weight)
@@ -98,24 +99,31 @@ func (c *cluster) reconcile() {
 	c.Operator.Reconcile()
 	c.waitUntil("Rook has reconciled again", func() bool {
 		entries := c.Operator.Journal().Entries()[before:]
-		started := slices.IndexFunc(entries, func(e rookstandin.Entry) bool { return e.Event == rookstandin.ReconcileStarted })
-		return started >= 0 && slices.ContainsFunc(entries[started:], func(e rookstandin.Entry) bool { return e.Event == rookstandin.ReconcileSucceeded })
+		started := slices.IndexFunc(entries, func(e rookstandin.Entry) bool {
+			return e.Event == rookstandin.ReconcileStarted
+		})
+		return started >= 0 &&
+			slices.ContainsFunc(entries[started:], func(e rookstandin.Entry) bool {
+				return e.Event == rookstandin.ReconcileSucceeded
+			})
 	})
 }
 
-// globalIP returns the address that the MCS implementation has allocated to the Service. It is not valid if there is none.
+// globalIP returns the address that the MCS implementation has allocated to the Service. It is not valid if there is
+// none.
 func (c *cluster) globalIP(service string) netip.Addr {
 	address, _ := c.World.MCS.GlobalIP(c.Namespace, service)
 	return address
 }
 
-// monsAtGlobalIPs returns whether the cluster has as many mons, all in quorum, and each advertises its global IP and is known to
-// Rook by it.
+// monsAtGlobalIPs returns whether the cluster has as many mons, all in quorum, and each advertises its global IP and is
+// known to Rook by it.
 func (c *cluster) monsAtGlobalIPs(count int) bool {
 	known := c.Operator.Memory()
 	for id, endpoint := range known {
 		advertised, _ := c.Ceph.Advertised(id)
-		if address := c.globalIP("rook-ceph-mon-" + id); !globalRange.Contains(address) || endpoint.Addr() != address || advertised != address {
+		if address := c.globalIP("rook-ceph-mon-" + id); !globalRange.Contains(address) || endpoint.Addr() != address ||
+			advertised != address {
 			return false
 		}
 	}
@@ -152,14 +160,17 @@ func (c *cluster) osdsAtClusterIPs(count int) bool {
 // waitForGlobalIPs waits until three mons and the OSDs are at their global IPs.
 func (c *cluster) waitForGlobalIPs(osds int) {
 	c.t.Helper()
-	c.waitUntil("three mons and all OSDs are at their global IPs", func() bool { return c.monsAtGlobalIPs(3) && c.osdsAtGlobalIPs(osds) })
+	c.waitUntil("three mons and all OSDs are at their global IPs", func() bool {
+		return c.monsAtGlobalIPs(3) && c.osdsAtGlobalIPs(osds)
+	})
 }
 
 // requireCopies waits until each object in which Rook repeats the addresses of the mons has their global IPs.
 func (c *cluster) requireCopies(objects ...string) {
 	c.t.Helper()
 	for id, address := range c.endpoints() {
-		for _, object := range append(objects, "ConfigMap rook-ceph-mon-endpoints", "Secret rook-ceph-config", "Deployment rook-ceph-mon-"+id) {
+		for _, object := range append(objects, "ConfigMap rook-ceph-mon-endpoints", "Secret rook-ceph-config",
+			"Deployment rook-ceph-mon-"+id) {
 			kind, name, _ := strings.Cut(object, " ")
 			c.waitUntil(fmt.Sprintf("%s has mon %s at %s", object, id, address), func() bool {
 				writes := c.Recorder.Of(kind, name)
@@ -172,7 +183,8 @@ func (c *cluster) requireCopies(objects ...string) {
 // get reads an object of the namespace.
 func get[T client.Object](c *cluster, name string, into T) T {
 	c.t.Helper()
-	require.NoError(c.t, c.World.Plane.Client.Get(c.t.Context(), client.ObjectKey{Namespace: c.Namespace, Name: name}, into))
+	require.NoError(c.t,
+		c.World.Plane.Client.Get(c.t.Context(), client.ObjectKey{Namespace: c.Namespace, Name: name}, into))
 	return into
 }
 
@@ -199,7 +211,8 @@ func (c *cluster) patchCephCluster(spec map[string]any) {
 // label sets a label of rook-clusterset on the namespace. Nil removes it.
 func (c *cluster) label(name string, value any) {
 	c.t.Helper()
-	c.patch(&corev1.Namespace{}, c.Namespace, map[string]any{"metadata": map[string]any{"labels": map[string]any{"rook-clusterset.io/" + name: value}}})
+	c.patch(&corev1.Namespace{}, c.Namespace,
+		map[string]any{"metadata": map[string]any{"labels": map[string]any{"rook-clusterset.io/" + name: value}}})
 }
 
 // exports returns the ServiceExports of the namespace by name.

@@ -38,21 +38,28 @@ metadata: {name: %[1]s}
 spec: {policyName: %[1]s, validationActions: [Deny]}
 `
 
-// deny makes the API server deny the writes of rook-clusterset to a resource for which the expression is false. It returns the message of
-// the denial, and a function that allows the writes again.
+// deny makes the API server deny the writes of rook-clusterset to a resource for which the expression is false. It
+// returns the message of the denial, and a function that allows the writes again.
 func (c *cluster) deny(resource, expression string) (message string, allow func()) {
 	c.t.Helper()
 	name := c.Namespace + "-" + strings.ReplaceAll(resource, "/", "-")
 	k8s, ctx := c.World.Plane.Client, context.WithoutCancel(c.t.Context())
-	require.NoError(c.t, c.World.Plane.Apply(ctx, fmt.Appendf(nil, denyPolicy, name, c.Namespace, resource, expression)))
+	require.NoError(c.t,
+		c.World.Plane.Apply(ctx, fmt.Appendf(nil, denyPolicy, name, c.Namespace, resource, expression)))
 	// The API server loads all policies at once, so one that is created later shows that it has this one.
-	require.NoError(c.t, c.World.Plane.Apply(ctx, fmt.Appendf(nil, denyPolicy, name+"-loaded", c.Namespace, "secrets", "false")))
+	require.NoError(c.t,
+		c.World.Plane.Apply(ctx, fmt.Appendf(nil, denyPolicy, name+"-loaded", c.Namespace, "secrets", "false")))
 	probe := func() error {
-		return k8s.Create(ctx, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "probe"}}, client.DryRunAll)
+		return k8s.Create(ctx, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "probe"}},
+			client.DryRunAll)
 	}
 	remove := func(name string) {
-		require.NoError(c.t, k8s.Delete(ctx, &admissionregistrationv1.ValidatingAdmissionPolicyBinding{ObjectMeta: metav1.ObjectMeta{Name: name}}))
-		require.NoError(c.t, k8s.Delete(ctx, &admissionregistrationv1.ValidatingAdmissionPolicy{ObjectMeta: metav1.ObjectMeta{Name: name}}))
+		require.NoError(c.t,
+			k8s.Delete(ctx,
+				&admissionregistrationv1.ValidatingAdmissionPolicyBinding{ObjectMeta: metav1.ObjectMeta{Name: name}}))
+		require.NoError(c.t,
+			k8s.Delete(ctx,
+				&admissionregistrationv1.ValidatingAdmissionPolicy{ObjectMeta: metav1.ObjectMeta{Name: name}}))
 	}
 	c.waitUntil("the API server has the policy", func() bool { return probe() != nil })
 	remove(name + "-loaded")
@@ -73,7 +80,8 @@ func (c *cluster) hasWarning(texts ...string) bool {
 	require.NoError(c.t, c.World.Plane.Client.List(c.t.Context(), list, client.InNamespace(c.Namespace)))
 	return slices.ContainsFunc(list.Items, func(e corev1.Event) bool {
 		isMissing := func(text string) bool { return !strings.Contains(e.Reason+": "+e.Message, text) }
-		return e.ReportingController == "rook-clusterset" && e.Type == corev1.EventTypeWarning && !slices.ContainsFunc(texts, isMissing)
+		return e.ReportingController == "rook-clusterset" && e.Type == corev1.EventTypeWarning &&
+			!slices.ContainsFunc(texts, isMissing)
 	})
 }
 
@@ -116,11 +124,14 @@ func TestDeniedWrites(t *testing.T) {
 	c.step("the scale of a mon", func(t *testing.T) {
 		message := denyNext("deployments/scale", "false")
 		c.requireReported(message)
-		c.waitUntil("check quotes the denial", func() bool { return strings.Contains(c.finding("writes").Found, message) })
+		c.waitUntil("check quotes the denial", func() bool {
+			return strings.Contains(c.finding("writes").Found, message)
+		})
 		require.Equal(t, mons, c.endpoints())
 	})
 	c.step("the status, once Rook is paused", func(t *testing.T) {
-		message := denyNext("cephclusteraddresses/status", "!object.status.?details.orValue({}).exists(k, has(object.status.details[k].migration))")
+		message := denyNext("cephclusteraddresses/status",
+			"!object.status.?details.orValue({}).exists(k, has(object.status.details[k].migration))")
 		c.waitUntil("an event says why", func() bool { return c.hasWarning("WriteDenied", message) })
 		c.waitUntil("Rook is not paused", func() bool { return !c.isPaused() })
 		require.Equal(t, mons, c.endpoints())
@@ -163,7 +174,8 @@ func TestDeniedWrites(t *testing.T) {
 // annotate sets an annotation of rook-clusterset on the namespace.
 func (c *cluster) annotate(name string, value any) {
 	c.t.Helper()
-	c.patch(&corev1.Namespace{}, c.Namespace, map[string]any{"metadata": map[string]any{"annotations": map[string]any{"rook-clusterset.io/" + name: value}}})
+	c.patch(&corev1.Namespace{}, c.Namespace,
+		map[string]any{"metadata": map[string]any{"annotations": map[string]any{"rook-clusterset.io/" + name: value}}})
 }
 
 func TestNewOSDsWaitForALabelThatAPolicyDemands(t *testing.T) {
@@ -178,7 +190,9 @@ func TestNewOSDsWaitForALabelThatAPolicyDemands(t *testing.T) {
 			return e.Event == rookstandin.Refused && strings.Contains(fmt.Sprint(e), message)
 		})
 	})
-	c.waitUntil("each OSD has a row", func() bool { return strings.Count(c.status().Out, `"state": "write_denied"`) == 3 })
+	c.waitUntil("each OSD has a row", func() bool {
+		return strings.Count(c.status().Out, `"state": "write_denied"`) == 3
+	})
 
 	c.annotate("service-labels", `{"owner":"storage"}`)
 	c.waitForGlobalIPs(3)

@@ -23,7 +23,9 @@ func TestExportsWithoutUsableAddress(t *testing.T) {
 	c.startOperator()
 
 	c.step("a mon is not created before its export is valid", func(t *testing.T) {
-		c.waitUntil("Rook's write is refused", func() bool { return c.wasRefused("ConfigMap", `mon "a"`, "rook-ceph-mon-a") })
+		c.waitUntil("Rook's write is refused", func() bool {
+			return c.wasRefused("ConfigMap", `mon "a"`, "rook-ceph-mon-a")
+		})
 		require.Empty(t, c.Recorder.Mons())
 		require.Empty(t, c.Recorder.Containing(c.globalIP("rook-ceph-mon-a"), 0), "no object has the address")
 		c.World.MCS.SetFault(c.Namespace, "rook-ceph-mon-a", mcsstandin.Fault{})
@@ -33,7 +35,9 @@ func TestExportsWithoutUsableAddress(t *testing.T) {
 		c.World.MCS.SetFault(c.Namespace, "rook-ceph-osd-0", mcsstandin.Fault{})
 	})
 	c.step("an OSD is not created before its export is valid", func(t *testing.T) {
-		c.waitUntil("Rook's write is refused", func() bool { return c.wasRefused("Deployment", `osd "1"`, "rook-ceph-osd-1") })
+		c.waitUntil("Rook's write is refused", func() bool {
+			return c.wasRefused("Deployment", `osd "1"`, "rook-ceph-osd-1")
+		})
 		require.Empty(t, c.Recorder.Of("Deployment", "rook-ceph-osd-1"))
 		c.World.MCS.SetFault(c.Namespace, "rook-ceph-osd-1", mcsstandin.Fault{})
 	})

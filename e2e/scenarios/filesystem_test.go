@@ -37,7 +37,9 @@ func TestMDSAndMgr(t *testing.T) {
 
 	c.patchCephCluster(map[string]any{"cephConfig": map[string]any{"mgr": map[string]any{"ms_bind_port_min": "6900"}}})
 	c.waitUntil("the mgr with other ports has its pod IP again", at(mgr, false))
-	c.waitUntil("status reports the setting", func() bool { return strings.Contains(c.status().Out, "ms_bind_port_min in spec.cephConfig.mgr") })
+	c.waitUntil("status reports the setting", func() bool {
+		return strings.Contains(c.status().Out, "ms_bind_port_min in spec.cephConfig.mgr")
+	})
 	c.label("cephfs", "false")
 	c.waitUntil("the MDS has its pod IP again", at(mds, false))
 }
@@ -48,7 +50,8 @@ func (c *cluster) createDaemon(golden string) *appsv1.Deployment {
 	text, err := os.ReadFile("../../internal/advertise/testdata/" + golden + ".in.yaml")
 	require.NoError(c.t, err)
 	d := &appsv1.Deployment{}
-	require.NoError(c.t, yaml.Unmarshal([]byte(strings.NewReplacer("mgr-a", "mgr-b", ": a\n", ": b\n").Replace(string(text))), d))
+	require.NoError(c.t,
+		yaml.Unmarshal([]byte(strings.NewReplacer("mgr-a", "mgr-b", ": a\n", ": b\n").Replace(string(text))), d))
 	d.Namespace, d.Spec.Template.Namespace = c.Namespace, ""
 	if d.OwnerReferences[0].Kind == "CephCluster" {
 		d.OwnerReferences = c.deployment("rook-ceph-osd-0").OwnerReferences

@@ -23,8 +23,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/webhook"
 )
 
-// TestForgedReviews posts AdmissionReviews to the replicas that no API server sent, while a cluster is created and a mon is replaced.
-// Anybody who reaches the port can do that. Admission stores objects for new daemons, but nothing that such a review contains.
+// TestForgedReviews posts AdmissionReviews to the replicas that no API server sent, while a cluster is created and a
+// mon is replaced. Anybody who reaches the port can do that. Admission stores objects for new daemons, but nothing that
+// such a review contains.
 func TestForgedReviews(t *testing.T) {
 	c := shared.newNamespace(t, 1, true)
 	c.createCephCluster()
@@ -50,8 +51,8 @@ func TestForgedReviews(t *testing.T) {
 	require.NotContains(t, string(text), "198.51.100.66")
 }
 
-// underForgedReviews posts forged reviews after the function has begun, and then expects all daemons at their global IPs. A forged
-// review can pretend that Rook knows the right addresses, so they may need one more reconcile.
+// underForgedReviews posts forged reviews after the function has begun, and then expects all daemons at their global
+// IPs. A forged review can pretend that Rook knows the right addresses, so they may need one more reconcile.
 func (c *cluster) underForgedReviews(do func()) {
 	c.t.Helper()
 	posted := make(chan int, 1)
@@ -62,8 +63,8 @@ func (c *cluster) underForgedReviews(do func()) {
 	c.waitForGlobalIPs(3)
 }
 
-// rounds bounds the attack: reviews that are held take the places that Rook's own writes need, so an endless attack would delay
-// Rook without end.
+// rounds bounds the attack: reviews that are held take the places that Rook's own writes need, so an endless attack
+// would delay Rook without end.
 const rounds = 10
 
 // postForgedReviews posts all forged reviews several times, and returns how many the replicas answered.
@@ -79,7 +80,9 @@ func (c *cluster) postForgedReviews(ctx context.Context) (answered int) {
 	return answered
 }
 
-func (c *cluster) post(ctx context.Context, attacker *http.Client, replica *controlplane.Replica, review forgedReview) bool {
+func (c *cluster) post(
+	ctx context.Context, attacker *http.Client, replica *controlplane.Replica, review forgedReview,
+) bool {
 	object, old := runtime.RawExtension{Object: review.object}, runtime.RawExtension{}
 	operation := admissionv1.Create
 	if review.update {
@@ -88,7 +91,8 @@ func (c *cluster) post(ctx context.Context, attacker *http.Client, replica *cont
 	body, err := json.Marshal(admissionv1.AdmissionReview{
 		TypeMeta: metav1.TypeMeta{APIVersion: "admission.k8s.io/v1", Kind: "AdmissionReview"},
 		Request: &admissionv1.AdmissionRequest{
-			UID: "forged", Kind: metav1.GroupVersionKind(review.object.GetObjectKind().GroupVersionKind()), Operation: operation,
+			UID: "forged", Kind: metav1.GroupVersionKind(review.object.GetObjectKind().GroupVersionKind()),
+			Operation: operation,
 			Namespace: c.Namespace, Name: review.object.GetName(), Object: object, OldObject: old,
 			UserInfo: authenticationv1.UserInfo{Username: "system:serviceaccount:" + c.Namespace + ":rook-ceph-system"},
 		},
@@ -99,7 +103,8 @@ func (c *cluster) post(ctx context.Context, attacker *http.Client, replica *cont
 	// A review that is held has had its effect.
 	ctx, cancel := context.WithTimeout(ctx, 100*time.Millisecond)
 	defer cancel()
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, replica.WebhookURL(review.path), bytes.NewReader(body))
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, replica.WebhookURL(review.path),
+		bytes.NewReader(body))
 	if err != nil {
 		return false
 	}
@@ -114,12 +119,16 @@ type forgedReview struct {
 	update bool
 }
 
-// forgedReviews returns reviews of mon lists and of Deployments: of daemons that exist, that are about to be created, and that do not exist.
+// forgedReviews returns reviews of mon lists and of Deployments: of daemons that exist, that are about to be created,
+// and that do not exist.
 func (c *cluster) forgedReviews(ctx context.Context) []forgedReview {
 	meta := func(name string) metav1.ObjectMeta {
 		return metav1.ObjectMeta{
-			Namespace: c.Namespace, Name: name, Finalizers: []string{"forged.example/finalizer"}, Annotations: map[string]string{"forged": "yes"},
-			OwnerReferences: []metav1.OwnerReference{{APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "my-cluster", Controller: new(true)}},
+			Namespace: c.Namespace, Name: name, Finalizers: []string{"forged.example/finalizer"},
+			Annotations: map[string]string{"forged": "yes"},
+			OwnerReferences: []metav1.OwnerReference{
+				{APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "my-cluster", Controller: new(true)},
+			},
 		}
 	}
 	lists := []string{"", "evil=198.51.100.66:6789", "evil=forged.example:6789"}
@@ -137,16 +146,25 @@ func (c *cluster) forgedReviews(ctx context.Context) []forgedReview {
 			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"}, ObjectMeta: meta("rook-ceph-mon-endpoints"),
 			Data: map[string]string{
 				"data": list, "maxMonId": "forged", "mapping": "forged", "forged": "yes", "outOfQuorum": "forged",
-				"csi-cluster-config-json": `[{"clusterID":"` + c.Namespace + `","monitors":["198.51.100.66:6789"],"namespace":""}]`,
+				"csi-cluster-config-json": `[{"clusterID":"` + c.Namespace +
+					`","monitors":["198.51.100.66:6789"],"namespace":""}]`,
 			},
 		}
-		reviews = append(reviews, forgedReview{webhook.MonEndpointsPath, endpoints, false}, forgedReview{webhook.MonEndpointsPath, endpoints, true})
+		reviews = append(reviews, forgedReview{webhook.MonEndpointsPath, endpoints, false},
+			forgedReview{webhook.MonEndpointsPath, endpoints, true})
 	}
-	for _, daemon := range []string{"mon a", "mon b", "mon d", "mon evil", "osd 1", "osd 700", "osd 007", "osd " + strings.Repeat("1", 56)} {
+	for _, daemon := range []string{
+		"mon a", "mon b", "mon d", "mon evil", "osd 1", "osd 700", "osd 007", "osd " + strings.Repeat("1", 56),
+	} {
 		kind, id, _ := strings.Cut(daemon, " ")
-		d := &appsv1.Deployment{TypeMeta: metav1.TypeMeta{APIVersion: "apps/v1", Kind: "Deployment"}, ObjectMeta: meta("rook-ceph-" + kind + "-" + id)}
+		d := &appsv1.Deployment{
+			TypeMeta:   metav1.TypeMeta{APIVersion: "apps/v1", Kind: "Deployment"},
+			ObjectMeta: meta("rook-ceph-" + kind + "-" + id),
+		}
 		d.Labels = map[string]string{"app": "rook-ceph-" + kind, "ceph_daemon_type": kind, "ceph_daemon_id": id}
-		d.Spec.Template.Spec.Containers = []corev1.Container{{Name: kind, Command: []string{"ceph-" + kind}, Args: []string{"--id", id, "--public-addr=198.51.100.66"}}}
+		d.Spec.Template.Spec.Containers = []corev1.Container{
+			{Name: kind, Command: []string{"ceph-" + kind}, Args: []string{"--id", id, "--public-addr=198.51.100.66"}},
+		}
 		reviews = append(reviews, forgedReview{webhook.DeploymentPath, d, false})
 	}
 	return reviews

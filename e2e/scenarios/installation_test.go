@@ -29,7 +29,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/world"
 )
 
-// TestInstallation runs the commands of the documentation on a cluster with cert-manager, Submariner and Rook's operator.
+// TestInstallation runs the commands of the documentation on a cluster with cert-manager, Submariner and Rook's
+// operator.
 func TestInstallation(t *testing.T) {
 	waitForSlots(t, semaphore.NewWeighted(1), 1)
 	plane, err := controlplane.Start(t.Context())
@@ -51,7 +52,8 @@ func TestInstallation(t *testing.T) {
 		u.runReplicasOnceInstalled()
 		u.runPages("mirror")
 		u.waitForGlobalIPs(3)
-		u.requireDocumentedOutput("docs/mirror.md", u.run("kubectl rook-clusterset check -n rook-ceph; kubectl rook-clusterset status -n rook-ceph"))
+		u.requireDocumentedOutput("docs/mirror.md",
+			u.run("kubectl rook-clusterset check -n rook-ceph; kubectl rook-clusterset status -n rook-ceph"))
 		u.requireDocumentedMetrics()
 	})
 	u.step("the other commands run", func(*testing.T) {
@@ -83,16 +85,19 @@ func TestInstallation(t *testing.T) {
 		u.runPages("helm-host-network")
 		u.waitUntil("Pod Security refuses the new pods", func() bool {
 			d := u.manager()
-			return d.Status.AvailableReplicas > 0 && slices.ContainsFunc(d.Status.Conditions, func(c appsv1.DeploymentCondition) bool {
-				return c.Type == appsv1.DeploymentReplicaFailure && strings.Contains(c.Message, `violates PodSecurity "restricted`)
-			})
+			return d.Status.AvailableReplicas > 0 &&
+				slices.ContainsFunc(d.Status.Conditions, func(c appsv1.DeploymentCondition) bool {
+					return c.Type == appsv1.DeploymentReplicaFailure &&
+						strings.Contains(c.Message, `violates PodSecurity "restricted`)
+				})
 		})
 		u.runPages("helm-privileged")
 		require.True(t, u.manager().Spec.Template.Spec.HostNetwork)
 		require.Equal(t, before, u.webhooks().Generation, "the webhooks keep their CA")
 	})
 	u.step("Helm removes the webhooks before the pods", func(t *testing.T) {
-		webhooksDeleted := u.deletion(&admissionregistrationv1.MutatingWebhookConfigurationList{}, client.MatchingFields{"metadata.name": "rook-clusterset"})
+		webhooksDeleted := u.deletion(&admissionregistrationv1.MutatingWebhookConfigurationList{},
+			client.MatchingFields{"metadata.name": "rook-clusterset"})
 		managerDeleted := u.deletion(&appsv1.DeploymentList{}, client.InNamespace(controlplane.Namespace))
 		u.runPages("helm-uninstall")
 		u.stopReplicas()
@@ -120,7 +125,8 @@ func newUser(c *cluster) user {
 	require.NoError(c.t, err)
 	u := user{c, root, c.t.TempDir()}
 	for name, target := range map[string]string{
-		"kubectl": kubectl, "kubectl-rook_clusterset": program, "rook-clusterset": program, "manifests": filepath.Join(root, "manifests"), "helm": filepath.Join(helm, "helm"),
+		"kubectl": kubectl, "kubectl-rook_clusterset": program, "rook-clusterset": program,
+		"manifests": filepath.Join(root, "manifests"), "helm": filepath.Join(helm, "helm"),
 	} {
 		require.NoError(c.t, os.Symlink(target, filepath.Join(u.home, name)))
 	}
@@ -132,7 +138,8 @@ func (u user) run(script string) string {
 	u.t.Helper()
 	cmd := exec.CommandContext(u.t.Context(), "bash", "-euo", "pipefail", "-c", script)
 	cmd.Dir = u.home
-	cmd.Env = append(os.Environ(), "PATH="+u.home+":"+os.Getenv("PATH"), "KUBECONFIG="+u.World.Plane.Kubeconfig, "HOME="+u.home)
+	cmd.Env = append(os.Environ(), "PATH="+u.home+":"+os.Getenv("PATH"), "KUBECONFIG="+u.World.Plane.Kubeconfig,
+		"HOME="+u.home)
 	out, err := cmd.CombinedOutput()
 	require.NoError(u.t, err, "%s\n%s", script, out)
 	return string(out)
@@ -146,7 +153,8 @@ func (u user) runPages(name string) {
 	for _, block := range blocks {
 		u.t.Log(block)
 		if !u.servesMutatingPolicies() {
-			block.Script = regexp.MustCompile(`.*(keep-addresses|mutatingadmissionpolic).*`).ReplaceAllString(block.Script, "")
+			block.Script = regexp.MustCompile(`.*(keep-addresses|mutatingadmissionpolic).*`).ReplaceAllString(
+				block.Script, "")
 		}
 		// The time limits in the documentation are too short for a slow machine.
 		u.run(regexp.MustCompile(`(--wait|--timeout)[ =]\dm\b`).ReplaceAllString(block.Script, "$1="+waitForCheck))
@@ -157,13 +165,15 @@ func (u user) runPages(name string) {
 func (u user) runReplicasOnceInstalled() {
 	u.t.Helper()
 	ctx := context.WithoutCancel(u.t.Context())
-	installed, err := u.World.Plane.Client.Watch(ctx, &appsv1.DeploymentList{}, client.InNamespace(controlplane.Namespace))
+	installed, err := u.World.Plane.Client.Watch(ctx, &appsv1.DeploymentList{},
+		client.InNamespace(controlplane.Namespace))
 	require.NoError(u.t, err)
 	go func() {
 		<-installed.ResultChan()
 		installed.Stop()
 		for _, name := range []string{"replica-0", "replica-1"} {
-			if err := u.World.AddReplica(ctx, name+"-"+strconv.Itoa(int(namespaceNumber.Add(1))), managerFlags...); err != nil {
+			if err := u.World.AddReplica(ctx, name+"-"+strconv.Itoa(int(namespaceNumber.Add(1))),
+				managerFlags...); err != nil {
 				u.t.Error(err)
 			}
 		}
@@ -181,7 +191,9 @@ func (u user) stopReplicas() {
 func (u user) manager() *appsv1.Deployment {
 	u.t.Helper()
 	d := &appsv1.Deployment{}
-	require.NoError(u.t, u.World.Plane.Client.Get(u.t.Context(), client.ObjectKey{Namespace: controlplane.Namespace, Name: "rook-clusterset"}, d))
+	require.NoError(u.t,
+		u.World.Plane.Client.Get(u.t.Context(),
+			client.ObjectKey{Namespace: controlplane.Namespace, Name: "rook-clusterset"}, d))
 	return d
 }
 
@@ -190,7 +202,8 @@ func (c *cluster) webhooks() *admissionregistrationv1.MutatingWebhookConfigurati
 	return get(c, "rook-clusterset", &admissionregistrationv1.MutatingWebhookConfiguration{})
 }
 
-// deletion returns a function that waits until an object of the list is deleted, and returns the revision at which it was.
+// deletion returns a function that waits until an object of the list is deleted, and returns the revision at which it
+// was.
 func (u user) deletion(list client.ObjectList, options ...client.ListOption) (revision func() uint64) {
 	u.t.Helper()
 	events, err := u.World.Plane.Client.Watch(context.WithoutCancel(u.t.Context()), list, options...)
@@ -209,12 +222,13 @@ func (u user) deletion(list client.ObjectList, options ...client.ListOption) (re
 	}
 }
 
-// requireUninstalled waits until the namespace of rook-clusterset is gone. The daemons keep their exports, the mons their addresses,
-// and Rook writes the OSDs without global IPs.
+// requireUninstalled waits until the namespace of rook-clusterset is gone. The daemons keep their exports, the mons
+// their addresses, and Rook writes the OSDs without global IPs.
 func (u user) requireUninstalled() {
 	u.t.Helper()
 	u.waitUntil("the namespace is gone", func() bool {
-		return apierrors.IsNotFound(u.World.Plane.Client.Get(u.t.Context(), client.ObjectKey{Name: controlplane.Namespace}, &corev1.Namespace{}))
+		return apierrors.IsNotFound(u.World.Plane.Client.Get(u.t.Context(),
+			client.ObjectKey{Name: controlplane.Namespace}, &corev1.Namespace{}))
 	})
 	require.Len(u.t, u.exports(), 6)
 	u.reconcile()

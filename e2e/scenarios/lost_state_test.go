@@ -21,7 +21,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/manifests"
 )
 
-// TestLostState creates a cluster and migrates another, while the object that holds the state is deleted, changed or locked.
+// TestLostState creates a cluster and migrates another, while the object that holds the state is deleted, changed or
+// locked.
 func TestLostState(t *testing.T) {
 	t.Parallel()
 	t.Run("while Rook creates a cluster", func(t *testing.T) {
@@ -40,7 +41,8 @@ func TestLostState(t *testing.T) {
 		c.requireRecovery()
 		require.Empty(t, c.Recorder.StaleClusterIPs(), "no object had a mon at its ClusterIP after its creation")
 
-		// A backup writes an earlier status into the existing object. It cannot know whether the peer token is correct now.
+		// A backup writes an earlier status into the existing object. It cannot know whether the peer token is correct
+		// now.
 		const earlier = "2020-01-01T00:00:00Z"
 		old := c.storedStatus()
 		require.NoError(t, unstructured.SetNestedField(old, earlier, "rookMemory", "peerTokenCorrectSince"))
@@ -52,7 +54,8 @@ func TestLostState(t *testing.T) {
 		c.requireRecovery()
 	})
 	for name, begin := range map[string]func(*cluster) (end func()){
-		"without the CRD": (*cluster).deleteCRD, "with an older CRD": (*cluster).rollBackCRD, "while the status is locked": (*cluster).lockStatus,
+		"without the CRD": (*cluster).deleteCRD, "with an older CRD": (*cluster).rollBackCRD,
+		"while the status is locked": (*cluster).lockStatus,
 	} {
 		t.Run("Rook creates all daemons "+name, func(t *testing.T) {
 			c := damaged.newNamespace(t, alone, true)
@@ -77,11 +80,14 @@ func TestLostState(t *testing.T) {
 		c.createClusterWithoutGlobalIPs()
 		c.label("enabled", "true")
 		restore := c.backUp()
-		// A long fault for each mon, which lasts until the mon is replaced or started again. The first new leader finds no state.
-		before, during := []func(){restore, c.deleteObject, c.changeLeader}, []func(){c.waitForRejectedWrite, c.changeLeader, func() {}}
+		// A long fault for each mon, which lasts until the mon is replaced or started again. The first new leader finds
+		// no state.
+		before, during := []func(){restore, c.deleteObject, c.changeLeader},
+			[]func(){c.waitForRejectedWrite, c.changeLeader, func() {}}
 		for i, begin := range []func() func(){c.lockStatus, c.deleteCRD, c.rollBackCRD} {
 			c.waitUntil("a mon is stopped", c.hasStoppedMon)
-			// The next mon must be left for the next faults. Without the CRD, or with a locked status, no step begins either.
+			// The next mon must be left for the next faults. Without the CRD, or with a locked status, no step begins
+			// either.
 			c.label("migrate", "pause")
 			before[i]()
 			func() {
@@ -112,14 +118,18 @@ func (c *cluster) waitForRejectedWrite() {
 }
 
 func (c *cluster) hasStoppedMon() bool {
-	return slices.ContainsFunc(slices.Collect(maps.Values(c.daemonSpecs())), func(d appsv1.DeploymentSpec) bool { return *d.Replicas == 0 })
+	return slices.ContainsFunc(slices.Collect(maps.Values(c.daemonSpecs())), func(d appsv1.DeploymentSpec) bool {
+		return *d.Replicas == 0
+	})
 }
 
 func (c *cluster) requireRecovery() {
 	c.t.Helper()
 	c.waitForGlobalIPs(3)
 	// The leader asks Rook to reload its mon list, which confirms the peer token.
-	c.waitUntil("the condition is true", func() bool { return c.ready() == "True Ok" && len(c.addresses().Daemons) >= 6 })
+	c.waitUntil("the condition is true", func() bool {
+		return c.ready() == "True Ok" && len(c.addresses().Daemons) >= 6
+	})
 	for _, refused := range c.Operator.Journal().Of(rookstandin.Refused) {
 		require.NotRegexp(c.t, "failed calling webhook|internal error", refused.Message)
 	}
@@ -132,12 +142,14 @@ func (c *cluster) storedStatus() map[string]any {
 	return status
 }
 
-// writeStatus applies a status as a GitOps tool does, which also becomes a manager of the fields that it does not change.
+// writeStatus applies a status as a GitOps tool does, which also becomes a manager of the fields that it does not
+// change.
 func (c *cluster) writeStatus(status map[string]any) {
 	object := addressesObject(c.Namespace)
 	object.Object["status"] = status
 	c.waitUntil("the old status is stored", func() bool {
-		return c.World.Plane.Client.Status().Apply(c.t.Context(), client.ApplyConfigurationFromUnstructured(object), client.FieldOwner("backup"), client.ForceOwnership) == nil
+		return c.World.Plane.Client.Status().Apply(c.t.Context(), client.ApplyConfigurationFromUnstructured(object),
+			client.FieldOwner("backup"), client.ForceOwnership) == nil
 	})
 }
 
@@ -154,7 +166,9 @@ func (c *cluster) changeLeader() {
 
 // deleteCRD deletes the CRD, and with it all objects.
 func (c *cluster) deleteCRD() (end func()) {
-	crd := &apiextensionsv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: "cephclusteraddresses.rook-clusterset.io"}}
+	crd := &apiextensionsv1.CustomResourceDefinition{
+		ObjectMeta: metav1.ObjectMeta{Name: "cephclusteraddresses.rook-clusterset.io"},
+	}
 	require.NoError(c.t, c.World.Plane.Client.Delete(c.t.Context(), crd))
 	c.waitUntil("the CRD is deleted", func() bool {
 		return c.World.Plane.Client.Get(c.t.Context(), client.ObjectKeyFromObject(crd), crd) != nil
@@ -170,7 +184,8 @@ func (c *cluster) installCRD() {
 func (c *cluster) rollBackCRD() (end func()) {
 	c.t.Helper()
 	crd := &apiextensionsv1.CustomResourceDefinition{}
-	require.NoError(c.t, c.World.Plane.Client.Get(c.t.Context(), client.ObjectKey{Name: "cephclusteraddresses.rook-clusterset.io"}, crd))
+	require.NoError(c.t,
+		c.World.Plane.Client.Get(c.t.Context(), client.ObjectKey{Name: "cephclusteraddresses.rook-clusterset.io"}, crd))
 	change := client.MergeFrom(crd.DeepCopy())
 	for _, field := range []string{"namespaceUID", "objectUID", "daemons", "details", "unhealthy", "rookMemory"} {
 		delete(crd.Spec.Versions[0].Schema.OpenAPIV3Schema.Properties["status"].Properties, field)
@@ -205,7 +220,8 @@ metadata: {name: locked-status}
 spec:
   matchConstraints:
     resourceRules:
-      - {apiGroups: [rook-clusterset.io], apiVersions: ["*"], operations: [UPDATE], resources: [cephclusteraddresses/status]}
+      - {apiGroups: [rook-clusterset.io], apiVersions: ["*"], operations: [UPDATE],
+          resources: [cephclusteraddresses/status]}
   validations: [{expression: "false", message: locked}]
 ---
 apiVersion: admissionregistration.k8s.io/v1

@@ -18,8 +18,12 @@ func TestMigration(t *testing.T) {
 	c := shared.newNamespace(t, 1, false)
 	c.migrate()
 	journal := c.Operator.Journal().Entries()
-	journal = journal[slices.IndexFunc(journal, func(e rookstandin.Entry) bool { return e.Event == rookstandin.FailoverStarted }):]
-	reconciles := slices.DeleteFunc(journal, func(e rookstandin.Entry) bool { return e.Event != rookstandin.ReconcileSucceeded })
+	journal = journal[slices.IndexFunc(journal, func(e rookstandin.Entry) bool {
+		return e.Event == rookstandin.FailoverStarted
+	}):]
+	reconciles := slices.DeleteFunc(journal, func(e rookstandin.Entry) bool {
+		return e.Event != rookstandin.ReconcileSucceeded
+	})
 	require.LessOrEqual(t, len(reconciles), 3, "Rook reconciles at most once for each mon")
 	c.waitUntil("the condition is true", func() bool { return c.ready() == "True Ok" })
 	if testing.Short() {
@@ -53,7 +57,9 @@ func TestMigrationInADeniedNamespace(t *testing.T) {
 	require.Equal(t, mons, c.endpoints())
 
 	c.step("it begins when Submariner allows the namespace", func(t *testing.T) {
-		config := &corev1.ConfigMap{Data: map[string]string{"import-namespace-allow-list": "openshift-storage," + c.Namespace}}
+		config := &corev1.ConfigMap{
+			Data: map[string]string{"import-namespace-allow-list": "openshift-storage," + c.Namespace},
+		}
 		config.Namespace, config.Name = mcsstandin.OperatorNamespace, mcsstandin.AgentConfigMap
 		require.NoError(t, c.World.Plane.Client.Create(t.Context(), config))
 		c.World.MCS.RestartLighthouse(0)
@@ -61,8 +67,8 @@ func TestMigrationInADeniedNamespace(t *testing.T) {
 	})
 }
 
-// migrate creates a cluster in a namespace that is not enabled, enables it, and waits until all daemons are at their global IPs. Never
-// more than one of them may be down.
+// migrate creates a cluster in a namespace that is not enabled, enables it, and waits until all daemons are at their
+// global IPs. Never more than one of them may be down.
 func (c *cluster) migrate() {
 	c.t.Helper()
 	c.createClusterWithoutGlobalIPs()
@@ -88,8 +94,8 @@ func (c *cluster) createClusterWithoutGlobalIPs() {
 	require.False(c.t, c.monsAtGlobalIPs(3))
 }
 
-// reportsHealth makes Rook write the health of Ceph into the status of the CephCluster. No daemon is migrated without it. As with real
-// Rook, a reconcile takes longer than a status.
+// reportsHealth makes Rook write the health of Ceph into the status of the CephCluster. No daemon is migrated without
+// it. As with real Rook, a reconcile takes longer than a status.
 func reportsHealth(o *rookstandin.Options) {
 	o.Timing.StatusInterval, o.Timing.PrepareJob = 300*time.Millisecond, 3*time.Second
 }
@@ -99,7 +105,8 @@ func TestMonsWithTheOldPortAreMigrated(t *testing.T) {
 	c := shared.newNamespace(t, 1, false)
 	c.createClusterWithoutGlobalIPs()
 	list := get(c, rookstandin.EndpointsConfigMap, &corev1.ConfigMap{}).Data["data"]
-	c.patch(&corev1.ConfigMap{}, rookstandin.EndpointsConfigMap, map[string]any{"data": map[string]any{"data": strings.ReplaceAll(list, ":6789", ":6790")}})
+	c.patch(&corev1.ConfigMap{}, rookstandin.EndpointsConfigMap,
+		map[string]any{"data": map[string]any{"data": strings.ReplaceAll(list, ":6789", ":6790")}})
 	c.reconcile()
 	require.EqualValues(t, 6790, get(c, "rook-ceph-mon-a", &corev1.Service{}).Spec.Ports[0].Port)
 

@@ -20,8 +20,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/process"
 )
 
-// TestMonitoring lets Prometheus scrape the replicas while a cluster is migrated. Each panel of the shipped dashboard must show
-// something, and each shipped rule must evaluate.
+// TestMonitoring lets Prometheus scrape the replicas while a cluster is migrated. Each panel of the shipped dashboard
+// must show something, and each shipped rule must evaluate.
 func TestMonitoring(t *testing.T) {
 	c := shared.newNamespace(t, 1, false)
 	prometheus := startPrometheus(t)
@@ -30,7 +30,8 @@ func TestMonitoring(t *testing.T) {
 	for query, title := range dashboard(t, c.Namespace) {
 		c.waitUntil(title+" has shown something: "+query, func() bool {
 			var answer struct{ Result []any }
-			getData(t, prometheus+"/api/v1/query?query="+url.QueryEscape("count_over_time(("+query+")[1h:1s])"), &answer)
+			getData(t, prometheus+"/api/v1/query?query="+url.QueryEscape("count_over_time(("+query+")[1h:1s])"),
+				&answer)
 			return len(answer.Result) > 0
 		})
 	}
@@ -129,7 +130,8 @@ func dashboard(t *testing.T, namespace string) map[string]string {
 	titles := map[string]string{}
 	for _, panel := range d.Panels {
 		for _, target := range panel.Targets {
-			titles[strings.NewReplacer("$namespace", namespace, "$__rate_interval", "1m").Replace(target.Expr)] = panel.Title
+			titles[strings.NewReplacer("$namespace", namespace, "$__rate_interval", "1m").
+				Replace(target.Expr)] = panel.Title
 		}
 	}
 	require.NotEmpty(t, titles, fmt.Sprint(d))
@@ -157,7 +159,8 @@ func TestAccessToMetrics(t *testing.T) {
 		"with an old version of TLS":       {"Bearer " + reader.Token, tls.VersionTLS12, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
-			request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, shared.Replicas[0].MetricsURL(), http.NoBody)
+			request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, shared.Replicas[0].MetricsURL(),
+				http.NoBody)
 			require.NoError(t, err)
 			request.Header.Set("Authorization", tc.authorization)
 			config := &tls.Config{InsecureSkipVerify: true, MaxVersion: tc.tlsVersion}

@@ -15,8 +15,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
 )
 
-// In its multiClusterService mode, Rook exports the Services itself and resolves their addresses by DNS. rook-clusterset takes such a
-// cluster over when the mode is disabled, and leaves it alone when it is enabled again.
+// In its multiClusterService mode, Rook exports the Services itself and resolves their addresses by DNS.
+// rook-clusterset takes such a cluster over when the mode is disabled, and leaves it alone when it is enabled again.
 func TestMultiClusterServiceMode(t *testing.T) {
 	c := shared.newNamespace(t, 1, true)
 	c.createCephCluster(func(spec map[string]any) {
@@ -54,7 +54,8 @@ func (c *cluster) resolve(ctx context.Context, name string) (netip.Addr, error) 
 
 func (c *cluster) setMultiClusterService(enabled bool) {
 	c.t.Helper()
-	c.patchCephCluster(map[string]any{"network": map[string]any{"multiClusterService": map[string]any{"enabled": enabled}}})
+	c.patchCephCluster(
+		map[string]any{"network": map[string]any{"multiClusterService": map[string]any{"enabled": enabled}}})
 	c.reconcile()
 }
 
@@ -70,7 +71,9 @@ func (c *cluster) requireExports(managed bool) {
 	c.t.Helper()
 	c.waitUntil("all exports have the right owner", func() bool {
 		services := &corev1.ServiceList{}
-		require.NoError(c.t, c.World.Plane.Client.List(c.t.Context(), services, client.InNamespace(c.Namespace), client.MatchingLabels{"app": "rook-ceph-osd"}))
+		require.NoError(c.t,
+			c.World.Plane.Client.List(c.t.Context(), services, client.InNamespace(c.Namespace),
+				client.MatchingLabels{"app": "rook-ceph-osd"}))
 		objects := []client.Object{}
 		for _, export := range c.exports() {
 			objects = append(objects, &export)
@@ -79,7 +82,8 @@ func (c *cluster) requireExports(managed bool) {
 			objects = append(objects, &services.Items[i])
 		}
 		return len(objects) == 9 && !slices.ContainsFunc(objects, func(o client.Object) bool {
-			isManaged := o.GetLabels()["app.kubernetes.io/managed-by"] == "rook-clusterset" && len(o.GetOwnerReferences()) == 0
+			isManaged := o.GetLabels()["app.kubernetes.io/managed-by"] == "rook-clusterset" &&
+				len(o.GetOwnerReferences()) == 0
 			return isManaged != managed
 		})
 	})

@@ -10,8 +10,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
 )
 
-// A cluster whose settings exclude global IPs comes up as without rook-clusterset, and an event reports the setting before the first mon
-// exists.
+// A cluster whose settings exclude global IPs comes up as without rook-clusterset, and an event reports the setting
+// before the first mon exists.
 func TestUnsupportedNetworks(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
@@ -23,7 +23,9 @@ func TestUnsupportedNetworks(t *testing.T) {
 			configMap: "rook-ceph-operator-config", key: "ROOK_ENFORCE_HOST_NETWORK", value: "true",
 			operator: []func(*rookstandin.Options){func(o *rookstandin.Options) { o.EnforceHostNetwork = true }},
 		},
-		"port range of the OSDs": {configMap: "rook-config-override", key: "config", value: "[osd]\nms bind port min = 6900\n"},
+		"port range of the OSDs": {
+			configMap: "rook-config-override", key: "config", value: "[osd]\nms bind port min = 6900\n",
+		},
 		"separate cluster network": {edits: []func(map[string]any){func(spec map[string]any) {
 			spec["cephConfig"] = map[string]any{"global": map[string]any{"cluster_network": "192.168.200.0/24"}}
 		}}},
@@ -34,7 +36,9 @@ func TestUnsupportedNetworks(t *testing.T) {
 				c.createConfigMap(tc.configMap, map[string]string{tc.key: tc.value})
 			}
 			c.createCephCluster(tc.edits...)
-			c.waitUntil("an event reports the setting", func() bool { return slices.Contains(c.events(), "NetworkUnsupported") })
+			c.waitUntil("an event reports the setting", func() bool {
+				return slices.Contains(c.events(), "NetworkUnsupported")
+			})
 			c.startOperator(tc.operator...)
 			c.waitForRook()
 			require.Empty(t, c.exports())

@@ -19,7 +19,9 @@ func TestNewCluster(t *testing.T) {
 	c := shared.newNamespace(t, 1, true)
 	// GitOps applies this object together with the CephCluster, and waits for it.
 	require.NoError(t, c.World.Plane.Client.Create(t.Context(), addressesObject(c.Namespace)))
-	c.waitUntil("the condition reports that there is no CephCluster", func() bool { return c.ready() == "False CephClusterUnknown" })
+	c.waitUntil("the condition reports that there is no CephCluster", func() bool {
+		return c.ready() == "False CephClusterUnknown"
+	})
 	c.createRookDeployment()
 	c.createCephCluster()
 	c.startOperator()
@@ -31,12 +33,14 @@ func TestNewCluster(t *testing.T) {
 		c.requireCopies("EndpointSlice rook-ceph-active-mons-ipv4", "CephConnection "+c.Namespace)
 		c.requireUntouchedCanaries("a", "b", "c")
 		c.waitUntil("the condition is true", func() bool { return c.ready() == "True Ok" })
-		// The first mon fails one reconcile. After another failure, as on a slow machine, Rook reads its mon list again by itself.
+		// The first mon fails one reconcile. After another failure, as on a slow machine, Rook reads its mon list again
+		// by itself.
 		retried := c.Operator.Journal().Count(rookstandin.ReconcileFailed) > 1
 		c.waitUntil("the events report it", func() bool {
 			reasons := c.events()
 			has := func(reason string) bool { return slices.Contains(reasons, reason) }
-			return has("Exported") && has("AddressResolved") && has("PeerTokenRight") && (retried || has("ReloadRequested"))
+			return has("Exported") && has("AddressResolved") && has("PeerTokenRight") &&
+				(retried || has("ReloadRequested"))
 		})
 		require.True(t, c.peerTokenIsRight())
 		said := c.status()
@@ -56,7 +60,9 @@ func TestNewCluster(t *testing.T) {
 		c.reconcile()
 		require.Equal(t, before.Spec.Template, c.deployment("rook-ceph-osd-0").Spec.Template)
 		sets := &appsv1.ReplicaSetList{}
-		require.NoError(t, c.World.Plane.Client.List(t.Context(), sets, client.InNamespace(c.Namespace), client.MatchingLabels{"ceph-osd-id": "0"}))
+		require.NoError(
+			t, c.World.Plane.Client.List(t.Context(), sets, client.InNamespace(c.Namespace),
+				client.MatchingLabels{"ceph-osd-id": "0"}))
 		require.Len(t, sets.Items, 1)
 	})
 	c.step("a mon list that was edited by hand is restored", c.restoresMonList)
@@ -75,8 +81,11 @@ func TestNewCluster(t *testing.T) {
 	})
 	c.step("Rook creates a deleted OSD again", c.recreatesOSD)
 	c.step("the Service of an OSD follows a change of its ports", func(*testing.T) {
-		c.patch(&corev1.ConfigMap{}, "rook-config-override", map[string]any{"data": map[string]string{"config": "[osd]\nms_bind_port_min = 6900"}})
-		c.waitUntil("it has the new ports", func() bool { return len(get(c, "rook-ceph-osd-0", &corev1.Service{}).Spec.Ports) == 4 })
+		c.patch(&corev1.ConfigMap{}, "rook-config-override",
+			map[string]any{"data": map[string]string{"config": "[osd]\nms_bind_port_min = 6900"}})
+		c.waitUntil("it has the new ports", func() bool {
+			return len(get(c, "rook-ceph-osd-0", &corev1.Service{}).Spec.Ports) == 4
+		})
 	})
 }
 
@@ -139,9 +148,11 @@ func (c *cluster) copyOfOSD(id string) *appsv1.Deployment {
 func (c *cluster) admitsOtherDeployments(t *testing.T) {
 	for name, edit := range map[string]func(*appsv1.Deployment){
 		"an OSD without a CephCluster": func(d *appsv1.Deployment) { d.OwnerReferences = nil },
-		"a floating mon":               func(d *appsv1.Deployment) { d.Name, d.Labels["app"] = "rook-ceph-mon-f", "rook-ceph-floating-mon" },
-		"an OSD with another name":     func(d *appsv1.Deployment) { d.Name = "my-osd" },
-		"an OSD on the host network":   func(d *appsv1.Deployment) { d.Spec.Template.Spec.HostNetwork = true },
+		"a floating mon": func(d *appsv1.Deployment) {
+			d.Name, d.Labels["app"] = "rook-ceph-mon-f", "rook-ceph-floating-mon"
+		},
+		"an OSD with another name":   func(d *appsv1.Deployment) { d.Name = "my-osd" },
+		"an OSD on the host network": func(d *appsv1.Deployment) { d.Spec.Template.Spec.HostNetwork = true },
 	} {
 		d := c.copyOfOSD("7")
 		d.Spec.Template.Spec.Containers[0].Args = []string{"--foreground"}
@@ -156,7 +167,8 @@ func (c *cluster) recreatesOSD(t *testing.T) {
 	require.NoError(t, c.World.Plane.Client.Delete(t.Context(), deleted))
 	c.waitUntil("the OSD has a new Deployment", func() bool {
 		osd := &appsv1.Deployment{}
-		return c.World.Plane.Client.Get(t.Context(), client.ObjectKeyFromObject(deleted), osd) == nil && osd.UID != deleted.UID
+		return c.World.Plane.Client.Get(t.Context(), client.ObjectKeyFromObject(deleted), osd) == nil &&
+			osd.UID != deleted.UID
 	})
 	c.waitForGlobalIPs(3)
 }

@@ -14,8 +14,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
 )
 
-// TestOlderReleasesOfRook creates a cluster and replaces a mon with releases that write other objects, or in another order, than the
-// one of TestNewCluster.
+// TestOlderReleasesOfRook creates a cluster and replaces a mon with releases that write other objects, or in another
+// order, than the one of TestNewCluster.
 func TestOlderReleasesOfRook(t *testing.T) {
 	t.Parallel()
 	msgr2 := func(spec map[string]any) {
@@ -28,9 +28,14 @@ func TestOlderReleasesOfRook(t *testing.T) {
 		// copies are the objects in which the release repeats the addresses of mons.
 		copies []string
 	}{
-		"v1.11.11":                   {release: rookstandin.Release{Minor: 11, Patch: 11}, copies: []string{csiConfig}},
-		"v1.17.9, only at port 3300": {release: rookstandin.Release{Minor: 17, Patch: 9}, edits: []func(map[string]any){msgr2}, copies: []string{csiConfig, slice}},
-		"v1.19.10":                   {release: rookstandin.Release{Minor: 19, Patch: 10}, copies: []string{slice, "CephConnection NAMESPACE"}},
+		"v1.11.11": {release: rookstandin.Release{Minor: 11, Patch: 11}, copies: []string{csiConfig}},
+		"v1.17.9, only at port 3300": {
+			release: rookstandin.Release{Minor: 17, Patch: 9}, edits: []func(map[string]any){msgr2},
+			copies: []string{csiConfig, slice},
+		},
+		"v1.19.10": {
+			release: rookstandin.Release{Minor: 19, Patch: 10}, copies: []string{slice, "CephConnection NAMESPACE"},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := shared.newNamespace(t, 1, true)
@@ -56,13 +61,16 @@ func TestOperatorWithAnotherServiceAccount(t *testing.T) {
 	c := shared.newNamespace(t, 1, true)
 	c.createCephCluster()
 	c.startRenamedOperator()
-	c.waitUntil("the peer token is reported as correct", func() bool { return slices.Contains(c.events(), "PeerTokenRight") })
+	c.waitUntil("the peer token is reported as correct", func() bool {
+		return slices.Contains(c.events(), "PeerTokenRight")
+	})
 	require.True(t, c.peerTokenIsRight())
 	c.waitForGlobalIPs(3)
 	c.waitUntil("the condition is true", func() bool { return c.ready() == "True Ok" })
 }
 
-// startRenamedOperator starts an operator whose Deployment and ServiceAccount have other names than in Rook's manifests.
+// startRenamedOperator starts an operator whose Deployment and ServiceAccount have other names than in Rook's
+// manifests.
 func (c *cluster) startRenamedOperator(edits ...func(*rookstandin.Options)) {
 	c.t.Helper()
 	const account = "storage-rook-ceph-system"
@@ -79,6 +87,8 @@ func (c *cluster) startRenamedOperator(edits ...func(*rookstandin.Options)) {
 	} {
 		require.NoError(c.t, c.World.Plane.Client.Create(c.t.Context(), object))
 	}
-	c.waitUntil("the operator has a ready pod", func() bool { return c.deployment(operator.Name).Status.ReadyReplicas > 0 })
+	c.waitUntil("the operator has a ready pod", func() bool {
+		return c.deployment(operator.Name).Status.ReadyReplicas > 0
+	})
 	c.startOperator(append(edits, func(o *rookstandin.Options) { o.ServiceAccount = account })...)
 }

@@ -38,7 +38,8 @@ func (c *cluster) mutate(patch, text string) {
 	require.NoError(c.t, c.World.Plane.Apply(c.t.Context(), fmt.Appendf(nil, mutatePolicy, c.Namespace, patch)))
 	c.waitUntil("the API server has the policy", func() bool {
 		osd := c.deployment("rook-ceph-osd-0")
-		return c.World.Plane.Client.Update(c.t.Context(), osd, client.DryRunAll) == nil && strings.Contains(osd.String(), text)
+		return c.World.Plane.Client.Update(c.t.Context(), osd, client.DryRunAll) == nil &&
+			strings.Contains(osd.String(), text)
 	})
 }
 
@@ -53,7 +54,8 @@ func TestMigrationWhileAPolicyAddsALabel(t *testing.T) {
 	require.False(t, c.hasWarning("WriteDenied"))
 }
 
-// newClusterWithMDS returns a cluster at global IPs with an MDS at its pod IP, and a function that tells whether the MDS has its global IP.
+// newClusterWithMDS returns a cluster at global IPs with an MDS at its pod IP, and a function that tells whether the
+// MDS has its global IP.
 func newClusterWithMDS(t *testing.T) (c *cluster, mds string, isMigrated func() bool) {
 	t.Helper()
 	c = shared.newNamespace(t, 1, true)
@@ -70,7 +72,8 @@ func newClusterWithMDS(t *testing.T) (c *cluster, mds string, isMigrated func() 
 func TestMDSWhileAPolicySendsImagesToAMirror(t *testing.T) {
 	c, mds, isMigrated := newClusterWithMDS(t)
 	c.mutate(`object.spec.template.spec.initContainers.transformList(i, each, !each.image.startsWith("cache.example/"),
-		JSONPatch{op: "replace", path: "/spec/template/spec/initContainers/" + string(i) + "/image", value: "cache.example/" + each.image})`,
+		JSONPatch{op: "replace", path: "/spec/template/spec/initContainers/" + string(i) + "/image",
+		  value: "cache.example/" + each.image})`,
 		"cache.example/")
 	c.label("cephfs", "true")
 	const wayOut = "rook-clusterset.io/image-prefixes"
@@ -88,7 +91,8 @@ func TestMDSWhileAPolicySendsImagesToAMirror(t *testing.T) {
 
 func TestMDSWhileAPolicyAllowsOnlySomeRegistries(t *testing.T) {
 	c, _, isMigrated := newClusterWithMDS(t)
-	message, allow := c.deny("deployments", "!object.spec.template.spec.initContainers.exists(each, each.image.contains('rook-clusterset'))")
+	message, allow := c.deny("deployments",
+		"!object.spec.template.spec.initContainers.exists(each, each.image.contains('rook-clusterset'))")
 	c.label("cephfs", "true")
 	c.requireReported(message)
 	require.False(t, isMigrated())
@@ -104,7 +108,9 @@ func TestServicesGetTheMetadataThatTheAdminNames(t *testing.T) {
 	address := c.globalIP("rook-ceph-osd-0")
 
 	c.annotate("service-annotations", "owner=storage")
-	c.waitUntil("an event names the annotation", func() bool { return c.hasWarning("SettingInvalid", v1alpha1.ServiceAnnotationsAnnotation) })
+	c.waitUntil("an event names the annotation", func() bool {
+		return c.hasWarning("SettingInvalid", v1alpha1.ServiceAnnotationsAnnotation)
+	})
 	c.annotate("service-annotations", `{"example.com/owner":"storage"}`)
 	c.waitUntil("an existing Service has the annotation", func() bool {
 		return get(c, "rook-ceph-osd-0", &corev1.Service{}).Annotations["example.com/owner"] == "storage"

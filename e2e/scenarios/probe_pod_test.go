@@ -25,9 +25,11 @@ func TestProbeInCluster(t *testing.T) {
 	const namespace = "probe"
 	k8s := shared.Plane.Client
 	labels := map[string]string{"pod-security.kubernetes.io/enforce": "restricted"}
-	require.NoError(t, k8s.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace, Labels: labels}}))
+	require.NoError(t,
+		k8s.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace, Labels: labels}}))
 	waitUntil(t, "the namespace has its ServiceAccount", func() bool {
-		return k8s.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: "default"}, &corev1.ServiceAccount{}) == nil
+		return k8s.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: "default"},
+			&corev1.ServiceAccount{}) == nil
 	})
 	pods := runPods(t, namespace)
 
@@ -46,18 +48,22 @@ func TestProbeInCluster(t *testing.T) {
 	})
 }
 
-// runPods is the kubelet of a node: it runs the program of each pod of the namespace as a process, and serves its output as the log.
-// The channel has the pods that have ended.
+// runPods is the kubelet of a node: it runs the program of each pod of the namespace as a process, and serves its
+// output as the log. The channel has the pods that have ended.
 func runPods(t *testing.T, namespace string) <-chan *corev1.Pod {
 	t.Helper()
 	k8s := shared.Plane.Client
 	program, err := shared.Plane.Program(t.Context())
 	require.NoError(t, err)
 	var output []byte
-	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(output) }))
+	server := httptest.NewTLSServer(
+		http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(output) }))
 	t.Cleanup(server.Close)
 	// The API server reaches a kubelet as it reaches a Service.
-	service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "kubelet"}, Spec: corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 10250}}}}
+	service := &corev1.Service{
+		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "kubelet"},
+		Spec:       corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 10250}}},
+	}
 	require.NoError(t, k8s.Create(t.Context(), service))
 	shared.Plane.Route(types.NamespacedName{Namespace: namespace, Name: "kubelet"}, server.Listener.Addr().String())
 	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "node-of-" + namespace}}
@@ -67,24 +73,29 @@ func runPods(t *testing.T, namespace string) <-chan *corev1.Pod {
 	require.NoError(t, k8s.Status().Update(t.Context(), node))
 
 	ended := make(chan *corev1.Pod, 1)
-	err = follow.Namespace(t.Context(), k8s, namespace, func(ctx context.Context, event watch.EventType, o client.Object) {
-		pod := o.(*corev1.Pod)
-		switch {
-		case event == watch.Deleted:
-		case pod.DeletionTimestamp != nil:
-			_ = k8s.Delete(ctx, pod, client.GracePeriodSeconds(0))
-		case pod.Spec.NodeName == "":
-			_ = k8s.SubResource("binding").Create(ctx, pod, &corev1.Binding{Target: corev1.ObjectReference{Kind: "Node", Name: node.Name}})
-		case pod.Status.Phase == corev1.PodPending:
-			output, _ = exec.CommandContext(ctx, program, pod.Spec.Containers[0].Args...).CombinedOutput()
-			pod.Status.Phase = corev1.PodFailed
-			pod.Status.ContainerStatuses = []corev1.ContainerStatus{{
-				Name: pod.Spec.Containers[0].Name, State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 1, Reason: "Error"}},
-			}}
-			_ = k8s.Status().Update(ctx, pod)
-			ended <- pod
-		}
-	}, &corev1.PodList{})
+	err = follow.Namespace(t.Context(), k8s, namespace,
+		func(ctx context.Context, event watch.EventType, o client.Object) {
+			pod := o.(*corev1.Pod)
+			switch {
+			case event == watch.Deleted:
+			case pod.DeletionTimestamp != nil:
+				_ = k8s.Delete(ctx, pod, client.GracePeriodSeconds(0))
+			case pod.Spec.NodeName == "":
+				_ = k8s.SubResource("binding").Create(ctx, pod,
+					&corev1.Binding{Target: corev1.ObjectReference{Kind: "Node", Name: node.Name}})
+			case pod.Status.Phase == corev1.PodPending:
+				output, _ = exec.CommandContext(ctx, program, pod.Spec.Containers[0].Args...).CombinedOutput()
+				pod.Status.Phase = corev1.PodFailed
+				pod.Status.ContainerStatuses = []corev1.ContainerStatus{{
+					Name: pod.Spec.Containers[0].Name,
+					State: corev1.ContainerState{
+						Terminated: &corev1.ContainerStateTerminated{ExitCode: 1, Reason: "Error"},
+					},
+				}}
+				_ = k8s.Status().Update(ctx, pod)
+				ended <- pod
+			}
+		}, &corev1.PodList{})
 	require.NoError(t, err)
 	return ended
 }

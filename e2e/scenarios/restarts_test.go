@@ -13,8 +13,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// requireHarmlessWrites writes a label, an annotation and the unchanged object to the Deployment of each daemon, and asserts that none of
-// these writes changes a pod template. It compares within each write, so the migration can go on meanwhile.
+// requireHarmlessWrites writes a label, an annotation and the unchanged object to the Deployment of each daemon, and
+// asserts that none of these writes changes a pod template. It compares within each write, so the migration can go on
+// meanwhile.
 func (c *cluster) requireHarmlessWrites() {
 	c.t.Helper()
 	k8s, ctx := c.World.Plane.Client, c.t.Context()
@@ -52,13 +53,17 @@ func TestHarmlessWritesRestartNoDaemon(t *testing.T) {
 	mds := c.createDaemon("cephfs/v1.20.6")
 	hasAddress := func(name string) bool { _, has := rook.Address(c.deployment(name)); return has }
 	monTimeout := func(timeout string) {
-		c.patchCephCluster(map[string]any{"healthCheck": map[string]any{"daemonHealth": map[string]any{"mon": map[string]any{"timeout": timeout}}}})
+		c.patchCephCluster(map[string]any{
+			"healthCheck": map[string]any{"daemonHealth": map[string]any{"mon": map[string]any{"timeout": timeout}}},
+		})
 		c.reconcile()
 	}
 
 	c.step("the migration is disabled", func(*testing.T) {
 		monTimeout("1h")
-		for _, label := range [][2]string{{"migrate", "false"}, {"cephfs", "true"}, {"mgr", "true"}, {"enabled", "true"}} {
+		for _, label := range [][2]string{
+			{"migrate", "false"}, {"cephfs", "true"}, {"mgr", "true"}, {"enabled", "true"},
+		} {
 			c.label(label[0], label[1])
 		}
 		c.waitUntil("all daemons have global IPs to move to", func() bool {
@@ -81,7 +86,9 @@ func TestHarmlessWritesRestartNoDaemon(t *testing.T) {
 	})
 	allow()
 	c.step("all daemons are migrated", func(*testing.T) {
-		c.waitUntil("the MDS and the mgr are migrated", func() bool { return hasAddress(mds.Name) && hasAddress("rook-ceph-mgr-a") })
+		c.waitUntil("the MDS and the mgr are migrated", func() bool {
+			return hasAddress(mds.Name) && hasAddress("rook-ceph-mgr-a")
+		})
 		c.waitForGlobalIPs(3)
 		c.requireHarmlessWrites()
 	})

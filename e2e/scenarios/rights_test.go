@@ -15,8 +15,8 @@ var rareRights = []string{
 	"patch events in namespace rook-clusterset",
 }
 
-// compareRights returns the differences between the requests in the audit logs and the shipped roles. Only a complete run uses
-// all rights.
+// compareRights returns the differences between the requests in the audit logs and the shipped roles. Only a complete
+// run uses all rights.
 func compareRights(dir string, complete bool) (faults []string) {
 	defer func() { _ = os.RemoveAll(dir) }()
 	given, err := audit.Rights(manifests.Install)
@@ -29,11 +29,13 @@ func compareRights(dir string, complete bool) (faults []string) {
 	}
 	missing, unused := audit.Compare(given, needed)
 	for _, right := range missing {
-		faults = append(faults, "rook-clusterset lacks a right: "+right.String()+". Add it to manifests/chart/templates/rbac.yaml")
+		faults = append(faults,
+			"rook-clusterset lacks a right: "+right.String()+". Add it to manifests/chart/templates/rbac.yaml")
 	}
 	for _, right := range unused {
 		if complete && !slices.Contains(rareRights, right.String()) {
-			faults = append(faults, "no scenario uses the right: "+right.String()+". Remove it from manifests/chart/templates/rbac.yaml")
+			faults = append(faults,
+				"no scenario uses the right: "+right.String()+". Remove it from manifests/chart/templates/rbac.yaml")
 		}
 	}
 	return faults

@@ -44,7 +44,9 @@ func TestWebhookOutage(t *testing.T) {
 		c.step("no replica is ready while the API server does not trust it", func(*testing.T) {
 			c.breakWebhooks()
 			c.waitUntil("no replica is ready", func() bool {
-				return !slices.ContainsFunc(c.World.Replicas, func(r *controlplane.Replica) bool { return r.Ready(c.t.Context()) == nil })
+				return !slices.ContainsFunc(c.World.Replicas, func(r *controlplane.Replica) bool {
+					return r.Ready(c.t.Context()) == nil
+				})
 			})
 		})
 	}
@@ -64,7 +66,8 @@ func TestWebhookOutage(t *testing.T) {
 	if c.servesMutatingPolicies() {
 		c.step("a restarted operator updates every daemon", func(t *testing.T) {
 			before := c.deployment("rook-ceph-osd-5").Generation
-			c.patchCephCluster(map[string]any{"annotations": map[string]any{"osd": map[string]string{"changed": "true"}}})
+			c.patchCephCluster(
+				map[string]any{"annotations": map[string]any{"osd": map[string]string{"changed": "true"}}})
 			c.startOperator(withOSDs(6))
 			c.waitForRook()
 			require.Empty(t, c.Operator.Journal().Refusals())
@@ -74,12 +77,16 @@ func TestWebhookOutage(t *testing.T) {
 	}
 	c.startOperator(withOSDs(7))
 	c.step("only a new OSD waits", func(t *testing.T) {
-		c.waitUntil("the new OSD is refused", func() bool { return c.Operator.Journal().Count(rookstandin.ReconcileFailed) > 1 })
+		c.waitUntil("the new OSD is refused", func() bool {
+			return c.Operator.Journal().Count(rookstandin.ReconcileFailed) > 1
+		})
 		for _, refused := range c.Operator.Journal().Of(rookstandin.Refused) {
-			require.True(t, !c.servesMutatingPolicies() || refused.Object == c.Namespace+"/rook-ceph-osd-6", refused.Message)
+			require.True(t, !c.servesMutatingPolicies() || refused.Object == c.Namespace+"/rook-ceph-osd-6",
+				refused.Message)
 		}
 		c.waitUntil("status reports the outage", func() bool {
-			return strings.Contains(c.status().Err, "Service rook-clusterset/rook-clusterset-webhook has no ready endpoints")
+			return strings.Contains(c.status().Err,
+				"Service rook-clusterset/rook-clusterset-webhook has no ready endpoints")
 		})
 	})
 	if !testing.Short() {
@@ -88,10 +95,13 @@ func TestWebhookOutage(t *testing.T) {
 			c.startReplica()
 			replica := c.World.Replicas[0]
 			c.waitUntil("the replica leads", func() bool { return c.leader() != "" })
-			taken := fmt.Appendf(nil, `{"spec":{"holderIdentity":"another replica","renewTime":%q}}`, time.Now().UTC().Format(metav1.RFC3339Micro))
-			require.NoError(t, c.World.Plane.Client.Patch(t.Context(), lease(), client.RawPatch(types.MergePatchType, taken)))
+			taken := fmt.Appendf(nil, `{"spec":{"holderIdentity":"another replica","renewTime":%q}}`,
+				time.Now().UTC().Format(metav1.RFC3339Micro))
+			require.NoError(t,
+				c.World.Plane.Client.Patch(t.Context(), lease(), client.RawPatch(types.MergePatchType, taken)))
 			c.waitUntil("the replica is not ready", func() bool { return replica.Ready(t.Context()) != nil })
-			// The replica answers for 20 s more. On a slow machine, that is enough for a write, but not for a reconcile of Rook.
+			// The replica answers for 20 s more. On a slow machine, that is enough for a write, but not for a reconcile
+			// of Rook.
 			c.restoresMonList(t)
 			require.NoError(t, replica.Ended())
 			c.waitUntil("the replica ends", func() bool { return replica.Ended() != nil })
@@ -111,7 +121,9 @@ func TestWebhookOutage(t *testing.T) {
 func (c *cluster) osdPods(id string) []corev1.Pod {
 	c.t.Helper()
 	list := &corev1.PodList{}
-	require.NoError(c.t, c.World.Plane.Client.List(c.t.Context(), list, client.InNamespace(c.Namespace), client.MatchingLabels{"ceph-osd-id": id}))
+	require.NoError(c.t,
+		c.World.Plane.Client.List(c.t.Context(), list, client.InNamespace(c.Namespace),
+			client.MatchingLabels{"ceph-osd-id": id}))
 	return list.Items
 }
 
@@ -129,7 +141,9 @@ func (c *cluster) killReplicas() {
 }
 
 func lease() *coordinationv1.Lease {
-	return &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: controlplane.Namespace, Name: "rook-clusterset-exporter"}}
+	return &coordinationv1.Lease{
+		ObjectMeta: metav1.ObjectMeta{Namespace: controlplane.Namespace, Name: "rook-clusterset-exporter"},
+	}
 }
 
 // leader returns the identity of the replica that holds the Lease.
@@ -139,12 +153,15 @@ func (c *cluster) leader() string {
 	return ptr.Deref(l.Spec.HolderIdentity, "")
 }
 
-// scaleManager sets the number of pods, which only make the Deployment of rook-clusterset ready: the replicas are processes.
+// scaleManager sets the number of pods, which only make the Deployment of rook-clusterset ready: the replicas are
+// processes.
 func (c *cluster) scaleManager(pods int32) {
 	c.t.Helper()
 	d := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: controlplane.Namespace, Name: "rook-clusterset"}}
 	patch := fmt.Appendf(nil, `{"spec":{"replicas":%d}}`, pods)
-	require.NoError(c.t, c.World.Plane.Client.Patch(context.WithoutCancel(c.t.Context()), d, client.RawPatch(types.MergePatchType, patch)))
+	require.NoError(c.t,
+		c.World.Plane.Client.Patch(context.WithoutCancel(c.t.Context()), d,
+			client.RawPatch(types.MergePatchType, patch)))
 }
 
 // startReplicas starts the replicas that are missing.
@@ -165,6 +182,7 @@ func (c *cluster) startReplica() {
 
 // servesMutatingPolicies returns false before Kubernetes 1.36.
 func (c *cluster) servesMutatingPolicies() bool {
-	_, err := c.World.Plane.Client.RESTMapper().RESTMapping(schema.GroupKind{Group: "admissionregistration.k8s.io", Kind: "MutatingAdmissionPolicy"}, "v1")
+	_, err := c.World.Plane.Client.RESTMapper().RESTMapping(
+		schema.GroupKind{Group: "admissionregistration.k8s.io", Kind: "MutatingAdmissionPolicy"}, "v1")
 	return err == nil
 }

@@ -47,7 +47,8 @@ type stage struct {
 // submariner019 selects the older release. TestInstallation always runs with it, so one run covers both.
 var submariner019 = flag.Bool("submariner-0.19", false, "run the scenarios with Submariner 0.19 instead of 0.24")
 
-// damaged is the stage of TestLostState. Its parts remove the CRD and mostly wait, so they would block all other scenarios.
+// damaged is the stage of TestLostState. Its parts remove the CRD and mostly wait, so they would block all other
+// scenarios.
 var shared, damaged = &stage{slots: semaphore.NewWeighted(atOnce)}, &stage{slots: semaphore.NewWeighted(atOnce)}
 
 // managerFlags shorten the waits of the manager that no scenario needs.
@@ -94,7 +95,8 @@ func waitForSlots(t *testing.T, slots *semaphore.Weighted, weight int64) {
 	}
 	t.Parallel()
 	if weight == alone {
-		// In the queue, it would block those that can run together. The wait has no limit, because it lasts for all other scenarios.
+		// In the queue, it would block those that can run together. The wait has no limit, because it lasts for all
+		// other scenarios.
 		for !slots.TryAcquire(weight) {
 			time.Sleep(50 * time.Millisecond)
 		}

@@ -56,7 +56,9 @@ type productWriter struct {
 	world *world
 }
 
-func (o productWriter) write(ctx context.Context, object client.Object, write func(context.Context, client.Client) error) error {
+func (o productWriter) write(
+	ctx context.Context, object client.Object, write func(context.Context, client.Client) error,
+) error {
 	if actorOf(ctx) == actorRook {
 		ctx = asActor(ctx, actorReplica)
 	}
@@ -70,26 +72,39 @@ func (o productWriter) write(ctx context.Context, object client.Object, write fu
 
 func (o productWriter) Create(ctx context.Context, object client.Object, opts ...client.CreateOption) error {
 	// +guard=export-without-owner
-	return o.write(ctx, object, func(ctx context.Context, c client.Client) error { return c.Create(ctx, object, opts...) })
+	return o.write(ctx, object, func(ctx context.Context, c client.Client) error {
+		return c.Create(ctx, object, opts...)
+	})
 }
 
 func (o productWriter) Update(ctx context.Context, object client.Object, opts ...client.UpdateOption) error {
-	return o.write(ctx, object, func(ctx context.Context, c client.Client) error { return c.Update(ctx, object, opts...) })
+	return o.write(ctx, object, func(ctx context.Context, c client.Client) error {
+		return c.Update(ctx, object, opts...)
+	})
 }
 
 func (o productWriter) Delete(ctx context.Context, object client.Object, opts ...client.DeleteOption) error {
-	return o.write(ctx, object, func(ctx context.Context, c client.Client) error { return c.Delete(ctx, object, opts...) })
-}
-
-func (o productWriter) Patch(ctx context.Context, object client.Object, patch client.Patch, opts ...client.PatchOption) error {
-	return o.write(ctx, object, func(ctx context.Context, c client.Client) error { return c.Patch(ctx, object, patch, opts...) })
-}
-
-func (o productWriter) Apply(ctx context.Context, configuration runtime.ApplyConfiguration, opts ...client.ApplyOption) error {
-	object, _ := configuration.(metav1.Object)
-	return o.write(ctx, newObject(exportVersion, object.GetNamespace(), object.GetName()), func(ctx context.Context, c client.Client) error {
-		return c.Apply(ctx, configuration, opts...)
+	return o.write(ctx, object, func(ctx context.Context, c client.Client) error {
+		return c.Delete(ctx, object, opts...)
 	})
+}
+
+func (o productWriter) Patch(
+	ctx context.Context, object client.Object, patch client.Patch, opts ...client.PatchOption,
+) error {
+	return o.write(ctx, object, func(ctx context.Context, c client.Client) error {
+		return c.Patch(ctx, object, patch, opts...)
+	})
+}
+
+func (o productWriter) Apply(
+	ctx context.Context, configuration runtime.ApplyConfiguration, opts ...client.ApplyOption,
+) error {
+	object, _ := configuration.(metav1.Object)
+	return o.write(ctx, newObject(exportVersion, object.GetNamespace(), object.GetName()),
+		func(ctx context.Context, c client.Client) error {
+			return c.Apply(ctx, configuration, opts...)
+		})
 }
 
 func (o productWriter) Status() client.SubResourceWriter {
@@ -102,8 +117,12 @@ type productStatusWriter struct {
 	writer productWriter
 }
 
-func (p productStatusWriter) Patch(ctx context.Context, object client.Object, patch client.Patch, opts ...client.SubResourcePatchOption) error {
-	return p.writer.write(ctx, object, func(ctx context.Context, c client.Client) error { return c.Status().Patch(ctx, object, patch, opts...) })
+func (p productStatusWriter) Patch(
+	ctx context.Context, object client.Object, patch client.Patch, opts ...client.SubResourcePatchOption,
+) error {
+	return p.writer.write(ctx, object, func(ctx context.Context, c client.Client) error {
+		return c.Status().Patch(ctx, object, patch, opts...)
+	})
 }
 
 // eventRecorder adds events to the log, and records their reasons.

@@ -45,14 +45,16 @@ func (w *world) ignoreRefusal(err error) {
 // editEndpoints writes the ClusterIP of a mon into the mon endpoints.
 func (w *world) editEndpoints(ctx context.Context) bool {
 	c := w.randomCluster()
-	stored, _ := w.store.get(configMapKind, types.NamespacedName{Namespace: c.namespace, Name: rookstandin.EndpointsConfigMap}).(*corev1.ConfigMap)
+	stored, _ := w.store.get(configMapKind,
+		types.NamespacedName{Namespace: c.namespace, Name: rookstandin.EndpointsConfigMap}).(*corev1.ConfigMap)
 	if stored == nil || stored.Data["data"] == "" {
 		return false
 	}
 	entries := strings.Split(stored.Data["data"], ",")
 	at := w.rng.IntN(len(entries))
 	id, _, _ := strings.Cut(entries[at], "=")
-	service, _ := w.store.get(serviceKind, types.NamespacedName{Namespace: c.namespace, Name: "rook-ceph-mon-" + id}).(*corev1.Service)
+	service, _ := w.store.get(serviceKind,
+		types.NamespacedName{Namespace: c.namespace, Name: "rook-ceph-mon-" + id}).(*corev1.Service)
 	if service == nil {
 		return false
 	}
@@ -64,7 +66,8 @@ func (w *world) editEndpoints(ctx context.Context) bool {
 	return true
 }
 
-// restoreCluster follows Rook's guide for a deleted CephCluster: it removes the owner references, then deletes and recreates the CephCluster.
+// restoreCluster follows Rook's guide for a deleted CephCluster: it removes the owner references, then deletes and
+// recreates the CephCluster.
 func (w *world) restoreCluster(ctx context.Context) bool {
 	c := w.randomCluster()
 	stored := w.store.get(clusterKind, types.NamespacedName{Namespace: c.namespace, Name: clusterName})
@@ -72,7 +75,8 @@ func (w *world) restoreCluster(ctx context.Context) bool {
 		return false
 	}
 	ctx = asActor(ctx, actorAdmin)
-	w.logf("an admin restores the CephCluster of %s: stops the operator, removes the owner references, deletes the CephCluster", c.namespace)
+	w.logf("an admin restores the CephCluster of %s: stops the operator, removes the owner references, deletes the "+
+		"CephCluster", c.namespace)
 	c.stopped, c.rook.gone = true, true
 	api := w.clientOf(c.namespace)
 	for _, gk := range []schema.GroupKind{secretKind, configMapKind, serviceKind, deploymentKind} {
@@ -107,7 +111,9 @@ func (w *world) remove(ctx context.Context, o client.Object) {
 func (w *world) collectGarbage(ctx context.Context) {
 	running := map[types.UID]bool{}
 	var all []client.Object
-	for _, gk := range slices.SortedFunc(maps.Keys(w.store.kinds), func(a, b schema.GroupKind) int { return strings.Compare(a.String(), b.String()) }) {
+	for _, gk := range slices.SortedFunc(maps.Keys(w.store.kinds), func(a, b schema.GroupKind) int {
+		return strings.Compare(a.String(), b.String())
+	}) {
 		all = append(all, w.store.all(gk, "")...)
 	}
 	for _, o := range all {
@@ -115,7 +121,8 @@ func (w *world) collectGarbage(ctx context.Context) {
 	}
 	for _, o := range all {
 		owners := o.GetOwnerReferences()
-		if len(owners) == 0 || slices.ContainsFunc(owners, func(r metav1.OwnerReference) bool { return running[r.UID] }) {
+		if len(owners) == 0 ||
+			slices.ContainsFunc(owners, func(r metav1.OwnerReference) bool { return running[r.UID] }) {
 			continue
 		}
 		w.logf("the garbage collector deletes %s", describe(o))

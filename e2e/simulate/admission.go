@@ -32,7 +32,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/webhook"
 )
 
-// pathOf returns the webhook path for a write, by the rules of manifests/chart/templates/webhook.yaml. It is empty if no rule matches.
+// pathOf returns the webhook path for a write, by the rules of manifests/chart/templates/webhook.yaml. It is empty if
+// no rule matches.
 func pathOf(o client.Object, creation bool) string {
 	switch gk, name, app := kindOf(o), o.GetName(), o.GetLabels()[rook.AppLabel]; {
 	case gk == deploymentKind && (app == rook.MonApp || app == rook.OSDApp):
@@ -53,8 +54,11 @@ func pathOf(o client.Object, creation bool) string {
 	return ""
 }
 
-// admit sends a write to the webhook of a random replica. It returns the admitted object, and whether that equals the stored one.
-func (w *world) admit(ctx context.Context, incoming, stored client.Object) (admitted client.Object, same bool, err error) {
+// admit sends a write to the webhook of a random replica. It returns the admitted object, and whether that equals the
+// stored one.
+func (w *world) admit(
+	ctx context.Context, incoming, stored client.Object,
+) (admitted client.Object, same bool, err error) {
 	path := pathOf(incoming, stored == nil)
 	namespace := w.store.get(namespaceKind, types.NamespacedName{Name: incoming.GetNamespace()})
 	if path == "" || namespace == nil || namespace.GetLabels()[v1alpha1.EnabledLabel] != "true" {
@@ -67,7 +71,8 @@ func (w *world) admit(ctx context.Context, incoming, stored client.Object) (admi
 		}
 	}
 	if w.webhookDown > 0 && actorOf(ctx) == actorRook {
-		if stored == nil && (path == webhook.MonEndpointsPath || path == webhook.ActiveMonsPath || path == webhook.MonServicePath) {
+		if stored == nil &&
+			(path == webhook.MonEndpointsPath || path == webhook.ActiveMonsPath || path == webhook.MonServicePath) {
 			w.logf("the webhook is down: %s is created without it", describe(incoming))
 			return incoming, false, nil
 		}
@@ -108,7 +113,8 @@ func (w *world) keepAddress(incoming, stored client.Object) {
 		return
 	}
 	daemon, _ := rook.IdentifyManaged(updated)
-	patch.MustApply(updated, advertise.Decide(advertise.Input{Daemon: daemon, New: updated, Stored: stored.(*appsv1.Deployment)}).Changes)
+	patch.MustApply(updated,
+		advertise.Decide(advertise.Input{Daemon: daemon, New: updated, Stored: stored.(*appsv1.Deployment)}).Changes)
 }
 
 // needsWebhook returns whether an update meets the matchConditions of manifests/chart/templates/webhook.yaml.
@@ -116,7 +122,9 @@ func needsWebhook(incoming, stored client.Object) bool {
 	if updated, isDeployment := incoming.(*appsv1.Deployment); isDeployment {
 		old := stored.(*appsv1.Deployment)
 		asked, askedBefore := updated.Annotations[v1alpha1.AskedAnnotation], old.Annotations[v1alpha1.AskedAnnotation]
-		if asked != askedBefore && (askedBefore == v1alpha1.AskedAtNextUpdate || !slices.Contains([]string{"", v1alpha1.AskedAtNextUpdate}, asked)) {
+		if asked != askedBefore &&
+			(askedBefore == v1alpha1.AskedAtNextUpdate ||
+				!slices.Contains([]string{"", v1alpha1.AskedAtNextUpdate}, asked)) {
 			return true
 		}
 		now, ok := rook.Address(updated)

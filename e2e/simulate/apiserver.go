@@ -96,9 +96,11 @@ func (a *apiServer) Update(ctx context.Context, o client.Object, _ ...client.Upd
 	}
 }
 
-// replace stores an update if it differs, and removes an object that lost its last finalizer. The caller must not change
-// updated afterwards.
-func (a *apiServer) replace(ctx context.Context, gk schema.GroupKind, key types.NamespacedName, stored, updated client.Object) {
+// replace stores an update if it differs, and removes an object that lost its last finalizer. The caller must not
+// change updated afterwards.
+func (a *apiServer) replace(
+	ctx context.Context, gk schema.GroupKind, key types.NamespacedName, stored, updated client.Object,
+) {
 	if updated.GetDeletionTimestamp() != nil && len(updated.GetFinalizers()) == 0 {
 		a.store.put(gk, key, nil)
 		a.world.observeWrite(ctx, stored, nil)
@@ -123,7 +125,8 @@ func (a *apiServer) Delete(ctx context.Context, o client.Object, opts ...client.
 	}
 	options := (&client.DeleteOptions{}).ApplyOptions(opts)
 	if p := options.Preconditions; p != nil &&
-		(p.UID != nil && *p.UID != stored.GetUID() || p.ResourceVersion != nil && *p.ResourceVersion != stored.GetResourceVersion()) {
+		(p.UID != nil && *p.UID != stored.GetUID() ||
+			p.ResourceVersion != nil && *p.ResourceVersion != stored.GetResourceVersion()) {
 		return conflict(gk, key.Name, "the precondition failed")
 	}
 	if len(stored.GetFinalizers()) > 0 {
@@ -150,7 +153,8 @@ func (a *apiServer) Patch(ctx context.Context, o client.Object, patch client.Pat
 	return a.Update(ctx, patched)
 }
 
-// merged applies a merge patch to the stored object. It returns a conflict if the patch has another UID or resource version.
+// merged applies a merge patch to the stored object. It returns a conflict if the patch has another UID or resource
+// version.
 func (a *apiServer) merged(o client.Object, patch client.Patch) (client.Object, error) {
 	gk, key := kindOf(o), client.ObjectKeyFromObject(o)
 	stored := a.store.get(gk, key)
@@ -195,8 +199,11 @@ func merge(into, patch map[string]any) map[string]any {
 }
 
 // Apply implements client.Client for Services. rook-clusterset applies no other kind.
-func (a *apiServer) Apply(ctx context.Context, configuration runtime.ApplyConfiguration, _ ...client.ApplyOption) error {
-	content, applied := configuration.(interface{ UnstructuredContent() map[string]any }).UnstructuredContent(), &corev1.Service{}
+func (a *apiServer) Apply(
+	ctx context.Context, configuration runtime.ApplyConfiguration, _ ...client.ApplyOption,
+) error {
+	content, applied := configuration.(interface{ UnstructuredContent() map[string]any }).UnstructuredContent(),
+		&corev1.Service{}
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(content, applied); err != nil {
 		return err
 	}
@@ -207,7 +214,8 @@ func (a *apiServer) Apply(ctx context.Context, configuration runtime.ApplyConfig
 	}
 	merged := existing.DeepCopy()
 	merged.Labels = labels.Merge(merged.Labels, applied.Labels)
-	merged.Spec.Type, merged.Spec.Selector, merged.Spec.Ports = applied.Spec.Type, applied.Spec.Selector, applied.Spec.Ports
+	merged.Spec.Type, merged.Spec.Selector, merged.Spec.Ports = applied.Spec.Type, applied.Spec.Selector,
+		applied.Spec.Ports
 	return a.Update(ctx, merged)
 }
 

@@ -18,15 +18,16 @@ import (
 )
 
 const (
-	// runsPerGuard limits the seeds that are searched for a violation; runsPerGuardShort applies outside of make simulate-broken.
+	// runsPerGuard limits the seeds that are searched for a violation; runsPerGuardShort applies outside of make
+	// simulate-broken.
 	runsPerGuard, runsPerGuardShort = 300, 100
 	// disabledVariable names the guard that a program of buildWithGuards disables.
 	disabledVariable = "ROOK_CLUSTERSET_DISABLED_GUARD"
 )
 
-// TestSimulationFindsEachDisabledGuard disables one guard of the product after the other, and expects a violation each time.
-// A change of the product also changes the run of a seed, so the search continues with the next seeds. make simulate-broken
-// also runs the guards that few seeds need.
+// TestSimulationFindsEachDisabledGuard disables one guard of the product after the other, and expects a violation each
+// time. A change of the product also changes the run of a seed, so the search continues with the next seeds. make
+// simulate-broken also runs the guards that few seeds need.
 func TestSimulationFindsEachDisabledGuard(t *testing.T) {
 	all := os.Getenv("ROOK_CLUSTERSET_ALL_GUARDS") != ""
 	program := buildWithGuards(t)

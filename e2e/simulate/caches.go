@@ -46,7 +46,9 @@ func newCacheRules() (*cacheRules, error) {
 	}
 	for _, kind := range others {
 		if _, known := rules.main[kind.GroupKind]; !known {
-			rules.main[kind.GroupKind] = &rule{name: kind.String(), kind: kind.GroupKind, transform: options.DefaultTransform, indexes: kind.Indexes}
+			rules.main[kind.GroupKind] = &rule{
+				name: kind.String(), kind: kind.GroupKind, transform: options.DefaultTransform, indexes: kind.Indexes,
+			}
 		}
 	}
 	if err := view.Index(context.Background(), rules); err != nil {
@@ -71,7 +73,10 @@ func (c *cacheRules) preparedOnly() map[schema.GroupKind]*rule {
 }
 
 func newRule(name string, gk schema.GroupKind, by cache.ByObject) *rule {
-	return &rule{name: name, kind: gk, label: by.Label, field: by.Field, transform: by.Transform, indexes: map[string]client.IndexerFunc{}}
+	return &rule{
+		name: name, kind: gk, label: by.Label, field: by.Field, transform: by.Transform,
+		indexes: map[string]client.IndexerFunc{},
+	}
 }
 
 func (c *cacheRules) IndexField(_ context.Context, object client.Object, field string, of client.IndexerFunc) error {

@@ -19,7 +19,9 @@ func (c holdClock) Since(t time.Time) time.Duration { return c.world.now.Sub(t) 
 
 func (c holdClock) NewTimer(d time.Duration) clock.Timer {
 	namespace := c.world.answering[len(c.world.answering)-1]
-	return &holdTimer{holdClock: c, namespace: namespace, deadline: c.world.now.Add(d), changes: c.replica.changesIn(namespace)}
+	return &holdTimer{
+		holdClock: c, namespace: namespace, deadline: c.world.now.Add(d), changes: c.replica.changesIn(namespace),
+	}
 }
 
 // holdTimer ends a hold at its deadline.

@@ -51,7 +51,9 @@ var rookTiming = rookstandin.Timing{
 const healthInterval = 45 * time.Second
 
 func newSimulatedCluster(w *world, namespace string, mons int, osds ...string) *simulatedCluster {
-	return &simulatedCluster{world: w, namespace: namespace, mons: mons, osds: osds, ceph: ceph.New(), killed: map[string]bool{}}
+	return &simulatedCluster{
+		world: w, namespace: namespace, mons: mons, osds: osds, ceph: ceph.New(), killed: map[string]bool{},
+	}
 }
 
 // start starts a new operator without any state, and stops the previous one.
@@ -81,7 +83,8 @@ func (c *simulatedCluster) start(ctx context.Context) error {
 
 func (c *simulatedCluster) logEntry(e rookstandin.Entry) {
 	switch e.Event {
-	case rookstandin.Wrote, rookstandin.Unchanged, rookstandin.Waiting, rookstandin.PrepareReported, rookstandin.Updated:
+	case rookstandin.Wrote, rookstandin.Unchanged, rookstandin.Waiting, rookstandin.PrepareReported,
+		rookstandin.Updated:
 	default:
 		c.world.logf("Rook of %s: %s %s %s %s", c.namespace, e.Event, e.Kind, e.Object, e.Message)
 	}
@@ -139,7 +142,9 @@ func (c *rookClient) before(ctx context.Context, o client.Object) error {
 	return nil
 }
 
-func (c *rookClient) Get(ctx context.Context, key client.ObjectKey, into client.Object, opts ...client.GetOption) error {
+func (c *rookClient) Get(
+	ctx context.Context, key client.ObjectKey, into client.Object, opts ...client.GetOption,
+) error {
 	if c.gone && actorOf(ctx) == actorRook {
 		return context.Canceled
 	}
@@ -167,8 +172,8 @@ func (c *rookClient) Delete(ctx context.Context, o client.Object, opts ...client
 	return c.apiServer.Delete(ctx, o, opts...)
 }
 
-// order sorts the lists in Rook's objects, whose order depends on Go maps, so that a seed always gives the same run. The seed
-// determines the order of the mon endpoints.
+// order sorts the lists in Rook's objects, whose order depends on Go maps, so that a seed always gives the same run.
+// The seed determines the order of the mon endpoints.
 func (w *world) order(o client.Object) {
 	switch o := o.(type) {
 	case *corev1.ConfigMap:

@@ -137,29 +137,33 @@ func (w *world) leftoverExport(c *simulatedCluster, facts inventory.Daemon) []st
 	return []string{key.String() + " was removed, but its export has no grace period"}
 }
 
-// isBlocked reports whether a daemon cannot be created, and its status says why: Globalnet allocated it the address that another
-// daemon still uses, and only a failover of that one helps. If that one is a listed mon without a Deployment, a failover can fail
-// in the same way, because each replacement gets the address that the previous one released.
+// isBlocked reports whether a daemon cannot be created, and its status says why: Globalnet allocated it the address
+// that another daemon still uses, and only a failover of that one helps. If that one is a listed mon without a
+// Deployment, a failover can fail in the same way, because each replacement gets the address that the previous one
+// released.
 func (w *world) isBlocked(c *simulatedCluster, snapshot view.Snapshot) bool {
 	return slices.ContainsFunc(snapshot.Daemons, func(d inventory.Daemon) bool {
 		key := types.NamespacedName{Namespace: c.namespace, Name: d.Daemon.Name()}
 		_, running := w.running.at[key]
 		address, allocated := w.mcs.allocated[key]
-		return allocated && !running && d.State().Code == reason.UsedByAnother && (len(w.othersAt(key, address)) > 0 || w.hasReportedDriftAt(c, address))
+		return allocated && !running && d.State().Code == reason.UsedByAnother &&
+			(len(w.othersAt(key, address)) > 0 || w.hasReportedDriftAt(c, address))
 	})
 }
 
-// hasReportedDriftAt reports whether Rook lists a mon without a Deployment at the address, although Globalnet has allocated it another
-// one and an event reports the drift.
+// hasReportedDriftAt reports whether Rook lists a mon without a Deployment at the address, although Globalnet has
+// allocated it another one and an event reports the drift.
 func (w *world) hasReportedDriftAt(c *simulatedCluster, address netip.Addr) bool {
-	list := w.store.get(configMapKind, types.NamespacedName{Namespace: c.namespace, Name: rookstandin.EndpointsConfigMap})
+	list := w.store.get(configMapKind,
+		types.NamespacedName{Namespace: c.namespace, Name: rookstandin.EndpointsConfigMap})
 	if list == nil {
 		return false
 	}
 	for id, at := range listed(list.(*corev1.ConfigMap)) {
 		key := types.NamespacedName{Namespace: c.namespace, Name: monPrefix + id}
 		_, running := w.running.at[key]
-		if at == address.String() && !running && w.mcs.allocated[key] != address && w.eventReasons[key][reason.AddressDrifted.Event()] {
+		if at == address.String() && !running && w.mcs.allocated[key] != address &&
+			w.eventReasons[key][reason.AddressDrifted.Event()] {
 			return true
 		}
 	}

@@ -4,10 +4,11 @@ package main
 type guard struct {
 	// name describes what the guard ensures.
 	name string
-	// marker names the line "// +guard=MARKER" in the product. If the guard is disabled, the statements in bypass run there.
+	// marker names the line "// +guard=MARKER" in the product. If the guard is disabled, the statements in bypass run
+	// there.
 	marker, bypass string
-	// A run with this seed violates an invariant without the guard. rare is set if few other seeds do. often has the faults, separated by
-	// commas, that these runs need more often.
+	// A run with this seed violates an invariant without the guard. rare is set if few other seeds do. often has the
+	// faults, separated by commas, that these runs need more often.
 	seed  uint64
 	rare  bool
 	often string
@@ -21,12 +22,15 @@ var guards = []guard{
 		name: "exports are not owned by the CephCluster", seed: 12,
 		marker: "export-without-owner", bypass: `if owners := o.world.store.all(clusterKind, object.GetNamespace());
 			kindOf(object) == exportVersion.GroupKind() && len(owners) > 0 {
-			object.SetOwnerReferences([]metav1.OwnerReference{*metav1.NewControllerRef(owners[0], clusterKind.WithVersion("v1"))})
+			owner := metav1.NewControllerRef(owners[0], clusterKind.WithVersion("v1"))
+			object.SetOwnerReferences([]metav1.OwnerReference{*owner})
 		}`,
 	},
 	{
-		name: "a Deployment without an owner is still a daemon of Rook", seed: 323, often: "CephCluster restored,export deleted",
-		marker: "daemon-without-owner", bypass: "if len(d.OwnerReferences) == 0 { return Daemon{}, reason.ForeignOwner }",
+		name: "a Deployment without an owner is still a daemon of Rook", seed: 323,
+		often:  "CephCluster restored,export deleted",
+		marker: "daemon-without-owner",
+		bypass: "if len(d.OwnerReferences) == 0 { return Daemon{}, reason.ForeignOwner }",
 	},
 	{
 		name: "the address of a running daemon is in use", seed: 12, often: addressFaults,
@@ -50,14 +54,21 @@ var guards = []guard{
 	},
 	{
 		name: "corrections use the stored mon endpoints", seed: 38,
-		marker: "latest-mon-endpoints", bypass: "cached, err := v.MonEndpoints(ctx, namespace); return cached, true, err",
+		marker: "latest-mon-endpoints",
+		bypass: "cached, err := v.MonEndpoints(ctx, namespace); return cached, true, err",
 	},
 	{
 		name: "mon_host is corrected", seed: 209, often: "Service deleted,operator restarted",
 		marker: "mon-host", bypass: "return false, nil",
 	},
-	{name: "the EndpointSlices of the mons are corrected", seed: 1, marker: "endpoint-slices", bypass: "return false, nil"},
-	{name: "the CSI config is corrected", seed: 5, often: "mon killed", marker: "csi-config", bypass: "return false, nil"},
+	{
+		name: "the EndpointSlices of the mons are corrected", seed: 1, marker: "endpoint-slices",
+		bypass: "return false, nil",
+	},
+	{
+		name: "the CSI config is corrected", seed: 5, often: "mon killed", marker: "csi-config",
+		bypass: "return false, nil",
+	},
 	{name: "the CephConnection is corrected", seed: 2, marker: "ceph-connection", bypass: "return false, nil"},
 	{
 		name: "a mon uses an address only after the network routes it", seed: 227, often: "second address,mon killed",
@@ -65,6 +76,7 @@ var guards = []guard{
 	},
 	{
 		name: "a global IP that differs from the pinned address is reported", seed: 1, often: "address replaced",
-		marker: "drift-is-reported", bypass: "if wanted.Advertised.IsValid() { p.refuse(wanted, p.resolution.refusal); return }",
+		marker: "drift-is-reported",
+		bypass: "if wanted.Advertised.IsValid() { p.refuse(wanted, p.resolution.refusal); return }",
 	},
 }

@@ -31,7 +31,9 @@ type runningDaemons struct {
 }
 
 func newRunningDaemons() runningDaemons {
-	return runningDaemons{at: map[types.NamespacedName]netip.Addr{}, clusterIPs: map[types.NamespacedName]map[string]bool{}}
+	return runningDaemons{
+		at: map[types.NamespacedName]netip.Addr{}, clusterIPs: map[types.NamespacedName]map[string]bool{},
+	}
 }
 
 const monPrefix, osdPrefix = "rook-ceph-mon-", "rook-ceph-osd-"
@@ -141,7 +143,8 @@ func (w *world) checkCreated(key types.NamespacedName, address netip.Addr) {
 	}
 }
 
-// checkAlone reports another daemon at the address, unless both are OSDs and Globalnet has already allocated the address to this one.
+// checkAlone reports another daemon at the address, unless both are OSDs and Globalnet has already allocated the
+// address to this one.
 func (w *world) checkAlone(key types.NamespacedName, address netip.Addr) {
 	for _, other := range w.othersAt(key, address) {
 		if isMon(key) || isMon(other) || w.mcs.allocated[other] == address {
@@ -212,11 +215,13 @@ func (w *world) checkEndpoints(o *corev1.ConfigMap) {
 // clusterIPPattern matches addresses of clusterIPRange.
 var clusterIPPattern = regexp.MustCompile(`\b10\.96\.[\d.]+`)
 
-// checkNoClusterIP checks that a text without mon IDs does not contain the ClusterIP of a mon that uses another address.
+// checkNoClusterIP checks that a text without mon IDs does not contain the ClusterIP of a mon that uses another
+// address.
 func (w *world) checkNoClusterIP(o client.Object, text string) {
 	for _, address := range clusterIPPattern.FindAllString(text, -1) {
 		for key, had := range w.running.clusterIPs {
-			if current, running := w.running.at[key]; running && isMon(key) && had[address] && current.String() != address {
+			if current, running := w.running.at[key]; running && isMon(key) && had[address] &&
+				current.String() != address {
 				w.violate("%s runs at %s, but %s has %s", key, current, describe(o), address)
 			}
 		}

@@ -49,7 +49,8 @@ var served = installed{
 
 // cachedKinds are the kinds in the caches of a replica.
 var cachedKinds = []schema.GroupKind{
-	namespaceKind, deploymentKind, serviceKind, configMapKind, mcsprovider.ServiceExport, clusterKind, ingressIPKind, importKind, submarinerKind,
+	namespaceKind, deploymentKind, serviceKind, configMapKind, mcsprovider.ServiceExport, clusterKind, ingressIPKind,
+	importKind, submarinerKind,
 	addressesKind,
 }
 

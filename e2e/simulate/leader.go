@@ -32,7 +32,8 @@ type leader struct {
 // newLeader makes a replica the leader, with an empty state and all objects in the queue.
 func newLeader(r *replica) *leader {
 	l := &leader{
-		world: r.world, due: map[types.NamespacedName]bool{}, later: map[types.NamespacedName]time.Time{}, failures: map[types.NamespacedName]int{},
+		world: r.world, due: map[types.NamespacedName]bool{}, later: map[types.NamespacedName]time.Time{},
+		failures: map[types.NamespacedName]int{},
 	}
 	ctx, stop := context.WithCancel(context.Background())
 	r.leader, r.stopLeading = l, stop
@@ -110,7 +111,8 @@ func (w *world) checkRecords(namespace string, after client.Object) {
 	stored := productstore.Decode(after.(*unstructured.Unstructured)).Status
 	for name, record := range productstore.RecordsOf(stored) {
 		key := types.NamespacedName{Namespace: namespace, Name: name}
-		if current, running := w.running.at[key]; running && isMon(key) && record.Advertised.IsValid() && record.Advertised != current {
+		if current, running := w.running.at[key]; running && isMon(key) && record.Advertised.IsValid() &&
+			record.Advertised != current {
 			w.violate("%s runs at %s, but %s is stored", key, current, record.GlobalIP)
 		}
 	}

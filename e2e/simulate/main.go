@@ -1,5 +1,5 @@
-// Command simulate runs seeded simulations in virtual time: models of Rook and of Submariner, and two replicas of rook-clusterset
-// with caches that lag. The seed determines the order of events, so a failed run can be reproduced.
+// Command simulate runs seeded simulations in virtual time: models of Rook and of Submariner, and two replicas of
+// rook-clusterset with caches that lag. The seed determines the order of events, so a failed run can be reproduced.
 package main
 
 import (
@@ -17,7 +17,8 @@ func main() {
 	schedules := flag.Int("schedules", 2000, "number of runs")
 	first := flag.Uint64("first", 1, "seed of the first run")
 	seed := flag.Uint64("seed", 0, "run only this seed, and print its log")
-	often := flag.String("often", "", "names of faults that happen more often, separated by commas; this changes the run of each seed")
+	often := flag.String("often", "",
+		"names of faults that happen more often, separated by commas; this changes the run of each seed")
 	workers := flag.Int("workers", runtime.NumCPU(), "number of parallel runs")
 	maxFailures := flag.Int("max-failures", 5, "stop after this number of failed runs")
 	flag.Parse()
@@ -39,7 +40,8 @@ func main() {
 	stop()
 	took := time.Since(started)
 	fmt.Printf("%d runs, seeds %d to %d, in %s (%s per run and core)\n", s.runs, *first, *first+uint64(s.runs)-1,
-		took.Round(time.Millisecond), (took * time.Duration(*workers) / time.Duration(max(1, s.runs))).Round(10*time.Microsecond))
+		took.Round(time.Millisecond),
+		(took * time.Duration(*workers) / time.Duration(max(1, s.runs))).Round(10*time.Microsecond))
 	fmt.Println(s.faultsText())
 	fmt.Println("runs that end with a daemon that waits for Rook:", s.waiting)
 	for _, failed := range s.failed {

@@ -18,12 +18,13 @@ import (
 const (
 	globalCIDR   = "242.1.0.0/24"
 	mcsClusterID = "east"
-	// exportUID and serviceUID are annotations of a GlobalIngressIP that show whether the export or the Service was recreated.
+	// exportUID and serviceUID are annotations of a GlobalIngressIP that show whether the export or the Service was
+	// recreated.
 	exportUID, serviceUID = "simulate/export-uid", "simulate/service-uid"
 )
 
-// globalnet simulates Submariner in steps: Globalnet allocates from the top of its range and reuses a released address at once;
-// Lighthouse publishes it later.
+// globalnet simulates Submariner in steps: Globalnet allocates from the top of its range and reuses a released address
+// at once; Lighthouse publishes it later.
 type globalnet struct {
 	world *world
 	free  []netip.Addr
@@ -44,7 +45,8 @@ type globalnet struct {
 func newGlobalnet(w *world) *globalnet {
 	g := &globalnet{
 		world: w, allocated: map[types.NamespacedName]netip.Addr{},
-		routed: map[types.NamespacedName]map[netip.Addr]bool{}, allocatedTwice: map[types.NamespacedName]bool{}, stale: map[types.NamespacedName]bool{},
+		routed: map[types.NamespacedName]map[netip.Addr]bool{}, allocatedTwice: map[types.NamespacedName]bool{},
+		stale: map[types.NamespacedName]bool{},
 	}
 	for i := range 240 {
 		// The lowest eight addresses are for egress, the highest is for the gateway.
@@ -115,7 +117,9 @@ func internalName(key types.NamespacedName) types.NamespacedName {
 }
 
 func importName(key types.NamespacedName) types.NamespacedName {
-	return types.NamespacedName{Namespace: mcsstandin.OperatorNamespace, Name: key.Name + "-" + key.Namespace + "-" + mcsClusterID}
+	return types.NamespacedName{
+		Namespace: mcsstandin.OperatorNamespace, Name: key.Name + "-" + key.Namespace + "-" + mcsClusterID,
+	}
 }
 
 // nextSteps returns the next step of Globalnet and the next one of Lighthouse, which are independent.
@@ -128,7 +132,8 @@ func (g *globalnet) nextSteps(key types.NamespacedName) []func(context.Context) 
 
 func (g *globalnet) nextGlobalnetStep(key types.NamespacedName, e exportedService, wanted bool) func(context.Context) {
 	outdated := e.ingress != nil && wanted &&
-		(e.ingress.GetAnnotations()[exportUID] != string(e.export.GetUID()) || e.ingress.GetAnnotations()[serviceUID] != string(e.service.UID))
+		(e.ingress.GetAnnotations()[exportUID] != string(e.export.GetUID()) ||
+			e.ingress.GetAnnotations()[serviceUID] != string(e.service.UID))
 	address, has := g.allocated[key]
 	switch {
 	case g.restarting > 0:

@@ -33,7 +33,9 @@ func (g *globalnet) release(ctx context.Context, key types.NamespacedName, e exp
 func (g *globalnet) createIngressIP(ctx context.Context, key types.NamespacedName, e exportedService) {
 	ingress := newObject(mcsstandin.GlobalIngressIPKind, key.Namespace, key.Name)
 	ingress.SetAnnotations(map[string]string{exportUID: string(e.export.GetUID()), serviceUID: string(e.service.UID)})
-	ingress.Object["spec"] = map[string]any{"target": "ClusterIPService", "serviceRef": map[string]any{"name": key.Name}}
+	ingress.Object["spec"] = map[string]any{
+		"target": "ClusterIPService", "serviceRef": map[string]any{"name": key.Name},
+	}
 	g.world.noError(g.world.api.Create(ctx, ingress))
 	if g.nextTwice > 0 {
 		g.nextTwice--
@@ -50,8 +52,9 @@ func (g *globalnet) isAllocating(key types.NamespacedName) bool {
 	return !has && g.world.store.get(ingressIPKind, key) != nil
 }
 
-// allocate allocates and routes the address of a Service. If a client wrote the Service meanwhile, Globalnet allocates a second address: the
-// network already routes that one while the GlobalIngressIP still has the first, which returns to the pool.
+// allocate allocates and routes the address of a Service. If a client wrote the Service meanwhile, Globalnet allocates
+// a second address: the network already routes that one while the GlobalIngressIP still has the first, which returns to
+// the pool.
 func (g *globalnet) allocate(ctx context.Context, key types.NamespacedName, ingress *unstructured.Unstructured) {
 	address := g.take()
 	g.allocated[key] = address
@@ -69,7 +72,8 @@ func (g *globalnet) allocate(ctx context.Context, key types.NamespacedName, ingr
 
 func (g *globalnet) setAllocated(ctx context.Context, ingress *unstructured.Unstructured, address string) {
 	if address == "" {
-		g.setStatus(ctx, ingress, g.condition("Allocated", "False", "ReserveAllocatedIPsFailed", "Error reserving the allocated global IP"))
+		g.setStatus(ctx, ingress,
+			g.condition("Allocated", "False", "ReserveAllocatedIPsFailed", "Error reserving the allocated global IP"))
 		return
 	}
 	status := g.condition("Allocated", "True", "Success", "Allocated global IP")
@@ -80,7 +84,8 @@ func (g *globalnet) setAllocated(ctx context.Context, ingress *unstructured.Unst
 // condition returns a status with one condition.
 func (g *globalnet) condition(of, status, reason, message string) map[string]any {
 	return map[string]any{"conditions": []any{map[string]any{
-		"type": of, "status": status, "reason": reason, "message": message, "lastTransitionTime": g.world.now.Format(time.RFC3339),
+		"type": of, "status": status, "reason": reason, "message": message,
+		"lastTransitionTime": g.world.now.Format(time.RFC3339),
 	}}}
 }
 
@@ -109,7 +114,8 @@ func (g *globalnet) writeImport(ctx context.Context, key types.NamespacedName, a
 	imported := newObject(served[importKind], name.Namespace, name.Name)
 	g.write(ctx, imported, func() {
 		imported.SetLabels(map[string]string{
-			"multicluster.kubernetes.io/service-name": key.Name, "lighthouse.submariner.io/sourceNamespace": key.Namespace,
+			"multicluster.kubernetes.io/service-name":   key.Name,
+			"lighthouse.submariner.io/sourceNamespace":  key.Namespace,
 			"multicluster.kubernetes.io/source-cluster": mcsClusterID,
 		})
 		imported.Object["spec"] = map[string]any{"type": "ClusterSetIP", "ips": []any{address}}

@@ -32,7 +32,9 @@ func (s statusWriter) Update(ctx context.Context, o client.Object, _ ...client.S
 }
 
 // Patch implements client.SubResourceWriter, for merge patches.
-func (s statusWriter) Patch(ctx context.Context, o client.Object, patch client.Patch, _ ...client.SubResourcePatchOption) error {
+func (s statusWriter) Patch(
+	ctx context.Context, o client.Object, patch client.Patch, _ ...client.SubResourcePatchOption,
+) error {
 	patched, err := s.api.merged(o, patch)
 	if err != nil {
 		return err

@@ -108,7 +108,8 @@ func (l lagging) List(_ context.Context, into client.ObjectList, opts ...client.
 			continue
 		}
 		at := h.at(l.seen[r.name])
-		if kept := r.keep(at); kept != nil && matches(kept, options, func(field string) []string { return r.indexed(at, kept, field) }) {
+		if kept := r.keep(at); kept != nil &&
+			matches(kept, options, func(field string) []string { return r.indexed(at, kept, field) }) {
 			found = append(found, kept)
 		}
 	}

@@ -46,9 +46,10 @@ func newReplica(w *world, name string) *replica {
 	clients := resolver.Clients{Cached: cached, Live: direct, Writer: productWriter{world: w}, Installed: served}
 	r.resolver = resolver.New(mcsprovider.New(clients, mcsprovider.Options{LookupDNS: noDNS}), resolver.Options{})
 	r.view = view.New(view.Options{
-		Readers:            view.Readers{Cached: cached, Live: direct, Prepared: prepared},
-		Installed:          served,
-		Store:              productstore.New(productstore.Options{Cached: cached, Live: direct, Writer: clients.Writer, Installed: served}),
+		Readers:   view.Readers{Cached: cached, Live: direct, Prepared: prepared},
+		Installed: served,
+		Store: productstore.New(
+			productstore.Options{Cached: cached, Live: direct, Writer: clients.Writer, Installed: served}),
 		Resolver:           r.resolver,
 		ResolvesNewDaemons: true,
 	})
@@ -78,7 +79,8 @@ func (r *replica) catchUp(rule *rule, to int64) {
 	}
 }
 
-// relist replaces the content of one cache as after a broken watch: objects that were created and deleted meanwhile are never seen.
+// relist replaces the content of one cache as after a broken watch: objects that were created and deleted meanwhile are
+// never seen.
 func (r *replica) relist(rule *rule) {
 	from, to := r.seen[rule.name], r.world.store.version
 	r.seen[rule.name] = to
@@ -109,12 +111,15 @@ func (r *replica) catchUpAll() {
 	}
 }
 
-// changedBetween returns the objects of a kind that changed after one version and up to another, in the order of their first change.
+// changedBetween returns the objects of a kind that changed after one version and up to another, in the order of their
+// first change.
 func (s *store) changedBetween(gk schema.GroupKind, from, to int64) []*history {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	changes := s.ofKind(gk).changes
-	at, _ := slices.BinarySearchFunc(changes, from, func(c change, version int64) int { return int(c.version - version - 1) })
+	at, _ := slices.BinarySearchFunc(changes, from, func(c change, version int64) int {
+		return int(c.version - version - 1)
+	})
 	found := map[*history]bool{}
 	var ordered []*history
 	for _, c := range changes[at:] {

@@ -23,9 +23,11 @@ type summary struct {
 	failed  []runResult
 }
 
-// runSeeds runs consecutive seeds in parallel until all are done, enough runs have failed, or ctx ends. It reports each failed run at once.
+// runSeeds runs consecutive seeds in parallel until all are done, enough runs have failed, or ctx ends. It reports each
+// failed run at once.
 func runSeeds(
-	ctx context.Context, first uint64, often []string, rules *cacheRules, schedules, workers, maxFailures int, report func(runResult),
+	ctx context.Context, first uint64, often []string, rules *cacheRules, schedules, workers, maxFailures int,
+	report func(runResult),
 ) summary {
 	ctrl.SetLogger(logr.Discard())
 	// The runs create much garbage and keep little.

@@ -40,14 +40,17 @@ func TestSeedAlwaysGivesTheSameRun(t *testing.T) {
 	for i := range results {
 		results[i] = runSeed(t.Context(), 42, nil, rules, true)
 		// Rook logs the entries of this map in random order, which has no effect.
-		results[i].log = slices.DeleteFunc(results[i].log, func(line string) bool { return strings.Contains(line, "mon endpoints loaded") })
+		results[i].log = slices.DeleteFunc(results[i].log, func(line string) bool {
+			return strings.Contains(line, "mon endpoints loaded")
+		})
 	}
 	require.Equal(t, results[0].log, results[1].log)
 	require.NotEmpty(t, results[0].log)
 	require.Equal(t, results[0].faults, runSeed(t.Context(), 42, nil, rules, false).faults, "the log has no effect")
 }
 
-// newTestWorld has mon a at 242.1.0.9 with ClusterIP 10.96.0.9, OSD 0 at 242.1.0.8, and OSD 2 without an allocated address.
+// newTestWorld has mon a at 242.1.0.9 with ClusterIP 10.96.0.9, OSD 0 at 242.1.0.8, and OSD 2 without an allocated
+// address.
 func newTestWorld(t *testing.T) *world {
 	t.Helper()
 	rules, err := newCacheRules()
@@ -56,12 +59,15 @@ func newTestWorld(t *testing.T) *world {
 	require.NoError(t, err)
 	w.running = newRunningDaemons()
 	w.observeWrite(t.Context(), nil, &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: "rook-ceph-mon-a"}, Spec: corev1.ServiceSpec{ClusterIP: "10.96.0.9"},
+		ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: "rook-ceph-mon-a"},
+		Spec:       corev1.ServiceSpec{ClusterIP: "10.96.0.9"},
 	})
 	for name, address := range map[string]string{"mon-a": "242.1.0.9", "osd-0": "242.1.0.8", "osd-1": "242.1.0.9"} {
 		export := newObject(exportVersion, "rook-ceph", "rook-ceph-"+name)
 		w.store.put(mcsprovider.ServiceExport, client.ObjectKeyFromObject(export), export)
-		if w.mcs.routed[client.ObjectKeyFromObject(export)] = map[netip.Addr]bool{netip.MustParseAddr(address): true}; name == "mon-a" {
+		if w.mcs.routed[client.ObjectKeyFromObject(export)] = map[netip.Addr]bool{
+			netip.MustParseAddr(address): true,
+		}; name == "mon-a" {
 			w.mcs.allocated[client.ObjectKeyFromObject(export)] = netip.MustParseAddr(address)
 		}
 	}
@@ -91,7 +97,10 @@ func TestViolationsAreDetected(t *testing.T) {
 		return object
 	}
 	endpoints := func(data string) client.Object {
-		return &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: "rook-ceph-mon-endpoints"}, Data: map[string]string{"data": data}}
+		return &corev1.ConfigMap{
+			ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: "rook-ceph-mon-endpoints"},
+			Data:       map[string]string{"data": data},
+		}
 	}
 	service := func(name string) client.Object {
 		return &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: "rook-ceph-" + name}}
@@ -101,21 +110,37 @@ func TestViolationsAreDetected(t *testing.T) {
 		by            actor
 		want          string
 	}{
-		"moved mon":                             {deploymentAt("mon-a", "242.1.0.9"), deploymentAt("mon-a", "242.1.0.7"), actorRook, "was moved to 242.1.0.7"},
-		"suspended mon":                         {deploymentAt("mon-a", "242.1.0.9"), deploymentAt("mon-a", ""), actorRook, ""},
-		"new OSD at a used address":             {nil, deploymentAt("osd-1", "242.1.0.9"), actorRook, "which rook-ceph/rook-ceph-mon-a uses"},
-		"new mon at an address without a route": {nil, deploymentAt("mon-b", "242.1.0.5"), actorRook, "which was never routed"},
-		"new mon at a ClusterIP":                {nil, deploymentAt("mon-b", "10.96.0.3"), actorRook, "which is no global IP"},
-		"mon endpoints with another address":    {nil, endpoints("a=10.96.0.9:6789"), actorRook, "has 10.96.0.9"},
-		"mon endpoints with an address twice":   {nil, endpoints("a=242.1.0.9:6789,b=242.1.0.9:6789"), actorRook, ""},
-		"correct mon endpoints":                 {nil, endpoints("a=242.1.0.9:6789,b=10.96.0.3:6789"), actorRook, ""},
-		"Secret with the ClusterIP of a mon":    {nil, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: "rook-ceph-config"}, Data: map[string][]byte{"mon_host": []byte("[v2:10.96.0.9:3300]")}}, actorRook, "has 10.96.0.9"},
-		"wrong stored address of a mon":         {nil, recorded("242.1.0.1"), actorLeader, "but 242.1.0.1 is stored"},
-		"correct stored address of a mon":       {nil, recorded("242.1.0.9"), actorLeader, ""},
-		"Service written during the allocation": {service("osd-2"), service("osd-2"), actorLeader, "is written while Globalnet allocates"},
-		"Service written after the allocation":  {service("osd-0"), service("osd-0"), actorLeader, ""},
-		"new Service":                           {nil, service("osd-2"), actorLeader, ""},
-		"wrong address stored by an admin":      {nil, recorded("242.1.0.1"), actorAdmin, ""},
+		"moved mon": {
+			deploymentAt("mon-a", "242.1.0.9"), deploymentAt("mon-a", "242.1.0.7"), actorRook, "was moved to 242.1.0.7",
+		},
+		"suspended mon": {deploymentAt("mon-a", "242.1.0.9"), deploymentAt("mon-a", ""), actorRook, ""},
+		"new OSD at a used address": {
+			nil, deploymentAt("osd-1", "242.1.0.9"), actorRook, "which rook-ceph/rook-ceph-mon-a uses",
+		},
+		"new mon at an address without a route": {
+			nil, deploymentAt("mon-b", "242.1.0.5"), actorRook, "which was never routed",
+		},
+		"new mon at a ClusterIP": {
+			nil, deploymentAt("mon-b", "10.96.0.3"), actorRook, "which is no global IP",
+		},
+		"mon endpoints with another address":  {nil, endpoints("a=10.96.0.9:6789"), actorRook, "has 10.96.0.9"},
+		"mon endpoints with an address twice": {nil, endpoints("a=242.1.0.9:6789,b=242.1.0.9:6789"), actorRook, ""},
+		"correct mon endpoints":               {nil, endpoints("a=242.1.0.9:6789,b=10.96.0.3:6789"), actorRook, ""},
+		"Secret with the ClusterIP of a mon": {
+			nil,
+			&corev1.Secret{
+				ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: "rook-ceph-config"},
+				Data:       map[string][]byte{"mon_host": []byte("[v2:10.96.0.9:3300]")},
+			}, actorRook, "has 10.96.0.9",
+		},
+		"wrong stored address of a mon":   {nil, recorded("242.1.0.1"), actorLeader, "but 242.1.0.1 is stored"},
+		"correct stored address of a mon": {nil, recorded("242.1.0.9"), actorLeader, ""},
+		"Service written during the allocation": {
+			service("osd-2"), service("osd-2"), actorLeader, "is written while Globalnet allocates",
+		},
+		"Service written after the allocation": {service("osd-0"), service("osd-0"), actorLeader, ""},
+		"new Service":                          {nil, service("osd-2"), actorLeader, ""},
+		"wrong address stored by an admin":     {nil, recorded("242.1.0.1"), actorAdmin, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newTestWorld(t)
@@ -135,7 +160,9 @@ func requireViolation(t *testing.T, w *world, words string) {
 }
 
 func TestNewMonAtAFormerAddressIsAViolation(t *testing.T) {
-	for published, want := range map[string]string{"242.1.0.7": "", "242.1.0.5": "which Globalnet has withdrawn", "": "which Globalnet has withdrawn"} {
+	for published, want := range map[string]string{
+		"242.1.0.7": "", "242.1.0.5": "which Globalnet has withdrawn", "": "which Globalnet has withdrawn",
+	} {
 		w := newTestWorld(t)
 		key := types.NamespacedName{Namespace: "rook-ceph", Name: "rook-ceph-mon-b"}
 		export := newObject(exportVersion, key.Namespace, key.Name)
@@ -166,7 +193,8 @@ func TestServiceCanBeDeletedByItsName(t *testing.T) {
 	w, ctx := newTestWorld(t), asActor(t.Context(), actorLeader)
 	service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: "orphan"}}
 	require.NoError(t, w.api.Create(ctx, service))
-	require.NoError(t, productWriter{world: w}.Delete(ctx, kube.Named(serviceKind.WithVersion("v1"), service.Namespace, service.Name)))
+	require.NoError(t,
+		productWriter{world: w}.Delete(ctx, kube.Named(serviceKind.WithVersion("v1"), service.Namespace, service.Name)))
 	require.Nil(t, w.store.get(serviceKind, client.ObjectKeyFromObject(service)))
 }
 
@@ -174,7 +202,11 @@ func TestCacheLagsUntilItCatchesUp(t *testing.T) {
 	w := newTestWorld(t)
 	r := w.replicas[0]
 	key := types.NamespacedName{Namespace: "rook-ceph", Name: "late"}
-	late := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name, Labels: map[string]string{"app": "rook-ceph-mon"}}}
+	late := &corev1.Service{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: key.Namespace, Name: key.Name, Labels: map[string]string{"app": "rook-ceph-mon"},
+		},
+	}
 	require.NoError(t, w.api.Create(asActor(t.Context(), actorSetup), late))
 	cached := lagging{store: w.store, rules: w.rules.main, seen: r.seen}
 	require.Error(t, cached.Get(t.Context(), key, &corev1.Service{}))

@@ -127,8 +127,8 @@ func (w *world) passFor(c *simulatedCluster) {
 	}
 }
 
-// passWhileHeld lets other components act while a request is held. After the last fault Globalnet answers within the hold limit:
-// Rook deletes the Service of a mon that could not replace another, so each later attempt would start over.
+// passWhileHeld lets other components act while a request is held. After the last fault Globalnet answers within the
+// hold limit: Rook deletes the Service of a mon that could not replace another, so each later attempt would start over.
 func (w *world) passWhileHeld() {
 	w.advance(time.Duration(200+w.rng.IntN(1500)) * time.Millisecond)
 	if pending := w.mcs.pending(); !w.faulty && len(pending) > 0 {

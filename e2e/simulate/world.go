@@ -74,17 +74,23 @@ type mark struct {
 	version int64
 }
 
-// newWorld creates a cluster with Submariner, Rook's operator and two replicas of rook-clusterset. Rook starts to create the CephClusters.
+// newWorld creates a cluster with Submariner, Rook's operator and two replicas of rook-clusterset. Rook starts to
+// create the CephClusters.
 func newWorld(ctx context.Context, seed uint64, often []string, rules *cacheRules, log *[]string) (*world, error) {
 	w := &world{
-		rng: rand.New(rand.NewPCG(seed, seed^0x9e3779b97f4a7c15)), now: noon, store: newStore(), rules: rules, often: often,
-		faults: map[string]int{}, running: newRunningDaemons(), eventReasons: map[types.NamespacedName]map[string]bool{}, log: log,
+		rng: rand.New(rand.NewPCG(seed, seed^0x9e3779b97f4a7c15)), now: noon, store: newStore(), rules: rules,
+		often:  often,
+		faults: map[string]int{}, running: newRunningDaemons(),
+		eventReasons: map[types.NamespacedName]map[string]bool{}, log: log,
 		keepsAddresses: seed%2 == 0,
 	}
 	w.maxLag = time.Duration(w.rng.IntN(8)) * time.Second
-	w.release = []rookstandin.Release{{Minor: 20, Patch: 6}, {Minor: 20, Patch: 6}, {Minor: 18, Patch: 9}, {Minor: 17, Patch: 9}}[w.rng.IntN(4)]
+	w.release = []rookstandin.Release{
+		{Minor: 20, Patch: 6}, {Minor: 20, Patch: 6}, {Minor: 18, Patch: 9}, {Minor: 17, Patch: 9},
+	}[w.rng.IntN(4)]
 	w.api = &apiServer{
-		live: live{store: w.store}, world: w, clusterIPs: netip.MustParsePrefix(clusterIPRange), lastIP: netip.MustParseAddr("10.96.0.10"),
+		live: live{store: w.store}, world: w, clusterIPs: netip.MustParsePrefix(clusterIPRange),
+		lastIP: netip.MustParseAddr("10.96.0.10"),
 	}
 	w.mcs = newGlobalnet(w)
 	setup := asActor(ctx, actorSetup)
@@ -111,7 +117,8 @@ func newWorld(ctx context.Context, seed uint64, often []string, rules *cacheRule
 		if err := c.start(ctx); err != nil {
 			return nil, err
 		}
-		if err := c.model.Client().Create(setup, rookstandin.NewCephCluster(c.namespace, clusterName, monCount(c.mons))); err != nil {
+		if err := c.model.Client().Create(setup,
+			rookstandin.NewCephCluster(c.namespace, clusterName, monCount(c.mons))); err != nil {
 			return nil, fmt.Errorf("create the CephCluster: %w", err)
 		}
 	}

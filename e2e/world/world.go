@@ -1,5 +1,5 @@
-// Package world starts the whole system: a real control plane, the shipped manifests, replicas of rook-clusterset, and simulations of
-// Rook and of an MCS implementation.
+// Package world starts the whole system: a real control plane, the shipped manifests, replicas of rook-clusterset, and
+// simulations of Rook and of an MCS implementation.
 package world
 
 import (
@@ -57,8 +57,8 @@ func (w *World) start(ctx context.Context, mcs mcsstandin.Options, args []string
 	return nil
 }
 
-// Install installs the CRDs of Rook, starts the simulated MCS implementation, and applies the shipped manifests. The CRDs of the MCS API must
-// be installed before.
+// Install installs the CRDs of Rook, starts the simulated MCS implementation, and applies the shipped manifests. The
+// CRDs of the MCS API must be installed before.
 func (w *World) Install(ctx context.Context, mcs mcsstandin.Options) error {
 	if err := rookstandin.InstallKinds(w.Plane.Config); err != nil {
 		return err
@@ -134,7 +134,8 @@ func (w *World) NewCluster(ctx context.Context, namespace string, enabled bool) 
 
 // CreateCephCluster creates the CephCluster.
 func (c *Cluster) CreateCephCluster(ctx context.Context, edits ...func(spec map[string]any)) error {
-	if err := c.World.Plane.Client.Create(ctx, rookstandin.NewCephCluster(c.Namespace, "my-cluster", edits...)); err != nil {
+	if err := c.World.Plane.Client.Create(ctx,
+		rookstandin.NewCephCluster(c.Namespace, "my-cluster", edits...)); err != nil {
 		return fmt.Errorf("create CephCluster %s/my-cluster: %w", c.Namespace, err)
 	}
 	return nil

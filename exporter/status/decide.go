@@ -1,5 +1,5 @@
-// Package status writes the status of CephClusterAddresses on the leader: the records of all daemons, and the conditions that GitOps tools
-// wait for.
+// Package status writes the status of CephClusterAddresses on the leader: the records of all daemons, and the
+// conditions that GitOps tools wait for.
 package status
 
 import (
@@ -40,8 +40,12 @@ func Decide(f Input, before v1alpha1.CephClusterAddressesStatus, now time.Time) 
 	complete := f.complete(meta.IsStatusConditionTrue(before.Conditions, v1alpha1.ConditionAddressesComplete))
 	token := f.token(complete)
 	// Remove conditions of other clients and releases, which nothing would update.
-	own := slices.DeleteFunc(slices.Clone(before.Conditions), func(c metav1.Condition) bool { return !slices.Contains(conditionTypes, c.Type) })
-	after := v1alpha1.CephClusterAddressesStatus{ObservedGeneration: f.Generation, NamespaceUID: f.NamespaceUID, RookMemory: before.RookMemory, Conditions: own}
+	own := slices.DeleteFunc(slices.Clone(before.Conditions), func(c metav1.Condition) bool {
+		return !slices.Contains(conditionTypes, c.Type)
+	})
+	after := v1alpha1.CephClusterAddressesStatus{
+		ObservedGeneration: f.Generation, NamespaceUID: f.NamespaceUID, RookMemory: before.RookMemory, Conditions: own,
+	}
 	switch {
 	case f.IsPartial:
 		// The daemons are not known, and a cleanup needs their records.
@@ -60,7 +64,9 @@ func Decide(f Input, before v1alpha1.CephClusterAddressesStatus, now time.Time) 
 		meta.RemoveStatusCondition(&after.Conditions, v1alpha1.ConditionMonsReachable)
 	}
 	ready := complete
-	if i := slices.IndexFunc(conditions, func(c metav1.Condition) bool { return c.Status != metav1.ConditionTrue }); i >= 0 {
+	if i := slices.IndexFunc(conditions, func(c metav1.Condition) bool {
+		return c.Status != metav1.ConditionTrue
+	}); i >= 0 {
 		ready = conditions[i]
 	} else {
 		ready.Message += ", and the peer token is not known to be wrong"
@@ -99,7 +105,10 @@ func (f Input) addDaemons(status *v1alpha1.CephClusterAddressesStatus) {
 	}
 }
 
-var conditionTypes = []string{v1alpha1.ConditionReady, v1alpha1.ConditionAddressesComplete, v1alpha1.ConditionPeerTokenRight, v1alpha1.ConditionMonsReachable}
+var conditionTypes = []string{
+	v1alpha1.ConditionReady, v1alpha1.ConditionAddressesComplete, v1alpha1.ConditionPeerTokenRight,
+	v1alpha1.ConditionMonsReachable,
+}
 
 const (
 	// maxExplained limits the number of orphans that are stored, and of refusals with their detail.
@@ -122,7 +131,10 @@ func (f Input) skipReason() inventory.State {
 // complete returns the condition AddressesComplete. It stays True while Rook reconciles, as long as no daemon changes.
 func (f Input) complete(was bool) metav1.Condition {
 	no := func(code reason.Code, message string) metav1.Condition {
-		return metav1.Condition{Type: v1alpha1.ConditionAddressesComplete, Status: metav1.ConditionFalse, Reason: code.Event(), Message: message}
+		return metav1.Condition{
+			Type: v1alpha1.ConditionAddressesComplete, Status: metav1.ConditionFalse, Reason: code.Event(),
+			Message: message,
+		}
 	}
 	why := f.skipReason()
 	if why.Code == "" {
@@ -132,12 +144,14 @@ func (f Input) complete(was bool) metav1.Condition {
 		return no(why.Code, "CephCluster "+f.Name+" "+why.String())
 	}
 	unhealthy := f.unhealthy()
-	mons := len(inventory.Filter(f.Daemons, func(d inventory.Daemon) bool { return d.Daemon.Type == rook.Mon && d.Deployed }))
+	mons := len(
+		inventory.Filter(f.Daemons, func(d inventory.Daemon) bool { return d.Daemon.Type == rook.Mon && d.Deployed }))
 	switch {
 	case len(unhealthy) > 0:
 		return no(unhealthy[0].State().Code, f.counted(unhealthy))
 	case mons == 0 || mons < f.Cluster.MonCount:
-		return no(reason.MonCountDiffers, fmt.Sprintf("it %s: of %d there are %d", reason.MonCountDiffers.Sentence(), f.Cluster.MonCount, mons))
+		return no(reason.MonCountDiffers,
+			fmt.Sprintf("it %s: of %d there are %d", reason.MonCountDiffers.Sentence(), f.Cluster.MonCount, mons))
 	case !was && !f.Cluster.IsReady():
 		return no(reason.ClusterNotReady, "it "+reason.ClusterNotReady.Sentence())
 	}
@@ -160,12 +174,16 @@ func (f Input) counted(unhealthy []inventory.Daemon) string {
 	if more := len(unhealthy) - len(named); more > 0 {
 		named = append(named, fmt.Sprintf("and %d more", more))
 	}
-	return fmt.Sprintf("%d of %d daemons are not at their global IPs: %s", len(unhealthy), len(f.Daemons), strings.Join(named, "; "))
+	return fmt.Sprintf("%d of %d daemons are not at their global IPs: %s",
+		len(unhealthy), len(f.Daemons), strings.Join(named, "; "))
 }
 
-// token returns the condition PeerTokenRight. The token counts as wrong until a write of Rook has shown that it is correct.
+// token returns the condition PeerTokenRight. The token counts as wrong until a write of Rook has shown that it is
+// correct.
 func (f Input) token(complete metav1.Condition) metav1.Condition {
-	condition := metav1.Condition{Type: v1alpha1.ConditionPeerTokenRight, Status: metav1.ConditionTrue, Reason: reason.PeerTokenRight.Event()}
+	condition := metav1.Condition{
+		Type: v1alpha1.ConditionPeerTokenRight, Status: metav1.ConditionTrue, Reason: reason.PeerTokenRight.Event(),
+	}
 	switch {
 	case f.skipReason().Code != "":
 		condition.Status = metav1.ConditionUnknown
@@ -180,15 +198,16 @@ func (f Input) token(complete metav1.Condition) metav1.Condition {
 		condition.Reason = reason.PeerTokenStale.Event()
 		condition.Message = f.secret() + " " + reason.PeerTokenStale.Sentence()
 	default:
-		condition.Message = f.secret() + " contains the mon addresses in Rook's memory, of which none is known to be wrong"
+		condition.Message = f.secret() +
+			" contains the mon addresses in Rook's memory, of which none is known to be wrong"
 	}
 	return condition
 }
 
 func isListedAtNode(d inventory.Daemon) bool { return d.Listed.IsValid() && d.Rollout.HostNetwork }
 
-// reachable returns the condition MonsReachable, or nil if there is none. It does not change before the result is final, so that neither a
-// restart of a mon nor a new leader changes it.
+// reachable returns the condition MonsReachable, or nil if there is none. It does not change before the result is
+// final, so that neither a restart of a mon nor a new leader changes it.
 func (f Input) reachable(before *metav1.Condition, now time.Time) *metav1.Condition {
 	if f.Attempts == nil || f.Cluster == nil || f.Cluster.Name != f.Name {
 		return nil

@@ -29,14 +29,27 @@ func healthy() Input {
 	f := Input{
 		Snapshot: view.Snapshot{
 			Namespace: "rook-ceph", Enabled: true,
-			Cluster: &inventory.Cluster{Namespace: "rook-ceph", Name: "my-cluster", UID: "u", Phase: "Ready", MonCount: 3},
+			Cluster: &inventory.Cluster{
+				Namespace: "rook-ceph", Name: "my-cluster", UID: "u", Phase: "Ready", MonCount: 3,
+			},
 		},
 		Name: "my-cluster", Generation: 1, RookMemory: monlist.RookMemory{Version: "1", TokenCorrectSince: noon},
 	}
-	for i, d := range []rook.Daemon{{Type: rook.Mon, ID: "a"}, {Type: rook.Mon, ID: "b"}, {Type: rook.Mon, ID: "c"}, {Type: rook.OSD, ID: "0"}, {Type: rook.OSD, ID: "1"}} {
+	for i, d := range []rook.Daemon{
+		{Type: rook.Mon, ID: "a"},
+		{Type: rook.Mon, ID: "b"},
+		{Type: rook.Mon, ID: "c"},
+		{Type: rook.OSD, ID: "0"},
+		{Type: rook.OSD, ID: "1"},
+	} {
 		d.Namespace = "rook-ceph"
 		ip := netip.AddrFrom4([4]byte{242, 0, 0, byte(i + 1)})
-		facts := inventory.Daemon{Daemon: d, Deployed: true, Address: ip, Export: inventory.Export{Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: inventory.Record{GlobalIP: ip}}}
+		facts := inventory.Daemon{
+			Daemon: d, Deployed: true, Address: ip,
+			Export: inventory.Export{
+				Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: inventory.Record{GlobalIP: ip},
+			},
+		}
 		if d.Type == rook.Mon {
 			facts.Listed = ip
 		}
@@ -48,7 +61,9 @@ func healthy() Input {
 // conditionsOf returns the status and reason of each condition.
 func conditionsOf(s v1alpha1.CephClusterAddressesStatus) string {
 	var words []string
-	for _, name := range []string{v1alpha1.ConditionReady, v1alpha1.ConditionAddressesComplete, v1alpha1.ConditionPeerTokenRight} {
+	for _, name := range []string{
+		v1alpha1.ConditionReady, v1alpha1.ConditionAddressesComplete, v1alpha1.ConditionPeerTokenRight,
+	} {
 		c := meta.FindStatusCondition(s.Conditions, name)
 		words = append(words, fmt.Sprintf("%s (%s)", c.Status, c.Reason))
 	}
@@ -62,10 +77,13 @@ func TestConditionsReportTheFirstProblem(t *testing.T) {
 		want    string
 		message string
 	}{
-		"all daemons are at their global IPs": {func(*Input) {}, "True (Ok), True (Ok), True (PeerTokenRight)", "all 5 daemons advertise their global IPs"},
+		"all daemons are at their global IPs": {
+			func(*Input) {}, "True (Ok), True (Ok), True (PeerTokenRight)", "all 5 daemons advertise their global IPs",
+		},
 		"an OSD has no address": {
 			func(f *Input) { f.Daemons[4].Export.GlobalIP, f.Daemons[4].Deployed = netip.Addr{}, false },
-			"False (AddressUnknown), False (AddressUnknown), True (PeerTokenRight)", `1 of 5 daemons are not at their global IPs: osd "1" has no global IP yet`,
+			"False (AddressUnknown), False (AddressUnknown), True (PeerTokenRight)",
+			`1 of 5 daemons are not at their global IPs: osd "1" has no global IP yet`,
 		},
 		"several daemons have another address": {
 			func(f *Input) {
@@ -93,7 +111,8 @@ func TestConditionsReportTheFirstProblem(t *testing.T) {
 		},
 		"one of three mons is missing": {
 			func(f *Input) { f.Daemons = f.Daemons[1:] },
-			"False (MonCountDiffers), False (MonCountDiffers), True (PeerTokenRight)", "it waits for the mons to be as many as spec.mon.count says: of 3 there are 2",
+			"False (MonCountDiffers), False (MonCountDiffers), True (PeerTokenRight)",
+			"it waits for the mons to be as many as spec.mon.count says: of 3 there are 2",
 		},
 		"there are no daemons": {
 			func(f *Input) { f.Daemons, f.Cluster.MonCount = nil, 0 },
@@ -101,13 +120,17 @@ func TestConditionsReportTheFirstProblem(t *testing.T) {
 		},
 		"Rook has not finished its reconcile": {
 			func(f *Input) { f.Cluster.Phase = "Progressing" },
-			"False (CephClusterNotReady), False (CephClusterNotReady), True (PeerTokenRight)", "it waits for Rook to finish its work on the CephCluster",
+			"False (CephClusterNotReady), False (CephClusterNotReady), True (PeerTokenRight)",
+			"it waits for Rook to finish its work on the CephCluster",
 		},
 		"Rook has a wrong address in memory": {
 			func(f *Input) {
-				f.RookMemory = monlist.RookMemory{Version: "1", Mons: []monlist.Endpoint{{ID: "b"}}, TokenCorrectSince: noon}
+				f.RookMemory = monlist.RookMemory{
+					Version: "1", Mons: []monlist.Endpoint{{ID: "b"}}, TokenCorrectSince: noon,
+				}
 			},
-			"False (PeerTokenStale), True (Ok), False (PeerTokenStale)", "Secret rook-ceph/cluster-peer-token-my-cluster can contain ClusterIPs",
+			"False (PeerTokenStale), True (Ok), False (PeerTokenStale)",
+			"Secret rook-ceph/cluster-peer-token-my-cluster can contain ClusterIPs",
 		},
 		"Rook has reloaded, and not written the token yet": {
 			func(f *Input) { f.RookMemory = monlist.RookMemory{Version: "1"} },
@@ -119,27 +142,33 @@ func TestConditionsReportTheFirstProblem(t *testing.T) {
 		},
 		"the namespace was disabled": {
 			func(f *Input) { f.Enabled = false },
-			"False (NamespaceNotEnabled), False (NamespaceNotEnabled), Unknown (NamespaceNotEnabled)", "is in a namespace without the label",
+			"False (NamespaceNotEnabled), False (NamespaceNotEnabled), Unknown (NamespaceNotEnabled)",
+			"is in a namespace without the label",
 		},
 		"there is no CephCluster": {
 			func(f *Input) { f.Cluster = nil },
-			"False (CephClusterUnknown), False (CephClusterUnknown), Unknown (CephClusterUnknown)", "CephCluster my-cluster",
+			"False (CephClusterUnknown), False (CephClusterUnknown), Unknown (CephClusterUnknown)",
+			"CephCluster my-cluster",
 		},
 		"the CephCluster is being deleted": {
 			func(f *Input) { f.Cluster.Deleting = true },
-			"False (CephClusterDeleting), False (CephClusterDeleting), Unknown (CephClusterDeleting)", "DeletionIsBlocked",
+			"False (CephClusterDeleting), False (CephClusterDeleting), Unknown (CephClusterDeleting)",
+			"DeletionIsBlocked",
 		},
 		"the CephCluster has another name": {
 			func(f *Input) { f.Name = "my-clustre" },
-			"False (CephClusterUnknown), False (CephClusterUnknown), Unknown (CephClusterUnknown)", "CephCluster my-clustre",
+			"False (CephClusterUnknown), False (CephClusterUnknown), Unknown (CephClusterUnknown)",
+			"CephCluster my-clustre",
 		},
 		"the CephCluster is skipped": {
 			func(f *Input) { f.Cluster.HostNetwork = "spec.network.provider" },
-			"False (NetworkUnsupported), False (NetworkUnsupported), Unknown (NetworkUnsupported)", "use the host network",
+			"False (NetworkUnsupported), False (NetworkUnsupported), Unknown (NetworkUnsupported)",
+			"use the host network",
 		},
 		"ServiceExport is not installed": {
 			func(f *Input) { f.Cluster.NoExportKind = true },
-			"False (NoServiceExportKind), False (NoServiceExportKind), Unknown (NoServiceExportKind)", "is not installed",
+			"False (NoServiceExportKind), False (NoServiceExportKind), Unknown (NoServiceExportKind)",
+			"is not installed",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -147,9 +176,11 @@ func TestConditionsReportTheFirstProblem(t *testing.T) {
 			c.edit(&f)
 			decided := Decide(f, v1alpha1.CephClusterAddressesStatus{}, noon)
 			require.Equal(t, c.want, conditionsOf(decided))
-			require.Contains(t, meta.FindStatusCondition(decided.Conditions, v1alpha1.ConditionReady).Message, c.message)
+			require.Contains(t, meta.FindStatusCondition(decided.Conditions, v1alpha1.ConditionReady).Message,
+				c.message)
 			require.EqualValues(t, 1, decided.ObservedGeneration)
-			require.Equal(t, decided, Decide(f, decided, noon.Add(time.Hour)), "without a change, the status stays the same")
+			require.Equal(t, decided, Decide(f, decided, noon.Add(time.Hour)),
+				"without a change, the status stays the same")
 		})
 	}
 }
@@ -182,16 +213,20 @@ func TestMessageForAThousandOSDsIsShort(t *testing.T) {
 		d.Daemon.ID, d.Address = fmt.Sprint(i+2), netip.Addr{}
 		f.Daemons = append(f.Daemons, d)
 	}
-	message := meta.FindStatusCondition(Decide(f, v1alpha1.CephClusterAddressesStatus{}, noon).Conditions, v1alpha1.ConditionReady).Message
+	message := meta.FindStatusCondition(Decide(f, v1alpha1.CephClusterAddressesStatus{}, noon).Conditions,
+		v1alpha1.ConditionReady).Message
 	require.Less(t, len(message), 500)
 	require.Contains(t, message, "and 997 more")
 }
 
-// The API server rejects a reason that is longer or has other characters. A newer version can have stored codes that this one does not know.
+// The API server rejects a reason that is longer or has other characters. A newer version can have stored codes that
+// this one does not know.
 func TestReasonOfAConditionIsValidForAnyStoredCode(t *testing.T) {
 	for _, refused := range []reason.Code{reason.Code(strings.Repeat("x", 2000)), "_", "öl_éa"} {
 		f := healthy()
-		stored := v1alpha1.CephClusterAddressesStatus{Details: map[string]v1alpha1.DaemonDetails{"osd-1": {Refused: refused}}}
+		stored := v1alpha1.CephClusterAddressesStatus{
+			Details: map[string]v1alpha1.DaemonDetails{"osd-1": {Refused: refused}},
+		}
 		f.Daemons[4].Export.Record = store.RecordsOf(stored)["rook-ceph-osd-1"]
 		for _, c := range Decide(f, v1alpha1.CephClusterAddressesStatus{}, noon).Conditions {
 			require.Regexp(t, "^[A-Za-z0-9]+$", c.Reason, c.Type)
@@ -203,7 +238,8 @@ func TestReasonOfAConditionIsValidForAnyStoredCode(t *testing.T) {
 func TestConditionsOfOtherClientsAreRemoved(t *testing.T) {
 	var before v1alpha1.CephClusterAddressesStatus
 	for i := range 8 {
-		before.Conditions = append(before.Conditions, metav1.Condition{Type: fmt.Sprint("Other", i), Status: metav1.ConditionTrue})
+		before.Conditions = append(before.Conditions,
+			metav1.Condition{Type: fmt.Sprint("Other", i), Status: metav1.ConditionTrue})
 	}
 	after := Decide(healthy(), before, noon)
 	require.Len(t, after.Conditions, 3, "the CRD allows eight conditions")
@@ -217,7 +253,9 @@ func TestFalseExportsDoNotMakeTheStatusTooLarge(t *testing.T) {
 	f.Daemons = nil
 	for i := range 10_000 {
 		f.Daemons = append(f.Daemons, inventory.Daemon{
-			Daemon: rook.Daemon{Namespace: "rook-ceph", Type: rook.Mon, ID: fmt.Sprintf("%s%d", strings.Repeat("x", 200), i)},
+			Daemon: rook.Daemon{
+				Namespace: "rook-ceph", Type: rook.Mon, ID: fmt.Sprintf("%s%d", strings.Repeat("x", 200), i),
+			},
 			Export: inventory.Export{Exists: true, Managed: true, Record: inventory.Record{OrphanedSince: noon}},
 		})
 	}
@@ -228,7 +266,8 @@ func TestFalseExportsDoNotMakeTheStatusTooLarge(t *testing.T) {
 	require.NoError(t, err)
 	require.Less(t, len(text), 250_000)
 	require.Len(t, status.Daemons, len(daemons))
-	require.True(t, store.RecordsOf(status)["rook-ceph-mon-a"].Migration.UnderWay(), "the records of existing daemons are complete")
+	require.True(t, store.RecordsOf(status)["rook-ceph-mon-a"].Migration.UnderWay(),
+		"the records of existing daemons are complete")
 }
 
 // An outage of Submariner refuses all daemons at once, and etcd accepts 1.5 MiB.

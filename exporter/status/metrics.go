@@ -68,7 +68,8 @@ func (s States) collect(ctx context.Context, metrics chan<- prometheus.Metric) e
 		return err
 	}
 	for namespace, exports := range exported {
-		metrics <- prometheus.MustNewConstMetric(disabledExportsDesc, prometheus.GaugeValue, float64(exports), namespace)
+		metrics <- prometheus.MustNewConstMetric(disabledExportsDesc, prometheus.GaugeValue, float64(exports),
+			namespace)
 	}
 	namespaces, err := s.View.EnabledNamespaces(ctx)
 	if err != nil {
@@ -98,7 +99,9 @@ func (s States) collect(ctx context.Context, metrics chan<- prometheus.Metric) e
 
 var conditionValues = map[metav1.ConditionStatus]float64{metav1.ConditionTrue: 1, metav1.ConditionFalse: 0}
 
-func (s States) collectConditions(ctx context.Context, namespace, cluster string, metrics chan<- prometheus.Metric) error {
+func (s States) collectConditions(
+	ctx context.Context, namespace, cluster string, metrics chan<- prometheus.Metric,
+) error {
 	objects, err := s.View.Store.Objects(ctx, namespace)
 	for i := range objects {
 		if objects[i].GetName() != cluster {
@@ -106,7 +109,8 @@ func (s States) collectConditions(ctx context.Context, namespace, cluster string
 		}
 		for _, c := range objects[i].Status.Conditions {
 			if value, known := conditionValues[c.Status]; known {
-				metrics <- prometheus.MustNewConstMetric(conditionDesc, prometheus.GaugeValue, value, namespace, cluster, c.Type, c.Reason)
+				metrics <- prometheus.MustNewConstMetric(conditionDesc, prometheus.GaugeValue, value, namespace,
+					cluster, c.Type, c.Reason)
 			}
 		}
 	}

@@ -23,8 +23,8 @@ const (
 	// reachInterval is the time between two attempts to connect to a mon, and reachTimeout limits each.
 	reachInterval = 20 * time.Second
 	reachTimeout  = 3 * time.Second
-	// maxFailures is the number of failed attempts in a row after which a mon counts as unreachable. It takes longer than a restart, and
-	// longer than Kubernetes needs to notice that a node is down.
+	// maxFailures is the number of failed attempts in a row after which a mon counts as unreachable. It takes longer
+	// than a restart, and longer than Kubernetes needs to notice that a node is down.
 	maxFailures = 4
 	// maxConnections limits the connections at the same time, and maxMons those to one cluster. Rook allows 9 mons.
 	maxConnections = 32
@@ -34,8 +34,8 @@ const (
 // Connect returns nil if a Ceph daemon answers at the address within the timeout.
 type Connect func(ctx context.Context, mon netip.AddrPort, timeout time.Duration) error
 
-// Reach connects to the mons at their global IPs on the leader. If the network stops to serve these addresses, every object still looks
-// right, and the mons lose each other after their next restart.
+// Reach connects to the mons at their global IPs on the leader. If the network stops to serve these addresses, every
+// object still looks right, and the mons lose each other after their next restart.
 type Reach struct {
 	view    *view.View
 	connect Connect
@@ -45,7 +45,8 @@ type Reach struct {
 	attempts map[string]Attempts
 }
 
-// Attempts is the number of failed attempts since the last success, for each mon that was available and answered at some address.
+// Attempts is the number of failed attempts since the last success, for each mon that was available and answered at
+// some address.
 type Attempts map[rook.Daemon]int
 
 // NewReach returns a Reach, which the manager of the leader has to run.
@@ -111,8 +112,8 @@ func (r *Reach) connectAll(ctx context.Context) error {
 	return errors.Join(failed...)
 }
 
-// try connects to a mon, and sets the new number of failures. A failure only counts if the mon answers at its ClusterIP. Otherwise the mon
-// is down, or a NetworkPolicy blocks this pod.
+// try connects to a mon, and sets the new number of failures. A failure only counts if the mon answers at its
+// ClusterIP. Otherwise the mon is down, or a NetworkPolicy blocks this pod.
 func (r *Reach) try(ctx context.Context, mon inventory.Daemon, failures int, results Attempts) {
 	connect := func(ip netip.Addr) error { return r.connect(ctx, netip.AddrPortFrom(ip, mon.Port), reachTimeout) }
 	err := connect(mon.Address)
@@ -121,7 +122,8 @@ func (r *Reach) try(ctx context.Context, mon inventory.Daemon, failures int, res
 		r.set(results, mon.Daemon, 0)
 	case slices.ContainsFunc(mon.ClusterIPs, func(ip netip.Addr) bool { return connect(ip) == nil }):
 		if failures == 0 {
-			r.log.Info("Failed to connect to a mon at its global IP", "namespace", mon.Daemon.Namespace, "daemon", mon.Daemon.Name(), "error", err.Error())
+			r.log.Info("Failed to connect to a mon at its global IP", "namespace", mon.Daemon.Namespace, "daemon",
+				mon.Daemon.Name(), "error", err.Error())
 		}
 		r.set(results, mon.Daemon, failures+1)
 	case failures > 0:

@@ -58,15 +58,20 @@ func monObjects(id string, address string) []client.Object {
 	mon := rook.Daemon{Type: rook.Mon, ID: id, Namespace: "rook-ceph"}
 	labels := map[string]string{rook.AppLabel: rook.MonApp, rook.DaemonTypeLabel: "mon", rook.DaemonIDLabel: id}
 	d := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: mon.Namespace, Name: mon.Name(), Labels: labels}}
-	d.OwnerReferences = []metav1.OwnerReference{{APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "my-cluster", UID: "u", Controller: new(true)}}
+	d.OwnerReferences = []metav1.OwnerReference{
+		{APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "my-cluster", UID: "u", Controller: new(true)},
+	}
 	d.Spec.Template.Labels = labels
 	d.Spec.Template.Spec.Containers = []corev1.Container{{Name: "mon", Args: []string{"--public-addr=" + address}}}
 	d.Status = appsv1.DeploymentStatus{Replicas: 1, UpdatedReplicas: 1, AvailableReplicas: 1}
-	service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: mon.Namespace, Name: mon.Name(), Labels: labels}}
+	service := &corev1.Service{
+		ObjectMeta: metav1.ObjectMeta{Namespace: mon.Namespace, Name: mon.Name(), Labels: labels},
+	}
 	service.Spec = corev1.ServiceSpec{
 		ClusterIP: "10.96.0.1" + address[len(address)-1:],
 		Selector: map[string]string{
-			"app": "rook-ceph-mon", "ceph_daemon_id": id, "mon": id, "mon_cluster": "rook-ceph", "rook_cluster": "rook-ceph",
+			"app": "rook-ceph-mon", "ceph_daemon_id": id, "mon": id, "mon_cluster": "rook-ceph",
+			"rook_cluster": "rook-ceph",
 		},
 		Ports: []corev1.ServicePort{{Port: 6789, TargetPort: intstr.FromInt32(6789), Protocol: corev1.ProtocolTCP}},
 	}
@@ -83,13 +88,17 @@ func newReachFixture(t *testing.T) *reachFixture {
 	for i, id := range []string{"a", "b", "c"} {
 		objects = append(objects, monObjects(id, fmt.Sprintf("242.0.0.%d", i+1))...)
 	}
-	f := &reachFixture{apiServer: newAPIServer(t, "true", objects...), network: &network{dead: map[string]bool{}}, events: events.NewFakeRecorder(100)}
+	f := &reachFixture{
+		apiServer: newAPIServer(t, "true", objects...), network: &network{dead: map[string]bool{}},
+		events: events.NewFakeRecorder(100),
+	}
 	f.setHealth(t, noon, "")
 	f.writer.view.Store.Lead(t.Context())
 	f.looks(t)
 	for i, id := range []string{"a", "b", "c"} {
 		ip := netip.AddrFrom4([4]byte{242, 0, 0, byte(i + 1)})
-		err := f.writer.view.Store.SetRecord(t.Context(), rook.Daemon{Type: rook.Mon, ID: id, Namespace: "rook-ceph"}, inventory.Record{GlobalIP: ip, Advertised: ip})
+		err := f.writer.view.Store.SetRecord(t.Context(), rook.Daemon{Type: rook.Mon, ID: id, Namespace: "rook-ceph"},
+			inventory.Record{GlobalIP: ip, Advertised: ip})
 		require.NoError(t, err)
 	}
 	f.newLeader()
@@ -132,7 +141,9 @@ func (f *reachFixture) setHealth(t *testing.T, checked time.Time, check string) 
 	t.Helper()
 	cluster := cephCluster()
 	require.NoError(t, f.Get(t.Context(), client.ObjectKeyFromObject(cluster), cluster))
-	health := map[string]any{"lastChecked": checked.Format(time.RFC3339), "details": map[string]any{check: map[string]any{}}}
+	health := map[string]any{
+		"lastChecked": checked.Format(time.RFC3339), "details": map[string]any{check: map[string]any{}},
+	}
 	require.NoError(t, unstructured.SetNestedMap(cluster.Object, health, "status", "ceph"))
 	require.NoError(t, f.Update(t.Context(), cluster))
 }
@@ -156,7 +167,8 @@ func TestDeadGlobalIPsAreReportedWithinTwoMinutes(t *testing.T) {
 	require.Equal(t, "True (MonsReachable)", f.rounds(t, maxFailures-1))
 	require.Equal(t, "False (MonsUnreachable)", f.rounds(t, 1))
 	require.Less(t, maxFailures*reachInterval+reachTimeout+time.Second+maxPause, 2*time.Minute)
-	require.Contains(t, f.event(), `Warning MonsUnreachable CephCluster my-cluster has mons that do not answer at their global IPs`)
+	require.Contains(t, f.event(),
+		`Warning MonsUnreachable CephCluster my-cluster has mons that do not answer at their global IPs`)
 	_, status := f.object(t, "my-cluster")
 	require.Equal(t, metav1.ConditionFalse, meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionReady).Status)
 
@@ -191,7 +203,9 @@ func TestRestartOfAMonIsNotReported(t *testing.T) {
 	require.Equal(t, "False (MonsUnreachable)", f.rounds(t, 2))
 	f.edit(t, func(d *appsv1.Deployment) { d.Status.AvailableReplicas = 0 })
 	require.Equal(t, "False (MonsUnreachable)", f.rounds(t, 1), "a restart is no answer")
-	require.NoError(t, f.Delete(t.Context(), &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: "rook-ceph-mon-a"}}))
+	require.NoError(
+		t, f.Delete(t.Context(),
+			&appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: "rook-ceph-mon-a"}}))
 	require.Equal(t, "True (MonsReachable)", f.rounds(t, 1), "Rook has replaced it")
 }
 
@@ -220,7 +234,8 @@ func TestOnlyMonsAtGlobalIPsAreDialed(t *testing.T) {
 	f.writer.reach = nil
 	f.looks(t)
 	_, status := f.object(t, "my-cluster")
-	require.Nil(t, meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionMonsReachable), "--connect-to-mons=false removes the condition")
+	require.Nil(t, meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionMonsReachable),
+		"--connect-to-mons=false removes the condition")
 }
 
 func TestUnreachableMonsOfASkippedClusterAreReported(t *testing.T) {
@@ -233,10 +248,13 @@ func TestUnreachableMonsOfASkippedClusterAreReported(t *testing.T) {
 		edited := f
 		edited.Cluster = new(*f.Cluster)
 		edit(&edited)
-		c := meta.FindStatusCondition(Decide(edited, v1alpha1.CephClusterAddressesStatus{}, noon).Conditions, v1alpha1.ConditionMonsReachable)
+		c := meta.FindStatusCondition(Decide(edited, v1alpha1.CephClusterAddressesStatus{}, noon).Conditions,
+			v1alpha1.ConditionMonsReachable)
 		require.NotNil(t, c, name)
 		require.Equal(t, metav1.ConditionFalse, c.Status, name)
 	}
 	f.Cluster = nil
-	require.Nil(t, meta.FindStatusCondition(Decide(f, v1alpha1.CephClusterAddressesStatus{}, noon).Conditions, v1alpha1.ConditionMonsReachable))
+	require.Nil(
+		t, meta.FindStatusCondition(Decide(f, v1alpha1.CephClusterAddressesStatus{}, noon).Conditions,
+			v1alpha1.ConditionMonsReachable))
 }

@@ -18,7 +18,8 @@ import (
 )
 
 const (
-	// Each reconcile reads all daemons of the namespace. So the pause after it grows with their number, from minPause to maxPause.
+	// Each reconcile reads all daemons of the namespace. So the pause after it grows with their number, from minPause
+	// to maxPause.
 	pausePerDaemon = 20 * time.Millisecond
 	minPause       = 2 * time.Second
 	maxPause       = 10 * time.Second
@@ -28,8 +29,8 @@ const (
 	reconcileTimeout = 10 * time.Second
 )
 
-// Setup adds the controller, which runs on the leader and reconciles a namespace after the store was notified of a change there. reach adds
-// the condition MonsReachable, and can be nil.
+// Setup adds the controller, which runs on the leader and reconciles a namespace after the store was notified of a
+// change there. reach adds the condition MonsReachable, and can be nil.
 func (w *Writer) Setup(mgr ctrl.Manager, reach *Reach) error {
 	w.reach = reach
 	w.events = mgr.GetEventRecorder(v1alpha1.Manager)
@@ -37,12 +38,13 @@ func (w *Writer) Setup(mgr ctrl.Manager, reach *Reach) error {
 	return builder.TypedControllerManagedBy[string](mgr).
 		Named("addresses").
 		WatchesRawSource(w.store.Changes()).
-		WithOptions(controller.TypedOptions[string]{RateLimiter: store.Backoff(), ReconciliationTimeout: reconcileTimeout}).
+		WithOptions(
+			controller.TypedOptions[string]{RateLimiter: store.Backoff(), ReconciliationTimeout: reconcileTimeout}).
 		Complete(w)
 }
 
-// Reconcile implements reconcile.TypedReconciler. It writes the status in a namespace that is enabled or has a CephCluster, and reports a
-// failed write in an event.
+// Reconcile implements reconcile.TypedReconciler. It writes the status in a namespace that is enabled or has a
+// CephCluster, and reports a failed write in an event.
 func (w *Writer) Reconcile(ctx context.Context, namespace string) (ctrl.Result, error) {
 	isUsed, err := w.isUsed(ctx, namespace)
 	if err != nil {
@@ -66,13 +68,14 @@ func (w *Writer) Reconcile(ctx context.Context, namespace string) (ctrl.Result, 
 	}
 	if w.events != nil && snapshot.Enabled && snapshot.Cluster != nil {
 		why := inventory.State{Code: reason.StatusNotStored, Detail: err.Error()}
-		report.Event(w.events, report.ClusterReference(*snapshot.Cluster), nil, why.Code, "Store", "CephCluster "+snapshot.Cluster.Name+" "+why.String())
+		report.Event(w.events, report.ClusterReference(*snapshot.Cluster), nil, why.Code, "Store",
+			"CephCluster "+snapshot.Cluster.Name+" "+why.String())
 	}
 	return ctrl.Result{}, err
 }
 
-// isUsed returns whether a namespace is enabled or has a CephCluster. It only reads caches, because any user can cause a change in another
-// namespace.
+// isUsed returns whether a namespace is enabled or has a CephCluster. It only reads caches, because any user can cause
+// a change in another namespace.
 func (w *Writer) isUsed(ctx context.Context, namespace string) (bool, error) {
 	enabled, err := w.view.EnabledByCache(ctx, namespace)
 	if err != nil {

@@ -32,21 +32,23 @@ type Writer struct {
 	events recorder.EventRecorder
 	// reconciles limits how often a namespace is read.
 	reconciles *kube.Limiters
-	// mu is held from reading a namespace to writing its status. Otherwise an older snapshot could overwrite the records of a newer one.
+	// mu is held from reading a namespace to writing its status. Otherwise an older snapshot could overwrite the
+	// records of a newer one.
 	mu sync.Mutex
 }
 
-// NewWriter returns a Writer, which Setup runs. Its rights are in manifests/chart/templates/rbac.yaml, and their limits in
-// policy-addresses.yaml there.
+// NewWriter returns a Writer, which Setup runs. Its rights are in manifests/chart/templates/rbac.yaml, and their limits
+// in policy-addresses.yaml there.
 func NewWriter(v *view.View) *Writer {
 	return &Writer{view: v, store: v.Store, now: time.Now, reconciles: kube.NewLimiters(minPause)}
 }
 
-// Write writes the status of the CephClusterAddresses in a namespace, and creates that of the CephCluster if there is none. It first waits
-// for the limit of the leader's writes.
+// Write writes the status of the CephClusterAddresses in a namespace, and creates that of the CephCluster if there is
+// none. It first waits for the limit of the leader's writes.
 func (w *Writer) Write(ctx context.Context, namespace string) error {
 	if !w.store.IsInstalled() {
-		return fmt.Errorf("CRD %s.%s is not installed: apply your installation of rook-clusterset again", v1alpha1.AddressesResource, v1alpha1.AddressesKind.Group)
+		return fmt.Errorf("CRD %s.%s is not installed: apply your installation of rook-clusterset again",
+			v1alpha1.AddressesResource, v1alpha1.AddressesKind.Group)
 	}
 	_, err := w.readAndWrite(ctx, namespace)
 	return err
@@ -67,7 +69,10 @@ func (w *Writer) readAndWrite(ctx context.Context, namespace string) (view.Snaps
 }
 
 func (w *Writer) writeSnapshot(ctx context.Context, snapshot view.Snapshot) error {
-	in := Input{Snapshot: snapshot, Attempts: w.reach.Attempts(snapshot.Namespace), Migration: w.store.MigrationStatus(snapshot.Namespace)}
+	in := Input{
+		Snapshot: snapshot, Attempts: w.reach.Attempts(snapshot.Namespace),
+		Migration: w.store.MigrationStatus(snapshot.Namespace),
+	}
 	objects, err := w.objects(ctx, snapshot)
 	if err != nil {
 		return err
@@ -108,7 +113,8 @@ func (w *Writer) objects(ctx context.Context, snapshot view.Snapshot) ([]store.O
 	return w.store.LatestObjects(ctx, snapshot.Namespace, client.MatchingFields{"metadata.name": snapshot.Cluster.Name})
 }
 
-// maxOthers limits how many objects without a CephCluster of their name get a status. It shows an admin that the name is wrong.
+// maxOthers limits how many objects without a CephCluster of their name get a status. It shows an admin that the name
+// is wrong.
 const maxOthers = 4
 
 // write updates the status of an object if it differs. It does not touch what admission writes.
@@ -119,7 +125,8 @@ func (w *Writer) write(ctx context.Context, in Input, object store.Object) error
 	after := Decide(in, object.Status, w.now())
 	after.ObjectUID = object.UID
 	if object.IsRestored {
-		// A field keeps its manager if its value does not change. So remove the records first; the next reconcile writes them.
+		// A field keeps its manager if its value does not change. So remove the records first; the next reconcile
+		// writes them.
 		after.Daemons = nil
 		after.Details = nil
 		after.Denied = nil
@@ -133,7 +140,8 @@ func (w *Writer) write(ctx context.Context, in Input, object store.Object) error
 
 // reportReach creates an event if the mons became unreachable, or can be reached again.
 func (w *Writer) reportReach(cluster *inventory.Cluster, before, after v1alpha1.CephClusterAddressesStatus) {
-	was, is := meta.FindStatusCondition(before.Conditions, v1alpha1.ConditionMonsReachable), meta.FindStatusCondition(after.Conditions, v1alpha1.ConditionMonsReachable)
+	was, is := meta.FindStatusCondition(before.Conditions, v1alpha1.ConditionMonsReachable),
+		meta.FindStatusCondition(after.Conditions, v1alpha1.ConditionMonsReachable)
 	if w.events == nil || is == nil {
 		return
 	}

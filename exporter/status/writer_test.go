@@ -49,7 +49,8 @@ func newAPIServer(t *testing.T, enabled string, objects ...client.Object) *apiSe
 		scheme.AddKnownTypeWithName(of.GroupVersion().WithKind(gvk+"List"), &unstructured.UnstructuredList{})
 	}
 	scheme.AddKnownTypeWithName(v1alpha1.AddressesKind, &unstructured.Unstructured{})
-	scheme.AddKnownTypeWithName(v1alpha1.AddressesKind.GroupVersion().WithKind(v1alpha1.AddressesKind.Kind+"List"), &unstructured.UnstructuredList{})
+	scheme.AddKnownTypeWithName(v1alpha1.AddressesKind.GroupVersion().WithKind(v1alpha1.AddressesKind.Kind+"List"),
+		&unstructured.UnstructuredList{})
 	mapper := meta.NewDefaultRESTMapper(scheme.PrioritizedVersionsAllGroups())
 	for gvk := range scheme.AllKnownTypes() {
 		scope := meta.RESTScope(meta.RESTScopeNamespace)
@@ -59,15 +60,21 @@ func newAPIServer(t *testing.T, enabled string, objects ...client.Object) *apiSe
 		mapper.Add(gvk, scope)
 	}
 	w := &apiServer{}
-	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "rook-ceph", Labels: map[string]string{v1alpha1.EnabledLabel: enabled}}}
-	fakes := fake.NewClientBuilder().WithScheme(scheme).WithRESTMapper(mapper).WithObjects(append(objects, namespace)...).WithStatusSubresource(object(""))
+	namespace := &corev1.Namespace{
+		ObjectMeta: metav1.ObjectMeta{Name: "rook-ceph", Labels: map[string]string{v1alpha1.EnabledLabel: enabled}},
+	}
+	fakes := fake.NewClientBuilder().WithScheme(scheme).WithRESTMapper(mapper).
+		WithObjects(append(objects, namespace)...).WithStatusSubresource(object(""))
 	require.NoError(t, view.Index(t.Context(), fakeIndexer{fakes}))
 	w.WithWatch = interceptor.NewClient(fakes.Build(), interceptor.Funcs{
 		Create: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.CreateOption) error {
 			w.writes++
 			return c.Create(ctx, o, opts...)
 		},
-		SubResourcePatch: func(ctx context.Context, c client.Client, sub string, o client.Object, p client.Patch, opts ...client.SubResourcePatchOption) error {
+		SubResourcePatch: func(
+			ctx context.Context, c client.Client, sub string, o client.Object, p client.Patch,
+			opts ...client.SubResourcePatchOption,
+		) error {
 			w.writes++
 			return c.SubResource(sub).Patch(ctx, o, p, opts...)
 		},
@@ -106,7 +113,9 @@ func (w *apiServer) looks(t *testing.T) {
 	require.NoError(t, err)
 }
 
-func (w *apiServer) object(t *testing.T, name string) (*unstructured.Unstructured, v1alpha1.CephClusterAddressesStatus) {
+func (w *apiServer) object(
+	t *testing.T, name string,
+) (*unstructured.Unstructured, v1alpha1.CephClusterAddressesStatus) {
 	t.Helper()
 	found := object(name)
 	require.NoError(t, w.Get(t.Context(), client.ObjectKeyFromObject(found), found))
@@ -148,7 +157,8 @@ func TestObjectsOfOtherProgramsAreNotCached(t *testing.T) {
 	w := newAPIServer(t, "true", objects...)
 	w.looks(t)
 	_, status := w.object(t, "my-cluster")
-	require.Contains(t, conditionsOf(status), "MonCountDiffers", "the object of the CephCluster is cached, although it is the last one")
+	require.Contains(t, conditionsOf(status), "MonCountDiffers",
+		"the object of the CephCluster is cached, although it is the last one")
 	require.LessOrEqual(t, w.writes, 10)
 }
 
@@ -174,7 +184,8 @@ func TestDisabledNamespaceGetsNoObjects(t *testing.T) {
 
 func TestNothingIsWrittenWithoutTheCRD(t *testing.T) {
 	w := newAPIServer(t, "true", cephCluster())
-	w.writer = NewWriter(fixture.View(view.Readers{Cached: w, Live: w}, kube.Discovered{Mapper: meta.NewDefaultRESTMapper(nil)}))
+	w.writer = NewWriter(
+		fixture.View(view.Readers{Cached: w, Live: w}, kube.Discovered{Mapper: meta.NewDefaultRESTMapper(nil)}))
 	w.looks(t)
 	require.Zero(t, w.writes)
 	require.ErrorContains(t, w.writer.Write(t.Context(), "rook-ceph"), "is not installed")
@@ -220,13 +231,16 @@ func TestStepsOfAMigrationAreStoredASecondApart(t *testing.T) {
 		export.SetName(osd.Name())
 		w := newAPIServer(t, "true", cephCluster(), export)
 		options := fixture.ViewOptions(view.Readers{Cached: w, Live: w}, kube.Discovered{Mapper: w.RESTMapper()})
-		options.Store = store.New(store.Options{Cached: w, Live: w, Writer: w, Installed: options.Installed, WriteInterval: time.Second})
+		options.Store = store.New(
+			store.Options{Cached: w, Live: w, Writer: w, Installed: options.Installed, WriteInterval: time.Second})
 		w.writer = NewWriter(view.New(options))
 		w.writer.view.Store.Lead(t.Context())
 		w.looks(t)
 		began := time.Now()
 		for step := 1; step <= 3; step++ {
-			require.NoError(t, w.writer.view.Store.SetMigration(t.Context(), osd, inventory.Migration{Failed: step}, inventory.Asked{}))
+			require.NoError(
+				t, w.writer.view.Store.SetMigration(t.Context(), osd, inventory.Migration{Failed: step},
+					inventory.Asked{}))
 			if step == 2 {
 				// A reconcile waits for its turn. After a requeue, frequent writes of the exporter would keep it out.
 				w.looks(t)

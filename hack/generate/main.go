@@ -1,5 +1,5 @@
-// Command generate writes the manifests that follow from the chart, and the pages that follow from the code. Run it with go generate in the
-// root of the repository.
+// Command generate writes the manifests that follow from the chart, and the pages that follow from the code. Run it
+// with go generate in the root of the repository.
 package main
 
 import (

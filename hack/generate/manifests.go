@@ -52,7 +52,8 @@ func writeManifests(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	policy, err := render(ctx, helm, "--api-versions=admissionregistration.k8s.io/v1/MutatingAdmissionPolicy", "--show-only=templates/keep-addresses.yaml")
+	policy, err := render(ctx, helm, "--api-versions=admissionregistration.k8s.io/v1/MutatingAdmissionPolicy",
+		"--show-only=templates/keep-addresses.yaml")
 	if err != nil {
 		return err
 	}
@@ -64,7 +65,8 @@ func writeManifests(ctx context.Context) error {
 }
 
 func render(ctx context.Context, helm string, args ...string) (string, error) {
-	cmd := exec.CommandContext(ctx, helm, append([]string{"template", v1alpha1.Name, chart, "--namespace=" + v1alpha1.Name}, args...)...)
+	cmd := exec.CommandContext(ctx, helm,
+		append([]string{"template", v1alpha1.Name, chart, "--namespace=" + v1alpha1.Name}, args...)...)
 	cmd.Stderr = os.Stderr
 	out, err := cmd.Output()
 	if err != nil {

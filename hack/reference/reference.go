@@ -33,8 +33,8 @@ func Page(root string) (string, error) {
 func writeCommands(page *strings.Builder) {
 	program := cli.Root("", "rook-clusterset")
 	page.WriteString("\n## Commands and flags\n\n" +
-		"As a kubectl plugin: `kubectl rook-clusterset COMMAND`. Put the flags after the command. All commands also accept most\n" +
-		"connection flags of kubectl, such as `--context`: see `kubectl options`.\n")
+		"As a kubectl plugin: `kubectl rook-clusterset COMMAND`. Put the flags after the command. All commands also " +
+		"accept most\nconnection flags of kubectl, such as `--context`: see `kubectl options`.\n")
 	kubectl := pflag.NewFlagSet("", pflag.ContinueOnError)
 	flags := genericclioptions.NewConfigFlags(true)
 	flags.Namespace = nil
@@ -78,23 +78,28 @@ func cell(text string) string {
 
 // ofManifests are the labels that no Go file names.
 var ofManifests = []constant{
-	{value: domain + "reads-metrics", words: "on a namespace, with the value \"true\", lets its pods reach the metrics through the NetworkPolicy."},
+	{
+		value: domain + "reads-metrics",
+		words: "on a namespace, with the value \"true\", lets its pods reach the metrics through the NetworkPolicy.",
+	},
 }
 
 func (s *source) writeNames(page *strings.Builder) {
 	page.WriteString("\n## Labels and annotations\n\n| name | meaning |\n|---|---|\n")
 	for _, c := range append(s.constants(filepath.Join(s.root, "api", "v1alpha1", "labels.go")), ofManifests...) {
-		if strings.Contains(c.value, "/") && c.value != domain && c.words != "" && !strings.Contains(c.value, "rook.io/") {
+		if strings.Contains(c.value, "/") && c.value != domain && c.words != "" &&
+			!strings.Contains(c.value, "rook.io/") {
 			fmt.Fprintf(page, "| `%s` | %s |\n", c.value, cell(c.words))
 		}
 	}
 }
 
 func (s *source) writeMetrics(page *strings.Builder) {
-	page.WriteString("\n## Events\n\nThe CephCluster has the events. Their action is `Export`, `Migrate`, or for a denied write `Write` and the kind, such as\n" +
-		"`WriteService`. Their reason is one of [these](messages.md). `related` is the ServiceExport of the daemon.\n" +
-		"\n## Metrics\n\nThe labels `state` and `reason` contain [codes](messages.md). Each replica also has the metrics of controller-runtime and of Go.\n\n" +
-		"| metric | type | labels | meaning |\n|---|---|---|---|\n")
+	page.WriteString("\n## Events\n\nThe CephCluster has the events. Their action is `Export`, `Migrate`, or for a " +
+		"denied write `Write` and the kind, such as\n`WriteService`. Their reason is one of [these](messages.md). " +
+		"`related` is the ServiceExport of the daemon.\n\n## Metrics\n\nThe labels `state` and `reason` contain " +
+		"[codes](messages.md). Each replica also has the metrics of controller-runtime and of Go.\n\n| metric | type " +
+		"| labels | meaning |\n|---|---|---|---|\n")
 	for _, m := range s.metrics() {
 		var cells []string
 		for _, l := range m.labels {
@@ -109,7 +114,8 @@ func (s *source) writeMetrics(page *strings.Builder) {
 	}
 }
 
-// generated begins what is made from the code in messages.md. What stands above it, and the last column below, are written by hand.
+// generated begins what is made from the code in messages.md. What stands above it, and the last column below, are
+// written by hand.
 const generated = "<!-- Made from the code by `go generate`, but for the last column. -->\n"
 
 var reasonRow = regexp.MustCompile("(?m)^\\| <a id=\"([a-z_]+)\"></a>.* \\| ([^|]*) \\|$")
@@ -128,8 +134,10 @@ func Messages(root, old string) (string, error) {
 		fmt.Fprintf(page, "\n## %s\n\n| code | event | message | cause and remedy |\n|---|---|---|---|\n", g.title)
 		for _, code := range g.codes {
 			why := explained[string(code)]
-			s.require(strings.TrimSpace(why) != "", "messages.md: add the cause and the remedy in the last column of %s: | <a id=%q></a> | … |", code, code)
-			fmt.Fprintf(page, "| <a id=\"%s\"></a>`%s` | `%s` | %s | %s |\n", code, code, code.Event(), cell(code.Sentence()), why)
+			s.require(strings.TrimSpace(why) != "",
+				"messages.md: add the cause and the remedy in the last column of %s: | <a id=%q></a> | … |", code, code)
+			fmt.Fprintf(page,
+				"| <a id=\"%s\"></a>`%s` | `%s` | %s | %s |\n", code, code, code.Event(), cell(code.Sentence()), why)
 		}
 	}
 	return page.String(), s.err

@@ -31,7 +31,8 @@ func (s *source) require(isTrue bool, format string, args ...any) {
 // constant is a string constant of the product, with its comment in words that follow its value.
 type constant struct{ name, value, words string }
 
-// constants returns those of a file, each with the comment above it. What they say of each other is replaced by the values.
+// constants returns those of a file, each with the comment above it. What they say of each other is replaced by the
+// values.
 func (s *source) constants(file string) []constant {
 	var found []constant
 	values := map[string]string{}
@@ -114,7 +115,8 @@ func (s *source) metrics() []metric {
 			}
 			switch name := constructor.Sel.Name; {
 			case name == "NewDesc":
-				found = append(found, metric{s.text(call.Args[0]), s.text(call.Args[1]), "gauge", labelsOf(call.Args[2])})
+				found = append(found,
+					metric{s.text(call.Args[0]), s.text(call.Args[1]), "gauge", labelsOf(call.Args[2])})
 			case slices.Contains([]string{"NewCounter", "NewGauge", "NewHistogram"}, strings.TrimSuffix(name, "Vec")):
 				m := metric{kind: strings.ToLower(strings.TrimSuffix(strings.TrimPrefix(name, "New"), "Vec"))}
 				for _, element := range call.Args[0].(*ast.CompositeLit).Elts {
@@ -143,7 +145,8 @@ func ProductFiles(root string) (files []string, err error) {
 		if err != nil {
 			return err
 		}
-		isOther := slices.Contains([]string{"e2e", "docs", "hack", "fixture"}, entry.Name()) || strings.HasPrefix(entry.Name(), ".")
+		isOther := slices.Contains([]string{"e2e", "docs", "hack", "fixture"}, entry.Name()) ||
+			strings.HasPrefix(entry.Name(), ".")
 		if entry.IsDir() && path != root && isOther {
 			return fs.SkipDir
 		}

@@ -1,4 +1,5 @@
-// Package admit has the result of a decision of admission: allow, rewrite, hold or reject, and the JSON patch of a rewrite.
+// Package admit has the result of a decision of admission: allow, rewrite, hold or reject, and the JSON patch of a
+// rewrite.
 package admit
 
 import (

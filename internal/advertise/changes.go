@@ -55,7 +55,8 @@ func (c found) setArgs(args []string) (changes admit.Changes) {
 	return changes
 }
 
-// appendTo returns the operation that appends an item to the list with this path and length. An empty list is missing in JSON.
+// appendTo returns the operation that appends an item to the list with this path and length. An empty list is missing
+// in JSON.
 func appendTo(path string, length int, item any) admit.Operation {
 	if length == 0 {
 		return admit.Operation{"add", path, []any{item}}

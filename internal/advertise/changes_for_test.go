@@ -12,8 +12,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// ChangesFor returns the changes that make a mon or an OSD advertise the address while it still binds its pod IP. It returns none if
-// the reason is not Rewritten, and for the types that a namespace has to enable.
+// ChangesFor returns the changes that make a mon or an OSD advertise the address while it still binds its pod IP. It
+// returns none if the reason is not Rewritten, and for the types that a namespace has to enable.
 func ChangesFor(d *appsv1.Deployment, ip netip.Addr) (admit.Changes, reason.Code) {
 	daemon, code := rook.IdentifyManaged(d)
 	switch {

@@ -32,19 +32,26 @@ func TestPatchContainsOnlyChangedArguments(t *testing.T) {
 		patch string
 	}{
 		"a correct Deployment needs no patch": {osdAt("242.0.0.10"), `null`},
-		"a changed argument":                  {osdAt("10.1.1.1"), `[{"op":"replace","path":` + container + `args/1",` + public + `]`},
+		"a changed argument": {
+			osdAt("10.1.1.1"), `[{"op":"replace","path":` + container + `args/1",` + public + `]`,
+		},
 		"added arguments": {osdWith("--foreground"), `[
 			{"op":"add","path":` + container + `args/-",` + public + `,
 			{"op":"add","path":` + container + `args/-",` + bind + `,
 			{"op":"add","path":` + container + `args/-",` + cluster + `]`},
 		"repeated arguments are removed": {
-			osdWith("--public-addr=242.0.0.10", "--public-bind-addr=$(ROOK_POD_IP)", "--cluster-addr=$(ROOK_POD_IP)", "--public-addr", "10.1.1.1", "-f"), `[
+			osdWith("--public-addr=242.0.0.10", "--public-bind-addr=$(ROOK_POD_IP)", "--cluster-addr=$(ROOK_POD_IP)",
+				"--public-addr", "10.1.1.1", "-f"), `[
 			{"op":"replace","path":` + container + `args/3","value":"-f"},
 			{"op":"remove","path":` + container + `args/5"},
 			{"op":"remove","path":` + container + `args/4"}]`,
 		},
-		"the pod IP is added to existing variables": {withEnv(corev1.EnvVar{Name: "A"}), `[{"op":"add","path":` + container + `env/-","value":` + podIP + `}]`},
-		"the pod IP is the first variable":          {withEnv(), `[{"op":"add","path":` + container + `env","value":[` + podIP + `]}]`},
+		"the pod IP is added to existing variables": {
+			withEnv(corev1.EnvVar{Name: "A"}), `[{"op":"add","path":` + container + `env/-","value":` + podIP + `}]`,
+		},
+		"the pod IP is the first variable": {
+			withEnv(), `[{"op":"add","path":` + container + `env","value":[` + podIP + `]}]`,
+		},
 		"both containers of a mon": {monAt("10.96.0.1"), `[
 			{"op":"replace","path":"/spec/template/spec/initContainers/0/args/1",` + public + `,
 			{"op":"replace","path":` + container + `args/1",` + public + `]`},

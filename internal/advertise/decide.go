@@ -1,5 +1,5 @@
-// Package advertise decides which address the Deployment of a daemon advertises, and writes it into the pod template. Its functions are
-// pure: no client, no clock, no log.
+// Package advertise decides which address the Deployment of a daemon advertises, and writes it into the pod template.
+// Its functions are pure: no client, no clock, no log.
 package advertise
 
 import (
@@ -23,14 +23,14 @@ type Input struct {
 	// Daemon is the daemon of New, by IdentifyManaged.
 	Daemon rook.Daemon
 	New    *appsv1.Deployment
-	// Stored is the Deployment that New replaces, or nil for a new one. Rook first tries to create a Deployment that exists, and then
-	// updates it. Stored is also set for such a creation.
+	// Stored is the Deployment that New replaces, or nil for a new one. Rook first tries to create a Deployment that
+	// exists, and then updates it. Stored is also set for such a creation.
 	Stored *appsv1.Deployment
 	// Cluster is nil if the CephCluster is unknown.
 	Cluster *inventory.Cluster
 	Export  inventory.Export
-	// Listed is the address of a mon in the stored mon endpoints, or a lost global IP in Rook's in-memory endpoints. It is invalid if the
-	// mon is not listed.
+	// Listed is the address of a mon in the stored mon endpoints, or a lost global IP in Rook's in-memory endpoints. It
+	// is invalid if the mon is not listed.
 	Listed  netip.Addr
 	InUseBy string
 	// OtherClient is true if the client is not Rook. Such a client can restore a daemon, but it creates no new one.
@@ -43,8 +43,8 @@ type Input struct {
 	HoldEnded reason.Code
 }
 
-// Decide decides on the write of a Deployment. It only holds or refuses new mons and OSDs. An existing daemon keeps its pod
-// template, unless the write is meant to restart it.
+// Decide decides on the write of a Deployment. It only holds or refuses new mons and OSDs. An existing daemon keeps its
+// pod template, unless the write is meant to restart it.
 func Decide(f Input) admit.Decision {
 	if f.New.Spec.Template.Spec.HostNetwork {
 		return admit.Allowed(reason.HostNetwork)
@@ -67,7 +67,8 @@ func Decide(f Input) admit.Decision {
 		}
 	}
 	switch {
-	case !f.Daemon.Type.IsMonOrOSD() && f.IsAsked() && strings.HasPrefix(f.New.Annotations[v1alpha1.AskedAnnotation], v1alpha1.AskedForPodIP):
+	case !f.Daemon.Type.IsMonOrOSD() && f.IsAsked() &&
+		strings.HasPrefix(f.New.Annotations[v1alpha1.AskedAnnotation], v1alpha1.AskedForPodIP):
 		return f.atPodIP(reason.AlreadyRight)
 	case f.Stored != nil:
 		return decideUpdate(f)
@@ -88,13 +89,15 @@ func (f Input) IsAsked() bool {
 	return asked != "" && asked != v1alpha1.AskedAtNextUpdate && asked != f.Stored.Annotations[v1alpha1.AskedAnnotation]
 }
 
-// DropsNextUpdate returns whether the write removes the value AskedAtNextUpdate from an OSD. Rook does that in an update that it builds
-// anew, before which it asks Ceph whether the OSD is ok to stop. Its other writes change the stored object, and keep the annotation.
+// DropsNextUpdate returns whether the write removes the value AskedAtNextUpdate from an OSD. Rook does that in an
+// update that it builds anew, before which it asks Ceph whether the OSD is ok to stop. Its other writes change the
+// stored object, and keep the annotation.
 func (f Input) DropsNextUpdate() bool {
 	if f.Stored == nil || f.Daemon.Type != rook.OSD {
 		return false
 	}
-	return f.Stored.Annotations[v1alpha1.AskedAnnotation] == v1alpha1.AskedAtNextUpdate && f.New.Annotations[v1alpha1.AskedAnnotation] == ""
+	return f.Stored.Annotations[v1alpha1.AskedAnnotation] == v1alpha1.AskedAtNextUpdate &&
+		f.New.Annotations[v1alpha1.AskedAnnotation] == ""
 }
 
 // keepsTemplate returns whether the write must not restart an existing daemon, because no client means it to.
@@ -133,7 +136,8 @@ func (f Input) isRewritten() bool {
 	return ok
 }
 
-// cluster adds the versions in the labels of the Deployment, because the status of the CephCluster may not have them yet.
+// cluster adds the versions in the labels of the Deployment, because the status of the CephCluster may not have them
+// yet.
 func (f Input) cluster() inventory.Cluster {
 	c := *f.Cluster
 	c.RookVersion = cmp.Or(c.RookVersion, f.New.Labels[rook.RookVersionLabel])
@@ -149,8 +153,8 @@ func (f Input) atPodIP(unchanged reason.Code) admit.Decision {
 	return f.rewriteTo(netip.Addr{}, reason.PodIPRestored)
 }
 
-// decideUpdate decides on an update that restarts the daemon. It keeps the address of a mon, and gives any other daemon the global IP
-// of its export.
+// decideUpdate decides on an update that restarts the daemon. It keeps the address of a mon, and gives any other daemon
+// the global IP of its export.
 func decideUpdate(f Input) admit.Decision {
 	otherwise := admit.Allowed(reason.AddressUnknown)
 	switch {
@@ -158,7 +162,9 @@ func decideUpdate(f Input) admit.Decision {
 		otherwise = admit.Allowed(reason.MalformedDeployment)
 	case f.Export.Ready() && f.InUseBy != "":
 		// Another daemon uses this global IP, so the OSD keeps its address until the conflict is resolved.
-		otherwise = admit.Decision{Code: reason.UsedByAnother, Message: inventory.InUseMessage(f.Export.GlobalIP, f.InUseBy)}
+		otherwise = admit.Decision{
+			Code: reason.UsedByAnother, Message: inventory.InUseMessage(f.Export.GlobalIP, f.InUseBy),
+		}
 	case f.Export.Ready():
 		d := f.rewriteTo(f.Export.GlobalIP, reason.Rewritten)
 		if d.Code != reason.AddressFamilyMismatch {
@@ -183,23 +189,27 @@ func decideCreation(f Input) admit.Decision {
 	case f.Cluster == nil:
 		return admit.HoldOrRefuse(daemon, reason.ClusterUnknown, "it "+reason.ClusterUnknown.Sentence(), f.HoldEnded)
 	case f.hasOtherOwner():
-		// The CephCluster was deleted and created again. Either the cache has the old one, or the Deployment belongs to the old one and
-		// will be garbage-collected.
-		return admit.HoldOrRefuse(daemon, reason.ClusterUnknown, "it belongs to an older or newer CephCluster with this name", f.HoldEnded)
+		// The CephCluster was deleted and created again. Either the cache has the old one, or the Deployment belongs to
+		// the old one and will be garbage-collected.
+		return admit.HoldOrRefuse(daemon, reason.ClusterUnknown,
+			"it belongs to an older or newer CephCluster with this name", f.HoldEnded)
 	case f.Export.Advertised.IsValid():
 		return f.create(f.Export.Advertised, reason.AddressKept)
 	case f.Export.Exists && !f.Export.Managed:
 		// Waiting would not help, because rook-clusterset never changes an export of another owner.
 		_, obstacle := f.Export.Obstacle(daemon)
-		return admit.Decision{Action: admit.Refuse, Code: reason.ExportForeign, Message: admit.NotReady(daemon, obstacle)}
+		return admit.Decision{
+			Action: admit.Refuse, Code: reason.ExportForeign, Message: admit.NotReady(daemon, obstacle),
+		}
 	case !f.Export.Ready():
 		code, obstacle := f.Export.Obstacle(daemon)
 		return admit.HoldOrRefuse(daemon, code, obstacle, f.HoldEnded)
 	case f.InUseBy != "":
-		return admit.HoldOrRefuse(daemon, reason.UsedByAnother, inventory.InUseMessage(f.Export.GlobalIP, f.InUseBy), f.HoldEnded)
+		return admit.HoldOrRefuse(daemon, reason.UsedByAnother, inventory.InUseMessage(f.Export.GlobalIP, f.InUseBy),
+			f.HoldEnded)
 	case daemon.Type == rook.Mon && f.Listed.IsValid() && f.Listed != f.Export.GlobalIP:
-		// The Service was created again after Rook stored its addresses. mon_host has the lost address too, and a mon that starts with
-		// it never gets a rank. Rook stores the new address when it retries.
+		// The Service was created again after Rook stored its addresses. mon_host has the lost address too, and a mon
+		// that starts with it never gets a rank. Rook stores the new address when it retries.
 		return admit.Decision{Action: admit.Refuse, Code: reason.EndpointWrong, Message: fmt.Sprintf(
 			"%s cannot be given its global IP %s: it %s, %s; Rook will retry",
 			daemon, f.Export.GlobalIP, reason.EndpointWrong.Sentence(), f.Listed)}
@@ -209,8 +219,8 @@ func decideCreation(f Input) admit.Decision {
 
 func (f Input) create(address netip.Addr, why reason.Code) admit.Decision {
 	d := f.rewriteTo(address, why)
-	// An OSD can take its global IP at a later update. A mon that cannot be rewritten would keep its ClusterIP forever, while
-	// everything that Rook writes contains its global IP.
+	// An OSD can take its global IP at a later update. A mon that cannot be rewritten would keep its ClusterIP forever,
+	// while everything that Rook writes contains its global IP.
 	if f.Daemon.Type == rook.Mon && (d.Code == reason.AddressFamilyMismatch || d.Code == reason.MalformedDeployment) {
 		d.Action = admit.Refuse
 		d.Message = fmt.Sprintf("%s cannot be given its global IP %s: its Deployment %s; Rook will retry",

@@ -32,7 +32,8 @@ func TestDecideDeployment(t *testing.T) {
 	ready, waiting := fixture.ReadyExport("242.0.0.10"), fixture.WaitingExport()
 	osdReady := ready
 	newMon, newOSD := monAt("10.96.0.1"), osdWith("--foreground")
-	const notValid = `ServiceExport rook-ceph/rook-ceph-mon-a is not Valid (AwaitingExport: awaiting aggregation on the broker)`
+	const notValid = `ServiceExport rook-ceph/rook-ceph-mon-a is not Valid (AwaitingExport: awaiting aggregation on ` +
+		`the broker)`
 	with := func(change func(c *inventory.Cluster)) *inventory.Cluster {
 		c := *cluster
 		change(&c)
@@ -68,66 +69,90 @@ func TestDecideDeployment(t *testing.T) {
 		},
 		"a new mon whose export is not Valid is held": {
 			facts:  advertise.Input{New: newMon, Cluster: cluster, Export: waiting},
-			action: admit.Hold, code: reason.ExportNotValid, message: `mon "a" is not ready for its global IP: ` + notValid + `; Rook will retry`,
+			action: admit.Hold, code: reason.ExportNotValid,
+			message: `mon "a" is not ready for its global IP: ` + notValid + `; Rook will retry`,
 		},
 		"a new mon whose export is not Valid is rejected after the hold": {
 			facts:  advertise.Input{New: newMon, Cluster: cluster, Export: waiting, HoldEnded: reason.HoldTimedOut},
-			action: admit.Refuse, code: reason.ExportNotValid, message: `mon "a" is not ready for its global IP: ` + notValid + `; Rook will retry`,
+			action: admit.Refuse, code: reason.ExportNotValid,
+			message: `mon "a" is not ready for its global IP: ` + notValid + `; Rook will retry`,
 		},
 		"a new mon whose export is not Valid is rejected in a dry run": {
 			facts:  advertise.Input{New: newMon, Cluster: cluster, Export: waiting, HoldEnded: reason.DryRun},
-			action: admit.Refuse, code: reason.ExportNotValid, message: `mon "a" is not ready for its global IP: ` + notValid + `; Rook will retry`,
+			action: admit.Refuse, code: reason.ExportNotValid,
+			message: `mon "a" is not ready for its global IP: ` + notValid + `; Rook will retry`,
 		},
 		"a new mon is rejected if too many requests are held": {
 			facts:  advertise.Input{New: newMon, Cluster: cluster, Export: waiting, HoldEnded: reason.TooManyHeld},
 			action: admit.Refuse, code: reason.TooManyHeld,
-			message: `mon "a" is not ready for its global IP: ` + notValid + `; it was not held because too many requests are waiting; Rook will retry`,
+			message: `mon "a" is not ready for its global IP: ` + notValid +
+				`; it was not held because too many requests are waiting; Rook will retry`,
 		},
 		"a new mon is rejected by a replica that stops": {
 			facts:  advertise.Input{New: newMon, Cluster: cluster, Export: waiting, HoldEnded: reason.ShuttingDown},
 			action: admit.Refuse, code: reason.ShuttingDown,
-			message: `mon "a" is not ready for its global IP: ` + notValid + `; it was not held because this replica is stopping; Rook will retry`,
+			message: `mon "a" is not ready for its global IP: ` + notValid +
+				`; it was not held because this replica is stopping; Rook will retry`,
 		},
 		"a new OSD without an export is held": {
 			facts:  advertise.Input{New: newOSD, Cluster: cluster},
 			action: admit.Hold, code: reason.ExportMissing,
-			message: `osd "0" is not ready for its global IP: it has no ServiceExport yet (export rook-ceph/rook-ceph-osd-0); Rook will retry`,
+			message: `osd "0" is not ready for its global IP: it has no ServiceExport yet (export ` +
+				`rook-ceph/rook-ceph-osd-0); Rook will retry`,
 		},
 		"a new OSD without an export is rejected after the hold": {
 			facts:  advertise.Input{New: newOSD, Cluster: cluster, HoldEnded: reason.HoldTimedOut},
 			action: admit.Refuse, code: reason.ExportMissing,
-			message: `osd "0" is not ready for its global IP: it has no ServiceExport yet (export rook-ceph/rook-ceph-osd-0); Rook will retry`,
+			message: `osd "0" is not ready for its global IP: it has no ServiceExport yet (export ` +
+				`rook-ceph/rook-ceph-osd-0); Rook will retry`,
 		},
 		"a new mon whose address is in use is held": {
 			facts:  advertise.Input{New: newMon, Cluster: cluster, Export: ready, InUseBy: "other/rook-ceph-mon-b"},
 			action: admit.Hold, code: reason.UsedByAnother,
-			message: `mon "a" is not ready for its global IP: it was given the global IP of another daemon, 242.0.0.10, which is that of other/rook-ceph-mon-b; Rook will retry`,
+			message: `mon "a" is not ready for its global IP: it was given the global IP of another daemon, ` +
+				`242.0.0.10, which is that of other/rook-ceph-mon-b; Rook will retry`,
 		},
 		"a new OSD whose address is in use is rejected after the hold": {
-			facts:  advertise.Input{New: newOSD, Cluster: cluster, Export: osdReady, InUseBy: "other/rook-ceph-mon-b", HoldEnded: reason.HoldTimedOut},
+			facts: advertise.Input{
+				New: newOSD, Cluster: cluster, Export: osdReady, InUseBy: "other/rook-ceph-mon-b",
+				HoldEnded: reason.HoldTimedOut,
+			},
 			action: admit.Refuse, code: reason.UsedByAnother,
-			message: `osd "0" is not ready for its global IP: it was given the global IP of another daemon, 242.0.0.10, which is that of other/rook-ceph-mon-b; Rook will retry`,
+			message: `osd "0" is not ready for its global IP: it was given the global IP of another daemon, ` +
+				`242.0.0.10, which is that of other/rook-ceph-mon-b; Rook will retry`,
 		},
 		"a mon that was stopped for maintenance restarts with its address": {
 			facts: advertise.Input{
-				New: monAt("10.96.0.1"), Cluster: cluster, Export: fixture.ExportWith(func(e *inventory.Export) { e.Advertised = e.GlobalIP }),
+				New: monAt("10.96.0.1"), Cluster: cluster,
+				Export: fixture.ExportWith(func(e *inventory.Export) { e.Advertised = e.GlobalIP }),
 				Stored: fixture.Changed(monAt("242.0.0.10"), func(d *appsv1.Deployment) {
-					d.Spec.Template.Spec.Containers[0].Command, d.Spec.Template.Spec.Containers[0].Args = []string{"sleep"}, []string{"infinity"}
+					d.Spec.Template.Spec.Containers[0].Command, d.Spec.Template.Spec.Containers[0].Args = []string{
+						"sleep",
+					}, []string{"infinity"}
 				}),
 			},
 			action: admit.Rewrite, code: reason.AddressKept, address: "242.0.0.10",
 		},
 		"a new OSD with a wrong address is rejected, and the message has the cause": {
-			facts: advertise.Input{New: newOSD, Cluster: cluster, HoldEnded: reason.HoldTimedOut, Export: fixture.ExportWith(func(e *inventory.Export) {
-				e.GlobalIP, e.Refused, e.RefusedDetail = netip.Addr{}, reason.OutsideGlobalCIDR, "1.2.3.4 is not in 242.0.0.0/16"
-			})},
+			facts: advertise.Input{
+				New: newOSD, Cluster: cluster, HoldEnded: reason.HoldTimedOut,
+				Export: fixture.ExportWith(func(e *inventory.Export) {
+					e.GlobalIP, e.Refused, e.RefusedDetail = netip.Addr{}, reason.OutsideGlobalCIDR,
+						"1.2.3.4 is not in 242.0.0.0/16"
+				}),
+			},
 			action: admit.Refuse, code: reason.OutsideGlobalCIDR,
-			message: `osd "0" is not ready for its global IP: it was given an address outside this cluster's global CIDR (1.2.3.4 is not in 242.0.0.0/16); Rook will retry`,
+			message: `osd "0" is not ready for its global IP: it was given an address outside this cluster's global ` +
+				`CIDR (1.2.3.4 is not in 242.0.0.0/16); Rook will retry`,
 		},
 		"a new mon whose export has another owner is rejected at once": {
-			facts:  advertise.Input{New: newMon, Cluster: cluster, Export: fixture.ExportWith(func(e *inventory.Export) { e.Managed = false })},
+			facts: advertise.Input{
+				New: newMon, Cluster: cluster,
+				Export: fixture.ExportWith(func(e *inventory.Export) { e.Managed = false }),
+			},
 			action: admit.Refuse, code: reason.ExportForeign,
-			message: `mon "a" is not ready for its global IP: it has a ServiceExport that rook-clusterset did not create, and does not change (ServiceExport rook-ceph/rook-ceph-mon-a); Rook will retry`,
+			message: `mon "a" is not ready for its global IP: it has a ServiceExport that rook-clusterset did not ` +
+				`create, and does not change (ServiceExport rook-ceph/rook-ceph-mon-a); Rook will retry`,
 		},
 		"a new OSD of an unknown CephCluster is held": {
 			facts:  advertise.Input{New: newOSD, Export: osdReady},
@@ -140,25 +165,35 @@ func TestDecideDeployment(t *testing.T) {
 			message: `mon "a" is not ready for its global IP: it belongs to an unknown CephCluster; Rook will retry`,
 		},
 		"a new mon of a recreated CephCluster is held until the cache has it": {
-			facts:  advertise.Input{New: newMon, Export: ready, Cluster: with(func(c *inventory.Cluster) { c.UID = "uid-0" })},
+			facts: advertise.Input{
+				New: newMon, Export: ready, Cluster: with(func(c *inventory.Cluster) { c.UID = "uid-0" }),
+			},
 			action: admit.Hold, code: reason.ClusterUnknown,
-			message: `mon "a" is not ready for its global IP: it belongs to an older or newer CephCluster with this name; Rook will retry`,
+			message: `mon "a" is not ready for its global IP: it belongs to an older or newer CephCluster with this ` +
+				`name; Rook will retry`,
 		},
 		"a new mon that Rook's list has at its global IP is rewritten": {
-			facts:  advertise.Input{New: newMon, Cluster: cluster, Export: ready, Listed: netip.MustParseAddr("242.0.0.10")},
+			facts: advertise.Input{
+				New: newMon, Cluster: cluster, Export: ready, Listed: netip.MustParseAddr("242.0.0.10"),
+			},
 			action: admit.Rewrite, code: reason.Rewritten, address: "242.0.0.10",
 		},
 		"a new mon that Rook's list has at another address is rejected": {
-			facts:  advertise.Input{New: newMon, Cluster: cluster, Export: ready, Listed: netip.MustParseAddr("242.0.0.9")},
+			facts: advertise.Input{
+				New: newMon, Cluster: cluster, Export: ready, Listed: netip.MustParseAddr("242.0.0.9"),
+			},
 			action: admit.Refuse, code: reason.EndpointWrong,
-			message: `mon "a" cannot be given its global IP 242.0.0.10: it has another address in Rook's mon endpoints, 242.0.0.9; Rook will retry`,
+			message: `mon "a" cannot be given its global IP 242.0.0.10: it has another address in Rook's mon ` +
+				`endpoints, 242.0.0.9; Rook will retry`,
 		},
 		"a new mon that is not in Rook's list is rewritten, as in a failover before Rook 1.20.5": {
 			facts:  advertise.Input{New: newMon, Cluster: cluster, Export: ready},
 			action: admit.Rewrite, code: reason.Rewritten, address: "242.0.0.10",
 		},
 		"Rook's list does not matter for a new OSD": {
-			facts:  advertise.Input{New: newOSD, Cluster: cluster, Export: osdReady, Listed: netip.MustParseAddr("242.0.0.9")},
+			facts: advertise.Input{
+				New: newOSD, Cluster: cluster, Export: osdReady, Listed: netip.MustParseAddr("242.0.0.9"),
+			},
 			action: admit.Rewrite, code: reason.Rewritten, address: "242.0.0.10",
 		},
 		"a new mon that cannot bind its address is rejected": {
@@ -167,12 +202,14 @@ func TestDecideDeployment(t *testing.T) {
 				own.Args = append(own.Args, "--ms-bind-ipv4=false")
 			}), Cluster: cluster, Export: ready},
 			action: admit.Refuse, code: reason.AddressFamilyMismatch,
-			message: `mon "a" cannot be given its global IP 242.0.0.10: its Deployment cannot bind an address of the family of its global IP; Rook will retry`,
+			message: `mon "a" cannot be given its global IP 242.0.0.10: its Deployment cannot bind an address of the ` +
+				`family of its global IP; Rook will retry`,
 		},
 		"a malformed new mon is rejected": {
 			facts:  advertise.Input{New: renamed(monAt("10.96.0.1"), "other"), Cluster: cluster, Export: ready},
 			action: admit.Refuse, code: reason.MalformedDeployment,
-			message: `mon "a" cannot be given its global IP 242.0.0.10: its Deployment is not written as Rook writes it; Rook will retry`,
+			message: `mon "a" cannot be given its global IP 242.0.0.10: its Deployment is not written as Rook writes ` +
+				`it; Rook will retry`,
 		},
 		"a new OSD that cannot bind its address is allowed": {
 			facts:  advertise.Input{New: osdWith("--ms-bind-ipv4=false"), Cluster: cluster, Export: osdReady},
@@ -197,7 +234,9 @@ func TestDecideDeployment(t *testing.T) {
 			action: admit.Rewrite, code: reason.AddressKept, address: "242.0.0.77",
 		},
 		"a mon that Rook writes with its address is allowed": {
-			facts:  advertise.Input{New: monAt("242.0.0.77"), Stored: monAt("242.0.0.77"), Cluster: cluster, Export: ready},
+			facts: advertise.Input{
+				New: monAt("242.0.0.77"), Stored: monAt("242.0.0.77"), Cluster: cluster, Export: ready,
+			},
 			action: admit.Allow, code: reason.AlreadyRight,
 		},
 		"a mon without a stored address is allowed": {
@@ -217,31 +256,48 @@ func TestDecideDeployment(t *testing.T) {
 			action: admit.Rewrite, code: reason.Rewritten, address: "242.0.0.10",
 		},
 		"an OSD that cannot bind its new address keeps the old one": {
-			facts: advertise.Input{New: osdWith("--ms-bind-ipv6=false"), Stored: osdAt("242.0.0.77"), Cluster: cluster, Export: fixture.ExportWith(func(e *inventory.Export) {
-				e.GlobalIP = netip.MustParseAddr("fd42::10")
-			})},
+			facts: advertise.Input{
+				New: osdWith("--ms-bind-ipv6=false"), Stored: osdAt("242.0.0.77"), Cluster: cluster,
+				Export: fixture.ExportWith(func(e *inventory.Export) {
+					e.GlobalIP = netip.MustParseAddr("fd42::10")
+				}),
+			},
 			action: admit.Rewrite, code: reason.AddressKept, address: "242.0.0.77",
 		},
 		"an OSD without an address that cannot bind its global IP is allowed": {
-			facts: advertise.Input{New: osdWith("--ms-bind-ipv6=false"), Stored: newOSD, Cluster: cluster, Export: fixture.ExportWith(func(e *inventory.Export) {
-				e.GlobalIP = netip.MustParseAddr("fd42::10")
-			})},
+			facts: advertise.Input{
+				New: osdWith("--ms-bind-ipv6=false"), Stored: newOSD, Cluster: cluster,
+				Export: fixture.ExportWith(func(e *inventory.Export) {
+					e.GlobalIP = netip.MustParseAddr("fd42::10")
+				}),
+			},
 			action: admit.Allow, code: reason.AddressFamilyMismatch, message: "fd42::10",
 		},
 		"an OSD keeps its address if the new one is in use": {
-			facts:  advertise.Input{New: newOSD, Stored: osdAt("242.0.0.77"), Cluster: cluster, Export: osdReady, InUseBy: "rook-ceph-mon-a in rook-ceph"},
+			facts: advertise.Input{
+				New: newOSD, Stored: osdAt("242.0.0.77"), Cluster: cluster, Export: osdReady,
+				InUseBy: "rook-ceph-mon-a in rook-ceph",
+			},
 			action: admit.Rewrite, code: reason.AddressKept, address: "242.0.0.77",
 		},
 		"an OSD without an address is allowed if its global IP is in use": {
-			facts:  advertise.Input{New: newOSD, Stored: newOSD, Cluster: cluster, Export: osdReady, InUseBy: "rook-ceph-mon-a in rook-ceph"},
-			action: admit.Allow, code: reason.UsedByAnother, message: "it was given the global IP of another daemon, 242.0.0.10, which is that of rook-ceph-mon-a in rook-ceph",
+			facts: advertise.Input{
+				New: newOSD, Stored: newOSD, Cluster: cluster, Export: osdReady,
+				InUseBy: "rook-ceph-mon-a in rook-ceph",
+			},
+			action: admit.Allow, code: reason.UsedByAnother,
+			message: "it was given the global IP of another daemon, 242.0.0.10, which is that of rook-ceph-mon-a in " +
+				"rook-ceph",
 		},
 		"an OSD keeps its address while its export is not Valid": {
 			facts:  advertise.Input{New: newOSD, Stored: osdAt("242.0.0.77"), Cluster: cluster, Export: waiting},
 			action: admit.Rewrite, code: reason.AddressKept, address: "242.0.0.77",
 		},
 		"an OSD keeps its address if its export has another owner": {
-			facts:  advertise.Input{New: newOSD, Stored: osdAt("242.0.0.77"), Cluster: cluster, Export: fixture.ExportWith(func(e *inventory.Export) { e.Managed = false })},
+			facts: advertise.Input{
+				New: newOSD, Stored: osdAt("242.0.0.77"), Cluster: cluster,
+				Export: fixture.ExportWith(func(e *inventory.Export) { e.Managed = false }),
+			},
 			action: admit.Rewrite, code: reason.AddressKept, address: "242.0.0.77",
 		},
 		"an OSD without an address is not held": {
@@ -253,13 +309,20 @@ func TestDecideDeployment(t *testing.T) {
 			action: admit.Allow, code: reason.AddressUnknown,
 		},
 		"a malformed update is allowed": {
-			facts:  advertise.Input{New: renamed(monAt("10.96.0.1"), "other"), Stored: monAt("242.0.0.77"), Cluster: cluster, Export: ready},
+			facts: advertise.Input{
+				New: renamed(monAt("10.96.0.1"), "other"), Stored: monAt("242.0.0.77"), Cluster: cluster, Export: ready,
+			},
 			action: admit.Allow, code: reason.MalformedDeployment,
 		},
 
 		// Skipped Deployments.
 		"a recreated mon with its ClusterIP": {
-			facts:  advertise.Input{New: newMon, Cluster: cluster, Export: fixture.ExportWith(func(e *inventory.Export) { e.Advertised = netip.MustParseAddr("10.96.0.1") })},
+			facts: advertise.Input{
+				New: newMon, Cluster: cluster,
+				Export: fixture.ExportWith(func(e *inventory.Export) {
+					e.Advertised = netip.MustParseAddr("10.96.0.1")
+				}),
+			},
 			action: admit.Allow, code: reason.AlreadyRight,
 		},
 		"a canary": {
@@ -281,19 +344,29 @@ func TestDecideDeployment(t *testing.T) {
 			action: admit.Allow, code: reason.HostNetwork,
 		},
 		"a Deployment of another owner": {
-			facts:  advertise.Input{New: fixture.Changed(osdAt("10.1.1.1"), func(d *appsv1.Deployment) { d.OwnerReferences = nil }), Cluster: cluster},
+			facts: advertise.Input{
+				New:     fixture.Changed(osdAt("10.1.1.1"), func(d *appsv1.Deployment) { d.OwnerReferences = nil }),
+				Cluster: cluster,
+			},
 			action: admit.Allow, code: reason.ForeignOwner,
 		},
 		"a Deployment of another CephCluster": {
-			facts:  advertise.Input{New: newOSD, Cluster: with(func(c *inventory.Cluster) { c.Name = "other" }), Export: osdReady},
+			facts: advertise.Input{
+				New: newOSD, Cluster: with(func(c *inventory.Cluster) { c.Name = "other" }), Export: osdReady,
+			},
 			action: admit.Allow, code: reason.ForeignOwner,
 		},
 		"a daemon in Rook's own multi-cluster mode": {
-			facts:  advertise.Input{New: newOSD, Cluster: with(func(c *inventory.Cluster) { c.NativeMultiCluster = true })},
+			facts: advertise.Input{
+				New: newOSD, Cluster: with(func(c *inventory.Cluster) { c.NativeMultiCluster = true }),
+			},
 			action: admit.Allow, code: reason.NetworkUnsupported,
 		},
 		"a daemon of a cluster on the host network": {
-			facts:  advertise.Input{New: newMon, Stored: monAt("242.0.0.77"), Cluster: with(func(c *inventory.Cluster) { c.HostNetwork = "spec.network.provider" })},
+			facts: advertise.Input{
+				New: newMon, Stored: monAt("242.0.0.77"),
+				Cluster: with(func(c *inventory.Cluster) { c.HostNetwork = "spec.network.provider" }),
+			},
 			action: admit.Allow, code: reason.NetworkUnsupported,
 		},
 		"a mon with a global IP, after the network changed": {
@@ -350,19 +423,27 @@ func TestDecideDeployment(t *testing.T) {
 
 // If an update waits or fails, Rook's reconcile stops.
 func TestUpdatesAreNeverHeldOrRejected(t *testing.T) {
-	clusters := []*inventory.Cluster{nil, {Name: "rook-ceph", UID: "uid-1"}, {Name: "rook-ceph", UID: "uid-0"}, {Name: "other"}}
-	exports := []inventory.Export{{}, {Exists: true}, fixture.WaitingExport(), fixture.ReadyExport("242.0.0.10"), fixture.ReadyExport("fd42::10")}
+	clusters := []*inventory.Cluster{
+		nil, {Name: "rook-ceph", UID: "uid-1"}, {Name: "rook-ceph", UID: "uid-0"}, {Name: "other"},
+	}
+	exports := []inventory.Export{
+		{}, {Exists: true}, fixture.WaitingExport(), fixture.ReadyExport("242.0.0.10"), fixture.ReadyExport("fd42::10"),
+	}
 	deployments := []*appsv1.Deployment{
 		monAt("10.96.0.1"), monAt(""), monAt("242.0.0.10"), renamed(monAt("10.96.0.1"), "other"),
 		osdWith("-f"), osdWith("--public-addr"), osdWith("--ms-bind-ipv6=false"), osdAt("242.0.0.10"),
 		{},
 	}
-	for _, holdEnded := range []reason.Code{"", reason.HoldTimedOut, reason.TooManyHeld, reason.ShuttingDown, reason.InternalFault} {
+	for _, holdEnded := range []reason.Code{
+		"", reason.HoldTimedOut, reason.TooManyHeld, reason.ShuttingDown, reason.InternalFault,
+	} {
 		for _, cluster := range clusters {
 			for _, e := range exports {
 				for _, incoming := range deployments {
 					for _, stored := range deployments {
-						d := decide(advertise.Input{New: incoming, Stored: stored, Cluster: cluster, Export: e, HoldEnded: holdEnded})
+						d := decide(advertise.Input{
+							New: incoming, Stored: stored, Cluster: cluster, Export: e, HoldEnded: holdEnded,
+						})
 						require.Contains(t, []admit.Action{admit.Allow, admit.Rewrite}, d.Action)
 						require.NotEmpty(t, d.Code)
 					}

@@ -27,8 +27,10 @@ func rewriteGolden(g fixture.Golden, d *appsv1.Deployment) reason.Code {
 		return rewrite(d, g.IP)
 	}
 	decision := decide(advertise.Input{
-		New: asked(d, "by-hand"), Stored: d, Cluster: &inventory.Cluster{Name: "rook-ceph", EnabledTypes: []rook.Type{rook.MDS}}, Export: fixture.ReadyExport(g.IP.String()),
-		Image: "registry.example.net/rook-clusterset:v1",
+		New: asked(d, "by-hand"), Stored: d,
+		Cluster: &inventory.Cluster{Name: "rook-ceph", EnabledTypes: []rook.Type{rook.MDS}},
+		Export:  fixture.ReadyExport(g.IP.String()),
+		Image:   "registry.example.net/rook-clusterset:v1",
 	})
 	patch.MustApply(d, decision.Changes)
 	return decision.Code

@@ -43,7 +43,9 @@ func TestAnMDSAdvertisesItsGlobalIPAndNeverWaitsForIt(t *testing.T) {
 		return stored, d.Code
 	}
 	at := func(ip, image string) *appsv1.Deployment {
-		stored, code := write(t, advertise.Input{New: fromRook, Stored: fromRook, Cluster: cluster, Export: fixture.ReadyExport(ip), Image: image})
+		stored, code := write(t, advertise.Input{
+			New: fromRook, Stored: fromRook, Cluster: cluster, Export: fixture.ReadyExport(ip), Image: image,
+		})
 		require.Equal(t, reason.Rewritten, code)
 		address, _ := rook.Address(stored)
 		require.Equal(t, ip, address.String())
@@ -52,7 +54,9 @@ func TestAnMDSAdvertisesItsGlobalIPAndNeverWaitsForIt(t *testing.T) {
 	}
 	global := at("242.0.0.10", older)
 	mounting := global.DeepCopy()
-	mounting.Spec.Template.Spec.InitContainers[1].VolumeMounts = []corev1.VolumeMount{{Name: "rook-ceph-log", MountPath: "/log"}}
+	mounting.Spec.Template.Spec.InitContainers[1].VolumeMounts = []corev1.VolumeMount{
+		{Name: "rook-ceph-log", MountPath: "/log"},
+	}
 	disabled := *cluster
 	disabled.EnabledTypes = nil
 
@@ -61,17 +65,47 @@ func TestAnMDSAdvertisesItsGlobalIPAndNeverWaitsForIt(t *testing.T) {
 		want  *appsv1.Deployment
 		code  reason.Code
 	}{
-		"without a global IP, it keeps its pod IP":            {advertise.Input{New: fromRook, Stored: fromRook, Cluster: cluster}, fromRook, reason.AddressUnknown},
-		"it is created without waiting":                       {advertise.Input{New: fromRook, Cluster: cluster}, fromRook, reason.AddressUnknown},
-		"it does so if its CephCluster is unknown":            {advertise.Input{New: fromRook, Stored: fromRook}, fromRook, reason.AddressUnknown},
-		"it gets its pod IP back when the leader asks":        {advertise.Input{New: askedForPodIP(global), Stored: global, Cluster: cluster, Export: ready}, askedForPodIP(fromRook), reason.PodIPRestored},
-		"an update of Rook gets its address again":            {advertise.Input{New: fromRook, Stored: global, Cluster: cluster, Export: ready}, global, reason.Rewritten},
-		"an update of Rook without the export gets it too":    {advertise.Input{New: fromRook, Stored: global, Cluster: cluster}, global, reason.AddressKept},
-		"it follows its export to another address":            {advertise.Input{New: global, Stored: global, Cluster: cluster, Export: fixture.ReadyExport("242.0.0.11")}, at("242.0.0.11", older), reason.Rewritten},
-		"it takes its global IP when the leader asks":         {advertise.Input{New: fromRook, Stored: fromRook, Cluster: cluster, Export: ready}, at("242.0.0.10", image), reason.Rewritten},
-		"it gets its pod IP back after its type is disabled":  {advertise.Input{New: global, Stored: global, Cluster: &disabled, Export: ready}, fromRook, reason.PodIPRestored},
-		"one of a type that was never enabled is not changed": {advertise.Input{New: fromRook, Stored: fromRook, Cluster: &disabled, Export: ready}, fromRook, reason.NotRookDaemon},
-		"its container is created anew from the stored image": {advertise.Input{New: fromRook, Stored: mounting, Cluster: cluster, Export: ready}, global, reason.Rewritten},
+		"without a global IP, it keeps its pod IP": {
+			advertise.Input{New: fromRook, Stored: fromRook, Cluster: cluster}, fromRook, reason.AddressUnknown,
+		},
+		"it is created without waiting": {
+			advertise.Input{New: fromRook, Cluster: cluster}, fromRook, reason.AddressUnknown,
+		},
+		"it does so if its CephCluster is unknown": {
+			advertise.Input{New: fromRook, Stored: fromRook}, fromRook, reason.AddressUnknown,
+		},
+		"it gets its pod IP back when the leader asks": {
+			advertise.Input{New: askedForPodIP(global), Stored: global, Cluster: cluster, Export: ready},
+			askedForPodIP(fromRook), reason.PodIPRestored,
+		},
+		"an update of Rook gets its address again": {
+			advertise.Input{New: fromRook, Stored: global, Cluster: cluster, Export: ready}, global, reason.Rewritten,
+		},
+		"an update of Rook without the export gets it too": {
+			advertise.Input{New: fromRook, Stored: global, Cluster: cluster}, global, reason.AddressKept,
+		},
+		"it follows its export to another address": {
+			advertise.Input{New: global, Stored: global, Cluster: cluster, Export: fixture.ReadyExport("242.0.0.11")},
+			at("242.0.0.11", older), reason.Rewritten,
+		},
+		"it takes its global IP when the leader asks": {
+			advertise.Input{New: fromRook, Stored: fromRook, Cluster: cluster, Export: ready},
+			at("242.0.0.10", image),
+			reason.Rewritten,
+		},
+		"it gets its pod IP back after its type is disabled": {
+			advertise.Input{New: global, Stored: global, Cluster: &disabled, Export: ready},
+			fromRook,
+			reason.PodIPRestored,
+		},
+		"one of a type that was never enabled is not changed": {
+			advertise.Input{New: fromRook, Stored: fromRook, Cluster: &disabled, Export: ready},
+			fromRook,
+			reason.NotRookDaemon,
+		},
+		"its container is created anew from the stored image": {
+			advertise.Input{New: fromRook, Stored: mounting, Cluster: cluster, Export: ready}, global, reason.Rewritten,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c.facts.Image = image

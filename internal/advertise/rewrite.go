@@ -15,9 +15,11 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// plan returns the changes that make an identified daemon advertise the address. ownAddress is the init container that adds the
-// address to the pod of an MDS or mgr. Without an address, these get their pod IP again.
-func plan(daemon rook.Daemon, d *appsv1.Deployment, ip netip.Addr, ownAddress corev1.Container) (admit.Changes, reason.Code) {
+// plan returns the changes that make an identified daemon advertise the address. ownAddress is the init container that
+// adds the address to the pod of an MDS or mgr. Without an address, these get their pod IP again.
+func plan(
+	daemon rook.Daemon, d *appsv1.Deployment, ip netip.Addr, ownAddress corev1.Container,
+) (admit.Changes, reason.Code) {
 	ip = ip.Unmap()
 	pod := &d.Spec.Template.Spec
 	own, ok := find(pod, containers, string(daemon.Type))
@@ -45,8 +47,8 @@ func plan(daemon rook.Daemon, d *appsv1.Deployment, ip netip.Addr, ownAddress co
 	return changes, reason.Rewritten
 }
 
-// planMon sets the address in both containers: one writes it into the store of the mon, the other serves. If only one had it, the mon
-// would keep its ClusterIP or never get a rank.
+// planMon sets the address in both containers: one writes it into the store of the mon, the other serves. If only one
+// had it, the mon would keep its ClusterIP or never get a rank.
 func planMon(pod *corev1.PodSpec, mon found, ip string) (admit.Changes, bool) {
 	mkfs, ok := find(pod, initContainers, rook.InitMonFSContainer)
 	if !ok || hasAddressFlags(mkfs.Command) {
@@ -75,8 +77,8 @@ func planOSD(osd found, ip string) (admit.Changes, bool) {
 	return planContainer(nil, osd,
 		cephflag.Setting{Name: rook.PublicAddrFlag, Value: ip},
 		cephflag.Setting{Name: rook.PublicBindAddrFlag, Value: rook.PodIPValue},
-		// Without this flag an OSD would also bind the global IP on the cluster network. Keep a value of the user, whose OSDs can have
-		// a separate cluster network.
+		// Without this flag an OSD would also bind the global IP on the cluster network. Keep a value of the user,
+		// whose OSDs can have a separate cluster network.
 		cephflag.Setting{Name: rook.ClusterAddrFlag, Value: rook.PodIPValue, Keep: true})
 }
 
@@ -97,8 +99,8 @@ func planContainer(changes admit.Changes, c found, settings ...cephflag.Setting)
 	return changes, true
 }
 
-// canBind returns whether the daemon can bind an address of this IP family. Without the flags, the Ceph configuration decides, which is
-// not known here.
+// canBind returns whether the daemon can bind an address of this IP family. Without the flags, the Ceph configuration
+// decides, which is not known here.
 func canBind(args []string, ip netip.Addr) bool {
 	name := rook.BindIPv4Flag
 	if ip.Is6() {
@@ -109,11 +111,13 @@ func canBind(args []string, ip netip.Addr) bool {
 	return err != nil || on
 }
 
-// hasAddressFlags returns whether a command contains an address flag. It may be a shell script, so the flag cannot be changed there.
+// hasAddressFlags returns whether a command contains an address flag. It may be a shell script, so the flag cannot be
+// changed there.
 func hasAddressFlags(command []string) bool {
 	return slices.ContainsFunc(command, func(arg string) bool {
 		arg = strings.ReplaceAll(arg, "_", "-")
-		return strings.Contains(arg, rook.PublicAddrFlag) || strings.Contains(arg, rook.PublicBindAddrFlag) || strings.Contains(arg, rook.ClusterAddrFlag)
+		return strings.Contains(arg, rook.PublicAddrFlag) || strings.Contains(arg, rook.PublicBindAddrFlag) ||
+			strings.Contains(arg, rook.ClusterAddrFlag)
 	})
 }
 
@@ -124,7 +128,8 @@ const (
 	AddAddressCommand = "add-address"
 )
 
-// ownAddressOf returns the init container that adds an address to the pod. It needs one capability, and root to have it.
+// ownAddressOf returns the init container that adds an address to the pod. It needs one capability, and root to have
+// it.
 func (f Input) ownAddressOf() corev1.Container {
 	if f.Stored != nil {
 		if stored, ok := find(&f.Stored.Spec.Template.Spec, initContainers, ownAddressContainer); ok {
@@ -135,15 +140,20 @@ func (f Input) ownAddressOf() corev1.Container {
 	return corev1.Container{
 		Name: ownAddressContainer, Image: f.Image, ImagePullPolicy: corev1.PullIfNotPresent,
 		SecurityContext: &corev1.SecurityContext{
-			RunAsUser: new(int64(0)), RunAsNonRoot: new(false), AllowPrivilegeEscalation: new(false), ReadOnlyRootFilesystem: new(true),
-			Capabilities: &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}, Add: []corev1.Capability{"NET_ADMIN"}},
+			RunAsUser: new(int64(0)), RunAsNonRoot: new(false), AllowPrivilegeEscalation: new(false),
+			ReadOnlyRootFilesystem: new(true),
+			Capabilities: &corev1.Capabilities{
+				Drop: []corev1.Capability{"ALL"}, Add: []corev1.Capability{"NET_ADMIN"},
+			},
 		},
 	}
 }
 
-// planOwnAddress makes a daemon advertise an address that it also binds, so that the pod needs it. Without an address, it restores what
-// Rook writes.
-func planOwnAddress(pod *corev1.PodSpec, daemon found, ip netip.Addr, ownAddress corev1.Container) (admit.Changes, bool) {
+// planOwnAddress makes a daemon advertise an address that it also binds, so that the pod needs it. Without an address,
+// it restores what Rook writes.
+func planOwnAddress(
+	pod *corev1.PodSpec, daemon found, ip netip.Addr, ownAddress corev1.Container,
+) (admit.Changes, bool) {
 	value := rook.PodIPValue
 	if ip.IsValid() {
 		value = ip.String()

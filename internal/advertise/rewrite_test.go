@@ -25,10 +25,12 @@ func deployment(kind rook.Type, id string, own corev1.Container, init ...corev1.
 			Namespace: "rook-ceph",
 			Name:      "rook-ceph-" + string(kind) + "-" + id,
 			Labels: map[string]string{
-				rook.AppLabel: "rook-ceph-" + string(kind), rook.DaemonTypeLabel: string(kind), rook.DaemonIDLabel: id, rook.OSDIDLabel: id,
+				rook.AppLabel: "rook-ceph-" + string(kind), rook.DaemonTypeLabel: string(kind), rook.DaemonIDLabel: id,
+				rook.OSDIDLabel: id,
 			},
 			OwnerReferences: []metav1.OwnerReference{{
-				APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "rook-ceph", UID: "uid-1", Controller: new(true),
+				APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "rook-ceph", UID: "uid-1",
+				Controller: new(true),
 			}},
 		},
 		Spec: appsv1.DeploymentSpec{Template: corev1.PodTemplateSpec{Spec: corev1.PodSpec{
@@ -39,7 +41,9 @@ func deployment(kind rook.Type, id string, own corev1.Container, init ...corev1.
 
 func monAt(address string) *appsv1.Deployment {
 	return deployment(rook.Mon, "a",
-		corev1.Container{Args: []string{"--id=a", "--public-addr=" + address, "--public-bind-addr=$(ROOK_POD_IP)"}, Env: podIP},
+		corev1.Container{
+			Args: []string{"--id=a", "--public-addr=" + address, "--public-bind-addr=$(ROOK_POD_IP)"}, Env: podIP,
+		},
 		corev1.Container{Name: "init-mon-fs", Args: []string{"--id=a", "--public-addr=" + address, "--mkfs"}})
 }
 
@@ -48,7 +52,8 @@ func osdWith(args ...string) *appsv1.Deployment {
 }
 
 func osdAt(address string) *appsv1.Deployment {
-	return osdWith("--foreground", "--public-addr="+address, "--public-bind-addr=$(ROOK_POD_IP)", "--cluster-addr=$(ROOK_POD_IP)")
+	return osdWith("--foreground", "--public-addr="+address, "--public-bind-addr=$(ROOK_POD_IP)",
+		"--cluster-addr=$(ROOK_POD_IP)")
 }
 
 var podIP = []corev1.EnvVar{{Name: "ROOK_POD_IP", ValueFrom: &corev1.EnvVarSource{
@@ -63,46 +68,58 @@ func rewrite(d *appsv1.Deployment, ip netip.Addr) reason.Code {
 }
 
 func TestOSDHasEachAddressFlagOnce(t *testing.T) {
-	const public, bind, cluster = "--public-addr=242.0.0.10", "--public-bind-addr=$(ROOK_POD_IP)", "--cluster-addr=$(ROOK_POD_IP)"
+	const public, bind, cluster = "--public-addr=242.0.0.10", "--public-bind-addr=$(ROOK_POD_IP)",
+		"--cluster-addr=$(ROOK_POD_IP)"
 	for name, c := range map[string]struct{ args, want []string }{
 		"absent, they are added at the end": {
-			args: []string{"--foreground", "--id", "0"}, want: []string{"--foreground", "--id", "0", public, bind, cluster},
+			args: []string{"--foreground", "--id", "0"},
+			want: []string{"--foreground", "--id", "0", public, bind, cluster},
 		},
 		"present, they stay in their place": {
 			args: []string{"--cluster-addr=$(ROOK_POD_IP)", "--id", "0", "--public-addr=10.1.1.1", "--foreground"},
 			want: []string{cluster, "--id", "0", public, "--foreground", bind},
 		},
 		"a value of its own argument goes with its flag": {
-			args: []string{"--public-addr", "10.1.1.1", "--id", "0", "--public-bind-addr", "10.1.1.1"}, want: []string{public, "--id", "0", bind, cluster},
+			args: []string{"--public-addr", "10.1.1.1", "--id", "0", "--public-bind-addr", "10.1.1.1"},
+			want: []string{public, "--id", "0", bind, cluster},
 		},
 		"underscores are dashes": {
-			args: []string{"--public_addr=10.1.1.1", "--public_bind-addr", "10.1.1.1", "--cluster_addr=$(ROOK_POD_IP)"}, want: []string{public, bind, cluster},
+			args: []string{"--public_addr=10.1.1.1", "--public_bind-addr", "10.1.1.1", "--cluster_addr=$(ROOK_POD_IP)"},
+			want: []string{public, bind, cluster},
 		},
 		"what stands twice stands once": {
-			args: []string{"--public-addr=10.1.1.1", "--id=0", "--public_addr", "10.1.1.2", "--public-addr=10.1.1.3"}, want: []string{public, "--id=0", bind, cluster},
+			args: []string{"--public-addr=10.1.1.1", "--id=0", "--public_addr", "10.1.1.2", "--public-addr=10.1.1.3"},
+			want: []string{public, "--id=0", bind, cluster},
 		},
 		"an empty value is replaced": {
 			args: []string{"--public-addr=", "--cluster-addr="}, want: []string{public, cluster, bind},
 		},
 		"the address of a cluster network is kept": {
-			args: []string{"--cluster-addr", "192.168.7.7", "--foreground"}, want: []string{"--cluster-addr=192.168.7.7", "--foreground", public, bind},
+			args: []string{"--cluster-addr", "192.168.7.7", "--foreground"},
+			want: []string{"--cluster-addr=192.168.7.7", "--foreground", public, bind},
 		},
 		"of several addresses of a cluster network the last is kept, as Ceph would": {
-			args: []string{"--cluster-addr=192.168.7.7", "--cluster-addr=192.168.7.8"}, want: []string{"--cluster-addr=192.168.7.8", public, bind},
+			args: []string{"--cluster-addr=192.168.7.7", "--cluster-addr=192.168.7.8"},
+			want: []string{"--cluster-addr=192.168.7.8", public, bind},
 		},
 		"flags that only begin alike are others": {
 			args: []string{"--public-address=x", "--public-network=10.0.0.0/8", "-public-addr=y", "--cluster-addrs"},
-			want: []string{"--public-address=x", "--public-network=10.0.0.0/8", "-public-addr=y", "--cluster-addrs", public, bind, cluster},
+			want: []string{
+				"--public-address=x", "--public-network=10.0.0.0/8", "-public-addr=y", "--cluster-addrs", public, bind,
+				cluster,
+			},
 		},
 		"those of Rook's own binary come before the flags of Ceph": {
 			args: []string{"ceph", "osd", "start", "--", "--foreground", "--public-addr=10.1.1.1"},
 			want: []string{"ceph", "osd", "start", "--", "--foreground", public, bind, cluster},
 		},
 		"only a whole command of Rook's own binary is one": {
-			args: []string{"ceph", "osd", "start", "--public-addr=10.1.1.1"}, want: []string{"ceph", "osd", "start", public, bind, cluster},
+			args: []string{"ceph", "osd", "start", "--public-addr=10.1.1.1"},
+			want: []string{"ceph", "osd", "start", public, bind, cluster},
 		},
 		"what follows the end of the flags stays behind it": {
-			args: []string{"--foreground", "--", "--public-addr=10.1.1.1"}, want: []string{"--foreground", public, bind, cluster, "--", "--public-addr=10.1.1.1"},
+			args: []string{"--foreground", "--", "--public-addr=10.1.1.1"},
+			want: []string{"--foreground", public, bind, cluster, "--", "--public-addr=10.1.1.1"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -126,13 +143,27 @@ func TestADaemonIsNotGivenAnAddressOfAFamilyThatItDoesNotBind(t *testing.T) {
 		ip    netip.Addr
 		want  reason.Code
 	}{
-		"nothing is said":                           {ip: v6, want: reason.Rewritten},
-		"only IPv4, given IPv4":                     {flags: []string{"--ms-bind-ipv4=true", "--ms-bind-ipv6=false"}, ip: v4, want: reason.Rewritten},
-		"only IPv4, given IPv6":                     {flags: []string{"--ms-bind-ipv4=true", "--ms-bind-ipv6=false"}, ip: v6, want: reason.AddressFamilyMismatch},
-		"only IPv6, given IPv4":                     {flags: []string{"--ms_bind_ipv4", "false", "--ms_bind_ipv6", "true"}, ip: v4, want: reason.AddressFamilyMismatch},
-		"both, given IPv6":                          {flags: []string{"--ms-bind-ipv4=true", "--ms-bind-ipv6=true"}, ip: v6, want: reason.Rewritten},
-		"said twice, the last counts":               {flags: []string{"--ms-bind-ipv6=true", "--ms-bind-ipv6=false"}, ip: v6, want: reason.AddressFamilyMismatch},
-		"only IPv4, given IPv4 in the form of IPv6": {flags: []string{"--ms-bind-ipv6=false"}, ip: netip.MustParseAddr("::ffff:242.0.0.10"), want: reason.Rewritten},
+		"nothing is said": {ip: v6, want: reason.Rewritten},
+		"only IPv4, given IPv4": {
+			flags: []string{"--ms-bind-ipv4=true", "--ms-bind-ipv6=false"}, ip: v4, want: reason.Rewritten,
+		},
+		"only IPv4, given IPv6": {
+			flags: []string{"--ms-bind-ipv4=true", "--ms-bind-ipv6=false"}, ip: v6, want: reason.AddressFamilyMismatch,
+		},
+		"only IPv6, given IPv4": {
+			flags: []string{"--ms_bind_ipv4", "false", "--ms_bind_ipv6", "true"}, ip: v4,
+			want: reason.AddressFamilyMismatch,
+		},
+		"both, given IPv6": {
+			flags: []string{"--ms-bind-ipv4=true", "--ms-bind-ipv6=true"}, ip: v6, want: reason.Rewritten,
+		},
+		"said twice, the last counts": {
+			flags: []string{"--ms-bind-ipv6=true", "--ms-bind-ipv6=false"}, ip: v6, want: reason.AddressFamilyMismatch,
+		},
+		"only IPv4, given IPv4 in the form of IPv6": {
+			flags: []string{"--ms-bind-ipv6=false"}, ip: netip.MustParseAddr("::ffff:242.0.0.10"),
+			want: reason.Rewritten,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			d := osdWith(append(c.flags, "--foreground")...)
@@ -180,18 +211,26 @@ func TestTheAddressOfADaemonIsThatOfItsOwnContainer(t *testing.T) {
 func TestMalformedEntriesAreKept(t *testing.T) {
 	mkfs := corev1.Container{Name: "init-mon-fs", Args: []string{"--public-addr=10.1.1.1", "--mkfs"}}
 	for name, d := range map[string]*appsv1.Deployment{
-		"a flag without its value at the end":                 osdWith("--foreground", "--public-addr"),
-		"a flag without its value before another":             osdWith("--public-addr", "--foreground"),
-		"an OSD without arguments":                            osdWith(),
-		"an OSD without its container":                        renamed(osdAt("10.1.1.1"), "ceph-osd"),
-		"an OSD whose command has a flag":                     deployment(rook.OSD, "0", corev1.Container{Command: []string{"ceph-osd", "--public_addr=10.1.1.1"}, Args: []string{"-f"}}),
-		"an OSD whose script has a flag":                      deployment(rook.OSD, "0", corev1.Container{Command: []string{"sh", "-c", "exec ceph-osd --cluster-addr=1.2.3.4 $@"}, Args: []string{"-f"}}),
-		"a mon without a public address":                      deployment(rook.Mon, "a", corev1.Container{Args: []string{"--id=a"}}, mkfs),
-		"a mon that makes its store without address":          deployment(rook.Mon, "a", corev1.Container{Args: mkfs.Args}, corev1.Container{Name: "init-mon-fs", Args: []string{"--mkfs"}}),
-		"a mon that does not make its store":                  deployment(rook.Mon, "a", corev1.Container{Args: mkfs.Args}),
-		"a mon with a command that has a flag":                deployment(rook.Mon, "a", corev1.Container{Command: mkfs.Args, Args: mkfs.Args}, mkfs),
-		"a mon that makes its store by a command with a flag": deployment(rook.Mon, "a", corev1.Container{Args: mkfs.Args}, corev1.Container{Name: "init-mon-fs", Command: mkfs.Args, Args: mkfs.Args}),
-		"a mon with a bind flag without its value":            deployment(rook.Mon, "a", corev1.Container{Args: []string{"--public-addr=10.1.1.1", "--public-bind-addr"}}, mkfs),
+		"a flag without its value at the end":     osdWith("--foreground", "--public-addr"),
+		"a flag without its value before another": osdWith("--public-addr", "--foreground"),
+		"an OSD without arguments":                osdWith(),
+		"an OSD without its container":            renamed(osdAt("10.1.1.1"), "ceph-osd"),
+		"an OSD whose command has a flag": deployment(rook.OSD, "0",
+			corev1.Container{Command: []string{"ceph-osd", "--public_addr=10.1.1.1"}, Args: []string{"-f"}}),
+		"an OSD whose script has a flag": deployment(rook.OSD, "0", corev1.Container{
+			Command: []string{"sh", "-c", "exec ceph-osd --cluster-addr=1.2.3.4 $@"}, Args: []string{"-f"},
+		}),
+		"a mon without a public address": deployment(rook.Mon, "a", corev1.Container{Args: []string{"--id=a"}}, mkfs),
+		"a mon that makes its store without address": deployment(rook.Mon, "a",
+			corev1.Container{Args: mkfs.Args}, corev1.Container{Name: "init-mon-fs", Args: []string{"--mkfs"}}),
+		"a mon that does not make its store": deployment(rook.Mon, "a", corev1.Container{Args: mkfs.Args}),
+		"a mon with a command that has a flag": deployment(rook.Mon, "a",
+			corev1.Container{Command: mkfs.Args, Args: mkfs.Args}, mkfs),
+		"a mon that makes its store by a command with a flag": deployment(rook.Mon, "a",
+			corev1.Container{Args: mkfs.Args},
+			corev1.Container{Name: "init-mon-fs", Command: mkfs.Args, Args: mkfs.Args}),
+		"a mon with a bind flag without its value": deployment(rook.Mon, "a",
+			corev1.Container{Args: []string{"--public-addr=10.1.1.1", "--public-bind-addr"}}, mkfs),
 	} {
 		t.Run(name, func(t *testing.T) {
 			before := d.DeepCopy()

@@ -12,12 +12,13 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// differsOnlyInAddress returns whether two pod templates of a daemon are equal apart from what admission adds: the address flags, the
-// variable that they need, and the init container of an MDS or mgr.
+// differsOnlyInAddress returns whether two pod templates of a daemon are equal apart from what admission adds: the
+// address flags, the variable that they need, and the init container of an MDS or mgr.
 func differsOnlyInAddress(kind rook.Type, written, stored *corev1.PodTemplateSpec) bool {
 	// If both have the init container, a difference in it is a change that the client wants, such as another image.
 	keepsInitContainer := hasOwnAddress(&written.Spec) && hasOwnAddress(&stored.Spec)
-	return equality.Semantic.DeepEqual(withoutAddress(kind, written, keepsInitContainer), withoutAddress(kind, stored, keepsInitContainer))
+	return equality.Semantic.DeepEqual(withoutAddress(kind, written, keepsInitContainer),
+		withoutAddress(kind, stored, keepsInitContainer))
 }
 
 func hasOwnAddress(pod *corev1.PodSpec) bool {
@@ -59,8 +60,9 @@ func addressContainers(kind rook.Type, pod *corev1.PodSpec) []found {
 	return all
 }
 
-// restoreTemplate returns the changes that make a written pod equal to the stored one, given that they differ only in the address. It
-// copies the stored values instead of planning them again, because even another order of the flags would restart the daemon.
+// restoreTemplate returns the changes that make a written pod equal to the stored one, given that they differ only in
+// the address. It copies the stored values instead of planning them again, because even another order of the flags
+// would restart the daemon.
 func restoreTemplate(kind rook.Type, written, stored *corev1.PodSpec) admit.Changes {
 	var changes admit.Changes
 	for _, c := range addressContainers(kind, written) {
@@ -77,7 +79,8 @@ func restoreTemplate(kind rook.Type, written, stored *corev1.PodSpec) admit.Chan
 	return append(changes, restoreItem(initContainers, written.InitContainers, stored.InitContainers, isOwnAddress)...)
 }
 
-// restoreItem returns the change that adds an item to the written list or removes it, so that the list has it where the stored one does.
+// restoreItem returns the change that adds an item to the written list or removes it, so that the list has it where the
+// stored one does.
 func restoreItem[T any](path string, written, stored []T, isItem func(T) bool) admit.Changes {
 	at, storedAt := slices.IndexFunc(written, isItem), slices.IndexFunc(stored, isItem)
 	switch {

@@ -42,8 +42,11 @@ func admitted(f advertise.Input) *appsv1.Deployment {
 func TestOnlyAnIntendedRestartChangesAnAddress(t *testing.T) {
 	const global, old, next = "242.0.0.10", "242.0.0.77", v1alpha1.AskedAtNextUpdate
 	plain, drifted := osdWith("--foreground"), osdAt(old)
-	reordered := osdWith("--cluster-addr=$(ROOK_POD_IP)", "--public-addr", old, "--foreground", "--public-bind-addr=$(ROOK_POD_IP)")
-	withoutVariable := fixture.Changed(osdWith("--foreground"), func(d *appsv1.Deployment) { d.Spec.Template.Spec.Containers[0].Env = nil })
+	reordered := osdWith("--cluster-addr=$(ROOK_POD_IP)", "--public-addr", old, "--foreground",
+		"--public-bind-addr=$(ROOK_POD_IP)")
+	withoutVariable := fixture.Changed(osdWith("--foreground"), func(d *appsv1.Deployment) {
+		d.Spec.Template.Spec.Containers[0].Env = nil
+	})
 	oldMon := fixture.Changed(monAt("10.96.0.1"), func(d *appsv1.Deployment) {
 		d.Spec.Template.Spec.Containers[0].Args = []string{"--id=a", "--public-addr=10.96.0.1"}
 	})
@@ -59,28 +62,41 @@ func TestOnlyAnIntendedRestartChangesAnAddress(t *testing.T) {
 		"the leader marks an OSD for the next update": {written: asked(drifted, next), stored: drifted},
 		"an admin removes the mark":                   {written: drifted, stored: asked(drifted, next)},
 		"an admin replaces a marked OSD":              {written: plain, stored: asked(drifted, next)},
-		"Rook changes the stored object":              {written: asked(drifted, next), stored: asked(drifted, next), byOperator: true},
-		"Rook updates an OSD that is not marked":      {written: plain, stored: drifted, byOperator: true},
-		"Rook updates an OSD without an address":      {written: plain, stored: plain, byOperator: true},
-		"an old value of the annotation is repeated":  {written: asked(plain, "by-hand"), stored: asked(plain, "by-hand")},
-		"the stored flags have another order":         {written: plain, stored: reordered},
-		"the update lacks the variable":               {written: withoutVariable, stored: drifted},
-		"only an address flag is added":               {written: osdAt(global), stored: withoutVariable},
-		"only an address flag is changed":             {written: osdAt(global), stored: drifted},
-		"a mon without the flag for its pod IP":       {written: asked(oldMon, "by-hand"), stored: oldMon},
-		"the cluster is no longer supported":          {written: plain, stored: drifted, cluster: inventory.Cluster{CephVersion: "16.2.0"}},
+		"Rook changes the stored object": {
+			written: asked(drifted, next), stored: asked(drifted, next), byOperator: true,
+		},
+		"Rook updates an OSD that is not marked": {written: plain, stored: drifted, byOperator: true},
+		"Rook updates an OSD without an address": {written: plain, stored: plain, byOperator: true},
+		"an old value of the annotation is repeated": {
+			written: asked(plain, "by-hand"), stored: asked(plain, "by-hand"),
+		},
+		"the stored flags have another order":   {written: plain, stored: reordered},
+		"the update lacks the variable":         {written: withoutVariable, stored: drifted},
+		"only an address flag is added":         {written: osdAt(global), stored: withoutVariable},
+		"only an address flag is changed":       {written: osdAt(global), stored: drifted},
+		"a mon without the flag for its pod IP": {written: asked(oldMon, "by-hand"), stored: oldMon},
+		"the cluster is no longer supported": {
+			written: plain, stored: drifted, cluster: inventory.Cluster{CephVersion: "16.2.0"},
+		},
 
-		"the leader asks":                 {written: asked(plain, global+" 12:00"), stored: plain, moves: true},
-		"an admin asks for a marked OSD":  {written: asked(drifted, "by-hand"), stored: asked(drifted, next), moves: true},
-		"the pod restarts anyway":         {written: restarted(plain), stored: plain, moves: true},
-		"another cluster network is set":  {written: osdWith("--foreground", "--cluster-addr=10.9.0.1"), stored: drifted, moves: true},
-		"Rook updates a marked OSD":       {written: plain, stored: asked(drifted, next), byOperator: true, moves: true},
-		"Rook's own mode sets an address": {written: osdAt(global), stored: plain, cluster: inventory.Cluster{NativeMultiCluster: true}, moves: true},
+		"the leader asks": {written: asked(plain, global+" 12:00"), stored: plain, moves: true},
+		"an admin asks for a marked OSD": {
+			written: asked(drifted, "by-hand"), stored: asked(drifted, next), moves: true,
+		},
+		"the pod restarts anyway": {written: restarted(plain), stored: plain, moves: true},
+		"another cluster network is set": {
+			written: osdWith("--foreground", "--cluster-addr=10.9.0.1"), stored: drifted, moves: true,
+		},
+		"Rook updates a marked OSD": {written: plain, stored: asked(drifted, next), byOperator: true, moves: true},
+		"Rook's own mode sets an address": {
+			written: osdAt(global), stored: plain, cluster: inventory.Cluster{NativeMultiCluster: true}, moves: true,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c.cluster.Name = "rook-ceph"
 			after := admitted(advertise.Input{
-				New: c.written, Stored: c.stored, ByOperator: c.byOperator, Cluster: &c.cluster, Export: fixture.ReadyExport(global),
+				New: c.written, Stored: c.stored, ByOperator: c.byOperator, Cluster: &c.cluster,
+				Export: fixture.ReadyExport(global),
 			})
 			if c.moves {
 				address, _ := rook.Address(after)
@@ -102,7 +118,9 @@ func templateOf(t *testing.T, d *appsv1.Deployment) string {
 func TestAnUpdateOfRookKeepsThePodOfAnMDS(t *testing.T) {
 	enabled := &inventory.Cluster{Name: "rook-ceph", EnabledTypes: []rook.Type{rook.MDS}}
 	fromRook := fixture.GoldenNamed(t, "cephfs/v1.20.6").In
-	global := admitted(advertise.Input{New: asked(fromRook, "by-hand"), Stored: fromRook, Cluster: enabled, Export: fixture.ReadyExport("242.0.0.10")})
+	global := admitted(advertise.Input{
+		New: asked(fromRook, "by-hand"), Stored: fromRook, Cluster: enabled, Export: fixture.ReadyExport("242.0.0.10"),
+	})
 	for name, c := range map[string]struct {
 		change  func(pod *corev1.PodSpec)
 		cluster *inventory.Cluster
@@ -111,20 +129,26 @@ func TestAnUpdateOfRookKeepsThePodOfAnMDS(t *testing.T) {
 		"its type is disabled":           {func(*corev1.PodSpec) {}, &inventory.Cluster{Name: "rook-ceph"}},
 		"its init container comes first": {func(pod *corev1.PodSpec) { slices.Reverse(pod.InitContainers) }, enabled},
 		"a policy changed its init container": {func(pod *corev1.PodSpec) {
-			pod.InitContainers[1].SecurityContext.SeccompProfile = &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault}
+			pod.InitContainers[1].SecurityContext.SeccompProfile = &corev1.SeccompProfile{
+				Type: corev1.SeccompProfileTypeRuntimeDefault,
+			}
 		}, enabled},
 	} {
 		t.Run(name, func(t *testing.T) {
 			stored := global.DeepCopy()
 			c.change(&stored.Spec.Template.Spec)
-			after := admitted(advertise.Input{New: fromRook, Stored: stored, Cluster: c.cluster, Export: fixture.ReadyExport("242.0.0.11"), Image: "newer"})
+			after := admitted(advertise.Input{
+				New: fromRook, Stored: stored, Cluster: c.cluster, Export: fixture.ReadyExport("242.0.0.11"),
+				Image: "newer",
+			})
 			require.Equal(t, stored.Spec.Template, after.Spec.Template)
 		})
 	}
 	t.Run("an admin can change the image of its init container", func(t *testing.T) {
 		written := global.DeepCopy()
 		written.Spec.Template.Spec.InitContainers[1].Image = "newer"
-		after := admitted(advertise.Input{New: written, Stored: global, Cluster: enabled, Export: fixture.ReadyExport("242.0.0.10")})
+		after := admitted(
+			advertise.Input{New: written, Stored: global, Cluster: enabled, Export: fixture.ReadyExport("242.0.0.10")})
 		require.Equal(t, written.Spec.Template, after.Spec.Template)
 	})
 }

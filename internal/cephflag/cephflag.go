@@ -14,8 +14,8 @@ type Setting struct {
 	Keep bool
 }
 
-// Set returns the arguments with the setting exactly once: at the position of the first occurrence of its flag, or at the end. It
-// returns false if the flag has no value, because then the arguments are malformed.
+// Set returns the arguments with the setting exactly once: at the position of the first occurrence of its flag, or at
+// the end. It returns false if the flag has no value, because then the arguments are malformed.
 func Set(args []string, s Setting) ([]string, bool) {
 	start, end := flagRegion(args)
 	out := slices.Clone(args[:start])
@@ -71,8 +71,8 @@ func Value(args []string, name string) (found string, ok bool) {
 	return found, ok
 }
 
-// flagRegion returns the range of the arguments that Ceph parses as flags. Legacy OSDs on LVM have arguments for Rook's own binary
-// first (`ceph osd start -- `), and Ceph parses no flags after another `--`.
+// flagRegion returns the range of the arguments that Ceph parses as flags. Legacy OSDs on LVM have arguments for Rook's
+// own binary first (`ceph osd start -- `), and Ceph parses no flags after another `--`.
 func flagRegion(args []string) (start, end int) {
 	if len(args) > 3 && slices.Equal(args[:4], []string{"ceph", "osd", "start", "--"}) {
 		start = 4
@@ -83,13 +83,15 @@ func flagRegion(args []string) (start, end int) {
 	return start, len(args)
 }
 
-// isFlag returns whether the argument is the flag, with or without a value. Ceph treats - and _ within the name as equal.
+// isFlag returns whether the argument is the flag, with or without a value. Ceph treats - and _ within the name as
+// equal.
 func isFlag(arg, name string) bool {
 	flag, _, _ := strings.Cut(arg, "=")
 	return strings.HasPrefix(flag, "--") && strings.ReplaceAll(flag, "_", "-") == name
 }
 
-// valueAt returns the value of the flag at args[i], and the number of arguments that flag and value take. Another flag is not a value.
+// valueAt returns the value of the flag at args[i], and the number of arguments that flag and value take. Another flag
+// is not a value.
 func valueAt(args []string, i int) (value string, width int, ok bool) {
 	if _, inline, ok := strings.Cut(args[i], "="); ok {
 		return inline, 1, true

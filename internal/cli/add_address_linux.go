@@ -14,8 +14,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/advertise"
 )
 
-// The ports that are redirected. A Ceph daemon takes the first free ones from ms_bind_port_min, which is 6800 by default. A pod has one
-// daemon, so the range is more than large enough.
+// The ports that are redirected. A Ceph daemon takes the first free ones from ms_bind_port_min, which is 6800 by
+// default. A pod has one daemon, so the range is more than large enough.
 const (
 	firstCephPort = 6800
 	lastCephPort  = 6899
@@ -39,8 +39,8 @@ func addAddressCommand() *cobra.Command {
 	}
 }
 
-// addAddress adds the address to the loopback interface, and redirects TCP connections to Ceph's ports at any other address to it. The
-// container can run again in the same pod, so it replaces what exists.
+// addAddress adds the address to the loopback interface, and redirects TCP connections to Ceph's ports at any other
+// address to it. The container can run again in the same pod, so it replaces what exists.
 func addAddress(ip netip.Addr) error {
 	loopback, err := netlink.LinkByName("lo")
 	if err != nil {
@@ -64,7 +64,8 @@ func addAddress(ip netip.Addr) error {
 	rules.AddTable(table)
 	incoming := rules.AddChain(natChain(table, "prerouting", nftables.ChainHookPrerouting))
 	rules.AddRule(&nftables.Rule{Table: table, Chain: incoming, Exprs: redirectTo(ip, family)})
-	// A proxy in the pod dials the pod IP. Only connections within the pod use lo, so those to other daemons are not redirected.
+	// A proxy in the pod dials the pod IP. Only connections within the pod use lo, so those to other daemons are not
+	// redirected.
 	local := rules.AddChain(natChain(table, "output", nftables.ChainHookOutput))
 	viaLoopback := []expr.Any{
 		&expr.Meta{Key: expr.MetaKeyOIFTYPE, Register: 1},
@@ -77,12 +78,15 @@ func addAddress(ip netip.Addr) error {
 	return nil
 }
 
-// natPriority lets the redirect come before the rules of a service mesh, which have the usual priority -100. Of chains with the same
-// priority, the one that was added last comes first, and the first that translates a connection decides.
+// natPriority lets the redirect come before the rules of a service mesh, which have the usual priority -100. Of chains
+// with the same priority, the one that was added last comes first, and the first that translates a connection decides.
 const natPriority = -150
 
 func natChain(table *nftables.Table, name string, hook *nftables.ChainHook) *nftables.Chain {
-	return &nftables.Chain{Name: name, Table: table, Type: nftables.ChainTypeNAT, Hooknum: hook, Priority: nftables.ChainPriorityRef(natPriority)}
+	return &nftables.Chain{
+		Name: name, Table: table, Type: nftables.ChainTypeNAT, Hooknum: hook,
+		Priority: nftables.ChainPriorityRef(natPriority),
+	}
 }
 
 // redirectTo returns the rule that gives TCP connections to Ceph's ports this destination address.
@@ -92,7 +96,8 @@ func redirectTo(ip netip.Addr, family nftables.TableFamily) []expr.Any {
 		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: []byte{unix.IPPROTO_TCP}},
 		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseTransportHeader, Offset: 2, Len: 2},
 		&expr.Range{
-			Op: expr.CmpOpEq, Register: 1, FromData: binaryutil.BigEndian.PutUint16(firstCephPort), ToData: binaryutil.BigEndian.PutUint16(lastCephPort),
+			Op: expr.CmpOpEq, Register: 1, FromData: binaryutil.BigEndian.PutUint16(firstCephPort),
+			ToData: binaryutil.BigEndian.PutUint16(lastCephPort),
 		},
 		&expr.Immediate{Register: 1, Data: ip.AsSlice()},
 		&expr.NAT{Type: expr.NATTypeDestNAT, Family: uint32(family), RegAddrMin: 1},

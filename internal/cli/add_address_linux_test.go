@@ -69,7 +69,12 @@ func TestAPeerReachesADaemonThatBindsAnAddressOfItsPod(t *testing.T) {
 				require.NoError(t, netlink.LinkSetUp(found))
 			}
 			inPod(func() {
-				require.NoError(t, netlink.LinkAdd(&netlink.Veth{LinkAttrs: netlink.LinkAttrs{Name: "eth0"}, PeerName: "eth0", PeerNamespace: netlink.NsPid(peer)}))
+				require.NoError(
+					t,
+					netlink.LinkAdd(&netlink.Veth{
+						LinkAttrs: netlink.LinkAttrs{Name: "eth0"}, PeerName: "eth0",
+						PeerNamespace: netlink.NsPid(peer),
+					}))
 				up("lo", "")
 				up("eth0", c.pod)
 			})
@@ -87,7 +92,8 @@ func TestAPeerReachesADaemonThatBindsAnAddressOfItsPod(t *testing.T) {
 				}
 			})
 			dial := func(address string, port uint16) error {
-				connection, err := net.DialTimeout("tcp", netip.AddrPortFrom(netip.MustParsePrefix(address).Addr(), port).String(), 5*time.Second)
+				connection, err := net.DialTimeout("tcp",
+					netip.AddrPortFrom(netip.MustParsePrefix(address).Addr(), port).String(), 5*time.Second)
 				if err == nil {
 					err = connection.Close()
 				}
@@ -110,7 +116,8 @@ func TestAPeerReachesADaemonThatBindsAnAddressOfItsPod(t *testing.T) {
 	}
 }
 
-// addMeshRule sends all incoming TCP connections to the port of a sidecar, at the priority of iptables. No sidecar listens there.
+// addMeshRule sends all incoming TCP connections to the port of a sidecar, at the priority of iptables. No sidecar
+// listens there.
 func addMeshRule(t *testing.T, ip netip.Addr) {
 	t.Helper()
 	rules, err := nftables.New()

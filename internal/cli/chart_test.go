@@ -11,7 +11,8 @@ import (
 
 // The chart has its own values for these flags, or its objects define them.
 var notOfTheChart = []string{
-	"namespace", "leader-elect", "cert-dir", "webhook-port", "webhook-client-ca", "metrics-bind-address", "health-probe-bind-address",
+	"namespace", "leader-elect", "cert-dir", "webhook-port", "webhook-client-ca", "metrics-bind-address",
+	"health-probe-bind-address",
 }
 
 func TestChartHasEachFlagOfTheManager(t *testing.T) {
@@ -20,7 +21,9 @@ func TestChartHasEachFlagOfTheManager(t *testing.T) {
 	want := map[string]string{}
 	managerCommand("").Flags().VisitAll(func(f *pflag.Flag) {
 		if ofCluster.Lookup(f.Name) == nil {
-			want[f.Name] = map[string]string{"bool": "boolean", "int": "integer", "stringSlice": "array"}[f.Value.Type()]
+			want[f.Name] = map[string]string{
+				"bool": "boolean", "int": "integer", "stringSlice": "array",
+			}[f.Value.Type()]
 		}
 	})
 	for _, name := range notOfTheChart {

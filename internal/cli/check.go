@@ -33,9 +33,10 @@ func checkCommand(version string) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "check",
 		Short: "Check the requirements of rook-clusterset",
-		Long: "check verifies what rook-clusterset needs: the installed kinds, the clusterset, rights, the webhook, the leader, and the " +
-			"sources of global IPs. It writes only dry runs and access reviews. For each mon and OSD, see status.\n" +
-			"The exit code is 0 if all checks succeed, 1 after a failure or warning, and 2 if a result is unknown.",
+		Long: "check verifies what rook-clusterset needs: the installed kinds, the clusterset, rights, the webhook, " +
+			"the leader, and the sources of global IPs. It writes only dry runs and access reviews. For each mon and " +
+			"OSD, see status.\nThe exit code is 0 if all checks succeed, 1 after a failure or warning, and 2 if a " +
+			"result is unknown.",
 		Example: "  " + called + " check --pre                    # before the installation\n" +
 			"  " + called + " check -n rook-ceph --wait 1m   # after it",
 		Args: noArguments,
@@ -46,7 +47,9 @@ func checkCommand(version string) *cobra.Command {
 	o.output = newOutputFlags(cmd, "")
 	cmd.Flags().BoolVar(&o.before, "pre", false, "only check what must exist before the installation")
 	cmd.Flags().DurationVar(&o.wait, "wait", 0, "how long to repeat the checks until all succeed")
-	cmd.Flags().StringVar(&o.dnsServer, "dns-server", "", "DNS server (host or host:port) for clusterset.local; by default the manager's, and in a pod those of /etc/resolv.conf")
+	cmd.Flags().StringVar(&o.dnsServer, "dns-server", "",
+		"DNS server (host or host:port) for clusterset.local; by default the manager's, and in a pod those of "+
+			"/etc/resolv.conf")
 	return cmd
 }
 
@@ -120,7 +123,9 @@ func (c connection) checkEnv() check.Env {
 	}
 }
 
-var marks = map[diagnosis.Verdict]string{diagnosis.OK: "✓", diagnosis.Warning: "!", diagnosis.Failure: "✗", diagnosis.Unknown: "?"}
+var marks = map[diagnosis.Verdict]string{
+	diagnosis.OK: "✓", diagnosis.Warning: "!", diagnosis.Failure: "✗", diagnosis.Unknown: "?",
+}
 
 // printReport prints a line for each check and, without --no-headers, what to do about those that did not succeed.
 func printReport(w io.Writer, report check.Report, output *outputFlags) {
@@ -148,7 +153,9 @@ func checkVerdict(report check.Report) error {
 		count[r.Verdict]++
 	}
 	if problems := count[diagnosis.Failure] + count[diagnosis.Warning]; problems > 0 {
-		return unhealthyError{fmt.Errorf("%d of %d checks found a problem. Solve the first one first", problems, len(report))}
+		return unhealthyError{
+			fmt.Errorf("%d of %d checks found a problem. Solve the first one first", problems, len(report)),
+		}
 	}
 	if unknown := count[diagnosis.Unknown]; unknown > 0 {
 		return fmt.Errorf("the result of %d of %d checks is unknown", unknown, len(report))

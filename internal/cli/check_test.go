@@ -26,21 +26,29 @@ func TestCheckWithoutAnAPIServerIsUnknown(t *testing.T) {
 	require.NoError(t, os.WriteFile(kubeconfig, []byte(nowhere), 0o600))
 	for _, command := range []string{"check", "status", "plan"} {
 		var out, errOut bytes.Buffer
-		code := Main(t.Context(), "test", []string{"rook-clusterset", command, "--kubeconfig", kubeconfig}, strings.NewReader(""), &out, &errOut)
+		code := Main(t.Context(), "test", []string{"rook-clusterset", command, "--kubeconfig", kubeconfig},
+			strings.NewReader(""), &out, &errOut)
 		require.Equal(t, exitUnknown, code)
 		require.Empty(t, out.String())
-		require.Equal(t, "error: cannot use the API server: connection refused (https://127.0.0.1:1)\n", errOut.String())
+		require.Equal(t, "error: cannot use the API server: connection refused (https://127.0.0.1:1)\n",
+			errOut.String())
 	}
 }
 
 func TestReportContainsTheRemedy(t *testing.T) {
 	report := check.Report{
 		{Check: "kinds", Finding: diagnosis.Finding{Verdict: diagnosis.OK, Found: "all are installed"}},
-		{Check: "leader", Finding: diagnosis.Finding{Verdict: diagnosis.Unknown, Found: "forbidden:\nok  leader"}, Link: "https://page#leader"},
+		{
+			Check: "leader", Finding: diagnosis.Finding{Verdict: diagnosis.Unknown, Found: "forbidden:\nok  leader"},
+			Link: "https://page#leader",
+		},
 	}
 	require.NoError(t, checkVerdict(report[:1]))
 	require.Equal(t, exitUnknown, exitCode(checkVerdict(report)))
-	report = append(report, check.Result{Check: "rights", Finding: diagnosis.Finding{Verdict: diagnosis.Warning, Found: "one is missing", Do: "Add it."}, Link: "https://page#rights"})
+	report = append(report, check.Result{
+		Check: "rights", Finding: diagnosis.Finding{Verdict: diagnosis.Warning, Found: "one is missing", Do: "Add it."},
+		Link: "https://page#rights",
+	})
 	require.Equal(t, exitUnhealthy, exitCode(checkVerdict(report)))
 	var out bytes.Buffer
 	printReport(&out, report, as(""))
@@ -57,9 +65,26 @@ func TestCheckOutput(t *testing.T) {
 	const reinstall = "Apply your installation again."
 	report := check.Report{
 		{Check: "kubernetes", Finding: diagnosis.Finding{Verdict: diagnosis.OK, Found: "Kubernetes v1.37.2"}},
-		{Check: "rights", Finding: diagnosis.Finding{Verdict: diagnosis.Failure, Found: "rook-clusterset lacks 2 of its 61 rights: list servicecidrs.networking.k8s.io, update deployments.apps", Do: reinstall}},
-		{Check: "webhook-configuration", Finding: diagnosis.Finding{Verdict: diagnosis.Warning, Found: "no webhook calls /mutate-deployment", Do: reinstall}},
-		{Check: "leader", Finding: diagnosis.Finding{Verdict: diagnosis.Unknown, Found: "read Lease rook-clusterset-exporter: forbidden"}},
+		{
+			Check: "rights",
+			Finding: diagnosis.Finding{
+				Verdict: diagnosis.Failure,
+				Found: "rook-clusterset lacks 2 of its 61 rights: list servicecidrs.networking.k8s.io, update " +
+					"deployments.apps", Do: reinstall,
+			},
+		},
+		{
+			Check: "webhook-configuration",
+			Finding: diagnosis.Finding{
+				Verdict: diagnosis.Warning, Found: "no webhook calls /mutate-deployment", Do: reinstall,
+			},
+		},
+		{
+			Check: "leader",
+			Finding: diagnosis.Finding{
+				Verdict: diagnosis.Unknown, Found: "read Lease rook-clusterset-exporter: forbidden",
+			},
+		},
 	}
 	compareText(t, "check", func(w io.Writer) error { printReport(w, report, as("")); return nil })
 

@@ -20,7 +20,8 @@ import (
 func command(t *testing.T, in string, args ...string) (out, errOut string, err error) {
 	t.Helper()
 	var stdout, stderr bytes.Buffer
-	err = run(t.Context(), "v0.0.0-test", append([]string{"rook-clusterset"}, args...), strings.NewReader(in), &stdout, &stderr)
+	err = run(t.Context(), "v0.0.0-test", append([]string{"rook-clusterset"}, args...), strings.NewReader(in), &stdout,
+		&stderr)
 	return stdout.String(), stderr.String(), err
 }
 
@@ -45,8 +46,10 @@ func TestEveryFlagOfTheManagerIsDocumented(t *testing.T) {
 	help, _, err := command(t, "", "manager", "--help")
 	require.NoError(t, err)
 	for _, flag := range []string{
-		"cluster-id", "global-cidr", "allow-cluster-ip", "dns-server", "hold", "max-held", "orphan-grace", "leader-elect",
-		"webhook-port", "cert-dir", "tls-min-version", "metrics-bind-address", "metrics-secure", "health-probe-bind-address", "log-format", "log-level", "version",
+		"cluster-id", "global-cidr", "allow-cluster-ip", "dns-server", "hold", "max-held", "orphan-grace",
+		"leader-elect",
+		"webhook-port", "cert-dir", "tls-min-version", "metrics-bind-address", "metrics-secure",
+		"health-probe-bind-address", "log-format", "log-level", "version",
 	} {
 		require.Regexp(t, `--`+flag+` .*[a-z]`, help)
 	}
@@ -81,7 +84,10 @@ func TestHelpShowsTheNameOfTheCalledProgram(t *testing.T) {
 
 func TestRequestsAreNotThrottledByTheClient(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "kubeconfig")
-	require.NoError(t, os.WriteFile(file, []byte("clusters: [{name: c, cluster: {server: 'https://127.0.0.1:1'}}]\ncontexts: [{name: c, context: {cluster: c}}]\ncurrent-context: c\n"), 0o600))
+	require.NoError(
+		t, os.WriteFile(file,
+			[]byte("clusters: [{name: c, cluster: {server: 'https://127.0.0.1:1'}}]\ncontexts: [{name: c, context: "+
+				"{cluster: c}}]\ncurrent-context: c\n"), 0o600))
 	set := pflag.NewFlagSet("", pflag.ContinueOnError)
 	flags := newClusterFlags(set)
 	require.NoError(t, set.Set("kubeconfig", file))
@@ -97,8 +103,12 @@ func TestStatusFailsIfADaemonIsNotAtItsGlobalIP(t *testing.T) {
 	require.Error(t, verdict(nil, nil))
 
 	ip := netip.MustParseAddr("242.0.0.10")
-	mon.Export = inventory.Export{Kind: "ServiceExport", Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: inventory.Record{GlobalIP: ip}}
+	mon.Export = inventory.Export{
+		Kind: "ServiceExport", Exists: true, Managed: true, Valid: metav1.ConditionTrue,
+		Record: inventory.Record{GlobalIP: ip},
+	}
 	mon.Deployed, mon.Address, mon.Listed = true, ip, ip
 	require.NoError(t, verdict([]daemonStatus{statusRow(mon)}, nil))
-	require.EqualError(t, verdict([]daemonStatus{statusRow(mon)}, []string{"something is missing"}), "something is missing")
+	require.EqualError(t, verdict([]daemonStatus{statusRow(mon)}, []string{"something is missing"}),
+		"something is missing")
 }

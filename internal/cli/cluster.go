@@ -35,7 +35,8 @@ import (
 // requestTimeout is the default of --request-timeout: admission takes up to 30 s.
 const requestTimeout = 35 * time.Second
 
-// clusterFlags are the flags of kubectl that select a cluster and a namespace. Those of k8s.io/cli-runtime would link kustomize.
+// clusterFlags are the flags of kubectl that select a cluster and a namespace. Those of k8s.io/cli-runtime would link
+// kustomize.
 type clusterFlags struct {
 	config        clientcmd.ClientConfig
 	overrides     *clientcmd.ConfigOverrides
@@ -44,7 +45,8 @@ type clusterFlags struct {
 
 // newClusterFlags adds the flags without -n.
 func newClusterFlags(f *pflag.FlagSet) *clusterFlags {
-	files, overrides := clientcmd.NewDefaultClientConfigLoadingRules(), &clientcmd.ConfigOverrides{ClusterDefaults: clientcmd.ClusterDefaults}
+	files, overrides := clientcmd.NewDefaultClientConfigLoadingRules(),
+		&clientcmd.ConfigOverrides{ClusterDefaults: clientcmd.ClusterDefaults}
 	// Without this, the default server would hide the ServiceAccount of a pod.
 	files.DefaultClientConfig = &clientcmd.DefaultClientConfig
 	names := clientcmd.RecommendedConfigOverrideFlags("")
@@ -57,13 +59,16 @@ func newClusterFlags(f *pflag.FlagSet) *clusterFlags {
 	clientcmd.BindOverrideFlags(overrides, kubectls, names)
 	kubectls.VisitAll(func(flag *pflag.Flag) { flag.Hidden = flag.Name != "kubeconfig" && flag.Name != "context" })
 	f.AddFlagSet(kubectls)
-	return &clusterFlags{config: clientcmd.NewNonInteractiveDeferredLoadingClientConfig(files, overrides), overrides: overrides}
+	return &clusterFlags{
+		config: clientcmd.NewNonInteractiveDeferredLoadingClientConfig(files, overrides), overrides: overrides,
+	}
 }
 
 // newNamespaceFlags adds the flags with -n, and -A for a command that can read all namespaces.
 func newNamespaceFlags(cmd *cobra.Command, version string, all bool) *clusterFlags {
 	c := newClusterFlags(cmd.Flags())
-	cmd.Flags().StringVarP(&c.overrides.Context.Namespace, "namespace", "n", "", "namespace; by default that of the context")
+	cmd.Flags().StringVarP(&c.overrides.Context.Namespace, "namespace", "n", "",
+		"namespace; by default that of the context")
 	if all {
 		cmd.Flags().BoolVarP(&c.allNamespaces, "all-namespaces", "A", false, "all namespaces")
 	}
@@ -73,7 +78,8 @@ func newNamespaceFlags(cmd *cobra.Command, version string, all bool) *clusterFla
 	})
 	completeFlag(cmd, "namespace", func() (names []string) {
 		found := &corev1.NamespaceList{}
-		if connected, err := c.connect(cmd.Context(), version, ""); err == nil && connected.List(cmd.Context(), found) == nil {
+		if connected, err := c.connect(cmd.Context(), version, ""); err == nil &&
+			connected.List(cmd.Context(), found) == nil {
 			for i := range found.Items {
 				names = append(names, found.Items[i].Name)
 			}
@@ -84,7 +90,9 @@ func newNamespaceFlags(cmd *cobra.Command, version string, all bool) *clusterFla
 }
 
 // onCluster makes a command run with a connection to the selected cluster.
-func onCluster(cmd *cobra.Command, version string, all bool, run func(*cobra.Command, connection) error) *cobra.Command {
+func onCluster(
+	cmd *cobra.Command, version string, all bool, run func(*cobra.Command, connection) error,
+) *cobra.Command {
 	cluster := newNamespaceFlags(cmd, version, all)
 	cmd.Args = noArguments
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
@@ -98,9 +106,10 @@ func onCluster(cmd *cobra.Command, version string, all bool, run func(*cobra.Com
 }
 
 func completeFlag(cmd *cobra.Command, flag string, values func() []string) {
-	_ = cmd.RegisterFlagCompletionFunc(flag, func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-		return values(), cobra.ShellCompDirectiveNoFileComp
-	})
+	_ = cmd.RegisterFlagCompletionFunc(flag,
+		func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
+			return values(), cobra.ShellCompDirectiveNoFileComp
+		})
 }
 
 // restConfig returns how to reach the cluster: by the flags, the kubeconfig, or the ServiceAccount of a pod.
@@ -111,7 +120,8 @@ func (c clusterFlags) restConfig(version string) (*rest.Config, error) {
 	}
 	config = rest.CopyConfig(config)
 	config.UserAgent = "rook-clusterset/" + version
-	// The API server limits requests itself. The default of five requests per second would delay the responses of the webhook.
+	// The API server limits requests itself. The default of five requests per second would delay the responses of the
+	// webhook.
 	config.QPS = -1
 	return config, nil
 }
@@ -164,7 +174,8 @@ func unreachable(host string, err error) error {
 	if lookup, failed := errors.AsType[*net.DNSError](err); failed {
 		cause = lookup.Err
 	}
-	return errors.New(reason.Shorten(fmt.Sprintf("cannot use the API server: %s (%s)", cause, host), maxWidth-len("error: ...")))
+	return errors.New(
+		reason.Shorten(fmt.Sprintf("cannot use the API server: %s (%s)", cause, host), maxWidth-len("error: ...")))
 }
 
 type connection struct {
@@ -176,7 +187,8 @@ type connection struct {
 	namespace string
 	// managerNamespace is the namespace of the installation.
 	managerNamespace string
-	// manager is the installed Deployment, and missing is true if there is none. The user may not be allowed to read it.
+	// manager is the installed Deployment, and missing is true if there is none. The user may not be allowed to read
+	// it.
 	manager *appsv1.Deployment
 	missing bool
 	// settings are those of the leader. If they cannot be read, they are the defaults, and settingsErr is the reason.
@@ -199,7 +211,8 @@ func connect(ctx context.Context, api client.Client, dnsServer string) connectio
 	c.missing = apierrors.IsNotFound(err)
 	c.settings, c.settingsErr = manager.PublishedSettings(ctx, c, c.managerNamespace)
 	c.settings.DNSServer = cmp.Or(dnsServer, c.settings.DNSServer)
-	c.resolver = manager.NewResolver(manager.DefaultProvider, c.settings, resolver.Clients{Cached: c.Client, Live: c.Client, Installed: c.installed})
+	c.resolver = manager.NewResolver(manager.DefaultProvider, c.settings,
+		resolver.Clients{Cached: c.Client, Live: c.Client, Installed: c.installed})
 	c.view = view.New(view.Options{
 		Readers:   view.Readers{Cached: c.Client, Live: c.Client, Operators: c.Client, Overrides: c.Client},
 		Installed: c.installed,
@@ -209,8 +222,8 @@ func connect(ctx context.Context, api client.Client, dnsServer string) connectio
 	return c
 }
 
-// findManager returns the namespace of the installation, which the webhook configuration names. If the user cannot read that, it returns
-// the default.
+// findManager returns the namespace of the installation, which the webhook configuration names. If the user cannot read
+// that, it returns the default.
 func findManager(ctx context.Context, c client.Reader) string {
 	configurations := &admissionregistrationv1.MutatingWebhookConfigurationList{}
 	if c.List(ctx, configurations, client.MatchingFields{"metadata.name": certs.WebhookConfigurationName}) != nil {
@@ -234,7 +247,8 @@ func (c connection) settingsNote() string {
 	return fmt.Sprintf("the default settings of the manager are assumed, such as --migrate=true: %v", c.settingsErr)
 }
 
-// requireNamespace returns an error if the namespace does not exist. It ignores other errors, such as a missing permission.
+// requireNamespace returns an error if the namespace does not exist. It ignores other errors, such as a missing
+// permission.
 func requireNamespace(ctx context.Context, c client.Reader, name string) error {
 	if err := c.Get(ctx, client.ObjectKey{Name: name}, &corev1.Namespace{}); apierrors.IsNotFound(err) {
 		return fmt.Errorf("namespace %q not found", name)
@@ -258,5 +272,7 @@ func requireInstall(ctx context.Context, c connection) error {
 	if err == nil && len(configurations.Items) > 0 {
 		return nil
 	}
-	return unhealthyError{errors.New("rook-clusterset is not installed. To install it: kubectl apply -f manifests/install.yaml")}
+	return unhealthyError{
+		errors.New("rook-clusterset is not installed. To install it: kubectl apply -f manifests/install.yaml"),
+	}
 }

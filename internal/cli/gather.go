@@ -40,8 +40,9 @@ func gatherCommand(version string) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "gather",
 		Short: "Write an archive for a bug report",
-		Long: "gather writes an archive with the output of status and check, the events, exports and sources of global IPs, and the logs of " +
-			"rook-clusterset. It reads no Secrets. What cannot be read is listed in errors.json.",
+		Long: "gather writes an archive with the output of status and check, the events, exports and sources of " +
+			"global IPs, and the logs of rook-clusterset. It reads no Secrets. What cannot be read is listed in " +
+			"errors.json.",
 		Example: "  " + called + " gather -n rook-ceph",
 	}
 	cmd.Flags().StringVarP(&file, "filename", "f", "", "name of the new archive; by default rook-clusterset-TIME.zip")
@@ -100,7 +101,8 @@ func (c connection) gather(ctx context.Context, version string, w io.Writer) err
 		}
 	}
 	pods := &corev1.PodList{}
-	if err := c.List(ctx, pods, client.InNamespace(c.managerNamespace), client.MatchingLabels{"app.kubernetes.io/name": v1alpha1.Name}); err != nil {
+	if err := c.List(ctx, pods, client.InNamespace(c.managerNamespace),
+		client.MatchingLabels{"app.kubernetes.io/name": v1alpha1.Name}); err != nil {
 		add("logs", nil, err)
 	}
 	for i := range pods.Items {

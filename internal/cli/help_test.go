@@ -28,7 +28,10 @@ func TestKubectlCompletesThePlugin(t *testing.T) {
 		"status --kubeconfig " + kubeconfig + " --context ": "nowhere\n",
 	} {
 		var out bytes.Buffer
-		require.Zero(t, Main(t.Context(), "", append([]string{"/bin/kubectl_complete-rook_clusterset"}, strings.Split(args, " ")...), nil, &out, io.Discard))
+		require.Zero(
+			t, Main(t.Context(), "",
+				append([]string{"/bin/kubectl_complete-rook_clusterset"}, strings.Split(args, " ")...), nil, &out,
+				io.Discard))
 		require.Contains(t, out.String(), want)
 	}
 }
@@ -62,7 +65,8 @@ func TestUsageErrors(t *testing.T) {
 	} {
 		t.Run(call, func(t *testing.T) {
 			var out, errOut bytes.Buffer
-			code := Main(t.Context(), "", append([]string{"rook-clusterset"}, strings.Fields(call)...), strings.NewReader(""), &out, &errOut)
+			code := Main(t.Context(), "", append([]string{"rook-clusterset"}, strings.Fields(call)...),
+				strings.NewReader(""), &out, &errOut)
 			require.Equal(t, 2, code)
 			require.Empty(t, out.String())
 			require.Equal(t, "error: "+want+"\n", errOut.String())

@@ -22,7 +22,8 @@ import (
 func namespaceNotes(s view.Snapshot) []string {
 	var notes []string
 	if !s.Enabled {
-		if exports := len(inventory.Filter(s.Daemons, func(d inventory.Daemon) bool { return d.Export.Managed })); exports > 0 {
+		if exports := len(
+			inventory.Filter(s.Daemons, func(d inventory.Daemon) bool { return d.Export.Managed })); exports > 0 {
 			notes = append(notes, disabledNote(s.Namespace, exports))
 		} else {
 			notes = append(notes, fmt.Sprintf("namespace %s has no label %s=true", s.Namespace, v1alpha1.EnabledLabel))
@@ -30,11 +31,15 @@ func namespaceNotes(s view.Snapshot) []string {
 	}
 	if s.Cluster != nil {
 		if skip := s.Cluster.SkipReason(); skip.Code != "" {
-			notes = append(notes, fmt.Sprintf("CephCluster %s/%s is skipped: each daemon %s", s.Namespace, s.Cluster.Name, skip))
+			notes = append(notes,
+				fmt.Sprintf("CephCluster %s/%s is skipped: each daemon %s", s.Namespace, s.Cluster.Name, skip))
 		} else if why := s.Cluster.NetworkProblem(); why.Code != "" {
-			notes = append(notes, fmt.Sprintf("CephCluster %s/%s keeps its global IPs, but new OSDs get none: each %s", s.Namespace, s.Cluster.Name, why))
+			notes = append(notes,
+				fmt.Sprintf("CephCluster %s/%s keeps its global IPs, but new OSDs get none: each %s",
+					s.Namespace, s.Cluster.Name, why))
 		} else if why := s.Cluster.PortProblem(); why.Code != "" {
-			notes = append(notes, fmt.Sprintf("CephCluster %s/%s: %s. Remove this setting", s.Namespace, s.Cluster.Name, why.Detail))
+			notes = append(notes,
+				fmt.Sprintf("CephCluster %s/%s: %s. Remove this setting", s.Namespace, s.Cluster.Name, why.Detail))
 		}
 		if invalid := s.Cluster.ServiceMetadata.Invalid; invalid != "" {
 			notes = append(notes, fmt.Sprintf("%s: %s", s.Namespace, invalid))
@@ -48,7 +53,8 @@ func namespaceNotes(s view.Snapshot) []string {
 	return notes
 }
 
-// disabledNotes returns the namespaces that were disabled while daemons are exported there. It needs the right to list all of them.
+// disabledNotes returns the namespaces that were disabled while daemons are exported there. It needs the right to list
+// all of them.
 func disabledNotes(ctx context.Context, v *view.View) []string {
 	exported, err := v.DisabledExports(ctx)
 	if err != nil {
@@ -74,7 +80,8 @@ func tokenLine(cluster inventory.Cluster, rookMemory monlist.RookMemory, daemons
 	if mon, found := inventory.MonWithoutGlobalIP(daemons); found {
 		return fmt.Sprintf("%s contains %s, which is not at its global IP: do not copy it to a peer", secret, mon)
 	}
-	return fmt.Sprintf("%s contains the global IPs of the mons since %s, and can be copied to a peer", secret, rookMemory.TokenCorrectSince.Format(time.RFC3339))
+	return fmt.Sprintf("%s contains the global IPs of the mons since %s, and can be copied to a peer",
+		secret, rookMemory.TokenCorrectSince.Format(time.RFC3339))
 }
 
 // readNamespace returns the state of a namespace for `status` and `plan`.
@@ -82,7 +89,8 @@ func (c connection) readNamespace(ctx context.Context, namespace string) (migrat
 	input, err := migration.ReadInput(ctx, c.view, namespace, manager.MigrationSettings(c.settings), time.Now())
 	if c := input.Cluster; c != nil {
 		// The settings of the manager contain this too, but the user may not be allowed to read them.
-		c.IPv6GlobalIPs = c.IPv6GlobalIPs || slices.ContainsFunc(input.Daemons, func(d inventory.Daemon) bool { return d.Export.GlobalIP.Is6() })
+		c.IPv6GlobalIPs = c.IPv6GlobalIPs ||
+			slices.ContainsFunc(input.Daemons, func(d inventory.Daemon) bool { return d.Export.GlobalIP.Is6() })
 	}
 	return input, err
 }
@@ -103,7 +111,8 @@ func migrationNotes(f migration.Input) []string {
 	return notes
 }
 
-// manualStep returns the command for the next step, or what it has to wait for. Without waiting, the quorum could be lost.
+// manualStep returns the command for the next step, or what it has to wait for. Without waiting, the quorum could be
+// lost.
 func manualStep(f migration.Input) string {
 	f = f.ByHand()
 	plan := migration.MakePlan(f)
@@ -125,12 +134,14 @@ func nextStep(f migration.Input, plan migration.Plan) string {
 	return f.Sentence(plan.Next, plan.Why)
 }
 
-// byHand returns the command with the same effect as the step of the leader. The time makes the value of the annotation a new one.
+// byHand returns the command with the same effect as the step of the leader. The time makes the value of the annotation
+// a new one.
 func byHand(d rook.Daemon, now time.Time) string {
 	if d.Type == rook.Mon {
 		return fmt.Sprintf("kubectl -n %s scale deployment %s --replicas=0", d.Namespace, d.Name())
 	}
-	return fmt.Sprintf("kubectl -n %s annotate deployment %s --overwrite %s=by-hand-%d", d.Namespace, d.Name(), v1alpha1.AskedAnnotation, now.Unix())
+	return fmt.Sprintf("kubectl -n %s annotate deployment %s --overwrite %s=by-hand-%d",
+		d.Namespace, d.Name(), v1alpha1.AskedAnnotation, now.Unix())
 }
 
 func counted(daemons map[rook.Type]int) string {

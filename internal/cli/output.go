@@ -17,7 +17,8 @@ const wide = "wide"
 
 var formats = []string{"json", "yaml", "name", "jsonpath=TEMPLATE", wide}
 
-// outputFlags are the flags of kubectl for the output, without Go templates: they would make the program half as large again.
+// outputFlags are the flags of kubectl for the output, without Go templates: they would make the program half as large
+// again.
 type outputFlags struct {
 	format    string
 	noHeaders bool
@@ -41,10 +42,13 @@ func newOutputFlags(cmd *cobra.Command, format string) *outputFlags {
 func (o *outputFlags) forPeople() bool { return o.format == "" || o.format == wide }
 
 func (o *outputFlags) printer(withNamespace bool) (printers.ResourcePrinter, error) {
-	byFormat := map[string]printers.ResourcePrinter{"json": &printers.JSONPrinter{}, "yaml": &printers.YAMLPrinter{}, "name": &printers.NamePrinter{}}
+	byFormat := map[string]printers.ResourcePrinter{
+		"json": &printers.JSONPrinter{}, "yaml": &printers.YAMLPrinter{}, "name": &printers.NamePrinter{},
+	}
 	switch template, isPath := strings.CutPrefix(o.format, "jsonpath="); {
 	case o.forPeople():
-		return printers.NewTablePrinter(printers.PrintOptions{NoHeaders: o.noHeaders, Wide: o.format == wide, WithNamespace: withNamespace}), nil
+		return printers.NewTablePrinter(
+			printers.PrintOptions{NoHeaders: o.noHeaders, Wide: o.format == wide, WithNamespace: withNamespace}), nil
 	case byFormat[o.format] != nil:
 		return byFormat[o.format], nil
 	case isPath && template != "":

@@ -28,9 +28,12 @@ func peerSecretCommand(version string) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "peer-secret {--pool POOL | --filesystem NAME}",
 		Short: "Print the Secret with the peer token of a pool or file system for the peer cluster",
-		Long: "peer-secret waits until Rook's peer token contains the global IPs of the mons, and prints it as a Secret for the peer cluster. " +
-			"Add the name of the Secret to spec.mirroring.peers.secretNames of the pool or file system there. The Secret contains a key of Ceph.",
-		Example: "  " + called + " peer-secret --context east -n rook-ceph --pool replicapool | \\\n    kubectl --context west -n rook-ceph apply -f -",
+		Long: "peer-secret waits until Rook's peer token contains the global IPs of the mons, and prints it as a " +
+			"Secret for the peer cluster. Add the name of the Secret to spec.mirroring.peers.secretNames of the pool " +
+			"or file system there. The Secret contains a key of Ceph.",
+		Example: "  " + called +
+			" peer-secret --context east -n rook-ceph --pool replicapool | \\\n    kubectl --context west -n " +
+			"rook-ceph apply -f -",
 	}
 	output := newOutputFlags(cmd, "yaml")
 	cmd.Flags().StringVar(&pool, "pool", "", "name of the pool to mirror, which is the same in both clusters")
@@ -73,12 +76,16 @@ func (c connection) peerSecret(ctx context.Context, what mirrored) (*corev1.Secr
 	}
 	if m.ClusterID == "" {
 		// Two peers of a cluster would get the same name.
-		return nil, errors.New("the name of the Secret needs the ID of this cluster, which is unknown. Set --cluster-id in the Deployment rook-clusterset")
+		return nil,
+			errors.New("the name of the Secret needs the ID of this cluster, which is unknown. Set --cluster-id in " +
+				"the Deployment rook-clusterset")
 	}
-	tokenName, prefix, corrected := monlist.PeerTokenName(input.Cluster.Name), monlist.PeerTokenName(m.ClusterID), "Rook reconciles"
+	tokenName, prefix, corrected := monlist.PeerTokenName(input.Cluster.Name), monlist.PeerTokenName(m.ClusterID),
+		"Rook reconciles"
 	if what.key == "fs" {
 		// The mgr writes the mon_host of its last start into this token.
-		tokenName, prefix, corrected = "fs-peer-token-"+what.name, "fs-peer-token-"+m.ClusterID, "you restart the mgrs, and then Rook's operator"
+		tokenName, prefix, corrected = "fs-peer-token-"+what.name, "fs-peer-token-"+m.ClusterID,
+			"you restart the mgrs, and then Rook's operator"
 	}
 	stored := &corev1.Secret{}
 	err = c.Get(ctx, client.ObjectKey{Namespace: c.namespace, Name: tokenName}, stored)
@@ -107,13 +114,19 @@ func (c connection) peerSecret(ctx context.Context, what mirrored) (*corev1.Secr
 		}
 	}
 	if len(mons) > 0 {
-		return nil, unhealthyError{fmt.Errorf("peer token %s has %s, which is not the global IP of a mon, until %s", stored.Name, mons[0], corrected)}
+		return nil, unhealthyError{
+			fmt.Errorf("peer token %s has %s, which is not the global IP of a mon, until %s",
+				stored.Name, mons[0], corrected),
+		}
 	}
 	if len(missing) > 0 {
-		return nil, unhealthyError{fmt.Errorf("the mon_host of peer token %s lacks %s until %s", stored.Name, strings.Join(missing, ", "), corrected)}
+		return nil, unhealthyError{
+			fmt.Errorf("the mon_host of peer token %s lacks %s until %s",
+				stored.Name, strings.Join(missing, ", "), corrected),
+		}
 	}
-	// The name differs from that of the stored Secret, because the peer can have its own token under that name. Rook only notices changes
-	// of the Secret of a pool if its name contains "cluster-peer-token".
+	// The name differs from that of the stored Secret, because the peer can have its own token under that name. Rook
+	// only notices changes of the Secret of a pool if its name contains "cluster-peer-token".
 	name := strings.ReplaceAll(strings.ToLower(prefix+"-"+what.name), "_", "-")
 	return &corev1.Secret{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"}, ObjectMeta: metav1.ObjectMeta{Name: name},

@@ -23,10 +23,12 @@ import (
 
 // peerToken returns a peer token with one mon, as Rook writes it.
 func peerToken(mon string) *corev1.Secret {
-	token := base64.StdEncoding.EncodeToString([]byte(`{"fsid":"c9a1","client_id":"rbd-mirror-peer","key":"c2VjcmV0","mon_host":"` + mon + `:6789"}`))
+	token := base64.StdEncoding.EncodeToString(
+		[]byte(`{"fsid":"c9a1","client_id":"rbd-mirror-peer","key":"c2VjcmV0","mon_host":"` + mon + `:6789"}`))
 	return &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: "cluster-peer-token-my-cluster"},
-		Type:       "kubernetes.io/rook", Data: map[string][]byte{"token": []byte(token), "cluster": []byte("my-cluster")},
+		Type:       "kubernetes.io/rook",
+		Data:       map[string][]byte{"token": []byte(token), "cluster": []byte("my-cluster")},
 	}
 }
 
@@ -47,7 +49,8 @@ func TestPeerSecretNeedsATokenWithGlobalIPs(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, map[string][]byte{"token": right.Data["token"], "pool": []byte("Replica_Pool")}, secret.Data)
 	require.Equal(t, right.Type, secret.Type)
-	require.Equal(t, "cluster-peer-token-east-replica-pool", secret.Name, "a valid name, which is not that of the peer's own token")
+	require.Equal(t, "cluster-peer-token-east-replica-pool", secret.Name,
+		"a valid name, which is not that of the peer's own token")
 
 	secret.Data["token"] = []byte("token")
 	compareText(t, "peer-secret", func(w io.Writer) error {
@@ -89,7 +92,9 @@ func TestPeerSecretNeedsATokenWithGlobalIPs(t *testing.T) {
 
 func TestGatherWritesNoSecrets(t *testing.T) {
 	secret := peerToken(globalIP)
-	c := connect(t.Context(), daemonObjects{export: exported(nil), valid: "True", advertised: globalIP, listed: globalIP}.stored(t, secret), "")
+	c := connect(t.Context(),
+		daemonObjects{export: exported(nil), valid: "True", advertised: globalIP, listed: globalIP}.stored(t, secret),
+		"")
 	c.namespace, c.clients, c.kubernetes = "rook-ceph", fake.NewClientset(), &version.Info{}
 	var written bytes.Buffer
 	require.NoError(t, c.gather(t.Context(), "v1", &written))
@@ -103,7 +108,8 @@ func TestGatherWritesNoSecrets(t *testing.T) {
 		require.NoError(t, err)
 		files[file.Name] = string(text)
 		require.NotContains(t, string(text), string(secret.Data["token"]))
-		require.NotContains(t, string(text), base64.StdEncoding.EncodeToString(secret.Data["token"]), "a Secret in JSON")
+		require.NotContains(t, string(text), base64.StdEncoding.EncodeToString(secret.Data["token"]),
+			"a Secret in JSON")
 	}
 	compareGolden(t, "gather", []byte(strings.Join(slices.Sorted(maps.Keys(files)), "\n")+"\n"))
 	require.Contains(t, files["rook-clusterset/status.json"], globalIP)

@@ -23,8 +23,9 @@ func planCommand(version string) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "plan",
 		Short: "Show how an existing cluster would be migrated to global IPs",
-		Long: "plan prints which mons and OSDs would be migrated, in which order, what blocks them, how long it takes, what clients notice, " +
-			"and how to start and to pause the migration. It also works for a namespace that is not enabled, and changes nothing.",
+		Long: "plan prints which mons and OSDs would be migrated, in which order, what blocks them, how long it " +
+			"takes, what clients notice, and how to start and to pause the migration. It also works for a namespace " +
+			"that is not enabled, and changes nothing.",
 		Example: "  " + called + " plan -n rook-ceph",
 	}
 	output := newOutputFlags(cmd, "")
@@ -58,7 +59,8 @@ func (c connection) planInput(ctx context.Context, namespace string) (migration.
 		if err := requireNamespace(ctx, c, namespace); err != nil {
 			return migration.Input{}, err
 		}
-		return migration.Input{}, fmt.Errorf("no CephCluster was found in namespace %s: select another one with -n", namespace)
+		return migration.Input{}, fmt.Errorf("no CephCluster was found in namespace %s: select another one with -n",
+			namespace)
 	}
 	if m, err := c.resolver.Membership(ctx); !input.Enabled && (err != nil || input.Cluster.AcceptsAny(m.GlobalCIDRs)) {
 		// The addresses that afterEnabling assumes are in no network.
@@ -67,7 +69,8 @@ func (c connection) planInput(ctx context.Context, namespace string) (migration.
 	return input, nil
 }
 
-// printPlans prints the migration of each CephCluster. For a namespace that is not enabled, it prints what would happen after enabling it.
+// printPlans prints the migration of each CephCluster. For a namespace that is not enabled, it prints what would happen
+// after enabling it.
 func printPlans(w io.Writer, output *outputFlags, all []migration.Input) error {
 	items, rows := []map[string]any{}, &metav1.Table{}
 	for _, f := range all {
@@ -84,12 +87,16 @@ func printPlans(w io.Writer, output *outputFlags, all []migration.Input) error {
 		if !output.forPeople() {
 			rows.Rows = append(rows.Rows, table.Rows...)
 			items = append(items, map[string]any{
-				"namespace": f.Namespace, "cluster": f.Cluster.Name, "enabled": enabled, "now": now, "atLeast": plan.AtLeast.String(), "daemons": records(table),
+				"namespace": f.Namespace, "cluster": f.Cluster.Name, "enabled": enabled, "now": now,
+				"atLeast": plan.AtLeast.String(), "daemons": records(table),
 			})
 			continue
 		}
 		if !output.noHeaders {
-			printText(w, "", fmt.Sprintf("CephCluster %s/%s, Rook %s, Ceph %s", f.Namespace, f.Cluster.Name, cmp.Or(f.Cluster.RookVersion, "of unknown version"), cmp.Or(f.Cluster.CephVersion, "of unknown version")))
+			printText(w, "",
+				fmt.Sprintf("CephCluster %s/%s, Rook %s, Ceph %s", f.Namespace, f.Cluster.Name,
+					cmp.Or(f.Cluster.RookVersion, "of unknown version"),
+					cmp.Or(f.Cluster.CephVersion, "of unknown version")))
 		}
 		if more, err := output.print(w, nil, table, false); err != nil {
 			return err
@@ -102,7 +109,9 @@ func printPlans(w io.Writer, output *outputFlags, all []migration.Input) error {
 		}
 		printText(w, "", now+".")
 		if len(plan.Daemons) > 0 {
-			printText(w, "How long: ", fmt.Sprintf("at least %s if nothing blocks it.%s", plan.AtLeast.Round(time.Minute), aboutReconciles(f, plan)))
+			printText(w, "How long: ",
+				fmt.Sprintf("at least %s if nothing blocks it.%s",
+					plan.AtLeast.Round(time.Minute), aboutReconciles(f, plan)))
 			printEffects(w, f, plan)
 			printMigrationCommands(w, f, enabled)
 		}
@@ -120,7 +129,10 @@ func afterEnabling(f migration.Input) migration.Input {
 	f.Daemons = slices.Clone(f.Daemons)
 	for i := range f.Daemons {
 		if d := &f.Daemons[i]; !d.Export.Exists {
-			d.Export = inventory.Export{Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: inventory.Record{GlobalIP: netip.IPv4Unspecified()}}
+			d.Export = inventory.Export{
+				Exists: true, Managed: true, Valid: metav1.ConditionTrue,
+				Record: inventory.Record{GlobalIP: netip.IPv4Unspecified()},
+			}
 		}
 	}
 	return f
@@ -144,7 +156,9 @@ func planTable(daemons []migration.Planned) (*metav1.Table, []finding) {
 		if m.BlockedBy.Code != "" {
 			blocked = append(blocked, finding{string(m.BlockedBy.Code), m.Daemon.String(), m.BlockedBy.String()})
 		}
-		table.Rows = append(table.Rows, newRow(daemonKind, m.Daemon.Namespace, m.Daemon.Name(), m.Daemon.Name(), from, to, how, string(m.BlockedBy.Code)))
+		table.Rows = append(table.Rows,
+			newRow(daemonKind, m.Daemon.Namespace, m.Daemon.Name(), m.Daemon.Name(), from, to, how,
+				string(m.BlockedBy.Code)))
 	}
 	return table, blocked
 }
@@ -159,26 +173,33 @@ func printMigrationCommands(w io.Writer, f migration.Input, enabled bool) {
 		fmt.Fprintf(w, "  kubectl annotate ns %s %s-\n", f.Namespace, v1alpha1.MigrateKey)
 		fmt.Fprintf(w, "  kubectl label ns %s %s-\n", f.Namespace, v1alpha1.MigrateKey)
 	}
-	fmt.Fprintf(w, "To pause it after the current step:\n  kubectl annotate ns %s --overwrite %s=%s\n", f.Namespace, v1alpha1.MigrateKey, v1alpha1.MigratePaused)
+	fmt.Fprintf(w, "To pause it after the current step:\n  kubectl annotate ns %s --overwrite %s=%s\n",
+		f.Namespace, v1alpha1.MigrateKey, v1alpha1.MigratePaused)
 }
 
 func printEffects(w io.Writer, f migration.Input, plan migration.Plan) {
 	daemons := plan.Count()
 	if daemons[rook.Mon] > 0 {
-		printText(w, "Mons: ", fmt.Sprintf("Rook replaces a mon %s after it was stopped (spec.healthCheck.daemonHealth.mon.timeout, or "+
-			"ROOK_MON_OUT_TIMEOUT of its operator). If the mon is not replaced %s later, it is started again. The other mons keep the quorum, so "+
-			"clients continue. Ceph reports MON_DOWN, so silence alerts for it. Clients outside of the cluster that are configured with ClusterIPs "+
-			"of mons need the global IPs afterwards.", f.Failover.Timeout, f.Settings.Slack))
+		printText(w, "Mons: ",
+			fmt.Sprintf("Rook replaces a mon %s after it was stopped (spec.healthCheck.daemonHealth.mon.timeout, or "+
+				"ROOK_MON_OUT_TIMEOUT of its operator). If the mon is not replaced %s later, it is started again. The "+
+				"other mons keep the quorum, so clients continue. Ceph reports MON_DOWN, so silence alerts for it. "+
+				"Clients outside of the cluster that are configured with ClusterIPs of mons need the global IPs "+
+				"afterwards.", f.Failover.Timeout, f.Settings.Slack))
 	}
 	if daemons[rook.Mon] > 0 && f.Failover.Stretch {
-		printText(w, "Stretch cluster: ", "While a mon is stopped, the loss of a site can cost the quorum. Do no maintenance on a site meanwhile.")
+		printText(w, "Stretch cluster: ",
+			"While a mon is stopped, the loss of a site can cost the quorum. Do no maintenance on a site meanwhile.")
 	}
 	if daemons[rook.OSD] > 0 {
-		printText(w, "OSDs: ", "One restarts at a time. Reads and writes of its primary PGs pause until another OSD takes over, as at any restart. "+
-			"Ceph reports OSD_DOWN and PG_DEGRADED meanwhile.")
+		printText(w, "OSDs: ",
+			"One restarts at a time. Reads and writes of its primary PGs pause until another OSD takes over, as at "+
+				"any restart. Ceph reports OSD_DOWN and PG_DEGRADED meanwhile.")
 	}
 	if daemons[rook.MDS] > 0 {
-		printText(w, "MDS daemons: ", "One restarts at a time. Its file system pauses until a standby takes over, or without one, until it runs again.")
+		printText(w, "MDS daemons: ",
+			"One restarts at a time. Its file system pauses until a standby takes over, or without one, until it "+
+				"runs again.")
 	}
 }
 

@@ -30,19 +30,33 @@ func runningCluster() migration.Input {
 	f := migration.Input{
 		Snapshot: view.Snapshot{
 			Namespace: "rook-ceph", Enabled: true,
-			Cluster:  &inventory.Cluster{Namespace: "rook-ceph", Name: "my-cluster", Phase: "Ready", CephVersion: "20.2.4-0", RookVersion: "v1.20.6", MonCount: 3},
+			Cluster: &inventory.Cluster{
+				Namespace: "rook-ceph", Name: "my-cluster", Phase: "Ready", CephVersion: "20.2.4-0",
+				RookVersion: "v1.20.6", MonCount: 3,
+			},
 			Health:   rook.Health{Status: "HEALTH_OK", Checked: now.Add(-time.Minute), Mons: 3},
 			Failover: inventory.Failover{Timeout: 10 * time.Minute, Interval: 45 * time.Second},
 			List:     monlist.Summary{Mons: 3},
 		},
 		Settings: migration.DefaultSettings, Now: now,
 	}
-	for i, d := range []rook.Daemon{{Type: rook.Mon, ID: "a"}, {Type: rook.Mon, ID: "b"}, {Type: rook.Mon, ID: "c"}, {Type: rook.OSD, ID: "0"}, {Type: rook.OSD, ID: "1"}} {
+	for i, d := range []rook.Daemon{
+		{Type: rook.Mon, ID: "a"},
+		{Type: rook.Mon, ID: "b"},
+		{Type: rook.Mon, ID: "c"},
+		{Type: rook.OSD, ID: "0"},
+		{Type: rook.OSD, ID: "1"},
+	} {
 		d.Namespace, d.Cluster = "rook-ceph", "my-cluster"
 		facts := inventory.Daemon{
 			Daemon: d, Deployed: true,
-			Export:  inventory.Export{Kind: "ServiceExport", Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: inventory.Record{GlobalIP: netip.AddrFrom4([4]byte{242, 0, 0, byte(i + 1)})}},
-			Rollout: inventory.Rollout{Replicas: 1, Generation: 1, Available: true, AvailableSince: now.Add(-time.Hour)},
+			Export: inventory.Export{
+				Kind: "ServiceExport", Exists: true, Managed: true, Valid: metav1.ConditionTrue,
+				Record: inventory.Record{GlobalIP: netip.AddrFrom4([4]byte{242, 0, 0, byte(i + 1)})},
+			},
+			Rollout: inventory.Rollout{
+				Replicas: 1, Generation: 1, Available: true, AvailableSince: now.Add(-time.Hour),
+			},
 		}
 		if d.Type == rook.Mon {
 			facts.Address = netip.AddrFrom4([4]byte{10, 96, 0, byte(i + 1)})
@@ -74,12 +88,16 @@ func TestPlanOutput(t *testing.T) {
 				f.Daemons[i].Export = inventory.Export{}
 			}
 		},
-		"stretch-cluster-under-old-rook": func(f *migration.Input) { f.Failover.Stretch, f.Cluster.RookVersion = true, "v1.15.5" },
-		"two-mons":                       func(f *migration.Input) { f.Cluster.MonCount = 2; f.Daemons = f.Daemons[1:] },
-		"mon-down":                       func(f *migration.Input) { f.Health.Status, f.Health.Checks = "HEALTH_WARN", []string{"MON_DOWN"} },
-		"paused":                         func(f *migration.Input) { f.NamespaceSettings.Migrate = "pause" },
+		"stretch-cluster-under-old-rook": func(f *migration.Input) {
+			f.Failover.Stretch, f.Cluster.RookVersion = true, "v1.15.5"
+		},
+		"two-mons": func(f *migration.Input) { f.Cluster.MonCount = 2; f.Daemons = f.Daemons[1:] },
+		"mon-down": func(f *migration.Input) { f.Health.Status, f.Health.Checks = "HEALTH_WARN", []string{"MON_DOWN"} },
+		"paused":   func(f *migration.Input) { f.NamespaceSettings.Migrate = "pause" },
 		"mon-being-replaced": func(f *migration.Input) {
-			f.Daemons[0].Export.Migration = inventory.Migration{Since: f.Now.Add(-time.Minute), Generation: 1, Newest: "c"}
+			f.Daemons[0].Export.Migration = inventory.Migration{
+				Since: f.Now.Add(-time.Minute), Generation: 1, Newest: "c",
+			}
 			f.Daemons[0].Rollout = inventory.Rollout{Generation: 2}
 		},
 		"an-export-that-is-not-valid": func(f *migration.Input) {
@@ -131,16 +149,20 @@ func TestStatusReportsTheRemainingMigration(t *testing.T) {
 		`rook-ceph: mon "a" is next, after the cluster has been healthy for a while`,
 	}, migrationNotes(f))
 	f.NamespaceSettings.Migrate = "false"
-	require.Equal(t, "rook-ceph: to do it by hand: kubectl -n rook-ceph scale deployment rook-ceph-mon-a --replicas=0", migrationNotes(f)[2])
+	require.Equal(t, "rook-ceph: to do it by hand: kubectl -n rook-ceph scale deployment rook-ceph-mon-a --replicas=0",
+		migrationNotes(f)[2])
 	f.Daemons = f.Daemons[4:]
 	require.Equal(t, []string{
 		"rook-ceph: 0 mons and 1 OSD remain to be migrated to global IPs",
-		`rook-ceph: osd "1" is not migrated, because migration is disabled (rook-clusterset.io/migrate on the namespace is false)`,
-		"rook-ceph: to do it by hand: kubectl -n rook-ceph annotate deployment rook-ceph-osd-1 --overwrite rook-clusterset.io/asked=by-hand-1795608000",
+		`rook-ceph: osd "1" is not migrated, because migration is disabled (rook-clusterset.io/migrate on the ` +
+			`namespace is false)`,
+		"rook-ceph: to do it by hand: kubectl -n rook-ceph annotate deployment rook-ceph-osd-1 --overwrite " +
+			"rook-clusterset.io/asked=by-hand-1795608000",
 	}, migrationNotes(f))
 	f.Daemons = nil
 	require.Empty(t, migrationNotes(f))
-	require.Equal(t, "0 mons and 1 OSD and 2 MDS daemons and 1 mgr", counted(map[rook.Type]int{rook.OSD: 1, rook.MDS: 2, rook.Mgr: 1}))
+	require.Equal(t, "0 mons and 1 OSD and 2 MDS daemons and 1 mgr",
+		counted(map[rook.Type]int{rook.OSD: 1, rook.MDS: 2, rook.Mgr: 1}))
 }
 
 func TestStatusShowsNoCommandThatWouldLoseTheQuorum(t *testing.T) {
@@ -151,7 +173,10 @@ func TestStatusShowsNoCommandThatWouldLoseTheQuorum(t *testing.T) {
 		"with two mons": {func(f *migration.Input) {
 			f.Cluster.MonCount, f.Daemons, f.List.Mons, f.Health.Mons = 2, f.Daemons[1:], 2, 2
 		}, "spec.mon.count is 2"},
-		"with a mon down":    {func(f *migration.Input) { f.Health.Status, f.Health.Checks = "HEALTH_WARN", []string{"MON_DOWN"} }, "MON_DOWN"},
+		"with a mon down": {
+			func(f *migration.Input) { f.Health.Status, f.Health.Checks = "HEALTH_WARN", []string{"MON_DOWN"} },
+			"MON_DOWN",
+		},
 		"without a failover": {func(f *migration.Input) { f.Failover.Off = true }, "healthCheck"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -30,8 +30,8 @@ func probeCommand(version string) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "probe [--token-file FILE | --status FILE | ADDRESS...]",
 		Short: "Show whether this cluster reaches the mons and OSDs of another",
-		Long: "Run probe in the peer cluster. It connects to each mon and OSD of the other cluster and speaks Ceph's protocol up to the " +
-			"authentication. It needs no key and no rights, and changes nothing.\n" +
+		Long: "Run probe in the peer cluster. It connects to each mon and OSD of the other cluster and speaks Ceph's " +
+			"protocol up to the authentication. It needs no key and no rights, and changes nothing.\n" +
 			"ADDRESS is mon=IP, osd=IP, mds=IP, mgr=IP, IP or IP:PORT. FILE may be - for the standard input.\n" +
 			"With --in-cluster, it runs in a temporary pod of the cluster that kubectl's flags select.\n" +
 			"The exit code is 0 if all daemons can be used, 1 if one cannot, and 2 if the result is unknown.",
@@ -71,16 +71,24 @@ func probeCommand(version string) *cobra.Command {
 			return probeVerdict(findings)
 		},
 	}
-	cmd.Flags().StringVar(&flags.tokenFile, "token-file", "", "file with the bootstrap peer token of the other cluster; its key is not read")
-	cmd.Flags().StringVar(&flags.statusFile, "status", "", "file with the output of rook-clusterset status -o json in the other cluster")
-	cmd.Flags().StringSliceVar(&flags.globalCIDRs, "global-cidr", nil, "range of this cluster's global IPs, which daemons should see as the source address")
+	cmd.Flags().StringVar(&flags.tokenFile, "token-file", "",
+		"file with the bootstrap peer token of the other cluster; its key is not read")
+	cmd.Flags().StringVar(&flags.statusFile, "status", "",
+		"file with the output of rook-clusterset status -o json in the other cluster")
+	cmd.Flags().StringSliceVar(&flags.globalCIDRs, "global-cidr", nil,
+		"range of this cluster's global IPs, which daemons should see as the source address")
 	cmd.Flags().DurationVar(&flags.timeout, "timeout", 5*time.Second, "time limit for each step of a connection")
 	flags.output = newOutputFlags(cmd, "")
 	flags.cluster = newNamespaceFlags(cmd, version, false)
-	cmd.Flags().Lookup("namespace").Usage = "namespace of that pod: use that of rbd-mirror, because namespaces can have different global egress IPs"
-	cmd.Flags().BoolVar(&flags.inCluster, "in-cluster", false, "probe from a pod in the cluster, and remove it; needs the right to create, get and delete pods and to get pods/log")
-	cmd.Flags().StringVar(&flags.image, "image", "", "image of that pod; by default that of the rook-clusterset in the cluster, else that of this release")
-	cmd.Flags().DurationVar(&flags.podTimeout, "pod-timeout", 3*time.Minute, "time limit for that pod, with the time to pull its image")
+	cmd.Flags().Lookup("namespace").
+		Usage = "namespace of that pod: use that of rbd-mirror, because namespaces can have different global egress IPs"
+	cmd.Flags().BoolVar(&flags.inCluster, "in-cluster", false,
+		"probe from a pod in the cluster, and remove it; needs the right to create, get and delete pods and to get "+
+			"pods/log")
+	cmd.Flags().StringVar(&flags.image, "image", "",
+		"image of that pod; by default that of the rook-clusterset in the cluster, else that of this release")
+	cmd.Flags().DurationVar(&flags.podTimeout, "pod-timeout", 3*time.Minute,
+		"time limit for that pod, with the time to pull its image")
 	return cmd
 }
 
@@ -117,7 +125,10 @@ func printProbe(w io.Writer, findings []probe.Finding, output *outputFlags) erro
 		table.Rows = append(table.Rows, newRow("v1 Daemon", "", f.Address,
 			f.Daemon, f.Address, f.Advertised, f.SeenAs, string(f.Verdict), f.Protocol, f.Entity))
 		if f.Level != probe.LevelOK {
-			problems = append(problems, finding{string(f.Verdict), f.Daemon + " " + f.Address, fmt.Sprintf("(%s): %s; %s", f.Level, f.Description, f.Do)})
+			problems = append(problems, finding{
+				string(f.Verdict), f.Daemon + " " + f.Address,
+				fmt.Sprintf("(%s): %s; %s", f.Level, f.Description, f.Do),
+			})
 		}
 	}
 	if more, err := output.print(w, append([]probe.Finding{}, findings...), table, false); !more {

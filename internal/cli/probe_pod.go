@@ -24,8 +24,8 @@ import (
 )
 
 const (
-	// probeName is the prefix of the pod's name, and its label. With the label of the manager, the pod would be an endpoint of the
-	// webhook.
+	// probeName is the prefix of the pod's name, and its label. With the label of the manager, the pod would be an
+	// endpoint of the webhook.
 	probeName   = "rook-clusterset-probe"
 	podInterval = time.Second
 	// removalTimeout bounds the removal of the pod, also when the command is interrupted.
@@ -37,7 +37,9 @@ const (
 // probePod returns the pod that probes. It has no token, no rights and no privileges, and ends by itself.
 func probePod(namespace, name, image string, args []string, deadline time.Duration) *corev1.Pod {
 	return &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name, Labels: map[string]string{"app.kubernetes.io/name": probeName}},
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: namespace, Name: name, Labels: map[string]string{"app.kubernetes.io/name": probeName},
+		},
 		Spec: corev1.PodSpec{
 			RestartPolicy:                 corev1.RestartPolicyNever,
 			ActiveDeadlineSeconds:         new(int64(deadline.Seconds())),
@@ -52,8 +54,11 @@ func probePod(namespace, name, image string, args []string, deadline time.Durati
 			Containers: []corev1.Container{{
 				Name: "probe", Image: image, ImagePullPolicy: corev1.PullIfNotPresent, Args: args,
 				Resources: corev1.ResourceRequirements{
-					Requests: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("10m"), corev1.ResourceMemory: resource.MustParse("32Mi")},
-					Limits:   corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("128Mi")},
+					Requests: corev1.ResourceList{
+						corev1.ResourceCPU:    resource.MustParse("10m"),
+						corev1.ResourceMemory: resource.MustParse("32Mi"),
+					},
+					Limits: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("128Mi")},
 				},
 				SecurityContext: &corev1.SecurityContext{
 					AllowPrivilegeEscalation: new(false),
@@ -65,7 +70,9 @@ func probePod(namespace, name, image string, args []string, deadline time.Durati
 	}
 }
 
-func (f probeFlags) runPod(ctx context.Context, version string, addresses []string, errOut io.Writer) ([]probe.Finding, error) {
+func (f probeFlags) runPod(
+	ctx context.Context, version string, addresses []string, errOut io.Writer,
+) ([]probe.Finding, error) {
 	connected, err := f.cluster.connect(ctx, version, "")
 	if err != nil {
 		return nil, err
@@ -88,8 +95,8 @@ func (f probeFlags) runPod(ctx context.Context, version string, addresses []stri
 	return found, nil
 }
 
-// onlyJSON returns the lines of a log that belong to indented JSON. The log of a pod also has the standard error, in any order, and the
-// probe prints a line there if a connection fails.
+// onlyJSON returns the lines of a log that belong to indented JSON. The log of a pod also has the standard error, in
+// any order, and the probe prints a line there if a connection fails.
 func onlyJSON(log []byte) []byte {
 	var kept []byte
 	for line := range bytes.Lines(log) {
@@ -101,7 +108,9 @@ func onlyJSON(log []byte) []byte {
 }
 
 // outputOf runs a pod until it ends, returns its output, and always deletes it.
-func outputOf(ctx context.Context, clients kubernetes.Interface, pod *corev1.Pod, timeout time.Duration, errOut io.Writer) (text []byte, err error) {
+func outputOf(
+	ctx context.Context, clients kubernetes.Interface, pod *corev1.Pod, timeout time.Duration, errOut io.Writer,
+) (text []byte, err error) {
 	name := pod.Namespace + "/" + pod.Name
 	// The pod can exist although its creation was interrupted.
 	defer func() { err = errors.Join(err, remove(context.WithoutCancel(ctx), clients, pod)) }()
@@ -137,7 +146,9 @@ func outputOf(ctx context.Context, clients kubernetes.Interface, pod *corev1.Pod
 }
 
 // hopeless are reasons for which a container will never start.
-var hopeless = []string{"ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull", "CreateContainerConfigError", "CreateContainerError"}
+var hopeless = []string{
+	"ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull", "CreateContainerConfigError", "CreateContainerError",
+}
 
 // progressOf returns whether a pod has ended with output, or what it waits for. An error means that it cannot run.
 func progressOf(pod *corev1.Pod) (ended bool, waiting string, err error) {
@@ -145,7 +156,8 @@ func progressOf(pod *corev1.Pod) (ended bool, waiting string, err error) {
 		state := pod.Status.ContainerStatuses[i].State
 		switch {
 		case state.Terminated != nil && state.Terminated.Reason == "StartError":
-			return false, "", fmt.Errorf("it cannot start (%s); give another image with --image", state.Terminated.Message)
+			return false, "", fmt.Errorf("it cannot start (%s); give another image with --image",
+				state.Terminated.Message)
 		case state.Terminated != nil && pod.Status.Reason == "":
 			return true, "", nil
 		case state.Waiting != nil && state.Waiting.Reason != "":
@@ -156,7 +168,8 @@ func progressOf(pod *corev1.Pod) (ended bool, waiting string, err error) {
 		}
 	}
 	if pod.Status.Phase == corev1.PodFailed {
-		return false, "", fmt.Errorf("it failed: %s", cmp.Or(pod.Status.Message, pod.Status.Reason, "no reason is given"))
+		return false, "", fmt.Errorf("it failed: %s",
+			cmp.Or(pod.Status.Message, pod.Status.Reason, "no reason is given"))
 	}
 	for _, condition := range pod.Status.Conditions {
 		if waiting == "" && condition.Status == corev1.ConditionFalse && condition.Message != "" {
@@ -171,7 +184,8 @@ func remove(ctx context.Context, clients kubernetes.Interface, pod *corev1.Pod) 
 	defer cancel()
 	err := clients.CoreV1().Pods(pod.Namespace).Delete(ctx, pod.Name, metav1.DeleteOptions{})
 	if err != nil && !apierrors.IsNotFound(err) {
-		return fmt.Errorf("pod %[1]s/%[2]s is left (%[3]w): kubectl -n %[1]s delete pod %[2]s", pod.Namespace, pod.Name, err)
+		return fmt.Errorf("pod %[1]s/%[2]s is left (%[3]w): kubectl -n %[1]s delete pod %[2]s",
+			pod.Namespace, pod.Name, err)
 	}
 	return nil
 }

@@ -36,27 +36,42 @@ func TestProgressOfAPodIsReported(t *testing.T) {
 		return corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: why, Message: message}}
 	}
 	ended := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 1, Reason: "Error"}}
-	cannotStart := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 128, Reason: "StartError", Message: "exec format error"}}
+	cannotStart := corev1.ContainerState{
+		Terminated: &corev1.ContainerStateTerminated{ExitCode: 128, Reason: "StartError", Message: "exec format error"},
+	}
 	unschedulable := podIn(corev1.PodPending)
-	unschedulable.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Message: "0/3 nodes are available"}}
+	unschedulable.Status.Conditions = []corev1.PodCondition{
+		{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Message: "0/3 nodes are available"},
+	}
 	late := podIn(corev1.PodFailed, ended)
-	late.Status.Reason, late.Status.Message = "DeadlineExceeded", "Pod was active on the node longer than the specified deadline"
+	late.Status.Reason, late.Status.Message = "DeadlineExceeded",
+		"Pod was active on the node longer than the specified deadline"
 	for name, c := range map[string]struct {
 		pod     *corev1.Pod
 		ended   bool
 		waiting string
 		err     string
 	}{
-		"the pod is new":                         {podIn(corev1.PodPending), false, "its phase is Pending", ""},
-		"no node is available":                   {unschedulable, false, "0/3 nodes are available", ""},
-		"the image is being pulled":              {podIn(corev1.PodPending, waits("ContainerCreating", "")), false, "ContainerCreating: ", ""},
-		"the first pull of the image has failed": {podIn(corev1.PodPending, waits("ErrImagePull", "timeout")), false, "ErrImagePull: timeout", ""},
-		"the image cannot be pulled":             {podIn(corev1.PodPending, waits("ImagePullBackOff", "not found")), false, "ImagePullBackOff: not found", "give another image"},
-		"the image is for another CPU":           {podIn(corev1.PodFailed, cannotStart), false, "", "exec format error"},
-		"the pod runs":                           {podIn(corev1.PodRunning, corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}), false, "its phase is Running", ""},
-		"the probe has found a failure":          {podIn(corev1.PodFailed, ended), true, "", ""},
-		"the pod has exceeded its deadline":      {late, false, "", "longer than the specified deadline"},
-		"the pod was evicted":                    {podIn(corev1.PodFailed), false, "", "no reason is given"},
+		"the pod is new":       {podIn(corev1.PodPending), false, "its phase is Pending", ""},
+		"no node is available": {unschedulable, false, "0/3 nodes are available", ""},
+		"the image is being pulled": {
+			podIn(corev1.PodPending, waits("ContainerCreating", "")), false, "ContainerCreating: ", "",
+		},
+		"the first pull of the image has failed": {
+			podIn(corev1.PodPending, waits("ErrImagePull", "timeout")), false, "ErrImagePull: timeout", "",
+		},
+		"the image cannot be pulled": {
+			podIn(corev1.PodPending, waits("ImagePullBackOff", "not found")), false, "ImagePullBackOff: not found",
+			"give another image",
+		},
+		"the image is for another CPU": {podIn(corev1.PodFailed, cannotStart), false, "", "exec format error"},
+		"the pod runs": {
+			podIn(corev1.PodRunning, corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}), false,
+			"its phase is Running", "",
+		},
+		"the probe has found a failure":     {podIn(corev1.PodFailed, ended), true, "", ""},
+		"the pod has exceeded its deadline": {late, false, "", "longer than the specified deadline"},
+		"the pod was evicted":               {podIn(corev1.PodFailed), false, "", "no reason is given"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			isEnded, waiting, err := progressOf(c.pod)
@@ -78,9 +93,13 @@ func TestPodIsAlwaysDeleted(t *testing.T) {
 		refuse    error
 		says      string
 	}{
-		"the command is interrupted":            {interrupt: true, timeout: time.Minute, says: "context canceled"},
-		"the pod takes too long":                {timeout: 10 * time.Millisecond, says: "did not end within 10ms: its phase is Pending"},
-		"the result of the creation is unknown": {timeout: time.Minute, refuse: errors.New("connection reset"), says: "connection reset"},
+		"the command is interrupted": {interrupt: true, timeout: time.Minute, says: "context canceled"},
+		"the pod takes too long": {
+			timeout: 10 * time.Millisecond, says: "did not end within 10ms: its phase is Pending",
+		},
+		"the result of the creation is unknown": {
+			timeout: time.Minute, refuse: errors.New("connection reset"), says: "connection reset",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			ctx, interrupt := context.WithCancel(t.Context())
@@ -95,7 +114,8 @@ func TestPodIsAlwaysDeleted(t *testing.T) {
 				}
 				return true, pod, c.refuse
 			})
-			_, err := outputOf(ctx, clients, probePod("rook-ceph", "rook-clusterset-probe-x", "i", nil, time.Minute), c.timeout, &bytes.Buffer{})
+			_, err := outputOf(ctx, clients, probePod("rook-ceph", "rook-clusterset-probe-x", "i", nil, time.Minute),
+				c.timeout, &bytes.Buffer{})
 			require.ErrorContains(t, err, c.says)
 			remaining, err := clients.CoreV1().Pods("").List(t.Context(), metav1.ListOptions{})
 			require.NoError(t, err)
@@ -117,7 +137,8 @@ func TestPodIsDeletedAfterAnInterrupt(t *testing.T) {
 	t.Cleanup(server.Close)
 	clients, err := kubernetes.NewForConfig(&rest.Config{Host: server.URL})
 	require.NoError(t, err)
-	_, err = outputOf(ctx, clients, probePod("rook-ceph", "rook-clusterset-probe-x", "i", nil, time.Minute), time.Minute, &bytes.Buffer{})
+	_, err = outputOf(ctx, clients, probePod("rook-ceph", "rook-clusterset-probe-x", "i", nil, time.Minute),
+		time.Minute, &bytes.Buffer{})
 	require.ErrorIs(t, err, context.Canceled)
 	require.True(t, deleted.Load())
 }
@@ -127,19 +148,23 @@ func TestPodThatCannotBeDeletedIsReported(t *testing.T) {
 	clients.PrependReactor("delete", "pods", func(clienttesting.Action) (bool, runtime.Object, error) {
 		return true, nil, errors.New("connection refused")
 	})
-	_, err := outputOf(t.Context(), clients, probePod("rook-ceph", "rook-clusterset-probe-x", "i", nil, time.Minute), time.Millisecond, &bytes.Buffer{})
+	_, err := outputOf(t.Context(), clients, probePod("rook-ceph", "rook-clusterset-probe-x", "i", nil, time.Minute),
+		time.Millisecond, &bytes.Buffer{})
 	require.ErrorContains(t, err, "kubectl -n rook-ceph delete pod rook-clusterset-probe-x")
 }
 
 func TestPodHasTheImageOfTheManager(t *testing.T) {
-	installed := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: "rook-clusterset", Name: "rook-clusterset"}}
+	installed := &appsv1.Deployment{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "rook-clusterset", Name: "rook-clusterset"},
+	}
 	installed.Spec.Template.Spec.Containers = []corev1.Container{{Image: "registry.example/rook-clusterset:v9"}}
 	require.Equal(t, "registry.example/rook-clusterset:v9", manager.InstalledImage(installed, "v1"))
 	require.Equal(t, "ghcr.io/rook-clusterset/rook-clusterset:v1", manager.InstalledImage(&appsv1.Deployment{}, "v1"))
 }
 
 func TestResultIsFoundInALogWithErrors(t *testing.T) {
-	const result, failed = "[\n    {\n        \"verdict\": \"refused\"\n    }\n]\n", "error: 1 of 1 connections failed\n"
+	const result, failed = "[\n    {\n        \"verdict\": \"refused\"\n    }\n]\n",
+		"error: 1 of 1 connections failed\n"
 	for name, log := range map[string]string{
 		"no error":            result,
 		"the error follows":   result + failed,

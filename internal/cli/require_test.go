@@ -31,16 +31,19 @@ func withoutInstall(w http.ResponseWriter, r *http.Request) {
 	answer, found := map[string]any{
 		"/version": version.Info{Major: "1", Minor: "34", GitVersion: "v1.34.2"},
 		"/api":     metav1.APIVersions{Versions: []string{"v1"}},
-		"/apis":    metav1.APIGroupList{Groups: []metav1.APIGroup{group("apps"), group("admissionregistration.k8s.io")}},
+		"/apis": metav1.APIGroupList{
+			Groups: []metav1.APIGroup{group("apps"), group("admissionregistration.k8s.io")},
+		},
 		"/api/v1": resources(
 			metav1.APIResource{Name: "namespaces", Kind: "Namespace"},
 			metav1.APIResource{Name: "services", Kind: "Service", Namespaced: true},
 			metav1.APIResource{Name: "configmaps", Kind: "ConfigMap", Namespaced: true},
 		),
-		"/apis/apps/v1":                         resources(metav1.APIResource{Name: "deployments", Kind: "Deployment", Namespaced: true}),
-		"/apis/admissionregistration.k8s.io/v1": resources(metav1.APIResource{Name: "mutatingwebhookconfigurations", Kind: "MutatingWebhookConfiguration"}),
-		"/api/v1/namespaces/default":            corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "default"}},
-		"/api/v1/namespaces/rook-ceph":          corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "rook-ceph"}},
+		"/apis/apps/v1": resources(metav1.APIResource{Name: "deployments", Kind: "Deployment", Namespaced: true}),
+		"/apis/admissionregistration.k8s.io/v1": resources(
+			metav1.APIResource{Name: "mutatingwebhookconfigurations", Kind: "MutatingWebhookConfiguration"}),
+		"/api/v1/namespaces/default":   corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "default"}},
+		"/api/v1/namespaces/rook-ceph": corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "rook-ceph"}},
 	}[r.URL.Path]
 	w.Header().Set("Content-Type", "application/json")
 	switch path.Base(r.URL.Path) {
@@ -49,7 +52,9 @@ func withoutInstall(w http.ResponseWriter, r *http.Request) {
 	}
 	if !found {
 		w.WriteHeader(http.StatusNotFound)
-		answer = metav1.Status{Status: metav1.StatusFailure, Reason: metav1.StatusReasonNotFound, Code: http.StatusNotFound}
+		answer = metav1.Status{
+			Status: metav1.StatusFailure, Reason: metav1.StatusReasonNotFound, Code: http.StatusNotFound,
+		}
 	}
 	_ = json.NewEncoder(w).Encode(answer)
 }
@@ -58,8 +63,9 @@ func TestMissingInstallOrNamespaceIsReportedInOneLine(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(withoutInstall))
 	defer server.Close()
 	const (
-		notInstalled = "error: rook-clusterset is not installed. To install it: kubectl apply -f manifests/install.yaml\n"
-		notFound     = "error: namespace \"typo\" not found\n"
+		notInstalled = "error: rook-clusterset is not installed. To install it: kubectl apply -f " +
+			"manifests/install.yaml\n"
+		notFound = "error: namespace \"typo\" not found\n"
 	)
 	for command, want := range map[string]struct {
 		line string
@@ -77,7 +83,8 @@ func TestMissingInstallOrNamespaceIsReportedInOneLine(t *testing.T) {
 		t.Run(command, func(t *testing.T) {
 			var out, errOut bytes.Buffer
 			args := append([]string{"rook-clusterset"}, strings.Fields(command)...)
-			code := Main(t.Context(), "test", append(args, "--kubeconfig", os.DevNull, "--server", server.URL), nil, &out, &errOut)
+			code := Main(t.Context(), "test", append(args, "--kubeconfig", os.DevNull, "--server", server.URL), nil,
+				&out, &errOut)
 			require.Equal(t, want.line, errOut.String())
 			require.Empty(t, out.String())
 			require.Equal(t, want.code, code)
@@ -85,7 +92,8 @@ func TestMissingInstallOrNamespaceIsReportedInOneLine(t *testing.T) {
 	}
 
 	t.Run("check --pre examines a cluster without rook-clusterset", func(t *testing.T) {
-		out, errOut, err := command(t, "", "check", "--pre", "-n", "typo", "--kubeconfig", os.DevNull, "--server", server.URL)
+		out, errOut, err := command(t, "", "check", "--pre", "-n", "typo", "--kubeconfig", os.DevNull, "--server",
+			server.URL)
 		require.Error(t, err)
 		require.Empty(t, errOut)
 		require.Regexp(t, `^ok +kubernetes: Kubernetes v1.34.2\n`, out)
@@ -93,9 +101,12 @@ func TestMissingInstallOrNamespaceIsReportedInOneLine(t *testing.T) {
 }
 
 func TestWebhookConfigurationWithoutDeploymentIsNotReportedAsNotInstalled(t *testing.T) {
-	configuration := &admissionregistrationv1.MutatingWebhookConfiguration{ObjectMeta: metav1.ObjectMeta{Name: "rook-clusterset"}}
+	configuration := &admissionregistrationv1.MutatingWebhookConfiguration{
+		ObjectMeta: metav1.ObjectMeta{Name: "rook-clusterset"},
+	}
 	c := fake.NewClientBuilder().WithScheme(newScheme()).WithObjects(configuration).
-		WithIndex(configuration, "metadata.name", func(o client.Object) []string { return []string{o.GetName()} }).Build()
+		WithIndex(configuration, "metadata.name", func(o client.Object) []string { return []string{o.GetName()} }).
+		Build()
 	require.NoError(t, requireInstall(t.Context(), connect(t.Context(), c, "")))
 	require.NoError(t, c.Delete(t.Context(), configuration))
 	require.ErrorContains(t, requireInstall(t.Context(), connect(t.Context(), c, "")), "not installed")

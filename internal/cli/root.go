@@ -15,7 +15,8 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 )
 
-// Main runs the command in args, which start with the name of the program, and returns the exit code. It prints an error to errOut.
+// Main runs the command in args, which start with the name of the program, and returns the exit code. It prints an
+// error to errOut.
 func Main(ctx context.Context, version string, args []string, in io.Reader, out, errOut io.Writer) int {
 	out, errOut = newTerminal(out), newTerminal(errOut)
 	if err := run(ctx, version, args, in, out, errOut); err != nil {
@@ -51,8 +52,8 @@ func Root(version, program string) *cobra.Command {
 		SilenceUsage:  true,
 		SilenceErrors: true,
 		PersistentPreRun: func(cmd *cobra.Command, _ []string) {
-			// Without a logger controller-runtime prints a stack trace after 30 s. It accepts only the first logger, and the
-			// manager sets its own.
+			// Without a logger controller-runtime prints a stack trace after 30 s. It accepts only the first logger,
+			// and the manager sets its own.
 			if cmd.Name() != "manager" {
 				ctrl.SetLogger(logr.Discard())
 			}
@@ -90,7 +91,8 @@ func displayName(program string) string {
 	return "rook-clusterset"
 }
 
-// The exit codes of a failed command. A script can distinguish an unhealthy cluster from an unknown state, such as after a wrong flag.
+// The exit codes of a failed command. A script can distinguish an unhealthy cluster from an unknown state, such as
+// after a wrong flag.
 const (
 	exitUnhealthy = 1
 	exitUnknown   = 2

@@ -69,12 +69,21 @@ func newScheme() *runtime.Scheme {
 func (d daemonObjects) stored(t *testing.T, more ...client.Object) client.WithWatch {
 	t.Helper()
 	scheme := newScheme()
-	mapper := meta.NewDefaultRESTMapper([]schema.GroupVersion{{Group: kube.CephCluster.Group, Version: "v1"}, {Group: mcs.ServiceExport.Group, Version: "v1beta1"}, {Group: "submariner.io", Version: "v1alpha1"}, v1alpha1.AddressesKind.GroupVersion(), corev1.SchemeGroupVersion})
+	mapper := meta.NewDefaultRESTMapper([]schema.GroupVersion{
+		{Group: kube.CephCluster.Group, Version: "v1"},
+		{Group: mcs.ServiceExport.Group, Version: "v1beta1"},
+		{Group: "submariner.io", Version: "v1alpha1"},
+		v1alpha1.AddressesKind.GroupVersion(), corev1.SchemeGroupVersion,
+	})
 	mapper.Add(corev1.SchemeGroupVersion.WithKind("Namespace"), meta.RESTScopeRoot)
 	for _, gk := range []struct {
 		name string
 		kind kube.Kind
-	}{{"v1", fixture.Kinds()[0]}, {"v1beta1", fixture.Kinds()[1]}, {v1alpha1.AddressesKind.Version, fixture.Kinds()[2]}} {
+	}{
+		{"v1", fixture.Kinds()[0]},
+		{"v1beta1", fixture.Kinds()[1]},
+		{v1alpha1.AddressesKind.Version, fixture.Kinds()[2]},
+	} {
 		gvk := gk.kind.WithVersion(gk.name)
 		mapper.Add(gvk, meta.RESTScopeNamespace)
 		scheme.AddKnownTypeWithName(gvk, &unstructured.Unstructured{})
@@ -88,7 +97,8 @@ func (d daemonObjects) stored(t *testing.T, more ...client.Object) client.WithWa
 		mapper.Add(corev1.SchemeGroupVersion.WithKind(kind), meta.RESTScopeNamespace)
 	}
 	mapper.Add(appsv1.SchemeGroupVersion.WithKind("Deployment"), meta.RESTScopeNamespace)
-	return fake.NewClientBuilder().WithScheme(scheme).WithRESTMapper(mapper).WithObjects(append(d.objects(), more...)...).Build()
+	return fake.NewClientBuilder().WithScheme(scheme).WithRESTMapper(mapper).
+		WithObjects(append(d.objects(), more...)...).Build()
 }
 
 func (d daemonObjects) objects() []client.Object {
@@ -97,7 +107,9 @@ func (d daemonObjects) objects() []client.Object {
 	cluster.SetNamespace(namespace)
 	cluster.SetName("my-cluster")
 	objects := []client.Object{
-		&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace, Labels: map[string]string{v1alpha1.EnabledLabel: "true"}}},
+		&corev1.Namespace{
+			ObjectMeta: metav1.ObjectMeta{Name: namespace, Labels: map[string]string{v1alpha1.EnabledLabel: "true"}},
+		},
 		cluster,
 	}
 	if d.export != nil {
@@ -106,7 +118,9 @@ func (d daemonObjects) objects() []client.Object {
 		export.SetName(name)
 		export.SetLabels(v1alpha1.ManagedLabels())
 		if d.valid != "" {
-			export.Object["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Valid", "status": d.valid, "reason": "Said"}}}
+			export.Object["status"] = map[string]any{
+				"conditions": []any{map[string]any{"type": "Valid", "status": d.valid, "reason": "Said"}},
+			}
 		}
 		var status v1alpha1.CephClusterAddressesStatus
 		store.AddRecord(&status, name, d.export.Record)
@@ -118,7 +132,9 @@ func (d daemonObjects) objects() []client.Object {
 		objects = append(objects, &appsv1.Deployment{
 			ObjectMeta: metav1.ObjectMeta{
 				Namespace: namespace, Name: name,
-				Labels: map[string]string{rook.AppLabel: rook.MonApp, rook.DaemonTypeLabel: "mon", rook.DaemonIDLabel: "a"},
+				Labels: map[string]string{
+					rook.AppLabel: rook.MonApp, rook.DaemonTypeLabel: "mon", rook.DaemonIDLabel: "a",
+				},
 				OwnerReferences: []metav1.OwnerReference{
 					{APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "my-cluster", Controller: new(true)},
 				},
@@ -158,14 +174,21 @@ func metric(t *testing.T, c client.Client) string {
 
 func TestStatusAndMetricsHaveTheSameState(t *testing.T) {
 	for want, d := range map[reason.Code]daemonObjects{
-		reason.OK:              {exported(nil), "True", globalIP, globalIP},
-		reason.EndpointWrong:   {exported(nil), "True", globalIP, clusterIP},
-		reason.NotAdvertised:   {exported(nil), "True", "none", globalIP},
-		reason.NoDeployment:    {exported(nil), "True", "", globalIP},
-		reason.ExportMissing:   {nil, "", clusterIP, clusterIP},
-		reason.ExportNotValid:  {exported(func(e *inventory.Export) { e.GlobalIP = netip.Addr{} }), "False", "", clusterIP},
-		reason.AddressUnknown:  {exported(func(e *inventory.Export) { e.GlobalIP = netip.Addr{} }), "True", "", clusterIP},
-		reason.SourcesDisagree: {exported(func(e *inventory.Export) { e.GlobalIP, e.Refused = netip.Addr{}, reason.SourcesDisagree }), "True", "", clusterIP},
+		reason.OK:            {exported(nil), "True", globalIP, globalIP},
+		reason.EndpointWrong: {exported(nil), "True", globalIP, clusterIP},
+		reason.NotAdvertised: {exported(nil), "True", "none", globalIP},
+		reason.NoDeployment:  {exported(nil), "True", "", globalIP},
+		reason.ExportMissing: {nil, "", clusterIP, clusterIP},
+		reason.ExportNotValid: {
+			exported(func(e *inventory.Export) { e.GlobalIP = netip.Addr{} }), "False", "", clusterIP,
+		},
+		reason.AddressUnknown: {
+			exported(func(e *inventory.Export) { e.GlobalIP = netip.Addr{} }), "True", "", clusterIP,
+		},
+		reason.SourcesDisagree: {
+			exported(func(e *inventory.Export) { e.GlobalIP, e.Refused = netip.Addr{}, reason.SourcesDisagree }),
+			"True", "", clusterIP,
+		},
 		reason.AddressDrifted: {
 			exported(func(e *inventory.Export) { e.GlobalIP = netip.MustParseAddr("242.0.0.99") }),
 			"True", globalIP, globalIP,
@@ -212,10 +235,17 @@ func requireSameAnswers(t *testing.T, golden string) {
 			d := daemonIn(state, daemon.ID)
 			d.Daemon.Type = daemon.Type
 			row := statusRow(d)
-			facts := advertise.Input{Daemon: daemon, New: fromRook, Cluster: &inventory.Cluster{Name: daemon.Cluster}, Export: d.Export, Listed: d.Listed}
+			facts := advertise.Input{
+				Daemon: daemon, New: fromRook, Cluster: &inventory.Cluster{Name: daemon.Cluster}, Export: d.Export,
+				Listed: d.Listed,
+			}
 			if d.Address.IsValid() {
 				facts.Stored = fromRook.DeepCopy()
-				facts.Stored.Spec.Template.Spec = corev1.PodSpec{Containers: []corev1.Container{{Name: string(daemon.Type), Args: []string{"--public-addr=" + d.Address.String()}}}}
+				facts.Stored.Spec.Template.Spec = corev1.PodSpec{
+					Containers: []corev1.Container{
+						{Name: string(daemon.Type), Args: []string{"--public-addr=" + d.Address.String()}},
+					},
+				}
 			}
 			decision := advertise.Decide(facts)
 			shown := cmp.Or(row.Deployment, row.GlobalIP)

@@ -18,7 +18,8 @@ func statusCommand(version string) *cobra.Command {
 		Use:   "status",
 		Short: "Show each mon and OSD and the address it advertises",
 		Long: "status reads the API server and prints a row for each mon and OSD. It changes nothing.\n" +
-			"The exit code is 0 if every daemon advertises its global IP and the webhook is available, 1 if not, and 2 if the status is unknown.",
+			"The exit code is 0 if every daemon advertises its global IP and the webhook is available, 1 if not, and " +
+			"2 if the status is unknown.",
 		Example: "  " + called + " status -n rook-ceph\n" +
 			"  watch " + called + " status -A -o wide",
 	}
@@ -27,7 +28,8 @@ func statusCommand(version string) *cobra.Command {
 		if err := requireInstall(cmd.Context(), c); err != nil {
 			return err
 		}
-		form, err := gatherStatus(cmd.Context(), c, c.namespace, check.WebhookFailures(cmd.Context(), c.Client, c.managerNamespace))
+		form, err := gatherStatus(cmd.Context(), c, c.namespace,
+			check.WebhookFailures(cmd.Context(), c.Client, c.managerNamespace))
 		if err != nil {
 			return err
 		}
@@ -44,7 +46,8 @@ func statusCommand(version string) *cobra.Command {
 	})
 }
 
-// gatherStatus returns the status of a namespace, or of all that are enabled. The problems are added to those that it finds.
+// gatherStatus returns the status of a namespace, or of all that are enabled. The problems are added to those that it
+// finds.
 func gatherStatus(ctx context.Context, c connection, namespace string, problems []string) (statusForm, error) {
 	for _, kind := range view.Kinds(c.resolver.Kinds()) {
 		if _, served := c.installed.InstalledAs(kind.GroupKind); !served && kind.Needed {
@@ -75,7 +78,10 @@ func gatherStatus(ctx context.Context, c connection, namespace string, problems 
 		}
 		warnings = append(warnings, notes...)
 		// No peer can use the token of a cluster without global IPs.
-		if input.Cluster != nil && slices.ContainsFunc(input.Daemons, func(d inventory.Daemon) bool { return d.Daemon.Type == rook.Mon && d.AtGlobalIP() }) {
+		if input.Cluster != nil &&
+			slices.ContainsFunc(input.Daemons, func(d inventory.Daemon) bool {
+				return d.Daemon.Type == rook.Mon && d.AtGlobalIP()
+			}) {
 			tokens = append(tokens, tokenLine(*input.Cluster, input.RookMemory, input.Daemons))
 		}
 	}

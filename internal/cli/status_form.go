@@ -107,7 +107,9 @@ func verdict(rows []daemonStatus, problems []string) error {
 	case bad > 0:
 		return unhealthyError{fmt.Errorf("%d of %d daemons are not at their global IPs", bad, len(rows))}
 	case len(rows) == 0:
-		return unhealthyError{errors.New("no mon or OSD was found: select the namespace of the CephCluster with -n, or all with -A")}
+		return unhealthyError{
+			errors.New("no mon or OSD was found: select the namespace of the CephCluster with -n, or all with -A"),
+		}
 	case len(problems) > 0:
 		return unhealthyError{errors.New(problems[0])}
 	}
@@ -152,8 +154,8 @@ func (f statusForm) summary() string {
 	return count(len(f.Daemons), "daemon") + ": " + strings.Join(states, ", ")
 }
 
-// addSecrets adds the mon addresses in the Secret that every daemon reads. It first checks whether the user may read the Secret, so
-// that the audit log contains no denied access to Secrets.
+// addSecrets adds the mon addresses in the Secret that every daemon reads. It first checks whether the user may read
+// the Secret, so that the audit log contains no denied access to Secrets.
 func addSecrets(ctx context.Context, c client.Client, rows []daemonStatus) {
 	secrets := map[string]*corev1.Secret{}
 	for i := range rows {
@@ -171,7 +173,9 @@ func addSecrets(ctx context.Context, c client.Client, rows []daemonStatus) {
 
 func readSecret(ctx context.Context, c client.Client, namespace string) *corev1.Secret {
 	review := &authorizationv1.SelfSubjectAccessReview{Spec: authorizationv1.SelfSubjectAccessReviewSpec{
-		ResourceAttributes: &authorizationv1.ResourceAttributes{Verb: "get", Resource: "secrets", Namespace: namespace, Name: rook.ConfigSecretName},
+		ResourceAttributes: &authorizationv1.ResourceAttributes{
+			Verb: "get", Resource: "secrets", Namespace: namespace, Name: rook.ConfigSecretName,
+		},
 	}}
 	if err := c.Create(ctx, review); err != nil || !review.Status.Allowed {
 		return nil

@@ -43,7 +43,9 @@ func daemonIn(state reason.Code, id string) inventory.Daemon {
 	case reason.WriteDenied:
 		newMon()
 		d.Export = inventory.Export{}
-		d.Denial = &inventory.Denial{Kind: "ServiceExport", Name: d.Daemon.Name(), Message: "exports need the label owner"}
+		d.Denial = &inventory.Denial{
+			Kind: "ServiceExport", Name: d.Daemon.Name(), Message: "exports need the label owner",
+		}
 	case reason.HostNetwork:
 		d.Export, d.Rollout.HostNetwork, d.Address = inventory.Export{}, true, netip.MustParseAddr(nodeIP)
 	case reason.ExportMissing:
@@ -52,7 +54,8 @@ func daemonIn(state reason.Code, id string) inventory.Daemon {
 		d.Export.Managed = false
 	case reason.ExportNotValid:
 		newMon()
-		d.Export.Valid, d.Export.ValidReason, d.Export.ValidMessage = metav1.ConditionFalse, "AwaitingExport", "awaiting aggregation"
+		d.Export.Valid, d.Export.ValidReason, d.Export.ValidMessage = metav1.ConditionFalse, "AwaitingExport",
+			"awaiting aggregation"
 	case reason.AddressUnknown:
 		newMon()
 	case reason.NoDeployment:
@@ -70,7 +73,8 @@ func daemonIn(state reason.Code, id string) inventory.Daemon {
 	case reason.MonReplacing:
 		d.Stopped, d.Replacing = true, true
 	case reason.Leaving:
-		d.Deployed, d.Address, d.Listed, d.Export.OrphanedSince = false, netip.Addr{}, netip.Addr{}, lookedAt.Add(-10*time.Minute)
+		d.Deployed, d.Address, d.Listed, d.Export.OrphanedSince = false, netip.Addr{}, netip.Addr{},
+			lookedAt.Add(-10*time.Minute)
 	default:
 		newMon()
 		d.Export.Refused, d.Export.RefusedDetail = state, "as the source says it"
@@ -111,9 +115,12 @@ func everyState(t *testing.T) statusForm {
 		}
 		rows = append(rows, row)
 	}
-	f := newStatusForm(lookedAt, rows, []string{"MutatingWebhookConfiguration rook-clusterset is not installed: what Rook writes is not corrected"})
+	f := newStatusForm(lookedAt, rows,
+		[]string{"MutatingWebhookConfiguration rook-clusterset is not installed: what Rook writes is not corrected"})
 	f.Warnings = append(f.Warnings, "rook-ceph: 1 mon and 0 OSDs remain to be migrated to global IPs")
-	f.PeerTokens = append(f.PeerTokens, "Secret rook-ceph/cluster-peer-token-my-cluster contains the global IPs of the mons since 2026-03-01T11:00:00Z, and can be copied to a peer")
+	f.PeerTokens = append(f.PeerTokens,
+		"Secret rook-ceph/cluster-peer-token-my-cluster contains the global IPs of the mons since "+
+			"2026-03-01T11:00:00Z, and can be copied to a peer")
 	return f
 }
 
@@ -144,7 +151,10 @@ func TestREADMEShowsTheOutputOfStatus(t *testing.T) {
 		rows = append(rows, statusRow(d))
 	}
 	f := newStatusForm(lookedAt, rows, nil)
-	f.PeerTokens = []string{tokenLine(inventory.Cluster{Namespace: "rook-ceph", Name: "my-cluster"}, monlist.RookMemory{TokenCorrectSince: lookedAt.Add(-time.Hour)}, nil)}
+	f.PeerTokens = []string{
+		tokenLine(inventory.Cluster{Namespace: "rook-ceph", Name: "my-cluster"},
+			monlist.RookMemory{TokenCorrectSince: lookedAt.Add(-time.Hour)}, nil),
+	}
 	shown, err := pages.Shown("../..", "README.md")
 	require.NoError(t, err)
 	var out bytes.Buffer
@@ -161,7 +171,9 @@ func TestProbeReadsTheJSONOfStatus(t *testing.T) {
 func TestStatusWithoutDaemons(t *testing.T) {
 	f := newStatusForm(lookedAt, nil, nil)
 	require.Equal(t, "no daemons\n", printed(t, f, ""))
-	for _, want := range []string{`"daemons": []`, `"problems": []`, `"warnings": []`, `"peerTokens": []`, `"states": {}`, `"healthy": false`} {
+	for _, want := range []string{
+		`"daemons": []`, `"problems": []`, `"warnings": []`, `"peerTokens": []`, `"states": {}`, `"healthy": false`,
+	} {
 		require.Contains(t, printed(t, f, "json"), want)
 	}
 }

@@ -47,14 +47,18 @@ func versionCommand(version string) *cobra.Command {
 func (v versions) print(out, errOut io.Writer, output *outputFlags) (err error) {
 	switch {
 	case !output.forPeople():
-		_, err = output.print(out, v, &metav1.Table{Rows: []metav1.TableRow{newRow(probe.StatusVersion+" Version", "", v.Client)}}, false)
+		_, err = output.print(out, v,
+			&metav1.Table{Rows: []metav1.TableRow{newRow(probe.StatusVersion+" Version", "", v.Client)}}, false)
 	case v.Server == "":
 		fmt.Fprintf(out, "Client Version: %s\n", v.Client)
 	default:
-		fmt.Fprintf(out, "Client Version: %s\nServer Version: %s\nKubernetes Version: %s\n", v.Client, v.Server, v.Kubernetes)
+		fmt.Fprintf(out,
+			"Client Version: %s\nServer Version: %s\nKubernetes Version: %s\n", v.Client, v.Server, v.Kubernetes)
 	}
 	if v.Server != v.Client && v.Server != "" && v.Server != unknownVersion {
-		printText(errOut, "WARNING: ", "check and plan can be wrong, because the client and the server have different versions. Install the client "+v.Server)
+		printText(errOut, "WARNING: ",
+			"check and plan can be wrong, because the client and the server have different versions. Install the "+
+				"client "+v.Server)
 	}
 	return err
 }

@@ -19,18 +19,21 @@ type Cluster struct {
 	Namespace, Name string
 	UID             types.UID
 	rook.Network
-	// HasGlobalIPs is true if a mon was created with a global IP. It is only set if the network does not support global IPs.
+	// HasGlobalIPs is true if a mon was created with a global IP. It is only set if the network does not support global
+	// IPs.
 	HasGlobalIPs bool
 	// NoExportKind is true if the provider lacks the CRD in which it stores exports.
 	NoExportKind bool
 	// NativeMultiCluster is true if Rook itself exports the daemons.
 	NativeMultiCluster bool
 	External           bool
-	// EnabledTypes are the types of daemons that get global IPs besides mons and OSDs. This is a setting of the namespace.
+	// EnabledTypes are the types of daemons that get global IPs besides mons and OSDs. This is a setting of the
+	// namespace.
 	EnabledTypes []rook.Type
 	// ServiceMetadata is also a setting of the namespace.
 	ServiceMetadata ServiceMetadata
-	// IPv6GlobalIPs is true if global IPs can be IPv6. This is a setting of rook-clusterset, because Submariner only supports IPv4.
+	// IPv6GlobalIPs is true if global IPs can be IPv6. This is a setting of rook-clusterset, because Submariner only
+	// supports IPv4.
 	IPv6GlobalIPs bool
 	// CephVersion is as Rook writes it, for example 18.2.7-0.
 	CephVersion string
@@ -44,8 +47,8 @@ type Cluster struct {
 	RookVersion string
 }
 
-// ReadCluster reads a CephCluster. A field that is missing or has the wrong type counts as unset. Network.Add adds the settings in other
-// objects.
+// ReadCluster reads a CephCluster. A field that is missing or has the wrong type counts as unset. Network.Add adds the
+// settings in other objects.
 func ReadCluster(u *unstructured.Unstructured) Cluster {
 	is := func(path ...string) bool {
 		value, _, _ := unstructured.NestedBool(u.Object, path...)
@@ -83,21 +86,26 @@ func (c Cluster) NetworkProblem() State {
 	return State{}
 }
 
-// Unsupported returns why the cluster is not supported, or an empty State. An unknown version counts as supported, because Rook writes
-// the version only after it has inspected the image. A cluster with global IPs stays supported if its network changes, because its mons
-// would lose each other at other addresses.
+// Unsupported returns why the cluster is not supported, or an empty State. An unknown version counts as supported,
+// because Rook writes the version only after it has inspected the image. A cluster with global IPs stays supported if
+// its network changes, because its mons would lose each other at other addresses.
 func (c Cluster) Unsupported() State {
 	switch {
 	case c.External:
 		return State{Code: reason.ExternalCluster}
 	case c.NativeMultiCluster:
-		return State{reason.NetworkUnsupported, "Rook exports its daemons itself: spec.network.multiClusterService is enabled"}
+		return State{
+			reason.NetworkUnsupported, "Rook exports its daemons itself: spec.network.multiClusterService is enabled",
+		}
 	case c.NetworkProblem().Code != "" && !c.HasGlobalIPs:
 		return c.NetworkProblem()
 	case c.RookTooOld():
 		return State{reason.VersionTooOld, "Rook " + c.RookVersion + ": upgrade to v1.11 or later"}
 	case rook.OlderThan(c.CephVersion, rook.MinCeph):
-		return State{reason.VersionTooOld, "Ceph " + c.CephVersion + ": upgrade to 17.2.6 or later, whose OSDs can advertise a global IP"}
+		return State{
+			reason.VersionTooOld,
+			"Ceph " + c.CephVersion + ": upgrade to 17.2.6 or later, whose OSDs can advertise a global IP",
+		}
 	}
 	return State{}
 }
@@ -105,7 +113,8 @@ func (c Cluster) Unsupported() State {
 // RookTooOld returns true if the CephCluster is managed by a Rook that is not supported.
 func (c Cluster) RookTooOld() bool { return rook.OlderThan(c.RookVersion, rook.MinRook) }
 
-// A migration pauses the full reconciles of a CephCluster with SkipReconcileLabel. Its value has this prefix, and the time of the pause.
+// A migration pauses the full reconciles of a CephCluster with SkipReconcileLabel. Its value has this prefix, and the
+// time of the pause.
 const (
 	pausePrefix = v1alpha1.Manager + "-"
 	pauseTime   = "2006-01-02T150405Z"
@@ -117,7 +126,8 @@ const PauseLimit = 30 * time.Minute
 // PauseValue returns the value of SkipReconcileLabel for a pause that begins at this time.
 func PauseValue(at time.Time) string { return pausePrefix + at.UTC().Format(pauseTime) }
 
-// readSkipLabel returns since when a migration has paused the reconciles of a CephCluster, or that another client skips them.
+// readSkipLabel returns since when a migration has paused the reconciles of a CephCluster, or that another client skips
+// them.
 func readSkipLabel(cluster *unstructured.Unstructured) (pausedSince time.Time, skipped bool) {
 	value, labelled := cluster.GetLabels()[rook.SkipReconcileLabel]
 	since, paused := strings.CutPrefix(value, pausePrefix)
@@ -130,11 +140,13 @@ func readSkipLabel(cluster *unstructured.Unstructured) (pausedSince time.Time, s
 // Paused returns whether a migration has paused the full reconciles of Rook.
 func (c Cluster) Paused() bool { return !c.PausedSince.IsZero() }
 
-// ReplacesArbiter returns whether this release of Rook replaces the arbiter of a stretch cluster. From 1.13.9 and from 1.14.4 to 1.15.5
-// it does not (read in pkg/operator/ceph/cluster/mon/health.go). An unknown release counts as one that does.
+// ReplacesArbiter returns whether this release of Rook replaces the arbiter of a stretch cluster. From 1.13.9 and from
+// 1.14.4 to 1.15.5 it does not (read in pkg/operator/ceph/cluster/mon/health.go). An unknown release counts as one that
+// does.
 func (c Cluster) ReplacesArbiter() bool {
 	isBetween := func(first, fixed string) bool {
-		return rook.OlderThan(c.RookVersion, version.MustParseGeneric(fixed)) && !rook.OlderThan(c.RookVersion, version.MustParseGeneric(first))
+		return rook.OlderThan(c.RookVersion, version.MustParseGeneric(fixed)) &&
+			!rook.OlderThan(c.RookVersion, version.MustParseGeneric(first))
 	}
 	return !isBetween("1.13.9", "1.14.0") && !isBetween("1.14.4", "1.15.6")
 }
@@ -142,8 +154,8 @@ func (c Cluster) ReplacesArbiter() bool {
 // CanPause returns whether this release of Rook supports a pause. An unknown release counts as supported.
 func (c Cluster) CanPause() bool { return !rook.OlderThan(c.RookVersion, rook.MinPause) }
 
-// ControlledBy returns an owner reference that makes Rook notice the deletion of the object. It does not block the deletion of the
-// CephCluster, which would need the right to set finalizers of CephClusters.
+// ControlledBy returns an owner reference that makes Rook notice the deletion of the object. It does not block the
+// deletion of the CephCluster, which would need the right to set finalizers of CephClusters.
 func ControlledBy(c Cluster) metav1.OwnerReference {
 	return metav1.OwnerReference{
 		APIVersion:         rook.CephGroup + "/" + rook.CephAPIVersion,

@@ -25,26 +25,42 @@ func TestReadCluster(t *testing.T) {
 	}, cephCluster(t, `
 metadata: {namespace: rook-ceph, name: my-cluster, uid: uid-1}
 spec:
-  network: {provider: "", connections: {requireMsgr2: false, encryption: {enabled: false}}, multiClusterService: {enabled: false, clusterID: x}}
+  network: {provider: "", connections: {requireMsgr2: false, encryption: {enabled: false}},
+    multiClusterService: {enabled: false, clusterID: x}}
   external: {enable: false}
 status: {phase: Ready, version: {version: 18.2.7-0, image: x}}
 `))
-	require.Equal(t, inventory.Cluster{}, cephCluster(t, `{spec: {network: odd, external: {enable: "yes"}}, status: {version: 5, phase: 7}}`))
+	require.Equal(t, inventory.Cluster{},
+		cephCluster(t, `{spec: {network: odd, external: {enable: "yes"}}, status: {version: 5, phase: 7}}`))
 
 	for text, change := range map[string]func(c *inventory.Cluster){
-		`spec: {network: {provider: host}}`:                              func(c *inventory.Cluster) { c.HostNetwork = "spec.network.provider" },
-		`spec: {network: {hostNetwork: true}}`:                           func(c *inventory.Cluster) { c.HostNetwork = "spec.network.hostNetwork" },
-		`spec: {network: {provider: multus}}`:                            func(c *inventory.Cluster) { c.Multus = "spec.network.provider" },
-		`spec: {network: {selectors: {public: a/b}}}`:                    func(*inventory.Cluster) {},
-		`spec: {network: {selectors: {}}}`:                               func(*inventory.Cluster) {},
-		`spec: {network: {addressRanges: {public: [10.0.0.0/8]}}}`:       func(c *inventory.Cluster) { c.AddressRanges = "spec.network.addressRanges.public" },
-		`spec: {network: {addressRanges: {cluster: [10.0.0.0/8]}}}`:      func(c *inventory.Cluster) { c.AddressRanges = "spec.network.addressRanges.cluster" },
-		`spec: {network: {addressRanges: {public: [], cluster: null}}}`:  func(*inventory.Cluster) {},
-		`spec: {network: {ipFamily: IPv6}}`:                              func(c *inventory.Cluster) { c.IPv6 = "spec.network.ipFamily" },
-		`spec: {network: {ipFamily: IPv4}}`:                              func(*inventory.Cluster) {},
-		`spec: {network: {ipFamily: IPv6, dualStack: true}}`:             func(*inventory.Cluster) {},
-		`spec: {network: {multiClusterService: {enabled: true}}}`:        func(c *inventory.Cluster) { c.NativeMultiCluster = true },
-		`spec: {external: {enable: true}}`:                               func(c *inventory.Cluster) { c.External = true },
+		`spec: {network: {provider: host}}`: func(c *inventory.Cluster) { c.HostNetwork = "spec.network.provider" },
+		`spec: {network: {hostNetwork: true}}`: func(c *inventory.Cluster) {
+			c.HostNetwork = "spec.network.hostNetwork"
+		},
+		`spec: {network: {provider: multus}}`: func(c *inventory.Cluster) {
+			c.Multus = "spec.network.provider"
+		},
+		`spec: {network: {selectors: {public: a/b}}}`: func(*inventory.Cluster) {},
+		`spec: {network: {selectors: {}}}`:            func(*inventory.Cluster) {},
+		`spec: {network: {addressRanges: {public: [10.0.0.0/8]}}}`: func(c *inventory.Cluster) {
+			c.AddressRanges = "spec.network.addressRanges.public"
+		},
+		`spec: {network: {addressRanges: {cluster: [10.0.0.0/8]}}}`: func(c *inventory.Cluster) {
+			c.AddressRanges = "spec.network.addressRanges.cluster"
+		},
+		`spec: {network: {addressRanges: {public: [], cluster: null}}}`: func(*inventory.Cluster) {},
+		`spec: {network: {ipFamily: IPv6}}`: func(c *inventory.Cluster) {
+			c.IPv6 = "spec.network.ipFamily"
+		},
+		`spec: {network: {ipFamily: IPv4}}`:                  func(*inventory.Cluster) {},
+		`spec: {network: {ipFamily: IPv6, dualStack: true}}`: func(*inventory.Cluster) {},
+		`spec: {network: {multiClusterService: {enabled: true}}}`: func(c *inventory.Cluster) {
+			c.NativeMultiCluster = true
+		},
+		`spec: {external: {enable: true}}`: func(c *inventory.Cluster) {
+			c.External = true
+		},
 		`spec: {network: {connections: {requireMsgr2: true}}}`:           func(*inventory.Cluster) {},
 		`spec: {network: {connections: {encryption: {enabled: true}}}}`:  func(*inventory.Cluster) {},
 		`spec: {network: {connections: {compression: {enabled: true}}}}`: func(*inventory.Cluster) {},
@@ -60,19 +76,27 @@ func TestUnsupportedClustersAreSkipped(t *testing.T) {
 		cluster inventory.Cluster
 		want    reason.Code
 	}{
-		"nothing is known":                 {inventory.Cluster{}, ""},
-		"host network":                     {inventory.Cluster{Network: rook.Network{HostNetwork: "x"}}, reason.NetworkUnsupported},
-		"native multi-cluster":             {inventory.Cluster{NativeMultiCluster: true}, reason.NetworkUnsupported},
-		"Multus":                           {inventory.Cluster{Network: rook.Network{Multus: "x", AddressRanges: "x"}}, reason.NetworkUnsupported},
-		"address ranges":                   {inventory.Cluster{Network: rook.Network{AddressRanges: "x"}}, reason.NetworkUnsupported},
-		"only IPv6":                        {inventory.Cluster{Network: rook.Network{IPv6: "x"}}, reason.NetworkUnsupported},
-		"only IPv6, with IPv6 global IPs":  {inventory.Cluster{Network: rook.Network{IPv6: "x"}, IPv6GlobalIPs: true}, ""},
-		"external":                         {inventory.Cluster{External: true, Network: rook.Network{HostNetwork: "x"}}, reason.ExternalCluster},
-		"the oldest supported versions":    {inventory.Cluster{RookVersion: "v1.11.0", CephVersion: "17.2.6-0"}, ""},
-		"later versions":                   {inventory.Cluster{RookVersion: "v1.20.6", CephVersion: "20.2.4-0"}, ""},
-		"a next major version":             {inventory.Cluster{RookVersion: "v2.0.0", CephVersion: "21.0.0"}, ""},
-		"a development build":              {inventory.Cluster{RookVersion: "v1.20.0-alpha.0.12.g1234"}, ""},
-		"an old development build":         {inventory.Cluster{RookVersion: "v1.10.0-alpha.0.12.g1234"}, reason.VersionTooOld},
+		"nothing is known":     {inventory.Cluster{}, ""},
+		"host network":         {inventory.Cluster{Network: rook.Network{HostNetwork: "x"}}, reason.NetworkUnsupported},
+		"native multi-cluster": {inventory.Cluster{NativeMultiCluster: true}, reason.NetworkUnsupported},
+		"Multus": {
+			inventory.Cluster{Network: rook.Network{Multus: "x", AddressRanges: "x"}}, reason.NetworkUnsupported,
+		},
+		"address ranges": {inventory.Cluster{Network: rook.Network{AddressRanges: "x"}}, reason.NetworkUnsupported},
+		"only IPv6":      {inventory.Cluster{Network: rook.Network{IPv6: "x"}}, reason.NetworkUnsupported},
+		"only IPv6, with IPv6 global IPs": {
+			inventory.Cluster{Network: rook.Network{IPv6: "x"}, IPv6GlobalIPs: true}, "",
+		},
+		"external": {
+			inventory.Cluster{External: true, Network: rook.Network{HostNetwork: "x"}}, reason.ExternalCluster,
+		},
+		"the oldest supported versions": {inventory.Cluster{RookVersion: "v1.11.0", CephVersion: "17.2.6-0"}, ""},
+		"later versions":                {inventory.Cluster{RookVersion: "v1.20.6", CephVersion: "20.2.4-0"}, ""},
+		"a next major version":          {inventory.Cluster{RookVersion: "v2.0.0", CephVersion: "21.0.0"}, ""},
+		"a development build":           {inventory.Cluster{RookVersion: "v1.20.0-alpha.0.12.g1234"}, ""},
+		"an old development build": {
+			inventory.Cluster{RookVersion: "v1.10.0-alpha.0.12.g1234"}, reason.VersionTooOld,
+		},
 		"an old Rook":                      {inventory.Cluster{RookVersion: "v1.10.13"}, reason.VersionTooOld},
 		"a very old Rook":                  {inventory.Cluster{RookVersion: "v0.9.3"}, reason.VersionTooOld},
 		"an old Ceph":                      {inventory.Cluster{CephVersion: "17.2.5-10"}, reason.VersionTooOld},

@@ -1,5 +1,5 @@
-// Package inventory has what is known about a CephCluster, its daemons and their exports, and the state that follows from it. Its
-// functions are pure: no client, no clock, no log.
+// Package inventory has what is known about a CephCluster, its daemons and their exports, and the state that follows
+// from it. Its functions are pure: no client, no clock, no log.
 package inventory
 
 import (
@@ -27,15 +27,16 @@ type Daemon struct {
 	Stopped bool
 	// Disabled is true if the namespace does not enable the type of the daemon, or the network does not support it.
 	Disabled bool
-	// Replacing is true for the mons in a failover: the one that Rook stopped, and the new one. Only a snapshot contains it.
+	// Replacing is true for the mons in a failover: the one that Rook stopped, and the new one. Only a snapshot
+	// contains it.
 	Replacing bool
 	// Foreign is true if the address is neither a ClusterIP of the daemon nor a global IP of this cluster.
 	Foreign bool
 	// Rollout is the state of the Deployment.
 	Rollout    Rollout
 	ClusterIPs []netip.Addr
-	// Port is the port under which Rook lists the mon (see MonPort), and ServiceOwner the UID of the CephCluster that owns the Service.
-	// Both can be zero.
+	// Port is the port under which Rook lists the mon (see MonPort), and ServiceOwner the UID of the CephCluster that
+	// owns the Service. Both can be zero.
 	Port         uint16
 	ServiceOwner types.UID
 	// InUseMessage names the other daemon that uses the global IP of the export, or is empty.
@@ -48,8 +49,8 @@ type Daemon struct {
 	Recorded netip.Addr
 }
 
-// ActualAddress returns the address at which the mon answers, or will answer. It returns false if the address is not known yet, and for
-// a floating mon.
+// ActualAddress returns the address at which the mon answers, or will answer. It returns false if the address is not
+// known yet, and for a floating mon.
 func (m Daemon) ActualAddress() (netip.Addr, bool) {
 	var address netip.Addr
 	switch {
@@ -76,8 +77,8 @@ func (m Daemon) AtGlobalIP() bool {
 	return m.Deployed && m.Address.IsValid() && m.Address == m.Export.GlobalIP
 }
 
-// AdvertisesGlobalIP returns whether the Deployment has a global IP, given their ranges. It needs no record. If the ranges are unknown,
-// each address counts that is not a ClusterIP of the daemon.
+// AdvertisesGlobalIP returns whether the Deployment has a global IP, given their ranges. It needs no record. If the
+// ranges are unknown, each address counts that is not a ClusterIP of the daemon.
 func (m Daemon) AdvertisesGlobalIP(global []netip.Prefix) bool {
 	if !m.Address.IsValid() || m.Rollout.HostNetwork {
 		return false
@@ -95,9 +96,11 @@ func (m Daemon) Moves() bool {
 
 // SetForeign sets Foreign, given the ranges of global IPs. It is false if they are unknown.
 func (m *Daemon) SetForeign(global []netip.Prefix) {
-	isGlobal := len(global) == 0 || slices.ContainsFunc(global, func(r netip.Prefix) bool { return r.Contains(m.Address) })
+	isGlobal := len(global) == 0 ||
+		slices.ContainsFunc(global, func(r netip.Prefix) bool { return r.Contains(m.Address) })
 	// A daemon whose Service was lost can still be at its old ClusterIP.
-	m.Foreign = m.Deployed && m.Address.IsValid() && len(m.ClusterIPs) > 0 && !isGlobal && !slices.Contains(m.ClusterIPs, m.Address)
+	m.Foreign = m.Deployed && m.Address.IsValid() && len(m.ClusterIPs) > 0 && !isGlobal &&
+		!slices.Contains(m.ClusterIPs, m.Address)
 }
 
 // Filter returns the daemons that match.
@@ -110,7 +113,8 @@ func Filter(daemons []Daemon, matches func(Daemon) bool) (found []Daemon) {
 	return found
 }
 
-// SetReplacing sets Replacing. In a failover, one mon is stopped until the new one is in the quorum and in Rook's mon endpoints.
+// SetReplacing sets Replacing. In a failover, one mon is stopped until the new one is in the quorum and in Rook's mon
+// endpoints.
 func SetReplacing(daemons []Daemon) {
 	stopped := len(Filter(daemons, func(d Daemon) bool { return d.Daemon.Type == rook.Mon && d.Stopped }))
 	for i := range daemons {

@@ -14,7 +14,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Denial is a write of rook-clusterset that the API server denied, for example because of an admission policy or a quota. It is an error.
+// Denial is a write of rook-clusterset that the API server denied, for example because of an admission policy or a
+// quota. It is an error.
 type Denial struct {
 	// Kind and Name are those of the object. The scale of a Deployment has the kind Deployment.
 	Kind string
@@ -29,8 +30,8 @@ type Denial struct {
 // maxDenial limits the message, so that an event has room for the remedy.
 const maxDenial = 500
 
-// DeniedWrite returns a *Denial if the error of a write shows that the write fails until an admin acts. It returns other errors, such as
-// a conflict or a timeout, and nil as they are.
+// DeniedWrite returns a *Denial if the error of a write shows that the write fails until an admin acts. It returns
+// other errors, such as a conflict or a timeout, and nil as they are.
 func DeniedWrite(kind, name string, err error) error {
 	status, fromServer := errors.AsType[*apierrors.StatusError](err)
 	if !fromServer || apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) {
@@ -39,7 +40,8 @@ func DeniedWrite(kind, name string, err error) error {
 	message := status.ErrStatus.Message
 	isRejected := apierrors.IsBadRequest(err) || apierrors.IsForbidden(err) || apierrors.IsInvalid(err)
 	// A webhook can deny with any code, and one that cannot be called fails the write with an internal error.
-	isByWebhook := strings.Contains(message, "denied the request") || strings.Contains(message, "failed calling webhook")
+	isByWebhook := strings.Contains(message, "denied the request") ||
+		strings.Contains(message, "failed calling webhook")
 	if !isRejected && !isByWebhook {
 		return err
 	}
@@ -51,17 +53,22 @@ func (d *Denial) Error() string { return "the API server denied the write: " + d
 
 // State returns the denial with its remedy.
 func (d *Denial) State(namespace string) State {
-	return State{Code: reason.WriteDenied, Detail: fmt.Sprintf("%s %s: %s. %s", d.Kind, d.Name, strings.TrimSuffix(d.Message, "."), d.Remedy(namespace))}
+	return State{
+		Code:   reason.WriteDenied,
+		Detail: fmt.Sprintf("%s %s: %s. %s", d.Kind, d.Name, strings.TrimSuffix(d.Message, "."), d.Remedy(namespace)),
+	}
 }
 
-// Action returns the action of the event. Kubernetes counts events with the same reason and action as one, and keeps the first text.
+// Action returns the action of the event. Kubernetes counts events with the same reason and action as one, and keeps
+// the first text.
 func (d *Denial) Action() string { return "Write" + d.Kind }
 
 // Remedy returns what an admin can do, without a full stop.
 func (d *Denial) Remedy(namespace string) string {
 	exempt := "Exempt the ServiceAccount of rook-clusterset from that rule"
 	if strings.Contains(d.Message, "ValidatingAdmissionPolicy '"+v1alpha1.Manager+"-") {
-		exempt = "Another admission policy has probably changed the write: exempt the ServiceAccount of rook-clusterset from it"
+		exempt = "Another admission policy has probably changed the write: exempt the ServiceAccount of " +
+			"rook-clusterset from it"
 	}
 	switch d.Kind {
 	case "Service":
@@ -69,10 +76,12 @@ func (d *Denial) Remedy(namespace string) string {
 			exempt, v1alpha1.ServiceLabelsAnnotation, v1alpha1.ServiceAnnotationsAnnotation)
 	case "Deployment":
 		// The command is not printed here, because it is only safe while the cluster is healthy.
-		return fmt.Sprintf("%s. Or scale or annotate the Deployment by hand: with %s=%s on the namespace, status shows the command",
+		return fmt.Sprintf(
+			"%s. Or scale or annotate the Deployment by hand: with %s=%s on the namespace, status shows the command",
 			exempt, v1alpha1.MigrateKey, v1alpha1.MigratePaused)
 	case rook.CephClusterKind:
-		return fmt.Sprintf("%s. If a migration has paused Rook, resume it: %s", exempt, ResumeCommand(namespace, d.Name))
+		return fmt.Sprintf("%s. If a migration has paused Rook, resume it: %s",
+			exempt, ResumeCommand(namespace, d.Name))
 	}
 	return exempt
 }
@@ -85,5 +94,6 @@ func ResumeCommand(namespace, cluster string) string {
 // Daemon returns the daemon whose object was denied. It returns false for an object of the whole cluster.
 func (d *Denial) Daemon(namespace string) (rook.Daemon, bool) {
 	kind, id, isDaemon := rook.ParseName(d.Name)
-	return rook.Daemon{Type: kind, ID: id, Namespace: namespace}, isDaemon && d.Kind != rook.CephClusterKind && d.Kind != v1alpha1.AddressesKind.Kind
+	return rook.Daemon{Type: kind, ID: id, Namespace: namespace},
+		isDaemon && d.Kind != rook.CephClusterKind && d.Kind != v1alpha1.AddressesKind.Kind
 }

@@ -11,7 +11,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Export is the state of the request for the global IP of a daemon, as the provider reports it, and the record of the daemon.
+// Export is the state of the request for the global IP of a daemon, as the provider reports it, and the record of the
+// daemon.
 type Export struct {
 	// Kind is the kind of the object in which the provider stores the request. It is empty if there is no such object.
 	Kind    string
@@ -63,7 +64,8 @@ func (e Export) NotReadyReason(d rook.Daemon) *reason.Error {
 	return &reason.Error{Code: reason.AddressUnknown, Detail: name + " is Valid" + e.OtherProblems()}
 }
 
-// condition returns the reason and the message of a Valid condition that is not True, and the problems in other conditions.
+// condition returns the reason and the message of a Valid condition that is not True, and the problems in other
+// conditions.
 func (e Export) condition() string {
 	if e.Valid == "" {
 		return "its condition Valid is not reported yet" + e.OtherProblems()

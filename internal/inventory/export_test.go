@@ -21,14 +21,18 @@ func TestDaemonNeedsAnAddressOfAValidManagedExport(t *testing.T) {
 		change func(e *inventory.Export)
 		why    *reason.Error
 	}{
-		"ready":  {change: func(*inventory.Export) {}},
-		"absent": {change: func(e *inventory.Export) { *e = inventory.Export{} }, why: reason.Errorf(reason.ExportMissing, "export rook-ceph/rook-ceph-mon-a")},
+		"ready": {change: func(*inventory.Export) {}},
+		"absent": {
+			change: func(e *inventory.Export) { *e = inventory.Export{} },
+			why:    reason.Errorf(reason.ExportMissing, "export rook-ceph/rook-ceph-mon-a"),
+		},
 		"foreign": {
 			change: func(e *inventory.Export) { e.Managed = false }, why: reason.Errorf(reason.ExportForeign, export),
 		},
 		"not valid": {
 			change: func(e *inventory.Export) { *e = fixture.WaitingExport() },
-			why:    reason.Errorf(reason.ExportNotValid, "%s: AwaitingExport: awaiting aggregation on the broker", export),
+			why: reason.Errorf(reason.ExportNotValid,
+				"%s: AwaitingExport: awaiting aggregation on the broker", export),
 		},
 		"no longer valid": {
 			change: func(e *inventory.Export) { e.Valid, e.ValidReason = metav1.ConditionFalse, "NoService" },
@@ -42,10 +46,12 @@ func TestDaemonNeedsAnAddressOfAValidManagedExport(t *testing.T) {
 			why: reason.Errorf(reason.NamespaceRestricted, "allow the namespace"),
 		},
 		"not valid without a reason": {
-			change: func(e *inventory.Export) { e.Valid = metav1.ConditionUnknown }, why: reason.Errorf(reason.ExportNotValid, "%s: no reason given", export),
+			change: func(e *inventory.Export) { e.Valid = metav1.ConditionUnknown },
+			why:    reason.Errorf(reason.ExportNotValid, "%s: no reason given", export),
 		},
 		"not valid with only a message": {
-			change: func(e *inventory.Export) { e.Valid, e.ValidMessage = metav1.ConditionFalse, "soon" }, why: reason.Errorf(reason.ExportNotValid, "%s: soon", export),
+			change: func(e *inventory.Export) { e.Valid, e.ValidMessage = metav1.ConditionFalse, "soon" },
+			why:    reason.Errorf(reason.ExportNotValid, "%s: soon", export),
 		},
 		"not reported": {
 			change: func(e *inventory.Export) { e.Valid = "" },
@@ -71,7 +77,8 @@ func TestDaemonNeedsAnAddressOfAValidManagedExport(t *testing.T) {
 			why: &reason.Error{Code: reason.NoAnswer},
 		},
 		"valid without an address": {
-			change: func(e *inventory.Export) { e.GlobalIP = netip.Addr{} }, why: reason.Errorf(reason.AddressUnknown, "%s is Valid", export),
+			change: func(e *inventory.Export) { e.GlobalIP = netip.Addr{} },
+			why:    reason.Errorf(reason.AddressUnknown, "%s is Valid", export),
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

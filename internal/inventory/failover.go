@@ -6,8 +6,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// Failover contains the settings for the failover of mons (rook v1.20 pkg/operator/ceph/cluster/mon/health.go). Environment variables
-// of the operator, which are not known here, override Timeout and Interval.
+// Failover contains the settings for the failover of mons (rook v1.20 pkg/operator/ceph/cluster/mon/health.go).
+// Environment variables of the operator, which are not known here, override Timeout and Interval.
 type Failover struct {
 	// External is true if some mons run outside of Kubernetes.
 	External bool

@@ -13,8 +13,8 @@ type Record struct {
 	GlobalIP netip.Addr
 	// Advertised is the address that a mon was created with. It never changes, whatever the sources report later.
 	Advertised netip.Addr
-	// New is true for a mon that was observed before it was created. Its letter does not say whether it was, because a mon with a later
-	// letter can be created first.
+	// New is true for a mon that was observed before it was created. Its letter does not say whether it was, because a
+	// mon with a later letter can be created first.
 	New bool
 	// Refused is why the sources have no usable address.
 	Refused       reason.Code
@@ -45,13 +45,15 @@ func (r *Record) ForgetAddress() {
 type Migration struct {
 	// Since is when the replacement began, or zero. It is stored just before the mon is stopped.
 	Since time.Time
-	// Generation is the generation of the Deployment before the mon was stopped. If it has not changed, the mon was not stopped yet.
+	// Generation is the generation of the Deployment before the mon was stopped. If it has not changed, the mon was not
+	// stopped yet.
 	Generation int64
 	// Newest is the ID of the newest mon at that time.
 	Newest string
 	// Undone is how often Rook has started the mon again.
 	Undone int
-	// Failed is the number of failed replacements, or of failed starts at a global IP, and RetryAt the time of the next one.
+	// Failed is the number of failed replacements, or of failed starts at a global IP, and RetryAt the time of the next
+	// one.
 	Failed  int
 	RetryAt time.Time
 }

@@ -27,9 +27,11 @@ type Rollout struct {
 	AvailableSince time.Time
 	// ScaledByMigration is true if rook-clusterset was the last to scale the Deployment.
 	ScaledByMigration bool
-	// HostNetwork is true if the daemon uses the address of its node, and Skipped if it has the label SkipReconcileLabel.
+	// HostNetwork is true if the daemon uses the address of its node, and Skipped if it has the label
+	// SkipReconcileLabel.
 	HostNetwork, Skipped bool
-	// Replaced is true while Rook replaces the disk of the OSD, which can take days. Then Rook creates its Deployment again.
+	// Replaced is true while Rook replaces the disk of the OSD, which can take days. Then Rook creates its Deployment
+	// again.
 	Replaced bool
 }
 
@@ -47,7 +49,8 @@ func ReadRollout(d *appsv1.Deployment) Rollout {
 	r.Replaced = isReplaced(d) && (skipped || r.Replicas == 0)
 	status := d.Status
 	r.Available = r.Replicas > 0 && status.ObservedGeneration >= d.Generation &&
-		status.UpdatedReplicas >= r.Replicas && status.Replicas == status.UpdatedReplicas && status.AvailableReplicas >= r.Replicas
+		status.UpdatedReplicas >= r.Replicas && status.Replicas == status.UpdatedReplicas &&
+		status.AvailableReplicas >= r.Replicas
 	r.Down = status.AvailableReplicas == 0
 	if i := slices.IndexFunc(status.Conditions, isAvailable); i >= 0 {
 		r.AvailableSince = status.Conditions[i].LastTransitionTime.UTC()
@@ -55,8 +58,8 @@ func ReadRollout(d *appsv1.Deployment) Rollout {
 	return r
 }
 
-// isScaledByMigration returns whether rook-clusterset wrote the subresource scale. The API server removes the entry when another client scales
-// the Deployment.
+// isScaledByMigration returns whether rook-clusterset wrote the subresource scale. The API server removes the entry
+// when another client scales the Deployment.
 func isScaledByMigration(entry metav1.ManagedFieldsEntry) bool {
 	return entry.Manager == v1alpha1.Manager && entry.Subresource == "scale"
 }
@@ -93,7 +96,8 @@ func trimRollout(trimmed, d *appsv1.Deployment) {
 	}
 	if i := slices.IndexFunc(d.Status.Conditions, isAvailable); i >= 0 {
 		trimmed.Status.Conditions = []appsv1.DeploymentCondition{{
-			Type: appsv1.DeploymentAvailable, Status: d.Status.Conditions[i].Status, LastTransitionTime: d.Status.Conditions[i].LastTransitionTime,
+			Type: appsv1.DeploymentAvailable, Status: d.Status.Conditions[i].Status,
+			LastTransitionTime: d.Status.Conditions[i].LastTransitionTime,
 		}}
 	}
 }

@@ -37,31 +37,42 @@ func ReadServiceMetadata(ofNamespace map[string]string) ServiceMetadata {
 }
 
 // readKeys returns the JSON object in an annotation, or nil if the annotation is not set.
-func readKeys(annotations map[string]string, name string, validate func(map[string]string, *field.Path) field.ErrorList) (map[string]string, error) {
+func readKeys(
+	annotations map[string]string, name string, validate func(map[string]string, *field.Path) field.ErrorList,
+) (map[string]string, error) {
 	text := annotations[name]
 	if text == "" {
 		return nil, nil
 	}
 	if len(text) > rook.MaxText {
-		return nil, fmt.Errorf("annotation %s of the namespace has more than %d characters: shorten it", name, rook.MaxText)
+		return nil, fmt.Errorf("annotation %s of the namespace has more than %d characters: shorten it",
+			name, rook.MaxText)
 	}
 	var keys map[string]string
 	if err := json.Unmarshal([]byte(text), &keys); err != nil {
-		return nil, fmt.Errorf(`annotation %s of the namespace is not a JSON object of strings: write it like {"owner":"storage"}`, name)
+		return nil,
+			fmt.Errorf(
+				`annotation %s of the namespace is not a JSON object of strings: write it like {"owner":"storage"}`,
+				name)
 	}
 	// The keys are sorted, so that the message does not change with each read.
 	for _, key := range slices.Sorted(maps.Keys(keys)) {
 		if slices.Contains(serviceLabels, key) || key == v1alpha1.MetadataHashAnnotation {
-			return nil, fmt.Errorf("annotation %s of the namespace has the key %s, which rook-clusterset or Rook sets: remove it", name, key)
+			return nil,
+				fmt.Errorf(
+					"annotation %s of the namespace has the key %s, which rook-clusterset or Rook sets: remove it",
+					name, key)
 		}
 		if problems := validate(map[string]string{key: keys[key]}, field.NewPath(key)); len(problems) > 0 {
-			return nil, fmt.Errorf("annotation %s of the namespace has an invalid entry, correct it: %w", name, problems[0])
+			return nil, fmt.Errorf("annotation %s of the namespace has an invalid entry, correct it: %w",
+				name, problems[0])
 		}
 	}
 	return keys, nil
 }
 
-// KeepServiceMetadata returns the annotations of a namespace that ReadServiceMetadata reads. A value that is too long stays too long.
+// KeepServiceMetadata returns the annotations of a namespace that ReadServiceMetadata reads. A value that is too long
+// stays too long.
 func KeepServiceMetadata(ofNamespace map[string]string) map[string]string {
 	var kept map[string]string
 	for _, name := range []string{v1alpha1.ServiceLabelsAnnotation, v1alpha1.ServiceAnnotationsAnnotation} {
@@ -75,7 +86,8 @@ func KeepServiceMetadata(ofNamespace map[string]string) map[string]string {
 	return kept
 }
 
-// serviceAnnotations returns the annotations of a Service, with MetadataHashAnnotation. It returns nil if the admin adds nothing.
+// serviceAnnotations returns the annotations of a Service, with MetadataHashAnnotation. It returns nil if the admin
+// adds nothing.
 func (m ServiceMetadata) serviceAnnotations() map[string]string {
 	if len(m.Labels) == 0 && len(m.Annotations) == 0 {
 		return nil

@@ -24,7 +24,8 @@ func TestServiceOfAnOSDEqualsThatOfRooksMultiClusterMode(t *testing.T) {
 
 	require.Equal(t, "rook-ceph-osd-3", svc.Name)
 	require.Equal(t, "rook-ceph", svc.Namespace)
-	require.Empty(t, svc.OwnerReferences, "it is not deleted with the CephCluster, because that would release its address")
+	require.Empty(t, svc.OwnerReferences,
+		"it is not deleted with the CephCluster, because that would release its address")
 	require.Equal(t, v1alpha1.Manager, svc.Labels[v1alpha1.ManagedByLabel])
 	for key, value := range svc.Labels {
 		if _, mark := v1alpha1.ManagedLabels()[key]; !mark {
@@ -63,9 +64,11 @@ func TestServiceHasTheLabelsAndAnnotationsOfTheNamespace(t *testing.T) {
 	require.Equal(t, "a, b", service.Annotations["example.com/contact"])
 
 	for name, c := range map[string]struct{ annotation, value, remedy string }{
-		"no JSON":               {labels, "owner=storage", `write it like {"owner":"storage"}`},
-		"a number":              {annotations, `{"a":1}`, "not a JSON object of strings"},
-		"a label that we set":   {labels, `{"app":"storage"}`, "has the key app, which rook-clusterset or Rook sets: remove it"},
+		"no JSON":  {labels, "owner=storage", `write it like {"owner":"storage"}`},
+		"a number": {annotations, `{"a":1}`, "not a JSON object of strings"},
+		"a label that we set": {
+			labels, `{"app":"storage"}`, "has the key app, which rook-clusterset or Rook sets: remove it",
+		},
 		"a blank in a label":    {labels, `{"owner":"a b"}`, `owner: Invalid value: "a b"`},
 		"a text that is longer": {annotations, `{"a":"` + strings.Repeat("x", 5000) + `"}`, "shorten it"},
 	} {
@@ -87,7 +90,8 @@ func TestServiceOfAnOSDHasItsConfiguredPorts(t *testing.T) {
 	} {
 		t.Run(setting, func(t *testing.T) {
 			cluster := inventory.Cluster{HasGlobalIPs: true}
-			cluster.Add(rook.Settings{Override: &corev1.ConfigMap{Data: map[string]string{"config": "[osd]\n" + setting}}})
+			cluster.Add(
+				rook.Settings{Override: &corev1.ConfigMap{Data: map[string]string{"config": "[osd]\n" + setting}}})
 			require.Empty(t, cluster.Unsupported())
 			var ports []int32
 			for _, p := range inventory.NewService(rook.Daemon{Type: rook.OSD, ID: "3"}, cluster).Spec.Ports {
@@ -108,37 +112,53 @@ func TestServiceOfAMonNeedsItsPortsAndSelector(t *testing.T) {
 		port   uint16
 		owned  bool
 	}{
-		"as Rook creates it":                      {func(*corev1.Service) {}, 6789, true},
-		"with the port of Rook 0.9":               {func(s *corev1.Service) { s.Spec.Ports[0] = port(6790) }, 6790, true},
-		"with that port before the default one":   {func(s *corev1.Service) { s.Spec.Ports[0].Port = 6790 }, 6790, true},
-		"with only the port of msgr2":             {func(s *corev1.Service) { s.Spec.Ports = s.Spec.Ports[1:] }, 3300, true},
-		"with another port":                       {func(s *corev1.Service) { s.Spec.Ports = append(s.Spec.Ports, port(22)) }, 0, false},
-		"to another port of the pod":              {func(s *corev1.Service) { s.Spec.Ports[0].TargetPort = intstr.FromInt32(22) }, 0, false},
-		"without a port":                          {func(s *corev1.Service) { s.Spec.Ports = nil }, 0, false},
-		"for other pods":                          {func(s *corev1.Service) { s.Spec.Selector["mon"] = "b" }, 0, false},
-		"with another selector":                   {func(s *corev1.Service) { s.Spec.Selector = map[string]string{"app": "evil"} }, 0, false},
-		"with another name":                       {func(s *corev1.Service) { s.Name = "rook-ceph-mon-b" }, 0, false},
-		"owned by another CephCluster":            {func(s *corev1.Service) { s.OwnerReferences[0].UID = "another" }, 6789, false},
-		"without an owner":                        {func(s *corev1.Service) { s.OwnerReferences = nil }, 6789, false},
-		"owned by another kind with the same UID": {func(s *corev1.Service) { s.OwnerReferences[0].Kind = "Pod" }, 6789, false},
+		"as Rook creates it":                    {func(*corev1.Service) {}, 6789, true},
+		"with the port of Rook 0.9":             {func(s *corev1.Service) { s.Spec.Ports[0] = port(6790) }, 6790, true},
+		"with that port before the default one": {func(s *corev1.Service) { s.Spec.Ports[0].Port = 6790 }, 6790, true},
+		"with only the port of msgr2": {
+			func(s *corev1.Service) { s.Spec.Ports = s.Spec.Ports[1:] }, 3300, true,
+		},
+		"with another port": {func(s *corev1.Service) { s.Spec.Ports = append(s.Spec.Ports, port(22)) }, 0, false},
+		"to another port of the pod": {
+			func(s *corev1.Service) { s.Spec.Ports[0].TargetPort = intstr.FromInt32(22) }, 0, false,
+		},
+		"without a port": {func(s *corev1.Service) { s.Spec.Ports = nil }, 0, false},
+		"for other pods": {func(s *corev1.Service) { s.Spec.Selector["mon"] = "b" }, 0, false},
+		"with another selector": {
+			func(s *corev1.Service) { s.Spec.Selector = map[string]string{"app": "evil"} }, 0, false,
+		},
+		"with another name":            {func(s *corev1.Service) { s.Name = "rook-ceph-mon-b" }, 0, false},
+		"owned by another CephCluster": {func(s *corev1.Service) { s.OwnerReferences[0].UID = "another" }, 6789, false},
+		"without an owner":             {func(s *corev1.Service) { s.OwnerReferences = nil }, 6789, false},
+		"owned by another kind with the same UID": {
+			func(s *corev1.Service) { s.OwnerReferences[0].Kind = "Pod" }, 6789, false,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			service := &corev1.Service{
 				ObjectMeta: metav1.ObjectMeta{
-					Namespace: "rook-ceph", Name: "rook-ceph-mon-a", Labels: map[string]string{rook.AppLabel: rook.MonApp},
-					OwnerReferences: []metav1.OwnerReference{{APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "my-cluster", UID: fixture.TheCluster.UID}},
+					Namespace: "rook-ceph", Name: "rook-ceph-mon-a",
+					Labels: map[string]string{rook.AppLabel: rook.MonApp},
+					OwnerReferences: []metav1.OwnerReference{
+						{
+							APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "my-cluster",
+							UID: fixture.TheCluster.UID,
+						},
+					},
 				},
 				Spec: corev1.ServiceSpec{
 					Ports: []corev1.ServicePort{port(6789), port(3300)},
 					Selector: map[string]string{
-						"app": "rook-ceph-mon", "ceph_daemon_id": "a", "mon": "a", "mon_cluster": "rook-ceph", "rook_cluster": "rook-ceph",
+						"app": "rook-ceph-mon", "ceph_daemon_id": "a", "mon": "a", "mon_cluster": "rook-ceph",
+						"rook_cluster": "rook-ceph",
 					},
 				},
 			}
 			c.change(service)
 			require.Equal(t, c.port, rook.MonPort(service))
 			require.Equal(t, c.owned, inventory.IsMonServiceOf(service, fixture.TheCluster))
-			require.False(t, inventory.IsMonServiceOf(service, inventory.Cluster{Namespace: "rook-ceph"}), "an unknown CephCluster is no owner")
+			require.False(t, inventory.IsMonServiceOf(service, inventory.Cluster{Namespace: "rook-ceph"}),
+				"an unknown CephCluster is no owner")
 		})
 	}
 }
@@ -146,6 +166,7 @@ func TestServiceOfAMonNeedsItsPortsAndSelector(t *testing.T) {
 func TestOwnerReferenceDoesNotBlockDeletion(t *testing.T) {
 	ref := inventory.ControlledBy(inventory.Cluster{Name: "c", UID: "u"})
 	require.Equal(t, metav1.OwnerReference{
-		APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "c", UID: "u", Controller: new(true), BlockOwnerDeletion: new(false),
+		APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "c", UID: "u", Controller: new(true),
+		BlockOwnerDeletion: new(false),
 	}, ref)
 }

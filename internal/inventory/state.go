@@ -14,8 +14,8 @@ type State reason.Error
 // String returns the meaning of the state, in words that follow the name of the daemon.
 func (s State) String() string { return (*reason.Error)(&s).Error() }
 
-// State returns reason.OK for a daemon that advertises its global IP, and that Rook lists there. Otherwise it returns the first
-// problem.
+// State returns reason.OK for a daemon that advertises its global IP, and that Rook lists there. Otherwise it returns
+// the first problem.
 func (m Daemon) State() State {
 	why := m.Export.NotReadyReason(m.Daemon)
 	switch {
@@ -33,7 +33,9 @@ func (m Daemon) State() State {
 	case m.KeepsClusterIP():
 		return State{Code: reason.KeepsClusterIP}
 	case m.Daemon.Type != rook.Mon && !m.Address.IsValid() && !m.Export.Migration.RetryAt.IsZero():
-		return State{Code: reason.NotStarted, Detail: "the next try is after " + m.Export.Migration.RetryAt.Format(time.RFC3339)}
+		return State{
+			Code: reason.NotStarted, Detail: "the next try is after " + m.Export.Migration.RetryAt.Format(time.RFC3339),
+		}
 	case m.Replacing && (why == nil || !why.Code.Is(reason.Warning)):
 		return State{Code: reason.MonReplacing}
 	case why != nil:
@@ -50,8 +52,9 @@ func (m Daemon) State() State {
 	return State{Code: reason.OK}
 }
 
-// isOrphaned returns whether the export waits for the end of the grace period, because Rook replaced the mon or removed the OSD. An OSD
-// that cannot be created without an address is not orphaned. Rook creates the Service of a mon first, and deletes it with the mon.
+// isOrphaned returns whether the export waits for the end of the grace period, because Rook replaced the mon or removed
+// the OSD. An OSD that cannot be created without an address is not orphaned. Rook creates the Service of a mon first,
+// and deletes it with the mon.
 func (m Daemon) isOrphaned() bool {
 	isMonWithoutService := m.Daemon.Type == rook.Mon && len(m.ClusterIPs) == 0
 	missed := !m.Export.OrphanedSince.IsZero() || isMonWithoutService
@@ -63,15 +66,15 @@ func (s State) IsHealthy() bool {
 	return s.Code == reason.OK || s.Code == reason.Leaving || s.Code == reason.MonReplacing
 }
 
-// IsHealthy returns whether the daemon needs no action. An MDS or mgr on the host network needs none, because the CephCluster asks for
-// that, and peers can mirror without it.
+// IsHealthy returns whether the daemon needs no action. An MDS or mgr on the host network needs none, because the
+// CephCluster asks for that, and peers can mirror without it.
 func (m Daemon) IsHealthy() bool {
 	state := m.State()
 	return state.IsHealthy() || (state.Code == reason.HostNetwork && !m.Daemon.Type.IsMonOrOSD())
 }
 
-// MonWithoutGlobalIP returns a mon in Rook's list that advertises another address than its global IP. A peer cannot use a token with
-// this mon.
+// MonWithoutGlobalIP returns a mon in Rook's list that advertises another address than its global IP. A peer cannot use
+// a token with this mon.
 func MonWithoutGlobalIP(daemons []Daemon) (rook.Daemon, bool) {
 	for _, d := range daemons {
 		isLocal := d.Rollout.HostNetwork || d.KeepsClusterIP() || d.Foreign
@@ -83,7 +86,8 @@ func MonWithoutGlobalIP(daemons []Daemon) (rook.Daemon, bool) {
 	return rook.Daemon{}, false
 }
 
-// State returns reason.Served for a supported CephCluster, and otherwise why it is skipped or why some of its daemons are.
+// State returns reason.Served for a supported CephCluster, and otherwise why it is skipped or why some of its daemons
+// are.
 func (c Cluster) State() State {
 	return cmp.Or(c.SkipReason(), c.NetworkProblem(), c.PortProblem(), State{Code: reason.Served})
 }

@@ -28,7 +28,8 @@ func TestDaemonState(t *testing.T) {
 			change: func(m *inventory.Daemon) {
 				*m = inventory.Daemon{Daemon: m.Daemon, Deployed: true, Address: other, ClusterIPs: []netip.Addr{other}}
 			},
-			want: inventory.State{Code: reason.KeepsClusterIP}, text: "was created with its ClusterIP and keeps it until Rook replaces it",
+			want: inventory.State{Code: reason.KeepsClusterIP},
+			text: "was created with its ClusterIP and keeps it until Rook replaces it",
 		},
 		"a missing export is reported before a wrong address": {
 			change: func(m *inventory.Daemon) { m.Export, m.Address = inventory.Export{}, other },
@@ -38,7 +39,8 @@ func TestDaemonState(t *testing.T) {
 		"the export has another owner": {
 			change: func(m *inventory.Daemon) { m.Export.Managed = false },
 			want:   inventory.State{Code: reason.ExportForeign, Detail: "ServiceExport rook-ceph/rook-ceph-mon-a"},
-			text:   "has a ServiceExport that rook-clusterset did not create, and does not change (ServiceExport rook-ceph/rook-ceph-mon-a)",
+			text: "has a ServiceExport that rook-clusterset did not create, and does not change (ServiceExport " +
+				"rook-ceph/rook-ceph-mon-a)",
 		},
 		"the export is not Valid": {
 			change: func(m *inventory.Daemon) { m.Export = fixture.WaitingExport() },
@@ -46,24 +48,29 @@ func TestDaemonState(t *testing.T) {
 				Code:   reason.ExportNotValid,
 				Detail: "ServiceExport rook-ceph/rook-ceph-mon-a: AwaitingExport: awaiting aggregation on the broker",
 			},
-			text: "has a ServiceExport that is not Valid (ServiceExport rook-ceph/rook-ceph-mon-a: AwaitingExport: awaiting aggregation on the broker)",
+			text: "has a ServiceExport that is not Valid (ServiceExport rook-ceph/rook-ceph-mon-a: AwaitingExport: " +
+				"awaiting aggregation on the broker)",
 		},
 		"the address was refused": {
 			change: func(m *inventory.Daemon) {
-				m.Export.GlobalIP, m.Export.Refused, m.Export.RefusedDetail = netip.Addr{}, reason.OutsideGlobalCIDR, "1.2.3.4"
+				m.Export.GlobalIP, m.Export.Refused, m.Export.RefusedDetail = netip.Addr{}, reason.OutsideGlobalCIDR,
+					"1.2.3.4"
 			},
 			want: inventory.State{Code: reason.OutsideGlobalCIDR, Detail: "1.2.3.4"},
 			text: "was given an address outside this cluster's global CIDR (1.2.3.4)",
 		},
 		"no source has an address": {
 			change: func(m *inventory.Daemon) { m.Export.GlobalIP = netip.Addr{} },
-			want:   inventory.State{Code: reason.AddressUnknown, Detail: "ServiceExport rook-ceph/rook-ceph-mon-a is Valid"},
-			text:   "has no global IP yet (ServiceExport rook-ceph/rook-ceph-mon-a is Valid)",
+			want: inventory.State{
+				Code: reason.AddressUnknown, Detail: "ServiceExport rook-ceph/rook-ceph-mon-a is Valid",
+			},
+			text: "has no global IP yet (ServiceExport rook-ceph/rook-ceph-mon-a is Valid)",
 		},
 		"the export has a new address": {
 			change: func(m *inventory.Daemon) { m.Export.GlobalIP = other },
 			want:   inventory.State{Code: reason.AddressDrifted, Detail: "10.96.0.7"},
-			text:   "was created with another global IP than its export has now, and keeps it until Rook replaces it (10.96.0.7)",
+			text: "was created with another global IP than its export has now, and keeps it until Rook replaces it " +
+				"(10.96.0.7)",
 		},
 		"a missing Deployment is reported before a wrong entry": {
 			change: func(m *inventory.Daemon) { m.Deployed, m.Address, m.Listed = false, netip.Addr{}, other },
@@ -91,16 +98,20 @@ func TestDaemonState(t *testing.T) {
 		},
 		"the daemon was deleted, and its export is an orphan": {
 			change: func(m *inventory.Daemon) {
-				m.Deployed, m.Address, m.Listed, m.Export.OrphanedSince = false, netip.Addr{}, netip.Addr{}, fixture.Noon
+				m.Deployed, m.Address, m.Listed, m.Export.OrphanedSince = false, netip.Addr{}, netip.Addr{},
+					fixture.Noon
 			},
 			want: inventory.State{Code: reason.Leaving, Detail: "missed since 2026-03-01T12:00:00Z"},
-			text: "no longer exists, and its export is removed after the grace period (missed since 2026-03-01T12:00:00Z)",
+			text: "no longer exists, and its export is removed after the grace period (missed since " +
+				"2026-03-01T12:00:00Z)",
 		},
 		"Rook deleted the mon a moment ago": {
 			change: func(m *inventory.Daemon) {
-				m.Deployed, m.Address, m.Listed, m.ClusterIPs, m.Export.Valid = false, netip.Addr{}, netip.Addr{}, nil, "False"
+				m.Deployed, m.Address, m.Listed, m.ClusterIPs, m.Export.Valid = false, netip.Addr{}, netip.Addr{}, nil,
+					"False"
 			},
-			want: inventory.State{Code: reason.Leaving}, text: "no longer exists, and its export is removed after the grace period",
+			want: inventory.State{Code: reason.Leaving},
+			text: "no longer exists, and its export is removed after the grace period",
 		},
 		"the daemon was recreated": {
 			change: func(m *inventory.Daemon) { m.Export.OrphanedSince = fixture.Noon },
@@ -121,7 +132,9 @@ func TestDaemonState(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			m := inventory.Daemon{Daemon: fixture.MonA, Export: fixture.ReadyExport(ip.String()), Deployed: true, Address: ip, Listed: ip}
+			m := inventory.Daemon{
+				Daemon: fixture.MonA, Export: fixture.ReadyExport(ip.String()), Deployed: true, Address: ip, Listed: ip,
+			}
 			c.change(&m)
 			require.Equal(t, c.want, m.State())
 			require.Equal(t, c.text, m.State().String())
@@ -141,13 +154,15 @@ func TestAddressIsForeignIfItIsNeitherAClusterIPNorGlobal(t *testing.T) {
 		daemon inventory.Daemon
 		want   bool
 	}{
-		"a mon at its global IP":                        {fixture.CreatedMon("242.0.0.1", "10.96.0.1"), false},
-		"a mon at its ClusterIP":                        {old, false},
-		"a mon whose Service was deleted":               {lost, false},
-		"a mon at the address of a node":                {at(old, nodeIP), true},
-		"a mon that was moved to the address of a node": {at(fixture.CreatedMon("242.0.0.1", "10.96.0.1"), nodeIP), true},
-		"a mon without an address":                      {at(old, netip.Addr{}), false},
-		"a mon without a Deployment":                    {inventory.Daemon{Address: nodeIP}, false},
+		"a mon at its global IP":          {fixture.CreatedMon("242.0.0.1", "10.96.0.1"), false},
+		"a mon at its ClusterIP":          {old, false},
+		"a mon whose Service was deleted": {lost, false},
+		"a mon at the address of a node":  {at(old, nodeIP), true},
+		"a mon that was moved to the address of a node": {
+			at(fixture.CreatedMon("242.0.0.1", "10.96.0.1"), nodeIP), true,
+		},
+		"a mon without an address":   {at(old, netip.Addr{}), false},
+		"a mon without a Deployment": {inventory.Daemon{Address: nodeIP}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c.daemon.SetForeign([]netip.Prefix{netip.MustParsePrefix("242.0.0.0/16")})
@@ -161,8 +176,10 @@ func TestStatesDuringAFailover(t *testing.T) {
 	ip := func(last byte) netip.Addr { return netip.AddrFrom4([4]byte{242, 0, 0, last}) }
 	mon := func(id string, last byte) inventory.Daemon {
 		return inventory.Daemon{
-			Daemon: rook.Daemon{Type: rook.Mon, ID: id, Namespace: "rook-ceph"}, Export: fixture.ReadyExport(ip(last).String()),
-			Deployed: true, Address: ip(last), Listed: ip(last), ClusterIPs: []netip.Addr{netip.MustParseAddr("10.96.0.7")},
+			Daemon:   rook.Daemon{Type: rook.Mon, ID: id, Namespace: "rook-ceph"},
+			Export:   fixture.ReadyExport(ip(last).String()),
+			Deployed: true, Address: ip(last), Listed: ip(last),
+			ClusterIPs: []netip.Addr{netip.MustParseAddr("10.96.0.7")},
 		}
 	}
 	for name, c := range map[string]struct {
@@ -185,12 +202,18 @@ func TestStatesDuringAFailover(t *testing.T) {
 				d.Deployed, d.Address, d.Export.Advertised = false, netip.Addr{}, ip(4)
 			}, reason.MonReplacing, reason.NoDeployment,
 		},
-		"Rook lists the new mon after its start": {func(_, d *inventory.Daemon) { d.Listed = netip.Addr{} }, reason.MonReplacing, reason.MonReplacing},
-		"Rook no longer lists the old mon":       {func(a, _ *inventory.Daemon) { a.Listed = netip.Addr{} }, reason.MonReplacing, reason.OK},
+		"Rook lists the new mon after its start": {
+			func(_, d *inventory.Daemon) { d.Listed = netip.Addr{} }, reason.MonReplacing, reason.MonReplacing,
+		},
+		"Rook no longer lists the old mon": {
+			func(a, _ *inventory.Daemon) { a.Listed = netip.Addr{} }, reason.MonReplacing, reason.OK,
+		},
 		"no mon is stopped": {
 			func(a, d *inventory.Daemon) { a.Stopped, d.Listed = false, netip.Addr{} }, reason.OK, reason.EndpointWrong,
 		},
-		"the old mon is at its ClusterIP": {func(a, _ *inventory.Daemon) { a.Address = a.ClusterIPs[0] }, reason.KeepsClusterIP, reason.OK},
+		"the old mon is at its ClusterIP": {
+			func(a, _ *inventory.Daemon) { a.Address = a.ClusterIPs[0] }, reason.KeepsClusterIP, reason.OK,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			mons := []inventory.Daemon{mon("a", 1), mon("b", 2), mon("c", 3), mon("d", 4)}
@@ -205,7 +228,9 @@ func TestStatesDuringAFailover(t *testing.T) {
 
 func TestDaemonsOnTheHostNetwork(t *testing.T) {
 	for kind, isHealthy := range map[rook.Type]bool{rook.Mon: false, rook.OSD: false, rook.MDS: true, rook.Mgr: true} {
-		facts := inventory.Daemon{Daemon: rook.Daemon{Type: kind, ID: "1"}, Deployed: true, Rollout: inventory.Rollout{HostNetwork: true}}
+		facts := inventory.Daemon{
+			Daemon: rook.Daemon{Type: kind, ID: "1"}, Deployed: true, Rollout: inventory.Rollout{HostNetwork: true},
+		}
 		require.Equal(t, reason.HostNetwork, facts.State().Code, kind)
 		require.Equal(t, isHealthy, facts.IsHealthy(), kind)
 	}
@@ -213,7 +238,8 @@ func TestDaemonsOnTheHostNetwork(t *testing.T) {
 
 func TestHealthyStates(t *testing.T) {
 	for _, code := range reason.With(0) {
-		require.Equal(t, slices.Contains([]reason.Code{reason.OK, reason.Leaving, reason.MonReplacing}, code), inventory.State{Code: code}.IsHealthy(), code)
+		require.Equal(t, slices.Contains([]reason.Code{reason.OK, reason.Leaving, reason.MonReplacing}, code),
+			inventory.State{Code: code}.IsHealthy(), code)
 	}
 }
 
@@ -222,15 +248,19 @@ func TestClusterState(t *testing.T) {
 		cluster inventory.Cluster
 		want    reason.Code
 	}{
-		"served":                         {inventory.Cluster{}, reason.Served},
-		"host network":                   {inventory.Cluster{Network: rook.Network{HostNetwork: "x"}}, reason.NetworkUnsupported},
+		"served": {inventory.Cluster{}, reason.Served},
+		"host network": {
+			inventory.Cluster{Network: rook.Network{HostNetwork: "x"}}, reason.NetworkUnsupported,
+		},
 		"native multi-cluster":           {inventory.Cluster{NativeMultiCluster: true}, reason.NetworkUnsupported},
 		"external":                       {inventory.Cluster{External: true}, reason.ExternalCluster},
 		"an old Rook":                    {inventory.Cluster{RookVersion: "v1.10.13"}, reason.VersionTooOld},
 		"an old Ceph":                    {inventory.Cluster{CephVersion: "17.2.5-0"}, reason.VersionTooOld},
 		"being deleted":                  {inventory.Cluster{Deleting: true}, reason.ClusterDeleting},
 		"ServiceExport is not installed": {inventory.Cluster{NoExportKind: true}, reason.NoServiceExportKind},
-		"ServiceExport is not installed, and the cluster is external": {inventory.Cluster{External: true, NoExportKind: true}, reason.ExternalCluster},
+		"ServiceExport is not installed, and the cluster is external": {
+			inventory.Cluster{External: true, NoExportKind: true}, reason.ExternalCluster,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			require.Equal(t, c.want, c.cluster.State().Code)

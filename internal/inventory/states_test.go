@@ -26,7 +26,8 @@ func identifiers(t *testing.T, file string, functions ...string) []string {
 	t.Helper()
 	var names []string
 	for _, declaration := range parse(t, file).Decls {
-		if function, ok := declaration.(*ast.FuncDecl); len(functions) > 0 && (!ok || !slices.Contains(functions, function.Name.Name)) {
+		if function, ok := declaration.(*ast.FuncDecl); len(functions) > 0 &&
+			(!ok || !slices.Contains(functions, function.Name.Name)) {
 			continue
 		}
 		ast.Inspect(declaration, func(node ast.Node) bool {
@@ -43,7 +44,9 @@ func identifiers(t *testing.T, file string, functions ...string) []string {
 
 // The test reads the source, because a new state is easily forgotten in the table of reasons.
 func TestAllStatesOfADaemonAreInTheList(t *testing.T) {
-	can := slices.Concat(identifiers(t, "state.go", "State"), identifiers(t, "denial.go", "State"), identifiers(t, "export.go", "NotReadyReason"), identifiers(t, "../../exporter/addresses.go"), identifiers(t, "../../exporter/resolve.go", "inUse"))
+	can := slices.Concat(identifiers(t, "state.go", "State"), identifiers(t, "denial.go", "State"),
+		identifiers(t, "export.go", "NotReadyReason"), identifiers(t, "../../exporter/addresses.go"),
+		identifiers(t, "../../exporter/resolve.go", "inUse"))
 	common, err := filepath.Glob("../../resolver/*.go")
 	require.NoError(t, err)
 	providers, err := filepath.Glob("../../resolver/*/*.go")

@@ -26,11 +26,12 @@ var ClusterFields = [][]string{
 	{"status", "phase"},
 }
 
-// TrimDeployment keeps the fields of a Deployment that are read: its identity, its rollout and the advertised address. Rook's
-// annotations contain a copy of the whole object, and the args can be of any length.
+// TrimDeployment keeps the fields of a Deployment that are read: its identity, its rollout and the advertised address.
+// Rook's annotations contain a copy of the whole object, and the args can be of any length.
 func TrimDeployment(d *appsv1.Deployment) *appsv1.Deployment {
 	trimmed := &appsv1.Deployment{ObjectMeta: rook.TrimMeta(d.ObjectMeta,
-		rook.AppLabel, rook.DaemonTypeLabel, rook.DaemonIDLabel, rook.CanaryLabel, rook.RookVersionLabel, rook.SkipReconcileLabel, rook.OperatorNamespaceLabel)}
+		rook.AppLabel, rook.DaemonTypeLabel, rook.DaemonIDLabel, rook.CanaryLabel, rook.RookVersionLabel,
+		rook.SkipReconcileLabel, rook.OperatorNamespaceLabel)}
 	trimRollout(trimmed, d)
 	trimmed.Spec.Template.Spec.HostNetwork = d.Spec.Template.Spec.HostNetwork
 	if addr, ok := rook.Address(d); ok {
@@ -54,7 +55,8 @@ func TrimService(s *corev1.Service) *corev1.Service {
 
 		PublishNotReadyAddresses: s.Spec.PublishNotReadyAddresses,
 	}
-	if hash := s.Annotations[v1alpha1.MetadataHashAnnotation]; hash != "" && len(hash) <= validation.LabelValueMaxLength {
+	if hash := s.Annotations[v1alpha1.MetadataHashAnnotation]; hash != "" &&
+		len(hash) <= validation.LabelValueMaxLength {
 		trimmed.Annotations = map[string]string{v1alpha1.MetadataHashAnnotation: hash}
 	}
 	if len(s.Spec.Selector) <= rook.MaxEntries {

@@ -53,13 +53,19 @@ func TestCacheKeepsOnlyTheFieldsOfADeploymentThatAreRead(t *testing.T) {
 	full := fixture.GoldenNamed(t, "osd-v1.20.6-already-right").In.DeepCopy()
 	full.UID, full.ResourceVersion, full.Generation = "uid", "7", 3
 	full.Labels[rook.SkipReconcileLabel] = "true"
-	full.Annotations = map[string]string{"others": "big", "osd.rook.io/replace-ready-for-swap": "true", v1alpha1.AskedAnnotation: v1alpha1.AskedAtNextUpdate}
+	full.Annotations = map[string]string{
+		"others": "big", "osd.rook.io/replace-ready-for-swap": "true",
+		v1alpha1.AskedAnnotation: v1alpha1.AskedAtNextUpdate,
+	}
 	since := metav1.NewTime(time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC))
 	full.Status = appsv1.DeploymentStatus{
 		ObservedGeneration: 3, Replicas: 1, UpdatedReplicas: 1, AvailableReplicas: 1, ReadyReplicas: 1,
 		Conditions: []appsv1.DeploymentCondition{
 			{Type: appsv1.DeploymentProgressing, Message: "long"},
-			{Type: appsv1.DeploymentAvailable, Status: corev1.ConditionTrue, LastTransitionTime: since, Message: "long"},
+			{
+				Type: appsv1.DeploymentAvailable, Status: corev1.ConditionTrue, LastTransitionTime: since,
+				Message: "long",
+			},
 		},
 	}
 	kept := inventory.TrimDeployment(full)
@@ -67,13 +73,18 @@ func TestCacheKeepsOnlyTheFieldsOfADeploymentThatAreRead(t *testing.T) {
 	require.True(t, inventory.ReadRollout(kept).Available)
 	require.True(t, inventory.ReadRollout(kept).Replaced)
 	require.Equal(t, []string{
-		"metadata.annotations.osd.rook.io/replace", "metadata.annotations.rook-clusterset.io/asked", "metadata.generation", "metadata.labels.app",
-		"metadata.labels.ceph.rook.io/do-not-reconcile", "metadata.labels.ceph_daemon_id", "metadata.labels.ceph_daemon_type",
-		"metadata.labels.rook-version", "metadata.labels.rook.io/operator-namespace", "metadata.name", "metadata.namespace", "metadata.ownerReferences[].apiVersion",
-		"metadata.ownerReferences[].blockOwnerDeletion", "metadata.ownerReferences[].controller", "metadata.ownerReferences[].kind",
+		"metadata.annotations.osd.rook.io/replace", "metadata.annotations.rook-clusterset.io/asked",
+		"metadata.generation", "metadata.labels.app",
+		"metadata.labels.ceph.rook.io/do-not-reconcile", "metadata.labels.ceph_daemon_id",
+		"metadata.labels.ceph_daemon_type",
+		"metadata.labels.rook-version", "metadata.labels.rook.io/operator-namespace", "metadata.name",
+		"metadata.namespace", "metadata.ownerReferences[].apiVersion",
+		"metadata.ownerReferences[].blockOwnerDeletion", "metadata.ownerReferences[].controller",
+		"metadata.ownerReferences[].kind",
 		"metadata.ownerReferences[].name", "metadata.ownerReferences[].uid", "metadata.resourceVersion", "metadata.uid",
 		"spec.replicas", "spec.template.spec.containers[].args[]", "spec.template.spec.containers[].name",
-		"status.availableReplicas", "status.conditions[].lastTransitionTime", "status.conditions[].status", "status.conditions[].type",
+		"status.availableReplicas", "status.conditions[].lastTransitionTime", "status.conditions[].status",
+		"status.conditions[].type",
 		"status.observedGeneration", "status.replicas", "status.updatedReplicas",
 	}, fieldsOf(t, kept))
 	require.Len(t, kept.Spec.Template.Spec.Containers[0].Args, 1)
@@ -119,7 +130,8 @@ func TestTrimmedDeploymentGivesTheSameFacts(t *testing.T) {
 }
 
 func TestCacheKeepsOnlyTheFieldsOfAServiceThatAreRead(t *testing.T) {
-	full := inventory.NewService(rook.Daemon{Type: rook.OSD, ID: "7", Namespace: "rook-ceph"}, inventory.Cluster{Name: "my-cluster", UID: "uid"})
+	full := inventory.NewService(rook.Daemon{Type: rook.OSD, ID: "7", Namespace: "rook-ceph"},
+		inventory.Cluster{Name: "my-cluster", UID: "uid"})
 	full.UID, full.ResourceVersion, full.CreationTimestamp = "uid", "7", metav1.NewTime(fixture.Noon)
 	full.Spec.ClusterIP, full.Spec.ClusterIPs = "10.96.0.7", []string{"10.96.0.7"}
 	want := full.DeepCopy()
@@ -169,8 +181,10 @@ func TestTrimmedCephClusterGivesTheSameFacts(t *testing.T) {
 
 func prepared(status string) *corev1.ConfigMap {
 	return &corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: "rook-ceph-osd-node-0-status", Labels: map[string]string{"node": "node-0"}},
-		Data:       map[string]string{"status": status},
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: "rook-ceph", Name: "rook-ceph-osd-node-0-status", Labels: map[string]string{"node": "node-0"},
+		},
+		Data: map[string]string{"status": status},
 	}
 }
 
@@ -184,9 +198,14 @@ func TestPreparedOSDs(t *testing.T) {
 		status string
 		want   []string
 	}{
-		"status of Rook 1.20.6":     {`{"osds":[{"id":0,"cluster":"ceph","uuid":"8c","device-class":"hdd","cephxStatus":{}}],"status":"completed","pvc-backed-osd":false,"message":""}`, []string{"0"}},
+		"status of Rook 1.20.6": {
+			`{"osds":[{"id":0,"cluster":"ceph","uuid":"8c","device-class":"hdd","cephxStatus":{}}],` +
+				`"status":"completed","pvc-backed-osd":false,"message":""}`, []string{"0"},
+		},
 		"IDs are sorted as numbers": {`{"osds":[{"id":10},{"id":9}],"status":"completed"}`, []string{"9", "10"}},
-		"duplicate IDs are removed": {`{"osds":[` + strings.TrimSuffix(many, ",") + `],"status":"completed"}`, []string{"1", "2"}},
+		"duplicate IDs are removed": {
+			`{"osds":[` + strings.TrimSuffix(many, ",") + `],"status":"completed"}`, []string{"1", "2"},
+		},
 		"node without disks":        {`{"osds":null,"status":"completed"}`, nil},
 		"Job that is not completed": {`{"osds":[{"id":0}],"status":"orchestrating"}`, nil},
 		"invalid IDs":               {`{"osds":[{"id":-1},{"id":100000}],"status":"completed"}`, nil},
@@ -201,5 +220,7 @@ func TestPreparedOSDs(t *testing.T) {
 			require.Subset(t, []string{"data.status", "metadata.name", "metadata.namespace"}, fieldsOf(t, kept))
 		})
 	}
-	require.Len(t, rook.PreparedOSDs(prepared(`{"osds":[`+strings.TrimSuffix(thousands.String(), ",")+`],"status":"completed"}`)), 500)
+	require.Len(t,
+		rook.PreparedOSDs(prepared(`{"osds":[`+strings.TrimSuffix(thousands.String(), ",")+`],"status":"completed"}`)),
+		500)
 }

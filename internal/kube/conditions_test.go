@@ -21,14 +21,17 @@ kind: ServiceExport
 metadata: {name: rook-ceph-mon-a, namespace: rook-ceph}
 status:
   conditions:
-  - {type: Valid, status: "True", reason: "", message: "", lastTransitionTime: "2026-01-01T00:00:00Z", observedGeneration: 3}
-  - {type: Ready, status: "False", reason: AwaitingExport, message: awaiting aggregation on the broker, lastTransitionTime: "2026-01-02T00:00:00Z"}
+  - {type: Valid, status: "True", reason: "", message: "", lastTransitionTime: "2026-01-01T00:00:00Z",
+      observedGeneration: 3}
+  - {type: Ready, status: "False", reason: AwaitingExport, message: awaiting aggregation on the broker,
+      lastTransitionTime: "2026-01-02T00:00:00Z"}
 `)
 			got := kube.Conditions(export)
 			require.Len(t, got, 2)
 			require.Equal(t, "Valid", got[0].Type)
 			require.Equal(t, metav1.ConditionTrue, got[0].Status)
-			require.True(t, got[0].LastTransitionTime.Equal(&metav1.Time{Time: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)}))
+			require.True(t,
+				got[0].LastTransitionTime.Equal(&metav1.Time{Time: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)}))
 			require.Equal(t, "AwaitingExport", got[1].Reason)
 			require.Equal(t, "awaiting aggregation on the broker", got[1].Message)
 		})
@@ -70,7 +73,9 @@ status:
 
 func TestNewestConditionOfATypeIsUsed(t *testing.T) {
 	at := func(day int, status metav1.ConditionStatus) metav1.Condition {
-		return metav1.Condition{Type: "Valid", Status: status, LastTransitionTime: metav1.Date(2026, 1, day, 0, 0, 0, 0, time.UTC)}
+		return metav1.Condition{
+			Type: "Valid", Status: status, LastTransitionTime: metav1.Date(2026, 1, day, 0, 0, 0, 0, time.UTC),
+		}
 	}
 	for name, c := range map[string]struct {
 		conditions []metav1.Condition

@@ -6,7 +6,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// filter decides which objects one informer holds, and remembers its decisions. The mutex of the Scope guards its state.
+// filter decides which objects one informer holds, and remembers its decisions. The mutex of the Scope guards its
+// state.
 type filter struct {
 	scope  *Scope
 	policy Policy
@@ -136,8 +137,8 @@ func (f *filter) stub(object client.Object, subject string) client.Object {
 	return f.policy.Stub(object)
 }
 
-// takePending returns a namespace that has to be listed again and the objects that are held about it. If there is none, it returns a
-// channel that is closed when there may be one.
+// takePending returns a namespace that has to be listed again and the objects that are held about it. If there is none,
+// it returns a channel that is closed when there may be one.
 func (f *filter) takePending() (namespace string, held sets.Set[types.NamespacedName], changed <-chan struct{}) {
 	f.scope.mu.Lock()
 	defer f.scope.mu.Unlock()

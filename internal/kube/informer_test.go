@@ -24,7 +24,9 @@ type lagging struct {
 
 func (l *lagging) list(context.Context, metav1.ListOptions) (runtime.Object, error) {
 	l.lists.Add(1)
-	return &corev1.NamespaceList{ListMeta: metav1.ListMeta{ResourceVersion: "7"}, Items: []corev1.Namespace{known("rook-ceph")}}, nil
+	return &corev1.NamespaceList{
+		ListMeta: metav1.ListMeta{ResourceVersion: "7"}, Items: []corev1.Namespace{known("rook-ceph")},
+	}, nil
 }
 
 func (l *lagging) watch(_ context.Context, options metav1.ListOptions) (watch.Interface, error) {
@@ -44,7 +46,9 @@ func (l *lagging) watch(_ context.Context, options metav1.ListOptions) (watch.In
 		}
 	}
 	status := apierrors.NewTimeoutError("Too large resource version: 9, current: 7", 1).ErrStatus
-	status.Details.Causes = []metav1.StatusCause{{Type: metav1.CauseTypeResourceVersionTooLarge, Message: "Too large resource version"}}
+	status.Details.Causes = []metav1.StatusCause{
+		{Type: metav1.CauseTypeResourceVersionTooLarge, Message: "Too large resource version"},
+	}
 	refusing := watch.NewFakeWithChanSize(1, false)
 	refusing.Error(&status)
 	return refusing, nil
@@ -55,20 +59,26 @@ func known(name string) corev1.Namespace {
 }
 
 func TestCachesSyncWhileTheAPIServerIsBehind(t *testing.T) {
-	for name, newInformer := range map[string]func(toolscache.ListerWatcher, runtime.Object, time.Duration, toolscache.Indexers) toolscache.SharedIndexInformer{
+	type constructor func(
+		toolscache.ListerWatcher, runtime.Object, time.Duration, toolscache.Indexers,
+	) toolscache.SharedIndexInformer
+	for name, newInformer := range map[string]constructor{
 		"an informer":            NewInformer,
 		"an informer in a scope": NewScope().NewInformer(func(runtime.Object) Policy { return Policy{} }),
 	} {
 		for streams, wantLists := range map[bool]int64{true: 0, false: 1} {
 			t.Run(fmt.Sprintf("%s, of one that streams: %t", name, streams), func(t *testing.T) {
 				server := &lagging{streams: streams}
-				informer := newInformer(&toolscache.ListWatch{ListWithContextFunc: server.list, WatchFuncWithContext: server.watch}, &corev1.Namespace{}, 0, nil)
+				informer := newInformer(&toolscache.ListWatch{
+					ListWithContextFunc: server.list, WatchFuncWithContext: server.watch,
+				}, &corev1.Namespace{}, 0, nil)
 				go informer.RunWithContext(t.Context())
 				require.Eventually(t, informer.HasSynced, time.Minute, 10*time.Millisecond)
 				require.Equal(t, []string{"rook-ceph"}, informer.GetStore().ListKeys())
 				require.EqualValues(t, 2, server.asked.Load(), "the latest objects are requested first")
 				require.EqualValues(t, 1, server.stale.Load())
-				require.Equal(t, wantLists, server.lists.Load(), "a list is only requested if the API server cannot stream")
+				require.Equal(t, wantLists, server.lists.Load(),
+					"a list is only requested if the API server cannot stream")
 			})
 		}
 	}

@@ -18,7 +18,8 @@ func KeepFields(paths ...[]string) func(*unstructured.Unstructured) *unstructure
 	}
 }
 
-// KeepIdentity returns an object with only the kind, the name, the UID, the versions and the deletion timestamp of the given one.
+// KeepIdentity returns an object with only the kind, the name, the UID, the versions and the deletion timestamp of the
+// given one.
 func KeepIdentity(object *unstructured.Unstructured) *unstructured.Unstructured {
 	kept := Named(object.GroupVersionKind(), object.GetNamespace(), object.GetName())
 	kept.SetUID(object.GetUID())
@@ -36,7 +37,8 @@ func CopyField(to, from *unstructured.Unstructured, path ...string) {
 }
 
 const (
-	// maxText and maxEntries limit texts, lists and maps. Other clients can write longer ones, and every replica stores them.
+	// maxText and maxEntries limit texts, lists and maps. Other clients can write longer ones, and every replica stores
+	// them.
 	maxText    = 4 << 10
 	maxEntries = 64
 )

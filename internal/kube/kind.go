@@ -1,5 +1,5 @@
-// Package kube has what rook-clusterset needs of Kubernetes beyond controller-runtime: kinds whose CRDs come and go, caches that are
-// limited to some namespaces, and limits for reads from the API server.
+// Package kube has what rook-clusterset needs of Kubernetes beyond controller-runtime: kinds whose CRDs come and go,
+// caches that are limited to some namespaces, and limits for reads from the API server.
 package kube
 
 import (
@@ -22,15 +22,16 @@ type Kind struct {
 	Needed bool
 	// Own is true if only rook-clusterset writes the objects, so that they need no limits.
 	Own bool
-	// Keep returns an object with only the fields that are read. The caches store it. It may share parts with the given object.
+	// Keep returns an object with only the fields that are read. The caches store it. It may share parts with the given
+	// object.
 	Keep func(*unstructured.Unstructured) *unstructured.Unstructured
 	// About returns the Service that an object is about. If it is nil, the object is about all Services.
 	About   func(metav1.Object) types.NamespacedName
 	Indexes map[string]client.IndexerFunc
 	// Home is the namespace of the project that owns the kind, or empty. Without About, objects elsewhere are ignored.
 	Home string
-	// Stub returns what the caches hold of an object outside of their Scope, or nil. It gets the result of Keep. If Stub is nil, they hold
-	// nothing. MaxStubs limits the number in one namespace.
+	// Stub returns what the caches hold of an object outside of their Scope, or nil. It gets the result of Keep. If
+	// Stub is nil, they hold nothing. MaxStubs limits the number in one namespace.
 	Stub     func(*unstructured.Unstructured) *unstructured.Unstructured
 	MaxStubs int
 	// HasSecrets is true if objects must not be part of a bug report.

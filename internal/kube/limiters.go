@@ -16,7 +16,8 @@ type Limiters struct {
 	byKey    map[string]*rate.Limiter
 }
 
-// NewLimiters returns Limiters that allow one event for each key in the interval. With an interval of zero, they allow all.
+// NewLimiters returns Limiters that allow one event for each key in the interval. With an interval of zero, they allow
+// all.
 func NewLimiters(interval time.Duration) *Limiters {
 	return &Limiters{interval: interval, byKey: map[string]*rate.Limiter{}}
 }

@@ -40,8 +40,8 @@ func (p Paged) Get(ctx context.Context, key client.ObjectKey, object client.Obje
 	return nil
 }
 
-// List implements client.Reader. Too many objects are an error. After an error, the list has the first ones. With the option
-// client.Limit, it reads only that page.
+// List implements client.Reader. Too many objects are an error. After an error, the list has the first ones. With the
+// option client.Limit, it reads only that page.
 func (p Paged) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
 	if (&client.ListOptions{}).ApplyOptions(opts).Limit > 0 {
 		return p.Reader.List(ctx, list, opts...)
@@ -58,7 +58,8 @@ func (p Paged) List(ctx context.Context, list client.ObjectList, opts ...client.
 		return nil
 	}
 	for range maxListed / p.Size {
-		if err := p.Reader.List(ctx, list, append(opts, client.Limit(p.Size), client.Continue(list.GetContinue()))...); err != nil {
+		if err := p.Reader.List(ctx, list,
+			append(opts, client.Limit(p.Size), client.Continue(list.GetContinue()))...); err != nil {
 			_ = meta.SetList(list, items)
 			return err
 		}
@@ -69,11 +70,12 @@ func (p Paged) List(ctx context.Context, list client.ObjectList, opts ...client.
 			return meta.SetList(list, items)
 		}
 	}
-	return errors.Join(fmt.Errorf("there are too many objects: only the first %d were read", maxListed), meta.SetList(list, items))
+	return errors.Join(fmt.Errorf("there are too many objects: only the first %d were read", maxListed),
+		meta.SetList(list, items))
 }
 
-// Retrying repeats a read if the connection to the API server closes during the response. client-go only repeats it before the response
-// begins, and admission rejects a new daemon if a read fails.
+// Retrying repeats a read if the connection to the API server closes during the response. client-go only repeats it
+// before the response begins, and admission rejects a new daemon if a read fails.
 type Retrying struct{ client.Reader }
 
 // Get implements client.Reader.

@@ -61,7 +61,8 @@ func TestReadIsRepeatedIfTheResponseIsCutOff(t *testing.T) {
 	} {
 		for verb, read := range map[string]func(client.Reader) error{
 			"get": func(r client.Reader) error {
-				return r.Get(t.Context(), client.ObjectKey{Namespace: "rook-ceph", Name: "rook-ceph-osd-0"}, &corev1.Service{})
+				return r.Get(t.Context(), client.ObjectKey{Namespace: "rook-ceph", Name: "rook-ceph-osd-0"},
+					&corev1.Service{})
 			},
 			"list": func(r client.Reader) error { return r.List(t.Context(), &corev1.ServiceList{}) },
 		} {

@@ -24,8 +24,11 @@ type Writer interface {
 	client.StatusClient
 }
 
-// PatchMetadata merges the fields into the metadata of an object. A UID or a resource version among them is a precondition.
-func PatchMetadata(ctx context.Context, w client.Writer, to client.Object, manager client.FieldOwner, fields map[string]any) error {
+// PatchMetadata merges the fields into the metadata of an object. A UID or a resource version among them is a
+// precondition.
+func PatchMetadata(
+	ctx context.Context, w client.Writer, to client.Object, manager client.FieldOwner, fields map[string]any,
+) error {
 	patch, err := json.Marshal(map[string]any{"metadata": fields})
 	if err != nil {
 		return err
@@ -40,7 +43,9 @@ type Reader struct {
 }
 
 // Get returns nil without an error if the object or its CRD does not exist.
-func (r Reader) Get(ctx context.Context, gk schema.GroupKind, key types.NamespacedName) (*unstructured.Unstructured, error) {
+func (r Reader) Get(
+	ctx context.Context, gk schema.GroupKind, key types.NamespacedName,
+) (*unstructured.Unstructured, error) {
 	gvk, installed, err := r.installedAs(ctx, gk)
 	if err != nil {
 		return nil, err
@@ -59,7 +64,9 @@ func (r Reader) Get(ctx context.Context, gk schema.GroupKind, key types.Namespac
 }
 
 // List returns nothing without an error if the CRD does not exist.
-func (r Reader) List(ctx context.Context, gk schema.GroupKind, opts ...client.ListOption) ([]unstructured.Unstructured, error) {
+func (r Reader) List(
+	ctx context.Context, gk schema.GroupKind, opts ...client.ListOption,
+) ([]unstructured.Unstructured, error) {
 	gvk, installed, err := r.installedAs(ctx, gk)
 	if err != nil {
 		return nil, err
@@ -86,7 +93,8 @@ func (r Reader) installedAs(ctx context.Context, gk schema.GroupKind) (schema.Gr
 	return gvk, installed, nil
 }
 
-// Absent returns whether the error means that an object or its CRD does not exist. A CRD can be removed between discovery and a read.
+// Absent returns whether the error means that an object or its CRD does not exist. A CRD can be removed between
+// discovery and a read.
 func Absent(err error) bool {
 	_, notCached := errors.AsType[*cache.ErrResourceNotCached](err)
 	return apierrors.IsNotFound(err) || meta.IsNoMatchError(err) || notCached
@@ -107,8 +115,8 @@ func (d Discovered) InstalledAs(gk schema.GroupKind) (schema.GroupVersionKind, b
 // Wait implements Installed. It returns at once.
 func (Discovered) Wait(context.Context) error { return nil }
 
-// Conditions returns the conditions in the status of an object of any version, and the fields of them that are read. It does not use a
-// converter with reflection, because it is called for every export at every decision.
+// Conditions returns the conditions in the status of an object of any version, and the fields of them that are read. It
+// does not use a converter with reflection, because it is called for every export at every decision.
 func Conditions(object *unstructured.Unstructured) []metav1.Condition {
 	status, _ := object.Object["status"].(map[string]any)
 	reported, _ := status["conditions"].([]any)
@@ -121,15 +129,16 @@ func Conditions(object *unstructured.Unstructured) []metav1.Condition {
 		text := func(key string) string { value, _ := fields[key].(string); return value }
 		at, _ := time.Parse(time.RFC3339, text("lastTransitionTime"))
 		conditions = append(conditions, metav1.Condition{
-			Type: text("type"), Status: metav1.ConditionStatus(text("status")), Reason: text("reason"), Message: text("message"),
+			Type: text("type"), Status: metav1.ConditionStatus(text("status")), Reason: text("reason"),
+			Message:            text("message"),
 			LastTransitionTime: metav1.NewTime(at),
 		})
 	}
 	return conditions
 }
 
-// Latest returns the newest condition of the type, or nil. Some releases of Submariner append conditions instead of replacing them. If
-// two changed in the same second, the last one in the list is the newest.
+// Latest returns the newest condition of the type, or nil. Some releases of Submariner append conditions instead of
+// replacing them. If two changed in the same second, the last one in the list is the newest.
 func Latest(conditions []metav1.Condition, conditionType string) *metav1.Condition {
 	var newest *metav1.Condition
 	for i := range conditions {
@@ -141,9 +150,13 @@ func Latest(conditions []metav1.Condition, conditionType string) *metav1.Conditi
 	return newest
 }
 
-// Get reads one object, or returns nil if it does not exist. kind is its name in an error. The object must not be changed.
-func Get[T client.Object](ctx context.Context, reader client.Reader, namespace, name, kind string, into T) (none T, err error) {
-	switch err := reader.Get(ctx, types.NamespacedName{Namespace: namespace, Name: name}, into, client.UnsafeDisableDeepCopy); {
+// Get reads one object, or returns nil if it does not exist. kind is its name in an error. The object must not be
+// changed.
+func Get[T client.Object](
+	ctx context.Context, reader client.Reader, namespace, name, kind string, into T,
+) (none T, err error) {
+	switch err := reader.Get(ctx, types.NamespacedName{Namespace: namespace, Name: name}, into,
+		client.UnsafeDisableDeepCopy); {
 	case err == nil:
 		return into, nil
 	case !Absent(err):

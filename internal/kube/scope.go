@@ -19,11 +19,11 @@ import (
 // maxAwait limits how long Await waits. The objects of a namespace usually arrive within a second.
 const maxAwait = 10 * time.Second
 
-// Scope is the set of namespaces whose objects the caches hold. Users of other namespaces must not be able to fill the memory, so of their
-// objects the caches hold nothing, or a few stubs.
+// Scope is the set of namespaces whose objects the caches hold. Users of other namespaces must not be able to fill the
+// memory, so of their objects the caches hold nothing, or a few stubs.
 //
-// Informers watch all namespaces, and drop events before they are stored. When a namespace enters or leaves the Scope, each informer lists
-// it again. A nil Scope contains all namespaces.
+// Informers watch all namespaces, and drop events before they are stored. When a namespace enters or leaves the Scope,
+// each informer lists it again. A nil Scope contains all namespaces.
 type Scope struct {
 	// known is closed when Set was called for all namespaces that exist.
 	known chan struct{}
@@ -83,7 +83,8 @@ func (s *Scope) state(namespace string) (isComplete bool, changed <-chan struct{
 	return s.namespaces.Has(namespace) && !isMissing, s.changed
 }
 
-// Await returns when the caches hold all objects of a namespace that has just entered the Scope, or with an error after a while.
+// Await returns when the caches hold all objects of a namespace that has just entered the Scope, or with an error after
+// a while.
 func (s *Scope) Await(ctx context.Context, namespace string) error {
 	isComplete, changed := s.state(namespace)
 	if isComplete {
@@ -110,28 +111,36 @@ const maxStubsOfAll = 20_000
 
 // Policy says what an informer holds of the objects outside of a Scope. With the zero value, it holds nothing.
 type Policy struct {
-	// Subject returns the namespace that an object is about. It returns "" for an object that is always held, and false for one that never
-	// is. If Subject is nil, an object is about its own namespace.
+	// Subject returns the namespace that an object is about. It returns "" for an object that is always held, and false
+	// for one that never is. If Subject is nil, an object is about its own namespace.
 	Subject func(metav1.Object) (namespace string, isRelevant bool)
 	// Home is a namespace whose objects can be about other namespaces. It can be empty.
 	Home string
-	// Stub returns the small object that is held instead, or nil for none. MaxStubs limits their number in one namespace.
+	// Stub returns the small object that is held instead, or nil for none. MaxStubs limits their number in one
+	// namespace.
 	Stub     func(client.Object) client.Object
 	MaxStubs int
 }
 
 // NewInformerFunc is the type of cache.Options.NewInformer.
-type NewInformerFunc = func(toolscache.ListerWatcher, runtime.Object, time.Duration, toolscache.Indexers) toolscache.SharedIndexInformer
+type NewInformerFunc = func(
+	toolscache.ListerWatcher, runtime.Object, time.Duration, toolscache.Indexers,
+) toolscache.SharedIndexInformer
 
-// NewInformer returns a function that makes informers for the Scope. policyOf gets an empty object of the informer's kind.
+// NewInformer returns a function that makes informers for the Scope. policyOf gets an empty object of the informer's
+// kind.
 func (s *Scope) NewInformer(policyOf func(runtime.Object) Policy) NewInformerFunc {
 	if s == nil {
 		return NewInformer
 	}
-	return func(lw toolscache.ListerWatcher, empty runtime.Object, resync time.Duration, indexers toolscache.Indexers) toolscache.SharedIndexInformer {
+	return func(
+		lw toolscache.ListerWatcher, empty runtime.Object, resync time.Duration, indexers toolscache.Indexers,
+	) toolscache.SharedIndexInformer {
 		f := newFilter(s, policyOf(empty))
 		filtered := &filteredListWatch{filter: f, upstream: toolscache.ToListerWatcherWithContext(lw), empty: empty}
-		informer := NewInformer(&toolscache.ListWatch{ListWithContextFunc: filtered.list, WatchFuncWithContext: filtered.watch}, empty, resync, indexers)
+		informer := NewInformer(&toolscache.ListWatch{
+			ListWithContextFunc: filtered.list, WatchFuncWithContext: filtered.watch,
+		}, empty, resync, indexers)
 		filtered.store = informer.GetStore()
 		return &scopedInformer{SharedIndexInformer: informer, filtered: filtered}
 	}

@@ -20,10 +20,11 @@ const (
 	readTimeout = 30 * time.Second
 )
 
-// Shared limits the reads from the API server that run at the same time, because any client in the network can cause some. Callers that
-// ask for the same while they wait get the result of one read.
+// Shared limits the reads from the API server that run at the same time, because any client in the network can cause
+// some. Callers that ask for the same while they wait get the result of one read.
 //
-// A caller never gets the result of a read that began before its call, so the result is as recent as that of a read of its own.
+// A caller never gets the result of a read that began before its call, so the result is as recent as that of a read of
+// its own.
 type Shared struct {
 	reader client.Reader
 	slots  *semaphore.Weighted
@@ -73,7 +74,10 @@ func (s *Shared) List(ctx context.Context, into client.ObjectList, opts ...clien
 	read := func(ctx context.Context) (runtime.Object, error) { return result, s.reader.List(ctx, result, opts...) }
 	options := (&client.ListOptions{}).ApplyOptions(opts)
 	raw := options.AsListOptions()
-	key := readKey{namespace: options.Namespace, labels: raw.LabelSelector, fields: raw.FieldSelector, nextPage: raw.Continue, limit: raw.Limit}
+	key := readKey{
+		namespace: options.Namespace, labels: raw.LabelSelector, fields: raw.FieldSelector, nextPage: raw.Continue,
+		limit: raw.Limit,
+	}
 	return s.share(ctx, key, into, ptr.Deref(options.UnsafeDisableDeepCopy, false), read)
 }
 

@@ -25,7 +25,8 @@ import (
 )
 
 const (
-	// retryPause is for a kind whose informer does not start, because the API server serves a new CRD a moment after it is established.
+	// retryPause is for a kind whose informer does not start, because the API server serves a new CRD a moment after it
+	// is established.
 	retryPause = time.Second
 	// resyncPause is for a kind that may not be read: no event reports a change of RBAC.
 	resyncPause = time.Minute
@@ -39,8 +40,8 @@ type Watch struct {
 	cache  cache.Cache
 	log    logr.Logger
 	listed chan struct{}
-	// synced stays true, because a CRD that is installed later must not make every replica unready while its objects are read for the
-	// first time.
+	// synced stays true, because a CRD that is installed later must not make every replica unready while its objects
+	// are read for the first time.
 	synced atomic.Bool
 	// list requests one object of a kind from the API server.
 	list   func(context.Context, schema.GroupVersionKind) error
@@ -63,7 +64,9 @@ func NewWatch(mgr ctrl.Manager, wanted []Kind) (*Watch, error) {
 	return k, mgr.Add(k)
 }
 
-func newWatch(c cache.Cache, list func(context.Context, schema.GroupVersionKind) error, log logr.Logger, wanted []Kind) *Watch {
+func newWatch(
+	c cache.Cache, list func(context.Context, schema.GroupVersionKind) error, log logr.Logger, wanted []Kind,
+) *Watch {
 	return &Watch{wanted: wanted, cache: c, log: log, listed: make(chan struct{}), list: list, resync: resyncPause}
 }
 
@@ -78,7 +81,8 @@ func (k *Watch) InstalledAs(gk schema.GroupKind) (schema.GroupVersionKind, bool)
 	return gvk, ok
 }
 
-// Wait implements Installed. Known kinds are never an error, because callers read the cache after the API server has used up their time.
+// Wait implements Installed. Known kinds are never an error, because callers read the cache after the API server has
+// used up their time.
 func (k *Watch) Wait(ctx context.Context) error {
 	select {
 	case <-k.listed:
@@ -109,8 +113,8 @@ func (k *Watch) Ready(req *http.Request) error {
 	return nil
 }
 
-// Subscribe calls the function for each kind whose informer runs, now and later. It calls it again if the version changed or the CRD
-// was installed again, because the informer is a new one.
+// Subscribe calls the function for each kind whose informer runs, now and later. It calls it again if the version
+// changed or the CRD was installed again, because the informer is a new one.
 func (k *Watch) Subscribe(f func(schema.GroupVersionKind)) {
 	k.mu.Lock()
 	k.subscribers = append(k.subscribers, f)
@@ -184,7 +188,9 @@ func (k *Watch) Start(ctx context.Context) error {
 }
 
 // follow starts and stops informers as CRDs change. It returns the watched versions, and when to try again.
-func (k *Watch) follow(ctx context.Context) (watched map[schema.GroupKind]schema.GroupVersionKind, pause time.Duration) {
+func (k *Watch) follow(
+	ctx context.Context,
+) (watched map[schema.GroupKind]schema.GroupVersionKind, pause time.Duration) {
 	watched, pause = map[schema.GroupKind]schema.GroupVersionKind{}, k.resync
 	for _, kind := range k.wanted {
 		was, _ := k.InstalledAs(kind.GroupKind)
@@ -207,9 +213,9 @@ func (k *Watch) follow(ctx context.Context) (watched map[schema.GroupKind]schema
 	return watched, pause
 }
 
-// pick returns the version in which to watch a kind: the current one if it is still served, or else the best one. It returns none if
-// the CRD is not installed. It also returns none for an optional kind that may not be read, because its informer would never sync and
-// block all reads.
+// pick returns the version in which to watch a kind: the current one if it is still served, or else the best one. It
+// returns none if the CRD is not installed. It also returns none for an optional kind that may not be read, because its
+// informer would never sync and block all reads.
 func (k *Watch) pick(ctx context.Context, kind Kind, watched string) (schema.GroupVersionKind, error) {
 	crd := &apiextensionsv1.CustomResourceDefinition{}
 	if err := k.cache.Get(ctx, types.NamespacedName{Name: kind.Plural + "." + kind.Group}, crd); err != nil {
@@ -232,8 +238,8 @@ func (k *Watch) pick(ctx context.Context, kind Kind, watched string) (schema.Gro
 	return schema.GroupVersionKind{}, nil
 }
 
-// replace stops the informer of one version of a kind and starts that of another. Either can be empty. It does not wait until the new
-// informer has synced.
+// replace stops the informer of one version of a kind and starts that of another. Either can be empty. It does not wait
+// until the new informer has synced.
 func (k *Watch) replace(ctx context.Context, kind Kind, old, gvk schema.GroupVersionKind) error {
 	if !old.Empty() {
 		// Otherwise the informer would log an error at each attempt to list the kind.

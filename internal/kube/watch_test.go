@@ -63,7 +63,9 @@ func (d *definitions) Get(_ context.Context, key client.ObjectKey, object client
 	return nil
 }
 
-func (d *definitions) GetInformer(ctx context.Context, object client.Object, opts ...cache.InformerGetOption) (cache.Informer, error) {
+func (d *definitions) GetInformer(
+	ctx context.Context, object client.Object, opts ...cache.InformerGetOption,
+) (cache.Informer, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if _, isDefinition := object.(*apiextensionsv1.CustomResourceDefinition); isDefinition {
@@ -89,7 +91,8 @@ func (d *definitions) list(_ context.Context, gvk schema.GroupVersionKind) error
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.forbidden[gvk.GroupKind()] {
-		return apierrors.NewForbidden(schema.GroupResource{Group: gvk.Group, Resource: "serviceimports"}, "", errors.New("no rule allows it"))
+		return apierrors.NewForbidden(schema.GroupResource{Group: gvk.Group, Resource: "serviceimports"}, "",
+			errors.New("no rule allows it"))
 	}
 	return nil
 }
@@ -127,7 +130,8 @@ func definition(name string, served ...string) *apiextensionsv1.CustomResourceDe
 	crd := &apiextensionsv1.CustomResourceDefinition{}
 	crd.Name = name
 	for _, version := range served {
-		crd.Spec.Versions = append(crd.Spec.Versions, apiextensionsv1.CustomResourceDefinitionVersion{Name: version, Served: true})
+		crd.Spec.Versions = append(crd.Spec.Versions,
+			apiextensionsv1.CustomResourceDefinitionVersion{Name: version, Served: true})
 	}
 	crd.Status.Conditions = []apiextensionsv1.CustomResourceDefinitionCondition{
 		{Type: apiextensionsv1.Established, Status: apiextensionsv1.ConditionTrue},
@@ -309,7 +313,10 @@ func TestKindsAreNotReadyBeforeTheFirstList(t *testing.T) {
 }
 
 func TestForbiddenOptionalKindIsOmittedAndRetried(t *testing.T) {
-	imports := Kind{GroupKind: schema.GroupKind{Group: serviceExport.Group, Kind: "ServiceImport"}, Plural: "serviceimports", Versions: []string{"v1alpha1"}}
+	imports := Kind{
+		GroupKind: schema.GroupKind{Group: serviceExport.Group, Kind: "ServiceImport"}, Plural: "serviceimports",
+		Versions: []string{"v1alpha1"},
+	}
 	d := newDefinitions(t)
 	d.objects[imports.Plural+"."+imports.Group] = definition(imports.Plural+"."+imports.Group, "v1alpha1")
 	d.forbidden[imports.GroupKind] = true

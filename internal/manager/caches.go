@@ -28,7 +28,8 @@ func addCaches(ctx context.Context, mgr ctrl.Manager, scope *kube.Scope) (c cach
 	if c.overrides, err = addCache(ctx, mgr, view.OverrideOptions(scope)); err != nil {
 		return caches{}, err
 	}
-	return c, errors.Join(view.Index(ctx, mgr.GetFieldIndexer()), view.IndexPrepared(ctx, c.prepared), followNamespaces(ctx, mgr.GetCache(), scope))
+	return c, errors.Join(view.Index(ctx, mgr.GetFieldIndexer()), view.IndexPrepared(ctx, c.prepared),
+		followNamespaces(ctx, mgr.GetCache(), scope))
 }
 
 func addCache(ctx context.Context, mgr ctrl.Manager, options cache.Options) (cache.Cache, error) {
@@ -50,7 +51,8 @@ func addCache(ctx context.Context, mgr ctrl.Manager, options cache.Options) (cac
 	return added, nil
 }
 
-// awaited is a cache that has to sync before the manager starts the watch of kinds, without which a replica is not ready.
+// awaited is a cache that has to sync before the manager starts the watch of kinds, without which a replica is not
+// ready.
 type awaited struct{ cache.Cache }
 
 func (c awaited) GetCache() cache.Cache { return c.Cache }
@@ -68,7 +70,8 @@ func followNamespaces(ctx context.Context, c cache.Cache, scope *kube.Scope) err
 			}
 		}
 	}
-	handler, err := informer.AddEventHandler(toolscache.ResourceEventHandlerFuncs{AddFunc: set(true), DeleteFunc: set(false)})
+	handler, err := informer.AddEventHandler(
+		toolscache.ResourceEventHandlerFuncs{AddFunc: set(true), DeleteFunc: set(false)})
 	if err != nil {
 		return fmt.Errorf("follow the namespaces: %w", err)
 	}

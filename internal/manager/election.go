@@ -23,24 +23,29 @@ import (
 const (
 	// renewDeadline is the default of controller-runtime. The next leader starts 15 s after the last renewal.
 	renewDeadline = 10 * time.Second
-	// unreadyTime is how long requests can still arrive after readiness fails: three probes of the shipped Deployment, and the time until
-	// every node knows the new endpoints.
+	// unreadyTime is how long requests can still arrive after readiness fails: three probes of the shipped Deployment,
+	// and the time until every node knows the new endpoints.
 	unreadyTime = 20 * time.Second
 )
 
-// newLeader returns the manager of everything that only the leader runs. It ends when it loses the Lease, and then mgr ends too. Before
-// that, mgr answers admission requests until the API server sends them to the other replica.
+// newLeader returns the manager of everything that only the leader runs. It ends when it loses the Lease, and then mgr
+// ends too. Before that, mgr answers admission requests until the API server sends them to the other replica.
 func (o *Options) newLeader(mgr ctrl.Manager) (ctrl.Manager, error) {
 	lock, err := leaderelection.NewResourceLock(mgr.GetConfig(), mgr, leaderelection.Options{
-		LeaderElection: o.leaderElect, LeaderElectionID: v1alpha1.LeaseName, LeaderElectionNamespace: o.namespace, RenewDeadline: renewDeadline,
+		LeaderElection: o.leaderElect, LeaderElectionID: v1alpha1.LeaseName, LeaderElectionNamespace: o.namespace,
+		RenewDeadline: renewDeadline,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("set up the leader election: %w", err)
 	}
 	leader, err := ctrl.NewManager(mgr.GetConfig(), ctrl.Options{
-		Scheme:                              mgr.GetScheme(),
-		NewCache:                            func(*rest.Config, cache.Options) (cache.Cache, error) { return startedCache{mgr.GetCache()}, nil },
-		NewClient:                           func(*rest.Config, client.Options) (client.Client, error) { return mgr.GetClient(), nil },
+		Scheme: mgr.GetScheme(),
+		NewCache: func(*rest.Config, cache.Options) (cache.Cache, error) {
+			return startedCache{mgr.GetCache()}, nil
+		},
+		NewClient: func(*rest.Config, client.Options) (client.Client, error) {
+			return mgr.GetClient(), nil
+		},
 		Metrics:                             metricsserver.Options{BindAddress: "0"},
 		LeaderElection:                      o.leaderElect,
 		LeaderElectionID:                    v1alpha1.LeaseName,
@@ -54,7 +59,8 @@ func (o *Options) newLeader(mgr ctrl.Manager) (ctrl.Manager, error) {
 		err := leader.Start(ctx)
 		ended.Store(true)
 		if err != nil {
-			mgr.GetLogger().Error(err, "The leader stopped. This replica restarts when it gets no more admission requests")
+			mgr.GetLogger().Error(err,
+				"The leader stopped. This replica restarts when it gets no more admission requests")
 			select {
 			case <-ctx.Done():
 			case <-time.After(unreadyTime):
@@ -72,8 +78,8 @@ func (o *Options) newLeader(mgr ctrl.Manager) (ctrl.Manager, error) {
 	return leader, errors.Join(mgr.Add(crmanager.RunnableFunc(lead)), mgr.AddReadyzCheck("leader", ready))
 }
 
-// release lets another replica lead at once, after everything that the leader runs has ended. With LeaderElectionReleaseOnCancel, a
-// leader that lost the Lease would go on until it is released.
+// release lets another replica lead at once, after everything that the leader runs has ended. With
+// LeaderElectionReleaseOnCancel, a leader that lost the Lease would go on until it is released.
 func release(ctx context.Context, lock resourcelock.Interface) error {
 	if lock == nil {
 		return nil

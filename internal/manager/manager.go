@@ -1,4 +1,5 @@
-// Package manager starts the server: it has the flags, and connects the caches, the provider, the controllers and the webhook.
+// Package manager starts the server: it has the flags, and connects the caches, the provider, the controllers and the
+// webhook.
 package manager
 
 import (
@@ -32,7 +33,9 @@ import (
 const statusInterval = time.Second
 
 // Run runs a replica until the context ends. restConfig returns how to reach the API server, and errOut gets the log.
-func Run(ctx context.Context, restConfig func() (*rest.Config, error), version string, o Options, errOut io.Writer) error {
+func Run(
+	ctx context.Context, restConfig func() (*rest.Config, error), version string, o Options, errOut io.Writer,
+) error {
 	if err := o.validate(); err != nil {
 		return err
 	}
@@ -50,7 +53,8 @@ func Run(ctx context.Context, restConfig func() (*rest.Config, error), version s
 	if err != nil {
 		return err
 	}
-	logger.Info("starting", "version", version, "hold", o.settings.Hold.Duration, "maxHeld", o.settings.MaxHeld, "orphanGrace", o.settings.OrphanGrace.Duration)
+	logger.Info("starting", "version", version, "hold", o.settings.Hold.Duration, "maxHeld", o.settings.MaxHeld,
+		"orphanGrace", o.settings.OrphanGrace.Duration)
 	if err := mgr.Start(ctx); err != nil {
 		return fmt.Errorf("run the manager: %w", err)
 	}

@@ -37,27 +37,48 @@ func (o *Options) AddFlags(f *pflag.FlagSet) {
 	o.NewProvider = DefaultProvider
 	o.settings = DefaultSettings()
 	s := &o.settings
-	f.StringVarP(&o.namespace, "namespace", "n", cmp.Or(os.Getenv("POD_NAMESPACE"), v1alpha1.Name), "namespace that rook-clusterset is installed in")
-	f.StringVar(&s.ClusterID, "cluster-id", "", "ID of this cluster in the clusterset; by default it is read from the ClusterProperty cluster.clusterset.k8s.io or from Submariner")
-	f.StringSliceVar(&s.GlobalCIDRs, "global-cidr", nil, "range of this cluster's global IPs, such as 242.0.0.0/16; by default it is read from Submariner")
-	f.BoolVar(&s.AllowClusterIP, "allow-cluster-ip", false, "accept a Service's own ClusterIP as its global IP: for clustersets whose networks do not overlap")
-	f.StringVar(&s.DNSServer, "dns-server", "", "DNS server (host or host:port) for clusterset.local; by default those of /etc/resolv.conf")
-	f.BoolVar(&s.DNSWithoutClusterID, "dns-without-cluster-id", false, "also ask DNS for names without the ID of a cluster; dangerous where a peer has a Service of the same name")
-	f.StringVar(&s.SubmarinerNamespace, "submariner-namespace", s.SubmarinerNamespace, "namespace of Submariner; its objects in other namespaces are ignored")
-	f.DurationVar(&s.Hold.Duration, "hold", s.Hold.Duration, "how long the write of a new daemon waits for its global IP before it is refused; at most 25s")
+	f.StringVarP(&o.namespace, "namespace", "n", cmp.Or(os.Getenv("POD_NAMESPACE"), v1alpha1.Name),
+		"namespace that rook-clusterset is installed in")
+	f.StringVar(&s.ClusterID, "cluster-id", "",
+		"ID of this cluster in the clusterset; by default it is read from the ClusterProperty "+
+			"cluster.clusterset.k8s.io or from Submariner")
+	f.StringSliceVar(&s.GlobalCIDRs, "global-cidr", nil,
+		"range of this cluster's global IPs, such as 242.0.0.0/16; by default it is read from Submariner")
+	f.BoolVar(&s.AllowClusterIP, "allow-cluster-ip", false,
+		"accept a Service's own ClusterIP as its global IP: for clustersets whose networks do not overlap")
+	f.StringVar(&s.DNSServer, "dns-server", "",
+		"DNS server (host or host:port) for clusterset.local; by default those of /etc/resolv.conf")
+	f.BoolVar(&s.DNSWithoutClusterID, "dns-without-cluster-id", false,
+		"also ask DNS for names without the ID of a cluster; dangerous where a peer has a Service of the same name")
+	f.StringVar(&s.SubmarinerNamespace, "submariner-namespace", s.SubmarinerNamespace,
+		"namespace of Submariner; its objects in other namespaces are ignored")
+	f.DurationVar(&s.Hold.Duration, "hold", s.Hold.Duration,
+		"how long the write of a new daemon waits for its global IP before it is refused; at most 25s")
 	f.IntVar(&s.MaxHeld, "max-held", s.MaxHeld, "how many writes may wait at once; a quarter of them in one namespace")
-	f.DurationVar(&s.OrphanGrace.Duration, "orphan-grace", s.OrphanGrace.Duration, "how long the export of a missing daemon is kept; its deletion releases the global IP for good")
+	f.DurationVar(&s.OrphanGrace.Duration, "orphan-grace", s.OrphanGrace.Duration,
+		"how long the export of a missing daemon is kept; its deletion releases the global IP for good")
 	f.BoolVar(&s.Migrate, "migrate", s.Migrate, "migrate existing clusters to global IPs, one mon or OSD at a time")
-	f.DurationVar(&s.MigrateSettle.Duration, "migrate-settle", s.MigrateSettle.Duration, "how long after the last restart of a daemon Rook must have updated the status, before the next mon or OSD is migrated")
-	f.DurationVar(&s.MigrateSlack.Duration, "migrate-slack", s.MigrateSlack.Duration, "how much longer than its own timeout Rook may take to replace a mon, before the mon is started again")
-	f.BoolVar(&o.connectToMons, "connect-to-mons", true, "regularly connect to the mons at their global IPs, and report those that do not answer; disable it if the pods may not open connections")
+	f.DurationVar(&s.MigrateSettle.Duration, "migrate-settle", s.MigrateSettle.Duration,
+		"how long after the last restart of a daemon Rook must have updated the status, before the next mon or OSD "+
+			"is migrated")
+	f.DurationVar(&s.MigrateSlack.Duration, "migrate-slack", s.MigrateSlack.Duration,
+		"how much longer than its own timeout Rook may take to replace a mon, before the mon is started again")
+	f.BoolVar(&o.connectToMons, "connect-to-mons", true,
+		"regularly connect to the mons at their global IPs, and report those that do not answer; disable it if the "+
+			"pods may not open connections")
 	f.BoolVar(&o.leaderElect, "leader-elect", true, "let one replica at a time run the exporter")
 	f.IntVar(&o.webhookPort, "webhook-port", 9443, "port of the admission webhook")
-	f.StringVar(&o.certDir, "cert-dir", "/var/run/rook-clusterset/certs", "directory with tls.crt and tls.key of the webhook; read again when they change")
-	f.StringVar(&o.clientCA, "webhook-client-ca", "", "file with the CA of client certificates, which API servers must then present to the webhook; by default none is required")
-	f.StringVar(&o.tlsMinVersion, "tls-min-version", "1.3", "minimum version of TLS: 1.3, or 1.2 for an API server that does not support 1.3")
+	f.StringVar(&o.certDir, "cert-dir", "/var/run/rook-clusterset/certs",
+		"directory with tls.crt and tls.key of the webhook; read again when they change")
+	f.StringVar(&o.clientCA, "webhook-client-ca", "",
+		"file with the CA of client certificates, which API servers must then present to the webhook; by default "+
+			"none is required")
+	f.StringVar(&o.tlsMinVersion, "tls-min-version", "1.3",
+		"minimum version of TLS: 1.3, or 1.2 for an API server that does not support 1.3")
 	f.StringVar(&o.metricsAddress, "metrics-bind-address", ":8443", "address of the metrics; 0 disables them")
-	f.BoolVar(&o.metricsSecure, "metrics-secure", true, "serve the metrics over TLS with the certificate of the webhook, and only to clients that may get /metrics; with false, any client gets them without TLS")
+	f.BoolVar(&o.metricsSecure, "metrics-secure", true,
+		"serve the metrics over TLS with the certificate of the webhook, and only to clients that may get /metrics; "+
+			"with false, any client gets them without TLS")
 	f.StringVar(&o.probeAddress, "health-probe-bind-address", ":8081", "address of /healthz and /readyz")
 	f.StringVar(&o.logFormat, "log-format", "json", "format of the log: json or text")
 	f.StringVar(&o.logLevel, "log-level", "info", "minimum log level: debug, info, warn or error")
@@ -73,7 +94,8 @@ func (o *Options) validate() error {
 		return fmt.Errorf("--tls-min-version %q is not known: give 1.3 or 1.2", o.tlsMinVersion)
 	}
 	if s.Hold.Duration < 0 || s.Hold.Duration > maxHold {
-		return fmt.Errorf("--hold is %s: give 0s to %s, because the API server waits at most 30s", s.Hold.Duration, maxHold)
+		return fmt.Errorf("--hold is %s: give 0s to %s, because the API server waits at most 30s",
+			s.Hold.Duration, maxHold)
 	}
 	if s.MaxHeld < 0 {
 		return fmt.Errorf("--max-held is %d: give 0 or more", s.MaxHeld)
@@ -82,7 +104,8 @@ func (o *Options) validate() error {
 		return fmt.Errorf("--orphan-grace is %s: give 0s or more", s.OrphanGrace.Duration)
 	}
 	if s.MigrateSettle.Duration < 0 || s.MigrateSlack.Duration < 0 {
-		return fmt.Errorf("--migrate-settle is %s and --migrate-slack %s: give 0s or more", s.MigrateSettle.Duration, s.MigrateSlack.Duration)
+		return fmt.Errorf("--migrate-settle is %s and --migrate-slack %s: give 0s or more",
+			s.MigrateSettle.Duration, s.MigrateSlack.Duration)
 	}
 	_, err := ParseRanges(s.GlobalCIDRs)
 	return err

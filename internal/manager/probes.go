@@ -18,17 +18,19 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 )
 
-// addProbes adds the liveness and readiness checks. Liveness does not depend on the certificate, because a restart would not help; a
-// metric reports the expiry in advance.
+// addProbes adds the liveness and readiness checks. Liveness does not depend on the certificate, because a restart
+// would not help; a metric reports the expiry in advance.
 func addProbes(ctx context.Context, mgr ctrl.Manager, installed *kube.Watch, o *Options) error {
-	if _, err := mgr.GetCache().GetInformer(ctx, &admissionregistrationv1.MutatingWebhookConfiguration{}, cache.BlockUntilSynced(false)); err != nil {
+	if _, err := mgr.GetCache().GetInformer(ctx, &admissionregistrationv1.MutatingWebhookConfiguration{},
+		cache.BlockUntilSynced(false)); err != nil {
 		return fmt.Errorf("watch the webhook configuration: %w", err)
 	}
 	checker := certs.NewChecker(mgr.GetCache(), o.certDir, o.namespace)
 	log := mgr.GetLogger().WithName("readiness")
 	return errors.Join(
 		mgr.AddHealthzCheck("ping", healthz.Ping),
-		mgr.AddReadyzCheck("webhook", logged(log, "webhook", func(r *http.Request) error { return mgr.GetWebhookServer().StartedChecker()(r) })),
+		mgr.AddReadyzCheck("webhook",
+			logged(log, "webhook", func(r *http.Request) error { return mgr.GetWebhookServer().StartedChecker()(r) })),
 		mgr.AddReadyzCheck("kinds", logged(log, "kinds", installed.Ready)),
 		mgr.AddReadyzCheck("certs", logged(log, "certs", checker.Check)),
 		crmetrics.Registry.Register(certs.Expiry{CertDir: o.certDir}),

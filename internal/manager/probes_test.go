@@ -16,7 +16,9 @@ func TestReadinessLogsEachChangeOnce(t *testing.T) {
 	var unready error
 	check := logged(log, "kinds", func(*http.Request) error { return unready })
 	request := httptest.NewRequest("GET", "/readyz", nil)
-	for _, unready = range []error{errors.New("the cache of X has not synced yet"), errors.New("the cache of X has not synced yet"), nil, nil} {
+	for _, unready = range []error{
+		errors.New("the cache of X has not synced yet"), errors.New("the cache of X has not synced yet"), nil, nil,
+	} {
 		require.Equal(t, unready, check(request))
 	}
 	require.Equal(t, []string{

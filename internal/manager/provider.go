@@ -11,7 +11,8 @@ import (
 // NewProviderFunc returns a provider of global IPs. It must not use the clients yet.
 type NewProviderFunc func(v1alpha1.ManagerSettings, resolver.Clients) resolver.Provider
 
-// DefaultProvider returns the provider for the Multi-Cluster Services API. It is the only place that names an implementation.
+// DefaultProvider returns the provider for the Multi-Cluster Services API. It is the only place that names an
+// implementation.
 func DefaultProvider(settings v1alpha1.ManagerSettings, clients resolver.Clients) resolver.Provider {
 	return mcs.New(clients, mcs.Options{
 		ClusterID:           settings.ClusterID,
@@ -26,8 +27,11 @@ func DefaultProvider(settings v1alpha1.ManagerSettings, clients resolver.Clients
 const defaultSubmarinerNamespace = mcs.DefaultSubmarinerNamespace
 
 // NewResolver returns the Resolver of a manager with these settings.
-func NewResolver(newProvider NewProviderFunc, settings v1alpha1.ManagerSettings, clients resolver.Clients) *resolver.Resolver {
-	return resolver.New(newProvider(settings, clients), resolver.Options{GlobalCIDRs: globalCIDRs(settings), AllowClusterIP: settings.AllowClusterIP})
+func NewResolver(
+	newProvider NewProviderFunc, settings v1alpha1.ManagerSettings, clients resolver.Clients,
+) *resolver.Resolver {
+	return resolver.New(newProvider(settings, clients),
+		resolver.Options{GlobalCIDRs: globalCIDRs(settings), AllowClusterIP: settings.AllowClusterIP})
 }
 
 // globalCIDRs returns none if a range is malformed. A manager does not start with such a setting.

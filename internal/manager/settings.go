@@ -52,13 +52,15 @@ func (p *publisher) publish(ctx context.Context) error {
 	}
 	updated := stored.DeepCopy()
 	updated.Data = map[string]string{v1alpha1.SettingsKey: string(text)}
-	if err := p.mgr.GetClient().Patch(ctx, updated, client.MergeFrom(stored), client.FieldOwner(v1alpha1.Manager)); err != nil {
+	if err := p.mgr.GetClient().
+		Patch(ctx, updated, client.MergeFrom(stored), client.FieldOwner(v1alpha1.Manager)); err != nil {
 		return fmt.Errorf("write ConfigMap %s: %w", key, err)
 	}
 	return nil
 }
 
-// PublishedSettings returns the settings that the leader has published in its namespace. With an error, it returns the defaults.
+// PublishedSettings returns the settings that the leader has published in its namespace. With an error, it returns the
+// defaults.
 func PublishedSettings(ctx context.Context, c client.Reader, namespace string) (v1alpha1.ManagerSettings, error) {
 	key := client.ObjectKey{Namespace: namespace, Name: v1alpha1.SettingsName}
 	stored := &corev1.ConfigMap{}
@@ -94,7 +96,8 @@ func MigrationSettings(s v1alpha1.ManagerSettings) migration.Settings {
 	return migration.Settings{Disabled: !s.Migrate, Settle: s.MigrateSettle.Duration, Slack: s.MigrateSlack.Duration}
 }
 
-// InstalledImage returns the image in the Deployment of the manager. If that is empty, it returns the image of this release.
+// InstalledImage returns the image in the Deployment of the manager. If that is empty, it returns the image of this
+// release.
 func InstalledImage(deployment *appsv1.Deployment, version string) string {
 	if containers := deployment.Spec.Template.Spec.Containers; len(containers) > 0 {
 		return containers[0].Image

@@ -7,8 +7,8 @@ import (
 	"os"
 )
 
-// clientsOf returns a TLS option that requires a client certificate from the CA in the file. Without a file, none is required. The file
-// is read once, so another CA needs a restart.
+// clientsOf returns a TLS option that requires a client certificate from the CA in the file. Without a file, none is
+// required. The file is read once, so another CA needs a restart.
 func clientsOf(file string) (func(*tls.Config), error) {
 	if file == "" {
 		return func(*tls.Config) {}, nil

@@ -5,8 +5,8 @@ import "time"
 // longestBackoff limits the time between two pauses for a step that keeps failing.
 const longestBackoff = 10 * time.Minute
 
-// backoff delays the next pause after a step has failed during one, which its dry run did not predict. The end of each pause starts a
-// full reconcile of Rook. The zero value delays nothing.
+// backoff delays the next pause after a step has failed during one, which its dry run did not predict. The end of each
+// pause starts a full reconcile of Rook. The zero value delays nothing.
 type backoff struct {
 	delay time.Duration
 	until time.Time

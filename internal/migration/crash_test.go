@@ -56,7 +56,8 @@ func (s allServed) InstalledAs(gk schema.GroupKind) (schema.GroupVersionKind, bo
 func (allServed) Wait(context.Context) error { return nil }
 
 var everythingServed = allServed{
-	kube.CephCluster: clusterKind, mcs.ServiceExport: exportKind, v1alpha1.AddressesKind.GroupKind(): v1alpha1.AddressesKind,
+	kube.CephCluster: clusterKind, mcs.ServiceExport: exportKind,
+	v1alpha1.AddressesKind.GroupKind(): v1alpha1.AddressesKind,
 }
 
 // aCluster is a fake API server with three mons and two OSDs without global IPs. The test sets its clock.
@@ -87,7 +88,9 @@ func newCluster(t *testing.T) *aCluster {
 	}
 	c := &aCluster{t: t, at: began, missed: map[string]int{}}
 	objects := []client.Object{
-		&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: ns, Labels: map[string]string{v1alpha1.EnabledLabel: "true"}}},
+		&corev1.Namespace{
+			ObjectMeta: metav1.ObjectMeta{Name: ns, Labels: map[string]string{v1alpha1.EnabledLabel: "true"}},
+		},
 		&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: rook.MonEndpointsName}},
 		kube.Object(clusterKind),
 	}
@@ -99,12 +102,17 @@ func newCluster(t *testing.T) *aCluster {
 	objects = append(objects, daemonObjects(rook.OSD, "0", "")...)
 	objects = append(objects, daemonObjects(rook.OSD, "1", "")...)
 	addresses := store.NewObject(inventory.Cluster{Namespace: ns, Name: "my-cluster"})
-	require.NoError(t, store.SetStatus(addresses, v1alpha1.CephClusterAddressesStatus{RookMemory: monlist.RookMemory{Written: began}.Data()}))
+	require.NoError(
+		t, store.SetStatus(addresses,
+			v1alpha1.CephClusterAddressesStatus{RookMemory: monlist.RookMemory{Written: began}.Data()}))
 	objects = append(objects, addresses)
-	c.world = fake.NewClientBuilder().WithScheme(scheme).WithObjects(objects...).WithStatusSubresource(&appsv1.Deployment{}, addresses).
+	c.world = fake.NewClientBuilder().WithScheme(scheme).WithObjects(objects...).
+		WithStatusSubresource(&appsv1.Deployment{}, addresses).
 		WithIndex(&appsv1.Deployment{}, "type", typeOf).WithIndex(&corev1.Service{}, "type", typeOf).Build()
 	c.client = interceptor.NewClient(c.world, interceptor.Funcs{
-		Patch: func(ctx context.Context, w client.WithWatch, o client.Object, patch client.Patch, options ...client.PatchOption) error {
+		Patch: func(
+			ctx context.Context, w client.WithWatch, o client.Object, patch client.Patch, options ...client.PatchOption,
+		) error {
 			return c.write(func() error {
 				if err := w.Patch(ctx, o, patch, options...); err != nil {
 					return err
@@ -112,7 +120,10 @@ func newCluster(t *testing.T) *aCluster {
 				return c.admit(ctx, w, o)
 			})
 		},
-		SubResourceUpdate: func(ctx context.Context, w client.Client, name string, o client.Object, options ...client.SubResourceUpdateOption) error {
+		SubResourceUpdate: func(
+			ctx context.Context, w client.Client, name string, o client.Object,
+			options ...client.SubResourceUpdateOption,
+		) error {
 			require.NoError(t, ctx.Err())
 			if len((&client.SubResourceUpdateOptions{}).ApplyOptions(options).DryRun) > 0 {
 				return nil
@@ -121,7 +132,10 @@ func newCluster(t *testing.T) *aCluster {
 			require.NoError(t, w.Get(ctx, client.ObjectKeyFromObject(o), o))
 			return c.write(func() error { return w.SubResource(name).Update(ctx, o, options...) })
 		},
-		SubResourcePatch: func(ctx context.Context, w client.Client, name string, o client.Object, p client.Patch, options ...client.SubResourcePatchOption) error {
+		SubResourcePatch: func(
+			ctx context.Context, w client.Client, name string, o client.Object, p client.Patch,
+			options ...client.SubResourcePatchOption,
+		) error {
 			return c.write(func() error { return w.SubResource(name).Patch(ctx, o, p, options...) })
 		},
 	})
@@ -135,8 +149,13 @@ func daemonObjects(kind rook.Type, id, address string) []client.Object {
 	d := &appsv1.Deployment{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: ns, Name: daemon.Name(), Generation: 1,
-			Labels:          map[string]string{rook.AppLabel: kind.App(), rook.DaemonTypeLabel: string(kind), rook.DaemonIDLabel: id, rook.RookVersionLabel: "v1.20.6"},
-			OwnerReferences: []metav1.OwnerReference{{APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "my-cluster", Controller: new(true)}},
+			Labels: map[string]string{
+				rook.AppLabel: kind.App(), rook.DaemonTypeLabel: string(kind), rook.DaemonIDLabel: id,
+				rook.RookVersionLabel: "v1.20.6",
+			},
+			OwnerReferences: []metav1.OwnerReference{
+				{APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "my-cluster", Controller: new(true)},
+			},
 		},
 		Spec: appsv1.DeploymentSpec{Replicas: new(int32(1))},
 	}
@@ -150,7 +169,10 @@ func daemonObjects(kind rook.Type, id, address string) []client.Object {
 	export.SetName(daemon.Name())
 	export.SetLabels(v1alpha1.ManagedLabels())
 	export.Object["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Valid", "status": "True"}}}
-	service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: daemon.Name(), Labels: d.Labels}, Spec: corev1.ServiceSpec{ClusterIP: address}}
+	service := &corev1.Service{
+		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: daemon.Name(), Labels: d.Labels},
+		Spec:       corev1.ServiceSpec{ClusterIP: address},
+	}
 	return []client.Object{d, export, service}
 }
 
@@ -202,7 +224,8 @@ func (c *aCluster) admit(ctx context.Context, w client.Client, o client.Object) 
 	}
 	daemon, _ := rook.IdentifyManaged(d)
 	patch.MustApply(d, advertise.Decide(advertise.Input{
-		Daemon: daemon, New: d, Stored: &appsv1.Deployment{}, Export: inventory.Export{Record: inventory.Record{Advertised: globalIP(d.Name)}},
+		Daemon: daemon, New: d, Stored: &appsv1.Deployment{},
+		Export: inventory.Export{Record: inventory.Record{Advertised: globalIP(d.Name)}},
 	}).Changes)
 	d.Generation++
 	return w.Update(ctx, d)
@@ -211,7 +234,8 @@ func (c *aCluster) admit(ctx context.Context, w client.Client, o client.Object) 
 // patience is the number of checks with a mon down before Rook replaces it.
 const patience = 2
 
-// passes moves the clock. Pods start, Rook replaces stopped mons and updates the health of Ceph. It returns the stopped daemons.
+// passes moves the clock. Pods start, Rook replaces stopped mons and updates the health of Ceph. It returns the stopped
+// daemons.
 func (c *aCluster) passes(d time.Duration) (down []string) {
 	c.t.Helper()
 	ctx := c.t.Context()
@@ -247,7 +271,8 @@ func (c *aCluster) passes(d time.Duration) (down []string) {
 	require.NoError(c.t, c.world.Get(ctx, client.ObjectKey{Namespace: ns, Name: "my-cluster"}, cluster))
 	cluster.Object["spec"] = map[string]any{"mon": map[string]any{"count": int64(3)}}
 	health := map[string]any{
-		"health": "HEALTH_OK", "lastChecked": c.at.Add(time.Second).Format(time.RFC3339), "versions": map[string]any{"mon": map[string]any{"v": int64(mons)}},
+		"health": "HEALTH_OK", "lastChecked": c.at.Add(time.Second).Format(time.RFC3339),
+		"versions": map[string]any{"mon": map[string]any{"v": int64(mons)}},
 	}
 	if len(out) > 0 {
 		health["health"], health["details"] = "HEALTH_WARN", map[string]any{"MON_DOWN": map[string]any{}}
@@ -281,7 +306,9 @@ func (c *aCluster) comesUp(d *appsv1.Deployment) {
 	n := *d.Spec.Replicas
 	d.Status = appsv1.DeploymentStatus{
 		ObservedGeneration: d.Generation, Replicas: n, UpdatedReplicas: n, AvailableReplicas: n,
-		Conditions: []appsv1.DeploymentCondition{{Type: appsv1.DeploymentAvailable, Status: corev1.ConditionTrue, LastTransitionTime: metav1.NewTime(c.at)}},
+		Conditions: []appsv1.DeploymentCondition{
+			{Type: appsv1.DeploymentAvailable, Status: corev1.ConditionTrue, LastTransitionTime: metav1.NewTime(c.at)},
+		},
 	}
 	require.NoError(c.t, c.world.Status().Update(c.t.Context(), d))
 }
@@ -293,8 +320,9 @@ func (c *aCluster) leader() *loop {
 	c.leads = &loop{
 		store: status.NewWriter(v).Write,
 		view:  v, live: v.Uncached(), writer: c.client, events: events.NewFakeRecorder(1000), log: logr.Discard(),
-		settings: DefaultSettings, now: func() time.Time { return c.at }, published: map[string]progress{}, reconciles: kube.NewLimiters(DefaultSettings.pause()),
-		backoffs: map[string]backoff{},
+		settings: DefaultSettings, now: func() time.Time { return c.at }, published: map[string]progress{},
+		reconciles: kube.NewLimiters(DefaultSettings.pause()),
+		backoffs:   map[string]backoff{},
 	}
 	return c.leads
 }
@@ -323,8 +351,8 @@ func (c *aCluster) isPaused() bool {
 	return cluster.Paused()
 }
 
-// allWrites is the number of writes of a migration: progress, scale and end for each mon, progress and annotation for each OSD,
-// and the start and end of the pause of Rook's reconciles.
+// allWrites is the number of writes of a migration: progress, scale and end for each mon, progress and annotation for
+// each OSD, and the start and end of the pause of Rook's reconciles.
 const allWrites = 3*3 + 2*2 + 2
 
 func TestNewLeaderContinuesAfterACrashAtAnyWrite(t *testing.T) {
@@ -352,7 +380,8 @@ func TestNewLeaderContinuesAfterACrashAtAnyWrite(t *testing.T) {
 					}
 				}
 				require.Equal(t, min(at, 1), crashes)
-				require.Equal(t, map[string]int{"rook-ceph-mon-a": 1, "rook-ceph-mon-b": 1, "rook-ceph-mon-c": 1}, stopped)
+				require.Equal(t, map[string]int{"rook-ceph-mon-a": 1, "rook-ceph-mon-b": 1, "rook-ceph-mon-c": 1},
+					stopped)
 				facts, err := ReadInput(t.Context(), leader.live, ns, leader.settings, leader.now())
 				require.NoError(t, err)
 				require.Empty(t, MakePlan(facts).Daemons)
@@ -430,7 +459,9 @@ func TestMonIsStartedIfTheStatusCannotBeStored(t *testing.T) {
 func TestMonIsStartedIfRookCannotBeResumed(t *testing.T) {
 	c, leader := withStoppedMon(t)
 	leader.writer = interceptor.NewClient(c.client, interceptor.Funcs{
-		Patch: func(ctx context.Context, w client.WithWatch, o client.Object, patch client.Patch, options ...client.PatchOption) error {
+		Patch: func(
+			ctx context.Context, w client.WithWatch, o client.Object, patch client.Patch, options ...client.PatchOption,
+		) error {
 			if o.GetName() == "my-cluster" {
 				return errors.New("denied")
 			}
@@ -457,7 +488,8 @@ func TestReplacedMonsCountAsOutdatedIfRooksMemoryIsNotKnown(t *testing.T) {
 	mon.Spec.Template.Spec.Containers[0].Args = []string{"--public-addr=242.0.0.1"}
 	require.NoError(t, c.world.Update(t.Context(), mon))
 	status := store.Decode(object).Status
-	store.AddRecord(&status, "rook-ceph-mon-a", inventory.Record{GlobalIP: netip.MustParseAddr("242.0.0.1"), Advertised: netip.MustParseAddr("242.0.0.1")})
+	store.AddRecord(&status, "rook-ceph-mon-a",
+		inventory.Record{GlobalIP: netip.MustParseAddr("242.0.0.1"), Advertised: netip.MustParseAddr("242.0.0.1")})
 	require.NoError(t, store.SetStatus(object, status))
 	require.NoError(t, c.world.Status().Update(t.Context(), object))
 	require.Zero(t, stale())

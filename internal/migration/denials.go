@@ -14,8 +14,8 @@ const (
 	pauseTask = "migration pause"
 )
 
-// noteDenial records the result of a step, and returns the denial that blocks the migration, or nil. A denial stays while the migration
-// waits for the same daemon, for example because Rook reconciles after the pause.
+// noteDenial records the result of a step, and returns the denial that blocks the migration, or nil. A denial stays
+// while the migration waits for the same daemon, for example because Rook reconciles after the pause.
 func (l *loop) noteDenial(f Input, step Step, why inventory.State, err error) *inventory.Denial {
 	denial, isDenied := errors.AsType[*inventory.Denial](err)
 	switch {
@@ -35,7 +35,8 @@ func (l *loop) waitsForSameDaemon(namespace string, step Step) bool {
 	return step.Daemon.ID != "" && l.published[namespace].daemon == step.Daemon.Name()
 }
 
-// notePauseDenial records the result of a write of the pause. For a new denial it creates an event with the command that ends the pause.
+// notePauseDenial records the result of a write of the pause. For a new denial it creates an event with the command
+// that ends the pause.
 func (l *loop) notePauseDenial(cluster inventory.Cluster, err error) {
 	denial, isDenied := errors.AsType[*inventory.Denial](err)
 	switch {
@@ -43,6 +44,7 @@ func (l *loop) notePauseDenial(cluster inventory.Cluster, err error) {
 		l.view.Store.ClearDenial(cluster.Namespace, pauseTask)
 	case isDenied && l.view.Store.SetDenial(cluster.Namespace, pauseTask, *denial, l.now()):
 		why := denial.State(cluster.Namespace)
-		report.Event(l.events, report.ClusterReference(cluster), nil, why.Code, denial.Action(), "CephCluster "+cluster.Name+" "+why.String())
+		report.Event(l.events, report.ClusterReference(cluster), nil, why.Code, denial.Action(),
+			"CephCluster "+cluster.Name+" "+why.String())
 	}
 }

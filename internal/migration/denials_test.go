@@ -41,7 +41,9 @@ func TestFailedStepDoesNotLeaveRookPaused(t *testing.T) {
 	scaleFails := func(err error) func(*aCluster, *loop) {
 		return func(c *aCluster, leader *loop) {
 			leader.writer = interceptor.NewClient(c.client, interceptor.Funcs{
-				SubResourceUpdate: func(context.Context, client.Client, string, client.Object, ...client.SubResourceUpdateOption) error {
+				SubResourceUpdate: func(
+					context.Context, client.Client, string, client.Object, ...client.SubResourceUpdateOption,
+				) error {
 					return err
 				},
 			})
@@ -59,7 +61,10 @@ func TestFailedStepDoesNotLeaveRookPaused(t *testing.T) {
 		}, 0, "the CRD is not installed"},
 		"the annotation of an OSD is denied": {func(c *aCluster, leader *loop) {
 			leader.writer = interceptor.NewClient(c.client, interceptor.Funcs{
-				Patch: func(ctx context.Context, w client.WithWatch, o client.Object, patch client.Patch, options ...client.PatchOption) error {
+				Patch: func(
+					ctx context.Context, w client.WithWatch, o client.Object, patch client.Patch,
+					options ...client.PatchOption,
+				) error {
 					if o.GetName() != "my-cluster" {
 						return errFrozen
 					}
@@ -110,7 +115,9 @@ func TestStepThatFailsOnlyDuringAPauseIsRepeatedLessAndLess(t *testing.T) {
 func TestPauseEndsAtItsLimitIfTheFactsCannotBeRead(t *testing.T) {
 	c, leader := withStoppedMon(t)
 	unreadable := interceptor.NewClient(c.client, interceptor.Funcs{
-		List: func(ctx context.Context, w client.WithWatch, list client.ObjectList, options ...client.ListOption) error {
+		List: func(
+			ctx context.Context, w client.WithWatch, list client.ObjectList, options ...client.ListOption,
+		) error {
 			if _, isServices := list.(*corev1.ServiceList); isServices {
 				return errFrozen
 			}

@@ -50,13 +50,16 @@ func (l *loop) execute(ctx context.Context, f Input, step Step) error {
 	_, isDenied := errors.AsType[*inventory.Denial](err)
 	isNotStopped := storeErr != nil || isDenied || apierrors.IsConflict(err)
 	if step.Action == WriteDaemon || isNotStopped {
-		// Otherwise the daemon would count as written, and the next try would wait. A mon would count as being replaced, and keep Rook paused.
-		err = errors.Join(err, l.view.Store.SetMigration(ctx, step.Daemon, daemon.Export.Migration, daemon.Export.Asked))
+		// Otherwise the daemon would count as written, and the next try would wait. A mon would count as being
+		// replaced, and keep Rook paused.
+		err = errors.Join(err,
+			l.view.Store.SetMigration(ctx, step.Daemon, daemon.Export.Migration, daemon.Export.Asked))
 	}
 	return err
 }
 
-// dryRun returns why a step that restarts a daemon would fail, and changes no daemon. So Rook is not paused for a step that is denied.
+// dryRun returns why a step that restarts a daemon would fail, and changes no daemon. So Rook is not paused for a step
+// that is denied.
 func (l *loop) dryRun(ctx context.Context, f Input, step Step) error {
 	daemon, _ := f.daemon(step.Daemon)
 	if err := restart(ctx, client.NewDryRunClient(l.writer), step, daemon, f.askedBy(step)); err != nil {
@@ -79,7 +82,9 @@ func (f Input) askedBy(step Step) inventory.Asked {
 }
 
 // restart does the write of a step that stops a mon or restarts another daemon. Other steps have none.
-func restart(ctx context.Context, writer client.Client, step Step, daemon inventory.Daemon, asked inventory.Asked) error {
+func restart(
+	ctx context.Context, writer client.Client, step Step, daemon inventory.Daemon, asked inventory.Asked,
+) error {
 	if step.Action == StopMon {
 		return scale(ctx, writer, daemon, 0)
 	}
@@ -89,27 +94,37 @@ func restart(ctx context.Context, writer client.Client, step Step, daemon invent
 	return nil
 }
 
-// write changes an annotation of the Deployment of an OSD or MDS, so that admission changes its address. It fails if the Deployment has
-// changed since the decision.
+// write changes an annotation of the Deployment of an OSD or MDS, so that admission changes its address. It fails if
+// the Deployment has changed since the decision.
 func write(ctx context.Context, writer client.Client, osd inventory.Daemon, asked inventory.Asked) error {
-	object := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: osd.Daemon.Namespace, Name: osd.Daemon.Name()}}
+	object := &appsv1.Deployment{
+		ObjectMeta: metav1.ObjectMeta{Namespace: osd.Daemon.Namespace, Name: osd.Daemon.Name()},
+	}
 	err := kube.PatchMetadata(ctx, writer, object, v1alpha1.Manager, map[string]any{
 		"resourceVersion": osd.Rollout.Version,
-		"annotations":     map[string]string{v1alpha1.AskedAnnotation: cmp.Or(rook.AddressText(asked.For), v1alpha1.AskedForPodIP) + " " + clock(asked.At)},
+		"annotations": map[string]string{
+			v1alpha1.AskedAnnotation: cmp.Or(rook.AddressText(asked.For), v1alpha1.AskedForPodIP) + " " +
+				clock(asked.At),
+		},
 	})
 	if err != nil {
-		return fmt.Errorf("annotate Deployment %s/%s: %w", object.Namespace, object.Name, inventory.DeniedWrite("Deployment", object.Name, err))
+		return fmt.Errorf("annotate Deployment %s/%s: %w",
+			object.Namespace, object.Name, inventory.DeniedWrite("Deployment", object.Name, err))
 	}
 	return nil
 }
 
 // scale scales the Deployment of a mon. It fails if the Deployment has changed since the decision.
 func scale(ctx context.Context, writer client.Client, mon inventory.Daemon, replicas int32) error {
-	meta := metav1.ObjectMeta{Namespace: mon.Daemon.Namespace, Name: mon.Daemon.Name(), ResourceVersion: mon.Rollout.Version}
+	meta := metav1.ObjectMeta{
+		Namespace: mon.Daemon.Namespace, Name: mon.Daemon.Name(), ResourceVersion: mon.Rollout.Version,
+	}
 	body := &autoscalingv1.Scale{ObjectMeta: meta, Spec: autoscalingv1.ScaleSpec{Replicas: replicas}}
-	err := writer.SubResource("scale").Update(ctx, &appsv1.Deployment{ObjectMeta: meta}, client.WithSubResourceBody(body), client.FieldOwner(v1alpha1.Manager))
+	err := writer.SubResource("scale").Update(ctx, &appsv1.Deployment{ObjectMeta: meta},
+		client.WithSubResourceBody(body), client.FieldOwner(v1alpha1.Manager))
 	if err != nil {
-		return fmt.Errorf("scale Deployment %s/%s to %d: %w", meta.Namespace, meta.Name, replicas, inventory.DeniedWrite("Deployment", meta.Name, err))
+		return fmt.Errorf("scale Deployment %s/%s to %d: %w",
+			meta.Namespace, meta.Name, replicas, inventory.DeniedWrite("Deployment", meta.Name, err))
 	}
 	return nil
 }

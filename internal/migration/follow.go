@@ -26,23 +26,26 @@ func (f Input) follow(mon inventory.Daemon) (Step, inventory.State) {
 	case f.quorumLost(mon):
 		return f.restart(mon, "without it there is no quorum, because another mon failed")
 	case f.Now.Before(f.noted(attempt.Since).Add(f.replacementTimeout())):
-		return wait, inventory.State{Code: reason.MonStopped, Detail: fmt.Sprintf("since %s; Rook takes %s to begin, and has until %s",
-			clock(attempt.Since), f.Failover.Timeout, clock(attempt.Since.Add(f.replacementTimeout())))}
+		return wait, inventory.State{
+			Code: reason.MonStopped, Detail: fmt.Sprintf("since %s; Rook takes %s to begin, and has until %s",
+				clock(attempt.Since), f.Failover.Timeout, clock(attempt.Since.Add(f.replacementTimeout()))),
+		}
 	}
 	return f.restart(mon, "it was stopped at "+clock(attempt.Since))
 }
 
-// restart starts a mon that was not replaced. The replacement stays under way until the mon runs, so that a new leader does not leave
-// it stopped.
+// restart starts a mon that was not replaced. The replacement stays under way until the mon runs, so that a new leader
+// does not leave it stopped.
 func (f Input) restart(mon inventory.Daemon, why string) (Step, inventory.State) {
 	attempt, failed := mon.Export.Migration, f.failed(mon.Export.Migration)
 	attempt.Failed = failed.Failed
 	attempt.RetryAt = failed.RetryAt
-	return Step{Action: StartMon, Daemon: mon.Daemon, Migration: attempt}, inventory.State{Code: reason.MonNotReplaced, Detail: why}
+	return Step{Action: StartMon, Daemon: mon.Daemon, Migration: attempt},
+		inventory.State{Code: reason.MonNotReplaced, Detail: why}
 }
 
-// quorumLost returns whether the mons have no quorum without the stopped one. Without a quorum, Rook replaces no mon. Mons that were
-// created since do not count, because they may not have joined.
+// quorumLost returns whether the mons have no quorum without the stopped one. Without a quorum, Rook replaces no mon.
+// Mons that were created since do not count, because they may not have joined.
 func (f Input) quorumLost(stopped inventory.Daemon) bool {
 	all, up := 0, 0
 	for _, mon := range f.mons() {
@@ -67,7 +70,10 @@ func (f Input) giveUp(mon inventory.Daemon) (Step, inventory.State) {
 	if mon.Rollout.Replicas == 0 {
 		return Step{Action: StartMon, Daemon: mon.Daemon, Migration: attempt}, why
 	}
-	return Step{Action: StoreProgress, Daemon: mon.Daemon, Migration: inventory.Migration{Failed: attempt.Failed, RetryAt: attempt.RetryAt}}, why
+	return Step{
+		Action: StoreProgress, Daemon: mon.Daemon,
+		Migration: inventory.Migration{Failed: attempt.Failed, RetryAt: attempt.RetryAt},
+	}, why
 }
 
 // resume continues with a mon that runs during its replacement: it was not stopped yet, or Rook has started it again.
@@ -79,9 +85,12 @@ func (f Input) resume(mon inventory.Daemon) (Step, inventory.State) {
 		// A backup can have restored the progress of an earlier migration.
 		return Step{Action: StoreProgress, Daemon: mon.Daemon}, inventory.State{Code: reason.AlreadyRight}
 	case off.Code != "":
-		return Step{Action: StoreProgress, Daemon: mon.Daemon, Migration: inventory.Migration{Failed: attempt.Failed}}, off
+		return Step{
+			Action: StoreProgress, Daemon: mon.Daemon, Migration: inventory.Migration{Failed: attempt.Failed},
+		}, off
 	case undone && attempt.Undone >= maxUndone:
-		return Step{Action: StoreProgress, Daemon: mon.Daemon, Migration: f.failed(attempt)}, inventory.State{Code: reason.MonNotReplaced}
+		return Step{Action: StoreProgress, Daemon: mon.Daemon, Migration: f.failed(attempt)},
+			inventory.State{Code: reason.MonNotReplaced}
 	}
 	if why, isBlocked := f.blocker(mon); isBlocked {
 		return Step{Daemon: mon.Daemon}, why
@@ -90,7 +99,9 @@ func (f Input) resume(mon inventory.Daemon) (Step, inventory.State) {
 		return f.stop(mon, attempt), inventory.State{Code: reason.MonStopped}
 	}
 	attempt.Undone++
-	return f.stop(mon, attempt), inventory.State{Code: reason.MonStopped, Detail: fmt.Sprintf("for time %d of %d", attempt.Undone, maxUndone)}
+	return f.stop(mon, attempt), inventory.State{
+		Code: reason.MonStopped, Detail: fmt.Sprintf("for time %d of %d", attempt.Undone, maxUndone),
+	}
 }
 
 // finish ends the replacement when the new mon is in quorum at its global IP.
@@ -101,7 +112,8 @@ func (f Input) finish(mon inventory.Daemon) (Step, inventory.State) {
 	}
 	if wrong, ok := f.createdWrong(mon); ok {
 		// Otherwise the migration would replace one new mon after the other.
-		return Step{Action: StoreProgress, Daemon: wrong.Daemon, Migration: f.failed(attempt)}, inventory.State{Code: reason.NotRewritten}
+		return Step{Action: StoreProgress, Daemon: wrong.Daemon, Migration: f.failed(attempt)},
+			inventory.State{Code: reason.NotRewritten}
 	}
 	if why, isBlocked := first(f, mon, afterMon); isBlocked {
 		return Step{Daemon: mon.Daemon}, why

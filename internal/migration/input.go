@@ -31,7 +31,8 @@ var DefaultSettings = Settings{Settle: 30 * time.Second, Slack: 10 * time.Minute
 // Input is the input of Next.
 type Input struct {
 	view.Snapshot
-	// RookMemory has the outdated mon addresses in the memory of Rook's operator, and the duration of its last full reconcile.
+	// RookMemory has the outdated mon addresses in the memory of Rook's operator, and the duration of its last full
+	// reconcile.
 	RookMemory monlist.RookMemory
 	Settings   Settings
 	Now        time.Time
@@ -47,25 +48,28 @@ func ReadInput(ctx context.Context, v *view.View, namespace string, settings Set
 	snapshot.List.Stale = len(rookMemory.Mons)
 	if !rookMemory.Known() {
 		// The stored state can be lost. Rook can still have the old address of each replaced mon.
-		snapshot.List.Stale += len(inventory.Filter(snapshot.Daemons, func(d inventory.Daemon) bool { return d.Daemon.Type == rook.Mon && d.AtGlobalIP() }))
+		snapshot.List.Stale += len(inventory.Filter(snapshot.Daemons, func(d inventory.Daemon) bool {
+			return d.Daemon.Type == rook.Mon && d.AtGlobalIP()
+		}))
 	}
 	return Input{Snapshot: snapshot, RookMemory: rookMemory, Settings: settings, Now: now}, err
 }
 
 const (
-	// statusAge is the maximum age of the status of a CephCluster, which Rook writes once a minute. It is also the maximum difference
-	// of clocks.
+	// statusAge is the maximum age of the status of a CephCluster, which Rook writes once a minute. It is also the
+	// maximum difference of clocks.
 	statusAge = rook.MaxHealthAge
 	// maxUndone limits how often a mon is stopped again after Rook has started it.
 	maxUndone = 3
-	// maxFailed limits how often a mon is stopped in vain. Each time, the cluster bears one failure less for as long as the mon is stopped.
+	// maxFailed limits how often a mon is stopped in vain. Each time, the cluster bears one failure less for as long as
+	// the mon is stopped.
 	maxFailed = 3
 	// minMons are so many that one can be down.
 	minMons = 3
 )
 
-// remains returns whether a daemon has to be migrated: it exists, the CephCluster controls it, and it is not at the address that it should
-// advertise.
+// remains returns whether a daemon has to be migrated: it exists, the CephCluster controls it, and it is not at the
+// address that it should advertise.
 func (f Input) remains(d inventory.Daemon) bool {
 	if !d.Deployed || f.isLeftover(d) || f.Cluster == nil || !f.Cluster.Controls(d.Daemon) {
 		return false
@@ -82,14 +86,15 @@ func (f Input) remains(d inventory.Daemon) bool {
 	return !d.Export.GlobalIP.IsValid() || d.Address != d.Export.GlobalIP
 }
 
-// isOld returns whether a mon was created with another address than a global IP. One that advertises its recorded global IP never is,
-// whatever the range of global IPs is said to be now.
+// isOld returns whether a mon was created with another address than a global IP. One that advertises its recorded
+// global IP never is, whatever the range of global IPs is said to be now.
 func isOld(mon inventory.Daemon) bool {
 	return mon.KeepsClusterIP() || (mon.Foreign && !mon.AtGlobalIP())
 }
 
-// remaining returns the daemons to migrate: mons, then OSDs, then the others. A blocked mon blocks the others, and any other blocked
-// daemon comes last. Those of disabled types come first, because they do not wait for a migration that is disabled.
+// remaining returns the daemons to migrate: mons, then OSDs, then the others. A blocked mon blocks the others, and any
+// other blocked daemon comes last. Those of disabled types come first, because they do not wait for a migration that is
+// disabled.
 func (f Input) remaining() []inventory.Daemon {
 	all := inventory.Filter(f.Daemons, f.remains)
 	slices.SortStableFunc(all, func(a, b inventory.Daemon) int { return f.rank(a) - f.rank(b) })
@@ -128,7 +133,9 @@ func blocked(f Input, d inventory.Daemon) inventory.State {
 	case d.Rollout.HostNetwork:
 		return inventory.State{Code: reason.HostNetwork}
 	case d.Rollout.Replaced:
-		return inventory.State{Code: reason.Unavailable, Detail: "Rook replaces its disk, and then creates it with its global IP"}
+		return inventory.State{
+			Code: reason.Unavailable, Detail: "Rook replaces its disk, and then creates it with its global IP",
+		}
 	case d.Rollout.Skipped:
 		return inventory.State{Code: reason.ReconcileSkipped, Detail: "on " + d.Daemon.Name()}
 	case d.Disabled:
@@ -152,22 +159,24 @@ func (f Input) daemon(daemon rook.Daemon) (inventory.Daemon, bool) {
 
 // mons returns the mons that have a Deployment.
 func (f Input) mons() []inventory.Daemon {
-	return inventory.Filter(f.Daemons, func(d inventory.Daemon) bool { return d.Deployed && d.Daemon.Type == rook.Mon && !f.isLeftover(d) })
+	return inventory.Filter(f.Daemons, func(d inventory.Daemon) bool {
+		return d.Deployed && d.Daemon.Type == rook.Mon && !f.isLeftover(d)
+	})
 }
 
-// isLeftover returns whether only the Deployment of a replaced mon remains. Rook removes a mon from the monmap and from its list, and
-// deletes the Deployment last. If that fails, Rook does not retry. Such a mon must not be started.
+// isLeftover returns whether only the Deployment of a replaced mon remains. Rook removes a mon from the monmap and from
+// its list, and deletes the Deployment last. If that fails, Rook does not retry. Such a mon must not be started.
 func (f Input) isLeftover(d inventory.Daemon) bool {
 	return d.Daemon.Type == rook.Mon && d.Deployed && d.Rollout.Replicas == 0 && f.List.Mons > 0 && !d.Listed.IsValid()
 }
 
-// unusableTimeout is how long an MDS or mgr may be down at its global IP, or advertise one that a new export does not have. The image of its
-// init container can be unavailable, or a policy can forbid the capability, and a file system without an MDS is worse than one that peers
-// do not reach.
+// unusableTimeout is how long an MDS or mgr may be down at its global IP, or advertise one that a new export does not
+// have. The image of its init container can be unavailable, or a policy can forbid the capability, and a file system
+// without an MDS is worse than one that peers do not reach.
 const unusableTimeout = 3 * time.Minute
 
-// unusable returns an MDS or mgr that its own cluster cannot use at its global IP. It also returns one that is down for another reason,
-// because its Deployment does not show the difference.
+// unusable returns an MDS or mgr that its own cluster cannot use at its global IP. It also returns one that is down for
+// another reason, because its Deployment does not show the difference.
 func (f Input) unusable() (inventory.Daemon, bool) {
 	return find(f.Daemons, func(d inventory.Daemon) bool {
 		isAtGlobalIP := !d.Daemon.Type.IsMonOrOSD() && d.Address.IsValid() && f.Cluster.Controls(d.Daemon)
@@ -182,8 +191,9 @@ func (f Input) unusable() (inventory.Daemon, bool) {
 	})
 }
 
-// hasLostAddress returns whether the global IP that an MDS advertises was released. Then Globalnet does not route it in its own cluster
-// either. While the export is Valid, an address that the sources do not report is not lost: a source can have failed.
+// hasLostAddress returns whether the global IP that an MDS advertises was released. Then Globalnet does not route it in
+// its own cluster either. While the export is Valid, an address that the sources do not report is not lost: a source
+// can have failed.
 func hasLostAddress(d inventory.Daemon) bool {
 	switch export := d.Export; {
 	case !export.Managed:
@@ -200,8 +210,8 @@ func (f Input) migrating() (inventory.Daemon, bool) {
 	return find(f.Daemons, func(d inventory.Daemon) bool { return d.Export.Migration.UnderWay() })
 }
 
-// stoppedMon returns a mon that a leader stopped. If its record was lost with the CephClusterAddresses, only rook-clusterset can start it
-// again.
+// stoppedMon returns a mon that a leader stopped. If its record was lost with the CephClusterAddresses, only
+// rook-clusterset can start it again.
 func (f Input) stoppedMon() (inventory.Daemon, bool) {
 	return find(f.mons(), func(mon inventory.Daemon) bool {
 		return mon.Rollout.ScaledByMigration && mon.Rollout.Replicas == 0 && !mon.Rollout.Skipped
@@ -212,7 +222,9 @@ func (f Input) stoppedMon() (inventory.Daemon, bool) {
 func (f Input) lastStep() time.Time {
 	var last time.Time
 	for _, d := range f.Daemons {
-		for _, at := range []time.Time{d.Rollout.AvailableSince, f.noted(d.Export.Asked.At), f.noted(d.Export.Migration.Since)} {
+		for _, at := range []time.Time{
+			d.Rollout.AvailableSince, f.noted(d.Export.Asked.At), f.noted(d.Export.Migration.Since),
+		} {
 			if at.After(last) {
 				last = at
 			}

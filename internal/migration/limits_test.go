@@ -14,7 +14,8 @@ import (
 
 func TestArbiterIsNotStoppedIfRookNeverReplacesIt(t *testing.T) {
 	for version, replaces := range map[string]bool{
-		"v1.13.8": true, "v1.13.9": false, "v1.13.10": false, "v1.14.3": true, "v1.14.4": false, "v1.15.5": false, "v1.15.6": true, "": true,
+		"v1.13.8": true, "v1.13.9": false, "v1.13.10": false, "v1.14.3": true, "v1.14.4": false, "v1.15.5": false,
+		"v1.15.6": true, "": true,
 	} {
 		t.Run(version, func(t *testing.T) {
 			f := healthyCluster()

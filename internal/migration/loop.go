@@ -1,10 +1,11 @@
-// Package migration migrates an existing cluster to global IPs: one daemon at a time, and only while the cluster is healthy.
+// Package migration migrates an existing cluster to global IPs: one daemon at a time, and only while the cluster is
+// healthy.
 //
-// It stops a mon, so that Rook's failover replaces it by a new one with a global IP. It annotates the Deployment of any other daemon, so
-// that admission changes its address.
+// It stops a mon, so that Rook's failover replaces it by a new one with a global IP. It annotates the Deployment of any
+// other daemon, so that admission changes its address.
 //
-// Next decides and is a pure function: no client, clock or log. Its input is stored in objects, so that a new leader continues where
-// the last one ended.
+// Next decides and is a pure function: no client, clock or log. Its input is stored in objects, so that a new leader
+// continues where the last one ended.
 package migration
 
 import (
@@ -35,10 +36,11 @@ const (
 	// longestPause and shortestPause limit the pause between two reconciles.
 	longestPause  = 10 * time.Second
 	shortestPause = 100 * time.Millisecond
-	// pausePerDaemon makes the pause of a large cluster longer after its migration, because each reconcile reads all daemons.
+	// pausePerDaemon makes the pause of a large cluster longer after its migration, because each reconcile reads all
+	// daemons.
 	pausePerDaemon = 100 * time.Millisecond
-	// stepTimeout limits the time of a step, from reading the input to the last write. A large cluster also needs timePerDaemon to read
-	// its objects page by page. A lost Lease ends the step earlier.
+	// stepTimeout limits the time of a step, from reading the input to the last write. A large cluster also needs
+	// timePerDaemon to read its objects page by page. A lost Lease ends the step earlier.
 	stepTimeout   = 5 * time.Second
 	timePerDaemon = 10 * time.Millisecond
 )
@@ -63,7 +65,8 @@ type loop struct {
 	published map[string]progress
 }
 
-// Reconcile implements reconcile.TypedReconciler. It does at most one step, and requeues a cluster whose next step can depend on the clock.
+// Reconcile implements reconcile.TypedReconciler. It does at most one step, and requeues a cluster whose next step can
+// depend on the clock.
 func (l *loop) Reconcile(ctx context.Context, namespace string) (ctrl.Result, error) {
 	if delay := l.reconciles.Take(namespace, l.now()); delay > 0 {
 		return ctrl.Result{RequeueAfter: delay}, nil
@@ -91,7 +94,8 @@ func (l *loop) Reconcile(ctx context.Context, namespace string) (ctrl.Result, er
 	}
 	pause := l.settings.pause()
 	if input.isFinal() {
-		l.reconciles.SetInterval(namespace, l.now(), max(pause, min(time.Duration(len(input.Daemons))*pausePerDaemon, time.Minute)))
+		l.reconciles.SetInterval(namespace, l.now(),
+			max(pause, min(time.Duration(len(input.Daemons))*pausePerDaemon, time.Minute)))
 		return ctrl.Result{}, nil
 	}
 	l.reconciles.SetInterval(namespace, l.now(), pause)
@@ -142,7 +146,8 @@ func (l *loop) step(ctx context.Context, input Input) error {
 		// Rook must not wait for a migration that makes no progress.
 		pause = false
 		if input.Cluster.Paused() {
-			l.backoffs[input.Namespace] = l.backoffs[input.Namespace].afterFailure(input.Now, max(l.settings.Settle, time.Second))
+			l.backoffs[input.Namespace] = l.backoffs[input.Namespace].afterFailure(input.Now,
+				max(l.settings.Settle, time.Second))
 		}
 	case step.Action != Wait && !isPostponed:
 		delete(l.backoffs, input.Namespace)
@@ -150,7 +155,8 @@ func (l *loop) step(ctx context.Context, input Input) error {
 	return errors.Join(err, l.setPause(ctx, *input.Cluster, pause))
 }
 
-// try does a step, unless it is postponed. It begins with a dry run if Rook is about to be paused for the step, or if it was denied before.
+// try does a step, unless it is postponed. It begins with a dry run if Rook is about to be paused for the step, or if
+// it was denied before.
 func (l *loop) try(ctx context.Context, input Input, step Step, isPostponed bool) (err error) {
 	if step.Action == Wait {
 		return nil
@@ -168,9 +174,12 @@ func (l *loop) try(ctx context.Context, input Input, step Step, isPostponed bool
 	return nil
 }
 
-// Setup adds the controller, which runs on the leader. Its rights and their reasons are in manifests/chart/templates/rbac.yaml, and their limits in
-// manifests/chart/templates/policy-migration.yaml. With Settings.Disabled it still finishes a step that is under way.
-func Setup(mgr ctrl.Manager, v *view.View, settings Settings, writeStatus func(ctx context.Context, namespace string) error) error {
+// Setup adds the controller, which runs on the leader. Its rights and their reasons are in
+// manifests/chart/templates/rbac.yaml, and their limits in manifests/chart/templates/policy-migration.yaml. With
+// Settings.Disabled it still finishes a step that is under way.
+func Setup(
+	mgr ctrl.Manager, v *view.View, settings Settings, writeStatus func(ctx context.Context, namespace string) error,
+) error {
 	l := &loop{
 		view:       v,
 		live:       v.Uncached(),

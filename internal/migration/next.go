@@ -44,7 +44,8 @@ func Next(f Input) (Step, inventory.State) {
 	if why := f.SkipReason(); why.Code != "" {
 		if mon, stopped := f.stoppedMon(); stopped && why.Code == reason.ClusterDeleting {
 			// Rook no longer replaces it, and a deletion can hang for long.
-			return Step{Action: StartMon, Daemon: mon.Daemon}, inventory.State{Code: reason.MonNotReplaced, Detail: "its CephCluster is being deleted"}
+			return Step{Action: StartMon, Daemon: mon.Daemon},
+				inventory.State{Code: reason.MonNotReplaced, Detail: "its CephCluster is being deleted"}
 		}
 		return Step{}, why
 	}
@@ -58,7 +59,8 @@ func Next(f Input) (Step, inventory.State) {
 		return step, why
 	}
 	if mon, stopped := f.stoppedMon(); stopped {
-		return Step{Action: StartMon, Daemon: mon.Daemon}, inventory.State{Code: reason.MonNotReplaced, Detail: "its record is lost"}
+		return Step{Action: StartMon, Daemon: mon.Daemon},
+			inventory.State{Code: reason.MonNotReplaced, Detail: "its record is lost"}
 	}
 	if isUnusable {
 		return f.restorePodIP(unusable)
@@ -77,11 +79,15 @@ func Next(f Input) (Step, inventory.State) {
 	if next.Disabled {
 		return f.restorePodIP(next)
 	}
-	step := Step{Action: WriteDaemon, Daemon: next.Daemon, For: next.Export.GlobalIP, Migration: inventory.Migration{Failed: next.Export.Migration.Failed}}
+	step := Step{
+		Action: WriteDaemon, Daemon: next.Daemon, For: next.Export.GlobalIP,
+		Migration: inventory.Migration{Failed: next.Export.Migration.Failed},
+	}
 	return step, inventory.State{Code: reason.DaemonRestarts, Detail: step.For.String()}
 }
 
-// isFinal returns whether no step can follow before an object changes. An MDS or mgr at its global IP can become unusable at any time.
+// isFinal returns whether no step can follow before an object changes. An MDS or mgr at its global IP can become
+// unusable at any time.
 func (f Input) isFinal() bool {
 	_, why := Next(f)
 	canFail := slices.ContainsFunc(f.Daemons, func(d inventory.Daemon) bool { return !d.Daemon.Type.IsMonOrOSD() })
@@ -91,7 +97,8 @@ func (f Input) isFinal() bool {
 	return why.Code == reason.MigrationDone && !f.Cluster.Paused() && !canFail
 }
 
-// restorePodIP returns the step that gives an MDS or mgr its pod IP again. One that was down at its global IP is tried again after a pause.
+// restorePodIP returns the step that gives an MDS or mgr its pod IP again. One that was down at its global IP is tried
+// again after a pause.
 func (f Input) restorePodIP(d inventory.Daemon) (Step, inventory.State) {
 	step := Step{Action: WriteDaemon, Daemon: d.Daemon}
 	if d.Disabled || hasLostAddress(d) {
@@ -103,7 +110,9 @@ func (f Input) restorePodIP(d inventory.Daemon) (Step, inventory.State) {
 		before.Failed = 0
 	}
 	step.Migration = f.failed(before)
-	return step, inventory.State{Code: reason.NotStarted, Detail: "the next try is after " + clock(step.Migration.RetryAt)}
+	return step, inventory.State{
+		Code: reason.NotStarted, Detail: "the next try is after " + clock(step.Migration.RetryAt),
+	}
 }
 
 // disabledReason returns why no new step begins, or an empty State. A step that is under way continues.
@@ -114,7 +123,8 @@ func (f Input) disabledReason() inventory.State {
 	if why := f.Cluster.NetworkProblem(); why.Code != "" {
 		return why
 	}
-	off := f.NamespaceSettings.Migrate == v1alpha1.MigrateDisabled || f.NamespaceSettings.Migrate == v1alpha1.MigratePaused
+	off := f.NamespaceSettings.Migrate == v1alpha1.MigrateDisabled ||
+		f.NamespaceSettings.Migrate == v1alpha1.MigratePaused
 	return when(off, reason.MigrationOff, "%s on the namespace is %s", v1alpha1.MigrateKey, f.NamespaceSettings.Migrate)
 }
 

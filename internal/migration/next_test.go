@@ -30,8 +30,11 @@ func daemon(kind rook.Type, id string, number int) inventory.Daemon {
 	d := inventory.Daemon{
 		Daemon:   rook.Daemon{Type: kind, ID: id, Namespace: "rook-ceph", Cluster: "my-cluster"},
 		Deployed: true,
-		Export:   inventory.Export{Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: inventory.Record{GlobalIP: addr("242.0.0." + last)}},
-		Rollout:  inventory.Rollout{Replicas: 1, Generation: 1, Available: true, AvailableSince: now.Add(-time.Hour)},
+		Export: inventory.Export{
+			Exists: true, Managed: true, Valid: metav1.ConditionTrue,
+			Record: inventory.Record{GlobalIP: addr("242.0.0." + last)},
+		},
+		Rollout: inventory.Rollout{Replicas: 1, Generation: 1, Available: true, AvailableSince: now.Add(-time.Hour)},
 	}
 	if kind == rook.Mon {
 		d.Address = addr("10.96.0." + last)
@@ -55,10 +58,13 @@ func healthyCluster() *migration.Input {
 		Snapshot: view.Snapshot{
 			Namespace: "rook-ceph",
 			Enabled:   true,
-			Cluster:   &inventory.Cluster{Namespace: "rook-ceph", Name: "my-cluster", Phase: "Ready", CephVersion: "20.2.4-0", RookVersion: "v1.20.6", MonCount: 3},
-			Health:    rook.Health{Status: "HEALTH_OK", Checked: now.Add(-time.Minute), Mons: 3},
-			Failover:  inventory.Failover{Timeout: 10 * time.Minute, Interval: 45 * time.Second},
-			List:      monlist.Summary{Mons: 3},
+			Cluster: &inventory.Cluster{
+				Namespace: "rook-ceph", Name: "my-cluster", Phase: "Ready", CephVersion: "20.2.4-0",
+				RookVersion: "v1.20.6", MonCount: 3,
+			},
+			Health:   rook.Health{Status: "HEALTH_OK", Checked: now.Add(-time.Minute), Mons: 3},
+			Failover: inventory.Failover{Timeout: 10 * time.Minute, Interval: 45 * time.Second},
+			List:     monlist.Summary{Mons: 3},
 			Daemons: []inventory.Daemon{
 				daemon(rook.Mon, "a", 1), daemon(rook.Mon, "b", 2), daemon(rook.Mon, "c", 3),
 				daemon(rook.OSD, "0", 10), daemon(rook.OSD, "1", 11),
@@ -113,51 +119,125 @@ func TestMigrationWaits(t *testing.T) {
 		// says is a part of the detail.
 		says string
 	}{
-		"namespace is not enabled":       {mon(func(f *migration.Input) { f.Enabled = false }), reason.NamespaceNotEnabled, ""},
-		"no CephCluster":                 {mon(func(f *migration.Input) { f.Cluster = nil }), reason.ClusterUnknown, ""},
-		"CephCluster is being deleted":   {mon(func(f *migration.Input) { f.Cluster.Deleting = true }), reason.ClusterDeleting, ""},
-		"CephCluster is skipped":         {mon(func(f *migration.Input) { f.Cluster.HostNetwork = "spec.network.provider" }), reason.NetworkUnsupported, ""},
-		"external CephCluster":           {mon(func(f *migration.Input) { f.Cluster.External = true }), reason.ExternalCluster, ""},
-		"Rook's own multi-cluster mode":  {mon(func(f *migration.Input) { f.Cluster.NativeMultiCluster = true }), reason.NetworkUnsupported, ""},
-		"ServiceExport is not installed": {mon(func(f *migration.Input) { f.Cluster.NoExportKind = true }), reason.NoServiceExportKind, ""},
-		"disabled by the flag":           {mon(func(f *migration.Input) { f.Settings.Disabled = true }), reason.MigrationOff, ""},
-		"disabled on the namespace":      {mon(func(f *migration.Input) { f.NamespaceSettings.Migrate = "false" }), reason.MigrationOff, ""},
-		"mon, paused":                    {mon(func(f *migration.Input) { f.NamespaceSettings.Migrate = "pause" }), reason.MigrationOff, ""},
-		"OSD, paused":                    {osd(func(f *migration.Input) { f.NamespaceSettings.Migrate = "pause" }), reason.MigrationOff, ""},
+		"namespace is not enabled": {
+			mon(func(f *migration.Input) { f.Enabled = false }), reason.NamespaceNotEnabled, "",
+		},
+		"no CephCluster": {mon(func(f *migration.Input) { f.Cluster = nil }), reason.ClusterUnknown, ""},
+		"CephCluster is being deleted": {
+			mon(func(f *migration.Input) { f.Cluster.Deleting = true }), reason.ClusterDeleting, "",
+		},
+		"CephCluster is skipped": {
+			mon(func(f *migration.Input) { f.Cluster.HostNetwork = "spec.network.provider" }),
+			reason.NetworkUnsupported, "",
+		},
+		"external CephCluster": {
+			mon(func(f *migration.Input) { f.Cluster.External = true }), reason.ExternalCluster, "",
+		},
+		"Rook's own multi-cluster mode": {
+			mon(func(f *migration.Input) { f.Cluster.NativeMultiCluster = true }), reason.NetworkUnsupported, "",
+		},
+		"ServiceExport is not installed": {
+			mon(func(f *migration.Input) { f.Cluster.NoExportKind = true }), reason.NoServiceExportKind, "",
+		},
+		"disabled by the flag": {mon(func(f *migration.Input) { f.Settings.Disabled = true }), reason.MigrationOff, ""},
+		"disabled on the namespace": {
+			mon(func(f *migration.Input) { f.NamespaceSettings.Migrate = "false" }), reason.MigrationOff, "",
+		},
+		"mon, paused": {
+			mon(func(f *migration.Input) { f.NamespaceSettings.Migrate = "pause" }), reason.MigrationOff, "",
+		},
+		"OSD, paused": {
+			osd(func(f *migration.Input) { f.NamespaceSettings.Migrate = "pause" }), reason.MigrationOff, "",
+		},
 
-		"two mons":                                        {mon(func(f *migration.Input) { f.Cluster.MonCount = 2 }), reason.NoFailover, "2"},
-		"unknown number of mons":                          {mon(func(f *migration.Input) { f.Cluster.MonCount = 0 }), reason.NoFailover, "0"},
-		"external mons in the CephCluster":                {mon(func(f *migration.Input) { f.Failover.External = true }), reason.NoFailover, ""},
-		"external mons in Rook's list":                    {mon(func(f *migration.Input) { f.List.External = true }), reason.NoFailover, ""},
-		"floating mon":                                    {mon(func(f *migration.Input) { f.Floating = true }), reason.NoFailover, ""},
-		"mons on the host network":                        {mon(func(f *migration.Input) { everyMon(f, func(d *inventory.Daemon) { d.Rollout.HostNetwork = true }) }), reason.HostNetwork, ""},
-		"health checks of mons are disabled":              {mon(func(f *migration.Input) { f.Failover.Off = true }), reason.NoFailover, ""},
-		"failover is disabled":                            {mon(func(f *migration.Input) { f.Failover.Timeout = 0 }), reason.NoFailover, ""},
-		"the last replacement of a mon failed":            {mon(func(f *migration.Input) { f.Daemons[monB].Export.Migration.RetryAt = now.Add(time.Minute) }), reason.MonNotReplaced, "12:01"},
-		"mon, another mon has the label do-not-reconcile": {mon(func(f *migration.Input) { f.Daemons[monC].Rollout.Skipped = true }), reason.ReconcileSkipped, `mon "c"`},
-		"CephCluster has the label do-not-reconcile":      {mon(func(f *migration.Input) { f.Failover.Skipped = true }), reason.ReconcileSkipped, "CephCluster"},
-		"mon, Rook reconciles":                            {mon(func(f *migration.Input) { f.Cluster.Phase = "Progressing" }), reason.ClusterNotReady, "Progressing"},
-		"OSD, Rook reconciles":                            {osd(func(f *migration.Input) { f.Cluster.Phase = "Progressing" }), reason.ClusterNotReady, "Progressing"},
-		"Rook has an old mon list in memory":              {mon(func(f *migration.Input) { f.List.Stale = 2 }), reason.ClusterNotReady, ""},
+		"two mons":               {mon(func(f *migration.Input) { f.Cluster.MonCount = 2 }), reason.NoFailover, "2"},
+		"unknown number of mons": {mon(func(f *migration.Input) { f.Cluster.MonCount = 0 }), reason.NoFailover, "0"},
+		"external mons in the CephCluster": {
+			mon(func(f *migration.Input) { f.Failover.External = true }), reason.NoFailover, "",
+		},
+		"external mons in Rook's list": {
+			mon(func(f *migration.Input) { f.List.External = true }), reason.NoFailover, "",
+		},
+		"floating mon": {mon(func(f *migration.Input) { f.Floating = true }), reason.NoFailover, ""},
+		"mons on the host network": {
+			mon(func(f *migration.Input) { everyMon(f, func(d *inventory.Daemon) { d.Rollout.HostNetwork = true }) }),
+			reason.HostNetwork, "",
+		},
+		"health checks of mons are disabled": {
+			mon(func(f *migration.Input) { f.Failover.Off = true }), reason.NoFailover, "",
+		},
+		"failover is disabled": {mon(func(f *migration.Input) { f.Failover.Timeout = 0 }), reason.NoFailover, ""},
+		"the last replacement of a mon failed": {
+			mon(func(f *migration.Input) { f.Daemons[monB].Export.Migration.RetryAt = now.Add(time.Minute) }),
+			reason.MonNotReplaced, "12:01",
+		},
+		"mon, another mon has the label do-not-reconcile": {
+			mon(func(f *migration.Input) { f.Daemons[monC].Rollout.Skipped = true }), reason.ReconcileSkipped,
+			`mon "c"`,
+		},
+		"CephCluster has the label do-not-reconcile": {
+			mon(func(f *migration.Input) { f.Failover.Skipped = true }), reason.ReconcileSkipped, "CephCluster",
+		},
+		"mon, Rook reconciles": {
+			mon(func(f *migration.Input) { f.Cluster.Phase = "Progressing" }), reason.ClusterNotReady, "Progressing",
+		},
+		"OSD, Rook reconciles": {
+			osd(func(f *migration.Input) { f.Cluster.Phase = "Progressing" }), reason.ClusterNotReady, "Progressing",
+		},
+		"Rook has an old mon list in memory": {
+			mon(func(f *migration.Input) { f.List.Stale = 2 }), reason.ClusterNotReady, "",
+		},
 
-		"mon, the health status is old":        {mon(func(f *migration.Input) { f.Health.Checked = now.Add(-181 * time.Second) }), reason.StatusOld, "11:56:59"},
-		"OSD, the health status is old":        {osd(func(f *migration.Input) { f.Health.Checked = now.Add(-181 * time.Second) }), reason.StatusOld, ""},
-		"the health status is from the future": {mon(func(f *migration.Input) { f.Health.Checked = now.Add(181 * time.Second) }), reason.StatusOld, "12:03:01"},
-		"no health status":                     {mon(func(f *migration.Input) { f.Health.Checked = time.Time{} }), reason.StatusOld, "none"},
-		"mon, HEALTH_ERR":                      {mon(func(f *migration.Input) { f.Health.Status, f.Health.Checks = "HEALTH_ERR", []string{"error"} }), reason.CephUnhealthy, "error"},
-		"OSD, HEALTH_ERR":                      {osd(func(f *migration.Input) { f.Health.Status = "HEALTH_ERR" }), reason.CephUnhealthy, ""},
-		"health is unknown":                    {mon(func(f *migration.Input) { f.Health.Status = "" }), reason.CephUnhealthy, ""},
-		"mon, MON_DOWN":                        {mon(unhealthyCluster("MON_DOWN")), reason.CephUnhealthy, ""},
-		"OSD, MON_DOWN":                        {osd(unhealthyCluster("MON_DOWN")), reason.CephUnhealthy, ""},
-		"mon, another mon is out of quorum":    {mon(func(f *migration.Input) { f.List.OutOfQuorum = []string{"b"} }), reason.CephUnhealthy, "b"},
-		"Rook selects a node for a mon":        {mon(func(f *migration.Input) { f.Placing = true }), reason.ClusterNotReady, "node"},
-		"a listed mon has no Deployment":       {mon(func(f *migration.Input) { f.Daemons[monC].Deployed = false }), reason.ClusterNotReady, `mon "c"`},
-		"one mon too many":                     {mon(func(f *migration.Input) { f.Daemons = append(f.Daemons, daemon(rook.Mon, "d", 4)) }), reason.MonCountDiffers, "4 deployed"},
-		"mons are missing":                     {mon(func(f *migration.Input) { f.Cluster.MonCount = 5 }), reason.MonCountDiffers, "5 are wanted"},
-		"a mon is not listed":                  {mon(func(f *migration.Input) { f.List.Mons = 2 }), reason.MonCountDiffers, "2 listed"},
-		"the monmap has one mon too many":      {mon(func(f *migration.Input) { f.Health.Mons = 4 }), reason.MonCountDiffers, "4 in quorum"},
-		"mon, another mon is unavailable":      {mon(func(f *migration.Input) { f.Daemons[monB].Rollout.Available = false }), reason.Unavailable, `mon "b"`},
-		"OSD, a mon is unavailable":            {osd(func(f *migration.Input) { f.Daemons[monB].Rollout.Available = false }), reason.Unavailable, `mon "b"`},
+		"mon, the health status is old": {
+			mon(func(f *migration.Input) { f.Health.Checked = now.Add(-181 * time.Second) }), reason.StatusOld,
+			"11:56:59",
+		},
+		"OSD, the health status is old": {
+			osd(func(f *migration.Input) { f.Health.Checked = now.Add(-181 * time.Second) }), reason.StatusOld, "",
+		},
+		"the health status is from the future": {
+			mon(func(f *migration.Input) { f.Health.Checked = now.Add(181 * time.Second) }), reason.StatusOld,
+			"12:03:01",
+		},
+		"no health status": {
+			mon(func(f *migration.Input) { f.Health.Checked = time.Time{} }), reason.StatusOld, "none",
+		},
+		"mon, HEALTH_ERR": {
+			mon(func(f *migration.Input) { f.Health.Status, f.Health.Checks = "HEALTH_ERR", []string{"error"} }),
+			reason.CephUnhealthy, "error",
+		},
+		"OSD, HEALTH_ERR": {
+			osd(func(f *migration.Input) { f.Health.Status = "HEALTH_ERR" }), reason.CephUnhealthy, "",
+		},
+		"health is unknown": {mon(func(f *migration.Input) { f.Health.Status = "" }), reason.CephUnhealthy, ""},
+		"mon, MON_DOWN":     {mon(unhealthyCluster("MON_DOWN")), reason.CephUnhealthy, ""},
+		"OSD, MON_DOWN":     {osd(unhealthyCluster("MON_DOWN")), reason.CephUnhealthy, ""},
+		"mon, another mon is out of quorum": {
+			mon(func(f *migration.Input) { f.List.OutOfQuorum = []string{"b"} }), reason.CephUnhealthy, "b",
+		},
+		"Rook selects a node for a mon": {
+			mon(func(f *migration.Input) { f.Placing = true }), reason.ClusterNotReady, "node",
+		},
+		"a listed mon has no Deployment": {
+			mon(func(f *migration.Input) { f.Daemons[monC].Deployed = false }), reason.ClusterNotReady, `mon "c"`,
+		},
+		"one mon too many": {
+			mon(func(f *migration.Input) { f.Daemons = append(f.Daemons, daemon(rook.Mon, "d", 4)) }),
+			reason.MonCountDiffers, "4 deployed",
+		},
+		"mons are missing": {
+			mon(func(f *migration.Input) { f.Cluster.MonCount = 5 }), reason.MonCountDiffers, "5 are wanted",
+		},
+		"a mon is not listed": {mon(func(f *migration.Input) { f.List.Mons = 2 }), reason.MonCountDiffers, "2 listed"},
+		"the monmap has one mon too many": {
+			mon(func(f *migration.Input) { f.Health.Mons = 4 }), reason.MonCountDiffers, "4 in quorum",
+		},
+		"mon, another mon is unavailable": {
+			mon(func(f *migration.Input) { f.Daemons[monB].Rollout.Available = false }), reason.Unavailable, `mon "b"`,
+		},
+		"OSD, a mon is unavailable": {
+			osd(func(f *migration.Input) { f.Daemons[monB].Rollout.Available = false }), reason.Unavailable, `mon "b"`,
+		},
 		"a new mon has another address than its export": {mon(func(f *migration.Input) {
 			global(&f.Daemons[monC])
 			f.Daemons[monC].Export.GlobalIP = addr("242.0.0.99")
@@ -165,14 +245,24 @@ func TestMigrationWaits(t *testing.T) {
 
 		"mon, Submariner denies the namespace": {mon(func(f *migration.Input) {
 			f.Daemons[osd1].Export.Valid = metav1.ConditionFalse
-			f.Daemons[osd1].Export.Blocker = reason.Error{Code: reason.NamespaceRestricted, Detail: "allow the namespace"}
+			f.Daemons[osd1].Export.Blocker = reason.Error{
+				Code: reason.NamespaceRestricted, Detail: "allow the namespace",
+			}
 		}), reason.NamespaceRestricted, "allow the namespace"},
 		"OSD, Submariner denies the namespace": {osd(func(f *migration.Input) {
 			f.Daemons[osd1].Export.Valid = metav1.ConditionFalse
-			f.Daemons[osd1].Export.Blocker = reason.Error{Code: reason.NamespaceRestricted, Detail: "allow the namespace"}
+			f.Daemons[osd1].Export.Blocker = reason.Error{
+				Code: reason.NamespaceRestricted, Detail: "allow the namespace",
+			}
 		}), reason.NamespaceRestricted, "allow the namespace"},
-		"mon, the public network does not contain the global IPs": {mon(func(f *migration.Input) { f.Cluster.PublicNetwork = "10.244.0.0/16" }), reason.OutsideNetwork, "10.244.0.0/16"},
-		"OSD, the public network does not contain the global IPs": {osd(func(f *migration.Input) { f.Cluster.PublicNetwork = "10.244.0.0/16" }), reason.OutsideNetwork, "10.244.0.0/16"},
+		"mon, the public network does not contain the global IPs": {
+			mon(func(f *migration.Input) { f.Cluster.PublicNetwork = "10.244.0.0/16" }), reason.OutsideNetwork,
+			"10.244.0.0/16",
+		},
+		"OSD, the public network does not contain the global IPs": {
+			osd(func(f *migration.Input) { f.Cluster.PublicNetwork = "10.244.0.0/16" }), reason.OutsideNetwork,
+			"10.244.0.0/16",
+		},
 		"Ceph reports OSDs outside of its public network": {osd(func(f *migration.Input) {
 			f.Health.Status, f.Health.Checks = "HEALTH_ERR", []string{"OSD_UNREACHABLE"}
 		}), reason.OutsideNetwork, "OSD_UNREACHABLE"},
@@ -190,33 +280,51 @@ func TestMigrationWaits(t *testing.T) {
 		"no mon has a global IP": {mon(func(f *migration.Input) {
 			everyMon(f, func(d *inventory.Daemon) { d.Export.GlobalIP = netip.Addr{} })
 		}), reason.AddressUnknown, ""},
-		"no export of an OSD is Valid":                          {osd(func(f *migration.Input) { f.Daemons[osd0].Export.Valid, f.Daemons[osd1].Export.Valid = "", "" }), reason.ExportNotValid, ""},
-		"mon, the health status is older than the last restart": {mon(func(f *migration.Input) { f.Daemons[osd1].Rollout.AvailableSince = f.Health.Checked }), reason.Settling, "11:59"},
-		"OSD, the health status is older than the last step":    {osd(func(f *migration.Input) { f.Daemons[osd1].Export.Asked.At = now.Add(-time.Second) }), reason.Settling, ""},
+		"no export of an OSD is Valid": {
+			osd(func(f *migration.Input) { f.Daemons[osd0].Export.Valid, f.Daemons[osd1].Export.Valid = "", "" }),
+			reason.ExportNotValid, "",
+		},
+		"mon, the health status is older than the last restart": {
+			mon(func(f *migration.Input) { f.Daemons[osd1].Rollout.AvailableSince = f.Health.Checked }),
+			reason.Settling, "11:59",
+		},
+		"OSD, the health status is older than the last step": {
+			osd(func(f *migration.Input) { f.Daemons[osd1].Export.Asked.At = now.Add(-time.Second) }), reason.Settling,
+			"",
+		},
 
-		"mon, OSD_DOWN":                             {mon(unhealthyCluster("OSD_DOWN")), reason.CephUnhealthy, "OSD_DOWN"},
-		"OSD, OSD_DOWN":                             {osd(unhealthyCluster("OSD_DOWN")), reason.CephUnhealthy, "OSD_DOWN"},
-		"OSD, OSD_HOST_DOWN":                        {osd(unhealthyCluster("OSD_HOST_DOWN")), reason.CephUnhealthy, "OSD_HOST_DOWN"},
-		"OSD, OSD_RACK_DOWN":                        {osd(unhealthyCluster("OSD_RACK_DOWN")), reason.CephUnhealthy, "OSD_RACK_DOWN"},
-		"OSD, PG_DEGRADED":                          {osd(unhealthyCluster("PG_DEGRADED")), reason.CephUnhealthy, "PG_DEGRADED"},
-		"OSD, PG_AVAILABILITY":                      {osd(unhealthyCluster("PG_AVAILABILITY")), reason.CephUnhealthy, "PG_AVAILABILITY"},
-		"OSD, PG_RECOVERY_FULL":                     {osd(unhealthyCluster("PG_RECOVERY_FULL")), reason.CephUnhealthy, "PG_RECOVERY_FULL"},
-		"OSD, PG_BACKFILL_FULL":                     {osd(unhealthyCluster("PG_BACKFILL_FULL")), reason.CephUnhealthy, "PG_BACKFILL_FULL"},
-		"OSD, PG_DAMAGED":                           {osd(unhealthyCluster("PG_DAMAGED")), reason.CephUnhealthy, "PG_DAMAGED"},
-		"OSD, OBJECT_UNFOUND":                       {osd(unhealthyCluster("OBJECT_UNFOUND")), reason.CephUnhealthy, "OBJECT_UNFOUND"},
-		"OSD, OSD_FULL":                             {osd(unhealthyCluster("OSD_FULL")), reason.CephUnhealthy, "OSD_FULL"},
-		"OSD, OSD_BACKFILLFULL":                     {osd(unhealthyCluster("OSD_BACKFILLFULL")), reason.CephUnhealthy, "OSD_BACKFILLFULL"},
-		"OSD, POOL_FULL":                            {osd(unhealthyCluster("POOL_FULL")), reason.CephUnhealthy, "POOL_FULL"},
-		"OSD, MGR_DOWN":                             {osd(unhealthyCluster("MGR_DOWN")), reason.CephUnhealthy, "MGR_DOWN"},
-		"OSD, OSDMAP_FLAGS":                         {osd(unhealthyCluster("OSDMAP_FLAGS")), reason.CephUnhealthy, "OSDMAP_FLAGS"},
-		"OSD, another OSD is unavailable":           {osd(func(f *migration.Input) { f.Daemons[osd1].Rollout.Available = false }), reason.Unavailable, `osd "1"`},
-		"OSD, a mon has the label do-not-reconcile": {osd(func(f *migration.Input) { f.Daemons[monC].Rollout.Skipped = true }), reason.ReconcileSkipped, `mon "c"`},
-		"OSD, a mon is out of quorum":               {osd(func(f *migration.Input) { f.List.OutOfQuorum = []string{"b"} }), reason.CephUnhealthy, "b"},
+		"mon, OSD_DOWN":         {mon(unhealthyCluster("OSD_DOWN")), reason.CephUnhealthy, "OSD_DOWN"},
+		"OSD, OSD_DOWN":         {osd(unhealthyCluster("OSD_DOWN")), reason.CephUnhealthy, "OSD_DOWN"},
+		"OSD, OSD_HOST_DOWN":    {osd(unhealthyCluster("OSD_HOST_DOWN")), reason.CephUnhealthy, "OSD_HOST_DOWN"},
+		"OSD, OSD_RACK_DOWN":    {osd(unhealthyCluster("OSD_RACK_DOWN")), reason.CephUnhealthy, "OSD_RACK_DOWN"},
+		"OSD, PG_DEGRADED":      {osd(unhealthyCluster("PG_DEGRADED")), reason.CephUnhealthy, "PG_DEGRADED"},
+		"OSD, PG_AVAILABILITY":  {osd(unhealthyCluster("PG_AVAILABILITY")), reason.CephUnhealthy, "PG_AVAILABILITY"},
+		"OSD, PG_RECOVERY_FULL": {osd(unhealthyCluster("PG_RECOVERY_FULL")), reason.CephUnhealthy, "PG_RECOVERY_FULL"},
+		"OSD, PG_BACKFILL_FULL": {osd(unhealthyCluster("PG_BACKFILL_FULL")), reason.CephUnhealthy, "PG_BACKFILL_FULL"},
+		"OSD, PG_DAMAGED":       {osd(unhealthyCluster("PG_DAMAGED")), reason.CephUnhealthy, "PG_DAMAGED"},
+		"OSD, OBJECT_UNFOUND":   {osd(unhealthyCluster("OBJECT_UNFOUND")), reason.CephUnhealthy, "OBJECT_UNFOUND"},
+		"OSD, OSD_FULL":         {osd(unhealthyCluster("OSD_FULL")), reason.CephUnhealthy, "OSD_FULL"},
+		"OSD, OSD_BACKFILLFULL": {osd(unhealthyCluster("OSD_BACKFILLFULL")), reason.CephUnhealthy, "OSD_BACKFILLFULL"},
+		"OSD, POOL_FULL":        {osd(unhealthyCluster("POOL_FULL")), reason.CephUnhealthy, "POOL_FULL"},
+		"OSD, MGR_DOWN":         {osd(unhealthyCluster("MGR_DOWN")), reason.CephUnhealthy, "MGR_DOWN"},
+		"OSD, OSDMAP_FLAGS":     {osd(unhealthyCluster("OSDMAP_FLAGS")), reason.CephUnhealthy, "OSDMAP_FLAGS"},
+		"OSD, another OSD is unavailable": {
+			osd(func(f *migration.Input) { f.Daemons[osd1].Rollout.Available = false }), reason.Unavailable, `osd "1"`,
+		},
+		"OSD, a mon has the label do-not-reconcile": {
+			osd(func(f *migration.Input) { f.Daemons[monC].Rollout.Skipped = true }), reason.ReconcileSkipped,
+			`mon "c"`,
+		},
+		"OSD, a mon is out of quorum": {
+			osd(func(f *migration.Input) { f.List.OutOfQuorum = []string{"b"} }), reason.CephUnhealthy, "b",
+		},
 		"OSD, the last write did not change the address": {osd(func(f *migration.Input) {
 			f.Daemons[osd0].Export.Asked = inventory.Asked{For: addr("242.0.0.10"), At: now.Add(-time.Minute)}
 		}), reason.NotRewritten, "11:59"},
-		"MDS, FS_DEGRADED":        {mds(unhealthyCluster("FS_DEGRADED")), reason.CephUnhealthy, "FS_DEGRADED"},
-		"MDS, FS_WITH_FAILED_MDS": {mds(unhealthyCluster("FS_WITH_FAILED_MDS")), reason.CephUnhealthy, "FS_WITH_FAILED_MDS"},
+		"MDS, FS_DEGRADED": {mds(unhealthyCluster("FS_DEGRADED")), reason.CephUnhealthy, "FS_DEGRADED"},
+		"MDS, FS_WITH_FAILED_MDS": {
+			mds(unhealthyCluster("FS_WITH_FAILED_MDS")), reason.CephUnhealthy, "FS_WITH_FAILED_MDS",
+		},
 		"MDS, another one did not start": {mds(func(f *migration.Input) {
 			failed := daemon(rook.MDS, "myfs-b", 13)
 			failed.Export.Migration.RetryAt = now.Add(time.Minute)
@@ -238,7 +346,8 @@ func TestMigrationWaits(t *testing.T) {
 
 // replaceDisk makes Rook replace the disk of an OSD.
 func replaceDisk(osd *inventory.Daemon) {
-	osd.Rollout.Replicas, osd.Rollout.Available, osd.Rollout.Down, osd.Rollout.Skipped, osd.Rollout.Replaced = 0, false, true, true, true
+	osd.Rollout.Replicas, osd.Rollout.Available, osd.Rollout.Down, osd.Rollout.Skipped, osd.Rollout.Replaced = 0, false,
+		true, true, true
 }
 
 func unhealthyCluster(check string) func(*migration.Input) {
@@ -295,46 +404,87 @@ func TestNextStep(t *testing.T) {
 		code   reason.Code
 		move   string
 	}{
-		"the first mon is stopped": {healthyCluster(), migration.StopMon, "rook-ceph-mon-a", reason.MonStopped, "since=2026-11-25T12:00:00Z generation=1 newest=c"},
-		"a mon whose export is not Valid is migrated last": {func() *migration.Input {
-			f := healthyCluster()
-			f.Daemons[monA].Export.Valid = metav1.ConditionFalse
-			return f
-		}(), migration.StopMon, "rook-ceph-mon-b", reason.MonStopped, "since=2026-11-25T12:00:00Z generation=1 newest=c"},
-		"the second mon is stopped after the first was migrated": {func() *migration.Input {
-			f := healthyCluster()
-			global(&f.Daemons[monA])
-			return f
-		}(), migration.StopMon, "rook-ceph-mon-b", reason.MonStopped, "since=2026-11-25T12:00:00Z generation=1 newest=c"},
-		"the first mon is stopped in spite of an unrelated warning": {func() *migration.Input { f := healthyCluster(); unhealthyCluster("PG_NOT_DEEP_SCRUBBED")(f); return f }(), migration.StopMon, "rook-ceph-mon-a", reason.MonStopped, "since=2026-11-25T12:00:00Z generation=1 newest=c"},
-		"a stopped mon is replaced by Rook":                         {stopped(healthyCluster(), func(*inventory.Daemon) {}), migration.Wait, "rook-ceph-mon-a", reason.MonStopped, ""},
+		"the first mon is stopped": {
+			healthyCluster(), migration.StopMon, "rook-ceph-mon-a", reason.MonStopped,
+			"since=2026-11-25T12:00:00Z generation=1 newest=c",
+		},
+		"a mon whose export is not Valid is migrated last": {
+			func() *migration.Input {
+				f := healthyCluster()
+				f.Daemons[monA].Export.Valid = metav1.ConditionFalse
+				return f
+			}(), migration.StopMon, "rook-ceph-mon-b", reason.MonStopped,
+			"since=2026-11-25T12:00:00Z generation=1 newest=c",
+		},
+		"the second mon is stopped after the first was migrated": {
+			func() *migration.Input {
+				f := healthyCluster()
+				global(&f.Daemons[monA])
+				return f
+			}(), migration.StopMon, "rook-ceph-mon-b", reason.MonStopped,
+			"since=2026-11-25T12:00:00Z generation=1 newest=c",
+		},
+		"the first mon is stopped in spite of an unrelated warning": {
+			func() *migration.Input { f := healthyCluster(); unhealthyCluster("PG_NOT_DEEP_SCRUBBED")(f); return f }(),
+			migration.StopMon, "rook-ceph-mon-a", reason.MonStopped, "since=2026-11-25T12:00:00Z generation=1 newest=c",
+		},
+		"a stopped mon is replaced by Rook": {
+			stopped(healthyCluster(), func(*inventory.Daemon) {}), migration.Wait, "rook-ceph-mon-a", reason.MonStopped,
+			"",
+		},
 		"a stopped mon is replaced while the migration is disabled": {func() *migration.Input {
 			f := stopped(healthyCluster(), func(*inventory.Daemon) {})
 			f.Settings.Disabled = true
 			return f
 		}(), migration.Wait, "rook-ceph-mon-a", reason.MonStopped, ""},
-		"Rook has its timeout and ten minutes to replace the mon":                    {stopped(healthyCluster(), func(a *inventory.Daemon) { a.Export.Migration.Since = now.Add(-20*time.Minute + time.Second) }), migration.Wait, "rook-ceph-mon-a", reason.MonStopped, ""},
-		"a stopped mon with a time in the future is started":                         {stopped(healthyCluster(), func(a *inventory.Daemon) { a.Export.Migration.Since = now.AddDate(100, 0, 0) }), migration.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced, "since=2126-11-25T12:00:00Z generation=1 newest=c failed=1 retry-at=2026-11-25T12:30:00Z"},
-		"a mon that Rook did not replace is started, and retried after half an hour": {stopped(healthyCluster(), func(a *inventory.Daemon) { a.Export.Migration.Since = now.Add(-20 * time.Minute) }), migration.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced, "since=2026-11-25T11:40:00Z generation=1 newest=c failed=1 retry-at=2026-11-25T12:30:00Z"},
+		"Rook has its timeout and ten minutes to replace the mon": {
+			stopped(healthyCluster(), func(a *inventory.Daemon) {
+				a.Export.Migration.Since = now.Add(-20*time.Minute + time.Second)
+			}), migration.Wait, "rook-ceph-mon-a", reason.MonStopped, "",
+		},
+		"a stopped mon with a time in the future is started": {
+			stopped(healthyCluster(), func(a *inventory.Daemon) { a.Export.Migration.Since = now.AddDate(100, 0, 0) }),
+			migration.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced,
+			"since=2126-11-25T12:00:00Z generation=1 newest=c failed=1 retry-at=2026-11-25T12:30:00Z",
+		},
+		"a mon that Rook did not replace is started, and retried after half an hour": {
+			stopped(healthyCluster(), func(a *inventory.Daemon) {
+				a.Export.Migration.Since = now.Add(-20 * time.Minute)
+			}), migration.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced,
+			"since=2026-11-25T11:40:00Z generation=1 newest=c failed=1 retry-at=2026-11-25T12:30:00Z",
+		},
 		"a mon with the label do-not-reconcile is not started": {stopped(healthyCluster(), func(a *inventory.Daemon) {
 			a.Export.Migration.Since, a.Rollout.Skipped = now.Add(-20*time.Minute), true
 		}), migration.Wait, "rook-ceph-mon-a", reason.ReconcileSkipped, ""},
-		"a new leader does not start a mon with the label do-not-reconcile": {stopped(healthyCluster(), func(a *inventory.Daemon) {
-			a.Export.Migration.RetryAt, a.Rollout.Skipped = now.Add(time.Minute), true
-		}), migration.Wait, "rook-ceph-mon-a", reason.ReconcileSkipped, ""},
-		"after the second failure, the mon is retried after two hours": {stopped(healthyCluster(), func(a *inventory.Daemon) {
-			a.Export.Migration.Since, a.Export.Migration.Failed = now.Add(-20*time.Minute), 1
-		}), migration.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced, "since=2026-11-25T11:40:00Z generation=1 newest=c failed=2 retry-at=2026-11-25T14:00:00Z"},
-		"a mon that Rook did not replace is started while the migration is disabled": {func() *migration.Input {
-			f := stopped(healthyCluster(), func(a *inventory.Daemon) { a.Export.Migration.Since = now.Add(-20 * time.Minute) })
-			f.NamespaceSettings.Migrate = "false"
-			return f
-		}(), migration.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced, "since=2026-11-25T11:40:00Z generation=1 newest=c failed=1 retry-at=2026-11-25T12:30:00Z"},
-		"a stopped mon is started at once if another mon fails": {func() *migration.Input {
-			f := stopped(healthyCluster(), func(*inventory.Daemon) {})
-			f.Daemons[monB].Rollout.Available, f.Daemons[monB].Rollout.Down = false, true
-			return f
-		}(), migration.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced, "since=2026-11-25T11:55:00Z generation=1 newest=c failed=1 retry-at=2026-11-25T12:30:00Z"},
+		"a new leader does not start a mon with the label do-not-reconcile": {
+			stopped(healthyCluster(), func(a *inventory.Daemon) {
+				a.Export.Migration.RetryAt, a.Rollout.Skipped = now.Add(time.Minute), true
+			}), migration.Wait, "rook-ceph-mon-a", reason.ReconcileSkipped, "",
+		},
+		"after the second failure, the mon is retried after two hours": {
+			stopped(healthyCluster(), func(a *inventory.Daemon) {
+				a.Export.Migration.Since, a.Export.Migration.Failed = now.Add(-20*time.Minute), 1
+			}), migration.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced,
+			"since=2026-11-25T11:40:00Z generation=1 newest=c failed=2 retry-at=2026-11-25T14:00:00Z",
+		},
+		"a mon that Rook did not replace is started while the migration is disabled": {
+			func() *migration.Input {
+				f := stopped(healthyCluster(), func(a *inventory.Daemon) {
+					a.Export.Migration.Since = now.Add(-20 * time.Minute)
+				})
+				f.NamespaceSettings.Migrate = "false"
+				return f
+			}(), migration.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced,
+			"since=2026-11-25T11:40:00Z generation=1 newest=c failed=1 retry-at=2026-11-25T12:30:00Z",
+		},
+		"a stopped mon is started at once if another mon fails": {
+			func() *migration.Input {
+				f := stopped(healthyCluster(), func(*inventory.Daemon) {})
+				f.Daemons[monB].Rollout.Available, f.Daemons[monB].Rollout.Down = false, true
+				return f
+			}(), migration.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced,
+			"since=2026-11-25T11:55:00Z generation=1 newest=c failed=1 retry-at=2026-11-25T12:30:00Z",
+		},
 		"a stopped mon is not started if enough others are in quorum": {func() *migration.Input {
 			f := healthyCluster()
 			f.Daemons = slices.Insert(f.Daemons, osd0, daemon(rook.Mon, "d", 4), daemon(rook.Mon, "e", 5))
@@ -354,13 +504,19 @@ func TestNextStep(t *testing.T) {
 			f.Daemons = slices.Insert(f.Daemons, osd0, d)
 			return f
 		}(), migration.Wait, "rook-ceph-mon-a", reason.MonStopped, ""},
-		"a new leader starts the mon that the last leader wanted to start": {stopped(healthyCluster(), func(a *inventory.Daemon) {
-			a.Export.Migration.Failed, a.Export.Migration.RetryAt = 1, now.Add(time.Minute)
-		}), migration.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced, "since=2026-11-25T11:55:00Z generation=1 newest=c failed=1 retry-at=2026-11-25T12:01:00Z"},
-		"a started mon is retried later": {stopped(healthyCluster(), func(a *inventory.Daemon) {
-			a.Rollout.Replicas, a.Rollout.Generation = 1, 3
-			a.Export.Migration.Failed, a.Export.Migration.RetryAt = 1, now.Add(time.Minute)
-		}), migration.StoreProgress, "rook-ceph-mon-a", reason.MonNotReplaced, "failed=1 retry-at=2026-11-25T12:01:00Z"},
+		"a new leader starts the mon that the last leader wanted to start": {
+			stopped(healthyCluster(), func(a *inventory.Daemon) {
+				a.Export.Migration.Failed, a.Export.Migration.RetryAt = 1, now.Add(time.Minute)
+			}), migration.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced,
+			"since=2026-11-25T11:55:00Z generation=1 newest=c failed=1 retry-at=2026-11-25T12:01:00Z",
+		},
+		"a started mon is retried later": {
+			stopped(healthyCluster(), func(a *inventory.Daemon) {
+				a.Rollout.Replicas, a.Rollout.Generation = 1, 3
+				a.Export.Migration.Failed, a.Export.Migration.RetryAt = 1, now.Add(time.Minute)
+			}), migration.StoreProgress, "rook-ceph-mon-a", reason.MonNotReplaced,
+			"failed=1 retry-at=2026-11-25T12:01:00Z",
+		},
 
 		"a stopped mon without a record is started": {stopped(healthyCluster(), func(a *inventory.Daemon) {
 			a.Export.Migration, a.Rollout.ScaledByMigration = inventory.Migration{}, true
@@ -370,54 +526,110 @@ func TestNextStep(t *testing.T) {
 			f.Cluster.Deleting = true
 			return f
 		}(), migration.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced, ""},
-		"a new leader stops the mon that the last leader wanted to stop": {calm(stopped(healthyCluster(), func(a *inventory.Daemon) {
-			a.Rollout.Replicas, a.Rollout.Available, a.Rollout.Generation = 1, true, 1
-		})), migration.StopMon, "rook-ceph-mon-a", reason.MonStopped, "since=2026-11-25T12:00:00Z generation=1 newest=c"},
-		"a mon that Rook has started is stopped again":                             {calm(restarted(0)), migration.StopMon, "rook-ceph-mon-a", reason.MonStopped, "since=2026-11-25T12:00:00Z generation=3 newest=c undone=1"},
-		"a mon that Rook has started is not stopped in an unhealthy cluster":       {restarted(0), migration.Wait, "rook-ceph-mon-a", reason.CephUnhealthy, ""},
-		"a mon that Rook has started is not stopped while the migration is paused": {func() *migration.Input { f := restarted(0); f.NamespaceSettings.Migrate = "pause"; return f }(), migration.StoreProgress, "rook-ceph-mon-a", reason.MigrationOff, ""},
+		"a new leader stops the mon that the last leader wanted to stop": {
+			calm(stopped(healthyCluster(), func(a *inventory.Daemon) {
+				a.Rollout.Replicas, a.Rollout.Available, a.Rollout.Generation = 1, true, 1
+			})), migration.StopMon, "rook-ceph-mon-a", reason.MonStopped,
+			"since=2026-11-25T12:00:00Z generation=1 newest=c",
+		},
+		"a mon that Rook has started is stopped again": {
+			calm(restarted(0)), migration.StopMon, "rook-ceph-mon-a", reason.MonStopped,
+			"since=2026-11-25T12:00:00Z generation=3 newest=c undone=1",
+		},
+		"a mon that Rook has started is not stopped in an unhealthy cluster": {
+			restarted(0), migration.Wait, "rook-ceph-mon-a", reason.CephUnhealthy, "",
+		},
+		"a mon that Rook has started is not stopped while the migration is paused": {
+			func() *migration.Input { f := restarted(0); f.NamespaceSettings.Migrate = "pause"; return f }(),
+			migration.StoreProgress, "rook-ceph-mon-a", reason.MigrationOff, "",
+		},
 		"a mon that Rook has started is not stopped if it has its global IP": {func() *migration.Input {
 			f := calm(restarted(0))
 			global(&f.Daemons[monA])
 			return f
 		}(), migration.StoreProgress, "rook-ceph-mon-a", reason.AlreadyRight, ""},
-		"a mon that Rook has started twice is stopped a third time": {calm(restarted(2)), migration.StopMon, "rook-ceph-mon-a", reason.MonStopped, "since=2026-11-25T12:00:00Z generation=3 newest=c undone=3"},
-		"a mon that Rook has started three times is retried later":  {calm(restarted(3)), migration.StoreProgress, "rook-ceph-mon-a", reason.MonNotReplaced, "failed=1 retry-at=2026-11-25T12:30:00Z"},
+		"a mon that Rook has started twice is stopped a third time": {
+			calm(restarted(2)), migration.StopMon, "rook-ceph-mon-a", reason.MonStopped,
+			"since=2026-11-25T12:00:00Z generation=3 newest=c undone=3",
+		},
+		"a mon that Rook has started three times is retried later": {
+			calm(restarted(3)), migration.StoreProgress, "rook-ceph-mon-a", reason.MonNotReplaced,
+			"failed=1 retry-at=2026-11-25T12:30:00Z",
+		},
 
-		"a deleted mon must leave Rook's list":        {calm(stopped(healthyCluster(), func(a *inventory.Daemon) { a.Deployed = false })), migration.Wait, "rook-ceph-mon-a", reason.MonStopped, ""},
-		"the migration of a replaced mon is finished": {replaced(func(*migration.Input) {}), migration.StoreProgress, "rook-ceph-mon-a", reason.MonReplaced, ""},
+		"a deleted mon must leave Rook's list": {
+			calm(stopped(healthyCluster(), func(a *inventory.Daemon) { a.Deployed = false })), migration.Wait,
+			"rook-ceph-mon-a", reason.MonStopped, "",
+		},
+		"the migration of a replaced mon is finished": {
+			replaced(func(*migration.Input) {}), migration.StoreProgress, "rook-ceph-mon-a", reason.MonReplaced, "",
+		},
 		"the Deployment of a replaced mon is reported if Rook did not delete it": {replaced(func(f *migration.Input) {
 			f.Daemons[monA].Deployed, f.Daemons[monA].Rollout = true, inventory.Rollout{Generation: 2}
 			f.Daemons[monA].Export.Migration.Since = now.Add(-time.Hour)
 		}), migration.StoreProgress, "rook-ceph-mon-a", reason.MonLeftBehind, ""},
-		"the next mon is stopped, although Rook did not delete a replaced one": {replaced(func(f *migration.Input) {
-			f.Daemons[monA].Deployed, f.Daemons[monA].Rollout = true, inventory.Rollout{Generation: 2}
-			f.Daemons[monA].Export.Migration = inventory.Migration{Failed: 1, RetryAt: now.Add(time.Hour)}
-		}), migration.StopMon, "rook-ceph-mon-b", reason.MonStopped, "since=2026-11-25T12:00:00Z generation=1 newest=d"},
-		"waits until the new mon is available":                     {replaced(func(f *migration.Input) { f.Daemons[osd0].Rollout.Available = false }), migration.Wait, "rook-ceph-mon-a", reason.Unavailable, ""},
-		"waits while Rook creates another mon":                     {replaced(func(f *migration.Input) { f.Placing = true }), migration.Wait, "rook-ceph-mon-a", reason.ClusterNotReady, ""},
-		"waits for a new health status":                            {replaced(func(f *migration.Input) { f.Health.Checked = now.Add(-time.Hour) }), migration.Wait, "rook-ceph-mon-a", reason.StatusOld, ""},
-		"waits during HEALTH_ERR":                                  {replaced(func(f *migration.Input) { f.Health.Status = "HEALTH_ERR" }), migration.Wait, "rook-ceph-mon-a", reason.CephUnhealthy, ""},
-		"waits during MON_DOWN":                                    {replaced(unhealthyCluster("MON_DOWN")), migration.Wait, "rook-ceph-mon-a", reason.CephUnhealthy, ""},
-		"waits while a mon is out of quorum":                       {replaced(func(f *migration.Input) { f.List.OutOfQuorum = []string{"d"} }), migration.Wait, "rook-ceph-mon-a", reason.CephUnhealthy, ""},
-		"waits until the new mon is listed":                        {replaced(func(f *migration.Input) { f.List.Mons = 2 }), migration.Wait, "rook-ceph-mon-a", reason.MonCountDiffers, ""},
-		"waits until Rook's list has the global IP of the new mon": {replaced(func(f *migration.Input) { f.Daemons[osd0].Listed = addr("10.96.0.4") }), migration.Wait, "rook-ceph-mon-a", reason.EndpointWrong, ""},
-		"waits for a health status after the start of the new mon": {replaced(func(f *migration.Input) { f.Health.Checked = now.Add(-2 * time.Minute) }), migration.Wait, "rook-ceph-mon-a", reason.Settling, ""},
+		"the next mon is stopped, although Rook did not delete a replaced one": {
+			replaced(func(f *migration.Input) {
+				f.Daemons[monA].Deployed, f.Daemons[monA].Rollout = true, inventory.Rollout{Generation: 2}
+				f.Daemons[monA].Export.Migration = inventory.Migration{Failed: 1, RetryAt: now.Add(time.Hour)}
+			}), migration.StopMon, "rook-ceph-mon-b", reason.MonStopped,
+			"since=2026-11-25T12:00:00Z generation=1 newest=d",
+		},
+		"waits until the new mon is available": {
+			replaced(func(f *migration.Input) { f.Daemons[osd0].Rollout.Available = false }), migration.Wait,
+			"rook-ceph-mon-a", reason.Unavailable, "",
+		},
+		"waits while Rook creates another mon": {
+			replaced(func(f *migration.Input) { f.Placing = true }), migration.Wait, "rook-ceph-mon-a",
+			reason.ClusterNotReady, "",
+		},
+		"waits for a new health status": {
+			replaced(func(f *migration.Input) { f.Health.Checked = now.Add(-time.Hour) }), migration.Wait,
+			"rook-ceph-mon-a", reason.StatusOld, "",
+		},
+		"waits during HEALTH_ERR": {
+			replaced(func(f *migration.Input) { f.Health.Status = "HEALTH_ERR" }), migration.Wait, "rook-ceph-mon-a",
+			reason.CephUnhealthy, "",
+		},
+		"waits during MON_DOWN": {
+			replaced(unhealthyCluster("MON_DOWN")), migration.Wait, "rook-ceph-mon-a", reason.CephUnhealthy, "",
+		},
+		"waits while a mon is out of quorum": {
+			replaced(func(f *migration.Input) { f.List.OutOfQuorum = []string{"d"} }), migration.Wait,
+			"rook-ceph-mon-a", reason.CephUnhealthy, "",
+		},
+		"waits until the new mon is listed": {
+			replaced(func(f *migration.Input) { f.List.Mons = 2 }), migration.Wait, "rook-ceph-mon-a",
+			reason.MonCountDiffers, "",
+		},
+		"waits until Rook's list has the global IP of the new mon": {
+			replaced(func(f *migration.Input) { f.Daemons[osd0].Listed = addr("10.96.0.4") }), migration.Wait,
+			"rook-ceph-mon-a", reason.EndpointWrong, "",
+		},
+		"waits for a health status after the start of the new mon": {
+			replaced(func(f *migration.Input) { f.Health.Checked = now.Add(-2 * time.Minute) }), migration.Wait,
+			"rook-ceph-mon-a", reason.Settling, "",
+		},
 		"a new mon with its ClusterIP is a failure": {replaced(func(f *migration.Input) {
 			f.Daemons[osd0] = daemon(rook.Mon, "d", 4)
 		}), migration.StoreProgress, "rook-ceph-mon-d", reason.NotRewritten, "failed=1 retry-at=2026-11-25T12:30:00Z"},
 
-		"the first OSD is written after the last mon": {monsDone(), migration.WriteDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
+		"the first OSD is written after the last mon": {
+			monsDone(), migration.WriteDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, "",
+		},
 		"an OSD with the label do-not-reconcile is skipped": {func() *migration.Input {
 			f := monsDone()
 			f.Daemons[osd0].Rollout.Skipped = true
 			return f
 		}(), migration.WriteDaemon, "rook-ceph-osd-1", reason.DaemonRestarts, ""},
-		"the replacement of a disk does not delay a mon": {func() *migration.Input {
-			f := healthyCluster()
-			replaceDisk(&f.Daemons[osd0])
-			return f
-		}(), migration.StopMon, "rook-ceph-mon-a", reason.MonStopped, "since=2026-11-25T12:00:00Z generation=1 newest=c"},
+		"the replacement of a disk does not delay a mon": {
+			func() *migration.Input {
+				f := healthyCluster()
+				replaceDisk(&f.Daemons[osd0])
+				return f
+			}(), migration.StopMon, "rook-ceph-mon-a", reason.MonStopped,
+			"since=2026-11-25T12:00:00Z generation=1 newest=c",
+		},
 		"the replacement of a disk does not delay another OSD": {func() *migration.Input {
 			f := monsDone()
 			replaceDisk(&f.Daemons[osd0])
@@ -443,7 +655,9 @@ func TestNextStep(t *testing.T) {
 		"an OSD is written if the last writes have a time in the future": {func() *migration.Input {
 			f := monsDone()
 			for _, i := range []int{osd0, osd1} {
-				f.Daemons[i].Export.Asked = inventory.Asked{For: f.Daemons[i].Export.GlobalIP, At: now.AddDate(100, 0, 0)}
+				f.Daemons[i].Export.Asked = inventory.Asked{
+					For: f.Daemons[i].Export.GlobalIP, At: now.AddDate(100, 0, 0),
+				}
 			}
 			return f
 		}(), migration.WriteDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
@@ -453,7 +667,8 @@ func TestNextStep(t *testing.T) {
 			return f
 		}(), migration.WriteDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
 		"an MDS gets its global IP after the OSDs": {
-			withMDS(func(*inventory.Daemon) {}), migration.WriteDaemon, "rook-ceph-mds-myfs-a", reason.DaemonRestarts, "",
+			withMDS(func(*inventory.Daemon) {}), migration.WriteDaemon, "rook-ceph-mds-myfs-a", reason.DaemonRestarts,
+			"",
 		},
 		"an MDS of a type that is disabled gets its pod IP": {withMDS(func(d *inventory.Daemon) {
 			global(d)
@@ -474,7 +689,8 @@ func TestNextStep(t *testing.T) {
 			global(d)
 			d.Export.Asked = inventory.Asked{For: d.Address, At: now.Add(-4 * time.Minute)}
 			d.Export.Migration.Failed = 1
-			d.Rollout.Available, d.Rollout.Down, d.Rollout.AvailableSince = false, true, now.Add(-4*time.Minute+10*time.Second)
+			d.Rollout.Available, d.Rollout.Down, d.Rollout.AvailableSince = false, true,
+				now.Add(-4*time.Minute+10*time.Second)
 		}), migration.WriteDaemon, "rook-ceph-mds-myfs-a", reason.NotStarted, "failed=2 retry-at=2026-11-25T14:00:00Z"},
 		"an MDS whose node fails later is tried again sooner": {withMDS(func(d *inventory.Daemon) {
 			global(d)
@@ -482,10 +698,13 @@ func TestNextStep(t *testing.T) {
 			d.Export.Asked = inventory.Asked{For: d.Address, At: now.Add(-time.Hour)}
 			d.Rollout.Available, d.Rollout.Down, d.Rollout.AvailableSince = false, true, now.Add(-10*time.Minute)
 		}), migration.WriteDaemon, "rook-ceph-mds-myfs-a", reason.NotStarted, "failed=1 retry-at=2026-11-25T12:30:00Z"},
-		"an MDS that is down does not wait for a mon": {stopped(withMDS(func(d *inventory.Daemon) {
-			global(d)
-			d.Rollout.Available, d.Rollout.Down = false, true
-		}), func(*inventory.Daemon) {}), migration.WriteDaemon, "rook-ceph-mds-myfs-a", reason.NotStarted, "failed=1 retry-at=2026-11-25T12:30:00Z"},
+		"an MDS that is down does not wait for a mon": {
+			stopped(withMDS(func(d *inventory.Daemon) {
+				global(d)
+				d.Rollout.Available, d.Rollout.Down = false, true
+			}), func(*inventory.Daemon) {}), migration.WriteDaemon, "rook-ceph-mds-myfs-a", reason.NotStarted,
+			"failed=1 retry-at=2026-11-25T12:30:00Z",
+		},
 		"an MDS that restarts keeps its global IP": {withMDS(func(d *inventory.Daemon) {
 			global(d)
 			d.Rollout.Available, d.Rollout.Down, d.Rollout.AvailableSince = false, true, now.Add(-time.Minute)
@@ -500,14 +719,39 @@ func TestNextStep(t *testing.T) {
 			f.Daemons[osd0].Address = netip.Addr{}
 			return f
 		}(), migration.WriteDaemon, "rook-ceph-mds-myfs-a", reason.PodIPRestored, ""},
-		"an MDS whose new export gets no global IP gets its pod IP":      {lost(-4*time.Minute, func(e *inventory.Export) { e.Valid = metav1.ConditionFalse }), migration.WriteDaemon, "rook-ceph-mds-myfs-a", reason.PodIPRestored, ""},
-		"an MDS whose new export has no global IP yet keeps its address": {lost(-time.Minute, func(e *inventory.Export) { e.Valid = metav1.ConditionFalse }), migration.Wait, "rook-ceph-mds-myfs-a", reason.ExportNotValid, ""},
-		"an MDS without an export gets its pod IP":                       {lost(0, func(e *inventory.Export) { *e = inventory.Export{} }), migration.WriteDaemon, "rook-ceph-mds-myfs-a", reason.PodIPRestored, ""},
-		"an MDS with an export of another owner gets its pod IP":         {lost(-time.Hour, func(e *inventory.Export) { e.Managed, e.GlobalIP = false, addr("242.0.0.12") }), migration.WriteDaemon, "rook-ceph-mds-myfs-a", reason.PodIPRestored, ""},
-		"an MDS whose export has another global IP gets its pod IP":      {lost(-time.Hour, func(e *inventory.Export) { e.GlobalIP = addr("242.0.0.99") }), migration.WriteDaemon, "rook-ceph-mds-myfs-a", reason.PodIPRestored, ""},
-		"an MDS keeps its address if the sources disagree":               {lost(-time.Hour, func(e *inventory.Export) { e.GlobalIP, e.Refused = addr("242.0.0.99"), reason.SourcesDisagree }), migration.Wait, "rook-ceph-mds-myfs-a", reason.SourcesDisagree, ""},
-		"an MDS keeps its address if the sources fail after that":        {lost(-time.Hour, func(e *inventory.Export) { e.Refused = reason.DNSFailed }), migration.Wait, "rook-ceph-mds-myfs-a", reason.DNSFailed, ""},
-		"an MDS keeps its address after rook-clusterset was reinstalled": {lost(-time.Hour, func(*inventory.Export) {}), migration.Wait, "rook-ceph-mds-myfs-a", reason.AddressUnknown, ""},
+		"an MDS whose new export gets no global IP gets its pod IP": {
+			lost(-4*time.Minute, func(e *inventory.Export) { e.Valid = metav1.ConditionFalse }), migration.WriteDaemon,
+			"rook-ceph-mds-myfs-a", reason.PodIPRestored, "",
+		},
+		"an MDS whose new export has no global IP yet keeps its address": {
+			lost(-time.Minute, func(e *inventory.Export) { e.Valid = metav1.ConditionFalse }), migration.Wait,
+			"rook-ceph-mds-myfs-a", reason.ExportNotValid, "",
+		},
+		"an MDS without an export gets its pod IP": {
+			lost(0, func(e *inventory.Export) { *e = inventory.Export{} }), migration.WriteDaemon,
+			"rook-ceph-mds-myfs-a", reason.PodIPRestored, "",
+		},
+		"an MDS with an export of another owner gets its pod IP": {
+			lost(-time.Hour, func(e *inventory.Export) { e.Managed, e.GlobalIP = false, addr("242.0.0.12") }),
+			migration.WriteDaemon, "rook-ceph-mds-myfs-a", reason.PodIPRestored, "",
+		},
+		"an MDS whose export has another global IP gets its pod IP": {
+			lost(-time.Hour, func(e *inventory.Export) { e.GlobalIP = addr("242.0.0.99") }), migration.WriteDaemon,
+			"rook-ceph-mds-myfs-a", reason.PodIPRestored, "",
+		},
+		"an MDS keeps its address if the sources disagree": {
+			lost(-time.Hour, func(e *inventory.Export) {
+				e.GlobalIP, e.Refused = addr("242.0.0.99"), reason.SourcesDisagree
+			}), migration.Wait, "rook-ceph-mds-myfs-a", reason.SourcesDisagree, "",
+		},
+		"an MDS keeps its address if the sources fail after that": {
+			lost(-time.Hour, func(e *inventory.Export) { e.Refused = reason.DNSFailed }), migration.Wait,
+			"rook-ceph-mds-myfs-a", reason.DNSFailed, "",
+		},
+		"an MDS keeps its address after rook-clusterset was reinstalled": {
+			lost(-time.Hour, func(*inventory.Export) {}), migration.Wait, "rook-ceph-mds-myfs-a", reason.AddressUnknown,
+			"",
+		},
 		"OSDs are written before an MDS": {func() *migration.Input {
 			f := withMDS(func(*inventory.Daemon) {})
 			f.Daemons[osd0].Address = netip.Addr{}
@@ -563,7 +807,8 @@ func TestPlanHasAllRemainingDaemonsInOrder(t *testing.T) {
 	for _, m := range plan.Daemons {
 		order = append(order, m.Daemon.Name())
 	}
-	require.Equal(t, "rook-ceph-mon-a rook-ceph-mon-c rook-ceph-mon-b rook-ceph-osd-0 rook-ceph-osd-1", strings.Join(order, " "))
+	require.Equal(t, "rook-ceph-mon-a rook-ceph-mon-c rook-ceph-mon-b rook-ceph-osd-0 rook-ceph-osd-1",
+		strings.Join(order, " "))
 	require.Equal(t, reason.ExportNotValid, plan.Daemons[2].BlockedBy.Code)
 	require.Equal(t, migration.StopMon, plan.Next.Action)
 	require.Equal(t, map[rook.Type]int{rook.Mon: 3, rook.OSD: 2}, plan.Count())
@@ -574,7 +819,8 @@ func TestPlanHasAllRemainingDaemonsInOrder(t *testing.T) {
 	f.RookMemory.ReconcileTook = 4 * time.Minute
 	require.Equal(t, known+3*4*time.Minute, migration.MakePlan(*f).AtLeast)
 	f.Cluster.RookVersion = "v1.17.9"
-	require.Equal(t, known+6*4*time.Minute, migration.MakePlan(*f).AtLeast, "this release reconciles twice after each mon")
+	require.Equal(t, known+6*4*time.Minute, migration.MakePlan(*f).AtLeast,
+		"this release reconciles twice after each mon")
 	global(&f.Daemons[monA])
 	f.Cluster.RookVersion = "v1.20.6"
 	require.Equal(t, 2, migration.MakePlan(*f).Reconciles, "Rook knows the new mon")

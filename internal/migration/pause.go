@@ -11,9 +11,10 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// pausesRook returns whether the full reconciles of Rook have to be paused during the step. They take minutes and start a stopped mon, and
-// each removal of a mon triggers two. Rook's health checks, which replace mons and update the status, continue during a pause. After a
-// restart of the operator, they only begin with its first full reconcile, so a pause ends if the status is old.
+// pausesRook returns whether the full reconciles of Rook have to be paused during the step. They take minutes and start
+// a stopped mon, and each removal of a mon triggers two. Rook's health checks, which replace mons and update the
+// status, continue during a pause. After a restart of the operator, they only begin with its first full reconcile, so a
+// pause ends if the status is old.
 func (f Input) pausesRook(step Step) bool {
 	if f.SkipReason().Code != "" || f.disabledReason().Code != "" || f.Failover.Skipped || !f.Cluster.CanPause() ||
 		f.needsReload() || statusOld(f, inventory.Daemon{}).Code != "" {
@@ -45,15 +46,16 @@ func (f Input) ChangesPause(step Step) bool {
 	return f.Cluster != nil && f.pausesRook(step) != f.Cluster.Paused()
 }
 
-// needsReload returns whether Rook has to read its mon endpoints before the next step. During a pause, it is enough that it has the correct
-// address of one mon besides the next one, because it then reaches the cluster. After a pause, an outdated address shows that Rook has not
-// reconciled yet, for example because its operator reconciles another CephCluster. So no new pause begins.
+// needsReload returns whether Rook has to read its mon endpoints before the next step. During a pause, it is enough
+// that it has the correct address of one mon besides the next one, because it then reaches the cluster. After a pause,
+// an outdated address shows that Rook has not reconciled yet, for example because its operator reconciles another
+// CephCluster. So no new pause begins.
 func (f Input) needsReload() bool {
 	return f.List.Stale > 0 && (!f.Cluster.Paused() || f.List.Mons-f.List.Stale < 2)
 }
 
-// setPause pauses or resumes the full reconciles of Rook, unless they are so already. policy-migration.yaml prevents that the label of
-// another client is changed.
+// setPause pauses or resumes the full reconciles of Rook, unless they are so already. policy-migration.yaml prevents
+// that the label of another client is changed.
 func (l *loop) setPause(ctx context.Context, cluster inventory.Cluster, pause bool) error {
 	if pause == cluster.Paused() {
 		l.notePauseDenial(cluster, nil)
@@ -70,7 +72,8 @@ func (l *loop) setPause(ctx context.Context, cluster inventory.Cluster, pause bo
 	err = inventory.DeniedWrite(rook.CephClusterKind, cluster.Name, err)
 	l.notePauseDenial(cluster, err)
 	if err != nil {
-		return fmt.Errorf("set label %s of CephCluster %s/%s: %w", rook.SkipReconcileLabel, cluster.Namespace, cluster.Name, err)
+		return fmt.Errorf("set label %s of CephCluster %s/%s: %w",
+			rook.SkipReconcileLabel, cluster.Namespace, cluster.Name, err)
 	}
 	l.log.Info("Changed whether Rook reconciles the CephCluster", "namespace", cluster.Namespace, "paused", pause)
 	return nil
@@ -88,7 +91,8 @@ func (l *loop) resumeDisabled(ctx context.Context, namespace string) error {
 	return l.setPause(ctx, *cluster, false)
 }
 
-// resumeOverdue ends a pause at its limit while the input of the migration cannot be read. It needs only the CephCluster.
+// resumeOverdue ends a pause at its limit while the input of the migration cannot be read. It needs only the
+// CephCluster.
 func (l *loop) resumeOverdue(ctx context.Context, namespace string) error {
 	cluster, err := l.view.LatestCluster(ctx, namespace)
 	if err != nil {

@@ -20,7 +20,9 @@ func TestPauseOfRooksReconciles(t *testing.T) {
 		}
 	}
 	stopped := func(f *migration.Input) {
-		f.Daemons[monA].Export.Migration, f.Daemons[monA].Rollout.Replicas = inventory.Migration{Since: now.Add(-time.Minute)}, 0
+		f.Daemons[monA].Export.Migration, f.Daemons[monA].Rollout.Replicas = inventory.Migration{
+			Since: now.Add(-time.Minute),
+		}, 0
 	}
 	for name, c := range map[string]struct {
 		before bool
@@ -31,9 +33,15 @@ func TestPauseOfRooksReconciles(t *testing.T) {
 		"does not begin while the cluster is unhealthy": {before, func(f *migration.Input) {
 			f.Health.Status = rook.HealthError
 		}, false},
-		"does not begin while a new cluster is created": {before, func(f *migration.Input) { f.Cluster.Phase = "Progressing" }, false},
-		"does not begin if only OSDs remain":            {before, func(f *migration.Input) { replaced(f, monA, monB, monC) }, false},
-		"does not begin with a Rook that ignores it":    {before, func(f *migration.Input) { f.Cluster.RookVersion = "v1.18.8" }, false},
+		"does not begin while a new cluster is created": {
+			before, func(f *migration.Input) { f.Cluster.Phase = "Progressing" }, false,
+		},
+		"does not begin if only OSDs remain": {
+			before, func(f *migration.Input) { replaced(f, monA, monB, monC) }, false,
+		},
+		"does not begin with a Rook that ignores it": {
+			before, func(f *migration.Input) { f.Cluster.RookVersion = "v1.18.8" }, false,
+		},
 		"begins while Rook corrects the peer token": {before, func(f *migration.Input) {
 			replaced(f, monB)
 			stopped(f)
@@ -60,7 +68,9 @@ func TestPauseOfRooksReconciles(t *testing.T) {
 			replaced(f, monA, monB, monC)
 			f.List.Stale = 1
 		}, true},
-		"ends after half an hour": {paused, func(f *migration.Input) { f.Cluster.PausedSince = now.Add(-30 * time.Minute) }, false},
+		"ends after half an hour": {
+			paused, func(f *migration.Input) { f.Cluster.PausedSince = now.Add(-30 * time.Minute) }, false,
+		},
 		"does not end while a mon is stopped": {paused, func(f *migration.Input) {
 			f.Cluster.PausedSince = now.Add(-30 * time.Minute)
 			stopped(f)
@@ -77,12 +87,20 @@ func TestPauseOfRooksReconciles(t *testing.T) {
 			stopped(f)
 			f.Cluster.PausedSince, f.Failover.Skipped = time.Time{}, true
 		}, false},
-		"ends if its time is in the future":    {paused, func(f *migration.Input) { f.Cluster.PausedSince = now.Add(time.Hour) }, false},
-		"ends with the migration":              {paused, func(f *migration.Input) { replaced(f, monA, monB, monC, osd0, osd1) }, false},
-		"ends if an admin stops the migration": {paused, func(f *migration.Input) { f.NamespaceSettings.Migrate = v1alpha1.MigratePaused }, false},
-		"ends if the namespace is disabled":    {paused, func(f *migration.Input) { f.Enabled = false }, false},
-		"ends if the CephCluster is deleted":   {paused, func(f *migration.Input) { f.Cluster.Deleting = true }, false},
-		"ends if the flag disables migrations": {paused, func(f *migration.Input) { f.Settings.Disabled = true }, false},
+		"ends if its time is in the future": {
+			paused, func(f *migration.Input) { f.Cluster.PausedSince = now.Add(time.Hour) }, false,
+		},
+		"ends with the migration": {
+			paused, func(f *migration.Input) { replaced(f, monA, monB, monC, osd0, osd1) }, false,
+		},
+		"ends if an admin stops the migration": {
+			paused, func(f *migration.Input) { f.NamespaceSettings.Migrate = v1alpha1.MigratePaused }, false,
+		},
+		"ends if the namespace is disabled":  {paused, func(f *migration.Input) { f.Enabled = false }, false},
+		"ends if the CephCluster is deleted": {paused, func(f *migration.Input) { f.Cluster.Deleting = true }, false},
+		"ends if the flag disables migrations": {
+			paused, func(f *migration.Input) { f.Settings.Disabled = true }, false,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := healthyCluster()

@@ -17,7 +17,8 @@ type Plan struct {
 	Why  inventory.State
 	// AtLeast is the minimum duration, as far as it is known.
 	AtLeast time.Duration
-	// Reconciles is the number of Rook's full reconciles in that time. AtLeast includes them if the duration of one was observed.
+	// Reconciles is the number of Rook's full reconciles in that time. AtLeast includes them if the duration of one was
+	// observed.
 	Reconciles int
 }
 
@@ -36,7 +37,8 @@ type Planned struct {
 const (
 	// statusInterval is the time between two updates of Ceph's health by Rook.
 	statusInterval = time.Minute
-	// replacing is the longest that Rook took from the creation of a mon to the removal of the old one (measured, Rook 1.20.6).
+	// replacing is the longest that Rook took from the creation of a mon to the removal of the old one (measured, Rook
+	// 1.20.6).
 	replacing = 22 * time.Second
 )
 
@@ -78,7 +80,8 @@ func (p *Plan) add(f Input, d inventory.Daemon, underWay bool) {
 	p.AtLeast += statusInterval + f.Settings.Settle
 }
 
-// ByHand returns the input for an admin who does the next step: without the settings and the failed attempts that hold the leader.
+// ByHand returns the input for an admin who does the next step: without the settings and the failed attempts that hold
+// the leader.
 func (f Input) ByHand() Input {
 	f.NamespaceSettings.Migrate = ""
 	f.Daemons = slices.Clone(f.Daemons)

@@ -18,7 +18,8 @@ type precondition func(f Input, d inventory.Daemon) inventory.State
 
 // The preconditions, in the order in which they are checked: those that need an admin come first.
 var (
-	beforeMon = slices.Concat([]precondition{disabled, noFailover, restricted, outsideNetwork, failedBefore, blocked, skipped}, afterMon)
+	beforeMon = slices.Concat(
+		[]precondition{disabled, noFailover, restricted, outsideNetwork, failedBefore, blocked, skipped}, afterMon)
 	beforeOSD = slices.Concat([]precondition{disabled, restricted, outsideNetwork}, beforePodIP)
 	// beforePodIP has to pass before an MDS or mgr of a disabled type gets its pod IP, also if migration is disabled.
 	beforePodIP = slices.Concat([]precondition{blocked, notRewritten, skipped}, unrest)
@@ -72,13 +73,14 @@ func noFailover(f Input, _ inventory.Daemon) inventory.State {
 	case f.Failover.Timeout == 0:
 		why = "spec.healthCheck.daemonHealth.mon.timeout is 0"
 	case f.Failover.Stretch && !f.Cluster.ReplacesArbiter():
-		why = fmt.Sprintf("Rook %s never replaces the arbiter of a stretch cluster: upgrade Rook to 1.15.6 or later", f.Cluster.RookVersion)
+		why = fmt.Sprintf("Rook %s never replaces the arbiter of a stretch cluster: upgrade Rook to 1.15.6 or later",
+			f.Cluster.RookVersion)
 	}
 	return when(why != "", reason.NoFailover, "%s", why)
 }
 
-// restricted blocks the whole cluster if the MCS implementation refuses one of its exports because of the namespace. Some exports can still
-// be Valid, but that of a new mon would be refused.
+// restricted blocks the whole cluster if the MCS implementation refuses one of its exports because of the namespace.
+// Some exports can still be Valid, but that of a new mon would be refused.
 func restricted(f Input, _ inventory.Daemon) inventory.State {
 	for _, d := range f.Daemons {
 		if why := d.Export.NotReadyReason(d.Daemon); why != nil && why.Code == reason.NamespaceRestricted {
@@ -94,17 +96,26 @@ func outsideNetwork(f Input, d inventory.Daemon) inventory.State {
 	return when(ip.IsValid() && !f.Cluster.Accepts(ip), reason.OutsideNetwork, "it is %s", f.Cluster.PublicNetwork)
 }
 
-// unreachable reports the same from Ceph, because public_network can also be set with ceph config set. An admin can mute the check.
+// unreachable reports the same from Ceph, because public_network can also be set with ceph config set. An admin can
+// mute the check.
 func unreachable(f Input, _ inventory.Daemon) inventory.State {
 	const check = "OSD_UNREACHABLE"
-	return when(f.Health.Status == rook.HealthError && slices.Contains(f.Health.Checks, check), reason.OutsideNetwork, "Ceph reports %s", check)
+	return when(f.Health.Status == rook.HealthError && slices.Contains(f.Health.Checks, check), reason.OutsideNetwork,
+		"Ceph reports %s", check)
 }
 
-// failedBefore blocks all mons after Rook has not replaced one: for a while, and after maxFailed attempts until an admin replaces it.
+// failedBefore blocks all mons after Rook has not replaced one: for a while, and after maxFailed attempts until an
+// admin replaces it.
 func failedBefore(f Input, _ inventory.Daemon) inventory.State {
-	if mon, gaveUp := find(f.mons(), func(d inventory.Daemon) bool { return isOld(d) && d.Export.Migration.Failed >= maxFailed }); gaveUp {
-		return inventory.State{Code: reason.MonNotReplaced, Detail: fmt.Sprintf("%s is not tried again after %d attempts. Remove the cause, and "+
-			"replace it by hand: with %s=%s on the namespace, status shows the command", mon.Daemon, maxFailed, v1alpha1.MigrateKey, v1alpha1.MigratePaused)}
+	if mon, gaveUp := find(f.mons(), func(d inventory.Daemon) bool {
+		return isOld(d) && d.Export.Migration.Failed >= maxFailed
+	}); gaveUp {
+		return inventory.State{
+			Code: reason.MonNotReplaced,
+			Detail: fmt.Sprintf("%s is not tried again after %d attempts. Remove the cause, and "+
+				"replace it by hand: with %s=%s on the namespace, status shows the command", mon.Daemon, maxFailed,
+				v1alpha1.MigrateKey, v1alpha1.MigratePaused),
+		}
 	}
 	at := f.retryAt(rook.Mon)
 	return when(f.Now.Before(at), reason.MonNotReplaced, "it is tried again at %s", clock(at))
@@ -115,7 +126,9 @@ func skipped(f Input, _ inventory.Daemon) inventory.State {
 	if f.Failover.Skipped {
 		return inventory.State{Code: reason.ReconcileSkipped, Detail: "on the CephCluster"}
 	}
-	return about(f.mons(), reason.ReconcileSkipped, "on ", func(mon inventory.Daemon) bool { return mon.Rollout.Skipped })
+	return about(f.mons(), reason.ReconcileSkipped, "on ", func(mon inventory.Daemon) bool {
+		return mon.Rollout.Skipped
+	})
 }
 
 func notReady(f Input, _ inventory.Daemon) inventory.State {
@@ -150,8 +163,8 @@ func unhealthy(f Input, d inventory.Daemon) inventory.State {
 	return when(bad, reason.CephUnhealthy, "%s", strings.Join(complaints, ", "))
 }
 
-// blockingChecks are names of Ceph's health checks, besides OSD_DOWN and OSD_<CRUSH type>_DOWN. Without a mgr, the mons report outdated
-// checks of the data.
+// blockingChecks are names of Ceph's health checks, besides OSD_DOWN and OSD_<CRUSH type>_DOWN. Without a mgr, the mons
+// report outdated checks of the data.
 var blockingChecks = []string{
 	"MON_DOWN", "MGR_DOWN",
 	"OSDMAP_FLAGS", "OSD_FLAGS", "OSD_FULL", "OSD_BACKFILLFULL", "POOL_FULL",
@@ -161,7 +174,8 @@ var blockingChecks = []string{
 // fileSystemChecks are those with which no MDS may be stopped, besides blockingChecks.
 var fileSystemChecks = []string{"FS_DEGRADED", "FS_WITH_FAILED_MDS"}
 
-// failoverRunning reports a mon that Rook is creating, and a full reconcile to come, in which Rook would start a stopped mon.
+// failoverRunning reports a mon that Rook is creating, and a full reconcile to come, in which Rook would start a
+// stopped mon.
 func failoverRunning(f Input, _ inventory.Daemon) inventory.State {
 	switch {
 	case f.needsReload():
@@ -169,7 +183,9 @@ func failoverRunning(f Input, _ inventory.Daemon) inventory.State {
 	case f.Placing:
 		return inventory.State{Code: reason.ClusterNotReady, Detail: "it looks for a node for a mon"}
 	}
-	return about(f.Daemons, reason.ClusterNotReady, "it is about to create ", func(d inventory.Daemon) bool { return d.Listed.IsValid() && !d.Deployed })
+	return about(f.Daemons, reason.ClusterNotReady, "it is about to create ", func(d inventory.Daemon) bool {
+		return d.Listed.IsValid() && !d.Deployed
+	})
 }
 
 func monCount(f Input, _ inventory.Daemon) inventory.State {
@@ -197,7 +213,8 @@ func otherMonsWrong(f Input, _ inventory.Daemon) inventory.State {
 // settling waits until Rook has read the health of Ceph some time after the last change of a daemon.
 func settling(f Input, _ inventory.Daemon) inventory.State {
 	settled := f.lastStep().Add(f.Settings.Settle)
-	return when(!f.Health.Checked.After(settled), reason.Settling, "it needs a status of the CephCluster that is newer than %s", clock(settled))
+	return when(!f.Health.Checked.After(settled), reason.Settling,
+		"it needs a status of the CephCluster that is newer than %s", clock(settled))
 }
 
 // notRewritten reports a daemon that was annotated, but whose address admission did not change.
@@ -206,14 +223,17 @@ func notRewritten(f Input, d inventory.Daemon) inventory.State {
 	if d.Disabled {
 		wanted = netip.Addr{}
 	}
-	return when(asked.For == wanted && f.Now.Sub(f.noted(asked.At)) < rewriteInterval, reason.NotRewritten, "at %s", clock(asked.At))
+	return when(asked.For == wanted && f.Now.Sub(f.noted(asked.At)) < rewriteInterval, reason.NotRewritten,
+		"at %s", clock(asked.At))
 }
 
 // rewriteInterval is the time until such a daemon is annotated again.
 const rewriteInterval = 30 * time.Minute
 
 // about returns the code and the names of the daemons for which the function returns true.
-func about(daemons []inventory.Daemon, code reason.Code, prefix string, matches func(inventory.Daemon) bool) inventory.State {
+func about(
+	daemons []inventory.Daemon, code reason.Code, prefix string, matches func(inventory.Daemon) bool,
+) inventory.State {
 	var names []string
 	for _, d := range inventory.Filter(daemons, matches) {
 		names = append(names, d.Daemon.String())

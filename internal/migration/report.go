@@ -26,7 +26,9 @@ type progress struct {
 
 // status returns the progress as CephClusterAddresses has it.
 func (p progress) status(message string) v1alpha1.MigrationStatus {
-	status := v1alpha1.MigrationStatus{Reason: p.code, Message: reason.Shorten(message, reason.MaxDetail), Daemon: p.daemon, Since: kube.Time(p.since)}
+	status := v1alpha1.MigrationStatus{
+		Reason: p.code, Message: reason.Shorten(message, reason.MaxDetail), Daemon: p.daemon, Since: kube.Time(p.since),
+	}
 	for _, count := range p.remaining {
 		status.Remaining += count
 	}
@@ -71,7 +73,8 @@ func (l *loop) publishAs(f Input, step Step, why inventory.State, action string)
 		return
 	}
 	l.log.Info(text, "reason", why.Code, "namespace", f.Namespace)
-	report.Event(l.events, report.ClusterReference(*f.Cluster), report.ExportReference(l.view.Resolver, f.Namespace, now.daemon), why.Code, action, text)
+	report.Event(l.events, report.ClusterReference(*f.Cluster),
+		report.ExportReference(l.view.Resolver, f.Namespace, now.daemon), why.Code, action, text)
 }
 
 // Sentence describes what a step does or waits for.
@@ -120,7 +123,8 @@ func (l *loop) Collect(metrics chan<- prometheus.Metric) {
 	defer l.mu.Unlock()
 	for namespace, t := range l.published {
 		gauge := func(desc *prometheus.Desc, value float64, labels ...string) {
-			metrics <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value, append([]string{namespace, t.cluster}, labels...)...)
+			metrics <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value,
+				append([]string{namespace, t.cluster}, labels...)...)
 		}
 		gauge(stepDesc, float64(t.since.Unix()), t.daemon, string(t.code))
 		for _, kind := range rook.Types() {

@@ -28,9 +28,9 @@ type player struct {
 	outSince time.Time
 }
 
-// schedule is a simulated cluster in virtual time. The seed determines the order in which Rook, Kubernetes and the leader act.
-// Rook acts as in the recordings: a failover stops all its other work, a full reconcile starts each listed mon, and there is
-// a full reconcile after each failover.
+// schedule is a simulated cluster in virtual time. The seed determines the order in which Rook, Kubernetes and the
+// leader act. Rook acts as in the recordings: a failover stops all its other work, a full reconcile starts each listed
+// mon, and there is a full reconcile after each failover.
 type schedule struct {
 	random *rand.Rand
 	now    time.Time
@@ -42,7 +42,8 @@ type schedule struct {
 	// reconcileAt is the start of Rook's next reconcile, and reconciling the end of the current one.
 	reconcileAt, reconciling time.Time
 	statusAt                 time.Time
-	// restarted is true if the operator has restarted and not reconciled since. It then checks no mon and writes no status.
+	// restarted is true if the operator has restarted and not reconciled since. It then checks no mon and writes no
+	// status.
 	restarted bool
 	// pausedSince is the time at which the leader has paused Rook's reconciles.
 	pausedSince time.Time

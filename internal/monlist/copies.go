@@ -17,12 +17,12 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// StoredMons are the mons of ConfigMap MonEndpointsName by ID. Rook copies them into other objects from its memory, which can be
-// outdated. The functions below replace such a copy with the stored mons.
+// StoredMons are the mons of ConfigMap MonEndpointsName by ID. Rook copies them into other objects from its memory,
+// which can be outdated. The functions below replace such a copy with the stored mons.
 type StoredMons map[string]netip.AddrPort
 
-// ReadStoredMons returns the mons of the ConfigMap, which may be nil. It returns none if an entry is malformed, because a copy
-// without that mon would be worse than the one that Rook wrote.
+// ReadStoredMons returns the mons of the ConfigMap, which may be nil. It returns none if an entry is malformed, because
+// a copy without that mon would be worse than the one that Rook wrote.
 func ReadStoredMons(endpoints *corev1.ConfigMap) StoredMons {
 	if endpoints == nil {
 		return nil
@@ -30,13 +30,14 @@ func ReadStoredMons(endpoints *corev1.ConfigMap) StoredMons {
 	return parseStoredMons(endpoints.Data[rook.EndpointsDataKey])
 }
 
-// MonsForCopies is ReadStoredMons, but a new mon that waits at its ClusterIP (see listedAddress) has its global IP, or the last known
-// one. Rook would repeat the ClusterIP in a copy, and admission does not see such an update.
+// MonsForCopies is ReadStoredMons, but a new mon that waits at its ClusterIP (see listedAddress) has its global IP, or
+// the last known one. Rook would repeat the ClusterIP in a copy, and admission does not see such an update.
 func MonsForCopies(endpoints *corev1.ConfigMap, mons map[string]inventory.Daemon) StoredMons {
 	stored := ReadStoredMons(endpoints)
 	for id, listed := range stored {
 		mon, entry := mons[id], Input{New: endpoints, Mons: mons}.entry(Endpoint{ID: id, Addr: listed})
-		if global := cmp.Or(mon.Export.GlobalIP, mon.Recorded); entry.isNew && global.IsValid() && slices.Contains(mon.ClusterIPs, listed.Addr()) {
+		if global := cmp.Or(mon.Export.GlobalIP, mon.Recorded); entry.isNew && global.IsValid() &&
+			slices.Contains(mon.ClusterIPs, listed.Addr()) {
 			stored[id] = netip.AddrPortFrom(global, listed.Port())
 		}
 	}
@@ -104,8 +105,8 @@ func (m StoredMons) UpdateCephConnection(connection *unstructured.Unstructured) 
 // errCSIConfig does not quote the JSON, because an unknown client can send any text.
 var errCSIConfig = errors.New(rook.EndpointsCSIKey + " is not a JSON list of CephClusters")
 
-// UpdateCSIConfig returns a csi-cluster-config-json with the stored mons of each CephCluster, and whether it changed. The keys of
-// stored are the namespaces of the CephClusters.
+// UpdateCSIConfig returns a csi-cluster-config-json with the stored mons of each CephCluster, and whether it changed.
+// The keys of stored are the namespaces of the CephClusters.
 func UpdateCSIConfig(text string, stored map[string]StoredMons) (updated string, changed bool, err error) {
 	if text == "" {
 		return text, false, nil
@@ -140,8 +141,8 @@ func updateCSIEntry(entry map[string]json.RawMessage, stored map[string]StoredMo
 	return err == nil
 }
 
-// monitors returns the endpoints for the CSI drivers, and whether they differ from those that Rook wrote. If the CephCluster
-// requires msgr2, Rook writes its port for mons that are stored with the port of msgr1.
+// monitors returns the endpoints for the CSI drivers, and whether they differ from those that Rook wrote. If the
+// CephCluster requires msgr2, Rook writes its port for mons that are stored with the port of msgr1.
 func (m StoredMons) monitors(written []string) (monitors []string, changed bool) {
 	hasPort := func(port string) bool {
 		return slices.ContainsFunc(written, func(endpoint string) bool { return strings.HasSuffix(endpoint, port) })
@@ -184,8 +185,8 @@ func MonHosts(secret *corev1.Secret) map[string]netip.Addr {
 	return addresses
 }
 
-// monHosts returns the mon IDs and the part of mon_host for each. Rook writes both in the same order. It returns none if the
-// Secret was not written by Rook.
+// monHosts returns the mon IDs and the part of mon_host for each. Rook writes both in the same order. It returns none
+// if the Secret was not written by Rook.
 func monHosts(secret *corev1.Secret) (ids, hosts []string) {
 	members, monHost := string(secret.Data[rook.MonMembersKey]), string(secret.Data[rook.MonHostKey])
 	if isTooLong(members) || isTooLong(monHost) {

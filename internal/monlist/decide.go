@@ -29,8 +29,8 @@ type Input struct {
 	ByHand bool
 }
 
-// SkipReason returns why written mon endpoints are stored as they are, or "". The CephCluster is nil if there is none. The input
-// of the mons are by their IDs.
+// SkipReason returns why written mon endpoints are stored as they are, or "". The CephCluster is nil if there is none.
+// The input of the mons are by their IDs.
 func SkipReason(written *corev1.ConfigMap, cluster *inventory.Cluster, mons map[string]inventory.Daemon) reason.Code {
 	if cluster != nil {
 		return cluster.Unsupported().Code
@@ -39,8 +39,8 @@ func SkipReason(written *corev1.ConfigMap, cluster *inventory.Cluster, mons map[
 		return ""
 	}
 	// The script that imports an external cluster creates them before the CephCluster, and without an owner (rook v1.20
-	// deploy/examples/external/import-external-cluster.sh). They also have no owner after Rook's guide to restore a deleted CephCluster,
-	// but then the mons still run.
+	// deploy/examples/external/import-external-cluster.sh). They also have no owner after Rook's guide to restore a
+	// deleted CephCluster, but then the mons still run.
 	for _, mon := range mons {
 		if mon.Deployed {
 			return ""
@@ -68,8 +68,8 @@ type Decision struct {
 	Wrong []Endpoint
 }
 
-// Decide decides on a write of the mon endpoints by the table at monEntry. It only holds or refuses a write that adds a new
-// mon, because Rook retries that at once. Every other write must never fail.
+// Decide decides on a write of the mon endpoints by the table at monEntry. It only holds or refuses a write that adds a
+// new mon, because Rook retries that at once. Every other write must never fail.
 func Decide(f Input) Decision {
 	if f.SkipReason != "" {
 		return Decision{Decision: admit.Allowed(f.SkipReason)}
@@ -80,13 +80,18 @@ func Decide(f Input) Decision {
 	for _, e := range newMons {
 		if !e.address.IsValid() {
 			mon := rook.Daemon{Type: rook.Mon, ID: e.ID, Namespace: f.New.Namespace}
-			return Decision{Decision: admit.HoldOrRefuse(mon, reason.EndpointUnknown, f.Mons[e.ID].Obstacle(mon), f.HoldEnded)}
+			return Decision{
+				Decision: admit.HoldOrRefuse(mon, reason.EndpointUnknown, f.Mons[e.ID].Obstacle(mon), f.HoldEnded),
+			}
 		}
 	}
 	if len(newMons) > 0 && !reachesAny {
 		// Otherwise Rook would wait for quorum for 20 minutes. After the refusal it reads the stored list.
-		return Decision{Decision: admit.Decision{Action: admit.StoreAndRefuse, Code: reason.FirstMonStored, Message: fmt.Sprintf(
-			"ConfigMap %s/%s %s (mon %q at %s)", f.New.Namespace, f.New.Name, reason.FirstMonStored.Sentence(), newMons[0].ID, newMons[0].address)}}
+		return Decision{
+			Decision: admit.Decision{Action: admit.StoreAndRefuse, Code: reason.FirstMonStored, Message: fmt.Sprintf(
+				"ConfigMap %s/%s %s (mon %q at %s)",
+				f.New.Namespace, f.New.Name, reason.FirstMonStored.Sentence(), newMons[0].ID, newMons[0].address)},
+		}
 	}
 	return f.correct(entries)
 }
@@ -100,11 +105,14 @@ func (f Input) correct(entries []monEntry) Decision {
 			addresses[e.ID] = f.listedAddress(e, stored[e.ID])
 		}
 		if !rook.Mon.IsID(e.ID) && !isExternal(f.New, e.ID) {
-			malformed = append(malformed, fmt.Sprintf("mon endpoint %q has an ID that Rook gives to no mon, and that %s does not list", e.Endpoint, rook.EndpointsExternalMons))
+			malformed = append(malformed,
+				fmt.Sprintf("mon endpoint %q has an ID that Rook gives to no mon, and that %s does not list",
+					e.Endpoint, rook.EndpointsExternalMons))
 		}
 	}
 	data, wrong, err := Correct(f.New.Data[rook.EndpointsDataKey], addresses)
-	csi, csiChanged, csiErr := UpdateCSIConfig(f.New.Data[rook.EndpointsCSIKey], map[string]StoredMons{f.New.Namespace: parseStoredMons(data)})
+	csi, csiChanged, csiErr := UpdateCSIConfig(f.New.Data[rook.EndpointsCSIKey],
+		map[string]StoredMons{f.New.Namespace: parseStoredMons(data)})
 	for _, err := range []error{err, csiErr} {
 		if err != nil {
 			malformed = append(malformed, strings.ReplaceAll(err.Error(), "\n", "; "))
@@ -121,7 +129,8 @@ func (f Input) correct(entries []monEntry) Decision {
 			d.Code = reason.HandEditCorrected
 		}
 		if f.ByHand && len(wrong) > 0 {
-			d.Message = reason.Shorten(Format(wrong), reason.MaxDetail) + " was replaced. To restore the list of an earlier cluster, " +
+			d.Message = reason.Shorten(Format(wrong), reason.MaxDetail) +
+				" was replaced. To restore the list of an earlier cluster, " +
 				"first remove the label " + v1alpha1.EnabledLabel + " from the namespace"
 		}
 	}

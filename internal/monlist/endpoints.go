@@ -1,5 +1,5 @@
-// Package monlist reads Rook's mon list and its copies, and decides how to correct them and when Rook has to read the list again. Its
-// functions are pure: no client, no clock, no log.
+// Package monlist reads Rook's mon list and its copies, and decides how to correct them and when Rook has to read the
+// list again. Its functions are pure: no client, no clock, no log.
 package monlist
 
 import (
@@ -62,8 +62,8 @@ func validEntries(endpoints *corev1.ConfigMap) (valid []Endpoint) {
 	return valid
 }
 
-// Listed returns the address of each mon in Rook's mon endpoints, which may be nil, by mon ID. It omits malformed entries, which
-// admission has already reported. Like Rook, it uses the last of several entries with the same ID.
+// Listed returns the address of each mon in Rook's mon endpoints, which may be nil, by mon ID. It omits malformed
+// entries, which admission has already reported. Like Rook, it uses the last of several entries with the same ID.
 func Listed(endpoints *corev1.ConfigMap) map[string]netip.Addr {
 	listed := map[string]netip.Addr{}
 	for _, e := range validEntries(endpoints) {
@@ -91,8 +91,8 @@ func Format(endpoints []Endpoint) string {
 	return strings.Join(texts, ",")
 }
 
-// Correct replaces the wrong addresses of mons whose actual address is known. It returns the corrected list and the wrong
-// entries as Rook wrote them. Order, ports and malformed entries stay. The error reports the malformed entries.
+// Correct replaces the wrong addresses of mons whose actual address is known. It returns the corrected list and the
+// wrong entries as Rook wrote them. Order, ports and malformed entries stay. The error reports the malformed entries.
 func Correct(data string, actual map[string]netip.Addr) (corrected string, wrong []Endpoint, err error) {
 	valid, err := Parse(data)
 	if len(valid) == 0 {
@@ -129,7 +129,8 @@ type Summary struct {
 	// OutOfQuorum are the mons that Rook last found out of quorum.
 	OutOfQuorum []string
 	External    bool
-	// Stale is the number of mons that have an outdated address in the memory of Rook. It reads the list in each full reconcile.
+	// Stale is the number of mons that have an outdated address in the memory of Rook. It reads the list in each full
+	// reconcile.
 	Stale int
 }
 
@@ -151,7 +152,9 @@ func Summarize(endpoints *corev1.ConfigMap) Summary {
 // Trim keeps the keys of the mon endpoints that are read.
 func Trim(c *corev1.ConfigMap) *corev1.ConfigMap {
 	data := map[string]string{}
-	for _, key := range []string{rook.EndpointsDataKey, rook.EndpointsMaxMonIDKey, rook.EndpointsOutOfQuorum, rook.EndpointsExternalMons} {
+	for _, key := range []string{
+		rook.EndpointsDataKey, rook.EndpointsMaxMonIDKey, rook.EndpointsOutOfQuorum, rook.EndpointsExternalMons,
+	} {
 		if value, ok := c.Data[key]; ok && !isTooLong(value) {
 			data[key] = value
 		}

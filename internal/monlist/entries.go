@@ -26,8 +26,8 @@ import (
 //
 // The stored entry is the address of a mon that was stopped for maintenance before it was recorded.
 //
-// A write that adds a new mon waits for its address. If Rook reaches no mon of the list, the corrected list is stored first and the
-// write is refused. Every other write is corrected.
+// A write that adds a new mon waits for its address. If Rook reaches no mon of the list, the corrected list is stored
+// first and the write is refused. Every other write is corrected.
 type monEntry struct {
 	Endpoint
 	// address is the correct address. It is invalid if it is unknown, or if Rook chooses it.
@@ -51,8 +51,9 @@ func (f Input) entries() []monEntry {
 	return entries
 }
 
-// nodeAddresses returns the address of the node of each mon. A mon that is listed there uses the host network, whatever the CephCluster
-// says now, and has no Service. Rook recognizes it in the same way (rook v1.19 pkg/operator/ceph/cluster/mon/mon.go).
+// nodeAddresses returns the address of the node of each mon. A mon that is listed there uses the host network, whatever
+// the CephCluster says now, and has no Service. Rook recognizes it in the same way (rook v1.19
+// pkg/operator/ceph/cluster/mon/mon.go).
 func nodeAddresses(endpoints *corev1.ConfigMap) map[string]netip.Addr {
 	var mapping struct {
 		Node map[string]struct{ Address string }
@@ -82,9 +83,9 @@ func (f Input) entry(e Endpoint) monEntry {
 	return monEntry{Endpoint: e, address: address, isReached: known && address == e.Addr.Addr(), isNew: isPlanned}
 }
 
-// newMons returns the new mons that the write adds and that Rook does not reach. Rook repeats a stored mon if it only updates another
-// key. But if it reaches no mon at all, it would wait in vain for a stored one too. A stored mon without a Service has to pass, because
-// Rook creates the Service only after this write.
+// newMons returns the new mons that the write adds and that Rook does not reach. Rook repeats a stored mon if it only
+// updates another key. But if it reaches no mon at all, it would wait in vain for a stored one too. A stored mon
+// without a Service has to pass, because Rook creates the Service only after this write.
 func (f Input) newMons(entries []monEntry, reachesAny bool) []monEntry {
 	stored := validEntries(f.Stored)
 	return slices.DeleteFunc(slices.Clone(entries), func(e monEntry) bool {
@@ -95,12 +96,13 @@ func (f Input) newMons(entries []monEntry, reachesAny bool) []monEntry {
 	})
 }
 
-// listedAddress returns the address to store for a mon. If the global IP of a new mon has changed, Rook can already have copied the stored
-// one to mon_host, and a mon that starts with that never gets a rank. So the ClusterIP is stored first. Admission refuses the mon until Rook
-// has written the list and mon_host again.
+// listedAddress returns the address to store for a mon. If the global IP of a new mon has changed, Rook can already
+// have copied the stored one to mon_host, and a mon that starts with that never gets a rank. So the ClusterIP is stored
+// first. Admission refuses the mon until Rook has written the list and mon_host again.
 func (f Input) listedAddress(e monEntry, stored netip.Addr) netip.Addr {
 	clusterIPs := f.Mons[e.ID].ClusterIPs
-	if e.isNew && !e.isReached && stored.IsValid() && stored != e.address && len(clusterIPs) > 0 && !slices.Contains(clusterIPs, stored) {
+	if e.isNew && !e.isReached && stored.IsValid() && stored != e.address && len(clusterIPs) > 0 &&
+		!slices.Contains(clusterIPs, stored) {
 		return clusterIPs[0]
 	}
 	return e.address
@@ -109,22 +111,24 @@ func (f Input) listedAddress(e monEntry, stored netip.Addr) netip.Addr {
 // maxUnverified is more mons than Rook lists. The API server is asked about each.
 const maxUnverified = 16
 
-// Unverified returns the IDs of listed mons for which the cache is not enough: mons that were deployed according to their ID, and
-// have no Deployment in the cache; and mons with an unknown address that a client other than Rook wrote. Such a client is this webhook
-// on another replica, whose cache can be newer.
+// Unverified returns the IDs of listed mons for which the cache is not enough: mons that were deployed according to
+// their ID, and have no Deployment in the cache; and mons with an unknown address that a client other than Rook wrote.
+// Such a client is this webhook on another replica, whose cache can be newer.
 func (f Input) Unverified() []string {
 	var ids []string
 	for _, e := range f.entries() {
 		isUnknownByHand := f.ByHand && !e.isReached && !e.address.IsValid()
 		isUnverified := HasHadDeployment(f.New, e.ID) || isUnknownByHand
-		if isUnverified && !f.Mons[e.ID].Deployed && CanBeDaemon(f.New, e.ID) && !slices.Contains(ids, e.ID) && len(ids) < maxUnverified {
+		if isUnverified && !f.Mons[e.ID].Deployed && CanBeDaemon(f.New, e.ID) && !slices.Contains(ids, e.ID) &&
+			len(ids) < maxUnverified {
 			ids = append(ids, e.ID)
 		}
 	}
 	return ids
 }
 
-// isExternal returns whether the mon endpoints, which may be nil, list the mon as one that runs outside of Kubernetes (rook >= v1.17).
+// isExternal returns whether the mon endpoints, which may be nil, list the mon as one that runs outside of Kubernetes
+// (rook >= v1.17).
 func isExternal(endpoints *corev1.ConfigMap, id string) bool {
 	if endpoints == nil || isTooLong(endpoints.Data[rook.EndpointsExternalMons]) {
 		return false

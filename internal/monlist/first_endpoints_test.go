@@ -43,15 +43,26 @@ func TestFirstEndpoints(t *testing.T) {
 		"a mon whose Service belongs to another CephCluster is omitted": {
 			endpointsMap(""), mons{"a": with(a, func(m *inventory.Daemon) { m.ServiceOwner = "another" })}, "",
 		},
-		"a mon whose Service has no owner is omitted": {endpointsMap(""), mons{"a": with(a, func(m *inventory.Daemon) { m.ServiceOwner = "" })}, ""},
+		"a mon whose Service has no owner is omitted": {
+			endpointsMap(""), mons{"a": with(a, func(m *inventory.Daemon) { m.ServiceOwner = "" })}, "",
+		},
 
 		"a mon without a global IP is omitted": {
-			endpointsMap(""), mons{"a": a, "b": with(b, func(m *inventory.Daemon) { m.Export = fixture.WaitingExport() })}, "a=242.0.0.1:6789",
+			endpointsMap(""),
+			mons{"a": a, "b": with(b, func(m *inventory.Daemon) { m.Export = fixture.WaitingExport() })},
+			"a=242.0.0.1:6789",
 		},
 		"nothing is stored if Rook reaches a mon": {
-			endpointsMap("a=242.0.0.1:6789,b=242.0.0.2:6789"), mons{"a": fixture.CreatedMon("242.0.0.1", "10.96.0.1"), "b": fixture.CreatedMon("242.0.0.2", "10.96.0.2"), "d": newMonWith("242.0.0.4", "10.96.0.4")}, "",
+			endpointsMap("a=242.0.0.1:6789,b=242.0.0.2:6789"),
+			mons{
+				"a": fixture.CreatedMon("242.0.0.1", "10.96.0.1"), "b": fixture.CreatedMon("242.0.0.2", "10.96.0.2"),
+				"d": newMonWith("242.0.0.4", "10.96.0.4"),
+			},
+			"",
 		},
-		"nothing is stored if a mon runs but the list is missing": {nil, mons{"a": fixture.CreatedMon("242.0.0.1", "10.96.0.1"), "b": b}, ""},
+		"nothing is stored if a mon runs but the list is missing": {
+			nil, mons{"a": fixture.CreatedMon("242.0.0.1", "10.96.0.1"), "b": b}, "",
+		},
 		"other entries stay": {endpointsMap("c=10.96.0.3:6789"), mons{"a": a}, "c=10.96.0.3:6789,a=242.0.0.1:6789"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -71,17 +82,20 @@ func TestFirstEndpoints(t *testing.T) {
 }
 
 func TestFirstEndpointsCreateTheConfigMap(t *testing.T) {
-	first := monlist.WithFirstMon(nil, fixture.TheCluster, map[string]inventory.Daemon{"a": newMonWith("242.0.0.1", "10.96.0.1")})
+	first := monlist.WithFirstMon(nil, fixture.TheCluster,
+		map[string]inventory.Daemon{"a": newMonWith("242.0.0.1", "10.96.0.1")})
 	require.Equal(t, &corev1.ConfigMap{
 		ObjectMeta: metav1.ObjectMeta{
-			Namespace: "rook-ceph", Name: rook.MonEndpointsName, Finalizers: []string{"ceph.rook.io/disaster-protection"},
+			Namespace: "rook-ceph", Name: rook.MonEndpointsName,
+			Finalizers: []string{"ceph.rook.io/disaster-protection"},
 			OwnerReferences: []metav1.OwnerReference{{
 				APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "my-cluster", UID: "cluster-uid",
 				Controller: new(true), BlockOwnerDeletion: new(false),
 			}},
 		},
 		Data: map[string]string{
-			"data": "a=242.0.0.1:6789", "maxMonId": "-1", "mapping": `{"node":{}}`, "outOfQuorum": "", "externalMons": "",
+			"data": "a=242.0.0.1:6789", "maxMonId": "-1", "mapping": `{"node":{}}`, "outOfQuorum": "",
+			"externalMons":            "",
 			"csi-cluster-config-json": `[{"clusterID":"rook-ceph","monitors":["242.0.0.1:6789"],"namespace":""}]`,
 		},
 	}, first)
@@ -91,8 +105,11 @@ func TestFirstEndpointsKeepTheCSIConfigOfOtherClusters(t *testing.T) {
 	live := endpointsMap("")
 	mons := map[string]inventory.Daemon{"a": newMonWith("242.0.0.1", "10.96.0.1")}
 	for text, wanted := range map[string]string{
-		`[{"clusterID":"other","monitors":["10.0.0.1:6789"]},{"clusterID":"fs","namespace":"rook-ceph","x":1.0,"monitors":[]}]`: `[{"clusterID":"other","monitors":["10.0.0.1:6789"]},{"clusterID":"fs","monitors":["242.0.0.1:6789"],"namespace":"rook-ceph","x":1.0}]`,
-		`[null,{"clusterID":"rook-ceph","monitors":null}]`:                                                                      `[null,{"clusterID":"rook-ceph","monitors":["242.0.0.1:6789"]}]`,
+		`[{"clusterID":"other","monitors":["10.0.0.1:6789"]},{"clusterID":"fs","namespace":"rook-ceph","x":1.0,` +
+			`"monitors":[]}]`: `[{"clusterID":"other","monitors":["10.0.0.1:6789"]},{"clusterID":"fs",` +
+			`"monitors":["242.0.0.1:6789"],"namespace":"rook-ceph","x":1.0}]`,
+		`[null,{"clusterID":"rook-ceph","monitors":null}]`: `[null,{"clusterID":"rook-ceph",` +
+			`"monitors":["242.0.0.1:6789"]}]`,
 		`not JSON`: `not JSON`,
 		"":         "",
 	} {

@@ -15,10 +15,13 @@ import (
 // disasterProtection is the finalizer of the mon endpoints (rook v1.19 pkg/operator/ceph/cluster/mon/mon.go).
 const disasterProtection = "ceph.rook.io/disaster-protection"
 
-// WithFirstMon returns the mon endpoints with which Rook can start its first mon: the stored ones, which may be nil, with corrected
-// addresses, and the new mons whose Services the CephCluster owns. It returns nil if nothing has to be stored, because Rook reaches a
-// stored mon or no address is known. It uses nothing of the write, because any client in the network can send one.
-func WithFirstMon(live *corev1.ConfigMap, cluster inventory.Cluster, mons map[string]inventory.Daemon) *corev1.ConfigMap {
+// WithFirstMon returns the mon endpoints with which Rook can start its first mon: the stored ones, which may be nil,
+// with corrected addresses, and the new mons whose Services the CephCluster owns. It returns nil if nothing has to be
+// stored, because Rook reaches a stored mon or no address is known. It uses nothing of the write, because any client in
+// the network can send one.
+func WithFirstMon(
+	live *corev1.ConfigMap, cluster inventory.Cluster, mons map[string]inventory.Daemon,
+) *corev1.ConfigMap {
 	stored := emptyEndpoints(cluster)
 	if live != nil {
 		stored = live.DeepCopy()
@@ -49,7 +52,8 @@ func WithFirstMon(live *corev1.ConfigMap, cluster inventory.Cluster, mons map[st
 			return nil
 		}
 		address, known := mon.ActualAddress()
-		if _, isListed := listed[id]; isListed || mon.Deployed || !known || mon.Port == 0 || mon.ServiceOwner != cluster.UID {
+		if _, isListed := listed[id]; isListed || mon.Deployed || !known || mon.Port == 0 ||
+			mon.ServiceOwner != cluster.UID {
 			continue
 		}
 		endpoints = append(endpoints, Endpoint{ID: id, Addr: netip.AddrPortFrom(address, mon.Port)})
@@ -59,7 +63,8 @@ func WithFirstMon(live *corev1.ConfigMap, cluster inventory.Cluster, mons map[st
 		return nil
 	}
 	stored.Data[rook.EndpointsDataKey] = Format(endpoints)
-	stored.Data[rook.EndpointsCSIKey], _, _ = UpdateCSIConfig(stored.Data[rook.EndpointsCSIKey], map[string]StoredMons{stored.Namespace: ReadStoredMons(stored)})
+	stored.Data[rook.EndpointsCSIKey], _, _ = UpdateCSIConfig(stored.Data[rook.EndpointsCSIKey],
+		map[string]StoredMons{stored.Namespace: ReadStoredMons(stored)})
 	return stored
 }
 

@@ -10,9 +10,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// HasHadDeployment returns whether a mon with this ID ever had a Deployment, according to the mon endpoints, which may be nil. Rook
-// gives each new mon the next letter. It stores the highest letter after it has created the Deployment, and lowers it again if it gives
-// up a new mon.
+// HasHadDeployment returns whether a mon with this ID ever had a Deployment, according to the mon endpoints, which may
+// be nil. Rook gives each new mon the next letter. It stores the highest letter after it has created the Deployment,
+// and lowers it again if it gives up a new mon.
 func HasHadDeployment(endpoints *corev1.ConfigMap, id string) bool {
 	if endpoints == nil {
 		return false
@@ -35,7 +35,8 @@ func monIndex(id string) (int, bool) {
 	return index - 1, true
 }
 
-// Life is how far a mon has come. A mon stores the address of its first start, so only a Planned one can still get another address.
+// Life is how far a mon has come. A mon stores the address of its first start, so only a Planned one can still get
+// another address.
 type Life int
 
 const (
@@ -55,7 +56,8 @@ func LifeOf(mon inventory.Daemon, endpoints *corev1.ConfigMap, id string) Life {
 	case mon.Export.Advertised.IsValid():
 		return LostDeployment
 	case mon.Export.New:
-		// The leader has seen it before its creation. Its letter can mislead, because a mon with a later one can be created first.
+		// The leader has seen it before its creation. Its letter can mislead, because a mon with a later one can be
+		// created first.
 		return Planned
 	case HasHadDeployment(endpoints, id):
 		return LostDeployment
@@ -63,8 +65,8 @@ func LifeOf(mon inventory.Daemon, endpoints *corev1.ConfigMap, id string) Life {
 	return Planned
 }
 
-// CreatedWith returns the address that a mon without a Deployment was created with. It returns none for a Planned mon, and if the record
-// and the mon list have different addresses.
+// CreatedWith returns the address that a mon without a Deployment was created with. It returns none for a Planned mon,
+// and if the record and the mon list have different addresses.
 func CreatedWith(e inventory.Export, endpoints *corev1.ConfigMap, id string) netip.Addr {
 	listed := Listed(endpoints)[id]
 	isContradicted := e.Advertised.IsValid() && e.Advertised != listed

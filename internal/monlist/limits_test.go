@@ -18,7 +18,9 @@ func TestUnverifiedMonsAreLimited(t *testing.T) {
 	for i := range 26 * 26 {
 		list = append(list, fmt.Sprintf("%c%c=10.96.0.1:6789", 'a'+i/26, 'a'+i%26))
 	}
-	written := &corev1.ConfigMap{Data: map[string]string{rook.EndpointsDataKey: strings.Join(list, ","), rook.EndpointsMaxMonIDKey: "9999"}}
+	written := &corev1.ConfigMap{
+		Data: map[string]string{rook.EndpointsDataKey: strings.Join(list, ","), rook.EndpointsMaxMonIDKey: "9999"},
+	}
 	require.Len(t, monlist.Input{New: written}.Unverified(), 16)
 }
 
@@ -31,5 +33,7 @@ func TestTooLongMonListIsNotChanged(t *testing.T) {
 	require.Equal(t, long, corrected)
 	require.Empty(t, wrong)
 	require.ErrorContains(t, err, "longer")
-	require.Nil(t, monlist.WithFirstMon(&corev1.ConfigMap{Data: map[string]string{rook.EndpointsDataKey: long}}, inventory.Cluster{}, nil))
+	require.Nil(
+		t, monlist.WithFirstMon(&corev1.ConfigMap{Data: map[string]string{rook.EndpointsDataKey: long}},
+			inventory.Cluster{}, nil))
 }

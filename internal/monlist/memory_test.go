@@ -29,17 +29,36 @@ func TestRookMemoryAfterAWrite(t *testing.T) {
 		isNews bool
 		token  bool
 	}{
-		"a correct list":                                                    {write: monlist.OperatorWrite{FromMemory: true}, token: true},
-		"a wrong entry is stored":                                           {write: monlist.OperatorWrite{FromMemory: true}, wrong: "b=10.96.0.2:6789", want: "b=10.96.0.2:6789", isNews: true},
-		"the last wrong entry replaces the stored one":                      {known: "b=10.96.0.2:6789", write: monlist.OperatorWrite{FromMemory: true}, wrong: "c=10.96.0.3:6789", want: "c=10.96.0.3:6789", isNews: true},
-		"a correct list clears the stored entry":                            {known: "b=10.96.0.2:6789", write: monlist.OperatorWrite{FromMemory: true}, isNews: true, token: true},
-		"a correct list that Rook has read does not clear the stored entry": {known: "b=10.96.0.2:6789", write: monlist.OperatorWrite{}, want: "b=10.96.0.2:6789", token: true},
-		"the last of two entries of a mon is stored":                        {write: monlist.OperatorWrite{FromMemory: true}, wrong: "b=10.96.0.2:6789,b=10.96.0.3:6789", want: "b=10.96.0.3:6789", isNews: true},
-		"a wrong entry that Rook has read is added":                         {known: "b=10.96.0.2:6789", write: monlist.OperatorWrite{}, wrong: "a=242.0.0.9:6789", want: "a=242.0.0.9:6789,b=10.96.0.2:6789", isNews: true},
+		"a correct list": {write: monlist.OperatorWrite{FromMemory: true}, token: true},
+		"a wrong entry is stored": {
+			write: monlist.OperatorWrite{FromMemory: true}, wrong: "b=10.96.0.2:6789", want: "b=10.96.0.2:6789",
+			isNews: true,
+		},
+		"the last wrong entry replaces the stored one": {
+			known: "b=10.96.0.2:6789", write: monlist.OperatorWrite{FromMemory: true}, wrong: "c=10.96.0.3:6789",
+			want: "c=10.96.0.3:6789", isNews: true,
+		},
+		"a correct list clears the stored entry": {
+			known: "b=10.96.0.2:6789", write: monlist.OperatorWrite{FromMemory: true}, isNews: true, token: true,
+		},
+		"a correct list that Rook has read does not clear the stored entry": {
+			known: "b=10.96.0.2:6789", write: monlist.OperatorWrite{}, want: "b=10.96.0.2:6789", token: true,
+		},
+		"the last of two entries of a mon is stored": {
+			write: monlist.OperatorWrite{FromMemory: true}, wrong: "b=10.96.0.2:6789,b=10.96.0.3:6789",
+			want: "b=10.96.0.3:6789", isNews: true,
+		},
+		"a wrong entry that Rook has read is added": {
+			known: "b=10.96.0.2:6789", write: monlist.OperatorWrite{}, wrong: "a=242.0.0.9:6789",
+			want: "a=242.0.0.9:6789,b=10.96.0.2:6789", isNews: true,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c.write.Operator, c.write.Wrong = "rook-ceph", entriesOf(t, c.wrong)
-			before := stored(monlist.RookMemory{Mons: entriesOf(t, c.known), ReloadRequested: fixture.Noon, TokenCorrectSince: fixture.Noon, Written: fixture.Noon, Operator: "rook-ceph"})
+			before := stored(monlist.RookMemory{
+				Mons: entriesOf(t, c.known), ReloadRequested: fixture.Noon, TokenCorrectSince: fixture.Noon,
+				Written: fixture.Noon, Operator: "rook-ceph",
+			})
 			after, news := before.After(c.write, fixture.Noon)
 			require.Equal(t, c.want, monlist.Format(after.Mons))
 			require.Equal(t, c.isNews, news)
@@ -58,8 +77,14 @@ func TestTokenIsStaleWithoutAStoredState(t *testing.T) {
 		return monlist.ReadRookMemory(memory, "7", "this namespace")
 	}
 	right := monlist.OperatorWrite{Operator: "rook-ceph", FromMemory: true, NamesGlobalIP: true}
-	elsewhere := v1alpha1.RookMemory{Mons: []string{"b=10.96.0.2:6789"}, PeerTokenCorrectSince: metav1.NewTime(fixture.Noon), NamespaceUID: "another namespace"}
-	for name, lost := range map[string]monlist.RookMemory{"the object was deleted": of(v1alpha1.RookMemory{}), "the object was restored from another cluster": of(elsewhere)} {
+	elsewhere := v1alpha1.RookMemory{
+		Mons: []string{"b=10.96.0.2:6789"}, PeerTokenCorrectSince: metav1.NewTime(fixture.Noon),
+		NamespaceUID: "another namespace",
+	}
+	for name, lost := range map[string]monlist.RookMemory{
+		"the object was deleted":                       of(v1alpha1.RookMemory{}),
+		"the object was restored from another cluster": of(elsewhere),
+	} {
 		t.Run(name, func(t *testing.T) {
 			require.Empty(t, lost.Version)
 			require.Empty(t, lost.Mons)
@@ -71,7 +96,11 @@ func TestTokenIsStaleWithoutAStoredState(t *testing.T) {
 			after, news := lost.After(right, fixture.Noon)
 			require.True(t, news)
 			written := after.Data()
-			require.Equal(t, v1alpha1.RookMemory{OperatorNamespace: "rook-ceph", Written: metav1.NewTime(fixture.Noon), NamespaceUID: "this namespace"}, written)
+			require.Equal(
+				t, v1alpha1.RookMemory{
+					OperatorNamespace: "rook-ceph", Written: metav1.NewTime(fixture.Noon),
+					NamespaceUID: "this namespace",
+				}, written)
 			require.Equal(t, "7", of(written).Version)
 		})
 	}
@@ -91,7 +120,8 @@ func TestRepeatedWriteIsStoredAtMostOnceInAMinute(t *testing.T) {
 
 func TestRookMemoryRoundTrip(t *testing.T) {
 	written := monlist.RookMemory{
-		Mons: entriesOf(t, "b=10.96.0.2:6789"), Operator: "rook-system", Written: fixture.Noon, ReloadRequested: fixture.Noon.Add(time.Second),
+		Mons: entriesOf(t, "b=10.96.0.2:6789"), Operator: "rook-system", Written: fixture.Noon,
+		ReloadRequested:   fixture.Noon.Add(time.Second),
 		TokenCorrectSince: fixture.Noon.Add(time.Minute),
 	}
 	r := stored(written)
@@ -112,7 +142,8 @@ func TestCanBeInMemory(t *testing.T) {
 		"a=10.96.0.9:6789": "a=10.96.0.9:6789",
 		"a=10.96.0.1:22,a=198.51.100.66:6789,b=10.96.0.1:6789,evil=198.51.100.66:6789": "",
 	} {
-		found := monlist.CanBeInMemory(parse(written), parse("a=10.96.0.8:6789"), endpointsMap("a=10.96.0.9:6789"), mons)
+		found := monlist.CanBeInMemory(parse(written), parse("a=10.96.0.8:6789"), endpointsMap("a=10.96.0.9:6789"),
+			mons)
 		require.Equal(t, wanted, monlist.Format(found))
 	}
 	require.Empty(t, monlist.CanBeInMemory(parse("a=10.96.0.9:6789"), nil, nil, mons))

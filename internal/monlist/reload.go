@@ -27,9 +27,9 @@ type ReloadInput struct {
 	Operator rook.Operator
 }
 
-// DecideReload returns whether Rook has to read its mon endpoints again, and when to check again (zero means never). A reload is needed
-// while Rook has outdated addresses in its memory. During a failover, a reload would make Rook forget the new mon and scale up the old
-// one. An operator that is not running reads everything when it starts.
+// DecideReload returns whether Rook has to read its mon endpoints again, and when to check again (zero means never). A
+// reload is needed while Rook has outdated addresses in its memory. During a failover, a reload would make Rook forget
+// the new mon and scale up the old one. An operator that is not running reads everything when it starts.
 func DecideReload(f ReloadInput, now time.Time) (reload bool, requeueAfter time.Duration) {
 	switch {
 	case !f.RookMemory.Stale() && !f.Lost, !f.Cluster.IsReady(), f.Cluster.Paused():
@@ -48,7 +48,8 @@ func DecideReload(f ReloadInput, now time.Time) (reload bool, requeueAfter time.
 	return true, reloadInterval
 }
 
-// isOperatorRunning checks the Deployment of the operator. An operator without the usual Deployment counts as running while it writes.
+// isOperatorRunning checks the Deployment of the operator. An operator without the usual Deployment counts as running
+// while it writes.
 func (f ReloadInput) isOperatorRunning(now time.Time) bool {
 	if f.Operator.Known {
 		return f.Operator.Running
@@ -56,8 +57,9 @@ func (f ReloadInput) isOperatorRunning(now time.Time) bool {
 	return now.Sub(f.RookMemory.Written) < operatorTimeout
 }
 
-// IsTokenCorrect returns whether Rook has written the peer token since its memory is correct. Rook writes it in each full reconcile,
-// after it has read the mon endpoints and before the phase becomes Ready. The caller has to read the cluster after the memory.
+// IsTokenCorrect returns whether Rook has written the peer token since its memory is correct. Rook writes it in each
+// full reconcile, after it has read the mon endpoints and before the phase becomes Ready. The caller has to read the
+// cluster after the memory.
 func IsTokenCorrect(cluster inventory.Cluster, memory RookMemory) bool {
 	return !memory.Stale() && cluster.IsReady() && !cluster.Deleting
 }

@@ -23,18 +23,34 @@ func TestDecideReload(t *testing.T) {
 		reload             bool
 		requeueAfter       time.Duration
 	}{
-		"stale memory":                           {corrected: "b=10.96.0.2:6789", phase: "Ready", operator: there, reload: true, requeueAfter: 2 * time.Minute},
-		"Rook reconciles":                        {corrected: "b=10.96.0.2:6789", phase: "Progressing", operator: there},
-		"correct memory":                         {phase: "Ready", operator: there},
-		"a reload was requested 30 seconds ago":  {corrected: "b=10.96.0.2:6789", phase: "Ready", operator: there, requested: fixture.Noon.Add(-30 * time.Second), requeueAfter: 90 * time.Second},
-		"a reload was requested two minutes ago": {corrected: "b=10.96.0.2:6789", phase: "Ready", operator: there, requested: fixture.Noon.Add(-2 * time.Minute), reload: true, requeueAfter: 2 * time.Minute},
-		"failover":                               {corrected: "b=10.96.0.2:6789", phase: "Ready", operator: there, failover: true, requeueAfter: 15 * time.Second},
-		"stopped operator":                       {corrected: "b=10.96.0.2:6789", phase: "Ready", operator: rook.Operator{Known: true}, written: fixture.Noon, requeueAfter: 2 * time.Minute},
+		"stale memory": {
+			corrected: "b=10.96.0.2:6789", phase: "Ready", operator: there, reload: true, requeueAfter: 2 * time.Minute,
+		},
+		"Rook reconciles": {corrected: "b=10.96.0.2:6789", phase: "Progressing", operator: there},
+		"correct memory":  {phase: "Ready", operator: there},
+		"a reload was requested 30 seconds ago": {
+			corrected: "b=10.96.0.2:6789", phase: "Ready", operator: there,
+			requested: fixture.Noon.Add(-30 * time.Second), requeueAfter: 90 * time.Second,
+		},
+		"a reload was requested two minutes ago": {
+			corrected: "b=10.96.0.2:6789", phase: "Ready", operator: there,
+			requested: fixture.Noon.Add(-2 * time.Minute), reload: true, requeueAfter: 2 * time.Minute,
+		},
+		"failover": {
+			corrected: "b=10.96.0.2:6789", phase: "Ready", operator: there, failover: true,
+			requeueAfter: 15 * time.Second,
+		},
+		"stopped operator": {
+			corrected: "b=10.96.0.2:6789", phase: "Ready", operator: rook.Operator{Known: true}, written: fixture.Noon,
+			requeueAfter: 2 * time.Minute,
+		},
 		"unknown operator that wrote 9 minutes ago": {
-			corrected: "b=10.96.0.2:6789", phase: "Ready", written: fixture.Noon.Add(-9 * time.Minute), reload: true, requeueAfter: 2 * time.Minute,
+			corrected: "b=10.96.0.2:6789", phase: "Ready", written: fixture.Noon.Add(-9 * time.Minute), reload: true,
+			requeueAfter: 2 * time.Minute,
 		},
 		"unknown operator that wrote 10 minutes ago": {
-			corrected: "b=10.96.0.2:6789", phase: "Ready", written: fixture.Noon.Add(-10 * time.Minute), requeueAfter: 2 * time.Minute,
+			corrected: "b=10.96.0.2:6789", phase: "Ready", written: fixture.Noon.Add(-10 * time.Minute),
+			requeueAfter: 2 * time.Minute,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

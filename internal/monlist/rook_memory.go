@@ -14,7 +14,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 )
 
-// RookMemory contains the outdated mon addresses in the memory of Rook's operator, as far as its writes have shown them.
+// RookMemory contains the outdated mon addresses in the memory of Rook's operator, as far as its writes have shown
+// them.
 type RookMemory struct {
 	// Mons are the entries that were corrected when Rook last wrote its memory.
 	Mons []Endpoint
@@ -23,21 +24,21 @@ type RookMemory struct {
 	Written  time.Time
 	// ReloadRequested is when Rook was last requested to read the mon endpoints again.
 	ReloadRequested time.Time
-	// TokenCorrectSince is since when the peer token, which Rook writes from the same memory, is correct. It is zero if the token is
-	// wrong or unknown.
+	// TokenCorrectSince is since when the peer token, which Rook writes from the same memory, is correct. It is zero if
+	// the token is wrong or unknown.
 	TokenCorrectSince time.Time
 	// ReconcileTook is the duration of the last full reconcile that the leader observed, or zero.
 	ReconcileTook time.Duration
-	// Version is the resource version of the CephClusterAddresses. It is empty if nothing is stored, because no mon had to be corrected
-	// yet or because the object was lost.
+	// Version is the resource version of the CephClusterAddresses. It is empty if nothing is stored, because no mon had
+	// to be corrected yet or because the object was lost.
 	Version string
 	// Stored is the data in the status, and namespace the UID of the namespace.
 	Stored    v1alpha1.RookMemory
 	namespace types.UID
 }
 
-// ReadRookMemory reads the status of the CephClusterAddresses with that resource version. It ignores data of another namespace, which a
-// backup can restore.
+// ReadRookMemory reads the status of the CephClusterAddresses with that resource version. It ignores data of another
+// namespace, which a backup can restore.
 func ReadRookMemory(stored v1alpha1.RookMemory, version string, namespace types.UID) RookMemory {
 	if isEmpty(stored) || stored.NamespaceUID != namespace {
 		return RookMemory{namespace: namespace, Stored: stored}
@@ -79,7 +80,8 @@ func isEmpty(data v1alpha1.RookMemory) bool {
 	return equality.Semantic.DeepEqual(data, v1alpha1.RookMemory{})
 }
 
-// Known returns whether a write of Rook has shown its memory. If not, no mon had to be corrected yet, or the stored state is lost.
+// Known returns whether a write of Rook has shown its memory. If not, no mon had to be corrected yet, or the stored
+// state is lost.
 func (r RookMemory) Known() bool { return !r.Written.IsZero() }
 
 // Stale returns whether Rook has an outdated address of a mon in its memory.
@@ -97,8 +99,9 @@ type OperatorWrite struct {
 	NamesGlobalIP bool
 }
 
-// CanBeInMemory returns the entries that can come from Rook's memory. Rook takes the address of a mon from its Service or from the
-// stored mon endpoints (live, which may be nil), and can keep an older one. Another client made up the other entries.
+// CanBeInMemory returns the entries that can come from Rook's memory. Rook takes the address of a mon from its Service
+// or from the stored mon endpoints (live, which may be nil), and can keep an older one. Another client made up the
+// other entries.
 func CanBeInMemory(written, before []Endpoint, live *corev1.ConfigMap, mons map[string]inventory.Daemon) []Endpoint {
 	listed := validEntries(live)
 	return slices.DeleteFunc(slices.Clone(written), func(e Endpoint) bool {
@@ -108,8 +111,8 @@ func CanBeInMemory(written, before []Endpoint, live *corev1.ConfigMap, mons map[
 	})
 }
 
-// After returns Rook's memory after a write, and whether it changed. A write that is not from memory does not show the rest of the
-// memory.
+// After returns Rook's memory after a write, and whether it changed. A write that is not from memory does not show the
+// rest of the memory.
 func (r RookMemory) After(w OperatorWrite, now time.Time) (RookMemory, bool) {
 	// Like Rook, use the last of several entries with the same ID.
 	reported := slices.Clone(w.Wrong)
@@ -120,7 +123,8 @@ func (r RookMemory) After(w OperatorWrite, now time.Time) (RookMemory, bool) {
 	slices.SortStableFunc(reported, func(a, b Endpoint) int { return strings.Compare(a.ID, b.ID) })
 	after := r
 	after.Mons = slices.CompactFunc(reported, func(a, b Endpoint) bool { return a.ID == b.ID })
-	// Without a stored state the peer token counts as wrong, so that the first write that shows all of Rook's memory is stored.
+	// Without a stored state the peer token counts as wrong, so that the first write that shows all of Rook's memory is
+	// stored.
 	if len(w.Wrong) > 0 || !r.Known() && w.FromMemory && w.NamesGlobalIP {
 		after.Operator = w.Operator
 		after.TokenCorrectSince = time.Time{}

@@ -14,7 +14,8 @@ const (
 	familyIPv6 = 10
 )
 
-// Sizes in bytes. legacySize is that of struct ceph_entity_addr of src/include/msgr.h: type, nonce and a sockaddr_storage.
+// Sizes in bytes. legacySize is that of struct ceph_entity_addr of src/include/msgr.h: type, nonce and a
+// sockaddr_storage.
 const (
 	legacySize     = 4 + 4 + 128
 	sockaddrSize   = 16
@@ -26,8 +27,8 @@ const typeMsgr2 = 2
 
 var errShort = errors.New("an address is cut off")
 
-// decodeLegacyAddress decodes an entity_addr_t of msgr v1: a type, a nonce, and a sockaddr_storage whose family is in network byte
-// order. The address is invalid if the daemon knows none.
+// decodeLegacyAddress decodes an entity_addr_t of msgr v1: a type, a nonce, and a sockaddr_storage whose family is in
+// network byte order. The address is invalid if the daemon knows none.
 func decodeLegacyAddress(b [legacySize]byte) (netip.AddrPort, error) {
 	return decodeSockaddr(binary.BigEndian.Uint16(b[8:]), b[10:])
 }

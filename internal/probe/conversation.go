@@ -125,8 +125,8 @@ func (l line) write(b []byte) error {
 	return err
 }
 
-// readBanner reads enough bytes to distinguish the two protocols. Ceph sends first. Other servers may wait for the client, so it then
-// sends a banner to find out what they are.
+// readBanner reads enough bytes to distinguish the two protocols. Ceph sends first. Other servers may wait for the
+// client, so it then sends a banner to find out what they are.
 func (l line) readBanner() ([]byte, error) {
 	first := make([]byte, len(bannerV2))
 	half := line{conn: l.conn, timeout: l.timeout / 2}
@@ -162,7 +162,8 @@ func (l line) readV1(result *Conversation, first []byte) error {
 	return nil
 }
 
-// exchangeV2 exchanges banners and HELLOs, and sends two AUTH_REQUESTs that the daemon refuses: a small one and a large one.
+// exchangeV2 exchanges banners and HELLOs, and sends two AUTH_REQUESTs that the daemon refuses: a small one and a large
+// one.
 func (l line) exchangeV2(result *Conversation) error {
 	result.Protocol = "v2"
 	if err := readFeatures(l); err != nil {

@@ -32,7 +32,8 @@ func connect(handle func(net.Conn)) net.Conn {
 	return client
 }
 
-// conversation returns the result of a conversation in virtual time, so that it does not depend on the speed of the machine.
+// conversation returns the result of a conversation in virtual time, so that it does not depend on the speed of the
+// machine.
 func conversation(t *testing.T, handle func(net.Conn)) (result Conversation) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) { result = converse(t.Context(), connect(handle), listening, patience) })
@@ -93,7 +94,8 @@ func saying(b []byte) func(net.Conn) {
 }
 
 func TestConversationIdentifiesTheDaemon(t *testing.T) {
-	badHello := appendHello(banner(Features{Supported: 3}), Hello{Entity: EntityMon, Seen: netip.MustParseAddrPort("10.0.0.1:1")})
+	badHello := appendHello(banner(Features{Supported: 3}),
+		Hello{Entity: EntityMon, Seen: netip.MustParseAddrPort("10.0.0.1:1")})
 	badHello[len(badHello)-1] ^= 1
 	for name, c := range map[string]struct {
 		handle  func(net.Conn)
@@ -103,17 +105,26 @@ func TestConversationIdentifiesTheDaemon(t *testing.T) {
 		"a mon":                       {ceph(EntityMon, maxAnswer), OK, ""},
 		"a daemon of msgr v1":         {saying(recorded(t, "osd-v1")), OK, ""},
 		"a server that sends nothing": {saying(nil), NoResponse, "wait for the banner of Ceph"},
-		"a server that closes the connection at once":        {func(net.Conn) {}, NoResponse, "wait for the banner of Ceph"},
-		"a server that closes the connection during msgr v1": {func(c net.Conn) { _, _ = c.Write(recorded(t, "osd-v1")[:100]) }, NoResponse, "msgr v1"},
-		"a server that stops during msgr v1":                 {saying(recorded(t, "osd-v1")[:100]), NoResponse, "msgr v1"},
-		"msgr v1 with an unknown address family":             {saying([]byte(bannerV1 + strings.Repeat("\x07", 2*legacySize))), OtherServer, "family"},
-		"an SSH server":                                      {saying([]byte("SSH-2.0-OpenSSH_9.2p1\r\n")), OtherServer, `"SSH-2.0-"`},
-		"a server that sends two bytes":                      {saying([]byte("hm")), OtherServer, `only sends "hm"`},
-		"msgr v2 of an old Ceph":                             {saying(banner(Features{})), OtherServer, "older than 14.2.11"},
-		"a server that stops after the banner of msgr v2":    {saying(banner(Features{Supported: 3})), NoResponse, "read HELLO"},
-		"msgr v2 with a wrong checksum":                      {saying(badHello), OtherServer, "checksum"},
-		"msgr v2 with another frame than HELLO":              {saying(appendFrame(banner(Features{Supported: 3}), TagAuthBadMethod, []byte("x"))), OtherServer, "tag 3 instead of 1"},
-		"a daemon that does not answer small frames":         {ceph(EntityMon, 0), NoResponse, "small frame"},
+		"a server that closes the connection at once": {func(net.Conn) {}, NoResponse, "wait for the banner of Ceph"},
+		"a server that closes the connection during msgr v1": {
+			func(c net.Conn) { _, _ = c.Write(recorded(t, "osd-v1")[:100]) }, NoResponse, "msgr v1",
+		},
+		"a server that stops during msgr v1": {saying(recorded(t, "osd-v1")[:100]), NoResponse, "msgr v1"},
+		"msgr v1 with an unknown address family": {
+			saying([]byte(bannerV1 + strings.Repeat("\x07", 2*legacySize))), OtherServer, "family",
+		},
+		"an SSH server":                 {saying([]byte("SSH-2.0-OpenSSH_9.2p1\r\n")), OtherServer, `"SSH-2.0-"`},
+		"a server that sends two bytes": {saying([]byte("hm")), OtherServer, `only sends "hm"`},
+		"msgr v2 of an old Ceph":        {saying(banner(Features{})), OtherServer, "older than 14.2.11"},
+		"a server that stops after the banner of msgr v2": {
+			saying(banner(Features{Supported: 3})), NoResponse, "read HELLO",
+		},
+		"msgr v2 with a wrong checksum": {saying(badHello), OtherServer, "checksum"},
+		"msgr v2 with another frame than HELLO": {
+			saying(appendFrame(banner(Features{Supported: 3}), TagAuthBadMethod, []byte("x"))), OtherServer,
+			"tag 3 instead of 1",
+		},
+		"a daemon that does not answer small frames": {ceph(EntityMon, 0), NoResponse, "small frame"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			result := conversation(t, c.handle)
@@ -207,7 +218,8 @@ func TestResultsHaveTheOrderOfTheTargets(t *testing.T) {
 	good := serve(t, ceph(EntityOSD, maxAnswer))
 	var targets []Target
 	for range 3 * atOnce {
-		targets = append(targets, Target{Daemon: "osd", Want: EntityOSD, Address: good.Addr(), Ports: []uint16{good.Port()}})
+		targets = append(targets,
+			Target{Daemon: "osd", Want: EntityOSD, Address: good.Addr(), Ports: []uint16{good.Port()}})
 	}
 	targets = append(targets, Target{Daemon: "without"})
 	findings := Run(t.Context(), targets, nil, time.Minute)

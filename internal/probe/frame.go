@@ -12,8 +12,8 @@ import (
 // bannerV2 is CEPH_BANNER_V2_PREFIX of src/include/msgr.h.
 const bannerV2 = "ceph v2\n"
 
-// revision1 is CEPH_MSGR2_FEATURE_REVISION_1 of src/include/msgr.h, the format of frames since Ceph 14.2.11. Like the kernel client,
-// probe supports no other.
+// revision1 is CEPH_MSGR2_FEATURE_REVISION_1 of src/include/msgr.h, the format of frames since Ceph 14.2.11. Like the
+// kernel client, probe supports no other.
 const revision1 = 1
 
 // Sizes in bytes: preamble_block_t and FRAME_CRC_SIZE of frames_v2.h.
@@ -61,16 +61,19 @@ func readFeatures(r io.Reader) error {
 	var f Features
 	switch _, err := binary.Decode(b, binary.LittleEndian, &f); {
 	case err != nil:
-		return fmt.Errorf("%w that can be probed: the banner of msgr v2 has %d bytes of features and not 16", errNotCeph, length)
+		return fmt.Errorf("%w that can be probed: the banner of msgr v2 has %d bytes of features and not 16",
+			errNotCeph, length)
 	case f.Supported&revision1 == 0:
 		return fmt.Errorf("%w that can be probed: msgr 2.1 is not known there: Ceph is older than 14.2.11", errNotCeph)
 	case f.Required&^revision1 != 0:
-		return fmt.Errorf("%w that can be probed: features of msgr v2 are required that are not known here: %#x", errNotCeph, f.Required)
+		return fmt.Errorf("%w that can be probed: features of msgr v2 are required that are not known here: %#x",
+			errNotCeph, f.Required)
 	}
 	return nil
 }
 
-// readFrame returns the payload of the next frame. Frames before the authentication have one segment: ControlFrame of frames_v2.h.
+// readFrame returns the payload of the next frame. Frames before the authentication have one segment: ControlFrame of
+// frames_v2.h.
 func readFrame(r io.Reader, want Tag) ([]byte, error) {
 	preamble := make([]byte, preambleSize)
 	if _, err := io.ReadFull(r, preamble); err != nil {
@@ -85,7 +88,8 @@ func readFrame(r io.Reader, want Tag) ([]byte, error) {
 	case length > maxAnswer:
 		return nil, fmt.Errorf("%w: a frame of %d bytes is no answer to a client without a key", errNotCeph, length)
 	case tag != want:
-		return nil, fmt.Errorf("%w of a known version: it sends a frame with tag %d instead of %d", errNotCeph, tag, want)
+		return nil, fmt.Errorf("%w of a known version: it sends a frame with tag %d instead of %d",
+			errNotCeph, tag, want)
 	}
 	body := make([]byte, length+crcSize)
 	if _, err := io.ReadFull(r, body); err != nil {
@@ -102,8 +106,9 @@ func readFrame(r io.Reader, want Tag) ([]byte, error) {
 func appendFrame(b []byte, tag Tag, payload []byte) []byte {
 	preamble := make([]byte, preambleSize)
 	preamble[0], preamble[1] = byte(tag), 1
-	binary.LittleEndian.PutUint32(preamble[2:], uint32(len(payload))) //nolint:gosec // The payloads are constant and short.
-	binary.LittleEndian.PutUint16(preamble[6:], 8)                    // segment_t::DEFAULT_ALIGNMENT
+	//nolint:gosec // The payloads are constant and short.
+	binary.LittleEndian.PutUint32(preamble[2:], uint32(len(payload)))
+	binary.LittleEndian.PutUint16(preamble[6:], 8) // segment_t::DEFAULT_ALIGNMENT
 	binary.LittleEndian.PutUint32(preamble[preambleSize-crcSize:], checksum(0, preamble[:preambleSize-crcSize]))
 	b = append(append(b, preamble...), payload...)
 	return binary.LittleEndian.AppendUint32(b, checksum(^uint32(0), payload))
@@ -114,8 +119,8 @@ func checksum(seed uint32, b []byte) uint32 { return ^crc32.Update(^seed, castag
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// Hello is the first message of both ends after the banners: HelloFrame of frames_v2.h. It does not contain the advertised address,
-// which only SERVER_IDENT has, after the authentication.
+// Hello is the first message of both ends after the banners: HelloFrame of frames_v2.h. It does not contain the
+// advertised address, which only SERVER_IDENT has, after the authentication.
 type Hello struct {
 	Entity Entity
 	Seen   netip.AddrPort
@@ -138,12 +143,13 @@ func appendHello(b []byte, h Hello) []byte {
 }
 
 // appendAuthRequest writes an AUTH_REQUEST frame that no daemon can accept, with padding of so many bytes: of no method
-// (CEPH_AUTH_UNKNOWN) and with no mode that would do. A daemon reads it to its end before it answers AUTH_BAD_METHOD and
-// waits for the next: ProtocolV2::handle_auth_request and _auth_bad_method.
+// (CEPH_AUTH_UNKNOWN) and with no mode that would do. A daemon reads it to its end before it answers AUTH_BAD_METHOD
+// and waits for the next: ProtocolV2::handle_auth_request and _auth_bad_method.
 func appendAuthRequest(b []byte, padding int) []byte {
 	const method, modes = 0, 0
 	payload := binary.LittleEndian.AppendUint32(nil, method)
 	payload = binary.LittleEndian.AppendUint32(payload, modes)
-	payload = binary.LittleEndian.AppendUint32(payload, uint32(padding)) //nolint:gosec // The padding is constant and short.
+	//nolint:gosec // The padding is constant and short.
+	payload = binary.LittleEndian.AppendUint32(payload, uint32(padding))
 	return appendFrame(b, TagAuthRequest, append(payload, make([]byte, padding)...))
 }

@@ -12,8 +12,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// recorded returns the bytes that a daemon of Ceph 18.2.7 sent to a probe: a mon at 10.9.0.1, and an OSD at 10.9.0.2 that advertises
-// 10.9.0.3.
+// recorded returns the bytes that a daemon of Ceph 18.2.7 sent to a probe: a mon at 10.9.0.1, and an OSD at 10.9.0.2
+// that advertises 10.9.0.3.
 func recorded(t testing.TB, name string) []byte {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join("testdata", name+".hex"))
@@ -77,7 +77,9 @@ func TestInvalidFrames(t *testing.T) {
 		"the payload is truncated":    func(b []byte) []byte { return b[:len(b)-1] },
 		"a wrong bit in the payload":  func(b []byte) []byte { b[preambleSize] ^= 1; return b },
 		"the checksum is missing":     func(b []byte) []byte { return b[:preambleSize+crcSize-1] },
-		"the frame is too long":       func([]byte) []byte { return appendFrame(nil, TagHello, make([]byte, maxAnswer+1)) },
+		"the frame is too long": func([]byte) []byte {
+			return appendFrame(nil, TagHello, make([]byte, maxAnswer+1))
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, err := readFrame(bytes.NewReader(change(bytes.Clone(frame))), TagHello)

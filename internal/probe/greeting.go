@@ -15,7 +15,8 @@ const bannerV1 = "ceph v027"
 // greetingSize is how many bytes a daemon sends first by msgr v1.
 const greetingSize = len(bannerV1) + 2*legacySize
 
-// Greeting is the first message of a daemon with msgr v1: ProtocolV1::send_server_banner in src/msg/async/ProtocolV1.cc.
+// Greeting is the first message of a daemon with msgr v1: ProtocolV1::send_server_banner in
+// src/msg/async/ProtocolV1.cc.
 type Greeting struct {
 	// Advertised is the address at which the daemon is known, and the only one for which it serves clients.
 	Advertised netip.AddrPort
@@ -39,8 +40,8 @@ func DecodeGreeting(b []byte) (Greeting, error) {
 	return Greeting{Advertised: advertised, Seen: seen}, nil
 }
 
-// Greet returns nil if a Ceph daemon answers at the address within the timeout. Ceph sends its banner first, so Greet sends nothing, and
-// the daemon logs nothing.
+// Greet returns nil if a Ceph daemon answers at the address within the timeout. Ceph sends its banner first, so Greet
+// sends nothing, and the daemon logs nothing.
 func Greet(ctx context.Context, endpoint netip.AddrPort, timeout time.Duration) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()

@@ -1,8 +1,8 @@
-// Package probe checks from a peer cluster whether the mons and OSDs of this one can be reached at their addresses. It dials each and
-// speaks Ceph's protocol up to the authentication.
+// Package probe checks from a peer cluster whether the mons and OSDs of this one can be reached at their addresses. It
+// dials each and speaks Ceph's protocol up to the authentication.
 //
-// The protocol is documented in Ceph's sources: doc/dev/msgr2.rst, src/include/msgr.h, src/msg/msg_types.h and, in src/msg/async,
-// frames_v2.h, frames_v2.cc, ProtocolV1.cc and ProtocolV2.cc.
+// The protocol is documented in Ceph's sources: doc/dev/msgr2.rst, src/include/msgr.h, src/msg/msg_types.h and, in
+// src/msg/async, frames_v2.h, frames_v2.cc, ProtocolV1.cc and ProtocolV2.cc.
 //
 // The package does not use Kubernetes.
 package probe
@@ -18,8 +18,8 @@ import (
 // atOnce is how many conversations are held at a time.
 const atOnce = 16
 
-// Run probes every target at each of its ports and returns the findings in the order of the targets. No step of a conversation takes
-// longer than the timeout.
+// Run probes every target at each of its ports and returns the findings in the order of the targets. No step of a
+// conversation takes longer than the timeout.
 func Run(ctx context.Context, targets []Target, ranges []netip.Prefix, timeout time.Duration) []Finding {
 	results := make([][]Conversation, len(targets))
 	var group errgroup.Group

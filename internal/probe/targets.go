@@ -41,8 +41,9 @@ func portsOf(kind Entity) []uint16 {
 	}
 }
 
-// TargetsOfToken returns the mons of a bootstrap peer token as ParseTarget reads them. The token is base64 of JSON with fsid, client_id,
-// key and mon_host, which Rook writes into Secret cluster-peer-token-*. The key is not read, and errors contain no part of the token.
+// TargetsOfToken returns the mons of a bootstrap peer token as ParseTarget reads them. The token is base64 of JSON with
+// fsid, client_id, key and mon_host, which Rook writes into Secret cluster-peer-token-*. The key is not read, and
+// errors contain no part of the token.
 func TargetsOfToken(token []byte) ([]string, error) {
 	decoded, err := base64.StdEncoding.DecodeString(strings.Join(strings.Fields(string(token)), ""))
 	if err != nil {
@@ -80,8 +81,8 @@ const (
 	stateHostNetwork = "host_network"
 )
 
-// TargetsOfStatus returns the daemons in the output of status -o json as ParseTarget reads them. It omits removed daemons, the mons of a
-// failover, and MDS daemons and mgrs on the host network.
+// TargetsOfStatus returns the daemons in the output of status -o json as ParseTarget reads them. It omits removed
+// daemons, the mons of a failover, and MDS daemons and mgrs on the host network.
 func TargetsOfStatus(status []byte) ([]string, error) {
 	var form struct {
 		APIVersion string `json:"apiVersion"`
@@ -97,7 +98,9 @@ func TargetsOfStatus(status []byte) ([]string, error) {
 		return nil, fmt.Errorf("read the output of status -o json: %w", err)
 	}
 	if form.APIVersion != StatusVersion {
-		return nil, fmt.Errorf("read the output of status -o json: its apiVersion is %q, and %s is read: use the same release on both sides", form.APIVersion, StatusVersion)
+		return nil,
+			fmt.Errorf("read the output of status -o json: its apiVersion is %q, and %s is read: use the same "+
+				"release on both sides", form.APIVersion, StatusVersion)
 	}
 	var targets []string
 	for _, d := range form.Daemons {
@@ -113,8 +116,8 @@ func TargetsOfStatus(status []byte) ([]string, error) {
 	return targets, nil
 }
 
-// ParseTarget reads [NAME=]ADDRESS[:PORT]. The name is mon, osd, mds, mgr, or one such as rook-ceph/mon.a. A daemon without a global IP
-// has a name and no address.
+// ParseTarget reads [NAME=]ADDRESS[:PORT]. The name is mon, osd, mds, mgr, or one such as rook-ceph/mon.a. A daemon
+// without a global IP has a name and no address.
 func ParseTarget(text string) (Target, error) {
 	name, address, named := strings.Cut(text, "=")
 	target := Target{Daemon: name}
@@ -167,6 +170,8 @@ const (
 	EntityMgr    Entity = 0x10
 )
 
-var entityNames = map[Entity]string{EntityMon: "mon", EntityMDS: "mds", EntityOSD: "osd", EntityClient: "client", EntityMgr: "mgr"}
+var entityNames = map[Entity]string{
+	EntityMon: "mon", EntityMDS: "mds", EntityOSD: "osd", EntityClient: "client", EntityMgr: "mgr",
+}
 
 func (e Entity) String() string { return cmp.Or(entityNames[e], "unknown") }

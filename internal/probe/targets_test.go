@@ -25,11 +25,19 @@ func TestTargetsOfToken(t *testing.T) {
 		want    []string
 	}{
 		"as Rook writes it": {"242.0.0.10:3300,242.0.0.11:3300", []string{"242.0.0.10", "242.0.0.11"}},
-		"as Ceph writes it": {"[v2:242.0.0.10:3300/0,v1:242.0.0.10:6789/0],[v2:242.0.0.11:3300/0,v1:242.0.0.11:6789/0]", []string{"242.0.0.10", "242.0.0.11"}},
-		"IPv6":              {"[v2:[fd00::10]:3300,v1:[fd00::10]:6789],[fd00::11]:3300,fd00::12", []string{"fd00::10", "fd00::11", "fd00::12"}},
+		"as Ceph writes it": {
+			"[v2:242.0.0.10:3300/0,v1:242.0.0.10:6789/0],[v2:242.0.0.11:3300/0,v1:242.0.0.11:6789/0]",
+			[]string{"242.0.0.10", "242.0.0.11"},
+		},
+		"IPv6": {
+			"[v2:[fd00::10]:3300,v1:[fd00::10]:6789],[fd00::11]:3300,fd00::12",
+			[]string{"fd00::10", "fd00::11", "fd00::12"},
+		},
 		"without ports, and separated by a space": {"242.0.0.10 242.0.0.11", []string{"242.0.0.10", "242.0.0.11"}},
-		"groups of one, separated by a semicolon": {"[v2:242.0.0.10:3300];[v1:242.0.0.11:6789]", []string{"242.0.0.10", "242.0.0.11"}},
-		"a mon with two entries":                  {"242.0.0.10:3300,242.0.0.10:6789", []string{"242.0.0.10"}},
+		"groups of one, separated by a semicolon": {
+			"[v2:242.0.0.10:3300];[v1:242.0.0.11:6789]", []string{"242.0.0.10", "242.0.0.11"},
+		},
+		"a mon with two entries": {"242.0.0.10:3300,242.0.0.10:6789", []string{"242.0.0.10"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			targets, err := TargetsOfToken(tokenOf(t, c.monHost))
@@ -45,12 +53,13 @@ func TestTargetsOfToken(t *testing.T) {
 func TestTokenErrorsDoNotContainTheToken(t *testing.T) {
 	whole := tokenOf(t, "mon.example")
 	for name, token := range map[string][]byte{
-		"not base64":               []byte(key + "!"),
-		"not JSON":                 []byte(base64.StdEncoding.EncodeToString([]byte(key))),
-		"mon_host is not a string": []byte(base64.StdEncoding.EncodeToString([]byte(`{"key":"` + key + `","mon_host":["` + key + `"]}`))),
-		"no mon_host":              tokenOf(t, ""),
-		"a name in mon_host":       whole,
-		"a key in mon_host":        tokenOf(t, key),
+		"not base64": []byte(key + "!"),
+		"not JSON":   []byte(base64.StdEncoding.EncodeToString([]byte(key))),
+		"mon_host is not a string": []byte(
+			base64.StdEncoding.EncodeToString([]byte(`{"key":"` + key + `","mon_host":["` + key + `"]}`))),
+		"no mon_host":        tokenOf(t, ""),
+		"a name in mon_host": whole,
+		"a key in mon_host":  tokenOf(t, key),
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, err := TargetsOfToken(token)
@@ -71,7 +80,8 @@ func TestTargetsOfStatus(t *testing.T) {
 	  {"namespace": "rook-ceph", "type": "osd", "id": "12", "globalIP": "242.0.0.20"},
 	  {"namespace": "rook-ceph", "type": "osd", "id": "13", "globalIP": ""}]}`))
 	require.NoError(t, err)
-	require.Equal(t, []string{"rook-ceph/mon.a=242.0.0.10", "rook-ceph/osd.12=242.0.0.20", "rook-ceph/osd.13="}, targets)
+	require.Equal(t, []string{"rook-ceph/mon.a=242.0.0.10", "rook-ceph/osd.12=242.0.0.20", "rook-ceph/osd.13="},
+		targets)
 
 	for _, wrong := range []string{
 		"", "{}", "[]", form + "[]}",

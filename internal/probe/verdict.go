@@ -43,23 +43,53 @@ var known = map[Verdict]struct {
 	level Level
 	do    string
 }{
-	OK:               {LevelOK, ""},
-	EgressNotGlobal:  {LevelWarning, "check why packets leave this cluster with a source address that is not a global IP: the range, Submariner's gateway, and the ClusterGlobalEgressIP"},
-	NotRouted:        {LevelFault, "check the route to the global IPs of the other cluster: subctl show connections, and on the node ip route get ADDRESS"},
-	ConnRefused:      {LevelFault, "check in the other cluster that the daemon runs, and that its Service has endpoints and exports this port"},
-	ConnSwallowed:    {LevelFault, "look for a firewall or a NetworkPolicy between the clusters, and check in the other cluster that the Service still has this global IP"},
-	NoResponse:       {LevelFault, "the daemon may be starting or stopping: probe again in a minute, then read its log. Or a proxy or load balancer has no backend"},
-	OtherServer:      {LevelFault, "find the owner of this address in the other cluster: kubectl get service,globalingressip -A"},
-	WrongDaemon:      {LevelFault, "run rook-clusterset status in the other cluster: another Service has this global IP now, or the list is old"},
-	AdvertisesOther:  {LevelFault, "run rook-clusterset status in the other cluster: the daemon disconnects every client that connects to this address"},
-	LargeFramesLost:  {LevelFault, "lower the MTU of the pod network, or clamp the MSS on the gateways: full-size packets are dropped"},
+	OK: {LevelOK, ""},
+	EgressNotGlobal: {
+		LevelWarning,
+		"check why packets leave this cluster with a source address that is not a global IP: the range, Submariner's " +
+			"gateway, and the ClusterGlobalEgressIP",
+	},
+	NotRouted: {
+		LevelFault,
+		"check the route to the global IPs of the other cluster: subctl show connections, and on the node ip route " +
+			"get ADDRESS",
+	},
+	ConnRefused: {
+		LevelFault,
+		"check in the other cluster that the daemon runs, and that its Service has endpoints and exports this port",
+	},
+	ConnSwallowed: {
+		LevelFault,
+		"look for a firewall or a NetworkPolicy between the clusters, and check in the other cluster that the " +
+			"Service still has this global IP",
+	},
+	NoResponse: {
+		LevelFault,
+		"the daemon may be starting or stopping: probe again in a minute, then read its log. Or a proxy or load " +
+			"balancer has no backend",
+	},
+	OtherServer: {
+		LevelFault, "find the owner of this address in the other cluster: kubectl get service,globalingressip -A",
+	},
+	WrongDaemon: {
+		LevelFault,
+		"run rook-clusterset status in the other cluster: another Service has this global IP now, or the list is old",
+	},
+	AdvertisesOther: {
+		LevelFault,
+		"run rook-clusterset status in the other cluster: the daemon disconnects every client that connects to this " +
+			"address",
+	},
+	LargeFramesLost: {
+		LevelFault, "lower the MTU of the pod network, or clamp the MSS on the gateways: full-size packets are dropped",
+	},
 	NoAddress:        {LevelUnknown, "run rook-clusterset status in the other cluster: the daemon has no global IP"},
 	CouldNotBeProbed: {LevelUnknown, "solve the problem in the message, and probe again"},
 }
 
 // mdsAdvice names two effects of an unreachable MDS that look like other faults (measured with Ceph 20.2.4).
-const mdsAdvice = `. The mgr of this cluster must reach the MDS too, to import the peer token. At a pod IP, clients reach a daemon of ` +
-	`this cluster instead, which logs "could not decrypt ticket info" although the keys are correct`
+const mdsAdvice = `. The mgr of this cluster must reach the MDS too, to import the peer token. At a pod IP, clients ` +
+	`reach a daemon of this cluster instead, which logs "could not decrypt ticket info" although the keys are correct`
 
 // Finding is the result for one port of a daemon.
 type Finding struct {
@@ -76,8 +106,8 @@ type Finding struct {
 	Do          string  `json:"do,omitempty"`
 }
 
-// Judge returns the findings from the conversations with one daemon. ranges are the global IPs of this cluster. Without them, the
-// address that the daemon sees is not checked.
+// Judge returns the findings from the conversations with one daemon. ranges are the global IPs of this cluster. Without
+// them, the address that the daemon sees is not checked.
 func Judge(target Target, conversations []Conversation, ranges []netip.Prefix) []Finding {
 	if !target.Address.IsValid() {
 		return []Finding{finding(target, Conversation{Verdict: NoAddress, Problem: "it has no global IP"})}
@@ -86,7 +116,8 @@ func Judge(target Target, conversations []Conversation, ranges []netip.Prefix) [
 	var findings []Finding
 	for _, result := range conversations {
 		// Daemons need not listen for msgr v1, and a daemon of unknown kind listens only at the ports of its own kind.
-		if result.Verdict == ConnRefused && answers && (target.Want == 0 || result.Endpoint.Port() == portMonV1 || result.Endpoint.Port() == portOSDV1) {
+		if result.Verdict == ConnRefused && answers &&
+			(target.Want == 0 || result.Endpoint.Port() == portMonV1 || result.Endpoint.Port() == portOSDV1) {
 			continue
 		}
 		if result.Verdict == OK || result.Verdict == LargeFramesLost {
@@ -97,7 +128,8 @@ func Judge(target Target, conversations []Conversation, ranges []netip.Prefix) [
 	return findings
 }
 
-// withoutStandbys removes the mgrs that refuse connections, if another mgr of their namespace does not. A standby does not listen.
+// withoutStandbys removes the mgrs that refuse connections, if another mgr of their namespace does not. A standby does
+// not listen.
 func withoutStandbys(targets []Target, findings [][]Finding) []Finding {
 	refuses := func(i int) bool {
 		return !slices.ContainsFunc(findings[i], func(f Finding) bool { return f.Verdict != ConnRefused })
@@ -129,12 +161,15 @@ func judge(want Entity, result Conversation, conversations []Conversation, range
 		result.Verdict = WrongDaemon
 		result.Problem = fmt.Sprintf("a daemon of kind %s answers, not %s", result.Entity, want)
 	case result.Verdict == LargeFramesLost:
-	case result.Protocol == "v1" && result.Advertised != result.Endpoint, v1 >= 0 && advertised.Addr() != result.Endpoint.Addr():
+	case result.Protocol == "v1" && result.Advertised != result.Endpoint,
+		v1 >= 0 && advertised.Addr() != result.Endpoint.Addr():
 		result.Verdict = AdvertisesOther
 		result.Problem = fmt.Sprintf("the daemon advertises %s, not %s", advertised, result.Endpoint)
-	case len(ranges) > 0 && !slices.ContainsFunc(ranges, func(r netip.Prefix) bool { return r.Contains(result.Seen.Addr()) }):
+	case len(ranges) > 0 &&
+		!slices.ContainsFunc(ranges, func(r netip.Prefix) bool { return r.Contains(result.Seen.Addr()) }):
 		result.Verdict = EgressNotGlobal
-		result.Problem = fmt.Sprintf("the daemon sees the source address %s, which is outside of the global IPs of this cluster", result.Seen)
+		result.Problem = fmt.Sprintf(
+			"the daemon sees the source address %s, which is outside of the global IPs of this cluster", result.Seen)
 	}
 	return result
 }
@@ -142,7 +177,8 @@ func judge(want Entity, result Conversation, conversations []Conversation, range
 func finding(target Target, result Conversation) Finding {
 	f := Finding{
 		Daemon: target.Daemon, Protocol: result.Protocol,
-		Verdict: result.Verdict, Level: known[result.Verdict].level, Description: result.Problem, Do: known[result.Verdict].do,
+		Verdict: result.Verdict, Level: known[result.Verdict].level, Description: result.Problem,
+		Do: known[result.Verdict].do,
 	}
 	if target.Want == EntityMDS && f.Level != LevelOK {
 		f.Do += mdsAdvice

@@ -10,11 +10,17 @@ import (
 )
 
 func answeredV2(endpoint string, entity Entity) Conversation {
-	return Conversation{Endpoint: netip.MustParseAddrPort(endpoint), Verdict: OK, Protocol: "v2", Entity: entity, Seen: netip.MustParseAddrPort("242.1.0.5:40000")}
+	return Conversation{
+		Endpoint: netip.MustParseAddrPort(endpoint), Verdict: OK, Protocol: "v2", Entity: entity,
+		Seen: netip.MustParseAddrPort("242.1.0.5:40000"),
+	}
 }
 
 func answeredV1(endpoint, advertised string) Conversation {
-	h := Conversation{Endpoint: netip.MustParseAddrPort(endpoint), Verdict: OK, Protocol: "v1", Seen: netip.MustParseAddrPort("242.1.0.5:40000")}
+	h := Conversation{
+		Endpoint: netip.MustParseAddrPort(endpoint), Verdict: OK, Protocol: "v1",
+		Seen: netip.MustParseAddrPort("242.1.0.5:40000"),
+	}
 	if advertised != "" {
 		h.Advertised = netip.MustParseAddrPort(advertised)
 	}
@@ -39,27 +45,89 @@ func TestVerdicts(t *testing.T) {
 		ranges []netip.Prefix
 		is     []Verdict
 	}{
-		"a reachable mon":                                     {EntityMon, []Conversation{answeredV2(v2, EntityMon), answeredV1(v1, v1)}, []netip.Prefix{others, own}, []Verdict{OK, OK}},
-		"the range of this cluster is unknown":                {EntityMon, []Conversation{answeredV2(v2, EntityMon)}, nil, []Verdict{OK}},
-		"the probe has a source address outside of its range": {EntityMon, []Conversation{answeredV2(v2, EntityMon)}, []netip.Prefix{others}, []Verdict{EgressNotGlobal}},
-		"a mon answers instead of an OSD":                     {EntityOSD, []Conversation{answeredV2(osdV2, EntityMon)}, nil, []Verdict{WrongDaemon}},
-		"an OSD answers at the port of a mon":                 {0, []Conversation{answeredV2(v2, EntityOSD)}, nil, []Verdict{WrongDaemon}},
-		"an MDS answers at the port of an OSD":                {0, []Conversation{answeredV2(osdV2, EntityMDS)}, nil, []Verdict{OK}},
-		"any daemon can answer at another port":               {0, []Conversation{answeredV2("242.0.0.10:6808", EntityMgr)}, nil, []Verdict{OK}},
-		"another address is advertised":                       {EntityOSD, []Conversation{answeredV2(osdV2, EntityOSD), answeredV1(osdV1, "10.244.0.9:6801")}, nil, []Verdict{AdvertisesOther, AdvertisesOther}},
-		"another port is advertised":                          {EntityOSD, []Conversation{answeredV2(osdV2, EntityOSD), answeredV1(osdV1, "242.0.0.10:6803")}, nil, []Verdict{OK, AdvertisesOther}},
-		"no address is advertised":                            {EntityOSD, []Conversation{answeredV1(osdV1, "")}, nil, []Verdict{AdvertisesOther}},
-		"large frames are lost":                               {EntityMon, []Conversation{largeLost(answeredV2(v2, EntityMon))}, []netip.Prefix{others}, []Verdict{LargeFramesLost}},
-		"msgr v1 is disabled":                                 {EntityMon, []Conversation{answeredV2(v2, EntityMon), ended(v1, ConnRefused)}, nil, []Verdict{OK}},
-		"msgr v2 is disabled":                                 {EntityMon, []Conversation{ended(v2, ConnRefused), answeredV1(v1, v1)}, nil, []Verdict{ConnRefused, OK}},
-		"connection refused":                                  {EntityMon, []Conversation{ended(v2, ConnRefused), ended(v1, ConnRefused)}, nil, []Verdict{ConnRefused, ConnRefused}},
-		"a mgr that does not listen":                          {EntityMgr, []Conversation{ended(osdV2, ConnRefused), ended(osdV1, ConnRefused)}, nil, []Verdict{ConnRefused, ConnRefused}},
-		"connection refused for an unknown daemon":            {0, []Conversation{ended(v2, ConnRefused), ended(osdV2, ConnRefused)}, nil, []Verdict{ConnRefused, ConnRefused}},
-		"an OSD answers for an unknown daemon":                {0, []Conversation{ended(v2, ConnRefused), ended(v1, ConnRefused), answeredV2(osdV2, EntityOSD), answeredV1(osdV1, osdV1)}, nil, []Verdict{OK, OK}},
-		"a firewall drops packets to one port":                {EntityMon, []Conversation{answeredV2(v2, EntityMon), ended(v1, ConnSwallowed)}, nil, []Verdict{OK, ConnSwallowed}},
+		"a reachable mon": {
+			EntityMon,
+			[]Conversation{answeredV2(v2, EntityMon), answeredV1(v1, v1)},
+			[]netip.Prefix{others, own},
+			[]Verdict{OK, OK},
+		},
+		"the range of this cluster is unknown": {
+			EntityMon, []Conversation{answeredV2(v2, EntityMon)}, nil, []Verdict{OK},
+		},
+		"the probe has a source address outside of its range": {
+			EntityMon, []Conversation{answeredV2(v2, EntityMon)}, []netip.Prefix{others}, []Verdict{EgressNotGlobal},
+		},
+		"a mon answers instead of an OSD": {
+			EntityOSD, []Conversation{answeredV2(osdV2, EntityMon)}, nil, []Verdict{WrongDaemon},
+		},
+		"an OSD answers at the port of a mon": {
+			0, []Conversation{answeredV2(v2, EntityOSD)}, nil, []Verdict{WrongDaemon},
+		},
+		"an MDS answers at the port of an OSD": {0, []Conversation{answeredV2(osdV2, EntityMDS)}, nil, []Verdict{OK}},
+		"any daemon can answer at another port": {
+			0, []Conversation{answeredV2("242.0.0.10:6808", EntityMgr)}, nil, []Verdict{OK},
+		},
+		"another address is advertised": {
+			EntityOSD,
+			[]Conversation{answeredV2(osdV2, EntityOSD), answeredV1(osdV1, "10.244.0.9:6801")},
+			nil,
+			[]Verdict{AdvertisesOther, AdvertisesOther},
+		},
+		"another port is advertised": {
+			EntityOSD,
+			[]Conversation{answeredV2(osdV2, EntityOSD), answeredV1(osdV1, "242.0.0.10:6803")},
+			nil,
+			[]Verdict{OK, AdvertisesOther},
+		},
+		"no address is advertised": {EntityOSD, []Conversation{answeredV1(osdV1, "")}, nil, []Verdict{AdvertisesOther}},
+		"large frames are lost": {
+			EntityMon,
+			[]Conversation{largeLost(answeredV2(v2, EntityMon))},
+			[]netip.Prefix{others},
+			[]Verdict{LargeFramesLost},
+		},
+		"msgr v1 is disabled": {
+			EntityMon, []Conversation{answeredV2(v2, EntityMon), ended(v1, ConnRefused)}, nil, []Verdict{OK},
+		},
+		"msgr v2 is disabled": {
+			EntityMon, []Conversation{ended(v2, ConnRefused), answeredV1(v1, v1)}, nil, []Verdict{ConnRefused, OK},
+		},
+		"connection refused": {
+			EntityMon,
+			[]Conversation{ended(v2, ConnRefused), ended(v1, ConnRefused)},
+			nil,
+			[]Verdict{ConnRefused, ConnRefused},
+		},
+		"a mgr that does not listen": {
+			EntityMgr,
+			[]Conversation{ended(osdV2, ConnRefused), ended(osdV1, ConnRefused)},
+			nil,
+			[]Verdict{ConnRefused, ConnRefused},
+		},
+		"connection refused for an unknown daemon": {
+			0,
+			[]Conversation{ended(v2, ConnRefused), ended(osdV2, ConnRefused)},
+			nil,
+			[]Verdict{ConnRefused, ConnRefused},
+		},
+		"an OSD answers for an unknown daemon": {
+			0,
+			[]Conversation{
+				ended(v2, ConnRefused), ended(v1, ConnRefused), answeredV2(osdV2, EntityOSD), answeredV1(osdV1, osdV1),
+			},
+			nil,
+			[]Verdict{OK, OK},
+		},
+		"a firewall drops packets to one port": {
+			EntityMon,
+			[]Conversation{answeredV2(v2, EntityMon), ended(v1, ConnSwallowed)},
+			nil,
+			[]Verdict{OK, ConnSwallowed},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			findings := Judge(Target{Daemon: "it", Want: c.want, Address: netip.MustParseAddr("242.0.0.10")}, c.result, c.ranges)
+			findings := Judge(Target{Daemon: "it", Want: c.want, Address: netip.MustParseAddr("242.0.0.10")}, c.result,
+				c.ranges)
 			var got []Verdict
 			for _, f := range findings {
 				got = append(got, f.Verdict)
@@ -84,7 +152,9 @@ func TestDocumentationHasEachVerdict(t *testing.T) {
 	for verdict := range known {
 		require.Contains(t, string(page), "| `"+string(verdict)+"` |")
 	}
-	require.Equal(t, len(known), strings.Count(string(page), " | fault | ")+strings.Count(string(page), " | warning | ")+strings.Count(string(page), " | ok | ")+strings.Count(string(page), " | unknown | "))
+	require.Equal(t, len(known),
+		strings.Count(string(page), " | fault | ")+strings.Count(string(page), " | warning | ")+
+			strings.Count(string(page), " | ok | ")+strings.Count(string(page), " | unknown | "))
 }
 
 func TestOnlyAStandbyMgrMayRefuseConnections(t *testing.T) {
@@ -94,10 +164,12 @@ func TestOnlyAStandbyMgrMayRefuseConnections(t *testing.T) {
 		finding Finding
 		want    []Finding
 	}{
-		"the other mgr answers":            {Target{Daemon: "one/mgr.b", Want: EntityMgr}, answered, []Finding{answered}},
-		"no mgr answers":                   {Target{Daemon: "one/mgr.b", Want: EntityMgr}, refused, []Finding{refused, refused}},
-		"a mgr of another cluster answers": {Target{Daemon: "two/mgr.b", Want: EntityMgr}, answered, []Finding{refused, answered}},
-		"only a mon answers":               {Target{Daemon: "one/mon.b", Want: EntityMon}, answered, []Finding{refused, answered}},
+		"the other mgr answers": {Target{Daemon: "one/mgr.b", Want: EntityMgr}, answered, []Finding{answered}},
+		"no mgr answers":        {Target{Daemon: "one/mgr.b", Want: EntityMgr}, refused, []Finding{refused, refused}},
+		"a mgr of another cluster answers": {
+			Target{Daemon: "two/mgr.b", Want: EntityMgr}, answered, []Finding{refused, answered},
+		},
+		"only a mon answers": {Target{Daemon: "one/mon.b", Want: EntityMon}, answered, []Finding{refused, answered}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			targets := []Target{{Daemon: "one/mgr.a", Want: EntityMgr}, c.other}
@@ -107,6 +179,7 @@ func TestOnlyAStandbyMgrMayRefuseConnections(t *testing.T) {
 }
 
 func TestUnreachableMDSHasAdviceOnTheMgrAndOnKeys(t *testing.T) {
-	require.Regexp(t, "mgr of this cluster.*could not decrypt ticket info", Judge(Target{Want: EntityMDS}, nil, nil)[0].Do)
+	require.Regexp(t, "mgr of this cluster.*could not decrypt ticket info",
+		Judge(Target{Want: EntityMDS}, nil, nil)[0].Do)
 	require.NotContains(t, Judge(Target{Want: EntityOSD}, nil, nil)[0].Do, "MDS")
 }

@@ -33,8 +33,8 @@ func Event(events recorder.EventRecorder, about, related runtime.Object, code re
 	events.Eventf(about, related, kind, code.Event(), action, "%s", reason.Shorten(text, maxEvent))
 }
 
-// ExportReference returns the export of a daemon as the related object of an event, or nil if there is no name or no such kind. Without
-// it, events with the same reason on one object would be counted as one.
+// ExportReference returns the export of a daemon as the related object of an event, or nil if there is no name or no
+// such kind. Without it, events with the same reason on one object would be counted as one.
 func ExportReference(provider resolver.Provider, namespace, name string) runtime.Object {
 	gvk, installed := provider.ExportKind()
 	if name == "" || !installed {

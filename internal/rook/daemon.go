@@ -15,7 +15,8 @@ type Daemon struct {
 	Type      Type
 	ID        string
 	Namespace string
-	// Cluster is the name of the CephCluster that controls the daemon, or of the CephFilesystem of an MDS. It can be empty.
+	// Cluster is the name of the CephCluster that controls the daemon, or of the CephFilesystem of an MDS. It can be
+	// empty.
 	Cluster string
 }
 
@@ -49,7 +50,8 @@ func ParseName(name string) (Type, string, bool) {
 	return Type(kind), id, true
 }
 
-// IdentifyManaged returns the daemon of a Deployment that Rook controls. For any other Deployment it returns the reason.
+// IdentifyManaged returns the daemon of a Deployment that Rook controls. For any other Deployment it returns the
+// reason.
 func IdentifyManaged(d *appsv1.Deployment) (Daemon, reason.Code) {
 	daemon, code := Identify(d)
 	if code == "" && daemon.Cluster == "" {
@@ -58,8 +60,8 @@ func IdentifyManaged(d *appsv1.Deployment) (Daemon, reason.Code) {
 	return daemon, code
 }
 
-// Identify returns the daemon of the Deployment by the name and the labels that Rook sets. The owner does not matter. For any other
-// Deployment it returns the reason.
+// Identify returns the daemon of the Deployment by the name and the labels that Rook sets. The owner does not matter.
+// For any other Deployment it returns the reason.
 func Identify(d *appsv1.Deployment) (Daemon, reason.Code) {
 	app := d.Labels[AppLabel]
 	if app == FloatingMonApp {

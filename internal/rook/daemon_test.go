@@ -46,49 +46,68 @@ func TestIdentifyManaged(t *testing.T) {
 		code   reason.Code
 	}{
 		"a mon": {
-			golden: "mon-v1.11.11-port-6789", daemon: rook.Daemon{Type: rook.Mon, ID: "a", Namespace: "rook-ceph", Cluster: "rook-ceph"},
+			golden: "mon-v1.11.11-port-6789",
+			daemon: rook.Daemon{Type: rook.Mon, ID: "a", Namespace: "rook-ceph", Cluster: "rook-ceph"},
 		},
 		"an OSD": {
-			golden: "osd-v1.20.6-node", daemon: rook.Daemon{Type: rook.OSD, ID: "3", Namespace: "rook-ceph", Cluster: "rook-ceph"},
+			golden: "osd-v1.20.6-node",
+			daemon: rook.Daemon{Type: rook.OSD, ID: "3", Namespace: "rook-ceph", Cluster: "rook-ceph"},
 		},
 		"a mon whose CephCluster has a later API version": {
-			golden: "mon-v1.11.11-port-6789", change: func(d *appsv1.Deployment) { d.OwnerReferences[0].APIVersion = "ceph.rook.io/v2" },
+			golden: "mon-v1.11.11-port-6789",
+			change: func(d *appsv1.Deployment) { d.OwnerReferences[0].APIVersion = "ceph.rook.io/v2" },
 			daemon: rook.Daemon{Type: rook.Mon, ID: "a", Namespace: "rook-ceph", Cluster: "rook-ceph"},
 		},
 		"a canary with the label only": {
-			golden: "mon-v1.17.9-canary", change: func(d *appsv1.Deployment) { d.Name = "rook-ceph-mon-a" }, code: reason.Canary,
+			golden: "mon-v1.17.9-canary", change: func(d *appsv1.Deployment) { d.Name = "rook-ceph-mon-a" },
+			code: reason.Canary,
 		},
 		"a canary with the name only": {
-			golden: "mon-v1.17.9-canary", change: func(d *appsv1.Deployment) { delete(d.Labels, rook.CanaryLabel) }, code: reason.Canary,
+			golden: "mon-v1.17.9-canary", change: func(d *appsv1.Deployment) { delete(d.Labels, rook.CanaryLabel) },
+			code: reason.Canary,
 		},
 		"a floating mon": {golden: "mon-v1.20.6-floating", code: reason.FloatingMon},
-		"a mgr":          {golden: "mgr-v1.20.6", daemon: rook.Daemon{Type: rook.Mgr, ID: "a", Namespace: "rook-ceph", Cluster: "rook-ceph"}},
+		"a mgr": {
+			golden: "mgr-v1.20.6",
+			daemon: rook.Daemon{Type: rook.Mgr, ID: "a", Namespace: "rook-ceph", Cluster: "rook-ceph"},
+		},
 		"a Deployment without labels": {
-			golden: "mon-v1.11.11-port-6789", change: func(d *appsv1.Deployment) { d.Labels = nil }, code: reason.NotRookDaemon,
+			golden: "mon-v1.11.11-port-6789", change: func(d *appsv1.Deployment) { d.Labels = nil },
+			code: reason.NotRookDaemon,
 		},
 		"a mon with the label of another ID": {
-			golden: "mon-v1.11.11-port-6789", change: func(d *appsv1.Deployment) { d.Labels[rook.DaemonIDLabel] = "b" }, code: reason.NotRookDaemon,
+			golden: "mon-v1.11.11-port-6789", change: func(d *appsv1.Deployment) { d.Labels[rook.DaemonIDLabel] = "b" },
+			code: reason.NotRookDaemon,
 		},
 		"a mon with the daemon type of an OSD": {
-			golden: "mon-v1.11.11-port-6789", change: func(d *appsv1.Deployment) { d.Labels[rook.DaemonTypeLabel] = "osd" }, code: reason.NotRookDaemon,
+			golden: "mon-v1.11.11-port-6789",
+			change: func(d *appsv1.Deployment) { d.Labels[rook.DaemonTypeLabel] = "osd" }, code: reason.NotRookDaemon,
 		},
 		"a mon with the app label of an OSD": {
-			golden: "mon-v1.11.11-port-6789", change: func(d *appsv1.Deployment) { d.Labels[rook.AppLabel] = rook.OSDApp }, code: reason.NotRookDaemon,
+			golden: "mon-v1.11.11-port-6789",
+			change: func(d *appsv1.Deployment) { d.Labels[rook.AppLabel] = rook.OSDApp }, code: reason.NotRookDaemon,
 		},
 		"a mon with the name of an OSD": {
-			golden: "mon-v1.11.11-port-6789", change: func(d *appsv1.Deployment) { d.Name = "rook-ceph-osd-0" }, code: reason.NotRookDaemon,
+			golden: "mon-v1.11.11-port-6789", change: func(d *appsv1.Deployment) { d.Name = "rook-ceph-osd-0" },
+			code: reason.NotRookDaemon,
 		},
 		"an OSD without an owner": {
-			golden: "osd-v1.20.6-node", change: func(d *appsv1.Deployment) { d.OwnerReferences = nil }, code: reason.ForeignOwner,
+			golden: "osd-v1.20.6-node", change: func(d *appsv1.Deployment) { d.OwnerReferences = nil },
+			code: reason.ForeignOwner,
 		},
 		"an OSD with an owner that is not its controller": {
-			golden: "osd-v1.20.6-node", change: func(d *appsv1.Deployment) { d.OwnerReferences[0].Controller = nil }, code: reason.ForeignOwner,
+			golden: "osd-v1.20.6-node", change: func(d *appsv1.Deployment) { d.OwnerReferences[0].Controller = nil },
+			code: reason.ForeignOwner,
 		},
 		"an OSD with an owner of another kind": {
-			golden: "osd-v1.20.6-node", change: func(d *appsv1.Deployment) { d.OwnerReferences[0].Kind = "CephFilesystem" }, code: reason.ForeignOwner,
+			golden: "osd-v1.20.6-node",
+			change: func(d *appsv1.Deployment) { d.OwnerReferences[0].Kind = "CephFilesystem" },
+			code:   reason.ForeignOwner,
 		},
 		"an OSD with a CephCluster of another API group": {
-			golden: "osd-v1.20.6-node", change: func(d *appsv1.Deployment) { d.OwnerReferences[0].APIVersion = "ceph.example.net/v1" }, code: reason.ForeignOwner,
+			golden: "osd-v1.20.6-node",
+			change: func(d *appsv1.Deployment) { d.OwnerReferences[0].APIVersion = "ceph.example.net/v1" },
+			code:   reason.ForeignOwner,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -57,9 +57,11 @@ func ReadHealth(u *unstructured.Unstructured) Health {
 // MaxHealthAge is the age after which the health counts as unknown.
 const MaxHealthAge = 3 * time.Minute
 
-// HasQuorum returns whether all mons are known to be in quorum. Rook reports the check "error" if it gets no answer from them.
+// HasQuorum returns whether all mons are known to be in quorum. Rook reports the check "error" if it gets no answer
+// from them.
 func (h Health) HasQuorum(now time.Time) bool {
-	return now.Sub(h.Checked) <= MaxHealthAge && !slices.Contains(h.Checks, "MON_DOWN") && !slices.Contains(h.Checks, "error")
+	return now.Sub(h.Checked) <= MaxHealthAge && !slices.Contains(h.Checks, "MON_DOWN") &&
+		!slices.Contains(h.Checks, "error")
 }
 
 func TimeOrNone(text string) time.Time {

@@ -28,7 +28,8 @@ func written(t *testing.T, text string) *unstructured.Unstructured {
 
 func TestHealthIsReadFromTheCephCluster(t *testing.T) {
 	require.Equal(t, rook.Health{
-		Status: "HEALTH_WARN", Checks: []string{"MON_DOWN", "PG_DEGRADED"}, Mons: 3, Checked: time.Date(2026, 11, 25, 19, 0, 0, 0, time.UTC),
+		Status: "HEALTH_WARN", Checks: []string{"MON_DOWN", "PG_DEGRADED"}, Mons: 3,
+		Checked: time.Date(2026, 11, 25, 19, 0, 0, 0, time.UTC),
 	}, rook.ReadHealth(written(t, `
 status:
   ceph:
@@ -47,11 +48,15 @@ func TestPublicNetworkMustContainTheGlobalIP(t *testing.T) {
 		config   string
 		accepted bool
 	}{
-		"without the setting":                {`{}`, true},
-		"with another network":               {`{global: {public_network: 10.244.0.0/16}}`, false},
-		"with the range of global IPs":       {`{global: {public_network: "10.244.0.0/16, 242.0.0.0/16"}}`, true},
-		"with a network of the mons":         {`{global: {public_network: 242.0.0.0/8}, mon: {public_network: 10.244.0.0/16}}`, false},
-		"with an empty network of the mons":  {`{global: {public_network: 10.244.0.0/16}, mon: {public_network: ""}}`, true},
+		"without the setting":          {`{}`, true},
+		"with another network":         {`{global: {public_network: 10.244.0.0/16}}`, false},
+		"with the range of global IPs": {`{global: {public_network: "10.244.0.0/16, 242.0.0.0/16"}}`, true},
+		"with a network of the mons": {
+			`{global: {public_network: 242.0.0.0/8}, mon: {public_network: 10.244.0.0/16}}`, false,
+		},
+		"with an empty network of the mons": {
+			`{global: {public_network: 10.244.0.0/16}, mon: {public_network: ""}}`, true,
+		},
 		"with spaces in the name":            {`{global: {public network: 10.244.0.0/16}}`, false},
 		"with dashes in the name":            {`{mon: {public-network: 10.244.0.0/16}}`, false},
 		"with a value that is not a network": {`{global: {public_network: eth0}}`, true},
@@ -65,7 +70,13 @@ func TestPublicNetworkMustContainTheGlobalIP(t *testing.T) {
 
 func TestPublicNetworkInCephConfHasPriority(t *testing.T) {
 	cluster := inventory.ReadCluster(written(t, `{spec: {cephConfig: {mon: {public_network: 242.0.0.0/8}}}}`))
-	cluster.Add(rook.Settings{Override: &corev1.ConfigMap{Data: map[string]string{"config": "[mon]\npublic network = 10.244.0.0/16\n[global]\npublic_network = 242.0.0.0/8"}}})
+	cluster.Add(rook.Settings{
+		Override: &corev1.ConfigMap{
+			Data: map[string]string{
+				"config": "[mon]\npublic network = 10.244.0.0/16\n[global]\npublic_network = 242.0.0.0/8",
+			},
+		},
+	})
 	require.Equal(t, "10.244.0.0/16", cluster.PublicNetwork)
 }
 
@@ -77,13 +88,29 @@ func TestReadFailover(t *testing.T) {
 		want inventory.Failover
 	}{
 		"the defaults of Rook": {`{spec: {mon: {count: 3}}}`, rooks},
-		"custom values":        {`{spec: {mon: {count: 5}, healthCheck: {daemonHealth: {mon: {interval: 30s, timeout: 600s}}}}}`, with(func(f *inventory.Failover) { f.Interval = 30 * time.Second })},
-		"never":                {`{spec: {mon: {count: 3}, healthCheck: {daemonHealth: {mon: {timeout: "0"}}}}}`, with(func(f *inventory.Failover) { f.Timeout = 0 })},
-		"a malformed timeout":  {`{spec: {mon: {count: 3}, healthCheck: {daemonHealth: {mon: {timeout: soon}}}}}`, rooks},
-		"disabled":             {`{spec: {mon: {count: 3}, healthCheck: {daemonHealth: {mon: {disabled: true}}}}}`, with(func(f *inventory.Failover) { f.Off = true })},
-		"with external mons":   {`{spec: {mon: {count: 3, externalMonIDs: [x]}}}`, with(func(f *inventory.Failover) { f.External = true })},
-		"skipped":              {`{metadata: {labels: {ceph.rook.io/do-not-reconcile: ""}}, spec: {mon: {count: 3}}}`, with(func(f *inventory.Failover) { f.Skipped = true })},
-		"nothing":              {`{}`, rooks},
+		"custom values": {
+			`{spec: {mon: {count: 5}, healthCheck: {daemonHealth: {mon: {interval: 30s, timeout: 600s}}}}}`,
+			with(func(f *inventory.Failover) { f.Interval = 30 * time.Second }),
+		},
+		"never": {
+			`{spec: {mon: {count: 3}, healthCheck: {daemonHealth: {mon: {timeout: "0"}}}}}`,
+			with(func(f *inventory.Failover) { f.Timeout = 0 }),
+		},
+		"a malformed timeout": {
+			`{spec: {mon: {count: 3}, healthCheck: {daemonHealth: {mon: {timeout: soon}}}}}`, rooks,
+		},
+		"disabled": {
+			`{spec: {mon: {count: 3}, healthCheck: {daemonHealth: {mon: {disabled: true}}}}}`,
+			with(func(f *inventory.Failover) { f.Off = true }),
+		},
+		"with external mons": {
+			`{spec: {mon: {count: 3, externalMonIDs: [x]}}}`, with(func(f *inventory.Failover) { f.External = true }),
+		},
+		"skipped": {
+			`{metadata: {labels: {ceph.rook.io/do-not-reconcile: ""}}, spec: {mon: {count: 3}}}`,
+			with(func(f *inventory.Failover) { f.Skipped = true }),
+		},
+		"nothing": {`{}`, rooks},
 	} {
 		t.Run(name, func(t *testing.T) { require.Equal(t, c.want, inventory.ReadFailover(written(t, c.text))) })
 	}
@@ -95,7 +122,10 @@ func TestNumberOfWantedMonsIsRead(t *testing.T) {
 
 func TestOtherKeysOfTheMonEndpointsAreRead(t *testing.T) {
 	require.Equal(t, monlist.Summary{}, monlist.Summarize(nil))
-	require.Equal(t, monlist.Summary{Mons: 2, OutOfQuorum: []string{"a", "b"}, External: true}, monlist.Summarize(&corev1.ConfigMap{
-		Data: map[string]string{"data": "a=242.0.0.1:6789,b=242.0.0.2:6789", "outOfQuorum": "a,b", "externalMons": "x"},
-	}))
+	require.Equal(t, monlist.Summary{Mons: 2, OutOfQuorum: []string{"a", "b"}, External: true},
+		monlist.Summarize(&corev1.ConfigMap{
+			Data: map[string]string{
+				"data": "a=242.0.0.1:6789,b=242.0.0.2:6789", "outOfQuorum": "a,b", "externalMons": "x",
+			},
+		}))
 }

@@ -1,10 +1,11 @@
-// Package rook knows the objects of Rook: their names and labels, the daemons that they stand for, and the network settings of a
-// CephCluster. Its functions are pure: no client, no clock, no log.
+// Package rook knows the objects of Rook: their names and labels, the daemons that they stand for, and the network
+// settings of a CephCluster. Its functions are pure: no client, no clock, no log.
 package rook
 
 // The names that Rook uses, from v1.11 to v1.20.
 const (
-	// MonEndpointsName is the ConfigMap in which Rook keeps the address of each mon (rook v1.19 pkg/operator/ceph/cluster/mon/mon.go).
+	// MonEndpointsName is the ConfigMap in which Rook keeps the address of each mon (rook v1.19
+	// pkg/operator/ceph/cluster/mon/mon.go).
 	MonEndpointsName = "rook-ceph-mon-endpoints"
 	// ConfigSecretName is the Secret whose mon_host every daemon reads at its start.
 	ConfigSecretName = "rook-ceph-config"
@@ -42,14 +43,15 @@ const (
 	// SkipReconcileLabel, with any value, makes Rook skip a daemon. On a mon it disables the failover of all mons.
 	SkipReconcileLabel = "ceph.rook.io/do-not-reconcile"
 
-	// ReplaceAnnotation and longer names that begin with it are on the Deployment of an OSD whose disk Rook replaces. Rook stops the OSD
-	// until an admin has changed the disk (rook v1.21 design/ceph/osd-replacement.md).
+	// ReplaceAnnotation and longer names that begin with it are on the Deployment of an OSD whose disk Rook replaces.
+	// Rook stops the OSD until an admin has changed the disk (rook v1.21 design/ceph/osd-replacement.md).
 	ReplaceAnnotation = "osd.rook.io/replace"
 
 	// OperatorNamespaceLabel contains the namespace of Rook's operator.
 	OperatorNamespaceLabel = "rook.io/operator-namespace"
 
-	// CephGroup, CephAPIVersion and CephClusterKind name the kind that owns every mon and OSD. A CephFilesystem owns its MDS daemons.
+	// CephGroup, CephAPIVersion and CephClusterKind name the kind that owns every mon and OSD. A CephFilesystem owns
+	// its MDS daemons.
 	CephGroup          = "ceph.rook.io"
 	CephAPIVersion     = "v1"
 	CephClusterKind    = "CephCluster"

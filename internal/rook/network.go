@@ -17,8 +17,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 )
 
-// Network describes where the mons and OSDs of a CephCluster listen. Each text names the setting because of which clients cannot reach
-// them through their Services at an IPv4 address. It is empty if there is no such setting.
+// Network describes where the mons and OSDs of a CephCluster listen. Each text names the setting because of which
+// clients cannot reach them through their Services at an IPv4 address. It is empty if there is no such setting.
 type Network struct {
 	// HostNetwork is set if the daemons use the addresses of their nodes.
 	HostNetwork string
@@ -30,12 +30,13 @@ type Network struct {
 	OSDPorts string
 	// LowestOSDPort is the value of the setting in OSDPorts, or 0.
 	LowestOSDPort uint16
-	// MDSPorts and MgrPorts are set if these daemons do not use the ports 6800 and 6801. Only they keep their pod IPs then.
+	// MDSPorts and MgrPorts are set if these daemons do not use the ports 6800 and 6801. Only they keep their pod IPs
+	// then.
 	MDSPorts, MgrPorts string
 	// IPv6 is set if the daemons only listen on IPv6 addresses.
 	IPv6 string
-	// PublicNetwork is Ceph's setting public_network for the mons, or empty. They report an OSD with another address as OSD_UNREACHABLE,
-	// with HEALTH_ERR (ceph v19 src/osd/OSDMap.cc).
+	// PublicNetwork is Ceph's setting public_network for the mons, or empty. They report an OSD with another address as
+	// OSD_UNREACHABLE, with HEALTH_ERR (ceph v19 src/osd/OSDMap.cc).
 	PublicNetwork string
 }
 
@@ -50,7 +51,8 @@ type Settings struct {
 	Services []corev1.Service
 }
 
-// ReadNetwork reads the network settings of a CephCluster. A field that is missing or has the wrong type counts as unset.
+// ReadNetwork reads the network settings of a CephCluster. A field that is missing or has the wrong type counts as
+// unset.
 func ReadNetwork(u *unstructured.Unstructured) Network {
 	is := func(path ...string) bool {
 		value, _, _ := unstructured.NestedBool(u.Object, path...)
@@ -102,7 +104,9 @@ func (n *Network) Add(s Settings) {
 	}
 	for i := range s.Services {
 		if addresses := ClusterIPs(&s.Services[i]); len(addresses) > 0 && addresses[0].Is6() {
-			setFirst(&n.IPv6, fmt.Sprintf("Service %s/%s has the address %s", s.Services[i].Namespace, s.Services[i].Name, addresses[0]))
+			setFirst(&n.IPv6,
+				fmt.Sprintf("Service %s/%s has the address %s",
+					s.Services[i].Namespace, s.Services[i].Name, addresses[0]))
 		}
 	}
 }
@@ -110,7 +114,9 @@ func (n *Network) Add(s Settings) {
 // Accepts returns whether the mons accept the address of an OSD. A public_network without any range accepts all.
 func (n Network) Accepts(address netip.Addr) bool {
 	ranges := 0
-	for text := range strings.FieldsFuncSeq(n.PublicNetwork, func(r rune) bool { return strings.ContainsRune(",; \t", r) }) {
+	for text := range strings.FieldsFuncSeq(n.PublicNetwork, func(r rune) bool {
+		return strings.ContainsRune(",; \t", r)
+	}) {
 		prefix, err := netip.ParsePrefix(text)
 		if err != nil {
 			continue
@@ -161,11 +167,12 @@ func (o option) text() string {
 
 // cephName returns the name as Ceph stores it. Ceph accepts blanks, dashes and underscores in the name of an option.
 func (o option) cephName() string {
-	return strings.Join(strings.FieldsFunc(o.name, func(r rune) bool { return unicode.IsSpace(r) || r == '-' || r == '_' }), "_")
+	return strings.Join(
+		strings.FieldsFunc(o.name, func(r rune) bool { return unicode.IsSpace(r) || r == '-' || r == '_' }), "_")
 }
 
-// daemons returns the type of daemons that the option is for, or "global". Ceph accepts sections such as osd.3 and osd/class:ssd.
-// Annotations have Rook's kinds of daemons instead of a section.
+// daemons returns the type of daemons that the option is for, or "global". Ceph accepts sections such as osd.3 and
+// osd/class:ssd. Annotations have Rook's kinds of daemons instead of a section.
 func (o option) daemons() string {
 	daemons := "global"
 	for part := range strings.SplitSeq(o.section, "/") {
@@ -327,8 +334,9 @@ func overrides(text string) []option {
 	return found
 }
 
-// enforcedHostNetwork returns the setting of Rook's operator that puts the daemons of every CephCluster on the host network, or "". Like
-// Rook, it prefers the ConfigMap to the environment (rook v1.20 pkg/operator/k8sutil/configmap.go).
+// enforcedHostNetwork returns the setting of Rook's operator that puts the daemons of every CephCluster on the host
+// network, or "". Like Rook, it prefers the ConfigMap to the environment (rook v1.20
+// pkg/operator/k8sutil/configmap.go).
 func enforcedHostNetwork(s Settings) string {
 	value, source := "", ""
 	if s.Operator != nil {
@@ -354,7 +362,9 @@ func enforcedHostNetwork(s Settings) string {
 // TrimSettings keeps what Add reads of the ConfigMaps in Settings.
 func TrimSettings(c *corev1.ConfigMap) *corev1.ConfigMap {
 	trimmed := &corev1.ConfigMap{ObjectMeta: TrimMeta(c.ObjectMeta), Data: maps.Clone(c.Data)}
-	maps.DeleteFunc(trimmed.Data, func(key, value string) bool { return key != enforceHostNetwork || len(value) > MaxText })
+	maps.DeleteFunc(trimmed.Data, func(key, value string) bool {
+		return key != enforceHostNetwork || len(value) > MaxText
+	})
 	var kept strings.Builder
 	for _, o := range overrides(c.Data[overrideKey]) {
 		if line := fmt.Sprintf("[%s]\n%s = %s\n", o.section, o.name, o.value); kept.Len()+len(line) <= MaxText {
@@ -373,7 +383,9 @@ func TrimOperator(d *appsv1.Deployment) *appsv1.Deployment {
 	for _, c := range d.Spec.Template.Spec.Containers {
 		for _, e := range c.Env {
 			if e.Name == enforceHostNetwork && len(e.Value) <= MaxText {
-				trimmed.Spec.Template.Spec.Containers = []corev1.Container{{Env: []corev1.EnvVar{{Name: e.Name, Value: e.Value}}}}
+				trimmed.Spec.Template.Spec.Containers = []corev1.Container{
+					{Env: []corev1.EnvVar{{Name: e.Name, Value: e.Value}}},
+				}
 			}
 		}
 	}

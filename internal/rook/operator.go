@@ -11,7 +11,8 @@ import (
 )
 
 // OperatorAccount is the ServiceAccount of Rook's operator, by the manifests and by the chart of every release
-// (rook v1.19 deploy/examples/operator.yaml, deploy/charts/rook-ceph/templates/deployment.yaml). Kustomize and other charts can rename it.
+// (rook v1.19 deploy/examples/operator.yaml, deploy/charts/rook-ceph/templates/deployment.yaml). Kustomize and other
+// charts can rename it.
 const OperatorAccount = "rook-ceph-system"
 
 // ServiceAccount returns the ServiceAccount with this username, or the zero value for any other user.
@@ -24,7 +25,8 @@ func ServiceAccount(username string) types.NamespacedName {
 	return types.NamespacedName{Namespace: namespace, Name: name}
 }
 
-// RunsOperator returns whether a Deployment runs Rook's operator. Kustomize and other charts can change the name and the labels.
+// RunsOperator returns whether a Deployment runs Rook's operator. Kustomize and other charts can change the name and
+// the labels.
 func RunsOperator(d *appsv1.Deployment) bool {
 	return d.Name == OperatorName || d.Spec.Template.Labels[AppLabel] == OperatorName ||
 		slices.ContainsFunc(d.Spec.Template.Spec.Containers, func(c corev1.Container) bool {
@@ -34,7 +36,9 @@ func RunsOperator(d *appsv1.Deployment) bool {
 
 // AccountOf returns the ServiceAccount of the pods of a Deployment.
 func AccountOf(d *appsv1.Deployment) types.NamespacedName {
-	return types.NamespacedName{Namespace: d.Namespace, Name: cmp.Or(d.Spec.Template.Spec.ServiceAccountName, "default")}
+	return types.NamespacedName{
+		Namespace: d.Namespace, Name: cmp.Or(d.Spec.Template.Spec.ServiceAccountName, "default"),
+	}
 }
 
 // Operator is the state of the Deployment of Rook's operator.

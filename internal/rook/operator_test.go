@@ -30,11 +30,22 @@ func TestRunsOperator(t *testing.T) {
 		deployment string
 		want       bool
 	}{
-		"Rook's manifests":  {`{metadata: {name: rook-ceph-operator}}`, true},
-		"a name prefix":     {`{metadata: {name: x-rook-ceph-operator}, spec: {template: {metadata: {labels: {app: rook-ceph-operator}}}}}`, true},
-		"other labels":      {`{metadata: {name: storage}, spec: {template: {spec: {containers: [{args: [ceph, operator]}]}}}}`, true},
-		"the whole command": {`{metadata: {name: storage}, spec: {template: {spec: {containers: [{}, {command: [rook, ceph], args: [operator]}]}}}}`, true},
-		"the toolbox":       {`{metadata: {name: rook-ceph-tools}, spec: {template: {spec: {containers: [{command: [/bin/bash]}]}}}}`, false},
+		"Rook's manifests": {`{metadata: {name: rook-ceph-operator}}`, true},
+		"a name prefix": {
+			`{metadata: {name: x-rook-ceph-operator}, spec: {template: {metadata: {labels: {app: ` +
+				`rook-ceph-operator}}}}}`, true,
+		},
+		"other labels": {
+			`{metadata: {name: storage}, spec: {template: {spec: {containers: [{args: [ceph, operator]}]}}}}`, true,
+		},
+		"the whole command": {
+			`{metadata: {name: storage}, spec: {template: {spec: {containers: [{}, {command: [rook, ceph], args: ` +
+				`[operator]}]}}}}`, true,
+		},
+		"the toolbox": {
+			`{metadata: {name: rook-ceph-tools}, spec: {template: {spec: {containers: [{command: [/bin/bash]}]}}}}`,
+			false,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			d := &appsv1.Deployment{}

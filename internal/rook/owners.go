@@ -7,8 +7,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// WithoutCephClusters returns the other owners. If a CephCluster owned an export, the garbage collector would delete the export with it
-// and release the global IP, although Rook can restore a deleted CephCluster with its daemons.
+// WithoutCephClusters returns the other owners. If a CephCluster owned an export, the garbage collector would delete
+// the export with it and release the global IP, although Rook can restore a deleted CephCluster with its daemons.
 func WithoutCephClusters(owners []metav1.OwnerReference) []metav1.OwnerReference {
 	return slices.DeleteFunc(slices.Clone(owners), isCephCluster)
 }
@@ -22,8 +22,8 @@ func isOfRook(owner metav1.OwnerReference, kind string) bool {
 // rooksManager is the value of ManagedByLabel on Services that Rook creates.
 const rooksManager = "rook-ceph-operator"
 
-// IsRooks returns whether Rook created a Service or ServiceExport in its own multi-cluster mode: a CephCluster owns it, and no other
-// tool manages it (rook v1.19 pkg/operator/k8sutil/service.go).
+// IsRooks returns whether Rook created a Service or ServiceExport in its own multi-cluster mode: a CephCluster owns it,
+// and no other tool manages it (rook v1.19 pkg/operator/k8sutil/service.go).
 func IsRooks(manager string, owners []metav1.OwnerReference) bool {
 	return slices.ContainsFunc(owners, isCephCluster) && (manager == "" || manager == rooksManager)
 }

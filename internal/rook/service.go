@@ -31,30 +31,35 @@ func ClusterIPs(service *corev1.Service) []netip.Addr {
 	return addrs
 }
 
-// The ports of a mon, by the second and the first version of Ceph's protocol (rook v1.19 pkg/operator/ceph/cluster/mon/service.go).
+// The ports of a mon, by the second and the first version of Ceph's protocol (rook v1.19
+// pkg/operator/ceph/cluster/mon/service.go).
 const (
 	MonPortV2 = 3300
 	MonPortV1 = 6789
-	// monPortV1Old is the port of msgr1 of mons that Rook 0.9 created. Rook keeps it in their Services until it replaces them.
+	// monPortV1Old is the port of msgr1 of mons that Rook 0.9 created. Rook keeps it in their Services until it
+	// replaces them.
 	monPortV1Old = 6790
 )
 
-// MonPort returns the port under which Rook lists the mon of a Service: that of msgr1, or of msgr2 if the mon has no msgr1. It returns
-// zero if the ports or the selector are not Rook's, because such a Service would export something else than a mon.
+// MonPort returns the port under which Rook lists the mon of a Service: that of msgr1, or of msgr2 if the mon has no
+// msgr1. It returns zero if the ports or the selector are not Rook's, because such a Service would export something
+// else than a mon.
 func MonPort(service *corev1.Service) uint16 {
 	kind, id, ok := ParseName(service.Name)
 	if !ok || kind != Mon || service.Labels[AppLabel] != MonApp {
 		return 0
 	}
 	selected := map[string]string{
-		AppLabel: MonApp, DaemonIDLabel: id, string(Mon): id, ClusterLabel: service.Namespace, monClusterLabel: service.Namespace,
+		AppLabel: MonApp, DaemonIDLabel: id, string(Mon): id, ClusterLabel: service.Namespace,
+		monClusterLabel: service.Namespace,
 	}
 	if !maps.Equal(service.Spec.Selector, selected) {
 		return 0
 	}
 	port := uint16(0)
 	for _, p := range service.Spec.Ports {
-		isV1 := slices.Contains([]int32{MonPortV1, monPortV1Old}, p.Port) && (p.TargetPort.IntVal == p.Port || p.TargetPort.IntVal == MonPortV1)
+		isV1 := slices.Contains([]int32{MonPortV1, monPortV1Old}, p.Port) &&
+			(p.TargetPort.IntVal == p.Port || p.TargetPort.IntVal == MonPortV1)
 		isV2 := p.Port == MonPortV2 && p.TargetPort.IntVal == MonPortV2
 		switch {
 		case p.Protocol != corev1.ProtocolTCP:

@@ -2,7 +2,8 @@ package rook
 
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// Limits of what the caches keep. Other clients can write texts of any length, and every replica stores them. Longer ones are dropped.
+// Limits of what the caches keep. Other clients can write texts of any length, and every replica stores them. Longer
+// ones are dropped.
 const (
 	// MaxText and MaxEntries are more than Rook and rook-clusterset write.
 	MaxText    = 4 << 10

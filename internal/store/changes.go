@@ -25,8 +25,8 @@ type changes struct {
 	earlier sets.Set[string]
 }
 
-// OnChange calls the function for each namespace that has changed so far, and after each later change. The function must not block or
-// use the Store.
+// OnChange calls the function for each namespace that has changed so far, and after each later change. The function
+// must not block or use the Store.
 func (s *Store) OnChange(changed func(namespace string)) {
 	s.changes.mu.Lock()
 	defer s.changes.mu.Unlock()
@@ -51,11 +51,12 @@ func (s *Store) Notify(namespace string) {
 
 // Changes returns the source of a controller on the leader that reconciles a namespace after Notify.
 func (s *Store) Changes() source.TypedSource[string] {
-	return source.TypedFunc[string](func(ctx context.Context, queue workqueue.TypedRateLimitingInterface[string]) error {
-		s.Lead(ctx)
-		s.OnChange(func(namespace string) { queue.AddAfter(namespace, batchDelay) })
-		return nil
-	})
+	return source.TypedFunc[string](
+		func(ctx context.Context, queue workqueue.TypedRateLimitingInterface[string]) error {
+			s.Lead(ctx)
+			s.OnChange(func(namespace string) { queue.AddAfter(namespace, batchDelay) })
+			return nil
+		})
 }
 
 // Backoff returns the rate limiter for the failed reconciles of such a controller.

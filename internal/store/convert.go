@@ -39,7 +39,8 @@ func AddRecord(status *v1alpha1.CephClusterAddressesStatus, name string, r inven
 	status.Details[Key(name)] = detailsOf(r)
 }
 
-// RecordsOf returns the records in a status, by the names of the daemons' objects. It omits what no leader can have written.
+// RecordsOf returns the records in a status, by the names of the daemons' objects. It omits what no leader can have
+// written.
 func RecordsOf(status v1alpha1.CephClusterAddressesStatus) map[string]inventory.Record {
 	records := make(map[string]inventory.Record, len(status.Daemons)+len(status.Details))
 	for key, address := range status.Daemons {
@@ -102,14 +103,16 @@ func recordOf(globalIP netip.Addr, d v1alpha1.DaemonDetails) inventory.Record {
 // DeniedWrites returns denials as the status has them.
 func DeniedWrites(denials []inventory.Denial) (writes []v1alpha1.DeniedWrite) {
 	for _, d := range denials {
-		writes = append(writes, v1alpha1.DeniedWrite{Kind: d.Kind, Name: d.Name, Message: d.Message, Since: kube.Time(d.Since)})
+		writes = append(writes,
+			v1alpha1.DeniedWrite{Kind: d.Kind, Name: d.Name, Message: d.Message, Since: kube.Time(d.Since)})
 	}
 	return writes
 }
 
 func denialsOf(writes []v1alpha1.DeniedWrite) (denials []inventory.Denial) {
 	for _, w := range writes {
-		denials = append(denials, inventory.Denial{Kind: w.Kind, Name: w.Name, Message: w.Message, Since: w.Since.UTC()})
+		denials = append(denials,
+			inventory.Denial{Kind: w.Kind, Name: w.Name, Message: w.Message, Since: w.Since.UTC()})
 	}
 	return denials
 }

@@ -25,15 +25,35 @@ func TestRecordRoundTrip(t *testing.T) {
 		// detailed is true if more than the address is stored.
 		detailed bool
 	}{
-		"an OSD that advertises its global IP":       {"rook-ceph-osd-7", inventory.Record{GlobalIP: ip}, false},
-		"a mon that advertises its global IP":        {"rook-ceph-mon-a", inventory.Record{GlobalIP: ip, Advertised: ip}, false},
-		"a mon that keeps its ClusterIP":             {"rook-ceph-mon-a", inventory.Record{GlobalIP: ip, Advertised: clusterIP}, true},
-		"a new mon with a global IP":                 {"rook-ceph-mon-a", inventory.Record{GlobalIP: ip}, true},
-		"a mon whose sources report another address": {"rook-ceph-mon-a", inventory.Record{GlobalIP: other, Advertised: ip}, true},
-		"a refused address":                          {"rook-ceph-osd-7", inventory.Record{Refused: reason.OutsideGlobalCIDR, RefusedDetail: "243.0.0.1: a detail"}, true},
-		"an export without a daemon is an orphan":    {"rook-ceph-osd-7", inventory.Record{GlobalIP: ip, OrphanedSince: at}, true},
-		"a mon that Rook will replace":               {"rook-ceph-mon-a", inventory.Record{Advertised: ip, Migration: inventory.Migration{Since: at, Generation: 3, Newest: "c", Undone: 1}}, true},
-		"an OSD that will get its address":           {"rook-ceph-osd-7", inventory.Record{GlobalIP: ip, Asked: inventory.Asked{For: ip, At: at}}, true},
+		"an OSD that advertises its global IP": {"rook-ceph-osd-7", inventory.Record{GlobalIP: ip}, false},
+		"a mon that advertises its global IP": {
+			"rook-ceph-mon-a", inventory.Record{GlobalIP: ip, Advertised: ip}, false,
+		},
+		"a mon that keeps its ClusterIP": {
+			"rook-ceph-mon-a", inventory.Record{GlobalIP: ip, Advertised: clusterIP}, true,
+		},
+		"a new mon with a global IP": {"rook-ceph-mon-a", inventory.Record{GlobalIP: ip}, true},
+		"a mon whose sources report another address": {
+			"rook-ceph-mon-a", inventory.Record{GlobalIP: other, Advertised: ip}, true,
+		},
+		"a refused address": {
+			"rook-ceph-osd-7",
+			inventory.Record{Refused: reason.OutsideGlobalCIDR, RefusedDetail: "243.0.0.1: a detail"},
+			true,
+		},
+		"an export without a daemon is an orphan": {
+			"rook-ceph-osd-7", inventory.Record{GlobalIP: ip, OrphanedSince: at}, true,
+		},
+		"a mon that Rook will replace": {
+			"rook-ceph-mon-a",
+			inventory.Record{
+				Advertised: ip, Migration: inventory.Migration{Since: at, Generation: 3, Newest: "c", Undone: 1},
+			},
+			true,
+		},
+		"an OSD that will get its address": {
+			"rook-ceph-osd-7", inventory.Record{GlobalIP: ip, Asked: inventory.Asked{For: ip, At: at}}, true,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var status v1alpha1.CephClusterAddressesStatus
@@ -51,7 +71,8 @@ func TestRecordRoundTrip(t *testing.T) {
 // A DNS server can return thousands of addresses, and the message would list all.
 func TestLongMessageIsShortened(t *testing.T) {
 	var status v1alpha1.CephClusterAddressesStatus
-	AddRecord(&status, "rook-ceph-osd-7", inventory.Record{Refused: reason.SourcesDisagree, RefusedDetail: strings.Repeat("242.0.0.1, ", 4000)})
+	AddRecord(&status, "rook-ceph-osd-7",
+		inventory.Record{Refused: reason.SourcesDisagree, RefusedDetail: strings.Repeat("242.0.0.1, ", 4000)})
 	read := RecordsOf(status)["rook-ceph-osd-7"]
 	require.Equal(t, reason.SourcesDisagree, read.Refused)
 	require.Contains(t, read.RefusedDetail, "242.0.0.1, 242.0.0.1")
@@ -61,7 +82,9 @@ func TestLongMessageIsShortened(t *testing.T) {
 func TestInvalidEntriesOfAStatusAreIgnored(t *testing.T) {
 	status := v1alpha1.CephClusterAddressesStatus{
 		Daemons: map[string]string{"osd-1": "nowhere", "rgw-a": "242.0.0.1", "osd-2": "242.0.0.2"},
-		Details: map[string]v1alpha1.DaemonDetails{"osd-3": {New: true, Refused: "no_such_code", RefusedDetail: "x"}, "x": {New: true}},
+		Details: map[string]v1alpha1.DaemonDetails{
+			"osd-3": {New: true, Refused: "no_such_code", RefusedDetail: "x"}, "x": {New: true},
+		},
 	}
 	require.Equal(t, map[string]inventory.Record{
 		"rook-ceph-osd-2": {GlobalIP: netip.MustParseAddr("242.0.0.2")},

@@ -13,8 +13,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 )
 
-// Denial returns the denied write of a task of the leader, or nil. A task is any name for work that is repeated until it succeeds. A new
-// leader begins without denials, and finds them again when it repeats the writes.
+// Denial returns the denied write of a task of the leader, or nil. A task is any name for work that is repeated until
+// it succeeds. A new leader begins without denials, and finds them again when it repeats the writes.
 func (s *Store) Denial(namespace, task string) *inventory.Denial {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -70,12 +70,15 @@ func (s *Store) Denials(ctx context.Context, namespace string, uid types.UID) ([
 		return 0
 	}
 	slices.SortFunc(all, func(a, b inventory.Denial) int {
-		return cmp.Or(cmp.Compare(rank(a), rank(b)), strings.Compare(a.Name, b.Name), strings.Compare(a.Kind, b.Kind), a.Since.Compare(b.Since))
+		return cmp.Or(cmp.Compare(rank(a), rank(b)), strings.Compare(a.Name, b.Name), strings.Compare(a.Kind, b.Kind),
+			a.Since.Compare(b.Since))
 	})
 	return all, err
 }
 
-func (s *Store) unsortedDenials(ctx context.Context, namespace string, uid types.UID) (all []inventory.Denial, err error) {
+func (s *Store) unsortedDenials(
+	ctx context.Context, namespace string, uid types.UID,
+) (all []inventory.Denial, err error) {
 	if s.isLeader() {
 		s.mu.RLock()
 		defer s.mu.RUnlock()

@@ -67,8 +67,8 @@ func convert(from, to any) error {
 	return utiljson.Unmarshal(text, to)
 }
 
-// isRestored returns whether the status was written for an earlier object, or by another client. A restore into the existing object keeps
-// its UID. The status has no UID until the leader writes it.
+// isRestored returns whether the status was written for an earlier object, or by another client. A restore into the
+// existing object keeps its UID. The status has no UID until the leader writes it.
 func isRestored(object *unstructured.Unstructured) bool {
 	uid, _, _ := unstructured.NestedString(object.Object, "status", "objectUID")
 	if uid != "" && uid != string(object.GetUID()) {
@@ -100,7 +100,8 @@ func (s *Store) Objects(ctx context.Context, namespace string) ([]Object, error)
 	return decodeAll(found), err
 }
 
-// LatestObjects returns the CephClusterAddresses of a namespace from the API server, or none if the CRD is not installed.
+// LatestObjects returns the CephClusterAddresses of a namespace from the API server, or none if the CRD is not
+// installed.
 func (s *Store) LatestObjects(ctx context.Context, namespace string, opts ...client.ListOption) ([]Object, error) {
 	list := &unstructured.UnstructuredList{}
 	list.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.AddressesKind.Kind + "List"))
@@ -111,8 +112,8 @@ func (s *Store) LatestObjects(ctx context.Context, namespace string, opts ...cli
 	return decodeAll(list.Items), nil
 }
 
-// NewObject returns the CephClusterAddresses of a CephCluster. It has no owner, because Rook's recovery guide deletes the CephCluster and
-// creates it again.
+// NewObject returns the CephClusterAddresses of a CephCluster. It has no owner, because Rook's recovery guide deletes
+// the CephCluster and creates it again.
 func NewObject(cluster inventory.Cluster) *unstructured.Unstructured {
 	object := kube.Named(v1alpha1.AddressesKind, cluster.Namespace, cluster.Name)
 	object.SetLabels(v1alpha1.ManagedLabels())
@@ -132,14 +133,18 @@ func (s *Store) Create(ctx context.Context, cluster inventory.Cluster) (Object, 
 func SetStatus(object *unstructured.Unstructured, status v1alpha1.CephClusterAddressesStatus) error {
 	var content map[string]any
 	if err := convert(status, &content); err != nil {
-		return fmt.Errorf("convert the status of CephClusterAddresses %s/%s: %w", object.GetNamespace(), object.GetName(), err)
+		return fmt.Errorf("convert the status of CephClusterAddresses %s/%s: %w",
+			object.GetNamespace(), object.GetName(), err)
 	}
 	object.Object["status"] = content
 	return nil
 }
 
-// WriteStatus replaces the status, and returns whether it differed. It returns a conflict if the object has changed since it was read.
-func (s *Store) WriteStatus(ctx context.Context, o Object, status v1alpha1.CephClusterAddressesStatus) (written bool, err error) {
+// WriteStatus replaces the status, and returns whether it differed. It returns a conflict if the object has changed
+// since it was read.
+func (s *Store) WriteStatus(
+	ctx context.Context, o Object, status v1alpha1.CephClusterAddressesStatus,
+) (written bool, err error) {
 	if equality.Semantic.DeepEqual(o.Status, status) {
 		return false, nil
 	}

@@ -33,7 +33,8 @@ type objectVersion struct {
 	resourceVersion string
 }
 
-// SetRecord sets the record of a daemon except for its migration. An empty record removes everything. Only the leader may call it.
+// SetRecord sets the record of a daemon except for its migration. An empty record removes everything. Only the leader
+// may call it.
 func (s *Store) SetRecord(ctx context.Context, daemon rook.Daemon, record inventory.Record) error {
 	return s.changeRecord(ctx, daemon, func(r *inventory.Record) {
 		if record != (inventory.Record{}) {
@@ -45,7 +46,9 @@ func (s *Store) SetRecord(ctx context.Context, daemon rook.Daemon, record invent
 }
 
 // SetMigration sets the progress of the migration of a daemon. Only the leader may call it.
-func (s *Store) SetMigration(ctx context.Context, daemon rook.Daemon, migration inventory.Migration, asked inventory.Asked) error {
+func (s *Store) SetMigration(
+	ctx context.Context, daemon rook.Daemon, migration inventory.Migration, asked inventory.Asked,
+) error {
 	return s.changeRecord(ctx, daemon, func(r *inventory.Record) {
 		r.Migration = migration
 		r.Asked = asked
@@ -72,8 +75,8 @@ func (s *Store) changeRecord(ctx context.Context, daemon rook.Daemon, change fun
 	return nil
 }
 
-// loadRecords reads the records of a namespace from the API server, once for each leader: those of the last leader may not be in the
-// cache yet.
+// loadRecords reads the records of a namespace from the API server, once for each leader: those of the last leader may
+// not be in the cache yet.
 func (s *Store) loadRecords(ctx context.Context, namespace string) error {
 	cached, err := kube.Get(ctx, s.cached.Objects, "", namespace, "Namespace", &corev1.Namespace{})
 	if err != nil {
@@ -109,9 +112,11 @@ func (s *Store) loadRecords(ctx context.Context, namespace string) error {
 	return nil
 }
 
-// recordsIn returns the records in the objects. It omits a status that was written for another namespace of this name, which a backup can
-// restore.
-func (s *Store) recordsIn(ctx context.Context, namespace string, objects []Object) (map[string]inventory.Record, error) {
+// recordsIn returns the records in the objects. It omits a status that was written for another namespace of this name,
+// which a backup can restore.
+func (s *Store) recordsIn(
+	ctx context.Context, namespace string, objects []Object,
+) (map[string]inventory.Record, error) {
 	all := map[string]inventory.Record{}
 	if len(objects) == 0 {
 		return all, nil
@@ -128,8 +133,8 @@ func (s *Store) recordsIn(ctx context.Context, namespace string, objects []Objec
 	return all, nil
 }
 
-// WithRecords calls read with the records of a namespace, by the names of the daemons' objects. read must not change or keep the map, and
-// must not use the Store.
+// WithRecords calls read with the records of a namespace, by the names of the daemons' objects. read must not change or
+// keep the map, and must not use the Store.
 func (s *Store) WithRecords(ctx context.Context, namespace string, read func(map[string]inventory.Record)) error {
 	if s.isLeader() && s.loadRecords(ctx, namespace) == nil {
 		s.mu.RLock()

@@ -17,9 +17,9 @@ import (
 // AdmissionManager is the field manager of what admission writes into the status.
 const AdmissionManager = v1alpha1.Manager + "-admission"
 
-// RookMemory returns the outdated mon addresses in the memory of Rook's operator. It reads only the object of the named CephCluster,
-// because that of a deleted one can remain. It reads from the API server, because Rook writes its mon list milliseconds before the objects
-// that depend on it. If the API server does not answer, it returns the last result.
+// RookMemory returns the outdated mon addresses in the memory of Rook's operator. It reads only the object of the named
+// CephCluster, because that of a deleted one can remain. It reads from the API server, because Rook writes its mon list
+// milliseconds before the objects that depend on it. If the API server does not answer, it returns the last result.
 func (s *Store) RookMemory(ctx context.Context, namespace, cluster string) (monlist.RookMemory, error) {
 	latest, err := s.latestRookMemory(ctx, namespace, cluster)
 	s.mu.Lock()
@@ -71,7 +71,8 @@ func (s *Store) WriteRookMemory(ctx context.Context, cluster inventory.Cluster, 
 		}
 	}
 	if err != nil {
-		return fmt.Errorf("store the mon addresses in Rook's memory in CephClusterAddresses %s/%s: %w", cluster.Namespace, cluster.Name, err)
+		return fmt.Errorf("store the mon addresses in Rook's memory in CephClusterAddresses %s/%s: %w",
+			cluster.Namespace, cluster.Name, err)
 	}
 	return nil
 }

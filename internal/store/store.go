@@ -1,5 +1,5 @@
-// Package store keeps the state of rook-clusterset in the status of CephClusterAddresses. The leader has a newer copy of that state in
-// memory. All other replicas, and the commands, read the stored one.
+// Package store keeps the state of rook-clusterset in the status of CephClusterAddresses. The leader has a newer copy
+// of that state in memory. All other replicas, and the commands, read the stored one.
 package store
 
 import (
@@ -24,8 +24,8 @@ type Options struct {
 	// Writer can be nil for a Store that is only read.
 	Writer    kube.Writer
 	Installed kube.Installed
-	// WriteInterval is the minimum time between two writes of the leader in one namespace. The API server sends the whole object to every
-	// watcher after each write.
+	// WriteInterval is the minimum time between two writes of the leader in one namespace. The API server sends the
+	// whole object to every watcher after each write.
 	WriteInterval time.Duration
 }
 
@@ -64,8 +64,8 @@ func New(o Options) *Store {
 	}
 }
 
-// Kind returns how the caches watch CephClusterAddresses. They hold unstructured objects, because one status that cannot be decoded
-// would stop a typed informer for all namespaces, and the leader could not overwrite it.
+// Kind returns how the caches watch CephClusterAddresses. They hold unstructured objects, because one status that
+// cannot be decoded would stop a typed informer for all namespaces, and the leader could not overwrite it.
 func Kind() kube.Kind {
 	return kube.Kind{
 		GroupKind: v1alpha1.AddressesKind.GroupKind(),
@@ -84,7 +84,8 @@ func (s *Store) IsInstalled() bool {
 	return installed
 }
 
-// Lead makes the Store use its own copy of the state until the context ends. Call it first in everything that only the leader runs.
+// Lead makes the Store use its own copy of the state until the context ends. Call it first in everything that only the
+// leader runs.
 func (s *Store) Lead(ctx context.Context) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -102,7 +103,8 @@ func (s *Store) isLeader() bool {
 	}
 }
 
-// WaitForWrite returns when the leader may write the status in the namespace again, or with an error when the context ends first.
+// WaitForWrite returns when the leader may write the status in the namespace again, or with an error when the context
+// ends first.
 func (s *Store) WaitForWrite(ctx context.Context, namespace string) error {
 	return s.writes.Wait(ctx, namespace)
 }

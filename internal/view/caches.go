@@ -41,13 +41,16 @@ func Kinds(ofProvider []kube.Kind) []kube.Kind {
 	return slices.Concat([]kube.Kind{cephCluster}, ofProvider, []kube.Kind{store.Kind()})
 }
 
-// CacheOptions limits the caches to the fields and objects that are read, so that memory only grows with the number of daemons in the
-// scope. Reading a kind without an informer is an error, because it would start a watch of all objects. wanted is the result of Kinds.
+// CacheOptions limits the caches to the fields and objects that are read, so that memory only grows with the number of
+// daemons in the scope. Reading a kind without an informer is an error, because it would start a watch of all objects.
+// wanted is the result of Kinds.
 func CacheOptions(wanted []kube.Kind, scope *kube.Scope, webhookConfiguration string) cache.Options {
 	return cache.Options{
 		ReaderFailOnMissingInformer: true,
-		NewInformer:                 scope.NewInformer(func(empty runtime.Object) kube.Policy { return policyOf(wanted, empty) }),
-		DefaultTransform:            keep(wanted),
+		NewInformer: scope.NewInformer(func(empty runtime.Object) kube.Policy {
+			return policyOf(wanted, empty)
+		}),
+		DefaultTransform: keep(wanted),
 		ByObject: map[client.Object]cache.ByObject{
 			&appsv1.Deployment{}: {Label: ofDaemons, Transform: trim(inventory.TrimDeployment)},
 			&corev1.Service{}:    {Label: ofDaemons, Transform: trim(inventory.TrimService)},
@@ -80,13 +83,15 @@ func policyOf(wanted []kube.Kind, empty runtime.Object) kube.Policy {
 	return kube.Policy{}
 }
 
-// IsInScope returns whether the caches hold the objects of a namespace. Both labels are set by admins of the Kubernetes cluster.
+// IsInScope returns whether the caches hold the objects of a namespace. Both labels are set by admins of the Kubernetes
+// cluster.
 func IsInScope(namespace metav1.Object) bool {
 	labels := namespace.GetLabels()
 	return labels[v1alpha1.EnabledLabel] == "true" || labels[v1alpha1.CleanupLabel] == "true"
 }
 
-// trimLive trims an object from the API server like the caches do. Requests that admission holds keep such objects in memory.
+// trimLive trims an object from the API server like the caches do. Requests that admission holds keep such objects in
+// memory.
 func trimLive(object runtime.Object) runtime.Object {
 	switch o := object.(type) {
 	case *appsv1.Deployment:
@@ -123,7 +128,9 @@ func trim[T any](what func(T) T) toolscache.TransformFunc {
 // keep returns the transform for kinds whose CRDs can be missing.
 func keep(wanted []kube.Kind) toolscache.TransformFunc {
 	return trim(func(object *unstructured.Unstructured) *unstructured.Unstructured {
-		i := slices.IndexFunc(wanted, func(k kube.Kind) bool { return k.GroupKind == object.GroupVersionKind().GroupKind() })
+		i := slices.IndexFunc(wanted, func(k kube.Kind) bool {
+			return k.GroupKind == object.GroupVersionKind().GroupKind()
+		})
 		switch {
 		case i < 0:
 			return object
@@ -145,12 +152,15 @@ func trimDefinition(crd *apiextensionsv1.CustomResourceDefinition) *apiextension
 			apiextensionsv1.CustomResourceDefinitionVersion{Name: v.Name, Served: v.Served})
 	}
 	if apihelpers.IsCRDConditionTrue(crd, apiextensionsv1.Established) {
-		trimmed.Status.Conditions = []apiextensionsv1.CustomResourceDefinitionCondition{{Type: apiextensionsv1.Established, Status: apiextensionsv1.ConditionTrue}}
+		trimmed.Status.Conditions = []apiextensionsv1.CustomResourceDefinitionCondition{
+			{Type: apiextensionsv1.Established, Status: apiextensionsv1.ConditionTrue},
+		}
 	}
 	return trimmed
 }
 
-// keepCluster keeps the fields of a CephCluster that rook.ReadCluster, rook.ReadHealth and rook.ReadFailover read, and its age.
+// keepCluster keeps the fields of a CephCluster that rook.ReadCluster, rook.ReadHealth and rook.ReadFailover read, and
+// its age.
 func keepCluster(cluster *unstructured.Unstructured) *unstructured.Unstructured {
 	kept := kube.KeepFields(slices.Concat(inventory.ClusterFields, rook.HealthFields)...)(cluster)
 	kept.SetCreationTimestamp(cluster.GetCreationTimestamp())
@@ -161,7 +171,8 @@ func keepCluster(cluster *unstructured.Unstructured) *unstructured.Unstructured 
 	return kept
 }
 
-// stubCluster keeps what is needed to end a pause, and to create events about a CephCluster in a namespace that is not enabled.
+// stubCluster keeps what is needed to end a pause, and to create events about a CephCluster in a namespace that is not
+// enabled.
 func stubCluster(cluster *unstructured.Unstructured) *unstructured.Unstructured {
 	stub := kube.KeepIdentity(cluster)
 	stub.SetCreationTimestamp(cluster.GetCreationTimestamp())

@@ -52,9 +52,16 @@ var ofOthers = map[string]string{
 	"CephCluster": `
 apiVersion: ceph.rook.io/v1
 kind: CephCluster
-metadata: {name: c, namespace: ns, uid: u, resourceVersion: "1", creationTimestamp: "2026-01-01T00:00:00Z", labels: {a: b, ceph.rook.io/do-not-reconcile: "true"}, annotations: {a: b}}
-spec: {dataDirHostPath: /var/lib/rook, mon: {count: 3, allowMultiplePerNode: false}, healthCheck: {daemonHealth: {mon: {timeout: 20m}, osd: {interval: 60s}}}, network: {provider: host, ipFamily: IPv4, connections: {requireMsgr2: true}}, external: {enable: false}, cephConfig: {global: {cluster_network: n, debug_ms: "1"}, mds: {cluster_network: n}}, annotations: {osd: {k8s.v1.cni.cncf.io/networks: n, a: b}}}
-status: {phase: Ready, version: {version: 18.2.7-0, image: i}, ceph: {health: HEALTH_WARN, lastChecked: "2026-01-01T00:00:00Z", details: {MON_DOWN: {severity: HEALTH_WARN}}, versions: {mon: {v: 3}, osd: {v: 3}}, capacity: {bytesTotal: 1}}}`,
+metadata: {name: c, namespace: ns, uid: u, resourceVersion: "1", creationTimestamp: "2026-01-01T00:00:00Z",
+  labels: {a: b, ceph.rook.io/do-not-reconcile: "true"}, annotations: {a: b}}
+spec: {dataDirHostPath: /var/lib/rook, mon: {count: 3, allowMultiplePerNode: false},
+  healthCheck: {daemonHealth: {mon: {timeout: 20m}, osd: {interval: 60s}}},
+  network: {provider: host, ipFamily: IPv4, connections: {requireMsgr2: true}}, external: {enable: false},
+  cephConfig: {global: {cluster_network: n, debug_ms: "1"}, mds: {cluster_network: n}},
+  annotations: {osd: {k8s.v1.cni.cncf.io/networks: n, a: b}}}
+status: {phase: Ready, version: {version: 18.2.7-0, image: i}, ceph: {health: HEALTH_WARN,
+  lastChecked: "2026-01-01T00:00:00Z", details: {MON_DOWN: {severity: HEALTH_WARN}},
+  versions: {mon: {v: 3}, osd: {v: 3}}, capacity: {bytesTotal: 1}}}`,
 	"ServiceExport": `
 apiVersion: multicluster.x-k8s.io/v1alpha1
 kind: ServiceExport
@@ -70,7 +77,8 @@ metadata:
   ownerReferences: [{apiVersion: ceph.rook.io/v1, kind: CephCluster, name: c, uid: u}]
 status:
   conditions:
-  - {type: Valid, status: "False", reason: NoService, message: m, lastTransitionTime: "2026-01-01T00:00:00Z", observedGeneration: 1}
+  - {type: Valid, status: "False", reason: NoService, message: m, lastTransitionTime: "2026-01-01T00:00:00Z",
+      observedGeneration: 1}
   - {type: Other, status: "False", reason: Pending, message: m, lastTransitionTime: "2026-01-01T00:00:00Z"}
   - {type: Ready, status: "False", reason: Pending, message: m, lastTransitionTime: "2026-01-01T00:00:00Z"}
   - {type: Conflict, status: "True", reason: PortConflict, message: m, lastTransitionTime: "2026-01-01T00:00:00Z"}`,
@@ -82,7 +90,8 @@ status: {namespaceUID: u, total: 1, daemons: {osd-7: 242.0.0.9}}`,
 	"ServiceImport": `
 apiVersion: multicluster.x-k8s.io/v1alpha1
 kind: ServiceImport
-metadata: {name: i, namespace: ns, uid: u, resourceVersion: "1", labels: {multicluster.kubernetes.io/service-name: s}, annotations: {a: b}}
+metadata: {name: i, namespace: ns, uid: u, resourceVersion: "1", labels: {multicluster.kubernetes.io/service-name: s},
+  annotations: {a: b}}
 spec: {ips: [242.0.0.1], ports: [{port: 6789}], type: ClusterSetIP}
 status: {clusters: [{cluster: c}], conditions: [{type: Ready}]}`,
 	"GlobalIngressIP": `
@@ -110,29 +119,37 @@ spec: {value: c}`,
 }
 
 func TestCachesKeepOnlyTheFieldsOfCustomResourcesThatAreRead(t *testing.T) {
-	identity := []string{"apiVersion", "kind", "metadata.name", "metadata.namespace", "metadata.resourceVersion", "metadata.uid"}
+	identity := []string{
+		"apiVersion", "kind", "metadata.name", "metadata.namespace", "metadata.resourceVersion", "metadata.uid",
+	}
 	wanted := Kinds(mcs.Kinds(mcs.DefaultSubmarinerNamespace))
 	transform := CacheOptions(wanted, nil, "rook-clusterset").DefaultTransform
 	seen := map[string]bool{}
 	for kind, more := range map[string][]string{
 		"CephCluster": {
 			"metadata.creationTimestamp", "metadata.labels.ceph.rook.io/do-not-reconcile",
-			"spec.annotations.osd.k8s.v1.cni.cncf.io/networks", "spec.cephConfig.global.cluster_network", "spec.external.enable",
+			"spec.annotations.osd.k8s.v1.cni.cncf.io/networks", "spec.cephConfig.global.cluster_network",
+			"spec.external.enable",
 			"spec.healthCheck.daemonHealth.mon.timeout", "spec.mon.count",
-			"spec.network.ipFamily", "spec.network.provider", "status.ceph.details.MON_DOWN.severity", "status.ceph.health",
+			"spec.network.ipFamily", "spec.network.provider", "status.ceph.details.MON_DOWN.severity",
+			"status.ceph.health",
 			"status.ceph.lastChecked", "status.ceph.versions.mon.v", "status.phase", "status.version.version",
 		},
 		"ServiceExport": {
-			"metadata.creationTimestamp", "metadata.labels.app.kubernetes.io/managed-by", "metadata.ownerReferences[].apiVersion",
+			"metadata.creationTimestamp", "metadata.labels.app.kubernetes.io/managed-by",
+			"metadata.ownerReferences[].apiVersion",
 			"metadata.ownerReferences[].kind", "metadata.ownerReferences[].name", "metadata.ownerReferences[].uid",
-			"status.conditions[].message", "status.conditions[].reason", "status.conditions[].status", "status.conditions[].type",
+			"status.conditions[].message", "status.conditions[].reason", "status.conditions[].status",
+			"status.conditions[].type",
 		},
 		"CephClusterAddresses": {"status.daemons.osd-7", "status.namespaceUID", "status.total"},
 		"ServiceImport":        {"spec.ips[]", "status.clusters[].cluster"},
-		"GlobalIngressIP":      {"spec.serviceRef.name", "status.allocatedIP", "status.conditions[].status", "status.conditions[].type"},
-		"Submariner":           {"spec.clusterID", "spec.globalCIDR", "status.clusterID", "status.globalCIDR"},
-		"Cluster":              {"spec.cluster_id", "spec.global_cidr[]"},
-		"ClusterProperty":      {"spec.value"},
+		"GlobalIngressIP": {
+			"spec.serviceRef.name", "status.allocatedIP", "status.conditions[].status", "status.conditions[].type",
+		},
+		"Submariner":      {"spec.clusterID", "spec.globalCIDR", "status.clusterID", "status.globalCIDR"},
+		"Cluster":         {"spec.cluster_id", "spec.global_cidr[]"},
+		"ClusterProperty": {"spec.value"},
 	} {
 		full := &unstructured.Unstructured{}
 		require.NoError(t, yaml.Unmarshal([]byte(ofOthers[kind]), &full.Object))
@@ -152,19 +169,30 @@ func TestCachesKeepOnlyTheFieldsOfCustomResourcesThatAreRead(t *testing.T) {
 }
 
 func TestCachesKeepOnlyTheFieldsOfBuiltInKindsThatAreRead(t *testing.T) {
-	crd := &apiextensionsv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: "n", Annotations: map[string]string{"big": "yes"}}}
+	crd := &apiextensionsv1.CustomResourceDefinition{
+		ObjectMeta: metav1.ObjectMeta{Name: "n", Annotations: map[string]string{"big": "yes"}},
+	}
 	crd.Spec.Versions = []apiextensionsv1.CustomResourceDefinitionVersion{
-		{Name: "v1", Served: true, Schema: &apiextensionsv1.CustomResourceValidation{OpenAPIV3Schema: &apiextensionsv1.JSONSchemaProps{Type: "object"}}},
+		{
+			Name: "v1", Served: true,
+			Schema: &apiextensionsv1.CustomResourceValidation{
+				OpenAPIV3Schema: &apiextensionsv1.JSONSchemaProps{Type: "object"},
+			},
+		},
 	}
 	crd.Status.Conditions = []apiextensionsv1.CustomResourceDefinitionCondition{
-		{Type: apiextensionsv1.Established, Status: apiextensionsv1.ConditionTrue, Message: "long"}, {Type: apiextensionsv1.NamesAccepted},
+		{Type: apiextensionsv1.Established, Status: apiextensionsv1.ConditionTrue, Message: "long"},
+		{Type: apiextensionsv1.NamesAccepted},
 	}
 	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{
-		Name: "n", Annotations: map[string]string{"big": "yes"}, Labels: map[string]string{"team": "storage", v1alpha1.EnabledLabel: "true"},
+		Name: "n", Annotations: map[string]string{"big": "yes"},
+		Labels: map[string]string{"team": "storage", v1alpha1.EnabledLabel: "true"},
 	}}
 	require.Equal(t, []string{"metadata.labels.enabled", "metadata.name"}, fieldsOf(t, trimNamespace(namespace)))
 	namespace.Annotations[v1alpha1.MigrateKey], namespace.Labels[v1alpha1.CleanupLabel] = "pause", "true"
-	require.Equal(t, []string{"metadata.labels.cleanup", "metadata.labels.enabled", "metadata.labels.migrate", "metadata.name"}, fieldsOf(t, trimNamespace(namespace)))
+	require.Equal(t,
+		[]string{"metadata.labels.cleanup", "metadata.labels.enabled", "metadata.labels.migrate", "metadata.name"},
+		fieldsOf(t, trimNamespace(namespace)))
 	namespace.Labels[v1alpha1.CephFSLabel], namespace.Labels[v1alpha1.MgrLabel] = "true", "true"
 	require.Equal(t, []rook.Type{rook.MDS, rook.Mgr}, readNamespaceSettings(trimNamespace(namespace)).Types)
 	kept := trimDefinition(crd)

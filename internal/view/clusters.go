@@ -17,8 +17,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// Cluster returns the CephCluster that Rook manages in the namespace, or nil. Outside of the scope of the caches, it has only its identity
-// and the pause.
+// Cluster returns the CephCluster that Rook manages in the namespace, or nil. Outside of the scope of the caches, it
+// has only its identity and the pause.
 func (v *View) Cluster(ctx context.Context, namespace string) (*inventory.Cluster, error) {
 	found, err := v.oldestCluster(ctx, v.kinds, namespace)
 	if err != nil {
@@ -43,7 +43,8 @@ func (v *View) Cluster(ctx context.Context, namespace string) (*inventory.Cluste
 	return &cluster, v.addSettings(ctx, &cluster, services, mons)
 }
 
-// LatestCluster returns the CephCluster from the API server, without the version of Rook and without the settings in other objects.
+// LatestCluster returns the CephCluster from the API server, without the version of Rook and without the settings in
+// other objects.
 func (v *View) LatestCluster(ctx context.Context, namespace string) (*inventory.Cluster, error) {
 	found, err := v.oldestCluster(ctx, kube.Reader{Objects: v.from.Live, Installed: v.kinds.Installed}, namespace)
 	if err != nil {
@@ -56,7 +57,9 @@ func (v *View) LatestCluster(ctx context.Context, namespace string) (*inventory.
 }
 
 // oldestCluster returns the oldest CephCluster, because Rook rejects a second one in a namespace.
-func (*View) oldestCluster(ctx context.Context, reader kube.Reader, namespace string) (*unstructured.Unstructured, error) {
+func (*View) oldestCluster(
+	ctx context.Context, reader kube.Reader, namespace string,
+) (*unstructured.Unstructured, error) {
 	found, err := reader.List(ctx, kube.CephCluster, client.InNamespace(namespace))
 	if err != nil {
 		return nil, fmt.Errorf("look for the CephCluster of %s: %w", namespace, err)
@@ -71,8 +74,8 @@ func (*View) oldestCluster(ctx context.Context, reader kube.Reader, namespace st
 	return &oldest, nil
 }
 
-// readCluster reads a CephCluster, and adds the settings of rook-clusterset and the version of Rook, which is a label of the
-// Deployments.
+// readCluster reads a CephCluster, and adds the settings of rook-clusterset and the version of Rook, which is a label
+// of the Deployments.
 func (v *View) readCluster(u *unstructured.Unstructured, deployments []appsv1.Deployment) inventory.Cluster {
 	cluster := inventory.ReadCluster(u)
 	cluster.IPv6GlobalIPs = v.Resolver.AllowsIPv6()
@@ -84,7 +87,8 @@ func (v *View) readCluster(u *unstructured.Unstructured, deployments []appsv1.De
 			continue
 		}
 		cluster.RookVersion = version
-		// During an upgrade of Rook, some Deployments still have the old version. One with a supported version is enough.
+		// During an upgrade of Rook, some Deployments still have the old version. One with a supported version is
+		// enough.
 		if !cluster.RookTooOld() {
 			break
 		}

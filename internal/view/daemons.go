@@ -29,7 +29,9 @@ type Objects struct {
 }
 
 func (o Objects) state(daemon rook.Daemon) inventory.Daemon {
-	f := inventory.Daemon{Daemon: rook.Daemon{Type: daemon.Type, ID: daemon.ID, Namespace: daemon.Namespace}, Export: o.Export.Export}
+	f := inventory.Daemon{
+		Daemon: rook.Daemon{Type: daemon.Type, ID: daemon.ID, Namespace: daemon.Namespace}, Export: o.Export.Export,
+	}
 	if s := o.Service; s != nil {
 		f.ClusterIPs = rook.ClusterIPs(s)
 		f.Port = rook.MonPort(s)
@@ -149,8 +151,11 @@ func (v *View) daemons(ctx context.Context, selected resolver.Selection) (map[st
 	return combine(selected.Namespace, exports, services, deployments), nil
 }
 
-func combine(namespace string, exports map[string]inventory.Export, services []corev1.Service, deployments []appsv1.Deployment) map[string]inventory.Daemon {
-	names, serviceOf, deploymentOf := sets.KeySet(exports), map[string]*corev1.Service{}, map[string]*appsv1.Deployment{}
+func combine(
+	namespace string, exports map[string]inventory.Export, services []corev1.Service, deployments []appsv1.Deployment,
+) map[string]inventory.Daemon {
+	names, serviceOf, deploymentOf := sets.KeySet(exports), map[string]*corev1.Service{},
+		map[string]*appsv1.Deployment{}
 	for i := range services {
 		names.Insert(services[i].Name)
 		serviceOf[services[i].Name] = &services[i]
@@ -164,7 +169,10 @@ func combine(namespace string, exports map[string]inventory.Export, services []c
 	daemons := make(map[string]inventory.Daemon, len(names))
 	for name := range names {
 		if kind, id, ok := rook.ParseName(name); ok {
-			objects := Objects{Service: serviceOf[name], Deployment: deploymentOf[name], Export: resolver.Export{Export: exports[name]}}
+			objects := Objects{
+				Service: serviceOf[name], Deployment: deploymentOf[name],
+				Export: resolver.Export{Export: exports[name]},
+			}
 			daemons[name] = objects.state(rook.Daemon{Type: kind, ID: id, Namespace: namespace})
 		}
 	}

@@ -20,10 +20,12 @@ func (v *View) MonEndpoints(ctx context.Context, namespace string) (*corev1.Conf
 	return kube.Get(ctx, v.from.Cached, namespace, rook.MonEndpointsName, "ConfigMap", &corev1.ConfigMap{})
 }
 
-// LatestMonEndpoints returns the ConfigMap from the API server, because Rook writes it milliseconds before objects that depend on it.
-// If the API server does not answer, it returns the cached one and latest is false. That is good enough for a correction, but not for
-// the creation of a mon.
-func (v *View) LatestMonEndpoints(ctx context.Context, namespace string) (endpoints *corev1.ConfigMap, latest bool, err error) {
+// LatestMonEndpoints returns the ConfigMap from the API server, because Rook writes it milliseconds before objects that
+// depend on it. If the API server does not answer, it returns the cached one and latest is false. That is good enough
+// for a correction, but not for the creation of a mon.
+func (v *View) LatestMonEndpoints(
+	ctx context.Context, namespace string,
+) (endpoints *corev1.ConfigMap, latest bool, err error) {
 	// +guard=latest-mon-endpoints
 	live, cancel := context.WithTimeout(ctx, latestTimeout)
 	defer cancel()

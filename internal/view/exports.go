@@ -11,8 +11,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// Export returns the export with that name. For a new mon, and for a new daemon without a record, it has the global IP that the
-// sources report now.
+// Export returns the export with that name. For a new mon, and for a new daemon without a record, it has the global IP
+// that the sources report now.
 func (v *View) Export(ctx context.Context, namespace, name string) (inventory.Export, error) {
 	kind, id, _ := rook.ParseName(name)
 	daemon := rook.Daemon{Type: kind, ID: id, Namespace: namespace}
@@ -71,7 +71,8 @@ func (v *View) ManagedExports(ctx context.Context, namespace string) (names []st
 	return names, err
 }
 
-// DisabledExports returns the number of managed exports in each namespace that is not enabled. It omits namespaces without any.
+// DisabledExports returns the number of managed exports in each namespace that is not enabled. It omits namespaces
+// without any.
 func (v *View) DisabledExports(ctx context.Context) (map[string]int, error) {
 	enabled, err := v.EnabledNamespaces(ctx)
 	if err != nil {

@@ -99,7 +99,9 @@ func manyOwners() []metav1.OwnerReference {
 }
 
 func TestHugeFieldsOfBuiltInKindsAreDropped(t *testing.T) {
-	meta := metav1.ObjectMeta{Namespace: "ns", Name: "rook-ceph-osd-7", OwnerReferences: manyOwners(), Annotations: map[string]string{}}
+	meta := metav1.ObjectMeta{
+		Namespace: "ns", Name: "rook-ceph-osd-7", OwnerReferences: manyOwners(), Annotations: map[string]string{},
+	}
 	for _, key := range []string{v1alpha1.AskedAnnotation, v1alpha1.MigrateKey} {
 		meta.Annotations[key] = strings.Repeat("x", 64<<10)
 	}
@@ -111,14 +113,27 @@ func TestHugeFieldsOfBuiltInKindsAreDropped(t *testing.T) {
 		service.Spec.Selector[fmt.Sprint(i)] = strings.Repeat("x", 63)
 	}
 	d := &appsv1.Deployment{ObjectMeta: meta}
-	d.Spec.Template.Spec.Containers = []corev1.Container{{Name: "osd", Args: []string{long, "--public-addr=242.0.0.7", long}}}
-	endpoints := &corev1.ConfigMap{ObjectMeta: meta, Data: map[string]string{"data": long, "maxMonId": "3", "mapping": long, "forged": long}}
-	prepared := &corev1.ConfigMap{ObjectMeta: meta, Data: map[string]string{"status": `{"status":"completed","osds":[` + strings.Repeat(`{"id":1},`, 10_000) + `{"id":2}]}`, "forged": long}}
+	d.Spec.Template.Spec.Containers = []corev1.Container{
+		{Name: "osd", Args: []string{long, "--public-addr=242.0.0.7", long}},
+	}
+	endpoints := &corev1.ConfigMap{
+		ObjectMeta: meta, Data: map[string]string{"data": long, "maxMonId": "3", "mapping": long, "forged": long},
+	}
+	prepared := &corev1.ConfigMap{
+		ObjectMeta: meta,
+		Data: map[string]string{
+			"status": `{"status":"completed","osds":[` + strings.Repeat(`{"id":1},`, 10_000) + `{"id":2}]}`,
+			"forged": long,
+		},
+	}
 	settings := &corev1.ConfigMap{ObjectMeta: meta, Data: map[string]string{
-		"config": strings.Repeat("[osd]\ncluster_network = x\n", 10_000), "ROOK_ENFORCE_HOST_NETWORK": long, "forged": long,
+		"config": strings.Repeat("[osd]\ncluster_network = x\n", 10_000), "ROOK_ENFORCE_HOST_NETWORK": long,
+		"forged": long,
 	}}
 	operator := &appsv1.Deployment{ObjectMeta: meta}
-	operator.Spec.Template.Spec.Containers = []corev1.Container{{Env: []corev1.EnvVar{{Name: "ROOK_ENFORCE_HOST_NETWORK", Value: long}}}}
+	operator.Spec.Template.Spec.Containers = []corev1.Container{
+		{Env: []corev1.EnvVar{{Name: "ROOK_ENFORCE_HOST_NETWORK", Value: long}}},
+	}
 	for name, tc := range map[string]struct {
 		object client.Object
 		of     cache.Options

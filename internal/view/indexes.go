@@ -30,8 +30,11 @@ func Index(ctx context.Context, cached client.FieldIndexer) error {
 	)
 }
 
-func index[T client.Object](ctx context.Context, cached client.FieldIndexer, kind T, name string, keys func(T) []string) error {
-	err := cached.IndexField(ctx, kind, name, func(o client.Object) []string { return keys(o.(T)) }) //nolint:forcetypeassert // The cache has one type.
+func index[T client.Object](
+	ctx context.Context, cached client.FieldIndexer, kind T, name string, keys func(T) []string,
+) error {
+	//nolint:forcetypeassert // The cache has one type.
+	err := cached.IndexField(ctx, kind, name, func(o client.Object) []string { return keys(o.(T)) })
 	if err != nil {
 		return fmt.Errorf("index %T by %s: %w", kind, name, err)
 	}

@@ -23,8 +23,8 @@ func (v *View) Advertisers(ctx context.Context, address netip.Addr) ([]types.Nam
 	return daemons, err
 }
 
-// InUseBy returns the daemon in an enabled namespace that prevents the given daemon from advertising the global IP of its export, or
-// "". A running mon never changes its address, so it is never blocked.
+// InUseBy returns the daemon in an enabled namespace that prevents the given daemon from advertising the global IP of
+// its export, or "". A running mon never changes its address, so it is never blocked.
 func (v *View) InUseBy(ctx context.Context, state inventory.Daemon) (string, error) {
 	wanted := state.Export.GlobalIP
 	keepsAddress := state.Deployed && (state.Daemon.Type == rook.Mon || state.Address == wanted)
@@ -48,12 +48,14 @@ func (v *View) InUseBy(ctx context.Context, state inventory.Daemon) (string, err
 	}
 	// +guard=address-in-use
 	for _, other := range others {
-		if other == (types.NamespacedName{Namespace: state.Daemon.Namespace, Name: state.Daemon.Name()}) || !slices.Contains(namespaces, other.Namespace) {
+		if other == (types.NamespacedName{Namespace: state.Daemon.Namespace, Name: state.Daemon.Name()}) ||
+			!slices.Contains(namespaces, other.Namespace) {
 			continue
 		}
 		// +guard=address-in-other-namespace
 		if kind, _, _ := rook.ParseName(other.Name); kind != rook.Mon && state.Daemon.Type != rook.Mon {
-			// An OSD that lost its global IP to this one gets another at its next update. If two were swapped, neither has to wait.
+			// An OSD that lost its global IP to this one gets another at its next update. If two were swapped, neither
+			// has to wait.
 			record, err := v.Store.Record(ctx, other.Namespace, other.Name)
 			if err != nil {
 				return "", err
@@ -67,9 +69,11 @@ func (v *View) InUseBy(ctx context.Context, state inventory.Daemon) (string, err
 	return "", nil
 }
 
-// sleepingMonAt returns the mon that Rook lists at the address, and whose Deployment has no address because it runs sleep instead of
-// the mon.
-func (v *View) sleepingMonAt(ctx context.Context, namespace string, address netip.Addr) ([]types.NamespacedName, error) {
+// sleepingMonAt returns the mon that Rook lists at the address, and whose Deployment has no address because it runs
+// sleep instead of the mon.
+func (v *View) sleepingMonAt(
+	ctx context.Context, namespace string, address netip.Addr,
+) ([]types.NamespacedName, error) {
 	endpoints, err := v.MonEndpoints(ctx, namespace)
 	if err != nil {
 		return nil, err

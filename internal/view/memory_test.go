@@ -82,7 +82,8 @@ func TestRestoredStatusIsIgnored(t *testing.T) {
 			enabled.UID = "namespace"
 			stored.SetUID("object")
 			stored.Object["status"] = map[string]any{
-				"namespaceUID": c.namespaceUID, "objectUID": c.objectUID, "daemons": map[string]any{"osd-0": "242.0.0.1"},
+				"namespaceUID": c.namespaceUID, "objectUID": c.objectUID,
+				"daemons":    map[string]any{"osd-0": "242.0.0.1"},
 				"rookMemory": map[string]any{"namespaceUID": c.namespaceUID, "written": "2026-01-01T00:00:00Z"},
 			}
 			v := viewOf(t, enabled, cluster(stored.GetName()), stored)
@@ -96,13 +97,16 @@ func TestRestoredStatusIsIgnored(t *testing.T) {
 	}
 }
 
-// A restore into the existing object keeps both UIDs. Its status could have old addresses, or call a wrong peer token correct.
+// A restore into the existing object keeps both UIDs. Its status could have old addresses, or call a wrong peer token
+// correct.
 func TestStatusIsIgnoredIfAnotherClientWroteIt(t *testing.T) {
 	for name, c := range map[string]struct {
 		manager, fields string
 		used            bool
 	}{
-		"admission wrote it":                {v1alpha1.Manager + "-admission", `{"f:status":{"f:rookMemory":{}}}`, true},
+		"admission wrote it": {
+			v1alpha1.Manager + "-admission", `{"f:status":{"f:rookMemory":{}}}`, true,
+		},
 		"a backup tool wrote it":            {"velero", `{"f:status":{"f:rookMemory":{}}}`, false},
 		"a backup tool wrote old addresses": {"velero", `{"f:status":{"f:daemons":{}}}`, false},
 		"a backup tool wrote old progress":  {"velero", `{"f:status":{"f:details":{}}}`, false},

@@ -35,15 +35,20 @@ func (v *View) NamespaceSettings(ctx context.Context, namespace string) (Namespa
 	return readNamespaceSettings(found), nil
 }
 
-// readNamespaceSettings reads the labels and the annotation. For the migration, the one that stops it wins, because an admin may not know of
-// the other. An unknown value pauses the migration.
+// readNamespaceSettings reads the labels and the annotation. For the migration, the one that stops it wins, because an
+// admin may not know of the other. An unknown value pauses the migration.
 func readNamespaceSettings(namespace *corev1.Namespace) NamespaceSettings {
-	s := NamespaceSettings{Types: inventory.EnabledTypes(namespace.Labels), ServiceMetadata: inventory.ReadServiceMetadata(namespace.Annotations)}
+	s := NamespaceSettings{
+		Types:           inventory.EnabledTypes(namespace.Labels),
+		ServiceMetadata: inventory.ReadServiceMetadata(namespace.Annotations),
+	}
 	values := []string{namespace.Labels[v1alpha1.MigrateKey], namespace.Annotations[v1alpha1.MigrateKey]}
 	switch {
 	case slices.Contains(values, v1alpha1.MigrateDisabled):
 		s.Migrate = v1alpha1.MigrateDisabled
-	case slices.ContainsFunc(values, func(value string) bool { return value != "" && value != v1alpha1.MigrateEnabled }):
+	case slices.ContainsFunc(values, func(value string) bool {
+		return value != "" && value != v1alpha1.MigrateEnabled
+	}):
 		s.Migrate = v1alpha1.MigratePaused
 	}
 	return s
@@ -51,7 +56,8 @@ func readNamespaceSettings(namespace *corev1.Namespace) NamespaceSettings {
 
 // trimNamespace keeps the labels that IsInScope reads, and what readNamespaceSettings reads.
 func trimNamespace(n *corev1.Namespace) *corev1.Namespace {
-	settings, kept := readNamespaceSettings(n), map[string]string{v1alpha1.EnabledLabel: n.Labels[v1alpha1.EnabledLabel]}
+	settings, kept := readNamespaceSettings(n),
+		map[string]string{v1alpha1.EnabledLabel: n.Labels[v1alpha1.EnabledLabel]}
 	if cleanup, isSet := n.Labels[v1alpha1.CleanupLabel]; isSet {
 		kept[v1alpha1.CleanupLabel] = cleanup
 	}
@@ -62,6 +68,7 @@ func trimNamespace(n *corev1.Namespace) *corev1.Namespace {
 		kept[inventory.EnabledBy(kind)] = "true"
 	}
 	return &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{
-		Name: n.Name, UID: n.UID, ResourceVersion: n.ResourceVersion, Labels: kept, Annotations: inventory.KeepServiceMetadata(n.Annotations),
+		Name: n.Name, UID: n.UID, ResourceVersion: n.ResourceVersion, Labels: kept,
+		Annotations: inventory.KeepServiceMetadata(n.Annotations),
 	}}
 }

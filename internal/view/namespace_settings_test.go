@@ -22,14 +22,18 @@ func TestMigrationSetting(t *testing.T) {
 		"the annotation is false, and the label pause": {"pause", "false", "false"},
 		"an unknown value":                             {"", "off", "pause"},
 		"a value with a capital letter":                {"", "False", "pause"},
-		"a value with an explanation":                  {"", "false: " + strings.Repeat("see the runbook ", 10), "pause"},
+		"a value with an explanation": {
+			"", "false: " + strings.Repeat("see the runbook ", 10), "pause",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{
-				Labels: map[string]string{v1alpha1.MigrateKey: c.label}, Annotations: map[string]string{v1alpha1.MigrateKey: c.annotation},
+				Labels:      map[string]string{v1alpha1.MigrateKey: c.label},
+				Annotations: map[string]string{v1alpha1.MigrateKey: c.annotation},
 			}}
 			require.Equal(t, c.want, readNamespaceSettings(namespace).Migrate)
-			require.Equal(t, c.want, readNamespaceSettings(trimNamespace(namespace)).Migrate, "the cache keeps the setting")
+			require.Equal(t, c.want, readNamespaceSettings(trimNamespace(namespace)).Migrate,
+				"the cache keeps the setting")
 		})
 	}
 }

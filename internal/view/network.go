@@ -21,11 +21,13 @@ import (
 
 var isOperator = labels.Set{rook.OperatorLabel: rook.OperatorLabelValue}
 
-// OperatorOptions limits the cache of the Deployments and the settings of Rook's operators. The namespace of an operator need not be
-// enabled, so the cache holds a few of these small objects of every namespace.
+// OperatorOptions limits the cache of the Deployments and the settings of Rook's operators. The namespace of an
+// operator need not be enabled, so the cache holds a few of these small objects of every namespace.
 func OperatorOptions(scope *kube.Scope) cache.Options {
 	options := configMapNamed(rook.OperatorConfigName, scope)
-	options.ByObject[&appsv1.Deployment{}] = cache.ByObject{Label: labels.SelectorFromSet(isOperator), Transform: trim(rook.TrimOperator)}
+	options.ByObject[&appsv1.Deployment{}] = cache.ByObject{
+		Label: labels.SelectorFromSet(isOperator), Transform: trim(rook.TrimOperator),
+	}
 	options.NewInformer = scope.NewInformer(func(runtime.Object) kube.Policy {
 		return kube.Policy{MaxStubs: kube.FewStubs, Stub: func(object client.Object) client.Object { return object }}
 	})
@@ -38,7 +40,8 @@ func OverrideOptions(scope *kube.Scope) cache.Options {
 }
 
 func configMapNamed(name string, scope *kube.Scope) cache.Options {
-	return configMaps(scope, cache.ByObject{Field: fields.OneTermEqualSelector("metadata.name", name), Transform: trim(rook.TrimSettings)})
+	return configMaps(scope,
+		cache.ByObject{Field: fields.OneTermEqualSelector("metadata.name", name), Transform: trim(rook.TrimSettings)})
 }
 
 // configMaps limits a cache to the selected ConfigMaps in the scope.
@@ -50,8 +53,11 @@ func configMaps(scope *kube.Scope, selected cache.ByObject) cache.Options {
 	}
 }
 
-// addSettings adds the settings of other objects to a CephCluster, given the Services and Deployments of at least its mons.
-func (v *View) addSettings(ctx context.Context, cluster *inventory.Cluster, services []corev1.Service, deployments []appsv1.Deployment) error {
+// addSettings adds the settings of other objects to a CephCluster, given the Services and Deployments of at least its
+// mons.
+func (v *View) addSettings(
+	ctx context.Context, cluster *inventory.Cluster, services []corev1.Service, deployments []appsv1.Deployment,
+) error {
 	settings, err := v.NamespaceSettings(ctx, cluster.Namespace)
 	if err != nil {
 		return err
@@ -60,7 +66,8 @@ func (v *View) addSettings(ctx context.Context, cluster *inventory.Cluster, serv
 	cluster.ServiceMetadata = settings.ServiceMetadata
 	s := rook.Settings{Services: services}
 	if v.from.Overrides != nil {
-		if s.Override, err = kube.Get(ctx, v.from.Overrides, cluster.Namespace, rook.OverrideName, "ConfigMap", &corev1.ConfigMap{}); err != nil {
+		if s.Override, err = kube.Get(ctx, v.from.Overrides, cluster.Namespace, rook.OverrideName, "ConfigMap",
+			&corev1.ConfigMap{}); err != nil {
 			return err
 		}
 	}
@@ -76,7 +83,8 @@ func (v *View) addSettings(ctx context.Context, cluster *inventory.Cluster, serv
 		if err != nil {
 			return err
 		}
-		if s.OperatorConfig, err = kube.Get(ctx, v.from.Operators, namespace, rook.OperatorConfigName, "ConfigMap", &corev1.ConfigMap{}); err != nil {
+		if s.OperatorConfig, err = kube.Get(ctx, v.from.Operators, namespace, rook.OperatorConfigName, "ConfigMap",
+			&corev1.ConfigMap{}); err != nil {
 			return err
 		}
 	}
@@ -112,8 +120,8 @@ func operatorNamespaceOfMons(deployments []appsv1.Deployment) string {
 }
 
 // findOperator returns the namespace of the operator if no mon names it, because there is none yet.
-// The result is the namespace of the CephCluster, or the only other enabled namespace with an operator. Other namespaces are
-// ignored, because anyone can label a Deployment there.
+// The result is the namespace of the CephCluster, or the only other enabled namespace with an operator. Other
+// namespaces are ignored, because anyone can label a Deployment there.
 func (v *View) findOperator(ctx context.Context, namespace string) (string, error) {
 	own, err := v.operatorIn(ctx, namespace)
 	if err != nil {
@@ -142,11 +150,13 @@ func (v *View) findOperator(ctx context.Context, namespace string) (string, erro
 	return namespace, nil
 }
 
-// operatorIn returns the Deployment of Rook's operator in the namespace, or nil. It is called for each request, so it uses a cache, which
-// only has Deployments with Rook's label. visitOperators also finds others, but reads them from the API server.
+// operatorIn returns the Deployment of Rook's operator in the namespace, or nil. It is called for each request, so it
+// uses a cache, which only has Deployments with Rook's label. visitOperators also finds others, but reads them from the
+// API server.
 func (v *View) operatorIn(ctx context.Context, namespace string) (*appsv1.Deployment, error) {
 	list := &appsv1.DeploymentList{}
-	err := v.from.Operators.List(ctx, list, client.InNamespace(namespace), client.MatchingLabels(isOperator), client.UnsafeDisableDeepCopy)
+	err := v.from.Operators.List(ctx, list, client.InNamespace(namespace), client.MatchingLabels(isOperator),
+		client.UnsafeDisableDeepCopy)
 	if ignoreForbidden(err) != nil {
 		return nil, fmt.Errorf("list the Deployments of Rook's operator in %s: %w", namespace, err)
 	}
@@ -156,7 +166,8 @@ func (v *View) operatorIn(ctx context.Context, namespace string) (*appsv1.Deploy
 	return &list.Items[0], nil
 }
 
-// ignoreForbidden returns nil if the user lacks rights. A person who runs a command can have rights in one namespace only.
+// ignoreForbidden returns nil if the user lacks rights. A person who runs a command can have rights in one namespace
+// only.
 func ignoreForbidden(err error) error {
 	if apierrors.IsForbidden(err) {
 		return nil

@@ -22,43 +22,78 @@ import (
 func TestSettingsInOtherObjectsAreFound(t *testing.T) {
 	operator := func(namespace string) client.Object {
 		return &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{
-			Namespace: namespace, Name: "rook-ceph-operator", Labels: map[string]string{"operator": "rook", "storage-backend": "ceph"},
+			Namespace: namespace, Name: "rook-ceph-operator",
+			Labels: map[string]string{"operator": "rook", "storage-backend": "ceph"},
 		}}
 	}
 	configMap := func(namespace, name, key, value string) client.Object {
-		return &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}, Data: map[string]string{key: value}}
+		return &corev1.ConfigMap{
+			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}, Data: map[string]string{key: value},
+		}
 	}
 	enforced := func(namespace string) client.Object {
 		return configMap(namespace, "rook-ceph-operator-config", "ROOK_ENFORCE_HOST_NETWORK", "true")
 	}
-	service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "rook-ceph-mon-a", Labels: map[string]string{"app": "rook-ceph-mon"}}}
+	service := &corev1.Service{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: namespace, Name: "rook-ceph-mon-a", Labels: map[string]string{"app": "rook-ceph-mon"},
+		},
+	}
 	service.Spec.ClusterIP = "fd00:96::a"
-	ofOperator := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "rook-ceph-mon-a", Labels: map[string]string{
-		"app": "rook-ceph-mon", "rook.io/operator-namespace": "rook-system",
-	}}}
-	ofOperator.Spec.Selector = map[string]string{"app": "rook-ceph-mon", "ceph_daemon_id": "a", "mon": "a", "mon_cluster": namespace, "rook_cluster": namespace}
-	ofOperator.Spec.Ports = []corev1.ServicePort{{Port: 3300, TargetPort: intstr.FromInt32(3300), Protocol: corev1.ProtocolTCP}}
+	ofOperator := &corev1.Service{
+		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "rook-ceph-mon-a", Labels: map[string]string{
+			"app": "rook-ceph-mon", "rook.io/operator-namespace": "rook-system",
+		}},
+	}
+	ofOperator.Spec.Selector = map[string]string{
+		"app": "rook-ceph-mon", "ceph_daemon_id": "a", "mon": "a", "mon_cluster": namespace, "rook_cluster": namespace,
+	}
+	ofOperator.Spec.Ports = []corev1.ServicePort{
+		{Port: 3300, TargetPort: intstr.FromInt32(3300), Protocol: corev1.ProtocolTCP},
+	}
 
 	for name, c := range map[string]struct {
 		objects []client.Object
 		want    string
 	}{
-		"none":                                  {nil, ""},
-		"operator beside the CephCluster":       {[]client.Object{operator(namespace), operator("other"), enforced(namespace)}, "host network"},
-		"operator in another namespace":         {[]client.Object{ofOperator, operator("rook-system"), enforced("rook-system")}, "host network"},
-		"operator in another enabled namespace": {[]client.Object{namespaceObject("rook-system", "true"), operator("rook-system"), enforced("rook-system")}, "host network"},
-		"operator that only a mon names":        {[]client.Object{mon("192.168.0.1", true), operator("rook-system"), enforced("rook-system")}, "host network"},
-		"operators of other clusters":           {[]client.Object{namespaceObject("one", "true"), operator("one"), enforced("one"), namespaceObject("two", "true"), operator("two")}, ""},
-		"a Deployment of a tenant":              {[]client.Object{operator("tenant"), enforced("tenant")}, ""},
-		"another operator":                      {[]client.Object{operator(namespace), operator("other"), enforced("other")}, ""},
-		"operator without its usual label":      {[]client.Object{enforced(namespace)}, "host network"},
-		"configuration of Ceph":                 {[]client.Object{configMap(namespace, "rook-config-override", "config", "[osd]\nms_bind_port_min = 6900")}, "do not listen on ports 6800 and 6801"},
-		"configuration of another CephCluster":  {[]client.Object{configMap("other", "rook-config-override", "config", "[osd]\nms_bind_port_min = 6900")}, ""},
-		"IPv6 is the first family":              {[]client.Object{service}, "listen on IPv6"},
+		"none": {nil, ""},
+		"operator beside the CephCluster": {
+			[]client.Object{operator(namespace), operator("other"), enforced(namespace)}, "host network",
+		},
+		"operator in another namespace": {
+			[]client.Object{ofOperator, operator("rook-system"), enforced("rook-system")}, "host network",
+		},
+		"operator in another enabled namespace": {
+			[]client.Object{namespaceObject("rook-system", "true"), operator("rook-system"), enforced("rook-system")},
+			"host network",
+		},
+		"operator that only a mon names": {
+			[]client.Object{mon("192.168.0.1", true), operator("rook-system"), enforced("rook-system")}, "host network",
+		},
+		"operators of other clusters": {
+			[]client.Object{
+				namespaceObject("one", "true"), operator("one"), enforced("one"), namespaceObject("two", "true"),
+				operator("two"),
+			}, "",
+		},
+		"a Deployment of a tenant": {[]client.Object{operator("tenant"), enforced("tenant")}, ""},
+		"another operator": {
+			[]client.Object{operator(namespace), operator("other"), enforced("other")}, "",
+		},
+		"operator without its usual label": {[]client.Object{enforced(namespace)}, "host network"},
+		"configuration of Ceph": {
+			[]client.Object{configMap(namespace, "rook-config-override", "config", "[osd]\nms_bind_port_min = 6900")},
+			"do not listen on ports 6800 and 6801",
+		},
+		"configuration of another CephCluster": {
+			[]client.Object{configMap("other", "rook-config-override", "config", "[osd]\nms_bind_port_min = 6900")}, "",
+		},
+		"IPv6 is the first family": {[]client.Object{service}, "listen on IPv6"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			stored := newClient(t, append(c.objects, cluster("my-cluster"))...)
-			v := fixture.View(view.Readers{Cached: stored, Live: stored, Operators: stored, Overrides: stored}, everything())
+			v := fixture.View(view.Readers{Cached: stored, Live: stored, Operators: stored, Overrides: stored},
+				everything())
 			found, err := v.Cluster(t.Context(), namespace)
 			require.NoError(t, err)
 			snapshot, err := v.Snapshot(t.Context(), namespace)
@@ -73,7 +108,8 @@ func TestSettingsInOtherObjectsAreFound(t *testing.T) {
 
 func TestClusterWithGlobalIPsStaysSupportedAfterItsNetworkChanged(t *testing.T) {
 	settings := &corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "rook-config-override"}, Data: map[string]string{"config": "cluster_network = 192.168.200.0/24"},
+		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "rook-config-override"},
+		Data:       map[string]string{"config": "cluster_network = 192.168.200.0/24"},
 	}
 	ip := netip.MustParseAddr("242.0.0.1")
 	for name, c := range map[string]struct {
@@ -84,8 +120,10 @@ func TestClusterWithGlobalIPsStaysSupportedAfterItsNetworkChanged(t *testing.T) 
 		"a new mon":     {inventory.Record{GlobalIP: ip, New: true}, reason.NetworkUnsupported},
 	} {
 		t.Run(name, func(t *testing.T) {
-			stored := newClient(t, cluster("my-cluster"), settings, recorded(namespace, map[string]inventory.Record{"rook-ceph-mon-a": c.mon}))
-			found, err := fixture.View(view.Readers{Cached: stored, Live: stored, Overrides: stored}, everything()).Cluster(t.Context(), namespace)
+			stored := newClient(t, cluster("my-cluster"), settings,
+				recorded(namespace, map[string]inventory.Record{"rook-ceph-mon-a": c.mon}))
+			found, err := fixture.View(view.Readers{Cached: stored, Live: stored, Overrides: stored}, everything()).
+				Cluster(t.Context(), namespace)
 			require.NoError(t, err)
 			require.Equal(t, c.want, found.Unsupported().Code)
 			require.Equal(t, reason.NetworkUnsupported, found.State().Code, "it is reported")
@@ -97,18 +135,29 @@ func TestClusterWithGlobalIPsStaysSupportedAfterItsNetworkChanged(t *testing.T) 
 func mon(address string, hostNetwork bool) *appsv1.Deployment {
 	d := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{
 		Namespace: namespace, Name: "rook-ceph-mon-a",
-		Labels:          map[string]string{"app": "rook-ceph-mon", "ceph_daemon_type": "mon", "ceph_daemon_id": "a", "rook.io/operator-namespace": "rook-system"},
+		Labels: map[string]string{
+			"app": "rook-ceph-mon", "ceph_daemon_type": "mon", "ceph_daemon_id": "a",
+			"rook.io/operator-namespace": "rook-system",
+		},
 		OwnerReferences: []metav1.OwnerReference{inventory.ControlledBy(inventory.Cluster{Name: "my-cluster"})},
 	}}
-	d.Spec.Template.Spec = corev1.PodSpec{HostNetwork: hostNetwork, Containers: []corev1.Container{{Name: "mon", Args: []string{"--public-addr=" + address}}}}
+	d.Spec.Template.Spec = corev1.PodSpec{
+		HostNetwork: hostNetwork,
+		Containers:  []corev1.Container{{Name: "mon", Args: []string{"--public-addr=" + address}}},
+	}
 	return inventory.TrimDeployment(d)
 }
 
 func TestDeploymentsShowThatAClusterHasGlobalIPs(t *testing.T) {
 	settings := &corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "rook-config-override"}, Data: map[string]string{"config": "cluster_network = 192.168.200.0/24"},
+		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "rook-config-override"},
+		Data:       map[string]string{"config": "cluster_network = 192.168.200.0/24"},
 	}
-	service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "rook-ceph-mon-a", Labels: map[string]string{"app": "rook-ceph-mon"}}}
+	service := &corev1.Service{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: namespace, Name: "rook-ceph-mon-a", Labels: map[string]string{"app": "rook-ceph-mon"},
+		},
+	}
 	service.Spec.ClusterIP = "10.96.0.1"
 	global := []netip.Prefix{netip.MustParsePrefix("242.0.0.0/16")}
 	for name, c := range map[string]struct {
@@ -126,7 +175,9 @@ func TestDeploymentsShowThatAClusterHasGlobalIPs(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			stored := newClient(t, append(c.objects, cluster("my-cluster"), settings)...)
 			v := fixture.View(view.Readers{Cached: stored, Live: stored, Overrides: stored}, everything())
-			v.Resolver = resolver.New(mcs.New(resolver.Clients{Cached: stored, Installed: everything()}, mcs.Options{GlobalCIDRs: c.ranges}), resolver.Options{})
+			v.Resolver = resolver.New(
+				mcs.New(resolver.Clients{Cached: stored, Installed: everything()}, mcs.Options{GlobalCIDRs: c.ranges}),
+				resolver.Options{})
 			found, err := v.Cluster(t.Context(), namespace)
 			require.NoError(t, err)
 			require.Equal(t, c.want, found.Unsupported().Code == "", "no status is stored")

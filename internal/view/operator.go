@@ -14,8 +14,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// OperatorNamespace returns the namespace of Rook's operator from the labels of the mon Services. It returns "" if there are none, or
-// if they differ.
+// OperatorNamespace returns the namespace of Rook's operator from the labels of the mon Services. It returns "" if
+// there are none, or if they differ.
 func (v *View) OperatorNamespace(ctx context.Context, namespace string) (string, error) {
 	services, err := v.services(ctx, client.InNamespace(namespace), resolver.OnlyMons)
 	return operatorNamespace(services), err
@@ -23,7 +23,8 @@ func (v *View) OperatorNamespace(ctx context.Context, namespace string) (string,
 
 func operatorNamespace(services []corev1.Service) (known string) {
 	for i := range services {
-		if name := services[i].Labels[rook.OperatorNamespaceLabel]; name != "" && name != known && rook.MonPort(&services[i]) != 0 {
+		if name := services[i].Labels[rook.OperatorNamespaceLabel]; name != "" && name != known &&
+			rook.MonPort(&services[i]) != 0 {
 			if known != "" {
 				return ""
 			}
@@ -33,8 +34,8 @@ func operatorNamespace(services []corev1.Service) (known string) {
 	return known
 }
 
-// IsOperator returns whether Rook's operator runs under the ServiceAccount. Only Deployments in the namespace of the account count, so
-// that users of another namespace, such as that of the CephCluster, cannot change the result.
+// IsOperator returns whether Rook's operator runs under the ServiceAccount. Only Deployments in the namespace of the
+// account count, so that users of another namespace, such as that of the CephCluster, cannot change the result.
 func (v *View) IsOperator(ctx context.Context, account types.NamespacedName) (isOperator bool, err error) {
 	switch {
 	case account.Namespace == "":
@@ -54,7 +55,8 @@ func (v *View) IsOperator(ctx context.Context, account types.NamespacedName) (is
 	return isOperator, err
 }
 
-// Operator returns the state of Rook's operator in the namespace. It is zero if the namespace is empty, which means that it is unknown.
+// Operator returns the state of Rook's operator in the namespace. It is zero if the namespace is empty, which means
+// that it is unknown.
 func (v *View) Operator(ctx context.Context, namespace string) (operator rook.Operator, err error) {
 	if namespace == "" {
 		return operator, nil
@@ -68,7 +70,8 @@ func (v *View) Operator(ctx context.Context, namespace string) (operator rook.Op
 }
 
 const (
-	// operatorPage is smaller than pageSize, because any client in the network can start a search. maxOperatorPages limits the responses.
+	// operatorPage is smaller than pageSize, because any client in the network can start a search. maxOperatorPages
+	// limits the responses.
 	operatorPage     = 5
 	maxOperatorPages = 200
 )
@@ -76,15 +79,16 @@ const (
 // notDaemon omits the mons and OSDs, of which there can be thousands.
 const notDaemon = "!" + rook.DaemonTypeLabel
 
-// visitOperators calls visit with each Deployment of Rook's operator in the namespace, until it returns true. It reads a few Deployments
-// at a time from the API server, because they can belong to any user.
+// visitOperators calls visit with each Deployment of Rook's operator in the namespace, until it returns true. It reads
+// a few Deployments at a time from the API server, because they can belong to any user.
 func (v *View) visitOperators(ctx context.Context, namespace string, visit func(*appsv1.Deployment) bool) error {
 	next := ""
 	for range maxOperatorPages {
 		// Without a ResourceVersion. With "0", the API server ignores the limit.
 		page := &appsv1.DeploymentList{}
 		err := v.from.Live.List(ctx, page, &client.ListOptions{
-			Namespace: namespace, Limit: operatorPage, Continue: next, Raw: &metav1.ListOptions{LabelSelector: notDaemon},
+			Namespace: namespace, Limit: operatorPage, Continue: next,
+			Raw: &metav1.ListOptions{LabelSelector: notDaemon},
 		})
 		if err != nil {
 			return fmt.Errorf("list the Deployments of Rook's operator in namespace %s: %w", namespace, err)
@@ -98,5 +102,6 @@ func (v *View) visitOperators(ctx context.Context, namespace string, visit func(
 			return nil
 		}
 	}
-	return fmt.Errorf("namespace %s has too many Deployments to find that of Rook's operator: more than %d", namespace, operatorPage*maxOperatorPages)
+	return fmt.Errorf("namespace %s has too many Deployments to find that of Rook's operator: more than %d",
+		namespace, operatorPage*maxOperatorPages)
 }

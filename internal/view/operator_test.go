@@ -21,7 +21,10 @@ import (
 
 func TestOperatorIsFoundByItsDeployment(t *testing.T) {
 	of := func(ready int32) *appsv1.Deployment {
-		return &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: "rook-system", Name: "rook-ceph-operator"}, Status: appsv1.DeploymentStatus{ReadyReplicas: ready}}
+		return &appsv1.Deployment{
+			ObjectMeta: metav1.ObjectMeta{Namespace: "rook-system", Name: "rook-ceph-operator"},
+			Status:     appsv1.DeploymentStatus{ReadyReplicas: ready},
+		}
 	}
 	for name, c := range map[string]struct {
 		stored []client.Object
@@ -58,7 +61,9 @@ func TestSearchForTheOperatorIsLimited(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			reads := 0
 			live := interceptor.NewClient(newClient(t), interceptor.Funcs{
-				List: func(_ context.Context, _ client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {
+				List: func(
+					_ context.Context, _ client.WithWatch, list client.ObjectList, opts ...client.ListOption,
+				) error {
 					asked := (&client.ListOptions{}).ApplyOptions(opts).AsListOptions()
 					require.EqualValues(t, 5, asked.Limit)
 					require.Empty(t, asked.ResourceVersion, "the API server would ignore the limit")
@@ -68,7 +73,9 @@ func TestSearchForTheOperatorIsLimited(t *testing.T) {
 					reads++
 					list.SetContinue(strconv.Itoa(reads))
 					if reads == c.page {
-						d := appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: "rook-system", Name: "rook-ceph-operator"}}
+						d := appsv1.Deployment{
+							ObjectMeta: metav1.ObjectMeta{Namespace: "rook-system", Name: "rook-ceph-operator"},
+						}
 						d.Spec.Template.Spec.ServiceAccountName = "renamed"
 						list.(*appsv1.DeploymentList).Items = []appsv1.Deployment{d}
 					}
@@ -90,7 +97,8 @@ func TestIsOperator(t *testing.T) {
 		d.Spec.Template.Spec.ServiceAccountName = account
 		return d
 	}
-	v := viewOf(t, of("rook-system", "rook-ceph-operator", "renamed"), of("rook-system", "backup", "backup"), of(namespace, "rook-ceph-operator", "forged"))
+	v := viewOf(t, of("rook-system", "rook-ceph-operator", "renamed"), of("rook-system", "backup", "backup"),
+		of(namespace, "rook-ceph-operator", "forged"))
 	for username, want := range map[string]bool{
 		"system:serviceaccount:rook-system:renamed":          true,
 		"system:serviceaccount:elsewhere:rook-ceph-system":   true,
@@ -109,7 +117,8 @@ func TestIsOperator(t *testing.T) {
 
 func TestSnapshotFromTheAPIServerIsSelectedAndPaged(t *testing.T) {
 	const osd = "rook-ceph-osd-0"
-	api := newClient(t, cluster("my-cluster"), deployment(osd, "242.0.0.1"), service(osd, rook.OSDApp, "10.96.0.1"), export(osd))
+	api := newClient(t, cluster("my-cluster"), deployment(osd, "242.0.0.1"), service(osd, rook.OSDApp, "10.96.0.1"),
+		export(osd))
 	var listed *appsv1.DeploymentList
 	live := interceptor.NewClient(api, interceptor.Funcs{
 		List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {

@@ -14,11 +14,12 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// PreparedOptions limits the cache of the results of Rook's prepare Jobs. It is a separate cache, because the other one selects
-// ConfigMaps by another selector.
+// PreparedOptions limits the cache of the results of Rook's prepare Jobs. It is a separate cache, because the other one
+// selects ConfigMaps by another selector.
 func PreparedOptions(scope *kube.Scope) cache.Options {
 	return configMaps(scope, cache.ByObject{
-		Label:     labels.SelectorFromSet(labels.Set{rook.AppLabel: rook.OSDApp, rook.PrepareStatusLabel: rook.PrepareStatusValue}),
+		Label: labels.SelectorFromSet(
+			labels.Set{rook.AppLabel: rook.OSDApp, rook.PrepareStatusLabel: rook.PrepareStatusValue}),
 		Transform: trim(rook.TrimPrepared),
 	})
 }
@@ -28,8 +29,8 @@ func IndexPrepared(ctx context.Context, prepared client.FieldIndexer) error {
 	return index(ctx, prepared, &corev1.ConfigMap{}, osdIndex, rook.PreparedOSDs)
 }
 
-// Expected returns whether Rook is about to create the Deployment of a daemon: a prepare Job named the OSD, or the CephCluster owns the
-// Service of the mon.
+// Expected returns whether Rook is about to create the Deployment of a daemon: a prepare Job named the OSD, or the
+// CephCluster owns the Service of the mon.
 func (v *View) Expected(ctx context.Context, daemon rook.Daemon, cluster inventory.Cluster) (bool, error) {
 	if daemon.Type == rook.OSD {
 		return v.isPrepared(ctx, daemon)
@@ -43,7 +44,8 @@ func (v *View) isPrepared(ctx context.Context, osd rook.Daemon) (bool, error) {
 		return false, nil
 	}
 	list := &corev1.ConfigMapList{}
-	err := v.from.Prepared.List(ctx, list, client.InNamespace(osd.Namespace), client.MatchingFields{osdIndex: osd.ID}, client.UnsafeDisableDeepCopy)
+	err := v.from.Prepared.List(ctx, list, client.InNamespace(osd.Namespace), client.MatchingFields{osdIndex: osd.ID},
+		client.UnsafeDisableDeepCopy)
 	if err != nil {
 		return false, fmt.Errorf("look for the prepare of OSD %s/%s: %w", osd.Namespace, osd.ID, err)
 	}

@@ -13,9 +13,11 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// CurrentAddress returns the global IP that the provider reports for a daemon now, or why it reports none. With resolver.Live, it makes the
-// checks for a daemon that is about to take the address.
-func (v *View) CurrentAddress(ctx context.Context, d inventory.Daemon, from resolver.Freshness) (netip.Addr, *reason.Error) {
+// CurrentAddress returns the global IP that the provider reports for a daemon now, or why it reports none. With
+// resolver.Live, it makes the checks for a daemon that is about to take the address.
+func (v *View) CurrentAddress(
+	ctx context.Context, d inventory.Daemon, from resolver.Freshness,
+) (netip.Addr, *reason.Error) {
 	answer, err := v.Resolver.Resolve(ctx, resolver.Request{
 		Namespace:  d.Daemon.Namespace,
 		Name:       d.Daemon.Name(),
@@ -28,10 +30,13 @@ func (v *View) CurrentAddress(ctx context.Context, d inventory.Daemon, from reso
 	return answer.IP, reason.OfSource(err)
 }
 
-// withCurrentAddress returns a daemon that has no Deployment with the global IP that the provider reports now. The recorded one can be
-// outdated, and a mon stores the address of its first start. With resolver.Live, it does the same for a daemon that is about to change its
-// address. A mon that Rook creates again keeps its address. Other daemons are returned as they are.
-func (v *View) withCurrentAddress(ctx context.Context, d inventory.Daemon, from resolver.Freshness) (inventory.Daemon, error) {
+// withCurrentAddress returns a daemon that has no Deployment with the global IP that the provider reports now. The
+// recorded one can be outdated, and a mon stores the address of its first start. With resolver.Live, it does the same
+// for a daemon that is about to change its address. A mon that Rook creates again keeps its address. Other daemons are
+// returned as they are.
+func (v *View) withCurrentAddress(
+	ctx context.Context, d inventory.Daemon, from resolver.Freshness,
+) (inventory.Daemon, error) {
 	// +guard=resolve-new-mon
 	isAboutToMove := from == resolver.Live && d.Moves()
 	takesAddress := !d.Deployed || isAboutToMove

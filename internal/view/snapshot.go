@@ -23,8 +23,8 @@ type Snapshot struct {
 	Namespace    string
 	NamespaceUID types.UID
 	Enabled      bool
-	// IsPartial is true if the namespace is outside of the scope of the caches. Then only the fields above are known, and of the
-	// CephCluster its identity and the pause.
+	// IsPartial is true if the namespace is outside of the scope of the caches. Then only the fields above are known,
+	// and of the CephCluster its identity and the pause.
 	IsPartial bool
 	// Cluster is nil if there is no CephCluster.
 	Cluster *inventory.Cluster
@@ -37,7 +37,8 @@ type Snapshot struct {
 	List monlist.Summary
 	// Placing is true while Rook looks for a node for a mon, and Floating if there is a floating mon.
 	Placing, Floating bool
-	// Daemons has each daemon with an export, a Deployment, a denied write or an entry in the mon endpoints: first mons, then OSDs by number.
+	// Daemons has each daemon with an export, a Deployment, a denied write or an entry in the mon endpoints: first
+	// mons, then OSDs by number.
 	Daemons []inventory.Daemon
 	// Denied has the writes of the leader that the API server denies.
 	Denied []inventory.Denial
@@ -125,9 +126,11 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (Snapshot, error)
 	return s, nil
 }
 
-// inOrder adds the listed addresses and the settings. It removes daemons that only have a Service, because they are not created yet or
-// already removed, and those of disabled types at their pod IPs.
-func inOrder(namespace string, daemons map[string]inventory.Daemon, listed map[string]netip.Addr, cluster *inventory.Cluster) []inventory.Daemon {
+// inOrder adds the listed addresses and the settings. It removes daemons that only have a Service, because they are not
+// created yet or already removed, and those of disabled types at their pod IPs.
+func inOrder(
+	namespace string, daemons map[string]inventory.Daemon, listed map[string]netip.Addr, cluster *inventory.Cluster,
+) []inventory.Daemon {
 	for id, address := range listed {
 		mon := rook.Daemon{Type: rook.Mon, ID: id, Namespace: namespace}
 		state := daemons[mon.Name()]

@@ -1,5 +1,6 @@
-// Package view reads the state of a namespace and its daemons from the objects of Rook, the exports of the provider and the records of the
-// store. All other packages use it, so that they see the same state. It decides nothing and writes nothing.
+// Package view reads the state of a namespace and its daemons from the objects of Rook, the exports of the provider and
+// the records of the store. All other packages use it, so that they see the same state. It decides nothing and writes
+// nothing.
 package view
 
 import (
@@ -25,7 +26,8 @@ type Readers struct {
 	Live client.Reader
 	// Prepared reads from the cache with PreparedOptions. It can be nil.
 	Prepared client.Reader
-	// Operators reads from the cache with OperatorOptions, and Overrides from that with OverrideOptions. Both can be nil.
+	// Operators reads from the cache with OperatorOptions, and Overrides from that with OverrideOptions. Both can be
+	// nil.
 	Operators, Overrides client.Reader
 }
 
@@ -37,12 +39,13 @@ type Options struct {
 	Resolver  *resolver.Resolver
 	// Scope has the namespaces whose objects the caches hold. It is nil if there are no caches.
 	Scope *kube.Scope
-	// ResolvesNewDaemons asks the provider for the global IP of a daemon that is about to take it. Otherwise the record is used.
+	// ResolvesNewDaemons asks the provider for the global IP of a daemon that is about to take it. Otherwise the record
+	// is used.
 	ResolvesNewDaemons bool
 }
 
-// View reads the state of a cluster. What does not exist is nil or zero. An error means that the state is unknown. Returned objects
-// belong to the cache and must not be changed.
+// View reads the state of a cluster. What does not exist is nil or zero. An error means that the state is unknown.
+// Returned objects belong to the cache and must not be changed.
 type View struct {
 	// Store has the records, and Resolver the exports.
 	Store    *store.Store
@@ -69,8 +72,8 @@ func New(o Options) *View {
 	}
 }
 
-// Uncached returns a View that only reads from the API server, for decisions that cannot be undone. Its objects have the same fields as
-// those in the caches.
+// Uncached returns a View that only reads from the API server, for decisions that cannot be undone. Its objects have
+// the same fields as those in the caches.
 func (v *View) Uncached() *View {
 	reader := kube.Paged{Reader: v.from.Live, Size: kube.PageSize, Keep: trimLive}
 	live := *v
@@ -81,8 +84,9 @@ func (v *View) Uncached() *View {
 	return &live
 }
 
-// Enabled returns whether the namespace is enabled. If the cache does not have the label, it asks the API server, because the namespace
-// can have been enabled a moment ago. It returns true only when the caches hold the objects of the namespace.
+// Enabled returns whether the namespace is enabled. If the cache does not have the label, it asks the API server,
+// because the namespace can have been enabled a moment ago. It returns true only when the caches hold the objects of
+// the namespace.
 func (v *View) Enabled(ctx context.Context, namespace string) (bool, error) {
 	enabled, err := v.EnabledByCache(ctx, namespace)
 	if err != nil {
@@ -113,8 +117,8 @@ func (v *View) AwaitCaches(ctx context.Context, namespace string) error {
 	return v.scope.Await(ctx, namespace)
 }
 
-// Disabled returns whether the namespace exists and is disabled, and whether its unused exports are to be removed. It reads the API
-// server, because the cache can be outdated.
+// Disabled returns whether the namespace exists and is disabled, and whether its unused exports are to be removed. It
+// reads the API server, because the cache can be outdated.
 func (v *View) Disabled(ctx context.Context, namespace string) (disabled, cleanup bool, err error) {
 	found, err := kube.Get(ctx, v.from.Live, "", namespace, "Namespace", &corev1.Namespace{})
 	if err != nil {
@@ -126,8 +130,8 @@ func (v *View) Disabled(ctx context.Context, namespace string) (disabled, cleanu
 	return true, found.Labels[v1alpha1.CleanupLabel] == "true", nil
 }
 
-// EnabledByCache returns whether the namespace is enabled according to the cache. It is for the reconciler, which runs again after a
-// change.
+// EnabledByCache returns whether the namespace is enabled according to the cache. It is for the reconciler, which runs
+// again after a change.
 func (v *View) EnabledByCache(ctx context.Context, namespace string) (bool, error) {
 	return v.isEnabled(ctx, v.from.Cached, namespace)
 }
@@ -143,10 +147,12 @@ func (v *View) ClusterNamespaces(ctx context.Context) ([]string, error) {
 	return slices.Compact(names), err
 }
 
-// EnabledNamespaces returns the sorted names of the enabled namespaces. It omits one whose objects the caches are still reading.
+// EnabledNamespaces returns the sorted names of the enabled namespaces. It omits one whose objects the caches are still
+// reading.
 func (v *View) EnabledNamespaces(ctx context.Context) (names []string, err error) {
 	list := &corev1.NamespaceList{}
-	if err := v.from.Cached.List(ctx, list, client.UnsafeDisableDeepCopy, client.MatchingLabels{v1alpha1.EnabledLabel: "true"}); err != nil {
+	if err := v.from.Cached.List(ctx, list, client.UnsafeDisableDeepCopy,
+		client.MatchingLabels{v1alpha1.EnabledLabel: "true"}); err != nil {
 		return nil, fmt.Errorf("list the enabled namespaces: %w", err)
 	}
 	for i := range list.Items {

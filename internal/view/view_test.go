@@ -51,7 +51,10 @@ func (s served) InstalledAs(gk schema.GroupKind) (schema.GroupVersionKind, bool)
 func (served) Wait(context.Context) error { return nil }
 
 func everything() served {
-	return served{kube.CephCluster: cephCluster, mcs.ServiceExport: serviceExport, v1alpha1.AddressesKind.GroupKind(): v1alpha1.AddressesKind}
+	return served{
+		kube.CephCluster: cephCluster, mcs.ServiceExport: serviceExport,
+		v1alpha1.AddressesKind.GroupKind(): v1alpha1.AddressesKind,
+	}
 }
 
 // newClient returns a fake API server with the indexes of the caches.
@@ -90,7 +93,9 @@ func viewOf(t *testing.T, objects ...client.Object) *view.View {
 }
 
 func namespaceObject(name, enabled string) *corev1.Namespace {
-	return &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{v1alpha1.EnabledLabel: enabled}}}
+	return &corev1.Namespace{
+		ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{v1alpha1.EnabledLabel: enabled}},
+	}
 }
 
 func cluster(name string) *unstructured.Unstructured {
@@ -137,7 +142,8 @@ func deployment(name, publicAddr string) *appsv1.Deployment {
 				rook.RookVersionLabel: "v1.20.6",
 			},
 			OwnerReferences: []metav1.OwnerReference{{
-				APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "my-cluster", UID: "cluster-uid", Controller: new(true),
+				APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "my-cluster", UID: "cluster-uid",
+				Controller: new(true),
 			}},
 		},
 		Spec: appsv1.DeploymentSpec{Template: corev1.PodTemplateSpec{Spec: corev1.PodSpec{
@@ -175,7 +181,8 @@ func TestMonFactsComeFromItsObjects(t *testing.T) {
 		export("rook-ceph-mon-c"), recorded(namespace, map[string]inventory.Record{
 			"rook-ceph-mon-c": {GlobalIP: addr("242.0.0.3")}, "rook-ceph-mon-g": {GlobalIP: addr("242.0.0.7")},
 		}),
-		canary, service("rook-ceph-mon-e", rook.FloatingMonApp, "10.96.0.5"), dying, leaving, deployment("rook-ceph-osd-0", "242.0.1.0"))
+		canary, service("rook-ceph-mon-e", rook.FloatingMonApp, "10.96.0.5"), dying, leaving,
+		deployment("rook-ceph-osd-0", "242.0.1.0"))
 
 	mons, err := v.Mons(t.Context(), namespace)
 	require.NoError(t, err)
@@ -185,7 +192,13 @@ func TestMonFactsComeFromItsObjects(t *testing.T) {
 	require.Equal(t, map[string]inventory.Daemon{
 		"a": {Daemon: of("a"), ClusterIPs: []netip.Addr{addr("10.96.0.1")}},
 		"b": {Daemon: b, Deployed: true, Address: addr("242.0.0.2"), Rollout: starting},
-		"c": {Daemon: of("c"), Export: inventory.Export{Kind: "ServiceExport", Exists: true, Managed: true, Record: inventory.Record{GlobalIP: addr("242.0.0.3")}}},
+		"c": {
+			Daemon: of("c"),
+			Export: inventory.Export{
+				Kind: "ServiceExport", Exists: true, Managed: true,
+				Record: inventory.Record{GlobalIP: addr("242.0.0.3")},
+			},
+		},
 		"e": {Daemon: of("e"), Floating: true, ClusterIPs: []netip.Addr{addr("10.96.0.5")}},
 	}, mons, "what is being deleted is gone for everybody")
 	g, err := v.Export(t.Context(), namespace, "rook-ceph-mon-g")
@@ -199,14 +212,18 @@ func TestMonIsDeployedWithAnyOwner(t *testing.T) {
 	mons, err := viewOf(t, ownerless).Mons(t.Context(), namespace)
 	require.NoError(t, err)
 	require.Equal(t, map[string]inventory.Daemon{
-		"a": {Daemon: rook.Daemon{Type: rook.Mon, ID: "a", Namespace: namespace}, Deployed: true, Address: addr("242.0.0.1"), Rollout: starting},
+		"a": {
+			Daemon: rook.Daemon{Type: rook.Mon, ID: "a", Namespace: namespace}, Deployed: true,
+			Address: addr("242.0.0.1"), Rollout: starting,
+		},
 	}, mons)
 }
 
 func TestLatestDaemonReadsTheAPIServer(t *testing.T) {
 	cached := newClient(t, service("rook-ceph-mon-a", rook.MonApp, "10.96.0.1"),
 		recorded(namespace, map[string]inventory.Record{"rook-ceph-mon-a": {GlobalIP: addr("242.0.0.1")}}))
-	live := newClient(t, service("rook-ceph-mon-a", rook.MonApp, "10.96.0.9"), deployment("rook-ceph-mon-a", "242.0.0.1"),
+	live := newClient(t, service("rook-ceph-mon-a", rook.MonApp, "10.96.0.9"),
+		deployment("rook-ceph-mon-a", "242.0.0.1"),
 		export("rook-ceph-mon-a"))
 	v := fixture.View(view.Readers{Cached: cached, Live: live}, everything())
 	facts, err := v.LatestDaemon(t.Context(), daemon("rook-ceph-mon-a"))
@@ -221,9 +238,11 @@ func TestLatestDaemonReadsTheAPIServer(t *testing.T) {
 }
 
 func TestSnapshotHasEachDaemonOnceInOrder(t *testing.T) {
-	v := viewOf(t, namespaceObject(namespace, "true"), cluster("my-cluster"), endpoints("a=242.0.0.1:6789,k=10.96.0.9:6789"),
+	v := viewOf(t, namespaceObject(namespace, "true"), cluster("my-cluster"),
+		endpoints("a=242.0.0.1:6789,k=10.96.0.9:6789"),
 		export("rook-ceph-osd-10"), deployment("rook-ceph-osd-2", "242.0.1.2"), export("rook-ceph-osd-2"),
-		service("rook-ceph-osd-3", rook.OSDApp, "10.96.1.3"), deployment("rook-ceph-mon-a", "242.0.0.1"), export("not-a-daemon"))
+		service("rook-ceph-osd-3", rook.OSDApp, "10.96.1.3"), deployment("rook-ceph-mon-a", "242.0.0.1"),
+		export("not-a-daemon"))
 	s, err := v.Snapshot(t.Context(), namespace)
 	require.NoError(t, err)
 	require.True(t, s.Enabled)
@@ -283,13 +302,15 @@ func TestOutdatedCacheDoesNotDisableANamespace(t *testing.T) {
 	enabled, err = v.EnabledByCache(t.Context(), namespace)
 	require.NoError(t, err)
 	require.False(t, enabled)
-	names, err := viewOf(t, namespaceObject("b", "true"), namespaceObject("a", "true"), namespaceObject("off", "false")).EnabledNamespaces(t.Context())
+	names, err := viewOf(t, namespaceObject("b", "true"), namespaceObject("a", "true"),
+		namespaceObject("off", "false")).EnabledNamespaces(t.Context())
 	require.NoError(t, err)
 	require.Equal(t, []string{"a", "b"}, names)
 }
 
 func TestClusterNamespacesIncludeDisabledOnes(t *testing.T) {
-	names, err := viewOf(t, namespaceObject("empty", "true"), cluster("first"), cluster("second")).ClusterNamespaces(t.Context())
+	names, err := viewOf(t, namespaceObject("empty", "true"), cluster("first"), cluster("second")).ClusterNamespaces(
+		t.Context())
 	require.NoError(t, err)
 	require.Equal(t, []string{namespace}, names)
 }
@@ -303,7 +324,9 @@ func TestLatestMonEndpointsComeFromTheCacheIfTheAPIServerDoesNotAnswer(t *testin
 	require.Equal(t, addr("242.0.0.1"), monlist.Listed(found)["a"])
 
 	silent := interceptor.NewClient(live, interceptor.Funcs{
-		Get: func(ctx context.Context, _ client.WithWatch, _ client.ObjectKey, _ client.Object, _ ...client.GetOption) error {
+		Get: func(
+			ctx context.Context, _ client.WithWatch, _ client.ObjectKey, _ client.Object, _ ...client.GetOption,
+		) error {
 			<-ctx.Done()
 			return ctx.Err()
 		},
@@ -325,7 +348,10 @@ func TestAddressIsInUseWhileADaemonOfAnEnabledNamespaceAdvertisesIt(t *testing.T
 	canary.Labels[rook.CanaryLabel] = "true"
 	osd := inventory.Daemon{
 		Daemon: rook.Daemon{Type: rook.OSD, ID: "0", Namespace: namespace},
-		Export: inventory.Export{Kind: "ServiceExport", Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: inventory.Record{GlobalIP: wanted}},
+		Export: inventory.Export{
+			Kind: "ServiceExport", Exists: true, Managed: true, Valid: metav1.ConditionTrue,
+			Record: inventory.Record{GlobalIP: wanted},
+		},
 	}
 	moving := osd
 	moving.Deployed, moving.Address = true, addr("242.0.0.9")
@@ -333,17 +359,26 @@ func TestAddressIsInUseWhileADaemonOfAnEnabledNamespaceAdvertisesIt(t *testing.T
 		other       client.Object
 		osd, moving string
 	}{
-		"a canary":                                {canary, "", ""},
-		"the daemon itself":                       {deployment("rook-ceph-osd-0", "242.0.0.1"), "", ""},
-		"a daemon of another namespace":           {of("on", deployment("rook-ceph-mon-b", "242.0.0.1")), "on/rook-ceph-mon-b", "on/rook-ceph-mon-b"},
-		"a daemon of a disabled namespace":        {of("off", deployment("rook-ceph-mon-b", "242.0.0.1")), "", ""},
-		"an OSD":                                  {deployment("rook-ceph-osd-1", "242.0.0.1"), namespace + "/rook-ceph-osd-1", namespace + "/rook-ceph-osd-1"},
+		"a canary":          {canary, "", ""},
+		"the daemon itself": {deployment("rook-ceph-osd-0", "242.0.0.1"), "", ""},
+		"a daemon of another namespace": {
+			of("on", deployment("rook-ceph-mon-b", "242.0.0.1")), "on/rook-ceph-mon-b", "on/rook-ceph-mon-b",
+		},
+		"a daemon of a disabled namespace": {of("off", deployment("rook-ceph-mon-b", "242.0.0.1")), "", ""},
+		"an OSD": {
+			deployment("rook-ceph-osd-1", "242.0.0.1"), namespace + "/rook-ceph-osd-1", namespace + "/rook-ceph-osd-1",
+		},
 		"a record of an OSD with another address": {deployment("rook-ceph-osd-2", "242.0.0.1"), "", ""},
-		"a mon that was stopped for maintenance":  {deployment("rook-ceph-mon-a", ""), namespace + "/rook-ceph-mon-a", namespace + "/rook-ceph-mon-a"},
+		"a mon that was stopped for maintenance": {
+			deployment("rook-ceph-mon-a", ""), namespace + "/rook-ceph-mon-a", namespace + "/rook-ceph-mon-a",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			v := viewOf(t, c.other, endpoints("a=242.0.0.1:6789"), namespaceObject("on", "true"), namespaceObject("off", "false"), namespaceObject(namespace, "true"),
-				recorded(namespace, map[string]inventory.Record{"rook-ceph-osd-1": {GlobalIP: wanted}, "rook-ceph-osd-2": {GlobalIP: addr("242.0.0.9")}}))
+			v := viewOf(t, c.other, endpoints("a=242.0.0.1:6789"), namespaceObject("on", "true"),
+				namespaceObject("off", "false"), namespaceObject(namespace, "true"),
+				recorded(namespace, map[string]inventory.Record{
+					"rook-ceph-osd-1": {GlobalIP: wanted}, "rook-ceph-osd-2": {GlobalIP: addr("242.0.0.9")},
+				}))
 			for facts, want := range map[*inventory.Daemon]string{&osd: c.osd, &moving: c.moving} {
 				held, err := v.InUseBy(t.Context(), *facts)
 				require.NoError(t, err)
@@ -366,18 +401,27 @@ func TestSourcesAreReadAgainForANewDaemon(t *testing.T) {
 		asked  bool
 	}{
 		"a new OSD without a record": {osd, inventory.Record{}, nil, true},
-		"an existing OSD":            {osd, inventory.Record{GlobalIP: was}, []client.Object{deployment(osd, "242.0.0.1")}, false},
-		"a new mon":                  {mon, inventory.Record{GlobalIP: was}, nil, true},
-		"a mon with only a record":   {mon, pinned, nil, true},
-		"a recreated mon with the same address in Rook's list": {mon, pinned, []client.Object{endpoints("a=242.0.0.1:6789")}, false},
-		"a recreated mon with another address in Rook's list":  {mon, pinned, []client.Object{endpoints("a=242.0.0.9:6789")}, true},
-		"a mon that was stopped for maintenance":               {mon, pinned, []client.Object{sleeping}, false},
-		"an existing mon":                                      {mon, pinned, []client.Object{deployment(mon, "242.0.0.1")}, false},
+		"an existing OSD": {
+			osd, inventory.Record{GlobalIP: was}, []client.Object{deployment(osd, "242.0.0.1")}, false,
+		},
+		"a new mon":                {mon, inventory.Record{GlobalIP: was}, nil, true},
+		"a mon with only a record": {mon, pinned, nil, true},
+		"a recreated mon with the same address in Rook's list": {
+			mon, pinned, []client.Object{endpoints("a=242.0.0.1:6789")}, false,
+		},
+		"a recreated mon with another address in Rook's list": {
+			mon, pinned, []client.Object{endpoints("a=242.0.0.9:6789")}, true,
+		},
+		"a mon that was stopped for maintenance": {mon, pinned, []client.Object{sleeping}, false},
+		"an existing mon":                        {mon, pinned, []client.Object{deployment(mon, "242.0.0.1")}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			valid := export(c.daemon)
-			valid.Object["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Valid", "status": "True"}}}
-			v := viewOf(t, append(c.stored, valid, recorded(namespace, map[string]inventory.Record{c.daemon: c.record}))...)
+			valid.Object["status"] = map[string]any{
+				"conditions": []any{map[string]any{"type": "Valid", "status": "True"}},
+			}
+			v := viewOf(t,
+				append(c.stored, valid, recorded(namespace, map[string]inventory.Record{c.daemon: c.record}))...)
 			var asked []bool
 			answerWith(v, func(req resolver.Request) (netip.Addr, *reason.Error) {
 				require.Equal(t, c.daemon, req.Name)
@@ -410,12 +454,16 @@ func TestCopiesHaveAGlobalIPForANewMonThatWaitsAtItsClusterIP(t *testing.T) {
 		refusal *reason.Error
 		want    string
 	}{
-		"the sources answer":        {answer: addr("242.0.0.2"), want: "242.0.0.2:6789"},
-		"the sources can't be read": {refusal: reason.Errorf(reason.SourceUnreadable, "timeout"), want: "242.0.0.1:6789"},
+		"the sources answer": {answer: addr("242.0.0.2"), want: "242.0.0.2:6789"},
+		"the sources can't be read": {
+			refusal: reason.Errorf(reason.SourceUnreadable, "timeout"), want: "242.0.0.1:6789",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			valid, listed := export(mon), endpoints("a=10.96.0.1:6789")
-			valid.Object["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Valid", "status": "True"}}}
+			valid.Object["status"] = map[string]any{
+				"conditions": []any{map[string]any{"type": "Valid", "status": "True"}},
+			}
 			record := recorded(namespace, map[string]inventory.Record{mon: {GlobalIP: addr("242.0.0.1"), New: true}})
 			v := viewOf(t, valid, listed, record, service(mon, rook.Mon.App(), "10.96.0.1"))
 			answerWith(v, func(resolver.Request) (netip.Addr, *reason.Error) {
@@ -450,7 +498,8 @@ func TestSourcesAreReadAgainBeforeAnOSDMoves(t *testing.T) {
 	const osd = "rook-ceph-osd-0"
 	valid := export(osd)
 	valid.Object["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Valid", "status": "True"}}}
-	v := viewOf(t, valid, deployment(osd, "242.0.0.9"), recorded(namespace, map[string]inventory.Record{osd: {GlobalIP: addr("242.0.0.1")}}))
+	v := viewOf(t, valid, deployment(osd, "242.0.0.9"),
+		recorded(namespace, map[string]inventory.Record{osd: {GlobalIP: addr("242.0.0.1")}}))
 	answerWith(v, func(resolver.Request) (netip.Addr, *reason.Error) {
 		return addr("242.0.0.9"), nil
 	})
@@ -465,8 +514,12 @@ func TestSourcesAreReadAgainBeforeAnOSDMoves(t *testing.T) {
 func TestLatestStateOfAMonUsesTheMonEndpointsOfTheAPIServer(t *testing.T) {
 	const mon = "rook-ceph-mon-a"
 	was := addr("242.0.0.1")
-	objects := []client.Object{export(mon), recorded(namespace, map[string]inventory.Record{mon: {GlobalIP: was, Advertised: was}})}
-	v := fixture.View(view.Readers{Cached: newClient(t, objects...), Live: newClient(t, append(objects, endpoints("a=242.0.0.1:6789"))...)}, everything())
+	objects := []client.Object{
+		export(mon), recorded(namespace, map[string]inventory.Record{mon: {GlobalIP: was, Advertised: was}}),
+	}
+	v := fixture.View(view.Readers{
+		Cached: newClient(t, objects...), Live: newClient(t, append(objects, endpoints("a=242.0.0.1:6789"))...),
+	}, everything())
 	answerWith(v, func(resolver.Request) (netip.Addr, *reason.Error) {
 		return addr("242.0.0.9"), nil
 	})
@@ -525,11 +578,13 @@ func TestOSDIsPreparedAfterItsJobAndBeforeItsDeployment(t *testing.T) {
 		objects []client.Object
 		want    bool
 	}{
-		"the Job is completed":             {[]client.Object{status(completed)}, true},
-		"the Job is running":               {[]client.Object{status(`{"osds":[{"id":10}],"status":"orchestrating"}`)}, false},
-		"the Job has prepared another OSD": {[]client.Object{status(`{"osds":[{"id":1}],"status":"completed"}`)}, false},
-		"the OSD has a Deployment":         {[]client.Object{status(completed), deployment("rook-ceph-osd-10", "")}, false},
-		"there is no Job":                  {nil, false},
+		"the Job is completed": {[]client.Object{status(completed)}, true},
+		"the Job is running":   {[]client.Object{status(`{"osds":[{"id":10}],"status":"orchestrating"}`)}, false},
+		"the Job has prepared another OSD": {
+			[]client.Object{status(`{"osds":[{"id":1}],"status":"completed"}`)}, false,
+		},
+		"the OSD has a Deployment": {[]client.Object{status(completed), deployment("rook-ceph-osd-10", "")}, false},
+		"there is no Job":          {nil, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			objects, err := viewOf(t, c.objects...).Daemon(t.Context(), daemon("rook-ceph-osd-10"))
@@ -543,9 +598,16 @@ func TestNewDaemonNeedsAServiceOrAPrepareJob(t *testing.T) {
 	monService := func(id string) *corev1.Service {
 		s := service("rook-ceph-mon-"+id, rook.MonApp, "10.96.0.1")
 		s.Labels[rook.OperatorNamespaceLabel] = "rook-operator"
-		s.Spec.Selector = map[string]string{"app": "rook-ceph-mon", "ceph_daemon_id": id, "mon": id, "mon_cluster": namespace, "rook_cluster": namespace}
-		s.Spec.Ports = []corev1.ServicePort{{Port: 3300, TargetPort: intstr.FromInt32(3300), Protocol: corev1.ProtocolTCP}}
-		s.OwnerReferences = []metav1.OwnerReference{{APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "my-cluster", UID: "cluster-uid"}}
+		s.Spec.Selector = map[string]string{
+			"app": "rook-ceph-mon", "ceph_daemon_id": id, "mon": id, "mon_cluster": namespace,
+			"rook_cluster": namespace,
+		}
+		s.Spec.Ports = []corev1.ServicePort{
+			{Port: 3300, TargetPort: intstr.FromInt32(3300), Protocol: corev1.ProtocolTCP},
+		}
+		s.OwnerReferences = []metav1.OwnerReference{
+			{APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "my-cluster", UID: "cluster-uid"},
+		}
 		return s
 	}
 	forged := monService("zz")
@@ -557,7 +619,8 @@ func TestNewDaemonNeedsAServiceOrAPrepareJob(t *testing.T) {
 	v := viewOf(t, monService("a"), forged, prepared)
 	served := inventory.Cluster{Namespace: namespace, Name: "my-cluster", UID: "cluster-uid"}
 	for name, wanted := range map[string]bool{
-		"rook-ceph-mon-a": true, "rook-ceph-mon-b": false, "rook-ceph-mon-zz": false, "rook-ceph-osd-7": true, "rook-ceph-osd-777": false,
+		"rook-ceph-mon-a": true, "rook-ceph-mon-b": false, "rook-ceph-mon-zz": false, "rook-ceph-osd-7": true,
+		"rook-ceph-osd-777": false,
 	} {
 		expected, err := v.Expected(t.Context(), daemon(name), served)
 		require.NoError(t, err)

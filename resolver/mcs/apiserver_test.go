@@ -39,9 +39,12 @@ func TestAPIServerFindsServicesAndServiceCIDRs(t *testing.T) {
 
 	resolveTo := func(address string) error {
 		r := newResolver(resolver.Clients{Cached: fake.NewClientBuilder().Build(), Live: live, Installed: served{}},
-			mcs.Options{ClusterID: "cluster-a", GlobalCIDRs: ranges("0.0.0.0/0"), LookupDNS: func(context.Context, string, string) ([]netip.Addr, error) {
-				return []netip.Addr{netip.MustParseAddr(address)}, nil
-			}})
+			mcs.Options{
+				ClusterID: "cluster-a", GlobalCIDRs: ranges("0.0.0.0/0"),
+				LookupDNS: func(context.Context, string, string) ([]netip.Addr, error) {
+					return []netip.Addr{netip.MustParseAddr(address)}, nil
+				},
+			})
 		_, err := resolve(t.Context(), r)
 		return err
 	}

@@ -17,7 +17,8 @@ import (
 // SourceClusterImport is the name of the source with the ServiceImports that Submariner syncs to its broker.
 const SourceClusterImport = "SubmarinerServiceImport"
 
-// The labels of a ServiceImport in Submariner's namespace that identify the Service (lighthouse 0.19 pkg/agent/controller).
+// The labels of a ServiceImport in Submariner's namespace that identify the Service (lighthouse 0.19
+// pkg/agent/controller).
 const (
 	importServiceLabel   = "multicluster.kubernetes.io/service-name"
 	importNamespaceLabel = "lighthouse.submariner.io/sourceNamespace"
@@ -25,7 +26,9 @@ const (
 )
 
 // clusterImport reads the ServiceImport that Submariner keeps of each Service that this cluster exports.
-func (p *Provider) clusterImport(ctx context.Context, from kube.Reader, r resolver.Request, m Membership) (netip.Addr, error) {
+func (p *Provider) clusterImport(
+	ctx context.Context, from kube.Reader, r resolver.Request, m Membership,
+) (netip.Addr, error) {
 	id := cmp.Or(m.Submariner.ID, m.ClusterID)
 	if id == "" {
 		return netip.Addr{}, reason.Errorf(reason.NoAnswer, "Submariner's ServiceImport is named after the cluster ID")
@@ -45,7 +48,8 @@ func (p *Provider) clusterImport(ctx context.Context, from kube.Reader, r resolv
 		{importClusterLabel, id},
 	} {
 		if got, ok := object.GetLabels()[label.key]; ok && got != label.want {
-			return netip.Addr{}, reason.Errorf(reason.NoAnswer, "%s belongs to another Service: %s is %s", owner, label.key, got)
+			return netip.Addr{}, reason.Errorf(reason.NoAnswer,
+				"%s belongs to another Service: %s is %s", owner, label.key, got)
 		}
 	}
 	return oneAddress(importIPs(object), m.GlobalCIDRs, owner)

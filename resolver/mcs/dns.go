@@ -23,7 +23,8 @@ const SourceDNS = "DNS"
 const (
 	clustersetDomain = "svc.clusterset.local."
 	dnsPort          = "53"
-	// dnsTryTimeout limits one question to one server, because a packet can get lost. dnsTimeout limits the whole lookup.
+	// dnsTryTimeout limits one question to one server, because a packet can get lost. dnsTimeout limits the whole
+	// lookup.
 	dnsTryTimeout = time.Second
 	dnsTimeout    = 3 * time.Second
 	// maxIDShown limits the shown length of an invalid cluster ID.
@@ -91,7 +92,8 @@ func (p *Provider) clustersetDNS(ctx context.Context, req resolver.Request, m Me
 			refusal = reason.Errorf(reason.NoAnswer, "%s: %s", name, failure.Err)
 			continue
 		case err != nil:
-			return netip.Addr{}, reason.Errorf(reason.DNSFailed, "%s: %v", cmp.Or(p.options.DNSServer, "/etc/resolv.conf"), err)
+			return netip.Addr{}, reason.Errorf(reason.DNSFailed,
+				"%s: %v", cmp.Or(p.options.DNSServer, "/etc/resolv.conf"), err)
 		}
 		for i := range ips {
 			ips[i] = ips[i].Unmap()
@@ -112,7 +114,8 @@ func (p *Provider) names(req resolver.Request, m Membership) ([]string, *reason.
 	if m.ClusterID != "" {
 		// A DNS label cannot contain a dot.
 		if faults := validation.IsDNS1123Label(strings.ToLower(m.ClusterID)); len(faults) > 0 {
-			return nil, reason.Errorf(reason.ClusterIDUnknown, "%q cannot be part of a DNS name: set --cluster-id", reason.Shorten(m.ClusterID, maxIDShown))
+			return nil, reason.Errorf(reason.ClusterIDUnknown,
+				"%q cannot be part of a DNS name: set --cluster-id", reason.Shorten(m.ClusterID, maxIDShown))
 		}
 		names = append(names, m.ClusterID+"."+plain)
 	}
@@ -120,7 +123,8 @@ func (p *Provider) names(req resolver.Request, m Membership) ([]string, *reason.
 		names = append(names, plain)
 	}
 	if len(names) == 0 {
-		return nil, reason.Errorf(reason.ClusterIDUnknown, "the DNS is asked for <cluster ID>.%s: set --cluster-id", plain)
+		return nil, reason.Errorf(reason.ClusterIDUnknown,
+			"the DNS is asked for <cluster ID>.%s: set --cluster-id", plain)
 	}
 	return names, nil
 }

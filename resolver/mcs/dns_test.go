@@ -24,8 +24,8 @@ const (
 	unprefixed = "rook-ceph-mon-a.rook-ceph.svc.clusterset.local."
 )
 
-// TestMain makes package net read /etc/resolv.conf before the tests. If this happened in a bubble of synctest, tests outside of the bubble
-// could not use the channel that package net creates.
+// TestMain makes package net read /etc/resolv.conf before the tests. If this happened in a bubble of synctest, tests
+// outside of the bubble could not use the channel that package net creates.
 func TestMain(m *testing.M) {
 	_, _ = (&net.Resolver{PreferGo: true}).LookupHost(context.Background(), "localhost")
 	m.Run()
@@ -155,9 +155,10 @@ func TestResolveDNS(t *testing.T) {
 		particulars []string
 	}{
 		{
-			name:   "the A record of the name with the cluster ID is used",
-			handle: records(map[string][]string{prefixed: a(prefixed, "242.0.255.253"), unprefixed: a(unprefixed, "242.1.0.1")}),
-			want:   "242.0.255.253",
+			name: "the A record of the name with the cluster ID is used",
+			handle: records(
+				map[string][]string{prefixed: a(prefixed, "242.0.255.253"), unprefixed: a(unprefixed, "242.1.0.1")}),
+			want: "242.0.255.253",
 		},
 		{
 			name:   "a record in capital letters is used",
@@ -170,9 +171,11 @@ func TestResolveDNS(t *testing.T) {
 			want:   "242.0.255.253",
 		},
 		{
-			name:   "a CNAME record is not followed",
-			handle: records(map[string][]string{prefixed: {prefixed + " 5 IN CNAME park.example.", "park.example. 5 IN A 242.0.0.66"}}),
-			code:   reason.NoAnswer, particulars: []string{"park.example."},
+			name: "a CNAME record is not followed",
+			handle: records(map[string][]string{
+				prefixed: {prefixed + " 5 IN CNAME park.example.", "park.example. 5 IN A 242.0.0.66"},
+			}),
+			code: reason.NoAnswer, particulars: []string{"park.example."},
 		},
 		{
 			name:   "a record of another name is ignored",
@@ -218,8 +221,9 @@ func TestResolveDNS(t *testing.T) {
 			want: "242.0.255.253",
 		},
 		{
-			name: "two different addresses are rejected", handle: records(map[string][]string{prefixed: a(prefixed, "242.0.255.253", "242.0.255.252")}),
-			code: reason.SourcesDisagree, particulars: []string{prefixed, "242.0.255.252, 242.0.255.253"},
+			name:   "two different addresses are rejected",
+			handle: records(map[string][]string{prefixed: a(prefixed, "242.0.255.253", "242.0.255.252")}),
+			code:   reason.SourcesDisagree, particulars: []string{prefixed, "242.0.255.252, 242.0.255.253"},
 		},
 		{
 			name: "a name that does not exist is reported", handle: rcode(dns.RcodeNameError),
@@ -290,8 +294,9 @@ func TestResolveDNS(t *testing.T) {
 			noClusterID: true, want: "242.0.255.253",
 		},
 		{
-			name:    "the name with the cluster ID is preferred",
-			handle:  records(map[string][]string{prefixed: a(prefixed, "242.0.255.253"), unprefixed: a(unprefixed, "242.1.0.1")}),
+			name: "the name with the cluster ID is preferred",
+			handle: records(
+				map[string][]string{prefixed: a(prefixed, "242.0.255.253"), unprefixed: a(unprefixed, "242.1.0.1")}),
 			options: mcs.Options{DNSWithoutClusterID: true}, want: "242.0.255.253",
 		},
 		{
@@ -302,12 +307,14 @@ func TestResolveDNS(t *testing.T) {
 		{
 			name:    "a cluster ID that is not a DNS label is rejected",
 			handle:  rcode(dns.RcodeNameError),
-			options: mcs.Options{ClusterID: "cluster-a.evil"}, code: reason.ClusterIDUnknown, particulars: []string{"cluster-a.evil", "--cluster-id"},
+			options: mcs.Options{ClusterID: "cluster-a.evil"}, code: reason.ClusterIDUnknown,
+			particulars: []string{"cluster-a.evil", "--cluster-id"},
 		},
 		{
 			name:    "a long cluster ID is shortened in the message",
 			handle:  rcode(dns.RcodeNameError),
-			options: mcs.Options{ClusterID: strings.Repeat("x", 65)}, code: reason.ClusterIDUnknown, particulars: []string{strings.Repeat("x", 64) + "..."},
+			options: mcs.Options{ClusterID: strings.Repeat("x", 65)}, code: reason.ClusterIDUnknown,
+			particulars: []string{strings.Repeat("x", 64) + "..."},
 		},
 	}
 	for _, tt := range tests {
@@ -331,7 +338,8 @@ func TestResolveDNS(t *testing.T) {
 func TestDNSIsOnlyQueriedIfNoObjectHasAnAddress(t *testing.T) {
 	answering := records(map[string][]string{prefixed: {prefixed + " 5 IN A 242.0.255.1"}})
 	pending := status(ingressIP, "{}")
-	several := strings.Replace(serviceImport, "[{cluster: cluster-a}]", "[{cluster: cluster-a}, {cluster: cluster-b}]", 1)
+	several := strings.Replace(serviceImport, "[{cluster: cluster-a}]", "[{cluster: cluster-a}, {cluster: cluster-b}]",
+		1)
 	tests := []struct {
 		name        string
 		objects     []string
@@ -341,29 +349,50 @@ func TestDNSIsOnlyQueriedIfNoObjectHasAnAddress(t *testing.T) {
 		particulars []string
 		asked       bool
 	}{
-		{name: "without an object, DNS is queried", objects: []string{propertyA}, handle: answering, want: "242.0.255.1", asked: true},
-		{name: "if an object has an address, DNS is not queried", objects: []string{submarinerA, ingressIP}, handle: answering, want: "242.0.255.253"},
-		{name: "if an object waits for its address, DNS is not queried", objects: []string{submarinerA, pending}, handle: answering, code: reason.GlobalIPNotAllocated},
-		{name: "if several clusters export the Service, DNS is queried for this cluster", objects: []string{propertyA, several}, handle: answering, want: "242.0.255.1", asked: true},
 		{
-			name: "if several clusters export the Service and DNS has no address, the exporters are reported first", objects: []string{propertyA, several},
-			handle: rcode(dns.RcodeNameError), code: reason.SeveralExporters, particulars: []string{"cluster-a, cluster-b", prefixed}, asked: true,
+			name: "without an object, DNS is queried", objects: []string{propertyA}, handle: answering,
+			want: "242.0.255.1", asked: true,
 		},
 		{
-			name: "if no source has an address, the results of DNS and of the objects are reported", objects: []string{submarinerA},
-			handle: rcode(dns.RcodeNameError), code: reason.NoAnswer, asked: true,
-			particulars: []string{prefixed, "there is no GlobalIngressIP rook-ceph/rook-ceph-mon-a", "there is no ServiceImport"},
+			name: "if an object has an address, DNS is not queried", objects: []string{submarinerA, ingressIP},
+			handle: answering, want: "242.0.255.253",
 		},
 		{
-			name: "an address from DNS must be in the range of this cluster", objects: []string{submarinerA, clusterA, clusterB},
-			handle: records(map[string][]string{prefixed: {prefixed + " 5 IN A 242.1.0.1"}}),
-			code:   reason.OutsideGlobalCIDR, particulars: []string{"DNS says 242.1.0.1", "cluster-b"}, asked: true,
+			name: "if an object waits for its address, DNS is not queried", objects: []string{submarinerA, pending},
+			handle: answering, code: reason.GlobalIPNotAllocated,
+		},
+		{
+			name:    "if several clusters export the Service, DNS is queried for this cluster",
+			objects: []string{propertyA, several}, handle: answering, want: "242.0.255.1", asked: true,
+		},
+		{
+			name:    "if several clusters export the Service and DNS has no address, the exporters are reported first",
+			objects: []string{propertyA, several},
+			handle:  rcode(dns.RcodeNameError), code: reason.SeveralExporters,
+			particulars: []string{"cluster-a, cluster-b", prefixed}, asked: true,
+		},
+		{
+			name:    "if no source has an address, the results of DNS and of the objects are reported",
+			objects: []string{submarinerA},
+			handle:  rcode(dns.RcodeNameError), code: reason.NoAnswer, asked: true,
+			particulars: []string{
+				prefixed, "there is no GlobalIngressIP rook-ceph/rook-ceph-mon-a", "there is no ServiceImport",
+			},
+		},
+		{
+			name:    "an address from DNS must be in the range of this cluster",
+			objects: []string{submarinerA, clusterA, clusterB},
+			handle:  records(map[string][]string{prefixed: {prefixed + " 5 IN A 242.1.0.1"}}),
+			code:    reason.OutsideGlobalCIDR, particulars: []string{"DNS says 242.1.0.1", "cluster-b"}, asked: true,
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			server := startNameserver(tt.handle)
-			w := fakeCluster{objects: objects(t, tt.objects...), options: mcs.Options{LookupDNS: server.lookup, GlobalCIDRs: ranges("242.0.0.0/16")}}
+			w := fakeCluster{
+				objects: objects(t, tt.objects...),
+				options: mcs.Options{LookupDNS: server.lookup, GlobalCIDRs: ranges("242.0.0.0/16")},
+			}
 			got, err := resolveVirtually(t, w.resolver(t))
 			if tt.code == "" {
 				require.NoError(t, err)

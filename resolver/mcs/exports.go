@@ -53,7 +53,8 @@ func (p *Provider) Ensure(ctx context.Context, service types.NamespacedName) err
 	}
 	export := kube.Named(gvk, service.Namespace, service.Name)
 	export.SetLabels(v1alpha1.ManagedLabels())
-	err := inventory.DeniedWrite(gvk.Kind, service.Name, p.writer.Create(ctx, export, client.FieldOwner(v1alpha1.Manager)))
+	err := inventory.DeniedWrite(gvk.Kind, service.Name,
+		p.writer.Create(ctx, export, client.FieldOwner(v1alpha1.Manager)))
 	if apierrors.IsAlreadyExists(err) {
 		existing := &metav1.PartialObjectMetadata{}
 		existing.SetGroupVersionKind(gvk)
@@ -69,13 +70,17 @@ func (p *Provider) Ensure(ctx context.Context, service types.NamespacedName) err
 }
 
 // Get implements resolver.Provider.
-func (p *Provider) Get(ctx context.Context, service types.NamespacedName, from resolver.Freshness) (resolver.Export, error) {
+func (p *Provider) Get(
+	ctx context.Context, service types.NamespacedName, from resolver.Freshness,
+) (resolver.Export, error) {
 	found, err := p.exports(from).Get(ctx, ServiceExport, service)
 	return readExport(found), err
 }
 
 // List implements resolver.Provider.
-func (p *Provider) List(ctx context.Context, selected resolver.Selection, from resolver.Freshness) (map[types.NamespacedName]resolver.Export, error) {
+func (p *Provider) List(
+	ctx context.Context, selected resolver.Selection, from resolver.Freshness,
+) (map[types.NamespacedName]resolver.Export, error) {
 	opts := []client.ListOption{client.InNamespace(selected.Namespace)}
 	if selected.OnlyMons {
 		opts = append(opts, resolver.OnlyMons)
@@ -99,7 +104,9 @@ func (p *Provider) exports(from resolver.Freshness) kube.Reader {
 		export, _ := object.(*unstructured.Unstructured)
 		return keepExport(export)
 	}
-	return kube.Reader{Objects: kube.Paged{Reader: p.live, Size: kube.PageSize, Keep: keep}, Installed: p.latest.Installed}
+	return kube.Reader{
+		Objects: kube.Paged{Reader: p.live, Size: kube.PageSize, Keep: keep}, Installed: p.latest.Installed,
+	}
 }
 
 // Release implements resolver.Provider.
@@ -122,23 +129,26 @@ func (p *Provider) Adopt(ctx context.Context, service types.NamespacedName, expo
 	if !installed {
 		return nil
 	}
-	err := kube.PatchMetadata(ctx, p.writer, kube.Named(gvk, service.Namespace, service.Name), v1alpha1.Manager, inventory.Adoption(export.UID, export.Owners))
+	err := kube.PatchMetadata(ctx, p.writer, kube.Named(gvk, service.Namespace, service.Name), v1alpha1.Manager,
+		inventory.Adoption(export.UID, export.Owners))
 	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("take over ServiceExport %s from Rook: %w", service, inventory.DeniedWrite(gvk.Kind, service.Name, err))
+		return fmt.Errorf("take over ServiceExport %s from Rook: %w",
+			service, inventory.DeniedWrite(gvk.Kind, service.Name, err))
 	}
 	return nil
 }
 
-// The condition types of a ServiceExport (KEP-1645): it can be exported, it is exported, and clusters export it with different
-// settings. Only ValidCondition is required.
+// The condition types of a ServiceExport (KEP-1645): it can be exported, it is exported, and clusters export it with
+// different settings. Only ValidCondition is required.
 const (
 	ValidCondition    = "Valid"
 	ReadyCondition    = "Ready"
 	ConflictCondition = "Conflict"
 )
 
-// restrictedNamespace is the reason of ValidCondition for an export in a namespace that Submariner denies. By default, these are openshift,
-// openshift-* and kube-* since August 2026 (lighthouse pkg/agent/controller/namespace_validator.go).
+// restrictedNamespace is the reason of ValidCondition for an export in a namespace that Submariner denies. By default,
+// these are openshift, openshift-* and kube-* since August 2026 (lighthouse
+// pkg/agent/controller/namespace_validator.go).
 const restrictedNamespace = "RestrictedNamespace"
 
 // readExport reads a ServiceExport, which can be nil. One that is being deleted counts as missing.
@@ -149,7 +159,8 @@ func readExport(object *unstructured.Unstructured) resolver.Export {
 	labels, conditions := object.GetLabels(), kube.Conditions(object)
 	e := resolver.Export{
 		Export: inventory.Export{
-			Kind: ServiceExport.Kind, Exists: true, Managed: v1alpha1.IsManaged(labels), Created: object.GetCreationTimestamp().Time,
+			Kind: ServiceExport.Kind, Exists: true, Managed: v1alpha1.IsManaged(labels),
+			Created: object.GetCreationTimestamp().Time,
 		},
 		UID:             object.GetUID(),
 		ResourceVersion: object.GetResourceVersion(),
@@ -162,20 +173,25 @@ func readExport(object *unstructured.Unstructured) resolver.Export {
 		e.ValidMessage = valid.Message
 	}
 	if e.Valid == metav1.ConditionFalse && e.ValidReason == restrictedNamespace {
-		e.Blocker = reason.Error{Code: reason.NamespaceRestricted, Detail: "Submariner 0.24.2 allows openshift-storage, or the namespaces in " +
-			"import-namespace-allow-list of ConfigMap submariner-operator/submariner-lighthouse-agent"}
+		e.Blocker = reason.Error{
+			Code: reason.NamespaceRestricted,
+			Detail: "Submariner 0.24.2 allows openshift-storage, or the namespaces in " +
+				"import-namespace-allow-list of ConfigMap submariner-operator/submariner-lighthouse-agent",
+		}
 	}
 	var problems []string
 	for _, of := range []string{ReadyCondition, ConflictCondition} {
 		if c := kube.Latest(conditions, of); IsProblem(c) {
-			problems = append(problems, fmt.Sprintf("%s %s (%s)", c.Type, c.Status, inventory.JoinReason(c.Reason, c.Message)))
+			problems = append(problems,
+				fmt.Sprintf("%s %s (%s)", c.Type, c.Status, inventory.JoinReason(c.Reason, c.Message)))
 		}
 	}
 	e.OtherConditions = strings.Join(problems, ", ")
 	return e
 }
 
-// stubExport keeps only the identity of a managed ServiceExport, which shows that a disabled namespace still has exports.
+// stubExport keeps only the identity of a managed ServiceExport, which shows that a disabled namespace still has
+// exports.
 func stubExport(export *unstructured.Unstructured) *unstructured.Unstructured {
 	if !v1alpha1.IsManaged(export.GetLabels()) {
 		return nil
@@ -226,7 +242,8 @@ func conditionContent(c *metav1.Condition) map[string]any {
 	content := map[string]any{"type": c.Type, "status": string(c.Status)}
 	if c.Status != metav1.ConditionTrue || c.Type == ConflictCondition {
 		// These fields are only read if there is a problem.
-		content["reason"], content["message"] = reason.Shorten(c.Reason, maxMessage), reason.Shorten(c.Message, maxMessage)
+		content["reason"], content["message"] = reason.Shorten(c.Reason, maxMessage),
+			reason.Shorten(c.Message, maxMessage)
 	}
 	return content
 }

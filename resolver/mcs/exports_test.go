@@ -13,13 +13,15 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// exportWith reads a managed ServiceExport with the conditions that are not nil. It checks that the cache keeps all that is read.
+// exportWith reads a managed ServiceExport with the conditions that are not nil. It checks that the cache keeps all
+// that is read.
 func exportWith(t *testing.T, conditions ...*metav1.Condition) resolver.Export {
 	t.Helper()
 	var reported []any
 	for _, c := range conditions {
 		if c != nil {
-			reported = append(reported, map[string]any{"type": c.Type, "status": string(c.Status), "reason": c.Reason, "message": c.Message})
+			reported = append(reported,
+				map[string]any{"type": c.Type, "status": string(c.Status), "reason": c.Reason, "message": c.Message})
 		}
 	}
 	object := kube.Named(ServiceExport.WithVersion("v1beta1"), "ns", "rook-ceph-mon-a")
@@ -36,7 +38,8 @@ func TestRestrictedNamespaceNeedsAnAdmin(t *testing.T) {
 }
 
 func TestReasonAndMessageOfValidAreRead(t *testing.T) {
-	e := exportWith(t, &metav1.Condition{Type: "Valid", Status: metav1.ConditionFalse, Reason: "AwaitingExport", Message: "m"})
+	e := exportWith(t,
+		&metav1.Condition{Type: "Valid", Status: metav1.ConditionFalse, Reason: "AwaitingExport", Message: "m"})
 	require.Equal(t, metav1.ConditionFalse, e.Valid)
 	require.Equal(t, "AwaitingExport", e.ValidReason)
 	require.Equal(t, "m", e.ValidMessage)
@@ -53,11 +56,35 @@ func TestOtherConditionsWithProblemsAreReported(t *testing.T) {
 		want   string
 		why    string
 	}{
-		"neither Ready nor Conflict is reported":       {of("Valid", "False", "NoService", "m"), []*metav1.Condition{nil, nil}, "", "ServiceExport ns/rook-ceph-mon-a: NoService: m"},
-		"Ready without a conflict":                     {of("Valid", "False", "NoService", "m"), []*metav1.Condition{of("Ready", "True", "Ready", ""), of("Conflict", "False", "NoConflicts", "")}, "", "ServiceExport ns/rook-ceph-mon-a: NoService: m"},
-		"not Ready":                                    {of("Valid", "False", "NoService", "m"), []*metav1.Condition{of("Ready", "False", "Pending", "p")}, "Ready False (Pending: p)", "ServiceExport ns/rook-ceph-mon-a: NoService: m; Ready False (Pending: p)"},
-		"Valid with a conflict":                        {of("Valid", "True", "", ""), []*metav1.Condition{nil, of("Conflict", "True", "PortConflict", "")}, "Conflict True (PortConflict)", "ServiceExport ns/rook-ceph-mon-a is Valid; Conflict True (PortConflict)"},
-		"not Ready and with a conflict, without Valid": {nil, []*metav1.Condition{of("Ready", "Unknown", "", ""), of("Conflict", "True", "", "c")}, "Ready Unknown (no reason given), Conflict True (c)", "ServiceExport ns/rook-ceph-mon-a: its condition Valid is not reported yet; Ready Unknown (no reason given), Conflict True (c)"},
+		"neither Ready nor Conflict is reported": {
+			of("Valid", "False", "NoService", "m"),
+			[]*metav1.Condition{nil, nil},
+			"",
+			"ServiceExport ns/rook-ceph-mon-a: NoService: m",
+		},
+		"Ready without a conflict": {
+			of("Valid", "False", "NoService", "m"),
+			[]*metav1.Condition{of("Ready", "True", "Ready", ""), of("Conflict", "False", "NoConflicts", "")},
+			"",
+			"ServiceExport ns/rook-ceph-mon-a: NoService: m",
+		},
+		"not Ready": {
+			of("Valid", "False", "NoService", "m"),
+			[]*metav1.Condition{of("Ready", "False", "Pending", "p")},
+			"Ready False (Pending: p)", "ServiceExport ns/rook-ceph-mon-a: NoService: m; Ready False (Pending: p)",
+		},
+		"Valid with a conflict": {
+			of("Valid", "True", "", ""),
+			[]*metav1.Condition{nil, of("Conflict", "True", "PortConflict", "")},
+			"Conflict True (PortConflict)", "ServiceExport ns/rook-ceph-mon-a is Valid; Conflict True (PortConflict)",
+		},
+		"not Ready and with a conflict, without Valid": {
+			nil,
+			[]*metav1.Condition{of("Ready", "Unknown", "", ""), of("Conflict", "True", "", "c")},
+			"Ready Unknown (no reason given), Conflict True (c)",
+			"ServiceExport ns/rook-ceph-mon-a: its condition Valid is not reported yet; Ready Unknown (no reason " +
+				"given), Conflict True (c)",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			e := exportWith(t, append(c.beside, c.valid)...)

@@ -21,17 +21,19 @@ const (
 	systemNamespace = "kube-system"
 	// maxRead limits how many nodes, and how many of their kube-proxies, are read. They usually have the same settings.
 	maxRead = 100
-	// gateOffMinor is the Kubernetes 1.x that is planned to turn the gate AllowServiceExternalIPs off by default (KEP-5707).
+	// gateOffMinor is the Kubernetes 1.x that is planned to turn the gate AllowServiceExternalIPs off by default
+	// (KEP-5707).
 	gateOffMinor = 40
-	// deniedForAll is the message of the admission plug-in DenyServiceExternalIPs, which has no exceptions. Other policies can have one for
-	// Globalnet.
+	// deniedForAll is the message of the admission plug-in DenyServiceExternalIPs, which has no exceptions. Other
+	// policies can have one for Globalnet.
 	deniedForAll = "Use of external IPs is denied by admission control"
 )
 
-// externalIPs is what a cluster does with Service.spec.externalIPs. Submariner's Globalnet routes global IPs by that field.
+// externalIPs is what a cluster does with Service.spec.externalIPs. Submariner's Globalnet routes global IPs by that
+// field.
 type externalIPs struct {
-	// denied is why the API server rejects a Service with an external IP from this user, or empty. Other users can have the right, such as
-	// Globalnet on OpenShift.
+	// denied is why the API server rejects a Service with an external IP from this user, or empty. Other users can have
+	// the right, such as Globalnet on OpenShift.
 	denied string
 	// gate is the kube-proxy setting AllowServiceExternalIPs: true, false, or empty if it is not set or cannot be read.
 	gate                    string
@@ -43,24 +45,37 @@ func (e externalIPs) finding() diagnosis.Finding {
 	const otherwise = ", or use a Submariner that routes without external IPs."
 	switch {
 	case e.denied != "":
-		return diagnosis.Warn("If Globalnet is denied too, allow it to use spec.externalIPs of Services: remove DenyServiceExternalIPs from the API server's admission plugins, or add an exception for the global CIDR to the policy"+otherwise,
+		return diagnosis.Warn(
+			"If Globalnet is denied too, allow it to use spec.externalIPs of Services: remove DenyServiceExternalIPs "+
+				"from the API server's admission plugins, or add an exception for the global CIDR to the policy"+
+				otherwise,
 			"Services with external IPs are denied for this user, and Globalnet needs them: %s", e.denied)
 	case e.ciliumReplacesKubeProxy:
-		return diagnosis.Warn("Run rook-clusterset probe in a peer. If it reaches no daemon, run kube-proxy and set kubeProxyReplacement=false in Cilium"+otherwise,
+		return diagnosis.Warn(
+			"Run rook-clusterset probe in a peer. If it reaches no daemon, run kube-proxy and set "+
+				"kubeProxyReplacement=false in Cilium"+otherwise,
 			"Cilium replaces kube-proxy (ConfigMap cilium-config), and peers may not reach the global IPs of Globalnet")
 	case e.gate == "false":
-		return diagnosis.Fail("Set featureGates.AllowServiceExternalIPs to true in the configuration of kube-proxy, and restart it"+otherwise,
-			"kube-proxy ignores external IPs (feature gate AllowServiceExternalIPs=false), so no global IP can be reached")
+		return diagnosis.Fail(
+			"Set featureGates.AllowServiceExternalIPs to true in the configuration of kube-proxy, and restart it"+
+				otherwise,
+			"kube-proxy ignores external IPs (feature gate AllowServiceExternalIPs=false), so no global IP can be "+
+				"reached")
 	case e.gate == "" && e.minor >= gateOffMinor:
-		return diagnosis.Warn("Set featureGates.AllowServiceExternalIPs to true in the configuration of kube-proxy, and restart it"+otherwise,
-			"kube-proxy of Kubernetes 1.%d can ignore external IPs by default, and then no global IP can be reached", e.minor)
+		return diagnosis.Warn(
+			"Set featureGates.AllowServiceExternalIPs to true in the configuration of kube-proxy, and restart it"+
+				otherwise,
+			"kube-proxy of Kubernetes 1.%d can ignore external IPs by default, and then no global IP can be reached",
+			e.minor)
 	}
 	return diagnosis.Pass("Services can have external IPs, by which Globalnet routes global IPs")
 }
 
-// CheckNetwork implements resolver.Checker. It finds out whether global IPs of Globalnet can be reached. Other implementations need no
-// external IPs.
-func (p *Provider) CheckNetwork(ctx context.Context, c client.Client, namespace string, kubernetesMinor int) (diagnosis.Finding, error) {
+// CheckNetwork implements resolver.Checker. It finds out whether global IPs of Globalnet can be reached. Other
+// implementations need no external IPs.
+func (p *Provider) CheckNetwork(
+	ctx context.Context, c client.Client, namespace string, kubernetesMinor int,
+) (diagnosis.Finding, error) {
 	m, err := p.ReadMembership(ctx)
 	if err != nil {
 		return diagnosis.Finding{}, err
@@ -91,8 +106,8 @@ func (p *Provider) CheckNetwork(ctx context.Context, c client.Client, namespace 
 	return found.finding(), nil
 }
 
-// tryExternalIP creates a Service with the external IP as a dry run, and returns why that is denied, or an empty text. An error means
-// that a Service without it is denied too.
+// tryExternalIP creates a Service with the external IP as a dry run, and returns why that is denied, or an empty text.
+// An error means that a Service without it is denied too.
 func tryExternalIP(ctx context.Context, c client.Client, namespace string, ip netip.Addr) (denied string, err error) {
 	create := func(ips ...string) error {
 		return client.NewDryRunClient(c).Create(ctx, &corev1.Service{
@@ -132,7 +147,8 @@ func externalIPsGate(ctx context.Context, c client.Client) (string, error) {
 	// The labels of the DaemonSets and static pods of kubeadm and of the large providers.
 	for _, label := range []string{"k8s-app", "component"} {
 		proxies := &corev1.PodList{}
-		if err := c.List(ctx, proxies, client.InNamespace(systemNamespace), client.MatchingLabels{label: "kube-proxy"}, client.Limit(maxRead)); err != nil {
+		if err := c.List(ctx, proxies, client.InNamespace(systemNamespace), client.MatchingLabels{label: "kube-proxy"},
+			client.Limit(maxRead)); err != nil {
 			return "", fmt.Errorf("list the pods of kube-proxy: %w", err)
 		}
 		for i := range proxies.Items {
@@ -148,7 +164,8 @@ func externalIPsGate(ctx context.Context, c client.Client) (string, error) {
 	}
 	for name := range configs {
 		config := &corev1.ConfigMap{}
-		if err := c.Get(ctx, client.ObjectKey{Namespace: systemNamespace, Name: name}, config); client.IgnoreNotFound(err) != nil {
+		if err := c.Get(ctx, client.ObjectKey{Namespace: systemNamespace, Name: name}, config); client.IgnoreNotFound(
+			err) != nil {
 			return "", fmt.Errorf("read ConfigMap %s of kube-proxy: %w", name, err)
 		}
 		texts = slices.AppendSeq(texts, maps.Values(config.Data))
@@ -159,7 +176,8 @@ func externalIPsGate(ctx context.Context, c client.Client) (string, error) {
 		return "", fmt.Errorf("list the nodes: %w", err)
 	}
 	for i := range nodes.Items {
-		texts = append(texts, nodes.Items[i].Annotations["k3s.io/node-args"], nodes.Items[i].Annotations["rke2.io/node-args"])
+		texts = append(texts, nodes.Items[i].Annotations["k3s.io/node-args"],
+			nodes.Items[i].Annotations["rke2.io/node-args"])
 	}
 	return gateIn(texts), nil
 }

@@ -32,17 +32,22 @@ func configMap(name, key, value string) client.Object {
 
 // kubeProxy returns a pod with the label, which mounts a ConfigMap if its name is not empty.
 func kubeProxy(label, config string, args ...string) client.Object {
-	pod := &corev1.Pod{ObjectMeta: inKubeSystem("kube-proxy-x"), Spec: corev1.PodSpec{Containers: []corev1.Container{{Command: args}}}}
+	pod := &corev1.Pod{
+		ObjectMeta: inKubeSystem("kube-proxy-x"), Spec: corev1.PodSpec{Containers: []corev1.Container{{Command: args}}},
+	}
 	pod.Labels = map[string]string{label: "kube-proxy"}
 	if config != "" {
-		source := corev1.VolumeSource{ConfigMap: &corev1.ConfigMapVolumeSource{LocalObjectReference: corev1.LocalObjectReference{Name: config}}}
+		source := corev1.VolumeSource{
+			ConfigMap: &corev1.ConfigMapVolumeSource{LocalObjectReference: corev1.LocalObjectReference{Name: config}},
+		}
 		pod.Spec.Volumes = []corev1.Volume{{VolumeSource: source}}
 	}
 	return pod
 }
 
 var globalnet = Membership{
-	GlobalCIDRs: []netip.Prefix{netip.MustParsePrefix("242.0.0.0/16")}, Submariner: Submariner{Namespace: "submariner-operator"},
+	GlobalCIDRs: []netip.Prefix{netip.MustParsePrefix("242.0.0.0/16")},
+	Submariner:  Submariner{Namespace: "submariner-operator"},
 }
 
 // providerIn returns a provider in a cluster with the ranges and the Submariner of the membership.
@@ -54,7 +59,8 @@ func providerIn(m Membership) *Provider {
 	if m.Submariner.Namespace != "" {
 		cached.WithObjects(kube.Named(kind, m.Submariner.Namespace, "submariner"))
 	}
-	return New(resolver.Clients{Cached: cached.Build(), Installed: kube.Discovered{Mapper: mapper}}, Options{GlobalCIDRs: m.GlobalCIDRs})
+	return New(resolver.Clients{Cached: cached.Build(), Installed: kube.Discovered{Mapper: mapper}},
+		Options{GlobalCIDRs: m.GlobalCIDRs})
 }
 
 func TestExternalIPsAreCheckedInTheCluster(t *testing.T) {
@@ -62,8 +68,11 @@ func TestExternalIPsAreCheckedInTheCluster(t *testing.T) {
 		"k3s.io/node-args": `["server","--kube-proxy-arg","feature-gates=AllowServiceExternalIPs=false"]`,
 	}}}
 	internal := &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "other", Name: "submariner-x", Labels: map[string]string{"submariner.io/exportedServiceRef": "web"}},
-		Spec:       corev1.ServiceSpec{ExternalIPs: []string{"242.0.0.1"}},
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: "other", Name: "submariner-x",
+			Labels: map[string]string{"submariner.io/exportedServiceRef": "web"},
+		},
+		Spec: corev1.ServiceSpec{ExternalIPs: []string{"242.0.0.1"}},
 	}
 	for name, c := range map[string]struct {
 		objects []client.Object
@@ -72,28 +81,78 @@ func TestExternalIPsAreCheckedInTheCluster(t *testing.T) {
 		in      Membership
 		verdict diagnosis.Verdict
 	}{
-		"kube-proxy has no settings":      {objects: []client.Object{kubeProxy("k8s-app", "")}, in: globalnet, verdict: diagnosis.OK},
-		"a comment has the gate":          {objects: []client.Object{kubeProxy("k8s-app", "kube-proxy"), configMap("kube-proxy", "config.conf", "# AllowServiceExternalIPs: false")}, in: globalnet, verdict: diagnosis.OK},
-		"the gate is off by YAML":         {objects: []client.Object{kubeProxy("k8s-app", "kube-proxy"), configMap("kube-proxy", "config.conf", "featureGates:\n  AllowServiceExternalIPs: false\n")}, in: globalnet, verdict: diagnosis.Failure},
-		"the gate is off by JSON":         {objects: []client.Object{kubeProxy("k8s-app", "kube-proxy-config"), configMap("kube-proxy-config", "config", `{"featureGates":{"AllowServiceExternalIPs": false}}`)}, in: globalnet, verdict: diagnosis.Failure},
-		"the gate is off by a flag":       {objects: []client.Object{kubeProxy("component", "", "kube-proxy", "--feature-gates=A=true,AllowServiceExternalIPs=false,B=true")}, in: globalnet, verdict: diagnosis.Failure},
-		"the gate is off by a number":     {objects: []client.Object{kubeProxy("component", "", "--feature-gates=AllowServiceExternalIPs=0")}, in: globalnet, verdict: diagnosis.Failure},
-		"the gate is off in k3s":          {objects: []client.Object{k3s}, in: globalnet, verdict: diagnosis.Failure},
-		"Cilium replaces kube-proxy":      {objects: []client.Object{configMap("cilium-config", "kube-proxy-replacement", "true")}, in: globalnet, verdict: diagnosis.Warning},
-		"an old Cilium replaces it":       {objects: []client.Object{configMap("cilium-config", "kube-proxy-replacement", "strict")}, in: globalnet, verdict: diagnosis.Warning},
-		"Cilium runs beside kube-proxy":   {objects: []client.Object{configMap("cilium-config", "kube-proxy-replacement", "false")}, in: globalnet, verdict: diagnosis.OK},
-		"admission denies external IPs":   {denies: deniesExternalIPs, in: globalnet, verdict: diagnosis.Warning},
-		"the plug-in was enabled later":   {objects: []client.Object{internal}, denies: deniesExternalIPs, in: globalnet, verdict: diagnosis.Warning},
-		"only Globalnet may use them":     {objects: []client.Object{internal}, denies: func(*corev1.Service) error { return errors.New("externalIPs have been disabled") }, in: globalnet, verdict: diagnosis.OK},
-		"admission denies every Service":  {denies: func(*corev1.Service) error { return errors.New("exceeded quota") }, in: globalnet, verdict: diagnosis.Unknown},
-		"another implementation has none": {denies: deniesExternalIPs, in: Membership{GlobalCIDRs: globalnet.GlobalCIDRs}, verdict: diagnosis.OK},
-		"Submariner without Globalnet":    {denies: deniesExternalIPs, in: Membership{Submariner: globalnet.Submariner}, verdict: diagnosis.OK},
+		"kube-proxy has no settings": {
+			objects: []client.Object{kubeProxy("k8s-app", "")}, in: globalnet, verdict: diagnosis.OK,
+		},
+		"a comment has the gate": {
+			objects: []client.Object{
+				kubeProxy("k8s-app", "kube-proxy"),
+				configMap("kube-proxy", "config.conf", "# AllowServiceExternalIPs: false"),
+			}, in: globalnet, verdict: diagnosis.OK,
+		},
+		"the gate is off by YAML": {
+			objects: []client.Object{
+				kubeProxy("k8s-app", "kube-proxy"),
+				configMap("kube-proxy", "config.conf", "featureGates:\n  AllowServiceExternalIPs: false\n"),
+			}, in: globalnet, verdict: diagnosis.Failure,
+		},
+		"the gate is off by JSON": {
+			objects: []client.Object{
+				kubeProxy("k8s-app", "kube-proxy-config"),
+				configMap("kube-proxy-config", "config", `{"featureGates":{"AllowServiceExternalIPs": false}}`),
+			}, in: globalnet, verdict: diagnosis.Failure,
+		},
+		"the gate is off by a flag": {
+			objects: []client.Object{
+				kubeProxy("component", "", "kube-proxy", "--feature-gates=A=true,AllowServiceExternalIPs=false,B=true"),
+			}, in: globalnet, verdict: diagnosis.Failure,
+		},
+		"the gate is off by a number": {
+			objects: []client.Object{kubeProxy("component", "", "--feature-gates=AllowServiceExternalIPs=0")},
+			in:      globalnet, verdict: diagnosis.Failure,
+		},
+		"the gate is off in k3s": {objects: []client.Object{k3s}, in: globalnet, verdict: diagnosis.Failure},
+		"Cilium replaces kube-proxy": {
+			objects: []client.Object{configMap("cilium-config", "kube-proxy-replacement", "true")}, in: globalnet,
+			verdict: diagnosis.Warning,
+		},
+		"an old Cilium replaces it": {
+			objects: []client.Object{configMap("cilium-config", "kube-proxy-replacement", "strict")}, in: globalnet,
+			verdict: diagnosis.Warning,
+		},
+		"Cilium runs beside kube-proxy": {
+			objects: []client.Object{configMap("cilium-config", "kube-proxy-replacement", "false")}, in: globalnet,
+			verdict: diagnosis.OK,
+		},
+		"admission denies external IPs": {denies: deniesExternalIPs, in: globalnet, verdict: diagnosis.Warning},
+		"the plug-in was enabled later": {
+			objects: []client.Object{internal}, denies: deniesExternalIPs, in: globalnet, verdict: diagnosis.Warning,
+		},
+		"only Globalnet may use them": {
+			objects: []client.Object{internal},
+			denies:  func(*corev1.Service) error { return errors.New("externalIPs have been disabled") }, in: globalnet,
+			verdict: diagnosis.OK,
+		},
+		"admission denies every Service": {
+			denies: func(*corev1.Service) error { return errors.New("exceeded quota") }, in: globalnet,
+			verdict: diagnosis.Unknown,
+		},
+		"another implementation has none": {
+			denies: deniesExternalIPs, in: Membership{GlobalCIDRs: globalnet.GlobalCIDRs}, verdict: diagnosis.OK,
+		},
+		"Submariner without Globalnet": {
+			denies: deniesExternalIPs, in: Membership{Submariner: globalnet.Submariner}, verdict: diagnosis.OK,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			api := fake.NewClientBuilder().WithScheme(clientgoscheme.Scheme).WithObjects(c.objects...).
-				WithIndex(&corev1.ConfigMap{}, "metadata.name", func(o client.Object) []string { return []string{o.GetName()} }).
+				WithIndex(&corev1.ConfigMap{}, "metadata.name", func(o client.Object) []string {
+					return []string{o.GetName()}
+				}).
 				WithInterceptorFuncs(interceptor.Funcs{
-					Create: func(_ context.Context, _ client.WithWatch, o client.Object, opts ...client.CreateOption) error {
+					Create: func(
+						_ context.Context, _ client.WithWatch, o client.Object, opts ...client.CreateOption,
+					) error {
 						require.Contains(t, opts, client.DryRunAll, "check writes nothing")
 						if c.denies != nil {
 							return c.denies(o.(*corev1.Service))
@@ -143,11 +202,18 @@ func TestFindingOfExternalIPs(t *testing.T) {
 		want diagnosis.Verdict
 		text string
 	}{
-		"external IPs":         {externalIPs{gate: "true", minor: 40}.finding(), diagnosis.OK, ""},
-		"external IPs denied":  {externalIPs{denied: "by admission control"}.finding(), diagnosis.Warning, "by admission control"},
-		"external IPs ignored": {externalIPs{gate: "false"}.finding(), diagnosis.Failure, "AllowServiceExternalIPs=false"},
-		"ignored by default":   {externalIPs{minor: 40}.finding(), diagnosis.Warning, "Kubernetes 1.40"},
-		"Cilium":               {externalIPs{ciliumReplacesKubeProxy: true, gate: "false"}.finding(), diagnosis.Warning, "Cilium replaces kube-proxy"},
+		"external IPs": {externalIPs{gate: "true", minor: 40}.finding(), diagnosis.OK, ""},
+		"external IPs denied": {
+			externalIPs{denied: "by admission control"}.finding(), diagnosis.Warning, "by admission control",
+		},
+		"external IPs ignored": {
+			externalIPs{gate: "false"}.finding(), diagnosis.Failure, "AllowServiceExternalIPs=false",
+		},
+		"ignored by default": {externalIPs{minor: 40}.finding(), diagnosis.Warning, "Kubernetes 1.40"},
+		"Cilium": {
+			externalIPs{ciliumReplacesKubeProxy: true, gate: "false"}.finding(), diagnosis.Warning,
+			"Cilium replaces kube-proxy",
+		},
 	} {
 		require.Equal(t, c.want, c.got.Verdict, name)
 		require.Contains(t, c.got.Found, c.text, name)

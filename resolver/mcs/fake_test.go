@@ -113,7 +113,9 @@ func (w fakeCluster) resolver(t testing.TB) *resolver.Resolver {
 		builder = builder.WithObjects(cached(o))
 	}
 	builder = builder.WithInterceptorFuncs(interceptor.Funcs{
-		Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, o client.Object, opts ...client.GetOption) error {
+		Get: func(
+			ctx context.Context, c client.WithWatch, key client.ObjectKey, o client.Object, opts ...client.GetOption,
+		) error {
 			if err := w.fault[o.GetObjectKind().GroupVersionKind().Kind]; err != nil {
 				return err
 			}
@@ -126,7 +128,9 @@ func (w fakeCluster) resolver(t testing.TB) *resolver.Resolver {
 			return c.List(ctx, list, opts...)
 		},
 	})
-	return newResolver(resolver.Clients{Cached: builder.Build(), Live: cmp.Or(w.realAPIServer, w.apiServer(t)), Installed: w.kinds}, w.options)
+	return newResolver(resolver.Clients{
+		Cached: builder.Build(), Live: cmp.Or(w.realAPIServer, w.apiServer(t)), Installed: w.kinds,
+	}, w.options)
 }
 
 // apiServer returns the client for reads that do not use a cache.
@@ -265,5 +269,6 @@ status: {clusters: [{cluster: cluster-a}]}
 )
 
 func newResolver(clients resolver.Clients, options mcs.Options) *resolver.Resolver {
-	return resolver.New(mcs.New(clients, options), resolver.Options{GlobalCIDRs: options.GlobalCIDRs, AllowClusterIP: options.AllowClusterIP})
+	return resolver.New(mcs.New(clients, options),
+		resolver.Options{GlobalCIDRs: options.GlobalCIDRs, AllowClusterIP: options.AllowClusterIP})
 }

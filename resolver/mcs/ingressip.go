@@ -18,8 +18,8 @@ import (
 // SourceGlobalIngressIP is the name of the source with the allocations of Globalnet.
 const SourceGlobalIngressIP = "GlobalIngressIP"
 
-// ingressIPKind is the kind that Globalnet creates for each ServiceExport, with the name of its Service (submariner 0.19
-// pkg/globalnet/controllers).
+// ingressIPKind is the kind that Globalnet creates for each ServiceExport, with the name of its Service (submariner
+// 0.19 pkg/globalnet/controllers).
 var ingressIPKind = kube.Kind{
 	GroupKind: schema.GroupKind{Group: submarinerGroup, Kind: "GlobalIngressIP"},
 	Plural:    "globalingressips",
@@ -41,7 +41,8 @@ var ingressIPKind = kube.Kind{
 // maxOtherIngressIPs limits the GlobalIngressIPs that are held of a namespace that is not enabled.
 const maxOtherIngressIPs = 10_000
 
-// stubIngressIP keeps only the address of a GlobalIngressIP, which shows that the address is taken. Without an address it returns nil.
+// stubIngressIP keeps only the address of a GlobalIngressIP, which shows that the address is taken. Without an address
+// it returns nil.
 func stubIngressIP(object *unstructured.Unstructured) *unstructured.Unstructured {
 	ip, err := allocatedAddress(object, "")
 	if err != nil || ip.Zone() != "" {
@@ -52,8 +53,8 @@ func stubIngressIP(object *unstructured.Unstructured) *unstructured.Unstructured
 	return stub
 }
 
-// keepIngressIP keeps the fields that globalIngressIP reads. It only keeps conditions that report a problem, because there is one
-// object for each daemon.
+// keepIngressIP keeps the fields that globalIngressIP reads. It only keeps conditions that report a problem, because
+// there is one object for each daemon.
 func keepIngressIP(object *unstructured.Unstructured) *unstructured.Unstructured {
 	kept := kube.KeepIdentity(object)
 	kube.CopyField(kept, object, allocatedIP...)
@@ -77,9 +78,11 @@ const (
 	maxMessage     = 1 << 10
 )
 
-// globalIngressIP is the best source, because Globalnet itself writes it. If it reports that no address is allocated, the other sources
-// are ignored, because they can have an old address.
-func (*Provider) globalIngressIP(ctx context.Context, from kube.Reader, r resolver.Request, _ Membership) (netip.Addr, error) {
+// globalIngressIP is the best source, because Globalnet itself writes it. If it reports that no address is allocated,
+// the other sources are ignored, because they can have an old address.
+func (*Provider) globalIngressIP(
+	ctx context.Context, from kube.Reader, r resolver.Request, _ Membership,
+) (netip.Addr, error) {
 	key := types.NamespacedName{Namespace: r.Namespace, Name: r.Name}
 	object, owner, err := read(ctx, from, ingressIPKind, key)
 	if err != nil {
@@ -97,7 +100,8 @@ func allocatedAddress(object *unstructured.Unstructured, owner string) (netip.Ad
 		return netip.Addr{}, reason.Errorf(reason.GlobalIPNotAllocated, "%s is being deleted", owner)
 	}
 	if c := kube.Latest(kube.Conditions(object), allocated); c != nil && c.Status == metav1.ConditionFalse {
-		return netip.Addr{}, reason.Errorf(reason.GlobalIPNotAllocated, "%s: %s", owner, reason.Shorten(c.Reason+": "+c.Message, maxMessage))
+		return netip.Addr{}, reason.Errorf(reason.GlobalIPNotAllocated,
+			"%s: %s", owner, reason.Shorten(c.Reason+": "+c.Message, maxMessage))
 	}
 	ip := text(object, allocatedIP)
 	if ip == "" {
@@ -110,21 +114,25 @@ func allocatedAddress(object *unstructured.Unstructured, owner string) (netip.Ad
 // pkg/agent/controller/globalingressip.go).
 const noAddress = "ServiceGlobalIPUnavailable"
 
-// Stuck implements resolver.Diagnoser. It finds an export that lacks the global IP that Globalnet has allocated for it. The API server
-// rejects the status of a Lighthouse that does not match the ServiceExport CRD, and Lighthouse only retries after a restart.
+// Stuck implements resolver.Diagnoser. It finds an export that lacks the global IP that Globalnet has allocated for it.
+// The API server rejects the status of a Lighthouse that does not match the ServiceExport CRD, and Lighthouse only
+// retries after a restart.
 func (p *Provider) Stuck(ctx context.Context, service types.NamespacedName, export resolver.Export) *reason.Error {
 	if export.Valid != metav1.ConditionFalse || export.ValidReason != noAddress {
 		return nil
 	}
-	ip, _ := p.globalIngressIP(ctx, p.cached, resolver.Request{Namespace: service.Namespace, Name: service.Name}, Membership{})
+	ip, _ := p.globalIngressIP(ctx, p.cached, resolver.Request{Namespace: service.Namespace, Name: service.Name},
+		Membership{})
 	if !ip.IsValid() {
 		return nil
 	}
-	return reason.Errorf(reason.ExportStuck, "the GlobalIngressIP has %s, and the ServiceExport says %s: %s", ip, export.ValidReason, export.ValidMessage)
+	return reason.Errorf(reason.ExportStuck,
+		"the GlobalIngressIP has %s, and the ServiceExport says %s: %s", ip, export.ValidReason, export.ValidMessage)
 }
 
-// verifyUnique returns why a daemon cannot take the address yet, or nil. While Globalnet moves an address, the GlobalIngressIPs of two
-// Services have it. Both daemons could take it then, each before the cache has the Deployment of the other.
+// verifyUnique returns why a daemon cannot take the address yet, or nil. While Globalnet moves an address, the
+// GlobalIngressIPs of two Services have it. Both daemons could take it then, each before the cache has the Deployment
+// of the other.
 func (p *Provider) verifyUnique(ctx context.Context, answer resolver.Answer, req resolver.Request) *reason.Error {
 	if !req.New {
 		return nil
@@ -135,7 +143,8 @@ func (p *Provider) verifyUnique(ctx context.Context, answer resolver.Answer, req
 	}
 	for i := range found {
 		if other := client.ObjectKeyFromObject(&found[i]); other.Namespace != req.Namespace || other.Name != req.Name {
-			return reason.Errorf(reason.UsedByAnother, "%s says %s, which GlobalIngressIP %s has too", answer.Source, answer.IP, other)
+			return reason.Errorf(reason.UsedByAnother,
+				"%s says %s, which GlobalIngressIP %s has too", answer.Source, answer.IP, other)
 		}
 	}
 	return nil

@@ -17,16 +17,19 @@ import (
 // exportedServiceLabel is the label of Globalnet's internal Service with the name of the exported one.
 const exportedServiceLabel = "submariner.io/exportedServiceRef"
 
-// externalIPs returns the external IPs of Globalnet's internal Service for an exported one. The network uses these addresses. They are
-// read from the API server, because they are rarely needed and not in the cache.
+// externalIPs returns the external IPs of Globalnet's internal Service for an exported one. The network uses these
+// addresses. They are read from the API server, because they are rarely needed and not in the cache.
 func (p *Provider) externalIPs(ctx context.Context, req resolver.Request) ([]netip.Addr, *reason.Error) {
 	internal := &corev1.ServiceList{}
-	err := p.live.List(ctx, internal, client.InNamespace(req.Namespace), client.MatchingLabels{exportedServiceLabel: req.Name}, client.Limit(maxInternalServices))
+	err := p.live.List(ctx, internal, client.InNamespace(req.Namespace),
+		client.MatchingLabels{exportedServiceLabel: req.Name}, client.Limit(maxInternalServices))
 	if err != nil {
 		return nil, reason.Errorf(reason.SourceUnreadable, "list the internal Services of Globalnet: %v", err)
 	}
 	if internal.Continue != "" {
-		return nil, reason.Errorf(reason.SourceUnreadable, "too many Services have the label %s=%s: delete those that are not Globalnet's", exportedServiceLabel, req.Name)
+		return nil, reason.Errorf(reason.SourceUnreadable,
+			"too many Services have the label %s=%s: delete those that are not Globalnet's",
+			exportedServiceLabel, req.Name)
 	}
 	var ips []netip.Addr
 	for i := range internal.Items {
@@ -44,8 +47,8 @@ func (p *Provider) externalIPs(ctx context.Context, req resolver.Request) ([]net
 }
 
 const (
-	// maxInternalServices limits how many internal Services are read at once, because any user of a namespace can create such Services.
-	// Globalnet creates one for each export, and treats all in the same way.
+	// maxInternalServices limits how many internal Services are read at once, because any user of a namespace can
+	// create such Services. Globalnet creates one for each export, and treats all in the same way.
 	maxInternalServices = 16
 	// maxExternalIPs limits the addresses in a message. More than one is an error.
 	maxExternalIPs = 4
@@ -54,14 +57,18 @@ const (
 // UsesExternalIPs returns whether Globalnet has given an external IP to any of its internal Services.
 func UsesExternalIPs(ctx context.Context, c client.Reader, in ...client.ListOption) (bool, error) {
 	internal := &corev1.ServiceList{}
-	if err := c.List(ctx, internal, append(in, client.HasLabels{exportedServiceLabel}, client.Limit(maxInternalServices))...); err != nil {
+	if err := c.List(ctx, internal,
+		append(in, client.HasLabels{exportedServiceLabel}, client.Limit(maxInternalServices))...); err != nil {
 		return false, fmt.Errorf("list the internal Services of Globalnet: %w", err)
 	}
 	return slices.ContainsFunc(internal.Items, func(s corev1.Service) bool { return len(s.Spec.ExternalIPs) > 0 }), nil
 }
 
-// breakTie returns the answer with the address of Globalnet's internal Service. Lighthouse can be half an hour behind a new allocation.
-func (p *Provider) breakTie(ctx context.Context, req resolver.Request, answers []resolver.Answer) (resolver.Answer, *reason.Error) {
+// breakTie returns the answer with the address of Globalnet's internal Service. Lighthouse can be half an hour behind a
+// new allocation.
+func (p *Provider) breakTie(
+	ctx context.Context, req resolver.Request, answers []resolver.Answer,
+) (resolver.Answer, *reason.Error) {
 	ips, refusal := p.externalIPs(ctx, req)
 	if refusal != nil {
 		return resolver.Answer{}, refusal
@@ -76,13 +83,14 @@ func (p *Provider) breakTie(ctx context.Context, req resolver.Request, answers [
 	}
 	first := answers[0]
 	other := answers[slices.IndexFunc(answers, func(a resolver.Answer) bool { return a.IP != first.IP })]
-	return resolver.Answer{}, reason.Errorf(reason.SourcesDisagree, "%s says %s, %s says %s, its internal Service carries %s",
+	return resolver.Answer{}, reason.Errorf(reason.SourcesDisagree,
+		"%s says %s, %s says %s, its internal Service carries %s",
 		first.Source, first.IP, other.Source, other.IP, cmp.Or(resolver.Joined(ips), "nothing"))
 }
 
-// verifyAllocation returns why an address from Globalnet cannot be used yet, or nil. Globalnet can still give the Service a second
-// address while the GlobalIngressIP and the internal Service differ, which a mon could not take. And a ServiceImport can outlive its
-// GlobalIngressIP, while another Service has the address.
+// verifyAllocation returns why an address from Globalnet cannot be used yet, or nil. Globalnet can still give the
+// Service a second address while the GlobalIngressIP and the internal Service differ, which a mon could not take. And a
+// ServiceImport can outlive its GlobalIngressIP, while another Service has the address.
 func (p *Provider) verifyAllocation(ctx context.Context, answer resolver.Answer, req resolver.Request) *reason.Error {
 	// +guard=address-is-routed
 	isNewFromImport := req.New && answer.Source == SourceClusterImport

@@ -15,11 +15,14 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 )
 
-// internalService returns the Service that Globalnet creates for an exported Service. It has the global IP as external IP.
+// internalService returns the Service that Globalnet creates for an exported Service. It has the global IP as external
+// IP.
 func internalService(namespace, name, of string, externalIPs ...string) *corev1.Service {
 	return &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name, Labels: map[string]string{"submariner.io/exportedServiceRef": of}},
-		Spec:       corev1.ServiceSpec{ExternalIPs: externalIPs},
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: namespace, Name: name, Labels: map[string]string{"submariner.io/exportedServiceRef": of},
+		},
+		Spec: corev1.ServiceSpec{ExternalIPs: externalIPs},
 	}
 }
 
@@ -37,13 +40,31 @@ func TestInternalServiceResolvesAConflictOfSources(t *testing.T) {
 		particulars []string
 		code        reason.Code
 	}{
-		"it has the address of the GlobalIngressIP": {live: []client.Object{carrying("242.0.255.253")}, want: "242.0.255.253", source: "GlobalIngressIP"},
-		"it has the address of the ServiceImport":   {live: []client.Object{carrying("242.0.255.1")}, want: "242.0.255.1", source: "SubmarinerServiceImport"},
-		"it has a third address":                    {live: []client.Object{carrying("242.0.255.7")}, code: reason.SourcesDisagree, particulars: []string{"its internal Service carries 242.0.255.7"}},
-		"it has both addresses":                     {live: []client.Object{carrying("242.0.255.253", "242.0.255.1")}, code: reason.SourcesDisagree, particulars: []string{"carries 242.0.255.253, 242.0.255.1"}},
-		"it does not exist":                         {code: reason.SourcesDisagree, particulars: []string{"carries nothing"}},
-		"only other Services have one":              {live: []client.Object{internalService("rook-ceph", "submariner-abc", "web", "242.0.255.253"), internalService("other", "submariner-abc", "rook-ceph-mon-a", "242.0.255.253")}, code: reason.SourcesDisagree},
-		"it cannot be read":                         {fault: map[string]error{"*v1.ServiceList": errFlaky}, code: reason.SourceUnreadable, particulars: []string{"etcd has no leader"}},
+		"it has the address of the GlobalIngressIP": {
+			live: []client.Object{carrying("242.0.255.253")}, want: "242.0.255.253", source: "GlobalIngressIP",
+		},
+		"it has the address of the ServiceImport": {
+			live: []client.Object{carrying("242.0.255.1")}, want: "242.0.255.1", source: "SubmarinerServiceImport",
+		},
+		"it has a third address": {
+			live: []client.Object{carrying("242.0.255.7")}, code: reason.SourcesDisagree,
+			particulars: []string{"its internal Service carries 242.0.255.7"},
+		},
+		"it has both addresses": {
+			live: []client.Object{carrying("242.0.255.253", "242.0.255.1")}, code: reason.SourcesDisagree,
+			particulars: []string{"carries 242.0.255.253, 242.0.255.1"},
+		},
+		"it does not exist": {code: reason.SourcesDisagree, particulars: []string{"carries nothing"}},
+		"only other Services have one": {
+			live: []client.Object{
+				internalService("rook-ceph", "submariner-abc", "web", "242.0.255.253"),
+				internalService("other", "submariner-abc", "rook-ceph-mon-a", "242.0.255.253"),
+			}, code: reason.SourcesDisagree,
+		},
+		"it cannot be read": {
+			fault: map[string]error{"*v1.ServiceList": errFlaky}, code: reason.SourceUnreadable,
+			particulars: []string{"etcd has no leader"},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := fakeCluster{objects: objects(t, submarinerA, ingressIP, stale), live: c.live, fault: c.fault}
@@ -67,19 +88,28 @@ func TestMonWaitsWhileGlobalnetsInternalServiceDiffers(t *testing.T) {
 		want  string
 	}{
 		"it has the same address": {live: []client.Object{carrying("242.0.255.253")}, reads: 1},
-		"it has another address":  {live: []client.Object{carrying("242.0.255.7")}, reads: 1, code: reason.GlobalIPNotAllocated, want: "its internal Service carries 242.0.255.7"},
-		"it has two addresses":    {live: []client.Object{carrying("242.0.255.253", "242.0.255.7")}, reads: 1, code: reason.GlobalIPNotAllocated},
+		"it has another address": {
+			live: []client.Object{carrying("242.0.255.7")}, reads: 1, code: reason.GlobalIPNotAllocated,
+			want: "its internal Service carries 242.0.255.7",
+		},
+		"it has two addresses": {
+			live: []client.Object{carrying("242.0.255.253", "242.0.255.7")}, reads: 1,
+			code: reason.GlobalIPNotAllocated,
+		},
 		// If no Service in the namespace has an external IP, Globalnet routes without them.
 		"it does not exist":      {reads: 2},
 		"it has no external IPs": {live: []client.Object{carrying()}, reads: 2},
 		"only another Service has one": {
-			live: []client.Object{internalService("rook-ceph", "submariner-b", "rook-ceph-mon-b", "242.0.255.7")}, reads: 2,
-			code: reason.GlobalIPNotAllocated, want: "its internal Service carries nothing",
+			live:  []client.Object{internalService("rook-ceph", "submariner-b", "rook-ceph-mon-b", "242.0.255.7")},
+			reads: 2,
+			code:  reason.GlobalIPNotAllocated, want: "its internal Service carries nothing",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			asked := 0
-			r := fakeCluster{objects: objects(t, submarinerA, ingressIP, clusterImport), live: c.live, asked: &asked}.resolver(t)
+			r := fakeCluster{
+				objects: objects(t, submarinerA, ingressIP, clusterImport), live: c.live, asked: &asked,
+			}.resolver(t)
 			request := monA()
 			request.Permanent = true
 			_, err := r.Resolve(t.Context(), request)
@@ -108,12 +138,15 @@ func TestNewMonNeedsAnInternalServiceForTheAddressOfAServiceImport(t *testing.T)
 	request := monA()
 	request.Permanent = true
 	_, err := r.Resolve(t.Context(), request)
-	requireRefusal(t, err, reason.GlobalIPNotAllocated, "SubmarinerServiceImport says 242.0.255.253, its internal Service carries nothing")
+	requireRefusal(t, err, reason.GlobalIPNotAllocated,
+		"SubmarinerServiceImport says 242.0.255.253, its internal Service carries nothing")
 }
 
 func TestMonDoesNotUseAStaleServiceImport(t *testing.T) {
 	other := strings.NewReplacer("242.0.255.253", "242.0.255.1").Replace(clusterImport)
-	r := fakeCluster{objects: objects(t, submarinerA, ingressIP, other), live: []client.Object{carrying("242.0.255.1")}}.resolver(t)
+	r := fakeCluster{
+		objects: objects(t, submarinerA, ingressIP, other), live: []client.Object{carrying("242.0.255.1")},
+	}.resolver(t)
 	request := monA()
 	request.Permanent = true
 	_, err := r.Resolve(t.Context(), request)
@@ -128,7 +161,9 @@ func TestMonDoesNotUseAStaleServiceImport(t *testing.T) {
 func TestNewMonUsesItsClusterIPIfSubmarinerRunsWithoutGlobalnet(t *testing.T) {
 	submariner := strings.ReplaceAll(submarinerA, ", globalCIDR: 242.0.0.0/16", "")
 	own := strings.ReplaceAll(clusterImport, "242.0.255.253", "10.96.7.1")
-	w := fakeCluster{objects: objects(t, submariner, own), options: mcs.Options{AllowClusterIP: true}, live: clientObjects(t, own)}
+	w := fakeCluster{
+		objects: objects(t, submariner, own), options: mcs.Options{AllowClusterIP: true}, live: clientObjects(t, own),
+	}
 	r := w.resolver(t)
 	request := monA()
 	request.Permanent = true

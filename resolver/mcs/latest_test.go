@@ -21,9 +21,11 @@ func TestAddressOfANewMonIsReadFromTheAPIServer(t *testing.T) {
 		want string
 		code reason.Code
 	}{
-		"the cache is current":            {append(clientObjects(t, ingressIP), carrying(cached)), cached, ""},
-		"the cache is behind":             {append(clientObjects(t, movedIP), carrying(moved)), moved, ""},
-		"Globalnet does not route it yet": {append(clientObjects(t, movedIP), carrying(cached)), "", reason.GlobalIPNotAllocated},
+		"the cache is current": {append(clientObjects(t, ingressIP), carrying(cached)), cached, ""},
+		"the cache is behind":  {append(clientObjects(t, movedIP), carrying(moved)), moved, ""},
+		"Globalnet does not route it yet": {
+			append(clientObjects(t, movedIP), carrying(cached)), "", reason.GlobalIPNotAllocated,
+		},
 		"the GlobalIngressIP was deleted": {nil, "", reason.NoAnswer},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -50,12 +52,22 @@ func TestOSDTakesNoAddressThatCanBelongToAnotherService(t *testing.T) {
 		want   string
 		code   reason.Code
 	}{
-		"the cache is current":                       {[]string{ingressIP}, clientObjects(t, ingressIP), cached, ""},
-		"the cache is behind":                        {[]string{ingressIP}, clientObjects(t, strings.ReplaceAll(ingressIP, cached, moved)), moved, ""},
-		"two GlobalIngressIPs have the address":      {[]string{ingressIP, ofAnother}, clientObjects(t, ingressIP), "", reason.UsedByAnother},
-		"the other one has lost the address":         {[]string{ingressIP, strings.ReplaceAll(ofAnother, "True", "False")}, clientObjects(t, ingressIP), cached, ""},
-		"only the ServiceImport is left":             {[]string{clusterImport}, nil, "", reason.GlobalIPNotAllocated},
-		"Globalnet routes that of the ServiceImport": {[]string{clusterImport}, []client.Object{carrying(cached)}, cached, ""},
+		"the cache is current": {[]string{ingressIP}, clientObjects(t, ingressIP), cached, ""},
+		"the cache is behind": {
+			[]string{ingressIP}, clientObjects(t, strings.ReplaceAll(ingressIP, cached, moved)), moved, "",
+		},
+		"two GlobalIngressIPs have the address": {
+			[]string{ingressIP, ofAnother}, clientObjects(t, ingressIP), "", reason.UsedByAnother,
+		},
+		"the other one has lost the address": {
+			[]string{ingressIP, strings.ReplaceAll(ofAnother, "True", "False")},
+			clientObjects(t, ingressIP), cached,
+			"",
+		},
+		"only the ServiceImport is left": {[]string{clusterImport}, nil, "", reason.GlobalIPNotAllocated},
+		"Globalnet routes that of the ServiceImport": {
+			[]string{clusterImport}, []client.Object{carrying(cached)}, cached, "",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := fakeCluster{objects: objects(t, append(c.cached, submarinerA)...), live: c.live}.resolver(t)

@@ -21,34 +21,40 @@ const clusterIPField = "spec.clusterIP"
 // servicesPerPage limits the memory for a search in all Services.
 const servicesPerPage = 500
 
-// isLocal returns whether a source can contain addresses that are only valid in this cluster. Globalnet writes the other sources.
+// isLocal returns whether a source can contain addresses that are only valid in this cluster. Globalnet writes the
+// other sources.
 func isLocal(source string) bool { return source == SourceServiceImport || source == SourceDNS }
 
-// verifyLocal returns why an address of such a source cannot be used, or nil. Many MCS implementations report an address that is only
-// valid in this cluster. So it must be in the range of global IPs, and belong to no Service.
-func (p *Provider) verifyLocal(ctx context.Context, answer resolver.Answer, req resolver.Request, m Membership) *reason.Error {
+// verifyLocal returns why an address of such a source cannot be used, or nil. Many MCS implementations report an
+// address that is only valid in this cluster. So it must be in the range of global IPs, and belong to no Service.
+func (p *Provider) verifyLocal(
+	ctx context.Context, answer resolver.Answer, req resolver.Request, m Membership,
+) *reason.Error {
 	switch {
 	case !isLocal(answer.Source), resolver.Contains(req.ClusterIPs, answer.IP):
 		// Guard has already accepted a ClusterIP.
 		return nil
 	case len(m.GlobalCIDRs) == 0:
-		return reason.Errorf(reason.OutsideGlobalCIDR, "%s says %s, and the range is not known: set --global-cidr", answer.Source, answer.IP)
+		return reason.Errorf(reason.OutsideGlobalCIDR,
+			"%s says %s, and the range is not known: set --global-cidr", answer.Source, answer.IP)
 	case p.options.AllowClusterIP, answer.IP == req.Known:
 		return nil
 	}
 	owner, err := p.serviceWith(ctx, answer.IP)
 	if err != nil {
-		return reason.Errorf(reason.SourceUnreadable, "%s says %s, but the Services with this address cannot be listed: %v", answer.Source, answer.IP, err)
+		return reason.Errorf(reason.SourceUnreadable,
+			"%s says %s, but the Services with this address cannot be listed: %v", answer.Source, answer.IP, err)
 	}
 	if owner == "" {
 		return nil
 	}
-	return reason.Errorf(reason.ServiceAddress, "%s says %s, which is %s; where the networks of the clusters do not overlap, set --allow-cluster-ip",
+	return reason.Errorf(reason.ServiceAddress,
+		"%s says %s, which is %s; where the networks of the clusters do not overlap, set --allow-cluster-ip",
 		answer.Source, answer.IP, owner)
 }
 
-// serviceWith returns the Service or the ServiceCIDR that an address belongs to, or "". It asks the API server once for each new
-// address, which takes less memory than a cache of all Services.
+// serviceWith returns the Service or the ServiceCIDR that an address belongs to, or "". It asks the API server once for
+// each new address, which takes less memory than a cache of all Services.
 func (p *Provider) serviceWith(ctx context.Context, ip netip.Addr) (string, error) {
 	services := &corev1.ServiceList{}
 	err := p.live.List(ctx, services, client.MatchingFields{clusterIPField: ip.String()}, client.Limit(1))

@@ -17,7 +17,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 )
 
-// derivedImport is from an MCS implementation without global IPs: its address is the ClusterIP of a Service of this cluster.
+// derivedImport is from an MCS implementation without global IPs: its address is the ClusterIP of a Service of this
+// cluster.
 const derivedImport = `
 apiVersion: multicluster.x-k8s.io/v1alpha1
 kind: ServiceImport
@@ -39,16 +40,20 @@ func ranges(texts ...string) []netip.Prefix {
 
 func serviceAt(clusterIP string) *corev1.Service {
 	return &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "elsewhere", Name: "web"}, Spec: corev1.ServiceSpec{ClusterIP: clusterIP},
+		ObjectMeta: metav1.ObjectMeta{Namespace: "elsewhere", Name: "web"},
+		Spec:       corev1.ServiceSpec{ClusterIP: clusterIP},
 	}
 }
 
 func serviceCIDR(cidrs ...string) *networkingv1.ServiceCIDR {
-	return &networkingv1.ServiceCIDR{ObjectMeta: metav1.ObjectMeta{Name: "kubernetes"}, Spec: networkingv1.ServiceCIDRSpec{CIDRs: cidrs}}
+	return &networkingv1.ServiceCIDR{
+		ObjectMeta: metav1.ObjectMeta{Name: "kubernetes"}, Spec: networkingv1.ServiceCIDRSpec{CIDRs: cidrs},
+	}
 }
 
 func TestLocalAddresses(t *testing.T) {
-	underived := strings.NewReplacer("multicluster.kubernetes.io/derived-service", "some.example/note").Replace(derivedImport)
+	underived := strings.NewReplacer("multicluster.kubernetes.io/derived-service", "some.example/note").Replace(
+		derivedImport)
 	public := strings.NewReplacer("100.75.140.235", "8.8.4.4").Replace(underived)
 	wide := ranges("100.64.0.0/10")
 	for name, c := range map[string]struct {
@@ -61,24 +66,30 @@ func TestLocalAddresses(t *testing.T) {
 	}{
 		"ClusterIP of a derived Service": {
 			objects: []string{derivedImport}, options: mcs.Options{GlobalCIDRs: wide},
-			code: reason.ServiceAddress, particulars: []string{"ServiceImport rook-ceph/rook-ceph-mon-a", "derived-abc", "--allow-cluster-ip"},
+			code:        reason.ServiceAddress,
+			particulars: []string{"ServiceImport rook-ceph/rook-ceph-mon-a", "derived-abc", "--allow-cluster-ip"},
 		},
 		"ClusterIP of a derived Service, with an unknown global CIDR": {
 			objects: []string{derivedImport}, code: reason.ServiceAddress, particulars: []string{"derived-abc"},
 		},
 		"public address, with an unknown global CIDR": {
-			objects: []string{public}, code: reason.OutsideGlobalCIDR, particulars: []string{"ServiceImport says 8.8.4.4", "--global-cidr"},
+			objects: []string{public}, code: reason.OutsideGlobalCIDR,
+			particulars: []string{"ServiceImport says 8.8.4.4", "--global-cidr"},
 		},
 		"public address, with an unknown global CIDR and --allow-cluster-ip": {
 			objects: []string{public}, options: mcs.Options{AllowClusterIP: true}, code: reason.OutsideGlobalCIDR,
 		},
 		"ClusterIP of another Service": {
-			objects: []string{underived}, options: mcs.Options{GlobalCIDRs: wide}, live: []client.Object{serviceAt("100.75.140.235")},
-			code: reason.ServiceAddress, particulars: []string{"100.75.140.235", "Service elsewhere/web", "--allow-cluster-ip"},
+			objects: []string{underived}, options: mcs.Options{GlobalCIDRs: wide},
+			live:        []client.Object{serviceAt("100.75.140.235")},
+			code:        reason.ServiceAddress,
+			particulars: []string{"100.75.140.235", "Service elsewhere/web", "--allow-cluster-ip"},
 		},
 		"address in a ServiceCIDR": {
-			objects: []string{underived}, options: mcs.Options{GlobalCIDRs: wide}, live: []client.Object{serviceCIDR("fd00:96::/112", "100.75.0.0/16")},
-			code: reason.ServiceAddress, particulars: []string{"100.75.140.235", "100.75.0.0/16", "ServiceCIDR kubernetes"},
+			objects: []string{underived}, options: mcs.Options{GlobalCIDRs: wide},
+			live:        []client.Object{serviceCIDR("fd00:96::/112", "100.75.0.0/16")},
+			code:        reason.ServiceAddress,
+			particulars: []string{"100.75.140.235", "100.75.0.0/16", "ServiceCIDR kubernetes"},
 		},
 		"ClusterIP with --allow-cluster-ip is allowed": {
 			objects: []string{derivedImport}, options: mcs.Options{GlobalCIDRs: wide, AllowClusterIP: true},
@@ -92,7 +103,9 @@ func TestLocalAddresses(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c.options.ClusterID = "cluster-a"
 			for _, old := range []bool{false, true} {
-				w := fakeCluster{objects: objects(t, c.objects...), live: c.live, options: c.options, kubernetes130: old}
+				w := fakeCluster{
+					objects: objects(t, c.objects...), live: c.live, options: c.options, kubernetes130: old,
+				}
 				got, err := resolve(t.Context(), w.resolver(t))
 				if c.code != "" {
 					requireRefusal(t, err, c.code, c.particulars...)
@@ -107,7 +120,8 @@ func TestLocalAddresses(t *testing.T) {
 
 func TestAddressFromDNSNeedsAKnownRange(t *testing.T) {
 	server := startNameserver(records(map[string][]string{prefixed: {prefixed + " 5 IN A 8.8.4.4"}}))
-	r := fakeCluster{kinds: served{}, options: mcs.Options{ClusterID: "cluster-a", LookupDNS: server.lookup}}.resolver(t)
+	r := fakeCluster{kinds: served{}, options: mcs.Options{ClusterID: "cluster-a", LookupDNS: server.lookup}}.resolver(
+		t)
 	_, err := resolveVirtually(t, r)
 	requireRefusal(t, err, reason.OutsideGlobalCIDR, "DNS says 8.8.4.4", "--global-cidr")
 }
@@ -152,7 +166,8 @@ func TestAPIServerWithoutServiceCIDRs(t *testing.T) {
 
 func TestAddressOfAllClustersIsIgnored(t *testing.T) {
 	shared := strings.NewReplacer("name: rook-ceph-mon-a, namespace: rook-ceph}",
-		`name: rook-ceph-mon-a, namespace: rook-ceph, annotations: {lighthouse.submariner.io/use-clusterset-ip: "true"}}`,
+		`name: rook-ceph-mon-a, namespace: rook-ceph, annotations: {lighthouse.submariner.io/use-clusterset-ip: `+
+			`"true"}}`,
 		"242.0.255.253", "243.0.0.1").Replace(serviceImport)
 	got, err := resolve(t.Context(), fakeCluster{objects: objects(t, propertyA, ingressIP, shared)}.resolver(t))
 	require.NoError(t, err, "the GlobalIngressIP is used")

@@ -15,8 +15,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// source is a kind of object with global IPs. Its lookup returns a *reason.Error with the code reason.NoAnswer if it has no address for
-// the Service.
+// source is a kind of object with global IPs. Its lookup returns a *reason.Error with the code reason.NoAnswer if it
+// has no address for the Service.
 type source struct {
 	name   string
 	lookup func(ctx context.Context, from kube.Reader, r resolver.Request, m Membership) (netip.Addr, error)
@@ -34,7 +34,8 @@ type Options struct {
 	DNSServer string
 	// DNSWithoutClusterID also looks up the name without a cluster ID, which can return the Service of a peer.
 	DNSWithoutClusterID bool
-	// SubmarinerNamespace is the only namespace whose objects of Submariner are trusted. The default is DefaultSubmarinerNamespace.
+	// SubmarinerNamespace is the only namespace whose objects of Submariner are trusted. The default is
+	// DefaultSubmarinerNamespace.
 	SubmarinerNamespace string
 	// LookupDNS replaces DNS lookups. If it is nil, DNS servers are used.
 	LookupDNS LookupDNS
@@ -72,7 +73,9 @@ func (p *Provider) Verify(ctx context.Context, answer resolver.Answer, req resol
 }
 
 // read returns the object of a source and its name for messages. If it does not exist, the error has the code NoAnswer.
-func read(ctx context.Context, from kube.Reader, kind kube.Kind, key types.NamespacedName) (object *unstructured.Unstructured, name string, err error) {
+func read(
+	ctx context.Context, from kube.Reader, kind kube.Kind, key types.NamespacedName,
+) (object *unstructured.Unstructured, name string, err error) {
 	name = fmt.Sprintf("%s %s", kind.Kind, key)
 	if object, err = from.Get(ctx, kind.GroupKind, key); err == nil && object == nil {
 		err = reason.Errorf(reason.NoAnswer, "there is no %s", name)
@@ -80,14 +83,18 @@ func read(ctx context.Context, from kube.Reader, kind kube.Kind, key types.Names
 	return object, name, err
 }
 
-// compare returns the answer if all objects with an address agree. An object with a wrong address is an error, because another one can
-// be wrong too.
+// compare returns the answer if all objects with an address agree. An object with a wrong address is an error, because
+// another one can be wrong too.
 func (p *Provider) compare(ctx context.Context, req resolver.Request, m Membership) (resolver.Answer, *reason.Error) {
 	var answers []resolver.Answer
 	var detailed *reason.Error
 	var missing []string
 	// The best source comes first.
-	for _, source := range []source{{SourceGlobalIngressIP, p.globalIngressIP}, {SourceClusterImport, p.clusterImport}, {SourceServiceImport, p.serviceImport}} {
+	for _, source := range []source{
+		{SourceGlobalIngressIP, p.globalIngressIP},
+		{SourceClusterImport, p.clusterImport},
+		{SourceServiceImport, p.serviceImport},
+	} {
 		from := p.cached
 		if req.Latest && (req.Permanent || source.name == SourceGlobalIngressIP) {
 			from = p.latest
@@ -118,7 +125,9 @@ func (p *Provider) compare(ctx context.Context, req resolver.Request, m Membersh
 }
 
 // askDNS asks the DNS. If that fails too, it returns the more useful of both errors.
-func (p *Provider) askDNS(ctx context.Context, req resolver.Request, m Membership, missing *reason.Error) (resolver.Answer, *reason.Error) {
+func (p *Provider) askDNS(
+	ctx context.Context, req resolver.Request, m Membership, missing *reason.Error,
+) (resolver.Answer, *reason.Error) {
 	ip, refusal := p.clustersetDNS(ctx, req, m)
 	switch {
 	case refusal == nil:

@@ -44,11 +44,14 @@ type Submariner struct {
 // Membership implements resolver.Provider.
 func (p *Provider) Membership(ctx context.Context) (resolver.Membership, error) {
 	m, err := p.ReadMembership(ctx)
-	return resolver.Membership{ClusterID: m.ClusterID, GlobalCIDRs: m.GlobalCIDRs, PeerCIDRs: m.PeerCIDRs, Origin: m.Origin}, err
+	return resolver.Membership{
+		ClusterID: m.ClusterID, GlobalCIDRs: m.GlobalCIDRs, PeerCIDRs: m.PeerCIDRs, Origin: m.Origin,
+	}, err
 }
 
-// ReadMembership reads the ID of this cluster and the ranges of global IPs. Flags take precedence over objects, and Submariner over the
-// ClusterProperty, because Submariner uses its ID in the names of objects and DNS records. Every error is a *reason.Error.
+// ReadMembership reads the ID of this cluster and the ranges of global IPs. Flags take precedence over objects, and
+// Submariner over the ClusterProperty, because Submariner uses its ID in the names of objects and DNS records. Every
+// error is a *reason.Error.
 func (p *Provider) ReadMembership(ctx context.Context) (Membership, error) {
 	own, err := p.submariner(ctx)
 	if err != nil {
@@ -83,9 +86,10 @@ func (p *Provider) ReadMembership(ctx context.Context) (Membership, error) {
 	return m.withClusters(clusters), nil
 }
 
-// withClusters adds the ranges in Submariner's list of clusters. The list contains this cluster too, which must not count as a peer,
-// because then all its addresses would be refused. If its ID is unknown and not listed, it is the cluster with the same range, or else
-// one with an overlapping range. If nothing is known of this cluster, there are no peers.
+// withClusters adds the ranges in Submariner's list of clusters. The list contains this cluster too, which must not
+// count as a peer, because then all its addresses would be refused. If its ID is unknown and not listed, it is the
+// cluster with the same range, or else one with an overlapping range. If nothing is known of this cluster, there are no
+// peers.
 func (m Membership) withClusters(all map[string][]netip.Prefix) Membership {
 	id := cmp.Or(m.Submariner.ID, m.ClusterID)
 	self := map[string]bool{}
@@ -158,8 +162,8 @@ func (p *Provider) submariner(ctx context.Context) (submarinerSelf, error) {
 	}, nil
 }
 
-// ranges returns no range if Submariner runs without Globalnet. A malformed range is an error, because without it addresses of other
-// clusters would be accepted.
+// ranges returns no range if Submariner runs without Globalnet. A malformed range is an error, because without it
+// addresses of other clusters would be accepted.
 func (s submarinerSelf) ranges() ([]netip.Prefix, error) {
 	ranges, malformed := resolver.ParseCIDRs(strings.Split(s.globalCIDR, ",")...)
 	if len(malformed) > 0 {
@@ -169,8 +173,8 @@ func (s submarinerSelf) ranges() ([]netip.Prefix, error) {
 	return ranges, nil
 }
 
-// submarinerClusters returns the ranges of every cluster in the clusterset by ID. It omits malformed ranges, so that a peer cannot stop
-// this cluster.
+// submarinerClusters returns the ranges of every cluster in the clusterset by ID. It omits malformed ranges, so that a
+// peer cannot stop this cluster.
 func (p *Provider) submarinerClusters(ctx context.Context) (map[string][]netip.Prefix, error) {
 	found, err := p.cached.List(ctx, submarinerClusterKind.GroupKind, client.InNamespace(p.options.SubmarinerNamespace))
 	clusters := make(map[string][]netip.Prefix, len(found))

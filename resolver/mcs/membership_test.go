@@ -38,7 +38,9 @@ func TestMembership(t *testing.T) {
 		{
 			name:    "Submariner has the ID, the range and the peers",
 			objects: []string{submarinerA, clusterA, clusterB},
-			want:    mcs.Membership{Submariner: own, ClusterID: "cluster-a", GlobalCIDRs: prefixes("242.0.0.0/16"), PeerCIDRs: peerB},
+			want: mcs.Membership{
+				Submariner: own, ClusterID: "cluster-a", GlobalCIDRs: prefixes("242.0.0.0/16"), PeerCIDRs: peerB,
+			},
 		},
 		{
 			name:    "the spec of Submariner is used if the status is empty",
@@ -48,17 +50,24 @@ func TestMembership(t *testing.T) {
 		{
 			name:    "the status of Submariner is preferred to the spec",
 			objects: []string{status(submarinerA, "{clusterID: cluster-x, globalCIDR: 242.9.0.0/16}")},
-			want:    mcs.Membership{Submariner: mcs.Submariner{Namespace: "submariner-operator", ID: "cluster-x"}, ClusterID: "cluster-x", GlobalCIDRs: prefixes("242.9.0.0/16")},
+			want: mcs.Membership{
+				Submariner: mcs.Submariner{Namespace: "submariner-operator", ID: "cluster-x"}, ClusterID: "cluster-x",
+				GlobalCIDRs: prefixes("242.9.0.0/16"),
+			},
 		},
 		{
-			name:    "the first of two Submariners by name is used",
-			objects: []string{edit("name: submariner,", "name: z,", "cluster-a", "cluster-z").Replace(submarinerA), submarinerA},
-			want:    mcs.Membership{Submariner: own, ClusterID: "cluster-a", GlobalCIDRs: prefixes("242.0.0.0/16")},
+			name: "the first of two Submariners by name is used",
+			objects: []string{
+				edit("name: submariner,", "name: z,", "cluster-a", "cluster-z").Replace(submarinerA), submarinerA,
+			},
+			want: mcs.Membership{Submariner: own, ClusterID: "cluster-a", GlobalCIDRs: prefixes("242.0.0.0/16")},
 		},
 		{
 			name:    "several ranges are read, and host bits are ignored",
 			objects: []string{status(submarinerA, `{clusterID: cluster-a, globalCIDR: "242.0.7.7/16, 242.5.0.0/24"}`)},
-			want:    mcs.Membership{Submariner: own, ClusterID: "cluster-a", GlobalCIDRs: prefixes("242.0.0.0/16", "242.5.0.0/24")},
+			want: mcs.Membership{
+				Submariner: own, ClusterID: "cluster-a", GlobalCIDRs: prefixes("242.0.0.0/16", "242.5.0.0/24"),
+			},
 		},
 		{
 			name: "objects of Submariner in another namespace are ignored",
@@ -73,7 +82,8 @@ func TestMembership(t *testing.T) {
 			options: mcs.Options{SubmarinerNamespace: "elsewhere"},
 			objects: []string{
 				edit("submariner-operator", "elsewhere").Replace(submarinerA),
-				edit("submariner-operator", "elsewhere").Replace(clusterA), edit("submariner-operator", "elsewhere").Replace(clusterB),
+				edit("submariner-operator", "elsewhere").Replace(clusterA),
+				edit("submariner-operator", "elsewhere").Replace(clusterB),
 			},
 			want: mcs.Membership{
 				ClusterID: "cluster-a", GlobalCIDRs: prefixes("242.0.0.0/16"), PeerCIDRs: peerB,
@@ -84,9 +94,12 @@ func TestMembership(t *testing.T) {
 			name: "the Clusters in the namespace of the broker are ignored",
 			objects: []string{
 				submarinerA, clusterA, clusterB,
-				edit("submariner-operator", "submariner-k8s-broker").Replace(clusterA), edit("submariner-operator", "submariner-k8s-broker").Replace(clusterB),
+				edit("submariner-operator", "submariner-k8s-broker").Replace(clusterA),
+				edit("submariner-operator", "submariner-k8s-broker").Replace(clusterB),
 			},
-			want: mcs.Membership{ClusterID: "cluster-a", GlobalCIDRs: prefixes("242.0.0.0/16"), PeerCIDRs: peerB, Submariner: own},
+			want: mcs.Membership{
+				ClusterID: "cluster-a", GlobalCIDRs: prefixes("242.0.0.0/16"), PeerCIDRs: peerB, Submariner: own,
+			},
 		},
 		{
 			name:    "Submariner without Globalnet has no range",
@@ -96,7 +109,9 @@ func TestMembership(t *testing.T) {
 		{
 			name:    "the range is read from the Cluster if Submariner has none",
 			objects: []string{noGlobalnet, clusterA, clusterB},
-			want:    mcs.Membership{Submariner: own, ClusterID: "cluster-a", GlobalCIDRs: prefixes("242.0.0.0/16"), PeerCIDRs: peerB},
+			want: mcs.Membership{
+				Submariner: own, ClusterID: "cluster-a", GlobalCIDRs: prefixes("242.0.0.0/16"), PeerCIDRs: peerB,
+			},
 		},
 		{
 			name: "the ID is read from the ClusterProperty", objects: []string{propertyA},
@@ -109,13 +124,17 @@ func TestMembership(t *testing.T) {
 		{
 			name:    "the ID of Submariner is preferred to the ClusterProperty",
 			objects: []string{edit("cluster-a", "east").Replace(propertyA), submarinerA, clusterA, clusterB},
-			want:    mcs.Membership{Submariner: own, ClusterID: "cluster-a", GlobalCIDRs: prefixes("242.0.0.0/16"), PeerCIDRs: peerB},
+			want: mcs.Membership{
+				Submariner: own, ClusterID: "cluster-a", GlobalCIDRs: prefixes("242.0.0.0/16"), PeerCIDRs: peerB,
+			},
 		},
 		{
 			name:    "settings are preferred, and a peer stays a peer if --cluster-id has its ID",
 			options: mcs.Options{ClusterID: "cluster-b", GlobalCIDRs: prefixes("198.18.3.0/15")},
 			objects: []string{propertyA, submarinerA, clusterA, clusterB},
-			want:    mcs.Membership{Submariner: own, ClusterID: "cluster-b", GlobalCIDRs: prefixes("198.18.0.0/15"), PeerCIDRs: peerB},
+			want: mcs.Membership{
+				Submariner: own, ClusterID: "cluster-b", GlobalCIDRs: prefixes("198.18.0.0/15"), PeerCIDRs: peerB,
+			},
 		},
 		{
 			name:    "without a Submariner, the Cluster is found by its ID",
@@ -129,8 +148,9 @@ func TestMembership(t *testing.T) {
 		},
 		{
 			name:    "if no Cluster has the ID, it is found by its range",
-			options: mcs.Options{ClusterID: "east", GlobalCIDRs: prefixes("242.0.0.0/16")}, objects: []string{clusterA, clusterB},
-			want: mcs.Membership{ClusterID: "east", GlobalCIDRs: prefixes("242.0.0.0/16"), PeerCIDRs: peerB},
+			options: mcs.Options{ClusterID: "east", GlobalCIDRs: prefixes("242.0.0.0/16")},
+			objects: []string{clusterA, clusterB},
+			want:    mcs.Membership{ClusterID: "east", GlobalCIDRs: prefixes("242.0.0.0/16"), PeerCIDRs: peerB},
 		},
 		{
 			name:    "if no Cluster has the ID, all others are peers",
@@ -149,7 +169,8 @@ func TestMembership(t *testing.T) {
 		{
 			name:    "a malformed range of this cluster is an error",
 			objects: []string{status(submarinerA, "{clusterID: cluster-a, globalCIDR: 242.0.0.0}")},
-			code:    reason.SourceUnreadable, detail: "submariner-operator/submariner has the global CIDR \"242.0.0.0\": set --global-cidr",
+			code:    reason.SourceUnreadable,
+			detail:  "submariner-operator/submariner has the global CIDR \"242.0.0.0\": set --global-cidr",
 		},
 		{
 			name:    "a malformed range of this cluster is ignored with --global-cidr",
@@ -180,9 +201,18 @@ func TestMembershipNamesItsOrigin(t *testing.T) {
 		w    fakeCluster
 		want resolver.Origin
 	}{
-		"settings":              {fakeCluster{options: set, objects: objects(t, submarinerA)}, resolver.Origin{ClusterID: "--cluster-id", GlobalCIDRs: "--global-cidr"}},
-		"Submariner":            {fakeCluster{objects: objects(t, submarinerA, clusterA)}, resolver.Origin{ClusterID: object, GlobalCIDRs: object}},
-		"Cluster of Submariner": {fakeCluster{options: mcs.Options{ClusterID: "cluster-a"}, objects: objects(t, clusterA)}, resolver.Origin{ClusterID: "--cluster-id", GlobalCIDRs: "Submariner's Cluster cluster-a"}},
+		"settings": {
+			fakeCluster{options: set, objects: objects(t, submarinerA)},
+			resolver.Origin{ClusterID: "--cluster-id", GlobalCIDRs: "--global-cidr"},
+		},
+		"Submariner": {
+			fakeCluster{objects: objects(t, submarinerA, clusterA)},
+			resolver.Origin{ClusterID: object, GlobalCIDRs: object},
+		},
+		"Cluster of Submariner": {
+			fakeCluster{options: mcs.Options{ClusterID: "cluster-a"}, objects: objects(t, clusterA)},
+			resolver.Origin{ClusterID: "--cluster-id", GlobalCIDRs: "Submariner's Cluster cluster-a"},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			m, err := c.w.resolver(t).Membership(t.Context())

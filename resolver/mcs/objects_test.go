@@ -51,30 +51,36 @@ func TestResolveObjects(t *testing.T) {
 		},
 		{
 			name:    "a GlobalIngressIP without conditions is used",
-			objects: []string{status(ingressIP, `{allocatedIP: 242.0.0.7}`)}, want: "242.0.0.7", source: "GlobalIngressIP",
+			objects: []string{status(ingressIP, `{allocatedIP: 242.0.0.7}`)}, want: "242.0.0.7",
+			source: "GlobalIngressIP",
 		},
 		{
 			name:    "a GlobalIngressIP with malformed conditions is used",
-			objects: []string{status(ingressIP, `{allocatedIP: 242.0.0.7, conditions: "?"}`)}, want: "242.0.0.7", source: "GlobalIngressIP",
+			objects: []string{status(ingressIP, `{allocatedIP: 242.0.0.7, conditions: "?"}`)}, want: "242.0.0.7",
+			source: "GlobalIngressIP",
 		},
 		{
 			name: "the latest of several Allocated conditions is used",
 			objects: []string{status(ingressIP, `{allocatedIP: 242.0.0.7, conditions: [
 				{type: Allocated, status: "True", reason: Success, lastTransitionTime: "2026-01-02T00:00:00Z"},
-				{type: Allocated, status: "False", reason: IPPoolAllocationFailed, lastTransitionTime: "2026-01-01T00:00:00Z"}]}`)},
+				{type: Allocated, status: "False", reason: IPPoolAllocationFailed,
+				  lastTransitionTime: "2026-01-01T00:00:00Z"}]}`)},
 			want: "242.0.0.7", source: "GlobalIngressIP",
 		},
 		{
 			name: "the last of two Allocated conditions with the same time is used",
 			objects: []string{status(ingressIP, `{allocatedIP: 242.0.0.7, conditions: [
 				{type: Allocated, status: "True", reason: Success, lastTransitionTime: "2026-01-01T00:00:00Z"},
-				{type: Allocated, status: "False", reason: ProgramIPTableRulesFailed, message: no chain, lastTransitionTime: "2026-01-01T00:00:00Z"}]}`)},
-			code: reason.GlobalIPNotAllocated, particulars: []string{"GlobalIngressIP rook-ceph/rook-ceph-mon-a", "ProgramIPTableRulesFailed: no chain"},
+				{type: Allocated, status: "False", reason: ProgramIPTableRulesFailed, message: no chain,
+				  lastTransitionTime: "2026-01-01T00:00:00Z"}]}`)},
+			code:        reason.GlobalIPNotAllocated,
+			particulars: []string{"GlobalIngressIP rook-ceph/rook-ceph-mon-a", "ProgramIPTableRulesFailed: no chain"},
 		},
 		{
-			name:    "a GlobalIngressIP without an address is reported",
-			objects: []string{status(ingressIP, `{}`)},
-			code:    reason.GlobalIPNotAllocated, particulars: []string{"rook-ceph/rook-ceph-mon-a has no allocatedIP yet"},
+			name:        "a GlobalIngressIP without an address is reported",
+			objects:     []string{status(ingressIP, `{}`)},
+			code:        reason.GlobalIPNotAllocated,
+			particulars: []string{"rook-ceph/rook-ceph-mon-a has no allocatedIP yet"},
 		},
 		{
 			name:    "a ServiceImport is not used if the GlobalIngressIP has no address",
@@ -84,7 +90,8 @@ func TestResolveObjects(t *testing.T) {
 		{
 			name: "a GlobalIngressIP that is being deleted is not used",
 			objects: []string{edit("namespace: rook-ceph}",
-				`namespace: rook-ceph, finalizers: [x/y], deletionTimestamp: "2026-01-01T00:00:00Z"}`).Replace(ingressIP)},
+				`namespace: rook-ceph, finalizers: [x/y], deletionTimestamp: "2026-01-01T00:00:00Z"}`).Replace(
+				ingressIP)},
 			code: reason.GlobalIPNotAllocated, particulars: []string{"is being deleted"},
 		},
 		{
@@ -98,9 +105,10 @@ func TestResolveObjects(t *testing.T) {
 			code:    reason.NoAnswer, particulars: []string{"there is no GlobalIngressIP rook-ceph/rook-ceph-mon-a"},
 		},
 		{
-			name:    "a malformed allocatedIP is rejected",
-			objects: []string{status(ingressIP, `{allocatedIP: 242.0.0.256}`)},
-			code:    reason.Unroutable, particulars: []string{"GlobalIngressIP rook-ceph/rook-ceph-mon-a", "242.0.0.256"},
+			name:        "a malformed allocatedIP is rejected",
+			objects:     []string{status(ingressIP, `{allocatedIP: 242.0.0.256}`)},
+			code:        reason.Unroutable,
+			particulars: []string{"GlobalIngressIP rook-ceph/rook-ceph-mon-a", "242.0.0.256"},
 		},
 
 		// Submariner's ServiceImport
@@ -111,8 +119,12 @@ func TestResolveObjects(t *testing.T) {
 		{
 			name:    "the ServiceImport is found by the namespace and cluster ID of Submariner",
 			options: mcs.Options{SubmarinerNamespace: "elsewhere"},
-			objects: []string{edit("submariner-operator", "elsewhere").Replace(submarinerA), edit("cluster-a", "east").Replace(propertyA), edit("submariner-operator", "elsewhere").Replace(clusterImport)},
-			want:    "242.0.255.253", source: "SubmarinerServiceImport",
+			objects: []string{
+				edit("submariner-operator", "elsewhere").Replace(submarinerA),
+				edit("cluster-a", "east").Replace(propertyA),
+				edit("submariner-operator", "elsewhere").Replace(clusterImport),
+			},
+			want: "242.0.255.253", source: "SubmarinerServiceImport",
 		},
 		{
 			name:    "the ServiceImport is found if --cluster-id differs from the ID of Submariner",
@@ -121,7 +133,8 @@ func TestResolveObjects(t *testing.T) {
 		},
 		{
 			name: "the ServiceImport of Submariner is used in v1beta1", kinds: betaKinds,
-			objects: []string{submarinerA, beta.Replace(clusterImport)}, want: "242.0.255.253", source: "SubmarinerServiceImport",
+			objects: []string{submarinerA, beta.Replace(clusterImport)}, want: "242.0.255.253",
+			source: "SubmarinerServiceImport",
 		},
 		{
 			name:    "the ServiceImport of Submariner is used without labels",
@@ -129,36 +142,52 @@ func TestResolveObjects(t *testing.T) {
 			want:    "242.0.255.253", source: "SubmarinerServiceImport",
 		},
 		{
-			name:    "the IPv4 address of a dual-stack ServiceImport is used",
-			objects: []string{submarinerA, edit("[242.0.255.253]", `["fd00:96::7", 242.0.255.253]`).Replace(clusterImport)},
-			want:    "242.0.255.253", source: "SubmarinerServiceImport",
+			name: "the IPv4 address of a dual-stack ServiceImport is used",
+			objects: []string{
+				submarinerA, edit("[242.0.255.253]", `["fd00:96::7", 242.0.255.253]`).Replace(clusterImport),
+			},
+			want: "242.0.255.253", source: "SubmarinerServiceImport",
 		},
 		{
-			name:    "a ServiceImport with the same address twice is used",
-			objects: []string{submarinerA, edit("[242.0.255.253]", `[242.0.255.253, "::ffff:242.0.255.253"]`).Replace(clusterImport)},
-			want:    "242.0.255.253", source: "SubmarinerServiceImport",
+			name: "a ServiceImport with the same address twice is used",
+			objects: []string{
+				submarinerA, edit("[242.0.255.253]", `[242.0.255.253, "::ffff:242.0.255.253"]`).Replace(clusterImport),
+			},
+			want: "242.0.255.253", source: "SubmarinerServiceImport",
 		},
 		{
-			name:    "two different addresses are rejected",
-			objects: []string{submarinerA, edit("[242.0.255.253]", "[242.0.255.253, 242.0.255.252]").Replace(clusterImport)},
-			code:    reason.SourcesDisagree, particulars: []string{"submariner-operator/rook-ceph-mon-a-rook-ceph-cluster-a", "242.0.255.253, 242.0.255.252"},
+			name: "two different addresses are rejected",
+			objects: []string{
+				submarinerA, edit("[242.0.255.253]", "[242.0.255.253, 242.0.255.252]").Replace(clusterImport),
+			},
+			code: reason.SourcesDisagree,
+			particulars: []string{
+				"submariner-operator/rook-ceph-mon-a-rook-ceph-cluster-a", "242.0.255.253, 242.0.255.252",
+			},
 		},
 		{
 			name: "a ServiceImport with the same name and the labels of another Service is ignored",
 			objects: []string{submarinerA, edit(
 				"service-name: rook-ceph-mon-a", "service-name: rook-ceph-mon-a-rook",
 				"sourceNamespace: rook-ceph", "sourceNamespace: ceph").Replace(clusterImport)},
-			code: reason.NoAnswer, particulars: []string{"belongs to another Service: multicluster.kubernetes.io/service-name is rook-ceph-mon-a-rook"},
+			code: reason.NoAnswer,
+			particulars: []string{
+				"belongs to another Service: multicluster.kubernetes.io/service-name is rook-ceph-mon-a-rook",
+			},
 		},
 		{
-			name:    "a ServiceImport for another namespace is ignored",
-			objects: []string{submarinerA, edit("sourceNamespace: rook-ceph", "sourceNamespace: other").Replace(clusterImport)},
-			code:    reason.NoAnswer, particulars: []string{"sourceNamespace is other"},
+			name: "a ServiceImport for another namespace is ignored",
+			objects: []string{
+				submarinerA, edit("sourceNamespace: rook-ceph", "sourceNamespace: other").Replace(clusterImport),
+			},
+			code: reason.NoAnswer, particulars: []string{"sourceNamespace is other"},
 		},
 		{
-			name:    "a ServiceImport of a peer is ignored",
-			objects: []string{submarinerA, edit("source-cluster: cluster-a", "source-cluster: cluster-b").Replace(clusterImport)},
-			code:    reason.NoAnswer, particulars: []string{"source-cluster is cluster-b"},
+			name: "a ServiceImport of a peer is ignored",
+			objects: []string{
+				submarinerA, edit("source-cluster: cluster-a", "source-cluster: cluster-b").Replace(clusterImport),
+			},
+			code: reason.NoAnswer, particulars: []string{"source-cluster is cluster-b"},
 		},
 		{
 			name:    "a ServiceImport without an IP is ignored",
@@ -194,15 +223,24 @@ func TestResolveObjects(t *testing.T) {
 			want:    "2001:db8::7", source: "ServiceImport",
 		},
 		{
-			name:    "the IPv4 address of a dual-stack ServiceImport is used if both families are global",
-			options: mcs.Options{GlobalCIDRs: []netip.Prefix{netip.MustParsePrefix("2001:db8::/64"), netip.MustParsePrefix("242.0.0.0/16")}},
-			objects: []string{propertyA, edit("[242.0.255.253]", `["2001:db8::7", 242.0.255.253]`).Replace(serviceImport)},
-			want:    "242.0.255.253", source: "ServiceImport",
+			name: "the IPv4 address of a dual-stack ServiceImport is used if both families are global",
+			options: mcs.Options{
+				GlobalCIDRs: []netip.Prefix{
+					netip.MustParsePrefix("2001:db8::/64"), netip.MustParsePrefix("242.0.0.0/16"),
+				},
+			},
+			objects: []string{
+				propertyA, edit("[242.0.255.253]", `["2001:db8::7", 242.0.255.253]`).Replace(serviceImport),
+			},
+			want: "242.0.255.253", source: "ServiceImport",
 		},
 		{
-			name:    "a ServiceImport that lists this cluster twice is used",
-			objects: []string{propertyA, edit("[{cluster: cluster-a}]", "[{cluster: cluster-a}, {cluster: cluster-a}]").Replace(serviceImport)},
-			want:    "242.0.255.253", source: "ServiceImport",
+			name: "a ServiceImport that lists this cluster twice is used",
+			objects: []string{
+				propertyA,
+				edit("[{cluster: cluster-a}]", "[{cluster: cluster-a}, {cluster: cluster-a}]").Replace(serviceImport),
+			},
+			want: "242.0.255.253", source: "ServiceImport",
 		},
 		{
 			name:    "a ServiceImport that several clusters export is rejected",
@@ -225,9 +263,10 @@ func TestResolveObjects(t *testing.T) {
 			code:    reason.NoAnswer, particulars: []string{"names no exporting cluster"},
 		},
 		{
-			name:    "a ServiceImport needs a cluster ID",
-			objects: []string{serviceImport},
-			code:    reason.ClusterIDUnknown, particulars: []string{"exported by cluster cluster-a, and it is not known whether that is this one"},
+			name:        "a ServiceImport needs a cluster ID",
+			objects:     []string{serviceImport},
+			code:        reason.ClusterIDUnknown,
+			particulars: []string{"exported by cluster cluster-a, and it is not known whether that is this one"},
 		},
 		{
 			name:    "the clusterset IP of Submariner is ignored",
@@ -241,9 +280,11 @@ func TestResolveObjects(t *testing.T) {
 			objects: []string{submarinerA, ingressIP, clusterImport}, want: "242.0.255.253", source: "GlobalIngressIP",
 		},
 		{
-			name:    "sources agree if one has the IPv4-mapped address",
-			objects: []string{submarinerA, ingressIP, edit("[242.0.255.253]", `["::ffff:242.0.255.253"]`).Replace(clusterImport)},
-			want:    "242.0.255.253", source: "GlobalIngressIP",
+			name: "sources agree if one has the IPv4-mapped address",
+			objects: []string{
+				submarinerA, ingressIP, edit("[242.0.255.253]", `["::ffff:242.0.255.253"]`).Replace(clusterImport),
+			},
+			want: "242.0.255.253", source: "GlobalIngressIP",
 		},
 		{
 			name:    "a stale ServiceImport is a conflict",
@@ -259,13 +300,17 @@ func TestResolveObjects(t *testing.T) {
 			code:    reason.SourcesDisagree, particulars: []string{"GlobalIngressIP says", ", ServiceImport says"},
 		},
 		{
-			name:    "two addresses in one source are a conflict, although another source has one of them",
-			objects: []string{submarinerA, ingressIP, edit("[242.0.255.253]", "[242.0.255.253, 242.0.255.252]").Replace(clusterImport)},
-			code:    reason.SourcesDisagree,
+			name: "two addresses in one source are a conflict, although another source has one of them",
+			objects: []string{
+				submarinerA, ingressIP,
+				edit("[242.0.255.253]", "[242.0.255.253, 242.0.255.252]").Replace(clusterImport),
+			},
+			code: reason.SourcesDisagree,
 		},
 		{
 			name:    "a ServiceImport that several clusters export is no conflict",
-			objects: []string{propertyA, ingressIP, shared.Replace(serviceImport)}, want: "242.0.255.253", source: "GlobalIngressIP",
+			objects: []string{propertyA, ingressIP, shared.Replace(serviceImport)}, want: "242.0.255.253",
+			source: "GlobalIngressIP",
 		},
 		{
 			name:    "the clusterset IP of Submariner is no conflict",
@@ -282,8 +327,10 @@ func TestResolveObjects(t *testing.T) {
 			objects: []string{status(ingressIP, `{allocatedIP: 10.96.7.1}`)}, code: reason.ServiceAddress,
 		},
 		{
-			name: "the ClusterIP of the Service is used with --allow-cluster-ip", options: mcs.Options{AllowClusterIP: true},
-			objects: []string{submarinerA, status(ingressIP, `{allocatedIP: 10.96.7.1}`)}, want: "10.96.7.1", source: "GlobalIngressIP",
+			name:    "the ClusterIP of the Service is used with --allow-cluster-ip",
+			options: mcs.Options{AllowClusterIP: true},
+			objects: []string{submarinerA, status(ingressIP, `{allocatedIP: 10.96.7.1}`)}, want: "10.96.7.1",
+			source: "GlobalIngressIP",
 		},
 		{
 			name:    "--global-cidr is preferred to the range of Submariner",
@@ -322,13 +369,18 @@ func TestRefusalNamesItsSource(t *testing.T) {
 		options mcs.Options
 		source  string
 	}{
-		"an address outside of the range": {[]string{submarinerA, ingressIP}, mcs.Options{GlobalCIDRs: ranges("198.18.0.0/15")}, "GlobalIngressIP"},
-		"a malformed address":             {[]string{submarinerA, status(ingressIP, `{allocatedIP: nonsense}`)}, mcs.Options{}, "GlobalIngressIP"},
+		"an address outside of the range": {
+			[]string{submarinerA, ingressIP}, mcs.Options{GlobalCIDRs: ranges("198.18.0.0/15")}, "GlobalIngressIP",
+		},
+		"a malformed address": {
+			[]string{submarinerA, status(ingressIP, `{allocatedIP: nonsense}`)}, mcs.Options{}, "GlobalIngressIP",
+		},
 		"a failed DNS query":              {[]string{submarinerA}, mcs.Options{DNSServer: "127.0.0.1:1"}, "DNS"},
 		"a conflict has no single source": {[]string{submarinerA, ingressIP, stale}, mcs.Options{}, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got, err := resolve(t.Context(), fakeCluster{options: test.options, objects: objects(t, test.objects...)}.resolver(t))
+			got, err := resolve(t.Context(),
+				fakeCluster{options: test.options, objects: objects(t, test.objects...)}.resolver(t))
 			require.Error(t, err)
 			require.Equal(t, resolver.Answer{Source: test.source}, got)
 		})
@@ -362,7 +414,8 @@ func TestRemovedKindIsIgnored(t *testing.T) {
 		"the informer was stopped, with a wrapped error": fmt.Errorf("get: %w", &cache.ErrResourceNotCached{}),
 		"the CustomResourceDefinition was deleted":       &meta.NoKindMatchError{GroupKind: kind("GlobalIngressIP")},
 		"the resource is not served":                     &meta.NoResourceMatchError{},
-		"the API server returns NotFound":                apierrors.NewNotFound(schema.GroupResource{}, "rook-ceph-mon-a"),
+		"the API server returns NotFound": apierrors.NewNotFound(schema.GroupResource{},
+			"rook-ceph-mon-a"),
 	}
 	for name, fault := range gone {
 		t.Run(name, func(t *testing.T) {
@@ -383,7 +436,9 @@ func TestRemovedKindIsIgnored(t *testing.T) {
 }
 
 func TestUnreadableSourceIsReported(t *testing.T) {
-	for _, kind := range []string{"GlobalIngressIP", "ServiceImport", "SubmarinerList", "ClusterList", "ClusterProperty"} {
+	for _, kind := range []string{
+		"GlobalIngressIP", "ServiceImport", "SubmarinerList", "ClusterList", "ClusterProperty",
+	} {
 		t.Run(kind, func(t *testing.T) {
 			w := fakeCluster{
 				objects: objects(t, submarinerA, clusterB, propertyA, ingressIP, clusterImport),

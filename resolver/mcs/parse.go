@@ -12,18 +12,20 @@ import (
 // maxAddressShown limits the shown length of an invalid address. Any client can write one of any length.
 const maxAddressShown = 64
 
-// parseAddress parses an address in the given object (owner). It converts an IPv4-mapped IPv6 address to IPv4, so that two sources with
-// different notations agree.
+// parseAddress parses an address in the given object (owner). It converts an IPv4-mapped IPv6 address to IPv4, so that
+// two sources with different notations agree.
 func parseAddress(text, owner string) (netip.Addr, error) {
 	ip, err := netip.ParseAddr(strings.TrimSpace(text))
 	if err != nil {
-		return netip.Addr{}, reason.Errorf(reason.Unroutable, "%s says %q, which is no IP address", owner, reason.Shorten(text, maxAddressShown))
+		return netip.Addr{}, reason.Errorf(reason.Unroutable,
+			"%s says %q, which is no IP address", owner, reason.Shorten(text, maxAddressShown))
 	}
 	return ip.Unmap(), nil
 }
 
-// oneAddress returns the global IP from the list of a dual-stack ServiceImport. It prefers IPv4, because Globalnet does not support
-// IPv6 and keeps the ClusterIP there, unless all known ranges of global IPs are IPv6. Several addresses of one family are an error.
+// oneAddress returns the global IP from the list of a dual-stack ServiceImport. It prefers IPv4, because Globalnet does
+// not support IPv6 and keeps the ClusterIP there, unless all known ranges of global IPs are IPv6. Several addresses of
+// one family are an error.
 func oneAddress(texts []string, ranges []netip.Prefix, owner string) (netip.Addr, error) {
 	var ips []netip.Addr
 	for _, text := range texts {

@@ -1,5 +1,6 @@
-// Package mcs is the provider for the Multi-Cluster Services API (KEP-1645). It asks for an address with a ServiceExport. It reads the
-// address from the objects of Submariner's Globalnet and Lighthouse, from a ServiceImport, or from DNS.
+// Package mcs is the provider for the Multi-Cluster Services API (KEP-1645). It asks for an address with a
+// ServiceExport. It reads the address from the objects of Submariner's Globalnet and Lighthouse, from a ServiceImport,
+// or from DNS.
 package mcs
 
 import (
@@ -17,7 +18,8 @@ import (
 // DefaultSubmarinerNamespace is where subctl installs Submariner.
 const DefaultSubmarinerNamespace = "submariner-operator"
 
-// Provider implements resolver.Provider and all its optional interfaces. It has no state and is safe for concurrent use.
+// Provider implements resolver.Provider and all its optional interfaces. It has no state and is safe for concurrent
+// use.
 type Provider struct {
 	// cached reads objects from the caches, and latest from the API server.
 	cached, latest kube.Reader

@@ -27,17 +27,20 @@ var importKind = kube.Kind{
 	Keep:      keepImport,
 }
 
-// importedService returns the Service that a ServiceImport is about. Its labels count only in the namespace of Submariner.
+// importedService returns the Service that a ServiceImport is about. Its labels count only in the namespace of
+// Submariner.
 func importedService(o metav1.Object, submarinerNamespace string) types.NamespacedName {
-	labelled := types.NamespacedName{Namespace: o.GetLabels()[importNamespaceLabel], Name: o.GetLabels()[importServiceLabel]}
+	labelled := types.NamespacedName{
+		Namespace: o.GetLabels()[importNamespaceLabel], Name: o.GetLabels()[importServiceLabel],
+	}
 	if o.GetNamespace() == submarinerNamespace && labelled.Namespace != "" && labelled.Name != "" {
 		return labelled
 	}
 	return kube.SameName(o)
 }
 
-// keepImport keeps the fields of a ServiceImport that are read. One without addresses, such as Submariner creates for each Service,
-// only keeps its identity.
+// keepImport keeps the fields of a ServiceImport that are read. One without addresses, such as Submariner creates for
+// each Service, only keeps its identity.
 func keepImport(object *unstructured.Unstructured) *unstructured.Unstructured {
 	if len(importIPs(object)) == 0 {
 		return kube.KeepIdentity(object)
@@ -52,20 +55,24 @@ var (
 	keepOfSubmariner = kube.KeepFields([]string{"spec", "ips"}, []string{"metadata", "labels", importServiceLabel},
 		[]string{"metadata", "labels", importNamespaceLabel}, []string{"metadata", "labels", importClusterLabel})
 	keepPlain = kube.KeepFields([]string{"spec", "ips"}, []string{"status", "clusters"},
-		[]string{"metadata", "annotations", clustersetIPAnnotation}, []string{"metadata", "annotations", derivedServiceAnnotation})
+		[]string{"metadata", "annotations", clustersetIPAnnotation},
+		[]string{"metadata", "annotations", derivedServiceAnnotation})
 )
 
 const (
-	// clustersetIPAnnotation is "true" if Lighthouse gave one virtual address to all clusters that export the name (since 0.18).
+	// clustersetIPAnnotation is "true" if Lighthouse gave one virtual address to all clusters that export the name
+	// (since 0.18).
 	clustersetIPAnnotation = "lighthouse.submariner.io/use-clusterset-ip"
-	// derivedServiceAnnotation names the Service through which the import can be reached in this cluster (controllers of mcs-api,
-	// Cilium). The address is a ClusterIP.
+	// derivedServiceAnnotation names the Service through which the import can be reached in this cluster (controllers
+	// of mcs-api, Cilium). The address is a ClusterIP.
 	derivedServiceAnnotation = "multicluster.kubernetes.io/derived-service"
 )
 
-// serviceImport reads the ServiceImport of the MCS API. All clusters that export the name share its addresses, so they are only used if
-// this cluster is the only one.
-func (p *Provider) serviceImport(ctx context.Context, from kube.Reader, req resolver.Request, m Membership) (netip.Addr, error) {
+// serviceImport reads the ServiceImport of the MCS API. All clusters that export the name share its addresses, so they
+// are only used if this cluster is the only one.
+func (p *Provider) serviceImport(
+	ctx context.Context, from kube.Reader, req resolver.Request, m Membership,
+) (netip.Addr, error) {
 	key := types.NamespacedName{Namespace: req.Namespace, Name: req.Name}
 	object, owner, err := read(ctx, from, importKind, key)
 	if err != nil {
@@ -78,21 +85,25 @@ func (p *Provider) serviceImport(ctx context.Context, from kube.Reader, req reso
 	annotations := object.GetAnnotations()
 	if m.Submariner.Namespace != "" || annotations[clustersetIPAnnotation] == "true" {
 		// Submariner only uses it for a virtual address of the whole clusterset.
-		return netip.Addr{}, reason.Errorf(reason.NoAnswer, "%s has an IP that Submariner shares between clusters", owner)
+		return netip.Addr{}, reason.Errorf(reason.NoAnswer,
+			"%s has an IP that Submariner shares between clusters", owner)
 	}
 	if derived := annotations[derivedServiceAnnotation]; derived != "" && !p.options.AllowClusterIP {
 		return netip.Addr{}, reason.Errorf(reason.ServiceAddress, "%s has the ClusterIP %s of the derived Service %s; "+
-			"where the networks of the clusters do not overlap, set --allow-cluster-ip", owner, strings.Join(ips, ", "), derived)
+			"where the networks of the clusters do not overlap, set --allow-cluster-ip", owner, strings.Join(ips, ", "),
+			derived)
 	}
 	exporters := importExporters(object)
 	switch {
 	case len(exporters) > 1:
-		return netip.Addr{}, reason.Errorf(reason.SeveralExporters, "%s has the clusters %s", owner, strings.Join(exporters, ", "))
+		return netip.Addr{}, reason.Errorf(reason.SeveralExporters,
+			"%s has the clusters %s", owner, strings.Join(exporters, ", "))
 	case len(exporters) == 0:
 		return netip.Addr{}, reason.Errorf(reason.NoAnswer, "%s names no exporting cluster", owner)
 	case m.ClusterID == "":
 		return netip.Addr{}, reason.Errorf(reason.NoAnswer,
-			"%s is exported by cluster %s, and it is not known whether that is this one: set --cluster-id", owner, exporters[0])
+			"%s is exported by cluster %s, and it is not known whether that is this one: set --cluster-id",
+			owner, exporters[0])
 	case exporters[0] != m.ClusterID:
 		return netip.Addr{}, reason.Errorf(reason.NoAnswer,
 			"%s is exported by cluster %s, and this one is %s", owner, exporters[0], m.ClusterID)

@@ -27,11 +27,13 @@ spec: `+spec+`
 status: {clusters: [{cluster: cluster-a}]}
 `))
 	}
-	const labels = `labels: {lighthouse.submariner.io/sourceNamespace: rook-ceph, multicluster.kubernetes.io/service-name: rook-ceph-mon-a, other: x}`
+	const labels = `labels: {lighthouse.submariner.io/sourceNamespace: rook-ceph, ` +
+		`multicluster.kubernetes.io/service-name: rook-ceph-mon-a, other: x}`
 
 	ofSubmariner := of(`{name: i, namespace: submariner-operator, `+labels+`}`, `{ips: [242.0.0.1]}`)
 	require.Equal(t, map[string]string{
-		"lighthouse.submariner.io/sourceNamespace": "rook-ceph", "multicluster.kubernetes.io/service-name": "rook-ceph-mon-a",
+		"lighthouse.submariner.io/sourceNamespace": "rook-ceph",
+		"multicluster.kubernetes.io/service-name":  "rook-ceph-mon-a",
 	}, ofSubmariner.GetLabels())
 	require.True(t, has(ofSubmariner, "spec", "ips"))
 	require.False(t, has(ofSubmariner, "status"), "its name has the exporting cluster")

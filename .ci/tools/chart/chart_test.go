@@ -162,7 +162,8 @@ func TestTheVersionIsThatOfTheTree(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, string(version), loaded.AppVersion()+"\n")
 	require.Equal(t, string(version), "v"+loaded.Metadata.Version+"\n")
-	require.Equal(t, "ghcr.io/rook-clusterset/rook-clusterset:"+loaded.AppVersion(), rendered(t, "").manager(t, "image"))
+	require.Equal(t, "ghcr.io/rook-clusterset/rook-clusterset:"+loaded.AppVersion(),
+		rendered(t, "").manager(t, "image"))
 }
 
 func TestACopyOfTheDirectoryRendersTheSame(t *testing.T) {

@@ -75,7 +75,10 @@ func writeTar(file *os.File, layoutDir fs.FS) error {
 		if err != nil {
 			return err
 		}
-		header := &tar.Header{Typeflag: tar.TypeReg, Name: name, Mode: 0o644, Size: int64(len(content)), ModTime: epoch, Format: tar.FormatPAX}
+		header := &tar.Header{
+			Typeflag: tar.TypeReg, Name: name, Mode: 0o644, Size: int64(len(content)), ModTime: epoch,
+			Format: tar.FormatPAX,
+		}
 		if err := writer.WriteHeader(header); err != nil {
 			return err
 		}

@@ -44,7 +44,10 @@ func contents(binary, license string) ([]file, error) {
 	return []file{
 		{path: "LICENSE", mode: 0o444, content: terms},
 		{path: "etc/group", mode: 0o444, content: []byte("root:x:0:\nnonroot:x:65532:\n")},
-		{path: "etc/passwd", mode: 0o444, content: []byte("root:x:0:0:root:/:/sbin/nologin\nnonroot:x:65532:65532:nonroot:/:/sbin/nologin\n")},
+		{
+			path: "etc/passwd", mode: 0o444,
+			content: []byte("root:x:0:0:root:/:/sbin/nologin\nnonroot:x:65532:65532:nonroot:/:/sbin/nologin\n"),
+		},
 		{path: programPath, mode: 0o555, content: program},
 	}, nil
 }
@@ -95,12 +98,17 @@ func pack(files []file) (v1.Layer, error) {
 				continue
 			}
 			made[dir] = true
-			header := &tar.Header{Typeflag: tar.TypeDir, Name: dir + "/", Mode: 0o755, ModTime: epoch, Format: tar.FormatPAX}
+			header := &tar.Header{
+				Typeflag: tar.TypeDir, Name: dir + "/", Mode: 0o755, ModTime: epoch, Format: tar.FormatPAX,
+			}
 			if err := writer.WriteHeader(header); err != nil {
 				return nil, err
 			}
 		}
-		header := &tar.Header{Typeflag: tar.TypeReg, Name: f.path, Mode: f.mode, Size: int64(len(f.content)), ModTime: epoch, Format: tar.FormatPAX}
+		header := &tar.Header{
+			Typeflag: tar.TypeReg, Name: f.path, Mode: f.mode, Size: int64(len(f.content)), ModTime: epoch,
+			Format: tar.FormatPAX,
+		}
 		if err := writer.WriteHeader(header); err != nil {
 			return nil, err
 		}

@@ -21,7 +21,8 @@ const reference = "registry.example/rook-clusterset:v1"
 func packed(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
-	binary, license, out := filepath.Join(dir, "program"), filepath.Join(dir, "LICENSE"), filepath.Join(dir, "image.tar")
+	binary, license, out := filepath.Join(dir, "program"), filepath.Join(dir, "LICENSE"),
+		filepath.Join(dir, "image.tar")
 	require.NoError(t, os.WriteFile(binary, []byte("program"), 0o600))
 	require.NoError(t, os.WriteFile(license, []byte("terms"), 0o600))
 	require.NoError(t, run(binary, license, "arm64", reference, out))

@@ -1,5 +1,5 @@
-// Command image packs a static program as a container image, without a container engine or a base image. It writes an OCI archive, which
-// `docker load` also supports. The same program gives the same archive.
+// Command image packs a static program as a container image, without a container engine or a base image. It writes an
+// OCI archive, which `docker load` also supports. The same program gives the same archive.
 package main
 
 import (

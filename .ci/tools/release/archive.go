@@ -28,7 +28,8 @@ type file struct {
 // completion is a script and not a link, because krew rejects archives with links.
 const completion = "#!/bin/sh\nexec " + pluginName + " __complete \"$@\"\n"
 
-// archive packs the program and the license, as .zip for Windows, and with the completion as .tar.gz for other platforms.
+// archive packs the program and the license, as .zip for Windows, and with the completion as .tar.gz for other
+// platforms.
 func archive(p program, terms []byte, version string, at time.Time, out string) error {
 	content, err := os.ReadFile(p.path)
 	if err != nil {
@@ -52,7 +53,8 @@ func writeTar(target io.Writer, files []file, at time.Time) error {
 	writer := tar.NewWriter(compressed)
 	for _, f := range files {
 		header := &tar.Header{
-			Typeflag: tar.TypeReg, Name: f.name, Mode: int64(f.mode), Size: int64(len(f.content)), ModTime: at, Format: tar.FormatPAX,
+			Typeflag: tar.TypeReg, Name: f.name, Mode: int64(f.mode), Size: int64(len(f.content)), ModTime: at,
+			Format: tar.FormatPAX,
 		}
 		if err := writer.WriteHeader(header); err != nil {
 			return err

@@ -72,7 +72,8 @@ func bill(programs []program, version string, at time.Time) (*v2_3.Document, err
 
 func relate(doc *v2_3.Document, from common.ElementID, relationship string, to common.ElementID) {
 	doc.Relationships = append(doc.Relationships, &v2_3.Relationship{
-		RefA: common.MakeDocElementID("", string(from)), Relationship: relationship, RefB: common.MakeDocElementID("", string(to)),
+		RefA: common.MakeDocElementID("", string(from)), Relationship: relationship,
+		RefB: common.MakeDocElementID("", string(to)),
 	})
 }
 
@@ -130,7 +131,8 @@ func library(path, version string) *v2_3.Package {
 		PackageCopyrightText:    noAssertion,
 		PrimaryPackagePurpose:   "LIBRARY",
 		PackageExternalReferences: []*v2_3.PackageExternalReference{{
-			Category: common.CategoryPackageManager, RefType: common.TypePackageManagerPURL, Locator: "pkg:golang/" + path + "@" + strings.ReplaceAll(version, "+", "%2B"),
+			Category: common.CategoryPackageManager, RefType: common.TypePackageManagerPURL,
+			Locator: "pkg:golang/" + path + "@" + strings.ReplaceAll(version, "+", "%2B"),
 		}},
 	}
 }

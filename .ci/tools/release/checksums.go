@@ -29,7 +29,8 @@ func writeChecksums(dir string) error {
 		}
 		fmt.Fprintf(&lines, "%s  %s\n", sum, entry.Name())
 	}
-	if err := os.WriteFile(filepath.Join(dir, checksumsName), lines.Bytes(), 0o644); err != nil { //nolint:gosec // It is for everybody.
+	//nolint:gosec // It is for everybody.
+	if err := os.WriteFile(filepath.Join(dir, checksumsName), lines.Bytes(), 0o644); err != nil {
 		return fmt.Errorf("write the checksums: %w", err)
 	}
 	return nil

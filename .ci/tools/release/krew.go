@@ -26,7 +26,8 @@ spec:
 {{- end}}
 `))
 
-// writeKrewManifest writes the manifest for `kubectl krew install --manifest`. The archives must exist in the directory.
+// writeKrewManifest writes the manifest for `kubectl krew install --manifest`. The archives must exist in the
+// directory.
 func writeKrewManifest(programs []program, version, out string) error {
 	type archive struct{ OS, Arch, Name, Sum, Program string }
 	var archives []archive
@@ -43,5 +44,6 @@ func writeKrewManifest(programs []program, version, out string) error {
 		return err
 	}
 	defer target.Close() //nolint:errcheck // Execute reports failed writes.
-	return krewManifest.Execute(target, map[string]any{"Version": version, "Home": home, "Summary": summary, "Archives": archives})
+	return krewManifest.Execute(target,
+		map[string]any{"Version": version, "Home": home, "Summary": summary, "Archives": archives})
 }

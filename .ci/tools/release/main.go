@@ -1,5 +1,5 @@
-// Command release packs the kubectl plugin for each platform, and writes a manifest for krew, an SBOM and the checksums of all files. The same
-// programs give the same files.
+// Command release packs the kubectl plugin for each platform, and writes a manifest for krew, an SBOM and the checksums
+// of all files. The same programs give the same files.
 package main
 
 import (
@@ -78,7 +78,8 @@ func run(dir, license, version string, at time.Time, out string) error {
 	if err := writeKrewManifest(programs, version, out); err != nil {
 		return fmt.Errorf("write the manifest for krew: %w", err)
 	}
-	if err := writeBill(programs, version, at, filepath.Join(out, "rook-clusterset-"+version+".spdx.json")); err != nil {
+	if err := writeBill(programs, version, at,
+		filepath.Join(out, "rook-clusterset-"+version+".spdx.json")); err != nil {
 		return fmt.Errorf("write the bill of materials: %w", err)
 	}
 	return writeChecksums(out)

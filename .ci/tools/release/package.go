@@ -19,16 +19,20 @@ func writePackage(format string, p program, licensePath, version string, at time
 		return err
 	}
 	file := func(source, destination string, mode os.FileMode) *files.Content {
-		return &files.Content{Source: source, Destination: destination, FileInfo: &files.ContentFileInfo{Mode: mode, MTime: at}}
+		return &files.Content{
+			Source: source, Destination: destination, FileInfo: &files.ContentFileInfo{Mode: mode, MTime: at},
+		}
 	}
 	link := file(pluginName, "/usr/bin/"+completionName, 0o777)
 	link.Type = files.TypeSymlink
 	info := nfpm.WithDefaults(&nfpm.Info{
 		Name: packageName, Arch: p.arch, Version: version, MTime: at, DisableGlobbing: true,
-		Maintainer: "The rook-clusterset authors <" + home + ">", Homepage: home, License: license, Description: summary,
+		Maintainer: "The rook-clusterset authors <" + home + ">", Homepage: home, License: license,
+		Description: summary,
 		Overridables: nfpm.Overridables{
 			Contents: files.Contents{
-				file(p.path, "/usr/bin/"+pluginName, 0o755), link, file(licensePath, "/usr/share/doc/"+packageName+"/copyright", 0o644),
+				file(p.path, "/usr/bin/"+pluginName, 0o755), link,
+				file(licensePath, "/usr/share/doc/"+packageName+"/copyright", 0o644),
 			},
 			RPM: nfpm.RPM{BuildHost: "localhost"},
 		},

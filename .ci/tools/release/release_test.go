@@ -39,7 +39,8 @@ func TestMain(m *testing.M) {
 		defer os.RemoveAll(dir) //nolint:errcheck // What stays is a temporary directory.
 		shared = dir
 		built := filepath.Join(dir, "self")
-		if text, err := exec.Command("go", "build", "-trimpath", "-ldflags", "-s -w", "-o", built, ".").CombinedOutput(); err != nil {
+		if text, err := exec.Command("go", "build", "-trimpath", "-ldflags", "-s -w", "-o", built, ".").
+			CombinedOutput(); err != nil {
 			panic(string(text))
 		}
 		if self, err = os.ReadFile(built); err != nil {
@@ -64,7 +65,9 @@ func release(t *testing.T, out string) string {
 	t.Helper()
 	dir := t.TempDir()
 	require.NoError(t, os.Mkdir(out, 0o755))
-	for platform, name := range map[string]string{"linux-amd64": pluginName, "darwin-arm64": pluginName, "windows-amd64": pluginName + ".exe"} {
+	for platform, name := range map[string]string{
+		"linux-amd64": pluginName, "darwin-arm64": pluginName, "windows-amd64": pluginName + ".exe",
+	} {
 		require.NoError(t, os.Mkdir(filepath.Join(dir, platform), 0o755))
 		require.NoError(t, os.WriteFile(filepath.Join(dir, platform, name), self, 0o755))
 	}
@@ -78,8 +81,10 @@ func release(t *testing.T, out string) string {
 func TestWhatIsReleasedIsThePluginForEachPlatformWithBillAndChecksums(t *testing.T) {
 	out := released(t)
 	require.Equal(t, []string{
-		"SHA256SUMS", "install-v1.yaml", "krew-v1.yaml", "kubectl-rook_clusterset-v1-darwin-arm64.tar.gz", "kubectl-rook_clusterset-v1-linux-amd64.deb",
-		"kubectl-rook_clusterset-v1-linux-amd64.rpm", "kubectl-rook_clusterset-v1-linux-amd64.tar.gz", "kubectl-rook_clusterset-v1-windows-amd64.zip",
+		"SHA256SUMS", "install-v1.yaml", "krew-v1.yaml", "kubectl-rook_clusterset-v1-darwin-arm64.tar.gz",
+		"kubectl-rook_clusterset-v1-linux-amd64.deb",
+		"kubectl-rook_clusterset-v1-linux-amd64.rpm", "kubectl-rook_clusterset-v1-linux-amd64.tar.gz",
+		"kubectl-rook_clusterset-v1-windows-amd64.zip",
 		"rook-clusterset-v1.spdx.json",
 	}, names(t, out))
 	check := exec.CommandContext(t.Context(), "sha256sum", "--check", "--strict", "SHA256SUMS")
@@ -113,7 +118,8 @@ func TestTheSameProgramsGiveTheSameBytes(t *testing.T) {
 
 func TestWhoUnpacksGetsAProgramThatCanRun(t *testing.T) {
 	out := released(t)
-	require.Equal(t, map[string]fs.FileMode{"LICENSE": 0o644, pluginName: 0o755, completionName: 0o755}, untarred(t, filepath.Join(out, "kubectl-rook_clusterset-v1-linux-amd64.tar.gz")))
+	require.Equal(t, map[string]fs.FileMode{"LICENSE": 0o644, pluginName: 0o755, completionName: 0o755},
+		untarred(t, filepath.Join(out, "kubectl-rook_clusterset-v1-linux-amd64.tar.gz")))
 	zipped, err := zip.OpenReader(filepath.Join(out, "kubectl-rook_clusterset-v1-windows-amd64.zip"))
 	require.NoError(t, err)
 	defer zipped.Close() //nolint:errcheck // It is only read.
@@ -147,7 +153,8 @@ func TestKrewInstallsTheArchivesOfTheRelease(t *testing.T) {
 	out := released(t)
 	manifest, err := os.ReadFile(filepath.Join(out, "krew-v1.yaml"))
 	require.NoError(t, err)
-	uris := regexp.MustCompile(`uri: https://.*/releases/download/v1/(.*)\n +sha256: (.*)\n`).FindAllStringSubmatch(string(manifest), -1)
+	uris := regexp.MustCompile(`uri: https://.*/releases/download/v1/(.*)\n +sha256: (.*)\n`).FindAllStringSubmatch(
+		string(manifest), -1)
 	require.Len(t, uris, 3)
 	sums, err := os.ReadFile(filepath.Join(out, checksumsName))
 	require.NoError(t, err)
@@ -181,7 +188,8 @@ func TestTheBillNamesEachModuleOfEachProgram(t *testing.T) {
 		case common.TypeRelationshipDependsOn:
 			if to.PackageName == "github.com/spdx/tools-golang" {
 				tools++
-				require.Regexp(t, `^pkg:golang/github.com/spdx/tools-golang@v0\.`, to.PackageExternalReferences[0].Locator)
+				require.Regexp(t, `^pkg:golang/github.com/spdx/tools-golang@v0\.`,
+					to.PackageExternalReferences[0].Locator)
 			}
 		}
 	}

@@ -44,7 +44,8 @@ type Check struct {
 	Message  string `json:"message"`
 }
 
-// Access has the addresses and the key for Ceph commands. Like Rook's ceph.conf, it comes from the memory of the operator.
+// Access has the addresses and the key for Ceph commands. Like Rook's ceph.conf, it comes from the memory of the
+// operator.
 type Access struct {
 	Dial     []netip.AddrPort
 	AdminKey string
@@ -80,8 +81,8 @@ func (c *Cluster) CreateKey(ctx context.Context, access Access, entity string, _
 	return Key(entity), err
 }
 
-// Key returns the key of an entity in Ceph's encoding: the type (1, AES), the creation time, the length, and 16 bytes; all in base64. It only depends
-// on the name, so that simulations are reproducible.
+// Key returns the key of an entity in Ceph's encoding: the type (1, AES), the creation time, the length, and 16 bytes;
+// all in base64. It only depends on the name, so that simulations are reproducible.
 func Key(name string) string {
 	secret := sha256.Sum256([]byte(name))
 	key := binary.LittleEndian.AppendUint16(nil, 1)
@@ -103,7 +104,8 @@ func (c *Cluster) Health(ctx context.Context, access Access) (Health, error) {
 		return Health{}, err
 	}
 	osds := &appsv1.DeploymentList{}
-	if err := c.stored.List(ctx, osds, client.InNamespace(c.namespace), client.MatchingLabels{"app": shapes.OSDApp}); err != nil {
+	if err := c.stored.List(ctx, osds, client.InNamespace(c.namespace),
+		client.MatchingLabels{"app": shapes.OSDApp}); err != nil {
 		return Health{}, fmt.Errorf("list the OSDs: %w", err)
 	}
 	health := Health{Status: "HEALTH_OK", Checks: map[string]Check{}, Mons: len(quorum.Members)}

@@ -15,11 +15,12 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/shapes"
 )
 
-// RunKubelet simulates the scheduler and the kubelets for the pods of a namespace until ctx ends. Each pod gets a node, an address and a ready
-// status. Missing nodes are created.
+// RunKubelet simulates the scheduler and the kubelets for the pods of a namespace until ctx ends. Each pod gets a node,
+// an address and a ready status. Missing nodes are created.
 func RunKubelet(ctx context.Context, c client.WithWatch, namespace string, nodes []Node) error {
 	for _, node := range nodes {
-		object := shapes.Make[corev1.Node](nil, "node", shapes.Values{"name": node.Name, "address": node.Address, "now": metav1.Now()})
+		object := shapes.Make[corev1.Node](nil, "node",
+			shapes.Values{"name": node.Name, "address": node.Address, "now": metav1.Now()})
 		if err := client.IgnoreAlreadyExists(c.Create(ctx, object)); err != nil {
 			return fmt.Errorf("create Node %s: %w", node.Name, err)
 		}
@@ -52,7 +53,8 @@ func (k *kubelet) handle(ctx context.Context, event watch.EventType, o client.Ob
 		_ = k.client.SubResource("binding").Create(ctx, pod, binding)
 	case pod.Status.Phase != corev1.PodRunning:
 		k.nextIP = k.nextIP.Next()
-		runs := shapes.Text(nil, "runs", shapes.Values{"ip": k.nextIP, "now": metav1.Now(), "containers": pod.Spec.Containers})
+		runs := shapes.Text(nil, "runs",
+			shapes.Values{"ip": k.nextIP, "now": metav1.Now(), "containers": pod.Spec.Containers})
 		_ = k.client.Status().Patch(ctx, pod.DeepCopy(), client.RawPatch(types.MergePatchType, []byte(runs)))
 	}
 }

@@ -1,5 +1,5 @@
-// Package ceph simulates a Ceph cluster: the addresses of the mons, their quorum and their responses. The daemons are the stored Deployments, and
-// a simulated kubelet runs their pods.
+// Package ceph simulates a Ceph cluster: the addresses of the mons, their quorum and their responses. The daemons are
+// the stored Deployments, and a simulated kubelet runs their pods.
 //
 // The interface Commands allows to use a real Ceph cluster instead.
 package ceph
@@ -18,12 +18,13 @@ import (
 var ErrNoAnswer = errors.New("timed out: no mon in quorum answers")
 
 // Cluster simulates the mons and OSDs of a Ceph cluster. Its rules were measured with Ceph 18.2.7 and 20.2.4:
-//   - A mon gets its address at its first start, when ceph-mon --mkfs writes the monmap: the --public-addr of init-mon-fs, if mon_host also
-//     contains it. Otherwise, the mon never gets a rank. The --public-addr of the daemon has no effect.
+//   - A mon gets its address at its first start, when ceph-mon --mkfs writes the monmap: the --public-addr of
+//     init-mon-fs, if mon_host also contains it. Otherwise, the mon never gets a rank. The --public-addr of the daemon
+//     has no effect.
 //   - The mon keeps this address until its store is deleted.
 //   - A daemon only answers at the address that it advertises.
-//   - A new mon finds the others through mon_host. If mon_initial_members does not contain it, it joins at its --public-addr. Releases before
-//     v1.20.5 replace mons in this way.
+//   - A new mon finds the others through mon_host. If mon_initial_members does not contain it, it joins at its
+//     --public-addr. Releases before v1.20.5 replace mons in this way.
 type Cluster struct {
 	mu     sync.Mutex
 	mons   map[string]*monDaemon
@@ -193,7 +194,9 @@ func (c *Cluster) updateMonmap() {
 			if _, known := c.monmap[id]; known || !c.isRunning(id) {
 				continue
 			}
-			if slices.ContainsFunc(members, func(other string) bool { return slices.Contains(m.MonHost, c.monmap[other]) }) {
+			if slices.ContainsFunc(members, func(other string) bool {
+				return slices.Contains(m.MonHost, c.monmap[other])
+			}) {
 				c.monmap[id] = m.address
 				joined = true
 				break

@@ -80,7 +80,8 @@ func TestUnsavedMonJoinsAtItsOwnAddress(t *testing.T) {
 	ceph.StartMon(saved)
 	status, err := ceph.QuorumAt(globalA)
 	require.NoError(t, err)
-	require.Equal(t, map[string]netip.Addr{"a": globalA, "d": globalC}, status.Monmap, "b is saved with another address")
+	require.Equal(t, map[string]netip.Addr{"a": globalA, "d": globalC}, status.Monmap,
+		"b is saved with another address")
 }
 
 func TestQuorumNeedsMoreThanHalf(t *testing.T) {
@@ -101,7 +102,8 @@ func TestQuorumNeedsMoreThanHalf(t *testing.T) {
 	_, err = ceph.QuorumAt(all...)
 	require.ErrorIs(t, err, ErrNoAnswer)
 	ceph.Revive("a")
-	require.NoError(t, ceph.RemoveMon(t.Context(), Access{Dial: []netip.AddrPort{netip.AddrPortFrom(globalA, 6789)}}, "b"))
+	require.NoError(t,
+		ceph.RemoveMon(t.Context(), Access{Dial: []netip.AddrPort{netip.AddrPortFrom(globalA, 6789)}}, "b"))
 	status, err = ceph.QuorumAt(all...)
 	require.NoError(t, err)
 	require.Equal(t, []string{"a", "c"}, status.Members)

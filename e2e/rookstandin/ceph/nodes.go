@@ -20,7 +20,8 @@ type Node struct {
 	Address string
 }
 
-// Start returns a Ceph cluster whose daemons are the Deployments of mons and OSDs in the namespace. It runs until ctx ends.
+// Start returns a Ceph cluster whose daemons are the Deployments of mons and OSDs in the namespace. It runs until ctx
+// ends.
 func Start(ctx context.Context, c client.WithWatch, namespace string) (*Cluster, error) {
 	ceph := New()
 	ceph.stored, ceph.namespace = c, namespace
@@ -81,10 +82,12 @@ func (n *Starter) monHost(ctx context.Context, namespace string) (hosts []netip.
 	if err := n.client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: shapes.ConfigSecret}, secret); err != nil {
 		return nil, nil
 	}
-	return shapes.ParseMonHost(shapes.SecretText(secret, "mon_host")), strings.Split(shapes.SecretText(secret, "mon_initial_members"), ",")
+	return shapes.ParseMonHost(shapes.SecretText(secret, "mon_host")),
+		strings.Split(shapes.SecretText(secret, "mon_initial_members"), ",")
 }
 
-// PublicAddr returns the --public-addr of a container. It is invalid if the argument is missing or refers to the pod IP.
+// PublicAddr returns the --public-addr of a container. It is invalid if the argument is missing or refers to the pod
+// IP.
 func PublicAddr(containers []corev1.Container, name string) netip.Addr {
 	for i := range containers {
 		for _, arg := range containers[i].Args {

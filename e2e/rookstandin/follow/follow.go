@@ -1,4 +1,5 @@
-// Package follow reports every stored version of objects, in order. Unlike an informer, it never skips a version that was soon overwritten.
+// Package follow reports every stored version of objects, in order. Unlike an informer, it never skips a version that
+// was soon overwritten.
 package follow
 
 import (
@@ -32,9 +33,14 @@ type follower struct {
 	revisions map[types.NamespacedName]uint64
 }
 
-// Start starts to follow the objects of a list. It returns a function that calls each until ctx ends, first with the existing objects.
-func Start(ctx context.Context, c client.WithWatch, list client.ObjectList, handler Handler, options ...client.ListOption) (func(), error) {
-	f := &follower{client: c, list: list, options: options, handler: handler, revisions: map[types.NamespacedName]uint64{}}
+// Start starts to follow the objects of a list. It returns a function that calls each until ctx ends, first with the
+// existing objects.
+func Start(
+	ctx context.Context, c client.WithWatch, list client.ObjectList, handler Handler, options ...client.ListOption,
+) (func(), error) {
+	f := &follower{
+		client: c, list: list, options: options, handler: handler, revisions: map[types.NamespacedName]uint64{},
+	}
 	// Open the watch before the list, so that no change is lost in between.
 	if err := f.open(ctx); err != nil {
 		return nil, err
@@ -47,7 +53,9 @@ func Start(ctx context.Context, c client.WithWatch, list client.ObjectList, hand
 }
 
 // Namespace follows the objects of the lists in a namespace, each list in a goroutine, until ctx ends.
-func Namespace(ctx context.Context, c client.WithWatch, namespace string, handler Handler, lists ...client.ObjectList) error {
+func Namespace(
+	ctx context.Context, c client.WithWatch, namespace string, handler Handler, lists ...client.ObjectList,
+) error {
 	for _, list := range lists {
 		run, err := Start(ctx, c, list, handler, client.InNamespace(namespace))
 		if err != nil {

@@ -42,7 +42,9 @@ func TestObserverReportsTwoDaemonsDown(t *testing.T) {
 	w.observe(t.Context(), watch.Added, podOf("mon", "d", "mon-d", corev1.PodPending))
 	start("mon", "d", "mon-d")
 	require.Empty(t, w.Violations(), "one daemon is down, and a new one has started")
-	deleted := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Labels: labelsOf("mon", "a"), DeletionTimestamp: &metav1.Time{}}}
+	deleted := &appsv1.Deployment{
+		ObjectMeta: metav1.ObjectMeta{Labels: labelsOf("mon", "a"), DeletionTimestamp: &metav1.Time{}},
+	}
 	w.observe(t.Context(), watch.Modified, deleted)
 	require.Equal(t, []string{"mon b", "mon c", "mon d", "osd 0"}, w.Up())
 

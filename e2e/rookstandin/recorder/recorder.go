@@ -54,18 +54,20 @@ func holds(text string, address netip.Addr) bool {
 	return found
 }
 
-// Recorder records the mon endpoints, the Secret rook-ceph-config, the EndpointSlices of the mons, the CSI config, the CephConnection, the
-// Deployments of mons and OSDs, and the Services of mons.
+// Recorder records the mon endpoints, the Secret rook-ceph-config, the EndpointSlices of the mons, the CSI config, the
+// CephConnection, the Deployments of mons and OSDs, and the Services of mons.
 type Recorder struct {
 	mu     sync.Mutex
 	writes []Write
 }
 
-// Start records the writes in the namespace until ctx ends, starting with the existing objects. The operator must run in the same namespace.
+// Start records the writes in the namespace until ctx ends, starting with the existing objects. The operator must run
+// in the same namespace.
 func Start(ctx context.Context, c client.WithWatch, namespace string) (*Recorder, error) {
 	r := &Recorder{}
 	return r, follow.Namespace(ctx, c, namespace, r.observe,
-		&corev1.ConfigMapList{}, &corev1.SecretList{}, &corev1.ServiceList{}, &discoveryv1.EndpointSliceList{}, &appsv1.DeploymentList{},
+		&corev1.ConfigMapList{}, &corev1.SecretList{}, &corev1.ServiceList{}, &discoveryv1.EndpointSliceList{},
+		&appsv1.DeploymentList{},
 		shapes.ListOf(shapes.CephConnectionKind),
 	)
 }
@@ -88,7 +90,8 @@ func (r *Recorder) Of(kind, name string) []Write {
 func (r *Recorder) Mons() []string {
 	var all []string
 	for _, w := range r.Writes() {
-		if id, ok := strings.CutPrefix(w.Object.GetName(), shapes.MonResource("")); ok && w.Kind == "Deployment" && !shapes.IsCanary(w.Object) {
+		if id, ok := strings.CutPrefix(w.Object.GetName(), shapes.MonResource("")); ok && w.Kind == "Deployment" &&
+			!shapes.IsCanary(w.Object) {
 			all = append(all, id)
 		}
 	}
@@ -143,8 +146,10 @@ func (r *Recorder) StaleClusterIPs() []string {
 		created := r.Created(mon)
 		for _, address := range r.ClusterIPs(mon) {
 			for _, w := range r.Containing(address, created) {
-				lines = append(lines, fmt.Sprintf("%s has the ClusterIP of mon %[3]q (%[4]s) at revision %[2]d, but its Deployment exists since revision %[5]d",
-					w.Name(), w.Revision, mon, address, created))
+				lines = append(lines,
+					fmt.Sprintf("%s has the ClusterIP of mon %[3]q (%[4]s) at revision %[2]d, but its Deployment "+
+						"exists since revision %[5]d",
+						w.Name(), w.Revision, mon, address, created))
 			}
 		}
 	}

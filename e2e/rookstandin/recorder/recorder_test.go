@@ -44,13 +44,27 @@ func TestStaleClusterIPs(t *testing.T) {
 		deleted client.Object
 		found   []uint64
 	}{
-		"corrected before the creation of the mon": {[]client.Object{endpointsAt(5, wrong), endpointsAt(6, right), created}, nil, nil},
-		"corrected after the creation of the mon":  {[]client.Object{endpointsAt(5, wrong), created, endpointsAt(11, right)}, nil, []uint64{5}},
-		"written after the creation of the mon":    {[]client.Object{endpointsAt(5, right), created, endpointsAt(11, wrong), endpointsAt(12, right)}, nil, []uint64{11}},
-		"deleted before the creation of the mon":   {[]client.Object{endpointsAt(5, wrong), created}, endpointsAt(7, wrong), nil},
-		"in the Deployment of the mon":             {[]client.Object{monDeploymentAt(10, "--public-addr=10.96.0.1")}, nil, []uint64{10}},
-		"without a Deployment":                     {[]client.Object{endpointsAt(5, wrong)}, nil, nil},
-		"reported in another order":                {[]client.Object{endpointsAt(12, right), created, endpointsAt(11, wrong)}, nil, []uint64{11}},
+		"corrected before the creation of the mon": {
+			[]client.Object{endpointsAt(5, wrong), endpointsAt(6, right), created}, nil, nil,
+		},
+		"corrected after the creation of the mon": {
+			[]client.Object{endpointsAt(5, wrong), created, endpointsAt(11, right)}, nil, []uint64{5},
+		},
+		"written after the creation of the mon": {
+			[]client.Object{endpointsAt(5, right), created, endpointsAt(11, wrong), endpointsAt(12, right)},
+			nil,
+			[]uint64{11},
+		},
+		"deleted before the creation of the mon": {
+			[]client.Object{endpointsAt(5, wrong), created}, endpointsAt(7, wrong), nil,
+		},
+		"in the Deployment of the mon": {
+			[]client.Object{monDeploymentAt(10, "--public-addr=10.96.0.1")}, nil, []uint64{10},
+		},
+		"without a Deployment": {[]client.Object{endpointsAt(5, wrong)}, nil, nil},
+		"reported in another order": {
+			[]client.Object{endpointsAt(12, right), created, endpointsAt(11, wrong)}, nil, []uint64{11},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := &Recorder{}
@@ -93,7 +107,8 @@ func TestHolds(t *testing.T) {
 		require.Equal(t, want, holds(text, netip.MustParseAddr("10.96.0.1")), text)
 	}
 	for text, want := range map[string]bool{
-		"[v2:[fd00::1]:3300]": true, "fd00::1\n": true, "--public-addr=fd00::1": true, "[fd00::11]:3300": false, "fd00::1:2": false,
+		"[v2:[fd00::1]:3300]": true, "fd00::1\n": true, "--public-addr=fd00::1": true, "[fd00::11]:3300": false,
+		"fd00::1:2": false,
 	} {
 		require.Equal(t, want, holds(text, netip.MustParseAddr("fd00::1")), text)
 	}

@@ -15,7 +15,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
 )
 
-// LastApplied is the annotation with the object that the operator has last applied: a zip archive of one file, in base64.
+// LastApplied is the annotation with the object that the operator has last applied: a zip archive of one file, in
+// base64.
 const LastApplied = "banzaicloud.com/last-applied"
 
 type archiveKey string
@@ -57,8 +58,8 @@ func lastApplied(d *appsv1.Deployment) ([]byte, error) {
 // comparison is the cache key for a stored and a wanted Deployment.
 type comparison [2][sha256.Size]byte
 
-// Differs reports whether the Deployment must be updated, with a three-way diff of the last applied, the wanted and the stored object. It ignores
-// additions of others, except in args and command, which are compared as a whole.
+// Differs reports whether the Deployment must be updated, with a three-way diff of the last applied, the wanted and the
+// stored object. It ignores additions of others, except in args and command, which are compared as a whole.
 func Differs(stored, wanted *appsv1.Deployment) (bool, error) {
 	stored = stored.DeepCopy()
 	// Ignore the fields of the API server.
@@ -68,10 +69,11 @@ func Differs(stored, wanted *appsv1.Deployment) (bool, error) {
 		patch []byte
 		err   error
 	}
-	computed := Cached(comparison{sha256.Sum256(must(stored.Marshal())), sha256.Sum256(must(wanted.Marshal()))}, func() patchResult {
-		patch, err := patchFor(stored, wanted)
-		return patchResult{patch, err}
-	})
+	computed := Cached(comparison{sha256.Sum256(must(stored.Marshal())), sha256.Sum256(must(wanted.Marshal()))},
+		func() patchResult {
+			patch, err := patchFor(stored, wanted)
+			return patchResult{patch, err}
+		})
 	if computed.err != nil {
 		return false, fmt.Errorf("compare Deployment %s: %w", stored.Name, computed.err)
 	}
@@ -86,7 +88,8 @@ func patchFor(stored, wanted *appsv1.Deployment) ([]byte, error) {
 		return nil, err
 	}
 	current := withoutStatus(stored)
-	patch, err := strategicpatch.CreateThreeWayMergePatch(original, withoutAnnotation(wanted), current, deploymentSchema, true)
+	patch, err := strategicpatch.CreateThreeWayMergePatch(original, withoutAnnotation(wanted), current,
+		deploymentSchema, true)
 	if err != nil {
 		return nil, err
 	}

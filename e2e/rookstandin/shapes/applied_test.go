@@ -10,13 +10,17 @@ import (
 
 func osdOf(t *testing.T, edit func(spec *Spec)) *appsv1.Deployment {
 	t.Helper()
-	c := &Cluster{Operator: Operator{Release: Release{Minor: 20, Patch: 6}}, Namespace: "rook-ceph", Name: "my-cluster", key: t.Name()}
+	c := &Cluster{
+		Operator: Operator{Release: Release{Minor: 20, Patch: 6}}, Namespace: "rook-ceph", Name: "my-cluster",
+		key: t.Name(),
+	}
 	if edit != nil {
 		edit(&c.Spec)
 		c.key += "edited"
 	}
 	return Make[appsv1.Deployment](c, "osd", Values{
-		"type": "osd", "id": "0", "fsid": "F", "node": "node-1", "backing": "device", "uuid": "U", "exported": "", "updated": true,
+		"type": "osd", "id": "0", "fsid": "F", "node": "node-1", "backing": "device", "uuid": "U", "exported": "",
+		"updated": true,
 	})
 }
 
@@ -26,11 +30,19 @@ func TestDiffers(t *testing.T) {
 		change  func(stored *appsv1.Deployment)
 		differs bool
 	}{
-		"no change":                 {func(*appsv1.Deployment) {}, false},
-		"additional argument":       {func(d *appsv1.Deployment) { daemon(d).Args = append(daemon(d).Args, "--public-addr=242.0.0.1") }, true},
-		"additional variable":       {func(d *appsv1.Deployment) { daemon(d).Env = append(daemon(d).Env, corev1.EnvVar{Name: "EXTRA"}) }, false},
-		"additional annotation":     {func(d *appsv1.Deployment) { d.Annotations["deployment.kubernetes.io/revision"] = "1" }, false},
-		"default of the API server": {func(d *appsv1.Deployment) { d.Spec.ProgressDeadlineSeconds = new(int32(600)) }, false},
+		"no change": {func(*appsv1.Deployment) {}, false},
+		"additional argument": {
+			func(d *appsv1.Deployment) { daemon(d).Args = append(daemon(d).Args, "--public-addr=242.0.0.1") }, true,
+		},
+		"additional variable": {
+			func(d *appsv1.Deployment) { daemon(d).Env = append(daemon(d).Env, corev1.EnvVar{Name: "EXTRA"}) }, false,
+		},
+		"additional annotation": {
+			func(d *appsv1.Deployment) { d.Annotations["deployment.kubernetes.io/revision"] = "1" }, false,
+		},
+		"default of the API server": {
+			func(d *appsv1.Deployment) { d.Spec.ProgressDeadlineSeconds = new(int32(600)) }, false,
+		},
 		"additional container": {func(d *appsv1.Deployment) {
 			d.Spec.Template.Spec.Containers = append(d.Spec.Template.Spec.Containers, corev1.Container{Name: "sidecar"})
 		}, false},

@@ -93,7 +93,8 @@ func Read(o Operator, u *unstructured.Unstructured) (*Cluster, error) {
 		return nil, fmt.Errorf("decode CephCluster %s: %w", u.GetName(), err)
 	}
 	c := &Cluster{
-		Operator: o, Namespace: u.GetNamespace(), Name: u.GetName(), UID: string(u.GetUID()), Generation: u.GetGeneration(), Spec: read.Spec,
+		Operator: o, Namespace: u.GetNamespace(), Name: u.GetName(), UID: string(u.GetUID()),
+		Generation: u.GetGeneration(), Spec: read.Spec,
 	}
 	if o.EnforceHostNetwork {
 		c.Spec.Network.Provider = "host"

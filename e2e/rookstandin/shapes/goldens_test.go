@@ -18,22 +18,25 @@ import (
 
 // unsupported has the golden files that the simulated Rook does not support.
 var unsupported = map[string]*regexp.Regexp{
-	"not written by Rook":                regexp.MustCompile(`already-right|cluster-network|flag-without-value|flags-in-command|odd-flags|without-`),
+	"not written by Rook": regexp.MustCompile(
+		`already-right|cluster-network|flag-without-value|flags-in-command|odd-flags|without-`),
 	"PVC, encryption or wrapped command": regexp.MustCompile(`-pvc|encrypted|flapping`),
 	"zones and floating mons":            regexp.MustCompile(`zone|arbiter|floating`),
 	"emergency argument":                 regexp.MustCompile(`emergency-ciphers`),
 	"other daemons":                      regexp.MustCompile(`^(mds|mgr)-`),
 }
 
-// TestShapesMatchTheGoldenFiles compares the shapes with the golden files of package rook. With the same release and settings, both must have the
-// same labels, selector, containers and arguments.
+// TestShapesMatchTheGoldenFiles compares the shapes with the golden files of package rook. With the same release and
+// settings, both must have the same labels, selector, containers and arguments.
 func TestShapesMatchTheGoldenFiles(t *testing.T) {
 	files, err := filepath.Glob("../../../internal/advertise/testdata/*.in.yaml")
 	require.NoError(t, err)
 	require.NotEmpty(t, files)
 	for _, file := range files {
 		name := strings.TrimSuffix(filepath.Base(file), ".in.yaml")
-		if slices.ContainsFunc(slices.Collect(maps.Values(unsupported)), func(r *regexp.Regexp) bool { return r.MatchString(name) }) {
+		if slices.ContainsFunc(slices.Collect(maps.Values(unsupported)), func(r *regexp.Regexp) bool {
+			return r.MatchString(name)
+		}) {
 			continue
 		}
 		t.Run(name, func(t *testing.T) {
@@ -73,8 +76,9 @@ func likeGolden(t *testing.T, golden *appsv1.Deployment) *appsv1.Deployment {
 		port = Msgr1Port
 	}
 	return Make[appsv1.Deployment](c, kind, Values{
-		"type": kind, "id": labels["ceph_daemon_id"], "fsid": flagValue(daemon.Args, "--fsid"), "publicIP": flagValue(daemon.Args, "--public-addr"),
-		"port": port, "canary": labels[CanaryLabel] != "",
+		"type": kind, "id": labels["ceph_daemon_id"], "fsid": flagValue(daemon.Args, "--fsid"),
+		"publicIP": flagValue(daemon.Args, "--public-addr"),
+		"port":     port, "canary": labels[CanaryLabel] != "",
 		"node": labels["failure-domain"], "backing": "device", "uuid": "UUID",
 		"exported": flagValue(daemon.Args, "--public-addr"), "updated": labels["device-type"] == "",
 	})
@@ -101,7 +105,8 @@ var withoutNode = strings.NewReplacer(
 // factsOf returns the fields to compare. The README of the golden files describes the other differences.
 func factsOf(d *appsv1.Deployment) []string {
 	facts := []string{
-		fmt.Sprint("labels ", d.Labels), fmt.Sprint("selector ", d.Spec.Selector.MatchLabels), fmt.Sprint("pod labels ", d.Spec.Template.Labels),
+		fmt.Sprint("labels ", d.Labels), fmt.Sprint("selector ", d.Spec.Selector.MatchLabels),
+		fmt.Sprint("pod labels ", d.Spec.Template.Labels),
 	}
 	pod := d.Spec.Template.Spec
 	for _, c := range slices.Concat(pod.InitContainers, pod.Containers) {

@@ -24,7 +24,8 @@ func TestMonHost(t *testing.T) {
 	}{
 		"no mons": {monsAt(), "", nil, ""},
 		"both protocols": {
-			monsAt("10.96.0.1:6789", "242.0.0.2:6789"), "[v2:10.96.0.1:3300,v1:10.96.0.1:6789],[v2:242.0.0.2:3300,v1:242.0.0.2:6789]",
+			monsAt("10.96.0.1:6789", "242.0.0.2:6789"),
+			"[v2:10.96.0.1:3300,v1:10.96.0.1:6789],[v2:242.0.0.2:3300,v1:242.0.0.2:6789]",
 			[]string{"10.96.0.1", "242.0.0.2"},
 			"a,b",
 		},
@@ -35,7 +36,10 @@ func TestMonHost(t *testing.T) {
 			"a,b",
 		},
 		"one out of quorum": {
-			Mons{"a": {netip.MustParseAddrPort("10.96.0.1:3300"), true}, "b": {netip.MustParseAddrPort("10.96.0.2:3300"), false}},
+			Mons{
+				"a": {netip.MustParseAddrPort("10.96.0.1:3300"), true},
+				"b": {netip.MustParseAddrPort("10.96.0.2:3300"), false},
+			},
 			"[v2:10.96.0.2:3300]",
 			[]string{"10.96.0.2"},
 			"b",

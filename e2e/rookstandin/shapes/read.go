@@ -31,7 +31,8 @@ func CommandLines(d *appsv1.Deployment) string {
 	var lines strings.Builder
 	pod := d.Spec.Template.Spec
 	for _, c := range slices.Concat(pod.InitContainers, pod.Containers) {
-		lines.WriteString(c.Name + "\x00" + strings.Join(c.Command, "\x00") + "\x00" + strings.Join(c.Args, "\x00") + "\n")
+		lines.WriteString(
+			c.Name + "\x00" + strings.Join(c.Command, "\x00") + "\x00" + strings.Join(c.Args, "\x00") + "\n")
 	}
 	return lines.String()
 }

@@ -1,4 +1,5 @@
-// Package shapes creates the objects of Rook 1.11 to 1.20 from YAML templates. Differences between releases and settings are in the templates.
+// Package shapes creates the objects of Rook 1.11 to 1.20 from YAML templates. Differences between releases and
+// settings are in the templates.
 //
 // e2e/rookstandin compares them with recordings of real operators.
 package shapes
@@ -55,7 +56,9 @@ func MakeBare(c *Cluster, shape string, v Values) *appsv1.Deployment {
 		pod.Volumes, pod.Affinity, pod.Tolerations, pod.SecurityContext = nil, nil, nil, nil
 		for _, containers := range [][]corev1.Container{pod.InitContainers, pod.Containers} {
 			for i, c := range containers {
-				containers[i] = corev1.Container{Name: c.Name, Image: c.Image, Command: c.Command, Args: c.Args, EnvFrom: c.EnvFrom, Env: c.Env}
+				containers[i] = corev1.Container{
+					Name: c.Name, Image: c.Image, Command: c.Command, Args: c.Args, EnvFrom: c.EnvFrom, Env: c.Env,
+				}
 			}
 		}
 	})

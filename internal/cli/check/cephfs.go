@@ -27,8 +27,8 @@ import (
 // podSecurityLabel is the label of a namespace with the Pod Security level that its pods must have.
 const podSecurityLabel = "pod-security.kubernetes.io/enforce"
 
-// checkCephFS checks whether the pods of MDS daemons and mgrs can run the init container that adds their global IP, and what else
-// the mirroring of file systems needs.
+// checkCephFS checks whether the pods of MDS daemons and mgrs can run the init container that adds their global IP, and
+// what else the mirroring of file systems needs.
 func checkCephFS(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 	supported, err := e.supported()
 	if err != nil {
@@ -48,10 +48,13 @@ func checkCephFS(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 			return finding, nil
 		}
 	}
-	return diagnosis.Pass("namespaces that give MDS daemons or mgrs global IPs: %d; nothing known prevents their init container", enabled), nil
+	return diagnosis.Pass(
+		"namespaces that give MDS daemons or mgrs global IPs: %d; nothing known prevents their init container",
+		enabled), nil
 }
 
-// cephFSObjects are the objects that decide whether file systems of a namespace can be mirrored. Missing ones are empty.
+// cephFSObjects are the objects that decide whether file systems of a namespace can be mirrored. Missing ones are
+// empty.
 type cephFSObjects struct {
 	view.Snapshot
 	namespace corev1.Namespace
@@ -63,9 +66,12 @@ type cephFSObjects struct {
 	scc unstructured.Unstructured
 }
 
-func readCephFS(ctx context.Context, c client.Reader, managerNamespace string, s view.Snapshot) (*cephFSObjects, error) {
+func readCephFS(
+	ctx context.Context, c client.Reader, managerNamespace string, s view.Snapshot,
+) (*cephFSObjects, error) {
 	f, in := &cephFSObjects{Snapshot: s}, client.InNamespace(s.Namespace)
-	f.scc.SetGroupVersionKind(schema.GroupVersionKind{Group: "security.openshift.io", Version: "v1", Kind: "SecurityContextConstraints"})
+	f.scc.SetGroupVersionKind(
+		schema.GroupVersionKind{Group: "security.openshift.io", Version: "v1", Kind: "SecurityContextConstraints"})
 	daemons, err := labels.Parse(fmt.Sprintf("%s in (%s,%s)", rook.AppLabel, rook.MDS.App(), rook.Mgr.App()))
 	if err != nil {
 		return nil, fmt.Errorf("select the pods: %w", err)
@@ -75,9 +81,15 @@ func readCephFS(ctx context.Context, c client.Reader, managerNamespace string, s
 		err  error
 	}{
 		{"the Pod Security level", c.Get(ctx, client.ObjectKey{Name: s.Namespace}, &f.namespace)},
-		{"the pods of MDS daemons and mgrs", c.List(ctx, &f.pods, in, client.MatchingLabelsSelector{Selector: daemons})},
+		{
+			"the pods of MDS daemons and mgrs",
+			c.List(ctx, &f.pods, in, client.MatchingLabelsSelector{Selector: daemons}),
+		},
 		{"the NetworkPolicies", c.List(ctx, &f.policies, in)},
-		{"the pull secrets of rook-clusterset", c.Get(ctx, client.ObjectKey{Namespace: managerNamespace, Name: v1alpha1.Name}, &f.manager)},
+		{
+			"the pull secrets of rook-clusterset",
+			c.Get(ctx, client.ObjectKey{Namespace: managerNamespace, Name: v1alpha1.Name}, &f.manager),
+		},
 		{"SCC rook-ceph", c.Get(ctx, client.ObjectKey{Name: "rook-ceph"}, &f.scc)},
 	} {
 		if read.err != nil && !kube.Absent(read.err) {
@@ -96,41 +108,52 @@ func (f *cephFSObjects) finding() diagnosis.Finding {
 	}
 	allowed, _, _ := unstructured.NestedStringSlice(f.scc.Object, "allowedCapabilities")
 	if f.scc.GetName() != "" && !slices.Contains(allowed, "NET_ADMIN") && !slices.Contains(allowed, "*") {
-		return diagnosis.Warn("Add NET_ADMIN to its allowedCapabilities.", "SCC %s does not allow the capability NET_ADMIN", f.scc.GetName())
+		return diagnosis.Warn("Add NET_ADMIN to its allowedCapabilities.",
+			"SCC %s does not allow the capability NET_ADMIN", f.scc.GetName())
 	}
 	for i := range f.pods.Items {
 		pod := &f.pods.Items[i]
 		kind := rook.Type(pod.Labels[rook.DaemonTypeLabel])
 		// The API server copies the pull secrets of the ServiceAccount into the pod.
-		if slices.Contains(f.Cluster.EnabledTypes, kind) && len(f.manager.Spec.Template.Spec.ImagePullSecrets) > 0 && len(pod.Spec.ImagePullSecrets) == 0 {
-			return diagnosis.Warn("Add the pull secret to ServiceAccount "+pod.Spec.ServiceAccountName+". The pod gets it when it restarts.",
-				"rook-clusterset pulls its image with a secret, but pod %s/%s has none for its init container", f.Namespace, pod.Name)
+		if slices.Contains(f.Cluster.EnabledTypes, kind) && len(f.manager.Spec.Template.Spec.ImagePullSecrets) > 0 &&
+			len(pod.Spec.ImagePullSecrets) == 0 {
+			return diagnosis.Warn(
+				"Add the pull secret to ServiceAccount "+pod.Spec.ServiceAccountName+
+					". The pod gets it when it restarts.",
+				"rook-clusterset pulls its image with a secret, but pod %s/%s has none for its init container",
+				f.Namespace, pod.Name)
 		}
-		if policy := confiningPolicy(f.policies.Items, pod); policy != "" && kind == rook.Mgr && f.Cluster.GivesGlobalIPs(rook.MDS) {
-			return diagnosis.Warn("Allow egress to the global IPs of the peer. The mgr connects to the mons and the MDS there when it imports a peer token.",
+		if policy := confiningPolicy(f.policies.Items, pod); policy != "" && kind == rook.Mgr &&
+			f.Cluster.GivesGlobalIPs(rook.MDS) {
+			return diagnosis.Warn("Allow egress to the global IPs of the peer. The mgr connects to the mons and the "+
+				"MDS there when it imports a peer token.",
 				"NetworkPolicy %s/%s lets pod %s reach no other cluster", f.Namespace, policy, pod.Name)
 		}
 	}
 	if i := slices.IndexFunc(f.Daemons, func(d inventory.Daemon) bool {
 		return d.Daemon.Type == rook.MDS && d.Deployed && !d.Address.IsValid()
 	}); i >= 0 {
-		return diagnosis.Warn(`Run rook-clusterset status. Until the MDS has its global IP, a peer can reach a daemon of its own, which logs `+
-			`"could not decrypt ticket info" although the keys are correct.`, "%s in namespace %s advertises its pod IP", f.Daemons[i].Daemon, f.Namespace)
+		return diagnosis.Warn(
+			`Run rook-clusterset status. Until the MDS has its global IP, a peer can reach a daemon of its own, `+
+				`which logs "could not decrypt ticket info" although the keys are correct.`,
+			"%s in namespace %s advertises its pod IP", f.Daemons[i].Daemon, f.Namespace)
 	}
 	return diagnosis.Finding{Verdict: diagnosis.OK}
 }
 
-// confiningPolicy returns the name of a NetworkPolicy that limits the egress of the pod, if no policy allows other destinations than pods.
-// It does not compare ranges and ports.
+// confiningPolicy returns the name of a NetworkPolicy that limits the egress of the pod, if no policy allows other
+// destinations than pods. It does not compare ranges and ports.
 func confiningPolicy(policies []networkingv1.NetworkPolicy, pod *corev1.Pod) (name string) {
 	for i := range policies {
 		spec := &policies[i].Spec
 		selector, err := metav1.LabelSelectorAsSelector(&spec.PodSelector)
-		if err != nil || !selector.Matches(labels.Set(pod.Labels)) || !slices.Contains(spec.PolicyTypes, networkingv1.PolicyTypeEgress) {
+		if err != nil || !selector.Matches(labels.Set(pod.Labels)) ||
+			!slices.Contains(spec.PolicyTypes, networkingv1.PolicyTypeEgress) {
 			continue
 		}
 		for _, rule := range spec.Egress {
-			if len(rule.To) == 0 || slices.ContainsFunc(rule.To, func(p networkingv1.NetworkPolicyPeer) bool { return p.IPBlock != nil }) {
+			if len(rule.To) == 0 ||
+				slices.ContainsFunc(rule.To, func(p networkingv1.NetworkPolicyPeer) bool { return p.IPBlock != nil }) {
 				return ""
 			}
 		}
@@ -139,9 +162,12 @@ func confiningPolicy(policies []networkingv1.NetworkPolicy, pod *corev1.Pod) (na
 	return name
 }
 
-func initContainerFinding(namespace *corev1.Namespace, pods []corev1.Pod, daemons []inventory.Daemon) diagnosis.Finding {
+func initContainerFinding(
+	namespace *corev1.Namespace, pods []corev1.Pod, daemons []inventory.Daemon,
+) diagnosis.Finding {
 	if level := namespace.Labels[podSecurityLabel]; level == "baseline" || level == "restricted" {
-		return diagnosis.Fail(fmt.Sprintf("kubectl label namespace %s --overwrite %s=privileged", namespace.Name, podSecurityLabel),
+		return diagnosis.Fail(
+			fmt.Sprintf("kubectl label namespace %s --overwrite %s=privileged", namespace.Name, podSecurityLabel),
 			"the Pod Security level %s of namespace %s forbids the capability NET_ADMIN", level, namespace.Name)
 	}
 	for i := range pods {
@@ -149,13 +175,19 @@ func initContainerFinding(namespace *corev1.Namespace, pods []corev1.Pod, daemon
 		for _, container := range pod.Status.InitContainerStatuses {
 			// The reason is ErrImagePull, ImagePullBackOff or InvalidImageName, for example.
 			if waiting := container.State.Waiting; waiting != nil && strings.Contains(waiting.Reason, "Image") {
-				return diagnosis.Fail("Make the image available to the nodes, or add its pull secret to ServiceAccount "+pod.Spec.ServiceAccountName+".",
-					"pod %s/%s cannot pull the image %s: %s", namespace.Name, pod.Name, container.Image, waiting.Message)
+				return diagnosis.Fail(
+					"Make the image available to the nodes, or add its pull secret to ServiceAccount "+
+						pod.Spec.ServiceAccountName+".",
+					"pod %s/%s cannot pull the image %s: %s",
+					namespace.Name, pod.Name, container.Image, waiting.Message)
 			}
 		}
 	}
-	if i := slices.IndexFunc(daemons, func(d inventory.Daemon) bool { return d.State().Code == reason.NotStarted }); i >= 0 {
-		return diagnosis.Fail("Read the events of its ReplicaSet and pods.", "%s in namespace %s %s", daemons[i].Daemon, namespace.Name, daemons[i].State())
+	if i := slices.IndexFunc(daemons, func(d inventory.Daemon) bool {
+		return d.State().Code == reason.NotStarted
+	}); i >= 0 {
+		return diagnosis.Fail("Read the events of its ReplicaSet and pods.",
+			"%s in namespace %s %s", daemons[i].Daemon, namespace.Name, daemons[i].State())
 	}
 	return diagnosis.Finding{Verdict: diagnosis.OK}
 }

@@ -21,31 +21,43 @@ func TestCheckOfCephFS(t *testing.T) {
 			", labels: {app: rook-ceph-" + kind + ", ceph_daemon_type: " + kind + "}}, spec: {" + spec + "}}"
 	}
 	policy := func(name, spec string) string {
-		return "{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {namespace: rook-ceph, name: " + name + "}, spec: {" + spec + "}}"
+		return "{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {namespace: rook-ceph, name: " +
+			name + "}, spec: {" + spec + "}}"
 	}
 	scc := func(allowed string) string {
-		return "{apiVersion: security.openshift.io/v1, kind: SecurityContextConstraints, metadata: {name: rook-ceph}, allowedCapabilities: [" + allowed + "]}"
+		return "{apiVersion: security.openshift.io/v1, kind: SecurityContextConstraints, metadata: {name: " +
+			"rook-ceph}, allowedCapabilities: [" + allowed + "]}"
 	}
 	const secret = "imagePullSecrets: [{name: login}]"
-	const manager = "{apiVersion: apps/v1, kind: Deployment, metadata: {namespace: rook-clusterset, name: rook-clusterset}, spec: {template: {spec: {" + secret + "}}}}"
-	mds, mgr, local := pod("mds", ""), pod("mgr", ""), policy("local", "policyTypes: [Egress], egress: [{to: [{podSelector: {}}]}]")
+	const manager = "{apiVersion: apps/v1, kind: Deployment, metadata: {namespace: rook-clusterset, name: " +
+		"rook-clusterset}, spec: {template: {spec: {" + secret + "}}}}"
+	mds, mgr, local := pod("mds", ""), pod("mgr", ""),
+		policy("local", "policyTypes: [Egress], egress: [{to: [{podSelector: {}}]}]")
 	for name, c := range map[string]struct {
 		objects []string
 		atPodIP bool
 		ports   string
 		found   string
 	}{
-		"nothing is missing":               {objects: []string{mds, mgr}},
-		"the MDS uses other ports":         {ports: "a setting", found: "each mds keeps its pod IP"},
-		"the MDS is at its pod IP":         {atPodIP: true, found: "could not decrypt ticket info"},
-		"the SCC lacks the capability":     {objects: []string{scc("MKNOD")}, found: "SCC rook-ceph does not allow"},
-		"the SCC has the capability":       {objects: []string{scc("MKNOD, NET_ADMIN")}},
-		"the MDS lacks a pull secret":      {objects: []string{manager, mds}, found: "pod rook-ceph/mds has none"},
-		"a disabled mgr needs none":        {objects: []string{manager, pod("mds", secret), mgr}},
-		"the mgr only reaches pods":        {objects: []string{mds, mgr, local}, found: "rook-ceph/local lets pod mgr reach no other cluster"},
-		"a second policy allows the peer":  {objects: []string{mgr, local, policy("peer", "policyTypes: [Egress], egress: [{to: [{ipBlock: {cidr: 242.1.0.0/16}}]}]")}},
+		"nothing is missing":           {objects: []string{mds, mgr}},
+		"the MDS uses other ports":     {ports: "a setting", found: "each mds keeps its pod IP"},
+		"the MDS is at its pod IP":     {atPodIP: true, found: "could not decrypt ticket info"},
+		"the SCC lacks the capability": {objects: []string{scc("MKNOD")}, found: "SCC rook-ceph does not allow"},
+		"the SCC has the capability":   {objects: []string{scc("MKNOD, NET_ADMIN")}},
+		"the MDS lacks a pull secret":  {objects: []string{manager, mds}, found: "pod rook-ceph/mds has none"},
+		"a disabled mgr needs none":    {objects: []string{manager, pod("mds", secret), mgr}},
+		"the mgr only reaches pods": {
+			objects: []string{mds, mgr, local}, found: "rook-ceph/local lets pod mgr reach no other cluster",
+		},
+		"a second policy allows the peer": {
+			objects: []string{
+				mgr, local, policy("peer", "policyTypes: [Egress], egress: [{to: [{ipBlock: {cidr: 242.1.0.0/16}}]}]"),
+			},
+		},
 		"a policy only limits the ingress": {objects: []string{mgr, policy("in", "policyTypes: [Ingress]")}},
-		"a policy selects other pods":      {objects: []string{mgr, policy("web", "policyTypes: [Egress], podSelector: {matchLabels: {app: web}}")}},
+		"a policy selects other pods": {
+			objects: []string{mgr, policy("web", "policyTypes: [Egress], podSelector: {matchLabels: {app: web}}")},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			stored := fake.NewClientBuilder()
@@ -60,10 +72,14 @@ func TestCheckOfCephFS(t *testing.T) {
 			}
 			types := []rook.Type{rook.MDS}
 			supported := []view.Snapshot{{
-				Namespace: "rook-ceph", NamespaceSettings: view.NamespaceSettings{Types: types}, Daemons: []inventory.Daemon{daemon},
+				Namespace: "rook-ceph", NamespaceSettings: view.NamespaceSettings{Types: types},
+				Daemons: []inventory.Daemon{daemon},
 				Cluster: &inventory.Cluster{EnabledTypes: types, Network: rook.Network{MDSPorts: c.ports}},
 			}}
-			finding, err := checkCephFS(t.Context(), &Env{Client: stored.Build(), ManagerNamespace: "rook-clusterset", supported: func() ([]view.Snapshot, error) { return supported, nil }})
+			finding, err := checkCephFS(t.Context(), &Env{
+				Client: stored.Build(), ManagerNamespace: "rook-clusterset",
+				supported: func() ([]view.Snapshot, error) { return supported, nil },
+			})
 			require.NoError(t, err)
 			require.Equal(t, c.found == "", finding.Verdict == diagnosis.OK, finding.Found)
 			require.Contains(t, finding.Found+finding.Do, c.found)

@@ -1,5 +1,5 @@
-// Package check checks what rook-clusterset needs in a cluster: its prerequisites, the webhook, and the sources of global IPs. It
-// changes nothing. The state of the daemons is part of the command status.
+// Package check checks what rook-clusterset needs in a cluster: its prerequisites, the webhook, and the sources of
+// global IPs. It changes nothing. The state of the daemons is part of the command status.
 package check
 
 import (
@@ -105,10 +105,14 @@ func Run(ctx context.Context, env *Env) Report {
 	return report
 }
 
-// unknown returns the finding for an error. For a missing right, it replaces the details of the API server by the remedy.
+// unknown returns the finding for an error. For a missing right, it replaces the details of the API server by the
+// remedy.
 func unknown(err error) diagnosis.Finding {
 	if action, _, _ := strings.Cut(err.Error(), ":"); strings.Contains(err.Error(), "is forbidden: User ") {
-		return diagnosis.Finding{Verdict: diagnosis.Unknown, Found: "needs the rights of an admin to " + action, Do: "Run check with the kubeconfig of an admin."}
+		return diagnosis.Finding{
+			Verdict: diagnosis.Unknown, Found: "needs the rights of an admin to " + action,
+			Do: "Run check with the kubeconfig of an admin.",
+		}
 	}
 	return diagnosis.Finding{Verdict: diagnosis.Unknown, Found: err.Error()}
 }

@@ -71,7 +71,9 @@ func TestFindings(t *testing.T) {
 	certificate := func(ready cmmeta.ConditionStatus, expires, renewal time.Duration) diagnosis.Finding {
 		return finding(&certmanagerv1.Certificate{Status: certmanagerv1.CertificateStatus{
 			NotAfter: at(expires), RenewalTime: at(renewal),
-			Conditions: []certmanagerv1.CertificateCondition{{Type: certmanagerv1.CertificateConditionReady, Status: ready, Message: "Issuing"}},
+			Conditions: []certmanagerv1.CertificateCondition{
+				{Type: certmanagerv1.CertificateConditionReady, Status: ready, Message: "Issuing"},
+			},
 		}})
 	}
 	hooks := func(edit func(*admissionregistrationv1.MutatingWebhook), paths ...string) diagnosis.Finding {
@@ -89,29 +91,50 @@ func TestFindings(t *testing.T) {
 	endpoints := func(ready ...bool) diagnosis.Finding {
 		var s discoveryv1.EndpointSlice
 		for _, r := range ready {
-			s.Endpoints = append(s.Endpoints, discoveryv1.Endpoint{Addresses: []string{"10.244.0.9"}, Conditions: discoveryv1.EndpointConditions{Ready: &r}})
+			s.Endpoints = append(s.Endpoints, discoveryv1.Endpoint{
+				Addresses: []string{"10.244.0.9"}, Conditions: discoveryv1.EndpointConditions{Ready: &r},
+			})
 		}
 		return endpointsFinding(v1alpha1.Name, []discoveryv1.EndpointSlice{s})
 	}
 	leader := func(name string, renewed time.Duration) diagnosis.Finding {
-		return leaderFinding(v1alpha1.Name, coordinationv1.LeaseSpec{HolderIdentity: &name, RenewTime: &metav1.MicroTime{Time: now.Add(renewed)}}, now)
+		return leaderFinding(v1alpha1.Name,
+			coordinationv1.LeaseSpec{HolderIdentity: &name, RenewTime: &metav1.MicroTime{Time: now.Add(renewed)}}, now)
 	}
 	pause := func(since time.Duration, hasLeader bool, s view.Snapshot) diagnosis.Finding {
-		return pauseFinding(inventory.Cluster{Namespace: "rook-ceph", Name: "my-cluster", PausedSince: now.Add(since)}, s, hasLeader, now)
+		return pauseFinding(inventory.Cluster{Namespace: "rook-ceph", Name: "my-cluster", PausedSince: now.Add(since)},
+			s, hasLeader, now)
 	}
-	replacing := view.Snapshot{Daemons: []inventory.Daemon{{Export: inventory.Export{Record: inventory.Record{Migration: inventory.Migration{Since: now}}}}}}
-	denied := view.Snapshot{Denied: []inventory.Denial{{Kind: "CephCluster", Name: "my-cluster", Message: "changes are frozen"}}}
+	replacing := view.Snapshot{
+		Daemons: []inventory.Daemon{
+			{Export: inventory.Export{Record: inventory.Record{Migration: inventory.Migration{Since: now}}}},
+		},
+	}
+	denied := view.Snapshot{
+		Denied: []inventory.Denial{{Kind: "CephCluster", Name: "my-cluster", Message: "changes are frozen"}},
+	}
 	policy := func(name, boundTo string, action admissionregistrationv1.ValidationAction) diagnosis.Finding {
 		binding := admissionregistrationv1.ValidatingAdmissionPolicyBinding{}
-		binding.Spec.PolicyName, binding.Spec.ValidationActions = boundTo, []admissionregistrationv1.ValidationAction{action}
-		return policiesFinding([]string{"wanted"}, []admissionregistrationv1.ValidatingAdmissionPolicy{{ObjectMeta: metav1.ObjectMeta{Name: name}}},
+		binding.Spec.PolicyName, binding.Spec.ValidationActions = boundTo,
+			[]admissionregistrationv1.ValidationAction{action}
+		return policiesFinding([]string{"wanted"},
+			[]admissionregistrationv1.ValidatingAdmissionPolicy{{ObjectMeta: metav1.ObjectMeta{Name: name}}},
 			[]admissionregistrationv1.ValidatingAdmissionPolicyBinding{binding})
 	}
 	initContainer := func(level, waiting string, daemons ...inventory.Daemon) diagnosis.Finding {
-		namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "rook-ceph", Labels: map[string]string{podSecurityLabel: level}}}
-		return initContainerFinding(namespace, []corev1.Pod{{Spec: corev1.PodSpec{ServiceAccountName: "rook-ceph-mgr"}, Status: corev1.PodStatus{InitContainerStatuses: []corev1.ContainerStatus{{
-			Image: "rook-clusterset:v1", State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: waiting}},
-		}}}}}, daemons)
+		namespace := &corev1.Namespace{
+			ObjectMeta: metav1.ObjectMeta{Name: "rook-ceph", Labels: map[string]string{podSecurityLabel: level}},
+		}
+		return initContainerFinding(namespace,
+			[]corev1.Pod{
+				{
+					Spec: corev1.PodSpec{ServiceAccountName: "rook-ceph-mgr"},
+					Status: corev1.PodStatus{InitContainerStatuses: []corev1.ContainerStatus{{
+						Image: "rook-clusterset:v1",
+						State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: waiting}},
+					}}},
+				},
+			}, daemons)
 	}
 	admission := func(message string) diagnosis.Finding {
 		finding, err := admissionFinding(v1alpha1.Name, errors.New(message))
@@ -123,7 +146,8 @@ func TestFindings(t *testing.T) {
 	_, err = admissionFinding(v1alpha1.Name, errors.New("exceeded quota"))
 	require.Error(t, err, "another webhook or a quota denied it")
 
-	own, west := []netip.Prefix{netip.MustParsePrefix("242.0.0.0/16")}, []netip.Prefix{netip.MustParsePrefix("242.0.128.0/17")}
+	own, west := []netip.Prefix{netip.MustParsePrefix("242.0.0.0/16")},
+		[]netip.Prefix{netip.MustParsePrefix("242.0.128.0/17")}
 	osd := inventory.Daemon{Daemon: rook.Daemon{Type: rook.OSD, ID: "1", Namespace: "rook-ceph"}}
 	osd.Export.GlobalIP = netip.MustParseAddr("242.0.0.1")
 	for name, c := range map[string]struct {
@@ -132,55 +156,110 @@ func TestFindings(t *testing.T) {
 		found   string
 	}{
 		"Kubernetes of a provider": {versionFinding(&version.Info{Major: "1", Minor: "30+"}), diagnosis.OK, ""},
-		"Kubernetes is too old":    {versionFinding(&version.Info{Major: "1", Minor: "29"}), diagnosis.Failure, "older than 1.30"},
-		"clusterset":               {clustersetFinding(resolver.Membership{ClusterID: "east", GlobalCIDRs: own}), diagnosis.OK, "242.0.0.0/16"},
-		"no range":                 {clustersetFinding(resolver.Membership{ClusterID: "east"}), diagnosis.Warning, "range of global IPs is unknown"},
-		"no cluster ID":            {clustersetFinding(resolver.Membership{GlobalCIDRs: own}), diagnosis.Warning, "ID of this cluster is unknown"},
-		"overlapping ranges":       {clustersetFinding(resolver.Membership{GlobalCIDRs: own, PeerCIDRs: map[string][]netip.Prefix{"west": west}}), diagnosis.Failure, "west"},
-		"certificate":              {certificate(cmmeta.ConditionTrue, 24*time.Hour, time.Hour), diagnosis.OK, ""},
-		"certificate not ready":    {certificate(cmmeta.ConditionFalse, time.Hour, time.Hour), diagnosis.Failure, "Issuing"},
-		"certificate expired":      {certificate(cmmeta.ConditionFalse, -time.Minute, -time.Hour), diagnosis.Failure, "has expired"},
-		"certificate overdue":      {certificate(cmmeta.ConditionTrue, 24*time.Hour, -2*time.Hour), diagnosis.Warning, "overdue"},
+		"Kubernetes is too old": {
+			versionFinding(&version.Info{Major: "1", Minor: "29"}), diagnosis.Failure, "older than 1.30",
+		},
+		"clusterset": {
+			clustersetFinding(resolver.Membership{ClusterID: "east", GlobalCIDRs: own}), diagnosis.OK, "242.0.0.0/16",
+		},
+		"no range": {
+			clustersetFinding(resolver.Membership{ClusterID: "east"}), diagnosis.Warning,
+			"range of global IPs is unknown",
+		},
+		"no cluster ID": {
+			clustersetFinding(resolver.Membership{GlobalCIDRs: own}), diagnosis.Warning,
+			"ID of this cluster is unknown",
+		},
+		"overlapping ranges": {
+			clustersetFinding(resolver.Membership{
+				GlobalCIDRs: own, PeerCIDRs: map[string][]netip.Prefix{"west": west},
+			}), diagnosis.Failure, "west",
+		},
+		"certificate": {certificate(cmmeta.ConditionTrue, 24*time.Hour, time.Hour), diagnosis.OK, ""},
+		"certificate not ready": {
+			certificate(cmmeta.ConditionFalse, time.Hour, time.Hour), diagnosis.Failure, "Issuing",
+		},
+		"certificate expired": {
+			certificate(cmmeta.ConditionFalse, -time.Minute, -time.Hour), diagnosis.Failure, "has expired",
+		},
+		"certificate overdue": {
+			certificate(cmmeta.ConditionTrue, 24*time.Hour, -2*time.Hour), diagnosis.Warning, "overdue",
+		},
 		"certificate not reported": {finding(&certmanagerv1.Certificate{}), diagnosis.Failure, "no condition Ready"},
 		"webhooks":                 {hooks(unchanged, webhookPaths...), diagnosis.OK, ""},
 		"a webhook is missing":     {hooks(unchanged, webhookPaths[1:]...), diagnosis.Failure, webhookPaths[0]},
-		"a webhook has no CA":      {hooks(func(h *admissionregistrationv1.MutatingWebhook) { h.ClientConfig.CABundle = nil }, webhookPaths...), diagnosis.Failure, "has no CA"},
+		"a webhook has no CA": {
+			hooks(func(h *admissionregistrationv1.MutatingWebhook) { h.ClientConfig.CABundle = nil }, webhookPaths...),
+			diagnosis.Failure, "has no CA",
+		},
 		"a webhook may be ignored": {hooks(func(h *admissionregistrationv1.MutatingWebhook) {
 			h.FailurePolicy = new(admissionregistrationv1.Ignore)
 			h.Name = deploymentHook
 		}, webhookPaths...), diagnosis.Warning, "Ignore"},
-		"two replicas":              {endpoints(true, true), diagnosis.OK, ""},
-		"one of two replicas":       {endpoints(true, false), diagnosis.Warning, "only one endpoint"},
-		"no replica":                {endpoints(false), diagnosis.Failure, "no ready endpoints"},
-		"a leader":                  {leader("rook-clusterset-1", -2*time.Second), diagnosis.OK, "rook-clusterset-1"},
-		"the leader is gone":        {leader("rook-clusterset-1", -10*time.Minute), diagnosis.Failure, "no replica is the leader"},
-		"the Lease was released":    {leader("", 0), diagnosis.Failure, "no replica is the leader"},
-		"a migration":               {pause(-time.Minute, true, view.Snapshot{}), diagnosis.OK, ""},
-		"a pause without a leader":  {pause(-time.Minute, false, view.Snapshot{}), diagnosis.Failure, "paused Rook's reconciles of CephCluster rook-ceph/my-cluster"},
-		"a pause that does not end": {pause(-35*time.Minute, true, view.Snapshot{}), diagnosis.Failure, "did not resume them"},
+		"two replicas":        {endpoints(true, true), diagnosis.OK, ""},
+		"one of two replicas": {endpoints(true, false), diagnosis.Warning, "only one endpoint"},
+		"no replica":          {endpoints(false), diagnosis.Failure, "no ready endpoints"},
+		"a leader":            {leader("rook-clusterset-1", -2*time.Second), diagnosis.OK, "rook-clusterset-1"},
+		"the leader is gone": {
+			leader("rook-clusterset-1", -10*time.Minute), diagnosis.Failure, "no replica is the leader",
+		},
+		"the Lease was released": {leader("", 0), diagnosis.Failure, "no replica is the leader"},
+		"a migration":            {pause(-time.Minute, true, view.Snapshot{}), diagnosis.OK, ""},
+		"a pause without a leader": {
+			pause(-time.Minute, false, view.Snapshot{}), diagnosis.Failure,
+			"paused Rook's reconciles of CephCluster rook-ceph/my-cluster",
+		},
+		"a pause that does not end": {
+			pause(-35*time.Minute, true, view.Snapshot{}), diagnosis.Failure, "did not resume them",
+		},
 		"a pause for a stopped mon": {pause(-35*time.Minute, true, replacing), diagnosis.OK, ""},
 		"a pause that cannot end":   {pause(-time.Minute, true, denied), diagnosis.Failure, "changes are frozen"},
 		"a policy":                  {policy("wanted", "wanted", admissionregistrationv1.Deny), diagnosis.OK, ""},
-		"a policy is missing":       {policy("other", "wanted", admissionregistrationv1.Deny), diagnosis.Failure, "wanted"},
-		"a policy is not bound":     {policy("wanted", "other", admissionregistrationv1.Deny), diagnosis.Failure, "wanted"},
-		"a policy only warns":       {policy("wanted", "wanted", admissionregistrationv1.Warn), diagnosis.Failure, "wanted"},
-		"an MDS can start":          {initContainer("privileged", "PodInitializing"), diagnosis.OK, ""},
-		"Pod Security forbids it":   {initContainer("baseline", ""), diagnosis.Failure, "level baseline of namespace rook-ceph forbids the capability NET_ADMIN"},
+		"a policy is missing": {
+			policy("other", "wanted", admissionregistrationv1.Deny), diagnosis.Failure, "wanted",
+		},
+		"a policy is not bound": {policy("wanted", "other", admissionregistrationv1.Deny), diagnosis.Failure, "wanted"},
+		"a policy only warns": {
+			policy("wanted", "wanted", admissionregistrationv1.Warn), diagnosis.Failure, "wanted",
+		},
+		"an MDS can start": {initContainer("privileged", "PodInitializing"), diagnosis.OK, ""},
+		"Pod Security forbids it": {
+			initContainer("baseline", ""), diagnosis.Failure,
+			"level baseline of namespace rook-ceph forbids the capability NET_ADMIN",
+		},
 		"an MDS was down": {
-			initContainer("", "", inventory.Daemon{Daemon: rook.Daemon{Type: rook.MDS, ID: "myfs-a"}, Export: inventory.Export{Record: inventory.Record{Migration: inventory.Migration{RetryAt: now}}}}),
+			initContainer("", "", inventory.Daemon{
+				Daemon: rook.Daemon{Type: rook.MDS, ID: "myfs-a"},
+				Export: inventory.Export{Record: inventory.Record{Migration: inventory.Migration{RetryAt: now}}},
+			}),
 			diagnosis.Failure, `mds "myfs-a" in namespace rook-ceph uses its pod IP`,
 		},
-		"its image is not pulled": {initContainer("", "ImagePullBackOff"), diagnosis.Failure, "cannot pull the image rook-clusterset:v1"},
+		"its image is not pulled": {
+			initContainer("", "ImagePullBackOff"), diagnosis.Failure, "cannot pull the image rook-clusterset:v1",
+		},
 		"a right is missing": {
-			unknown(fmt.Errorf("list the pods of type mds: %w", apierrors.NewForbidden(corev1.Resource("pods"), "", errors.New(`User "manager" cannot list resource "pods"`)))),
+			unknown(fmt.Errorf("list the pods of type mds: %w",
+				apierrors.NewForbidden(corev1.Resource("pods"), "",
+					errors.New(`User "manager" cannot list resource "pods"`)))),
 			diagnosis.Unknown, "needs the rights of an admin to list the pods of type mds",
 		},
-		"the webhook denies an OSD": {admission(`admission webhook "deployments.rook-clusterset.io" denied the request: no global IP`), diagnosis.OK, ""},
+		"the webhook denies an OSD": {
+			admission(`admission webhook "deployments.rook-clusterset.io" denied the request: no global IP`),
+			diagnosis.OK, "",
+		},
 		"the webhook is not called": {accepted, diagnosis.Failure, "does not call the webhook"},
-		"the webhook is down":       {admission(`failed calling webhook "deployments.rook-clusterset.io": connection refused`), diagnosis.Failure, "connection refused"},
-		"the source agrees":         {sourceFinding(osd, osd.Export.GlobalIP, nil), diagnosis.OK, ""},
-		"the source differs":        {sourceFinding(osd, netip.MustParseAddr("242.0.0.2"), nil), diagnosis.Failure, "sources report 242.0.0.2"},
-		"the source fails":          {sourceFinding(osd, netip.Addr{}, reason.Errorf(reason.NoAnswer, "none")), diagnosis.Failure, reason.NoAnswer.Sentence()},
+		"the webhook is down": {
+			admission(`failed calling webhook "deployments.rook-clusterset.io": connection refused`), diagnosis.Failure,
+			"connection refused",
+		},
+		"the source agrees": {sourceFinding(osd, osd.Export.GlobalIP, nil), diagnosis.OK, ""},
+		"the source differs": {
+			sourceFinding(osd, netip.MustParseAddr("242.0.0.2"), nil), diagnosis.Failure, "sources report 242.0.0.2",
+		},
+		"the source fails": {
+			sourceFinding(osd, netip.Addr{}, reason.Errorf(reason.NoAnswer, "none")), diagnosis.Failure,
+			reason.NoAnswer.Sentence(),
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			require.Equal(t, c.verdict, c.finding.Verdict, c.finding.Found)
@@ -188,7 +267,8 @@ func TestFindings(t *testing.T) {
 			require.Equal(t, c.verdict == diagnosis.OK, c.finding.Do == "")
 		})
 	}
-	require.Contains(t, initContainer("", "ErrImagePull").Do, "ServiceAccount rook-ceph-mgr", "the pods of MDS daemons have another one")
+	require.Contains(t, initContainer("", "ErrImagePull").Do, "ServiceAccount rook-ceph-mgr",
+		"the pods of MDS daemons have another one")
 }
 
 func TestMissingKinds(t *testing.T) {
@@ -198,10 +278,13 @@ func TestMissingKinds(t *testing.T) {
 	mapper.Add(export, meta.RESTScopeNamespace)
 	installed := kube.Discovered{Mapper: mapper}
 	for before, own := range map[bool]string{true: "", false: "CephClusterAddresses.rook-clusterset.io (v1alpha1), "} {
-		finding, err := checkKinds(t.Context(), &Env{Installed: installed, View: fixture.View(view.Readers{}, installed), Before: before})
+		finding, err := checkKinds(t.Context(),
+			&Env{Installed: installed, View: fixture.View(view.Readers{}, installed), Before: before})
 		require.NoError(t, err)
 		require.Equal(t, diagnosis.Failure, finding.Verdict)
-		require.Equal(t, "not installed: ServiceExport.multicluster.x-k8s.io (v1beta1 or v1alpha1), "+own+"Certificate.cert-manager.io (v1)", finding.Found)
+		require.Equal(
+			t, "not installed: ServiceExport.multicluster.x-k8s.io (v1beta1 or v1alpha1), "+own+
+				"Certificate.cert-manager.io (v1)", finding.Found)
 	}
 }
 
@@ -212,16 +295,29 @@ func TestKeepAddresses(t *testing.T) {
 		verdict diagnosis.Verdict
 		found   string
 	}{
-		"installed":              {nil, []client.Object{&admissionregistrationv1.MutatingAdmissionPolicyBinding{ObjectMeta: metav1.ObjectMeta{Name: keepAddresses}}}, diagnosis.OK, "without a replica"},
+		"installed": {
+			nil,
+			[]client.Object{
+				&admissionregistrationv1.MutatingAdmissionPolicyBinding{
+					ObjectMeta: metav1.ObjectMeta{Name: keepAddresses},
+				},
+			},
+			diagnosis.OK, "without a replica",
+		},
 		"not installed":          {nil, nil, diagnosis.Warning, "is not installed"},
 		"Kubernetes before 1.36": {&meta.NoKindMatchError{}, nil, diagnosis.OK, "before 1.36"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			api := fake.NewClientBuilder().WithScheme(clientgoscheme.Scheme).WithObjects(c.objects...).
-				WithIndex(&admissionregistrationv1.MutatingAdmissionPolicyBinding{}, "metadata.name", func(o client.Object) []string { return []string{o.GetName()} }).
-				WithInterceptorFuncs(interceptor.Funcs{List: func(ctx context.Context, api client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {
-					return cmp.Or(c.err, api.List(ctx, list, opts...))
-				}}).Build()
+				WithIndex(&admissionregistrationv1.MutatingAdmissionPolicyBinding{}, "metadata.name",
+					func(o client.Object) []string { return []string{o.GetName()} }).
+				WithInterceptorFuncs(interceptor.Funcs{
+					List: func(
+						ctx context.Context, api client.WithWatch, list client.ObjectList, opts ...client.ListOption,
+					) error {
+						return cmp.Or(c.err, api.List(ctx, list, opts...))
+					},
+				}).Build()
 			finding, err := checkKeepAddresses(t.Context(), &Env{Client: api})
 			require.NoError(t, err)
 			require.Equal(t, c.verdict, finding.Verdict)
@@ -235,25 +331,40 @@ func TestMissingRights(t *testing.T) {
 	require.NoError(t, err)
 	require.Len(t, roles, 2)
 	rights := append(rightsOf(roles[0]), rightsOf(roles[1])...)
-	require.Contains(t, rights, authorizationv1.ResourceAttributes{Verb: "update", Group: "apps", Resource: "deployments", Subresource: "scale"})
-	require.Contains(t, rights, authorizationv1.ResourceAttributes{Namespace: v1alpha1.Name, Verb: "update", Group: "coordination.k8s.io", Resource: "leases", Name: v1alpha1.LeaseName})
+	require.Contains(t, rights, authorizationv1.ResourceAttributes{
+		Verb: "update", Group: "apps", Resource: "deployments", Subresource: "scale",
+	})
+	require.Contains(t, rights, authorizationv1.ResourceAttributes{
+		Namespace: v1alpha1.Name, Verb: "update", Group: "coordination.k8s.io", Resource: "leases",
+		Name: v1alpha1.LeaseName,
+	})
 
 	for name, c := range map[string]struct {
 		stored  []client.Object
 		allowed func(authorizationv1.ResourceAttributes) bool
 		want    string
 	}{
-		"one right":                {nil, func(r authorizationv1.ResourceAttributes) bool { return r.Resource != "servicecidrs" }, ": list servicecidrs.networking.k8s.io"},
-		"roles that are not bound": {[]client.Object{roles[0], roles[1]}, func(authorizationv1.ResourceAttributes) bool { return false }, "lacks 2 of its"},
+		"one right": {
+			nil, func(r authorizationv1.ResourceAttributes) bool { return r.Resource != "servicecidrs" },
+			": list servicecidrs.networking.k8s.io",
+		},
+		"roles that are not bound": {
+			[]client.Object{roles[0], roles[1]},
+			func(authorizationv1.ResourceAttributes) bool { return false },
+			"lacks 2 of its",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			api := fake.NewClientBuilder().WithScheme(clientgoscheme.Scheme).WithObjects(c.stored...).WithInterceptorFuncs(interceptor.Funcs{
-				Create: func(_ context.Context, _ client.WithWatch, o client.Object, _ ...client.CreateOption) error {
-					review := o.(*authorizationv1.SubjectAccessReview)
-					review.Status.Allowed = c.allowed(*review.Spec.ResourceAttributes)
-					return nil
-				},
-			}).Build()
+			api := fake.NewClientBuilder().WithScheme(clientgoscheme.Scheme).WithObjects(c.stored...).
+				WithInterceptorFuncs(interceptor.Funcs{
+					Create: func(
+						_ context.Context, _ client.WithWatch, o client.Object, _ ...client.CreateOption,
+					) error {
+						review := o.(*authorizationv1.SubjectAccessReview)
+						review.Status.Allowed = c.allowed(*review.Spec.ResourceAttributes)
+						return nil
+					},
+				}).Build()
 			finding, err := checkRights(t.Context(), &Env{Client: api, ManagerNamespace: v1alpha1.Name})
 			require.NoError(t, err)
 			require.Equal(t, diagnosis.Failure, finding.Verdict)
@@ -289,18 +400,25 @@ func TestNamespacesOfRookNeedALabel(t *testing.T) {
 			cluster := kube.CephCluster.WithVersion("v1")
 			mapper := meta.NewDefaultRESTMapper([]schema.GroupVersion{cluster.GroupVersion()})
 			mapper.Add(cluster, meta.RESTScopeNamespace)
-			objects := []client.Object{namespace("operator", c.operator), &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{
-				Namespace: "operator", Name: "rook-ceph-operator", Labels: map[string]string{"operator": "rook"},
-			}}}
+			objects := []client.Object{
+				namespace("operator", c.operator), &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{
+					Namespace: "operator", Name: "rook-ceph-operator", Labels: map[string]string{"operator": "rook"},
+				}},
+			}
 			for name, value := range c.clusters {
 				object := kube.Object(cluster)
 				object.SetNamespace(name)
 				object.SetName("my-cluster")
 				objects = append(objects, namespace(name, value), object)
 			}
-			stored := fake.NewClientBuilder().WithScheme(clientgoscheme.Scheme).WithRESTMapper(mapper).WithObjects(objects...).Build()
+			stored := fake.NewClientBuilder().WithScheme(clientgoscheme.Scheme).WithRESTMapper(mapper).
+				WithObjects(objects...).Build()
 			installed := kube.Discovered{Mapper: mapper}
-			finding, err := checkLabels(t.Context(), &Env{Client: stored, View: fixture.View(view.Readers{Cached: stored, Live: stored, Operators: stored, Overrides: stored}, installed)})
+			finding, err := checkLabels(t.Context(), &Env{
+				Client: stored,
+				View: fixture.View(view.Readers{Cached: stored, Live: stored, Operators: stored, Overrides: stored},
+					installed),
+			})
 			require.NoError(t, err)
 			if c.missing == "" {
 				require.Equal(t, diagnosis.OK, finding.Verdict, finding.Found)
@@ -313,7 +431,8 @@ func TestNamespacesOfRookNeedALabel(t *testing.T) {
 
 func TestAdviceStartsNoMigration(t *testing.T) {
 	mons := []appsv1.Deployment{{ObjectMeta: metav1.ObjectMeta{Namespace: "running"}}}
-	require.Contains(t, labelsFinding([]string{"new"}, mons).Do, "kubectl label namespace new rook-clusterset.io/enabled=true")
+	require.Contains(t, labelsFinding([]string{"new"}, mons).Do,
+		"kubectl label namespace new rook-clusterset.io/enabled=true")
 	advice := labelsFinding([]string{"new", "running"}, mons).Do
 	require.NotContains(t, advice, "kubectl label")
 	require.Contains(t, advice, "starts a migration")

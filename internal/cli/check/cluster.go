@@ -42,7 +42,10 @@ func versionFinding(v *version.Info) diagnosis.Finding {
 }
 
 func checkKinds(_ context.Context, e *Env) (diagnosis.Finding, error) {
-	certificate := kube.Kind{GroupKind: schema.GroupKind{Group: "cert-manager.io", Kind: "Certificate"}, Versions: []string{"v1"}, Needed: true}
+	certificate := kube.Kind{
+		GroupKind: schema.GroupKind{Group: "cert-manager.io", Kind: "Certificate"}, Versions: []string{"v1"},
+		Needed: true,
+	}
 	var supported, missing []string
 	for _, kind := range append(view.Kinds(e.View.Resolver.Kinds()), certificate) {
 		if !kind.Needed && !kind.Own {
@@ -57,7 +60,8 @@ func checkKinds(_ context.Context, e *Env) (diagnosis.Finding, error) {
 		}
 	}
 	if len(missing) > 0 {
-		return diagnosis.Fail("Install the project that has the kind: Rook, an implementation of the Multi-Cluster Services API, cert-manager or rook-clusterset.", "not installed: %s", strings.Join(missing, ", ")), nil
+		return diagnosis.Fail("Install the project that has the kind: Rook, an implementation of the Multi-Cluster "+
+			"Services API, cert-manager or rook-clusterset.", "not installed: %s", strings.Join(missing, ", ")), nil
 	}
 	return diagnosis.Pass("%s", strings.Join(supported, ", ")), nil
 }
@@ -65,7 +69,8 @@ func checkKinds(_ context.Context, e *Env) (diagnosis.Finding, error) {
 func checkClusterset(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 	m, err := e.View.Resolver.Membership(ctx)
 	if err != nil {
-		return diagnosis.Fail("Correct this object, or set --global-cidr in the Deployment rook-clusterset.", "%v", err), nil
+		return diagnosis.Fail("Correct this object, or set --global-cidr in the Deployment rook-clusterset.",
+			"%v", err), nil
 	}
 	return clustersetFinding(m), nil
 }
@@ -73,14 +78,17 @@ func checkClusterset(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 func clustersetFinding(m resolver.Membership) diagnosis.Finding {
 	switch overlaps := m.Overlaps(); {
 	case len(overlaps) > 0:
-		return diagnosis.Fail("Give each cluster its own range: subctl join --globalnet-cidr", "this cluster %s: %s", reason.PeerCIDROverlaps.Sentence(), strings.Join(overlaps, "; "))
+		return diagnosis.Fail("Give each cluster its own range: subctl join --globalnet-cidr",
+			"this cluster %s: %s", reason.PeerCIDROverlaps.Sentence(), strings.Join(overlaps, "; "))
 	case len(m.GlobalCIDRs) == 0:
 		return diagnosis.Warn("Run Submariner with Globalnet, or set --global-cidr in the Deployment rook-clusterset.",
 			"the range of global IPs is unknown, so addresses from ServiceImports and DNS are rejected")
 	case m.ClusterID == "":
-		return diagnosis.Warn("Set --cluster-id in the Deployment rook-clusterset.", "the ID of this cluster is unknown, so the clusterset DNS is not asked")
+		return diagnosis.Warn("Set --cluster-id in the Deployment rook-clusterset.",
+			"the ID of this cluster is unknown, so the clusterset DNS is not asked")
 	}
-	return diagnosis.Pass("cluster %q (%s) has the global IPs %v (%s)", m.ClusterID, m.Origin.ClusterID, m.GlobalCIDRs, m.Origin.GlobalCIDRs)
+	return diagnosis.Pass("cluster %q (%s) has the global IPs %v (%s)",
+		m.ClusterID, m.Origin.ClusterID, m.GlobalCIDRs, m.Origin.GlobalCIDRs)
 }
 
 // checkNetwork runs the provider's own check.
@@ -127,7 +135,8 @@ func Namespaces(ctx context.Context, selected string, all func(context.Context) 
 	return all(ctx)
 }
 
-// checkPause finds a CephCluster that Rook does not reconcile because a migration has paused that and no leader ends it.
+// checkPause finds a CephCluster that Rook does not reconcile because a migration has paused that and no leader ends
+// it.
 func checkPause(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 	namespaces, err := Namespaces(ctx, e.Namespace, e.View.ClusterNamespaces)
 	if err != nil {
@@ -149,7 +158,8 @@ func checkPause(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 		if err != nil {
 			return diagnosis.Finding{}, err
 		}
-		if finding := pauseFinding(*cluster, snapshot, leader.Verdict == diagnosis.OK, e.Now); finding.Verdict != diagnosis.OK {
+		if finding := pauseFinding(*cluster, snapshot, leader.Verdict == diagnosis.OK,
+			e.Now); finding.Verdict != diagnosis.OK {
 			return finding, nil
 		}
 	}
@@ -162,9 +172,12 @@ const pauseSlack = 2 * time.Minute
 // pauseFinding reports a pause that the leader cannot end, or has not ended in time.
 func pauseFinding(c inventory.Cluster, s view.Snapshot, hasLeader bool, now time.Time) diagnosis.Finding {
 	resume := "Let Rook reconcile again: " + inventory.ResumeCommand(c.Namespace, c.Name)
-	found := fmt.Sprintf("a migration has paused Rook's reconciles of CephCluster %s/%s since %s, and did not resume them",
+	found := fmt.Sprintf(
+		"a migration has paused Rook's reconciles of CephCluster %s/%s since %s, and did not resume them",
 		c.Namespace, c.Name, c.PausedSince.Format(time.RFC3339))
-	if i := slices.IndexFunc(s.Denied, func(d inventory.Denial) bool { return d.Kind == rook.CephClusterKind }); i >= 0 {
+	if i := slices.IndexFunc(s.Denied, func(d inventory.Denial) bool {
+		return d.Kind == rook.CephClusterKind
+	}); i >= 0 {
 		return diagnosis.Fail(resume, "%s: %s", found, s.Denied[i].Message)
 	}
 	limit := inventory.PauseLimit + pauseSlack
@@ -178,8 +191,9 @@ func pauseFinding(c inventory.Cluster, s view.Snapshot, hasLeader bool, now time
 	return diagnosis.Finding{Verdict: diagnosis.OK}
 }
 
-// checkLabels finds namespaces of Rook without the label. The API server does not call the webhook for them. With the value "false", a
-// CephCluster is not enabled on purpose. The namespace of Rook's operator must be enabled if one of its CephClusters is.
+// checkLabels finds namespaces of Rook without the label. The API server does not call the webhook for them. With the
+// value "false", a CephCluster is not enabled on purpose. The namespace of Rook's operator must be enabled if one of
+// its CephClusters is.
 func checkLabels(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 	namespaces, err := Namespaces(ctx, e.Namespace, e.View.ClusterNamespaces)
 	if err != nil {
@@ -221,14 +235,21 @@ func checkLabels(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 	return diagnosis.Pass("each namespace of Rook has the label %s; disabled: %d", v1alpha1.EnabledLabel, disabled), nil
 }
 
-// labelsFinding reports namespaces without the label. It prints no command that starts the migration of a running cluster.
+// labelsFinding reports namespaces without the label. It prints no command that starts the migration of a running
+// cluster.
 func labelsFinding(missing []string, mons []appsv1.Deployment) diagnosis.Finding {
-	do := "Label them before the CephCluster is created: kubectl label namespace " + strings.Join(missing, " ") + " " + v1alpha1.EnabledLabel + "=true"
-	if i := slices.IndexFunc(mons, func(d appsv1.Deployment) bool { return slices.Contains(missing, d.Namespace) }); i >= 0 {
-		do = fmt.Sprintf("Mons run in %s, so the label starts a migration there: it stops one mon after the other, and restarts each OSD. "+
-			"This command shows the steps, and how to start them: rook-clusterset plan -n %[1]s", mons[i].Namespace)
+	do := "Label them before the CephCluster is created: kubectl label namespace " + strings.Join(missing, " ") + " " +
+		v1alpha1.EnabledLabel + "=true"
+	if i := slices.IndexFunc(mons, func(d appsv1.Deployment) bool {
+		return slices.Contains(missing, d.Namespace)
+	}); i >= 0 {
+		do = fmt.Sprintf(
+			"Mons run in %s, so the label starts a migration there: it stops one mon after the other, and restarts "+
+				"each OSD. This command shows the steps, and how to start them: rook-clusterset plan -n %[1]s",
+			mons[i].Namespace)
 	}
-	return diagnosis.Warn(do, "namespaces of Rook without the label %s=true: %s", v1alpha1.EnabledLabel, strings.Join(missing, ", "))
+	return diagnosis.Warn(do,
+		"namespaces of Rook without the label %s=true: %s", v1alpha1.EnabledLabel, strings.Join(missing, ", "))
 }
 
 // maxAsked limits how many daemons checkSources asks for. The command status reports all of them.
@@ -267,7 +288,8 @@ func (e *Env) askSources(ctx context.Context, d inventory.Daemon) diagnosis.Find
 }
 
 func sourceFinding(d inventory.Daemon, address netip.Addr, refusal *reason.Error) diagnosis.Finding {
-	const do = "If this lasts for minutes, restart the controller that publishes the addresses, such as Submariner's Lighthouse agent."
+	const do = "If this lasts for minutes, restart the controller that publishes the addresses, such as Submariner's " +
+		"Lighthouse agent."
 	name, stored := d.Daemon.Namespace+"/"+d.Daemon.Name(), d.Export.GlobalIP
 	switch {
 	case refusal != nil:

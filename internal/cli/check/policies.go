@@ -12,7 +12,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/manifests"
 )
 
-// checkPolicies finds missing ValidatingAdmissionPolicies. RBAC alone lets the ServiceAccount change every Deployment and Service.
+// checkPolicies finds missing ValidatingAdmissionPolicies. RBAC alone lets the ServiceAccount change every Deployment
+// and Service.
 func checkPolicies(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 	shipped, err := objectsOf(manifests.Install)
 	if err != nil {
@@ -35,10 +36,15 @@ func checkPolicies(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 	return policiesFinding(wanted, policies.Items, bindings.Items), nil
 }
 
-func policiesFinding(wanted []string, policies []admissionregistrationv1.ValidatingAdmissionPolicy, bindings []admissionregistrationv1.ValidatingAdmissionPolicyBinding) diagnosis.Finding {
+func policiesFinding(
+	wanted []string, policies []admissionregistrationv1.ValidatingAdmissionPolicy,
+	bindings []admissionregistrationv1.ValidatingAdmissionPolicyBinding,
+) diagnosis.Finding {
 	var missing []string
 	for _, name := range wanted {
-		exists := slices.ContainsFunc(policies, func(p admissionregistrationv1.ValidatingAdmissionPolicy) bool { return p.Name == name })
+		exists := slices.ContainsFunc(policies, func(p admissionregistrationv1.ValidatingAdmissionPolicy) bool {
+			return p.Name == name
+		})
 		denies := slices.ContainsFunc(bindings, func(b admissionregistrationv1.ValidatingAdmissionPolicyBinding) bool {
 			return b.Spec.PolicyName == name && slices.Contains(b.Spec.ValidationActions, admissionregistrationv1.Deny)
 		})
@@ -47,8 +53,10 @@ func policiesFinding(wanted []string, policies []admissionregistrationv1.Validat
 		}
 	}
 	if len(missing) > 0 {
-		return diagnosis.Fail(reinstall, "the ServiceAccount of rook-clusterset can change objects of others, because these "+
-			"ValidatingAdmissionPolicies are missing or have no binding that denies: %s", strings.Join(missing, ", "))
+		return diagnosis.Fail(reinstall,
+			"the ServiceAccount of rook-clusterset can change objects of others, because these "+
+				"ValidatingAdmissionPolicies are missing or have no binding that denies: %s",
+			strings.Join(missing, ", "))
 	}
 	return diagnosis.Pass("%d policies limit the writes of rook-clusterset", len(wanted))
 }
@@ -62,7 +70,8 @@ func checkWrites(_ context.Context, e *Env) (diagnosis.Finding, error) {
 	for _, s := range supported {
 		if len(s.Denied) > 0 {
 			first := &s.Denied[0]
-			return diagnosis.Fail(first.Remedy(s.Namespace)+".", "the API server denies writes in namespace %s (%d), first that of %s %s: %s",
+			return diagnosis.Fail(first.Remedy(s.Namespace)+".",
+				"the API server denies writes in namespace %s (%d), first that of %s %s: %s",
 				s.Namespace, len(s.Denied), first.Kind, first.Name, first.Message), nil
 		}
 	}

@@ -53,7 +53,8 @@ func checkRights(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 				if err == nil && !allowed {
 					mu.Lock()
 					defer mu.Unlock()
-					missing = append(missing, fmt.Sprintf("%s %s", right.Verb, strings.TrimSuffix(right.Resource+"."+right.Group, ".")))
+					missing = append(missing,
+						fmt.Sprintf("%s %s", right.Verb, strings.TrimSuffix(right.Resource+"."+right.Group, ".")))
 				}
 				return err
 			})
@@ -64,15 +65,18 @@ func checkRights(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 	}
 	if len(missing) > 0 {
 		slices.Sort(missing)
-		return diagnosis.Fail(reinstall, "rook-clusterset lacks %d of its %d rights: %s", len(missing), total, strings.Join(missing, ", ")), nil
+		return diagnosis.Fail(reinstall,
+			"rook-clusterset lacks %d of its %d rights: %s", len(missing), total, strings.Join(missing, ", ")), nil
 	}
 	return diagnosis.Pass("rook-clusterset has its %d rights", total), nil
 }
 
 func managerMay(ctx context.Context, e *Env, right authorizationv1.ResourceAttributes) (bool, error) {
 	review := &authorizationv1.SubjectAccessReview{Spec: authorizationv1.SubjectAccessReviewSpec{
-		User:               "system:serviceaccount:" + e.ManagerNamespace + ":" + v1alpha1.Name,
-		Groups:             []string{"system:serviceaccounts", "system:serviceaccounts:" + e.ManagerNamespace, "system:authenticated"},
+		User: "system:serviceaccount:" + e.ManagerNamespace + ":" + v1alpha1.Name,
+		Groups: []string{
+			"system:serviceaccounts", "system:serviceaccounts:" + e.ManagerNamespace, "system:authenticated",
+		},
 		ResourceAttributes: &right,
 	}}
 	if err := e.Client.Create(ctx, review); err != nil {
@@ -115,7 +119,8 @@ func rightsOf(object *unstructured.Unstructured) []authorizationv1.ResourceAttri
 			for _, name := range names {
 				for _, verb := range rule.Verbs {
 					rights = append(rights, authorizationv1.ResourceAttributes{
-						Namespace: role.Namespace, Verb: verb, Group: rule.APIGroups[0], Resource: resource, Subresource: subresource, Name: name,
+						Namespace: role.Namespace, Verb: verb, Group: rule.APIGroups[0], Resource: resource,
+						Subresource: subresource, Name: name,
 					})
 				}
 			}

@@ -29,8 +29,10 @@ import (
 )
 
 const (
-	// reinstall names no file, because the stock manifest would reset the image and the flags of any other installation.
-	reinstall = "Apply your installation again, with the tool and the settings that you installed it with, for example helm upgrade with your values."
+	// reinstall names no file, because the stock manifest would reset the image and the flags of any other
+	// installation.
+	reinstall = "Apply your installation again, with the tool and the settings that you installed it with, for " +
+		"example helm upgrade with your values."
 )
 
 func seeLogs(namespace string) string {
@@ -41,7 +43,8 @@ func seeLogs(namespace string) string {
 func WebhookFailures(ctx context.Context, c client.Client, managerNamespace string) []string {
 	var failures []string
 	for _, run := range []func(context.Context, *Env) (diagnosis.Finding, error){checkConfiguration, checkEndpoints} {
-		if finding, err := run(ctx, &Env{Client: c, ManagerNamespace: managerNamespace}); err == nil && finding.Verdict == diagnosis.Failure {
+		if finding, err := run(ctx, &Env{Client: c, ManagerNamespace: managerNamespace}); err == nil &&
+			finding.Verdict == diagnosis.Failure {
 			failures = append(failures, finding.Found)
 		}
 	}
@@ -50,7 +53,8 @@ func WebhookFailures(ctx context.Context, c client.Client, managerNamespace stri
 
 func checkCertificate(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 	certificate := kube.Object(schema.GroupVersionKind{Group: "cert-manager.io", Version: "v1", Kind: "Certificate"})
-	if err := e.Client.Get(ctx, client.ObjectKey{Namespace: e.ManagerNamespace, Name: certs.CertificateName}, certificate); err != nil {
+	if err := e.Client.Get(ctx, client.ObjectKey{Namespace: e.ManagerNamespace, Name: certs.CertificateName},
+		certificate); err != nil {
 		return diagnosis.Finding{}, fmt.Errorf("read Certificate %s: %w", certs.CertificateName, err)
 	}
 	return certificateFinding(certificate, e.Now), nil
@@ -88,11 +92,15 @@ var webhookPaths = []string{
 // checkConfiguration lists the configuration, because the manager may list but not get it.
 func checkConfiguration(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 	found := &admissionregistrationv1.MutatingWebhookConfigurationList{}
-	if err := e.Client.List(ctx, found, client.MatchingFields{"metadata.name": certs.WebhookConfigurationName}); err != nil {
-		return diagnosis.Finding{}, fmt.Errorf("read MutatingWebhookConfiguration %s: %w", certs.WebhookConfigurationName, err)
+	if err := e.Client.List(ctx, found,
+		client.MatchingFields{"metadata.name": certs.WebhookConfigurationName}); err != nil {
+		return diagnosis.Finding{}, fmt.Errorf("read MutatingWebhookConfiguration %s: %w",
+			certs.WebhookConfigurationName, err)
 	}
 	if len(found.Items) == 0 {
-		return diagnosis.Fail(reinstall, "MutatingWebhookConfiguration %s is not installed: what Rook writes is not corrected", certs.WebhookConfigurationName), nil
+		return diagnosis.Fail(reinstall,
+			"MutatingWebhookConfiguration %s is not installed: what Rook writes is not corrected",
+			certs.WebhookConfigurationName), nil
 	}
 	return configurationFinding(found.Items[0].Webhooks), nil
 }
@@ -104,10 +112,13 @@ func configurationFinding(hooks []admissionregistrationv1.MutatingWebhook) diagn
 			missing = slices.DeleteFunc(missing, func(path string) bool { return path == *service.Path })
 		}
 		if len(hook.ClientConfig.CABundle) == 0 {
-			return diagnosis.Fail("See why: kubectl -n cert-manager get pods", "webhook %s has no CA, which cert-manager's cainjector adds", hook.Name)
+			return diagnosis.Fail("See why: kubectl -n cert-manager get pods",
+				"webhook %s has no CA, which cert-manager's cainjector adds", hook.Name)
 		}
 		if hook.Name == deploymentHook && ptr.Deref(hook.FailurePolicy, "") == admissionregistrationv1.Ignore {
-			return diagnosis.Warn(reinstall, "webhook %s has the failure policy Ignore, so a mon can be created with a wrong address during an outage", hook.Name)
+			return diagnosis.Warn(reinstall,
+				"webhook %s has the failure policy Ignore, so a mon can be created with a wrong address during an "+
+					"outage", hook.Name)
 		}
 	}
 	if len(missing) > 0 {
@@ -125,19 +136,24 @@ func checkKeepAddresses(ctx context.Context, e *Env) (diagnosis.Finding, error) 
 	err := e.Client.List(ctx, found, client.MatchingFields{"metadata.name": keepAddresses})
 	switch {
 	case kube.Absent(err):
-		return diagnosis.Pass("Kubernetes before 1.36 has no MutatingAdmissionPolicy, so Rook needs a replica to update mons and OSDs"), nil
+		return diagnosis.Pass(
+			"Kubernetes before 1.36 has no MutatingAdmissionPolicy, so Rook needs a replica to update mons and " +
+				"OSDs"), nil
 	case err != nil:
 		return diagnosis.Finding{}, fmt.Errorf("read MutatingAdmissionPolicyBinding %s: %w", keepAddresses, err)
 	case len(found.Items) == 0:
-		return diagnosis.Warn("With Helm, run helm upgrade with your values. Without Helm, add manifests/keep-addresses.yaml to your installation.",
-			"MutatingAdmissionPolicyBinding %s is not installed, so Rook needs a replica to update mons and OSDs", keepAddresses), nil
+		return diagnosis.Warn("With Helm, run helm upgrade with your values. Without Helm, add "+
+			"manifests/keep-addresses.yaml to your installation.",
+			"MutatingAdmissionPolicyBinding %s is not installed, so Rook needs a replica to update mons and OSDs",
+			keepAddresses), nil
 	}
 	return diagnosis.Pass("Rook can update existing mons and OSDs without a replica"), nil
 }
 
 func checkEndpoints(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 	found := &discoveryv1.EndpointSliceList{}
-	err := e.Client.List(ctx, found, client.InNamespace(e.ManagerNamespace), client.MatchingLabels{discoveryv1.LabelServiceName: certs.ServiceName})
+	err := e.Client.List(ctx, found, client.InNamespace(e.ManagerNamespace),
+		client.MatchingLabels{discoveryv1.LabelServiceName: certs.ServiceName})
 	if err != nil {
 		return diagnosis.Finding{}, fmt.Errorf("list the endpoints of Service %s: %w", certs.ServiceName, err)
 	}
@@ -155,16 +171,19 @@ func endpointsFinding(namespace string, all []discoveryv1.EndpointSlice) diagnos
 	}
 	switch ready {
 	case 0:
-		return diagnosis.Fail(seeLogs(namespace), "Service %s/%s %s", namespace, certs.ServiceName, reason.WebhookUnserved.Sentence())
+		return diagnosis.Fail(seeLogs(namespace),
+			"Service %s/%s %s", namespace, certs.ServiceName, reason.WebhookUnserved.Sentence())
 	case 1:
-		return diagnosis.Warn(seeLogs(namespace), "only one endpoint is ready. Without it, Rook cannot create mons or OSDs")
+		return diagnosis.Warn(seeLogs(namespace),
+			"only one endpoint is ready. Without it, Rook cannot create mons or OSDs")
 	}
 	return diagnosis.Pass("%d endpoints are ready", ready)
 }
 
 func checkLeader(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 	lease := &coordinationv1.Lease{}
-	if err := e.Client.Get(ctx, client.ObjectKey{Namespace: e.ManagerNamespace, Name: v1alpha1.LeaseName}, lease); client.IgnoreNotFound(err) != nil {
+	if err := e.Client.Get(ctx, client.ObjectKey{Namespace: e.ManagerNamespace, Name: v1alpha1.LeaseName},
+		lease); client.IgnoreNotFound(err) != nil {
 		return diagnosis.Finding{}, fmt.Errorf("read Lease %s: %w", v1alpha1.LeaseName, err)
 	}
 	return leaderFinding(e.ManagerNamespace, lease.Spec, e.Now), nil
@@ -174,8 +193,10 @@ func checkLeader(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 const maxRenewal = 75 * time.Second
 
 func leaderFinding(namespace string, lease coordinationv1.LeaseSpec, now time.Time) diagnosis.Finding {
-	if ptr.Deref(lease.HolderIdentity, "") == "" || lease.RenewTime == nil || now.Sub(lease.RenewTime.Time) > maxRenewal {
-		return diagnosis.Fail(seeLogs(namespace), "no replica is the leader, so new daemons are not exported and their addresses are not updated")
+	if ptr.Deref(lease.HolderIdentity, "") == "" || lease.RenewTime == nil ||
+		now.Sub(lease.RenewTime.Time) > maxRenewal {
+		return diagnosis.Fail(seeLogs(namespace),
+			"no replica is the leader, so new daemons are not exported and their addresses are not updated")
 	}
 	return diagnosis.Pass("the leader is %s", *lease.HolderIdentity)
 }
@@ -196,14 +217,21 @@ func checkAdmission(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 	if len(supported) == 0 {
 		return diagnosis.Pass("there is no supported CephCluster yet"), nil
 	}
-	return admissionFinding(e.ManagerNamespace, client.NewDryRunClient(e.Client).Create(ctx, newOSD(*supported[0].Cluster)))
+	return admissionFinding(e.ManagerNamespace,
+		client.NewDryRunClient(e.Client).Create(ctx, newOSD(*supported[0].Cluster)))
 }
 
 func newOSD(cluster inventory.Cluster) *appsv1.Deployment {
 	osd := rook.Daemon{Type: rook.OSD, ID: testOSD, Namespace: cluster.Namespace}
-	labels := map[string]string{rook.AppLabel: rook.OSDApp, rook.DaemonTypeLabel: string(rook.OSD), rook.DaemonIDLabel: testOSD, rook.OSDIDLabel: testOSD}
+	labels := map[string]string{
+		rook.AppLabel: rook.OSDApp, rook.DaemonTypeLabel: string(rook.OSD), rook.DaemonIDLabel: testOSD,
+		rook.OSDIDLabel: testOSD,
+	}
 	return &appsv1.Deployment{
-		ObjectMeta: metav1.ObjectMeta{Namespace: osd.Namespace, Name: osd.Name(), Labels: labels, OwnerReferences: []metav1.OwnerReference{inventory.ControlledBy(cluster)}},
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: osd.Namespace, Name: osd.Name(), Labels: labels,
+			OwnerReferences: []metav1.OwnerReference{inventory.ControlledBy(cluster)},
+		},
 		Spec: appsv1.DeploymentSpec{
 			Replicas: new(int32(0)),
 			Selector: &metav1.LabelSelector{MatchLabels: labels},
@@ -218,7 +246,8 @@ func newOSD(cluster inventory.Cluster) *appsv1.Deployment {
 func admissionFinding(namespace string, err error) (diagnosis.Finding, error) {
 	switch {
 	case err == nil:
-		return diagnosis.Fail(reinstall, "the API server accepted the dry run of an OSD without a global IP, so it does not call the webhook"), nil
+		return diagnosis.Fail(reinstall,
+			"the API server accepted the dry run of an OSD without a global IP, so it does not call the webhook"), nil
 	case !strings.Contains(err.Error(), deploymentHook):
 		return diagnosis.Finding{}, fmt.Errorf("create an OSD as a dry run: %w", err)
 	case strings.Contains(err.Error(), "denied the request"):

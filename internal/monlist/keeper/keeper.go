@@ -1,5 +1,5 @@
-// Package keeper makes the writes that keep Rook's mon list correct: it stores the first mon, corrects the stored list, and makes Rook read
-// it again. Package monlist decides what to write.
+// Package keeper makes the writes that keep Rook's mon list correct: it stores the first mon, corrects the stored list,
+// and makes Rook read it again. Package monlist decides what to write.
 package keeper
 
 import (
@@ -35,13 +35,18 @@ func New(v *view.View, writer kube.Writer, live client.Reader) *Keeper {
 }
 
 // StoreRookMemory writes what admission has learned of Rook's memory. Every replica may call it.
-func (k *Keeper) StoreRookMemory(ctx context.Context, cluster inventory.Cluster, before, after monlist.RookMemory) error {
-	return k.view.Store.WriteRookMemory(ctx, cluster, store.RookMemoryChange{Before: before, After: after, Manager: store.AdmissionManager})
+func (k *Keeper) StoreRookMemory(
+	ctx context.Context, cluster inventory.Cluster, before, after monlist.RookMemory,
+) error {
+	return k.view.Store.WriteRookMemory(ctx, cluster,
+		store.RookMemoryChange{Before: before, After: after, Manager: store.AdmissionManager})
 }
 
-// StoreEndpoints stores the mon endpoints with which Rook can start the first mon of a CephCluster. It writes nothing if they are
-// already correct.
-func (k *Keeper) StoreEndpoints(ctx context.Context, cluster inventory.Cluster, mons map[string]inventory.Daemon) error {
+// StoreEndpoints stores the mon endpoints with which Rook can start the first mon of a CephCluster. It writes nothing
+// if they are already correct.
+func (k *Keeper) StoreEndpoints(
+	ctx context.Context, cluster inventory.Cluster, mons map[string]inventory.Daemon,
+) error {
 	key := client.ObjectKey{Namespace: cluster.Namespace, Name: rook.MonEndpointsName}
 	err := retry.OnError(retry.DefaultBackoff, lostRace, func() error {
 		live := &corev1.ConfigMap{}
@@ -66,7 +71,8 @@ func (k *Keeper) StoreEndpoints(ctx context.Context, cluster inventory.Cluster, 
 	return nil
 }
 
-// Correct corrects the stored mon endpoints. Admission does not see an update of Rook that only repeats a wrong address.
+// Correct corrects the stored mon endpoints. Admission does not see an update of Rook that only repeats a wrong
+// address.
 func (k *Keeper) Correct(ctx context.Context, cluster inventory.Cluster) error {
 	cached, err := k.view.MonEndpoints(ctx, cluster.Namespace)
 	if err != nil {
@@ -97,13 +103,16 @@ func (k *Keeper) Correct(ctx context.Context, cluster inventory.Cluster) error {
 		return nil
 	}
 	if err := k.writer.Update(ctx, corrected, client.FieldOwner(v1alpha1.Manager)); err != nil && !lostRace(err) {
-		return fmt.Errorf("correct ConfigMap %s/%s: %w", corrected.Namespace, corrected.Name, inventory.DeniedWrite("ConfigMap", corrected.Name, err))
+		return fmt.Errorf("correct ConfigMap %s/%s: %w",
+			corrected.Namespace, corrected.Name, inventory.DeniedWrite("ConfigMap", corrected.Name, err))
 	}
 	return nil
 }
 
 // corrected returns the mon endpoints with the addresses of the mons, or nil if they are correct.
-func corrected(cluster inventory.Cluster, endpoints *corev1.ConfigMap, mons map[string]inventory.Daemon) *corev1.ConfigMap {
+func corrected(
+	cluster inventory.Cluster, endpoints *corev1.ConfigMap, mons map[string]inventory.Daemon,
+) *corev1.ConfigMap {
 	return monlist.Decide(monlist.Input{
 		New: endpoints, Stored: endpoints, Mons: mons, SkipReason: monlist.SkipReason(endpoints, &cluster, mons),
 	}).Corrected

@@ -25,14 +25,18 @@ type Outcome struct {
 	RequeueAfter time.Duration
 	// IsPostponed is true if a write may still be needed, but was not tried.
 	IsPostponed bool
-	// Code is reason.ReloadRequested, reason.PeerTokenRight, or empty if there is nothing to report. Subject is the object that it is about.
+	// Code is reason.ReloadRequested, reason.PeerTokenRight, or empty if there is nothing to report. Subject is the
+	// object that it is about.
 	Code            reason.Code
 	Subject, Detail string
 }
 
-// FollowRookMemory requests a reload while Rook has outdated mon addresses in its memory, and records when the peer token, which Rook
-// writes from this memory, is correct again. reconcileTook is the duration of Rook's last reconcile, or zero. Only the leader may call it.
-func (k *Keeper) FollowRookMemory(ctx context.Context, cluster inventory.Cluster, now time.Time, reconcileTook time.Duration) (Outcome, error) {
+// FollowRookMemory requests a reload while Rook has outdated mon addresses in its memory, and records when the peer
+// token, which Rook writes from this memory, is correct again. reconcileTook is the duration of Rook's last reconcile,
+// or zero. Only the leader may call it.
+func (k *Keeper) FollowRookMemory(
+	ctx context.Context, cluster inventory.Cluster, now time.Time, reconcileTook time.Duration,
+) (Outcome, error) {
 	rookMemory, err := k.view.RookMemory(ctx, cluster.Namespace)
 	if err != nil {
 		return Outcome{}, err
@@ -65,7 +69,9 @@ func (k *Keeper) FollowRookMemory(ctx context.Context, cluster inventory.Cluster
 	return Outcome{RequeueAfter: requeueAfter, Code: reason.ReloadRequested, Subject: subject, Detail: detail}, nil
 }
 
-func (k *Keeper) reloadInput(ctx context.Context, cluster inventory.Cluster, rookMemory monlist.RookMemory) (monlist.ReloadInput, error) {
+func (k *Keeper) reloadInput(
+	ctx context.Context, cluster inventory.Cluster, rookMemory monlist.RookMemory,
+) (monlist.ReloadInput, error) {
 	namespace := cluster.Namespace
 	f := monlist.ReloadInput{Cluster: cluster, RookMemory: rookMemory}
 	mons, err := k.view.Mons(ctx, namespace)
@@ -79,7 +85,8 @@ func (k *Keeper) reloadInput(ctx context.Context, cluster inventory.Cluster, roo
 	f.Failover = monlist.FailoverUnderWay(cluster, endpoints, mons)
 	operator := rookMemory.Operator
 	if !rookMemory.Known() {
-		f.Lost = k.view.Store.IsInstalled() && slices.ContainsFunc(slices.Collect(maps.Values(mons)), inventory.Daemon.AtGlobalIP)
+		f.Lost = k.view.Store.IsInstalled() &&
+			slices.ContainsFunc(slices.Collect(maps.Values(mons)), inventory.Daemon.AtGlobalIP)
 		if operator, err = k.view.OperatorNamespace(ctx, namespace); err != nil {
 			return f, err
 		}
@@ -89,7 +96,9 @@ func (k *Keeper) reloadInput(ctx context.Context, cluster inventory.Cluster, roo
 }
 
 // reload makes Rook read its mon endpoints again. It stores the time first, so that a failure is not repeated too soon.
-func (k *Keeper) reload(ctx context.Context, cluster inventory.Cluster, rookMemory monlist.RookMemory, now time.Time) error {
+func (k *Keeper) reload(
+	ctx context.Context, cluster inventory.Cluster, rookMemory monlist.RookMemory, now time.Time,
+) error {
 	change := store.RookMemoryChange{Before: rookMemory, After: rookMemory}
 	change.After.ReloadRequested = now
 	if err := k.write(ctx, cluster, change); err != nil {
@@ -98,9 +107,11 @@ func (k *Keeper) reload(ctx context.Context, cluster inventory.Cluster, rookMemo
 	return k.requestReload(ctx, cluster)
 }
 
-// followToken records since when the peer token is correct. It reads the CephCluster after the memory, and only writes if the memory has
-// not changed since, because the token could become wrong in between.
-func (k *Keeper) followToken(ctx context.Context, cluster inventory.Cluster, rookMemory monlist.RookMemory, now time.Time) (Outcome, error) {
+// followToken records since when the peer token is correct. It reads the CephCluster after the memory, and only writes
+// if the memory has not changed since, because the token could become wrong in between.
+func (k *Keeper) followToken(
+	ctx context.Context, cluster inventory.Cluster, rookMemory monlist.RookMemory, now time.Time,
+) (Outcome, error) {
 	if !rookMemory.TokenCorrectSince.IsZero() || !monlist.IsTokenCorrect(cluster, rookMemory) {
 		return Outcome{}, nil
 	}
@@ -128,7 +139,9 @@ func (k *Keeper) followToken(ctx context.Context, cluster inventory.Cluster, roo
 		// The token has what Rook lists, but a peer cannot use that yet.
 		return Outcome{}, nil
 	}
-	return Outcome{Code: reason.PeerTokenRight, Subject: "Secret " + cluster.Namespace + "/" + monlist.PeerTokenName(cluster.Name)}, nil
+	return Outcome{
+		Code: reason.PeerTokenRight, Subject: "Secret " + cluster.Namespace + "/" + monlist.PeerTokenName(cluster.Name),
+	}, nil
 }
 
 // write makes a change of the leader, as soon as the limit for its writes allows it.
@@ -150,7 +163,8 @@ func (k *Keeper) requestReload(ctx context.Context, cluster inventory.Cluster) e
 		OwnerReferences: []metav1.OwnerReference{inventory.ControlledBy(cluster)},
 	}}
 	// A leader that stopped in between can have left the ConfigMap.
-	if err := k.writer.Create(ctx, signal, client.FieldOwner(v1alpha1.Manager)); client.IgnoreAlreadyExists(err) != nil {
+	if err := k.writer.Create(ctx, signal,
+		client.FieldOwner(v1alpha1.Manager)); client.IgnoreAlreadyExists(err) != nil {
 		return fmt.Errorf("create ConfigMap %s: %w", key, inventory.DeniedWrite("ConfigMap", v1alpha1.ReloadName, err))
 	}
 	if err := k.writer.Delete(ctx, signal); client.IgnoreNotFound(err) != nil {

@@ -44,8 +44,8 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          CephClusterAddresses has the global IPs of the daemons of the CephCluster with the same name. rook-clusterset creates it. An admin can
-          also create it, so that GitOps tools can wait for it.
+          CephClusterAddresses has the global IPs of the daemons of the CephCluster with the same name. rook-clusterset creates
+          it. An admin can also create it, so that GitOps tools can wait for it.
         properties:
           apiVersion:
             description: |-
@@ -73,8 +73,8 @@ spec:
                 status: Unknown
                 type: Ready
             description: |-
-              Status is the state that rook-clusterset observed. It is rebuilt if it is lost. A new object has the condition Ready with the status
-              Unknown, because some GitOps tools treat an object without conditions as healthy.
+              Status is the state that rook-clusterset observed. It is rebuilt if it is lost. A new object has the condition
+              Ready with the status Unknown, because some GitOps tools treat an object without conditions as healthy.
             properties:
               atGlobalIPs:
                 description: AtGlobalIPs is the number of daemons that advertise their
@@ -82,9 +82,9 @@ spec:
                 type: integer
               conditions:
                 description: |-
-                  Conditions has these types. AddressesComplete is True if the CephCluster has all its mons, and every daemon advertises its global IP.
-                  PeerTokenRight is True if the peer token is not known to contain wrong addresses. MonsReachable is True if the mons answer at their
-                  global IPs. Ready is True if all others are.
+                  Conditions has these types. AddressesComplete is True if the CephCluster has all its mons, and every daemon
+                  advertises its global IP. PeerTokenRight is True if the peer token is not known to contain wrong addresses.
+                  MonsReachable is True if the mons answer at their global IPs. Ready is True if all others are.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -300,8 +300,8 @@ spec:
                       that wrote them.
                     type: string
                   peerTokenCorrectSince:
-                    description: PeerTokenCorrectSince is since when the peer token
-                      has the addresses of the mon list. It is missing if that is
+                    description: |-
+                      PeerTokenCorrectSince is since when the peer token has the addresses of the mon list. It is missing if that is
                       not known.
                     format: date-time
                     type: string

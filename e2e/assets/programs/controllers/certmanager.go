@@ -87,7 +87,9 @@ func startInjector(ctx context.Context, group *errgroup.Group, kubeconfig string
 	// The API server derives the field manager of the injected CA from the user agent.
 	config.UserAgent = "cert-manager-cainjector"
 	scheme := runtime.NewScheme()
-	for _, add := range []func(*runtime.Scheme) error{kscheme.AddToScheme, cmscheme.AddToScheme, apiregistrationv1.AddToScheme} {
+	for _, add := range []func(*runtime.Scheme) error{
+		kscheme.AddToScheme, cmscheme.AddToScheme, apiregistrationv1.AddToScheme,
+	} {
 		if err := add(scheme); err != nil {
 			return fmt.Errorf("register the types of the cainjector: %w", err)
 		}

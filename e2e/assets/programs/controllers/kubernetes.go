@@ -25,7 +25,8 @@ import (
 )
 
 const (
-	// resync is the interval at which the garbage collector discovers new kinds and the namespace controller lists again.
+	// resync is the interval at which the garbage collector discovers new kinds and the namespace controller lists
+	// again.
 	resync = 5 * time.Second
 	// endpointsPerSlice is the default of kube-controller-manager.
 	endpointsPerSlice = 100
@@ -49,25 +50,31 @@ func startKubernetes(ctx context.Context, group *errgroup.Group, kubeconfig stri
 	}
 	shared := informers.NewSharedInformerFactory(client, 0)
 	apps, core := shared.Apps().V1(), shared.Core().V1()
-	deployments, err := deployment.NewDeploymentController(ctx, apps.Deployments(), apps.ReplicaSets(), core.Pods(), client)
+	deployments, err := deployment.NewDeploymentController(ctx, apps.Deployments(), apps.ReplicaSets(), core.Pods(),
+		client)
 	if err != nil {
 		return fmt.Errorf("create the Deployment controller: %w", err)
 	}
-	accounts, err := serviceaccount.NewServiceAccountsController(klog.FromContext(ctx), core.ServiceAccounts(), core.Namespaces(), client,
+	accounts, err := serviceaccount.NewServiceAccountsController(klog.FromContext(ctx), core.ServiceAccounts(),
+		core.Namespaces(), client,
 		serviceaccount.DefaultServiceAccountsControllerOptions())
 	if err != nil {
 		return fmt.Errorf("create the ServiceAccount controller: %w", err)
 	}
-	replicaSets := replicaset.NewReplicaSetController(ctx, apps.ReplicaSets(), core.Pods(), client, replicaset.BurstReplicas)
-	slices := endpointslice.NewController(ctx, core.Pods(), core.Services(), core.Nodes(), shared.Discovery().V1().EndpointSlices(),
+	replicaSets := replicaset.NewReplicaSetController(ctx, apps.ReplicaSets(), core.Pods(), client,
+		replicaset.BurstReplicas)
+	slices := endpointslice.NewController(ctx, core.Pods(), core.Services(), core.Nodes(),
+		shared.Discovery().V1().EndpointSlices(),
 		endpointsPerSlice, client, 0)
-	namespaces := namespace.NewNamespaceController(ctx, client, objects, client.Discovery().ServerPreferredNamespacedResources,
+	namespaces := namespace.NewNamespaceController(ctx, client, objects,
+		client.Discovery().ServerPreferredNamespacedResources,
 		core.Namespaces(), resync, corev1.FinalizerKubernetes)
 
 	started := make(chan struct{})
 	all := informerfactory.NewInformerFactory(shared, metadatainformer.NewSharedInformerFactory(objects, 0))
 	mapper := restmapper.NewDeferredDiscoveryRESTMapper(memory.NewMemCacheClient(client.Discovery()))
-	garbage, err := garbagecollector.NewGarbageCollector(ctx, client, objects, mapper, garbagecollector.DefaultIgnoredResources(), all, started)
+	garbage, err := garbagecollector.NewGarbageCollector(ctx, client, objects, mapper,
+		garbagecollector.DefaultIgnoredResources(), all, started)
 	if err != nil {
 		return fmt.Errorf("create the garbage collector: %w", err)
 	}

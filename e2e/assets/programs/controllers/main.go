@@ -1,5 +1,5 @@
-// Command controllers runs controllers of cert-manager and of Kubernetes in one process. Tests start it next to etcd and
-// kube-apiserver. The arguments select the sets: cert-manager, kubernetes.
+// Command controllers runs controllers of cert-manager and of Kubernetes in one process. Tests start it next to etcd
+// and kube-apiserver. The arguments select the sets: cert-manager, kubernetes.
 //
 // cert-manager's own commands are modules that no proxy serves, and kube-controller-manager compiles several hundred
 // packages that no test needs.
@@ -27,7 +27,8 @@ var sets = map[string]func(ctx context.Context, group *errgroup.Group, kubeconfi
 func main() {
 	// controller-runtime defines a flag of the same name in the default flag set.
 	flags := flag.NewFlagSet("controllers", flag.ExitOnError)
-	kubeconfig := flags.String("kubeconfig", "", "path of the kubeconfig file; without it the configuration of the pod is used")
+	kubeconfig := flags.String("kubeconfig", "",
+		"path of the kubeconfig file; without it the configuration of the pod is used")
 	_ = flags.Parse(os.Args[1:])
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
