@@ -97,9 +97,7 @@ func newCounters() *counters {
 			Name: "rook_clusterset_resolutions_total",
 			Help: "Requests for a global IP, by the source and the reason of the result.",
 		}, []string{
-			// GlobalIngressIP, SubmarinerServiceImport, ServiceImport, DNS; none if the result comes from several
-			// sources
-			"source",
+			"source", // GlobalIngressIP, SubmarinerServiceImport, ServiceImport, DNS; none for several sources
 			"reason", // address_resolved, or the code of a problem
 		}),
 	}
