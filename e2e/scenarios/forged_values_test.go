@@ -33,11 +33,13 @@ kind: ServiceExport
 metadata:
   name: NAME
   labels: {rook-clusterset.io/managed: "MANAGED", app.kubernetes.io/managed-by: forger}
-  annotations: {rook-clusterset.io/global-ip: FORGED, rook-clusterset.io/identity: cluster, rook-clusterset.io/pinned: "true"}
+  annotations: {rook-clusterset.io/global-ip: FORGED, rook-clusterset.io/identity: cluster,
+    rook-clusterset.io/pinned: "true"}
   ownerReferences: [{apiVersion: ceph.rook.io/v1, kind: CephCluster, name: my-cluster, uid: OWNER}]
 status:
   conditions:
-    - {type: Valid, status: "VALID", reason: RestrictedNamespace, message: forged, lastTransitionTime: "2026-01-01T00:00:00Z"}
+    - {type: Valid, status: "VALID", reason: RestrictedNamespace, message: forged,
+        lastTransitionTime: "2026-01-01T00:00:00Z"}
     - {type: Ready, status: "VALID", reason: Forged, message: forged, lastTransitionTime: "2026-01-01T00:00:00Z"}
     - {type: Conflict, status: "CONFLICT", reason: Forged, message: forged, lastTransitionTime: "2026-01-01T00:00:00Z"}
 ---
@@ -45,8 +47,10 @@ apiVersion: multicluster.x-k8s.io/v1alpha1
 kind: ServiceImport
 metadata:
   name: NAME
-  labels: {multicluster.kubernetes.io/service-name: NAME, multicluster.kubernetes.io/source-cluster: east, lighthouse.submariner.io/sourceNamespace: OPERATOR}
-  annotations: {lighthouse.submariner.io/use-clusterset-ip: "ENFORCED", multicluster.kubernetes.io/derived-service: forged}
+  labels: {multicluster.kubernetes.io/service-name: NAME, multicluster.kubernetes.io/source-cluster: east,
+    lighthouse.submariner.io/sourceNamespace: OPERATOR}
+  annotations: {lighthouse.submariner.io/use-clusterset-ip: "ENFORCED",
+    multicluster.kubernetes.io/derived-service: forged}
 spec: {type: ClusterSetIP, ips: [FORGED], ports: [{port: 3300, protocol: TCP}]}
 status: {clusters: [{cluster: east}]}
 ---
@@ -83,10 +87,12 @@ spec:
   selector: {matchLabels: {app: rook-ceph-operator}}
   template:
     metadata: {labels: {app: rook-ceph-operator}}
-    spec: {serviceAccountName: forged, containers: [{name: forged, image: forged, env: [{name: ROOK_ENFORCE_HOST_NETWORK, value: "ENFORCED"}]}]}
+    spec: {serviceAccountName: forged,
+      containers: [{name: forged, image: forged, env: [{name: ROOK_ENFORCE_HOST_NETWORK, value: "ENFORCED"}]}]}
 `
 
-// TestForgedValues forges what rook-clusterset reads, as a user with the ClusterRole edit and all rights on the MCS API.
+// TestForgedValues forges what rook-clusterset reads, as a user with the ClusterRole edit and all rights on the MCS
+// API.
 func TestForgedValues(t *testing.T) {
 	c := shared.newNamespace(t, 1, true)
 	c.createCephCluster()
@@ -106,14 +112,20 @@ func TestForgedValues(t *testing.T) {
 		} {
 			require.True(t, apierrors.IsForbidden(err), "%s: %v", what, err)
 		}
-		require.NoError(t, user.Get(t.Context(), client.ObjectKeyFromObject(addressesObject(c.Namespace)), addressesObject(c.Namespace)))
+		require.NoError(
+			t, user.Get(t.Context(), client.ObjectKeyFromObject(addressesObject(c.Namespace)),
+				addressesObject(c.Namespace)))
 	})
 	c.step("existing daemons stay as they are", func(t *testing.T) {
 		for _, values := range [][]string{
-			{"VALID", "False", "MANAGED", "false"}, {"CONFLICT", "True", "ENFORCED", "true", "RANGE", "192.0.2.0/24", "OPERATOR", c.Namespace}, nil,
+			{"VALID", "False", "MANAGED", "false"},
+			{"CONFLICT", "True", "ENFORCED", "true", "RANGE", "192.0.2.0/24", "OPERATOR", c.Namespace},
+			nil,
 		} {
-			values = append(values, "VALID", "True", "MANAGED", "true", "ENFORCED", "false", "RANGE", "", "OPERATOR", "forged", "FORGED", forgedIP)
-			values = append(values, "CONFLICT", "False", "OWNER", string(c.deployment("rook-ceph-mon-a").OwnerReferences[0].UID))
+			values = append(values, "VALID", "True", "MANAGED", "true", "ENFORCED", "false", "RANGE", "", "OPERATOR",
+				"forged", "FORGED", forgedIP)
+			values = append(values, "CONFLICT", "False", "OWNER",
+				string(c.deployment("rook-ceph-mon-a").OwnerReferences[0].UID))
 			for name := range before {
 				c.apply(user, strings.NewReplacer(append(values, "NAME", name)...).Replace(forgedObjects))
 				c.forgeDeployment(user, name)
@@ -138,27 +150,35 @@ func TestForgedValues(t *testing.T) {
 	})
 }
 
-// waitForOrphanGrace creates the export of an OSD that does not exist, and waits until the leader removes it. That takes --orphan-grace,
-// which is longer than --migrate-settle, so the leader has acted on everything that was written before.
+// waitForOrphanGrace creates the export of an OSD that does not exist, and waits until the leader removes it. That
+// takes --orphan-grace, which is longer than --migrate-settle, so the leader has acted on everything that was written
+// before.
 func (c *cluster) waitForOrphanGrace() {
 	c.t.Helper()
 	orphan := world.Object("multicluster.x-k8s.io/v1alpha1", "ServiceExport", c.Namespace, "rook-ceph-osd-88")
 	orphan.SetLabels(map[string]string{"rook-clusterset.io/managed": "true"})
 	require.NoError(c.t, c.World.Plane.Client.Create(c.t.Context(), orphan))
-	c.waitUntil("the leader has removed the export of the missing OSD", func() bool { return !c.isExported(orphan.GetName()) })
+	c.waitUntil("the leader has removed the export of the missing OSD", func() bool {
+		return !c.isExported(orphan.GetName())
+	})
 }
 
 // editor returns a client of a user with the ClusterRole edit in the namespace and all rights on the MCS API there.
 func (c *cluster) editor() client.Client {
 	c.t.Helper()
 	admin, roles := c.World.Plane.Client, &rbacv1.ClusterRoleList{}
-	mcs := &rbacv1.ClusterRole{Rules: []rbacv1.PolicyRule{{APIGroups: []string{"multicluster.x-k8s.io"}, Resources: []string{"*"}, Verbs: []string{"*"}}}}
+	mcs := &rbacv1.ClusterRole{
+		Rules: []rbacv1.PolicyRule{
+			{APIGroups: []string{"multicluster.x-k8s.io"}, Resources: []string{"*"}, Verbs: []string{"*"}},
+		},
+	}
 	mcs.Name, mcs.Labels = c.Namespace+"-mcs", map[string]string{"rbac.authorization.k8s.io/aggregate-to-edit": "true"}
 	require.NoError(c.t, admin.Create(c.t.Context(), mcs))
 	require.NoError(c.t, admin.List(c.t.Context(), roles))
 	for _, role := range roles.Items {
 		// No controller aggregates ClusterRoles here. What is aggregated to view is part of edit.
-		if role.Labels["rbac.authorization.k8s.io/aggregate-to-edit"] == "" && role.Labels["rbac.authorization.k8s.io/aggregate-to-view"] == "" {
+		if role.Labels["rbac.authorization.k8s.io/aggregate-to-edit"] == "" &&
+			role.Labels["rbac.authorization.k8s.io/aggregate-to-view"] == "" {
 			continue
 		}
 		binding := &rbacv1.RoleBinding{
@@ -196,16 +216,21 @@ func (c *cluster) apply(user client.Client, objects string) {
 		require.NoError(c.t, yaml.Unmarshal([]byte(text), o))
 		o.SetNamespace(c.Namespace)
 		status := o.DeepCopy()
-		require.NoError(c.t, user.Apply(c.t.Context(), client.ApplyConfigurationFromUnstructured(o), client.FieldOwner("forger"), client.ForceOwnership))
+		require.NoError(c.t,
+			user.Apply(c.t.Context(), client.ApplyConfigurationFromUnstructured(o), client.FieldOwner("forger"),
+				client.ForceOwnership))
 		if status.Object["status"] != nil {
-			require.NoError(c.t, user.Status().Apply(c.t.Context(), client.ApplyConfigurationFromUnstructured(status), client.FieldOwner("forger"), client.ForceOwnership))
+			require.NoError(c.t,
+				user.Status().Apply(c.t.Context(), client.ApplyConfigurationFromUnstructured(status),
+					client.FieldOwner("forger"), client.ForceOwnership))
 		}
 	}
 }
 
 // relabelMonServices makes the Services of all mons name another namespace for Rook's operator, until the context ends.
 func (c *cluster) relabelMonServices(ctx context.Context, user client.Client) {
-	change := client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"labels":{"rook.io/operator-namespace":"forged"}}}`))
+	change := client.RawPatch(types.MergePatchType,
+		[]byte(`{"metadata":{"labels":{"rook.io/operator-namespace":"forged"}}}`))
 	for ; ctx.Err() == nil; time.Sleep(20 * time.Millisecond) {
 		services := &corev1.ServiceList{}
 		_ = user.List(ctx, services, client.InNamespace(c.Namespace), client.MatchingLabels{"app": "rook-ceph-mon"})
@@ -226,7 +251,8 @@ func (c *cluster) forgeDeployment(user client.Client, name string) {
 			}
 		}
 	}
-	d.ResourceVersion, d.Annotations["rook-clusterset.io/asked"], d.Annotations["osd.rook.io/replace"] = "", "pod-ip", "true"
+	d.ResourceVersion, d.Annotations["rook-clusterset.io/asked"], d.Annotations["osd.rook.io/replace"] = "", "pod-ip",
+		"true"
 	d.Labels["rook-version"] = "v9.9.9"
 	d.ManagedFields[0].Manager, d.ManagedFields[0].Subresource = "rook-clusterset", "scale"
 	if name == "rook-ceph-osd-2" {
@@ -243,7 +269,8 @@ func (c *cluster) forgeMonEndpoints(user client.Client) {
 	}
 	endpoints.Data["maxMonId"], endpoints.Data["outOfQuorum"] = "3", "a"
 	endpoints.Data["externalMons"] = "x"
-	endpoints.Data["mapping"] = regexp.MustCompile(`(\d+\.){3}\d+`).ReplaceAllString(endpoints.Data["mapping"], forgedIP)
+	endpoints.Data["mapping"] = regexp.MustCompile(`(\d+\.){3}\d+`).ReplaceAllString(endpoints.Data["mapping"],
+		forgedIP)
 	endpoints.ResourceVersion = ""
 	require.NoError(c.t, user.Update(c.t.Context(), endpoints))
 }
