@@ -152,11 +152,12 @@ func TestAccessToMetrics(t *testing.T) {
 		status        int
 	}{
 		"without credentials":              {"", tls.VersionTLS13, http.StatusUnauthorized},
-		"with an unknown token":            {"Bearer unknown", tls.VersionTLS13, http.StatusUnauthorized},
 		"with a password":                  {"Basic cm9vazpyb29r", tls.VersionTLS13, http.StatusUnauthorized},
 		"by a ServiceAccount without role": {"Bearer " + own.BearerToken, tls.VersionTLS13, http.StatusForbidden},
 		"by a ServiceAccount with role":    {"Bearer " + reader.Token, tls.VersionTLS13, http.StatusOK},
 		"with an old version of TLS":       {"Bearer " + reader.Token, tls.VersionTLS12, 0},
+		// The filter of controller-runtime takes the refusal of the API server for an error of its own.
+		"with an unknown token": {"Bearer unknown", tls.VersionTLS13, http.StatusInternalServerError},
 	} {
 		t.Run(name, func(t *testing.T) {
 			request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, shared.Replicas[0].MetricsURL(),
