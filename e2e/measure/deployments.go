@@ -19,7 +19,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/controlplane"
 )
 
-// templates are golden files of package rook: the Deployments of OSD 3 and of mon a, written by Rook 1.20.6.
+// templates are golden files of package advertise: the Deployments of OSD 3 and of mon a, written by Rook 1.20.6.
 type templates struct{ osd, mon string }
 
 const (
@@ -39,7 +39,7 @@ func readTemplates(ctx context.Context) (templates, error) {
 	}
 	var texts [2]string
 	for i, name := range []string{"osd-v1.20.6-node.in.yaml", "mon-v1.20.6-after-reload.in.yaml"} {
-		text, err := os.ReadFile(filepath.Join(root, "rook", "testdata", name))
+		text, err := os.ReadFile(filepath.Join(root, "internal", "advertise", "testdata", name))
 		if err != nil {
 			return templates{}, fmt.Errorf("read the template of a Deployment: %w", err)
 		}
