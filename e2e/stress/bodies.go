@@ -101,7 +101,10 @@ func postEach(ctx context.Context, e *environment, count int, path, contentType 
 
 func post(ctx context.Context, to, contentType string, body []byte) (string, error) {
 	// Each request uses a new connection, and does not verify the certificate.
-	transport := &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}
+	transport := &http.Transport{
+		DialContext:     otherClient().DialContext,
+		TLSClientConfig: &tls.Config{InsecureSkipVerify: true},
+	}
 	defer transport.CloseIdleConnections()
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, to, bytes.NewReader(body))
 	if err != nil {

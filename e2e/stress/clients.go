@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -18,13 +19,13 @@ import (
 
 func clientFaults() []fault {
 	return []fault{
-		{name: "900 clients stall on the port of each replica", inject: stall(300, 15*time.Second)},
+		{name: "900 clients stall on the port of each replica", inject: stall(300, 15*time.Second, time.Second)},
 		{name: "500 OSDs of 5 CephClusters are created at once, without addresses for 5 s", inject: createAtOnce(5, 100), maxRate: 10, allowUnserved: true, allowRejected: true, long: true},
 	}
 }
 
-// stall keeps incomplete connections of three kinds open to each replica.
-func stall(each int, during time.Duration) func(context.Context, *environment, *callCounts) error {
+// stall keeps incomplete connections of three kinds open to each replica. A client connects again after the pause.
+func stall(each int, during, pause time.Duration) func(context.Context, *environment, *callCounts) error {
 	return func(ctx context.Context, e *environment, _ *callCounts) error {
 		ctx, end := context.WithTimeout(ctx, during)
 		defer end()
@@ -36,7 +37,7 @@ func stall(each int, during time.Duration) func(context.Context, *environment, *
 						// The replica can close the connection at any time. Then the client opens another.
 						for ctx.Err() == nil {
 							open(ctx, pod.address())
-							_ = measure.Pause(ctx, time.Second)
+							_ = measure.Pause(ctx, pause)
 						}
 					})
 				}
@@ -49,7 +50,7 @@ func stall(each int, during time.Duration) func(context.Context, *environment, *
 
 // stallHandshake connects without a TLS handshake.
 func stallHandshake(ctx context.Context, to string) {
-	if conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", to); err == nil {
+	if conn, err := otherClient().DialContext(ctx, "tcp", to); err == nil {
 		untilClosed(ctx, conn)
 	}
 }
@@ -80,7 +81,21 @@ func incompleteRequest(length int) string {
 }
 
 func dialTLS(ctx context.Context, to string) (net.Conn, error) {
-	return (&tls.Dialer{Config: &tls.Config{InsecureSkipVerify: true, NextProtos: []string{"http/1.1"}}}).DialContext(ctx, "tcp", to)
+	config := &tls.Config{InsecureSkipVerify: true, NextProtos: []string{"http/1.1"}}
+	return (&tls.Dialer{NetDialer: otherClient(), Config: config}).DialContext(ctx, "tcp", to)
+}
+
+// otherSources is the number of source addresses of other clients. Together they can reach a replica's total limit of
+// connections.
+const otherSources = 8
+
+var dialed atomic.Uint32
+
+// otherClient returns a dialer with the next source address of other clients. A replica limits the connections of each
+// address, so they must not use 127.0.0.1, which is the address of the API server.
+func otherClient() *net.Dialer {
+	host := byte(1 + dialed.Add(1)%otherSources)
+	return &net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 1, host)}}
 }
 
 // untilClosed reads until the replica closes the connection or ctx ends.

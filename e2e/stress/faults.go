@@ -21,6 +21,8 @@ type fault struct {
 	long bool
 	// maxRate limits the updates per second if the fault itself causes load. Zero means the normal rate.
 	maxRate int
+	// onlyUpdates is set if the load creates no OSDs.
+	onlyUpdates bool
 	// baseline is set if nothing fails, so all updates must be sent in time.
 	baseline bool
 }
@@ -37,7 +39,7 @@ func (e *environment) runFault(ctx context.Context, f fault) (faultResult, error
 	o := faultResult{fault: f}
 	restarts := e.pods.restartCount()
 	var err error
-	o.callCounts, err = e.traffic.load(ctx, f.maxRate, func(ctx context.Context, counts *callCounts) error {
+	o.callCounts, err = e.traffic.load(ctx, f, func(ctx context.Context, counts *callCounts) error {
 		started := time.Now()
 		err := f.inject(ctx, e, counts)
 		o.took = time.Since(started)

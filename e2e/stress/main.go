@@ -15,12 +15,15 @@ import (
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 	"k8s.io/client-go/kubernetes/scheme"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/e2e/measure"
 )
 
 type run struct {
 	measure.Program
 	rate int
+	// objects is the number of objects of each kind in the part "disabled".
+	objects int
 	// selected selects faults and attacks by parts of their names, separated by commas.
 	selected string
 }
@@ -31,12 +34,16 @@ func main() {
 		{Name: "faults", Run: r.faults},
 		{Name: "dns", Run: r.dns, Long: true},
 		{Name: "memory", Run: r.memory},
+		{Name: "disabled", Run: r.disabled},
 		{Name: "tenant", Run: r.tenant, Long: true},
 	}
 	flag.IntVar(&r.rate, "rate", 50,
 		"updates of OSDs per second; a busy machine can send fewer")
+	flag.IntVar(&r.objects, "objects", 5000,
+		"objects of each kind in the namespace that is not enabled, without -short")
 	flag.StringVar(&r.selected, "fault", "", "run only the faults and attacks whose name contains one of these texts, separated by commas")
 	utilruntime.Must(apiextensionsv1.AddToScheme(scheme.Scheme))
+	utilruntime.Must(v1alpha1.AddToScheme(scheme.Scheme))
 	r.Main()
 }
 

@@ -23,6 +23,8 @@ type attack struct {
 	name string
 	// run runs the attack and describes its result.
 	run func(ctx context.Context, e *environment) (string, error)
+	// withLoad is set if Rook updates OSDs during the attack. Then no call of the API server may fail.
+	withLoad bool
 	// long attacks are excluded by -short.
 	long bool
 }
@@ -75,6 +77,10 @@ func (r *run) memory(ctx context.Context) (err error) {
 				return fmt.Errorf("reset the high-water mark of a replica: %w", err)
 			}
 		}
+		var calls faultResult
+		if a.withLoad {
+			a.run = besideLoad(a, &calls)
+		}
 		var p peak
 		started := time.Now()
 		result, err := env.runAttack(ctx, &p, a)
@@ -88,6 +94,9 @@ func (r *run) memory(ctx context.Context) (err error) {
 		rows = append(rows, row)
 		checks = append(checks, func() {
 			r.CheckLimit("resident memory, "+a.name, measure.InMebibytes(p.highest), maxResident, " MiB")
+			if a.withLoad {
+				r.checkCalls(calls)
+			}
 		})
 	}
 	r.Table("Attacks on the memory of a replica (the largest value of all replicas)", rows...)
@@ -95,6 +104,30 @@ func (r *run) memory(ctx context.Context) (err error) {
 		check()
 	}
 	return nil
+}
+
+// besideLoad returns a function that runs the attack while Rook writes, and stores the results of the writes in calls.
+func besideLoad(a attack, calls *faultResult) func(context.Context, *environment) (string, error) {
+	return func(ctx context.Context, e *environment) (result string, err error) {
+		inject := func(ctx context.Context, e *environment, _ *callCounts) (err error) {
+			result, err = a.run(ctx, e)
+			return err
+		}
+		// New OSDs would add to the memory, also in the attacks that follow.
+		*calls, err = e.runFault(ctx, fault{name: a.name, inject: inject, onlyUpdates: true})
+		return result, err
+	}
+}
+
+// checkCalls checks that all writes of Rook were stored with the right address, and that no replica crashed.
+func (r *run) checkCalls(o faultResult) {
+	text := fmt.Sprintf("%s: of %d writes, %d failed, %d were not served, %d were rejected, %d had a wrong address",
+		o.name, o.sent, o.failed, o.unserved, o.rejected, o.wrong)
+	text += fmt.Sprintf("; the slowest took %s; %d restarts", measure.Seconds(o.slowest), o.restarts)
+	if o.first != "" {
+		text += fmt.Sprintf(" (%.300s)", o.first)
+	}
+	r.Check(o.ok() && o.restarts == 0, text)
 }
 
 func (e *environment) runAttack(ctx context.Context, p *peak, a attack) (string, error) {
@@ -130,6 +163,9 @@ func attacks() []attack {
 		{name: "48 bodies of 6.5 MB at once", run: postAtOnce(manyBodies, tooLarge), long: true},
 		{name: "48 bodies of 3 MiB at once", run: postAtOnce(manyBodies, largest)},
 		{name: "1,500 bodies that stall", run: stallBodies, long: true},
+		{name: "600 slow clients and 10,000 idle connections", run: stallAndIdle, withLoad: true, long: true},
+		{name: "1,000 small reviews that each read a ConfigMap of 1 MB", run: readLargeConfigMap, long: true},
+		{name: "1,000 small reviews that each read a Deployment of 1 MB", run: readLargeDeployment, long: true},
 		{name: "48 YAML bodies with aliases", run: postYAML, long: true},
 		{name: "500 new OSDs of 10 CephClusters, which never get addresses", run: holdWriters, long: true},
 		{name: "240 Deployments with 1 MB of arguments in a disabled namespace", run: addForeign("not-enabled", nil), long: true},

@@ -68,15 +68,17 @@ func startTraffic(ctx context.Context, w *world.World, namespace string, rate in
 	return t, nil
 }
 
-// load writes OSDs while the function runs, and for some time before and after. maxRate limits the updates per second, if it is not zero.
-func (t *traffic) load(ctx context.Context, maxRate int, action func(ctx context.Context, counts *callCounts) error) (*callCounts, error) {
+// load writes OSDs while the function runs, and for some time before and after. The fault can limit the writes.
+func (t *traffic) load(
+	ctx context.Context, f fault, action func(ctx context.Context, counts *callCounts) error,
+) (*callCounts, error) {
 	counts := &callCounts{}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	sendCtx, end := context.WithCancel(ctx)
 	defer end()
 	var group sync.WaitGroup
-	rate := min(t.rate, cmp.Or(maxRate, t.rate))
+	rate := min(t.rate, cmp.Or(f.maxRate, t.rate))
 	period := writers * time.Second / time.Duration(rate)
 	for id := range writers {
 		group.Go(func() {
@@ -84,9 +86,10 @@ func (t *traffic) load(ctx context.Context, maxRate int, action func(ctx context
 			every(sendCtx, phase, period, func() { t.update(ctx, id, counts) })
 		})
 	}
-	group.Go(func() {
-		every(sendCtx, 0, createInterval, func() { group.Go(func() { t.create(ctx, int(t.osds.Add(1))-1, counts) }) })
-	})
+	if !f.onlyUpdates {
+		createNext := func() { t.create(ctx, int(t.osds.Add(1))-1, counts) }
+		group.Go(func() { every(sendCtx, 0, createInterval, func() { group.Go(createNext) }) })
+	}
 	err := measure.Pause(ctx, before)
 	if err == nil {
 		err = action(ctx, counts)
