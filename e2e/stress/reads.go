@@ -22,7 +22,7 @@ const (
 	// largeObject is the size of the padding of a large object. A ConfigMap can have at most 1 MiB.
 	largeObject = 1_000_000
 	// minReads is more than the replicas read without the reviews. Reviews can share a read.
-	minReads = 100
+	minReads = 20
 )
 
 // readLargeConfigMap stores large mon endpoints, and sends reviews of their creation.
