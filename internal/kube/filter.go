@@ -92,6 +92,9 @@ func (f *filter) remove(key types.NamespacedName) (heldObject, bool) {
 	if held.isStub {
 		f.stubs[held.subject]--
 		f.allStubs--
+		if f.stubs[held.subject] == 0 {
+			delete(f.stubs, held.subject)
+		}
 	}
 	return held, wasHeld
 }
