@@ -13,11 +13,11 @@ import (
 // connectionLimits are the numbers of open connections. Each needs about 35 KiB.
 type connectionLimits struct{ perSource, total int }
 
-// connectionLimitsFor returns limits with which one API server can have all held requests and many others, and a few
-// API servers together stay below the total.
+// connectionLimitsFor returns limits with which one API server can have all held requests and many others. The
+// total is more than the reviews that are decided on at once, whichever API servers send them.
 func connectionLimitsFor(maxHeld int) connectionLimits {
 	perSource := max(256, 2*maxHeld)
-	return connectionLimits{perSource: perSource, total: 4 * perSource}
+	return connectionLimits{perSource: perSource, total: 2 * perSource}
 }
 
 // limitedListener limits the connections of each source address, and of all together. At a limit it closes an old

@@ -83,7 +83,7 @@ func TestWhichConnectionIsClosedAtALimit(t *testing.T) {
 			listener, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
 			require.NoError(t, err)
 			limited := limitConnections(listener, limits)
-			defer limited.Close()
+			defer func() { _ = limited.Close() }()
 			accepted := make(chan *connection, 1)
 			go func() {
 				for conn, err := limited.Accept(); err == nil; conn, err = limited.Accept() {
@@ -178,6 +178,6 @@ func TestOneSourceCanHaveMoreConnectionsThanHeldRequests(t *testing.T) {
 	for _, maxHeld := range []int{0, 100, 1_000} {
 		limits := connectionLimitsFor(maxHeld)
 		require.GreaterOrEqual(t, limits.perSource, maxHeld+100, "--max-held=%d", maxHeld)
-		require.Greater(t, limits.total, 3*limits.perSource, "three API servers stay below the total")
+		require.Greater(t, limits.total, limits.perSource+maxMemory/minCost, "one source leaves room for all reviews")
 	}
 }
