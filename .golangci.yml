@@ -50,133 +50,164 @@ linters:
     - forbidigo
     - godoclint
     - importas
+    - lll
     - misspell
     - revive
   settings:
     # Which package may import which.
     depguard:
       rules:
-        reason:
-          files: ["**/rook/reason/*.go", "!$test"]
-          list-mode: strict
-          allow: [$gostd]
+        # Only a provider knows ServiceExports, Submariner and DNS. One file of the manager selects it.
+        providers:
+          files: ["$all", "!$test", "!**/resolver/mcs/*.go", "!**/internal/manager/provider.go", "!**/internal/fixture/*.go", "!**/e2e/**"]
+          list-mode: lax
+          deny:
+            - {pkg: github.com/rook-clusterset/rook-clusterset/resolver/mcs, desc: use resolver.Provider}
+            - {pkg: sigs.k8s.io/mcs-api, desc: only resolver/mcs knows the Multi-Cluster Services API}
+            - {pkg: golang.org/x/net/dns, desc: only resolver/mcs asks DNS for an address}
+            - {pkg: github.com/rook-clusterset/rook-clusterset/internal/fixture, desc: fixture is for tests}
+        api:
+          files: ["**/api/*/*.go", "!$test"]
+          list-mode: lax
+          allow:
+            - github.com/rook-clusterset/rook-clusterset/api/
+          deny:
+            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "the API depends on no other package"}
+            - {pkg: sigs.k8s.io/controller-runtime, desc: "the API has no client"}
         rook:
-          files: ["**/rook/*.go", "!$test"]
-          list-mode: strict
-          # Pure functions over objects: no client, no clock, no log.
+          files: ["**/internal/rook/*.go", "**/internal/cephflag/*.go", "!$test"]
+          list-mode: lax
           allow:
-            - $gostd
-            - k8s.io/api
-            - k8s.io/apimachinery
-            - github.com/rook-clusterset/rook-clusterset/rook/reason
+            - github.com/rook-clusterset/rook-clusterset/api/reason
+            - github.com/rook-clusterset/rook-clusterset/internal/cephflag$
           deny:
-            - {pkg: log, desc: rook returns a reason and logs nothing}
-            - {pkg: net/http, desc: rook has no client}
-        crds:
-          files: ["**/view/crds/*.go", "!$test"]
+            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "rook knows only Rook"}
+            - {pkg: sigs.k8s.io/controller-runtime, desc: "a decision is a pure function"}
+            - {pkg: k8s.io/client-go, desc: "a decision is a pure function"}
+            - {pkg: net/http, desc: "a decision is a pure function"}
+            - {pkg: log, desc: "a decision returns a reason and logs nothing"}
+        decisions:
+          files: ["**/internal/inventory/*.go", "**/internal/admit/*.go", "**/internal/advertise/*.go", "**/internal/monlist/*.go", "!$test"]
+          list-mode: lax
+          allow:
+            - github.com/rook-clusterset/rook-clusterset/api/
+            - github.com/rook-clusterset/rook-clusterset/internal/rook$
+            - github.com/rook-clusterset/rook-clusterset/internal/cephflag$
+            - github.com/rook-clusterset/rook-clusterset/internal/inventory$
+            - github.com/rook-clusterset/rook-clusterset/internal/admit$
+          deny:
+            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "a decision is a pure function"}
+            - {pkg: sigs.k8s.io/controller-runtime, desc: "a decision is a pure function"}
+            - {pkg: k8s.io/client-go, desc: "a decision is a pure function"}
+            - {pkg: net/http, desc: "a decision is a pure function"}
+            - {pkg: log, desc: "a decision returns a reason and logs nothing"}
+        leaves:
+          files: ["**/internal/kube/*.go", "**/internal/diagnosis/*.go", "**/certs/*.go", "!$test"]
           list-mode: lax
           deny:
-            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: crds depends on no other package of the product}
+            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "it depends on no other package of the product"}
+        resolver:
+          files: ["**/resolver/*.go", "**/resolver/mcs/*.go", "!$test"]
+          list-mode: lax
+          allow:
+            - github.com/rook-clusterset/rook-clusterset/api/
+            - github.com/rook-clusterset/rook-clusterset/resolver$
+            - github.com/rook-clusterset/rook-clusterset/internal/diagnosis$
+            - github.com/rook-clusterset/rook-clusterset/internal/inventory$
+            - github.com/rook-clusterset/rook-clusterset/internal/kube$
+            - github.com/rook-clusterset/rook-clusterset/internal/rook$
+          deny:
+            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "a provider neither stores nor admits"}
+        store:
+          files: ["**/internal/store/*.go", "!$test"]
+          list-mode: lax
+          allow:
+            - github.com/rook-clusterset/rook-clusterset/api/
+            - github.com/rook-clusterset/rook-clusterset/internal/inventory$
+            - github.com/rook-clusterset/rook-clusterset/internal/kube$
+            - github.com/rook-clusterset/rook-clusterset/internal/monlist$
+            - github.com/rook-clusterset/rook-clusterset/internal/rook$
+          deny:
+            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "store only keeps the state"}
         view:
-          files: ["**/view/*.go", "!$test"]
+          files: ["**/internal/view/*.go", "!$test"]
           list-mode: lax
           allow:
-            - github.com/rook-clusterset/rook-clusterset/rook/reason
-            - github.com/rook-clusterset/rook-clusterset/rook
-            - github.com/rook-clusterset/rook-clusterset/view/crds
-            - github.com/rook-clusterset/rook-clusterset/resolver
+            - github.com/rook-clusterset/rook-clusterset/api/
+            - github.com/rook-clusterset/rook-clusterset/resolver$
+            - github.com/rook-clusterset/rook-clusterset/internal/inventory$
+            - github.com/rook-clusterset/rook-clusterset/internal/kube$
+            - github.com/rook-clusterset/rook-clusterset/internal/monlist$
+            - github.com/rook-clusterset/rook-clusterset/internal/rook$
+            - github.com/rook-clusterset/rook-clusterset/internal/store$
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "view reads objects, and other packages decide"}
-        resolver:
-          files: ["**/resolver/*.go", "!$test"]
+        controllers:
+          files: ["**/exporter/*.go", "**/exporter/status/*.go", "**/internal/migration/*.go", "**/internal/monlist/keeper/*.go", "**/internal/report/*.go", "!$test"]
           list-mode: lax
           allow:
-            - github.com/rook-clusterset/rook-clusterset/rook/reason
-            - github.com/rook-clusterset/rook-clusterset/view/crds
+            - github.com/rook-clusterset/rook-clusterset/api/
+            - github.com/rook-clusterset/rook-clusterset/resolver$
+            - github.com/rook-clusterset/rook-clusterset/internal/inventory$
+            - github.com/rook-clusterset/rook-clusterset/internal/kube$
+            - github.com/rook-clusterset/rook-clusterset/internal/monlist$
+            - github.com/rook-clusterset/rook-clusterset/internal/monlist/keeper$
+            - github.com/rook-clusterset/rook-clusterset/internal/report$
+            - github.com/rook-clusterset/rook-clusterset/internal/rook$
+            - github.com/rook-clusterset/rook-clusterset/internal/store$
+            - github.com/rook-clusterset/rook-clusterset/internal/view$
           deny:
-            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "resolver depends on Services and sources, not on Rook"}
-        exporter:
-          files: ["**/exporter/*.go", "!$test"]
-          list-mode: lax
-          allow:
-            - github.com/rook-clusterset/rook-clusterset/rook/reason
-            - github.com/rook-clusterset/rook-clusterset/rook
-            - github.com/rook-clusterset/rook-clusterset/view/crds
-            - github.com/rook-clusterset/rook-clusterset/view
-            - github.com/rook-clusterset/rook-clusterset/resolver
-          deny:
-            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: exporter depends neither on admission nor on certificates}
-        migration:
-          files: ["**/migration/*.go", "!$test"]
-          list-mode: lax
-          allow:
-            - github.com/rook-clusterset/rook-clusterset/rook/reason
-            - github.com/rook-clusterset/rook-clusterset/rook
-            - github.com/rook-clusterset/rook-clusterset/view/crds
-            - github.com/rook-clusterset/rook-clusterset/view
-          deny:
-            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: migration decides by objects and recorded addresses}
-        status:
-          files: ["**/exporter/status/*.go", "!$test"]
-          list-mode: lax
-          allow:
-            - github.com/rook-clusterset/rook-clusterset/rook/reason
-            - github.com/rook-clusterset/rook-clusterset/rook
-            - github.com/rook-clusterset/rook-clusterset/view/crds
-            - github.com/rook-clusterset/rook-clusterset/view
-          deny:
-            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: status only writes what other packages decided}
+            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "a controller depends neither on admission nor on another controller"}
         webhook:
           files: ["**/webhook/*.go", "!$test"]
           list-mode: lax
-          # Its caller passes what admission writes.
           allow:
-            - github.com/rook-clusterset/rook-clusterset/rook/reason
-            - github.com/rook-clusterset/rook-clusterset/rook
-            - github.com/rook-clusterset/rook-clusterset/view/crds
-            - github.com/rook-clusterset/rook-clusterset/view
+            - github.com/rook-clusterset/rook-clusterset/api/
+            - github.com/rook-clusterset/rook-clusterset/internal/admit$
+            - github.com/rook-clusterset/rook-clusterset/internal/advertise$
+            - github.com/rook-clusterset/rook-clusterset/internal/inventory$
+            - github.com/rook-clusterset/rook-clusterset/internal/kube$
+            - github.com/rook-clusterset/rook-clusterset/internal/monlist$
+            - github.com/rook-clusterset/rook-clusterset/internal/rook$
           deny:
-            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: webhook reads only through view}
+            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "webhook reads and writes through the interfaces that its caller passes"}
         cli:
-          files: ["**/cli/*.go", "!$test"]
+          files: ["**/internal/cli/*.go", "!$test"]
           list-mode: lax
           deny:
             - {pkg: gomodules.xyz/jsonpatch, desc: a command prints changes that another package planned}
             - {pkg: sigs.k8s.io/controller-runtime/pkg/webhook/admission, desc: webhook decides on requests}
-        certs:
-          files: ["**/certs/*.go", "!$test"]
-          list-mode: lax
-          deny:
-            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: certs depends on no other package of the product}
         probe:
-          files: ["**/cli/probe/*.go", "!$test"]
+          files: ["**/internal/probe/*.go", "!$test"]
           list-mode: strict
           # It can run in a peer cluster, without access to an API server.
           allow: [$gostd, golang.org/x/sync/errgroup]
+        # Of the webhook it has the paths, and of the manifests the rights.
         check:
-          files: ["**/cli/check/*.go", "!$test"]
+          files: ["**/internal/cli/check/*.go", "!$test"]
           list-mode: lax
-          # Of the webhook it has the paths, and of the manifests the rights.
           allow:
-            - github.com/rook-clusterset/rook-clusterset/rook/reason
-            - github.com/rook-clusterset/rook-clusterset/rook
-            - github.com/rook-clusterset/rook-clusterset/view/crds
-            - github.com/rook-clusterset/rook-clusterset/view
-            - github.com/rook-clusterset/rook-clusterset/resolver
+            - github.com/rook-clusterset/rook-clusterset/api/
             - github.com/rook-clusterset/rook-clusterset/certs
-            - github.com/rook-clusterset/rook-clusterset/webhook
             - github.com/rook-clusterset/rook-clusterset/manifests
+            - github.com/rook-clusterset/rook-clusterset/resolver$
+            - github.com/rook-clusterset/rook-clusterset/webhook
+            - github.com/rook-clusterset/rook-clusterset/internal/diagnosis$
+            - github.com/rook-clusterset/rook-clusterset/internal/inventory$
+            - github.com/rook-clusterset/rook-clusterset/internal/kube$
+            - github.com/rook-clusterset/rook-clusterset/internal/rook$
+            - github.com/rook-clusterset/rook-clusterset/internal/view$
           deny:
-            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: check writes nothing}
+            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "check writes nothing"}
         main:
-          files: ["**/main.go", "!**/e2e/**", "!**/.ci/**"]
+          files: ["**/main.go", "!**/e2e/**", "!**/.ci/**", "!**/hack/**"]
           list-mode: strict
-          allow: [$gostd, sigs.k8s.io/controller-runtime, github.com/rook-clusterset/rook-clusterset/cli]
+          allow: [$gostd, sigs.k8s.io/controller-runtime, github.com/rook-clusterset/rook-clusterset/internal/cli]
         stand-ins:
           files: ["**/e2e/mcsstandin/*.go", "**/e2e/rookstandin/*.go", "**/e2e/rookstandin/*/*.go", "!$test"]
           list-mode: lax
           deny:
-            - {pkg: github.com/rook-clusterset/rook-clusterset/rook, desc: simulations must not share code with the product}
+            - {pkg: github.com/rook-clusterset/rook-clusterset/internal, desc: simulations must not share code with the product}
             - {pkg: github.com/rook-clusterset/rook-clusterset/resolver, desc: simulations must not share code with the product}
         stand-in-shapes:
           files: ["**/e2e/rookstandin/shapes/*.go", "**/e2e/rookstandin/follow/*.go", "!$test"]
@@ -196,7 +227,9 @@ linters:
           list-mode: lax
           allow:
             - github.com/rook-clusterset/rook-clusterset/e2e
-            - github.com/rook-clusterset/rook-clusterset/view/crds
+            # Only for the names of kinds.
+            - github.com/rook-clusterset/rook-clusterset/internal/kube
+            - github.com/rook-clusterset/rook-clusterset/resolver/mcs
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: the checks of the simulation must not share code with the product}
         measurements:
@@ -205,6 +238,7 @@ linters:
           allow:
             - github.com/rook-clusterset/rook-clusterset/e2e
             - github.com/rook-clusterset/rook-clusterset/manifests
+            - github.com/rook-clusterset/rook-clusterset/api/v1alpha1
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: the checks must not share code with the product}
         everywhere:
@@ -227,7 +261,7 @@ linters:
         - (io.Closer).Close
     exhaustive:
       # Whoever looks for some reasons or actions means no other; an address of no family is of neither.
-      ignore-types: ['(reason\.Code|rook\.Action|v1\.AddressType)$']
+      ignore-types: ['(reason\.Code|admit\.Action|v1\.AddressType)$']
       # A default branch is a decision about the rest.
       default-signifies-exhaustive: true
     forbidigo:
@@ -263,6 +297,9 @@ linters:
         - {pkg: k8s.io/apimachinery/pkg/apis/meta/v1, alias: metav1}
         - {pkg: k8s.io/apimachinery/pkg/api/errors, alias: apierrors}
         - {pkg: sigs.k8s.io/controller-runtime, alias: ctrl}
+    lll:
+      line-length: 120
+      tab-width: 4
     nolintlint:
       require-explanation: true
       require-specific: true
@@ -308,11 +345,17 @@ linters:
   exclusions:
     generated: strict
     rules:
+      # A marker of controller-gen and a line of metrics have to be on one line.
+      - source: '^\s*(// \+kubebuilder|# HELP |apiserver_\w+\{)'
+        linters: [lll]
       # Tests make files and keys of their own, for nobody else to read, on loopback and for as long as they run.
       - path: (_test\.go$|^e2e/)
         linters: [gosec, noctx]
       # Tests and simulations know the types of their own objects: a panic is a failed test.
       - path: (_test\.go$|^e2e/)
+        linters: [forcetypeassert]
+      # So does the generator that reads our own source.
+      - path: ^hack/reference/source\.go$
         linters: [forcetypeassert]
       # A parameter says what a case is about, be it the same in every case.
       - path: _test\.go$

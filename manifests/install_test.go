@@ -33,13 +33,6 @@ func kustomize(t *testing.T, kustomization string) (string, error) {
 	return string(text), err
 }
 
-func read(t *testing.T, path string) string {
-	t.Helper()
-	text, err := os.ReadFile(path)
-	require.NoError(t, err)
-	return string(text)
-}
-
 func TestOverlays(t *testing.T) {
 	for name, c := range map[string]struct {
 		kustomization string

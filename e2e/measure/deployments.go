@@ -62,8 +62,10 @@ func (c *Cluster) OSD(node string, id int) (*appsv1.Deployment, error) {
 // monDeployment returns the Deployment that Rook writes for a mon.
 func (c *Cluster) monDeployment(id, address string) (*appsv1.Deployment, error) {
 	return c.fill(strings.NewReplacer(
-		"mon-a", "mon-"+id, "ceph-a", "ceph-"+id, "ceph-mon.a.", "ceph-mon."+id+".", "--id=a", "--id="+id, "mon: a", "mon: "+id,
-		"ceph_daemon_id: a", "ceph_daemon_id: "+id, "instance: a", "instance: "+id, "242.0.0.10", address).Replace(c.mon))
+		"mon-a", "mon-"+id, "ceph-a", "ceph-"+id, "ceph-mon.a.", "ceph-mon."+id+".", "--id=a", "--id="+id, "mon: a",
+		"mon: "+id,
+		"ceph_daemon_id: a", "ceph_daemon_id: "+id, "instance: a", "instance: "+id, "242.0.0.10",
+		address).Replace(c.mon))
 }
 
 func (c *Cluster) fill(text string) (*appsv1.Deployment, error) {
@@ -93,7 +95,9 @@ func Advertises(d *appsv1.Deployment) string {
 }
 
 // CreateObjects creates objects in parallel, without client-side rate limits.
-func CreateObjects(ctx context.Context, plane *controlplane.Plane, writers, count int, object func(i int) client.Object) error {
+func CreateObjects(
+	ctx context.Context, plane *controlplane.Plane, writers, count int, object func(i int) client.Object,
+) error {
 	group, writing := errgroup.WithContext(ctx)
 	group.SetLimit(writers)
 	for i := range count {

@@ -48,10 +48,11 @@ func postAtOnce(count, size int) func(context.Context, *environment) (string, er
 
 // review returns an AdmissionReview of an OSD with the given size.
 func review(size int) []byte {
-	const front = `{"kind":"AdmissionReview","apiVersion":"admission.k8s.io/v1","request":{"uid":"u","operation":"CREATE","namespace":"rook-stress",` +
-		`"name":"rook-ceph-osd-7","kind":{"group":"apps","version":"v1","kind":"Deployment"},"object":{"kind":"Deployment","apiVersion":"apps/v1",` +
-		`"metadata":{"name":"rook-ceph-osd-7","namespace":"rook-stress","labels":{"app":"rook-ceph-osd","ceph-osd-id":"7"}},` +
-		`"spec":{"template":{"spec":{"containers":[{"name":"osd","args":["`
+	const front = `{"kind":"AdmissionReview","apiVersion":"admission.k8s.io/v1","request":{"uid":"u",` +
+		`"operation":"CREATE","namespace":"rook-stress","name":"rook-ceph-osd-7","kind":{"group":"apps",` +
+		`"version":"v1","kind":"Deployment"},"object":{"kind":"Deployment","apiVersion":"apps/v1",` +
+		`"metadata":{"name":"rook-ceph-osd-7","namespace":"rook-stress","labels":{"app":"rook-ceph-osd",` +
+		`"ceph-osd-id":"7"}},"spec":{"template":{"spec":{"containers":[{"name":"osd","args":["`
 	const back = `"]}]}}}}}}`
 	const argument = `x","`
 	body := []byte(front)
@@ -154,5 +155,6 @@ func stallBodies(ctx context.Context, e *environment) (string, error) {
 	if longest > maxStall {
 		return "", fmt.Errorf("%d of them were not closed within %s, the last after %s", late, maxStall, longest)
 	}
-	return fmt.Sprintf("the last was closed after %s, %d connections were refused", measure.Seconds(longest), refused), nil
+	return fmt.Sprintf("the last was closed after %s, %d connections were refused",
+		measure.Seconds(longest), refused), nil
 }

@@ -20,7 +20,10 @@ import (
 func clientFaults() []fault {
 	return []fault{
 		{name: "900 clients stall on the port of each replica", inject: stall(300, 15*time.Second, time.Second)},
-		{name: "500 OSDs of 5 CephClusters are created at once, without addresses for 5 s", inject: createAtOnce(5, 100), maxRate: 10, allowUnserved: true, allowRejected: true, long: true},
+		{
+			name:   "500 OSDs of 5 CephClusters are created at once, without addresses for 5 s",
+			inject: createAtOnce(5, 100), maxRate: 10, allowUnserved: true, allowRejected: true, long: true,
+		},
 	}
 }
 
@@ -77,7 +80,8 @@ func trickle(ctx context.Context, to string) {
 
 // incompleteRequest returns a request with the first byte of its body.
 func incompleteRequest(length int) string {
-	return fmt.Sprintf("POST /mutate-deployment HTTP/1.1\r\nHost: webhook\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n{", length)
+	return fmt.Sprintf("POST /mutate-deployment HTTP/1.1\r\nHost: webhook\r\nContent-Type: application/json\r\n"+
+		"Content-Length: %d\r\n\r\n{", length)
 }
 
 func dialTLS(ctx context.Context, to string) (net.Conn, error) {
@@ -129,7 +133,9 @@ func createAtOnce(clusters, osds int) func(context.Context, *environment, *callC
 			for _, t := range all {
 				writers.Go(func() error {
 					id := int(t.osds.Add(1)) - 1
-					return measure.Until(writeCtx, time.Second, func() (bool, error) { return t.create(writeCtx, id, counts), nil })
+					return measure.Until(writeCtx, time.Second, func() (bool, error) {
+						return t.create(writeCtx, id, counts), nil
+					})
 				})
 			}
 		}

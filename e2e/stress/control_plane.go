@@ -18,13 +18,28 @@ import (
 func controlPlaneFaults() []fault {
 	return []fault{
 		{name: "the certificate is renewed", inject: renew("rook-clusterset-serving")},
-		{name: "the CA and the certificate are renewed", inject: renew("rook-clusterset-ca", "rook-clusterset-serving"), long: true},
-		{name: "the API server is killed and started again", inject: func(ctx context.Context, e *environment, _ *callCounts) error {
-			return e.plane.RestartAPIServer(ctx)
-		}, allowUnserved: true, allowRejected: true},
-		{name: "etcd pauses for 12 s", inject: pauseEtcd(12 * time.Second), maxFailed: maxFailedPerLease, allowUnserved: true, allowRejected: true},
-		{name: "etcd pauses for 25 s", inject: pauseEtcd(25 * time.Second), maxFailed: 2 * maxFailedPerLease, allowUnserved: true, allowRejected: true, long: true},
-		{name: "all connections of the replicas to the API server are closed, five times", inject: cutWatches, long: true},
+		{
+			name:   "the CA and the certificate are renewed",
+			inject: renew("rook-clusterset-ca", "rook-clusterset-serving"), long: true,
+		},
+		{
+			name: "the API server is killed and started again",
+			inject: func(ctx context.Context, e *environment, _ *callCounts) error {
+				return e.plane.RestartAPIServer(ctx)
+			}, allowUnserved: true, allowRejected: true,
+		},
+		{
+			name: "etcd pauses for 12 s", inject: pauseEtcd(12 * time.Second), maxFailed: maxFailedPerLease,
+			allowUnserved: true, allowRejected: true,
+		},
+		{
+			name: "etcd pauses for 25 s", inject: pauseEtcd(25 * time.Second), maxFailed: 2 * maxFailedPerLease,
+			allowUnserved: true, allowRejected: true, long: true,
+		},
+		{
+			name: "all connections of the replicas to the API server are closed, five times", inject: cutWatches,
+			long: true,
+		},
 		{name: "the CRDs of Submariner are removed for 10 s", inject: removeCRDs, allowRejected: true, long: true},
 	}
 }
@@ -59,7 +74,9 @@ func removeCRDs(ctx context.Context, e *environment, _ *callCounts) error {
 			return fmt.Errorf("read CRD %s: %w", name, err)
 		}
 		list := &unstructured.UnstructuredList{}
-		list.SetGroupVersionKind(schema.GroupVersionKind{Group: crd.Spec.Group, Version: crd.Spec.Versions[0].Name, Kind: crd.Spec.Names.ListKind})
+		list.SetGroupVersionKind(schema.GroupVersionKind{
+			Group: crd.Spec.Group, Version: crd.Spec.Versions[0].Name, Kind: crd.Spec.Names.ListKind,
+		})
 		if err := c.List(ctx, list); err != nil {
 			return fmt.Errorf("list the objects of %s: %w", name, err)
 		}

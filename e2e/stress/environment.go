@@ -18,8 +18,8 @@ type environment struct {
 	end     context.CancelFunc
 }
 
-// newEnvironment starts the environment. rate is the number of updates per second. With onlyDNS, no object contains a global IP. The caller
-// must call stop.
+// newEnvironment starts the environment. rate is the number of updates per second. With onlyDNS, no object contains a
+// global IP. The caller must call stop.
 func newEnvironment(ctx context.Context, rate int, onlyDNS bool) (*environment, error) {
 	plane, err := controlplane.Start(ctx)
 	if err != nil {

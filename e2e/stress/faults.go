@@ -13,8 +13,8 @@ type fault struct {
 	name string
 	// inject causes the fault, and returns after its end.
 	inject func(ctx context.Context, e *environment, counts *callCounts) error
-	// maxFailed limits the number of failed calls for new OSDs. No update may fail. allowUnserved allows writes that the API server does not serve.
-	// allowRejected allows new OSDs to be denied until their address is known.
+	// maxFailed limits the number of failed calls for new OSDs. No update may fail. allowUnserved allows writes that
+	// the API server does not serve. allowRejected allows new OSDs to be denied until their address is known.
 	maxFailed                    int
 	allowUnserved, allowRejected bool
 	// long faults are excluded by -short.
@@ -56,13 +56,15 @@ func (e *environment) runFault(ctx context.Context, f fault) (faultResult, error
 }
 
 func (o faultResult) ok() bool {
-	return o.wrong == 0 && o.failedUpdates == 0 && o.failed <= o.maxFailed && (o.allowUnserved || o.unserved == 0) && (o.allowRejected || o.rejected == 0)
+	return o.wrong == 0 && o.failedUpdates == 0 && o.failed <= o.maxFailed && (o.allowUnserved || o.unserved == 0) &&
+		(o.allowRejected || o.rejected == 0)
 }
 
 func (o faultResult) row() []string {
 	return []string{
 		o.name, measure.Seconds(o.took), strconv.Itoa(o.sent), strconv.Itoa(o.created), strconv.Itoa(o.connections),
-		strconv.Itoa(o.failed), strconv.Itoa(o.maxFailed), strconv.Itoa(o.failedUpdates), countOf(o.unserved, o.allowUnserved), countOf(o.rejected, o.allowRejected),
+		strconv.Itoa(o.failed), strconv.Itoa(o.maxFailed), strconv.Itoa(o.failedUpdates),
+		countOf(o.unserved, o.allowUnserved), countOf(o.rejected, o.allowRejected),
 		strconv.Itoa(o.wrong), measure.Seconds(o.slowest), strconv.Itoa(o.restarts),
 	}
 }
@@ -76,7 +78,8 @@ func countOf(count int, allowed bool) string {
 }
 
 var faultHeader = []string{
-	"fault", "duration", "writes", "new OSDs", "connections", "failed", "allowed", "failed updates", "not served", "rejected", "wrong addresses",
+	"fault", "duration", "writes", "new OSDs", "connections", "failed", "allowed", "failed updates", "not served",
+	"rejected", "wrong addresses",
 	"slowest write", "restarts",
 }
 

@@ -13,7 +13,8 @@ import (
 
 // flow has metrics of the API server about the replicas, since its start.
 type flow struct {
-	// served is the number of requests in the priority level of the replicas, and waited their total waiting time in seconds.
+	// served is the number of requests in the priority level of the replicas, and waited their total waiting time in
+	// seconds.
 	served, waited float64
 	// rejected counts the rejected requests by reason: queue-full, concurrency-limit, time-out or cancelled.
 	rejected map[string]float64
@@ -47,9 +48,11 @@ func readFlow(metrics string) (flow, error) {
 	return f, nil
 }
 
-// reportFlow reports how long the API server queued requests of the replicas. A restart of the API server resets the figures.
+// reportFlow reports how long the API server queued requests of the replicas. A restart of the API server resets the
+// figures.
 func (e *environment) reportFlow(ctx context.Context, report *measure.Report, name string) error {
-	metrics, err := discovery.NewDiscoveryClientForConfigOrDie(e.plane.Config).RESTClient().Get().AbsPath("/metrics").Do(ctx).Raw()
+	metrics, err := discovery.NewDiscoveryClientForConfigOrDie(e.plane.Config).RESTClient().Get().AbsPath("/metrics").
+		Do(ctx).Raw()
 	if err != nil {
 		return fmt.Errorf("read the metrics of the API server: %w", err)
 	}

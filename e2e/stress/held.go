@@ -67,7 +67,8 @@ func (e *environment) preparedClusters(ctx context.Context) ([]*measure.Cluster,
 		preparing, prepareCtx := errgroup.WithContext(ctx)
 		preparing.SetLimit(foreignWriters)
 		for id := range heldWriters {
-			e.world.MCS.SetFault(ceph.Namespace, measure.OSDName(id), mcsstandin.Fault{NeverValid: &mcsstandin.AwaitingExport})
+			e.world.MCS.SetFault(ceph.Namespace, measure.OSDName(id),
+				mcsstandin.Fault{NeverValid: &mcsstandin.AwaitingExport})
 			preparing.Go(func() error { return ceph.PrepareOSD(prepareCtx, host, id) })
 		}
 		if err := preparing.Wait(); err != nil {

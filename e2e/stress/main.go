@@ -1,5 +1,5 @@
-// Command stress causes faults and attacks on a real API server while Rook writes. It fails if a wrong address is stored, or if more
-// calls fail than allowed. Submariner and the writes of Rook's operator are simulated.
+// Command stress causes faults and attacks on a real API server while Rook writes. It fails if a wrong address is
+// stored, or if more calls fail than allowed. Submariner and the writes of Rook's operator are simulated.
 package main
 
 import (
@@ -41,7 +41,8 @@ func main() {
 		"updates of OSDs per second; a busy machine can send fewer")
 	flag.IntVar(&r.objects, "objects", 5000,
 		"objects of each kind in the namespace that is not enabled, without -short")
-	flag.StringVar(&r.selected, "fault", "", "run only the faults and attacks whose name contains one of these texts, separated by commas")
+	flag.StringVar(&r.selected, "fault", "",
+		"run only the faults and attacks whose name contains one of these texts, separated by commas")
 	utilruntime.Must(apiextensionsv1.AddToScheme(scheme.Scheme))
 	utilruntime.Must(v1alpha1.AddToScheme(scheme.Scheme))
 	r.Main()
@@ -49,7 +50,8 @@ func main() {
 
 func (r *run) faults(ctx context.Context) error {
 	title := fmt.Sprintf("Faults, with %d updates and one new OSD per second", r.rate)
-	return r.runFaults(ctx, title, false, slices.Concat(replicaFaults(), controlPlaneFaults(), sourceFaults(), clientFaults()))
+	return r.runFaults(ctx, title, false,
+		slices.Concat(replicaFaults(), controlPlaneFaults(), sourceFaults(), clientFaults()))
 }
 
 func (r *run) dns(ctx context.Context) error {
@@ -78,7 +80,8 @@ func (r *run) runFaults(ctx context.Context, title string, onlyDNS bool, faults 
 	for _, o := range results {
 		if o.baseline {
 			sent := float64(o.sent) / (before + o.took + after).Seconds()
-			r.Check(sent >= float64(r.rate), fmt.Sprintf("without a fault, all updates are sent: %.0f of %d writes per second", sent, r.rate))
+			r.Check(sent >= float64(r.rate),
+				fmt.Sprintf("without a fault, all updates are sent: %.0f of %d writes per second", sent, r.rate))
 		}
 	}
 	return env.reportFlow(ctx, &r.Report, "under faults")
@@ -86,5 +89,8 @@ func (r *run) runFaults(ctx context.Context, title string, onlyDNS bool, faults 
 
 // isSelected reports whether -fault selects the name.
 func (r *run) isSelected(name string) bool {
-	return r.selected == "" || slices.ContainsFunc(strings.Split(r.selected, ","), func(part string) bool { return strings.Contains(name, part) })
+	return r.selected == "" ||
+		slices.ContainsFunc(strings.Split(r.selected, ","), func(part string) bool {
+			return strings.Contains(name, part)
+		})
 }

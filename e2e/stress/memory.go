@@ -88,7 +88,8 @@ func (r *run) memory(ctx context.Context) (err error) {
 			return fmt.Errorf("%s: %w", a.name, err)
 		}
 		row := []string{
-			a.name, measure.Seconds(time.Since(started)), measure.Mebibytes(p.before), measure.Mebibytes(p.highest), fmt.Sprintf("%d MiB", maxResident), result,
+			a.name, measure.Seconds(time.Since(started)), measure.Mebibytes(p.before), measure.Mebibytes(p.highest),
+			fmt.Sprintf("%d MiB", maxResident), result,
 		}
 		fmt.Fprintln(r.Out, row)
 		rows = append(rows, row)
@@ -168,7 +169,10 @@ func attacks() []attack {
 		{name: "1,000 small reviews that each read a Deployment of 1 MB", run: readLargeDeployment, long: true},
 		{name: "48 YAML bodies with aliases", run: postYAML, long: true},
 		{name: "500 new OSDs of 10 CephClusters, which never get addresses", run: holdWriters, long: true},
-		{name: "240 Deployments with 1 MB of arguments in a disabled namespace", run: addForeign("not-enabled", nil), long: true},
+		{
+			name: "240 Deployments with 1 MB of arguments in a disabled namespace", run: addForeign("not-enabled", nil),
+			long: true,
+		},
 		{name: "240 more in an enabled namespace", run: addForeign("enabled", measure.Enabled())},
 		{name: "200 reviews at once make a replica search them for Rook", run: searchForeign},
 		{name: "a replica starts while they exist", run: startAnother, long: true},
@@ -183,27 +187,32 @@ func addForeign(namespace string, labels map[string]string) func(context.Context
 		if err := e.plane.Client.Create(ctx, ns); err != nil {
 			return "", fmt.Errorf("create Namespace %s: %w", namespace, err)
 		}
-		return "all stored", measure.CreateObjects(ctx, e.plane, foreignWriters, foreignDeployments, func(i int) client.Object {
-			return foreignDeployment(namespace, i)
-		})
+		return "all stored", measure.CreateObjects(ctx, e.plane, foreignWriters, foreignDeployments,
+			func(i int) client.Object {
+				return foreignDeployment(namespace, i)
+			})
 	}
 }
 
 func foreignDeployment(namespace string, i int) *appsv1.Deployment {
 	const argument = 1 << 10
 	return measure.PausedDeployment(metav1.ObjectMeta{
-		Namespace: namespace, Name: fmt.Sprintf("foreign-%d", i), Labels: map[string]string{"app": "rook-ceph-osd", "ceph-osd-id": fmt.Sprint(i)},
+		Namespace: namespace, Name: fmt.Sprintf("foreign-%d", i),
+		Labels: map[string]string{"app": "rook-ceph-osd", "ceph-osd-id": fmt.Sprint(i)},
 	}, corev1.Container{
 		Name: "osd", Image: "registry.example/osd:1",
 		Args: slices.Repeat([]string{"--x=" + strings.Repeat("x", argument)}, foreignArgs/argument),
 	})
 }
 
-// searchForeign sends reviews in the name of a ServiceAccount beside the foreign Deployments, which a replica reads to identify it.
+// searchForeign sends reviews in the name of a ServiceAccount beside the foreign Deployments, which a replica reads to
+// identify it.
 func searchForeign(ctx context.Context, e *environment) (string, error) {
-	const review = `{"kind":"AdmissionReview","apiVersion":"admission.k8s.io/v1","request":{"uid":"u","operation":"CREATE","namespace":"enabled",` +
-		`"name":"rook-ceph-mon-endpoints","userInfo":{"username":"system:serviceaccount:enabled:other"},"kind":{"version":"v1","kind":"ConfigMap"},` +
-		`"object":{"metadata":{"ownerReferences":[{"apiVersion":"ceph.rook.io/v1","kind":"CephCluster","name":"c","uid":"u","controller":true}]}}}}`
+	const review = `{"kind":"AdmissionReview","apiVersion":"admission.k8s.io/v1","request":{"uid":"u",` +
+		`"operation":"CREATE","namespace":"enabled","name":"rook-ceph-mon-endpoints",` +
+		`"userInfo":{"username":"system:serviceaccount:enabled:other"},"kind":{"version":"v1","kind":"ConfigMap"},` +
+		`"object":{"metadata":{"ownerReferences":[{"apiVersion":"ceph.rook.io/v1","kind":"CephCluster","name":"c",` +
+		`"uid":"u","controller":true}]}}}}`
 	return postEach(ctx, e, 200, "/mutate-mon-endpoints", "application/json", []byte(review))
 }
 

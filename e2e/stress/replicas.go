@@ -15,10 +15,11 @@ import (
 )
 
 const (
-	// maxFailedPerKill is the number of calls for new OSDs that can fail when a replica is killed: one for each open request, and half of
-	// those that are sent before its endpoint is removed.
+	// maxFailedPerKill is the number of calls for new OSDs that can fail when a replica is killed: one for each open
+	// request, and half of those that are sent before its endpoint is removed.
 	maxFailedPerKill = 20
-	// maxFailedPerLease is the number of calls that can fail when the leader loses its Lease: none, because it drains first.
+	// maxFailedPerLease is the number of calls that can fail when the leader loses its Lease: none, because it drains
+	// first.
 	maxFailedPerLease = 0
 
 	leaseName     = "rook-clusterset-exporter"
@@ -35,9 +36,18 @@ func replicaFaults() []fault {
 		}, long: true, baseline: true},
 		{name: "both replicas restart, one after the other", inject: roll(), allowRejected: true},
 		{name: "both replicas are upgraded", inject: upgrade, allowRejected: true, long: true},
-		{name: "both replicas are killed (kill -9), one after the other", inject: killEach, maxFailed: 2 * maxFailedPerKill, allowRejected: true},
-		{name: "another client takes the Lease, with a clock that is an hour ahead", inject: stealLease(time.Hour), maxFailed: maxFailedPerLease, allowRejected: true},
-		{name: "the same with a clock that is an hour behind", inject: stealLease(-time.Hour), maxFailed: maxFailedPerLease, allowRejected: true, long: true},
+		{
+			name: "both replicas are killed (kill -9), one after the other", inject: killEach,
+			maxFailed: 2 * maxFailedPerKill, allowRejected: true,
+		},
+		{
+			name: "another client takes the Lease, with a clock that is an hour ahead", inject: stealLease(time.Hour),
+			maxFailed: maxFailedPerLease, allowRejected: true,
+		},
+		{
+			name: "the same with a clock that is an hour behind", inject: stealLease(-time.Hour),
+			maxFailed: maxFailedPerLease, allowRejected: true, long: true,
+		},
 	}
 }
 
@@ -83,7 +93,8 @@ func stealLease(clockOffset time.Duration) func(context.Context, *environment, *
 	return func(ctx context.Context, e *environment, _ *callCounts) error {
 		write := func(holder string) error {
 			lease := &coordinationv1.Lease{}
-			if err := e.plane.Client.Get(ctx, client.ObjectKey{Namespace: controlplane.Namespace, Name: leaseName}, lease); err != nil {
+			if err := e.plane.Client.Get(ctx, client.ObjectKey{Namespace: controlplane.Namespace, Name: leaseName},
+				lease); err != nil {
 				return fmt.Errorf("read the lease: %w", err)
 			}
 			lease.Spec.HolderIdentity = &holder

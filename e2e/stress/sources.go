@@ -16,8 +16,14 @@ import (
 
 func sourceFaults() []fault {
 	return []fault{
-		{name: "the condition Valid of all ServiceExports changes every second", inject: flap(10 * time.Second), allowRejected: true, long: true},
-		{name: "Globalnet is down for 10 s, and then Lighthouse", inject: restartSubmariner, allowRejected: true, long: true},
+		{
+			name: "the condition Valid of all ServiceExports changes every second", inject: flap(10 * time.Second),
+			allowRejected: true, long: true,
+		},
+		{
+			name: "Globalnet is down for 10 s, and then Lighthouse", inject: restartSubmariner, allowRejected: true,
+			long: true,
+		},
 	}
 }
 
@@ -56,10 +62,16 @@ func restartSubmariner(ctx context.Context, e *environment, _ *callCounts) error
 func dnsFaults() []fault {
 	return []fault{
 		{name: "DNS does not answer", inject: breakDNS(mcsstandin.DNSSilent, 10*time.Second), allowRejected: true},
-		{name: "DNS answers SERVFAIL", inject: breakDNS(mcsstandin.DNSServerFailure, 5*time.Second), allowRejected: true, long: true},
+		{
+			name: "DNS answers SERVFAIL", inject: breakDNS(mcsstandin.DNSServerFailure, 5*time.Second),
+			allowRejected: true, long: true,
+		},
 		{name: "DNS answers after 0.5 s", inject: breakDNS(mcsstandin.DNSSlow, 5*time.Second)},
 		{name: "DNS answers only over TCP", inject: breakDNS(mcsstandin.DNSTruncated, 5*time.Second)},
-		{name: "DNS returns the address of another daemon", inject: breakDNS(mcsstandin.DNSLying, 10*time.Second), allowRejected: true},
+		{
+			name: "DNS returns the address of another daemon", inject: breakDNS(mcsstandin.DNSLying, 10*time.Second),
+			allowRejected: true,
+		},
 	}
 }
 

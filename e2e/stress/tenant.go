@@ -111,7 +111,8 @@ func (e *environment) fillHolds(ctx context.Context, counts *callCounts) (*sync.
 	t := &traffic{world: e.world, ceph: ceph}
 	var writers sync.WaitGroup
 	for id := range tenantWriters {
-		e.world.MCS.SetFault(ceph.Namespace, measure.OSDName(id), mcsstandin.Fault{NeverValid: &mcsstandin.AwaitingExport})
+		e.world.MCS.SetFault(ceph.Namespace, measure.OSDName(id),
+			mcsstandin.Fault{NeverValid: &mcsstandin.AwaitingExport})
 		writers.Go(func() {
 			for ctx.Err() == nil {
 				t.create(ctx, id, counts)

@@ -124,7 +124,9 @@ func every(ctx context.Context, phase, period time.Duration, call func()) {
 
 // update updates an OSD like Rook, without its address.
 func (t *traffic) update(ctx context.Context, id int, counts *callCounts) {
-	t.write(ctx, t.updates[id].DeepCopy(), false, counts, func(ctx context.Context, d *appsv1.Deployment) error { return t.ceph.Rook.Update(ctx, d) })
+	t.write(ctx, t.updates[id].DeepCopy(), false, counts, func(ctx context.Context, d *appsv1.Deployment) error {
+		return t.ceph.Rook.Update(ctx, d)
+	})
 }
 
 // create reports whether the OSD was created. Writes of the prepare Job are not counted.
@@ -148,7 +150,10 @@ func (t *traffic) create(ctx context.Context, id int, counts *callCounts) bool {
 	})
 }
 
-func (t *traffic) write(ctx context.Context, d *appsv1.Deployment, isNew bool, counts *callCounts, write func(context.Context, *appsv1.Deployment) error) bool {
+func (t *traffic) write(
+	ctx context.Context, d *appsv1.Deployment, isNew bool, counts *callCounts,
+	write func(context.Context, *appsv1.Deployment) error,
+) bool {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	started := time.Now()
@@ -197,8 +202,8 @@ type callCounts struct {
 	mu sync.Mutex
 	// sent counts the writes of OSDs.
 	sent int
-	// failed counts the calls that the webhook failed or denied, failedUpdates those of them for existing OSDs, and unserved those that
-	// the API server did not serve.
+	// failed counts the calls that the webhook failed or denied, failedUpdates those of them for existing OSDs, and
+	// unserved those that the API server did not serve.
 	failed, failedUpdates, unserved int
 	// created counts the new OSDs, and rejected those of them that the webhook denied until their address is known.
 	created, rejected int

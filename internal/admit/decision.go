@@ -35,6 +35,7 @@ type Decision struct {
 	Changes Changes
 }
 
+// Allowed returns the decision to store a write as it is.
 func Allowed(code reason.Code) Decision {
 	return Decision{Action: Allow, Code: code}
 }
@@ -56,6 +57,7 @@ func HoldOrRefuse(d rook.Daemon, code reason.Code, obstacle string, holdEnded re
 	return decision
 }
 
+// NotReady returns the message that rejects a new daemon. The obstacle is a clause that can follow a colon.
 func NotReady(d rook.Daemon, obstacle string) string {
 	return fmt.Sprintf("%s is not ready for its global IP: %s; Rook will retry", d, obstacle)
 }

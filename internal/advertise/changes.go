@@ -42,12 +42,12 @@ func (c found) setArgs(args []string) (changes admit.Changes) {
 	path, both := c.path()+"/args/", min(len(c.Args), len(args))
 	for i := range both {
 		if c.Args[i] != args[i] {
-			changes = append(changes, admit.Operation{"replace", path + strconv.Itoa(i), args[i]})
+			changes = append(changes, admit.Operation{Op: "replace", Path: path + strconv.Itoa(i), Value: args[i]})
 		}
 	}
 	// Remove the last one first, so that the indexes of the others stay valid.
 	for i := len(c.Args) - 1; i >= both; i-- {
-		changes = append(changes, admit.Operation{"remove", path + strconv.Itoa(i), nil})
+		changes = append(changes, admit.Operation{Op: "remove", Path: path + strconv.Itoa(i)})
 	}
 	for i := both; i < len(args); i++ {
 		changes = append(changes, appendTo(c.path()+"/args", i, args[i]))
@@ -59,9 +59,9 @@ func (c found) setArgs(args []string) (changes admit.Changes) {
 // in JSON.
 func appendTo(path string, length int, item any) admit.Operation {
 	if length == 0 {
-		return admit.Operation{"add", path, []any{item}}
+		return admit.Operation{Op: "add", Path: path, Value: []any{item}}
 	}
-	return admit.Operation{"add", path + "/-", item}
+	return admit.Operation{Op: "add", Path: path + "/-", Value: item}
 }
 
 func podIPEnvVar() corev1.EnvVar {

@@ -44,9 +44,11 @@ func FuzzRewriteArgs(f *testing.F) {
 			mkfs = strings.Join(pod.InitContainers[1].Args, "\n")
 		}
 		own := pod.Containers[0]
-		f.Add(own.Name == "mon", strings.Join(own.Args, "\n"), mkfs, strings.Join(own.Command, "\n"), g.IP.AsSlice(), true)
+		f.Add(own.Name == "mon", strings.Join(own.Args, "\n"), mkfs, strings.Join(own.Command, "\n"), g.IP.AsSlice(),
+			true)
 	}
-	f.Add(false, "--public_addr\n10.0.0.1\n--cluster-addr=192.168.7.7\n--public-bind_addr", "", "", globalIP.AsSlice(), false)
+	f.Add(false, "--public_addr\n10.0.0.1\n--cluster-addr=192.168.7.7\n--public-bind_addr", "", "", globalIP.AsSlice(),
+		false)
 	f.Add(false, "ceph\nosd\nstart\n--\n--public-addr\n--\n--public-addr", "", "", globalIP.AsSlice(), false)
 	f.Add(true, "--public-addr=\n--public-addr=x", "--public-addr=\n--mkfs", "ceph-mon", globalIP.AsSlice(), false)
 	f.Fuzz(func(t *testing.T, isMon bool, args, mkfsArgs, command string, address []byte, withPodIP bool) {
@@ -106,8 +108,8 @@ func requireOnlyOurFlagsRewritten(t *testing.T, d *appsv1.Deployment, ip netip.A
 	require.Equal(t, once, d)
 }
 
-// withoutOurs returns the Deployment as JSON without the fields that a rewrite can change: the three flags and the environment
-// variable, in the containers of the daemon.
+// withoutOurs returns the Deployment as JSON without the fields that a rewrite can change: the three flags and the
+// environment variable, in the containers of the daemon.
 func withoutOurs(t *testing.T, d *appsv1.Deployment) string {
 	t.Helper()
 	d = d.DeepCopy()
@@ -119,7 +121,8 @@ func withoutOurs(t *testing.T, d *appsv1.Deployment) string {
 				continue
 			}
 			c.Args = append([]string{}, withoutFlags(c.Args)...)
-			c.Env = append([]corev1.EnvVar{}, slices.DeleteFunc(c.Env, func(e corev1.EnvVar) bool { return e.Name == "ROOK_POD_IP" })...)
+			c.Env = append([]corev1.EnvVar{},
+				slices.DeleteFunc(c.Env, func(e corev1.EnvVar) bool { return e.Name == "ROOK_POD_IP" })...)
 		}
 	}
 	text, err := json.Marshal(d)
@@ -141,7 +144,9 @@ func withoutFlags(args []string) []string {
 }
 
 func isOurs(name string) bool {
-	return strings.HasPrefix(name, "--") && slices.Contains([]string{"public-addr", "public-bind-addr", "cluster-addr"}, strings.ReplaceAll(name[2:], "_", "-"))
+	return strings.HasPrefix(name, "--") &&
+		slices.Contains([]string{"public-addr", "public-bind-addr", "cluster-addr"},
+			strings.ReplaceAll(name[2:], "_", "-"))
 }
 
 func count(args []string, flag string) int {

@@ -168,7 +168,7 @@ func planOwnAddress(
 	existing, exists := find(pod, initContainers, ownAddressContainer)
 	switch {
 	case !ip.IsValid() && exists:
-		changes = append(changes, admit.Operation{"remove", existing.path(), nil})
+		changes = append(changes, admit.Operation{Op: "remove", Path: existing.path()})
 	case ip.IsValid() && !exists:
 		changes = append(changes, appendTo(initContainers, len(pod.InitContainers), ownAddress))
 	case ip.IsValid():

@@ -143,6 +143,7 @@ func (m Daemon) AddressLost(before Daemon) error {
 	return errors.New(m.Obstacle(m.Daemon))
 }
 
+// InUseMessage returns the clause which says that another daemon advertises the address.
 func InUseMessage(address netip.Addr, otherDaemon string) string {
 	return fmt.Sprintf("it %s, %s, which is that of %s", reason.UsedByAnother.Sentence(), address, otherDaemon)
 }

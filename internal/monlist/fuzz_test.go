@@ -19,7 +19,8 @@ import (
 
 func FuzzEndpoints(f *testing.F) {
 	for _, data := range []string{
-		"", "a=10.96.0.1:6789", "a=10.96.0.1:6789,b=[fd00::1]:3300", "c=10.96.0.3:3300,,a,=1.2.3.4:5", "a=[::ffff:10.96.0.1]:6789", "a=[fe80::1%eth0]:6789", "a=1.1.1.1:1,a=2.2.2.2:2",
+		"", "a=10.96.0.1:6789", "a=10.96.0.1:6789,b=[fd00::1]:3300", "c=10.96.0.3:3300,,a,=1.2.3.4:5",
+		"a=[::ffff:10.96.0.1]:6789", "a=[fe80::1%eth0]:6789", "a=1.1.1.1:1,a=2.2.2.2:2",
 	} {
 		f.Add(data)
 	}
@@ -59,7 +60,9 @@ func FuzzMonHost(f *testing.F) {
 	f.Add("a", "10.96.0.1")
 	f.Add("a,a", "],[")
 	f.Fuzz(func(t *testing.T, members, monHost string) {
-		secret := &corev1.Secret{Data: map[string][]byte{"mon_initial_members": []byte(members), "mon_host": []byte(monHost)}}
+		secret := &corev1.Secret{
+			Data: map[string][]byte{"mon_initial_members": []byte(members), "mon_host": []byte(monHost)},
+		}
 		changed := storedMons.UpdateMonHost(secret)
 		require.Equal(t, monHost != string(secret.Data["mon_host"]), changed)
 		for id, address := range monlist.MonHosts(secret) {
@@ -74,8 +77,10 @@ func FuzzMonHost(f *testing.F) {
 func FuzzCSIConfig(f *testing.F) {
 	for _, text := range []string{
 		"", "null", "[]", "{}", "[", "[7]", "[{}]]", `[{"clusterID":"rook-ceph","monitors":["10.96.0.1:6789"]}`,
-		`[{"clusterID":"rook-ceph","monitors":["10.96.0.1:6789","[fd00::1]:3300"],"rbd":{"mirrorCount":0},"namespace":""}]`,
-		`[null, {"clusterID":"x","monitors":null,"namespace":"rook-ceph","n":12345678901234567890} ,{"clusterID":"rook-ceph","monitors":[7]}] `,
+		`[{"clusterID":"rook-ceph","monitors":["10.96.0.1:6789","[fd00::1]:3300"],"rbd":{"mirrorCount":0},` +
+			`"namespace":""}]`,
+		`[null, {"clusterID":"x","monitors":null,"namespace":"rook-ceph","n":12345678901234567890} ` +
+			`,{"clusterID":"rook-ceph","monitors":[7]}] `,
 	} {
 		f.Add(text)
 	}
@@ -116,7 +121,8 @@ func FuzzDecideEndpoints(f *testing.F) {
 	f.Add("a=10.96.0.1:6789,?", "a=10.96.0.1:6789", "", uint8(5), uint8(5))
 	f.Fuzz(func(t *testing.T, data, storedData, external string, a, b uint8) {
 		kinds := []inventory.Daemon{
-			{}, {Export: fixture.WaitingExport()}, newMonWith("242.0.0.1", "10.96.0.1"), fixture.CreatedMon("242.0.0.1", "10.96.0.1"), fixture.OldMon("10.96.0.1"), {Deployed: true},
+			{}, {Export: fixture.WaitingExport()}, newMonWith("242.0.0.1", "10.96.0.1"),
+			fixture.CreatedMon("242.0.0.1", "10.96.0.1"), fixture.OldMon("10.96.0.1"), {Deployed: true},
 		}
 		mons := map[string]inventory.Daemon{"a": kinds[int(a)%len(kinds)], "b": kinds[int(b)%len(kinds)]}
 		write, stored := endpointsMap(data), endpointsMap(storedData)

@@ -21,6 +21,7 @@ type Daemon struct {
 }
 
 const (
+	// NamePrefix begins the names of the Deployment and the Service of each daemon.
 	NamePrefix   = "rook-ceph-"
 	canarySuffix = "-canary"
 )

@@ -64,6 +64,7 @@ func (h Health) HasQuorum(now time.Time) bool {
 		!slices.Contains(h.Checks, "error")
 }
 
+// TimeOrNone parses a time in RFC 3339, and returns it in UTC. For any other text it returns the zero time.
 func TimeOrNone(text string) time.Time {
 	t, _ := time.Parse(time.RFC3339, text)
 	return t.UTC()
