@@ -283,7 +283,7 @@ func TestTheChartInstallsIntoAnyNamespace(t *testing.T) {
 	encoded, err := json.Marshal(found)
 	require.NoError(t, err)
 	for _, form := range []string{
-		`"namespace":"%s"`, "system:serviceaccount:%s:", "rook-clusterset.%s.svc", `"%s/rook-clusterset`,
+		`"namespace":"%s"`, "system:serviceaccount:%s:", "rook-clusterset-webhook.%s.svc", `"%s/rook-clusterset`,
 	} {
 		require.Contains(t, string(encoded), fmt.Sprintf(form, "storage"))
 		require.NotContains(t, string(encoded), fmt.Sprintf(form, namespace))
