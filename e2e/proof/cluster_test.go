@@ -101,11 +101,11 @@ func (c *cluster) install(ctx context.Context, m member) error {
 
 // withShortSettle shortens the time that all daemons must be healthy before the next one is migrated.
 func withShortSettle(install []byte) []byte {
-	const args = "- args:\n        - manager\n"
+	const args = "args:\n            - manager\n"
 	if !bytes.Contains(install, []byte(args)) {
 		panic("manifests/install.yaml has unexpected arguments")
 	}
-	return bytes.Replace(install, []byte(args), []byte(args+"        - --migrate-settle=3s\n"), 1)
+	return bytes.Replace(install, []byte(args), []byte(args+"            - --migrate-settle=3s\n"), 1)
 }
 
 // waitForRollout waits for a Deployment. Its error contains the state and the logs of the pods.
