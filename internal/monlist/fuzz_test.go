@@ -121,8 +121,11 @@ func FuzzDecideEndpoints(f *testing.F) {
 	f.Add("a=10.96.0.1:6789,?", "a=10.96.0.1:6789", "", uint8(5), uint8(5))
 	f.Fuzz(func(t *testing.T, data, storedData, external string, a, b uint8) {
 		kinds := []inventory.Daemon{
-			{}, {Export: fixture.WaitingExport()}, newMonWith("242.0.0.1", "10.96.0.1"),
-			fixture.CreatedMon("242.0.0.1", "10.96.0.1"), fixture.OldMon("10.96.0.1"), {Deployed: true},
+			{},
+			{Export: fixture.WaitingExport()},
+			newMonWith("242.0.0.1", "10.96.0.1"),
+			fixture.CreatedMon("242.0.0.1", "10.96.0.1"), fixture.OldMon("10.96.0.1"),
+			{Deployed: true},
 		}
 		mons := map[string]inventory.Daemon{"a": kinds[int(a)%len(kinds)], "b": kinds[int(b)%len(kinds)]}
 		write, stored := endpointsMap(data), endpointsMap(storedData)
