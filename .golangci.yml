@@ -204,7 +204,7 @@ linters:
           list-mode: strict
           allow: [$gostd, sigs.k8s.io/controller-runtime, github.com/rook-clusterset/rook-clusterset/internal/cli]
         stand-ins:
-          files: ["**/e2e/mcsstandin/*.go", "**/e2e/rookstandin/*.go", "**/e2e/rookstandin/*/*.go", "!$test"]
+          files: ["**/e2e/mcsstandin/*.go", "**/e2e/metallbstandin/*.go", "**/e2e/rookstandin/*.go", "**/e2e/rookstandin/*/*.go", "!$test"]
           list-mode: lax
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset/internal, desc: simulations must not share code with the product}
