@@ -66,6 +66,7 @@ func apiServer(t *testing.T) (*rest.Config, client.Client) {
 		crds, err := assets.CertManagerCRDs(t.Context())
 		require.NoError(t, err)
 		server.CRDDirectoryPaths, server.ErrorIfCRDPathMissing = []string{crds}, true
+		server.ControlPlane.GetAPIServer().Configure().Set("service-cluster-ip-range", "10.0.0.0/24,fd00:96::/112")
 		config, err := server.Start()
 		require.NoError(t, err)
 		admin, err := client.New(config, client.Options{Scheme: newScheme(t)})

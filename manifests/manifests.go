@@ -12,3 +12,13 @@ var Install []byte
 //
 //go:embed keep-addresses.yaml
 var KeepAddresses []byte
+
+// LoadBalancer is the kustomize component that enables the provider loadbalancer in the routed mode.
+//
+//go:embed load-balancer/kustomization.yaml
+var LoadBalancer []byte
+
+// Fallback is the kustomize component that enables fallback Services.
+//
+//go:embed fallback/kustomization.yaml
+var Fallback []byte

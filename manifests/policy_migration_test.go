@@ -74,6 +74,7 @@ func grantAllRights(t *testing.T, admin client.Client) {
 	t.Helper()
 	meta := metav1.ObjectMeta{Name: "all-rights"}
 	role := &rbacv1.ClusterRole{ObjectMeta: meta, Rules: []rbacv1.PolicyRule{
+		{APIGroups: []string{""}, Resources: []string{"services/status"}, Verbs: []string{"*"}},
 		{
 			APIGroups: []string{"apps"}, Resources: []string{"deployments", "deployments/scale", "deployments/status"},
 			Verbs: []string{"*"},

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/controlplane"
+	"github.com/rook-clusterset/rook-clusterset/e2e/install"
 	"github.com/rook-clusterset/rook-clusterset/e2e/mcsstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/ceph"
@@ -24,33 +25,54 @@ type World struct {
 	Plane    *controlplane.Plane
 	MCS      *mcsstandin.Standin
 	Replicas []*controlplane.Replica
+	// Settings are those of the installed objects and of all replicas.
+	Settings install.Settings
 
 	end context.CancelFunc
 }
 
-// Start starts everything except Rook. The replicas get the arguments. The caller must call Stop.
+// Options select what StartWith installs.
+type Options struct {
+	// MCS configures the simulated MCS implementation. With nil, the cluster has no CRDs of MCS and Submariner, and
+	// World.MCS is nil.
+	MCS *mcsstandin.Options
+	// Settings enable the provider loadbalancer and fallback Services.
+	Settings install.Settings
+	// Args are more arguments of the first replicas.
+	Args []string
+}
+
+// Start starts everything except Rook, with the default installation. The replicas get the arguments. The caller must
+// call Stop.
 func Start(ctx context.Context, mcs mcsstandin.Options, args ...string) (*World, error) {
+	return StartWith(ctx, Options{MCS: &mcs, Args: args})
+}
+
+// StartWith starts everything except Rook. The caller must call Stop.
+func StartWith(ctx context.Context, options Options) (*World, error) {
 	plane, err := controlplane.Start(ctx)
 	if err != nil {
 		return nil, err
 	}
 	ctx, end := context.WithCancel(ctx)
-	w := &World{Plane: plane, end: end}
-	if err := w.start(ctx, mcs, args); err != nil {
+	w := &World{Plane: plane, Settings: options.Settings, end: end}
+	if err := w.start(ctx, options); err != nil {
 		return nil, errors.Join(err, w.Stop())
 	}
 	return w, nil
 }
 
-func (w *World) start(ctx context.Context, mcs mcsstandin.Options, args []string) error {
-	if err := mcsstandin.Install(w.Plane.Config, mcs.Release.MCSVersions()); err != nil {
-		return err
+func (w *World) start(ctx context.Context, options Options) error {
+	if options.MCS != nil {
+		if err := mcsstandin.Install(w.Plane.Config, options.MCS.Release.MCSVersions()); err != nil {
+			return err
+		}
 	}
-	if err := w.Install(ctx, mcs); err != nil {
+	if err := w.install(ctx, options.MCS); err != nil {
 		return err
 	}
 	for i := range 2 {
-		if err := w.AddReplica(ctx, fmt.Sprintf("replica-%d", i), args...); err != nil {
+		if err := w.AddReplica(ctx, fmt.Sprintf("replica-%d", i), options.Args...); err != nil {
 			return err
 		}
 	}
@@ -60,15 +82,31 @@ func (w *World) start(ctx context.Context, mcs mcsstandin.Options, args []string
 // Install installs the CRDs of Rook, starts the simulated MCS implementation, and applies the shipped manifests. The
 // CRDs of the MCS API must be installed before.
 func (w *World) Install(ctx context.Context, mcs mcsstandin.Options) error {
+	return w.install(ctx, &mcs)
+}
+
+func (w *World) install(ctx context.Context, mcs *mcsstandin.Options) error {
 	if err := rookstandin.InstallKinds(w.Plane.Config); err != nil {
 		return err
 	}
-	mcs.Config = w.Plane.Config
-	var err error
-	if w.MCS, err = mcsstandin.Start(ctx, mcs); err != nil {
+	if mcs != nil {
+		options := *mcs
+		options.Config = w.Plane.Config
+		var err error
+		if w.MCS, err = mcsstandin.Start(ctx, options); err != nil {
+			return err
+		}
+	}
+	return w.ApplyManifests(ctx)
+}
+
+// ApplyManifests applies the shipped manifests with the settings of the world. Running replicas keep their flags.
+func (w *World) ApplyManifests(ctx context.Context) error {
+	manifest, err := w.Settings.Manifest()
+	if err != nil {
 		return err
 	}
-	if err := w.Plane.Apply(ctx, manifests.Install); err != nil {
+	if err := w.Plane.Apply(ctx, manifest); err != nil {
 		return err
 	}
 	// API servers before 1.36 do not have the kind.
@@ -78,9 +116,14 @@ func (w *World) Install(ctx context.Context, mcs mcsstandin.Options) error {
 	return nil
 }
 
-// AddReplica starts a replica and adds it to the Service. The replica uses the simulated DNS of the clusterset.
+// AddReplica starts a replica with the settings of the world, and adds it to the Service. The replica uses the
+// simulated DNS of the clusterset, if there is one.
 func (w *World) AddReplica(ctx context.Context, name string, args ...string) error {
-	replica, err := w.Plane.StartReplica(ctx, name, append([]string{"--dns-server=" + w.MCS.DNSAddr()}, args...)...)
+	flags := w.Settings.Flags()
+	if w.MCS != nil {
+		flags = append(flags, "--dns-server="+w.MCS.DNSAddr())
+	}
+	replica, err := w.Plane.StartReplica(ctx, name, append(flags, args...)...)
 	if err != nil {
 		return err
 	}

@@ -61,6 +61,8 @@ func writeManifests(ctx context.Context) error {
 		write("manifests/install.yaml", header+" Install cert-manager first.\n"+install),
 		write("manifests/keep-addresses.yaml", header+"\n"+policy),
 		write("manifests/keep-addresses/policy.yaml", header+"\n"+policy),
+		writeComponent(ctx, helm, "load-balancer", "loadBalancer.cidrs"),
+		writeComponent(ctx, helm, "fallback", "fallback.cidrs"),
 	)
 }
 

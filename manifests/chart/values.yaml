@@ -57,6 +57,33 @@ topologySpreadConstraints:
         app.kubernetes.io/name: rook-clusterset
     matchLabelKeys: [pod-template-hash]
 
+# Global IPs from LoadBalancer Services, without Submariner. This can expose Ceph, so a namespace must enable it too, with the annotation
+# rook-clusterset.io/cidr. It needs Kubernetes 1.31 or later.
+loadBalancer:
+  # Ranges inside which a namespace may have its range, for example [10.200.0.0/16]. Without a range, the provider is off.
+  cidrs: []
+  # routed: rook-clusterset writes the status of the Services, and you route the range from the peer to any nodes.
+  # delegated: the load balancer of the cluster serves the addresses.
+  mode: routed
+  # Only for delegated. Sets the annotations for one load balancer: metallb, cilium, calico, kube-vip, gke-internal or azure-internal.
+  # The README says which of them were tested.
+  preset: ""
+  # Only for delegated. The loadBalancerClass of the Services. Without it, the default load balancer of the cluster serves them.
+  class: ""
+  # Only for delegated. Annotations of each Service, which override those of the preset. {ip} in a value becomes the address. If no value
+  # contains {ip}, spec.loadBalancerIP requests the address.
+  annotations: {}
+  # Cluster, or Local for delegated. With Local, daemons see the addresses of clients, and each Service has a node port for health checks.
+  externalTrafficPolicy: Cluster
+  # The pod networks, if spec.podCIDRs of the nodes does not have them. Ranges must not overlap them, and source ranges must include them.
+  podCIDRs: []
+
+# With Submariner: if Globalnet no longer serves the address of a daemon, rook-clusterset serves it inside this cluster. It needs
+# Kubernetes 1.31 or later.
+fallback:
+  # The range of global IPs of this cluster, for example [242.0.0.0/16]. Without a range, there are no fallback Services.
+  cidrs: []
+
 # Flags of `rook-clusterset manager` without the leading dashes, for example {hold: 25s, global-cidr: [242.0.0.0/16]}.
 flags: {}
 # Environment variables of the manager, for example [{name: HTTPS_PROXY, value: "http://proxy.example:3128"}].

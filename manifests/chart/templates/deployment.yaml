@@ -1,5 +1,6 @@
 {{- if .Values.enabled }}
 {{- include "rook-clusterset.validate" . }}
+{{- include "rook-clusterset.validate-load-balancer" . }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -83,6 +84,9 @@ spec:
             {{- end }}
             {{- if .Values.webhookClientCA }}
             - --webhook-client-ca=/var/run/rook-clusterset/webhook-client-ca/ca.crt
+            {{- end }}
+            {{- range include "rook-clusterset.load-balancer-flags" . | fromYamlArray }}
+            - {{ quote . }}
             {{- end }}
             {{- range $flag, $value := .Values.flags }}
             - --{{ $flag }}={{ kindIs "slice" $value | ternary (join "," $value) (toJson $value | trimAll "\"") }}

@@ -94,6 +94,9 @@ spec:
   matchConditions:
     - name: service-account
       expression: request.userInfo.username == 'system:serviceaccount:{{ .Release.Namespace }}:rook-clusterset'
+    # The policy rook-clusterset-load-balancers restricts these.
+    - name: not-a-load-balancer
+      expression: "!request.?name.orValue('').startsWith('rook-clusterset-')"
   variables:
     # MDS daemons and mgrs need a label of their own.
     - name: enabled
@@ -303,8 +306,10 @@ spec:
       message: rook-clusterset may only create events in enabled namespaces. Label the namespace rook-clusterset.io/enabled=true
     - expression: >-
         [object, oldObject].all(e, e == null || e.reportingController == 'rook-clusterset' &&
-          e.regarding.kind in ['CephCluster', 'ServiceExport'] && !has(e.metadata.finalizers) && !has(e.metadata.ownerReferences))
-      message: rook-clusterset may only write its own events, about a CephCluster or a ServiceExport
+          (e.regarding.kind in ['CephCluster', 'ServiceExport'] ||
+          e.regarding.kind == 'Service' && e.regarding.name.startsWith('rook-clusterset-')) &&
+          !has(e.metadata.finalizers) && !has(e.metadata.ownerReferences))
+      message: rook-clusterset may only write its own events, about a CephCluster, a ServiceExport or one of its LoadBalancer Services
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -105,6 +105,24 @@ rules:
   - apiGroups: [events.k8s.io]
     resources: [events]
     verbs: [create, patch]
+  {{- if .Values.loadBalancer.cidrs }}
+  # The range of a namespace must not contain a node or its pods.
+  - apiGroups: [""]
+    resources: [nodes]
+    verbs: [list]
+  {{- if eq .Values.loadBalancer.mode "routed" }}
+  # kube-proxy serves the address in the status of a routed Service. policy-load-balancers.yaml restricts this write.
+  - apiGroups: [""]
+    resources: [services/status]
+    verbs: [patch]
+  {{- end }}
+  {{- end }}
+  {{- if .Values.fallback.cidrs }}
+  # kube-proxy serves the address in the status of a fallback Service. policy-load-balancers.yaml restricts this write.
+  - apiGroups: [""]
+    resources: [services/status]
+    verbs: [patch]
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -1,0 +1,167 @@
+// Package install returns the shipped objects with the provider loadbalancer or fallback Services enabled. It needs no
+// Helm: it builds the shipped kustomize components. The tests of the chart compare the result with Helm's.
+package install
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+
+	"sigs.k8s.io/kustomize/api/krusty"
+	"sigs.k8s.io/kustomize/api/resmap"
+	"sigs.k8s.io/kustomize/kyaml/filesys"
+	"sigs.k8s.io/kustomize/kyaml/yaml"
+
+	"github.com/rook-clusterset/rook-clusterset/manifests"
+)
+
+// Settings are values of the chart, and have their names in JSON. The zero value is the default installation.
+type Settings struct {
+	LoadBalancer LoadBalancer `json:"loadBalancer,omitzero"`
+	Fallback     Fallback     `json:"fallback,omitzero"`
+}
+
+// LoadBalancer configures the provider loadbalancer. Without CIDRs, the provider is off.
+type LoadBalancer struct {
+	CIDRs []string `json:"cidrs,omitempty"`
+	// Mode is "delegated", or empty for the routed mode.
+	Mode string `json:"mode,omitempty"`
+	// Class, Annotations and ExternalTrafficPolicy ("Local" or empty) are only for the delegated mode.
+	Class                 string            `json:"class,omitempty"`
+	Annotations           map[string]string `json:"annotations,omitempty"`
+	ExternalTrafficPolicy string            `json:"externalTrafficPolicy,omitempty"`
+	PodCIDRs              []string          `json:"podCIDRs,omitempty"`
+}
+
+// Fallback configures fallback Services. Without CIDRs, there are none.
+type Fallback struct {
+	CIDRs []string `json:"cidrs,omitempty"`
+}
+
+// Flags returns the flags that the manager has in the Deployment of Manifest.
+func (s Settings) Flags() []string {
+	var flags []string
+	add := func(name, value string) {
+		if value != "" {
+			flags = append(flags, "--"+name+"="+value)
+		}
+	}
+	balancer := s.LoadBalancer
+	add("load-balancer-cidr", strings.Join(balancer.CIDRs, ","))
+	add("load-balancer-mode", balancer.Mode)
+	add("load-balancer-class", balancer.Class)
+	for _, key := range slices.Sorted(maps.Keys(balancer.Annotations)) {
+		add("load-balancer-annotation", key+"="+balancer.Annotations[key])
+	}
+	add("load-balancer-traffic-policy", balancer.ExternalTrafficPolicy)
+	add("pod-cidr", strings.Join(balancer.PodCIDRs, ","))
+	add("fallback-cidr", strings.Join(s.Fallback.CIDRs, ","))
+	return flags
+}
+
+// Manifest returns the objects of install.yaml with the settings, as a YAML stream. The manager gets the flags of
+// Flags, and then args.
+func (s Settings) Manifest(args ...string) ([]byte, error) {
+	args = append(s.Flags(), args...)
+	if len(args) == 0 {
+		return manifests.Install, nil
+	}
+	var components []string
+	var generators []fields
+	for _, component := range []struct {
+		name  string
+		cidrs []string
+	}{{"load-balancer", s.LoadBalancer.CIDRs}, {"fallback", s.Fallback.CIDRs}} {
+		if len(component.cidrs) > 0 {
+			components = append(components, component.name)
+			generators = append(generators, fields{
+				"name":     "rook-clusterset-" + component.name,
+				"literals": []string{"cidrs=" + strings.Join(component.cidrs, ",")},
+			})
+		}
+	}
+	setArgs := fields{
+		"op": "replace", "path": "/spec/template/spec/containers/0/args", "value": append([]string{"manager"}, args...),
+	}
+	objects, err := build(fields{
+		"resources": []string{"install.yaml"}, "components": components, "configMapGenerator": generators,
+		"patches": []fields{{"target": fields{"kind": "Deployment"}, "patch": toJSON([]fields{setArgs})}},
+	})
+	if err != nil {
+		return nil, err
+	}
+	if s.LoadBalancer.Mode == "delegated" {
+		if err := s.LoadBalancer.delegate(objects); err != nil {
+			return nil, fmt.Errorf("set the delegated mode: %w", err)
+		}
+	}
+	return objects.AsYaml()
+}
+
+type fields = map[string]any
+
+func build(kustomization fields) (resmap.ResMap, error) {
+	files := filesys.MakeFsInMemory()
+	for name, content := range map[string][]byte{
+		"/kustomization.yaml":               []byte(toJSON(kustomization)),
+		"/install.yaml":                     manifests.Install,
+		"/load-balancer/kustomization.yaml": manifests.LoadBalancer,
+		"/fallback/kustomization.yaml":      manifests.Fallback,
+	} {
+		if err := files.WriteFile(name, content); err != nil {
+			return nil, fmt.Errorf("write %s in memory: %w", name, err)
+		}
+	}
+	building.Lock()
+	defer building.Unlock()
+	objects, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(files, "/")
+	if err != nil {
+		return nil, fmt.Errorf("build the kustomize components: %w", err)
+	}
+	return objects, nil
+}
+
+// building serializes builds, because kustomize keeps its schema in global variables.
+var building sync.Mutex
+
+// delegate changes the objects of the routed mode. The components do not have the delegated mode.
+func (b LoadBalancer) delegate(objects resmap.ResMap) error {
+	annotations := map[string]string{}
+	maps.Copy(annotations, b.Annotations)
+	variables := map[string]string{
+		"configuredClass":         toJSON(b.Class),
+		"configuredTrafficPolicy": toJSON(cmp.Or(b.ExternalTrafficPolicy, "Cluster")),
+		"configuredAnnotations":   "dyn(" + toJSON(annotations) + ")",
+	}
+	for _, object := range objects.Resources() {
+		switch object.GetKind() + "/" + object.GetName() {
+		case "ValidatingAdmissionPolicy/rook-clusterset-load-balancers":
+			for name, expression := range variables {
+				if err := object.PipeE(yaml.Lookup("spec", "variables", "[name="+name+"]"),
+					yaml.SetField("expression", yaml.NewStringRNode(expression))); err != nil {
+					return err
+				}
+			}
+		case "ClusterRole/rook-clusterset":
+			// The first rule for the status is that of the routed mode. A second one is for fallback Services.
+			rules := object.Field("rules").Value.YNode()
+			first := slices.IndexFunc(rules.Content, func(rule *yaml.Node) bool {
+				return strings.Contains(yaml.NewRNode(rule).MustString(), "services/status")
+			})
+			rules.Content = slices.Delete(rules.Content, first, first+1)
+		}
+	}
+	return nil
+}
+
+func toJSON(value any) string {
+	text, err := json.Marshal(value)
+	if err != nil {
+		panic(err)
+	}
+	return string(text)
+}

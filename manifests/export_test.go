@@ -1,0 +1,8 @@
+package manifests
+
+// The tests of package manifests_test use these. They import e2e/install, which imports this package.
+var (
+	WithPolicies = withPolicies
+	Decoded      = decoded
+	Event        = event
+)

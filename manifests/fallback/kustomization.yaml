@@ -1,0 +1,50 @@
+# Generated from manifests/chart by `go generate`. Do not edit.
+# Component for an overlay of the base, since Kubernetes 1.31. The overlay names the ranges once, separated by commas:
+#
+#   configMapGenerator:
+#     - {name: rook-clusterset-fallback, literals: [cidrs=192.0.2.0/24]}
+apiVersion: kustomize.config.k8s.io/v1alpha1
+kind: Component
+patches:
+  # Only kustomize reads the ConfigMap, so it is not installed.
+  - target: {kind: ConfigMap, name: rook-clusterset-fallback}
+    patch: |
+      - op: add
+        path: /metadata/annotations/config.kubernetes.io~1local-config
+        value: "true"
+  - target: {kind: ClusterRole, name: rook-clusterset}
+    patch: |
+      - op: add
+        path: /rules/-
+        value:
+          apiGroups:
+          - ""
+          resources:
+          - services/status
+          verbs:
+          - patch
+  - target: {kind: Deployment, name: rook-clusterset}
+    patch: |
+      - op: test
+        path: /spec/template/spec/containers/0/name
+        value: manager
+      - op: add
+        path: /spec/template/spec/containers/0/args/-
+        value: --fallback-cidr=RANGES
+  - target: {kind: ValidatingAdmissionPolicy, name: rook-clusterset-load-balancers}
+    patch: |
+      - op: test
+        path: /spec/variables/21/name
+        value: inFallbackRanges
+      - op: replace
+        path: /spec/variables/21/expression
+        value: '''RANGES''.split('','').exists(r, cidr(r).containsIP(variables.address))'
+replacements:
+  - source: {kind: ConfigMap, name: rook-clusterset-fallback, fieldPath: data.cidrs}
+    targets:
+      - select: {kind: Deployment, name: rook-clusterset}
+        fieldPaths: ["spec.template.spec.containers.0.args.[=--fallback-cidr=RANGES]"]
+        options: {delimiter: "=", index: 1}
+      - select: {kind: ValidatingAdmissionPolicy, name: rook-clusterset-load-balancers}
+        fieldPaths: ["spec.variables.21.expression"]
+        options: {delimiter: "'", index: 1}
