@@ -63,6 +63,15 @@ func TestInstallation(t *testing.T) {
 		u.runPages("recovery")
 		u.runPages("escape")
 	})
+	u.step("kustomize sets the ranges", func(t *testing.T) {
+		if strings.Contains(u.run("kubectl version"), "Version: v1.30.") {
+			t.Log("ranges need Kubernetes and kubectl 1.31")
+			return
+		}
+		u.runPages("ranges")
+		require.Equal(t, []string{"manager", "--load-balancer-cidr=10.200.0.0/16", "--fallback-cidr=242.0.0.0/16"},
+			u.manager().Spec.Template.Spec.Containers[0].Args)
+	})
 	u.step("kubectl removes everything but the exports", func(t *testing.T) {
 		u.runPages("install")
 		u.waitForGlobalIPs(3)
