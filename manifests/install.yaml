@@ -1685,7 +1685,7 @@ spec:
           k == 'internalTrafficPolicy' && variables.spec[k] == 'Cluster' ||
           k == 'publishNotReadyAddresses' && variables.daemonType == 'osd')
       message: rook-clusterset may not set externalIPs, another loadBalancerIP than the address, or other fields that a daemon does not need
-    # A load balancer gives a Service without a request any address, also one of another family.
+    # kube-proxy does not serve an address of another family.
     - expression: >-
         variables.keepsSpec || variables.spec.ipFamilies == [variables.address.contains(':') ? 'IPv6' : 'IPv4']
       message: the Service of a daemon must have the IP family of its address

@@ -46,6 +46,16 @@ func TestOverlays(t *testing.T) {
 			"kind: ServiceMonitor\n", "kind: PrometheusRule\n", "name: rook-clusterset-dashboard\n",
 			"name: rook-clusterset-prometheus\n",
 		}},
+		"load-balancer and fallback": {
+			`components: [MANIFESTS/keep-addresses, MANIFESTS/fallback, MANIFESTS/load-balancer]
+configMapGenerator:
+  - {name: rook-clusterset-load-balancer, literals: ["cidrs=10.200.0.0/16,fd00:200::/48"]}
+  - {name: rook-clusterset-fallback, literals: [cidrs=242.0.0.0/16]}`,
+			[]string{
+				"- --load-balancer-cidr=10.200.0.0/16,fd00:200::/48\n", "'10.200.0.0/16,fd00:200::/48'",
+				"- --fallback-cidr=242.0.0.0/16\n", "'242.0.0.0/16'",
+			},
+		},
 		"another image": {
 			"images: [{name: ghcr.io/rook-clusterset/rook-clusterset, newName: registry.example/copy}]",
 			[]string{"image: registry.example/copy:"},
@@ -65,4 +75,11 @@ func TestOverlays(t *testing.T) {
 func TestOverlayWithAnotherNamespaceFails(t *testing.T) {
 	_, err := kustomize(t, "namespace: storage")
 	require.ErrorContains(t, err, "remove-namespace-from-the-kustomization-or-use-the-helm-chart")
+}
+
+func TestComponentWithoutRangesFails(t *testing.T) {
+	for _, component := range []string{"load-balancer", "fallback"} {
+		_, err := kustomize(t, "components: [MANIFESTS/"+component+"]")
+		require.ErrorContains(t, err, "rook-clusterset-"+component)
+	}
 }

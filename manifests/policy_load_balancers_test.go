@@ -14,6 +14,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
+	"k8s.io/client-go/discovery"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
@@ -219,8 +220,8 @@ func createNamespaces(t *testing.T, admin client.Client) {
 		}},
 		{Name: "pooled", Labels: enabled, Annotations: map[string]string{
 			cidrKey: "10.200.1.0/24",
-			v1alpha1.ServiceAnnotationsAnnotation: `{"example.com/json": "{\"inner\": \"a\"}", "example.com/pool": "ceph",
-				"` + requestKey + `": "10.200.1.33"}`,
+			v1alpha1.ServiceAnnotationsAnnotation: `{"example.com/json": "{\"inner\": \"a\"}",
+				"example.com/pool": "ceph", "` + requestKey + `": "10.200.1.33"}`,
 		}},
 	} {
 		require.NoError(t, client.IgnoreAlreadyExists(admin.Create(t.Context(), &corev1.Namespace{ObjectMeta: meta})))
@@ -246,11 +247,24 @@ func enforce(t *testing.T, manager, admin client.Client, settings install.Settin
 		Message:    "after version " + policy.ResourceVersion + ".",
 	}
 	policy.Spec.Validations = slices.Insert(policy.Spec.Validations, 0, marker)
-	require.NoError(t, admin.Update(ctx, policy))
+	err = admin.Update(ctx, policy)
+	if hasRanges := len(settings.Flags()) > 0; hasRanges && predatesCIDRFunctions(t) {
+		require.ErrorContains(t, err, "undeclared reference to 'cidr'")
+		t.Skip("ranges need Kubernetes 1.31")
+	}
+	require.NoError(t, err)
 	require.Eventually(t, func() bool {
 		err := manager.Create(ctx, daemonService("mon-marker", nil), client.DryRunAll)
 		return err != nil && strings.Contains(err.Error(), marker.Message)
 	}, process.HangTimeout, 50*time.Millisecond, "the policy is enforced")
+}
+
+func predatesCIDRFunctions(t *testing.T) bool {
+	t.Helper()
+	config, _ := manifests.APIServer(t)
+	server, err := discovery.NewDiscoveryClientForConfigOrDie(config).ServerVersion()
+	require.NoError(t, err)
+	return server.Minor == "30"
 }
 
 func runWrites(t *testing.T, settings install.Settings, cases map[string]writeCase) {

@@ -1,5 +1,5 @@
 // Package install returns the shipped objects with the provider loadbalancer or fallback Services enabled. It needs no
-// Helm: it builds the shipped kustomize components. The tests of the chart compare the result with Helm's.
+// Helm: it builds the shipped kustomize components. Its test compares the result with Helm's.
 package install
 
 import (

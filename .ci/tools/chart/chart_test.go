@@ -69,15 +69,21 @@ func (o objects) manager(t *testing.T, field string) any {
 	return containers[0].(map[string]any)[field]
 }
 
-// install renders the chart like `helm template`.
+// install renders the chart like `helm template`, for the oldest supported Kubernetes.
 func install(t *testing.T, chart, namespace, values string, kinds ...string) (objects, error) {
+	t.Helper()
+	return installOn(t, "30", chart, namespace, values, kinds...)
+}
+
+// installOn renders the chart for a minor version of Kubernetes.
+func installOn(t *testing.T, minor, chart, namespace, values string, kinds ...string) (objects, error) {
 	t.Helper()
 	loaded, err := loader.Load(chart)
 	require.NoError(t, err)
 	given := map[string]any{}
 	require.NoError(t, yaml.Unmarshal([]byte(values), &given))
 	client := action.NewInstall(&action.Configuration{})
-	client.KubeVersion = &common.KubeVersion{Version: "v1.30.0", Major: "1", Minor: "30"}
+	client.KubeVersion = &common.KubeVersion{Version: "v1." + minor + ".0", Major: "1", Minor: minor}
 	client.APIVersions = kinds
 	client.DryRunStrategy, client.ReleaseName, client.Namespace = action.DryRunClient, "rook-clusterset", namespace
 	rendered, err := client.RunWithContext(t.Context(), loaded, given)

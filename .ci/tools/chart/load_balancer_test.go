@@ -1,0 +1,173 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// Entries of the value loadBalancer.
+const (
+	ranges    = "cidrs: [10.200.0.0/16]"
+	delegated = ranges + ", mode: delegated"
+)
+
+func balancer(entries ...string) string { return "loadBalancer: {" + strings.Join(entries, ", ") + "}" }
+
+// withRanges renders the chart for the oldest Kubernetes that supports ranges.
+func withRanges(t *testing.T, values string) objects {
+	t.Helper()
+	found, err := installOn(t, "31", chartDir, namespace, values)
+	require.NoError(t, err)
+	return found
+}
+
+// policyVariable returns the expression of a variable in the policy for LoadBalancer Services.
+func (o objects) policyVariable(t *testing.T, name string) string {
+	t.Helper()
+	for _, v := range o.at(t, "ValidatingAdmissionPolicy/rook-clusterset-load-balancers", "spec", "variables").([]any) {
+		if variable := v.(map[string]any); variable["name"] == name {
+			return variable["expression"].(string)
+		}
+	}
+	require.Fail(t, "the policy has no variable "+name)
+	return ""
+}
+
+func TestPresetsGiveTheSameAnnotationsToTheManagerAndThePolicy(t *testing.T) {
+	readme, err := os.ReadFile(filepath.Join(chartDir, "README.md"))
+	require.NoError(t, err)
+	for preset, want := range map[string]map[string]string{
+		"metallb": {"metallb.io/loadBalancerIPs": "{ip}"},
+		"cilium":  {"lbipam.cilium.io/ips": "{ip}"},
+		"calico":  {"projectcalico.org/loadBalancerIPs": `["{ip}"]`},
+		"kube-vip": {
+			"kube-vip.io/loadbalancerIPs": "{ip}", "kube-vip.io/allow-reconcile-without-endpoints": "true",
+		},
+		"gke-internal": {"networking.gke.io/load-balancer-type": "Internal"},
+		"azure-internal": {
+			"service.beta.kubernetes.io/azure-load-balancer-internal": "true",
+			"service.beta.kubernetes.io/azure-load-balancer-ipv4":     "{ip}",
+		},
+	} {
+		t.Run(preset, func(t *testing.T) {
+			found := withRanges(t, balancer(delegated, "preset: "+preset))
+			args := []any{"manager", "--load-balancer-cidr=10.200.0.0/16", "--load-balancer-mode=delegated"}
+			for key, value := range want {
+				args = append(args, "--load-balancer-annotation="+key+"="+value)
+				require.Regexp(t, "(?m)^. `"+preset+"` .*`"+key+"`.*(Tested|only read)", string(readme))
+			}
+			require.ElementsMatch(t, args, found.manager(t, "args"))
+			encoded, err := json.Marshal(want)
+			require.NoError(t, err)
+			require.Equal(t, "dyn("+string(encoded)+")", found.policyVariable(t, "configuredAnnotations"))
+		})
+	}
+}
+
+func TestLoadBalancerValuesBecomeFlags(t *testing.T) {
+	found := withRanges(t, `
+loadBalancer:
+  cidrs: [10.200.0.0/16, "fd00:200::/48"]
+  mode: delegated
+  preset: kube-vip
+  class: example.com/balancer
+  annotations: {kube-vip.io/loadbalancerIPs: "{ip}/32", example.com/note: "a, b: 'c' # d"}
+  podCIDRs: [10.244.0.0/16, 10.245.0.0/16]
+fallback: {cidrs: [242.0.0.0/16]}
+flags: {hold: 25s}`)
+	require.Equal(t, []any{
+		"manager",
+		"--load-balancer-cidr=10.200.0.0/16,fd00:200::/48",
+		"--load-balancer-mode=delegated",
+		"--load-balancer-class=example.com/balancer",
+		"--load-balancer-annotation=example.com/note=a, b: 'c' # d",
+		"--load-balancer-annotation=kube-vip.io/allow-reconcile-without-endpoints=true",
+		"--load-balancer-annotation=kube-vip.io/loadbalancerIPs={ip}/32",
+		"--pod-cidr=10.244.0.0/16,10.245.0.0/16",
+		"--fallback-cidr=242.0.0.0/16",
+		"--hold=25s",
+	}, found.manager(t, "args"))
+	require.Contains(t, withRanges(t, balancer(delegated, "externalTrafficPolicy: Local")).manager(t, "args"),
+		"--load-balancer-traffic-policy=Local")
+}
+
+func TestOnlyAnEnabledFeatureAddsRights(t *testing.T) {
+	const nodes, status = "[list] [nodes]", "[patch] [services/status]"
+	const fallback = "fallback: {cidrs: [242.0.0.0/16]}"
+	rules := func(found objects) []any { return found.at(t, "ClusterRole/rook-clusterset", "rules").([]any) }
+	byDefault := rules(rendered(t, ""))
+	for name, c := range map[string]struct {
+		values string
+		want   []string
+	}{
+		"no ranges":              {"{loadBalancer: {cidrs: []}, fallback: {cidrs: []}}", nil},
+		"routed":                 {balancer(ranges), []string{nodes, status}},
+		"delegated":              {balancer(delegated), []string{nodes}},
+		"fallback":               {fallback, []string{status}},
+		"delegated and fallback": {balancer(delegated) + "\n" + fallback, []string{nodes, status}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			found := rules(withRanges(t, c.values))
+			require.Equal(t, byDefault, found[:len(byDefault)])
+			var added []string
+			for _, r := range found[len(byDefault):] {
+				rule := r.(map[string]any)
+				added = append(added, fmt.Sprint(rule["verbs"], rule["resources"]))
+			}
+			require.Equal(t, c.want, added)
+		})
+	}
+}
+
+// Kubernetes 1.30 rejects a policy that uses the functions.
+func TestOnlyRangesNeedTheFunctionsForAddresses(t *testing.T) {
+	const functions = `\b(cidr|isCIDR|ip|isIP)\(`
+	require.NotRegexp(t, functions, fmt.Sprint(rendered(t, "")))
+	for _, feature := range []string{"loadBalancer", "fallback"} {
+		values := feature + ": {" + ranges + "}"
+		require.Regexp(t, functions, fmt.Sprint(withRanges(t, values)))
+		_, err := install(t, chartDir, namespace, values)
+		require.ErrorContains(t, err, "need Kubernetes 1.31 or later")
+	}
+}
+
+func TestWrongLoadBalancerValuesAreRejected(t *testing.T) {
+	const onlyDelegated = "set loadBalancer.mode=delegated"
+	for name, c := range map[string]struct{ values, says string }{
+		"an address as the range":      {balancer("cidrs: [10.200.0.1]"), "at '/loadBalancer/cidrs/0'"},
+		"a name as the fallback range": {"fallback: {cidrs: [global]}", "at '/fallback/cidrs/0'"},
+		"an unknown mode":              {balancer(ranges, "mode: bgp"), "at '/loadBalancer/mode'"},
+		"an unknown preset":            {balancer(delegated, "preset: aws"), "at '/loadBalancer/preset'"},
+		"a class with a space":         {balancer(delegated, "class: a b"), "at '/loadBalancer/class'"},
+		"the routed class":             {balancer(delegated, "class: rook-clusterset.io/routed"), "the routed mode"},
+		"a key with a space": {
+			balancer(delegated, "annotations: {a b: c}"), "at '/loadBalancer/annotations'",
+		},
+		"an annotation of the manager": {
+			balancer(delegated, "annotations: {rook-clusterset.io/address: a}"), "at '/loadBalancer/annotations'",
+		},
+		"delegated without ranges":    {balancer("mode: delegated"), "loadBalancer.cidrs is empty"},
+		"pod networks without ranges": {balancer("podCIDRs: [10.244.0.0/16]"), "loadBalancer.cidrs is empty"},
+		"routed with a preset":        {balancer(ranges, "preset: metallb"), onlyDelegated},
+		"routed with a class":         {balancer(ranges, "class: a"), onlyDelegated},
+		"routed with annotations":     {balancer(ranges, "annotations: {a: b}"), onlyDelegated},
+		"routed with Local":           {balancer(ranges, "externalTrafficPolicy: Local"), onlyDelegated},
+		"kube-vip with Local": {
+			balancer(delegated, "preset: kube-vip", "externalTrafficPolicy: Local"), "no daemon could start",
+		},
+		"a range as a flag, without its policy": {
+			"flags: {load-balancer-cidr: [10.200.0.0/16]}", "'load-balancer-cidr' not allowed",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			_, err := installOn(t, "31", chartDir, namespace, c.values)
+			require.ErrorContains(t, err, c.says)
+		})
+	}
+}
