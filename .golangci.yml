@@ -63,6 +63,7 @@ linters:
           list-mode: lax
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset/resolver/mcs, desc: use resolver.Provider}
+            - {pkg: github.com/rook-clusterset/rook-clusterset/resolver/loadbalancer, desc: use resolver.Allocator}
             - {pkg: sigs.k8s.io/mcs-api, desc: only resolver/mcs knows the Multi-Cluster Services API}
             - {pkg: golang.org/x/net/dns, desc: only resolver/mcs asks DNS for an address}
             - {pkg: github.com/rook-clusterset/rook-clusterset/internal/fixture, desc: fixture is for tests}
@@ -118,6 +119,19 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/internal/rook$
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "a provider neither stores nor admits"}
+        loadbalancer:
+          files: ["**/resolver/loadbalancer/*.go", "**/internal/services/*.go", "!$test"]
+          list-mode: lax
+          allow:
+            - github.com/rook-clusterset/rook-clusterset/api/
+            - github.com/rook-clusterset/rook-clusterset/resolver$
+            - github.com/rook-clusterset/rook-clusterset/internal/inventory$
+            - github.com/rook-clusterset/rook-clusterset/internal/kube$
+            - github.com/rook-clusterset/rook-clusterset/internal/monlist$
+            - github.com/rook-clusterset/rook-clusterset/internal/rook$
+            - github.com/rook-clusterset/rook-clusterset/internal/services$
+          deny:
+            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "a provider neither stores nor admits"}
         store:
           files: ["**/internal/store/*.go", "!$test"]
           list-mode: lax
@@ -143,7 +157,7 @@ linters:
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "view reads objects, and other packages decide"}
         controllers:
-          files: ["**/exporter/*.go", "**/exporter/status/*.go", "**/internal/migration/*.go", "**/internal/monlist/keeper/*.go", "**/internal/report/*.go", "!$test"]
+          files: ["**/exporter/*.go", "**/exporter/status/*.go", "**/exporter/fallback/*.go", "**/internal/migration/*.go", "**/internal/monlist/keeper/*.go", "**/internal/report/*.go", "!$test"]
           list-mode: lax
           allow:
             - github.com/rook-clusterset/rook-clusterset/api/
@@ -153,6 +167,7 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/internal/monlist$
             - github.com/rook-clusterset/rook-clusterset/internal/monlist/keeper$
             - github.com/rook-clusterset/rook-clusterset/internal/report$
+            - github.com/rook-clusterset/rook-clusterset/internal/services$
             - github.com/rook-clusterset/rook-clusterset/internal/rook$
             - github.com/rook-clusterset/rook-clusterset/internal/store$
             - github.com/rook-clusterset/rook-clusterset/internal/view$

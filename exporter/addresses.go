@@ -36,6 +36,7 @@ func (p *planner) planAddress(wanted *inventory.Export) {
 	case !p.export.Exists:
 		// Its new export gets an address of its own.
 		wanted.ForgetAddress()
+		wanted.SetRefusal(p.noAllocation)
 	case wanted.Valid != metav1.ConditionTrue:
 		wanted.SetRefusal(nil)
 		p.planStuck(wanted)
@@ -47,6 +48,19 @@ func (p *planner) planAddress(wanted *inventory.Export) {
 		}
 		p.refuse(wanted, p.resolution.refusal)
 	}
+}
+
+// formerIP returns the address that the daemon advertises, if the sources have confirmed it before and do not now. A
+// fallback Service may only serve such an address.
+func (p *planner) formerIP(wanted inventory.Export) netip.Addr {
+	at := wanted.Advertised
+	if p.daemon.Type != rook.Mon && p.deployment != nil {
+		at, _ = rook.Address(p.deployment)
+	}
+	if at == wanted.GlobalIP || !p.export.HasConfirmed(at) {
+		return netip.Addr{}
+	}
+	return at
 }
 
 // stuckAfter is the age after which an export should be Valid. A healthy one is within seconds.

@@ -1,6 +1,7 @@
 package exporter
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -49,8 +50,8 @@ func (t clusterReconciler) runDisabled(ctx context.Context, to target) (time.Dur
 	t.recordNews(ctx, remaining[0], []note{{
 		code: reason.NamespaceDisabled, subject: "Namespace " + to.Namespace,
 		detail: "label it " + v1alpha1.EnabledLabel +
-			"=true again, which migrates daemons that lost their global IPs, or delete its ServiceExports once no " +
-			"daemon advertises a global IP",
+			"=true again, which migrates daemons that lost their global IPs, or delete its exports " +
+			"once no daemon advertises a global IP",
 	}})
 	if !cleanup {
 		return t.disabledPause(), nil
@@ -67,7 +68,8 @@ func (t clusterReconciler) runDisabled(ctx context.Context, to target) (time.Dur
 			logf.FromContext(ctx).Error(err, "Failed to clean up an export", "daemon", name)
 		}
 	}
-	return t.disabledPause(), denied
+	leftovers, err := t.removeLeftovers(ctx)
+	return sooner(t.disabledPause(), leftovers), cmp.Or(denied, err)
 }
 
 func (t clusterReconciler) disabledPause() time.Duration {

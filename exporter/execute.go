@@ -39,7 +39,12 @@ func (t clusterReconciler) execute(ctx context.Context, f input, s step) error {
 // record.
 func (t clusterReconciler) update(ctx context.Context, f input, s step) error {
 	if s.apply != nil && !s.appliesFirst(f) {
-		if err := t.ensurer.applyService(ctx, s.apply); err != nil {
+		if err := t.ensurer.services.Apply(ctx, s.apply); err != nil {
+			return err
+		}
+	}
+	if s.maintain {
+		if err := t.provider.Allocator.Allocate(ctx, f.daemon, t.cluster); err != nil {
 			return err
 		}
 	}
@@ -64,12 +69,12 @@ func (t clusterReconciler) write(ctx context.Context, f input, s step) error {
 		}
 	}
 	if s.appliesFirst(f) {
-		if err := t.ensurer.applyService(ctx, s.apply); err != nil {
+		if err := t.ensurer.services.Apply(ctx, s.apply); err != nil {
 			return err
 		}
 	}
 	if s.create {
-		if err := t.ensurer.provider.Ensure(ctx, f.daemon.Key()); err != nil {
+		if err := t.create(ctx, f.daemon); err != nil {
 			return err
 		}
 	}
@@ -84,13 +89,20 @@ func (t clusterReconciler) write(ctx context.Context, f input, s step) error {
 	return t.remove(ctx, f, s)
 }
 
+func (t clusterReconciler) create(ctx context.Context, daemon rook.Daemon) error {
+	if t.provider.Allocator != nil {
+		return t.provider.Allocator.Allocate(ctx, daemon, t.cluster)
+	}
+	return t.provider.Ensure(ctx, daemon.Key())
+}
+
 func (t clusterReconciler) adopt(ctx context.Context, f input, ofRook objects) error {
 	if ofRook.service {
 		if err := t.ensurer.adoptService(ctx, f.service); err != nil {
 			return err
 		}
 	}
-	if adopter, adopts := t.ensurer.provider.(resolver.Adopter); adopts && ofRook.export {
+	if adopter, adopts := t.provider.Provider.(resolver.Adopter); adopts && ofRook.export {
 		return adopter.Adopt(ctx, f.daemon.Key(), f.export)
 	}
 	return nil
@@ -125,11 +137,11 @@ func (t clusterReconciler) remove(ctx context.Context, f input, s step) error {
 	}
 	// The export comes last, so that a failed removal is repeated.
 	if s.remove.service {
-		if err := t.ensurer.removeService(ctx, f.service); err != nil {
+		if err := t.ensurer.services.Remove(ctx, f.service); err != nil {
 			return err
 		}
 	}
-	if err := t.ensurer.provider.Release(ctx, f.daemon.Key(), f.export); err != nil {
+	if err := t.provider.Release(ctx, f.daemon.Key(), f.export); err != nil {
 		return err
 	}
 	if err := t.view.Store.SetRecord(ctx, f.daemon, inventory.Record{}); err != nil {
@@ -147,7 +159,7 @@ func (t clusterReconciler) record(ctx context.Context, daemon string, n note) {
 		daemon = ""
 	}
 	var about runtime.Object = report.ClusterReference(t.cluster)
-	related := report.ExportReference(t.ensurer.provider, t.cluster.Namespace, daemon)
+	related := report.ExportReference(t.provider, t.cluster, daemon)
 	if t.cluster.Name == "" && related != nil {
 		about, related = related, nil
 	}

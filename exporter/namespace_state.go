@@ -24,6 +24,8 @@ type namespaceState struct {
 	shared *sharedInput
 	// notes are those that were last reported of the whole namespace.
 	notes []note
+	// leftoversSince is since when the namespace has exports of another provider, or zero.
+	leftoversSince time.Time
 }
 
 func (r *Reconciler) stateOf(namespace string) *namespaceState {
@@ -77,6 +79,20 @@ func (m *namespaceState) HasNews(notes []note) bool {
 	changed := !slices.Equal(m.notes, notes)
 	m.notes = notes
 	return changed
+}
+
+// LeftoverAge returns how long the namespace has had exports of another provider, given whether it has some now.
+func (m *namespaceState) LeftoverAge(hasLeftovers bool, now time.Time) time.Duration {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if !hasLeftovers {
+		m.leftoversSince = time.Time{}
+		return 0
+	}
+	if m.leftoversSince.IsZero() {
+		m.leftoversSince = now
+	}
+	return now.Sub(m.leftoversSince)
 }
 
 // ObservePhase measures Rook's reconciles by the phase of the CephCluster. The next one can begin a few milliseconds

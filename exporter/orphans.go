@@ -31,13 +31,18 @@ func (p *planner) planOrphan(wanted *inventory.Export, alive bool) {
 	if wanted.OrphanedSince.IsZero() {
 		wanted.OrphanedSince = p.now.UTC().Truncate(time.Second)
 	}
-	if remaining := p.grace - p.now.Sub(wanted.OrphanedSince); remaining > 0 {
+	grace := p.grace
+	if p.daemon.Type == rook.Mon && p.cluster.UsesLoadBalancers && p.endpoints != nil {
+		// Rook has removed it from the list. The next mon takes its address, which old peer tokens still have.
+		grace = 0
+	}
+	if remaining := grace - p.now.Sub(wanted.OrphanedSince); remaining > 0 {
 		p.requeue(remaining)
 		return
 	}
 	p.remove.service = p.daemon.Type != rook.Mon && p.service != nil && v1alpha1.IsManaged(p.service.Labels)
 	p.remove.export = true
-	p.report(reason.OrphanRemoved, "%s %s", p.exportKind, p.key())
+	p.report(reason.OrphanRemoved, "%s %s", p.exportKind, p.exportKey())
 }
 
 // planCleanup removes the export after the grace period, or else records since when it is unused.

@@ -2,9 +2,7 @@ package exporter
 
 import (
 	"fmt"
-	"maps"
 	"net/netip"
-	"slices"
 	"strings"
 	"time"
 
@@ -40,6 +38,8 @@ type input struct {
 	endpoints *corev1.ConfigMap
 	// stuck is why an export that is not Valid will stay so, or nil.
 	stuck *reason.Error
+	// noAllocation is why an Allocator creates no export for a daemon that has none, or nil.
+	noAllocation *reason.Error
 	// resolution is the result of asking the sources for the global IP, or nil if they were not asked.
 	resolution *resolution
 }
@@ -60,6 +60,8 @@ type step struct {
 	// apply is the wanted Service, or nil if it is correct or that of a mon.
 	apply  *corev1.Service
 	create bool
+	// maintain is true if an Allocator has to correct the existing export.
+	maintain bool
 	// record is the new record of the daemon, or nil if it has not changed.
 	record *inventory.Record
 	// ask is true if Rook's next update of the OSD has to go through admission, although it changes no address.
@@ -126,10 +128,13 @@ func (p *planner) plan() {
 		}
 		return
 	}
-	if p.daemon.Type != rook.Mon && p.expected() {
+	if p.daemon.Type != rook.Mon && p.expected() && !p.cluster.UsesLoadBalancers {
 		p.planService()
 	}
 	if !p.export.Exists && !p.exportable() {
+		if p.keepsRefusal() {
+			return
+		}
 		if !p.advertised().IsValid() {
 			p.recordAs(inventory.Export{Record: inventory.Record{New: p.export.New && p.listed.IsValid()}})
 		}
@@ -146,12 +151,19 @@ func (p *planner) plan() {
 	wanted.New = p.daemon.Type == rook.Mon && !wanted.Advertised.IsValid() &&
 		(wanted.New || !monlist.HasHadDeployment(p.endpoints, p.daemon.ID))
 	p.planAddress(&wanted)
+	wanted.FormerIP = p.formerIP(wanted)
 	p.planOrphan(&wanted, p.alive())
 	if !p.remove.isEmpty() {
 		return
 	}
-	if !p.export.Exists {
+	switch {
+	case p.export.Exists:
+		p.maintain = p.cluster.UsesLoadBalancers && p.alive()
+	case p.noAllocation == nil:
 		p.create = true
+		p.requeue(createdPause)
+	default:
+		// Another daemon can give up its address.
 		p.requeue(createdPause)
 	}
 	p.recordAs(wanted)
@@ -159,9 +171,31 @@ func (p *planner) plan() {
 	p.reportChanges(wanted)
 }
 
+// keepsRefusal keeps the report that a new OSD has no address, until Rook tries the OSD again. Between its attempts, no
+// object of the cluster names the OSD.
+func (p *planner) keepsRefusal() bool {
+	if p.daemon.Type != rook.OSD || p.noAllocation == nil || p.export.Refused != p.noAllocation.Code {
+		return false
+	}
+	wanted := p.export.Export
+	if wanted.OrphanedSince.IsZero() {
+		wanted.OrphanedSince = p.now.UTC().Truncate(time.Second)
+	}
+	remaining := creationRetry - p.now.Sub(wanted.OrphanedSince)
+	if remaining <= 0 {
+		return false
+	}
+	p.requeue(remaining)
+	p.recordAs(wanted)
+	return true
+}
+
 // planAdoption takes over the objects that Rook created in its own multi-cluster mode, after that mode was disabled.
 // New objects would get another global IP. It returns whether there are such objects.
 func (p *planner) planAdoption() bool {
+	if p.cluster.UsesLoadBalancers {
+		return false
+	}
 	if service := p.service; service != nil && p.daemon.Type == rook.OSD {
 		p.adopt.service = rook.IsRooks(service.Labels[v1alpha1.ManagedByLabel], service.OwnerReferences)
 	}
@@ -196,7 +230,8 @@ func (p *planner) obstacle() (inventory.State, bool) {
 		return inventory.State{}, true
 	case p.export.Exists && !p.export.Managed:
 		return inventory.State{Code: reason.ExportForeign, Detail: p.export.Name(p.daemon)}, true
-	case service == nil:
+	case service == nil, p.cluster.UsesLoadBalancers:
+		// The export of an Allocator does not depend on this Service.
 	case p.daemon.Type != rook.Mon && !v1alpha1.IsManaged(service.Labels):
 		return inventory.State{
 			Code: reason.ServiceUnexpected, Detail: "Service " + p.key() + " was not created by rook-clusterset",
@@ -218,6 +253,10 @@ func (p *planner) exportable() bool {
 	if p.daemon.Type != rook.Mon {
 		return p.expected()
 	}
+	if p.cluster.UsesLoadBalancers && p.deployment != nil {
+		// Rook may need the mons to create their Services again.
+		return true
+	}
 	// The Service of a running mon can have lost its owner, if the CephCluster was deleted and created again.
 	return p.service != nil && rook.MonPort(p.service) != 0 &&
 		(p.deployment != nil || inventory.IsMonServiceOf(p.service, p.cluster))
@@ -237,7 +276,7 @@ func (p *planner) planService() {
 	isAllocating := p.export.Exists && !p.export.Ready()
 	inventory.KeepPorts(wanted, p.service)
 	switch {
-	case p.satisfies(wanted):
+	case inventory.Satisfies(p.service, wanted, p.cluster.ServiceMetadata):
 	case p.cluster.ServiceMetadata.Invalid != "":
 		// A typing error must not remove the labels that the Service has.
 	case isAllocating:
@@ -247,31 +286,12 @@ func (p *planner) planService() {
 	}
 }
 
-// satisfies returns whether applying the wanted Service would change nothing. The cache has only a hash of what an
-// admin adds.
-func (p *planner) satisfies(wanted *corev1.Service) bool {
-	service := p.service
-	for key, value := range wanted.Labels {
-		_, isAdded := p.cluster.ServiceMetadata.Labels[key]
-		// Policy engines can overwrite ManagedByLabel.
-		if !isAdded && key != v1alpha1.ManagedByLabel && service.Labels[key] != value {
-			return false
-		}
+// exportKey returns the namespace and the name of the object that stores the export.
+func (f input) exportKey() string {
+	if f.cluster.UsesLoadBalancers {
+		return f.daemon.Namespace + "/" + inventory.BalancerName(f.daemon)
 	}
-	for _, port := range wanted.Spec.Ports {
-		isPort := func(other corev1.ServicePort) bool {
-			return other.Name == port.Name && other.Port == port.Port && other.TargetPort == port.TargetPort &&
-				other.Protocol == port.Protocol
-		}
-		if !slices.ContainsFunc(service.Spec.Ports, isPort) {
-			return false
-		}
-	}
-	return service.Annotations[v1alpha1.MetadataHashAnnotation] ==
-		wanted.Annotations[v1alpha1.MetadataHashAnnotation] &&
-		service.Spec.Type == wanted.Spec.Type &&
-		service.Spec.PublishNotReadyAddresses == wanted.Spec.PublishNotReadyAddresses &&
-		maps.Equal(service.Spec.Selector, wanted.Spec.Selector)
+	return f.key()
 }
 
 // key returns the namespace and the name of the daemon's objects.
@@ -284,8 +304,8 @@ func (p *planner) report(code reason.Code, format string, args ...any) {
 func (p *planner) reportChanges(after inventory.Export) {
 	before := p.export.Export
 	// There can be many OSDs, so only their addresses and problems are reported.
-	if !before.Exists && p.daemon.Type == rook.Mon {
-		p.report(reason.Exported, "%s %s", p.exportKind, p.key())
+	if p.create && p.daemon.Type == rook.Mon {
+		p.report(reason.Exported, "%s %s", p.exportKind, p.exportKey())
 	}
 	if after.GlobalIP.IsValid() && after.GlobalIP != before.GlobalIP {
 		switch {

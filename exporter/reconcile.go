@@ -81,10 +81,16 @@ func (r *Reconciler) Reconcile(ctx context.Context, to target) (ctrl.Result, err
 	if err != nil {
 		return ctrl.Result{}, err
 	}
+	provider, err := r.view.Resolver.In(ctx, to.Namespace)
+	if err != nil {
+		return ctrl.Result{}, err
+	}
 	if cluster == nil {
 		cluster = &inventory.Cluster{Namespace: to.Namespace}
 	}
-	t := clusterReconciler{Reconciler: r, cluster: *cluster, state: r.stateOf(to.Namespace)}
+	// The caches can have changed since the CephCluster was read.
+	cluster.UsesLoadBalancers = provider.Allocator != nil
+	t := clusterReconciler{Reconciler: r, provider: provider, cluster: *cluster, state: r.stateOf(to.Namespace)}
 	run := t.run
 	if !enabled {
 		run = t.runDisabled
@@ -101,6 +107,8 @@ func whatOf(to target) string { return cmp.Or(to.Name, "the daemons") }
 
 type clusterReconciler struct {
 	*Reconciler
+	// provider is that of the namespace.
+	provider *resolver.Resolver
 	// cluster has no name if there is no CephCluster.
 	cluster inventory.Cluster
 	state   *namespaceState
@@ -114,10 +122,8 @@ func (t clusterReconciler) run(ctx context.Context, to target) (time.Duration, e
 	kind, id, ok := rook.ParseName(to.Name)
 	daemon := rook.Daemon{Type: kind, ID: id, Namespace: to.Namespace, Cluster: t.cluster.Name}
 	switch {
-	case to.Name == "" && t.clusterGone():
-		return 0, t.enqueueAll(ctx)
 	case to.Name == "":
-		return t.runCluster(ctx)
+		return t.runNamespace(ctx)
 	case !ok:
 		return 0, nil
 	case t.clusterGone():
@@ -138,6 +144,22 @@ func (t clusterReconciler) run(ctx context.Context, to target) (time.Duration, e
 	return t.runDaemon(ctx, daemon)
 }
 
+// runNamespace reconciles what does not belong to a single daemon.
+func (t clusterReconciler) runNamespace(ctx context.Context) (time.Duration, error) {
+	var requeueAfter time.Duration
+	var err error
+	if t.clusterGone() {
+		err = t.enqueueAll(ctx)
+	} else {
+		requeueAfter, err = t.runCluster(ctx)
+	}
+	if err != nil {
+		return requeueAfter, err
+	}
+	leftovers, err := t.removeLeftovers(ctx)
+	return sooner(requeueAfter, leftovers), err
+}
+
 // runOrphan keeps the export of a running daemon, and removes that of a missing one.
 func (t clusterReconciler) runOrphan(ctx context.Context, daemon rook.Daemon) (time.Duration, error) {
 	f, err := t.gather(ctx, resolver.Cached, daemon)
@@ -147,6 +169,8 @@ func (t clusterReconciler) runOrphan(ctx context.Context, daemon rook.Daemon) (t
 	p := planner{input: f}
 	if _, obstacle := p.obstacle(); !obstacle && p.export.Exists {
 		p.planCleanup(p.alive())
+		// A CephCluster that is created again needs its mons.
+		p.maintain = t.cluster.UsesLoadBalancers && f.deployment != nil && f.export.Valid != metav1.ConditionTrue
 	}
 	return p.requeueAfter, t.execute(ctx, f, p.step)
 }
@@ -159,7 +183,7 @@ func (t clusterReconciler) runCluster(ctx context.Context) (time.Duration, error
 		t.state.SetSharedInput(nil)
 		return 0, nil
 	}
-	in, err := t.resolver.Membership(ctx)
+	in, err := t.membership(ctx)
 	if err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "Failed to read the range of global IPs")
 	}
@@ -177,6 +201,10 @@ func (t clusterReconciler) runCluster(ctx context.Context) (time.Duration, error
 	if invalid := t.cluster.ServiceMetadata.Invalid; invalid != "" {
 		notes = append(notes, note{code: reason.SettingInvalid, subject: whole, detail: invalid})
 	}
+	if problem := t.provider.Problem(ctx); problem != nil {
+		t.cluster.RangeProblem = inventory.State(*problem)
+		notes = append(notes, note{code: problem.Code, subject: whole, detail: problem.Detail})
+	}
 	t.recordNews(ctx, "", notes)
 	if err := t.enqueueAll(ctx); err != nil {
 		return 0, err
@@ -184,7 +212,22 @@ func (t clusterReconciler) runCluster(ctx context.Context) (time.Duration, error
 	if err := t.ensurer.Correct(ctx, t.cluster); err != nil {
 		return 0, err
 	}
-	return t.followRookMemory(ctx)
+	requeueAfter, err := t.followRookMemory(ctx)
+	// A problem can begin and end with a change of a node or of another namespace, which starts no reconcile here.
+	switch {
+	case t.cluster.RangeProblem.Code != "":
+		requeueAfter = sooner(requeueAfter, minRetryPause)
+	case t.cluster.UsesLoadBalancers:
+		requeueAfter = sooner(requeueAfter, maxRetryPause)
+	}
+	return requeueAfter, err
+}
+
+func (t clusterReconciler) membership(ctx context.Context) (resolver.Membership, error) {
+	if t.cluster.UsesLoadBalancers {
+		return t.provider.Membership(ctx)
+	}
+	return t.resolver.Membership(ctx)
 }
 
 // followRookMemory makes Rook read a corrected mon list. A reconcile of Rook changes the phase of the CephCluster,
@@ -240,8 +283,13 @@ func (t clusterReconciler) runDaemon(ctx context.Context, daemon rook.Daemon) (t
 	if f.export.Managed && f.export.Valid != metav1.ConditionTrue {
 		f.stuck = t.resolver.Stuck(ctx, daemon.Key(), f.export)
 	}
+	if allocator := t.provider.Allocator; allocator != nil && !f.export.Exists {
+		if f.noAllocation, err = allocator.Obstacle(ctx, daemon); err != nil {
+			return 0, err
+		}
+	}
 	s := makePlan(f)
-	if s.create && !t.pending.begin(daemon, f.now) {
+	if s.create && !t.cluster.UsesLoadBalancers && !t.pending.begin(daemon, f.now) {
 		return pendingTimeout, errPostponed
 	}
 	if err := t.execute(ctx, f, s); err != nil {
@@ -262,7 +310,7 @@ func (t clusterReconciler) gather(ctx context.Context, from resolver.Freshness, 
 	if err != nil {
 		return input{}, err
 	}
-	exportKind, _ := t.ensurer.provider.ExportKind()
+	exportKind, _ := t.provider.ExportKind()
 	f := input{
 		now: t.Now(), grace: t.grace, cluster: t.cluster, daemon: daemon, live: from == resolver.Live,
 		export: objects.Export, exportKind: exportKind.Kind, prepared: objects.Prepared,

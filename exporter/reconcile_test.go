@@ -737,7 +737,7 @@ func TestExportOfAnotherClientIsReportedOnce(t *testing.T) {
 	require.Empty(t, writes)
 	require.Equal(
 		t, []string{
-			`ExportForeign: mon "a" has a ServiceExport that rook-clusterset did not create, and does not change: ` +
+			`ExportForeign: mon "a" has an export that rook-clusterset did not create, and does not change: ` +
 				`ServiceExport rook-ceph/rook-ceph-mon-a`,
 		}, events)
 	_, _, events = l.reconcile()

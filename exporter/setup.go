@@ -97,7 +97,7 @@ func newCounters() *counters {
 			Name: "rook_clusterset_resolutions_total",
 			Help: "Requests for a global IP, by the source and the reason of the result.",
 		}, []string{
-			"source", // GlobalIngressIP, SubmarinerServiceImport, ServiceImport, DNS; none for several sources
+			"source", // GlobalIngressIP, SubmarinerServiceImport, ServiceImport, DNS, LoadBalancer; none for several
 			"reason", // address_resolved, or the code of a problem
 		}),
 	}

@@ -191,6 +191,7 @@ func (r *Reconciler) clusters() []target {
 }
 
 func targetsNamed(namespace, name string) []target {
+	name = inventory.DaemonName(name)
 	if _, _, ok := rook.ParseName(name); !ok {
 		return nil
 	}

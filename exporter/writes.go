@@ -12,6 +12,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/services"
 )
 
 // ask marks the Deployment of an OSD, so that Rook's next update of it goes through admission.
@@ -26,28 +27,13 @@ func (e *Ensurer) ask(ctx context.Context, osd *appsv1.Deployment) error {
 	return nil
 }
 
-// removeService deletes a Service, unless it has changed since it was read.
-func (e *Ensurer) removeService(ctx context.Context, service *corev1.Service) error {
-	unchanged := client.Preconditions{UID: &service.UID, ResourceVersion: &service.ResourceVersion}
-	if err := e.writer.Delete(ctx, namedService(service), unchanged); client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("delete Service %s/%s: %w",
-			service.Namespace, service.Name, inventory.DeniedWrite("Service", service.Name, err))
-	}
-	return nil
-}
-
 // adoptService makes a Service of Rook a managed one.
 func (e *Ensurer) adoptService(ctx context.Context, service *corev1.Service) error {
-	err := kube.PatchMetadata(ctx, e.writer, namedService(service), v1alpha1.Manager,
+	err := kube.PatchMetadata(ctx, e.writer, services.Named(service), v1alpha1.Manager,
 		inventory.Adoption(service.UID, service.OwnerReferences))
 	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("take over Service %s/%s from Rook: %w",
 			service.Namespace, service.Name, inventory.DeniedWrite("Service", service.Name, err))
 	}
 	return nil
-}
-
-// namedService returns an object with only the name of the Service, because a write changes its argument.
-func namedService(service *corev1.Service) client.Object {
-	return kube.Named(corev1.SchemeGroupVersion.WithKind("Service"), service.Namespace, service.Name)
 }

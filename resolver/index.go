@@ -3,6 +3,7 @@ package resolver
 import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
@@ -12,9 +13,10 @@ const MonIndex = "type"
 // OnlyMons selects the objects in MonIndex.
 var OnlyMons = client.MatchingFields{MonIndex: string(rook.Mon)}
 
-// IndexMons returns the keys of an object in MonIndex. The object has the name of its daemon.
+// IndexMons returns the keys of an object in MonIndex. The object has the name of its daemon, or of its
+// LoadBalancer Service.
 func IndexMons(object client.Object) []string {
-	if kind, _, isDaemon := rook.ParseName(object.GetName()); isDaemon && kind == rook.Mon {
+	if kind, _, isDaemon := rook.ParseName(inventory.DaemonName(object.GetName())); isDaemon && kind == rook.Mon {
 		return []string{string(kind)}
 	}
 	return nil

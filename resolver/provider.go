@@ -20,8 +20,10 @@ import (
 // Provider is a source of global IPs. An export is its stored request for the global IP of one Service.
 //
 // All replicas call its methods at the same time. The exporter decides when a daemon needs an export and when an export
-// is released, and it keeps the records. A Provider can also implement Verifier, Adopter, Diagnoser and Checker.
+// is released, and it keeps the records. A Provider can also implement Verifier, Adopter, Diagnoser, Checker and
+// Allocator.
 type Provider interface {
+	Exports
 	// Kinds returns the kinds that the caches have to watch for the Provider. A change of such an object reconciles the
 	// daemon that it is about, and wakes the requests that admission holds. The Services of daemons are always watched.
 	Kinds() []kube.Kind
@@ -35,13 +37,8 @@ type Provider interface {
 	Ensure(ctx context.Context, service types.NamespacedName) error
 	// Get returns the export of a Service. One that is missing or being deleted does not exist.
 	Get(ctx context.Context, service types.NamespacedName, from Freshness) (Export, error)
-	// List returns the selected exports that exist, by their Services.
-	List(ctx context.Context, selected Selection, from Freshness) (map[types.NamespacedName]Export, error)
 	// Lookup returns the address of an export that is Valid. Every error is a *reason.Error.
 	Lookup(ctx context.Context, req Request) (Answer, error)
-	// Release deletes an export, unless it has changed since it was read. The address can then be given to any other
-	// Service.
-	Release(ctx context.Context, service types.NamespacedName, export Export) error
 }
 
 // Verifier is a Provider with checks of its own. They run after Guard has accepted the address, so they can be
@@ -77,6 +74,8 @@ type Clients struct {
 	Cached, Live client.Reader
 	Writer       kube.Writer
 	Installed    kube.Installed
+	// HasIndexes is true if Cached has MonIndex for Services and Deployments.
+	HasIndexes bool
 }
 
 // Freshness says where to read.
@@ -121,6 +120,8 @@ type Request struct {
 	New bool
 	// Latest is true if the daemon is about to take the address, so that a cache is not enough.
 	Latest bool
+	// ExportVersion is the Version of an export that was just read from the API server. A cache with it is enough.
+	ExportVersion string
 }
 
 // Answer is a global IP and its source. If an error is returned too, it has no address, and has a source only if the

@@ -16,12 +16,23 @@ type Options struct {
 	GlobalCIDRs []netip.Prefix
 	// AllowClusterIP accepts a Service's own ClusterIP as its global IP, for networks that do not overlap.
 	AllowClusterIP bool
+	// Alternative replaces the provider in some namespaces. It can be nil.
+	Alternative Alternative
 }
 
 // Resolver is a Provider whose addresses are checked. It is safe for concurrent use.
+//
+// Resolve, Stuck and IsGlobal use the provider of the namespace that they get. All other methods use the default
+// provider, unless the Resolver is a result of In.
 type Resolver struct {
 	Provider
+	// Allocator is the same as Provider if that chooses the addresses itself, and otherwise nil. In sets it.
+	Allocator Allocator
+	// Unused has the exports of the provider that the namespace does not use, or is nil. In sets it.
+	Unused Exports
+
 	options Options
+	ignored *reason.Error
 }
 
 // New returns a Resolver.
@@ -31,6 +42,14 @@ func New(provider Provider, options Options) *Resolver {
 
 // Resolve returns the global IP of a Service, if it is safe to advertise. Every error is a *reason.Error.
 func (r *Resolver) Resolve(ctx context.Context, req Request) (Answer, error) {
+	in, err := r.In(ctx, req.Namespace)
+	if err != nil {
+		return Answer{}, reason.OfSource(err)
+	}
+	return in.resolve(ctx, req)
+}
+
+func (r *Resolver) resolve(ctx context.Context, req Request) (Answer, error) {
 	membership, err := r.Membership(ctx)
 	if err != nil {
 		return Answer{}, reason.OfSource(err)
@@ -53,7 +72,11 @@ func (r *Resolver) Resolve(ctx context.Context, req Request) (Answer, error) {
 
 // Stuck implements Diagnoser for every Provider.
 func (r *Resolver) Stuck(ctx context.Context, service types.NamespacedName, export Export) *reason.Error {
-	if diagnoser, diagnoses := r.Provider.(Diagnoser); diagnoses {
+	in, err := r.In(ctx, service.Namespace)
+	if err != nil {
+		return nil
+	}
+	if diagnoser, diagnoses := in.Provider.(Diagnoser); diagnoses {
 		return diagnoser.Stuck(ctx, service, export)
 	}
 	return nil
@@ -74,8 +97,12 @@ func (r *Resolver) Ranges(ctx context.Context) []netip.Prefix {
 	return membership.GlobalCIDRs
 }
 
-// IsGlobal returns whether the address is in a range of this cluster's global IPs.
-func (r *Resolver) IsGlobal(ctx context.Context, address netip.Addr) bool {
-	_, inside := Within(r.Ranges(ctx), address)
+// IsGlobal returns whether the address is known to be in a range of the global IPs of the namespace.
+func (r *Resolver) IsGlobal(ctx context.Context, namespace string, address netip.Addr) bool {
+	in, err := r.In(ctx, namespace)
+	if err != nil {
+		return false
+	}
+	_, inside := Within(in.Ranges(ctx), address)
 	return inside
 }

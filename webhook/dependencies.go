@@ -37,7 +37,7 @@ type View interface {
 
 // GlobalRange is the range of this cluster's global IPs. It is implemented by *resolver.Resolver.
 type GlobalRange interface {
-	IsGlobal(ctx context.Context, address netip.Addr) bool
+	IsGlobal(ctx context.Context, namespace string, address netip.Addr) bool
 	AllowsClusterIP() bool
 }
 

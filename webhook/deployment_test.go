@@ -80,7 +80,7 @@ func TestRulesOfAdmissionForDeployments(t *testing.T) {
 			world:   func(w *fakeCluster) { w.unexpected = true },
 			request: create(osd("777")),
 			reason:  reason.ExportMissing,
-			refused: `osd "777" is not ready for its global IP: it has no ServiceExport yet (export ` +
+			refused: `osd "777" is not ready for its global IP: it has no export yet (export ` +
 				`rook-ceph/rook-ceph-osd-777); Rook will retry`,
 		},
 		"a Deployment whose OSD ID has 56 digits is skipped with a warning": {
@@ -98,14 +98,14 @@ func TestRulesOfAdmissionForDeployments(t *testing.T) {
 			world:   func(w *fakeCluster) { w.operator = "forged" },
 			request: create(osd("3")),
 			reason:  reason.ExportMissing,
-			refused: `osd "3" is not ready for its global IP: it has no ServiceExport yet (export ` +
+			refused: `osd "3" is not ready for its global IP: it has no export yet (export ` +
 				`rook-ceph/rook-ceph-osd-3); Rook will retry`,
 			ensured: []string{"rook-ceph-osd-3"},
 		},
 		"a new OSD without an export is exported, and rejected if it has no address after the hold": {
 			request: create(osd("3")),
 			reason:  reason.ExportMissing,
-			refused: `osd "3" is not ready for its global IP: it has no ServiceExport yet (export ` +
+			refused: `osd "3" is not ready for its global IP: it has no export yet (export ` +
 				`rook-ceph/rook-ceph-osd-3); Rook will retry`,
 			ensured: []string{"rook-ceph-osd-3"},
 		},
@@ -125,7 +125,7 @@ func TestRulesOfAdmissionForDeployments(t *testing.T) {
 			},
 			request: create(osd("3")),
 			reason:  reason.ExportForeign,
-			refused: `osd "3" is not ready for its global IP: it has a ServiceExport that rook-clusterset did not ` +
+			refused: `osd "3" is not ready for its global IP: it has an export that rook-clusterset did not ` +
 				`create, and does not change (ServiceExport rook-ceph/rook-ceph-osd-3); Rook will retry`,
 		},
 		"a new OSD of an unknown CephCluster is rejected and not exported": {

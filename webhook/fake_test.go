@@ -224,7 +224,7 @@ func (w *fakeCluster) patience(ctx context.Context) {
 	}
 }
 
-func (w *fakeCluster) IsGlobal(_ context.Context, address netip.Addr) bool {
+func (w *fakeCluster) IsGlobal(_ context.Context, _ string, address netip.Addr) bool {
 	return w.globalCIDR.IsValid() && w.globalCIDR.Contains(address)
 }
 

@@ -50,7 +50,7 @@ func (s *monServices) decide(ctx context.Context, req admission.Request) (answer
 func (s *monServices) isClusterIP(ctx context.Context, namespace, id string, requested netip.Addr) (bool, error) {
 	ctx, cancel := reading(ctx)
 	defer cancel()
-	if s.global.IsGlobal(ctx, requested) {
+	if s.global.IsGlobal(ctx, namespace, requested) {
 		return false, nil
 	}
 	if s.global.AllowsClusterIP() {

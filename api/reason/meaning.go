@@ -21,6 +21,8 @@ const (
 	Wrong
 	// Migration is for the events of a migration.
 	Migration
+	// NoAllocation means that the provider loadbalancer creates no export for a daemon.
+	NoAllocation
 )
 
 type meaning struct {

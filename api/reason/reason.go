@@ -28,9 +28,9 @@ var (
 		"is blocked, because the API server denies a write of rook-clusterset")
 	HostNetwork = define("host_network", State, 0,
 		"runs on the host network and advertises the address of its node")
-	ExportMissing = define("export_missing", State, 0, "has no ServiceExport yet")
+	ExportMissing = define("export_missing", State, 0, "has no export yet")
 	ExportForeign = define("export_foreign", State|Warning, 0,
-		"has a ServiceExport that rook-clusterset did not create, and does not change")
+		"has an export that rook-clusterset did not create, and does not change")
 	ExportNotValid      = define("export_not_valid", State, 0, "has a ServiceExport that is not Valid")
 	NamespaceRestricted = define("namespace_restricted", State|Warning|Migration, 0,
 		"is in a namespace from which Submariner exports nothing")
@@ -56,8 +56,20 @@ var (
 		"was given an address of a Service, which is only valid in this cluster")
 	OutsideGlobalCIDR = define("outside_global_cidr", State|Warning|Wrong, 0,
 		"was given an address outside this cluster's global CIDR")
-	UsedByAnother = define("used_by_another_daemon", State|Warning|Wrong, 0,
+	UsedByAnother = define("used_by_another_daemon", State|Warning|Wrong|NoAllocation, 0,
 		"was given the global IP of another daemon")
+	RangeFull = define("range_full", State|Warning|NoAllocation, 0,
+		"has no free address in the range of its namespace")
+	LoadBalancerPending = define("load_balancer_pending", State, 0,
+		"has a LoadBalancer Service that reports no address")
+	LoadBalancerOtherAddress = define("load_balancer_other_address", State|Warning|Wrong, 0,
+		"was given another address than its LoadBalancer Service asks for")
+	LoadBalancerHostName = define("load_balancer_host_name", State|Warning|Wrong, 0,
+		"was given a host name by the load balancer, but Ceph can only advertise an IP")
+	LoadBalancerProxy = define("load_balancer_proxy", State|Warning|Wrong, 0,
+		"was given an address with ipMode Proxy, which the nodes of this cluster do not serve")
+	ServedByFallback = define("served_by_fallback", State|Warning, 0,
+		"depends on a fallback Service of rook-clusterset: this cluster reaches it, but peers may not")
 	NoDeployment   = define("no_deployment", State, 0, "has no Deployment")
 	KeepsClusterIP = define("mon_keeps_cluster_ip", State, 0,
 		"was created with its ClusterIP and keeps it until Rook replaces it")
@@ -96,6 +108,14 @@ var (
 		"cannot be exported: the ServiceExport kind (multicluster.x-k8s.io) is not installed")
 	SettingInvalid = define("setting_invalid", Warning, 0,
 		"is in a namespace with an invalid setting, which is ignored")
+	RangeInvalid = define("range_invalid", State|Warning|Migration|NoAllocation, 0,
+		"is in a namespace whose range of global IPs is invalid or not allowed")
+	RangeOverlaps = define("range_overlaps", State|Warning|Migration|NoAllocation, 0,
+		"is in a namespace whose range of global IPs overlaps with other addresses of this cluster")
+	RangeChanged = define("range_changed", State|Warning|Migration|NoAllocation, 0,
+		"is in a namespace whose range of global IPs was changed while daemons advertise their addresses")
+	SourceRangesRefused = define("source_ranges_refused", State|Warning|Migration|NoAllocation, 0,
+		"is in a namespace whose source ranges would cut off clients in this cluster, or are invalid")
 	PeerCIDROverlaps = define("peer_cidr_overlaps", Warning, 0, "shares its range of global IPs with a peer")
 	StatusNotStored  = define("status_not_stored", Warning, 0,
 		"has an outdated CephClusterAddresses, because a write failed")
@@ -126,7 +146,10 @@ var (
 	ServiceUnexpected = define("service_unexpected", Warning, 0,
 		"has a Service that is not as it should be, and so is not exported")
 	AddressResolved = define("address_resolved", 0, 0, "has a global IP")
-	OrphanRemoved   = define("orphan_removed", 0, 0, "lost its daemon and was removed after the grace period")
+	LeftoverRemoved = define("leftover_removed", 0, 0, "lost an unused export of the provider that it had before")
+	FallbackRemoved = define("fallback_removed", Warning, 0,
+		"lost its fallback Service, because another Service has its address and port; clients cannot reach it")
+	OrphanRemoved = define("orphan_removed", 0, 0, "lost its daemon and was removed after the grace period")
 )
 
 // Changes of mon addresses.

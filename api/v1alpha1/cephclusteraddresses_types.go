@@ -18,6 +18,8 @@ import (
 // +kubebuilder:printcolumn:name="Daemons",type=integer,JSONPath=`.status.total`
 // +kubebuilder:printcolumn:name="At Global IPs",type=integer,JSONPath=`.status.atGlobalIPs`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
+// +kubebuilder:printcolumn:name="Provider",type=string,priority=1,JSONPath=`.status.provider`
+// +kubebuilder:printcolumn:name="CIDR",type=string,priority=1,JSONPath=`.status.cidr`
 // +kubebuilder:printcolumn:name="Migration",type=string,priority=1,JSONPath=`.status.migration.reason`
 // +kubebuilder:printcolumn:name="Message",type=string,priority=1,JSONPath=`.status.conditions[?(@.type=="Ready")].message`
 type CephClusterAddresses struct {
@@ -50,6 +52,11 @@ type CephClusterAddressesStatus struct {
 	NamespaceUID types.UID `json:"namespaceUID,omitempty"`
 	// ObjectUID is the UID of this object. A status with another UID is ignored too.
 	ObjectUID types.UID `json:"objectUID,omitempty"`
+	// Provider is where the global IPs come from: mcs or loadbalancer.
+	Provider string `json:"provider,omitempty"`
+	// CIDR is the range that the provider loadbalancer uses. It differs from the annotation of the namespace if that
+	// has changed while daemons advertise addresses of this range.
+	CIDR string `json:"cidr,omitempty"`
 	// Total is the number of daemons.
 	Total int `json:"total"`
 	// AtGlobalIPs is the number of daemons that advertise their global IPs, or are being removed.
@@ -101,6 +108,8 @@ const (
 type DaemonDetails struct {
 	// Advertised is the address that a mon was created with.
 	Advertised string `json:"advertised,omitempty"`
+	// FormerIP is the address that the daemon still advertises, if the provider once reported it and no longer does.
+	FormerIP string `json:"formerIP,omitempty"`
 	// New is true for a mon that is not created yet.
 	New bool `json:"new,omitempty"`
 	// Refused is why the address that the provider reports is not used.

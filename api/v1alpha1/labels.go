@@ -44,6 +44,28 @@ const (
 	// ImagePrefixesAnnotation on an enabled namespace lists the prefixes, separated by commas, with which another
 	// admission policy may rewrite images in the writes of rook-clusterset, for example mirror.example/.
 	ImagePrefixesAnnotation = "rook-clusterset.io/image-prefixes"
+
+	// CIDRAnnotation on an enabled namespace selects the provider loadbalancer, and is the range of its global IPs, for
+	// example 10.200.1.0/24. On a Service of this provider, it records the range.
+	CIDRAnnotation = "rook-clusterset.io/cidr"
+	// SourceRangesAnnotation on such a namespace lists the ranges, separated by commas, from which clients may connect.
+	// They must include the pod network and the nodes of this cluster.
+	SourceRangesAnnotation = "rook-clusterset.io/source-ranges"
+	// AddressAnnotation on a LoadBalancer Service of rook-clusterset is the address that it asks for.
+	AddressAnnotation = "rook-clusterset.io/address"
+	// CauseAnnotation on a fallback Service is why its daemon needs it: CauseNotServed or CauseMonsUnreachable.
+	CauseAnnotation = "rook-clusterset.io/cause"
+)
+
+// RoutedClass is the loadBalancerClass of the Services whose status the leader writes.
+const RoutedClass = "rook-clusterset.io/routed"
+
+// The values of CauseAnnotation.
+const (
+	// CauseNotServed means that no other Service leads from the address to the daemon.
+	CauseNotServed = "address_not_served"
+	// CauseMonsUnreachable means that mons did not answer at their global IPs, although Services lead to them.
+	CauseMonsUnreachable = "mons_unreachable"
 )
 
 // The values of MigrateKey.

@@ -24,4 +24,29 @@ type ManagerSettings struct {
 	Migrate             bool            `json:"migrate"`
 	MigrateSettle       metav1.Duration `json:"migrateSettle"`
 	MigrateSlack        metav1.Duration `json:"migrateSlack"`
+
+	LoadBalancerCIDRs         []string `json:"loadBalancerCIDRs,omitempty"`
+	LoadBalancerMode          string   `json:"loadBalancerMode"`
+	LoadBalancerClass         string   `json:"loadBalancerClass,omitempty"`
+	LoadBalancerAnnotations   []string `json:"loadBalancerAnnotations,omitempty"`
+	LoadBalancerTrafficPolicy string   `json:"loadBalancerTrafficPolicy"`
+	PodCIDRs                  []string `json:"podCIDRs,omitempty"`
+	FallbackCIDRs             []string `json:"fallbackCIDRs,omitempty"`
 }
+
+// The providers of global IPs.
+const (
+	ProviderMCS          = "mcs"
+	ProviderLoadBalancer = "loadbalancer"
+)
+
+// The values of LoadBalancerMode.
+const (
+	// ModeRouted means that the leader writes the status of the LoadBalancer Services.
+	ModeRouted = "routed"
+	// ModeDelegated means that the load balancer of the cluster writes it.
+	ModeDelegated = "delegated"
+)
+
+// AddressPlaceholder in a value of LoadBalancerAnnotations stands for the address of the Service.
+const AddressPlaceholder = "{ip}"

@@ -51,6 +51,8 @@ func Decide(f Input, before v1alpha1.CephClusterAddressesStatus, now time.Time) 
 		// The daemons are not known, and a cleanup needs their records.
 		after.Daemons = before.Daemons
 		after.Details = before.Details
+		after.Provider = before.Provider
+		after.CIDR = before.CIDR
 	case f.Cluster == nil || f.Cluster.Name == f.Name:
 		f.addDaemons(&after)
 	}
@@ -87,6 +89,12 @@ func Decide(f Input, before v1alpha1.CephClusterAddressesStatus, now time.Time) 
 
 // addDaemons adds the record of each daemon, and the state of those that are not healthy.
 func (f Input) addDaemons(status *v1alpha1.CephClusterAddressesStatus) {
+	if f.Cluster != nil {
+		status.Provider = f.Cluster.Provider()
+		if f.Cluster.Range.Prefix.IsValid() {
+			status.CIDR = f.Cluster.Range.Prefix.String()
+		}
+	}
 	status.Unhealthy = map[string]reason.Code{}
 	status.Denied = store.DeniedWrites(f.Denied[:min(len(f.Denied), maxDenied)])
 	for _, d := range f.Daemons {
@@ -138,7 +146,7 @@ func (f Input) complete(was bool) metav1.Condition {
 	}
 	why := f.skipReason()
 	if why.Code == "" {
-		why = cmp.Or(f.Cluster.NetworkProblem(), f.Cluster.PortProblem())
+		why = cmp.Or(f.Cluster.NetworkProblem(), f.Cluster.PortProblem(), f.Cluster.RangeProblem)
 	}
 	if why.Code != "" {
 		return no(why.Code, "CephCluster "+f.Name+" "+why.String())

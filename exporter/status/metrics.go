@@ -35,7 +35,7 @@ var (
 			"reason",  // that of the condition, such as MonsUnreachable
 		}, nil)
 	disabledExportsDesc = prometheus.NewDesc("rook_clusterset_exports_in_disabled_namespace",
-		"Number of managed ServiceExports in a namespace that is not enabled.",
+		"Number of managed exports in a namespace that is not enabled.",
 		[]string{"namespace"}, nil)
 )
 

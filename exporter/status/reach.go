@@ -164,3 +164,10 @@ func (a Attempts) unreachable() (mons []rook.Daemon, final bool) {
 	slices.SortFunc(mons, func(a, b rook.Daemon) int { return strings.Compare(a.ID, b.ID) })
 	return mons, final || len(mons) > 0
 }
+
+// Unreachable returns the mons of a namespace that answer at their ClusterIPs, but not at their global IPs. It returns
+// none if r is nil.
+func (r *Reach) Unreachable(namespace string) []rook.Daemon {
+	mons, _ := r.Attempts(namespace).unreachable()
+	return mons
+}

@@ -97,13 +97,13 @@ func TestDecideDeployment(t *testing.T) {
 		"a new OSD without an export is held": {
 			facts:  advertise.Input{New: newOSD, Cluster: cluster},
 			action: admit.Hold, code: reason.ExportMissing,
-			message: `osd "0" is not ready for its global IP: it has no ServiceExport yet (export ` +
+			message: `osd "0" is not ready for its global IP: it has no export yet (export ` +
 				`rook-ceph/rook-ceph-osd-0); Rook will retry`,
 		},
 		"a new OSD without an export is rejected after the hold": {
 			facts:  advertise.Input{New: newOSD, Cluster: cluster, HoldEnded: reason.HoldTimedOut},
 			action: admit.Refuse, code: reason.ExportMissing,
-			message: `osd "0" is not ready for its global IP: it has no ServiceExport yet (export ` +
+			message: `osd "0" is not ready for its global IP: it has no export yet (export ` +
 				`rook-ceph/rook-ceph-osd-0); Rook will retry`,
 		},
 		"a new mon whose address is in use is held": {
@@ -151,7 +151,7 @@ func TestDecideDeployment(t *testing.T) {
 				Export: fixture.ExportWith(func(e *inventory.Export) { e.Managed = false }),
 			},
 			action: admit.Refuse, code: reason.ExportForeign,
-			message: `mon "a" is not ready for its global IP: it has a ServiceExport that rook-clusterset did not ` +
+			message: `mon "a" is not ready for its global IP: it has an export that rook-clusterset did not ` +
 				`create, and does not change (ServiceExport rook-ceph/rook-ceph-mon-a); Rook will retry`,
 		},
 		"a new OSD of an unknown CephCluster is held": {

@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"net/netip"
 	"strings"
 	"time"
 
@@ -24,6 +25,14 @@ type Cluster struct {
 	HasGlobalIPs bool
 	// NoExportKind is true if the provider lacks the CRD in which it stores exports.
 	NoExportKind bool
+	// UsesLoadBalancers is true if the namespace has the provider loadbalancer. Range is its range.
+	UsesLoadBalancers bool
+	Range             Range
+	// RangeProblem is why the annotations that select the range are not followed. Only a snapshot and the exporter set
+	// it, because it can need the API server.
+	RangeProblem State
+	// Encrypted is true if the CephCluster enables the encryption of Ceph's traffic.
+	Encrypted bool
 	// NativeMultiCluster is true if Rook itself exports the daemons.
 	NativeMultiCluster bool
 	External           bool
@@ -47,6 +56,15 @@ type Cluster struct {
 	RookVersion string
 }
 
+// Range is the range of the provider loadbalancer, and how many addresses it has for each type of daemon.
+type Range struct {
+	// Prefix is invalid if the namespace has no valid range.
+	Prefix           netip.Prefix
+	Mons, MgrsAndMDS uint64
+	// OSDs is the first OSD ID without an address.
+	OSDs uint64
+}
+
 // ReadCluster reads a CephCluster. A field that is missing or has the wrong type counts as unset. Network.Add adds the
 // settings in other objects.
 func ReadCluster(u *unstructured.Unstructured) Cluster {
@@ -65,6 +83,7 @@ func ReadCluster(u *unstructured.Unstructured) Cluster {
 		UID:                u.GetUID(),
 		Network:            rook.ReadNetwork(u),
 		NativeMultiCluster: is("spec", "network", "multiClusterService", "enabled"),
+		Encrypted:          is("spec", "network", "connections", "encryption", "enabled"),
 		External:           is("spec", "external", "enable"),
 		CephVersion:        text("status", "version", "version"),
 		Phase:              text("status", "phase"),
@@ -77,6 +96,14 @@ func ReadCluster(u *unstructured.Unstructured) Cluster {
 
 // IsReady returns whether the last reconcile of Rook succeeded and no other one is running.
 func (c Cluster) IsReady() bool { return c.Phase == phaseReady }
+
+// Provider returns the name of the provider of global IPs.
+func (c Cluster) Provider() string {
+	if c.UsesLoadBalancers {
+		return v1alpha1.ProviderLoadBalancer
+	}
+	return v1alpha1.ProviderMCS
+}
 
 // NetworkProblem returns the setting that excludes global IPs, or an empty State.
 func (c Cluster) NetworkProblem() State {

@@ -8,6 +8,7 @@ import (
 	"net/netip"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
@@ -45,6 +46,9 @@ type Daemon struct {
 	Listed netip.Addr
 	// Denial is the write for this daemon that the API server denies, or nil. Only a snapshot contains it.
 	Denial *Denial
+	// Fallback is the Service by which the leader serves the address of the daemon, or nil. Only a snapshot contains
+	// it.
+	Fallback *corev1.Service
 	// Recorded is the last known global IP of a new daemon, if the sources were asked again.
 	Recorded netip.Addr
 }

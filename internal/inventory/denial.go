@@ -93,7 +93,7 @@ func ResumeCommand(namespace, cluster string) string {
 
 // Daemon returns the daemon whose object was denied. It returns false for an object of the whole cluster.
 func (d *Denial) Daemon(namespace string) (rook.Daemon, bool) {
-	kind, id, isDaemon := rook.ParseName(d.Name)
+	kind, id, isDaemon := rook.ParseName(DaemonName(d.Name))
 	return rook.Daemon{Type: kind, ID: id, Namespace: namespace},
 		isDaemon && d.Kind != rook.CephClusterKind && d.Kind != v1alpha1.AddressesKind.Kind
 }

@@ -15,14 +15,18 @@ import (
 // daemon.
 type Export struct {
 	// Kind is the kind of the object in which the provider stores the request. It is empty if there is no such object.
-	Kind    string
+	Kind string
+	// ObjectName is the name of that object, if it differs from that of the daemon.
+	ObjectName string
+	// Version is its resourceVersion, if it also has the address. It saves a second read.
+	Version string
 	Exists  bool
 	Managed bool
 	// Valid is True if the provider has accepted the request, and empty if it has not answered yet.
 	Valid        metav1.ConditionStatus
 	ValidReason  string
 	ValidMessage string
-	// Blocker is set if the provider will not accept the request before an admin acts.
+	// Blocker is set if the provider has a reason of its own for a request that it has not accepted.
 	Blocker reason.Error
 	// OtherConditions describes other problems that the provider reports.
 	OtherConditions string
@@ -38,7 +42,7 @@ func (e Export) Ready() bool {
 
 // Name returns how messages name the export of the daemon.
 func (e Export) Name(d rook.Daemon) string {
-	return cmp.Or(e.Kind, "export") + " " + d.Namespace + "/" + d.Name()
+	return cmp.Or(e.Kind, "export") + " " + d.Namespace + "/" + cmp.Or(e.ObjectName, d.Name())
 }
 
 // NotReadyReason returns why the export is not Ready, or nil if it is.
@@ -50,6 +54,8 @@ func (e Export) NotReadyReason(d rook.Daemon) *reason.Error {
 	// A refusal can be older than a problem of the export.
 	hasProblem := e.Valid != "" && e.Valid != metav1.ConditionTrue
 	switch {
+	case !e.Exists && e.Refused.Is(reason.NoAllocation):
+		return &reason.Error{Code: e.Refused, Detail: e.RefusedDetail}
 	case !e.Exists:
 		return &reason.Error{Code: reason.ExportMissing, Detail: name}
 	case !e.Managed:

@@ -13,6 +13,8 @@ type Record struct {
 	GlobalIP netip.Addr
 	// Advertised is the address that a mon was created with. It never changes, whatever the sources report later.
 	Advertised netip.Addr
+	// FormerIP is the address that the daemon still advertises, if the sources once reported it and no longer do.
+	FormerIP netip.Addr
 	// New is true for a mon that was observed before it was created. Its letter does not say whether it was, because a
 	// mon with a later letter can be created first.
 	New bool
@@ -33,6 +35,11 @@ func (r *Record) SetRefusal(refusal *reason.Error) {
 	}
 	r.Refused = refusal.Code
 	r.RefusedDetail = refusal.Detail
+}
+
+// HasConfirmed returns whether the sources report this address for the daemon, or once did.
+func (r *Record) HasConfirmed(address netip.Addr) bool {
+	return address.IsValid() && (address == r.GlobalIP || address == r.FormerIP)
 }
 
 // ForgetAddress removes the global IP and its refusal.

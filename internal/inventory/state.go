@@ -48,6 +48,8 @@ func (m Daemon) State() State {
 		return State{Code: reason.NotAdvertised, Detail: "it advertises " + cmp.Or(rook.AddressText(m.Address), "none")}
 	case m.Daemon.Type == rook.Mon && m.Listed != m.Export.GlobalIP:
 		return State{Code: reason.EndpointWrong, Detail: "Rook keeps " + cmp.Or(rook.AddressText(m.Listed), "none")}
+	case m.FallbackCause() != "":
+		return FallbackState(m.Fallback)
 	}
 	return State{Code: reason.OK}
 }
@@ -89,7 +91,7 @@ func MonWithoutGlobalIP(daemons []Daemon) (rook.Daemon, bool) {
 // State returns reason.Served for a supported CephCluster, and otherwise why it is skipped or why some of its daemons
 // are.
 func (c Cluster) State() State {
-	return cmp.Or(c.SkipReason(), c.NetworkProblem(), c.PortProblem(), State{Code: reason.Served})
+	return cmp.Or(c.SkipReason(), c.NetworkProblem(), c.PortProblem(), c.RangeProblem, State{Code: reason.Served})
 }
 
 // SkipReason returns why the whole CephCluster is skipped, or an empty State.

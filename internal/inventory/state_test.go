@@ -34,12 +34,12 @@ func TestDaemonState(t *testing.T) {
 		"a missing export is reported before a wrong address": {
 			change: func(m *inventory.Daemon) { m.Export, m.Address = inventory.Export{}, other },
 			want:   inventory.State{Code: reason.ExportMissing, Detail: "export rook-ceph/rook-ceph-mon-a"},
-			text:   "has no ServiceExport yet (export rook-ceph/rook-ceph-mon-a)",
+			text:   "has no export yet (export rook-ceph/rook-ceph-mon-a)",
 		},
 		"the export has another owner": {
 			change: func(m *inventory.Daemon) { m.Export.Managed = false },
 			want:   inventory.State{Code: reason.ExportForeign, Detail: "ServiceExport rook-ceph/rook-ceph-mon-a"},
-			text: "has a ServiceExport that rook-clusterset did not create, and does not change (ServiceExport " +
+			text: "has an export that rook-clusterset did not create, and does not change (ServiceExport " +
 				"rook-ceph/rook-ceph-mon-a)",
 		},
 		"the export is not Valid": {

@@ -19,6 +19,7 @@ var ClusterFields = [][]string{
 	{"spec", "network", "addressRanges", "cluster"},
 	{"spec", "network", "ipFamily"},
 	{"spec", "network", "dualStack"},
+	{"spec", "network", "connections", "encryption", "enabled"},
 	{"spec", "network", "multiClusterService", "enabled"},
 	{"spec", "external", "enable"},
 	{"spec", "mon", "count"},
@@ -59,6 +60,7 @@ func TrimService(s *corev1.Service) *corev1.Service {
 		len(hash) <= validation.LabelValueMaxLength {
 		trimmed.Annotations = map[string]string{v1alpha1.MetadataHashAnnotation: hash}
 	}
+	trimBalancer(trimmed, s)
 	if len(s.Spec.Selector) <= rook.MaxEntries {
 		trimmed.Spec.Selector = s.Spec.Selector
 	}

@@ -19,8 +19,9 @@ type precondition func(f Input, d inventory.Daemon) inventory.State
 // The preconditions, in the order in which they are checked: those that need an admin come first.
 var (
 	beforeMon = slices.Concat(
-		[]precondition{disabled, noFailover, restricted, outsideNetwork, failedBefore, blocked, skipped}, afterMon)
-	beforeOSD = slices.Concat([]precondition{disabled, restricted, outsideNetwork}, beforePodIP)
+		[]precondition{disabled, noFailover, restricted, rangeProblem, outsideNetwork, failedBefore, blocked, skipped},
+		afterMon)
+	beforeOSD = slices.Concat([]precondition{disabled, restricted, rangeProblem, outsideNetwork}, beforePodIP)
 	// beforePodIP has to pass before an MDS or mgr of a disabled type gets its pod IP, also if migration is disabled.
 	beforePodIP = slices.Concat([]precondition{blocked, notRewritten, skipped}, unrest)
 	// afterMon has to pass after a mon was replaced, before the next one is stopped.
@@ -88,6 +89,14 @@ func restricted(f Input, _ inventory.Daemon) inventory.State {
 		}
 	}
 	return inventory.State{}
+}
+
+// rangeProblem blocks the whole cluster while the provider loadbalancer would give a new mon no address.
+func rangeProblem(f Input, _ inventory.Daemon) inventory.State {
+	if !f.Cluster.UsesLoadBalancers {
+		return inventory.State{}
+	}
+	return f.Cluster.RangeProblem
 }
 
 // outsideNetwork reports a setting with which Ceph would be at HEALTH_ERR after the first OSD was migrated.

@@ -74,7 +74,7 @@ func (l *loop) publishAs(f Input, step Step, why inventory.State, action string)
 	}
 	l.log.Info(text, "reason", why.Code, "namespace", f.Namespace)
 	report.Event(l.events, report.ClusterReference(*f.Cluster),
-		report.ExportReference(l.view.Resolver, f.Namespace, now.daemon), why.Code, action, text)
+		report.ExportReference(l.view.Resolver, *f.Cluster, now.daemon), why.Code, action, text)
 }
 
 // Sentence describes what a step does or waits for.

@@ -255,7 +255,7 @@ func TestDecideEndpoints(t *testing.T) {
 		"a mon with an unused ID is new": {
 			write: highest(endpointsMap("q=10.99.1.10:6789"), "15"), mons: mons{}, holdEnded: reason.HoldTimedOut,
 			action: admit.Refuse, code: reason.EndpointUnknown,
-			message: `mon "q" is not ready for its global IP: it has no ServiceExport yet (export ` +
+			message: `mon "q" is not ready for its global IP: it has no export yet (export ` +
 				`rook-ceph/rook-ceph-mon-q); Rook will retry`,
 		},
 
@@ -277,7 +277,7 @@ func TestDecideEndpoints(t *testing.T) {
 		"a new mon without an export is rejected in a dry run": {
 			write: endpointsMap("a=10.96.0.1:6789"), mons: mons{}, holdEnded: reason.DryRun,
 			action: admit.Refuse, code: reason.EndpointUnknown,
-			message: `mon "a" is not ready for its global IP: it has no ServiceExport yet (export ` +
+			message: `mon "a" is not ready for its global IP: it has no export yet (export ` +
 				`rook-ceph/rook-ceph-mon-a); Rook will retry`,
 		},
 		"a new mon whose address is in use is held": {

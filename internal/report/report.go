@@ -11,6 +11,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/services"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
@@ -35,7 +36,11 @@ func Event(events recorder.EventRecorder, about, related runtime.Object, code re
 
 // ExportReference returns the export of a daemon as the related object of an event, or nil if there is no name or no
 // such kind. Without it, events with the same reason on one object would be counted as one.
-func ExportReference(provider resolver.Provider, namespace, name string) runtime.Object {
+func ExportReference(provider resolver.Provider, cluster inventory.Cluster, name string) runtime.Object {
+	namespace := cluster.Namespace
+	if kind, id, isDaemon := rook.ParseName(name); isDaemon && cluster.UsesLoadBalancers {
+		return kube.Named(services.Kind, namespace, inventory.BalancerName(rook.Daemon{Type: kind, ID: id}))
+	}
 	gvk, installed := provider.ExportKind()
 	if name == "" || !installed {
 		return nil

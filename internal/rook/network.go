@@ -146,7 +146,8 @@ func (n Network) Obstacle(ipv6GlobalIPs bool) string {
 	case n.OSDPorts != "":
 		why = fmt.Sprintf("its OSDs do not listen on ports %d and %d: %s", PortV2, PortV1, n.OSDPorts)
 	case n.IPv6 != "" && !ipv6GlobalIPs:
-		why = "its daemons listen on IPv6, and global IPs are IPv4 unless --global-cidr sets an IPv6 range: " + n.IPv6
+		why = "its daemons listen on IPv6, and global IPs are IPv4 unless --global-cidr or the range of the " +
+			"namespace is IPv6: " + n.IPv6
 	}
 	return reason.Shorten(why, reason.MaxDetail)
 }

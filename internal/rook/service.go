@@ -41,6 +41,14 @@ const (
 	monPortV1Old = 6790
 )
 
+// MonSelector returns the selector that Rook gives the Service of a mon.
+func MonSelector(mon Daemon) map[string]string {
+	return map[string]string{
+		AppLabel: MonApp, DaemonIDLabel: mon.ID, string(Mon): mon.ID, ClusterLabel: mon.Namespace,
+		monClusterLabel: mon.Namespace,
+	}
+}
+
 // MonPort returns the port under which Rook lists the mon of a Service: that of msgr1, or of msgr2 if the mon has no
 // msgr1. It returns zero if the ports or the selector are not Rook's, because such a Service would export something
 // else than a mon.
@@ -49,11 +57,7 @@ func MonPort(service *corev1.Service) uint16 {
 	if !ok || kind != Mon || service.Labels[AppLabel] != MonApp {
 		return 0
 	}
-	selected := map[string]string{
-		AppLabel: MonApp, DaemonIDLabel: id, string(Mon): id, ClusterLabel: service.Namespace,
-		monClusterLabel: service.Namespace,
-	}
-	if !maps.Equal(service.Spec.Selector, selected) {
+	if !maps.Equal(service.Spec.Selector, MonSelector(Daemon{Type: Mon, ID: id, Namespace: service.Namespace})) {
 		return 0
 	}
 	port := uint16(0)

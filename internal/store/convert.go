@@ -61,6 +61,7 @@ func RecordsOf(status v1alpha1.CephClusterAddressesStatus) map[string]inventory.
 func detailsOf(r inventory.Record) v1alpha1.DaemonDetails {
 	return v1alpha1.DaemonDetails{
 		Advertised:    rook.AddressText(r.Advertised),
+		FormerIP:      rook.AddressText(r.FormerIP),
 		New:           r.New,
 		Refused:       r.Refused,
 		RefusedDetail: reason.Shorten(r.RefusedDetail, reason.MaxDetail),
@@ -81,6 +82,7 @@ func recordOf(globalIP netip.Addr, d v1alpha1.DaemonDetails) inventory.Record {
 	r := inventory.Record{
 		GlobalIP:      globalIP,
 		Advertised:    rook.AddressOrNone(d.Advertised),
+		FormerIP:      rook.AddressOrNone(d.FormerIP),
 		New:           d.New,
 		OrphanedSince: d.OrphanedSince.UTC(),
 		Migration: inventory.Migration{

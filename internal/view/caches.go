@@ -75,12 +75,26 @@ func policyOf(wanted []kube.Kind, empty runtime.Object) kube.Policy {
 		// A label selector cannot ask for one of two labels.
 		return kube.Policy{Subject: func(namespace metav1.Object) (string, bool) { return "", IsInScope(namespace) }}
 	}
+	if _, isService := empty.(*corev1.Service); isService {
+		return kube.Policy{Stub: stubService, MaxStubs: maxOtherBalancers}
+	}
 	for _, kind := range wanted {
 		if kind.GroupKind == empty.GetObjectKind().GroupVersionKind().GroupKind() {
 			return kind.Policy()
 		}
 	}
 	return kube.Policy{}
+}
+
+// maxOtherBalancers limits the LoadBalancer Services that are held, and so counted, of a namespace that is not enabled.
+const maxOtherBalancers = 2_000
+
+func stubService(object client.Object) client.Object {
+	service, _ := object.(*corev1.Service)
+	if stub := inventory.StubBalancer(service); stub != nil {
+		return stub
+	}
+	return nil
 }
 
 // IsInScope returns whether the caches hold the objects of a namespace. Both labels are set by admins of the Kubernetes
@@ -106,7 +120,7 @@ func trimLive(object runtime.Object) runtime.Object {
 
 // ofDaemons selects the Deployments and Services of daemons.
 var ofDaemons = func() labels.Selector {
-	apps := []string{rook.FloatingMonApp}
+	apps := []string{rook.FloatingMonApp, inventory.ExportApp, inventory.FallbackApp}
 	for _, kind := range rook.Types() {
 		apps = append(apps, kind.App(), inventory.ServiceApp(kind))
 	}

@@ -27,8 +27,12 @@ func (v *View) Cluster(ctx context.Context, namespace string) (*inventory.Cluste
 	if found == nil {
 		return nil, nil
 	}
+	provider, err := v.Resolver.In(ctx, namespace)
+	if err != nil {
+		return nil, err
+	}
 	if !v.scope.IsComplete(namespace) {
-		return new(v.readCluster(found, nil)), nil
+		return new(readCluster(found, provider, nil)), nil
 	}
 	ofMons := []client.ListOption{client.InNamespace(namespace), resolver.OnlyMons}
 	mons, err := v.deployments(ctx, ofMons...)
@@ -39,8 +43,8 @@ func (v *View) Cluster(ctx context.Context, namespace string) (*inventory.Cluste
 	if err != nil {
 		return nil, err
 	}
-	cluster := v.readCluster(found, mons)
-	return &cluster, v.addSettings(ctx, &cluster, services, mons)
+	cluster := readCluster(found, provider, mons)
+	return &cluster, v.addSettings(ctx, &cluster, provider, services, mons)
 }
 
 // LatestCluster returns the CephCluster from the API server, without the version of Rook and without the settings in
@@ -53,7 +57,11 @@ func (v *View) LatestCluster(ctx context.Context, namespace string) (*inventory.
 	if found == nil {
 		return nil, nil
 	}
-	return new(v.readCluster(found, nil)), nil
+	provider, err := v.Resolver.In(ctx, namespace)
+	if err != nil {
+		return nil, err
+	}
+	return new(readCluster(found, provider, nil)), nil
 }
 
 // oldestCluster returns the oldest CephCluster, because Rook rejects a second one in a namespace.
@@ -76,11 +84,19 @@ func (*View) oldestCluster(
 
 // readCluster reads a CephCluster, and adds the settings of rook-clusterset and the version of Rook, which is a label
 // of the Deployments.
-func (v *View) readCluster(u *unstructured.Unstructured, deployments []appsv1.Deployment) inventory.Cluster {
+func readCluster(
+	u *unstructured.Unstructured, provider *resolver.Resolver, deployments []appsv1.Deployment,
+) inventory.Cluster {
 	cluster := inventory.ReadCluster(u)
-	cluster.IPv6GlobalIPs = v.Resolver.AllowsIPv6()
-	_, hasExportKind := v.Resolver.ExportKind()
+	cluster.IPv6GlobalIPs = provider.AllowsIPv6()
+	_, hasExportKind := provider.ExportKind()
 	cluster.NoExportKind = !hasExportKind
+	if provider.Allocator != nil {
+		cluster.UsesLoadBalancers = true
+		cluster.Range = provider.Allocator.Range()
+		// An invalid range must not make an IPv6 cluster unsupported, because Rook would create mons at ClusterIPs.
+		cluster.IPv6GlobalIPs = cluster.IPv6GlobalIPs || !cluster.Range.Prefix.IsValid()
+	}
 	for i := range deployments {
 		version := deployments[i].Labels[rook.RookVersionLabel]
 		if version == "" {

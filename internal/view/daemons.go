@@ -55,14 +55,30 @@ func (o Objects) state(daemon rook.Daemon) inventory.Daemon {
 }
 
 // Daemon returns the objects of a daemon.
-func (v *View) Daemon(ctx context.Context, daemon rook.Daemon) (o Objects, err error) {
+func (v *View) Daemon(ctx context.Context, daemon rook.Daemon) (Objects, error) {
+	provider, err := v.Resolver.In(ctx, daemon.Namespace)
+	if err != nil {
+		return Objects{}, err
+	}
+	o, err := v.withoutService(ctx, provider, daemon)
+	if err != nil {
+		return Objects{}, err
+	}
+	o.Service, err = v.service(ctx, daemon.Namespace, daemon.Name())
+	return o, err
+}
+
+// withoutService returns all objects of a daemon but its ClusterIP Service.
+func (v *View) withoutService(
+	ctx context.Context, provider *resolver.Resolver, daemon rook.Daemon,
+) (o Objects, err error) {
 	if o.Deployment, err = v.Deployment(ctx, daemon.Namespace, daemon.Name()); err != nil {
 		return Objects{}, err
 	}
-	if o.Service, err = v.service(ctx, daemon.Namespace, daemon.Name()); err != nil {
+	if o.Export, err = provider.Get(ctx, daemon.Key(), v.freshness); err != nil {
 		return Objects{}, err
 	}
-	if o.Export, err = v.export(ctx, daemon.Namespace, daemon.Name()); err != nil {
+	if o.Export.Record, err = v.Store.Record(ctx, daemon.Namespace, daemon.Name()); err != nil {
 		return Objects{}, err
 	}
 	if o.Deployment == nil && daemon.Type == rook.OSD {
@@ -132,7 +148,11 @@ func (v *View) DeployedMons(ctx context.Context, namespace string) (mons []inven
 
 // daemons returns the state of the daemons in one namespace, by name.
 func (v *View) daemons(ctx context.Context, selected resolver.Selection) (map[string]inventory.Daemon, error) {
-	exports, err := v.exports(ctx, selected)
+	provider, err := v.Resolver.In(ctx, selected.Namespace)
+	if err != nil {
+		return nil, err
+	}
+	exports, err := v.exports(ctx, provider, selected)
 	if err != nil {
 		return nil, err
 	}
@@ -193,20 +213,41 @@ func (v *View) deployments(ctx context.Context, opts ...client.ListOption) ([]ap
 	return list.Items, nil
 }
 
-// services returns the Services of daemons, without those that are being deleted.
+// services returns the ClusterIP Services of daemons, without those that are being deleted.
 func (v *View) services(ctx context.Context, opts ...client.ListOption) ([]corev1.Service, error) {
+	all, err := v.allServices(ctx, opts...)
+	return ofDaemonsOnly(all), err
+}
+
+// allServices also returns the LoadBalancer Services.
+func (v *View) allServices(ctx context.Context, opts ...client.ListOption) ([]corev1.Service, error) {
 	list := &corev1.ServiceList{}
 	if err := v.from.Cached.List(ctx, list, append(opts, client.UnsafeDisableDeepCopy)...); err != nil {
 		return nil, fmt.Errorf("list the Services of daemons: %w", err)
 	}
-	return slices.DeleteFunc(list.Items, func(s corev1.Service) bool { return !isDaemonService(&s) }), nil
+	return list.Items, nil
+}
+
+func ofDaemonsOnly(all []corev1.Service) []corev1.Service {
+	return slices.DeleteFunc(all, func(s corev1.Service) bool { return !isDaemonService(&s) })
 }
 
 // LatestDaemon returns the state of a daemon from the API server. Use it for decisions that cannot be corrected later.
 func (v *View) LatestDaemon(ctx context.Context, daemon rook.Daemon) (inventory.Daemon, error) {
-	objects, err := v.Uncached().Daemon(ctx, daemon)
+	provider, err := v.Resolver.In(ctx, daemon.Namespace)
 	if err != nil {
 		return inventory.Daemon{}, err
+	}
+	live := v.Uncached()
+	objects, err := live.withoutService(ctx, provider, daemon)
+	if err != nil {
+		return inventory.Daemon{}, err
+	}
+	// With an Allocator, only a mon has a Service besides its export.
+	if provider.Allocator == nil || daemon.Type == rook.Mon {
+		if objects.Service, err = live.service(ctx, daemon.Namespace, daemon.Name()); err != nil {
+			return inventory.Daemon{}, err
+		}
 	}
 	state, err := v.withCurrentAddress(ctx, objects.state(daemon), resolver.Live)
 	if err != nil {

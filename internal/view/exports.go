@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
@@ -27,19 +28,12 @@ func (v *View) Export(ctx context.Context, namespace, name string) (inventory.Ex
 	return state.Export, err
 }
 
-func (v *View) export(ctx context.Context, namespace, name string) (resolver.Export, error) {
-	export, err := v.Resolver.Get(ctx, types.NamespacedName{Namespace: namespace, Name: name}, v.freshness)
-	if err != nil {
-		return resolver.Export{}, err
-	}
-	export.Record, err = v.Store.Record(ctx, namespace, name)
-	return export, err
-}
-
 // exports returns the selected exports of one namespace with their records, by name.
-func (v *View) exports(ctx context.Context, selected resolver.Selection) (map[string]inventory.Export, error) {
+func (v *View) exports(
+	ctx context.Context, provider *resolver.Resolver, selected resolver.Selection,
+) (map[string]inventory.Export, error) {
 	namespace := selected.Namespace
-	found, err := v.Resolver.List(ctx, selected, v.freshness)
+	found, err := provider.List(ctx, selected, v.freshness)
 	if err != nil {
 		return nil, err
 	}
@@ -50,7 +44,9 @@ func (v *View) exports(ctx context.Context, selected resolver.Selection) (map[st
 	err = v.Store.WithRecords(ctx, namespace, func(records map[string]inventory.Record) {
 		for name, record := range records {
 			// A mon keeps its address without its export, and a new mon stays new.
-			if export, exists := exports[name]; exists || record.Advertised.IsValid() || record.New {
+			// Other daemons keep what a fallback Service and the report of a full range need.
+			isKept := record.Advertised.IsValid() || record.New || !selected.OnlyMons
+			if export, exists := exports[name]; exists || isKept {
 				export.Record = record
 				exports[name] = export
 			}
@@ -59,13 +55,28 @@ func (v *View) exports(ctx context.Context, selected resolver.Selection) (map[st
 	return exports, err
 }
 
-// ManagedExports returns the sorted names of the managed exports in a namespace.
-func (v *View) ManagedExports(ctx context.Context, namespace string) (names []string, err error) {
-	exports, err := v.Resolver.List(ctx, resolver.Selection{Namespace: namespace}, v.freshness)
-	for service, export := range exports {
-		if export.Managed {
-			names = append(names, service.Name)
+// managedExports returns the daemons with a managed export of any provider. The namespace is empty for all.
+func (v *View) managedExports(ctx context.Context, namespace string) (sets.Set[types.NamespacedName], error) {
+	managed := sets.New[types.NamespacedName]()
+	for _, provider := range v.Resolver.AllExports() {
+		exports, err := provider.List(ctx, resolver.Selection{Namespace: namespace}, v.freshness)
+		for daemon, export := range exports {
+			if export.Managed {
+				managed.Insert(daemon)
+			}
 		}
+		if err != nil {
+			return managed, err
+		}
+	}
+	return managed, nil
+}
+
+// ManagedExports returns the sorted names of the daemons in a namespace that have a managed export.
+func (v *View) ManagedExports(ctx context.Context, namespace string) (names []string, err error) {
+	managed, err := v.managedExports(ctx, namespace)
+	for daemon := range managed {
+		names = append(names, daemon.Name)
 	}
 	slices.Sort(names)
 	return names, err
@@ -78,11 +89,11 @@ func (v *View) DisabledExports(ctx context.Context) (map[string]int, error) {
 	if err != nil {
 		return nil, err
 	}
-	exports, err := v.Resolver.List(ctx, resolver.Selection{}, v.freshness)
+	managed, err := v.managedExports(ctx, "")
 	exported := map[string]int{}
-	for service, export := range exports {
-		if export.Managed && !slices.Contains(enabled, service.Namespace) {
-			exported[service.Namespace]++
+	for daemon := range managed {
+		if !slices.Contains(enabled, daemon.Namespace) {
+			exported[daemon.Namespace]++
 		}
 	}
 	return exported, err

@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
@@ -54,7 +55,8 @@ func readNamespaceSettings(namespace *corev1.Namespace) NamespaceSettings {
 	return s
 }
 
-// trimNamespace keeps the labels that IsInScope reads, and what readNamespaceSettings reads.
+// trimNamespace keeps the labels that IsInScope reads, what readNamespaceSettings reads, and the
+// annotations of the provider loadbalancer.
 func trimNamespace(n *corev1.Namespace) *corev1.Namespace {
 	settings, kept := readNamespaceSettings(n),
 		map[string]string{v1alpha1.EnabledLabel: n.Labels[v1alpha1.EnabledLabel]}
@@ -67,8 +69,15 @@ func trimNamespace(n *corev1.Namespace) *corev1.Namespace {
 	for _, kind := range settings.Types {
 		kept[inventory.EnabledBy(kind)] = "true"
 	}
-	return &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{
+	trimmed := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{
 		Name: n.Name, UID: n.UID, ResourceVersion: n.ResourceVersion, Labels: kept,
 		Annotations: inventory.KeepServiceMetadata(n.Annotations),
 	}}
+	for _, key := range []string{v1alpha1.CIDRAnnotation, v1alpha1.SourceRangesAnnotation} {
+		if value := n.Annotations[key]; value != "" {
+			// A value that is too long stays invalid.
+			metav1.SetMetaDataAnnotation(&trimmed.ObjectMeta, key, reason.Shorten(value, rook.MaxText))
+		}
+	}
+	return trimmed
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
 var isOperator = labels.Set{rook.OperatorLabel: rook.OperatorLabelValue}
@@ -56,7 +57,8 @@ func configMaps(scope *kube.Scope, selected cache.ByObject) cache.Options {
 // addSettings adds the settings of other objects to a CephCluster, given the Services and Deployments of at least its
 // mons.
 func (v *View) addSettings(
-	ctx context.Context, cluster *inventory.Cluster, services []corev1.Service, deployments []appsv1.Deployment,
+	ctx context.Context, cluster *inventory.Cluster, provider *resolver.Resolver, services []corev1.Service,
+	deployments []appsv1.Deployment,
 ) error {
 	settings, err := v.NamespaceSettings(ctx, cluster.Namespace)
 	if err != nil {
@@ -92,7 +94,7 @@ func (v *View) addSettings(
 	if cluster.NetworkProblem().Code == "" {
 		return nil
 	}
-	ranges := v.Resolver.Ranges(ctx)
+	ranges := provider.Ranges(ctx)
 	for _, d := range combine(cluster.Namespace, nil, services, deployments) {
 		if d.Daemon.Type == rook.Mon && d.AdvertisesGlobalIP(ranges) {
 			cluster.HasGlobalIPs = true

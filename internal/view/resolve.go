@@ -26,6 +26,8 @@ func (v *View) CurrentAddress(
 		Permanent:  d.Daemon.Type == rook.Mon,
 		New:        from == resolver.Live,
 		Latest:     from == resolver.Live,
+
+		ExportVersion: d.Export.Version,
 	})
 	return answer.IP, reason.OfSource(err)
 }
@@ -59,11 +61,29 @@ func (v *View) withCurrentAddress(
 	}
 	d.Recorded = d.Export.GlobalIP
 	d.Export.ForgetAddress()
+	if !d.Export.Exists {
+		return v.withObstacle(ctx, d)
+	}
 	if !d.Export.Managed || d.Export.Valid != metav1.ConditionTrue {
 		return d, nil
 	}
 	address, refusal := v.CurrentAddress(ctx, d, from)
 	d.Export.GlobalIP = address
 	d.Export.SetRefusal(refusal)
+	return d, nil
+}
+
+// withObstacle returns a daemon that has no export with the reason why the provider creates none, if it knows one.
+func (v *View) withObstacle(ctx context.Context, d inventory.Daemon) (inventory.Daemon, error) {
+	provider, err := v.Resolver.In(ctx, d.Daemon.Namespace)
+	if err != nil {
+		return d, err
+	}
+	if provider.Allocator == nil {
+		return d, nil
+	}
+	// An error only makes the message less exact. The leader reports it.
+	obstacle, _ := provider.Allocator.Obstacle(ctx, d.Daemon)
+	d.Export.SetRefusal(obstacle)
 	return d, nil
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -40,6 +41,8 @@ type Snapshot struct {
 	// Daemons has each daemon with an export, a Deployment, a denied write or an entry in the mon endpoints: first
 	// mons, then OSDs by number.
 	Daemons []inventory.Daemon
+	// Fallbacks are the fallback Services, also of daemons that do not exist any more.
+	Fallbacks []corev1.Service
 	// Denied has the writes of the leader that the API server denies.
 	Denied []inventory.Denial
 }
@@ -70,15 +73,25 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (Snapshot, error)
 		s.Cluster, err = v.Cluster(ctx, namespace)
 		return s, err
 	}
+	provider, err := v.Resolver.In(ctx, namespace)
+	if err != nil {
+		return Snapshot{}, err
+	}
 	in := &client.ListOptions{Namespace: namespace, LabelSelector: ofDaemons}
-	exports, err := v.exports(ctx, resolver.Selection{Namespace: namespace})
+	exports, err := v.exports(ctx, provider, resolver.Selection{Namespace: namespace})
 	if err != nil {
 		return Snapshot{}, err
 	}
-	services, err := v.services(ctx, in)
+	services, err := v.allServices(ctx, in)
 	if err != nil {
 		return Snapshot{}, err
 	}
+	for i := range services {
+		if _, isFallback := inventory.DaemonOfBalancer(&services[i], inventory.FallbackApp); isFallback {
+			s.Fallbacks = append(s.Fallbacks, services[i])
+		}
+	}
+	services = ofDaemonsOnly(services)
 	deployments, err := v.deployments(ctx, in)
 	if err != nil {
 		return Snapshot{}, err
@@ -92,8 +105,11 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (Snapshot, error)
 		return Snapshot{}, err
 	}
 	if cluster != nil {
-		s.Cluster = new(v.readCluster(cluster, deployments))
-		if err := v.addSettings(ctx, s.Cluster, services, deployments); err != nil {
+		s.Cluster = new(readCluster(cluster, provider, deployments))
+		if problem := provider.Problem(ctx); problem != nil {
+			s.Cluster.RangeProblem = inventory.State(*problem)
+		}
+		if err := v.addSettings(ctx, s.Cluster, provider, services, deployments); err != nil {
 			return Snapshot{}, err
 		}
 		s.Health = rook.ReadHealth(cluster)
@@ -118,9 +134,14 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (Snapshot, error)
 		settings = s.Cluster
 	}
 	s.Daemons = inOrder(namespace, daemons, monlist.ListedDaemons(endpoints), settings)
-	ranges := v.Resolver.Ranges(ctx)
+	ranges := provider.Ranges(ctx)
+	fallbacks := map[string]*corev1.Service{}
+	for i := range s.Fallbacks {
+		fallbacks[inventory.DaemonName(s.Fallbacks[i].Name)] = &s.Fallbacks[i]
+	}
 	for i := range s.Daemons {
 		s.Daemons[i].SetForeign(ranges)
+		s.Daemons[i].Fallback = fallbacks[s.Daemons[i].Daemon.Name()]
 	}
 	inventory.SetReplacing(s.Daemons)
 	return s, nil
@@ -145,7 +166,8 @@ func inOrder(
 	rows = slices.DeleteFunc(rows, func(f inventory.Daemon) bool {
 		hasOnlyService := !f.Export.Exists && !f.Deployed && !f.Listed.IsValid()
 		isAtPodIP := f.Disabled && !f.Address.IsValid()
-		return f.Denial == nil && (hasOnlyService || isAtPodIP)
+		isBlocked := f.Denial != nil || f.Export.Refused.Is(reason.NoAllocation) && !f.Export.Exists && !f.Disabled
+		return !isBlocked && (hasOnlyService || isAtPodIP)
 	})
 	slices.SortFunc(rows, func(a, b inventory.Daemon) int {
 		return cmp.Or(strings.Compare(string(a.Daemon.Type), string(b.Daemon.Type)),

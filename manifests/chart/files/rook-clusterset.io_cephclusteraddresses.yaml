@@ -32,6 +32,14 @@ spec:
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
+    - jsonPath: .status.provider
+      name: Provider
+      priority: 1
+      type: string
+    - jsonPath: .status.cidr
+      name: CIDR
+      priority: 1
+      type: string
     - jsonPath: .status.migration.reason
       name: Migration
       priority: 1
@@ -80,6 +88,11 @@ spec:
                 description: AtGlobalIPs is the number of daemons that advertise their
                   global IPs, or are being removed.
                 type: integer
+              cidr:
+                description: |-
+                  CIDR is the range that the provider loadbalancer uses. It differs from the annotation of the namespace if that
+                  has changed while daemons advertise addresses of this range.
+                type: string
               conditions:
                 description: |-
                   Conditions has these types. AddressesComplete is True if the CephCluster has all its mons, and every daemon
@@ -196,6 +209,10 @@ spec:
                             pod IP.
                           type: string
                       type: object
+                    formerIP:
+                      description: FormerIP is the address that the daemon still advertises,
+                        if the provider once reported it and no longer does.
+                      type: string
                     migration:
                       description: Migration is the progress of the replacement of
                         a mon. An MDS or mgr has only failed and retryAt.
@@ -280,6 +297,9 @@ spec:
                   the status was written.
                 format: int64
                 type: integer
+              provider:
+                description: 'Provider is where the global IPs come from: mcs or loadbalancer.'
+                type: string
               rookMemory:
                 description: RookMemory is what the writes of Rook's operator have
                   shown of the mon addresses in its memory.

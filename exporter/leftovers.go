@@ -1,0 +1,77 @@
+package exporter
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
+)
+
+// maxLeftoverDelay is how long the exports of a former provider stay, unless the grace period is shorter. Admission can
+// have given a daemon such an address a moment before the provider changed. The namespace returns to that provider as
+// soon as the daemon is stored.
+const maxLeftoverDelay = time.Minute
+
+// removeLeftovers releases the exports of the provider that the namespace does not use any more. It returns when to
+// call it again, or zero.
+func (t clusterReconciler) removeLeftovers(ctx context.Context) (time.Duration, error) {
+	if t.provider.Unused == nil {
+		return 0, nil
+	}
+	namespace := t.cluster.Namespace
+	exports, err := t.provider.Unused.List(ctx, resolver.Selection{Namespace: namespace}, resolver.Cached)
+	if err != nil {
+		return 0, err
+	}
+	byName := map[string]resolver.Export{}
+	for key, export := range exports {
+		if export.Managed {
+			byName[key.Name] = export
+		}
+	}
+	age := t.state.LeftoverAge(len(byName) > 0, t.Now())
+	if len(byName) == 0 {
+		return 0, nil
+	}
+	if remaining := min(t.grace, maxLeftoverDelay) - age; remaining > 0 {
+		return remaining, nil
+	}
+	for _, name := range slices.Sorted(maps.Keys(byName)) {
+		kind, id, isDaemon := rook.ParseName(name)
+		if !isDaemon {
+			continue
+		}
+		f, err := t.gather(ctx, resolver.Live, rook.Daemon{Type: kind, ID: id, Namespace: namespace})
+		if err != nil {
+			return 0, err
+		}
+		if f.advertisesOtherProvider() {
+			continue
+		}
+		if err := t.provider.Unused.Release(ctx, f.daemon.Key(), byName[name]); err != nil {
+			return 0, err
+		}
+		t.record(ctx, name, note{
+			code: reason.LeftoverRemoved, subject: f.daemon.String(),
+			common: "a daemon " + reason.LeftoverRemoved.Sentence(),
+		})
+	}
+	return 0, nil
+}
+
+// advertisesOtherProvider returns whether the daemon has an address that is neither its ClusterIP nor the global IP of
+// the current provider.
+func (f input) advertisesOtherProvider() bool {
+	address := f.listed
+	if f.deployment != nil {
+		if own, hasAddress := rook.Address(f.deployment); hasAddress {
+			address = own
+		}
+	}
+	isClusterIP := f.service != nil && slices.Contains(rook.ClusterIPs(f.service), address)
+	return address.IsValid() && !isClusterIP && address != f.export.GlobalIP
+}

@@ -1,0 +1,32 @@
+package inventory
+
+import (
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// FallbackCause returns why the daemon needs its fallback Service, or "" if it has none or does not need it any more.
+func (m Daemon) FallbackCause() string {
+	if m.Fallback == nil {
+		return ""
+	}
+	return m.Fallback.Annotations[v1alpha1.CauseAnnotation]
+}
+
+// FallbackState returns the state of a daemon that needs this fallback Service, with the remedy.
+func FallbackState(service *corev1.Service) State {
+	address := RequestedAddress(service)
+	detail := fmt.Sprintf("no other Service leads from %s to it: check that Submariner's Globalnet runs", address)
+	if service.Annotations[v1alpha1.CauseAnnotation] == v1alpha1.CauseMonsUnreachable {
+		detail = fmt.Sprintf(
+			"mons did not answer at their global IPs, and rook-clusterset check finds the cause. When "+
+				"that is solved: kubectl -n %s annotate service -l %s=%s %s-",
+			service.Namespace, rook.AppLabel, FallbackApp, v1alpha1.CauseAnnotation)
+	}
+	return State{Code: reason.ServedByFallback, Detail: detail}
+}

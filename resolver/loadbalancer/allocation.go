@@ -1,0 +1,163 @@
+package loadbalancer
+
+import (
+	"net/netip"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// addressFor returns the address of a daemon, given the others that share its block. The first rule that applies
+// decides:
+//
+//  1. It keeps the address that it advertises.
+//  2. It keeps the address of its Service, unless another daemon has a better right to it.
+//  3. It takes the lowest free address of its block. So the mons use few addresses in turn, and an old peer token still
+//     names living mons.
+func (r layout) addressFor(self daemon, others []daemon) (netip.Addr, *reason.Error) {
+	if r.isFor(self.Daemon, self.advertised) {
+		for _, other := range others {
+			if other.advertised == self.advertised && self.requested() != self.advertised {
+				return netip.Addr{}, reason.Errorf(reason.UsedByAnother,
+					"%s advertises %s too", other.Daemon, self.advertised)
+			}
+		}
+		return self.advertised, nil
+	}
+	if own := self.requested(); r.isFor(self.Daemon, own) {
+		hasBetterRight := func(other daemon) bool {
+			isRival := other.requested() == own && !other.isGone
+			return other.advertised == own || isRival && (other.isServed() || !self.isServed())
+		}
+		if !slices.ContainsFunc(others, hasBetterRight) {
+			return own, nil
+		}
+	}
+	first, end := block(self.Daemon)
+	for offset := first; offset < end; offset++ {
+		address, isInside := r.at(offset)
+		isTaken := slices.ContainsFunc(others, func(other daemon) bool {
+			// +guard=advertised-address-is-taken
+			return other.advertised == address || other.requested() == address && !other.isGone
+		})
+		if isInside && !isTaken {
+			return address, nil
+		}
+	}
+	return netip.Addr{}, r.full(self.Daemon)
+}
+
+func (r layout) full(d rook.Daemon) *reason.Error {
+	switch d.Type {
+	case rook.Mon:
+		return reason.Errorf(reason.RangeFull,
+			"all %d addresses for mons in %s are taken; remove the Deployments and Services of mons that Rook gave up",
+			monAddresses, r.Prefix)
+	case rook.OSD:
+		wider := netip.PrefixFrom(r.origin, r.origin.BitLen()-bitsFor(d)).Masked()
+		return reason.Errorf(reason.RangeFull,
+			"%s has addresses for the OSDs 0 to %d; widen the annotation %s of namespace %s to %s, and route that "+
+				"range",
+			r.Prefix, r.OSDs()-1, v1alpha1.CIDRAnnotation, d.Namespace, wider)
+	case rook.MDS, rook.Mgr:
+	}
+	return reason.Errorf(reason.RangeFull,
+		"all %d addresses for mgrs and MDS daemons in %s are taken; that of a removed one is free after the grace "+
+			"period",
+		sharedAddresses, r.Prefix)
+}
+
+// step has the writes for the Service of one daemon, in their order. It is empty if nothing has to change.
+type step struct {
+	// remove are Services that are in the way.
+	remove []*corev1.Service
+	apply  *corev1.Service
+	// serve is the Service whose status the leader has to write.
+	serve *corev1.Service
+}
+
+func (s step) isEmpty() bool { return len(s.remove) == 0 && s.apply == nil && s.serve == nil }
+
+// planStatus returns the step that only restores the status of an existing Service.
+func (p *Provider) planStatus(self daemon) step {
+	isUsable := self.service != nil && self.service.DeletionTimestamp == nil &&
+		v1alpha1.IsManaged(self.service.Labels) && p.inRange.isFor(self.Daemon, self.requested())
+	if isUsable && inventory.IsRouted(self.service) && !self.isServed() {
+		return step{serve: self.service}
+	}
+	return step{}
+}
+
+// plan returns the step that gives a daemon the Service that it should have.
+func (p *Provider) plan(self daemon, others []daemon, cluster inventory.Cluster) (step, *reason.Error) {
+	address, refusal := p.inRange.addressFor(self, others)
+	if refusal != nil {
+		return step{}, refusal
+	}
+	wanted := inventory.NewBalancer(self.Daemon, cluster, p.balancer(address))
+	existing := self.service
+	switch {
+	case existing == nil:
+		s := step{apply: wanted}
+		for _, other := range others {
+			if other.isGone && other.requested() == address && v1alpha1.IsManaged(other.service.Labels) {
+				s.remove = append(s.remove, other.service)
+			}
+		}
+		if inventory.IsRouted(wanted) {
+			s.serve = wanted
+		}
+		return s, nil
+	case existing.DeletionTimestamp != nil, !v1alpha1.IsManaged(existing.Labels):
+		return step{}, nil
+	case self.requested() != address && self.advertised.IsValid() && self.requested() == self.advertised:
+		// The address is outside of the range, which Lookup reports. Without the Service, the daemon would be cut off.
+		return step{}, nil
+	case self.requested() != address, existing.Spec.Type != corev1.ServiceTypeLoadBalancer:
+		// The deletion starts the next reconcile, which creates the Service again.
+		return step{remove: []*corev1.Service{existing}}, nil
+	}
+	s := p.planStatus(self)
+	inventory.KeepPorts(wanted, existing)
+	switch {
+	case !ptr.Equal(existing.Spec.LoadBalancerClass, wanted.Spec.LoadBalancerClass):
+		// The class cannot be changed, and a new Service would interrupt the daemon.
+	case cluster.ServiceMetadata.Invalid != "":
+		// A typing error must not remove the labels that the Service has.
+	case !inventory.Satisfies(existing, wanted, cluster.ServiceMetadata):
+		s.apply = wanted
+	case !inventory.IsRouted(existing) && !self.isServed():
+		// The caches do not show whether another client has removed the annotation with the request.
+		s.apply = wanted
+	}
+	return s, nil
+}
+
+// balancer returns the settings of the Service for an address.
+func (p *Provider) balancer(address netip.Addr) inventory.Balancer {
+	b := inventory.Balancer{
+		App: inventory.ExportApp, Address: address, Class: v1alpha1.RoutedClass,
+		Annotations: map[string]string{}, SourceRanges: splitRanges(p.sourceRanges),
+	}
+	if delegated := p.options.Delegated; delegated != nil {
+		b.Class = delegated.Class
+		b.IsLocal = delegated.IsLocal
+		b.SetsLoadBalancerIP = true
+		for key, value := range delegated.Annotations {
+			b.Annotations[key] = strings.ReplaceAll(value, v1alpha1.AddressPlaceholder, address.String())
+			if b.Annotations[key] != value {
+				// MetalLB rejects a Service that has both.
+				b.SetsLoadBalancerIP = false
+			}
+		}
+	}
+	b.Annotations[v1alpha1.CIDRAnnotation] = p.inRange.Prefix.String()
+	return b
+}

@@ -1,0 +1,242 @@
+package loadbalancer
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"net/netip"
+	"slices"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
+)
+
+// daemon is what the objects of a namespace say about the address of one daemon.
+type daemon struct {
+	rook.Daemon
+	// service is its LoadBalancer Service, or nil.
+	service    *corev1.Service
+	isDeployed bool
+	// isGone is true for a mon that Rook has removed.
+	isGone bool
+	// advertised is the address in its Deployment, or else in Rook's mon endpoints. It is invalid for a pod IP, a
+	// ClusterIP and the address of a node.
+	advertised netip.Addr
+	// hasOtherExport is true if the default provider has exported it. It is only set for the choice of the provider.
+	hasOtherExport bool
+}
+
+// requested returns the address that its Service asks for, or none.
+func (d daemon) requested() netip.Addr {
+	if d.service == nil {
+		return netip.Addr{}
+	}
+	return inventory.RequestedAddress(d.service)
+}
+
+// recorded returns the range that its Service was written for, or none.
+func (d daemon) recorded() netip.Prefix {
+	if d.service == nil {
+		return netip.Prefix{}
+	}
+	prefix, _ := netip.ParsePrefix(d.service.Annotations[v1alpha1.CIDRAnnotation])
+	return prefix.Masked()
+}
+
+// isServed returns whether its Service reports the requested address.
+func (d daemon) isServed() bool {
+	return d.service != nil && inventory.BalancerProblem(d.service) == nil
+}
+
+// objects are those of one namespace. The mon endpoints can be nil.
+type objects struct {
+	balancers, monServices []corev1.Service
+	deployments            []appsv1.Deployment
+	endpoints              *corev1.ConfigMap
+}
+
+// daemons returns the daemons of the objects, sorted by name.
+func (o objects) daemons(namespace string) []daemon {
+	found := map[string]*daemon{}
+	entry := func(kind rook.Type, id string) *daemon {
+		d := rook.Daemon{Type: kind, ID: id, Namespace: namespace}
+		if found[d.Name()] == nil {
+			found[d.Name()] = &daemon{Daemon: d, isGone: kind == rook.Mon}
+		}
+		return found[d.Name()]
+	}
+	for i := range o.balancers {
+		service := &o.balancers[i]
+		if d, isExport := inventory.DaemonOfBalancer(service, inventory.ExportApp); isExport {
+			entry(d.Type, d.ID).service = service
+		}
+	}
+	for id, address := range monlist.ListedDaemons(o.endpoints) {
+		mon := entry(rook.Mon, id)
+		mon.advertised = address
+		mon.isGone = false
+	}
+	for i := range o.deployments {
+		deployment := &o.deployments[i]
+		identified, code := rook.Identify(deployment)
+		if code != "" {
+			continue
+		}
+		d := entry(identified.Type, identified.ID)
+		d.isDeployed = true
+		d.isGone = false
+		if address, hasAddress := rook.Address(deployment); hasAddress {
+			d.advertised = address
+		}
+		if deployment.Spec.Template.Spec.HostNetwork {
+			d.advertised = netip.Addr{}
+		}
+	}
+	for i := range o.monServices {
+		mon := found[o.monServices[i].Name]
+		if mon == nil {
+			continue
+		}
+		if slices.Contains(rook.ClusterIPs(&o.monServices[i]), mon.advertised) {
+			mon.advertised = netip.Addr{}
+		}
+		// Rook creates the Service of a new mon first. It can fail to delete that of an old one.
+		if !monlist.HasHadDeployment(o.endpoints, mon.ID) {
+			mon.isGone = false
+		}
+	}
+	daemons := make([]daemon, 0, len(found))
+	for _, name := range slices.Sorted(maps.Keys(found)) {
+		daemons = append(daemons, *found[name])
+	}
+	return daemons
+}
+
+// reader reads the objects of one namespace.
+type reader struct {
+	client.Reader
+	namespace  string
+	hasIndexes bool
+}
+
+func (s *Selector) reader(namespace string, from resolver.Freshness) reader {
+	if from == resolver.Cached {
+		return reader{Reader: s.clients.Cached, namespace: namespace, hasIndexes: s.clients.HasIndexes}
+	}
+	return reader{Reader: kube.Paged{Reader: s.clients.Live, Size: kube.PageSize, Keep: trim}, namespace: namespace}
+}
+
+func trim(object runtime.Object) runtime.Object {
+	switch o := object.(type) {
+	case *corev1.Service:
+		return inventory.TrimService(o)
+	case *appsv1.Deployment:
+		return inventory.TrimDeployment(o)
+	}
+	return object
+}
+
+// options selects the objects with the labels. kind is empty if they belong to daemons of all types.
+func (r reader) options(kind rook.Type, labels client.MatchingLabels) []client.ListOption {
+	opts := []client.ListOption{client.InNamespace(r.namespace), labels, client.UnsafeDisableDeepCopy}
+	if kind == rook.Mon && r.hasIndexes {
+		opts = append(opts, resolver.OnlyMons)
+	}
+	return opts
+}
+
+// balancers returns the LoadBalancer Services of one type of daemons, or of all for an empty type.
+func (r reader) balancers(ctx context.Context, kind rook.Type) ([]corev1.Service, error) {
+	labels := client.MatchingLabels{rook.AppLabel: inventory.ExportApp}
+	if kind != "" {
+		labels[rook.DaemonTypeLabel] = string(kind)
+	}
+	list := &corev1.ServiceList{}
+	if err := r.List(ctx, list, r.options(kind, labels)...); err != nil {
+		return nil, fmt.Errorf("list the LoadBalancer Services of daemons: %w", err)
+	}
+	return list.Items, nil
+}
+
+// balancer returns the Service that has the name of the daemon's LoadBalancer Service, or nil.
+func (r reader) balancer(ctx context.Context, d rook.Daemon) (*corev1.Service, error) {
+	return kube.Get(ctx, r, r.namespace, inventory.BalancerName(d), "Service", &corev1.Service{})
+}
+
+// daemons returns the daemons of the types.
+func (r reader) daemons(ctx context.Context, kinds ...rook.Type) ([]daemon, error) {
+	var o objects
+	for _, kind := range kinds {
+		balancers, err := r.balancers(ctx, kind)
+		if err != nil {
+			return nil, err
+		}
+		o.balancers = append(o.balancers, balancers...)
+		ofRook := r.options(kind, client.MatchingLabels{rook.AppLabel: kind.App()})
+		deployments := &appsv1.DeploymentList{}
+		if err := r.List(ctx, deployments, ofRook...); err != nil {
+			return nil, fmt.Errorf("list the Deployments of daemons: %w", err)
+		}
+		o.deployments = append(o.deployments, deployments.Items...)
+		if kind != rook.Mon {
+			continue
+		}
+		monServices := &corev1.ServiceList{}
+		if err := r.List(ctx, monServices, ofRook...); err != nil {
+			return nil, fmt.Errorf("list the Services of mons: %w", err)
+		}
+		o.monServices = monServices.Items
+		o.endpoints, err = kube.Get(ctx, r, r.namespace, rook.MonEndpointsName, "ConfigMap", &corev1.ConfigMap{})
+		if err != nil {
+			return nil, err
+		}
+	}
+	return o.daemons(r.namespace), nil
+}
+
+// sharingBlock returns the daemon, and the others that can have an address of its block.
+func (r reader) sharingBlock(ctx context.Context, d rook.Daemon) (self daemon, others []daemon, err error) {
+	switch d.Type {
+	case rook.Mon:
+		others, err = r.daemons(ctx, rook.Mon)
+	case rook.MDS, rook.Mgr:
+		others, err = r.daemons(ctx, rook.MDS, rook.Mgr)
+	case rook.OSD:
+		others, err = r.osd(ctx, d)
+	}
+	self = daemon{Daemon: rook.Daemon{Type: d.Type, ID: d.ID, Namespace: d.Namespace}}
+	if i := slices.IndexFunc(others, func(other daemon) bool { return other.Daemon == self.Daemon }); i >= 0 {
+		self = others[i]
+		others = slices.Delete(others, i, i+1)
+	}
+	return self, others, err
+}
+
+// osd returns the OSD, or nothing if it has no objects.
+func (r reader) osd(ctx context.Context, d rook.Daemon) ([]daemon, error) {
+	var o objects
+	service, err := r.balancer(ctx, d)
+	if err != nil {
+		return nil, err
+	}
+	if service != nil {
+		o.balancers = []corev1.Service{*service}
+	}
+	deployment, err := kube.Get(ctx, r, r.namespace, d.Name(), "Deployment", &appsv1.Deployment{})
+	if err != nil {
+		return nil, err
+	}
+	if deployment != nil {
+		o.deployments = []appsv1.Deployment{*deployment}
+	}
+	return o.daemons(r.namespace), nil
+}

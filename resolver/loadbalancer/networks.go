@@ -1,0 +1,211 @@
+package loadbalancer
+
+import (
+	"context"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
+)
+
+// How long the networks of the cluster are used before they are read again. A watch of the nodes would cost more,
+// because they change every few seconds. An admin who solves a problem should not wait long.
+const (
+	networksAge            = time.Minute
+	networksAgeWithProblem = 5 * time.Second
+)
+
+// networkCache has the last networks that were read for each namespace.
+type networkCache struct {
+	mu          sync.Mutex
+	byNamespace map[string]cachedNetworks
+}
+
+type cachedNetworks struct {
+	networks
+	at time.Time
+}
+
+// Problem implements resolver.Allocator.
+func (p *Provider) Problem(ctx context.Context) (*reason.Error, error) {
+	if p.problem != nil {
+		return p.problem, nil
+	}
+	n, err := p.readNetworks(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if problem := p.problemWith(n); problem != nil {
+		return problem, nil
+	}
+	return p.rivalProblem(ctx)
+}
+
+func (p *Provider) problemWith(n networks) *reason.Error {
+	if problem := n.overlapProblem(p.namespace, p.inRange.Prefix); problem != nil {
+		return problem
+	}
+	return n.sourceRangesProblem(p.namespace, p.sourceRanges, p.inRange.Prefix)
+}
+
+// rivalProblem reports another enabled namespace that asks for a part of the range. A namespace whose Services already
+// have the range is not blocked by a later one.
+func (p *Provider) rivalProblem(ctx context.Context) (*reason.Error, error) {
+	namespaces := &corev1.NamespaceList{}
+	err := p.clients.Cached.List(ctx, namespaces, client.MatchingLabels{v1alpha1.EnabledLabel: "true"},
+		client.UnsafeDisableDeepCopy)
+	if ignoreForbidden(err, p.clients) != nil {
+		return nil, fmt.Errorf("list the enabled namespaces: %w", err)
+	}
+	var rivals networks
+	for i := range namespaces.Items {
+		other := &namespaces.Items[i]
+		w := readWish(other.Name, other.Annotations[v1alpha1.CIDRAnnotation], p.options.Allowed)
+		if other.Name != p.namespace && w.invalid == nil && w.prefix.Overlaps(p.inRange.Prefix) {
+			rivals.others = append(rivals.others, network{w.prefix, "the range of namespace " + other.Name})
+		}
+	}
+	if len(rivals.others) == 0 {
+		return nil, nil
+	}
+	mons, err := p.reader(p.namespace, resolver.Cached).daemons(ctx, rook.Mon)
+	if err != nil {
+		return nil, err
+	}
+	if slices.ContainsFunc(mons, func(d daemon) bool { return covers(d.recorded(), p.inRange.Prefix) }) {
+		return nil, nil
+	}
+	slices.SortFunc(rivals.others, func(a, b network) int { return strings.Compare(a.owner, b.owner) })
+	return rivals.overlapProblem(p.namespace, p.inRange.Prefix), nil
+}
+
+// readNetworks returns the networks of the cluster. They can be a minute old.
+func (p *Provider) readNetworks(ctx context.Context) (networks, error) {
+	cache, now := &p.networks, p.options.Now()
+	cache.mu.Lock()
+	last, isKnown := cache.byNamespace[p.namespace]
+	cache.mu.Unlock()
+	if age := now.Sub(last.at); isKnown && age < networksAge {
+		if age < networksAgeWithProblem || p.problemWith(last.networks) == nil {
+			return last.networks, nil
+		}
+	}
+	var n networks
+	for _, prefix := range p.options.PodCIDRs {
+		n.pods = append(n.pods, network{prefix, "--pod-cidr"})
+	}
+	for _, add := range []func(context.Context, *networks) error{
+		p.addServiceNetworks, p.addNodes, p.addOtherNamespaces,
+	} {
+		if err := ignoreForbidden(add(ctx, &n), p.clients); err != nil {
+			return networks{}, err
+		}
+	}
+	cache.mu.Lock()
+	defer cache.mu.Unlock()
+	if cache.byNamespace == nil {
+		cache.byNamespace = map[string]cachedNetworks{}
+	}
+	cache.byNamespace[p.namespace] = cachedNetworks{networks: n, at: now}
+	return n, nil
+}
+
+// ignoreForbidden returns nil if the user of a command lacks a right. The manager must not skip a check.
+func ignoreForbidden(err error, clients resolver.Clients) error {
+	if clients.Writer == nil && apierrors.IsForbidden(err) {
+		return nil
+	}
+	return err
+}
+
+func (p *Provider) addServiceNetworks(ctx context.Context, n *networks) error {
+	cidrs := &networkingv1.ServiceCIDRList{}
+	if err := p.clients.Live.List(ctx, cidrs); err != nil && !kube.Absent(err) {
+		return fmt.Errorf("list the ServiceCIDRs: %w", err)
+	}
+	for i := range cidrs.Items {
+		prefixes, _ := resolver.ParseCIDRs(cidrs.Items[i].Spec.CIDRs...)
+		for _, prefix := range prefixes {
+			n.others = append(n.others, network{prefix, "the Service network, ServiceCIDR " + cidrs.Items[i].Name})
+		}
+	}
+	if len(cidrs.Items) > 0 {
+		return nil
+	}
+	// Kubernetes before 1.33 does not publish the network. Its own Service has the first address.
+	first, err := kube.Get(ctx, p.clients.Live, metav1.NamespaceDefault, "kubernetes", "Service", &corev1.Service{})
+	if first != nil {
+		for _, address := range rook.ClusterIPs(first) {
+			n.others = append(n.others, network{single(address), "the first address of the Service network"})
+		}
+	}
+	return err
+}
+
+func (p *Provider) addNodes(ctx context.Context, n *networks) error {
+	add := func(object runtime.Object) runtime.Object {
+		node, _ := object.(*corev1.Node)
+		prefixes, _ := resolver.ParseCIDRs(node.Spec.PodCIDRs...)
+		for _, prefix := range prefixes {
+			n.pods = append(n.pods, network{prefix, "the pod network of node " + node.Name})
+		}
+		for _, entry := range node.Status.Addresses {
+			address := rook.AddressOrNone(entry.Address)
+			used := network{single(address), "node " + node.Name}
+			switch {
+			case !address.IsValid():
+			case entry.Type == corev1.NodeInternalIP:
+				n.nodes = append(n.nodes, used)
+			default:
+				n.others = append(n.others, used)
+			}
+		}
+		return nil
+	}
+	paged := kube.Paged{Reader: p.clients.Live, Size: kube.PageSize, Keep: add}
+	if err := paged.List(ctx, &corev1.NodeList{}); err != nil {
+		return fmt.Errorf("list the nodes: %w", err)
+	}
+	return nil
+}
+
+// addOtherNamespaces adds the addresses that are served for the daemons of other namespaces, also of disabled ones. Any
+// user can label a Service, but only a load balancer or an admin can write its status.
+func (p *Provider) addOtherNamespaces(ctx context.Context, n *networks) error {
+	add := func(object runtime.Object) runtime.Object {
+		service, _ := object.(*corev1.Service)
+		if service.Namespace != p.namespace && inventory.BalancerProblem(service) == nil {
+			n.others = append(n.others, network{
+				single(inventory.RequestedAddress(service)),
+				"Service " + service.Name + " of namespace " + service.Namespace,
+			})
+		}
+		return nil
+	}
+	paged := kube.Paged{Reader: p.clients.Live, Size: kube.PageSize, Keep: add}
+	err := paged.List(ctx, &corev1.ServiceList{}, client.MatchingLabels{rook.AppLabel: inventory.ExportApp},
+		client.MatchingFieldsSelector{Selector: fields.OneTermNotEqualSelector("metadata.namespace", p.namespace)})
+	if err != nil {
+		return fmt.Errorf("list the LoadBalancer Services of other namespaces: %w", err)
+	}
+	return nil
+}
+
+func single(address netip.Addr) netip.Prefix { return netip.PrefixFrom(address, address.BitLen()) }

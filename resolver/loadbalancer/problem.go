@@ -1,0 +1,106 @@
+package loadbalancer
+
+import (
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+)
+
+// network is a range or a single address that something else in the cluster has.
+type network struct {
+	prefix netip.Prefix
+	// owner names it in messages, for example: the pod network of node n1.
+	owner string
+}
+
+func (n network) String() string {
+	if n.prefix.IsSingleIP() {
+		return fmt.Sprintf("%s (%s)", n.prefix.Addr(), n.owner)
+	}
+	return fmt.Sprintf("%s (%s)", n.prefix, n.owner)
+}
+
+// networks are the addresses that are in use in the cluster, apart from those of one namespace.
+type networks struct {
+	pods, nodes []network
+	// others are the networks of Services, the external addresses of nodes, and the addresses of other namespaces.
+	others []network
+}
+
+// ownerOf returns the first network that overlaps with the range, or "".
+func (n networks) ownerOf(prefix netip.Prefix) string {
+	for _, list := range [][]network{n.others, n.pods, n.nodes} {
+		for _, used := range list {
+			if used.prefix.Overlaps(prefix) {
+				return used.String()
+			}
+		}
+	}
+	return ""
+}
+
+// overlapProblem returns why the range of a namespace cannot be used beside the networks, or nil. kube-proxy would take
+// their traffic.
+func (n networks) overlapProblem(namespace string, prefix netip.Prefix) *reason.Error {
+	owner := n.ownerOf(prefix)
+	if owner == "" {
+		return nil
+	}
+	return reason.Errorf(reason.RangeOverlaps,
+		"%s overlaps with %s; set the annotation %s of namespace %s to a range that nothing else uses",
+		prefix, owner, v1alpha1.CIDRAnnotation, namespace)
+}
+
+// splitRanges returns the entries of v1alpha1.SourceRangesAnnotation.
+func splitRanges(text string) []string {
+	var ranges []string
+	for entry := range strings.SplitSeq(text, ",") {
+		if entry = strings.TrimSpace(entry); entry != "" {
+			ranges = append(ranges, entry)
+		}
+	}
+	return ranges
+}
+
+// sourceRangesProblem returns why the source ranges cannot be used for the range of a namespace, or nil. kube-proxy
+// also applies them to clients in the cluster (measured with 1.37.2), so they could cut off the mons from each other.
+func (n networks) sourceRangesProblem(namespace, text string, prefix netip.Prefix) *reason.Error {
+	refuse := func(format string, args ...any) *reason.Error {
+		return reason.Errorf(reason.SourceRangesRefused, "annotation %s of namespace %s %s",
+			v1alpha1.SourceRangesAnnotation, namespace, fmt.Sprintf(format, args...))
+	}
+	entries := splitRanges(text)
+	if len(entries) == 0 {
+		return nil
+	}
+	if len(entries) > inventory.MaxSourceRanges {
+		return refuse("has more than %d ranges: combine them", inventory.MaxSourceRanges)
+	}
+	var sources []netip.Prefix
+	for _, entry := range entries {
+		source, err := netip.ParsePrefix(entry)
+		if err != nil || source != source.Masked() {
+			return refuse("has %q: write ranges with their first address, such as 192.168.0.0/24,10.244.0.0/16",
+				reason.Shorten(entry, 64))
+		}
+		sources = append(sources, source)
+	}
+	isOfFamily := func(used network) bool { return used.prefix.Addr().Is4() == prefix.Addr().Is4() }
+	if !slices.ContainsFunc(n.pods, isOfFamily) {
+		return refuse("must include the pod network, which no node names: set --pod-cidr of the manager")
+	}
+	for _, used := range slices.Concat(n.pods, n.nodes) {
+		isIncluded := slices.ContainsFunc(sources, func(source netip.Prefix) bool {
+			return covers(source, used.prefix)
+		})
+		if isOfFamily(used) && !isIncluded {
+			return refuse("lacks %s: add the whole pod network and node network of this cluster", used)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,129 @@
+package loadbalancer
+
+import (
+	"cmp"
+	"context"
+	"net/netip"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/services"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
+)
+
+// Source is the name of the only source of addresses.
+const Source = "LoadBalancer"
+
+// Provider is the provider of one namespace, with the range that it had when the Selector chose it. The export of a
+// daemon is its LoadBalancer Service.
+type Provider struct {
+	*Selector
+	namespace string
+	choice
+	// sourceRanges is the value of v1alpha1.SourceRangesAnnotation.
+	sourceRanges string
+}
+
+var _ resolver.Allocator = (*Provider)(nil)
+
+// Kinds implements resolver.Provider. Services are always watched.
+func (*Provider) Kinds() []kube.Kind { return nil }
+
+// ExportKind implements resolver.Provider.
+func (*Provider) ExportKind() (schema.GroupVersionKind, bool) { return services.Kind, true }
+
+// Membership implements resolver.Provider. It knows no peers. The default ID comes from the origin of the range, which
+// never changes and differs from that of each peer.
+func (p *Provider) Membership(context.Context) (resolver.Membership, error) {
+	m := resolver.Membership{ClusterID: p.options.ClusterID}
+	if m.ClusterID != "" {
+		m.Origin.ClusterID = "--cluster-id"
+	}
+	if !p.inRange.Prefix.IsValid() {
+		return m, nil
+	}
+	m.GlobalCIDRs = []netip.Prefix{p.inRange.Prefix}
+	m.Origin.GlobalCIDRs = "namespace " + p.namespace
+	isSeparator := func(r rune) bool { return r == '.' || r == ':' }
+	m.ClusterID = cmp.Or(m.ClusterID, strings.Join(strings.FieldsFunc(p.inRange.origin.String(), isSeparator), "-"))
+	m.Origin.ClusterID = cmp.Or(m.Origin.ClusterID, "its range")
+	return m, nil
+}
+
+// Ensure implements resolver.Provider. It writes nothing, because only the leader may choose addresses.
+func (*Provider) Ensure(context.Context, types.NamespacedName) error { return nil }
+
+// Get implements resolver.Provider.
+func (p *Provider) Get(
+	ctx context.Context, key types.NamespacedName, from resolver.Freshness,
+) (resolver.Export, error) {
+	service, err := p.reader(key.Namespace, from).balancer(ctx, daemonOf(key))
+	return readExport(service), err
+}
+
+// readExport reads a Service, which can be nil. It is Valid as soon as the load balancer has answered, also with a
+// wrong address, for which Lookup has the reason.
+func readExport(service *corev1.Service) resolver.Export {
+	if service == nil || service.DeletionTimestamp != nil {
+		return resolver.Export{}
+	}
+	if _, isExport := inventory.DaemonOfBalancer(service, inventory.ExportApp); !isExport {
+		return resolver.Export{}
+	}
+	e := resolver.Export{
+		Export: inventory.Export{
+			Kind: services.Kind.Kind, ObjectName: service.Name, Version: service.ResourceVersion, Exists: true,
+			Managed: v1alpha1.IsManaged(service.Labels), Created: service.CreationTimestamp.Time,
+			Valid: metav1.ConditionTrue,
+		},
+		UID:             service.UID,
+		ResourceVersion: service.ResourceVersion,
+	}
+	if problem := inventory.BalancerProblem(service); problem != nil && problem.Code == reason.LoadBalancerPending {
+		e.Valid = metav1.ConditionUnknown
+		e.Blocker = *problem
+	}
+	return e
+}
+
+// Lookup implements resolver.Provider.
+func (p *Provider) Lookup(ctx context.Context, req resolver.Request) (resolver.Answer, error) {
+	refused := resolver.Answer{Source: Source}
+	d := daemonOf(types.NamespacedName{Namespace: req.Namespace, Name: req.Name})
+	service, err := p.reader(req.Namespace, resolver.Cached).balancer(ctx, d)
+	isLatest := service != nil && service.ResourceVersion == req.ExportVersion
+	if err == nil && req.Latest && !isLatest {
+		service, err = p.reader(req.Namespace, resolver.Live).balancer(ctx, d)
+	}
+	if err != nil {
+		return refused, reason.OfSource(err)
+	}
+	name := "Service " + req.Namespace + "/" + inventory.BalancerName(d)
+	if !readExport(service).Managed {
+		return refused, reason.Errorf(reason.NoAnswer, "there is no %s", name)
+	}
+	if problem := inventory.BalancerProblem(service); problem != nil {
+		return refused, problem
+	}
+	address := inventory.RequestedAddress(service)
+	switch {
+	case !p.inRange.Prefix.IsValid():
+		return refused, p.problem
+	case !p.inRange.isFor(d, address):
+		return refused, reason.Errorf(reason.OutsideGlobalCIDR,
+			"%s has %s, which is no address of this daemon in %s", name, address, p.inRange.Prefix)
+	case slices.Contains(rook.ClusterIPs(service), address):
+		return refused, reason.Errorf(reason.ServiceAddress, "%s is also the ClusterIP of %s", address, name)
+	}
+	return resolver.Answer{IP: address, Source: Source}, nil
+}
