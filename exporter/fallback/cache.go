@@ -1,0 +1,97 @@
+package fallback
+
+import (
+	"net/netip"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
+)
+
+const (
+	// maxOtherServices limits the Services that are held of a namespace that is not enabled.
+	maxOtherServices = 10_000
+	// maxSelector limits the length of a selector that is held, in bytes. That of a daemon is shorter.
+	maxSelector = 400
+)
+
+// CacheOptions limits a cache to the Services of all namespaces that have an address in the ranges.
+func CacheOptions(ranges []netip.Prefix, scope *kube.Scope) cache.Options {
+	trim := func(object client.Object) client.Object {
+		service, _ := object.(*corev1.Service)
+		return Trim(service, ranges)
+	}
+	policy := kube.Policy{
+		Subject: func(object metav1.Object) (string, bool) {
+			service, _ := object.(*corev1.Service)
+			return service.Namespace, len(inside(service, ranges)) > 0
+		},
+		Stub:     trim,
+		MaxStubs: maxOtherServices,
+	}
+	return cache.Options{
+		ReaderFailOnMissingInformer: true,
+		NewInformer:                 scope.NewInformer(func(runtime.Object) kube.Policy { return policy }),
+		ByObject: map[client.Object]cache.ByObject{&corev1.Service{}: {Transform: func(object any) (any, error) {
+			if service, isService := object.(*corev1.Service); isService {
+				return trim(service), nil
+			}
+			return object, nil
+		}}},
+	}
+}
+
+// addressesOf returns the addresses that kube-proxy serves for a Service, besides its ClusterIPs.
+func addressesOf(service *corev1.Service) []netip.Addr {
+	texts := slices.Clone(service.Spec.ExternalIPs)
+	for _, entry := range service.Status.LoadBalancer.Ingress {
+		texts = append(texts, entry.IP)
+	}
+	var addresses []netip.Addr
+	for _, text := range texts {
+		if address := rook.AddressOrNone(text); address.IsValid() {
+			addresses = append(addresses, address)
+		}
+	}
+	return addresses
+}
+
+func inside(service *corev1.Service, ranges []netip.Prefix) []netip.Addr {
+	return slices.DeleteFunc(addressesOf(service), func(address netip.Addr) bool {
+		_, isInside := resolver.Within(ranges, address)
+		return !isInside
+	})
+}
+
+// Trim keeps the fields of a Service that Decide reads. All its addresses in the ranges become external IPs.
+func Trim(service *corev1.Service, ranges []netip.Prefix) *corev1.Service {
+	trimmed := &corev1.Service{ObjectMeta: rook.TrimMeta(service.ObjectMeta, rook.AppLabel, v1alpha1.ManagedLabel)}
+	trimmed.OwnerReferences = nil
+	if requested := inventory.RequestedAddress(service); requested.IsValid() && requested.Zone() == "" {
+		trimmed.Annotations = map[string]string{v1alpha1.AddressAnnotation: requested.String()}
+	}
+	addresses := inside(service, ranges)
+	for _, address := range addresses[:min(len(addresses), rook.MaxEntries)] {
+		trimmed.Spec.ExternalIPs = append(trimmed.Spec.ExternalIPs, address.String())
+	}
+	for _, port := range service.Spec.Ports[:min(len(service.Spec.Ports), rook.MaxEntries)] {
+		trimmed.Spec.Ports = append(trimmed.Spec.Ports, corev1.ServicePort{Port: port.Port, Protocol: port.Protocol})
+	}
+	length := 0
+	for key, value := range service.Spec.Selector {
+		length += len(key) + len(value)
+	}
+	if length <= maxSelector && len(service.Spec.Selector) <= rook.MaxEntries {
+		trimmed.Spec.Selector = service.Spec.Selector
+	}
+	return trimmed
+}
