@@ -15,7 +15,11 @@ import (
 )
 
 // caches are those besides the cache of the manager, which has only one selector for each kind.
-type caches struct{ prepared, operators, overrides cache.Cache }
+type caches struct {
+	prepared, operators, overrides cache.Cache
+	// fallback is nil if fallback Services are off.
+	fallback cache.Cache
+}
 
 // addCaches adds the other caches and all indexes, and lets the scope follow the labels of the namespaces.
 func addCaches(ctx context.Context, mgr ctrl.Manager, scope *kube.Scope) (c caches, err error) {

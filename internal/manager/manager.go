@@ -19,10 +19,12 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/certs"
 	"github.com/rook-clusterset/rook-clusterset/exporter"
+	"github.com/rook-clusterset/rook-clusterset/exporter/fallback"
 	"github.com/rook-clusterset/rook-clusterset/exporter/status"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
 	"github.com/rook-clusterset/rook-clusterset/internal/probe"
+	"github.com/rook-clusterset/rook-clusterset/internal/services"
 	"github.com/rook-clusterset/rook-clusterset/internal/store"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
@@ -113,10 +115,17 @@ func (o *Options) newReplica(ctx context.Context, config *rest.Config) (replica,
 	if r.caches, err = addCaches(ctx, mgr, scope); err != nil {
 		return replica{}, err
 	}
+	if ranges := o.fallbackRanges(); len(ranges) > 0 {
+		if r.caches.fallback, err = addCache(ctx, mgr, fallback.CacheOptions(ranges, scope)); err != nil {
+			return replica{}, err
+		}
+	}
 	if r.installed, err = kube.NewWatch(mgr, wanted); err != nil {
 		return replica{}, fmt.Errorf("set up the watch of kinds: %w", err)
 	}
-	clients := resolver.Clients{Cached: mgr.GetCache(), Live: r.live, Writer: mgr.GetClient(), Installed: r.installed}
+	clients := resolver.Clients{
+		Cached: mgr.GetCache(), Live: r.live, Writer: mgr.GetClient(), Installed: r.installed, HasIndexes: true,
+	}
 	r.view = view.New(view.Options{
 		Readers: view.Readers{
 			Cached:    clients.Cached,
@@ -151,6 +160,15 @@ func (o *Options) addLeader(r replica) error {
 		reach = status.NewReach(r.view, probe.Greet, r.mgr.GetLogger())
 		if err := leader.Add(reach); err != nil {
 			return fmt.Errorf("add the connections to mons: %w", err)
+		}
+	}
+	if r.caches.fallback != nil {
+		fallbacks := &fallback.Reconciler{
+			View: r.view, Writer: services.Writer{Client: r.mgr.GetClient(), Live: r.mgr.GetAPIReader()},
+			Ranges: o.fallbackRanges(), Unreachable: reach.Unreachable, Now: time.Now,
+		}
+		if err := fallbacks.Setup(leader, r.caches.fallback); err != nil {
+			return fmt.Errorf("add the controller of fallback Services: %w", err)
 		}
 	}
 	writer := status.NewWriter(r.view)

@@ -88,6 +88,9 @@ func DefaultSettings() v1alpha1.ManagerSettings {
 		Migrate:             true,
 		MigrateSettle:       metav1.Duration{Duration: migration.DefaultSettings.Settle},
 		MigrateSlack:        metav1.Duration{Duration: migration.DefaultSettings.Slack},
+
+		LoadBalancerMode:          v1alpha1.ModeRouted,
+		LoadBalancerTrafficPolicy: string(corev1.ServiceExternalTrafficPolicyCluster),
 	}
 }
 

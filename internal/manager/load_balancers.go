@@ -1,0 +1,95 @@
+package manager
+
+import (
+	"errors"
+	"fmt"
+	"net/netip"
+	"strings"
+
+	"github.com/spf13/pflag"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/validate/content"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
+)
+
+// addLoadBalancerFlags adds the flags of the provider loadbalancer and of fallback Services.
+func addLoadBalancerFlags(f *pflag.FlagSet, s *v1alpha1.ManagerSettings) {
+	f.StringSliceVar(&s.LoadBalancerCIDRs, "load-balancer-cidr", nil,
+		"range inside of which a namespace may have the range of the provider loadbalancer, such as 10.200.0.0/16; by "+
+			"default that provider is off")
+	f.StringVar(&s.LoadBalancerMode, "load-balancer-mode", s.LoadBalancerMode,
+		"who writes the status of the LoadBalancer Services: routed for the leader, or delegated for the load "+
+			"balancer of the cluster")
+	f.StringVar(&s.LoadBalancerClass, "load-balancer-class", "",
+		"loadBalancerClass in the delegated mode; by default none, which selects the default load balancer")
+	f.StringArrayVar(&s.LoadBalancerAnnotations, "load-balancer-annotation", nil,
+		"KEY=VALUE of an annotation in the delegated mode, with {ip} for the address; if no value has {ip}, "+
+			"spec.loadBalancerIP asks for it")
+	f.StringVar(&s.LoadBalancerTrafficPolicy, "load-balancer-traffic-policy", s.LoadBalancerTrafficPolicy,
+		"externalTrafficPolicy: Cluster, or in the delegated mode Local, which takes one node port for each daemon")
+	f.StringSliceVar(&s.PodCIDRs, "pod-cidr", nil,
+		"pod network of this cluster, if spec.podCIDRs of the nodes does not have it; the provider loadbalancer "+
+			"compares its ranges with it")
+	f.StringSliceVar(&s.FallbackCIDRs, "fallback-cidr", nil,
+		"range of Globalnet's global IPs in which the leader serves an address that a daemon has lost, such as "+
+			"242.0.0.0/16; by default it serves none")
+}
+
+// validateLoadBalancers returns an error for the first of these flags with an invalid value.
+func validateLoadBalancers(s v1alpha1.ManagerSettings) error {
+	for _, flag := range []struct {
+		name   string
+		values []string
+	}{{"load-balancer-cidr", s.LoadBalancerCIDRs}, {"pod-cidr", s.PodCIDRs}, {"fallback-cidr", s.FallbackCIDRs}} {
+		if _, malformed := resolver.ParseCIDRs(flag.values...); len(malformed) > 0 {
+			return fmt.Errorf("--%s %q is not a range of addresses: give one such as 10.200.0.0/16",
+				flag.name, malformed[0])
+		}
+	}
+	policy := corev1.ServiceExternalTrafficPolicy(s.LoadBalancerTrafficPolicy)
+	isLocal := policy == corev1.ServiceExternalTrafficPolicyLocal
+	if !isLocal && policy != corev1.ServiceExternalTrafficPolicyCluster {
+		return fmt.Errorf("--load-balancer-traffic-policy is %q: give Cluster or Local", policy)
+	}
+	switch s.LoadBalancerMode {
+	case v1alpha1.ModeDelegated:
+		return validateDelegated(s)
+	case v1alpha1.ModeRouted:
+	default:
+		return fmt.Errorf("--load-balancer-mode is %q: give routed or delegated", s.LoadBalancerMode)
+	}
+	if isLocal {
+		return errors.New("--load-balancer-traffic-policy=Local drops packets that a route leads to another node " +
+			"than the daemon's: give Cluster, or --load-balancer-mode=delegated")
+	}
+	if s.LoadBalancerClass != "" || len(s.LoadBalancerAnnotations) > 0 {
+		return errors.New("--load-balancer-class and --load-balancer-annotation have no effect in the routed mode: " +
+			"remove them, or give --load-balancer-mode=delegated")
+	}
+	return nil
+}
+
+func validateDelegated(s v1alpha1.ManagerSettings) error {
+	if class := s.LoadBalancerClass; class == v1alpha1.RoutedClass ||
+		class != "" && len(content.IsLabelKey(class)) > 0 {
+		return fmt.Errorf("--load-balancer-class is %q: give the class of your load balancer, such as example.com/lb",
+			class)
+	}
+	for _, entry := range s.LoadBalancerAnnotations {
+		key, _, hasValue := strings.Cut(entry, "=")
+		isOwn := strings.HasPrefix(key, v1alpha1.GroupVersion.Group+"/")
+		if !hasValue || isOwn || len(content.IsLabelKey(strings.ToLower(key))) > 0 {
+			return fmt.Errorf(
+				"--load-balancer-annotation is %q: give an annotation of your load balancer as KEY=VALUE, "+
+					"such as metallb.io/loadBalancerIPs={ip}", entry)
+		}
+	}
+	return nil
+}
+
+func (o *Options) fallbackRanges() []netip.Prefix {
+	ranges, _ := resolver.ParseCIDRs(o.settings.FallbackCIDRs...)
+	return ranges
+}
