@@ -3,15 +3,18 @@ package cli
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
 	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
 	"github.com/rook-clusterset/rook-clusterset/internal/probe"
@@ -22,6 +25,7 @@ type checkOptions struct {
 	output    *outputFlags
 	dnsServer string
 	before    bool
+	provider  string
 	wait      time.Duration
 }
 
@@ -46,6 +50,8 @@ func checkCommand(version string) *cobra.Command {
 	cmd.Flags().Lookup("namespace").Usage = "only this namespace; by default all, because the cluster is checked"
 	o.output = newOutputFlags(cmd, "")
 	cmd.Flags().BoolVar(&o.before, "pre", false, "only check what must exist before the installation")
+	cmd.Flags().StringVar(&o.provider, "provider", "",
+		"with --pre, the provider that you will use: mcs or loadbalancer; by default the namespaces decide")
 	cmd.Flags().DurationVar(&o.wait, "wait", 0, "how long to repeat the checks until all succeed")
 	cmd.Flags().StringVar(&o.dnsServer, "dns-server", "",
 		"DNS server (host or host:port) for clusterset.local; by default the manager's, and in a pod those of "+
@@ -54,6 +60,12 @@ func checkCommand(version string) *cobra.Command {
 }
 
 func runCheck(cmd *cobra.Command, version string, o checkOptions) error {
+	if !slices.Contains([]string{"", v1alpha1.ProviderMCS, v1alpha1.ProviderLoadBalancer}, o.provider) {
+		return fmt.Errorf("--provider is %q: give mcs or loadbalancer", o.provider)
+	}
+	if o.provider != "" && !o.before {
+		return errors.New("--provider needs --pre: after the installation, the namespaces select their providers")
+	}
 	o.cluster.allNamespaces = o.cluster.allNamespaces || o.cluster.overrides.Context.Namespace == ""
 	c, err := o.cluster.connect(cmd.Context(), version, o.dnsServer)
 	if err != nil {
@@ -67,6 +79,7 @@ func runCheck(cmd *cobra.Command, version string, o checkOptions) error {
 	env := c.checkEnv()
 	env.ReachesDNS = env.ReachesDNS || o.dnsServer != ""
 	env.Before = o.before
+	env.WithoutMCS = o.provider == v1alpha1.ProviderLoadBalancer
 	var report check.Report
 	waitFor(cmd, o.wait, func(ctx context.Context) string {
 		env.Now = time.Now()
@@ -118,6 +131,7 @@ func (c connection) checkEnv() check.Env {
 		Version:          c.kubernetes,
 		Namespace:        c.namespace,
 		ManagerNamespace: c.managerNamespace,
+		Settings:         c.settings,
 		ReachesDNS:       inPod,
 		Now:              time.Now(),
 	}
@@ -127,7 +141,8 @@ var marks = map[diagnosis.Verdict]string{
 	diagnosis.OK: "✓", diagnosis.Warning: "!", diagnosis.Failure: "✗", diagnosis.Unknown: "?",
 }
 
-// printReport prints a line for each check and, without --no-headers, what to do about those that did not succeed.
+// printReport prints a line for each check and, without --no-headers, what to do about those that did not succeed or
+// have a recommendation.
 func printReport(w io.Writer, report check.Report, output *outputFlags) {
 	var help []finding
 	for _, r := range report {
@@ -136,7 +151,7 @@ func printReport(w io.Writer, report check.Report, output *outputFlags) {
 			mark = marks[r.Verdict] + " "
 		}
 		printText(w, mark, r.Check+": "+r.Found)
-		if r.Verdict != diagnosis.OK {
+		if r.Verdict != diagnosis.OK || r.Do != "" {
 			help = append(help, finding{r.Do, r.Check + ":", cmp.Or(r.Do, "See the page below.")})
 		}
 	}

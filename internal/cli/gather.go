@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -22,10 +23,11 @@ import (
 )
 
 // gathered returns the kinds whose objects are in the archive, and true for those of all namespaces.
-func (c connection) gathered() map[schema.GroupKind]bool {
+func (c connection) gathered(usesMCS bool) map[schema.GroupKind]bool {
 	kinds := map[schema.GroupKind]bool{{Kind: "Event"}: false, v1alpha1.AddressesKind.GroupKind(): false}
 	for _, kind := range c.resolver.Kinds() {
-		if _, installed := c.installed.InstalledAs(kind.GroupKind); !kind.HasSecrets && (installed || kind.Needed) {
+		if _, installed := c.installed.InstalledAs(kind.GroupKind); !kind.HasSecrets &&
+			(installed || kind.Needed && usesMCS) {
 			kinds[kind.GroupKind] = kind.Home != ""
 		}
 	}
@@ -86,7 +88,17 @@ func (c connection) gather(ctx context.Context, version string, w io.Writer) err
 	addObject("status", form, err)
 	env := c.checkEnv()
 	addObject("check", check.Run(ctx, &env), nil)
-	for kind, inAll := range c.gathered() {
+	balancers := &corev1.ServiceList{}
+	err = c.List(ctx, balancers, client.InNamespace(c.namespace), client.MatchingLabels{v1alpha1.ManagedLabel: "true"})
+	balancers.Items = slices.DeleteFunc(balancers.Items, func(s corev1.Service) bool {
+		return s.Spec.Type != corev1.ServiceTypeLoadBalancer
+	})
+	if err != nil || len(balancers.Items) > 0 {
+		addObject("Service", balancers, err)
+	}
+	// After an error, all kinds are tried.
+	usesMCS, _ := check.UsesMCS(ctx, c.view, c.namespace, c.settings)
+	for kind, inAll := range c.gathered(usesMCS) {
 		gvk, _ := c.installed.InstalledAs(kind)
 		found, namespace := &unstructured.UnstructuredList{}, c.namespace
 		found.SetGroupVersionKind(gvk)

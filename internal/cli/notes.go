@@ -41,6 +41,9 @@ func namespaceNotes(s view.Snapshot) []string {
 			notes = append(notes,
 				fmt.Sprintf("CephCluster %s/%s: %s. Remove this setting", s.Namespace, s.Cluster.Name, why.Detail))
 		}
+		if why := s.Cluster.RangeProblem; why.Code != "" {
+			notes = append(notes, fmt.Sprintf("CephCluster %s/%s %s", s.Namespace, s.Cluster.Name, why))
+		}
 		if invalid := s.Cluster.ServiceMetadata.Invalid; invalid != "" {
 			notes = append(notes, fmt.Sprintf("%s: %s", s.Namespace, invalid))
 		}
@@ -68,7 +71,7 @@ func disabledNotes(ctx context.Context, v *view.View) []string {
 }
 
 func disabledNote(namespace string, exports int) string {
-	return fmt.Sprintf("namespace %s %s (ServiceExports: %d)", namespace, reason.NamespaceDisabled.Sentence(), exports)
+	return fmt.Sprintf("namespace %s %s (exports: %d)", namespace, reason.NamespaceDisabled.Sentence(), exports)
 }
 
 // tokenLine returns whether the peer token can be copied to a peer, and since when.

@@ -98,7 +98,7 @@ func TestStatusReportsADisabledNamespaceWithExports(t *testing.T) {
 	off.Labels = nil
 	require.NoError(t, c.Update(t.Context(), off))
 	const want = "namespace rook-ceph is disabled but has exported daemons: their addresses are no longer kept, and " +
-		"what Rook writes is not corrected (ServiceExports: 1)"
+		"what Rook writes is not corrected (exports: 1)"
 	for _, asked := range []string{"", "rook-ceph"} {
 		form := statusOf(t, c, asked)
 		require.Equal(t, []string{want}, form.Problems)

@@ -70,7 +70,11 @@ func (c connection) peerSecret(ctx context.Context, what mirrored) (*corev1.Secr
 	if err != nil {
 		return nil, err
 	}
-	m, err := c.resolver.Membership(ctx)
+	provider, err := c.resolver.In(ctx, c.namespace)
+	if err != nil {
+		return nil, err
+	}
+	m, err := provider.Membership(ctx)
 	if err != nil {
 		return nil, err
 	}

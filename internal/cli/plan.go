@@ -62,7 +62,11 @@ func (c connection) planInput(ctx context.Context, namespace string) (migration.
 		return migration.Input{}, fmt.Errorf("no CephCluster was found in namespace %s: select another one with -n",
 			namespace)
 	}
-	if m, err := c.resolver.Membership(ctx); !input.Enabled && (err != nil || input.Cluster.AcceptsAny(m.GlobalCIDRs)) {
+	provider, err := c.resolver.In(ctx, namespace)
+	if err != nil {
+		return migration.Input{}, err
+	}
+	if m, err := provider.Membership(ctx); !input.Enabled && (err != nil || input.Cluster.AcceptsAny(m.GlobalCIDRs)) {
 		// The addresses that afterEnabling assumes are in no network.
 		input.Cluster.PublicNetwork = ""
 	}
@@ -86,10 +90,14 @@ func printPlans(w io.Writer, output *outputFlags, all []migration.Input) error {
 		table, blocked := planTable(plan.Daemons)
 		if !output.forPeople() {
 			rows.Rows = append(rows.Rows, table.Rows...)
-			items = append(items, map[string]any{
+			item := map[string]any{
 				"namespace": f.Namespace, "cluster": f.Cluster.Name, "enabled": enabled, "now": now,
 				"atLeast": plan.AtLeast.String(), "daemons": records(table),
-			})
+			}
+			if f.Cluster.UsesLoadBalancers {
+				item["addresses"] = countAddresses(f.Snapshot)
+			}
+			items = append(items, item)
 			continue
 		}
 		if !output.noHeaders {
@@ -108,6 +116,9 @@ func printPlans(w io.Writer, output *outputFlags, all []migration.Input) error {
 			printText(w, "", "Nothing is done, because the namespace is not enabled. After it is enabled:")
 		}
 		printText(w, "", now+".")
+		if f.Cluster.UsesLoadBalancers {
+			printText(w, "Addresses: ", countAddresses(f.Snapshot).String())
+		}
 		if len(plan.Daemons) > 0 {
 			printText(w, "How long: ",
 				fmt.Sprintf("at least %s if nothing blocks it.%s",

@@ -9,6 +9,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
@@ -49,7 +50,11 @@ func statusCommand(version string) *cobra.Command {
 // gatherStatus returns the status of a namespace, or of all that are enabled. The problems are added to those that it
 // finds.
 func gatherStatus(ctx context.Context, c connection, namespace string, problems []string) (statusForm, error) {
-	for _, kind := range view.Kinds(c.resolver.Kinds()) {
+	ofProvider, err := c.providerKinds(ctx, namespace)
+	if err != nil {
+		return statusForm{}, err
+	}
+	for _, kind := range view.Kinds(ofProvider) {
 		if _, served := c.installed.InstalledAs(kind.GroupKind); !served && kind.Needed {
 			problems = append(problems, kind.String()+" is not installed")
 		}
@@ -89,4 +94,16 @@ func gatherStatus(ctx context.Context, c connection, namespace string, problems 
 	form.Warnings = append(form.Warnings, warnings...)
 	form.PeerTokens = append(form.PeerTokens, tokens...)
 	return form, nil
+}
+
+// providerKinds returns the kinds of the MCS implementation, unless no selected namespace needs it.
+func (c connection) providerKinds(ctx context.Context, namespace string) ([]kube.Kind, error) {
+	usesMCS, err := check.UsesMCS(ctx, c.view, namespace, c.settings)
+	if err != nil {
+		return nil, err
+	}
+	if !usesMCS {
+		return nil, nil
+	}
+	return c.resolver.Kinds(), nil
 }

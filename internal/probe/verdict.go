@@ -46,13 +46,13 @@ var known = map[Verdict]struct {
 	OK: {LevelOK, ""},
 	EgressNotGlobal: {
 		LevelWarning,
-		"check why packets leave this cluster with a source address that is not a global IP: the range, Submariner's " +
-			"gateway, and the ClusterGlobalEgressIP",
+		"with Submariner, check the range, its gateway, and the ClusterGlobalEgressIP. With the provider " +
+			"loadbalancer, a daemon sees an address of a node, so omit --global-cidr",
 	},
 	NotRouted: {
 		LevelFault,
-		"check the route to the global IPs of the other cluster: subctl show connections, and on the node ip route " +
-			"get ADDRESS",
+		"check the route to the global IPs of the other cluster: on the node ip route get ADDRESS, and with " +
+			"Submariner subctl show connections",
 	},
 	ConnRefused: {
 		LevelFault,
@@ -61,7 +61,9 @@ var known = map[Verdict]struct {
 	ConnSwallowed: {
 		LevelFault,
 		"look for a firewall or a NetworkPolicy between the clusters, and check in the other cluster that the " +
-			"Service still has this global IP",
+			"Service still has this global IP. With the provider loadbalancer, also check the way back: this " +
+			"cluster must masquerade its pods to their nodes, the node networks of both clusters must differ, and " +
+			"the other cluster needs a route to these nodes",
 	},
 	NoResponse: {
 		LevelFault,

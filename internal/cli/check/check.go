@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/version"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
@@ -31,10 +32,22 @@ type Env struct {
 	ReachesDNS bool
 	// Before is true if rook-clusterset is not installed yet.
 	Before bool
-	Now    time.Time
+	// WithoutMCS is true if the user says that only the provider loadbalancer will be used.
+	WithoutMCS bool
+	// Settings are those of the leader.
+	Settings v1alpha1.ManagerSettings
+	Now      time.Time
 
 	// supported returns the enabled namespaces with a supported CephCluster. They are read once for all checks.
 	supported func() ([]view.Snapshot, error)
+}
+
+// usesMCS returns whether the checks of the MCS implementation apply.
+func (e *Env) usesMCS(ctx context.Context) (bool, error) {
+	if e.WithoutMCS {
+		return false, nil
+	}
+	return UsesMCS(ctx, e.View, e.Namespace, e.Settings)
 }
 
 // Check is one requirement.
@@ -52,8 +65,11 @@ func Checks() []Check {
 	return []Check{
 		{"kubernetes", true, checkVersion},
 		{"kinds", true, checkKinds},
-		{"clusterset", true, checkClusterset},
-		{"external-ips", true, checkNetwork},
+		{"clusterset", true, onlyWithMCS(checkClusterset)},
+		{"external-ips", true, onlyWithMCS(checkNetwork)},
+		{"fallback", false, onlyWithMCS(checkFallback)},
+		{"range", false, checkRange},
+		{"encryption", false, checkEncryption},
 		{"rights", false, checkRights},
 		{"policies", false, checkPolicies},
 		{"certificate", false, checkCertificate},
@@ -96,7 +112,7 @@ func Run(ctx context.Context, env *Env) Report {
 				finding = unknown(err)
 			}
 			report[i] = Result{Check: check.Name, Finding: finding}
-			if finding.Verdict != diagnosis.OK {
+			if finding.Verdict != diagnosis.OK || finding.Do != "" {
 				report[i].Link = Page + "#" + check.Name
 			}
 		})

@@ -41,13 +41,21 @@ func versionFinding(v *version.Info) diagnosis.Finding {
 	return diagnosis.Pass("Kubernetes %s", v.GitVersion)
 }
 
-func checkKinds(_ context.Context, e *Env) (diagnosis.Finding, error) {
+func checkKinds(ctx context.Context, e *Env) (diagnosis.Finding, error) {
+	usesMCS, err := e.usesMCS(ctx)
+	if err != nil {
+		return diagnosis.Finding{}, err
+	}
+	var ofProvider []kube.Kind
+	if usesMCS {
+		ofProvider = e.View.Resolver.Kinds()
+	}
 	certificate := kube.Kind{
 		GroupKind: schema.GroupKind{Group: "cert-manager.io", Kind: "Certificate"}, Versions: []string{"v1"},
 		Needed: true,
 	}
 	var supported, missing []string
-	for _, kind := range append(view.Kinds(e.View.Resolver.Kinds()), certificate) {
+	for _, kind := range append(view.Kinds(ofProvider), certificate) {
 		if !kind.Needed && !kind.Own {
 			continue
 		}
@@ -61,7 +69,8 @@ func checkKinds(_ context.Context, e *Env) (diagnosis.Finding, error) {
 	}
 	if len(missing) > 0 {
 		return diagnosis.Fail("Install the project that has the kind: Rook, an implementation of the Multi-Cluster "+
-			"Services API, cert-manager or rook-clusterset.", "not installed: %s", strings.Join(missing, ", ")), nil
+			"Services API, cert-manager or rook-clusterset. The provider loadbalancer needs no ServiceExport.",
+			"not installed: %s", strings.Join(missing, ", ")), nil
 	}
 	return diagnosis.Pass("%s", strings.Join(supported, ", ")), nil
 }
@@ -265,7 +274,8 @@ func checkSources(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 	asked := 0
 	for _, s := range supported {
 		for _, d := range s.Daemons {
-			if d.Export.Managed && !d.KeepsClusterIP() && len(d.ClusterIPs) > 0 && asked < maxAsked {
+			hasService := len(d.ClusterIPs) > 0 || s.Cluster.UsesLoadBalancers
+			if d.Export.Managed && !d.KeepsClusterIP() && hasService && asked < maxAsked {
 				asked++
 				go func() { findings <- e.askSources(ctx, d) }()
 			}
@@ -289,7 +299,7 @@ func (e *Env) askSources(ctx context.Context, d inventory.Daemon) diagnosis.Find
 
 func sourceFinding(d inventory.Daemon, address netip.Addr, refusal *reason.Error) diagnosis.Finding {
 	const do = "If this lasts for minutes, restart the controller that publishes the addresses, such as Submariner's " +
-		"Lighthouse agent."
+		"Lighthouse agent or the load balancer."
 	name, stored := d.Daemon.Namespace+"/"+d.Daemon.Name(), d.Export.GlobalIP
 	switch {
 	case refusal != nil:
