@@ -119,6 +119,10 @@ func ports(numbers ...int32) change {
 	}
 }
 
+func allocating(nodePorts bool) change {
+	return func(s *corev1.Service) { s.Spec.AllocateLoadBalancerNodePorts = &nodePorts }
+}
+
 func ingress(entries ...corev1.LoadBalancerIngress) change {
 	return func(s *corev1.Service) { s.Status.LoadBalancer.Ingress = entries }
 }
@@ -323,6 +327,8 @@ func TestLoadBalancerPolicyForRoutedServices(t *testing.T) {
 		"new metadata":             {update(unchanged, relabel, annotated(cidrKey, "10.200.0.0/23")), allowed},
 		"new source ranges":        {update(in("restricted"), restricted), allowed},
 		"a finalizer that stays":   {update(finalized, relabel), allowed},
+		"a port of another client": {update(ports(80), relabel), allowed},
+		"no more node ports":       {update(allocating(true), allocating(false)), allowed},
 		"deletion without a range": {remove(in("no-range")), allowed},
 
 		"a gateway":        {create("rgw-a"), "Services of mons, OSDs, MDS daemons and mgrs"},
@@ -368,9 +374,8 @@ func TestLoadBalancerPolicyForRoutedServices(t *testing.T) {
 		"another target port": {
 			create("osd-0", func(s *corev1.Service) { s.Spec.Ports[0].TargetPort = intstr.FromInt32(6802) }), cephPorts,
 		},
-		"allocated node ports": {
-			create("osd-0", func(s *corev1.Service) { s.Spec.AllocateLoadBalancerNodePorts = nil }), "node ports",
-		},
+		"a later port":         {update(unchanged, ports(6800, 6801, 80)), cephPorts},
+		"allocated node ports": {create("osd-0", allocating(true)), "node ports"},
 		"a named node port": {
 			create("osd-0", func(s *corev1.Service) { s.Spec.Ports[0].NodePort = 30001 }), "node ports",
 		},
@@ -500,8 +505,12 @@ func TestLoadBalancerPolicyWithAnAnnotationAsTheRequest(t *testing.T) {
 			update(all(delegated, annotated("example.com/by", "a")), relabel), allowed,
 		},
 		"a Service of earlier settings": {update(earlier, relabel), allowed},
-		"a Service of the routed mode":  {update(unchanged, relabel), allowed},
-		"a fallback Service":            {create("osd-0", asFallback), allowed},
+		"a repaired request":            {update(all(delegated, annotated(requestKey, "10.200.1.33")), delegated), allowed},
+		"the request of new settings": {
+			update(all(class("example.com/balancer"), requesting("10.200.1.32")), delegated, requesting("")), allowed,
+		},
+		"a Service of the routed mode": {update(unchanged, relabel), allowed},
+		"a fallback Service":           {create("osd-0", asFallback), allowed},
 
 		"a new routed Service":          {create("osd-0"), "and the class"},
 		"the default class":             {osd(defaultClass), "and the class"},
@@ -515,10 +524,13 @@ func TestLoadBalancerPolicyWithAnAnnotationAsTheRequest(t *testing.T) {
 		"a removed request":             {update(delegated, notAnnotated(requestKey)), keeps},
 		"a removed annotation":          {update(delegated, notAnnotated(internal)), keeps},
 		"a removed earlier request":     {update(earlier, notAnnotated("example.com/ip")), keeps},
-		"another annotation":            {osd(annotated("example.com/pool", "ceph")), additional},
-		"a later annotation":            {update(delegated, annotated("example.com/pool", "ceph")), additional},
-		"a value of the namespace":      {osd(in("pooled"), annotated("ceph", "a")), additional},
-		"a key inside of a value":       {osd(in("pooled"), annotated("inner", "a")), additional},
+		"the request of another class": {
+			update(earlier, notAnnotated("example.com/ip"), delegated, defaultClass), keeps,
+		},
+		"another annotation":       {osd(annotated("example.com/pool", "ceph")), additional},
+		"a later annotation":       {update(delegated, annotated("example.com/pool", "ceph")), additional},
+		"a value of the namespace": {osd(in("pooled"), annotated("ceph", "a")), additional},
+		"a key inside of a value":  {osd(in("pooled"), annotated("inner", "a")), additional},
 		"a request of the namespace": {
 			update(all(earlier, in("pooled")), annotated(requestKey, "10.200.1.33")), additional,
 		},

@@ -67,7 +67,7 @@ spec:
     - name: namespaceSourceRanges
       expression: >-
         variables.namespaceAnnotations[?'rook-clusterset.io/source-ranges'].orValue('').split(',').map(r, r.trim()).filter(r, r != '')
-    # The next variables follow from the values loadBalancer and fallback.
+    # The next variables follow from the values loadBalancer and fallback. The command check compares them with the flags of the manager.
     - name: inLoadBalancerRanges
       expression: {{ include "rook-clusterset.address-in" .Values.loadBalancer.cidrs }}
     - name: inFallbackRanges
@@ -94,6 +94,15 @@ spec:
       expression: {{ toJson .Values.loadBalancer.externalTrafficPolicy | squote }}
     - name: configuredAnnotations
       expression: {{ printf "dyn(%s)" (include "rook-clusterset.load-balancer-annotations" .) | quote }}
+    - name: hasConfiguredRequest
+      expression: >-
+        variables.class == variables.configuredClass && variables.configuredAnnotations.all(k,
+          k in variables.annotations && variables.annotations[k] == variables.configuredAnnotations[k].replace('{ip}', variables.address)) &&
+        (variables.spec.?loadBalancerIP.orValue('') == variables.address ||
+          variables.configuredAnnotations.exists(k, variables.configuredAnnotations[k].contains('{ip}')))
+    # Ports that another client has added must not block an update.
+    - name: newPorts
+      expression: variables.spec.ports.filter(p, !(p in variables.specBefore.?ports.orValue([])))
     # The keys of a JSON object, which CEL cannot parse. The pattern consumes each value, so that no part of a value counts as a key.
     - name: namespaceAnnotationKeys
       expression: >-
@@ -148,14 +157,14 @@ spec:
       message: the Service of a daemon must select exactly this daemon
     # An OSD can have other ports, if ms_bind_port_min is set.
     - expression: >-
-        variables.keepsSpec || variables.spec.ports.all(p, p.protocol == 'TCP' && p.targetPort == p.port &&
+        variables.keepsSpec || variables.newPorts.all(p, p.protocol == 'TCP' && p.targetPort == p.port &&
           (variables.daemonType == 'mon' ? p.port in [3300, 6789] : variables.daemonType == 'osd' ? p.port >= 1024 : p.port in [6800, 6801]))
       message: >-
         the Service of a daemon may only have TCP ports that lead to the same port: 3300 and 6789 for a mon, 6800 and 6801 for an MDS or
         mgr, and ports from 1024 for an OSD
     - expression: >-
         variables.keepsSpec ||
-        !variables.spec.?allocateLoadBalancerNodePorts.orValue(true) && variables.spec.ports.all(p, !has(p.nodePort))
+        !variables.spec.?allocateLoadBalancerNodePorts.orValue(true) && variables.newPorts.all(p, !has(p.nodePort))
       message: the Service of a daemon may not have node ports
     # Local takes a node port for the health check. An existing Service keeps its policy if the installation changes.
     - expression: >-
@@ -183,15 +192,11 @@ spec:
     - expression: >-
         variables.keepsSpec || variables.spec.ipFamilies == [variables.address.contains(':') ? 'IPv6' : 'IPv4']
       message: the Service of a daemon must have the IP family of its address
-    - expression: >-
-        !variables.creates || variables.isRouted ||
-        variables.configuredAnnotations.all(k,
-          k in variables.annotations && variables.annotations[k] == variables.configuredAnnotations[k].replace('{ip}', variables.address)) &&
-        (has(variables.spec.loadBalancerIP) || variables.configuredAnnotations.exists(k, variables.configuredAnnotations[k].contains('{ip}')))
+    - expression: "!variables.creates || variables.isRouted || variables.hasConfiguredRequest"
       message: a new Service must request its address from the load balancer, with the annotations that the installation names
-    # The installation can have named other annotations when the Service was created. Those with the address are the request.
+    # A Service can keep the request of earlier settings, which is in the annotations that contain the address.
     - expression: >-
-        variables.keepsSpec || variables.isRouted ||
+        variables.keepsSpec || variables.isRouted || variables.hasConfiguredRequest ||
         (has(variables.spec.loadBalancerIP) || !has(variables.specBefore.loadBalancerIP)) &&
         variables.annotationsBefore.all(k, k.startsWith('rook-clusterset.io/') ||
           !(k in variables.configuredAnnotations) && !variables.annotationsBefore[k].contains(variables.address) ||
