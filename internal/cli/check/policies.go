@@ -33,7 +33,20 @@ func checkPolicies(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 	if err := e.Client.List(ctx, bindings); err != nil {
 		return diagnosis.Finding{}, fmt.Errorf("list the ValidatingAdmissionPolicyBindings: %w", err)
 	}
-	return policiesFinding(wanted, policies.Items, bindings.Items), nil
+	finding := policiesFinding(wanted, policies.Items, bindings.Items)
+	if finding.Verdict != diagnosis.OK {
+		return finding, nil
+	}
+	for i := range policies.Items {
+		if policy := &policies.Items[i]; policy.Name == loadBalancerPolicy {
+			if flags := flagsDeniedBy(policy, e.Settings); len(flags) > 0 {
+				return diagnosis.Fail(setRanges,
+					"ValidatingAdmissionPolicy %s denies the Services that these flags of the manager ask for: %s",
+					policy.Name, strings.Join(flags, ", ")), nil
+			}
+		}
+	}
+	return finding, nil
 }
 
 func policiesFinding(

@@ -3,6 +3,7 @@ package check
 import (
 	"context"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 	"sync"
@@ -42,6 +43,9 @@ func checkRights(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 			installed.Object = nil
 		}
 		rights, granted := rightsOf(role), rightsOf(installed)
+		if role.GetNamespace() == "" {
+			rights = append(rights, rightsForRanges(e.Settings)...)
+		}
 		total += len(rights)
 		for i, right := range rights {
 			// One review shows that the installed role is bound. Then the manager has all of its rights.
@@ -53,8 +57,8 @@ func checkRights(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 				if err == nil && !allowed {
 					mu.Lock()
 					defer mu.Unlock()
-					missing = append(missing,
-						fmt.Sprintf("%s %s", right.Verb, strings.TrimSuffix(right.Resource+"."+right.Group, ".")))
+					resource := path.Join(right.Resource, right.Subresource)
+					missing = append(missing, right.Verb+" "+strings.TrimSuffix(resource+"."+right.Group, "."))
 				}
 				return err
 			})
@@ -65,10 +69,29 @@ func checkRights(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 	}
 	if len(missing) > 0 {
 		slices.Sort(missing)
-		return diagnosis.Fail(reinstall,
+		remedy := reinstall
+		if len(rightsForRanges(e.Settings)) > 0 {
+			remedy += " " + setRanges
+		}
+		return diagnosis.Fail(remedy,
 			"rook-clusterset lacks %d of its %d rights: %s", len(missing), total, strings.Join(missing, ", ")), nil
 	}
 	return diagnosis.Pass("rook-clusterset has its %d rights", total), nil
+}
+
+// rightsForRanges returns the rights that the chart adds to those of install.yaml, for the ranges in the settings.
+func rightsForRanges(s v1alpha1.ManagerSettings) []authorizationv1.ResourceAttributes {
+	var rights []authorizationv1.ResourceAttributes
+	hasLoadBalancers := len(s.LoadBalancerCIDRs) > 0
+	if hasLoadBalancers {
+		rights = append(rights, authorizationv1.ResourceAttributes{Verb: "list", Resource: "nodes"})
+	}
+	isRouted := hasLoadBalancers && s.LoadBalancerMode != v1alpha1.ModeDelegated
+	if isRouted || len(s.FallbackCIDRs) > 0 {
+		rights = append(rights,
+			authorizationv1.ResourceAttributes{Verb: "patch", Resource: "services", Subresource: "status"})
+	}
+	return rights
 }
 
 func managerMay(ctx context.Context, e *Env, right authorizationv1.ResourceAttributes) (bool, error) {
@@ -114,8 +137,8 @@ func rightsOf(object *unstructured.Unstructured) []authorizationv1.ResourceAttri
 		if len(names) == 0 {
 			names = []string{""}
 		}
-		for _, path := range rule.Resources {
-			resource, subresource, _ := strings.Cut(path, "/")
+		for _, entry := range rule.Resources {
+			resource, subresource, _ := strings.Cut(entry, "/")
 			for _, name := range names {
 				for _, verb := range rule.Verbs {
 					rights = append(rights, authorizationv1.ResourceAttributes{
