@@ -13,6 +13,9 @@ import (
 var notOfTheChart = []string{
 	"namespace", "leader-elect", "cert-dir", "webhook-port", "webhook-client-ca", "metrics-bind-address",
 	"health-probe-bind-address",
+	// These have values of their own, because the policies need them too.
+	"load-balancer-cidr", "load-balancer-mode", "load-balancer-class", "load-balancer-annotation",
+	"load-balancer-traffic-policy", "pod-cidr", "fallback-cidr",
 }
 
 func TestChartHasEachFlagOfTheManager(t *testing.T) {
