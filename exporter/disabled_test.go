@@ -38,7 +38,7 @@ func TestDisabledNamespaceWithExportsIsReportedOnce(t *testing.T) {
 		t, []string{
 			"NamespaceDisabled: Namespace rook-ceph is disabled but has exported daemons: their addresses are no " +
 				"longer kept, and what Rook writes is not corrected: label it rook-clusterset.io/enabled=true again, " +
-				"which migrates daemons that lost their global IPs, or delete its ServiceExports once no daemon " +
+				"which migrates daemons that lost their global IPs, or delete its exports once no daemon " +
 				"advertises a global IP",
 		}, events)
 	_, _, events = l.reconcile()

@@ -72,7 +72,7 @@ func TestMetricOfExportsInDisabledNamespaces(t *testing.T) {
 	registry := prometheus.NewRegistry()
 	require.NoError(t, registry.Register(status.States{View: l.view}))
 	require.NoError(t, testutil.GatherAndCompare(registry, bytes.NewBufferString(`
-# HELP rook_clusterset_exports_in_disabled_namespace Number of managed ServiceExports in a namespace that is not enabled.
+# HELP rook_clusterset_exports_in_disabled_namespace Number of managed exports in a namespace that is not enabled.
 # TYPE rook_clusterset_exports_in_disabled_namespace gauge
 rook_clusterset_exports_in_disabled_namespace{namespace="rook-ceph"} 2
 `)))

@@ -61,8 +61,10 @@ status: {phase: Ready, version: {version: 18.2.7-0, image: x}}
 		`spec: {external: {enable: true}}`: func(c *inventory.Cluster) {
 			c.External = true
 		},
-		`spec: {network: {connections: {requireMsgr2: true}}}`:           func(*inventory.Cluster) {},
-		`spec: {network: {connections: {encryption: {enabled: true}}}}`:  func(*inventory.Cluster) {},
+		`spec: {network: {connections: {requireMsgr2: true}}}`: func(*inventory.Cluster) {},
+		`spec: {network: {connections: {encryption: {enabled: true}}}}`: func(c *inventory.Cluster) {
+			c.Encrypted = true
+		},
 		`spec: {network: {connections: {compression: {enabled: true}}}}`: func(*inventory.Cluster) {},
 	} {
 		var want inventory.Cluster

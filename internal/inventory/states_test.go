@@ -45,6 +45,7 @@ func identifiers(t *testing.T, file string, functions ...string) []string {
 // The test reads the source, because a new state is easily forgotten in the table of reasons.
 func TestAllStatesOfADaemonAreInTheList(t *testing.T) {
 	can := slices.Concat(identifiers(t, "state.go", "State"), identifiers(t, "denial.go", "State"),
+		identifiers(t, "balancer.go", "BalancerProblem"), identifiers(t, "fallback.go"),
 		identifiers(t, "export.go", "NotReadyReason"), identifiers(t, "../../exporter/addresses.go"),
 		identifiers(t, "../../exporter/resolve.go", "inUse"))
 	common, err := filepath.Glob("../../resolver/*.go")

@@ -278,8 +278,8 @@ func TestMissingKinds(t *testing.T) {
 	mapper.Add(export, meta.RESTScopeNamespace)
 	installed := kube.Discovered{Mapper: mapper}
 	for before, own := range map[bool]string{true: "", false: "CephClusterAddresses.rook-clusterset.io (v1alpha1), "} {
-		finding, err := checkKinds(t.Context(),
-			&Env{Installed: installed, View: fixture.View(view.Readers{}, installed), Before: before})
+		v := fixture.View(view.Readers{Cached: fake.NewClientBuilder().Build()}, installed)
+		finding, err := checkKinds(t.Context(), &Env{Installed: installed, View: v, Before: before})
 		require.NoError(t, err)
 		require.Equal(t, diagnosis.Failure, finding.Verdict)
 		require.Equal(

@@ -1,0 +1,49 @@
+package manager
+
+import (
+	"testing"
+
+	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
+)
+
+func TestFlagsOfLoadBalancers(t *testing.T) {
+	const delegated = "--load-balancer-mode=delegated"
+	for name, c := range map[string]struct {
+		args []string
+		want string
+	}{
+		"routed": {args: []string{"--load-balancer-cidr=10.200.0.0/16,fd00:200::/32", "--fallback-cidr=242.0.0.0/16"}},
+		"delegated": {args: []string{
+			delegated, "--load-balancer-class=example.com/lb", "--load-balancer-traffic-policy=Local",
+			`--load-balancer-annotation=projectcalico.org/loadBalancerIPs=["{ip}"]`,
+		}},
+		"an address as range": {[]string{"--fallback-cidr=242.0.0.0"}, `--fallback-cidr "242.0.0.0" is not a range`},
+		"an unknown mode":     {[]string{"--load-balancer-mode=bgp"}, "give routed or delegated"},
+		"an unknown policy":   {[]string{"--load-balancer-traffic-policy=local"}, "give Cluster or Local"},
+		"Local while routed":  {[]string{"--load-balancer-traffic-policy=Local"}, "drops packets"},
+		"a class while routed": {
+			[]string{"--load-balancer-class=example.com/lb"}, "have no effect in the routed mode",
+		},
+		"our class while delegated": {
+			[]string{delegated, "--load-balancer-class=rook-clusterset.io/routed"},
+			"give the class of your load balancer",
+		},
+		"an annotation without a value": {[]string{delegated, "--load-balancer-annotation=a.io/ip"}, "as KEY=VALUE"},
+		"an annotation of ours": {
+			[]string{delegated, "--load-balancer-annotation=rook-clusterset.io/address={ip}"}, "of your load balancer",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var o Options
+			flags := pflag.NewFlagSet("", pflag.ContinueOnError)
+			o.AddFlags(flags)
+			require.NoError(t, flags.Parse(c.args))
+			if c.want == "" {
+				require.NoError(t, o.validate())
+			} else {
+				require.ErrorContains(t, o.validate(), c.want)
+			}
+		})
+	}
+}
