@@ -65,8 +65,8 @@ func (p *Provider) problemWith(n networks) *reason.Error {
 	return n.sourceRangesProblem(p.namespace, p.sourceRanges, p.inRange.Prefix)
 }
 
-// rivalProblem reports another enabled namespace that asks for a part of the range. A namespace whose Services already
-// have the range is not blocked by a later one.
+// rivalProblem reports another enabled namespace that asks for a part of the range, or whose daemons have an address in
+// it. A namespace whose Services already have the range is not blocked by a later one.
 func (p *Provider) rivalProblem(ctx context.Context) (*reason.Error, error) {
 	namespaces := &corev1.NamespaceList{}
 	err := p.clients.Cached.List(ctx, namespaces, client.MatchingLabels{v1alpha1.EnabledLabel: "true"},
@@ -74,15 +74,8 @@ func (p *Provider) rivalProblem(ctx context.Context) (*reason.Error, error) {
 	if ignoreForbidden(err, p.clients) != nil {
 		return nil, fmt.Errorf("list the enabled namespaces: %w", err)
 	}
-	var rivals networks
-	for i := range namespaces.Items {
-		other := &namespaces.Items[i]
-		w := readWish(other.Name, other.Annotations[v1alpha1.CIDRAnnotation], p.options.Allowed)
-		if other.Name != p.namespace && w.invalid == nil && w.prefix.Overlaps(p.inRange.Prefix) {
-			rivals.others = append(rivals.others, network{w.prefix, "the range of namespace " + other.Name})
-		}
-	}
-	if len(rivals.others) == 0 {
+	others := slices.DeleteFunc(namespaces.Items, func(n corev1.Namespace) bool { return n.Name == p.namespace })
+	if len(others) == 0 {
 		return nil, nil
 	}
 	mons, err := p.reader(p.namespace, resolver.Cached).daemons(ctx, rook.Mon)
@@ -92,8 +85,39 @@ func (p *Provider) rivalProblem(ctx context.Context) (*reason.Error, error) {
 	if slices.ContainsFunc(mons, func(d daemon) bool { return covers(d.recorded(), p.inRange.Prefix) }) {
 		return nil, nil
 	}
-	slices.SortFunc(rivals.others, func(a, b network) int { return strings.Compare(a.owner, b.owner) })
-	return rivals.overlapProblem(p.namespace, p.inRange.Prefix), nil
+	slices.SortFunc(others, func(a, b corev1.Namespace) int { return strings.Compare(a.Name, b.Name) })
+	for i := range others {
+		used, err := p.usedBy(ctx, &others[i], mons)
+		if err != nil {
+			return nil, err
+		}
+		if problem := (networks{others: used}).overlapProblem(p.namespace, p.inRange.Prefix); problem != nil {
+			return problem, nil
+		}
+	}
+	return nil, nil
+}
+
+// usedBy returns the range and the addresses of another namespace. Its daemons keep their addresses if it loses its
+// annotation and its Services. Its annotation does not count if it asks for the address of one of the given mons, which
+// had it first.
+func (p *Provider) usedBy(ctx context.Context, other *corev1.Namespace, mons []daemon) ([]network, error) {
+	var used []network
+	w := readWish(other.Name, other.Annotations[v1alpha1.CIDRAnnotation], p.options.Allowed)
+	isLater := slices.ContainsFunc(mons, func(mon daemon) bool { return w.prefix.Contains(mon.advertised) })
+	if w.invalid == nil && !isLater {
+		used = append(used, network{w.prefix, "the range of namespace " + other.Name})
+	}
+	daemons, err := p.reader(other.Name, resolver.Cached).daemons(ctx, rook.Types()...)
+	for _, d := range daemons {
+		owner := fmt.Sprintf("%s of namespace %s", d.Daemon, other.Name)
+		// +guard=address-of-other-namespace
+		used = append(used, network{single(d.advertised), owner})
+		if d.isServed() {
+			used = append(used, network{single(d.requested()), owner})
+		}
+	}
+	return used, ignoreForbidden(err, p.clients)
 }
 
 // readNetworks returns the networks of the cluster. They can be a minute old.

@@ -1,0 +1,50 @@
+package loadbalancer
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+)
+
+func TestAddressesOfAnotherNamespace(t *testing.T) {
+	inOther := func(o client.Object) client.Object {
+		o.SetNamespace("other")
+		return o
+	}
+	withoutRange := namespace("other", nil)
+	withSameRange := namespace("other", map[string]string{v1alpha1.CIDRAnnotation: testRange})
+	const overlaps = "range_overlaps: 10.200.1.0/24 overlaps with "
+	for name, c := range map[string]struct {
+		objects []client.Object
+		// want is the address of mon a, or the beginning of its problem.
+		want string
+	}{
+		"its mon has lost the Service and the annotation": {
+			[]client.Object{withoutRange, inOther(deployment("mon-a", "10.200.1.1"))},
+			overlaps + `10.200.1.1 (mon "a" of namespace other)`,
+		},
+		"only its OSDs were migrated": {
+			[]client.Object{withoutRange, inOther(deployment("osd-0", "10.200.1.32"))}, overlaps + "10.200.1.32",
+		},
+		"its mon is in another range": {
+			[]client.Object{withoutRange, inOther(deployment("mon-a", "10.200.2.1"))}, "10.200.1.1",
+		},
+		"it asks for the address of a mon that has lost its Service": {
+			[]client.Object{withSameRange, deployment("mon-a", "10.200.1.4")}, "10.200.1.4",
+		},
+		"it is a copy, and neither has Services": {
+			[]client.Object{
+				withSameRange, deployment("mon-a", "10.200.1.4"), inOther(deployment("mon-a", "10.200.1.4")),
+			},
+			overlaps + "10.200.1.4",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			got := newCluster(t, append(c.objects, withRange(testRange))...).allocate("mon-a")
+			require.Equal(t, c.want, got[:min(len(got), len(c.want))], got)
+		})
+	}
+}
