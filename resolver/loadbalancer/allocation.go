@@ -44,8 +44,11 @@ func (r layout) addressFor(self daemon, others []daemon) (netip.Addr, *reason.Er
 	for offset := first; offset < end; offset++ {
 		address, isInside := r.at(offset)
 		isTaken := slices.ContainsFunc(others, func(other daemon) bool {
+			// Two removed mons whose Services Rook has kept would take the address from each other for ever.
+			yields := other.isGone && !self.isGone
+			isRequested := other.requested() == address && !yields
 			// +guard=advertised-address-is-taken
-			return other.advertised == address || other.requested() == address && !other.isGone
+			return other.advertised == address || isRequested
 		})
 		if isInside && !isTaken {
 			return address, nil

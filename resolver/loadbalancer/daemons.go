@@ -102,10 +102,11 @@ func (o objects) daemons(namespace string) []daemon {
 		}
 	}
 	for i := range o.monServices {
-		mon := found[o.monServices[i].Name]
-		if mon == nil {
+		kind, id, isDaemon := rook.ParseName(o.monServices[i].Name)
+		if !isDaemon || kind != rook.Mon {
 			continue
 		}
+		mon := entry(kind, id)
 		if slices.Contains(rook.ClusterIPs(&o.monServices[i]), mon.advertised) {
 			mon.advertised = netip.Addr{}
 		}

@@ -48,3 +48,11 @@ func TestAddressesOfAnotherNamespace(t *testing.T) {
 		})
 	}
 }
+
+func TestRemovedMonsDoNotTakeAddressesFromEachOther(t *testing.T) {
+	// Rook has failed to delete its Services of both mons.
+	c := newCluster(t, withRange(testRange), monList(4), monService("a", "10.96.0.1"), monService("b", "10.96.0.2"),
+		served("mon-a", "10.200.1.1", testRange))
+	require.Equal(t, "10.200.1.2", c.allocate("mon-b"))
+	require.NotNil(t, c.service("mon-a"))
+}
