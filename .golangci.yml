@@ -238,7 +238,7 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/shapes
             - github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/follow
         judges:
-          files: ["**/e2e/simulate/invariants.go", "**/e2e/simulate/mcs*.go", "!$test"]
+          files: ["**/e2e/simulate/*invariants.go", "**/e2e/simulate/mcs*.go", "**/e2e/simulate/metallb.go", "!$test"]
           list-mode: lax
           allow:
             - github.com/rook-clusterset/rook-clusterset/e2e

@@ -21,6 +21,7 @@ const (
 	actorLeader  actor = "the leader"
 	actorReplica actor = "admission"
 	actorMCS     actor = "Submariner"
+	actorMetalLB actor = "MetalLB"
 	actorAdmin   actor = "an admin"
 	actorGarbage actor = "the garbage collector"
 	actorSetup   actor = "the setup"

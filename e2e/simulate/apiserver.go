@@ -214,8 +214,12 @@ func (a *apiServer) Apply(
 	}
 	merged := existing.DeepCopy()
 	merged.Labels = labels.Merge(merged.Labels, applied.Labels)
-	merged.Spec.Type, merged.Spec.Selector, merged.Spec.Ports = applied.Spec.Type, applied.Spec.Selector,
-		applied.Spec.Ports
+	// No other client has annotations or fields of the spec in these Services.
+	merged.Annotations, merged.Spec = applied.Annotations, applied.Spec
+	merged.ResourceVersion = applied.ResourceVersion
+	if applied.UID != "" && applied.UID != existing.UID {
+		return conflict(serviceKind, applied.Name, "the UID differs")
+	}
 	return a.Update(ctx, merged)
 }
 

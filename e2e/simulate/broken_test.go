@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io/fs"
@@ -42,7 +43,8 @@ func TestSimulationFindsEachDisabledGuard(t *testing.T) {
 				runs = runsPerGuardShort
 			}
 			cmd := exec.CommandContext(t.Context(), program, "-workers", "1", "-max-failures", "1",
-				"-first", fmt.Sprint(g.seed), "-schedules", fmt.Sprint(runs), "-often", g.often)
+				"-first", fmt.Sprint(g.seed), "-schedules", fmt.Sprint(runs), "-often", g.often,
+				"-provider", cmp.Or(g.provider, "mcs"))
 			cmd.Env = append(os.Environ(), disabledVariable+"="+g.name)
 			out, err := cmd.Output()
 			require.Error(t, err, "%d runs from seed %d: %s", runs, g.seed, out)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -12,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/certs"
+	"github.com/rook-clusterset/rook-clusterset/exporter/fallback"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	mcsprovider "github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 )
@@ -24,15 +26,17 @@ type rule struct {
 	label     labels.Selector
 	field     fields.Selector
 	transform toolscache.TransformFunc
-	indexes   map[string]client.IndexerFunc
+	// filter selects objects after the transform. It can be nil.
+	filter  func(client.Object) bool
+	indexes map[string]client.IndexerFunc
 }
 
 // cacheRules has the rules for all caches of a replica.
 type cacheRules struct {
 	main     map[schema.GroupKind]*rule
 	prepared *rule
-	// all contains each rule once.
-	all []*rule
+	// fallback is for the Services with global IPs.
+	fallback *rule
 }
 
 // newCacheRules reads the cache options of the product.
@@ -60,11 +64,27 @@ func newCacheRules() (*cacheRules, error) {
 	if err := view.IndexPrepared(context.Background(), &cacheRules{main: rules.preparedOnly()}); err != nil {
 		return nil, fmt.Errorf("index the cache of prepared OSDs: %w", err)
 	}
-	for _, gk := range cachedKinds {
-		rules.all = append(rules.all, rules.main[gk])
+	for object, by := range fallback.CacheOptions(fallbackRanges, nil).ByObject {
+		rules.fallback = newRule("fallback", kindOf(object), by)
 	}
-	rules.all = append(rules.all, rules.prepared)
+	// The informer of the product applies this filter.
+	rules.fallback.filter = func(kept client.Object) bool { return len(kept.(*corev1.Service).Spec.ExternalIPs) > 0 }
 	return rules, nil
+}
+
+// of returns the rules of the caches that a replica has with a provider.
+func (c *cacheRules) of(p provider) []*rule {
+	var rules []*rule
+	for _, gk := range cachedKinds {
+		if _, isOfMCS := served[gk]; !p.isLoadBalancer() || !isOfMCS || !servedWithoutMCS[gk].Empty() {
+			rules = append(rules, c.main[gk])
+		}
+	}
+	rules = append(rules, c.prepared)
+	if p == providerFallback {
+		rules = append(rules, c.fallback)
+	}
+	return rules
 }
 
 // preparedOnly returns the rule of the cache for prepared OSDs, which is the second one for its kind.
@@ -101,6 +121,9 @@ func (r *rule) keep(of *revision) client.Object {
 				panic(fmt.Sprintf("transform %s for the cache: %v", of.object.GetName(), err))
 			}
 			kept, _ = transformed.(client.Object)
+		}
+		if r.filter != nil && !r.filter(kept) {
+			kept = nil
 		}
 	}
 	of.kept[r.name] = kept

@@ -3,12 +3,14 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -35,6 +37,8 @@ type simulatedCluster struct {
 	stopped bool
 	// killed has the mons that a fault stopped.
 	killed map[string]bool
+	// hadCIDR has each value that the annotation with the range of the namespace ever had.
+	hadCIDR map[string]bool
 	// nextHealthCheck is the time of the next health check.
 	nextHealthCheck time.Time
 }
@@ -53,6 +57,7 @@ const healthInterval = 45 * time.Second
 func newSimulatedCluster(w *world, namespace string, mons int, osds ...string) *simulatedCluster {
 	return &simulatedCluster{
 		world: w, namespace: namespace, mons: mons, osds: osds, ceph: ceph.New(), killed: map[string]bool{},
+		hadCIDR: map[string]bool{},
 	}
 }
 
@@ -168,6 +173,9 @@ func (c *rookClient) Update(ctx context.Context, o client.Object, opts ...client
 func (c *rookClient) Delete(ctx context.Context, o client.Object, opts ...client.DeleteOption) error {
 	if err := c.before(ctx, o); err != nil {
 		return err
+	}
+	if w := c.cluster.world; actorOf(ctx) == actorRook && w.failsToDelete(o) {
+		return apierrors.NewInternalError(errors.New("etcd is busy"))
 	}
 	return c.apiServer.Delete(ctx, o, opts...)
 }

@@ -48,13 +48,33 @@ var faultActions = []faultAction{
 	{"an hour passes", 1, (*world).skipAnHour},
 }
 
-func (w *world) fault(ctx context.Context) {
+// submarinerFaults are the faults in faultActions that need Submariner.
+var submarinerFaults = []string{
+	"address replaced", "two addresses swapped", "second address", "Lighthouse stale", "Lighthouse restarted",
+	"Globalnet restarted", "export deleted",
+}
+
+// faultsOf returns the faults of the runs with a provider.
+func faultsOf(p provider) []faultAction {
+	switch p {
+	case providerMCS:
+		return faultActions
+	case providerFallback:
+		return slices.Concat(faultActions, fallbackFaults)
+	}
+	return slices.DeleteFunc(slices.Concat(faultActions, loadBalancerFaults), func(f faultAction) bool {
+		return slices.Contains(submarinerFaults, f.name)
+	})
+}
+
+// fault starts one of the actions.
+func (w *world) fault(ctx context.Context, actions []faultAction) {
 	total := 0
-	for _, f := range faultActions {
+	for _, f := range actions {
 		total += w.weightOf(f)
 	}
 	n := w.rng.IntN(total)
-	for _, f := range faultActions {
+	for _, f := range actions {
 		if n -= w.weightOf(f); n >= 0 {
 			continue
 		}
@@ -92,7 +112,7 @@ func (w *world) changeLeader(context.Context) bool {
 
 func (w *world) breakWatch(context.Context) bool {
 	r := w.replicas[w.rng.IntN(len(w.replicas))]
-	rule := w.rules.all[w.rng.IntN(len(w.rules.all))]
+	rule := w.caches[w.rng.IntN(len(w.caches))]
 	w.logf("replica %s lists %s again after a broken watch", r.name, rule.name)
 	r.relist(rule)
 	return true
@@ -192,11 +212,19 @@ func (w *world) killMon(context.Context) bool {
 	if len(mons) < 3 || len(c.killed) > 0 {
 		return false
 	}
-	id := mons[w.rng.IntN(len(mons))]
+	w.failMon(c, mons[w.rng.IntN(len(mons))])
+	return true
+}
+
+func (w *world) failMon(c *simulatedCluster, id string) {
 	c.killed[id] = true
 	c.ceph.Kill(id)
 	w.logf("mon %s of %s fails", id, c.namespace)
-	return true
+}
+
+// hasFailedMon reports whether a mon has failed that Rook has not replaced.
+func (w *world) hasFailedMon(c *simulatedCluster) bool {
+	return slices.ContainsFunc(w.running.mons(c.namespace), func(id string) bool { return c.killed[id] })
 }
 
 func (w *world) reviveMon(context.Context) bool {

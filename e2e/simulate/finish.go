@@ -2,18 +2,23 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"net/netip"
 	"slices"
 	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	productstore "github.com/rook-clusterset/rook-clusterset/internal/store"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
@@ -32,8 +37,23 @@ func (w *world) finish(ctx context.Context) {
 		}
 		clear(c.killed)
 	}
+	w.metalLB.down, w.metalLB.noPool = 0, 0
+	w.awaitHealth(ctx)
+	for _, c := range w.clusters {
+		if w.provider.isLoadBalancer() && w.violation == "" {
+			w.migrate(ctx, c)
+		}
+	}
+}
+
+// awaitHealth lets every component act until all clusters are healthy.
+func (w *world) awaitHealth(ctx context.Context) {
 	var problems []string
 	for round := range finalRounds {
+		if w.provider.isLoadBalancer() {
+			w.repairRanges(ctx)
+		}
+		writes := w.loadBalancerWrites
 		w.finalRound(ctx, round)
 		if w.violation != "" {
 			return
@@ -41,6 +61,9 @@ func (w *world) finish(ctx context.Context) {
 		problems, w.waiting = nil, map[string]bool{}
 		for _, c := range w.clusters {
 			problems = append(problems, w.problemsOf(ctx, c)...)
+		}
+		if w.loadBalancerWrites != writes {
+			problems = append(problems, "LoadBalancer Services are still written")
 		}
 		if len(problems) == 0 {
 			return
@@ -72,14 +95,14 @@ func (w *world) finalRound(ctx context.Context, round int) {
 // runUntilIdle lets all components except Rook act until none has work.
 func (w *world) runUntilIdle(ctx context.Context) {
 	for range 50 {
-		for _, key := range w.mcs.pending() {
-			w.mcs.step(ctx, key)
+		for _, key := range w.allocator().pending() {
+			w.allocator().step(ctx, key)
 		}
 		for _, r := range w.replicas {
 			r.catchUpAll()
 		}
 		due := w.leader().pending()
-		if len(due) == 0 && len(w.mcs.pending()) == 0 {
+		if len(due) == 0 && len(w.allocator().pending()) == 0 {
 			return
 		}
 		for _, to := range due {
@@ -93,11 +116,17 @@ func (w *world) runUntilIdle(ctx context.Context) {
 func (w *world) problemsOf(ctx context.Context, c *simulatedCluster) []string {
 	snapshot, err := w.replicas[w.leading].view.Snapshot(ctx, c.namespace)
 	w.noError(err)
+	var problems []string
+	switch {
+	case w.provider.isLoadBalancer():
+		problems = append(w.serviceProblems(c), w.rangeProblems(c)...)
+	case w.provider == providerFallback:
+		problems = w.fallbackProblems(c)
+	}
 	if w.isBlocked(c, snapshot) {
 		w.waiting["new daemon "+string(reason.UsedByAnother)] = true
-		return nil
+		return problems
 	}
-	var problems []string
 	mons, osds := 0, 0
 	for _, facts := range snapshot.Daemons {
 		if !facts.Deployed && !facts.Listed.IsValid() && facts.Daemon.Type == rook.Mon {
@@ -126,6 +155,23 @@ func (w *world) problemsOf(ctx context.Context, c *simulatedCluster) []string {
 		problems = append(problems, "the mons of "+c.namespace+" are not all in quorum")
 	}
 	return problems
+}
+
+// rangeProblems compares the status of a cluster with its correct annotation.
+func (w *world) rangeProblems(c *simulatedCluster) []string {
+	stored := w.store.get(addressesKind, types.NamespacedName{Namespace: c.namespace, Name: clusterName})
+	if stored == nil {
+		return []string{c.namespace + " has no CephClusterAddresses"}
+	}
+	status := productstore.Decode(stored.(*unstructured.Unstructured)).Status
+	if status.Provider != v1alpha1.ProviderLoadBalancer || status.CIDR != w.rightCIDR(c) {
+		return []string{"the status of " + c.namespace + " has " + status.Provider + " " + status.CIDR}
+	}
+	complete := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionAddressesComplete)
+	if complete == nil || strings.HasPrefix(complete.Reason, "Range") {
+		return []string{fmt.Sprintf("the status of %s has the condition %v", c.namespace, complete)}
+	}
+	return nil
 }
 
 // leftoverExport reports the export of a removed mon, unless its grace period runs or Rook has kept the Service.
@@ -172,10 +218,16 @@ func (w *world) hasReportedDriftAt(c *simulatedCluster, address netip.Addr) bool
 
 // isExpected reports whether a daemon is healthy, or has a problem that only an admin can fix.
 func (w *world) isExpected(facts inventory.Daemon, state inventory.State) bool {
+	key := types.NamespacedName{Namespace: facts.Daemon.Namespace, Name: facts.Daemon.Name()}
+	if w.provider.isLoadBalancer() {
+		if isInRange(w.running.at[key]) {
+			return state.Code == reason.OK
+		}
+		return state.Code == reason.KeepsClusterIP || state.Code == reason.NotAdvertised
+	}
 	switch state.Code {
 	case reason.OK:
 		// An event reports it if Globalnet has allocated another address meanwhile.
-		key := types.NamespacedName{Namespace: facts.Daemon.Namespace, Name: facts.Daemon.Name()}
 		allocated, has := w.mcs.allocated[key]
 		return !facts.Deployed || !has || allocated == w.running.at[key]
 	case reason.AddressDrifted, reason.UsedByAnother:

@@ -12,11 +12,13 @@ type guard struct {
 	seed  uint64
 	rare  bool
 	often string
+	// provider is the value of -provider. The default is mcs.
+	provider string
 }
 
 const addressFaults = "two addresses swapped,address replaced,export deleted"
 
-// guards are in the order: running daemons, corrections, global IPs.
+// guards are in the order: running daemons, corrections, global IPs, load balancers, fallback Services.
 var guards = []guard{
 	{
 		name: "exports are not owned by the CephCluster", seed: 12,
@@ -78,5 +80,24 @@ var guards = []guard{
 		name: "a global IP that differs from the pinned address is reported", seed: 1, often: "address replaced",
 		marker: "drift-is-reported",
 		bypass: "if wanted.Advertised.IsValid() { p.refuse(wanted, p.resolution.refusal); return }",
+	},
+	{
+		name: "a new mon does not get an advertised address", seed: 1, provider: "loadbalancer",
+		often:  "Services and status lost,mon replaced",
+		marker: "advertised-address-is-taken", bypass: "return isRequested",
+	},
+	{
+		name: "a namespace does not get the addresses that another one advertises", seed: 1, provider: "loadbalancer",
+		often: "range changed,Services and status lost,range removed", rare: true,
+		marker: "address-of-other-namespace", bypass: "d.advertised = netip.Addr{}",
+	},
+	{
+		name: "a fallback Service yields to another backend", seed: 1, provider: "fallback", often: addressFaults,
+		marker: "fallback-has-no-rival", bypass: "rival = nil",
+	},
+	{
+		name: "a fallback Service only serves a confirmed address", seed: 1, provider: "fallback",
+		often:  "address forged",
+		marker: "fallback-is-confirmed", bypass: "isAccepted = isAccepted || existing == nil",
 	},
 }

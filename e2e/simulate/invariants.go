@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"iter"
+	"maps"
 	"net/netip"
 	"regexp"
 	"slices"
@@ -28,12 +29,31 @@ type runningDaemons struct {
 	at map[types.NamespacedName]netip.Addr
 	// clusterIPs has all ClusterIPs that the Service of a daemon ever had.
 	clusterIPs map[types.NamespacedName]map[string]bool
+	// served has all addresses that the LoadBalancer Service of a daemon ever served.
+	served map[types.NamespacedName]map[netip.Addr]bool
+	// confirmed has the last address that the leader stored for a daemon while the daemon advertised it.
+	confirmed map[types.NamespacedName]netip.Addr
 }
 
 func newRunningDaemons() runningDaemons {
 	return runningDaemons{
 		at: map[types.NamespacedName]netip.Addr{}, clusterIPs: map[types.NamespacedName]map[string]bool{},
+		served: map[types.NamespacedName]map[netip.Addr]bool{}, confirmed: map[types.NamespacedName]netip.Addr{},
 	}
+}
+
+func (l runningDaemons) addServed(daemon types.NamespacedName, address netip.Addr) {
+	if l.served[daemon] == nil {
+		l.served[daemon] = map[netip.Addr]bool{}
+	}
+	l.served[daemon][address] = true
+}
+
+// keys returns the sorted names of the running daemons of a namespace.
+func (l runningDaemons) keys(namespace string) []types.NamespacedName {
+	return slices.DeleteFunc(slices.SortedFunc(maps.Keys(l.at), compareNames), func(key types.NamespacedName) bool {
+		return key.Namespace != namespace
+	})
 }
 
 const monPrefix, osdPrefix = "rook-ceph-mon-", "rook-ceph-osd-"
@@ -62,9 +82,19 @@ func isMon(key types.NamespacedName) bool { return strings.HasPrefix(key.Name, m
 func (w *world) observeWrite(ctx context.Context, before, after client.Object) {
 	some := cmp.Or(after, before)
 	key := client.ObjectKeyFromObject(some)
+	if isLoadBalancer(some) {
+		w.loadBalancerWrites++
+	}
 	switch gk := kindOf(some); {
 	case gk == deploymentKind && isDaemon(some):
+		if before != nil && after != nil {
+			w.checkNoRestart(ctx, before.(*appsv1.Deployment), after.(*appsv1.Deployment))
+		}
 		w.observeDaemon(key, after)
+	case gk == serviceKind && isLoadBalancer(some) && w.provider.isLoadBalancer():
+		w.observeLoadBalancer(ctx, before, after)
+	case gk == serviceKind && isLoadBalancer(some):
+		w.observeFallback(ctx, before, after)
 	case gk == serviceKind && after != nil && isDaemon(some):
 		if before != nil && isProduct(ctx) && w.mcs.isAllocating(key) {
 			w.violate("the Service of %s is written while Globalnet allocates its address", key)
@@ -101,10 +131,10 @@ func (w *world) checkNotRunning(key types.NamespacedName, how string) {
 func (w *world) observeDaemon(key types.NamespacedName, after client.Object) {
 	if after == nil {
 		delete(w.running.at, key)
+		delete(w.running.confirmed, key)
 		return
 	}
-	containers := after.(*appsv1.Deployment).Spec.Template.Spec.Containers
-	address := cmp.Or(ceph.PublicAddr(containers, "mon"), ceph.PublicAddr(containers, "osd"))
+	address := addressOf(after.(*appsv1.Deployment))
 	current, running := w.running.at[key]
 	switch {
 	case !running:
@@ -116,24 +146,27 @@ func (w *world) observeDaemon(key types.NamespacedName, after client.Object) {
 	case address != current:
 		w.logf("%s moves from %s to %s", key, current, address)
 		w.running.at[key] = address
+		if w.provider.isLoadBalancer() {
+			w.checkTaken(key, address)
+		}
 		w.checkAlone(key, address)
 	}
 }
 
+// addressOf returns the address that a mon or OSD advertises, or none for a pod IP.
+func addressOf(d *appsv1.Deployment) netip.Addr {
+	containers := d.Spec.Template.Spec.Containers
+	return cmp.Or(ceph.PublicAddr(containers, "mon"), ceph.PublicAddr(containers, "osd"))
+}
+
 func (w *world) checkCreated(key types.NamespacedName, address netip.Addr) {
 	w.running.at[key] = address
-	if !netip.MustParsePrefix(globalCIDR).Contains(address) {
-		w.violate("%s was created at %s, which is no global IP", key, address)
-		return
-	}
 	w.logf("%s was created at %s", key, address)
-	if isMon(key) && !w.mcs.routed[key][address] {
-		w.violate("%s was created at %s, which was never routed to it", key, address)
+	if w.provider.isLoadBalancer() {
+		w.checkTaken(key, address)
+	} else {
+		w.checkAllocated(key, address)
 	}
-	if isMon(key) && w.mcs.allocated[key] != address && !w.mcs.publishes(key, address) {
-		w.violate("%s was created at %s, which Globalnet has withdrawn", key, address)
-	}
-	w.checkAlone(key, address)
 	for _, gk := range []schema.GroupKind{configMapKind, secretKind, sliceKind, connectionKind} {
 		for _, namespace := range []string{key.Namespace, operatorNamespace} {
 			for _, o := range w.store.all(gk, namespace) {
@@ -141,6 +174,21 @@ func (w *world) checkCreated(key types.NamespacedName, address netip.Addr) {
 			}
 		}
 	}
+}
+
+// checkAllocated checks the address of a new daemon with the provider MCS.
+func (w *world) checkAllocated(key types.NamespacedName, address netip.Addr) {
+	if !netip.MustParsePrefix(globalCIDR).Contains(address) {
+		w.violate("%s was created at %s, which is no global IP", key, address)
+		return
+	}
+	if isMon(key) && !w.mcs.routed[key][address] {
+		w.violate("%s was created at %s, which was never routed to it", key, address)
+	}
+	if isMon(key) && w.mcs.allocated[key] != address && !w.mcs.publishes(key, address) {
+		w.violate("%s was created at %s, which Globalnet has withdrawn", key, address)
+	}
+	w.checkAlone(key, address)
 }
 
 // checkAlone reports another daemon at the address, unless both are OSDs and Globalnet has already allocated the
@@ -201,6 +249,20 @@ func listed(o *corev1.ConfigMap) iter.Seq2[string, string] {
 			}
 		}
 	}
+}
+
+// listedMons returns the addresses in the mon endpoints of a namespace, by ID.
+func (w *world) listedMons(namespace string) map[string]string {
+	list := w.store.get(configMapKind, types.NamespacedName{Namespace: namespace, Name: rookstandin.EndpointsConfigMap})
+	if list == nil {
+		return nil
+	}
+	return maps.Collect(listed(list.(*corev1.ConfigMap)))
+}
+
+// isListedAt reports whether Rook lists a mon at the address.
+func (w *world) isListedAt(mon types.NamespacedName, address netip.Addr) bool {
+	return w.listedMons(mon.Namespace)[strings.TrimPrefix(mon.Name, monPrefix)] == address.String()
 }
 
 func (w *world) checkEndpoints(o *corev1.ConfigMap) {

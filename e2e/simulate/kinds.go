@@ -47,6 +47,9 @@ var served = installed{
 	addressesKind:             v1alpha1.AddressesKind,
 }
 
+// servedWithoutMCS has the kinds of a cluster without the CRDs of MCS and Submariner.
+var servedWithoutMCS = installed{clusterKind: served[clusterKind], addressesKind: served[addressesKind]}
+
 // cachedKinds are the kinds in the caches of a replica.
 var cachedKinds = []schema.GroupKind{
 	namespaceKind, deploymentKind, serviceKind, configMapKind, mcsprovider.ServiceExport, clusterKind, ingressIPKind,

@@ -9,10 +9,12 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
+	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 
 	"github.com/rook-clusterset/rook-clusterset/exporter"
+	"github.com/rook-clusterset/rook-clusterset/exporter/fallback"
 	"github.com/rook-clusterset/rook-clusterset/exporter/status"
 	productstore "github.com/rook-clusterset/rook-clusterset/internal/store"
 )
@@ -22,6 +24,8 @@ type leader struct {
 	world      *world
 	reconciler *exporter.Reconciler
 	writer     *status.Writer
+	// fallbacks is nil if fallback Services are off.
+	fallbacks *fallback.Reconciler
 	// due are the queued requests, and later has the times at which others are requeued.
 	due   map[types.NamespacedName]bool
 	later map[types.NamespacedName]time.Time
@@ -42,7 +46,14 @@ func newLeader(r *replica) *leader {
 	l.reconciler = exporter.NewReconciler(r.view, r.ensurer, r.resolver, eventRecorder{world: r.world}, orphanGrace)
 	l.reconciler.Now = func() time.Time { return r.world.now }
 	l.reconciler.Enqueue = func(to types.NamespacedName) { l.due[to] = true }
-	for _, rule := range r.world.rules.all {
+	if r.world.provider == providerFallback {
+		l.fallbacks = newFallbackReconciler(r)
+		l.due[fallbackRequest] = true
+	}
+	for _, rule := range r.world.caches {
+		if rule == r.world.rules.fallback {
+			continue
+		}
 		for _, h := range r.world.store.changedBetween(rule.kind, 0, r.seen[rule.name]) {
 			if kept := r.world.store.keptAt(rule, h, r.seen[rule.name]); kept != nil {
 				l.observe(nil, kept)
@@ -83,7 +94,7 @@ func (l *leader) reconcile(ctx context.Context, to types.NamespacedName) {
 	delete(l.due, to)
 	delete(l.later, to)
 	l.world.reconciling = true
-	result, err := l.reconciler.Reconcile(asActor(ctx, actorLeader), to)
+	result, err := l.run(asActor(ctx, actorLeader), to)
 	l.world.reconciling = false
 	if err != nil {
 		l.failures[to]++
@@ -95,6 +106,13 @@ func (l *leader) reconcile(ctx context.Context, to types.NamespacedName) {
 	if result.RequeueAfter > 0 {
 		l.later[to] = l.world.now.Add(result.RequeueAfter)
 	}
+}
+
+func (l *leader) run(ctx context.Context, to types.NamespacedName) (ctrl.Result, error) {
+	if to == fallbackRequest {
+		return l.fallbacks.Reconcile(ctx, fallback.Request{})
+	}
+	return l.reconciler.Reconcile(ctx, to)
 }
 
 // writeStatus writes the addresses and the conditions of every CephCluster.
@@ -111,8 +129,11 @@ func (w *world) checkRecords(namespace string, after client.Object) {
 	stored := productstore.Decode(after.(*unstructured.Unstructured)).Status
 	for name, record := range productstore.RecordsOf(stored) {
 		key := types.NamespacedName{Namespace: namespace, Name: name}
-		if current, running := w.running.at[key]; running && isMon(key) && record.Advertised.IsValid() &&
-			record.Advertised != current {
+		current, running := w.running.at[key]
+		if running && record.GlobalIP == current {
+			w.running.confirmed[key] = current
+		}
+		if running && isMon(key) && record.Advertised.IsValid() && record.Advertised != current {
 			w.violate("%s runs at %s, but %s is stored", key, current, record.GlobalIP)
 		}
 	}

@@ -1,4 +1,4 @@
-// Command simulate runs seeded simulations in virtual time: models of Rook and of Submariner, and two replicas of
+// Command simulate runs seeded simulations in virtual time: models of Rook, Submariner and MetalLB, and two replicas of
 // rook-clusterset with caches that lag. The seed determines the order of events, so a failed run can be reproduced.
 package main
 
@@ -19,22 +19,23 @@ func main() {
 	seed := flag.Uint64("seed", 0, "run only this seed, and print its log")
 	often := flag.String("often", "",
 		"names of faults that happen more often, separated by commas; this changes the run of each seed")
+	providers := flag.String("provider", "all",
+		"all, mcs, fallback, loadbalancer, routed or delegated; this changes the run of each seed")
 	workers := flag.Int("workers", runtime.NumCPU(), "number of parallel runs")
 	maxFailures := flag.Int("max-failures", 5, "stop after this number of failed runs")
 	flag.Parse()
-	rules, err := newCacheRules()
+	shared, err := newSetup(*providers, strings.FieldsFunc(*often, func(r rune) bool { return r == ',' })...)
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
-	frequent := strings.FieldsFunc(*often, func(r rune) bool { return r == ',' })
 	if *seed != 0 {
-		os.Exit(replay(*seed, frequent, rules))
+		os.Exit(replay(*seed, shared))
 	}
 	started := time.Now()
 	// An interrupt prints the results so far.
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
-	s := runSeeds(ctx, *first, frequent, rules, *schedules, *workers, *maxFailures, func(failed runResult) {
+	s := runSeeds(ctx, *first, shared, *schedules, *workers, *maxFailures, func(failed runResult) {
 		fmt.Fprintf(os.Stderr, "seed %d: %s\n", failed.seed, failed.violation)
 	})
 	stop()
@@ -48,14 +49,14 @@ func main() {
 		fmt.Printf("seed %d: %s\n", failed.seed, failed.violation)
 	}
 	if len(s.failed) > 0 {
-		replay(s.failed[0].seed, frequent, rules)
+		replay(s.failed[0].seed, shared)
 		os.Exit(1)
 	}
 }
 
 // replay prints the log of a run, and returns the exit code.
-func replay(seed uint64, often []string, rules *cacheRules) int {
-	o := runSeed(context.Background(), seed, often, rules, true)
+func replay(seed uint64, shared setup) int {
+	o := runSeed(context.Background(), seed, shared, true)
 	fmt.Printf("log of seed %d:\n%s\n", seed, strings.Join(o.log, "\n"))
 	if o.violation != "" {
 		fmt.Printf("seed %d: %s\n", seed, o.violation)

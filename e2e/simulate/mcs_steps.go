@@ -106,6 +106,8 @@ func (g *globalnet) route(ctx context.Context, key types.NamespacedName, address
 	g.write(ctx, internal, func() {
 		internal.Labels = map[string]string{mcsstandin.ExportedServiceLabel: key.Name}
 		internal.Spec.Type, internal.Spec.ExternalIPs = corev1.ServiceTypeClusterIP, []string{address.String()}
+		exported := g.world.store.get(serviceKind, key).(*corev1.Service)
+		internal.Spec.Selector, internal.Spec.Ports = exported.Spec.Selector, exported.Spec.Ports
 	})
 }
 

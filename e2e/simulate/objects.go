@@ -20,6 +20,12 @@ type statusWriter struct {
 
 func (s statusWriter) Update(ctx context.Context, o client.Object, _ ...client.SubResourceUpdateOption) error {
 	gk, key := kindOf(o), client.ObjectKeyFromObject(o)
+	if service, isService := s.api.store.get(gk, key).(*corev1.Service); isService {
+		updated := service.DeepCopy()
+		updated.Status = *o.(*corev1.Service).Status.DeepCopy()
+		s.api.replace(ctx, gk, key, service, updated)
+		return nil
+	}
 	stored, ok := s.api.store.get(gk, key).(*unstructured.Unstructured)
 	if !ok {
 		return notFound(gk, key.Name)
@@ -70,6 +76,10 @@ func completeUpdate(incoming, stored client.Object) error {
 		if ip := incoming.Spec.ClusterIP; ip != "" && ip != before.Spec.ClusterIP {
 			return apierrors.NewInvalid(serviceKind, incoming.Name, nil)
 		}
+		if !reflect.DeepEqual(incoming.Spec.LoadBalancerClass, before.Spec.LoadBalancerClass) {
+			return apierrors.NewInvalid(serviceKind, incoming.Name, nil)
+		}
+		incoming.Status = before.Status
 		incoming.Spec.ClusterIP, incoming.Spec.ClusterIPs = before.Spec.ClusterIP, before.Spec.ClusterIPs
 	case *appsv1.Deployment:
 		incoming.Status = stored.(*appsv1.Deployment).Status

@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/selection"
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
@@ -64,6 +65,9 @@ func (l live) List(_ context.Context, into client.ObjectList, opts ...client.Lis
 func liveField(o client.Object, field string) []string {
 	if service, ok := o.(*corev1.Service); ok && field == "spec.clusterIP" {
 		return []string{service.Spec.ClusterIP}
+	}
+	if field == "metadata.namespace" {
+		return []string{o.GetNamespace()}
 	}
 	panic(fmt.Sprintf("the API server does not index %T by %s", o, field))
 }
@@ -124,7 +128,8 @@ func matches(o client.Object, options *client.ListOptions, valuesOf func(string)
 		return true
 	}
 	for _, requirement := range options.FieldSelector.Requirements() {
-		if !slices.Contains(valuesOf(requirement.Field), requirement.Value) {
+		hasValue := slices.Contains(valuesOf(requirement.Field), requirement.Value)
+		if hasValue == (requirement.Operator == selection.NotEquals) {
 			return false
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/netip"
 	"slices"
+	"time"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -14,6 +15,7 @@ import (
 	productstore "github.com/rook-clusterset/rook-clusterset/internal/store"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
+	"github.com/rook-clusterset/rook-clusterset/resolver/loadbalancer"
 	mcsprovider "github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 	"github.com/rook-clusterset/rook-clusterset/webhook"
 )
@@ -37,19 +39,26 @@ type replica struct {
 // newReplica starts a replica with current caches.
 func newReplica(w *world, name string) *replica {
 	r := &replica{world: w, name: name, seen: map[string]int64{}, changes: map[string]int{}}
-	for _, rule := range w.rules.all {
+	for _, rule := range w.caches {
 		r.seen[rule.name] = w.store.version
 	}
 	cached := lagging{store: w.store, rules: w.rules.main, seen: r.seen}
 	direct := live{store: w.store, down: &w.apiServerDown}
 	prepared := lagging{store: w.store, rules: w.rules.preparedOnly(), seen: r.seen}
-	clients := resolver.Clients{Cached: cached, Live: direct, Writer: productWriter{world: w}, Installed: served}
-	r.resolver = resolver.New(mcsprovider.New(clients, mcsprovider.Options{LookupDNS: noDNS}), resolver.Options{})
+	kinds := served
+	if w.provider.isLoadBalancer() {
+		kinds = servedWithoutMCS
+	}
+	clients := resolver.Clients{
+		Cached: cached, Live: direct, Writer: productWriter{world: w}, Installed: kinds, HasIndexes: true,
+	}
+	r.resolver = resolver.New(mcsprovider.New(clients, mcsprovider.Options{LookupDNS: noDNS}),
+		resolver.Options{Alternative: loadbalancer.New(clients, w.loadBalancerOptions())})
 	r.view = view.New(view.Options{
 		Readers:   view.Readers{Cached: cached, Live: direct, Prepared: prepared},
-		Installed: served,
+		Installed: kinds,
 		Store: productstore.New(
-			productstore.Options{Cached: cached, Live: direct, Writer: clients.Writer, Installed: served}),
+			productstore.Options{Cached: cached, Live: direct, Writer: clients.Writer, Installed: kinds}),
 		Resolver:           r.resolver,
 		ResolvesNewDaemons: true,
 	})
@@ -58,6 +67,18 @@ func newReplica(w *world, name string) *replica {
 		Hold: holdLimit, MaxHeld: 100, Sources: r.resolver.Kinds(), Clock: holdClock{world: w, replica: r},
 	})
 	return r
+}
+
+// loadBalancerOptions returns the settings of the manager for the provider loadbalancer.
+func (w *world) loadBalancerOptions() loadbalancer.Options {
+	options := loadbalancer.Options{Now: func() time.Time { return w.now }}
+	if w.provider.isLoadBalancer() {
+		options.Allowed = []netip.Prefix{netip.MustParsePrefix(allowedCIDR)}
+	}
+	if w.provider == providerDelegated {
+		options.Delegated = &loadbalancer.Delegated{Annotations: map[string]string{requestAnnotation: "{ip}"}}
+	}
+	return options
 }
 
 // catchUp delivers the changes of one cache up to a version, one by one like a watch.
@@ -96,6 +117,12 @@ func (r *replica) observe(rule *rule, before, after client.Object) {
 	if before == nil && after == nil {
 		return
 	}
+	if rule == r.world.rules.fallback {
+		if r.leader != nil {
+			r.leader.due[fallbackRequest] = true
+		}
+		return
+	}
 	some := cmp.Or(after, before)
 	if rule.kind != configMapKind {
 		r.changes[r.handlers.Changed(rule.kind, some)]++
@@ -106,7 +133,7 @@ func (r *replica) observe(rule *rule, before, after client.Object) {
 }
 
 func (r *replica) catchUpAll() {
-	for _, rule := range r.world.rules.all {
+	for _, rule := range r.world.caches {
 		r.catchUp(rule, r.world.store.version)
 	}
 }

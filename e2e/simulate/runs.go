@@ -26,8 +26,7 @@ type summary struct {
 // runSeeds runs consecutive seeds in parallel until all are done, enough runs have failed, or ctx ends. It reports each
 // failed run at once.
 func runSeeds(
-	ctx context.Context, first uint64, often []string, rules *cacheRules, schedules, workers, maxFailures int,
-	report func(runResult),
+	ctx context.Context, first uint64, shared setup, schedules, workers, maxFailures int, report func(runResult),
 ) summary {
 	ctrl.SetLogger(logr.Discard())
 	// The runs create much garbage and keep little.
@@ -45,7 +44,7 @@ func runSeeds(
 				if i >= uint64(schedules) {
 					return
 				}
-				o := runSeed(context.WithoutCancel(ctx), first+i, often, rules, false)
+				o := runSeed(context.WithoutCancel(ctx), first+i, shared, false)
 				mu.Lock()
 				s.runs++
 				for name, count := range o.faults {
@@ -91,7 +90,7 @@ type runResult struct {
 }
 
 // runSeed runs one simulation. It keeps the log only if verbose is set.
-func runSeed(ctx context.Context, seed uint64, often []string, rules *cacheRules, verbose bool) (o runResult) {
+func runSeed(ctx context.Context, seed uint64, shared setup, verbose bool) (o runResult) {
 	o.seed = seed
 	var log *[]string
 	if verbose {
@@ -105,7 +104,7 @@ func runSeed(ctx context.Context, seed uint64, often []string, rules *cacheRules
 			o.violation = fmt.Sprintf("panic: %v", cause)
 		}
 	}()
-	w, err := newWorld(ctx, seed, often, rules, log)
+	w, err := newWorld(ctx, seed, shared, log)
 	if err != nil {
 		o.violation = err.Error()
 		return o

@@ -24,9 +24,9 @@ import (
 const shortRuns = 250
 
 func TestSimulatedRunsViolateNoInvariant(t *testing.T) {
-	rules, err := newCacheRules()
+	shared, err := newSetup("all")
 	require.NoError(t, err)
-	s := runSeeds(t.Context(), 1, nil, rules, shortRuns, runtime.NumCPU(), 3, func(runResult) {})
+	s := runSeeds(t.Context(), 1, shared, shortRuns, runtime.NumCPU(), 3, func(runResult) {})
 	t.Logf("%d runs, %s", s.runs, s.faultsText())
 	for _, failed := range s.failed {
 		t.Errorf("seed %d: %s (go run ./e2e/simulate -seed %d)", failed.seed, failed.violation, failed.seed)
@@ -34,11 +34,11 @@ func TestSimulatedRunsViolateNoInvariant(t *testing.T) {
 }
 
 func TestSeedAlwaysGivesTheSameRun(t *testing.T) {
-	rules, err := newCacheRules()
+	shared, err := newSetup("all")
 	require.NoError(t, err)
 	var results [2]runResult
 	for i := range results {
-		results[i] = runSeed(t.Context(), 42, nil, rules, true)
+		results[i] = runSeed(t.Context(), 42, shared, true)
 		// Rook logs the entries of this map in random order, which has no effect.
 		results[i].log = slices.DeleteFunc(results[i].log, func(line string) bool {
 			return strings.Contains(line, "mon endpoints loaded")
@@ -46,16 +46,16 @@ func TestSeedAlwaysGivesTheSameRun(t *testing.T) {
 	}
 	require.Equal(t, results[0].log, results[1].log)
 	require.NotEmpty(t, results[0].log)
-	require.Equal(t, results[0].faults, runSeed(t.Context(), 42, nil, rules, false).faults, "the log has no effect")
+	require.Equal(t, results[0].faults, runSeed(t.Context(), 42, shared, false).faults, "the log has no effect")
 }
 
 // newTestWorld has mon a at 242.1.0.9 with ClusterIP 10.96.0.9, OSD 0 at 242.1.0.8, and OSD 2 without an allocated
 // address.
 func newTestWorld(t *testing.T) *world {
 	t.Helper()
-	rules, err := newCacheRules()
+	shared, err := newSetup("mcs")
 	require.NoError(t, err)
-	w, err := newWorld(t.Context(), 1, nil, rules, nil)
+	w, err := newWorld(t.Context(), 1, shared, nil)
 	require.NoError(t, err)
 	w.running = newRunningDaemons()
 	w.observeWrite(t.Context(), nil, &corev1.Service{

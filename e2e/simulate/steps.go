@@ -3,13 +3,15 @@ package main
 import (
 	"context"
 	"time"
+
+	"k8s.io/apimachinery/pkg/types"
 )
 
 // step runs one event that the seed determines.
 func (w *world) step(ctx context.Context) {
 	w.countDown()
 	if w.faulty && w.rng.IntN(9) == 0 {
-		w.fault(ctx)
+		w.fault(ctx, w.actions)
 		return
 	}
 	switch n := w.rng.IntN(100); {
@@ -23,7 +25,7 @@ func (w *world) step(ctx context.Context) {
 }
 
 func (w *world) countDown() {
-	for _, steps := range []*int{&w.webhookDown, &w.writesDown, &w.apiServerDown} {
+	for _, steps := range []*int{&w.webhookDown, &w.writesDown, &w.apiServerDown, &w.metalLB.down, &w.metalLB.noPool} {
 		*steps = max(*steps-1, 0)
 	}
 }
@@ -40,13 +42,17 @@ func (w *world) stepOfRook(ctx context.Context) {
 	w.advance(5 * time.Second)
 }
 
-// stepOfOthers runs a step of the leader, of Submariner or of a cache.
+// stepOfOthers runs a step of the leader, of the allocator or of a cache.
 func (w *world) stepOfOthers(ctx context.Context) {
+	isRookWaiting := w.passing || len(w.answering) > 0
+	if w.provider.isLoadBalancer() && w.faulty && isRookWaiting && w.rng.IntN(20) == 0 {
+		w.fault(ctx, faultsInReconcile)
+	}
 	switch n := w.rng.IntN(10); {
 	case n < 4:
 		w.stepOfLeader(ctx)
 	case n < 7:
-		w.stepOfMCS(ctx)
+		w.stepOfAllocator(ctx)
 	default:
 		w.stepOfCaches()
 	}
@@ -65,9 +71,23 @@ func (w *world) stepOfLeader(ctx context.Context) {
 	}
 }
 
-func (w *world) stepOfMCS(ctx context.Context) {
-	if keys := w.mcs.pending(); len(keys) > 0 {
-		w.mcs.step(ctx, keys[w.rng.IntN(len(keys))])
+// allocator is the component that gives addresses to Services: Submariner or MetalLB.
+type allocator interface {
+	// pending returns the Services for which a step is due.
+	pending() []types.NamespacedName
+	step(ctx context.Context, key types.NamespacedName)
+}
+
+func (w *world) allocator() allocator {
+	if w.provider.isLoadBalancer() {
+		return w.metalLB
+	}
+	return w.mcs
+}
+
+func (w *world) stepOfAllocator(ctx context.Context) {
+	if keys := w.allocator().pending(); len(keys) > 0 {
+		w.allocator().step(ctx, keys[w.rng.IntN(len(keys))])
 	}
 }
 
@@ -77,7 +97,7 @@ func (w *world) stepOfCaches() {
 		r.catchUpAll()
 		return
 	}
-	r.catchUp(w.rules.all[w.rng.IntN(len(w.rules.all))], w.store.version)
+	r.catchUp(w.caches[w.rng.IntN(len(w.caches))], w.store.version)
 }
 
 // drain lets the leader complete its queue before a longer time passes.
@@ -131,8 +151,12 @@ func (w *world) passFor(c *simulatedCluster) {
 // hold limit: Rook deletes the Service of a mon that could not replace another, so each later attempt would start over.
 func (w *world) passWhileHeld() {
 	w.advance(time.Duration(200+w.rng.IntN(1500)) * time.Millisecond)
-	if pending := w.mcs.pending(); !w.faulty && len(pending) > 0 {
-		w.mcs.step(context.Background(), pending[0])
+	if pending := w.allocator().pending(); !w.faulty && len(pending) > 0 {
+		w.allocator().step(context.Background(), pending[0])
+	}
+	if !w.faulty && w.provider.isLoadBalancer() {
+		// Here the leader allocates.
+		w.drain(context.Background())
 	}
 	w.stepOfOthers(context.Background())
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -29,12 +30,16 @@ var noon = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 
 // world is the state of one run.
 type world struct {
-	rng      *rand.Rand
-	now      time.Time
-	store    *store
-	rules    *cacheRules
+	rng   *rand.Rand
+	now   time.Time
+	store *store
+	rules *cacheRules
+	// caches has the rules of the caches that the replicas of this run have.
+	caches   []*rule
 	api      *apiServer
+	provider provider
 	mcs      *globalnet
+	metalLB  *metalLB
 	clusters []*simulatedCluster
 	// replicas has two replicas, one of which leads.
 	replicas []*replica
@@ -50,15 +55,20 @@ type world struct {
 	faulty                                 bool
 	webhookDown, writesDown, apiServerDown int
 	faults                                 map[string]int
-	// often has the names of the faults that happen more often.
-	often []string
+	// actions has the possible faults, and often the names of those that happen more often.
+	actions []faultAction
+	often   []string
 
 	// answering has the namespaces of the admission requests that are being handled, the innermost last.
 	answering []string
 	// passing is set while other components act during a wait, and reconciling while the leader reconciles.
 	passing, reconciling bool
+	// replacing is set while a fault waits for the failover of a mon.
+	replacing bool
 
 	running runningDaemons
+	// loadBalancerWrites counts the writes of LoadBalancer Services.
+	loadBalancerWrites int
 	// eventReasons has the reasons of the events for each export.
 	eventReasons map[types.NamespacedName]map[string]bool
 	// log has the log lines, or is nil if they are not needed.
@@ -74,16 +84,17 @@ type mark struct {
 	version int64
 }
 
-// newWorld creates a cluster with Submariner, Rook's operator and two replicas of rook-clusterset. Rook starts to
-// create the CephClusters.
-func newWorld(ctx context.Context, seed uint64, often []string, rules *cacheRules, log *[]string) (*world, error) {
+// newWorld creates a cluster with Rook's operator and two replicas of rook-clusterset. Rook starts to create the
+// CephClusters.
+func newWorld(ctx context.Context, seed uint64, shared setup, log *[]string) (*world, error) {
 	w := &world{
-		rng: rand.New(rand.NewPCG(seed, seed^0x9e3779b97f4a7c15)), now: noon, store: newStore(), rules: rules,
-		often:  often,
+		rng: rand.New(rand.NewPCG(seed, seed^0x9e3779b97f4a7c15)), now: noon, store: newStore(),
+		rules: shared.rules, often: shared.often, provider: shared.providerOf(seed),
 		faults: map[string]int{}, running: newRunningDaemons(),
 		eventReasons: map[types.NamespacedName]map[string]bool{}, log: log,
 		keepsAddresses: seed%2 == 0,
 	}
+	w.actions, w.caches = faultsOf(w.provider), w.rules.of(w.provider)
 	w.maxLag = time.Duration(w.rng.IntN(8)) * time.Second
 	w.release = []rookstandin.Release{
 		{Minor: 20, Patch: 6}, {Minor: 20, Patch: 6}, {Minor: 18, Patch: 9}, {Minor: 17, Patch: 9},
@@ -93,10 +104,9 @@ func newWorld(ctx context.Context, seed uint64, often []string, rules *cacheRule
 		lastIP: netip.MustParseAddr("10.96.0.10"),
 	}
 	w.mcs = newGlobalnet(w)
-	setup := asActor(ctx, actorSetup)
-	submariner := newObject(mcsstandin.SubmarinerKind, mcsstandin.OperatorNamespace, "submariner")
-	submariner.Object["spec"] = map[string]any{"clusterID": mcsClusterID, "globalCIDR": globalCIDR}
-	objects := []client.Object{submariner, namespaceOf(operatorNamespace), namespaceOf(mcsstandin.OperatorNamespace)}
+	w.metalLB = &metalLB{world: w, owners: map[netip.Addr]types.UID{}}
+	w.logf("the provider is %s, Rook is 1.%d, and caches lag by up to %s", w.provider, w.release.Minor, w.maxLag)
+	objects := w.networkObjects()
 	w.clusters = append(w.clusters, newSimulatedCluster(w, "rook-ceph", 3, "0", "1"))
 	if w.rng.IntN(3) == 0 {
 		w.clusters = append(w.clusters, newSimulatedCluster(w, "rook-second", 1, "0"))
@@ -105,8 +115,14 @@ func newWorld(ctx context.Context, seed uint64, often []string, rules *cacheRule
 		objects = append(objects, namespaceOf(c.namespace))
 	}
 	for _, o := range objects {
-		if err := w.api.Create(setup, o); err != nil {
+		if err := w.api.Create(asActor(ctx, actorSetup), o); err != nil {
 			return nil, fmt.Errorf("set up the cluster: %w", err)
+		}
+	}
+	if w.provider.isLoadBalancer() {
+		w.restoreRanges(ctx)
+		if len(w.clusters) > 1 && w.rng.IntN(2) == 0 {
+			w.clusters[1].osds = append(w.clusters[1].osds, highOSD)
 		}
 	}
 	for _, name := range []string{"one", "two"} {
@@ -117,12 +133,30 @@ func newWorld(ctx context.Context, seed uint64, often []string, rules *cacheRule
 		if err := c.start(ctx); err != nil {
 			return nil, err
 		}
-		if err := c.model.Client().Create(setup,
+		if err := c.model.Client().Create(asActor(ctx, actorSetup),
 			rookstandin.NewCephCluster(c.namespace, clusterName, monCount(c.mons))); err != nil {
 			return nil, fmt.Errorf("create the CephCluster: %w", err)
 		}
 	}
+	if w.provider.isLoadBalancer() && w.rng.IntN(3) == 0 {
+		return w, w.createBeforeEnabling(ctx, w.clusters[0])
+	}
 	return w, nil
+}
+
+// networkObjects returns the objects that describe the networks, and the namespaces of the operators.
+func (w *world) networkObjects() []client.Object {
+	if w.provider.isLoadBalancer() {
+		node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "node"}}
+		node.Spec.PodCIDRs = []string{"10.244.0.0/16"}
+		node.Status.Addresses = []corev1.NodeAddress{{Type: corev1.NodeInternalIP, Address: "192.168.0.1"}}
+		services := &networkingv1.ServiceCIDR{ObjectMeta: metav1.ObjectMeta{Name: "kubernetes"}}
+		services.Spec.CIDRs = []string{clusterIPRange}
+		return []client.Object{node, services, namespaceOf(operatorNamespace)}
+	}
+	submariner := newObject(mcsstandin.SubmarinerKind, mcsstandin.OperatorNamespace, "submariner")
+	submariner.Object["spec"] = map[string]any{"clusterID": mcsClusterID, "globalCIDR": globalCIDR}
+	return []client.Object{submariner, namespaceOf(operatorNamespace), namespaceOf(mcsstandin.OperatorNamespace)}
 }
 
 func monCount(count int) func(map[string]any) {
@@ -179,7 +213,7 @@ func (w *world) advance(d time.Duration) {
 		return
 	}
 	for _, r := range w.replicas {
-		for _, rule := range w.rules.all {
+		for _, rule := range w.caches {
 			r.catchUp(rule, floor)
 		}
 	}
