@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"slices"
 	"syscall"
 
 	"k8s.io/client-go/discovery"
@@ -78,14 +79,14 @@ func (n *Node) startControlPlane(ctx context.Context) error {
 }
 
 func (n *Node) startKubeProxy(args ...string) error {
-	kubeProxy, err := n.startProgram("kube-proxy", append([]string{
+	kubeProxy, err := n.startProgram("kube-proxy", slices.Concat([]string{
 		"--kubeconfig=" + n.Kubeconfig, "--hostname-override=" + n.Name,
-		"--proxy-mode=iptables", "--cluster-cidr=" + podCIDR, "--iptables-localhost-nodeports=false",
+		"--proxy-mode=iptables", "--cluster-cidr=" + PodCIDR, "--iptables-localhost-nodeports=false",
 		// Apply changes of Services at once.
 		"--iptables-min-sync-period=100ms",
 		// The limit belongs to the machine and cannot be changed in a network namespace.
 		"--conntrack-max-per-core=0",
-	}, args...)...)
+	}, n.options.KubeProxyArgs, args)...)
 	n.kubeProxy = kubeProxy
 	return err
 }

@@ -13,11 +13,11 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// nodeDevice has the address of the node. cniDevice is the bridge of the pods.
-const (
-	nodeDevice = "node"
-	cniDevice  = "pods"
-)
+// Bridge is the device that has the address of the node. A caller can connect it to other networks.
+const Bridge = "node"
+
+// cniDevice is the bridge of the pods.
+const cniDevice = "pods"
 
 func namespacePath(name string) string { return filepath.Join("/run/netns", name) }
 
@@ -26,11 +26,11 @@ func (n *Node) makeNetwork(ctx context.Context) error {
 	for _, command := range []string{
 		"netns add " + n.Name,
 		"-n " + n.Name + " link set lo up",
-		"-n " + n.Name + " link add " + nodeDevice + " type bridge",
-		"-n " + n.Name + " address add " + n.NodeIP.String() + "/24 dev " + nodeDevice,
-		"-n " + n.Name + " link set " + nodeDevice + " up",
+		"-n " + n.Name + " link add " + Bridge + " type bridge",
+		"-n " + n.Name + " address add " + n.NodeIP.String() + "/24 dev " + Bridge,
+		"-n " + n.Name + " link set " + Bridge + " up",
 		// No packets use this route, but without it, packets to a ClusterIP do not reach the rules of kube-proxy.
-		"-n " + n.Name + " route add default dev " + nodeDevice,
+		"-n " + n.Name + " route add default dev " + Bridge,
 	} {
 		if out, err := exec.CommandContext(ctx, "ip", strings.Fields(command)...).CombinedOutput(); err != nil {
 			return fmt.Errorf("create the network: ip %s: %w: %s", command, err, out)

@@ -5,6 +5,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -29,8 +30,10 @@ const pollInterval = 100 * time.Millisecond
 // keepVariable keeps the logs of a node if it is set.
 const keepVariable = "ROOK_CLUSTERSET_KEEP"
 
+// PodCIDR is the pod network of each node.
+const PodCIDR = "10.244.0.0/24"
+
 const (
-	podCIDR     = "10.244.0.0/24"
 	serviceCIDR = "10.96.0.0/16"
 	// kubernetesIP is the first address of serviceCIDR.
 	kubernetesIP = "10.96.0.1"
@@ -49,6 +52,10 @@ type Options struct {
 	Programs string
 	// Images are image archives to import, besides the pause image.
 	Images []string
+	// NodeIP is the address of the node in a network of 24 bits, 192.0.2.1 by default.
+	NodeIP netip.Addr
+	// KubeProxyArgs are additional arguments for each start of kube-proxy.
+	KubeProxyArgs []string
 }
 
 // Node is a running Kubernetes cluster with one node.
@@ -85,7 +92,7 @@ func Start(ctx context.Context, o Options) (*Node, error) {
 		return nil, err
 	}
 	n := &Node{
-		Name: o.Name, NetNS: namespacePath(o.Name), NodeIP: netip.MustParseAddr("192.0.2.1"),
+		Name: o.Name, NetNS: namespacePath(o.Name), NodeIP: cmp.Or(o.NodeIP, netip.MustParseAddr("192.0.2.1")),
 		Kubeconfig: filepath.Join(o.Dir, "kubeconfig"), Logs: filepath.Join(o.Dir, "logs"),
 		options: o, lock: lock,
 	}
