@@ -45,6 +45,13 @@ func BootstrapToken(ctx context.Context, c Client, pool, siteName string) (strin
 	return strings.TrimSpace(out), err
 }
 
+// PeerKey creates the user with which peers mirror from this cluster, like Rook, and returns its key.
+func PeerKey(ctx context.Context, c Client, clientID string) (string, error) {
+	out, err := c.Run(ctx, nil, "ceph", "auth", "get-or-create-key", "client."+clientID,
+		"mon", "profile rbd-mirror-peer", "osd", "profile rbd")
+	return strings.TrimSpace(out), err
+}
+
 // ImportToken adds a peer by its token, and mirrors in both directions.
 func ImportToken(ctx context.Context, c Client, pool, siteName, token string) error {
 	_, err := c.Run(ctx, strings.NewReader(token), "rbd", "mirror", "pool", "peer", "bootstrap", "import",
