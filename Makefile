@@ -59,18 +59,32 @@ race: ## Run the unit tests with the race detector, if gcc is installed
 demo: ## Create a Ceph cluster with global IPs on a real API server, step by step
 	@e2e/demo/run.sh
 
-# The variable enables the tests, which need root. `go test ./e2e/...` skips them without it.
-.PHONY: e2e
-e2e: export PATH := $(PATH):/usr/sbin:/sbin
-e2e: ## Test two real clusters with overlapping networks and real Ceph (root, Debian 12)
-	@[ "$$(id -u)" = 0 ] || { echo "make e2e needs root for network namespaces, mounts and cgroups" >&2; exit 1; }
+# `make e2e POINTS=0,1,10` runs only these points of docs/proof.md.
+POINTS ?=
+# The first variable enables the tests, which need root. `go test ./e2e/...` skips them without it.
+PROOF = ROOK_CLUSTERSET_PROOF=1 ROOK_CLUSTERSET_IMAGE=$(CURDIR)/bin/rook-clusterset-image.tar ROOK_CLUSTERSET_POINTS=$(POINTS) \
+  go test -count=1 -p 1 -timeout 40m -v
+
+.PHONY: e2e e2e-load-balancer e2e-prepare
+e2e e2e-load-balancer e2e-prepare: export PATH := $(PATH):/usr/sbin:/sbin
+
+e2e: e2e-prepare ## Test two real clusters with overlapping networks and real Ceph (root, Debian 12)
+ifeq ($(POINTS),)
+	$(PROOF) -skip '^TestLoadBalancer$$' ./e2e/node ./e2e/proof
+	@e2e/proof/cephfs.sh
+else
+	$(PROOF) -run '^TestProof$$' ./e2e/proof
+endif
+
+e2e-load-balancer: e2e-prepare ## Test the same with the provider loadbalancer, without Submariner
+	$(PROOF) -run '^TestLoadBalancer$$' ./e2e/proof
+
+e2e-prepare:
+	@[ "$$(id -u)" = 0 ] || { echo "this test needs root for network namespaces, mounts and cgroups" >&2; exit 1; }
 	@e2e/assets/debian.sh
 	@ROOK_CLUSTERSET_PROOF=1 go test -count=1 -run '^TestMachineMeetsRequirements$$' ./e2e/node
 	@$(MAKE) image
 	@e2e/assets/nodes.sh >/dev/null
-	ROOK_CLUSTERSET_PROOF=1 ROOK_CLUSTERSET_IMAGE=$(CURDIR)/bin/rook-clusterset-image.tar \
-	  go test -count=1 -p 1 -timeout 40m -v ./e2e/node ./e2e/proof
-	@e2e/proof/cephfs.sh
 
 .PHONY: bench
 bench: ## Measure the performance with 100, 300 and 1,000 OSDs, and check its limits (20 minutes)

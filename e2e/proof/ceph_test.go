@@ -40,6 +40,8 @@ type clusterOptions struct {
 	name, namespace string
 	// enabled sets the namespace label of rook-clusterset.
 	enabled bool
+	// cidr is the range of the namespace. It selects the provider loadbalancer.
+	cidr string
 	// fastFailover lets Rook check the mons every few seconds, and replace a mon after 5 s.
 	fastFailover bool
 }
@@ -111,6 +113,9 @@ func (c *cephCluster) prepare(ctx context.Context, p clusterOptions) error {
 	if p.enabled {
 		namespace.Labels = map[string]string{"rook-clusterset.io/enabled": "true"}
 	}
+	if p.cidr != "" {
+		namespace.Annotations = map[string]string{"rook-clusterset.io/cidr": p.cidr}
+	}
 	if err := c.node.Client.Create(ctx, namespace); err != nil {
 		return fmt.Errorf("create Namespace %s: %w", p.namespace, err)
 	}
@@ -143,7 +148,7 @@ func (c *cephCluster) waitForMemory(ctx context.Context) error {
 	})
 }
 
-// journal returns the log of Rook's operator and the state of its pods.
+// journal returns the log of Rook's operator, the state of its pods, and the last logs of rook-clusterset.
 func (c *cephCluster) journal() string {
 	var text strings.Builder
 	for _, e := range c.operator.Journal().Entries() {
@@ -151,8 +156,14 @@ func (c *cephCluster) journal() string {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
 	defer cancel()
-	pods, _ := c.node.Kubectl(ctx, nil, "-n", c.namespace, "get", "pods,services,serviceexports,events", "-o", "wide")
-	return text.String() + pods
+	kinds := "pods,services,events"
+	if c.mcs != nil {
+		kinds += ",serviceexports"
+	}
+	objects, _ := c.node.Kubectl(ctx, nil, "-n", c.namespace, "get", kinds, "-o", "wide")
+	logs, _ := c.node.Kubectl(ctx, nil, "-n", "rook-clusterset", "logs", "deployment/rook-clusterset", "--tail=50",
+		"--all-pods=true")
+	return text.String() + objects + logs
 }
 
 // podOf returns the pod of a daemon that is not being deleted.

@@ -12,9 +12,9 @@ declare -A pods=([mon]=10 [osd]=20 [mgr-a]=25 [mgr-b]=26 [mds-a]=30 [mds-b]=31 [
 
 # point ends a row of the table, which has the format of report_test.go, and begins the next one. Without a text, it ends the last row.
 point() { # TEXT RESULT
-	[ -z "${text:-}" ] || rows+=("$(printf '%-3d %-80s %-7s %ds' $((10 + ${#rows[@]})) "$text" "${2:-passed}" $((SECONDS - since)))")
+	[ -z "${text:-}" ] || rows+=("$(printf '%-3d %-80s %-7s %ds' $((11 + ${#rows[@]})) "$text" "${2:-passed}" $((SECONDS - since)))")
 	text=$1 since=$SECONDS
-	[ -z "$1" ] || printf '\n== %d. %s\n' $((10 + ${#rows[@]})) "$1"
+	[ -z "$1" ] || printf '\n== %d. %s\n' $((11 + ${#rows[@]})) "$1"
 }
 rows=()
 fail() { echo "FAILED: $*"; exit 1; }

@@ -1,7 +1,6 @@
 package proof_test
 
 import (
-	"bytes"
 	"context"
 	_ "embed"
 	"fmt"
@@ -14,11 +13,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/assets"
+	"github.com/rook-clusterset/rook-clusterset/e2e/install"
 	"github.com/rook-clusterset/rook-clusterset/e2e/mcsstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/node"
 	"github.com/rook-clusterset/rook-clusterset/e2e/process"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
-	"github.com/rook-clusterset/rook-clusterset/manifests"
 )
 
 //go:embed testdata/cert-manager.yaml
@@ -27,9 +26,13 @@ var certManager []byte
 // cluster is one of the two Kubernetes clusters, with rook-clusterset installed.
 type cluster struct {
 	linkEnd
-	mcs *mcsstandin.Standin
-	// dir has the files of the node, and cephRoot is Ceph's root directory.
-	dir, cephRoot string
+	// mcs and stopSubmariner are nil in a cluster without Submariner.
+	mcs            *mcsstandin.Standin
+	stopSubmariner func()
+	// globalIP returns the address at which the cluster serves a Service of a daemon.
+	globalIP func(namespace, service string) (netip.Addr, bool)
+	// dir has the files of the node, cephRoot is Ceph's root directory, and program is the path of rook-clusterset.
+	dir, cephRoot, program string
 }
 
 // member has the differences between the two clusters.
@@ -51,61 +54,72 @@ var members = []member{
 	},
 }
 
-func startNode(ctx context.Context, m member, p paths) (*cluster, error) {
-	n, err := node.Start(ctx, node.Options{
-		Name: nodeName(m.id), Dir: p.dir(m.id), Programs: p.programs, Images: p.images(),
-	})
-	if err != nil {
-		return nil, fmt.Errorf("start the cluster %s: %w", m.id, err)
-	}
-	return &cluster{dir: p.dir(m.id), cephRoot: filepath.Join(p.programs, "ceph-root"), linkEnd: linkEnd{
+func (m member) linkEnd(n *node.Node) linkEnd {
+	return linkEnd{
 		node: n, device: "to-peer", address: netip.MustParseAddr(m.address),
 		global: netip.MustParsePrefix(m.global), egress: netip.MustParseAddr(m.egress),
-	}}, nil
+	}
+}
+
+// startNode starts a cluster. It sets the name and the paths in the options.
+func startNode(ctx context.Context, id string, p paths, o node.Options) (*cluster, error) {
+	o.Name, o.Dir, o.Programs, o.Images = nodeName(id), p.dir(id), p.programs, p.images()
+	n, err := node.Start(ctx, o)
+	if err != nil {
+		return nil, fmt.Errorf("start the cluster %s: %w", id, err)
+	}
+	return &cluster{
+		linkEnd: linkEnd{node: n}, dir: p.dir(id), cephRoot: filepath.Join(p.programs, "ceph-root"), program: p.program,
+	}, nil
 }
 
 // nodeName is also the name of a network namespace, so it must be unique on the machine.
 func nodeName(id string) string { return "clusterset-" + id }
 
-// install installs cert-manager, the simulated Submariner and rook-clusterset, and waits until they are ready.
-func (c *cluster) install(ctx context.Context, m member) error {
+// startSubmariner starts the simulated Submariner, which runs until stopSubmariner.
+func (c *cluster) startSubmariner(ctx context.Context, m member) error {
+	ctx, cancel := context.WithCancel(ctx)
+	mcs, err := mcsstandin.Start(ctx, mcsstandin.Options{
+		Config: c.node.Config, ClusterID: m.id, GlobalCIDR: c.global, Peers: []mcsstandin.Peer{m.peer},
+		Release:    mcsstandin.V024,
+		DNSAddress: net.JoinHostPort(c.node.NodeIP.String(), "53"), Inside: c.node.InNetNS,
+	})
+	if err != nil {
+		cancel()
+		return err
+	}
+	c.mcs, c.globalIP = mcs, mcs.GlobalIP
+	c.stopSubmariner = func() {
+		cancel()
+		mcs.Wait()
+	}
+	return nil
+}
+
+// install installs cert-manager, Rook's CRDs and rook-clusterset, and waits until they are ready.
+func (c *cluster) install(ctx context.Context, settings install.Settings) error {
 	crds, err := assets.CertManagerCRDs(ctx)
 	if err != nil {
 		return err
 	}
 	if _, err := envtest.InstallCRDs(c.node.Config,
 		envtest.CRDInstallOptions{Paths: []string{crds}, ErrorIfPathMissing: true}); err != nil {
-		return fmt.Errorf("install cert-manager's CRDs in %s: %w", m.id, err)
-	}
-	if err := mcsstandin.Install(c.node.Config, mcsstandin.V024.MCSVersions()); err != nil {
-		return err
+		return fmt.Errorf("install cert-manager's CRDs in %s: %w", c.node.Name, err)
 	}
 	if err := rookstandin.InstallKinds(c.node.Config); err != nil {
 		return err
 	}
-	c.mcs, err = mcsstandin.Start(ctx, mcsstandin.Options{
-		Config: c.node.Config, ClusterID: m.id, GlobalCIDR: c.global, Peers: []mcsstandin.Peer{m.peer},
-		Release:    mcsstandin.V024,
-		DNSAddress: net.JoinHostPort(c.node.NodeIP.String(), "53"), Inside: c.node.InNetNS,
-	})
+	// The flag shortens the time that all daemons must be healthy before the next one is migrated.
+	product, err := settings.Manifest("--migrate-settle=3s")
 	if err != nil {
 		return err
 	}
-	for _, manifest := range [][]byte{certManager, withShortSettle(manifests.Install)} {
+	for _, manifest := range [][]byte{certManager, product} {
 		if _, err := c.node.Kubectl(ctx, manifest, "apply", "-f", "-"); err != nil {
 			return err
 		}
 	}
 	return c.waitForRollout(ctx, "rook-clusterset", "deployment/rook-clusterset")
-}
-
-// withShortSettle shortens the time that all daemons must be healthy before the next one is migrated.
-func withShortSettle(install []byte) []byte {
-	const args = "args:\n            - manager\n"
-	if !bytes.Contains(install, []byte(args)) {
-		panic("manifests/install.yaml has unexpected arguments")
-	}
-	return bytes.Replace(install, []byte(args), []byte(args+"            - --migrate-settle=3s\n"), 1)
 }
 
 // waitForRollout waits for a Deployment. Its error contains the state and the logs of the pods.
@@ -122,8 +136,8 @@ func (c *cluster) waitForRollout(ctx context.Context, namespace, deployment stri
 
 type paths struct {
 	// root has the files of the run, programs those that are built once, and image is the image archive of
-	// rook-clusterset.
-	root, programs, image string
+	// rook-clusterset. program is the program in this image.
+	root, programs, image, program string
 }
 
 func findPaths(ctx context.Context) (paths, error) {
@@ -131,6 +145,8 @@ func findPaths(ctx context.Context) (paths, error) {
 	if _, err := os.Stat(p.image); err != nil {
 		return paths{}, fmt.Errorf("read the image in %s, which make e2e sets: %w", imageVariable, err)
 	}
+	// make image builds both.
+	p.program = filepath.Join(filepath.Dir(p.image), "rook-clusterset")
 	var err error
 	p.programs, err = assets.Nodes(ctx)
 	return p, err

@@ -21,10 +21,18 @@ const (
 
 type disk struct{ pool, image string }
 
+// mirrored is the image that fails over.
+var mirrored = disk{pool: pool, image: "disk"}
+
 // mirrorImage mirrors an image from east to west, fails over, and mirrors it back.
 func (p *proof) mirrorImage(ctx context.Context, pt point) {
-	east, west, d := p.eastCeph, p.westCeph, disk{pool: pool, image: "disk"}
-	east.peerWith(ctx, pt, west, d.pool)
+	p.eastCeph.peerWith(ctx, pt, p.westCeph, mirrored.pool)
+	p.mirrorAndFailOver(ctx, pt)
+}
+
+// mirrorAndFailOver does the same for clusters that are peers already.
+func (p *proof) mirrorAndFailOver(ctx context.Context, pt point) {
+	east, west, d := p.eastCeph, p.westCeph, mirrored
 	for _, c := range []*cephCluster{west, east} {
 		c.startMirror(ctx, pt)
 	}

@@ -8,6 +8,7 @@ import (
 	"net/netip"
 	"os"
 	"os/signal"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -18,12 +19,16 @@ import (
 	"golang.org/x/sync/errgroup"
 	ctrl "sigs.k8s.io/controller-runtime"
 
+	"github.com/rook-clusterset/rook-clusterset/e2e/install"
 	"github.com/rook-clusterset/rook-clusterset/e2e/mcsstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/node"
 )
 
 // proofVariable enables the test, which needs root and takes long.
 const proofVariable = "ROOK_CLUSTERSET_PROOF"
+
+// pointsVariable selects points by their numbers, separated by commas. All run if it is empty.
+const pointsVariable = "ROOK_CLUSTERSET_POINTS"
 
 // cleanupTime is reserved for the cleanup.
 const cleanupTime = 2 * time.Minute
@@ -37,15 +42,43 @@ type proof struct {
 	eastCeph, westCeph, plain *cephCluster
 }
 
+// step is a point that has not run yet.
+type step struct {
+	number, text string
+	run          func(context.Context, point)
+}
+
 func TestProof(t *testing.T) {
+	p := newProof(t, "make e2e")
+	p.run(t, []step{
+		{"0", "both clusters run, and rook-clusterset is installed", p.startClusters},
+		{"1", "both Ceph clusters use global IPs", p.createCephClusters},
+		{"2", "a pod in west reads and writes in east at global IPs", p.reachEast},
+		{"3", "a Ceph cluster without rook-clusterset is not reachable", p.failWithoutProduct},
+		{"4", "an RBD image is mirrored, failed over, and mirrored back", p.mirrorImage},
+		{"5", "pods restart at their global IPs without the webhook", p.restartPods},
+		{"6", "Rook replaces a mon while a client continues", p.replaceMon},
+		{"7", "simpler ways to set the address fail", p.trySimplerWays},
+		{"8", "the Ceph cluster of point 3 is migrated while clients use it, and mirrored", p.migrate},
+		{"9", "new clients read and write while a running OSD is not Ready", p.useUnreadyOSD},
+		{"10", "local clients continue while Globalnet loses all addresses", p.loseGlobalnet},
+	})
+}
+
+// newProof skips the test unless a target of the Makefile runs it.
+func newProof(t *testing.T, command string) *proof {
+	t.Helper()
 	if os.Getenv(proofVariable) == "" {
-		t.Skip("needs root and takes long: run make e2e, which sets " + proofVariable)
+		t.Skipf("needs root and takes long: run %s, which sets %s", command, proofVariable)
 	}
 	require.Empty(t, node.Missing(), "missing on this machine")
 	ctrl.SetLogger(logr.Discard())
-	paths := need(findPaths(t.Context()))(t)
-	p := &proof{report: &report{started: time.Now()}, paths: paths}
+	return &proof{report: &report{started: time.Now()}, paths: need(findPaths(t.Context()))(t)}
+}
 
+// run runs the steps until one fails, cleans up, and prints the report.
+func (p *proof) run(t *testing.T, steps []step) {
+	t.Helper()
 	require.NoError(t, p.cleanUp(), "clean up after an interrupted run")
 	before := readMachine(t)
 	// An interrupt or a timeout of the test ends the current point, but not the cleanup.
@@ -61,28 +94,16 @@ func TestProof(t *testing.T) {
 
 	// Each point needs the previous ones.
 	ok := true
-	for _, step := range []struct {
-		number, text string
-		run          func(context.Context, point)
-	}{
-		{"0", "both clusters run, and rook-clusterset is installed", p.startClusters},
-		{"1", "both Ceph clusters use global IPs", p.createCephClusters},
-		{"2", "a pod in west reads and writes in east at global IPs", p.reachEast},
-		{"3", "a Ceph cluster without rook-clusterset is not reachable", p.failWithoutProduct},
-		{"4", "an RBD image is mirrored, failed over, and mirrored back", p.mirrorImage},
-		{"5", "pods restart at their global IPs without the webhook", p.restartPods},
-		{"6", "Rook replaces a mon while a client continues", p.replaceMon},
-		{"7", "simpler ways to set the address fail", p.trySimplerWays},
-		{"8", "the Ceph cluster of point 3 is migrated while clients use it, and mirrored", p.migrate},
-		{"9", "new clients read and write while a running OSD is not Ready", p.useUnreadyOSD},
-	} {
-		if !ok {
-			p.report.skip(step.number, step.text)
+	selected := os.Getenv(pointsVariable)
+	for _, s := range steps {
+		excluded := selected != "" && !slices.Contains(strings.Split(selected, ","), s.number)
+		if !ok || excluded {
+			p.report.skip(s.number, s.text)
 			continue
 		}
-		ok = p.report.run(t, step.number, step.text, func(pt point) {
+		ok = p.report.run(t, s.number, s.text, func(pt point) {
 			pt.Cleanup(func() { p.logJournals(pt) })
-			step.run(ctx, pt)
+			s.run(ctx, pt)
 		})
 	}
 }
@@ -91,7 +112,13 @@ func TestProof(t *testing.T) {
 func (p *proof) startClusters(ctx context.Context, pt point) {
 	started := time.Now()
 	var err error
-	p.east, p.west, err = both(func(_ int, m member) (*cluster, error) { return startNode(ctx, m, p.paths) })
+	p.east, p.west, err = both(func(_ int, m member) (*cluster, error) {
+		c, err := startNode(ctx, m.id, p.paths, node.Options{})
+		if err == nil {
+			c.linkEnd = m.linkEnd(c.node)
+		}
+		return c, err
+	})
 	require.NoError(pt, err)
 	pt.logf("both nodes are Ready after %.0fs, with pods in 10.244.0.0/24 and Services in 10.96.0.0/16",
 		time.Since(started).Seconds())
@@ -100,11 +127,17 @@ func (p *proof) startClusters(ctx context.Context, pt point) {
 	installed := time.Now()
 	p.east, p.west, err = both(func(i int, m member) (*cluster, error) {
 		c := [2]*cluster{p.east, p.west}[i]
-		return c, c.install(ctx, m)
+		if err := mcsstandin.Install(c.node.Config, mcsstandin.V024.MCSVersions()); err != nil {
+			return c, err
+		}
+		if err := c.startSubmariner(ctx, m); err != nil {
+			return c, err
+		}
+		return c, c.install(ctx, install.Settings{Fallback: install.Fallback{CIDRs: []string{m.global}}})
 	})
 	require.NoError(pt, err)
 	mcsstandin.Join(p.east.mcs, p.west.mcs)
-	pt.logf("after kubectl apply -f manifests/install.yaml, all replicas are Ready after %.0fs",
+	pt.logf("after the installation, all replicas are Ready after %.0fs",
 		time.Since(installed).Seconds())
 }
 
@@ -142,13 +175,13 @@ func (p *proof) stop(t *testing.T, before machine) {
 		var failures []error
 		for _, c := range []*cluster{p.east, p.west} {
 			if c != nil && c.mcs != nil {
-				c.mcs.Wait()
+				c.stopSubmariner()
 			}
 			if c != nil && c.node != nil {
 				failures = append(failures, c.node.Stop())
 			}
 		}
-		require.NoError(pt, errors.Join(failures...))
+		require.NoError(pt, errors.Join(append(failures, removeRoutedNetwork())...))
 		require.NoError(pt, os.RemoveAll(p.paths.root))
 		for _, m := range members {
 			require.Empty(pt, node.Leftovers(p.paths.dir(m.id), nodeName(m.id)))
@@ -179,12 +212,12 @@ func (p *proof) cleanUp() error {
 		// Another run or a mount can still use the directory.
 		return err
 	}
-	return os.RemoveAll(p.paths.root)
+	return errors.Join(removeRoutedNetwork(), os.RemoveAll(p.paths.root))
 }
 
 // global asserts that an address is the allocated global IP of a Service.
 func (c *cephCluster) global(t require.TestingT, service string, address netip.Addr) {
-	allocated, ok := c.mcs.GlobalIP(c.namespace, service)
+	allocated, ok := c.globalIP(c.namespace, service)
 	require.True(t, ok, "%s has no global IP in %s", service, c.name)
 	require.Equal(t, allocated.String(), address.String(), "address of %s in %s", service, c.name)
 	require.True(t, c.cluster.global.Contains(address), "%s is not in %s", address, c.cluster.global)

@@ -26,7 +26,7 @@ func (p *proof) useUnreadyOSD(ctx context.Context, pt point) {
 		gate))(pt)
 	require.NoError(pt, until(ctx, func() error { return c.checkUpButNotReady(ctx, id) }))
 
-	object := c.objectWithPrimary(ctx, pt, id)
+	object := c.objectWithPrimary(ctx, pt, pool, id)
 	for _, from := range []*cephCluster{p.eastCeph, p.westCeph} {
 		client := need(startToolbox(ctx, from.node, from.namespace, "new-client"))(pt).to(c.shell.access).
 			within(time.Minute)
@@ -58,11 +58,11 @@ func (c *cephCluster) checkUpButNotReady(ctx context.Context, id string) error {
 }
 
 // objectWithPrimary returns the name of an object for which clients connect to the OSD.
-func (c *cephCluster) objectWithPrimary(ctx context.Context, pt point, id string) (name string) {
+func (c *cephCluster) objectWithPrimary(ctx context.Context, pt point, pool, id string) (name string) {
 	tried := 0
 	require.NoError(pt, until(ctx, func() error {
 		tried++
-		name = fmt.Sprintf("not-ready-%d", tried)
+		name = fmt.Sprintf("object-%d", tried)
 		out, err := c.shell.Run(ctx, nil, "ceph", "osd", "map", pool, name, "--format=json")
 		if err != nil {
 			return err

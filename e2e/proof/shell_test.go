@@ -53,12 +53,16 @@ type shell struct {
 }
 
 func (s shell) Run(ctx context.Context, stdin io.Reader, args ...string) (string, error) {
-	command := []string{
+	return s.node.Exec(ctx, s.namespace, s.pod, "toolbox", stdin, s.command(args)...)
+}
+
+// command adds the timeout and the access to the arguments.
+func (s shell) command(args []string) []string {
+	return append([]string{
 		"timeout", "--kill-after=5", strconv.Itoa(int(cmp.Or(s.timeout, 2*time.Minute).Seconds())),
 		"env", "CEPH_CONF=/dev/null",
 		"CEPH_ARGS=--name=client.admin --mon-host=" + s.access.monHost + " --key=" + s.access.key + s.flags,
-	}
-	return s.node.Exec(ctx, s.namespace, s.pod, "toolbox", stdin, append(command, args...)...)
+	}, args...)
 }
 
 // to returns the shell with access to another cluster.
