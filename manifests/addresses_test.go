@@ -84,6 +84,7 @@ func fullStatus(t *testing.T, uid types.UID) v1alpha1.CephClusterAddressesStatus
 	ip := netip.MustParseAddr("242.0.0.1")
 	status := v1alpha1.CephClusterAddressesStatus{
 		ObservedGeneration: 1, NamespaceUID: "u", ObjectUID: uid, Total: 6, AtGlobalIPs: 5,
+		Provider: v1alpha1.ProviderLoadBalancer, CIDR: "242.0.0.0/24",
 		Unhealthy: map[string]reason.Code{"osd-7": reason.NoAnswer},
 		Denied: store.DeniedWrites(
 			[]inventory.Denial{{Kind: "Service", Name: "rook-ceph-osd-7", Message: "m", Since: at}}),
@@ -101,7 +102,7 @@ func fullStatus(t *testing.T, uid types.UID) v1alpha1.CephClusterAddressesStatus
 	store.AddRecord(&status, "rook-ceph-mon-a", inventory.Record{
 		GlobalIP: ip, Advertised: ip, New: true, Refused: reason.NoAnswer, RefusedDetail: "d", OrphanedSince: at,
 		Migration: inventory.Migration{Since: at, Generation: 1, Newest: "c", Undone: 1, Failed: 1, RetryAt: at},
-		Asked:     inventory.Asked{For: ip, At: at},
+		Asked:     inventory.Asked{For: ip, At: at}, FormerIP: ip.Next(),
 	})
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&status)
 	require.NoError(t, err)
