@@ -20,6 +20,7 @@ import (
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
@@ -106,6 +107,20 @@ func installPolicy(t *testing.T, admin client.Client) {
 		require.NoError(t, admin.Create(t.Context(), object, client.FieldValidation(metav1.FieldValidationStrict)))
 		t.Cleanup(func() { require.NoError(t, admin.Delete(context.WithoutCancel(t.Context()), object)) })
 	}
+}
+
+// waitUntilAddressIsKept waits until the policy adds the address of the stored Deployment to an update without it.
+func waitUntilAddressIsKept(t *testing.T, admin client.Client, stored, written *appsv1.Deployment) {
+	t.Helper()
+	stored.Namespace = "enabled"
+	require.NoError(t, admin.Create(t.Context(), stored))
+	require.Eventually(t, func() bool {
+		update := written.DeepCopy()
+		update.Namespace = stored.Namespace
+		err := admin.Update(t.Context(), update, client.DryRunAll)
+		return err == nil && equality.Semantic.DeepEqual(update.Spec.Template, stored.Spec.Template)
+	}, timeout, interval, "the policy is installed")
+	require.NoError(t, admin.Delete(t.Context(), stored))
 }
 
 type golden struct {
@@ -224,6 +239,7 @@ func TestUpdatesWithoutAReplicaKeepThePodTemplate(t *testing.T) {
 		},
 	}
 	installPolicy(t, admin)
+	waitUntilAddressIsKept(t, admin, stored(osd, func(*corev1.PodSpec) {}), osd)
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			before, written := c.stored.DeepCopy(), c.written.DeepCopy()
