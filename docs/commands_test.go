@@ -102,11 +102,11 @@ var unsafeAdvice = map[string]struct {
 }{
 	"the stock manifest resets the image and the flags of another installation": {
 		regexp.MustCompile(`kubectl[^\n]* apply -f manifests/install\.yaml`),
-		[]string{"README.md", "install.md", "mirror.md"},
+		[]string{"README.md", "install.md"},
 	},
 	"the label starts a migration": {
 		regexp.MustCompile(`label (ns|namespace) [^\n]*rook-clusterset\.io/enabled=true`),
-		[]string{"README.md", "install.md", "migration.md", "mirror.md", "recovery.md"},
+		[]string{"README.md", "install.md", "migration.md", "mirror.md", "mirror-load-balancer.md", "recovery.md"},
 	},
 	"another group can have a kind with this name, and kubectl then shows nothing": {
 		regexp.MustCompile(`(get|delete|describe) (\S+,)?service(ex|im)ports?[^.\w]`), nil,

@@ -64,7 +64,7 @@ func TestInstallation(t *testing.T) {
 		u.runPages("escape")
 	})
 	u.step("kustomize sets the ranges", func(t *testing.T) {
-		if strings.Contains(u.run("kubectl version"), "Version: v1.30.") {
+		if !u.supportsRanges() {
 			t.Log("ranges need Kubernetes and kubectl 1.31")
 			return
 		}
@@ -165,9 +165,18 @@ func (u user) runPages(name string) {
 			block.Script = regexp.MustCompile(`.*(keep-addresses|mutatingadmissionpolic).*`).ReplaceAllString(
 				block.Script, "")
 		}
+		if strings.Contains(block.Script, "manifests/fallback") && !u.supportsRanges() {
+			block.Script = regexp.MustCompile(`.*fallback.*`).ReplaceAllString(block.Script, "")
+		}
 		// The time limits in the documentation are too short for a slow machine.
 		u.run(regexp.MustCompile(`(--wait|--timeout)[ =]\dm\b`).ReplaceAllString(block.Script, "$1="+waitForCheck))
 	}
+}
+
+// supportsRanges returns whether Kubernetes and kubectl are new enough for the components that take ranges.
+func (u user) supportsRanges() bool {
+	u.t.Helper()
+	return !strings.Contains(u.run("kubectl version"), "Version: v1.30.")
 }
 
 // runReplicasOnceInstalled starts two replicas in the background as soon as there is a Deployment and a certificate.
