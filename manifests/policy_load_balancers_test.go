@@ -505,7 +505,9 @@ func TestLoadBalancerPolicyWithAnAnnotationAsTheRequest(t *testing.T) {
 			update(all(delegated, annotated("example.com/by", "a")), relabel), allowed,
 		},
 		"a Service of earlier settings": {update(earlier, relabel), allowed},
-		"a repaired request":            {update(all(delegated, annotated(requestKey, "10.200.1.33")), delegated), allowed},
+		"a repaired request": {
+			update(all(delegated, annotated(requestKey, "10.200.1.33")), delegated), allowed,
+		},
 		"the request of new settings": {
 			update(all(class("example.com/balancer"), requesting("10.200.1.32")), delegated, requesting("")), allowed,
 		},
