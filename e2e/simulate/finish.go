@@ -8,10 +8,12 @@ import (
 	"strings"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -52,6 +54,7 @@ func (w *world) awaitHealth(ctx context.Context) {
 	for round := range finalRounds {
 		if w.provider.isLoadBalancer() {
 			w.repairRanges(ctx)
+			w.deleteReplacedMons(ctx)
 		}
 		writes := w.loadBalancerWrites
 		w.finalRound(ctx, round)
@@ -70,6 +73,19 @@ func (w *world) awaitHealth(ctx context.Context) {
 		}
 	}
 	w.violate("not healthy after all faults ended: %s", strings.Join(problems, "; "))
+}
+
+// deleteReplacedMons deletes the stopped Deployments of mons that Rook no longer lists. Rook does not try again if its
+// operator crashes just before it deletes them.
+func (w *world) deleteReplacedMons(ctx context.Context) {
+	for _, c := range w.clusters {
+		for _, id := range w.running.mons(c.namespace) {
+			mon := w.store.get(deploymentKind, types.NamespacedName{Namespace: c.namespace, Name: monPrefix + id})
+			if ptr.Deref(mon.(*appsv1.Deployment).Spec.Replicas, 1) == 0 && w.listedMons(c.namespace)[id] == "" {
+				w.deleteByHand(ctx, mon)
+			}
+		}
+	}
 }
 
 // finalRound lets every component act once, and advances the clock.

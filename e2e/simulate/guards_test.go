@@ -82,17 +82,17 @@ var guards = []guard{
 		bypass: "if wanted.Advertised.IsValid() { p.refuse(wanted, p.resolution.refusal); return }",
 	},
 	{
-		name: "a new mon does not get an advertised address", seed: 1, provider: "loadbalancer",
+		name: "a new mon does not get an advertised address", seed: 4, provider: "loadbalancer",
 		often:  "Services and status lost,mon replaced",
 		marker: "advertised-address-is-taken", bypass: "return isRequested",
 	},
 	{
-		name: "a namespace does not get the addresses that another one advertises", seed: 1, provider: "loadbalancer",
+		name: "a namespace does not get the addresses that another one advertises", seed: 82, provider: "loadbalancer",
 		often: "range changed,Services and status lost,range removed", rare: true,
 		marker: "address-of-other-namespace", bypass: "d.advertised = netip.Addr{}",
 	},
 	{
-		name: "a fallback Service yields to another backend", seed: 1, provider: "fallback", often: addressFaults,
+		name: "a fallback Service yields to another backend", seed: 2, provider: "fallback", often: addressFaults,
 		marker: "fallback-has-no-rival", bypass: "rival = nil",
 	},
 	{
