@@ -21,7 +21,7 @@ const addressFaults = "two addresses swapped,address replaced,export deleted"
 // guards are in the order: running daemons, corrections, global IPs, load balancers, fallback Services.
 var guards = []guard{
 	{
-		name: "exports are not owned by the CephCluster", seed: 12,
+		name: "exports are not owned by the CephCluster", seed: 16,
 		marker: "export-without-owner", bypass: `if owners := o.world.store.all(clusterKind, object.GetNamespace());
 			kindOf(object) == exportVersion.GroupKind() && len(owners) > 0 {
 			owner := metav1.NewControllerRef(owners[0], clusterKind.WithVersion("v1"))
@@ -29,17 +29,17 @@ var guards = []guard{
 		}`,
 	},
 	{
-		name: "a Deployment without an owner is still a daemon of Rook", seed: 323,
+		name: "a Deployment without an owner is still a daemon of Rook", seed: 402,
 		often:  "CephCluster restored,export deleted",
 		marker: "daemon-without-owner",
 		bypass: "if len(d.OwnerReferences) == 0 { return Daemon{}, reason.ForeignOwner }",
 	},
 	{
-		name: "the address of a running daemon is in use", seed: 12, often: addressFaults,
+		name: "the address of a running daemon is in use", seed: 13, often: addressFaults,
 		marker: "address-in-use", bypass: "others = nil",
 	},
 	{
-		name: "the address of a running daemon in another namespace is in use", seed: 36, often: addressFaults,
+		name: "the address of a running daemon in another namespace is in use", seed: 41, often: addressFaults,
 		marker: "address-in-other-namespace", bypass: `if other.Namespace != "rook-ceph" { continue }`,
 	},
 	{

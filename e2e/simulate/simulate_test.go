@@ -34,7 +34,14 @@ func TestSimulatedRunsViolateNoInvariant(t *testing.T) {
 }
 
 func TestSeedAlwaysGivesTheSameRun(t *testing.T) {
-	shared, err := newSetup("all")
+	for _, p := range []provider{providerMCS, providerFallback, providerRouted, providerDelegated} {
+		t.Run(string(p), func(t *testing.T) { requireSameRun(t, p) })
+	}
+}
+
+func requireSameRun(t *testing.T, p provider) {
+	t.Helper()
+	shared, err := newSetup(string(p))
 	require.NoError(t, err)
 	var results [2]runResult
 	for i := range results {
