@@ -87,25 +87,29 @@ func (r *Reconciler) Setup(mgr ctrl.Manager, inRanges cache.Cache) error {
 
 // Reconcile implements reconcile.TypedReconciler.
 func (r *Reconciler) Reconcile(ctx context.Context, _ Request) (ctrl.Result, error) {
-	namespaces, err := r.View.EnabledNamespaces(ctx)
+	namespaces, err := r.namespaces(ctx)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	inRanges := &corev1.ServiceList{}
-	if err := r.Services.List(ctx, inRanges, client.UnsafeDisableDeepCopy); err != nil {
-		return ctrl.Result{}, fmt.Errorf("list the Services with global IPs: %w", err)
-	}
-	for i := range inRanges.Items {
-		service := &inRanges.Items[i]
-		if _, isFallback := inventory.DaemonOfBalancer(service, inventory.FallbackApp); isFallback {
-			namespaces = append(namespaces, service.Namespace)
-		}
-	}
-	slices.Sort(namespaces)
+	var snapshots []view.Snapshot
 	var failed []error
-	for _, namespace := range slices.Compact(namespaces) {
-		if err := r.reconcileNamespace(ctx, namespace, inRanges); err != nil {
-			failed = append(failed, fmt.Errorf("keep the daemons of namespace %s reachable: %w", namespace, err))
+	for _, namespace := range namespaces {
+		snapshot, err := r.View.Snapshot(ctx, namespace)
+		if err != nil {
+			failed = append(failed, fmt.Errorf("read namespace %s: %w", namespace, err))
+			continue
+		}
+		snapshots = append(snapshots, snapshot)
+	}
+	// Globalnet creates its Service before a daemon advertises the address. So the Services are read last.
+	inRanges, err := r.inRanges(ctx)
+	if err != nil {
+		return ctrl.Result{}, err
+	}
+	for _, snapshot := range snapshots {
+		if err := r.reconcileNamespace(ctx, snapshot, inRanges); err != nil {
+			failed = append(failed,
+				fmt.Errorf("keep the daemons of namespace %s reachable: %w", snapshot.Namespace, err))
 		}
 	}
 	if len(failed) > 0 {
@@ -114,12 +118,39 @@ func (r *Reconciler) Reconcile(ctx context.Context, _ Request) (ctrl.Result, err
 	return ctrl.Result{RequeueAfter: resync}, nil
 }
 
-// reconcileNamespace adds the Services that it creates to the list, so that no other namespace takes their addresses.
-func (r *Reconciler) reconcileNamespace(ctx context.Context, namespace string, inRanges *corev1.ServiceList) error {
-	snapshot, err := r.View.Snapshot(ctx, namespace)
-	if err != nil {
-		return err
+func (r *Reconciler) inRanges(ctx context.Context) (*corev1.ServiceList, error) {
+	list := &corev1.ServiceList{}
+	if err := r.Services.List(ctx, list, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("list the Services with global IPs: %w", err)
 	}
+	return list, nil
+}
+
+// namespaces returns the sorted names of the namespaces that are enabled or have a fallback Service.
+func (r *Reconciler) namespaces(ctx context.Context) ([]string, error) {
+	namespaces, err := r.View.EnabledNamespaces(ctx)
+	if err != nil {
+		return nil, err
+	}
+	inRanges, err := r.inRanges(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for i := range inRanges.Items {
+		service := &inRanges.Items[i]
+		if _, isFallback := inventory.DaemonOfBalancer(service, inventory.FallbackApp); isFallback {
+			namespaces = append(namespaces, service.Namespace)
+		}
+	}
+	slices.Sort(namespaces)
+	return slices.Compact(namespaces), nil
+}
+
+// reconcileNamespace adds the Services that it creates to the list, so that no other namespace takes their addresses.
+func (r *Reconciler) reconcileNamespace(
+	ctx context.Context, snapshot view.Snapshot, inRanges *corev1.ServiceList,
+) error {
+	namespace := snapshot.Namespace
 	input := Input{
 		Snapshot: snapshot, Ranges: r.Ranges, Services: inRanges.Items, Unreachable: r.Unreachable(namespace),
 	}
