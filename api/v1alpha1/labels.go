@@ -57,9 +57,6 @@ const (
 	CauseAnnotation = "rook-clusterset.io/cause"
 )
 
-// RoutedClass is the loadBalancerClass of the Services whose status the leader writes.
-const RoutedClass = "rook-clusterset.io/routed"
-
 // The values of CauseAnnotation.
 const (
 	// CauseNotServed means that no other Service leads from the address to the daemon.

@@ -48,5 +48,8 @@ const (
 	ModeDelegated = "delegated"
 )
 
+// RoutedClass is the loadBalancerClass of the Services whose status the leader writes.
+const RoutedClass = "rook-clusterset.io/routed"
+
 // AddressPlaceholder in a value of LoadBalancerAnnotations stands for the address of the Service.
 const AddressPlaceholder = "{ip}"

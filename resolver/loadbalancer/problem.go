@@ -92,7 +92,8 @@ func (n networks) sourceRangesProblem(namespace, text string, prefix netip.Prefi
 	}
 	isOfFamily := func(used network) bool { return used.prefix.Addr().Is4() == prefix.Addr().Is4() }
 	if !slices.ContainsFunc(n.pods, isOfFamily) {
-		return refuse("must include the pod network, which no node names: set --pod-cidr of the manager")
+		return refuse("must include the pod network, which no node names: set --pod-cidr of the manager " +
+			"(loadBalancer.podCIDRs of the chart)")
 	}
 	for _, used := range slices.Concat(n.pods, n.nodes) {
 		isIncluded := slices.ContainsFunc(sources, func(source netip.Prefix) bool {
