@@ -18,6 +18,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"sigs.k8s.io/yaml"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/e2e/pages"
 	"github.com/rook-clusterset/rook-clusterset/hack/reference"
 )
@@ -208,7 +209,8 @@ func TestTheReferenceHasEachLabelAndAnnotation(t *testing.T) {
 		require.NoError(t, err)
 		files = append(files, found...)
 	}
-	listed := firstColumn(read(t, "reference.md"), nameRow)
+	// The class of a Service has the form of a label.
+	listed := append(firstColumn(read(t, "reference.md"), nameRow), v1alpha1.RoutedClass)
 	for _, file := range files {
 		for _, match := range ownName.FindAllStringSubmatch(read(t, file), -1) {
 			require.Contains(t, listed, match[1], "%s names it", file)
