@@ -160,6 +160,8 @@ func decideUpdate(f Input) admit.Decision {
 	switch {
 	case f.Daemon.Type == rook.Mon:
 		otherwise = admit.Allowed(reason.MalformedDeployment)
+	case f.isOfFormerRange():
+		// The leader replaces the Service, and the daemon takes its address at a later update.
 	case f.Export.Ready() && f.InUseBy != "":
 		// Another daemon uses this global IP, so the OSD keeps its address until the conflict is resolved.
 		otherwise = admit.Decision{
@@ -180,6 +182,12 @@ func decideUpdate(f Input) admit.Decision {
 		return f.rewriteTo(f.Export.Advertised, reason.AddressKept)
 	}
 	return otherwise
+}
+
+// isOfFormerRange returns whether the recorded global IP is outside of the range of the provider loadbalancer. An admin
+// can change the range until the first daemon advertises an address, and the record follows later.
+func (f Input) isOfFormerRange() bool {
+	return f.Cluster != nil && f.Cluster.UsesLoadBalancers && !f.Cluster.Range.Prefix.Contains(f.Export.GlobalIP)
 }
 
 // decideCreation gives a new daemon its global IP, or waits for it.

@@ -2,6 +2,7 @@ package advertise_test
 
 import (
 	"encoding/json"
+	"net/netip"
 	"slices"
 	"testing"
 
@@ -151,4 +152,19 @@ func TestAnUpdateOfRookKeepsThePodOfAnMDS(t *testing.T) {
 			advertise.Input{New: written, Stored: global, Cluster: enabled, Export: fixture.ReadyExport("242.0.0.10")})
 		require.Equal(t, written.Spec.Template, after.Spec.Template)
 	})
+}
+
+func TestOSDDoesNotTakeARecordedAddressOfAFormerRange(t *testing.T) {
+	for inRange, want := range map[string]string{"10.200.1.0/24": "10.200.1.32", "10.200.8.0/24": ""} {
+		atPodIP := osdWith("--foreground")
+		owner := metav1.GetControllerOf(atPodIP)
+		cluster := &inventory.Cluster{
+			Namespace: atPodIP.Namespace, Name: owner.Name, UID: owner.UID, UsesLoadBalancers: true,
+			Range: inventory.Range{Prefix: netip.MustParsePrefix(inRange)},
+		}
+		address, _ := rook.Address(admitted(advertise.Input{
+			New: restarted(atPodIP), Stored: atPodIP, Cluster: cluster, Export: fixture.ReadyExport("10.200.1.32"),
+		}))
+		require.Equal(t, want, rook.AddressText(address), inRange)
+	}
 }
