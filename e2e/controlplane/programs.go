@@ -19,7 +19,8 @@ import (
 )
 
 const (
-	serviceRange        = "10.96.0.0/16"
+	// serviceRanges gives a Service an IPv4 address, unless it asks for IPv6.
+	serviceRanges       = "10.96.0.0/16,fd00:96::/112"
 	kubernetesServiceIP = "10.96.0.1"
 )
 
@@ -65,7 +66,7 @@ func (p *Plane) startAPIServer(ctx context.Context, pki *credentials.Authority, 
 		"--authorization-mode=RBAC", "--allow-privileged",
 		"--service-account-issuer=https://kubernetes.default.svc",
 		"--service-account-key-file="+pki.Path("sa.key"), "--service-account-signing-key-file="+pki.Path("sa.key"),
-		"--service-cluster-ip-range="+serviceRange,
+		"--service-cluster-ip-range="+serviceRanges,
 		"--egress-selector-config-file="+selectors,
 	)...)
 	return "https://" + loopback(port), err
