@@ -69,7 +69,9 @@ func (b *bench) withSharedWorld(
 ) func(context.Context) error {
 	return func(ctx context.Context) (err error) {
 		if b.world == nil {
-			if b.world, err = world.Start(ctx, mcsstandin.Options{}); err != nil {
+			options := world.Options{MCS: &mcsstandin.Options{}}
+			options.Settings.LoadBalancer.CIDRs = []string{routedRange}
+			if b.world, err = world.StartWith(ctx, options); err != nil {
 				return err
 			}
 		}

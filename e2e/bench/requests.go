@@ -16,22 +16,40 @@ import (
 // perRound is the number of OSDs in each setup.
 const perRound = 20
 
+// routedRange is the range of the namespace with the provider loadbalancer.
+const routedRange = "10.200.1.0/24"
+
 // setup is a namespace with one kind of admission.
 type setup struct {
-	name             string
+	name string
+	// labels and annotations are those of the namespace.
+	labels, annotations map[string]string
+	// advertises is set if admission gives the OSDs global IPs.
+	advertises bool
+
 	cluster          *measure.Cluster
 	creates, updates []time.Duration
 }
 
-// measureRequests creates and updates OSDs with three kinds of admission, alternately.
+// measureRequests creates and updates OSDs with four kinds of admission, alternately.
 func measureRequests(ctx context.Context, w *world.World, s sizes, r *measure.Report) error {
 	noop, err := startNoop(ctx, w)
 	if err != nil {
 		return err
 	}
-	setups := []*setup{{name: "rook-clusterset"}, {name: "a webhook that does nothing"}, {name: "no webhook"}}
-	for i, labels := range []map[string]string{measure.Enabled(), noop.labels(), nil} {
-		if setups[i].cluster, err = measure.NewCluster(ctx, w, fmt.Sprintf("requests-%d", i), labels); err != nil {
+	idle, none := &setup{name: "a webhook that does nothing", labels: noop.labels()}, &setup{name: "no webhook"}
+	setups := []*setup{
+		{name: "rook-clusterset, provider mcs", labels: measure.Enabled(), advertises: true},
+		{
+			name: "rook-clusterset, provider loadbalancer", labels: measure.Enabled(), advertises: true,
+			annotations: map[string]string{measure.RangeAnnotation: routedRange},
+		},
+		idle, none,
+	}
+	for i, s := range setups {
+		name := fmt.Sprintf("requests-%d", i)
+		namespace := metav1.ObjectMeta{Name: name, Labels: s.labels, Annotations: s.annotations}
+		if s.cluster, err = measure.NewClusterIn(ctx, w, namespace); err != nil {
 			return err
 		}
 	}
@@ -48,10 +66,10 @@ func measureRequests(ctx context.Context, w *world.World, s sizes, r *measure.Re
 			return err
 		}
 	}
-	if counted := len(setups[1].creates) + len(setups[1].updates); int(noop.calls.Load()) < counted {
+	if counted := len(idle.creates) + len(idle.updates); int(noop.calls.Load()) < counted {
 		return fmt.Errorf("the webhook that does nothing was called %d times, not %d", noop.calls.Load(), counted)
 	}
-	reportRequests(r, setups)
+	reportRequests(r, setups, idle, none)
 	return nil
 }
 
@@ -81,11 +99,11 @@ func round(ctx context.Context, setups []*setup) error {
 	}); err != nil {
 		return err
 	}
-	if err := setups[0].cluster.EveryOSDAdvertises(ctx, perRound); err != nil {
-		return err
-	}
 	var failed []error
 	for _, s := range setups {
+		if s.advertises {
+			failed = append(failed, s.cluster.EveryOSDAdvertises(ctx, perRound))
+		}
 		failed = append(failed, deleteOSDs(ctx, s.cluster))
 	}
 	return errors.Join(failed...)
@@ -108,8 +126,7 @@ func deleteOSDs(ctx context.Context, c *measure.Cluster) error {
 	})
 }
 
-func reportRequests(r *measure.Report, setups []*setup) {
-	product, noop, none := setups[0], setups[1], setups[2]
+func reportRequests(r *measure.Report, setups []*setup, noop, none *setup) {
 	rows := [][]string{
 		{"", "", "requests", "p50", "p95", "p99", "p50, ratio to no webhook", "p50, ratio to one that does nothing"},
 	}
@@ -121,7 +138,7 @@ func reportRequests(r *measure.Report, setups []*setup) {
 		{"UPDATE", func(s *setup) []time.Duration { return s.updates }},
 	} {
 		median := func(s *setup) time.Duration { return measure.Percentile(kind.of(s), 50) }
-		for _, s := range []*setup{product, noop, none} {
+		for _, s := range setups {
 			took := kind.of(s)
 			rows = append(rows, []string{
 				kind.name, s.name, fmt.Sprint(len(took)),

@@ -25,19 +25,28 @@ type Cluster struct {
 	World     *world.World
 	Rook      client.Client
 	stored    *unstructured.Unstructured
+	// hasRange is set if the namespace selects the provider loadbalancer.
+	hasRange bool
 	templates
 }
 
 const clusterName = "my-cluster"
+
+// RangeAnnotation is the annotation of a namespace that selects the provider loadbalancer.
+const RangeAnnotation = "rook-clusterset.io/cidr"
 
 // Enabled returns the namespace label that enables rook-clusterset.
 func Enabled() map[string]string { return map[string]string{"rook-clusterset.io/enabled": "true"} }
 
 // NewCluster creates an empty CephCluster.
 func NewCluster(ctx context.Context, w *world.World, namespace string, labels map[string]string) (*Cluster, error) {
-	ns := &corev1.Namespace{}
-	ns.Name, ns.Labels = namespace, labels
-	if err := w.Plane.Client.Create(ctx, ns); err != nil {
+	return NewClusterIn(ctx, w, metav1.ObjectMeta{Name: namespace, Labels: labels})
+}
+
+// NewClusterIn creates a namespace with the metadata, and an empty CephCluster in it.
+func NewClusterIn(ctx context.Context, w *world.World, metadata metav1.ObjectMeta) (*Cluster, error) {
+	namespace := metadata.Name
+	if err := w.Plane.Client.Create(ctx, &corev1.Namespace{ObjectMeta: metadata}); err != nil {
 		return nil, fmt.Errorf("create Namespace %s: %w", namespace, err)
 	}
 	if err := rookstandin.Install(ctx, w.Plane.Config, namespace); err != nil {
@@ -47,7 +56,12 @@ func NewCluster(ctx context.Context, w *world.World, namespace string, labels ma
 	if err := w.Plane.Client.Create(ctx, ceph); err != nil {
 		return nil, fmt.Errorf("create CephCluster %s/%s: %w", namespace, clusterName, err)
 	}
-	return clusterOf(ctx, w, ceph)
+	c, err := clusterOf(ctx, w, ceph)
+	if err != nil {
+		return nil, err
+	}
+	c.hasRange = metadata.Annotations[RangeAnnotation] != ""
+	return c, nil
 }
 
 func clusterOf(ctx context.Context, w *world.World, ceph *unstructured.Unstructured) (*Cluster, error) {
@@ -264,10 +278,32 @@ func (c *Cluster) EveryOSDAdvertises(ctx context.Context, osds int) error {
 	}
 	var wrong []error
 	for _, d := range stored {
-		globalIP, ok := c.World.MCS.GlobalIP(c.Namespace, d.Name)
-		if advertised := Advertises(&d); !ok || advertised != globalIP.String() {
+		globalIP, err := c.globalIP(ctx, d.Name)
+		if err != nil {
+			return err
+		}
+		if advertised := Advertises(&d); advertised != globalIP {
 			wrong = append(wrong, fmt.Errorf("%s advertises %q, but its Service has %s", d.Name, advertised, globalIP))
 		}
 	}
 	return errors.Join(wrong...)
+}
+
+// globalIP returns the address that is served for the daemon of a Deployment, or an error if there is none.
+func (c *Cluster) globalIP(ctx context.Context, deployment string) (string, error) {
+	if !c.hasRange {
+		address, ok := c.World.MCS.GlobalIP(c.Namespace, deployment)
+		if !ok {
+			return "", fmt.Errorf("the Service of %s has no global IP", deployment)
+		}
+		return address.String(), nil
+	}
+	service, name := &corev1.Service{}, strings.Replace(deployment, "rook-ceph-", "rook-clusterset-", 1)
+	if err := c.World.Plane.Client.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, service); err != nil {
+		return "", fmt.Errorf("read the Service of %s: %w", deployment, err)
+	}
+	if len(service.Status.LoadBalancer.Ingress) == 0 {
+		return "", fmt.Errorf("the Service of %s has no global IP", deployment)
+	}
+	return service.Status.LoadBalancer.Ingress[0].IP, nil
 }
