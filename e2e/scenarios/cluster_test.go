@@ -1,6 +1,8 @@
 package scenarios_test
 
 import (
+	"cmp"
+	"context"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -33,6 +35,8 @@ var namespaceNumber atomic.Int32
 type cluster struct {
 	*world.Cluster
 	t *testing.T
+	// cidr is the range of a namespace with the provider loadbalancer. It is not valid with the provider MCS.
+	cidr netip.Prefix
 }
 
 // newNamespace returns a cluster without a CephCluster and without an operator. The label enables the namespace, or
@@ -49,7 +53,13 @@ func newCluster(t *testing.T, w *world.World, namespace string, enabled bool) *c
 	require.NoError(t, err)
 	c := &cluster{Cluster: created, t: t}
 	t.Cleanup(func() {
-		if t.Failed() && c.Operator != nil {
+		if !t.Failed() {
+			return
+		}
+		object := addressesObject(namespace)
+		err := w.Plane.Client.Get(context.WithoutCancel(t.Context()), client.ObjectKeyFromObject(object), object)
+		t.Logf("status of the CephClusterAddresses in %s: %v (error: %v)", namespace, object.Object["status"], err)
+		if c.Operator != nil {
 			for _, entry := range c.Operator.Journal().Entries() {
 				t.Log(entry)
 			}
@@ -109,11 +119,19 @@ func (c *cluster) reconcile() {
 	})
 }
 
-// globalIP returns the address that the MCS implementation has allocated to the Service. It is not valid if there is
-// none.
-func (c *cluster) globalIP(service string) netip.Addr {
-	address, _ := c.World.MCS.GlobalIP(c.Namespace, service)
+// globalIP returns the address that the MCS implementation or the load balancer serves for the daemon of a Deployment.
+// It is not valid if there is none.
+func (c *cluster) globalIP(deployment string) netip.Addr {
+	if c.cidr.IsValid() {
+		return servedAddress(c.loadBalancer(strings.TrimPrefix(deployment, "rook-ceph-")))
+	}
+	address, _ := c.World.MCS.GlobalIP(c.Namespace, deployment)
 	return address
+}
+
+// isGlobal returns whether the address is in the range of the global IPs of the cluster.
+func (c *cluster) isGlobal(address netip.Addr) bool {
+	return cmp.Or(c.cidr, globalRange).Contains(address)
 }
 
 // monsAtGlobalIPs returns whether the cluster has as many mons, all in quorum, and each advertises its global IP and is
@@ -122,7 +140,7 @@ func (c *cluster) monsAtGlobalIPs(count int) bool {
 	known := c.Operator.Memory()
 	for id, endpoint := range known {
 		advertised, _ := c.Ceph.Advertised(id)
-		if address := c.globalIP("rook-ceph-mon-" + id); !globalRange.Contains(address) || endpoint.Addr() != address ||
+		if address := c.globalIP("rook-ceph-mon-" + id); !c.isGlobal(address) || endpoint.Addr() != address ||
 			advertised != address {
 			return false
 		}
@@ -144,7 +162,7 @@ func (c *cluster) endpoints() map[string]netip.Addr {
 func (c *cluster) osdsAtGlobalIPs(count int) bool {
 	up := c.Ceph.OSDMap()
 	for id, address := range up {
-		if !globalRange.Contains(address) || address != c.globalIP("rook-ceph-osd-"+id) {
+		if !c.isGlobal(address) || address != c.globalIP("rook-ceph-osd-"+id) {
 			return false
 		}
 	}
@@ -154,7 +172,7 @@ func (c *cluster) osdsAtGlobalIPs(count int) bool {
 // osdsAtClusterIPs returns whether the cluster has as many OSDs up, none at a global IP.
 func (c *cluster) osdsAtClusterIPs(count int) bool {
 	up := slices.Collect(maps.Values(c.Ceph.OSDMap()))
-	return len(up) == count && !slices.ContainsFunc(up, globalRange.Contains)
+	return len(up) == count && !slices.ContainsFunc(up, c.isGlobal)
 }
 
 // waitForGlobalIPs waits until three mons and the OSDs are at their global IPs.

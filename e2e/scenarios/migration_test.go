@@ -90,7 +90,10 @@ func (c *cluster) createClusterWithoutGlobalIPs() {
 	// Rook reverts a failover if the pod of the new mon starts too late.
 	c.startOperator(reportsHealth, func(o *rookstandin.Options) { o.Timing.QuorumTries = 300 })
 	c.waitForRook()
-	require.Empty(c.t, c.exports(), "without the label, nothing is exported")
+	if c.World.MCS != nil {
+		require.Empty(c.t, c.exports(), "without the label, nothing is exported")
+	}
+	require.Empty(c.t, c.loadBalancers(), "without the label, nothing is exported")
 	require.False(c.t, c.monsAtGlobalIPs(3))
 }
 

@@ -2,6 +2,8 @@ package scenarios_test
 
 import (
 	"encoding/base64"
+	"encoding/json"
+	"net/netip"
 	"slices"
 	"strings"
 	"testing"
@@ -117,13 +119,28 @@ func (c *cluster) requireUntouchedCanaries(mons ...string) {
 	}
 }
 
-// peerTokenIsRight returns whether the token that a peer cluster copies has the addresses of all mons.
-func (c *cluster) peerTokenIsRight() bool {
+// peerToken returns the addresses of the mons in the token that a peer cluster copies.
+func (c *cluster) peerToken() []netip.Addr {
+	c.t.Helper()
 	secret := get(c, "cluster-peer-token-my-cluster", &corev1.Secret{})
-	token, err := base64.StdEncoding.DecodeString(string(secret.Data["token"]))
+	text, err := base64.StdEncoding.DecodeString(string(secret.Data["token"]))
 	require.NoError(c.t, err)
+	var token struct {
+		MonHost string `json:"mon_host"`
+	}
+	require.NoError(c.t, json.Unmarshal(text, &token))
+	var mons []netip.Addr
+	for endpoint := range strings.SplitSeq(token.MonHost, ",") {
+		mons = append(mons, netip.MustParseAddrPort(endpoint).Addr())
+	}
+	return mons
+}
+
+// peerTokenIsRight returns whether the peer token has the global IPs of all mons.
+func (c *cluster) peerTokenIsRight() bool {
+	token := c.peerToken()
 	for _, address := range c.endpoints() {
-		if !globalRange.Contains(address) || !strings.Contains(string(token), address.String()+":") {
+		if !c.isGlobal(address) || !slices.Contains(token, address) {
 			return false
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/audit"
-	"github.com/rook-clusterset/rook-clusterset/manifests"
+	"github.com/rook-clusterset/rook-clusterset/e2e/install"
 )
 
 // rareRights are needed in situations that no scenario brings about.
@@ -19,7 +19,18 @@ var rareRights = []string{
 // run uses all rights.
 func compareRights(dir string, complete bool) (faults []string) {
 	defer func() { _ = os.RemoveAll(dir) }()
-	given, err := audit.Rights(manifests.Install)
+	// These settings give all rights. An old API server only runs the scenarios without them.
+	settings := fallbackOptions().Settings
+	if supported, err := supportsRanges(); err != nil {
+		return []string{err.Error()}
+	} else if !supported {
+		settings = install.Settings{}
+	}
+	manifest, err := settings.Manifest()
+	if err != nil {
+		return []string{err.Error()}
+	}
+	given, err := audit.Rights(manifest)
 	if err != nil {
 		return []string{err.Error()}
 	}

@@ -1,4 +1,5 @@
-// Package scenarios_test runs rook-clusterset with Rook and an MCS implementation on a real API server.
+// Package scenarios_test runs rook-clusterset on a real API server, with Rook and an MCS implementation or a load
+// balancer.
 //
 // A scenario proves that the parts work together. Unit tests and the simulation prove the decisions.
 package scenarios_test
@@ -8,7 +9,9 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"os/exec"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -16,8 +19,10 @@ import (
 	"github.com/go-logr/logr"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/semaphore"
+	"k8s.io/apimachinery/pkg/util/version"
 	ctrl "sigs.k8s.io/controller-runtime"
 
+	"github.com/rook-clusterset/rook-clusterset/e2e/assets"
 	"github.com/rook-clusterset/rook-clusterset/e2e/audit"
 	"github.com/rook-clusterset/rook-clusterset/e2e/controlplane"
 	"github.com/rook-clusterset/rook-clusterset/e2e/mcsstandin"
@@ -40,16 +45,39 @@ const (
 // stage is a World that scenarios share, each with a namespace of its own.
 type stage struct {
 	*world.World
-	slots *semaphore.Weighted
-	begun sync.Once
+	// options returns what the World installs.
+	options func() world.Options
+	slots   *semaphore.Weighted
+	begun   sync.Once
 }
 
 // submariner019 selects the older release. TestInstallation always runs with it, so one run covers both.
 var submariner019 = flag.Bool("submariner-0.19", false, "run the scenarios with Submariner 0.19 instead of 0.24")
 
-// damaged is the stage of TestLostState. Its parts remove the CRD and mostly wait, so they would block all other
-// scenarios.
-var shared, damaged = &stage{slots: semaphore.NewWeighted(atOnce)}, &stage{slots: semaphore.NewWeighted(atOnce)}
+var (
+	shared = &stage{options: defaultOptions, slots: semaphore.NewWeighted(atOnce)}
+	// damaged is the stage of TestLostState. Its parts remove the CRD and mostly wait, so they would block all other
+	// scenarios.
+	damaged = &stage{options: defaultOptions, slots: semaphore.NewWeighted(atOnce)}
+	// The other stages take the slots of shared, so that no more scenarios run at a time.
+	routed       = &stage{options: routedOptions, slots: shared.slots}
+	delegated    = &stage{options: delegatedOptions, slots: shared.slots}
+	withFallback = &stage{options: fallbackOptions, slots: shared.slots}
+
+	stages = []*stage{shared, damaged, routed, delegated, withFallback}
+)
+
+func defaultOptions() world.Options {
+	// An address that is never allocated twice shows every change.
+	return world.Options{MCS: &mcsstandin.Options{Release: submarinerRelease(), FreshAddresses: true}}
+}
+
+func submarinerRelease() mcsstandin.Release {
+	if *submariner019 {
+		return mcsstandin.V019
+	}
+	return mcsstandin.V024
+}
 
 // managerFlags shorten the waits of the manager that no scenario needs.
 var managerFlags = []string{"--hold=5s", "--orphan-grace=5s", "--migrate-settle=300ms"}
@@ -66,7 +94,11 @@ func TestMain(m *testing.M) {
 		panic(err)
 	}
 	code := m.Run()
-	for _, fault := range slices.Concat(shared.end(), damaged.end(), compareRights(auditLogs, code == 0 && runsAll())) {
+	var faults []string
+	for _, s := range stages {
+		faults = append(faults, s.end()...)
+	}
+	for _, fault := range append(faults, compareRights(auditLogs, code == 0 && runsAll())...) {
 		fmt.Fprintln(os.Stderr, fault)
 		code = 1
 	}
@@ -84,7 +116,14 @@ func (s *stage) end() (faults []string) {
 	if err := s.Stop(); err != nil {
 		faults = append(faults, "stop the control plane of the scenarios: "+err.Error())
 	}
+	s.World = nil
 	return faults
+}
+
+// endWith stops the World when the test ends, to free its memory. No other test may use the stage.
+func (s *stage) endWith(t *testing.T) {
+	t.Helper()
+	t.Cleanup(func() { require.Empty(t, s.end()) })
 }
 
 // waitForSlots skips the test if -short excludes it, and returns when it may run.
@@ -113,15 +152,19 @@ func waitForSlots(t *testing.T, slots *semaphore.Weighted, weight int64) {
 // enter waits until the test may run. The first test starts the World, which outlives it.
 func (s *stage) enter(t *testing.T, weight int64) {
 	t.Helper()
+	if len(s.options().Settings.Flags()) > 0 {
+		supported, err := supportsRanges()
+		require.NoError(t, err)
+		if !supported {
+			t.Skip("the policy for LoadBalancer Services needs Kubernetes 1.31")
+		}
+	}
 	waitForSlots(t, s.slots, weight)
 	s.begun.Do(func() {
 		ctx := context.WithoutCancel(t.Context())
-		release := mcsstandin.V024
-		if *submariner019 {
-			release = mcsstandin.V019
-		}
-		// An address that is never allocated twice shows every change.
-		w, err := world.Start(ctx, mcsstandin.Options{Release: release, FreshAddresses: true}, managerFlags...)
+		options := s.options()
+		options.Args = managerFlags
+		w, err := world.StartWith(ctx, options)
 		require.NoError(t, err)
 		s.World = w
 		// The pods of the Deployment only make it ready. The replicas are processes.
@@ -130,6 +173,23 @@ func (s *stage) enter(t *testing.T, weight int64) {
 	require.NotNil(t, s.World, "the control plane did not start")
 	watchReplicas(t, s.Plane)
 }
+
+// supportsRanges returns whether the API server is recent enough for the provider loadbalancer and fallback Services.
+var supportsRanges = sync.OnceValues(func() (bool, error) {
+	program, err := assets.Program(context.Background(), "kube-apiserver")
+	if err != nil {
+		return false, err
+	}
+	out, err := exec.Command(program, "--version").Output()
+	if err != nil {
+		return false, fmt.Errorf("read the version of kube-apiserver: %w", err)
+	}
+	release, err := version.ParseGeneric(strings.TrimPrefix(strings.TrimSpace(string(out)), "Kubernetes "))
+	if err != nil {
+		return false, fmt.Errorf("read the version of kube-apiserver: %w", err)
+	}
+	return release.AtLeast(version.MajorMinor(1, 31)), nil
+})
 
 // watchReplicas fails the test if a replica ends by itself, and keeps the logs of all replicas if the test fails.
 func watchReplicas(t *testing.T, plane *controlplane.Plane) {
