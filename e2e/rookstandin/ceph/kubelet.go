@@ -18,6 +18,10 @@ import (
 // RunKubelet simulates the scheduler and the kubelets for the pods of a namespace until ctx ends. Each pod gets a node,
 // an address and a ready status. Missing nodes are created.
 func RunKubelet(ctx context.Context, c client.WithWatch, namespace string, nodes []Node) error {
+	return runKubelet(ctx, c, namespace, nodes, nil)
+}
+
+func runKubelet(ctx context.Context, c client.WithWatch, namespace string, nodes []Node, daemons *daemonPods) error {
 	for _, node := range nodes {
 		object := shapes.Make[corev1.Node](nil, "node",
 			shapes.Values{"name": node.Name, "address": node.Address, "now": metav1.Now()})
@@ -25,7 +29,7 @@ func RunKubelet(ctx context.Context, c client.WithWatch, namespace string, nodes
 			return fmt.Errorf("create Node %s: %w", node.Name, err)
 		}
 	}
-	k := &kubelet{client: c, nodes: nodes, nextIP: netip.MustParseAddr("10.244.0.1")}
+	k := &kubelet{client: c, nodes: nodes, daemons: daemons, nextIP: netip.MustParseAddr("10.244.0.1")}
 	return follow.Namespace(ctx, c, namespace, k.handle, &corev1.PodList{})
 }
 
@@ -34,14 +38,19 @@ type kubelet struct {
 	nodes    []Node
 	nextIP   netip.Addr
 	nextNode int
+	// daemons runs the containers of mons and mgrs. It is nil if pods run nothing.
+	daemons *daemonPods
 }
 
 // handle ignores errors, which are conflicts with other writers. The next event of the pod follows.
 func (k *kubelet) handle(ctx context.Context, event watch.EventType, o client.Object) {
 	pod, ok := o.(*corev1.Pod)
 	switch {
-	case !ok || event == watch.Deleted:
+	case !ok:
+	case event == watch.Deleted:
+		k.daemons.stop(ctx, pod)
 	case pod.DeletionTimestamp != nil:
+		k.daemons.stop(ctx, pod)
 		_ = k.client.Delete(ctx, pod, client.GracePeriodSeconds(0))
 	case pod.Spec.NodeName == "":
 		node := pod.Spec.NodeSelector[corev1.LabelHostname]
@@ -53,8 +62,15 @@ func (k *kubelet) handle(ctx context.Context, event watch.EventType, o client.Ob
 		_ = k.client.SubResource("binding").Create(ctx, pod, binding)
 	case pod.Status.Phase != corev1.PodRunning:
 		k.nextIP = k.nextIP.Next()
-		runs := shapes.Text(nil, "runs",
-			shapes.Values{"ip": k.nextIP, "now": metav1.Now(), "containers": pod.Spec.Containers})
-		_ = k.client.Status().Patch(ctx, pod.DeepCopy(), client.RawPatch(types.MergePatchType, []byte(runs)))
+		if !k.daemons.start(ctx, pod, k.nextIP) {
+			_ = patchStatus(ctx, k.client, pod, "runs", shapes.Values{"ip": k.nextIP})
+		}
 	}
+}
+
+// patchStatus merges a shape into the status of a pod.
+func patchStatus(ctx context.Context, c client.Client, pod *corev1.Pod, shape string, v shapes.Values) error {
+	v["now"], v["containers"] = metav1.Now(), pod.Spec.Containers
+	patch := client.RawPatch(types.MergePatchType, []byte(shapes.Text(nil, shape, v)))
+	return c.Status().Patch(ctx, pod.DeepCopy(), patch)
 }

@@ -21,7 +21,9 @@ var ErrNoAnswer = errors.New("timed out: no mon in quorum answers")
 //   - A mon gets its address at its first start, when ceph-mon --mkfs writes the monmap: the --public-addr of
 //     init-mon-fs, if mon_host also contains it. Otherwise, the mon never gets a rank. The --public-addr of the daemon
 //     has no effect.
-//   - The mon keeps this address until its store is deleted.
+//   - The mon keeps this address until another monmap is injected into its store, see StepMove. It only joins the
+//     quorum if the quorum's monmap has the same address.
+//   - A running OSD follows the changes of the monmap. A mgr keeps the mon_host of its start.
 //   - A daemon only answers at the address that it advertises.
 //   - A new mon finds the others through mon_host. If mon_initial_members does not contain it, it joins at its
 //     --public-addr. Releases before v1.20.5 replace mons in this way.
@@ -31,6 +33,10 @@ type Cluster struct {
 	monmap map[string]netip.Addr
 	down   map[string]bool
 	osds   map[string]*osdDaemon
+	// mgrs has the running mgrs, in the order of their starts.
+	mgrs []mgrDaemon
+	// holds has the steps before which moves wait.
+	holds map[string]*hold
 	// stored reads the Deployments of the namespace, for the health.
 	stored    client.Reader
 	namespace string
@@ -39,9 +45,11 @@ type Cluster struct {
 type monDaemon struct {
 	// MonStart has the values of the last start.
 	MonStart
-	// address is the advertised address. It is invalid for a mon without a rank.
+	// address is the address in the monmap of its store, which it advertises. It is invalid for a mon without a rank.
 	address netip.Addr
 	running bool
+	// marked is set while its volume has the mark of a move that has begun.
+	marked bool
 }
 
 type osdDaemon struct {
@@ -72,7 +80,10 @@ func (q Quorum) In(id string) bool { return slices.Contains(q.Members, id) }
 
 // New returns a cluster without daemons.
 func New() *Cluster {
-	return &Cluster{mons: map[string]*monDaemon{}, down: map[string]bool{}, osds: map[string]*osdDaemon{}}
+	return &Cluster{
+		mons: map[string]*monDaemon{}, down: map[string]bool{}, osds: map[string]*osdDaemon{},
+		holds: map[string]*hold{},
+	}
 }
 
 // StartMon starts a mon.
@@ -91,12 +102,23 @@ func (c *Cluster) StartMon(s MonStart) {
 	})
 }
 
-// change runs a function with the lock, and updates the monmap.
+// change runs a function with the lock, and updates the monmap and the connected OSDs.
 func (c *Cluster) change(do func()) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	do()
 	c.updateMonmap()
+	members, addresses := c.quorum(), slices.Collect(maps.Values(c.monmap))
+	for _, osd := range c.osds {
+		if c.reaches(osd.monHost, members) {
+			osd.monHost = addresses
+		}
+	}
+}
+
+// reaches reports whether one of the mons has one of the addresses.
+func (c *Cluster) reaches(dial []netip.Addr, mons []string) bool {
+	return slices.ContainsFunc(mons, func(id string) bool { return slices.Contains(dial, c.monmap[id]) })
 }
 
 // StopMon stops a mon, and keeps its store.
@@ -127,6 +149,20 @@ func (c *Cluster) Advertised(id string) (netip.Addr, bool) {
 	return netip.Addr{}, false
 }
 
+// InQuorum returns the sorted mons in quorum.
+func (c *Cluster) InQuorum() []string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.quorum()
+}
+
+// Monmap returns the addresses on which the mons have last agreed.
+func (c *Cluster) Monmap() map[string]netip.Addr {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return maps.Clone(c.monmap)
+}
+
 // Has reports whether a mon exists. Rook deletes the Deployment of a removed mon a moment later.
 func (c *Cluster) Has(id string) bool {
 	c.mu.Lock()
@@ -140,7 +176,7 @@ func (c *Cluster) QuorumAt(dial ...netip.Addr) (Quorum, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	members := c.quorum()
-	if !slices.ContainsFunc(members, func(id string) bool { return slices.Contains(dial, c.monmap[id]) }) {
+	if !c.reaches(dial, members) {
 		return Quorum{}, ErrNoAnswer
 	}
 	return Quorum{Monmap: maps.Clone(c.monmap), Members: members}, nil
@@ -161,7 +197,7 @@ func (c *Cluster) OSDMap() map[string]netip.Addr {
 	up := map[string]netip.Addr{}
 	members := c.quorum()
 	for id, osd := range c.osds {
-		if slices.ContainsFunc(members, func(mon string) bool { return slices.Contains(osd.monHost, c.monmap[mon]) }) {
+		if c.reaches(osd.monHost, members) {
 			up[id] = osd.public
 		}
 	}
@@ -173,9 +209,11 @@ func (c *Cluster) isRunning(id string) bool {
 	return ok && m.running && m.address.IsValid() && !c.down[id]
 }
 
-// quorum returns the running mons, if they are a majority of the monmap.
+// quorum returns the mons that run at their addresses in the monmap, if they are a majority.
 func (c *Cluster) quorum() []string {
-	members := slices.DeleteFunc(slices.Sorted(maps.Keys(c.monmap)), func(id string) bool { return !c.isRunning(id) })
+	members := slices.DeleteFunc(slices.Sorted(maps.Keys(c.monmap)), func(id string) bool {
+		return !c.isRunning(id) || c.mons[id].address != c.monmap[id]
+	})
 	if 2*len(members) <= len(c.monmap) {
 		return nil
 	}
@@ -194,9 +232,7 @@ func (c *Cluster) updateMonmap() {
 			if _, known := c.monmap[id]; known || !c.isRunning(id) {
 				continue
 			}
-			if slices.ContainsFunc(members, func(other string) bool {
-				return slices.Contains(m.MonHost, c.monmap[other])
-			}) {
+			if c.reaches(m.MonHost, members) {
 				c.monmap[id] = m.address
 				joined = true
 				break

@@ -34,6 +34,8 @@ type Starter struct {
 	ceph   *Cluster
 	// running has the command lines of the running daemons.
 	running map[string]string
+	// monsInPods is set if the kubelet starts and stops the mons.
+	monsInPods bool
 }
 
 // NewStarter returns a Starter for the cluster.
@@ -56,6 +58,8 @@ func (n *Starter) Observe(ctx context.Context, event watch.EventType, o client.O
 	switch {
 	case isMon && event == watch.Deleted:
 		n.ceph.DeleteMon(id)
+	case isMon && n.monsInPods:
+		return
 	case isMon && stop:
 		n.ceph.StopMon(id)
 	case stop:
@@ -63,11 +67,9 @@ func (n *Starter) Observe(ctx context.Context, event watch.EventType, o client.O
 	case n.running[d.Name] == commands:
 		return
 	case isMon:
-		hosts, members := n.monHost(ctx, d.Namespace)
-		mkfs := PublicAddr(d.Spec.Template.Spec.InitContainers, "init-mon-fs")
-		n.ceph.StartMon(MonStart{ID: id, MkfsAddr: mkfs, MonHost: hosts, InitialMembers: members})
+		n.ceph.StartMon(monStartOf(ctx, n.client, d, &d.Spec.Template.Spec))
 	default:
-		hosts, _ := n.monHost(ctx, d.Namespace)
+		hosts, _ := monHost(ctx, n.client, d.Namespace)
 		n.ceph.StartOSD(id, PublicAddr(d.Spec.Template.Spec.Containers, "osd"), hosts)
 	}
 	if stop {
@@ -76,10 +78,19 @@ func (n *Starter) Observe(ctx context.Context, event watch.EventType, o client.O
 	n.running[d.Name] = commands
 }
 
+// monStartOf returns the configuration with which the mon of a Deployment or pod starts now.
+func monStartOf(ctx context.Context, c client.Reader, mon client.Object, pod *corev1.PodSpec) MonStart {
+	hosts, members := monHost(ctx, c, mon.GetNamespace())
+	return MonStart{
+		ID: mon.GetLabels()["ceph_daemon_id"], MkfsAddr: PublicAddr(pod.InitContainers, "init-mon-fs"),
+		MonHost: hosts, InitialMembers: members,
+	}
+}
+
 // monHost reads the Secret with the environment of the daemons.
-func (n *Starter) monHost(ctx context.Context, namespace string) (hosts []netip.Addr, members []string) {
+func monHost(ctx context.Context, c client.Reader, namespace string) (hosts []netip.Addr, members []string) {
 	secret := &corev1.Secret{}
-	if err := n.client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: shapes.ConfigSecret}, secret); err != nil {
+	if err := c.Get(ctx, client.ObjectKey{Namespace: namespace, Name: shapes.ConfigSecret}, secret); err != nil {
 		return nil, nil
 	}
 	return shapes.ParseMonHost(shapes.SecretText(secret, "mon_host")),
