@@ -12,6 +12,7 @@ import (
 )
 
 // checkMonHealth checks the mons between two reconciles. It uses the addresses in memory and does not reload them.
+// It compares only the names with the monmap, so it does not notice a mon at another address.
 func (o *Operator) checkMonHealth(ctx context.Context) error {
 	o.orchestration.Lock()
 	defer o.orchestration.Unlock()
@@ -80,11 +81,14 @@ func (o *Operator) extraMon() string {
 	return extra
 }
 
-// timedOut reports whether the mon has been out of quorum for too long.
+// timedOut reports whether the mon has been out of quorum for too long. A timeout of 0 disables failovers.
 func (o *Operator) timedOut(id string) bool {
 	timeout := o.options.Timing.MonOutTimeout
 	if own, err := time.ParseDuration(o.cluster.Spec.HealthCheck.DaemonHealth.Mon.Timeout); err == nil {
 		timeout = own
+	}
+	if timeout == 0 {
+		return false
 	}
 	since, ok := o.monOutSince[id]
 	if !ok {

@@ -151,7 +151,8 @@ func (o *Operator) initMonIPs(ctx context.Context, mons []mon) error {
 		if err := o.initMonIP(ctx, m); err != nil {
 			return err
 		}
-		o.memory.set(m.id, shapes.Mon{Endpoint: m.endpoint, OutOfQuorum: o.memory.snapshot()[m.id].OutOfQuorum})
+		// Rook forgets here that the mon was out of quorum, so the next mon_host has it again.
+		o.memory.set(m.id, shapes.Mon{Endpoint: m.endpoint})
 	}
 	return nil
 }

@@ -2,9 +2,9 @@
 //
 // The Operator writes the same objects as Rook 1.11 to 1.20, in the same order, with the same waits and failures. It
 // keeps the addresses of the mons in memory like Rook. By default, package ceph simulates the daemons: a mon gets its
-// address at its first start, and only answers at that address. If the operator has another address in memory, it does
-// not reach the mon, like the real operator. Package shapes has the objects, and package recorder records all writes
-// that contain mon addresses.
+// address from the monmap, and only answers at that address. If the operator has another address in memory, it does not
+// reach the mon, like the real operator. Package shapes has the objects, and package recorder records all writes that
+// contain mon addresses.
 //
 // The Model is an Operator without goroutines and with virtual time, for simulations.
 //
@@ -48,5 +48,3 @@ var DefaultNodes = []Node{
 	{Name: "node-2", Address: "192.168.0.2"},
 	{Name: "node-3", Address: "192.168.0.3"},
 }
-
-const mgrID = "a"

@@ -261,7 +261,7 @@ func (o *Operator) reconcileCluster(ctx context.Context, u *unstructured.Unstruc
 	}
 	return inOrder(ctx,
 		step{"failed to update cluster rbd bootstrap peer token", o.savePeerToken},
-		step{"failed to start ceph mgr", o.startMgr},
+		step{"failed to start ceph mgr", o.startMgrs},
 		progress("Configuring Ceph OSDs"),
 		step{"failed to start ceph osds", o.startOSDs},
 		step{"failed to set the health", func(ctx context.Context) error {

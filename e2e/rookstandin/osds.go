@@ -154,14 +154,23 @@ func (o *Operator) updateOSD(ctx context.Context, run *osdRun, osd OSD) error {
 	return err
 }
 
-// startMgr creates or updates the mgr.
-func (o *Operator) startMgr(ctx context.Context) error {
-	key, err := o.commands.CreateKey(ctx, o.memory.access(), "mgr."+mgrID, "mon", "allow profile mgr", "mds", "allow *",
+// startMgrs creates or updates the mgrs.
+func (o *Operator) startMgrs(ctx context.Context) error {
+	for i := range max(1, o.cluster.Spec.Mgr.Count) {
+		if err := o.startMgr(ctx, shapes.MonName(i)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (o *Operator) startMgr(ctx context.Context, id string) error {
+	key, err := o.commands.CreateKey(ctx, o.memory.access(), "mgr."+id, "mon", "allow profile mgr", "mds", "allow *",
 		"osd", "allow *")
 	if err != nil {
-		return fmt.Errorf("failed to create the key of mgr %s: %w", mgrID, err)
+		return fmt.Errorf("failed to create the key of mgr %s: %w", id, err)
 	}
-	v := shapes.Values{"type": "mgr", "id": mgrID, "fsid": o.fsid, "key": key}
+	v := shapes.Values{"type": "mgr", "id": id, "fsid": o.fsid, "key": key}
 	if err := o.write.save(ctx, shapes.Make[corev1.Secret](o.cluster, "mgrKeyring", v)); err != nil {
 		return err
 	}

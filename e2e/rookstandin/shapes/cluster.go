@@ -48,7 +48,7 @@ type Cluster struct {
 type Spec struct {
 	CephVersion     struct{ Image string }
 	DataDirHostPath string
-	Mon             struct{ Count int }
+	Mon, Mgr        struct{ Count int }
 	Network         struct {
 		Provider            string
 		IPFamily            string `json:"ipFamily"`
