@@ -194,4 +194,17 @@ type RookMemory struct {
 	PeerTokenCorrectSince metav1.Time `json:"peerTokenCorrectSince,omitzero"`
 	// ReconcileTook is the duration of the last full reconcile of Rook that the leader observed.
 	ReconcileTook metav1.Duration `json:"reconcileTook,omitzero"`
+	// MonHost is the progress after a migration that gives all mons other addresses.
+	MonHost MonHost `json:"monHost,omitzero"`
+}
+
+// MonHost is the progress after a migration that gives all mons other addresses. A container keeps the mon_host of its
+// start, so an older one only finds the mons as long as it stays connected.
+type MonHost struct {
+	// Changing is true from the first mon until Rook has written the addresses of all into Secret rook-ceph-config.
+	Changing bool `json:"changing,omitempty"`
+	// Written is when Rook had written them.
+	Written metav1.Time `json:"written,omitzero"`
+	// MgrsRestarted is true if no mgr is older than that.
+	MgrsRestarted bool `json:"mgrsRestarted,omitempty"`
 }

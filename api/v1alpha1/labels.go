@@ -18,17 +18,23 @@ const (
 	// CephCluster owns).
 	ReloadName = "rook-clusterset-reload"
 
-	// AskedAnnotation on the Deployment of an OSD, MDS or mgr changes with each write of the leader. The write goes
+	// AskedAnnotation on the Deployment of a daemon changes with each write of the leader. The write goes
 	// through admission, which changes the address. With the value AskedAtNextUpdate, only the next update of Rook goes
 	// through admission. Rook's updates remove the annotation.
 	AskedAnnotation   = "rook-clusterset.io/asked"
 	AskedAtNextUpdate = "next-update"
-	// AskedForPodIP begins the value of AskedAnnotation if an MDS or mgr gets its pod IP.
+	// AskedForPodIP begins the value of AskedAnnotation if an OSD, MDS or mgr gets its pod IP.
 	AskedForPodIP = "pod-ip"
 
 	// MigrateKey is a label or an annotation on a namespace. MigrateDisabled disables the migration of an existing
 	// cluster. MigratePaused, and any other value except MigrateEnabled, stops it after the current step.
 	MigrateKey = "rook-clusterset.io/migrate"
+	// MonMigrationLabel on an enabled namespace, with the value MonMigrationInPlace, moves mons to their new addresses
+	// instead of having Rook replace them. It also heals mons that have lost their global IPs.
+	MonMigrationLabel = "rook-clusterset.io/mon-migration"
+	// RollbackLabel on an enabled namespace, with the value "true", takes all daemons back to their pod IPs and
+	// ClusterIPs. Peers lose their access.
+	RollbackLabel = "rook-clusterset.io/rollback"
 	// CleanupLabel is a label. With the value "true" on a disabled namespace, exports that no daemon uses are removed.
 	CleanupLabel = "rook-clusterset.io/cleanup"
 
@@ -70,6 +76,12 @@ const (
 	MigrateDisabled = "false"
 	MigratePaused   = "pause"
 	MigrateEnabled  = "true"
+)
+
+// The values of MonMigrationLabel.
+const (
+	MonMigrationInPlace = "in-place"
+	MonMigrationReplace = "replace"
 )
 
 const managedValue = "true"

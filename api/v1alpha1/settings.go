@@ -24,6 +24,8 @@ type ManagerSettings struct {
 	Migrate             bool            `json:"migrate"`
 	MigrateSettle       metav1.Duration `json:"migrateSettle"`
 	MigrateSlack        metav1.Duration `json:"migrateSlack"`
+	MigrateSpread       metav1.Duration `json:"migrateSpread"`
+	ConnectToMons       bool            `json:"connectToMons"`
 
 	LoadBalancerCIDRs         []string `json:"loadBalancerCIDRs,omitempty"`
 	LoadBalancerMode          string   `json:"loadBalancerMode"`

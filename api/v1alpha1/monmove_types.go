@@ -1,0 +1,65 @@
+package v1alpha1
+
+import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+// MonMove is the record of a mon that moves to another address in place. rook-clusterset creates it, and deletes it when
+// the move has ended. While it exists, an admission policy adds a container to new pods of this mon, which changes the
+// address in the monmap. A namespace has at most one, so that only one mon moves at a time.
+//
+// +kubebuilder:object:root=true
+// +kubebuilder:validation:XValidation:rule="self.metadata.name == 'current'",message="the name must be current"
+// +kubebuilder:printcolumn:name="Mon",type=string,JSONPath=`.spec.mon`
+// +kubebuilder:printcolumn:name="From",type=string,JSONPath=`.spec.from`
+// +kubebuilder:printcolumn:name="To",type=string,JSONPath=`.spec.to`
+// +kubebuilder:printcolumn:name="Since",type=date,JSONPath=`.spec.since`
+// +kubebuilder:printcolumn:name="Return Cause",type=string,JSONPath=`.spec.returnCause`
+type MonMove struct {
+	metav1.TypeMeta   `json:",inline"`
+	metav1.ObjectMeta `json:"metadata,omitzero"`
+
+	// Spec names the mon and its addresses.
+	Spec MonMoveSpec `json:"spec"`
+}
+
+// MonMoveList is a list of MonMoves.
+//
+// +kubebuilder:object:root=true
+type MonMoveList struct {
+	metav1.TypeMeta `json:",inline"`
+	metav1.ListMeta `json:"metadata,omitzero"`
+
+	Items []MonMove `json:"items"`
+}
+
+// MonMoveSpec names a mon and its addresses.
+type MonMoveSpec struct {
+	// Mon is the ID of the mon, for example a.
+	//
+	// +kubebuilder:validation:Pattern=`^[a-z]{1,6}$`
+	// +kubebuilder:validation:MaxLength=6
+	Mon string `json:"mon"`
+	// From is the IP address that the mon leaves.
+	//
+	// +kubebuilder:validation:Pattern=`^([0-9]{1,3}([.][0-9]{1,3}){3}|[0-9a-f]{0,4}(:[0-9a-f]{0,4}){2,7})$`
+	// +kubebuilder:validation:MaxLength=39
+	From string `json:"from"`
+	// To is the IP address that the mon takes. Rook's mon endpoints have it from the beginning of the move.
+	//
+	// +kubebuilder:validation:Pattern=`^([0-9]{1,3}([.][0-9]{1,3}){3}|[0-9a-f]{0,4}(:[0-9a-f]{0,4}){2,7})$`
+	// +kubebuilder:validation:MaxLength=39
+	To string `json:"to"`
+	// Since is when the move in this direction began.
+	Since metav1.Time `json:"since"`
+	// ReturnCause is why the mon returns to the address that it had. It is empty unless the move has failed.
+	//
+	// +kubebuilder:validation:MaxLength=1024
+	ReturnCause string `json:"returnCause,omitempty"`
+}
+
+// The names that a move uses.
+const (
+	// MonMoveName is the name of the only MonMove of a namespace.
+	MonMoveName = "current"
+	// MoveMonName is the name of the MutatingAdmissionPolicy, of its binding, and of the init container that it adds.
+	MoveMonName = "rook-clusterset-move-mon"
+)
