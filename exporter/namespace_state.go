@@ -24,6 +24,8 @@ type namespaceState struct {
 	shared *sharedInput
 	// notes are those that were last reported of the whole namespace.
 	notes []note
+	// swap is the last one that began.
+	swap swap
 	// leftoversSince is since when the namespace has exports of another provider, or zero.
 	leftoversSince time.Time
 }
@@ -79,6 +81,19 @@ func (m *namespaceState) HasNews(notes []note) bool {
 	changed := !slices.Equal(m.notes, notes)
 	m.notes = notes
 	return changed
+}
+
+// Swap returns the last swap, or the zero value.
+func (m *namespaceState) Swap() swap {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.swap
+}
+
+func (m *namespaceState) SetSwap(s swap) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.swap = s
 }
 
 // LeftoverAge returns how long the namespace has had exports of another provider, given whether it has some now.

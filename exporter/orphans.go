@@ -24,7 +24,8 @@ func (p *planner) planOrphan(wanted *inventory.Export, alive bool) {
 		wanted.OrphanedSince = time.Time{}
 		return
 	}
-	if p.daemon.Type == rook.Mon {
+	isRemovedMon := p.daemon.Type == rook.Mon && !p.alive()
+	if isRemovedMon {
 		// Rook has deleted its Service, so another daemon can have its global IP.
 		wanted.ForgetAddress()
 	}
@@ -32,7 +33,7 @@ func (p *planner) planOrphan(wanted *inventory.Export, alive bool) {
 		wanted.OrphanedSince = p.now.UTC().Truncate(time.Second)
 	}
 	grace := p.grace
-	if p.daemon.Type == rook.Mon && p.cluster.UsesLoadBalancers && p.endpoints != nil {
+	if isRemovedMon && p.cluster.UsesLoadBalancers && p.endpoints != nil {
 		// Rook has removed it from the list. The next mon takes its address, which old peer tokens still have.
 		grace = 0
 	}

@@ -32,6 +32,8 @@ type input struct {
 	exportKind string
 	// prepared is true if Rook is about to create the Deployment of the OSD.
 	prepared bool
+	// isMoving is true for a mon that has a MonMove.
+	isMoving bool
 	// listed is the address in the mon endpoints. It is invalid if the mon is not listed.
 	listed netip.Addr
 	// endpoints are the mon endpoints. It is nil for an OSD, and if they do not exist.
@@ -47,6 +49,8 @@ type input struct {
 type resolution struct {
 	answer  resolver.Answer
 	refusal *reason.Error
+	// holder is the other daemon that advertises the address, as NAMESPACE/NAME, or empty.
+	holder string
 	// early is true if the address is missing only since a moment, because one cache can be behind another.
 	early bool
 	// requeueAfter is when to ask again if nothing changes. Zero means never.
@@ -206,7 +210,7 @@ func (p *planner) planAdoption() bool {
 // hasOldAddress returns whether an OSD advertises another address than its global IP, and Rook's next update is not
 // asked for yet.
 func (p *planner) hasOldAddress(wanted inventory.Export) bool {
-	if p.daemon.Type != rook.OSD || p.deployment == nil || !wanted.Ready() {
+	if p.daemon.Type != rook.OSD || p.deployment == nil || p.cluster.RollsBack || !wanted.Ready() {
 		return false
 	}
 	at, ok := rook.Address(p.deployment)

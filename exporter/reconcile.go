@@ -131,7 +131,7 @@ func (t clusterReconciler) run(ctx context.Context, to target) (time.Duration, e
 	case t.cluster.SkipReason().Code != "":
 		// The objects of a daemon can be the reason, and nothing else triggers a reconcile of the cluster then.
 		return t.runCluster(ctx)
-	case !t.cluster.GivesGlobalIPs(kind):
+	case !t.cluster.GivesGlobalIPs(kind) && !t.cluster.RollsBack:
 		export, err := t.view.Export(ctx, to.Namespace, to.Name)
 		if err != nil {
 			return 0, err
@@ -269,6 +269,9 @@ func (t clusterReconciler) runDaemon(ctx context.Context, daemon rook.Daemon) (t
 	if err != nil {
 		return 0, err
 	}
+	if t.cluster.RollsBack && !f.needsExport() {
+		return t.runRolledBack(ctx, f)
+	}
 	if t.waitsForRook(f) {
 		return maxRetryPause, errPostponed
 	}
@@ -288,7 +291,19 @@ func (t clusterReconciler) runDaemon(ctx context.Context, daemon rook.Daemon) (t
 			return 0, err
 		}
 	}
+	if hasBegun, err := t.swapWithDrifted(ctx, f); err != nil || hasBegun {
+		return swapRelease, err
+	}
 	s := makePlan(f)
+	if s.create {
+		awaitsSwap, err := t.awaitsSwap(ctx, daemon)
+		if err != nil {
+			return 0, err
+		}
+		if awaitsSwap {
+			s = s.withoutExport()
+		}
+	}
 	if s.create && !t.cluster.UsesLoadBalancers && !t.pending.begin(daemon, f.now) {
 		return pendingTimeout, errPostponed
 	}
@@ -313,7 +328,7 @@ func (t clusterReconciler) gather(ctx context.Context, from resolver.Freshness, 
 	exportKind, _ := t.provider.ExportKind()
 	f := input{
 		now: t.Now(), grace: t.grace, cluster: t.cluster, daemon: daemon, live: from == resolver.Live,
-		export: objects.Export, exportKind: exportKind.Kind, prepared: objects.Prepared,
+		export: objects.Export, exportKind: exportKind.Kind, prepared: objects.Prepared, isMoving: objects.Move != nil,
 	}
 	if d := objects.Deployment; d != nil {
 		if _, code := rook.Identify(d); code == "" {

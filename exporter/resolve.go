@@ -44,10 +44,12 @@ func (t clusterReconciler) resolve(ctx context.Context, f input) (*resolution, e
 	if err := ctx.Err(); err != nil {
 		return nil, fmt.Errorf("ask for the global IP of %s/%s: %w", f.daemon.Namespace, name, err)
 	}
+	holder := ""
 	if refusal == nil {
-		if refusal, err = t.inUse(ctx, f, answer); err != nil {
+		if holder, err = t.holder(ctx, f, answer); err != nil {
 			return nil, err
 		}
+		refusal = inUse(answer, holder)
 	}
 	t.metrics.resolved(answer.Source, refusal)
 	if refusal == nil {
@@ -60,23 +62,26 @@ func (t clusterReconciler) resolve(ctx context.Context, f input) (*resolution, e
 		// The address is known, and a change of the sources starts the next reconcile.
 		requeueAfter = 0
 	}
-	return &resolution{answer: answer, refusal: refusal, early: failing < earlyFor, requeueAfter: requeueAfter}, nil
+	return &resolution{
+		answer: answer, refusal: refusal, holder: holder, early: failing < earlyFor, requeueAfter: requeueAfter,
+	}, nil
 }
 
-// inUse returns a refusal if another daemon advertises the address.
-func (t clusterReconciler) inUse(ctx context.Context, f input, answer resolver.Answer) (*reason.Error, error) {
+// holder returns the other daemon that advertises the address, or "".
+func (t clusterReconciler) holder(ctx context.Context, f input, answer resolver.Answer) (string, error) {
 	daemon := inventory.Daemon{Daemon: f.daemon, Deployed: f.deployment != nil, Export: f.export.Export}
 	daemon.Export.GlobalIP = answer.IP
 	daemon.Export.Refused = ""
 	if daemon.Deployed {
 		daemon.Address, _ = rook.Address(f.deployment)
 	}
-	other, err := t.view.InUseBy(ctx, daemon)
-	if err != nil {
-		return nil, err
+	return t.view.InUseBy(ctx, daemon)
+}
+
+// inUse returns the refusal for an address that has a holder, or nil.
+func inUse(answer resolver.Answer, holder string) *reason.Error {
+	if holder == "" {
+		return nil
 	}
-	if other == "" {
-		return nil, nil
-	}
-	return reason.Errorf(reason.UsedByAnother, "%s says %s, which is that of %s", answer.Source, answer.IP, other), nil
+	return reason.Errorf(reason.UsedByAnother, "%s says %s, which is that of %s", answer.Source, answer.IP, holder)
 }

@@ -158,6 +158,16 @@ func (r *Reconciler) targetsOf(kind schema.GroupKind) func(client.Object) []targ
 			}
 			return []target{{Namespace: o.GetNamespace()}}
 		}
+	case v1alpha1.MonMoveKind.GroupKind():
+		return func(o client.Object) []target {
+			targets := []target{{Namespace: o.GetNamespace()}}
+			object, _ := o.(*unstructured.Unstructured)
+			if move := inventory.ReadMove(object); move != nil {
+				targets = append(targets,
+					targetsNamed(o.GetNamespace(), rook.Daemon{Type: rook.Mon, ID: move.Mon}.Name())...)
+			}
+			return targets
+		}
 	case v1alpha1.AddressesKind.GroupKind():
 		return func(o client.Object) []target {
 			r.view.Store.Notify(o.GetNamespace())

@@ -371,6 +371,23 @@ spec:
                 description: RookMemory is what the writes of Rook's operator have
                   shown of the mon addresses in its memory.
                 properties:
+                  monHost:
+                    description: MonHost is the progress after a migration that gives
+                      all mons other addresses.
+                    properties:
+                      changing:
+                        description: Changing is true from the first mon until Rook
+                          has written the addresses of all into Secret rook-ceph-config.
+                        type: boolean
+                      mgrsRestarted:
+                        description: MgrsRestarted is true if no mgr is older than
+                          that.
+                        type: boolean
+                      written:
+                        description: Written is when Rook had written them.
+                        format: date-time
+                        type: string
+                    type: object
                   mons:
                     description: Mons are the outdated entries that Rook last wrote,
                       each as ID=IP:PORT.

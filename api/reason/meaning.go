@@ -23,6 +23,8 @@ const (
 	Migration
 	// NoAllocation means that the provider loadbalancer creates no export for a daemon.
 	NoAllocation
+	// Probed means that only the leader can find it, because it connects to the mons.
+	Probed
 )
 
 type meaning struct {

@@ -72,7 +72,7 @@ var (
 		"depends on a fallback Service of rook-clusterset: this cluster reaches it, but peers may not")
 	NoDeployment   = define("no_deployment", State, 0, "has no Deployment")
 	KeepsClusterIP = define("mon_keeps_cluster_ip", State, 0,
-		"was created with its ClusterIP and keeps it until Rook replaces it")
+		"was created with its ClusterIP and keeps it until it is migrated")
 	AddressForeign = define("address_foreign", State, 0,
 		"advertises an address that is neither its ClusterIP nor a global IP of this cluster")
 	NotStarted = define("not_started", State|Warning|Migration, 0,
@@ -80,9 +80,12 @@ var (
 	NotAdvertised  = define("not_advertised", State, 0, "does not advertise its global IP")
 	EndpointWrong  = define("endpoint_wrong", State, 0, "has another address in Rook's mon endpoints")
 	AddressDrifted = define("address_drifted", State|Warning, 0,
-		"was created with another global IP than its export has now, and keeps it until Rook replaces it")
+		"advertises another global IP than its export has now, and keeps it until it is moved or replaced")
 	MonReplacing = define("mon_being_replaced", State, 0,
 		"belongs to a failover, in which Rook replaces a stopped mon by a new one")
+	MonMoving   = define("mon_moving", State|Migration, 0, "moves to another address, and restarts once")
+	AtClusterIP = define("at_cluster_ip", State, 0,
+		"advertises its ClusterIP, as the rollback of its namespace demands")
 	Leaving = define("leaving", State, 0,
 		"no longer exists, and its export is removed after the grace period")
 	OK = define("ok", State, 0, "advertises its global IP wherever it should")
@@ -116,6 +119,8 @@ var (
 		"is in a namespace whose range of global IPs was changed while daemons advertise their addresses")
 	SourceRangesRefused = define("source_ranges_refused", State|Warning|Migration|NoAllocation, 0,
 		"is in a namespace whose source ranges would cut off clients in this cluster, or are invalid")
+	RolledBack = define("rolled_back", 0, 0,
+		"is in a namespace with the label rook-clusterset.io/rollback=true, so peers cannot use it")
 	PeerCIDROverlaps = define("peer_cidr_overlaps", Warning, 0, "shares its range of global IPs with a peer")
 	StatusNotStored  = define("status_not_stored", Warning, 0,
 		"has an outdated CephClusterAddresses, because a write failed")
@@ -145,7 +150,9 @@ var (
 	Exported          = define("exported", 0, 0, "is exported")
 	ServiceUnexpected = define("service_unexpected", Warning, 0,
 		"has a Service that is not as it should be, and so is not exported")
-	AddressResolved = define("address_resolved", 0, 0, "has a global IP")
+	AddressResolved  = define("address_resolved", 0, 0, "has a global IP")
+	AddressesSwapped = define("addresses_swapped", 0, 0,
+		"was given the address of a drifted daemon, so both are exported again")
 	LeftoverRemoved = define("leftover_removed", 0, 0, "lost an unused export of the provider that it had before")
 	FallbackRemoved = define("fallback_removed", Warning, 0,
 		"lost its fallback Service, because another Service has its address and port; clients cannot reach it")
@@ -173,6 +180,7 @@ var (
 // Steps of a migration.
 var (
 	MigrationDone = define("migration_done", Migration, 0, "has all its mons and OSDs at their global IPs")
+	RollbackDone  = define("rollback_done", Migration, 0, "has no daemon at a global IP any more")
 	MigrationOff  = define("migration_off", Migration, 0, "is not migrated, because migration is disabled")
 	NoFailover    = define("no_failover", Migration|Warning, 0,
 		"is not migrated, because Rook cannot replace its mons")
@@ -197,6 +205,23 @@ var (
 		"was not replaced by Rook: the log of its operator says why")
 	MonLeftBehind = define("mon_left_behind", Migration|Warning, 0,
 		"was replaced, but Rook failed to delete its Deployment: delete it")
+	MoveImpossible        = define("move_impossible", Migration|Warning, 0, "cannot move in place")
+	NewAddressUnreachable = define("new_address_unreachable", Migration|Warning|Probed, 0,
+		"does not move, because its new address does not lead to it")
+	NoQuorum = define("no_quorum", Migration|Warning|Probed, 0,
+		"is not restarted, because the other mons have no quorum at their addresses: see docs/recovery.md")
+	MonHostSpreading = define("mon_host_spreading", Migration, 0,
+		"waits until all pods have the addresses of the other mons")
+	MonMoved          = define("mon_moved", Migration, 0, "is in quorum at its new address")
+	MonNotMoved       = define("mon_not_moved", Migration|Warning, 0, "keeps its old address for now")
+	MonWaitsForQuorum = define("mon_waits_for_quorum", Migration|Warning, 0,
+		"cannot start, because its move has begun and needs a quorum of the other mons")
+	MonUnreachable = define("mon_unreachable", Migration|Warning|Probed, 0,
+		"has moved, and does not answer at its new address")
+	MoveUnconfirmed = define("move_unconfirmed", Migration|Warning, 0,
+		"can be at another address than Rook lists, because no container has confirmed its return")
+	MgrRestarts = define("mgr_restarts", Migration, 0,
+		"restarts once, so that it knows the new addresses of the mons")
 	DaemonRestarts = define("daemon_restarts", Migration, 0, "gets its global IP and restarts once")
 	PodIPRestored  = define("pod_ip_restored", Migration, 0, "gets its pod IP again and restarts once")
 	StepFailed     = define("step_failed", Migration|Warning, 0,

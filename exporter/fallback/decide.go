@@ -93,6 +93,10 @@ type decider struct {
 
 // advertised returns the address at which clients look for the daemon, or none.
 func advertised(d inventory.Daemon) netip.Addr {
+	if d.Move != nil {
+		// The mon starts there if the move fails.
+		return d.Move.Origin()
+	}
 	if d.Address.IsValid() {
 		return d.Address
 	}
@@ -218,7 +222,7 @@ func (d *decider) step(daemon inventory.Daemon) Step {
 // mayWrite returns whether the daemon may have a fallback Service. It may also have one after the CRDs of the MCS
 // implementation or the CephCluster were deleted, because it still runs.
 func (d *decider) mayWrite(daemon inventory.Daemon) bool {
-	if !d.Enabled || daemon.Disabled {
+	if !d.Enabled || daemon.Disabled && !daemon.Daemon.Type.IsMonOrOSD() {
 		return false
 	}
 	return d.Cluster == nil || !d.Cluster.UsesLoadBalancers && d.Cluster.Unsupported().Code == ""

@@ -82,7 +82,10 @@ func Decide(f Input, before v1alpha1.CephClusterAddressesStatus, now time.Time) 
 	}
 	if f.skipReason().Code == "" {
 		after.Total = len(f.Daemons)
-		after.AtGlobalIPs = after.Total - len(f.unhealthy())
+		atClusterIPs := inventory.Filter(f.Daemons, func(d inventory.Daemon) bool {
+			return d.State().Code == reason.AtClusterIP
+		})
+		after.AtGlobalIPs = after.Total - len(f.unhealthy()) - len(atClusterIPs)
 	}
 	return after
 }
@@ -146,7 +149,7 @@ func (f Input) complete(was bool) metav1.Condition {
 	}
 	why := f.skipReason()
 	if why.Code == "" {
-		why = cmp.Or(f.Cluster.NetworkProblem(), f.Cluster.PortProblem(), f.Cluster.RangeProblem)
+		why = cmp.Or(f.Cluster.Rollback(), f.Cluster.NetworkProblem(), f.Cluster.PortProblem(), f.Cluster.RangeProblem)
 	}
 	if why.Code != "" {
 		return no(why.Code, "CephCluster "+f.Name+" "+why.String())
@@ -195,6 +198,10 @@ func (f Input) token(complete metav1.Condition) metav1.Condition {
 	switch {
 	case f.skipReason().Code != "":
 		condition.Status = metav1.ConditionUnknown
+		condition.Reason = complete.Reason
+		condition.Message = complete.Message
+	case f.Cluster.RollsBack:
+		condition.Status = metav1.ConditionFalse
 		condition.Reason = complete.Reason
 		condition.Message = complete.Message
 	case slices.ContainsFunc(f.Daemons, isListedAtNode):

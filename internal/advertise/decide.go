@@ -33,6 +33,8 @@ type Input struct {
 	// is invalid if the mon is not listed.
 	Listed  netip.Addr
 	InUseBy string
+	// MoveTo is the address in the MonMove of this mon. It is only needed if IsAsked is true.
+	MoveTo netip.Addr
 	// OtherClient is true if the client is not Rook. Such a client can restore a daemon, but it creates no new one.
 	OtherClient bool
 	// ByOperator is true if the client is certainly Rook's operator. It is only needed if DropsNextUpdate is true.
@@ -52,6 +54,9 @@ func Decide(f Input) admit.Decision {
 	if f.Cluster != nil && !f.Cluster.Controls(f.Daemon) {
 		return admit.Allowed(reason.ForeignOwner)
 	}
+	if f.isAskedToMove() {
+		return f.rewriteTo(f.MoveTo, reason.Rewritten)
+	}
 	if f.keepsTemplate() {
 		return f.keepTemplate()
 	}
@@ -59,7 +64,7 @@ func Decide(f Input) admit.Decision {
 		if skip := f.cluster().Unsupported(); skip.Code != "" {
 			return admit.Allowed(skip.Code)
 		}
-		if !f.Cluster.GivesGlobalIPs(f.Daemon.Type) {
+		if !f.Cluster.GivesGlobalIPs(f.Daemon.Type) && f.Daemon.Type != rook.Mon {
 			return f.atPodIP(reason.NotRookDaemon)
 		}
 		if why := f.Cluster.NetworkProblem(); why.Code != "" && f.Daemon.Type != rook.Mon && !f.isRewritten() {
@@ -87,6 +92,14 @@ func (f Input) IsAsked() bool {
 	}
 	asked := f.New.Annotations[v1alpha1.AskedAnnotation]
 	return asked != "" && asked != v1alpha1.AskedAtNextUpdate && asked != f.Stored.Annotations[v1alpha1.AskedAnnotation]
+}
+
+// isAskedToMove returns whether the write asks for exactly the address in the MonMove of a mon. No other write changes
+// the address of a mon, because only the container of a move changes the monmap.
+func (f Input) isAskedToMove() bool {
+	asked, _, _ := strings.Cut(f.New.Annotations[v1alpha1.AskedAnnotation], " ")
+	// +guard=move-needs-record
+	return f.Daemon.Type == rook.Mon && f.IsAsked() && f.MoveTo.IsValid() && rook.AddressOrNone(asked) == f.MoveTo
 }
 
 // DropsNextUpdate returns whether the write removes the value AskedAtNextUpdate from an OSD. Rook does that in an
@@ -145,7 +158,7 @@ func (f Input) cluster() inventory.Cluster {
 	return c
 }
 
-// atPodIP returns the decision to let an MDS or mgr use its pod IP. unchanged is the reason if it already does.
+// atPodIP returns the decision to let an OSD, MDS or mgr use its pod IP. unchanged is the reason if it already does.
 func (f Input) atPodIP(unchanged reason.Code) admit.Decision {
 	if _, fixed := rook.Address(f.New); !fixed {
 		return admit.Allowed(unchanged)
@@ -203,6 +216,8 @@ func decideCreation(f Input) admit.Decision {
 			"it belongs to an older or newer CephCluster with this name", f.HoldEnded)
 	case f.Export.Advertised.IsValid():
 		return f.create(f.Export.Advertised, reason.AddressKept)
+	case f.Cluster.RollsBack && !f.Export.Ready():
+		return f.atClusterIP()
 	case f.Export.Exists && !f.Export.Managed:
 		// Waiting would not help, because rook-clusterset never changes an export of another owner.
 		_, obstacle := f.Export.Obstacle(daemon)
@@ -225,9 +240,19 @@ func decideCreation(f Input) admit.Decision {
 	return f.create(f.Export.GlobalIP, reason.Rewritten)
 }
 
+// atClusterIP lets Rook create a mon as it is during a rollback, unless its list has the mon at another address.
+func (f Input) atClusterIP() admit.Decision {
+	if written, _ := rook.Address(f.New); f.Listed.IsValid() && f.Listed != written {
+		return admit.Decision{Action: admit.Refuse, Code: reason.EndpointWrong, Message: fmt.Sprintf(
+			"%s cannot be created at %s: it %s, %s; Rook will retry",
+			f.Daemon, written, reason.EndpointWrong.Sentence(), f.Listed)}
+	}
+	return admit.Allowed(reason.RolledBack)
+}
+
 func (f Input) create(address netip.Addr, why reason.Code) admit.Decision {
 	d := f.rewriteTo(address, why)
-	// An OSD can take its global IP at a later update. A mon that cannot be rewritten would keep its ClusterIP forever,
+	// An OSD can take its global IP at a later update. A mon that cannot be rewritten would keep its ClusterIP,
 	// while everything that Rook writes contains its global IP.
 	if f.Daemon.Type == rook.Mon && (d.Code == reason.AddressFamilyMismatch || d.Code == reason.MalformedDeployment) {
 		d.Action = admit.Refuse

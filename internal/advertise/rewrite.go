@@ -16,7 +16,7 @@ import (
 )
 
 // plan returns the changes that make an identified daemon advertise the address. ownAddress is the init container that
-// adds the address to the pod of an MDS or mgr. Without an address, these get their pod IP again.
+// adds the address to the pod of an MDS or mgr. Without an address, these and an OSD get their pod IP again.
 func plan(
 	daemon rook.Daemon, d *appsv1.Deployment, ip netip.Addr, ownAddress corev1.Container,
 ) (admit.Changes, reason.Code) {
@@ -34,7 +34,7 @@ func plan(
 	case rook.Mon:
 		changes, ok = planMon(pod, own, ip.String())
 	case rook.OSD:
-		changes, ok = planOSD(own, ip.String())
+		changes, ok = planOSD(own, ip)
 	case rook.MDS, rook.Mgr:
 		changes, ok = planOwnAddress(pod, own, ip, ownAddress)
 	}
@@ -70,12 +70,15 @@ func planMon(pod *corev1.PodSpec, mon found, ip string) (admit.Changes, bool) {
 		cephflag.Setting{Name: rook.PublicBindAddrFlag, Value: rook.PodIPValue, Keep: true})
 }
 
-func planOSD(osd found, ip string) (admit.Changes, bool) {
+func planOSD(osd found, ip netip.Addr) (admit.Changes, bool) {
 	if len(osd.Args) == 0 {
 		return nil, false
 	}
+	if !ip.IsValid() {
+		return osd.setArgs(withoutAddressFlags(osd.Args)), true
+	}
 	return planContainer(nil, osd,
-		cephflag.Setting{Name: rook.PublicAddrFlag, Value: ip},
+		cephflag.Setting{Name: rook.PublicAddrFlag, Value: ip.String()},
 		cephflag.Setting{Name: rook.PublicBindAddrFlag, Value: rook.PodIPValue},
 		// Without this flag an OSD would also bind the global IP on the cluster network. Keep a value of the user,
 		// whose OSDs can have a separate cluster network.

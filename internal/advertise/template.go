@@ -34,9 +34,7 @@ func withoutAddress(kind rook.Type, template *corev1.PodTemplateSpec, keepsInitC
 	template = template.DeepCopy()
 	pod := &template.Spec
 	for _, c := range addressContainers(kind, pod) {
-		c.Args = cephflag.Without(c.Args, cephflag.Setting{Name: rook.PublicAddrFlag})
-		c.Args = cephflag.Without(c.Args, cephflag.Setting{Name: rook.PublicBindAddrFlag, Value: rook.PodIPValue})
-		c.Args = cephflag.Without(c.Args, cephflag.Setting{Name: rook.ClusterAddrFlag, Value: rook.PodIPValue})
+		c.Args = withoutAddressFlags(c.Args)
 		c.Env = slices.DeleteFunc(c.Env, isPodIPEnv)
 	}
 	if own, exists := find(pod, initContainers, ownAddressContainer); exists {
@@ -46,6 +44,13 @@ func withoutAddress(kind rook.Type, template *corev1.PodTemplateSpec, keepsInitC
 		pod.InitContainers = slices.DeleteFunc(pod.InitContainers, isOwnAddress)
 	}
 	return template
+}
+
+// withoutAddressFlags returns the args without the flags that admission adds.
+func withoutAddressFlags(args []string) []string {
+	args = cephflag.Without(args, cephflag.Setting{Name: rook.PublicAddrFlag})
+	args = cephflag.Without(args, cephflag.Setting{Name: rook.PublicBindAddrFlag, Value: rook.PodIPValue})
+	return cephflag.Without(args, cephflag.Setting{Name: rook.ClusterAddrFlag, Value: rook.PodIPValue})
 }
 
 // addressContainers returns the containers of Rook that have address flags.

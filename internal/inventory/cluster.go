@@ -39,6 +39,9 @@ type Cluster struct {
 	// EnabledTypes are the types of daemons that get global IPs besides mons and OSDs. This is a setting of the
 	// namespace.
 	EnabledTypes []rook.Type
+	// RollsBack is true if all daemons have to return to their pod IPs and ClusterIPs. It is also a setting of the
+	// namespace.
+	RollsBack bool
 	// ServiceMetadata is also a setting of the namespace.
 	ServiceMetadata ServiceMetadata
 	// IPv6GlobalIPs is true if global IPs can be IPv6. This is a setting of rook-clusterset, because Submariner only

@@ -26,7 +26,8 @@ type Daemon struct {
 	Floating bool
 	// Stopped is true if the Deployment is scaled to 0.
 	Stopped bool
-	// Disabled is true if the namespace does not enable the type of the daemon, or the network does not support it.
+	// Disabled is true if the namespace does not enable the type of the daemon or rolls back, or the network does not
+	// support it.
 	Disabled bool
 	// Replacing is true for the mons in a failover: the one that Rook stopped, and the new one. Only a snapshot
 	// contains it.
@@ -46,6 +47,8 @@ type Daemon struct {
 	Listed netip.Addr
 	// Denial is the write for this daemon that the API server denies, or nil. Only a snapshot contains it.
 	Denial *Denial
+	// Move is the move of the mon that is under way, or nil.
+	Move *Move
 	// Fallback is the Service by which the leader serves the address of the daemon, or nil. Only a snapshot contains
 	// it.
 	Fallback *corev1.Service
@@ -59,6 +62,8 @@ func (m Daemon) ActualAddress() (netip.Addr, bool) {
 	var address netip.Addr
 	switch {
 	case m.Floating:
+	case m.Move != nil:
+		address = m.Move.To
 	case m.Address.IsValid():
 		address = m.Address
 	case m.Export.Advertised.IsValid():
@@ -78,7 +83,7 @@ func (m Daemon) KeepsClusterIP() bool {
 
 // AtGlobalIP returns whether the daemon advertises its global IP.
 func (m Daemon) AtGlobalIP() bool {
-	return m.Deployed && m.Address.IsValid() && m.Address == m.Export.GlobalIP
+	return m.Deployed && m.Move == nil && m.Address.IsValid() && m.Address == m.Export.GlobalIP
 }
 
 // AdvertisesGlobalIP returns whether the Deployment has a global IP, given their ranges. It needs no record. If the

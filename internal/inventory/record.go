@@ -11,7 +11,7 @@ import (
 type Record struct {
 	// GlobalIP is the address that the sources report.
 	GlobalIP netip.Addr
-	// Advertised is the address that a mon was created with. It never changes, whatever the sources report later.
+	// Advertised is the address of a mon. Only a move changes it, whatever the sources report.
 	Advertised netip.Addr
 	// FormerIP is the address that the daemon still advertises, if the sources once reported it and no longer do.
 	FormerIP netip.Addr

@@ -27,6 +27,8 @@ type Rollout struct {
 	AvailableSince time.Time
 	// ScaledByMigration is true if rook-clusterset was the last to scale the Deployment.
 	ScaledByMigration bool
+	// Asked is the value of v1alpha1.AskedAnnotation of a mon.
+	Asked string
 	// HostNetwork is true if the daemon uses the address of its node, and Skipped if it has the label
 	// SkipReconcileLabel.
 	HostNetwork, Skipped bool
@@ -46,6 +48,7 @@ func ReadRollout(d *appsv1.Deployment) Rollout {
 		Skipped:           skipped,
 		ScaledByMigration: slices.ContainsFunc(d.ManagedFields, isScaledByMigration),
 	}
+	r.Asked = askedOfMon(d)
 	r.Replaced = isReplaced(d) && (skipped || r.Replicas == 0)
 	status := d.Status
 	r.Available = r.Replicas > 0 && status.ObservedGeneration >= d.Generation &&
@@ -56,6 +59,15 @@ func ReadRollout(d *appsv1.Deployment) Rollout {
 		r.AvailableSince = status.Conditions[i].LastTransitionTime.UTC()
 	}
 	return r
+}
+
+func askedOfMon(d *appsv1.Deployment) string {
+	const maxAsked = 64
+	if asked := d.Annotations[v1alpha1.AskedAnnotation]; d.Labels[rook.AppLabel] == rook.MonApp &&
+		len(asked) <= maxAsked {
+		return asked
+	}
+	return ""
 }
 
 // isScaledByMigration returns whether rook-clusterset wrote the subresource scale. The API server removes the entry
@@ -87,6 +99,9 @@ func trimRollout(trimmed, d *appsv1.Deployment) {
 	}
 	if d.Annotations[v1alpha1.AskedAnnotation] == v1alpha1.AskedAtNextUpdate {
 		metav1.SetMetaDataAnnotation(&trimmed.ObjectMeta, v1alpha1.AskedAnnotation, v1alpha1.AskedAtNextUpdate)
+	}
+	if asked := askedOfMon(d); asked != "" {
+		metav1.SetMetaDataAnnotation(&trimmed.ObjectMeta, v1alpha1.AskedAnnotation, asked)
 	}
 	trimmed.Status = appsv1.DeploymentStatus{
 		ObservedGeneration: d.Status.ObservedGeneration,

@@ -2,6 +2,7 @@ package inventory
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
@@ -28,6 +29,10 @@ func (m Daemon) State() State {
 			return State{Code: reason.Leaving}
 		}
 		return State{Code: reason.Leaving, Detail: "missed since " + m.Export.OrphanedSince.Format(time.RFC3339)}
+	case m.Move != nil:
+		return State{Code: reason.MonMoving, Detail: "from " + m.Move.From.String() + " to " + m.Move.To.String()}
+	case m.Disabled && m.KeepsClusterIP():
+		return State{Code: reason.AtClusterIP}
 	case m.Foreign:
 		return State{Code: reason.AddressForeign, Detail: m.Address.String()}
 	case m.KeepsClusterIP():
@@ -65,7 +70,7 @@ func (m Daemon) isOrphaned() bool {
 
 // IsHealthy returns whether the state needs no action.
 func (s State) IsHealthy() bool {
-	return s.Code == reason.OK || s.Code == reason.Leaving || s.Code == reason.MonReplacing
+	return slices.Contains([]reason.Code{reason.OK, reason.Leaving, reason.MonReplacing, reason.AtClusterIP}, s.Code)
 }
 
 // IsHealthy returns whether the daemon needs no action. An MDS or mgr on the host network needs none, because the
@@ -81,7 +86,7 @@ func MonWithoutGlobalIP(daemons []Daemon) (rook.Daemon, bool) {
 	for _, d := range daemons {
 		isLocal := d.Rollout.HostNetwork || d.KeepsClusterIP() || d.Foreign
 		hasDrifted := d.Address.IsValid() && d.Export.GlobalIP.IsValid() && d.Address != d.Export.GlobalIP
-		if d.Daemon.Type == rook.Mon && d.Listed.IsValid() && (isLocal || hasDrifted) {
+		if d.Daemon.Type == rook.Mon && d.Listed.IsValid() && (isLocal || hasDrifted || d.Move != nil) {
 			return d.Daemon, true
 		}
 	}
@@ -91,7 +96,16 @@ func MonWithoutGlobalIP(daemons []Daemon) (rook.Daemon, bool) {
 // State returns reason.Served for a supported CephCluster, and otherwise why it is skipped or why some of its daemons
 // are.
 func (c Cluster) State() State {
-	return cmp.Or(c.SkipReason(), c.NetworkProblem(), c.PortProblem(), c.RangeProblem, State{Code: reason.Served})
+	return cmp.Or(c.SkipReason(), c.Rollback(), c.NetworkProblem(), c.PortProblem(), c.RangeProblem,
+		State{Code: reason.Served})
+}
+
+// Rollback returns reason.RolledBack if the namespace asks for that, or an empty State.
+func (c Cluster) Rollback() State {
+	if c.RollsBack {
+		return State{Code: reason.RolledBack}
+	}
+	return State{}
 }
 
 // SkipReason returns why the whole CephCluster is skipped, or an empty State.
@@ -102,7 +116,7 @@ func (c Cluster) SkipReason() State {
 	if skip := c.Unsupported(); skip.Code != "" {
 		return skip
 	}
-	if c.NoExportKind {
+	if c.NoExportKind && !c.RollsBack {
 		return State{Code: reason.NoServiceExportKind}
 	}
 	return State{}

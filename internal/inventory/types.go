@@ -34,6 +34,9 @@ func EnabledTypes(labels map[string]string) []rook.Type {
 
 // GivesGlobalIPs returns whether daemons of the type get global IPs in the CephCluster.
 func (c Cluster) GivesGlobalIPs(t rook.Type) bool {
+	if c.RollsBack {
+		return false
+	}
 	return t.IsMonOrOSD() || slices.Contains(c.EnabledTypes, t) && c.OtherPorts(t) == ""
 }
 
@@ -41,7 +44,7 @@ func (c Cluster) GivesGlobalIPs(t rook.Type) bool {
 // State. At their global IPs, not even their own cluster would reach them.
 func (c Cluster) PortProblem() State {
 	for _, t := range c.EnabledTypes {
-		if !c.GivesGlobalIPs(t) {
+		if c.OtherPorts(t) != "" && !c.RollsBack {
 			why := fmt.Sprintf("each %s keeps its pod IP, because it does not listen on ports %d and %d: %s",
 				t, rook.PortV2, rook.PortV1, c.OtherPorts(t))
 			return State{reason.NetworkUnsupported, reason.Shorten(why, reason.MaxDetail)}

@@ -156,7 +156,7 @@ func (o *Options) addLeader(r replica) error {
 		return err
 	}
 	var reach *status.Reach
-	if o.connectToMons {
+	if o.settings.ConnectToMons {
 		reach = status.NewReach(r.view, probe.Greet, r.mgr.GetLogger())
 		if err := leader.Add(reach); err != nil {
 			return fmt.Errorf("add the connections to mons: %w", err)
@@ -176,7 +176,9 @@ func (o *Options) addLeader(r replica) error {
 	return errors.Join(
 		exporter.Setup(leader, configMaps, r.view, r.installed, o.settings.OrphanGrace.Duration),
 		writer.Setup(leader, reach),
-		migration.Setup(leader, r.view, MigrationSettings(o.settings), writer.Write),
+		migration.Setup(leader, migration.Options{
+			View: r.view, Settings: MigrationSettings(o.settings), WriteStatus: writer.Write, Connect: probe.Advertised,
+		}),
 		leader.Add(&publisher{mgr: r.mgr, namespace: o.namespace, settings: o.settings}),
 	)
 }

@@ -19,7 +19,6 @@ type Options struct {
 
 	namespace      string
 	settings       v1alpha1.ManagerSettings
-	connectToMons  bool
 	leaderElect    bool
 	webhookPort    int
 	certDir        string
@@ -64,7 +63,10 @@ func (o *Options) AddFlags(f *pflag.FlagSet) {
 			"is migrated")
 	f.DurationVar(&s.MigrateSlack.Duration, "migrate-slack", s.MigrateSlack.Duration,
 		"how much longer than its own timeout Rook may take to replace a mon, before the mon is started again")
-	f.BoolVar(&o.connectToMons, "connect-to-mons", true,
+	f.DurationVar(&s.MigrateSpread.Duration, "migrate-spread", s.MigrateSpread.Duration,
+		"how long pods may take to see new mon addresses in Secret rook-ceph-config, before the last mon moves in "+
+			"place")
+	f.BoolVar(&s.ConnectToMons, "connect-to-mons", s.ConnectToMons,
 		"regularly connect to the mons at their global IPs, and report those that do not answer; disable it if the "+
 			"pods may not open connections")
 	f.BoolVar(&o.leaderElect, "leader-elect", true, "let one replica at a time run the exporter")
@@ -107,6 +109,9 @@ func (o *Options) validate() error {
 	if s.MigrateSettle.Duration < 0 || s.MigrateSlack.Duration < 0 {
 		return fmt.Errorf("--migrate-settle is %s and --migrate-slack %s: give 0s or more",
 			s.MigrateSettle.Duration, s.MigrateSlack.Duration)
+	}
+	if s.MigrateSpread.Duration < 0 {
+		return fmt.Errorf("--migrate-spread is %s: give 0s or more", s.MigrateSpread.Duration)
 	}
 	if err := validateLoadBalancers(s); err != nil {
 		return err

@@ -88,6 +88,8 @@ func DefaultSettings() v1alpha1.ManagerSettings {
 		Migrate:             true,
 		MigrateSettle:       metav1.Duration{Duration: migration.DefaultSettings.Settle},
 		MigrateSlack:        metav1.Duration{Duration: migration.DefaultSettings.Slack},
+		MigrateSpread:       metav1.Duration{Duration: migration.DefaultSettings.Spread},
+		ConnectToMons:       true,
 
 		LoadBalancerMode:          v1alpha1.ModeRouted,
 		LoadBalancerTrafficPolicy: string(corev1.ServiceExternalTrafficPolicyCluster),
@@ -96,7 +98,10 @@ func DefaultSettings() v1alpha1.ManagerSettings {
 
 // MigrationSettings returns the settings that concern the migration.
 func MigrationSettings(s v1alpha1.ManagerSettings) migration.Settings {
-	return migration.Settings{Disabled: !s.Migrate, Settle: s.MigrateSettle.Duration, Slack: s.MigrateSlack.Duration}
+	return migration.Settings{
+		Disabled: !s.Migrate, Settle: s.MigrateSettle.Duration, Slack: s.MigrateSlack.Duration,
+		Spread: s.MigrateSpread.Duration, NoProbes: !s.ConnectToMons,
+	}
 }
 
 // InstalledImage returns the image in the Deployment of the manager. If that is empty, it returns the image of this

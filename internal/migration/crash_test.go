@@ -317,13 +317,10 @@ func (c *aCluster) comesUp(d *appsv1.Deployment) {
 func (c *aCluster) leader() *loop {
 	v := fixture.View(view.Readers{Cached: c.client, Live: c.client}, everythingServed)
 	v.Store.Lead(c.t.Context())
-	c.leads = &loop{
-		store: status.NewWriter(v).Write,
-		view:  v, live: v.Uncached(), writer: c.client, events: events.NewFakeRecorder(1000), log: logr.Discard(),
-		settings: DefaultSettings, now: func() time.Time { return c.at }, published: map[string]progress{},
-		reconciles: kube.NewLimiters(DefaultSettings.pause()),
-		backoffs:   map[string]backoff{},
-	}
+	c.leads = newLoop(Options{
+		View: v, Writer: c.client, Live: c.client, Events: events.NewFakeRecorder(1000), Log: logr.Discard(),
+		Settings: DefaultSettings, WriteStatus: status.NewWriter(v).Write, Now: func() time.Time { return c.at },
+	})
 	return c.leads
 }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/netip"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -22,9 +23,25 @@ import (
 
 // execute does a step. It stores the progress first, so that a new leader knows what was begun.
 func (l *loop) execute(ctx context.Context, f Input, step Step) error {
+	switch step.Action {
+	case StartMove, ReverseMove, EndMove, WriteList:
+		return l.executeMove(ctx, f, step)
+	case NoteMonHost:
+		after := f.RookMemory
+		after.MonHost = step.MonHost
+		return l.writeMemory(ctx, f, after)
+	case EvictMgr:
+		return evict(ctx, l.writer, f.Namespace, step.Pod)
+	case Wait, StopMon, StartMon, StoreProgress, WriteDaemon:
+	}
 	daemon, exists := f.daemon(step.Daemon)
 	if !exists {
 		return fmt.Errorf("%s does not exist", step.Daemon)
+	}
+	if step.beginsMon() {
+		if err := l.noteChange(ctx, f, daemon, netip.Addr{}, true); err != nil {
+			return err
+		}
 	}
 	asked := f.askedBy(step)
 	if err := l.view.Store.SetMigration(ctx, step.Daemon, step.Migration, asked); err != nil {
@@ -81,12 +98,15 @@ func (f Input) askedBy(step Step) inventory.Asked {
 	return inventory.Asked{For: step.For, At: f.Now.UTC().Truncate(time.Second)}
 }
 
-// restart does the write of a step that stops a mon or restarts another daemon. Other steps have none.
+// restart does the write of a step that stops or moves a mon, or restarts another daemon. Other steps have none.
 func restart(
 	ctx context.Context, writer client.Client, step Step, daemon inventory.Daemon, asked inventory.Asked,
 ) error {
 	if step.Action == StopMon {
 		return scale(ctx, writer, daemon, 0)
+	}
+	if step.Action == StartMove {
+		return writeMove(ctx, writer, step)
 	}
 	if step.Action == WriteDaemon {
 		return write(ctx, writer, daemon, asked)
@@ -94,7 +114,7 @@ func restart(
 	return nil
 }
 
-// write changes an annotation of the Deployment of an OSD or MDS, so that admission changes its address. It fails if
+// write changes an annotation of the Deployment of a daemon, so that admission changes its address. It fails if
 // the Deployment has changed since the decision.
 func write(ctx context.Context, writer client.Client, osd inventory.Daemon, asked inventory.Asked) error {
 	object := &appsv1.Deployment{
@@ -102,16 +122,17 @@ func write(ctx context.Context, writer client.Client, osd inventory.Daemon, aske
 	}
 	err := kube.PatchMetadata(ctx, writer, object, v1alpha1.Manager, map[string]any{
 		"resourceVersion": osd.Rollout.Version,
-		"annotations": map[string]string{
-			v1alpha1.AskedAnnotation: cmp.Or(rook.AddressText(asked.For), v1alpha1.AskedForPodIP) + " " +
-				clock(asked.At),
-		},
+		"annotations":     map[string]string{v1alpha1.AskedAnnotation: askedValue(asked)},
 	})
 	if err != nil {
 		return fmt.Errorf("annotate Deployment %s/%s: %w",
 			object.Namespace, object.Name, inventory.DeniedWrite("Deployment", object.Name, err))
 	}
 	return nil
+}
+
+func askedValue(asked inventory.Asked) string {
+	return cmp.Or(rook.AddressText(asked.For), v1alpha1.AskedForPodIP) + " " + clock(asked.At)
 }
 
 // scale scales the Deployment of a mon. It fails if the Deployment has changed since the decision.

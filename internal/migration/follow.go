@@ -81,8 +81,8 @@ func (f Input) resume(mon inventory.Daemon) (Step, inventory.State) {
 	attempt := mon.Export.Migration
 	undone := mon.Rollout.Generation > attempt.Generation
 	switch off := f.disabledReason(); {
-	case !f.remains(mon):
-		// A backup can have restored the progress of an earlier migration.
+	case !f.remains(mon), f.movesMons():
+		// A backup can have restored the progress of an earlier migration, or the admin has chosen the other method.
 		return Step{Action: StoreProgress, Daemon: mon.Daemon}, inventory.State{Code: reason.AlreadyRight}
 	case off.Code != "":
 		return Step{

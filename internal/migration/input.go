@@ -23,10 +23,15 @@ type Settings struct {
 	Settle time.Duration
 	// Slack is how much longer than Rook's own timeout the replacement of a mon may take.
 	Slack time.Duration
+	// Spread is how long the pods may take to see a change of a Secret that they mount.
+	Spread time.Duration
+	// NoProbes is true if the leader may not connect to mons.
+	NoProbes bool
 }
 
-// DefaultSettings are the defaults of the manager's flags.
-var DefaultSettings = Settings{Settle: 30 * time.Second, Slack: 10 * time.Minute}
+// DefaultSettings are the defaults of the manager's flags. A pod saw a Secret up to 85 s late (measured with Kubernetes
+// 1.37.2).
+var DefaultSettings = Settings{Settle: 30 * time.Second, Slack: 10 * time.Minute, Spread: 90 * time.Second}
 
 // Input is the input of Next.
 type Input struct {
@@ -34,8 +39,13 @@ type Input struct {
 	// RookMemory has the outdated mon addresses in the memory of Rook's operator, and the duration of its last full
 	// reconcile.
 	RookMemory monlist.RookMemory
-	Settings   Settings
-	Now        time.Time
+	// MissingForMoves is the object of the installation without which no mon can move. It is only read if one has to.
+	MissingForMoves string
+	// Pods are those of the mons during a move, and those of the mgrs before their restart.
+	Pods     []inventory.Pod
+	Probes   Probes
+	Settings Settings
+	Now      time.Time
 }
 
 // ReadInput reads a namespace.
@@ -45,6 +55,9 @@ func ReadInput(ctx context.Context, v *view.View, namespace string, settings Set
 		return Input{}, fmt.Errorf("read namespace %s: %w", namespace, err)
 	}
 	rookMemory, err := v.RookMemory(ctx, namespace)
+	if err != nil {
+		return Input{}, err
+	}
 	snapshot.List.Stale = len(rookMemory.Mons)
 	if !rookMemory.Known() {
 		// The stored state can be lost. Rook can still have the old address of each replaced mon.
@@ -52,7 +65,22 @@ func ReadInput(ctx context.Context, v *view.View, namespace string, settings Set
 			return d.Daemon.Type == rook.Mon && d.AtGlobalIP()
 		}))
 	}
-	return Input{Snapshot: snapshot, RookMemory: rookMemory, Settings: settings, Now: now}, err
+	f := Input{Snapshot: snapshot, RookMemory: rookMemory, Settings: settings, Now: now}
+	if f.SkipReason().Code != "" {
+		return f, nil
+	}
+	if f.Move != nil || f.movesMons() && slices.ContainsFunc(f.mons(), f.remains) {
+		if f.MissingForMoves, err = v.MissingForMoves(ctx); err != nil {
+			return f, err
+		}
+	}
+	switch {
+	case f.Move != nil:
+		f.Pods, err = v.Pods(ctx, namespace, rook.MonApp)
+	case f.restartsMgrs():
+		f.Pods, err = v.Pods(ctx, namespace, rook.Mgr.App())
+	}
+	return f, err
 }
 
 const (
@@ -75,8 +103,10 @@ func (f Input) remains(d inventory.Daemon) bool {
 		return false
 	}
 	switch {
+	case d.Daemon.Type == rook.Mon && f.rollsBack():
+		return d.Address.IsValid() && !d.Rollout.HostNetwork && !slices.Contains(d.ClusterIPs, d.Address)
 	case d.Daemon.Type == rook.Mon:
-		return isOld(d)
+		return isOld(d) || f.movesMons() && hasDrifted(d)
 	case d.Rollout.HostNetwork && !d.Daemon.Type.IsMonOrOSD():
 		// The CephCluster asks for this, and only for this type.
 		return false
@@ -103,7 +133,9 @@ func (f Input) remaining() []inventory.Daemon {
 
 // The groups of daemons, in the order of their migration.
 const (
-	rankBackToPodIP = iota
+	// A mon that the others cannot count on blocks every other step.
+	rankLostMon = iota
+	rankBackToPodIP
 	rankMon
 	rankBlockedMon
 	rankOSD
@@ -113,6 +145,8 @@ const (
 
 func (f Input) rank(d inventory.Daemon) int {
 	switch isBlocked := blocked(f, d).Code != ""; {
+	case d.Daemon.Type == rook.Mon && f.movesMons():
+		return f.rankOfMove(d)
 	case d.Daemon.Type == rook.Mon && !isBlocked:
 		return rankMon
 	case d.Daemon.Type == rook.Mon:
@@ -125,6 +159,20 @@ func (f Input) rank(d inventory.Daemon) int {
 		return rankOSD
 	}
 	return rankMDSOrMgr
+}
+
+func (f Input) rankOfMove(mon inventory.Daemon) int {
+	isRepair := hasDrifted(mon) && !f.rollsBack()
+	switch {
+	case isRepair && (noMove(f, mon).Code != "" || movedInVain(f, mon).Code != ""):
+		// The OSDs can have lost their addresses too.
+		return rankBlocked
+	case noTarget(f, mon).Code != "":
+		return rankBlockedMon
+	case f.isLost(mon):
+		return rankLostMon
+	}
+	return rankMon
 }
 
 // blocked returns why this daemon cannot be migrated, or an empty State: it has no global IP, or must not be changed.
@@ -184,7 +232,7 @@ func (f Input) unusable() (inventory.Daemon, bool) {
 		if !isAtGlobalIP || !isLongAgo(f.noted(d.Export.Asked.At)) {
 			return false
 		}
-		hasOtherPorts := d.Disabled && slices.Contains(f.Cluster.EnabledTypes, d.Daemon.Type)
+		hasOtherPorts := d.Disabled && !f.rollsBack() && slices.Contains(f.Cluster.EnabledTypes, d.Daemon.Type)
 		isDownTooLong := d.Rollout.Replicas > 0 && d.Rollout.Down && isLongAgo(d.Rollout.AvailableSince)
 		isAddressLost := hasLostAddress(d) && isLongAgo(d.Export.Created)
 		return hasOtherPorts || isDownTooLong || isAddressLost

@@ -1,8 +1,9 @@
 // Package migration migrates an existing cluster to global IPs: one daemon at a time, and only while the cluster is
 // healthy.
 //
-// It stops a mon, so that Rook's failover replaces it by a new one with a global IP. It annotates the Deployment of any
-// other daemon, so that admission changes its address.
+// By default it stops a mon, so that Rook's failover replaces it by a new one with a global IP. With the method
+// in-place, it moves the mon instead: an init container changes its address in the monmap. It annotates the Deployment
+// of any other daemon, so that admission changes its address.
 //
 // Next decides and is a pure function: no client, clock or log. Its input is stored in objects, so that a new leader
 // continues where the last one ended.
@@ -22,12 +23,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	crmetrics "sigs.k8s.io/controller-runtime/pkg/metrics"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist/keeper"
 	"github.com/rook-clusterset/rook-clusterset/internal/store"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
@@ -49,6 +52,8 @@ type loop struct {
 	view     *view.View
 	live     *view.View
 	writer   client.Client
+	keeper   *keeper.Keeper
+	connect  Connect
 	events   recorder.EventRecorder
 	log      logr.Logger
 	settings Settings
@@ -85,6 +90,7 @@ func (l *loop) Reconcile(ctx context.Context, namespace string) (ctrl.Result, er
 	}
 	input, err := ReadInput(ctx, l.view, namespace, l.settings, l.now())
 	if err == nil {
+		input.Probes = l.probe(ctx, input.toProbe())
 		err = l.step(ctx, input)
 	} else {
 		err = errors.Join(err, l.resumeOverdue(ctx, namespace))
@@ -116,11 +122,12 @@ func (l *loop) step(ctx context.Context, input Input) error {
 		if err != nil {
 			return errors.Join(err, l.resumeOverdue(ctx, input.Namespace))
 		}
+		live.Probes = input.Probes
 		input = live
 		step, why = Next(input)
 	}
 	// Rook may have begun a reconcile just before its pause changes, so the mon is only stopped after the next read.
-	isPostponed := step.Action == StopMon && input.ChangesPause(step)
+	isPostponed := step.beginsMon() && input.ChangesPause(step)
 	if isPostponed && !input.Cluster.Paused() && input.Now.Before(l.backoffs[input.Namespace].until) {
 		return nil
 	}
@@ -161,7 +168,7 @@ func (l *loop) try(ctx context.Context, input Input, step Step, isPostponed bool
 	if step.Action == Wait {
 		return nil
 	}
-	restarts := step.Action == StopMon || step.Action == WriteDaemon
+	restarts := step.Action == StopMon || step.Action == StartMove || step.Action == WriteDaemon
 	if restarts && (isPostponed || l.view.Store.Denial(input.Namespace, stepTask) != nil) {
 		err = l.dryRun(ctx, input, step)
 	}
@@ -174,29 +181,56 @@ func (l *loop) try(ctx context.Context, input Input, step Step, isPostponed bool
 	return nil
 }
 
-// Setup adds the controller, which runs on the leader. Its rights and their reasons are in
-// manifests/chart/templates/rbac.yaml, and their limits in manifests/chart/templates/policy-migration.yaml. With
-// Settings.Disabled it still finishes a step that is under way.
-func Setup(
-	mgr ctrl.Manager, v *view.View, settings Settings, writeStatus func(ctx context.Context, namespace string) error,
-) error {
-	l := &loop{
-		view:       v,
-		live:       v.Uncached(),
-		writer:     mgr.GetClient(),
-		events:     mgr.GetEventRecorder(v1alpha1.Manager),
-		log:        mgr.GetLogger().WithName("migration"),
-		settings:   settings,
-		store:      writeStatus,
-		now:        time.Now,
-		reconciles: kube.NewLimiters(settings.pause()),
+// Options are the parts of the controller.
+type Options struct {
+	View *view.View
+	// Writer writes to the API server, and Live reads whole objects from it.
+	Writer   client.Client
+	Live     client.Reader
+	Events   recorder.EventRecorder
+	Log      logr.Logger
+	Settings Settings
+	// WriteStatus stores the records of a namespace, and returns once they are stored.
+	WriteStatus func(ctx context.Context, namespace string) error
+	Connect     Connect
+	Now         func() time.Time
+}
+
+// NewReconciler returns the reconciler of a namespace, for a caller that has a queue of its own.
+func NewReconciler(o Options) reconcile.TypedReconciler[string] { return newLoop(o) }
+
+func newLoop(o Options) *loop {
+	return &loop{
+		view:       o.View,
+		live:       o.View.Uncached(),
+		writer:     o.Writer,
+		keeper:     keeper.New(o.View, o.Writer, o.Live),
+		connect:    o.Connect,
+		events:     o.Events,
+		log:        o.Log,
+		settings:   o.Settings,
+		store:      o.WriteStatus,
+		now:        o.Now,
+		reconciles: kube.NewLimiters(o.Settings.pause()),
 		backoffs:   map[string]backoff{},
 		published:  map[string]progress{},
 	}
+}
+
+// Setup adds the controller, which runs on the leader. It takes the clients, the log and the clock from the manager.
+// Its rights and their reasons are in manifests/chart/templates/rbac.yaml, and their limits in
+// manifests/chart/templates/policy-migration.yaml. With Settings.Disabled it still finishes a step that is under way.
+func Setup(mgr ctrl.Manager, o Options) error {
+	o.Writer = mgr.GetClient()
+	o.Live = mgr.GetAPIReader()
+	o.Events = mgr.GetEventRecorder(v1alpha1.Manager)
+	o.Log = mgr.GetLogger().WithName("migration")
+	o.Now = time.Now
+	l := newLoop(o)
 	crmetrics.Registry.MustRegister(l)
 	return builder.TypedControllerManagedBy[string](mgr).
 		Named("migration").
-		WatchesRawSource(v.Store.Changes()).
+		WatchesRawSource(o.View.Store.Changes()).
 		WithOptions(controller.TypedOptions[string]{RateLimiter: store.Backoff(), ReconciliationTimeout: time.Minute}).
 		Complete(l)
 }

@@ -1,6 +1,7 @@
 package migration
 
 import (
+	"fmt"
 	"net/netip"
 	"slices"
 	"time"
@@ -24,8 +25,18 @@ const (
 	StartMon Action = "start mon"
 	// StoreProgress stores the result of the replacement of a mon.
 	StoreProgress Action = "store progress"
-	// WriteDaemon annotates an OSD, MDS or mgr, so that admission gives it the address Step.For.
+	// WriteDaemon annotates a daemon, so that admission gives it the address Step.For.
 	WriteDaemon Action = "write daemon"
+	// StartMove creates the MonMove, ReverseMove turns it back, and EndMove deletes it. Each then does WriteList.
+	StartMove   Action = "start the move of"
+	ReverseMove Action = "reverse the move of"
+	EndMove     Action = "end the move of"
+	// WriteList writes the address of a mon that moves into Rook's mon endpoints.
+	WriteList Action = "write the mon endpoints for"
+	// NoteMonHost stores Step.MonHost.
+	NoteMonHost Action = "store the progress of the mgrs in"
+	// EvictMgr evicts Step.Pod.
+	EvictMgr Action = "evict"
 )
 
 // Step is the next step of a migration.
@@ -35,8 +46,12 @@ type Step struct {
 	Daemon rook.Daemon
 	// Migration is the new progress of the daemon.
 	Migration inventory.Migration
-	// For is the global IP that WriteDaemon gives, or none for the pod IP of an MDS or mgr.
+	// For is the address that WriteDaemon gives, or none for the pod IP.
 	For netip.Addr
+	// Move is the move that the step is about, as it is after the step.
+	Move    inventory.Move
+	MonHost v1alpha1.MonHost
+	Pod     inventory.Pod
 }
 
 // Next returns the next step of a migration, and the reason for it.
@@ -51,8 +66,7 @@ func Next(f Input) (Step, inventory.State) {
 	}
 	// An unusable MDS does not wait for a healthy cluster, because the cluster can be unhealthy without it.
 	unusable, isUnusable := f.unusable()
-	if mon, underWay := f.migrating(); underWay {
-		step, why := f.follow(mon)
+	if step, why, isUnderWay := f.underWay(); isUnderWay {
 		if step.Action == Wait && isUnusable {
 			return f.restorePodIP(unusable)
 		}
@@ -65,13 +79,19 @@ func Next(f Input) (Step, inventory.State) {
 	if isUnusable {
 		return f.restorePodIP(unusable)
 	}
+	if step, isDue := f.noteMonHost(); isDue {
+		return step, inventory.State{Code: reason.Settling}
+	}
 	remaining := f.remaining()
 	if len(remaining) == 0 {
-		return Step{}, inventory.State{Code: reason.MigrationDone}
+		return f.last()
 	}
 	next := remaining[0]
 	if why, isBlocked := f.blocker(next); isBlocked {
 		return Step{Daemon: next.Daemon}, why
+	}
+	if next.Daemon.Type == rook.Mon && f.movesMons() {
+		return f.startMove(next)
 	}
 	if next.Daemon.Type == rook.Mon {
 		return f.stop(next, next.Export.Migration), inventory.State{Code: reason.MonStopped}
@@ -86,6 +106,39 @@ func Next(f Input) (Step, inventory.State) {
 	return step, inventory.State{Code: reason.DaemonRestarts, Detail: step.For.String()}
 }
 
+// underWay returns the next step for a mon that moves or is being replaced.
+func (f Input) underWay() (Step, inventory.State, bool) {
+	if f.Move != nil {
+		step, why := f.followMove(*f.Move)
+		return step, why, true
+	}
+	if mon, isUnderWay := f.migrating(); isUnderWay {
+		step, why := f.follow(mon)
+		return step, why, true
+	}
+	return Step{}, inventory.State{}, false
+}
+
+// last returns the next step after all daemons have their addresses.
+func (f Input) last() (Step, inventory.State) {
+	switch {
+	case f.awaitsMonHost():
+		return Step{}, inventory.State{
+			Code: reason.ClusterNotReady, Detail: "it has to write the new addresses of the mons",
+		}
+	case f.restartsMgrs():
+		return f.nextMgr()
+	}
+	return Step{}, f.done()
+}
+
+func (f Input) done() inventory.State {
+	if f.rollsBack() {
+		return inventory.State{Code: reason.RollbackDone}
+	}
+	return inventory.State{Code: reason.MigrationDone}
+}
+
 // isFinal returns whether no step can follow before an object changes. An MDS or mgr at its global IP can become
 // unusable at any time.
 func (f Input) isFinal() bool {
@@ -94,7 +147,7 @@ func (f Input) isFinal() bool {
 	if f.Cluster == nil {
 		return true
 	}
-	return why.Code == reason.MigrationDone && !f.Cluster.Paused() && !canFail
+	return why == f.done() && !f.restartsMgrs() && !f.Cluster.Paused() && !canFail
 }
 
 // restorePodIP returns the step that gives an MDS or mgr its pod IP again. One that was down at its global IP is tried
@@ -122,6 +175,10 @@ func (f Input) disabledReason() inventory.State {
 	}
 	if why := f.Cluster.NetworkProblem(); why.Code != "" {
 		return why
+	}
+	if method := f.NamespaceSettings.UnknownMethod; method != "" {
+		return inventory.State{Code: reason.SettingInvalid, Detail: fmt.Sprintf("label %s is %q: set it to %s or %s",
+			v1alpha1.MonMigrationLabel, method, v1alpha1.MonMigrationInPlace, v1alpha1.MonMigrationReplace)}
 	}
 	off := f.NamespaceSettings.Migrate == v1alpha1.MigrateDisabled ||
 		f.NamespaceSettings.Migrate == v1alpha1.MigratePaused

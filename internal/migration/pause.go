@@ -16,8 +16,15 @@ import (
 // status, continue during a pause. After a restart of the operator, they only begin with its first full reconcile, so a
 // pause ends if the status is old.
 func (f Input) pausesRook(step Step) bool {
-	if f.SkipReason().Code != "" || f.disabledReason().Code != "" || f.Failover.Skipped || !f.Cluster.CanPause() ||
-		f.needsReload() || statusOld(f, inventory.Daemon{}).Code != "" {
+	if f.SkipReason().Code != "" || f.Failover.Skipped || !f.Cluster.CanPause() ||
+		statusOld(f, inventory.Daemon{}).Code != "" {
+		return false
+	}
+	if f.Move != nil {
+		// A reconcile would ask Ceph whether it may stop the other mons, and block the failover of one that is down.
+		return f.Cluster.Paused() && f.Now.Sub(f.noted(f.Move.Since)) < movePause
+	}
+	if f.disabledReason().Code != "" || f.needsReload() {
 		return false
 	}
 	if mon, underWay := f.migrating(); underWay {
@@ -28,14 +35,24 @@ func (f Input) pausesRook(step Step) bool {
 		canContinue := len(remaining) > 0 && !f.needsAdmin(remaining[0])
 		return canContinue && f.Now.Sub(f.noted(f.Cluster.PausedSince)) < inventory.PauseLimit
 	}
-	return step.Action == StopMon
+	return step.beginsMon()
+}
+
+// beginsMon returns whether the step begins to replace or to move a mon.
+func (s Step) beginsMon() bool {
+	return s.Action == StartMove || s.Action == StopMon && s.Move.Mon == ""
 }
 
 // needsAdmin returns whether the next daemon waits for something that does not end by itself within a pause.
 func (f Input) needsAdmin(next inventory.Daemon) bool {
-	preconditions := []precondition{restricted, outsideNetwork, blocked, notRewritten}
-	if next.Daemon.Type == rook.Mon {
-		preconditions = []precondition{noFailover, restricted, outsideNetwork, failedBefore, blocked}
+	preconditions := []precondition{restricted, outsideNetwork, blocked, notRewritten, monHostUnwritten}
+	switch {
+	case next.Daemon.Type == rook.Mon && f.movesMons():
+		preconditions = []precondition{
+			noMove, outsideNetwork, movedInVain, noTarget, noQuorum, spreading, newAddressSilent,
+		}
+	case next.Daemon.Type == rook.Mon:
+		preconditions = []precondition{noFailover, restricted, rangeProblem, outsideNetwork, failedBefore, blocked}
 	}
 	_, isBlocked := first(f, next, preconditions)
 	return isBlocked

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
@@ -15,18 +17,28 @@ type Plan struct {
 	// Next is the next step, and Why the reason for it.
 	Next Step
 	Why  inventory.State
-	// AtLeast is the minimum duration, as far as it is known.
-	AtLeast time.Duration
-	// Reconciles is the number of Rook's full reconciles in that time. AtLeast includes them if the duration of one was
-	// observed.
+	// Method is the method that the namespace has chosen for its mons, with its estimate. Other is the other one.
+	Method, Other Method
+}
+
+// Method is one way to give the mons their addresses.
+type Method struct {
+	// Name is a value of v1alpha1.MonMigrationLabel.
+	Name string
+	// Estimate is the duration of the whole migration, if nothing blocks it.
+	Estimate time.Duration
+	// Reconciles is the number of Rook's full reconciles in that time. Estimate includes them if the duration of one
+	// was observed.
 	Reconciles int
+	// Obstacle is why the method is not possible, or empty.
+	Obstacle inventory.State
 }
 
 // Planned is a daemon to migrate.
 type Planned struct {
 	Daemon rook.Daemon
 	From   netip.Addr
-	// To is the new global IP, or none for a pod IP and for a mon, whose successor gets another one.
+	// To is the new address, or none for a pod IP and for a mon that Rook replaces, whose successor gets another one.
 	To       netip.Addr
 	UnderWay bool
 	// BlockedBy is why this daemon cannot be migrated, or empty.
@@ -40,13 +52,17 @@ const (
 	// replacing is the longest that Rook took from the creation of a mon to the removal of the old one (measured, Rook
 	// 1.20.6).
 	replacing = 22 * time.Second
+	// movingTime is the longest that a mon took from its restart to a full quorum (measured, Rook 1.20.6).
+	movingTime = 30 * time.Second
 )
 
 // MakePlan returns the remaining migration.
 func MakePlan(f Input) Plan {
 	p := Plan{}
 	p.Next, p.Why = Next(f)
-	underWay, migrating := f.migrating()
+	underWay, migrating := find(f.Daemons, func(d inventory.Daemon) bool {
+		return d.Export.Migration.UnderWay() || d.Move != nil
+	})
 	if migrating {
 		p.add(f, underWay, true)
 	}
@@ -55,29 +71,70 @@ func MakePlan(f Input) Plan {
 			p.add(f, d, false)
 		}
 	}
-	switch mons := p.Count()[rook.Mon]; {
-	case f.Cluster == nil || mons == 0:
-	case !f.Cluster.CanPause():
-		p.Reconciles = 2 * mons
-	case mons == f.List.Mons:
-		// Before the last mon, Rook has to read the addresses of the others.
-		p.Reconciles = 3
-	default:
-		p.Reconciles = 2
+	if f.Cluster == nil {
+		return p
 	}
-	p.AtLeast += time.Duration(p.Reconciles) * f.RookMemory.ReconcileTook
+	p.Method, p.Other = p.byReplacement(f), p.inPlace(f)
+	if f.movesMons() {
+		p.Method, p.Other = p.Other, p.Method
+	}
 	return p
 }
 
 func (p *Plan) add(f Input, d inventory.Daemon, underWay bool) {
 	planned := Planned{Daemon: d.Daemon, From: d.Address, UnderWay: underWay, BlockedBy: blocked(f, d)}
-	if d.Daemon.Type == rook.Mon {
-		p.AtLeast += f.Failover.Timeout + f.Failover.Interval + replacing
-	} else if !d.Disabled {
+	switch {
+	case d.Move != nil:
+		planned.From = d.Move.From
+		planned.To = d.Move.To
+	case d.Daemon.Type == rook.Mon && f.movesMons() && !underWay:
+		planned.To = f.target(d)
+	case d.Daemon.Type != rook.Mon && !d.Disabled:
 		planned.To = d.Export.GlobalIP
 	}
 	p.Daemons = append(p.Daemons, planned)
-	p.AtLeast += statusInterval + f.Settings.Settle
+}
+
+func (p *Plan) byReplacement(f Input) Method {
+	m := Method{Name: v1alpha1.MonMigrationReplace, Obstacle: noFailover(f, inventory.Daemon{})}
+	if f.rollsBack() {
+		m.Obstacle = inventory.State{Code: reason.NoFailover, Detail: "a rollback only moves mons in place"}
+	}
+	mons := p.Count()[rook.Mon]
+	switch {
+	case mons == 0:
+	case !f.Cluster.CanPause():
+		m.Reconciles = 2 * mons
+	case mons == f.List.Mons:
+		// Before the last mon, Rook has to read the addresses of the others.
+		m.Reconciles = 3
+	default:
+		m.Reconciles = 2
+	}
+	m.Estimate = p.estimate(f, m.Reconciles, f.Failover.Timeout+f.Failover.Interval+replacing)
+	return m
+}
+
+func (p *Plan) inPlace(f Input) Method {
+	m := Method{
+		Name: v1alpha1.MonMigrationInPlace, Obstacle: f.moveObstacle(), Reconciles: p.byReplacement(f).Reconciles,
+	}
+	m.Estimate = p.estimate(f, m.Reconciles, movingTime)
+	switch mons := p.Count()[rook.Mon]; {
+	case mons > 0 && !f.Cluster.CanPause():
+		m.Estimate += time.Duration(mons-1) * f.Settings.Spread
+	case mons > 0 && mons == f.List.Mons:
+		m.Estimate += f.Settings.Spread
+	}
+	return m
+}
+
+// estimate returns the duration of the migration, given that of one mon. After each daemon, the next waits for a status
+// of the CephCluster.
+func (p *Plan) estimate(f Input, reconciles int, perMon time.Duration) time.Duration {
+	return time.Duration(p.Count()[rook.Mon])*perMon +
+		time.Duration(len(p.Daemons))*(statusInterval+f.Settings.Settle) +
+		time.Duration(reconciles)*f.RookMemory.ReconcileTook
 }
 
 // ByHand returns the input for an admin who does the next step: without the settings and the failed attempts that hold

@@ -21,7 +21,8 @@ var (
 	beforeMon = slices.Concat(
 		[]precondition{disabled, noFailover, restricted, rangeProblem, outsideNetwork, failedBefore, blocked, skipped},
 		afterMon)
-	beforeOSD = slices.Concat([]precondition{disabled, restricted, rangeProblem, outsideNetwork}, beforePodIP)
+	beforeOSD = slices.Concat([]precondition{disabled, restricted, rangeProblem, outsideNetwork, monHostUnwritten},
+		beforePodIP)
 	// beforePodIP has to pass before an MDS or mgr of a disabled type gets its pod IP, also if migration is disabled.
 	beforePodIP = slices.Concat([]precondition{blocked, notRewritten, skipped}, unrest)
 	// afterMon has to pass after a mon was replaced, before the next one is stopped.
@@ -33,8 +34,12 @@ var (
 // blocker returns the first reason that blocks the step for a daemon.
 func (f Input) blocker(d inventory.Daemon) (inventory.State, bool) {
 	switch {
+	case d.Daemon.Type == rook.Mon && f.movesMons():
+		return f.moveBlocker(d)
 	case d.Daemon.Type == rook.Mon:
 		return first(f, d, beforeMon)
+	case f.rollsBack():
+		return first(f, d, slices.Concat([]precondition{disabled}, beforePodIP))
 	case d.Disabled:
 		return first(f, d, beforePodIP)
 	}
@@ -102,7 +107,8 @@ func rangeProblem(f Input, _ inventory.Daemon) inventory.State {
 // outsideNetwork reports a setting with which Ceph would be at HEALTH_ERR after the first OSD was migrated.
 func outsideNetwork(f Input, d inventory.Daemon) inventory.State {
 	ip := d.Export.GlobalIP
-	return when(ip.IsValid() && !f.Cluster.Accepts(ip), reason.OutsideNetwork, "it is %s", f.Cluster.PublicNetwork)
+	return when(ip.IsValid() && !f.rollsBack() && !f.Cluster.Accepts(ip), reason.OutsideNetwork,
+		"it is %s", f.Cluster.PublicNetwork)
 }
 
 // unreachable reports the same from Ceph, because public_network can also be set with ceph config set. An admin can

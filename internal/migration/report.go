@@ -20,6 +20,7 @@ type progress struct {
 	daemon    string
 	code      reason.Code
 	action    string
+	text      string
 	since     time.Time
 	remaining map[rook.Type]int
 }
@@ -57,16 +58,22 @@ func (l *loop) publishAs(f Input, step Step, why inventory.State, action string)
 	if underWay, migrating := f.migrating(); migrating {
 		now.since = underWay.Export.Migration.Since
 	}
+	if f.Move != nil {
+		now.since = f.Move.Since
+	}
 	l.mu.Lock()
 	before := l.published[f.Namespace]
 	same := before.code == now.code && before.daemon == now.daemon && before.action == now.action
 	if same {
 		now.since = before.since
 	}
+	text := f.Sentence(step, why)
+	now.text = text
 	l.published[f.Namespace] = now
 	l.mu.Unlock()
-	text := f.Sentence(step, why)
-	if !same || !maps.Equal(before.remaining, now.remaining) {
+	// Only a move has details that an admin waits for.
+	hasNews := f.Move != nil && before.text != text
+	if !same || hasNews || !maps.Equal(before.remaining, now.remaining) {
 		l.view.Store.SetMigrationStatus(f.Namespace, now.status(text))
 	}
 	if same || quiet(before.code, why.Code) {
@@ -90,7 +97,7 @@ func (f Input) Sentence(step Step, why inventory.State) string {
 
 // quiet returns whether a change needs no event: other events report it, or the cluster had no daemons to migrate.
 func quiet(before, code reason.Code) bool {
-	wasNeverMigrating := code == reason.MigrationDone && !before.Is(reason.Migration)
+	wasNeverMigrating := (code == reason.MigrationDone || code == reason.RollbackDone) && !before.Is(reason.Migration)
 	return !code.Is(reason.Migration) || wasNeverMigrating
 }
 

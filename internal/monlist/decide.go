@@ -27,6 +27,8 @@ type Input struct {
 	HoldEnded reason.Code
 	// ByHand is true if the client is not Rook. It gets a warning if its write is corrected.
 	ByHand bool
+	// RollsBack is true if a new mon need not wait for a global IP.
+	RollsBack bool
 }
 
 // SkipReason returns why written mon endpoints are stored as they are, or "". The CephCluster is nil if there is none.

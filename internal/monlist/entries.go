@@ -76,7 +76,7 @@ func (f Input) entry(e Endpoint) monEntry {
 		address, known = Listed(f.Stored)[e.ID]
 	}
 	isPlanned := LifeOf(mon, f.New, e.ID) == Planned
-	isChosenByRook := !known && (!isPlanned || mon.Floating)
+	isChosenByRook := !known && (!isPlanned || mon.Floating || f.RollsBack)
 	if isChosenByRook || !CanBeDaemon(f.New, e.ID) {
 		return monEntry{Endpoint: e, isReached: true}
 	}
@@ -119,8 +119,10 @@ func (f Input) Unverified() []string {
 	for _, e := range f.entries() {
 		isUnknownByHand := f.ByHand && !e.isReached && !e.address.IsValid()
 		isUnverified := HasHadDeployment(f.New, e.ID) || isUnknownByHand
-		if isUnverified && !f.Mons[e.ID].Deployed && CanBeDaemon(f.New, e.ID) && !slices.Contains(ids, e.ID) &&
-			len(ids) < maxUnverified {
+		// The leader writes the list a moment after it has begun, reversed or ended a move.
+		canHaveMoved := f.ByHand && f.Mons[e.ID].Deployed && e.address.IsValid() && !e.isReached
+		needsRead := isUnverified && !f.Mons[e.ID].Deployed || canHaveMoved
+		if needsRead && CanBeDaemon(f.New, e.ID) && !slices.Contains(ids, e.ID) && len(ids) < maxUnverified {
 			ids = append(ids, e.ID)
 		}
 	}

@@ -19,7 +19,8 @@ func FailoverUnderWay(cluster inventory.Cluster, endpoints *corev1.ConfigMap, mo
 	}
 	listed := ListedDaemons(endpoints)
 	for id, m := range mons {
-		if m.Stopped || !listed[id].IsValid() && (m.Deployed || len(m.ClusterIPs) > 0) {
+		// The migration makes Rook read the list when the move has ended.
+		if m.Stopped || m.Move != nil || !listed[id].IsValid() && (m.Deployed || len(m.ClusterIPs) > 0) {
 			return true
 		}
 	}

@@ -35,8 +35,8 @@ func monIndex(id string) (int, bool) {
 	return index - 1, true
 }
 
-// Life is how far a mon has come. A mon stores the address of its first start, so only a Planned one can still get
-// another address.
+// Life is how far a mon has come. A mon stores the address of its first start, so only a Planned one can get
+// another address without a move.
 type Life int
 
 const (

@@ -29,6 +29,8 @@ type RookMemory struct {
 	TokenCorrectSince time.Time
 	// ReconcileTook is the duration of the last full reconcile that the leader observed, or zero.
 	ReconcileTook time.Duration
+	// MonHost is the progress after a migration of all mons.
+	MonHost v1alpha1.MonHost
 	// Version is the resource version of the CephClusterAddresses. It is empty if nothing is stored, because no mon had
 	// to be corrected yet or because the object was lost.
 	Version string
@@ -51,6 +53,7 @@ func ReadRookMemory(stored v1alpha1.RookMemory, version string, namespace types.
 		ReloadRequested:   stored.ReloadRequested.UTC(),
 		TokenCorrectSince: stored.PeerTokenCorrectSince.UTC(),
 		ReconcileTook:     max(stored.ReconcileTook.Duration, 0),
+		MonHost:           stored.MonHost,
 		Version:           version,
 		Stored:            stored,
 		namespace:         namespace,
@@ -66,6 +69,7 @@ func (r RookMemory) Data() v1alpha1.RookMemory {
 		ReloadRequested:       toSecond(r.ReloadRequested),
 		PeerTokenCorrectSince: toSecond(r.TokenCorrectSince),
 		ReconcileTook:         metav1.Duration{Duration: r.ReconcileTook},
+		MonHost:               r.MonHost,
 	}
 	for _, mon := range r.Mons {
 		data.Mons = append(data.Mons, mon.String())

@@ -52,16 +52,52 @@ func Greet(ctx context.Context, endpoint netip.AddrPort, timeout time.Duration) 
 	return readGreeting(ctx, conn)
 }
 
+// Advertised is Greet, and also returns the address that the daemon advertises. It is invalid for a port of msgr2,
+// where a daemon does not tell it before the authentication.
+func Advertised(ctx context.Context, endpoint netip.AddrPort, timeout time.Duration) (netip.Addr, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", endpoint.String())
+	if err != nil {
+		return netip.Addr{}, err
+	}
+	defer func() { _ = conn.Close() }()
+	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
+	return readAdvertised(conn)
+}
+
+func readAdvertised(conn io.Reader) (netip.Addr, error) {
+	received := make([]byte, greetingSize)
+	isV1, err := readBanner(conn, received[:len(bannerV2)])
+	if err != nil {
+		return netip.Addr{}, err
+	}
+	if !isV1 {
+		return netip.Addr{}, nil
+	}
+	if _, err := io.ReadFull(conn, received[len(bannerV2):]); err != nil {
+		return netip.Addr{}, fmt.Errorf("wait for the address that the daemon advertises: %w", err)
+	}
+	greeting, err := DecodeGreeting(received)
+	return greeting.Advertised.Addr(), err
+}
+
 // readGreeting returns nil if the first bytes are a banner of Ceph, and closes the connection.
 func readGreeting(ctx context.Context, conn net.Conn) error {
 	defer func() { _ = conn.Close() }()
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
-	first := make([]byte, len(bannerV2))
+	_, err := readBanner(conn, make([]byte, len(bannerV2)))
+	return err
+}
+
+// readBanner fills first, which has the length of bannerV2, and returns whether it begins the banner of msgr v1.
+func readBanner(conn io.Reader, first []byte) (isV1 bool, err error) {
 	if _, err := io.ReadFull(conn, first); err != nil {
-		return fmt.Errorf("wait for the banner of Ceph: %w", err)
+		return false, fmt.Errorf("wait for the banner of Ceph: %w", err)
 	}
-	if string(first) != bannerV2 && string(first) != bannerV1[:len(first)] {
-		return fmt.Errorf("%w: it sends %q", errNotCeph, first)
+	isV1 = string(first) == bannerV1[:len(first)]
+	if !isV1 && string(first) != bannerV2 {
+		return false, fmt.Errorf("%w: it sends %q", errNotCeph, first)
 	}
-	return nil
+	return isV1, nil
 }

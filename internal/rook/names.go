@@ -40,6 +40,9 @@ const (
 	CanaryLabel      = "mon_canary"
 	RookVersionLabel = "rook-version"
 	CephVersionLabel = "ceph-version"
+	// MgrRoleLabel has the value MgrRoleActive on the pod of the active mgr.
+	MgrRoleLabel  = "mgr_role"
+	MgrRoleActive = "active"
 	// SkipReconcileLabel, with any value, makes Rook skip a daemon. On a mon it disables the failover of all mons.
 	SkipReconcileLabel = "ceph.rook.io/do-not-reconcile"
 

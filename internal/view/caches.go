@@ -38,7 +38,7 @@ func Kinds(ofProvider []kube.Kind) []kube.Kind {
 		Stub:      stubCluster,
 		MaxStubs:  kube.FewStubs,
 	}
-	return slices.Concat([]kube.Kind{cephCluster}, ofProvider, []kube.Kind{store.Kind()})
+	return slices.Concat([]kube.Kind{cephCluster}, ofProvider, []kube.Kind{store.Kind(), moveKind})
 }
 
 // CacheOptions limits the caches to the fields and objects that are read, so that memory only grows with the number of

@@ -26,11 +26,14 @@ type Objects struct {
 	Export     resolver.Export
 	// Prepared is true if Rook's prepare Job named the OSD, so that Rook will create its Deployment.
 	Prepared bool
+	// Move is that of the mon, if one is under way.
+	Move *inventory.Move
 }
 
 func (o Objects) state(daemon rook.Daemon) inventory.Daemon {
 	f := inventory.Daemon{
 		Daemon: rook.Daemon{Type: daemon.Type, ID: daemon.ID, Namespace: daemon.Namespace}, Export: o.Export.Export,
+		Move: o.Move,
 	}
 	if s := o.Service; s != nil {
 		f.ClusterIPs = rook.ClusterIPs(s)
@@ -80,6 +83,11 @@ func (v *View) withoutService(
 	}
 	if o.Export.Record, err = v.Store.Record(ctx, daemon.Namespace, daemon.Name()); err != nil {
 		return Objects{}, err
+	}
+	if daemon.Type == rook.Mon {
+		move, err := v.Move(ctx, daemon.Namespace)
+		o.Move = move.Of(daemon)
+		return o, err
 	}
 	if o.Deployment == nil && daemon.Type == rook.OSD {
 		o.Prepared, err = v.isPrepared(ctx, daemon)
@@ -168,7 +176,24 @@ func (v *View) daemons(ctx context.Context, selected resolver.Selection) (map[st
 	if err != nil {
 		return nil, err
 	}
-	return combine(selected.Namespace, exports, services, deployments), nil
+	move, err := v.Move(ctx, selected.Namespace)
+	if err != nil {
+		return nil, err
+	}
+	return withMove(combine(selected.Namespace, exports, services, deployments), move), nil
+}
+
+// withMove gives the mon its move, which can be nil.
+func withMove(daemons map[string]inventory.Daemon, move *inventory.Move) map[string]inventory.Daemon {
+	if move == nil {
+		return daemons
+	}
+	name := rook.Daemon{Type: rook.Mon, ID: move.Mon}.Name()
+	if mon, exists := daemons[name]; exists {
+		mon.Move = move
+		daemons[name] = mon
+	}
+	return daemons
 }
 
 func combine(

@@ -24,7 +24,7 @@ func (v *View) Advertisers(ctx context.Context, address netip.Addr) ([]types.Nam
 }
 
 // InUseBy returns the daemon in an enabled namespace that prevents the given daemon from advertising the global IP of
-// its export, or "". A running mon never changes its address, so it is never blocked.
+// its export, or "". Only a move changes the address of a running mon, and the migration checks that itself.
 func (v *View) InUseBy(ctx context.Context, state inventory.Daemon) (string, error) {
 	wanted := state.Export.GlobalIP
 	keepsAddress := state.Deployed && (state.Daemon.Type == rook.Mon || state.Address == wanted)

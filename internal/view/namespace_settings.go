@@ -18,6 +18,10 @@ import (
 type NamespaceSettings struct {
 	// Migrate is rook.MigrateDisabled, rook.MigratePaused, or empty if migration is enabled.
 	Migrate string
+	// MovesMons is true for the method in-place, and RollsBack if all daemons have to leave their global IPs.
+	MovesMons, RollsBack bool
+	// UnknownMethod is the value of v1alpha1.MonMigrationLabel if it names no method.
+	UnknownMethod string
 	// Types are those that the namespace enables besides mons and OSDs.
 	Types []rook.Type
 	// ServiceMetadata is added to the Services of daemons.
@@ -40,10 +44,17 @@ func (v *View) NamespaceSettings(ctx context.Context, namespace string) (Namespa
 // admin may not know of the other. An unknown value pauses the migration.
 func readNamespaceSettings(namespace *corev1.Namespace) NamespaceSettings {
 	s := NamespaceSettings{
+		MovesMons:       namespace.Labels[v1alpha1.MonMigrationLabel] == v1alpha1.MonMigrationInPlace,
+		RollsBack:       namespace.Labels[v1alpha1.RollbackLabel] == "true",
 		Types:           inventory.EnabledTypes(namespace.Labels),
 		ServiceMetadata: inventory.ReadServiceMetadata(namespace.Annotations),
 	}
 	values := []string{namespace.Labels[v1alpha1.MigrateKey], namespace.Annotations[v1alpha1.MigrateKey]}
+	// A typing error must not make Rook replace the mons.
+	if method := namespace.Labels[v1alpha1.MonMigrationLabel]; !s.MovesMons && method != "" &&
+		method != v1alpha1.MonMigrationReplace {
+		s.UnknownMethod = method
+	}
 	switch {
 	case slices.Contains(values, v1alpha1.MigrateDisabled):
 		s.Migrate = v1alpha1.MigrateDisabled
@@ -60,8 +71,10 @@ func readNamespaceSettings(namespace *corev1.Namespace) NamespaceSettings {
 func trimNamespace(n *corev1.Namespace) *corev1.Namespace {
 	settings, kept := readNamespaceSettings(n),
 		map[string]string{v1alpha1.EnabledLabel: n.Labels[v1alpha1.EnabledLabel]}
-	if cleanup, isSet := n.Labels[v1alpha1.CleanupLabel]; isSet {
-		kept[v1alpha1.CleanupLabel] = cleanup
+	for _, key := range []string{v1alpha1.CleanupLabel, v1alpha1.MonMigrationLabel, v1alpha1.RollbackLabel} {
+		if value, isSet := n.Labels[key]; isSet {
+			kept[key] = value
+		}
 	}
 	if settings.Migrate != "" {
 		kept[v1alpha1.MigrateKey] = settings.Migrate

@@ -65,6 +65,7 @@ func (v *View) addSettings(
 		return err
 	}
 	cluster.EnabledTypes = settings.Types
+	cluster.RollsBack = settings.RollsBack
 	cluster.ServiceMetadata = settings.ServiceMetadata
 	s := rook.Settings{Services: services}
 	if v.from.Overrides != nil {

@@ -45,6 +45,10 @@ func (v *View) withCurrentAddress(
 	if !v.resolvesNewDaemons || d.Floating || !takesAddress {
 		return d, nil
 	}
+	if d.Move != nil {
+		d.Export.Advertised = d.Move.To
+		return d, nil
+	}
 	if d.Daemon.Type == rook.Mon {
 		reader := v
 		if from == resolver.Live {

@@ -41,6 +41,8 @@ type Snapshot struct {
 	// Daemons has each daemon with an export, a Deployment, a denied write or an entry in the mon endpoints: first
 	// mons, then OSDs by number.
 	Daemons []inventory.Daemon
+	// Move is the move of a mon that is under way, or nil.
+	Move *inventory.Move
 	// Fallbacks are the fallback Services, also of daemons that do not exist any more.
 	Fallbacks []corev1.Service
 	// Denied has the writes of the leader that the API server denies.
@@ -122,14 +124,17 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (Snapshot, error)
 		return Snapshot{}, err
 	}
 	s.List = monlist.Summarize(endpoints)
-	daemons := combine(namespace, exports, services, deployments)
+	if s.Move, err = v.Move(ctx, namespace); err != nil {
+		return Snapshot{}, err
+	}
+	daemons := withMove(combine(namespace, exports, services, deployments), s.Move)
 	addDenials(namespace, daemons, s.Denied)
 	for i := range deployments {
 		_, code := rook.Identify(&deployments[i])
 		s.Placing = s.Placing || code == reason.Canary
 		s.Floating = s.Floating || code == reason.FloatingMon
 	}
-	settings := &inventory.Cluster{EnabledTypes: s.NamespaceSettings.Types}
+	settings := &inventory.Cluster{EnabledTypes: s.NamespaceSettings.Types, RollsBack: s.NamespaceSettings.RollsBack}
 	if s.Cluster != nil {
 		settings = s.Cluster
 	}
@@ -165,7 +170,7 @@ func inOrder(
 	}
 	rows = slices.DeleteFunc(rows, func(f inventory.Daemon) bool {
 		hasOnlyService := !f.Export.Exists && !f.Deployed && !f.Listed.IsValid()
-		isAtPodIP := f.Disabled && !f.Address.IsValid()
+		isAtPodIP := f.Disabled && !f.Address.IsValid() && f.Daemon.Type != rook.Mon
 		isBlocked := f.Denial != nil || f.Export.Refused.Is(reason.NoAllocation) && !f.Export.Exists && !f.Disabled
 		return !isBlocked && (hasOnlyService || isAtPodIP)
 	})

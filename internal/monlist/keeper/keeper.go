@@ -89,9 +89,19 @@ func (k *Keeper) Correct(ctx context.Context, cluster inventory.Cluster) error {
 		return nil
 	}
 	// The caches can be behind each other, and lack fields of the object.
+	return k.CorrectLatest(ctx, cluster)
+}
+
+// CorrectLatest is Correct with the objects of the API server.
+func (k *Keeper) CorrectLatest(ctx context.Context, cluster inventory.Cluster) error {
+	key := client.ObjectKey{Namespace: cluster.Namespace, Name: rook.MonEndpointsName}
 	endpoints := &corev1.ConfigMap{}
-	if err := k.live.Get(ctx, client.ObjectKeyFromObject(cached), endpoints); err != nil {
-		return client.IgnoreNotFound(fmt.Errorf("read ConfigMap %s/%s: %w", cached.Namespace, cached.Name, err))
+	if err := k.live.Get(ctx, key, endpoints); err != nil {
+		return client.IgnoreNotFound(fmt.Errorf("read ConfigMap %s: %w", key, err))
+	}
+	mons, err := k.view.Mons(ctx, cluster.Namespace)
+	if err != nil {
+		return err
 	}
 	for id, mon := range mons {
 		if mons[id], err = k.view.LatestDaemon(ctx, mon.Daemon); err != nil {
@@ -115,6 +125,7 @@ func corrected(
 ) *corev1.ConfigMap {
 	return monlist.Decide(monlist.Input{
 		New: endpoints, Stored: endpoints, Mons: mons, SkipReason: monlist.SkipReason(endpoints, &cluster, mons),
+		RollsBack: cluster.RollsBack,
 	}).Corrected
 }
 

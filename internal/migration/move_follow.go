@@ -1,0 +1,215 @@
+package migration
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+const (
+	// policyDelay is how long the API servers may take to see a MonMove, before the new pod is created.
+	policyDelay = 2 * time.Second
+	// markedAfter is the time after which the container can only wait with its mark. Without one, it ends within 60 s.
+	markedAfter = 75 * time.Second
+	// answerTimeout is how long a Ready mon may take to answer at its new address.
+	answerTimeout = time.Minute
+	// restartInterval is the time between two attempts to get a pod that confirms the return of a mon.
+	restartInterval = 2 * time.Minute
+	// movePause limits how long a move pauses Rook.
+	movePause = 10 * time.Minute
+)
+
+// followMove returns the next step for the mon that moves.
+//
+// A move that fails is a move in the other direction. So every end is confirmed by the container, which is the only one
+// to see the monmap, and the Deployment only gets the old address back when the quorum can spare the mon.
+func (f Input) followMove(move inventory.Move) (Step, inventory.State) {
+	mon, _ := find(f.Daemons, func(d inventory.Daemon) bool { return move.Of(d.Daemon) != nil })
+	if mon.Daemon.ID == "" {
+		mon.Daemon = rook.Daemon{Type: rook.Mon, ID: move.Mon, Namespace: f.Namespace}
+	}
+	wait := Step{Daemon: mon.Daemon}
+	isRemoved := f.List.Mons > 0 && !mon.Listed.IsValid() && (!mon.Deployed || f.isLeftover(mon))
+	switch {
+	case isRemoved:
+		return Step{Action: EndMove, Daemon: mon.Daemon, Move: move},
+			inventory.State{Code: reason.MonReplaced, Detail: "during its move"}
+	case !mon.Deployed, !mon.Address.IsValid():
+		return wait, moving(move, "it has no Deployment that runs the mon")
+	case mon.Stopped && mon.Rollout.ScaledByMigration && !mon.Rollout.Skipped:
+		return Step{Action: StartMon, Daemon: mon.Daemon, Migration: mon.Export.Migration}, moving(move, "it restarts")
+	case mon.Stopped:
+		return wait, moving(move, "Rook or an admin has stopped it")
+	case mon.Address != move.To && !move.IsReturn():
+		return f.beforeRestart(mon, move)
+	case mon.Listed.IsValid() && mon.Listed != move.To:
+		return f.moveStep(WriteList, mon, move), moving(move, "")
+	case mon.Address != move.To:
+		if why := f.mayRestart(mon); why.Code != "" {
+			return wait, moving(move, "its restart "+why.String())
+		}
+		return f.writeMon(mon, move)
+	}
+	return f.afterRestart(mon, move)
+}
+
+func (Input) moveStep(action Action, mon inventory.Daemon, move inventory.Move) Step {
+	return Step{Action: action, Daemon: mon.Daemon, Move: move, Migration: mon.Export.Migration}
+}
+
+// beforeRestart continues a move while the mon is untouched, so that it can end without a restart. A MonMove that a
+// backup has restored ends here too.
+func (f Input) beforeRestart(mon inventory.Daemon, move inventory.Move) (Step, inventory.State) {
+	cancel := f.moveStep(EndMove, mon, move)
+	if !f.movesMons() || mon.Address != move.From || f.target(mon) != move.To {
+		return cancel, inventory.State{
+			Code: reason.MonNotMoved, Detail: move.To.String() + " is no longer its next address",
+		}
+	}
+	if why := notWritten(f, mon, move); why.Code != "" {
+		cancel.Migration = f.failed(cancel.Migration)
+		return cancel, why
+	}
+	untouched := mon
+	untouched.Move = nil
+	if why, isBlocked := first(f, untouched, whileListed); isBlocked {
+		return cancel, why
+	}
+	// +guard=list-before-move
+	if mon.Listed != move.To {
+		return f.moveStep(WriteList, mon, move), moving(move, "")
+	}
+	return f.writeMon(mon, move)
+}
+
+// notWritten reports a mon that was annotated, but whose address admission did not change.
+func notWritten(f Input, mon inventory.Daemon, move inventory.Move) inventory.State {
+	asked := mon.Export.Asked
+	isAsked := asked.For == move.To && !asked.At.Before(move.Since) && mon.Rollout.Asked == askedValue(asked)
+	return when(isAsked && f.Now.Sub(f.noted(asked.At)) < restartInterval, reason.NotRewritten,
+		"at %s", clock(asked.At))
+}
+
+// writeMon returns the step that gives the Deployment the new address, which restarts the mon.
+func (f Input) writeMon(mon inventory.Daemon, move inventory.Move) (Step, inventory.State) {
+	wait := Step{Daemon: mon.Daemon}
+	if why := notWritten(f, mon, move); why.Code != "" {
+		return wait, why
+	}
+	if f.Now.Sub(f.noted(move.Since)) < policyDelay {
+		return wait, moving(move, "")
+	}
+	step := f.moveStep(WriteDaemon, mon, move)
+	step.For = move.To
+	return step, moving(move, "")
+}
+
+// afterRestart continues a move after the Deployment has the new address.
+func (f Input) afterRestart(mon inventory.Daemon, move inventory.Move) (Step, inventory.State) {
+	wait := Step{Daemon: mon.Daemon}
+	pod, exists := f.podOf(mon, move)
+	switch {
+	case !exists:
+		return wait, moving(move, "it has no new pod yet")
+	case !pod.Mover.Exists:
+		return f.notMoved(mon, move, pod, "its pod started without the container "+v1alpha1.MoveMonName)
+	case !pod.Mover.Since.IsZero() && f.Now.Sub(pod.Mover.Since) > markedAfter:
+		return wait, inventory.State{Code: reason.MonWaitsForQuorum, Detail: fmt.Sprintf(
+			"since %s, in pod %s; bring the other mons back, or see docs/recovery.md",
+			clock(pod.Mover.Since), pod.Name)}
+	case !pod.Mover.HasEnded:
+		return wait, moving(move, "pod "+pod.Name+" changes the monmap")
+	// +guard=move-is-confirmed
+	case pod.Mover.MovedTo != move.To:
+		return f.notMoved(mon, move, pod,
+			"its container found no quorum of the other mons, or failed before any change")
+	case pod.ReadySince.IsZero():
+		return wait, moving(move, "pod "+pod.Name+" is not Ready")
+	}
+	// A mon that returns has the address that it had before, whether that works or not.
+	// +guard=probe-after-move
+	if problem := f.Probes.problem(mon, move.To, move.To); problem != "" && !move.IsReturn() {
+		return f.silent(mon, move, pod, problem)
+	}
+	if !f.hasJoined(mon, pod) {
+		return wait, moving(move, "Rook has not seen it in quorum yet")
+	}
+	end := Step{Action: EndMove, Daemon: mon.Daemon, Move: move}
+	if move.IsReturn() {
+		end.Migration = f.failed(mon.Export.Migration)
+		return end, inventory.State{Code: reason.MonNotMoved, Detail: fmt.Sprintf(
+			"%s; it is tried again at %s", move.ReturnCause, clock(end.Migration.RetryAt))}
+	}
+	return end, inventory.State{Code: reason.MonMoved, Detail: fmt.Sprintf("from %s to %s", move.From, move.To)}
+}
+
+// podOf returns the newest pod of the mon that has the new address.
+func (f Input) podOf(mon inventory.Daemon, move inventory.Move) (newest inventory.Pod, exists bool) {
+	for _, pod := range f.Pods {
+		isCurrent := pod.Deployment == mon.Daemon.Name() && pod.Address == move.To && !pod.Terminating
+		if isCurrent && (!exists || pod.Created.After(newest.Created)) {
+			newest = pod
+			exists = true
+		}
+	}
+	return newest, exists
+}
+
+// hasJoined returns whether a status of the CephCluster from after the start of the pod has the mon in quorum.
+func (f Input) hasJoined(mon inventory.Daemon, pod inventory.Pod) bool {
+	isNewer := f.Health.Checked.After(pod.ReadySince.Add(f.Settings.Settle))
+	return isNewer && !f.isOut(mon) && f.unexplainedAbsence(inventory.Filter(f.mons(), f.isOut)).Code == ""
+}
+
+// notMoved continues after a pod has started the mon at the address that it had.
+func (f Input) notMoved(
+	mon inventory.Daemon, move inventory.Move, pod inventory.Pod, cause string,
+) (Step, inventory.State) {
+	if !move.IsReturn() {
+		return f.turnBack(mon, move, cause)
+	}
+	why := inventory.State{
+		Code: reason.MoveUnconfirmed, Detail: fmt.Sprintf("it should be at %s, but %s", move.To, cause),
+	}
+	switch busy := f.mayRestart(mon); {
+	case f.MissingForMoves != "":
+		why.Detail += "; install " + f.MissingForMoves
+	case busy.Code != "":
+		why.Detail += "; its next restart " + busy.String()
+	case f.Now.Sub(pod.Created) >= restartInterval:
+		return f.moveStep(StopMon, mon, move), why
+	}
+	return Step{Daemon: mon.Daemon}, why
+}
+
+// silent continues with a mon that has moved, and does not answer at its new address. The quorum does not show that.
+func (f Input) silent(
+	mon inventory.Daemon, move inventory.Move, pod inventory.Pod, problem string,
+) (Step, inventory.State) {
+	wait := Step{Daemon: mon.Daemon}
+	if f.Now.Sub(pod.ReadySince) < min(answerTimeout, 2*f.Settings.Settle) {
+		return wait, moving(move, "it does not answer there yet")
+	}
+	why := inventory.State{Code: reason.MonUnreachable, Detail: fmt.Sprintf("%s: %s", move.To, problem)}
+	if old := f.Probes.problem(mon, move.From, move.To); old != "" {
+		why.Detail += fmt.Sprintf("; it stays there, because %s does not lead to it either", move.From)
+		return wait, why
+	}
+	if busy := f.mayRestart(mon); busy.Code != "" {
+		why.Detail += "; its return " + busy.String()
+		return wait, why
+	}
+	return f.turnBack(mon, move, fmt.Sprintf("it did not answer at %s (%s)", move.To, problem))
+}
+
+// turnBack returns the step that reverses a move. It restores Rook's list, and restarts nothing yet.
+func (f Input) turnBack(mon inventory.Daemon, move inventory.Move, cause string) (Step, inventory.State) {
+	move.From, move.To = move.To, move.From
+	move.Since = f.Now.UTC().Truncate(time.Second)
+	move.ReturnCause = reason.Shorten(cause, reason.MaxDetail/2)
+	return f.moveStep(ReverseMove, mon, move), inventory.State{Code: reason.MonNotMoved, Detail: move.ReturnCause}
+}

@@ -1,0 +1,90 @@
+package migration
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+)
+
+// isOut returns whether a mon is known to be out of quorum. Rook's mon check and the Deployment can both be the first
+// to show it.
+func (f Input) isOut(mon inventory.Daemon) bool {
+	return mon.Rollout.Down || slices.Contains(f.List.OutOfQuorum, mon.Daemon.ID)
+}
+
+// isLost returns whether the other mons and the clients cannot count on a mon. A mon at an address that leads nowhere
+// stays in the quorum through the connections that it opens itself (measured with Ceph 20.2.4).
+func (f Input) isLost(mon inventory.Daemon) bool {
+	return f.isOut(mon) || mon.Move == nil && f.Probes.problem(mon, mon.Address, mon.Address) != ""
+}
+
+// others returns the other mons, and those of them that are lost.
+func (f Input) others(mon inventory.Daemon) (all, lost []inventory.Daemon) {
+	all = inventory.Filter(f.mons(), func(other inventory.Daemon) bool { return other.Daemon != mon.Daemon })
+	return all, inventory.Filter(all, f.isLost)
+}
+
+// noQuorum reports that the other mons have no quorum without this one. A move needs theirs, and would cost the last
+// working mon.
+func noQuorum(f Input, mon inventory.Daemon) inventory.State {
+	all, lost := f.others(mon)
+	// +guard=move-needs-quorum
+	if 2*(len(all)-len(lost)) > len(all)+1 {
+		return inventory.State{}
+	}
+	code := reason.NoQuorum
+	if hasQuorumWithIt := !f.isLost(mon) && 2*(len(all)-len(lost)+1) > len(all)+1; hasQuorumWithIt {
+		code = reason.CephUnhealthy
+	}
+	return aboutLost(lost, code)
+}
+
+// othersOutOfQuorum reports another mon that is not in quorum. The move of a mon that is lost itself takes nothing from
+// the quorum, so it only needs that the status of Ceph agrees with what is known of the others.
+func othersOutOfQuorum(f Input, mon inventory.Daemon) inventory.State {
+	_, lost := f.others(mon)
+	if !f.isLost(mon) && len(lost) > 0 {
+		return aboutLost(lost, reason.CephUnhealthy)
+	}
+	return f.unexplainedAbsence(inventory.Filter(f.mons(), f.isOut))
+}
+
+// unexplainedAbsence reports that the status of the CephCluster counts fewer mons in quorum than those that are not
+// known to be out. The status does not say which are missing.
+func (f Input) unexplainedAbsence(out []inventory.Daemon) inventory.State {
+	if why := statusOld(f, inventory.Daemon{}); why.Code != "" {
+		return why
+	}
+	if slices.Contains(f.Health.Checks, "error") {
+		return inventory.State{Code: reason.CephUnhealthy, Detail: "Rook gets no answer from the mons"}
+	}
+	all := len(f.mons())
+	if f.Health.Mons >= all-len(out) && (len(out) > 0 || !slices.Contains(f.Health.Checks, "MON_DOWN")) {
+		return inventory.State{}
+	}
+	return inventory.State{
+		Code: reason.CephUnhealthy, Detail: fmt.Sprintf("MON_DOWN, %d of %d mons", f.Health.Mons, all),
+	}
+}
+
+// mayRestart returns why the mon that moves must not restart now: all other mons have to be in quorum.
+func (f Input) mayRestart(mon inventory.Daemon) inventory.State {
+	_, lost := f.others(mon)
+	// +guard=return-needs-all-others
+	if len(lost) > 0 {
+		return aboutLost(lost, reason.CephUnhealthy)
+	}
+	if why := f.unexplainedAbsence(inventory.Filter(f.mons(), f.isOut)); why.Code != "" {
+		return why
+	}
+	// A mon that has just come back can be Ready before it is in quorum.
+	return settling(f, mon)
+}
+
+func aboutLost(lost []inventory.Daemon, code reason.Code) inventory.State {
+	return about(lost, code, "out of quorum, or no answer at its address: ", func(inventory.Daemon) bool {
+		return true
+	})
+}
