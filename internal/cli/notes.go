@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
@@ -40,6 +42,9 @@ func namespaceNotes(s view.Snapshot) []string {
 		} else if why := s.Cluster.PortProblem(); why.Code != "" {
 			notes = append(notes,
 				fmt.Sprintf("CephCluster %s/%s: %s. Remove this setting", s.Namespace, s.Cluster.Name, why.Detail))
+		}
+		if why := s.Cluster.Rollback(); why.Code != "" {
+			notes = append(notes, fmt.Sprintf("CephCluster %s/%s %s", s.Namespace, s.Cluster.Name, why))
 		}
 		if why := s.Cluster.RangeProblem; why.Code != "" {
 			notes = append(notes, fmt.Sprintf("CephCluster %s/%s %s", s.Namespace, s.Cluster.Name, why))
@@ -90,6 +95,10 @@ func tokenLine(cluster inventory.Cluster, rookMemory monlist.RookMemory, daemons
 // readNamespace returns the state of a namespace for `status` and `plan`.
 func (c connection) readNamespace(ctx context.Context, namespace string) (migration.Input, error) {
 	input, err := migration.ReadInput(ctx, c.view, namespace, manager.MigrationSettings(c.settings), time.Now())
+	if apierrors.IsForbidden(err) && input.Cluster != nil {
+		// The user may not list the pods. The leader's report then says how far a move has come.
+		err = nil
+	}
 	if c := input.Cluster; c != nil {
 		// The settings of the manager contain this too, but the user may not be allowed to read them.
 		c.IPv6GlobalIPs = c.IPv6GlobalIPs ||
@@ -98,20 +107,45 @@ func (c connection) readNamespace(ctx context.Context, namespace string) (migrat
 	return input, err
 }
 
-// migrationNotes returns the number of daemons to migrate, and what the next one waits for.
-func migrationNotes(f migration.Input) []string {
+// migrationNotes returns the number of daemons to migrate, and what the next one waits for. published is the last
+// report of the leader, and can be nil.
+func migrationNotes(f migration.Input, published *v1alpha1.MigrationStatus) []string {
 	plan := migration.MakePlan(f)
-	if len(plan.Daemons) == 0 || !f.Enabled {
+	if !f.Enabled {
 		return nil
 	}
-	notes := []string{
-		fmt.Sprintf("%s: %s remain to be migrated to global IPs", f.Namespace, counted(plan.Count())),
-		fmt.Sprintf("%s: %s", f.Namespace, nextStep(f, plan)),
+	if len(plan.Daemons) == 0 {
+		if plan.Next.Daemon.Type == rook.Mgr {
+			return []string{fmt.Sprintf("%s: %s", f.Namespace, nextStep(f, plan, published))}
+		}
+		return nil
 	}
-	if plan.Why.Code == reason.MigrationOff {
+	goal := "be migrated to global IPs"
+	if f.Cluster.RollsBack {
+		goal = "leave their global IPs"
+	}
+	notes := []string{
+		fmt.Sprintf("%s: %s remain to %s", f.Namespace, counted(plan.Count()), goal),
+		fmt.Sprintf("%s: %s", f.Namespace, nextStep(f, plan, published)),
+	}
+	if plan.Why.Code == reason.MigrationOff && plan.Method.Name == v1alpha1.MonMigrationReplace {
 		notes = append(notes, fmt.Sprintf("%s: %s", f.Namespace, manualStep(f)))
 	}
 	return notes
+}
+
+// publishedMigration returns the last report of the leader, or nil if it cannot be read.
+func (c connection) publishedMigration(ctx context.Context, f migration.Input) *v1alpha1.MigrationStatus {
+	if f.Cluster == nil || !f.NamespaceSettings.MovesMons && f.Move == nil {
+		return nil
+	}
+	objects, _ := c.view.Store.Objects(ctx, f.Namespace)
+	for i := range objects {
+		if objects[i].Name == f.Cluster.Name {
+			return objects[i].Status.Migration
+		}
+	}
+	return nil
 }
 
 // manualStep returns the command for the next step, or what it has to wait for. Without waiting, the quorum could be
@@ -122,16 +156,25 @@ func manualStep(f migration.Input) string {
 	if plan.Next.Action == migration.StopMon || plan.Next.Action == migration.WriteDaemon {
 		return "to do it by hand: " + byHand(plan.Next.Daemon, f.Now)
 	}
-	return "not to be done by hand either: " + nextStep(f, plan)
+	return "not to be done by hand either: " + nextStep(f, plan, nil)
 }
 
-func nextStep(f migration.Input, plan migration.Plan) string {
+// nextStep returns what the leader does next, or waits for. A command does not connect to the mons, so it takes what
+// depends on that from the report of the leader.
+func nextStep(f migration.Input, plan migration.Plan, published *v1alpha1.MigrationStatus) string {
+	if published != nil && published.Message != "" {
+		isAboutMove := f.Move != nil && published.Daemon == plan.Next.Daemon.Name()
+		if isAboutMove || published.Reason.Is(reason.Probed) && plan.Next.Daemon.Type == rook.Mon {
+			return published.Message
+		}
+	}
 	for _, d := range f.Daemons {
 		if d.Daemon == plan.Next.Daemon && d.Denial != nil {
 			return f.Sentence(plan.Next, d.State())
 		}
 	}
-	if plan.Next.Action == migration.StopMon || plan.Next.Action == migration.WriteDaemon {
+	restarts := []migration.Action{migration.StopMon, migration.WriteDaemon, migration.StartMove}
+	if f.Move == nil && slices.Contains(restarts, plan.Next.Action) {
 		return plan.Next.Daemon.String() + " " + reason.Settling.Sentence()
 	}
 	return f.Sentence(plan.Next, plan.Why)

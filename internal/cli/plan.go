@@ -7,7 +7,6 @@ import (
 	"io"
 	"net/netip"
 	"slices"
-	"time"
 
 	"github.com/spf13/cobra"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -35,17 +34,19 @@ func planCommand(version string) *cobra.Command {
 			return err
 		}
 		var all []migration.Input
+		published := map[string]*v1alpha1.MigrationStatus{}
 		for _, namespace := range namespaces {
 			input, err := c.planInput(cmd.Context(), namespace)
 			if err != nil {
 				return err
 			}
 			all = append(all, input)
+			published[namespace] = c.publishedMigration(cmd.Context(), input)
 		}
 		if note := c.settingsNote(); note != "" {
 			printText(cmd.ErrOrStderr(), "WARNING: ", note)
 		}
-		return printPlans(cmd.OutOrStdout(), output, all)
+		return printPlans(cmd.OutOrStdout(), output, all, published)
 	})
 }
 
@@ -62,6 +63,9 @@ func (c connection) planInput(ctx context.Context, namespace string) (migration.
 		return migration.Input{}, fmt.Errorf("no CephCluster was found in namespace %s: select another one with -n",
 			namespace)
 	}
+	if input.MissingForMoves, err = c.view.MissingForMoves(ctx); err != nil {
+		return migration.Input{}, err
+	}
 	provider, err := c.resolver.In(ctx, namespace)
 	if err != nil {
 		return migration.Input{}, err
@@ -74,8 +78,10 @@ func (c connection) planInput(ctx context.Context, namespace string) (migration.
 }
 
 // printPlans prints the migration of each CephCluster. For a namespace that is not enabled, it prints what would happen
-// after enabling it.
-func printPlans(w io.Writer, output *outputFlags, all []migration.Input) error {
+// after enabling it. published has the last reports of the leader, by namespace.
+func printPlans(
+	w io.Writer, output *outputFlags, all []migration.Input, published map[string]*v1alpha1.MigrationStatus,
+) error {
 	items, rows := []map[string]any{}, &metav1.Table{}
 	for _, f := range all {
 		enabled := f.Enabled
@@ -85,14 +91,15 @@ func printPlans(w io.Writer, output *outputFlags, all []migration.Input) error {
 		plan := migration.MakePlan(f)
 		now := "Nothing to migrate: it " + plan.Why.String()
 		if len(plan.Daemons) > 0 {
-			now = "Now: " + oneLine(nextStep(f, plan))
+			now = "Now: " + oneLine(nextStep(f, plan, published[f.Namespace]))
 		}
-		table, blocked := planTable(plan.Daemons)
+		table, blocked := planTable(plan)
 		if !output.forPeople() {
 			rows.Rows = append(rows.Rows, table.Rows...)
 			item := map[string]any{
 				"namespace": f.Namespace, "cluster": f.Cluster.Name, "enabled": enabled, "now": now,
-				"atLeast": plan.AtLeast.String(), "daemons": records(table),
+				"method": plan.Method.Name, "estimate": plan.Method.Estimate.String(),
+				"methods": []map[string]any{methodItem(plan.Method), methodItem(plan.Other)}, "daemons": records(table),
 			}
 			if f.Cluster.UsesLoadBalancers {
 				item["addresses"] = countAddresses(f.Snapshot)
@@ -120,9 +127,7 @@ func printPlans(w io.Writer, output *outputFlags, all []migration.Input) error {
 			printText(w, "Addresses: ", countAddresses(f.Snapshot).String())
 		}
 		if len(plan.Daemons) > 0 {
-			printText(w, "How long: ",
-				fmt.Sprintf("at least %s if nothing blocks it.%s",
-					plan.AtLeast.Round(time.Minute), aboutReconciles(f, plan)))
+			printMethods(w, f, plan)
 			printEffects(w, f, plan)
 			printMigrationCommands(w, f, enabled)
 		}
@@ -150,19 +155,28 @@ func afterEnabling(f migration.Input) migration.Input {
 }
 
 // planTable returns the daemons in the order of their migration, and what blocks them.
-func planTable(daemons []migration.Planned) (*metav1.Table, []finding) {
+func planTable(plan migration.Plan) (*metav1.Table, []finding) {
 	table := newTable(5, "Name", "From", "To", "How", "Blocked")
 	var blocked []finding
-	for _, m := range daemons {
+	for _, m := range plan.Daemons {
 		from, to, how := cmp.Or(rook.AddressText(m.From), "its pod IP"), "a global IP", "restarts once"
 		if m.To.IsValid() && !m.To.IsUnspecified() {
 			to = m.To.String()
 		}
-		if m.Daemon.Type == rook.Mon {
-			to, how = "a new mon", "replaced by Rook"
-			if m.UnderWay {
-				how = "being replaced"
+		isMoved := plan.Method.Name == v1alpha1.MonMigrationInPlace && (m.To.IsValid() || !m.UnderWay)
+		switch {
+		case m.Daemon.Type != rook.Mon:
+			if !m.To.IsValid() && m.From.IsValid() && m.BlockedBy.Code == "" {
+				to = "its pod IP"
 			}
+		case isMoved && m.UnderWay:
+			how = "moving"
+		case isMoved:
+			how = "moves in place"
+		case m.UnderWay:
+			to, how = "a new mon", "being replaced"
+		default:
+			to, how = "a new mon", "replaced by Rook"
 		}
 		if m.BlockedBy.Code != "" {
 			blocked = append(blocked, finding{string(m.BlockedBy.Code), m.Daemon.String(), m.BlockedBy.String()})
@@ -190,13 +204,23 @@ func printMigrationCommands(w io.Writer, f migration.Input, enabled bool) {
 
 func printEffects(w io.Writer, f migration.Input, plan migration.Plan) {
 	daemons := plan.Count()
-	if daemons[rook.Mon] > 0 {
+	if f.Cluster.RollsBack {
+		printText(w, "WARNING: ",
+			"This is a rollback. Peers and clients outside of this cluster lose their access, and "+
+				"mirroring from this cluster stops.")
+	}
+	if daemons[rook.Mon] > 0 && plan.Method.Name == v1alpha1.MonMigrationInPlace {
+		printText(w, "Mons: ",
+			"One restarts at a time, and keeps its name and its store. The other mons keep the quorum, so clients "+
+				"continue. A new connection can wait about 10s. Ceph reports MON_DOWN meanwhile. At the end, each mgr "+
+				"restarts once.")
+	} else if daemons[rook.Mon] > 0 {
 		printText(w, "Mons: ",
 			fmt.Sprintf("Rook replaces a mon %s after it was stopped (spec.healthCheck.daemonHealth.mon.timeout, or "+
 				"ROOK_MON_OUT_TIMEOUT of its operator). If the mon is not replaced %s later, it is started again. The "+
 				"other mons keep the quorum, so clients continue. Ceph reports MON_DOWN, so silence alerts for it. "+
 				"Clients outside of the cluster that are configured with ClusterIPs of mons need the global IPs "+
-				"afterwards.", f.Failover.Timeout, f.Settings.Slack))
+				"afterwards. At the end, each mgr restarts once.", f.Failover.Timeout, f.Settings.Slack))
 	}
 	if daemons[rook.Mon] > 0 && f.Failover.Stretch {
 		printText(w, "Stretch cluster: ",
@@ -212,16 +236,4 @@ func printEffects(w io.Writer, f migration.Input, plan migration.Plan) {
 			"One restarts at a time. Its file system pauses until a standby takes over, or without one, until it "+
 				"runs again.")
 	}
-}
-
-// aboutReconciles returns how the full reconciles of Rook count in the estimate.
-func aboutReconciles(f migration.Input, plan migration.Plan) string {
-	reconciles := count(plan.Reconciles, "full reconcile")
-	switch {
-	case plan.Reconciles == 0:
-		return ""
-	case f.RookMemory.ReconcileTook == 0:
-		return " Add the time of " + reconciles + " of Rook. None was observed since the namespace was enabled."
-	}
-	return fmt.Sprintf(" This includes %s of Rook. The last one took %s.", reconciles, f.RookMemory.ReconcileTook)
 }

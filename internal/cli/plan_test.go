@@ -110,7 +110,9 @@ func TestPlanOutput(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			f := runningCluster()
 			edit(&f)
-			compareText(t, "plan-"+name, func(w io.Writer) error { return printPlans(w, as(""), []migration.Input{f}) })
+			compareText(t, "plan-"+name, func(w io.Writer) error {
+				return printPlans(w, as(""), []migration.Input{f}, nil)
+			})
 		})
 	}
 }
@@ -147,10 +149,10 @@ func TestStatusReportsTheRemainingMigration(t *testing.T) {
 	require.Equal(t, []string{
 		"rook-ceph: 3 mons and 2 OSDs remain to be migrated to global IPs",
 		`rook-ceph: mon "a" is next, after the cluster has been healthy for a while`,
-	}, migrationNotes(f))
+	}, migrationNotes(f, nil))
 	f.NamespaceSettings.Migrate = "false"
 	require.Equal(t, "rook-ceph: to do it by hand: kubectl -n rook-ceph scale deployment rook-ceph-mon-a --replicas=0",
-		migrationNotes(f)[2])
+		migrationNotes(f, nil)[2])
 	f.Daemons = f.Daemons[4:]
 	require.Equal(t, []string{
 		"rook-ceph: 0 mons and 1 OSD remain to be migrated to global IPs",
@@ -158,9 +160,9 @@ func TestStatusReportsTheRemainingMigration(t *testing.T) {
 			`namespace is false)`,
 		"rook-ceph: to do it by hand: kubectl -n rook-ceph annotate deployment rook-ceph-osd-1 --overwrite " +
 			"rook-clusterset.io/asked=by-hand-1795608000",
-	}, migrationNotes(f))
+	}, migrationNotes(f, nil))
 	f.Daemons = nil
-	require.Empty(t, migrationNotes(f))
+	require.Empty(t, migrationNotes(f, nil))
 	require.Equal(t, "0 mons and 1 OSD and 2 MDS daemons and 1 mgr",
 		counted(map[rook.Type]int{rook.OSD: 1, rook.MDS: 2, rook.Mgr: 1}))
 }
@@ -183,7 +185,7 @@ func TestStatusShowsNoCommandThatWouldLoseTheQuorum(t *testing.T) {
 			f := runningCluster()
 			f.NamespaceSettings.Migrate = "pause"
 			c.edit(&f)
-			notes := migrationNotes(f)
+			notes := migrationNotes(f, nil)
 			require.Len(t, notes, 3)
 			require.NotContains(t, notes[2], "kubectl")
 			require.Contains(t, notes[2], c.says)

@@ -77,7 +77,7 @@ func TestStatusAndPlanUseThePublishedSettings(t *testing.T) {
 			input, err := c.planInput(t.Context(), "rook-ceph")
 			require.NoError(t, err)
 			var plan bytes.Buffer
-			require.NoError(t, printPlans(&plan, as("json"), []migration.Input{input}))
+			require.NoError(t, printPlans(&plan, as("json"), []migration.Input{input}, nil))
 			require.Equal(t, tc.isDisabled, strings.Contains(plan.String(), disabled), plan.String())
 		})
 	}

@@ -77,11 +77,11 @@ func gatherStatus(ctx context.Context, c connection, namespace string, problems 
 			rows = append(rows, statusRow(daemon))
 		}
 		problems = append(problems, namespaceNotes(input.Snapshot)...)
-		notes := migrationNotes(input)
+		notes := migrationNotes(input, c.publishedMigration(ctx, input))
 		if note := c.settingsNote(); note != "" && len(notes) > 0 {
 			notes = append(notes, note)
 		}
-		warnings = append(warnings, notes...)
+		warnings = slices.Concat(warnings, notes, c.oldPodNotes(ctx, input))
 		// No peer can use the token of a cluster without global IPs.
 		if input.Cluster != nil &&
 			slices.ContainsFunc(input.Daemons, func(d inventory.Daemon) bool {

@@ -1,0 +1,54 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// printMethods prints the estimate for the chosen method. If mons remain, it also prints the other method, or why that
+// is not possible.
+func printMethods(w io.Writer, f migration.Input, plan migration.Plan) {
+	printText(w, "How long: ", fmt.Sprintf("about %s, as an estimate, if nothing blocks it.%s",
+		plan.Method.Estimate.Round(time.Minute), aboutReconciles(f, plan.Method)))
+	if plan.Count()[rook.Mon] == 0 {
+		return
+	}
+	fmt.Fprintf(w, "Methods for the mons (label %s):\n", v1alpha1.MonMigrationLabel)
+	for _, m := range []migration.Method{plan.Method, plan.Other} {
+		text := fmt.Sprintf("about %s in all", m.Estimate.Round(time.Minute))
+		if m.Obstacle.Code != "" {
+			text = "not possible: " + m.Obstacle.Detail
+		}
+		name := m.Name
+		if m == plan.Method {
+			name += " (chosen)"
+		}
+		printText(w, "  "+name+": ", text+".")
+	}
+}
+
+// methodItem returns a method for the output in JSON and YAML.
+func methodItem(m migration.Method) map[string]any {
+	item := map[string]any{"name": m.Name, "estimate": m.Estimate.String()}
+	if m.Obstacle.Code != "" {
+		item["obstacle"] = m.Obstacle.Detail
+	}
+	return item
+}
+
+// aboutReconciles returns how the full reconciles of Rook count in the estimate.
+func aboutReconciles(f migration.Input, m migration.Method) string {
+	reconciles := count(m.Reconciles, "full reconcile")
+	switch {
+	case m.Reconciles == 0:
+		return ""
+	case f.RookMemory.ReconcileTook == 0:
+		return " Add the time of " + reconciles + " of Rook. None was observed since the namespace was enabled."
+	}
+	return fmt.Sprintf(" This includes %s of Rook. The last one took %s.", reconciles, f.RookMemory.ReconcileTook)
+}
