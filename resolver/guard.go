@@ -11,8 +11,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 )
 
-// Guard returns why the address must not be advertised for the Service, or nil. A mon can never change its address, so
-// a wrong one is worse than none.
+// Guard returns why the address must not be advertised for the Service, or nil. A mon stores the address of its first
+// start, so a wrong one is worse than none.
 func Guard(ip netip.Addr, req Request, m Membership, allowClusterIP bool) *reason.Error {
 	if !ip.IsValid() {
 		return reason.Errorf(reason.Unroutable, "there is none")

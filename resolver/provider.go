@@ -113,7 +113,7 @@ type Request struct {
 	ClusterIPs []netip.Addr
 	// Known is the current address of the Service. It needs fewer checks than a new one.
 	Known netip.Addr
-	// Permanent is true for a mon, which can never change its address.
+	// Permanent is true for a mon, which stores its address. Only a move or a replacement corrects a wrong one.
 	Permanent bool
 	// New is true if the daemon does not advertise the address yet. The checks for it can need the indexes of the
 	// caches.

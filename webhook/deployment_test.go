@@ -352,7 +352,7 @@ func TestOSDIsRefusedWhileTheAPIServerDoesNotAnswer(t *testing.T) {
 	require.True(t, s.handle(t.Context(), DeploymentPath, update(t, upgraded(osd("4")), osd("4"))).Allowed,
 		"an update contains the stored Deployment")
 	require.True(t, s.handle(t.Context(), DeploymentPath, creation(t, mon("d", "242.1.255.1"))).Allowed,
-		"a mon always keeps its address")
+		"a mon that is created again keeps its address")
 }
 
 func TestNewMonIsRejectedIfRooksListHasItsAddressForAnotherMon(t *testing.T) {

@@ -62,8 +62,8 @@ func (h handler) attempt(ctx context.Context, req admission.Request) (a answer, 
 }
 
 // failed returns the answer to a request that could not be decided on. Only the creation of a daemon is refused,
-// because a mon could never change a wrong address. An updated daemon keeps its address. Everything else can be
-// corrected later.
+// because a mon would store a wrong address. An updated daemon keeps its address. Everything else can be corrected
+// later.
 func failed(req admission.Request, a answer, err error) answer {
 	_, _, isDaemon := rook.ParseName(req.Name)
 	a.refuse = req.Kind.Kind == "Deployment" && req.Operation == admissionv1.Create && isDaemon && !a.exists

@@ -46,7 +46,7 @@ func (s *monServices) decide(ctx context.Context, req admission.Request) (answer
 }
 
 // isClusterIP returns whether the requested address can be a ClusterIP of this cluster. A mon that was deployed with
-// its ClusterIP must get the same one again, because it can never change its address.
+// its ClusterIP must get the same one again, because the monmap has this address.
 func (s *monServices) isClusterIP(ctx context.Context, namespace, id string, requested netip.Addr) (bool, error) {
 	ctx, cancel := reading(ctx)
 	defer cancel()

@@ -9,9 +9,9 @@ import (
 // Type is the type of a Ceph daemon as Rook writes it in the label ceph_daemon_type.
 type Type string
 
-// The types that rook-clusterset gives a global IP. A mon differs from the others: it can never change the address that
-// it was created with, Rook creates its Service, and lists it in the mon endpoints. rook-clusterset creates the
-// Services of the others.
+// The types that rook-clusterset gives a global IP. A mon differs from the others: it stores the address of its first
+// start, which --public-addr alone does not change. Rook creates its Service, and lists it in the mon endpoints.
+// rook-clusterset creates the Services of the others.
 const (
 	Mon Type = "mon"
 	OSD Type = "osd"

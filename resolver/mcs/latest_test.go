@@ -12,7 +12,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// A cache can be seconds behind, and a mon can never change its address.
+// A cache can be seconds behind, and a mon stores the address of its first start.
 func TestAddressOfANewMonIsReadFromTheAPIServer(t *testing.T) {
 	const cached, moved = "242.0.255.253", "242.0.255.9"
 	movedIP := strings.ReplaceAll(ingressIP, cached, moved)
