@@ -29,7 +29,7 @@ func TestDaemonState(t *testing.T) {
 				*m = inventory.Daemon{Daemon: m.Daemon, Deployed: true, Address: other, ClusterIPs: []netip.Addr{other}}
 			},
 			want: inventory.State{Code: reason.KeepsClusterIP},
-			text: "was created with its ClusterIP and keeps it until Rook replaces it",
+			text: "was created with its ClusterIP and keeps it until it is migrated",
 		},
 		"a missing export is reported before a wrong address": {
 			change: func(m *inventory.Daemon) { m.Export, m.Address = inventory.Export{}, other },
@@ -69,7 +69,7 @@ func TestDaemonState(t *testing.T) {
 		"the export has a new address": {
 			change: func(m *inventory.Daemon) { m.Export.GlobalIP = other },
 			want:   inventory.State{Code: reason.AddressDrifted, Detail: "10.96.0.7"},
-			text: "was created with another global IP than its export has now, and keeps it until Rook replaces it " +
+			text: "advertises another global IP than its export has now, and keeps it until it is moved or replaced " +
 				"(10.96.0.7)",
 		},
 		"a missing Deployment is reported before a wrong entry": {
@@ -238,7 +238,8 @@ func TestDaemonsOnTheHostNetwork(t *testing.T) {
 
 func TestHealthyStates(t *testing.T) {
 	for _, code := range reason.With(0) {
-		require.Equal(t, slices.Contains([]reason.Code{reason.OK, reason.Leaving, reason.MonReplacing}, code),
+		require.Equal(t,
+			slices.Contains([]reason.Code{reason.OK, reason.Leaving, reason.MonReplacing, reason.AtClusterIP}, code),
 			inventory.State{Code: code}.IsHealthy(), code)
 	}
 }

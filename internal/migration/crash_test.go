@@ -19,6 +19,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/events"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
@@ -509,8 +510,19 @@ func TestClusterIsRequeuedUntilItIsMigrated(t *testing.T) {
 			return
 		}
 		c.passes(result.RequeueAfter)
+		if c.isDone() && !c.isPaused() {
+			c.rookReconciles()
+		}
 	}
 	require.Fail(t, "a migrated cluster is still requeued")
+}
+
+// rookReconciles records that Rook has written the addresses of the mons, as the exporter does.
+func (c *aCluster) rookReconciles() {
+	c.t.Helper()
+	patch := fmt.Appendf(nil, `{"status":{"rookMemory":{"peerTokenCorrectSince":%q}}}`, clock(c.at))
+	object := store.NewObject(inventory.Cluster{Namespace: ns, Name: "my-cluster"})
+	require.NoError(c.t, c.world.Status().Patch(c.t.Context(), object, client.RawPatch(types.MergePatchType, patch)))
 }
 
 // The label of the pause is a change of the CephCluster, so it starts the next reconcile.

@@ -1,6 +1,7 @@
 package probe
 
 import (
+	"bytes"
 	"context"
 	"net/netip"
 	"testing"
@@ -35,4 +36,26 @@ func TestGreet(t *testing.T) {
 	}
 	require.NoError(t, Greet(t.Context(), serve(t, ceph(EntityMon, maxAnswer)), time.Minute))
 	require.Error(t, Greet(t.Context(), netip.MustParseAddrPort("127.0.0.1:1"), time.Minute))
+}
+
+func TestAdvertisedAddress(t *testing.T) {
+	for name, c := range map[string]struct {
+		says          []byte
+		want, problem string
+	}{
+		"msgr v1 has it":         {says: recorded(t, "mon-v1"), want: "10.9.0.1"},
+		"msgr v2 does not":       {says: []byte("ceph v2\n\x10\x00"), want: "invalid IP"},
+		"only the banner of v1":  {says: []byte("ceph v027"), problem: "wait for the address"},
+		"another server answers": {says: []byte("SSH-2.0-OpenSSH"), problem: "this is not Ceph"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			advertised, err := readAdvertised(bytes.NewReader(c.says))
+			if c.problem != "" {
+				require.ErrorContains(t, err, c.problem)
+				return
+			}
+			require.NoError(t, err)
+			require.Equal(t, c.want, advertised.String())
+		})
+	}
 }

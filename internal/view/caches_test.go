@@ -111,6 +111,11 @@ apiVersion: submariner.io/v1
 kind: Cluster
 metadata: {name: i, namespace: ns, uid: u, resourceVersion: "1"}
 spec: {cluster_id: c, global_cidr: [242.0.0.0/16], service_cidr: [10.96.0.0/16]}`,
+	"MonMove": `
+apiVersion: rook-clusterset.io/v1alpha1
+kind: MonMove
+metadata: {name: current, namespace: ns, uid: u, resourceVersion: "1", annotations: {big: big}}
+spec: {mon: a, from: 10.96.0.1, to: 242.0.0.1}`,
 	"ClusterProperty": `
 apiVersion: about.k8s.io/v1beta1
 kind: ClusterProperty
@@ -150,6 +155,7 @@ func TestCachesKeepOnlyTheFieldsOfCustomResourcesThatAreRead(t *testing.T) {
 		"Submariner":      {"spec.clusterID", "spec.globalCIDR", "status.clusterID", "status.globalCIDR"},
 		"Cluster":         {"spec.cluster_id", "spec.global_cidr[]"},
 		"ClusterProperty": {"spec.value"},
+		"MonMove":         {"spec.from", "spec.mon", "spec.to"},
 	} {
 		full := &unstructured.Unstructured{}
 		require.NoError(t, yaml.Unmarshal([]byte(ofOthers[kind]), &full.Object))

@@ -1,0 +1,388 @@
+package migration_test
+
+import (
+	"errors"
+	"net/netip"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+type change = func(*migration.Input)
+
+// inPlace is healthyCluster with the method in-place, after the changes. Each address leads to its mon.
+func inPlace(changes ...change) *migration.Input {
+	f := healthyCluster()
+	f.NamespaceSettings.MovesMons = true
+	f.Settings.Spread = 90 * time.Second
+	f.Probes = migration.Probes{}
+	for _, mon := range f.Daemons[:osd0] {
+		f.Probes[at(mon.Address)] = migration.Probe{}
+		f.Probes[at(mon.Export.GlobalIP)] = migration.Probe{}
+	}
+	for _, apply := range changes {
+		apply(f)
+	}
+	return f
+}
+
+func at(address netip.Addr) netip.AddrPort { return netip.AddrPortFrom(address, rook.MonPortV2) }
+
+func silent(address string) change {
+	return func(f *migration.Input) {
+		f.Probes[at(addr(address))] = migration.Probe{Err: errors.New("i/o timeout")}
+	}
+}
+
+func out(mon int) change {
+	return func(f *migration.Input) {
+		f.List.OutOfQuorum = append(f.List.OutOfQuorum, f.Daemons[mon].Daemon.ID)
+		f.Health.Mons--
+		f.Health.Checks = []string{"MON_DOWN"}
+	}
+}
+
+func migrated(f *migration.Input) {
+	for i := range f.Daemons {
+		global(&f.Daemons[i])
+	}
+}
+
+// drifted gives the export of a migrated mon another address, which leads to the mon.
+func drifted(mon int, address string) change {
+	return func(f *migration.Input) {
+		f.Daemons[mon].Export.GlobalIP = addr(address)
+		f.Probes[at(addr(address))] = migration.Probe{}
+	}
+}
+
+func rollback(f *migration.Input) {
+	f.Cluster.RollsBack = true
+	for i := range f.Daemons {
+		f.Daemons[i].Disabled = true
+	}
+}
+
+func withoutOSDs(f *migration.Input) { f.Daemons = f.Daemons[:osd0] }
+
+func reconciled(ago time.Duration) change {
+	return func(f *migration.Input) {
+		f.RookMemory.Written = now.Add(-time.Hour)
+		f.RookMemory.TokenCorrectSince = now.Add(-ago)
+	}
+}
+
+// The stages of the move of mon a. Each includes the earlier ones.
+func recorded(f *migration.Input) {
+	f.Move = &inventory.Move{Mon: "a", From: addr("10.96.0.1"), To: addr("242.0.0.1"), Since: now.Add(-5 * time.Minute)}
+	f.Daemons[monA].Move = f.Move
+}
+
+func listed(f *migration.Input) {
+	recorded(f)
+	f.Daemons[monA].Listed = f.Move.To
+}
+
+func restarted(f *migration.Input) {
+	listed(f)
+	f.Daemons[monA].Address = f.Move.To
+}
+
+func withPod(mover inventory.Mover) change {
+	return func(f *migration.Input) {
+		pod := inventory.Pod{
+			Name: "rook-ceph-mon-a-1-x", Deployment: "rook-ceph-mon-a", Address: f.Move.To, Mover: mover,
+			Created: now.Add(-4 * time.Minute),
+		}
+		if mover.HasEnded || !mover.Exists {
+			pod.ReadySince = now.Add(-3 * time.Minute)
+		}
+		f.Pods = []inventory.Pod{pod}
+	}
+}
+
+func confirmed(f *migration.Input) {
+	withPod(inventory.Mover{Exists: true, HasEnded: true, MovedTo: f.Move.To})(f)
+}
+
+func reversed(f *migration.Input) {
+	f.Move.From, f.Move.To, f.Move.ReturnCause = f.Move.To, f.Move.From, "it failed"
+}
+
+func listedBack(f *migration.Input) { f.Daemons[monA].Listed = f.Move.To }
+
+func restartedBack(f *migration.Input) {
+	listedBack(f)
+	f.Daemons[monA].Address = f.Move.To
+}
+
+type expectation struct {
+	input  *migration.Input
+	action migration.Action
+	daemon string
+	code   reason.Code
+}
+
+func expect(t *testing.T, cases map[string]expectation) {
+	t.Helper()
+	for name, c := range cases {
+		t.Run(name, func(t *testing.T) {
+			step, why := migration.Next(*c.input)
+			require.Equal(t, []any{c.action, c.daemon, c.code}, []any{step.Action, step.Daemon.ID, why.Code},
+				why.String())
+		})
+	}
+}
+
+func TestStartOfAMove(t *testing.T) {
+	const start, wait = migration.StartMove, migration.Wait
+	impossible := func(apply change) expectation {
+		return expectation{inPlace(apply), wait, "a", reason.MoveImpossible}
+	}
+	stale := func(mons ...int) change {
+		return func(f *migration.Input) {
+			f.Cluster.PausedSince = now.Add(-time.Minute)
+			f.RookMemory.Written = now.Add(-time.Minute)
+			f.List.Stale = len(mons)
+			for _, mon := range mons {
+				global(&f.Daemons[mon])
+				f.RookMemory.Mons = append(f.RookMemory.Mons, monlist.Endpoint{ID: f.Daemons[mon].Daemon.ID})
+			}
+		}
+	}
+	lastMon := func(f *migration.Input) { global(&f.Daemons[monA]); global(&f.Daemons[monB]) }
+	expect(t, map[string]expectation{
+		"a healthy cluster": {inPlace(), start, "a", reason.MonMoving},
+		"Rook replaces no mon": {
+			inPlace(func(f *migration.Input) { f.Failover.Off = true }), start, "a", reason.MonMoving,
+		},
+		"the policy is missing":   impossible(func(f *migration.Input) { f.MissingForMoves = "the policy" }),
+		"no connections to mons":  impossible(func(f *migration.Input) { f.Settings.NoProbes = true }),
+		"two mons":                impossible(func(f *migration.Input) { f.Cluster.MonCount = 2 }),
+		"a stretch cluster":       impossible(func(f *migration.Input) { f.Failover.Stretch = true }),
+		"Rook's timeout is short": impossible(func(f *migration.Input) { f.Failover.Timeout = 59 * time.Second }),
+		"a mistyped method": {
+			inPlace(func(f *migration.Input) {
+				f.NamespaceSettings.MovesMons, f.NamespaceSettings.UnknownMethod = false, "inplace"
+			}), wait, "a", reason.SettingInvalid,
+		},
+		"paused": {
+			inPlace(func(f *migration.Input) { f.NamespaceSettings.Migrate = v1alpha1.MigratePaused }),
+			wait, "a", reason.MigrationOff,
+		},
+		"Rook reconciles": {
+			inPlace(func(f *migration.Input) { f.Cluster.Phase = "Progressing" }), wait, "a", reason.ClusterNotReady,
+		},
+		"the data is degraded": {
+			inPlace(func(f *migration.Input) { f.Health.Checks = []string{"PG_DEGRADED"} }), wait, "a",
+			reason.CephUnhealthy,
+		},
+		"Ceph misses a mon that Rook does not name": {
+			inPlace(func(f *migration.Input) { f.Health.Mons = 2 }), wait, "a", reason.CephUnhealthy,
+		},
+		"the new address leads nowhere": {inPlace(silent("242.0.0.1")), wait, "a", reason.NewAddressUnreachable},
+		"the new address leads to another mon": {
+			inPlace(func(f *migration.Input) {
+				f.Probes[at(addr("242.0.0.1"))] = migration.Probe{Advertised: addr("10.96.0.2")}
+			}), wait, "a", reason.NewAddressUnreachable,
+		},
+		"the second mon, while Rook is paused": {inPlace(stale(monA)), start, "b", reason.MonMoving},
+		"the last mon that Rook knows":         {inPlace(stale(monA, monB)), wait, "c", reason.ClusterNotReady},
+		"the last mon just after Rook reconciled": {
+			inPlace(lastMon, reconciled(89*time.Second)), wait, "c", reason.MonHostSpreading,
+		},
+		"the last mon after the Secret has spread": {
+			inPlace(lastMon, reconciled(90*time.Second)), start, "c", reason.MonMoving,
+		},
+		"after a failed move": {
+			inPlace(func(f *migration.Input) { f.Daemons[monB].Export.Migration.RetryAt = now.Add(time.Minute) }),
+			wait, "a", reason.MonNotMoved,
+		},
+
+		"a drifted mon": {inPlace(migrated, drifted(monB, "242.0.0.9")), start, "b", reason.MonMoving},
+		"a drifted mon without the method": {
+			inPlace(migrated, drifted(monB, "242.0.0.9"), func(f *migration.Input) {
+				f.NamespaceSettings.MovesMons = false
+			}),
+			wait, "", reason.MigrationDone,
+		},
+		"a drifted mon while the data is degraded": {
+			inPlace(migrated, drifted(monB, "242.0.0.9"), func(f *migration.Input) {
+				f.Health.Checks = []string{"PG_DEGRADED"}
+			}),
+			start, "b", reason.MonMoving,
+		},
+		"two drifted mons that answer": {
+			inPlace(migrated, drifted(monA, "242.0.0.8"), drifted(monB, "242.0.0.9")), start, "a", reason.MonMoving,
+		},
+		"the drifted mon that does not answer comes first": {
+			inPlace(migrated, drifted(monA, "242.0.0.8"), drifted(monB, "242.0.0.9"), silent("242.0.0.2"), out(monB)),
+			start, "b", reason.MonMoving,
+		},
+		"a drifted mon while a healthy one is down": {
+			inPlace(migrated, drifted(monA, "242.0.0.8"), out(monB)), wait, "a", reason.CephUnhealthy,
+		},
+		"two drifted mons that do not answer": {
+			inPlace(migrated, drifted(monA, "242.0.0.8"), drifted(monB, "242.0.0.9"), silent("242.0.0.1"),
+				silent("242.0.0.2")),
+			wait, "a", reason.NoQuorum,
+		},
+		"a drifted mon waits for the address that another one leaves": {
+			inPlace(migrated, drifted(monA, "242.0.0.2"), drifted(monB, "242.0.0.9")), start, "b", reason.MonMoving,
+		},
+
+		"a rollback begins with the OSDs": {
+			inPlace(migrated, rollback), migration.WriteDaemon, "0", reason.PodIPRestored,
+		},
+		"a paused rollback": {
+			inPlace(migrated, rollback, func(f *migration.Input) {
+				f.NamespaceSettings.Migrate = v1alpha1.MigratePaused
+			}),
+			wait, "0", reason.MigrationOff,
+		},
+		"a rollback ends with the mons": {inPlace(migrated, rollback, withoutOSDs), start, "a", reason.MonMoving},
+		"a rollback without the method": {
+			inPlace(migrated, rollback, withoutOSDs, func(f *migration.Input) {
+				f.NamespaceSettings.MovesMons = false
+			}),
+			wait, "a", reason.MoveImpossible,
+		},
+		"a finished rollback": {inPlace(rollback), wait, "", reason.RollbackDone},
+	})
+}
+
+func TestMoveThatIsUnderWay(t *testing.T) {
+	const wait, end, reverse = migration.Wait, migration.EndMove, migration.ReverseMove
+	paused := func(f *migration.Input) { f.NamespaceSettings.Migrate = v1alpha1.MigratePaused }
+	running := func(since time.Duration) change {
+		return withPod(inventory.Mover{Exists: true, Since: now.Add(-since)})
+	}
+	notMoved := withPod(inventory.Mover{Exists: true, HasEnded: true})
+	expect(t, map[string]expectation{
+		"the list comes first": {inPlace(recorded), migration.WriteList, "a", reason.MonMoving},
+		"then the Deployment":  {inPlace(listed), migration.WriteDaemon, "a", reason.MonMoving},
+		"the record is brand new": {
+			inPlace(listed, func(f *migration.Input) { f.Move.Since = now }), wait, "a", reason.MonMoving,
+		},
+
+		"another mon fails before the restart": {inPlace(listed, out(monB)), end, "a", reason.CephUnhealthy},
+		"paused before the restart":            {inPlace(listed, paused), end, "a", reason.MigrationOff},
+		"the record is from a backup": {
+			inPlace(listed, drifted(monA, "242.0.0.9")), end, "a", reason.MonNotMoved,
+		},
+
+		"no pod yet":         {inPlace(restarted), wait, "a", reason.MonMoving},
+		"the container runs": {inPlace(restarted, running(20*time.Second)), wait, "a", reason.MonMoving},
+		"the container waits with a mark": {
+			inPlace(restarted, running(2*time.Minute)), wait, "a", reason.MonWaitsForQuorum,
+		},
+		"moved, in quorum and reached": {inPlace(restarted, confirmed), end, "a", reason.MonMoved},
+		"paused after the restart":     {inPlace(restarted, confirmed, paused), end, "a", reason.MonMoved},
+		"moved, but not in quorum":     {inPlace(restarted, confirmed, out(monA)), wait, "a", reason.MonMoving},
+		"moved, but the status is older": {
+			inPlace(restarted, confirmed, func(f *migration.Input) {
+				f.Pods[0].ReadySince = now.Add(-70 * time.Second)
+			}),
+			wait, "a", reason.MonMoving,
+		},
+		"only the old pod has the container": {
+			inPlace(restarted, confirmed, func(f *migration.Input) { f.Pods[0].Terminating = true }), wait, "a",
+			reason.MonMoving,
+		},
+		"the container found no quorum": {inPlace(restarted, notMoved, out(monB)), reverse, "a", reason.MonNotMoved},
+		"a pod without the container": {
+			inPlace(restarted, withPod(inventory.Mover{})), reverse, "a", reason.MonNotMoved,
+		},
+
+		"no answer at the new address": {
+			inPlace(restarted, confirmed, silent("242.0.0.1")), reverse, "a", reason.MonNotMoved,
+		},
+		"no answer yet": {
+			inPlace(restarted, confirmed, silent("242.0.0.1"), func(f *migration.Input) { f.Pods[0].ReadySince = now }),
+			wait, "a", reason.MonMoving,
+		},
+		"no answer, and another mon is down": {
+			inPlace(restarted, confirmed, silent("242.0.0.1"), out(monB)), wait, "a", reason.MonUnreachable,
+		},
+		"no answer at either address": {
+			inPlace(restarted, confirmed, silent("242.0.0.1"), silent("10.96.0.1")), wait, "a", reason.MonUnreachable,
+		},
+
+		"the return restores the list at once": {
+			inPlace(restarted, reversed, out(monB)), migration.WriteList, "a", reason.MonMoving,
+		},
+		"the return restarts no mon that the quorum needs": {
+			inPlace(restarted, reversed, listedBack, out(monB)), wait, "a", reason.MonMoving,
+		},
+		"the return restarts the mon": {
+			inPlace(restarted, reversed, listedBack), migration.WriteDaemon, "a", reason.MonMoving,
+		},
+		"the return is confirmed": {
+			inPlace(restarted, reversed, restartedBack, confirmed), end, "a", reason.MonNotMoved,
+		},
+		"the return is not confirmed": {
+			inPlace(restarted, reversed, restartedBack, notMoved), migration.StopMon, "a", reason.MoveUnconfirmed,
+		},
+		"the return is not confirmed, and another mon is down": {
+			inPlace(restarted, reversed, restartedBack, notMoved, out(monB)), wait, "a", reason.MoveUnconfirmed,
+		},
+
+		"Rook has stopped the mon": {
+			inPlace(restarted, func(f *migration.Input) { f.Daemons[monA].Stopped = true }), wait, "a",
+			reason.MonMoving,
+		},
+		"Rook has replaced the mon": {
+			inPlace(restarted, func(f *migration.Input) { f.Daemons = f.Daemons[monB:] }), end, "a", reason.MonReplaced,
+		},
+	})
+}
+
+func TestRestartOfTheMgrs(t *testing.T) {
+	const wait, evict, note = migration.Wait, migration.EvictMgr, migration.NoteMonHost
+	changing := func(f *migration.Input) { f.RookMemory.MonHost.Changing = true }
+	mgrs := func(createdA, createdB time.Duration) change {
+		return func(f *migration.Input) {
+			f.RookMemory.MonHost.Written = metav1.NewTime(now.Add(-10 * time.Minute))
+			for i, created := range []time.Duration{createdA, createdB} {
+				id := string(rune('a' + i))
+				f.Pods = append(f.Pods, inventory.Pod{
+					Name: "rook-ceph-mgr-" + id + "-1-x", Deployment: "rook-ceph-mgr-" + id, App: "rook-ceph-mgr",
+					ID:      id,
+					Created: now.Add(-created), ReadySince: now.Add(-created), IsActiveMgr: id == "a",
+				})
+			}
+		}
+	}
+	newMDS := func(f *migration.Input) {
+		mds := daemon(rook.MDS, "myfs-a", 12)
+		f.Daemons = append(f.Daemons, mds)
+	}
+	expect(t, map[string]expectation{
+		"after an ordinary failover":     {inPlace(migrated, reconciled(time.Minute)), wait, "", reason.MigrationDone},
+		"Rook has not reconciled":        {inPlace(migrated, changing), wait, "", reason.ClusterNotReady},
+		"an MDS waits for the addresses": {inPlace(migrated, changing, newMDS), wait, "myfs-a", reason.ClusterNotReady},
+		"Rook has reconciled": {
+			inPlace(migrated, changing, reconciled(time.Second)), note, "", reason.Settling,
+		},
+		"the standby comes first": {inPlace(migrated, mgrs(time.Hour, time.Hour)), evict, "b", reason.MgrRestarts},
+		"the new standby is too young": {
+			inPlace(migrated, mgrs(time.Hour, time.Second)), wait, "a", reason.Unavailable,
+		},
+		"then the active one": {inPlace(migrated, mgrs(time.Hour, time.Minute)), evict, "a", reason.MgrRestarts},
+		"both are new":        {inPlace(migrated, mgrs(time.Minute, time.Minute)), note, "", reason.MigrationDone},
+		"paused": {
+			inPlace(migrated, mgrs(time.Hour, time.Hour), func(f *migration.Input) {
+				f.NamespaceSettings.Migrate = v1alpha1.MigratePaused
+			}), wait, "b", reason.MigrationOff,
+		},
+	})
+}
