@@ -16,7 +16,7 @@ import (
 // like an ordinary failover, after which a mgr still knows a living mon.
 func (f Input) changesAllMons(mon inventory.Daemon) bool {
 	isRepair := hasDrifted(mon) && !f.rollsBack()
-	return !isRepair || len(inventory.Filter(f.mons(), f.remains)) == len(f.mons())
+	return !isRepair || !slices.ContainsFunc(f.mons(), inventory.Daemon.AtGlobalIP)
 }
 
 // awaitsMonHost returns whether all mons have their new addresses, and Rook has yet to write them for the pods.

@@ -2,6 +2,7 @@ package migration
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
@@ -19,6 +20,8 @@ const (
 	answerTimeout = time.Minute
 	// restartInterval is the time between two attempts to get a pod that confirms the return of a mon.
 	restartInterval = 2 * time.Minute
+	// podTimeout is how long the old pod of a mon may take to stop, and the new one to be created.
+	podTimeout = 90 * time.Second
 	// movePause limits how long a move pauses Rook.
 	movePause = 10 * time.Minute
 )
@@ -114,7 +117,7 @@ func (f Input) afterRestart(mon inventory.Daemon, move inventory.Move) (Step, in
 	pod, exists := f.podOf(mon, move)
 	switch {
 	case !exists:
-		return wait, moving(move, "it has no new pod yet")
+		return f.withoutPod(mon, move)
 	case !pod.Mover.Exists:
 		return f.notMoved(mon, move, pod, "its pod started without the container "+v1alpha1.MoveMonName)
 	case !pod.Mover.Since.IsZero() && f.Now.Sub(pod.Mover.Since) > markedAfter:
@@ -138,13 +141,38 @@ func (f Input) afterRestart(mon inventory.Daemon, move inventory.Move) (Step, in
 	if !f.hasJoined(mon, pod) {
 		return wait, moving(move, "Rook has not seen it in quorum yet")
 	}
-	end := Step{Action: EndMove, Daemon: mon.Daemon, Move: move}
 	if move.IsReturn() {
-		end.Migration = f.failed(mon.Export.Migration)
-		return end, inventory.State{Code: reason.MonNotMoved, Detail: fmt.Sprintf(
-			"%s; it is tried again at %s", move.ReturnCause, clock(end.Migration.RetryAt))}
+		return f.endReturn(mon, move)
 	}
+	end := Step{Action: EndMove, Daemon: mon.Daemon, Move: move}
 	return end, inventory.State{Code: reason.MonMoved, Detail: fmt.Sprintf("from %s to %s", move.From, move.To)}
+}
+
+// noPodCause is the cause of a return after which the mon needs no confirmation, because no container has run.
+const noPodCause = "its new pod was not created: see the events of its ReplicaSet"
+
+// withoutPod continues with a mon that has no pod for the new address. Another admission policy can reject every pod
+// with the container, also on the way back. Then only the end of the move lets the mon start.
+func (f Input) withoutPod(mon inventory.Daemon, move inventory.Move) (Step, inventory.State) {
+	isOverdue := func(since time.Time) bool { return f.Now.Sub(f.noted(since)) >= podTimeout }
+	hadPod := slices.ContainsFunc(f.Pods, func(pod inventory.Pod) bool {
+		return pod.Deployment == mon.Daemon.Name() && pod.Mover.Exists
+	})
+	switch {
+	case hadPod, !isOverdue(move.Since), !isOverdue(mon.Export.Asked.At):
+	case !move.IsReturn():
+		return f.turnBack(mon, move, noPodCause)
+	case move.ReturnCause == noPodCause:
+		return f.endReturn(mon, move)
+	}
+	return Step{Daemon: mon.Daemon}, moving(move, "it has no new pod yet")
+}
+
+// endReturn returns the step that ends a failed move.
+func (f Input) endReturn(mon inventory.Daemon, move inventory.Move) (Step, inventory.State) {
+	end := Step{Action: EndMove, Daemon: mon.Daemon, Move: move, Migration: f.failed(mon.Export.Migration)}
+	return end, inventory.State{Code: reason.MonNotMoved, Detail: fmt.Sprintf(
+		"%s; it is tried again at %s", move.ReturnCause, clock(end.Migration.RetryAt))}
 }
 
 // podOf returns the newest pod of the mon that has the new address.

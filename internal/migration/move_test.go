@@ -118,6 +118,13 @@ func reversed(f *migration.Input) {
 	f.Move.From, f.Move.To, f.Move.ReturnCause = f.Move.To, f.Move.From, "it failed"
 }
 
+// rejected reverses the move as the leader does if no pod is created.
+func rejected(f *migration.Input) {
+	step, _ := migration.Next(*f)
+	step.Move.Since = f.Move.Since
+	*f.Move = step.Move
+}
+
 func listedBack(f *migration.Input) { f.Daemons[monA].Listed = f.Move.To }
 
 func restartedBack(f *migration.Input) {
@@ -280,7 +287,17 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 			inPlace(listed, drifted(monA, "242.0.0.9")), end, "a", reason.MonNotMoved,
 		},
 
-		"no pod yet":         {inPlace(restarted), wait, "a", reason.MonMoving},
+		"no pod yet": {
+			inPlace(restarted, func(f *migration.Input) { f.Daemons[monA].Export.Asked.At = now.Add(-time.Minute) }),
+			wait, "a", reason.MonMoving,
+		},
+		"another policy rejects the pod": {inPlace(restarted), reverse, "a", reason.MonNotMoved},
+		"it rejects the pod of the return too": {
+			inPlace(restarted, rejected, restartedBack), end, "a", reason.MonNotMoved,
+		},
+		"a mon that can have moved has no pod for its return": {
+			inPlace(restarted, reversed, restartedBack), wait, "a", reason.MonMoving,
+		},
 		"the container runs": {inPlace(restarted, running(20*time.Second)), wait, "a", reason.MonMoving},
 		"the container waits with a mark": {
 			inPlace(restarted, running(2*time.Minute)), wait, "a", reason.MonWaitsForQuorum,
