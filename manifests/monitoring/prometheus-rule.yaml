@@ -69,10 +69,11 @@ spec:
               quorum{{ else }}peers cannot use the mons, which still have their quorum{{ end }}.
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetmonsunreachable
         - alert: RookClustersetGlobalIPNotAdvertised
-          # The excluded states need no action, or have an alert of their own.
+          # The excluded states need no action, or have an alert of their own. After a rollback, no daemon should have a global IP.
           expr: >-
-            max by (namespace, daemon) (rook_clusterset_daemon_state{state!~"ok|leaving|mon_keeps_cluster_ip|address_drifted"}
-            unless rook_clusterset_daemon_state{state="host_network",daemon=~"rook-ceph-(mds|mgr)-.*"}) == 1
+            max by (namespace, daemon) (rook_clusterset_daemon_state{state!~"ok|leaving|mon_keeps_cluster_ip|at_cluster_ip|address_drifted"}
+            unless rook_clusterset_daemon_state{state="host_network",daemon=~"rook-ceph-(mds|mgr)-.*"}
+            unless on (namespace) rook_clusterset_cluster_state{state="rolled_back"}) == 1
           for: 15m
           labels: {severity: warning}
           annotations:
@@ -80,7 +81,7 @@ spec:
             description: 'Peers may be unable to reach {{ $labels.daemon }} in {{ $labels.namespace }}. Run `rook-clusterset status -n {{ $labels.namespace }}`.'
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetglobalipnotadvertised
         - alert: RookClustersetClusterSkipped
-          expr: max by (namespace, cluster, state) (rook_clusterset_cluster_state{state!="served"}) == 1
+          expr: max by (namespace, cluster, state) (rook_clusterset_cluster_state{state!~"served|rolled_back"}) == 1
           for: 15m
           labels: {severity: warning}
           annotations:
@@ -98,13 +99,24 @@ spec:
         - alert: RookClustersetMigrationStuck
           expr: >-
             time() - max by (namespace, cluster, daemon, reason)
-            (rook_clusterset_migration_step_timestamp_seconds{reason!~"migration_(done|off)"}) > 2 * 3600
+            (rook_clusterset_migration_step_timestamp_seconds{reason!~"migration_(done|off)|rolled_back"}) > 2 * 3600
           for: 5m
           labels: {severity: warning}
           annotations:
             summary: The migration of a CephCluster does not continue
             description: '{{ $labels.cluster }} in {{ $labels.namespace }} has waited for {{ $value | humanizeDuration }}: {{ $labels.reason }}{{ with $labels.daemon }} ({{ . }}){{ end }}.'
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetmigrationstuck
+        - alert: RookClustersetMonMoveStuck
+          # The reason is no label, because a move can alternate between these.
+          expr: >-
+            count by (namespace, cluster)
+            (rook_clusterset_migration_step_timestamp_seconds{reason=~"mon_unreachable|mon_waits_for_quorum|move_unconfirmed|no_quorum"}) > 0
+          for: 2m
+          labels: {severity: critical}
+          annotations:
+            summary: A mon cannot move to its new address
+            description: 'A mon of {{ $labels.cluster }} in {{ $labels.namespace }} can be down or unreachable. Run `rook-clusterset status -n {{ $labels.namespace }}`.'
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetmonmovestuck
         - alert: RookClustersetMonEndpointsReloadedTooOften
           expr: sum by (namespace) (increase(rook_clusterset_reloads_total[1h])) > 6
           for: 15m

@@ -271,3 +271,36 @@ tests:
       - expr: count(ALERTS{alertstate="firing"}) or vector(0)
         eval_time: 80m
         exp_samples: [{labels: '{}', value: 0}]
+
+  - name: a cluster is rolled back
+    interval: 1m
+    input_series:
+      - {series: 'rook_clusterset_cluster_state{namespace="rook-ceph",cluster="one",state="rolled_back"}', values: 1x200}
+      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-mon-a",state="at_cluster_ip"}', values: 1x200}
+      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-osd-0",state="export_missing"}', values: 1x200}
+      - {series: 'rook_clusterset_migration_step_timestamp_seconds{namespace="rook-ceph",cluster="one",daemon="",reason="rolled_back"}', values: 0x200}
+    promql_expr_test:
+      - {expr: 'ALERTS{namespace="rook-ceph"}', eval_time: 3h, exp_samples: []}
+
+  - name: a mon moves for five minutes, and then the move is stuck for changing reasons
+    interval: 1m
+    input_series:
+      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-mon-a",state="mon_moving"}', values: 1x30}
+      - {series: 'rook_clusterset_migration_step_timestamp_seconds{namespace="rook-ceph",cluster="one",daemon="rook-ceph-mon-a",reason="mon_moving"}', values: 0x5 stale}
+      - {series: 'rook_clusterset_migration_step_timestamp_seconds{namespace="rook-ceph",cluster="one",daemon="rook-ceph-mon-a",reason="mon_unreachable"}', values: _x6 0 stale}
+      - {series: 'rook_clusterset_migration_step_timestamp_seconds{namespace="rook-ceph",cluster="one",daemon="rook-ceph-mon-a",reason="mon_waits_for_quorum"}', values: _x7 0 stale}
+      - {series: 'rook_clusterset_migration_step_timestamp_seconds{namespace="rook-ceph",cluster="one",daemon="rook-ceph-mon-a",reason="move_unconfirmed"}', values: _x8 0 stale}
+      - {series: 'rook_clusterset_migration_step_timestamp_seconds{namespace="rook-ceph",cluster="one",daemon="rook-ceph-mon-a",reason="no_quorum"}', values: _x9 0 stale}
+    promql_expr_test:
+      - {expr: 'ALERTS{namespace="rook-ceph",alertstate="firing"}', eval_time: 7m, exp_samples: []}
+    alert_rule_test:
+      - alertname: RookClustersetMonMoveStuck
+        eval_time: 8m
+        exp_alerts: &stuck
+          - exp_labels: {severity: critical, namespace: rook-ceph, cluster: one}
+            exp_annotations:
+              summary: A mon cannot move to its new address
+              description: A mon of one in rook-ceph can be down or unreachable. Run `rook-clusterset status -n rook-ceph`.
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetmonmovestuck
+      - {alertname: RookClustersetMonMoveStuck, eval_time: 9m, exp_alerts: *stuck}
+      - {alertname: RookClustersetMonMoveStuck, eval_time: 10m, exp_alerts: []}
