@@ -441,6 +441,102 @@ spec:
     subresources:
       status: {}
 ---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  annotations:
+    controller-gen.kubebuilder.io/version: v0.22.0
+  labels:
+    app.kubernetes.io/name: rook-clusterset
+    app.kubernetes.io/version: v0.1.0
+  name: monmoves.rook-clusterset.io
+spec:
+  group: rook-clusterset.io
+  names:
+    kind: MonMove
+    listKind: MonMoveList
+    plural: monmoves
+    singular: monmove
+  scope: Namespaced
+  versions:
+  - additionalPrinterColumns:
+    - jsonPath: .spec.mon
+      name: Mon
+      type: string
+    - jsonPath: .spec.from
+      name: From
+      type: string
+    - jsonPath: .spec.to
+      name: To
+      type: string
+    - jsonPath: .spec.since
+      name: Since
+      type: date
+    - jsonPath: .spec.returnCause
+      name: Return Cause
+      type: string
+    name: v1alpha1
+    schema:
+      openAPIV3Schema:
+        description: |-
+          MonMove is the record of a mon that moves to another address in place. rook-clusterset creates it, and deletes it when
+          the move has ended. While it exists, an admission policy adds a container to new pods of this mon, which changes the
+          address in the monmap. A namespace has at most one, so that only one mon moves at a time.
+        properties:
+          apiVersion:
+            description: |-
+              APIVersion defines the versioned schema of this representation of an object.
+              Servers should convert recognized schemas to the latest internal value, and
+              may reject unrecognized values.
+              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources
+            type: string
+          kind:
+            description: |-
+              Kind is a string value representing the REST resource this object represents.
+              Servers may infer this from the endpoint the client submits requests to.
+              Cannot be updated.
+              In CamelCase.
+              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds
+            type: string
+          metadata:
+            type: object
+          spec:
+            description: Spec names the mon and its addresses.
+            properties:
+              from:
+                description: From is the IP address that the mon leaves.
+                maxLength: 39
+                pattern: ^([0-9]{1,3}([.][0-9]{1,3}){3}|[0-9a-f]{0,4}(:[0-9a-f]{0,4}){2,7})$
+                type: string
+              mon:
+                description: Mon is the ID of the mon, for example a.
+                maxLength: 6
+                pattern: ^[a-z]{1,6}$
+                type: string
+              returnCause:
+                description: ReturnCause is why the mon returns to the address that
+                  it had. It is empty unless the move has failed.
+                maxLength: 1024
+                type: string
+              since:
+                description: Since is when the move in this direction began.
+                format: date-time
+                type: string
+              to:
+                description: To is the IP address that the mon takes. Rook's mon endpoints
+                  have it from the beginning of the move.
+                maxLength: 39
+                pattern: ^([0-9]{1,3}([.][0-9]{1,3}){3}|[0-9a-f]{0,4}(:[0-9a-f]{0,4}){2,7})$
+                type: string
+            type: object
+        type: object
+        x-kubernetes-validations:
+        - message: the name must be current
+          rule: self.metadata.name == 'current'
+    served: true
+    storage: true
+    subresources: {}
+---
 # An admin can enable any namespace later, so the rights apply to all namespaces. There are no rights for Secrets: admission receives the
 # only Secret that is corrected. docs/security.md has an overview.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -465,7 +561,7 @@ rules:
   - apiGroups: [apps]
     resources: [deployments]
     verbs: [get, list, watch]
-  # Migration: a mon is scaled to 0, so that Rook replaces it, and another daemon gets an annotation, so that the webhook is called.
+  # Migration: a mon is scaled to 0, so that Rook replaces it, or a daemon gets an annotation, so that the webhook is called.
   # policy-migration.yaml restricts these writes.
   - apiGroups: [apps]
     resources: [deployments]
@@ -473,6 +569,23 @@ rules:
   - apiGroups: [apps]
     resources: [deployments/scale]
     verbs: [update]
+  # The record of a mon that moves in place. policy-mon-moves.yaml restricts these writes.
+  - apiGroups: [rook-clusterset.io]
+    resources: [monmoves]
+    verbs: [get, list, watch, create, patch, delete]
+  # No move begins without the policy that adds the init container.
+  - apiGroups: [admissionregistration.k8s.io]
+    resources: [mutatingadmissionpolicies, mutatingadmissionpolicybindings]
+    resourceNames: [rook-clusterset-move-mon]
+    verbs: [get]
+  # The pod of a mon has the result of its move. The mgrs are restarted after all mons have new addresses, and policy-evictions.yaml
+  # restricts the evictions to them.
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [list]
+  - apiGroups: [""]
+    resources: [pods/eviction]
+    verbs: [create]
   # The Services of mons belong to Rook, and are only read. Those of other daemons are written. policy-exports.yaml restricts these writes.
   - apiGroups: [""]
     resources: [services]
@@ -561,7 +674,7 @@ rules:
   - nonResourceURLs: [/metrics]
     verbs: [get]
 ---
-# Users with the ClusterRole view, edit or admin can read CephClusterAddresses. Only the ServiceAccount above can write their status.
+# Users with the ClusterRole view, edit or admin can read CephClusterAddresses and MonMoves. Only the ServiceAccount above can write them.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -572,7 +685,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
   - apiGroups: [rook-clusterset.io]
-    resources: [cephclusteraddresses]
+    resources: [cephclusteraddresses, monmoves]
     verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -1268,6 +1381,35 @@ spec:
         request.operation != 'CREATE' || !has(object.metadata.finalizers) && !has(object.metadata.ownerReferences)
       message: rook-clusterset may not create CephClusterAddresses with ownerReferences or finalizers
 ---
+# After all mons have new addresses, rook-clusterset restarts the mgrs. Admission does not see the labels of an evicted pod, so this policy
+# goes by its name.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: rook-clusterset-evictions
+  labels:
+    app.kubernetes.io/name: rook-clusterset
+    app.kubernetes.io/version: v0.1.0
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [""]
+        apiVersions: [v1]
+        resources: [pods/eviction]
+        operations: [CREATE]
+        scope: Namespaced
+  matchConditions:
+    - name: service-account
+      expression: request.userInfo.username == 'system:serviceaccount:rook-clusterset:rook-clusterset'
+  validations:
+    - expression: namespaceObject.metadata.?labels[?'rook-clusterset.io/enabled'].orValue('') == 'true'
+      message: rook-clusterset may only evict pods in enabled namespaces. Label the namespace rook-clusterset.io/enabled=true
+    - expression: request.name.matches('^rook-ceph-mgr-[a-z]-')
+      message: rook-clusterset may only evict the pods of mgrs
+    - expression: "!dyn(object).?deleteOptions.?gracePeriodSeconds.hasValue()"
+      message: rook-clusterset may not change the grace period of a pod
+---
 # RBAC cannot restrict a right by label or by a part of the name, so the ServiceAccount has rights on all Services, ServiceExports and
 # ConfigMaps. These policies restrict them to the objects of daemons in enabled namespaces. In disabled namespaces, managed
 # ServiceExports and Services can still be deleted.
@@ -1771,7 +1913,7 @@ spec:
       message: rook-clusterset may not change labels, annotations or conditions with the status of a Service
 ---
 # The right to patch Deployments is enough to run any program, and RBAC cannot restrict a right by field. This policy restricts only the
-# service account of rook-clusterset: it may scale mons and set one annotation on OSDs, MDS daemons and mgrs, in enabled namespaces.
+# service account of rook-clusterset: it may scale mons and set one annotation on mons, OSDs, MDS daemons and mgrs, in enabled namespaces.
 #
 # The policy sees only the final object, and lists what may differ from the stored one:
 # * what the webhook adds: the address flags, the variable that they need, and the init container of an MDS or mgr;
@@ -1847,6 +1989,13 @@ spec:
       expression: variables.now.metadata.?annotations[?'rook-clusterset.io/asked'].orValue('')
     - name: askedBefore
       expression: variables.before.metadata.?annotations[?'rook-clusterset.io/asked'].orValue('')
+    # The annotation without its time.
+    - name: askedAddress
+      expression: variables.asked.split(' ')[0]
+    - name: rollsBackOSD
+      expression: >-
+        variables.daemonType == 'osd' && variables.askedAddress == 'pod-ip' &&
+        namespaceObject.metadata.?labels[?'rook-clusterset.io/rollback'].orValue('') == 'true'
     # Patterns of an IP address, of the flags that the webhook writes, and of keys that Rook, Kubernetes or rook-clusterset read.
     - name: address
       expression: "'([0-9]{1,3}([.][0-9]{1,3}){3}|[0-9a-f]{0,4}(:[0-9a-f]{0,4}){2,7})'"
@@ -1868,8 +2017,8 @@ spec:
         has(namespaceObject.metadata.labels) && 'rook-clusterset.io/enabled' in namespaceObject.metadata.labels &&
         namespaceObject.metadata.labels['rook-clusterset.io/enabled'] == 'true'
       message: rook-clusterset may only write Deployments in enabled namespaces. Label the namespace rook-clusterset.io/enabled=true
-    - expression: "request.name.matches(variables.scaled ? '^rook-ceph-mon-[a-z]+$' : '^rook-ceph-(osd-[0-9]+|mds-.+-[a-z]+|mgr-[a-z])$')"
-      message: rook-clusterset may only scale the Deployments of mons, and patch those of OSDs, MDS daemons and mgrs
+    - expression: "request.name.matches(variables.scaled ? '^rook-ceph-mon-[a-z]+$' : '^rook-ceph-(mon-[a-z]+|osd-[0-9]+|mds-.+-[a-z]+|mgr-[a-z])$')"
+      message: rook-clusterset may only scale the Deployments of mons, and patch those of mons, OSDs, MDS daemons and mgrs
     # A Scale with 0 replicas has no field replicas.
     - expression: >-
         !variables.scaled || !has(variables.now.spec) || !has(variables.now.spec.replicas) || variables.now.spec.replicas <= 1
@@ -1905,6 +2054,10 @@ spec:
         variables.asked.matches('^(pod-ip|' + variables.address + ')( [0-9T:-]{19}Z)?$')
       message: rook-clusterset may only set the annotation rook-clusterset.io/asked to next-update, or to an address and a time
     - expression: >-
+        variables.scaled || variables.daemonType != 'mon' || variables.asked in ['', variables.askedBefore] ||
+        variables.asked.matches('^' + variables.address + ' ')
+      message: rook-clusterset may only set the annotation rook-clusterset.io/asked of a mon to an IP address and a time
+    - expression: >-
         variables.scaled ||
         variables.now.spec.all(k, k == 'template' || k in variables.before.spec && variables.now.spec[k] == variables.before.spec[k]) &&
         variables.before.spec.all(k, k in variables.now.spec) &&
@@ -1931,17 +2084,32 @@ spec:
       message: >-
         rook-clusterset may not change the image of a container. If a policy sends it to a mirror, set the annotation
         rook-clusterset.io/image-prefixes of the namespace to the prefix of the mirror
+    # The webhook compares the address with the MonMove. This policy cannot: to deny a write without a MonMove, it would need a parameter
+    # whose absence also denies the writes of Rook.
     - expression: >-
-        variables.scaled ||
+        variables.scaled || variables.daemonType != 'mon' ||
+        variables.containers.all(c, c.now.?env.orValue([]) == c.before.?env.orValue([])) &&
+        (variables.containers.all(c, c.now.?args.orValue([]) == c.before.?args.orValue([])) ||
+          variables.containers.all(c, c.now.?args.orValue([]) == c.before.?args.orValue([]).map(a,
+            c.now.name in ['init-mon-fs', 'mon'] && a.startsWith('--public-addr=') ? '--public-addr=' + variables.askedAddress : a)))
+      message: >-
+        rook-clusterset may only change --public-addr of a mon, in both init-mon-fs and mon, to the address in the annotation
+        rook-clusterset.io/asked
+    - expression: >-
+        variables.scaled || variables.daemonType == 'mon' ||
         variables.containers.all(c, [{'now': c.now.?args.orValue([]), 'before': c.before.?args.orValue([])}].all(args,
           args.now == args.before ||
+          c.now.name == 'osd' && variables.rollsBackOSD && args.now == args.before.filter(a, !a.startsWith('--public-addr=') &&
+            !(a in ['--public-bind-addr=$(ROOK_POD_IP)', '--cluster-addr=$(ROOK_POD_IP)'])) ||
           c.now.name == variables.daemonType &&
           args.now.filter(a, !a.matches(variables.addressFlag)) == args.before.filter(a, !a.matches(variables.addressFlag)) &&
           args.now.filter(a, a.startsWith('--public-addr=')).size() == 1 &&
           args.now.all(a, a in args.before || a.matches('^--public-addr=' + variables.address + '$') ||
             a in (variables.daemonType == 'osd' ? ['--public-bind-addr=$(ROOK_POD_IP)', '--cluster-addr=$(ROOK_POD_IP)'] :
               ['--public-addr=$(ROOK_POD_IP)']))))
-      message: rook-clusterset may only change the address flags of the daemon's own container, to an IP address or to the pod IP
+      message: >-
+        rook-clusterset may only change the address flags of the daemon's own container, to an IP address or to the pod IP. It may only
+        remove those of an OSD, in a namespace with the label rook-clusterset.io/rollback=true
     - expression: >-
         variables.scaled ||
         variables.containers.all(c, c.now.?env.orValue([]) == c.before.?env.orValue([]) ||
@@ -2092,6 +2260,55 @@ spec:
         !(variables.pause in variables.labels) || namespaceObject.metadata.?labels[?'rook-clusterset.io/enabled'].orValue('') == 'true'
       message: rook-clusterset may only pause Rook in enabled namespaces. Label the namespace rook-clusterset.io/enabled=true
 ---
+# A MonMove changes the monmap at the next start of a mon. So rook-clusterset may only create one where the admin has chosen this method. A
+# move that has begun must end, so it may reverse and delete its MonMove in any namespace.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: rook-clusterset-mon-moves
+  labels:
+    app.kubernetes.io/name: rook-clusterset
+    app.kubernetes.io/version: v0.1.0
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [rook-clusterset.io]
+        apiVersions: ["*"]
+        resources: [monmoves]
+        operations: [CREATE, UPDATE, DELETE]
+        scope: Namespaced
+  matchConditions:
+    - name: service-account
+      expression: request.userInfo.username == 'system:serviceaccount:rook-clusterset:rook-clusterset'
+  variables:
+    - name: now
+      expression: dyn(object)
+    - name: before
+      expression: dyn(oldObject)
+  validations:
+    - expression: >-
+        [variables.now, variables.before].all(o, o == null ||
+          o.metadata.name == 'current' && o.metadata.?labels[?'rook-clusterset.io/managed'].orValue('') == 'true')
+      message: rook-clusterset may only write the MonMove current with the label rook-clusterset.io/managed=true
+    - expression: >-
+        request.operation != 'CREATE' ||
+        namespaceObject.metadata.?labels[?'rook-clusterset.io/enabled'].orValue('') == 'true' &&
+        namespaceObject.metadata.?labels[?'rook-clusterset.io/mon-migration'].orValue('') == 'in-place'
+      message: >-
+        rook-clusterset may only create a MonMove in namespaces with the labels rook-clusterset.io/enabled=true and
+        rook-clusterset.io/mon-migration=in-place
+    - expression: >-
+        request.operation == 'DELETE' || ['finalizers', 'ownerReferences'].all(k,
+          variables.now.metadata[?k].orValue([]) == (variables.before == null ? [] : variables.before.metadata[?k].orValue([])))
+      message: rook-clusterset may not set ownerReferences or finalizers of a MonMove
+    # A write that is repeated after a lost answer changes nothing.
+    - expression: >-
+        request.operation != 'UPDATE' || variables.now.spec == variables.before.spec ||
+        variables.now.spec.mon == variables.before.spec.mon &&
+        variables.now.spec.from == variables.before.spec.to && variables.now.spec.to == variables.before.spec.from
+      message: rook-clusterset may only swap the two addresses of a MonMove
+---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
@@ -2101,6 +2318,17 @@ metadata:
     app.kubernetes.io/version: v0.1.0
 spec:
   policyName: rook-clusterset-addresses
+  validationActions: [Deny]
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: rook-clusterset-evictions
+  labels:
+    app.kubernetes.io/name: rook-clusterset
+    app.kubernetes.io/version: v0.1.0
+spec:
+  policyName: rook-clusterset-evictions
   validationActions: [Deny]
 ---
 apiVersion: admissionregistration.k8s.io/v1
@@ -2193,4 +2421,15 @@ metadata:
     app.kubernetes.io/version: v0.1.0
 spec:
   policyName: rook-clusterset-pause
+  validationActions: [Deny]
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: rook-clusterset-mon-moves
+  labels:
+    app.kubernetes.io/name: rook-clusterset
+    app.kubernetes.io/version: v0.1.0
+spec:
+  policyName: rook-clusterset-mon-moves
   validationActions: [Deny]

@@ -8,7 +8,8 @@ import _ "embed"
 //go:embed install.yaml
 var Install []byte
 
-// KeepAddresses is the content of keep-addresses.yaml, for Kubernetes 1.36 and later.
+// KeepAddresses is the content of keep-addresses.yaml, for Kubernetes 1.36 and later. It has both
+// MutatingAdmissionPolicies: the one that keeps addresses, and the one that moves a mon.
 //
 //go:embed keep-addresses.yaml
 var KeepAddresses []byte

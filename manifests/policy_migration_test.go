@@ -304,7 +304,12 @@ func TestManagerCannotChangeOtherFieldsOfDeployments(t *testing.T) {
 			return patch(t, manager, "rook-ceph", "rook-ceph-mgr-a", types.JSONPatchType,
 				`[{"op":"replace","path":`+containers+`/args/1","value":"--public-addr=242.0.0.1"}]`)
 		}, "may only give this daemon its pod IP"},
-		"annotate a mon": {annotate("rook-ceph", "rook-ceph-mon-a"), "and patch those of OSDs"},
+		"annotate a canary": {func() error {
+			canary := deployment(
+				named("rook-ceph", "rook-ceph-mon-a-canary", map[string]string{rook.AppLabel: rook.MonApp}))
+			require.NoError(t, admin.Create(t.Context(), canary))
+			return annotate("rook-ceph", canary.Name)()
+		}, "and patch those of mons, OSDs"},
 		"set an annotation of Rook": {
 			osd(`[{"op":"add","path":"/metadata/annotations/osd.rook.io~1replace","value":"y"}]`),
 			"may only change the annotation rook-clusterset.io/asked",

@@ -44,6 +44,7 @@ func TestRights(t *testing.T) {
 		}
 	}
 	watched := []string{"list", "watch"}
+	const movePolicy = ".admissionregistration.k8s.io rook-clusterset-move-mon"
 	require.Equal(t, map[string][]string{
 		"namespaces":                           {"get", "list", "watch"},
 		"configmaps rook-clusterset-settings":  {"get", "patch"},
@@ -73,6 +74,12 @@ func TestRights(t *testing.T) {
 		"leases.coordination.k8s.io":                                                 {"create"},
 		"leases.coordination.k8s.io rook-clusterset-exporter":                        {"get", "update"},
 		"mutatingwebhookconfigurations.admissionregistration.k8s.io rook-clusterset": watched,
+
+		"monmoves.rook-clusterset.io":                  {"get", "list", "watch", "create", "patch", "delete"},
+		"mutatingadmissionpolicies" + movePolicy:       {"get"},
+		"mutatingadmissionpolicybindings" + movePolicy: {"get"},
+		"pods":          {"list"},
+		"pods/eviction": {"create"},
 	}, rights)
 }
 
@@ -95,6 +102,7 @@ func TestObjectsOfRookCannotBeDeleted(t *testing.T) {
 	require.Equal(t, map[string][]string{
 		"serviceexports": nil,
 		"services":       nil,
+		"monmoves":       nil,
 		"configmaps":     {v1alpha1.ReloadName},
 	}, deletable)
 }

@@ -53,7 +53,7 @@ func writeManifests(ctx context.Context) error {
 		return err
 	}
 	policy, err := render(ctx, helm, "--api-versions=admissionregistration.k8s.io/v1/MutatingAdmissionPolicy",
-		"--show-only=templates/keep-addresses.yaml")
+		"--show-only=templates/keep-addresses.yaml", "--show-only=templates/move-mon.yaml")
 	if err != nil {
 		return err
 	}

@@ -1,5 +1,5 @@
 # With these values, the chart contains the same objects as install.yaml, except for the Namespace. Since Kubernetes 1.36, it also contains
-# those of keep-addresses.yaml.
+# those of keep-addresses.yaml: the policies that keep addresses and move a mon.
 
 # A parent chart can use this value as the condition of the dependency. With false, the chart contains no objects.
 enabled: true

@@ -116,7 +116,7 @@ func TestByDefaultTheObjectsAreThoseOfTheManifest(t *testing.T) {
 	require.Equal(t, want, rendered(t, ""), "Helm itself makes the Namespace")
 }
 
-func TestThePolicyIsRenderedIfItsKindIsServed(t *testing.T) {
+func TestThePoliciesAreRenderedIfTheirKindIsServed(t *testing.T) {
 	found, err := install(t, chartDir, namespace, "", "admissionregistration.k8s.io/v1/MutatingAdmissionPolicy")
 	require.NoError(t, err)
 	text, err := os.ReadFile("../../../manifests/keep-addresses.yaml")
@@ -124,7 +124,7 @@ func TestThePolicyIsRenderedIfItsKindIsServed(t *testing.T) {
 	for key, object := range parse(t, text) {
 		require.Equal(t, object["spec"], found[key]["spec"], key)
 	}
-	require.Len(t, found, len(rendered(t, ""))+2)
+	require.Len(t, found, len(rendered(t, ""))+4)
 }
 
 func TestThePackedChartRendersTheSame(t *testing.T) {

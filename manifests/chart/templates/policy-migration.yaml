@@ -1,6 +1,6 @@
 {{- if .Values.enabled }}
 # The right to patch Deployments is enough to run any program, and RBAC cannot restrict a right by field. This policy restricts only the
-# service account of rook-clusterset: it may scale mons and set one annotation on OSDs, MDS daemons and mgrs, in enabled namespaces.
+# service account of rook-clusterset: it may scale mons and set one annotation on mons, OSDs, MDS daemons and mgrs, in enabled namespaces.
 #
 # The policy sees only the final object, and lists what may differ from the stored one:
 # * what the webhook adds: the address flags, the variable that they need, and the init container of an MDS or mgr;
@@ -75,6 +75,13 @@ spec:
       expression: variables.now.metadata.?annotations[?'rook-clusterset.io/asked'].orValue('')
     - name: askedBefore
       expression: variables.before.metadata.?annotations[?'rook-clusterset.io/asked'].orValue('')
+    # The annotation without its time.
+    - name: askedAddress
+      expression: variables.asked.split(' ')[0]
+    - name: rollsBackOSD
+      expression: >-
+        variables.daemonType == 'osd' && variables.askedAddress == 'pod-ip' &&
+        namespaceObject.metadata.?labels[?'rook-clusterset.io/rollback'].orValue('') == 'true'
     # Patterns of an IP address, of the flags that the webhook writes, and of keys that Rook, Kubernetes or rook-clusterset read.
     - name: address
       expression: "'([0-9]{1,3}([.][0-9]{1,3}){3}|[0-9a-f]{0,4}(:[0-9a-f]{0,4}){2,7})'"
@@ -96,8 +103,8 @@ spec:
         has(namespaceObject.metadata.labels) && 'rook-clusterset.io/enabled' in namespaceObject.metadata.labels &&
         namespaceObject.metadata.labels['rook-clusterset.io/enabled'] == 'true'
       message: rook-clusterset may only write Deployments in enabled namespaces. Label the namespace rook-clusterset.io/enabled=true
-    - expression: "request.name.matches(variables.scaled ? '^rook-ceph-mon-[a-z]+$' : '^rook-ceph-(osd-[0-9]+|mds-.+-[a-z]+|mgr-[a-z])$')"
-      message: rook-clusterset may only scale the Deployments of mons, and patch those of OSDs, MDS daemons and mgrs
+    - expression: "request.name.matches(variables.scaled ? '^rook-ceph-mon-[a-z]+$' : '^rook-ceph-(mon-[a-z]+|osd-[0-9]+|mds-.+-[a-z]+|mgr-[a-z])$')"
+      message: rook-clusterset may only scale the Deployments of mons, and patch those of mons, OSDs, MDS daemons and mgrs
     # A Scale with 0 replicas has no field replicas.
     - expression: >-
         !variables.scaled || !has(variables.now.spec) || !has(variables.now.spec.replicas) || variables.now.spec.replicas <= 1
@@ -133,6 +140,10 @@ spec:
         variables.asked.matches('^(pod-ip|' + variables.address + ')( [0-9T:-]{19}Z)?$')
       message: rook-clusterset may only set the annotation rook-clusterset.io/asked to next-update, or to an address and a time
     - expression: >-
+        variables.scaled || variables.daemonType != 'mon' || variables.asked in ['', variables.askedBefore] ||
+        variables.asked.matches('^' + variables.address + ' ')
+      message: rook-clusterset may only set the annotation rook-clusterset.io/asked of a mon to an IP address and a time
+    - expression: >-
         variables.scaled ||
         variables.now.spec.all(k, k == 'template' || k in variables.before.spec && variables.now.spec[k] == variables.before.spec[k]) &&
         variables.before.spec.all(k, k in variables.now.spec) &&
@@ -159,17 +170,32 @@ spec:
       message: >-
         rook-clusterset may not change the image of a container. If a policy sends it to a mirror, set the annotation
         rook-clusterset.io/image-prefixes of the namespace to the prefix of the mirror
+    # The webhook compares the address with the MonMove. This policy cannot: to deny a write without a MonMove, it would need a parameter
+    # whose absence also denies the writes of Rook.
     - expression: >-
-        variables.scaled ||
+        variables.scaled || variables.daemonType != 'mon' ||
+        variables.containers.all(c, c.now.?env.orValue([]) == c.before.?env.orValue([])) &&
+        (variables.containers.all(c, c.now.?args.orValue([]) == c.before.?args.orValue([])) ||
+          variables.containers.all(c, c.now.?args.orValue([]) == c.before.?args.orValue([]).map(a,
+            c.now.name in ['init-mon-fs', 'mon'] && a.startsWith('--public-addr=') ? '--public-addr=' + variables.askedAddress : a)))
+      message: >-
+        rook-clusterset may only change --public-addr of a mon, in both init-mon-fs and mon, to the address in the annotation
+        rook-clusterset.io/asked
+    - expression: >-
+        variables.scaled || variables.daemonType == 'mon' ||
         variables.containers.all(c, [{'now': c.now.?args.orValue([]), 'before': c.before.?args.orValue([])}].all(args,
           args.now == args.before ||
+          c.now.name == 'osd' && variables.rollsBackOSD && args.now == args.before.filter(a, !a.startsWith('--public-addr=') &&
+            !(a in ['--public-bind-addr=$(ROOK_POD_IP)', '--cluster-addr=$(ROOK_POD_IP)'])) ||
           c.now.name == variables.daemonType &&
           args.now.filter(a, !a.matches(variables.addressFlag)) == args.before.filter(a, !a.matches(variables.addressFlag)) &&
           args.now.filter(a, a.startsWith('--public-addr=')).size() == 1 &&
           args.now.all(a, a in args.before || a.matches('^--public-addr=' + variables.address + '$') ||
             a in (variables.daemonType == 'osd' ? ['--public-bind-addr=$(ROOK_POD_IP)', '--cluster-addr=$(ROOK_POD_IP)'] :
               ['--public-addr=$(ROOK_POD_IP)']))))
-      message: rook-clusterset may only change the address flags of the daemon's own container, to an IP address or to the pod IP
+      message: >-
+        rook-clusterset may only change the address flags of the daemon's own container, to an IP address or to the pod IP. It may only
+        remove those of an OSD, in a namespace with the label rook-clusterset.io/rollback=true
     - expression: >-
         variables.scaled ||
         variables.containers.all(c, c.now.?env.orValue([]) == c.before.?env.orValue([]) ||

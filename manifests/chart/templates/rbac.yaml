@@ -22,7 +22,7 @@ rules:
   - apiGroups: [apps]
     resources: [deployments]
     verbs: [get, list, watch]
-  # Migration: a mon is scaled to 0, so that Rook replaces it, and another daemon gets an annotation, so that the webhook is called.
+  # Migration: a mon is scaled to 0, so that Rook replaces it, or a daemon gets an annotation, so that the webhook is called.
   # policy-migration.yaml restricts these writes.
   - apiGroups: [apps]
     resources: [deployments]
@@ -30,6 +30,23 @@ rules:
   - apiGroups: [apps]
     resources: [deployments/scale]
     verbs: [update]
+  # The record of a mon that moves in place. policy-mon-moves.yaml restricts these writes.
+  - apiGroups: [rook-clusterset.io]
+    resources: [monmoves]
+    verbs: [get, list, watch, create, patch, delete]
+  # No move begins without the policy that adds the init container.
+  - apiGroups: [admissionregistration.k8s.io]
+    resources: [mutatingadmissionpolicies, mutatingadmissionpolicybindings]
+    resourceNames: [rook-clusterset-move-mon]
+    verbs: [get]
+  # The pod of a mon has the result of its move. The mgrs are restarted after all mons have new addresses, and policy-evictions.yaml
+  # restricts the evictions to them.
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [list]
+  - apiGroups: [""]
+    resources: [pods/eviction]
+    verbs: [create]
   # The Services of mons belong to Rook, and are only read. Those of other daemons are written. policy-exports.yaml restricts these writes.
   - apiGroups: [""]
     resources: [services]
@@ -195,7 +212,7 @@ rules:
   - nonResourceURLs: [/metrics]
     verbs: [get]
 ---
-# Users with the ClusterRole view, edit or admin can read CephClusterAddresses. Only the ServiceAccount above can write their status.
+# Users with the ClusterRole view, edit or admin can read CephClusterAddresses and MonMoves. Only the ServiceAccount above can write them.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -205,6 +222,6 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
   - apiGroups: [rook-clusterset.io]
-    resources: [cephclusteraddresses]
+    resources: [cephclusteraddresses, monmoves]
     verbs: [get, list, watch]
 {{- end }}

@@ -1,0 +1,6 @@
+{{- /* controller-gen writes the file from api/v1alpha1. */}}
+{{- if .Values.enabled }}
+{{- $crd := .Files.Get "files/rook-clusterset.io_monmoves.yaml" | fromYaml }}
+{{- $_ := set $crd.metadata "labels" (include "rook-clusterset.labels" . | fromYaml) }}
+{{ toYaml $crd }}
+{{- end }}
