@@ -18,6 +18,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/node"
 	"github.com/rook-clusterset/rook-clusterset/e2e/process"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
+	"github.com/rook-clusterset/rook-clusterset/manifests"
 )
 
 //go:embed testdata/cert-manager.yaml
@@ -114,7 +115,7 @@ func (c *cluster) install(ctx context.Context, settings install.Settings) error 
 	if err != nil {
 		return err
 	}
-	for _, manifest := range [][]byte{certManager, product} {
+	for _, manifest := range [][]byte{certManager, product, manifests.KeepAddresses} {
 		if _, err := c.node.Kubectl(ctx, manifest, "apply", "-f", "-"); err != nil {
 			return err
 		}

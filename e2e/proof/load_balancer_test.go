@@ -18,7 +18,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/install"
 	"github.com/rook-clusterset/rook-clusterset/e2e/node"
 	"github.com/rook-clusterset/rook-clusterset/e2e/realceph"
-	"github.com/rook-clusterset/rook-clusterset/manifests"
 )
 
 // sites has the address of the node and the range of the namespace, in the order of members.
@@ -56,7 +55,6 @@ func (p *proof) startRoutedClusters(ctx context.Context, pt point) {
 	require.NoError(pt, err)
 	require.NoError(pt, createRoutedNetwork(ctx, p.east.node, p.west.node))
 	for _, c := range []*cluster{p.east, p.west} {
-		need(c.node.Kubectl(ctx, manifests.KeepAddresses, "apply", "-f", "-"))(pt)
 		crds := need(c.node.Kubectl(ctx, nil, "get", "crds", "-o", "name"))(pt)
 		require.NotRegexp(pt, `multicluster\.x-k8s\.io|submariner\.io`, crds)
 		c.checkExternalIPsIgnored(ctx, pt)
