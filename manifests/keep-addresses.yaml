@@ -184,6 +184,9 @@ spec:
         deadline=40
         # The address in the store.
         stored=unknown
+        # An earlier run can have sent another address that the mons have not yet committed. Only a later write overrides it for sure.
+        must_send=false
+        [[ ! -e $mark ]] || must_send=true
 
         # finish ends the script with a termination message.
         finish() {
@@ -291,10 +294,12 @@ spec:
             return 1
           fi
           write_mark || finish not-moved "$stored"
-          if [[ $$(first_ip "$own") != "$to" ]]; then
+          if [[ $$(first_ip "$own") != "$to" ]] || $must_send; then
             wanted=$$(sed -E "s/(v[12]):(\[[^]]+\]|[0-9.]+):/\1:$host:/g" <<<"$own")
             echo "Changing the addresses of mon $mon from $own to $wanted"
-            ask mon set-addrs "$mon" "$wanted" && read_quorum || return 1
+            ask mon set-addrs "$mon" "$wanted" || return 1
+            must_send=false
+            read_quorum || return 1
             [[ $$(first_ip "$own") == "$to" ]] || return 1
           fi
           # Each injection increases the epoch in the store. A needless one would put the store ahead of the quorum.
