@@ -71,6 +71,7 @@ e2e e2e-load-balancer e2e-prepare: export PATH := $(PATH):/usr/sbin:/sbin
 e2e: e2e-prepare ## Test two real clusters with overlapping networks and real Ceph (root, Debian 12)
 ifeq ($(POINTS),)
 	$(PROOF) -skip '^TestLoadBalancer$$' ./e2e/node ./e2e/proof
+	$(PROOF) -parallel 8 ./e2e/movemon
 	@e2e/proof/cephfs.sh
 else
 	$(PROOF) -run '^TestProof$$' ./e2e/proof

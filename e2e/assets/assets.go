@@ -32,6 +32,9 @@ var programs sync.Map
 // Nodes returns the directory with the programs and images of a node.
 func Nodes(ctx context.Context) (string, error) { return run(ctx, "nodes.sh") }
 
+// Ceph returns the directory that has the root file system of Ceph in ceph-root. Only root can create it.
+func Ceph(ctx context.Context) (string, error) { return run(ctx, "ceph.sh") }
+
 // Prometheus returns the directory with prometheus and promtool.
 func Prometheus(ctx context.Context) (string, error) { return run(ctx, "prometheus.sh") }
 
