@@ -181,7 +181,7 @@ func TestEachTestThatAPageNamesIsThere(t *testing.T) {
 
 var (
 	ownMetric = regexp.MustCompile(`\brook_clusterset_[a-z_]*[a-z]\b`)
-	ownName   = regexp.MustCompile(`(?:^|[^.a-z-])(rook-clusterset\.io/[a-z-]+)`)
+	ownName   = regexp.MustCompile(`(?:^|[^.a-z-])(rook-clusterset\.io/[a-z0-9-]+)`)
 )
 
 var metricRow = regexp.MustCompile("(?m)^\\| `(rook_clusterset_\\w+)` \\| (\\w+) ")
@@ -209,8 +209,9 @@ func TestTheReferenceHasEachLabelAndAnnotation(t *testing.T) {
 		require.NoError(t, err)
 		files = append(files, found...)
 	}
-	// The class of a Service has the form of a label.
-	listed := append(firstColumn(read(t, "reference.md"), nameRow), v1alpha1.RoutedClass)
+	// The class of a Service and the API version have the form of a label.
+	listed := append(firstColumn(read(t, "reference.md"), nameRow), v1alpha1.RoutedClass,
+		v1alpha1.GroupVersion.String())
 	for _, file := range files {
 		for _, match := range ownName.FindAllStringSubmatch(read(t, file), -1) {
 			require.Contains(t, listed, match[1], "%s names it", file)
