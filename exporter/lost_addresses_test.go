@@ -79,6 +79,27 @@ func TestNewMonWithTheAddressOfADriftedOneSwapsInBothOrders(t *testing.T) {
 	require.True(t, l.export(newMon).Ready())
 }
 
+func TestSwapDeletesAnExportWhoseStatusHasJustChanged(t *testing.T) {
+	const newMon = "rook-ceph-mon-b"
+	l := withRunningMon(t)
+	l.allocate(monA, otherIP)
+	l.create(monService(newMon, "10.96.0.2"))
+	l.settle()
+	l.answers[newMon] = lostIP
+	l.report(newMon, "True", "")
+	l.deny = func(write string) error {
+		if write == "delete ServiceExport "+newMon {
+			l.deny = nil
+			l.report(newMon, "True", "Exported")
+		}
+		return nil
+	}
+	l.clock = l.clock.Add(swapTimeout)
+	l.reconcile()
+	require.Nil(t, l.deny, "the status has changed")
+	require.False(t, l.export(newMon).Exists)
+}
+
 func TestRollbackRemovesOnlyUnusedExportsAfterTheGracePeriod(t *testing.T) {
 	l := withRunningMon(t)
 	l.relabel(map[string]string{v1alpha1.EnabledLabel: "true", v1alpha1.RollbackLabel: "true"})

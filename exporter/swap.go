@@ -5,6 +5,8 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/client-go/util/retry"
+
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
@@ -69,7 +71,7 @@ func (t clusterReconciler) swapWithDrifted(ctx context.Context, f input) (hasBeg
 	}
 	t.state.SetSwap(next)
 	for _, released := range []input{holder, mon} {
-		if err := t.provider.Release(ctx, released.daemon.Key(), released.export); err != nil {
+		if err := t.releaseForSwap(ctx, released.daemon, released.export); err != nil {
 			return false, err
 		}
 	}
@@ -78,6 +80,22 @@ func (t clusterReconciler) swapWithDrifted(ctx context.Context, f input) (hasBeg
 		detail: holder.daemon.String() + " still advertises " + advertised.String(),
 	})
 	return true, nil
+}
+
+// releaseForSwap deletes an export, also if its status has changed since it was read. A swap begins when the address of
+// the new mon appears, and the MCS implementation then still writes the conditions of its export. A conflict would cost
+// the attempt, and in the same order each time.
+func (t clusterReconciler) releaseForSwap(ctx context.Context, daemon rook.Daemon, export resolver.Export) error {
+	return retry.RetryOnConflict(retry.DefaultRetry, func() error {
+		latest, err := t.provider.Get(ctx, daemon.Key(), resolver.Live)
+		if err != nil {
+			return err
+		}
+		if latest.UID != export.UID || !latest.Managed {
+			return nil
+		}
+		return t.provider.Release(ctx, daemon.Key(), latest)
+	})
 }
 
 // awaitsSwap returns whether the export of a daemon must not be created yet, because it is part of a swap.
