@@ -174,6 +174,20 @@ func TestFailedExportIsRetriedAtTheNextChange(t *testing.T) {
 	})
 }
 
+func TestExportThatIsDeletedDuringAHoldIsLeftToTheLeader(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newFakeCluster()
+		w.exports["rook-ceph-osd-3"] = waiting()
+		s := newStage(t, w, Options{Hold: longHold, MaxHeld: 1})
+		answer := s.hold(t.Context(), DeploymentPath, creation(t, osd("3")))
+		synctest.Wait()
+		w.change(func(w *fakeCluster) { delete(w.exports, "rook-ceph-osd-3") })
+		s.changes.notify(rookNamespace)
+		require.Equal(t, reason.ExportMissing, reasonOf((<-answer).response))
+		require.Empty(t, w.ensured)
+	})
+}
+
 func TestHeldRequestsOfANamespaceAreLimited(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newFakeCluster()
