@@ -63,25 +63,17 @@ func (v *View) Daemon(ctx context.Context, daemon rook.Daemon) (Objects, error) 
 	if err != nil {
 		return Objects{}, err
 	}
-	o, err := v.withoutService(ctx, provider, daemon)
-	if err != nil {
-		return Objects{}, err
-	}
-	o.Service, err = v.service(ctx, daemon.Namespace, daemon.Name())
-	return o, err
+	return v.objects(ctx, provider, daemon)
 }
 
-// withoutService returns all objects of a daemon but its ClusterIP Service.
-func (v *View) withoutService(
-	ctx context.Context, provider *resolver.Resolver, daemon rook.Daemon,
-) (o Objects, err error) {
+func (v *View) objects(ctx context.Context, provider *resolver.Resolver, daemon rook.Daemon) (o Objects, err error) {
 	if o.Deployment, err = v.Deployment(ctx, daemon.Namespace, daemon.Name()); err != nil {
 		return Objects{}, err
 	}
-	if o.Export, err = provider.Get(ctx, daemon.Key(), v.freshness); err != nil {
+	if o.Export, err = v.export(ctx, provider, daemon); err != nil {
 		return Objects{}, err
 	}
-	if o.Export.Record, err = v.Store.Record(ctx, daemon.Namespace, daemon.Name()); err != nil {
+	if o.Service, err = v.service(ctx, daemon.Namespace, daemon.Name()); err != nil {
 		return Objects{}, err
 	}
 	if daemon.Type == rook.Mon {
@@ -259,20 +251,9 @@ func ofDaemonsOnly(all []corev1.Service) []corev1.Service {
 
 // LatestDaemon returns the state of a daemon from the API server. Use it for decisions that cannot be corrected later.
 func (v *View) LatestDaemon(ctx context.Context, daemon rook.Daemon) (inventory.Daemon, error) {
-	provider, err := v.Resolver.In(ctx, daemon.Namespace)
+	objects, err := v.latestObjects(ctx, daemon)
 	if err != nil {
 		return inventory.Daemon{}, err
-	}
-	live := v.Uncached()
-	objects, err := live.withoutService(ctx, provider, daemon)
-	if err != nil {
-		return inventory.Daemon{}, err
-	}
-	// With an Allocator, only a mon has a Service besides its export.
-	if provider.Allocator == nil || daemon.Type == rook.Mon {
-		if objects.Service, err = live.service(ctx, daemon.Namespace, daemon.Name()); err != nil {
-			return inventory.Daemon{}, err
-		}
 	}
 	state, err := v.withCurrentAddress(ctx, objects.state(daemon), resolver.Live)
 	if err != nil {
@@ -280,4 +261,29 @@ func (v *View) LatestDaemon(ctx context.Context, daemon rook.Daemon) (inventory.
 	}
 	state.InUseBy, err = v.InUseBy(ctx, state)
 	return state, err
+}
+
+// latestObjects reads the objects of a daemon from the API server, as far as its address depends on them. With an
+// Allocator, only a mon has a Service besides its export, and the address of an OSD does not depend on its Deployment.
+// So a new OSD needs one read.
+func (v *View) latestObjects(ctx context.Context, daemon rook.Daemon) (Objects, error) {
+	provider, err := v.Resolver.In(ctx, daemon.Namespace)
+	if err != nil {
+		return Objects{}, err
+	}
+	live := v.Uncached()
+	if provider.Allocator == nil || daemon.Type == rook.Mon {
+		return live.objects(ctx, provider, daemon)
+	}
+	var o Objects
+	if o.Deployment, err = v.Deployment(ctx, daemon.Namespace, daemon.Name()); err != nil {
+		return Objects{}, err
+	}
+	if isNewOSD := daemon.Type == rook.OSD && o.Deployment == nil; !isNewOSD {
+		if o.Deployment, err = live.Deployment(ctx, daemon.Namespace, daemon.Name()); err != nil {
+			return Objects{}, err
+		}
+	}
+	o.Export, err = live.export(ctx, provider, daemon)
+	return o, err
 }

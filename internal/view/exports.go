@@ -28,6 +28,16 @@ func (v *View) Export(ctx context.Context, namespace, name string) (inventory.Ex
 	return state.Export, err
 }
 
+// export returns the export of a daemon with its record.
+func (v *View) export(ctx context.Context, provider *resolver.Resolver, daemon rook.Daemon) (resolver.Export, error) {
+	export, err := provider.Get(ctx, daemon.Key(), v.freshness)
+	if err != nil {
+		return resolver.Export{}, err
+	}
+	export.Record, err = v.Store.Record(ctx, daemon.Namespace, daemon.Name())
+	return export, err
+}
+
 // exports returns the selected exports of one namespace with their records, by name.
 func (v *View) exports(
 	ctx context.Context, provider *resolver.Resolver, selected resolver.Selection,
