@@ -54,6 +54,7 @@ func Decide(f Input) admit.Decision {
 	if f.Cluster != nil && !f.Cluster.Controls(f.Daemon) {
 		return admit.Allowed(reason.ForeignOwner)
 	}
+	// +guard=move-needs-record
 	if f.isAskedToMove() {
 		return f.rewriteTo(f.MoveTo, reason.Rewritten)
 	}
@@ -98,7 +99,6 @@ func (f Input) IsAsked() bool {
 // the address of a mon, because only the container of a move changes the monmap.
 func (f Input) isAskedToMove() bool {
 	asked, _, _ := strings.Cut(f.New.Annotations[v1alpha1.AskedAnnotation], " ")
-	// +guard=move-needs-record
 	return f.Daemon.Type == rook.Mon && f.IsAsked() && f.MoveTo.IsValid() && rook.AddressOrNone(asked) == f.MoveTo
 }
 

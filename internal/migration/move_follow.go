@@ -115,6 +115,7 @@ func (f Input) writeMon(mon inventory.Daemon, move inventory.Move) (Step, invent
 func (f Input) afterRestart(mon inventory.Daemon, move inventory.Move) (Step, inventory.State) {
 	wait := Step{Daemon: mon.Daemon}
 	pod, exists := f.podOf(mon, move)
+	// +guard=move-is-confirmed
 	switch {
 	case !exists:
 		return f.withoutPod(mon, move)
@@ -126,7 +127,6 @@ func (f Input) afterRestart(mon inventory.Daemon, move inventory.Move) (Step, in
 			clock(pod.Mover.Since), pod.Name)}
 	case !pod.Mover.HasEnded:
 		return wait, moving(move, "pod "+pod.Name+" changes the monmap")
-	// +guard=move-is-confirmed
 	case pod.Mover.MovedTo != move.To:
 		return f.notMoved(mon, move, pod,
 			"its container found no quorum of the other mons, or failed before any change")
