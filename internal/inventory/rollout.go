@@ -7,6 +7,7 @@ import (
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -25,6 +26,8 @@ type Rollout struct {
 	Down bool
 	// AvailableSince is when the condition Available last changed.
 	AvailableSince time.Time
+	// PodRejected is true while the API server rejects the pod that the ReplicaSet creates.
+	PodRejected bool
 	// ScaledByMigration is true if rook-clusterset was the last to scale the Deployment.
 	ScaledByMigration bool
 	// Asked is the value of v1alpha1.AskedAnnotation of a mon.
@@ -54,6 +57,7 @@ func ReadRollout(d *appsv1.Deployment) Rollout {
 	r.Available = r.Replicas > 0 && status.ObservedGeneration >= d.Generation &&
 		status.UpdatedReplicas >= r.Replicas && status.Replicas == status.UpdatedReplicas &&
 		status.AvailableReplicas >= r.Replicas
+	r.PodRejected = slices.ContainsFunc(status.Conditions, isReplicaFailure)
 	r.Down = status.AvailableReplicas == 0
 	if i := slices.IndexFunc(status.Conditions, isAvailable); i >= 0 {
 		r.AvailableSince = status.Conditions[i].LastTransitionTime.UTC()
@@ -88,6 +92,10 @@ func isReplaced(d *appsv1.Deployment) bool {
 
 func isAvailable(c appsv1.DeploymentCondition) bool { return c.Type == appsv1.DeploymentAvailable }
 
+func isReplicaFailure(c appsv1.DeploymentCondition) bool {
+	return c.Type == appsv1.DeploymentReplicaFailure && c.Status == corev1.ConditionTrue
+}
+
 // trimRollout keeps what ReadRollout reads.
 func trimRollout(trimmed, d *appsv1.Deployment) {
 	trimmed.Spec.Replicas = d.Spec.Replicas
@@ -114,5 +122,9 @@ func trimRollout(trimmed, d *appsv1.Deployment) {
 			Type: appsv1.DeploymentAvailable, Status: d.Status.Conditions[i].Status,
 			LastTransitionTime: d.Status.Conditions[i].LastTransitionTime,
 		}}
+	}
+	if slices.ContainsFunc(d.Status.Conditions, isReplicaFailure) {
+		trimmed.Status.Conditions = append(trimmed.Status.Conditions,
+			appsv1.DeploymentCondition{Type: appsv1.DeploymentReplicaFailure, Status: corev1.ConditionTrue})
 	}
 }

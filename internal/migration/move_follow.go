@@ -159,7 +159,8 @@ func (f Input) withoutPod(mon inventory.Daemon, move inventory.Move) (Step, inve
 		return pod.Deployment == mon.Daemon.Name() && pod.Mover.Exists
 	})
 	switch {
-	case hadPod, !isOverdue(move.Since), !isOverdue(mon.Export.Asked.At):
+	// A pod is also missing for a moment after its deletion, and its container can have changed the monmap.
+	case hadPod, !mon.Rollout.PodRejected, !isOverdue(move.Since), !isOverdue(mon.Export.Asked.At):
 	case !move.IsReturn():
 		return f.turnBack(mon, move, noPodCause)
 	case move.ReturnCause == noPodCause:

@@ -118,6 +118,8 @@ func reversed(f *migration.Input) {
 	f.Move.From, f.Move.To, f.Move.ReturnCause = f.Move.To, f.Move.From, "it failed"
 }
 
+func podRejected(f *migration.Input) { f.Daemons[monA].Rollout.PodRejected = true }
+
 // rejected reverses the move as the leader does if no pod is created.
 func rejected(f *migration.Input) {
 	step, _ := migration.Next(*f)
@@ -288,15 +290,18 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 		},
 
 		"no pod yet": {
-			inPlace(restarted, func(f *migration.Input) { f.Daemons[monA].Export.Asked.At = now.Add(-time.Minute) }),
+			inPlace(restarted, podRejected, func(f *migration.Input) {
+				f.Daemons[monA].Export.Asked.At = now.Add(-time.Minute)
+			}),
 			wait, "a", reason.MonMoving,
 		},
-		"another policy rejects the pod": {inPlace(restarted), reverse, "a", reason.MonNotMoved},
+		"another policy rejects the pod":                           {inPlace(restarted, podRejected), reverse, "a", reason.MonNotMoved},
+		"the pod was deleted, and the next one is not created yet": {inPlace(restarted), wait, "a", reason.MonMoving},
 		"it rejects the pod of the return too": {
-			inPlace(restarted, rejected, restartedBack), end, "a", reason.MonNotMoved,
+			inPlace(restarted, podRejected, rejected, restartedBack), end, "a", reason.MonNotMoved,
 		},
 		"a mon that can have moved has no pod for its return": {
-			inPlace(restarted, reversed, restartedBack), wait, "a", reason.MonMoving,
+			inPlace(restarted, podRejected, reversed, restartedBack), wait, "a", reason.MonMoving,
 		},
 		"the container runs": {inPlace(restarted, running(20*time.Second)), wait, "a", reason.MonMoving},
 		"the container waits with a mark": {
