@@ -19,7 +19,9 @@ const minMonTimeout = time.Minute
 // The preconditions of a move, in the order in which they are checked.
 var (
 	// whileListed has to pass from the decision for a move until the Deployment of the mon is written.
-	whileListed = []precondition{disabled, noMove, noTarget, noQuorum, rookIsBusy, othersOutOfQuorum, newAddressSilent}
+	whileListed = []precondition{
+		disabled, noMove, noTarget, noQuorum, rookIsBusy, othersOutOfQuorum, othersSettling, newAddressSilent,
+	}
 	// beforeRepair has to pass before a mon moves that has lost its address. It does not wait for healthy data, because
 	// the data can be unhealthy for the same reason.
 	beforeRepair = []precondition{

@@ -284,7 +284,11 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 		},
 
 		"another mon fails before the restart": {inPlace(listed, out(monB)), end, "a", reason.CephUnhealthy},
-		"paused before the restart":            {inPlace(listed, paused), end, "a", reason.MigrationOff},
+		"another mon has just started, and may not have joined": {
+			inPlace(listed, func(f *migration.Input) { f.Daemons[monB].Rollout.AvailableSince = now }),
+			end, "a", reason.Settling,
+		},
+		"paused before the restart": {inPlace(listed, paused), end, "a", reason.MigrationOff},
 		"the record is from a backup": {
 			inPlace(listed, drifted(monA, "242.0.0.9")), end, "a", reason.MonNotMoved,
 		},

@@ -51,6 +51,14 @@ func othersOutOfQuorum(f Input, mon inventory.Daemon) inventory.State {
 	return f.unexplainedAbsence(inventory.Filter(f.mons(), f.isOut))
 }
 
+// othersSettling reports another mon that has just started. It is Ready and answers before it is in quorum.
+func othersSettling(f Input, mon inventory.Daemon) inventory.State {
+	all, _ := f.others(mon)
+	return about(all, reason.Settling, "after the start of ", func(d inventory.Daemon) bool {
+		return !d.Rollout.Down && !f.Health.Checked.After(d.Rollout.AvailableSince.Add(f.Settings.Settle))
+	})
+}
+
 // unexplainedAbsence reports that the status of the CephCluster counts fewer mons in quorum than those that are not
 // known to be out. The status does not say which are missing.
 func (f Input) unexplainedAbsence(out []inventory.Daemon) inventory.State {
