@@ -61,9 +61,12 @@ func ReadInput(ctx context.Context, v *view.View, namespace string, settings Set
 	snapshot.List.Stale = len(rookMemory.Mons)
 	if !rookMemory.Known() {
 		// The stored state can be lost. Rook can still have the old address of each replaced mon.
-		snapshot.List.Stale += len(inventory.Filter(snapshot.Daemons, func(d inventory.Daemon) bool {
-			return d.Daemon.Type == rook.Mon && d.AtGlobalIP()
-		}))
+		mons := inventory.Filter(snapshot.Daemons, func(d inventory.Daemon) bool { return d.Daemon.Type == rook.Mon })
+		snapshot.List.Stale = len(inventory.Filter(mons, inventory.Daemon.AtGlobalIP))
+		if snapshot.List.Stale > 0 && snapshot.NamespaceSettings.RollsBack {
+			// The others can have moved back.
+			snapshot.List.Stale = len(mons)
+		}
 	}
 	f := Input{Snapshot: snapshot, RookMemory: rookMemory, Settings: settings, Now: now}
 	if f.SkipReason().Code != "" {

@@ -111,12 +111,33 @@ func (l *loop) noteChange(ctx context.Context, f Input, mon inventory.Daemon, le
 			Operator: cmp.Or(after.Operator, operator),
 			Wrong:    []monlist.Endpoint{{ID: mon.Daemon.ID, Addr: endpoint(mon, left)}},
 		}
+		if !after.Known() {
+			write.Wrong = append(write.Wrong, f.movedBefore(mon)...)
+		}
 		after, _ = after.After(write, f.Now)
 	}
 	if isOfAll {
 		after.MonHost = v1alpha1.MonHost{Changing: true}
 	}
 	return l.writeMemory(ctx, f, after)
+}
+
+// movedBefore returns the other mons that can have moved since Rook read its list, at the addresses that they would
+// have left. Only the status tells which have, and it can be lost.
+func (f Input) movedBefore(mon inventory.Daemon) []monlist.Endpoint {
+	var moved []monlist.Endpoint
+	others, _ := f.others(mon)
+	for _, other := range others {
+		left := other.Export.GlobalIP
+		if !other.KeepsClusterIP() && len(other.ClusterIPs) > 0 {
+			left = other.ClusterIPs[0]
+		}
+		if other.KeepsClusterIP() == f.rollsBack() && other.Address.IsValid() {
+			at := endpoint(other, cmp.Or(left, other.Address))
+			moved = append(moved, monlist.Endpoint{ID: other.Daemon.ID, Addr: at})
+		}
+	}
+	return moved
 }
 
 func (l *loop) writeMemory(ctx context.Context, f Input, after monlist.RookMemory) error {
