@@ -68,6 +68,11 @@ func (o productWriter) write(
 		o.world.logf("rook-clusterset fails to write %s", describe(object))
 		return apierrors.NewInternalError(errors.New("etcd is busy"))
 	}
+	if o.world.moves != nil {
+		if err := o.world.moves.failsWrite(ctx, object); err != nil {
+			return err
+		}
+	}
 	return write(ctx, o.world.clientOf(object.GetNamespace()))
 }
 

@@ -44,7 +44,7 @@ func TestSimulationFindsEachDisabledGuard(t *testing.T) {
 			}
 			cmd := exec.CommandContext(t.Context(), program, "-workers", "1", "-max-failures", "1",
 				"-first", fmt.Sprint(g.seed), "-schedules", fmt.Sprint(runs), "-often", g.often,
-				"-provider", cmp.Or(g.provider, "mcs"))
+				"-provider", cmp.Or(g.provider, "mcs"), fmt.Sprintf("-moves=%t", g.moves))
 			cmd.Env = append(os.Environ(), disabledVariable+"="+g.name)
 			out, err := cmd.Output()
 			require.Error(t, err, "%d runs from seed %d: %s", runs, g.seed, out)

@@ -77,6 +77,9 @@ func (c *simulatedCluster) start(ctx context.Context) error {
 	if c.world.log != nil {
 		options.OnEntry = c.logEntry
 	}
+	if c.world.moves != nil {
+		c.world.moves.adaptRook(&options)
+	}
 	model, err := rookstandin.NewModel(ctx, options)
 	if err != nil {
 		return fmt.Errorf("start Rook of %s: %w", c.namespace, err)

@@ -14,11 +14,13 @@ type guard struct {
 	often string
 	// provider is the value of -provider. The default is mcs.
 	provider string
+	// moves is the value of -moves.
+	moves bool
 }
 
 const addressFaults = "two addresses swapped,address replaced,export deleted"
 
-// guards are in the order: running daemons, corrections, global IPs, load balancers, fallback Services.
+// guards are in the order: running daemons, corrections, global IPs, load balancers, fallback Services, moves.
 var guards = []guard{
 	{
 		name: "exports are not owned by the CephCluster", seed: 16,
@@ -99,5 +101,48 @@ var guards = []guard{
 		name: "a fallback Service only serves a confirmed address", seed: 1, provider: "fallback",
 		often:  "address forged",
 		marker: "fallback-is-confirmed", bypass: "isAccepted = isAccepted || existing == nil",
+	},
+	{
+		name: "only a MonMove changes the address of a mon", seed: 1, moves: true, often: "mon annotated",
+		marker: "move-needs-record", bypass: "if !f.MoveTo.IsValid() { f.MoveTo = f.Export.GlobalIP }",
+	},
+	{
+		name: "a mon does not move to the address of another", seed: 1, moves: true,
+		often:  "addresses of mons swapped",
+		marker: "move-to-free-address", bypass: "return false",
+	},
+	{
+		name: "pods know the moved mons before the last one moves", seed: 1, moves: true,
+		marker: "mon-host-spreads", bypass: "return inventory.State{}",
+	},
+	{
+		name: "the new address leads to the mon before it moves", seed: 1, moves: true, often: "address blocked",
+		marker: "probe-before-move", bypass: `problem = ""`,
+	},
+	{
+		name: "the new address leads to the mon before its move ends", seed: 1, moves: true, often: "address blocked",
+		marker: "probe-after-move", bypass: "f.Probes = nil",
+	},
+	{
+		name: "the list of Rook is written before the mon", seed: 1, moves: true, often: "one kind refused",
+		marker: "list-before-move", bypass: "mon.Listed = move.To",
+	},
+	{
+		name: "only the container confirms a move", seed: 1, moves: true, often: "mon crashed",
+		marker: "move-is-confirmed", bypass: "pod.Mover.MovedTo = move.To",
+	},
+	{
+		name: "a lost mon only moves if the others have a quorum", seed: 1, moves: true,
+		often:  "address blocked,mon crashed",
+		marker: "move-needs-quorum", bypass: "return inventory.State{}",
+	},
+	{
+		name: "a mon only returns if all others are in quorum", seed: 1, moves: true, often: "mon crashed",
+		marker: "return-needs-all-others", bypass: "return inventory.State{}",
+	},
+	{
+		name: "a swap only releases an address that its daemon does not use", seed: 1,
+		often:  addressFaults + ",mon killed",
+		marker: "swap-releases-unused-address", bypass: "unused.IP = unused.IP.Next()",
 	},
 }

@@ -80,6 +80,10 @@ func isMon(key types.NamespacedName) bool { return strings.HasPrefix(key.Name, m
 
 // observeWrite checks a stored write against the invariants.
 func (w *world) observeWrite(ctx context.Context, before, after client.Object) {
+	if w.moves != nil {
+		w.moves.observeWrite(ctx, before, after)
+		return
+	}
 	some := cmp.Or(after, before)
 	key := client.ObjectKeyFromObject(some)
 	if isLoadBalancer(some) {
@@ -106,7 +110,10 @@ func (w *world) observeWrite(ctx context.Context, before, after client.Object) {
 	case gk == serviceKind && after == nil && isDaemon(some) && isProduct(ctx):
 		w.checkNotRunning(key, "its Service was removed")
 	case gk == mcsprovider.ServiceExport && isProduct(ctx) && after == nil:
-		w.checkNotRunning(key, "its export was removed")
+		// The leader releases an address that a drifted daemon does not use, to get the lost one back for it.
+		if allocated, has := w.mcs.allocated[key]; !has || allocated == w.running.at[key] {
+			w.checkNotRunning(key, "its export was removed")
+		}
 	case gk == addressesKind && after != nil && isProduct(ctx):
 		w.checkRecords(key.Namespace, after)
 	}

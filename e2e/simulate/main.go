@@ -21,6 +21,7 @@ func main() {
 		"names of faults that happen more often, separated by commas; this changes the run of each seed")
 	providers := flag.String("provider", "all",
 		"all, mcs, fallback, loadbalancer, routed or delegated; this changes the run of each seed")
+	moves := flag.Bool("moves", false, "run the migration with the method in-place, and its faults")
 	workers := flag.Int("workers", runtime.NumCPU(), "number of parallel runs")
 	maxFailures := flag.Int("max-failures", 5, "stop after this number of failed runs")
 	flag.Parse()
@@ -29,6 +30,7 @@ func main() {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
+	shared.moves = *moves
 	if *seed != 0 {
 		os.Exit(replay(*seed, shared))
 	}

@@ -83,6 +83,10 @@ func completeUpdate(incoming, stored client.Object) error {
 		incoming.Spec.ClusterIP, incoming.Spec.ClusterIPs = before.Spec.ClusterIP, before.Spec.ClusterIPs
 	case *appsv1.Deployment:
 		incoming.Status = stored.(*appsv1.Deployment).Status
+		if !reflect.DeepEqual(incoming.Spec.Replicas, stored.(*appsv1.Deployment).Spec.Replicas) {
+			// The client that has last scaled the Deployment no longer manages the field.
+			incoming.ManagedFields = nil
+		}
 	case *unstructured.Unstructured:
 		if status, ok := stored.(*unstructured.Unstructured).Object["status"]; ok {
 			incoming.Object["status"] = runtime.DeepCopyJSONValue(status)

@@ -38,6 +38,8 @@ type setup struct {
 	// often has the names of the faults that happen more often.
 	often []string
 	rules *cacheRules
+	// moves selects the runs in which mons move in place.
+	moves bool
 }
 
 // newSetup returns the setup for a key of providerSets, or an error for an unknown name.
@@ -45,7 +47,7 @@ func newSetup(providers string, often ...string) (setup, error) {
 	if providerSets[providers] == nil {
 		return setup{}, fmt.Errorf("unknown provider %q", providers)
 	}
-	all := slices.Concat(faultActions, loadBalancerFaults, fallbackFaults)
+	all := slices.Concat(faultActions, loadBalancerFaults, fallbackFaults, faultsOfMoves, driftFaults)
 	for _, name := range often {
 		if !slices.ContainsFunc(all, func(f faultAction) bool { return f.name == name }) {
 			return setup{}, fmt.Errorf("unknown fault %q", name)

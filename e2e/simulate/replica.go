@@ -49,6 +49,9 @@ func newReplica(w *world, name string) *replica {
 	if w.provider.isLoadBalancer() {
 		kinds = servedWithoutMCS
 	}
+	if w.moves != nil {
+		kinds = withMoves(kinds)
+	}
 	clients := resolver.Clients{
 		Cached: cached, Live: direct, Writer: productWriter{world: w}, Installed: kinds, HasIndexes: true,
 	}

@@ -110,6 +110,11 @@ func runSeed(ctx context.Context, seed uint64, shared setup, verbose bool) (o ru
 		return o
 	}
 	o.faults = w.faults
+	if w.moves != nil {
+		w.moves.run(ctx)
+		o.violation, o.waiting = w.violation, w.waiting
+		return o
+	}
 	// In half of the runs the clusters start without faults.
 	calm := []int{40, 0}[w.rng.IntN(2)]
 	for i := range stepsPerRun {

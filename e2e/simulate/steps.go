@@ -124,6 +124,11 @@ func (w *world) stepOfTime(ctx context.Context) {
 func (w *world) passFor(c *simulatedCluster) {
 	waited := c.model.Elapsed() - c.waited
 	c.waited += waited
+	if w.moves != nil {
+		// Other components also act between two writes without a wait.
+		w.moves.pass(context.Background(), waited+time.Duration(w.rng.IntN(12)/11))
+		return
+	}
 	if w.passing {
 		w.advance(waited)
 		return
@@ -150,6 +155,10 @@ func (w *world) passFor(c *simulatedCluster) {
 // passWhileHeld lets other components act while a request is held. After the last fault Globalnet answers within the
 // hold limit: Rook deletes the Service of a mon that could not replace another, so each later attempt would start over.
 func (w *world) passWhileHeld() {
+	if w.moves != nil {
+		w.moves.tick(context.Background())
+		return
+	}
 	w.advance(time.Duration(200+w.rng.IntN(1500)) * time.Millisecond)
 	if pending := w.allocator().pending(); !w.faulty && len(pending) > 0 {
 		w.allocator().step(context.Background(), pending[0])

@@ -66,6 +66,9 @@ type world struct {
 	// replacing is set while a fault waits for the failover of a mon.
 	replacing bool
 
+	// moves is nil unless the run moves mons.
+	moves *moveRun
+
 	running runningDaemons
 	// loadBalancerWrites counts the writes of LoadBalancer Services.
 	loadBalancerWrites int
@@ -106,6 +109,9 @@ func newWorld(ctx context.Context, seed uint64, shared setup, log *[]string) (*w
 	w.mcs = newGlobalnet(w)
 	w.metalLB = &metalLB{world: w, owners: map[netip.Addr]types.UID{}}
 	w.logf("the provider is %s, Rook is 1.%d, and caches lag by up to %s", w.provider, w.release.Minor, w.maxLag)
+	if shared.moves {
+		return w, w.startMoves(ctx)
+	}
 	objects := w.networkObjects()
 	w.clusters = append(w.clusters, newSimulatedCluster(w, "rook-ceph", 3, "0", "1"))
 	if w.rng.IntN(3) == 0 {
