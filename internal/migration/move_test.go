@@ -118,6 +118,12 @@ func reversed(f *migration.Input) {
 	f.Move.From, f.Move.To, f.Move.ReturnCause = f.Move.To, f.Move.From, "it failed"
 }
 
+func lostAddressOfB(f *migration.Input) {
+	global(&f.Daemons[monB])
+	drifted(monB, "242.0.0.9")(f)
+	silent("242.0.0.2")(f)
+}
+
 func podRejected(f *migration.Input) { f.Daemons[monA].Rollout.PodRejected = true }
 
 // rejected reverses the move as the leader does if no pod is created.
@@ -306,6 +312,12 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 		},
 		"a mon that can have moved has no pod for its return": {
 			inPlace(restarted, podRejected, reversed, restartedBack), wait, "a", reason.MonMoving,
+		},
+		"a return does not wait for a drifted mon that is in quorum": {
+			inPlace(restarted, reversed, listedBack, lostAddressOfB), migration.WriteDaemon, "a", reason.MonMoving,
+		},
+		"a return waits for a drifted mon that is out of quorum": {
+			inPlace(restarted, reversed, listedBack, lostAddressOfB, out(monB)), wait, "a", reason.MonMoving,
 		},
 		"the container runs": {inPlace(restarted, running(20*time.Second)), wait, "a", reason.MonMoving},
 		"the container waits with a mark": {

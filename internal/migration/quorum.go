@@ -80,8 +80,10 @@ func (f Input) unexplainedAbsence(out []inventory.Daemon) inventory.State {
 // mayRestart returns why the mon that moves must not restart now: all other mons have to be in quorum.
 func (f Input) mayRestart(mon inventory.Daemon) inventory.State {
 	_, lost := f.others(mon)
+	// A drifted mon is in quorum without an answer, and cannot be repaired before this move ends.
+	isOnlyDrifted := len(lost) == 1 && hasDrifted(lost[0]) && !f.isOut(lost[0])
 	// +guard=return-needs-all-others
-	if len(lost) > 0 {
+	if len(lost) > 0 && !isOnlyDrifted {
 		return aboutLost(lost, reason.CephUnhealthy)
 	}
 	if why := f.unexplainedAbsence(inventory.Filter(f.mons(), f.isOut)); why.Code != "" {
