@@ -305,8 +305,8 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 			}),
 			wait, "a", reason.MonMoving,
 		},
-		"another policy rejects the pod":                           {inPlace(restarted, podRejected), reverse, "a", reason.MonNotMoved},
-		"the pod was deleted, and the next one is not created yet": {inPlace(restarted), wait, "a", reason.MonMoving},
+		"another policy rejects the pod":  {inPlace(restarted, podRejected), reverse, "a", reason.MonNotMoved},
+		"the next pod is not created yet": {inPlace(restarted), wait, "a", reason.MonMoving},
 		"it rejects the pod of the return too": {
 			inPlace(restarted, podRejected, rejected, restartedBack), end, "a", reason.MonNotMoved,
 		},
