@@ -103,6 +103,12 @@ SIMULATE_FIRST ?= 1
 simulate: ## Run 100,000 simulations with faults, in virtual time (an hour or more)
 	@go run ./e2e/simulate -schedules $(SIMULATE_SCHEDULES) -first $(SIMULATE_FIRST)
 
+SIMULATE_MOVES ?= 5000
+
+.PHONY: simulate-moves
+simulate-moves: ## Run 5,000 simulations in which mons move in place
+	@go run ./e2e/simulate -moves -schedules $(SIMULATE_MOVES) -first $(SIMULATE_FIRST)
+
 .PHONY: simulate-broken
 simulate-broken: ## Disable each guard in turn, and check that the simulation finds a violation
 	ROOK_CLUSTERSET_ALL_GUARDS=1 go test -count=1 -v -timeout 30m -run '^TestSimulationFindsEachDisabledGuard$$' ./e2e/simulate

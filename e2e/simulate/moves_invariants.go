@@ -29,6 +29,9 @@ const (
 	reportTime = 2 * time.Minute
 )
 
+// The summary of the runs counts these restarts of mons among the faults.
+const countedMoves, countedReturns = "mon restarted for a move", "mon restarted for a return"
+
 // monHost is a version of mon_host in Secret rook-ceph-config.
 type monHost struct {
 	since     time.Time
@@ -114,12 +117,12 @@ func (m *moveRun) checkQuorumRemains(id string) {
 
 // checkMoveBegins checks what has to be true when the leader gives the Deployment of a mon another address.
 func (m *moveRun) checkMoveBegins(id string, to netip.Addr) {
-	m.faults["(moves)"]++
+	m.faults[countedMoves]++
 	if !m.isListedAt(monKey(id), to) {
 		m.violate("mon %s moves to %s, which Rook's list does not have", id, to)
 	}
 	if m.move().isReturn {
-		m.faults["(returns)"]++
+		m.faults[countedReturns]++
 	} else if m.monAt(to) == "" {
 		m.violate("mon %s moves to %s, which leads nowhere", id, to)
 	}
