@@ -88,7 +88,9 @@ func (w *Writer) writeSnapshot(ctx context.Context, snapshot view.Snapshot) erro
 	}
 	others := 0
 	for _, object := range objects {
-		if !isOwn(object) {
+		if isOwn(object) {
+			w.store.NoteObject(object)
+		} else {
 			others++
 			if others > maxOthers {
 				continue

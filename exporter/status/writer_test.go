@@ -14,6 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/uuid"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
@@ -69,6 +70,7 @@ func newAPIServer(t *testing.T, enabled string, objects ...client.Object) *apiSe
 	w.WithWatch = interceptor.NewClient(fakes.Build(), interceptor.Funcs{
 		Create: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.CreateOption) error {
 			w.writes++
+			o.SetUID(uuid.NewUUID())
 			return c.Create(ctx, o, opts...)
 		},
 		SubResourcePatch: func(
@@ -221,6 +223,39 @@ func TestChangedRecordIsStoredOnce(t *testing.T) {
 	before := w.writes
 	w.looks(t)
 	require.Equal(t, before, w.writes)
+}
+
+func TestDeletionOfTheObjectForgetsOnlyTheFailedAttemptsOfMons(t *testing.T) {
+	failed := inventory.Migration{Failed: 3, RetryAt: noon}
+	for name, c := range map[string]struct {
+		daemonType    rook.Type
+		before, after inventory.Migration
+	}{
+		"failed moves": {rook.Mon, failed, inventory.Migration{}},
+		"a replacement that is under way": {
+			rook.Mon, inventory.Migration{Since: noon, Failed: 1}, inventory.Migration{Since: noon, Failed: 1},
+		},
+		"failed starts of a mgr": {rook.Mgr, failed, failed},
+	} {
+		t.Run(name, func(t *testing.T) {
+			daemon := rook.Daemon{Type: c.daemonType, ID: "a", Namespace: "rook-ceph"}
+			w := newAPIServer(t, "true", cephCluster())
+			records := w.writer.view.Store
+			records.Lead(t.Context())
+			require.NoError(t, records.SetMigration(t.Context(), daemon, c.before, inventory.Asked{}))
+			migration := func() inventory.Migration {
+				w.looks(t)
+				record, err := records.Record(t.Context(), daemon.Namespace, daemon.Name())
+				require.NoError(t, err)
+				return record.Migration
+			}
+			require.Equal(t, c.before, migration())
+			require.Equal(t, c.before, migration())
+
+			require.NoError(t, w.Delete(t.Context(), object("my-cluster")))
+			require.Equal(t, c.after, migration())
+		})
+	}
 }
 
 func TestStepsOfAMigrationAreStoredASecondApart(t *testing.T) {

@@ -19,7 +19,9 @@ import (
 type leaderRecords struct {
 	// namespaceUID shows that a namespace was deleted and created again. Then it has other daemons.
 	namespaceUID types.UID
-	byName       map[string]inventory.Record
+	// objectUID is that of the CephClusterAddresses that the leader last wrote, or empty.
+	objectUID types.UID
+	byName    map[string]inventory.Record
 }
 
 // storedRecords are the decoded records of the cached objects of one namespace.
@@ -53,6 +55,32 @@ func (s *Store) SetMigration(
 		r.Migration = migration
 		r.Asked = asked
 	})
+}
+
+// NoteObject notes the CephClusterAddresses that stores the records of its namespace. If it replaces another one, the
+// failed attempts of the mons are forgotten, so that an admin can delete it to have them tried again. The leader would
+// otherwise store them again from its memory.
+func (s *Store) NoteObject(object Object) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	records, isLoaded := s.leaderRecords[object.Namespace]
+	if !isLoaded || records.objectUID == object.UID {
+		return
+	}
+	isReplaced := records.objectUID != ""
+	records.objectUID = object.UID
+	s.leaderRecords[object.Namespace] = records
+	if !isReplaced {
+		return
+	}
+	for name, record := range records.byName {
+		daemonType, _, _ := rook.ParseName(name)
+		if daemonType == rook.Mon && record.Migration.Failed > 0 && !record.Migration.UnderWay() {
+			record.Migration = inventory.Migration{}
+			records.byName[name] = record
+			s.Notify(object.Namespace)
+		}
+	}
 }
 
 func (s *Store) changeRecord(ctx context.Context, daemon rook.Daemon, change func(*inventory.Record)) error {
