@@ -71,8 +71,8 @@ func (l *loop) publishAs(f Input, step Step, why inventory.State, action string)
 	now.text = text
 	l.published[f.Namespace] = now
 	l.mu.Unlock()
-	// Only a move has details that an admin waits for.
-	hasNews := f.Move != nil && before.text != text
+	// Only a move and the wait before it have details that an admin waits for.
+	hasNews := (f.Move != nil || why.Code == reason.MonHostSpreading) && before.text != text
 	if !same || hasNews || !maps.Equal(before.remaining, now.remaining) {
 		l.view.Store.SetMigrationStatus(f.Namespace, now.status(text))
 	}
