@@ -48,6 +48,13 @@ func (s *Standin) Reallocate(namespace, name string) {
 	s.enqueue(key)
 }
 
+// SetFreshAddresses changes Options.FreshAddresses for the addresses of this cluster that are released from now on.
+func (s *Standin) SetFreshAddresses(fresh bool) {
+	s.pool.mu.Lock()
+	defer s.pool.mu.Unlock()
+	s.pool.fresh = fresh
+}
+
 // RestartGlobalnet stops Globalnet for some time, in which no GlobalIngressIP has an address. A real restart takes 8 to
 // 18 s. Then each Service gets its previous address. With Submariner 0.19, it gets a new one if its internal Service is
 // missing.

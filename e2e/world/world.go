@@ -27,6 +27,8 @@ type World struct {
 	Replicas []*controlplane.Replica
 	// Settings are those of the installed objects and of all replicas.
 	Settings install.Settings
+	// Network leads to the mons. It is nil without Options.Network.
+	Network *ceph.Network
 
 	end context.CancelFunc
 }
@@ -40,6 +42,9 @@ type Options struct {
 	Settings install.Settings
 	// Args are more arguments of the first replicas.
 	Args []string
+	// Network lets the replicas connect to the mons and move them. Mons then run only while their pods run. The process
+	// must have a network namespace of its own, see process.InNetworkNamespace.
+	Network bool
 }
 
 // Start starts everything except Rook, with the default installation. The replicas get the arguments. The caller must
@@ -71,10 +76,19 @@ func (w *World) start(ctx context.Context, options Options) error {
 	if err := w.install(ctx, options.MCS); err != nil {
 		return err
 	}
+	if options.Network {
+		var err error
+		if w.Network, err = ceph.Listen(ctx, w.Plane.Client); err != nil {
+			return err
+		}
+	}
 	for i := range 2 {
 		if err := w.AddReplica(ctx, fmt.Sprintf("replica-%d", i), options.Args...); err != nil {
 			return err
 		}
+	}
+	if options.Network {
+		return w.AwaitMovePolicy(ctx)
 	}
 	return nil
 }
@@ -123,6 +137,9 @@ func (w *World) AddReplica(ctx context.Context, name string, args ...string) err
 	if w.MCS != nil {
 		flags = append(flags, "--dns-server="+w.MCS.DNSAddr())
 	}
+	if w.Network != nil {
+		flags = append(flags, "--connect-to-mons=true")
+	}
 	replica, err := w.Plane.StartReplica(ctx, name, append(flags, args...)...)
 	if err != nil {
 		return err
@@ -161,18 +178,30 @@ func (w *World) NewCluster(ctx context.Context, namespace string, enabled bool) 
 	if err := rookstandin.Install(ctx, w.Plane.Config, namespace); err != nil {
 		return nil, err
 	}
-	if err := ceph.RunKubelet(ctx, api, namespace, rookstandin.DefaultNodes); err != nil {
-		return nil, fmt.Errorf("simulate the kubelet of %s: %w", namespace, err)
-	}
 	c := &Cluster{World: w, Namespace: namespace}
 	var err error
 	if c.Recorder, err = recorder.Start(ctx, api, namespace); err != nil {
 		return nil, err
 	}
-	if c.Ceph, err = ceph.Start(ctx, api, namespace); err != nil {
-		return nil, fmt.Errorf("start Ceph in %s: %w", namespace, err)
+	if c.Ceph, err = w.startCeph(ctx, namespace); err != nil {
+		return nil, fmt.Errorf("start Ceph and the kubelet in %s: %w", namespace, err)
 	}
 	return c, nil
+}
+
+func (w *World) startCeph(ctx context.Context, namespace string) (*ceph.Cluster, error) {
+	if w.Network == nil {
+		if err := ceph.RunKubelet(ctx, w.Plane.Client, namespace, rookstandin.DefaultNodes); err != nil {
+			return nil, err
+		}
+		return ceph.Start(ctx, w.Plane.Client, namespace)
+	}
+	cluster, err := ceph.StartInPods(ctx, w.Plane.Client, namespace, rookstandin.DefaultNodes)
+	if err != nil {
+		return nil, err
+	}
+	w.Network.Add(cluster)
+	return cluster, nil
 }
 
 // CreateCephCluster creates the CephCluster.
