@@ -25,6 +25,7 @@ func (m *moveRun) awaitEnd(ctx context.Context) {
 	deadline, movedOn := m.now.Add(finalTime), m.now
 	for m.violation == "" {
 		m.stepOfRook(ctx)
+		m.deleteLeftovers(ctx)
 		if m.hasLostAddress() {
 			m.setLabel(ctx, v1alpha1.MigrateKey, "")
 		}
@@ -47,6 +48,18 @@ func (m *moveRun) awaitEnd(ctx context.Context) {
 			began := m.now
 			m.skipRetryPause(ctx, step)
 			deadline = deadline.Add(m.now.Sub(began) - 5*time.Minute)
+		}
+	}
+}
+
+// deleteLeftovers deletes the Service and the Deployment of a mon that Rook has removed. A crash of its operator leaves
+// them behind, and rook-clusterset takes them for a failover, during which it requests no reload.
+func (m *moveRun) deleteLeftovers(ctx context.Context) {
+	listed, monmap := m.listedMons(movesNamespace), m.cluster.ceph.Monmap()
+	for _, o := range append(m.store.all(serviceKind, movesNamespace), m.store.all(deploymentKind, movesNamespace)...) {
+		id, isOfMon := strings.CutPrefix(o.GetName(), monPrefix)
+		if isOfMon && isDaemon(o) && listed[id] == "" && !monmap[id].IsValid() {
+			m.deleteByHand(ctx, o)
 		}
 	}
 }
