@@ -103,11 +103,11 @@ var guards = []guard{
 		marker: "fallback-is-confirmed", bypass: "isAccepted = isAccepted || existing == nil",
 	},
 	{
-		name: "only a MonMove changes the address of a mon", seed: 1, moves: true, often: "mon annotated",
+		name: "only a MonMove changes the address of a mon", seed: 6, moves: true, often: "mon annotated",
 		marker: "move-needs-record", bypass: "if !f.MoveTo.IsValid() { f.MoveTo = f.Export.GlobalIP }",
 	},
 	{
-		name: "a mon does not move to the address of another", seed: 1, moves: true,
+		name: "a mon does not move to the address of another", seed: 37, moves: true,
 		often:  "addresses of mons swapped",
 		marker: "move-to-free-address", bypass: "return false",
 	},
@@ -132,12 +132,12 @@ var guards = []guard{
 		marker: "move-is-confirmed", bypass: "pod.Mover.MovedTo = move.To",
 	},
 	{
-		name: "a lost mon only moves if the others have a quorum", seed: 1, moves: true,
+		name: "a lost mon only moves if the others have a quorum", seed: 20, moves: true,
 		often:  "address blocked,mon crashed",
 		marker: "move-needs-quorum", bypass: "return inventory.State{}",
 	},
 	{
-		name: "a mon only returns if all others are in quorum", seed: 1, moves: true, often: "mon crashed",
+		name: "a mon only returns if all others are in quorum", seed: 8, moves: true, often: "mon crashed",
 		marker: "return-needs-all-others", bypass: "return inventory.State{}",
 	},
 	{
