@@ -272,7 +272,7 @@ func (f Input) stoppedMon() (inventory.Daemon, bool) {
 // lastStep returns when a daemon of the cluster last started, stopped, or was changed by a step.
 func (f Input) lastStep() time.Time {
 	var last time.Time
-	for _, d := range f.Daemons {
+	for _, d := range slices.Concat(f.Daemons, f.RolledBack) {
 		for _, at := range []time.Time{
 			d.Rollout.AvailableSince, f.noted(d.Export.Asked.At), f.noted(d.Export.Migration.Since),
 		} {

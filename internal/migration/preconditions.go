@@ -210,7 +210,7 @@ func monCount(f Input, _ inventory.Daemon) inventory.State {
 }
 
 func unavailable(f Input, _ inventory.Daemon) inventory.State {
-	return about(f.Daemons, reason.Unavailable, "", func(d inventory.Daemon) bool {
+	return about(slices.Concat(f.Daemons, f.RolledBack), reason.Unavailable, "", func(d inventory.Daemon) bool {
 		return d.Deployed && !f.isLeftover(d) && !d.Rollout.Available && !d.Rollout.Replaced
 	})
 }

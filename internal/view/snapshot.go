@@ -41,6 +41,9 @@ type Snapshot struct {
 	// Daemons has each daemon with an export, a Deployment, a denied write or an entry in the mon endpoints: first
 	// mons, then OSDs by number.
 	Daemons []inventory.Daemon
+	// RolledBack has the OSDs, MDS daemons and mgrs that have their pod IPs during a rollback. They can still be
+	// restarting, and Daemons no longer has them.
+	RolledBack []inventory.Daemon
 	// Move is the move of a mon that is under way, or nil.
 	Move *inventory.Move
 	// Fallbacks are the fallback Services, also of daemons that do not exist any more.
@@ -139,6 +142,9 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (Snapshot, error)
 		settings = s.Cluster
 	}
 	s.Daemons = inOrder(namespace, daemons, monlist.ListedDaemons(endpoints), settings)
+	if settings.RollsBack {
+		s.RolledBack = atPodIPs(daemons)
+	}
 	ranges := provider.Ranges(ctx)
 	fallbacks := map[string]*corev1.Service{}
 	for i := range s.Fallbacks {
@@ -179,6 +185,16 @@ func inOrder(
 			cmp.Compare(len(a.Daemon.ID), len(b.Daemon.ID)), strings.Compare(a.Daemon.ID, b.Daemon.ID))
 	})
 	return rows
+}
+
+// atPodIPs returns the daemons whose Deployments have no address, in the order of their names.
+func atPodIPs(daemons map[string]inventory.Daemon) (found []inventory.Daemon) {
+	for _, name := range slices.Sorted(maps.Keys(daemons)) {
+		if d := daemons[name]; d.Deployed && !d.Address.IsValid() && d.Daemon.Type != rook.Mon {
+			found = append(found, d)
+		}
+	}
+	return found
 }
 
 // addDenials gives each daemon its denied write. It adds an OSD that has no object yet, because its Service was denied.
