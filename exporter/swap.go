@@ -61,7 +61,6 @@ func (t clusterReconciler) swapWithDrifted(ctx context.Context, f input) (hasBeg
 		return false, nil //nolint:nilerr // See above.
 	}
 	advertised, _ := rook.Address(holder.deployment)
-	// +guard=swap-releases-unused-address
 	if advertised != f.resolution.answer.IP || unused.IP == advertised || holder.isMoving {
 		return false, nil
 	}

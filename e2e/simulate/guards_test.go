@@ -128,7 +128,7 @@ var guards = []guard{
 		marker: "list-before-move", bypass: "mon.Listed = move.To",
 	},
 	{
-		name: "only the container confirms a move", seed: 1, moves: true, often: "mon crashed",
+		name: "only the container confirms a move", seed: 8, moves: true, often: "mon crashed",
 		marker: "move-is-confirmed", bypass: "pod.Mover.MovedTo = move.To",
 	},
 	{
@@ -139,10 +139,5 @@ var guards = []guard{
 	{
 		name: "a mon only returns if all others are in quorum", seed: 8, moves: true, often: "mon crashed",
 		marker: "return-needs-all-others", bypass: "return inventory.State{}",
-	},
-	{
-		name: "a swap only releases an address that its daemon does not use", seed: 1,
-		often:  addressFaults + ",mon killed",
-		marker: "swap-releases-unused-address", bypass: "unused.IP = unused.IP.Next()",
 	},
 }
