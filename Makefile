@@ -63,14 +63,14 @@ demo: ## Create a Ceph cluster with global IPs on a real API server, step by ste
 POINTS ?=
 # The first variable enables the tests, which need root. `go test ./e2e/...` skips them without it.
 PROOF = ROOK_CLUSTERSET_PROOF=1 ROOK_CLUSTERSET_IMAGE=$(CURDIR)/bin/rook-clusterset-image.tar ROOK_CLUSTERSET_POINTS=$(POINTS) \
-  go test -count=1 -p 1 -timeout 40m -v
+  go test -count=1 -p 1 -timeout 55m -v
 
-.PHONY: e2e e2e-load-balancer e2e-prepare
-e2e e2e-load-balancer e2e-prepare: export PATH := $(PATH):/usr/sbin:/sbin
+.PHONY: e2e e2e-load-balancer e2e-move-faults e2e-prepare
+e2e e2e-load-balancer e2e-move-faults e2e-prepare: export PATH := $(PATH):/usr/sbin:/sbin
 
 e2e: e2e-prepare ## Test two real clusters with overlapping networks and real Ceph (root, Debian 12)
 ifeq ($(POINTS),)
-	$(PROOF) -skip '^TestLoadBalancer$$' ./e2e/node ./e2e/proof
+	$(PROOF) -skip '^(TestLoadBalancer|TestMoveFaults)$$' ./e2e/node ./e2e/proof
 	$(PROOF) -parallel 8 ./e2e/movemon
 	@e2e/proof/cephfs.sh
 else
@@ -79,6 +79,9 @@ endif
 
 e2e-load-balancer: e2e-prepare ## Test the same with the provider loadbalancer, without Submariner
 	$(PROOF) -run '^TestLoadBalancer$$' ./e2e/proof
+
+e2e-move-faults: e2e-prepare ## Test faults while mons move in place, with real Ceph
+	$(PROOF) -run '^TestMoveFaults$$' ./e2e/proof
 
 e2e-prepare:
 	@[ "$$(id -u)" = 0 ] || { echo "this test needs root for network namespaces, mounts and cgroups" >&2; exit 1; }

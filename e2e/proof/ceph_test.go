@@ -20,7 +20,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/recorder"
 )
 
-// Intervals of the health checks if mons are replaced soon.
+// Intervals of the health checks in a cluster that is migrated.
 const (
 	monInterval    = 3 * time.Second
 	statusInterval = 3 * time.Second
@@ -42,15 +42,15 @@ type clusterOptions struct {
 	enabled bool
 	// cidr is the range of the namespace. It selects the provider loadbalancer.
 	cidr string
-	// fastFailover lets Rook check the mons every few seconds, and replace a mon after 5 s.
-	fastFailover bool
+	// monTimeout is the time after which Rook replaces a mon. If it is set, Rook checks Ceph every few seconds.
+	monTimeout time.Duration
 }
 
 // setHealthCheck sets the intervals in the CephCluster.
 func (p clusterOptions) setHealthCheck(spec map[string]any) {
-	if p.fastFailover {
+	if p.monTimeout != 0 {
 		spec["healthCheck"].(map[string]any)["daemonHealth"] = map[string]any{
-			"mon":    map[string]any{"interval": monInterval.String(), "timeout": "5s"},
+			"mon":    map[string]any{"interval": monInterval.String(), "timeout": p.monTimeout.String()},
 			"status": map[string]any{"interval": statusInterval.String()},
 		}
 	}
@@ -58,7 +58,7 @@ func (p clusterOptions) setHealthCheck(spec map[string]any) {
 
 func (p clusterOptions) timing() rookstandin.Timing {
 	timing := rookstandin.RealTiming()
-	if p.fastFailover {
+	if p.monTimeout != 0 {
 		timing.HealthInterval, timing.StatusInterval = monInterval, statusInterval
 	}
 	return timing
@@ -156,7 +156,7 @@ func (c *cephCluster) journal() string {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
 	defer cancel()
-	kinds := "pods,services,events"
+	kinds := "pods,services,events,monmoves"
 	if c.mcs != nil {
 		kinds += ",serviceexports"
 	}

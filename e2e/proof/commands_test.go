@@ -41,12 +41,15 @@ func (c *cephCluster) commandJSON(ctx context.Context, into any, in string, args
 
 // status has the fields of the command status that the test reads.
 type status struct {
-	Daemons []struct{ Service, State, Message string }
+	Daemons []daemonStatus
 	States  map[string]int
 	// Problems concern the whole installation.
 	Problems []string
+	Warnings []string
 	exitCode int
 }
+
+type daemonStatus struct{ Service, Deployment, Endpoint, State, Message string }
 
 func (c *cephCluster) status(ctx context.Context) (s status, err error) {
 	s.exitCode, err = c.commandJSON(ctx, &s, "", "status")

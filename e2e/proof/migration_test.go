@@ -10,12 +10,14 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/realceph"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
-	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/recorder"
 )
 
 // maxPause is the time after which a client that waits for Ceph counts as failed. An election takes up to 15 s, and
 // longer on a busy machine.
 const maxPause = 2 * time.Minute
+
+// shortMonTimeout is the time after which Rook replaces a mon of the plain cluster.
+const shortMonTimeout = 5 * time.Second
 
 // migrated is the image that clients use during the migration.
 var migrated = disk{pool: "moved", image: "disk"}
@@ -27,14 +29,16 @@ func (p *proof) migrate(ctx context.Context, pt point) {
 		require.NoError(pt, realceph.CreatePool(ctx, each.shell, migrated.pool))
 	}
 	require.NoError(pt, realceph.CreateImage(ctx, c.shell, migrated.pool, migrated.image, imageSize))
-	watcher := need(recorder.Watch(ctx, c.node.Client, c.namespace))(pt)
+	watcher := c.observeMigration(pt)
 	clients := c.startClients(ctx, pt, migrated)
 	require.Equal(pt, []string{"mon a", "mon b", "mon c", "osd 0", "osd 1", "osd 2"}, watcher.Up())
 
 	started := time.Now()
-	need(c.node.Kubectl(ctx, nil, "label", "namespace", c.namespace, "rook-clusterset.io/enabled=true"))(pt)
-	require.NoError(pt, until(ctx, func() error { return c.checkMigrated(ctx, pt) }))
+	c.label(ctx, pt, enabledLabel)
+	require.NoError(pt, until(ctx, c.checkMemoryIsGlobal))
+	require.NoError(pt, until(ctx, func() error { return c.checkOSDsMigrated(ctx) }))
 	took := time.Since(started)
+	watcher.waitForReason(ctx, pt, "migration_done")
 	all := clients.stop(ctx, pt)
 	pt.logf("%s: 3 mons and 3 OSDs were migrated %.0fs after the namespace got the label", c.name, took.Seconds())
 
@@ -46,18 +50,25 @@ func (p *proof) migrate(ctx context.Context, pt point) {
 		"mon a": 1, "mon b": 1, "mon c": 1, "mon d": 1, "mon e": 1, "mon f": 1, "osd 0": 2, "osd 1": 2, "osd 2": 2,
 	}, watcher.PodCounts())
 	require.Zero(pt, c.operator.Journal().Count(rookstandin.FailoverReverted))
-	pt.logf("at most one daemon was down at any time; each mon was replaced once, and each OSD restarted once")
+	c.failMgr(ctx, pt)
+	require.Equal(pt, 2, watcher.mgrPodCount(), "pods of the mgr")
+	pt.logf("at most one mon or OSD was down at any time; each mon was replaced once, each OSD and mgr restarted once")
 	checkClients(pt, all)
 	p.mirrorMigrated(ctx, pt, c)
 }
 
-// checkMigrated returns an error until all mons and OSDs use their global IPs.
-func (c *cephCluster) checkMigrated(ctx context.Context, pt point) error {
+// checkMemoryIsGlobal returns an error until Rook has the global IPs of all mons in memory.
+func (c *cephCluster) checkMemoryIsGlobal() error {
 	for id, endpoint := range c.operator.Memory() {
 		if !c.cluster.global.Contains(endpoint.Addr()) {
 			return fmt.Errorf("Rook uses mon %s of %s at %s", id, c.name, endpoint)
 		}
 	}
+	return nil
+}
+
+// checkOSDsMigrated returns an error until all OSDs use their global IPs.
+func (c *cephCluster) checkOSDsMigrated(ctx context.Context) error {
 	a, err := readAccess(ctx, c.node.Client, c.namespace)
 	if err != nil {
 		return err

@@ -40,6 +40,8 @@ type proof struct {
 	east, west *cluster
 	// eastCeph and westCeph mirror each other. plain is not managed by rook-clusterset at first.
 	eastCeph, westCeph, plain *cephCluster
+	// moved has the mons that move in place.
+	moved *cephCluster
 }
 
 // step is a point that has not run yet.
@@ -167,7 +169,7 @@ func need[T any](value T, err error) func(t require.TestingT) T {
 // stop stops everything, and checks that nothing is left.
 func (p *proof) stop(t *testing.T, before machine) {
 	p.report.run(t, "-", "no process, mount, namespace, loop device, cgroup or iptables rule is left", func(pt point) {
-		for _, c := range []*cephCluster{p.eastCeph, p.westCeph, p.plain} {
+		for _, c := range []*cephCluster{p.eastCeph, p.westCeph, p.plain, p.moved} {
 			if c != nil && c.operator != nil {
 				c.operator.Wait()
 			}
@@ -196,7 +198,7 @@ func (p *proof) logJournals(pt point) {
 	if !pt.Failed() {
 		return
 	}
-	for _, c := range []*cephCluster{p.eastCeph, p.westCeph, p.plain} {
+	for _, c := range []*cephCluster{p.eastCeph, p.westCeph, p.plain, p.moved} {
 		if c != nil && c.operator != nil {
 			pt.Logf("%s:\n%s", c.name, c.journal())
 		}

@@ -208,7 +208,7 @@ func (c *cephCluster) localAddresses(ctx context.Context, pt point, mon string) 
 func (p *proof) failWithoutProduct(ctx context.Context, pt point) {
 	var err error
 	p.plain, err = createCephCluster(ctx, p.east, p.report,
-		clusterOptions{name: "plain", namespace: plainNamespace, fastFailover: true})
+		clusterOptions{name: "plain", namespace: plainNamespace, monTimeout: shortMonTimeout})
 	require.NoError(pt, err)
 	need(p.plain.shell.Run(ctx, nil, "ceph", "fsid"))(pt)
 	pt.logf("a client in east reaches the mons at %s", p.plain.shell.access.monHost)

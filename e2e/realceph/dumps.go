@@ -47,6 +47,21 @@ func OSDDump(ctx context.Context, c Client) (map[string]OSD, error) {
 	return osds, nil
 }
 
+// Mgr is the active mgr in the mgrmap.
+type Mgr struct {
+	// GID changes with each start of a mgr. It is 0 if no mgr is active.
+	GID       int       `json:"active_gid"`
+	Addresses Addresses `json:"active_addrs"`
+	Available bool      `json:"available"`
+}
+
+// MgrDump returns the active mgr.
+func MgrDump(ctx context.Context, c Client) (Mgr, error) {
+	var read Mgr
+	err := runJSON(ctx, c, &read, "ceph", "mgr", "dump")
+	return read, err
+}
+
 // Status is the result of ceph status.
 type Status struct {
 	// Quorum has the names of the mons in quorum.
