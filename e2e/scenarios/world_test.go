@@ -89,6 +89,10 @@ func TestMain(m *testing.M) {
 	if err := flag.Set("test.parallel", "100"); err != nil {
 		panic(err)
 	}
+	if *inNetworkNamespace {
+		// The parent process compares the rights, also those that this one uses.
+		os.Exit(m.Run())
+	}
 	auditLogs, err := audit.Enable()
 	if err != nil {
 		panic(err)
@@ -133,7 +137,7 @@ func waitForSlots(t *testing.T, slots *semaphore.Weighted, weight int64) {
 		t.Skip("not a main scenario")
 	}
 	t.Parallel()
-	if weight == alone {
+	if weight >= alone {
 		// In the queue, it would block those that can run together. The wait has no limit, because it lasts for all
 		// other scenarios.
 		for !slots.TryAcquire(weight) {

@@ -1,0 +1,170 @@
+package scenarios_test
+
+import (
+	"maps"
+	"net/netip"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
+	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/recorder"
+	"github.com/rook-clusterset/rook-clusterset/e2e/world"
+)
+
+// eachOnce has the restarts of a whole migration.
+var eachOnce = map[string]int{"mon-a": 1, "mon-b": 1, "mon-c": 1, "osd-0": 1, "mgr-a": 1, "mgr-b": 1}
+
+func monsMoveThereAndBack(t *testing.T) {
+	c := withNetwork.newNamespace(t, 1, false)
+	c.createClusterForMoves("10m")
+	clusterIPs := c.endpoints()
+	c.label("mon-migration", "in-place")
+
+	migrate := func(start func()) {
+		moves := c.observeMoves()
+		pods, err := recorder.Watch(c.t.Context(), c.World.Plane.Client, c.Namespace)
+		require.NoError(c.t, err)
+		start()
+		c.waitUntilMgrsKnowTheMons()
+		c.waitUntilMovesEnd()
+		c.requireCopies("EndpointSlice rook-ceph-active-mons-ipv4", "CephConnection "+c.Namespace)
+		c.reconcile()
+		require.Equal(c.t, eachOnce, moves.end())
+		moves.requireStandbyFirst()
+		require.Empty(c.t, pods.Violations())
+		require.Zero(c.t, c.Operator.Journal().Count(rookstandin.FailoverStarted))
+		require.ElementsMatch(c.t, addressesOf(c.Ceph.Monmap()), c.peerToken())
+	}
+	toGlobalIPs := func(t *testing.T) {
+		migrate(func() {
+			c.label("rollback", nil)
+			c.label("enabled", "true")
+			c.waitForGlobalIPs(1)
+		})
+		c.waitUntilReady()
+		c.requireMonStates("ok")
+		require.Contains(t, c.command("plan"), "Nothing to migrate")
+	}
+	back := func(t *testing.T) {
+		c.label("migrate", "pause")
+		c.label("rollback", "true")
+		require.Regexp(t, `(?s)rook-ceph-mon-a .*`+clusterIPs["a"].String()+`.*[Pp]eer`, c.command("plan"))
+		migrate(func() {
+			c.label("migrate", nil)
+			c.waitUntil("all daemons are back", func() bool { return c.monsAreAt(clusterIPs) && c.osdsAtClusterIPs(1) })
+		})
+		c.waitUntil("the exports are removed", func() bool { return len(c.exports())+len(c.loadBalancers()) == 0 })
+		c.waitUntil("the condition reports it", func() bool { return strings.HasSuffix(c.ready(), " RolledBack") })
+		c.requireMonStates("at_cluster_ip")
+	}
+
+	c.step("plan shows both methods", func(t *testing.T) {
+		require.Regexp(t, `(?s)in-place.*about`, c.command("plan"))
+	})
+	c.step("to the global IPs of MCS", toGlobalIPs)
+	c.step("back from MCS", back)
+	c.setRange("10.200.1.0/24")
+	c.step("to the global IPs of the provider loadbalancer", toGlobalIPs)
+	c.step("back from the provider loadbalancer", back)
+}
+
+// createClusterForMoves creates a cluster with three mons, two mgrs and one OSD.
+func (c *cluster) createClusterForMoves(monTimeout string, edits ...func(spec map[string]any)) {
+	c.t.Helper()
+	c.createRookDeployment()
+	c.createCephCluster(append(edits, func(spec map[string]any) {
+		spec["mgr"] = map[string]any{"count": int64(2)}
+		spec["healthCheck"] = map[string]any{
+			"daemonHealth": map[string]any{"mon": map[string]any{"timeout": monTimeout}},
+		}
+	})...)
+	c.startOperator(withOSDs("0"), func(o *rookstandin.Options) {
+		o.Timing.QuorumTries = 300
+		o.Timing.StatusInterval, o.Timing.PrepareJob = time.Second, 1500*time.Millisecond
+	})
+	c.waitForRook()
+}
+
+// monsAreAt returns whether exactly these mons are in quorum, and the monmap and Rook have them at these addresses.
+func (c *cluster) monsAreAt(want map[string]netip.Addr) bool {
+	return len(c.Ceph.InQuorum()) == len(want) && maps.Equal(want, c.Ceph.Monmap()) && maps.Equal(want, c.endpoints())
+}
+
+func addressesOf(mons map[string]netip.Addr) (addresses []netip.Addr) {
+	for _, address := range mons {
+		addresses = append(addresses, address)
+	}
+	return addresses
+}
+
+// move returns the spec of the MonMove, or nil if there is none.
+func (c *cluster) move() map[string]string {
+	c.t.Helper()
+	object := world.Object("rook-clusterset.io/v1alpha1", "MonMove", c.Namespace, "current")
+	require.NoError(c.t,
+		client.IgnoreNotFound(c.World.Plane.Client.Get(c.t.Context(), client.ObjectKeyFromObject(object), object)))
+	spec, _, _ := unstructured.NestedStringMap(object.Object, "spec")
+	return spec
+}
+
+// waitUntilMovesEnd waits until no mon moves, Rook is not paused, and all that Rook has stored agrees with the monmap.
+func (c *cluster) waitUntilMovesEnd() {
+	c.t.Helper()
+	c.waitUntil("the MonMove is deleted", func() bool { return c.move() == nil })
+	c.waitUntil("Rook is resumed", func() bool { return !c.isPaused() })
+	c.waitUntil("Rook knows all mons", func() bool { return c.monsAreAt(c.Ceph.Monmap()) })
+	for id, address := range c.Ceph.Monmap() {
+		require.Contains(c.t, c.monList(), id+"="+address.String()+":")
+		require.Equal(c.t, address.String(), c.advertised()["mon-"+id])
+	}
+}
+
+func (c *cluster) monList() string {
+	c.t.Helper()
+	return get(c, rookstandin.EndpointsConfigMap, &corev1.ConfigMap{}).Data["data"]
+}
+
+func (c *cluster) waitUntilMgrsKnowTheMons() {
+	c.t.Helper()
+	c.waitUntil("both mgrs would come back after ceph mgr fail", func() bool {
+		return c.Ceph.MgrCanRespawn("a") && c.Ceph.MgrCanRespawn("b")
+	})
+}
+
+// waitForMigration waits until the stored status has the reason for the migration.
+func (c *cluster) waitForMigration(code reason.Code) {
+	c.t.Helper()
+	c.waitUntil("the migration reports "+string(code), func() bool {
+		if c.ready() == "" {
+			return false
+		}
+		migration := c.addresses().Migration
+		return migration != nil && migration.Reason == code
+	})
+}
+
+// requireMonStates waits until status has no problem, and asserts the state and the address of each mon in it.
+func (c *cluster) requireMonStates(state string) {
+	c.t.Helper()
+	var said statusOutput
+	c.waitUntil("status reports no problem but a rollback", func() bool {
+		said = c.status()
+		isRolledBack := state == "at_cluster_ip" && strings.Contains(said.Out, "rollback=true")
+		return said.Code == 0 || isRolledBack
+	})
+	shown := map[string]netip.Addr{}
+	for _, d := range said.Daemons {
+		if d.Type == "mon" {
+			require.Equal(c.t, state, d.State, said.Out)
+			shown[d.ID], _ = netip.ParseAddr(d.Deployment)
+		}
+	}
+	require.Equal(c.t, c.Ceph.Monmap(), shown)
+}
