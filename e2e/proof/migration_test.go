@@ -35,12 +35,15 @@ func (p *proof) migrate(ctx context.Context, pt point) {
 
 	started := time.Now()
 	c.label(ctx, pt, enabledLabel)
+	require.NoError(pt, until(ctx, c.checkMonsReplaced))
+	p.replacements = time.Since(started)
 	require.NoError(pt, until(ctx, c.checkMemoryIsGlobal))
 	require.NoError(pt, until(ctx, func() error { return c.checkOSDsMigrated(ctx) }))
 	took := time.Since(started)
 	watcher.waitForReason(ctx, pt, "migration_done")
 	all := clients.stop(ctx, pt)
-	pt.logf("%s: 3 mons and 3 OSDs were migrated %.0fs after the namespace got the label", c.name, took.Seconds())
+	pt.logf("%s: 3 mons were migrated %.0fs after the namespace got the label, and 3 OSDs after %.0fs",
+		c.name, p.replacements.Seconds(), took.Seconds())
 
 	a := need(readAccess(ctx, c.node.Client, c.namespace))(pt)
 	c.shell = c.shell.to(a)
@@ -55,6 +58,14 @@ func (p *proof) migrate(ctx context.Context, pt point) {
 	pt.logf("at most one mon or OSD was down at any time; each mon was replaced once, each OSD and mgr restarted once")
 	checkClients(pt, all)
 	p.mirrorMigrated(ctx, pt, c)
+}
+
+// checkMonsReplaced returns an error until Rook has removed three mons, each after its replacement was in quorum.
+func (c *cephCluster) checkMonsReplaced() error {
+	if removed := c.operator.Journal().Count(rookstandin.MonRemoved); removed < 3 {
+		return fmt.Errorf("Rook has removed %d mons of %s", removed, c.name)
+	}
+	return nil
 }
 
 // checkMemoryIsGlobal returns an error until Rook has the global IPs of all mons in memory.

@@ -18,12 +18,50 @@ const (
 	movedNamespace = "rook-moved"
 	// defaultMonTimeout is the time after which Rook replaces a mon by default.
 	defaultMonTimeout = 10 * time.Minute
+	// maxTimeRatio limits the time of three moves, as a part of the time of three replacements.
+	maxTimeRatio = 0.15
 
 	enabledLabel = "rook-clusterset.io/enabled=true"
 	inPlaceLabel = "rook-clusterset.io/mon-migration=in-place"
 )
 
 var mgrLabels = map[string]string{"app": "rook-ceph-mgr"}
+
+// moveMons migrates a new Ceph cluster with the method in-place and rolls it back, while clients use it. It needs only
+// point 0.
+func (p *proof) moveMons(ctx context.Context, pt point) {
+	p.createMoved(ctx, pt)
+	c, d := p.moved, disk{pool: "local", image: "disk"}
+	require.NoError(pt, realceph.CreatePool(ctx, c.shell, d.pool))
+	require.NoError(pt, realceph.CreateImage(ctx, c.shell, d.pool, d.image, imageSize))
+	before := need(realceph.MonDump(ctx, c.shell))(pt)
+	observer := c.observeMigration(pt)
+	clients := c.startClients(ctx, pt, d)
+
+	labelled := time.Now()
+	c.label(ctx, pt, enabledLabel, inPlaceLabel)
+	observer.waitForReason(ctx, pt, "migration_done")
+	require.NoError(pt, until(ctx, func() error { return c.checkOSDsMigrated(ctx) }))
+	migrated := c.withCurrentMons(ctx, pt)
+	migrated.checkAddresses(ctx, pt)
+	migrated.checkRestarts(ctx, pt, observer, 1)
+	migrated.checkMonsAndStatus(ctx, pt)
+	require.NoError(pt, until(ctx, func() error { return c.checkHealthy(ctx) }))
+	took := observer.allMoves()[2].ended.Sub(labelled)
+
+	labelled = time.Now()
+	c.label(ctx, pt, "rook-clusterset.io/rollback=true")
+	observer.waitForReason(ctx, pt, "rollback_done")
+	pt.logf("the rollback took %.0fs", time.Since(labelled).Seconds())
+	require.Equal(pt, before, need(realceph.MonDump(ctx, c.shell))(pt))
+	c.checkOSDsAtPodIPs(ctx, pt)
+	c.checkRestarts(ctx, pt, observer, 2)
+	c.checkMonsAndStatus(ctx, pt)
+	require.Equal(pt, map[string]int{"at_cluster_ip": 3}, need(c.status(ctx))(pt).States)
+
+	checkClients(pt, clients.stop(ctx, pt))
+	p.compareWithReplacement(pt, took)
+}
 
 // createMoved creates a Ceph cluster at ClusterIPs in east. It differs from that of point 3 only in Rook's mon timeout.
 func (p *proof) createMoved(ctx context.Context, pt point) {
@@ -43,6 +81,27 @@ func (c *cephCluster) withCurrentMons(ctx context.Context, pt point) *cephCluste
 	current := *c
 	current.shell = c.shell.to(need(readAccess(ctx, c.node.Client, c.namespace))(pt))
 	return &current
+}
+
+// checkRestarts asserts that each daemon has restarted once for each change of all addresses, and that the mgr works.
+func (c *cephCluster) checkRestarts(ctx context.Context, pt point, observer *migrationObserver, changes int) {
+	moves := observer.allMoves()
+	require.Len(pt, moves, 3*changes)
+	for _, m := range moves[len(moves)-3:] {
+		require.Empty(pt, m.returnCause)
+		pt.logf("mon.%s moved from %s to %s in %.0fs", m.mon, m.from, m.to, m.ended.Sub(m.began).Seconds())
+	}
+	pods := 1 + changes
+	require.Equal(pt, map[string]int{
+		"mon a": pods, "mon b": pods, "mon c": pods, "osd 0": pods, "osd 1": pods, "osd 2": pods,
+	}, observer.PodCounts())
+	for _, id := range []string{"a", "b", "c"} {
+		require.Zero(pt, need(c.podOf(ctx, monLabels(id)))(pt).Status.ContainerStatuses[0].RestartCount, "mon.%s", id)
+	}
+	require.Empty(pt, observer.Violations())
+	c.failMgr(ctx, pt)
+	require.Equal(pt, pods, observer.mgrPodCount(), "pods of the mgr")
+	pt.logf("at most one mon or OSD was down at any time; each mon, OSD and mgr restarted once")
 }
 
 func monLabels(id string) map[string]string {
@@ -76,6 +135,15 @@ func (c *cephCluster) failMgr(ctx context.Context, pt point) {
 	pt.logf("the mgr is available %.0fs after ceph mgr fail", time.Since(started).Seconds())
 }
 
+func (c *cephCluster) checkOSDsAtPodIPs(ctx context.Context, pt point) {
+	osds := need(realceph.OSDDump(ctx, c.shell))(pt)
+	require.Len(pt, osds, 3)
+	for id, osd := range osds {
+		require.Equal(pt, 1, osd.Up, "osd.%s", id)
+		require.Equal(pt, need(c.podOf(ctx, osdLabels(id)))(pt).Status.PodIP, osd.Public.Addr().String(), "osd.%s", id)
+	}
+}
+
 // checkMonsAndStatus asserts that all mons are in quorum and answer at their addresses, and that Rook and the command
 // status have the addresses of the monmap.
 func (c *cephCluster) checkMonsAndStatus(ctx context.Context, pt point) map[string]realceph.Addresses {
@@ -104,4 +172,16 @@ func (c *cephCluster) checkMonsAndStatus(ctx context.Context, pt point) map[stri
 	}
 	pt.logf("all mons are in quorum, and status agrees with the monmap: %s", join(texts))
 	return mons
+}
+
+// compareWithReplacement compares the time of three moves with that of point 8, as if Rook had had its default timeout
+// there. Without point 8, only the timeouts count, which is stricter.
+func (p *proof) compareWithReplacement(pt point, moves time.Duration) {
+	replacements := p.replacements + 3*(defaultMonTimeout-shortMonTimeout)
+	ratio := moves.Seconds() / replacements.Seconds()
+	pt.logf("from the label to the third mon at its global IP: %.0fs in place, %.0fs by replacement "+
+		"(%.0fs in point 8, and 3 times %.0fs more for Rook's default timeout); the ratio is %.3f",
+		moves.Seconds(), replacements.Seconds(), p.replacements.Seconds(),
+		(defaultMonTimeout - shortMonTimeout).Seconds(), ratio)
+	require.LessOrEqual(pt, ratio, maxTimeRatio)
 }

@@ -42,6 +42,8 @@ type proof struct {
 	eastCeph, westCeph, plain *cephCluster
 	// moved has the mons that move in place.
 	moved *cephCluster
+	// replacements is the time from the label of plain until Rook had replaced its third mon.
+	replacements time.Duration
 }
 
 // step is a point that has not run yet.
@@ -64,6 +66,8 @@ func TestProof(t *testing.T) {
 		{"8", "the Ceph cluster of point 3 is migrated while clients use it, and mirrored", p.migrate},
 		{"9", "new clients read and write while a running OSD is not Ready", p.useUnreadyOSD},
 		{"10", "local clients continue while Globalnet loses all addresses", p.loseGlobalnet},
+		// cephfs.sh has the points 11 to 17.
+		{"18", "three mons move to global IPs and back while clients use them", p.moveMons},
 	})
 }
 
