@@ -30,6 +30,9 @@ const proofVariable = "ROOK_CLUSTERSET_PROOF"
 // pointsVariable selects points by their numbers, separated by commas. All run if it is empty.
 const pointsVariable = "ROOK_CLUSTERSET_POINTS"
 
+// withoutVariable has the numbers of points that do not run, separated by commas.
+const withoutVariable = "ROOK_CLUSTERSET_WITHOUT"
+
 // cleanupTime is reserved for the cleanup.
 const cleanupTime = 2 * time.Minute
 
@@ -103,7 +106,7 @@ func (p *proof) run(t *testing.T, steps []step) {
 	selected := os.Getenv(pointsVariable)
 	for _, s := range steps {
 		excluded := selected != "" && !slices.Contains(strings.Split(selected, ","), s.number)
-		if !ok || excluded {
+		if !ok || excluded || slices.Contains(strings.Split(os.Getenv(withoutVariable), ","), s.number) {
 			p.report.skip(s.number, s.text)
 			continue
 		}
