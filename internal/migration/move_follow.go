@@ -43,7 +43,7 @@ func (f Input) followMove(move inventory.Move) (Step, inventory.State) {
 			inventory.State{Code: reason.MonReplaced, Detail: "during its move"}
 	case !mon.Deployed, !mon.Address.IsValid():
 		return wait, moving(move, "it has no Deployment that runs the mon")
-	case mon.Stopped && mon.Rollout.ScaledByMigration && !mon.Rollout.Skipped:
+	case isStoppedForRestart(mon):
 		return Step{Action: StartMon, Daemon: mon.Daemon, Migration: mon.Export.Migration}, moving(move, "it restarts")
 	case mon.Stopped:
 		return wait, moving(move, "Rook or an admin has stopped it")
@@ -58,6 +58,14 @@ func (f Input) followMove(move inventory.Move) (Step, inventory.State) {
 		return f.writeMon(mon, move)
 	}
 	return f.afterRestart(mon, move)
+}
+
+// isStoppedForRestart returns whether the leader has stopped the mon, to get a new pod. The API server can omit a scale
+// to 0 from the managed fields, so the record has the generation before it.
+func isStoppedForRestart(mon inventory.Daemon) bool {
+	before := mon.Export.Migration.Generation
+	isByLeader := mon.Rollout.ScaledByMigration || before > 0 && mon.Rollout.Generation == before+1
+	return mon.Stopped && isByLeader && !mon.Rollout.Skipped
 }
 
 func (Input) moveStep(action Action, mon inventory.Daemon, move inventory.Move) Step {
@@ -210,7 +218,9 @@ func (f Input) notMoved(
 	case busy.Code != "":
 		why.Detail += "; its next restart " + busy.String()
 	case f.Now.Sub(pod.Created) >= restartInterval:
-		return f.moveStep(StopMon, mon, move), why
+		stop := f.moveStep(StopMon, mon, move)
+		stop.Migration.Generation = mon.Rollout.Generation
+		return stop, why
 	}
 	return Step{Daemon: mon.Daemon}, why
 }

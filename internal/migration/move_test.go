@@ -374,6 +374,14 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 			inPlace(restarted, reversed, restartedBack, notMoved, out(monB)), wait, "a", reason.MoveUnconfirmed,
 		},
 
+		"the leader has stopped the mon for a new pod": {
+			inPlace(restarted, reversed, restartedBack, notMoved, func(f *migration.Input) {
+				stop, _ := migration.Next(*f)
+				f.Daemons[monA].Export.Migration = stop.Migration
+				f.Daemons[monA].Rollout.Generation++
+				f.Daemons[monA].Stopped = true
+			}), migration.StartMon, "a", reason.MonMoving,
+		},
 		"Rook has stopped the mon": {
 			inPlace(restarted, func(f *migration.Input) { f.Daemons[monA].Stopped = true }), wait, "a",
 			reason.MonMoving,
