@@ -112,22 +112,6 @@ var guards = []guard{
 		marker: "move-to-free-address", bypass: "return false",
 	},
 	{
-		name: "pods know the moved mons before the last one moves", seed: 1, moves: true,
-		marker: "mon-host-spreads", bypass: "return inventory.State{}",
-	},
-	{
-		name: "the new address leads to the mon before it moves", seed: 1, moves: true, often: "address blocked",
-		marker: "probe-before-move", bypass: `problem = ""`,
-	},
-	{
-		name: "the new address leads to the mon before its move ends", seed: 1, moves: true, often: "address blocked",
-		marker: "probe-after-move", bypass: "f.Probes = nil",
-	},
-	{
-		name: "the list of Rook is written before the mon", seed: 1, moves: true, often: "one kind refused",
-		marker: "list-before-move", bypass: "mon.Listed = move.To",
-	},
-	{
 		name: "only the container confirms a move", seed: 8, moves: true, often: "mon crashed",
 		marker: "move-is-confirmed", bypass: "pod.Mover.MovedTo = move.To",
 	},

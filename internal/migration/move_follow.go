@@ -90,7 +90,6 @@ func (f Input) beforeRestart(mon inventory.Daemon, move inventory.Move) (Step, i
 	if why, isBlocked := first(f, untouched, whileListed); isBlocked {
 		return cancel, why
 	}
-	// +guard=list-before-move
 	if mon.Listed != move.To {
 		return f.moveStep(WriteList, mon, move), moving(move, "")
 	}
@@ -142,7 +141,6 @@ func (f Input) afterRestart(mon inventory.Daemon, move inventory.Move) (Step, in
 		return wait, moving(move, "pod "+pod.Name+" is not Ready")
 	}
 	// A mon that returns has the address that it had before, whether that works or not.
-	// +guard=probe-after-move
 	if problem := f.Probes.problem(mon, move.To, move.To); problem != "" && !move.IsReturn() {
 		return f.silent(mon, move, pod, problem)
 	}

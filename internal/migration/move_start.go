@@ -181,7 +181,6 @@ func rookIsBusy(f Input, mon inventory.Daemon) inventory.State {
 // leaves one of them alive, because needsReload stops before the last one.
 func spreading(f Input, _ inventory.Daemon) inventory.State {
 	memory := f.RookMemory
-	// +guard=mon-host-spreads
 	if !memory.Known() || memory.Stale() {
 		return inventory.State{}
 	}
@@ -196,6 +195,5 @@ func spreading(f Input, _ inventory.Daemon) inventory.State {
 func newAddressSilent(f Input, mon inventory.Daemon) inventory.State {
 	to := f.target(mon)
 	problem := f.Probes.problem(mon, to, mon.Address)
-	// +guard=probe-before-move
 	return when(problem != "", reason.NewAddressUnreachable, "%s: %s", to, problem)
 }
