@@ -156,6 +156,19 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/internal/store$
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "view reads objects, and other packages decide"}
+        health:
+          files: ["**/internal/health/*.go", "!$test"]
+          list-mode: lax
+          allow:
+            - github.com/rook-clusterset/rook-clusterset/api/
+            - github.com/rook-clusterset/rook-clusterset/internal/inventory$
+            - github.com/rook-clusterset/rook-clusterset/internal/monlist$
+            - github.com/rook-clusterset/rook-clusterset/internal/rook$
+            - github.com/rook-clusterset/rook-clusterset/internal/store$
+            - github.com/rook-clusterset/rook-clusterset/internal/view$
+          deny:
+            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "the diagnosis depends neither on a command nor on a controller"}
+            - {pkg: sigs.k8s.io/controller-runtime, desc: "a decision is a pure function"}
         controllers:
           files: ["**/exporter/*.go", "**/exporter/status/*.go", "**/exporter/fallback/*.go", "**/internal/migration/*.go", "**/internal/monlist/keeper/*.go", "**/internal/report/*.go", "!$test"]
           list-mode: lax
@@ -166,6 +179,7 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/internal/kube$
             - github.com/rook-clusterset/rook-clusterset/internal/monlist$
             - github.com/rook-clusterset/rook-clusterset/internal/monlist/keeper$
+            - github.com/rook-clusterset/rook-clusterset/internal/health$
             - github.com/rook-clusterset/rook-clusterset/internal/report$
             - github.com/rook-clusterset/rook-clusterset/internal/services$
             - github.com/rook-clusterset/rook-clusterset/internal/rook$
@@ -207,6 +221,7 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/manifests
             - github.com/rook-clusterset/rook-clusterset/resolver$
             - github.com/rook-clusterset/rook-clusterset/webhook
+            - github.com/rook-clusterset/rook-clusterset/internal/health$
             - github.com/rook-clusterset/rook-clusterset/internal/diagnosis$
             - github.com/rook-clusterset/rook-clusterset/internal/inventory$
             - github.com/rook-clusterset/rook-clusterset/internal/kube$

@@ -2,6 +2,8 @@ package exporter
 
 import (
 	"bytes"
+	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -25,17 +27,24 @@ func TestMetricsContainTheStateOfEachDaemon(t *testing.T) {
 	l.report(osd1, "True", "Valid")
 	registry := prometheus.NewRegistry()
 	require.NoError(t, registry.Register(status.States{View: l.view}))
+	var series strings.Builder
+	for _, labels := range [][]any{
+		{"healthy", "mon-a", "leaving"},
+		{"unhealthy", "mon-b", "sources_disagree"},
+		{"in_progress", "osd-0", "export_not_valid"},
+		{"healthy", "osd-1", "ok"},
+	} {
+		fmt.Fprintf(&series,
+			"rook_clusterset_daemon_state{class=%q,daemon=\"rook-ceph-%s\",namespace=\"rook-ceph\",state=%q} 1\n",
+			labels...)
+	}
 	require.NoError(t, testutil.GatherAndCompare(registry, bytes.NewBufferString(`
-# HELP rook_clusterset_cluster_state 1 for each CephCluster in an enabled namespace; state is served, or why it is skipped.
+# HELP rook_clusterset_cluster_state 1 for each state of a CephCluster in an enabled namespace, besides the states of its daemons.
 # TYPE rook_clusterset_cluster_state gauge
-rook_clusterset_cluster_state{cluster="my-cluster",namespace="rook-ceph",state="served"} 1
-# HELP rook_clusterset_daemon_state 1 for each mon and OSD; state is ok, or what keeps it from advertising its global IP.
+rook_clusterset_cluster_state{class="healthy",cluster="my-cluster",namespace="rook-ceph",state="served"} 1
+# HELP rook_clusterset_daemon_state 1 for each daemon of a CephCluster that is not skipped, with its state and class.
 # TYPE rook_clusterset_daemon_state gauge
-rook_clusterset_daemon_state{daemon="rook-ceph-mon-a",namespace="rook-ceph",state="leaving"} 1
-rook_clusterset_daemon_state{daemon="rook-ceph-mon-b",namespace="rook-ceph",state="sources_disagree"} 1
-rook_clusterset_daemon_state{daemon="rook-ceph-osd-0",namespace="rook-ceph",state="export_not_valid"} 1
-rook_clusterset_daemon_state{daemon="rook-ceph-osd-1",namespace="rook-ceph",state="ok"} 1
-`)))
+`+series.String())))
 }
 
 func TestResolutionsAreCountedByResult(t *testing.T) {

@@ -18,6 +18,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist/keeper"
@@ -124,8 +125,19 @@ func TestNoReloadIsRequestedDuringAFailover(t *testing.T) {
 	require.Equal(t, asksForReload, writes)
 }
 
+func TestPeerTokenIsNotOfferedWhileAMonHasNoGlobalIP(t *testing.T) {
+	l := staleMemory(t)
+	l.storeMemory(monlist.OperatorWrite{FromMemory: true})
+	_, _, events := l.reconcile()
+	require.NotZero(t, l.memory().TokenCorrectSince)
+	require.Empty(t, events, "peer-secret would refuse the token")
+}
+
 func TestCorrectPeerTokenIsReportedAfterAReconcileOfRook(t *testing.T) {
 	l := staleMemory(t)
+	for name, ip := range map[string]string{monA: "242.0.0.1", "rook-ceph-mon-b": "242.0.0.2"} {
+		l.record(rookDaemon(name), inventory.Record{GlobalIP: addr(ip), Advertised: addr(ip)})
+	}
 	phase := func(phase string) {
 		u := kube.Object(cephCluster)
 		require.NoError(t,

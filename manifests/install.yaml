@@ -99,6 +99,10 @@ spec:
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
+    - jsonPath: .status.conditions[?(@.type=="Healthy")].reason
+      name: Health
+      priority: 1
+      type: string
     - jsonPath: .status.provider
       name: Provider
       priority: 1
@@ -153,7 +157,7 @@ spec:
             properties:
               atGlobalIPs:
                 description: AtGlobalIPs is the number of daemons that advertise their
-                  global IPs, or are being removed.
+                  global IPs.
                 type: integer
               cidr:
                 description: |-
@@ -423,8 +427,18 @@ spec:
                     format: date-time
                     type: string
                 type: object
+              since:
+                additionalProperties:
+                  format: date-time
+                  type: string
+                description: |-
+                  Since has the start of each state that becomes unhealthy if it lasts. A key is a daemon or a state of the
+                  cluster. The key migration has the last progress of a migration.
+                type: object
+                x-kubernetes-map-type: atomic
               total:
-                description: Total is the number of daemons.
+                description: Total is the number of daemons, without those that were
+                  removed.
                 type: integer
               unhealthy:
                 additionalProperties:

@@ -119,7 +119,11 @@ var (
 		"is in a namespace whose range of global IPs was changed while daemons advertise their addresses")
 	SourceRangesRefused = define("source_ranges_refused", State|Warning|Migration|NoAllocation, 0,
 		"is in a namespace whose source ranges would cut off clients in this cluster, or are invalid")
-	RolledBack = define("rolled_back", 0, 0,
+	Migrating   = define("migrating", 0, 0, "is being migrated to global IPs")
+	RollingBack = define("rolling_back", 0, 0,
+		"leaves its global IPs, because its namespace has the label rook-clusterset.io/rollback=true")
+	MigrationStuck = define("migration_stuck", 0, 0, "has a migration or a rollback that does not continue")
+	RolledBack     = define("rolled_back", 0, 0,
 		"is in a namespace with the label rook-clusterset.io/rollback=true, so peers cannot use it")
 	PeerCIDROverlaps = define("peer_cidr_overlaps", Warning, 0, "shares its range of global IPs with a peer")
 	StatusNotStored  = define("status_not_stored", Warning, 0,
@@ -179,7 +183,7 @@ var (
 
 // Steps of a migration.
 var (
-	MigrationDone = define("migration_done", Migration, 0, "has all its mons and OSDs at their global IPs")
+	MigrationDone = define("migration_done", Migration, 0, "has no daemon left to migrate")
 	RollbackDone  = define("rollback_done", Migration, 0, "has no daemon at a global IP any more")
 	MigrationOff  = define("migration_off", Migration, 0, "is not migrated, because migration is disabled")
 	NoFailover    = define("no_failover", Migration|Warning, 0,

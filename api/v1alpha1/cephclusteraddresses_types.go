@@ -18,6 +18,7 @@ import (
 // +kubebuilder:printcolumn:name="Daemons",type=integer,JSONPath=`.status.total`
 // +kubebuilder:printcolumn:name="At Global IPs",type=integer,JSONPath=`.status.atGlobalIPs`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
+// +kubebuilder:printcolumn:name="Health",type=string,priority=1,JSONPath=`.status.conditions[?(@.type=="Healthy")].reason`
 // +kubebuilder:printcolumn:name="Provider",type=string,priority=1,JSONPath=`.status.provider`
 // +kubebuilder:printcolumn:name="CIDR",type=string,priority=1,JSONPath=`.status.cidr`
 // +kubebuilder:printcolumn:name="Migration",type=string,priority=1,JSONPath=`.status.migration.reason`
@@ -57,9 +58,9 @@ type CephClusterAddressesStatus struct {
 	// CIDR is the range that the provider loadbalancer uses. It differs from the annotation of the namespace if that
 	// has changed while daemons advertise addresses of this range.
 	CIDR string `json:"cidr,omitempty"`
-	// Total is the number of daemons.
+	// Total is the number of daemons, without those that were removed.
 	Total int `json:"total"`
-	// AtGlobalIPs is the number of daemons that advertise their global IPs, or are being removed.
+	// AtGlobalIPs is the number of daemons that advertise their global IPs.
 	AtGlobalIPs int `json:"atGlobalIPs"`
 	// Daemons has the global IP of each daemon, for example osd-7: 242.0.0.9.
 	//
@@ -73,6 +74,11 @@ type CephClusterAddressesStatus struct {
 	//
 	// +mapType=atomic
 	Unhealthy map[string]reason.Code `json:"unhealthy,omitempty"`
+	// Since has the start of each state that becomes unhealthy if it lasts. A key is a daemon or a state of the
+	// cluster. The key migration has the last progress of a migration.
+	//
+	// +mapType=atomic
+	Since map[string]metav1.Time `json:"since,omitempty"`
 	// Denied has the writes of rook-clusterset that the API server denies, for example because of an admission policy.
 	//
 	// +listType=atomic
@@ -95,6 +101,9 @@ type CephClusterAddressesStatus struct {
 const (
 	// ConditionReady is True if no other condition is False, so that a peer can mirror from here.
 	ConditionReady = "Ready"
+	// ConditionHealthy is True if nothing has to be done or waited for. Its reason is the class that the commands and
+	// the metrics show. Ready does not depend on it.
+	ConditionHealthy = "Healthy"
 	// ConditionAddressesComplete is True if Rook has reconciled the cluster and each daemon has its global IP.
 	ConditionAddressesComplete = "AddressesComplete"
 	// ConditionPeerTokenRight is True if the bootstrap peer token contains the global IPs of the mons.

@@ -108,6 +108,13 @@ func (in *CephClusterAddressesStatus) DeepCopyInto(out *CephClusterAddressesStat
 			(*out)[key] = val
 		}
 	}
+	if in.Since != nil {
+		in, out := &in.Since, &out.Since
+		*out = make(map[string]v1.Time, len(*in))
+		for key, val := range *in {
+			(*out)[key] = *val.DeepCopy()
+		}
+	}
 	if in.Denied != nil {
 		in, out := &in.Denied, &out.Denied
 		*out = make([]DeniedWrite, len(*in))

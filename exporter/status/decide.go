@@ -5,6 +5,7 @@ package status
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -14,9 +15,9 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/health"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
-	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/store"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
@@ -37,8 +38,6 @@ type Input struct {
 
 // Decide returns the new status of an object. A condition that does not change keeps its lastTransitionTime.
 func Decide(f Input, before v1alpha1.CephClusterAddressesStatus, now time.Time) v1alpha1.CephClusterAddressesStatus {
-	complete := f.complete(meta.IsStatusConditionTrue(before.Conditions, v1alpha1.ConditionAddressesComplete))
-	token := f.token(complete)
 	// Remove conditions of other clients and releases, which nothing would update.
 	own := slices.DeleteFunc(slices.Clone(before.Conditions), func(c metav1.Condition) bool {
 		return !slices.Contains(conditionTypes, c.Type)
@@ -46,6 +45,13 @@ func Decide(f Input, before v1alpha1.CephClusterAddressesStatus, now time.Time) 
 	after := v1alpha1.CephClusterAddressesStatus{
 		ObservedGeneration: f.Generation, NamespaceUID: f.NamespaceUID, RookMemory: before.RookMemory, Conditions: own,
 	}
+	if f.skipReason().Code == "" {
+		after.Migration = cmp.Or(f.Migration, before.Migration)
+	}
+	reachable := f.reachable(meta.FindStatusCondition(own, v1alpha1.ConditionMonsReachable), now)
+	in := f.healthInput(before, reachable, now)
+	diagnosis := health.Diagnose(in)
+	after.Since = diagnosis.Since
 	switch {
 	case f.IsPartial:
 		// The daemons are not known, and a cleanup needs their records.
@@ -54,13 +60,11 @@ func Decide(f Input, before v1alpha1.CephClusterAddressesStatus, now time.Time) 
 		after.Provider = before.Provider
 		after.CIDR = before.CIDR
 	case f.Cluster == nil || f.Cluster.Name == f.Name:
-		f.addDaemons(&after)
+		f.addDaemons(&after, diagnosis)
 	}
-	if f.skipReason().Code == "" {
-		after.Migration = cmp.Or(f.Migration, before.Migration)
-	}
-	conditions := []metav1.Condition{complete, token}
-	if reachable := f.reachable(meta.FindStatusCondition(own, v1alpha1.ConditionMonsReachable), now); reachable != nil {
+	complete := f.complete(diagnosis, in)
+	conditions := []metav1.Condition{complete, token(diagnosis, complete)}
+	if reachable != nil {
 		conditions = append(conditions, *reachable)
 	} else {
 		meta.RemoveStatusCondition(&after.Conditions, v1alpha1.ConditionMonsReachable)
@@ -74,24 +78,40 @@ func Decide(f Input, before v1alpha1.CephClusterAddressesStatus, now time.Time) 
 		ready.Message += ", and the peer token is not known to be wrong"
 	}
 	ready.Type = v1alpha1.ConditionReady
-	for _, condition := range slices.Insert(conditions, 0, ready) {
+	for _, condition := range append(slices.Insert(conditions, 0, ready), classOf(diagnosis)) {
 		condition.ObservedGeneration = f.Generation
 		condition.LastTransitionTime = metav1.Time{Time: now.UTC().Truncate(time.Second)}
 		condition.Message = reason.Shorten(condition.Message, maxMessage)
 		meta.SetStatusCondition(&after.Conditions, condition)
 	}
-	if f.skipReason().Code == "" {
-		after.Total = len(f.Daemons)
-		atClusterIPs := inventory.Filter(f.Daemons, func(d inventory.Daemon) bool {
-			return d.State().Code == reason.AtClusterIP
-		})
-		after.AtGlobalIPs = after.Total - len(f.unhealthy()) - len(atClusterIPs)
-	}
 	return after
 }
 
-// addDaemons adds the record of each daemon, and the state of those that are not healthy.
-func (f Input) addDaemons(status *v1alpha1.CephClusterAddressesStatus) {
+// healthInput returns the input of the diagnosis, with what the new status is going to report.
+func (f Input) healthInput(
+	before v1alpha1.CephClusterAddressesStatus, reachable *metav1.Condition, now time.Time,
+) health.Input {
+	in := health.Input{Snapshot: f.Snapshot, RookMemory: f.RookMemory, Now: now}
+	if f.Cluster != nil && f.Cluster.Name != f.Name {
+		in.Cluster = nil
+		in.Daemons = nil
+	}
+	in.Reported.Migration = cmp.Or(f.Migration, before.Migration)
+	in.Reported.Since = maps.Clone(before.Since)
+	if f.Migration != nil && before.Migration != nil && f.Migration.Remaining < before.Migration.Remaining {
+		delete(in.Reported.Since, health.MigrationKey)
+	}
+	complete := meta.FindStatusCondition(before.Conditions, v1alpha1.ConditionAddressesComplete)
+	for _, condition := range []*metav1.Condition{complete, reachable} {
+		if condition != nil {
+			in.Reported.Conditions = append(in.Reported.Conditions, *condition)
+		}
+	}
+	return in
+}
+
+// addDaemons adds the record of each daemon, the state of those that are not healthy, and their numbers.
+func (f Input) addDaemons(status *v1alpha1.CephClusterAddressesStatus, diagnosis health.Diagnosis) {
 	if f.Cluster != nil {
 		status.Provider = f.Cluster.Provider()
 		if f.Cluster.Range.Prefix.IsValid() {
@@ -100,8 +120,8 @@ func (f Input) addDaemons(status *v1alpha1.CephClusterAddressesStatus) {
 	}
 	status.Unhealthy = map[string]reason.Code{}
 	status.Denied = store.DeniedWrites(f.Denied[:min(len(f.Denied), maxDenied)])
-	for _, d := range f.Daemons {
-		record := d.Export.Record
+	for _, d := range diagnosis.Daemons {
+		record := d.Observed.Export.Record
 		if len(status.Details) >= maxExplained {
 			// With many refusals or false exports, the object would become larger than etcd accepts.
 			if !record.OrphanedSince.IsZero() {
@@ -109,15 +129,23 @@ func (f Input) addDaemons(status *v1alpha1.CephClusterAddressesStatus) {
 			}
 			record.RefusedDetail = ""
 		}
-		store.AddRecord(status, d.Daemon.Name(), record)
-		if !d.IsHealthy() && f.skipReason().Code == "" {
-			status.Unhealthy[store.Key(d.Daemon.Name())] = d.State().Code
+		name := d.Observed.Daemon.Name()
+		store.AddRecord(status, name, record)
+		if diagnosis.IsSkipped || d.IsRemoved() {
+			continue
+		}
+		status.Total++
+		if d.Class != reason.Healthy {
+			status.Unhealthy[store.Key(name)] = d.Code
+		} else if d.Code != reason.AtClusterIP {
+			status.AtGlobalIPs++
 		}
 	}
 }
 
 var conditionTypes = []string{
 	v1alpha1.ConditionReady, v1alpha1.ConditionAddressesComplete, v1alpha1.ConditionPeerTokenRight,
+	v1alpha1.ConditionHealthy,
 	v1alpha1.ConditionMonsReachable,
 }
 
@@ -140,7 +168,7 @@ func (f Input) skipReason() inventory.State {
 }
 
 // complete returns the condition AddressesComplete. It stays True while Rook reconciles, as long as no daemon changes.
-func (f Input) complete(was bool) metav1.Condition {
+func (f Input) complete(diagnosis health.Diagnosis, in health.Input) metav1.Condition {
 	no := func(code reason.Code, message string) metav1.Condition {
 		return metav1.Condition{
 			Type: v1alpha1.ConditionAddressesComplete, Status: metav1.ConditionFalse, Reason: code.Event(),
@@ -154,72 +182,66 @@ func (f Input) complete(was bool) metav1.Condition {
 	if why.Code != "" {
 		return no(why.Code, "CephCluster "+f.Name+" "+why.String())
 	}
-	unhealthy := f.unhealthy()
-	mons := len(
-		inventory.Filter(f.Daemons, func(d inventory.Daemon) bool { return d.Daemon.Type == rook.Mon && d.Deployed }))
-	switch {
-	case len(unhealthy) > 0:
-		return no(unhealthy[0].State().Code, f.counted(unhealthy))
-	case mons == 0 || mons < f.Cluster.MonCount:
-		return no(reason.MonCountDiffers,
-			fmt.Sprintf("it %s: of %d there are %d", reason.MonCountDiffers.Sentence(), f.Cluster.MonCount, mons))
-	case !was && !f.Cluster.IsReady():
-		return no(reason.ClusterNotReady, "it "+reason.ClusterNotReady.Sentence())
+	daemons := slices.DeleteFunc(slices.Clone(diagnosis.Daemons), health.Daemon.IsRemoved)
+	total := len(daemons)
+	unhealthy := slices.DeleteFunc(daemons, func(d health.Daemon) bool { return d.Class == reason.Healthy })
+	if len(unhealthy) > 0 {
+		return no(unhealthy[0].Code, counted(unhealthy, total))
+	}
+	if why := in.WaitForRook(); why.Code != "" {
+		return no(why.Code, "it "+why.String())
 	}
 	return metav1.Condition{
 		Type: v1alpha1.ConditionAddressesComplete, Status: metav1.ConditionTrue, Reason: reason.OK.Event(),
-		Message: fmt.Sprintf("all %d daemons advertise their global IPs", len(f.Daemons)),
+		Message: fmt.Sprintf("all %d daemons advertise their global IPs", total),
 	}
 }
 
-func (f Input) unhealthy() []inventory.Daemon {
-	return inventory.Filter(f.Daemons, func(d inventory.Daemon) bool { return !d.IsHealthy() })
-}
-
-// counted returns the number of unhealthy daemons, and the names of the first ones.
-func (f Input) counted(unhealthy []inventory.Daemon) string {
+// counted returns the number of daemons that are not healthy, and the names of the first ones.
+func counted(unhealthy []health.Daemon, total int) string {
 	var named []string
 	for _, d := range unhealthy[:min(len(unhealthy), maxNamed)] {
-		named = append(named, d.Daemon.String()+" "+d.State().String())
+		named = append(named, d.Observed.Daemon.String()+" "+d.Message)
 	}
 	if more := len(unhealthy) - len(named); more > 0 {
 		named = append(named, fmt.Sprintf("and %d more", more))
 	}
 	return fmt.Sprintf("%d of %d daemons are not at their global IPs: %s",
-		len(unhealthy), len(f.Daemons), strings.Join(named, "; "))
+		len(unhealthy), total, strings.Join(named, "; "))
 }
 
-// token returns the condition PeerTokenRight. The token counts as wrong until a write of Rook has shown that it is
-// correct.
-func (f Input) token(complete metav1.Condition) metav1.Condition {
+// token returns the condition PeerTokenRight.
+func token(diagnosis health.Diagnosis, complete metav1.Condition) metav1.Condition {
 	condition := metav1.Condition{
-		Type: v1alpha1.ConditionPeerTokenRight, Status: metav1.ConditionTrue, Reason: reason.PeerTokenRight.Event(),
+		Type: v1alpha1.ConditionPeerTokenRight, Status: metav1.ConditionFalse, Reason: diagnosis.Token.Code.Event(),
+		Message: diagnosis.Token.Message,
 	}
 	switch {
-	case f.skipReason().Code != "":
+	case diagnosis.IsSkipped:
 		condition.Status = metav1.ConditionUnknown
 		condition.Reason = complete.Reason
 		condition.Message = complete.Message
-	case f.Cluster.RollsBack:
-		condition.Status = metav1.ConditionFalse
-		condition.Reason = complete.Reason
-		condition.Message = complete.Message
-	case slices.ContainsFunc(f.Daemons, isListedAtNode):
-		condition.Status = metav1.ConditionFalse
-		condition.Reason = reason.HostNetwork.Event()
-		condition.Message = f.secret() + " has a mon that " + reason.HostNetwork.Sentence()
-	case f.RookMemory.Stale(), f.RookMemory.TokenCorrectSince.IsZero():
-		condition.Status = metav1.ConditionFalse
-		condition.Reason = reason.PeerTokenStale.Event()
-		condition.Message = f.secret() + " " + reason.PeerTokenStale.Sentence()
-	default:
-		condition.Message = f.secret() +
-			" contains the mon addresses in Rook's memory, of which none is known to be wrong"
+	case diagnosis.Token.Code == reason.PeerTokenRight:
+		condition.Status = metav1.ConditionTrue
 	}
 	return condition
 }
 
-func isListedAtNode(d inventory.Daemon) bool { return d.Listed.IsValid() && d.Rollout.HostNetwork }
+var statusOfClass = map[reason.Class]metav1.ConditionStatus{
+	reason.Healthy: metav1.ConditionTrue, reason.InProgress: metav1.ConditionFalse,
+	reason.Unhealthy: metav1.ConditionFalse, reason.Unknown: metav1.ConditionUnknown,
+}
+
+// classOf returns the condition Healthy.
+func classOf(diagnosis health.Diagnosis) metav1.Condition {
+	// The remedy must survive the limit of the message.
+	cause := diagnosis.Cause()
+	cause.Message = reason.Shorten(cause.Message, maxMessage*2/3)
+	return metav1.Condition{
+		Type: v1alpha1.ConditionHealthy, Status: statusOfClass[diagnosis.Class], Reason: diagnosis.Class.Event(),
+		Message: cause.String(),
+	}
+}
 
 // reachable returns the condition MonsReachable, or nil if there is none. It does not change before the result is
 // final, so that neither a restart of a mon nor a new leader changes it.
@@ -249,5 +271,3 @@ func (f Input) reachable(before *metav1.Condition, now time.Time) *metav1.Condit
 	condition.Message = "CephCluster " + f.Name + " " + state.String()
 	return condition
 }
-
-func (f Input) secret() string { return "Secret " + f.Namespace + "/" + monlist.PeerTokenName(f.Name) }

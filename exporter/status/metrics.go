@@ -8,30 +8,33 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/internal/health"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
 var (
 	daemonDesc = prometheus.NewDesc("rook_clusterset_daemon_state",
-		"1 for each mon and OSD; state is ok, or what keeps it from advertising its global IP.",
+		"1 for each daemon of a CephCluster that is not skipped, with its state and class.",
 		[]string{
 			"namespace",
 			"daemon", // the name of its Deployment, for example rook-ceph-mon-a
 			"state",  // ok, leaving, or the code of a problem
+			"class",  // healthy, in_progress, unhealthy, unknown
 		}, nil)
 	clusterDesc = prometheus.NewDesc("rook_clusterset_cluster_state",
-		"1 for each CephCluster in an enabled namespace; state is served, or why it is skipped.",
+		"1 for each state of a CephCluster in an enabled namespace, besides the states of its daemons.",
 		[]string{
 			"namespace",
 			"cluster", // the name of the CephCluster
-			"state",   // served, or the code of the reason why it is skipped
+			"state",   // served if no other state applies, or a code such as migrating or migration_stuck
+			"class",   // healthy, in_progress, unhealthy, unknown
 		}, nil)
 	conditionDesc = prometheus.NewDesc("rook_clusterset_condition",
 		"1 for each condition of a CephClusterAddresses that is True, and 0 for one that is False.",
 		[]string{
 			"namespace",
 			"cluster", // the name of the CephCluster
-			"type",    // Ready, AddressesComplete, PeerTokenRight, MonsReachable
+			"type",    // Ready, Healthy, AddressesComplete, PeerTokenRight, MonsReachable
 			"reason",  // that of the condition, such as MonsUnreachable
 		}, nil)
 	disabledExportsDesc = prometheus.NewDesc("rook_clusterset_exports_in_disabled_namespace",
@@ -75,9 +78,6 @@ func (s States) collect(ctx context.Context, metrics chan<- prometheus.Metric) e
 	if err != nil {
 		return err
 	}
-	gauge := func(desc *prometheus.Desc, labels ...string) {
-		metrics <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, 1, labels...)
-	}
 	for _, namespace := range namespaces {
 		snapshot, err := s.View.Snapshot(ctx, namespace)
 		if err != nil {
@@ -86,33 +86,37 @@ func (s States) collect(ctx context.Context, metrics chan<- prometheus.Metric) e
 		if snapshot.Cluster == nil {
 			continue
 		}
-		gauge(clusterDesc, namespace, snapshot.Cluster.Name, string(snapshot.Cluster.State().Code))
-		if err := s.collectConditions(ctx, namespace, snapshot.Cluster.Name, metrics); err != nil {
+		in, err := health.ReadInput(ctx, s.View, snapshot, time.Now())
+		if err != nil {
 			return err
 		}
-		for _, daemon := range snapshot.Daemons {
-			gauge(daemonDesc, namespace, daemon.Daemon.Name(), string(daemon.State().Code))
-		}
+		Metrics(health.Diagnose(in), in.Reported.Conditions, metrics)
 	}
 	return nil
 }
 
 var conditionValues = map[metav1.ConditionStatus]float64{metav1.ConditionTrue: 1, metav1.ConditionFalse: 0}
 
-func (s States) collectConditions(
-	ctx context.Context, namespace, cluster string, metrics chan<- prometheus.Metric,
-) error {
-	objects, err := s.View.Store.Objects(ctx, namespace)
-	for i := range objects {
-		if objects[i].GetName() != cluster {
-			continue
-		}
-		for _, c := range objects[i].Status.Conditions {
-			if value, known := conditionValues[c.Status]; known {
-				metrics <- prometheus.MustNewConstMetric(conditionDesc, prometheus.GaugeValue, value, namespace,
-					cluster, c.Type, c.Reason)
-			}
+// Metrics sends the metrics of one CephCluster.
+func Metrics(d health.Diagnosis, conditions []metav1.Condition, metrics chan<- prometheus.Metric) {
+	gauge := func(desc *prometheus.Desc, value float64, labels ...string) {
+		metrics <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value,
+			append([]string{d.Namespace}, labels...)...)
+	}
+	for _, f := range d.Findings {
+		gauge(clusterDesc, 1, d.Cluster, string(f.Code), string(f.Class))
+	}
+	for _, c := range conditions {
+		if value, known := conditionValues[c.Status]; known {
+			gauge(conditionDesc, value, d.Cluster, c.Type, c.Reason)
 		}
 	}
-	return err
+	if d.IsSkipped {
+		// One setting must not fire an alert for each daemon.
+		return
+	}
+	for i := range d.Daemons {
+		daemon := &d.Daemons[i]
+		gauge(daemonDesc, 1, daemon.Observed.Daemon.Name(), string(daemon.Code), string(daemon.Class))
+	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/pflag"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/cli"
 )
 
@@ -131,13 +132,23 @@ func Messages(root, old string) (string, error) {
 	}
 	page := bytes.NewBufferString(head + generated)
 	for _, g := range s.reasons() {
-		fmt.Fprintf(page, "\n## %s\n\n| code | event | message | cause and remedy |\n|---|---|---|---|\n", g.title)
+		fmt.Fprintf(page, "\n## %s\n\n", g.title)
+		hasClasses := slices.ContainsFunc(g.codes, func(code reason.Code) bool { return code.Class() != "" })
+		if hasClasses {
+			page.WriteString("| code | event | [class](status.md#classes) | message | cause and remedy |\n|---")
+		} else {
+			page.WriteString("| code | event | message | cause and remedy |\n")
+		}
+		page.WriteString("|---|---|---|---|\n")
 		for _, code := range g.codes {
 			why := explained[string(code)]
 			s.require(strings.TrimSpace(why) != "",
 				"messages.md: add the cause and the remedy in the last column of %s: | <a id=%q></a> | … |", code, code)
-			fmt.Fprintf(page,
-				"| <a id=\"%s\"></a>`%s` | `%s` | %s | %s |\n", code, code, code.Event(), cell(code.Sentence()), why)
+			fmt.Fprintf(page, "| <a id=\"%s\"></a>`%s` | `%s` | ", code, code, code.Event())
+			if hasClasses {
+				fmt.Fprintf(page, "%s | ", code.Class().Words())
+			}
+			fmt.Fprintf(page, "%s | %s |\n", cell(code.Sentence()), why)
 		}
 	}
 	return page.String(), s.err

@@ -86,7 +86,7 @@ func tokenLine(cluster inventory.Cluster, rookMemory monlist.RookMemory, daemons
 		return secret + " " + reason.PeerTokenStale.Sentence()
 	}
 	if mon, found := inventory.MonWithoutGlobalIP(daemons); found {
-		return fmt.Sprintf("%s contains %s, which is not at its global IP: do not copy it to a peer", secret, mon)
+		return fmt.Sprintf("%s contains %s, which is not at its global IP: do not copy it to a peer", secret, mon.Daemon)
 	}
 	return fmt.Sprintf("%s contains the global IPs of the mons since %s, and can be copied to a peer",
 		secret, rookMemory.TokenCorrectSince.Format(time.RFC3339))

@@ -67,7 +67,7 @@ func statusRow(d inventory.Daemon) daemonStatus {
 	}
 	state := d.State()
 	row.State = string(state.Code)
-	row.Healthy = d.IsHealthy()
+	row.Healthy = state.Code.Class() == reason.Healthy || state.Code == reason.HostNetwork && !d.Daemon.Type.IsMonOrOSD()
 	if state.Code != reason.OK {
 		row.Message = state.String()
 	}

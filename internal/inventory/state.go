@@ -2,7 +2,6 @@ package inventory
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
@@ -68,36 +67,16 @@ func (m Daemon) isOrphaned() bool {
 	return m.Export.Managed && missed && !m.Deployed && !m.Listed.IsValid() && m.Export.Refused == ""
 }
 
-// IsHealthy returns whether the state needs no action.
-func (s State) IsHealthy() bool {
-	return slices.Contains([]reason.Code{reason.OK, reason.Leaving, reason.MonReplacing, reason.AtClusterIP}, s.Code)
-}
-
-// IsHealthy returns whether the daemon needs no action. An MDS or mgr on the host network needs none, because the
-// CephCluster asks for that, and peers can mirror without it.
-func (m Daemon) IsHealthy() bool {
-	state := m.State()
-	return state.IsHealthy() || (state.Code == reason.HostNetwork && !m.Daemon.Type.IsMonOrOSD())
-}
-
-// MonWithoutGlobalIP returns a mon in Rook's list that advertises another address than its global IP. A peer cannot use
-// a token with this mon.
-func MonWithoutGlobalIP(daemons []Daemon) (rook.Daemon, bool) {
+// MonWithoutGlobalIP returns a mon that Rook does not list at its global IP, or that does not advertise it. A peer
+// cannot use a token with this mon, and the command peer-secret refuses it.
+func MonWithoutGlobalIP(daemons []Daemon) (Daemon, bool) {
 	for _, d := range daemons {
-		isLocal := d.Rollout.HostNetwork || d.KeepsClusterIP() || d.Foreign
-		hasDrifted := d.Address.IsValid() && d.Export.GlobalIP.IsValid() && d.Address != d.Export.GlobalIP
-		if d.Daemon.Type == rook.Mon && d.Listed.IsValid() && (isLocal || hasDrifted || d.Move != nil) {
-			return d.Daemon, true
+		isUsable := d.AtGlobalIP() && d.Listed == d.Address && !d.Foreign
+		if d.Daemon.Type == rook.Mon && d.Listed.IsValid() && !isUsable {
+			return d, true
 		}
 	}
-	return rook.Daemon{}, false
-}
-
-// State returns reason.Served for a supported CephCluster, and otherwise why it is skipped or why some of its daemons
-// are.
-func (c Cluster) State() State {
-	return cmp.Or(c.SkipReason(), c.Rollback(), c.NetworkProblem(), c.PortProblem(), c.RangeProblem,
-		State{Code: reason.Served})
+	return Daemon{}, false
 }
 
 // Rollback returns reason.RolledBack if the namespace asks for that, or an empty State.

@@ -2,7 +2,6 @@ package inventory_test
 
 import (
 	"net/netip"
-	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -227,29 +226,20 @@ func TestStatesDuringAFailover(t *testing.T) {
 }
 
 func TestDaemonsOnTheHostNetwork(t *testing.T) {
-	for kind, isHealthy := range map[rook.Type]bool{rook.Mon: false, rook.OSD: false, rook.MDS: true, rook.Mgr: true} {
+	for _, kind := range rook.Types() {
 		facts := inventory.Daemon{
 			Daemon: rook.Daemon{Type: kind, ID: "1"}, Deployed: true, Rollout: inventory.Rollout{HostNetwork: true},
 		}
 		require.Equal(t, reason.HostNetwork, facts.State().Code, kind)
-		require.Equal(t, isHealthy, facts.IsHealthy(), kind)
 	}
 }
 
-func TestHealthyStates(t *testing.T) {
-	for _, code := range reason.With(0) {
-		require.Equal(t,
-			slices.Contains([]reason.Code{reason.OK, reason.Leaving, reason.MonReplacing, reason.AtClusterIP}, code),
-			inventory.State{Code: code}.IsHealthy(), code)
-	}
-}
-
-func TestClusterState(t *testing.T) {
+func TestSkipReason(t *testing.T) {
 	for name, c := range map[string]struct {
 		cluster inventory.Cluster
 		want    reason.Code
 	}{
-		"served": {inventory.Cluster{}, reason.Served},
+		"served": {inventory.Cluster{}, ""},
 		"host network": {
 			inventory.Cluster{Network: rook.Network{HostNetwork: "x"}}, reason.NetworkUnsupported,
 		},
@@ -264,8 +254,7 @@ func TestClusterState(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			require.Equal(t, c.want, c.cluster.State().Code)
-			require.True(t, c.want.Known())
+			require.Equal(t, c.want, c.cluster.SkipReason().Code)
 		})
 	}
 }

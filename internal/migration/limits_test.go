@@ -50,7 +50,6 @@ func TestMgrOnTheHostNetworkIsNotMigrated(t *testing.T) {
 		d.Daemon = rook.Daemon{Type: rook.Mgr, ID: "a", Cluster: "my-cluster"}
 		d.Export, d.Rollout.HostNetwork = inventory.Export{}, true
 		require.Equal(t, reason.HostNetwork, d.State().Code)
-		require.True(t, d.IsHealthy())
 	})
 	_, why := migration.Next(*f)
 	require.Equal(t, reason.MigrationDone, why.Code)

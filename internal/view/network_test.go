@@ -126,7 +126,7 @@ func TestClusterWithGlobalIPsStaysSupportedAfterItsNetworkChanged(t *testing.T) 
 				Cluster(t.Context(), namespace)
 			require.NoError(t, err)
 			require.Equal(t, c.want, found.Unsupported().Code)
-			require.Equal(t, reason.NetworkUnsupported, found.State().Code, "it is reported")
+			require.Equal(t, reason.NetworkUnsupported, found.NetworkProblem().Code, "it is reported")
 		})
 	}
 }

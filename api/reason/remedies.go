@@ -1,0 +1,160 @@
+package reason
+
+// remedy has the class of a state and what to do about it. For a state that is in progress, the text says what to do
+// if it lasts. Commands in a text must be safe to paste, so one that stops a daemon is only in the documentation.
+type remedy struct {
+	class Class
+	// text can contain NAMESPACE, and DAEMON for the state of a daemon.
+	text string
+}
+
+const (
+	runCheck      = "Run rook-clusterset check -n NAMESPACE, and solve its first problem."
+	runPlan       = "See what the migration waits for: rook-clusterset plan -n NAMESPACE"
+	readRookLog   = "Read the log of Rook's operator."
+	seeRecovery   = "Bring the other mons back. If they are lost, follow docs/recovery.md."
+	correctRange  = "Correct the annotation of namespace NAMESPACE. Running daemons keep their addresses meanwhile."
+	useRoutedMode = "Use the routed mode, or another load balancer (docs/load-balancer.md)."
+	seeCluster    = "See what Rook waits for: kubectl -n NAMESPACE describe cephcluster"
+)
+
+// remedies has each state of a daemon, of a CephCluster and of a migration.
+var remedies = map[Code]remedy{
+	// States of a daemon.
+	WriteDenied: {Unhealthy, "Allow the write, as the message says. The leader repeats it."},
+	HostNetwork: {
+		Unhealthy, "Take the daemon off the host network (docs/networks.md), or let the peers reach its node.",
+	},
+	ExportMissing: {InProgress, runCheck},
+	ExportForeign: {
+		Unhealthy, "If the daemon does not run and no other client needs the export, delete the export. " +
+			"rook-clusterset then creates its own.",
+	},
+	ExportNotValid: {InProgress, "Solve the problem that the MCS implementation reports in the parentheses."},
+	NamespaceRestricted: {
+		Unhealthy, "Allow namespace NAMESPACE in Submariner's Lighthouse (docs/messages.md#namespace_restricted).",
+	},
+	ExportStuck: {
+		Unhealthy, "Install the ServiceExport CRD of Submariner, or upgrade Lighthouse. Then restart its agent.",
+	},
+	AddressUnknown: {InProgress, runCheck},
+	NoAnswer:       {InProgress, "Check that the MCS implementation runs. If DNS is the only source, check --cluster-id."},
+	GlobalIPNotAllocated: {
+		InProgress, "See what Globalnet reports: kubectl -n NAMESPACE describe globalingressip DAEMON",
+	},
+	ClusterIDUnknown: {Unhealthy, "Set --cluster-id in the Deployment rook-clusterset."},
+	DNSFailed: {
+		Unhealthy, "Check that CoreDNS forwards clusterset.local, that Lighthouse's DNS runs, and that no " +
+			"NetworkPolicy blocks DNS.",
+	},
+	SourceUnreadable: {Unknown, "Solve the error in the parentheses."},
+	SeveralExporters: {Unhealthy, "Check Globalnet: subctl diagnose all"},
+	SourcesDisagree:  {Unhealthy, "Restart the agent of Submariner's Lighthouse, which can report an old address."},
+	Unroutable: {
+		Unhealthy, "Correct the object in the parentheses. If the address is correct, set --global-cidr.",
+	},
+	ServiceAddress: {
+		Unhealthy, "Run Submariner with Globalnet. If the networks of the clusters do not overlap, set " +
+			"--allow-cluster-ip instead.",
+	},
+	OutsideGlobalCIDR: {Unhealthy, "Check --global-cidr and --cluster-id (docs/troubleshooting.md#clusterset)."},
+	UsedByAnother: {
+		Unhealthy, "Give the daemon that does not advertise this address a new export " +
+			"(docs/messages.md#used_by_another_daemon).",
+	},
+	RangeFull: {Unhealthy, "For an OSD, widen the range (docs/load-balancer.md#grow-the-range)."},
+	LoadBalancerPending: {
+		InProgress, "In the delegated mode, read the events of the Service. Otherwise run rook-clusterset check.",
+	},
+	LoadBalancerOtherAddress: {
+		Unhealthy, "Use the preset for your load balancer, and check its pool (docs/load-balancer.md#delegated).",
+	},
+	LoadBalancerHostName: {Unhealthy, useRoutedMode},
+	LoadBalancerProxy:    {Unhealthy, useRoutedMode},
+	ServedByFallback:     {Unhealthy, "Repair Submariner or kube-proxy (docs/fallback.md)."},
+	NoDeployment:         {InProgress, readRookLog},
+	KeepsClusterIP:       {InProgress, runPlan},
+	AddressForeign:       {InProgress, "Check the range of global IPs: rook-clusterset check -n NAMESPACE"},
+	NotStarted:           {Unhealthy, "Find out why its pod did not start (docs/cephfs.md#if-an-mds-does-not-start)."},
+	NotAdvertised:        {InProgress, runPlan},
+	EndpointWrong:        {InProgress, runCheck},
+	AddressDrifted: {
+		Unhealthy, "With the label rook-clusterset.io/mon-migration=in-place on the namespace, the mon moves by " +
+			"itself. Otherwise let Rook replace it (docs/recovery.md#a-mon-has-lost-its-global-ip).",
+	},
+	MonReplacing: {Healthy, readRookLog},
+	MonMoving:    {InProgress, runPlan},
+	AtClusterIP:  {class: Healthy},
+	Leaving:      {class: Healthy},
+	OK:           {class: Healthy},
+
+	// States of a CephCluster or a namespace.
+	Served: {class: Healthy},
+	NamespaceNotEnabled: {
+		Unhealthy, "If a peer uses this CephCluster, see how to enable it: rook-clusterset plan -n NAMESPACE",
+	},
+	NamespaceDisabled: {Unhealthy, "Enable the namespace again, or finish the way back (docs/uninstall.md)."},
+	WebhookUnserved:   {Unhealthy, "Start the replicas of rook-clusterset (docs/what-happens.md#no-replica-runs)."},
+	ClusterUnknown:    {Unknown, "Check the namespace and the name: kubectl get cephclusters -A"},
+	ClusterDeleting:   {InProgress, seeCluster},
+	NetworkUnsupported: {
+		Unhealthy, "Remove the setting in the parentheses (docs/networks.md#cephcluster).",
+	},
+	ExternalCluster:     {class: Healthy},
+	VersionTooOld:       {Unhealthy, "Upgrade to Rook 1.11 and Ceph 17.2.6 or later."},
+	NoServiceExportKind: {Unhealthy, "Install an implementation of the Multi-Cluster Services API, such as Submariner."},
+	SettingInvalid:      {Unhealthy, "Correct this label or annotation of namespace NAMESPACE."},
+	RangeInvalid:        {Unhealthy, correctRange},
+	RangeOverlaps:       {Unhealthy, correctRange},
+	RangeChanged:        {Unhealthy, correctRange},
+	SourceRangesRefused: {Unhealthy, correctRange},
+	Migrating:           {InProgress, runPlan},
+	RollingBack:         {InProgress, runPlan},
+	MigrationStuck:      {Unhealthy, runPlan},
+	RolledBack:          {class: Healthy},
+	PeerCIDROverlaps:    {Unhealthy, "Give each cluster its own range of global IPs."},
+	StatusNotStored:     {Unhealthy, "Solve the error in the parentheses."},
+	MonsReachable:       {class: Healthy},
+	MonsUnreachable:     {Unhealthy, runCheck},
+	QuorumEndangered:    {Unhealthy, "Do not restart any mon. " + runCheck},
+	PeerTokenRight:      {class: Healthy},
+	PeerTokenStale:      {InProgress, "Check that Rook's operator runs and finishes its reconcile."},
+
+	// Steps of a migration. An unhealthy step makes the migration stuck at once.
+	MigrationDone: {class: Healthy},
+	RollbackDone:  {class: Healthy},
+	MigrationOff: {
+		InProgress, "When you want to continue, see how: rook-clusterset plan -n NAMESPACE",
+	},
+	NoFailover:       {Unhealthy, "Change the setting or upgrade Rook, as the message says."},
+	ReconcileSkipped: {InProgress, "Remove the label after the maintenance."},
+	ClusterNotReady:  {InProgress, seeCluster},
+	StatusOld:        {InProgress, "Start Rook's operator, or a mgr."},
+	OutsideNetwork: {
+		Unhealthy, "Add the range of global IPs to Ceph's public_network (docs/messages.md#outside_public_network).",
+	},
+	CephUnhealthy:   {InProgress, "Solve the problems that ceph health detail shows."},
+	MonCountDiffers: {InProgress, readRookLog},
+	Unavailable:     {InProgress, "Look at the pod of the daemon that is not available."},
+	Settling:        {InProgress, "Look for a daemon that restarts again and again: kubectl -n NAMESPACE get pods"},
+	MonStopped:      {InProgress, readRookLog},
+	MonReplaced:     {InProgress, runPlan},
+	MonNotReplaced:  {Unhealthy, "Solve the error in the log of Rook's operator (docs/messages.md#mon_not_replaced)."},
+	MonLeftBehind:   {InProgress, "Delete the Deployment and the Service of the mon that Rook has replaced."},
+	MoveImpossible: {
+		Unhealthy, "Solve the problem that the message names, or choose the other method (docs/migration.md).",
+	},
+	NewAddressUnreachable: {Unhealthy, runCheck + " Check also that no NetworkPolicy blocks the leader."},
+	NoQuorum:              {Unhealthy, seeRecovery},
+	MonHostSpreading:      {InProgress, "Check that Rook's operator runs and finishes its reconcile."},
+	MonMoved:              {InProgress, runPlan},
+	MonNotMoved:           {Unhealthy, "Solve the cause in the events: kubectl -n NAMESPACE describe cephcluster"},
+	MonWaitsForQuorum:     {Unhealthy, seeRecovery},
+	MonUnreachable:        {Unhealthy, runCheck},
+	MoveUnconfirmed:       {Unhealthy, "Check that the MutatingAdmissionPolicy rook-clusterset-move-mon is installed."},
+	MgrRestarts:           {InProgress, runPlan},
+	DaemonRestarts:        {InProgress, runPlan},
+	PodIPRestored:         {InProgress, runPlan},
+	StepFailed:            {InProgress, "Solve the error that the message quotes."},
+	NotRewritten:          {Unhealthy, runCheck},
+}

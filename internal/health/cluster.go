@@ -1,0 +1,142 @@
+package health
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// clusterLimit is how long a cluster may wait for Rook, or a migration for its next daemon. The reconcile of a large
+// cluster and the recovery after a restart can each take more than an hour.
+const clusterLimit = 2 * time.Hour
+
+// ofCluster returns the finding for a state of the cluster. between follows the name, and precedes the state.
+func (e *examination) ofCluster(state inventory.State, between string) Finding {
+	subject := "namespace " + e.Namespace
+	if e.Cluster != nil {
+		subject = "CephCluster " + e.Namespace + "/" + e.Cluster.Name
+	}
+	return withoutNeedlessRemedy(Finding{
+		Code: state.Code, Class: state.Code.Class(), Message: subject + between + " " + state.String(),
+		Remedy: state.Code.Remedy(e.Namespace, ""),
+	})
+}
+
+// limited returns the finding of the cluster as an unhealthy one if it should have ended by now.
+func (e *examination) limited(f Finding) Finding {
+	if f.Class != reason.InProgress && f.Class != reason.Unknown {
+		return f
+	}
+	return e.limit(f, string(f.Code), clusterLimit)
+}
+
+// Disabled returns the finding for a namespace that is not enabled, and still has exports.
+func Disabled(namespace string, exports int) Finding {
+	code := reason.NamespaceDisabled
+	return Finding{
+		Code: code, Class: code.Class(), Remedy: code.Remedy(namespace, ""),
+		Message: fmt.Sprintf("namespace %s %s (exports: %d)", namespace, code.Sentence(), exports),
+	}
+}
+
+// skipped returns why no daemon of the namespace is managed.
+func (e *examination) skipped() Finding {
+	why := e.SkipReason()
+	f := e.ofCluster(why, " is skipped: each daemon")
+	exports := len(inventory.Filter(e.Daemons, func(d inventory.Daemon) bool { return d.Export.Managed }))
+	switch {
+	case !e.Enabled && exports > 0:
+		return Disabled(e.Namespace, exports)
+	case !e.Enabled:
+		f.Message = fmt.Sprintf("namespace %s has no label %s=true", e.Namespace, v1alpha1.EnabledLabel)
+	case e.Cluster == nil:
+		f.Message = "no CephCluster was found in namespace " + e.Namespace
+	default:
+		return e.limited(f)
+	}
+	return f
+}
+
+// cluster returns the states of a cluster that is managed.
+func (e *examination) cluster(daemons []Daemon, token Finding) []Finding {
+	findings := e.problems()
+	if migration, isUnderWay := e.migration(daemons, findings); isUnderWay {
+		return append(findings, migration)
+	}
+	if e.Cluster.RollsBack {
+		return append(findings, e.ofCluster(e.Cluster.Rollback(), ""))
+	}
+	// A daemon that is not healthy also explains a missing mon and a token that cannot be used.
+	if !slices.ContainsFunc(daemons, func(d Daemon) bool { return d.Class != reason.Healthy }) {
+		if why := e.WaitForRook(); why.Code != "" {
+			findings = append(findings, e.limited(e.ofCluster(why, "")))
+		} else if token.Code == reason.PeerTokenStale {
+			findings = append(findings, e.limited(token))
+		}
+	}
+	if len(findings) == 0 {
+		served := e.ofCluster(inventory.State{Code: reason.Served}, "")
+		served.Message = "CephCluster " + e.Namespace + "/" + e.Cluster.Name + " is supported"
+		return []Finding{served}
+	}
+	return findings
+}
+
+// problems returns the settings and faults that concern the whole cluster.
+func (e *examination) problems() (findings []Finding) {
+	add := func(state inventory.State, between string) {
+		// A metric has one series for each state.
+		isNew := !slices.ContainsFunc(findings, func(f Finding) bool { return f.Code == state.Code })
+		if state.Code != "" && isNew {
+			findings = append(findings, e.limited(e.ofCluster(state, between)))
+		}
+	}
+	add(e.Cluster.NetworkProblem(), " keeps its global IPs, but new OSDs get none: each")
+	add(e.Cluster.PortProblem(), " has a daemon that")
+	add(e.Cluster.RangeProblem, "")
+	if invalid := e.Cluster.ServiceMetadata.Invalid; invalid != "" {
+		add(inventory.State{Code: reason.SettingInvalid, Detail: invalid}, "")
+	}
+	for i := range e.Denied {
+		if _, ofDaemon := e.Denied[i].Daemon(e.Namespace); !ofDaemon {
+			add(e.Denied[i].State(e.Namespace), "")
+		}
+	}
+	reachable := meta.FindStatusCondition(e.Reported.Conditions, v1alpha1.ConditionMonsReachable)
+	if reachable != nil && reachable.Status == metav1.ConditionFalse {
+		code := reason.MonsUnreachable
+		if reachable.Reason == reason.QuorumEndangered.Event() {
+			code = reason.QuorumEndangered
+		}
+		f := e.ofCluster(inventory.State{Code: code}, "")
+		f.Message = reachable.Message
+		findings = append(findings, f)
+	}
+	return findings
+}
+
+// WaitForRook returns what Rook has yet to do in a managed cluster, or an empty State. Once the addresses were
+// complete, a reconcile of Rook does not count.
+func (in Input) WaitForRook() inventory.State {
+	mons := len(inventory.Filter(in.Daemons, func(d inventory.Daemon) bool {
+		return d.Daemon.Type == rook.Mon && d.Deployed
+	}))
+	wasComplete := meta.IsStatusConditionTrue(in.Reported.Conditions, v1alpha1.ConditionAddressesComplete)
+	switch {
+	case mons == 0 || mons < in.Cluster.MonCount:
+		return inventory.State{
+			Code: reason.MonCountDiffers, Detail: fmt.Sprintf("of %d there are %d", in.Cluster.MonCount, mons),
+		}
+	case !wasComplete && !in.Cluster.IsReady():
+		return inventory.State{Code: reason.ClusterNotReady}
+	}
+	return inventory.State{}
+}

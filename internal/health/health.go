@@ -1,0 +1,167 @@
+// Package health has the one diagnosis of a namespace that the commands, the conditions and the metrics show. Diagnose
+// is a pure function: no client, no clock, no log.
+package health
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
+)
+
+// Input is the input of Diagnose.
+type Input struct {
+	view.Snapshot
+	RookMemory monlist.RookMemory
+	// Reported has what only the leader knows: the step of the migration, whether the mons answer, and since when a
+	// state has lasted.
+	Reported v1alpha1.CephClusterAddressesStatus
+	Now      time.Time
+}
+
+// Finding is one state of a daemon or of a cluster.
+type Finding struct {
+	Code  reason.Code  `json:"state"`
+	Class reason.Class `json:"class"`
+	// Message is a sentence for a cluster. For a daemon, it has the words that follow the name.
+	Message string `json:"message"`
+	// Remedy is empty if the class is healthy. For a state in progress, it says what to do if that lasts.
+	Remedy string `json:"remedy,omitempty"`
+}
+
+// Daemon is a daemon with its finding.
+type Daemon struct {
+	Observed inventory.Daemon
+	Finding
+}
+
+// IsRemoved returns whether only the export of the daemon remains. Such a daemon is not counted.
+func (d Daemon) IsRemoved() bool { return d.Code == reason.Leaving }
+
+// Diagnosis is the health of a namespace.
+type Diagnosis struct {
+	Namespace string
+	// Cluster is the name of the CephCluster, or empty without one.
+	Cluster string
+	// Class is the worst class of Findings and Daemons.
+	Class reason.Class
+	// Findings are the states of the cluster as a whole. There is at least one: reason.Served if nothing else applies.
+	Findings []Finding
+	Daemons  []Daemon
+	// IsSkipped is true if rook-clusterset manages no daemon. The first finding then has the reason.
+	IsSkipped bool
+	// Token is reason.PeerTokenRight if a peer can use the peer token, and otherwise why it cannot.
+	Token Finding
+	// Since has the start of each state that must not last. The leader stores it.
+	Since map[string]metav1.Time
+}
+
+// Diagnose returns the health of a namespace.
+func Diagnose(in Input) Diagnosis {
+	e := &examination{Input: in, since: map[string]metav1.Time{}}
+	d := Diagnosis{Namespace: in.Namespace, Class: reason.Healthy, IsSkipped: in.SkipReason().Code != ""}
+	if in.Cluster != nil {
+		d.Cluster = in.Cluster.Name
+	}
+	if d.IsSkipped {
+		skipped := e.skipped()
+		d.Findings = []Finding{skipped}
+		d.Daemons = e.skippedDaemons(skipped)
+		d.Token = skipped
+	} else {
+		d.Daemons = e.daemons()
+		d.Token = e.token()
+		d.Findings = e.cluster(d.Daemons, d.Token)
+	}
+	for _, finding := range d.Findings {
+		d.Class = d.Class.Worse(finding.Class)
+	}
+	for i := range d.Daemons {
+		d.Class = d.Class.Worse(d.Daemons[i].Class)
+	}
+	if len(e.since) > 0 {
+		d.Since = e.since
+	}
+	return d
+}
+
+// Find returns the first state of the cluster that has one of the codes.
+func (d Diagnosis) Find(codes ...reason.Code) (Finding, bool) {
+	i := slices.IndexFunc(d.Findings, func(f Finding) bool { return slices.Contains(codes, f.Code) })
+	if i < 0 {
+		return Finding{}, false
+	}
+	return d.Findings[i], true
+}
+
+// Cause returns the first finding that has the class of the namespace. For a daemon, the message has its name.
+func (d Diagnosis) Cause() Finding {
+	for _, finding := range d.Findings {
+		if finding.Class == d.Class {
+			return finding
+		}
+	}
+	for i := range d.Daemons {
+		if finding := d.Daemons[i].Finding; finding.Class == d.Class {
+			finding.Message = d.Daemons[i].Observed.Daemon.String() + " " + finding.Message
+			return finding
+		}
+	}
+	return Finding{}
+}
+
+// Advice returns the remedy as it follows the message, or "".
+func (f Finding) Advice() string {
+	if f.Class == reason.InProgress && f.Code != reason.MigrationOff && f.Remedy != "" {
+		return "If this lasts: " + f.Remedy
+	}
+	return f.Remedy
+}
+
+// String returns the message and the advice.
+func (f Finding) String() string {
+	if f.Remedy == "" {
+		return f.Message
+	}
+	return f.Message + ". " + f.Advice()
+}
+
+// examination is one run of Diagnose.
+type examination struct {
+	Input
+	since map[string]metav1.Time
+}
+
+// start returns since when the state with this key has lasted, and notes that it still does.
+func (e *examination) start(key string) time.Time {
+	since := e.Reported.Since[key]
+	if since.IsZero() || since.After(e.Now) {
+		since = metav1.NewTime(e.Now.UTC().Truncate(time.Second))
+	}
+	e.since[key] = since
+	return since.Time
+}
+
+// limit returns the finding as an unhealthy one if its state has lasted too long.
+func (e *examination) limit(f Finding, key string, limit time.Duration) Finding {
+	if since := e.start(key); e.Now.Sub(since) > limit {
+		f.Class = reason.Unhealthy
+		f.Message += fmt.Sprintf(", since %s", since.UTC().Format(time.RFC3339))
+	}
+	return f
+}
+
+// withoutNeedlessRemedy removes the remedy of a healthy finding.
+func withoutNeedlessRemedy(f Finding) Finding {
+	if f.Class == reason.Healthy {
+		f.Remedy = ""
+	}
+	return f
+}

@@ -1,0 +1,79 @@
+package health
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// MigrationKey is the key of Diagnosis.Since for a migration. The leader removes it when a daemon was migrated, so the
+// time is that of the last progress.
+const MigrationKey = "migration"
+
+// step returns the step of the migration that the leader has reported. It is empty if there is no report.
+func (e *examination) step() v1alpha1.MigrationStatus {
+	if e.Reported.Migration == nil {
+		return v1alpha1.MigrationStatus{}
+	}
+	return *e.Reported.Migration
+}
+
+// waitsForMigration returns whether the migration is going to give the daemon its address.
+func (e *examination) waitsForMigration(d inventory.Daemon) bool {
+	step := e.step().Reason
+	switch {
+	case !d.Deployed, d.Rollout.HostNetwork, e.isLeftBehind(d):
+		return false
+	case d.Move != nil:
+		return true
+	case e.Cluster.RollsBack:
+		return d.Address.IsValid() && !slices.Contains(d.ClusterIPs, d.Address)
+	case step == reason.MigrationDone:
+		return false
+	case d.Daemon.Type == rook.Mon:
+		return d.KeepsClusterIP() || d.Foreign && !d.AtGlobalIP()
+	case d.Moves():
+		// No client reaches it at its old global IP, so it must not wait without a limit.
+		return step != reason.MigrationOff
+	}
+	return !d.Address.IsValid()
+}
+
+// migration returns the state of a migration or a rollback that is under way. others are the other findings of the
+// cluster.
+func (e *examination) migration(daemons []Daemon, others []Finding) (f Finding, isUnderWay bool) {
+	step, monHost := e.step(), e.RookMemory.MonHost
+	restartsMgrs := monHost.Changing || !monHost.Written.IsZero() && !monHost.MgrsRestarted
+	waiting := len(inventory.Filter(e.Daemons, e.waitsForMigration))
+	if waiting == 0 && !restartsMgrs {
+		return Finding{}, false
+	}
+	state := inventory.State{Code: reason.Migrating, Detail: fmt.Sprintf("daemons that remain: %d", waiting)}
+	if e.Cluster.RollsBack {
+		state.Code = reason.RollingBack
+	}
+	if step.Reason == reason.MigrationOff {
+		state.Code = reason.MigrationOff
+		return e.ofCluster(state, ""), true
+	}
+	isReported := slices.ContainsFunc(others, func(f Finding) bool { return f.Code == step.Reason }) ||
+		slices.ContainsFunc(daemons, func(d Daemon) bool { return d.Code == step.Reason && d.Class == reason.Unhealthy })
+	needsAdmin := step.Reason.Class() == reason.Unhealthy && !isReported
+	stuck := inventory.State{Code: reason.MigrationStuck, Detail: cmp.Or(step.Message, "no leader has reported a step")}
+	switch since := e.start(MigrationKey); {
+	case needsAdmin:
+	case e.Now.Sub(since) > clusterLimit+e.Failover.Timeout:
+		stuck.Detail = fmt.Sprintf("no progress since %s: %s", since.UTC().Format(time.RFC3339), stuck.Detail)
+	default:
+		return e.ofCluster(state, ""), true
+	}
+	f = e.ofCluster(stuck, "")
+	f.Remedy = cmp.Or(step.Reason.Remedy(e.Namespace, step.Daemon), f.Remedy)
+	return f, true
+}
