@@ -3,6 +3,7 @@
 package certs
 
 import (
+	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"fmt"
@@ -42,23 +43,63 @@ func NewChecker(cached client.Reader, certDir, namespace string) *Checker {
 
 // Check returns why this replica cannot serve yet, or nil.
 func (c *Checker) Check(req *http.Request) error {
+	hooks, err := c.verifyAll(req.Context())
+	if err != nil {
+		return err
+	}
+	// One webhook is enough. A release can add one while cert-manager's cainjector is down, and a replica that is not
+	// ready would fail the calls of all others too.
+	if len(hooks) == 0 || slices.ContainsFunc(hooks, func(h verified) bool { return h.err == nil }) {
+		return nil
+	}
+	return hooks[0].err
+}
+
+// CheckPaths returns an error if one of the paths has no webhook, or if any webhook does not trust the certificate.
+func (c *Checker) CheckPaths(ctx context.Context, paths []string) error {
+	hooks, err := c.verifyAll(ctx)
+	if err != nil {
+		return err
+	}
+	for _, hook := range hooks {
+		if hook.err != nil {
+			return hook.err
+		}
+	}
+	for _, path := range paths {
+		if !slices.ContainsFunc(hooks, func(h verified) bool { return h.path == path }) {
+			return fmt.Errorf("no webhook of MutatingWebhookConfiguration %s calls %s", WebhookConfigurationName, path)
+		}
+	}
+	return nil
+}
+
+// verified is the path of a webhook, and why that webhook does not trust the certificate.
+type verified struct {
+	path string
+	err  error
+}
+
+// verifyAll returns the result for each webhook of the configuration.
+func (c *Checker) verifyAll(ctx context.Context) ([]verified, error) {
 	pair, err := tls.LoadX509KeyPair(filepath.Join(c.certDir, "tls.crt"), filepath.Join(c.certDir, "tls.key"))
 	if err != nil {
-		return fmt.Errorf("load the serving certificate: %w", err)
+		return nil, fmt.Errorf("load the serving certificate: %w", err)
 	}
 	// The leaf is the first of the chain.
 	chain, err := x509.ParseCertificates(slices.Concat(pair.Certificate...))
 	if err != nil {
-		return fmt.Errorf("parse the serving certificate: %w", err)
+		return nil, fmt.Errorf("parse the serving certificate: %w", err)
 	}
 	// Verify the chain like the API server: with the CA bundle of each webhook, for the name of the Service.
 	configuration := &admissionregistrationv1.MutatingWebhookConfiguration{}
-	switch err := c.cached.Get(req.Context(), client.ObjectKey{Name: WebhookConfigurationName}, configuration); {
+	switch err := c.cached.Get(ctx, client.ObjectKey{Name: WebhookConfigurationName}, configuration); {
 	case apierrors.IsNotFound(err):
-		return fmt.Errorf("there is no MutatingWebhookConfiguration %s, so the API server does not call the webhook",
+		return nil, fmt.Errorf(
+			"there is no MutatingWebhookConfiguration %s, so the API server does not call the webhook",
 			WebhookConfigurationName)
 	case err != nil:
-		return fmt.Errorf("read MutatingWebhookConfiguration %s: %w", WebhookConfigurationName, err)
+		return nil, fmt.Errorf("read MutatingWebhookConfiguration %s: %w", WebhookConfigurationName, err)
 	}
 	intermediates := x509.NewCertPool()
 	for _, certificate := range chain[1:] {
@@ -67,19 +108,15 @@ func (c *Checker) Check(req *http.Request) error {
 	options := x509.VerifyOptions{
 		DNSName: ServiceName + "." + c.namespace + ".svc", Intermediates: intermediates, CurrentTime: c.now(),
 	}
-	// One webhook is enough. A release can add one while cert-manager's cainjector is down, and a replica that is not
-	// ready would fail the calls of all others too.
-	var first error
+	hooks := make([]verified, len(configuration.Webhooks))
 	for i := range configuration.Webhooks {
-		err := verify(chain[0], &configuration.Webhooks[i], options)
-		if err == nil {
-			return nil
-		}
-		if first == nil {
-			first = err
+		hook := &configuration.Webhooks[i]
+		hooks[i].err = verify(chain[0], hook, options)
+		if service := hook.ClientConfig.Service; service != nil && service.Path != nil {
+			hooks[i].path = *service.Path
 		}
 	}
-	return first
+	return hooks, nil
 }
 
 // verify returns why the API server does not trust the certificate when it calls the webhook, or nil.

@@ -25,6 +25,8 @@ func builder(t *testing.T, objects ...client.Object) *fake.ClientBuilder {
 	return fake.NewClientBuilder().WithScheme(scheme).WithObjects(objects...)
 }
 
+var paths = []string{"/mutate-deployment", "/mutate-mon-endpoints"}
+
 // configuration has one webhook for each bundle.
 func configuration(bundles ...[]byte) *admissionregistrationv1.MutatingWebhookConfiguration {
 	c := &admissionregistrationv1.MutatingWebhookConfiguration{
@@ -32,8 +34,10 @@ func configuration(bundles ...[]byte) *admissionregistrationv1.MutatingWebhookCo
 	}
 	for i, bundle := range bundles {
 		c.Webhooks = append(c.Webhooks, admissionregistrationv1.MutatingWebhook{
-			Name:         []string{"deployments.rook-clusterset.io", "mon-endpoints.rook-clusterset.io"}[i],
-			ClientConfig: admissionregistrationv1.WebhookClientConfig{CABundle: bundle},
+			Name: []string{"deployments.rook-clusterset.io", "mon-endpoints.rook-clusterset.io"}[i],
+			ClientConfig: admissionregistrationv1.WebhookClientConfig{
+				CABundle: bundle, Service: &admissionregistrationv1.ServiceReference{Path: &paths[i]},
+			},
 		})
 	}
 	return c
@@ -142,4 +146,15 @@ func TestRenewedCertificateIsLoaded(t *testing.T) {
 		require.NoError(t, os.Rename(filepath.Join(renewed, file), filepath.Join(dir, file)))
 	}
 	require.NoError(t, checker.Check(request))
+}
+
+func TestEachPathNeedsAWebhookThatTrustsTheCertificate(t *testing.T) {
+	own, other := newAuthority(t, newKey(t)), newAuthority(t, newKey(t))
+	dir := own.issue(t, servingName, time.Now().Add(-time.Hour), time.Now().Add(time.Hour))
+	check := func(bundles ...[]byte) error {
+		return NewChecker(builder(t, configuration(bundles...)).Build(), dir, namespace).CheckPaths(t.Context(), paths)
+	}
+	require.NoError(t, check(own.bundle(), own.bundle()))
+	require.ErrorContains(t, check(own.bundle(), other.bundle()), "webhook mon-endpoints.rook-clusterset.io of")
+	require.ErrorContains(t, check(own.bundle()), "calls /mutate-mon-endpoints")
 }

@@ -73,6 +73,13 @@ func TestReconcileCountsResolutions(t *testing.T) {
 		testutil.ToFloat64(l.metrics.resolutions.WithLabelValues("GlobalIngressIP", string(reason.AddressResolved))))
 }
 
+func TestCountersOfANamespaceStartAtZero(t *testing.T) {
+	l := newLoop(t, enabledNamespace(), cephClusterObject(nil))
+	l.settle()
+	require.Equal(t, 1, testutil.CollectAndCount(l.metrics.reloads))
+	require.Equal(t, 1, testutil.CollectAndCount(l.metrics.orphans))
+}
+
 func TestMetricOfExportsInDisabledNamespaces(t *testing.T) {
 	l := newLoop(t, cephClusterObject(nil), newExport(serviceExport, rookDaemon(monA)),
 		newExport(serviceExport, rookDaemon(osd0)), foreignExport(osd1))

@@ -91,9 +91,10 @@ func (r *Reconciler) Reconcile(ctx context.Context, to target) (ctrl.Result, err
 	// The caches can have changed since the CephCluster was read.
 	cluster.UsesLoadBalancers = provider.Allocator != nil
 	t := clusterReconciler{Reconciler: r, provider: provider, cluster: *cluster, state: r.stateOf(to.Namespace)}
-	run := t.run
-	if !enabled {
-		run = t.runDisabled
+	run := t.runDisabled
+	if enabled {
+		run = t.run
+		r.metrics.startAtZero(to.Namespace)
 	}
 	requeueAfter, err := run(ctx, to)
 	if requeueAfter, err = t.reportDenial(ctx, to, requeueAfter, err); err != nil {

@@ -103,6 +103,12 @@ func newCounters() *counters {
 	}
 }
 
+// startAtZero creates the series of a namespace. Prometheus sees no increase in a series that appears with the value 1.
+func (c *counters) startAtZero(namespace string) {
+	c.reloads.WithLabelValues(namespace)
+	c.orphans.WithLabelValues(namespace)
+}
+
 func (c *counters) resolved(source string, refusal *reason.Error) {
 	code := reason.AddressResolved
 	if refusal != nil {

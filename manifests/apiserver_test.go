@@ -16,6 +16,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
@@ -232,6 +233,23 @@ func TestWebhooksReceiveOnlyTheirObjects(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestHeartbeatBlocksNoOtherWrite(t *testing.T) {
+	_, admin := apiServer(t)
+	require.NoError(t,
+		admin.Create(t.Context(), &corev1.ConfigMap{ObjectMeta: named("rook-ceph", v1alpha1.SettingsName, nil)}))
+	installWebhooks(t, admin)
+	label := func(namespace, key, value string, options ...client.PatchOption) error {
+		patch := fmt.Appendf(nil, `{"metadata":{"labels":{%q:%s}}}`, key, value)
+		return admin.Patch(t.Context(), &corev1.ConfigMap{ObjectMeta: named(namespace, v1alpha1.SettingsName, nil)},
+			client.RawPatch(types.MergePatchType, patch), options...)
+	}
+	require.ErrorContains(t, label(v1alpha1.Name, v1alpha1.HeartbeatLabel, `"sent"`, client.DryRunAll), heartbeat)
+	require.NoError(t, label(v1alpha1.Name, "other", `"sent"`, client.DryRunAll), "another dry run")
+	require.NoError(t, label("rook-ceph", v1alpha1.HeartbeatLabel, `"sent"`, client.DryRunAll), "another namespace")
+	require.NoError(t, label(v1alpha1.Name, v1alpha1.HeartbeatLabel, `"sent"`), "a write that is stored")
+	require.NoError(t, label(v1alpha1.Name, v1alpha1.HeartbeatLabel, "null"))
 }
 
 func TestWebhooksReceiveOnlyChangesOfAddresses(t *testing.T) {

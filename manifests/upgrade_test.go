@@ -2,6 +2,7 @@ package manifests
 
 import (
 	"context"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -46,8 +47,10 @@ func TestUpgradeAfterAKSHasChangedTheWebhooks(t *testing.T) {
 			client.ApplyConfigurationFromUnstructured(&unstructured.Unstructured{Object: object}),
 			client.FieldOwner("helm"))
 	}
-	// An older installation selects namespaces only by the label rook-clusterset.io/enabled.
+	// An older installation selects namespaces only by the label rook-clusterset.io/enabled, and has no heartbeat.
 	before := current.DeepCopy()
+	before.Webhooks = slices.DeleteFunc(before.Webhooks,
+		func(hook admissionregistrationv1.MutatingWebhook) bool { return hook.Name == heartbeat })
 	before.Annotations = nil
 	for i := range before.Webhooks {
 		selector := before.Webhooks[i].NamespaceSelector

@@ -95,7 +95,10 @@ var wanted = map[string]settings{
 		[]string{"requests-address"},
 		ignore, none, 10,
 	},
+	heartbeat: {"/mutate-heartbeat", "", "v1", "configmaps", updateOnly, nil, []string{"dry-run"}, fail, none, 10},
 }
+
+const heartbeat = "heartbeat.rook-clusterset.io"
 
 func hooks(t *testing.T) []admissionregistrationv1.MutatingWebhook {
 	t.Helper()
@@ -122,17 +125,21 @@ func TestWebhookRules(t *testing.T) {
 					Scope:     new(admissionregistrationv1.NamespacedScope),
 				},
 			}}, hook.Rules)
+			var conditions []string
+			for _, condition := range hook.MatchConditions {
+				conditions = append(conditions, condition.Name)
+			}
+			require.Equal(t, want.conditions, conditions)
+			if hook.Name == heartbeat {
+				// TestHeartbeatBlocksNoOtherWrite tests its selectors.
+				return
+			}
 			require.Equal(t, &metav1.LabelSelector{MatchExpressions: []metav1.LabelSelectorRequirement{
 				{Key: v1alpha1.EnabledLabel, Operator: metav1.LabelSelectorOpIn, Values: []string{"true"}},
 				{Key: "control-plane", Operator: metav1.LabelSelectorOpNotIn, Values: []string{"true"}},
 				{Key: "kubernetes.azure.com/managedby", Operator: metav1.LabelSelectorOpNotIn, Values: []string{"aks"}},
 			}}, hook.NamespaceSelector)
 			require.Equal(t, want.apps, appsOf(t, hook.ObjectSelector))
-			var conditions []string
-			for _, condition := range hook.MatchConditions {
-				conditions = append(conditions, condition.Name)
-			}
-			require.Equal(t, want.conditions, conditions)
 		})
 	}
 }

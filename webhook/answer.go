@@ -6,15 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"sync"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
 	"gomodules.xyz/jsonpatch/v2"
 	admissionv1 "k8s.io/api/admission/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
-	crmetrics "sigs.k8s.io/controller-runtime/pkg/metrics"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
@@ -40,17 +37,20 @@ type answer struct {
 func (a answer) action() string {
 	switch {
 	case a.refuse:
-		return "refused"
+		return actionRefused
 	case len(a.patch) > 0:
-		return "patched"
+		return actionPatched
 	default:
-		return "allowed"
+		return actionAllowed
 	}
 }
 
 // respond returns the response for an answer, and writes its log line and its metric.
 func respond(ctx context.Context, m *metrics, object string, req admission.Request, a answer) admission.Response {
-	m.admissions.WithLabelValues(object, a.action(), string(a.code)).Inc()
+	// A dry run blocks no write of Rook. The command check expects the refusal of one.
+	if !isDryRun(req) {
+		m.admissions.WithLabelValues(object, a.action(), string(a.code)).Inc()
+	}
 	log := logf.FromContext(ctx).WithValues("action", a.action(), "reason", a.code, "operation", req.Operation,
 		"dryRun", isDryRun(req))
 	if a.held > 0 {
@@ -112,40 +112,4 @@ func objectPatch(before, after any) ([]byte, error) {
 		return nil, fmt.Errorf("compare the corrected object with the object as it came: %w", err)
 	}
 	return json.Marshal(operations)
-}
-
-type metrics struct {
-	admissions  *prometheus.CounterVec
-	held        prometheus.Gauge
-	holdSeconds prometheus.Histogram
-}
-
-// registeredMetrics returns the metrics of this process, which all managers in it share.
-var registeredMetrics = sync.OnceValue(func() *metrics {
-	m := newMetrics()
-	crmetrics.Registry.MustRegister(m.admissions, m.held, m.holdSeconds)
-	return m
-})
-
-func newMetrics() *metrics {
-	return &metrics{
-		admissions: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "rook_clusterset_admissions_total",
-			Help: "Admission requests by the object they are for, what was done (allowed, patched, refused, rejected " +
-				"unread) and why.",
-		}, []string{
-			"object", // deployment, mon-endpoints, ceph-config, active-mons, csi-config, ceph-connection, mon-service
-			"action", // allowed, patched, refused, rejected
-			"reason", // the code of the reason
-		}),
-		held: prometheus.NewGauge(prometheus.GaugeOpts{
-			Name: "rook_clusterset_held_admissions",
-			Help: "Admission requests that are waiting for a global IP now.",
-		}),
-		holdSeconds: prometheus.NewHistogram(prometheus.HistogramOpts{
-			Name:    "rook_clusterset_hold_seconds",
-			Help:    "How long admission requests waited for a global IP, of those that had to wait.",
-			Buckets: []float64{0.1, 0.25, 0.5, 1, 2.5, 5, 10, 15, 20, 25, 30},
-		}),
-	}
 }

@@ -619,7 +619,7 @@ func TestEachResponseIsLoggedAndCountedOnce(t *testing.T) {
 	require.Regexp(t, `"held"="([5-9]\d|\d{3,})ms"`, lines[2], "a machine that is busy holds it longer than asked")
 	require.NotContains(t, lines[0], `"held"`)
 	require.InDelta(t, 1, counted(t, s, "deployment", "patched", reason.Rewritten), 0)
-	require.InDelta(t, 2, counted(t, s, "deployment", "refused", reason.ExportMissing), 0)
+	require.InDelta(t, 1, counted(t, s, "deployment", "refused", reason.ExportMissing), 0, "without the dry run")
 }
 
 func TestUnchangedWriteIsLoggedAtDebugLevel(t *testing.T) {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"runtime/debug"
-	"strings"
 
 	admissionv1 "k8s.io/api/admission/v1"
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
@@ -116,7 +115,7 @@ func NewHandlers(view View, ensurer Ensurer, global GlobalRange, opts Options) *
 		byPath: map[string]handler{}, holds: newHolds(opts, changes, m), changes: changes, sources: opts.Sources,
 	}
 	for path, d := range newDeciders(view, ensurer, global, h.holds, opts.Image) {
-		h.byPath[path] = handler{decider: d, object: strings.TrimPrefix(path, "/mutate-"), view: view, metrics: m}
+		h.byPath[path] = handler{decider: d, object: objectOf(path), view: view, metrics: m}
 	}
 	return h
 }

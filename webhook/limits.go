@@ -67,7 +67,7 @@ func (l *limits) guard(object string, next http.Handler) http.Handler {
 		defer cancel()
 		body, reserved, rejected := l.receive(w, r)
 		if rejected != nil {
-			l.metrics.admissions.WithLabelValues(object, "rejected", string(rejected.code)).Inc()
+			l.metrics.admissions.WithLabelValues(object, actionRejected, string(rejected.code)).Inc()
 			w.Header().Set("Connection", "close")
 			_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(rejectTimeout))
 			http.Error(w, fmt.Sprintf("%s: the body %s", rejected.code, rejected.code.Sentence()), rejected.status)

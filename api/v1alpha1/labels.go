@@ -61,6 +61,9 @@ const (
 	AddressAnnotation = "rook-clusterset.io/address"
 	// CauseAnnotation on a fallback Service is why its daemon needs it: CauseNotServed or CauseMonsUnreachable.
 	CauseAnnotation = "rook-clusterset.io/cause"
+	// HeartbeatLabel on ConfigMap rook-clusterset-settings marks the dry run that tests whether the API server can call
+	// the webhook. It is never stored.
+	HeartbeatLabel = "rook-clusterset.io/heartbeat"
 )
 
 // The values of CauseAnnotation.

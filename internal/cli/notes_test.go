@@ -43,7 +43,7 @@ func TestStatusReportsAnUnavailableWebhook(t *testing.T) {
 	}
 	for _, path := range []string{
 		webhook.DeploymentPath, webhook.MonEndpointsPath, webhook.CephConfigPath, webhook.ActiveMonsPath,
-		webhook.CSIConfigPath, webhook.CephConnectionPath, webhook.MonServicePath,
+		webhook.CSIConfigPath, webhook.CephConnectionPath, webhook.MonServicePath, webhook.HeartbeatPath,
 	} {
 		configuration.Webhooks = append(configuration.Webhooks, admissionregistrationv1.MutatingWebhook{
 			ClientConfig: admissionregistrationv1.WebhookClientConfig{

@@ -85,6 +85,9 @@ func (o *Options) newManager(ctx context.Context, config *rest.Config, version s
 	if err := o.addWebhook(ctx, r, version); err != nil {
 		return nil, fmt.Errorf("set up the webhook: %w", err)
 	}
+	if err := o.addHeartbeat(r.mgr); err != nil {
+		return nil, fmt.Errorf("set up the heartbeat: %w", err)
+	}
 	return r.mgr, addProbes(ctx, r.mgr, r.installed, o)
 }
 

@@ -84,10 +84,7 @@ func certificateFinding(c *unstructured.Unstructured, now time.Time) diagnosis.F
 	return diagnosis.Pass("Certificate %s is Ready", c.GetName())
 }
 
-var webhookPaths = []string{
-	webhook.DeploymentPath, webhook.MonEndpointsPath, webhook.CephConfigPath, webhook.ActiveMonsPath,
-	webhook.CSIConfigPath, webhook.CephConnectionPath, webhook.MonServicePath,
-}
+var webhookPaths = webhook.Paths()
 
 // checkConfiguration lists the configuration, because the manager may list but not get it.
 func checkConfiguration(ctx context.Context, e *Env) (diagnosis.Finding, error) {

@@ -175,7 +175,7 @@ rules:
   - apiGroups: [""]
     resources: [events]
     verbs: [create, patch]
-  # The leader publishes its settings, and the commands read them if they run in a pod.
+  # The leader publishes its settings, and the commands read them if they run in a pod. The heartbeat is a dry run of a patch.
   - apiGroups: [""]
     resources: [configmaps]
     resourceNames: [rook-clusterset-settings]

@@ -1,6 +1,6 @@
 {{- if .Values.enabled }}
-# The webhooks only match objects with addresses of daemons, in enabled namespaces. Pods and ReplicaSets are not matched. Objects without
-# a suitable label are matched by their name, which a request with generateName does not have.
+# Except for the heartbeat, the webhooks only match objects with addresses of daemons, in enabled namespaces. Pods and ReplicaSets are not
+# matched. Objects without a suitable label are matched by their name, which a request with generateName does not have.
 #
 # An update that changes no address does not need a webhook, so Rook can also write it while no replica runs. Mons are compared as sets,
 # because Rook writes them in random order. keep-addresses.yaml restores the addresses of existing daemons before these conditions.
@@ -295,6 +295,36 @@ webhooks:
       - name: requests-address
         expression: has(object.spec.clusterIP)
     failurePolicy: Ignore
+    matchPolicy: Equivalent
+    reinvocationPolicy: IfNeeded
+    sideEffects: None
+    timeoutSeconds: 10
+    admissionReviewVersions: [v1]
+  # Each replica tests with a dry run whether the API server can call the webhook, for the alert RookClustersetWebhookUnreachable. With
+  # Fail, the replica gets the cause of a failed call. No write that is stored matches.
+  - name: heartbeat.rook-clusterset.io
+    clientConfig:
+      service:
+        name: rook-clusterset-webhook
+        namespace: {{ .Release.Namespace }}
+        path: /mutate-heartbeat
+        port: 443
+    rules:
+      - apiGroups: [""]
+        apiVersions: [v1]
+        resources: [configmaps]
+        operations: [UPDATE]
+        scope: Namespaced
+    namespaceSelector:
+      matchLabels:
+        kubernetes.io/metadata.name: {{ .Release.Namespace | quote }}
+    objectSelector:
+      matchLabels:
+        rook-clusterset.io/heartbeat: sent
+    matchConditions:
+      - name: dry-run
+        expression: request.dryRun
+    failurePolicy: Fail
     matchPolicy: Equivalent
     reinvocationPolicy: IfNeeded
     sideEffects: None

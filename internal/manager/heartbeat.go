@@ -1,0 +1,108 @@
+package manager
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"github.com/go-logr/logr"
+	"github.com/prometheus/client_golang/prometheus"
+	ctrl "sigs.k8s.io/controller-runtime"
+	crmetrics "sigs.k8s.io/controller-runtime/pkg/metrics"
+
+	"github.com/rook-clusterset/rook-clusterset/certs"
+	"github.com/rook-clusterset/rook-clusterset/webhook"
+)
+
+const (
+	// heartbeatTimeout is longer than timeoutSeconds of the webhook, so that the API server reports a call that hangs.
+	heartbeatTimeout = 20 * time.Second
+	// heartbeatPause limits the load that frequent scrapes put on the API server.
+	heartbeatPause = time.Second
+)
+
+var reachableDesc = prometheus.NewDesc("rook_clusterset_webhook_reachable",
+	"1 if the API server could call the webhook in the heartbeat after the previous scrape, and 0 if not; there is "+
+		"none if the heartbeat failed for another reason.", nil, nil)
+
+// heartbeat tests after each scrape whether the API server can call the webhook. So a replica that is not monitored
+// sends nothing, and a scrape never waits for the API server.
+type heartbeat struct {
+	// send returns nil, webhook.ErrUnreachable, or why there is no result.
+	send    func(context.Context) error
+	log     logr.Logger
+	scraped chan struct{}
+	// reachable is nil without a result.
+	reachable atomic.Pointer[float64]
+}
+
+func newHeartbeat(send func(context.Context) error, log logr.Logger) *heartbeat {
+	return &heartbeat{send: send, log: log, scraped: make(chan struct{}, 1)}
+}
+
+func (o *Options) addHeartbeat(mgr ctrl.Manager) error {
+	checker := certs.NewChecker(mgr.GetCache(), o.certDir, o.namespace)
+	h := newHeartbeat(func(ctx context.Context) error {
+		if err := webhook.SendHeartbeat(ctx, mgr.GetClient(), o.namespace); err != nil {
+			return err
+		}
+		// The heartbeat has a webhook of its own, and each of the others can be missing or have another CA.
+		if err := checker.CheckPaths(ctx, webhook.Paths()); err != nil {
+			return fmt.Errorf("%w: %w", webhook.ErrUnreachable, err)
+		}
+		return nil
+	}, mgr.GetLogger().WithName("heartbeat"))
+	return errors.Join(mgr.Add(h), crmetrics.Registry.Register(h))
+}
+
+// NeedLeaderElection makes the manager start the heartbeat on every replica.
+func (*heartbeat) NeedLeaderElection() bool { return false }
+
+// Start implements manager.Runnable.
+func (h *heartbeat) Start(ctx context.Context) error {
+	for {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-h.scraped:
+			h.beat(ctx)
+		}
+		select {
+		case <-ctx.Done():
+		case <-time.After(heartbeatPause):
+		}
+	}
+}
+
+func (h *heartbeat) beat(ctx context.Context) {
+	limited, cancel := context.WithTimeout(ctx, heartbeatTimeout)
+	defer cancel()
+	switch err := h.send(limited); {
+	case ctx.Err() != nil:
+		// The replica stops.
+	case err == nil:
+		h.reachable.Store(new(1.0))
+	case errors.Is(err, webhook.ErrUnreachable):
+		h.reachable.Store(new(0.0))
+		h.log.Error(err, "The heartbeat did not reach the webhook")
+	default:
+		h.reachable.Store(nil)
+		h.log.Error(err, "Failed to send the heartbeat, so it is unknown whether the API server can call the webhook")
+	}
+}
+
+// Describe implements prometheus.Collector.
+func (*heartbeat) Describe(descs chan<- *prometheus.Desc) { descs <- reachableDesc }
+
+// Collect implements prometheus.Collector.
+func (h *heartbeat) Collect(metrics chan<- prometheus.Metric) {
+	if reachable := h.reachable.Load(); reachable != nil {
+		metrics <- prometheus.MustNewConstMetric(reachableDesc, prometheus.GaugeValue, *reachable)
+	}
+	select {
+	case h.scraped <- struct{}{}:
+	default:
+	}
+}
