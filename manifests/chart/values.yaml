@@ -117,13 +117,12 @@ networkPolicy:
 # ServiceMonitor, PrometheusRule and dashboard (docs/alerts.md). The first two need the CRDs of the Prometheus operator.
 monitoring:
   enabled: false
-  serviceMonitor:
-    enabled: true
-  prometheusRule:
-    enabled: true
+  # With {enabled: true} or {enabled: false}, one of them is installed or omitted, whatever monitoring.enabled says.
+  serviceMonitor: {}
+  prometheusRule: {}
   # Labels with which Prometheus selects ServiceMonitors and rules, for example {release: kube-prometheus-stack}.
   labels: {}
-  # ServiceAccount of Prometheus.
+  # ServiceAccount of Prometheus. It gets the right to find the pods.
   prometheus:
     namespace: monitoring
     serviceAccount: prometheus-k8s

@@ -1,5 +1,21 @@
-# Rights of Prometheus to find the pods and to get /metrics. The ServiceAccount is that of kube-prometheus. Patch the subjects of both
-# bindings if yours has another name.
+# Prometheus gets /metrics with the token of this ServiceAccount, which has no other right.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: rook-clusterset-metrics-reader
+  namespace: rook-clusterset
+automountServiceAccountToken: false
+---
+# Kubernetes writes a token of the ServiceAccount into this Secret.
+apiVersion: v1
+kind: Secret
+metadata:
+  name: rook-clusterset-metrics-reader
+  namespace: rook-clusterset
+  annotations:
+    kubernetes.io/service-account.name: rook-clusterset-metrics-reader
+type: kubernetes.io/service-account-token
+---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
@@ -10,9 +26,10 @@ roleRef:
   name: rook-clusterset-metrics-reader
 subjects:
   - kind: ServiceAccount
-    name: prometheus-k8s
-    namespace: monitoring
+    name: rook-clusterset-metrics-reader
+    namespace: rook-clusterset
 ---
+# Prometheus finds the pods with its own ServiceAccount. The binding names that of kube-prometheus. Patch it if yours has another name.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

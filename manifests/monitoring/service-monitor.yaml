@@ -12,10 +12,15 @@ spec:
     - port: metrics
       scheme: https
       interval: 30s
-      # Keep the label namespace of the metrics, which is that of the daemon and not of the pod.
+      # Keep the label namespace of the metrics, which is that of the daemon and not of the pod. OpenShift ignores this setting,
+      # and renames the label to exported_namespace.
       honorLabels: true
-      # reader.yaml gives this ServiceAccount the right to get /metrics.
-      bearerTokenFile: /var/run/secrets/kubernetes.io/serviceaccount/token
+      # The token and the CA come from Secrets, because OpenShift rejects a ServiceMonitor that names a file. reader.yaml has the token.
+      authorization:
+        type: Bearer
+        credentials:
+          name: rook-clusterset-metrics-reader
+          key: token
       tlsConfig:
         serverName: rook-clusterset-metrics.rook-clusterset.svc
         ca:

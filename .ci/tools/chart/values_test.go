@@ -140,16 +140,33 @@ func TestMonitoringIsWhatThePrometheusOperatorReads(t *testing.T) {
 		found.at(t, "Service/rook-clusterset-metrics", "metadata", "labels", "app.kubernetes.io/component"),
 		monitor.Spec.Selector.MatchLabels["app.kubernetes.io/component"])
 	require.Len(t, rule.Spec.Groups, 3)
-	for _, key := range []string{
-		"ClusterRoleBinding/rook-clusterset-prometheus", "RoleBinding/rook-clusterset-prometheus",
-	} {
-		require.Equal(t, []any{map[string]any{"kind": "ServiceAccount", "namespace": "metrics", "name": "stack"}},
-			found.at(t, key, "subjects"))
-	}
+	require.Equal(t, []any{map[string]any{"kind": "ServiceAccount", "namespace": "metrics", "name": "stack"}},
+		found.at(t, "RoleBinding/rook-clusterset-prometheus", "subjects"))
 	dashboard, err := os.ReadFile("../../../manifests/monitoring/dashboard.json")
 	require.NoError(t, err)
 	require.Equal(t, string(dashboard),
 		found.at(t, "ConfigMap/rook-clusterset-dashboard", "data", "rook-clusterset.json"))
+}
+
+// The Prometheus for user workloads of OpenShift has arbitraryFSAccessThroughSMs.deny.
+func TestTheServiceMonitorNamesSecretsAndNoFile(t *testing.T) {
+	found := rendered(t, `{monitoring: {enabled: true}}`)
+	text, err := yaml.Marshal(found["ServiceMonitor/rook-clusterset"])
+	require.NoError(t, err)
+	require.NotContains(t, string(text), "File:")
+	monitor := &monitoringv1.ServiceMonitor{}
+	require.NoError(t, yaml.UnmarshalStrict(text, monitor))
+	endpoint := monitor.Spec.Endpoints[0]
+	require.NoError(t, endpoint.Authorization.Validate())
+	require.NoError(t, endpoint.TLSConfig.Validate())
+
+	secret := "Secret/" + endpoint.Authorization.Credentials.Name
+	require.Equal(t, "kubernetes.io/service-account-token", found.at(t, secret, "type"))
+	require.Equal(t, "token", endpoint.Authorization.Credentials.Key)
+	account := found.at(t, secret, "metadata", "annotations", "kubernetes.io/service-account.name").(string)
+	require.Contains(t, found, "ServiceAccount/"+account)
+	require.Equal(t, []any{map[string]any{"kind": "ServiceAccount", "namespace": namespace, "name": account}},
+		found.at(t, "ClusterRoleBinding/rook-clusterset-prometheus", "subjects"))
 }
 
 func TestWhereAndHowPodsAreScheduled(t *testing.T) {
@@ -180,15 +197,18 @@ func TestServiceMonitorAndRulesHaveTheirOwnSwitches(t *testing.T) {
 		"serviceMonitor": {
 			"ServiceMonitor/rook-clusterset", "ClusterRoleBinding/rook-clusterset-prometheus",
 			"Role/rook-clusterset-prometheus", "RoleBinding/rook-clusterset-prometheus",
+			"ServiceAccount/rook-clusterset-metrics-reader", "Secret/rook-clusterset-metrics-reader",
 		},
 		"prometheusRule": {"PrometheusRule/rook-clusterset"},
 	} {
-		want := rendered(t, `{monitoring: {enabled: true}}`)
+		without, alone := rendered(t, `{monitoring: {enabled: true}}`), rendered(t, "")
 		for _, kind := range kinds {
-			require.Contains(t, want, kind)
-			delete(want, kind)
+			require.Contains(t, without, kind)
+			alone[kind] = without[kind]
+			delete(without, kind)
 		}
-		require.Equal(t, want, rendered(t, `{monitoring: {enabled: true, `+name+`: {enabled: false}}}`))
+		require.Equal(t, without, rendered(t, `{monitoring: {enabled: true, `+name+`: {enabled: false}}}`))
+		require.Equal(t, alone, rendered(t, `{monitoring: {`+name+`: {enabled: true}}}`))
 	}
 }
 

@@ -32,6 +32,12 @@
 {{- end }}
 {{- end }}
 
+{{- /* Returns "true" if a part of the monitoring is enabled: by its own switch, or else by monitoring.enabled. */}}
+{{- define "rook-clusterset.monitors" }}
+{{- $values := (first .).Values }}
+{{- if and $values.enabled (dig (last .) "enabled" $values.monitoring.enabled $values.monitoring) }}true{{ end }}
+{{- end }}
+
 {{- define "rook-clusterset.validate" }}
 {{- if and .Values.networkPolicy.enabled (not .Values.networkPolicy.apiServers) }}
 {{- fail "networkPolicy.apiServers is empty, so Rook could not create mons and OSDs: set the ranges from which API servers reach pods" }}
@@ -39,7 +45,7 @@
 {{- if and .Values.networkPolicy.enabled .Values.hostNetwork }}
 {{- fail "networkPolicy.enabled has no effect with hostNetwork: disable it, and restrict the port with the firewall of the nodes" }}
 {{- end }}
-{{- if and .Values.monitoring.enabled .Values.monitoring.serviceMonitor.enabled (eq (toString (get .Values.flags "metrics-secure")) "false") }}
+{{- if and (include "rook-clusterset.monitors" (list . "serviceMonitor")) (eq (toString (get .Values.flags "metrics-secure")) "false") }}
 {{- fail "the ServiceMonitor needs metrics over TLS: remove flags.metrics-secure=false, or set monitoring.serviceMonitor.enabled=false" }}
 {{- end }}
 {{- with .Values.ports }}

@@ -1,4 +1,4 @@
-{{- if and .Values.enabled .Values.monitoring.enabled .Values.monitoring.prometheusRule.enabled }}
+{{- if include "rook-clusterset.monitors" (list . "prometheusRule") }}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:

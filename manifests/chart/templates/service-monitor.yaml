@@ -1,4 +1,4 @@
-{{- if and .Values.enabled .Values.monitoring.enabled .Values.monitoring.serviceMonitor.enabled }}
+{{- if include "rook-clusterset.monitors" (list . "serviceMonitor") }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
