@@ -87,27 +87,74 @@ func registeredMetrics(t *testing.T) []string {
 	return names
 }
 
-// queries returns the queries of the dashboard.
-func queries(t *testing.T) []string {
+// panel has the fields of a panel of Grafana that the tests read.
+type panel struct {
+	Title, Type string
+	Targets     []struct {
+		Expr    string
+		Instant bool
+	}
+	FieldConfig struct {
+		Defaults struct {
+			Thresholds struct{ Steps []threshold }
+		}
+	}
+}
+
+// threshold is the color of the values from Value on. The first one has no value.
+type threshold struct {
+	Color string
+	Value float64
+}
+
+func panels(t *testing.T) []panel {
 	t.Helper()
 	text, err := os.ReadFile("monitoring/dashboard.json")
 	require.NoError(t, err)
-	var dashboard struct {
-		Panels []struct {
-			Targets []struct {
-				Expr string `json:"expr"`
-			} `json:"targets"`
-		} `json:"panels"`
-	}
+	var dashboard struct{ Panels []panel }
 	require.NoError(t, json.Unmarshal(text, &dashboard))
-	var found []string
-	for _, panel := range dashboard.Panels {
-		for _, target := range panel.Targets {
+	require.NotEmpty(t, dashboard.Panels)
+	return dashboard.Panels
+}
+
+// queries returns the queries of the dashboard.
+func queries(t *testing.T) (found []string) {
+	t.Helper()
+	for _, p := range panels(t) {
+		for _, target := range p.Targets {
 			found = append(found, target.Expr)
 		}
 	}
-	require.NotEmpty(t, found)
 	return found
+}
+
+func TestNoDataIsNotGreen(t *testing.T) {
+	for _, p := range panels(t) {
+		if p.Type != "stat" {
+			continue
+		}
+		t.Run(p.Title, func(t *testing.T) {
+			steps := p.FieldConfig.Defaults.Thresholds.Steps
+			require.NotEmpty(t, steps, "the default color of Grafana is green")
+			require.Equal(t, "red", steps[0].Color, "Grafana shows no data in the first color")
+			require.True(t, p.Targets[0].Instant, "a query over a range shows the last value before an outage")
+			if slices.Contains(steps, threshold{Color: "green", Value: 0}) {
+				require.NotContains(t, p.Targets[0].Expr, "vector(0)")
+			}
+		})
+	}
+}
+
+// The Prometheus of OpenShift gives each series the namespace of the pod, and renames the label of the metric.
+func TestEachGroupingByNamespaceWorksOnOpenShift(t *testing.T) {
+	rules, _ := alertRules(t)
+	text := strings.Join(strings.Fields(string(rules)+strings.Join(queries(t), " ")), " ")
+	groupings := regexp.MustCompile(`(by|on) \(namespace[^)]*\)`).FindAllString(text, -1)
+	require.NotEmpty(t, groupings)
+	for _, grouping := range groupings {
+		require.Contains(t, grouping, "exported_namespace")
+	}
+	require.NotContains(t, text, "{{ $labels.namespace }}")
 }
 
 func TestAlertsAndDashboardUseExactlyTheRegisteredMetrics(t *testing.T) {
@@ -160,7 +207,7 @@ func TestEachAlertHasARunbookAndATest(t *testing.T) {
 
 func TestAlertRules(t *testing.T) {
 	if testing.Short() {
-		t.Skip("compiles promtool")
+		t.Skip("downloads promtool")
 	}
 	programs, err := assets.Prometheus(t.Context())
 	require.NoError(t, err)

@@ -1,4 +1,7 @@
 # docs/alerts.md has the runbook of each alert. Critical alerts mean that a daemon cannot be reached, or that Rook cannot create one.
+#
+# The label class of a state says whether it needs an admin. An alert is omitted with "unless" if another one has the same cause.
+# The Prometheus of OpenShift gives each series the namespace of the pod, and has the namespace of Ceph in exported_namespace.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
@@ -16,8 +19,28 @@ spec:
             summary: No replica of rook-clusterset is available
             description: If none runs, Rook cannot create mons and OSDs. Without the policy rook-clusterset-keep-addresses, it cannot update them either. Running daemons are not affected.
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetdown
+        - alert: RookClustersetWebhookUnreachable
+          # With the range, the alert also fires if only some calls fail.
+          expr: min(min_over_time(rook_clusterset_webhook_reachable[2m])) == 0
+          for: 5m
+          labels: {severity: critical}
+          annotations:
+            summary: The API server cannot call the webhook of rook-clusterset
+            description: >-
+              Rook cannot create mons and OSDs, or creates them without global IPs. Running daemons are not affected.
+              Run `rook-clusterset check`.
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetwebhookunreachable
+        - alert: RookClustersetWebhookNotTested
+          expr: count(up{job="rook-clusterset-metrics"} == 1) unless count(rook_clusterset_webhook_reachable)
+          for: 30m
+          labels: {severity: warning}
+          annotations:
+            summary: rook-clusterset cannot test its webhook
+            description: >-
+              The API server denies the dry run of the heartbeat, so no alert would report that it cannot call the webhook.
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetwebhooknottested
         - alert: RookClustersetReplicaDown
-          expr: up{job="rook-clusterset-metrics"} == 0
+          expr: up{job="rook-clusterset-metrics"} == 0 and on () up{job="rook-clusterset-metrics"} == 1
           for: 15m
           labels: {severity: warning}
           annotations:
@@ -33,7 +56,7 @@ spec:
             description: New mons are not exported, so Rook cannot create them. Migration and cleanup stop. Running daemons are not affected.
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetnoleader
         - alert: RookClustersetCertificateNotRenewed
-          expr: min(rook_clusterset_certificate_expiry_timestamp_seconds) - time() < 20 * 86400
+          expr: (min(rook_clusterset_certificate_expiry_timestamp_seconds) - time() < 20 * 86400) >= 2 * 86400
           for: 1h
           labels: {severity: warning}
           annotations:
@@ -51,87 +74,116 @@ spec:
     - name: rook-clusterset-daemons
       rules:
         - alert: RookClustersetMonDrifted
-          expr: max by (namespace, daemon) (rook_clusterset_daemon_state{state="address_drifted"}) == 1
+          expr: max by (namespace, exported_namespace, daemon) (rook_clusterset_daemon_state{class="unhealthy",state="address_drifted"})
           for: 5m
           labels: {severity: critical}
           annotations:
             summary: A mon advertises another global IP than its ServiceExport has
-            description: 'Peers cannot reach {{ $labels.daemon }} in {{ $labels.namespace }}, or reach another daemon at its address.'
+            description: 'Peers cannot reach {{ $labels.daemon }} in {{ or $labels.exported_namespace $labels.namespace }}, or reach another daemon at its address.'
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetmondrifted
         - alert: RookClustersetMonsUnreachable
-          expr: max by (namespace, cluster, reason) (rook_clusterset_condition{type="MonsReachable"}) == 0
+          expr: >-
+            max by (namespace, exported_namespace, cluster, reason) (rook_clusterset_condition{type="MonsReachable",reason="QuorumEndangered"}) == 0
+            or (max by (namespace, exported_namespace, cluster, reason) (rook_clusterset_condition{type="MonsReachable"}) == 0
+            unless on (namespace, exported_namespace) rook_clusterset_daemon_state{class="unhealthy",state="address_drifted"}
+            unless on (namespace, exported_namespace) rook_clusterset_migration_step_timestamp_seconds{reason="mon_unreachable"})
           for: 1m
           labels: {severity: critical}
           annotations:
             summary: Mons do not answer at their global IPs
             description: >-
-              CephCluster {{ $labels.cluster }} in {{ $labels.namespace }}: {{ if eq $labels.reason "QuorumEndangered" }}the mons can lose their
-              quorum{{ else }}peers cannot use the mons, which still have their quorum{{ end }}.
+              CephCluster {{ $labels.cluster }} in {{ or $labels.exported_namespace $labels.namespace }}:
+              {{ if eq $labels.reason "QuorumEndangered" }}the mons can lose their quorum
+              {{- else }}peers cannot use the mons, which still have their quorum{{ end }}.
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetmonsunreachable
-        - alert: RookClustersetGlobalIPNotAdvertised
-          # The excluded states need no action, or have an alert of their own. After a rollback, no daemon should have a global IP.
+        - alert: RookClustersetDaemonsUnhealthy
+          # There is one alert for a namespace, because one cause often concerns many daemons, and their states can alternate.
           expr: >-
-            max by (namespace, daemon) (rook_clusterset_daemon_state{state!~"ok|leaving|mon_keeps_cluster_ip|at_cluster_ip|address_drifted"}
-            unless rook_clusterset_daemon_state{state="host_network",daemon=~"rook-ceph-(mds|mgr)-.*"}
-            unless on (namespace) rook_clusterset_cluster_state{state="rolled_back"}) == 1
+            count by (namespace, exported_namespace) (max by (namespace, exported_namespace, daemon)
+            (rook_clusterset_daemon_state{class="unhealthy",state!="address_drifted"}))
+            unless on (namespace, exported_namespace)
+            rook_clusterset_cluster_state{class="unhealthy",state!~"migration_stuck|setting_invalid|peer_token_.*"}
+          for: 5m
+          labels: {severity: warning}
+          annotations:
+            summary: Daemons have a problem with their global IPs
+            description: >-
+              Unhealthy daemons in {{ or $labels.exported_namespace $labels.namespace }}: {{ $value }}. Peers may be unable to reach them.
+              Run `rook-clusterset status -n {{ or $labels.exported_namespace $labels.namespace }}`.
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetdaemonsunhealthy
+        - alert: RookClustersetClusterUnhealthy
+          # The excluded states have alerts of their own.
+          expr: >-
+            max by (namespace, exported_namespace, cluster, state) (rook_clusterset_cluster_state{class="unhealthy",
+            state!~"migration_stuck|mons_unreachable|quorum_endangered|peer_token_(lost_mons|key_rotated)"})
           for: 15m
           labels: {severity: warning}
           annotations:
-            summary: A daemon does not advertise its global IP
-            description: 'Peers may be unable to reach {{ $labels.daemon }} in {{ $labels.namespace }}. Run `rook-clusterset status -n {{ $labels.namespace }}`.'
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetglobalipnotadvertised
-        - alert: RookClustersetClusterSkipped
-          expr: max by (namespace, cluster, state) (rook_clusterset_cluster_state{state!~"served|rolled_back"}) == 1
+            summary: A CephCluster or its namespace has a problem with global IPs
+            description: >-
+              {{ $labels.cluster }} in {{ or $labels.exported_namespace $labels.namespace }}: {{ $labels.state }}.
+              Run `rook-clusterset status -n {{ or $labels.exported_namespace $labels.namespace }}`.
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetclusterunhealthy
+        - alert: RookClustersetPeerTokenOutdated
+          expr: max by (namespace, exported_namespace, cluster, reason) (rook_clusterset_condition{type="PeerTokensCurrent"}) == 0
           for: 15m
           labels: {severity: warning}
           annotations:
-            summary: rook-clusterset skips a CephCluster in an enabled namespace
-            description: '{{ $labels.cluster }} in {{ $labels.namespace }}: {{ $labels.state }}.'
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetclusterskipped
+            summary: A peer has an outdated token, so mirroring is at risk
+            description: >-
+              A token of {{ $labels.cluster }} in {{ or $labels.exported_namespace $labels.namespace }}
+              {{ if eq $labels.reason "PeerTokenKeyRotated" }}has an old key{{ else }}has at most one mon that still exists{{ end }}.
+              Mirroring can stop when the mirror daemon of the peer restarts. Run `rook-clusterset connect` again.
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetpeertokenoutdated
         - alert: RookClustersetExportsInDisabledNamespace
-          expr: max by (namespace) (rook_clusterset_exports_in_disabled_namespace) > 0
+          expr: max by (namespace, exported_namespace) (rook_clusterset_exports_in_disabled_namespace) > 0
           for: 1h
           labels: {severity: warning}
           annotations:
             summary: Mons or OSDs are exported in a disabled namespace
-            description: '{{ $labels.namespace }} has {{ $value }} ServiceExports. The addresses of their daemons are no longer updated.'
+            description: '{{ or $labels.exported_namespace $labels.namespace }} has {{ $value }} ServiceExports. The addresses of their daemons are no longer updated.'
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetexportsindisablednamespace
         - alert: RookClustersetMigrationStuck
           expr: >-
-            time() - max by (namespace, cluster, daemon, reason)
-            (rook_clusterset_migration_step_timestamp_seconds{reason!~"migration_(done|off)|rolled_back"}) > 2 * 3600
-          for: 5m
+            max by (namespace, exported_namespace, cluster) (rook_clusterset_cluster_state{class="unhealthy",state="migration_stuck"})
+            unless on (namespace, exported_namespace) (rook_clusterset_daemon_state{class="unhealthy"}
+            or rook_clusterset_cluster_state{class="unhealthy",state!~"migration_stuck|setting_invalid|peer_token_.*"}
+            or rook_clusterset_migration_step_timestamp_seconds{reason=~"mon_unreachable|mon_waits_for_quorum|move_unconfirmed|no_quorum"})
+          for: 15m
           labels: {severity: warning}
           annotations:
             summary: The migration of a CephCluster does not continue
-            description: '{{ $labels.cluster }} in {{ $labels.namespace }} has waited for {{ $value | humanizeDuration }}: {{ $labels.reason }}{{ with $labels.daemon }} ({{ . }}){{ end }}.'
+            description: >-
+              The migration or rollback of {{ $labels.cluster }} in {{ or $labels.exported_namespace $labels.namespace }} is stuck.
+              Run `rook-clusterset status -n {{ or $labels.exported_namespace $labels.namespace }}`.
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetmigrationstuck
         - alert: RookClustersetMonMoveStuck
           # The reason is no label, because a move can alternate between these.
           expr: >-
-            count by (namespace, cluster)
+            count by (namespace, exported_namespace, cluster)
             (rook_clusterset_migration_step_timestamp_seconds{reason=~"mon_unreachable|mon_waits_for_quorum|move_unconfirmed|no_quorum"}) > 0
           for: 2m
           labels: {severity: critical}
           annotations:
             summary: A mon cannot move to its new address
-            description: 'A mon of {{ $labels.cluster }} in {{ $labels.namespace }} can be down or unreachable. Run `rook-clusterset status -n {{ $labels.namespace }}`.'
+            description: 'A mon of {{ $labels.cluster }} in {{ or $labels.exported_namespace $labels.namespace }} can be down or unreachable. Run `rook-clusterset status -n {{ or $labels.exported_namespace $labels.namespace }}`.'
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetmonmovestuck
         - alert: RookClustersetMonEndpointsReloadedTooOften
-          expr: sum by (namespace) (increase(rook_clusterset_reloads_total[1h])) > 6
+          expr: sum by (namespace, exported_namespace) (increase(rook_clusterset_reloads_total[1h])) > 6
           for: 15m
           labels: {severity: warning}
           annotations:
             summary: Rook was requested too often to read its mon endpoints again
-            description: 'Rook still has outdated mon addresses of {{ $labels.namespace }} in memory.'
+            description: 'Rook still has outdated mon addresses of {{ or $labels.exported_namespace $labels.namespace }} in memory.'
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetmonendpointsreloadedtoooften
     - name: rook-clusterset-admission
       rules:
         - alert: RookClustersetDaemonsRejected
-          # The excluded reasons concern one replica or client, and not the daemon.
+          # The excluded reasons concern one replica or client and not the daemon, or have an alert of their own.
           expr: >-
             sum by (reason) (increase(rook_clusterset_admissions_total{object="deployment",action="refused",
-            reason!~"shutting_down|too_many_held|client_gone"}[30m])) > 2
+            reason!~"shutting_down|too_many_held|client_gone|internal_fault"}[30m])) > 2
+            unless on (reason) label_replace(rook_clusterset_daemon_state{class="unhealthy"}, "reason", "$1", "state", "(.*)")
           for: 15m
           labels: {severity: warning}
           annotations:
@@ -161,12 +213,3 @@ spec:
             summary: The webhook receives invalid requests
             description: 'It rejects them: {{ $labels.reason }}. Most likely, another client than the API server sends them.'
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetinvalidrequests
-        - alert: RookClustersetAddressRejected
-          expr: >-
-            sum by (source, reason) (increase(rook_clusterset_resolutions_total{reason=~"sources_disagree|outside_global_cidr|used_by_another_daemon|unroutable_address|service_address"}[30m])) > 5
-          for: 15m
-          labels: {severity: warning}
-          annotations:
-            summary: A source reports a global IP that fails the checks
-            description: 'Source: {{ $labels.source }}. Reason: {{ $labels.reason }}.'
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetaddressrejected

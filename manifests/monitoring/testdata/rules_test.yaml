@@ -8,20 +8,19 @@ tests:
     input_series:
       - {series: 'up{job="rook-clusterset-metrics",instance="1"}', values: 1x240}
       - {series: 'up{job="rook-clusterset-metrics",instance="2"}', values: 1x240}
+      - {series: 'rook_clusterset_webhook_reachable{instance="1"}', values: 1x240}
       - {series: 'leader_election_master_status{name="rook-clusterset-exporter",instance="1"}', values: 1x240}
       - {series: 'leader_election_master_status{name="rook-clusterset-exporter",instance="2"}', values: 0x240}
       - {series: 'rook_clusterset_certificate_expiry_timestamp_seconds{instance="1"}', values: 2592000x240}
-      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-mon-a",state="ok",instance="1"}', values: 1x240}
-      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-mon-b",state="leaving",instance="1"}', values: 1x240}
-      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-mon-c",state="mon_keeps_cluster_ip",instance="1"}', values: 1x240}
-      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-mgr-a",state="host_network",instance="1"}', values: 1x240}
-      - {series: 'rook_clusterset_cluster_state{namespace="rook-ceph",cluster="rook-ceph",state="served",instance="1"}', values: 1x240}
+      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-mon-a",class="healthy",state="ok",instance="1"}', values: 1x240}
+      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-mon-b",class="healthy",state="leaving",instance="1"}', values: 1x240}
+      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-mon-c",class="in_progress",state="mon_keeps_cluster_ip",instance="1"}', values: 1x240}
+      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-mgr-a",class="healthy",state="host_network",instance="1"}', values: 1x240}
+      - {series: 'rook_clusterset_cluster_state{namespace="rook-ceph",cluster="rook-ceph",class="healthy",state="served",instance="1"}', values: 1x240}
       - {series: 'rook_clusterset_migration_step_timestamp_seconds{namespace="rook-ceph",cluster="rook-ceph",daemon="",reason="migration_done"}', values: 0x240}
       - {series: 'rook_clusterset_admissions_total{object="deployment",action="patched",reason="rewritten"}', values: 0+5x240}
       - {series: 'rook_clusterset_admissions_total{object="deployment",action="refused",reason="shutting_down"}', values: 0+5x240}
       - {series: 'rook_clusterset_admissions_total{object="mon-endpoints",action="refused",reason="first_mon_stored"}', values: 0 1x240}
-      - {series: 'rook_clusterset_resolutions_total{source="GlobalIngressIP",reason="address_resolved"}', values: 0+5x240}
-      - {series: 'rook_clusterset_resolutions_total{source="none",reason="no_answer"}', values: 0+5x240}
       - {series: 'rook_clusterset_reloads_total{namespace="rook-ceph"}', values: 0 1 2x240}
     promql_expr_test:
       - expr: count(ALERTS) or vector(0)
@@ -34,6 +33,8 @@ tests:
       - {series: 'up{job="rook-clusterset-metrics",instance="1"}', values: 1x10 0x60}
     alert_rule_test:
       - {alertname: RookClustersetDown, eval_time: 15m, exp_alerts: []}
+      - {alertname: RookClustersetReplicaDown, eval_time: 40m, exp_alerts: []}
+      - {alertname: RookClustersetWebhookNotTested, eval_time: 60m, exp_alerts: []}
       - alertname: RookClustersetDown
         eval_time: 17m
         exp_alerts:
@@ -42,6 +43,47 @@ tests:
               summary: No replica of rook-clusterset is available
               description: If none runs, Rook cannot create mons and OSDs. Without the policy rook-clusterset-keep-addresses, it cannot update them either. Running daemons are not affected.
               runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetdown
+
+  - name: the API server cannot call the webhook for a moment, then never, then every other time
+    interval: 1m
+    input_series:
+      - {series: 'rook_clusterset_webhook_reachable{instance="1"}', values: 1x4 0 1x13 0x9 1 0 1 0 1 0 1 0 1 0 1x10}
+      - {series: 'rook_clusterset_webhook_reachable{instance="2"}', values: 1x19 0x9 1x20}
+    alert_rule_test:
+      - {alertname: RookClustersetWebhookUnreachable, eval_time: 7m, exp_alerts: []}
+      - {alertname: RookClustersetWebhookUnreachable, eval_time: 24m, exp_alerts: []}
+      - alertname: RookClustersetWebhookUnreachable
+        eval_time: 26m
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations:
+              summary: The API server cannot call the webhook of rook-clusterset
+              description: 'Rook cannot create mons and OSDs, or creates them without global IPs. Running daemons are not affected. Run `rook-clusterset check`.'
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetwebhookunreachable
+      - alertname: RookClustersetWebhookUnreachable
+        eval_time: 38m
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations:
+              summary: The API server cannot call the webhook of rook-clusterset
+              description: 'Rook cannot create mons and OSDs, or creates them without global IPs. Running daemons are not affected. Run `rook-clusterset check`.'
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetwebhookunreachable
+      - {alertname: RookClustersetWebhookUnreachable, eval_time: 45m, exp_alerts: []}
+
+  - name: the API server denies the heartbeat
+    interval: 1m
+    input_series:
+      - {series: 'up{job="rook-clusterset-metrics"}', values: 1x240}
+    alert_rule_test:
+      - {alertname: RookClustersetWebhookNotTested, eval_time: 29m, exp_alerts: []}
+      - alertname: RookClustersetWebhookNotTested
+        eval_time: 31m
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: rook-clusterset cannot test its webhook
+              description: 'The API server denies the dry run of the heartbeat, so no alert would report that it cannot call the webhook.'
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetwebhooknottested
 
   - name: one of two replicas is available
     interval: 1m
@@ -100,6 +142,7 @@ tests:
       - {series: 'rook_clusterset_certificate_expiry_timestamp_seconds{instance="1"}', values: 176400x24}
     alert_rule_test:
       - {alertname: RookClustersetCertificateExpires, eval_time: 1h, exp_alerts: []}
+      - {alertname: RookClustersetCertificateNotRenewed, eval_time: 1h10m, exp_alerts: []}
       - alertname: RookClustersetCertificateExpires
         eval_time: 1h10m
         exp_alerts:
@@ -109,14 +152,16 @@ tests:
               description: After that, the API server cannot call the webhook, and Rook cannot create mons and OSDs. Without the policy rook-clusterset-keep-addresses, it cannot update them either.
               runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetcertificateexpires
 
-  - name: both replicas report a drifted mon, and an OSD waits longer than another
+  - name: both replicas report a drifted mon, which does not answer
     interval: 1m
     input_series:
-      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-mon-a",state="address_drifted",instance="1"}', values: 1x60}
-      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-mon-a",state="address_drifted",instance="2"}', values: 1x60}
-      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-osd-0",state="export_missing",instance="1"}', values: 1x8 _x52}
-      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-osd-0",state="export_not_valid",instance="1"}', values: _x8 1x52}
-      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-osd-1",state="export_not_valid",instance="1"}', values: 1x8 _x52}
+      - {series: 'up{job="rook-clusterset-metrics"}', values: 1x240}
+      - {series: 'rook_clusterset_webhook_reachable', values: 1x240}
+      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-mon-a",class="unhealthy",state="address_drifted",instance="1"}', values: 1x60}
+      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-mon-a",class="unhealthy",state="address_drifted",instance="2"}', values: 1x60}
+      - {series: 'rook_clusterset_condition{namespace="rook-ceph",cluster="one",type="MonsReachable",reason="MonsUnreachable"}', values: 0x20 stale}
+      - {series: 'rook_clusterset_cluster_state{namespace="rook-ceph",cluster="one",class="unhealthy",state="mons_unreachable"}', values: 1x20 stale}
+      - {series: 'rook_clusterset_condition{namespace="rook-ceph",cluster="one",type="MonsReachable",reason="QuorumEndangered"}', values: _x21 0x20}
     alert_rule_test:
       - alertname: RookClustersetMonDrifted
         eval_time: 6m
@@ -124,16 +169,61 @@ tests:
           - exp_labels: {severity: critical, namespace: rook-ceph, daemon: rook-ceph-mon-a}
             exp_annotations:
               summary: A mon advertises another global IP than its ServiceExport has
-              description: Peers cannot reach rook-ceph-mon-a in rook-ceph, or reach another daemon at its address.
+              description: 'Peers cannot reach rook-ceph-mon-a in rook-ceph, or reach another daemon at its address.'
               runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetmondrifted
-      - alertname: RookClustersetGlobalIPNotAdvertised
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS)
         eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="RookClustersetMonDrifted"}', value: 1}
+      - expr: count by (alertname) (ALERTS)
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="RookClustersetMonDrifted"}', value: 1}
+          - {labels: '{alertname="RookClustersetMonsUnreachable"}', value: 1}
+
+  - name: two OSDs are unhealthy in changing states, and the webhook rejects one
+    interval: 1m
+    input_series:
+      - {series: 'up{job="rook-clusterset-metrics"}', values: 1x240}
+      - {series: 'rook_clusterset_webhook_reachable', values: 1x240}
+      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-osd-0",class="unhealthy",state="dns_failed"}', values: 1x2 stale}
+      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-osd-0",class="unhealthy",state="no_answer"}', values: _x3 1x57}
+      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-osd-1",class="unhealthy",state="no_answer",instance="1"}', values: 1x60}
+      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-osd-1",class="unhealthy",state="no_answer",instance="2"}', values: 1x60}
+      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-osd-2",class="in_progress",state="export_missing"}', values: 1x60}
+      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-osd-3",class="unknown",state="source_unreadable"}', values: 1x60}
+      - {series: 'rook_clusterset_admissions_total{object="deployment",action="refused",reason="no_answer"}', values: 0+1x60}
+    alert_rule_test:
+      - {alertname: RookClustersetDaemonsUnhealthy, eval_time: 4m, exp_alerts: []}
+      - alertname: RookClustersetDaemonsUnhealthy
+        eval_time: 6m
         exp_alerts:
-          - exp_labels: {severity: warning, namespace: rook-ceph, daemon: rook-ceph-osd-0}
+          - exp_labels: {severity: warning, namespace: rook-ceph}
             exp_annotations:
-              summary: A daemon does not advertise its global IP
-              description: Peers may be unable to reach rook-ceph-osd-0 in rook-ceph. Run `rook-clusterset status -n rook-ceph`.
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetglobalipnotadvertised
+              summary: Daemons have a problem with their global IPs
+              description: 'Unhealthy daemons in rook-ceph: 2. Peers may be unable to reach them. Run `rook-clusterset status -n rook-ceph`.'
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetdaemonsunhealthy
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS)
+        eval_time: 50m
+        exp_samples:
+          - {labels: '{alertname="RookClustersetDaemonsUnhealthy"}', value: 1}
+
+  - name: on OpenShift, the problem of one namespace does not hide that of another
+    interval: 1m
+    input_series:
+      - {series: 'rook_clusterset_daemon_state{namespace="rook-clusterset",exported_namespace="openshift-storage",daemon="rook-ceph-osd-0",class="unhealthy",state="no_answer"}', values: 1x60}
+      - {series: 'rook_clusterset_cluster_state{namespace="rook-clusterset",exported_namespace="rook-two",cluster="one",class="unhealthy",state="range_invalid"}', values: 1x60}
+    alert_rule_test:
+      - alertname: RookClustersetDaemonsUnhealthy
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: rook-clusterset, exported_namespace: openshift-storage}
+            exp_annotations:
+              summary: Daemons have a problem with their global IPs
+              description: 'Unhealthy daemons in openshift-storage: 1. Peers may be unable to reach them. Run `rook-clusterset status -n openshift-storage`.'
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetdaemonsunhealthy
 
   - name: the network stops to serve the global IPs of two clusters, one of which loses its quorum
     interval: 1m
@@ -158,46 +248,145 @@ tests:
               description: 'CephCluster two in rook-two: the mons can lose their quorum.'
               runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetmonsunreachable
 
-  - name: an unsupported CephCluster, and ServiceExports in a disabled namespace
+  - name: an invalid range blocks daemons and the migration
     interval: 1m
     input_series:
-      - {series: 'rook_clusterset_cluster_state{namespace="rook-ceph",cluster="rook-ceph",state="network_unsupported",instance="1"}', values: 1x90}
+      - {series: 'up{job="rook-clusterset-metrics"}', values: 1x240}
+      - {series: 'rook_clusterset_webhook_reachable', values: 1x240}
+      - {series: 'rook_clusterset_cluster_state{namespace="rook-ceph",cluster="one",class="unhealthy",state="range_invalid"}', values: 1x60}
+      - {series: 'rook_clusterset_cluster_state{namespace="rook-ceph",cluster="one",class="unhealthy",state="migration_stuck"}', values: 1x60}
+      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-osd-0",class="unhealthy",state="range_invalid"}', values: 1x60}
+      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-osd-1",class="unhealthy",state="range_invalid"}', values: 1x60}
+    alert_rule_test:
+      - {alertname: RookClustersetClusterUnhealthy, eval_time: 14m, exp_alerts: []}
+      - alertname: RookClustersetClusterUnhealthy
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: rook-ceph, cluster: one, state: range_invalid}
+            exp_annotations:
+              summary: A CephCluster or its namespace has a problem with global IPs
+              description: 'one in rook-ceph: range_invalid. Run `rook-clusterset status -n rook-ceph`.'
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetclusterunhealthy
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS)
+        eval_time: 50m
+        exp_samples:
+          - {labels: '{alertname="RookClustersetClusterUnhealthy"}', value: 1}
+
+  - name: an invalid setting does not hide an unhealthy daemon
+    interval: 1m
+    input_series:
+      - {series: 'up{job="rook-clusterset-metrics"}', values: 1x240}
+      - {series: 'rook_clusterset_webhook_reachable', values: 1x240}
+      - {series: 'rook_clusterset_cluster_state{namespace="rook-ceph",cluster="one",class="unhealthy",state="setting_invalid"}', values: 1x60}
+      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-osd-0",class="unhealthy",state="no_answer"}', values: 1x60}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS)
+        eval_time: 50m
+        exp_samples:
+          - {labels: '{alertname="RookClustersetClusterUnhealthy"}', value: 1}
+          - {labels: '{alertname="RookClustersetDaemonsUnhealthy"}', value: 1}
+
+  - name: one peer token has lost its mons, one has an old key, and one is current
+    interval: 1m
+    input_series:
+      - {series: 'rook_clusterset_condition{namespace="rook-ceph",cluster="one",type="PeerTokensCurrent",reason="PeerTokenLostMons"}', values: 0x60}
+      - {series: 'rook_clusterset_condition{namespace="rook-two",cluster="one",type="PeerTokensCurrent",reason="PeerTokenKeyRotated"}', values: 0x60}
+      - {series: 'rook_clusterset_condition{namespace="rook-three",cluster="one",type="PeerTokensCurrent",reason="Ok"}', values: 1x60}
+    alert_rule_test:
+      - {alertname: RookClustersetPeerTokenOutdated, eval_time: 14m, exp_alerts: []}
+      - alertname: RookClustersetPeerTokenOutdated
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: rook-ceph, cluster: one, reason: PeerTokenLostMons}
+            exp_annotations:
+              summary: A peer has an outdated token, so mirroring is at risk
+              description: 'A token of one in rook-ceph has at most one mon that still exists. Mirroring can stop when the mirror daemon of the peer restarts. Run `rook-clusterset connect` again.'
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetpeertokenoutdated
+          - exp_labels: {severity: warning, namespace: rook-two, cluster: one, reason: PeerTokenKeyRotated}
+            exp_annotations:
+              summary: A peer has an outdated token, so mirroring is at risk
+              description: 'A token of one in rook-two has an old key. Mirroring can stop when the mirror daemon of the peer restarts. Run `rook-clusterset connect` again.'
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetpeertokenoutdated
+
+  - name: ServiceExports in a disabled namespace
+    interval: 1m
+    input_series:
       - {series: 'rook_clusterset_exports_in_disabled_namespace{namespace="rook-old",instance="1"}', values: 6x90}
       - {series: 'rook_clusterset_exports_in_disabled_namespace{namespace="rook-old",instance="2"}', values: 6x90}
     alert_rule_test:
       - {alertname: RookClustersetExportsInDisabledNamespace, eval_time: 59m, exp_alerts: []}
-      - alertname: RookClustersetClusterSkipped
-        eval_time: 16m
-        exp_alerts:
-          - exp_labels: {severity: warning, namespace: rook-ceph, cluster: rook-ceph, state: network_unsupported}
-            exp_annotations:
-              summary: rook-clusterset skips a CephCluster in an enabled namespace
-              description: 'rook-ceph in rook-ceph: network_unsupported.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetclusterskipped
       - alertname: RookClustersetExportsInDisabledNamespace
         eval_time: 61m
         exp_alerts:
           - exp_labels: {severity: warning, namespace: rook-old}
             exp_annotations:
               summary: Mons or OSDs are exported in a disabled namespace
-              description: rook-old has 6 ServiceExports. The addresses of their daemons are no longer updated.
+              description: 'rook-old has 6 ServiceExports. The addresses of their daemons are no longer updated.'
               runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetexportsindisablednamespace
 
-  - name: one migration waits for a recent status, another is disabled
+  - name: a migration makes progress, is paused, and gets stuck
     interval: 1m
     input_series:
-      - {series: 'rook_clusterset_migration_step_timestamp_seconds{namespace="rook-ceph",cluster="rook-ceph",daemon="",reason="status_old"}', values: 0x240}
-      - {series: 'rook_clusterset_migration_step_timestamp_seconds{namespace="rook-two",cluster="two",daemon="",reason="migration_off"}', values: 0x240}
+      - {series: 'up{job="rook-clusterset-metrics"}', values: 1x240}
+      - {series: 'rook_clusterset_webhook_reachable', values: 1x240}
+      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-osd-0",class="in_progress",state="not_advertised"}', values: 1x240}
+      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-osd-1",class="in_progress",state="not_advertised"}', values: 1x240}
+      - {series: 'rook_clusterset_cluster_state{namespace="rook-ceph",cluster="one",class="in_progress",state="migrating"}', values: 1x30 stale}
+      - {series: 'rook_clusterset_cluster_state{namespace="rook-ceph",cluster="one",class="in_progress",state="migration_off"}', values: _x31 1x178 stale}
+      - {series: 'rook_clusterset_cluster_state{namespace="rook-ceph",cluster="one",class="unhealthy",state="migration_stuck"}', values: _x210 1x30}
     alert_rule_test:
-      - {alertname: RookClustersetMigrationStuck, eval_time: 120m, exp_alerts: []}
       - alertname: RookClustersetMigrationStuck
-        eval_time: 3h
+        eval_time: 4h
         exp_alerts:
-          - exp_labels: {severity: warning, namespace: rook-ceph, cluster: rook-ceph, reason: status_old}
+          - exp_labels: {severity: warning, namespace: rook-ceph, cluster: one}
             exp_annotations:
               summary: The migration of a CephCluster does not continue
-              description: 'rook-ceph in rook-ceph has waited for 3h 0m 0s: status_old.'
+              description: 'The migration or rollback of one in rook-ceph is stuck. Run `rook-clusterset status -n rook-ceph`.'
               runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetmigrationstuck
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS)
+        eval_time: 30m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS)
+        eval_time: 200m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS)
+        eval_time: 4h
+        exp_samples:
+          - {labels: '{alertname="RookClustersetMigrationStuck"}', value: 1}
+
+  - name: a migration is stuck because a moved mon does not answer
+    interval: 1m
+    input_series:
+      - {series: 'up{job="rook-clusterset-metrics"}', values: 1x240}
+      - {series: 'rook_clusterset_webhook_reachable', values: 1x240}
+      - {series: 'rook_clusterset_cluster_state{namespace="rook-ceph",cluster="one",class="unhealthy",state="migration_stuck"}', values: 1x60}
+      - {series: 'rook_clusterset_migration_step_timestamp_seconds{namespace="rook-ceph",cluster="one",reason="mon_unreachable"}', values: 0x60}
+      - {series: 'rook_clusterset_condition{namespace="rook-ceph",cluster="one",type="MonsReachable",reason="MonsUnreachable"}', values: 0x60}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS)
+        eval_time: 50m
+        exp_samples:
+          - {labels: '{alertname="RookClustersetMonMoveStuck"}', value: 1}
+
+  - name: one internal error
+    interval: 1m
+    input_series:
+      - {series: 'up{job="rook-clusterset-metrics"}', values: 1x240}
+      - {series: 'rook_clusterset_webhook_reachable', values: 1x240}
+      - {series: 'rook_clusterset_admissions_total{object="deployment",action="refused",reason="internal_fault"}', values: 0x10 1x50}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS)
+        eval_time: 10m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS)
+        eval_time: 12m
+        exp_samples:
+          - {labels: '{alertname="RookClustersetInternalError"}', value: 1}
+      - expr: count by (alertname) (ALERTS)
+        eval_time: 30m
+        exp_samples: []
 
   - name: counters that increase all the time
     interval: 1m
@@ -207,7 +396,6 @@ tests:
       - {series: 'rook_clusterset_admissions_total{object="deployment",action="refused",reason="too_many_held"}', values: 0+1x240}
       - {series: 'rook_clusterset_admissions_total{object="ceph-config",action="allowed",reason="internal_fault"}', values: 0+1x240}
       - {series: 'rook_clusterset_admissions_total{object="deployment",action="rejected",reason="body_rejected"}', values: 0+1x240}
-      - {series: 'rook_clusterset_resolutions_total{source="none",reason="sources_disagree"}', values: 0+1x240}
     alert_rule_test:
       - alertname: RookClustersetMonEndpointsReloadedTooOften
         eval_time: 2h
@@ -249,24 +437,16 @@ tests:
               summary: The webhook receives invalid requests
               description: 'It rejects them: body_rejected. Most likely, another client than the API server sends them.'
               runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetinvalidrequests
-      - alertname: RookClustersetAddressRejected
-        eval_time: 2h
-        exp_alerts:
-          - exp_labels: {severity: warning, source: none, reason: sources_disagree}
-            exp_annotations:
-              summary: A source reports a global IP that fails the checks
-              description: 'Source: none. Reason: sources_disagree.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetaddressrejected
 
   - name: counters that increase rarely
     interval: 1m
     input_series:
       - {series: 'up{job="rook-clusterset-metrics",instance="1"}', values: 1x240}
+      - {series: 'rook_clusterset_webhook_reachable{instance="1"}', values: 1x240}
       - {series: 'rook_clusterset_reloads_total{namespace="rook-ceph"}', values: 0+0.02x240}
       - {series: 'rook_clusterset_admissions_total{object="deployment",action="refused",reason="export_not_valid"}', values: 0x60 1x180}
       - {series: 'rook_clusterset_admissions_total{object="deployment",action="refused",reason="too_many_held"}', values: 0x60 3x180}
       - {series: 'rook_clusterset_admissions_total{object="deployment",action="rejected",reason="too_busy"}', values: 0x60 1x180}
-      - {series: 'rook_clusterset_resolutions_total{source="none",reason="sources_disagree"}', values: 0x60 2x180}
     promql_expr_test:
       - expr: count(ALERTS{alertstate="firing"}) or vector(0)
         eval_time: 80m
@@ -275,9 +455,9 @@ tests:
   - name: a cluster is rolled back
     interval: 1m
     input_series:
-      - {series: 'rook_clusterset_cluster_state{namespace="rook-ceph",cluster="one",state="rolled_back"}', values: 1x200}
-      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-mon-a",state="at_cluster_ip"}', values: 1x200}
-      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-osd-0",state="export_missing"}', values: 1x200}
+      - {series: 'rook_clusterset_cluster_state{namespace="rook-ceph",cluster="one",class="healthy",state="rolled_back"}', values: 1x200}
+      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-mon-a",class="healthy",state="at_cluster_ip"}', values: 1x200}
+      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-osd-0",class="healthy",state="rolled_back"}', values: 1x200}
       - {series: 'rook_clusterset_migration_step_timestamp_seconds{namespace="rook-ceph",cluster="one",daemon="",reason="rolled_back"}', values: 0x200}
     promql_expr_test:
       - {expr: 'ALERTS{namespace="rook-ceph"}', eval_time: 3h, exp_samples: []}
@@ -285,7 +465,7 @@ tests:
   - name: a mon moves for five minutes, and then the move is stuck for changing reasons
     interval: 1m
     input_series:
-      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-mon-a",state="mon_moving"}', values: 1x30}
+      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-mon-a",class="in_progress",state="mon_moving"}', values: 1x30}
       - {series: 'rook_clusterset_migration_step_timestamp_seconds{namespace="rook-ceph",cluster="one",daemon="rook-ceph-mon-a",reason="mon_moving"}', values: 0x5 stale}
       - {series: 'rook_clusterset_migration_step_timestamp_seconds{namespace="rook-ceph",cluster="one",daemon="rook-ceph-mon-a",reason="mon_unreachable"}', values: _x6 0 stale}
       - {series: 'rook_clusterset_migration_step_timestamp_seconds{namespace="rook-ceph",cluster="one",daemon="rook-ceph-mon-a",reason="mon_waits_for_quorum"}', values: _x7 0 stale}
