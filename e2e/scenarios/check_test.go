@@ -88,6 +88,12 @@ func (c *cluster) breakWebhooks() {
 	c.t.Helper()
 	configuration := c.webhooks()
 	configuration.Webhooks = configuration.Webhooks[:len(configuration.Webhooks)-1]
+	c.trustAnotherCA(configuration)
+}
+
+// trustAnotherCA stores the configuration with another CA than that of the replicas.
+func (c *cluster) trustAnotherCA(configuration *admissionregistrationv1.MutatingWebhookConfiguration) {
+	c.t.Helper()
 	for i := range configuration.Webhooks {
 		configuration.Webhooks[i].ClientConfig.CABundle = c.World.Plane.Config.CAData
 	}

@@ -5,120 +5,106 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"net/url"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 	"k8s.io/client-go/tools/clientcmd"
-	"sigs.k8s.io/yaml"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/assets"
 	"github.com/rook-clusterset/rook-clusterset/e2e/controlplane"
-	"github.com/rook-clusterset/rook-clusterset/e2e/process"
+	"github.com/rook-clusterset/rook-clusterset/e2e/world"
+	"github.com/rook-clusterset/rook-clusterset/manifests"
 )
 
-// TestMonitoring lets Prometheus scrape the replicas while a cluster is migrated. Each panel of the shipped dashboard
-// must show something, and each shipped rule must evaluate.
+// monitoredOptions have the default hold. With a short one, a slow machine rejects daemons, which fires a true alert.
+func monitoredOptions() world.Options {
+	options := defaultOptions()
+	options.Args = []string{"--hold=20s"}
+	return options
+}
+
+const (
+	// firedAlerts has the alerts that have fired at any time. Down fires if Prometheus needs long for its first scrape.
+	firedAlerts = `count by (alertname) (count_over_time((ALERTS{alertstate="firing"} and on () up)[1h:1s]))`
+
+	heartbeatsArrive = "sum(rook_clusterset_webhook_reachable) == 2"
+	heartbeatsFail   = "count(rook_clusterset_webhook_reachable == 0) == 2"
+)
+
+// TestMonitoring lets Prometheus scrape the replicas, and evaluate the shipped rules with shorter durations.
 func TestMonitoring(t *testing.T) {
-	c := shared.newNamespace(t, 1, false)
-	prometheus := startPrometheus(t)
-	c.migrate()
+	monitored.endWith(t)
+	c := monitored.newNamespace(t, 1, true)
+	p := startPrometheus(t, c.World)
+	p.waitFor(t, heartbeatsArrive)
 
-	for query, title := range dashboard(t, c.Namespace) {
-		c.waitUntil(title+" has shown something: "+query, func() bool {
-			var answer struct{ Result []any }
-			getData(t, prometheus+"/api/v1/query?query="+url.QueryEscape("count_over_time(("+query+")[1h:1s])"),
-				&answer)
-			return len(answer.Result) > 0
+	c.step("counters start at 0", func(t *testing.T) {
+		p.waitFor(t, `rook_clusterset_admissions_total{reason="internal_fault"} == 0`)
+		p.waitFor(t, `rook_clusterset_reloads_total == 0`)
+	})
+	c.runUsualOperations()
+	c.step("no alert is pending, and none has fired", func(t *testing.T) {
+		p.waitForScrapes(t)
+		// A condition that lasts fires its alert, so this only waits for the end of short ones.
+		c.waitUntil("no alert is pending", func() bool {
+			p.waitForRules(t)
+			require.Empty(t, p.query(t, firedAlerts))
+			return len(p.query(t, "ALERTS")) == 0
 		})
-	}
-	c.waitUntil("all rules are evaluated", func() bool {
-		var answer struct {
-			Groups []struct {
-				Rules []struct{ Name, Health, LastError string }
-			}
+	})
+	c.step("each panel of the dashboard has shown something", func(t *testing.T) {
+		for query, title := range dashboard(t) {
+			require.NotEmpty(t, p.query(t, "count_over_time(("+query+")[1h:1s])"), title)
 		}
-		getData(t, prometheus+"/api/v1/rules", &answer)
-		for _, group := range answer.Groups {
-			for _, rule := range group.Rules {
-				require.Empty(t, rule.LastError, rule.Name)
-				if rule.Health != "ok" {
-					return false
-				}
-			}
-		}
-		return len(answer.Groups) == 3
+	})
+	c.step("a wrong CA fires one alert", func(t *testing.T) {
+		c.trustAnotherCA(c.webhooks())
+		p.waitFor(t, firedAlerts)
+		require.Equal(t, []map[string]string{{"alertname": "RookClustersetWebhookUnreachable", "severity": "critical"}},
+			p.query(t, `count by (alertname, severity) (ALERTS{alertstate="firing"})`))
+		require.NoError(t, c.World.Plane.Apply(t.Context(), manifests.Install))
+		p.waitFor(t, heartbeatsArrive)
+	})
+	c.step("the heartbeat fails without new connections, as with a NetworkPolicy", func(t *testing.T) {
+		c.World.Plane.Serve()
+		p.waitFor(t, heartbeatsFail)
+		c.World.Plane.Serve(c.World.Replicas...)
+		p.waitFor(t, heartbeatsArrive)
+	})
+	c.step("the heartbeat fails without the webhook configuration", func(t *testing.T) {
+		require.NoError(t, c.World.Plane.Client.Delete(t.Context(), c.webhooks()))
+		p.waitFor(t, heartbeatsFail)
 	})
 }
 
-// getData reads the data of an answer of Prometheus.
-func getData(t *testing.T, address string, into any) {
-	t.Helper()
-	response, err := http.Get(address)
-	require.NoError(t, err)
-	defer response.Body.Close()
-	answer := struct{ Data any }{into}
-	require.NoError(t, json.NewDecoder(response.Body).Decode(&answer))
-	require.Equal(t, http.StatusOK, response.StatusCode, address)
-}
-
-// startPrometheus starts Prometheus with the shipped rules, and returns its URL when it is ready.
-func startPrometheus(t *testing.T) string {
-	t.Helper()
-	programs, err := assets.Prometheus(t.Context())
-	require.NoError(t, err)
-	reader, err := shared.Plane.MetricsReader(t.Context())
-	require.NoError(t, err)
-	dir := t.TempDir()
-	write := func(name string, content any) string {
-		text, isText := content.([]byte)
-		if !isText {
-			text, err = yaml.Marshal(content)
-			require.NoError(t, err)
+// runUsualOperations creates a cluster, fails a mon over, migrates a second cluster, and runs check ten times.
+func (c *cluster) runUsualOperations() {
+	c.createRookDeployment()
+	c.createCephCluster()
+	c.startOperator()
+	c.step("Rook creates a cluster", func(*testing.T) {
+		c.waitForRook()
+		c.waitForGlobalIPs(3)
+	})
+	c.step("Rook replaces a failed mon", func(*testing.T) {
+		c.Ceph.Kill("b")
+		c.waitUntil("Rook has removed the mon", func() bool { return !c.knowsMon("b") })
+		c.waitForGlobalIPs(3)
+	})
+	newCluster(c.t, c.World, c.Namespace+"-existing", false).migrate()
+	c.step("check runs ten times", func(t *testing.T) {
+		for range 10 {
+			report, _ := c.check("-n", c.Namespace, "--dns-server="+c.World.MCS.DNSAddr())
+			require.Contains(t, fmt.Sprint(report), "the webhook denies the dry run")
 		}
-		require.NoError(t, os.WriteFile(filepath.Join(dir, name), text, 0o600))
-		return filepath.Join(dir, name)
-	}
-	text, err := os.ReadFile("../../manifests/monitoring/prometheus-rule.yaml")
-	require.NoError(t, err)
-	var rule struct{ Spec any }
-	require.NoError(t, yaml.Unmarshal(text, &rule))
-	var targets []string
-	for _, replica := range shared.Replicas {
-		targets = append(targets, strings.TrimSuffix(strings.TrimPrefix(replica.MetricsURL(), "https://"), "/metrics"))
-	}
-	config := write("prometheus.yaml", map[string]any{
-		"global":     map[string]any{"scrape_interval": "1s", "evaluation_interval": "1s"},
-		"rule_files": []string{write("rules.yaml", rule.Spec)},
-		"scrape_configs": []any{map[string]any{
-			"job_name": "rook-clusterset-metrics", "scheme": "https", "honor_labels": true,
-			"authorization":  map[string]any{"credentials": reader.Token},
-			"tls_config":     map[string]any{"ca_file": write("ca.crt", reader.CA), "server_name": reader.ServerName},
-			"static_configs": []any{map[string]any{"targets": targets}},
-		}},
 	})
-	port, err := controlplane.FreePort(t.Context())
-	require.NoError(t, err)
-	address := fmt.Sprintf("127.0.0.1:%d", port)
-	prometheus, err := process.Start(dir, "prometheus", filepath.Join(programs, "prometheus"), nil,
-		"--config.file="+config, "--storage.tsdb.path="+filepath.Join(dir, "data"), "--web.listen-address="+address)
-	require.NoError(t, err)
-	t.Cleanup(func() { require.NoError(t, prometheus.Stop(os.Kill)) })
-	waitUntil(t, "Prometheus is ready", func() bool {
-		require.NoError(t, prometheus.Ended())
-		response, err := http.Get("http://" + address + "/-/ready")
-		return err == nil && response.Body.Close() == nil && response.StatusCode == http.StatusOK
-	})
-	return "http://" + address
 }
 
-// dashboard returns the title of each panel by its query, as Grafana sends it for a namespace.
-func dashboard(t *testing.T, namespace string) map[string]string {
+// dashboard returns the title of each panel by its query, as Grafana sends it for all namespaces.
+func dashboard(t *testing.T) map[string]string {
 	t.Helper()
-	text, err := os.ReadFile("../../manifests/monitoring/dashboard.json")
+	text, err := os.ReadFile(monitoringDir + "dashboard.json")
 	require.NoError(t, err)
 	var d struct {
 		Panels []struct {
@@ -130,7 +116,7 @@ func dashboard(t *testing.T, namespace string) map[string]string {
 	titles := map[string]string{}
 	for _, panel := range d.Panels {
 		for _, target := range panel.Targets {
-			titles[strings.NewReplacer("$namespace", namespace, "$__rate_interval", "1m").
+			titles[strings.NewReplacer("$namespace", ".*", "$__rate_interval", "1m").
 				Replace(target.Expr)] = panel.Title
 		}
 	}

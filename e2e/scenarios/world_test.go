@@ -63,8 +63,10 @@ var (
 	routed       = &stage{options: routedOptions, slots: shared.slots}
 	delegated    = &stage{options: delegatedOptions, slots: shared.slots}
 	withFallback = &stage{options: fallbackOptions, slots: shared.slots}
+	// monitored is the stage of TestMonitoring. The faults of other scenarios would fire alerts.
+	monitored = &stage{options: monitoredOptions, slots: shared.slots}
 
-	stages = []*stage{shared, damaged, routed, delegated, withFallback}
+	stages = []*stage{shared, damaged, routed, delegated, withFallback, monitored}
 )
 
 func defaultOptions() world.Options {
@@ -167,7 +169,7 @@ func (s *stage) enter(t *testing.T, weight int64) {
 	s.begun.Do(func() {
 		ctx := context.WithoutCancel(t.Context())
 		options := s.options()
-		options.Args = managerFlags
+		options.Args = slices.Concat(managerFlags, options.Args)
 		w, err := world.StartWith(ctx, options)
 		require.NoError(t, err)
 		s.World = w
