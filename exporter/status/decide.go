@@ -249,6 +249,10 @@ func (f Input) reachable(before *metav1.Condition, now time.Time) *metav1.Condit
 	if f.Attempts == nil || f.Cluster == nil || f.Cluster.Name != f.Name {
 		return nil
 	}
+	if f.Cluster.RollsBack && len(f.Attempts) == 0 {
+		// No mon is at a global IP any more.
+		return nil
+	}
 	unreachable, final := f.Attempts.unreachable()
 	if !final {
 		return before

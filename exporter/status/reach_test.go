@@ -258,3 +258,16 @@ func TestUnreachableMonsOfASkippedClusterAreReported(t *testing.T) {
 		t, meta.FindStatusCondition(Decide(f, v1alpha1.CephClusterAddressesStatus{}, noon).Conditions,
 			v1alpha1.ConditionMonsReachable))
 }
+
+func TestRollbackRemovesMonsReachable(t *testing.T) {
+	f := healthy()
+	f.Attempts = Attempts{}
+	before := v1alpha1.CephClusterAddressesStatus{Conditions: []metav1.Condition{
+		{Type: v1alpha1.ConditionMonsReachable, Status: metav1.ConditionFalse, Reason: "MonsUnreachable"},
+	}}
+	require.NotNil(t, meta.FindStatusCondition(Decide(f, before, noon).Conditions, v1alpha1.ConditionMonsReachable),
+		"a new leader has made no attempt yet")
+
+	f.Cluster.RollsBack = true
+	require.Nil(t, meta.FindStatusCondition(Decide(f, before, noon).Conditions, v1alpha1.ConditionMonsReachable))
+}
