@@ -152,6 +152,7 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/internal/inventory$
             - github.com/rook-clusterset/rook-clusterset/internal/kube$
             - github.com/rook-clusterset/rook-clusterset/internal/monlist$
+            - github.com/rook-clusterset/rook-clusterset/internal/peertoken$
             - github.com/rook-clusterset/rook-clusterset/internal/rook$
             - github.com/rook-clusterset/rook-clusterset/internal/store$
           deny:

@@ -227,6 +227,9 @@ func configured(o client.Object) []target {
 	if !ok {
 		return nil
 	}
+	if configMap.Name == v1alpha1.PeerTokensName {
+		return []target{{Namespace: o.GetNamespace()}}
+	}
 	var targets []target
 	kind, ids := rook.OSD, rook.PreparedOSDs(configMap)
 	if configMap.Name == rook.MonEndpointsName || configMap.Name == rook.OverrideName {

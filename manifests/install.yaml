@@ -168,7 +168,8 @@ spec:
                 description: |-
                   Conditions has these types. AddressesComplete is True if the CephCluster has all its mons, and every daemon
                   advertises its global IP. PeerTokenRight is True if the peer token is not known to contain wrong addresses.
-                  MonsReachable is True if the mons answer at their global IPs. Ready is True if all others are.
+                  MonsReachable is True if the mons answer at their global IPs. Ready is True if these three are.
+                  PeerTokensCurrent is False if a token that a peer has stored has to be renewed.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -617,10 +618,11 @@ rules:
   - apiGroups: [""]
     resources: [configmaps]
     verbs: [list, watch]
-  # Settings that change where daemons listen. The manager watches them, and a command that runs in its pod reads them.
+  # Settings that change where daemons listen, and the records of peer tokens. The manager watches them, and a command that runs in its
+  # pod reads them.
   - apiGroups: [""]
     resources: [configmaps]
-    resourceNames: [rook-ceph-operator-config, rook-config-override]
+    resourceNames: [rook-ceph-operator-config, rook-config-override, rook-clusterset-peer-tokens]
     verbs: [get]
   # Rook reconciles after the deletion of this ConfigMap.
   - apiGroups: [""]

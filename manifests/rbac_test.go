@@ -54,7 +54,7 @@ func TestRights(t *testing.T) {
 		"serviceexports.multicluster.x-k8s.io": {"get", "list", "watch", "create", "patch", "delete"},
 		"configmaps rook-ceph-mon-endpoints":   {"get", "update"},
 		"configmaps rook-clusterset-reload":    {"delete"},
-		"configmaps rook-ceph-operator-config,rook-config-override": {"get"},
+		"configmaps rook-ceph-operator-config,rook-config-override,rook-clusterset-peer-tokens": {"get"},
 		"configmaps": {"list", "watch", "create"},
 		"cephclusteraddresses.rook-clusterset.io":                                    {"list", "watch", "create"},
 		"cephclusteraddresses/status.rook-clusterset.io":                             {"patch"},

@@ -181,6 +181,17 @@ var (
 		"can contain ClusterIPs until Rook reconciles: do not copy it to a peer yet")
 )
 
+// States of the tokens that peers have stored.
+var (
+	PeerTokensCurrent = define("peer_tokens_current", 0, 0, "has peers whose tokens need no renewal")
+	PeerTokenLostMons = define("peer_token_lost_mons", Warning, 0,
+		"has a peer whose token has at most one working mon, so mirroring can stop: renew it with the command connect")
+	PeerTokenKeyRotated = define("peer_token_key_rotated", Warning, 0,
+		"has a peer whose token has an old key, so mirroring stops: renew it with the command connect")
+	PeerRecordInvalid = define("peer_record_invalid", Warning, 0,
+		"has an invalid record of a peer token, which is not checked: remove its key, and run the command connect")
+)
+
 // Steps of a migration.
 var (
 	MigrationDone = define("migration_done", Migration, 0, "has no daemon left to migrate")

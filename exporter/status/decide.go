@@ -78,6 +78,12 @@ func Decide(f Input, before v1alpha1.CephClusterAddressesStatus, now time.Time) 
 		ready.Message += ", and the peer token is not known to be wrong"
 	}
 	ready.Type = v1alpha1.ConditionReady
+	// Ready does not depend on this one: the peer has to act, and a sync of this cluster must not wait for that.
+	if current := f.peerTokens(); current != nil {
+		conditions = append(conditions, *current)
+	} else {
+		meta.RemoveStatusCondition(&after.Conditions, v1alpha1.ConditionPeerTokensCurrent)
+	}
 	for _, condition := range append(slices.Insert(conditions, 0, ready), classOf(diagnosis)) {
 		condition.ObservedGeneration = f.Generation
 		condition.LastTransitionTime = metav1.Time{Time: now.UTC().Truncate(time.Second)}
@@ -145,8 +151,7 @@ func (f Input) addDaemons(status *v1alpha1.CephClusterAddressesStatus, diagnosis
 
 var conditionTypes = []string{
 	v1alpha1.ConditionReady, v1alpha1.ConditionAddressesComplete, v1alpha1.ConditionPeerTokenRight,
-	v1alpha1.ConditionHealthy,
-	v1alpha1.ConditionMonsReachable,
+	v1alpha1.ConditionHealthy, v1alpha1.ConditionMonsReachable, v1alpha1.ConditionPeerTokensCurrent,
 }
 
 const (
@@ -273,5 +278,20 @@ func (f Input) reachable(before *metav1.Condition, now time.Time) *metav1.Condit
 	}
 	condition.Reason = state.Code.Event()
 	condition.Message = "CephCluster " + f.Name + " " + state.String()
+	return condition
+}
+
+// peerTokens returns the condition PeerTokensCurrent, or nil if no token is recorded.
+func (f Input) peerTokens() *metav1.Condition {
+	if f.PeerTokens.Code == "" || f.skipReason().Code != "" {
+		return nil
+	}
+	condition := &metav1.Condition{
+		Type: v1alpha1.ConditionPeerTokensCurrent, Status: metav1.ConditionFalse, Reason: f.PeerTokens.Code.Event(),
+		Message: "CephCluster " + f.Name + " " + f.PeerTokens.String(),
+	}
+	if f.PeerTokens.Code == reason.PeerTokensCurrent {
+		condition.Status = metav1.ConditionTrue
+	}
 	return condition
 }

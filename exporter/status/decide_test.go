@@ -286,3 +286,32 @@ func TestManyRefusalsDoNotMakeTheStatusTooLarge(t *testing.T) {
 	require.Less(t, len(text), 1<<20)
 	require.Equal(t, reason.NoAnswer, status.Details["osd-5099"].Refused, "the last OSD keeps its reason")
 }
+
+func TestReadyDoesNotDependOnTheTokensOfPeers(t *testing.T) {
+	for name, c := range map[string]struct {
+		code reason.Code
+		want metav1.ConditionStatus
+	}{
+		"no record":         {"", ""},
+		"a current token":   {reason.PeerTokensCurrent, metav1.ConditionTrue},
+		"lost mons":         {reason.PeerTokenLostMons, metav1.ConditionFalse},
+		"a rotated key":     {reason.PeerTokenKeyRotated, metav1.ConditionFalse},
+		"an invalid record": {reason.PeerRecordInvalid, metav1.ConditionFalse},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := healthy()
+			f.PeerTokens.Code = reason.PeerTokenLostMons
+			before := Decide(f, v1alpha1.CephClusterAddressesStatus{}, noon)
+			f.PeerTokens.Code = c.code
+			conditions := Decide(f, before, noon).Conditions
+			require.True(t, meta.IsStatusConditionTrue(conditions, v1alpha1.ConditionReady))
+			current := meta.FindStatusCondition(conditions, v1alpha1.ConditionPeerTokensCurrent)
+			if c.code == "" {
+				require.Nil(t, current)
+				return
+			}
+			require.Equal(t, c.want, current.Status)
+			require.Equal(t, c.code.Event(), current.Reason)
+		})
+	}
+}

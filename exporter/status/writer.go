@@ -135,15 +135,18 @@ func (w *Writer) write(ctx context.Context, in Input, object store.Object) error
 	}
 	written, err := w.store.WriteStatus(ctx, object, after)
 	if written {
-		w.reportReach(in.Cluster, object.Status, after)
+		w.reportChange(in.Cluster, object.Status, after, v1alpha1.ConditionMonsReachable, "Connect")
+		w.reportChange(in.Cluster, object.Status, after, v1alpha1.ConditionPeerTokensCurrent, "CompareTokens")
 	}
 	return err
 }
 
-// reportReach creates an event if the mons became unreachable, or can be reached again.
-func (w *Writer) reportReach(cluster *inventory.Cluster, before, after v1alpha1.CephClusterAddressesStatus) {
-	was, is := meta.FindStatusCondition(before.Conditions, v1alpha1.ConditionMonsReachable),
-		meta.FindStatusCondition(after.Conditions, v1alpha1.ConditionMonsReachable)
+// reportChange creates an event if the condition became False, got another reason, or is True again.
+func (w *Writer) reportChange(
+	cluster *inventory.Cluster, before, after v1alpha1.CephClusterAddressesStatus, conditionType, action string,
+) {
+	was := meta.FindStatusCondition(before.Conditions, conditionType)
+	is := meta.FindStatusCondition(after.Conditions, conditionType)
 	if w.events == nil || is == nil {
 		return
 	}
@@ -156,5 +159,5 @@ func (w *Writer) reportReach(cluster *inventory.Cluster, before, after v1alpha1.
 	if is.Status != metav1.ConditionTrue {
 		kind = corev1.EventTypeWarning
 	}
-	w.events.Eventf(report.ClusterReference(*cluster), nil, kind, is.Reason, "Connect", "%s", is.Message)
+	w.events.Eventf(report.ClusterReference(*cluster), nil, kind, is.Reason, action, "%s", is.Message)
 }

@@ -214,7 +214,9 @@ func connect(ctx context.Context, api client.Client, dnsServer string) connectio
 	c.resolver = manager.NewResolver(manager.DefaultProvider, c.settings,
 		resolver.Clients{Cached: c.Client, Live: c.Client, Installed: c.installed})
 	c.view = view.New(view.Options{
-		Readers:   view.Readers{Cached: c.Client, Live: c.Client, Operators: c.Client, Overrides: c.Client},
+		Readers: view.Readers{
+			Cached: c.Client, Live: c.Client, Operators: c.Client, Overrides: c.Client, PeerTokens: c.Client,
+		},
 		Installed: c.installed,
 		Store:     store.New(store.Options{Cached: c.Client, Live: c.Client, Installed: c.installed}),
 		Resolver:  c.resolver,

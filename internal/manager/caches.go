@@ -16,7 +16,7 @@ import (
 
 // caches are those besides the cache of the manager, which has only one selector for each kind.
 type caches struct {
-	prepared, operators, overrides cache.Cache
+	prepared, operators, overrides, peerTokens cache.Cache
 	// fallback is nil if fallback Services are off.
 	fallback cache.Cache
 }
@@ -30,6 +30,9 @@ func addCaches(ctx context.Context, mgr ctrl.Manager, scope *kube.Scope) (c cach
 		return caches{}, err
 	}
 	if c.overrides, err = addCache(ctx, mgr, view.OverrideOptions(scope)); err != nil {
+		return caches{}, err
+	}
+	if c.peerTokens, err = addCache(ctx, mgr, view.PeerTokenOptions(scope)); err != nil {
 		return caches{}, err
 	}
 	return c, errors.Join(view.Index(ctx, mgr.GetFieldIndexer()), view.IndexPrepared(ctx, c.prepared),

@@ -131,11 +131,12 @@ func (o *Options) newReplica(ctx context.Context, config *rest.Config) (replica,
 	}
 	r.view = view.New(view.Options{
 		Readers: view.Readers{
-			Cached:    clients.Cached,
-			Live:      clients.Live,
-			Prepared:  r.caches.prepared,
-			Operators: r.caches.operators,
-			Overrides: r.caches.overrides,
+			Cached:     clients.Cached,
+			Live:       clients.Live,
+			Prepared:   r.caches.prepared,
+			Operators:  r.caches.operators,
+			Overrides:  r.caches.overrides,
+			PeerTokens: r.caches.peerTokens,
 		},
 		Installed: r.installed,
 		Store: store.New(store.Options{
@@ -175,7 +176,7 @@ func (o *Options) addLeader(r replica) error {
 		}
 	}
 	writer := status.NewWriter(r.view)
-	configMaps := []cache.Cache{r.caches.prepared, r.caches.overrides}
+	configMaps := []cache.Cache{r.caches.prepared, r.caches.overrides, r.caches.peerTokens}
 	return errors.Join(
 		exporter.Setup(leader, configMaps, r.view, r.installed, o.settings.OrphanGrace.Duration),
 		writer.Setup(leader, reach),

@@ -72,6 +72,14 @@ func Listed(endpoints *corev1.ConfigMap) map[string]netip.Addr {
 	return listed
 }
 
+// Addresses returns the addresses and ports in Rook's mon endpoints, which may be nil.
+func Addresses(endpoints *corev1.ConfigMap) (addresses []netip.AddrPort) {
+	for _, e := range validEntries(endpoints) {
+		addresses = append(addresses, e.Addr)
+	}
+	return addresses
+}
+
 // ListedAt returns another mon than "but" that the mon endpoints list at the address, or "".
 func ListedAt(endpoints *corev1.ConfigMap, address netip.Addr, but string) string {
 	for id, listed := range Listed(endpoints) {

@@ -23,6 +23,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/peertoken"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/store"
 )
@@ -173,10 +174,10 @@ func trimDefinition(crd *apiextensionsv1.CustomResourceDefinition) *apiextension
 	return trimmed
 }
 
-// keepCluster keeps the fields of a CephCluster that rook.ReadCluster, rook.ReadHealth and rook.ReadFailover read, and
-// its age.
+// keepCluster keeps the fields of a CephCluster that a Snapshot needs, and its age.
 func keepCluster(cluster *unstructured.Unstructured) *unstructured.Unstructured {
-	kept := kube.KeepFields(slices.Concat(inventory.ClusterFields, rook.HealthFields)...)(cluster)
+	paths := slices.Concat(inventory.ClusterFields, rook.HealthFields, [][]string{peertoken.KeyGenerationField})
+	kept := kube.KeepFields(paths...)(cluster)
 	kept.SetCreationTimestamp(cluster.GetCreationTimestamp())
 	rook.KeepOptions(kept, cluster)
 	if skip, ok := cluster.GetLabels()[rook.SkipReconcileLabel]; ok {

@@ -50,6 +50,8 @@ type Snapshot struct {
 	Fallbacks []corev1.Service
 	// Denied has the writes of the leader that the API server denies.
 	Denied []inventory.Denial
+	// PeerTokens is the state of the tokens that peers have stored. It is empty if none is recorded.
+	PeerTokens inventory.State
 }
 
 // SkipReason returns why no daemon of the namespace is managed, or an empty State.
@@ -119,6 +121,9 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (Snapshot, error)
 		}
 		s.Health = rook.ReadHealth(cluster)
 		s.Failover = inventory.ReadFailover(cluster)
+		if s.PeerTokens, err = v.peerTokens(ctx, cluster, endpoints); err != nil {
+			return Snapshot{}, err
+		}
 	}
 	if s.NamespaceSettings, err = v.NamespaceSettings(ctx, namespace); err != nil {
 		return Snapshot{}, err

@@ -29,6 +29,8 @@ type Readers struct {
 	// Operators reads from the cache with OperatorOptions, and Overrides from that with OverrideOptions. Both can be
 	// nil.
 	Operators, Overrides client.Reader
+	// PeerTokens reads from the cache with PeerTokenOptions. It can be nil.
+	PeerTokens client.Reader
 }
 
 // Options are the parts of a View.

@@ -64,10 +64,11 @@ rules:
   - apiGroups: [""]
     resources: [configmaps]
     verbs: [list, watch]
-  # Settings that change where daemons listen. The manager watches them, and a command that runs in its pod reads them.
+  # Settings that change where daemons listen, and the records of peer tokens. The manager watches them, and a command that runs in its
+  # pod reads them.
   - apiGroups: [""]
     resources: [configmaps]
-    resourceNames: [rook-ceph-operator-config, rook-config-override]
+    resourceNames: [rook-ceph-operator-config, rook-config-override, rook-clusterset-peer-tokens]
     verbs: [get]
   # Rook reconciles after the deletion of this ConfigMap.
   - apiGroups: [""]

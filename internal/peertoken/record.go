@@ -1,0 +1,102 @@
+// Package peertoken records which mons and which key the peers of a cluster know, and finds tokens that are about to
+// stop working. Ceph never updates the mon addresses in a stored token. A record contains no key, so the manager reads
+// no Secret.
+package peertoken
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/netip"
+	"regexp"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/validation"
+)
+
+// Kind is what a token is for.
+type Kind string
+
+// The kinds of tokens.
+const (
+	Pool       Kind = "pool"
+	Filesystem Kind = "filesystem"
+)
+
+// Record describes a token of this cluster that a peer has stored.
+type Record struct {
+	// Peer is the name of the cluster that has the token.
+	Peer string `json:"peer"`
+	// Kind and Name identify the pool or file system.
+	Kind Kind   `json:"kind"`
+	Name string `json:"name"`
+	// Mons are the addresses and ports in the token. A mon that serves msgr1 and msgr2 has two entries.
+	Mons []netip.AddrPort `json:"mons"`
+	// KeyGeneration is the result of KeyGeneration when the token was copied. It only applies to pools.
+	KeyGeneration int64 `json:"keyGeneration,omitempty"`
+}
+
+var invalidInKey = regexp.MustCompile(`[^-._a-zA-Z0-9]`)
+
+// Key returns the key of the record in the ConfigMap, such as west.pool.replicapool.
+func (r Record) Key() string {
+	key := invalidInKey.ReplaceAllString(r.Peer+"."+string(r.Kind)+"."+r.Name, "-")
+	// The end is the most specific part of a long name, such as the ARN of a cluster.
+	return strings.TrimLeft(key[max(0, len(key)-validation.DNS1123SubdomainMaxLength):], ".")
+}
+
+// String returns the token in words that can be the subject of a sentence.
+func (r Record) String() string {
+	return fmt.Sprintf("the token of %s %s in peer %s", r.Kind, r.Name, r.Peer)
+}
+
+func parse(value string) (Record, error) {
+	var r Record
+	if err := json.Unmarshal([]byte(value), &r); err != nil {
+		return Record{}, errors.New("it is not a record in JSON")
+	}
+	if len(r.Mons) == 0 {
+		return Record{}, errors.New("its field mons is empty")
+	}
+	return r, nil
+}
+
+// The default ports of a mon.
+const (
+	msgr2Port = 3300
+	msgr1Port = 6789
+)
+
+// monAddress matches an entry of a mon_host: an IPv4 address or an IPv6 address in brackets, each with an optional
+// port, or a bare IPv6 address.
+var monAddress = regexp.MustCompile(
+	`(?:\d+\.\d+\.\d+\.\d+|\[[0-9a-fA-F]*:[0-9a-fA-F:]*\])(?::\d+)?|[0-9a-fA-F]*:[0-9a-fA-F]*:[0-9a-fA-F:]*`)
+
+var protocol = regexp.MustCompile(`\b(?:v1|v2|any):`)
+
+// MonsOf returns the sorted addresses and ports in a mon_host, such as [v2:242.0.0.1:3300/0,v1:242.0.0.1:6789/0]. An
+// address without a port has both default ports, as in Ceph. Host names are omitted.
+func MonsOf(monHost string) []netip.AddrPort {
+	var mons []netip.AddrPort
+	for _, text := range monAddress.FindAllString(protocol.ReplaceAllString(monHost, ""), -1) {
+		if mon, err := netip.ParseAddrPort(text); err == nil {
+			mons = append(mons, mon)
+		} else if address, err := netip.ParseAddr(strings.Trim(text, "[]")); err == nil {
+			mons = append(mons, netip.AddrPortFrom(address, msgr2Port), netip.AddrPortFrom(address, msgr1Port))
+		}
+	}
+	slices.SortFunc(mons, netip.AddrPort.Compare)
+	return slices.Compact(mons)
+}
+
+// KeyGenerationField is the path that KeyGeneration reads (read in Rook 1.20.6).
+var KeyGenerationField = []string{"status", "cephx", "rbdMirrorPeer", "keyGeneration"}
+
+// KeyGeneration returns the generation of the key in the tokens of pools. Rook raises it with each rotation, which
+// makes all copies of the token invalid. It is zero for a CephCluster of Rook 1.17 or older.
+func KeyGeneration(cephCluster *unstructured.Unstructured) int64 {
+	generation, _, _ := unstructured.NestedInt64(cephCluster.Object, KeyGenerationField...)
+	return generation
+}

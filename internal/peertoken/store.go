@@ -1,0 +1,43 @@
+package peertoken
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+)
+
+// Store adds or replaces a record in the namespace of the CephCluster that issued the token. Other records stay. The
+// client needs the rights to create and patch the ConfigMap v1alpha1.PeerTokensName.
+func Store(ctx context.Context, c client.Writer, namespace string, r Record) error {
+	value, err := json.Marshal(r)
+	if err != nil {
+		return fmt.Errorf("encode the record of %s: %w", r, err)
+	}
+	records := &corev1.ConfigMap{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: namespace, Name: v1alpha1.PeerTokensName, Labels: v1alpha1.ManagedLabels(),
+		},
+		Data: map[string]string{r.Key(): string(value)},
+	}
+	patch, err := json.Marshal(map[string]any{"data": records.Data})
+	if err != nil {
+		return fmt.Errorf("encode the record of %s: %w", r, err)
+	}
+	owner := client.FieldOwner(v1alpha1.Manager)
+	err = c.Create(ctx, records, owner)
+	if apierrors.IsAlreadyExists(err) {
+		err = c.Patch(ctx, records, client.RawPatch(types.MergePatchType, patch), owner)
+	}
+	if err != nil {
+		return fmt.Errorf("record %s in ConfigMap %s/%s: %w", r, namespace, v1alpha1.PeerTokensName, err)
+	}
+	return nil
+}

@@ -1,0 +1,48 @@
+package view
+
+import (
+	"context"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/fields"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/peertoken"
+)
+
+// PeerTokenOptions limits the cache of the ConfigMaps with the records of peer tokens.
+func PeerTokenOptions(scope *kube.Scope) cache.Options {
+	return configMaps(scope, cache.ByObject{
+		Field: fields.OneTermEqualSelector("metadata.name", v1alpha1.PeerTokensName), Transform: trim(peertoken.Trim),
+	})
+}
+
+// peerTokens returns the result of peertoken.State for a CephCluster and its mon endpoints, which can be nil.
+func (v *View) peerTokens(
+	ctx context.Context, cluster *unstructured.Unstructured, endpoints *corev1.ConfigMap,
+) (inventory.State, error) {
+	if v.from.PeerTokens == nil {
+		return inventory.State{}, nil
+	}
+	records, err := kube.Get(ctx, v.from.PeerTokens, cluster.GetNamespace(), v1alpha1.PeerTokensName, "ConfigMap",
+		&corev1.ConfigMap{})
+	if err != nil {
+		return inventory.State{}, err
+	}
+	now := peertoken.Issuer{Mons: monlist.Addresses(endpoints), KeyGeneration: peertoken.KeyGeneration(cluster)}
+	return peertoken.State(records, now), nil
+}
+
+// PeerTokenProblem returns why a token that a peer has stored needs attention, or an empty State.
+func (s Snapshot) PeerTokenProblem() inventory.State {
+	if s.PeerTokens.Code == reason.PeerTokensCurrent {
+		return inventory.State{}
+	}
+	return s.PeerTokens
+}
