@@ -125,7 +125,9 @@ spec:
               Run `rook-clusterset status -n {{ or $labels.exported_namespace $labels.namespace }}`.
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetclusterunhealthy
         - alert: RookClustersetPeerTokenOutdated
-          expr: max by (namespace, exported_namespace, cluster, reason) (rook_clusterset_condition{type="PeerTokensCurrent"}) == 0
+          expr: >-
+            max by (namespace, exported_namespace, cluster, reason)
+            (rook_clusterset_condition{type="PeerTokensCurrent",reason!="PeerRecordInvalid"}) == 0
           for: 15m
           labels: {severity: warning}
           annotations:
