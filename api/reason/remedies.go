@@ -15,6 +15,7 @@ const (
 	seeRecovery   = "Bring the other mons back. If they are lost, follow docs/recovery.md."
 	correctRange  = "Correct the annotation of namespace NAMESPACE. Running daemons keep their addresses meanwhile."
 	useRoutedMode = "Use the routed mode, or another load balancer (docs/load-balancer.md)."
+	renewToken    = "Run rook-clusterset connect for this peer again, or remove a former peer (docs/stale-tokens.md)."
 	seeCluster    = "See what Rook waits for: kubectl -n NAMESPACE describe cephcluster"
 )
 
@@ -38,7 +39,7 @@ var remedies = map[Code]remedy{
 		Unhealthy, "Install the ServiceExport CRD of Submariner, or upgrade Lighthouse. Then restart its agent.",
 	},
 	AddressUnknown: {InProgress, runCheck},
-	NoAnswer:       {InProgress, "Check that the MCS implementation runs. If DNS is the only source, check --cluster-id."},
+	NoAnswer:       {InProgress, "Check that the MCS implementation runs. If only DNS is used, check --cluster-id."},
 	GlobalIPNotAllocated: {
 		InProgress, "See what Globalnet reports: kubectl -n NAMESPACE describe globalingressip DAEMON",
 	},
@@ -102,7 +103,7 @@ var remedies = map[Code]remedy{
 	},
 	ExternalCluster:     {class: Healthy},
 	VersionTooOld:       {Unhealthy, "Upgrade to Rook 1.11 and Ceph 17.2.6 or later."},
-	NoServiceExportKind: {Unhealthy, "Install an implementation of the Multi-Cluster Services API, such as Submariner."},
+	NoServiceExportKind: {Unhealthy, "Install an MCS implementation, such as Submariner."},
 	SettingInvalid:      {Unhealthy, "Correct this label or annotation of namespace NAMESPACE."},
 	RangeInvalid:        {Unhealthy, correctRange},
 	RangeOverlaps:       {Unhealthy, correctRange},
@@ -119,6 +120,14 @@ var remedies = map[Code]remedy{
 	QuorumEndangered:    {Unhealthy, "Do not restart any mon. " + runCheck},
 	PeerTokenRight:      {class: Healthy},
 	PeerTokenStale:      {InProgress, "Check that Rook's operator runs and finishes its reconcile."},
+
+	// States of the tokens that peers have stored.
+	PeerTokensCurrent:   {class: Healthy},
+	PeerTokenLostMons:   {Unhealthy, renewToken},
+	PeerTokenKeyRotated: {Unhealthy, renewToken},
+	PeerRecordInvalid: {
+		Unhealthy, "Remove this key from ConfigMap rook-clusterset-peer-tokens (docs/stale-tokens.md).",
+	},
 
 	// Steps of a migration. An unhealthy step makes the migration stuck at once.
 	MigrationDone: {class: Healthy},

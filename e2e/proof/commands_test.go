@@ -10,15 +10,22 @@ import (
 	"strings"
 )
 
-// command runs a command of rook-clusterset for the namespace, and returns its output and its exit code. The exit code
-// 1 reports a finding, and is no error.
+const (
+	exitUnhealthy  = 1
+	exitInProgress = 3
+)
+
+// command runs a command of rook-clusterset for the namespace, and returns its output and its exit code. The exit codes
+// 1 and 3 report a finding, and are no error.
 func (c *cephCluster) command(ctx context.Context, in string, args ...string) (out string, code int, err error) {
 	cmd := c.node.Command(ctx, c.program, append(args, "--kubeconfig="+c.node.Kubeconfig, "-n", c.namespace)...)
 	var stderr bytes.Buffer
 	cmd.Stdin, cmd.Stderr = strings.NewReader(in), &stderr
 	stdout, err := cmd.Output()
-	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.ExitCode() == 1 && len(stdout) > 0 {
-		return string(stdout), 1, nil
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok && len(stdout) > 0 {
+		if code := exit.ExitCode(); code == exitUnhealthy || code == exitInProgress {
+			return string(stdout), code, nil
+		}
 	}
 	if err != nil {
 		return "", 0, fmt.Errorf("run rook-clusterset %s in %s: %w: %s%s",
@@ -56,10 +63,11 @@ func (c *cephCluster) status(ctx context.Context) (s status, err error) {
 	return s, err
 }
 
-// checkHealthy returns an error unless the command status succeeds with 3 mons and 3 OSDs.
+// checkHealthy returns an error unless the command status finds 3 mons and 3 OSDs at their global IPs, and no problem.
+// It does not wait until Rook has written the peer token.
 func (c *cephCluster) checkHealthy(ctx context.Context) error {
 	s, err := c.status(ctx)
-	if err == nil && (s.exitCode != 0 || s.States["ok"] != 6) {
+	if err == nil && (s.exitCode == exitUnhealthy || s.States["ok"] != 6) {
 		err = fmt.Errorf("the status of %s is %+v", c.name, s)
 	}
 	return err

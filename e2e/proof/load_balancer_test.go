@@ -123,7 +123,7 @@ func (p *proof) routeAndProbe(ctx context.Context, pt point) {
 		need(c.commandJSON(ctx, &results, "", "check"))(pt)
 		problems := map[string]string{}
 		for _, r := range results {
-			if r.Verdict != "ok" {
+			if r.Verdict != "ok" && r.Verdict != "pending" {
 				problems[r.Check] = r.Verdict
 			}
 		}

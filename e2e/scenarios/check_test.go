@@ -77,6 +77,9 @@ func (c *cluster) checkReportsFaults(t *testing.T) {
 		if found, broken := foundInFaultyCluster[result.Check]; broken {
 			assert.Contains(t, result.Found, found, result.Check)
 			assert.Contains(t, []diagnosis.Verdict{diagnosis.Failure, diagnosis.Warning}, result.Verdict, result.Check)
+		} else if result.Check == "health" {
+			// Rook can be waiting for the webhook.
+			assert.Contains(t, []diagnosis.Verdict{diagnosis.OK, diagnosis.Pending}, result.Verdict, "%+v", result)
 		} else {
 			assert.Equal(t, diagnosis.OK, result.Verdict, "%+v", result)
 		}

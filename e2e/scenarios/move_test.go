@@ -154,11 +154,7 @@ func (c *cluster) waitForMigration(code reason.Code) {
 func (c *cluster) requireMonStates(state string) {
 	c.t.Helper()
 	var said statusOutput
-	c.waitUntil("status reports no problem but a rollback", func() bool {
-		said = c.status()
-		isRolledBack := state == "at_cluster_ip" && strings.Contains(said.Out, "rollback=true")
-		return said.Code == 0 || isRolledBack
-	})
+	c.waitUntil("status reports no problem", func() bool { said = c.status(); return said.Code == 0 })
 	shown := map[string]netip.Addr{}
 	for _, d := range said.Daemons {
 		if d.Type == "mon" {

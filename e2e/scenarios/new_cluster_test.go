@@ -57,6 +57,7 @@ func TestNewCluster(t *testing.T) {
 			require.Equal(t, diagnosis.OK, result.Verdict, "%+v", result)
 		}
 	})
+	c.step("the commands need no admin", c.commandsNeedNoAdmin)
 	c.step("a reconcile restarts no pod", func(t *testing.T) {
 		before := c.deployment("rook-ceph-osd-0")
 		c.reconcile()

@@ -17,6 +17,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
 	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
+	"github.com/rook-clusterset/rook-clusterset/internal/health"
 	"github.com/rook-clusterset/rook-clusterset/internal/probe"
 )
 
@@ -38,9 +39,9 @@ func checkCommand(version string) *cobra.Command {
 		Use:   "check",
 		Short: "Check the requirements of rook-clusterset",
 		Long: "check verifies what rook-clusterset needs: the installed kinds, the clusterset, rights, the webhook, " +
-			"the leader, and the sources of global IPs. It writes only dry runs and access reviews. For each mon and " +
-			"OSD, see status.\nThe exit code is 0 if all checks succeed, 1 after a failure or warning, and 2 if a " +
-			"result is unknown.",
+			"the leader, and the sources of global IPs. The last check is the diagnosis that status shows in detail. " +
+			"It writes only dry runs and access reviews.\nThe exit code is 0 if all checks succeed, 1 after a " +
+			"failure or warning, 2 if a result is unknown, and 3 while something is in progress, such as a migration.",
 		Example: "  " + called + " check --pre                    # before the installation\n" +
 			"  " + called + " check -n rook-ceph --wait 1m   # after it",
 		Args: noArguments,
@@ -132,13 +133,19 @@ func (c connection) checkEnv() check.Env {
 		Namespace:        c.namespace,
 		ManagerNamespace: c.managerNamespace,
 		Settings:         c.settings,
+		SettingsErr:      c.settingsErr,
 		ReachesDNS:       inPod,
 		Now:              time.Now(),
+		Diagnose: func(ctx context.Context) ([]health.Diagnosis, error) {
+			all, err := c.examineAll(ctx, c.namespace)
+			return diagnosesOf(all), err
+		},
 	}
 }
 
 var marks = map[diagnosis.Verdict]string{
 	diagnosis.OK: "✓", diagnosis.Warning: "!", diagnosis.Failure: "✗", diagnosis.Unknown: "?",
+	diagnosis.Pending: "…",
 }
 
 // printReport prints a line for each check and, without --no-headers, what to do about those that did not succeed or
@@ -152,7 +159,7 @@ func printReport(w io.Writer, report check.Report, output *outputFlags) {
 		}
 		printText(w, mark, r.Check+": "+r.Found)
 		if r.Verdict != diagnosis.OK || r.Do != "" {
-			help = append(help, finding{r.Do, r.Check + ":", cmp.Or(r.Do, "See the page below.")})
+			help = append(help, finding{kind: r.Do, name: r.Check + ":", text: cmp.Or(r.Do, "See the page below.")})
 		}
 	}
 	if len(help) > 0 && !output.noHeaders {
@@ -174,6 +181,9 @@ func checkVerdict(report check.Report) error {
 	}
 	if unknown := count[diagnosis.Unknown]; unknown > 0 {
 		return fmt.Errorf("the result of %d of %d checks is unknown", unknown, len(report))
+	}
+	if i := slices.IndexFunc(report, func(r check.Result) bool { return r.Verdict == diagnosis.Pending }); i >= 0 {
+		return inProgressError{errors.New(report[i].Found)}
 	}
 	return nil
 }

@@ -3,7 +3,6 @@ package cli
 import (
 	"bytes"
 	"io"
-	"net/netip"
 	"os"
 	"path/filepath"
 	"strings"
@@ -11,10 +10,6 @@ import (
 
 	"github.com/spf13/pflag"
 	"github.com/stretchr/testify/require"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
-	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
-	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 func command(t *testing.T, in string, args ...string) (out, errOut string, err error) {
@@ -94,21 +89,4 @@ func TestRequestsAreNotThrottledByTheClient(t *testing.T) {
 	config, err := flags.restConfig("v0.0.0-test")
 	require.NoError(t, err)
 	require.Negative(t, config.QPS)
-}
-
-func TestStatusFailsIfADaemonIsNotAtItsGlobalIP(t *testing.T) {
-	mon := inventory.Daemon{Daemon: rook.Daemon{Type: rook.Mon, ID: "a", Namespace: "rook-ceph"}}
-	rows := []daemonStatus{statusRow(mon)}
-	require.EqualError(t, verdict(rows, nil), "1 of 1 daemons are not at their global IPs")
-	require.Error(t, verdict(nil, nil))
-
-	ip := netip.MustParseAddr("242.0.0.10")
-	mon.Export = inventory.Export{
-		Kind: "ServiceExport", Exists: true, Managed: true, Valid: metav1.ConditionTrue,
-		Record: inventory.Record{GlobalIP: ip},
-	}
-	mon.Deployed, mon.Address, mon.Listed = true, ip, ip
-	require.NoError(t, verdict([]daemonStatus{statusRow(mon)}, nil))
-	require.EqualError(t, verdict([]daemonStatus{statusRow(mon)}, []string{"something is missing"}),
-		"something is missing")
 }

@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"net/netip"
+	"strings"
 	"testing"
 	"time"
 
@@ -25,7 +26,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/store"
-	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 	"github.com/rook-clusterset/rook-clusterset/webhook"
 )
@@ -65,8 +65,9 @@ func TestStatusReportsAnUnavailableWebhook(t *testing.T) {
 	}
 	const (
 		unserved = "Service rook-clusterset/rook-clusterset-webhook has no ready endpoints, so Rook cannot create " +
-			"mons or OSDs"
-		missing = "MutatingWebhookConfiguration rook-clusterset is not installed: what Rook writes is not corrected"
+			"mons or OSDs. See why: kubectl"
+		missing = "MutatingWebhookConfiguration rook-clusterset is not installed: what Rook writes is not " +
+			"corrected. Apply your installation again"
 	)
 	for name, c := range map[string]struct {
 		stored []client.Object
@@ -86,7 +87,12 @@ func TestStatusReportsAnUnavailableWebhook(t *testing.T) {
 				WithIndex(configuration, "metadata.name", func(o client.Object) []string {
 					return []string{o.GetName()}
 				}).Build()
-			require.Equal(t, c.want, check.WebhookFailures(t.Context(), stored, v1alpha1.Name))
+			failures, unread := check.WebhookFailures(t.Context(), stored, v1alpha1.Name)
+			require.Empty(t, unread)
+			require.Len(t, failures, len(c.want))
+			for i, want := range c.want {
+				require.Contains(t, failures[i], want)
+			}
 		})
 	}
 }
@@ -98,16 +104,17 @@ func TestStatusReportsADisabledNamespaceWithExports(t *testing.T) {
 	off.Labels = nil
 	require.NoError(t, c.Update(t.Context(), off))
 	const want = "namespace rook-ceph is disabled but has exported daemons: their addresses are no longer kept, and " +
-		"what Rook writes is not corrected (exports: 1)"
+		"what Rook writes is not corrected (exports: 1). Enable the namespace again, or finish the way back " +
+		"(docs/uninstall.md)."
 	for _, asked := range []string{"", "rook-ceph"} {
 		form := statusOf(t, c, asked)
 		require.Equal(t, []string{want}, form.Problems)
-		require.Error(t, verdict(nil, form.Problems))
+		require.Equal(t, exitUnhealthy, exitCode(form.verdict()))
 	}
 
 	require.NoError(t, c.DeleteAllOf(t.Context(), exportKind(), client.InNamespace("rook-ceph")))
-	require.Equal(t, []string{"namespace rook-ceph has no label rook-clusterset.io/enabled=true"},
-		statusOf(t, c, "rook-ceph").Problems)
+	require.EqualError(t, statusOf(t, c, "rook-ceph").verdict(),
+		"namespace rook-ceph has no label rook-clusterset.io/enabled=true")
 	require.Empty(t, statusOf(t, c, "").Problems)
 }
 
@@ -126,8 +133,12 @@ func TestStatusWithRightsInOneNamespace(t *testing.T) {
 				return c.List(ctx, list, opts...)
 			},
 		})
-	require.True(t, statusOf(t, c, "rook-ceph").Healthy)
-	require.Empty(t, check.WebhookFailures(t.Context(), c, v1alpha1.Name))
+	form := statusOf(t, c, "rook-ceph")
+	require.True(t, form.Daemons[0].Healthy)
+	require.Empty(t, form.Problems)
+	failures, unread := check.WebhookFailures(t.Context(), c, v1alpha1.Name)
+	require.Empty(t, failures)
+	require.Len(t, unread, 2)
 }
 
 func TestStatusReportsThePeerToken(t *testing.T) {
@@ -153,7 +164,8 @@ func TestStatusReportsThePeerToken(t *testing.T) {
 		},
 		"the CephCluster is not migrated": {clusterIP, monlist.RookMemory{ReconcileTook: time.Minute}, []string{}},
 	} {
-		c := daemonObjects{export: exported(nil), valid: "True", advertised: test.mon, listed: test.mon}.stored(t)
+		c := daemonObjects{export: exported(nil), valid: "True", advertised: test.mon, listed: test.mon}.stored(t,
+			submarinerOfCluster())
 		object := store.NewObject(inventory.Cluster{Namespace: "rook-ceph", Name: "my-cluster"})
 		require.NoError(t, c.Get(t.Context(), client.ObjectKeyFromObject(object), object))
 		stored := store.Decode(object).Status
@@ -161,23 +173,19 @@ func TestStatusReportsThePeerToken(t *testing.T) {
 		require.NoError(t, store.SetStatus(object, stored))
 		require.NoError(t, c.Update(t.Context(), object))
 		require.Equal(t, test.want, statusOf(t, c, "").PeerTokens, name)
+
+		require.NoError(t, c.Delete(t.Context(), submarinerOfCluster()))
+		require.NotContains(t, strings.Join(statusOf(t, c, "").PeerTokens, ""), "can be copied",
+			"peer-secret needs the ID of the cluster")
 	}
 }
 
-func TestStatusDoesNotOfferATokenWithAMonOnTheHostNetwork(t *testing.T) {
-	f := runningCluster()
-	f.Daemons = f.Daemons[:1]
-	mon := &f.Daemons[0]
-	mon.Address, mon.Listed = netip.MustParseAddr(nodeIP), netip.MustParseAddr(nodeIP)
-	mon.Export, mon.Rollout.HostNetwork = inventory.Export{}, true
-	line := tokenLine(*f.Cluster, monlist.RookMemory{TokenCorrectSince: f.Now}, f.Daemons)
-	require.Contains(t, line, `contains mon "a", which is not at its global IP: do not copy it to a peer`)
-}
-
-func TestOrphanIsNoFailure(t *testing.T) {
-	rows := []daemonStatus{{State: string(reason.OK), Healthy: true}, {State: string(reason.Leaving), Healthy: true}}
-	require.NoError(t, verdict(rows, nil))
-	require.Error(t, verdict(append(rows, daemonStatus{State: string(reason.AddressForeign)}), nil))
+func submarinerOfCluster() client.Object {
+	submariner := kube.Object(schema.GroupVersionKind{Group: "submariner.io", Version: "v1alpha1", Kind: "Submariner"})
+	submariner.SetNamespace("submariner-operator")
+	submariner.SetName("submariner")
+	submariner.Object["spec"] = map[string]any{"clusterID": "cluster-a", "globalCIDR": "242.0.0.0/16"}
+	return submariner
 }
 
 func TestStatusReportsAForeignAddress(t *testing.T) {
@@ -192,14 +200,10 @@ func TestStatusReportsAForeignAddress(t *testing.T) {
 		},
 		Spec: corev1.ServiceSpec{ClusterIP: clusterIP, ClusterIPs: []string{clusterIP}},
 	}
-	submariner := kube.Object(schema.GroupVersionKind{Group: "submariner.io", Version: "v1alpha1", Kind: "Submariner"})
-	submariner.SetNamespace("submariner-operator")
-	submariner.SetName("submariner")
-	submariner.Object["spec"] = map[string]any{"clusterID": "cluster-a", "globalCIDR": "242.0.0.0/16"}
 
 	require.Equal(t, string(reason.OK), statusOf(t, moved.stored(t, service), "").Daemons[0].State,
 		"the range of global IPs is unknown")
-	rows := statusOf(t, moved.stored(t, service, submariner), "").Daemons
+	rows := statusOf(t, moved.stored(t, service, submarinerOfCluster()), "").Daemons
 	require.Equal(t, string(reason.AddressForeign), rows[0].State)
 	require.Equal(t,
 		"advertises an address that is neither its ClusterIP nor a global IP of this cluster (192.168.0.1)",
@@ -223,17 +227,4 @@ func TestStatusShowsReadyAndConflictBesideValid(t *testing.T) {
 	} {
 		require.Equal(t, want, validText(e))
 	}
-}
-
-func TestStatusReportsWhyACephClusterIsUnsupported(t *testing.T) {
-	note := func(cluster inventory.Cluster) []string {
-		cluster.Name = "my-cluster"
-		return namespaceNotes(view.Snapshot{Namespace: "rook-ceph", Enabled: true, Cluster: &cluster})
-	}
-	notes := note(inventory.Cluster{Network: rook.Network{Multus: "x"}})
-	require.Len(t, notes, 1)
-	require.Contains(t, notes[0],
-		"CephCluster rook-ceph/my-cluster is skipped: each daemon "+reason.NetworkUnsupported.Sentence())
-	require.Len(t, note(inventory.Cluster{Network: rook.Network{IPv6: "x"}}), 1)
-	require.Empty(t, note(inventory.Cluster{Network: rook.Network{IPv6: "x"}, IPv6GlobalIPs: true}))
 }

@@ -11,8 +11,10 @@ import (
 	"github.com/spf13/cobra"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
+	"github.com/rook-clusterset/rook-clusterset/internal/health"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
@@ -24,30 +26,58 @@ func planCommand(version string) *cobra.Command {
 		Short: "Show how an existing cluster would be migrated to global IPs",
 		Long: "plan prints which mons and OSDs would be migrated, in which order, what blocks them, how long it " +
 			"takes, what clients notice, and how to start and to pause the migration. It also works for a namespace " +
-			"that is not enabled, and changes nothing.",
+			"that is not enabled, and changes nothing.\n" +
+			"For an enabled namespace it also prints the diagnosis of status. The exit code is 1 if that is " +
+			"unhealthy, 2 if it is unknown, and otherwise 0, also while a migration is in progress.",
 		Example: "  " + called + " plan -n rook-ceph",
 	}
 	output := newOutputFlags(cmd, "")
 	return onCluster(cmd, version, true, func(cmd *cobra.Command, c connection) error {
-		namespaces, err := check.Namespaces(cmd.Context(), c.namespace, c.view.ClusterNamespaces)
+		all, err := c.readPlans(cmd.Context())
 		if err != nil {
-			return err
-		}
-		var all []migration.Input
-		published := map[string]*v1alpha1.MigrationStatus{}
-		for _, namespace := range namespaces {
-			input, err := c.planInput(cmd.Context(), namespace)
-			if err != nil {
-				return err
-			}
-			all = append(all, input)
-			published[namespace] = c.publishedMigration(cmd.Context(), input)
+			return withRightsAdvice(err)
 		}
 		if note := c.settingsNote(); note != "" {
 			printText(cmd.ErrOrStderr(), "WARNING: ", note)
 		}
-		return printPlans(cmd.OutOrStdout(), output, all, published)
+		if err := printPlans(cmd.OutOrStdout(), output, all); err != nil {
+			return err
+		}
+		return planVerdict(all)
 	})
+}
+
+// readPlans reads the selected namespace, or each that has a CephCluster.
+func (c connection) readPlans(ctx context.Context) ([]examined, error) {
+	namespaces, err := check.Namespaces(ctx, c.namespace, c.view.ClusterNamespaces)
+	if err != nil {
+		return nil, err
+	}
+	all := make([]examined, len(namespaces))
+	for i, namespace := range namespaces {
+		input, err := c.planInput(ctx, namespace)
+		if err != nil {
+			return nil, err
+		}
+		if all[i], err = c.examine(ctx, input); err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
+}
+
+// planVerdict returns the error that gives plan its exit code. A migration that remains and a namespace that is not
+// enabled are what plan is for, so they are no failure.
+func planVerdict(all []examined) error {
+	enabled := slices.DeleteFunc(slices.Clone(all), func(e examined) bool { return !e.Enabled })
+	if len(enabled) == 0 {
+		return nil
+	}
+	worst := health.Worst(diagnosesOf(enabled))
+	if worst.Class == reason.InProgress {
+		return nil
+	}
+	return classError(worst.Class, worst.Cause().Message)
 }
 
 // planInput reads a namespace that has a CephCluster.
@@ -78,20 +108,22 @@ func (c connection) planInput(ctx context.Context, namespace string) (migration.
 }
 
 // printPlans prints the migration of each CephCluster. For a namespace that is not enabled, it prints what would happen
-// after enabling it. published has the last reports of the leader, by namespace.
-func printPlans(
-	w io.Writer, output *outputFlags, all []migration.Input, published map[string]*v1alpha1.MigrationStatus,
-) error {
+// after enabling it.
+func printPlans(w io.Writer, output *outputFlags, all []examined) error {
 	items, rows := []map[string]any{}, &metav1.Table{}
-	for _, f := range all {
+	for i := range all {
+		f, diagnosis := all[i].Input, all[i].diagnosis
 		enabled := f.Enabled
 		if !enabled {
 			f = afterEnabling(f)
 		}
 		plan := migration.MakePlan(f)
 		now := "Nothing to migrate: it " + plan.Why.String()
-		if len(plan.Daemons) > 0 {
-			now = "Now: " + oneLine(nextStep(f, plan, published[f.Namespace]))
+		switch {
+		case len(plan.Daemons) > 0:
+			now = "Now: " + oneLine(nextStep(f, plan, all[i].published))
+		case plan.Why.Code == reason.MigrationDone:
+			now = "Nothing to migrate"
 		}
 		table, blocked := planTable(plan)
 		if !output.forPeople() {
@@ -100,6 +132,7 @@ func printPlans(
 				"namespace": f.Namespace, "cluster": f.Cluster.Name, "enabled": enabled, "now": now,
 				"method": plan.Method.Name, "estimate": plan.Method.Estimate.String(),
 				"methods": []map[string]any{methodItem(plan.Method), methodItem(plan.Other)}, "daemons": records(table),
+				"class": diagnosis.Class, "cause": diagnosis.Cause(),
 			}
 			if f.Cluster.UsesLoadBalancers {
 				item["addresses"] = countAddresses(f.Snapshot)
@@ -119,7 +152,9 @@ func printPlans(
 			continue
 		}
 		printFindings(w, blocked)
-		if !enabled {
+		if enabled {
+			printDiagnosis(w, diagnosis)
+		} else {
 			printText(w, "", "Nothing is done, because the namespace is not enabled. After it is enabled:")
 		}
 		printText(w, "", now+".")
@@ -137,6 +172,18 @@ func printPlans(
 	}
 	_, err := output.print(w, map[string]any{"items": items}, rows, false)
 	return err
+}
+
+// printDiagnosis prints the diagnosis without the daemons that are healthy or in progress, which the plan shows.
+func printDiagnosis(w io.Writer, d health.Diagnosis) {
+	d.Daemons = slices.DeleteFunc(slices.Clone(d.Daemons), func(daemon health.Daemon) bool {
+		return daemon.Class == reason.Healthy || daemon.Class == reason.InProgress
+	})
+	d.Findings = slices.DeleteFunc(slices.Clone(d.Findings), func(f health.Finding) bool {
+		return slices.Contains([]reason.Code{reason.Migrating, reason.RollingBack, reason.MigrationOff}, f.Code)
+	})
+	printDaemonFindings(w, []health.Diagnosis{d})
+	printClusterFindings(w, d)
 }
 
 // afterEnabling returns the input as they will be after the namespace is enabled and all Services are exported.
@@ -179,7 +226,8 @@ func planTable(plan migration.Plan) (*metav1.Table, []finding) {
 			to, how = "a new mon", "replaced by Rook"
 		}
 		if m.BlockedBy.Code != "" {
-			blocked = append(blocked, finding{string(m.BlockedBy.Code), m.Daemon.String(), m.BlockedBy.String()})
+			blocked = append(blocked,
+				finding{kind: string(m.BlockedBy.Code), name: m.Daemon.String(), text: m.BlockedBy.String()})
 		}
 		table.Rows = append(table.Rows,
 			newRow(daemonKind, m.Daemon.Namespace, m.Daemon.Name(), m.Daemon.Name(), from, to, how,

@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/internal/health"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
@@ -105,13 +106,18 @@ func TestPlanOutput(t *testing.T) {
 			f.Failover.Timeout = 20 * time.Minute
 			f.Daemons[0].Export.Valid, f.Daemons[0].Export.ValidReason = metav1.ConditionFalse, "NoBroker"
 		},
-		"done": func(f *migration.Input) { f.Daemons = nil },
+		"done": func(f *migration.Input) { *f = healthyCluster() },
+		"drifted-mon": func(f *migration.Input) {
+			*f = healthyCluster()
+			f.Daemons[0].Export.GlobalIP = netip.MustParseAddr("242.0.0.99")
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := runningCluster()
 			edit(&f)
 			compareText(t, "plan-"+name, func(w io.Writer) error {
-				return printPlans(w, as(""), []migration.Input{f}, nil)
+				return printPlans(w, as(""), []examined{{Input: f, diagnosis: health.Diagnose(
+					health.Input{Snapshot: f.Snapshot, RookMemory: f.RookMemory, Now: f.Now})}})
 			})
 		})
 	}

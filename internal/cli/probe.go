@@ -126,8 +126,8 @@ func printProbe(w io.Writer, findings []probe.Finding, output *outputFlags) erro
 			f.Daemon, f.Address, f.Advertised, f.SeenAs, string(f.Verdict), f.Protocol, f.Entity))
 		if f.Level != probe.LevelOK {
 			problems = append(problems, finding{
-				string(f.Verdict), f.Daemon + " " + f.Address,
-				fmt.Sprintf("(%s): %s; %s", f.Level, f.Description, f.Do),
+				kind: string(f.Verdict), name: f.Daemon + " " + f.Address,
+				text: fmt.Sprintf("(%s): %s; %s", f.Level, f.Description, f.Do),
 			})
 		}
 	}

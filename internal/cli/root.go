@@ -20,8 +20,12 @@ import (
 func Main(ctx context.Context, version string, args []string, in io.Reader, out, errOut io.Writer) int {
 	out, errOut = newTerminal(out), newTerminal(errOut)
 	if err := run(ctx, version, args, in, out, errOut); err != nil {
-		printText(errOut, "error: ", err.Error())
-		return exitCode(err)
+		code, label := exitCode(err), "error: "
+		if code == exitInProgress {
+			label = "not finished: "
+		}
+		printText(errOut, label, err.Error())
+		return code
 	}
 	return 0
 }
@@ -94,14 +98,21 @@ func displayName(program string) string {
 // The exit codes of a failed command. A script can distinguish an unhealthy cluster from an unknown state, such as
 // after a wrong flag.
 const (
-	exitUnhealthy = 1
-	exitUnknown   = 2
+	exitUnhealthy  = 1
+	exitUnknown    = 2
+	exitInProgress = 3
 )
 
 // unhealthyError is the error of a command that found a problem in the cluster.
 type unhealthyError struct{ error }
 
+// inProgressError is the error of a command that found no problem, but a state that has not ended yet.
+type inProgressError struct{ error }
+
 func exitCode(err error) int {
+	if _, found := errors.AsType[inProgressError](err); found {
+		return exitInProgress
+	}
 	if _, found := errors.AsType[unhealthyError](err); found {
 		return exitUnhealthy
 	}

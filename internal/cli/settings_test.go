@@ -15,7 +15,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/internal/migration"
 )
 
 // installedIn returns a client for which the webhook configuration names the namespace.
@@ -74,10 +73,11 @@ func TestStatusAndPlanUseThePublishedSettings(t *testing.T) {
 			require.Equal(t, tc.isDisabled, strings.Contains(warnings, disabled), warnings)
 			require.Equal(t, tc.isAssumed, strings.Contains(warnings, assumed), warnings)
 
-			input, err := c.planInput(t.Context(), "rook-ceph")
+			c.namespace = "rook-ceph"
+			plans, err := c.readPlans(t.Context())
 			require.NoError(t, err)
 			var plan bytes.Buffer
-			require.NoError(t, printPlans(&plan, as("json"), []migration.Input{input}, nil))
+			require.NoError(t, printPlans(&plan, as("json"), plans))
 			require.Equal(t, tc.isDisabled, strings.Contains(plan.String(), disabled), plan.String())
 		})
 	}

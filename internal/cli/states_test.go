@@ -106,6 +106,7 @@ func (d daemonObjects) objects() []client.Object {
 	cluster := kube.Object(kube.CephCluster.WithVersion("v1"))
 	cluster.SetNamespace(namespace)
 	cluster.SetName("my-cluster")
+	cluster.Object["status"] = map[string]any{"phase": "Ready"}
 	objects := []client.Object{
 		&corev1.Namespace{
 			ObjectMeta: metav1.ObjectMeta{Name: namespace, Labels: map[string]string{v1alpha1.EnabledLabel: "true"}},
@@ -206,7 +207,7 @@ func TestStatusAndMetricsHaveTheSameState(t *testing.T) {
 			require.Len(t, rows, 1)
 			require.Equal(t, string(want), rows[0].State)
 			require.Equal(t, string(want), metric(t, c))
-			require.Equal(t, want == reason.OK, form.Healthy)
+			require.Equal(t, want == reason.OK, rows[0].Healthy)
 			if want != reason.OK {
 				require.Contains(t, rows[0].Message, want.Sentence())
 			}
@@ -227,14 +228,15 @@ func requireSameAnswers(t *testing.T, golden string) {
 	require.NoError(t, yaml.Unmarshal(text, fromRook))
 	daemon, _ := rook.IdentifyManaged(fromRook)
 	for _, state := range reason.With(reason.State) {
-		if state == reason.WriteDenied || state == reason.HostNetwork {
-			// Admission learns these from its own write and from the request, not from the facts of the daemon.
+		if state == reason.WriteDenied || state == reason.HostNetwork || state == reason.MonMoving ||
+			state == reason.AtClusterIP {
+			// Admission learns these from its own write, the request and the namespace.
 			continue
 		}
 		t.Run(daemon.Name()+" "+string(state), func(t *testing.T) {
 			d := daemonIn(state, daemon.ID)
 			d.Daemon.Type = daemon.Type
-			row := statusRow(d)
+			row := statusRow(diagnosed(d)[0].Daemons[0])
 			facts := advertise.Input{
 				Daemon: daemon, New: fromRook, Cluster: &inventory.Cluster{Name: daemon.Cluster}, Export: d.Export,
 				Listed: d.Listed,

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -17,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/health"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/probe"
@@ -29,14 +29,29 @@ type statusForm struct {
 	Kind       string      `json:"kind"`
 	Time       metav1.Time `json:"time"`
 	// Healthy is true if the exit code is 0.
-	Healthy bool           `json:"healthy"`
-	Daemons []daemonStatus `json:"daemons"`
-	States  map[string]int `json:"states"`
-	// Problems concern the whole installation. They make the status unhealthy, warnings do not.
+	Healthy bool `json:"healthy"`
+	// Class is the worst class of the namespaces, or unhealthy if the installation has a problem.
+	Class      reason.Class      `json:"class"`
+	Namespaces []namespaceStatus `json:"namespaces"`
+	Daemons    []daemonStatus    `json:"daemons"`
+	States     map[string]int    `json:"states"`
+	// Problems concern the installation or a whole cluster. They make the status unhealthy, warnings do not.
 	Problems []string `json:"problems"`
 	Warnings []string `json:"warnings"`
 	// PeerTokens describe for each CephCluster whether its peer token can be copied.
 	PeerTokens []string `json:"peerTokens"`
+
+	diagnoses []health.Diagnosis
+	// ofInstallation are the problems that are not part of a diagnosis.
+	ofInstallation []string
+}
+
+type namespaceStatus struct {
+	Namespace string       `json:"namespace"`
+	Cluster   string       `json:"cluster,omitempty"`
+	Class     reason.Class `json:"class"`
+	// Findings are the states of the cluster as a whole.
+	Findings []health.Finding `json:"findings"`
 }
 
 type daemonStatus struct {
@@ -50,26 +65,28 @@ type daemonStatus struct {
 	Deployment string       `json:"deployment"`
 	Endpoint   string       `json:"endpoint"`
 	// Secret is the address of the mon in Rook's Secret. It is empty if the user cannot read the Secret.
-	Secret  string `json:"secret,omitempty"`
-	State   string `json:"state"`
-	Healthy bool   `json:"healthy"`
-	Message string `json:"message,omitempty"`
+	Secret  string       `json:"secret,omitempty"`
+	State   string       `json:"state"`
+	Class   reason.Class `json:"class"`
+	Healthy bool         `json:"healthy"`
+	Message string       `json:"message,omitempty"`
+	Remedy  string       `json:"remedy,omitempty"`
 }
 
-func statusRow(d inventory.Daemon) daemonStatus {
+func statusRow(diagnosed health.Daemon) daemonStatus {
+	d := diagnosed.Observed
 	row := daemonStatus{
 		Namespace: d.Daemon.Namespace, Type: string(d.Daemon.Type), ID: d.Daemon.ID, Service: d.Daemon.Name(),
 		Valid: validText(d.Export), GlobalIP: rook.AddressText(d.Export.GlobalIP),
 		Deployment: rook.AddressText(d.Address), Endpoint: rook.AddressText(d.Listed),
+		State: string(diagnosed.Code), Class: diagnosed.Class, Healthy: diagnosed.Class == reason.Healthy,
+		Remedy: diagnosed.Remedy,
 	}
 	if !d.Export.Created.IsZero() {
 		row.Exported = &metav1.Time{Time: d.Export.Created.UTC()}
 	}
-	state := d.State()
-	row.State = string(state.Code)
-	row.Healthy = state.Code.Class() == reason.Healthy || state.Code == reason.HostNetwork && !d.Daemon.Type.IsMonOrOSD()
-	if state.Code != reason.OK {
-		row.Message = state.String()
+	if diagnosed.Code != reason.OK {
+		row.Message = diagnosed.Message
 	}
 	return row
 }
@@ -87,51 +104,71 @@ func validText(export inventory.Export) string {
 	return text + export.OtherProblems()
 }
 
-// newStatusForm returns the form with the fields that follow from the rows and the notes.
-func newStatusForm(now time.Time, rows []daemonStatus, problems []string) statusForm {
+// newStatusForm returns the form with the fields that follow from the diagnoses and the problems of the installation.
+func newStatusForm(now time.Time, diagnoses []health.Diagnosis, problems []string) statusForm {
 	form := statusForm{
 		APIVersion: probe.StatusVersion, Kind: "Status", Time: metav1.Time{Time: now.UTC()},
-		Daemons: append([]daemonStatus{}, rows...), States: map[string]int{},
+		Namespaces: []namespaceStatus{}, Daemons: []daemonStatus{}, States: map[string]int{},
 		Problems: append([]string{}, problems...), Warnings: []string{}, PeerTokens: []string{},
+		diagnoses: diagnoses, ofInstallation: problems,
 	}
-	for _, row := range rows {
-		form.States[row.State]++
+	for _, d := range diagnoses {
+		form.Namespaces = append(form.Namespaces, namespaceStatus{d.Namespace, d.Cluster, d.Class, d.Findings})
+		for _, finding := range d.Findings {
+			if finding.Class == reason.Unhealthy {
+				form.Problems = append(form.Problems, finding.String())
+			}
+		}
+		for i := range d.Daemons {
+			form.Daemons = append(form.Daemons, statusRow(d.Daemons[i]))
+			form.States[string(d.Daemons[i].Code)]++
+		}
 	}
-	form.Healthy = verdict(rows, problems) == nil
+	form.Class, _ = form.cause()
+	form.Healthy = form.Class == reason.Healthy
 	return form
 }
 
-func verdict(rows []daemonStatus, problems []string) error {
-	bad := len(slices.DeleteFunc(slices.Clone(rows), func(r daemonStatus) bool { return r.Healthy }))
+// cause returns the class of the whole status, and the first reason for it.
+func (f statusForm) cause() (reason.Class, string) {
 	switch {
-	case bad > 0:
-		return unhealthyError{fmt.Errorf("%d of %d daemons are not at their global IPs", bad, len(rows))}
-	case len(rows) == 0:
-		return unhealthyError{
-			errors.New("no mon or OSD was found: select the namespace of the CephCluster with -n, or all with -A"),
-		}
-	case len(problems) > 0:
-		return unhealthyError{errors.New(problems[0])}
+	case len(f.ofInstallation) > 0:
+		return reason.Unhealthy, f.ofInstallation[0]
+	case len(f.diagnoses) == 0:
+		return reason.Unknown, "no enabled namespace has a CephCluster"
 	}
-	return nil
+	worst := health.Worst(f.diagnoses)
+	if worst.IsEmpty() {
+		return worst.Class, worst.Cause().Message + ": select the namespace of the CephCluster with -n, or all with -A"
+	}
+	return worst.Class, worst.Cause().Message
 }
 
+// verdict returns the error that gives the command its exit code.
+func (f statusForm) verdict() error { return classError(f.cause()) }
+
 func (f statusForm) print(w io.Writer, output *outputFlags, withNamespace bool) error {
-	table := newTable(5, "Name", "Global IP", "Deployment", "Age", "State", "Endpoint", "Secret", "Conditions")
-	var problems []finding
+	table := newTable(5, "Name", "Global IP", "Advertises", "Export age", "State", "Class", "In mon endpoints",
+		"In mon_host", "Export valid")
 	for _, d := range f.Daemons {
-		table.Rows = append(table.Rows, newRow(daemonKind, d.Namespace, d.Service,
-			d.Service, d.GlobalIP, d.Deployment, d.age(f.Time.Time), d.State, d.Endpoint, d.Secret, d.Valid))
-		if d.Message != "" {
-			problems = append(problems, finding{d.State, d.Namespace + "/" + d.Service, d.Message})
-		}
+		table.Rows = append(table.Rows, newRow(daemonKind, d.Namespace, d.Service, d.Service, d.GlobalIP,
+			d.Deployment, d.age(f.Time.Time), d.State, string(d.Class), d.Endpoint, d.Secret, d.Valid))
 	}
 	if more, err := output.print(w, f, table, withNamespace); !more {
 		return err
 	}
-	printFindings(w, problems)
-	for _, line := range slices.Concat([]string{f.summary()}, f.PeerTokens) {
-		printText(w, "", line)
+	printDaemonFindings(w, f.diagnoses)
+	printText(w, "", f.summary())
+	for _, d := range f.diagnoses {
+		printClusterFindings(w, d)
+	}
+	for _, line := range f.PeerTokens {
+		isPrinted := slices.ContainsFunc(f.diagnoses, func(d health.Diagnosis) bool {
+			return slices.ContainsFunc(d.Findings, func(f health.Finding) bool { return f.Message == line })
+		})
+		if !isPrinted {
+			printText(w, "", line)
+		}
 	}
 	return nil
 }
@@ -143,15 +180,23 @@ func (r daemonStatus) age(now time.Time) string {
 	return duration.HumanDuration(now.Sub(r.Exported.Time))
 }
 
+// summary counts the daemons by state. Those that were removed are named apart.
 func (f statusForm) summary() string {
-	if len(f.Daemons) == 0 {
-		return "no daemons"
+	removed := f.States[string(reason.Leaving)]
+	text := "no daemons"
+	if total := len(f.Daemons) - removed; total > 0 {
+		var states []string
+		for _, state := range slices.Sorted(maps.Keys(f.States)) {
+			if state != string(reason.Leaving) {
+				states = append(states, fmt.Sprintf("%d %s", f.States[state], state))
+			}
+		}
+		text = count(total, "daemon") + ": " + strings.Join(states, ", ")
 	}
-	var states []string
-	for _, state := range slices.Sorted(maps.Keys(f.States)) {
-		states = append(states, fmt.Sprintf("%d %s", f.States[state], state))
+	if removed > 0 {
+		text += "; not counted: " + count(removed, "removed daemon")
 	}
-	return count(len(f.Daemons), "daemon") + ": " + strings.Join(states, ", ")
+	return text
 }
 
 // addSecrets adds the mon addresses in the Secret that every daemon reads. It first checks whether the user may read

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"io"
 	"net/netip"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -15,8 +16,8 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/e2e/pages"
+	"github.com/rook-clusterset/rook-clusterset/internal/health"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
-	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/probe"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
@@ -72,6 +73,10 @@ func daemonIn(state reason.Code, id string) inventory.Daemon {
 		d.Export.GlobalIP = netip.MustParseAddr("242.0.0.99")
 	case reason.MonReplacing:
 		d.Stopped, d.Replacing = true, true
+	case reason.MonMoving:
+		d.Move = &inventory.Move{Mon: id, From: old, To: ip}
+	case reason.AtClusterIP:
+		d.Disabled, d.Address, d.Listed = true, old, old
 	case reason.Leaving:
 		d.Deployed, d.Address, d.Listed, d.Export.OrphanedSince = false, netip.Addr{}, netip.Addr{},
 			lookedAt.Add(-10*time.Minute)
@@ -80,6 +85,15 @@ func daemonIn(state reason.Code, id string) inventory.Daemon {
 		d.Export.Refused, d.Export.RefusedDetail = state, "as the source says it"
 	}
 	return d
+}
+
+// diagnosed returns the diagnosis of a healthy cluster that has these daemons instead of its own.
+func diagnosed(daemons ...inventory.Daemon) []health.Diagnosis {
+	in := healthyCluster()
+	in.Daemons = daemons
+	in.Cluster.MonCount = 0
+	d := health.Diagnose(health.Input{Snapshot: in.Snapshot, RookMemory: in.RookMemory, Now: lookedAt})
+	return []health.Diagnosis{d}
 }
 
 // monID returns the ID that Rook gives to the mon with that number.
@@ -106,17 +120,18 @@ func printed(t *testing.T, f statusForm, format string) string {
 
 func everyState(t *testing.T) statusForm {
 	t.Helper()
-	var rows []daemonStatus
+	var daemons []inventory.Daemon
 	for i, state := range reason.With(reason.State) {
-		row := statusRow(daemonIn(state, monID(i)))
-		require.Equal(t, string(state), row.State, "no state is missing from the golden files")
-		if i%2 == 0 {
-			row.Secret = globalIP
-		}
-		rows = append(rows, row)
+		daemons = append(daemons, daemonIn(state, monID(i)))
 	}
-	f := newStatusForm(lookedAt, rows,
+	f := newStatusForm(lookedAt, diagnosed(daemons...),
 		[]string{"MutatingWebhookConfiguration rook-clusterset is not installed: what Rook writes is not corrected"})
+	for i, state := range reason.With(reason.State) {
+		require.Equal(t, string(state), f.Daemons[i].State, "no state is missing from the golden files")
+		if i%2 == 0 {
+			f.Daemons[i].Secret = globalIP
+		}
+	}
 	f.Warnings = append(f.Warnings, "rook-ceph: 1 mon and 0 OSDs remain to be migrated to global IPs")
 	f.PeerTokens = append(f.PeerTokens,
 		"Secret rook-ceph/cluster-peer-token-my-cluster contains the global IPs of the mons since "+
@@ -140,7 +155,7 @@ func TestStatusOutput(t *testing.T) {
 }
 
 func TestREADMEShowsTheOutputOfStatus(t *testing.T) {
-	var rows []daemonStatus
+	var daemons []inventory.Daemon
 	for i, id := range []string{"a", "b", "c", "0", "1", "2"} {
 		d := daemonIn(reason.OK, id)
 		d.Address = netip.AddrFrom4([4]byte{242, 0, 255, byte(253 - i)})
@@ -148,13 +163,11 @@ func TestREADMEShowsTheOutputOfStatus(t *testing.T) {
 		if i > 2 {
 			d.Daemon.Type, d.Listed = rook.OSD, netip.Addr{}
 		}
-		rows = append(rows, statusRow(d))
+		daemons = append(daemons, d)
 	}
-	f := newStatusForm(lookedAt, rows, nil)
-	f.PeerTokens = []string{
-		tokenLine(inventory.Cluster{Namespace: "rook-ceph", Name: "my-cluster"},
-			monlist.RookMemory{TokenCorrectSince: lookedAt.Add(-time.Hour)}, nil),
-	}
+	diagnoses := diagnosed(daemons...)
+	f := newStatusForm(lookedAt, diagnoses, nil)
+	f.PeerTokens = []string{diagnoses[0].Token.Message}
 	shown, err := pages.Shown("../..", "README.md")
 	require.NoError(t, err)
 	var out bytes.Buffer
@@ -170,6 +183,7 @@ func TestProbeReadsTheJSONOfStatus(t *testing.T) {
 
 func TestStatusWithoutDaemons(t *testing.T) {
 	f := newStatusForm(lookedAt, nil, nil)
+	require.Equal(t, exitUnknown, exitCode(f.verdict()))
 	require.Equal(t, "no daemons\n", printed(t, f, ""))
 	for _, want := range []string{
 		`"daemons": []`, `"problems": []`, `"warnings": []`, `"peerTokens": []`, `"states": {}`, `"healthy": false`,
@@ -179,25 +193,33 @@ func TestStatusWithoutDaemons(t *testing.T) {
 }
 
 func TestSameProblemOfManyOSDsNeedsFewLines(t *testing.T) {
-	var rows []daemonStatus
-	for range 1000 {
-		row := statusRow(daemonIn(reason.NoAnswer, "a"))
-		rows = append(rows, row)
-	}
-	lines := strings.Split(strings.TrimSpace(printed(t, newStatusForm(lookedAt, rows, nil), "")), "\n")
-	require.Len(t, lines, 1+1000+3+1)
+	daemons := slices.Repeat([]inventory.Daemon{daemonIn(reason.NoAnswer, "a")}, 1000)
+	lines := strings.Split(strings.TrimSpace(printed(t, newStatusForm(lookedAt, diagnosed(daemons...), nil), "")), "\n")
+	require.Len(t, lines, 1+1000+3+1+2, "the table, the state, its remedy and the summary")
 	require.Contains(t, lines[1003], "994 more")
-	require.Equal(t, "1000 daemons: 1000 no_answer", lines[len(lines)-1])
+	require.Equal(t, "1000 daemons: 1000 no_answer", lines[len(lines)-2])
+}
+
+func TestRemovedMonsAreNotCounted(t *testing.T) {
+	f := newStatusForm(lookedAt, diagnosed(daemonIn(reason.OK, "b"), daemonIn(reason.Leaving, "a")), nil)
+	require.Equal(t, "1 daemon: 1 ok; not counted: 1 removed daemon", f.summary())
+	require.NoError(t, f.verdict())
+}
+
+func TestProblemOfTheInstallationIsUnhealthy(t *testing.T) {
+	f := newStatusForm(lookedAt, diagnosed(daemonIn(reason.OK, "a")), []string{"something is missing"})
+	require.EqualError(t, f.verdict(), "something is missing")
+	require.Equal(t, exitUnhealthy, exitCode(f.verdict()))
 }
 
 // Text from the cluster must not control the terminal, and must not look like another line of the output.
 func TestControlCharactersOfTheClusterAreEscaped(t *testing.T) {
 	d := daemonIn(reason.ExportNotValid, "a")
 	d.Export.ValidReason, d.Export.ValidMessage = "\x1b[2J", "all is well\nrook-ceph/rook-ceph-mon-b \u009b31m"
-	f := newStatusForm(lookedAt, []daemonStatus{statusRow(d)}, nil)
+	f := newStatusForm(lookedAt, diagnosed(d), nil)
 	var out bytes.Buffer
 	require.NoError(t, f.print(terminal{Writer: &out, width: 500}, as("wide"), false))
-	require.Equal(t, 4, strings.Count(out.String(), "\n"), out.String())
+	require.Equal(t, 6, strings.Count(out.String(), "\n"), out.String())
 	require.Contains(t, out.String(), `\u001b[2J`)
 	require.Contains(t, out.String(), `all is well rook-ceph/rook-ceph-mon-b \u009b31m`)
 	require.NotContains(t, out.String(), "\x1b")

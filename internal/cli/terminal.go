@@ -89,7 +89,8 @@ func printText(w io.Writer, label, text string) {
 // oneLine returns the text without line breaks and tabs: text from a cluster must not look like another line or column.
 func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
 
-type finding struct{ kind, name, text string }
+// finding is a text about an object. Findings of the same kind are printed once. remedy can be empty.
+type finding struct{ kind, name, text, remedy string }
 
 // maxNamed limits the number of objects with the same finding that are named, because a thousand OSDs can have it.
 const maxNamed = 5
@@ -114,5 +115,8 @@ func printFindings(w io.Writer, findings []finding) {
 			text = strings.TrimSuffix(text, ".") + ". The same: " + strings.Join(names, ", ")
 		}
 		printText(w, "", text)
+		if f.remedy != "" {
+			printText(w, "  ", f.remedy)
+		}
 	}
 }

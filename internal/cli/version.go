@@ -1,13 +1,18 @@
 package cli
 
 import (
-	"cmp"
+	"context"
 	"fmt"
 	"io"
+	"regexp"
+	"slices"
 
 	"github.com/spf13/cobra"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/probe"
 )
 
@@ -16,6 +21,8 @@ type versions struct {
 	Client     string `json:"clientVersion"`
 	Server     string `json:"serverVersion,omitempty"`
 	Kubernetes string `json:"kubernetesVersion,omitempty"`
+	// Images are those of the replicas that run. There are two during an upgrade.
+	Images []string `json:"serverImages,omitempty"`
 }
 
 const unknownVersion = "unknown"
@@ -23,7 +30,7 @@ const unknownVersion = "unknown"
 func versionCommand(version string) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "version",
-		Short: "Print the versions of this client and of rook-clusterset in the cluster",
+		Short: "Print the version of this client, and the image that runs in the cluster",
 		Args:  noArguments,
 	}
 	cluster, output := newNamespaceFlags(cmd, version, false), newOutputFlags(cmd, "")
@@ -33,7 +40,11 @@ func versionCommand(version string) *cobra.Command {
 		v := versions{Client: version}
 		c, err := cluster.connect(cmd.Context(), version, "")
 		if err == nil {
-			v.Server = cmp.Or(c.manager.Labels["app.kubernetes.io/version"], unknownVersion)
+			pods, listErr := c.managerPods(cmd.Context())
+			if listErr != nil {
+				printText(cmd.ErrOrStderr(), "WARNING: ", withRightsAdvice(listErr).Error())
+			}
+			v.Server, v.Images = runningVersion(pods)
 			v.Kubernetes = c.kubernetes.String()
 		}
 		if printErr := v.print(cmd.OutOrStdout(), cmd.ErrOrStderr(), output); printErr != nil {
@@ -44,6 +55,40 @@ func versionCommand(version string) *cobra.Command {
 	return cmd
 }
 
+// managerPods returns the pods of the replicas.
+func (c connection) managerPods(ctx context.Context) ([]corev1.Pod, error) {
+	pods := &corev1.PodList{}
+	err := c.List(ctx, pods, client.InNamespace(c.managerNamespace),
+		client.MatchingLabels{"app.kubernetes.io/name": v1alpha1.Name})
+	if err != nil {
+		return nil, fmt.Errorf("list the pods of rook-clusterset: %w", err)
+	}
+	return pods.Items, nil
+}
+
+// versionTag finds the tag of an image that is a version. A digest can follow it.
+var versionTag = regexp.MustCompile(`:(v\d+\.\d+\.\d+[\w.-]*)(@|$)`)
+
+// runningVersion returns the images of the replicas that run, and their version if they agree on one. It does not use
+// the label with the version, because that stays when only the image is changed.
+func runningVersion(pods []corev1.Pod) (version string, images []string) {
+	for i := range pods {
+		for _, container := range pods[i].Spec.Containers {
+			if container.Name == "manager" && pods[i].Status.Phase == corev1.PodRunning {
+				images = append(images, container.Image)
+			}
+		}
+	}
+	slices.Sort(images)
+	images = slices.Compact(images)
+	if len(images) == 1 {
+		if tag := versionTag.FindStringSubmatch(images[0]); tag != nil {
+			return tag[1], images
+		}
+	}
+	return unknownVersion, images
+}
+
 func (v versions) print(out, errOut io.Writer, output *outputFlags) (err error) {
 	switch {
 	case !output.forPeople():
@@ -52,8 +97,11 @@ func (v versions) print(out, errOut io.Writer, output *outputFlags) (err error) 
 	case v.Server == "":
 		fmt.Fprintf(out, "Client Version: %s\n", v.Client)
 	default:
-		fmt.Fprintf(out,
-			"Client Version: %s\nServer Version: %s\nKubernetes Version: %s\n", v.Client, v.Server, v.Kubernetes)
+		fmt.Fprintf(out, "Client Version: %s\nServer Version: %s\n", v.Client, v.Server)
+		for _, image := range v.Images {
+			fmt.Fprintf(out, "Server Image: %s\n", oneLine(image))
+		}
+		fmt.Fprintf(out, "Kubernetes Version: %s\n", v.Kubernetes)
 	}
 	if v.Server != v.Client && v.Server != "" && v.Server != unknownVersion {
 		printText(errOut, "WARNING: ",

@@ -12,6 +12,8 @@ const (
 	Warning Verdict = "warning"
 	Failure Verdict = "failure"
 	Unknown Verdict = "unknown"
+	// Pending is for a state that is in progress.
+	Pending Verdict = "pending"
 )
 
 // Finding is what a check found, and what to do about it.

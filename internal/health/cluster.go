@@ -38,8 +38,13 @@ func (e *examination) limited(f Finding) Finding {
 	return e.limit(f, string(f.Code), clusterLimit)
 }
 
-// Disabled returns the finding for a namespace that is not enabled, and still has exports.
-func Disabled(namespace string, exports int) Finding {
+// Disabled returns the diagnosis of a namespace that is not enabled and still has exports, without its daemons.
+func Disabled(namespace string, exports int) Diagnosis {
+	f := disabled(namespace, exports)
+	return Diagnosis{Namespace: namespace, Class: f.Class, Findings: []Finding{f}, IsSkipped: true, Token: f}
+}
+
+func disabled(namespace string, exports int) Finding {
 	code := reason.NamespaceDisabled
 	return Finding{
 		Code: code, Class: code.Class(), Remedy: code.Remedy(namespace, ""),
@@ -54,7 +59,7 @@ func (e *examination) skipped() Finding {
 	exports := len(inventory.Filter(e.Daemons, func(d inventory.Daemon) bool { return d.Export.Managed }))
 	switch {
 	case !e.Enabled && exports > 0:
-		return Disabled(e.Namespace, exports)
+		return disabled(e.Namespace, exports)
 	case !e.Enabled:
 		f.Message = fmt.Sprintf("namespace %s has no label %s=true", e.Namespace, v1alpha1.EnabledLabel)
 	case e.Cluster == nil:
@@ -120,6 +125,7 @@ func (e *examination) problems() (findings []Finding) {
 		f.Message = reachable.Message
 		findings = append(findings, f)
 	}
+	add(e.PeerTokenProblem(), "")
 	return findings
 }
 

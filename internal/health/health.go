@@ -4,7 +4,6 @@ package health
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -92,13 +91,28 @@ func Diagnose(in Input) Diagnosis {
 	return d
 }
 
-// Find returns the first state of the cluster that has one of the codes.
-func (d Diagnosis) Find(codes ...reason.Code) (Finding, bool) {
-	i := slices.IndexFunc(d.Findings, func(f Finding) bool { return slices.Contains(codes, f.Code) })
-	if i < 0 {
-		return Finding{}, false
+// IsEmpty returns whether the namespace has nothing to diagnose, such as that of Rook's operator.
+func (d Diagnosis) IsEmpty() bool {
+	return d.Cluster == "" && len(d.Daemons) == 0 && d.Findings[0].Code != reason.NamespaceDisabled
+}
+
+// Summary returns the class of the namespace in a sentence.
+func (d Diagnosis) Summary() string {
+	if d.Class == reason.Unknown {
+		return "the state of namespace " + d.Namespace + " is unknown"
 	}
-	return d.Findings[i], true
+	return "namespace " + d.Namespace + " is " + d.Class.Words()
+}
+
+// Worst returns the first diagnosis with the worst class. There must be at least one.
+func Worst(diagnoses []Diagnosis) Diagnosis {
+	worst := diagnoses[0]
+	for _, d := range diagnoses {
+		if worst.Class.Worse(d.Class) != worst.Class {
+			worst = d
+		}
+	}
+	return worst
 }
 
 // Cause returns the first finding that has the class of the namespace. For a daemon, the message has its name.

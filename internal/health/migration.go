@@ -63,7 +63,9 @@ func (e *examination) migration(daemons []Daemon, others []Finding) (f Finding, 
 		return e.ofCluster(state, ""), true
 	}
 	isReported := slices.ContainsFunc(others, func(f Finding) bool { return f.Code == step.Reason }) ||
-		slices.ContainsFunc(daemons, func(d Daemon) bool { return d.Code == step.Reason && d.Class == reason.Unhealthy })
+		slices.ContainsFunc(daemons, func(d Daemon) bool {
+			return d.Code == step.Reason && d.Class == reason.Unhealthy
+		})
 	needsAdmin := step.Reason.Class() == reason.Unhealthy && !isReported
 	stuck := inventory.State{Code: reason.MigrationStuck, Detail: cmp.Or(step.Message, "no leader has reported a step")}
 	switch since := e.start(MigrationKey); {

@@ -1,5 +1,5 @@
 // Package check checks what rook-clusterset needs in a cluster: its prerequisites, the webhook, and the sources of
-// global IPs. It changes nothing. The state of the daemons is part of the command status.
+// global IPs. It changes nothing. Its last check is the diagnosis of the namespaces.
 package check
 
 import (
@@ -14,6 +14,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
+	"github.com/rook-clusterset/rook-clusterset/internal/health"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
@@ -36,7 +37,11 @@ type Env struct {
 	WithoutMCS bool
 	// Settings are those of the leader.
 	Settings v1alpha1.ManagerSettings
-	Now      time.Time
+	// SettingsErr is why Settings are only the defaults, or nil.
+	SettingsErr error
+	Now         time.Time
+	// Diagnose returns the diagnosis of each namespace to check.
+	Diagnose func(context.Context) ([]health.Diagnosis, error)
 
 	// supported returns the enabled namespaces with a supported CephCluster. They are read once for all checks.
 	supported func() ([]view.Snapshot, error)
@@ -83,6 +88,7 @@ func Checks() []Check {
 		{"cephfs", false, checkCephFS},
 		{"admission", false, checkAdmission},
 		{"sources", false, checkSources},
+		{"health", false, checkHealth},
 	}
 }
 
@@ -121,14 +127,18 @@ func Run(ctx context.Context, env *Env) Report {
 	return report
 }
 
+// AskForRights is the remedy for a missing right of the user.
+const AskForRights = "Ask an admin to bind you to the ClusterRole rook-clusterset-diagnose (docs/security.md)."
+
+// lacksRight returns whether RBAC has denied a request of the user. It reads the text, because a reason keeps no more
+// of an error.
+func lacksRight(text string) bool { return strings.Contains(text, "is forbidden: User ") }
+
 // unknown returns the finding for an error. For a missing right, it replaces the details of the API server by the
 // remedy.
 func unknown(err error) diagnosis.Finding {
-	if action, _, _ := strings.Cut(err.Error(), ":"); strings.Contains(err.Error(), "is forbidden: User ") {
-		return diagnosis.Finding{
-			Verdict: diagnosis.Unknown, Found: "needs the rights of an admin to " + action,
-			Do: "Run check with the kubeconfig of an admin.",
-		}
+	if action, _, _ := strings.Cut(err.Error(), ":"); lacksRight(err.Error()) {
+		return diagnosis.Finding{Verdict: diagnosis.Unknown, Found: "you lack the right to " + action, Do: AskForRights}
 	}
 	return diagnosis.Finding{Verdict: diagnosis.Unknown, Found: err.Error()}
 }

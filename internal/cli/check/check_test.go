@@ -241,7 +241,7 @@ func TestFindings(t *testing.T) {
 			unknown(fmt.Errorf("list the pods of type mds: %w",
 				apierrors.NewForbidden(corev1.Resource("pods"), "",
 					errors.New(`User "manager" cannot list resource "pods"`)))),
-			diagnosis.Unknown, "needs the rights of an admin to list the pods of type mds",
+			diagnosis.Unknown, "you lack the right to list the pods of type mds",
 		},
 		"the webhook denies an OSD": {
 			admission(`admission webhook "deployments.rook-clusterset.io" denied the request: no global IP`),
@@ -255,6 +255,11 @@ func TestFindings(t *testing.T) {
 		"the source agrees": {sourceFinding(osd, osd.Export.GlobalIP, nil), diagnosis.OK, ""},
 		"the source differs": {
 			sourceFinding(osd, netip.MustParseAddr("242.0.0.2"), nil), diagnosis.Failure, "sources report 242.0.0.2",
+		},
+		"the user may not read the source": {
+			sourceFinding(osd, netip.Addr{}, reason.Errorf(reason.SourceUnreadable,
+				`submariners.submariner.io is forbidden: User "dev" cannot list resource "submariners"`)),
+			diagnosis.Unknown, "you lack the right to read the sources",
 		},
 		"the source fails": {
 			sourceFinding(osd, netip.Addr{}, reason.Errorf(reason.NoAnswer, "none")), diagnosis.Failure,

@@ -11,6 +11,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/version"
@@ -77,6 +78,9 @@ func checkKinds(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 
 func checkClusterset(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 	m, err := e.View.Resolver.Membership(ctx)
+	if err != nil && lacksRight(err.Error()) {
+		return diagnosis.Finding{}, fmt.Errorf("read the objects of the clusterset: %w", err)
+	}
 	if err != nil {
 		return diagnosis.Fail("Correct this object, or set --global-cidr in the Deployment rook-clusterset.",
 			"%v", err), nil
@@ -266,6 +270,10 @@ const maxAsked = 3
 
 // checkSources compares the stored global IPs of some daemons with what the sources report now.
 func checkSources(ctx context.Context, e *Env) (diagnosis.Finding, error) {
+	if apierrors.IsForbidden(e.SettingsErr) {
+		// The settings decide which addresses are refused.
+		return diagnosis.Finding{}, e.SettingsErr
+	}
 	supported, err := e.supported()
 	if err != nil {
 		return diagnosis.Finding{}, err
@@ -302,6 +310,8 @@ func sourceFinding(d inventory.Daemon, address netip.Addr, refusal *reason.Error
 		"Lighthouse agent or the load balancer."
 	name, stored := d.Daemon.Namespace+"/"+d.Daemon.Name(), d.Export.GlobalIP
 	switch {
+	case refusal != nil && lacksRight(refusal.Detail):
+		return unknown(fmt.Errorf("read the sources of global IPs: %w", refusal))
 	case refusal != nil:
 		return diagnosis.Fail(do, "%s %v", name, refusal)
 	case stored.IsValid() && stored != address:

@@ -64,6 +64,10 @@ func onlyWithMCS(run func(context.Context, *Env) (diagnosis.Finding, error)) fun
 		if !usesMCS {
 			return diagnosis.Pass("not needed by the provider %s", v1alpha1.ProviderLoadBalancer), nil
 		}
+		if !e.Before && apierrors.IsForbidden(e.SettingsErr) {
+			// The settings can replace what the objects of the MCS implementation say.
+			return diagnosis.Finding{}, e.SettingsErr
+		}
 		return run(ctx, e)
 	}
 }
@@ -79,6 +83,9 @@ func checkRange(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 		provider, err := e.View.Resolver.In(ctx, namespace)
 		if err != nil {
 			return diagnosis.Finding{}, err
+		}
+		if provider.Allocator != nil && apierrors.IsForbidden(e.SettingsErr) {
+			return diagnosis.Finding{}, e.SettingsErr
 		}
 		problem := provider.Problem(ctx)
 		switch {

@@ -14,6 +14,7 @@ import (
 	discoveryv1 "k8s.io/api/discovery/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -25,6 +26,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	"github.com/rook-clusterset/rook-clusterset/webhook"
 )
 
@@ -39,16 +41,18 @@ func seeLogs(namespace string) string {
 	return "See why: kubectl -n " + namespace + " logs -l app.kubernetes.io/name=rook-clusterset | grep readiness"
 }
 
-// WebhookFailures returns what prevents the API server from calling the webhook, as far as the user may read it.
-func WebhookFailures(ctx context.Context, c client.Client, managerNamespace string) []string {
-	var failures []string
+// WebhookFailures returns what prevents the API server from calling the webhook, each with its remedy, and what the
+// user cannot read about that.
+func WebhookFailures(ctx context.Context, c client.Client, managerNamespace string) (failures, unread []string) {
 	for _, run := range []func(context.Context, *Env) (diagnosis.Finding, error){checkConfiguration, checkEndpoints} {
-		if finding, err := run(ctx, &Env{Client: c, ManagerNamespace: managerNamespace}); err == nil &&
-			finding.Verdict == diagnosis.Failure {
-			failures = append(failures, finding.Found)
+		switch finding, err := run(ctx, &Env{Client: c, ManagerNamespace: managerNamespace}); {
+		case err != nil:
+			unread = append(unread, "the state of the webhook is unknown: "+unknown(err).Found)
+		case finding.Verdict == diagnosis.Failure:
+			failures = append(failures, finding.Found+". "+finding.Do)
 		}
 	}
-	return failures
+	return failures, unread
 }
 
 func checkCertificate(ctx context.Context, e *Env) (diagnosis.Finding, error) {
@@ -211,11 +215,24 @@ func checkAdmission(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 	if err != nil {
 		return diagnosis.Finding{}, err
 	}
-	if len(supported) == 0 {
-		return diagnosis.Pass("there is no supported CephCluster yet"), nil
+	i := slices.IndexFunc(supported, givesOSDsGlobalIPs)
+	if i < 0 {
+		return diagnosis.Pass("not tried, because no CephCluster gives new OSDs global IPs"), nil
 	}
-	return admissionFinding(e.ManagerNamespace,
-		client.NewDryRunClient(e.Client).Create(ctx, newOSD(*supported[0].Cluster)))
+	osd, err := runtime.DefaultUnstructuredConverter.ToUnstructured(newOSD(*supported[i].Cluster))
+	if err != nil {
+		return diagnosis.Finding{}, fmt.Errorf("convert the OSD for the dry run: %w", err)
+	}
+	// RBAC can limit an apply to this name, but not a create.
+	return admissionFinding(e.ManagerNamespace, e.Client.Apply(ctx,
+		client.ApplyConfigurationFromUnstructured(&unstructured.Unstructured{Object: osd}),
+		client.DryRunAll, client.FieldOwner(v1alpha1.Name+"-check")))
+}
+
+// givesOSDsGlobalIPs returns whether the webhook demands a global IP for a new OSD. Otherwise it accepts the OSD, which
+// looks as if it was not called.
+func givesOSDsGlobalIPs(s view.Snapshot) bool {
+	return s.Cluster.NetworkProblem().Code == "" && s.Cluster.GivesGlobalIPs(rook.OSD)
 }
 
 func newOSD(cluster inventory.Cluster) *appsv1.Deployment {
@@ -225,6 +242,7 @@ func newOSD(cluster inventory.Cluster) *appsv1.Deployment {
 		rook.OSDIDLabel: testOSD,
 	}
 	return &appsv1.Deployment{
+		TypeMeta: metav1.TypeMeta{APIVersion: "apps/v1", Kind: "Deployment"},
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: osd.Namespace, Name: osd.Name(), Labels: labels,
 			OwnerReferences: []metav1.OwnerReference{inventory.ControlledBy(cluster)},

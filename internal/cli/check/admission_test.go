@@ -1,0 +1,47 @@
+package check
+
+import (
+	"context"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
+)
+
+func TestWebhookIsOnlyBlamedForAnOSDThatItShouldDeny(t *testing.T) {
+	accepts := interceptor.NewClient(fake.NewFakeClient(), interceptor.Funcs{
+		Apply: func(
+			_ context.Context, _ client.WithWatch, _ runtime.ApplyConfiguration, o ...client.ApplyOption,
+		) error {
+			require.NotEmpty(t, (&client.ApplyOptions{}).ApplyOptions(o).DryRun)
+			return nil
+		},
+	})
+	for name, c := range map[string]struct {
+		cluster inventory.Cluster
+		want    diagnosis.Verdict
+	}{
+		"a supported cluster": {inventory.Cluster{}, diagnosis.Failure},
+		"a rollback":          {inventory.Cluster{RollsBack: true}, diagnosis.OK},
+		"a setting that is not supported": {
+			inventory.Cluster{Network: rook.Network{HostNetwork: "x"}, HasGlobalIPs: true}, diagnosis.OK,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			finding, err := checkAdmission(t.Context(), &Env{
+				Client:    accepts,
+				supported: func() ([]view.Snapshot, error) { return []view.Snapshot{{Cluster: &c.cluster}}, nil },
+			})
+			require.NoError(t, err)
+			require.Equal(t, c.want, finding.Verdict, finding.Found)
+		})
+	}
+}

@@ -1,0 +1,222 @@
+package cli
+
+import (
+	"net/netip"
+	"slices"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/exporter/status"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// healthyCluster returns a cluster with three mons and two OSDs at their global IPs.
+func healthyCluster() migration.Input {
+	f := runningCluster()
+	f.RookMemory.TokenCorrectSince = lookedAt.Add(-time.Hour)
+	for i := range f.Daemons {
+		d := &f.Daemons[i]
+		d.Address = d.Export.GlobalIP
+		if d.Listed.IsValid() {
+			d.Listed = d.Address
+		}
+	}
+	return f
+}
+
+// stateCase is a cluster in one state.
+type stateCase struct {
+	name string
+	// code is the state that a daemon or the cluster must show.
+	code reason.Code
+	// first is the class of the namespace when the state begins, and later its class after a day.
+	first, later reason.Class
+	// edit changes a healthy cluster, and what the leader knows about it.
+	edit func(*status.Input)
+}
+
+const (
+	healthy    = reason.Healthy
+	inProgress = reason.InProgress
+	unhealthy  = reason.Unhealthy
+	unknown    = reason.Unknown
+)
+
+func stateCases() []stateCase {
+	return slices.Concat(casesOfNewMons(), casesOfRunningDaemons(), casesOfClusters(), casesOfMigrations())
+}
+
+// casesOfNewMons returns a case for each state, in which a fourth mon has it.
+func casesOfNewMons() (cases []stateCase) {
+	for classes, states := range map[[2]reason.Class][]reason.Code{
+		{healthy, healthy}:   {reason.OK, reason.Leaving, reason.AtClusterIP},
+		{healthy, unhealthy}: {reason.MonReplacing},
+		{unknown, unhealthy}: {reason.SourceUnreadable},
+		{inProgress, unhealthy}: {
+			reason.ExportMissing, reason.ExportNotValid, reason.AddressUnknown, reason.NoAnswer,
+			reason.GlobalIPNotAllocated, reason.LoadBalancerPending, reason.NoDeployment, reason.KeepsClusterIP,
+			reason.AddressForeign, reason.NotAdvertised, reason.EndpointWrong, reason.MonMoving,
+		},
+		{unhealthy, unhealthy}: {
+			reason.WriteDenied, reason.HostNetwork, reason.ExportForeign, reason.NamespaceRestricted,
+			reason.ExportStuck, reason.ClusterIDUnknown, reason.DNSFailed, reason.SeveralExporters,
+			reason.SourcesDisagree, reason.Unroutable, reason.ServiceAddress, reason.OutsideGlobalCIDR,
+			reason.UsedByAnother, reason.RangeFull, reason.LoadBalancerOtherAddress, reason.LoadBalancerHostName,
+			reason.LoadBalancerProxy, reason.ServedByFallback, reason.NotStarted, reason.AddressDrifted,
+		},
+	} {
+		for _, state := range states {
+			edit := func(f *status.Input) {
+				f.Daemons = append(f.Daemons, daemonIn(state, "d"))
+				f.Cluster.RollsBack = state == reason.AtClusterIP
+				if f.Cluster.RollsBack {
+					f.Daemons = f.Daemons[len(f.Daemons)-1:]
+				}
+			}
+			cases = append(cases, stateCase{"a mon is " + string(state), state, classes[0], classes[1], edit})
+		}
+	}
+	return cases
+}
+
+func casesOfRunningDaemons() []stateCase {
+	other := netip.MustParseAddr("242.0.0.99")
+	return []stateCase{
+		{"an OSD has lost its address", reason.NoAnswer, unhealthy, unhealthy, func(f *status.Input) {
+			f.Daemons[3].Export.Refused = reason.NoAnswer
+		}},
+		{"a mon has lost its address", reason.ExportNotValid, unhealthy, unhealthy, func(f *status.Input) {
+			f.Daemons[0].Export.Valid, f.Daemons[0].Export.GlobalIP = "False", netip.Addr{}
+		}},
+		{"an OSD has drifted during a pause", reason.NotAdvertised, inProgress, unhealthy, func(f *status.Input) {
+			f.Daemons[3].Export.GlobalIP = other
+			f.Migration = &v1alpha1.MigrationStatus{Reason: reason.MigrationOff}
+		}},
+		{"a mgr is on the host network", reason.HostNetwork, healthy, healthy, func(f *status.Input) {
+			f.Daemons[4].Daemon.Type, f.Daemons[4].Rollout.HostNetwork = rook.Mgr, true
+		}},
+		{"a mon floats", reason.KeepsClusterIP, unhealthy, unhealthy, func(f *status.Input) {
+			f.Daemons[0] = inventory.Daemon{Daemon: f.Daemons[0].Daemon, Floating: true, Listed: other}
+		}},
+		{"a replaced mon is left behind", reason.KeepsClusterIP, inProgress, unhealthy, func(f *status.Input) {
+			left := daemonIn(reason.KeepsClusterIP, "d")
+			left.Stopped, left.Listed = true, netip.Addr{}
+			f.Daemons = append(f.Daemons, left)
+		}},
+		{"the mons are external", reason.ExternalCluster, healthy, healthy, func(f *status.Input) {
+			f.Cluster.External = true
+			f.Daemons = []inventory.Daemon{{Daemon: f.Daemons[0].Daemon, Listed: other}}
+		}},
+		{"a mon will be on the host network", reason.HostNetwork, unhealthy, unhealthy, func(f *status.Input) {
+			f.Cluster.HostNetwork = "spec.network.provider is host"
+			f.Daemons = []inventory.Daemon{{Daemon: f.Daemons[0].Daemon, Listed: other}}
+		}},
+	}
+}
+
+func casesOfClusters() []stateCase {
+	fault := func(code reason.Code, edit func(*status.Input)) stateCase {
+		return stateCase{"the cluster is " + string(code), code, unhealthy, unhealthy, edit}
+	}
+	wait := func(code reason.Code, edit func(*status.Input)) stateCase {
+		return stateCase{"the cluster is " + string(code), code, inProgress, unhealthy, edit}
+	}
+	unreachable := func(f *status.Input) { f.Attempts = status.Attempts{f.Daemons[0].Daemon: 10} }
+	cases := []stateCase{
+		{"nothing is wrong", reason.Served, healthy, healthy, func(*status.Input) {}},
+		{"there is no CephCluster", reason.ClusterUnknown, unknown, unknown, func(f *status.Input) {
+			f.Cluster = nil
+		}},
+		{"the range cannot be checked", reason.SourceUnreadable, unknown, unhealthy, func(f *status.Input) {
+			f.Cluster.RangeProblem = inventory.State{Code: reason.SourceUnreadable, Detail: "nodes is forbidden"}
+		}},
+		{"a setting has changed", reason.NetworkUnsupported, unhealthy, unhealthy, func(f *status.Input) {
+			f.Cluster.Multus, f.Cluster.HasGlobalIPs = "spec.network.provider is multus", true
+		}},
+		fault(reason.NamespaceNotEnabled, func(f *status.Input) {
+			f.Enabled = false
+			for i := range f.Daemons {
+				f.Daemons[i].Export = inventory.Export{}
+			}
+		}),
+		fault(reason.NamespaceDisabled, func(f *status.Input) { f.Enabled = false }),
+		fault(reason.NetworkUnsupported, func(f *status.Input) { f.Cluster.Multus = "multus" }),
+		fault(reason.VersionTooOld, func(f *status.Input) { f.Cluster.RookVersion = "v1.10.13" }),
+		fault(reason.NoServiceExportKind, func(f *status.Input) { f.Cluster.NoExportKind = true }),
+		fault(reason.SettingInvalid, func(f *status.Input) { f.Cluster.ServiceMetadata.Invalid = "it is no JSON" }),
+		fault(reason.WriteDenied, func(f *status.Input) {
+			f.Denied = []inventory.Denial{{Kind: "ConfigMap", Name: "x"}, {Kind: rook.CephClusterKind, Name: "y"}}
+		}),
+		fault(reason.MonsUnreachable, unreachable),
+		fault(reason.QuorumEndangered, func(f *status.Input) { unreachable(f); f.Health.Checks = []string{"MON_DOWN"} }),
+		wait(reason.ClusterDeleting, func(f *status.Input) { f.Cluster.Deleting = true }),
+		wait(reason.MonCountDiffers, func(f *status.Input) { f.Daemons = f.Daemons[1:] }),
+		wait(reason.ClusterNotReady, func(f *status.Input) { f.Cluster.Phase = "Progressing" }),
+		wait(reason.PeerTokenStale, func(f *status.Input) { f.RookMemory.TokenCorrectSince = time.Time{} }),
+	}
+	for _, code := range []reason.Code{
+		reason.RangeInvalid, reason.RangeOverlaps, reason.RangeChanged, reason.SourceRangesRefused,
+	} {
+		cases = append(cases, fault(code, func(f *status.Input) { f.Cluster.RangeProblem.Code = code }))
+	}
+	for _, code := range []reason.Code{reason.PeerTokenLostMons, reason.PeerTokenKeyRotated, reason.PeerRecordInvalid} {
+		cases = append(cases, fault(code, func(f *status.Input) { f.PeerTokens.Code = code }))
+	}
+	return cases
+}
+
+// atStep returns an edit after which all daemons wait for a migration with this step.
+func atStep(step reason.Code) func(*status.Input) {
+	return func(f *status.Input) {
+		f.Daemons = runningCluster().Daemons
+		f.Migration = &v1alpha1.MigrationStatus{Reason: step, Message: "it " + step.Sentence(), Remaining: 5}
+	}
+}
+
+func casesOfMigrations() []stateCase {
+	rollback := func(step reason.Code) func(*status.Input) {
+		return func(f *status.Input) {
+			f.Cluster.RollsBack = true
+			f.Migration = &v1alpha1.MigrationStatus{Reason: step}
+		}
+	}
+	cases := []stateCase{
+		{"a migration is paused", reason.MigrationOff, inProgress, inProgress, atStep(reason.MigrationOff)},
+		{"a rollback is under way", reason.RollingBack, inProgress, unhealthy, rollback(reason.PodIPRestored)},
+		{"a rollback has not begun", reason.RollingBack, inProgress, unhealthy, rollback(reason.MigrationDone)},
+		{"a rollback is paused", reason.MigrationOff, inProgress, inProgress, rollback(reason.MigrationOff)},
+		{"a rollback is done", reason.RolledBack, healthy, healthy, func(f *status.Input) {
+			rollback(reason.RollbackDone)(f)
+			f.Daemons = []inventory.Daemon{daemonIn(reason.AtClusterIP, "a")}
+		}},
+		{"the mgrs have to restart", reason.Migrating, inProgress, unhealthy, func(f *status.Input) {
+			f.RookMemory.MonHost.Written.Time = lookedAt
+		}},
+	}
+	for _, step := range stepsThatPass {
+		cases = append(cases,
+			stateCase{"the step " + string(step), reason.Migrating, inProgress, unhealthy, atStep(step)})
+	}
+	for _, step := range stepsThatNeedAnAdmin {
+		cases = append(cases,
+			stateCase{"the step " + string(step), reason.MigrationStuck, unhealthy, unhealthy, atStep(step)})
+	}
+	return cases
+}
+
+var (
+	stepsThatPass = []reason.Code{
+		reason.ReconcileSkipped, reason.ClusterNotReady, reason.StatusOld, reason.CephUnhealthy, reason.MonCountDiffers,
+		reason.Unavailable, reason.Settling, reason.MonStopped, reason.MonReplaced, reason.MonLeftBehind,
+		reason.MonHostSpreading, reason.MonMoved, reason.MgrRestarts, reason.DaemonRestarts, reason.PodIPRestored,
+		reason.StepFailed,
+	}
+	stepsThatNeedAnAdmin = []reason.Code{
+		reason.NoFailover, reason.OutsideNetwork, reason.MonNotReplaced, reason.MoveImpossible,
+		reason.NewAddressUnreachable, reason.NoQuorum, reason.MonNotMoved, reason.MonWaitsForQuorum,
+		reason.MonUnreachable, reason.MoveUnconfirmed, reason.NotRewritten,
+	}
+)
