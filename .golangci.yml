@@ -230,6 +230,12 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/internal/view$
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "check writes nothing"}
+        # The manager never reads a key.
+        keys:
+          files: ["$all", "!$test", "!**/internal/cli/*.go", "!**/e2e/**"]
+          list-mode: lax
+          deny:
+            - {pkg: github.com/rook-clusterset/rook-clusterset/internal/connect, desc: only commands read peer tokens}
         main:
           files: ["**/main.go", "!**/e2e/**", "!**/.ci/**", "!**/hack/**"]
           list-mode: strict

@@ -57,7 +57,7 @@ func TestWhatCIIsSaidToRunItRuns(t *testing.T) {
 }
 
 var ourCommand = regexp.MustCompile(
-	`\brook-clusterset (check|gather|manager|peer-secret|plan|probe|status|version)\b([^|\n#]*)`)
+	`\brook-clusterset (check|connect|gather|manager|peer-secret|plan|probe|status|version)\b([^|\n#]*)`)
 
 func TestDocumentedCommandsUseExistingFlags(t *testing.T) {
 	commands := map[string]*cobra.Command{}

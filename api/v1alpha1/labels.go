@@ -67,6 +67,10 @@ const (
 	// HeartbeatLabel on ConfigMap rook-clusterset-settings marks the dry run that tests whether the API server can call
 	// the webhook. It is never stored.
 	HeartbeatLabel = "rook-clusterset.io/heartbeat"
+
+	// RestartPendingAnnotation is on the Secret with the token of a peer from its renewal until the command connect has
+	// restarted the mirror daemon. So the next run continues after an interruption.
+	RestartPendingAnnotation = "rook-clusterset.io/restart-pending"
 )
 
 // The values of CauseAnnotation.

@@ -155,6 +155,7 @@ func (c *clusterFlags) connect(ctx context.Context, version, dnsServer string) (
 		return connection{}, unreachable(config.Host, err)
 	}
 	connected := connect(ctx, api, dnsServer)
+	connected.config = config
 	connected.clients = clients
 	connected.kubernetes = server
 	if !c.allNamespaces {
@@ -180,6 +181,7 @@ func unreachable(host string, err error) error {
 
 type connection struct {
 	client.Client
+	config  *rest.Config
 	clients kubernetes.Interface
 	// kubernetes is the version of the API server.
 	kubernetes *apiversion.Info

@@ -5,20 +5,26 @@ import (
 	"bytes"
 	"context"
 	"encoding/base64"
+	"fmt"
 	"io"
 	"maps"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/spf13/cobra"
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/version"
 	"k8s.io/client-go/kubernetes/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	peering "github.com/rook-clusterset/rook-clusterset/internal/connect"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // peerToken returns a peer token with one mon, as Rook writes it.
@@ -32,62 +38,160 @@ func peerToken(mon string) *corev1.Secret {
 	}
 }
 
-func TestPeerSecretNeedsATokenWithGlobalIPs(t *testing.T) {
-	daemon := daemonObjects{export: exported(nil), valid: "True", advertised: globalIP, listed: globalIP}
-	what := mirrored{"pool", "Replica_Pool"}
-	peerSecret := func(stored ...client.Object) (*corev1.Secret, error) {
-		settings := &corev1.ConfigMap{
-			ObjectMeta: metav1.ObjectMeta{Namespace: "rook-clusterset", Name: v1alpha1.SettingsName},
-			Data:       map[string]string{v1alpha1.SettingsKey: `{"clusterID": "east"}`},
-		}
-		c := connect(t.Context(), daemon.stored(t, append(stored, settings)...), "")
-		c.namespace = "rook-ceph"
-		return c.peerSecret(t.Context(), what)
-	}
-	right := peerToken(globalIP)
-	secret, err := peerSecret(right)
-	require.NoError(t, err)
-	require.Equal(t, map[string][]byte{"token": right.Data["token"], "pool": []byte("Replica_Pool")}, secret.Data)
-	require.Equal(t, right.Type, secret.Type)
-	require.Equal(t, "cluster-peer-token-east-replica-pool", secret.Name,
-		"a valid name, which is not that of the peer's own token")
+// peerSecretCase is a namespace with one mon at its global IP, a pool, a file system and their tokens.
+type peerSecretCase struct {
+	daemon          daemonObjects
+	token, settings string
+	labels          map[string]string
+	externalMons    string
+	what            peering.Mirror
+	peer            string
+}
 
+func (p peerSecretCase) run(t *testing.T) (c connection, secret *corev1.Secret, warnings string, err error) {
+	t.Helper()
+	objects := []client.Object{&corev1.ConfigMap{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "rook-clusterset", Name: v1alpha1.SettingsName},
+		Data:       map[string]string{v1alpha1.SettingsKey: p.settings},
+	}}
+	for kind, name := range map[peering.Kind]string{peering.Pool: "replica-pool", peering.Filesystem: "files"} {
+		object := kube.Object(kube.CephCluster.WithVersion("v1").GroupVersion().WithKind(string(kind)))
+		object.SetNamespace("rook-ceph")
+		object.SetName(name)
+		objects = append(objects, object)
+	}
+	if p.token != "" {
+		ofFilesystem := peerToken(clusterIP)
+		ofFilesystem.Name = "fs-peer-token-files"
+		objects = append(objects, peerToken(p.token), ofFilesystem)
+	}
+	api := p.daemon.stored(t, objects...)
+	require.NoError(t,
+		api.Update(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "rook-ceph", Labels: p.labels}}))
+	endpoints := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: rook.MonEndpointsName}}
+	require.NoError(t, api.Patch(t.Context(), endpoints,
+		client.RawPatch(types.MergePatchType, []byte(`{"data":{"externalMons":"`+p.externalMons+`"}}`))))
+	c = connect(t.Context(), api, "")
+	c.namespace = "rook-ceph"
+	var errOut bytes.Buffer
+	cmd := &cobra.Command{}
+	cmd.SetContext(t.Context())
+	cmd.SetErr(&errOut)
+	issued, err := c.peerSecret(cmd, p.what, p.peer, 0)
+	return c, issued.Secret(), errOut.String(), err
+}
+
+func newPeerSecretCase() peerSecretCase {
+	return peerSecretCase{
+		daemon: daemonObjects{export: exported(nil), valid: "True", advertised: globalIP, listed: globalIP},
+		token:  globalIP, settings: `{"clusterID": "east"}`, peer: "west",
+		labels: map[string]string{v1alpha1.EnabledLabel: "true", v1alpha1.CephFSLabel: "true"},
+		what:   peering.Mirror{Kind: peering.Pool, Name: "replica-pool"},
+	}
+}
+
+var filesMirror = peering.Mirror{Kind: peering.Filesystem, Name: "files"}
+
+// recordedTokens returns the records of the namespace as text.
+func recordedTokens(t *testing.T, c connection) string {
+	t.Helper()
+	records := &corev1.ConfigMap{}
+	err := c.Get(t.Context(), client.ObjectKey{Namespace: c.namespace, Name: "rook-clusterset-peer-tokens"}, records)
+	require.NoError(t, client.IgnoreNotFound(err))
+	return fmt.Sprint(records.Data)
+}
+
+func TestPeerSecretPrintsAndRecordsTheToken(t *testing.T) {
+	p := newPeerSecretCase()
+	c, secret, warnings, err := p.run(t)
+	require.NoError(t, err)
+	require.Empty(t, warnings)
+	decode := func(s *corev1.Secret) string {
+		text, err := base64.StdEncoding.DecodeString(string(s.Data["token"]))
+		require.NoError(t, err)
+		return string(text)
+	}
+	require.JSONEq(t, decode(peerToken(globalIP)), decode(secret))
+	require.Regexp(t, "west.*"+globalIP+":6789", recordedTokens(t, c))
+	require.NotContains(t, recordedTokens(t, c), "c2VjcmV0")
 	secret.Data["token"] = []byte("token")
 	compareText(t, "peer-secret", func(w io.Writer) error {
 		_, err := as("yaml").print(w, secret, nil, false)
 		return err
 	})
 
-	what = mirrored{"fs", "files"}
-	token := peerToken(globalIP)
-	token.Name = "fs-peer-token-files"
-	secret, err = peerSecret(token)
+	p.what = filesMirror
+	_, secret, _, err = p.run(t)
 	require.NoError(t, err)
 	require.Equal(t, "fs-peer-token-east-files", secret.Name)
-	token.Data = peerToken(clusterIP).Data
-	_, err = peerSecret(token)
-	require.ErrorContains(t, err, "until you restart the mgrs", "Rook alone does not correct this token")
-	what = mirrored{"pool", "Replica_Pool"}
+	require.Contains(t, decode(secret), `"[v2:`+globalIP+`:3300,v1:`+globalIP+`:6789]"`, "not the mon_host of the mgr")
 
-	_, err = peerSecret(peerToken(clusterIP))
-	require.Equal(t, exitUnhealthy, exitCode(err))
-	require.ErrorContains(t, err, "mon="+clusterIP)
+	p = newPeerSecretCase()
+	p.daemon.listed += ":6789,far=192.0.2.1"
+	p.token += ":6789,192.0.2.1"
+	p.externalMons = "far"
+	_, _, warnings, err = p.run(t)
+	require.NoError(t, err)
+	require.Contains(t, warnings, "WARNING: this cluster has external mons")
+}
 
-	_, err = peerSecret()
-	require.Equal(t, exitUnhealthy, exitCode(err), "Rook has not written the token yet")
-
-	daemon.listed += ":6789,b=242.0.0.11"
-	_, err = peerSecret(right)
-	require.Equal(t, exitUnhealthy, exitCode(err))
-	require.ErrorContains(t, err, "lacks rook-ceph-mon-b (242.0.0.11)")
-	_, err = peerSecret(peerToken(globalIP + ":6789,242.0.0.11"))
-	require.ErrorContains(t, err, "mon=242.0.0.11", "mon b is not created yet")
-
-	c := connect(t.Context(), daemon.stored(t, right), "")
-	c.namespace = "rook-ceph"
-	_, err = c.peerSecret(t.Context(), what)
-	require.Equal(t, exitUnknown, exitCode(err), "waiting does not help")
-	require.ErrorContains(t, err, "Set --cluster-id", "the Secrets of two clusters would have the same name")
+func TestPeerSecretRefuses(t *testing.T) {
+	for name, c := range map[string]struct {
+		edit func(*peerSecretCase)
+		code int
+		says string
+	}{
+		"a token with a ClusterIP": {
+			func(p *peerSecretCase) { p.token = clusterIP }, exitUnhealthy, "old mons (" + clusterIP + ")",
+		},
+		"a token that Rook has not written": {
+			func(p *peerSecretCase) { p.token = "" }, exitUnhealthy, "has not written",
+		},
+		"a mon that is not created yet": {
+			func(p *peerSecretCase) {
+				p.daemon.listed += ":6789,b=242.0.0.11"
+				p.what = filesMirror
+			},
+			exitUnhealthy, `mon "b"`,
+		},
+		"a drifted mon": {
+			func(p *peerSecretCase) {
+				p.daemon.advertised, p.daemon.listed, p.token = "242.0.0.11", "242.0.0.11", "242.0.0.11"
+			},
+			exitUnhealthy, `mon "a"`,
+		},
+		"mon endpoints with a wrong address": {
+			func(p *peerSecretCase) { p.daemon.listed, p.token = clusterIP, clusterIP }, exitUnhealthy, `mon "a"`,
+		},
+		"a pool that does not exist": {
+			func(p *peerSecretCase) { p.what.Name = "typo" }, exitUnknown, "CephBlockPool typo does not exist",
+		},
+		"a file system that does not exist": {
+			func(p *peerSecretCase) { p.what.Kind = peering.Filesystem },
+			exitUnknown, "CephFilesystem replica-pool does not exist",
+		},
+		"a file system without global IPs": {
+			func(p *peerSecretCase) {
+				p.what = filesMirror
+				delete(p.labels, v1alpha1.CephFSLabel)
+			},
+			exitUnknown, "lacks the label rook-clusterset.io/cephfs",
+		},
+		"a namespace that is not enabled": {func(p *peerSecretCase) { p.labels = nil }, exitUnknown, "is not enabled"},
+		"an unknown ID of this cluster": {
+			func(p *peerSecretCase) { p.settings = "{}" }, exitUnknown, "Set --cluster-id",
+		},
+		"an unknown peer": {func(p *peerSecretCase) { p.peer = "" }, exitUnknown, "give it with --peer"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := newPeerSecretCase()
+			c.edit(&p)
+			connected, _, _, err := p.run(t)
+			require.ErrorContains(t, err, c.says)
+			require.Equal(t, c.code, exitCode(err))
+			require.Equal(t, "map[]", recordedTokens(t, connected))
+		})
+	}
 }
 
 func TestGatherWritesNoSecrets(t *testing.T) {

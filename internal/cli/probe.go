@@ -13,6 +13,12 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/probe"
 )
 
+// The defaults of --timeout and --pod-timeout.
+const (
+	probeTimeout    = 5 * time.Second
+	probePodTimeout = 3 * time.Minute
+)
+
 type probeFlags struct {
 	tokenFile, statusFile string
 	globalCIDRs           []string
@@ -77,7 +83,7 @@ func probeCommand(version string) *cobra.Command {
 		"file with the output of rook-clusterset status -o json in the other cluster")
 	cmd.Flags().StringSliceVar(&flags.globalCIDRs, "global-cidr", nil,
 		"range of this cluster's global IPs, which daemons should see as the source address")
-	cmd.Flags().DurationVar(&flags.timeout, "timeout", 5*time.Second, "time limit for each step of a connection")
+	cmd.Flags().DurationVar(&flags.timeout, "timeout", probeTimeout, "time limit for each step of a connection")
 	flags.output = newOutputFlags(cmd, "")
 	flags.cluster = newNamespaceFlags(cmd, version, false)
 	cmd.Flags().Lookup("namespace").
@@ -87,7 +93,7 @@ func probeCommand(version string) *cobra.Command {
 			"pods/log")
 	cmd.Flags().StringVar(&flags.image, "image", "",
 		"image of that pod; by default that of the rook-clusterset in the cluster, else that of this release")
-	cmd.Flags().DurationVar(&flags.podTimeout, "pod-timeout", 3*time.Minute,
+	cmd.Flags().DurationVar(&flags.podTimeout, "pod-timeout", probePodTimeout,
 		"time limit for that pod, with the time to pull its image")
 	return cmd
 }

@@ -77,6 +77,12 @@ func (f probeFlags) runPod(
 	if err != nil {
 		return nil, err
 	}
+	return f.runPodIn(ctx, connected, version, addresses, errOut)
+}
+
+func (f probeFlags) runPodIn(
+	ctx context.Context, connected connection, version string, addresses []string, errOut io.Writer,
+) ([]probe.Finding, error) {
 	image := cmp.Or(f.image, manager.InstalledImage(connected.manager, version))
 	args := []string{"probe", "--output=json", "--timeout=" + f.timeout.String()}
 	for _, cidr := range f.globalCIDRs {

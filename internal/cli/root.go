@@ -70,6 +70,7 @@ func Root(version, program string) *cobra.Command {
 		planCommand(version),
 		probeCommand(version),
 		versionCommand(version),
+		connectCommand(version),
 		peerSecretCommand(version),
 		gatherCommand(version),
 	}
@@ -145,7 +146,7 @@ func usage(cmd *cobra.Command) error {
 		fmt.Fprintf(out, "\nExamples:\n%s\n", cmd.Example)
 	}
 	fmt.Fprintf(out, "\nFlags:\n%s", cmd.LocalFlags().FlagUsagesWrapped(widthOf(out)))
-	if cmd.Flags().Lookup("kubeconfig") != nil {
+	if cmd.Flags().Lookup("context") != nil {
 		fmt.Fprintln(out, "\nMost connection flags of kubectl, such as --as, also work: see kubectl options.")
 	}
 	return nil

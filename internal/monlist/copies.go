@@ -72,6 +72,15 @@ func (m StoredMons) UpdateMonHost(secret *corev1.Secret) bool {
 	return changed
 }
 
+// MonHost returns a mon_host with all mons.
+func (m StoredMons) MonHost() string {
+	var hosts []string
+	for _, id := range m.ids() {
+		hosts = append(hosts, "["+formatMonHost(m[id])+"]")
+	}
+	return strings.Join(hosts, ",")
+}
+
 // UpdateEndpointSlice updates the EndpointSlice of the mons for one IP family and returns whether it changed.
 func (m StoredMons) UpdateEndpointSlice(s *discoveryv1.EndpointSlice) bool {
 	var written, stored []string

@@ -1,0 +1,92 @@
+package cli
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
+	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
+	"github.com/rook-clusterset/rook-clusterset/internal/probe"
+)
+
+// checkBoth does what the commands check and probe do, in both clusters.
+func (o connectOptions) checkBoth(cmd *cobra.Command, first, second site) error {
+	for _, s := range []site{first, second} {
+		if err := o.check(cmd, s); err != nil {
+			return err
+		}
+	}
+	if err := o.probe(cmd, first, second); err != nil {
+		return err
+	}
+	return o.probe(cmd, second, first)
+}
+
+// check waits until no check fails. It only prints warnings and unknown results.
+func (o connectOptions) check(cmd *cobra.Command, s site) error {
+	if err := requireInstall(cmd.Context(), s.connection); err != nil {
+		return fmt.Errorf("%s: %w", s.Name, err)
+	}
+	env := s.connection.checkEnv()
+	var report check.Report
+	failed := -1
+	waitFor(cmd, o.timeout, func(ctx context.Context) string {
+		env.Now = time.Now()
+		report = check.Run(ctx, &env)
+		failed = slices.IndexFunc(report, preventsConnect)
+		if failed < 0 {
+			return ""
+		}
+		return fmt.Sprintf("%s: %s: %s", s.Name, report[failed].Check, report[failed].Found)
+	})
+	total := len(report)
+	problems := slices.DeleteFunc(report, func(r check.Result) bool { return r.Verdict == diagnosis.OK })
+	printText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %d of %d checks are ok", s.Name, total-len(problems), total))
+	printReport(cmd.OutOrStdout(), problems, &outputFlags{})
+	if failed >= 0 {
+		return unhealthyError{fmt.Errorf("a check fails in %s. Solve it, or give --skip-checks", s.Name)}
+	}
+	return nil
+}
+
+// preventsConnect returns whether the result is a failure that has to be solved first. The check health also fails for
+// a stale token, for which connect is the remedy. What else it finds in the daemons stops the token or the probe.
+func preventsConnect(r check.Result) bool {
+	return r.Verdict == diagnosis.Failure && r.Check != "health"
+}
+
+// probe connects to the daemons of the peer from a pod.
+func (o connectOptions) probe(cmd *cobra.Command, from, to site) error {
+	form, err := gatherStatus(cmd.Context(), to.connection, to.Namespace, nil)
+	if err != nil {
+		return fmt.Errorf("%s: %w", to.Name, err)
+	}
+	status, err := json.Marshal(form)
+	if err != nil {
+		return fmt.Errorf("encode the status of %s: %w", to.Name, err)
+	}
+	addresses, err := probe.TargetsOfStatus(status)
+	if err != nil {
+		return fmt.Errorf("%s: %w", to.Name, err)
+	}
+	flags := probeFlags{image: o.image, timeout: probeTimeout, podTimeout: probePodTimeout}
+	findings, err := flags.runPodIn(cmd.Context(), from.connection, o.version, addresses, cmd.ErrOrStderr())
+	if err != nil {
+		return fmt.Errorf("%s: %w", from.Name, err)
+	}
+	if slices.ContainsFunc(findings, func(f probe.Finding) bool { return f.Level != probe.LevelOK }) {
+		if err := printProbe(cmd.OutOrStdout(), findings, &outputFlags{}); err != nil {
+			return err
+		}
+	}
+	if err := probeVerdict(findings); err != nil {
+		return fmt.Errorf("from %s to %s, %w. Solve it, or give --skip-checks", from.Name, to.Name, err)
+	}
+	printText(cmd.OutOrStdout(), "", fmt.Sprintf("%s reaches the %d daemons of %s", from.Name, len(addresses), to.Name))
+	return nil
+}

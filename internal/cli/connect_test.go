@@ -1,0 +1,38 @@
+package cli
+
+import (
+	"bytes"
+	"io"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
+	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
+)
+
+func TestConnectNeedsTwoClustersAndADirection(t *testing.T) {
+	for args, want := range map[string]string{
+		"east --pool a":                         "give the contexts of two clusters",
+		"east east --pool a":                    "give the contexts of two clusters",
+		"east west":                             "give --pool or --filesystem",
+		"east west --filesystem a":              "give --from east or --from west",
+		"east west --filesystem a --from north": "give --from east or --from west",
+		"east west --pool a --from east":        "pools are connected in both directions",
+	} {
+		var errOut bytes.Buffer
+		code := Main(t.Context(), "", strings.Fields("rook-clusterset connect "+args), nil, io.Discard, &errOut)
+		require.Equal(t, exitUnknown, code, args)
+		require.Contains(t, errOut.String(), want, args)
+	}
+}
+
+func TestAStaleTokenDoesNotPreventItsRenewal(t *testing.T) {
+	result := func(name string, verdict diagnosis.Verdict) check.Result {
+		return check.Result{Check: name, Finding: diagnosis.Finding{Verdict: verdict}}
+	}
+	require.True(t, preventsConnect(result("leader", diagnosis.Failure)))
+	require.False(t, preventsConnect(result("encryption", diagnosis.Warning)))
+	require.False(t, preventsConnect(result("health", diagnosis.Failure)))
+}

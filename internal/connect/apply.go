@@ -1,0 +1,160 @@
+package connect
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// Wait calls try until its error is no NotReadyError or the time is up, and returns the last error.
+type Wait func(try func(context.Context) error) error
+
+// Apply makes the changes of the links, restarts the mirror daemons whose tokens have changed, and records the tokens.
+// Another run continues after an error.
+func Apply(ctx context.Context, links []*Link, wait Wait) error {
+	renewed := slices.DeleteFunc(slices.Clone(links), func(l *Link) bool { return !l.plan.restart })
+	for _, l := range renewed {
+		// Without a toolbox, the renewal could not end. So that error comes before the first write.
+		if err := l.checkImported(ctx); err != nil && !IsNotReady(err) {
+			return err
+		}
+	}
+	for _, l := range links {
+		if err := l.write(ctx); err != nil {
+			return fmt.Errorf("%s: %w", l, err)
+		}
+	}
+	for _, l := range renewed {
+		// A daemon that starts with the old mons tries them for five minutes.
+		if err := wait(l.checkImported); err != nil {
+			return err
+		}
+	}
+	for i, l := range renewed {
+		// One daemon mirrors all pools of its cluster, and another all file systems.
+		hasSameDaemon := func(other *Link) bool {
+			return other.importer.Name == l.importer.Name && other.issued.Mirror.Kind == l.issued.Mirror.Kind
+		}
+		if !slices.ContainsFunc(renewed[:i], hasSameDaemon) {
+			if err := l.importer.restartDaemon(ctx, l.issued.Mirror.Kind, wait); err != nil {
+				return err
+			}
+		}
+		if err := l.markRestarted(ctx); err != nil {
+			return err
+		}
+	}
+	for _, l := range links {
+		if err := l.issued.Record(ctx, l.importer.ID); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s Site) daemonPods(ctx context.Context, kind Kind) ([]corev1.Pod, error) {
+	pods := &corev1.PodList{}
+	err := s.Client.List(ctx, pods, client.InNamespace(s.Namespace),
+		client.MatchingLabels{rook.AppLabel: kinds[kind].app})
+	if err != nil {
+		return nil, fmt.Errorf("list the pods of %s in %s: %w", kinds[kind].daemon, s.Name, err)
+	}
+	return pods.Items, nil
+}
+
+// restartDaemon evicts the pods of a mirror daemon, and waits for new ones. A change of the Deployment would restart
+// them twice, because Rook reverts it.
+func (s Site) restartDaemon(ctx context.Context, kind Kind, wait Wait) error {
+	old, err := s.daemonPods(ctx, kind)
+	if err != nil {
+		return err
+	}
+	for i := range old {
+		err := s.Client.SubResource("eviction").Create(ctx, &old[i], &policyv1.Eviction{})
+		if client.IgnoreNotFound(err) != nil {
+			return fmt.Errorf("evict pod %s in %s: %w", old[i].Name, s.Name, err)
+		}
+	}
+	return wait(func(ctx context.Context) error {
+		pods, err := s.daemonPods(ctx, kind)
+		if err != nil {
+			return err
+		}
+		isOld := func(pod corev1.Pod) bool {
+			return slices.ContainsFunc(old, func(o corev1.Pod) bool { return o.UID == pod.UID })
+		}
+		if slices.ContainsFunc(pods, isOld) || !slices.ContainsFunc(pods, isReady) {
+			return notReady("%s in %s has not restarted", kinds[kind].daemon, s.Name)
+		}
+		return nil
+	})
+}
+
+// Verify waits until Rook reports that the mirrors work. It returns the links for which Rook's check is disabled.
+func Verify(links []*Link, wait Wait) (unchecked []*Link, err error) {
+	// outdated has the time of the check that Rook had made before the changes took effect. It is only compared with
+	// the time of later checks, because the clocks of the user and of Rook can differ.
+	outdated := map[*Link]string{}
+	for _, l := range links {
+		var o mirroredObject
+		err := wait(func(ctx context.Context) (err error) {
+			o, err = l.reconciled(ctx)
+			return err
+		})
+		if err != nil {
+			return nil, err
+		}
+		if !o.isChecked() {
+			unchecked = append(unchecked, l)
+		}
+		if len(l.Changes()) > 0 {
+			outdated[l] = o.Status.Mirroring.LastChecked
+		}
+	}
+	for _, l := range links {
+		if slices.Contains(unchecked, l) {
+			continue
+		}
+		if err := wait(func(ctx context.Context) error { return l.checkWorks(ctx, outdated[l]) }); err != nil {
+			return nil, err
+		}
+	}
+	return unchecked, nil
+}
+
+// reconciled returns the pool or file system, or a NotReadyError until Rook has applied its spec.
+func (l *Link) reconciled(ctx context.Context) (mirroredObject, error) {
+	object, err := l.importer.rookObject(ctx, string(l.issued.Mirror.Kind), l.issued.Mirror.Name)
+	if err != nil {
+		return mirroredObject{}, err
+	}
+	o, err := readMirrored(object)
+	if err != nil {
+		return mirroredObject{}, err
+	}
+	if problem := o.reconcileProblem(); problem != "" {
+		return o, notReady("%s: %s. If this lasts, look for \"peer\" in the log of Rook's operator", l, problem)
+	}
+	return o, nil
+}
+
+// checkWorks returns a NotReadyError until a check of Rook other than the outdated one shows a working mirror.
+func (l *Link) checkWorks(ctx context.Context, outdated string) error {
+	o, err := l.reconciled(ctx)
+	if err != nil {
+		return err
+	}
+	if problem := o.Status.Mirroring.problem(l.issued); problem != "" {
+		return notReady("%s: %s. If this lasts, read the log of %s", l, problem, kinds[l.issued.Mirror.Kind].daemon)
+	}
+	if o.Status.Mirroring.LastChecked == outdated {
+		return notReady("%s: Rook has not checked the mirror since the change. By default, it does once a minute", l)
+	}
+	return nil
+}

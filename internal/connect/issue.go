@@ -1,0 +1,122 @@
+package connect
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/peertoken"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
+)
+
+// tokenKey has the token in a Secret, and secretType is the type of Rook's Secrets.
+const (
+	tokenKey   = "token"
+	secretType = "kubernetes.io/rook"
+)
+
+// Issued is the current token of a cluster for one pool or file system.
+type Issued struct {
+	Mirror Mirror
+	Issuer Site
+	Token  Token
+	// KeyGeneration is that of the CephCluster when the token was read.
+	KeyGeneration int64
+}
+
+// Issue returns the current token of the CephCluster in the snapshot. The error is a NotReadyError while the token
+// cannot be copied.
+func Issue(ctx context.Context, issuer Site, s view.Snapshot, m Mirror) (Issued, error) {
+	if _, err := issuer.rookObject(ctx, string(m.Kind), m.Name); err != nil {
+		return Issued{}, err
+	}
+	if m.Kind == Filesystem && !slices.Contains(s.Cluster.EnabledTypes, rook.MDS) {
+		return Issued{}, fmt.Errorf("the MDS daemons of %s have no global IPs, because namespace %s lacks the label "+
+			"%s=true. Read docs/cephfs.md before you set it", issuer.Name, issuer.Namespace, v1alpha1.CephFSLabel)
+	}
+	if mon, found := inventory.MonWithoutGlobalIP(s.Daemons); found {
+		return Issued{}, notReady("the token of %s cannot be copied, because %s is not at its global IP: see status",
+			issuer.Name, mon.Daemon)
+	}
+	cluster, err := issuer.rookObject(ctx, rook.CephClusterKind, s.Cluster.Name)
+	if err != nil {
+		return Issued{}, err
+	}
+	endpoints := &corev1.ConfigMap{}
+	key := client.ObjectKey{Namespace: issuer.Namespace, Name: rook.MonEndpointsName}
+	if err := issuer.Client.Get(ctx, key, endpoints); err != nil {
+		return Issued{}, fmt.Errorf("read the mon endpoints of %s: %w", issuer.Name, err)
+	}
+	key.Name = monlist.PeerTokenName(s.Cluster.Name)
+	if m.Kind == Filesystem {
+		key.Name = kinds[Filesystem].secretPrefix + m.Name
+	}
+	secret := &corev1.Secret{}
+	err = issuer.Client.Get(ctx, key, secret)
+	if apierrors.IsNotFound(err) {
+		return Issued{}, notReady("Rook has not written Secret %s in %s. A CephFilesystem gets it with "+
+			"spec.mirroring.enabled, and a CephCluster when it is Ready", key, issuer.Name)
+	}
+	if err != nil {
+		return Issued{}, fmt.Errorf("read the peer token of %s: %w", issuer.Name, err)
+	}
+	token, err := currentToken(m.Kind, secret, monlist.ReadStoredMons(endpoints))
+	if err != nil {
+		return Issued{}, fmt.Errorf("Secret %s in %s: %w", key, issuer.Name, err)
+	}
+	return Issued{Mirror: m, Issuer: issuer, Token: token, KeyGeneration: peertoken.KeyGeneration(cluster)}, nil
+}
+
+// currentToken returns the token of Rook's Secret, with the mons of Rook's mon endpoints.
+func currentToken(kind Kind, secret *corev1.Secret, mons monlist.StoredMons) (Token, error) {
+	token, err := ParseToken(secret.Data[tokenKey])
+	if err != nil {
+		return Token{}, err
+	}
+	if len(mons) == 0 {
+		return Token{}, notReady("ConfigMap %s has no mons to compare it with", rook.MonEndpointsName)
+	}
+	current := token.WithMonHost(mons.MonHost())
+	if kind == Filesystem {
+		// The mgr writes the mon_host of its own start into this token, however often Rook creates it.
+		return current, nil
+	}
+	if outdated := token.Outdated(current); outdated != "" {
+		return Token{}, notReady("the token has %s until Rook reconciles", outdated)
+	}
+	return token, nil
+}
+
+// Secret returns the Secret for the peer, without a namespace.
+func (i Issued) Secret() *corev1.Secret {
+	return &corev1.Secret{
+		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"},
+		ObjectMeta: metav1.ObjectMeta{Name: i.Mirror.secretName(i.Issuer.ID)},
+		Type:       secretType,
+		Data: map[string][]byte{
+			tokenKey: i.Token.encode(), kinds[i.Mirror.Kind].secretKey: []byte(i.Mirror.Name),
+		},
+	}
+}
+
+// Record stores in the cluster of the issuer that the peer has this token, so that the leader can report its age.
+func (i Issued) Record(ctx context.Context, peerID string) error {
+	record := peertoken.Record{Peer: peerID, Kind: peertoken.Filesystem, Name: i.Mirror.Name, Mons: i.Token.mons()}
+	if i.Mirror.Kind == Pool {
+		record.Kind = peertoken.Pool
+		record.KeyGeneration = i.KeyGeneration
+	}
+	if err := peertoken.Store(ctx, i.Issuer.Client, i.Issuer.Namespace, record); err != nil {
+		return fmt.Errorf("record the token of %s in %s: %w", i.Mirror, i.Issuer.Name, err)
+	}
+	return nil
+}

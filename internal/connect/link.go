@@ -1,0 +1,209 @@
+package connect
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/util/retry"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+)
+
+// Link is the way of one token into the cluster whose mirror daemon uses it. A pool has one in each direction. The
+// token of a file system goes from the target of the snapshots to their source.
+type Link struct {
+	// Warning says what could not be read, or is empty.
+	Warning string
+
+	issued   Issued
+	importer Site
+	stored   stored
+	plan     plan
+}
+
+func (l *Link) String() string { return fmt.Sprintf("%s in %s", l.issued.Mirror, l.importer.Name) }
+
+// Changes describes what Apply would write. It is empty if the importer has the current token.
+func (l *Link) Changes() []string { return l.plan.changes }
+
+// NewLink reads what the importer has of the token, and plans the changes. It writes nothing. The error is a
+// NotReadyError if no mirror daemon runs.
+func NewLink(ctx context.Context, issued Issued, importer Site) (*Link, error) {
+	l, m := &Link{issued: issued, importer: importer}, issued.Mirror
+	object, err := importer.enabledMirror(ctx, m)
+	if err != nil {
+		return nil, err
+	}
+	ofIssuer, err := issued.Issuer.enabledMirror(ctx, m)
+	if err != nil {
+		return nil, err
+	}
+	if m.Kind == Filesystem && slices.Contains(secretNamesOf(ofIssuer), m.secretName(importer.ID)) {
+		return nil, fmt.Errorf("%s is mirrored from %s to %s, and Ceph cannot mirror it back: check --from",
+			m, issued.Issuer.Name, importer.Name)
+	}
+	pods, err := importer.daemonPods(ctx, m.Kind)
+	if err != nil {
+		return nil, err
+	}
+	if len(pods) == 0 {
+		return nil, notReady("%s has no pod of %s: create a %s there",
+			importer.Name, kinds[m.Kind].daemon, kinds[m.Kind].daemonKind)
+	}
+	if err := l.readStored(ctx, secretNamesOf(object)); err != nil {
+		return nil, fmt.Errorf("%s: %w", l, err)
+	}
+	if l.plan, err = makePlan(issued, l.stored); err != nil {
+		return nil, fmt.Errorf("%s: %w", l, err)
+	}
+	return l, nil
+}
+
+// enabledMirror returns the pool or file system, or an error if it does not enable mirroring.
+func (s Site) enabledMirror(ctx context.Context, m Mirror) (*unstructured.Unstructured, error) {
+	object, err := s.rookObject(ctx, string(m.Kind), m.Name)
+	if err != nil {
+		return nil, err
+	}
+	if enabled, _, _ := unstructured.NestedBool(object.Object, "spec", "mirroring", "enabled"); !enabled {
+		return nil, fmt.Errorf("%s in %s is not mirrored: set spec.mirroring.enabled to true", m, s.Name)
+	}
+	return object, nil
+}
+
+func (l *Link) readStored(ctx context.Context, secretNames []string) (err error) {
+	l.stored = stored{secretNames: secretNames, secrets: map[string]*corev1.Secret{}}
+	own := l.issued.Secret().Name
+	for _, name := range append([]string{own}, l.stored.secretNames...) {
+		secret := &corev1.Secret{}
+		err := l.importer.Client.Get(ctx, client.ObjectKey{Namespace: l.importer.Namespace, Name: name}, secret)
+		switch {
+		case err == nil:
+			l.stored.secrets[name] = secret
+		case apierrors.IsNotFound(err):
+		case apierrors.IsForbidden(err) && name != own:
+			// The user needs no right to read the keys of other peers.
+		default:
+			return fmt.Errorf("read Secret %s: %w", name, err)
+		}
+	}
+	isPool := l.issued.Mirror.Kind == Pool
+	if isPool && len(l.stored.secretNames) == 0 {
+		return nil
+	}
+	l.stored.peer, err = l.peerInCeph(ctx)
+	if err != nil && isPool {
+		// Rook imports the Secret of a pool in each reconcile, so Ceph rarely has another token.
+		l.Warning = fmt.Sprintf("%s: only the Secret is compared, and not the peer in Ceph: %v", l, err)
+		return nil
+	}
+	return err
+}
+
+func (l *Link) peerInCeph(ctx context.Context) (*Peer, error) {
+	if l.issued.Mirror.Kind == Pool {
+		return l.importer.Toolbox.poolPeer(ctx, l.issued.Mirror.Name, l.issued.Token)
+	}
+	return l.importer.Toolbox.FilesystemPeer(ctx, l.issued.Mirror.Name, l.issued.Token)
+}
+
+// write makes the planned changes, except the restart. The Secret is first, because it remembers a restart that an
+// interrupted run has left.
+func (l *Link) write(ctx context.Context) error {
+	if l.plan.writeSecret || l.plan.restart {
+		if err := l.writeSecret(ctx); err != nil {
+			return fmt.Errorf("write Secret %s: %w", l.issued.Secret().Name, err)
+		}
+	}
+	if l.plan.secretNames != nil {
+		if err := l.writeSecretNames(ctx); err != nil {
+			return fmt.Errorf("write secretNames: %w", err)
+		}
+	}
+	if l.plan.renewPeer {
+		return l.importer.Toolbox.RenewFilesystemPeer(ctx, *l.stored.peer, l.issued.Token)
+	}
+	return nil
+}
+
+func (l *Link) writeSecret(ctx context.Context) error {
+	secret := l.issued.Secret()
+	secret.Namespace = l.importer.Namespace
+	before := l.stored.secrets[secret.Name]
+	if before != nil {
+		token := secret.Data[tokenKey]
+		secret = before.DeepCopy()
+		if l.plan.writeSecret {
+			// Other keys stay, such as the direction.
+			secret.Data = withEntry(secret.Data, tokenKey, token)
+		}
+	}
+	if l.plan.restart {
+		metav1.SetMetaDataAnnotation(&secret.ObjectMeta, v1alpha1.RestartPendingAnnotation, "true")
+	}
+	if before == nil {
+		return l.importer.Client.Create(ctx, secret, client.FieldOwner(v1alpha1.Manager))
+	}
+	return l.importer.Client.Patch(ctx, secret, client.MergeFrom(before), client.FieldOwner(v1alpha1.Manager))
+}
+
+func withEntry(data map[string][]byte, key string, value []byte) map[string][]byte {
+	if data == nil {
+		data = map[string][]byte{}
+	}
+	data[key] = value
+	return data
+}
+
+// writeSecretNames fails if the list has changed since the plan, because the patch replaces the whole list. A change of
+// the status, which Rook writes every minute, is no obstacle.
+func (l *Link) writeSecretNames(ctx context.Context) error {
+	return retry.RetryOnConflict(retry.DefaultRetry, func() error {
+		before, err := l.importer.rookObject(ctx, string(l.issued.Mirror.Kind), l.issued.Mirror.Name)
+		if err != nil {
+			return err
+		}
+		if !slices.Equal(secretNamesOf(before), l.stored.secretNames) {
+			return errors.New("another client has changed the list: run the command again")
+		}
+		changed := before.DeepCopy()
+		err = unstructured.SetNestedStringSlice(changed.Object, l.plan.secretNames, secretNamesPath...)
+		if err != nil {
+			return err
+		}
+		patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
+		return l.importer.Client.Patch(ctx, changed, patch, client.FieldOwner(v1alpha1.Manager))
+	})
+}
+
+// checkImported returns a NotReadyError until Ceph has stored the current token.
+func (l *Link) checkImported(ctx context.Context) error {
+	peer, err := l.peerInCeph(ctx)
+	if err != nil {
+		return fmt.Errorf("%s: %w", l, err)
+	}
+	if peer == nil || peer.Token.Outdated(l.issued.Token) != "" {
+		return notReady("%s: Rook has not imported the token. If this lasts, look for \"peer\" in the log of Rook's "+
+			"operator, and restart the operator if it does not try", l)
+	}
+	return nil
+}
+
+// markRestarted removes the note that the daemon has to restart.
+func (l *Link) markRestarted(ctx context.Context) error {
+	secret := l.issued.Secret()
+	secret.Namespace = l.importer.Namespace
+	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:null}}}`, v1alpha1.RestartPendingAnnotation)
+	if err := l.importer.Client.Patch(ctx, secret, client.RawPatch(types.MergePatchType, patch)); err != nil {
+		return fmt.Errorf("%s: write Secret %s: %w", l, secret.Name, err)
+	}
+	return nil
+}

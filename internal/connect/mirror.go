@@ -1,0 +1,99 @@
+// Package connect gives a Ceph cluster the peer token of another one, and renews it. Only commands use it, with the
+// rights of the user, because a token contains a key. No error and no message contains that key.
+package connect
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// Kind is the kind of Rook's object that is mirrored.
+type Kind string
+
+// The kinds that Ceph can mirror.
+const (
+	Pool       Kind = "CephBlockPool"
+	Filesystem Kind = "CephFilesystem"
+)
+
+// kinds has Rook's names for each kind (rook v1.20 pkg/operator/ceph).
+var kinds = map[Kind]struct {
+	// secretPrefix begins the name of a Secret with a token. Rook only notices changes of the Secret of a pool if its
+	// name contains that prefix.
+	secretPrefix string
+	// secretKey has the name of the pool or file system in that Secret.
+	secretKey string
+	// daemon is the program that mirrors, daemonKind the kind that creates it, and app the label of its pods.
+	daemon, daemonKind, app string
+}{
+	Pool:       {"cluster-peer-token-", "pool", "rbd-mirror", "CephRBDMirror", "rook-ceph-rbd-mirror"},
+	Filesystem: {"fs-peer-token-", "fs", "cephfs-mirror", "CephFilesystemMirror", "rook-ceph-fs-mirror"},
+}
+
+// Mirror is a pool or a file system, which has the same name in both clusters.
+type Mirror struct {
+	Kind Kind
+	Name string
+}
+
+func (m Mirror) String() string { return string(m.Kind) + " " + m.Name }
+
+// secretName returns the name that the token of a cluster has in its peer. It differs from the name of Rook's Secret,
+// because the peer can have its own token under that name.
+func (m Mirror) secretName(clusterID string) string {
+	return strings.ReplaceAll(strings.ToLower(kinds[m.Kind].secretPrefix+clusterID+"-"+m.Name), "_", "-")
+}
+
+// Site is the namespace of a CephCluster in one of the two clusters.
+type Site struct {
+	// Name is the name in messages, such as the context of the kubeconfig.
+	Name string
+	// ID is the ID of the cluster in the clusterset.
+	ID        string
+	Namespace string
+	Client    client.Client
+	Toolbox   Toolbox
+}
+
+// NotReadyError is an error that Rook or the leader can end without the user.
+type NotReadyError struct{ error }
+
+func notReady(format string, args ...any) error { return NotReadyError{fmt.Errorf(format, args...)} }
+
+// IsNotReady returns whether the error is a NotReadyError.
+func IsNotReady(err error) bool {
+	_, found := errors.AsType[NotReadyError](err)
+	return found
+}
+
+// rookObject returns an object of Rook in the namespace.
+func (s Site) rookObject(ctx context.Context, kind, name string) (*unstructured.Unstructured, error) {
+	object := &unstructured.Unstructured{}
+	object.SetGroupVersionKind(schema.GroupVersionKind{Group: rook.CephGroup, Version: rook.CephAPIVersion, Kind: kind})
+	err := s.Client.Get(ctx, client.ObjectKey{Namespace: s.Namespace, Name: name}, object)
+	if apierrors.IsNotFound(err) {
+		return nil, fmt.Errorf("%s %s does not exist in namespace %s of %s: check the name, or create it",
+			kind, name, s.Namespace, s.Name)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read %s %s in %s: %w", kind, name, s.Name, err)
+	}
+	return object, nil
+}
+
+// secretNamesPath is the field of a pool or file system that lists the Secrets of its peers.
+var secretNamesPath = []string{"spec", "mirroring", "peers", "secretNames"}
+
+func secretNamesOf(object *unstructured.Unstructured) []string {
+	names, _, _ := unstructured.NestedStringSlice(object.Object, secretNamesPath...)
+	return names
+}

@@ -1,0 +1,123 @@
+package connect
+
+import (
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+)
+
+// stored is what the cluster that imports a token has.
+type stored struct {
+	// secretNames is the list in the pool or file system.
+	secretNames []string
+	// secrets has the listed Secrets and the one of the token by name, as far as they exist and the user may read them.
+	secrets map[string]*corev1.Secret
+	// peer is the peer in Ceph, or nil.
+	peer *Peer
+}
+
+// plan has the writes that give a cluster the current token. It is empty if the cluster has it.
+type plan struct {
+	writeSecret bool
+	// secretNames is the new list, or nil if the list stays.
+	secretNames []string
+	renewPeer   bool
+	restart     bool
+	// changes describes the writes for the user.
+	changes []string
+}
+
+// makePlan compares what a cluster has stored with the current token of its peer.
+func makePlan(issued Issued, s stored) (plan, error) {
+	var p plan
+	name := issued.Secret().Name
+	secret := s.secrets[name]
+	if secret == nil {
+		p.writeSecret = true
+		p.note("create Secret %s", name)
+	} else if err := p.compareSecret(issued, secret); err != nil {
+		return plan{}, err
+	}
+	p.compareList(issued, s)
+	if issued.Mirror.Kind == Filesystem {
+		// Ceph ignores every import after the first, so a Secret says nothing about the token that the daemon uses.
+		p.restart = false
+	}
+	if s.peer != nil {
+		if outdated := s.peer.Token.Outdated(issued.Token); outdated != "" {
+			// Rook renews the peer of a pool with its next import.
+			p.renewPeer = issued.Mirror.Kind == Filesystem
+			p.restart = true
+			p.note("renew the peer in Ceph, which has %s", outdated)
+		}
+	}
+	daemon := kinds[issued.Mirror.Kind].daemon
+	if p.restart {
+		p.note("restart %s", daemon)
+	} else if secret != nil && secret.Annotations[v1alpha1.RestartPendingAnnotation] != "" {
+		p.restart = true
+		p.note("restart %s, which an earlier run did not finish", daemon)
+	}
+	return p, nil
+}
+
+func (p *plan) note(format string, args ...any) {
+	p.changes = append(p.changes, fmt.Sprintf(format, args...))
+}
+
+// compareSecret plans the renewal of the Secret that has the name of the token.
+func (p *plan) compareSecret(issued Issued, secret *corev1.Secret) error {
+	token, err := ParseToken(secret.Data[tokenKey])
+	if err != nil {
+		p.writeSecret = true
+		p.note("renew Secret %s, because %v", secret.Name, err)
+		return nil //nolint:nilerr // Rook cannot have imported it, so the new token replaces nothing.
+	}
+	if fsid := token.field(fsidField); fsid != issued.Token.field(fsidField) {
+		return fmt.Errorf("Secret %s has the token of another Ceph cluster, with the fsid %s. If that cluster no "+
+			"longer exists, remove its peer in Ceph and delete the Secret. Otherwise, give %s another cluster ID",
+			secret.Name, fsid, issued.Issuer.Name)
+	}
+	if outdated := token.Outdated(issued.Token); outdated != "" {
+		p.writeSecret = true
+		p.restart = true
+		p.note("renew Secret %s, which has %s", secret.Name, outdated)
+	}
+	return nil
+}
+
+// compareList plans the new secretNames. Other peers stay. A token of the same peer under another name leaves the list,
+// because Rook would import it again and again, also when it is outdated.
+func (p *plan) compareList(issued Issued, s stored) {
+	name := issued.Secret().Name
+	var names []string
+	for _, listed := range s.secretNames {
+		token, isCopy := copyOf(issued.Token, s.secrets[listed])
+		if listed == name || !isCopy {
+			names = append(names, listed)
+			continue
+		}
+		p.note("remove %s from secretNames, because it is another token of %s", listed, issued.Issuer.Name)
+		p.restart = p.restart || token.Outdated(issued.Token) != ""
+	}
+	if !slices.Contains(names, name) {
+		names = append(names, name)
+		p.note("add %s to secretNames", name)
+	}
+	if !slices.Equal(names, s.secretNames) {
+		p.secretNames = names
+	}
+}
+
+// copyOf returns the token of a Secret, which can be nil, and whether it leads to the same peer as the current one.
+func copyOf(current Token, secret *corev1.Secret) (Token, bool) {
+	if secret == nil {
+		return Token{}, false
+	}
+	token, err := ParseToken(secret.Data[tokenKey])
+	isSameCluster := err == nil && token.field(fsidField) == current.field(fsidField)
+	return token, isSameCluster && token.field(filesystemField) == current.field(filesystemField)
+}

@@ -1,0 +1,46 @@
+package connect
+
+import (
+	"fmt"
+	"net/netip"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+)
+
+// Member is a cluster with its global IPs.
+type Member struct {
+	Site Site
+	// Ranges are those of its global IPs. If they are unknown, the addresses of the daemons count.
+	Ranges  []netip.Prefix
+	Daemons []inventory.Daemon
+}
+
+func (m Member) ranges() []netip.Prefix {
+	if len(m.Ranges) > 0 {
+		return m.Ranges
+	}
+	var addresses []netip.Prefix
+	for _, d := range m.Daemons {
+		if d.AtGlobalIP() {
+			addresses = append(addresses, netip.PrefixFrom(d.Address, d.Address.BitLen()))
+		}
+	}
+	return addresses
+}
+
+// CheckDistinct returns an error if two clusters have overlapping ranges or the same ID.
+func CheckDistinct(a, b Member) error {
+	for _, ofA := range a.ranges() {
+		for _, ofB := range b.ranges() {
+			if ofA.Overlaps(ofB) {
+				return fmt.Errorf("the global IPs of %s (%s) and of %s (%s) overlap. Check that the contexts select "+
+					"two clusters, and give each its own range", a.Site.Name, ofA, b.Site.Name, ofB)
+			}
+		}
+	}
+	if a.Site.ID == b.Site.ID {
+		return fmt.Errorf("%s and %s both have the cluster ID %s: give each its own with --cluster-id in the "+
+			"Deployment rook-clusterset", a.Site.Name, b.Site.Name, a.Site.ID)
+	}
+	return nil
+}
