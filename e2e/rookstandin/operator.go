@@ -106,6 +106,9 @@ func Start(ctx context.Context, options Options) (*Operator, error) {
 	if o.options.Timing.StatusInterval > 0 {
 		o.running.Go(func() { o.statusLoop(ctx) })
 	}
+	if o.options.Mirroring != nil {
+		o.running.Go(func() { o.poolLoop(ctx) })
+	}
 	return o, nil
 }
 

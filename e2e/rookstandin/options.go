@@ -44,6 +44,8 @@ type Options struct {
 	Ceph *ceph.Cluster
 	// Commands replaces the simulated Ceph cluster.
 	Commands ceph.Commands
+	// Mirroring has the commands for mirrored CephBlockPools. Without it, the operator ignores them.
+	Mirroring ceph.Mirroring
 	// Lookup queries the DNS of the clusterset, for Rook's native multi-cluster mode.
 	Lookup func(ctx context.Context, name string) (netip.Addr, error)
 	// OnEntry is called with each entry of the journal.

@@ -172,7 +172,12 @@ func (o *Operator) changeEndpoints(ctx context.Context, key, value string) error
 func (o *Operator) savePeerToken(ctx context.Context) error {
 	endpoints := o.memory.snapshot().Monitors(false)
 	slices.Sort(endpoints)
-	token := shapes.Text(o.cluster, "token", shapes.Values{"fsid": o.fsid, "endpoints": strings.Join(endpoints, ",")})
+	key, err := o.peerKey(ctx)
+	if err != nil {
+		return fmt.Errorf("failed to create rbd-mirror peer key: %w", err)
+	}
+	token := shapes.Text(o.cluster, "token",
+		shapes.Values{"fsid": o.fsid, "key": key, "endpoints": strings.Join(endpoints, ",")})
 	secret := shapes.Make[corev1.Secret](o.cluster, "peerToken", shapes.Values{"token": token})
 	return o.write.createOrUpdate(ctx, secret)
 }

@@ -28,6 +28,16 @@ type Commands interface {
 	Health(ctx context.Context, access Access) (Health, error)
 }
 
+// Mirroring has the commands of the operator for mirrored pools.
+type Mirroring interface {
+	// EnableMirroring runs rbd mirror pool enable.
+	EnableMirroring(ctx context.Context, access Access, pool, mode string) error
+	// ImportToken runs rbd mirror pool peer bootstrap import.
+	ImportToken(ctx context.Context, access Access, pool, token string) error
+	// MirrorSummary returns the summary of rbd mirror pool status.
+	MirrorSummary(ctx context.Context, access Access, pool string) (map[string]any, error)
+}
+
 // Health is the result of ceph status.
 type Health struct {
 	// Status is HEALTH_OK, HEALTH_WARN or HEALTH_ERR.

@@ -89,4 +89,12 @@ items:
     scope: Namespaced
     names: {plural: cephrbdmirrors, singular: cephrbdmirror, kind: CephRBDMirror, listKind: CephRBDMirrorList}
     versions: *anything
+- apiVersion: apiextensions.k8s.io/v1
+  kind: CustomResourceDefinition
+  metadata: {name: cephfilesystems.ceph.rook.io}
+  spec:
+    group: ceph.rook.io
+    scope: Namespaced
+    names: {plural: cephfilesystems, singular: cephfilesystem, kind: CephFilesystem, listKind: CephFilesystemList}
+    versions: *anything
 {{end}}

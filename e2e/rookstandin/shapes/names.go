@@ -37,6 +37,7 @@ const (
 // Kinds of Rook and of the CSI operator.
 var (
 	CephClusterKind    = schema.GroupVersionKind{Group: "ceph.rook.io", Version: "v1", Kind: "CephCluster"}
+	CephBlockPoolKind  = schema.GroupVersionKind{Group: "ceph.rook.io", Version: "v1", Kind: "CephBlockPool"}
 	CephConnectionKind = schema.GroupVersionKind{Group: "csi.ceph.io", Version: "v1", Kind: "CephConnection"}
 )
 

@@ -95,7 +95,7 @@ type: kubernetes.io/rook
 data: {cluster: {{base64 .c.Namespace}}, token: {{base64 (base64 .token)}}}
 {{end}}
 {{define "token" -}}
-  {"fsid":{{quote .fsid}},"client_id":"rbd-mirror-peer","key":"","mon_host":{{quote .endpoints}},"namespace":{{quote .c.Namespace}}}
+  {"fsid":{{quote .fsid}},"client_id":"rbd-mirror-peer","key":{{quote .key}},"mon_host":{{quote .endpoints}},"namespace":{{quote .c.Namespace}}}
 {{- end}}
 
 {{define "configOverride"}}
