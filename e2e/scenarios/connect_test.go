@@ -1,0 +1,296 @@
+package scenarios_test
+
+import (
+	"context"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/yaml"
+
+	"github.com/rook-clusterset/rook-clusterset/e2e/assets"
+	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
+	"github.com/rook-clusterset/rook-clusterset/internal/connect"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
+)
+
+// TestConnect gives east the tokens of west, with the Role of the documentation. The test plays Rook and Ceph. The
+// proof runs the whole command with real Ceph.
+func TestConnect(t *testing.T) {
+	shared.enter(t, 1)
+	east, west := newPeer(t, "east"), newPeer(t, "west")
+	mirrors := []connect.Mirror{
+		{Kind: connect.Pool, Name: "one"}, {Kind: connect.Pool, Name: "two"}, {Kind: connect.Filesystem, Name: "files"},
+	}
+	west.issue("242.1.0.1", "first-key")
+	rbdMirror, fsMirror := east.daemon("rbd"), east.daemon("fs")
+
+	east.step("a new peer is added to the others, and no daemon restarts", func(t *testing.T) {
+		require.NoError(t, connect.Apply(t.Context(), east.links(west, mirrors...), east.wait))
+		require.Equal(t, []string{"north", "cluster-peer-token-west-one"}, east.secretNames(mirrors[0]))
+		require.Equal(t, []string{"north", "fs-peer-token-west-files"}, east.secretNames(mirrors[2]))
+		require.Equal(t, []types.UID{rbdMirror, fsMirror}, []types.UID{east.daemon("rbd"), east.daemon("fs")})
+		require.Len(t, west.records(), 3)
+		east.poolPeer, east.fsPeer = east.token("cluster-peer-token-west-one"), east.token("fs-peer-token-west-files")
+		east.requireCurrent(west, mirrors)
+	})
+	east.step("a check from before the change does not count", func(t *testing.T) {
+		east.patchMirror(mirrors[0], `{"spec":{"mirroring":{"peers":null}}}`)
+		east.reportHealthy(mirrors[0], "first")
+		links := east.links(west, mirrors[0])
+		require.NoError(t, connect.Apply(t.Context(), links, east.wait))
+		var waited []string
+		_, err := connect.Verify(links, func(try func(context.Context) error) error {
+			if err := try(t.Context()); err != nil {
+				waited = append(waited, err.Error())
+				east.reportHealthy(mirrors[0], "second")
+			}
+			return try(t.Context())
+		})
+		require.NoError(t, err)
+		require.Contains(t, fmt.Sprint(waited), "has not checked the mirror since the change")
+	})
+	east.step("a file system is not mirrored back", func(t *testing.T) {
+		east.issue("242.0.0.1", "key-of-east")
+		_, err := connect.NewLink(t.Context(), east.issued(mirrors[2]), west.Site)
+		require.ErrorContains(t, err, "is mirrored from east to west")
+	})
+
+	west.issue("242.1.0.2", "second-key")
+	recorded := west.records()
+	east.step("without a toolbox, a renewal writes nothing", func(t *testing.T) {
+		east.hasNoToolbox = true
+		require.ErrorContains(t, connect.Apply(t.Context(), east.links(west, mirrors[0]), east.wait), "no toolbox")
+		east.hasNoToolbox = false
+		require.Equal(t, "first-key", east.token("cluster-peer-token-west-one")["key"])
+	})
+	east.step("no daemon restarts before Rook has imported the token", func(t *testing.T) {
+		once := func(try func(context.Context) error) error { return try(t.Context()) }
+		require.ErrorContains(t, connect.Apply(t.Context(), east.links(west, mirrors...), once), "has not imported")
+		require.Equal(t, []types.UID{rbdMirror, fsMirror}, []types.UID{east.daemon("rbd"), east.daemon("fs")})
+		require.Equal(t, recorded, west.records(), "the warning stays")
+		require.Equal(t, "second-key", east.fsPeer["key"])
+		require.Equal(t, "[v2:242.1.0.2:3300,v1:242.1.0.2:6789]", east.fsPeer["mon_host"])
+	})
+	east.step("the next run restarts each daemon once", func(t *testing.T) {
+		east.poolPeer = east.token("cluster-peer-token-west-one")
+		require.NoError(t, connect.Apply(t.Context(), east.links(west, mirrors...), east.wait))
+		require.Len(t, east.restarted, 2)
+		require.NotEqual(t, rbdMirror, east.daemon("rbd"))
+		require.NotEqual(t, fsMirror, east.daemon("fs"))
+		for _, record := range west.records() {
+			require.Contains(t, record, "242.1.0.2:")
+		}
+		east.requireCurrent(west, mirrors)
+	})
+}
+
+// peer is a namespace with Rook's objects for mirroring, in which the user has only the documented Role.
+type peer struct {
+	*cluster
+	connect.Site
+
+	admin client.Client
+	// poolPeer and fsPeer are the fields of the peers in Ceph.
+	poolPeer, fsPeer map[string]string
+	hasNoToolbox     bool
+	// restarted has a name for each pod that was created again.
+	restarted []string
+}
+
+const peerObjects = `
+{apiVersion: rbac.authorization.k8s.io/v1, kind: RoleBinding, metadata: {name: connect},
+ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: rook-clusterset-connect},
+ subjects: [{kind: ServiceAccount, name: default}]}
+---
+{apiVersion: ceph.rook.io/v1, kind: CephCluster, metadata: {name: my-cluster}, spec: {}}
+---
+{apiVersion: ceph.rook.io/v1, kind: CephBlockPool, metadata: {name: one}, spec: SPEC}
+---
+{apiVersion: ceph.rook.io/v1, kind: CephBlockPool, metadata: {name: two}, spec: SPEC}
+---
+{apiVersion: ceph.rook.io/v1, kind: CephFilesystem, metadata: {name: files}, spec: SPEC}`
+
+func newPeer(t *testing.T, name string) *peer {
+	t.Helper()
+	namespace := fmt.Sprintf("rook-%d", namespaceNumber.Add(1))
+	p := &peer{cluster: newCluster(t, shared.World, namespace, false), admin: shared.Plane.Client}
+	root, err := assets.ModuleRoot(t.Context())
+	require.NoError(t, err)
+	page, err := os.ReadFile(filepath.Join(root, "docs", "connect.md"))
+	require.NoError(t, err)
+	role := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindSubmatch(page)[1]
+	objects := strings.ReplaceAll(peerObjects, "SPEC", "{mirroring: {enabled: true, peers: {secretNames: [north]}}}")
+	user, err := client.New(rookstandin.ConfigOf(shared.Plane.Config, namespace, "default"),
+		client.Options{Scheme: kube.Scheme()})
+	require.NoError(t, err)
+	p.Site = connect.Site{Name: name, ID: name, Namespace: namespace, Client: user, Toolbox: p.toolbox}
+	for text := range strings.SplitSeq(string(role)+"\n---\n"+objects, "\n---\n") {
+		p.apply(text)
+	}
+	p.startDaemons()
+	p.waitUntil("the Role applies", func() bool {
+		return user.List(t.Context(), &corev1.PodList{}, client.InNamespace(namespace)) == nil
+	})
+	return p
+}
+
+func (p *peer) apply(text string) {
+	p.t.Helper()
+	u := &unstructured.Unstructured{}
+	require.NoError(p.t, yaml.Unmarshal([]byte(text), u))
+	u.SetNamespace(p.Site.Namespace)
+	require.NoError(p.t,
+		p.admin.Apply(p.t.Context(), client.ApplyConfigurationFromUnstructured(u), client.FieldOwner("test")))
+}
+
+// startDaemons creates the missing pods of the mirror daemons, like their ReplicaSets, and returns their names.
+func (p *peer) startDaemons() (started []string) {
+	p.t.Helper()
+	for _, kind := range []string{"rbd", "fs"} {
+		if p.daemon(kind) != "" {
+			continue
+		}
+		pod := &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "mirror", Image: "ceph"}}}}
+		pod.Namespace, pod.GenerateName, pod.Labels = p.Site.Namespace, kind+"-", mirrorLabels(kind)
+		require.NoError(p.t, p.admin.Create(p.t.Context(), pod))
+		ready := mergePatch(`{"status":{"conditions":[{"type":"Ready","status":"True"}]}}`)
+		require.NoError(p.t, p.admin.Status().Patch(p.t.Context(), pod, ready))
+		started = append(started, pod.Name)
+	}
+	return started
+}
+
+func mirrorLabels(kind string) client.MatchingLabels {
+	return client.MatchingLabels{"app": "rook-ceph-" + kind + "-mirror"}
+}
+
+// daemon returns the UID of the pod of a mirror daemon, or "".
+func (p *peer) daemon(kind string) types.UID {
+	p.t.Helper()
+	pods := &corev1.PodList{}
+	require.NoError(p.t, p.admin.List(p.t.Context(), pods, client.InNamespace(p.Site.Namespace), mirrorLabels(kind)))
+	if len(pods.Items) == 0 {
+		return ""
+	}
+	return pods.Items[0].UID
+}
+
+func (p *peer) wait(try func(context.Context) error) (err error) {
+	p.waitUntil("connect can continue", func() bool {
+		p.restarted = append(p.restarted, p.startDaemons()...)
+		err = try(p.t.Context())
+		return !connect.IsNotReady(err)
+	})
+	return err
+}
+
+// issue writes Rook's mon endpoints and tokens. That of the file system has the mon_host of an old mgr.
+func (p *peer) issue(mon, key string) {
+	p.apply(`{apiVersion: v1, kind: ConfigMap, metadata: {name: rook-ceph-mon-endpoints}, data: {data: "a=` + mon +
+		`:6789"}}`)
+	for name, fields := range map[string]string{
+		"cluster-peer-token-my-cluster": `"mon_host": "` + mon + `:6789"`,
+		"fs-peer-token-files": `"mon_host": "10.96.0.1:6789", "filesystem": "files", "user": "client.mirror", ` +
+			`"site_name": "` + p.ID + `"`,
+	} {
+		token := base64.StdEncoding.EncodeToString(fmt.Appendf(nil, `{"fsid": %q, "key": %q, %s}`, p.ID, key, fields))
+		p.apply(fmt.Sprintf("{apiVersion: v1, kind: Secret, metadata: {name: %s}, stringData: {token: %q}}",
+			name, token))
+	}
+}
+
+func (p *peer) issued(m connect.Mirror) connect.Issued {
+	p.t.Helper()
+	snapshot := view.Snapshot{Cluster: &inventory.Cluster{Name: "my-cluster", EnabledTypes: []rook.Type{rook.MDS}}}
+	issued, err := connect.Issue(p.t.Context(), p.Site, snapshot, m)
+	require.NoError(p.t, err)
+	return issued
+}
+
+func (p *peer) links(issuer *peer, mirrors ...connect.Mirror) (links []*connect.Link) {
+	p.t.Helper()
+	for _, m := range mirrors {
+		link, err := connect.NewLink(p.t.Context(), issuer.issued(m), p.Site)
+		require.NoError(p.t, err)
+		links = append(links, link)
+	}
+	return links
+}
+
+func (p *peer) requireCurrent(issuer *peer, mirrors []connect.Mirror) {
+	p.t.Helper()
+	for _, link := range p.links(issuer, mirrors...) {
+		require.Empty(p.t, link.Changes(), "%s", link)
+	}
+}
+
+func (p *peer) toolbox(_ context.Context, stdin []byte, command ...string) ([]byte, error) {
+	require.NotRegexp(p.t, "(first|second)-key", fmt.Sprint(command), "the audit log has the arguments")
+	switch {
+	case p.hasNoToolbox:
+		return nil, errors.New("no toolbox")
+	case command[0] == "rbd":
+		return json.Marshal(map[string]any{"peers": []any{map[string]string{
+			"site_name": p.poolPeer["fsid"], "key": p.poolPeer["key"], "mon_host": p.poolPeer["mon_host"],
+		}}})
+	case p.fsPeer == nil:
+		return []byte("{}"), nil
+	case slices.Contains(command, "peer_list"):
+		return []byte(`{"u1": {"client_name": "client.mirror", "site_name": "west", "fs_name": "files"}}`), nil
+	case slices.Contains(command, "dump"):
+		entry, err := json.Marshal(p.fsPeer)
+		require.NoError(p.t, err)
+		return json.Marshal(map[string]string{"cephfs/mirror/peer/files/u1": string(entry)})
+	}
+	require.Equal(p.t, []string{"ceph", "config-key", "set", "cephfs/mirror/peer/files/u1", "-i", "-"}, command)
+	return nil, json.Unmarshal(stdin, &p.fsPeer)
+}
+
+func (p *peer) token(secret string) (fields map[string]string) {
+	p.t.Helper()
+	text, err := base64.StdEncoding.DecodeString(string(get(p.cluster, secret, &corev1.Secret{}).Data["token"]))
+	require.NoError(p.t, err)
+	require.NoError(p.t, json.Unmarshal(text, &fields))
+	return fields
+}
+
+func (p *peer) records() map[string]string {
+	return get(p.cluster, "rook-clusterset-peer-tokens", &corev1.ConfigMap{}).Data
+}
+
+func (p *peer) mirror(m connect.Mirror) *unstructured.Unstructured {
+	return get(p.cluster, m.Name, kube.Object(rookstandin.CephClusterKind.GroupVersion().WithKind(string(m.Kind))))
+}
+
+func (p *peer) secretNames(m connect.Mirror) []string {
+	names, _, _ := unstructured.NestedStringSlice(p.mirror(m).Object, "spec", "mirroring", "peers", "secretNames")
+	return names
+}
+
+func mergePatch(text string) client.Patch { return client.RawPatch(types.MergePatchType, []byte(text)) }
+
+func (p *peer) patchMirror(m connect.Mirror, patch string) {
+	require.NoError(p.t, p.admin.Patch(p.t.Context(), p.mirror(m), mergePatch(patch)))
+}
+
+func (p *peer) reportHealthy(m connect.Mirror, checked string) {
+	patch := fmt.Sprintf(
+		`{"status":{"phase":"Ready","mirroringStatus":{"lastChecked":%q,"summary":{"health":"OK"}}}}`, checked)
+	require.NoError(p.t, p.admin.Status().Patch(p.t.Context(), p.mirror(m), mergePatch(patch)))
+}
