@@ -34,6 +34,8 @@ type cephCluster struct {
 	recorder        *recorder.Recorder
 	// shell is a pod in the namespace with access to this Ceph cluster.
 	shell shell
+	// firstMonHost has the addresses of the mons with which the cluster was created.
+	firstMonHost string
 }
 
 type clusterOptions struct {
@@ -81,11 +83,12 @@ func createCephCluster(ctx context.Context, k8s *cluster, r *report, p clusterOp
 	if err := k8s.node.Client.Create(ctx, rookstandin.NewCephCluster(p.namespace, p.name, spec...)); err != nil {
 		return nil, fmt.Errorf("create the CephCluster of %s: %w", p.name, err)
 	}
+	commands := realceph.Commands{Run: realceph.Chroot(k8s.node.Command, k8s.cephRoot)}
 	c.operator, err = rookstandin.Start(ctx, rookstandin.Options{
 		Config: k8s.node.Config, Namespace: p.namespace, OperatorNamespace: p.namespace,
 		CephVersion: realceph.Version, OSDs: realceph.OSDsOnFiles(),
 		Nodes:    []rookstandin.Node{{Name: k8s.node.Name, Address: k8s.node.NodeIP.String()}},
-		Commands: realceph.Commands{Run: realceph.Chroot(k8s.node.Command, k8s.cephRoot)}, Timing: p.timing(),
+		Commands: commands, Mirroring: commands, Timing: p.timing(),
 		OnEntry: func(e rookstandin.Entry) { logEntry(r, p.name, e) },
 	})
 	if err != nil {
@@ -104,6 +107,7 @@ func createCephCluster(ctx context.Context, k8s *cluster, r *report, p clusterOp
 		return c, err
 	}
 	c.shell = c.shell.to(a)
+	c.firstMonHost = a.monHost
 	return c, realceph.MuteDebian(ctx, c.shell)
 }
 

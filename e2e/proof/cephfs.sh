@@ -8,15 +8,18 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 export PATH=$PATH:/usr/sbin
 dir=$(mktemp -d) root=$dir/root
 declare -A net=([east]=242.0.0 [west]=242.1.0)
+moved_mon=${net[west]}.11
 declare -A pods=([mon]=10 [osd]=20 [mgr-a]=25 [mgr-b]=26 [mds-a]=30 [mds-b]=31 [mds-c]=32 [mirror]=40 [client]=50)
 
 # point ends a row of the table, which has the format of report_test.go, and begins the next one. Without a text, it ends the last row.
 point() { # TEXT RESULT
-	[ -z "${text:-}" ] || rows+=("$(printf '%-3d %-80s %-7s %ds' $((11 + ${#rows[@]})) "$text" "${2:-passed}" $((SECONDS - since)))")
+	[ -z "${text:-}" ] || rows+=("$(printf '%-3d %-80s %-7s %ds' "${numbers[${#rows[@]}]}" "$text" "${2:-passed}" $((SECONDS - since)))")
 	text=$1 since=$SECONDS
-	[ -z "$1" ] || printf '\n== %d. %s\n' $((11 + ${#rows[@]})) "$1"
+	[ -z "$1" ] || printf '\n== %d. %s\n' "${numbers[${#rows[@]}]}" "$1"
 }
 rows=()
+# proof_test.go has the points 18 and 19. Point 20 needs the file systems as they are before point 16.
+numbers=(11 12 13 14 15 20 16 17)
 fail() { echo "FAILED: $*"; exit 1; }
 
 # in_pod runs a program of Ceph in a pod, with access to the Ceph cluster of east or west.
@@ -71,7 +74,7 @@ install_ceph() {
 	rm -rf "$root/usr/lib/python3/dist-packages/bcrypt"
 	touch "$root/usr/lib/python3/dist-packages/bcrypt.py"
 	cp e2e/proof/testdata/cephfs.py "$root/client.py"
-	CGO_ENABLED=0 go build -o "$dir/rook-clusterset" .
+	CGO_ENABLED=0 go build -o "$dir/" . ./e2e/proof/renew
 }
 
 # connect_pods gives each pod its pod IP, and redirects its global IP to it like Globalnet.
@@ -163,12 +166,25 @@ start_mds() { start "$1" "mds-$2" ceph-mds -f -i "$2" --mds-data "/etc/ceph/mds-
 
 same() { [ "$(files "$1" "$1" "$2" read "$3")" = "$4" ]; }
 
+create_token() { # FILE-SYSTEM CLUSTER
+	client "$2" ceph fs snapshot mirror peer_bootstrap create "$1" "client.peer-$1" "$2" | sed 's/.*"token": "\([^"]*\)".*/\1/'
+}
+
+# renew runs the code of `rook-clusterset connect` with the client of east as the toolbox. It prints what was outdated.
+renew() {
+	"$dir/renew" one "[v2:$moved_mon:3300,v1:$moved_mon:6789]" \
+		bash -c "$(declare -p root dir; declare -f in_pod client); client east \"\$@\"" -- <<<"$token"
+}
+
+# tries_old_mon succeeds if east has sent a packet to the former address of the mon of west.
+tries_old_mon() { ip netns exec fs-west iptables -w -t raw -nvxL PREROUTING | awk '$3 == "DROP" && $1 > 0 {found=1} END {exit !found}'; }
+
 mirror() { # FILE-SYSTEM FROM TO DIRECTORY
 	local token
 	client "$3" ceph fs snapshot mirror enable "$1" >/dev/null
 	client "$2" ceph fs snapshot mirror enable "$1" >/dev/null
 	client "$3" ceph fs authorize "$1" "client.peer-$1" / rwps >/dev/null
-	token=$(client "$3" ceph fs snapshot mirror peer_bootstrap create "$1" "client.peer-$1" "$3" | sed 's/.*"token": "\([^"]*\)".*/\1/')
+	token=$(create_token "$1" "$3")
 	client "$2" ceph fs snapshot mirror peer_bootstrap import "$1" "$token" >/dev/null
 	client "$2" ceph fs snapshot mirror add "$1" "$4" >/dev/null
 }
@@ -227,6 +243,32 @@ active=$(active_mds west one)
 stop west "mds-$active"
 await 180 same west one /dir/.snap/second/large "$sum" || fail "the snapshot does not arrive after the failover of the MDS"
 [ "$(active_mds west one)" != "$active" ] || fail "no other MDS is active"
+
+point "the commands of connect renew a peer that has another mon address and key"
+stop east mirror
+client west ceph mon set-addrs a "[v2:$moved_mon:3300,v1:$moved_mon:6789]"
+stop west mon
+ip netns exec fs-west iptables -w -t nat -D PREROUTING -d "${net[west]}.10" -j DNAT --to-destination 10.244.0.10
+ip netns exec fs-west iptables -w -t nat -A PREROUTING -d "$moved_mon" -j DNAT --to-destination 10.244.0.10
+ip netns exec fs-west iptables -w -t raw -A PREROUTING -i wire -d "${net[west]}.10" -j DROP
+sed -i "s/${net[west]}.10:/$moved_mon:/g" "$root/west/ceph.conf"
+start west mon ceph-mon -f -i a --mon-data /etc/ceph/mon --public-addr="$moved_mon" --public-bind-addr=10.244.0.10
+client west ceph auth rm client.peer-one
+token=$(await 180 create_token one west)
+[[ $(base64 -d <<<"$token") == *"${net[west]}.10:"* ]] || fail "a new token does not have the old mon_host of the mgr"
+client east ceph fs snapshot mirror peer_bootstrap import one "$token" >/dev/null
+sum=$(files east east one write /dir/renewed 4)
+files east east one snapshot /dir third
+start east mirror cephfs-mirror -f --id mirror
+await 180 tries_old_mon || fail "a restarted cephfs-mirror does not try the old mon after a second import"
+! same west one /dir/.snap/third/renewed "$sum" || fail "the snapshot arrives without a renewal"
+outdated=$(renew)
+[ "$outdated" = "old mons (${net[west]}.10) and an old key" ] || fail "connect finds that the peer has: $outdated"
+stop east mirror
+start east mirror cephfs-mirror -f --id mirror
+await 180 same west one /dir/.snap/third/renewed "$sum" || fail "the snapshot does not arrive after the renewal"
+outdated=$(renew)
+[ -z "$outdated" ] || fail "after the renewal, the peer has: $outdated"
 
 point "a peer creates subvolumes at the global IP of a mgr, and after its failover"
 for c in east west; do stop $c mirror; done

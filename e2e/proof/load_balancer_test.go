@@ -3,8 +3,6 @@ package proof_test
 import (
 	"context"
 	"crypto/rand"
-	"encoding/base64"
-	"encoding/json"
 	"fmt"
 	"net/netip"
 	"strings"
@@ -33,7 +31,7 @@ func TestLoadBalancer(t *testing.T) {
 		{"0", "both clusters run without the MCS API and without external IPs", p.startRoutedClusters},
 		{"1", "both Ceph clusters use the addresses of their ranges", p.createCephClustersInRanges},
 		{"2", "status and check succeed, and probe does with a static route each way", p.routeAndProbe},
-		{"3", "an RBD image is mirrored with peer-secret, failed over, and mirrored back", p.mirrorWithPeerSecret},
+		{"3", "connect mirrors a pool, and an image fails over and is mirrored back", p.mirrorImage},
 		{"4", "a host outside both clusters reads and writes", p.useFromHost},
 	})
 }
@@ -157,31 +155,6 @@ func (c *cephCluster) probe(ctx context.Context, pt point, peer *cephCluster) ma
 		verdicts[f.Verdict]++
 	}
 	return verdicts
-}
-
-// mirrorWithPeerSecret makes both clusters peers with the token of the command peer-secret, and mirrors an image.
-func (p *proof) mirrorWithPeerSecret(ctx context.Context, pt point) {
-	east, west := p.eastCeph, p.westCeph
-	for _, c := range []*cephCluster{east, west} {
-		require.NoError(pt, realceph.EnableMirroring(ctx, c.shell, mirrored.pool, c.name))
-	}
-	manifest, _, err := east.command(ctx, "", "peer-secret", "--pool", mirrored.pool)
-	require.NoError(pt, err)
-	need(west.node.Kubectl(ctx, []byte(manifest), "-n", west.namespace, "apply", "-f", "-"))(pt)
-	// Without a cluster ID, the name has the first address of the range.
-	key := client.ObjectKey{Namespace: west.namespace, Name: "cluster-peer-token-10-200-1-0-" + mirrored.pool}
-	var secret corev1.Secret
-	require.NoError(pt, west.node.Client.Get(ctx, key, &secret))
-
-	// The simulated operator leaves the key out of its token, and imports no token.
-	var token map[string]string
-	require.NoError(pt, json.Unmarshal(need(base64.StdEncoding.DecodeString(string(secret.Data["token"])))(pt), &token))
-	token["key"] = need(realceph.PeerKey(ctx, east.shell, token["client_id"]))(pt)
-	encoded := base64.StdEncoding.EncodeToString(need(json.Marshal(token))(pt))
-	require.NoError(pt, realceph.ImportToken(ctx, west.shell, mirrored.pool, west.name, encoded))
-	pt.logf("west has imported the token of Secret %s, with the mons %s", key.Name, token["mon_host"])
-
-	p.mirrorAndFailOver(ctx, pt)
 }
 
 // useFromHost uses both Ceph clusters from a network namespace that only has a default route.

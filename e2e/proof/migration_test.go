@@ -132,7 +132,7 @@ func checkQuorumOverTime(pt point, requests []request) {
 
 // mirrorMigrated checks that west gets the data that was written during and after the migration.
 func (p *proof) mirrorMigrated(ctx context.Context, pt point, c *cephCluster) {
-	c.peerWith(ctx, pt, p.westCeph, migrated.pool)
+	require.NoError(pt, realceph.Peer(ctx, c.shell, p.westCeph.shell, migrated.pool))
 	written := need(realceph.ImageSum(ctx, c.shell, migrated.pool, migrated.image))(pt)
 	started := time.Now()
 	require.NoError(pt, p.westCeph.waitForImage(ctx, migrated, written))

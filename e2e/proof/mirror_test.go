@@ -24,20 +24,10 @@ type disk struct{ pool, image string }
 // mirrored is the image that fails over.
 var mirrored = disk{pool: pool, image: "disk"}
 
-// mirrorImage mirrors an image from east to west, fails over, and mirrors it back.
+// mirrorImage connects the pool, mirrors an image from east to west, fails over, and mirrors it back.
 func (p *proof) mirrorImage(ctx context.Context, pt point) {
-	p.eastCeph.peerWith(ctx, pt, p.westCeph, mirrored.pool)
-	p.mirrorAndFailOver(ctx, pt)
-}
-
-// mirrorAndFailOver does the same for clusters that are peers already.
-func (p *proof) mirrorAndFailOver(ctx context.Context, pt point) {
 	east, west, d := p.eastCeph, p.westCeph, mirrored
-	for _, c := range []*cephCluster{west, east} {
-		c.startMirror(ctx, pt)
-	}
-	pt.logf("rbd-mirror runs in both clusters")
-
+	p.connectPool(ctx, pt)
 	require.NoError(pt, realceph.CreateImage(ctx, east.shell, d.pool, d.image, imageSize))
 	east.writeAndMirror(ctx, pt, west, d, 0)
 
@@ -48,16 +38,6 @@ func (p *proof) mirrorAndFailOver(ctx context.Context, pt point) {
 	pt.logf("demoted in east and promoted in west after %.0fs", time.Since(started).Seconds())
 
 	west.writeAndMirror(ctx, pt, east, d, writeSize)
-}
-
-// peerWith enables mirroring between two Ceph clusters.
-func (c *cephCluster) peerWith(ctx context.Context, pt point, peer *cephCluster, pool string) {
-	for _, each := range []*cephCluster{c, peer} {
-		require.NoError(pt, realceph.EnableMirroring(ctx, each.shell, pool, each.name))
-	}
-	token := need(realceph.BootstrapToken(ctx, c.shell, pool, c.name))(pt)
-	require.NoError(pt, realceph.ImportToken(ctx, peer.shell, pool, peer.name, token))
-	pt.logf("%s has imported the bootstrap token of %s", peer.name, c.name)
 }
 
 // writeAndMirror writes random data into the image, and waits until the peer has the same image.

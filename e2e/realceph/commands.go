@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"io"
 	"net/netip"
 	"os/exec"
 	"slices"
@@ -113,15 +114,18 @@ sys.exit(code and message)
 
 // ceph runs a command with the program ceph.
 func (c Commands) ceph(ctx context.Context, access ceph.Access, args ...string) ([]byte, error) {
-	return c.run(ctx, []string{"ceph", "--conf=/dev/null", "--connect-timeout=" + connectTimeout}, access, args...)
+	program := []string{"ceph", "--conf=/dev/null", "--connect-timeout=" + connectTimeout}
+	return c.run(ctx, nil, program, access, args...)
 }
 
 // run runs a client as client.admin.
-func (c Commands) run(ctx context.Context, program []string, access ceph.Access, args ...string) ([]byte, error) {
+func (c Commands) run(
+	ctx context.Context, stdin io.Reader, program []string, access ceph.Access, args ...string,
+) ([]byte, error) {
 	cmd := c.Run(ctx, program[0],
 		slices.Concat(program[1:], []string{"--mon-host=" + access.MonHost(), "--key=" + access.AdminKey}, args)...)
 	var stderr bytes.Buffer
-	cmd.Stderr = &stderr
+	cmd.Stdin, cmd.Stderr = stdin, &stderr
 	out, err := cmd.Output()
 	if err != nil {
 		return nil, fmt.Errorf("run ceph %s at %s: %w: %s",
@@ -132,7 +136,7 @@ func (c Commands) run(ctx context.Context, program []string, access ceph.Access,
 
 // json runs a command and decodes its output.
 func (c Commands) json(ctx context.Context, access ceph.Access, into any, command string) error {
-	out, err := c.run(ctx, []string{"python3", "-Ic", query}, access, command)
+	out, err := c.run(ctx, nil, []string{"python3", "-Ic", query}, access, command)
 	if err != nil {
 		return err
 	}

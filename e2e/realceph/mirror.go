@@ -4,11 +4,14 @@ import (
 	"bytes"
 	"context"
 	_ "embed"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
 	"text/template"
 	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/ceph"
 )
 
 //go:embed mirror.yaml
@@ -34,28 +37,66 @@ func MirrorDaemon(ctx context.Context, c Client, namespace, image string) ([]byt
 	return filled.Bytes(), err
 }
 
-// EnableMirroring enables mirroring for the images of a pool that have a journal.
-func EnableMirroring(ctx context.Context, c Client, pool, siteName string) error {
-	return run(ctx, c, "rbd", "mirror", "pool", "enable", "--site-name", siteName, pool, "pool")
+//go:embed toolbox.yaml
+var toolbox []byte
+
+// Toolbox returns the manifest of Rook's toolbox.
+func Toolbox(image string) []byte { return bytes.Replace(toolbox, []byte("IMAGE"), []byte(image), 1) }
+
+var _ ceph.Mirroring = Commands{}
+
+// EnableMirroring implements ceph.Mirroring.
+func (c Commands) EnableMirroring(ctx context.Context, access ceph.Access, pool, mode string) error {
+	_, err := c.run(ctx, nil, rbd, access, "mirror", "pool", "enable", pool, mode)
+	return err
 }
 
-// BootstrapToken returns the token with which a peer can mirror from this cluster.
-func BootstrapToken(ctx context.Context, c Client, pool, siteName string) (string, error) {
-	out, err := c.Run(ctx, nil, "rbd", "mirror", "pool", "peer", "bootstrap", "create", "--site-name", siteName, pool)
-	return strings.TrimSpace(out), err
+// ImportToken implements ceph.Mirroring.
+func (c Commands) ImportToken(ctx context.Context, access ceph.Access, pool, token string) error {
+	_, err := c.run(ctx, strings.NewReader(token), rbd, access,
+		"mirror", "pool", "peer", "bootstrap", "import", pool, "-")
+	return err
 }
 
-// PeerKey creates the user with which peers mirror from this cluster, like Rook, and returns its key.
-func PeerKey(ctx context.Context, c Client, clientID string) (string, error) {
-	out, err := c.Run(ctx, nil, "ceph", "auth", "get-or-create-key", "client."+clientID,
-		"mon", "profile rbd-mirror-peer", "osd", "profile rbd")
-	return strings.TrimSpace(out), err
+// MirrorSummary implements ceph.Mirroring.
+func (c Commands) MirrorSummary(ctx context.Context, access ceph.Access, pool string) (map[string]any, error) {
+	out, err := c.run(ctx, nil, rbd, access, "mirror", "pool", "status", "--format=json", pool)
+	if err != nil {
+		return nil, err
+	}
+	var status struct {
+		Summary map[string]any `json:"summary"`
+	}
+	if err := json.Unmarshal(out, &status); err != nil {
+		return nil, fmt.Errorf("decode the output of rbd mirror pool status: %w", err)
+	}
+	return status.Summary, nil
 }
 
-// ImportToken adds a peer by its token, and mirrors in both directions.
-func ImportToken(ctx context.Context, c Client, pool, siteName, token string) error {
-	_, err := c.Run(ctx, strings.NewReader(token), "rbd", "mirror", "pool", "peer", "bootstrap", "import",
-		"--site-name", siteName, "--direction", "rx-tx", pool, "-")
+// rbd has Rook's timeout for a command.
+var rbd = []string{"timeout", connectTimeout, "rbd", "--conf=/dev/null"}
+
+// Peer mirrors the images of a pool that have a journal in both directions, without Rook.
+func Peer(ctx context.Context, a, b Client, pool string) error {
+	for _, c := range []Client{a, b} {
+		if err := run(ctx, c, "rbd", "mirror", "pool", "enable", pool, "pool"); err != nil {
+			return err
+		}
+	}
+	token, err := a.Run(ctx, nil, "rbd", "mirror", "pool", "peer", "bootstrap", "create", pool)
+	if err != nil {
+		return err
+	}
+	_, err = b.Run(ctx, strings.NewReader(token), "rbd", "mirror", "pool", "peer", "bootstrap", "import", pool, "-")
+	return err
+}
+
+// CheckCutOff returns an error unless rbd-mirror reports that it cannot connect to the peer of the pool.
+func CheckCutOff(ctx context.Context, c Client, pool string) error {
+	status, err := c.Run(ctx, nil, "rbd", "mirror", "pool", "status", "--verbose", pool)
+	if err == nil && !strings.Contains(status, "unable to connect to remote cluster") {
+		err = fmt.Errorf("rbd-mirror reports no failed connection: %s", status)
+	}
 	return err
 }
 

@@ -42,6 +42,8 @@ spec:
         - --setuser=ceph
         - --setgroup=ceph
         - --foreground
+        # By default, the daemon reports dead mons of a peer after 300 s.
+        - --client-mount-timeout=20
         - --name=client.rbd-mirror.a
         env:
         - {name: ROOK_CEPH_MON_HOST, valueFrom: {secretKeyRef: {name: rook-ceph-config, key: mon_host}}}

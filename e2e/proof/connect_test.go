@@ -1,0 +1,186 @@
+package proof_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"net"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"k8s.io/client-go/tools/clientcmd"
+	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
+
+	"github.com/rook-clusterset/rook-clusterset/e2e/node"
+	"github.com/rook-clusterset/rook-clusterset/e2e/realceph"
+)
+
+var mirrorLabels = map[string]string{"app": "rook-ceph-rbd-mirror"}
+
+// connectPool creates the CephBlockPool and rbd-mirror in both clusters, and connects them with the command connect.
+func (p *proof) connectPool(ctx context.Context, pt point) {
+	manifest := fmt.Appendf(nil, "---\n{apiVersion: ceph.rook.io/v1, kind: CephBlockPool, metadata: {name: %s}, "+
+		"spec: {mirroring: {enabled: true, mode: pool}, statusCheck: {mirror: {interval: 10s}}}}", pool)
+	for _, c := range []*cephCluster{p.westCeph, p.eastCeph} {
+		need(c.node.Kubectl(ctx, manifest, "-n", c.namespace, "apply", "-f", "-"))(pt)
+		c.startMirror(ctx, pt)
+	}
+	before := p.mirrorPods(ctx, pt)
+	require.Contains(pt, p.runConnect(ctx, pt, 1, "--dry-run"), "in west: would create Secret")
+	started := time.Now()
+	out := p.runConnect(ctx, pt, 0)
+	require.Contains(pt, out, "east reaches the 6 daemons of west")
+	require.Contains(pt, out, "west reaches the 6 daemons of east")
+	require.Equal(pt, 2, strings.Count(out, "Rook reports that mirroring works"), out)
+	require.Equal(pt, before, p.mirrorPods(ctx, pt))
+	pt.logf("connect has checked, probed and connected both clusters in %.0fs, without a toolbox",
+		time.Since(started).Seconds())
+}
+
+// renewToken replaces the remaining mons of the token of east, and repairs the mirror in west with connect.
+func (p *proof) renewToken(ctx context.Context, pt point) {
+	east, west, d := p.eastCeph, p.westCeph, disk{pool: pool, image: "renewed"}
+	west.startRookToolbox(ctx, pt)
+	require.NoError(pt, east.checkTokensCurrent(ctx, "True"))
+	east.replaceFirstMons(ctx, pt)
+	require.NoError(pt, until(ctx, func() error { return east.checkTokensCurrent(ctx, "False") }))
+	require.NoError(pt, west.checkTokensCurrent(ctx, "True"))
+	pt.logf("in east, the condition PeerTokensCurrent is False")
+
+	west.deletePod(ctx, pt, mirrorLabels)
+	require.NoError(pt, until(ctx, func() error { return realceph.CheckCutOff(ctx, west.shell, d.pool) }))
+	require.NoError(pt, realceph.CreateImage(ctx, east.shell, d.pool, d.image, imageSize))
+	pt.logf("after a restart, rbd-mirror in west reports that it cannot connect to east")
+
+	before := p.mirrorPods(ctx, pt)
+	out := p.runConnect(ctx, pt, 1, "--dry-run")
+	require.Contains(pt, out, "in west: would renew Secret cluster-peer-token-east-mirrored, which has old mons")
+	require.Contains(pt, out, "in east: the token is current")
+	require.Equal(pt, before, p.mirrorPods(ctx, pt))
+	require.NoError(pt, east.checkTokensCurrent(ctx, "False"))
+	require.NotContains(pt, need(west.shell.Run(ctx, nil, "rbd", "ls", d.pool))(pt), d.image)
+
+	started := time.Now()
+	p.runConnect(ctx, pt, 0)
+	renewed := p.mirrorPods(ctx, pt)
+	require.Equal(pt, before[0], renewed[0], "rbd-mirror in east, whose token has not changed")
+	require.NotEqual(pt, before[1], renewed[1], "rbd-mirror in west")
+	pt.logf("connect has renewed the token and restarted rbd-mirror in west in %.0fs", time.Since(started).Seconds())
+	east.writeAndMirror(ctx, pt, west, d, 0)
+	require.NoError(pt, until(ctx, func() error { return east.checkTokensCurrent(ctx, "True") }))
+
+	require.NotContains(pt, p.runConnect(ctx, pt, 0, "--dry-run"), "WARNING")
+	p.runConnect(ctx, pt, 0, "--skip-checks")
+	require.Equal(pt, renewed, p.mirrorPods(ctx, pt))
+	pt.logf("PeerTokensCurrent is True again, --dry-run succeeds, and another run restarts no daemon")
+}
+
+// replaceFirstMons lets Rook replace the mons a to c, as far as point 6 has not done so.
+func (c *cephCluster) replaceFirstMons(ctx context.Context, pt point) {
+	// Globalnet reuses a released address at once, unless another Service takes it first.
+	c.mcs.SetFreshAddresses(true)
+	defer c.mcs.SetFreshAddresses(false)
+	for _, id := range []string{"a", "b", "c"} {
+		if _, exists := c.operator.Memory()[id]; exists {
+			require.NoError(pt, c.operator.FailOver(ctx, id))
+			c.shell = c.shell.to(need(readAccess(ctx, c.node.Client, c.namespace))(pt))
+			require.NoError(pt, c.waitForMemory(ctx))
+		}
+	}
+	mons := need(realceph.MonDump(ctx, c.shell))(pt)
+	require.Equal(pt, []string{"d", "e", "f"}, slices.Sorted(maps.Keys(mons)))
+	for id, mon := range mons {
+		c.global(pt, "rook-ceph-mon-"+id, mon.Addr())
+		require.NotContains(pt, c.firstMonHost, mon.Addr().String()+":")
+	}
+	pt.logf("%s: the mons have moved from %s to %s", c.name, c.firstMonHost, c.shell.access.monHost)
+}
+
+// checkTokensCurrent returns an error unless the condition PeerTokensCurrent has the status.
+func (c *cephCluster) checkTokensCurrent(ctx context.Context, want string) error {
+	got, err := c.node.Kubectl(ctx, nil, "-n", c.namespace, "get", "cephclusteraddresses", c.name, "-o",
+		`jsonpath={.status.conditions[?(@.type=="PeerTokensCurrent")].status}`)
+	if err == nil && got != want {
+		err = fmt.Errorf("the condition PeerTokensCurrent of %s is %q, not %s", c.name, got, want)
+	}
+	return err
+}
+
+// mirrorPods returns the names of the pods of rbd-mirror in east and in west.
+func (p *proof) mirrorPods(ctx context.Context, pt point) (names []string) {
+	for _, c := range []*cephCluster{p.eastCeph, p.westCeph} {
+		names = append(names, need(c.podOf(ctx, mirrorLabels))(pt).Name)
+	}
+	return names
+}
+
+func (c *cephCluster) startRookToolbox(ctx context.Context, pt point) {
+	need(c.node.Kubectl(ctx, realceph.Toolbox(node.CephImage), "-n", c.namespace, "apply", "-f", "-"))(pt)
+	require.NoError(pt, c.waitForRollout(ctx, c.namespace, "deployment/rook-ceph-tools"))
+}
+
+// runConnect runs the command connect for the pool, asserts its exit code, and returns its output as one line.
+func (p *proof) runConnect(ctx context.Context, pt point, wantCode int, flags ...string) string {
+	cmd := exec.CommandContext(ctx, p.paths.program, append([]string{
+		"connect", "east", "west", "--kubeconfig=" + p.kubeconfigOfBoth(ctx, pt), "-n", cephNamespace, "--pool", pool,
+	}, flags...)...)
+	out, err := cmd.CombinedOutput()
+	if _, hasEnded := errors.AsType[*exec.ExitError](err); !hasEnded {
+		require.NoError(pt, err)
+	}
+	for line := range strings.Lines(string(out)) {
+		pt.logf("  | %s", strings.TrimRight(line, "\n"))
+	}
+	require.Equal(pt, wantCode, cmd.ProcessState.ExitCode(), "exit code of connect %v", flags)
+	require.NotRegexp(pt, `AQ[A-Za-z0-9+/]{36}==|eyJ`, string(out), "a key or a token")
+	return oneLine(string(out))
+}
+
+// kubeconfigOfBoth returns a kubeconfig with the contexts east and west, which works until the point ends.
+func (p *proof) kubeconfigOfBoth(ctx context.Context, pt point) string {
+	config := clientcmdapi.NewConfig()
+	for _, c := range []*cephCluster{p.eastCeph, p.westCeph} {
+		listener := need(net.Listen("tcp", "127.0.0.1:0"))(pt)
+		pt.Cleanup(func() { _ = listener.Close() })
+		go forward(ctx, listener, c.node)
+		admin := c.node.Config
+		config.Clusters[c.name] = &clientcmdapi.Cluster{
+			Server: "https://" + listener.Addr().String(), CertificateAuthorityData: admin.CAData,
+		}
+		config.AuthInfos[c.name] = &clientcmdapi.AuthInfo{
+			ClientCertificateData: admin.CertData, ClientKeyData: admin.KeyData,
+		}
+		config.Contexts[c.name] = &clientcmdapi.Context{Cluster: c.name, AuthInfo: c.name}
+	}
+	path := filepath.Join(p.paths.root, "kubeconfig")
+	require.NoError(pt, clientcmd.WriteToFile(*config, path))
+	return path
+}
+
+// forward connects each client to the API server, which only listens in the network namespace of its node.
+func forward(ctx context.Context, listener net.Listener, n *node.Node) {
+	for {
+		client, err := listener.Accept()
+		if err != nil {
+			return
+		}
+		go func() {
+			defer func() { _ = client.Close() }()
+			server, err := n.DialContext(ctx, "tcp", strings.TrimPrefix(n.Config.Host, "https://"))
+			if err != nil {
+				return
+			}
+			go func() {
+				_, _ = io.Copy(server, client)
+				_ = server.Close()
+			}()
+			_, _ = io.Copy(client, server)
+		}()
+	}
+}
