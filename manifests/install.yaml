@@ -681,11 +681,8 @@ rules:
   # Migration: a mon is scaled to 0, so that Rook replaces it, or a daemon gets an annotation, so that the webhook is called.
   # policy-migration.yaml restricts these writes.
   - apiGroups: [apps]
-    resources: [deployments]
+    resources: [deployments, deployments/scale]
     verbs: [patch]
-  - apiGroups: [apps]
-    resources: [deployments/scale]
-    verbs: [update]
   # The record of a mon that moves in place. policy-mon-moves.yaml restricts these writes.
   - apiGroups: [rook-clusterset.io]
     resources: [monmoves]

@@ -3,6 +3,7 @@ package manifests
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -99,9 +100,9 @@ func grantAllRights(t *testing.T, admin client.Client) {
 func scaleTo(t *testing.T, c client.Client, namespace, name string, replicas int32) error {
 	t.Helper()
 	meta := metav1.ObjectMeta{Namespace: namespace, Name: name}
-	scale := &autoscalingv1.Scale{ObjectMeta: meta, Spec: autoscalingv1.ScaleSpec{Replicas: replicas}}
-	return c.SubResource("scale").Update(t.Context(), &appsv1.Deployment{ObjectMeta: meta},
-		client.WithSubResourceBody(scale))
+	patch := fmt.Appendf(nil, `{"spec":{"replicas":%d}}`, replicas)
+	return c.SubResource("scale").Patch(t.Context(), &appsv1.Deployment{ObjectMeta: meta},
+		client.RawPatch(types.MergePatchType, patch), client.WithSubResourceBody(&autoscalingv1.Scale{}))
 }
 
 func patch(t *testing.T, c client.Client, namespace, name string, kind types.PatchType, text string) error {

@@ -49,7 +49,7 @@ func TestRights(t *testing.T) {
 		"namespaces":                           {"get", "list", "watch"},
 		"configmaps rook-clusterset-settings":  {"get", "patch"},
 		"deployments.apps":                     {"get", "list", "watch", "patch"},
-		"deployments/scale.apps":               {"update"},
+		"deployments/scale.apps":               {"patch"},
 		"services":                             {"get", "list", "watch", "create", "patch", "delete"},
 		"serviceexports.multicluster.x-k8s.io": {"get", "list", "watch", "create", "patch", "delete"},
 		"configmaps rook-ceph-mon-endpoints":   {"get", "update"},

@@ -12,6 +12,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/mcsstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/recorder"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 )
 
 func TestMigration(t *testing.T) {
@@ -116,4 +117,16 @@ func TestMonsWithTheOldPortAreMigrated(t *testing.T) {
 	c.label("enabled", "true")
 	c.waitForGlobalIPs(3)
 	require.NotContains(t, get(c, rookstandin.EndpointsConfigMap, &corev1.ConfigMap{}).Data["data"], ":6790")
+}
+
+// A leader that has lost its record finds the stopped mon by the field manager of its scale.
+func TestAPIServerRecordsWhoStoppedAMon(t *testing.T) {
+	c := shared.newNamespace(t, 1, false)
+	// Rook's default timeout keeps it from replacing the mon.
+	c.createCephCluster()
+	c.startOperator(reportsHealth)
+	c.waitForRook()
+	c.label("enabled", "true")
+	c.waitUntil("mon a is stopped", func() bool { return *c.deployment("rook-ceph-mon-a").Spec.Replicas == 0 })
+	require.True(t, inventory.ReadRollout(c.deployment("rook-ceph-mon-a")).ScaledByMigration)
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"time"
 
@@ -181,19 +182,28 @@ type scaleWriter struct {
 	writer productWriter
 }
 
-func (s scaleWriter) Update(ctx context.Context, o client.Object, opts ...client.SubResourceUpdateOption) error {
-	options := (&client.SubResourceUpdateOptions{}).ApplyOptions(opts)
-	if len(options.DryRun) > 0 {
+func (s scaleWriter) Patch(
+	ctx context.Context, o client.Object, patch client.Patch, opts ...client.SubResourcePatchOption,
+) error {
+	if len((&client.SubResourcePatchOptions{}).ApplyOptions(opts).DryRun) > 0 {
 		return nil
+	}
+	body, err := patch.Data(o)
+	if err != nil {
+		return err
+	}
+	var scale autoscalingv1.Scale
+	if err := json.Unmarshal(body, &scale); err != nil {
+		return err
 	}
 	return s.writer.write(ctx, o, func(ctx context.Context, _ client.Client) error {
 		w, key := s.writer.world, client.ObjectKeyFromObject(o)
 		stored, exists := w.store.get(deploymentKind, key).(*appsv1.Deployment)
-		if !exists || stored.ResourceVersion != o.GetResourceVersion() {
+		if !exists || stored.ResourceVersion != scale.ResourceVersion {
 			return conflict(deploymentKind, key.Name, "it was changed")
 		}
 		scaled := stored.DeepCopy()
-		scaled.Spec.Replicas = new(options.SubResourceBody.(*autoscalingv1.Scale).Spec.Replicas)
+		scaled.Spec.Replicas = &scale.Spec.Replicas
 		scaled.ManagedFields = []metav1.ManagedFieldsEntry{{Manager: v1alpha1.Manager, Subresource: "scale"}}
 		w.api.replace(ctx, deploymentKind, key, stored, scaled)
 		return nil

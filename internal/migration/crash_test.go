@@ -2,6 +2,7 @@ package migration
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/netip"
@@ -14,6 +15,7 @@ import (
 	"github.com/go-logr/logr"
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
+	autoscalingv1 "k8s.io/api/autoscaling/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -121,23 +123,27 @@ func newCluster(t *testing.T) *aCluster {
 				return c.admit(ctx, w, o)
 			})
 		},
-		SubResourceUpdate: func(
-			ctx context.Context, w client.Client, name string, o client.Object,
-			options ...client.SubResourceUpdateOption,
-		) error {
-			require.NoError(t, ctx.Err())
-			if len((&client.SubResourceUpdateOptions{}).ApplyOptions(options).DryRun) > 0 {
-				return nil
-			}
-			// Unlike an API server, the fake client stores the given object with the new scale.
-			require.NoError(t, w.Get(ctx, client.ObjectKeyFromObject(o), o))
-			return c.write(func() error { return w.SubResource(name).Update(ctx, o, options...) })
-		},
 		SubResourcePatch: func(
 			ctx context.Context, w client.Client, name string, o client.Object, p client.Patch,
 			options ...client.SubResourcePatchOption,
 		) error {
-			return c.write(func() error { return w.SubResource(name).Patch(ctx, o, p, options...) })
+			if name != "scale" {
+				return c.write(func() error { return w.SubResource(name).Patch(ctx, o, p, options...) })
+			}
+			require.NoError(t, ctx.Err())
+			if len((&client.SubResourcePatchOptions{}).ApplyOptions(options).DryRun) > 0 {
+				return nil
+			}
+			// The fake client cannot apply a Scale.
+			body, err := p.Data(o)
+			require.NoError(t, err)
+			var scale autoscalingv1.Scale
+			require.NoError(t, json.Unmarshal(body, &scale))
+			d := &appsv1.Deployment{}
+			require.NoError(t, w.Get(ctx, client.ObjectKeyFromObject(o), d))
+			d.ResourceVersion = scale.ResourceVersion
+			d.Spec.Replicas = &scale.Spec.Replicas
+			return c.write(func() error { return w.Update(ctx, d) })
 		},
 	})
 	return c

@@ -41,8 +41,9 @@ func TestFailedStepDoesNotLeaveRookPaused(t *testing.T) {
 	scaleFails := func(err error) func(*aCluster, *loop) {
 		return func(c *aCluster, leader *loop) {
 			leader.writer = interceptor.NewClient(c.client, interceptor.Funcs{
-				SubResourceUpdate: func(
-					context.Context, client.Client, string, client.Object, ...client.SubResourceUpdateOption,
+				SubResourcePatch: func(
+					context.Context, client.Client, string, client.Object, client.Patch,
+					...client.SubResourcePatchOption,
 				) error {
 					return err
 				},

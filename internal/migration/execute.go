@@ -12,6 +12,7 @@ import (
 	autoscalingv1 "k8s.io/api/autoscaling/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -136,13 +137,17 @@ func askedValue(asked inventory.Asked) string {
 }
 
 // scale scales the Deployment of a mon. It fails if the Deployment has changed since the decision.
+//
+// A leader that has lost its record finds a stopped mon by the field manager. The API server records none for an update
+// to 0 replicas, so this uses server-side apply (findings/scale-to-zero-has-no-field-manager.sh).
 func scale(ctx context.Context, writer client.Client, mon inventory.Daemon, replicas int32) error {
-	meta := metav1.ObjectMeta{
-		Namespace: mon.Daemon.Namespace, Name: mon.Daemon.Name(), ResourceVersion: mon.Rollout.Version,
-	}
-	body := &autoscalingv1.Scale{ObjectMeta: meta, Spec: autoscalingv1.ScaleSpec{Replicas: replicas}}
-	err := writer.SubResource("scale").Update(ctx, &appsv1.Deployment{ObjectMeta: meta},
-		client.WithSubResourceBody(body), client.FieldOwner(v1alpha1.Manager))
+	meta := metav1.ObjectMeta{Namespace: mon.Daemon.Namespace, Name: mon.Daemon.Name()}
+	body := fmt.Appendf(nil, `{"apiVersion":"autoscaling/v1","kind":"Scale",`+
+		`"metadata":{"namespace":%q,"name":%q,"resourceVersion":%q},"spec":{"replicas":%d}}`,
+		meta.Namespace, meta.Name, mon.Rollout.Version, replicas)
+	err := writer.SubResource("scale").Patch(ctx, &appsv1.Deployment{ObjectMeta: meta},
+		client.RawPatch(types.ApplyPatchType, body), client.WithSubResourceBody(&autoscalingv1.Scale{}),
+		client.FieldOwner(v1alpha1.Manager), client.ForceOwnership)
 	if err != nil {
 		return fmt.Errorf("scale Deployment %s/%s to %d: %w",
 			meta.Namespace, meta.Name, replicas, inventory.DeniedWrite("Deployment", meta.Name, err))
