@@ -74,7 +74,7 @@ func (r *Resolver) resolve(ctx context.Context, req Request) (Answer, error) {
 func (r *Resolver) Stuck(ctx context.Context, service types.NamespacedName, export Export) *reason.Error {
 	in, err := r.In(ctx, service.Namespace)
 	if err != nil {
-		return nil
+		return nil //nolint:nilerr // Without the provider, no cause is known. The next lookup reports the error.
 	}
 	if diagnoser, diagnoses := in.Provider.(Diagnoser); diagnoses {
 		return diagnoser.Stuck(ctx, service, export)

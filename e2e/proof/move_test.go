@@ -174,7 +174,7 @@ func (c *cephCluster) checkMonsAndStatus(ctx context.Context, pt point) map[stri
 	return mons
 }
 
-// compareWithReplacement compares the time of three moves with that of point 8, as if Rook had had its default timeout
+// compareWithReplacement compares the time of three moves with that of point 8, as if Rook used its default timeout
 // there. Without point 8, only the timeouts count, which is stricter.
 func (p *proof) compareWithReplacement(pt point, moves time.Duration) {
 	replacements := p.replacements + 3*(defaultMonTimeout-shortMonTimeout)

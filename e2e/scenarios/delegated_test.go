@@ -38,11 +38,13 @@ func TestDelegatedMode(t *testing.T) {
 		text      string
 	}{
 		{
-			"another address", "0", corev1.LoadBalancerIngress{IP: "10.200.1.200"},
+			"another address", "0",
+			corev1.LoadBalancerIngress{IP: "10.200.1.200"},
 			"load_balancer_other_address", "10.200.1.200",
 		},
 		{
-			"a host name", "1", corev1.LoadBalancerIngress{Hostname: "osd.example.com"},
+			"a host name", "1",
+			corev1.LoadBalancerIngress{Hostname: "osd.example.com"},
 			"load_balancer_host_name", "osd.example.com",
 		},
 		{

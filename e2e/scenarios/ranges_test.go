@@ -33,11 +33,13 @@ func TestRanges(t *testing.T) {
 		{"of another namespace", "10.200.3.128/25", "", "RangeOverlaps", []string{neighbor.Namespace}},
 		{
 			"with source ranges that lack the nodes", "10.200.4.64/26", "10.244.0.0/16,198.51.100.0/24",
-			"SourceRangesRefused", []string{"192.168.0."},
+			"SourceRangesRefused",
+			[]string{"192.168.0."},
 		},
 		{
 			"with source ranges that lack the pods", "10.200.4.64/26", "192.168.0.0/24,198.51.100.0/24",
-			"SourceRangesRefused", []string{"10.244.0.0/16"},
+			"SourceRangesRefused",
+			[]string{"10.244.0.0/16"},
 		},
 	} {
 		c.step("a range "+tc.name+" is refused", func(*testing.T) {

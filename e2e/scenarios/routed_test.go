@@ -119,7 +119,7 @@ func (c *cluster) commandsShow(t *testing.T, want map[string]string) {
 
 	stored := c.addresses()
 	require.Equal(t, want, stored.Daemons)
-	require.EqualValues(t, "loadbalancer", stored.Provider)
+	require.Equal(t, "loadbalancer", stored.Provider)
 	require.Equal(t, c.cidr.String(), stored.CIDR)
 
 	require.Regexp(t, `(?s)Addresses: 4 of 10 for mons.*`+c.cidr.String(), c.command("plan"))

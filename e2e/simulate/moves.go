@@ -10,11 +10,13 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
+	productstore "github.com/rook-clusterset/rook-clusterset/internal/store"
 )
 
 const movesNamespace = "rook-ceph"
@@ -206,4 +208,15 @@ func (m *moveRun) setLabel(ctx context.Context, key, value string) {
 	}
 	m.logf("an admin sets the label %s to %q", key, value)
 	m.noError(m.api.Update(asActor(ctx, actorAdmin), namespace))
+}
+
+// status returns the stored status of the CephClusterAddresses.
+func (m *moveRun) status() v1alpha1.CephClusterAddressesStatus {
+	if stored := m.store.get(addressesKind, clusterKey); stored != m.decodedFrom {
+		m.decodedFrom, m.decoded = stored, v1alpha1.CephClusterAddressesStatus{}
+		if stored != nil {
+			m.decoded = productstore.Decode(stored.(*unstructured.Unstructured)).Status
+		}
+	}
+	return m.decoded
 }

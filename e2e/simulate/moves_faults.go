@@ -230,8 +230,11 @@ func (m *moveRun) triggerRook(context.Context) bool {
 // changeLabel sets or removes a label of the namespace that concerns the migration.
 func (m *moveRun) changeLabel(ctx context.Context) bool {
 	label := [][2]string{
-		{v1alpha1.RollbackLabel, "true"}, {v1alpha1.RollbackLabel, "true"}, {v1alpha1.MigrateKey, "pause"},
-		{v1alpha1.MonMigrationLabel, v1alpha1.MonMigrationInPlace}, {v1alpha1.EnabledLabel, "true"},
+		{v1alpha1.RollbackLabel, "true"},
+		{v1alpha1.RollbackLabel, "true"},
+		{v1alpha1.MigrateKey, "pause"},
+		{v1alpha1.MonMigrationLabel, v1alpha1.MonMigrationInPlace},
+		{v1alpha1.EnabledLabel, "true"},
 	}[m.rng.IntN(5)]
 	if m.label(label[0]) != "" {
 		label[1] = ""

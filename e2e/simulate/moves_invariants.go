@@ -16,10 +16,8 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/shapes"
-	productstore "github.com/rook-clusterset/rook-clusterset/internal/store"
 )
 
 const (
@@ -179,26 +177,16 @@ func (m *moveRun) checkAddresses() {
 
 // checkReported checks that the status does not call the addresses complete for long while a mon has a wrong one.
 func (m *moveRun) checkReported(wrong string) {
-	canWrite := m.label(v1alpha1.EnabledLabel) != "" && !m.now.Before(m.refusedUntil) && !m.now.Before(m.noLeaderUntil)
+	isEnabled := m.label("rook-clusterset.io/enabled") != ""
+	canWrite := isEnabled && !m.now.Before(m.refusedUntil) && !m.now.Before(m.noLeaderUntil)
 	switch {
 	case wrong == "" || !canWrite:
 		m.wrongSince = time.Time{}
-	case !meta.IsStatusConditionTrue(m.status().Conditions, v1alpha1.ConditionAddressesComplete):
+	case !meta.IsStatusConditionTrue(m.status().Conditions, "AddressesComplete"):
 		m.wrongSince = time.Time{}
 	case m.wrongSince.IsZero():
 		m.wrongSince = m.now
 	case m.now.Sub(m.wrongSince) > reportTime:
 		m.violate("mon %s has a wrong address, but the status calls the addresses complete", wrong)
 	}
-}
-
-// status returns the stored status of the CephClusterAddresses.
-func (m *moveRun) status() v1alpha1.CephClusterAddressesStatus {
-	if stored := m.store.get(addressesKind, clusterKey); stored != m.decodedFrom {
-		m.decodedFrom, m.decoded = stored, v1alpha1.CephClusterAddressesStatus{}
-		if stored != nil {
-			m.decoded = productstore.Decode(stored.(*unstructured.Unstructured)).Status
-		}
-	}
-	return m.decoded
 }

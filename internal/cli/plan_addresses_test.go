@@ -30,7 +30,8 @@ func TestPlanCountsTheAddresses(t *testing.T) {
 				}},
 				Daemons: []inventory.Daemon{
 					deployed(rook.Mon, "a"), deployed(rook.Mgr, "a"), deployed(rook.OSD, "0"),
-					deployed(rook.OSD, c.highestOSD), {Daemon: rook.Daemon{Type: rook.OSD, ID: "99"}},
+					deployed(rook.OSD, c.highestOSD),
+					{Daemon: rook.Daemon{Type: rook.OSD, ID: "99"}},
 				},
 			}
 			require.Equal(t, c.want, countAddresses(s).String())

@@ -91,7 +91,8 @@ func TestAddressOfADaemon(t *testing.T) {
 			"10.200.2.0/24", "mon-a", []client.Object{served("mon-a", "10.200.1.1", testRange)}, "10.200.2.1",
 		},
 		"an emptied status": {
-			testRange, "osd-0", []client.Object{withoutStatus(served("osd-0", "10.200.1.32", testRange))},
+			testRange, "osd-0",
+			[]client.Object{withoutStatus(served("osd-0", "10.200.1.32", testRange))},
 			"10.200.1.32",
 		},
 		"an emptied status after the annotation was removed": {

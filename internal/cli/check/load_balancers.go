@@ -92,6 +92,7 @@ func checkRange(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 		case problem != nil && problem.Code == reason.SourceUnreadable:
 			return diagnosis.Finding{}, errors.New(problem.Detail)
 		case problem != nil:
+			//nolint:nilerr // The problem is the finding.
 			return diagnosis.Fail("Correct this. Running daemons keep their addresses meanwhile.",
 				"%s: %s", problem.Code, problem.Detail), nil
 		case provider.Allocator != nil:
