@@ -337,7 +337,7 @@ func TestMissingRights(t *testing.T) {
 	require.Len(t, roles, 2)
 	rights := append(rightsOf(roles[0]), rightsOf(roles[1])...)
 	require.Contains(t, rights, authorizationv1.ResourceAttributes{
-		Verb: "update", Group: "apps", Resource: "deployments", Subresource: "scale",
+		Verb: "patch", Group: "apps", Resource: "deployments", Subresource: "scale",
 	})
 	require.Contains(t, rights, authorizationv1.ResourceAttributes{
 		Namespace: v1alpha1.Name, Verb: "update", Group: "coordination.k8s.io", Resource: "leases",
