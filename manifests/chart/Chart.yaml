@@ -14,3 +14,31 @@ keywords: [rook, ceph, multicluster, submariner]
 maintainers:
   - name: The rook-clusterset authors
     url: https://github.com/rook-clusterset/rook-clusterset
+# Artifact Hub finds the image by rendering the chart, so no annotation repeats the version.
+annotations:
+  artifacthub.io/category: storage
+  artifacthub.io/license: Apache-2.0
+  artifacthub.io/links: |
+    - name: Documentation
+      url: https://rook-clusterset.github.io/rook-clusterset/
+    - name: Changelog
+      url: https://github.com/rook-clusterset/rook-clusterset/blob/main/CHANGELOG.md
+    - name: support
+      url: https://github.com/rook-clusterset/rook-clusterset/issues
+  artifacthub.io/crds: |
+    - kind: CephClusterAddresses
+      version: v1alpha1
+      name: cephclusteraddresses.rook-clusterset.io
+      displayName: Addresses of a Ceph cluster
+      description: The global IPs of the daemons of a CephCluster, and conditions that GitOps tools can wait for.
+    - kind: MonMove
+      version: v1alpha1
+      name: monmoves.rook-clusterset.io
+      displayName: Move of a mon
+      description: The record of a mon that moves to another address in place. rook-clusterset creates and deletes it.
+  artifacthub.io/crdsExamples: |
+    - apiVersion: rook-clusterset.io/v1alpha1
+      kind: CephClusterAddresses
+      metadata:
+        name: my-cluster
+        namespace: rook-ceph

@@ -33,7 +33,7 @@ resources:
   limits:
     memory: 256Mi
 
-# Without a replica, Rook cannot create mons and OSDs, so evict other pods first.
+# Without a replica, Rook cannot create mons and OSDs, so evict other pods first. With "" or null, the pods have no priority class.
 priorityClassName: system-cluster-critical
 nodeSelector:
   kubernetes.io/os: linux
@@ -83,6 +83,12 @@ loadBalancer:
 fallback:
   # The range of global IPs of this cluster, for example [242.0.0.0/16]. Without a range, there are no fallback Services.
   cidrs: []
+
+# The two MutatingAdmissionPolicies of keep-addresses.yaml. One keeps the addresses of daemons while no replica runs, and the other moves a
+# mon in place. The chart contains them if Helm sees that the cluster serves their kind, which is the case since Kubernetes 1.36.
+keepAddresses:
+  # Includes both policies even if Helm does not see their kind, as with `helm template`. An older cluster rejects them.
+  force: false
 
 # Flags of `rook-clusterset manager` without the leading dashes, for example {hold: 25s, global-cidr: [242.0.0.0/16]}.
 flags: {}

@@ -127,6 +127,37 @@ func TestThePoliciesAreRenderedIfTheirKindIsServed(t *testing.T) {
 	require.Len(t, found, len(rendered(t, ""))+4)
 }
 
+func TestAValueForcesThePoliciesIfHelmDoesNotSeeTheirKind(t *testing.T) {
+	served, err := install(t, chartDir, namespace, "", "admissionregistration.k8s.io/v1/MutatingAdmissionPolicy")
+	require.NoError(t, err)
+	require.Equal(t, served, rendered(t, `{keepAddresses: {force: true}}`))
+	require.Equal(t, rendered(t, ""), rendered(t, `{keepAddresses: null}`))
+	require.Empty(t, rendered(t, `{enabled: false, keepAddresses: {force: true}}`))
+}
+
+func TestArtifactHubListsEachCRD(t *testing.T) {
+	loaded, err := loader.LoadDir(chartDir)
+	require.NoError(t, err)
+	annotations := loaded.Metadata.Annotations
+	for _, name := range []string{"artifacthub.io/links", "artifacthub.io/crdsExamples"} {
+		var list []map[string]any
+		require.NoError(t, yaml.Unmarshal([]byte(annotations[name]), &list), name)
+		require.NotEmpty(t, list, name)
+	}
+	var crds []map[string]string
+	require.NoError(t, yaml.Unmarshal([]byte(annotations["artifacthub.io/crds"]), &crds))
+	var listed, installed []string
+	for _, crd := range crds {
+		listed = append(listed, "CustomResourceDefinition/"+crd["name"])
+	}
+	for key, object := range rendered(t, "") {
+		if object["kind"] == "CustomResourceDefinition" {
+			installed = append(installed, key)
+		}
+	}
+	require.ElementsMatch(t, installed, listed)
+}
+
 func TestThePackedChartRendersTheSame(t *testing.T) {
 	archive, err := pack(chartDir, t.TempDir())
 	require.NoError(t, err)

@@ -192,6 +192,14 @@ func TestWhereAndHowPodsAreScheduled(t *testing.T) {
 	}, found.manager(t, "resources"))
 }
 
+func TestPodsCanHaveNoPriorityClass(t *testing.T) {
+	for _, values := range []string{`{priorityClassName: null}`, `{priorityClassName: ""}`} {
+		found := rendered(t, values)
+		require.NotContains(t, found.at(t, deployment, "spec", "template", "spec"), "priorityClassName", values)
+		require.NotContains(t, found, "ResourceQuota/rook-clusterset", values)
+	}
+}
+
 func TestServiceMonitorAndRulesHaveTheirOwnSwitches(t *testing.T) {
 	for name, kinds := range map[string][]string{
 		"serviceMonitor": {

@@ -38,6 +38,12 @@
 {{- if and $values.enabled (dig (last .) "enabled" $values.monitoring.enabled $values.monitoring) }}true{{ end }}
 {{- end }}
 
+{{- /* Returns "true" if the chart contains the MutatingAdmissionPolicies. `helm template` does not know the kinds of the cluster. */}}
+{{- define "rook-clusterset.mutating-policies" }}
+{{- $served := .Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1/MutatingAdmissionPolicy" }}
+{{- if and .Values.enabled (or $served (.Values.keepAddresses).force) }}true{{ end }}
+{{- end }}
+
 {{- define "rook-clusterset.validate" }}
 {{- if and .Values.networkPolicy.enabled (not .Values.networkPolicy.apiServers) }}
 {{- fail "networkPolicy.apiServers is empty, so Rook could not create mons and OSDs: set the ranges from which API servers reach pods" }}

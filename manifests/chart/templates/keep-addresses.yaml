@@ -1,4 +1,4 @@
-{{- if and .Values.enabled (.Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1/MutatingAdmissionPolicy") }}
+{{- if include "rook-clusterset.mutating-policies" . }}
 # Since Kubernetes 1.36, this policy restores the addresses of existing daemons in the updates of Rook, so that these updates do not
 # need the webhook. Older API servers do not have its kind. For what the policy skips, the API server calls the webhook.
 apiVersion: admissionregistration.k8s.io/v1

@@ -1,4 +1,4 @@
-{{- if and .Values.enabled (.Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1/MutatingAdmissionPolicy") }}
+{{- if include "rook-clusterset.mutating-policies" . }}
 # While a MonMove exists, this policy adds the init container that moves the mon to each new pod of this mon. The container is not in the
 # Deployment, so Rook cannot remove it. A move that has begun must be finished, so the policy needs no replica and no label of the namespace.
 apiVersion: admissionregistration.k8s.io/v1
