@@ -52,7 +52,11 @@ func writePages() error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(write("docs/reference.md", page), write("docs/messages.md", messages))
+	api, err := reference.API(".")
+	if err != nil {
+		return err
+	}
+	return errors.Join(write("docs/reference.md", page), write("docs/messages.md", messages), write("docs/api.md", api))
 }
 
 func write(file, text string) error {
