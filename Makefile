@@ -27,7 +27,10 @@ LINT_MODULE := .ci/tools/lint
 IMAGE_MODULE := .ci/tools/image
 CHART_MODULE := .ci/tools/chart
 RELEASE_MODULE := .ci/tools/release
-LINTER := $(CACHE)/golangci-lint-$(shell cat $(LINT_MODULE)/go.mod $(LINT_MODULE)/go.sum | sha256sum | cut -c1-12)
+ACTIONLINT_MODULE := .ci/tools/actionlint
+# Older releases of macOS have only shasum.
+SHA256 := $(if $(shell command -v sha256sum || true),sha256sum,shasum -a 256)
+LINTER := $(CACHE)/golangci-lint-$(shell cat $(LINT_MODULE)/go.mod $(LINT_MODULE)/go.sum | $(SHA256) | cut -c1-12)
 # The linter caches its reports with absolute paths. The exclusions would not match those of another checkout.
 export GOLANGCI_LINT_CACHE := $(CURDIR)/bin/lint-cache
 
@@ -124,14 +127,21 @@ stress: ## Cause faults and attacks while Rook writes, and check for wrong addre
 stress-short: ## Cause fewer faults, in less than five minutes
 	@GOGC=400 go run ./e2e/stress -short -rate 10
 
+BUILD := go build -ldflags "-s -w -X main.version=$(VERSION)"
+
 .PHONY: build
-build: ## Build bin/rook-clusterset, a static program
-	CGO_ENABLED=0 GOOS=linux GOARCH=$(ARCH) go build -trimpath -ldflags "-s -w -X main.version=$(VERSION)" -o bin/rook-clusterset .
+build: ## Build bin/rook-clusterset for this machine. It is also the kubectl plugin
+	$(BUILD) -o bin/rook-clusterset .
 
 .PHONY: image
-image: build ## Build bin/rook-clusterset-image.tar, an OCI archive, without a container engine
-	@go -C $(IMAGE_MODULE) run . -binary $(CURDIR)/bin/rook-clusterset -license $(CURDIR)/LICENSE \
+image: ## Build bin/rook-clusterset-image.tar, an OCI archive for Linux on ARCH, without a container engine
+	GOOS=linux GOARCH=$(ARCH) $(BUILD) -o bin/linux-$(ARCH)/rook-clusterset .
+	@go -C $(IMAGE_MODULE) run . -binary $(CURDIR)/bin/linux-$(ARCH)/rook-clusterset -license $(CURDIR)/LICENSE \
 	  -arch $(ARCH) -reference $(IMAGE) -o $(CURDIR)/bin/rook-clusterset-image.tar
+
+.PHONY: site
+site: ## Build the documentation site in bin/site, and check its links and its navigation (MkDocs)
+	@hack/site/build
 
 .PHONY: release
 release: ## Build a release in dist/ from a clean tree: manifests, chart, images, plugins, SBOM, checksums
@@ -150,10 +160,17 @@ vulnerabilities: ## Search the dependencies for known vulnerabilities (VULNERABI
 	@.ci/vulnerabilities
 
 .PHONY: lint
-lint: $(LINTER) ## Run the linters, including go vet
+lint: $(LINTER) lint-workflows ## Run the linters, including go vet
 	$(LINTER) run --allow-serial-runners ./...
 	cd $(CHART_MODULE) && $(LINTER) run --allow-serial-runners ./...
 	for module in $(IMAGE_MODULE) $(RELEASE_MODULE); do go -C $$module vet ./...; done
+
+# actionlint would also use shellcheck and pyflakes if they are installed, so that its result would depend on the machine.
+.PHONY: lint-workflows
+lint-workflows: ## Check the GitHub workflows with actionlint, and that each action is pinned to a commit
+	go tool -modfile=$(ACTIONLINT_MODULE)/go.mod actionlint -shellcheck= -pyflakes= .github/workflows/*.yaml
+	@if grep -nE '^[ -]*uses:' .github/workflows/*.yaml | grep -vE '@[0-9a-f]{40} # v[0-9]+\.[0-9]+\.[0-9]+$$'; then \
+	  echo "Pin these actions to the commit of a release, and name the release in a comment." >&2; exit 1; fi
 
 $(LINTER):
 	@.ci/install-linter $@
@@ -184,7 +201,8 @@ generate: ## Generate the CRD and deep copies from api/, the manifests from the 
 
 .PHONY: verify
 verify: ## Check go.mod and go.sum of all modules, and that the generated files are current
-	@for module in . e2e/assets/programs hack/tools $(IMAGE_MODULE) $(CHART_MODULE) $(RELEASE_MODULE); do go -C $$module mod tidy -diff; done
+	@for module in . e2e/assets/programs hack/tools $(IMAGE_MODULE) $(CHART_MODULE) $(RELEASE_MODULE) $(ACTIONLINT_MODULE); do \
+	  go -C $$module mod tidy -diff; done
 	@e2e/assets/versions.sh
 	@sums() { find api docs manifests -type f -exec sha256sum {} + | sort; }; before=$$(sums); go generate .; \
 	  diff <(echo "$$before") <(sums) || { echo "These files were outdated, and are generated again now. Commit them." >&2; exit 1; }

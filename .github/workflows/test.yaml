@@ -18,14 +18,14 @@ jobs:
       options: --privileged --cgroupns=host
     steps:
       - run: apt-get update -q && apt-get install -qy --no-install-recommends ca-certificates git make gcc libc6-dev util-linux
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@4a3601121dd01d1626a1e23e37211e3254c1c06c # v6.4.0
         with:
           go-version: 1.26.x
           cache-dependency-path: "**/go.sum"
       # What is built from source once: the programs that tests start, the linter, Ceph's image.
-      - uses: actions/cache@v4
+      - uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
           path: ~/.cache/rook-clusterset
           key: programs-${{ hashFiles('e2e/assets/**', '.ci/tools/lint/go.sum') }}
