@@ -60,10 +60,7 @@ func TestPagesForUsersAreWrittenForUsers(t *testing.T) {
 		text := read(t, filepath.Join(root, page))
 		require.Empty(t, unclear.FindAllString(text, -1),
 			"%s: use subject, verb, object, and the terms of Kubernetes", page)
-		// networks.md names the test of each setting.
-		if page != "docs/networks.md" {
-			require.NotRegexp(t, `\bTest[A-Z]\w+`, text, "%s names a test", page)
-		}
+		require.NotRegexp(t, `\bTest[A-Z]\w+`, text, "%s names a test", page)
 	}
 }
 
