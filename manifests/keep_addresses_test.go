@@ -132,10 +132,10 @@ func goldens(t *testing.T) map[string]golden {
 	t.Helper()
 	files, err := filepath.Glob("../internal/advertise/testdata/*.in.yaml")
 	require.NoError(t, err)
-	ofFileSystems, err := filepath.Glob("../internal/advertise/testdata/cephfs/*.in.yaml")
+	ofEnabledTypes, err := filepath.Glob("../internal/advertise/testdata/*/*.in.yaml")
 	require.NoError(t, err)
 	all := map[string]golden{}
-	for _, file := range append(files, ofFileSystems...) {
+	for _, file := range append(files, ofEnabledTypes...) {
 		text, err := os.ReadFile(file)
 		require.NoError(t, err)
 		first, body, _ := bytes.Cut(text, []byte("\n"))
@@ -149,6 +149,16 @@ func goldens(t *testing.T) map[string]golden {
 	}
 	require.NotEmpty(t, all)
 	return all
+}
+
+// recordedUpdate returns an update as Rook sent it, or as the API server stored it.
+func recordedUpdate(t *testing.T, name string) *appsv1.Deployment {
+	t.Helper()
+	text, err := os.ReadFile("../internal/advertise/testdata/updates/" + name + ".yaml")
+	require.NoError(t, err)
+	d := &appsv1.Deployment{}
+	require.NoError(t, yaml.UnmarshalStrict(text, d))
+	return d
 }
 
 // updated creates the Deployment and updates it with the content that Rook writes. It returns the stored spec, and
@@ -237,6 +247,8 @@ func TestUpdatesWithoutAReplicaKeepThePodTemplate(t *testing.T) {
 				}
 			}), mds,
 		},
+		{"a recorded MDS", recordedUpdate(t, "mds-v1.20.6.stored"), recordedUpdate(t, "mds-v1.20.6.sent")},
+		{"a recorded mgr", recordedUpdate(t, "mgr-v1.20.6.stored"), recordedUpdate(t, "mgr-v1.20.6.sent")},
 	}
 	installPolicy(t, admin)
 	waitUntilAddressIsKept(t, admin, stored(osd, func(*corev1.PodSpec) {}), osd)

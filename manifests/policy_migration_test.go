@@ -197,7 +197,7 @@ func TestManagerCanAddTheAddressToThePodOfAnMDS(t *testing.T) {
 		return patch(t, manager, mds.Namespace, mds.Name, types.JSONPatchType, string(operations))
 	}
 	facts := advertise.Input{
-		Daemon: rook.Daemon{Type: rook.MDS, Cluster: "myfs"}, New: mds, Stored: &appsv1.Deployment{},
+		Daemon: rook.Daemon{Type: rook.MDS, Cluster: "files"}, New: mds, Stored: &appsv1.Deployment{},
 		Image:   one[*appsv1.Deployment](t, "rook-clusterset").Spec.Template.Spec.Containers[0].Image,
 		Cluster: &inventory.Cluster{EnabledTypes: []rook.Type{rook.MDS}},
 		Export: inventory.Export{

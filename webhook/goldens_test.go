@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -36,10 +37,10 @@ const recordedCluster = "my-cluster"
 func TestAdmissionReturnsTheGoldenDeployments(t *testing.T) {
 	files, err := filepath.Glob("../internal/advertise/testdata/*.in.yaml")
 	require.NoError(t, err)
-	ofFileSystems, err := filepath.Glob("../internal/advertise/testdata/cephfs/*.in.yaml")
+	ofEnabledTypes, err := filepath.Glob("../internal/advertise/testdata/*/*.in.yaml")
 	require.NoError(t, err)
-	require.NotEmpty(t, ofFileSystems)
-	for _, file := range append(files, ofFileSystems...) {
+	require.NotEmpty(t, ofEnabledTypes)
+	for _, file := range append(files, ofEnabledTypes...) {
 		t.Run(strings.TrimSuffix(strings.TrimPrefix(file, "../internal/advertise/testdata/"), ".in.yaml"),
 			func(t *testing.T) {
 				ip, incoming := golden(t, file)
@@ -51,8 +52,8 @@ func TestAdmissionReturnsTheGoldenDeployments(t *testing.T) {
 				}
 				w.exports[incoming.Name] = ready(ip)
 				req := creation(t, incoming)
-				if strings.Contains(file, "/cephfs/") {
-					w.cluster.EnabledTypes = []rook.Type{rook.MDS}
+				if slices.Contains(ofEnabledTypes, file) {
+					w.cluster.EnabledTypes = []rook.Type{rook.MDS, rook.Mgr}
 					stored := incoming.DeepCopy()
 					metav1.SetMetaDataAnnotation(&incoming.ObjectMeta, v1alpha1.AskedAnnotation, ip)
 					metav1.SetMetaDataAnnotation(&wanted.ObjectMeta, v1alpha1.AskedAnnotation, ip)

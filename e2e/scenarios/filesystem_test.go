@@ -17,7 +17,7 @@ func TestMDSAndMgr(t *testing.T) {
 	c.createCephCluster()
 	c.startOperator(reportsHealth)
 	c.waitForRook()
-	mds, mgr := c.createDaemon("cephfs/v1.20.6"), c.createDaemon("mgr-v1.20.6")
+	mds, mgr := c.createDaemon("cephfs/v1.20.6"), c.createDaemon("mgr/v1.20.6-two-mgrs")
 	at := func(d *appsv1.Deployment, global bool) func() bool {
 		return func() bool {
 			stored := c.deployment(d.Name)
@@ -44,14 +44,13 @@ func TestMDSAndMgr(t *testing.T) {
 	c.waitUntil("the MDS has its pod IP again", at(mds, false))
 }
 
-// createDaemon creates the Deployment of a golden file. The stand-in of Rook creates no MDS, and its mgr has the ID a.
+// createDaemon creates the Deployment of a golden file. The stand-in of Rook creates no MDS, and no sidecar for a mgr.
 func (c *cluster) createDaemon(golden string) *appsv1.Deployment {
 	c.t.Helper()
 	text, err := os.ReadFile("../../internal/advertise/testdata/" + golden + ".in.yaml")
 	require.NoError(c.t, err)
 	d := &appsv1.Deployment{}
-	require.NoError(c.t,
-		yaml.Unmarshal([]byte(strings.NewReplacer("mgr-a", "mgr-b", ": a\n", ": b\n").Replace(string(text))), d))
+	require.NoError(c.t, yaml.Unmarshal(text, d))
 	d.Namespace, d.Spec.Template.Namespace = c.Namespace, ""
 	if d.OwnerReferences[0].Kind == "CephCluster" {
 		d.OwnerReferences = c.deployment("rook-ceph-osd-0").OwnerReferences

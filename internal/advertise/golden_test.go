@@ -5,11 +5,13 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/yaml"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
@@ -22,22 +24,28 @@ import (
 
 var update = flag.Bool("update", false, "write testdata/*.out.yaml anew")
 
+// goldenImage is the image of rook-clusterset in the golden files.
+const goldenImage = "registry.example.net/rook-clusterset:v1"
+
+// recordedCluster returns the CephCluster of the recordings, with global IPs for MDS daemons and mgrs.
+func recordedCluster() *inventory.Cluster {
+	return &inventory.Cluster{Name: "my-cluster", EnabledTypes: []rook.Type{rook.MDS, rook.Mgr}}
+}
+
 func rewriteGolden(g fixture.Golden, d *appsv1.Deployment) reason.Code {
 	if !strings.Contains(g.Name, "/") {
 		return rewrite(d, g.IP)
 	}
 	decision := decide(advertise.Input{
-		New: asked(d, "by-hand"), Stored: d,
-		Cluster: &inventory.Cluster{Name: "rook-ceph", EnabledTypes: []rook.Type{rook.MDS}},
-		Export:  fixture.ReadyExport(g.IP.String()),
-		Image:   "registry.example.net/rook-clusterset:v1",
+		New: asked(d, "by-hand"), Stored: d, Cluster: recordedCluster(), Export: fixture.ReadyExport(g.IP.String()),
+		Image: goldenImage,
 	})
 	patch.MustApply(d, decision.Changes)
 	return decision.Code
 }
 
 func TestRewriteMatchesTheGoldenFiles(t *testing.T) {
-	for _, g := range append(fixture.Goldens(t), fixture.GoldensIn(t, "cephfs")...) {
+	for _, g := range slices.Concat(fixture.Goldens(t), fixture.GoldensIn(t, "cephfs"), fixture.GoldensIn(t, "mgr")) {
 		t.Run(g.Name, func(t *testing.T) {
 			d := g.In.DeepCopy()
 			code := rewriteGolden(g, d)
@@ -72,6 +80,48 @@ func render(t *testing.T, code reason.Code, d *appsv1.Deployment) []byte {
 	body, err := yaml.Marshal(d)
 	require.NoError(t, err)
 	return append(text, body...)
+}
+
+// The policy keep-addresses stored these updates while no replica of rook-clusterset ran. If the webhook stored another
+// pod template, the daemon would restart at the next reconcile of Rook.
+func TestRecordedUpdatesAreStoredAsByThePolicy(t *testing.T) {
+	for name, created := range map[string]string{"mds-v1.20.6": "cephfs/v1.20.6", "mgr-v1.20.6": "mgr/v1.20.6"} {
+		sent, stored := recordedUpdate(t, name+".sent"), recordedUpdate(t, name+".stored")
+		ip, hasAddress := rook.Address(stored)
+		require.True(t, hasAddress, name)
+		export := fixture.ReadyExport(ip.String())
+		// The MDS was created without resources, and the mgr without its sidecar.
+		older := fixture.GoldenNamed(t, created).In
+		older = admitted(advertise.Input{
+			New: asked(older, "by-hand"), Stored: older, Cluster: recordedCluster(), Export: export, Image: goldenImage,
+		})
+		for what, f := range map[string]advertise.Input{
+			"the pod is unchanged":                       {Stored: stored, Export: export},
+			"the pod changes":                            {Stored: older, Export: export},
+			"the pod changes while the export is absent": {Stored: older},
+		} {
+			t.Run(name+"/"+what, func(t *testing.T) {
+				f.New, f.Cluster, f.Image = sent, recordedCluster(), "newer"
+				after := admitted(f)
+				// The API server sets these defaults after admission.
+				for i := range after.Spec.Template.Spec.InitContainers {
+					container := &after.Spec.Template.Spec.InitContainers[i]
+					container.TerminationMessagePath = corev1.TerminationMessagePathDefault
+					container.TerminationMessagePolicy = corev1.TerminationMessageReadFile
+				}
+				require.Equal(t, stored, after)
+			})
+		}
+	}
+}
+
+func recordedUpdate(t *testing.T, name string) *appsv1.Deployment {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join("testdata", "updates", name+".yaml"))
+	require.NoError(t, err)
+	d := &appsv1.Deployment{}
+	require.NoError(t, yaml.UnmarshalStrict(text, d))
+	return d
 }
 
 func TestRewrittenDaemonIsNotRewrittenAgain(t *testing.T) {

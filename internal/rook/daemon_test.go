@@ -69,7 +69,7 @@ func TestIdentifyManaged(t *testing.T) {
 		"a floating mon": {golden: "mon-v1.20.6-floating", code: reason.FloatingMon},
 		"a mgr": {
 			golden: "mgr-v1.20.6",
-			daemon: rook.Daemon{Type: rook.Mgr, ID: "a", Namespace: "rook-ceph", Cluster: "rook-ceph"},
+			daemon: rook.Daemon{Type: rook.Mgr, ID: "a", Namespace: "rook-ceph", Cluster: "my-cluster"},
 		},
 		"a Deployment without labels": {
 			golden: "mon-v1.11.11-port-6789", change: func(d *appsv1.Deployment) { d.Labels = nil },

@@ -23,7 +23,7 @@ var unsupported = map[string]*regexp.Regexp{
 	"PVC, encryption or wrapped command": regexp.MustCompile(`-pvc|encrypted|flapping`),
 	"zones and floating mons":            regexp.MustCompile(`zone|arbiter|floating`),
 	"emergency argument":                 regexp.MustCompile(`emergency-ciphers`),
-	"other daemons":                      regexp.MustCompile(`^(mds|mgr)-`),
+	"file systems":                       regexp.MustCompile(`^mds-`),
 }
 
 // TestShapesMatchTheGoldenFiles compares the shapes with the golden files of package rook. With the same release and

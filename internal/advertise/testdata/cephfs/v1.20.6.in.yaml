@@ -3,260 +3,254 @@ apiVersion: apps/v1
 kind: Deployment
 metadata:
   annotations:
-    banzaicloud.com/last-applied: UEsDBBQACAgIAAAAAAAAAAAAAAAAAAAAAAAIAAAAb3JpZ2luYWyMkE1PwzAMhv9KlXPTJmUfKrchDlxAaELiggNK3a2R8qHY3YSq/ncyBoJNQ=
+    banzaicloud.com/last-applied: <last-applied, 3156 bytes>
   labels:
     app: rook-ceph-mds
     app.kubernetes.io/component: cephfilesystems.ceph.rook.io
     app.kubernetes.io/created-by: rook-ceph-operator
-    app.kubernetes.io/instance: myfs-a
+    app.kubernetes.io/instance: files-a
     app.kubernetes.io/managed-by: rook-ceph-operator
     app.kubernetes.io/name: ceph-mds
-    app.kubernetes.io/part-of: myfs
+    app.kubernetes.io/part-of: files
     ceph-version: 20.2.4-0
-    ceph_daemon_id: myfs-a
+    ceph_daemon_id: files-a
     ceph_daemon_type: mds
-    mds: myfs-a
+    mds: files-a
     rook-version: v1.20.6
     rook.io/operator-namespace: rook-ceph
     rook_cluster: rook-ceph
-    rook_file_system: myfs
-  name: rook-ceph-mds-myfs-a
+    rook_file_system: files
+  name: rook-ceph-mds-files-a
   namespace: rook-ceph
   ownerReferences:
-    - apiVersion: ceph.rook.io/v1
-      blockOwnerDeletion: true
-      controller: true
-      kind: CephFilesystem
-      name: myfs
-      uid: 0f8b1c9e-8d2f-4b52-9d5e-2c1d7f3a9b40
+  - apiVersion: ceph.rook.io/v1
+    blockOwnerDeletion: true
+    controller: true
+    kind: CephFilesystem
+    name: files
+    uid: b704ee8c-3994-491d-9699-f8ec00d9f2ca
 spec:
+  progressDeadlineSeconds: 600
   replicas: 1
   revisionHistoryLimit: 10
   selector:
     matchLabels:
       app: rook-ceph-mds
-      ceph_daemon_id: myfs-a
-      mds: myfs-a
+      ceph_daemon_id: files-a
+      mds: files-a
       rook_cluster: rook-ceph
+      rook_file_system: files
   strategy:
     type: Recreate
   template:
     metadata:
+      annotations:
+        cephx-key-identifier: '1932'
       labels:
         app: rook-ceph-mds
         app.kubernetes.io/component: cephfilesystems.ceph.rook.io
         app.kubernetes.io/created-by: rook-ceph-operator
-        app.kubernetes.io/instance: myfs-a
+        app.kubernetes.io/instance: files-a
         app.kubernetes.io/managed-by: rook-ceph-operator
         app.kubernetes.io/name: ceph-mds
-        app.kubernetes.io/part-of: myfs
-        ceph_daemon_id: myfs-a
+        app.kubernetes.io/part-of: files
+        ceph_daemon_id: files-a
         ceph_daemon_type: mds
-        mds: myfs-a
+        mds: files-a
         rook.io/operator-namespace: rook-ceph
         rook_cluster: rook-ceph
-        rook_file_system: myfs
-      annotations:
-        cephx-key-identifier: "1263"
-      name: rook-ceph-mds-myfs-a
+        rook_file_system: files
+      name: rook-ceph-mds-files-a
       namespace: rook-ceph
     spec:
+      affinity: {}
       containers:
-        - args:
-            - --fsid=6b5d6d1e-51a4-4d0c-9ad5-6f5a6d0a7c11
-            - --keyring=/etc/ceph/keyring-store/keyring
-            - --default-log-to-stderr=true
-            - --default-err-to-stderr=true
-            - --default-mon-cluster-log-to-stderr=true
-            - '--default-log-stderr-prefix=debug '
-            - --default-log-to-file=false
-            - --default-mon-cluster-log-to-file=false
-            - --mon-host=$(ROOK_CEPH_MON_HOST)
-            - --mon-initial-members=$(ROOK_CEPH_MON_INITIAL_MEMBERS)
-            - --id=myfs-a
-            - --setuser=ceph
-            - --setgroup=ceph
-            - --foreground
-            - --public-addr=$(ROOK_POD_IP)
-          command:
-            - ceph-mds
-          env:
-            - name: CONTAINER_IMAGE
-              value: quay.io/ceph/ceph:v20.2.4
-            - name: POD_NAME
-              valueFrom:
-                fieldRef:
-                  apiVersion: v1
-                  fieldPath: metadata.name
-            - name: POD_NAMESPACE
-              valueFrom:
-                fieldRef:
-                  apiVersion: v1
-                  fieldPath: metadata.namespace
-            - name: NODE_NAME
-              valueFrom:
-                fieldRef:
-                  apiVersion: v1
-                  fieldPath: spec.nodeName
-            - name: POD_MEMORY_LIMIT
-              valueFrom:
-                resourceFieldRef:
-                  divisor: '0'
-                  resource: limits.memory
-            - name: POD_MEMORY_REQUEST
-              valueFrom:
-                resourceFieldRef:
-                  divisor: '0'
-                  resource: requests.memory
-            - name: POD_CPU_LIMIT
-              valueFrom:
-                resourceFieldRef:
-                  divisor: '1'
-                  resource: limits.cpu
-            - name: POD_CPU_REQUEST
-              valueFrom:
-                resourceFieldRef:
-                  divisor: '0'
-                  resource: requests.cpu
-            - name: CEPH_USE_RANDOM_NONCE
-              value: 'true'
-            - name: ROOK_MSGR2
-              value: msgr2_false_encryption_false_compression_false
-            - name: ROOK_CEPH_MON_HOST
-              valueFrom:
-                secretKeyRef:
-                  key: mon_host
-                  name: rook-ceph-config
-            - name: ROOK_CEPH_MON_INITIAL_MEMBERS
-              valueFrom:
-                secretKeyRef:
-                  key: mon_initial_members
-                  name: rook-ceph-config
-            - name: ROOK_POD_IP
-              valueFrom:
-                fieldRef:
-                  apiVersion: v1
-                  fieldPath: status.podIP
-          image: quay.io/ceph/ceph:v20.2.4
-          imagePullPolicy: IfNotPresent
-          livenessProbe:
-            exec:
-              command:
-                - env
-                - -i
-                - sh
-                - -c
-                - |2
-
-                  outp="$(ceph --admin-daemon /run/ceph/ceph-mds.myfs-a.asok status 2>&1)"
-                  rc=$?
-                  if [ $rc -ne 0 ] && [ ! -f /tmp/ceph-mds.myfs-a.stopping ]; then
-                    echo "mds of this daemon did not answer:"
-                    echo "$outp" | sed -e 's/^/> /g'
-                    exit $rc
-                  fi
-            failureThreshold: 3
-            initialDelaySeconds: 10
-            periodSeconds: 10
-            successThreshold: 1
-            timeoutSeconds: 5
-          name: mds
-          resources:
-            limits:
-              memory: 2Gi
-            requests:
-              cpu: 500m
-              memory: 1Gi
-          securityContext:
-            capabilities:
-              drop:
-                - NET_RAW
-            privileged: true
-          volumeMounts:
-            - mountPath: /etc/ceph
-              name: rook-config-override
-              readOnly: true
-            - mountPath: /etc/ceph/keyring-store/
-              name: rook-ceph-mds-myfs-a-keyring
-              readOnly: true
-            - mountPath: /run/ceph
-              name: ceph-daemons-sock-dir
-            - mountPath: /var/log/ceph
-              name: rook-ceph-log
-            - mountPath: /var/lib/ceph/crash
-              name: rook-ceph-crash
-            - mountPath: /var/lib/ceph/mds/ceph-myfs-a
-              name: ceph-daemon-data
-          workingDir: /var/log/ceph
-      initContainers:
-        - args:
-            - --verbose
-            - --recursive
-            - ceph:ceph
-            - /var/log/ceph
-            - /var/lib/ceph/crash
-            - /run/ceph
-            - /var/lib/ceph/mds/ceph-myfs-a
-          command:
-            - chown
-          image: quay.io/ceph/ceph:v20.2.4
-          imagePullPolicy: IfNotPresent
-          name: chown-container-data-dir
-          resources:
-            limits:
-              memory: 2Gi
-            requests:
-              cpu: 500m
-              memory: 1Gi
-          securityContext:
-            capabilities:
-              drop:
-                - NET_RAW
-            privileged: true
-          volumeMounts:
-            - mountPath: /etc/ceph
-              name: rook-config-override
-              readOnly: true
-            - mountPath: /etc/ceph/keyring-store/
-              name: rook-ceph-mds-myfs-a-keyring
-              readOnly: true
-            - mountPath: /run/ceph
-              name: ceph-daemons-sock-dir
-            - mountPath: /var/log/ceph
-              name: rook-ceph-log
-            - mountPath: /var/lib/ceph/crash
-              name: rook-ceph-crash
-            - mountPath: /var/lib/ceph/mds/ceph-myfs-a
-              name: ceph-daemon-data
-      restartPolicy: Always
-      securityContext: {}
-      serviceAccountName: rook-ceph-default
-      volumes:
-        - name: rook-config-override
-          projected:
-            defaultMode: 420
-            sources:
-              - configMap:
-                  items:
-                    - key: config
-                      mode: 292
-                      path: ceph.conf
-                  name: rook-config-override
-        - name: rook-ceph-mds-myfs-a-keyring
-          secret:
-            defaultMode: 420
-            secretName: rook-ceph-mds-myfs-a-keyring
-        - hostPath:
-            path: /var/lib/rook/exporter
-            type: DirectoryOrCreate
+      - args:
+        - --fsid=51375a9d-0161-442e-8b5f-750290ac793c
+        - --keyring=/etc/ceph/keyring-store/keyring
+        - --default-log-to-stderr=true
+        - --default-err-to-stderr=true
+        - --default-mon-cluster-log-to-stderr=true
+        - '--default-log-stderr-prefix=debug '
+        - --default-log-to-file=false
+        - --default-mon-cluster-log-to-file=false
+        - --mon-host=$(ROOK_CEPH_MON_HOST)
+        - --mon-initial-members=$(ROOK_CEPH_MON_INITIAL_MEMBERS)
+        - --id=files-a
+        - --setuser=ceph
+        - --setgroup=ceph
+        - --foreground
+        - --public-addr=$(ROOK_POD_IP)
+        command:
+        - ceph-mds
+        env:
+        - name: CONTAINER_IMAGE
+          value: quay.io/ceph/ceph:v20.2.4
+        - name: POD_NAME
+          valueFrom:
+            fieldRef:
+              apiVersion: v1
+              fieldPath: metadata.name
+        - name: POD_NAMESPACE
+          valueFrom:
+            fieldRef:
+              apiVersion: v1
+              fieldPath: metadata.namespace
+        - name: NODE_NAME
+          valueFrom:
+            fieldRef:
+              apiVersion: v1
+              fieldPath: spec.nodeName
+        - name: POD_MEMORY_LIMIT
+          valueFrom:
+            resourceFieldRef:
+              divisor: '0'
+              resource: limits.memory
+        - name: POD_MEMORY_REQUEST
+          valueFrom:
+            resourceFieldRef:
+              divisor: '0'
+              resource: requests.memory
+        - name: POD_CPU_LIMIT
+          valueFrom:
+            resourceFieldRef:
+              divisor: '1'
+              resource: limits.cpu
+        - name: POD_CPU_REQUEST
+          valueFrom:
+            resourceFieldRef:
+              divisor: '0'
+              resource: requests.cpu
+        - name: CEPH_USE_RANDOM_NONCE
+          value: 'true'
+        - name: ROOK_CEPH_MON_HOST
+          valueFrom:
+            secretKeyRef:
+              key: mon_host
+              name: rook-ceph-config
+        - name: ROOK_CEPH_MON_INITIAL_MEMBERS
+          valueFrom:
+            secretKeyRef:
+              key: mon_initial_members
+              name: rook-ceph-config
+        - name: ROOK_POD_IP
+          valueFrom:
+            fieldRef:
+              apiVersion: v1
+              fieldPath: status.podIP
+        image: quay.io/ceph/ceph:v20.2.4
+        imagePullPolicy: IfNotPresent
+        livenessProbe:
+          exec:
+            command:
+            - bash
+            - -c
+            - <script of 30 lines>
+          failureThreshold: 5
+          initialDelaySeconds: 30
+          periodSeconds: 30
+          successThreshold: 1
+          timeoutSeconds: 25
+        name: mds
+        resources: {}
+        securityContext:
+          capabilities:
+            drop:
+            - NET_RAW
+          privileged: false
+        terminationMessagePath: /dev/termination-log
+        terminationMessagePolicy: File
+        volumeMounts:
+        - mountPath: /etc/ceph
+          name: rook-config-override
+          readOnly: true
+        - mountPath: /run/ceph
           name: ceph-daemons-sock-dir
-        - hostPath:
-            path: /var/lib/rook/rook-ceph/log
-            type: ''
+        - mountPath: /etc/ceph/keyring-store/
+          name: rook-ceph-mds-files-a-keyring
+          readOnly: true
+        - mountPath: /var/log/ceph
           name: rook-ceph-log
-        - hostPath:
-            path: /var/lib/rook/rook-ceph/crash
-            type: ''
+        - mountPath: /var/lib/ceph/crash
           name: rook-ceph-crash
-        - emptyDir: {}
+        - mountPath: /var/lib/ceph/mds/ceph-files-a
           name: ceph-daemon-data
+        workingDir: /var/log/ceph
+      dnsPolicy: ClusterFirst
+      initContainers:
+      - args:
+        - --verbose
+        - --recursive
+        - ceph:ceph
+        - /var/log/ceph
+        - /var/lib/ceph/crash
+        - /run/ceph
+        - /var/lib/ceph/mds/ceph-files-a
+        command:
+        - chown
+        image: quay.io/ceph/ceph:v20.2.4
+        imagePullPolicy: IfNotPresent
+        name: chown-container-data-dir
+        resources: {}
+        securityContext:
+          capabilities:
+            drop:
+            - NET_RAW
+          privileged: false
+        terminationMessagePath: /dev/termination-log
+        terminationMessagePolicy: File
+        volumeMounts:
+        - mountPath: /etc/ceph
+          name: rook-config-override
+          readOnly: true
+        - mountPath: /run/ceph
+          name: ceph-daemons-sock-dir
+        - mountPath: /etc/ceph/keyring-store/
+          name: rook-ceph-mds-files-a-keyring
+          readOnly: true
+        - mountPath: /var/log/ceph
+          name: rook-ceph-log
+        - mountPath: /var/lib/ceph/crash
+          name: rook-ceph-crash
+        - mountPath: /var/lib/ceph/mds/ceph-files-a
+          name: ceph-daemon-data
+      restartPolicy: Always
+      schedulerName: default-scheduler
+      securityContext: {}
+      serviceAccount: rook-ceph-default
+      serviceAccountName: rook-ceph-default
+      terminationGracePeriodSeconds: 30
+      tolerations:
+      - effect: NoExecute
+        key: node.kubernetes.io/unreachable
+        operator: Exists
+        tolerationSeconds: 5
+      volumes:
+      - name: rook-config-override
+        projected:
+          defaultMode: 420
+          sources:
+          - configMap:
+              items:
+              - key: config
+                mode: 292
+                path: ceph.conf
+              name: rook-config-override
+      - name: rook-ceph-mds-files-a-keyring
+        secret:
+          defaultMode: 420
+          secretName: rook-ceph-mds-files-a-keyring
+      - hostPath:
+          path: /var/lib/rook/exporter
+          type: DirectoryOrCreate
+        name: ceph-daemons-sock-dir
+      - hostPath:
+          path: /var/lib/rook/rook-ceph/log
+          type: ''
+        name: rook-ceph-log
+      - hostPath:
+          path: /var/lib/rook/rook-ceph/crash
+          type: ''
+        name: rook-ceph-crash
+      - emptyDir: {}
+        name: ceph-daemon-data

@@ -1,0 +1,350 @@
+# global-ip: 242.0.0.10
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  annotations:
+    banzaicloud.com/last-applied: <last-applied, 2896 bytes>
+  labels:
+    app: rook-ceph-mgr
+    app.kubernetes.io/component: cephclusters.ceph.rook.io
+    app.kubernetes.io/created-by: rook-ceph-operator
+    app.kubernetes.io/instance: b
+    app.kubernetes.io/managed-by: rook-ceph-operator
+    app.kubernetes.io/name: ceph-mgr
+    app.kubernetes.io/part-of: my-cluster
+    ceph-version: 20.2.4-0
+    ceph_daemon_id: b
+    ceph_daemon_type: mgr
+    instance: b
+    mgr: b
+    mgr_role: active
+    rook-version: v1.20.6
+    rook.io/operator-namespace: rook-ceph
+    rook_cluster: rook-ceph
+  name: rook-ceph-mgr-b
+  namespace: rook-ceph
+  ownerReferences:
+  - apiVersion: ceph.rook.io/v1
+    blockOwnerDeletion: true
+    controller: true
+    kind: CephCluster
+    name: my-cluster
+    uid: b6ebb3db-6f08-4d7b-a78a-dd1620c2b2ea
+spec:
+  progressDeadlineSeconds: 600
+  replicas: 1
+  revisionHistoryLimit: 10
+  selector:
+    matchLabels:
+      app: rook-ceph-mgr
+      ceph_daemon_id: b
+      instance: b
+      mgr: b
+      rook_cluster: rook-ceph
+  strategy:
+    type: Recreate
+  template:
+    metadata:
+      annotations:
+        cephx-key-identifier: '3277'
+        prometheus.io/port: '9283'
+        prometheus.io/scrape: 'true'
+      labels:
+        app: rook-ceph-mgr
+        app.kubernetes.io/component: cephclusters.ceph.rook.io
+        app.kubernetes.io/created-by: rook-ceph-operator
+        app.kubernetes.io/instance: b
+        app.kubernetes.io/managed-by: rook-ceph-operator
+        app.kubernetes.io/name: ceph-mgr
+        app.kubernetes.io/part-of: my-cluster
+        ceph_daemon_id: b
+        ceph_daemon_type: mgr
+        instance: b
+        mgr: b
+        mgr_role: active
+        rook.io/operator-namespace: rook-ceph
+        rook_cluster: rook-ceph
+      name: rook-ceph-mgr-b
+    spec:
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  app: rook-ceph-mgr
+                  rook_cluster: rook-ceph
+              topologyKey: kubernetes.io/hostname
+            weight: 50
+      containers:
+      - args:
+        - --fsid=51375a9d-0161-442e-8b5f-750290ac793c
+        - --keyring=/etc/ceph/keyring-store/keyring
+        - --default-log-to-stderr=true
+        - --default-err-to-stderr=true
+        - --default-mon-cluster-log-to-stderr=true
+        - '--default-log-stderr-prefix=debug '
+        - --default-log-to-file=false
+        - --default-mon-cluster-log-to-file=false
+        - --mon-host=$(ROOK_CEPH_MON_HOST)
+        - --mon-initial-members=$(ROOK_CEPH_MON_INITIAL_MEMBERS)
+        - --id=b
+        - --setuser=ceph
+        - --setgroup=ceph
+        - --client-mount-uid=0
+        - --client-mount-gid=0
+        - --foreground
+        - --public-addr=$(ROOK_POD_IP)
+        command:
+        - ceph-mgr
+        env:
+        - name: CONTAINER_IMAGE
+          value: quay.io/ceph/ceph:v20.2.4
+        - name: POD_NAME
+          valueFrom:
+            fieldRef:
+              apiVersion: v1
+              fieldPath: metadata.name
+        - name: POD_NAMESPACE
+          valueFrom:
+            fieldRef:
+              apiVersion: v1
+              fieldPath: metadata.namespace
+        - name: NODE_NAME
+          valueFrom:
+            fieldRef:
+              apiVersion: v1
+              fieldPath: spec.nodeName
+        - name: POD_MEMORY_LIMIT
+          valueFrom:
+            resourceFieldRef:
+              divisor: '0'
+              resource: limits.memory
+        - name: POD_MEMORY_REQUEST
+          valueFrom:
+            resourceFieldRef:
+              divisor: '0'
+              resource: requests.memory
+        - name: POD_CPU_LIMIT
+          valueFrom:
+            resourceFieldRef:
+              divisor: '1'
+              resource: limits.cpu
+        - name: POD_CPU_REQUEST
+          valueFrom:
+            resourceFieldRef:
+              divisor: '0'
+              resource: requests.cpu
+        - name: CEPH_USE_RANDOM_NONCE
+          value: 'true'
+        - name: ROOK_CEPH_MON_HOST
+          valueFrom:
+            secretKeyRef:
+              key: mon_host
+              name: rook-ceph-config
+        - name: ROOK_CEPH_MON_INITIAL_MEMBERS
+          valueFrom:
+            secretKeyRef:
+              key: mon_initial_members
+              name: rook-ceph-config
+        - name: ROOK_OPERATOR_NAMESPACE
+          value: rook-ceph
+        - name: ROOK_CEPH_CLUSTER_CRD_VERSION
+          value: v1
+        - name: ROOK_CEPH_CLUSTER_CRD_NAME
+          value: my-cluster
+        - name: CEPH_ARGS
+          value: --mon-host $(ROOK_CEPH_MON_HOST) --keyring /etc/ceph/keyring-store/keyring
+        - name: ROOK_POD_IP
+          valueFrom:
+            fieldRef:
+              apiVersion: v1
+              fieldPath: status.podIP
+        image: quay.io/ceph/ceph:v20.2.4
+        imagePullPolicy: IfNotPresent
+        name: mgr
+        ports:
+        - containerPort: 6800
+          name: mgr
+          protocol: TCP
+        - containerPort: 9283
+          name: http-metrics
+          protocol: TCP
+        - containerPort: 7000
+          name: dashboard
+          protocol: TCP
+        resources: {}
+        securityContext:
+          capabilities:
+            drop:
+            - NET_RAW
+          privileged: false
+        terminationMessagePath: /dev/termination-log
+        terminationMessagePolicy: File
+        volumeMounts:
+        - mountPath: /etc/ceph
+          name: rook-config-override
+          readOnly: true
+        - mountPath: /run/ceph
+          name: ceph-daemons-sock-dir
+        - mountPath: /etc/ceph/keyring-store/
+          name: rook-ceph-mgr-b-keyring
+          readOnly: true
+        - mountPath: /var/log/ceph
+          name: rook-ceph-log
+        - mountPath: /var/lib/ceph/crash
+          name: rook-ceph-crash
+        - mountPath: /var/lib/ceph/mgr/ceph-b
+          name: ceph-daemon-data
+        workingDir: /var/log/ceph
+      - args:
+        - ceph
+        - mgr
+        - watch-active
+        env:
+        - name: ROOK_CLUSTER_ID
+          value: b6ebb3db-6f08-4d7b-a78a-dd1620c2b2ea
+        - name: ROOK_CLUSTER_NAME
+          value: my-cluster
+        - name: ROOK_PRIVATE_IP
+          valueFrom:
+            fieldRef:
+              apiVersion: v1
+              fieldPath: status.podIP
+        - name: ROOK_PUBLIC_IP
+          valueFrom:
+            fieldRef:
+              apiVersion: v1
+              fieldPath: status.podIP
+        - name: POD_NAMESPACE
+          value: rook-ceph
+        - name: ROOK_MON_ENDPOINTS
+          valueFrom:
+            configMapKeyRef:
+              key: data
+              name: rook-ceph-mon-endpoints
+        - name: ROOK_CEPH_USERNAME
+          valueFrom:
+            secretKeyRef:
+              key: ceph-username
+              name: rook-ceph-mon
+        - name: ROOK_CEPH_CONFIG_OVERRIDE
+          value: /etc/rook/config/override.conf
+        - name: ROOK_DASHBOARD_ENABLED
+          value: 'true'
+        - name: ROOK_MONITORING_ENABLED
+          value: 'false'
+        - name: ROOK_UPDATE_INTERVAL
+          value: 15s
+        - name: ROOK_DAEMON_NAME
+          value: b
+        - name: ROOK_CEPH_VERSION
+          value: ceph version 20.2.4-0 tentacle
+        image: rook/ceph:v1.20.6
+        imagePullPolicy: IfNotPresent
+        name: watch-active
+        resources: {}
+        securityContext:
+          capabilities:
+            drop:
+            - NET_RAW
+          privileged: false
+        terminationMessagePath: /dev/termination-log
+        terminationMessagePolicy: File
+        volumeMounts:
+        - mountPath: /var/lib/rook
+          name: rook-config
+        - mountPath: /etc/ceph
+          name: default-config-dir
+        - mountPath: /var/lib/rook-ceph-mon
+          name: ceph-admin-secret
+          readOnly: true
+      dnsPolicy: ClusterFirst
+      initContainers:
+      - args:
+        - --verbose
+        - --recursive
+        - ceph:ceph
+        - /var/log/ceph
+        - /var/lib/ceph/crash
+        - /run/ceph
+        - /var/lib/ceph/mgr/ceph-b
+        command:
+        - chown
+        image: quay.io/ceph/ceph:v20.2.4
+        imagePullPolicy: IfNotPresent
+        name: chown-container-data-dir
+        resources: {}
+        securityContext:
+          capabilities:
+            drop:
+            - NET_RAW
+          privileged: false
+        terminationMessagePath: /dev/termination-log
+        terminationMessagePolicy: File
+        volumeMounts:
+        - mountPath: /etc/ceph
+          name: rook-config-override
+          readOnly: true
+        - mountPath: /run/ceph
+          name: ceph-daemons-sock-dir
+        - mountPath: /etc/ceph/keyring-store/
+          name: rook-ceph-mgr-b-keyring
+          readOnly: true
+        - mountPath: /var/log/ceph
+          name: rook-ceph-log
+        - mountPath: /var/lib/ceph/crash
+          name: rook-ceph-crash
+        - mountPath: /var/lib/ceph/mgr/ceph-b
+          name: ceph-daemon-data
+      restartPolicy: Always
+      schedulerName: default-scheduler
+      securityContext: {}
+      serviceAccount: rook-ceph-mgr
+      serviceAccountName: rook-ceph-mgr
+      terminationGracePeriodSeconds: 30
+      tolerations:
+      - effect: NoExecute
+        key: node.kubernetes.io/unreachable
+        operator: Exists
+        tolerationSeconds: 5
+      volumes:
+      - name: rook-config-override
+        projected:
+          defaultMode: 420
+          sources:
+          - configMap:
+              items:
+              - key: config
+                mode: 292
+                path: ceph.conf
+              name: rook-config-override
+      - name: rook-ceph-mgr-b-keyring
+        secret:
+          defaultMode: 420
+          secretName: rook-ceph-mgr-b-keyring
+      - hostPath:
+          path: /var/lib/rook/exporter
+          type: DirectoryOrCreate
+        name: ceph-daemons-sock-dir
+      - hostPath:
+          path: /var/lib/rook/rook-ceph/log
+          type: ''
+        name: rook-ceph-log
+      - hostPath:
+          path: /var/lib/rook/rook-ceph/crash
+          type: ''
+        name: rook-ceph-crash
+      - emptyDir: {}
+        name: ceph-daemon-data
+      - emptyDir: {}
+        name: rook-config
+      - emptyDir: {}
+        name: default-config-dir
+      - name: ceph-admin-secret
+        secret:
+          defaultMode: 420
+          items:
+          - key: ceph-secret
+            path: secret.keyring
+          secretName: rook-ceph-mon
