@@ -3,6 +3,7 @@ package rookstandin
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"maps"
 	"os"
 	"path/filepath"
@@ -80,6 +81,13 @@ var scenarios = map[string]func(*replay){
 		}
 		r.unfinished = true
 	},
+	"rook-1.20.6-migration-with-the-pause-label": migrateWithPauses,
+	"rook-1.20.6-cephfs-created-updated-operator-restarted": func(r *replay) {
+		r.prepareCluster("v1.20.6")
+		r.createMDS()
+		r.start("v1.20.6")
+		r.waitIdle()
+	},
 	"rook-1.18.9-operator-upgrade-from-1.17.9": func(r *replay) {
 		r.prepareCluster("v1.17.9")
 		r.hideCephConnection.Store(true)
@@ -92,6 +100,54 @@ var scenarios = map[string]func(*replay){
 		r.operator.Reconcile()
 		r.waitIdle()
 	},
+}
+
+// migrateWithPauses repeats a migration with three pauses. The operator restarts during the second one.
+func migrateWithPauses(r *replay) {
+	r.osds = []OSD{{ID: "0"}, {ID: "1"}}
+	r.start("v1.20.6")
+	r.waitIdle()
+	r.resetCalls()
+	r.manage("d", "e", "f")
+
+	// Health checks replace mons during a pause, and the deleted objects trigger no reconcile.
+	require.NoError(r.t, r.setPause(true))
+	r.waitIdle()
+	for _, id := range []string{"a", "b"} {
+		r.scaleToZero(id)
+		r.waitIdle()
+	}
+
+	// The next pause begins during a reconcile. That reconcile continues, and the one for the reload is skipped.
+	r.afterWrite.Store("rook-ceph-mon-d", func() error {
+		return errors.Join(r.setPause(true), makeOwned(r.t.Context(), r.cluster.client))
+	})
+	require.NoError(r.t, r.setPause(false))
+	r.waitIdle()
+
+	// An operator that starts during a pause runs no health check, so it does not replace the stopped mon.
+	r.stop()
+	r.scaleToZero("c")
+	r.start("v1.20.6")
+	time.Sleep(50 * testTiming().HealthInterval)
+	// Its first reconcile starts the mon again.
+	require.NoError(r.t, r.setPause(false))
+	eventually(r.t, "the operator has reconciled", func() bool { return r.operator.Reconciled() > 0 })
+	r.waitIdle()
+
+	require.NoError(r.t, r.setPause(true))
+	r.waitIdle()
+	r.scaleToZero("c")
+	r.waitIdle()
+	r.manage("osd")
+	for _, osd := range r.osds {
+		r.askForAddress(osd)
+	}
+
+	// Without a new pause, the reload causes a second reconcile.
+	r.afterWrite.Store(shapes.IdentitySecret, func() error { return makeOwned(r.t.Context(), r.cluster.client) })
+	require.NoError(r.t, r.setPause(false))
+	r.waitIdle()
 }
 
 var (

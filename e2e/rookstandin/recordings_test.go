@@ -36,7 +36,7 @@ type omission struct {
 	subject   *regexp.Regexp
 }
 
-// omitted has the objects that are ignored, because they contain no mon addresses.
+// omitted has the objects that are ignored.
 var omitted = []omission{
 	{"version detection", "a temporary Job", regexp.MustCompile(`detect-version`)},
 	{
@@ -55,10 +55,15 @@ var omitted = []omission{
 		regexp.MustCompile(`^(daemonsets|operatorconfigs|drivers) |csi-(rbd|cephfs|nfs)plugin`),
 	},
 	{"rook-config-override", "Rook creates it before the CephCluster", regexp.MustCompile(`config-override`)},
+	{
+		"file systems, pools and mirror daemons", "other controllers of Rook write them at any time",
+		regexp.MustCompile(
+			`^ceph(filesystem|blockpool|rbdmirror)|(fs|rbd)-mirror|(fs|pool)-peer-token|^secrets rook-ceph-mds-`),
+	},
 }
 
-// csiController matches objects that another controller of Rook writes at any time.
-var csiController = regexp.MustCompile(`rook-ceph-csi-config`)
+// unordered matches objects that another controller of Rook writes at any time. Only their fields are compared.
+var unordered = regexp.MustCompile(`rook-ceph-csi-config|^deployments rook-ceph-mds-`)
 
 // reduced is a reduced recording: the writes in order with the mon addresses, and the common fields of each class of
 // objects.
@@ -91,7 +96,7 @@ func reduce(calls []call) reduced {
 		if c.Object != nil && (c.Verb == "create" || c.Verb == "update") && !scaled {
 			r.shapes[c.Kind+" "+classOf(c.Name)] = normalized(shapeOf(c.Object), c)
 		}
-		if c.By != "rook" || csiController.MatchString(subject) {
+		if c.By != "rook" || unordered.MatchString(subject) {
 			continue
 		}
 		line := c.Verb + " " + subject
@@ -227,9 +232,9 @@ func monAddresses(c call, mons map[string]string) string {
 	return strings.TrimSpace(strings.Join(slices.Compact(found), " ") + " " + more)
 }
 
-var classPattern = regexp.MustCompile(`^(rook-ceph-mon|rook-ceph-osd)-[a-z0-9]+(-canary)?$`)
+var classPattern = regexp.MustCompile(`^(rook-ceph-mon|rook-ceph-osd|rook-ceph-mds)-(?:files-)?[a-z0-9]+(-canary)?$`)
 
-// classOf returns the common name for the objects of all mons or OSDs.
+// classOf returns the common name for the objects of all mons, OSDs or MDS daemons.
 func classOf(name string) string {
 	if name == shapes.IdentitySecret || strings.HasPrefix(name, EndpointsConfigMap) {
 		return name
@@ -269,6 +274,10 @@ func flatten(path string, v any, emit func(line string)) {
 	case []any:
 		if strings.HasSuffix(path, ".env") {
 			slices.SortFunc(v, func(a, b any) int { return cmp.Compare(fmt.Sprint(a), fmt.Sprint(b)) })
+		}
+		if path == "data.status.osds" {
+			// The number of OSDs depends on the recording.
+			v = v[:min(1, len(v))]
 		}
 		for _, item := range v {
 			named, _ := item.(map[string]any)

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -19,10 +20,12 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/apiutil"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+	"sigs.k8s.io/yaml"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/ceph"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/shapes"
@@ -47,17 +50,20 @@ type replay struct {
 	managed sync.Map
 	// downAfter is the write after which the webhook goes down.
 	downAfter atomic.Value
+	// afterWrite has a function for the name of an object. It runs once, after the operator has written the object.
+	afterWrite sync.Map
 	// stale is set while Rook has outdated addresses in memory.
 	stale, webhookDown, hideCephConnection atomic.Bool
 	// mons is the number of mons that are created during the recording.
 	mons    int
+	osds    []OSD
 	reloads sync.Once
 	// unfinished is set if the recording ends before the operator is idle.
 	unfinished bool
 }
 
 func newReplay(t *testing.T) *replay {
-	r := &replay{t: t}
+	r := &replay{t: t, osds: []OSD{{ID: "0"}}}
 	r.cluster = newFakeCluster(t, r.admit)
 	r.client = interceptor.NewClient(r.cluster.client, interceptor.Funcs{
 		Create: func(ctx context.Context, c client.WithWatch, o client.Object, options ...client.CreateOption) error {
@@ -120,6 +126,9 @@ func (r *replay) record(ctx context.Context, verb string, o client.Object, do fu
 	var status apierrors.APIStatus
 	if errors.As(err, &status) {
 		c.Code = int(status.Status().Code)
+	}
+	if next, ok := r.afterWrite.LoadAndDelete(c.Name); ok {
+		err = errors.Join(err, next.(func() error)())
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -235,10 +244,12 @@ func (r *replay) start(release string) {
 	// With a long backoff, an operator can be stopped between two attempts.
 	timing := testTiming()
 	timing.BackoffMax = 300 * time.Millisecond
+	// The operator starts a stopped mon, and has to wait for it before it can update the next one.
+	timing.OKToStopTries = timing.QuorumTries
 	r.operator, err = Start(ctx, Options{
 		Client: r.client, AssumePods: r.cluster.client, Timing: timing, Commands: &r.commands, Release: parsed,
 		CephVersion: version,
-		Nodes:       []Node{{Name: "node-0", Address: "192.0.2.1"}}, OSDs: []OSD{{ID: "0"}},
+		Nodes:       []Node{{Name: "node-0", Address: "192.0.2.1"}}, OSDs: r.osds,
 		OnEntry: func(e Entry) {
 			if e.Event == Wrote && r.downAfter.CompareAndSwap(e.Kind+" "+e.Object, "") {
 				r.webhookDown.Store(true)
@@ -300,6 +311,30 @@ func (r *replay) scaleToZero(id string) {
 	d := r.cluster.deployment(r.t, shapes.MonResource(id))
 	d.Spec.Replicas = new(int32(0))
 	require.NoError(r.t, r.cluster.client.Update(r.t.Context(), d))
+}
+
+// setPause sets or removes the label with which a migration pauses the reconciles.
+func (r *replay) setPause(isPaused bool) error {
+	value := "null"
+	if isPaused {
+		value = `"rook-clusterset"`
+	}
+	return r.cluster.client.Patch(r.t.Context(), NewCephCluster("rook-ceph", "my-cluster"), client.RawPatch(
+		types.MergePatchType, []byte(`{"metadata":{"labels":{"ceph.rook.io/do-not-reconcile":`+value+`}}}`)))
+}
+
+// askForAddress writes the Deployment of an OSD like a migration, so that the webhook adds its global IP.
+func (r *replay) askForAddress(osd OSD) {
+	require.NoError(r.t, r.cluster.client.Update(r.t.Context(), r.cluster.deployment(r.t, "rook-ceph-osd-"+osd.ID)))
+}
+
+// createMDS creates the MDS that the scenarios use, because the simulated operator has no file systems.
+func (r *replay) createMDS() {
+	text, err := os.ReadFile("../../internal/advertise/testdata/cephfs/v1.20.6.in.yaml")
+	require.NoError(r.t, err)
+	mds := &appsv1.Deployment{}
+	require.NoError(r.t, yaml.Unmarshal(text, mds))
+	require.NoError(r.t, r.client.Create(r.t.Context(), mds))
 }
 
 func (r *replay) changeSpec(value any, path ...string) {
