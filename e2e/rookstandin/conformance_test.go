@@ -262,6 +262,23 @@ func TestWritesMatchTheRecordings(t *testing.T) {
 	}
 }
 
+// In the recording of the pauses, the status of the restarted operator has a period of 62 s that begins with its first
+// reconcile, and not with the end of that reconcile.
+func TestRestartedOperatorReplacesAMonAfterAFailedReconcile(t *testing.T) {
+	r := newReplay(t)
+	r.prepareCluster("v1.20.6")
+	// Without the pause, the next reconcile would start the mon again.
+	r.afterWrite.Store("rook-ceph-mgr-a-keyring", func() error {
+		return errors.Join(r.setPause(true), errors.New("the answer is lost"))
+	})
+	r.start("v1.20.6")
+	defer r.stop()
+	eventually(t, "the reconcile fails", func() bool { return r.operator.Journal().Count(ReconcileFailed) > 0 })
+	r.scaleToZero("c")
+	eventually(t, "mon c is replaced", func() bool { return r.operator.Journal().Count(FailoverSucceeded) > 0 })
+	require.Zero(t, r.operator.Reconciled())
+}
+
 func readLines(t *testing.T, file string) []string {
 	t.Helper()
 	text, err := os.ReadFile(file)

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -48,7 +49,8 @@ type Operator struct {
 	life  context.Context
 	abort context.CancelFunc
 
-	// monitoring is set after the first successful reconcile.
+	// monitoring is set while the health checks run: during the first reconcile of a cluster that has a mgr, or else
+	// after the first successful one.
 	monitoring atomic.Bool
 	reconciled atomic.Int64
 }
@@ -253,6 +255,7 @@ func (o *Operator) reconcileCluster(ctx context.Context, u *unstructured.Unstruc
 		progress("Configuring Ceph Mons"),
 		step{"failed to create the config override", o.ensureConfigOverride},
 		step{"failed to initialize ceph cluster info", o.initClusterInfo},
+		step{"failed to start the health checks", o.monitorExistingCluster},
 		step{
 			"failed to start ceph monitors",
 			func(ctx context.Context) error { return o.startMons(ctx, o.cluster.Spec.Mon.Count) },
@@ -278,6 +281,22 @@ func (o *Operator) reconcileCluster(ctx context.Context, u *unstructured.Unstruc
 				"Cluster created successfully")
 		}},
 	)
+}
+
+// monitorExistingCluster starts the health checks if the cluster has a mgr. Like Rook, an operator that has restarted
+// does not wait for the result of its first reconcile. The caller of a Model decides itself when the checks run.
+func (o *Operator) monitorExistingCluster(ctx context.Context) error {
+	if o.synchronous || o.monitoring.Load() {
+		return nil
+	}
+	mgrs := &appsv1.DeploymentList{}
+	err := o.write.client.List(ctx, mgrs, client.InNamespace(o.cluster.Namespace),
+		client.MatchingLabels{"app": shapes.MgrApp})
+	if err != nil {
+		return fmt.Errorf("failed to list the mgrs: %w", err)
+	}
+	o.monitoring.Store(len(mgrs.Items) > 0)
+	return nil
 }
 
 func (o *Operator) readCluster(ctx context.Context, u *unstructured.Unstructured) error {

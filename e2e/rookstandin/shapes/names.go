@@ -15,8 +15,10 @@ const (
 	// IdentitySecret has the fsid and the keys of the cluster.
 	IdentitySecret = "rook-ceph-mon"
 
-	// MonApp and OSDApp are values of the label app. OSDApp is also the ServiceAccount of OSDs and prepare jobs.
+	// MonApp, MgrApp and OSDApp are values of the label app. OSDApp is also the ServiceAccount of OSDs and prepare
+	// jobs.
 	MonApp = "rook-ceph-mon"
+	MgrApp = "rook-ceph-mgr"
 	OSDApp = "rook-ceph-osd"
 	// CanaryLabel is the label of canaries.
 	CanaryLabel = "mon_canary"
