@@ -22,5 +22,5 @@ theme:
 extra_css: [site.css]
 plugins:
   - search:
-      # Also split at the punctuation of labels and flags, so that "rollback" finds rook-clusterset.io/rollback.
-      separator: '[\s\-/=,]+'
+      # theme/main.html splits a query at these characters too.
+      separator: '[\s\-/=,:]+'
