@@ -53,7 +53,7 @@ func TestRightsAreThoseOfBothRoles(t *testing.T) {
 	}
 	require.Subset(t, text, []string{
 		"watch namespaces",
-		"update deployments/scale.apps",
+		"patch deployments/scale.apps",
 		"delete configmaps rook-clusterset-reload",
 		"get leases.coordination.k8s.io rook-clusterset-exporter in namespace rook-clusterset",
 	})
