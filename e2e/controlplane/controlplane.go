@@ -169,5 +169,6 @@ func NewEnvironment(ctx context.Context) (*envtest.Environment, error) {
 	environment.CRDInstallOptions.MaxTime = process.HangTimeout
 	environment.ControlPlane.Etcd = &envtest.Etcd{Path: etcd}
 	environment.ControlPlane.GetAPIServer().Path = apiServer
+	environment.ControlPlane.GetAPIServer().Configure().Set("advertise-address", advertiseAddress)
 	return environment, nil
 }

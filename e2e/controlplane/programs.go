@@ -22,6 +22,9 @@ const (
 	// serviceRanges gives a Service an IPv4 address, unless it asks for IPv6.
 	serviceRanges       = "10.96.0.0/16,fd00:96::/112"
 	kubernetesServiceIP = "10.96.0.1"
+	// advertiseAddress is the endpoint of Service kubernetes, to which nothing connects. Without it, kube-apiserver does
+	// not start on a machine without a default route. A loopback address is not a valid endpoint.
+	advertiseAddress = "192.0.2.254"
 )
 
 // startEtcd starts etcd and returns its URL.
@@ -60,7 +63,7 @@ func (p *Plane) startAPIServer(ctx context.Context, pki *credentials.Authority, 
 	}
 	p.apiServer, err = p.run(ctx, "kube-apiserver", append(auditFlags,
 		"--etcd-servers="+etcd,
-		"--bind-address=127.0.0.1", "--secure-port="+strconv.Itoa(port),
+		"--bind-address=127.0.0.1", "--secure-port="+strconv.Itoa(port), "--advertise-address="+advertiseAddress,
 		"--tls-cert-file="+pki.Path("apiserver.crt"), "--tls-private-key-file="+pki.Path("apiserver.key"),
 		"--client-ca-file="+pki.Path("ca.crt"),
 		"--authorization-mode=RBAC", "--allow-privileged",

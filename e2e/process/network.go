@@ -39,9 +39,6 @@ func MakeAllAddressesLocal() error {
 		netlink.RouteAdd(&netlink.Route{
 			LinkIndex: index, Dst: all, Table: unix.RT_TABLE_LOCAL, Type: unix.RTN_LOCAL, Scope: netlink.SCOPE_HOST,
 		}),
-		// kube-apiserver needs a default route, and an address of its interface.
-		netlink.AddrAdd(loopback, &netlink.Addr{IPNet: netlink.NewIPNet(net.IPv4(198, 51, 100, 1))}),
-		netlink.RouteAdd(&netlink.Route{LinkIndex: index, Dst: all, Scope: netlink.SCOPE_LINK}),
 	)
 	if err != nil {
 		return fmt.Errorf("route all addresses to loopback: %w", err)
