@@ -59,8 +59,20 @@ race: ## Run the unit tests with the race detector, if gcc is installed
 	@if command -v gcc >/dev/null; then CGO_ENABLED=1 go test -short -race $$(go list ./... | grep -v /e2e/); fi
 
 .PHONY: demo
-demo: ## Create a Ceph cluster with global IPs on a real API server, step by step
+demo: ## Show on a real API server why Ceph daemons need global IPs, and how they get them
 	@e2e/demo/run.sh
+
+# The directory for the kubeconfig and the programs of the playground.
+PLAYGROUND ?= bin/playground
+
+.PHONY: playground
+playground: ## Keep the clusters of the demo running until Ctrl-C, and suggest what to try
+	@e2e/demo/run.sh -playground "$(PLAYGROUND)"
+
+.PHONY: recording
+recording: ## Record the suggestions of the playground in docs/playground.svg (termtosvg)
+	go test -count=1 -timeout 60m ./e2e/demo -asciicast $(CURDIR)/bin/playground.cast
+	termtosvg render bin/playground.cast docs/playground.svg --template window_frame --max-frame-duration 6000 --loop-delay 6000
 
 # `make e2e POINTS=0,1,10` runs only these points of docs/proof.md.
 POINTS ?=

@@ -13,6 +13,7 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"k8s.io/client-go/kubernetes/scheme"
@@ -52,6 +53,8 @@ type Plane struct {
 	mu sync.Mutex
 	// replicas has all replicas that were started.
 	replicas []*Replica
+
+	endpointsOfPods atomic.Bool
 
 	scraperLock  sync.Mutex
 	scraperToken string

@@ -120,6 +120,9 @@ func (p *Plane) Serve(replicas ...*Replica) {
 		backends = append(backends, loopback(r.ports.webhook))
 	}
 	p.Route(types.NamespacedName{Namespace: Namespace, Name: webhookService}, backends...)
+	if p.endpointsOfPods.Load() {
+		backends = nil
+	}
 	// The replicas are not pods, so the EndpointSlice controller does not know them.
 	slice := &discoveryv1.EndpointSlice{
 		ObjectMeta: metav1.ObjectMeta{Namespace: Namespace, Name: webhookService + "-replicas"},
@@ -143,6 +146,10 @@ func (p *Plane) Serve(replicas ...*Replica) {
 		fmt.Fprintln(os.Stderr, "write the endpoints of the webhook:", err)
 	}
 }
+
+// UseEndpointsOfPods makes the next calls of Serve publish no endpoints, for a caller that keeps one pod ready for each
+// replica. The Service would otherwise have each replica twice.
+func (p *Plane) UseEndpointsOfPods() { p.endpointsOfPods.Store(true) }
 
 // Stop ends the replica like the kubelet, with SIGTERM.
 func (r *Replica) Stop() error { return r.process.Stop(syscall.SIGTERM) }

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -16,49 +17,44 @@ import (
 // sockaddr_storage.
 const legacyAddressSize = 4 + 4 + 128
 
-// gateway stands in for Globalnet's gateway. It maps the global IP of a Service to the daemon behind that Service.
-type gateway map[netip.Addr]net.Listener
+// errNoRoute is the result of a connection to an address that Globalnet has not allocated.
+var errNoRoute = errors.New("no route to this address")
 
-// reachFromPeer connects to each address as a client in the peer cluster does, and reports the daemon that answers. The
-// addresses are those that Ceph hands out, so a ClusterIP among them has no route and is an error.
-func reachFromPeer(ctx context.Context, cluster *world.Cluster) error {
-	addresses := map[string]netip.AddrPort{}
-	for id, endpoint := range cluster.Operator.Memory() {
-		addresses["rook-ceph-mon-"+id] = endpoint
-	}
-	for id, address := range cluster.Ceph.OSDMap() {
-		addresses["rook-ceph-osd-"+id] = netip.AddrPortFrom(address, 6801)
-	}
-	routes := gateway{}
-	for service, advertised := range addresses {
-		if err := routes.add(ctx, cluster, service, advertised); err != nil {
-			return err
-		}
-	}
-	for _, service := range []string{"rook-ceph-mon-a", "rook-ceph-osd-0"} {
-		greeting, err := routes.dial(ctx, addresses[service])
-		if err != nil {
-			return fmt.Errorf("connect to %s from the peer cluster: %w", service, err)
-		}
-		logf("peer cluster: connected to %s at %s, which advertises %s",
-			service, addresses[service], greeting.Advertised)
-	}
-	return nil
+// peer is a client in the peer cluster, behind a stand-in of Globalnet's gateway.
+type peer struct {
+	// addresses has the address that Ceph hands out for each daemon.
+	addresses map[string]netip.AddrPort
+	// routes leads from the global IP of a Service to the daemon behind that Service.
+	routes map[netip.Addr]net.Listener
 }
 
-// add starts a daemon on loopback that greets its clients with the address that it advertises, and routes the global IP
-// of the Service to it.
-func (g gateway) add(ctx context.Context, cluster *world.Cluster, service string, advertised netip.AddrPort) error {
-	globalIP, ok := cluster.World.MCS.GlobalIP(cluster.Namespace, service)
-	if !ok {
-		return fmt.Errorf("find the global IP of Service %s/%s: there is none", cluster.Namespace, service)
+func newPeer(ctx context.Context, cluster *world.Cluster) (*peer, error) {
+	p := &peer{addresses: map[string]netip.AddrPort{}, routes: map[netip.Addr]net.Listener{}}
+	for id, endpoint := range cluster.Operator.Memory() {
+		p.addresses["rook-ceph-mon-"+id] = endpoint
 	}
+	for id, address := range cluster.Ceph.OSDMap() {
+		p.addresses["rook-ceph-osd-"+id] = netip.AddrPortFrom(address, 6801)
+	}
+	for service, advertised := range p.addresses {
+		if globalIP, ok := cluster.World.MCS.GlobalIP(cluster.Namespace, service); ok {
+			daemon, err := startDaemon(ctx, advertised)
+			if err != nil {
+				return nil, fmt.Errorf("listen for the clients of %s: %w", service, err)
+			}
+			p.routes[globalIP] = daemon
+		}
+	}
+	return p, nil
+}
+
+// startDaemon starts a daemon on loopback that greets its clients with the address that it advertises.
+func startDaemon(ctx context.Context, advertised netip.AddrPort) (net.Listener, error) {
 	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {
-		return fmt.Errorf("listen for the clients of %s: %w", service, err)
+		return nil, err
 	}
 	context.AfterFunc(ctx, func() { _ = listener.Close() })
-	g[globalIP] = listener
 	greeting := append([]byte("ceph v027"), make([]byte, 2*legacyAddressSize)...)
 	sockaddr := greeting[len("ceph v027")+8:]
 	binary.BigEndian.PutUint16(sockaddr, 2) // AF_INET
@@ -74,13 +70,14 @@ func (g gateway) add(ctx context.Context, cluster *world.Cluster, service string
 			_ = conn.Close()
 		}
 	}()
-	return nil
+	return listener, nil
 }
 
-func (g gateway) dial(ctx context.Context, address netip.AddrPort) (probe.Greeting, error) {
-	daemon, ok := g[address.Addr()]
+// connect connects to the address that Ceph hands out for a daemon, and returns the greeting of the daemon there.
+func (p *peer) connect(ctx context.Context, name string) (probe.Greeting, error) {
+	daemon, ok := p.routes[p.addresses[name].Addr()]
 	if !ok {
-		return probe.Greeting{}, fmt.Errorf("no route to %s", address)
+		return probe.Greeting{}, errNoRoute
 	}
 	conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", daemon.Addr().String())
 	if err != nil {

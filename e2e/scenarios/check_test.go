@@ -7,7 +7,6 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -16,6 +15,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/mcsstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/process"
+	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/world"
 	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
 	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
@@ -39,16 +39,7 @@ func (c *cluster) check(args ...string) (check.Report, int) {
 // pod.
 func (c *cluster) createRookDeployment() {
 	c.t.Helper()
-	require.NoError(c.t, c.World.Plane.Client.Create(c.t.Context(), rookDeployment(c.Namespace, 1)))
-}
-
-func rookDeployment(namespace string, replicas int32) *appsv1.Deployment {
-	labels := map[string]string{"app": "rook-ceph-operator"}
-	d := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "rook-ceph-operator"}}
-	d.Spec.Replicas, d.Spec.Selector, d.Spec.Template.Labels = &replicas, &metav1.LabelSelector{MatchLabels: labels},
-		labels
-	d.Spec.Template.Spec.Containers = []corev1.Container{{Name: d.Name, Image: "rook"}}
-	return d
+	require.NoError(c.t, c.World.Plane.Client.Create(c.t.Context(), rookstandin.NewOperatorDeployment(c.Namespace, 1)))
 }
 
 // foundInFaultyCluster is what each check reports of the faults of breakCluster.
@@ -134,7 +125,7 @@ func (c *cluster) breakCluster() (repair func()) {
 	})
 	disabled := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: c.Namespace + "-disabled"}}
 	require.NoError(c.t, k8s.Create(ctx, disabled))
-	operator := rookDeployment(disabled.Name, 0)
+	operator := rookstandin.NewOperatorDeployment(disabled.Name, 0)
 	require.NoError(c.t, k8s.Create(ctx, operator))
 	cilium := &corev1.ConfigMap{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "kube-system", Name: "cilium-config"},

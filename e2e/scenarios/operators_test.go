@@ -74,7 +74,7 @@ func TestOperatorWithAnotherServiceAccount(t *testing.T) {
 func (c *cluster) startRenamedOperator(edits ...func(*rookstandin.Options)) {
 	c.t.Helper()
 	const account = "storage-rook-ceph-system"
-	operator := rookDeployment(c.Namespace, 1)
+	operator := rookstandin.NewOperatorDeployment(c.Namespace, 1)
 	operator.Name, operator.Spec.Template.Spec.ServiceAccountName = "storage-"+operator.Name, account
 	for _, object := range []client.Object{
 		&corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: account}},

@@ -14,6 +14,7 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
 	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
 )
 
@@ -68,7 +69,7 @@ func (c *cluster) requireCannotCreateTheOSDOfCheck(t *testing.T, user string) {
 	config.Impersonate.UserName = user
 	asUser, err := client.New(config, client.Options{})
 	require.NoError(t, err)
-	d := rookDeployment(c.Namespace, 1)
+	d := rookstandin.NewOperatorDeployment(c.Namespace, 1)
 	d.TypeMeta = metav1.TypeMeta{APIVersion: appsv1.SchemeGroupVersion.String(), Kind: "Deployment"}
 	d.Name = "rook-ceph-osd-99999"
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(d)
