@@ -19,11 +19,14 @@ import (
 // ofCI is the name of the blocks that .ci/run runs.
 const ofCI = "ci"
 
+// ofPlayground is the name of the blocks that the playground prints. Its test runs them.
+const ofPlayground = "playground"
+
 // runPages is the call by which a scenario runs the blocks of a name.
 var runPages = regexp.MustCompile(`runPages\("([a-z-]+)"`)
 
 func TestEachCommandIsRunByATestOrMarkedAsNot(t *testing.T) {
-	run := map[string]bool{ofCI: true}
+	run := map[string]bool{ofCI: true, ofPlayground: true}
 	require.NoError(t, filepath.WalkDir(filepath.Join(root, "e2e"), func(file string, _ fs.DirEntry, err error) error {
 		if strings.HasSuffix(file, "_test.go") {
 			for _, match := range runPages.FindAllStringSubmatch(read(t, file), -1) {
@@ -54,6 +57,21 @@ func TestWhatCIIsSaidToRunItRuns(t *testing.T) {
 			require.Regexp(t, `(?m)^`+regexp.QuoteMeta(strings.TrimSpace(command))+`\b`, script, "%s", block)
 		}
 	}
+}
+
+func TestThePageOfThePlaygroundHasItsSuggestions(t *testing.T) {
+	var suggested, documented string
+	for line := range strings.Lines(read(t, filepath.Join(root, "e2e", "demo", "suggestions.txt"))) {
+		if command, ok := strings.CutPrefix(line, "    "); ok {
+			suggested += command
+		}
+	}
+	blocks, err := pages.ToRun(root, ofPlayground)
+	require.NoError(t, err)
+	for _, block := range blocks {
+		documented += block.Script
+	}
+	require.Equal(t, suggested, documented)
 }
 
 var ourCommand = regexp.MustCompile(
@@ -106,7 +124,10 @@ var unsafeAdvice = map[string]struct {
 	},
 	"the label starts a migration": {
 		regexp.MustCompile(`label (ns|namespace) [^\n]*rook-clusterset\.io/enabled=true`),
-		[]string{"README.md", "install.md", "migration.md", "mirror.md", "mirror-load-balancer.md", "recovery.md"},
+		[]string{
+			"README.md", "install.md", "migration.md", "mirror.md", "mirror-load-balancer.md", "playground.md",
+			"recovery.md",
+		},
 	},
 	"another group can have a kind with this name, and kubectl then shows nothing": {
 		regexp.MustCompile(`(get|delete|describe) (\S+,)?service(ex|im)ports?[^.\w]`), nil,
