@@ -9,14 +9,15 @@ type remedy struct {
 }
 
 const (
-	runCheck      = "Run rook-clusterset check -n NAMESPACE, and solve its first problem."
-	runPlan       = "See what the migration waits for: rook-clusterset plan -n NAMESPACE"
+	runCheck      = "Run kubectl rook-clusterset check -n NAMESPACE, and solve its first problem."
+	runPlan       = "See what the migration waits for: kubectl rook-clusterset plan -n NAMESPACE"
 	readRookLog   = "Read the log of Rook's operator."
 	seeRecovery   = "Bring the other mons back. If they are lost, follow docs/recovery.md."
 	correctRange  = "Correct the annotation of namespace NAMESPACE. Running daemons keep their addresses meanwhile."
 	useRoutedMode = "Use the routed mode, or another load balancer (docs/load-balancer.md)."
-	renewToken    = "Run rook-clusterset connect for this peer again, or remove a former peer (docs/stale-tokens.md)."
-	seeCluster    = "See what Rook waits for: kubectl -n NAMESPACE describe cephcluster"
+	renewToken    = "Run kubectl rook-clusterset connect for this peer again, or remove a former peer " +
+		"(docs/stale-tokens.md)."
+	seeCluster = "See what Rook waits for: kubectl -n NAMESPACE describe cephcluster"
 )
 
 // remedies has each state of a daemon, of a CephCluster and of a migration.
@@ -65,7 +66,8 @@ var remedies = map[Code]remedy{
 	},
 	RangeFull: {Unhealthy, "For an OSD, widen the range (docs/load-balancer.md#grow-the-range)."},
 	LoadBalancerPending: {
-		InProgress, "In the delegated mode, read the events of the Service. Otherwise run rook-clusterset check.",
+		InProgress,
+		"In the delegated mode, read the events of the Service. Otherwise run kubectl rook-clusterset check.",
 	},
 	LoadBalancerOtherAddress: {
 		Unhealthy, "Use the preset for your load balancer, and check its pool (docs/load-balancer.md#delegated).",
@@ -75,7 +77,7 @@ var remedies = map[Code]remedy{
 	ServedByFallback:     {Unhealthy, "Repair Submariner or kube-proxy (docs/fallback.md)."},
 	NoDeployment:         {InProgress, readRookLog},
 	KeepsClusterIP:       {InProgress, runPlan},
-	AddressForeign:       {InProgress, "Check the range of global IPs: rook-clusterset check -n NAMESPACE"},
+	AddressForeign:       {InProgress, "Check the range of global IPs: kubectl rook-clusterset check -n NAMESPACE"},
 	NotStarted:           {Unhealthy, "Find out why its pod did not start (docs/cephfs.md#if-an-mds-does-not-start)."},
 	NotAdvertised:        {InProgress, runPlan},
 	EndpointWrong:        {InProgress, runCheck},
@@ -92,7 +94,7 @@ var remedies = map[Code]remedy{
 	// States of a CephCluster or a namespace.
 	Served: {class: Healthy},
 	NamespaceNotEnabled: {
-		Unhealthy, "If a peer uses this CephCluster, see how to enable it: rook-clusterset plan -n NAMESPACE",
+		Unhealthy, "If a peer uses this CephCluster, see how to enable it: kubectl rook-clusterset plan -n NAMESPACE",
 	},
 	NamespaceDisabled: {Unhealthy, "Enable the namespace again, or finish the way back (docs/uninstall.md)."},
 	WebhookUnserved:   {Unhealthy, "Start the replicas of rook-clusterset (docs/what-happens.md#no-replica-runs)."},
@@ -133,7 +135,7 @@ var remedies = map[Code]remedy{
 	MigrationDone: {class: Healthy},
 	RollbackDone:  {class: Healthy},
 	MigrationOff: {
-		InProgress, "When you want to continue, see how: rook-clusterset plan -n NAMESPACE",
+		InProgress, "When you want to continue, see how: kubectl rook-clusterset plan -n NAMESPACE",
 	},
 	NoFailover:       {Unhealthy, "Change the setting or upgrade Rook, as the message says."},
 	ReconcileSkipped: {InProgress, "Remove the label after the maintenance."},

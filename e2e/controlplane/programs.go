@@ -22,8 +22,8 @@ const (
 	// serviceRanges gives a Service an IPv4 address, unless it asks for IPv6.
 	serviceRanges       = "10.96.0.0/16,fd00:96::/112"
 	kubernetesServiceIP = "10.96.0.1"
-	// advertiseAddress is the endpoint of Service kubernetes, to which nothing connects. Without it, kube-apiserver does
-	// not start on a machine without a default route. A loopback address is not a valid endpoint.
+	// advertiseAddress is the endpoint of Service kubernetes, to which nothing connects. Without it, kube-apiserver
+	// does not start on a machine without a default route. A loopback address is not a valid endpoint.
 	advertiseAddress = "192.0.2.254"
 )
 

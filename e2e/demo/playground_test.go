@@ -50,7 +50,7 @@ func TestSuggestionsOfThePlayground(t *testing.T) {
 		},
 		{
 			name: "lost export", reports: "status",
-			printed: []string{`service/rook-clusterset-mon-b condition met`, `namespace demo-new is (unhealthy|in progress)`},
+			printed: []string{`service/rook-clusterset-mon-b condition met`, `demo-new is (unhealthy|in progress)`},
 		},
 		{
 			name: "mon failover", reports: "status",

@@ -78,7 +78,7 @@ func (s *site) createCluster(
 	}); err != nil {
 		return nil, err
 	}
-	// A migration needs the health of Ceph in the status. As with the real Rook, a reconcile takes longer than a status.
+	// A migration needs the health of Ceph in the status. As with real Rook, a reconcile takes longer than a status.
 	timing := rookstandin.Timing{StatusInterval: 500 * time.Millisecond, PrepareJob: 3 * time.Second, QuorumTries: 300}
 	if err := cluster.StartOperator(s.operators, rookstandin.Options{Timing: timing, OnEntry: onEntry}); err != nil {
 		return nil, err

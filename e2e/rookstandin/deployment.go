@@ -6,8 +6,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// NewOperatorDeployment returns the Deployment of Rook's operator. Its pods run nothing, because an Operator runs in the
-// process that starts it, but rook-clusterset looks for them.
+// NewOperatorDeployment returns the Deployment of Rook's operator. Its pods run nothing, because an Operator runs in
+// the process that starts it, but rook-clusterset looks for them.
 func NewOperatorDeployment(namespace string, replicas int32) *appsv1.Deployment {
 	labels := map[string]string{"app": "rook-ceph-operator"}
 	d := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "rook-ceph-operator"}}

@@ -274,7 +274,7 @@ func (f Input) reachable(before *metav1.Condition, now time.Time) *metav1.Condit
 		for _, mon := range unreachable {
 			names = append(names, mon.String())
 		}
-		state.Detail = strings.Join(names, ", ") + "; rook-clusterset check finds the cause"
+		state.Detail = strings.Join(names, ", ") + "; kubectl rook-clusterset check finds the cause"
 	}
 	condition.Reason = state.Code.Event()
 	condition.Message = "CephCluster " + f.Name + " " + state.String()

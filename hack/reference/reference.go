@@ -143,7 +143,8 @@ func Messages(root, old string) (string, error) {
 		for _, code := range g.codes {
 			why := explained[string(code)]
 			s.require(strings.TrimSpace(why) != "",
-				"messages.md: add the cause and the remedy in the last column of %s: | <a id=%q></a> | … |", code, code)
+				"messages.md: add the cause and the remedy in the last column of %s: | <a id=%q></a> | … |",
+				code, code)
 			fmt.Fprintf(page, "| <a id=\"%s\"></a>`%s` | `%s` | ", code, code, code.Event())
 			if hasClasses {
 				fmt.Fprintf(page, "%s | ", code.Class().Words())

@@ -151,7 +151,10 @@ func casesOfClusters() []stateCase {
 			f.Denied = []inventory.Denial{{Kind: "ConfigMap", Name: "x"}, {Kind: rook.CephClusterKind, Name: "y"}}
 		}),
 		fault(reason.MonsUnreachable, unreachable),
-		fault(reason.QuorumEndangered, func(f *status.Input) { unreachable(f); f.Health.Checks = []string{"MON_DOWN"} }),
+		fault(reason.QuorumEndangered, func(f *status.Input) {
+			unreachable(f)
+			f.Health.Checks = []string{"MON_DOWN"}
+		}),
 		wait(reason.ClusterDeleting, func(f *status.Input) { f.Cluster.Deleting = true }),
 		wait(reason.MonCountDiffers, func(f *status.Input) { f.Daemons = f.Daemons[1:] }),
 		wait(reason.ClusterNotReady, func(f *status.Input) { f.Cluster.Phase = "Progressing" }),

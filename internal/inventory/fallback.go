@@ -24,7 +24,7 @@ func FallbackState(service *corev1.Service) State {
 	detail := fmt.Sprintf("no other Service leads from %s to it: check that Submariner's Globalnet runs", address)
 	if service.Annotations[v1alpha1.CauseAnnotation] == v1alpha1.CauseMonsUnreachable {
 		detail = fmt.Sprintf(
-			"mons did not answer at their global IPs, and rook-clusterset check finds the cause. When "+
+			"mons did not answer at their global IPs, and kubectl rook-clusterset check finds the cause. When "+
 				"that is solved: kubectl -n %s annotate service -l %s=%s %s-",
 			service.Namespace, rook.AppLabel, FallbackApp, v1alpha1.CauseAnnotation)
 	}

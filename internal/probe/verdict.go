@@ -75,17 +75,20 @@ var known = map[Verdict]struct {
 	},
 	WrongDaemon: {
 		LevelFault,
-		"run rook-clusterset status in the other cluster: another Service has this global IP now, or the list is old",
+		"run kubectl rook-clusterset status in the other cluster: another Service has this global IP now, " +
+			"or the list is old",
 	},
 	AdvertisesOther: {
 		LevelFault,
-		"run rook-clusterset status in the other cluster: the daemon disconnects every client that connects to this " +
-			"address",
+		"run kubectl rook-clusterset status in the other cluster: the daemon disconnects every client that " +
+			"connects to this address",
 	},
 	LargeFramesLost: {
 		LevelFault, "lower the MTU of the pod network, or clamp the MSS on the gateways: full-size packets are dropped",
 	},
-	NoAddress:        {LevelUnknown, "run rook-clusterset status in the other cluster: the daemon has no global IP"},
+	NoAddress: {
+		LevelUnknown, "run kubectl rook-clusterset status in the other cluster: the daemon has no global IP",
+	},
 	CouldNotBeProbed: {LevelUnknown, "solve the problem in the message, and probe again"},
 }
 

@@ -28,7 +28,7 @@ spec:
             summary: The API server cannot call the webhook of rook-clusterset
             description: >-
               Rook cannot create mons and OSDs, or creates them without global IPs. Running daemons are not affected.
-              Run `rook-clusterset check`.
+              Run `kubectl rook-clusterset check`.
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetwebhookunreachable
         - alert: RookClustersetWebhookNotTested
           expr: count(up{job="rook-clusterset-metrics"} == 1) unless count(rook_clusterset_webhook_reachable)
@@ -109,7 +109,7 @@ spec:
             summary: Daemons have a problem with their global IPs
             description: >-
               Unhealthy daemons in {{ or $labels.exported_namespace $labels.namespace }}: {{ $value }}. Peers may be unable to reach them.
-              Run `rook-clusterset status -n {{ or $labels.exported_namespace $labels.namespace }}`.
+              Run `kubectl rook-clusterset status -n {{ or $labels.exported_namespace $labels.namespace }}`.
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetdaemonsunhealthy
         - alert: RookClustersetClusterUnhealthy
           # The excluded states have alerts of their own.
@@ -122,7 +122,7 @@ spec:
             summary: A CephCluster or its namespace has a problem with global IPs
             description: >-
               {{ $labels.cluster }} in {{ or $labels.exported_namespace $labels.namespace }}: {{ $labels.state }}.
-              Run `rook-clusterset status -n {{ or $labels.exported_namespace $labels.namespace }}`.
+              Run `kubectl rook-clusterset status -n {{ or $labels.exported_namespace $labels.namespace }}`.
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetclusterunhealthy
         - alert: RookClustersetPeerTokenOutdated
           expr: >-
@@ -135,7 +135,7 @@ spec:
             description: >-
               A token of {{ $labels.cluster }} in {{ or $labels.exported_namespace $labels.namespace }}
               {{ if eq $labels.reason "PeerTokenKeyRotated" }}has an old key{{ else }}has at most one mon that still exists{{ end }}.
-              Mirroring can stop when the mirror daemon of the peer restarts. Run `rook-clusterset connect` again.
+              Mirroring can stop when the mirror daemon of the peer restarts. Run `kubectl rook-clusterset connect` again.
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetpeertokenoutdated
         - alert: RookClustersetExportsInDisabledNamespace
           expr: max by (namespace, exported_namespace) (rook_clusterset_exports_in_disabled_namespace) > 0
@@ -157,7 +157,7 @@ spec:
             summary: The migration of a CephCluster does not continue
             description: >-
               The migration or rollback of {{ $labels.cluster }} in {{ or $labels.exported_namespace $labels.namespace }} is stuck.
-              Run `rook-clusterset status -n {{ or $labels.exported_namespace $labels.namespace }}`.
+              Run `kubectl rook-clusterset status -n {{ or $labels.exported_namespace $labels.namespace }}`.
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetmigrationstuck
         - alert: RookClustersetMonMoveStuck
           # The reason is no label, because a move can alternate between these.
@@ -168,7 +168,7 @@ spec:
           labels: {severity: critical}
           annotations:
             summary: A mon cannot move to its new address
-            description: 'A mon of {{ $labels.cluster }} in {{ or $labels.exported_namespace $labels.namespace }} can be down or unreachable. Run `rook-clusterset status -n {{ or $labels.exported_namespace $labels.namespace }}`.'
+            description: 'A mon of {{ $labels.cluster }} in {{ or $labels.exported_namespace $labels.namespace }} can be down or unreachable. Run `kubectl rook-clusterset status -n {{ or $labels.exported_namespace $labels.namespace }}`.'
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetmonmovestuck
         - alert: RookClustersetMonEndpointsReloadedTooOften
           expr: sum by (namespace, exported_namespace) (increase(rook_clusterset_reloads_total[1h])) > 6

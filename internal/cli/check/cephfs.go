@@ -134,8 +134,8 @@ func (f *cephFSObjects) finding() diagnosis.Finding {
 		return d.Daemon.Type == rook.MDS && d.Deployed && !d.Address.IsValid()
 	}); i >= 0 {
 		return diagnosis.Warn(
-			`Run rook-clusterset status. Until the MDS has its global IP, a peer can reach a daemon of its own, `+
-				`which logs "could not decrypt ticket info" although the keys are correct.`,
+			`Run kubectl rook-clusterset status. Until the MDS has its global IP, a peer can reach `+
+				`a daemon of its own, which logs "could not decrypt ticket info" although the keys are correct.`,
 			"%s in namespace %s advertises its pod IP", f.Daemons[i].Daemon, f.Namespace)
 	}
 	return diagnosis.Finding{Verdict: diagnosis.OK}

@@ -258,7 +258,7 @@ func labelsFinding(missing []string, mons []appsv1.Deployment) diagnosis.Finding
 	}); i >= 0 {
 		do = fmt.Sprintf(
 			"Mons run in %s, so the label starts a migration there: it stops one mon after the other, and restarts "+
-				"each OSD. This command shows the steps, and how to start them: rook-clusterset plan -n %[1]s",
+				"each OSD. This command shows the steps, and how to start them: kubectl rook-clusterset plan -n %[1]s",
 			mons[i].Namespace)
 	}
 	return diagnosis.Warn(do,

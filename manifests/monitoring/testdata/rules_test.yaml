@@ -58,7 +58,7 @@ tests:
           - exp_labels: {severity: critical}
             exp_annotations:
               summary: The API server cannot call the webhook of rook-clusterset
-              description: 'Rook cannot create mons and OSDs, or creates them without global IPs. Running daemons are not affected. Run `rook-clusterset check`.'
+              description: 'Rook cannot create mons and OSDs, or creates them without global IPs. Running daemons are not affected. Run `kubectl rook-clusterset check`.'
               runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetwebhookunreachable
       - alertname: RookClustersetWebhookUnreachable
         eval_time: 38m
@@ -66,7 +66,7 @@ tests:
           - exp_labels: {severity: critical}
             exp_annotations:
               summary: The API server cannot call the webhook of rook-clusterset
-              description: 'Rook cannot create mons and OSDs, or creates them without global IPs. Running daemons are not affected. Run `rook-clusterset check`.'
+              description: 'Rook cannot create mons and OSDs, or creates them without global IPs. Running daemons are not affected. Run `kubectl rook-clusterset check`.'
               runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetwebhookunreachable
       - {alertname: RookClustersetWebhookUnreachable, eval_time: 45m, exp_alerts: []}
 
@@ -202,7 +202,7 @@ tests:
           - exp_labels: {severity: warning, namespace: rook-ceph}
             exp_annotations:
               summary: Daemons have a problem with their global IPs
-              description: 'Unhealthy daemons in rook-ceph: 2. Peers may be unable to reach them. Run `rook-clusterset status -n rook-ceph`.'
+              description: 'Unhealthy daemons in rook-ceph: 2. Peers may be unable to reach them. Run `kubectl rook-clusterset status -n rook-ceph`.'
               runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetdaemonsunhealthy
     promql_expr_test:
       - expr: count by (alertname) (ALERTS)
@@ -222,7 +222,7 @@ tests:
           - exp_labels: {severity: warning, namespace: rook-clusterset, exported_namespace: openshift-storage}
             exp_annotations:
               summary: Daemons have a problem with their global IPs
-              description: 'Unhealthy daemons in openshift-storage: 1. Peers may be unable to reach them. Run `rook-clusterset status -n openshift-storage`.'
+              description: 'Unhealthy daemons in openshift-storage: 1. Peers may be unable to reach them. Run `kubectl rook-clusterset status -n openshift-storage`.'
               runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetdaemonsunhealthy
 
   - name: the network stops to serve the global IPs of two clusters, one of which loses its quorum
@@ -265,7 +265,7 @@ tests:
           - exp_labels: {severity: warning, namespace: rook-ceph, cluster: one, state: range_invalid}
             exp_annotations:
               summary: A CephCluster or its namespace has a problem with global IPs
-              description: 'one in rook-ceph: range_invalid. Run `rook-clusterset status -n rook-ceph`.'
+              description: 'one in rook-ceph: range_invalid. Run `kubectl rook-clusterset status -n rook-ceph`.'
               runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetclusterunhealthy
     promql_expr_test:
       - expr: count by (alertname) (ALERTS)
@@ -301,12 +301,12 @@ tests:
           - exp_labels: {severity: warning, namespace: rook-ceph, cluster: one, reason: PeerTokenLostMons}
             exp_annotations:
               summary: A peer has an outdated token, so mirroring is at risk
-              description: 'A token of one in rook-ceph has at most one mon that still exists. Mirroring can stop when the mirror daemon of the peer restarts. Run `rook-clusterset connect` again.'
+              description: 'A token of one in rook-ceph has at most one mon that still exists. Mirroring can stop when the mirror daemon of the peer restarts. Run `kubectl rook-clusterset connect` again.'
               runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetpeertokenoutdated
           - exp_labels: {severity: warning, namespace: rook-two, cluster: one, reason: PeerTokenKeyRotated}
             exp_annotations:
               summary: A peer has an outdated token, so mirroring is at risk
-              description: 'A token of one in rook-two has an old key. Mirroring can stop when the mirror daemon of the peer restarts. Run `rook-clusterset connect` again.'
+              description: 'A token of one in rook-two has an old key. Mirroring can stop when the mirror daemon of the peer restarts. Run `kubectl rook-clusterset connect` again.'
               runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetpeertokenoutdated
 
   - name: ServiceExports in a disabled namespace
@@ -342,7 +342,7 @@ tests:
           - exp_labels: {severity: warning, namespace: rook-ceph, cluster: one}
             exp_annotations:
               summary: The migration of a CephCluster does not continue
-              description: 'The migration or rollback of one in rook-ceph is stuck. Run `rook-clusterset status -n rook-ceph`.'
+              description: 'The migration or rollback of one in rook-ceph is stuck. Run `kubectl rook-clusterset status -n rook-ceph`.'
               runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetmigrationstuck
     promql_expr_test:
       - expr: count by (alertname) (ALERTS)
@@ -480,7 +480,7 @@ tests:
           - exp_labels: {severity: critical, namespace: rook-ceph, cluster: one}
             exp_annotations:
               summary: A mon cannot move to its new address
-              description: A mon of one in rook-ceph can be down or unreachable. Run `rook-clusterset status -n rook-ceph`.
+              description: A mon of one in rook-ceph can be down or unreachable. Run `kubectl rook-clusterset status -n rook-ceph`.
               runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetmonmovestuck
       - {alertname: RookClustersetMonMoveStuck, eval_time: 9m, exp_alerts: *stuck}
       - {alertname: RookClustersetMonMoveStuck, eval_time: 10m, exp_alerts: []}
