@@ -86,6 +86,7 @@ func fullStatus(t *testing.T, uid types.UID) v1alpha1.CephClusterAddressesStatus
 		ObservedGeneration: 1, NamespaceUID: "u", ObjectUID: uid, Total: 6, AtGlobalIPs: 5,
 		Provider: v1alpha1.ProviderLoadBalancer, CIDR: "242.0.0.0/24",
 		Unhealthy: map[string]reason.Code{"osd-7": reason.NoAnswer},
+		Since:     map[string]metav1.Time{"osd-7": metav1.NewTime(at)},
 		Denied: store.DeniedWrites(
 			[]inventory.Denial{{Kind: "Service", Name: "rook-ceph-osd-7", Message: "m", Since: at}}),
 		Migration: &v1alpha1.MigrationStatus{

@@ -241,12 +241,21 @@ func TestManagerCanRemoveTheAddressOfAnOSDOnlyInARollback(t *testing.T) {
 		interval, "the policy knows the label")
 	for name, err := range map[string]error{
 		"with an address in the annotation": askFor(t, manager, osd, "242.0.0.9"+askedAt, without(flags...)),
-		"without the annotation":            askFor(t, manager, osd, "", without(flags...)),
 		"only one flag":                     askFor(t, manager, osd, podIP, without(flags[0])),
 		"another arg too":                   askFor(t, manager, osd, podIP, without(append(flags, "--foreground")...)),
 	} {
 		t.Run(name, func(t *testing.T) { requireVerdict(t, err, denial) })
 	}
+	t.Run("without the annotation", func(t *testing.T) {
+		written := osd.DeepCopy()
+		without(flags...)(written)
+		// Other tests install keep-addresses in the same API server. It adds the flags again before they are checked.
+		if err := manager.Patch(t.Context(), written, client.MergeFrom(osd), client.DryRunAll); err != nil {
+			requireVerdict(t, err, denial)
+			return
+		}
+		require.Subset(t, written.Spec.Template.Spec.Containers[0].Args, flags)
+	})
 }
 
 func TestManagerCanOnlyEvictMgrs(t *testing.T) {

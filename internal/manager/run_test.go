@@ -109,6 +109,7 @@ func TestAnotherProviderBringsUpANewCluster(t *testing.T) {
 		require.NoError(t, err, "the last error is: %v", readErr)
 		want := manager.DefaultSettings()
 		want.MaxHeld = 40
+		want.ConnectToMons = false
 		require.Equal(t, want, settings)
 	})
 }
