@@ -219,7 +219,14 @@ func watchReplicas(t *testing.T, plane *controlplane.Plane) {
 // waitUntil returns once the condition holds. A slow machine makes it wait longer; only a hang ends it.
 func waitUntil(t *testing.T, what string, holds func() bool) {
 	t.Helper()
-	for began := time.Now(); !holds(); time.Sleep(50 * time.Millisecond) {
+	began := time.Now()
+	for {
+		asked := time.Now()
+		if holds() {
+			return
+		}
 		require.Less(t, time.Since(began), process.HangTimeout, "waiting until %s", what)
+		// On a busy machine, the checks would otherwise take the CPU time from what they wait for.
+		time.Sleep(50*time.Millisecond + min(2*time.Since(asked), time.Second))
 	}
 }
