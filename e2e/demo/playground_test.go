@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -39,7 +40,7 @@ func TestSuggestionsOfThePlayground(t *testing.T) {
 		name string
 		// printed has patterns in the output of the commands, and logged has texts in that of the playground.
 		printed, logged []string
-		// reports is the command that can exit with 1, because it reports a fault or a change that has not ended.
+		// reports is the command that can exit with 1 for a fault, or with 3 for a change that has not ended.
 		reports string
 	}{
 		{name: "check", printed: []string{`ok +webhook-endpoints: 2 endpoints`, `namespace demo-new is healthy`}},
@@ -74,7 +75,7 @@ func TestSuggestionsOfThePlayground(t *testing.T) {
 				output, err := shell.CombinedOutput()
 				t.Logf("$ %s\n%s", command, output)
 				reports := strings.HasPrefix(command, "kubectl rook-clusterset "+c.reports+" ")
-				if !reports || shell.ProcessState.ExitCode() != 1 {
+				if !reports || !slices.Contains([]int{1, 3}, shell.ProcessState.ExitCode()) {
 					require.NoError(t, err)
 				}
 				cast.command(command)
