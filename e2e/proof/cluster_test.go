@@ -8,6 +8,7 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
@@ -147,7 +148,7 @@ func findPaths(ctx context.Context) (paths, error) {
 		return paths{}, fmt.Errorf("read the image in %s, which make e2e sets: %w", imageVariable, err)
 	}
 	// make image builds both.
-	p.program = filepath.Join(filepath.Dir(p.image), "rook-clusterset")
+	p.program = filepath.Join(filepath.Dir(p.image), "linux-"+runtime.GOARCH, "rook-clusterset")
 	var err error
 	p.programs, err = assets.Nodes(ctx)
 	return p, err

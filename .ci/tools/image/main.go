@@ -9,7 +9,7 @@ import (
 )
 
 func main() {
-	binary := flag.String("binary", "bin/rook-clusterset", "static program")
+	binary := flag.String("binary", "bin/linux-amd64/rook-clusterset", "static program for Linux")
 	license := flag.String("license", "LICENSE", "licence")
 	arch := flag.String("arch", "amd64", "architecture of the program")
 	reference := flag.String("reference", "", "name of the image, with its tag")
