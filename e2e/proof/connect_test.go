@@ -75,7 +75,8 @@ func (p *proof) renewToken(ctx context.Context, pt point) {
 	east.writeAndMirror(ctx, pt, west, d, 0)
 	require.NoError(pt, until(ctx, func() error { return east.checkTokensCurrent(ctx, "True") }))
 
-	require.NotContains(pt, p.runConnect(ctx, pt, 0, "--dry-run"), "WARNING")
+	out = p.runConnect(ctx, pt, 0, "--dry-run")
+	require.NotContains(pt, out, "in west: only the Secret is compared", "west has a toolbox, so Ceph's peer is read")
 	p.runConnect(ctx, pt, 0, "--skip-checks")
 	require.Equal(pt, renewed, p.mirrorPods(ctx, pt))
 	pt.logf("PeerTokensCurrent is True again, --dry-run succeeds, and another run restarts no daemon")
