@@ -68,7 +68,7 @@ func TestSuggestionsOfThePlayground(t *testing.T) {
 	for i, c := range cases {
 		passed := t.Run(c.name, func(t *testing.T) {
 			cast.screen(all[i].title)
-			var printed string
+			var printed strings.Builder
 			for _, command := range all[i].commands {
 				shell := exec.CommandContext(t.Context(), "bash", "-c", export+"\n"+command)
 				shell.Dir = p.root
@@ -80,10 +80,10 @@ func TestSuggestionsOfThePlayground(t *testing.T) {
 				}
 				cast.command(command)
 				cast.output(string(output))
-				printed += string(output)
+				printed.Write(output)
 			}
 			for _, pattern := range c.printed {
-				require.Regexp(t, pattern, printed)
+				require.Regexp(t, pattern, printed.String())
 			}
 			for _, text := range c.logged {
 				p.readUntil(t, text)

@@ -27,7 +27,7 @@ type connectOptions struct {
 func connectCommand(version string) *cobra.Command {
 	o := connectOptions{version: version}
 	cmd := &cobra.Command{
-		Use:   "connect CONTEXT CONTEXT {--pool POOL | --filesystem NAME}",
+		Use:   "connect CONTEXT1 CONTEXT2 {--pool POOL | --filesystem NAME}",
 		Short: "Mirror pools or file systems between two clusters, or renew their peer tokens",
 		Long: "connect checks both clusters, probes both directions, copies the peer tokens, and waits until Rook " +
 			"reports that mirroring works. Pools are connected in both directions, and a file system in one.\n" +

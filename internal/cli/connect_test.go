@@ -15,7 +15,7 @@ import (
 func TestConnectNeedsTwoClustersAndADirection(t *testing.T) {
 	for args, want := range map[string]string{
 		"east --pool a":                         "give the contexts of two clusters",
-		"east east --pool a":                    "give the contexts of two clusters",
+		"east --pool a east":                    "give the contexts of two clusters",
 		"east west":                             "give --pool or --filesystem",
 		"east west --filesystem a":              "give --from east or --from west",
 		"east west --filesystem a --from north": "give --from east or --from west",

@@ -74,7 +74,7 @@ func (p *plan) compareSecret(issued Issued, secret *corev1.Secret) error {
 	if err != nil {
 		p.writeSecret = true
 		p.note("renew Secret %s, because %v", secret.Name, err)
-		return nil //nolint:nilerr // Rook cannot have imported it, so the new token replaces nothing.
+		return nil // Rook cannot have imported it, so the new token replaces nothing.
 	}
 	if fsid := token.field(fsidField); fsid != issued.Token.field(fsidField) {
 		return fmt.Errorf("Secret %s has the token of another Ceph cluster, with the fsid %s. If that cluster no "+

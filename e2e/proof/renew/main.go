@@ -44,7 +44,7 @@ func renew(ctx context.Context, filesystem, monHost string, prefix []string) err
 		return err
 	}
 	if peer == nil {
-		return errors.New("Ceph has no such peer")
+		return errors.New("the file system has no such peer")
 	}
 	outdated := peer.Token.Outdated(token)
 	fmt.Println(outdated)
