@@ -85,6 +85,17 @@ func TestRanges(t *testing.T) {
 		c.waitUntil("the status has the range", func() bool { return c.addresses().CIDR == "10.200.4.0/24" })
 	})
 	c.reconcile()
+	c.step("a change of the source ranges reaches the existing Services", func(*testing.T) {
+		c.annotate("source-ranges", "10.244.0.0/16,192.168.0.0/24")
+		c.waitUntil("no Service accepts the removed range", func() bool {
+			for _, service := range c.loadBalancers() {
+				if len(service.Spec.LoadBalancerSourceRanges) != 2 {
+					return false
+				}
+			}
+			return true
+		})
+	})
 	for _, tc := range []struct {
 		name string
 		cidr any

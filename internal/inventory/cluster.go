@@ -66,6 +66,8 @@ type Range struct {
 	Mons, MgrsAndMDS uint64
 	// OSDs is the first OSD ID without an address.
 	OSDs uint64
+	// SourceRanges is the value of v1alpha1.SourceRangesAnnotation. A change concerns the Service of each daemon.
+	SourceRanges string
 }
 
 // ReadCluster reads a CephCluster. A field that is missing or has the wrong type counts as unset. Network.Add adds the

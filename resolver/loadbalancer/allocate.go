@@ -14,7 +14,9 @@ import (
 
 // Range implements resolver.Allocator.
 func (p *Provider) Range() inventory.Range {
-	r := inventory.Range{Prefix: p.inRange.Prefix, Mons: monAddresses, MgrsAndMDS: sharedAddresses}
+	r := inventory.Range{
+		Prefix: p.inRange.Prefix, Mons: monAddresses, MgrsAndMDS: sharedAddresses, SourceRanges: p.sourceRanges,
+	}
 	if r.Prefix.IsValid() {
 		r.OSDs = p.inRange.OSDs()
 	}
@@ -113,7 +115,9 @@ func (p *Provider) nextDespiteProblem(ctx context.Context, self daemon) (step, e
 	if err != nil {
 		return step{}, err
 	}
-	if networks.ownerOf(single(self.advertised)) != "" {
+	// A copy of a namespace must not take a free address of the original, whose next mon needs it.
+	_, isOfOtherNamespace := resolver.Within(networks.servedRanges, self.advertised)
+	if isOfOtherNamespace || networks.ownerOf(single(self.advertised)) != "" {
 		return step{}, nil
 	}
 	return s, nil

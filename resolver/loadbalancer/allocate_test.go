@@ -63,6 +63,11 @@ func TestAddressOfADaemon(t *testing.T) {
 			[]client.Object{deployment("mds-fs-a", "10.200.1.11"), served("mgr-a", "10.200.1.11", testRange)},
 			"10.200.1.12",
 		},
+		"a restored MDS whose address is in the Service of a mgr": {
+			testRange, "mds-fs-a",
+			[]client.Object{deployment("mds-fs-a", "10.200.1.11"), served("mgr-a", "10.200.1.11", testRange)},
+			"10.200.1.11",
+		},
 		"a mgr that advertises the address of an MDS": {
 			testRange, "mgr-a",
 			[]client.Object{deployment("mds-fs-a", "10.200.1.11"), deployment("mgr-a", "10.200.1.11")},

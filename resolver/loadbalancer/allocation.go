@@ -110,7 +110,9 @@ func (p *Provider) plan(self daemon, others []daemon, cluster inventory.Cluster)
 	case existing == nil:
 		s := step{apply: wanted}
 		for _, other := range others {
-			if other.isGone && other.requested() == address && v1alpha1.IsManaged(other.service.Labels) {
+			// The other daemon can have got its Service before the Deployment of this one was restored.
+			yields := other.isGone || self.advertised == address
+			if yields && other.requested() == address && v1alpha1.IsManaged(other.service.Labels) {
 				s.remove = append(s.remove, other.service)
 			}
 		}

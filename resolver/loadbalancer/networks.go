@@ -220,6 +220,9 @@ func (p *Provider) addOtherNamespaces(ctx context.Context, n *networks) error {
 				single(inventory.RequestedAddress(service)),
 				"Service " + service.Name + " of namespace " + service.Namespace,
 			})
+			if recorded := (daemon{service: service}).recorded(); !slices.Contains(n.servedRanges, recorded) {
+				n.servedRanges = append(n.servedRanges, recorded)
+			}
 		}
 		return nil
 	}

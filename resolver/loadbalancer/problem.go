@@ -30,6 +30,8 @@ type networks struct {
 	pods, nodes []network
 	// others are the networks of Services, the external addresses of nodes, and the addresses of other namespaces.
 	others []network
+	// servedRanges are the ranges in which the Services of other namespaces have their addresses.
+	servedRanges []netip.Prefix
 }
 
 // ownerOf returns the first network that overlaps with the range, or "".

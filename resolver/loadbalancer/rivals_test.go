@@ -35,6 +35,13 @@ func TestAddressesOfAnotherNamespace(t *testing.T) {
 		"it asks for the address of a mon that has lost its Service": {
 			[]client.Object{withSameRange, deployment("mon-a", "10.200.1.4")}, "10.200.1.4",
 		},
+		"it is the original of this copy, and has replaced the mon since": {
+			[]client.Object{
+				withSameRange, inOther(served("mon-d", "10.200.1.4", testRange)),
+				deployment("mon-a", "10.200.1.1"), withoutStatus(served("mon-a", "10.200.1.1", testRange)),
+			},
+			"load_balancer_pending",
+		},
 		"it is a copy, and neither has Services": {
 			[]client.Object{
 				withSameRange, deployment("mon-a", "10.200.1.4"), inOther(deployment("mon-a", "10.200.1.4")),
