@@ -73,5 +73,7 @@ func (f input) advertisesOtherProvider() bool {
 		}
 	}
 	isClusterIP := f.service != nil && slices.Contains(rook.ClusterIPs(f.service), address)
-	return address.IsValid() && !isClusterIP && address != f.export.GlobalIP
+	// Both providers share the record, so without an export its global IP is that of the former provider.
+	isOfCurrentProvider := f.export.Exists && address == f.export.GlobalIP
+	return address.IsValid() && !isClusterIP && !isOfCurrentProvider
 }

@@ -86,7 +86,12 @@ func (r *Reconciler) Reconcile(ctx context.Context, to target) (ctrl.Result, err
 		return ctrl.Result{}, err
 	}
 	if cluster == nil {
-		cluster = &inventory.Cluster{Namespace: to.Namespace}
+		// The Services of running daemons are still repaired, and must keep the labels of the admin.
+		settings, err := r.view.NamespaceSettings(ctx, to.Namespace)
+		if err != nil {
+			return ctrl.Result{}, err
+		}
+		cluster = &inventory.Cluster{Namespace: to.Namespace, ServiceMetadata: settings.ServiceMetadata}
 	}
 	// The caches can have changed since the CephCluster was read.
 	cluster.UsesLoadBalancers = provider.Allocator != nil
