@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
@@ -731,6 +732,18 @@ func TestNextStep(t *testing.T) {
 			lost(0, func(e *inventory.Export) { *e = inventory.Export{} }), migration.WriteDaemon,
 			"rook-ceph-mds-myfs-a", reason.PodIPRestored, "",
 		},
+		"an MDS without its LoadBalancer Service keeps its address": {func() *migration.Input {
+			f := lost(0, func(e *inventory.Export) { *e = inventory.Export{} })
+			f.Cluster.UsesLoadBalancers = true
+			f.Cluster.Range.Prefix = netip.MustParsePrefix("242.0.0.0/24")
+			return f
+		}(), migration.Wait, "rook-ceph-mds-myfs-a", reason.ExportMissing, ""},
+		"an MDS with a fallback Service keeps its address": {withMDS(func(d *inventory.Daemon) {
+			global(d)
+			d.Export = inventory.Export{}
+			d.Fallback = inventory.NewBalancer(d.Daemon, inventory.Cluster{}, inventory.Balancer{Address: d.Address})
+			d.Fallback.Status.LoadBalancer.Ingress = []corev1.LoadBalancerIngress{{IP: d.Address.String()}}
+		}), migration.Wait, "rook-ceph-mds-myfs-a", reason.ExportMissing, ""},
 		"an MDS with an export of another owner gets its pod IP": {
 			lost(-time.Hour, func(e *inventory.Export) { e.Managed, e.GlobalIP = false, addr("242.0.0.12") }),
 			migration.WriteDaemon, "rook-ceph-mds-myfs-a", reason.PodIPRestored, "",
