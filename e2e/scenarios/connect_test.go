@@ -46,6 +46,12 @@ func TestConnect(t *testing.T) {
 		require.Equal(t, []string{"north", "fs-peer-token-west-files"}, east.secretNames(mirrors[2]))
 		require.Equal(t, []types.UID{rbdMirror, fsMirror}, []types.UID{east.daemon("rbd"), east.daemon("fs")})
 		require.Len(t, west.records(), 3)
+	})
+	once := func(try func(context.Context) error) error { return try(t.Context()) }
+	east.step("a token is only current when Ceph has it", func(t *testing.T) {
+		for _, m := range mirrors {
+			require.ErrorContains(t, connect.Apply(t.Context(), east.links(west, m), once), "has not imported")
+		}
 		east.poolPeer, east.fsPeer = east.token("cluster-peer-token-west-one"), east.token("fs-peer-token-west-files")
 		east.requireCurrent(west, mirrors)
 	})
@@ -63,7 +69,9 @@ func TestConnect(t *testing.T) {
 			return try(t.Context())
 		})
 		require.NoError(t, err)
-		require.Contains(t, fmt.Sprint(waited), "has not checked the mirror since the change")
+		require.Contains(t, fmt.Sprint(waited), "has not checked the mirror again")
+		_, err = connect.Verify(east.links(west, mirrors[0]), once)
+		require.ErrorContains(t, err, "has not checked the mirror again", "a run without a change")
 	})
 	east.step("a file system is not mirrored back", func(t *testing.T) {
 		east.issue("242.0.0.1", "key-of-east")
@@ -80,7 +88,6 @@ func TestConnect(t *testing.T) {
 		require.Equal(t, "first-key", east.token("cluster-peer-token-west-one")["key"])
 	})
 	east.step("no daemon restarts before Rook has imported the token", func(t *testing.T) {
-		once := func(try func(context.Context) error) error { return try(t.Context()) }
 		require.ErrorContains(t, connect.Apply(t.Context(), east.links(west, mirrors...), once), "has not imported")
 		require.Equal(t, []types.UID{rbdMirror, fsMirror}, []types.UID{east.daemon("rbd"), east.daemon("fs")})
 		require.Equal(t, recorded, west.records(), "the warning stays")

@@ -146,21 +146,27 @@ func (o connectOptions) run(cmd *cobra.Command, contexts []string) error {
 	}
 	for _, l := range links {
 		result := "Rook reports that mirroring works"
-		if slices.Contains(unchecked, l) {
+		switch {
+		case slices.Contains(unchecked, l):
 			result = "Rook has the token, but its spec disables the check of the mirror"
+		case l.Kind() == peering.Filesystem:
+			// cephfs-mirror lists a peer before it connects to it.
+			result = "Rook reports that cephfs-mirror has the peer and no failed directory. Check that a snapshot " +
+				"arrives (docs/cephfs.md)"
 		}
 		printText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s", l, result))
 	}
 	return nil
 }
 
-// links returns the way of each token, as soon as all can be copied.
-func (o connectOptions) links(cmd *cobra.Command, first, second site) (links []*peering.Link, err error) {
-	type way struct {
-		what             peering.Mirror
-		issuer, importer site
-	}
-	var ways []way
+// way is the direction in which a token is copied.
+type way struct {
+	what             peering.Mirror
+	issuer, importer site
+}
+
+// ways returns the way of each token. The mirror daemon of a file system runs at the source, and writes to the issuer.
+func (o connectOptions) ways(first, second site) (ways []way) {
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(o.pools))) {
 		pool := peering.Mirror{Kind: peering.Pool, Name: name}
 		ways = append(ways, way{pool, second, first}, way{pool, first, second})
@@ -172,9 +178,14 @@ func (o connectOptions) links(cmd *cobra.Command, first, second site) (links []*
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(o.filesystems))) {
 		ways = append(ways, way{peering.Mirror{Kind: peering.Filesystem, Name: name}, target, source})
 	}
+	return ways
+}
+
+// links returns the link for each token, as soon as all can be copied.
+func (o connectOptions) links(cmd *cobra.Command, first, second site) (links []*peering.Link, err error) {
 	err = waitUntilReady(cmd, o.timeout)(func(ctx context.Context) error {
 		links = nil
-		for _, w := range ways {
+		for _, w := range o.ways(first, second) {
 			issued, err := w.issuer.issue(ctx, w.what)
 			if err != nil {
 				return err

@@ -36,3 +36,15 @@ func TestAStaleTokenDoesNotPreventItsRenewal(t *testing.T) {
 	require.False(t, preventsConnect(result("encryption", diagnosis.Warning)))
 	require.False(t, preventsConnect(result("health", diagnosis.Failure)))
 }
+
+func TestOnlyTheSourceOfAFileSystemGetsAToken(t *testing.T) {
+	var east, west site
+	east.Name = "east"
+	west.Name = "west"
+	for source, target := range map[string]string{"east": "west", "west": "east"} {
+		ways := connectOptions{filesystems: []string{"files"}, from: source}.ways(east, west)
+		require.Len(t, ways, 1)
+		require.Equal(t, source, ways[0].importer.Name)
+		require.Equal(t, target, ways[0].issuer.Name)
+	}
+}

@@ -46,6 +46,7 @@ type peerSecretCase struct {
 	externalMons    string
 	what            peering.Mirror
 	peer            string
+	records         map[string]string
 }
 
 func (p peerSecretCase) run(t *testing.T) (c connection, secret *corev1.Secret, warnings string, err error) {
@@ -64,6 +65,11 @@ func (p peerSecretCase) run(t *testing.T) (c connection, secret *corev1.Secret, 
 		ofFilesystem := peerToken(clusterIP)
 		ofFilesystem.Name = "fs-peer-token-files"
 		objects = append(objects, peerToken(p.token), ofFilesystem)
+	}
+	if p.records != nil {
+		objects = append(objects, &corev1.ConfigMap{
+			ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: v1alpha1.PeerTokensName}, Data: p.records,
+		})
 	}
 	api := p.daemon.stored(t, objects...)
 	require.NoError(t,
@@ -130,9 +136,24 @@ func TestPeerSecretPrintsAndRecordsTheToken(t *testing.T) {
 	p.daemon.listed += ":6789,far=192.0.2.1"
 	p.token += ":6789,192.0.2.1"
 	p.externalMons = "far"
-	_, _, warnings, err = p.run(t)
+	c, _, warnings, err = p.run(t)
 	require.NoError(t, err)
 	require.Contains(t, warnings, "WARNING: this cluster has external mons")
+	require.NotContains(t, recordedTokens(t, c), "192.0.2.1", "an external mon would hide the loss of the others")
+}
+
+func TestPeerSecretOnlyRenewsTheRecordOfAPool(t *testing.T) {
+	p := newPeerSecretCase()
+	p.records = map[string]string{"west.pool.replica-pool": "of the pool", "west.filesystem.files": "of the files"}
+	c, _, _, err := p.run(t)
+	require.NoError(t, err)
+	require.NotContains(t, recordedTokens(t, c), "of the pool")
+
+	p.what = filesMirror
+	c, _, warnings, err := p.run(t)
+	require.NoError(t, err)
+	require.Contains(t, recordedTokens(t, c), "of the files")
+	require.Contains(t, oneLine(warnings), "Renew the token with connect")
 }
 
 func TestPeerSecretRefuses(t *testing.T) {

@@ -50,7 +50,17 @@ func Apply(ctx context.Context, links []*Link, wait Wait) error {
 			return err
 		}
 	}
+	return recordTokens(ctx, links, wait)
+}
+
+// recordTokens stores the record of each token in the cluster of its issuer.
+func recordTokens(ctx context.Context, links []*Link, wait Wait) error {
 	for _, l := range links {
+		if l.plan.awaitImport {
+			if err := wait(l.checkImported); err != nil {
+				return err
+			}
+		}
 		if err := l.issued.Record(ctx, l.importer.ID); err != nil {
 			return err
 		}
@@ -98,8 +108,8 @@ func (s Site) restartDaemon(ctx context.Context, kind Kind, wait Wait) error {
 
 // Verify waits until Rook reports that the mirrors work. It returns the links for which Rook's check is disabled.
 func Verify(links []*Link, wait Wait) (unchecked []*Link, err error) {
-	// outdated has the time of the check that Rook had made before the changes took effect. It is only compared with
-	// the time of later checks, because the clocks of the user and of Rook can differ.
+	// outdated has the time of Rook's last check, which can be older than the changes of this run or of an earlier one.
+	// It is only compared with the time of later checks, because the clocks of the user and of Rook can differ.
 	outdated := map[*Link]string{}
 	for _, l := range links {
 		var o mirroredObject
@@ -113,9 +123,7 @@ func Verify(links []*Link, wait Wait) (unchecked []*Link, err error) {
 		if !o.isChecked() {
 			unchecked = append(unchecked, l)
 		}
-		if len(l.Changes()) > 0 {
-			outdated[l] = o.Status.Mirroring.LastChecked
-		}
+		outdated[l] = o.Status.Mirroring.LastChecked
 	}
 	for _, l := range links {
 		if slices.Contains(unchecked, l) {
@@ -154,7 +162,7 @@ func (l *Link) checkWorks(ctx context.Context, outdated string) error {
 		return notReady("%s: %s. If this lasts, read the log of %s", l, problem, kinds[l.issued.Mirror.Kind].daemon)
 	}
 	if o.Status.Mirroring.LastChecked == outdated {
-		return notReady("%s: Rook has not checked the mirror since the change. By default, it does once a minute", l)
+		return notReady("%s: Rook has not checked the mirror again. By default, it does once a minute", l)
 	}
 	return nil
 }

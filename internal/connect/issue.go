@@ -3,6 +3,8 @@ package connect
 import (
 	"context"
 	"fmt"
+	"maps"
+	"net/netip"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -31,6 +33,8 @@ type Issued struct {
 	Token  Token
 	// KeyGeneration is that of the CephCluster when the token was read.
 	KeyGeneration int64
+	// globalMons are the mons of the token that have global IPs. A peer may not reach the external ones.
+	globalMons []netip.AddrPort
 }
 
 // Issue returns the current token of the CephCluster in the snapshot. The error is a NotReadyError while the token
@@ -73,7 +77,15 @@ func Issue(ctx context.Context, issuer Site, s view.Snapshot, m Mirror) (Issued,
 	if err != nil {
 		return Issued{}, fmt.Errorf("Secret %s in %s: %w", key, issuer.Name, err)
 	}
-	return Issued{Mirror: m, Issuer: issuer, Token: token, KeyGeneration: peertoken.KeyGeneration(cluster)}, nil
+	return Issued{
+		Mirror: m, Issuer: issuer, Token: token, KeyGeneration: peertoken.KeyGeneration(cluster),
+		globalMons: withoutExternalMons(token.mons(), endpoints),
+	}, nil
+}
+
+func withoutExternalMons(mons []netip.AddrPort, endpoints *corev1.ConfigMap) []netip.AddrPort {
+	ofRook := slices.Collect(maps.Values(monlist.ListedDaemons(endpoints)))
+	return slices.DeleteFunc(mons, func(mon netip.AddrPort) bool { return !slices.Contains(ofRook, mon.Addr()) })
 }
 
 // currentToken returns the token of Rook's Secret, with the mons of Rook's mon endpoints.
@@ -108,15 +120,34 @@ func (i Issued) Secret() *corev1.Secret {
 	}
 }
 
-// Record stores in the cluster of the issuer that the peer has this token, so that the leader can report its age.
-func (i Issued) Record(ctx context.Context, peerID string) error {
-	record := peertoken.Record{Peer: peerID, Kind: peertoken.Filesystem, Name: i.Mirror.Name, Mons: i.Token.mons()}
+func (i Issued) recordFor(peerID string) peertoken.Record {
+	record := peertoken.Record{Peer: peerID, Kind: peertoken.Filesystem, Name: i.Mirror.Name, Mons: i.globalMons}
 	if i.Mirror.Kind == Pool {
 		record.Kind = peertoken.Pool
 		record.KeyGeneration = i.KeyGeneration
 	}
-	if err := peertoken.Store(ctx, i.Issuer.Client, i.Issuer.Namespace, record); err != nil {
+	return record
+}
+
+// Record stores in the cluster of the issuer that the peer has this token, so that the leader can report its age.
+func (i Issued) Record(ctx context.Context, peerID string) error {
+	if err := peertoken.Store(ctx, i.Issuer.Client, i.Issuer.Namespace, i.recordFor(peerID)); err != nil {
 		return fmt.Errorf("record the token of %s in %s: %w", i.Mirror, i.Issuer.Name, err)
 	}
 	return nil
+}
+
+// IsIgnoredBy returns whether the peer would ignore a Secret with this token. Ceph imports the token of a file system
+// only once, and a record shows that the peer has got one before.
+func (i Issued) IsIgnoredBy(ctx context.Context, peerID string) (bool, error) {
+	if i.Mirror.Kind != Filesystem {
+		return false, nil
+	}
+	records := &corev1.ConfigMap{}
+	key := client.ObjectKey{Namespace: i.Issuer.Namespace, Name: v1alpha1.PeerTokensName}
+	if err := i.Issuer.Client.Get(ctx, key, records); client.IgnoreNotFound(err) != nil {
+		return false, fmt.Errorf("read ConfigMap %s in %s: %w", key, i.Issuer.Name, err)
+	}
+	_, isRecorded := records.Data[i.recordFor(peerID).Key()]
+	return isRecorded, nil
 }

@@ -31,6 +31,9 @@ type Link struct {
 
 func (l *Link) String() string { return fmt.Sprintf("%s in %s", l.issued.Mirror, l.importer.Name) }
 
+// Kind returns whether the token is that of a pool or of a file system.
+func (l *Link) Kind() Kind { return l.issued.Mirror.Kind }
+
 // Changes describes what Apply would write. It is empty if the importer has the current token.
 func (l *Link) Changes() []string { return l.plan.changes }
 
@@ -47,8 +50,9 @@ func NewLink(ctx context.Context, issued Issued, importer Site) (*Link, error) {
 		return nil, err
 	}
 	if m.Kind == Filesystem && slices.Contains(secretNamesOf(ofIssuer), m.secretName(importer.ID)) {
-		return nil, fmt.Errorf("%s is mirrored from %s to %s, and Ceph cannot mirror it back: check --from",
-			m, issued.Issuer.Name, importer.Name)
+		return nil, fmt.Errorf("%s is mirrored from %s to %s, and Ceph cannot mirror it back: check --from. If "+
+			"that direction is wrong, remove %s from secretNames in %[2]s",
+			m, issued.Issuer.Name, importer.Name, m.secretName(importer.ID))
 	}
 	pods, err := importer.daemonPods(ctx, m.Kind)
 	if err != nil {
@@ -100,6 +104,7 @@ func (l *Link) readStored(ctx context.Context, secretNames []string) (err error)
 		return nil
 	}
 	l.stored.peer, err = l.peerInCeph(ctx)
+	l.stored.lacksPeer = err == nil && l.stored.peer == nil
 	if err != nil && isPool {
 		// Rook imports the Secret of a pool in each reconcile, so Ceph rarely has another token.
 		l.Warning = fmt.Sprintf("%s: only the Secret is compared, and not the peer in Ceph: %v", l, err)

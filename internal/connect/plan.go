@@ -17,6 +17,8 @@ type stored struct {
 	secrets map[string]*corev1.Secret
 	// peer is the peer in Ceph, or nil.
 	peer *Peer
+	// lacksPeer is true if Ceph has answered that it has no such peer.
+	lacksPeer bool
 }
 
 // plan has the writes that give a cluster the current token. It is empty if the cluster has it.
@@ -26,6 +28,8 @@ type plan struct {
 	secretNames []string
 	renewPeer   bool
 	restart     bool
+	// awaitImport is true if the cluster has the token, but Rook has not imported it.
+	awaitImport bool
 	// changes describes the writes for the user.
 	changes []string
 }
@@ -60,6 +64,10 @@ func makePlan(issued Issued, s stored) (plan, error) {
 	} else if secret != nil && secret.Annotations[v1alpha1.RestartPendingAnnotation] != "" {
 		p.restart = true
 		p.note("restart %s, which an earlier run did not finish", daemon)
+	}
+	if s.lacksPeer && len(p.changes) == 0 {
+		p.awaitImport = true
+		p.note("wait until Rook imports Secret %s, because Ceph has no such peer", name)
 	}
 	return p, nil
 }

@@ -51,6 +51,8 @@ func TestPlan(t *testing.T) {
 	north := secretWith("north", poolToken.with("fsid", "f-north"))
 	interrupted := secretWith(pool, poolToken)
 	interrupted.Annotations = map[string]string{v1alpha1.RestartPendingAnnotation: "true"}
+	notImported := listed(nil, secretWith(pool, poolToken))
+	notImported.lacksPeer = true
 	for name, c := range map[string]struct {
 		issued Issued
 		stored stored
@@ -70,6 +72,9 @@ func TestPlan(t *testing.T) {
 			"add " + pool,
 		},
 		"a current token needs nothing": {ofPool, listed(&poolToken, secretWith(pool, poolToken), north), plan{}, ""},
+		"a current token that Ceph lacks is reported": {
+			ofPool, notImported, plan{awaitImport: true}, "Ceph has no such peer",
+		},
 		"old mons are renewed": {
 			ofPool, listed(&oldPool, secretWith(pool, oldPool)),
 			plan{writeSecret: true, restart: true},
