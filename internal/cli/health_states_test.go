@@ -95,6 +95,10 @@ func casesOfRunningDaemons() []stateCase {
 			f.Daemons[3].Export.GlobalIP = other
 			f.Migration = &v1alpha1.MigrationStatus{Reason: reason.MigrationOff}
 		}},
+		{"a mon is in an old range in a pause", reason.AddressForeign, inProgress, unhealthy, func(f *status.Input) {
+			f.Daemons = append(f.Daemons, daemonIn(reason.AddressForeign, "d"))
+			f.Migration = &v1alpha1.MigrationStatus{Reason: reason.MigrationOff}
+		}},
 		{"a mgr is on the host network", reason.HostNetwork, healthy, healthy, func(f *status.Input) {
 			f.Daemons[4].Daemon.Type, f.Daemons[4].Rollout.HostNetwork = rook.Mgr, true
 		}},
@@ -158,6 +162,7 @@ func casesOfClusters() []stateCase {
 		wait(reason.ClusterDeleting, func(f *status.Input) { f.Cluster.Deleting = true }),
 		wait(reason.MonCountDiffers, func(f *status.Input) { f.Daemons = f.Daemons[1:] }),
 		wait(reason.ClusterNotReady, func(f *status.Input) { f.Cluster.Phase = "Progressing" }),
+		fault(reason.PeerCIDROverlaps, func(f *status.Input) { f.PeerOverlaps = []string{"west has the same range"} }),
 		wait(reason.PeerTokenStale, func(f *status.Input) { f.RookMemory.TokenCorrectSince = time.Time{} }),
 	}
 	for _, code := range []reason.Code{

@@ -221,7 +221,7 @@ func TestLongMigrationIsNotStuckWhileDaemonsAreMigrated(t *testing.T) {
 // notDiagnosed are the states that no diagnosis of a namespace has. They are about the installation, or only report
 // that a problem has ended.
 var notDiagnosed = []reason.Code{
-	reason.WebhookUnserved, reason.PeerCIDROverlaps, reason.StatusNotStored, reason.MonsReachable,
+	reason.WebhookUnserved, reason.StatusNotStored, reason.MonsReachable,
 	reason.MigrationDone, reason.RollbackDone, reason.PeerTokensCurrent,
 }
 

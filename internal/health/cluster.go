@@ -3,6 +3,7 @@ package health
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -107,6 +108,9 @@ func (e *examination) problems() (findings []Finding) {
 	add(e.Cluster.NetworkProblem(), " keeps its global IPs, but new OSDs get none: each")
 	add(e.Cluster.PortProblem(), " has a daemon that")
 	add(e.Cluster.RangeProblem, "")
+	if len(e.PeerOverlaps) > 0 {
+		add(inventory.State{Code: reason.PeerCIDROverlaps, Detail: strings.Join(e.PeerOverlaps, "; ")}, "")
+	}
 	if invalid := e.Cluster.ServiceMetadata.Invalid; invalid != "" {
 		add(inventory.State{Code: reason.SettingInvalid, Detail: invalid}, "")
 	}

@@ -37,7 +37,9 @@ func (e *examination) waitsForMigration(d inventory.Daemon) bool {
 	case step == reason.MigrationDone:
 		return false
 	case d.Daemon.Type == rook.Mon:
-		return d.KeepsClusterIP() || d.Foreign && !d.AtGlobalIP()
+		// Peers do not reach an address of a former range, so such a mon must not wait without a limit.
+		isInFormerRange := d.Foreign && !d.AtGlobalIP()
+		return d.KeepsClusterIP() || isInFormerRange && step != reason.MigrationOff
 	case d.Moves():
 		// No client reaches it at its old global IP, so it must not wait without a limit.
 		return step != reason.MigrationOff

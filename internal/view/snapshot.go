@@ -52,6 +52,8 @@ type Snapshot struct {
 	Denied []inventory.Denial
 	// PeerTokens is the state of the tokens that peers have stored. It is empty if none is recorded.
 	PeerTokens inventory.State
+	// PeerOverlaps describes the ranges of peers that overlap with the range of this cluster.
+	PeerOverlaps []string
 }
 
 // SkipReason returns why no daemon of the namespace is managed, or an empty State.
@@ -150,13 +152,15 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (Snapshot, error)
 	if settings.RollsBack {
 		s.RolledBack = atPodIPs(daemons)
 	}
-	ranges := provider.Ranges(ctx)
+	// If the ranges cannot be read, the state of each daemon reports that.
+	membership, _ := provider.Membership(ctx)
+	s.PeerOverlaps = membership.Overlaps()
 	fallbacks := map[string]*corev1.Service{}
 	for i := range s.Fallbacks {
 		fallbacks[inventory.DaemonName(s.Fallbacks[i].Name)] = &s.Fallbacks[i]
 	}
 	for i := range s.Daemons {
-		s.Daemons[i].SetForeign(ranges)
+		s.Daemons[i].SetForeign(membership.GlobalCIDRs)
 		s.Daemons[i].Fallback = fallbacks[s.Daemons[i].Daemon.Name()]
 	}
 	inventory.SetReplacing(s.Daemons)

@@ -102,7 +102,7 @@ spec:
             count by (namespace, exported_namespace) (max by (namespace, exported_namespace, daemon)
             (rook_clusterset_daemon_state{class="unhealthy",state!="address_drifted"}))
             unless on (namespace, exported_namespace)
-            rook_clusterset_cluster_state{class="unhealthy",state!~"migration_stuck|setting_invalid|peer_token_.*"}
+            rook_clusterset_cluster_state{class="unhealthy",state!~"migration_stuck|setting_invalid|peer_.*"}
           for: 5m
           labels: {severity: warning}
           annotations:
@@ -149,7 +149,7 @@ spec:
           expr: >-
             max by (namespace, exported_namespace, cluster) (rook_clusterset_cluster_state{class="unhealthy",state="migration_stuck"})
             unless on (namespace, exported_namespace) (rook_clusterset_daemon_state{class="unhealthy"}
-            or rook_clusterset_cluster_state{class="unhealthy",state!~"migration_stuck|setting_invalid|peer_token_.*"}
+            or rook_clusterset_cluster_state{class="unhealthy",state!~"migration_stuck|setting_invalid|peer_.*"}
             or rook_clusterset_migration_step_timestamp_seconds{reason=~"mon_unreachable|mon_waits_for_quorum|move_unconfirmed|no_quorum"})
           for: 15m
           labels: {severity: warning}
