@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
 )
@@ -47,7 +48,7 @@ func showProblem(ctx context.Context, s *site) error {
 
 func showSolution(ctx context.Context, s *site) error {
 	fmt.Println("\n== The solution: the label rook-clusterset.io/enabled=true on the namespace")
-	cluster, err := s.createCluster(ctx, newNamespace, true, printAdmission)
+	cluster, err := s.createCluster(ctx, newNamespace, true, (&progress{}).print)
 	if err != nil {
 		return err
 	}
@@ -71,8 +72,11 @@ func showSolution(ctx context.Context, s *site) error {
 	return nil
 }
 
-// printAdmission prints what the webhook has rejected, and the progress of Rook's operator.
-func printAdmission(e rookstandin.Entry) {
+// progress has the names of the Deployments that were printed. Rook writes them again in each reconcile.
+type progress struct{ printed sync.Map }
+
+// print prints what the webhook has rejected, and the progress of Rook's operator.
+func (p *progress) print(e rookstandin.Entry) {
 	name := e.Object[strings.LastIndex(e.Object, "/")+1:]
 	switch {
 	case e.Event == rookstandin.Refused && name == rookstandin.EndpointsConfigMap:
@@ -80,6 +84,8 @@ func printAdmission(e rookstandin.Entry) {
 	case e.Event == rookstandin.Refused:
 		fmt.Printf("The webhook has rejected %s %s: %s\n", e.Kind, name, e.Message)
 	case e.Event == rookstandin.Wrote && e.Kind == "Deployment" && slices.Contains(shownDaemons, name):
-		fmt.Printf("Rook has written Deployment %s, and the webhook has added its global IP.\n", name)
+		if _, isRepeated := p.printed.LoadOrStore(name, true); !isRepeated {
+			fmt.Printf("Rook has written Deployment %s, and the webhook has added its global IP.\n", name)
+		}
 	}
 }
