@@ -121,7 +121,10 @@ var remedies = map[Code]remedy{
 	MonsUnreachable:     {Unhealthy, runCheck},
 	QuorumEndangered:    {Unhealthy, "Do not restart any mon. " + runCheck},
 	PeerTokenRight:      {class: Healthy},
-	PeerTokenStale:      {InProgress, "Check that Rook's operator runs and finishes its reconcile."},
+	PeerTokenStale: {
+		InProgress, "Check that Rook's operator runs and finishes its reconcile. Then check for a Service of a mon " +
+			"that Rook has removed (docs/troubleshooting.md#rook-has-left-the-service-of-a-mon).",
+	},
 
 	// States of the tokens that peers have stored.
 	PeerTokensCurrent:   {class: Healthy},

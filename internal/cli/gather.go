@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	corev1 "k8s.io/api/core/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
 )
@@ -96,13 +95,7 @@ func (c connection) gather(ctx context.Context, version string, w io.Writer) err
 	if err != nil {
 		a.add("logs", nil, err)
 	}
-	for i := range pods {
-		for name, options := range map[string]*corev1.PodLogOptions{".log": {}, "-previous.log": {Previous: true}} {
-			options.LimitBytes = new(int64(maxLog))
-			text, err := c.clients.CoreV1().Pods(c.managerNamespace).GetLogs(pods[i].Name, options).DoRaw(ctx)
-			a.add(pods[i].Name+name, text, err)
-		}
-	}
+	c.gatherLogs(ctx, a, pods)
 	_, images := runningVersion(pods)
 	a.addObject("version", map[string]any{"client": version, "images": images, "kubernetes": c.kubernetes}, nil)
 	a.addObject("settings", c.settings, c.settingsErr)

@@ -84,3 +84,19 @@ func TestGatherFailsAndLeavesNoFile(t *testing.T) {
 	require.ErrorContains(t, err, "nothing could be read")
 	require.NoFileExists(t, file)
 }
+
+func TestGatherOmitsLogLinesOfOtherNamespaces(t *testing.T) {
+	for line, isKept := range map[string]bool{
+		`{"msg":"Starting workers"}`:                                    true,
+		`{"msg":"Exported","namespace":"rook-ceph"}`:                    true,
+		`{"msg":"Exported","namespace":"blue","of":"rook-ceph-mon-a"}`:  false,
+		`{"error":"export the daemons of CephCluster blue/storage"}`:    false,
+		`{"error":"the range of rook-ceph overlaps with that of blue"}`: true,
+	} {
+		kept := withoutOtherNamespaces([]byte("first\n"+line), "rook-ceph", []string{"blue", "rook-ceph"})
+		if !isKept {
+			line = ""
+		}
+		require.Equal(t, "first\n"+line, string(kept))
+	}
+}

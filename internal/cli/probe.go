@@ -80,7 +80,7 @@ func probeCommand(version string) *cobra.Command {
 	cmd.Flags().StringVar(&flags.tokenFile, "token-file", "",
 		"file with the bootstrap peer token of the other cluster; its key is not read")
 	cmd.Flags().StringVar(&flags.statusFile, "status", "",
-		"file with the output of rook-clusterset status -o json in the other cluster")
+		"file with the output of kubectl rook-clusterset status -o json in the other cluster")
 	cmd.Flags().StringSliceVar(&flags.globalCIDRs, "global-cidr", nil,
 		"range of this cluster's global IPs, which daemons should see as the source address")
 	cmd.Flags().DurationVar(&flags.timeout, "timeout", probeTimeout, "time limit for each step of a connection")
