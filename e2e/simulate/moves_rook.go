@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"net/netip"
 	"slices"
@@ -79,17 +80,18 @@ func (m *moveRun) stepOfRookStatus(ctx context.Context) {
 func (m *moveRun) setHealth(cluster *unstructured.Unstructured) {
 	checks := map[string]any{}
 	health := map[string]any{"health": "HEALTH_OK", "lastChecked": m.now.Format(time.RFC3339), "details": checks}
-	fail := func(status, check string) {
-		health["health"], checks[check] = status, map[string]any{"severity": status, "message": check}
+	fail := func(status, check, message string) {
+		health["health"], checks[check] = status, map[string]any{"severity": status, "message": message}
 	}
 	quorum, err := m.quorumAt(slices.Collect(maps.Values(m.rookMemory())))
 	if err != nil {
-		fail("HEALTH_ERR", "error")
+		fail("HEALTH_ERR", "error", err.Error())
 	} else {
 		health["versions"] = map[string]any{"mon": map[string]any{"ceph version 20.2.4-0": int64(len(quorum.Members))}}
 	}
-	if len(quorum.Members) < len(quorum.Monmap) {
-		fail("HEALTH_WARN", "MON_DOWN")
+	if down := len(quorum.Monmap) - len(quorum.Members); down > 0 {
+		fail("HEALTH_WARN", "MON_DOWN",
+			fmt.Sprintf("%d/%d mons down, quorum %s", down, len(quorum.Monmap), strings.Join(quorum.Members, ",")))
 	}
 	m.logf("Rook writes %s with the mons %s", health["health"], quorum.Members)
 	m.noError(unstructured.SetNestedMap(cluster.Object, health, "status", "ceph"))

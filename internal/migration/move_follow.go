@@ -197,7 +197,7 @@ func (f Input) podOf(mon inventory.Daemon, move inventory.Move) (newest inventor
 // hasJoined returns whether a status of the CephCluster from after the start of the pod has the mon in quorum.
 func (f Input) hasJoined(mon inventory.Daemon, pod inventory.Pod) bool {
 	isNewer := f.Health.Checked.After(pod.ReadySince.Add(f.Settings.Settle))
-	return isNewer && !f.isOut(mon) && f.unexplainedAbsence(inventory.Filter(f.mons(), f.isOut)).Code == ""
+	return isNewer && !f.isOut(mon) && f.unexplainedAbsence().Code == ""
 }
 
 // notMoved continues after a pod has started the mon at the address that it had.

@@ -51,6 +51,10 @@ func out(mon int) change {
 	}
 }
 
+func quorum(ids ...string) change {
+	return func(f *migration.Input) { f.Health.Quorum = ids }
+}
+
 func migrated(f *migration.Input) {
 	for i := range f.Daemons {
 		global(&f.Daemons[i])
@@ -360,6 +364,13 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 		},
 		"the return restarts no mon that the quorum needs": {
 			inPlace(restarted, reversed, listedBack, out(monB)), wait, "a", reason.MonMoving,
+		},
+		"Rook's list has the mon out of quorum, but Ceph lacks another one": {
+			inPlace(restarted, reversed, listedBack, out(monA), quorum("a", "b")), wait, "a", reason.MonMoving,
+		},
+		"the return restarts a mon that is out of quorum": {
+			inPlace(restarted, reversed, listedBack, out(monA), quorum("b", "c")),
+			migration.WriteDaemon, "a", reason.MonMoving,
 		},
 		"the return restarts the mon": {
 			inPlace(restarted, reversed, listedBack), migration.WriteDaemon, "a", reason.MonMoving,

@@ -48,7 +48,7 @@ func othersOutOfQuorum(f Input, mon inventory.Daemon) inventory.State {
 	if !f.isLost(mon) && len(lost) > 0 {
 		return aboutLost(lost, reason.CephUnhealthy)
 	}
-	return f.unexplainedAbsence(inventory.Filter(f.mons(), f.isOut))
+	return f.unexplainedAbsence()
 }
 
 // othersSettling reports another mon that has just started. It is Ready and answers before it is in quorum.
@@ -59,16 +59,22 @@ func othersSettling(f Input, mon inventory.Daemon) inventory.State {
 	})
 }
 
-// unexplainedAbsence reports that the status of the CephCluster counts fewer mons in quorum than those that are not
-// known to be out. The status does not say which are missing.
-func (f Input) unexplainedAbsence(out []inventory.Daemon) inventory.State {
+// unexplainedAbsence reports that the quorum in the status of the CephCluster lacks a mon that is not known to be out.
+func (f Input) unexplainedAbsence() inventory.State {
 	if why := statusOld(f, inventory.Daemon{}); why.Code != "" {
 		return why
 	}
 	if slices.Contains(f.Health.Checks, "error") {
 		return inventory.State{Code: reason.CephUnhealthy, Detail: "Rook gets no answer from the mons"}
 	}
-	all := len(f.mons())
+	// Rook's list can still name a mon that has joined again, so the numbers can agree while another mon is missing.
+	missing := about(f.mons(), reason.CephUnhealthy, "MON_DOWN, without ", func(mon inventory.Daemon) bool {
+		return len(f.Health.Quorum) > 0 && !slices.Contains(f.Health.Quorum, mon.Daemon.ID) && !f.isOut(mon)
+	})
+	if missing.Code != "" {
+		return missing
+	}
+	all, out := len(f.mons()), inventory.Filter(f.mons(), f.isOut)
 	if f.Health.Mons >= all-len(out) && (len(out) > 0 || !slices.Contains(f.Health.Checks, "MON_DOWN")) {
 		return inventory.State{}
 	}
@@ -86,7 +92,7 @@ func (f Input) mayRestart(mon inventory.Daemon) inventory.State {
 	if len(lost) > 0 && !isOnlyDrifted {
 		return aboutLost(lost, reason.CephUnhealthy)
 	}
-	if why := f.unexplainedAbsence(inventory.Filter(f.mons(), f.isOut)); why.Code != "" {
+	if why := f.unexplainedAbsence(); why.Code != "" {
 		return why
 	}
 	// A mon that has just come back can be Ready before it is in quorum.

@@ -3,6 +3,7 @@ package rook
 import (
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -19,6 +20,8 @@ type Health struct {
 	Checked time.Time
 	// Mons is the number of mons that reported their version, which are those in quorum.
 	Mons int
+	// Quorum has the IDs of the mons in quorum. Ceph only names them in the check MON_DOWN, so it is empty without it.
+	Quorum []string
 }
 
 // HealthError is the worst status.
@@ -46,6 +49,11 @@ func ReadHealth(u *unstructured.Unstructured) Health {
 	h.Checked = TimeOrNone(checked)
 	details, _, _ := unstructured.NestedMap(content, "details")
 	h.Checks = slices.Sorted(maps.Keys(details))
+	// The message is "1/3 mons down, quorum a,b" (Ceph 18.2.7).
+	monDown, _, _ := unstructured.NestedString(details, "MON_DOWN", "message")
+	if _, names, found := strings.Cut(monDown, ", quorum "); found {
+		h.Quorum = strings.Split(names, ",")
+	}
 	versions, _, _ := unstructured.NestedMap(content, "versions", "mon")
 	for _, count := range versions {
 		number, _ := count.(int64)

@@ -28,7 +28,7 @@ func written(t *testing.T, text string) *unstructured.Unstructured {
 
 func TestHealthIsReadFromTheCephCluster(t *testing.T) {
 	require.Equal(t, rook.Health{
-		Status: "HEALTH_WARN", Checks: []string{"MON_DOWN", "PG_DEGRADED"}, Mons: 3,
+		Status: "HEALTH_WARN", Checks: []string{"MON_DOWN", "PG_DEGRADED"}, Mons: 3, Quorum: []string{"a", "c"},
 		Checked: time.Date(2026, 11, 25, 19, 0, 0, 0, time.UTC),
 	}, rook.ReadHealth(written(t, `
 status:
@@ -37,7 +37,7 @@ status:
     lastChecked: "2026-11-25T19:00:00Z"
     details:
       PG_DEGRADED: {severity: HEALTH_WARN, message: Degraded data redundancy}
-      MON_DOWN: {severity: HEALTH_WARN, message: 1/3 mons down}
+      MON_DOWN: {severity: HEALTH_WARN, message: "1/3 mons down, quorum a,c"}
     versions: {mon: {ceph version 20.2.3: 1, ceph version 20.2.4: 2}, osd: {ceph version 20.2.4: 6}}`)))
 	require.Equal(t, rook.Health{}, rook.ReadHealth(written(t, `{status: {phase: Progressing}}`)))
 	require.Equal(t, rook.Health{}, rook.ReadHealth(written(t, `{status: {ceph: nothing}}`)))

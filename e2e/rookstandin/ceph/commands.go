@@ -7,6 +7,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"net/netip"
+	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -123,7 +124,8 @@ func (c *Cluster) Health(ctx context.Context, access Access) (Health, error) {
 		health.Status, health.Checks[check] = "HEALTH_WARN", Check{Severity: "HEALTH_WARN", Message: message}
 	}
 	if down := len(quorum.Monmap) - len(quorum.Members); down > 0 {
-		addCheck("MON_DOWN", fmt.Sprintf("%d/%d mons down", down, len(quorum.Monmap)))
+		addCheck("MON_DOWN",
+			fmt.Sprintf("%d/%d mons down, quorum %s", down, len(quorum.Monmap), strings.Join(quorum.Members, ",")))
 	}
 	for i := range osds.Items {
 		if osds.Items[i].Status.AvailableReplicas == 0 {
