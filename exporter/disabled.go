@@ -108,7 +108,7 @@ func makeCleanupPlan(f input, advertised bool) step {
 // usesGlobalIP returns whether a daemon can be at the global IP of the export.
 func (f input) usesGlobalIP(advertised bool) bool {
 	at := f.export.GlobalIP
-	if f.isMoving || at.IsValid() && (f.listed == at || advertised) {
+	if f.move != nil || at.IsValid() && (f.listed == at || advertised) {
 		return true
 	}
 	if f.deployment == nil {

@@ -32,8 +32,8 @@ type input struct {
 	exportKind string
 	// prepared is true if Rook is about to create the Deployment of the OSD.
 	prepared bool
-	// isMoving is true for a mon that has a MonMove.
-	isMoving bool
+	// move is that of a mon with a MonMove, or nil.
+	move *inventory.Move
 	// listed is the address in the mon endpoints. It is invalid if the mon is not listed.
 	listed netip.Addr
 	// endpoints are the mon endpoints. It is nil for an OSD, and if they do not exist.

@@ -334,7 +334,7 @@ func (t clusterReconciler) gather(ctx context.Context, from resolver.Freshness, 
 	exportKind, _ := t.provider.ExportKind()
 	f := input{
 		now: t.Now(), grace: t.grace, cluster: t.cluster, daemon: daemon, live: from == resolver.Live,
-		export: objects.Export, exportKind: exportKind.Kind, prepared: objects.Prepared, isMoving: objects.Move != nil,
+		export: objects.Export, exportKind: exportKind.Kind, prepared: objects.Prepared, move: objects.Move,
 	}
 	if d := objects.Deployment; d != nil {
 		if _, code := rook.Identify(d); code == "" {

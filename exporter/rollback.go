@@ -11,7 +11,7 @@ import (
 // needsExport returns whether the export of a daemon is kept up during a rollback: the daemon can still be at its
 // global IP.
 func (f input) needsExport() bool {
-	return !f.cluster.NoExportKind && (f.isMoving || f.usesGlobalIP(false))
+	return !f.cluster.NoExportKind && (f.move != nil || f.usesGlobalIP(false))
 }
 
 // runRolledBack creates no export, and removes an existing one after the grace period.

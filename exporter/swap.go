@@ -61,7 +61,9 @@ func (t clusterReconciler) swapWithDrifted(ctx context.Context, f input) (hasBeg
 		return false, nil //nolint:nilerr // See above.
 	}
 	advertised, _ := rook.Address(holder.deployment)
-	if advertised != f.resolution.answer.IP || unused.IP == advertised || holder.isMoving {
+	// The monmap can have either address of a move.
+	isNeededByMove := holder.move != nil && (unused.IP == holder.move.From || unused.IP == holder.move.To)
+	if advertised != f.resolution.answer.IP || unused.IP == advertised || isNeededByMove {
 		return false, nil
 	}
 	next := swap{first: holder.daemon, second: f.daemon, since: f.now}
