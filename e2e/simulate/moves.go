@@ -52,6 +52,9 @@ type moveRun struct {
 	monHosts []monHost
 	// wrongSince is since when a mon has a wrong address that the status has not reported, or zero.
 	wrongSince time.Time
+	// overwritten has the mons to which Rook gave another address while the namespace was disabled, until they move
+	// again.
+	overwritten map[string]bool
 	// decoded is the status in the object decodedFrom.
 	decoded     v1alpha1.CephClusterAddressesStatus
 	decodedFrom client.Object
@@ -72,7 +75,7 @@ func withMoves(kinds installed) installed {
 // startMoves sets up a run with moves. Rook starts to create the CephCluster.
 func (w *world) startMoves(ctx context.Context) error {
 	m := &moveRun{
-		world: w, pods: map[string]*pod{}, moveFaults: newMoveFaults(),
+		world: w, pods: map[string]*pod{}, overwritten: map[string]bool{}, moveFaults: newMoveFaults(),
 		cluster:   newSimulatedCluster(w, movesNamespace, 3),
 		onlyMsgr2: w.rng.IntN(2) == 0, joinsWithoutRoute: w.rng.IntN(3) > 0,
 	}

@@ -64,10 +64,10 @@ func (m *moveRun) deleteLeftovers(ctx context.Context) {
 	}
 }
 
-// hasLostAddress returns whether the address of a mon does not lead to it.
+// hasLostAddress returns whether the address of a mon does not lead to it, or Rook has overwritten it.
 func (m *moveRun) hasLostAddress() bool {
 	for id, address := range m.cluster.ceph.Monmap() {
-		if m.monAt(address) != id {
+		if m.monAt(address) != id || m.overwritten[id] {
 			return true
 		}
 	}

@@ -75,6 +75,9 @@ func (m *moveRun) observeDeployment(ctx context.Context, before *appsv1.Deployme
 		return
 	}
 	m.logf("%s stops %s, which gets %s", cmp.Or(actorOf(ctx), "Rook"), before.Name, addressOf(after))
+	if isOfMon && addressOf(after) != addressOf(before) && m.label("rook-clusterset.io/enabled") == "" {
+		m.overwritten[id] = true
+	}
 	if isOfMon && actorOf(ctx) == actorLeader {
 		m.checkQuorumRemains(id)
 		if to := addressOf(after); to != addressOf(before) {
@@ -164,7 +167,10 @@ func (m *moveRun) checkAddresses() {
 			continue
 		}
 		isConsistent := addressOf(d) == monmap[id] && stored == monmap[id]
-		if !isConsistent && id != moving {
+		if isConsistent {
+			delete(m.overwritten, id)
+		}
+		if !isConsistent && id != moving && !m.overwritten[id] {
 			m.violate("mon %s has no MonMove, but %s in the monmap, %s in its store and %s in its Deployment",
 				id, monmap[id], stored, addressOf(d))
 		}

@@ -41,3 +41,15 @@ func TestSeedAlwaysGivesTheSameRunWithMoves(t *testing.T) {
 	require.Equal(t, logs[0], logs[1])
 	require.NotEmpty(t, logs[0])
 }
+
+func TestRunsWithMovesThatHaveFailed(t *testing.T) {
+	for name, seed := range map[string]uint64{
+		"a mon drifts during its move, and Rook replaces it":  296,
+		"Rook's list has the wrong mon out of quorum":         652,
+		"Rook overwrites a moved mon in a disabled namespace": 1046,
+	} {
+		t.Run(name, func(t *testing.T) {
+			require.Empty(t, runSeed(t.Context(), seed, newSetupWithMoves(t), false).violation)
+		})
+	}
+}
