@@ -234,7 +234,7 @@ var (
 	MonUnreachable = define("mon_unreachable", Migration|Warning|Probed, 0,
 		"has moved, and does not answer at its new address")
 	MoveUnconfirmed = define("move_unconfirmed", Migration|Warning, 0,
-		"can be at another address than Rook lists, because no container has confirmed its return")
+		"can be at another address than Rook lists, because no container has confirmed its address")
 	MgrRestarts = define("mgr_restarts", Migration, 0,
 		"restarts once, so that it knows the new addresses of the mons")
 	DaemonRestarts = define("daemon_restarts", Migration, 0, "gets its global IP and restarts once")

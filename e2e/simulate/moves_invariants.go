@@ -147,8 +147,13 @@ func (m *moveRun) checkMoveBegins(id string, to netip.Addr) {
 	}
 }
 
-// checkEnded checks that a mon answers where it has moved to, when its MonMove is deleted.
+// checkEnded checks that a mon answers where it has moved to, when its MonMove is deleted. A mon that has
+// drifted meanwhile needs another move.
 func (m *moveRun) checkEnded(ended move) {
+	isOfGlobalnet := !m.provider.isLoadBalancer() && ended.to != m.clusterIPOf(ended.mon)
+	if isOfGlobalnet && ended.to != m.mcs.allocated[monKey(ended.mon)] {
+		return
+	}
 	if m.cluster.ceph.Monmap()[ended.mon] == ended.to && !ended.isReturn && m.monAt(ended.to) == "" {
 		m.violate("the move of mon %s ends, but %s leads nowhere", ended.mon, ended.to)
 	}

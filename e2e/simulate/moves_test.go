@@ -47,6 +47,10 @@ func TestRunsWithMovesThatHaveFailed(t *testing.T) {
 		"a mon drifts during its move, and Rook replaces it":  296,
 		"Rook's list has the wrong mon out of quorum":         652,
 		"Rook overwrites a moved mon in a disabled namespace": 1046,
+		"the repair of a drifted mon lacks the container":     2357,
+		"Rook knows only the mon that returns":                2539,
+		"the pods know only the mon that returns":             2965,
+		"a drifted mon drifts again during its repair":        3865,
 	} {
 		t.Run(name, func(t *testing.T) {
 			require.Empty(t, runSeed(t.Context(), seed, newSetupWithMoves(t), false).violation)

@@ -2,6 +2,7 @@ package inventory
 
 import (
 	"fmt"
+	"net/netip"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -16,6 +17,11 @@ func (m Daemon) FallbackCause() string {
 		return ""
 	}
 	return m.Fallback.Annotations[v1alpha1.CauseAnnotation]
+}
+
+// HasFallbackFor returns whether a fallback Service leads from the address to the daemon.
+func (m Daemon) HasFallbackFor(address netip.Addr) bool {
+	return m.Fallback != nil && RequestedAddress(m.Fallback) == address && BalancerProblem(m.Fallback) == nil
 }
 
 // FallbackState returns the state of a daemon that needs this fallback Service, with the remedy.

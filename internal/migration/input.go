@@ -246,12 +246,11 @@ func (f Input) unusable() (inventory.Daemon, bool) {
 // its own cluster either. While the export is Valid, an address that the sources do not report is not lost: a source
 // can have failed.
 func (f Input) hasLostAddress(d inventory.Daemon) bool {
-	hasFallback := d.Fallback != nil && inventory.RequestedAddress(d.Fallback) == d.Address
 	switch export := d.Export; {
 	case f.Cluster.Range.Prefix.Contains(d.Address):
 		// The provider loadbalancer gives it the same address again.
 		return false
-	case hasFallback && inventory.BalancerProblem(d.Fallback) == nil:
+	case d.HasFallbackFor(d.Address):
 		return false
 	case !export.Managed:
 		return true

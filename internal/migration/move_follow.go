@@ -2,6 +2,7 @@ package migration
 
 import (
 	"fmt"
+	"net/netip"
 	"slices"
 	"time"
 
@@ -140,6 +141,10 @@ func (f Input) afterRestart(mon inventory.Daemon, move inventory.Move) (Step, in
 	case pod.ReadySince.IsZero():
 		return wait, moving(move, "pod "+pod.Name+" is not Ready")
 	}
+	if move.IsReturn() && hasLost(mon, move.To) {
+		// It may never join there, and its repair is a new move.
+		return f.endReturn(mon, move)
+	}
 	// A mon that returns has the address that it had before, whether that works or not.
 	if problem := f.Probes.problem(mon, move.To, move.To); problem != "" && !move.IsReturn() {
 		return f.silent(mon, move, pod, problem)
@@ -200,11 +205,18 @@ func (f Input) hasJoined(mon inventory.Daemon, pod inventory.Pod) bool {
 	return isNewer && !f.isOut(mon) && f.unexplainedAbsence().Code == ""
 }
 
-// notMoved continues after a pod has started the mon at the address that it had.
+// hasLost returns whether no Service leads from the address to the mon any more, because its export has another one.
+func hasLost(mon inventory.Daemon, address netip.Addr) bool {
+	isCurrent := address == mon.Export.GlobalIP || slices.Contains(mon.ClusterIPs, address)
+	return mon.Export.Ready() && !isCurrent && !mon.HasFallbackFor(address)
+}
+
+// notMoved continues after a pod has started the mon at the address that it had. A mon that has lost its old address
+// does not return, but restarts until the container confirms the new one.
 func (f Input) notMoved(
 	mon inventory.Daemon, move inventory.Move, pod inventory.Pod, cause string,
 ) (Step, inventory.State) {
-	if !move.IsReturn() {
+	if !move.IsReturn() && !hasLost(mon, move.From) {
 		return f.turnBack(mon, move, cause)
 	}
 	why := inventory.State{
@@ -234,6 +246,10 @@ func (f Input) silent(
 	why := inventory.State{Code: reason.MonUnreachable, Detail: fmt.Sprintf("%s: %s", move.To, problem)}
 	if old := f.Probes.problem(mon, move.From, move.To); old != "" {
 		why.Detail += fmt.Sprintf("; it stays there, because %s does not lead to it either", move.From)
+		if hasLost(mon, move.To) {
+			// The next move takes it to the address that its export has now.
+			return f.moveStep(EndMove, mon, move), why
+		}
 		return wait, why
 	}
 	if busy := f.mayRestart(mon); busy.Code != "" {

@@ -128,6 +128,11 @@ func lostAddressOfB(f *migration.Input) {
 	silent("242.0.0.2")(f)
 }
 
+func fromLostAddress(f *migration.Input) {
+	f.Move.From = addr("242.0.0.7")
+	silent("242.0.0.7")(f)
+}
+
 func podRejected(f *migration.Input) { f.Daemons[monA].Rollout.PodRejected = true }
 
 // rejected reverses the move as the leader does if no pod is created.
@@ -371,6 +376,25 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 		"the return restarts a mon that is out of quorum": {
 			inPlace(restarted, reversed, listedBack, out(monA), quorum("b", "c")),
 			migration.WriteDaemon, "a", reason.MonMoving,
+		},
+		"Rook knows no other mon": {
+			inPlace(restarted, reversed, listedBack, func(f *migration.Input) {
+				f.RookMemory.Mons = []monlist.Endpoint{{ID: "b"}, {ID: "c"}}
+			}), wait, "a", reason.MonMoving,
+		},
+		"the pods may know no other mon yet": {
+			inPlace(restarted, reversed, listedBack, reconciled(time.Second)), wait, "a", reason.MonMoving,
+		},
+		"a mon does not return to an address that it has lost": {
+			inPlace(restarted, fromLostAddress, notMoved), migration.StopMon, "a", reason.MoveUnconfirmed,
+		},
+		"a mon has lost the address to which it has returned": {
+			inPlace(restarted, fromLostAddress, reversed, restartedBack, confirmed, out(monA)),
+			end, "a", reason.MonNotMoved,
+		},
+		"a mon has lost both addresses of its move": {
+			inPlace(restarted, fromLostAddress, confirmed, drifted(monA, "242.0.0.9"), silent("242.0.0.1")),
+			end, "a", reason.MonUnreachable,
 		},
 		"the return restarts the mon": {
 			inPlace(restarted, reversed, listedBack), migration.WriteDaemon, "a", reason.MonMoving,

@@ -22,7 +22,8 @@ func (f Input) pausesRook(step Step) bool {
 	}
 	if f.Move != nil {
 		// A reconcile would ask Ceph whether it may stop the other mons, and block the failover of one that is down.
-		return f.Cluster.Paused() && f.Now.Sub(f.noted(f.Move.Since)) < movePause
+		isRecent := f.Now.Sub(f.noted(f.Move.Since)) < movePause
+		return f.Cluster.Paused() && isRecent && !f.rookKnowsOnly(f.Move.Mon)
 	}
 	if f.disabledReason().Code != "" || f.needsReload() {
 		return false

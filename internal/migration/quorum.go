@@ -6,6 +6,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
 )
 
 // isOut returns whether a mon is known to be out of quorum. Rook's mon check and the Deployment can both be the first
@@ -95,8 +96,31 @@ func (f Input) mayRestart(mon inventory.Daemon) inventory.State {
 	if why := f.unexplainedAbsence(); why.Code != "" {
 		return why
 	}
+	if why := f.othersUnknown(mon); why.Code != "" {
+		return why
+	}
 	// A mon that has just come back can be Ready before it is in quorum.
 	return settling(f, mon)
+}
+
+// othersUnknown reports that Rook or the pods may know no mon but the one that moves, because Rook has replaced others
+// during the move. They lose nothing if a mon restarts that is out of quorum.
+func (f Input) othersUnknown(mon inventory.Daemon) inventory.State {
+	if f.isOut(mon) {
+		return inventory.State{}
+	}
+	if f.rookKnowsOnly(mon.Daemon.ID) {
+		return inventory.State{Code: reason.ClusterNotReady, Detail: "it has to read its mon endpoints again"}
+	}
+	return spreading(f, mon)
+}
+
+// rookKnowsOnly returns whether Rook's memory has an outdated address for each mon besides the one with this ID.
+func (f Input) rookKnowsOnly(id string) bool {
+	return !slices.ContainsFunc(f.mons(), func(other inventory.Daemon) bool {
+		isOutdated := func(e monlist.Endpoint) bool { return e.ID == other.Daemon.ID }
+		return other.Daemon.ID != id && !slices.ContainsFunc(f.RookMemory.Mons, isOutdated)
+	})
 }
 
 func aboutLost(lost []inventory.Daemon, code reason.Code) inventory.State {
