@@ -9,6 +9,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	"sigs.k8s.io/yaml"
 
+	"github.com/rook-clusterset/rook-clusterset/e2e/world"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
@@ -52,8 +53,13 @@ func (c *cluster) createDaemon(golden string) *appsv1.Deployment {
 	d := &appsv1.Deployment{}
 	require.NoError(c.t, yaml.Unmarshal(text, d))
 	d.Namespace, d.Spec.Template.Namespace = c.Namespace, ""
-	if d.OwnerReferences[0].Kind == "CephCluster" {
+	// The garbage collector deletes a Deployment whose owner does not exist.
+	if owner := &d.OwnerReferences[0]; owner.Kind == "CephCluster" {
 		d.OwnerReferences = c.deployment("rook-ceph-osd-0").OwnerReferences
+	} else {
+		filesystem := world.Object(owner.APIVersion, owner.Kind, c.Namespace, owner.Name)
+		require.NoError(c.t, c.World.Plane.Client.Create(c.t.Context(), filesystem))
+		owner.UID = filesystem.GetUID()
 	}
 	require.NoError(c.t, c.World.Plane.Client.Create(c.t.Context(), d))
 	d.ResourceVersion = ""
