@@ -31,8 +31,8 @@ const (
 )
 
 // Setup adds the controller, which runs on the leader, and the caches of every replica. configMaps are the caches with
-// view.PreparedOptions, view.OverrideOptions and view.PeerTokenOptions. orphanGrace is how long an export outlives its
-// daemon.
+// view.PreparedOptions, view.OverrideOptions, view.OperatorOptions and view.PeerTokenOptions. orphanGrace is how long
+// an export outlives its daemon.
 // manifests/chart/templates/rbac.yaml lists the rights and their reasons. OwnerReferencesPermissionEnforcement needs no
 // more rights, because no owner reference blocks the deletion of its owner.
 func Setup(

@@ -227,7 +227,7 @@ func configured(o client.Object) []target {
 	if !ok {
 		return nil
 	}
-	if configMap.Name == v1alpha1.PeerTokensName {
+	if configMap.Name == v1alpha1.PeerTokensName || configMap.Name == rook.OperatorConfigName {
 		return []target{{Namespace: o.GetNamespace()}}
 	}
 	var targets []target

@@ -64,6 +64,8 @@ func TestChangedObjectOfRookEnqueuesItsDaemons(t *testing.T) {
 	prepared := endpointsOf("")
 	prepared.Name = "rook-ceph-osd-node-status"
 	prepared.Data = map[string]string{"status": `{"osds":[{"id":0},{"id":7}],"status":"completed"}`}
+	settings := endpointsOf("")
+	settings.Name = "rook-ceph-operator-config"
 	osd, monB := target{Namespace: testNamespace, Name: osd0}, target{Namespace: testNamespace, Name: "rook-ceph-mon-b"}
 	for name, c := range map[string]struct {
 		object client.Object
@@ -76,8 +78,9 @@ func TestChangedObjectOfRookEnqueuesItsDaemons(t *testing.T) {
 		"the mon endpoints": {
 			endpointsOf("a=10.96.0.1:6789,b=10.96.0.2:6789"), []target{toCluster, toMonA, monB},
 		},
-		"the result of a prepare Job": {prepared, []target{osd, {Namespace: testNamespace, Name: "rook-ceph-osd-7"}}},
-		"a namespace":                 {enabledNamespace(), []target{toCluster}},
+		"the result of a prepare Job":  {prepared, []target{osd, {Namespace: testNamespace, Name: "rook-ceph-osd-7"}}},
+		"the settings of the operator": {settings, []target{toCluster}},
+		"a namespace":                  {enabledNamespace(), []target{toCluster}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			require.ElementsMatch(t, c.want, enqueued(newLoop(t).Reconciler, c.object))

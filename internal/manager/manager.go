@@ -176,7 +176,7 @@ func (o *Options) addLeader(r replica) error {
 		}
 	}
 	writer := status.NewWriter(r.view)
-	configMaps := []cache.Cache{r.caches.prepared, r.caches.overrides, r.caches.peerTokens}
+	configMaps := []cache.Cache{r.caches.prepared, r.caches.overrides, r.caches.operators, r.caches.peerTokens}
 	return errors.Join(
 		exporter.Setup(leader, configMaps, r.view, r.installed, o.settings.OrphanGrace.Duration),
 		writer.Setup(leader, reach),
