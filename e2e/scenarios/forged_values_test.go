@@ -94,7 +94,12 @@ spec:
 // TestForgedValues forges what rook-clusterset reads, as a user with the ClusterRole edit and all rights on the MCS
 // API.
 func TestForgedValues(t *testing.T) {
-	c := shared.newNamespace(t, 1, true)
+	// The forged operator is the only one with Rook's label, so its settings would apply to each new cluster.
+	c := shared.newNamespace(t, alone, true)
+	defer func() {
+		forged := rookstandin.NewOperatorDeployment(c.Namespace, 0)
+		require.NoError(t, client.IgnoreNotFound(c.World.Plane.Client.Delete(t.Context(), forged)))
+	}()
 	c.createCephCluster()
 	// The ServiceAccount alone does not show that it is Rook's.
 	c.startRenamedOperator(reportsHealth)

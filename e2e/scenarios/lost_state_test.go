@@ -25,6 +25,7 @@ import (
 // locked.
 func TestLostState(t *testing.T) {
 	t.Parallel()
+	damaged.endWith(t)
 	t.Run("while Rook creates a cluster", func(t *testing.T) {
 		c := damaged.newNamespace(t, alone, true)
 		c.createRookDeployment()

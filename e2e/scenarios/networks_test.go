@@ -32,8 +32,6 @@ func TestUnsupportedNetworks(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := shared.newNamespace(t, 1, true)
-			// Without it, the operator of another scenario can count as that of this cluster.
-			c.createRookDeployment()
 			if tc.configMap != "" {
 				c.createConfigMap(tc.configMap, map[string]string{tc.key: tc.value})
 			}
