@@ -56,6 +56,7 @@ var foundInFaultyCluster = map[string]string{
 	"labels":                "without the label",
 	"admission":             "cannot call the webhook",
 	"sources":               "is in 242.0.128.0/17 of cluster west",
+	"health":                "shares its range of global IPs with a peer",
 }
 
 // checkReportsFaults breaks the cluster while no replica can repair it, and expects `check` to report each fault.
@@ -68,9 +69,6 @@ func (c *cluster) checkReportsFaults(t *testing.T) {
 		if found, broken := foundInFaultyCluster[result.Check]; broken {
 			assert.Contains(t, result.Found, found, result.Check)
 			assert.Contains(t, []diagnosis.Verdict{diagnosis.Failure, diagnosis.Warning}, result.Verdict, result.Check)
-		} else if result.Check == "health" {
-			// Rook can be waiting for the webhook.
-			assert.Contains(t, []diagnosis.Verdict{diagnosis.OK, diagnosis.Pending}, result.Verdict, "%+v", result)
 		} else {
 			assert.Equal(t, diagnosis.OK, result.Verdict, "%+v", result)
 		}
