@@ -30,7 +30,8 @@ type Observer struct {
 // Watch starts an Observer, which watches until ctx ends.
 func Watch(ctx context.Context, c client.WithWatch, namespace string) (*Observer, error) {
 	w := &Observer{pods: map[string]*corev1.Pod{}, daemons: map[string]string{}, up: map[string]bool{}}
-	return w, follow.Namespace(ctx, c, namespace, w.observe, &appsv1.DeploymentList{}, &corev1.PodList{})
+	return w, follow.Namespace(ctx, c, namespace, w.observe,
+		&appsv1.DeploymentList{}, &corev1.PodList{}, &corev1.ConfigMapList{})
 }
 
 // Up returns the sorted names of the daemons that have run and still have a Deployment, for example "mon a".
@@ -68,6 +69,10 @@ func DaemonName(o client.Object) string {
 }
 
 func (w *Observer) observe(_ context.Context, event watch.EventType, object client.Object) {
+	if list, ok := object.(*corev1.ConfigMap); ok && list.Name == shapes.EndpointsConfigMap {
+		w.forgetRemovedMons(list)
+		return
+	}
 	name := DaemonName(object)
 	if name == "" {
 		return
@@ -85,6 +90,18 @@ func (w *Observer) observe(_ context.Context, event watch.EventType, object clie
 			w.pods[string(o.UID)], w.daemons[string(o.UID)] = o, name
 		}
 	}
+	w.check()
+}
+
+// forgetRemovedMons stops counting the mons that have left Rook's list. Rook has removed them from the monmap before,
+// but can take seconds to delete their Deployments.
+func (w *Observer) forgetRemovedMons(list *corev1.ConfigMap) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	maps.DeleteFunc(w.up, func(name string, _ bool) bool {
+		id, isMon := strings.CutPrefix(name, "mon ")
+		return isMon && !strings.Contains(","+list.Data["data"], ","+id+"=")
+	})
 	w.check()
 }
 

@@ -57,3 +57,18 @@ func TestObserverReportsTwoDaemonsDown(t *testing.T) {
 	start("osd", "0", "osd-0-again")
 	require.Equal(t, map[string]int{"mon a": 1, "mon b": 1, "mon c": 1, "mon d": 1, "osd 0": 2}, w.PodCounts())
 }
+
+func TestObserverCountsAStoppedMonUntilItLeavesRooksList(t *testing.T) {
+	for list, violations := range map[string]int{"a=10.96.0.1:6789,d=242.0.0.4:6789": 1, "d=242.0.0.4:6789": 0} {
+		w := &Observer{pods: map[string]*corev1.Pod{}, daemons: map[string]string{}, up: map[string]bool{}}
+		mon, osd := podOf("mon", "a", "mon-a", corev1.PodRunning), podOf("osd", "0", "osd-0", corev1.PodRunning)
+		w.observe(t.Context(), watch.Added, mon)
+		w.observe(t.Context(), watch.Added, osd)
+		w.observe(t.Context(), watch.Deleted, mon)
+		w.observe(t.Context(), watch.Modified, &corev1.ConfigMap{
+			ObjectMeta: metav1.ObjectMeta{Name: "rook-ceph-mon-endpoints"}, Data: map[string]string{"data": list},
+		})
+		w.observe(t.Context(), watch.Deleted, osd)
+		require.Len(t, w.Violations(), violations, list)
+	}
+}
