@@ -50,9 +50,8 @@ func NewLink(ctx context.Context, issued Issued, importer Site) (*Link, error) {
 		return nil, err
 	}
 	if m.Kind == Filesystem && slices.Contains(secretNamesOf(ofIssuer), m.secretName(importer.ID)) {
-		return nil, fmt.Errorf("%s is mirrored from %s to %s, and Ceph cannot mirror it back: check --from. If "+
-			"that direction is wrong, remove %s from secretNames in %[2]s",
-			m, issued.Issuer.Name, importer.Name, m.secretName(importer.ID))
+		return nil, fmt.Errorf("%s is mirrored from %s to %s, and Ceph cannot mirror it back: check --from",
+			m, issued.Issuer.Name, importer.Name)
 	}
 	pods, err := importer.daemonPods(ctx, m.Kind)
 	if err != nil {
