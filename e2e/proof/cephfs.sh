@@ -139,6 +139,8 @@ start_ceph() { # CLUSTER
 		client "$c" ceph osd pool create "$fs-meta" 4 >/dev/null
 		client "$c" ceph osd pool create "$fs-data" 4 >/dev/null
 		client "$c" ceph fs new "$fs" "$fs-meta" "$fs-data" >/dev/null
+		# A killed cephfs-mirror blocks writers until its session times out. The default of 60 s is as long as in_pod waits for a command.
+		client "$c" ceph fs set "$fs" session_timeout 30
 	done
 }
 
