@@ -237,15 +237,15 @@ func (f Input) unusable() (inventory.Daemon, bool) {
 		}
 		hasOtherPorts := d.Disabled && !f.rollsBack() && slices.Contains(f.Cluster.EnabledTypes, d.Daemon.Type)
 		isDownTooLong := d.Rollout.Replicas > 0 && d.Rollout.Down && isLongAgo(d.Rollout.AvailableSince)
-		isAddressLost := f.hasLostAddress(d) && isLongAgo(d.Export.Created)
+		isAddressLost := f.isAddressReleased(d) && isLongAgo(d.Export.Created)
 		return hasOtherPorts || isDownTooLong || isAddressLost
 	})
 }
 
-// hasLostAddress returns whether the global IP that an MDS advertises was released. Then Globalnet does not route it in
-// its own cluster either. While the export is Valid, an address that the sources do not report is not lost: a source
+// isAddressReleased returns whether the global IP that an MDS advertises was released. Then Globalnet does not route it
+// in its own cluster either. While the export is Valid, an address that the sources do not report is not lost: a source
 // can have failed.
-func (f Input) hasLostAddress(d inventory.Daemon) bool {
+func (f Input) isAddressReleased(d inventory.Daemon) bool {
 	switch export := d.Export; {
 	case f.Cluster.Range.Prefix.Contains(d.Address):
 		// The provider loadbalancer gives it the same address again.

@@ -141,7 +141,7 @@ func (f Input) afterRestart(mon inventory.Daemon, move inventory.Move) (Step, in
 	case pod.ReadySince.IsZero():
 		return wait, moving(move, "pod "+pod.Name+" is not Ready")
 	}
-	if move.IsReturn() && hasLost(mon, move.To) {
+	if move.IsReturn() && isUnserved(mon, move.To) {
 		// It may never join there, and its repair is a new move.
 		return f.endReturn(mon, move)
 	}
@@ -205,8 +205,8 @@ func (f Input) hasJoined(mon inventory.Daemon, pod inventory.Pod) bool {
 	return isNewer && !f.isOut(mon) && f.unexplainedAbsence().Code == ""
 }
 
-// hasLost returns whether no Service leads from the address to the mon any more, because its export has another one.
-func hasLost(mon inventory.Daemon, address netip.Addr) bool {
+// isUnserved returns whether no Service leads from the address to the mon any more, because its export has another one.
+func isUnserved(mon inventory.Daemon, address netip.Addr) bool {
 	isCurrent := address == mon.Export.GlobalIP || slices.Contains(mon.ClusterIPs, address)
 	return mon.Export.Ready() && !isCurrent && !mon.HasFallbackFor(address)
 }
@@ -216,7 +216,7 @@ func hasLost(mon inventory.Daemon, address netip.Addr) bool {
 func (f Input) notMoved(
 	mon inventory.Daemon, move inventory.Move, pod inventory.Pod, cause string,
 ) (Step, inventory.State) {
-	if !move.IsReturn() && !hasLost(mon, move.From) {
+	if !move.IsReturn() && !isUnserved(mon, move.From) {
 		return f.turnBack(mon, move, cause)
 	}
 	why := inventory.State{
@@ -246,7 +246,7 @@ func (f Input) silent(
 	why := inventory.State{Code: reason.MonUnreachable, Detail: fmt.Sprintf("%s: %s", move.To, problem)}
 	if old := f.Probes.problem(mon, move.From, move.To); old != "" {
 		why.Detail += fmt.Sprintf("; it stays there, because %s does not lead to it either", move.From)
-		if hasLost(mon, move.To) {
+		if isUnserved(mon, move.To) {
 			// The next move takes it to the address that its export has now.
 			return f.moveStep(EndMove, mon, move), why
 		}

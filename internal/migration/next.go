@@ -154,7 +154,7 @@ func (f Input) isFinal() bool {
 // again after a pause.
 func (f Input) restorePodIP(d inventory.Daemon) (Step, inventory.State) {
 	step := Step{Action: WriteDaemon, Daemon: d.Daemon}
-	if d.Disabled || f.hasLostAddress(d) {
+	if d.Disabled || f.isAddressReleased(d) {
 		return step, inventory.State{Code: reason.PodIPRestored}
 	}
 	before := d.Export.Migration
