@@ -10,8 +10,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/sets"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/install"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
@@ -182,6 +185,27 @@ func TestMigrationToRoutedAddresses(t *testing.T) {
 		c.waitUntil("three Services remain", func() bool { return len(c.loadBalancers()) == 3 })
 		require.True(t, c.monsAtGlobalIPs(3))
 	})
+}
+
+// A load balancer can select its pool by these labels, and would withdraw the address without them.
+func TestRepairedServiceKeepsItsLabelsWithoutACephCluster(t *testing.T) {
+	c := routed.newNamespaceWithRange(t, "10.200.64.0/24", true)
+	c.annotate("service-labels", `{"pool":"storage"}`)
+	c.createCephCluster()
+	stopOperator := c.startStoppableOperator(withOSDs("0"))
+	c.waitForRook()
+	stopOperator()
+
+	admin := c.World.Plane.Client
+	cephCluster := world.Object("ceph.rook.io/v1", "CephCluster", c.Namespace, "my-cluster")
+	require.NoError(t, admin.Delete(t.Context(), cephCluster, client.PropagationPolicy(metav1.DeletePropagationOrphan)))
+	c.waitUntil("the CephCluster is gone", func() bool {
+		return apierrors.IsNotFound(admin.Get(t.Context(), client.ObjectKeyFromObject(cephCluster), cephCluster))
+	})
+	c.emptyStatus("mon-a")
+
+	c.waitUntil("the address is served again", func() bool { return c.served()["mon-a"] == "10.200.64.1" })
+	require.Equal(t, "storage", c.loadBalancer("mon-a").Labels["pool"])
 }
 
 func TestRoutedIPv6(t *testing.T) {

@@ -287,6 +287,20 @@ tests:
           - {labels: '{alertname="RookClustersetClusterUnhealthy"}', value: 1}
           - {labels: '{alertname="RookClustersetDaemonsUnhealthy"}', value: 1}
 
+  - name: an invalid record of a peer hides neither an unhealthy daemon nor a stuck migration
+    interval: 1m
+    input_series:
+      - {series: 'rook_clusterset_cluster_state{namespace="rook-ceph",cluster="one",class="unhealthy",state="peer_record_invalid"}', values: 1x60}
+      - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-osd-0",class="unhealthy",state="no_answer"}', values: 1x60}
+      - {series: 'rook_clusterset_cluster_state{namespace="rook-two",cluster="one",class="unhealthy",state="peer_record_invalid"}', values: 1x60}
+      - {series: 'rook_clusterset_cluster_state{namespace="rook-two",cluster="one",class="unhealthy",state="migration_stuck"}', values: 1x60}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertname=~".*Daemons.*|.*Migration.*"})
+        eval_time: 50m
+        exp_samples:
+          - {labels: '{alertname="RookClustersetDaemonsUnhealthy"}', value: 1}
+          - {labels: '{alertname="RookClustersetMigrationStuck"}', value: 1}
+
   - name: one peer token has lost its mons, one has an old key, and one is current
     interval: 1m
     input_series:
