@@ -112,7 +112,7 @@ bench: ## Measure the performance with 100, 300 and 1,000 OSDs, and check its li
 	@go run ./e2e/bench
 
 .PHONY: bench-short
-bench-short: ## Measure less, in less than five minutes
+bench-short: ## Measure less (5 minutes)
 	@go run ./e2e/bench -short
 
 # The number of simulated runs, and the seed of the first one.
@@ -138,7 +138,7 @@ stress: ## Cause faults and attacks while Rook writes, and check for wrong addre
 	@GOGC=400 go run ./e2e/stress
 
 .PHONY: stress-short
-stress-short: ## Cause fewer faults, in less than five minutes
+stress-short: ## Cause fewer faults (7 minutes)
 	@GOGC=400 go run ./e2e/stress -short -rate 10
 
 BUILD := go build -ldflags "-s -w -X main.version=$(VERSION)"

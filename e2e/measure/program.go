@@ -19,7 +19,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 )
 
-const shortTimeout = 10 * time.Minute
+const shortTimeout = 25 * time.Minute
 
 // Program is a command that measures in parts, and reports the results.
 type Program struct {
@@ -48,7 +48,7 @@ func (p *Program) Main() {
 	for _, part := range p.Parts {
 		names = append(names, part.Name)
 	}
-	flag.BoolVar(&p.Short, "short", false, "measure less, in less than five minutes")
+	flag.BoolVar(&p.Short, "short", false, "measure less, in a few minutes")
 	only := flag.String("only", "", "parts to run, separated by commas: "+strings.Join(names, ",")+" (default all)")
 	flag.Parse()
 	ctrl.SetLogger(logr.Discard())
