@@ -181,7 +181,7 @@ var (
 	ownName   = regexp.MustCompile(`(?:^|[^.a-z-])(rook-clusterset\.io/[a-z0-9-]+)`)
 )
 
-var metricRow = regexp.MustCompile("(?m)^\\| `(rook_clusterset_\\w+)` \\| (\\w+) ")
+var metricRow = regexp.MustCompile("(?m)^\\| `(rook_clusterset_\\w+)`<br>(\\w+) ")
 
 func TestPagesNameMetricsThatThereAre(t *testing.T) {
 	var names []string

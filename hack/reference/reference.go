@@ -99,19 +99,19 @@ func (s *source) writeMetrics(page *strings.Builder) {
 	page.WriteString("\n## Events\n\nThe CephCluster has the events. Their action is `Export`, `Migrate`, or for a " +
 		"denied write `Write` and the kind, such as\n`WriteService`. Their reason is one of [these](messages.md). " +
 		"`related` is the ServiceExport of the daemon.\n\n## Metrics\n\nThe labels `state` and `reason` contain " +
-		"[codes](messages.md). Each replica also has the metrics of controller-runtime and of Go.\n\n| metric | type " +
-		"| labels | meaning |\n|---|---|---|---|\n")
+		"[codes](messages.md). Each replica also has the metrics of controller-runtime and of Go.\n\n" +
+		"| metric and type | meaning and labels |\n|---|---|\n")
 	for _, m := range s.metrics() {
-		var cells []string
+		lines := []string{cell(m.help)}
 		for _, l := range m.labels {
 			if l.name == "namespace" {
-				cells = append(cells, "`namespace`")
+				lines = append(lines, "`namespace`")
 				continue
 			}
 			s.require(l.words != "", "add a comment behind the label %s of %s", l.name, m.name)
-			cells = append(cells, "`"+l.name+"`: "+cell(l.words))
+			lines = append(lines, "`"+l.name+"`: "+cell(l.words))
 		}
-		fmt.Fprintf(page, "| `%s` | %s | %s | %s |\n", m.name, m.kind, strings.Join(cells, "<br>"), cell(m.help))
+		fmt.Fprintf(page, "| `%s`<br>%s | %s |\n", m.name, m.kind, strings.Join(lines, "<br>"))
 	}
 }
 
@@ -134,22 +134,22 @@ func Messages(root, old string) (string, error) {
 	for _, g := range s.reasons() {
 		fmt.Fprintf(page, "\n## %s\n\n", g.title)
 		hasClasses := slices.ContainsFunc(g.codes, func(code reason.Code) bool { return code.Class() != "" })
+		// The names share a column, because they cannot wrap and would leave no room for the remedy.
+		names := "code and event"
 		if hasClasses {
-			page.WriteString("| code | event | [class](status.md#classes) | message | cause and remedy |\n|---")
-		} else {
-			page.WriteString("| code | event | message | cause and remedy |\n")
+			names = "code, event and [class](status.md#classes)"
 		}
-		page.WriteString("|---|---|---|---|\n")
+		fmt.Fprintf(page, "| %s | message | cause and remedy |\n|---|---|---|\n", names)
 		for _, code := range g.codes {
 			why := explained[string(code)]
 			s.require(strings.TrimSpace(why) != "",
 				"messages.md: add the cause and the remedy in the last column of %s: | <a id=%q></a> | … |",
 				code, code)
-			fmt.Fprintf(page, "| <a id=\"%s\"></a>`%s` | `%s` | ", code, code, code.Event())
-			if hasClasses {
-				fmt.Fprintf(page, "%s | ", code.Class().Words())
+			fmt.Fprintf(page, "| <a id=\"%s\"></a>`%s`<br>`%s`", code, code, code.Event())
+			if code.Class() != "" {
+				fmt.Fprintf(page, "<br>%s", code.Class().Words())
 			}
-			fmt.Fprintf(page, "%s | %s |\n", cell(code.Sentence()), why)
+			fmt.Fprintf(page, " | %s | %s |\n", cell(code.Sentence()), why)
 		}
 	}
 	return page.String(), s.err
