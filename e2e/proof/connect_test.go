@@ -62,6 +62,7 @@ func (p *proof) renewToken(ctx context.Context, pt point) {
 	out := p.runConnect(ctx, pt, 1, "--dry-run")
 	require.Contains(pt, out, "in west: would renew Secret cluster-peer-token-east-mirrored, which has old mons")
 	require.Contains(pt, out, "in east: the token is current")
+	require.Contains(pt, out, "would restart rbd-mirror in east before the import")
 	require.Equal(pt, before, p.mirrorPods(ctx, pt))
 	require.NoError(pt, east.checkTokensCurrent(ctx, "False"))
 	require.NotContains(pt, need(west.shell.Run(ctx, nil, "rbd", "ls", d.pool))(pt), d.image)
@@ -69,10 +70,11 @@ func (p *proof) renewToken(ctx context.Context, pt point) {
 	started := time.Now()
 	p.runConnect(ctx, pt, 0)
 	renewed := p.mirrorPods(ctx, pt)
-	require.Equal(pt, before[0], renewed[0], "rbd-mirror in east, whose token has not changed")
+	require.NotEqual(pt, before[0], renewed[0], "rbd-mirror in east, which has started with the first mons")
 	require.NotEqual(pt, before[1], renewed[1], "rbd-mirror in west")
-	pt.logf("connect has renewed the token and restarted rbd-mirror in west in %.0fs", time.Since(started).Seconds())
+	pt.logf("connect has renewed the token and restarted both mirror daemons in %.0fs", time.Since(started).Seconds())
 	east.writeAndMirror(ctx, pt, west, d, 0)
+	west.writeAndMirror(ctx, pt, east, mirrored, 0)
 	require.NoError(pt, until(ctx, func() error { return east.checkTokensCurrent(ctx, "True") }))
 
 	out = p.runConnect(ctx, pt, 0, "--dry-run")
@@ -138,7 +140,7 @@ func (p *proof) runConnect(ctx context.Context, pt point, wantCode int, flags ..
 	for line := range strings.Lines(string(out)) {
 		pt.logf("  | %s", strings.TrimRight(line, "\n"))
 	}
-	require.Equal(pt, wantCode, cmd.ProcessState.ExitCode(), "exit code of connect %v", flags)
+	require.Equal(pt, wantCode, cmd.ProcessState.ExitCode(), "exit code of connect %v:\n%s", flags, out)
 	require.NotRegexp(pt, `AQ[A-Za-z0-9+/]{36}==|eyJ`, string(out), "a key or a token")
 	return oneLine(string(out))
 }

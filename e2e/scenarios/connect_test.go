@@ -105,6 +105,17 @@ func TestConnect(t *testing.T) {
 		}
 		east.requireCurrent(west, mirrors)
 	})
+	east.step("no token changes until an rbd-mirror with old mons of the issuer has restarted", func(t *testing.T) {
+		west.issue("242.1.0.3", "third-key")
+		west.Exec = func(context.Context, corev1.Pod, []byte, ...string) ([]byte, error) {
+			return []byte("242.1.0.1:6789"), nil
+		}
+		links := east.links(west, mirrors[0])
+		connect.PlanLocalRestarts(t.Context(), links)
+		require.ErrorContains(t, connect.Apply(t.Context(), links, once), "rbd-mirror in west has not restarted")
+		require.Empty(t, west.daemon("rbd"), "the pod is evicted")
+		require.Equal(t, "second-key", east.token("cluster-peer-token-west-one")["key"])
+	})
 }
 
 // peer is a namespace with Rook's objects for mirroring, in which the user has only the documented Role.

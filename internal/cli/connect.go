@@ -31,8 +31,10 @@ func connectCommand(version string) *cobra.Command {
 		Short: "Mirror pools or file systems between two clusters, or renew their peer tokens",
 		Long: "connect checks both clusters, probes both directions, copies the peer tokens, and waits until Rook " +
 			"reports that mirroring works. Pools are connected in both directions, and a file system in one.\n" +
-			"You can run it again at any time. It renews a token that has old mons or an old key, and only then " +
-			"restarts the mirror daemon. File systems and renewals need Rook's toolbox.\n" +
+			"You can run it again at any time. It renews a token that has old mons or an old key, and restarts the " +
+			"mirror daemon that uses it. Before a token of a pool changes, it also restarts each rbd-mirror that " +
+			"has started with none of the current mons of its own cluster. If no token changes, nothing " +
+			"restarts. File systems and renewals need Rook's toolbox.\n" +
 			"The exit code is 0 if the mirrors work, 1 if a cluster has a problem or --dry-run finds something to " +
 			"change, and 2 after another error.",
 		Example: "  " + called + " connect east west -n rook-ceph --pool replicapool\n" +
@@ -97,7 +99,8 @@ func (o connectOptions) open(ctx context.Context, name, namespace string) (site,
 	if err != nil {
 		return site{}, fmt.Errorf("%s: %w", name, err)
 	}
-	s.Toolbox = peering.NewToolbox(c.config, c.clients.CoreV1(), c.namespace)
+	s.Exec = peering.NewExec(c.config, c.clients.CoreV1())
+	s.Toolbox = peering.NewToolbox(s.Exec, c.clients.CoreV1(), c.namespace)
 	return s, nil
 }
 
@@ -196,6 +199,7 @@ func (o connectOptions) links(cmd *cobra.Command, first, second site) (links []*
 			}
 			links = append(links, link)
 		}
+		peering.PlanLocalRestarts(ctx, links)
 		return nil
 	})
 	return links, err
@@ -204,8 +208,8 @@ func (o connectOptions) links(cmd *cobra.Command, first, second site) (links []*
 // printChanges prints the changes after a word such as "would", and returns the number of links that have some.
 func printChanges(cmd *cobra.Command, links []*peering.Link, word string) (changed int) {
 	for _, l := range links {
-		if l.Warning != "" {
-			printText(cmd.ErrOrStderr(), "WARNING: ", l.Warning)
+		for _, warning := range l.Warnings {
+			printText(cmd.ErrOrStderr(), "WARNING: ", warning)
 		}
 		for _, change := range l.Changes() {
 			printText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s %s", l, word, change))

@@ -25,6 +25,9 @@ func Apply(ctx context.Context, links []*Link, wait Wait) error {
 			return err
 		}
 	}
+	if err := restartOldPods(ctx, links, wait); err != nil {
+		return err
+	}
 	for _, l := range links {
 		if err := l.write(ctx); err != nil {
 			return fmt.Errorf("%s: %w", l, err)
@@ -53,6 +56,19 @@ func Apply(ctx context.Context, links []*Link, wait Wait) error {
 	return recordTokens(ctx, links, wait)
 }
 
+// restartOldPods makes the restarts of PlanLocalRestarts. They come before the first write, so that an interrupted run
+// leaves no daemon that cannot connect.
+func restartOldPods(ctx context.Context, links []*Link, wait Wait) error {
+	for _, l := range links {
+		for _, old := range l.plan.restartFirst {
+			if err := old.site.restartPods(ctx, Pool, old.pods, wait); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
 // recordTokens stores the record of each token in the cluster of its issuer.
 func recordTokens(ctx context.Context, links []*Link, wait Wait) error {
 	for _, l := range links {
@@ -78,13 +94,17 @@ func (s Site) daemonPods(ctx context.Context, kind Kind) ([]corev1.Pod, error) {
 	return pods.Items, nil
 }
 
-// restartDaemon evicts the pods of a mirror daemon, and waits for new ones. A change of the Deployment would restart
-// them twice, because Rook reverts it.
 func (s Site) restartDaemon(ctx context.Context, kind Kind, wait Wait) error {
 	old, err := s.daemonPods(ctx, kind)
 	if err != nil {
 		return err
 	}
+	return s.restartPods(ctx, kind, old, wait)
+}
+
+// restartPods evicts pods of a mirror daemon, and waits for new ones. A change of the Deployment would restart
+// them twice, because Rook reverts it.
+func (s Site) restartPods(ctx context.Context, kind Kind, old []corev1.Pod, wait Wait) error {
 	for i := range old {
 		err := s.Client.SubResource("eviction").Create(ctx, &old[i], &policyv1.Eviction{})
 		if client.IgnoreNotFound(err) != nil {

@@ -20,8 +20,8 @@ import (
 // Link is the way of one token into the cluster whose mirror daemon uses it. A pool has one in each direction. The
 // token of a file system goes from the target of the snapshots to their source.
 type Link struct {
-	// Warning says what could not be read, or is empty.
-	Warning string
+	// Warnings say what could not be read, and which risks Apply leaves.
+	Warnings []string
 
 	issued   Issued
 	importer Site
@@ -36,6 +36,10 @@ func (l *Link) Kind() Kind { return l.issued.Mirror.Kind }
 
 // Changes describes what Apply would write. It is empty if the importer has the current token.
 func (l *Link) Changes() []string { return l.plan.changes }
+
+func (l *Link) warn(format string, args ...any) {
+	l.Warnings = append(l.Warnings, fmt.Sprintf(format, args...))
+}
 
 // NewLink reads what the importer has of the token, and plans the changes. It writes nothing. The error is a
 // NotReadyError if no mirror daemon runs.
@@ -106,7 +110,7 @@ func (l *Link) readStored(ctx context.Context, secretNames []string) (err error)
 	l.stored.lacksPeer = err == nil && l.stored.peer == nil
 	if err != nil && isPool {
 		// Rook imports the Secret of a pool in each reconcile, so Ceph rarely has another token.
-		l.Warning = fmt.Sprintf("%s: only the Secret is compared, and not the peer in Ceph: %v", l, err)
+		l.warn("%s: only the Secret is compared, and not the peer in Ceph: %v", l, err)
 		return nil
 	}
 	return err

@@ -61,6 +61,7 @@ type Site struct {
 	ID        string
 	Namespace string
 	Client    client.Client
+	Exec      Exec
 	Toolbox   Toolbox
 }
 

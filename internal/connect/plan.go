@@ -28,6 +28,8 @@ type plan struct {
 	secretNames []string
 	renewPeer   bool
 	restart     bool
+	// restartFirst has the pods, of either cluster, that would stop mirroring after the import.
+	restartFirst []oldPods
 	// awaitImport is true if the cluster has the token, but Rook has not imported it.
 	awaitImport bool
 	// changes describes the writes for the user.

@@ -1,0 +1,88 @@
+package connect
+
+import (
+	"context"
+	"fmt"
+	"net/netip"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/peertoken"
+)
+
+// monHostVariable has the mons with which a container of Rook has started.
+const monHostVariable = "ROOK_CEPH_MON_HOST"
+
+// oldPods are the pods of rbd-mirror in one cluster that have started with none of the current mons of this cluster.
+type oldPods struct {
+	site Site
+	pods []corev1.Pod
+}
+
+// PlanLocalRestarts adds the restarts without which an import would stop a working mirror. It writes nothing, and adds
+// a warning to a link if it cannot read a pod. The links of a pool must have both directions.
+//
+// An import rewrites the stored token in both clusters. Each rbd-mirror then also connects to its own cluster again,
+// with the mons of its start. If all of them are gone, it fails until it restarts (seen with Ceph 18.2.7).
+func PlanLocalRestarts(ctx context.Context, links []*Link) {
+	pools := slices.DeleteFunc(slices.Clone(links), func(l *Link) bool { return l.Kind() != Pool })
+	changed := slices.IndexFunc(pools, func(l *Link) bool { return len(l.Changes()) > 0 })
+	for _, l := range issuersWithoutRestart(pools) {
+		site := l.issued.Issuer
+		pods, err := site.podsWithoutMons(ctx, l.issued.Token.mons())
+		if err != nil {
+			l.warn("cannot check that rbd-mirror in %s knows a current mon of %[1]s: %v", site.Name, err)
+		}
+		switch {
+		case len(pods) == 0:
+		case changed < 0:
+			l.warn("rbd-mirror in %s has started with old mons of %[1]s, and can stop mirroring when Rook imports a "+
+				"token again. To restart it, delete pod %s/%s in %[1]s", site.Name, site.Namespace, pods[0].Name)
+		default:
+			p := &pools[changed].plan
+			p.restartFirst = append(p.restartFirst, oldPods{site, pods})
+			p.note("restart rbd-mirror in %s before the import, because it has started with old mons of %[1]s",
+				site.Name)
+		}
+	}
+}
+
+// issuersWithoutRestart returns one link for each issuer whose daemon is not restarted by a renewal.
+func issuersWithoutRestart(links []*Link) (found []*Link) {
+	for _, l := range links {
+		name := l.issued.Issuer.Name
+		restarts := func(other *Link) bool { return other.importer.Name == name && other.plan.restart }
+		hasSameIssuer := func(other *Link) bool { return other.issued.Issuer.Name == name }
+		if !slices.ContainsFunc(links, restarts) && !slices.ContainsFunc(found, hasSameIssuer) {
+			found = append(found, l)
+		}
+	}
+	return found
+}
+
+// podsWithoutMons returns the ready pods of rbd-mirror that have started with none of the mons. It asks the containers,
+// because their spec only refers to a Secret that has changed since.
+func (s Site) podsWithoutMons(ctx context.Context, mons []netip.AddrPort) (found []corev1.Pod, err error) {
+	pods, err := s.daemonPods(ctx, Pool)
+	if err != nil {
+		return nil, err
+	}
+	for _, pod := range pods {
+		if !isReady(pod) {
+			continue
+		}
+		monHost, err := s.Exec(ctx, pod, nil, "printenv", monHostVariable)
+		if err != nil {
+			return nil, err
+		}
+		known := peertoken.MonsOf(string(monHost))
+		if len(known) == 0 {
+			return nil, fmt.Errorf("%s of pod %s has no address", monHostVariable, pod.Name)
+		}
+		if !slices.ContainsFunc(known, func(mon netip.AddrPort) bool { return slices.Contains(mons, mon) }) {
+			found = append(found, pod)
+		}
+	}
+	return found, nil
+}
