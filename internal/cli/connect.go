@@ -32,9 +32,9 @@ func connectCommand(version string) *cobra.Command {
 		Long: "connect checks both clusters, probes both directions, copies the peer tokens, and waits until Rook " +
 			"reports that mirroring works. Pools are connected in both directions, and a file system in one.\n" +
 			"You can run it again at any time. It renews a token that has old mons or an old key, and restarts the " +
-			"mirror daemon that uses it. Before a token of a pool changes, it also restarts each rbd-mirror that " +
-			"has started with none of the current mons of its own cluster. If no token changes, nothing " +
-			"restarts. File systems and renewals need Rook's toolbox.\n" +
+			"mirror daemon that uses it. When a token of a pool changes, it also restarts each rbd-mirror that " +
+			"has started with none of the current mons of its own cluster. If --dry-run finds nothing to change, " +
+			"nothing restarts. File systems and renewals need Rook's toolbox.\n" +
 			"The exit code is 0 if the mirrors work, 1 if a cluster has a problem or --dry-run finds something to " +
 			"change, and 2 after another error.",
 		Example: "  " + called + " connect east west -n rook-ceph --pool replicapool\n" +

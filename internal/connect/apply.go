@@ -57,7 +57,7 @@ func Apply(ctx context.Context, links []*Link, wait Wait) error {
 }
 
 // restartOldPods makes the restarts of PlanLocalRestarts. They come before the first write, so that an interrupted run
-// leaves no daemon that cannot connect.
+// does not stop a mirror that works. A daemon whose own token is renewed restarts later, after the import.
 func restartOldPods(ctx context.Context, links []*Link, wait Wait) error {
 	for _, l := range links {
 		for _, old := range l.plan.restartFirst {

@@ -2,6 +2,7 @@ package connect
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -23,8 +24,8 @@ type oldPods struct {
 // PlanLocalRestarts adds the restarts without which an import would stop a working mirror. It writes nothing, and adds
 // a warning to a link if it cannot read a pod. The links of a pool must have both directions.
 //
-// An import rewrites the stored token in both clusters. Each rbd-mirror then also connects to its own cluster again,
-// with the mons of its start. If all of them are gone, it fails until it restarts (seen with Ceph 18.2.7).
+// An import rewrites the stored token in both clusters. Each rbd-mirror can then connect again, also to its own
+// cluster, with the mons of its start. If all of them are gone, it fails until it restarts (seen with Ceph 18.2.7).
 func PlanLocalRestarts(ctx context.Context, links []*Link) {
 	pools := slices.DeleteFunc(slices.Clone(links), func(l *Link) bool { return l.Kind() != Pool })
 	changed := slices.IndexFunc(pools, func(l *Link) bool { return len(l.Changes()) > 0 })
@@ -37,8 +38,10 @@ func PlanLocalRestarts(ctx context.Context, links []*Link) {
 		switch {
 		case len(pods) == 0:
 		case changed < 0:
-			l.warn("rbd-mirror in %s has started with old mons of %[1]s, and can stop mirroring when Rook imports a "+
-				"token again. To restart it, delete pod %s/%s in %[1]s", site.Name, site.Namespace, pods[0].Name)
+			for _, pod := range pods {
+				l.warn("rbd-mirror in %s has started with old mons of %[1]s, and can stop mirroring when Rook imports "+
+					"a token again. To restart it, delete pod %s/%s in %[1]s", site.Name, site.Namespace, pod.Name)
+			}
 		default:
 			p := &pools[changed].plan
 			p.restartFirst = append(p.restartFirst, oldPods{site, pods})
@@ -62,27 +65,28 @@ func issuersWithoutRestart(links []*Link) (found []*Link) {
 }
 
 // podsWithoutMons returns the ready pods of rbd-mirror that have started with none of the mons. It asks the containers,
-// because their spec only refers to a Secret that has changed since.
+// because their spec only refers to a Secret that has changed since. If it cannot read some pods, it returns an error
+// together with the result for the others.
 func (s Site) podsWithoutMons(ctx context.Context, mons []netip.AddrPort) (found []corev1.Pod, err error) {
 	pods, err := s.daemonPods(ctx, Pool)
 	if err != nil {
 		return nil, err
 	}
+	var errs []error
 	for _, pod := range pods {
 		if !isReady(pod) {
 			continue
 		}
 		monHost, err := s.Exec(ctx, pod, nil, "printenv", monHostVariable)
-		if err != nil {
-			return nil, err
-		}
 		known := peertoken.MonsOf(string(monHost))
-		if len(known) == 0 {
-			return nil, fmt.Errorf("%s of pod %s has no address", monHostVariable, pod.Name)
-		}
-		if !slices.ContainsFunc(known, func(mon netip.AddrPort) bool { return slices.Contains(mons, mon) }) {
+		switch {
+		case err != nil:
+			errs = append(errs, err)
+		case len(known) == 0:
+			errs = append(errs, fmt.Errorf("%s of pod %s has no address", monHostVariable, pod.Name))
+		case !slices.ContainsFunc(known, func(mon netip.AddrPort) bool { return slices.Contains(mons, mon) }):
 			found = append(found, pod)
 		}
 	}
-	return found, nil
+	return found, errors.Join(errs...)
 }

@@ -42,18 +42,31 @@ func TestPlanLocalRestarts(t *testing.T) {
 		podsOfWest     []string
 		inEast, inWest plan
 		restarted      []string
-		warning        string
+		warnings       []string
 	}{
 		{name: "the peer renews its token", podsOfWest: []string{gone}, inEast: renewed, restarted: []string{"west-0"}},
 		{name: "a first token arrives", podsOfWest: []string{gone}, inWest: created, restarted: []string{"west-0"}},
-		{name: "one mon is left", podsOfWest: []string{gone + ",[v2:242.1.0.2:3300,v1:242.1.0.2:6789]"},
-			inEast: renewed},
-		{name: "one of two pods is old", podsOfWest: []string{currentMons, gone}, inEast: renewed,
-			restarted: []string{"west-1"}},
+		{
+			name: "one mon is left", podsOfWest: []string{gone + ",[v2:242.1.0.2:3300,v1:242.1.0.2:6789]"},
+			inEast: renewed,
+		},
+		{
+			name: "one of two pods is old", podsOfWest: []string{currentMons, gone}, inEast: renewed,
+			restarted: []string{"west-1"},
+		},
 		{name: "its own renewal restarts the daemon", podsOfWest: []string{gone}, inEast: renewed, inWest: renewed},
-		{name: "no token changes", podsOfWest: []string{gone}, warning: "delete pod rook-ceph/west-0 in west"},
-		{name: "a right is missing", podsOfWest: []string{""}, inEast: renewed, warning: "forbidden"},
-		{name: "the mons have a host name", podsOfWest: []string{"mons"}, inEast: renewed, warning: "has no address"},
+		{
+			name: "no token changes", podsOfWest: []string{gone, gone},
+			warnings: []string{"delete pod rook-ceph/west-0 in west", "delete pod rook-ceph/west-1 in west"},
+		},
+		{
+			name: "one of two pods cannot be read", podsOfWest: []string{"", gone}, inEast: renewed,
+			restarted: []string{"west-1"}, warnings: []string{"forbidden"},
+		},
+		{
+			name: "the mons have a host name", podsOfWest: []string{"mons"}, inEast: renewed,
+			warnings: []string{"has no address"},
+		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			east, west := siteWith("east", monsOfEast), siteWith("west", c.podsOfWest...)
@@ -79,12 +92,10 @@ func TestPlanLocalRestarts(t *testing.T) {
 			}
 			require.Equal(t, c.restarted, restarted)
 			require.Equal(t, len(c.restarted), strings.Count(fmt.Sprint(changes), "restart rbd-mirror in west"))
-			if c.warning == "" {
-				require.Empty(t, warnings)
-				return
+			require.Len(t, warnings, len(c.warnings))
+			for i, want := range c.warnings {
+				require.Contains(t, warnings[i], want)
 			}
-			require.Len(t, warnings, 1)
-			require.Contains(t, warnings[0], c.warning)
 		})
 	}
 }
