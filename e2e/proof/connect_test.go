@@ -49,11 +49,15 @@ func (p *proof) renewToken(ctx context.Context, pt point) {
 	west.startRookToolbox(ctx, pt)
 	require.NoError(pt, east.checkTokensCurrent(ctx, "True"))
 	east.replaceFirstMons(ctx, pt)
+	// A mgr that misses its beacons during a failover starts again with the first mons, and never returns.
+	east.deletePod(ctx, pt, mgrLabels)
+	east.waitForMgr(ctx, pt, realceph.Mgr{})
 	require.NoError(pt, until(ctx, func() error { return east.checkTokensCurrent(ctx, "False") }))
 	require.NoError(pt, west.checkTokensCurrent(ctx, "True"))
 	pt.logf("in east, the condition PeerTokensCurrent is False")
 
-	west.deletePod(ctx, pt, mirrorLabels)
+	// kubectl waits until the old daemon has ended. Until then, it would copy the new image.
+	need(west.node.Kubectl(ctx, nil, "-n", west.namespace, "delete", "pods", "-l", "app="+mirrorLabels["app"]))(pt)
 	require.NoError(pt, until(ctx, func() error { return realceph.CheckCutOff(ctx, west.shell, d.pool) }))
 	require.NoError(pt, realceph.CreateImage(ctx, east.shell, d.pool, d.image, imageSize))
 	pt.logf("after a restart, rbd-mirror in west reports that it cannot connect to east")
@@ -88,7 +92,7 @@ func (p *proof) renewToken(ctx context.Context, pt point) {
 func (c *cephCluster) replaceFirstMons(ctx context.Context, pt point) {
 	// Globalnet reuses a released address at once, unless another Service takes it first.
 	c.mcs.SetFreshAddresses(true)
-	defer c.mcs.SetFreshAddresses(false)
+	pt.Cleanup(func() { c.mcs.SetFreshAddresses(false) })
 	for _, id := range []string{"a", "b", "c"} {
 		if _, exists := c.operator.Memory()[id]; exists {
 			require.NoError(pt, c.operator.FailOver(ctx, id))

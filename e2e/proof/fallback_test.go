@@ -159,7 +159,7 @@ func (c *cephCluster) reuseAddress(ctx context.Context, pt point, d disk) {
 		c.operator.Reconcile()
 		return c.checkOSDsAtGlobalIPs(ctx)
 	}))
-	require.NoError(pt, c.checkOnlyBackend(ctx, reused, "1"))
+	require.NoError(pt, until(ctx, func() error { return c.checkOnlyBackend(ctx, reused, "1") }))
 	c.writeToEachOSD(ctx, pt, c.shell, d)
 	pt.logf("after Rook's update, both OSDs advertise their new addresses, and a client wrote to each OSD")
 }

@@ -108,29 +108,31 @@ func monLabels(id string) map[string]string {
 	return map[string]string{"app": "rook-ceph-mon", "mon": id}
 }
 
+// waitForMgr waits until the current pod has the active mgr, and this mgr is not the given one.
+func (c *cephCluster) waitForMgr(ctx context.Context, pt point, after realceph.Mgr) (mgr realceph.Mgr) {
+	require.NoError(pt, until(ctx, func() error {
+		pod, err := c.podOf(ctx, mgrLabels)
+		if err != nil {
+			return err
+		}
+		// The mgrmap can still have the mgr of an evicted pod.
+		mgr, err = realceph.MgrDump(ctx, c.shell)
+		isInPod := mgr.Addresses.Addr().String() == pod.Status.PodIP
+		if err == nil && (!mgr.Available || !isInPod || mgr.GID == after.GID) {
+			err = fmt.Errorf("%s has no new active mgr: %+v", c.name, mgr)
+		}
+		return err
+	}))
+	return mgr
+}
+
 // failMgr asserts that the only mgr returns after ceph mgr fail, in the same container. It then starts again with the
 // mon addresses that its container got.
 func (c *cephCluster) failMgr(ctx context.Context, pt point) {
-	waitForMgr := func(after realceph.Mgr) (mgr realceph.Mgr) {
-		require.NoError(pt, until(ctx, func() error {
-			pod, err := c.podOf(ctx, mgrLabels)
-			if err != nil {
-				return err
-			}
-			// The mgrmap can still have the mgr of an evicted pod.
-			mgr, err = realceph.MgrDump(ctx, c.shell)
-			isInPod := mgr.Addresses.Addr().String() == pod.Status.PodIP
-			if err == nil && (!mgr.Available || !isInPod || mgr.GID == after.GID) {
-				err = fmt.Errorf("%s has no new active mgr: %+v", c.name, mgr)
-			}
-			return err
-		}))
-		return mgr
-	}
-	before := waitForMgr(realceph.Mgr{})
+	before := c.waitForMgr(ctx, pt, realceph.Mgr{})
 	started := time.Now()
 	need(c.shell.Run(ctx, nil, "ceph", "mgr", "fail"))(pt)
-	waitForMgr(before)
+	c.waitForMgr(ctx, pt, before)
 	require.Zero(pt, need(c.podOf(ctx, mgrLabels))(pt).Status.ContainerStatuses[0].RestartCount, "restarts of the mgr")
 	pt.logf("the mgr is available %.0fs after ceph mgr fail", time.Since(started).Seconds())
 }
