@@ -113,7 +113,7 @@ func TestConnect(t *testing.T) {
 		links := east.links(west, mirrors[0])
 		connect.PlanLocalRestarts(t.Context(), links)
 		require.ErrorContains(t, connect.Apply(t.Context(), links, once), "rbd-mirror in west has not restarted")
-		require.Empty(t, west.daemon("rbd"), "the pod is evicted")
+		east.waitUntil("the evicted pod has ended", func() bool { return west.daemon("rbd") == "" })
 		require.Equal(t, "second-key", east.token("cluster-peer-token-west-one")["key"])
 	})
 }
