@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 	"sync"
 	"time"
@@ -27,6 +28,9 @@ const (
 	// timedOut is the exit code of timeout(1) for a program that it ended.
 	timedOut = 124
 )
+
+// clientID matches the last ID in the log of rados. An earlier one only serves to read the configuration.
+var clientID = regexp.MustCompile(`(?s).*authenticate success, global_id (\d+)`)
 
 type request struct {
 	Kind    string  `json:"what"`
@@ -53,11 +57,15 @@ type clients struct {
 	failed   error
 	// hung has the error, with Ceph's log, of each new client that was started again.
 	hung []error
+	// writers has the IDs of the new clients that have written. reused has those that Ceph has given out again, and
+	// whose write it has dropped.
+	writers map[string]bool
+	reused  []string
 }
 
 // startClients starts the clients and waits for their first requests.
 func (c *cephCluster) startClients(ctx context.Context, pt point, d disk) *clients {
-	clients := &clients{cluster: c, disk: d}
+	clients := &clients{cluster: c, disk: d, writers: map[string]bool{}}
 	var requestCtx context.Context
 	requestCtx, clients.end = context.WithCancel(ctx)
 	clients.done.Go(func() {
@@ -100,14 +108,34 @@ func (c *clients) writeWithNewClient(ctx context.Context, text string) error {
 	}
 	shell := c.cluster.shell.to(access).within(maxPause / 2)
 	shell.flags = " --log-to-stderr=true --debug-monc=10 --debug-objecter=10 --debug-rados=10 --debug-ms=1"
-	if err := realceph.PutObject(ctx, shell, c.disk.pool, "new-client", strings.NewReader(text)); err != nil {
+	log, err := shell.Run(ctx, strings.NewReader(text), "sh", "-c", `exec "$@" 2>&1`, "--",
+		"rados", "-p", c.disk.pool, "put", "new-client", "-")
+	if err != nil {
 		return err
 	}
+	id, isReused := c.noteWriter(log)
 	read, err := realceph.ObjectSum(ctx, shell, c.disk.pool, "new-client")
-	if err == nil && read != sumOf([]byte(text)) {
-		err = errors.New("the data read differs from the data written")
+	if err != nil || read == sumOf([]byte(text)) {
+		return err
 	}
-	return err
+	if isReused {
+		// See findings/ceph-reuses-client-ids-after-a-mon-is-removed.sh.
+		c.reused = append(c.reused, id)
+		return c.writeWithNewClient(ctx, text)
+	}
+	return fmt.Errorf("the data read differs from %q, which client %s has written: %s", text, id, log)
+}
+
+// noteWriter returns the ID in the log of a client, and whether an earlier client has written with it.
+func (c *clients) noteWriter(log string) (id string, isReused bool) {
+	match := clientID.FindStringSubmatch(log)
+	if match == nil {
+		return "", false
+	}
+	id = match[1]
+	isReused = c.writers[id]
+	c.writers[id] = true
+	return id, isReused
 }
 
 // stop stops the clients and returns all their requests.
@@ -120,6 +148,9 @@ func (c *clients) stop(ctx context.Context, pt point) []request {
 		pt.Logf("a new client hung and was started again: %v", err)
 	}
 	require.LessOrEqual(pt, len(c.hung), 1, "new clients that hung")
+	for _, id := range c.reused {
+		pt.logf("Ceph gave the ID %s to a second client and dropped its write, which was repeated", id)
+	}
 	all := c.requests
 	for line := range strings.Lines(c.output) {
 		var r request
