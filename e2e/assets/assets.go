@@ -11,8 +11,8 @@ import (
 	"sync"
 )
 
-// Program returns the path of a program: etcd, kube-apiserver, kubectl, controllers (of cert-manager and Kubernetes),
-// or another program of Kubernetes. Compiling one for the first time takes minutes; the progress goes to the standard
+// Program returns the path of a program: etcd, kube-apiserver, kubectl, cert-manager, controllers (of Kubernetes), or
+// another program of Kubernetes. Compiling one for the first time takes minutes; the progress goes to the standard
 // error.
 func Program(ctx context.Context, name string) (string, error) {
 	if path, ok := programs.Load(name); ok {
@@ -32,8 +32,16 @@ var programs sync.Map
 // Nodes returns the directory with the programs and images of a node.
 func Nodes(ctx context.Context) (string, error) { return run(ctx, "nodes.sh") }
 
-// Ceph returns the directory that has the root file system of Ceph in ceph-root. Only root can create it.
+// Ceph returns the directory that has Ceph 18: its root file system in ceph-root, and its image in ceph.tar. Only root
+// can create it.
 func Ceph(ctx context.Context) (string, error) { return run(ctx, "ceph.sh") }
+
+// CephForRook returns a directory like that of Ceph, with Ceph 20. If the path of Rook's program is not empty, the
+// image can also run Rook's operator.
+func CephForRook(ctx context.Context, rook string) (string, error) { return run(ctx, "rook.sh", rook) }
+
+// Kernel returns the directory with the files of a Linux guest: vmlinuz, and root with busybox and the modules.
+func Kernel(ctx context.Context) (string, error) { return run(ctx, "kernel.sh") }
 
 // Prometheus returns the directory with prometheus and promtool.
 func Prometheus(ctx context.Context) (string, error) { return run(ctx, "prometheus.sh") }

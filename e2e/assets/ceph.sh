@@ -1,11 +1,20 @@
 #!/usr/bin/env bash
-# Prints the directory that holds Ceph as Debian trixie has it: ceph-root/, for chroot, and ceph.tar, the same as a container
-# image. It is made once, with debootstrap, as root. The mirror is the one that the machine's own apt uses.
+# ceph.sh [18|20] prints the directory that holds Debian's build of this release of Ceph: ceph-root/, for chroot, and ceph.tar, the
+# same as a container image. It is made once, with debootstrap, as root. The mirror is the one that the machine's own apt uses.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
-suite=trixie
+release=${1:-18}
 packages=(ceph-mon ceph-osd ceph-mgr ceph-common rbd-mirror iproute2 procps)
+case $release in
+18) suite=trixie ;;
+20)
+	suite=sid
+	# Rook's operator prepares disks with ceph-volume, and its probe of an MDS needs jq.
+	packages+=(ceph-mds python3-cephfs ceph-volume lvm2 gdisk parted udev cryptsetup-bin jq)
+	;;
+*) say "Ceph $release is not available: use 18 or 20" && exit 1 ;;
+esac
 image=localhost/ceph:e2e
 
 # mirror prints the mirror of the machine's apt, from the files that name it.
@@ -16,9 +25,9 @@ mirror() {
 	printf '%s\n' "$found"
 }
 
-# inside runs a command in the new root.
+# inside runs a command in the new root. Some packages need /proc while they are configured.
 inside() {
-	chroot "$root" /usr/bin/env -i PATH=/usr/sbin:/usr/bin LC_ALL=C DEBIAN_FRONTEND=noninteractive \
+	unshare --mount-proc="$root/proc" chroot "$root" /usr/bin/env -i PATH=/usr/sbin:/usr/bin LC_ALL=C DEBIAN_FRONTEND=noninteractive \
 		${http_proxy:+http_proxy="$http_proxy"} ${https_proxy:+https_proxy="$https_proxy"} "$@"
 }
 
@@ -30,8 +39,12 @@ make_root() {
 	chmod +x "$root/usr/sbin/policy-rc.d"
 	# What is never read is not unpacked: an image is imported into every node anew.
 	printf 'path-exclude /usr/share/%s/*\n' doc info locale man lintian >"$root/etc/dpkg/dpkg.cfg.d/small"
-	inside apt-get update -q >&2
+	# The lists of sid expire after a week, and a mirror can be older. apt still verifies their signatures.
+	inside apt-get update -q -o Acquire::Check-Valid-Until=false >&2
 	inside apt-get install -qy --no-install-recommends "${packages[@]}" >&2
+	local installed
+	installed=$(inside dpkg-query -W -f '${Version}' ceph-mon)
+	[[ $installed == "$release".* ]] || { say "Debian $suite now has Ceph $installed instead of $release: update ceph.sh" && exit 1; }
 	inside apt-get clean >&2
 	rm -rf "$root"/var/lib/apt/lists/* "$root"/usr/share/{doc,info,locale,man}/*
 	find "$root/var/cache" "$root/var/log" -type f -delete
@@ -40,8 +53,8 @@ make_root() {
 
 # common.sh has no part in the key: Ceph is made anew only if what goes into it changes.
 key=$(keyed "" ceph.sh)
-dir=$cache/ceph-$key
-one_at_a_time ceph
+dir=$cache/ceph$release-$key
+one_at_a_time "ceph$release"
 if [ ! -d "$dir" ]; then
 	[ "$(id -u)" = 0 ] || { say "Ceph's root directory has to be made as root" && exit 1; }
 	new_directory

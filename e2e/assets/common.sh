@@ -60,7 +60,8 @@ build() {
 }
 
 # Compiling without inlining takes less CPU time. Only programs of this directory import these packages, so they are compiled once.
-not_inlined=(k8s.io/kubernetes k8s.io/apiserver k8s.io/kube-aggregator k8s.io/component-base go.etcd.io google.golang.org/grpc github.com/google/cel-go)
+# versions.sh checks that.
+not_inlined=(k8s.io/kubernetes k8s.io/kube-aggregator go.etcd.io)
 
 # progress TOTAL reads the output of `go build -v`, which names each package that it compiles, and reports each tenth of
 # the total. Other lines are errors.

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs the missing Debian packages for `make e2e`. It needs root.
+# Installs the missing Debian packages for `make e2e`, and those in the arguments. It needs root.
 set -euo pipefail
 
 packages=(
@@ -10,6 +10,7 @@ packages=(
 	kmod                       # modprobe
 	ethtool socat              # for the kubelet
 	debootstrap debian-archive-keyring # for the root directory of Ceph
+	"$@"
 )
 
 missing=()

@@ -10,8 +10,6 @@ if [ ! -d "$dir" ]; then
 	version=$(version $module helm.sh/helm/v4)
 	say "compiling helm $version (once) ..."
 	new_directory
-	# The tests of the chart import the same packages.
-	not_inlined=()
 	build $module "$building/helm" helm.sh/helm/v4/cmd/helm "-X helm.sh/helm/v4/internal/version.version=$version"
 	done_with_directory "$dir"
 fi

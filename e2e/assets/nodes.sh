@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # Prints the directory that holds the programs of a real node: those of Kubernetes, containerd with its shim and ctr, and the
-# images pause.tar, cert-manager.tar and ceph.tar, with ceph-root/ for chroot. What is missing is built once, into the same
-# cache.
+# images pause.tar and cert-manager.tar. What is missing is built once, into the same cache.
 #
 # If micromamba is installed, the kubelet, the scheduler and the controller manager come from conda-forge, which has Kubernetes 1.34.
 # Otherwise they are compiled. The version skew policy allows 1.34 only for the kubelet, but the tests need the three only to start pods.
@@ -11,7 +10,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 build_containerd() {
 	local program version module=github.com/containerd/containerd/v2
 	# Other programs use other versions of these packages.
-	local not_inlined=("${not_inlined[@]}" github.com/containerd github.com/prometheus go.opentelemetry.io k8s.io)
+	local not_inlined=("${not_inlined[@]}" github.com/containerd github.com/prometheus go.opentelemetry.io google.golang.org/grpc k8s.io)
 	# No test uses these plug-ins. The three snapshotters also need C libraries or kernel modules.
 	local unused=no_btrfs,no_devmapper,no_zfs,no_rdt,no_tracing,nri_no_wasm
 	version=$(version containerd $module)
@@ -32,44 +31,24 @@ pack_program() {
 	rm -r "$staging"
 }
 
-# download_kubernetes prints the path of each program in $packaged, one per line. It fails if they cannot be downloaded.
-download_kubernetes() (
-	version=1.34.3
-	dir=$cache/conda-kubernetes-$version
-	one_at_a_time nodes
-	if [ ! -d "$dir" ]; then
-		command -v micromamba >/dev/null || exit 1
-		say "downloading ${packaged[*]} $version from conda-forge (once) ..."
-		new_directory
-		timeout 600 micromamba create -qy -p "$building/env" --override-channels -c conda-forge "kubernetes-server==$version" >&2 || exit 1
-		mv "${packaged[@]/#/$building/env/bin/}" "$building/" || exit 1
-		rm -r "$building/env"
-		done_with_directory "$dir"
-	fi
-	touch "$dir"
-	printf '%s\n' "${packaged[@]/#/$dir/}"
-)
-
 packaged=(kube-controller-manager kube-scheduler kubelet)
 # kube-proxy 1.34 lacks the feature gate AllowServiceExternalIPs, which a test disables.
-current=(etcd kube-apiserver kube-proxy kubectl controllers)
+current=(etcd kube-apiserver kube-proxy kubectl cert-manager)
 mapfile -t programs < <(
-	download_kubernetes || "$here/program.sh" --exact "${packaged[@]}"
+	ROOK_CLUSTERSET_CONDA=1 "$here/program.sh" "${packaged[@]}"
 	"$here/program.sh" --exact "${current[@]}"
 )
 [ "${#programs[@]}" -eq $((${#packaged[@]} + ${#current[@]})) ]
-ceph=$("$here/ceph.sh")
-key=$(keyed "${programs[*]} $ceph" nodes.sh common.sh containerd pause)
+key=$(keyed "${programs[*]}" nodes.sh common.sh containerd pause)
 dir=$cache/nodes-$key
 one_at_a_time nodes
 if [ ! -d "$dir" ]; then
 	new_directory
-	ln -s "$ceph"/* "$building/"
 	ln -s "${programs[@]}" "$building/"
 	build_containerd
 	build pause "$building/pause" .
 	pack_program pause "$building/pause"
-	pack_program cert-manager "$building/controllers"
+	pack_program cert-manager "$building/cert-manager"
 	done_with_directory "$dir"
 fi
 touch "$dir"

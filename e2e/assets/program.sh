@@ -5,8 +5,10 @@
 # from the archive that setup-envtest downloads. What is still missing, and every other program, is compiled once into a
 # cache outside the tree. ENVTEST_INDEX is the URL of another index of archives.
 #
+# With ROOK_CLUSTERSET_CONDA=1, the older programs of conda.sh come before the archive, if micromamba can download them.
+#
 # With --exact as the first argument, all programs have the version of e2e/assets/programs/go.mod: none is taken from
-# KUBEBUILDER_ASSETS or the PATH.
+# KUBEBUILDER_ASSETS, the PATH or conda-forge.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
@@ -30,13 +32,21 @@ exact=
 # installed NAME prints the path of a program that is on the machine.
 installed() {
 	local path
-	if [ -z "$exact" ]; then
-		path=${KUBEBUILDER_ASSETS:-}/$1
-		[ -x "$path" ] && printf '%s\n' "$path" && return
-		path=$(command -v "$1") && supported "$path" && printf '%s\n' "$path" && return
-	fi
-	[ -x "$dir/$1" ] && printf '%s\n' "$dir/$1"
+	[ -z "$exact" ] || return 1
+	path=${KUBEBUILDER_ASSETS:-}/$1
+	[ -x "$path" ] && printf '%s\n' "$path" && return
+	path=$(command -v "$1") && supported "$path" && printf '%s\n' "$path"
 }
+
+# packaged NAME prints the path of conda-forge's build of a program.
+packaged() {
+	local path
+	[ -z "$exact" ] && [ -n "${ROOK_CLUSTERSET_CONDA:-}" ] || return 1
+	path=$("$here/conda.sh")/$1 && [ -x "$path" ] && printf '%s\n' "$path"
+}
+
+# cached NAME prints the path of a program that an earlier run has downloaded or compiled.
+cached() { [ -x "$dir/$1" ] && printf '%s\n' "$dir/$1"; }
 
 # download links what setup-envtest installs into the cache. The index is small: without a network its download fails within
 # ten seconds, and the archive is not tried.
@@ -64,7 +74,8 @@ compile() {
 	minor=${version#v1.}
 	case $1 in
 	etcd) package=go.etcd.io/etcd/server/v3 version=$(version programs "$package") ;;
-	controllers) package=./controllers version='of cert-manager and Kubernetes' ;;
+	controllers) package=./controllers ;;
+	cert-manager) package=./cert-manager version=$(version programs github.com/cert-manager/cert-manager) ;;
 	*) package=k8s.io/kubernetes/cmd/$1 linker="-X $name.gitVersion=$version -X $name.gitMajor=1 -X $name.gitMinor=${minor%%.*}" ;;
 	esac
 	say "compiling $1 $version (once) ..."
@@ -77,7 +88,7 @@ remove_unused "$dir"
 one_at_a_time programs
 for name in "$@"; do
 	case $name in
-	etcd | kube-apiserver | kubectl) installed "$name" || { download && installed "$name"; } || compile "$name" ;;
-	*) exact=1 installed "$name" || compile "$name" ;;
+	etcd | kube-apiserver | kubectl) installed "$name" || packaged "$name" || cached "$name" || { download && cached "$name"; } || compile "$name" ;;
+	*) packaged "$name" || cached "$name" || compile "$name" ;;
 	esac
 done

@@ -12,7 +12,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// Apply applies the objects of a YAML stream in order, like `kubectl apply --server-side`.
+// Apply applies the objects of a YAML stream in order, like `kubectl apply --server-side`. If cert-manager does not
+// run, it skips the objects of cert-manager.
 func (p *Plane) Apply(ctx context.Context, manifest []byte) error {
 	documents := yaml.NewYAMLOrJSONDecoder(bytes.NewReader(manifest), len(manifest))
 	for {
@@ -23,6 +24,9 @@ func (p *Plane) Apply(ctx context.Context, manifest []byte) error {
 			return fmt.Errorf("read the manifest: %w", err)
 		}
 		if len(object.Object) == 0 {
+			continue
+		}
+		if p.certManager == nil && object.GroupVersionKind().Group == "cert-manager.io" {
 			continue
 		}
 		if err := p.Client.Apply(ctx, client.ApplyConfigurationFromUnstructured(object), client.FieldOwner("e2e"),

@@ -38,9 +38,11 @@ type Plane struct {
 	Kubeconfig string
 	Client     client.WithWatch
 
-	dir         string
-	egress      *egress
-	controllers *process.Process
+	dir    string
+	egress *egress
+	pki    *credentials.Authority
+	// certManager is nil after StartWithoutCertManager.
+	certManager *process.Process
 	etcd        *process.Process
 	apiServer   *process.Process
 	processes   process.Group
@@ -63,6 +65,18 @@ type Plane struct {
 // Start builds missing programs, and starts everything except rook-clusterset. The caller must call Stop. After an
 // error, the logs remain.
 func Start(ctx context.Context) (*Plane, error) {
+	p, err := StartWithoutCertManager(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if err := p.startCertManager(ctx); err != nil {
+		return nil, errors.Join(fmt.Errorf("start cert-manager (the logs are in %s): %w", p.dir, err), p.stop())
+	}
+	return p, nil
+}
+
+// StartWithoutCertManager is like Start, but need not compile cert-manager. Replicas then need IssueCertificate.
+func StartWithoutCertManager(ctx context.Context) (*Plane, error) {
 	dir, err := os.MkdirTemp("", "clusterset")
 	if err != nil {
 		return nil, fmt.Errorf("create a directory for the control plane: %w", err)
@@ -80,6 +94,7 @@ func (p *Plane) start(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	p.pki = pki
 	addresses := []net.IP{net.IPv4(127, 0, 0, 1), net.ParseIP(kubernetesServiceIP)}
 	if err := pki.Server("apiserver", []string{"localhost", "kubernetes.default.svc"}, addresses...); err != nil {
 		return err
@@ -108,16 +123,7 @@ func (p *Plane) start(ctx context.Context) error {
 		return fmt.Errorf("create a client: %w", err)
 	}
 	p.egress.services.Store(&p.Client)
-	crds, err := assets.CertManagerCRDs(ctx)
-	if err != nil {
-		return err
-	}
-	if _, err := envtest.InstallCRDs(p.Config, envtest.CRDInstallOptions{
-		Paths: []string{crds}, ErrorIfPathMissing: true, MaxTime: process.HangTimeout,
-	}); err != nil {
-		return fmt.Errorf("install the CRDs of cert-manager: %w", err)
-	}
-	p.controllers, err = p.run(ctx, "controllers", "--kubeconfig="+p.Kubeconfig, "kubernetes", "cert-manager")
+	_, err = p.run(ctx, "controllers", "--kubeconfig="+p.Kubeconfig)
 	return err
 }
 

@@ -26,6 +26,7 @@ const (
 	Namespace      = "rook-clusterset"
 	deployment     = "rook-clusterset"
 	serviceAccount = "rook-clusterset"
+	webhooks       = "rook-clusterset"
 	webhookService = "rook-clusterset-webhook"
 	servingSecret  = "rook-clusterset-serving-cert"
 )

@@ -54,7 +54,11 @@ func (p *Plane) MountSecret(ctx context.Context, secret types.NamespacedName, di
 	case <-p.lifetime.Done():
 		return fmt.Errorf("mount Secret %s: %w", secret, context.Cause(p.lifetime))
 	case <-ctx.Done():
-		return fmt.Errorf("wait for Secret %s: %w\n%s", secret, ctx.Err(), p.controllers.Tail())
+		var log string
+		if p.certManager != nil {
+			log = p.certManager.Tail()
+		}
+		return fmt.Errorf("wait for Secret %s: %w\n%s", secret, ctx.Err(), log)
 	}
 }
 

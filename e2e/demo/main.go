@@ -1,6 +1,6 @@
 // Command demo shows on a real API server why Ceph daemons need global IPs, and how they get them. With -playground, it
 // keeps the same clusters running for experiments. Rook's operator, Ceph and Submariner Globalnet are stand-ins. etcd,
-// kube-apiserver, cert-manager and rook-clusterset are real.
+// kube-apiserver and rook-clusterset are real.
 package main
 
 import (
@@ -31,14 +31,16 @@ func main() {
 func run(playgroundDirectory string) (err error) {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 	defer stop()
-	s, err := startSite(ctx)
+	isPlayground := playgroundDirectory != ""
+	// The playground suggests the command check, which looks for cert-manager.
+	s, err := startSite(ctx, isPlayground)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, s.stop()) }()
-	fmt.Println("Started etcd, kube-apiserver, cert-manager and two replicas of rook-clusterset.")
+	fmt.Println("Started etcd, kube-apiserver and two replicas of rook-clusterset.")
 	fmt.Println("Rook's operator, Ceph and Submariner Globalnet are stand-ins.")
-	if playgroundDirectory != "" {
+	if isPlayground {
 		return play(ctx, s, playgroundDirectory)
 	}
 	return show(ctx, s)

@@ -3,10 +3,14 @@
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../assets/common.sh"
 programs=(etcd kube-apiserver controllers)
-# Only the playground has arguments, and only it needs kubectl.
-[ $# -eq 0 ] || programs+=(kubectl)
+# Only the playground has arguments, and only it needs these.
+[ $# -eq 0 ] || programs+=(kubectl cert-manager)
 "$here/program.sh" "${programs[@]}" >/dev/null
+"$here/skipped.sh"
 demo=$(cd "$here/../.." && pwd)/bin/e2e/demo
-say "compiling rook-clusterset and the stand-ins ..."
+say "compiling rook-clusterset ..."
+export ROOK_CLUSTERSET_PROGRAM=${demo%/*}/rook-clusterset
+build ../.. "$ROOK_CLUSTERSET_PROGRAM" .
+say "compiling the stand-ins ..."
 build ../.. "$demo" ./e2e/demo
 exec "$demo" "$@"

@@ -38,11 +38,13 @@ type site struct {
 	stopOperators context.CancelFunc
 }
 
-func startSite(ctx context.Context) (*site, error) {
+func startSite(ctx context.Context, withCertManager bool) (*site, error) {
 	w, err := world.StartWith(ctx, world.Options{
 		MCS:      &mcsstandin.Options{AllocationDelay: time.Second, FreshAddresses: true},
 		Settings: install.Settings{Fallback: install.Fallback{CIDRs: []string{"242.0.0.0/16"}}},
 		Args:     managerFlags,
+
+		WithoutCertManager: !withCertManager,
 	})
 	if err != nil {
 		return nil, err

@@ -45,6 +45,8 @@ type Options struct {
 	// Network lets the replicas connect to the mons and move them. Mons then run only while their pods run. The process
 	// must have a network namespace of its own, see process.InNetworkNamespace.
 	Network bool
+	// WithoutCertManager gives the webhook a certificate that is never renewed.
+	WithoutCertManager bool
 }
 
 // Start starts everything except Rook, with the default installation. The replicas get the arguments. The caller must
@@ -55,7 +57,11 @@ func Start(ctx context.Context, mcs mcsstandin.Options, args ...string) (*World,
 
 // StartWith starts everything except Rook. The caller must call Stop.
 func StartWith(ctx context.Context, options Options) (*World, error) {
-	plane, err := controlplane.Start(ctx)
+	start := controlplane.Start
+	if options.WithoutCertManager {
+		start = controlplane.StartWithoutCertManager
+	}
+	plane, err := start(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -75,6 +81,11 @@ func (w *World) start(ctx context.Context, options Options) error {
 	}
 	if err := w.install(ctx, options.MCS); err != nil {
 		return err
+	}
+	if options.WithoutCertManager {
+		if err := w.Plane.IssueCertificate(ctx); err != nil {
+			return err
+		}
 	}
 	if options.Network {
 		var err error

@@ -41,5 +41,4 @@ spec:
       containers:
         - name: cert-manager
           image: localhost/cert-manager:e2e
-          args: [cert-manager]
           imagePullPolicy: Never

@@ -1,54 +1,107 @@
-// Command controllers runs controllers of cert-manager and of Kubernetes in one process. Tests start it next to etcd
-// and kube-apiserver. The arguments select the sets: cert-manager, kubernetes.
-//
-// cert-manager's own commands are modules that no proxy serves, and kube-controller-manager compiles several hundred
-// packages that no test needs.
+// Command controllers runs the controllers of Kubernetes that the tests need. kube-controller-manager compiles several
+// hundred packages more.
 package main
 
 import (
 	"context"
-	"flag"
 	"fmt"
-	"os"
-	"os/signal"
-	"syscall"
+	"time"
 
 	"golang.org/x/sync/errgroup"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/client-go/discovery/cached/memory"
+	"k8s.io/client-go/informers"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/metadata"
+	"k8s.io/client-go/metadata/metadatainformer"
+	"k8s.io/client-go/restmapper"
+	"k8s.io/client-go/tools/clientcmd"
+	"k8s.io/controller-manager/pkg/informerfactory"
 	"k8s.io/klog/v2"
-	ctrl "sigs.k8s.io/controller-runtime"
+	"k8s.io/kubernetes/pkg/controller/deployment"
+	"k8s.io/kubernetes/pkg/controller/endpointslice"
+	"k8s.io/kubernetes/pkg/controller/garbagecollector"
+	"k8s.io/kubernetes/pkg/controller/namespace"
+	"k8s.io/kubernetes/pkg/controller/replicaset"
+	"k8s.io/kubernetes/pkg/controller/serviceaccount"
+
+	"github.com/rook-clusterset/rook-clusterset/e2e/assets/programs/command"
 )
 
-// sets are the groups of controllers by name. Each function returns after the controllers have started in the group.
-var sets = map[string]func(ctx context.Context, group *errgroup.Group, kubeconfig string) error{
-	"cert-manager": startCertManager,
-	"kubernetes":   startKubernetes,
-}
+func main() { command.Run(startKubernetes) }
 
-func main() {
-	// controller-runtime defines a flag of the same name in the default flag set.
-	flags := flag.NewFlagSet("controllers", flag.ExitOnError)
-	kubeconfig := flags.String("kubeconfig", "",
-		"path of the kubeconfig file; without it the configuration of the pod is used")
-	_ = flags.Parse(os.Args[1:])
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	defer stop()
-	if err := run(ctx, *kubeconfig, flags.Args()); err != nil && ctx.Err() == nil {
-		fmt.Fprintf(os.Stderr, "error: %v\n", err)
-		os.Exit(1)
-	}
-}
+const (
+	workers = 2
+	// resync is the interval at which the garbage collector discovers new kinds and the namespace controller lists
+	// again.
+	resync = 5 * time.Second
+	// endpointsPerSlice is the default of kube-controller-manager.
+	endpointsPerSlice = 100
+)
 
-func run(ctx context.Context, kubeconfig string, names []string) error {
-	ctrl.SetLogger(klog.Background())
-	group, ctx := errgroup.WithContext(ctx)
-	for _, name := range names {
-		start, ok := sets[name]
-		if !ok {
-			return fmt.Errorf("there is no set of controllers %q", name)
-		}
-		if err := start(ctx, group, kubeconfig); err != nil {
-			return fmt.Errorf("start the controllers of %s: %w", name, err)
-		}
+// startKubernetes starts the controllers that turn Deployments into pods, fill EndpointSlices, create the default
+// ServiceAccount of a namespace, and delete what an owner or a namespace leaves behind.
+func startKubernetes(ctx context.Context, group *errgroup.Group, kubeconfig string) error {
+	config, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
+	if err != nil {
+		return fmt.Errorf("load the client configuration: %w", err)
 	}
-	return group.Wait()
+	config.QPS, config.Burst = 500, 1000
+	client, err := kubernetes.NewForConfig(config)
+	if err != nil {
+		return fmt.Errorf("create the client: %w", err)
+	}
+	objects, err := metadata.NewForConfig(config)
+	if err != nil {
+		return fmt.Errorf("create the metadata client: %w", err)
+	}
+	shared := informers.NewSharedInformerFactory(client, 0)
+	apps, core := shared.Apps().V1(), shared.Core().V1()
+	deployments, err := deployment.NewDeploymentController(ctx, apps.Deployments(), apps.ReplicaSets(), core.Pods(),
+		client)
+	if err != nil {
+		return fmt.Errorf("create the Deployment controller: %w", err)
+	}
+	accounts, err := serviceaccount.NewServiceAccountsController(klog.FromContext(ctx), core.ServiceAccounts(),
+		core.Namespaces(), client,
+		serviceaccount.DefaultServiceAccountsControllerOptions())
+	if err != nil {
+		return fmt.Errorf("create the ServiceAccount controller: %w", err)
+	}
+	replicaSets := replicaset.NewReplicaSetController(ctx, apps.ReplicaSets(), core.Pods(), client,
+		replicaset.BurstReplicas)
+	slices := endpointslice.NewController(ctx, core.Pods(), core.Services(), core.Nodes(),
+		shared.Discovery().V1().EndpointSlices(),
+		endpointsPerSlice, client, 0)
+	namespaces := namespace.NewNamespaceController(ctx, client, objects,
+		client.Discovery().ServerPreferredNamespacedResources,
+		core.Namespaces(), resync, corev1.FinalizerKubernetes)
+
+	started := make(chan struct{})
+	all := informerfactory.NewInformerFactory(shared, metadatainformer.NewSharedInformerFactory(objects, 0))
+	mapper := restmapper.NewDeferredDiscoveryRESTMapper(memory.NewMemCacheClient(client.Discovery()))
+	garbage, err := garbagecollector.NewGarbageCollector(ctx, client, objects, mapper,
+		garbagecollector.DefaultIgnoredResources(), all, started)
+	if err != nil {
+		return fmt.Errorf("create the garbage collector: %w", err)
+	}
+	all.Start(ctx.Done())
+	close(started)
+
+	for _, run := range []func(){
+		// More workers overtake their own cache and write outdated status.
+		func() { deployments.Run(ctx, 1) },
+		func() { replicaSets.Run(ctx, 1) },
+		func() { accounts.Run(ctx, 1) },
+		func() { slices.Run(ctx, workers) },
+		func() { namespaces.Run(ctx, workers) },
+		func() { garbage.Run(ctx, workers, resync) },
+		func() { garbage.Sync(ctx, client.Discovery(), resync) },
+	} {
+		group.Go(func() error {
+			run()
+			return nil
+		})
+	}
+	return nil
 }

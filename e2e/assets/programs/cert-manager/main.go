@@ -1,3 +1,5 @@
+// Command cert-manager runs the controllers of cert-manager and its cainjector in one process. cert-manager's own
+// commands are modules that no proxy serves.
 package main
 
 import (
@@ -24,10 +26,18 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	kscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/tools/clientcmd"
+	"k8s.io/klog/v2"
 	apiregistrationv1 "k8s.io/kube-aggregator/pkg/apis/apiregistration/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
+
+	"github.com/rook-clusterset/rook-clusterset/e2e/assets/programs/command"
 )
+
+func main() {
+	ctrl.SetLogger(klog.Background())
+	command.Run(startCertManager)
+}
 
 const workers = 2
 
