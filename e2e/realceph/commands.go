@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/ceph"
 )
@@ -96,6 +97,28 @@ func (c Commands) NewOSD(ctx context.Context, access ceph.Access, id, uuid strin
 		return fmt.Errorf("osd %s is osd.%s and not osd.%s", uuid, got, id)
 	}
 	return nil
+}
+
+// OKToStopOSD implements ceph.Commands.
+func (c Commands) OKToStopOSD(ctx context.Context, access ceph.Access, id string, limit int) ([]string, error) {
+	// Without a mgr, the command waits for one.
+	ctx, cancel := context.WithTimeout(ctx, 15*time.Second)
+	defer cancel()
+	out, err := c.ceph(ctx, access, "osd", "ok-to-stop", id, fmt.Sprintf("--max=%d", limit), "--format=json")
+	if err != nil {
+		return nil, err
+	}
+	var read struct {
+		OSDs []json.Number `json:"osds"`
+	}
+	if err := json.Unmarshal(out, &read); err != nil {
+		return nil, fmt.Errorf("decode the output of ceph osd ok-to-stop: %w", err)
+	}
+	var batch []string
+	for _, osd := range read.OSDs {
+		batch = append(batch, osd.String())
+	}
+	return batch, nil
 }
 
 // query runs a command of the mons, as a new client. The program ceph needs much more CPU time, because it parses the

@@ -25,6 +25,7 @@ const (
 	Triggered          Event = "triggered"
 	Unchanged          Event = "unchanged"
 	PrepareReported    Event = "osd prepare reported"
+	NotOKToStop        Event = "not ok to stop"
 	Updated            Event = "update finished"
 	FailoverStarted    Event = "failover started"
 	FailoverReverted   Event = "failover reverted"

@@ -105,7 +105,8 @@ type Timing struct {
 	// CanaryTries and CanaryInterval limit the wait for the scheduling of a canary (30 of 5 s).
 	CanaryTries    int
 	CanaryInterval time.Duration
-	// OKToStopTries and OKToStopInterval limit the wait until a mon can stop (10 of 60 s).
+	// OKToStopTries and OKToStopInterval limit the wait until a mon can stop (10 of 60 s). The interval also
+	// separates two questions about OSDs (1 s).
 	OKToStopTries    int
 	OKToStopInterval time.Duration
 	// PrepareJob is the duration of a prepare job (about 1 s).

@@ -18,8 +18,8 @@ import (
 // osdRun is the state while the OSDs are created and updated. The reconcile continues after the error of an OSD, and
 // fails at the end.
 type osdRun struct {
-	// existing has the OSDs with a Deployment.
-	existing map[string]bool
+	// existing has the OSDs with a Deployment, and skipped those with the label do-not-reconcile.
+	existing, skipped map[string]bool
 	// written has the previous versions of updated Deployments whose rollout is not complete.
 	written  updated
 	failures []error
@@ -40,9 +40,11 @@ func (o *Operator) startOSDs(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("failed to query existing OSD deployments to see if they need updated: %w", err)
 	}
-	run := &osdRun{existing: map[string]bool{}}
+	run := &osdRun{existing: map[string]bool{}, skipped: map[string]bool{}}
 	for i := range list.Items {
-		run.existing[list.Items[i].Labels["ceph-osd-id"]] = true
+		labels := list.Items[i].Labels
+		run.existing[labels["ceph-osd-id"]] = true
+		_, run.skipped[labels["ceph-osd-id"]] = labels[skipReconcileLabel]
 	}
 	var jobs sync.WaitGroup
 	defer jobs.Wait()
@@ -55,7 +57,7 @@ func (o *Operator) startOSDs(ctx context.Context) error {
 			jobs.Go(func() { o.runPrepareJob(ctx, p, ended) })
 		}
 	}
-	o.updateOSDs(ctx, run)
+	run.fail(o.updateOSDs(ctx, run))
 	for _, p := range preparations {
 		var err error
 		if o.synchronous {
@@ -116,16 +118,6 @@ func (o *Operator) createOSDs(ctx context.Context, run *osdRun, job preparation)
 	}
 }
 
-// updateOSDs updates the existing OSDs, and waits for their rollouts.
-func (o *Operator) updateOSDs(ctx context.Context, run *osdRun) {
-	for _, osd := range o.options.OSDs {
-		if run.existing[osd.ID] {
-			run.fail(o.updateOSD(ctx, run, osd))
-		}
-	}
-	o.waitForOSDs(ctx, run)
-}
-
 // waitForOSDs waits for the remaining rollouts.
 func (o *Operator) waitForOSDs(ctx context.Context, run *osdRun) {
 	run.fail(o.waitForUpdate(ctx, run.written))
@@ -147,9 +139,7 @@ func (o *Operator) updateOSD(ctx context.Context, run *osdRun, osd OSD) error {
 		}
 		v["exported"] = exported.String()
 	}
-	before, err := o.applyUpdate(ctx, o.deployment("osd", v), func() error {
-		return o.command(ctx, "failed to check if the OSD is ok to stop")
-	})
+	before, err := o.applyUpdate(ctx, o.deployment("osd", v), func() error { return nil })
 	run.written = append(run.written, before...)
 	return err
 }

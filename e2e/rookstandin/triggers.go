@@ -18,6 +18,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/shapes"
 )
 
+// skipReconcileLabel makes Rook skip a CephCluster, or the Deployment of an OSD.
+const skipReconcileLabel = "ceph.rook.io/do-not-reconcile"
+
 // watchTriggers watches the CephCluster and the objects that it owns.
 func (o *Operator) watchTriggers(ctx context.Context) error {
 	for _, list := range []client.ObjectList{
@@ -97,7 +100,7 @@ type clusterChange struct {
 
 // isSkipped returns whether the CephCluster has the label with which Rook 1.18.9 and later skip its full reconciles.
 func isSkipped(cluster client.Object) bool {
-	_, skipped := cluster.GetLabels()["ceph.rook.io/do-not-reconcile"]
+	_, skipped := cluster.GetLabels()[skipReconcileLabel]
 	return skipped
 }
 

@@ -25,6 +25,9 @@ type Commands interface {
 	CreateKey(ctx context.Context, access Access, entity string, caps ...string) (string, error)
 	// NewOSD runs ceph osd new.
 	NewOSD(ctx context.Context, access Access, id, uuid string) error
+	// OKToStopOSD runs ceph osd ok-to-stop. It returns at most limit OSDs that can stop together, including this one.
+	// If this one cannot stop, it returns an error.
+	OKToStopOSD(ctx context.Context, access Access, id string, limit int) ([]string, error)
 	// Health runs ceph status.
 	Health(ctx context.Context, access Access) (Health, error)
 }

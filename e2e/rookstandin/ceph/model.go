@@ -33,6 +33,8 @@ type Cluster struct {
 	monmap map[string]netip.Addr
 	down   map[string]bool
 	osds   map[string]*osdDaemon
+	// hosts has the CRUSH host of each OSD, also of those that are down.
+	hosts map[string]string
 	// mgrs has the running mgrs, in the order of their starts.
 	mgrs []mgrDaemon
 	// holds has the steps before which moves wait.
@@ -82,7 +84,7 @@ func (q Quorum) In(id string) bool { return slices.Contains(q.Members, id) }
 func New() *Cluster {
 	return &Cluster{
 		mons: map[string]*monDaemon{}, down: map[string]bool{}, osds: map[string]*osdDaemon{},
-		holds: map[string]*hold{},
+		holds: map[string]*hold{}, hosts: map[string]string{},
 	}
 }
 

@@ -62,6 +62,8 @@ func (n *Starter) Observe(ctx context.Context, event watch.EventType, o client.O
 		return
 	case isMon && stop:
 		n.ceph.StopMon(id)
+	case event == watch.Deleted:
+		n.ceph.deleteOSD(id)
 	case stop:
 		n.ceph.StopOSD(id)
 	case n.running[d.Name] == commands:
@@ -71,6 +73,7 @@ func (n *Starter) Observe(ctx context.Context, event watch.EventType, o client.O
 	default:
 		hosts, _ := monHost(ctx, n.client, d.Namespace)
 		n.ceph.StartOSD(id, PublicAddr(d.Spec.Template.Spec.Containers, "osd"), hosts)
+		n.ceph.placeOSD(id, d.Labels["topology-location-host"])
 	}
 	if stop {
 		commands = ""

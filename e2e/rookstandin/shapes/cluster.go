@@ -73,6 +73,9 @@ type Spec struct {
 	Annotations struct {
 		OSD map[string]string `json:"osd"`
 	}
+	Storage struct{ OSDMaxUpdatesInParallel int }
+
+	SkipUpgradeChecks, ContinueUpgradeAfterChecksEvenIfNotHealthy bool
 }
 
 // HostNetwork reports whether the daemons use the host network.
