@@ -38,16 +38,23 @@ export GOLANGCI_LINT_CACHE := $(CURDIR)/bin/lint-cache
 help: ## Show the targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / {printf "  %-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
+# With micromamba, the first run need not compile etcd and kube-apiserver. `make test CONDA=` uses the current Kubernetes instead.
+CONDA ?= 1
+demo test: export ROOK_CLUSTERSET_CONDA := $(CONDA)
+# The compiler needs less CPU time if it collects garbage less often.
+test: export GOGC ?= 400
+
 .PHONY: test
 test: ## Run the unit tests and the main scenarios on a real API server, before each commit
-	@e2e/assets/program.sh etcd kube-apiserver controllers >/dev/null
+	@e2e/assets/program.sh etcd kube-apiserver controllers cert-manager >/dev/null
+	@e2e/assets/skipped.sh
 	go test -short $$(go list ./... | grep -v /e2e/)
 	@# test-all runs all scenarios with the other release of Submariner, so CI covers both.
 	go test -short -count=1 -timeout 60m ./e2e/scenarios -submariner-0.19
 
 .PHONY: test-all
 test-all: verify ## Run all tests, before a release and in CI
-	@e2e/assets/program.sh etcd kube-apiserver kubectl controllers >/dev/null
+	@e2e/assets/program.sh etcd kube-apiserver kubectl controllers cert-manager >/dev/null
 	@e2e/assets/helm.sh >/dev/null
 	go test -timeout 60m $$(go list ./... | grep -v /e2e/scenarios)
 	@# The scenarios need both cores of a small machine. A replica loses its Lease if its API server stalls for 10 s.
@@ -78,21 +85,31 @@ recording: ## Record the suggestions of the playground in docs/playground.svg (t
 
 # `make e2e POINTS=0,1,10` runs only these points of docs/proof.md.
 POINTS ?=
+# With KEEP=1, the clusters run until Ctrl-C, after the last point or after a failure.
+KEEP ?=
+PROOF_TIMEOUT := 55m
 # The first variable enables the tests, which need root. `go test ./e2e/...` skips them without it.
 PROOF = ROOK_CLUSTERSET_PROOF=1 ROOK_CLUSTERSET_IMAGE=$(CURDIR)/bin/rook-clusterset-image.tar ROOK_CLUSTERSET_POINTS=$(POINTS) \
-  go test -count=1 -p 1 -timeout 55m -v
+  ROOK_CLUSTERSET_KEEP_CLUSTERS=$(KEEP) go test -count=1 -p 1 -timeout $(if $(KEEP),0,$(PROOF_TIMEOUT)) -v
 
-.PHONY: e2e e2e-load-balancer e2e-move-faults e2e-prepare
-e2e e2e-load-balancer e2e-move-faults e2e-prepare: export PATH := $(PATH):/usr/sbin:/sbin
+E2E_TARGETS := e2e e2e-controls e2e-load-balancer e2e-move-faults e2e-rook e2e-prepare
+.PHONY: $(E2E_TARGETS)
+$(E2E_TARGETS): export PATH := $(PATH):/usr/sbin:/sbin
+
+# These tests do not run rook-clusterset.
+CONTROLS := TestCleanUpAfterACrash|TestControls
 
 e2e: e2e-prepare ## Test two real clusters with overlapping networks and real Ceph (root, Debian 12)
 ifeq ($(POINTS),)
-	$(PROOF) -skip '^(TestLoadBalancer|TestMoveFaults)$$' ./e2e/node ./e2e/proof
+	$(PROOF) -skip '^(TestLoadBalancer|TestMoveFaults|TestRook|$(CONTROLS))$$' ./e2e/node ./e2e/proof
 	$(PROOF) -parallel 8 ./e2e/movemon
 	@e2e/proof/cephfs.sh
 else
 	$(PROOF) -run '^TestProof$$' ./e2e/proof
 endif
+
+e2e-controls: e2e-prepare ## Test what e2e assumes about Ceph and about its own nodes
+	$(PROOF) -run '^($(CONTROLS))$$' ./e2e/node ./e2e/proof
 
 e2e-load-balancer: e2e-prepare ## Test the same with the provider loadbalancer, without Submariner
 	$(PROOF) -run '^TestLoadBalancer$$' ./e2e/proof
@@ -100,12 +117,28 @@ e2e-load-balancer: e2e-prepare ## Test the same with the provider loadbalancer, 
 e2e-move-faults: e2e-prepare ## Test faults while mons move in place, with real Ceph
 	$(PROOF) -run '^TestMoveFaults$$' ./e2e/proof
 
+# A release of Rook, and the parts of docs/proof.md that run. The tests run in another directory, so they get absolute paths.
+ROOK_EXAMPLES ?=
+ROOK_IMAGE ?=
+ROOK_PROGRAM ?=
+PARTS ?=
+ROOK := $(foreach name,ROOK_EXAMPLES ROOK_IMAGE ROOK_PROGRAM,$(name)="$(abspath $($(name)))")
+
+e2e-rook: PROOF_TIMEOUT := 4h
+e2e-rook: ## Test with the real Rook, Ceph 20 and a kernel client (ROOK_EXAMPLES, and ROOK_IMAGE or ROOK_PROGRAM)
+	@$(ROOK) e2e/proof/rook-inputs.sh
+	@$(MAKE) e2e-prepare CEPH=20 PACKAGES="qemu-system-x86 e2fsprogs xz-utils jq"
+	$(ROOK) ROOK_CLUSTERSET_PARTS=$(PARTS) $(PROOF) -run '^TestRook$$' ./e2e/proof
+
+CEPH := 18
+PACKAGES :=
+
 e2e-prepare:
 	@[ "$$(id -u)" = 0 ] || { echo "this test needs root for network namespaces, mounts and cgroups" >&2; exit 1; }
-	@e2e/assets/debian.sh
+	@e2e/assets/debian.sh $(PACKAGES)
 	@ROOK_CLUSTERSET_PROOF=1 go test -count=1 -run '^TestMachineMeetsRequirements$$' ./e2e/node
-	@$(MAKE) image
-	@e2e/assets/nodes.sh >/dev/null
+	@# The installation of Ceph mostly waits for the network and the disk, so it runs beside the compiler.
+	@e2e/assets/ceph.sh $(CEPH) >/dev/null & trap wait EXIT; $(MAKE) image; e2e/assets/nodes.sh >/dev/null; wait $$!
 
 .PHONY: bench
 bench: ## Measure the performance with 100, 300 and 1,000 OSDs, and check its limits (20 minutes)

@@ -22,8 +22,8 @@ const ofCI = "ci"
 // ofPlayground is the name of the blocks that the playground prints. Its test runs them.
 const ofPlayground = "playground"
 
-// runPages is the call by which a scenario runs the blocks of a name.
-var runPages = regexp.MustCompile(`runPages\("([a-z-]+)"`)
+// runPages is the call by which a test runs the blocks of a name.
+var runPages = regexp.MustCompile(`(?:run|try)Pages\("([a-z-]+)"`)
 
 func TestEachCommandIsRunByATestOrMarkedAsNot(t *testing.T) {
 	run := map[string]bool{ofCI: true, ofPlayground: true}

@@ -86,6 +86,14 @@ func (n *Node) importImages(ctx context.Context) error {
 	return nil
 }
 
+// TagImage gives an imported image another name.
+func (n *Node) TagImage(ctx context.Context, image, name string) error {
+	if out, err := n.ctr(ctx, "--namespace=k8s.io", "images", "tag", image, name); err != nil {
+		return fmt.Errorf("tag image %s as %s: %w: %s", image, name, err, out)
+	}
+	return nil
+}
+
 func (n *Node) ctr(ctx context.Context, args ...string) ([]byte, error) {
 	address := "--address=" + n.path("containerd.sock")
 	return n.Command(ctx, n.program("ctr"), append([]string{address}, args...)...).CombinedOutput()
@@ -115,7 +123,7 @@ func (n *Node) write(name, text string) error {
 	return nil
 }
 
-// The images in pause.tar and ceph.tar of assets.Nodes.
+// The images in pause.tar of assets.Nodes, and in ceph.tar of assets.Ceph.
 const (
 	PauseImage = "localhost/pause:e2e"
 	CephImage  = "localhost/ceph:e2e"

@@ -86,7 +86,11 @@ func crash(dir string) {
 }
 
 func start(ctx context.Context, programs, dir string) (*node.Node, error) {
-	images := []string{filepath.Join(programs, "ceph.tar")}
+	ceph, err := assets.Ceph(ctx)
+	if err != nil {
+		return nil, err
+	}
+	images := []string{filepath.Join(ceph, "ceph.tar")}
 	n, err := node.Start(ctx, node.Options{Name: nodeName, Dir: dir, Programs: programs, Images: images})
 	if err != nil {
 		return nil, err

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/netip"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"time"
 
@@ -26,12 +27,14 @@ const (
 	statusInterval = 3 * time.Second
 )
 
-// cephCluster is a Ceph cluster with the simulated Rook operator, in one of the Kubernetes clusters.
+// cephCluster is a Ceph cluster in one of the Kubernetes clusters.
 type cephCluster struct {
 	*cluster
 	name, namespace string
-	operator        *rookstandin.Operator
-	recorder        *recorder.Recorder
+	osds            int
+	// operator is the simulated operator. It is nil with the real Rook.
+	operator *rookstandin.Operator
+	recorder *recorder.Recorder
 	// shell is a pod in the namespace with access to this Ceph cluster.
 	shell shell
 	// firstMonHost has the addresses of the mons with which the cluster was created.
@@ -68,7 +71,7 @@ func (p clusterOptions) timing() rookstandin.Timing {
 
 // createCephCluster starts Rook's operator, creates the CephCluster and waits until it is Ready.
 func createCephCluster(ctx context.Context, k8s *cluster, r *report, p clusterOptions) (*cephCluster, error) {
-	c := &cephCluster{cluster: k8s, name: p.name, namespace: p.namespace}
+	c := &cephCluster{cluster: k8s, name: p.name, namespace: p.namespace, osds: 3}
 	if err := c.prepare(ctx, p); err != nil {
 		return nil, err
 	}
@@ -141,6 +144,10 @@ func (c *cephCluster) waitForMemory(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+		if c.operator == nil {
+			// Rook writes this object from its memory.
+			return c.checkConnection(ctx, mons)
+		}
 		memory := c.operator.Memory()
 		for id, addresses := range mons {
 			if memory[id].Addr() != addresses.Addr() {
@@ -152,14 +159,36 @@ func (c *cephCluster) waitForMemory(ctx context.Context) error {
 	})
 }
 
+// failOver returns when Rook has replaced the mon.
+func (c *cephCluster) failOver(ctx context.Context, id string) error {
+	if c.operator == nil {
+		return c.stopMonUntilReplaced(ctx, id)
+	}
+	return c.operator.FailOver(ctx, id)
+}
+
+// rejectedMonLists returns how often admission has rejected Rook's write of the mon endpoints.
+func (c *cephCluster) rejectedMonLists(ctx context.Context, pt point) int {
+	if c.operator == nil {
+		log := c.kubectl(ctx, pt, "logs", operatorDeployment)
+		return len(regexp.MustCompile(`E \| .*failed to reconcile .*this write is refused once`).FindAllString(log, -1))
+	}
+	return c.operator.Journal().Refusals()["ConfigMap"]
+}
+
 // journal returns the log of Rook's operator, the state of its pods, and the last logs of rook-clusterset.
 func (c *cephCluster) journal() string {
 	var text strings.Builder
-	for _, e := range c.operator.Journal().Entries() {
-		fmt.Fprintln(&text, e)
-	}
 	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
 	defer cancel()
+	if c.operator == nil {
+		log, _ := c.node.Kubectl(ctx, nil, "-n", c.namespace, "logs", operatorDeployment, "--tail=100")
+		text.WriteString(log)
+	} else {
+		for _, e := range c.operator.Journal().Entries() {
+			fmt.Fprintln(&text, e)
+		}
+	}
 	kinds := "pods,services,events,monmoves"
 	if c.mcs != nil {
 		kinds += ",serviceexports"

@@ -22,7 +22,7 @@ var connectedClient string
 
 const (
 	// connectedTimeout limits the run time of the connected client.
-	connectedTimeout = 20 * time.Minute
+	connectedTimeout = 2 * time.Hour
 	// stopFile is a file in the pod whose creation stops the client.
 	stopFile = "/tmp/client-stop"
 	// timedOut is the exit code of timeout(1) for a program that it ended.
@@ -44,7 +44,7 @@ type request struct {
 	OSDsUp int `json:"osdsUp"`
 }
 
-// clients use a Ceph cluster once a second from a pod. One stays connected; the others are new processes that read the
+// clients use a Ceph cluster all the time from a pod. One stays connected; the others are new processes that read the
 // mon addresses from Rook's Secret each time.
 type clients struct {
 	cluster *cephCluster
@@ -63,8 +63,8 @@ type clients struct {
 	reused  []string
 }
 
-// startClients starts the clients and waits for their first requests.
-func (c *cephCluster) startClients(ctx context.Context, pt point, d disk) *clients {
+// startClients starts the clients and waits for their first requests. A new client begins after each interval.
+func (c *cephCluster) startClients(ctx context.Context, pt point, d disk, interval time.Duration) *clients {
 	clients := &clients{cluster: c, disk: d, writers: map[string]bool{}}
 	var requestCtx context.Context
 	requestCtx, clients.end = context.WithCancel(ctx)
@@ -74,7 +74,9 @@ func (c *cephCluster) startClients(ctx context.Context, pt point, d disk) *clien
 	})
 	clients.done.Go(func() {
 		for n := 0; requestCtx.Err() == nil; n++ {
+			next := time.Now().Add(interval)
 			clients.requests = append(clients.requests, clients.connectAndWrite(ctx, n))
+			time.Sleep(time.Until(next))
 		}
 	})
 	require.NoError(pt, until(ctx, func() error {
@@ -84,8 +86,8 @@ func (c *cephCluster) startClients(ctx context.Context, pt point, d disk) *clien
 	return clients
 }
 
-// connectAndWrite runs one request with a new client, and takes a second or more. rados has no timeout of its own and
-// can hang, so it gets two attempts within maxPause.
+// connectAndWrite runs one request with a new client. rados has no timeout of its own and can hang, so it gets two
+// attempts within maxPause.
 func (c *clients) connectAndWrite(ctx context.Context, n int) request {
 	started := time.Now()
 	err := c.writeWithNewClient(ctx, fmt.Sprintf("write %d", n))
@@ -97,7 +99,6 @@ func (c *clients) connectAndWrite(ctx context.Context, n int) request {
 	if err != nil {
 		r.Failure = err.Error()
 	}
-	time.Sleep(time.Until(started.Add(time.Second)))
 	return r
 }
 

@@ -28,6 +28,8 @@ var certManager []byte
 // cluster is one of the two Kubernetes clusters, with rook-clusterset installed.
 type cluster struct {
 	linkEnd
+	// id is also the name of its context.
+	id string
 	// mcs and stopSubmariner are nil in a cluster without Submariner.
 	mcs            *mcsstandin.Standin
 	stopSubmariner func()
@@ -65,18 +67,16 @@ func (m member) linkEnd(n *node.Node) linkEnd {
 
 // startNode starts a cluster. It sets the name and the paths in the options.
 func startNode(ctx context.Context, id string, p paths, o node.Options) (*cluster, error) {
-	o.Name, o.Dir, o.Programs, o.Images = nodeName(id), p.dir(id), p.programs, p.images()
+	o.Name, o.Dir, o.Programs, o.Images = p.name(id), p.dir(id), p.programs, p.images()
 	n, err := node.Start(ctx, o)
 	if err != nil {
 		return nil, fmt.Errorf("start the cluster %s: %w", id, err)
 	}
 	return &cluster{
-		linkEnd: linkEnd{node: n}, dir: p.dir(id), cephRoot: filepath.Join(p.programs, "ceph-root"), program: p.program,
+		linkEnd: linkEnd{node: n}, id: id,
+		dir: p.dir(id), cephRoot: filepath.Join(p.ceph, "ceph-root"), program: p.program,
 	}, nil
 }
-
-// nodeName is also the name of a network namespace, so it must be unique on the machine.
-func nodeName(id string) string { return "clusterset-" + id }
 
 // startSubmariner starts the simulated Submariner, which runs until stopSubmariner.
 func (c *cluster) startSubmariner(ctx context.Context, m member) error {
@@ -98,30 +98,46 @@ func (c *cluster) startSubmariner(ctx context.Context, m member) error {
 	return nil
 }
 
-// install installs cert-manager, Rook's CRDs and rook-clusterset, and waits until they are ready.
+// shortSettle shortens the time that all daemons must be healthy before the next one is migrated.
+const shortSettle = "--migrate-settle=3s"
+
+// install installs the CRDs of the simulated Rook, cert-manager and rook-clusterset, and waits until they are ready.
 func (c *cluster) install(ctx context.Context, settings install.Settings) error {
-	crds, err := assets.CertManagerCRDs(ctx)
-	if err != nil {
-		return err
-	}
-	if _, err := envtest.InstallCRDs(c.node.Config,
-		envtest.CRDInstallOptions{Paths: []string{crds}, ErrorIfPathMissing: true}); err != nil {
-		return fmt.Errorf("install cert-manager's CRDs in %s: %w", c.node.Name, err)
-	}
 	if err := rookstandin.InstallKinds(c.node.Config); err != nil {
 		return err
 	}
-	// The flag shortens the time that all daemons must be healthy before the next one is migrated.
-	product, err := settings.Manifest("--migrate-settle=3s")
+	return c.installWith(ctx, settings, shortSettle)
+}
+
+// installWith installs cert-manager, and rook-clusterset with the flags, and waits until they are ready.
+func (c *cluster) installWith(ctx context.Context, settings install.Settings, flags ...string) error {
+	if err := c.installCertManager(ctx); err != nil {
+		return err
+	}
+	product, err := settings.Manifest(flags...)
 	if err != nil {
 		return err
 	}
-	for _, manifest := range [][]byte{certManager, product, manifests.KeepAddresses} {
+	for _, manifest := range [][]byte{product, manifests.KeepAddresses} {
 		if _, err := c.node.Kubectl(ctx, manifest, "apply", "-f", "-"); err != nil {
 			return err
 		}
 	}
 	return c.waitForRollout(ctx, "rook-clusterset", "deployment/rook-clusterset")
+}
+
+func (c *cluster) installCertManager(ctx context.Context) error {
+	crds, err := assets.CertManagerCRDs(ctx)
+	if err != nil {
+		return err
+	}
+	if _, err := envtest.InstallCRDs(c.node.Config, envtest.CRDInstallOptions{
+		Paths: []string{crds}, ErrorIfPathMissing: true, MaxTime: process.HangTimeout,
+	}); err != nil {
+		return fmt.Errorf("install cert-manager's CRDs in %s: %w", c.node.Name, err)
+	}
+	_, err = c.node.Kubectl(ctx, certManager, "apply", "-f", "-")
+	return err
 }
 
 // waitForRollout waits for a Deployment. Its error contains the state and the logs of the pods.
@@ -140,10 +156,13 @@ type paths struct {
 	// root has the files of the run, programs those that are built once, and image is the image archive of
 	// rook-clusterset. program is the program in this image.
 	root, programs, image, program string
+	// ceph has the image and the root directory of Ceph. rookImage is the image archive of Rook, or empty.
+	ceph, rookImage string
 }
 
-func findPaths(ctx context.Context) (paths, error) {
-	p := paths{root: rootDir, image: os.Getenv(imageVariable)}
+// findPaths returns the same directory for each run with this name, so that it can clean up after an interrupted one.
+func findPaths(ctx context.Context, run string) (paths, error) {
+	p := paths{root: "/var/tmp/" + runPrefix + run, image: os.Getenv(imageVariable)}
 	if _, err := os.Stat(p.image); err != nil {
 		return paths{}, fmt.Errorf("read the image in %s, which make e2e sets: %w", imageVariable, err)
 	}
@@ -156,17 +175,20 @@ func findPaths(ctx context.Context) (paths, error) {
 
 const imageVariable = "ROOK_CLUSTERSET_IMAGE"
 
-// rootDir is constant, so that a run can clean up after an interrupted one.
-const rootDir = "/var/tmp/rook-clusterset-proof"
+// runPrefix and the name of the run begin the names of its directory, its nodes and its network namespaces.
+const runPrefix = "clusterset-"
+
+// name returns the name of a node or of another network namespace, which is unique on the machine.
+func (p paths) name(id string) string { return filepath.Base(p.root) + "-" + id }
 
 func (p paths) dir(id string) string { return filepath.Join(p.root, id) }
 
 func (p paths) images() []string {
-	var images []string
-	for _, name := range []string{"pause.tar", "cert-manager.tar", "ceph.tar"} {
-		images = append(images, filepath.Join(p.programs, name))
+	images := []string{filepath.Join(p.programs, "cert-manager.tar"), filepath.Join(p.ceph, "ceph.tar"), p.image}
+	if p.rookImage != "" {
+		images = append(images, p.rookImage)
 	}
-	return append(images, p.image)
+	return images
 }
 
 // oneLine joins the lines of an output.

@@ -63,11 +63,11 @@ func (c *cephCluster) status(ctx context.Context) (s status, err error) {
 	return s, err
 }
 
-// checkHealthy returns an error unless the command status finds 3 mons and 3 OSDs at their global IPs, and no problem.
+// checkHealthy returns an error unless the command status finds all mons and OSDs at their global IPs, and no problem.
 // It does not wait until Rook has written the peer token.
 func (c *cephCluster) checkHealthy(ctx context.Context) error {
 	s, err := c.status(ctx)
-	if err == nil && (s.exitCode == exitUnhealthy || s.States["ok"] != 6) {
+	if err == nil && (s.exitCode == exitUnhealthy || s.States["ok"] != 3+c.osds) {
 		err = fmt.Errorf("the status of %s is %+v", c.name, s)
 	}
 	return err

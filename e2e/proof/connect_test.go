@@ -135,7 +135,7 @@ func (c *cephCluster) startRookToolbox(ctx context.Context, pt point) {
 // runConnect runs the command connect for the pool, asserts its exit code, and returns its output as one line.
 func (p *proof) runConnect(ctx context.Context, pt point, wantCode int, flags ...string) string {
 	cmd := exec.CommandContext(ctx, p.paths.program, append([]string{
-		"connect", "east", "west", "--kubeconfig=" + p.kubeconfigOfBoth(ctx, pt), "-n", cephNamespace, "--pool", pool,
+		"connect", "east", "west", "--kubeconfig=" + p.kubeconfig(ctx, pt), "-n", cephNamespace, "--pool", pool,
 	}, flags...)...)
 	out, err := cmd.CombinedOutput()
 	if _, hasEnded := errors.AsType[*exec.ExitError](err); !hasEnded {
@@ -149,21 +149,21 @@ func (p *proof) runConnect(ctx context.Context, pt point, wantCode int, flags ..
 	return oneLine(string(out))
 }
 
-// kubeconfigOfBoth returns a kubeconfig with the contexts east and west, which works until the point ends.
-func (p *proof) kubeconfigOfBoth(ctx context.Context, pt point) string {
+// kubeconfig returns a kubeconfig with a context for each cluster, which works until the point ends.
+func (p *proof) kubeconfig(ctx context.Context, pt point) string {
 	config := clientcmdapi.NewConfig()
-	for _, c := range []*cephCluster{p.eastCeph, p.westCeph} {
+	for _, c := range p.clusters() {
 		listener := need(net.Listen("tcp", "127.0.0.1:0"))(pt)
 		pt.Cleanup(func() { _ = listener.Close() })
 		go forward(ctx, listener, c.node)
 		admin := c.node.Config
-		config.Clusters[c.name] = &clientcmdapi.Cluster{
+		config.Clusters[c.id] = &clientcmdapi.Cluster{
 			Server: "https://" + listener.Addr().String(), CertificateAuthorityData: admin.CAData,
 		}
-		config.AuthInfos[c.name] = &clientcmdapi.AuthInfo{
+		config.AuthInfos[c.id] = &clientcmdapi.AuthInfo{
 			ClientCertificateData: admin.CertData, ClientKeyData: admin.KeyData,
 		}
-		config.Contexts[c.name] = &clientcmdapi.Context{Cluster: c.name, AuthInfo: c.name}
+		config.Contexts[c.id] = &clientcmdapi.Context{Cluster: c.id, AuthInfo: c.id}
 	}
 	path := filepath.Join(p.paths.root, "kubeconfig")
 	require.NoError(pt, clientcmd.WriteToFile(*config, path))

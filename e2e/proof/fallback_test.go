@@ -28,7 +28,7 @@ func (p *proof) loseGlobalnet(ctx context.Context, pt point) {
 	require.NoError(pt, realceph.CreateImage(ctx, c.shell, d.pool, d.image, imageSize))
 	before := need(c.backendsInRules(ctx))(pt)
 	require.Len(pt, before, 12, "both ports of 6 daemons")
-	clients := c.startClients(ctx, pt, d)
+	clients := c.startClients(ctx, pt, d, time.Second)
 
 	c.stopSubmariner()
 	c.deleteGlobalIPs(ctx, pt)

@@ -38,11 +38,11 @@ type lab struct {
 
 func newLab(t *testing.T) lab {
 	t.Helper()
-	programs := need(assets.Nodes(t.Context()))(t)
+	ceph := need(assets.Ceph(t.Context()))(t)
 	dir := t.TempDir()
 	l := lab{t: t, root: filepath.Join(dir, "root"), program: filepath.Join(dir, "rook-clusterset")}
 	l.run("go", "build", "-o", l.program, "../..")
-	l.mount(filepath.Join(programs, "ceph-root"), dir)
+	l.mount(filepath.Join(ceph, "ceph-root"), dir)
 	l.connect()
 	l.startMon()
 	l.startOSD()

@@ -18,11 +18,15 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/realceph"
 )
 
-// sites has the address of the node and the range of the namespace, in the order of members.
-var sites = [2]struct{ nodeIP, cidr string }{
-	{nodeIP: "192.0.2.1", cidr: "10.200.1.0/24"},
-	{nodeIP: "203.0.113.1", cidr: "10.200.2.0/24"},
+// site has the address of the node of a cluster, and the range of its namespace.
+type site struct{ id, nodeIP, cidr string }
+
+var sites = [2]site{
+	{id: "east", nodeIP: "192.0.2.1", cidr: "10.200.1.0/24"},
+	{id: "west", nodeIP: "203.0.113.1", cidr: "10.200.2.0/24"},
 }
+
+var routedSettings = install.Settings{LoadBalancer: install.LoadBalancer{CIDRs: []string{"10.200.0.0/16"}}}
 
 // TestLoadBalancer tests the provider loadbalancer in the routed mode. No MCS implementation and no load balancer runs.
 func TestLoadBalancer(t *testing.T) {
@@ -36,23 +40,32 @@ func TestLoadBalancer(t *testing.T) {
 	})
 }
 
+// startSite starts a cluster whose kube-proxy ignores external IPs.
+func (p *proof) startSite(ctx context.Context, s site) (*cluster, error) {
+	c, err := startNode(ctx, s.id, p.paths, node.Options{
+		NodeIP:        netip.MustParseAddr(s.nodeIP),
+		KubeProxyArgs: []string{"--feature-gates=AllowServiceExternalIPs=false"},
+	})
+	if err != nil {
+		return nil, err
+	}
+	c.global = netip.MustParsePrefix(s.cidr)
+	c.globalIP = func(namespace, service string) (netip.Addr, bool) { return c.loadBalancerIP(ctx, namespace, service) }
+	return c, nil
+}
+
+func (p *proof) startSites(ctx context.Context, pt point, pair [2]site) {
+	var err error
+	p.east, p.west, err = both(func(i int, _ member) (*cluster, error) { return p.startSite(ctx, pair[i]) })
+	require.NoError(pt, err)
+}
+
 // startRoutedClusters starts both clusters, connects them to a router and installs rook-clusterset.
 func (p *proof) startRoutedClusters(ctx context.Context, pt point) {
-	var err error
-	p.east, p.west, err = both(func(i int, m member) (*cluster, error) {
-		c, err := startNode(ctx, m.id, p.paths, node.Options{
-			NodeIP:        netip.MustParseAddr(sites[i].nodeIP),
-			KubeProxyArgs: []string{"--feature-gates=AllowServiceExternalIPs=false"},
-		})
-		if err != nil {
-			return nil, err
-		}
-		c.global = netip.MustParsePrefix(sites[i].cidr)
-		return c, c.install(ctx, install.Settings{LoadBalancer: install.LoadBalancer{CIDRs: []string{"10.200.0.0/16"}}})
-	})
-	require.NoError(pt, err)
-	require.NoError(pt, createRoutedNetwork(ctx, p.east.node, p.west.node))
-	for _, c := range []*cluster{p.east, p.west} {
+	p.startSites(ctx, pt, sites)
+	require.NoError(pt, p.createRoutedNetwork(ctx))
+	for _, c := range p.clusters() {
+		require.NoError(pt, c.install(ctx, routedSettings))
 		crds := need(c.node.Kubectl(ctx, nil, "get", "crds", "-o", "name"))(pt)
 		require.NotRegexp(pt, `multicluster\.x-k8s\.io|submariner\.io`, crds)
 		c.checkExternalIPsIgnored(ctx, pt)
@@ -87,30 +100,25 @@ func (p *proof) createCephClustersInRanges(ctx context.Context, pt point) {
 	})
 	require.NoError(pt, err)
 	for _, c := range []*cephCluster{p.eastCeph, p.westCeph} {
-		served := c.loadBalancerIPs(ctx, pt)
-		c.globalIP = func(_, service string) (netip.Addr, bool) {
-			address, ok := served[strings.Replace(service, "rook-ceph-", "rook-clusterset-", 1)]
-			return address, ok
-		}
 		c.checkAddresses(ctx, pt)
-		offset := func(daemon string) int { return int(served["rook-clusterset-"+daemon].As4()[3]) }
+		offset := func(daemon string) int {
+			address, _ := c.globalIP(c.namespace, "rook-ceph-"+daemon)
+			return int(address.As4()[3])
+		}
 		require.ElementsMatch(pt, []int{1, 2, 3}, []int{offset("mon-a"), offset("mon-b"), offset("mon-c")})
 		require.Equal(pt, []int{32, 33, 34}, []int{offset("osd-0"), offset("osd-1"), offset("osd-2")})
 		c.checkUse(ctx, pt)
 	}
 }
 
-// loadBalancerIPs returns the addresses in the status of the Services, by the name of the Service.
-func (c *cephCluster) loadBalancerIPs(ctx context.Context, pt point) map[string]netip.Addr {
-	var services corev1.ServiceList
-	require.NoError(pt, c.node.Client.List(ctx, &services, client.InNamespace(c.namespace)))
-	served := map[string]netip.Addr{}
-	for _, service := range services.Items {
-		for _, ingress := range service.Status.LoadBalancer.Ingress {
-			served[service.Name] = netip.MustParseAddr(ingress.IP)
-		}
+// loadBalancerIP returns the address in the status of the LoadBalancer Service of a daemon, such as rook-ceph-mon-a.
+func (c *cluster) loadBalancerIP(ctx context.Context, namespace, daemon string) (netip.Addr, bool) {
+	var service corev1.Service
+	key := client.ObjectKey{Namespace: namespace, Name: strings.Replace(daemon, "rook-ceph-", "rook-clusterset-", 1)}
+	if c.node.Client.Get(ctx, key, &service) != nil || len(service.Status.LoadBalancer.Ingress) == 0 {
+		return netip.Addr{}, false
 	}
-	return served
+	return netip.MustParseAddr(service.Status.LoadBalancer.Ingress[0].IP), true
 }
 
 // routeAndProbe runs the commands with which an admin checks both clusters, and adds the routes.
@@ -134,7 +142,7 @@ func (p *proof) routeAndProbe(ctx context.Context, pt point) {
 	require.Zero(pt, unrouted["ok"], "%v", unrouted)
 	pt.logf("without a route, the verdicts of the probe in west are %v", unrouted)
 	for _, c := range []*cluster{p.east, p.west} {
-		require.NoError(pt, addRoute(ctx, c.global, c.node))
+		require.NoError(pt, p.addRoute(ctx, c))
 	}
 	for from, to := range map[*cephCluster]*cephCluster{p.westCeph: p.eastCeph, p.eastCeph: p.westCeph} {
 		require.Equal(pt, map[string]int{"ok": 12}, from.probe(ctx, pt, to))
@@ -162,7 +170,7 @@ func (p *proof) useFromHost(ctx context.Context, pt point) {
 	d := disk{pool: "outside", image: "disk"}
 	for _, c := range []*cephCluster{p.eastCeph, p.westCeph} {
 		require.NoError(pt, realceph.CreatePool(ctx, c.shell, d.pool))
-		h := host{cephRoot: c.cephRoot, access: c.shell.access}
+		h := host{namespace: p.paths.name(hostID), cephRoot: c.cephRoot, access: c.shell.access}
 		data := make([]byte, writeSize)
 		need(rand.Read(data))(pt)
 		started := time.Now()

@@ -3,6 +3,7 @@ package proof_test
 import (
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -41,4 +42,12 @@ func readMachine(t *testing.T) machine {
 // without returns the lines that are new since before.
 func (m machine) without(before machine) []string {
 	return slices.DeleteFunc(slices.Clone(m), func(line string) bool { return slices.Contains(before, line) })
+}
+
+// withoutOtherRuns returns the lines that do not belong to a run with another name, such as one that keeps its
+// clusters.
+func (m machine) withoutOtherRuns(own paths) machine {
+	return slices.DeleteFunc(slices.Clone(m), func(line string) bool {
+		return strings.Contains(line, runPrefix) && !strings.Contains(line, filepath.Base(own.root))
+	})
 }

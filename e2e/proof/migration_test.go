@@ -30,7 +30,7 @@ func (p *proof) migrate(ctx context.Context, pt point) {
 	}
 	require.NoError(pt, realceph.CreateImage(ctx, c.shell, migrated.pool, migrated.image, imageSize))
 	watcher := c.observeMigration(pt)
-	clients := c.startClients(ctx, pt, migrated)
+	clients := c.startClients(ctx, pt, migrated, time.Second)
 	require.Equal(pt, []string{"mon a", "mon b", "mon c", "osd 0", "osd 1", "osd 2"}, watcher.Up())
 
 	started := time.Now()

@@ -15,6 +15,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/e2e/process"
+	"github.com/rook-clusterset/rook-clusterset/e2e/realceph"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/follow"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/recorder"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/shapes"
@@ -48,7 +50,7 @@ func (c *cephCluster) observeMigration(pt point) *migrationObserver {
 	require.NoError(pt, follow.Namespace(ctx, c.node.Client, c.namespace, o.observe,
 		&corev1.PodList{}, shapes.ListOf(v1alpha1.MonMoveKind), shapes.ListOf(v1alpha1.AddressesKind)))
 	require.NoError(pt, until(ctx, func() error {
-		if up := o.Up(); len(up) != 6 {
+		if up := o.Up(); len(up) != 3+c.osds {
 			return fmt.Errorf("only %v run in %s", up, c.name)
 		}
 		return nil
@@ -111,7 +113,10 @@ func (o *migrationObserver) mgrPodCount() int {
 
 // waitForReason waits until status.migration has the reason.
 func (o *migrationObserver) waitForReason(ctx context.Context, pt point, reason string) {
-	require.NoError(pt, until(ctx, func() error {
+	// With Rook's default intervals, a migration alone can take as long as the usual limit.
+	ctx, cancel := context.WithTimeout(ctx, 2*process.HangTimeout)
+	defer cancel()
+	require.NoError(pt, realceph.Await(ctx, func() error {
 		o.mu.Lock()
 		defer o.mu.Unlock()
 		if o.reason != reason {

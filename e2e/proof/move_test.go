@@ -36,20 +36,33 @@ func (p *proof) moveMons(ctx context.Context, pt point) {
 	require.NoError(pt, realceph.CreateImage(ctx, c.shell, d.pool, d.image, imageSize))
 	before := need(realceph.MonDump(ctx, c.shell))(pt)
 	observer := c.observeMigration(pt)
-	clients := c.startClients(ctx, pt, d)
+	clients := c.startClients(ctx, pt, d, time.Second)
+	took := c.migrateInPlace(ctx, pt, observer)
+	c.rollBack(ctx, pt, observer, before)
+	checkClients(pt, clients.stop(ctx, pt))
+	p.compareWithReplacement(pt, took)
+}
 
+// migrateInPlace enables the namespace, checks the result, and returns the time until the third mon had moved.
+func (c *cephCluster) migrateInPlace(ctx context.Context, pt point, observer *migrationObserver) time.Duration {
 	labelled := time.Now()
 	c.label(ctx, pt, enabledLabel, inPlaceLabel)
 	observer.waitForReason(ctx, pt, "migration_done")
+	pt.logf("the migration took %.0fs", time.Since(labelled).Seconds())
 	require.NoError(pt, until(ctx, func() error { return c.checkOSDsMigrated(ctx) }))
 	migrated := c.withCurrentMons(ctx, pt)
 	migrated.checkAddresses(ctx, pt)
 	migrated.checkRestarts(ctx, pt, observer, 1)
 	migrated.checkMonsAndStatus(ctx, pt)
 	require.NoError(pt, until(ctx, func() error { return c.checkHealthy(ctx) }))
-	took := observer.allMoves()[2].ended.Sub(labelled)
+	return observer.allMoves()[2].ended.Sub(labelled)
+}
 
-	labelled = time.Now()
+// rollBack asserts that a rollback returns the mons to their addresses from before the migration.
+func (c *cephCluster) rollBack(
+	ctx context.Context, pt point, observer *migrationObserver, before map[string]realceph.Addresses,
+) {
+	labelled := time.Now()
 	c.label(ctx, pt, "rook-clusterset.io/rollback=true")
 	observer.waitForReason(ctx, pt, "rollback_done")
 	pt.logf("the rollback took %.0fs", time.Since(labelled).Seconds())
@@ -58,9 +71,6 @@ func (p *proof) moveMons(ctx context.Context, pt point) {
 	c.checkRestarts(ctx, pt, observer, 2)
 	c.checkMonsAndStatus(ctx, pt)
 	require.Equal(pt, map[string]int{"at_cluster_ip": 3}, need(c.status(ctx))(pt).States)
-
-	checkClients(pt, clients.stop(ctx, pt))
-	p.compareWithReplacement(pt, took)
 }
 
 // createMoved creates a Ceph cluster at ClusterIPs in east. It differs from that of point 3 only in Rook's mon timeout.
@@ -92,9 +102,11 @@ func (c *cephCluster) checkRestarts(ctx context.Context, pt point, observer *mig
 		pt.logf("mon.%s moved from %s to %s in %.0fs", m.mon, m.from, m.to, m.ended.Sub(m.began).Seconds())
 	}
 	pods := 1 + changes
-	require.Equal(pt, map[string]int{
-		"mon a": pods, "mon b": pods, "mon c": pods, "osd 0": pods, "osd 1": pods, "osd 2": pods,
-	}, observer.PodCounts())
+	want := map[string]int{"mon a": pods, "mon b": pods, "mon c": pods}
+	for id := range c.osds {
+		want[fmt.Sprintf("osd %d", id)] = pods
+	}
+	require.Equal(pt, want, observer.PodCounts())
 	for _, id := range []string{"a", "b", "c"} {
 		require.Zero(pt, need(c.podOf(ctx, monLabels(id)))(pt).Status.ContainerStatuses[0].RestartCount, "mon.%s", id)
 	}
@@ -139,7 +151,7 @@ func (c *cephCluster) failMgr(ctx context.Context, pt point) {
 
 func (c *cephCluster) checkOSDsAtPodIPs(ctx context.Context, pt point) {
 	osds := need(realceph.OSDDump(ctx, c.shell))(pt)
-	require.Len(pt, osds, 3)
+	require.Len(pt, osds, c.osds)
 	for id, osd := range osds {
 		require.Equal(pt, 1, osd.Up, "osd.%s", id)
 		require.Equal(pt, need(c.podOf(ctx, osdLabels(id)))(pt).Status.PodIP, osd.Public.Addr().String(), "osd.%s", id)

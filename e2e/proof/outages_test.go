@@ -143,10 +143,11 @@ func (p *proof) replaceMon(ctx context.Context, pt point) {
 			}
 			count++
 			slowest = max(slowest, time.Since(started))
+			time.Sleep(time.Until(started.Add(time.Second)))
 		}
 	})
 	started := time.Now()
-	err := c.operator.FailOver(ctx, "c")
+	err := c.failOver(ctx, "c")
 	took := time.Since(started)
 	stop()
 	requests.Wait()

@@ -5,6 +5,7 @@ package proof_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/netip"
 	"os"
 	"os/signal"
@@ -19,6 +20,7 @@ import (
 	"golang.org/x/sync/errgroup"
 	ctrl "sigs.k8s.io/controller-runtime"
 
+	"github.com/rook-clusterset/rook-clusterset/e2e/assets"
 	"github.com/rook-clusterset/rook-clusterset/e2e/install"
 	"github.com/rook-clusterset/rook-clusterset/e2e/mcsstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/node"
@@ -32,6 +34,9 @@ const pointsVariable = "ROOK_CLUSTERSET_POINTS"
 
 // withoutVariable has the numbers of points that do not run, separated by commas.
 const withoutVariable = "ROOK_CLUSTERSET_WITHOUT"
+
+// keepClustersVariable keeps the clusters running after the last point, or after a failure.
+const keepClustersVariable = "ROOK_CLUSTERSET_KEEP_CLUSTERS"
 
 // cleanupTime is reserved for the cleanup.
 const cleanupTime = 2 * time.Minute
@@ -67,7 +72,6 @@ func TestProof(t *testing.T) {
 		{"6", "Rook replaces a mon while a client continues", p.replaceMon},
 		// It comes here, because point 6 has replaced one of the three mons.
 		{"19", "connect repairs the mirror after all mons of east have other addresses", p.renewToken},
-		{"7", "simpler ways to set the address fail", p.trySimplerWays},
 		{"8", "the Ceph cluster of point 3 is migrated while clients use it, and mirrored", p.migrate},
 		{"9", "new clients read and write while a running OSD is not Ready", p.useUnreadyOSD},
 		{"10", "local clients continue while Globalnet loses all addresses", p.loseGlobalnet},
@@ -76,19 +80,36 @@ func TestProof(t *testing.T) {
 	})
 }
 
-// newProof skips the test unless a target of the Makefile runs it.
+// TestControls shows that Ceph needs all changes that admission makes. It runs without rook-clusterset.
+func TestControls(t *testing.T) {
+	p := newProof(t, "make e2e-controls")
+	p.run(t, []step{
+		{"0", "both clusters run, and east has a Ceph cluster", p.startWithoutProduct},
+		{"7", "simpler ways to set the address fail", p.trySimplerWays},
+	})
+}
+
+// newProof prepares a run with Ceph 18, for the simulated Rook.
 func newProof(t *testing.T, command string) *proof {
+	t.Helper()
+	return newRun(t, command, "proof", assets.Ceph)
+}
+
+// newRun skips the test unless a target of the Makefile runs it. Runs with different names can exist at the same time.
+func newRun(t *testing.T, command, name string, ceph func(context.Context) (string, error)) *proof {
 	t.Helper()
 	if os.Getenv(proofVariable) == "" {
 		t.Skipf("needs root and takes long: run %s, which sets %s", command, proofVariable)
 	}
 	require.Empty(t, node.Missing(), "missing on this machine")
 	ctrl.SetLogger(logr.Discard())
-	return &proof{report: &report{started: time.Now()}, paths: need(findPaths(t.Context()))(t)}
+	found := need(findPaths(t.Context(), name))(t)
+	found.ceph = need(ceph(t.Context()))(t)
+	return &proof{report: &report{started: time.Now()}, paths: found}
 }
 
 // run runs the steps until one fails, cleans up, and prints the report.
-func (p *proof) run(t *testing.T, steps []step) {
+func (p *proof) run(t *testing.T, steps []step) (isInterrupted bool) {
 	t.Helper()
 	require.NoError(t, p.cleanUp(), "clean up after an interrupted run")
 	before := readMachine(t)
@@ -117,10 +138,40 @@ func (p *proof) run(t *testing.T, steps []step) {
 			s.run(ctx, pt)
 		})
 	}
+	if os.Getenv(keepClustersVariable) != "" {
+		p.keepClusters(ctx, point{T: t, report: p.report})
+	}
+	return ctx.Err() != nil
+}
+
+// keepClusters waits for an interrupt.
+func (p *proof) keepClusters(ctx context.Context, pt point) {
+	p.report.print()
+	fmt.Printf("\nThe clusters run until Ctrl-C. To look at them, run this in another terminal:\n"+
+		"  export KUBECONFIG=%s PATH=%s:$PATH\n  kubectl --context east get pods -A\n",
+		p.kubeconfig(ctx, pt), p.terminal(ctx, pt).dir)
+	<-ctx.Done()
+}
+
+// clusters returns the Kubernetes clusters that were started.
+func (p *proof) clusters() []*cluster {
+	return slices.DeleteFunc([]*cluster{p.east, p.west}, func(c *cluster) bool { return c == nil })
 }
 
 // startClusters starts both clusters, connects them and installs rook-clusterset.
 func (p *proof) startClusters(ctx context.Context, pt point) {
+	p.startClusterset(ctx, pt)
+	installed := time.Now()
+	_, _, err := both(func(i int, m member) (*cluster, error) {
+		c := p.clusters()[i]
+		return c, c.install(ctx, install.Settings{Fallback: install.Fallback{CIDRs: []string{m.global}}})
+	})
+	require.NoError(pt, err)
+	pt.logf("after the installation, all replicas are Ready after %.0fs", time.Since(installed).Seconds())
+}
+
+// startClusterset starts both clusters, and connects them with the simulated Submariner.
+func (p *proof) startClusterset(ctx context.Context, pt point) {
 	started := time.Now()
 	var err error
 	p.east, p.west, err = both(func(_ int, m member) (*cluster, error) {
@@ -135,21 +186,11 @@ func (p *proof) startClusters(ctx context.Context, pt point) {
 		time.Since(started).Seconds())
 	require.NoError(pt, connect(ctx, p.east.linkEnd, p.west.linkEnd))
 
-	installed := time.Now()
-	p.east, p.west, err = both(func(i int, m member) (*cluster, error) {
-		c := [2]*cluster{p.east, p.west}[i]
-		if err := mcsstandin.Install(c.node.Config, mcsstandin.V024.MCSVersions()); err != nil {
-			return c, err
-		}
-		if err := c.startSubmariner(ctx, m); err != nil {
-			return c, err
-		}
-		return c, c.install(ctx, install.Settings{Fallback: install.Fallback{CIDRs: []string{m.global}}})
-	})
-	require.NoError(pt, err)
+	for i, c := range p.clusters() {
+		require.NoError(pt, mcsstandin.Install(c.node.Config, mcsstandin.V024.MCSVersions()))
+		require.NoError(pt, c.startSubmariner(ctx, members[i]))
+	}
 	mcsstandin.Join(p.east.mcs, p.west.mcs)
-	pt.logf("after the installation, all replicas are Ready after %.0fs",
-		time.Since(installed).Seconds())
 }
 
 // both runs a function for both clusters in parallel. It returns the results even after an error, so that they can be
@@ -192,12 +233,12 @@ func (p *proof) stop(t *testing.T, before machine) {
 				failures = append(failures, c.node.Stop())
 			}
 		}
-		require.NoError(pt, errors.Join(append(failures, removeRoutedNetwork())...))
+		require.NoError(pt, errors.Join(append(failures, p.removeRoutedNetwork())...))
 		require.NoError(pt, os.RemoveAll(p.paths.root))
-		for _, m := range members {
-			require.Empty(pt, node.Leftovers(p.paths.dir(m.id), nodeName(m.id)))
+		for _, id := range clusterIDs {
+			require.Empty(pt, node.Leftovers(p.paths.dir(id), p.paths.name(id)))
 		}
-		require.Empty(pt, readMachine(pt.T).without(before))
+		require.Empty(pt, readMachine(pt.T).withoutOtherRuns(p.paths).without(before))
 		pt.logf("the machine is in its previous state")
 	})
 }
@@ -208,22 +249,25 @@ func (p *proof) logJournals(pt point) {
 		return
 	}
 	for _, c := range []*cephCluster{p.eastCeph, p.westCeph, p.plain, p.moved} {
-		if c != nil && c.operator != nil {
+		if c != nil {
 			pt.Logf("%s:\n%s", c.name, c.journal())
 		}
 	}
 }
 
+// clusterIDs has the names that a cluster of any run can have.
+var clusterIDs = []string{"east", "west", "apps"}
+
 func (p *proof) cleanUp() error {
 	var failures []error
-	for _, m := range members {
-		failures = append(failures, node.CleanUp(p.paths.dir(m.id), nodeName(m.id)))
+	for _, id := range clusterIDs {
+		failures = append(failures, node.CleanUp(p.paths.dir(id), p.paths.name(id)))
 	}
 	if err := errors.Join(failures...); err != nil {
 		// Another run or a mount can still use the directory.
 		return err
 	}
-	return errors.Join(removeRoutedNetwork(), os.RemoveAll(p.paths.root))
+	return errors.Join(p.removeRoutedNetwork(), os.RemoveAll(p.paths.root))
 }
 
 // global asserts that an address is the allocated global IP of a Service.

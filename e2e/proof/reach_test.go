@@ -54,15 +54,9 @@ func (c *cephCluster) checkAddresses(ctx context.Context, pt point) {
 	}
 	pt.logf("%s: ceph mon dump: %s", c.name, join(texts))
 
-	require.NoError(pt, until(ctx, func() error {
-		status, err := realceph.GetStatus(ctx, c.shell)
-		if err == nil && (len(status.Quorum) != 3 || status.OSDs.Up != 3 || status.OSDs.In != 3) {
-			err = fmt.Errorf("%s has %d mons in quorum and %d OSDs up", c.name, len(status.Quorum), status.OSDs.Up)
-		}
-		return err
-	}))
+	require.NoError(pt, until(ctx, func() error { return c.checkAllUp(ctx) }))
 	osds := need(realceph.OSDDump(ctx, c.shell))(pt)
-	require.Len(pt, osds, 3)
+	require.Len(pt, osds, c.osds)
 	texts = nil
 	for _, id := range slices.Sorted(maps.Keys(osds)) {
 		pod := need(c.podOf(ctx, osdLabels(id)))(pt)
@@ -79,6 +73,15 @@ func (c *cephCluster) checkAddresses(ctx context.Context, pt point) {
 	pt.logf("%s: ceph osd dump: %s", c.name, join(texts))
 }
 
+// checkAllUp returns an error unless all mons are in quorum, and all OSDs are up and in.
+func (c *cephCluster) checkAllUp(ctx context.Context) error {
+	status, err := realceph.GetStatus(ctx, c.shell)
+	if err == nil && (len(status.Quorum) != 3 || status.OSDs.Up != c.osds || status.OSDs.In != c.osds) {
+		err = fmt.Errorf("%s has %d mons in quorum and %d OSDs up", c.name, len(status.Quorum), status.OSDs.Up)
+	}
+	return err
+}
+
 // checkUse asserts that a client can use the Ceph cluster, and that no stored object ever had a wrong address of a
 // running mon.
 func (c *cephCluster) checkUse(ctx context.Context, pt point) {
@@ -92,7 +95,7 @@ func (c *cephCluster) checkUse(ctx context.Context, pt point) {
 	require.NoError(pt, c.waitForMemory(ctx))
 	require.Equal(pt, []string{"a", "b", "c"}, c.recorder.Mons())
 	require.Empty(pt, c.recorder.StaleClusterIPs(), "ClusterIPs of running mons in stored objects")
-	require.Equal(pt, 1, c.operator.Journal().Refusals()["ConfigMap"], "rejected writes of Rook in %s", c.name)
+	require.Equal(pt, 1, c.rejectedMonLists(ctx, pt), "rejected writes of Rook in %s", c.name)
 	pt.logf("%s: one write of Rook was rejected, its memory is correct, and no stored object had the ClusterIP of a "+
 		"running mon", c.name)
 }
@@ -206,10 +209,7 @@ func (c *cephCluster) localAddresses(ctx context.Context, pt point, mon string) 
 // failWithoutProduct creates a Ceph cluster in east that rook-clusterset does not manage, and fails to reach it from
 // west.
 func (p *proof) failWithoutProduct(ctx context.Context, pt point) {
-	var err error
-	p.plain, err = createCephCluster(ctx, p.east, p.report,
-		clusterOptions{name: "plain", namespace: plainNamespace, monTimeout: shortMonTimeout})
-	require.NoError(pt, err)
+	p.createPlain(ctx, pt)
 	need(p.plain.shell.Run(ctx, nil, "ceph", "fsid"))(pt)
 	pt.logf("a client in east reaches the mons at %s", p.plain.shell.access.monHost)
 
@@ -224,6 +224,13 @@ func (p *proof) failWithoutProduct(ctx context.Context, pt point) {
 	pt.logf("nor with a ServiceExport: the mon accepts connections at %s, but does not answer, because it advertises "+
 		"another address", global)
 	need(p.east.node.Kubectl(ctx, nil, "-n", plainNamespace, "delete", "serviceexport", "rook-ceph-mon-a"))(pt)
+}
+
+func (p *proof) createPlain(ctx context.Context, pt point) {
+	var err error
+	p.plain, err = createCephCluster(ctx, p.east, p.report,
+		clusterOptions{name: "plain", namespace: plainNamespace, monTimeout: shortMonTimeout})
+	require.NoError(pt, err)
 }
 
 // connects returns an error if a TCP connection to a mon fails.

@@ -63,7 +63,7 @@ func (p point) logf(format string, args ...any) { p.report.logf(format, args...)
 
 // print prints the table.
 func (r *report) print() {
-	fmt.Printf("\n== Result, with two clusters that have the same pod and service networks\n")
+	fmt.Printf("\n== Result\n")
 	table := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "#\tTEST\tRESULT\tTIME")
 	for _, row := range r.rows {

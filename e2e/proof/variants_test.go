@@ -13,6 +13,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
 )
 
 // variant is a way to set the global IP of a mon.
@@ -29,6 +31,12 @@ var variants = []variant{
 	{name: "daemon-and-mon-host", containers: []string{"mon"}, monHost: true},
 	{name: "mon-host-left", containers: []string{"init-mon-fs", "mon"}},
 	{name: "all-of-it", containers: []string{"init-mon-fs", "mon"}, monHost: true, works: true},
+}
+
+func (p *proof) startWithoutProduct(ctx context.Context, pt point) {
+	p.startClusterset(ctx, pt)
+	require.NoError(pt, rookstandin.InstallKinds(p.east.node.Config))
+	p.createPlain(ctx, pt)
 }
 
 // trySimplerWays starts a mon in each way, and checks whether it answers at its global IP.

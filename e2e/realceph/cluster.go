@@ -22,13 +22,25 @@ var smallMachine string
 
 // ConfigOverride returns the ConfigMap with the ceph.conf. It must exist before the CephCluster.
 func ConfigOverride(namespace string) *corev1.ConfigMap {
+	return configOverride(namespace, smallMachine)
+}
+
+//go:embed rook.conf
+var defaultTimes string
+
+// ConfigOverrideForRook is like ConfigOverride, but keeps the intervals, timeouts and pool sizes of Ceph.
+func ConfigOverrideForRook(namespace string) *corev1.ConfigMap {
+	return configOverride(namespace, defaultTimes)
+}
+
+func configOverride(namespace, config string) *corev1.ConfigMap {
 	// Without these object classes, OSDs do not support RBD images. Debian's default path is relative, but Rook's
 	// containers have another working directory.
 	machine := map[string]string{"amd64": "x86_64", "arm64": "aarch64"}[runtime.GOARCH]
 	return &corev1.ConfigMap{
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: rookstandin.ConfigOverride},
 		Data: map[string]string{
-			"config": smallMachine + "osd_class_dir = /usr/lib/" + machine + "-linux-gnu/rados-classes\n",
+			"config": config + "osd_class_dir = /usr/lib/" + machine + "-linux-gnu/rados-classes\n",
 		},
 	}
 }

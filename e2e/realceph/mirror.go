@@ -134,6 +134,7 @@ func awaitMirror(ctx context.Context, c Client, pool, image, state, description 
 // Await calls try until it succeeds, and returns its last error when ctx ends.
 func Await(ctx context.Context, try func() error) error {
 	for {
+		started := time.Now()
 		err := try()
 		if err == nil {
 			return nil
@@ -141,7 +142,8 @@ func Await(ctx context.Context, try func() error) error {
 		select {
 		case <-ctx.Done():
 			return errors.Join(context.Cause(ctx), err)
-		case <-time.After(500 * time.Millisecond):
+		// On a busy machine, the tries would otherwise take the CPU time from what they wait for.
+		case <-time.After(500*time.Millisecond + min(2*time.Since(started), 2*time.Second)):
 		}
 	}
 }

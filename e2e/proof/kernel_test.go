@@ -1,0 +1,90 @@
+package proof_test
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/rook-clusterset/rook-clusterset/e2e/guest"
+	"github.com/rook-clusterset/rook-clusterset/e2e/realceph"
+)
+
+// kernelClient is a Linux guest that writes to ext4 on a mapped RBD image with msgr2, and to CephFS with msgr1. These
+// are the protocols that `rbd device map` and mount.ceph use by default.
+type kernelClient struct {
+	*guest.Guest
+	// mountAll has the commands that mount both file systems.
+	mountAll string
+}
+
+// mountPoints are directories in the root of the guest.
+var mountPoints = []string{"rbd", "cephfs"}
+
+// startKernelClient starts the guest with the configuration and the keys that the documentation creates for a host.
+func (c *cephCluster) startKernelClient(ctx context.Context, pt point, t terminal) kernelClient {
+	t.runPages("east-toolbox")
+	t.runPages("host-key")
+	t.runPages("host-cephfs-key")
+	t.run("mkfs.ext4 -q ext4.img 128M; in_east rbd import --no-progress - volumes/kernel <ext4.img")
+	mons := func(port string) string {
+		return strings.Join(regexp.MustCompile(`[0-9.]+:`+port).FindAllString(t.read("ceph.conf"), -1), ",")
+	}
+	login := func(user string) string {
+		key := keyLine.FindStringSubmatch(t.read("ceph.client." + user + ".keyring"))
+		require.NotNil(pt, key, "the keyring of %s has no key", user)
+		return "name=" + user + ",secret=" + key[1]
+	}
+
+	k := kernelClient{Guest: need(guest.Start(ctx, c.node, c.dir))(pt)}
+	pt.Cleanup(k.Stop)
+	k.mountAll = strings.Join([]string{
+		"mkdir -p /rbd /cephfs",
+		fmt.Sprintf("echo %s %s,ms_mode=prefer-crc volumes kernel - >/sys/bus/rbd/add_single_major",
+			mons("3300"), login("host1")),
+		"mount -t ext4 /dev/rbd0 /rbd",
+		fmt.Sprintf("mount -t ceph %s:/ /cephfs -o %s", mons("6789"), login("host1-files")),
+	}, "; ")
+	need(k.Run(ctx, k.mountAll))(pt)
+	for _, dir := range mountPoints {
+		need(k.Run(ctx, fmt.Sprintf("writer write /%[1]s/log /tmp/stop >/tmp/%[1]s 2>&1 &", dir)))(pt)
+	}
+	pt.logf("Linux %s accepts the keys of the page, and writes to RBD and CephFS", need(k.Run(ctx, "uname -r"))(pt))
+	return k
+}
+
+// checkMons waits until both clients in the kernel know the mons. Their writes alone do not show that, because they
+// continue for a long time without any mon.
+func (k kernelClient) checkMons(ctx context.Context, pt point, mons map[string]realceph.Addresses) {
+	require.NoError(pt, until(ctx, func() error {
+		monmaps := need(k.Run(ctx, "cat /sys/kernel/debug/ceph/*/monmap"))(pt)
+		for id, mon := range mons {
+			if !strings.Contains(monmaps, mon.V1.String()) || !strings.Contains(monmaps, mon.V2.String()) {
+				return fmt.Errorf("a client in the kernel does not know mon.%s at %s: %s", id, mon.Addr(), monmaps)
+			}
+		}
+		return nil
+	}))
+	pt.logf("both clients in the kernel have the current addresses of all mons")
+}
+
+// stopAndVerify asserts that no write has failed or waited too long, and that Ceph has each acknowledged one. It mounts
+// the file systems again, so that no data comes from a cache.
+func (k kernelClient) stopAndVerify(ctx context.Context, pt point) {
+	need(k.Run(ctx, "touch /tmp/stop; while pidof writer; do sleep 1; done; umount /rbd; umount /cephfs; "+
+		"echo 0 >/sys/bus/rbd/remove_single_major"))(pt)
+	need(k.Run(ctx, k.mountAll))(pt)
+	for _, dir := range mountPoints {
+		result := need(k.Run(ctx, "cat /tmp/"+dir))(pt)
+		var blocks int
+		var slowest float64
+		_, err := fmt.Sscan(result, &blocks, &slowest)
+		require.NoError(pt, err, "a write of the kernel has failed: %s", result)
+		require.Greater(pt, blocks, 100, dir)
+		require.Less(pt, slowest, maxPause.Seconds(), dir)
+		need(k.Run(ctx, fmt.Sprintf("writer verify /%s/log %d", dir, blocks)))(pt)
+		pt.logf("the kernel has read back all %d acknowledged writes to %s; the slowest took %.1fs", blocks, dir, slowest)
+	}
+}

@@ -1,0 +1,34 @@
+#!/usr/bin/env bash
+# Checks the paths that `make e2e-rook` takes, before anything is built.
+set -euo pipefail
+
+fail() {
+	cat >&2 <<-TEXT
+		$1
+		make e2e-rook needs a release of Rook 1.20, which this repository does not contain:
+		  ROOK_EXAMPLES=PATH   the directory deploy/examples of the release, and one of
+		  ROOK_IMAGE=PATH      an archive of its image, as \`docker save\` writes it, with the name that operator.yaml uses
+		  ROOK_PROGRAM=PATH    its static program, which is /usr/local/bin/rook in the image
+		See docs/proof.md#with-the-real-rook.
+	TEXT
+	exit 1
+}
+
+[ -n "$ROOK_EXAMPLES" ] || fail "ROOK_EXAMPLES is not set."
+for file in {crds,common,csi-operator,operator,toolbox}.yaml create-external-cluster-resources.py import-external-cluster.sh; do
+	[ -f "$ROOK_EXAMPLES/$file" ] || fail "ROOK_EXAMPLES: $ROOK_EXAMPLES has no file $file."
+done
+image=$(awk '$1 == "image:" {print $2; exit}' "$ROOK_EXAMPLES/operator.yaml")
+
+if [ -n "$ROOK_IMAGE" ] && [ -n "$ROOK_PROGRAM" ]; then
+	fail "Both ROOK_IMAGE and ROOK_PROGRAM are set."
+elif [ -n "$ROOK_IMAGE" ]; then
+	manifest=$(tar -xOf "$ROOK_IMAGE" manifest.json) || fail "ROOK_IMAGE: $ROOK_IMAGE is not the archive of an image."
+	# Docker omits the default registry.
+	[[ $manifest == *"${image#*/}\""* ]] || fail "ROOK_IMAGE: $ROOK_IMAGE does not have the image $image."
+elif [ -n "$ROOK_PROGRAM" ]; then
+	version=$("$ROOK_PROGRAM" version 2>&1) || fail "ROOK_PROGRAM: $ROOK_PROGRAM does not run: $version"
+	grep -qFw "${image##*:}" <<<"$version" || fail "ROOK_PROGRAM: $ROOK_PROGRAM is not of the release ${image##*:}: $version"
+else
+	fail "Neither ROOK_IMAGE nor ROOK_PROGRAM is set."
+fi

@@ -1,0 +1,77 @@
+package proof_test
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/stretchr/testify/require"
+)
+
+// tutorialSites has the addresses of docs/mirror-load-balancer.md.
+var tutorialSites = [2]site{
+	{id: "east", nodeIP: "192.168.1.11", cidr: "10.200.1.0/24"},
+	{id: "west", nodeIP: "192.168.2.11", cidr: "10.200.2.0/24"},
+}
+
+// oneNodeKustomization adapts the file of the tutorial to a cluster with one node.
+const oneNodeKustomization = `
+resources: [../ceph.yaml]
+patches:
+  - {path: cluster.yaml, target: {kind: CephCluster}}
+  - {patch: "- {op: add, path: /spec/failureDomain, value: osd}", target: {kind: CephBlockPool}}
+`
+
+// tutorialSteps runs the blocks of docs/mirror-load-balancer.md and docs/failover.md.
+func (p *proof) tutorialSteps() []step {
+	return []step{
+		{"0", "steps 1 to 4 route the ranges, and install Rook and rook-clusterset", p.installTutorial},
+		{"1", "steps 5 to 7 create and connect the Ceph clusters", p.connectTutorial},
+		{"2", "steps 8 and 9 mirror a volume and fail over, and west has its data", p.mirrorVolume},
+		{"3", "after the failback, east has the data of west", p.failBack},
+		{"4", "after a planned failover and another failback, the data is equal", p.failOverAndBack},
+		{"5", "west takes over after a disaster, and east is repaired and takes the volume back", p.surviveDisaster},
+		{"6", "east is lost for good, and a new cluster takes the volume back", p.replaceEast},
+	}
+}
+
+func (p *proof) installTutorial(ctx context.Context, pt point) {
+	p.startSites(ctx, pt, tutorialSites)
+	require.NoError(pt, p.createRouterPair(ctx))
+	t := p.terminal(ctx, pt)
+	t.on(p.routerOf(p.east)).runPages("routes-east")
+	t.on(p.routerOf(p.west)).runPages("routes-west")
+	for _, c := range p.clusters() {
+		require.NoError(pt, c.installCertManager(ctx))
+	}
+	p.installRook(ctx, pt, p.east, p.west)
+	require.NotContains(pt, t.runPages("install-routed"), "failure")
+}
+
+func (p *proof) connectTutorial(ctx context.Context, pt point) {
+	t := p.terminal(ctx, pt)
+	p.eastCeph = newRookCluster(ctx, pt, p.east, 3)
+	p.westCeph = newRookCluster(ctx, pt, p.west, 3)
+	createFromPage(t, p.eastCeph, p.westCeph)
+	// A user pastes the next block at once, so the test waits for nothing in between.
+	out := t.runPages("connect-routed")
+	for i, c := range []*cephCluster{p.eastCeph, p.westCeph} {
+		for _, offset := range []int{1, 2, 3, 32, 33, 34} {
+			require.Regexp(pt, fmt.Sprintf(`(?m) 10\.200\.%d\.%d .* ok$`, i+1, offset), out)
+		}
+		c.waitForCreation(ctx, pt)
+		c.checkAddresses(ctx, pt)
+	}
+}
+
+// createFromPage runs step 5 of the tutorial in the clusters.
+func createFromPage(t terminal, all ...*cephCluster) {
+	var clusters []*cluster
+	for _, c := range all {
+		t.write(c.id+"/kustomization.yaml", oneNodeKustomization)
+		t.write(c.id+"/cluster.yaml", c.oneNodePatch(t.ctx, t.pt))
+		clusters = append(clusters, c.cluster)
+	}
+	// Without this edit, Rook would take every empty disk of the machine.
+	adapt := edit{`apply -f ceph\.yaml`, "apply -f <(kubectl kustomize --load-restrictor LoadRestrictionsNone $c)"}
+	t.runPages("create-encrypted", onlyIn(clusters...), adapt)
+}
