@@ -11,7 +11,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [bench-short, stress-short, simulate-moves, e2e, e2e-load-balancer, e2e-move-faults]
+        target: [bench-short, stress-short, simulate-moves, e2e, e2e-controls, e2e-load-balancer, e2e-move-faults]
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     # Debian 12, and privileged, for `make e2e`: it makes nodes out of namespaces, mounts and cgroups.
@@ -34,3 +34,29 @@ jobs:
       # The short measurements have a time limit, which the first compilation would exceed.
       - run: make demo
       - run: make ${{ matrix.target }}
+  # The release of Rook is an input of the test. It comes from Rook's own image and repository.
+  rook:
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [mcs, tutorial, migration, volumes, consumer]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    container:
+      image: debian:12
+      # Rook's pods need the loop devices that appear after the start of this container, and containerd cannot
+      # keep its overlays on the container's own.
+      options: --privileged --cgroupns=host --volume /dev:/dev --volume /var/tmp
+    env:
+      ROOK_RELEASE: v1.20.6
+    steps:
+      - run: apt-get update -q && apt-get install -qy --no-install-recommends ca-certificates git make gcc libc6-dev util-linux skopeo
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-go@4a3601121dd01d1626a1e23e37211e3254c1c06c # v6.4.0
+        with:
+          go-version: 1.26.x
+          cache-dependency-path: "**/go.sum"
+      - run: git clone --depth 1 --branch "$ROOK_RELEASE" https://github.com/rook/rook /tmp/rook
+      - run: skopeo copy "docker://rook/ceph:$ROOK_RELEASE" "docker-archive:/tmp/rook.tar:rook/ceph:$ROOK_RELEASE"
+      - run: make e2e-rook ROOK_EXAMPLES=/tmp/rook/deploy/examples ROOK_IMAGE=/tmp/rook.tar PARTS=${{ matrix.part }}

@@ -31,6 +31,13 @@ func installPrograms(t *testing.T, version string) string {
 
 func script(version string) string { return "#!/bin/sh\necho Kubernetes " + version + "\n" }
 
+// fakeMicromamba answers "create -qy -p DIRECTORY".
+const fakeMicromamba = `#!/bin/sh
+mkdir -p "$4/bin" && cd "$4/bin" || exit
+printf '#!/bin/sh\necho Kubernetes v1.34.0\n' | tee etcd kube-apiserver kube-controller-manager kube-scheduler >kubelet
+chmod +x *
+`
+
 // serveArchives serves an archive of these programs, as the download site of setup-envtest does, and returns the URL of
 // the index.
 func serveArchives(t *testing.T, version string) string {
@@ -76,13 +83,19 @@ func TestInstalledProgramsAreUsedBeforeDownloadedOnes(t *testing.T) {
 	require.NoError(t, err)
 	for name, tc := range map[string]struct {
 		kubebuilderAssets, path string
-		want                    string
+		// conda asks for conda-forge's programs. micromamba is the script that takes the place of this program.
+		conda, micromamba string
+		want              string
 	}{
-		"KUBEBUILDER_ASSETS":       {kubebuilderAssets: "v1.31.0", path: "v1.32.0", want: "v1.31.0"},
-		"PATH":                     {path: "v1.32.0", want: "v1.32.0"},
-		"unsupported version":      {path: "v1.29.0", want: wanted},
-		"nothing on this machine":  {want: wanted},
-		"empty KUBEBUILDER_ASSETS": {kubebuilderAssets: "none", want: wanted},
+		"KUBEBUILDER_ASSETS":         {kubebuilderAssets: "v1.31.0", path: "v1.32.0", want: "v1.31.0"},
+		"PATH":                       {path: "v1.32.0", want: "v1.32.0"},
+		"unsupported version":        {path: "v1.29.0", want: wanted},
+		"nothing on this machine":    {want: wanted},
+		"empty KUBEBUILDER_ASSETS":   {kubebuilderAssets: "none", want: wanted},
+		"conda-forge":                {conda: "1", micromamba: fakeMicromamba, want: "v1.34.0"},
+		"PATH before conda-forge":    {conda: "1", micromamba: fakeMicromamba, path: "v1.32.0", want: "v1.32.0"},
+		"conda-forge only if asked":  {micromamba: fakeMicromamba, want: wanted},
+		"conda-forge is unreachable": {conda: "1", micromamba: "#!/bin/sh\nexit 1\n", want: wanted},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Setenv("ROOK_CLUSTERSET_CACHE", t.TempDir())
@@ -99,6 +112,12 @@ func TestInstalledProgramsAreUsedBeforeDownloadedOnes(t *testing.T) {
 			if tc.path != "" {
 				path = installPrograms(t, tc.path) + ":" + path
 			}
+			if tc.micromamba != "" {
+				dir := t.TempDir()
+				require.NoError(t, os.WriteFile(filepath.Join(dir, "micromamba"), []byte(tc.micromamba), 0o755))
+				path = dir + ":" + path
+			}
+			t.Setenv("ROOK_CLUSTERSET_CONDA", tc.conda)
 			t.Setenv("PATH", path)
 			// A kubectl in /usr/bin would hide the download.
 			for _, program := range []string{"etcd", "kube-apiserver"} {
