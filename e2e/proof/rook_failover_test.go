@@ -56,12 +56,13 @@ func (p *proof) mirrorVolume(ctx context.Context, pt point) {
 	need(p.eastCeph.shell.Run(ctx, nil, "rbd", "create", volume.pool+"/"+volume.image, "--size=64M",
 		"--image-feature=layering"))(pt)
 	need(p.east.node.Kubectl(ctx, []byte(provisionedVolume), "apply", "-f", "-"))(pt)
-	p.eastCeph.writeVolume(ctx, pt)
+	sum := p.eastCeph.writeVolume(ctx, pt)
 	require.Equal(pt, "pvc-1 csi-vol-1\n", t.runPages("names-in-east"))
 	t.runPages("failover-functions")
 	require.Contains(pt, t.runPages("mirror-volume"), "up+replaying")
+	p.westCeph.checkVolume(ctx, pt, sum)
 
-	sum := p.eastCeph.writeVolume(ctx, pt)
+	sum = p.eastCeph.writeVolume(ctx, pt)
 	require.Contains(pt, t.runPages("first-failover"), promoted)
 	p.westCeph.checkVolume(ctx, pt, sum)
 	t.runPages("prepare-west")

@@ -93,8 +93,9 @@ func (t terminal) tryPages(name string, edits ...edit) (string, error) {
 		if err != nil {
 			return "", fmt.Errorf("run the block at %s: %w", block, err)
 		}
-		lines := strings.Split(strings.TrimSpace(out), "\n")
-		t.pt.logf("%s | %s", block, lines[len(lines)-1])
+		trimmed := strings.TrimSpace(out)
+		lastLine := trimmed[strings.LastIndexAny(trimmed, "\r\n")+1:]
+		t.pt.logf("%s | %s", block, lastLine)
 		all.WriteString(out)
 	}
 	return all.String(), nil
