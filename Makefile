@@ -58,7 +58,8 @@ test-all: verify ## Run all tests, before a release and in CI
 	@e2e/assets/helm.sh >/dev/null
 	go test -timeout 60m $$(go list ./... | grep -v /e2e/scenarios)
 	@# The scenarios need both cores of a small machine. A replica loses its Lease if its API server stalls for 10 s.
-	go test -timeout 60m ./e2e/scenarios
+	@# Without a package in its arguments, go test shows the times that the scenarios print.
+	go -C e2e/scenarios test -timeout 60m
 	go -C $(IMAGE_MODULE) test ./...
 	go -C $(CHART_MODULE) test ./...
 	go -C $(RELEASE_MODULE) test ./...
@@ -92,24 +93,30 @@ PROOF_TIMEOUT := 55m
 PROOF = ROOK_CLUSTERSET_PROOF=1 ROOK_CLUSTERSET_IMAGE=$(CURDIR)/bin/rook-clusterset-image.tar ROOK_CLUSTERSET_POINTS=$(POINTS) \
   ROOK_CLUSTERSET_KEEP_CLUSTERS=$(KEEP) go test -count=1 -p 1 -timeout $(if $(KEEP),0,$(PROOF_TIMEOUT)) -v
 
-E2E_TARGETS := e2e e2e-controls e2e-load-balancer e2e-move-faults e2e-rook e2e-prepare
+E2E_TARGETS := e2e e2e-cephfs e2e-move-script e2e-kube-proxy e2e-controls e2e-load-balancer e2e-move-faults e2e-rook e2e-prepare
 .PHONY: $(E2E_TARGETS)
 $(E2E_TARGETS): export PATH := $(PATH):/usr/sbin:/sbin
 
-# These tests do not run rook-clusterset.
-CONTROLS := TestCleanUpAfterACrash|TestControls
-
 e2e: e2e-prepare ## Test two real clusters with overlapping networks and real Ceph (root, Debian 12)
 ifeq ($(POINTS),)
-	$(PROOF) -skip '^(TestLoadBalancer|TestMoveFaults|TestRook|$(CONTROLS))$$' ./e2e/node ./e2e/proof
-	$(PROOF) -parallel 8 ./e2e/movemon
-	@e2e/proof/cephfs.sh
+	$(PROOF) -skip '^(TestLoadBalancer|TestMoveFaults|TestRook|TestControls)$$' ./e2e/proof
+	@$(MAKE) --jobs=2 --output-sync e2e-cephfs e2e-move-script e2e-kube-proxy
 else
 	$(PROOF) -run '^TestProof$$' ./e2e/proof
 endif
 
+# These parts of e2e mostly wait, so they run beside each other.
+e2e-cephfs:
+	@e2e/proof/cephfs.sh
+
+e2e-move-script:
+	$(PROOF) -parallel 8 ./e2e/movemon
+
+e2e-kube-proxy:
+	$(PROOF) -skip '^TestCleanUpAfterACrash$$' ./e2e/node
+
 e2e-controls: e2e-prepare ## Test what e2e assumes about Ceph and about its own nodes
-	$(PROOF) -run '^($(CONTROLS))$$' ./e2e/node ./e2e/proof
+	$(PROOF) -run '^(TestCleanUpAfterACrash|TestControls)$$' ./e2e/node ./e2e/proof
 
 e2e-load-balancer: e2e-prepare ## Test the same with the provider loadbalancer, without Submariner
 	$(PROOF) -run '^TestLoadBalancer$$' ./e2e/proof

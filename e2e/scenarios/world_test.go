@@ -100,6 +100,7 @@ func TestMain(m *testing.M) {
 		panic(err)
 	}
 	code := m.Run()
+	printTimes()
 	var faults []string
 	for _, s := range stages {
 		faults = append(faults, s.end()...)
@@ -130,29 +131,6 @@ func (s *stage) end() (faults []string) {
 func (s *stage) endWith(t *testing.T) {
 	t.Helper()
 	t.Cleanup(func() { require.Empty(t, s.end()) })
-}
-
-// waitForSlots skips the test if -short excludes it, and returns when it may run.
-func waitForSlots(t *testing.T, slots *semaphore.Weighted, weight int64) {
-	t.Helper()
-	if testing.Short() && !slices.Contains(mainScenarios, t.Name()) {
-		t.Skip("not a main scenario")
-	}
-	t.Parallel()
-	if weight >= alone {
-		// In the queue, it would block those that can run together. The wait has no limit, because it lasts for all
-		// other scenarios.
-		for !slots.TryAcquire(weight) {
-			time.Sleep(50 * time.Millisecond)
-		}
-	} else {
-		require.NoError(t, slots.Acquire(t.Context(), weight))
-	}
-	began := time.Now()
-	t.Cleanup(func() {
-		slots.Release(weight)
-		t.Logf("ran for %s", time.Since(began).Round(100*time.Millisecond))
-	})
 }
 
 // enter waits until the test may run. The first test starts the World, which outlives it.
