@@ -36,7 +36,8 @@ func readMachine(t *testing.T) machine {
 	}
 	mounts := need(os.ReadFile("/proc/self/mounts"))(t)
 	add("mount", string(mounts))
-	return m
+	// The program ip mounts its directory with the first network namespace of a machine, and never unmounts it.
+	return slices.DeleteFunc(m, func(line string) bool { return strings.Contains(line, " /run/netns ") })
 }
 
 // without returns the lines that are new since before.

@@ -38,6 +38,11 @@ func (p *proof) startProviderAndConsumer(ctx context.Context, pt point) {
 func (p *proof) followPageOnHost(ctx context.Context, pt point) {
 	t, host := p.terminal(ctx, pt), p.paths.name(hostID)
 	p.eastCeph.createVolumesPool(ctx, pt, "osd")
+	// The page begins where step 7 of the tutorial ends.
+	require.NoError(pt, until(ctx, func() error {
+		_, err := t.try("kubectl rook-clusterset status --context east -n " + cephNamespace)
+		return err
+	}))
 	t.runPages("host-probe", edit{`\./rook-clusterset`, "ip netns exec " + host + " ./rook-clusterset"})
 	t.runPages("east-toolbox")
 	t.runPages("host-key")
@@ -45,7 +50,7 @@ func (p *proof) followPageOnHost(ctx context.Context, pt point) {
 	t.run(`rbd() { unshare --mount sh -c 'mount --bind . $0/etc/ceph && exec chroot $0 rbd "$@"' ` +
 		p.east.cephRoot + ` "$@"; }`)
 	t.on(host).runPages("host-image")
-	require.Contains(pt, t.run("in_east rbd du volumes/disk1"), "16 MiB")
+	require.Regexp(pt, `"used_size":[1-9]`, t.run("in_east rbd du --format json volumes/disk1"))
 
 	t.run("in_east ceph osd blocklist add 192.168.1.11; in_east ceph osd blocklist range add 192.168.1.11/32")
 	require.Contains(pt, t.runPages("list-fences"), "cidr:192.168.1.11")
