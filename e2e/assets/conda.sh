@@ -17,6 +17,12 @@ if [ ! -d "$dir" ]; then
 		"kubernetes-server==$kubernetes" "etcd==$etcd" >&2
 	mv "${programs[@]/#/$building/env/bin/}" "$building/"
 	rm -r "$building/env"
+	# Both features need a newer etcd. With WatchList, each watch without a resource version would fail.
+	mv "$building/kube-apiserver" "$building/kube-apiserver-$kubernetes"
+	cat >"$building/kube-apiserver" <<-SCRIPT
+		#!/bin/sh
+		exec "\$0-$kubernetes" --feature-gates=WatchList=false,SizeBasedListCostEstimate=false "\$@"
+	SCRIPT
 	# This runs the same controllers as programs/controllers.
 	cat >"$building/controllers" <<-'SCRIPT'
 		#!/bin/sh
@@ -24,7 +30,7 @@ if [ ! -d "$dir" ]; then
 		--controllers=deployment,replicaset,serviceaccount,endpointslice,namespace,garbagecollector \
 		--concurrent-deployment-syncs=1 --concurrent-replicaset-syncs=1 "$@"
 	SCRIPT
-	chmod +x "$building/controllers"
+	chmod +x "$building/kube-apiserver" "$building/controllers"
 	done_with_directory "$dir"
 fi
 touch "$dir"
