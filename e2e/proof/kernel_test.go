@@ -85,6 +85,7 @@ func (k kernelClient) stopAndVerify(ctx context.Context, pt point) {
 		require.Greater(pt, blocks, 100, dir)
 		require.Less(pt, slowest, maxPause.Seconds(), dir)
 		need(k.Run(ctx, fmt.Sprintf("writer verify /%s/log %d", dir, blocks)))(pt)
-		pt.logf("the kernel has read back all %d acknowledged writes to %s; the slowest took %.1fs", blocks, dir, slowest)
+		pt.logf("the kernel has read back all %d acknowledged writes to %s; the slowest took %.1fs",
+			blocks, dir, slowest)
 	}
 }

@@ -186,5 +186,6 @@ spec: {replicated: {size: 3}, failureDomain: `+failureDomain+`}`)
 }
 
 func (c *cephCluster) waitForPhaseReady(ctx context.Context, pt point, object string) {
-	c.kubectl(ctx, pt, "wait", object, "--for=jsonpath={.status.phase}=Ready", "--timeout="+process.HangTimeout.String())
+	c.kubectl(ctx, pt, "wait", object, "--for=jsonpath={.status.phase}=Ready",
+		"--timeout="+process.HangTimeout.String())
 }

@@ -91,6 +91,7 @@ func (p *proof) checkConsumer(ctx context.Context, pt point) {
 	driver := apps.shell.to(access{monHost: strings.ReplaceAll(listed, " ", ","), key: key})
 	driver.flags = fmt.Sprintf(" --name=client.%s", secret.Data["userID"])
 	require.NoError(pt, realceph.PutObject(ctx, driver, "volumes", "from-apps", strings.NewReader(listed)))
-	require.Equal(pt, sumOf([]byte(listed)), need(realceph.ObjectSum(ctx, p.eastCeph.shell, "volumes", "from-apps"))(pt))
+	read := need(realceph.ObjectSum(ctx, p.eastCeph.shell, "volumes", "from-apps"))(pt)
+	require.Equal(pt, sumOf([]byte(listed)), read)
 	pt.logf("the CephConnection in apps has %s, and a pod has written there with the key of the CSI driver", listed)
 }

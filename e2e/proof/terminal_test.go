@@ -36,11 +36,11 @@ type edit struct{ pattern, text string }
 
 // onlyIn limits the loops of the tutorial to the clusters.
 func onlyIn(clusters ...*cluster) edit {
-	loop := "for c in"
+	var ids []string
 	for _, c := range clusters {
-		loop += " " + c.id
+		ids = append(ids, c.id)
 	}
-	return edit{"for c in east west", loop}
+	return edit{"for c in east west", "for c in " + strings.Join(ids, " ")}
 }
 
 // terminal returns a terminal that works until the point ends.
@@ -81,8 +81,8 @@ func (t terminal) tryPages(name string, edits ...edit) (string, error) {
 	blocks := need(pages.ToRun(moduleRoot, name))(t.pt)
 	for _, e := range edits {
 		pattern := regexp.MustCompile(e.pattern)
-		require.True(t.pt, slices.ContainsFunc(blocks, func(b pages.Block) bool { return pattern.MatchString(b.Script) }),
-			"no block %s has %q", name, e.pattern)
+		matches := func(b pages.Block) bool { return pattern.MatchString(b.Script) }
+		require.True(t.pt, slices.ContainsFunc(blocks, matches), "no block %s has %q", name, e.pattern)
 		for i := range blocks {
 			blocks[i].Script = pattern.ReplaceAllLiteralString(blocks[i].Script, e.text)
 		}
@@ -108,7 +108,8 @@ func (t terminal) try(script string) (string, error) {
 	const keepState = "source ~/state; set -ae; trap '{ export -p; declare -f; } >~/state' EXIT\n"
 	ctx, cancel := context.WithTimeout(t.ctx, t.timeout)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, t.prefix[0], slices.Concat(t.prefix[1:], []string{"bash", "-c", keepState + script})...)
+	command := slices.Concat(t.prefix, []string{"bash", "-c", keepState + script})
+	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
 	cmd.Dir = t.dir
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
