@@ -93,27 +93,18 @@ PROOF_TIMEOUT := 55m
 PROOF = ROOK_CLUSTERSET_PROOF=1 ROOK_CLUSTERSET_IMAGE=$(CURDIR)/bin/rook-clusterset-image.tar ROOK_CLUSTERSET_POINTS=$(POINTS) \
   ROOK_CLUSTERSET_KEEP_CLUSTERS=$(KEEP) go test -count=1 -p 1 -timeout $(if $(KEEP),0,$(PROOF_TIMEOUT)) -v
 
-E2E_TARGETS := e2e e2e-cephfs e2e-move-script e2e-kube-proxy e2e-controls e2e-load-balancer e2e-move-faults e2e-rook e2e-prepare
+E2E_TARGETS := e2e e2e-controls e2e-load-balancer e2e-move-faults e2e-rook e2e-prepare
 .PHONY: $(E2E_TARGETS)
 $(E2E_TARGETS): export PATH := $(PATH):/usr/sbin:/sbin
 
 e2e: e2e-prepare ## Test two real clusters with overlapping networks and real Ceph (root, Debian 12)
 ifeq ($(POINTS),)
-	$(PROOF) -skip '^(TestLoadBalancer|TestMoveFaults|TestRook|TestControls)$$' ./e2e/proof
-	@$(MAKE) --jobs=2 --output-sync e2e-cephfs e2e-move-script e2e-kube-proxy
+	$(PROOF) -skip '^(TestLoadBalancer|TestMoveFaults|TestRook|TestControls|TestCleanUpAfterACrash)$$' ./e2e/node ./e2e/proof
+	$(PROOF) -parallel 8 ./e2e/movemon
+	@e2e/proof/cephfs.sh
 else
 	$(PROOF) -run '^TestProof$$' ./e2e/proof
 endif
-
-# These parts of e2e mostly wait, so they run beside each other.
-e2e-cephfs:
-	@e2e/proof/cephfs.sh
-
-e2e-move-script:
-	$(PROOF) -parallel 8 ./e2e/movemon
-
-e2e-kube-proxy:
-	$(PROOF) -skip '^TestCleanUpAfterACrash$$' ./e2e/node
 
 e2e-controls: e2e-prepare ## Test what e2e assumes about Ceph and about its own nodes
 	$(PROOF) -run '^(TestCleanUpAfterACrash|TestControls)$$' ./e2e/node ./e2e/proof
