@@ -103,7 +103,7 @@ linters:
             - {pkg: net/http, desc: "a decision is a pure function"}
             - {pkg: log, desc: "a decision returns a reason and logs nothing"}
         leaves:
-          files: ["**/internal/kube/*.go", "**/internal/diagnosis/*.go", "**/certs/*.go", "!$test"]
+          files: ["**/internal/kube/*.go", "**/internal/outcome/*.go", "**/certs/*.go", "!$test"]
           list-mode: lax
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "it depends on no other package of the product"}
@@ -113,7 +113,7 @@ linters:
           allow:
             - github.com/rook-clusterset/rook-clusterset/api/
             - github.com/rook-clusterset/rook-clusterset/resolver$
-            - github.com/rook-clusterset/rook-clusterset/internal/diagnosis$
+            - github.com/rook-clusterset/rook-clusterset/internal/outcome$
             - github.com/rook-clusterset/rook-clusterset/internal/inventory$
             - github.com/rook-clusterset/rook-clusterset/internal/kube$
             - github.com/rook-clusterset/rook-clusterset/internal/rook$
@@ -223,7 +223,7 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/resolver$
             - github.com/rook-clusterset/rook-clusterset/webhook
             - github.com/rook-clusterset/rook-clusterset/internal/health$
-            - github.com/rook-clusterset/rook-clusterset/internal/diagnosis$
+            - github.com/rook-clusterset/rook-clusterset/internal/outcome$
             - github.com/rook-clusterset/rook-clusterset/internal/inventory$
             - github.com/rook-clusterset/rook-clusterset/internal/kube$
             - github.com/rook-clusterset/rook-clusterset/internal/rook$

@@ -79,7 +79,7 @@ func (p *planner) planStuck(wanted *inventory.Export) {
 }
 
 // refuse records why there is no address. If an address is known, it only records a wrong answer, not a missing one.
-func (p *planner) refuse(wanted *inventory.Export, refusal *reason.Error) {
+func (p *planner) refuse(wanted *inventory.Export, refusal *reason.Reason) {
 	switch {
 	case refusal == nil, wanted.GlobalIP.IsValid() && !refusal.Code.Is(reason.Wrong):
 		wanted.SetRefusal(nil)

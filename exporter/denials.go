@@ -17,13 +17,13 @@ var errPostponed = errors.New("the write is postponed")
 // creationRetry is longer than Rook waits before it tries again to create an OSD. Its backoff ends at 1,000 s.
 const creationRetry = 30 * time.Minute
 
-// taskOf returns the name under which the view has the denied write of a target.
-func taskOf(to target) string { return "export " + to.Name }
+// taskOf returns the name under which the view has the denied write of a request.
+func taskOf(to request) string { return "export " + to.Name }
 
 // reportDenial records whether a reconcile ended with a denied write, and creates an event for a new denial. It returns
 // the result of the reconcile. A denied write is repeated after as long as it has been denied, within limits.
 func (t clusterReconciler) reportDenial(
-	ctx context.Context, to target, requeueAfter time.Duration, err error,
+	ctx context.Context, to request, requeueAfter time.Duration, err error,
 ) (time.Duration, error) {
 	denial, isDenied := errors.AsType[*inventory.Denial](err)
 	switch {
@@ -48,7 +48,7 @@ func (t clusterReconciler) reportDenial(
 		t.record(ctx, name, n)
 	}
 	denied := t.Now().Sub(t.view.Store.Denial(to.Namespace, taskOf(to)).Since)
-	return min(max(denied, minRetryPause), maxRetryPause), nil
+	return min(max(denied, minRetryDelay), maxRetryDelay), nil
 }
 
 // waitsForRook returns whether the export of a new OSD was denied, and Rook has not tried the OSD again yet. Between
@@ -57,6 +57,6 @@ func (t clusterReconciler) waitsForRook(f input) bool {
 	if f.daemon.Type != rook.OSD || f.deployment != nil || f.prepared || f.export.Exists {
 		return false
 	}
-	denial := t.view.Store.Denial(f.daemon.Namespace, taskOf(target{Name: f.daemon.Name()}))
+	denial := t.view.Store.Denial(f.daemon.Namespace, taskOf(request{Name: f.daemon.Name()}))
 	return denial != nil && f.now.Sub(denial.Last) < creationRetry
 }

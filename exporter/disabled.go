@@ -16,19 +16,19 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// The bounds of the pause between two checks of a disabled namespace, or of a daemon of a disabled type, that has
+// The bounds of the delay between two checks of a disabled namespace, or of a daemon of a disabled type, that has
 // exports.
 const (
-	maxDisabledPause = 10 * time.Minute
-	minDisabledPause = 500 * time.Millisecond
+	maxDisabledDelay = 10 * time.Minute
+	minDisabledDelay = 500 * time.Millisecond
 )
 
 // runDisabled reports the exports that remain in a disabled namespace. If an admin asks for it, it removes those that
 // no daemon uses.
-func (t clusterReconciler) runDisabled(ctx context.Context, to target) (time.Duration, error) {
+func (t clusterReconciler) runDisabled(ctx context.Context, to request) (time.Duration, error) {
 	if to.Name != "" {
 		// One event reports all exports.
-		t.Enqueue(target{Namespace: to.Namespace})
+		t.Enqueue(request{Namespace: to.Namespace})
 		return 0, nil
 	}
 	// All daemons are reconciled after the namespace is enabled again.
@@ -54,7 +54,7 @@ func (t clusterReconciler) runDisabled(ctx context.Context, to target) (time.Dur
 			"once no daemon advertises a global IP",
 	}})
 	if !cleanup {
-		return t.disabledPause(), nil
+		return t.disabledDelay(), nil
 	}
 	if err := t.view.AwaitCaches(ctx, to.Namespace); err != nil {
 		return 0, err
@@ -69,11 +69,11 @@ func (t clusterReconciler) runDisabled(ctx context.Context, to target) (time.Dur
 		}
 	}
 	leftovers, err := t.removeLeftovers(ctx)
-	return sooner(t.disabledPause(), leftovers), cmp.Or(denied, err)
+	return sooner(t.disabledDelay(), leftovers), cmp.Or(denied, err)
 }
 
-func (t clusterReconciler) disabledPause() time.Duration {
-	return min(max(t.grace/4, minDisabledPause), maxDisabledPause)
+func (t clusterReconciler) disabledDelay() time.Duration {
+	return min(max(t.grace/4, minDisabledDelay), maxDisabledDelay)
 }
 
 // cleanUp removes the export of a daemon after the grace period in which no daemon uses its global IP.

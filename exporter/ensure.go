@@ -33,7 +33,7 @@ func NewEnsurer(v *view.View, writer kube.Writer, live client.Reader) *Ensurer {
 }
 
 // EnsureExport creates the export of a daemon, and its Service unless it is a mon, if they do not exist. It does not
-// change objects of other owners, and then returns a *reason.Error. It leaves the exports of an Allocator to the
+// change objects of other owners, and then returns a *reason.Reason. It leaves the exports of an Allocator to the
 // leader.
 func (e *Ensurer) EnsureExport(ctx context.Context, daemon rook.Daemon, cluster inventory.Cluster) error {
 	if cluster.UsesLoadBalancers {

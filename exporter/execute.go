@@ -16,7 +16,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// execute does a step. It reports a refusal (*reason.Error) and does not retry it before something changes.
+// execute does a step. It reports a refusal (*reason.Reason) and does not retry it before something changes.
 func (t clusterReconciler) execute(ctx context.Context, f input, s step) error {
 	err := t.write(ctx, f, s)
 	if err == nil {
@@ -25,7 +25,7 @@ func (t clusterReconciler) execute(ctx context.Context, f input, s step) error {
 		}
 		err = t.update(ctx, f, s)
 	}
-	if refusal, ok := errors.AsType[*reason.Error](err); ok {
+	if refusal, ok := errors.AsType[*reason.Reason](err); ok {
 		t.record(ctx, f.daemon.Name(), note{code: refusal.Code, subject: f.daemon.String(), detail: refusal.Detail})
 		return nil
 	}

@@ -39,16 +39,16 @@ type input struct {
 	// endpoints are the mon endpoints. It is nil for an OSD, and if they do not exist.
 	endpoints *corev1.ConfigMap
 	// stuck is why an export that is not Valid will stay so, or nil.
-	stuck *reason.Error
+	stuck *reason.Reason
 	// noAllocation is why an Allocator creates no export for a daemon that has none, or nil.
-	noAllocation *reason.Error
+	noAllocation *reason.Reason
 	// resolution is the result of asking the sources for the global IP, or nil if they were not asked.
 	resolution *resolution
 }
 
 type resolution struct {
 	answer  resolver.Answer
-	refusal *reason.Error
+	refusal *reason.Reason
 	// holder is the other daemon that advertises the address, as NAMESPACE/NAME, or empty.
 	holder string
 	// early is true if the address is missing only since a moment, because one cache can be behind another.
@@ -165,10 +165,10 @@ func (p *planner) plan() {
 		p.maintain = p.cluster.UsesLoadBalancers && p.alive()
 	case p.noAllocation == nil:
 		p.create = true
-		p.requeue(createdPause)
+		p.requeue(createdDelay)
 	default:
 		// Another daemon can give up its address.
-		p.requeue(createdPause)
+		p.requeue(createdDelay)
 	}
 	p.recordAs(wanted)
 	p.ask = p.hasOldAddress(wanted)
@@ -218,8 +218,8 @@ func (p *planner) hasOldAddress(wanted inventory.Export) bool {
 		p.deployment.Annotations[v1alpha1.AskedAnnotation] != v1alpha1.AskedAtNextUpdate
 }
 
-// createdPause is when to check an export after its creation, because a watch that is interrupted can miss an event.
-const createdPause = 30 * time.Second
+// createdDelay is when to check an export after its creation, because a watch that is interrupted can miss an event.
+const createdDelay = 30 * time.Second
 
 func (p *planner) recordAs(wanted inventory.Export) {
 	if wanted.Record != p.export.Record {
@@ -228,25 +228,25 @@ func (p *planner) recordAs(wanted inventory.Export) {
 }
 
 // obstacle returns whether a daemon is skipped, and why if an admin has to know.
-func (p *planner) obstacle() (inventory.State, bool) {
+func (p *planner) obstacle() (reason.Reason, bool) {
 	switch service := p.service; {
 	case p.deployment != nil && p.deployment.Spec.Template.Spec.HostNetwork:
-		return inventory.State{}, true
+		return reason.Reason{}, true
 	case p.export.Exists && !p.export.Managed:
-		return inventory.State{Code: reason.ExportForeign, Detail: p.export.Name(p.daemon)}, true
+		return reason.Reason{Code: reason.ExportForeign, Detail: p.export.Name(p.daemon)}, true
 	case service == nil, p.cluster.UsesLoadBalancers:
 		// The export of an Allocator does not depend on this Service.
 	case p.daemon.Type != rook.Mon && !v1alpha1.IsManaged(service.Labels):
-		return inventory.State{
+		return reason.Reason{
 			Code: reason.ServiceUnexpected, Detail: "Service " + p.key() + " was not created by rook-clusterset",
 		}, true
 	case service.Spec.Type != "" && service.Spec.Type != corev1.ServiceTypeClusterIP,
 		service.Spec.ClusterIP == corev1.ClusterIPNone:
-		return inventory.State{
+		return reason.Reason{
 			Code: reason.ServiceUnexpected, Detail: "Service " + p.key() + " is not of type ClusterIP, or is headless",
 		}, true
 	}
-	return inventory.State{}, false
+	return reason.Reason{}, false
 }
 
 // expected returns whether the Deployment exists, or is that of an OSD that is about to be created.
@@ -266,8 +266,8 @@ func (p *planner) exportable() bool {
 		(p.deployment != nil || inventory.IsMonServiceOf(p.service, p.cluster))
 }
 
-// allocationPause is when to check again whether an export has its address, so that its Service can be updated.
-const allocationPause = 5 * time.Second
+// allocationDelay is when to check again whether an export has its address, so that its Service can be updated.
+const allocationDelay = 5 * time.Second
 
 // planService creates the Service of a daemon other than a mon, or updates it.
 func (p *planner) planService() {
@@ -284,7 +284,7 @@ func (p *planner) planService() {
 	case p.cluster.ServiceMetadata.Invalid != "":
 		// A typing error must not remove the labels that the Service has.
 	case isAllocating:
-		p.requeue(allocationPause)
+		p.requeue(allocationDelay)
 	default:
 		p.apply = wanted
 	}

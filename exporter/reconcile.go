@@ -26,18 +26,18 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// target is what to reconcile: one daemon by the name of its objects, or without a name the state that all daemons of
+// request is what to reconcile: one daemon by the name of its objects, or without a name the state that all daemons of
 // the namespace share.
-type target = types.NamespacedName
+type request = types.NamespacedName
 
 // Resolver finds global IPs. It is implemented by *resolver.Resolver.
 type Resolver interface {
 	Resolve(ctx context.Context, req resolver.Request) (resolver.Answer, error)
 	Membership(ctx context.Context) (resolver.Membership, error)
-	Stuck(ctx context.Context, service types.NamespacedName, export resolver.Export) *reason.Error
+	Stuck(ctx context.Context, service types.NamespacedName, export resolver.Export) *reason.Reason
 }
 
-// Reconciler exports the daemons of the CephClusters and records their global IPs. It reconciles several targets at the
+// Reconciler exports the daemons of the CephClusters and records their global IPs. It reconciles several requests at the
 // same time.
 type Reconciler struct {
 	Now     func() time.Time
@@ -69,7 +69,7 @@ func NewReconciler(
 }
 
 // Reconcile implements reconcile.TypedReconciler.
-func (r *Reconciler) Reconcile(ctx context.Context, to target) (ctrl.Result, error) {
+func (r *Reconciler) Reconcile(ctx context.Context, to request) (ctrl.Result, error) {
 	// The status of the namespace depends on the same objects.
 	defer r.view.Store.Notify(to.Namespace)
 	// This comes first, because it waits for the objects of a namespace that was just enabled.
@@ -109,7 +109,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, to target) (ctrl.Result, err
 	return ctrl.Result{RequeueAfter: requeueAfter}, nil
 }
 
-func whatOf(to target) string { return cmp.Or(to.Name, "the daemons") }
+func whatOf(to request) string { return cmp.Or(to.Name, "the daemons") }
 
 type clusterReconciler struct {
 	*Reconciler
@@ -124,7 +124,7 @@ type clusterReconciler struct {
 // CephCluster can take them over.
 func (t clusterReconciler) clusterGone() bool { return t.cluster.Name == "" || t.cluster.Deleting }
 
-func (t clusterReconciler) run(ctx context.Context, to target) (time.Duration, error) {
+func (t clusterReconciler) run(ctx context.Context, to request) (time.Duration, error) {
 	kind, id, ok := rook.ParseName(to.Name)
 	daemon := rook.Daemon{Type: kind, ID: id, Namespace: to.Namespace, Cluster: t.cluster.Name}
 	switch {
@@ -145,7 +145,7 @@ func (t clusterReconciler) run(ctx context.Context, to target) (time.Duration, e
 		if !export.Managed {
 			return 0, nil
 		}
-		return t.disabledPause(), t.cleanUp(ctx, to.Namespace, to.Name)
+		return t.disabledDelay(), t.cleanUp(ctx, to.Namespace, to.Name)
 	}
 	return t.runDaemon(ctx, daemon)
 }
@@ -208,7 +208,7 @@ func (t clusterReconciler) runCluster(ctx context.Context) (time.Duration, error
 		notes = append(notes, note{code: reason.SettingInvalid, subject: whole, detail: invalid})
 	}
 	if problem := t.provider.Problem(ctx); problem != nil {
-		t.cluster.RangeProblem = inventory.State(*problem)
+		t.cluster.RangeProblem = *problem
 		notes = append(notes, note{code: problem.Code, subject: whole, detail: problem.Detail})
 	}
 	t.recordNews(ctx, "", notes)
@@ -222,9 +222,9 @@ func (t clusterReconciler) runCluster(ctx context.Context) (time.Duration, error
 	// A problem can begin and end with a change of a node or of another namespace, which starts no reconcile here.
 	switch {
 	case t.cluster.RangeProblem.Code != "":
-		requeueAfter = sooner(requeueAfter, minRetryPause)
+		requeueAfter = sooner(requeueAfter, minRetryDelay)
 	case t.cluster.UsesLoadBalancers:
-		requeueAfter = sooner(requeueAfter, maxRetryPause)
+		requeueAfter = sooner(requeueAfter, maxRetryDelay)
 	}
 	return requeueAfter, err
 }
@@ -265,7 +265,7 @@ func (t clusterReconciler) enqueueAll(ctx context.Context) error {
 		return err
 	}
 	for _, name := range names {
-		t.Enqueue(target{Namespace: t.cluster.Namespace, Name: name})
+		t.Enqueue(request{Namespace: t.cluster.Namespace, Name: name})
 	}
 	return nil
 }
@@ -279,11 +279,11 @@ func (t clusterReconciler) runDaemon(ctx context.Context, daemon rook.Daemon) (t
 		return t.runRolledBack(ctx, f)
 	}
 	if t.waitsForRook(f) {
-		return maxRetryPause, errPostponed
+		return maxRetryDelay, errPostponed
 	}
 	if f.export.Valid == metav1.ConditionTrue {
 		if next, found := t.pending.end(daemon); found {
-			t.Enqueue(target{Namespace: next.Namespace, Name: next.Name()})
+			t.Enqueue(request{Namespace: next.Namespace, Name: next.Name()})
 		}
 	}
 	if f.resolution, err = t.resolve(ctx, f); err != nil {

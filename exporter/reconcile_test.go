@@ -67,7 +67,7 @@ type loop struct {
 	// allocated are the addresses of the GlobalIngressIPs, by Service.
 	allocated map[string]string
 	source    string
-	refusal   *reason.Error
+	refusal   *reason.Reason
 	questions []resolver.Request
 	cidrs     []netip.Prefix
 	peers     map[string][]netip.Prefix
@@ -77,7 +77,7 @@ type loop struct {
 	reportedAt map[string]time.Time
 	writes     []string
 	deny       func(write string) error
-	enqueued   []target
+	enqueued   []request
 }
 
 func newLoop(t *testing.T, objects ...client.Object) *loop {
@@ -163,7 +163,7 @@ func (l *loop) restart() {
 	l.Reconciler = NewReconciler(v, NewEnsurer(v, l.client, l.client), l, l, time.Hour)
 	l.reportedAt = map[string]time.Time{}
 	l.Now = func() time.Time { return l.clock }
-	l.Enqueue = func(to target) { l.enqueued = append(l.enqueued, to) }
+	l.Enqueue = func(to request) { l.enqueued = append(l.enqueued, to) }
 }
 
 // leadersView returns the view of a leader that reads from the cache.
@@ -231,7 +231,7 @@ func (l *loop) Membership(context.Context) (resolver.Membership, error) {
 }
 
 // Stuck asks the real provider, with a cache that has the GlobalIngressIP.
-func (l *loop) Stuck(ctx context.Context, service types.NamespacedName, export resolver.Export) *reason.Error {
+func (l *loop) Stuck(ctx context.Context, service types.NamespacedName, export resolver.Export) *reason.Reason {
 	kind := schema.GroupVersionKind{Group: "submariner.io", Version: "v1", Kind: "GlobalIngressIP"}
 	cached := fake.NewClientBuilder()
 	if ip, ok := l.allocated[service.Name]; ok {
@@ -263,7 +263,7 @@ func (l *loop) AnnotatedEventf(
 	l.t.Fatal("no event is annotated")
 }
 
-// reconcile reconciles the cluster, its daemons and all targets that are enqueued meanwhile. It returns the shortest
+// reconcile reconciles the cluster, its daemons and all requests that are enqueued meanwhile. It returns the shortest
 // requeueAfter, the writes and the events.
 func (l *loop) reconcile() (requeueAfter time.Duration, writes, events []string) {
 	l.t.Helper()
@@ -276,21 +276,21 @@ func (l *loop) tryReconcile() (requeueAfter time.Duration, writes, events []stri
 	l.writes, l.events, l.questions, l.enqueued = nil, nil, nil, nil
 	names, err := l.view.Names(l.t.Context(), testNamespace)
 	require.NoError(l.t, err)
-	targets := []target{{Namespace: testNamespace}}
+	requests := []request{{Namespace: testNamespace}}
 	for _, name := range names {
-		targets = append(targets, target{Namespace: testNamespace, Name: name})
+		requests = append(requests, request{Namespace: testNamespace, Name: name})
 	}
-	reconciled := map[target]bool{}
-	for len(targets) > 0 {
-		to := targets[0]
-		targets = targets[1:]
+	reconciled := map[request]bool{}
+	for len(requests) > 0 {
+		to := requests[0]
+		requests = requests[1:]
 		result, failed := l.Reconcile(l.t.Context(), to)
 		requeueAfter, err = sooner(requeueAfter, result.RequeueAfter), errors.Join(err, failed)
 		reconciled[to] = true
 		for _, next := range l.enqueued {
 			// A new leader enqueues all daemons, and here they are reconciled in any case.
-			if reconciled[next] && !slices.Contains(targets, next) {
-				targets = append(targets, next)
+			if reconciled[next] && !slices.Contains(requests, next) {
+				requests = append(requests, next)
 			}
 		}
 		l.enqueued = nil
@@ -580,7 +580,7 @@ func TestUnsupportedClusterIsReportedOnce(t *testing.T) {
 
 func TestServiceOfAMonReportsAnUnsupportedIPFamily(t *testing.T) {
 	l := newLoop(t, enabledNamespace(), cephClusterObject(nil), monService(monA, "fd00:96::a"))
-	_, err := l.Reconcile(t.Context(), target{Namespace: testNamespace, Name: monA})
+	_, err := l.Reconcile(t.Context(), request{Namespace: testNamespace, Name: monA})
 	require.NoError(t, err)
 	require.Empty(t, l.writes)
 	require.Len(t, l.events, 1)
@@ -890,7 +890,7 @@ func TestSourcesGetTheChecksOfAdmissionForANewDaemon(t *testing.T) {
 	for _, name := range []string{monA, osd0, osd1} {
 		l.create(newExport(serviceExport, rookDaemon(name)))
 		l.report(name, "True", "Valid")
-		_, err := l.Reconcile(t.Context(), target{Namespace: testNamespace, Name: name})
+		_, err := l.Reconcile(t.Context(), request{Namespace: testNamespace, Name: name})
 		require.NoError(t, err)
 		asked := l.questions[len(l.questions)-1]
 		require.Equal(t,
@@ -906,7 +906,7 @@ func TestListedMonStaysNewWithoutItsExport(t *testing.T) {
 	l := newLoop(t, enabledNamespace(), cephClusterObject(nil), endpoints)
 	require.NoError(t,
 		l.view.Store.SetRecord(t.Context(), rookDaemon(monA), inventory.Record{GlobalIP: addr("242.0.0.1"), New: true}))
-	_, err := l.Reconcile(t.Context(), target{Namespace: testNamespace, Name: monA})
+	_, err := l.Reconcile(t.Context(), request{Namespace: testNamespace, Name: monA})
 	require.NoError(t, err)
 	snapshot, err := l.view.Snapshot(t.Context(), testNamespace)
 	require.NoError(t, err)

@@ -266,7 +266,7 @@ func TestWritesOfRooksMemory(t *testing.T) {
 	l.view = l.leadersView(l.client)
 	l.ensurer = NewEnsurer(l.view, l.client, l.client)
 
-	_, err := l.Reconcile(t.Context(), target{Namespace: testNamespace})
+	_, err := l.Reconcile(t.Context(), request{Namespace: testNamespace})
 	require.ErrorContains(t, err, "install the CRD of this release")
 	require.Error(t, l.ensurer.StoreRookMemory(t.Context(), aCluster().cluster, monlist.RookMemory{}, l.memory()))
 	require.Equal(t, []string{"rook-clusterset", "rook-clusterset-admission"}, managers)

@@ -17,11 +17,11 @@ import (
 // before its address arrives.
 const earlyFor = 3 * time.Second
 
-// The limits of the pause before the sources are asked again. In between, it is as long as the address has been
+// The limits of the delay before the sources are asked again. In between, it is as long as the address has been
 // missing.
 const (
-	minRetryPause = 5 * time.Second
-	maxRetryPause = time.Minute
+	minRetryDelay = 5 * time.Second
+	maxRetryDelay = time.Minute
 )
 
 // resolve asks the sources for the global IP of the daemon. It returns nil if the export is not Valid yet.
@@ -31,15 +31,15 @@ func (t clusterReconciler) resolve(ctx context.Context, f input) (*resolution, e
 		t.state.ForgetFailure(name)
 		return nil, nil
 	}
-	request := resolver.Request{
+	lookup := resolver.Request{
 		Namespace: f.daemon.Namespace, Name: name, Known: f.export.GlobalIP, New: f.deployment == nil,
 	}
 	// The status of a new mon needs the same checks as its admission.
-	request.Permanent = request.New && f.daemon.Type == rook.Mon && !f.export.Advertised.IsValid()
+	lookup.Permanent = lookup.New && f.daemon.Type == rook.Mon && !f.export.Advertised.IsValid()
 	if f.service != nil {
-		request.ClusterIPs = rook.ClusterIPs(f.service)
+		lookup.ClusterIPs = rook.ClusterIPs(f.service)
 	}
-	answer, err := t.resolver.Resolve(ctx, request)
+	answer, err := t.resolver.Resolve(ctx, lookup)
 	refusal := reason.OfSource(err)
 	if err := ctx.Err(); err != nil {
 		return nil, fmt.Errorf("ask for the global IP of %s/%s: %w", f.daemon.Namespace, name, err)
@@ -57,7 +57,7 @@ func (t clusterReconciler) resolve(ctx context.Context, f input) (*resolution, e
 		return &resolution{answer: answer}, nil
 	}
 	failing := f.now.Sub(t.state.Failed(name, f.now))
-	requeueAfter := min(max(failing, minRetryPause), maxRetryPause)
+	requeueAfter := min(max(failing, minRetryDelay), maxRetryDelay)
 	if f.export.GlobalIP.IsValid() && !isUnverified(refusal.Code) {
 		// The address is known, and a change of the sources starts the next reconcile.
 		requeueAfter = 0
@@ -79,7 +79,7 @@ func (t clusterReconciler) holder(ctx context.Context, f input, answer resolver.
 }
 
 // inUse returns the refusal for an address that has a holder, or nil.
-func inUse(answer resolver.Answer, holder string) *reason.Error {
+func inUse(answer resolver.Answer, holder string) *reason.Reason {
 	if holder == "" {
 		return nil
 	}

@@ -19,7 +19,7 @@ func (t clusterReconciler) runRolledBack(ctx context.Context, f input) (time.Dur
 	s := makeRollbackPlan(f)
 	if !s.remove.isEmpty() {
 		// The removal needs the API server, and the daemons of other namespaces.
-		return t.disabledPause(), t.cleanUp(ctx, f.daemon.Namespace, f.daemon.Name())
+		return t.disabledDelay(), t.cleanUp(ctx, f.daemon.Namespace, f.daemon.Name())
 	}
 	return s.requeueAfter, t.execute(ctx, f, s)
 }

@@ -50,9 +50,9 @@ func Setup(
 		mgr.GetEventRecorder(v1alpha1.Manager), orphanGrace)
 	crmetrics.Registry.MustRegister(r.metrics.reloads, r.metrics.orphans, r.metrics.resolutions)
 	w := newWatches(mgr.GetCache(), r)
-	b := builder.TypedControllerManagedBy[target](mgr).
+	b := builder.TypedControllerManagedBy[request](mgr).
 		Named("exporter").
-		WithOptions(controller.TypedOptions[target]{
+		WithOptions(controller.TypedOptions[request]{
 			ReconciliationTimeout: reconcileTimeout, MaxConcurrentReconciles: maxReconciles,
 		}).
 		WithLogConstructor(logOf(mgr.GetLogger().WithName("exporter"))).
@@ -71,12 +71,12 @@ func Setup(
 	return nil
 }
 
-func logOf(log logr.Logger) func(*target) logr.Logger {
-	return func(to *target) logr.Logger {
+func logOf(log logr.Logger) func(*request) logr.Logger {
+	return func(to *request) logr.Logger {
 		if to == nil {
 			return log
 		}
-		return log.WithValues("namespace", to.Namespace, "target", whatOf(*to))
+		return log.WithValues("namespace", to.Namespace, "request", whatOf(*to))
 	}
 }
 
@@ -110,7 +110,7 @@ func (c *counters) startAtZero(namespace string) {
 	c.orphans.WithLabelValues(namespace)
 }
 
-func (c *counters) resolved(source string, refusal *reason.Error) {
+func (c *counters) resolved(source string, refusal *reason.Reason) {
 	code := reason.AddressResolved
 	if refusal != nil {
 		code = refusal.Code

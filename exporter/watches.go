@@ -31,7 +31,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// watches enqueue the targets that a change concerns.
+// watches enqueue the requests that a change concerns.
 type watches struct {
 	cache      cache.Cache
 	reconciler *Reconciler
@@ -42,7 +42,7 @@ type watches struct {
 // newWatches connects Enqueue of the reconciler to the queue.
 func newWatches(c cache.Cache, r *Reconciler) *watches {
 	w := &watches{cache: c, reconciler: r}
-	r.Enqueue = func(to target) {
+	r.Enqueue = func(to request) {
 		if started := w.queue.Load(); started != nil {
 			(*started).Add(to)
 		}
@@ -50,9 +50,9 @@ func newWatches(c cache.Cache, r *Reconciler) *watches {
 	return w
 }
 
-// enqueued returns the source of the targets that reconciles enqueue.
-func (w *watches) enqueued() source.TypedSource[target] {
-	return source.TypedFunc[target](func(ctx context.Context, started queue) error {
+// enqueued returns the source of the requests that reconciles enqueue.
+func (w *watches) enqueued() source.TypedSource[request] {
+	return source.TypedFunc[request](func(ctx context.Context, started queue) error {
 		w.reconciler.view.Store.Lead(ctx)
 		w.queue.Store(&started)
 		return nil
@@ -61,7 +61,7 @@ func (w *watches) enqueued() source.TypedSource[target] {
 
 // followCRDs watches each kind while its CRD is installed. A CRD that is installed or removed concerns every
 // CephCluster.
-func (w *watches) followCRDs(c controller.TypedController[target], installed *kube.Watch) {
+func (w *watches) followCRDs(c controller.TypedController[request], installed *kube.Watch) {
 	enqueueClusters := func() {
 		w.reconciler.changes.Add(1)
 		if w.queue.Load() == nil {
@@ -88,14 +88,14 @@ var rewritten = predicate.Or(predicate.GenerationChangedPredicate{}, predicate.L
 // admission does not wait for its record.
 const osdDelay = 500 * time.Millisecond
 
-type queue = workqueue.TypedRateLimitingInterface[target]
+type queue = workqueue.TypedRateLimitingInterface[request]
 
-// source returns the source of the targets that the objects of one kind concern.
-func (w *watches) source(c cache.Cache, object client.Object) source.TypedSource[target] {
-	targets, changes := w.reconciler.Watched(object)
+// source returns the source of the requests that the objects of one kind concern.
+func (w *watches) source(c cache.Cache, object client.Object) source.TypedSource[request] {
+	requests, changes := w.reconciler.Watched(object)
 	_, isConfigMap := object.(*corev1.ConfigMap)
 	add := func(q queue, changed client.Object) {
-		for _, to := range targets(changed) {
+		for _, to := range requests(changed) {
 			if strings.HasPrefix(to.Name, rook.OSDApp) && !isConfigMap {
 				q.AddAfter(to, osdDelay)
 			} else {
@@ -103,7 +103,7 @@ func (w *watches) source(c cache.Cache, object client.Object) source.TypedSource
 			}
 		}
 	}
-	enqueue := handler.TypedFuncs[client.Object, target]{
+	enqueue := handler.TypedFuncs[client.Object, request]{
 		CreateFunc: func(_ context.Context, e event.CreateEvent, q queue) { add(q, e.Object) },
 		UpdateFunc: func(_ context.Context, e event.UpdateEvent, q queue) { add(q, e.ObjectOld); add(q, e.ObjectNew) },
 		DeleteFunc: func(_ context.Context, e event.DeleteEvent, q queue) { add(q, e.Object) },
@@ -111,7 +111,7 @@ func (w *watches) source(c cache.Cache, object client.Object) source.TypedSource
 	return source.TypedKind(c, object, enqueue, changes)
 }
 
-// Watched returns, for the type of the object, a function that maps a changed object to its targets, and a filter of
+// Watched returns, for the type of the object, a function that maps a changed object to its requests, and a filter of
 // changes.
 func (r *Reconciler) Watched(object client.Object) (func(client.Object) []types.NamespacedName, predicate.Predicate) {
 	switch object := object.(type) {
@@ -120,9 +120,9 @@ func (r *Reconciler) Watched(object client.Object) (func(client.Object) []types.
 	case *corev1.ConfigMap:
 		return configured, predicate.Funcs{}
 	case *corev1.Namespace:
-		return func(o client.Object) []target { return []target{{Namespace: o.GetName()}} }, predicate.Funcs{}
+		return func(o client.Object) []request { return []request{{Namespace: o.GetName()}} }, predicate.Funcs{}
 	case *unstructured.Unstructured:
-		return r.targetsOf(object.GroupVersionKind().GroupKind()), kept{}
+		return r.requestsOf(object.GroupVersionKind().GroupKind()), kept{}
 	}
 	return daemonOf, predicate.Funcs{}
 }
@@ -147,97 +147,97 @@ func withoutVersion(object *unstructured.Unstructured) map[string]any {
 	return fields
 }
 
-// targetsOf returns a function that maps an object of another project's kind to targets.
-func (r *Reconciler) targetsOf(kind schema.GroupKind) func(client.Object) []target {
+// requestsOf returns a function that maps an object of another project's kind to requests.
+func (r *Reconciler) requestsOf(kind schema.GroupKind) func(client.Object) []request {
 	switch kind {
 	case kube.CephCluster:
-		return func(o client.Object) []target {
+		return func(o client.Object) []request {
 			// A reconcile can miss a phase.
 			if cluster, ok := o.(*unstructured.Unstructured); ok {
 				r.stateOf(o.GetNamespace()).ObservePhase(inventory.ReadCluster(cluster), r.Now())
 			}
-			return []target{{Namespace: o.GetNamespace()}}
+			return []request{{Namespace: o.GetNamespace()}}
 		}
 	case v1alpha1.MonMoveKind.GroupKind():
-		return func(o client.Object) []target {
-			targets := []target{{Namespace: o.GetNamespace()}}
+		return func(o client.Object) []request {
+			requests := []request{{Namespace: o.GetNamespace()}}
 			object, _ := o.(*unstructured.Unstructured)
 			if move := inventory.ReadMove(object); move != nil {
-				targets = append(targets,
-					targetsNamed(o.GetNamespace(), rook.Daemon{Type: rook.Mon, ID: move.Mon}.Name())...)
+				requests = append(requests,
+					requestsNamed(o.GetNamespace(), rook.Daemon{Type: rook.Mon, ID: move.Mon}.Name())...)
 			}
-			return targets
+			return requests
 		}
 	case v1alpha1.AddressesKind.GroupKind():
-		return func(o client.Object) []target {
+		return func(o client.Object) []request {
 			r.view.Store.Notify(o.GetNamespace())
 			return nil
 		}
 	}
 	sources := r.view.Resolver.Kinds()
 	i := slices.IndexFunc(sources, func(k kube.Kind) bool { return k.GroupKind == kind })
-	return func(o client.Object) []target {
+	return func(o client.Object) []request {
 		if i >= 0 && sources[i].About != nil {
 			service := sources[i].About(o)
-			return targetsNamed(service.Namespace, service.Name)
+			return requestsNamed(service.Namespace, service.Name)
 		}
 		r.changes.Add(1)
 		return r.clusters()
 	}
 }
 
-// clusters returns a target for each enabled namespace, also for those without a CephCluster, because daemons of a
+// clusters returns a request for each enabled namespace, also for those without a CephCluster, because daemons of a
 // deleted one can still run.
-func (r *Reconciler) clusters() []target {
+func (r *Reconciler) clusters() []request {
 	namespaces, err := r.view.EnabledNamespaces(context.Background())
 	if err != nil {
 		logf.Log.Error(err, "Failed to enqueue the clusters after a change")
 	}
-	var targets []target
+	var requests []request
 	for _, namespace := range namespaces {
-		targets = append(targets, target{Namespace: namespace})
+		requests = append(requests, request{Namespace: namespace})
 	}
-	return targets
+	return requests
 }
 
-func targetsNamed(namespace, name string) []target {
+func requestsNamed(namespace, name string) []request {
 	name = inventory.DaemonName(name)
 	if _, _, ok := rook.ParseName(name); !ok {
 		return nil
 	}
-	return []target{{Namespace: namespace, Name: name}}
+	return []request{{Namespace: namespace, Name: name}}
 }
 
-func daemonOf(o client.Object) []target { return targetsNamed(o.GetNamespace(), o.GetName()) }
+func daemonOf(o client.Object) []request { return requestsNamed(o.GetNamespace(), o.GetName()) }
 
-// daemonAndRook returns the targets of a Deployment. That of a mon also has the version of Rook, which concerns the
+// daemonAndRook returns the requests of a Deployment. That of a mon also has the version of Rook, which concerns the
 // cluster.
-func daemonAndRook(o client.Object) []target {
-	targets := daemonOf(o)
+func daemonAndRook(o client.Object) []request {
+	requests := daemonOf(o)
 	if kind, _, ok := rook.ParseName(o.GetName()); ok && kind == rook.Mon {
-		targets = append(targets, target{Namespace: o.GetNamespace()})
+		requests = append(requests, request{Namespace: o.GetNamespace()})
 	}
-	return targets
+	return requests
 }
 
 // configured returns the daemons that a ConfigMap of Rook names: the mon endpoints, or the result of a prepare Job. The
 // configuration of Ceph concerns the cluster.
-func configured(o client.Object) []target {
+func configured(o client.Object) []request {
 	configMap, ok := o.(*corev1.ConfigMap)
 	if !ok {
 		return nil
 	}
 	if configMap.Name == v1alpha1.PeerTokensName || configMap.Name == rook.OperatorConfigName {
-		return []target{{Namespace: o.GetNamespace()}}
+		return []request{{Namespace: o.GetNamespace()}}
 	}
-	var targets []target
+	var requests []request
 	kind, ids := rook.OSD, rook.PreparedOSDs(configMap)
 	if configMap.Name == rook.MonEndpointsName || configMap.Name == rook.OverrideName {
-		targets = []target{{Namespace: o.GetNamespace()}}
+		requests = []request{{Namespace: o.GetNamespace()}}
 		kind, ids = rook.Mon, slices.Collect(maps.Keys(monlist.Listed(configMap)))
 	}
 	for _, id := range ids {
-		targets = append(targets, target{Namespace: o.GetNamespace(), Name: rook.Daemon{Type: kind, ID: id}.Name()})
+		requests = append(requests, request{Namespace: o.GetNamespace(), Name: rook.Daemon{Type: kind, ID: id}.Name()})
 	}
-	return targets
+	return requests
 }

@@ -16,15 +16,15 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 )
 
-// enqueued returns the targets that a new object enqueues.
-func enqueued(r *Reconciler, object client.Object) []target {
-	targets, _ := r.Watched(object)
-	return targets(object)
+// enqueued returns the requests that a new object enqueues.
+func enqueued(r *Reconciler, object client.Object) []request {
+	requests, _ := r.Watched(object)
+	return requests(object)
 }
 
 var (
-	toCluster = target{Namespace: testNamespace}
-	toMonA    = target{Namespace: testNamespace, Name: monA}
+	toCluster = request{Namespace: testNamespace}
+	toMonA    = request{Namespace: testNamespace, Name: monA}
 )
 
 func TestSourceChangeEnqueuesItsDaemon(t *testing.T) {
@@ -33,28 +33,28 @@ func TestSourceChangeEnqueuesItsDaemon(t *testing.T) {
 	}
 	for name, c := range map[string]struct {
 		object   client.Object
-		targets  []target
+		requests []request
 		aboutAll bool
 	}{
 		"a GlobalIngressIP": {
-			sourceObject("GlobalIngressIP", testNamespace, monA, nil), []target{toMonA}, false,
+			sourceObject("GlobalIngressIP", testNamespace, monA, nil), []request{toMonA}, false,
 		},
 		"a GlobalIngressIP of no daemon": {sourceObject("GlobalIngressIP", testNamespace, "my-app", nil), nil, false},
 		"a ServiceImport": {
-			sourceObject("ServiceImport", testNamespace, monA, nil), []target{toMonA}, false,
+			sourceObject("ServiceImport", testNamespace, monA, nil), []request{toMonA}, false,
 		},
 		"a ServiceImport in Submariner's namespace": {
-			sourceObject("ServiceImport", "submariner-operator", "x", importedBySubmariner), []target{toMonA}, false,
+			sourceObject("ServiceImport", "submariner-operator", "x", importedBySubmariner), []request{toMonA}, false,
 		},
 		"a Submariner": {
-			sourceObject("Submariner", "submariner-operator", "submariner", nil), []target{toCluster}, true,
+			sourceObject("Submariner", "submariner-operator", "submariner", nil), []request{toCluster}, true,
 		},
-		"a ServiceExport": {sourceObject("ServiceExport", testNamespace, monA, nil), []target{toMonA}, false},
-		"a CephCluster":   {sourceObject("CephCluster", testNamespace, testCluster, nil), []target{toCluster}, false},
+		"a ServiceExport": {sourceObject("ServiceExport", testNamespace, monA, nil), []request{toMonA}, false},
+		"a CephCluster":   {sourceObject("CephCluster", testNamespace, testCluster, nil), []request{toCluster}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLoop(t, enabledNamespace(), cephClusterObject(nil))
-			require.Equal(t, c.targets, enqueued(l.Reconciler, c.object))
+			require.Equal(t, c.requests, enqueued(l.Reconciler, c.object))
 			require.Equal(t, c.aboutAll, l.changes.Load() > 0)
 		})
 	}
@@ -66,21 +66,21 @@ func TestChangedObjectOfRookEnqueuesItsDaemons(t *testing.T) {
 	prepared.Data = map[string]string{"status": `{"osds":[{"id":0},{"id":7}],"status":"completed"}`}
 	settings := endpointsOf("")
 	settings.Name = "rook-ceph-operator-config"
-	osd, monB := target{Namespace: testNamespace, Name: osd0}, target{Namespace: testNamespace, Name: "rook-ceph-mon-b"}
+	osd, monB := request{Namespace: testNamespace, Name: osd0}, request{Namespace: testNamespace, Name: "rook-ceph-mon-b"}
 	for name, c := range map[string]struct {
 		object client.Object
-		want   []target
+		want   []request
 	}{
-		"the Deployment of an OSD": {deployment(osd0, ""), []target{osd}},
-		"the Deployment of a mon":  {deployment(monA, ""), []target{toMonA, toCluster}},
-		"the Service of a mon":     {monService(monA, "10.96.0.1"), []target{toMonA}},
+		"the Deployment of an OSD": {deployment(osd0, ""), []request{osd}},
+		"the Deployment of a mon":  {deployment(monA, ""), []request{toMonA, toCluster}},
+		"the Service of a mon":     {monService(monA, "10.96.0.1"), []request{toMonA}},
 		"another Service":          {monService("my-app", "10.96.0.1"), nil},
 		"the mon endpoints": {
-			endpointsOf("a=10.96.0.1:6789,b=10.96.0.2:6789"), []target{toCluster, toMonA, monB},
+			endpointsOf("a=10.96.0.1:6789,b=10.96.0.2:6789"), []request{toCluster, toMonA, monB},
 		},
-		"the result of a prepare Job":  {prepared, []target{osd, {Namespace: testNamespace, Name: "rook-ceph-osd-7"}}},
-		"the settings of the operator": {settings, []target{toCluster}},
-		"a namespace":                  {enabledNamespace(), []target{toCluster}},
+		"the result of a prepare Job":  {prepared, []request{osd, {Namespace: testNamespace, Name: "rook-ceph-osd-7"}}},
+		"the settings of the operator": {settings, []request{toCluster}},
+		"a namespace":                  {enabledNamespace(), []request{toCluster}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			require.ElementsMatch(t, c.want, enqueued(newLoop(t).Reconciler, c.object))
@@ -143,13 +143,13 @@ func TestEventHandlersDoNotWaitForKinds(t *testing.T) {
 func TestChangeOfSharedStateEnqueuesAllDaemons(t *testing.T) {
 	l := newLoop(t, enabledNamespace(), cephClusterObject(nil))
 	l.create(monService(monA, "10.96.0.1"), deployment(osd0, ""))
-	cluster := func() []target {
+	cluster := func() []request {
 		l.enqueued = nil
 		_, err := l.Reconcile(t.Context(), toCluster)
 		require.NoError(t, err)
 		return l.enqueued
 	}
-	both := []target{toMonA, {Namespace: testNamespace, Name: osd0}}
+	both := []request{toMonA, {Namespace: testNamespace, Name: osd0}}
 	require.Equal(t, both, cluster(), "a new leader")
 	require.Empty(t, cluster())
 	l.changes.Add(1)

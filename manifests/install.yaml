@@ -169,7 +169,7 @@ spec:
                   Conditions has these types. AddressesComplete is True if the CephCluster has all its mons, and every daemon
                   advertises its global IP. PeerTokenRight is True if the peer token is not known to contain wrong addresses.
                   MonsReachable is True if the mons answer at their global IPs. Ready is True if these three are.
-                  PeerTokensCurrent is False if a token that a peer has stored has to be renewed.
+                  PeersUpToDate is False if a token that a peer has stored has to be renewed.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.

@@ -34,7 +34,7 @@ type Choice struct {
 	// Provider is nil for the default provider.
 	Provider Allocator
 	// Ignored is why the namespace keeps the default provider although an admin asks for the other one, or nil.
-	Ignored *reason.Error
+	Ignored *reason.Reason
 }
 
 // Allocator is a Provider that chooses the addresses of one namespace from a range. Its export leads to the daemon, so
@@ -44,9 +44,9 @@ type Allocator interface {
 	// Range returns the range of the namespace.
 	Range() inventory.Range
 	// Problem returns why no daemon of the namespace can get an address, or nil. It can read the API server.
-	Problem(ctx context.Context) (*reason.Error, error)
+	Problem(ctx context.Context) (*reason.Reason, error)
 	// Obstacle returns why a daemon without an export cannot get one, or nil. It includes Problem.
-	Obstacle(ctx context.Context, daemon rook.Daemon) (*reason.Error, error)
+	Obstacle(ctx context.Context, daemon rook.Daemon) (*reason.Reason, error)
 	// Allocate creates the export of a daemon or corrects it, as far as no obstacle prevents that. Only the leader may
 	// call it. Its errors are those of Ensure.
 	Allocate(ctx context.Context, daemon rook.Daemon, cluster inventory.Cluster) error
@@ -77,7 +77,7 @@ func (r *Resolver) In(ctx context.Context, namespace string) (*Resolver, error) 
 
 // Problem returns why the annotations that select the range of a namespace are not followed, or nil. Call it on a
 // result of In.
-func (r *Resolver) Problem(ctx context.Context) *reason.Error {
+func (r *Resolver) Problem(ctx context.Context) *reason.Reason {
 	if r.Allocator == nil {
 		return r.ignored
 	}

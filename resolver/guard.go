@@ -13,7 +13,7 @@ import (
 
 // Guard returns why the address must not be advertised for the Service, or nil. A mon stores the address of its first
 // start, so a wrong one is worse than none.
-func Guard(ip netip.Addr, req Request, m Membership, allowClusterIP bool) *reason.Error {
+func Guard(ip netip.Addr, req Request, m Membership, allowClusterIP bool) *reason.Reason {
 	if !ip.IsValid() {
 		return reason.Errorf(reason.Unroutable, "there is none")
 	}

@@ -198,7 +198,7 @@ func TestSpecialPurposeAddressNeedsAConfiguredRange(t *testing.T) {
 		"with --allow-cluster-ip, a private ClusterIP is allowed")
 }
 
-func requireRefusal(t *testing.T, refusal *reason.Error, code reason.Code, particulars ...string) {
+func requireRefusal(t *testing.T, refusal *reason.Reason, code reason.Code, particulars ...string) {
 	t.Helper()
 	require.NotNil(t, refusal)
 	require.Equal(t, code, refusal.Code, refusal.Detail)

@@ -12,9 +12,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
-	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 )
 
 // Provider is a source of global IPs. An export is its stored request for the global IP of one Service.
@@ -32,12 +32,12 @@ type Provider interface {
 	// Membership returns the identity of this cluster and the ranges of global IPs.
 	Membership(ctx context.Context) (Membership, error)
 
-	// Ensure creates the export of a Service if there is none. It returns a *reason.Error if somebody else owns an
+	// Ensure creates the export of a Service if there is none. It returns a *reason.Reason if somebody else owns an
 	// existing one, and an *inventory.Denial if the API server denies the write.
 	Ensure(ctx context.Context, service types.NamespacedName) error
 	// Get returns the export of a Service. One that is missing or being deleted does not exist.
 	Get(ctx context.Context, service types.NamespacedName, from Freshness) (Export, error)
-	// Lookup returns the address of an export that is Valid. Every error is a *reason.Error.
+	// Lookup returns the address of an export that is Valid. Every error is a *reason.Reason.
 	Lookup(ctx context.Context, req Request) (Answer, error)
 }
 
@@ -45,7 +45,7 @@ type Provider interface {
 // expensive.
 type Verifier interface {
 	// Verify returns why the answer cannot be used, or nil.
-	Verify(ctx context.Context, answer Answer, req Request) *reason.Error
+	Verify(ctx context.Context, answer Answer, req Request) *reason.Reason
 }
 
 // Adopter is a Provider whose exports Rook can have created itself.
@@ -58,14 +58,14 @@ type Adopter interface {
 type Diagnoser interface {
 	// Stuck returns why an export that is not Valid will stay so, or nil. The exporter reports it only if the export is
 	// not new.
-	Stuck(ctx context.Context, service types.NamespacedName, export Export) *reason.Error
+	Stuck(ctx context.Context, service types.NamespacedName, export Export) *reason.Reason
 }
 
 // Checker is a Provider that needs more of a cluster than its kinds.
 type Checker interface {
 	// CheckNetwork returns whether the cluster routes the addresses of the Provider. It writes only dry runs, in the
 	// namespace. An error means that the result is unknown.
-	CheckNetwork(ctx context.Context, c client.Client, namespace string, kubernetesMinor int) (diagnosis.Finding, error)
+	CheckNetwork(ctx context.Context, c client.Client, namespace string, kubernetesMinor int) (outcome.Outcome, error)
 }
 
 // Clients are what a Provider uses to reach the cluster.

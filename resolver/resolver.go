@@ -32,7 +32,7 @@ type Resolver struct {
 	Unused Exports
 
 	options Options
-	ignored *reason.Error
+	ignored *reason.Reason
 }
 
 // New returns a Resolver.
@@ -40,7 +40,7 @@ func New(provider Provider, options Options) *Resolver {
 	return &Resolver{Provider: provider, options: options}
 }
 
-// Resolve returns the global IP of a Service, if it is safe to advertise. Every error is a *reason.Error.
+// Resolve returns the global IP of a Service, if it is safe to advertise. Every error is a *reason.Reason.
 func (r *Resolver) Resolve(ctx context.Context, req Request) (Answer, error) {
 	in, err := r.In(ctx, req.Namespace)
 	if err != nil {
@@ -71,7 +71,7 @@ func (r *Resolver) resolve(ctx context.Context, req Request) (Answer, error) {
 }
 
 // Stuck implements Diagnoser for every Provider.
-func (r *Resolver) Stuck(ctx context.Context, service types.NamespacedName, export Export) *reason.Error {
+func (r *Resolver) Stuck(ctx context.Context, service types.NamespacedName, export Export) *reason.Reason {
 	in, err := r.In(ctx, service.Namespace)
 	if err != nil {
 		return nil //nolint:nilerr // Without the provider, no cause is known. The next lookup reports the error.

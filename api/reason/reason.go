@@ -183,7 +183,7 @@ var (
 
 // States of the tokens that peers have stored.
 var (
-	PeerTokensCurrent = define("peer_tokens_current", 0, 0, "has peers whose tokens need no renewal")
+	PeersUpToDate     = define("peers_up_to_date", 0, 0, "has peers whose tokens need no renewal")
 	PeerTokenLostMons = define("peer_token_lost_mons", Warning, 0,
 		"has a peer whose token has at most one working mon, so mirroring can stop: renew it with the command connect")
 	PeerTokenKeyRotated = define("peer_token_key_rotated", Warning, 0,

@@ -127,7 +127,7 @@ var remedies = map[Code]remedy{
 	},
 
 	// States of the tokens that peers have stored.
-	PeerTokensCurrent:   {class: Healthy},
+	PeersUpToDate:       {class: Healthy},
 	PeerTokenLostMons:   {Unhealthy, renewToken},
 	PeerTokenKeyRotated: {Unhealthy, renewToken},
 	PeerRecordInvalid: {

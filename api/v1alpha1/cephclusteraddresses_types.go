@@ -90,7 +90,7 @@ type CephClusterAddressesStatus struct {
 	// Conditions has these types. AddressesComplete is True if the CephCluster has all its mons, and every daemon
 	// advertises its global IP. PeerTokenRight is True if the peer token is not known to contain wrong addresses.
 	// MonsReachable is True if the mons answer at their global IPs. Ready is True if these three are.
-	// PeerTokensCurrent is False if a token that a peer has stored has to be renewed.
+	// PeersUpToDate is False if a token that a peer has stored has to be renewed.
 	//
 	// +listType=map
 	// +listMapKey=type
@@ -101,7 +101,7 @@ type CephClusterAddressesStatus struct {
 // The types of the conditions. kstatus, and the tools that use it, read ConditionReady.
 const (
 	// ConditionReady is True if a peer can mirror from here. It depends on all other conditions except
-	// ConditionPeerTokensCurrent.
+	// ConditionPeersUpToDate.
 	ConditionReady = "Ready"
 	// ConditionHealthy is True if nothing has to be done or waited for. Its reason is the class that the commands and
 	// the metrics show. Ready does not depend on it.
@@ -113,9 +113,9 @@ const (
 	// ConditionMonsReachable is True if the leader can connect to the mons at their global IPs. It is missing until
 	// that is known.
 	ConditionMonsReachable = "MonsReachable"
-	// ConditionPeerTokensCurrent is False if a token that a peer has stored has lost a mon and has at most one left, or
+	// ConditionPeersUpToDate is False if a token that a peer has stored has lost a mon and has at most one left, or
 	// if its key was rotated. It is missing if no token is recorded.
-	ConditionPeerTokensCurrent = "PeerTokensCurrent"
+	ConditionPeersUpToDate = "PeersUpToDate"
 )
 
 // DaemonDetails is what the leader stores about a daemon besides its global IP.

@@ -54,7 +54,7 @@ func (p *proof) renewToken(ctx context.Context, pt point) {
 	east.waitForMgr(ctx, pt, realceph.Mgr{})
 	require.NoError(pt, until(ctx, func() error { return east.checkTokensCurrent(ctx, "False") }))
 	require.NoError(pt, west.checkTokensCurrent(ctx, "True"))
-	pt.logf("in east, the condition PeerTokensCurrent is False")
+	pt.logf("in east, the condition PeersUpToDate is False")
 
 	// kubectl waits until the old daemon has ended. Until then, it would copy the new image.
 	need(west.node.Kubectl(ctx, nil, "-n", west.namespace, "delete", "pods", "-l", "app="+mirrorLabels["app"]))(pt)
@@ -85,7 +85,7 @@ func (p *proof) renewToken(ctx context.Context, pt point) {
 	require.NotContains(pt, out, "in west: only the Secret is compared", "west has a toolbox, so Ceph's peer is read")
 	p.runConnect(ctx, pt, 0, "--skip-checks")
 	require.Equal(pt, renewed, p.mirrorPods(ctx, pt))
-	pt.logf("PeerTokensCurrent is True again, --dry-run succeeds, and another run restarts no daemon")
+	pt.logf("PeersUpToDate is True again, --dry-run succeeds, and another run restarts no daemon")
 }
 
 // replaceFirstMons lets Rook replace the mons a to c, as far as point 6 has not done so.
@@ -109,12 +109,12 @@ func (c *cephCluster) replaceFirstMons(ctx context.Context, pt point) {
 	pt.logf("%s: the mons have moved from %s to %s", c.name, c.firstMonHost, c.shell.access.monHost)
 }
 
-// checkTokensCurrent returns an error unless the condition PeerTokensCurrent has the status.
+// checkTokensCurrent returns an error unless the condition PeersUpToDate has the status.
 func (c *cephCluster) checkTokensCurrent(ctx context.Context, want string) error {
 	got, err := c.node.Kubectl(ctx, nil, "-n", c.namespace, "get", "cephclusteraddresses", c.name, "-o",
-		`jsonpath={.status.conditions[?(@.type=="PeerTokensCurrent")].status}`)
+		`jsonpath={.status.conditions[?(@.type=="PeersUpToDate")].status}`)
 	if err == nil && got != want {
-		err = fmt.Errorf("the condition PeerTokensCurrent of %s is %q, not %s", c.name, got, want)
+		err = fmt.Errorf("the condition PeersUpToDate of %s is %q, not %s", c.name, got, want)
 	}
 	return err
 }

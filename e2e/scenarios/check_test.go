@@ -18,7 +18,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/world"
 	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
-	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
+	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 	"github.com/rook-clusterset/rook-clusterset/manifests"
 )
 
@@ -68,9 +68,9 @@ func (c *cluster) checkReportsFaults(t *testing.T) {
 	for _, result := range report {
 		if found, broken := foundInFaultyCluster[result.Check]; broken {
 			assert.Contains(t, result.Found, found, result.Check)
-			assert.Contains(t, []diagnosis.Verdict{diagnosis.Failure, diagnosis.Warning}, result.Verdict, result.Check)
+			assert.Contains(t, []outcome.Verdict{outcome.Failure, outcome.Warning}, result.Verdict, result.Check)
 		} else {
-			assert.Equal(t, diagnosis.OK, result.Verdict, "%+v", result)
+			assert.Equal(t, outcome.OK, result.Verdict, "%+v", result)
 		}
 	}
 }

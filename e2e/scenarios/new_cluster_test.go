@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
-	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
+	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 )
 
 func TestNewCluster(t *testing.T) {
@@ -54,7 +54,7 @@ func TestNewCluster(t *testing.T) {
 		report, code := c.check(append(args, "--wait="+waitForCheck)...)
 		require.Zero(t, code, "%+v", report)
 		for _, result := range report {
-			require.Equal(t, diagnosis.OK, result.Verdict, "%+v", result)
+			require.Equal(t, outcome.OK, result.Verdict, "%+v", result)
 		}
 	})
 	c.step("the commands need no admin", c.commandsNeedNoAdmin)

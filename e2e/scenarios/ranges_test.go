@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
+	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 )
 
 // TestRanges changes the annotations of one namespace, first before its mons exist and then while they run.
@@ -126,7 +126,7 @@ func (c *cluster) requireRangeProblem(reason string, texts ...string) {
 	c.waitUntil("an event reports it", func() bool { return c.hasWarning(reason) })
 	said, found := c.status(), c.finding("range")
 	require.Equal(c.t, 1, said.Code)
-	require.Equal(c.t, diagnosis.Failure, found.Verdict)
+	require.Equal(c.t, outcome.Failure, found.Verdict)
 	for _, text := range texts {
 		require.Contains(c.t, said.Out+said.Err, text)
 		require.Contains(c.t, found.Found, text)

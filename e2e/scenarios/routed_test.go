@@ -20,7 +20,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/world"
 	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
-	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
+	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 )
 
 // routedOptions install no CRDs of the MCS API. The allowed ranges contain the networks of the cluster, so that a
@@ -133,8 +133,8 @@ func (c *cluster) commandsShow(t *testing.T, want map[string]string) {
 
 	c.waitUntil("check warns only that the traffic is not encrypted", func() bool {
 		report, _ := c.check("-n", c.Namespace)
-		found := slices.DeleteFunc(report, func(r check.Result) bool { return r.Verdict == diagnosis.OK })
-		return len(found) == 1 && found[0].Check == "encryption" && found[0].Verdict == diagnosis.Warning
+		found := slices.DeleteFunc(report, func(r check.Result) bool { return r.Verdict == outcome.OK })
+		return len(found) == 1 && found[0].Check == "encryption" && found[0].Verdict == outcome.Warning
 	})
 
 	for daemon := range want {

@@ -15,7 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
-	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
+	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 )
 
 // commandsNeedNoAdmin runs the commands in a healthy cluster as users with fewer rights. They use impersonation, so
@@ -44,8 +44,8 @@ func (c *cluster) commandsNeedNoAdmin(t *testing.T) {
 	report, _ = c.check(append(args, "--as="+pod)...)
 	var unknown []string
 	for _, result := range report {
-		if result.Verdict != diagnosis.OK {
-			require.Equal(t, diagnosis.Unknown, result.Verdict, "%+v", result)
+		if result.Verdict != outcome.OK {
+			require.Equal(t, outcome.Unknown, result.Verdict, "%+v", result)
 			unknown = append(unknown, result.Check)
 		}
 	}

@@ -233,7 +233,7 @@ func (w *world) hasReportedDriftAt(c *simulatedCluster, address netip.Addr) bool
 }
 
 // isExpected reports whether a daemon is healthy, or has a problem that only an admin can fix.
-func (w *world) isExpected(facts inventory.Daemon, state inventory.State) bool {
+func (w *world) isExpected(facts inventory.Daemon, state reason.Reason) bool {
 	key := types.NamespacedName{Namespace: facts.Daemon.Namespace, Name: facts.Daemon.Name()}
 	if w.provider.isLoadBalancer() {
 		if isInRange(w.running.at[key]) {

@@ -118,10 +118,10 @@ var guards = []guard{
 	{
 		name: "a lost mon only moves if the others have a quorum", seed: 20, moves: true,
 		often:  "address blocked,mon crashed",
-		marker: "move-needs-quorum", bypass: "return inventory.State{}",
+		marker: "move-needs-quorum", bypass: "return reason.Reason{}",
 	},
 	{
 		name: "a mon only returns if all others are in quorum", seed: 8, moves: true, often: "mon crashed",
-		marker: "return-needs-all-others", bypass: "return inventory.State{}",
+		marker: "return-needs-all-others", bypass: "return reason.Reason{}",
 	},
 }

@@ -201,14 +201,14 @@ func (r *Reconciler) execute(ctx context.Context, s Step) error {
 
 // report logs a new Service and one that was removed for a rival, and creates an event.
 func (r *Reconciler) report(ctx context.Context, snapshot view.Snapshot, s Step) {
-	var state inventory.State
+	var state reason.Reason
 	service := s.Apply
 	switch {
 	case s.IsNew:
 		state = inventory.FallbackState(s.Apply)
 	case s.Rival != nil:
 		service = s.Remove
-		state = inventory.State{
+		state = reason.Reason{
 			Code: reason.FallbackRemoved,
 			Detail: fmt.Sprintf("Service %s/%s has %s now", s.Rival.Namespace, s.Rival.Name,
 				inventory.RequestedAddress(s.Remove)),

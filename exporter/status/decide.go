@@ -16,7 +16,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/health"
-	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/store"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
@@ -82,7 +81,7 @@ func Decide(f Input, before v1alpha1.CephClusterAddressesStatus, now time.Time) 
 	if current := f.peerTokens(); current != nil {
 		conditions = append(conditions, *current)
 	} else {
-		meta.RemoveStatusCondition(&after.Conditions, v1alpha1.ConditionPeerTokensCurrent)
+		meta.RemoveStatusCondition(&after.Conditions, v1alpha1.ConditionPeersUpToDate)
 	}
 	for _, condition := range append(slices.Insert(conditions, 0, ready), classOf(diagnosis)) {
 		condition.ObservedGeneration = f.Generation
@@ -151,7 +150,7 @@ func (f Input) addDaemons(status *v1alpha1.CephClusterAddressesStatus, diagnosis
 
 var conditionTypes = []string{
 	v1alpha1.ConditionReady, v1alpha1.ConditionAddressesComplete, v1alpha1.ConditionPeerTokenRight,
-	v1alpha1.ConditionHealthy, v1alpha1.ConditionMonsReachable, v1alpha1.ConditionPeerTokensCurrent,
+	v1alpha1.ConditionHealthy, v1alpha1.ConditionMonsReachable, v1alpha1.ConditionPeersUpToDate,
 }
 
 const (
@@ -164,8 +163,8 @@ const (
 	maxNamed   = 3
 )
 
-// skipReason returns why the CephCluster is skipped, or an empty State.
-func (f Input) skipReason() inventory.State {
+// skipReason returns why the CephCluster is skipped, or an empty Reason.
+func (f Input) skipReason() reason.Reason {
 	if f.Cluster != nil && f.Cluster.Name != f.Name {
 		f.Cluster = nil
 	}
@@ -263,7 +262,7 @@ func (f Input) reachable(before *metav1.Condition, now time.Time) *metav1.Condit
 		return before
 	}
 	condition := &metav1.Condition{Type: v1alpha1.ConditionMonsReachable, Status: metav1.ConditionTrue}
-	state := inventory.State{Code: reason.MonsReachable}
+	state := reason.Reason{Code: reason.MonsReachable}
 	if len(unreachable) > 0 {
 		condition.Status = metav1.ConditionFalse
 		state.Code = reason.MonsUnreachable
@@ -281,16 +280,16 @@ func (f Input) reachable(before *metav1.Condition, now time.Time) *metav1.Condit
 	return condition
 }
 
-// peerTokens returns the condition PeerTokensCurrent, or nil if no token is recorded.
+// peerTokens returns the condition PeersUpToDate, or nil if no token is recorded.
 func (f Input) peerTokens() *metav1.Condition {
 	if f.PeerTokens.Code == "" || f.skipReason().Code != "" {
 		return nil
 	}
 	condition := &metav1.Condition{
-		Type: v1alpha1.ConditionPeerTokensCurrent, Status: metav1.ConditionFalse, Reason: f.PeerTokens.Code.Event(),
+		Type: v1alpha1.ConditionPeersUpToDate, Status: metav1.ConditionFalse, Reason: f.PeerTokens.Code.Event(),
 		Message: "CephCluster " + f.Name + " " + f.PeerTokens.String(),
 	}
-	if f.PeerTokens.Code == reason.PeerTokensCurrent {
+	if f.PeerTokens.Code == reason.PeersUpToDate {
 		condition.Status = metav1.ConditionTrue
 	}
 	return condition

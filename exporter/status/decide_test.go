@@ -293,7 +293,7 @@ func TestReadyDoesNotDependOnTheTokensOfPeers(t *testing.T) {
 		want metav1.ConditionStatus
 	}{
 		"no record":         {"", ""},
-		"a current token":   {reason.PeerTokensCurrent, metav1.ConditionTrue},
+		"a current token":   {reason.PeersUpToDate, metav1.ConditionTrue},
 		"lost mons":         {reason.PeerTokenLostMons, metav1.ConditionFalse},
 		"a rotated key":     {reason.PeerTokenKeyRotated, metav1.ConditionFalse},
 		"an invalid record": {reason.PeerRecordInvalid, metav1.ConditionFalse},
@@ -305,7 +305,7 @@ func TestReadyDoesNotDependOnTheTokensOfPeers(t *testing.T) {
 			f.PeerTokens.Code = c.code
 			conditions := Decide(f, before, noon).Conditions
 			require.True(t, meta.IsStatusConditionTrue(conditions, v1alpha1.ConditionReady))
-			current := meta.FindStatusCondition(conditions, v1alpha1.ConditionPeerTokensCurrent)
+			current := meta.FindStatusCondition(conditions, v1alpha1.ConditionPeersUpToDate)
 			if c.code == "" {
 				require.Nil(t, current)
 				return

@@ -166,7 +166,7 @@ func TestDeadGlobalIPsAreReportedWithinTwoMinutes(t *testing.T) {
 	f.network.dead = map[string]bool{"242.0.0.1": true, "242.0.0.2": true, "242.0.0.3": true}
 	require.Equal(t, "True (MonsReachable)", f.rounds(t, maxFailures-1))
 	require.Equal(t, "False (MonsUnreachable)", f.rounds(t, 1))
-	require.Less(t, maxFailures*reachInterval+reachTimeout+time.Second+maxPause, 2*time.Minute)
+	require.Less(t, maxFailures*reachInterval+reachTimeout+time.Second+maxDelay, 2*time.Minute)
 	require.Contains(t, f.event(),
 		`Warning MonsUnreachable CephCluster my-cluster has mons that do not answer at their global IPs`)
 	_, status := f.object(t, "my-cluster")

@@ -12,17 +12,16 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/report"
 	"github.com/rook-clusterset/rook-clusterset/internal/store"
 )
 
 const (
-	// Each reconcile reads all daemons of the namespace. So the pause after it grows with their number, from minPause
-	// to maxPause.
-	pausePerDaemon = 20 * time.Millisecond
-	minPause       = 2 * time.Second
-	maxPause       = 10 * time.Second
+	// Each reconcile reads all daemons of the namespace. So the delay after it grows with their number, from minDelay
+	// to maxDelay.
+	delayPerDaemon = 20 * time.Millisecond
+	minDelay       = 2 * time.Second
+	maxDelay       = 10 * time.Second
 	// resync is for changes without a notification, such as those of the settings of Rook's operator.
 	resync = time.Minute
 	// reconcileTimeout is short, because other writes wait for a reconcile.
@@ -57,17 +56,17 @@ func (w *Writer) Reconcile(ctx context.Context, namespace string) (ctrl.Result, 
 		return ctrl.Result{RequeueAfter: delay}, nil
 	}
 	if !w.store.IsInstalled() {
-		return ctrl.Result{RequeueAfter: minPause}, nil
+		return ctrl.Result{RequeueAfter: minDelay}, nil
 	}
 	snapshot, err := w.readAndWrite(ctx, namespace)
-	pause := time.Duration(len(snapshot.Daemons)) * pausePerDaemon
-	w.reconciles.SetInterval(namespace, w.now(), min(max(pause, minPause), maxPause))
+	delay := time.Duration(len(snapshot.Daemons)) * delayPerDaemon
+	w.reconciles.SetInterval(namespace, w.now(), min(max(delay, minDelay), maxDelay))
 	// After a conflict or a deletion, the change of the object starts the next reconcile.
 	if err == nil || apierrors.IsConflict(err) || apierrors.IsNotFound(err) {
 		return ctrl.Result{RequeueAfter: resync}, nil
 	}
 	if w.events != nil && snapshot.Enabled && snapshot.Cluster != nil {
-		why := inventory.State{Code: reason.StatusNotStored, Detail: err.Error()}
+		why := reason.Reason{Code: reason.StatusNotStored, Detail: err.Error()}
 		report.Event(w.events, report.ClusterReference(*snapshot.Cluster), nil, why.Code, "Store",
 			"CephCluster "+snapshot.Cluster.Name+" "+why.String())
 	}

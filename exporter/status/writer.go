@@ -40,7 +40,7 @@ type Writer struct {
 // NewWriter returns a Writer, which Setup runs. Its rights are in manifests/chart/templates/rbac.yaml, and their limits
 // in policy-addresses.yaml there.
 func NewWriter(v *view.View) *Writer {
-	return &Writer{view: v, store: v.Store, now: time.Now, reconciles: kube.NewLimiters(minPause)}
+	return &Writer{view: v, store: v.Store, now: time.Now, reconciles: kube.NewLimiters(minDelay)}
 }
 
 // Write writes the status of the CephClusterAddresses in a namespace, and creates that of the CephCluster if there is
@@ -136,7 +136,7 @@ func (w *Writer) write(ctx context.Context, in Input, object store.Object) error
 	written, err := w.store.WriteStatus(ctx, object, after)
 	if written {
 		w.reportChange(in.Cluster, object.Status, after, v1alpha1.ConditionMonsReachable, "Connect")
-		w.reportChange(in.Cluster, object.Status, after, v1alpha1.ConditionPeerTokensCurrent, "CompareTokens")
+		w.reportChange(in.Cluster, object.Status, after, v1alpha1.ConditionPeersUpToDate, "CompareTokens")
 	}
 	return err
 }

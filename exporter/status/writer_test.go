@@ -110,7 +110,7 @@ func cephCluster() *unstructured.Unstructured {
 
 func (w *apiServer) looks(t *testing.T) {
 	t.Helper()
-	w.writer.reconciles = kube.NewLimiters(minPause)
+	w.writer.reconciles = kube.NewLimiters(minDelay)
 	_, err := w.writer.Reconcile(t.Context(), "rook-ceph")
 	require.NoError(t, err)
 }

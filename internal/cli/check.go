@@ -16,8 +16,8 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
-	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
 	"github.com/rook-clusterset/rook-clusterset/internal/health"
+	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 	"github.com/rook-clusterset/rook-clusterset/internal/probe"
 )
 
@@ -86,7 +86,7 @@ func runCheck(cmd *cobra.Command, version string, o checkOptions) error {
 		env.Now = time.Now()
 		report = check.Run(ctx, &env)
 		for _, r := range report {
-			if r.Verdict != diagnosis.OK {
+			if r.Verdict != outcome.OK {
 				return r.Check + ": " + r.Found
 			}
 		}
@@ -143,9 +143,9 @@ func (c connection) checkEnv() check.Env {
 	}
 }
 
-var marks = map[diagnosis.Verdict]string{
-	diagnosis.OK: "✓", diagnosis.Warning: "!", diagnosis.Failure: "✗", diagnosis.Unknown: "?",
-	diagnosis.Pending: "…",
+var marks = map[outcome.Verdict]string{
+	outcome.OK: "✓", outcome.Warning: "!", outcome.Failure: "✗", outcome.Unknown: "?",
+	outcome.Pending: "…",
 }
 
 // printReport prints a line for each check and, without --no-headers, what to do about those that did not succeed or
@@ -158,7 +158,7 @@ func printReport(w io.Writer, report check.Report, output *outputFlags) {
 			mark = marks[r.Verdict] + " "
 		}
 		printText(w, mark, r.Check+": "+r.Found)
-		if r.Verdict != diagnosis.OK || r.Do != "" {
+		if r.Verdict != outcome.OK || r.Do != "" {
 			help = append(help, finding{kind: r.Do, name: r.Check + ":", text: cmp.Or(r.Do, "See the page below.")})
 		}
 	}
@@ -170,19 +170,19 @@ func printReport(w io.Writer, report check.Report, output *outputFlags) {
 }
 
 func checkVerdict(report check.Report) error {
-	count := map[diagnosis.Verdict]int{}
+	count := map[outcome.Verdict]int{}
 	for _, r := range report {
 		count[r.Verdict]++
 	}
-	if problems := count[diagnosis.Failure] + count[diagnosis.Warning]; problems > 0 {
+	if problems := count[outcome.Failure] + count[outcome.Warning]; problems > 0 {
 		return unhealthyError{
 			fmt.Errorf("%d of %d checks found a problem. Solve the first one first", problems, len(report)),
 		}
 	}
-	if unknown := count[diagnosis.Unknown]; unknown > 0 {
+	if unknown := count[outcome.Unknown]; unknown > 0 {
 		return fmt.Errorf("the result of %d of %d checks is unknown", unknown, len(report))
 	}
-	if i := slices.IndexFunc(report, func(r check.Result) bool { return r.Verdict == diagnosis.Pending }); i >= 0 {
+	if i := slices.IndexFunc(report, func(r check.Result) bool { return r.Verdict == outcome.Pending }); i >= 0 {
 		return inProgressError{errors.New(report[i].Found)}
 	}
 	return nil

@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
-	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
+	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 )
 
 const nowhere = `apiVersion: v1
@@ -37,16 +37,16 @@ func TestCheckWithoutAnAPIServerIsUnknown(t *testing.T) {
 
 func TestReportContainsTheRemedy(t *testing.T) {
 	report := check.Report{
-		{Check: "kinds", Finding: diagnosis.Finding{Verdict: diagnosis.OK, Found: "all are installed"}},
+		{Check: "kinds", Outcome: outcome.Outcome{Verdict: outcome.OK, Found: "all are installed"}},
 		{
-			Check: "leader", Finding: diagnosis.Finding{Verdict: diagnosis.Unknown, Found: "forbidden:\nok  leader"},
+			Check: "leader", Outcome: outcome.Outcome{Verdict: outcome.Unknown, Found: "forbidden:\nok  leader"},
 			Link: "https://page#leader",
 		},
 	}
 	require.NoError(t, checkVerdict(report[:1]))
 	require.Equal(t, exitUnknown, exitCode(checkVerdict(report)))
 	report = append(report, check.Result{
-		Check: "rights", Finding: diagnosis.Finding{Verdict: diagnosis.Warning, Found: "one is missing", Do: "Add it."},
+		Check: "rights", Outcome: outcome.Outcome{Verdict: outcome.Warning, Found: "one is missing", Do: "Add it."},
 		Link: "https://page#rights",
 	})
 	require.Equal(t, exitUnhealthy, exitCode(checkVerdict(report)))
@@ -64,25 +64,25 @@ rights: Add it.
 func TestCheckOutput(t *testing.T) {
 	const reinstall = "Apply your installation again."
 	report := check.Report{
-		{Check: "kubernetes", Finding: diagnosis.Finding{Verdict: diagnosis.OK, Found: "Kubernetes v1.37.2"}},
+		{Check: "kubernetes", Outcome: outcome.Outcome{Verdict: outcome.OK, Found: "Kubernetes v1.37.2"}},
 		{
 			Check: "rights",
-			Finding: diagnosis.Finding{
-				Verdict: diagnosis.Failure,
+			Outcome: outcome.Outcome{
+				Verdict: outcome.Failure,
 				Found: "rook-clusterset lacks 2 of its 61 rights: list servicecidrs.networking.k8s.io, update " +
 					"deployments.apps", Do: reinstall,
 			},
 		},
 		{
 			Check: "webhook-configuration",
-			Finding: diagnosis.Finding{
-				Verdict: diagnosis.Warning, Found: "no webhook calls /mutate-deployment", Do: reinstall,
+			Outcome: outcome.Outcome{
+				Verdict: outcome.Warning, Found: "no webhook calls /mutate-deployment", Do: reinstall,
 			},
 		},
 		{
 			Check: "leader",
-			Finding: diagnosis.Finding{
-				Verdict: diagnosis.Unknown, Found: "read Lease rook-clusterset-exporter: forbidden",
+			Outcome: outcome.Outcome{
+				Verdict: outcome.Unknown, Found: "read Lease rook-clusterset-exporter: forbidden",
 			},
 		},
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
-	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
+	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 	"github.com/rook-clusterset/rook-clusterset/internal/probe"
 )
 
@@ -45,7 +45,7 @@ func (o connectOptions) check(cmd *cobra.Command, s site) error {
 		return fmt.Sprintf("%s: %s: %s", s.Name, report[failed].Check, report[failed].Found)
 	})
 	total := len(report)
-	problems := slices.DeleteFunc(report, func(r check.Result) bool { return r.Verdict == diagnosis.OK })
+	problems := slices.DeleteFunc(report, func(r check.Result) bool { return r.Verdict == outcome.OK })
 	printText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %d of %d checks are ok", s.Name, total-len(problems), total))
 	printReport(cmd.OutOrStdout(), problems, &outputFlags{})
 	if failed >= 0 {
@@ -57,7 +57,7 @@ func (o connectOptions) check(cmd *cobra.Command, s site) error {
 // preventsConnect returns whether the result is a failure that has to be solved first. The check health also fails for
 // a stale token, for which connect is the remedy. What else it finds in the daemons stops the token or the probe.
 func preventsConnect(r check.Result) bool {
-	return r.Verdict == diagnosis.Failure && r.Check != "health"
+	return r.Verdict == outcome.Failure && r.Check != "health"
 }
 
 // probe connects to the daemons of the peer from a pod.

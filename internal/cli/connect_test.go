@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
-	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
+	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 )
 
 func TestConnectNeedsTwoClustersAndADirection(t *testing.T) {
@@ -29,12 +29,12 @@ func TestConnectNeedsTwoClustersAndADirection(t *testing.T) {
 }
 
 func TestAStaleTokenDoesNotPreventItsRenewal(t *testing.T) {
-	result := func(name string, verdict diagnosis.Verdict) check.Result {
-		return check.Result{Check: name, Finding: diagnosis.Finding{Verdict: verdict}}
+	result := func(name string, verdict outcome.Verdict) check.Result {
+		return check.Result{Check: name, Finding: outcome.Outcome{Verdict: verdict}}
 	}
-	require.True(t, preventsConnect(result("leader", diagnosis.Failure)))
-	require.False(t, preventsConnect(result("encryption", diagnosis.Warning)))
-	require.False(t, preventsConnect(result("health", diagnosis.Failure)))
+	require.True(t, preventsConnect(result("leader", outcome.Failure)))
+	require.False(t, preventsConnect(result("encryption", outcome.Warning)))
+	require.False(t, preventsConnect(result("health", outcome.Failure)))
 }
 
 func TestOnlyTheSourceOfAFileSystemGetsAToken(t *testing.T) {

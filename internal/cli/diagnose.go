@@ -15,7 +15,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
 	"github.com/rook-clusterset/rook-clusterset/internal/health"
-	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
 )
@@ -37,7 +36,7 @@ func (c connection) examine(ctx context.Context, input migration.Input) (examine
 	if in.Cluster != nil && in.Cluster.UsesLoadBalancers && apierrors.IsForbidden(c.settingsErr) {
 		// The default settings allow no range, which says nothing about the cluster.
 		cluster := *in.Cluster
-		cluster.RangeProblem = inventory.State{Code: reason.SourceUnreadable, Detail: c.settingsErr.Error()}
+		cluster.RangeProblem = reason.Reason{Code: reason.SourceUnreadable, Detail: c.settingsErr.Error()}
 		in.Cluster = &cluster
 	}
 	e := examined{Input: input, diagnosis: health.Diagnose(in), published: in.Reported.Migration}

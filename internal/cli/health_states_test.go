@@ -135,7 +135,7 @@ func casesOfClusters() []stateCase {
 			f.Cluster = nil
 		}},
 		{"the range cannot be checked", reason.SourceUnreadable, unknown, unhealthy, func(f *status.Input) {
-			f.Cluster.RangeProblem = inventory.State{Code: reason.SourceUnreadable, Detail: "nodes is forbidden"}
+			f.Cluster.RangeProblem = reason.Reason{Code: reason.SourceUnreadable, Detail: "nodes is forbidden"}
 		}},
 		{"a setting has changed", reason.NetworkUnsupported, unhealthy, unhealthy, func(f *status.Input) {
 			f.Cluster.Multus, f.Cluster.HasGlobalIPs = "spec.network.provider is multus", true

@@ -20,7 +20,7 @@ import (
 const clusterLimit = 2 * time.Hour
 
 // ofCluster returns the finding for a state of the cluster. between follows the name, and precedes the state.
-func (e *examination) ofCluster(state inventory.State, between string) Finding {
+func (e *examination) ofCluster(state reason.Reason, between string) Finding {
 	subject := "namespace " + e.Namespace
 	if e.Cluster != nil {
 		subject = "CephCluster " + e.Namespace + "/" + e.Cluster.Name
@@ -89,7 +89,7 @@ func (e *examination) cluster(daemons []Daemon, token Finding) []Finding {
 		}
 	}
 	if len(findings) == 0 {
-		served := e.ofCluster(inventory.State{Code: reason.Served}, "")
+		served := e.ofCluster(reason.Reason{Code: reason.Served}, "")
 		served.Message = "CephCluster " + e.Namespace + "/" + e.Cluster.Name + " is supported"
 		return []Finding{served}
 	}
@@ -98,7 +98,7 @@ func (e *examination) cluster(daemons []Daemon, token Finding) []Finding {
 
 // problems returns the settings and faults that concern the whole cluster.
 func (e *examination) problems() (findings []Finding) {
-	add := func(state inventory.State, between string) {
+	add := func(state reason.Reason, between string) {
 		// A metric has one series for each state.
 		isNew := !slices.ContainsFunc(findings, func(f Finding) bool { return f.Code == state.Code })
 		if state.Code != "" && isNew {
@@ -109,10 +109,10 @@ func (e *examination) problems() (findings []Finding) {
 	add(e.Cluster.PortProblem(), " has a daemon that")
 	add(e.Cluster.RangeProblem, "")
 	if len(e.PeerOverlaps) > 0 {
-		add(inventory.State{Code: reason.PeerCIDROverlaps, Detail: strings.Join(e.PeerOverlaps, "; ")}, "")
+		add(reason.Reason{Code: reason.PeerCIDROverlaps, Detail: strings.Join(e.PeerOverlaps, "; ")}, "")
 	}
 	if invalid := e.Cluster.ServiceMetadata.Invalid; invalid != "" {
-		add(inventory.State{Code: reason.SettingInvalid, Detail: invalid}, "")
+		add(reason.Reason{Code: reason.SettingInvalid, Detail: invalid}, "")
 	}
 	for i := range e.Denied {
 		if _, ofDaemon := e.Denied[i].Daemon(e.Namespace); !ofDaemon {
@@ -125,7 +125,7 @@ func (e *examination) problems() (findings []Finding) {
 		if reachable.Reason == reason.QuorumEndangered.Event() {
 			code = reason.QuorumEndangered
 		}
-		f := e.ofCluster(inventory.State{Code: code}, "")
+		f := e.ofCluster(reason.Reason{Code: code}, "")
 		f.Message = reachable.Message
 		findings = append(findings, f)
 	}
@@ -133,20 +133,20 @@ func (e *examination) problems() (findings []Finding) {
 	return findings
 }
 
-// WaitForRook returns what Rook has yet to do in a managed cluster, or an empty State. Once the addresses were
+// WaitForRook returns what Rook has yet to do in a managed cluster, or an empty Reason. Once the addresses were
 // complete, a reconcile of Rook does not count.
-func (in Input) WaitForRook() inventory.State {
+func (in Input) WaitForRook() reason.Reason {
 	mons := len(inventory.Filter(in.Daemons, func(d inventory.Daemon) bool {
 		return d.Daemon.Type == rook.Mon && d.Deployed
 	}))
 	wasComplete := meta.IsStatusConditionTrue(in.Reported.Conditions, v1alpha1.ConditionAddressesComplete)
 	switch {
 	case mons == 0 || mons < in.Cluster.MonCount:
-		return inventory.State{
+		return reason.Reason{
 			Code: reason.MonCountDiffers, Detail: fmt.Sprintf("of %d there are %d", in.Cluster.MonCount, mons),
 		}
 	case !wasComplete && !in.Cluster.IsReady():
-		return inventory.State{Code: reason.ClusterNotReady}
+		return reason.Reason{Code: reason.ClusterNotReady}
 	}
-	return inventory.State{}
+	return reason.Reason{}
 }

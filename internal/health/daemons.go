@@ -59,7 +59,7 @@ func (e *examination) daemon(d inventory.Daemon) Finding {
 	return e.limit(f, store.Key(d.Daemon.Name()), limit)
 }
 
-func ofDaemon(d inventory.Daemon, state inventory.State) Finding {
+func ofDaemon(d inventory.Daemon, state reason.Reason) Finding {
 	return Finding{
 		Code: state.Code, Class: state.Code.Class(), Message: state.String(),
 		Remedy: state.Code.Remedy(d.Daemon.Namespace, d.Daemon.Name()),
@@ -91,10 +91,10 @@ func (e *examination) skippedDaemons(cluster Finding) []Daemon {
 		switch {
 		case state.Code != reason.ExportMissing:
 		case e.Cluster != nil && e.Cluster.HostNetwork != "" && !d.Deployed:
-			state = inventory.State{Code: reason.HostNetwork}
+			state = reason.Reason{Code: reason.HostNetwork}
 		default:
 			// No export is about to be created.
-			state = inventory.State{Code: cluster.Code}
+			state = reason.Reason{Code: cluster.Code}
 		}
 		f := Finding{Code: state.Code, Class: cluster.Class, Message: state.String()}
 		if state.Code.Class() == reason.Healthy {

@@ -40,7 +40,7 @@ func (e *examination) waitsForMigration(d inventory.Daemon) bool {
 		// Peers do not reach an address of a former range, so such a mon must not wait without a limit.
 		isInFormerRange := d.Foreign && !d.AtGlobalIP()
 		return d.KeepsClusterIP() || isInFormerRange && step != reason.MigrationOff
-	case d.Moves():
+	case d.HasNewGlobalIP():
 		// No client reaches it at its old global IP, so it must not wait without a limit.
 		return step != reason.MigrationOff
 	}
@@ -56,7 +56,7 @@ func (e *examination) migration(daemons []Daemon, others []Finding) (f Finding, 
 	if waiting == 0 && !restartsMgrs {
 		return Finding{}, false
 	}
-	state := inventory.State{Code: reason.Migrating, Detail: fmt.Sprintf("daemons that remain: %d", waiting)}
+	state := reason.Reason{Code: reason.Migrating, Detail: fmt.Sprintf("daemons that remain: %d", waiting)}
 	if e.Cluster.RollsBack {
 		state.Code = reason.RollingBack
 	}
@@ -69,7 +69,7 @@ func (e *examination) migration(daemons []Daemon, others []Finding) (f Finding, 
 			return d.Code == step.Reason && d.Class == reason.Unhealthy
 		})
 	needsAdmin := step.Reason.Class() == reason.Unhealthy && !isReported
-	stuck := inventory.State{Code: reason.MigrationStuck, Detail: cmp.Or(step.Message, "no leader has reported a step")}
+	stuck := reason.Reason{Code: reason.MigrationStuck, Detail: cmp.Or(step.Message, "no leader has reported a step")}
 	switch since := e.start(MigrationKey); {
 	case needsAdmin:
 	case e.Now.Sub(since) > clusterLimit+e.Failover.Timeout:

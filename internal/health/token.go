@@ -21,7 +21,7 @@ func (e *examination) token() Finding {
 	if mon, found := inventory.MonWithoutGlobalIP(e.Daemons); found {
 		f := ofDaemon(mon, mon.State())
 		if f.Class == reason.Healthy {
-			f = ofDaemon(mon, inventory.State{Code: reason.PeerTokenStale})
+			f = ofDaemon(mon, reason.Reason{Code: reason.PeerTokenStale})
 		}
 		f.Message = fmt.Sprintf("%s contains %s, which is not at its global IP: do not copy it to a peer",
 			secret, mon.Daemon)
@@ -29,7 +29,7 @@ func (e *examination) token() Finding {
 	}
 	since := e.RookMemory.TokenCorrectSince
 	if e.RookMemory.Stale() || since.IsZero() || e.removesMon() {
-		f := e.ofCluster(inventory.State{Code: reason.PeerTokenStale}, "")
+		f := e.ofCluster(reason.Reason{Code: reason.PeerTokenStale}, "")
 		f.Message = secret + " " + reason.PeerTokenStale.Sentence()
 		return f
 	}

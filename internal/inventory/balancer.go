@@ -123,7 +123,7 @@ func IsRouted(service *corev1.Service) bool {
 }
 
 // BalancerProblem returns why kube-proxy does not serve exactly the requested address of a Service, or nil.
-func BalancerProblem(service *corev1.Service) *reason.Error {
+func BalancerProblem(service *corev1.Service) *reason.Reason {
 	requested := RequestedAddress(service)
 	name := "Service " + service.Namespace + "/" + service.Name
 	ingress := service.Status.LoadBalancer.Ingress

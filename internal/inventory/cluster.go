@@ -30,7 +30,7 @@ type Cluster struct {
 	Range             Range
 	// RangeProblem is why the annotations that select the range are not followed. Only a snapshot and the exporter set
 	// it, because it can need the API server.
-	RangeProblem State
+	RangeProblem reason.Reason
 	// Encrypted is true if the CephCluster enables the encryption of Ceph's traffic.
 	Encrypted bool
 	// NativeMultiCluster is true if Rook itself exports the daemons.
@@ -110,36 +110,36 @@ func (c Cluster) Provider() string {
 	return v1alpha1.ProviderMCS
 }
 
-// NetworkProblem returns the setting that excludes global IPs, or an empty State.
-func (c Cluster) NetworkProblem() State {
+// NetworkProblem returns the setting that excludes global IPs, or an empty Reason.
+func (c Cluster) NetworkProblem() reason.Reason {
 	if why := c.Obstacle(c.IPv6GlobalIPs); why != "" {
-		return State{reason.NetworkUnsupported, why}
+		return reason.Reason{Code: reason.NetworkUnsupported, Detail: why}
 	}
-	return State{}
+	return reason.Reason{}
 }
 
-// Unsupported returns why the cluster is not supported, or an empty State. An unknown version counts as supported,
+// Unsupported returns why the cluster is not supported, or an empty Reason. An unknown version counts as supported,
 // because Rook writes the version only after it has inspected the image. A cluster with global IPs stays supported if
 // its network changes, because its mons would lose each other at other addresses.
-func (c Cluster) Unsupported() State {
+func (c Cluster) Unsupported() reason.Reason {
 	switch {
 	case c.External:
-		return State{Code: reason.ExternalCluster}
+		return reason.Reason{Code: reason.ExternalCluster}
 	case c.NativeMultiCluster:
-		return State{
-			reason.NetworkUnsupported, "Rook exports its daemons itself: spec.network.multiClusterService is enabled",
+		return reason.Reason{
+			Code: reason.NetworkUnsupported, Detail: "Rook exports its daemons itself: spec.network.multiClusterService is enabled",
 		}
 	case c.NetworkProblem().Code != "" && !c.HasGlobalIPs:
 		return c.NetworkProblem()
 	case c.RookTooOld():
-		return State{reason.VersionTooOld, "Rook " + c.RookVersion + ": upgrade to v1.11 or later"}
+		return reason.Reason{Code: reason.VersionTooOld, Detail: "Rook " + c.RookVersion + ": upgrade to v1.11 or later"}
 	case rook.OlderThan(c.CephVersion, rook.MinCeph):
-		return State{
-			reason.VersionTooOld,
-			"Ceph " + c.CephVersion + ": upgrade to 17.2.6 or later, whose OSDs can advertise a global IP",
+		return reason.Reason{
+			Code:   reason.VersionTooOld,
+			Detail: "Ceph " + c.CephVersion + ": upgrade to 17.2.6 or later, whose OSDs can advertise a global IP",
 		}
 	}
-	return State{}
+	return reason.Reason{}
 }
 
 // RookTooOld returns true if the CephCluster is managed by a Rook that is not supported.

@@ -98,8 +98,8 @@ func (m Daemon) AdvertisesGlobalIP(global []netip.Prefix) bool {
 	return len(m.ClusterIPs) > 0 && !slices.Contains(m.ClusterIPs, m.Address)
 }
 
-// Moves returns whether the next update of the daemon replaces one global IP by another.
-func (m Daemon) Moves() bool {
+// HasNewGlobalIP returns whether the next update of the daemon replaces one global IP by another.
+func (m Daemon) HasNewGlobalIP() bool {
 	return m.Daemon.Type != rook.Mon && m.Address.IsValid() && m.Export.Ready() && m.Address != m.Export.GlobalIP
 }
 

@@ -52,8 +52,8 @@ func DeniedWrite(kind, name string, err error) error {
 func (d *Denial) Error() string { return "the API server denied the write: " + d.Message }
 
 // State returns the denial with its remedy.
-func (d *Denial) State(namespace string) State {
-	return State{
+func (d *Denial) State(namespace string) reason.Reason {
+	return reason.Reason{
 		Code:   reason.WriteDenied,
 		Detail: fmt.Sprintf("%s %s: %s. %s", d.Kind, d.Name, strings.TrimSuffix(d.Message, "."), d.Remedy(namespace)),
 	}

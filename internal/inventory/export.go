@@ -27,7 +27,7 @@ type Export struct {
 	ValidReason  string
 	ValidMessage string
 	// Blocker is set if the provider has a reason of its own for a request that it has not accepted.
-	Blocker reason.Error
+	Blocker reason.Reason
 	// OtherConditions describes other problems that the provider reports.
 	OtherConditions string
 	Created         time.Time
@@ -46,7 +46,7 @@ func (e Export) Name(d rook.Daemon) string {
 }
 
 // NotReadyReason returns why the export is not Ready, or nil if it is.
-func (e Export) NotReadyReason(d rook.Daemon) *reason.Error {
+func (e Export) NotReadyReason(d rook.Daemon) *reason.Reason {
 	if e.Ready() {
 		return nil
 	}
@@ -55,19 +55,19 @@ func (e Export) NotReadyReason(d rook.Daemon) *reason.Error {
 	hasProblem := e.Valid != "" && e.Valid != metav1.ConditionTrue
 	switch {
 	case !e.Exists && e.Refused.Is(reason.NoAllocation):
-		return &reason.Error{Code: e.Refused, Detail: e.RefusedDetail}
+		return &reason.Reason{Code: e.Refused, Detail: e.RefusedDetail}
 	case !e.Exists:
-		return &reason.Error{Code: reason.ExportMissing, Detail: name}
+		return &reason.Reason{Code: reason.ExportMissing, Detail: name}
 	case !e.Managed:
-		return &reason.Error{Code: reason.ExportForeign, Detail: name}
+		return &reason.Reason{Code: reason.ExportForeign, Detail: name}
 	case e.Refused == reason.ExportStuck, e.Refused != "" && !hasProblem:
-		return &reason.Error{Code: e.Refused, Detail: e.RefusedDetail}
+		return &reason.Reason{Code: e.Refused, Detail: e.RefusedDetail}
 	case e.Blocker.Code != "":
 		return &e.Blocker
 	case e.Valid != metav1.ConditionTrue:
-		return &reason.Error{Code: reason.ExportNotValid, Detail: name + ": " + e.condition()}
+		return &reason.Reason{Code: reason.ExportNotValid, Detail: name + ": " + e.condition()}
 	}
-	return &reason.Error{Code: reason.AddressUnknown, Detail: name + " is Valid" + e.OtherProblems()}
+	return &reason.Reason{Code: reason.AddressUnknown, Detail: name + " is Valid" + e.OtherProblems()}
 }
 
 // condition returns the reason and the message of a Valid condition that is not True, and the problems in other

@@ -19,7 +19,7 @@ func TestDaemonNeedsAnAddressOfAValidManagedExport(t *testing.T) {
 	const export = "ServiceExport rook-ceph/rook-ceph-mon-a"
 	for name, c := range map[string]struct {
 		change func(e *inventory.Export)
-		why    *reason.Error
+		why    *reason.Reason
 	}{
 		"ready": {change: func(*inventory.Export) {}},
 		"absent": {
@@ -41,7 +41,7 @@ func TestDaemonNeedsAnAddressOfAValidManagedExport(t *testing.T) {
 		"blocked by the provider": {
 			change: func(e *inventory.Export) {
 				e.Valid = metav1.ConditionFalse
-				e.Blocker = reason.Error{Code: reason.NamespaceRestricted, Detail: "allow the namespace"}
+				e.Blocker = reason.Reason{Code: reason.NamespaceRestricted, Detail: "allow the namespace"}
 			},
 			why: reason.Errorf(reason.NamespaceRestricted, "allow the namespace"),
 		},
@@ -74,7 +74,7 @@ func TestDaemonNeedsAnAddressOfAValidManagedExport(t *testing.T) {
 			change: func(e *inventory.Export) {
 				*e = inventory.Export{Exists: true, Managed: true, Record: inventory.Record{Refused: reason.NoAnswer}}
 			},
-			why: &reason.Error{Code: reason.NoAnswer},
+			why: &reason.Reason{Code: reason.NoAnswer},
 		},
 		"valid without an address": {
 			change: func(e *inventory.Export) { e.GlobalIP = netip.Addr{} },

@@ -25,7 +25,7 @@ func (m Daemon) HasFallbackFor(address netip.Addr) bool {
 }
 
 // FallbackState returns the state of a daemon that needs this fallback Service, with the remedy.
-func FallbackState(service *corev1.Service) State {
+func FallbackState(service *corev1.Service) reason.Reason {
 	address := RequestedAddress(service)
 	detail := fmt.Sprintf("no other Service leads from %s to it: check that Submariner's Globalnet runs", address)
 	if service.Annotations[v1alpha1.CauseAnnotation] == v1alpha1.CauseMonsUnreachable {
@@ -34,5 +34,5 @@ func FallbackState(service *corev1.Service) State {
 				"that is solved: kubectl -n %s annotate service -l %s=%s %s-",
 			service.Namespace, rook.AppLabel, FallbackApp, v1alpha1.CauseAnnotation)
 	}
-	return State{Code: reason.ServedByFallback, Detail: detail}
+	return reason.Reason{Code: reason.ServedByFallback, Detail: detail}
 }

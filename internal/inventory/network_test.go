@@ -21,7 +21,7 @@ func requireSkipped(t *testing.T, c inventory.Cluster, setting string) {
 	t.Helper()
 	skip := c.Unsupported()
 	if setting == "" {
-		require.Equal(t, inventory.State{}, skip)
+		require.Equal(t, reason.Reason{}, skip)
 		return
 	}
 	require.Equal(t, reason.NetworkUnsupported, skip.Code)

@@ -29,9 +29,9 @@ type Record struct {
 }
 
 // SetRefusal records why the provider has no usable address. With nil, it removes the refusal.
-func (r *Record) SetRefusal(refusal *reason.Error) {
+func (r *Record) SetRefusal(refusal *reason.Reason) {
 	if refusal == nil {
-		refusal = &reason.Error{}
+		refusal = &reason.Reason{}
 	}
 	r.Refused = refusal.Code
 	r.RefusedDetail = refusal.Detail

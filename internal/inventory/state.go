@@ -8,54 +8,48 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// State is the state of a daemon in all commands, metrics and alerts.
-type State reason.Error
-
-// String returns the meaning of the state, in words that follow the name of the daemon.
-func (s State) String() string { return (*reason.Error)(&s).Error() }
-
 // State returns reason.OK for a daemon that advertises its global IP, and that Rook lists there. Otherwise it returns
 // the first problem.
-func (m Daemon) State() State {
+func (m Daemon) State() reason.Reason {
 	why := m.Export.NotReadyReason(m.Daemon)
 	switch {
 	case m.Denial != nil:
 		return m.Denial.State(m.Daemon.Namespace)
 	case m.Rollout.HostNetwork:
-		return State{Code: reason.HostNetwork}
+		return reason.Reason{Code: reason.HostNetwork}
 	case m.isOrphaned():
 		if m.Export.OrphanedSince.IsZero() {
-			return State{Code: reason.Leaving}
+			return reason.Reason{Code: reason.Leaving}
 		}
-		return State{Code: reason.Leaving, Detail: "missed since " + m.Export.OrphanedSince.Format(time.RFC3339)}
+		return reason.Reason{Code: reason.Leaving, Detail: "missed since " + m.Export.OrphanedSince.Format(time.RFC3339)}
 	case m.Move != nil:
-		return State{Code: reason.MonMoving, Detail: "from " + m.Move.From.String() + " to " + m.Move.To.String()}
+		return reason.Reason{Code: reason.MonMoving, Detail: "from " + m.Move.From.String() + " to " + m.Move.To.String()}
 	case m.Disabled && m.KeepsClusterIP():
-		return State{Code: reason.AtClusterIP}
+		return reason.Reason{Code: reason.AtClusterIP}
 	case m.Foreign:
-		return State{Code: reason.AddressForeign, Detail: m.Address.String()}
+		return reason.Reason{Code: reason.AddressForeign, Detail: m.Address.String()}
 	case m.KeepsClusterIP():
-		return State{Code: reason.KeepsClusterIP}
+		return reason.Reason{Code: reason.KeepsClusterIP}
 	case m.Daemon.Type != rook.Mon && !m.Address.IsValid() && !m.Export.Migration.RetryAt.IsZero():
-		return State{
+		return reason.Reason{
 			Code: reason.NotStarted, Detail: "the next try is after " + m.Export.Migration.RetryAt.Format(time.RFC3339),
 		}
 	case m.Replacing && (why == nil || !why.Code.Is(reason.Warning)):
-		return State{Code: reason.MonReplacing}
+		return reason.Reason{Code: reason.MonReplacing}
 	case why != nil:
-		return State{Code: why.Code, Detail: why.Detail}
+		return reason.Reason{Code: why.Code, Detail: why.Detail}
 	case m.Daemon.Type == rook.Mon && m.Address.IsValid() && m.Address != m.Export.GlobalIP:
-		return State{Code: reason.AddressDrifted, Detail: m.Export.GlobalIP.String()}
+		return reason.Reason{Code: reason.AddressDrifted, Detail: m.Export.GlobalIP.String()}
 	case !m.Deployed:
-		return State{Code: reason.NoDeployment}
+		return reason.Reason{Code: reason.NoDeployment}
 	case m.Address != m.Export.GlobalIP:
-		return State{Code: reason.NotAdvertised, Detail: "it advertises " + cmp.Or(rook.AddressText(m.Address), "none")}
+		return reason.Reason{Code: reason.NotAdvertised, Detail: "it advertises " + cmp.Or(rook.AddressText(m.Address), "none")}
 	case m.Daemon.Type == rook.Mon && m.Listed != m.Export.GlobalIP:
-		return State{Code: reason.EndpointWrong, Detail: "Rook keeps " + cmp.Or(rook.AddressText(m.Listed), "none")}
+		return reason.Reason{Code: reason.EndpointWrong, Detail: "Rook keeps " + cmp.Or(rook.AddressText(m.Listed), "none")}
 	case m.FallbackCause() != "":
 		return FallbackState(m.Fallback)
 	}
-	return State{Code: reason.OK}
+	return reason.Reason{Code: reason.OK}
 }
 
 // isOrphaned returns whether the export waits for the end of the grace period, because Rook replaced the mon or removed
@@ -79,24 +73,24 @@ func MonWithoutGlobalIP(daemons []Daemon) (Daemon, bool) {
 	return Daemon{}, false
 }
 
-// Rollback returns reason.RolledBack if the namespace asks for that, or an empty State.
-func (c Cluster) Rollback() State {
+// Rollback returns reason.RolledBack if the namespace asks for that, or an empty Reason.
+func (c Cluster) Rollback() reason.Reason {
 	if c.RollsBack {
-		return State{Code: reason.RolledBack}
+		return reason.Reason{Code: reason.RolledBack}
 	}
-	return State{}
+	return reason.Reason{}
 }
 
-// SkipReason returns why the whole CephCluster is skipped, or an empty State.
-func (c Cluster) SkipReason() State {
+// SkipReason returns why the whole CephCluster is skipped, or an empty Reason.
+func (c Cluster) SkipReason() reason.Reason {
 	if c.Deleting {
-		return State{reason.ClusterDeleting, "if that lasts, its condition DeletionIsBlocked names what Rook waits for"}
+		return reason.Reason{Code: reason.ClusterDeleting, Detail: "if that lasts, its condition DeletionIsBlocked names what Rook waits for"}
 	}
 	if skip := c.Unsupported(); skip.Code != "" {
 		return skip
 	}
 	if c.NoExportKind && !c.RollsBack {
-		return State{Code: reason.NoServiceExportKind}
+		return reason.Reason{Code: reason.NoServiceExportKind}
 	}
-	return State{}
+	return reason.Reason{}
 }

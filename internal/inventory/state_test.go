@@ -16,34 +16,34 @@ func TestDaemonState(t *testing.T) {
 	ip, other := netip.MustParseAddr("242.0.0.10"), netip.MustParseAddr("10.96.0.7")
 	for name, c := range map[string]struct {
 		change func(m *inventory.Daemon)
-		want   inventory.State
+		want   reason.Reason
 		text   string
 	}{
 		"all addresses are the same": {
 			change: func(*inventory.Daemon) {},
-			want:   inventory.State{Code: reason.OK}, text: "advertises its global IP wherever it should",
+			want:   reason.Reason{Code: reason.OK}, text: "advertises its global IP wherever it should",
 		},
 		"the mon is at its ClusterIP without an export": {
 			change: func(m *inventory.Daemon) {
 				*m = inventory.Daemon{Daemon: m.Daemon, Deployed: true, Address: other, ClusterIPs: []netip.Addr{other}}
 			},
-			want: inventory.State{Code: reason.KeepsClusterIP},
+			want: reason.Reason{Code: reason.KeepsClusterIP},
 			text: "was created with its ClusterIP and keeps it until it is migrated",
 		},
 		"a missing export is reported before a wrong address": {
 			change: func(m *inventory.Daemon) { m.Export, m.Address = inventory.Export{}, other },
-			want:   inventory.State{Code: reason.ExportMissing, Detail: "export rook-ceph/rook-ceph-mon-a"},
+			want:   reason.Reason{Code: reason.ExportMissing, Detail: "export rook-ceph/rook-ceph-mon-a"},
 			text:   "has no export yet (export rook-ceph/rook-ceph-mon-a)",
 		},
 		"the export has another owner": {
 			change: func(m *inventory.Daemon) { m.Export.Managed = false },
-			want:   inventory.State{Code: reason.ExportForeign, Detail: "ServiceExport rook-ceph/rook-ceph-mon-a"},
+			want:   reason.Reason{Code: reason.ExportForeign, Detail: "ServiceExport rook-ceph/rook-ceph-mon-a"},
 			text: "has an export that rook-clusterset did not create, and does not change (ServiceExport " +
 				"rook-ceph/rook-ceph-mon-a)",
 		},
 		"the export is not Valid": {
 			change: func(m *inventory.Daemon) { m.Export = fixture.WaitingExport() },
-			want: inventory.State{
+			want: reason.Reason{
 				Code:   reason.ExportNotValid,
 				Detail: "ServiceExport rook-ceph/rook-ceph-mon-a: AwaitingExport: awaiting aggregation on the broker",
 			},
@@ -55,44 +55,44 @@ func TestDaemonState(t *testing.T) {
 				m.Export.GlobalIP, m.Export.Refused, m.Export.RefusedDetail = netip.Addr{}, reason.OutsideGlobalCIDR,
 					"1.2.3.4"
 			},
-			want: inventory.State{Code: reason.OutsideGlobalCIDR, Detail: "1.2.3.4"},
+			want: reason.Reason{Code: reason.OutsideGlobalCIDR, Detail: "1.2.3.4"},
 			text: "was given an address outside this cluster's global CIDR (1.2.3.4)",
 		},
 		"no source has an address": {
 			change: func(m *inventory.Daemon) { m.Export.GlobalIP = netip.Addr{} },
-			want: inventory.State{
+			want: reason.Reason{
 				Code: reason.AddressUnknown, Detail: "ServiceExport rook-ceph/rook-ceph-mon-a is Valid",
 			},
 			text: "has no global IP yet (ServiceExport rook-ceph/rook-ceph-mon-a is Valid)",
 		},
 		"the export has a new address": {
 			change: func(m *inventory.Daemon) { m.Export.GlobalIP = other },
-			want:   inventory.State{Code: reason.AddressDrifted, Detail: "10.96.0.7"},
+			want:   reason.Reason{Code: reason.AddressDrifted, Detail: "10.96.0.7"},
 			text: "advertises another global IP than its export has now, and keeps it until it is moved or replaced " +
 				"(10.96.0.7)",
 		},
 		"a missing Deployment is reported before a wrong entry": {
 			change: func(m *inventory.Daemon) { m.Deployed, m.Address, m.Listed = false, netip.Addr{}, other },
-			want:   inventory.State{Code: reason.NoDeployment}, text: "has no Deployment",
+			want:   reason.Reason{Code: reason.NoDeployment}, text: "has no Deployment",
 		},
 		"the Deployment of an OSD advertises another address": {
 			change: func(m *inventory.Daemon) { m.Daemon.Type, m.Daemon.ID, m.Address = rook.OSD, "0", other },
-			want:   inventory.State{Code: reason.NotAdvertised, Detail: "it advertises 10.96.0.7"},
+			want:   reason.Reason{Code: reason.NotAdvertised, Detail: "it advertises 10.96.0.7"},
 			text:   "does not advertise its global IP (it advertises 10.96.0.7)",
 		},
 		"the Deployment advertises no address": {
 			change: func(m *inventory.Daemon) { m.Address = netip.Addr{} },
-			want:   inventory.State{Code: reason.NotAdvertised, Detail: "it advertises none"},
+			want:   reason.Reason{Code: reason.NotAdvertised, Detail: "it advertises none"},
 			text:   "does not advertise its global IP (it advertises none)",
 		},
 		"Rook's list has another address": {
 			change: func(m *inventory.Daemon) { m.Listed = other },
-			want:   inventory.State{Code: reason.EndpointWrong, Detail: "Rook keeps 10.96.0.7"},
+			want:   reason.Reason{Code: reason.EndpointWrong, Detail: "Rook keeps 10.96.0.7"},
 			text:   "has another address in Rook's mon endpoints (Rook keeps 10.96.0.7)",
 		},
 		"Rook's list does not have the mon": {
 			change: func(m *inventory.Daemon) { m.Listed = netip.Addr{} },
-			want:   inventory.State{Code: reason.EndpointWrong, Detail: "Rook keeps none"},
+			want:   reason.Reason{Code: reason.EndpointWrong, Detail: "Rook keeps none"},
 			text:   "has another address in Rook's mon endpoints (Rook keeps none)",
 		},
 		"the daemon was deleted, and its export is an orphan": {
@@ -100,7 +100,7 @@ func TestDaemonState(t *testing.T) {
 				m.Deployed, m.Address, m.Listed, m.Export.OrphanedSince = false, netip.Addr{}, netip.Addr{},
 					fixture.Noon
 			},
-			want: inventory.State{Code: reason.Leaving, Detail: "missed since 2026-03-01T12:00:00Z"},
+			want: reason.Reason{Code: reason.Leaving, Detail: "missed since 2026-03-01T12:00:00Z"},
 			text: "no longer exists, and its export is removed after the grace period (missed since " +
 				"2026-03-01T12:00:00Z)",
 		},
@@ -109,25 +109,25 @@ func TestDaemonState(t *testing.T) {
 				m.Deployed, m.Address, m.Listed, m.ClusterIPs, m.Export.Valid = false, netip.Addr{}, netip.Addr{}, nil,
 					"False"
 			},
-			want: inventory.State{Code: reason.Leaving},
+			want: reason.Reason{Code: reason.Leaving},
 			text: "no longer exists, and its export is removed after the grace period",
 		},
 		"the daemon was recreated": {
 			change: func(m *inventory.Daemon) { m.Export.OrphanedSince = fixture.Noon },
-			want:   inventory.State{Code: reason.OK}, text: "advertises its global IP wherever it should",
+			want:   reason.Reason{Code: reason.OK}, text: "advertises its global IP wherever it should",
 		},
 		"the address is neither a ClusterIP nor global, although the export has the same": {
 			change: func(m *inventory.Daemon) {
 				m.Address, m.Export.GlobalIP, m.Listed, m.Foreign = nodeIP, nodeIP, nodeIP, true
 			},
-			want: inventory.State{Code: reason.AddressForeign, Detail: "192.168.0.1"},
+			want: reason.Reason{Code: reason.AddressForeign, Detail: "192.168.0.1"},
 			text: "advertises an address that is neither its ClusterIP nor a global IP of this cluster (192.168.0.1)",
 		},
 		"an OSD is not in Rook's list": {
 			change: func(m *inventory.Daemon) {
 				m.Daemon, m.Listed = rook.Daemon{Type: rook.OSD, ID: "0"}, netip.Addr{}
 			},
-			want: inventory.State{Code: reason.OK}, text: "advertises its global IP wherever it should",
+			want: reason.Reason{Code: reason.OK}, text: "advertises its global IP wherever it should",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -41,16 +41,16 @@ func (c Cluster) GivesGlobalIPs(t rook.Type) bool {
 }
 
 // PortProblem returns the setting because of which the daemons of an enabled type keep their pod IPs, or an empty
-// State. At their global IPs, not even their own cluster would reach them.
-func (c Cluster) PortProblem() State {
+// Reason. At their global IPs, not even their own cluster would reach them.
+func (c Cluster) PortProblem() reason.Reason {
 	for _, t := range c.EnabledTypes {
 		if c.OtherPorts(t) != "" && !c.RollsBack {
 			why := fmt.Sprintf("each %s keeps its pod IP, because it does not listen on ports %d and %d: %s",
 				t, rook.PortV2, rook.PortV1, c.OtherPorts(t))
-			return State{reason.NetworkUnsupported, reason.Shorten(why, reason.MaxDetail)}
+			return reason.Reason{Code: reason.NetworkUnsupported, Detail: reason.Shorten(why, reason.MaxDetail)}
 		}
 	}
-	return State{}
+	return reason.Reason{}
 }
 
 // Controls returns whether the CephCluster controls the daemon, itself or with a CephFilesystem. A namespace has only

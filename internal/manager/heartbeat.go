@@ -19,8 +19,8 @@ import (
 const (
 	// heartbeatTimeout is longer than timeoutSeconds of the webhook, so that the API server reports a call that hangs.
 	heartbeatTimeout = 20 * time.Second
-	// heartbeatPause limits the load that frequent scrapes put on the API server.
-	heartbeatPause = time.Second
+	// heartbeatInterval limits the load that frequent scrapes put on the API server.
+	heartbeatInterval = time.Second
 )
 
 var reachableDesc = prometheus.NewDesc("rook_clusterset_webhook_reachable",
@@ -71,7 +71,7 @@ func (h *heartbeat) Start(ctx context.Context) error {
 		}
 		select {
 		case <-ctx.Done():
-		case <-time.After(heartbeatPause):
+		case <-time.After(heartbeatInterval):
 		}
 	}
 }

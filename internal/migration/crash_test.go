@@ -333,7 +333,7 @@ func (c *aCluster) leader() *loop {
 
 // reconcile reconciles without a pause.
 func (l *loop) reconcile(ctx context.Context, namespace string) error {
-	l.reconciles = kube.NewLimiters(DefaultSettings.pause())
+	l.reconciles = kube.NewLimiters(DefaultSettings.interval())
 	_, err := l.Reconcile(ctx, namespace)
 	return err
 }

@@ -16,7 +16,7 @@ const (
 
 // noteDenial records the result of a step, and returns the denial that blocks the migration, or nil. A denial stays
 // while the migration waits for the same daemon, for example because Rook reconciles after the pause.
-func (l *loop) noteDenial(f Input, step Step, why inventory.State, err error) *inventory.Denial {
+func (l *loop) noteDenial(f Input, step Step, why reason.Reason, err error) *inventory.Denial {
 	denial, isDenied := errors.AsType[*inventory.Denial](err)
 	switch {
 	case isDenied:

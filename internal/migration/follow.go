@@ -10,7 +10,7 @@ import (
 )
 
 // follow returns the next step for a mon whose replacement is under way.
-func (f Input) follow(mon inventory.Daemon) (Step, inventory.State) {
+func (f Input) follow(mon inventory.Daemon) (Step, reason.Reason) {
 	attempt := mon.Export.Migration
 	wait := Step{Daemon: mon.Daemon}
 	switch {
@@ -18,7 +18,7 @@ func (f Input) follow(mon inventory.Daemon) (Step, inventory.State) {
 		return f.finish(mon)
 	case mon.Rollout.Skipped && mon.Rollout.Replicas == 0:
 		// An admin works on the store of the mon, which a running mon would open too.
-		return wait, inventory.State{Code: reason.ReconcileSkipped, Detail: "on " + mon.Daemon.Name()}
+		return wait, reason.Reason{Code: reason.ReconcileSkipped, Detail: "on " + mon.Daemon.Name()}
 	case !attempt.RetryAt.IsZero():
 		return f.giveUp(mon)
 	case mon.Rollout.Replicas > 0:
@@ -26,7 +26,7 @@ func (f Input) follow(mon inventory.Daemon) (Step, inventory.State) {
 	case f.quorumLost(mon):
 		return f.restart(mon, "without it there is no quorum, because another mon failed")
 	case f.Now.Before(f.noted(attempt.Since).Add(f.replacementTimeout())):
-		return wait, inventory.State{
+		return wait, reason.Reason{
 			Code: reason.MonStopped, Detail: fmt.Sprintf("since %s; Rook takes %s to begin, and has until %s",
 				clock(attempt.Since), f.Failover.Timeout, clock(attempt.Since.Add(f.replacementTimeout()))),
 		}
@@ -36,12 +36,12 @@ func (f Input) follow(mon inventory.Daemon) (Step, inventory.State) {
 
 // restart starts a mon that was not replaced. The replacement stays under way until the mon runs, so that a new leader
 // does not leave it stopped.
-func (f Input) restart(mon inventory.Daemon, why string) (Step, inventory.State) {
+func (f Input) restart(mon inventory.Daemon, why string) (Step, reason.Reason) {
 	attempt, failed := mon.Export.Migration, f.failed(mon.Export.Migration)
 	attempt.Failed = failed.Failed
 	attempt.RetryAt = failed.RetryAt
 	return Step{Action: StartMon, Daemon: mon.Daemon, Migration: attempt},
-		inventory.State{Code: reason.MonNotReplaced, Detail: why}
+		reason.Reason{Code: reason.MonNotReplaced, Detail: why}
 }
 
 // quorumLost returns whether the mons have no quorum without the stopped one. Without a quorum, Rook replaces no mon.
@@ -61,9 +61,9 @@ func (f Input) quorumLost(stopped inventory.Daemon) bool {
 }
 
 // giveUp starts a mon again that was not replaced in time.
-func (f Input) giveUp(mon inventory.Daemon) (Step, inventory.State) {
+func (f Input) giveUp(mon inventory.Daemon) (Step, reason.Reason) {
 	attempt := mon.Export.Migration
-	why := inventory.State{Code: reason.MonNotReplaced, Detail: "it is tried again at " + clock(attempt.RetryAt)}
+	why := reason.Reason{Code: reason.MonNotReplaced, Detail: "it is tried again at " + clock(attempt.RetryAt)}
 	if attempt.Failed >= maxFailed {
 		why = failedBefore(f, mon)
 	}
@@ -77,43 +77,43 @@ func (f Input) giveUp(mon inventory.Daemon) (Step, inventory.State) {
 }
 
 // resume continues with a mon that runs during its replacement: it was not stopped yet, or Rook has started it again.
-func (f Input) resume(mon inventory.Daemon) (Step, inventory.State) {
+func (f Input) resume(mon inventory.Daemon) (Step, reason.Reason) {
 	attempt := mon.Export.Migration
 	undone := mon.Rollout.Generation > attempt.Generation
 	switch off := f.disabledReason(); {
 	case !f.remains(mon), f.movesMons():
 		// A backup can have restored the progress of an earlier migration, or the admin has chosen the other method.
-		return Step{Action: StoreProgress, Daemon: mon.Daemon}, inventory.State{Code: reason.AlreadyRight}
+		return Step{Action: StoreProgress, Daemon: mon.Daemon}, reason.Reason{Code: reason.AlreadyRight}
 	case off.Code != "":
 		return Step{
 			Action: StoreProgress, Daemon: mon.Daemon, Migration: inventory.Migration{Failed: attempt.Failed},
 		}, off
 	case undone && attempt.Undone >= maxUndone:
 		return Step{Action: StoreProgress, Daemon: mon.Daemon, Migration: f.failed(attempt)},
-			inventory.State{Code: reason.MonNotReplaced}
+			reason.Reason{Code: reason.MonNotReplaced}
 	}
 	if why, isBlocked := f.blocker(mon); isBlocked {
 		return Step{Daemon: mon.Daemon}, why
 	}
 	if !undone {
-		return f.stop(mon, attempt), inventory.State{Code: reason.MonStopped}
+		return f.stop(mon, attempt), reason.Reason{Code: reason.MonStopped}
 	}
 	attempt.Undone++
-	return f.stop(mon, attempt), inventory.State{
+	return f.stop(mon, attempt), reason.Reason{
 		Code: reason.MonStopped, Detail: fmt.Sprintf("for time %d of %d", attempt.Undone, maxUndone),
 	}
 }
 
 // finish ends the replacement when the new mon is in quorum at its global IP.
-func (f Input) finish(mon inventory.Daemon) (Step, inventory.State) {
+func (f Input) finish(mon inventory.Daemon) (Step, reason.Reason) {
 	attempt := mon.Export.Migration
 	if mon.Listed.IsValid() {
-		return Step{Daemon: mon.Daemon}, inventory.State{Code: reason.MonStopped, Detail: "Rook is about to remove it"}
+		return Step{Daemon: mon.Daemon}, reason.Reason{Code: reason.MonStopped, Detail: "Rook is about to remove it"}
 	}
 	if wrong, ok := f.createdWrong(mon); ok {
 		// Otherwise the migration would replace one new mon after the other.
 		return Step{Action: StoreProgress, Daemon: wrong.Daemon, Migration: f.failed(attempt)},
-			inventory.State{Code: reason.NotRewritten}
+			reason.Reason{Code: reason.NotRewritten}
 	}
 	if why, isBlocked := first(f, mon, afterMon); isBlocked {
 		return Step{Daemon: mon.Daemon}, why
@@ -122,7 +122,7 @@ func (f Input) finish(mon inventory.Daemon) (Step, inventory.State) {
 	if mon.Deployed {
 		code = reason.MonLeftBehind
 	}
-	return Step{Action: StoreProgress, Daemon: mon.Daemon}, inventory.State{Code: code, Detail: f.successor(mon)}
+	return Step{Action: StoreProgress, Daemon: mon.Daemon}, reason.Reason{Code: code, Detail: f.successor(mon)}
 }
 
 // createdWrong returns the new mon if it was not created with its global IP, unless that is recorded already.
@@ -147,13 +147,13 @@ func isLater(a, b string) bool {
 	return len(a) > len(b) || len(a) == len(b) && a > b
 }
 
-// retryPauses are the pauses after each failed replacement of a mon, or failed start of an MDS at its global IP.
-var retryPauses = []time.Duration{30 * time.Minute, 2 * time.Hour, 12 * time.Hour}
+// retryDelays are the delays after each failed replacement of a mon, or failed start of an MDS at its global IP.
+var retryDelays = []time.Duration{30 * time.Minute, 2 * time.Hour, 12 * time.Hour}
 
 // failed returns the record of a daemon whose migration failed.
 func (f Input) failed(attempt inventory.Migration) inventory.Migration {
-	pause := retryPauses[min(attempt.Failed, len(retryPauses)-1)]
-	return inventory.Migration{Failed: attempt.Failed + 1, RetryAt: f.Now.UTC().Add(pause).Truncate(time.Second)}
+	delay := retryDelays[min(attempt.Failed, len(retryDelays)-1)]
+	return inventory.Migration{Failed: attempt.Failed + 1, RetryAt: f.Now.UTC().Add(delay).Truncate(time.Second)}
 }
 
 // retryAt returns when the next daemon of the type can be migrated. It ignores the records of removed daemons.

@@ -178,25 +178,25 @@ func (f Input) rankOfMove(mon inventory.Daemon) int {
 	return rankMon
 }
 
-// blocked returns why this daemon cannot be migrated, or an empty State: it has no global IP, or must not be changed.
-func blocked(f Input, d inventory.Daemon) inventory.State {
+// blocked returns why this daemon cannot be migrated, or an empty Reason: it has no global IP, or must not be changed.
+func blocked(f Input, d inventory.Daemon) reason.Reason {
 	switch why := d.Export.NotReadyReason(d.Daemon); {
 	case d.Rollout.HostNetwork:
-		return inventory.State{Code: reason.HostNetwork}
+		return reason.Reason{Code: reason.HostNetwork}
 	case d.Rollout.Replaced:
-		return inventory.State{
+		return reason.Reason{
 			Code: reason.Unavailable, Detail: "Rook replaces its disk, and then creates it with its global IP",
 		}
 	case d.Rollout.Skipped:
-		return inventory.State{Code: reason.ReconcileSkipped, Detail: "on " + d.Daemon.Name()}
+		return reason.Reason{Code: reason.ReconcileSkipped, Detail: "on " + d.Daemon.Name()}
 	case d.Disabled:
-		return inventory.State{}
+		return reason.Reason{}
 	case d.Export.Refused != "":
-		return inventory.State{Code: d.Export.Refused, Detail: d.Export.RefusedDetail}
+		return reason.Reason{Code: d.Export.Refused, Detail: d.Export.RefusedDetail}
 	case why != nil:
-		return inventory.State(*why)
+		return *why
 	case d.Daemon.Type.IsMonOrOSD():
-		return inventory.State{}
+		return reason.Reason{}
 	}
 	// After one MDS has failed, the next would probably fail for the same reason.
 	at := f.retryAt(d.Daemon.Type)

@@ -28,7 +28,6 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist/keeper"
 	"github.com/rook-clusterset/rook-clusterset/internal/store"
@@ -36,12 +35,12 @@ import (
 )
 
 const (
-	// longestPause and shortestPause limit the pause between two reconciles.
-	longestPause  = 10 * time.Second
-	shortestPause = 100 * time.Millisecond
-	// pausePerDaemon makes the pause of a large cluster longer after its migration, because each reconcile reads all
+	// longestInterval and shortestInterval limit the time between two reconciles.
+	longestInterval  = 10 * time.Second
+	shortestInterval = 100 * time.Millisecond
+	// intervalPerDaemon makes the interval of a large cluster longer after its migration, because each reconcile reads all
 	// daemons.
-	pausePerDaemon = 100 * time.Millisecond
+	intervalPerDaemon = 100 * time.Millisecond
 	// stepTimeout limits the time of a step, from reading the input to the last write. A large cluster also needs
 	// timePerDaemon to read its objects page by page. A lost Lease ends the step earlier.
 	stepTimeout   = 5 * time.Second
@@ -98,18 +97,20 @@ func (l *loop) Reconcile(ctx context.Context, namespace string) (ctrl.Result, er
 	if err != nil {
 		return ctrl.Result{}, fmt.Errorf("migrate the cluster in %s: %w", namespace, err)
 	}
-	pause := l.settings.pause()
+	interval := l.settings.interval()
 	if input.isFinal() {
 		l.reconciles.SetInterval(namespace, l.now(),
-			max(pause, min(time.Duration(len(input.Daemons))*pausePerDaemon, time.Minute)))
+			max(interval, min(time.Duration(len(input.Daemons))*intervalPerDaemon, time.Minute)))
 		return ctrl.Result{}, nil
 	}
-	l.reconciles.SetInterval(namespace, l.now(), pause)
-	return ctrl.Result{RequeueAfter: pause}, nil
+	l.reconciles.SetInterval(namespace, l.now(), interval)
+	return ctrl.Result{RequeueAfter: interval}, nil
 }
 
-// pause returns the time between two reconciles during a migration.
-func (s Settings) pause() time.Duration { return max(min(s.Settle, longestPause), shortestPause) }
+// interval returns the time between two reconciles during a migration.
+func (s Settings) interval() time.Duration {
+	return max(min(s.Settle, longestInterval), shortestInterval)
+}
 
 // step does the next step for a cluster, if there is one, and begins or ends the pause of Rook's reconciles.
 func (l *loop) step(ctx context.Context, input Input) error {
@@ -137,7 +138,7 @@ func (l *loop) step(ctx context.Context, input Input) error {
 	case denial != nil:
 		l.publishDenial(input, step, *denial)
 	case err != nil && !apierrors.IsConflict(err):
-		l.publish(input, step, inventory.State{Code: reason.StepFailed, Detail: err.Error()})
+		l.publish(input, step, reason.Reason{Code: reason.StepFailed, Detail: err.Error()})
 	case err == nil && !isPostponed:
 		l.publish(input, step, why)
 	}
@@ -211,7 +212,7 @@ func newLoop(o Options) *loop {
 		settings:   o.Settings,
 		store:      o.WriteStatus,
 		now:        o.Now,
-		reconciles: kube.NewLimiters(o.Settings.pause()),
+		reconciles: kube.NewLimiters(o.Settings.interval()),
 		backoffs:   map[string]backoff{},
 		published:  map[string]progress{},
 	}

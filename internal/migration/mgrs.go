@@ -33,7 +33,7 @@ func (f Input) noteMonHost() (Step, bool) {
 }
 
 // monHostUnwritten lets an MDS or mgr wait for the new addresses of the mons, so that it restarts only once.
-func monHostUnwritten(f Input, d inventory.Daemon) inventory.State {
+func monHostUnwritten(f Input, d inventory.Daemon) reason.Reason {
 	return when(!d.Daemon.Type.IsMonOrOSD() && f.awaitsMonHost(), reason.ClusterNotReady,
 		"it has to write the new addresses of the mons")
 }
@@ -45,7 +45,7 @@ func (f Input) restartsMgrs() bool {
 
 // nextMgr returns the next step after all daemons have their addresses. A mgr starts itself again with the mon_host of
 // its container when a module is enabled or it fails over, and then finds no mon (measured with Ceph 20.2.4).
-func (f Input) nextMgr() (Step, inventory.State) {
+func (f Input) nextMgr() (Step, reason.Reason) {
 	monHost := f.RookMemory.MonHost
 	var old []inventory.Pod
 	var starting []string
@@ -69,9 +69,9 @@ func (f Input) nextMgr() (Step, inventory.State) {
 		return step, why
 	}
 	if len(starting) > 0 {
-		return step, inventory.State{Code: reason.Unavailable, Detail: "pod " + strings.Join(starting, ", ")}
+		return step, reason.Reason{Code: reason.Unavailable, Detail: "pod " + strings.Join(starting, ", ")}
 	}
 	step.Action = EvictMgr
 	step.Pod = next
-	return step, inventory.State{Code: reason.MgrRestarts, Detail: "pod " + next.Name}
+	return step, reason.Reason{Code: reason.MgrRestarts, Detail: "pod " + next.Name}
 }

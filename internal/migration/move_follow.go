@@ -31,7 +31,7 @@ const (
 //
 // A move that fails is a move in the other direction. So every end is confirmed by the container, which is the only one
 // to see the monmap, and the Deployment only gets the old address back when the quorum can spare the mon.
-func (f Input) followMove(move inventory.Move) (Step, inventory.State) {
+func (f Input) followMove(move inventory.Move) (Step, reason.Reason) {
 	mon, _ := find(f.Daemons, func(d inventory.Daemon) bool { return move.Of(d.Daemon) != nil })
 	if mon.Daemon.ID == "" {
 		mon.Daemon = rook.Daemon{Type: rook.Mon, ID: move.Mon, Namespace: f.Namespace}
@@ -41,7 +41,7 @@ func (f Input) followMove(move inventory.Move) (Step, inventory.State) {
 	switch {
 	case isRemoved:
 		return Step{Action: EndMove, Daemon: mon.Daemon, Move: move},
-			inventory.State{Code: reason.MonReplaced, Detail: "during its move"}
+			reason.Reason{Code: reason.MonReplaced, Detail: "during its move"}
 	case !mon.Deployed, !mon.Address.IsValid():
 		return wait, moving(move, "it has no Deployment that runs the mon")
 	case isStoppedForRestart(mon):
@@ -75,10 +75,10 @@ func (Input) moveStep(action Action, mon inventory.Daemon, move inventory.Move) 
 
 // beforeRestart continues a move while the mon is untouched, so that it can end without a restart. A MonMove that a
 // backup has restored ends here too.
-func (f Input) beforeRestart(mon inventory.Daemon, move inventory.Move) (Step, inventory.State) {
+func (f Input) beforeRestart(mon inventory.Daemon, move inventory.Move) (Step, reason.Reason) {
 	cancel := f.moveStep(EndMove, mon, move)
 	if !f.movesMons() || mon.Address != move.From || f.target(mon) != move.To {
-		return cancel, inventory.State{
+		return cancel, reason.Reason{
 			Code: reason.MonNotMoved, Detail: move.To.String() + " is no longer its next address",
 		}
 	}
@@ -98,7 +98,7 @@ func (f Input) beforeRestart(mon inventory.Daemon, move inventory.Move) (Step, i
 }
 
 // notWritten reports a mon that was annotated, but whose address admission did not change.
-func notWritten(f Input, mon inventory.Daemon, move inventory.Move) inventory.State {
+func notWritten(f Input, mon inventory.Daemon, move inventory.Move) reason.Reason {
 	asked := mon.Export.Asked
 	isAsked := asked.For == move.To && !asked.At.Before(move.Since) && mon.Rollout.Asked == askedValue(asked)
 	return when(isAsked && f.Now.Sub(f.noted(asked.At)) < restartInterval, reason.NotRewritten,
@@ -106,7 +106,7 @@ func notWritten(f Input, mon inventory.Daemon, move inventory.Move) inventory.St
 }
 
 // writeMon returns the step that gives the Deployment the new address, which restarts the mon.
-func (f Input) writeMon(mon inventory.Daemon, move inventory.Move) (Step, inventory.State) {
+func (f Input) writeMon(mon inventory.Daemon, move inventory.Move) (Step, reason.Reason) {
 	wait := Step{Daemon: mon.Daemon}
 	if why := notWritten(f, mon, move); why.Code != "" {
 		return wait, why
@@ -120,7 +120,7 @@ func (f Input) writeMon(mon inventory.Daemon, move inventory.Move) (Step, invent
 }
 
 // afterRestart continues a move after the Deployment has the new address.
-func (f Input) afterRestart(mon inventory.Daemon, move inventory.Move) (Step, inventory.State) {
+func (f Input) afterRestart(mon inventory.Daemon, move inventory.Move) (Step, reason.Reason) {
 	wait := Step{Daemon: mon.Daemon}
 	pod, exists := f.podOf(mon, move)
 	// +guard=move-is-confirmed
@@ -130,7 +130,7 @@ func (f Input) afterRestart(mon inventory.Daemon, move inventory.Move) (Step, in
 	case !pod.Mover.Exists:
 		return f.notMoved(mon, move, pod, "its pod started without the container "+v1alpha1.MoveMonName)
 	case !pod.Mover.Since.IsZero() && f.Now.Sub(pod.Mover.Since) > markedAfter:
-		return wait, inventory.State{Code: reason.MonWaitsForQuorum, Detail: fmt.Sprintf(
+		return wait, reason.Reason{Code: reason.MonWaitsForQuorum, Detail: fmt.Sprintf(
 			"since %s, in pod %s; bring the other mons back, or see docs/recovery.md",
 			clock(pod.Mover.Since), pod.Name)}
 	case !pod.Mover.HasEnded:
@@ -156,7 +156,7 @@ func (f Input) afterRestart(mon inventory.Daemon, move inventory.Move) (Step, in
 		return f.endReturn(mon, move)
 	}
 	end := Step{Action: EndMove, Daemon: mon.Daemon, Move: move}
-	return end, inventory.State{Code: reason.MonMoved, Detail: fmt.Sprintf("from %s to %s", move.From, move.To)}
+	return end, reason.Reason{Code: reason.MonMoved, Detail: fmt.Sprintf("from %s to %s", move.From, move.To)}
 }
 
 // noPodCause is the cause of a return after which the mon needs no confirmation, because no container has run.
@@ -164,7 +164,7 @@ const noPodCause = "its new pod was not created: see the events of its ReplicaSe
 
 // withoutPod continues with a mon that has no pod for the new address. Another admission policy can reject every pod
 // with the container, also on the way back. Then only the end of the move lets the mon start.
-func (f Input) withoutPod(mon inventory.Daemon, move inventory.Move) (Step, inventory.State) {
+func (f Input) withoutPod(mon inventory.Daemon, move inventory.Move) (Step, reason.Reason) {
 	isOverdue := func(since time.Time) bool { return f.Now.Sub(f.noted(since)) >= podTimeout }
 	hadPod := slices.ContainsFunc(f.Pods, func(pod inventory.Pod) bool {
 		return pod.Deployment == mon.Daemon.Name() && pod.Mover.Exists
@@ -181,9 +181,9 @@ func (f Input) withoutPod(mon inventory.Daemon, move inventory.Move) (Step, inve
 }
 
 // endReturn returns the step that ends a failed move.
-func (f Input) endReturn(mon inventory.Daemon, move inventory.Move) (Step, inventory.State) {
+func (f Input) endReturn(mon inventory.Daemon, move inventory.Move) (Step, reason.Reason) {
 	end := Step{Action: EndMove, Daemon: mon.Daemon, Move: move, Migration: f.failed(mon.Export.Migration)}
-	return end, inventory.State{Code: reason.MonNotMoved, Detail: fmt.Sprintf(
+	return end, reason.Reason{Code: reason.MonNotMoved, Detail: fmt.Sprintf(
 		"%s; it is tried again at %s", move.ReturnCause, clock(end.Migration.RetryAt))}
 }
 
@@ -215,11 +215,11 @@ func isUnserved(mon inventory.Daemon, address netip.Addr) bool {
 // does not return, but restarts until the container confirms the new one.
 func (f Input) notMoved(
 	mon inventory.Daemon, move inventory.Move, pod inventory.Pod, cause string,
-) (Step, inventory.State) {
+) (Step, reason.Reason) {
 	if !move.IsReturn() && !isUnserved(mon, move.From) {
 		return f.turnBack(mon, move, cause)
 	}
-	why := inventory.State{
+	why := reason.Reason{
 		Code: reason.MoveUnconfirmed, Detail: fmt.Sprintf("it should be at %s, but %s", move.To, cause),
 	}
 	switch busy := f.mayRestart(mon); {
@@ -238,12 +238,12 @@ func (f Input) notMoved(
 // silent continues with a mon that has moved, and does not answer at its new address. The quorum does not show that.
 func (f Input) silent(
 	mon inventory.Daemon, move inventory.Move, pod inventory.Pod, problem string,
-) (Step, inventory.State) {
+) (Step, reason.Reason) {
 	wait := Step{Daemon: mon.Daemon}
 	if f.Now.Sub(pod.ReadySince) < min(answerTimeout, 2*f.Settings.Settle) {
 		return wait, moving(move, "it does not answer there yet")
 	}
-	why := inventory.State{Code: reason.MonUnreachable, Detail: fmt.Sprintf("%s: %s", move.To, problem)}
+	why := reason.Reason{Code: reason.MonUnreachable, Detail: fmt.Sprintf("%s: %s", move.To, problem)}
 	if old := f.Probes.problem(mon, move.From, move.To); old != "" {
 		why.Detail += fmt.Sprintf("; it stays there, because %s does not lead to it either", move.From)
 		if isUnserved(mon, move.To) {
@@ -260,9 +260,9 @@ func (f Input) silent(
 }
 
 // turnBack returns the step that reverses a move. It restores Rook's list, and restarts nothing yet.
-func (f Input) turnBack(mon inventory.Daemon, move inventory.Move, cause string) (Step, inventory.State) {
+func (f Input) turnBack(mon inventory.Daemon, move inventory.Move, cause string) (Step, reason.Reason) {
 	move.From, move.To = move.To, move.From
 	move.Since = f.Now.UTC().Truncate(time.Second)
 	move.ReturnCause = reason.Shorten(cause, reason.MaxDetail/2)
-	return f.moveStep(ReverseMove, mon, move), inventory.State{Code: reason.MonNotMoved, Detail: move.ReturnCause}
+	return f.moveStep(ReverseMove, mon, move), reason.Reason{Code: reason.MonNotMoved, Detail: move.ReturnCause}
 }

@@ -56,7 +56,7 @@ func hasDrifted(mon inventory.Daemon) bool {
 }
 
 // moveBlocker returns the first reason that blocks the move of a mon.
-func (f Input) moveBlocker(mon inventory.Daemon) (inventory.State, bool) {
+func (f Input) moveBlocker(mon inventory.Daemon) (reason.Reason, bool) {
 	if hasDrifted(mon) || f.isLost(mon) {
 		return first(f, mon, beforeRepair)
 	}
@@ -64,7 +64,7 @@ func (f Input) moveBlocker(mon inventory.Daemon) (inventory.State, bool) {
 }
 
 // startMove returns the step that begins the move of a mon.
-func (f Input) startMove(mon inventory.Daemon) (Step, inventory.State) {
+func (f Input) startMove(mon inventory.Daemon) (Step, reason.Reason) {
 	move := inventory.Move{
 		Mon: mon.Daemon.ID, From: mon.Address, To: f.target(mon), Since: f.Now.UTC().Truncate(time.Second),
 	}
@@ -75,7 +75,7 @@ func (f Input) startMove(mon inventory.Daemon) (Step, inventory.State) {
 	return step, moving(move, "")
 }
 
-func moving(move inventory.Move, progress string) inventory.State {
+func moving(move inventory.Move, progress string) reason.Reason {
 	detail := fmt.Sprintf("from %s to %s", move.From, move.To)
 	if move.IsReturn() {
 		detail = fmt.Sprintf("back to %s, because %s", move.To, move.ReturnCause)
@@ -83,13 +83,13 @@ func moving(move inventory.Move, progress string) inventory.State {
 	if progress != "" {
 		detail += "; " + progress
 	}
-	return inventory.State{Code: reason.MonMoving, Detail: detail}
+	return reason.Reason{Code: reason.MonMoving, Detail: detail}
 }
 
 // noMove returns why no mon of the cluster can move in place.
-func noMove(f Input, _ inventory.Daemon) inventory.State {
+func noMove(f Input, _ inventory.Daemon) reason.Reason {
 	if !f.NamespaceSettings.MovesMons {
-		return inventory.State{Code: reason.MoveImpossible, Detail: fmt.Sprintf(
+		return reason.Reason{Code: reason.MoveImpossible, Detail: fmt.Sprintf(
 			"a rollback needs the label %s=%s on the namespace",
 			v1alpha1.MonMigrationLabel, v1alpha1.MonMigrationInPlace)}
 	}
@@ -97,7 +97,7 @@ func noMove(f Input, _ inventory.Daemon) inventory.State {
 }
 
 // moveObstacle returns why the method in-place is not possible, whether the namespace has chosen it or not.
-func (f Input) moveObstacle() inventory.State {
+func (f Input) moveObstacle() reason.Reason {
 	replacesEarly := !f.Failover.Off && f.Failover.Timeout > 0 && f.Failover.Timeout < minMonTimeout
 	hasOldPort := slices.ContainsFunc(f.mons(), func(mon inventory.Daemon) bool {
 		return !slices.Contains([]uint16{0, rook.MonPortV1, rook.MonPortV2}, mon.Port)
@@ -127,13 +127,13 @@ func (f Input) moveObstacle() inventory.State {
 }
 
 // noTarget returns why the mon has no address to move to.
-func noTarget(f Input, mon inventory.Daemon) inventory.State {
+func noTarget(f Input, mon inventory.Daemon) reason.Reason {
 	if why := blocked(f, mon); why.Code != "" {
 		return why
 	}
 	to := f.target(mon)
 	if !to.IsValid() || to.Is4() != mon.Address.Is4() {
-		return inventory.State{Code: reason.AddressUnknown, Detail: "it has no other address of its IP family"}
+		return reason.Reason{Code: reason.AddressUnknown, Detail: "it has no other address of its IP family"}
 	}
 	// An OSD can still advertise the address, because it has other ports.
 	return about(f.mons(), reason.UsedByAnother, to.String()+" is that of ", func(other inventory.Daemon) bool {
@@ -143,27 +143,27 @@ func noTarget(f Input, mon inventory.Daemon) inventory.State {
 }
 
 // movedInVain blocks all mons after a move has failed: for a while, and after maxFailed attempts until an admin acts.
-func movedInVain(f Input, _ inventory.Daemon) inventory.State {
+func movedInVain(f Input, _ inventory.Daemon) reason.Reason {
 	for _, mon := range f.mons() {
 		failure := mon.Export.Migration
 		switch {
 		case !f.remains(mon):
 		case failure.Failed >= maxFailed:
-			return inventory.State{Code: reason.MonNotMoved, Detail: fmt.Sprintf(
+			return reason.Reason{Code: reason.MonNotMoved, Detail: fmt.Sprintf(
 				"%s is not tried again after %d attempts; the events of the CephCluster have their causes. When "+
 					"these are solved: kubectl -n %s delete %s %s",
 				mon.Daemon, maxFailed, f.Namespace, v1alpha1.AddressesResource, f.Cluster.Name)}
 		case f.Now.Before(failure.RetryAt):
-			return inventory.State{Code: reason.MonNotMoved, Detail: fmt.Sprintf(
+			return reason.Reason{Code: reason.MonNotMoved, Detail: fmt.Sprintf(
 				"%s is tried again at %s; the events of the CephCluster have the cause",
 				mon.Daemon, clock(failure.RetryAt))}
 		}
 	}
-	return inventory.State{}
+	return reason.Reason{}
 }
 
 // rookIsBusy reports a reconcile of Rook, and the replacement of a mon.
-func rookIsBusy(f Input, mon inventory.Daemon) inventory.State {
+func rookIsBusy(f Input, mon inventory.Daemon) reason.Reason {
 	if why := notReady(f, mon); why.Code != "" {
 		return why
 	}
@@ -172,27 +172,27 @@ func rookIsBusy(f Input, mon inventory.Daemon) inventory.State {
 		return monCount(f, mon)
 	}
 	if f.Placing {
-		return inventory.State{Code: reason.ClusterNotReady, Detail: "it looks for a node for a mon"}
+		return reason.Reason{Code: reason.ClusterNotReady, Detail: "it looks for a node for a mon"}
 	}
 	return about(f.mons(), reason.ClusterNotReady, "it replaces ", func(d inventory.Daemon) bool { return d.Stopped })
 }
 
 // spreading waits until the pods have read the mon addresses that Rook last wrote. Each of the following moves then
 // leaves one of them alive, because needsReload stops before the last one.
-func spreading(f Input, _ inventory.Daemon) inventory.State {
+func spreading(f Input, _ inventory.Daemon) reason.Reason {
 	memory := f.RookMemory
 	if !memory.Known() || memory.Stale() {
-		return inventory.State{}
+		return reason.Reason{}
 	}
 	if memory.TokenCorrectSince.IsZero() {
-		return inventory.State{Code: reason.MonHostSpreading, Detail: "Rook has not written them yet"}
+		return reason.Reason{Code: reason.MonHostSpreading, Detail: "Rook has not written them yet"}
 	}
 	until := f.noted(memory.TokenCorrectSince).Add(f.Settings.Spread)
 	return when(f.Now.Before(until), reason.MonHostSpreading, "until %s", clock(until))
 }
 
 // newAddressSilent reports a new address that does not lead to the mon.
-func newAddressSilent(f Input, mon inventory.Daemon) inventory.State {
+func newAddressSilent(f Input, mon inventory.Daemon) reason.Reason {
 	to := f.target(mon)
 	problem := f.Probes.problem(mon, to, mon.Address)
 	return when(problem != "", reason.NewAddressUnreachable, "%s: %s", to, problem)

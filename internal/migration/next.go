@@ -55,12 +55,12 @@ type Step struct {
 }
 
 // Next returns the next step of a migration, and the reason for it.
-func Next(f Input) (Step, inventory.State) {
+func Next(f Input) (Step, reason.Reason) {
 	if why := f.SkipReason(); why.Code != "" {
 		if mon, stopped := f.stoppedMon(); stopped && why.Code == reason.ClusterDeleting {
 			// Rook no longer replaces it, and a deletion can hang for long.
 			return Step{Action: StartMon, Daemon: mon.Daemon},
-				inventory.State{Code: reason.MonNotReplaced, Detail: "its CephCluster is being deleted"}
+				reason.Reason{Code: reason.MonNotReplaced, Detail: "its CephCluster is being deleted"}
 		}
 		return Step{}, why
 	}
@@ -74,13 +74,13 @@ func Next(f Input) (Step, inventory.State) {
 	}
 	if mon, stopped := f.stoppedMon(); stopped {
 		return Step{Action: StartMon, Daemon: mon.Daemon},
-			inventory.State{Code: reason.MonNotReplaced, Detail: "its record is lost"}
+			reason.Reason{Code: reason.MonNotReplaced, Detail: "its record is lost"}
 	}
 	if isUnusable {
 		return f.restorePodIP(unusable)
 	}
 	if step, isDue := f.noteMonHost(); isDue {
-		return step, inventory.State{Code: reason.Settling}
+		return step, reason.Reason{Code: reason.Settling}
 	}
 	remaining := f.remaining()
 	if len(remaining) == 0 {
@@ -94,7 +94,7 @@ func Next(f Input) (Step, inventory.State) {
 		return f.startMove(next)
 	}
 	if next.Daemon.Type == rook.Mon {
-		return f.stop(next, next.Export.Migration), inventory.State{Code: reason.MonStopped}
+		return f.stop(next, next.Export.Migration), reason.Reason{Code: reason.MonStopped}
 	}
 	if next.Disabled {
 		return f.restorePodIP(next)
@@ -103,11 +103,11 @@ func Next(f Input) (Step, inventory.State) {
 		Action: WriteDaemon, Daemon: next.Daemon, For: next.Export.GlobalIP,
 		Migration: inventory.Migration{Failed: next.Export.Migration.Failed},
 	}
-	return step, inventory.State{Code: reason.DaemonRestarts, Detail: step.For.String()}
+	return step, reason.Reason{Code: reason.DaemonRestarts, Detail: step.For.String()}
 }
 
 // underWay returns the next step for a mon that moves or is being replaced.
-func (f Input) underWay() (Step, inventory.State, bool) {
+func (f Input) underWay() (Step, reason.Reason, bool) {
 	if f.Move != nil {
 		step, why := f.followMove(*f.Move)
 		return step, why, true
@@ -116,14 +116,14 @@ func (f Input) underWay() (Step, inventory.State, bool) {
 		step, why := f.follow(mon)
 		return step, why, true
 	}
-	return Step{}, inventory.State{}, false
+	return Step{}, reason.Reason{}, false
 }
 
 // last returns the next step after all daemons have their addresses.
-func (f Input) last() (Step, inventory.State) {
+func (f Input) last() (Step, reason.Reason) {
 	switch {
 	case f.awaitsMonHost():
-		return Step{}, inventory.State{
+		return Step{}, reason.Reason{
 			Code: reason.ClusterNotReady, Detail: "it has to write the new addresses of the mons",
 		}
 	case f.restartsMgrs():
@@ -132,11 +132,11 @@ func (f Input) last() (Step, inventory.State) {
 	return Step{}, f.done()
 }
 
-func (f Input) done() inventory.State {
+func (f Input) done() reason.Reason {
 	if f.rollsBack() {
-		return inventory.State{Code: reason.RollbackDone}
+		return reason.Reason{Code: reason.RollbackDone}
 	}
-	return inventory.State{Code: reason.MigrationDone}
+	return reason.Reason{Code: reason.MigrationDone}
 }
 
 // isFinal returns whether no step can follow before an object changes. An MDS or mgr at its global IP can become
@@ -151,33 +151,33 @@ func (f Input) isFinal() bool {
 }
 
 // restorePodIP returns the step that gives an MDS or mgr its pod IP again. One that was down at its global IP is tried
-// again after a pause.
-func (f Input) restorePodIP(d inventory.Daemon) (Step, inventory.State) {
+// again after a delay.
+func (f Input) restorePodIP(d inventory.Daemon) (Step, reason.Reason) {
 	step := Step{Action: WriteDaemon, Daemon: d.Daemon}
 	if d.Disabled || f.isAddressReleased(d) {
-		return step, inventory.State{Code: reason.PodIPRestored}
+		return step, reason.Reason{Code: reason.PodIPRestored}
 	}
 	before := d.Export.Migration
-	if d.Rollout.AvailableSince.Sub(d.Export.Asked.At) > retryPauses[0] {
+	if d.Rollout.AvailableSince.Sub(d.Export.Asked.At) > retryDelays[0] {
 		// It has run at its global IP, so its node may have failed.
 		before.Failed = 0
 	}
 	step.Migration = f.failed(before)
-	return step, inventory.State{
+	return step, reason.Reason{
 		Code: reason.NotStarted, Detail: "the next try is after " + clock(step.Migration.RetryAt),
 	}
 }
 
-// disabledReason returns why no new step begins, or an empty State. A step that is under way continues.
-func (f Input) disabledReason() inventory.State {
+// disabledReason returns why no new step begins, or an empty Reason. A step that is under way continues.
+func (f Input) disabledReason() reason.Reason {
 	if f.Settings.Disabled {
-		return inventory.State{Code: reason.MigrationOff, Detail: "--migrate of the manager is false"}
+		return reason.Reason{Code: reason.MigrationOff, Detail: "--migrate of the manager is false"}
 	}
 	if why := f.Cluster.NetworkProblem(); why.Code != "" {
 		return why
 	}
 	if method := f.NamespaceSettings.UnknownMethod; method != "" {
-		return inventory.State{Code: reason.SettingInvalid, Detail: fmt.Sprintf("label %s is %q: set it to %s or %s",
+		return reason.Reason{Code: reason.SettingInvalid, Detail: fmt.Sprintf("label %s is %q: set it to %s or %s",
 			v1alpha1.MonMigrationLabel, method, v1alpha1.MonMigrationInPlace, v1alpha1.MonMigrationReplace)}
 	}
 	off := f.NamespaceSettings.Migrate == v1alpha1.MigrateDisabled ||

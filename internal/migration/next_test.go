@@ -246,13 +246,13 @@ func TestMigrationWaits(t *testing.T) {
 
 		"mon, Submariner denies the namespace": {mon(func(f *migration.Input) {
 			f.Daemons[osd1].Export.Valid = metav1.ConditionFalse
-			f.Daemons[osd1].Export.Blocker = reason.Error{
+			f.Daemons[osd1].Export.Blocker = reason.Reason{
 				Code: reason.NamespaceRestricted, Detail: "allow the namespace",
 			}
 		}), reason.NamespaceRestricted, "allow the namespace"},
 		"OSD, Submariner denies the namespace": {osd(func(f *migration.Input) {
 			f.Daemons[osd1].Export.Valid = metav1.ConditionFalse
-			f.Daemons[osd1].Export.Blocker = reason.Error{
+			f.Daemons[osd1].Export.Blocker = reason.Reason{
 				Code: reason.NamespaceRestricted, Detail: "allow the namespace",
 			}
 		}), reason.NamespaceRestricted, "allow the namespace"},

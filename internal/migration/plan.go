@@ -16,7 +16,7 @@ type Plan struct {
 	Daemons []Planned
 	// Next is the next step, and Why the reason for it.
 	Next Step
-	Why  inventory.State
+	Why  reason.Reason
 	// Method is the method that the namespace has chosen for its mons, with its estimate. Other is the other one.
 	Method, Other Method
 }
@@ -31,7 +31,7 @@ type Method struct {
 	// was observed.
 	Reconciles int
 	// Obstacle is why the method is not possible, or empty.
-	Obstacle inventory.State
+	Obstacle reason.Reason
 }
 
 // Planned is a daemon to migrate.
@@ -42,7 +42,7 @@ type Planned struct {
 	To       netip.Addr
 	UnderWay bool
 	// BlockedBy is why this daemon cannot be migrated, or empty.
-	BlockedBy inventory.State
+	BlockedBy reason.Reason
 }
 
 // Durations that are not in the CephCluster.
@@ -98,7 +98,7 @@ func (p *Plan) add(f Input, d inventory.Daemon, underWay bool) {
 func (p *Plan) byReplacement(f Input) Method {
 	m := Method{Name: v1alpha1.MonMigrationReplace, Obstacle: noFailover(f, inventory.Daemon{})}
 	if f.rollsBack() {
-		m.Obstacle = inventory.State{Code: reason.NoFailover, Detail: "a rollback only moves mons in place"}
+		m.Obstacle = reason.Reason{Code: reason.NoFailover, Detail: "a rollback only moves mons in place"}
 	}
 	mons := p.Count()[rook.Mon]
 	switch {

@@ -13,8 +13,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// precondition returns what blocks the step for a daemon, or an empty State.
-type precondition func(f Input, d inventory.Daemon) inventory.State
+// precondition returns what blocks the step for a daemon, or an empty Reason.
+type precondition func(f Input, d inventory.Daemon) reason.Reason
 
 // The preconditions, in the order in which they are checked: those that need an admin come first.
 var (
@@ -32,7 +32,7 @@ var (
 )
 
 // blocker returns the first reason that blocks the step for a daemon.
-func (f Input) blocker(d inventory.Daemon) (inventory.State, bool) {
+func (f Input) blocker(d inventory.Daemon) (reason.Reason, bool) {
 	switch {
 	case d.Daemon.Type == rook.Mon && f.movesMons():
 		return f.moveBlocker(d)
@@ -46,26 +46,26 @@ func (f Input) blocker(d inventory.Daemon) (inventory.State, bool) {
 	return first(f, d, beforeOSD)
 }
 
-func first(f Input, d inventory.Daemon, preconditions []precondition) (inventory.State, bool) {
+func first(f Input, d inventory.Daemon, preconditions []precondition) (reason.Reason, bool) {
 	for _, check := range preconditions {
 		if why := check(f, d); why.Code != "" {
 			return why, true
 		}
 	}
-	return inventory.State{}, false
+	return reason.Reason{}, false
 }
 
-func when(isBlocked bool, code reason.Code, format string, args ...any) inventory.State {
+func when(isBlocked bool, code reason.Code, format string, args ...any) reason.Reason {
 	if !isBlocked {
-		return inventory.State{}
+		return reason.Reason{}
 	}
-	return inventory.State{Code: code, Detail: fmt.Sprintf(format, args...)}
+	return reason.Reason{Code: code, Detail: fmt.Sprintf(format, args...)}
 }
 
-func disabled(f Input, _ inventory.Daemon) inventory.State { return f.disabledReason() }
+func disabled(f Input, _ inventory.Daemon) reason.Reason { return f.disabledReason() }
 
 // noFailover returns why Rook cannot replace a mon.
-func noFailover(f Input, _ inventory.Daemon) inventory.State {
+func noFailover(f Input, _ inventory.Daemon) reason.Reason {
 	why := ""
 	switch {
 	case f.Cluster.MonCount < minMons:
@@ -87,25 +87,25 @@ func noFailover(f Input, _ inventory.Daemon) inventory.State {
 
 // restricted blocks the whole cluster if the MCS implementation refuses one of its exports because of the namespace.
 // Some exports can still be Valid, but that of a new mon would be refused.
-func restricted(f Input, _ inventory.Daemon) inventory.State {
+func restricted(f Input, _ inventory.Daemon) reason.Reason {
 	for _, d := range f.Daemons {
 		if why := d.Export.NotReadyReason(d.Daemon); why != nil && why.Code == reason.NamespaceRestricted {
-			return inventory.State{Code: why.Code, Detail: why.Detail}
+			return reason.Reason{Code: why.Code, Detail: why.Detail}
 		}
 	}
-	return inventory.State{}
+	return reason.Reason{}
 }
 
 // rangeProblem blocks the whole cluster while the provider loadbalancer would give a new mon no address.
-func rangeProblem(f Input, _ inventory.Daemon) inventory.State {
+func rangeProblem(f Input, _ inventory.Daemon) reason.Reason {
 	if !f.Cluster.UsesLoadBalancers {
-		return inventory.State{}
+		return reason.Reason{}
 	}
 	return f.Cluster.RangeProblem
 }
 
 // outsideNetwork reports a setting with which Ceph would be at HEALTH_ERR after the first OSD was migrated.
-func outsideNetwork(f Input, d inventory.Daemon) inventory.State {
+func outsideNetwork(f Input, d inventory.Daemon) reason.Reason {
 	ip := d.Export.GlobalIP
 	return when(ip.IsValid() && !f.rollsBack() && !f.Cluster.Accepts(ip), reason.OutsideNetwork,
 		"it is %s", f.Cluster.PublicNetwork)
@@ -113,7 +113,7 @@ func outsideNetwork(f Input, d inventory.Daemon) inventory.State {
 
 // unreachable reports the same from Ceph, because public_network can also be set with ceph config set. An admin can
 // mute the check.
-func unreachable(f Input, _ inventory.Daemon) inventory.State {
+func unreachable(f Input, _ inventory.Daemon) reason.Reason {
 	const check = "OSD_UNREACHABLE"
 	return when(f.Health.Status == rook.HealthError && slices.Contains(f.Health.Checks, check), reason.OutsideNetwork,
 		"Ceph reports %s", check)
@@ -121,11 +121,11 @@ func unreachable(f Input, _ inventory.Daemon) inventory.State {
 
 // failedBefore blocks all mons after Rook has not replaced one: for a while, and after maxFailed attempts until an
 // admin replaces it.
-func failedBefore(f Input, _ inventory.Daemon) inventory.State {
+func failedBefore(f Input, _ inventory.Daemon) reason.Reason {
 	if mon, gaveUp := find(f.mons(), func(d inventory.Daemon) bool {
 		return isOld(d) && d.Export.Migration.Failed >= maxFailed
 	}); gaveUp {
-		return inventory.State{
+		return reason.Reason{
 			Code: reason.MonNotReplaced,
 			Detail: fmt.Sprintf("%s is not tried again after %d attempts. Remove the cause, and "+
 				"replace it by hand: with %s=%s on the namespace, status shows the command", mon.Daemon, maxFailed,
@@ -137,28 +137,28 @@ func failedBefore(f Input, _ inventory.Daemon) inventory.State {
 }
 
 // skipped concerns the whole cluster, because the label on the Deployment of one mon disables the failover of all.
-func skipped(f Input, _ inventory.Daemon) inventory.State {
+func skipped(f Input, _ inventory.Daemon) reason.Reason {
 	if f.Failover.Skipped {
-		return inventory.State{Code: reason.ReconcileSkipped, Detail: "on the CephCluster"}
+		return reason.Reason{Code: reason.ReconcileSkipped, Detail: "on the CephCluster"}
 	}
 	return about(f.mons(), reason.ReconcileSkipped, "on ", func(mon inventory.Daemon) bool {
 		return mon.Rollout.Skipped
 	})
 }
 
-func notReady(f Input, _ inventory.Daemon) inventory.State {
+func notReady(f Input, _ inventory.Daemon) reason.Reason {
 	return when(!f.Cluster.IsReady(), reason.ClusterNotReady, "its phase is %s", f.Cluster.Phase)
 }
 
-func statusOld(f Input, _ inventory.Daemon) inventory.State {
+func statusOld(f Input, _ inventory.Daemon) reason.Reason {
 	if f.Health.Checked.IsZero() {
-		return inventory.State{Code: reason.StatusOld, Detail: "there is none"}
+		return reason.Reason{Code: reason.StatusOld, Detail: "there is none"}
 	}
 	return when(f.Now.Sub(f.Health.Checked).Abs() > statusAge, reason.StatusOld, "it is of %s", clock(f.Health.Checked))
 }
 
 // unhealthy reports failed health checks with which no daemon may be stopped.
-func unhealthy(f Input, d inventory.Daemon) inventory.State {
+func unhealthy(f Input, d inventory.Daemon) reason.Reason {
 	blocking := blockingChecks
 	if d.Daemon.Type == rook.MDS {
 		blocking = slices.Concat(blocking, fileSystemChecks)
@@ -191,49 +191,49 @@ var fileSystemChecks = []string{"FS_DEGRADED", "FS_WITH_FAILED_MDS"}
 
 // failoverRunning reports a mon that Rook is creating, and a full reconcile to come, in which Rook would start a
 // stopped mon.
-func failoverRunning(f Input, _ inventory.Daemon) inventory.State {
+func failoverRunning(f Input, _ inventory.Daemon) reason.Reason {
 	switch {
 	case f.needsReload():
-		return inventory.State{Code: reason.ClusterNotReady, Detail: "it has to read its mon endpoints again"}
+		return reason.Reason{Code: reason.ClusterNotReady, Detail: "it has to read its mon endpoints again"}
 	case f.Placing:
-		return inventory.State{Code: reason.ClusterNotReady, Detail: "it looks for a node for a mon"}
+		return reason.Reason{Code: reason.ClusterNotReady, Detail: "it looks for a node for a mon"}
 	}
 	return about(f.Daemons, reason.ClusterNotReady, "it is about to create ", func(d inventory.Daemon) bool {
 		return d.Listed.IsValid() && !d.Deployed
 	})
 }
 
-func monCount(f Input, _ inventory.Daemon) inventory.State {
+func monCount(f Input, _ inventory.Daemon) reason.Reason {
 	wanted, deployed := f.Cluster.MonCount, len(f.mons())
 	return when(deployed != wanted || f.List.Mons != wanted || f.Health.Mons != wanted, reason.MonCountDiffers,
 		"%d are wanted, %d deployed, %d listed by Rook, %d in quorum", wanted, deployed, f.List.Mons, f.Health.Mons)
 }
 
-func unavailable(f Input, _ inventory.Daemon) inventory.State {
+func unavailable(f Input, _ inventory.Daemon) reason.Reason {
 	return about(slices.Concat(f.Daemons, f.RolledBack), reason.Unavailable, "", func(d inventory.Daemon) bool {
 		return d.Deployed && !f.isLeftover(d) && !d.Rollout.Available && !d.Rollout.Replaced
 	})
 }
 
 // otherMonsWrong reports a migrated mon that is not healthy.
-func otherMonsWrong(f Input, _ inventory.Daemon) inventory.State {
+func otherMonsWrong(f Input, _ inventory.Daemon) reason.Reason {
 	for _, mon := range f.mons() {
 		if state := mon.State(); !isOld(mon) && state.Code != reason.OK {
-			return inventory.State{Code: state.Code, Detail: mon.Daemon.String() + ": " + state.Detail}
+			return reason.Reason{Code: state.Code, Detail: mon.Daemon.String() + ": " + state.Detail}
 		}
 	}
-	return inventory.State{}
+	return reason.Reason{}
 }
 
 // settling waits until Rook has read the health of Ceph some time after the last change of a daemon.
-func settling(f Input, _ inventory.Daemon) inventory.State {
+func settling(f Input, _ inventory.Daemon) reason.Reason {
 	settled := f.lastStep().Add(f.Settings.Settle)
 	return when(!f.Health.Checked.After(settled), reason.Settling,
 		"it needs a status of the CephCluster that is newer than %s", clock(settled))
 }
 
 // notRewritten reports a daemon that was annotated, but whose address admission did not change.
-func notRewritten(f Input, d inventory.Daemon) inventory.State {
+func notRewritten(f Input, d inventory.Daemon) reason.Reason {
 	asked, wanted := d.Export.Asked, d.Export.GlobalIP
 	if d.Disabled {
 		wanted = netip.Addr{}
@@ -248,7 +248,7 @@ const rewriteInterval = 30 * time.Minute
 // about returns the code and the names of the daemons for which the function returns true.
 func about(
 	daemons []inventory.Daemon, code reason.Code, prefix string, matches func(inventory.Daemon) bool,
-) inventory.State {
+) reason.Reason {
 	var names []string
 	for _, d := range inventory.Filter(daemons, matches) {
 		names = append(names, d.Daemon.String())

@@ -29,11 +29,11 @@ func (f Input) others(mon inventory.Daemon) (all, lost []inventory.Daemon) {
 
 // noQuorum reports that the other mons have no quorum without this one. A move needs theirs, and would cost the last
 // working mon.
-func noQuorum(f Input, mon inventory.Daemon) inventory.State {
+func noQuorum(f Input, mon inventory.Daemon) reason.Reason {
 	all, lost := f.others(mon)
 	// +guard=move-needs-quorum
 	if 2*(len(all)-len(lost)) > len(all)+1 {
-		return inventory.State{}
+		return reason.Reason{}
 	}
 	code := reason.NoQuorum
 	if hasQuorumWithIt := !f.isLost(mon) && 2*(len(all)-len(lost)+1) > len(all)+1; hasQuorumWithIt {
@@ -44,7 +44,7 @@ func noQuorum(f Input, mon inventory.Daemon) inventory.State {
 
 // othersOutOfQuorum reports another mon that is not in quorum. The move of a mon that is lost itself takes nothing from
 // the quorum, so it only needs that the status of Ceph agrees with what is known of the others.
-func othersOutOfQuorum(f Input, mon inventory.Daemon) inventory.State {
+func othersOutOfQuorum(f Input, mon inventory.Daemon) reason.Reason {
 	_, lost := f.others(mon)
 	if !f.isLost(mon) && len(lost) > 0 {
 		return aboutLost(lost, reason.CephUnhealthy)
@@ -53,7 +53,7 @@ func othersOutOfQuorum(f Input, mon inventory.Daemon) inventory.State {
 }
 
 // othersSettling reports another mon that has just started. It is Ready and answers before it is in quorum.
-func othersSettling(f Input, mon inventory.Daemon) inventory.State {
+func othersSettling(f Input, mon inventory.Daemon) reason.Reason {
 	all, _ := f.others(mon)
 	return about(all, reason.Settling, "after the start of ", func(d inventory.Daemon) bool {
 		return !d.Rollout.Down && !f.Health.Checked.After(d.Rollout.AvailableSince.Add(f.Settings.Settle))
@@ -61,12 +61,12 @@ func othersSettling(f Input, mon inventory.Daemon) inventory.State {
 }
 
 // unexplainedAbsence reports that the quorum in the status of the CephCluster lacks a mon that is not known to be out.
-func (f Input) unexplainedAbsence() inventory.State {
+func (f Input) unexplainedAbsence() reason.Reason {
 	if why := statusOld(f, inventory.Daemon{}); why.Code != "" {
 		return why
 	}
 	if slices.Contains(f.Health.Checks, "error") {
-		return inventory.State{Code: reason.CephUnhealthy, Detail: "Rook gets no answer from the mons"}
+		return reason.Reason{Code: reason.CephUnhealthy, Detail: "Rook gets no answer from the mons"}
 	}
 	// Rook's list can still name a mon that has joined again, so the numbers can agree while another mon is missing.
 	missing := about(f.mons(), reason.CephUnhealthy, "MON_DOWN, without ", func(mon inventory.Daemon) bool {
@@ -77,15 +77,15 @@ func (f Input) unexplainedAbsence() inventory.State {
 	}
 	all, out := len(f.mons()), inventory.Filter(f.mons(), f.isOut)
 	if f.Health.Mons >= all-len(out) && (len(out) > 0 || !slices.Contains(f.Health.Checks, "MON_DOWN")) {
-		return inventory.State{}
+		return reason.Reason{}
 	}
-	return inventory.State{
+	return reason.Reason{
 		Code: reason.CephUnhealthy, Detail: fmt.Sprintf("MON_DOWN, %d of %d mons", f.Health.Mons, all),
 	}
 }
 
 // mayRestart returns why the mon that moves must not restart now: all other mons have to be in quorum.
-func (f Input) mayRestart(mon inventory.Daemon) inventory.State {
+func (f Input) mayRestart(mon inventory.Daemon) reason.Reason {
 	_, lost := f.others(mon)
 	// A drifted mon is in quorum without an answer, and cannot be repaired before this move ends.
 	isOnlyDrifted := len(lost) == 1 && hasDrifted(lost[0]) && !f.isOut(lost[0])
@@ -105,12 +105,12 @@ func (f Input) mayRestart(mon inventory.Daemon) inventory.State {
 
 // othersUnknown reports that Rook or the pods may know no mon but the one that moves, because Rook has replaced others
 // during the move. They lose nothing if a mon restarts that is out of quorum.
-func (f Input) othersUnknown(mon inventory.Daemon) inventory.State {
+func (f Input) othersUnknown(mon inventory.Daemon) reason.Reason {
 	if f.isOut(mon) {
-		return inventory.State{}
+		return reason.Reason{}
 	}
 	if f.rookKnowsOnly(mon.Daemon.ID) {
-		return inventory.State{Code: reason.ClusterNotReady, Detail: "it has to read its mon endpoints again"}
+		return reason.Reason{Code: reason.ClusterNotReady, Detail: "it has to read its mon endpoints again"}
 	}
 	return spreading(f, mon)
 }
@@ -123,7 +123,7 @@ func (f Input) rookKnowsOnly(id string) bool {
 	})
 }
 
-func aboutLost(lost []inventory.Daemon, code reason.Code) inventory.State {
+func aboutLost(lost []inventory.Daemon, code reason.Code) reason.Reason {
 	return about(lost, code, "out of quorum, or no answer at its address: ", func(inventory.Daemon) bool {
 		return true
 	})

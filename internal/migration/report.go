@@ -37,7 +37,7 @@ func (p progress) status(message string) v1alpha1.MigrationStatus {
 }
 
 // publish updates the metrics and the status, and creates an event on the CephCluster after a change.
-func (l *loop) publish(f Input, step Step, why inventory.State) {
+func (l *loop) publish(f Input, step Step, why reason.Reason) {
 	l.publishAs(f, step, why, "Migrate")
 }
 
@@ -47,7 +47,7 @@ func (l *loop) publishDenial(f Input, step Step, denial inventory.Denial) {
 }
 
 // publishAs is publish with the action of the event.
-func (l *loop) publishAs(f Input, step Step, why inventory.State, action string) {
+func (l *loop) publishAs(f Input, step Step, why reason.Reason, action string) {
 	now := progress{code: why.Code, action: action, since: f.Now, remaining: MakePlan(f).Count()}
 	if step.Daemon.ID != "" {
 		now.daemon = step.Daemon.Name()
@@ -85,7 +85,7 @@ func (l *loop) publishAs(f Input, step Step, why inventory.State, action string)
 }
 
 // Sentence describes what a step does or waits for.
-func (f Input) Sentence(step Step, why inventory.State) string {
+func (f Input) Sentence(step Step, why reason.Reason) string {
 	if step.Daemon.ID == "" {
 		if f.Cluster == nil {
 			return "namespace " + f.Namespace + " " + why.String()

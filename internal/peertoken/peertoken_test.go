@@ -96,7 +96,7 @@ func TestStoredRecordsAreCompared(t *testing.T) {
 	require.Contains(t, State(store("north", "242.0.0.1"), now).Detail, "peer west", "the other record stays")
 
 	records := store("west", "242.0.0.1")
-	require.Equal(t, reason.PeerTokensCurrent, State(records, now).Code)
+	require.Equal(t, reason.PeersUpToDate, State(records, now).Code)
 	require.Empty(t, State(records, Issuer{}), "without mon endpoints nothing is known")
 
 	records.Data["edited"] = "{}"

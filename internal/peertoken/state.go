@@ -11,7 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
-	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
@@ -23,18 +22,18 @@ type Issuer struct {
 	KeyGeneration int64
 }
 
-// State returns the first problem of the recorded tokens, or reason.PeerTokensCurrent. A stale token comes before an
+// State returns the first problem of the recorded tokens, or reason.PeersUpToDate. A stale token comes before an
 // invalid record. The State is empty if there is no record, or no mon to compare with. records can be nil.
-func State(records *corev1.ConfigMap, now Issuer) inventory.State {
+func State(records *corev1.ConfigMap, now Issuer) reason.Reason {
 	if records == nil || len(records.Data) == 0 || len(now.Mons) == 0 {
-		return inventory.State{}
+		return reason.Reason{}
 	}
-	var stale []inventory.State
-	var invalid inventory.State
+	var stale []reason.Reason
+	var invalid reason.Reason
 	for _, key := range slices.Sorted(maps.Keys(records.Data)) {
 		record, err := parse(records.Data[key])
 		if err != nil {
-			invalid = cmp.Or(invalid, inventory.State{
+			invalid = cmp.Or(invalid, reason.Reason{
 				Code:   reason.PeerRecordInvalid,
 				Detail: fmt.Sprintf("key %s of ConfigMap %s/%s: %v", key, records.Namespace, records.Name, err),
 			})
@@ -43,7 +42,7 @@ func State(records *corev1.ConfigMap, now Issuer) inventory.State {
 		}
 	}
 	if len(stale) == 0 {
-		return cmp.Or(invalid, inventory.State{Code: reason.PeerTokensCurrent})
+		return cmp.Or(invalid, reason.Reason{Code: reason.PeersUpToDate})
 	}
 	first := stale[0]
 	if len(stale) > 1 {
@@ -52,11 +51,11 @@ func State(records *corev1.ConfigMap, now Issuer) inventory.State {
 	return first
 }
 
-// Problem returns why the token no longer works or is about to stop working, or an empty State. A token with two
+// Problem returns why the token no longer works or is about to stop working, or an empty Reason. A token with two
 // living mons has no problem, because it survives the next failover.
-func (r Record) Problem(now Issuer) inventory.State {
+func (r Record) Problem(now Issuer) reason.Reason {
 	if r.Kind == Pool && now.KeyGeneration > r.KeyGeneration {
-		return inventory.State{
+		return reason.Reason{
 			Code:   reason.PeerTokenKeyRotated,
 			Detail: fmt.Sprintf("%s has the key of generation %d, not %d", r, r.KeyGeneration, now.KeyGeneration),
 		}
@@ -69,12 +68,12 @@ func (r Record) Problem(now Issuer) inventory.State {
 		}
 	}
 	if left.Len() < all.Len() && left.Len() <= 1 {
-		return inventory.State{
+		return reason.Reason{
 			Code:   reason.PeerTokenLostMons,
 			Detail: fmt.Sprintf("%s has %d of its %d mons left", r, left.Len(), all.Len()),
 		}
 	}
-	return inventory.State{}
+	return reason.Reason{}
 }
 
 // serves returns whether a mon listens at the address. Rook lists one port, and every mon also serves msgr2.

@@ -28,7 +28,7 @@ type Writer struct {
 	Live client.Reader
 }
 
-// Apply creates or updates a Service. It returns a *reason.Error if a Service of another owner has the name.
+// Apply creates or updates a Service. It returns a *reason.Reason if a Service of another owner has the name.
 func (w Writer) Apply(ctx context.Context, service *corev1.Service) error {
 	key := client.ObjectKeyFromObject(service)
 	existing := &metav1.PartialObjectMetadata{}

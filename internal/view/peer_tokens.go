@@ -10,7 +10,6 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/peertoken"
@@ -26,23 +25,23 @@ func PeerTokenOptions(scope *kube.Scope) cache.Options {
 // peerTokens returns the result of peertoken.State for a CephCluster and its mon endpoints, which can be nil.
 func (v *View) peerTokens(
 	ctx context.Context, cluster *unstructured.Unstructured, endpoints *corev1.ConfigMap,
-) (inventory.State, error) {
+) (reason.Reason, error) {
 	if v.from.PeerTokens == nil {
-		return inventory.State{}, nil
+		return reason.Reason{}, nil
 	}
 	records, err := kube.Get(ctx, v.from.PeerTokens, cluster.GetNamespace(), v1alpha1.PeerTokensName, "ConfigMap",
 		&corev1.ConfigMap{})
 	if err != nil {
-		return inventory.State{}, err
+		return reason.Reason{}, err
 	}
 	now := peertoken.Issuer{Mons: monlist.Addresses(endpoints), KeyGeneration: peertoken.KeyGeneration(cluster)}
 	return peertoken.State(records, now), nil
 }
 
-// PeerTokenProblem returns why a token that a peer has stored needs attention, or an empty State.
-func (s Snapshot) PeerTokenProblem() inventory.State {
-	if s.PeerTokens.Code == reason.PeerTokensCurrent {
-		return inventory.State{}
+// PeerTokenProblem returns why a token that a peer has stored needs attention, or an empty Reason.
+func (s Snapshot) PeerTokenProblem() reason.Reason {
+	if s.PeerTokens.Code == reason.PeersUpToDate {
+		return reason.Reason{}
 	}
 	return s.PeerTokens
 }

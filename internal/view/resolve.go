@@ -17,7 +17,7 @@ import (
 // resolver.Live, it makes the checks for a daemon that is about to take the address.
 func (v *View) CurrentAddress(
 	ctx context.Context, d inventory.Daemon, from resolver.Freshness,
-) (netip.Addr, *reason.Error) {
+) (netip.Addr, *reason.Reason) {
 	answer, err := v.Resolver.Resolve(ctx, resolver.Request{
 		Namespace:  d.Daemon.Namespace,
 		Name:       d.Daemon.Name(),
@@ -40,8 +40,8 @@ func (v *View) withCurrentAddress(
 	ctx context.Context, d inventory.Daemon, from resolver.Freshness,
 ) (inventory.Daemon, error) {
 	// +guard=resolve-new-mon
-	isAboutToMove := from == resolver.Live && d.Moves()
-	takesAddress := !d.Deployed || isAboutToMove
+	changesAddress := from == resolver.Live && d.HasNewGlobalIP()
+	takesAddress := !d.Deployed || changesAddress
 	if !v.resolvesNewDaemons || d.Floating || !takesAddress {
 		return d, nil
 	}

@@ -51,18 +51,18 @@ type Snapshot struct {
 	// Denied has the writes of the leader that the API server denies.
 	Denied []inventory.Denial
 	// PeerTokens is the state of the tokens that peers have stored. It is empty if none is recorded.
-	PeerTokens inventory.State
+	PeerTokens reason.Reason
 	// PeerOverlaps describes the ranges of peers that overlap with the range of this cluster.
 	PeerOverlaps []string
 }
 
-// SkipReason returns why no daemon of the namespace is managed, or an empty State.
-func (s Snapshot) SkipReason() inventory.State {
+// SkipReason returns why no daemon of the namespace is managed, or an empty Reason.
+func (s Snapshot) SkipReason() reason.Reason {
 	switch {
 	case !s.Enabled:
-		return inventory.State{Code: reason.NamespaceNotEnabled}
+		return reason.Reason{Code: reason.NamespaceNotEnabled}
 	case s.Cluster == nil:
-		return inventory.State{Code: reason.ClusterUnknown}
+		return reason.Reason{Code: reason.ClusterUnknown}
 	}
 	return s.Cluster.SkipReason()
 }
@@ -116,7 +116,7 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (Snapshot, error)
 	if cluster != nil {
 		s.Cluster = new(readCluster(cluster, provider, deployments))
 		if problem := provider.Problem(ctx); problem != nil {
-			s.Cluster.RangeProblem = inventory.State(*problem)
+			s.Cluster.RangeProblem = *problem
 		}
 		if err := v.addSettings(ctx, s.Cluster, provider, services, deployments); err != nil {
 			return Snapshot{}, err

@@ -423,7 +423,7 @@ func TestSourcesAreReadAgainForANewDaemon(t *testing.T) {
 			v := viewOf(t,
 				append(c.stored, valid, recorded(namespace, map[string]inventory.Record{c.daemon: c.record}))...)
 			var asked []bool
-			answerWith(v, func(req resolver.Request) (netip.Addr, *reason.Error) {
+			answerWith(v, func(req resolver.Request) (netip.Addr, *reason.Reason) {
 				require.Equal(t, c.daemon, req.Name)
 				require.False(t, req.Known.IsValid())
 				asked = append(asked, req.Latest)
@@ -451,7 +451,7 @@ func TestCopiesHaveAGlobalIPForANewMonThatWaitsAtItsClusterIP(t *testing.T) {
 	const mon = "rook-ceph-mon-a"
 	for name, c := range map[string]struct {
 		answer  netip.Addr
-		refusal *reason.Error
+		refusal *reason.Reason
 		want    string
 	}{
 		"the sources answer": {answer: addr("242.0.0.2"), want: "242.0.0.2:6789"},
@@ -466,7 +466,7 @@ func TestCopiesHaveAGlobalIPForANewMonThatWaitsAtItsClusterIP(t *testing.T) {
 			}
 			record := recorded(namespace, map[string]inventory.Record{mon: {GlobalIP: addr("242.0.0.1"), New: true}})
 			v := viewOf(t, valid, listed, record, service(mon, rook.Mon.App(), "10.96.0.1"))
-			answerWith(v, func(resolver.Request) (netip.Addr, *reason.Error) {
+			answerWith(v, func(resolver.Request) (netip.Addr, *reason.Reason) {
 				return c.answer, c.refusal
 			})
 			mons, err := v.Mons(t.Context(), namespace)
@@ -482,7 +482,7 @@ func TestSourcesAreReadOnceForTheCreationOfARecordedOSD(t *testing.T) {
 	valid.Object["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Valid", "status": "True"}}}
 	v := viewOf(t, valid, recorded(namespace, map[string]inventory.Record{osd: {GlobalIP: addr("242.0.0.1")}}))
 	reads := 0
-	answerWith(v, func(resolver.Request) (netip.Addr, *reason.Error) {
+	answerWith(v, func(resolver.Request) (netip.Addr, *reason.Reason) {
 		reads++
 		return addr("242.0.0.2"), nil
 	})
@@ -500,7 +500,7 @@ func TestSourcesAreReadAgainBeforeAnOSDMoves(t *testing.T) {
 	valid.Object["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Valid", "status": "True"}}}
 	v := viewOf(t, valid, deployment(osd, "242.0.0.9"),
 		recorded(namespace, map[string]inventory.Record{osd: {GlobalIP: addr("242.0.0.1")}}))
-	answerWith(v, func(resolver.Request) (netip.Addr, *reason.Error) {
+	answerWith(v, func(resolver.Request) (netip.Addr, *reason.Reason) {
 		return addr("242.0.0.9"), nil
 	})
 	cached, err := v.Export(t.Context(), namespace, osd)
@@ -520,7 +520,7 @@ func TestLatestStateOfAMonUsesTheMonEndpointsOfTheAPIServer(t *testing.T) {
 	v := fixture.View(view.Readers{
 		Cached: newClient(t, objects...), Live: newClient(t, append(objects, endpoints("a=242.0.0.1:6789"))...),
 	}, everything())
-	answerWith(v, func(resolver.Request) (netip.Addr, *reason.Error) {
+	answerWith(v, func(resolver.Request) (netip.Addr, *reason.Reason) {
 		return addr("242.0.0.9"), nil
 	})
 	latest, err := v.LatestDaemon(t.Context(), daemon(mon))
@@ -656,7 +656,7 @@ func TestIPv6ClusterIsSupportedWithIPv6GlobalIPs(t *testing.T) {
 // answering is a provider whose addresses come from a function.
 type answering struct {
 	resolver.Provider
-	answer func(resolver.Request) (netip.Addr, *reason.Error)
+	answer func(resolver.Request) (netip.Addr, *reason.Reason)
 }
 
 func (a answering) Lookup(_ context.Context, req resolver.Request) (resolver.Answer, error) {
@@ -668,7 +668,7 @@ func (a answering) Lookup(_ context.Context, req resolver.Request) (resolver.Ans
 }
 
 // answerWith makes the view ask the function for the addresses of new daemons.
-func answerWith(v *view.View, answer func(resolver.Request) (netip.Addr, *reason.Error)) {
+func answerWith(v *view.View, answer func(resolver.Request) (netip.Addr, *reason.Reason)) {
 	v.Resolver = resolver.New(answering{v.Resolver.Provider, answer}, resolver.Options{})
 	v.ResolveNewDaemons()
 }

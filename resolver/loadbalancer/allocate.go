@@ -24,7 +24,7 @@ func (p *Provider) Range() inventory.Range {
 }
 
 // Obstacle implements resolver.Allocator.
-func (p *Provider) Obstacle(ctx context.Context, d rook.Daemon) (*reason.Error, error) {
+func (p *Provider) Obstacle(ctx context.Context, d rook.Daemon) (*reason.Reason, error) {
 	problem, err := p.Problem(ctx)
 	if err != nil {
 		return nil, err

@@ -21,7 +21,7 @@ import (
 //  2. It keeps the address of its Service, unless another daemon has a better right to it.
 //  3. It takes the lowest free address of its block. So the mons use few addresses in turn, and an old peer token still
 //     names living mons.
-func (r layout) addressFor(self daemon, others []daemon) (netip.Addr, *reason.Error) {
+func (r layout) addressFor(self daemon, others []daemon) (netip.Addr, *reason.Reason) {
 	if r.isFor(self.Daemon, self.advertised) {
 		for _, other := range others {
 			if other.advertised == self.advertised && self.requested() != self.advertised {
@@ -57,7 +57,7 @@ func (r layout) addressFor(self daemon, others []daemon) (netip.Addr, *reason.Er
 	return netip.Addr{}, r.full(self.Daemon)
 }
 
-func (r layout) full(d rook.Daemon) *reason.Error {
+func (r layout) full(d rook.Daemon) *reason.Reason {
 	switch d.Type {
 	case rook.Mon:
 		return reason.Errorf(reason.RangeFull,
@@ -99,7 +99,7 @@ func (p *Provider) planStatus(self daemon) step {
 }
 
 // plan returns the step that gives a daemon the Service that it should have.
-func (p *Provider) plan(self daemon, others []daemon, cluster inventory.Cluster) (step, *reason.Error) {
+func (p *Provider) plan(self daemon, others []daemon, cluster inventory.Cluster) (step, *reason.Reason) {
 	address, refusal := p.inRange.addressFor(self, others)
 	if refusal != nil {
 		return step{}, refusal

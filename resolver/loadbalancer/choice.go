@@ -18,7 +18,7 @@ type wish struct {
 	text   string
 	prefix netip.Prefix
 	// invalid is why the range cannot be used, or nil.
-	invalid *reason.Error
+	invalid *reason.Reason
 }
 
 // readWish reads the value of v1alpha1.CIDRAnnotation, given the ranges that the manager allows.
@@ -67,7 +67,7 @@ type choice struct {
 	// inRange has no prefix if the annotation is invalid and no daemon has an address yet.
 	inRange layout
 	// problem is why the annotation is not followed, or nil.
-	problem *reason.Error
+	problem *reason.Reason
 }
 
 // choose returns the provider and the range of a namespace. The addresses that daemons advertise come before the

@@ -149,7 +149,7 @@ func (c *cluster) provider() resolver.Allocator {
 	return choice.Provider
 }
 
-func (c *cluster) problem() *reason.Error {
+func (c *cluster) problem() *reason.Reason {
 	c.t.Helper()
 	problem, err := c.provider().Problem(c.t.Context())
 	require.NoError(c.t, err)

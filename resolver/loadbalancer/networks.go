@@ -44,7 +44,7 @@ type cachedNetworks struct {
 }
 
 // Problem implements resolver.Allocator.
-func (p *Provider) Problem(ctx context.Context) (*reason.Error, error) {
+func (p *Provider) Problem(ctx context.Context) (*reason.Reason, error) {
 	if p.problem != nil {
 		return p.problem, nil
 	}
@@ -58,7 +58,7 @@ func (p *Provider) Problem(ctx context.Context) (*reason.Error, error) {
 	return p.rivalProblem(ctx)
 }
 
-func (p *Provider) problemWith(n networks) *reason.Error {
+func (p *Provider) problemWith(n networks) *reason.Reason {
 	if problem := n.overlapProblem(p.namespace, p.inRange.Prefix); problem != nil {
 		return problem
 	}
@@ -67,7 +67,7 @@ func (p *Provider) problemWith(n networks) *reason.Error {
 
 // rivalProblem reports another enabled namespace that asks for a part of the range, or whose daemons have an address in
 // it. A namespace whose Services already have the range is not blocked by a later one.
-func (p *Provider) rivalProblem(ctx context.Context) (*reason.Error, error) {
+func (p *Provider) rivalProblem(ctx context.Context) (*reason.Reason, error) {
 	namespaces := &corev1.NamespaceList{}
 	err := p.clients.Cached.List(ctx, namespaces, client.MatchingLabels{v1alpha1.EnabledLabel: "true"},
 		client.UnsafeDisableDeepCopy)

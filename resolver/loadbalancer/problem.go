@@ -48,7 +48,7 @@ func (n networks) ownerOf(prefix netip.Prefix) string {
 
 // overlapProblem returns why the range of a namespace cannot be used beside the networks, or nil. kube-proxy would take
 // their traffic.
-func (n networks) overlapProblem(namespace string, prefix netip.Prefix) *reason.Error {
+func (n networks) overlapProblem(namespace string, prefix netip.Prefix) *reason.Reason {
 	owner := n.ownerOf(prefix)
 	if owner == "" {
 		return nil
@@ -71,8 +71,8 @@ func splitRanges(text string) []string {
 
 // sourceRangesProblem returns why the source ranges cannot be used for the range of a namespace, or nil. kube-proxy
 // also applies them to clients in the cluster (measured with 1.37.2), so they could cut off the mons from each other.
-func (n networks) sourceRangesProblem(namespace, text string, prefix netip.Prefix) *reason.Error {
-	refuse := func(format string, args ...any) *reason.Error {
+func (n networks) sourceRangesProblem(namespace, text string, prefix netip.Prefix) *reason.Reason {
+	refuse := func(format string, args ...any) *reason.Reason {
 		return reason.Errorf(reason.SourceRangesRefused, "annotation %s of namespace %s %s",
 			v1alpha1.SourceRangesAnnotation, namespace, fmt.Sprintf(format, args...))
 	}

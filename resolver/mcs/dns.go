@@ -78,7 +78,7 @@ func (c shortDeadline) SetDeadline(at time.Time) error {
 }
 
 // clustersetDNS only asks for A records. Globalnet does not support IPv6, so an AAAA record contains a ClusterIP.
-func (p *Provider) clustersetDNS(ctx context.Context, req resolver.Request, m Membership) (netip.Addr, *reason.Error) {
+func (p *Provider) clustersetDNS(ctx context.Context, req resolver.Request, m Membership) (netip.Addr, *reason.Reason) {
 	names, refusal := p.names(req, m)
 	bounded, cancel := context.WithTimeout(ctx, dnsTimeout)
 	defer cancel()
@@ -108,7 +108,7 @@ func (p *Provider) clustersetDNS(ctx context.Context, req resolver.Request, m Me
 }
 
 // names returns the names to look up, the safest first. They are absolute, so that no search domain is used.
-func (p *Provider) names(req resolver.Request, m Membership) ([]string, *reason.Error) {
+func (p *Provider) names(req resolver.Request, m Membership) ([]string, *reason.Reason) {
 	plain := fmt.Sprintf("%s.%s.%s", req.Name, req.Namespace, clustersetDomain)
 	var names []string
 	if m.ClusterID != "" {

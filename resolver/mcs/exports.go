@@ -173,7 +173,7 @@ func readExport(object *unstructured.Unstructured) resolver.Export {
 		e.ValidMessage = valid.Message
 	}
 	if e.Valid == metav1.ConditionFalse && e.ValidReason == restrictedNamespace {
-		e.Blocker = reason.Error{
+		e.Blocker = reason.Reason{
 			Code: reason.NamespaceRestricted,
 			Detail: "Submariner 0.24.2 allows openshift-storage, or the namespaces in " +
 				"import-namespace-allow-list of ConfigMap submariner-operator/submariner-lighthouse-agent",

@@ -14,7 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
+	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 )
 
 const (
@@ -41,52 +41,52 @@ type externalIPs struct {
 	minor                   int
 }
 
-func (e externalIPs) finding() diagnosis.Finding {
+func (e externalIPs) finding() outcome.Outcome {
 	const otherwise = ", or use a Submariner that routes without external IPs."
 	switch {
 	case e.denied != "":
-		return diagnosis.Warn(
+		return outcome.Warn(
 			"If Globalnet is denied too, allow it to use spec.externalIPs of Services: remove DenyServiceExternalIPs "+
 				"from the API server's admission plugins, or add an exception for the global CIDR to the policy"+
 				otherwise,
 			"Services with external IPs are denied for this user, and Globalnet needs them: %s", e.denied)
 	case e.ciliumReplacesKubeProxy:
-		return diagnosis.Warn(
+		return outcome.Warn(
 			"Run kubectl rook-clusterset probe in a peer. If it reaches no daemon, run kube-proxy and set "+
 				"kubeProxyReplacement=false in Cilium"+otherwise,
 			"Cilium replaces kube-proxy (ConfigMap cilium-config), and peers may not reach the global IPs of Globalnet")
 	case e.gate == "false":
-		return diagnosis.Fail(
+		return outcome.Fail(
 			"Set featureGates.AllowServiceExternalIPs to true in the configuration of kube-proxy, and restart it"+
 				otherwise,
 			"kube-proxy ignores external IPs (feature gate AllowServiceExternalIPs=false), so no global IP can be "+
 				"reached")
 	case e.gate == "" && e.minor >= gateOffMinor:
-		return diagnosis.Warn(
+		return outcome.Warn(
 			"Set featureGates.AllowServiceExternalIPs to true in the configuration of kube-proxy, and restart it"+
 				otherwise,
 			"kube-proxy of Kubernetes 1.%d can ignore external IPs by default, and then no global IP can be reached",
 			e.minor)
 	}
-	return diagnosis.Pass("Services can have external IPs, by which Globalnet routes global IPs")
+	return outcome.Pass("Services can have external IPs, by which Globalnet routes global IPs")
 }
 
 // CheckNetwork implements resolver.Checker. It finds out whether global IPs of Globalnet can be reached. Other
 // implementations need no external IPs.
 func (p *Provider) CheckNetwork(
 	ctx context.Context, c client.Client, namespace string, kubernetesMinor int,
-) (diagnosis.Finding, error) {
+) (outcome.Outcome, error) {
 	m, err := p.ReadMembership(ctx)
 	if err != nil {
-		return diagnosis.Finding{}, err
+		return outcome.Outcome{}, err
 	}
 	if m.Submariner.Namespace == "" || len(m.GlobalCIDRs) == 0 {
-		return diagnosis.Pass("not needed, because Submariner's Globalnet is not installed"), nil
+		return outcome.Pass("not needed, because Submariner's Globalnet is not installed"), nil
 	}
 	found := externalIPs{minor: kubernetesMinor}
 	isAllowed, err := UsesExternalIPs(ctx, c)
 	if err != nil {
-		return diagnosis.Finding{}, err
+		return outcome.Outcome{}, err
 	}
 	found.denied, err = tryExternalIP(ctx, c, namespace, m.GlobalCIDRs[0].Addr())
 	// Services that existed before the plug-in was enabled keep their external IPs.
@@ -98,10 +98,10 @@ func (p *Provider) CheckNetwork(
 		return found.finding(), err
 	}
 	if found.ciliumReplacesKubeProxy, err = ciliumReplacesKubeProxy(ctx, c); err != nil {
-		return diagnosis.Finding{}, err
+		return outcome.Outcome{}, err
 	}
 	if found.gate, err = externalIPsGate(ctx, c); err != nil {
-		return diagnosis.Finding{}, err
+		return outcome.Outcome{}, err
 	}
 	return found.finding(), nil
 }

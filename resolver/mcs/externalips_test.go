@@ -17,8 +17,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/controlplane"
-	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
@@ -79,69 +79,69 @@ func TestExternalIPsAreCheckedInTheCluster(t *testing.T) {
 		// denies returns why the API server rejects a Service.
 		denies  func(*corev1.Service) error
 		in      Membership
-		verdict diagnosis.Verdict
+		verdict outcome.Verdict
 	}{
 		"kube-proxy has no settings": {
-			objects: []client.Object{kubeProxy("k8s-app", "")}, in: globalnet, verdict: diagnosis.OK,
+			objects: []client.Object{kubeProxy("k8s-app", "")}, in: globalnet, verdict: outcome.OK,
 		},
 		"a comment has the gate": {
 			objects: []client.Object{
 				kubeProxy("k8s-app", "kube-proxy"),
 				configMap("kube-proxy", "config.conf", "# AllowServiceExternalIPs: false"),
-			}, in: globalnet, verdict: diagnosis.OK,
+			}, in: globalnet, verdict: outcome.OK,
 		},
 		"the gate is off by YAML": {
 			objects: []client.Object{
 				kubeProxy("k8s-app", "kube-proxy"),
 				configMap("kube-proxy", "config.conf", "featureGates:\n  AllowServiceExternalIPs: false\n"),
-			}, in: globalnet, verdict: diagnosis.Failure,
+			}, in: globalnet, verdict: outcome.Failure,
 		},
 		"the gate is off by JSON": {
 			objects: []client.Object{
 				kubeProxy("k8s-app", "kube-proxy-config"),
 				configMap("kube-proxy-config", "config", `{"featureGates":{"AllowServiceExternalIPs": false}}`),
-			}, in: globalnet, verdict: diagnosis.Failure,
+			}, in: globalnet, verdict: outcome.Failure,
 		},
 		"the gate is off by a flag": {
 			objects: []client.Object{
 				kubeProxy("component", "", "kube-proxy", "--feature-gates=A=true,AllowServiceExternalIPs=false,B=true"),
-			}, in: globalnet, verdict: diagnosis.Failure,
+			}, in: globalnet, verdict: outcome.Failure,
 		},
 		"the gate is off by a number": {
 			objects: []client.Object{kubeProxy("component", "", "--feature-gates=AllowServiceExternalIPs=0")},
-			in:      globalnet, verdict: diagnosis.Failure,
+			in:      globalnet, verdict: outcome.Failure,
 		},
-		"the gate is off in k3s": {objects: []client.Object{k3s}, in: globalnet, verdict: diagnosis.Failure},
+		"the gate is off in k3s": {objects: []client.Object{k3s}, in: globalnet, verdict: outcome.Failure},
 		"Cilium replaces kube-proxy": {
 			objects: []client.Object{configMap("cilium-config", "kube-proxy-replacement", "true")}, in: globalnet,
-			verdict: diagnosis.Warning,
+			verdict: outcome.Warning,
 		},
 		"an old Cilium replaces it": {
 			objects: []client.Object{configMap("cilium-config", "kube-proxy-replacement", "strict")}, in: globalnet,
-			verdict: diagnosis.Warning,
+			verdict: outcome.Warning,
 		},
 		"Cilium runs beside kube-proxy": {
 			objects: []client.Object{configMap("cilium-config", "kube-proxy-replacement", "false")}, in: globalnet,
-			verdict: diagnosis.OK,
+			verdict: outcome.OK,
 		},
-		"admission denies external IPs": {denies: deniesExternalIPs, in: globalnet, verdict: diagnosis.Warning},
+		"admission denies external IPs": {denies: deniesExternalIPs, in: globalnet, verdict: outcome.Warning},
 		"the plug-in was enabled later": {
-			objects: []client.Object{internal}, denies: deniesExternalIPs, in: globalnet, verdict: diagnosis.Warning,
+			objects: []client.Object{internal}, denies: deniesExternalIPs, in: globalnet, verdict: outcome.Warning,
 		},
 		"only Globalnet may use them": {
 			objects: []client.Object{internal},
 			denies:  func(*corev1.Service) error { return errors.New("externalIPs have been disabled") }, in: globalnet,
-			verdict: diagnosis.OK,
+			verdict: outcome.OK,
 		},
 		"admission denies every Service": {
 			denies: func(*corev1.Service) error { return errors.New("exceeded quota") }, in: globalnet,
-			verdict: diagnosis.Unknown,
+			verdict: outcome.Unknown,
 		},
 		"another implementation has none": {
-			denies: deniesExternalIPs, in: Membership{GlobalCIDRs: globalnet.GlobalCIDRs}, verdict: diagnosis.OK,
+			denies: deniesExternalIPs, in: Membership{GlobalCIDRs: globalnet.GlobalCIDRs}, verdict: outcome.OK,
 		},
 		"Submariner without Globalnet": {
-			denies: deniesExternalIPs, in: Membership{Submariner: globalnet.Submariner}, verdict: diagnosis.OK,
+			denies: deniesExternalIPs, in: Membership{Submariner: globalnet.Submariner}, verdict: outcome.OK,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -161,7 +161,7 @@ func TestExternalIPsAreCheckedInTheCluster(t *testing.T) {
 					},
 				}).Build()
 			finding, err := providerIn(c.in).CheckNetwork(t.Context(), api, "rook-ceph", 0)
-			if c.verdict == diagnosis.Unknown {
+			if c.verdict == outcome.Unknown {
 				require.Error(t, err)
 				return
 			}
@@ -198,20 +198,20 @@ func TestDeniedExternalIPsAreReportedOnARealAPIServer(t *testing.T) {
 
 func TestFindingOfExternalIPs(t *testing.T) {
 	for name, c := range map[string]struct {
-		got  diagnosis.Finding
-		want diagnosis.Verdict
+		got  outcome.Outcome
+		want outcome.Verdict
 		text string
 	}{
-		"external IPs": {externalIPs{gate: "true", minor: 40}.finding(), diagnosis.OK, ""},
+		"external IPs": {externalIPs{gate: "true", minor: 40}.finding(), outcome.OK, ""},
 		"external IPs denied": {
-			externalIPs{denied: "by admission control"}.finding(), diagnosis.Warning, "by admission control",
+			externalIPs{denied: "by admission control"}.finding(), outcome.Warning, "by admission control",
 		},
 		"external IPs ignored": {
-			externalIPs{gate: "false"}.finding(), diagnosis.Failure, "AllowServiceExternalIPs=false",
+			externalIPs{gate: "false"}.finding(), outcome.Failure, "AllowServiceExternalIPs=false",
 		},
-		"ignored by default": {externalIPs{minor: 40}.finding(), diagnosis.Warning, "Kubernetes 1.40"},
+		"ignored by default": {externalIPs{minor: 40}.finding(), outcome.Warning, "Kubernetes 1.40"},
 		"Cilium": {
-			externalIPs{ciliumReplacesKubeProxy: true, gate: "false"}.finding(), diagnosis.Warning,
+			externalIPs{ciliumReplacesKubeProxy: true, gate: "false"}.finding(), outcome.Warning,
 			"Cilium replaces kube-proxy",
 		},
 	} {

@@ -200,7 +200,7 @@ func monA() resolver.Request {
 // requireRefusal asserts the reason of an error, and that its message contains the particulars.
 func requireRefusal(t *testing.T, err error, code reason.Code, particulars ...string) {
 	t.Helper()
-	var refusal *reason.Error
+	var refusal *reason.Reason
 	require.ErrorAs(t, err, &refusal)
 	require.Equal(t, code, refusal.Code, "%v", err)
 	require.True(t, refusal.Code.Known())

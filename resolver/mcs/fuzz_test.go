@@ -51,7 +51,7 @@ func FuzzDNSReply(f *testing.F) {
 		answer.Store(&text)
 		got, err := resolveVirtually(t, r)
 		if err != nil {
-			_, known := errors.AsType[*reason.Error](err)
+			_, known := errors.AsType[*reason.Reason](err)
 			require.True(t, known, "%v", err)
 			return
 		}

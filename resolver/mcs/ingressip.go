@@ -117,7 +117,7 @@ const noAddress = "ServiceGlobalIPUnavailable"
 // Stuck implements resolver.Diagnoser. It finds an export that lacks the global IP that Globalnet has allocated for it.
 // The API server rejects the status of a Lighthouse that does not match the ServiceExport CRD, and Lighthouse only
 // retries after a restart.
-func (p *Provider) Stuck(ctx context.Context, service types.NamespacedName, export resolver.Export) *reason.Error {
+func (p *Provider) Stuck(ctx context.Context, service types.NamespacedName, export resolver.Export) *reason.Reason {
 	if export.Valid != metav1.ConditionFalse || export.ValidReason != noAddress {
 		return nil
 	}
@@ -133,7 +133,7 @@ func (p *Provider) Stuck(ctx context.Context, service types.NamespacedName, expo
 // verifyUnique returns why a daemon cannot take the address yet, or nil. While Globalnet moves an address, the
 // GlobalIngressIPs of two Services have it. Both daemons could take it then, each before the cache has the Deployment
 // of the other.
-func (p *Provider) verifyUnique(ctx context.Context, answer resolver.Answer, req resolver.Request) *reason.Error {
+func (p *Provider) verifyUnique(ctx context.Context, answer resolver.Answer, req resolver.Request) *reason.Reason {
 	if !req.New {
 		return nil
 	}

@@ -19,7 +19,7 @@ const exportedServiceLabel = "submariner.io/exportedServiceRef"
 
 // externalIPs returns the external IPs of Globalnet's internal Service for an exported one. The network uses these
 // addresses. They are read from the API server, because they are rarely needed and not in the cache.
-func (p *Provider) externalIPs(ctx context.Context, req resolver.Request) ([]netip.Addr, *reason.Error) {
+func (p *Provider) externalIPs(ctx context.Context, req resolver.Request) ([]netip.Addr, *reason.Reason) {
 	internal := &corev1.ServiceList{}
 	err := p.live.List(ctx, internal, client.InNamespace(req.Namespace),
 		client.MatchingLabels{exportedServiceLabel: req.Name}, client.Limit(maxInternalServices))
@@ -68,7 +68,7 @@ func UsesExternalIPs(ctx context.Context, c client.Reader, in ...client.ListOpti
 // new allocation.
 func (p *Provider) breakTie(
 	ctx context.Context, req resolver.Request, answers []resolver.Answer,
-) (resolver.Answer, *reason.Error) {
+) (resolver.Answer, *reason.Reason) {
 	ips, refusal := p.externalIPs(ctx, req)
 	if refusal != nil {
 		return resolver.Answer{}, refusal
@@ -91,7 +91,7 @@ func (p *Provider) breakTie(
 // verifyAllocation returns why an address from Globalnet cannot be used yet, or nil. Globalnet can still give the
 // Service a second address while the GlobalIngressIP and the internal Service differ, which a mon could not take. And a
 // ServiceImport can outlive its GlobalIngressIP, while another Service has the address.
-func (p *Provider) verifyAllocation(ctx context.Context, answer resolver.Answer, req resolver.Request) *reason.Error {
+func (p *Provider) verifyAllocation(ctx context.Context, answer resolver.Answer, req resolver.Request) *reason.Reason {
 	// +guard=address-is-routed
 	isNewFromImport := req.New && answer.Source == SourceClusterImport
 	needed := req.Permanent || isNewFromImport

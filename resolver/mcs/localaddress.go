@@ -29,7 +29,7 @@ func isLocal(source string) bool { return source == SourceServiceImport || sourc
 // address that is only valid in this cluster. So it must be in the range of global IPs, and belong to no Service.
 func (p *Provider) verifyLocal(
 	ctx context.Context, answer resolver.Answer, req resolver.Request, m Membership,
-) *reason.Error {
+) *reason.Reason {
 	switch {
 	case !isLocal(answer.Source), resolver.Contains(req.ClusterIPs, answer.IP):
 		// Guard has already accepted a ClusterIP.

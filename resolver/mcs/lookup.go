@@ -15,7 +15,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// source is a kind of object with global IPs. Its lookup returns a *reason.Error with the code reason.NoAnswer if it
+// source is a kind of object with global IPs. Its lookup returns a *reason.Reason with the code reason.NoAnswer if it
 // has no address for the Service.
 type source struct {
 	name   string
@@ -58,7 +58,7 @@ func (p *Provider) Lookup(ctx context.Context, req resolver.Request) (resolver.A
 }
 
 // Verify implements resolver.Verifier.
-func (p *Provider) Verify(ctx context.Context, answer resolver.Answer, req resolver.Request) *reason.Error {
+func (p *Provider) Verify(ctx context.Context, answer resolver.Answer, req resolver.Request) *reason.Reason {
 	m, err := p.ReadMembership(ctx)
 	if err != nil {
 		return reason.OfSource(err)
@@ -85,9 +85,9 @@ func read(
 
 // compare returns the answer if all objects with an address agree. An object with a wrong address is an error, because
 // another one can be wrong too.
-func (p *Provider) compare(ctx context.Context, req resolver.Request, m Membership) (resolver.Answer, *reason.Error) {
+func (p *Provider) compare(ctx context.Context, req resolver.Request, m Membership) (resolver.Answer, *reason.Reason) {
 	var answers []resolver.Answer
-	var detailed *reason.Error
+	var detailed *reason.Reason
 	var missing []string
 	// The best source comes first.
 	for _, source := range []source{
@@ -126,8 +126,8 @@ func (p *Provider) compare(ctx context.Context, req resolver.Request, m Membersh
 
 // askDNS asks the DNS. If that fails too, it returns the more useful of both errors.
 func (p *Provider) askDNS(
-	ctx context.Context, req resolver.Request, m Membership, missing *reason.Error,
-) (resolver.Answer, *reason.Error) {
+	ctx context.Context, req resolver.Request, m Membership, missing *reason.Reason,
+) (resolver.Answer, *reason.Reason) {
 	ip, refusal := p.clustersetDNS(ctx, req, m)
 	switch {
 	case refusal == nil:

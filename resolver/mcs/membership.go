@@ -51,7 +51,7 @@ func (p *Provider) Membership(ctx context.Context) (resolver.Membership, error) 
 
 // ReadMembership reads the ID of this cluster and the ranges of global IPs. Flags take precedence over objects, and
 // Submariner over the ClusterProperty, because Submariner uses its ID in the names of objects and DNS records. Every
-// error is a *reason.Error.
+// error is a *reason.Reason.
 func (p *Provider) ReadMembership(ctx context.Context) (Membership, error) {
 	own, err := p.submariner(ctx)
 	if err != nil {

@@ -10,8 +10,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
@@ -27,12 +27,12 @@ func TestWebhookIsOnlyBlamedForAnOSDThatItShouldDeny(t *testing.T) {
 	})
 	for name, c := range map[string]struct {
 		cluster inventory.Cluster
-		want    diagnosis.Verdict
+		want    outcome.Verdict
 	}{
-		"a supported cluster": {inventory.Cluster{}, diagnosis.Failure},
-		"a rollback":          {inventory.Cluster{RollsBack: true}, diagnosis.OK},
+		"a supported cluster": {inventory.Cluster{}, outcome.Failure},
+		"a rollback":          {inventory.Cluster{RollsBack: true}, outcome.OK},
 		"a setting that is not supported": {
-			inventory.Cluster{Network: rook.Network{HostNetwork: "x"}, HasGlobalIPs: true}, diagnosis.OK,
+			inventory.Cluster{Network: rook.Network{HostNetwork: "x"}, HasGlobalIPs: true}, outcome.OK,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -17,9 +17,9 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
@@ -29,10 +29,10 @@ const podSecurityLabel = "pod-security.kubernetes.io/enforce"
 
 // checkCephFS checks whether the pods of MDS daemons and mgrs can run the init container that adds their global IP, and
 // what else the mirroring of file systems needs.
-func checkCephFS(ctx context.Context, e *Env) (diagnosis.Finding, error) {
+func checkCephFS(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	supported, err := e.supported()
 	if err != nil {
-		return diagnosis.Finding{}, err
+		return outcome.Outcome{}, err
 	}
 	enabled := 0
 	for _, s := range supported {
@@ -42,13 +42,13 @@ func checkCephFS(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 		enabled++
 		objects, err := readCephFS(ctx, e.Client, e.ManagerNamespace, s)
 		if err != nil {
-			return diagnosis.Finding{}, err
+			return outcome.Outcome{}, err
 		}
-		if finding := objects.finding(); finding.Verdict != diagnosis.OK {
+		if finding := objects.finding(); finding.Verdict != outcome.OK {
 			return finding, nil
 		}
 	}
-	return diagnosis.Pass(
+	return outcome.Pass(
 		"namespaces that give MDS daemons or mgrs global IPs: %d; nothing known prevents their init container",
 		enabled), nil
 }
@@ -99,16 +99,16 @@ func readCephFS(
 	return f, nil
 }
 
-func (f *cephFSObjects) finding() diagnosis.Finding {
+func (f *cephFSObjects) finding() outcome.Outcome {
 	if why := f.Cluster.PortProblem(); why.Code != "" {
-		return diagnosis.Fail("Remove this setting.", "in namespace %s, %s", f.Namespace, why.Detail)
+		return outcome.Fail("Remove this setting.", "in namespace %s, %s", f.Namespace, why.Detail)
 	}
-	if finding := initContainerFinding(&f.namespace, f.pods.Items, f.Daemons); finding.Verdict != diagnosis.OK {
+	if finding := initContainerOutcome(&f.namespace, f.pods.Items, f.Daemons); finding.Verdict != outcome.OK {
 		return finding
 	}
 	allowed, _, _ := unstructured.NestedStringSlice(f.scc.Object, "allowedCapabilities")
 	if f.scc.GetName() != "" && !slices.Contains(allowed, "NET_ADMIN") && !slices.Contains(allowed, "*") {
-		return diagnosis.Warn("Add NET_ADMIN to its allowedCapabilities.",
+		return outcome.Warn("Add NET_ADMIN to its allowedCapabilities.",
 			"SCC %s does not allow the capability NET_ADMIN", f.scc.GetName())
 	}
 	for i := range f.pods.Items {
@@ -117,7 +117,7 @@ func (f *cephFSObjects) finding() diagnosis.Finding {
 		// The API server copies the pull secrets of the ServiceAccount into the pod.
 		if slices.Contains(f.Cluster.EnabledTypes, kind) && len(f.manager.Spec.Template.Spec.ImagePullSecrets) > 0 &&
 			len(pod.Spec.ImagePullSecrets) == 0 {
-			return diagnosis.Warn(
+			return outcome.Warn(
 				"Add the pull secret to ServiceAccount "+pod.Spec.ServiceAccountName+
 					". The pod gets it when it restarts.",
 				"rook-clusterset pulls its image with a secret, but pod %s/%s has none for its init container",
@@ -125,7 +125,7 @@ func (f *cephFSObjects) finding() diagnosis.Finding {
 		}
 		if policy := confiningPolicy(f.policies.Items, pod); policy != "" && kind == rook.Mgr &&
 			f.Cluster.GivesGlobalIPs(rook.MDS) {
-			return diagnosis.Warn("Allow egress to the global IPs of the peer. The mgr connects to the mons and the "+
+			return outcome.Warn("Allow egress to the global IPs of the peer. The mgr connects to the mons and the "+
 				"MDS there when it imports a peer token.",
 				"NetworkPolicy %s/%s lets pod %s reach no other cluster", f.Namespace, policy, pod.Name)
 		}
@@ -133,12 +133,12 @@ func (f *cephFSObjects) finding() diagnosis.Finding {
 	if i := slices.IndexFunc(f.Daemons, func(d inventory.Daemon) bool {
 		return d.Daemon.Type == rook.MDS && d.Deployed && !d.Address.IsValid()
 	}); i >= 0 {
-		return diagnosis.Warn(
+		return outcome.Warn(
 			`Run kubectl rook-clusterset status. Until the MDS has its global IP, a peer can reach `+
 				`a daemon of its own, which logs "could not decrypt ticket info" although the keys are correct.`,
 			"%s in namespace %s advertises its pod IP", f.Daemons[i].Daemon, f.Namespace)
 	}
-	return diagnosis.Finding{Verdict: diagnosis.OK}
+	return outcome.Outcome{Verdict: outcome.OK}
 }
 
 // confiningPolicy returns the name of a NetworkPolicy that limits the egress of the pod, if no policy allows other
@@ -162,11 +162,11 @@ func confiningPolicy(policies []networkingv1.NetworkPolicy, pod *corev1.Pod) (na
 	return name
 }
 
-func initContainerFinding(
+func initContainerOutcome(
 	namespace *corev1.Namespace, pods []corev1.Pod, daemons []inventory.Daemon,
-) diagnosis.Finding {
+) outcome.Outcome {
 	if level := namespace.Labels[podSecurityLabel]; level == "baseline" || level == "restricted" {
-		return diagnosis.Fail(
+		return outcome.Fail(
 			fmt.Sprintf("kubectl label namespace %s --overwrite %s=privileged", namespace.Name, podSecurityLabel),
 			"the Pod Security level %s of namespace %s forbids the capability NET_ADMIN", level, namespace.Name)
 	}
@@ -175,7 +175,7 @@ func initContainerFinding(
 		for _, container := range pod.Status.InitContainerStatuses {
 			// The reason is ErrImagePull, ImagePullBackOff or InvalidImageName, for example.
 			if waiting := container.State.Waiting; waiting != nil && strings.Contains(waiting.Reason, "Image") {
-				return diagnosis.Fail(
+				return outcome.Fail(
 					"Make the image available to the nodes, or add its pull secret to ServiceAccount "+
 						pod.Spec.ServiceAccountName+".",
 					"pod %s/%s cannot pull the image %s: %s",
@@ -186,8 +186,8 @@ func initContainerFinding(
 	if i := slices.IndexFunc(daemons, func(d inventory.Daemon) bool {
 		return d.State().Code == reason.NotStarted
 	}); i >= 0 {
-		return diagnosis.Fail("Read the events of its ReplicaSet and pods.",
+		return outcome.Fail("Read the events of its ReplicaSet and pods.",
 			"%s in namespace %s %s", daemons[i].Daemon, namespace.Name, daemons[i].State())
 	}
-	return diagnosis.Finding{Verdict: diagnosis.OK}
+	return outcome.Outcome{Verdict: outcome.OK}
 }

@@ -9,8 +9,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/yaml"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
@@ -81,7 +81,7 @@ func TestCheckOfCephFS(t *testing.T) {
 				supported: func() ([]view.Snapshot, error) { return supported, nil },
 			})
 			require.NoError(t, err)
-			require.Equal(t, c.found == "", finding.Verdict == diagnosis.OK, finding.Found)
+			require.Equal(t, c.found == "", finding.Verdict == outcome.OK, finding.Found)
 			require.Contains(t, finding.Found+finding.Do, c.found)
 		})
 	}

@@ -13,9 +13,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
 	"github.com/rook-clusterset/rook-clusterset/internal/health"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
@@ -62,7 +62,7 @@ type Check struct {
 	// Before is true if the check also applies before the installation.
 	Before bool
 	// Run returns an error if the result is unknown.
-	Run func(context.Context, *Env) (diagnosis.Finding, error)
+	Run func(context.Context, *Env) (outcome.Outcome, error)
 }
 
 // Checks returns all checks, each after those that it depends on.
@@ -95,7 +95,7 @@ func Checks() []Check {
 // Result is the finding of a check, with a link to its documentation if there is something to do.
 type Result struct {
 	Check string `json:"check"`
-	diagnosis.Finding
+	outcome.Outcome
 	Link string `json:"link,omitempty"`
 }
 
@@ -117,8 +117,8 @@ func Run(ctx context.Context, env *Env) Report {
 			if err != nil {
 				finding = unknown(err)
 			}
-			report[i] = Result{Check: check.Name, Finding: finding}
-			if finding.Verdict != diagnosis.OK || finding.Do != "" {
+			report[i] = Result{Check: check.Name, Outcome: finding}
+			if finding.Verdict != outcome.OK || finding.Do != "" {
 				report[i].Link = Page + "#" + check.Name
 			}
 		})
@@ -136,9 +136,9 @@ func lacksRight(text string) bool { return strings.Contains(text, "is forbidden:
 
 // unknown returns the finding for an error. For a missing right, it replaces the details of the API server by the
 // remedy.
-func unknown(err error) diagnosis.Finding {
+func unknown(err error) outcome.Outcome {
 	if action, _, _ := strings.Cut(err.Error(), ":"); lacksRight(err.Error()) {
-		return diagnosis.Finding{Verdict: diagnosis.Unknown, Found: "you lack the right to " + action, Do: AskForRights}
+		return outcome.Outcome{Verdict: outcome.Unknown, Found: "you lack the right to " + action, Do: AskForRights}
 	}
-	return diagnosis.Finding{Verdict: diagnosis.Unknown, Found: err.Error()}
+	return outcome.Outcome{Verdict: outcome.Unknown, Found: err.Error()}
 }

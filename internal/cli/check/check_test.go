@@ -34,10 +34,10 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
 	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	"github.com/rook-clusterset/rook-clusterset/manifests"
@@ -63,12 +63,12 @@ var now = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 func at(offset time.Duration) *metav1.Time { return &metav1.Time{Time: now.Add(offset)} }
 
 func TestFindings(t *testing.T) {
-	finding := func(c *certmanagerv1.Certificate) diagnosis.Finding {
+	finding := func(c *certmanagerv1.Certificate) outcome.Outcome {
 		content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(c)
 		require.NoError(t, err)
-		return certificateFinding(&unstructured.Unstructured{Object: content}, now)
+		return certificateOutcome(&unstructured.Unstructured{Object: content}, now)
 	}
-	certificate := func(ready cmmeta.ConditionStatus, expires, renewal time.Duration) diagnosis.Finding {
+	certificate := func(ready cmmeta.ConditionStatus, expires, renewal time.Duration) outcome.Outcome {
 		return finding(&certmanagerv1.Certificate{Status: certmanagerv1.CertificateStatus{
 			NotAfter: at(expires), RenewalTime: at(renewal),
 			Conditions: []certmanagerv1.CertificateCondition{
@@ -76,7 +76,7 @@ func TestFindings(t *testing.T) {
 			},
 		}})
 	}
-	hooks := func(edit func(*admissionregistrationv1.MutatingWebhook), paths ...string) diagnosis.Finding {
+	hooks := func(edit func(*admissionregistrationv1.MutatingWebhook), paths ...string) outcome.Outcome {
 		var all []admissionregistrationv1.MutatingWebhook
 		for _, path := range paths {
 			hook := admissionregistrationv1.MutatingWebhook{ClientConfig: admissionregistrationv1.WebhookClientConfig{
@@ -85,24 +85,24 @@ func TestFindings(t *testing.T) {
 			edit(&hook)
 			all = append(all, hook)
 		}
-		return configurationFinding(all)
+		return configurationOutcome(all)
 	}
 	unchanged := func(*admissionregistrationv1.MutatingWebhook) {}
-	endpoints := func(ready ...bool) diagnosis.Finding {
+	endpoints := func(ready ...bool) outcome.Outcome {
 		var s discoveryv1.EndpointSlice
 		for _, r := range ready {
 			s.Endpoints = append(s.Endpoints, discoveryv1.Endpoint{
 				Addresses: []string{"10.244.0.9"}, Conditions: discoveryv1.EndpointConditions{Ready: &r},
 			})
 		}
-		return endpointsFinding(v1alpha1.Name, []discoveryv1.EndpointSlice{s})
+		return endpointsOutcome(v1alpha1.Name, []discoveryv1.EndpointSlice{s})
 	}
-	leader := func(name string, renewed time.Duration) diagnosis.Finding {
-		return leaderFinding(v1alpha1.Name,
+	leader := func(name string, renewed time.Duration) outcome.Outcome {
+		return leaderOutcome(v1alpha1.Name,
 			coordinationv1.LeaseSpec{HolderIdentity: &name, RenewTime: &metav1.MicroTime{Time: now.Add(renewed)}}, now)
 	}
-	pause := func(since time.Duration, hasLeader bool, s view.Snapshot) diagnosis.Finding {
-		return pauseFinding(inventory.Cluster{Namespace: "rook-ceph", Name: "my-cluster", PausedSince: now.Add(since)},
+	pause := func(since time.Duration, hasLeader bool, s view.Snapshot) outcome.Outcome {
+		return pauseOutcome(inventory.Cluster{Namespace: "rook-ceph", Name: "my-cluster", PausedSince: now.Add(since)},
 			s, hasLeader, now)
 	}
 	replacing := view.Snapshot{
@@ -113,19 +113,19 @@ func TestFindings(t *testing.T) {
 	denied := view.Snapshot{
 		Denied: []inventory.Denial{{Kind: "CephCluster", Name: "my-cluster", Message: "changes are frozen"}},
 	}
-	policy := func(name, boundTo string, action admissionregistrationv1.ValidationAction) diagnosis.Finding {
+	policy := func(name, boundTo string, action admissionregistrationv1.ValidationAction) outcome.Outcome {
 		binding := admissionregistrationv1.ValidatingAdmissionPolicyBinding{}
 		binding.Spec.PolicyName, binding.Spec.ValidationActions = boundTo,
 			[]admissionregistrationv1.ValidationAction{action}
-		return policiesFinding([]string{"wanted"},
+		return policiesOutcome([]string{"wanted"},
 			[]admissionregistrationv1.ValidatingAdmissionPolicy{{ObjectMeta: metav1.ObjectMeta{Name: name}}},
 			[]admissionregistrationv1.ValidatingAdmissionPolicyBinding{binding})
 	}
-	initContainer := func(level, waiting string, daemons ...inventory.Daemon) diagnosis.Finding {
+	initContainer := func(level, waiting string, daemons ...inventory.Daemon) outcome.Outcome {
 		namespace := &corev1.Namespace{
 			ObjectMeta: metav1.ObjectMeta{Name: "rook-ceph", Labels: map[string]string{podSecurityLabel: level}},
 		}
-		return initContainerFinding(namespace,
+		return initContainerOutcome(namespace,
 			[]corev1.Pod{
 				{
 					Spec: corev1.PodSpec{ServiceAccountName: "rook-ceph-mgr"},
@@ -136,14 +136,14 @@ func TestFindings(t *testing.T) {
 				},
 			}, daemons)
 	}
-	admission := func(message string) diagnosis.Finding {
-		finding, err := admissionFinding(v1alpha1.Name, errors.New(message))
+	admission := func(message string) outcome.Outcome {
+		finding, err := admissionOutcome(v1alpha1.Name, errors.New(message))
 		require.NoError(t, err)
 		return finding
 	}
-	accepted, err := admissionFinding(v1alpha1.Name, nil)
+	accepted, err := admissionOutcome(v1alpha1.Name, nil)
 	require.NoError(t, err)
-	_, err = admissionFinding(v1alpha1.Name, errors.New("exceeded quota"))
+	_, err = admissionOutcome(v1alpha1.Name, errors.New("exceeded quota"))
 	require.Error(t, err, "another webhook or a quota denied it")
 
 	own, west := []netip.Prefix{netip.MustParsePrefix("242.0.0.0/16")},
@@ -151,80 +151,80 @@ func TestFindings(t *testing.T) {
 	osd := inventory.Daemon{Daemon: rook.Daemon{Type: rook.OSD, ID: "1", Namespace: "rook-ceph"}}
 	osd.Export.GlobalIP = netip.MustParseAddr("242.0.0.1")
 	for name, c := range map[string]struct {
-		finding diagnosis.Finding
-		verdict diagnosis.Verdict
+		finding outcome.Outcome
+		verdict outcome.Verdict
 		found   string
 	}{
-		"Kubernetes of a provider": {versionFinding(&version.Info{Major: "1", Minor: "30+"}), diagnosis.OK, ""},
+		"Kubernetes of a provider": {versionOutcome(&version.Info{Major: "1", Minor: "30+"}), outcome.OK, ""},
 		"Kubernetes is too old": {
-			versionFinding(&version.Info{Major: "1", Minor: "29"}), diagnosis.Failure, "older than 1.30",
+			versionOutcome(&version.Info{Major: "1", Minor: "29"}), outcome.Failure, "older than 1.30",
 		},
 		"clusterset": {
-			clustersetFinding(resolver.Membership{ClusterID: "east", GlobalCIDRs: own}), diagnosis.OK, "242.0.0.0/16",
+			clustersetOutcome(resolver.Membership{ClusterID: "east", GlobalCIDRs: own}), outcome.OK, "242.0.0.0/16",
 		},
 		"no range": {
-			clustersetFinding(resolver.Membership{ClusterID: "east"}), diagnosis.Warning,
+			clustersetOutcome(resolver.Membership{ClusterID: "east"}), outcome.Warning,
 			"range of global IPs is unknown",
 		},
 		"no cluster ID": {
-			clustersetFinding(resolver.Membership{GlobalCIDRs: own}), diagnosis.Warning,
+			clustersetOutcome(resolver.Membership{GlobalCIDRs: own}), outcome.Warning,
 			"ID of this cluster is unknown",
 		},
 		"overlapping ranges": {
-			clustersetFinding(resolver.Membership{
+			clustersetOutcome(resolver.Membership{
 				GlobalCIDRs: own, PeerCIDRs: map[string][]netip.Prefix{"west": west},
-			}), diagnosis.Failure, "west",
+			}), outcome.Failure, "west",
 		},
-		"certificate": {certificate(cmmeta.ConditionTrue, 24*time.Hour, time.Hour), diagnosis.OK, ""},
+		"certificate": {certificate(cmmeta.ConditionTrue, 24*time.Hour, time.Hour), outcome.OK, ""},
 		"certificate not ready": {
-			certificate(cmmeta.ConditionFalse, time.Hour, time.Hour), diagnosis.Failure, "Issuing",
+			certificate(cmmeta.ConditionFalse, time.Hour, time.Hour), outcome.Failure, "Issuing",
 		},
 		"certificate expired": {
-			certificate(cmmeta.ConditionFalse, -time.Minute, -time.Hour), diagnosis.Failure, "has expired",
+			certificate(cmmeta.ConditionFalse, -time.Minute, -time.Hour), outcome.Failure, "has expired",
 		},
 		"certificate overdue": {
-			certificate(cmmeta.ConditionTrue, 24*time.Hour, -2*time.Hour), diagnosis.Warning, "overdue",
+			certificate(cmmeta.ConditionTrue, 24*time.Hour, -2*time.Hour), outcome.Warning, "overdue",
 		},
-		"certificate not reported": {finding(&certmanagerv1.Certificate{}), diagnosis.Failure, "no condition Ready"},
-		"webhooks":                 {hooks(unchanged, webhookPaths...), diagnosis.OK, ""},
-		"a webhook is missing":     {hooks(unchanged, webhookPaths[1:]...), diagnosis.Failure, webhookPaths[0]},
+		"certificate not reported": {finding(&certmanagerv1.Certificate{}), outcome.Failure, "no condition Ready"},
+		"webhooks":                 {hooks(unchanged, webhookPaths...), outcome.OK, ""},
+		"a webhook is missing":     {hooks(unchanged, webhookPaths[1:]...), outcome.Failure, webhookPaths[0]},
 		"a webhook has no CA": {
 			hooks(func(h *admissionregistrationv1.MutatingWebhook) { h.ClientConfig.CABundle = nil }, webhookPaths...),
-			diagnosis.Failure, "has no CA",
+			outcome.Failure, "has no CA",
 		},
 		"a webhook may be ignored": {hooks(func(h *admissionregistrationv1.MutatingWebhook) {
 			h.FailurePolicy = new(admissionregistrationv1.Ignore)
 			h.Name = deploymentHook
-		}, webhookPaths...), diagnosis.Warning, "Ignore"},
-		"two replicas":        {endpoints(true, true), diagnosis.OK, ""},
-		"one of two replicas": {endpoints(true, false), diagnosis.Warning, "only one endpoint"},
-		"no replica":          {endpoints(false), diagnosis.Failure, "no ready endpoints"},
-		"a leader":            {leader("rook-clusterset-1", -2*time.Second), diagnosis.OK, "rook-clusterset-1"},
+		}, webhookPaths...), outcome.Warning, "Ignore"},
+		"two replicas":        {endpoints(true, true), outcome.OK, ""},
+		"one of two replicas": {endpoints(true, false), outcome.Warning, "only one endpoint"},
+		"no replica":          {endpoints(false), outcome.Failure, "no ready endpoints"},
+		"a leader":            {leader("rook-clusterset-1", -2*time.Second), outcome.OK, "rook-clusterset-1"},
 		"the leader is gone": {
-			leader("rook-clusterset-1", -10*time.Minute), diagnosis.Failure, "no replica is the leader",
+			leader("rook-clusterset-1", -10*time.Minute), outcome.Failure, "no replica is the leader",
 		},
-		"the Lease was released": {leader("", 0), diagnosis.Failure, "no replica is the leader"},
-		"a migration":            {pause(-time.Minute, true, view.Snapshot{}), diagnosis.OK, ""},
+		"the Lease was released": {leader("", 0), outcome.Failure, "no replica is the leader"},
+		"a migration":            {pause(-time.Minute, true, view.Snapshot{}), outcome.OK, ""},
 		"a pause without a leader": {
-			pause(-time.Minute, false, view.Snapshot{}), diagnosis.Failure,
+			pause(-time.Minute, false, view.Snapshot{}), outcome.Failure,
 			"paused Rook's reconciles of CephCluster rook-ceph/my-cluster",
 		},
 		"a pause that does not end": {
-			pause(-35*time.Minute, true, view.Snapshot{}), diagnosis.Failure, "did not resume them",
+			pause(-35*time.Minute, true, view.Snapshot{}), outcome.Failure, "did not resume them",
 		},
-		"a pause for a stopped mon": {pause(-35*time.Minute, true, replacing), diagnosis.OK, ""},
-		"a pause that cannot end":   {pause(-time.Minute, true, denied), diagnosis.Failure, "changes are frozen"},
-		"a policy":                  {policy("wanted", "wanted", admissionregistrationv1.Deny), diagnosis.OK, ""},
+		"a pause for a stopped mon": {pause(-35*time.Minute, true, replacing), outcome.OK, ""},
+		"a pause that cannot end":   {pause(-time.Minute, true, denied), outcome.Failure, "changes are frozen"},
+		"a policy":                  {policy("wanted", "wanted", admissionregistrationv1.Deny), outcome.OK, ""},
 		"a policy is missing": {
-			policy("other", "wanted", admissionregistrationv1.Deny), diagnosis.Failure, "wanted",
+			policy("other", "wanted", admissionregistrationv1.Deny), outcome.Failure, "wanted",
 		},
-		"a policy is not bound": {policy("wanted", "other", admissionregistrationv1.Deny), diagnosis.Failure, "wanted"},
+		"a policy is not bound": {policy("wanted", "other", admissionregistrationv1.Deny), outcome.Failure, "wanted"},
 		"a policy only warns": {
-			policy("wanted", "wanted", admissionregistrationv1.Warn), diagnosis.Failure, "wanted",
+			policy("wanted", "wanted", admissionregistrationv1.Warn), outcome.Failure, "wanted",
 		},
-		"an MDS can start": {initContainer("privileged", "PodInitializing"), diagnosis.OK, ""},
+		"an MDS can start": {initContainer("privileged", "PodInitializing"), outcome.OK, ""},
 		"Pod Security forbids it": {
-			initContainer("baseline", ""), diagnosis.Failure,
+			initContainer("baseline", ""), outcome.Failure,
 			"level baseline of namespace rook-ceph forbids the capability NET_ADMIN",
 		},
 		"an MDS was down": {
@@ -232,44 +232,44 @@ func TestFindings(t *testing.T) {
 				Daemon: rook.Daemon{Type: rook.MDS, ID: "myfs-a"},
 				Export: inventory.Export{Record: inventory.Record{Migration: inventory.Migration{RetryAt: now}}},
 			}),
-			diagnosis.Failure, `mds "myfs-a" in namespace rook-ceph uses its pod IP`,
+			outcome.Failure, `mds "myfs-a" in namespace rook-ceph uses its pod IP`,
 		},
 		"its image is not pulled": {
-			initContainer("", "ImagePullBackOff"), diagnosis.Failure, "cannot pull the image rook-clusterset:v1",
+			initContainer("", "ImagePullBackOff"), outcome.Failure, "cannot pull the image rook-clusterset:v1",
 		},
 		"a right is missing": {
 			unknown(fmt.Errorf("list the pods of type mds: %w",
 				apierrors.NewForbidden(corev1.Resource("pods"), "",
 					errors.New(`User "manager" cannot list resource "pods"`)))),
-			diagnosis.Unknown, "you lack the right to list the pods of type mds",
+			outcome.Unknown, "you lack the right to list the pods of type mds",
 		},
 		"the webhook denies an OSD": {
 			admission(`admission webhook "deployments.rook-clusterset.io" denied the request: no global IP`),
-			diagnosis.OK, "",
+			outcome.OK, "",
 		},
-		"the webhook is not called": {accepted, diagnosis.Failure, "does not call the webhook"},
+		"the webhook is not called": {accepted, outcome.Failure, "does not call the webhook"},
 		"the webhook is down": {
-			admission(`failed calling webhook "deployments.rook-clusterset.io": connection refused`), diagnosis.Failure,
+			admission(`failed calling webhook "deployments.rook-clusterset.io": connection refused`), outcome.Failure,
 			"connection refused",
 		},
-		"the source agrees": {sourceFinding(osd, osd.Export.GlobalIP, nil), diagnosis.OK, ""},
+		"the source agrees": {sourceOutcome(osd, osd.Export.GlobalIP, nil), outcome.OK, ""},
 		"the source differs": {
-			sourceFinding(osd, netip.MustParseAddr("242.0.0.2"), nil), diagnosis.Failure, "sources report 242.0.0.2",
+			sourceOutcome(osd, netip.MustParseAddr("242.0.0.2"), nil), outcome.Failure, "sources report 242.0.0.2",
 		},
 		"the user may not read the source": {
-			sourceFinding(osd, netip.Addr{}, reason.Errorf(reason.SourceUnreadable,
+			sourceOutcome(osd, netip.Addr{}, reason.Errorf(reason.SourceUnreadable,
 				`submariners.submariner.io is forbidden: User "dev" cannot list resource "submariners"`)),
-			diagnosis.Unknown, "you lack the right to read the sources",
+			outcome.Unknown, "you lack the right to read the sources",
 		},
 		"the source fails": {
-			sourceFinding(osd, netip.Addr{}, reason.Errorf(reason.NoAnswer, "none")), diagnosis.Failure,
+			sourceOutcome(osd, netip.Addr{}, reason.Errorf(reason.NoAnswer, "none")), outcome.Failure,
 			reason.NoAnswer.Sentence(),
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			require.Equal(t, c.verdict, c.finding.Verdict, c.finding.Found)
 			require.Contains(t, c.finding.Found, c.found)
-			require.Equal(t, c.verdict == diagnosis.OK, c.finding.Do == "")
+			require.Equal(t, c.verdict == outcome.OK, c.finding.Do == "")
 		})
 	}
 	require.Contains(t, initContainer("", "ErrImagePull").Do, "ServiceAccount rook-ceph-mgr",
@@ -286,7 +286,7 @@ func TestMissingKinds(t *testing.T) {
 		v := fixture.View(view.Readers{Cached: fake.NewClientBuilder().Build()}, installed)
 		finding, err := checkKinds(t.Context(), &Env{Installed: installed, View: v, Before: before})
 		require.NoError(t, err)
-		require.Equal(t, diagnosis.Failure, finding.Verdict)
+		require.Equal(t, outcome.Failure, finding.Verdict)
 		require.Equal(
 			t, "not installed: ServiceExport.multicluster.x-k8s.io (v1beta1 or v1alpha1), "+own+
 				"Certificate.cert-manager.io (v1)", finding.Found)
@@ -297,7 +297,7 @@ func TestKeepAddresses(t *testing.T) {
 	for name, c := range map[string]struct {
 		err     error
 		objects []client.Object
-		verdict diagnosis.Verdict
+		verdict outcome.Verdict
 		found   string
 	}{
 		"installed": {
@@ -307,10 +307,10 @@ func TestKeepAddresses(t *testing.T) {
 					ObjectMeta: metav1.ObjectMeta{Name: keepAddresses},
 				},
 			},
-			diagnosis.OK, "without a replica",
+			outcome.OK, "without a replica",
 		},
-		"not installed":          {nil, nil, diagnosis.Warning, "is not installed"},
-		"Kubernetes before 1.36": {&meta.NoKindMatchError{}, nil, diagnosis.OK, "before 1.36"},
+		"not installed":          {nil, nil, outcome.Warning, "is not installed"},
+		"Kubernetes before 1.36": {&meta.NoKindMatchError{}, nil, outcome.OK, "before 1.36"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			api := fake.NewClientBuilder().WithScheme(clientgoscheme.Scheme).WithObjects(c.objects...).
@@ -372,7 +372,7 @@ func TestMissingRights(t *testing.T) {
 				}).Build()
 			finding, err := checkRights(t.Context(), &Env{Client: api, ManagerNamespace: v1alpha1.Name})
 			require.NoError(t, err)
-			require.Equal(t, diagnosis.Failure, finding.Verdict)
+			require.Equal(t, outcome.Failure, finding.Verdict)
 			require.Contains(t, finding.Found, c.want)
 		})
 	}
@@ -426,7 +426,7 @@ func TestNamespacesOfRookNeedALabel(t *testing.T) {
 			})
 			require.NoError(t, err)
 			if c.missing == "" {
-				require.Equal(t, diagnosis.OK, finding.Verdict, finding.Found)
+				require.Equal(t, outcome.OK, finding.Verdict, finding.Found)
 				return
 			}
 			require.Equal(t, "namespaces of Rook without the label "+label+"=true: "+c.missing, finding.Found)
@@ -436,9 +436,9 @@ func TestNamespacesOfRookNeedALabel(t *testing.T) {
 
 func TestAdviceStartsNoMigration(t *testing.T) {
 	mons := []appsv1.Deployment{{ObjectMeta: metav1.ObjectMeta{Namespace: "running"}}}
-	require.Contains(t, labelsFinding([]string{"new"}, mons).Do,
+	require.Contains(t, labelsOutcome([]string{"new"}, mons).Do,
 		"kubectl label namespace new rook-clusterset.io/enabled=true")
-	advice := labelsFinding([]string{"new", "running"}, mons).Do
+	advice := labelsOutcome([]string{"new", "running"}, mons).Do
 	require.NotContains(t, advice, "kubectl label")
 	require.Contains(t, advice, "starts a migration")
 	require.Contains(t, advice, "rook-clusterset plan -n running")

@@ -19,9 +19,9 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
@@ -30,22 +30,22 @@ import (
 // minMinor is the oldest Kubernetes 1.x that has matchConditions, which the webhook configuration uses.
 const minMinor = 30
 
-func checkVersion(_ context.Context, e *Env) (diagnosis.Finding, error) {
-	return versionFinding(e.Version), nil
+func checkVersion(_ context.Context, e *Env) (outcome.Outcome, error) {
+	return versionOutcome(e.Version), nil
 }
 
-func versionFinding(v *version.Info) diagnosis.Finding {
+func versionOutcome(v *version.Info) outcome.Outcome {
 	minor, err := strconv.Atoi(strings.TrimRight(v.Minor, "+"))
 	if err == nil && v.Major == "1" && minor < minMinor {
-		return diagnosis.Fail("Upgrade Kubernetes.", "Kubernetes %s is older than 1.%d", v.GitVersion, minMinor)
+		return outcome.Fail("Upgrade Kubernetes.", "Kubernetes %s is older than 1.%d", v.GitVersion, minMinor)
 	}
-	return diagnosis.Pass("Kubernetes %s", v.GitVersion)
+	return outcome.Pass("Kubernetes %s", v.GitVersion)
 }
 
-func checkKinds(ctx context.Context, e *Env) (diagnosis.Finding, error) {
+func checkKinds(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	usesMCS, err := e.usesMCS(ctx)
 	if err != nil {
-		return diagnosis.Finding{}, err
+		return outcome.Outcome{}, err
 	}
 	var ofProvider []kube.Kind
 	if usesMCS {
@@ -69,50 +69,50 @@ func checkKinds(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 		}
 	}
 	if len(missing) > 0 {
-		return diagnosis.Fail("Install the project that has the kind: Rook, an implementation of the Multi-Cluster "+
+		return outcome.Fail("Install the project that has the kind: Rook, an implementation of the Multi-Cluster "+
 			"Services API, cert-manager or rook-clusterset. The provider loadbalancer needs no ServiceExport.",
 			"not installed: %s", strings.Join(missing, ", ")), nil
 	}
-	return diagnosis.Pass("%s", strings.Join(supported, ", ")), nil
+	return outcome.Pass("%s", strings.Join(supported, ", ")), nil
 }
 
-func checkClusterset(ctx context.Context, e *Env) (diagnosis.Finding, error) {
+func checkClusterset(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	m, err := e.View.Resolver.Membership(ctx)
 	if err != nil && lacksRight(err.Error()) {
-		return diagnosis.Finding{}, fmt.Errorf("read the objects of the clusterset: %w", err)
+		return outcome.Outcome{}, fmt.Errorf("read the objects of the clusterset: %w", err)
 	}
 	if err != nil {
-		return diagnosis.Fail("Correct this object, or set --global-cidr in the Deployment rook-clusterset.",
+		return outcome.Fail("Correct this object, or set --global-cidr in the Deployment rook-clusterset.",
 			"%v", err), nil
 	}
-	return clustersetFinding(m), nil
+	return clustersetOutcome(m), nil
 }
 
-func clustersetFinding(m resolver.Membership) diagnosis.Finding {
+func clustersetOutcome(m resolver.Membership) outcome.Outcome {
 	switch overlaps := m.Overlaps(); {
 	case len(overlaps) > 0:
-		return diagnosis.Fail("Give each cluster its own range: subctl join --globalnet-cidr",
+		return outcome.Fail("Give each cluster its own range: subctl join --globalnet-cidr",
 			"this cluster %s: %s", reason.PeerCIDROverlaps.Sentence(), strings.Join(overlaps, "; "))
 	case len(m.GlobalCIDRs) == 0:
-		return diagnosis.Warn("Run Submariner with Globalnet, or set --global-cidr in the Deployment rook-clusterset.",
+		return outcome.Warn("Run Submariner with Globalnet, or set --global-cidr in the Deployment rook-clusterset.",
 			"the range of global IPs is unknown, so addresses from ServiceImports and DNS are rejected")
 	case m.ClusterID == "":
-		return diagnosis.Warn("Set --cluster-id in the Deployment rook-clusterset.",
+		return outcome.Warn("Set --cluster-id in the Deployment rook-clusterset.",
 			"the ID of this cluster is unknown, so the clusterset DNS is not asked")
 	}
-	return diagnosis.Pass("cluster %q (%s) has the global IPs %v (%s)",
+	return outcome.Pass("cluster %q (%s) has the global IPs %v (%s)",
 		m.ClusterID, m.Origin.ClusterID, m.GlobalCIDRs, m.Origin.GlobalCIDRs)
 }
 
 // checkNetwork runs the provider's own check.
-func checkNetwork(ctx context.Context, e *Env) (diagnosis.Finding, error) {
+func checkNetwork(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	checker, hasCheck := e.View.Resolver.Provider.(resolver.Checker)
 	if !hasCheck {
-		return diagnosis.Pass("not needed by this provider"), nil
+		return outcome.Pass("not needed by this provider"), nil
 	}
 	namespaces, err := Namespaces(ctx, e.Namespace, e.View.EnabledNamespaces)
 	if err != nil {
-		return diagnosis.Finding{}, err
+		return outcome.Outcome{}, err
 	}
 	namespaces = append(namespaces, metav1.NamespaceDefault)
 	minor := 0
@@ -150,40 +150,40 @@ func Namespaces(ctx context.Context, selected string, all func(context.Context) 
 
 // checkPause finds a CephCluster that Rook does not reconcile because a migration has paused that and no leader ends
 // it.
-func checkPause(ctx context.Context, e *Env) (diagnosis.Finding, error) {
+func checkPause(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	namespaces, err := Namespaces(ctx, e.Namespace, e.View.ClusterNamespaces)
 	if err != nil {
-		return diagnosis.Finding{}, err
+		return outcome.Outcome{}, err
 	}
 	leader, err := checkLeader(ctx, e)
 	if err != nil {
-		return diagnosis.Finding{}, err
+		return outcome.Outcome{}, err
 	}
 	for _, namespace := range namespaces {
 		cluster, err := e.View.LatestCluster(ctx, namespace)
 		if err != nil {
-			return diagnosis.Finding{}, err
+			return outcome.Outcome{}, err
 		}
 		if cluster == nil || !cluster.Paused() {
 			continue
 		}
 		snapshot, err := e.View.Snapshot(ctx, namespace)
 		if err != nil {
-			return diagnosis.Finding{}, err
+			return outcome.Outcome{}, err
 		}
-		if finding := pauseFinding(*cluster, snapshot, leader.Verdict == diagnosis.OK,
-			e.Now); finding.Verdict != diagnosis.OK {
+		if finding := pauseOutcome(*cluster, snapshot, leader.Verdict == outcome.OK,
+			e.Now); finding.Verdict != outcome.OK {
 			return finding, nil
 		}
 	}
-	return diagnosis.Pass("no migration has left Rook's reconciles paused"), nil
+	return outcome.Pass("no migration has left Rook's reconciles paused"), nil
 }
 
 // pauseSlack is the time that the leader may take to end a pause at its limit.
 const pauseSlack = 2 * time.Minute
 
-// pauseFinding reports a pause that the leader cannot end, or has not ended in time.
-func pauseFinding(c inventory.Cluster, s view.Snapshot, hasLeader bool, now time.Time) diagnosis.Finding {
+// pauseOutcome reports a pause that the leader cannot end, or has not ended in time.
+func pauseOutcome(c inventory.Cluster, s view.Snapshot, hasLeader bool, now time.Time) outcome.Outcome {
 	resume := "Let Rook reconcile again: " + inventory.ResumeCommand(c.Namespace, c.Name)
 	found := fmt.Sprintf(
 		"a migration has paused Rook's reconciles of CephCluster %s/%s since %s, and did not resume them",
@@ -191,7 +191,7 @@ func pauseFinding(c inventory.Cluster, s view.Snapshot, hasLeader bool, now time
 	if i := slices.IndexFunc(s.Denied, func(d inventory.Denial) bool {
 		return d.Kind == rook.CephClusterKind
 	}); i >= 0 {
-		return diagnosis.Fail(resume, "%s: %s", found, s.Denied[i].Message)
+		return outcome.Fail(resume, "%s: %s", found, s.Denied[i].Message)
 	}
 	limit := inventory.PauseLimit + pauseSlack
 	if slices.ContainsFunc(s.Daemons, func(d inventory.Daemon) bool { return d.Export.Migration.UnderWay() }) {
@@ -199,22 +199,22 @@ func pauseFinding(c inventory.Cluster, s view.Snapshot, hasLeader bool, now time
 		limit = 2*inventory.PauseLimit + s.Failover.Timeout
 	}
 	if !hasLeader || now.Sub(c.PausedSince) >= limit {
-		return diagnosis.Fail(resume, "%s", found)
+		return outcome.Fail(resume, "%s", found)
 	}
-	return diagnosis.Finding{Verdict: diagnosis.OK}
+	return outcome.Outcome{Verdict: outcome.OK}
 }
 
 // checkLabels finds namespaces of Rook without the label. The API server does not call the webhook for them. With the
 // value "false", a CephCluster is not enabled on purpose. The namespace of Rook's operator must be enabled if one of
 // its CephClusters is.
-func checkLabels(ctx context.Context, e *Env) (diagnosis.Finding, error) {
+func checkLabels(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	namespaces, err := Namespaces(ctx, e.Namespace, e.View.ClusterNamespaces)
 	if err != nil {
-		return diagnosis.Finding{}, err
+		return outcome.Outcome{}, err
 	}
 	found := &corev1.NamespaceList{}
 	if err := e.Client.List(ctx, found, client.HasLabels{v1alpha1.EnabledLabel}); err != nil {
-		return diagnosis.Finding{}, fmt.Errorf("list the namespaces: %w", err)
+		return outcome.Outcome{}, fmt.Errorf("list the namespaces: %w", err)
 	}
 	labels := map[string]string{}
 	for i := range found.Items {
@@ -224,7 +224,7 @@ func checkLabels(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 	notDaemon := &client.ListOptions{Raw: &metav1.ListOptions{LabelSelector: "!" + rook.DaemonTypeLabel}}
 	deployments := &appsv1.DeploymentList{}
 	if err := e.Client.List(ctx, deployments, notDaemon); err != nil {
-		return diagnosis.Finding{}, fmt.Errorf("list the Deployments of Rook's operator: %w", err)
+		return outcome.Outcome{}, fmt.Errorf("list the Deployments of Rook's operator: %w", err)
 	}
 	operators := slices.DeleteFunc(deployments.Items, func(d appsv1.Deployment) bool { return !rook.RunsOperator(&d) })
 	total := len(namespaces)
@@ -241,16 +241,16 @@ func checkLabels(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 	if len(missing) > 0 {
 		mons := &appsv1.DeploymentList{}
 		if err := e.Client.List(ctx, mons, client.MatchingLabels{rook.AppLabel: rook.MonApp}); err != nil {
-			return diagnosis.Finding{}, fmt.Errorf("list the Deployments of mons: %w", err)
+			return outcome.Outcome{}, fmt.Errorf("list the Deployments of mons: %w", err)
 		}
-		return labelsFinding(missing, mons.Items), nil
+		return labelsOutcome(missing, mons.Items), nil
 	}
-	return diagnosis.Pass("each namespace of Rook has the label %s; disabled: %d", v1alpha1.EnabledLabel, disabled), nil
+	return outcome.Pass("each namespace of Rook has the label %s; disabled: %d", v1alpha1.EnabledLabel, disabled), nil
 }
 
-// labelsFinding reports namespaces without the label. It prints no command that starts the migration of a running
+// labelsOutcome reports namespaces without the label. It prints no command that starts the migration of a running
 // cluster.
-func labelsFinding(missing []string, mons []appsv1.Deployment) diagnosis.Finding {
+func labelsOutcome(missing []string, mons []appsv1.Deployment) outcome.Outcome {
 	do := "Label them before the CephCluster is created: kubectl label namespace " + strings.Join(missing, " ") + " " +
 		v1alpha1.EnabledLabel + "=true"
 	if i := slices.IndexFunc(mons, func(d appsv1.Deployment) bool {
@@ -261,7 +261,7 @@ func labelsFinding(missing []string, mons []appsv1.Deployment) diagnosis.Finding
 				"each OSD. This command shows the steps, and how to start them: kubectl rook-clusterset plan -n %[1]s",
 			mons[i].Namespace)
 	}
-	return diagnosis.Warn(do,
+	return outcome.Warn(do,
 		"namespaces of Rook without the label %s=true: %s", v1alpha1.EnabledLabel, strings.Join(missing, ", "))
 }
 
@@ -269,16 +269,16 @@ func labelsFinding(missing []string, mons []appsv1.Deployment) diagnosis.Finding
 const maxAsked = 3
 
 // checkSources compares the stored global IPs of some daemons with what the sources report now.
-func checkSources(ctx context.Context, e *Env) (diagnosis.Finding, error) {
+func checkSources(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	if apierrors.IsForbidden(e.SettingsErr) {
 		// The settings decide which addresses are refused.
-		return diagnosis.Finding{}, e.SettingsErr
+		return outcome.Outcome{}, e.SettingsErr
 	}
 	supported, err := e.supported()
 	if err != nil {
-		return diagnosis.Finding{}, err
+		return outcome.Outcome{}, err
 	}
-	findings := make(chan diagnosis.Finding, maxAsked)
+	findings := make(chan outcome.Outcome, maxAsked)
 	asked := 0
 	for _, s := range supported {
 		for _, d := range s.Daemons {
@@ -290,22 +290,22 @@ func checkSources(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 		}
 	}
 	for range asked {
-		if finding := <-findings; finding.Verdict != diagnosis.OK {
+		if finding := <-findings; finding.Verdict != outcome.OK {
 			return finding, nil
 		}
 	}
-	return diagnosis.Pass("the sources report the global IPs of %d daemons", asked), nil
+	return outcome.Pass("the sources report the global IPs of %d daemons", asked), nil
 }
 
-func (e *Env) askSources(ctx context.Context, d inventory.Daemon) diagnosis.Finding {
+func (e *Env) askSources(ctx context.Context, d inventory.Daemon) outcome.Outcome {
 	address, refusal := e.View.CurrentAddress(ctx, d, resolver.Cached)
 	if refusal != nil && refusal.Code == reason.DNSFailed && !e.ReachesDNS {
-		return diagnosis.Finding{Verdict: diagnosis.OK}
+		return outcome.Outcome{Verdict: outcome.OK}
 	}
-	return sourceFinding(d, address, refusal)
+	return sourceOutcome(d, address, refusal)
 }
 
-func sourceFinding(d inventory.Daemon, address netip.Addr, refusal *reason.Error) diagnosis.Finding {
+func sourceOutcome(d inventory.Daemon, address netip.Addr, refusal *reason.Reason) outcome.Outcome {
 	const do = "If this lasts for minutes, restart the controller that publishes the addresses, such as Submariner's " +
 		"Lighthouse agent or the load balancer."
 	name, stored := d.Daemon.Namespace+"/"+d.Daemon.Name(), d.Export.GlobalIP
@@ -313,9 +313,9 @@ func sourceFinding(d inventory.Daemon, address netip.Addr, refusal *reason.Error
 	case refusal != nil && lacksRight(refusal.Detail):
 		return unknown(fmt.Errorf("read the sources of global IPs: %w", refusal))
 	case refusal != nil:
-		return diagnosis.Fail(do, "%s %v", name, refusal)
+		return outcome.Fail(do, "%s %v", name, refusal)
 	case stored.IsValid() && stored != address:
-		return diagnosis.Fail(do, "%s has the global IP %s, but the sources report %s", name, stored, address)
+		return outcome.Fail(do, "%s has the global IP %s, but the sources report %s", name, stored, address)
 	}
-	return diagnosis.Finding{Verdict: diagnosis.OK}
+	return outcome.Outcome{Verdict: outcome.OK}
 }

@@ -5,38 +5,38 @@ import (
 	"slices"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
-	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
 	"github.com/rook-clusterset/rook-clusterset/internal/health"
+	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 )
 
-var verdictOfClass = map[reason.Class]diagnosis.Verdict{
-	reason.Healthy: diagnosis.OK, reason.InProgress: diagnosis.Pending, reason.Unhealthy: diagnosis.Failure,
-	reason.Unknown: diagnosis.Unknown,
+var verdictOfClass = map[reason.Class]outcome.Verdict{
+	reason.Healthy: outcome.OK, reason.InProgress: outcome.Pending, reason.Unhealthy: outcome.Failure,
+	reason.Unknown: outcome.Unknown,
 }
 
-func checkHealth(ctx context.Context, e *Env) (diagnosis.Finding, error) {
+func checkHealth(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	diagnoses, err := e.Diagnose(ctx)
 	if err != nil {
-		return diagnosis.Finding{}, err
+		return outcome.Outcome{}, err
 	}
-	return HealthFinding(diagnoses), nil
+	return HealthOutcome(diagnoses), nil
 }
 
-// HealthFinding returns the worst of the diagnoses as the result of a check.
-func HealthFinding(diagnoses []health.Diagnosis) diagnosis.Finding {
+// HealthOutcome returns the worst of the diagnoses as the result of a check.
+func HealthOutcome(diagnoses []health.Diagnosis) outcome.Outcome {
 	diagnoses = slices.DeleteFunc(slices.Clone(diagnoses), health.Diagnosis.IsEmpty)
 	if len(diagnoses) == 0 {
-		return diagnosis.Pass("there is no CephCluster yet")
+		return outcome.Pass("there is no CephCluster yet")
 	}
 	worst := health.Worst(diagnoses)
 	switch {
 	case worst.Class != reason.Healthy:
 		cause := worst.Cause()
-		return diagnosis.Finding{
+		return outcome.Outcome{
 			Verdict: verdictOfClass[worst.Class], Found: worst.Summary() + ": " + cause.Message, Do: cause.Advice(),
 		}
 	case len(diagnoses) > 1:
-		return diagnosis.Pass("%d namespaces are healthy", len(diagnoses))
+		return outcome.Pass("%d namespaces are healthy", len(diagnoses))
 	}
-	return diagnosis.Pass("%s", worst.Summary())
+	return outcome.Pass("%s", worst.Summary())
 }

@@ -15,7 +15,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/e2e/install"
-	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
+	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 )
 
 // installation returns a client of a cluster with the policies and roles of the settings.
@@ -90,19 +90,19 @@ func TestInstallationAllowsTheFlagsOfTheManager(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			env := &Env{Client: c.installed, ManagerNamespace: v1alpha1.Name, Settings: c.flags}
-			requireFinding := func(run func(context.Context, *Env) (diagnosis.Finding, error), want string) {
+			requireOutcome := func(run func(context.Context, *Env) (outcome.Outcome, error), want string) {
 				finding, err := run(t.Context(), env)
 				require.NoError(t, err)
 				if want == "" {
-					require.Equal(t, diagnosis.OK, finding.Verdict, finding.Found)
+					require.Equal(t, outcome.OK, finding.Verdict, finding.Found)
 					return
 				}
-				require.Equal(t, diagnosis.Failure, finding.Verdict)
+				require.Equal(t, outcome.Failure, finding.Verdict)
 				require.True(t, strings.HasSuffix(finding.Found, ": "+want), finding.Found)
 				require.Contains(t, finding.Do, "kustomize components")
 			}
-			requireFinding(checkRights, c.rights)
-			requireFinding(checkPolicies, c.denied)
+			requireOutcome(checkRights, c.rights)
+			requireOutcome(checkPolicies, c.denied)
 		})
 	}
 }

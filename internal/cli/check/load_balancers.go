@@ -11,7 +11,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
+	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
@@ -53,69 +53,69 @@ func ignoreForbidden(err error) error {
 }
 
 // onlyWithMCS returns a check that passes if no namespace needs the MCS implementation.
-func onlyWithMCS(run func(context.Context, *Env) (diagnosis.Finding, error)) func(
+func onlyWithMCS(run func(context.Context, *Env) (outcome.Outcome, error)) func(
 	context.Context, *Env,
-) (diagnosis.Finding, error) {
-	return func(ctx context.Context, e *Env) (diagnosis.Finding, error) {
+) (outcome.Outcome, error) {
+	return func(ctx context.Context, e *Env) (outcome.Outcome, error) {
 		usesMCS, err := e.usesMCS(ctx)
 		if err != nil {
-			return diagnosis.Finding{}, err
+			return outcome.Outcome{}, err
 		}
 		if !usesMCS {
-			return diagnosis.Pass("not needed by the provider %s", v1alpha1.ProviderLoadBalancer), nil
+			return outcome.Pass("not needed by the provider %s", v1alpha1.ProviderLoadBalancer), nil
 		}
 		if !e.Before && apierrors.IsForbidden(e.SettingsErr) {
 			// The settings can replace what the objects of the MCS implementation say.
-			return diagnosis.Finding{}, e.SettingsErr
+			return outcome.Outcome{}, e.SettingsErr
 		}
 		return run(ctx, e)
 	}
 }
 
 // checkRange reports annotations of the provider loadbalancer that are not followed. It needs no CephCluster.
-func checkRange(ctx context.Context, e *Env) (diagnosis.Finding, error) {
+func checkRange(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	namespaces, err := Namespaces(ctx, e.Namespace, e.View.EnabledNamespaces)
 	if err != nil {
-		return diagnosis.Finding{}, err
+		return outcome.Outcome{}, err
 	}
 	var ranges []string
 	for _, namespace := range namespaces {
 		provider, err := e.View.Resolver.In(ctx, namespace)
 		if err != nil {
-			return diagnosis.Finding{}, err
+			return outcome.Outcome{}, err
 		}
 		if provider.Allocator != nil && apierrors.IsForbidden(e.SettingsErr) {
-			return diagnosis.Finding{}, e.SettingsErr
+			return outcome.Outcome{}, e.SettingsErr
 		}
 		problem := provider.Problem(ctx)
 		switch {
 		case problem != nil && problem.Code == reason.SourceUnreadable:
-			return diagnosis.Finding{}, errors.New(problem.Detail)
+			return outcome.Outcome{}, errors.New(problem.Detail)
 		case problem != nil:
 			//nolint:nilerr // The problem is the finding.
-			return diagnosis.Fail("Correct this. Running daemons keep their addresses meanwhile.",
+			return outcome.Fail("Correct this. Running daemons keep their addresses meanwhile.",
 				"%s: %s", problem.Code, problem.Detail), nil
 		case provider.Allocator != nil:
 			ranges = append(ranges, fmt.Sprintf("%s has %s", namespace, provider.Allocator.Range().Prefix))
 		}
 	}
 	if len(ranges) == 0 {
-		return diagnosis.Pass("no namespace has the annotation %s", v1alpha1.CIDRAnnotation), nil
+		return outcome.Pass("no namespace has the annotation %s", v1alpha1.CIDRAnnotation), nil
 	}
-	return diagnosis.Pass("namespace %s", strings.Join(ranges, ", ")), nil
+	return outcome.Pass("namespace %s", strings.Join(ranges, ", ")), nil
 }
 
 // checkEncryption warns of a CephCluster whose traffic leaves the cluster in clear text. Submariner has a tunnel, but a
 // LoadBalancer Service brings none.
-func checkEncryption(_ context.Context, e *Env) (diagnosis.Finding, error) {
+func checkEncryption(_ context.Context, e *Env) (outcome.Outcome, error) {
 	supported, err := e.supported()
 	if err != nil {
-		return diagnosis.Finding{}, err
+		return outcome.Outcome{}, err
 	}
-	return encryptionFinding(supported), nil
+	return encryptionOutcome(supported), nil
 }
 
-func encryptionFinding(supported []view.Snapshot) diagnosis.Finding {
+func encryptionOutcome(supported []view.Snapshot) outcome.Outcome {
 	var unencrypted []string
 	for _, s := range supported {
 		if s.Cluster.UsesLoadBalancers && !s.Cluster.Encrypted {
@@ -123,9 +123,9 @@ func encryptionFinding(supported []view.Snapshot) diagnosis.Finding {
 		}
 	}
 	if len(unencrypted) == 0 {
-		return diagnosis.Pass("no CephCluster sends clear text through LoadBalancer Services")
+		return outcome.Pass("no CephCluster sends clear text through LoadBalancer Services")
 	}
-	return diagnosis.Warn(
+	return outcome.Warn(
 		"Set spec.network.connections.encryption.enabled to true, unless a VPN protects the route. Rook then restarts "+
 			"the daemons, and kernel clients need Linux 5.11.",
 		"everybody on the route can read the data of CephCluster %s, because its traffic is not encrypted",
@@ -133,22 +133,22 @@ func encryptionFinding(supported []view.Snapshot) diagnosis.Finding {
 }
 
 // checkFallback recommends fallback Services where the range of global IPs is known.
-func checkFallback(ctx context.Context, e *Env) (diagnosis.Finding, error) {
+func checkFallback(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	m, err := e.View.Resolver.Membership(ctx)
 	if err != nil {
-		return diagnosis.Finding{}, err
+		return outcome.Outcome{}, err
 	}
-	return fallbackFinding(m.GlobalCIDRs, e.Settings), nil
+	return fallbackOutcome(m.GlobalCIDRs, e.Settings), nil
 }
 
-// fallbackFinding passes without the setting, because that is a choice of the admin.
-func fallbackFinding(global []netip.Prefix, settings v1alpha1.ManagerSettings) diagnosis.Finding {
+// fallbackOutcome passes without the setting, because that is a choice of the admin.
+func fallbackOutcome(global []netip.Prefix, settings v1alpha1.ManagerSettings) outcome.Outcome {
 	allowed, _ := resolver.ParseCIDRs(settings.FallbackCIDRs...)
 	if len(global) == 0 || settings.AllowClusterIP {
-		return diagnosis.Pass("not needed without a range of global IPs")
+		return outcome.Pass("not needed without a range of global IPs")
 	}
 	if len(allowed) == 0 {
-		finding := diagnosis.Pass("off: a daemon that loses its global IP cannot be reached in this cluster either")
+		finding := outcome.Pass("off: a daemon that loses its global IP cannot be reached in this cluster either")
 		finding.Do = fmt.Sprintf(
 			"With Submariner's Globalnet, we recommend fallback Services: set fallback.cidrs to %s "+
 				"(docs/install.md).", resolver.Joined(global))
@@ -156,9 +156,9 @@ func fallbackFinding(global []netip.Prefix, settings v1alpha1.ManagerSettings) d
 	}
 	for _, prefix := range global {
 		if outer, isInside := resolver.Within(allowed, prefix.Addr()); !isInside || outer.Bits() > prefix.Bits() {
-			return diagnosis.Warn("Set fallback.cidrs to "+resolver.Joined(global)+" (docs/install.md).",
+			return outcome.Warn("Set fallback.cidrs to "+resolver.Joined(global)+" (docs/install.md).",
 				"--fallback-cidr is %s, which lacks global IPs of %s", resolver.Joined(allowed), prefix)
 		}
 	}
-	return diagnosis.Pass("the leader serves lost addresses of %s in this cluster", resolver.Joined(allowed))
+	return outcome.Pass("the leader serves lost addresses of %s in this cluster", resolver.Joined(allowed))
 }

@@ -8,16 +8,16 @@ import (
 
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
+	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 	"github.com/rook-clusterset/rook-clusterset/manifests"
 )
 
 // checkPolicies finds missing ValidatingAdmissionPolicies. RBAC alone lets the ServiceAccount change every Deployment
 // and Service.
-func checkPolicies(ctx context.Context, e *Env) (diagnosis.Finding, error) {
+func checkPolicies(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	shipped, err := objectsOf(manifests.Install)
 	if err != nil {
-		return diagnosis.Finding{}, err
+		return outcome.Outcome{}, err
 	}
 	var wanted []string
 	for _, object := range shipped {
@@ -27,20 +27,20 @@ func checkPolicies(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 	}
 	policies := &admissionregistrationv1.ValidatingAdmissionPolicyList{}
 	if err := e.Client.List(ctx, policies); err != nil {
-		return diagnosis.Finding{}, fmt.Errorf("list the ValidatingAdmissionPolicies: %w", err)
+		return outcome.Outcome{}, fmt.Errorf("list the ValidatingAdmissionPolicies: %w", err)
 	}
 	bindings := &admissionregistrationv1.ValidatingAdmissionPolicyBindingList{}
 	if err := e.Client.List(ctx, bindings); err != nil {
-		return diagnosis.Finding{}, fmt.Errorf("list the ValidatingAdmissionPolicyBindings: %w", err)
+		return outcome.Outcome{}, fmt.Errorf("list the ValidatingAdmissionPolicyBindings: %w", err)
 	}
-	finding := policiesFinding(wanted, policies.Items, bindings.Items)
-	if finding.Verdict != diagnosis.OK {
+	finding := policiesOutcome(wanted, policies.Items, bindings.Items)
+	if finding.Verdict != outcome.OK {
 		return finding, nil
 	}
 	for i := range policies.Items {
 		if policy := &policies.Items[i]; policy.Name == loadBalancerPolicy {
 			if flags := flagsDeniedBy(policy, e.Settings); len(flags) > 0 {
-				return diagnosis.Fail(setRanges,
+				return outcome.Fail(setRanges,
 					"ValidatingAdmissionPolicy %s denies the Services that these flags of the manager ask for: %s",
 					policy.Name, strings.Join(flags, ", ")), nil
 			}
@@ -49,10 +49,10 @@ func checkPolicies(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 	return finding, nil
 }
 
-func policiesFinding(
+func policiesOutcome(
 	wanted []string, policies []admissionregistrationv1.ValidatingAdmissionPolicy,
 	bindings []admissionregistrationv1.ValidatingAdmissionPolicyBinding,
-) diagnosis.Finding {
+) outcome.Outcome {
 	var missing []string
 	for _, name := range wanted {
 		exists := slices.ContainsFunc(policies, func(p admissionregistrationv1.ValidatingAdmissionPolicy) bool {
@@ -66,27 +66,27 @@ func policiesFinding(
 		}
 	}
 	if len(missing) > 0 {
-		return diagnosis.Fail(reinstall,
+		return outcome.Fail(reinstall,
 			"the ServiceAccount of rook-clusterset can change objects of others, because these "+
 				"ValidatingAdmissionPolicies are missing or have no binding that denies: %s",
 			strings.Join(missing, ", "))
 	}
-	return diagnosis.Pass("%d policies limit the writes of rook-clusterset", len(wanted))
+	return outcome.Pass("%d policies limit the writes of rook-clusterset", len(wanted))
 }
 
 // checkWrites reports writes of the leader that the API server denies.
-func checkWrites(_ context.Context, e *Env) (diagnosis.Finding, error) {
+func checkWrites(_ context.Context, e *Env) (outcome.Outcome, error) {
 	supported, err := e.supported()
 	if err != nil {
-		return diagnosis.Finding{}, err
+		return outcome.Outcome{}, err
 	}
 	for _, s := range supported {
 		if len(s.Denied) > 0 {
 			first := &s.Denied[0]
-			return diagnosis.Fail(first.Remedy(s.Namespace)+".",
+			return outcome.Fail(first.Remedy(s.Namespace)+".",
 				"the API server denies writes in namespace %s (%d), first that of %s %s: %s",
 				s.Namespace, len(s.Denied), first.Kind, first.Name, first.Message), nil
 		}
 	}
-	return diagnosis.Pass("the API server denies no write of the leader"), nil
+	return outcome.Pass("the API server denies no write of the leader"), nil
 }

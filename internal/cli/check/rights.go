@@ -17,17 +17,17 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
+	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 	"github.com/rook-clusterset/rook-clusterset/manifests"
 )
 
 const maxReviews = 8
 
 // checkRights compares the rights of the manager with those of this release.
-func checkRights(ctx context.Context, e *Env) (diagnosis.Finding, error) {
+func checkRights(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	roles, err := managerRoles(manifests.Install)
 	if err != nil {
-		return diagnosis.Finding{}, err
+		return outcome.Outcome{}, err
 	}
 	var mu sync.Mutex
 	var missing []string
@@ -65,7 +65,7 @@ func checkRights(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 		}
 	}
 	if err := reviews.Wait(); err != nil {
-		return diagnosis.Finding{}, err
+		return outcome.Outcome{}, err
 	}
 	if len(missing) > 0 {
 		slices.Sort(missing)
@@ -73,10 +73,10 @@ func checkRights(ctx context.Context, e *Env) (diagnosis.Finding, error) {
 		if len(rightsForRanges(e.Settings)) > 0 {
 			remedy += " " + setRanges
 		}
-		return diagnosis.Fail(remedy,
+		return outcome.Fail(remedy,
 			"rook-clusterset lacks %d of its %d rights: %s", len(missing), total, strings.Join(missing, ", ")), nil
 	}
-	return diagnosis.Pass("rook-clusterset has its %d rights", total), nil
+	return outcome.Pass("rook-clusterset has its %d rights", total), nil
 }
 
 // rightsForRanges returns the rights that the chart adds to those of install.yaml, for the ranges in the settings.

@@ -22,9 +22,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/certs"
-	"github.com/rook-clusterset/rook-clusterset/internal/diagnosis"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	"github.com/rook-clusterset/rook-clusterset/webhook"
@@ -44,31 +44,31 @@ func seeLogs(namespace string) string {
 // WebhookFailures returns what prevents the API server from calling the webhook, each with its remedy, and what the
 // user cannot read about that.
 func WebhookFailures(ctx context.Context, c client.Client, managerNamespace string) (failures, unread []string) {
-	for _, run := range []func(context.Context, *Env) (diagnosis.Finding, error){checkConfiguration, checkEndpoints} {
+	for _, run := range []func(context.Context, *Env) (outcome.Outcome, error){checkConfiguration, checkEndpoints} {
 		switch finding, err := run(ctx, &Env{Client: c, ManagerNamespace: managerNamespace}); {
 		case err != nil:
 			unread = append(unread, "the state of the webhook is unknown: "+unknown(err).Found)
-		case finding.Verdict == diagnosis.Failure:
+		case finding.Verdict == outcome.Failure:
 			failures = append(failures, finding.Found+". "+finding.Do)
 		}
 	}
 	return failures, unread
 }
 
-func checkCertificate(ctx context.Context, e *Env) (diagnosis.Finding, error) {
+func checkCertificate(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	certificate := kube.Object(schema.GroupVersionKind{Group: "cert-manager.io", Version: "v1", Kind: "Certificate"})
 	if err := e.Client.Get(ctx, client.ObjectKey{Namespace: e.ManagerNamespace, Name: certs.CertificateName},
 		certificate); err != nil {
-		return diagnosis.Finding{}, fmt.Errorf("read Certificate %s: %w", certs.CertificateName, err)
+		return outcome.Outcome{}, fmt.Errorf("read Certificate %s: %w", certs.CertificateName, err)
 	}
-	return certificateFinding(certificate, e.Now), nil
+	return certificateOutcome(certificate, e.Now), nil
 }
 
 // renewalGrace is the time that cert-manager may take to renew a certificate.
 const renewalGrace = time.Hour
 
-// certificateFinding does not use the Go types of cert-manager, which would link those of the Gateway API.
-func certificateFinding(c *unstructured.Unstructured, now time.Time) diagnosis.Finding {
+// certificateOutcome does not use the Go types of cert-manager, which would link those of the Gateway API.
+func certificateOutcome(c *unstructured.Unstructured, now time.Time) outcome.Outcome {
 	describeCertificate := "See why: kubectl -n " + c.GetNamespace() + " describe certificate"
 	isPast := func(field string, grace time.Duration) bool {
 		text, _, _ := unstructured.NestedString(c.Object, "status", field)
@@ -77,91 +77,91 @@ func certificateFinding(c *unstructured.Unstructured, now time.Time) diagnosis.F
 	}
 	switch ready := kube.Latest(kube.Conditions(c), "Ready"); {
 	case isPast("notAfter", 0):
-		return diagnosis.Fail(describeCertificate, "Certificate %s has expired", c.GetName())
+		return outcome.Fail(describeCertificate, "Certificate %s has expired", c.GetName())
 	case ready == nil:
-		return diagnosis.Fail(describeCertificate, "Certificate %s has no condition Ready", c.GetName())
+		return outcome.Fail(describeCertificate, "Certificate %s has no condition Ready", c.GetName())
 	case ready.Status != metav1.ConditionTrue:
-		return diagnosis.Fail(describeCertificate, "Certificate %s is not Ready: %s", c.GetName(), ready.Message)
+		return outcome.Fail(describeCertificate, "Certificate %s is not Ready: %s", c.GetName(), ready.Message)
 	case isPast("renewalTime", renewalGrace):
-		return diagnosis.Warn(describeCertificate, "Certificate %s is overdue for renewal", c.GetName())
+		return outcome.Warn(describeCertificate, "Certificate %s is overdue for renewal", c.GetName())
 	}
-	return diagnosis.Pass("Certificate %s is Ready", c.GetName())
+	return outcome.Pass("Certificate %s is Ready", c.GetName())
 }
 
 var webhookPaths = webhook.Paths()
 
 // checkConfiguration lists the configuration, because the manager may list but not get it.
-func checkConfiguration(ctx context.Context, e *Env) (diagnosis.Finding, error) {
+func checkConfiguration(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	found := &admissionregistrationv1.MutatingWebhookConfigurationList{}
 	if err := e.Client.List(ctx, found,
 		client.MatchingFields{"metadata.name": certs.WebhookConfigurationName}); err != nil {
-		return diagnosis.Finding{}, fmt.Errorf("read MutatingWebhookConfiguration %s: %w",
+		return outcome.Outcome{}, fmt.Errorf("read MutatingWebhookConfiguration %s: %w",
 			certs.WebhookConfigurationName, err)
 	}
 	if len(found.Items) == 0 {
-		return diagnosis.Fail(reinstall,
+		return outcome.Fail(reinstall,
 			"MutatingWebhookConfiguration %s is not installed: what Rook writes is not corrected",
 			certs.WebhookConfigurationName), nil
 	}
-	return configurationFinding(found.Items[0].Webhooks), nil
+	return configurationOutcome(found.Items[0].Webhooks), nil
 }
 
-func configurationFinding(hooks []admissionregistrationv1.MutatingWebhook) diagnosis.Finding {
+func configurationOutcome(hooks []admissionregistrationv1.MutatingWebhook) outcome.Outcome {
 	missing := slices.Clone(webhookPaths)
 	for _, hook := range hooks {
 		if service := hook.ClientConfig.Service; service != nil && service.Path != nil {
 			missing = slices.DeleteFunc(missing, func(path string) bool { return path == *service.Path })
 		}
 		if len(hook.ClientConfig.CABundle) == 0 {
-			return diagnosis.Fail("See why: kubectl -n cert-manager get pods",
+			return outcome.Fail("See why: kubectl -n cert-manager get pods",
 				"webhook %s has no CA, which cert-manager's cainjector adds", hook.Name)
 		}
 		if hook.Name == deploymentHook && ptr.Deref(hook.FailurePolicy, "") == admissionregistrationv1.Ignore {
-			return diagnosis.Warn(reinstall,
+			return outcome.Warn(reinstall,
 				"webhook %s has the failure policy Ignore, so a mon can be created with a wrong address during an "+
 					"outage", hook.Name)
 		}
 	}
 	if len(missing) > 0 {
-		return diagnosis.Fail(reinstall, "no webhook calls %s", strings.Join(missing, ", "))
+		return outcome.Fail(reinstall, "no webhook calls %s", strings.Join(missing, ", "))
 	}
-	return diagnosis.Pass("%d webhooks have a CA", len(hooks))
+	return outcome.Pass("%d webhooks have a CA", len(hooks))
 }
 
 // keepAddresses is the name of the objects in keep-addresses.yaml.
 const keepAddresses = "rook-clusterset-keep-addresses"
 
 // checkKeepAddresses reports whether Rook can update existing daemons without a replica.
-func checkKeepAddresses(ctx context.Context, e *Env) (diagnosis.Finding, error) {
+func checkKeepAddresses(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	found := &admissionregistrationv1.MutatingAdmissionPolicyBindingList{}
 	err := e.Client.List(ctx, found, client.MatchingFields{"metadata.name": keepAddresses})
 	switch {
 	case kube.Absent(err):
-		return diagnosis.Pass(
+		return outcome.Pass(
 			"Kubernetes before 1.36 has no MutatingAdmissionPolicy, so Rook needs a replica to update mons and " +
 				"OSDs"), nil
 	case err != nil:
-		return diagnosis.Finding{}, fmt.Errorf("read MutatingAdmissionPolicyBinding %s: %w", keepAddresses, err)
+		return outcome.Outcome{}, fmt.Errorf("read MutatingAdmissionPolicyBinding %s: %w", keepAddresses, err)
 	case len(found.Items) == 0:
-		return diagnosis.Warn("With Helm, run helm upgrade with your values. Without Helm, add "+
+		return outcome.Warn("With Helm, run helm upgrade with your values. Without Helm, add "+
 			"manifests/keep-addresses.yaml to your installation.",
 			"MutatingAdmissionPolicyBinding %s is not installed, so Rook needs a replica to update mons and OSDs",
 			keepAddresses), nil
 	}
-	return diagnosis.Pass("Rook can update existing mons and OSDs without a replica"), nil
+	return outcome.Pass("Rook can update existing mons and OSDs without a replica"), nil
 }
 
-func checkEndpoints(ctx context.Context, e *Env) (diagnosis.Finding, error) {
+func checkEndpoints(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	found := &discoveryv1.EndpointSliceList{}
 	err := e.Client.List(ctx, found, client.InNamespace(e.ManagerNamespace),
 		client.MatchingLabels{discoveryv1.LabelServiceName: certs.ServiceName})
 	if err != nil {
-		return diagnosis.Finding{}, fmt.Errorf("list the endpoints of Service %s: %w", certs.ServiceName, err)
+		return outcome.Outcome{}, fmt.Errorf("list the endpoints of Service %s: %w", certs.ServiceName, err)
 	}
-	return endpointsFinding(e.ManagerNamespace, found.Items), nil
+	return endpointsOutcome(e.ManagerNamespace, found.Items), nil
 }
 
-func endpointsFinding(namespace string, all []discoveryv1.EndpointSlice) diagnosis.Finding {
+func endpointsOutcome(namespace string, all []discoveryv1.EndpointSlice) outcome.Outcome {
 	ready := 0
 	for _, s := range all {
 		for _, endpoint := range s.Endpoints {
@@ -172,34 +172,34 @@ func endpointsFinding(namespace string, all []discoveryv1.EndpointSlice) diagnos
 	}
 	switch ready {
 	case 0:
-		return diagnosis.Fail(seeLogs(namespace),
+		return outcome.Fail(seeLogs(namespace),
 			"Service %s/%s %s", namespace, certs.ServiceName, reason.WebhookUnserved.Sentence())
 	case 1:
-		return diagnosis.Warn(seeLogs(namespace),
+		return outcome.Warn(seeLogs(namespace),
 			"only one endpoint is ready. Without it, Rook cannot create mons or OSDs")
 	}
-	return diagnosis.Pass("%d endpoints are ready", ready)
+	return outcome.Pass("%d endpoints are ready", ready)
 }
 
-func checkLeader(ctx context.Context, e *Env) (diagnosis.Finding, error) {
+func checkLeader(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	lease := &coordinationv1.Lease{}
 	if err := e.Client.Get(ctx, client.ObjectKey{Namespace: e.ManagerNamespace, Name: v1alpha1.LeaseName},
 		lease); client.IgnoreNotFound(err) != nil {
-		return diagnosis.Finding{}, fmt.Errorf("read Lease %s: %w", v1alpha1.LeaseName, err)
+		return outcome.Outcome{}, fmt.Errorf("read Lease %s: %w", v1alpha1.LeaseName, err)
 	}
-	return leaderFinding(e.ManagerNamespace, lease.Spec, e.Now), nil
+	return leaderOutcome(e.ManagerNamespace, lease.Spec, e.Now), nil
 }
 
 // maxRenewal is the lease duration, and a minute for clocks that differ.
 const maxRenewal = 75 * time.Second
 
-func leaderFinding(namespace string, lease coordinationv1.LeaseSpec, now time.Time) diagnosis.Finding {
+func leaderOutcome(namespace string, lease coordinationv1.LeaseSpec, now time.Time) outcome.Outcome {
 	if ptr.Deref(lease.HolderIdentity, "") == "" || lease.RenewTime == nil ||
 		now.Sub(lease.RenewTime.Time) > maxRenewal {
-		return diagnosis.Fail(seeLogs(namespace),
+		return outcome.Fail(seeLogs(namespace),
 			"no replica is the leader, so new daemons are not exported and their addresses are not updated")
 	}
-	return diagnosis.Pass("the leader is %s", *lease.HolderIdentity)
+	return outcome.Pass("the leader is %s", *lease.HolderIdentity)
 }
 
 const (
@@ -210,21 +210,21 @@ const (
 )
 
 // checkAdmission creates an OSD as a dry run. The webhook must deny it, because it has no global IP.
-func checkAdmission(ctx context.Context, e *Env) (diagnosis.Finding, error) {
+func checkAdmission(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	supported, err := e.supported()
 	if err != nil {
-		return diagnosis.Finding{}, err
+		return outcome.Outcome{}, err
 	}
 	i := slices.IndexFunc(supported, givesOSDsGlobalIPs)
 	if i < 0 {
-		return diagnosis.Pass("not tried, because no CephCluster gives new OSDs global IPs"), nil
+		return outcome.Pass("not tried, because no CephCluster gives new OSDs global IPs"), nil
 	}
 	osd, err := runtime.DefaultUnstructuredConverter.ToUnstructured(newOSD(*supported[i].Cluster))
 	if err != nil {
-		return diagnosis.Finding{}, fmt.Errorf("convert the OSD for the dry run: %w", err)
+		return outcome.Outcome{}, fmt.Errorf("convert the OSD for the dry run: %w", err)
 	}
 	// RBAC can limit an apply to this name, but not a create.
-	return admissionFinding(e.ManagerNamespace, e.Client.Apply(ctx,
+	return admissionOutcome(e.ManagerNamespace, e.Client.Apply(ctx,
 		client.ApplyConfigurationFromUnstructured(&unstructured.Unstructured{Object: osd}),
 		client.DryRunAll, client.FieldOwner(v1alpha1.Name+"-check")))
 }
@@ -258,15 +258,15 @@ func newOSD(cluster inventory.Cluster) *appsv1.Deployment {
 	}
 }
 
-func admissionFinding(namespace string, err error) (diagnosis.Finding, error) {
+func admissionOutcome(namespace string, err error) (outcome.Outcome, error) {
 	switch {
 	case err == nil:
-		return diagnosis.Fail(reinstall,
+		return outcome.Fail(reinstall,
 			"the API server accepted the dry run of an OSD without a global IP, so it does not call the webhook"), nil
 	case !strings.Contains(err.Error(), deploymentHook):
-		return diagnosis.Finding{}, fmt.Errorf("create an OSD as a dry run: %w", err)
+		return outcome.Outcome{}, fmt.Errorf("create an OSD as a dry run: %w", err)
 	case strings.Contains(err.Error(), "denied the request"):
-		return diagnosis.Pass("the webhook denies the dry run of an OSD without a global IP"), nil
+		return outcome.Pass("the webhook denies the dry run of an OSD without a global IP"), nil
 	}
-	return diagnosis.Fail(seeLogs(namespace), "the API server cannot call the webhook: %v", err), nil
+	return outcome.Fail(seeLogs(namespace), "the API server cannot call the webhook: %v", err), nil
 }

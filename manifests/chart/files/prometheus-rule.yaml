@@ -127,7 +127,7 @@ spec:
         - alert: RookClustersetPeerTokenOutdated
           expr: >-
             max by (namespace, exported_namespace, cluster, reason)
-            (rook_clusterset_condition{type="PeerTokensCurrent",reason!="PeerRecordInvalid"}) == 0
+            (rook_clusterset_condition{type="PeersUpToDate",reason!="PeerRecordInvalid"}) == 0
           for: 15m
           labels: {severity: warning}
           annotations:

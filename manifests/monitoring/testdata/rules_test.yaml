@@ -304,9 +304,9 @@ tests:
   - name: one peer token has lost its mons, one has an old key, and one is current
     interval: 1m
     input_series:
-      - {series: 'rook_clusterset_condition{namespace="rook-ceph",cluster="one",type="PeerTokensCurrent",reason="PeerTokenLostMons"}', values: 0x60}
-      - {series: 'rook_clusterset_condition{namespace="rook-two",cluster="one",type="PeerTokensCurrent",reason="PeerTokenKeyRotated"}', values: 0x60}
-      - {series: 'rook_clusterset_condition{namespace="rook-three",cluster="one",type="PeerTokensCurrent",reason="Ok"}', values: 1x60}
+      - {series: 'rook_clusterset_condition{namespace="rook-ceph",cluster="one",type="PeersUpToDate",reason="PeerTokenLostMons"}', values: 0x60}
+      - {series: 'rook_clusterset_condition{namespace="rook-two",cluster="one",type="PeersUpToDate",reason="PeerTokenKeyRotated"}', values: 0x60}
+      - {series: 'rook_clusterset_condition{namespace="rook-three",cluster="one",type="PeersUpToDate",reason="Ok"}', values: 1x60}
     alert_rule_test:
       - {alertname: RookClustersetPeerTokenOutdated, eval_time: 14m, exp_alerts: []}
       - alertname: RookClustersetPeerTokenOutdated
