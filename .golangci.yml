@@ -63,7 +63,7 @@ linters:
           list-mode: lax
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset/resolver/mcs, desc: use resolver.Provider}
-            - {pkg: github.com/rook-clusterset/rook-clusterset/resolver/loadbalancer, desc: use resolver.Allocator}
+            - {pkg: github.com/rook-clusterset/rook-clusterset/resolver/loadbalancer, desc: use resolver.Provider}
             - {pkg: sigs.k8s.io/mcs-api, desc: only resolver/mcs knows the Multi-Cluster Services API}
             - {pkg: golang.org/x/net/dns, desc: only resolver/mcs asks DNS for an address}
             - {pkg: github.com/rook-clusterset/rook-clusterset/internal/fixture, desc: fixture is for tests}
@@ -88,13 +88,14 @@ linters:
             - {pkg: net/http, desc: "a decision is a pure function"}
             - {pkg: log, desc: "a decision returns a reason and logs nothing"}
         decisions:
-          files: ["**/internal/inventory/*.go", "**/internal/admit/*.go", "**/internal/advertise/*.go", "**/internal/monlist/*.go", "!$test"]
+          files: ["**/internal/inventory/*.go", "**/internal/settings/*.go", "**/internal/admit/*.go", "**/internal/advertise/*.go", "**/internal/monlist/*.go", "!$test"]
           list-mode: lax
           allow:
             - github.com/rook-clusterset/rook-clusterset/api/
             - github.com/rook-clusterset/rook-clusterset/internal/rook$
             - github.com/rook-clusterset/rook-clusterset/internal/cephflag$
             - github.com/rook-clusterset/rook-clusterset/internal/inventory$
+            - github.com/rook-clusterset/rook-clusterset/internal/settings$
             - github.com/rook-clusterset/rook-clusterset/internal/admit$
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "a decision is a pure function"}
@@ -114,7 +115,9 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/api/
             - github.com/rook-clusterset/rook-clusterset/resolver$
             - github.com/rook-clusterset/rook-clusterset/internal/outcome$
+            - github.com/rook-clusterset/rook-clusterset/internal/services$
             - github.com/rook-clusterset/rook-clusterset/internal/inventory$
+            - github.com/rook-clusterset/rook-clusterset/internal/settings$
             - github.com/rook-clusterset/rook-clusterset/internal/kube$
             - github.com/rook-clusterset/rook-clusterset/internal/rook$
           deny:
@@ -126,6 +129,7 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/api/
             - github.com/rook-clusterset/rook-clusterset/resolver$
             - github.com/rook-clusterset/rook-clusterset/internal/inventory$
+            - github.com/rook-clusterset/rook-clusterset/internal/settings$
             - github.com/rook-clusterset/rook-clusterset/internal/kube$
             - github.com/rook-clusterset/rook-clusterset/internal/monlist$
             - github.com/rook-clusterset/rook-clusterset/internal/rook$
@@ -138,6 +142,7 @@ linters:
           allow:
             - github.com/rook-clusterset/rook-clusterset/api/
             - github.com/rook-clusterset/rook-clusterset/internal/inventory$
+            - github.com/rook-clusterset/rook-clusterset/internal/settings$
             - github.com/rook-clusterset/rook-clusterset/internal/kube$
             - github.com/rook-clusterset/rook-clusterset/internal/monlist$
             - github.com/rook-clusterset/rook-clusterset/internal/rook$
@@ -150,6 +155,7 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/api/
             - github.com/rook-clusterset/rook-clusterset/resolver$
             - github.com/rook-clusterset/rook-clusterset/internal/inventory$
+            - github.com/rook-clusterset/rook-clusterset/internal/settings$
             - github.com/rook-clusterset/rook-clusterset/internal/kube$
             - github.com/rook-clusterset/rook-clusterset/internal/monlist$
             - github.com/rook-clusterset/rook-clusterset/internal/peertoken$
@@ -163,6 +169,7 @@ linters:
           allow:
             - github.com/rook-clusterset/rook-clusterset/api/
             - github.com/rook-clusterset/rook-clusterset/internal/inventory$
+            - github.com/rook-clusterset/rook-clusterset/internal/settings$
             - github.com/rook-clusterset/rook-clusterset/internal/monlist$
             - github.com/rook-clusterset/rook-clusterset/internal/rook$
             - github.com/rook-clusterset/rook-clusterset/internal/store$
@@ -171,17 +178,19 @@ linters:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "the diagnosis depends neither on a command nor on a controller"}
             - {pkg: sigs.k8s.io/controller-runtime, desc: "a decision is a pure function"}
         controllers:
-          files: ["**/exporter/*.go", "**/exporter/status/*.go", "**/exporter/fallback/*.go", "**/internal/migration/*.go", "**/internal/monlist/keeper/*.go", "**/internal/report/*.go", "!$test"]
+          files: ["**/exporter/*.go", "**/exporter/status/*.go", "**/resolver/mcs/fallback/*.go", "**/internal/migration/*.go", "**/internal/migration/*/*.go", "**/internal/monlist/keeper/*.go", "**/internal/report/*.go", "!$test"]
           list-mode: lax
           allow:
             - github.com/rook-clusterset/rook-clusterset/api/
             - github.com/rook-clusterset/rook-clusterset/resolver$
             - github.com/rook-clusterset/rook-clusterset/internal/inventory$
+            - github.com/rook-clusterset/rook-clusterset/internal/settings$
             - github.com/rook-clusterset/rook-clusterset/internal/kube$
             - github.com/rook-clusterset/rook-clusterset/internal/monlist$
             - github.com/rook-clusterset/rook-clusterset/internal/monlist/keeper$
             - github.com/rook-clusterset/rook-clusterset/internal/health$
             - github.com/rook-clusterset/rook-clusterset/internal/report$
+            - github.com/rook-clusterset/rook-clusterset/internal/migration/
             - github.com/rook-clusterset/rook-clusterset/internal/services$
             - github.com/rook-clusterset/rook-clusterset/internal/rook$
             - github.com/rook-clusterset/rook-clusterset/internal/store$
@@ -196,6 +205,7 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/internal/admit$
             - github.com/rook-clusterset/rook-clusterset/internal/advertise$
             - github.com/rook-clusterset/rook-clusterset/internal/inventory$
+            - github.com/rook-clusterset/rook-clusterset/internal/settings$
             - github.com/rook-clusterset/rook-clusterset/internal/kube$
             - github.com/rook-clusterset/rook-clusterset/internal/monlist$
             - github.com/rook-clusterset/rook-clusterset/internal/rook$
@@ -222,9 +232,11 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/manifests
             - github.com/rook-clusterset/rook-clusterset/resolver$
             - github.com/rook-clusterset/rook-clusterset/webhook
+            - github.com/rook-clusterset/rook-clusterset/internal/caches$
             - github.com/rook-clusterset/rook-clusterset/internal/health$
             - github.com/rook-clusterset/rook-clusterset/internal/outcome$
             - github.com/rook-clusterset/rook-clusterset/internal/inventory$
+            - github.com/rook-clusterset/rook-clusterset/internal/settings$
             - github.com/rook-clusterset/rook-clusterset/internal/kube$
             - github.com/rook-clusterset/rook-clusterset/internal/rook$
             - github.com/rook-clusterset/rook-clusterset/internal/view$

@@ -3,7 +3,6 @@ package exporter
 import (
 	"cmp"
 	"net/netip"
-	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -36,10 +35,9 @@ func (p *planner) planAddress(wanted *inventory.Export) {
 	case !p.export.Exists:
 		// Its new export gets an address of its own.
 		wanted.ForgetAddress()
-		wanted.SetRefusal(p.noAllocation)
+		wanted.SetRefusal(p.ensured.Refusal)
 	case wanted.Valid != metav1.ConditionTrue:
-		wanted.SetRefusal(nil)
-		p.planStuck(wanted)
+		wanted.SetRefusal(p.ensured.Refusal)
 	case p.resolution == nil:
 	default:
 		// +guard=drift-is-reported
@@ -61,21 +59,6 @@ func (p *planner) formerIP(wanted inventory.Export) netip.Addr {
 		return netip.Addr{}
 	}
 	return at
-}
-
-// stuckAfter is the age after which an export should be Valid. A healthy one is within seconds.
-const stuckAfter = 15 * time.Second
-
-// planStuck reports an export that the provider has found to be stuck, unless it is new.
-func (p *planner) planStuck(wanted *inventory.Export) {
-	if p.stuck == nil {
-		return
-	}
-	if remaining := stuckAfter - p.now.Sub(p.export.Created); remaining > 0 {
-		p.requeue(remaining)
-		return
-	}
-	wanted.SetRefusal(p.stuck)
 }
 
 // refuse records why there is no address. If an address is known, it only records a wrong answer, not a missing one.

@@ -8,8 +8,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/services"
 )
 
 // rooksOwner returns the ownerReferences that Rook sets in its own multi-cluster mode.
@@ -20,7 +20,7 @@ func rooksOwner() []metav1.OwnerReference {
 }
 
 func rooksService(name string) *corev1.Service {
-	service := inventory.NewService(rookDaemon(name), aCluster().cluster)
+	service := services.NewClusterIP(rookDaemon(name), aCluster().cluster)
 	service.Labels[v1alpha1.ManagedByLabel] = "rook-ceph-operator"
 	delete(service.Labels, v1alpha1.ManagedLabel)
 	service.OwnerReferences = rooksOwner()

@@ -60,12 +60,12 @@ func TestUnusedExportIsRemovedAfterTheGracePeriod(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := makeCleanupPlan(c.facts, c.advertised)
-			require.Equal(t, c.remove, !s.remove.isEmpty())
+			require.Equal(t, c.remove, s.release)
 			if !c.remove {
 				require.Zero(t, s.record.OrphanedSince, "the grace period starts again")
 			}
 			c.facts.now = noon.Add(-time.Second)
-			require.Empty(t, makeCleanupPlan(c.facts, c.advertised).remove)
+			require.False(t, makeCleanupPlan(c.facts, c.advertised).release)
 		})
 	}
 }

@@ -28,14 +28,14 @@ func (t clusterReconciler) reportDenial(
 	denial, isDenied := errors.AsType[*inventory.Denial](err)
 	switch {
 	case err == nil:
-		t.view.Store.ClearDenial(to.Namespace, taskOf(to))
+		t.store.ClearDenial(to.Namespace, taskOf(to))
 		return requeueAfter, nil
 	case errors.Is(err, errPostponed):
 		return requeueAfter, nil
 	case !isDenied:
 		return 0, err
 	}
-	if t.view.Store.SetDenial(to.Namespace, taskOf(to), *denial, t.Now()) {
+	if t.store.SetDenial(to.Namespace, taskOf(to), *denial, t.Now()) {
 		n := note{
 			code: reason.WriteDenied, action: denial.Action(), subject: "CephCluster " + t.cluster.Name,
 			detail: denial.State(to.Namespace).Detail,
@@ -47,7 +47,7 @@ func (t clusterReconciler) reportDenial(
 		}
 		t.record(ctx, name, n)
 	}
-	denied := t.Now().Sub(t.view.Store.Denial(to.Namespace, taskOf(to)).Since)
+	denied := t.Now().Sub(t.store.Denial(to.Namespace, taskOf(to)).Since)
 	return min(max(denied, minRetryDelay), maxRetryDelay), nil
 }
 
@@ -57,6 +57,6 @@ func (t clusterReconciler) waitsForRook(f input) bool {
 	if f.daemon.Type != rook.OSD || f.deployment != nil || f.prepared || f.export.Exists {
 		return false
 	}
-	denial := t.view.Store.Denial(f.daemon.Namespace, taskOf(request{Name: f.daemon.Name()}))
+	denial := t.store.Denial(f.daemon.Namespace, taskOf(request{Name: f.daemon.Name()}))
 	return denial != nil && f.now.Sub(denial.Last) < creationRetry
 }

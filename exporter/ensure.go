@@ -5,12 +5,11 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist/keeper"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-	"github.com/rook-clusterset/rook-clusterset/internal/services"
+	"github.com/rook-clusterset/rook-clusterset/internal/store"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
@@ -19,33 +18,23 @@ import (
 // may make them: each is idempotent.
 type Ensurer struct {
 	*keeper.Keeper
-	provider resolver.Provider
+	store    *store.Store
+	resolver *resolver.Resolver
 	writer   kube.Writer
-	services services.Writer
 }
 
 // NewEnsurer returns an Ensurer. It reads objects with the live reader before it overwrites them.
-func NewEnsurer(v *view.View, writer kube.Writer, live client.Reader) *Ensurer {
-	return &Ensurer{
-		Keeper: keeper.New(v, writer, live), provider: v.Resolver.Provider, writer: writer,
-		services: services.Writer{Client: writer, Live: live},
-	}
+func NewEnsurer(v *view.View, s *store.Store, r *resolver.Resolver, writer kube.Writer, live client.Reader) *Ensurer {
+	return &Ensurer{Keeper: keeper.New(v, s, writer, live), store: s, resolver: r, writer: writer}
 }
 
-// EnsureExport creates the export of a daemon, and its Service unless it is a mon, if they do not exist. It does not
-// change objects of other owners, and then returns a *reason.Reason. It leaves the exports of an Allocator to the
-// leader.
+// EnsureExport asks the provider for the export of a new daemon. The provider can leave that to the leader. It does not
+// change objects of other owners, and then returns a *reason.Reason.
 func (e *Ensurer) EnsureExport(ctx context.Context, daemon rook.Daemon, cluster inventory.Cluster) error {
-	if cluster.UsesLoadBalancers {
-		return nil
+	provider, err := e.resolver.For(ctx, daemon.Namespace)
+	if err != nil {
+		return err
 	}
-	if _, installed := e.provider.ExportKind(); !installed {
-		return reason.Errorf(reason.NoServiceExportKind, "%s", daemon.Key())
-	}
-	if daemon.Type != rook.Mon {
-		if err := e.services.Apply(ctx, inventory.NewService(daemon, cluster)); err != nil {
-			return err
-		}
-	}
-	return e.provider.Ensure(ctx, daemon.Key())
+	_, err = provider.Ensure(ctx, resolver.Need{Cluster: cluster, Daemon: daemon, IsWanted: true})
+	return err
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/services"
 	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 )
 
@@ -34,11 +35,11 @@ func TestAdmissionCreatesTheSameObjectsAsTheLeader(t *testing.T) {
 		require.True(t, v1alpha1.IsManaged(export.GetLabels()))
 		require.Empty(t, export.GetOwnerReferences(), "no object is deleted with the CephCluster")
 	}
-	var services corev1.ServiceList
-	require.NoError(t, l.client.List(t.Context(), &services))
-	require.Len(t, services.Items, 1, "only Rook creates the Service of a mon")
-	require.Empty(t, services.Items[0].OwnerReferences)
-	require.Equal(t, inventory.NewService(rookDaemon(osd0), cluster).Spec, services.Items[0].Spec)
+	var list corev1.ServiceList
+	require.NoError(t, l.client.List(t.Context(), &list))
+	require.Len(t, list.Items, 1, "only Rook creates the Service of a mon")
+	require.Empty(t, list.Items[0].OwnerReferences)
+	require.Equal(t, services.NewClusterIP(rookDaemon(osd0), cluster).Spec, list.Items[0].Spec)
 }
 
 func TestEnsureExportDoesNotChangeObjectsOfOtherOwners(t *testing.T) {
@@ -75,8 +76,8 @@ func TestNothingIsCreatedIfServiceExportIsNotInstalled(t *testing.T) {
 }
 
 // firstMon returns the facts of a mon that Rook will create.
-func firstMon() map[string]inventory.Daemon {
-	return map[string]inventory.Daemon{"a": {
+func firstMon() map[string]inventory.Observed {
+	return map[string]inventory.Observed{"a": {
 		Export: inventory.Export{
 			Exists: true, Managed: true, Valid: metav1.ConditionTrue,
 			Record: inventory.Record{GlobalIP: addr("242.0.0.1")},
@@ -101,7 +102,7 @@ func TestFirstMonIsStoredAfterAConflict(t *testing.T) {
 			return c.Update(ctx, o, opts...)
 		},
 	})
-	ensurer := NewEnsurer(l.view, racing, l.client)
+	ensurer := NewEnsurer(l.view, l.store, l.resolver, racing, l.client)
 	require.NoError(t, ensurer.StoreEndpoints(t.Context(), aCluster().cluster, firstMon()))
 	stored := &corev1.ConfigMap{}
 	require.NoError(t, l.client.Get(t.Context(), key, stored))
@@ -117,7 +118,7 @@ func TestFirstMonIsStoredAfterAConflict(t *testing.T) {
 
 func TestFirstMonIsStoredIfThereIsNoList(t *testing.T) {
 	l := newLoop(t)
-	require.NoError(t, l.ensurer.StoreEndpoints(t.Context(), aCluster().cluster, map[string]inventory.Daemon{}))
+	require.NoError(t, l.ensurer.StoreEndpoints(t.Context(), aCluster().cluster, map[string]inventory.Observed{}))
 	require.Empty(t, l.writes)
 	require.NoError(t, l.ensurer.StoreEndpoints(t.Context(), aCluster().cluster, firstMon()))
 	stored := &corev1.ConfigMap{}

@@ -16,37 +16,39 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// execute does a step. It reports a refusal (*reason.Reason) and does not retry it before something changes.
-func (t clusterReconciler) execute(ctx context.Context, f input, s step) error {
-	err := t.write(ctx, f, s)
-	if err == nil {
-		for _, n := range s.notes {
-			t.record(ctx, f.daemon.Name(), n)
-		}
-		err = t.update(ctx, f, s)
+// ensure lets the provider make its writes. An object of another owner is reported, and not tried again before
+// something changes.
+func (t clusterReconciler) ensure(ctx context.Context, f input) (resolver.Result, error) {
+	leader := &resolver.Leader{Objects: f.objects(), Now: f.now, Enqueue: t.Enqueue}
+	leader.Read = func(ctx context.Context, daemon rook.Daemon, from resolver.Freshness) (resolver.Objects, error) {
+		other, err := t.gather(ctx, from, daemon)
+		return other.objects(), err
 	}
-	if refusal, ok := errors.AsType[*reason.Reason](err); ok {
-		t.record(ctx, f.daemon.Name(), note{code: refusal.Code, subject: f.daemon.String(), detail: refusal.Detail})
-		return nil
+	if f.resolution != nil {
+		leader.Answer = f.resolution.answer.IP
+		leader.InUseBy = f.resolution.holder
 	}
-	if errors.Is(err, errOutdated) {
-		return nil
+	result, err := t.provider.Ensure(ctx,
+		resolver.Need{Cluster: f.cluster, Daemon: f.daemon, IsWanted: f.wantsExport(), Leader: leader})
+	if refusal, isRefused := errors.AsType[*reason.Reason](err); isRefused {
+		return resolver.Result{Event: *refusal, KeepsRecord: true}, nil
 	}
-	return err
+	if err == nil && result.IsPostponed {
+		err = errPostponed
+	}
+	return result, err
 }
 
-// update changes existing objects of a daemon. It comes last, so that its denial does not keep a new address out of the
-// record.
-func (t clusterReconciler) update(ctx context.Context, f input, s step) error {
-	if s.apply != nil && !s.appliesFirst(f) {
-		if err := t.ensurer.services.Apply(ctx, s.apply); err != nil {
-			return err
-		}
+// execute does a step. The annotation comes last, so that its denial does not keep a new address out of the record.
+func (t clusterReconciler) execute(ctx context.Context, f input, s step) error {
+	switch err := t.write(ctx, f, s); {
+	case errors.Is(err, errOutdated):
+		return nil
+	case err != nil:
+		return err
 	}
-	if s.maintain {
-		if err := t.provider.Allocator.Allocate(ctx, f.daemon, t.cluster); err != nil {
-			return err
-		}
+	for _, n := range s.notes {
+		t.record(ctx, f.daemon.Name(), n)
 	}
 	if s.ask {
 		return t.ensurer.ask(ctx, f.deployment)
@@ -59,53 +61,21 @@ func (t clusterReconciler) update(ctx context.Context, f input, s step) error {
 var errOutdated = errors.New("the cache is outdated")
 
 func (t clusterReconciler) write(ctx context.Context, f input, s step) error {
-	if err := t.adopt(ctx, f, s.adopt); err != nil {
-		return err
-	}
 	if s.forgetsMon(f) {
 		// The address of a mon cannot be restored once its record lacks it.
 		if err := t.verifyMissing(ctx, f); err != nil {
 			return err
 		}
 	}
-	if s.appliesFirst(f) {
-		if err := t.ensurer.services.Apply(ctx, s.apply); err != nil {
-			return err
-		}
-	}
-	if s.create {
-		if err := t.create(ctx, f.daemon); err != nil {
-			return err
-		}
-	}
 	if s.record != nil {
-		if err := t.view.Store.SetRecord(ctx, f.daemon, *s.record); err != nil {
+		if err := t.store.SetRecord(ctx, f.daemon, *s.record); err != nil {
 			return err
 		}
 	}
-	if s.remove.isEmpty() {
+	if !s.release {
 		return nil
 	}
-	return t.remove(ctx, f, s)
-}
-
-func (t clusterReconciler) create(ctx context.Context, daemon rook.Daemon) error {
-	if t.provider.Allocator != nil {
-		return t.provider.Allocator.Allocate(ctx, daemon, t.cluster)
-	}
-	return t.provider.Ensure(ctx, daemon.Key())
-}
-
-func (t clusterReconciler) adopt(ctx context.Context, f input, ofRook objects) error {
-	if ofRook.service {
-		if err := t.ensurer.adoptService(ctx, f.service); err != nil {
-			return err
-		}
-	}
-	if adopter, adopts := t.provider.Provider.(resolver.Adopter); adopts && ofRook.export {
-		return adopter.Adopt(ctx, f.daemon.Key(), f.export)
-	}
-	return nil
+	return t.release(ctx, f)
 }
 
 // verifyMissing returns errOutdated if the API server has the daemon, or another export of it, although the cache lacks
@@ -131,20 +101,14 @@ func (t clusterReconciler) verifyMissing(ctx context.Context, f input) error {
 	return err
 }
 
-func (t clusterReconciler) remove(ctx context.Context, f input, s step) error {
+func (t clusterReconciler) release(ctx context.Context, f input) error {
 	if err := t.verifyMissing(ctx, f); err != nil {
 		return err
-	}
-	// The export comes last, so that a failed removal is repeated.
-	if s.remove.service {
-		if err := t.ensurer.services.Remove(ctx, f.service); err != nil {
-			return err
-		}
 	}
 	if err := t.provider.Release(ctx, f.daemon.Key(), f.export); err != nil {
 		return err
 	}
-	if err := t.view.Store.SetRecord(ctx, f.daemon, inventory.Record{}); err != nil {
+	if err := t.store.SetRecord(ctx, f.daemon, inventory.Record{}); err != nil {
 		return err
 	}
 	t.metrics.orphans.WithLabelValues(f.daemon.Namespace).Inc()
@@ -159,7 +123,7 @@ func (t clusterReconciler) record(ctx context.Context, daemon string, n note) {
 		daemon = ""
 	}
 	var about runtime.Object = report.ClusterReference(t.cluster)
-	related := report.ExportReference(t.provider, t.cluster, daemon)
+	related := report.ExportReference(t.cluster, daemon)
 	if t.cluster.Name == "" && related != nil {
 		about, related = related, nil
 	}

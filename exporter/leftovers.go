@@ -19,18 +19,21 @@ const maxLeftoverDelay = time.Minute
 // removeLeftovers releases the exports of the provider that the namespace does not use any more. It returns when to
 // call it again, or zero.
 func (t clusterReconciler) removeLeftovers(ctx context.Context) (time.Duration, error) {
-	if t.provider.Unused == nil {
-		return 0, nil
+	type leftover struct {
+		resolver.Export
+		of resolver.Exports
 	}
 	namespace := t.cluster.Namespace
-	exports, err := t.provider.Unused.List(ctx, resolver.Selection{Namespace: namespace}, resolver.Cached)
-	if err != nil {
-		return 0, err
-	}
-	byName := map[string]resolver.Export{}
-	for key, export := range exports {
-		if export.Managed {
-			byName[key.Name] = export
+	byName := map[string]leftover{}
+	for _, other := range t.provider.Others {
+		exports, err := other.List(ctx, resolver.Selection{Namespace: namespace}, resolver.Cached)
+		if err != nil {
+			return 0, err
+		}
+		for key, export := range exports {
+			if export.Managed {
+				byName[key.Name] = leftover{export, other}
+			}
 		}
 	}
 	age := t.state.LeftoverAge(len(byName) > 0, t.Now())
@@ -52,12 +55,13 @@ func (t clusterReconciler) removeLeftovers(ctx context.Context) (time.Duration, 
 		if f.advertisesOtherProvider() {
 			continue
 		}
-		if err := t.provider.Unused.Release(ctx, f.daemon.Key(), byName[name]); err != nil {
+		if err := byName[name].of.Release(ctx, f.daemon.Key(), byName[name].Export); err != nil {
 			return 0, err
 		}
 		t.record(ctx, name, note{
-			code: reason.LeftoverRemoved, subject: f.daemon.String(),
-			common: "a daemon " + reason.LeftoverRemoved.Sentence(),
+			code: reason.ExportRemoved, subject: f.daemon.String(),
+			detail: "that of its former provider",
+			common: "an unused export of the former provider was removed",
 		})
 	}
 	return 0, nil

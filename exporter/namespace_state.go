@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 )
 
@@ -24,8 +25,6 @@ type namespaceState struct {
 	shared *sharedInput
 	// notes are those that were last reported of the whole namespace.
 	notes []note
-	// swap is the last one that began.
-	swap swap
 	// leftoversSince is since when the namespace has exports of another provider, or zero.
 	leftoversSince time.Time
 }
@@ -54,15 +53,17 @@ func (m *namespaceState) ForgetFailure(name string) {
 // sharedInput is what the plans of all daemons in a namespace depend on.
 type sharedInput struct {
 	cluster inventory.Cluster
+	// problem is that of the provider. Its end lets daemons have addresses.
+	problem reason.Reason
 	// providerChanges is the number of changes of the provider's objects that can concern every daemon.
 	providerChanges int64
 }
 
-func newSharedInput(cluster inventory.Cluster, providerChanges int64) *sharedInput {
+func newSharedInput(cluster inventory.Cluster, problem reason.Reason, providerChanges int64) *sharedInput {
 	// These change with each reconcile of Rook, and no plan reads them.
 	cluster.Phase = ""
 	cluster.PausedSince = time.Time{}
-	return &sharedInput{cluster: cluster, providerChanges: providerChanges}
+	return &sharedInput{cluster: cluster, problem: problem, providerChanges: providerChanges}
 }
 
 // SetSharedInput stores the input, which can be nil, and returns whether it has changed.
@@ -81,19 +82,6 @@ func (m *namespaceState) HasNews(notes []note) bool {
 	changed := !slices.Equal(m.notes, notes)
 	m.notes = notes
 	return changed
-}
-
-// Swap returns the last swap, or the zero value.
-func (m *namespaceState) Swap() swap {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return m.swap
-}
-
-func (m *namespaceState) SetSwap(s swap) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.swap = s
 }
 
 // LeftoverAge returns how long the namespace has had exports of another provider, given whether it has some now.

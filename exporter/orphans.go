@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
-	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
@@ -33,7 +32,7 @@ func (p *planner) planOrphan(wanted *inventory.Export, alive bool) {
 		wanted.OrphanedSince = p.now.UTC().Truncate(time.Second)
 	}
 	grace := p.grace
-	if isRemovedMon && p.cluster.UsesLoadBalancers && p.endpoints != nil {
+	if isRemovedMon && p.cluster.Provider.ChoosesAddresses && p.endpoints != nil {
 		// Rook has removed it from the list. The next mon takes its address, which old peer tokens still have.
 		grace = 0
 	}
@@ -41,16 +40,15 @@ func (p *planner) planOrphan(wanted *inventory.Export, alive bool) {
 		p.requeue(remaining)
 		return
 	}
-	p.remove.service = p.daemon.Type != rook.Mon && p.service != nil && v1alpha1.IsManaged(p.service.Labels)
-	p.remove.export = true
-	p.report(reason.OrphanRemoved, "%s %s", p.exportKind, p.exportKey())
+	p.release = true
+	p.report(reason.ExportRemoved, "%s", p.exportName())
 }
 
 // planCleanup removes the export after the grace period, or else records since when it is unused.
 func (p *planner) planCleanup(used bool) {
 	wanted := p.export.Export
 	p.planOrphan(&wanted, used)
-	if p.remove.isEmpty() {
+	if !p.release {
 		p.recordAs(wanted)
 	}
 }

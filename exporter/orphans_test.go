@@ -10,6 +10,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/services"
 )
 
 func (l *loop) service(name string) *corev1.Service {
@@ -54,7 +55,7 @@ func TestOrphansAreRemovedWithoutACephCluster(t *testing.T) {
 	osd, mon, service := deployment(osd0, "242.0.1.0"), deployment(monA, "242.0.0.1"), monService(monA, "10.96.0.1")
 	l.create(osd, mon, service)
 	l.settle()
-	l.store()
+	l.storeRecords()
 	require.NoError(t, l.client.Delete(t.Context(), cephClusterObject(nil)))
 	require.NoError(t, l.client.Delete(t.Context(), osd))
 	requeueAfter, _, _ := l.reconcile()
@@ -71,7 +72,7 @@ func TestOrphansAreRemovedWithoutACephCluster(t *testing.T) {
 	require.Equal(t, []string{"delete Service " + osd0, "delete ServiceExport " + osd0}, writes)
 	require.Equal(
 		t, []string{
-			`OrphanRemoved: osd "0" lost its daemon and was removed after the grace period: ServiceExport ` +
+			`ExportRemoved: osd "0" lost its daemon and was removed after the grace period: ServiceExport ` +
 				`rook-ceph/rook-ceph-osd-0`,
 		}, events)
 	require.True(t, l.export(monA).Exists, "its grace period began later")
@@ -98,7 +99,7 @@ func TestNothingIsCreatedWithoutACephCluster(t *testing.T) {
 func TestObjectStaysManagedAfterAPolicyEngineChangesManagedBy(t *testing.T) {
 	l := newLoop(t, enabledNamespace(), cephClusterObject(nil))
 	export, service := newExport(serviceExport, rookDaemon(osd0)),
-		inventory.NewService(rookDaemon(osd0), aCluster().cluster)
+		services.NewClusterIP(rookDaemon(osd0), aCluster().cluster)
 	for _, o := range []client.Object{export, service} {
 		labels := o.GetLabels()
 		labels[v1alpha1.ManagedByLabel] = "a-policy-engine"

@@ -28,8 +28,6 @@ type input struct {
 	service    *corev1.Service
 	deployment *appsv1.Deployment
 	export     resolver.Export
-	// exportKind is the kind of the object that stores the export, for messages.
-	exportKind string
 	// prepared is true if Rook is about to create the Deployment of the OSD.
 	prepared bool
 	// move is that of a mon with a MonMove, or nil.
@@ -38,10 +36,8 @@ type input struct {
 	listed netip.Addr
 	// endpoints are the mon endpoints. It is nil for an OSD, and if they do not exist.
 	endpoints *corev1.ConfigMap
-	// stuck is why an export that is not Valid will stay so, or nil.
-	stuck *reason.Reason
-	// noAllocation is why an Allocator creates no export for a daemon that has none, or nil.
-	noAllocation *reason.Reason
+	// ensured is what the provider has done for the daemon.
+	ensured resolver.Result
 	// resolution is the result of asking the sources for the global IP, or nil if they were not asked.
 	resolution *resolution
 }
@@ -57,34 +53,19 @@ type resolution struct {
 	requeueAfter time.Duration
 }
 
-// step contains the writes for a daemon. The first failure ends it. It is empty if nothing has to change.
+// step is what the exporter itself does for a daemon. It is empty if nothing has to change.
 type step struct {
-	// adopt are the objects that Rook created in its own multi-cluster mode.
-	adopt objects
-	// apply is the wanted Service, or nil if it is correct or that of a mon.
-	apply  *corev1.Service
-	create bool
-	// maintain is true if an Allocator has to correct the existing export.
-	maintain bool
 	// record is the new record of the daemon, or nil if it has not changed.
 	record *inventory.Record
 	// ask is true if Rook's next update of the OSD has to go through admission, although it changes no address.
-	ask    bool
-	remove objects
+	ask bool
+	// release is true if the provider has to delete the export.
+	release bool
 	// notes are reported once the rest has succeeded.
 	notes []note
 	// requeueAfter is when to reconcile again if nothing changes. Zero means never.
 	requeueAfter time.Duration
 }
-
-// objects selects the Service and the export of a daemon.
-type objects struct{ service, export bool }
-
-func (o objects) isEmpty() bool { return o == objects{} }
-
-// appliesFirst returns whether the Service is written before the export and the record: it is missing, or Globalnet is
-// about to allocate.
-func (s step) appliesFirst(f input) bool { return s.apply != nil && (f.service == nil || s.create) }
 
 // forgetsMon returns whether the step removes the address that a mon was created with.
 func (s step) forgetsMon(f input) bool {
@@ -123,17 +104,16 @@ type planner struct {
 }
 
 func (p *planner) plan() {
-	if p.planAdoption() {
+	p.requeueAfter = p.ensured.RequeueAfter
+	if event := p.ensured.Event; event.Code != "" {
+		p.report(event.Code, "%s", event.Detail)
+	}
+	if p.ensured.KeepsRecord || p.isOnHostNetwork() {
 		return
 	}
-	if why, obstacle := p.obstacle(); obstacle {
-		if why.Code != "" {
-			p.report(why.Code, "%s", why.Detail)
-		}
+	if p.hasForeignExport() {
+		p.report(reason.ExportForeign, "%s", p.export.Name(p.daemon))
 		return
-	}
-	if p.daemon.Type != rook.Mon && p.expected() && !p.cluster.UsesLoadBalancers {
-		p.planService()
 	}
 	if !p.export.Exists && !p.exportable() {
 		if p.keepsRefusal() {
@@ -157,17 +137,10 @@ func (p *planner) plan() {
 	p.planAddress(&wanted)
 	wanted.FormerIP = p.formerIP(wanted)
 	p.planOrphan(&wanted, p.alive())
-	if !p.remove.isEmpty() {
+	if p.release {
 		return
 	}
-	switch {
-	case p.export.Exists:
-		p.maintain = p.cluster.UsesLoadBalancers && p.alive()
-	case p.noAllocation == nil:
-		p.create = true
-		p.requeue(createdDelay)
-	default:
-		// Another daemon can give up its address.
+	if !p.export.Exists {
 		p.requeue(createdDelay)
 	}
 	p.recordAs(wanted)
@@ -178,7 +151,7 @@ func (p *planner) plan() {
 // keepsRefusal keeps the report that a new OSD has no address, until Rook tries the OSD again. Between its attempts, no
 // object of the cluster names the OSD.
 func (p *planner) keepsRefusal() bool {
-	if p.daemon.Type != rook.OSD || p.noAllocation == nil || p.export.Refused != p.noAllocation.Code {
+	if p.daemon.Type != rook.OSD || p.ensured.Refusal == nil || p.export.Refused != p.ensured.Refusal.Code {
 		return false
 	}
 	wanted := p.export.Export
@@ -194,31 +167,20 @@ func (p *planner) keepsRefusal() bool {
 	return true
 }
 
-// planAdoption takes over the objects that Rook created in its own multi-cluster mode, after that mode was disabled.
-// New objects would get another global IP. It returns whether there are such objects.
-func (p *planner) planAdoption() bool {
-	if p.cluster.UsesLoadBalancers {
-		return false
-	}
-	if service := p.service; service != nil && p.daemon.Type == rook.OSD {
-		p.adopt.service = rook.IsRooks(service.Labels[v1alpha1.ManagedByLabel], service.OwnerReferences)
-	}
-	p.adopt.export = p.export.Exists && rook.IsRooks(p.export.Manager, p.export.Owners)
-	return !p.adopt.isEmpty()
-}
-
 // hasOldAddress returns whether an OSD advertises another address than its global IP, and Rook's next update is not
 // asked for yet.
 func (p *planner) hasOldAddress(wanted inventory.Export) bool {
-	if p.daemon.Type != rook.OSD || p.deployment == nil || p.cluster.RollsBack || !wanted.Ready() {
+	if p.daemon.Type != rook.OSD || !wanted.Ready() {
 		return false
 	}
-	at, ok := rook.Address(p.deployment)
-	return ok && at != wanted.GlobalIP &&
+	osd := p.observed()
+	osd.Export = wanted
+	return p.cluster.TargetOf(osd).Kind == inventory.GlobalIP && osd.HasNewGlobalIP() &&
 		p.deployment.Annotations[v1alpha1.AskedAnnotation] != v1alpha1.AskedAtNextUpdate
 }
 
 // createdDelay is when to check an export after its creation, because a watch that is interrupted can miss an event.
+// A daemon that got none can get the address that another one gives up.
 const createdDelay = 30 * time.Second
 
 func (p *planner) recordAs(wanted inventory.Export) {
@@ -227,27 +189,31 @@ func (p *planner) recordAs(wanted inventory.Export) {
 	}
 }
 
-// obstacle returns whether a daemon is skipped, and why if an admin has to know.
-func (p *planner) obstacle() (reason.Reason, bool) {
-	switch service := p.service; {
-	case p.deployment != nil && p.deployment.Spec.Template.Spec.HostNetwork:
-		return reason.Reason{}, true
-	case p.export.Exists && !p.export.Managed:
-		return reason.Reason{Code: reason.ExportForeign, Detail: p.export.Name(p.daemon)}, true
-	case service == nil, p.cluster.UsesLoadBalancers:
-		// The export of an Allocator does not depend on this Service.
-	case p.daemon.Type != rook.Mon && !v1alpha1.IsManaged(service.Labels):
-		return reason.Reason{
-			Code: reason.ServiceUnexpected, Detail: "Service " + p.key() + " was not created by rook-clusterset",
-		}, true
-	case service.Spec.Type != "" && service.Spec.Type != corev1.ServiceTypeClusterIP,
-		service.Spec.ClusterIP == corev1.ClusterIPNone:
-		return reason.Reason{
-			Code: reason.ServiceUnexpected, Detail: "Service " + p.key() + " is not of type ClusterIP, or is headless",
-		}, true
-	}
-	return reason.Reason{}, false
+func (f input) isOnHostNetwork() bool {
+	return f.deployment != nil && f.deployment.Spec.Template.Spec.HostNetwork
 }
+
+func (f input) hasForeignExport() bool { return f.export.Exists && !f.export.Managed }
+
+// wantsExport returns whether the provider has to create or correct the export of the daemon.
+func (f input) wantsExport() bool {
+	p := planner{input: f}
+	switch {
+	case f.isOnHostNetwork(), f.hasForeignExport():
+		return false
+	case f.export.Exists:
+		return p.alive()
+	}
+	return p.exportable()
+}
+
+func (f input) objects() resolver.Objects {
+	return resolver.Objects{
+		Service: f.service, Deployment: f.deployment, Export: f.export, Prepared: f.prepared, Move: f.move,
+	}
+}
+
+func (f input) observed() inventory.Observed { return f.objects().Observed(f.daemon) }
 
 // expected returns whether the Deployment exists, or is that of an OSD that is about to be created.
 func (p *planner) expected() bool { return p.deployment != nil || p.prepared }
@@ -257,7 +223,7 @@ func (p *planner) exportable() bool {
 	if p.daemon.Type != rook.Mon {
 		return p.expected()
 	}
-	if p.cluster.UsesLoadBalancers && p.deployment != nil {
+	if p.cluster.Provider.SelectsPods && p.deployment != nil {
 		// Rook may need the mons to create their Services again.
 		return true
 	}
@@ -266,36 +232,10 @@ func (p *planner) exportable() bool {
 		(p.deployment != nil || inventory.IsMonServiceOf(p.service, p.cluster))
 }
 
-// allocationDelay is when to check again whether an export has its address, so that its Service can be updated.
-const allocationDelay = 5 * time.Second
-
-// planService creates the Service of a daemon other than a mon, or updates it.
-func (p *planner) planService() {
-	wanted := inventory.NewService(p.daemon, p.cluster)
-	if p.service == nil {
-		p.apply = wanted
-		return
-	}
-	// A write while Globalnet allocates can give the Service a second address.
-	isAllocating := p.export.Exists && !p.export.Ready()
-	inventory.KeepPorts(wanted, p.service)
-	switch {
-	case inventory.Satisfies(p.service, wanted, p.cluster.ServiceMetadata):
-	case p.cluster.ServiceMetadata.Invalid != "":
-		// A typing error must not remove the labels that the Service has.
-	case isAllocating:
-		p.requeue(allocationDelay)
-	default:
-		p.apply = wanted
-	}
-}
-
-// exportKey returns the namespace and the name of the object that stores the export.
-func (f input) exportKey() string {
-	if f.cluster.UsesLoadBalancers {
-		return f.daemon.Namespace + "/" + inventory.BalancerName(f.daemon)
-	}
-	return f.key()
+// exportName returns the kind, the namespace and the name of the object that stores the export.
+func (f input) exportName() string {
+	provider := f.cluster.Provider
+	return provider.ExportKind.Kind + " " + f.daemon.Namespace + "/" + provider.ExportName(f.daemon)
 }
 
 // key returns the namespace and the name of the daemon's objects.
@@ -308,8 +248,8 @@ func (p *planner) report(code reason.Code, format string, args ...any) {
 func (p *planner) reportChanges(after inventory.Export) {
 	before := p.export.Export
 	// There can be many OSDs, so only their addresses and problems are reported.
-	if p.create && p.daemon.Type == rook.Mon {
-		p.report(reason.Exported, "%s %s", p.exportKind, p.exportKey())
+	if p.ensured.Created && p.daemon.Type == rook.Mon {
+		p.report(reason.Exported, "%s", p.exportName())
 	}
 	if after.GlobalIP.IsValid() && after.GlobalIP != before.GlobalIP {
 		switch {

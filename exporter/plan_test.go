@@ -13,6 +13,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/services"
+	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 )
 
 // outcome is the content of a plan for one daemon, in a form that a table can have.
@@ -24,7 +26,7 @@ type outcome struct {
 	notes   []reason.Code
 }
 
-func outcomeOf(s step) outcome {
+func outcomeOf(s planned) outcome {
 	o := outcome{service: s.apply != nil, create: s.create}
 	if s.record != nil {
 		o.record = recordText(*s.record)
@@ -60,7 +62,7 @@ const (
 
 // ownService returns the Service that the exporter creates for an OSD.
 func ownService(f clusterFacts, name, clusterIP string) *corev1.Service {
-	s := inventory.NewService(rookDaemon(name), f.cluster)
+	s := services.NewClusterIP(rookDaemon(name), f.cluster)
 	s.UID, s.ResourceVersion = types.UID(name+"-service"), "3"
 	s.Spec.ClusterIP, s.Spec.ClusterIPs = clusterIP, []string{clusterIP}
 	return s
@@ -78,11 +80,11 @@ func TestServiceKeepsThePortsOfAnEarlierSetting(t *testing.T) {
 	f.cluster.LowestOSDPort = 6900
 	exportedOSD(&f)
 	f.cluster.LowestOSDPort = 0
-	require.Nil(t, makePlan(f.of(osd0)).apply, "the OSD listens on 6900 until it restarts")
+	require.Nil(t, planWithMCS(t, f.of(osd0)).apply, "the OSD listens on 6900 until it restarts")
 
 	f.cluster.LowestOSDPort = 7000
 	var ports []int32
-	for _, port := range makePlan(f.of(osd0)).apply.Spec.Ports {
+	for _, port := range planWithMCS(t, f.of(osd0)).apply.Spec.Ports {
 		ports = append(ports, port.Port)
 	}
 	require.ElementsMatch(t, []int32{6800, 6801, 6900, 6901, 7000, 7001}, ports)
@@ -215,7 +217,7 @@ func TestPlanForAMon(t *testing.T) {
 			f := aCluster()
 			f.services[monA] = monService(monA, "10.96.0.1")
 			c.facts(&f)
-			require.Equal(t, c.want, outcomeOf(makePlan(f.of(monA))))
+			require.Equal(t, c.want, outcomeOf(planWithMCS(t, f.of(monA))))
 		})
 	}
 }
@@ -372,13 +374,13 @@ func TestPlanForAnOSD(t *testing.T) {
 		"the Service is updated when the admin adds a label": {
 			facts: func(f *clusterFacts) {
 				exportedOSD(f)
-				f.cluster.ServiceMetadata.Labels = map[string]string{"owner": "storage"}
+				f.cluster.Settings.Services.Labels = map[string]string{"owner": "storage"}
 			},
 			want: outcome{service: true},
 		},
 		"the Service is not written again for a label that the cache does not keep": {
 			facts: func(f *clusterFacts) {
-				f.cluster.ServiceMetadata.Labels = map[string]string{"owner": "storage"}
+				f.cluster.Settings.Services.Labels = map[string]string{"owner": "storage"}
 				exportedOSD(f)
 				f.services[osd0] = inventory.TrimService(f.services[osd0])
 			},
@@ -386,9 +388,9 @@ func TestPlanForAnOSD(t *testing.T) {
 		},
 		"the Service keeps its labels while the setting is invalid": {
 			facts: func(f *clusterFacts) {
-				f.cluster.ServiceMetadata.Labels = map[string]string{"owner": "storage"}
+				f.cluster.Settings.Services.Labels = map[string]string{"owner": "storage"}
 				exportedOSD(f)
-				f.cluster.ServiceMetadata = inventory.ServiceMetadata{Invalid: "no JSON"}
+				f.cluster.Settings = settings.Namespace{Mistakes: []string{"no JSON"}}
 			},
 			want: outcome{},
 		},
@@ -434,7 +436,7 @@ func TestPlanForAnOSD(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			f := aCluster()
 			c.facts(&f)
-			require.Equal(t, c.want, outcomeOf(makePlan(f.of(osd0))))
+			require.Equal(t, c.want, outcomeOf(planWithMCS(t, f.of(osd0))))
 		})
 	}
 }
@@ -471,7 +473,7 @@ func TestOrphansAreRemovedAfterTheGracePeriod(t *testing.T) {
 				f.services[osd0] = ownService(*f, osd0, "10.96.1.0")
 				f.exports[osd0] = known(osd0, func(e *inventory.Export) { e.OrphanedSince = noon.Add(-time.Hour) })
 			},
-			want: outcome{removed: objects{service: true, export: true}, notes: []reason.Code{reason.OrphanRemoved}},
+			want: outcome{removed: objects{service: true, export: true}, notes: []reason.Code{reason.ExportRemoved}},
 		},
 		"a recreated OSD is no orphan": {
 			daemon: osd0,
@@ -500,7 +502,7 @@ func TestOrphansAreRemovedAfterTheGracePeriod(t *testing.T) {
 					e.OrphanedSince = noon.Add(-time.Hour)
 				})
 			},
-			want: outcome{removed: objects{export: true}, notes: []reason.Code{reason.OrphanRemoved}},
+			want: outcome{removed: objects{export: true}, notes: []reason.Code{reason.ExportRemoved}},
 		},
 		"the global IP of a deleted mon is cleared if another daemon uses it": {
 			daemon: monA,
@@ -550,7 +552,7 @@ func TestOrphansAreRemovedAfterTheGracePeriod(t *testing.T) {
 			f := aCluster()
 			f.cluster.Phase = "Progressing"
 			c.facts(&f)
-			p := makePlan(f.of(c.daemon))
+			p := planWithMCS(t, f.of(c.daemon))
 			require.Equal(t, c.want, outcomeOf(p))
 			require.Equal(t, c.requeueAfter, p.requeueAfter)
 		})
@@ -561,11 +563,11 @@ func TestOrphansAreRemovedAfterTheGracePeriod(t *testing.T) {
 func TestCreatedExportIsCheckedAgain(t *testing.T) {
 	c := aCluster()
 	c.services[monA] = monService(monA, "10.96.0.1")
-	s := makePlan(c.of(monA))
+	s := planWithMCS(t, c.of(monA))
 	require.True(t, s.create)
 	require.Equal(t, 30*time.Second, s.requeueAfter)
 	c.exports[monA] = known(monA, nil)
-	s = makePlan(c.of(monA))
+	s = planWithMCS(t, c.of(monA))
 	require.False(t, s.create)
 	require.Zero(t, s.requeueAfter)
 }

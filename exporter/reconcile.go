@@ -8,7 +8,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -22,6 +21,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/store"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
@@ -30,72 +30,65 @@ import (
 // the namespace share.
 type request = types.NamespacedName
 
-// Resolver finds global IPs. It is implemented by *resolver.Resolver.
-type Resolver interface {
-	Resolve(ctx context.Context, req resolver.Request) (resolver.Answer, error)
-	Membership(ctx context.Context) (resolver.Membership, error)
-	Stuck(ctx context.Context, service types.NamespacedName, export resolver.Export) *reason.Reason
-}
-
-// Reconciler exports the daemons of the CephClusters and records their global IPs. It reconciles several requests at the
-// same time.
+// Reconciler exports the daemons of the CephClusters and records their global IPs. It reconciles several requests at
+// the same time.
 type Reconciler struct {
 	Now     func() time.Time
 	Enqueue func(types.NamespacedName)
 
 	view     *view.View
 	ensurer  *Ensurer
-	resolver Resolver
+	store    *store.Store
+	resolver *resolver.Resolver
 	// changes counts the changes of the sources that can concern every daemon.
 	changes atomic.Int64
-	// pending are the exports that this process created and that have no address yet.
-	pending pendingExports
+
 	events  recorder.EventRecorder
 	metrics *counters
 	grace   time.Duration
 
-	// states holds the *memory of each namespace.
+	// states holds the *namespaceState of each namespace.
 	states sync.Map
 }
 
 // NewReconciler returns a Reconciler. Set Enqueue before using it.
 func NewReconciler(
-	v *view.View, ensurer *Ensurer, resolver Resolver, events recorder.EventRecorder, orphanGrace time.Duration,
+	v *view.View, ensurer *Ensurer, events recorder.EventRecorder, orphanGrace time.Duration,
 ) *Reconciler {
 	return &Reconciler{
-		Now: time.Now, view: v, ensurer: ensurer, resolver: resolver, events: events, metrics: newCounters(),
-		grace: orphanGrace,
+		Now: time.Now, view: v, ensurer: ensurer, store: ensurer.store, resolver: ensurer.resolver, events: events,
+		metrics: newCounters(), grace: orphanGrace,
 	}
 }
 
 // Reconcile implements reconcile.TypedReconciler.
 func (r *Reconciler) Reconcile(ctx context.Context, to request) (ctrl.Result, error) {
 	// The status of the namespace depends on the same objects.
-	defer r.view.Store.Notify(to.Namespace)
+	defer r.store.Notify(to.Namespace)
 	// This comes first, because it waits for the objects of a namespace that was just enabled.
 	enabled, err := r.view.EnabledByCache(ctx, to.Namespace)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	cluster, err := r.view.Cluster(ctx, to.Namespace)
+	provider, err := r.resolver.For(ctx, to.Namespace)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	provider, err := r.view.Resolver.In(ctx, to.Namespace)
+	v := r.view.With(provider)
+	cluster, err := v.Cluster(ctx, to.Namespace)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
 	if cluster == nil {
 		// The Services of running daemons are still repaired, and must keep the labels of the admin.
-		settings, err := r.view.NamespaceSettings(ctx, to.Namespace)
-		if err != nil {
+		cluster = &inventory.Cluster{Namespace: to.Namespace, Provider: provider.Properties()}
+		if cluster.Settings, err = v.Settings(ctx, to.Namespace); err != nil {
 			return ctrl.Result{}, err
 		}
-		cluster = &inventory.Cluster{Namespace: to.Namespace, ServiceMetadata: settings.ServiceMetadata}
 	}
-	// The caches can have changed since the CephCluster was read.
-	cluster.UsesLoadBalancers = provider.Allocator != nil
-	t := clusterReconciler{Reconciler: r, provider: provider, cluster: *cluster, state: r.stateOf(to.Namespace)}
+	t := clusterReconciler{
+		Reconciler: r, view: v, provider: provider, cluster: *cluster, state: r.stateOf(to.Namespace),
+	}
 	run := t.runDisabled
 	if enabled {
 		run = t.run
@@ -113,8 +106,9 @@ func whatOf(to request) string { return cmp.Or(to.Name, "the daemons") }
 
 type clusterReconciler struct {
 	*Reconciler
-	// provider is that of the namespace.
-	provider *resolver.Resolver
+	// provider is that of the namespace, and view reads with it.
+	provider resolver.Selected
+	view     *view.View
 	// cluster has no name if there is no CephCluster.
 	cluster inventory.Cluster
 	state   *namespaceState
@@ -137,15 +131,6 @@ func (t clusterReconciler) run(ctx context.Context, to request) (time.Duration, 
 	case t.cluster.SkipReason().Code != "":
 		// The objects of a daemon can be the reason, and nothing else triggers a reconcile of the cluster then.
 		return t.runCluster(ctx)
-	case !t.cluster.GivesGlobalIPs(kind) && !t.cluster.RollsBack:
-		export, err := t.view.Export(ctx, to.Namespace, to.Name)
-		if err != nil {
-			return 0, err
-		}
-		if !export.Managed {
-			return 0, nil
-		}
-		return t.disabledDelay(), t.cleanUp(ctx, to.Namespace, to.Name)
 	}
 	return t.runDaemon(ctx, daemon)
 }
@@ -155,7 +140,7 @@ func (t clusterReconciler) runNamespace(ctx context.Context) (time.Duration, err
 	var requeueAfter time.Duration
 	var err error
 	if t.clusterGone() {
-		err = t.enqueueAll(ctx)
+		err = t.enqueueAll(ctx, reason.Reason{})
 	} else {
 		requeueAfter, err = t.runCluster(ctx)
 	}
@@ -172,12 +157,17 @@ func (t clusterReconciler) runOrphan(ctx context.Context, daemon rook.Daemon) (t
 	if err != nil {
 		return 0, err
 	}
-	p := planner{input: f}
-	if _, obstacle := p.obstacle(); !obstacle && p.export.Exists {
-		p.planCleanup(p.alive())
-		// A CephCluster that is created again needs its mons.
-		p.maintain = t.cluster.UsesLoadBalancers && f.deployment != nil && f.export.Valid != metav1.ConditionTrue
+	if !f.export.Managed || f.isOnHostNetwork() {
+		return 0, nil
 	}
+	if f.deployment != nil && f.export.Valid != metav1.ConditionTrue {
+		// A CephCluster that is created again needs its mons.
+		if _, err := t.ensure(ctx, f); err != nil {
+			return 0, err
+		}
+	}
+	p := planner{input: f}
+	p.planCleanup(p.alive())
 	return p.requeueAfter, t.execute(ctx, f, p.step)
 }
 
@@ -189,30 +179,22 @@ func (t clusterReconciler) runCluster(ctx context.Context) (time.Duration, error
 		t.state.SetSharedInput(nil)
 		return 0, nil
 	}
-	in, err := t.membership(ctx)
+	in, err := t.provider.Membership(ctx)
 	if err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "Failed to read the range of global IPs")
 	}
 	var notes []note
-	if overlaps := in.Overlaps(); len(overlaps) > 0 {
-		notes = append(notes, note{code: reason.PeerCIDROverlaps, subject: whole, detail: strings.Join(overlaps, "; ")})
+	problem := t.provider.Report(ctx)
+	known := inventory.Snapshot{Cluster: &t.cluster, ProviderProblem: problem, PeerOverlaps: in.Overlaps()}
+	for _, why := range known.ClusterProblems() {
+		notes = append(notes, note{code: why.Code, subject: whole, detail: why.Detail})
 	}
 	if !t.cluster.AcceptsAny(in.GlobalCIDRs) {
 		notes = append(notes,
 			note{code: reason.OutsideNetwork, subject: whole, detail: "it is " + t.cluster.PublicNetwork})
 	}
-	if why := cmp.Or(t.cluster.NetworkProblem(), t.cluster.PortProblem()); why.Code != "" {
-		notes = append(notes, note{code: why.Code, subject: whole, detail: why.Detail})
-	}
-	if invalid := t.cluster.ServiceMetadata.Invalid; invalid != "" {
-		notes = append(notes, note{code: reason.SettingInvalid, subject: whole, detail: invalid})
-	}
-	if problem := t.provider.Problem(ctx); problem != nil {
-		t.cluster.RangeProblem = *problem
-		notes = append(notes, note{code: problem.Code, subject: whole, detail: problem.Detail})
-	}
 	t.recordNews(ctx, "", notes)
-	if err := t.enqueueAll(ctx); err != nil {
+	if err := t.enqueueAll(ctx, problem); err != nil {
 		return 0, err
 	}
 	if err := t.ensurer.Correct(ctx, t.cluster); err != nil {
@@ -221,19 +203,12 @@ func (t clusterReconciler) runCluster(ctx context.Context) (time.Duration, error
 	requeueAfter, err := t.followRookMemory(ctx)
 	// A problem can begin and end with a change of a node or of another namespace, which starts no reconcile here.
 	switch {
-	case t.cluster.RangeProblem.Code != "":
+	case problem.Code != "":
 		requeueAfter = sooner(requeueAfter, minRetryDelay)
-	case t.cluster.UsesLoadBalancers:
+	case t.cluster.Provider.ChoosesAddresses:
 		requeueAfter = sooner(requeueAfter, maxRetryDelay)
 	}
 	return requeueAfter, err
-}
-
-func (t clusterReconciler) membership(ctx context.Context) (resolver.Membership, error) {
-	if t.cluster.UsesLoadBalancers {
-		return t.provider.Membership(ctx)
-	}
-	return t.resolver.Membership(ctx)
 }
 
 // followRookMemory makes Rook read a corrected mon list. A reconcile of Rook changes the phase of the CephCluster,
@@ -256,8 +231,8 @@ func (t clusterReconciler) followRookMemory(ctx context.Context) (time.Duration,
 }
 
 // enqueueAll enqueues every daemon if the state on which all daemons depend has changed.
-func (t clusterReconciler) enqueueAll(ctx context.Context) error {
-	if !t.state.SetSharedInput(newSharedInput(t.cluster, t.changes.Load())) {
+func (t clusterReconciler) enqueueAll(ctx context.Context, ofProvider reason.Reason) error {
+	if !t.state.SetSharedInput(newSharedInput(t.cluster, ofProvider, t.changes.Load())) {
 		return nil
 	}
 	names, err := t.view.Names(ctx, t.cluster.Namespace)
@@ -275,51 +250,26 @@ func (t clusterReconciler) runDaemon(ctx context.Context, daemon rook.Daemon) (t
 	if err != nil {
 		return 0, err
 	}
-	if t.cluster.RollsBack && !f.needsExport() {
-		return t.runRolledBack(ctx, f)
+	if !f.needsExport() {
+		return t.runUnneeded(ctx, f)
 	}
 	if t.waitsForRook(f) {
 		return maxRetryDelay, errPostponed
 	}
-	if f.export.Valid == metav1.ConditionTrue {
-		if next, found := t.pending.end(daemon); found {
-			t.Enqueue(request{Namespace: next.Namespace, Name: next.Name()})
-		}
-	}
 	if f.resolution, err = t.resolve(ctx, f); err != nil {
 		return 0, err
 	}
-	if f.export.Managed && f.export.Valid != metav1.ConditionTrue {
-		f.stuck = t.resolver.Stuck(ctx, daemon.Key(), f.export)
-	}
-	if allocator := t.provider.Allocator; allocator != nil && !f.export.Exists {
-		if f.noAllocation, err = allocator.Obstacle(ctx, daemon); err != nil {
-			return 0, err
-		}
-	}
-	if hasBegun, err := t.swapWithDrifted(ctx, f); err != nil || hasBegun {
-		return swapRelease, err
-	}
+	// A write that fails must not keep a new address out of the record, so its error comes last.
+	var notEnsured error
+	f.ensured, notEnsured = t.ensure(ctx, f)
 	s := makePlan(f)
-	if s.create {
-		awaitsSwap, err := t.awaitsSwap(ctx, daemon)
-		if err != nil {
-			return 0, err
-		}
-		if awaitsSwap {
-			s = s.withoutExport()
-		}
-	}
-	if s.create && !t.cluster.UsesLoadBalancers && !t.pending.begin(daemon, f.now) {
-		return pendingTimeout, errPostponed
-	}
 	if err := t.execute(ctx, f, s); err != nil {
 		return 0, err
 	}
 	if f.resolution != nil {
-		return sooner(s.requeueAfter, f.resolution.requeueAfter), nil
+		return sooner(s.requeueAfter, f.resolution.requeueAfter), notEnsured
 	}
-	return s.requeueAfter, nil
+	return s.requeueAfter, notEnsured
 }
 
 func (t clusterReconciler) gather(ctx context.Context, from resolver.Freshness, daemon rook.Daemon) (input, error) {
@@ -331,10 +281,9 @@ func (t clusterReconciler) gather(ctx context.Context, from resolver.Freshness, 
 	if err != nil {
 		return input{}, err
 	}
-	exportKind, _ := t.provider.ExportKind()
 	f := input{
 		now: t.Now(), grace: t.grace, cluster: t.cluster, daemon: daemon, live: from == resolver.Live,
-		export: objects.Export, exportKind: exportKind.Kind, prepared: objects.Prepared, move: objects.Move,
+		export: objects.Export, prepared: objects.Prepared, move: objects.Move,
 	}
 	if d := objects.Deployment; d != nil {
 		if _, code := rook.Identify(d); code == "" {

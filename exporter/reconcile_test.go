@@ -1,7 +1,6 @@
 package exporter
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -58,9 +57,10 @@ func (servedKinds) Wait(context.Context) error { return nil }
 // loop is the reconcile loop with a fake API server. It has all writes, events and requests of the last reconcile.
 type loop struct {
 	*Reconciler
-	t      *testing.T
-	client client.WithWatch
-	kinds  servedKinds
+	t        *testing.T
+	client   client.WithWatch
+	kinds    servedKinds
+	provider scripted
 
 	mu      sync.Mutex
 	answers map[string]string
@@ -157,33 +157,35 @@ func newLoop(t *testing.T, objects ...client.Object) *loop {
 // restart replaces the leader with a new one, which reads the stored state.
 func (l *loop) restart() {
 	if l.Reconciler != nil {
-		l.store()
+		l.storeRecords()
 	}
-	v := l.leadersView(l.client)
-	l.Reconciler = NewReconciler(v, NewEnsurer(v, l.client, l.client), l, l, time.Hour)
+	l.Reconciler = NewReconciler(nil, &Ensurer{}, l, time.Hour)
+	l.lead(l.client)
 	l.reportedAt = map[string]time.Time{}
 	l.Now = func() time.Time { return l.clock }
 	l.Enqueue = func(to request) { l.enqueued = append(l.enqueued, to) }
 }
 
-// leadersView returns the view of a leader that reads from the cache.
-func (l *loop) leadersView(cached client.Reader) *view.View {
-	v := fixture.View(view.Readers{Cached: cached, Live: l.client}, l.kinds)
-	v.Store.Lead(l.t.Context())
-	return v
+// lead gives the reconciler the view, the store and the provider of a new leader that reads from the cache.
+func (l *loop) lead(cached client.Reader) {
+	o := fixture.ViewOptions(view.Readers{Cached: cached, Live: l.client}, l.kinds)
+	l.provider = newScripted(l, cached)
+	o.Resolver = resolver.New(l.provider.registration())
+	o.Store.Lead(l.t.Context())
+	l.view, l.store, l.resolver = view.New(o), o.Store, o.Resolver
+	l.ensurer = NewEnsurer(l.view, l.store, l.resolver, l.client, l.client)
 }
 
 // readFrom makes the leader read from another cache.
 func (l *loop) readFrom(cached client.Reader) {
-	l.store()
-	l.Reconciler.view = l.leadersView(cached)
-	l.ensurer = NewEnsurer(l.view, l.client, l.client)
+	l.storeRecords()
+	l.lead(cached)
 }
 
-// store stores the records, as the writer of the CephClusterAddresses does.
-func (l *loop) store() {
+// storeRecords stores the records, as the writer of the CephClusterAddresses does.
+func (l *loop) storeRecords() {
 	l.t.Helper()
-	writer := status.NewWriter(l.view)
+	writer := status.NewWriter(l.view, l.store)
 	namespaces, err := l.view.EnabledNamespaces(l.t.Context())
 	require.NoError(l.t, err)
 	for _, namespace := range namespaces {
@@ -194,8 +196,8 @@ func (l *loop) store() {
 // record stores the record of a daemon, and creates its export if there is none.
 func (l *loop) record(daemon rook.Daemon, record inventory.Record) {
 	l.t.Helper()
-	require.NoError(l.t, l.ensurer.provider.Ensure(l.t.Context(), daemon.Key()))
-	err := l.view.Store.SetRecord(l.t.Context(), daemon, record)
+	require.NoError(l.t, client.IgnoreAlreadyExists(l.client.Create(l.t.Context(), newExport(serviceExport, daemon))))
+	err := l.store.SetRecord(l.t.Context(), daemon, record)
 	require.NoError(l.t, err)
 }
 
@@ -211,36 +213,6 @@ func (l *loop) write(verb, kind, name string) error {
 	}
 	l.writes = append(l.writes, write)
 	return nil
-}
-
-func (l *loop) Resolve(_ context.Context, req resolver.Request) (resolver.Answer, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.questions = append(l.questions, req)
-	if ip, ok := l.answers[req.Name]; ok {
-		return resolver.Answer{IP: addr(ip), Source: cmp.Or(l.source, "GlobalIngressIP")}, nil
-	}
-	if l.refusal != nil {
-		return resolver.Answer{}, l.refusal
-	}
-	return resolver.Answer{}, reason.Errorf(reason.NoAnswer, "nothing")
-}
-
-func (l *loop) Membership(context.Context) (resolver.Membership, error) {
-	return resolver.Membership{GlobalCIDRs: l.cidrs, PeerCIDRs: l.peers}, nil
-}
-
-// Stuck asks the real provider, with a cache that has the GlobalIngressIP.
-func (l *loop) Stuck(ctx context.Context, service types.NamespacedName, export resolver.Export) *reason.Reason {
-	kind := schema.GroupVersionKind{Group: "submariner.io", Version: "v1", Kind: "GlobalIngressIP"}
-	cached := fake.NewClientBuilder()
-	if ip, ok := l.allocated[service.Name]; ok {
-		ingressIP := kube.Named(kind, service.Namespace, service.Name)
-		ingressIP.Object["status"] = map[string]any{"allocatedIP": ip}
-		cached.WithObjects(ingressIP)
-	}
-	return mcs.New(resolver.Clients{Cached: cached.Build(), Installed: servedKinds{kind.GroupKind(): kind}},
-		mcs.Options{}).Stuck(ctx, service, export)
 }
 
 var _ recorder.EventRecorder = &loop{}
@@ -785,7 +757,7 @@ func TestGracePeriodOfAnOrphanContinuesWithANewLeader(t *testing.T) {
 	require.Equal(t, []string{"delete Service " + osd0, "delete ServiceExport " + osd0}, writes)
 	require.Equal(
 		t, []string{
-			`OrphanRemoved: osd "0" lost its daemon and was removed after the grace period: ServiceExport ` +
+			`ExportRemoved: osd "0" lost its daemon and was removed after the grace period: ServiceExport ` +
 				`rook-ceph/rook-ceph-osd-0`,
 		}, events)
 	require.Equal(t, 1.0, testutil.ToFloat64(l.metrics.orphans.WithLabelValues(testNamespace)))
@@ -829,7 +801,7 @@ func TestChangedOrphanIsNotRemoved(t *testing.T) {
 	export := l.exportObject(osd0)
 	seen := resolver.Export{UID: export.GetUID(), ResourceVersion: export.GetResourceVersion()}
 	l.report(osd0, "True", "Valid")
-	err := l.ensurer.provider.Release(t.Context(), rookDaemon(osd0).Key(), seen)
+	err := l.provider.Release(t.Context(), rookDaemon(osd0).Key(), seen)
 	require.True(t, apierrors.IsConflict(errors.Unwrap(err)), "got %v", err)
 	require.True(t, l.export(osd0).Exists)
 }
@@ -905,7 +877,7 @@ func TestListedMonStaysNewWithoutItsExport(t *testing.T) {
 	endpoints.Data[rook.EndpointsMaxMonIDKey] = "2"
 	l := newLoop(t, enabledNamespace(), cephClusterObject(nil), endpoints)
 	require.NoError(t,
-		l.view.Store.SetRecord(t.Context(), rookDaemon(monA), inventory.Record{GlobalIP: addr("242.0.0.1"), New: true}))
+		l.store.SetRecord(t.Context(), rookDaemon(monA), inventory.Record{GlobalIP: addr("242.0.0.1"), New: true}))
 	_, err := l.Reconcile(t.Context(), request{Namespace: testNamespace, Name: monA})
 	require.NoError(t, err)
 	snapshot, err := l.view.Snapshot(t.Context(), testNamespace)

@@ -187,7 +187,7 @@ func TestPhaseFromTheCacheDoesNotConfirmTheToken(t *testing.T) {
 		},
 	})
 	l.Reconciler.view = fixture.View(view.Readers{Cached: l.client, Live: progressing}, l.kinds)
-	l.ensurer.Keeper = keeper.New(l.Reconciler.view, l.client, progressing)
+	l.ensurer.Keeper = keeper.New(l.view, l.store, l.client, progressing)
 	_, writes, events := l.reconcile()
 	require.Empty(t, writes)
 	require.Empty(t, events)
@@ -263,8 +263,7 @@ func TestWritesOfRooksMemory(t *testing.T) {
 			return nil
 		},
 	})
-	l.view = l.leadersView(l.client)
-	l.ensurer = NewEnsurer(l.view, l.client, l.client)
+	l.lead(l.client)
 
 	_, err := l.Reconcile(t.Context(), request{Namespace: testNamespace})
 	require.ErrorContains(t, err, "install the CRD of this release")

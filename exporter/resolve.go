@@ -8,7 +8,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
-	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
@@ -39,7 +38,7 @@ func (t clusterReconciler) resolve(ctx context.Context, f input) (*resolution, e
 	if f.service != nil {
 		lookup.ClusterIPs = rook.ClusterIPs(f.service)
 	}
-	answer, err := t.resolver.Resolve(ctx, lookup)
+	answer, err := resolver.Resolve(ctx, t.provider, lookup)
 	refusal := reason.OfSource(err)
 	if err := ctx.Err(); err != nil {
 		return nil, fmt.Errorf("ask for the global IP of %s/%s: %w", f.daemon.Namespace, name, err)
@@ -69,12 +68,9 @@ func (t clusterReconciler) resolve(ctx context.Context, f input) (*resolution, e
 
 // holder returns the other daemon that advertises the address, or "".
 func (t clusterReconciler) holder(ctx context.Context, f input, answer resolver.Answer) (string, error) {
-	daemon := inventory.Daemon{Daemon: f.daemon, Deployed: f.deployment != nil, Export: f.export.Export}
+	daemon := f.observed()
 	daemon.Export.GlobalIP = answer.IP
 	daemon.Export.Refused = ""
-	if daemon.Deployed {
-		daemon.Address, _ = rook.Address(f.deployment)
-	}
 	return t.view.InUseBy(ctx, daemon)
 }
 

@@ -31,12 +31,13 @@ const (
 )
 
 // Setup adds the controller, which runs on the leader, and the caches of every replica. configMaps are the caches with
-// view.PreparedOptions, view.OverrideOptions, view.OperatorOptions and view.PeerTokenOptions. orphanGrace is how long
-// an export outlives its daemon.
-// manifests/chart/templates/rbac.yaml lists the rights and their reasons. OwnerReferencesPermissionEnforcement needs no
-// more rights, because no owner reference blocks the deletion of its owner.
+// caches.PreparedOptions, caches.OverrideOptions, caches.OperatorOptions and caches.PeerTokenOptions. orphanGrace is
+// how long an export outlives its daemon. manifests/chart/templates/rbac.yaml lists the rights and their reasons.
+// OwnerReferencesPermissionEnforcement needs no more rights, because no owner reference blocks the deletion of its
+// owner.
 func Setup(
-	mgr ctrl.Manager, configMaps []cache.Cache, v *view.View, installed *kube.Watch, orphanGrace time.Duration,
+	mgr ctrl.Manager, configMaps []cache.Cache, v *view.View, ensurer *Ensurer, installed *kube.Watch,
+	orphanGrace time.Duration,
 ) error {
 	builtIn := []client.Object{&corev1.Namespace{}, &corev1.Service{}, &corev1.ConfigMap{}, &appsv1.Deployment{}}
 	for _, object := range builtIn {
@@ -46,8 +47,7 @@ func Setup(
 			return fmt.Errorf("watch %T: %w", object, err)
 		}
 	}
-	r := NewReconciler(v, NewEnsurer(v, mgr.GetClient(), mgr.GetAPIReader()), v.Resolver,
-		mgr.GetEventRecorder(v1alpha1.Manager), orphanGrace)
+	r := NewReconciler(v, ensurer, mgr.GetEventRecorder(v1alpha1.Manager), orphanGrace)
 	crmetrics.Registry.MustRegister(r.metrics.reloads, r.metrics.orphans, r.metrics.resolutions)
 	w := newWatches(mgr.GetCache(), r)
 	b := builder.TypedControllerManagedBy[request](mgr).

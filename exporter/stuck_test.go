@@ -45,12 +45,9 @@ func TestStuckExportIsReportedAfterAMoment(t *testing.T) {
 			e.Created = noon.Add(-c.age)
 			f.exports[monA] = e
 			facts := f.of(monA)
-			provider := &loop{allocated: map[string]string{}}
-			if c.allocated != "" {
-				provider.allocated[monA] = c.allocated
-			}
-			facts.stuck = provider.Stuck(t.Context(), facts.daemon.Key(), facts.export)
-			p := makePlan(facts)
+			l := newLoop(t)
+			l.allocated = map[string]string{monA: c.allocated}
+			p := l.plan(facts)
 			var refused reason.Code
 			if p.record != nil {
 				refused = p.record.Refused

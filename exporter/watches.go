@@ -53,7 +53,7 @@ func newWatches(c cache.Cache, r *Reconciler) *watches {
 // enqueued returns the source of the requests that reconciles enqueue.
 func (w *watches) enqueued() source.TypedSource[request] {
 	return source.TypedFunc[request](func(ctx context.Context, started queue) error {
-		w.reconciler.view.Store.Lead(ctx)
+		w.reconciler.store.Lead(ctx)
 		w.queue.Store(&started)
 		return nil
 	})
@@ -170,11 +170,11 @@ func (r *Reconciler) requestsOf(kind schema.GroupKind) func(client.Object) []req
 		}
 	case v1alpha1.AddressesKind.GroupKind():
 		return func(o client.Object) []request {
-			r.view.Store.Notify(o.GetNamespace())
+			r.store.Notify(o.GetNamespace())
 			return nil
 		}
 	}
-	sources := r.view.Resolver.Kinds()
+	sources := r.resolver.Kinds()
 	i := slices.IndexFunc(sources, func(k kube.Kind) bool { return k.GroupKind == kind })
 	return func(o client.Object) []request {
 		if i >= 0 && sources[i].About != nil {

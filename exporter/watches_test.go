@@ -66,7 +66,8 @@ func TestChangedObjectOfRookEnqueuesItsDaemons(t *testing.T) {
 	prepared.Data = map[string]string{"status": `{"osds":[{"id":0},{"id":7}],"status":"completed"}`}
 	settings := endpointsOf("")
 	settings.Name = "rook-ceph-operator-config"
-	osd, monB := request{Namespace: testNamespace, Name: osd0}, request{Namespace: testNamespace, Name: "rook-ceph-mon-b"}
+	osd, monB := request{Namespace: testNamespace, Name: osd0},
+		request{Namespace: testNamespace, Name: "rook-ceph-mon-b"}
 	for name, c := range map[string]struct {
 		object client.Object
 		want   []request
@@ -135,7 +136,8 @@ func (neverLooked) Wait(ctx context.Context) error {
 }
 
 func TestEventHandlersDoNotWaitForKinds(t *testing.T) {
-	r := NewReconciler(fixture.View(view.Readers{Cached: newLoop(t).client}, neverLooked{}), nil, nil, nil, 0)
+	o := fixture.ViewOptions(view.Readers{Cached: newLoop(t).client}, neverLooked{})
+	r := NewReconciler(view.New(o), NewEnsurer(nil, o.Store, o.Resolver, nil, nil), nil, 0)
 	submariner := sourceObject("Submariner", "submariner-operator", "submariner", nil)
 	require.Empty(t, enqueued(r, submariner))
 }

@@ -157,7 +157,7 @@ spec:
             properties:
               atGlobalIPs:
                 description: AtGlobalIPs is the number of daemons that advertise their
-                  global IPs.
+                  global IPs and are not stopped.
                 type: integer
               cidr:
                 description: |-
@@ -438,8 +438,9 @@ spec:
                 type: object
                 x-kubernetes-map-type: atomic
               total:
-                description: Total is the number of daemons, without those that were
-                  removed.
+                description: |-
+                  Total is the number of daemons, without those that were removed, and without mgrs and MDS daemons on the host
+                  network.
                 type: integer
               unhealthy:
                 additionalProperties:
@@ -1914,6 +1915,7 @@ spec:
       expression: "false"
     - name: inFallbackRanges
       expression: "false"
+    # A malformed annotation must not keep Rook from replacing a mon. A new Service then gets the last good range and source ranges.
     - name: inNamespaceRange
       expression: "false"
     - name: hasNamespaceSourceRanges
@@ -2454,6 +2456,130 @@ spec:
         variables.now.spec.from == variables.before.spec.to && variables.now.spec.to == variables.before.spec.from
       message: rook-clusterset may only swap the two addresses of a MonMove
 ---
+# A wrong key would be ignored, and its default can be the opposite of what the admin means. So this policy denies the whole write. It only
+# checks keys that change, so that a namespace with an older mistake can still be repaired and deleted. The leader reports such a mistake.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: rook-clusterset-namespace-settings
+  labels:
+    app.kubernetes.io/name: rook-clusterset
+    app.kubernetes.io/version: v0.1.0
+spec:
+  # It sees the writes of all clients, so an error of its own must not block them.
+  failurePolicy: Ignore
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [""]
+        apiVersions: [v1]
+        resources: [namespaces]
+        operations: [CREATE, UPDATE]
+  variables:
+    - name: keys
+      expression: |-
+        {
+          "rook-clusterset.io/cephfs": {
+            "allowed": "true or false",
+            "pattern": "^(true|false)$",
+            "place": "label"
+          },
+          "rook-clusterset.io/cidr": {
+            "allowed": "one range, such as 10.200.1.0/24",
+            "pattern": "^(((25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])(\\.(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])){3}/(3[0-2]|[12]?[0-9])|[0-9a-fA-F]{0,4}(:[0-9a-fA-F]{0,4}){2,7}/(12[0-8]|1[01][0-9]|[1-9]?[0-9]))?)$",
+            "place": "annotation"
+          },
+          "rook-clusterset.io/cleanup": {
+            "allowed": "true or false",
+            "pattern": "^(true|false)$",
+            "place": "label"
+          },
+          "rook-clusterset.io/enabled": {
+            "allowed": "true or false",
+            "pattern": "^(true|false)$",
+            "place": "label"
+          },
+          "rook-clusterset.io/image-prefixes": {
+            "allowed": "prefixes separated by commas, such as mirror.example/",
+            "pattern": "^([-a-zA-Z0-9._:/,\\s]*)$",
+            "place": "annotation"
+          },
+          "rook-clusterset.io/mgr": {
+            "allowed": "true or false",
+            "pattern": "^(true|false)$",
+            "place": "label"
+          },
+          "rook-clusterset.io/migrate": {
+            "allowed": "true or false",
+            "pattern": "^(true|false)$",
+            "place": "label"
+          },
+          "rook-clusterset.io/mon-migration": {
+            "allowed": "replace or in-place",
+            "pattern": "^(replace|in-place)$",
+            "place": "label"
+          },
+          "rook-clusterset.io/reads-metrics": {
+            "allowed": "true or false",
+            "pattern": "^(true|false)$",
+            "place": "label"
+          },
+          "rook-clusterset.io/rollback": {
+            "allowed": "true or false",
+            "pattern": "^(true|false)$",
+            "place": "label"
+          },
+          "rook-clusterset.io/service-annotations": {
+            "allowed": "a JSON object of strings, such as {\"owner\":\"storage\"}",
+            "pattern": "^((\\s*\\{(\\s*|\\s*\"([^\"\\\\]|\\\\.)*\"\\s*:\\s*\"([^\"\\\\]|\\\\.)*\"\\s*(,\\s*\"([^\"\\\\]|\\\\.)*\"\\s*:\\s*\"([^\"\\\\]|\\\\.)*\"\\s*)*)\\}\\s*)?)$",
+            "place": "annotation"
+          },
+          "rook-clusterset.io/service-labels": {
+            "allowed": "a JSON object of strings, such as {\"owner\":\"storage\"}",
+            "pattern": "^((\\s*\\{(\\s*|\\s*\"([^\"\\\\]|\\\\.)*\"\\s*:\\s*\"([^\"\\\\]|\\\\.)*\"\\s*(,\\s*\"([^\"\\\\]|\\\\.)*\"\\s*:\\s*\"([^\"\\\\]|\\\\.)*\"\\s*)*)\\}\\s*)?)$",
+            "place": "annotation"
+          },
+          "rook-clusterset.io/source-ranges": {
+            "allowed": "ranges separated by commas, such as 192.168.0.0/24,10.244.0.0/16",
+            "pattern": "^((\\s*((25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])(\\.(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])){3}/(3[0-2]|[12]?[0-9])|[0-9a-fA-F]{0,4}(:[0-9a-fA-F]{0,4}){2,7}/(12[0-8]|1[01][0-9]|[1-9]?[0-9]))\\s*(,\\s*|$))*)$",
+            "place": "annotation"
+          }
+        }
+    - name: labels
+      expression: dyn(object).metadata.?labels.orValue({})
+    - name: changedLabels
+      expression: >-
+        variables.labels.filter(key, key.startsWith('rook-clusterset.io/') &&
+          (oldObject == null || dyn(oldObject).metadata.?labels[?key] != optional.of(variables.labels[key])))
+    - name: wrongLabels
+      expression: >-
+        variables.changedLabels.filter(key, !(key in variables.keys) || variables.keys[key].place != 'label' ||
+          !variables.labels[key].matches(variables.keys[key].pattern))
+    - name: annotations
+      expression: dyn(object).metadata.?annotations.orValue({})
+    - name: changedAnnotations
+      expression: >-
+        variables.annotations.filter(key, key.startsWith('rook-clusterset.io/') &&
+          (oldObject == null || dyn(oldObject).metadata.?annotations[?key] != optional.of(variables.annotations[key])))
+    - name: wrongAnnotations
+      expression: >-
+        variables.changedAnnotations.filter(key, !(key in variables.keys) || variables.keys[key].place != 'annotation' ||
+          !variables.annotations[key].matches(variables.keys[key].pattern))
+  validations:
+    - expression: size(variables.wrongLabels) == 0
+      message: the namespace has a wrong label of rook-clusterset
+      messageExpression: >-
+        [string(variables.wrongLabels[0])].map(key, 'label ' + key + (
+          !(key in variables.keys) ? ' is unknown: use one of the labels cephfs, cleanup, enabled, mgr, migrate, mon-migration, reads-metrics, rollback' :
+          variables.keys[key].place != 'label' ? ' has no effect there: move it to the ' + variables.keys[key].place + 's' :
+          ' must be ' + variables.keys[key].allowed))[0]
+    - expression: size(variables.wrongAnnotations) == 0
+      message: the namespace has a wrong annotation of rook-clusterset
+      messageExpression: >-
+        [string(variables.wrongAnnotations[0])].map(key, 'annotation ' + key + (
+          !(key in variables.keys) ? ' is unknown: use one of the annotations cidr, image-prefixes, service-annotations, service-labels, source-ranges' :
+          variables.keys[key].place != 'annotation' ? ' has no effect there: move it to the ' + variables.keys[key].place + 's' :
+          ' must be ' + variables.keys[key].allowed))[0]
+---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
@@ -2577,4 +2703,15 @@ metadata:
     app.kubernetes.io/version: v0.1.0
 spec:
   policyName: rook-clusterset-mon-moves
+  validationActions: [Deny]
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: rook-clusterset-namespace-settings
+  labels:
+    app.kubernetes.io/name: rook-clusterset
+    app.kubernetes.io/version: v0.1.0
+spec:
+  policyName: rook-clusterset-namespace-settings
   validationActions: [Deny]

@@ -32,6 +32,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/advertise"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 )
 
 // rewriter answers the webhook for Deployments like rook-clusterset, if the global IP of each daemon is known.
@@ -61,7 +62,7 @@ func (r *rewriter) Handle(_ context.Context, req admission.Request) admission.Re
 		},
 	}
 	if daemon.Type == rook.MDS {
-		facts.Cluster = &inventory.Cluster{EnabledTypes: []rook.Type{rook.MDS}}
+		facts.Cluster = &inventory.Cluster{Settings: settings.Namespace{Types: []rook.Type{rook.MDS}}}
 	}
 	decision := advertise.Decide(facts)
 	if decision.Action == admit.Rewrite {

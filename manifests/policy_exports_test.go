@@ -19,6 +19,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/services"
 )
 
 // serviceExportKind returns the CRD of ServiceExports, without a schema.
@@ -57,7 +58,7 @@ func serviceExport(meta metav1.ObjectMeta) *unstructured.Unstructured {
 
 // osdService returns the Service that the leader creates for an OSD, with a change.
 func osdService(namespace, id string, change func(*corev1.Service)) *corev1.Service {
-	s := inventory.NewService(rook.Daemon{Type: rook.OSD, ID: id, Namespace: namespace}, inventory.Cluster{})
+	s := services.NewClusterIP(rook.Daemon{Type: rook.OSD, ID: id, Namespace: namespace}, inventory.Cluster{})
 	if change != nil {
 		change(s)
 	}
@@ -132,14 +133,14 @@ func TestManagerCanExportDaemons(t *testing.T) {
 	require.NoError(t, manager.Update(ctx, endpoints))
 	require.NoError(t, admin.Delete(ctx, endpoints))
 	cluster := inventory.Cluster{Namespace: "rook-ceph", Name: "rook-ceph", UID: "u"}
-	first := monlist.WithFirstMon(nil, cluster, map[string]inventory.Daemon{"a": {
+	first := monlist.WithFirstMon(nil, cluster, map[string]inventory.Observed{"a": {
 		Port: 6789, ServiceOwner: "u",
 		Export: inventory.Export{Record: inventory.Record{Advertised: netip.MustParseAddr("242.0.0.1")}},
 	}})
 	require.NoError(t, manager.Create(ctx, first, client.DryRunAll))
 	require.NoError(
 		t, manager.Create(ctx,
-			inventory.NewService(rook.Daemon{Type: rook.MDS, ID: "fs-a", Namespace: "rook-ceph"}, cluster)))
+			services.NewClusterIP(rook.Daemon{Type: rook.MDS, ID: "fs-a", Namespace: "rook-ceph"}, cluster)))
 	// Objects that Rook created with its own multiClusterService are taken over with their spec.
 	cephCluster := []metav1.OwnerReference{
 		{APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "rook-ceph", UID: "u"},

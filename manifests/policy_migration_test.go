@@ -26,6 +26,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/advertise"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 )
 
 // managerClient returns a client that impersonates the ServiceAccount of the manager.
@@ -199,7 +200,7 @@ func TestManagerCanAddTheAddressToThePodOfAnMDS(t *testing.T) {
 	facts := advertise.Input{
 		Daemon: rook.Daemon{Type: rook.MDS, Cluster: "files"}, New: mds, Stored: &appsv1.Deployment{},
 		Image:   one[*appsv1.Deployment](t, "rook-clusterset").Spec.Template.Spec.Containers[0].Image,
-		Cluster: &inventory.Cluster{EnabledTypes: []rook.Type{rook.MDS}},
+		Cluster: &inventory.Cluster{Settings: settings.Namespace{Types: []rook.Type{rook.MDS}}},
 		Export: inventory.Export{
 			Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: inventory.Record{GlobalIP: golden.ip},
 		},

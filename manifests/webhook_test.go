@@ -17,9 +17,9 @@ import (
 // holdLimit is the longest hold that the manager allows.
 const holdLimit = 25
 
-// settings are the settings in which the webhooks differ. TestWebhooksReceiveOnlyChangesOfAddresses tests the
+// hookSettings are the settings in which the webhooks differ. TestWebhooksReceiveOnlyChangesOfAddresses tests the
 // conditions.
-type settings struct {
+type hookSettings struct {
 	path, group, version, resource string
 	operations                     []admissionregistrationv1.OperationType
 	apps, conditions               []string
@@ -44,7 +44,7 @@ var (
 	updateOnly = createAndUpdate[1:]
 )
 
-var wanted = map[string]settings{
+var wanted = map[string]hookSettings{
 	"deployments.rook-clusterset.io": {
 		"/mutate-deployment", "apps", "v1", "deployments", createAndUpdate,
 		[]string{rook.MDS.App(), rook.Mgr.App(), rook.MonApp, rook.OSDApp},

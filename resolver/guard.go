@@ -2,6 +2,7 @@ package resolver
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"maps"
 	"net/netip"
@@ -10,6 +11,32 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 )
+
+// Resolve returns the global IP of a daemon, if it is safe to advertise. Every error is a *reason.Reason.
+func Resolve(ctx context.Context, provider Provider, req Request) (Answer, error) {
+	if selected, isSelected := provider.(Selected); isSelected {
+		// Selected hides the optional interfaces.
+		provider = selected.Provider
+	}
+	membership, err := provider.Membership(ctx)
+	if err != nil {
+		return Answer{}, reason.OfSource(err)
+	}
+	answer, err := provider.Lookup(ctx, req)
+	refused := Answer{Source: answer.Source}
+	if err != nil {
+		return refused, reason.OfSource(err)
+	}
+	if refusal := Guard(answer.IP, req, membership, provider.Properties().AllowsClusterIP); refusal != nil {
+		return refused, reason.Errorf(refusal.Code, "%s says %s", answer.Source, refusal.Detail)
+	}
+	if verifier, verifies := provider.(Verifier); verifies {
+		if refusal := verifier.Verify(ctx, answer, req); refusal != nil {
+			return refused, refusal
+		}
+	}
+	return answer, nil
+}
 
 // Guard returns why the address must not be advertised for the Service, or nil. A mon stores the address of its first
 // start, so a wrong one is worse than none.

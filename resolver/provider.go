@@ -1,44 +1,59 @@
 // Package resolver finds the global IP of the Service of a daemon. A Provider asks for, reads and releases addresses.
-// The Resolver adds the checks that apply to the addresses of every Provider.
+// The Resolver selects the Provider of a namespace, and Resolve adds the checks that apply to the addresses of each.
 package resolver
 
 import (
 	"context"
+	"fmt"
 	"net/netip"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
-	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 )
 
-// Provider is a source of global IPs. An export is its stored request for the global IP of one Service.
-//
-// All replicas call its methods at the same time. The exporter decides when a daemon needs an export and when an export
-// is released, and it keeps the records. A Provider can also implement Verifier, Adopter, Diagnoser, Checker and
-// Allocator.
+// Provider is the source of the global IPs of one namespace. An export is its stored request for the address of one
+// daemon. The exporter decides which daemon needs an export, and keeps the records. The Provider makes all writes that
+// an export takes. All replicas call it at the same time. It can also implement Verifier and Planner.
 type Provider interface {
 	Exports
-	// Kinds returns the kinds that the caches have to watch for the Provider. A change of such an object reconciles the
-	// daemon that it is about, and wakes the requests that admission holds. The Services of daemons are always watched.
-	Kinds() []kube.Kind
-	// ExportKind returns the kind of the objects that store exports. It returns false if their CRD is not installed.
-	ExportKind() (schema.GroupVersionKind, bool)
+	// Properties returns what common decisions have to know.
+	Properties() inventory.Provider
 	// Membership returns the identity of this cluster and the ranges of global IPs.
 	Membership(ctx context.Context) (Membership, error)
-
-	// Ensure creates the export of a Service if there is none. It returns a *reason.Reason if somebody else owns an
-	// existing one, and an *inventory.Denial if the API server denies the write.
-	Ensure(ctx context.Context, service types.NamespacedName) error
-	// Get returns the export of a Service. One that is missing or being deleted does not exist.
-	Get(ctx context.Context, service types.NamespacedName, from Freshness) (Export, error)
+	// Problem returns why the settings of the namespace are not followed, or nil. It can read the API server.
+	Problem(ctx context.Context) (*reason.Reason, error)
+	// Obstacle returns why a daemon without an export cannot get one, or nil. A mon without an ID is the next new one.
+	Obstacle(ctx context.Context, daemon rook.Daemon, asked settings.Namespace) (*reason.Reason, error)
+	// Get returns the export of a daemon. One that is missing or being deleted does not exist.
+	Get(ctx context.Context, daemon types.NamespacedName, from Freshness) (Export, error)
 	// Lookup returns the address of an export that is Valid. Every error is a *reason.Reason.
 	Lookup(ctx context.Context, req Request) (Answer, error)
+	// Ensure creates or corrects the export of a daemon. The leader calls it in each reconcile of the daemon, so it
+	// must be cheap if nothing has to change. It returns a *reason.Reason if an object of another owner is in the way,
+	// and an *inventory.Denial if the API server denies a write.
+	Ensure(ctx context.Context, need Need) (Result, error)
+}
+
+// Exports lists and releases the exports of one provider, also in namespaces that do not use it.
+type Exports interface {
+	// List returns the selected exports that exist, by the names of their daemons.
+	List(ctx context.Context, selected Selection, from Freshness) (map[types.NamespacedName]Export, error)
+	// Release deletes an export with all its objects, unless it has changed since it was read. The address can then be
+	// given to any other Service.
+	Release(ctx context.Context, daemon types.NamespacedName, export Export) error
+}
+
+// Planner is a Provider with a limited number of addresses.
+type Planner interface {
+	// Usage returns how many of them a cluster needs. The command plan prints the result as text or as JSON.
+	Usage(s inventory.Snapshot) fmt.Stringer
 }
 
 // Verifier is a Provider with checks of its own. They run after Guard has accepted the address, so they can be
@@ -46,26 +61,6 @@ type Provider interface {
 type Verifier interface {
 	// Verify returns why the answer cannot be used, or nil.
 	Verify(ctx context.Context, answer Answer, req Request) *reason.Reason
-}
-
-// Adopter is a Provider whose exports Rook can have created itself.
-type Adopter interface {
-	// Adopt makes an export of Rook a managed one, which keeps its address.
-	Adopt(ctx context.Context, service types.NamespacedName, export Export) error
-}
-
-// Diagnoser is a Provider whose exports can get stuck.
-type Diagnoser interface {
-	// Stuck returns why an export that is not Valid will stay so, or nil. The exporter reports it only if the export is
-	// not new.
-	Stuck(ctx context.Context, service types.NamespacedName, export Export) *reason.Reason
-}
-
-// Checker is a Provider that needs more of a cluster than its kinds.
-type Checker interface {
-	// CheckNetwork returns whether the cluster routes the addresses of the Provider. It writes only dry runs, in the
-	// namespace. An error means that the result is unknown.
-	CheckNetwork(ctx context.Context, c client.Client, namespace string, kubernetesMinor int) (outcome.Outcome, error)
 }
 
 // Clients are what a Provider uses to reach the cluster.

@@ -30,21 +30,21 @@ type View interface {
 	LatestMonEndpoints(ctx context.Context, namespace string) (endpoints *corev1.ConfigMap, latest bool, err error)
 	RookMemory(ctx context.Context, namespace string) (monlist.RookMemory, error)
 	Export(ctx context.Context, namespace, name string) (inventory.Export, error)
-	Mons(ctx context.Context, namespace string) (map[string]inventory.Daemon, error)
-	LatestDaemon(ctx context.Context, daemon rook.Daemon) (inventory.Daemon, error)
-	InUseBy(ctx context.Context, input inventory.Daemon) (string, error)
+	Mons(ctx context.Context, namespace string) (map[string]inventory.Observed, error)
+	LatestDaemon(ctx context.Context, daemon rook.Daemon) (inventory.Observed, error)
+	InUseBy(ctx context.Context, input inventory.Observed) (string, error)
 }
 
 // GlobalRange is the range of this cluster's global IPs. It is implemented by *resolver.Resolver.
 type GlobalRange interface {
 	IsGlobal(ctx context.Context, namespace string, address netip.Addr) bool
-	AllowsClusterIP() bool
+	AllowsClusterIP(ctx context.Context, namespace string) bool
 }
 
 // Ensurer does the writes of admission. It is implemented by *exporter.Ensurer.
 type Ensurer interface {
 	EnsureExport(ctx context.Context, daemon rook.Daemon, cluster inventory.Cluster) error
-	StoreEndpoints(ctx context.Context, cluster inventory.Cluster, mons map[string]inventory.Daemon) error
+	StoreEndpoints(ctx context.Context, cluster inventory.Cluster, mons map[string]inventory.Observed) error
 	StoreRookMemory(ctx context.Context, cluster inventory.Cluster, before, after monlist.RookMemory) error
 }
 

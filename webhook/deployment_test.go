@@ -305,7 +305,7 @@ func TestNewMonIsRefusedIfItsListedAddressDiffers(t *testing.T) {
 func TestNewDaemonUsesTheExportFromTheAPIServer(t *testing.T) {
 	w := newFakeCluster()
 	w.exports["rook-ceph-mon-d"], w.exports["rook-ceph-osd-4"] = ready("242.1.255.4"), ready("242.1.255.5")
-	w.latest = map[string]inventory.Daemon{"d": {Export: waiting()}, "4": {Export: waiting()}}
+	w.latest = map[string]inventory.Observed{"d": {Export: waiting()}, "4": {Export: waiting()}}
 	s := newStage(t, w, Options{Hold: shortHold, MaxHeld: 1})
 	response := s.handle(t.Context(), DeploymentPath, creation(t, mon("d", "10.96.0.4")))
 	require.False(t, response.Allowed, "the export was recreated, and the cache is old")
@@ -317,7 +317,7 @@ func TestNewDaemonUsesTheExportFromTheAPIServer(t *testing.T) {
 	require.True(t, s.handle(t.Context(), DeploymentPath, update(t, upgraded(osd("4")), osd("4"))).Allowed,
 		"an existing OSD can change its address later")
 
-	w.change(func(w *fakeCluster) { w.latest["d"] = inventory.Daemon{Export: ready("242.1.255.9")} })
+	w.change(func(w *fakeCluster) { w.latest["d"] = inventory.Observed{Export: ready("242.1.255.9")} })
 	req := creation(t, mon("d", "10.96.0.4"))
 	response = s.handle(t.Context(), DeploymentPath, req)
 	require.Contains(t, string(patchedRaw(t, req, response)), "--public-addr=242.1.255.9")
@@ -328,7 +328,7 @@ func TestDeletedDeploymentInTheCacheIsTreatedAsNew(t *testing.T) {
 	for _, d := range []*appsv1.Deployment{mon("d", "242.1.255.1"), osd("4")} {
 		w.deployments[d.Name], w.exports[d.Name] = d, ready("242.1.255.9")
 	}
-	w.latest = map[string]inventory.Daemon{"d": {Export: ready("242.1.255.9")}, "4": {Export: waiting()}}
+	w.latest = map[string]inventory.Observed{"d": {Export: ready("242.1.255.9")}, "4": {Export: waiting()}}
 	s := newStage(t, w, Options{Hold: shortHold, MaxHeld: 1})
 	req := creation(t, mon("d", "10.96.0.4"))
 	response := s.handle(t.Context(), DeploymentPath, req)
@@ -422,7 +422,7 @@ func TestOSDOnlyMovesToAnAddressThatTheSourcesConfirm(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w := newFakeCluster()
 			w.exports["rook-ceph-osd-4"] = ready(recorded)
-			w.latest, w.latestUnreadable = map[string]inventory.Daemon{"4": {Deployed: true, Export: c.latest}},
+			w.latest, w.latestUnreadable = map[string]inventory.Observed{"4": {Deployed: true, Export: c.latest}},
 				c.unreadable
 			response := newStage(t, w, Options{}).handle(t.Context(), DeploymentPath,
 				update(t, upgraded(osd("4")), osdAt("4", current)))
@@ -465,7 +465,7 @@ func TestOSDThatTheLeaderMarkedGetsTheAddressFromTheAPIServer(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newFakeCluster()
-			w.latest = map[string]inventory.Daemon{"4": {Deployed: true, Export: ready("242.1.255.4")}}
+			w.latest = map[string]inventory.Observed{"4": {Deployed: true, Export: ready("242.1.255.4")}}
 			w.latestUnreadable = c.unreadable
 			s := newStage(t, w, Options{})
 			response := s.handle(t.Context(), DeploymentPath, update(t, written, osd("4")))

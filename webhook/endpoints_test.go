@@ -43,15 +43,15 @@ func monEndpointsOf(data string) *corev1.ConfigMap {
 }
 
 // createdMon returns an existing mon at its global IP.
-func createdMon(globalIP, clusterIP string) inventory.Daemon {
+func createdMon(globalIP, clusterIP string) inventory.Observed {
 	m := newMon(ready(globalIP), clusterIP)
 	m.Deployed, m.Address = true, netip.MustParseAddr(globalIP)
 	return m
 }
 
 // newMon returns a mon without a Deployment.
-func newMon(export inventory.Export, clusterIP string) inventory.Daemon {
-	return inventory.Daemon{
+func newMon(export inventory.Export, clusterIP string) inventory.Observed {
+	return inventory.Observed{
 		Export: export, ClusterIPs: []netip.Addr{netip.MustParseAddr(clusterIP)}, Port: 6789,
 		ServiceOwner: "cluster-uid",
 	}
@@ -59,7 +59,7 @@ func newMon(export inventory.Export, clusterIP string) inventory.Daemon {
 
 func TestRulesOfAdmissionForMonEndpoints(t *testing.T) {
 	for name, tc := range map[string]struct {
-		mons     map[string]inventory.Daemon
+		mons     map[string]inventory.Observed
 		world    func(*fakeCluster)
 		data     string
 		stored   *corev1.ConfigMap
@@ -72,7 +72,7 @@ func TestRulesOfAdmissionForMonEndpoints(t *testing.T) {
 		warned   bool
 	}{
 		"the first mon is stored with its global IP, and the write is rejected once": {
-			mons:    map[string]inventory.Daemon{"a": newMon(ready("242.1.255.1"), "10.96.0.1")},
+			mons:    map[string]inventory.Observed{"a": newMon(ready("242.1.255.1"), "10.96.0.1")},
 			data:    "a=10.96.0.1:6789",
 			stored:  monEndpointsOf(""),
 			reason:  reason.FirstMonStored,
@@ -80,7 +80,7 @@ func TestRulesOfAdmissionForMonEndpoints(t *testing.T) {
 			inStore: "a=242.1.255.1:6789",
 		},
 		"the entry of a second mon is corrected": {
-			mons: map[string]inventory.Daemon{
+			mons: map[string]inventory.Observed{
 				"a": createdMon("242.1.255.1", "10.96.0.1"), "b": newMon(ready("242.1.255.2"), "10.96.0.2"),
 			},
 			data:     "a=242.1.255.1:6789,b=10.96.0.2:6789",
@@ -91,7 +91,7 @@ func TestRulesOfAdmissionForMonEndpoints(t *testing.T) {
 			keptNote: "b=10.96.0.2:6789",
 		},
 		"a new mon without an address after the hold is rejected": {
-			mons: map[string]inventory.Daemon{
+			mons: map[string]inventory.Observed{
 				"a": createdMon("242.1.255.1", "10.96.0.1"), "b": newMon(waiting(), "10.96.0.2"),
 			},
 			data:   "a=242.1.255.1:6789,b=10.96.0.2:6789",
@@ -106,7 +106,7 @@ func TestRulesOfAdmissionForMonEndpoints(t *testing.T) {
 			csi:    "[]",
 		},
 		"a correct list is allowed": {
-			mons:   map[string]inventory.Daemon{"a": createdMon("242.1.255.1", "10.96.0.9")},
+			mons:   map[string]inventory.Observed{"a": createdMon("242.1.255.1", "10.96.0.9")},
 			data:   "a=242.1.255.1:6789",
 			stored: monEndpointsOf("a=242.1.255.1:6789"),
 			reason: reason.AlreadyRight,
@@ -114,7 +114,7 @@ func TestRulesOfAdmissionForMonEndpoints(t *testing.T) {
 			csi:    "242.1.255.1:6789",
 		},
 		"the entry of a mon at its ClusterIP stays": {
-			mons: map[string]inventory.Daemon{
+			mons: map[string]inventory.Observed{
 				"a": {
 					Deployed: true, Address: netip.MustParseAddr("10.96.0.1"),
 					Export: inventory.Export{Kind: "ServiceExport", Exists: true, Managed: true},
@@ -127,7 +127,7 @@ func TestRulesOfAdmissionForMonEndpoints(t *testing.T) {
 			csi:    "10.96.0.1:6789",
 		},
 		"a cluster on the host network is skipped": {
-			mons:   map[string]inventory.Daemon{"a": newMon(waiting(), "10.96.0.1")},
+			mons:   map[string]inventory.Observed{"a": newMon(waiting(), "10.96.0.1")},
 			world:  func(w *fakeCluster) { w.cluster.HostNetwork = "spec.network.provider" },
 			data:   "a=10.96.0.1:6789",
 			stored: monEndpointsOf(""),
@@ -136,7 +136,7 @@ func TestRulesOfAdmissionForMonEndpoints(t *testing.T) {
 			csi:    "10.96.0.1:6789",
 		},
 		"the entry of a mon is corrected after its CephCluster was deleted": {
-			mons:   map[string]inventory.Daemon{"a": createdMon("242.1.255.1", "10.96.0.1")},
+			mons:   map[string]inventory.Observed{"a": createdMon("242.1.255.1", "10.96.0.1")},
 			world:  func(w *fakeCluster) { w.cluster = nil },
 			data:   "a=10.96.0.1:6789",
 			stored: monEndpointsOf("a=242.1.255.1:6789"),
@@ -153,7 +153,7 @@ func TestRulesOfAdmissionForMonEndpoints(t *testing.T) {
 		},
 		"a ClusterIP is corrected before the cache has the restored CephCluster": {
 			world:  func(w *fakeCluster) { w.cluster = nil },
-			mons:   map[string]inventory.Daemon{"a": createdMon("242.1.255.1", "10.96.0.9")},
+			mons:   map[string]inventory.Observed{"a": createdMon("242.1.255.1", "10.96.0.9")},
 			data:   "a=10.96.0.9:6789",
 			stored: monEndpointsOf("a=242.1.255.1:6789"),
 			reason: reason.HandEditCorrected,
@@ -215,8 +215,8 @@ func TestRulesOfAdmissionForMonEndpoints(t *testing.T) {
 func TestMonMissingInTheCacheIsReadFromTheAPIServer(t *testing.T) {
 	// Before v1.20.5 a failover lists the new mon only after its Deployment, milliseconds later, out of Rook's memory.
 	w := newFakeCluster()
-	w.mons = map[string]inventory.Daemon{"b": createdMon("242.1.255.2", "10.96.0.2")}
-	w.latest = map[string]inventory.Daemon{"d": createdMon("242.1.255.4", "10.96.0.4")}
+	w.mons = map[string]inventory.Observed{"b": createdMon("242.1.255.2", "10.96.0.2")}
+	w.latest = map[string]inventory.Observed{"d": createdMon("242.1.255.4", "10.96.0.4")}
 	w.endpoints = monEndpointsOf("b=242.1.255.2:6789")
 	s := newStage(t, w, Options{Hold: shortHold, MaxHeld: 1})
 	written := monEndpointsOf("b=242.1.255.2:6789,d=10.96.0.4:6789")
@@ -384,15 +384,15 @@ func TestFirstMonIsRejectedIfItsEndpointCannotBeStored(t *testing.T) {
 // Otherwise each response would say that the entry was stored, and hide the cause.
 func TestFirstMonIsNotStoredIfItsAddressWasLost(t *testing.T) {
 	for name, c := range map[string]struct {
-		change func(*inventory.Daemon)
+		change func(*inventory.Observed)
 		says   string
 	}{
-		"the sources cannot be read": {func(m *inventory.Daemon) {
+		"the sources cannot be read": {func(m *inventory.Observed) {
 			m.Export.GlobalIP, m.Export.Refused, m.Export.RefusedDetail = netip.Addr{}, reason.SourceUnreadable,
 				"cannot get globalingressips"
 		}, "cannot get globalingressips"},
 		"another daemon advertises the address": {
-			func(m *inventory.Daemon) { m.InUseBy = "rook-b/rook-ceph-mon-k" }, "rook-b/rook-ceph-mon-k",
+			func(m *inventory.Observed) { m.InUseBy = "rook-b/rook-ceph-mon-k" }, "rook-b/rook-ceph-mon-k",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -400,7 +400,7 @@ func TestFirstMonIsNotStoredIfItsAddressWasLost(t *testing.T) {
 			w.mons["a"] = newMon(ready("242.1.255.1"), "10.96.0.1")
 			latest := w.mons["a"]
 			c.change(&latest)
-			w.latest = map[string]inventory.Daemon{"a": latest}
+			w.latest = map[string]inventory.Observed{"a": latest}
 			s := newStage(t, w, Options{Hold: shortHold, MaxHeld: 1})
 			first := monEndpointsOf("a=10.96.0.1:6789")
 			first.Data[rook.EndpointsMaxMonIDKey] = "-1"
@@ -418,7 +418,7 @@ func TestMonEndpointsThatAReplicaStoresAreNotHeld(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newFakeCluster()
 		w.mons["a"] = newMon(waiting(), "10.96.0.1")
-		w.latest = map[string]inventory.Daemon{"a": newMon(ready("242.1.255.1"), "10.96.0.1")}
+		w.latest = map[string]inventory.Observed{"a": newMon(ready("242.1.255.1"), "10.96.0.1")}
 		s := newStage(t, w, Options{Hold: longHold, MaxHeld: 1})
 		before, written := monEndpointsOf(""), monEndpointsOf("a=242.1.255.1:6789")
 		before.Data[rook.EndpointsMaxMonIDKey], written.Data[rook.EndpointsMaxMonIDKey] = "-1", "-1"
@@ -435,11 +435,11 @@ func TestMonEndpointsThatAReplicaStoresAreNotHeld(t *testing.T) {
 
 func TestRooksOutdatedMemoryIsStoredWhenTheCacheLacksTheService(t *testing.T) {
 	w := newFakeCluster()
-	w.mons = map[string]inventory.Daemon{
+	w.mons = map[string]inventory.Observed{
 		"a": createdMon("242.1.255.1", "10.96.0.1"), "b": newMon(ready("242.1.255.2"), "10.96.0.12"),
 		"c": newMon(ready("242.1.255.3"), "10.96.0.3"),
 	}
-	w.latest = map[string]inventory.Daemon{"b": newMon(ready("242.1.255.2"), "10.96.0.2")}
+	w.latest = map[string]inventory.Observed{"b": newMon(ready("242.1.255.2"), "10.96.0.2")}
 	w.endpoints = monEndpointsOf("a=242.1.255.1:6789,b=242.1.255.8:6789")
 	s := newStage(t, w, Options{Hold: shortHold, MaxHeld: 1})
 	written := monEndpointsOf("a=242.1.255.1:6789,b=10.96.0.2:6789,c=198.51.100.66:6789")

@@ -49,11 +49,11 @@ type fakeCluster struct {
 	cluster     *inventory.Cluster
 	deployments map[string]*appsv1.Deployment
 	exports     map[string]inventory.Export
-	mons        map[string]inventory.Daemon
+	mons        map[string]inventory.Observed
 	// otherEndpoints are the mon endpoints of another CephCluster, in the namespace of the operator.
 	otherEndpoints *corev1.ConfigMap
 	// latest are daemons whose state in the API server differs from the cache.
-	latest map[string]inventory.Daemon
+	latest map[string]inventory.Observed
 	// inUseBy is the other daemon that advertises an address.
 	inUseBy map[netip.Addr]string
 	// globalCIDR is the range of global IPs, and invalid if it is unknown.
@@ -104,7 +104,7 @@ func newFakeCluster() *fakeCluster {
 		},
 		deployments: map[string]*appsv1.Deployment{},
 		exports:     map[string]inventory.Export{},
-		mons:        map[string]inventory.Daemon{},
+		mons:        map[string]inventory.Observed{},
 	}
 }
 
@@ -188,7 +188,7 @@ func (w *fakeCluster) Export(ctx context.Context, _, name string) (inventory.Exp
 	return w.exports[name], err
 }
 
-func (w *fakeCluster) Mons(ctx context.Context, namespace string) (map[string]inventory.Daemon, error) {
+func (w *fakeCluster) Mons(ctx context.Context, namespace string) (map[string]inventory.Observed, error) {
 	done, err := w.read(ctx)
 	defer done()
 	if namespace != rookNamespace {
@@ -197,7 +197,7 @@ func (w *fakeCluster) Mons(ctx context.Context, namespace string) (map[string]in
 	return maps.Clone(w.mons), err
 }
 
-func (w *fakeCluster) LatestDaemon(ctx context.Context, daemon rook.Daemon) (inventory.Daemon, error) {
+func (w *fakeCluster) LatestDaemon(ctx context.Context, daemon rook.Daemon) (inventory.Observed, error) {
 	if w.beforeLatest != nil {
 		w.beforeLatest()
 	}
@@ -212,7 +212,7 @@ func (w *fakeCluster) LatestDaemon(ctx context.Context, daemon rook.Daemon) (inv
 		return m, err
 	}
 	export := w.exports[daemon.Name()]
-	return inventory.Daemon{
+	return inventory.Observed{
 		Export: export, InUseBy: w.inUseBy[export.GlobalIP], Deployed: w.deployments[daemon.Name()] != nil,
 	}, err
 }
@@ -228,9 +228,9 @@ func (w *fakeCluster) IsGlobal(_ context.Context, _ string, address netip.Addr) 
 	return w.globalCIDR.IsValid() && w.globalCIDR.Contains(address)
 }
 
-func (w *fakeCluster) AllowsClusterIP() bool { return w.allowsClusterIP }
+func (w *fakeCluster) AllowsClusterIP(context.Context, string) bool { return w.allowsClusterIP }
 
-func (w *fakeCluster) InUseBy(ctx context.Context, facts inventory.Daemon) (string, error) {
+func (w *fakeCluster) InUseBy(ctx context.Context, facts inventory.Observed) (string, error) {
 	done, err := w.read(ctx)
 	defer done()
 	if facts.Address == facts.Export.GlobalIP {
@@ -256,7 +256,7 @@ func (w *fakeCluster) exported() []string {
 }
 
 func (w *fakeCluster) StoreEndpoints(
-	ctx context.Context, cluster inventory.Cluster, mons map[string]inventory.Daemon,
+	ctx context.Context, cluster inventory.Cluster, mons map[string]inventory.Observed,
 ) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -53,7 +53,7 @@ func TestAdmissionReturnsTheGoldenDeployments(t *testing.T) {
 				w.exports[incoming.Name] = ready(ip)
 				req := creation(t, incoming)
 				if slices.Contains(ofEnabledTypes, file) {
-					w.cluster.EnabledTypes = []rook.Type{rook.MDS, rook.Mgr}
+					w.cluster.Settings.Types = []rook.Type{rook.MDS, rook.Mgr}
 					stored := incoming.DeepCopy()
 					metav1.SetMetaDataAnnotation(&incoming.ObjectMeta, v1alpha1.AskedAnnotation, ip)
 					metav1.SetMetaDataAnnotation(&wanted.ObjectMeta, v1alpha1.AskedAnnotation, ip)

@@ -89,7 +89,7 @@ func (h *hold) enter() reason.Code {
 	case h.timer != nil:
 		return ""
 	case h.dryRun:
-		return reason.DryRun
+		return reason.HoldEnded
 	case h.all.stopped:
 		return reason.ShuttingDown
 	case total > available || h.all.used[h.share]+h.cost > max(1, h.all.capacity/namespaceShare):
@@ -108,12 +108,12 @@ func (h *hold) wait(ctx context.Context) reason.Code {
 	case <-h.changed:
 		return ""
 	case <-h.timer.C():
-		return reason.HoldTimedOut
+		return reason.HoldEnded
 	case <-h.all.stopping:
 		return reason.ShuttingDown
 	case <-ctx.Done():
 		if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-			return reason.HoldTimedOut
+			return reason.HoldEnded
 		}
 		return reason.ClientGone
 	}

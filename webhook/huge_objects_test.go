@@ -66,7 +66,7 @@ type countingReads struct {
 	reads map[string]int
 }
 
-func (c countingReads) LatestDaemon(ctx context.Context, daemon rook.Daemon) (inventory.Daemon, error) {
+func (c countingReads) LatestDaemon(ctx context.Context, daemon rook.Daemon) (inventory.Observed, error) {
 	c.reads[daemon.ID]++
 	return c.fakeCluster.LatestDaemon(ctx, daemon)
 }

@@ -109,7 +109,7 @@ func malformedCluster() *fakeCluster {
 	w := newFakeCluster()
 	w.exports["rook-ceph-osd-3"] = ready("242.1.255.9")
 	w.exports["rook-ceph-mon-b"] = ready("242.1.255.2")
-	w.mons = map[string]inventory.Daemon{
+	w.mons = map[string]inventory.Observed{
 		"a": createdMon("242.1.255.1", "10.96.0.1"), "b": newMon(ready("242.1.255.2"), "10.96.0.2"),
 	}
 	w.endpoints = monEndpointsOf("a=242.1.255.1:6789,b=242.1.255.2:6789")

@@ -41,12 +41,12 @@ func TestClusterIPThatRookRequestsForANewMonService(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w := newFakeCluster()
 			w.mons["a"] = createdMon("242.1.255.1", "10.96.0.1")
-			w.mons["b"] = inventory.Daemon{
+			w.mons["b"] = inventory.Observed{
 				Deployed: true, Address: netip.MustParseAddr("10.96.0.2"),
 				ClusterIPs: []netip.Addr{netip.MustParseAddr("10.96.0.2")},
 				Export:     inventory.Export{Kind: "ServiceExport", Exists: true, Managed: true},
 			}
-			w.mons["d"] = inventory.Daemon{Export: waiting()}
+			w.mons["d"] = inventory.Observed{Export: waiting()}
 			w.endpoints = monEndpointsOf(
 				"a=242.1.255.1:6789,b=10.96.0.2:6789,d=242.1.255.4:6789,e=198.18.0.5:6789,c=10.96.0.3:6789")
 			w.endpoints.Data[rook.EndpointsMaxMonIDKey] = "3"
@@ -94,13 +94,13 @@ func TestRestoredServiceOfAMonKeepsItsClusterIP(t *testing.T) {
 		},
 		"of a floating mon": func(w *fakeCluster) {
 			w.globalCIDR = known
-			w.mons["a"] = inventory.Daemon{Floating: true}
+			w.mons["a"] = inventory.Observed{Floating: true}
 			w.endpoints.Data[rook.EndpointsMaxMonIDKey] = "-1"
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newFakeCluster()
-			w.mons["a"] = inventory.Daemon{Deployed: true, Address: at}
+			w.mons["a"] = inventory.Observed{Deployed: true, Address: at}
 			w.endpoints = monEndpointsOf("a=" + clusterIP + ":6789")
 			w.endpoints.Data[rook.EndpointsMaxMonIDKey] = "0"
 			prepare(w)

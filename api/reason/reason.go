@@ -64,10 +64,8 @@ var (
 		"has a LoadBalancer Service that reports no address")
 	LoadBalancerOtherAddress = define("load_balancer_other_address", State|Warning|Wrong, 0,
 		"was given another address than its LoadBalancer Service asks for")
-	LoadBalancerHostName = define("load_balancer_host_name", State|Warning|Wrong, 0,
-		"was given a host name by the load balancer, but Ceph can only advertise an IP")
-	LoadBalancerProxy = define("load_balancer_proxy", State|Warning|Wrong, 0,
-		"was given an address with ipMode Proxy, which the nodes of this cluster do not serve")
+	LoadBalancerUnsuitable = define("load_balancer_unsuitable", State|Warning|Wrong, 0,
+		"was given a host name, or an address that the nodes of this cluster do not serve")
 	ServedByFallback = define("served_by_fallback", State|Warning, 0,
 		"depends on a fallback Service of rook-clusterset: this cluster reaches it, but peers may not")
 	NoDeployment   = define("no_deployment", State, 0, "has no Deployment")
@@ -109,12 +107,10 @@ var (
 	VersionTooOld       = define("version_too_old", Warning, 0, "belongs to a CephCluster of a release that is too old")
 	NoServiceExportKind = define("no_service_export_kind", Warning, 0,
 		"cannot be exported: the ServiceExport kind (multicluster.x-k8s.io) is not installed")
-	SettingInvalid = define("setting_invalid", Warning, 0,
-		"is in a namespace with an invalid setting, which is ignored")
+	SettingInvalid = define("setting_invalid", State|Warning|NoAllocation, 0,
+		"is in a namespace with a wrong setting")
 	RangeInvalid = define("range_invalid", State|Warning|Migration|NoAllocation, 0,
-		"is in a namespace whose range of global IPs is invalid or not allowed")
-	RangeOverlaps = define("range_overlaps", State|Warning|Migration|NoAllocation, 0,
-		"is in a namespace whose range of global IPs overlaps with other addresses of this cluster")
+		"is in a namespace whose range of global IPs is invalid, not allowed, or overlaps with other addresses")
 	RangeChanged = define("range_changed", State|Warning|Migration|NoAllocation, 0,
 		"is in a namespace whose range of global IPs was changed while daemons advertise their addresses")
 	SourceRangesRefused = define("source_ranges_refused", State|Warning|Migration|NoAllocation, 0,
@@ -137,11 +133,10 @@ var (
 
 // Requests that were rejected before a decision, or that did not wait.
 var (
-	HoldTimedOut    = define("hold_timed_out", 0, 0, "was held for its global IP for the maximum time")
+	HoldEnded       = define("hold_ended", 0, 0, "cannot wait any longer for its global IP")
 	TooManyHeld     = define("too_many_held", 0, 10, "was not held because too many requests are waiting")
 	ShuttingDown    = define("shutting_down", 0, 1, "was not held because this replica is stopping")
 	ClientGone      = define("client_gone", 0, 0, "was cancelled by the client")
-	DryRun          = define("dry_run", 0, 0, "was not held because this is a dry run")
 	InternalFault   = define("internal_fault", WarnsWriter, 0, "caused an internal error in rook-clusterset")
 	APIServerSilent = define("api_server_silent", 0, 0, "cannot be decided on while the API server does not answer")
 	BodyRejected    = define("body_rejected", 0, 0,
@@ -157,10 +152,9 @@ var (
 	AddressResolved  = define("address_resolved", 0, 0, "has a global IP")
 	AddressesSwapped = define("addresses_swapped", 0, 0,
 		"was given the address of a drifted daemon, so both are exported again")
-	LeftoverRemoved = define("leftover_removed", 0, 0, "lost an unused export of the provider that it had before")
 	FallbackRemoved = define("fallback_removed", Warning, 0,
 		"lost its fallback Service, because another Service has its address and port; clients cannot reach it")
-	OrphanRemoved = define("orphan_removed", 0, 0, "lost its daemon and was removed after the grace period")
+	ExportRemoved = define("export_removed", 0, 0, "no longer needs this export, which was removed")
 )
 
 // Changes of mon addresses.
@@ -184,10 +178,8 @@ var (
 // States of the tokens that peers have stored.
 var (
 	PeersUpToDate     = define("peers_up_to_date", 0, 0, "has peers whose tokens need no renewal")
-	PeerTokenLostMons = define("peer_token_lost_mons", Warning, 0,
-		"has a peer whose token has at most one working mon, so mirroring can stop: renew it with the command connect")
-	PeerTokenKeyRotated = define("peer_token_key_rotated", Warning, 0,
-		"has a peer whose token has an old key, so mirroring stops: renew it with the command connect")
+	PeerTokenOutdated = define("peer_token_outdated", Warning, 0,
+		"has a peer whose token is outdated, so mirroring can stop: renew it with the command connect")
 	PeerRecordInvalid = define("peer_record_invalid", Warning, 0,
 		"has an invalid record of a peer token, which is not checked: remove its key, and run the command connect")
 )

@@ -72,15 +72,16 @@ var remedies = map[Code]remedy{
 	LoadBalancerOtherAddress: {
 		Unhealthy, "Use the preset for your load balancer, and check its pool (docs/load-balancer.md#delegated).",
 	},
-	LoadBalancerHostName: {Unhealthy, useRoutedMode},
-	LoadBalancerProxy:    {Unhealthy, useRoutedMode},
-	ServedByFallback:     {Unhealthy, "Repair Submariner or kube-proxy (docs/fallback.md)."},
-	NoDeployment:         {InProgress, readRookLog},
-	KeepsClusterIP:       {InProgress, runPlan},
-	AddressForeign:       {InProgress, "Check the range of global IPs: kubectl rook-clusterset check -n NAMESPACE"},
-	NotStarted:           {Unhealthy, "Find out why its pod did not start (docs/cephfs.md#if-an-mds-does-not-start)."},
-	NotAdvertised:        {InProgress, runPlan},
-	EndpointWrong:        {InProgress, runCheck},
+	LoadBalancerUnsuitable: {Unhealthy, useRoutedMode},
+	ServedByFallback:       {Unhealthy, "Repair Submariner or kube-proxy (docs/fallback.md)."},
+	NoDeployment:           {InProgress, readRookLog},
+	KeepsClusterIP:         {InProgress, runPlan},
+	AddressForeign:         {InProgress, "Check the range of global IPs: kubectl rook-clusterset check -n NAMESPACE"},
+	NotStarted: {
+		Unhealthy, "Find out why its pod did not start (docs/cephfs.md#if-an-mds-does-not-start).",
+	},
+	NotAdvertised: {InProgress, runPlan},
+	EndpointWrong: {InProgress, runCheck},
 	AddressDrifted: {
 		Unhealthy, "With the label rook-clusterset.io/mon-migration=in-place on the namespace, the mon moves by " +
 			"itself. Otherwise let Rook replace it (docs/recovery.md#a-mon-has-lost-its-global-ip).",
@@ -106,9 +107,8 @@ var remedies = map[Code]remedy{
 	ExternalCluster:     {class: Healthy},
 	VersionTooOld:       {Unhealthy, "Upgrade to Rook 1.11 and Ceph 17.2.6 or later."},
 	NoServiceExportKind: {Unhealthy, "Install an MCS implementation, such as Submariner."},
-	SettingInvalid:      {Unhealthy, "Correct this label or annotation of namespace NAMESPACE."},
+	SettingInvalid:      {Unhealthy, "Correct this label or annotation. No step of a migration begins until then."},
 	RangeInvalid:        {Unhealthy, correctRange},
-	RangeOverlaps:       {Unhealthy, correctRange},
 	RangeChanged:        {Unhealthy, correctRange},
 	SourceRangesRefused: {Unhealthy, correctRange},
 	Migrating:           {InProgress, runPlan},
@@ -127,9 +127,8 @@ var remedies = map[Code]remedy{
 	},
 
 	// States of the tokens that peers have stored.
-	PeersUpToDate:       {class: Healthy},
-	PeerTokenLostMons:   {Unhealthy, renewToken},
-	PeerTokenKeyRotated: {Unhealthy, renewToken},
+	PeersUpToDate:     {class: Healthy},
+	PeerTokenOutdated: {Unhealthy, renewToken},
 	PeerRecordInvalid: {
 		Unhealthy, "Remove this key from ConfigMap rook-clusterset-peer-tokens (docs/stale-tokens.md).",
 	},

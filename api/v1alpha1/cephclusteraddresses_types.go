@@ -58,9 +58,10 @@ type CephClusterAddressesStatus struct {
 	// CIDR is the range that the provider loadbalancer uses. It differs from the annotation of the namespace if that
 	// has changed while daemons advertise addresses of this range.
 	CIDR string `json:"cidr,omitempty"`
-	// Total is the number of daemons, without those that were removed.
+	// Total is the number of daemons, without those that were removed, and without mgrs and MDS daemons on the host
+	// network.
 	Total int `json:"total"`
-	// AtGlobalIPs is the number of daemons that advertise their global IPs.
+	// AtGlobalIPs is the number of daemons that advertise their global IPs and are not stopped.
 	AtGlobalIPs int `json:"atGlobalIPs"`
 	// Daemons has the global IP of each daemon, for example osd-7: 242.0.0.9.
 	//

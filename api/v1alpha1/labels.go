@@ -1,13 +1,25 @@
 package v1alpha1
 
-// The names that rook-clusterset uses.
+// The settings that admins make on a Namespace. docs/reference.md has their values and meanings. A Service of the
+// provider loadbalancer also records its range in CIDRAnnotation.
 const (
-	// EnabledLabel on a namespace, with the value "true", enables rook-clusterset there.
-	EnabledLabel = "rook-clusterset.io/enabled"
-	// CephFSLabel on an enabled namespace, with the value "true", also gives MDS daemons global IPs.
-	CephFSLabel = "rook-clusterset.io/cephfs"
-	// MgrLabel on an enabled namespace, with the value "true", also gives mgrs global IPs.
-	MgrLabel = "rook-clusterset.io/mgr"
+	EnabledLabel                 = "rook-clusterset.io/enabled"
+	CephFSLabel                  = "rook-clusterset.io/cephfs"
+	MgrLabel                     = "rook-clusterset.io/mgr"
+	MigrateLabel                 = "rook-clusterset.io/migrate"
+	MonMigrationLabel            = "rook-clusterset.io/mon-migration"
+	RollbackLabel                = "rook-clusterset.io/rollback"
+	CleanupLabel                 = "rook-clusterset.io/cleanup"
+	ReadsMetricsLabel            = "rook-clusterset.io/reads-metrics"
+	CIDRAnnotation               = "rook-clusterset.io/cidr"
+	SourceRangesAnnotation       = "rook-clusterset.io/source-ranges"
+	ServiceLabelsAnnotation      = "rook-clusterset.io/service-labels"
+	ServiceAnnotationsAnnotation = "rook-clusterset.io/service-annotations"
+	ImagePrefixesAnnotation      = "rook-clusterset.io/image-prefixes"
+)
+
+// The names that rook-clusterset writes.
+const (
 	// ManagedLabel with the value "true" is on every object that rook-clusterset created. It deletes no other objects.
 	ManagedLabel = "rook-clusterset.io/managed"
 	// ManagedByLabel with the value Manager is for other tools. Policy engines can overwrite it.
@@ -29,37 +41,10 @@ const (
 	// AskedForPodIP begins the value of AskedAnnotation if an OSD, MDS or mgr gets its pod IP.
 	AskedForPodIP = "pod-ip"
 
-	// MigrateKey is a label or an annotation on a namespace. MigrateDisabled disables the migration of an existing
-	// cluster. MigratePaused, and any other value except MigrateEnabled, stops it after the current step.
-	MigrateKey = "rook-clusterset.io/migrate"
-	// MonMigrationLabel on an enabled namespace, with the value MonMigrationInPlace, moves mons to their new addresses
-	// instead of having Rook replace them. It also heals mons that have lost their global IPs.
-	MonMigrationLabel = "rook-clusterset.io/mon-migration"
-	// RollbackLabel on an enabled namespace, with the value "true", takes all daemons back to their pod IPs and
-	// ClusterIPs. Peers lose their access.
-	RollbackLabel = "rook-clusterset.io/rollback"
-	// CleanupLabel is a label. With the value "true" on a disabled namespace, exports that no daemon uses are removed.
-	CleanupLabel = "rook-clusterset.io/cleanup"
-
-	// ServiceLabelsAnnotation on an enabled namespace has more labels for the Services that rook-clusterset creates
-	// there, as a JSON object such as {"owner":"storage"}.
-	ServiceLabelsAnnotation = "rook-clusterset.io/service-labels"
-	// ServiceAnnotationsAnnotation on an enabled namespace has more annotations for these Services, also as a JSON
-	// object.
-	ServiceAnnotationsAnnotation = "rook-clusterset.io/service-annotations"
 	// MetadataHashAnnotation on these Services is a hash of the added labels and annotations. It shows the leader when
 	// they change.
 	MetadataHashAnnotation = "rook-clusterset.io/metadata-hash"
-	// ImagePrefixesAnnotation on an enabled namespace lists the prefixes, separated by commas, with which another
-	// admission policy may rewrite images in the writes of rook-clusterset, for example mirror.example/.
-	ImagePrefixesAnnotation = "rook-clusterset.io/image-prefixes"
 
-	// CIDRAnnotation on an enabled namespace selects the provider loadbalancer, and is the range of its global IPs, for
-	// example 10.200.1.0/24. On a Service of this provider, it records the range.
-	CIDRAnnotation = "rook-clusterset.io/cidr"
-	// SourceRangesAnnotation on such a namespace lists the ranges, separated by commas, from which clients may connect.
-	// They must include the pod network and the nodes of this cluster.
-	SourceRangesAnnotation = "rook-clusterset.io/source-ranges"
 	// AddressAnnotation on a LoadBalancer Service of rook-clusterset is the address that it asks for.
 	AddressAnnotation = "rook-clusterset.io/address"
 	// CauseAnnotation on a fallback Service is why its daemon needs it: CauseNotServed or CauseMonsUnreachable.
@@ -79,13 +64,6 @@ const (
 	CauseNotServed = "address_not_served"
 	// CauseMonsUnreachable means that mons did not answer at their global IPs, although Services lead to them.
 	CauseMonsUnreachable = "mons_unreachable"
-)
-
-// The values of MigrateKey.
-const (
-	MigrateDisabled = "false"
-	MigratePaused   = "pause"
-	MigrateEnabled  = "true"
 )
 
 // The values of MonMigrationLabel.

@@ -131,16 +131,18 @@ func TestKubeProxyWithoutExternalIPsIsReported(t *testing.T) {
 	mgr, err := ctrl.NewManager(n.Config, ctrl.Options{Metrics: metricsserver.Options{BindAddress: "0"}})
 	require.NoError(t, err)
 	require.NoError(t, view.Index(ctx, mgr.GetFieldIndexer()))
-	v := fixture.View(view.Readers{Cached: mgr.GetClient(), Live: api}, kube.Discovered{Mapper: api.RESTMapper()})
-	reach := status.NewReach(v, func(ctx context.Context, mon netip.AddrPort, timeout time.Duration) error {
+	options := fixture.ViewOptions(view.Readers{Cached: mgr.GetClient(), Live: api},
+		kube.Discovered{Mapper: api.RESTMapper()})
+	v, records := view.New(options), options.Store
+	reach := status.NewReach(v, records, func(ctx context.Context, mon netip.AddrPort, timeout time.Duration) error {
 		return n.InNetNS(func() error { return probe.Greet(ctx, mon, timeout) })
 	}, logr.Discard())
-	require.NoError(t, status.NewWriter(v).Setup(mgr, reach))
+	require.NoError(t, status.NewWriter(v, records).Setup(mgr, reach))
 	go func() { _ = mgr.Start(ctx) }()
 	<-mgr.Elected()
-	v.Store.Lead(ctx)
+	records.Lead(ctx)
 	ip := netip.MustParseAddr("242.0.0.10")
-	err = v.Store.SetRecord(ctx, rook.Daemon{Type: rook.Mon, ID: "a", Namespace: "rook-ceph"},
+	err = records.SetRecord(ctx, rook.Daemon{Type: rook.Mon, ID: "a", Namespace: "rook-ceph"},
 		inventory.Record{GlobalIP: ip, Advertised: ip})
 	require.NoError(t, err)
 	go func() { _ = reach.Start(ctx) }()
@@ -167,8 +169,8 @@ func TestKubeProxyWithoutExternalIPsIsReported(t *testing.T) {
 	submariner := kube.Named(mcsstandin.SubmarinerKind, metav1.NamespaceDefault, "submariner")
 	submariner.Object["spec"] = map[string]any{"clusterID": "east", "globalCIDR": netip.PrefixFrom(ip, 16).String()}
 	require.NoError(t, api.Create(ctx, submariner))
-	finding, err := mcs.New(clients, mcs.Options{SubmarinerNamespace: metav1.NamespaceDefault}).CheckNetwork(ctx, api,
-		"rook-ceph", 0)
+	finding, err := mcs.New(clients, mcs.Options{SubmarinerNamespace: metav1.NamespaceDefault}).CheckNetwork(ctx,
+		resolver.CheckInput{Client: api, Namespace: "rook-ceph"})
 	require.NoError(t, err)
 	require.Contains(t, finding.Found, "kube-proxy ignores external IPs")
 	require.NoError(t, n.RestartKubeProxy())

@@ -21,7 +21,7 @@ import (
 )
 
 const (
-	pauseLabel  = "rook-clusterset.io/migrate=pause"
+	pauseLabel  = "rook-clusterset.io/migrate=false"
 	resumeLabel = "rook-clusterset.io/migrate-"
 )
 

@@ -26,7 +26,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-	"github.com/rook-clusterset/rook-clusterset/internal/view"
+	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 )
 
 // TestConnect gives east the tokens of west, with the Role of the documentation. The test plays Rook and Ceph. The
@@ -235,7 +235,9 @@ func (p *peer) issue(mon, key string) {
 
 func (p *peer) issued(m connect.Mirror) connect.Issued {
 	p.t.Helper()
-	snapshot := view.Snapshot{Cluster: &inventory.Cluster{Name: "my-cluster", EnabledTypes: []rook.Type{rook.MDS}}}
+	snapshot := inventory.Snapshot{
+		Cluster: &inventory.Cluster{Name: "my-cluster", Settings: settings.Namespace{Types: []rook.Type{rook.MDS}}},
+	}
 	issued, err := connect.Issue(p.t.Context(), p.Site, snapshot, m)
 	require.NoError(p.t, err)
 	return issued

@@ -45,12 +45,12 @@ func TestDelegatedMode(t *testing.T) {
 		{
 			"a host name", "1",
 			corev1.LoadBalancerIngress{Hostname: "osd.example.com"},
-			"load_balancer_host_name", "osd.example.com",
+			"load_balancer_unsuitable", "osd.example.com",
 		},
 		{
 			"ipMode Proxy", "2",
 			corev1.LoadBalancerIngress{IP: "10.200.1.34", IPMode: new(corev1.LoadBalancerIPModeProxy)},
-			"load_balancer_proxy", "Proxy",
+			"load_balancer_unsuitable", "Proxy",
 		},
 	}
 	for _, f := range faults {

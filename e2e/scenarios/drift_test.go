@@ -39,14 +39,14 @@ func driftHeals(t *testing.T) {
 
 	c.step("one mon moves, and no mgr restarts", func(t *testing.T) {
 		moves := c.observeMoves()
-		c.label("migrate", "pause")
+		c.label("migrate", "false")
 		c.drift("b")
 		c.label("migrate", nil)
 		c.waitUntilHealed()
 		require.Equal(t, map[string]int{"mon-b": 1}, moves.end())
 	})
 	c.step("without a quorum, nothing restarts", func(t *testing.T) {
-		c.label("migrate", "pause")
+		c.label("migrate", "false")
 		c.drift("a", "b", "c")
 		templates := c.templates()
 		c.Ceph.Kill("a")
@@ -57,7 +57,7 @@ func driftHeals(t *testing.T) {
 		c.waitForRookStatus()
 		require.Nil(t, c.move())
 		require.Equal(t, templates, c.templates())
-		c.label("migrate", "pause")
+		c.label("migrate", "false")
 		c.Ceph.Revive("a")
 		c.Ceph.Revive("b")
 	})

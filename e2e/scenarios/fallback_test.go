@@ -56,7 +56,7 @@ func TestFallback(t *testing.T) {
 		c.waitUntilReady()
 	})
 	// Only Rook's reconciles give OSDs new addresses from here on.
-	c.label("migrate", "pause")
+	c.label("migrate", "false")
 	first := c.advertised()
 
 	c.step("a mon stays reachable when its export is deleted", func(t *testing.T) {

@@ -89,7 +89,7 @@ func TestLostState(t *testing.T) {
 			c.waitUntil("a mon is stopped", c.hasStoppedMon)
 			// The next mon must be left for the next faults. Without the CRD, or with a locked status, no step begins
 			// either.
-			c.label("migrate", "pause")
+			c.label("migrate", "false")
 			before[i]()
 			func() {
 				defer begin()()

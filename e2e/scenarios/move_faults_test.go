@@ -20,7 +20,7 @@ func newClusterToMove(t *testing.T, edits ...func(spec map[string]any)) *cluster
 	c := withNetwork.newNamespace(t, 1, false)
 	c.createClusterForMoves("10m", edits...)
 	c.label("mon-migration", "in-place")
-	c.label("migrate", "pause")
+	c.label("migrate", "false")
 	c.label("enabled", "true")
 	c.waitUntil("all daemons have global IPs", func() bool {
 		return c.ready() != "" && len(c.addresses().Daemons) == 4
@@ -34,7 +34,7 @@ func (c *cluster) beginMove(id string, step ceph.MoveStep) {
 	c.Ceph.HoldMove(id, step)
 	c.label("migrate", nil)
 	c.waitUntil(fmt.Sprintf("mon %s is about to %s", id, step), func() bool { return c.Ceph.IsMoveHeld(id) })
-	c.label("migrate", "pause")
+	c.label("migrate", "false")
 }
 
 func (c *cluster) requireMoved(id string) {
@@ -116,7 +116,7 @@ func movesSurviveFaults(t *testing.T) {
 		require.Equal(t, map[string]int{"mon-a": 2}, moves.end())
 		c.label("migrate", nil)
 		c.waitForMigration("mon_not_moved")
-		c.label("migrate", "pause")
+		c.label("migrate", "false")
 		network.Restore(globalIP)
 	})
 	c.step("without a quorum and a mark, the mon starts at its old address", func(t *testing.T) {

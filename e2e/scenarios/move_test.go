@@ -53,7 +53,7 @@ func monsMoveThereAndBack(t *testing.T) {
 		require.Contains(t, c.command("plan"), "Nothing to migrate")
 	}
 	back := func(t *testing.T) {
-		c.label("migrate", "pause")
+		c.label("migrate", "false")
 		c.label("rollback", "true")
 		require.Regexp(t, `(?s)rook-ceph-mon-a .*`+clusterIPs["a"].String()+`.*[Pp]eer`, c.command("plan"))
 		migrate(func() {

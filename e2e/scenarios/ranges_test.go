@@ -27,10 +27,10 @@ func TestRanges(t *testing.T) {
 	}{
 		{"outside of the allowed ranges", "172.20.0.0/24", "", "RangeInvalid", []string{"--load-balancer-cidr"}},
 		{"that is too small", "10.200.4.0/27", "", "RangeInvalid", []string{"10.200.4.0/27", "64"}},
-		{"in the Service network", "10.96.0.0/24", "", "RangeOverlaps", []string{"Service network"}},
-		{"in the pod network", "10.244.5.0/24", "", "RangeOverlaps", []string{"10.244.0.0/16"}},
-		{"with the address of a node", "192.168.0.0/24", "", "RangeOverlaps", []string{"node-", "192.168.0."}},
-		{"of another namespace", "10.200.3.128/25", "", "RangeOverlaps", []string{neighbor.Namespace}},
+		{"in the Service network", "10.96.0.0/24", "", "RangeInvalid", []string{"Service network"}},
+		{"in the pod network", "10.244.5.0/24", "", "RangeInvalid", []string{"10.244.0.0/16"}},
+		{"with the address of a node", "192.168.0.0/24", "", "RangeInvalid", []string{"node-", "192.168.0."}},
+		{"of another namespace", "10.200.3.128/25", "", "RangeInvalid", []string{neighbor.Namespace}},
 		{
 			"with source ranges that lack the nodes", "10.200.4.64/26", "10.244.0.0/16,198.51.100.0/24",
 			"SourceRangesRefused",

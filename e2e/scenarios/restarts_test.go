@@ -78,7 +78,7 @@ func TestHarmlessWritesRestartNoDaemon(t *testing.T) {
 	})
 	_, allow := c.deny("deployments", "request.name == 'rook-ceph-osd-0'")
 	c.step("the mons and one OSD are migrated", func(*testing.T) {
-		c.label("migrate", "pause")
+		c.label("migrate", "false")
 		monTimeout("1s")
 		c.label("migrate", nil)
 		c.waitUntil("OSD 0 is migrated", func() bool { return hasAddress("rook-ceph-osd-0") })
@@ -93,7 +93,7 @@ func TestHarmlessWritesRestartNoDaemon(t *testing.T) {
 		c.requireHarmlessWrites()
 	})
 	c.step("an OSD waits for Rook's next update", func(t *testing.T) {
-		c.label("migrate", "pause")
+		c.label("migrate", "false")
 		export := c.exports()["rook-ceph-osd-1"]
 		require.NoError(t, c.World.Plane.Client.Delete(t.Context(), &export))
 		c.waitUntil("the leader has marked the OSD", func() bool {

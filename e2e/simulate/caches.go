@@ -13,9 +13,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/certs"
-	"github.com/rook-clusterset/rook-clusterset/exporter/fallback"
+	"github.com/rook-clusterset/rook-clusterset/internal/caches"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	mcsprovider "github.com/rook-clusterset/rook-clusterset/resolver/mcs"
+	"github.com/rook-clusterset/rook-clusterset/resolver/mcs/fallback"
 )
 
 // rule has the cache options of the product for one kind.
@@ -41,8 +42,8 @@ type cacheRules struct {
 
 // newCacheRules reads the cache options of the product.
 func newCacheRules() (*cacheRules, error) {
-	others := view.Kinds(mcsprovider.Kinds(mcsprovider.DefaultSubmarinerNamespace))
-	options := view.CacheOptions(others, nil, certs.WebhookConfigurationName)
+	others := caches.Kinds(mcsprovider.Kinds(mcsprovider.DefaultSubmarinerNamespace))
+	options := caches.Options(others, nil, certs.WebhookConfigurationName)
 	rules := &cacheRules{main: map[schema.GroupKind]*rule{}}
 	for object, by := range options.ByObject {
 		gk := kindOf(object)
@@ -58,7 +59,7 @@ func newCacheRules() (*cacheRules, error) {
 	if err := view.Index(context.Background(), rules); err != nil {
 		return nil, fmt.Errorf("index the caches: %w", err)
 	}
-	for object, by := range view.PreparedOptions(nil).ByObject {
+	for object, by := range caches.PreparedOptions(nil).ByObject {
 		rules.prepared = newRule("prepared", kindOf(object), by)
 	}
 	if err := view.IndexPrepared(context.Background(), &cacheRules{main: rules.preparedOnly()}); err != nil {

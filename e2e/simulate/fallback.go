@@ -12,10 +12,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/mcsstandin"
-	"github.com/rook-clusterset/rook-clusterset/exporter/fallback"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/services"
 	mcsprovider "github.com/rook-clusterset/rook-clusterset/resolver/mcs"
+	"github.com/rook-clusterset/rook-clusterset/resolver/mcs/fallback"
 )
 
 // fallbackRanges is --fallback-cidr of the manager.
@@ -27,7 +27,7 @@ var fallbackRequest = types.NamespacedName{Name: "fallback Services"}
 func newFallbackReconciler(r *replica) *fallback.Reconciler {
 	w := r.world
 	return &fallback.Reconciler{
-		View: r.view,
+		View: r.view, Store: r.store,
 		Services: lagging{
 			store: w.store, rules: map[schema.GroupKind]*rule{serviceKind: w.rules.fallback}, seen: r.seen,
 		},

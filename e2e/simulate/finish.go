@@ -21,7 +21,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	productstore "github.com/rook-clusterset/rook-clusterset/internal/store"
-	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
 // finalRounds limits how long the clusters may take to become healthy after the last fault.
@@ -149,7 +148,7 @@ func (w *world) problemsOf(ctx context.Context, c *simulatedCluster) []string {
 			problems = append(problems, w.leftoverExport(c, facts)...)
 			continue
 		}
-		state := facts.State()
+		state := snapshot.StateOf(facts)
 		if w.isExpected(facts, state) {
 			if facts.Deployed && facts.Daemon.Type == rook.Mon {
 				mons++
@@ -203,12 +202,12 @@ func (w *world) leftoverExport(c *simulatedCluster, facts inventory.Daemon) []st
 // that another daemon still uses, and only a failover of that one helps. If that one is a listed mon without a
 // Deployment, a failover can fail in the same way, because each replacement gets the address that the previous one
 // released.
-func (w *world) isBlocked(c *simulatedCluster, snapshot view.Snapshot) bool {
+func (w *world) isBlocked(c *simulatedCluster, snapshot inventory.Snapshot) bool {
 	return slices.ContainsFunc(snapshot.Daemons, func(d inventory.Daemon) bool {
 		key := types.NamespacedName{Namespace: c.namespace, Name: d.Daemon.Name()}
 		_, running := w.running.at[key]
 		address, allocated := w.mcs.allocated[key]
-		return allocated && !running && d.State().Code == reason.UsedByAnother &&
+		return allocated && !running && snapshot.StateOf(d).Code == reason.UsedByAnother &&
 			(len(w.othersAt(key, address)) > 0 || w.hasReportedDriftAt(c, address))
 	})
 }

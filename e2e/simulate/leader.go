@@ -14,9 +14,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/event"
 
 	"github.com/rook-clusterset/rook-clusterset/exporter"
-	"github.com/rook-clusterset/rook-clusterset/exporter/fallback"
 	"github.com/rook-clusterset/rook-clusterset/exporter/status"
 	productstore "github.com/rook-clusterset/rook-clusterset/internal/store"
+	"github.com/rook-clusterset/rook-clusterset/resolver/mcs/fallback"
 )
 
 // leader simulates the controllers of the leading replica.
@@ -41,9 +41,9 @@ func newLeader(r *replica) *leader {
 	}
 	ctx, stop := context.WithCancel(context.Background())
 	r.leader, r.stopLeading = l, stop
-	r.view.Store.Lead(ctx)
-	l.writer = status.NewWriter(r.view)
-	l.reconciler = exporter.NewReconciler(r.view, r.ensurer, r.resolver, eventRecorder{world: r.world}, orphanGrace)
+	r.store.Lead(ctx)
+	l.writer = status.NewWriter(r.view, r.store)
+	l.reconciler = exporter.NewReconciler(r.view, r.ensurer, eventRecorder{world: r.world}, orphanGrace)
 	l.reconciler.Now = func() time.Time { return r.world.now }
 	l.reconciler.Enqueue = func(to types.NamespacedName) { l.due[to] = true }
 	if r.world.provider == providerFallback {

@@ -116,7 +116,7 @@ func (m *moveRun) endFaults(ctx context.Context) {
 	if m.rng.IntN(8) == 0 {
 		migrate = ""
 	}
-	m.setLabel(ctx, v1alpha1.MigrateKey, migrate)
+	m.setLabel(ctx, v1alpha1.MigrateLabel, migrate)
 	m.setLabel(ctx, v1alpha1.MonMigrationLabel, v1alpha1.MonMigrationInPlace)
 }
 
@@ -232,7 +232,7 @@ func (m *moveRun) changeLabel(ctx context.Context) bool {
 	label := [][2]string{
 		{v1alpha1.RollbackLabel, "true"},
 		{v1alpha1.RollbackLabel, "true"},
-		{v1alpha1.MigrateKey, "pause"},
+		{v1alpha1.MigrateLabel, "false"},
 		{v1alpha1.MonMigrationLabel, v1alpha1.MonMigrationInPlace},
 		{v1alpha1.EnabledLabel, "true"},
 	}[m.rng.IntN(5)]

@@ -27,7 +27,7 @@ func (m *moveRun) awaitEnd(ctx context.Context) {
 		m.stepOfRook(ctx)
 		m.deleteLeftovers(ctx)
 		if m.hasLostAddress() {
-			m.setLabel(ctx, v1alpha1.MigrateKey, "")
+			m.setLabel(ctx, v1alpha1.MigrateLabel, "")
 		}
 		step := ptr.Deref(m.status().Migration, v1alpha1.MigrationStatus{})
 		problem := m.problem(step)
@@ -81,7 +81,7 @@ func (m *moveRun) problem(step v1alpha1.MigrationStatus) string {
 	if rollsBack {
 		done = reason.RollbackDone
 	}
-	migrates := m.label(v1alpha1.MigrateKey) == ""
+	migrates := m.label(v1alpha1.MigrateLabel) == ""
 	if members := m.cluster.ceph.InQuorum(); len(members) != m.cluster.mons || len(monmap) != len(members) {
 		return fmt.Sprintf("the quorum is %s of %s", members, m.monIDs())
 	}

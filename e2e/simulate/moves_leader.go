@@ -16,6 +16,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 )
 
 // controllers has the controller of the migration and the queue of the status, for one leader.
@@ -32,11 +33,11 @@ type controllers struct {
 func (m *moveRun) newControllers() *controllers {
 	r := m.replicas[m.leading]
 	c := &controllers{leader: r.leader, isMigrationDue: true, isStatusDue: true}
-	r.view.Store.OnChange(func(string) { c.isMigrationDue, c.isStatusDue = true, true })
+	r.store.OnChange(func(string) { c.isMigrationDue, c.isStatusDue = true, true })
 	c.migration = migration.NewReconciler(migration.Options{
-		View: r.view, Writer: migrationClient{writer: productWriter{world: m.world}},
+		View: r.view, Store: r.store, Writer: migrationClient{writer: productWriter{world: m.world}},
 		Live: live{store: m.store, down: &m.apiServerDown}, Events: eventRecorder{world: m.world}, Log: logr.Discard(),
-		Settings: migration.DefaultSettings, Connect: m.connect, Now: func() time.Time { return m.now },
+		Settings: method.DefaultSettings, Connect: m.connect, Now: func() time.Time { return m.now },
 		WriteStatus: func(ctx context.Context, namespace string) error {
 			err := r.leader.writer.Write(ctx, namespace)
 			if apierrors.IsConflict(err) {

@@ -26,6 +26,7 @@ type replica struct {
 	name     string
 	seen     map[string]int64
 	view     *view.View
+	store    *productstore.Store
 	resolver *resolver.Resolver
 	ensurer  *exporter.Ensurer
 	handlers *webhook.Handlers
@@ -55,17 +56,18 @@ func newReplica(w *world, name string) *replica {
 	clients := resolver.Clients{
 		Cached: cached, Live: direct, Writer: productWriter{world: w}, Installed: kinds, HasIndexes: true,
 	}
-	r.resolver = resolver.New(mcsprovider.New(clients, mcsprovider.Options{LookupDNS: noDNS}),
-		resolver.Options{Alternative: loadbalancer.New(clients, w.loadBalancerOptions())})
+	r.resolver = resolver.New(loadbalancer.New(clients, w.loadBalancerOptions()).Registration(),
+		mcsprovider.New(clients, mcsprovider.Options{LookupDNS: noDNS}).Registration())
+	r.store = productstore.New(
+		productstore.Options{Cached: cached, Live: direct, Writer: clients.Writer, Installed: kinds})
 	r.view = view.New(view.Options{
-		Readers:   view.Readers{Cached: cached, Live: direct, Prepared: prepared},
-		Installed: kinds,
-		Store: productstore.New(
-			productstore.Options{Cached: cached, Live: direct, Writer: clients.Writer, Installed: kinds}),
+		Readers:            view.Readers{Cached: cached, Live: direct, Prepared: prepared},
+		Installed:          kinds,
+		Store:              r.store,
 		Resolver:           r.resolver,
 		ResolvesNewDaemons: true,
 	})
-	r.ensurer = exporter.NewEnsurer(r.view, clients.Writer, direct)
+	r.ensurer = exporter.NewEnsurer(r.view, r.store, r.resolver, clients.Writer, direct)
 	r.handlers = webhook.NewHandlers(r.view, r.ensurer, r.resolver, webhook.Options{
 		Hold: holdLimit, MaxHeld: 100, Sources: r.resolver.Kinds(), Clock: holdClock{world: w, replica: r},
 	})

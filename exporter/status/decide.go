@@ -16,14 +16,14 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/health"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/store"
-	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
 // Input are the input of Decide.
 type Input struct {
-	view.Snapshot
+	inventory.Snapshot
 	// RookMemory has the outdated mon addresses in the memory of Rook's operator.
 	RookMemory monlist.RookMemory
 	// Migration is the state of the migration. It is nil if this leader has not looked at it yet.
@@ -118,9 +118,9 @@ func (f Input) healthInput(
 // addDaemons adds the record of each daemon, the state of those that are not healthy, and their numbers.
 func (f Input) addDaemons(status *v1alpha1.CephClusterAddressesStatus, diagnosis health.Diagnosis) {
 	if f.Cluster != nil {
-		status.Provider = f.Cluster.Provider()
-		if f.Cluster.Range.Prefix.IsValid() {
-			status.CIDR = f.Cluster.Range.Prefix.String()
+		status.Provider = f.Cluster.Provider.Name
+		if f.Cluster.Provider.Range.IsValid() {
+			status.CIDR = f.Cluster.Provider.Range.String()
 		}
 	}
 	status.Unhealthy = map[string]reason.Code{}
@@ -136,15 +136,12 @@ func (f Input) addDaemons(status *v1alpha1.CephClusterAddressesStatus, diagnosis
 		}
 		name := d.Observed.Daemon.Name()
 		store.AddRecord(status, name, record)
-		if diagnosis.IsSkipped || d.IsRemoved() {
-			continue
-		}
-		status.Total++
-		if d.Class != reason.Healthy {
+		if !diagnosis.IsSkipped && d.Class != reason.Healthy {
 			status.Unhealthy[store.Key(name)] = d.Code
-		} else if d.Code != reason.AtClusterIP {
-			status.AtGlobalIPs++
 		}
+	}
+	if !diagnosis.IsSkipped {
+		status.Total, status.AtGlobalIPs = diagnosis.Count()
 	}
 }
 
@@ -181,23 +178,30 @@ func (f Input) complete(diagnosis health.Diagnosis, in health.Input) metav1.Cond
 	}
 	why := f.skipReason()
 	if why.Code == "" {
-		why = cmp.Or(f.Cluster.Rollback(), f.Cluster.NetworkProblem(), f.Cluster.PortProblem(), f.Cluster.RangeProblem)
+		why = cmp.Or(f.Cluster.Goal().ExcludesPeers, f.Cluster.NetworkProblem(), f.Cluster.PortProblem(),
+			f.ProviderProblem)
 	}
 	if why.Code != "" {
 		return no(why.Code, "CephCluster "+f.Name+" "+why.String())
 	}
-	daemons := slices.DeleteFunc(slices.Clone(diagnosis.Daemons), health.Daemon.IsRemoved)
-	total := len(daemons)
-	unhealthy := slices.DeleteFunc(daemons, func(d health.Daemon) bool { return d.Class == reason.Healthy })
+	total, atGlobalIPs := diagnosis.Count()
+	unhealthy := slices.DeleteFunc(slices.Clone(diagnosis.Daemons), func(d health.Daemon) bool {
+		return !d.IsCounted() || d.Class == reason.Healthy
+	})
 	if len(unhealthy) > 0 {
 		return no(unhealthy[0].Code, counted(unhealthy, total))
 	}
 	if why := in.WaitForRook(); why.Code != "" {
 		return no(why.Code, "it "+why.String())
 	}
+	message := fmt.Sprintf("all %d daemons advertise their global IPs", total)
+	if atGlobalIPs < total {
+		message = fmt.Sprintf("%d of %d daemons advertise their global IPs; the others are stopped, belong to a "+
+			"failover, or return to their pod IPs", atGlobalIPs, total)
+	}
 	return metav1.Condition{
 		Type: v1alpha1.ConditionAddressesComplete, Status: metav1.ConditionTrue, Reason: reason.OK.Event(),
-		Message: fmt.Sprintf("all %d daemons advertise their global IPs", total),
+		Message: message,
 	}
 }
 
@@ -253,7 +257,7 @@ func (f Input) reachable(before *metav1.Condition, now time.Time) *metav1.Condit
 	if f.Attempts == nil || f.Cluster == nil || f.Cluster.Name != f.Name {
 		return nil
 	}
-	if f.Cluster.RollsBack && len(f.Attempts) == 0 {
+	if !f.Cluster.WantsGlobalIPs() && len(f.Attempts) == 0 {
 		// No mon is at a global IP any more.
 		return nil
 	}

@@ -19,7 +19,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/store"
-	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
 var noon = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
@@ -27,7 +26,7 @@ var noon = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 // healthy returns a healthy cluster with three mons and two OSDs at their global IPs.
 func healthy() Input {
 	f := Input{
-		Snapshot: view.Snapshot{
+		Snapshot: inventory.Snapshot{
 			Namespace: "rook-ceph", Enabled: true,
 			Cluster: &inventory.Cluster{
 				Namespace: "rook-ceph", Name: "my-cluster", UID: "u", Phase: "Ready", MonCount: 3,
@@ -44,12 +43,12 @@ func healthy() Input {
 	} {
 		d.Namespace = "rook-ceph"
 		ip := netip.AddrFrom4([4]byte{242, 0, 0, byte(i + 1)})
-		facts := inventory.Daemon{
+		facts := inventory.Daemon{Observed: inventory.Observed{
 			Daemon: d, Deployed: true, Address: ip,
 			Export: inventory.Export{
 				Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: inventory.Record{GlobalIP: ip},
 			},
-		}
+		}}
 		if d.Type == rook.Mon {
 			facts.Listed = ip
 		}
@@ -166,7 +165,7 @@ func TestConditionsReportTheFirstProblem(t *testing.T) {
 			"use the host network",
 		},
 		"ServiceExport is not installed": {
-			func(f *Input) { f.Cluster.NoExportKind = true },
+			func(f *Input) { f.Cluster.Provider.LacksExportKind = true },
 			"False (NoServiceExportKind), False (NoServiceExportKind), Unknown (NoServiceExportKind)",
 			"is not installed",
 		},
@@ -252,12 +251,12 @@ func TestFalseExportsDoNotMakeTheStatusTooLarge(t *testing.T) {
 	daemons := f.Daemons
 	f.Daemons = nil
 	for i := range 10_000 {
-		f.Daemons = append(f.Daemons, inventory.Daemon{
+		f.Daemons = append(f.Daemons, inventory.Daemon{Observed: inventory.Observed{
 			Daemon: rook.Daemon{
 				Namespace: "rook-ceph", Type: rook.Mon, ID: fmt.Sprintf("%s%d", strings.Repeat("x", 200), i),
 			},
 			Export: inventory.Export{Exists: true, Managed: true, Record: inventory.Record{OrphanedSince: noon}},
-		})
+		}})
 	}
 	daemons[0].Export.Migration.Since = noon
 	f.Daemons = append(f.Daemons, daemons...)
@@ -275,10 +274,10 @@ func TestManyRefusalsDoNotMakeTheStatusTooLarge(t *testing.T) {
 	f := healthy()
 	record := inventory.Record{Refused: reason.NoAnswer, RefusedDetail: strings.Repeat("x", 400)}
 	for i := range 5000 {
-		f.Daemons = append(f.Daemons, inventory.Daemon{
+		f.Daemons = append(f.Daemons, inventory.Daemon{Observed: inventory.Observed{
 			Daemon: rook.Daemon{Namespace: "rook-ceph", Type: rook.OSD, ID: strconv.Itoa(100 + i)},
 			Export: inventory.Export{Exists: true, Managed: true, Record: record},
-		})
+		}})
 	}
 	status := Decide(f, v1alpha1.CephClusterAddressesStatus{}, noon)
 	text, err := json.Marshal(status)
@@ -294,13 +293,12 @@ func TestReadyDoesNotDependOnTheTokensOfPeers(t *testing.T) {
 	}{
 		"no record":         {"", ""},
 		"a current token":   {reason.PeersUpToDate, metav1.ConditionTrue},
-		"lost mons":         {reason.PeerTokenLostMons, metav1.ConditionFalse},
-		"a rotated key":     {reason.PeerTokenKeyRotated, metav1.ConditionFalse},
+		"lost mons":         {reason.PeerTokenOutdated, metav1.ConditionFalse},
 		"an invalid record": {reason.PeerRecordInvalid, metav1.ConditionFalse},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := healthy()
-			f.PeerTokens.Code = reason.PeerTokenLostMons
+			f.PeerTokens.Code = reason.PeerTokenOutdated
 			before := Decide(f, v1alpha1.CephClusterAddressesStatus{}, noon)
 			f.PeerTokens.Code = c.code
 			conditions := Decide(f, before, noon).Conditions

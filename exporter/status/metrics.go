@@ -20,6 +20,7 @@ var (
 			"daemon", // the name of its Deployment, for example rook-ceph-mon-a
 			"state",  // ok, leaving, or the code of a problem
 			"class",  // healthy, in_progress, unhealthy, unknown
+			"target", // where it should be: global_ip, cluster_ip, pod_ip, or unmanaged on the host network
 		}, nil)
 	clusterDesc = prometheus.NewDesc("rook_clusterset_cluster_state",
 		"1 for each state of a CephCluster in an enabled namespace, besides the states of its daemons.",
@@ -117,6 +118,7 @@ func Metrics(d health.Diagnosis, conditions []metav1.Condition, metrics chan<- p
 	}
 	for i := range d.Daemons {
 		daemon := &d.Daemons[i]
-		gauge(daemonDesc, 1, daemon.Observed.Daemon.Name(), string(daemon.Code), string(daemon.Class))
+		gauge(daemonDesc, 1, daemon.Observed.Daemon.Name(), string(daemon.Code), string(daemon.Class),
+			string(daemon.Target.Kind))
 	}
 }

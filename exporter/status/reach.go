@@ -16,6 +16,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/store"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
@@ -38,6 +39,7 @@ type Connect func(ctx context.Context, mon netip.AddrPort, timeout time.Duration
 // object still looks right, and the mons lose each other after their next restart.
 type Reach struct {
 	view    *view.View
+	store   *store.Store
 	connect Connect
 	log     logr.Logger
 
@@ -50,8 +52,8 @@ type Reach struct {
 type Attempts map[rook.Daemon]int
 
 // NewReach returns a Reach, which the manager of the leader has to run.
-func NewReach(v *view.View, connect Connect, log logr.Logger) *Reach {
-	return &Reach{view: v, connect: connect, log: log.WithName("reach"), attempts: map[string]Attempts{}}
+func NewReach(v *view.View, s *store.Store, connect Connect, log logr.Logger) *Reach {
+	return &Reach{view: v, store: s, connect: connect, log: log.WithName("reach"), attempts: map[string]Attempts{}}
 }
 
 // Start implements manager.Runnable.
@@ -83,7 +85,7 @@ func (r *Reach) connectAll(ctx context.Context) error {
 		}
 		results := Attempts{}
 		after[namespace] = results
-		mons = slices.DeleteFunc(mons, func(d inventory.Daemon) bool { return !d.AtGlobalIP() || d.Port == 0 })
+		mons = slices.DeleteFunc(mons, func(d inventory.Observed) bool { return !d.AtGlobalIP() || d.Port == 0 })
 		for _, mon := range mons[:min(len(mons), maxMons)] {
 			failures := before[mon.Daemon]
 			if mon.Rollout.Available {
@@ -105,7 +107,7 @@ func (r *Reach) connectAll(ctx context.Context) error {
 	defer r.mu.Unlock()
 	for namespace, results := range after {
 		if !maps.Equal(results, r.attempts[namespace]) {
-			r.view.Store.Notify(namespace)
+			r.store.Notify(namespace)
 		}
 	}
 	r.attempts = after
@@ -114,7 +116,7 @@ func (r *Reach) connectAll(ctx context.Context) error {
 
 // try connects to a mon, and sets the new number of failures. A failure only counts if the mon answers at its
 // ClusterIP. Otherwise the mon is down, or a NetworkPolicy blocks this pod.
-func (r *Reach) try(ctx context.Context, mon inventory.Daemon, failures int, results Attempts) {
+func (r *Reach) try(ctx context.Context, mon inventory.Observed, failures int, results Attempts) {
 	connect := func(ip netip.Addr) error { return r.connect(ctx, netip.AddrPortFrom(ip, mon.Port), reachTimeout) }
 	err := connect(mon.Address)
 	switch {

@@ -93,11 +93,11 @@ func newReachFixture(t *testing.T) *reachFixture {
 		events: events.NewFakeRecorder(100),
 	}
 	f.setHealth(t, noon, "")
-	f.writer.view.Store.Lead(t.Context())
+	f.writer.store.Lead(t.Context())
 	f.looks(t)
 	for i, id := range []string{"a", "b", "c"} {
 		ip := netip.AddrFrom4([4]byte{242, 0, 0, byte(i + 1)})
-		err := f.writer.view.Store.SetRecord(t.Context(), rook.Daemon{Type: rook.Mon, ID: id, Namespace: "rook-ceph"},
+		err := f.writer.store.SetRecord(t.Context(), rook.Daemon{Type: rook.Mon, ID: id, Namespace: "rook-ceph"},
 			inventory.Record{GlobalIP: ip, Advertised: ip})
 		require.NoError(t, err)
 	}
@@ -106,7 +106,7 @@ func newReachFixture(t *testing.T) *reachFixture {
 }
 
 func (f *reachFixture) newLeader() {
-	f.reach = NewReach(f.writer.view, f.network.connect, logr.Discard())
+	f.reach = NewReach(f.writer.view, f.writer.store, f.network.connect, logr.Discard())
 	f.writer.reach, f.writer.events = f.reach, f.events
 }
 
@@ -268,6 +268,6 @@ func TestRollbackRemovesMonsReachable(t *testing.T) {
 	require.NotNil(t, meta.FindStatusCondition(Decide(f, before, noon).Conditions, v1alpha1.ConditionMonsReachable),
 		"a new leader has made no attempt yet")
 
-	f.Cluster.RollsBack = true
+	f.Cluster.Settings.Rollback = true
 	require.Nil(t, meta.FindStatusCondition(Decide(f, before, noon).Conditions, v1alpha1.ConditionMonsReachable))
 }

@@ -39,8 +39,8 @@ type Writer struct {
 
 // NewWriter returns a Writer, which Setup runs. Its rights are in manifests/chart/templates/rbac.yaml, and their limits
 // in policy-addresses.yaml there.
-func NewWriter(v *view.View) *Writer {
-	return &Writer{view: v, store: v.Store, now: time.Now, reconciles: kube.NewLimiters(minDelay)}
+func NewWriter(v *view.View, s *store.Store) *Writer {
+	return &Writer{view: v, store: s, now: time.Now, reconciles: kube.NewLimiters(minDelay)}
 }
 
 // Write writes the status of the CephClusterAddresses in a namespace, and creates that of the CephCluster if there is
@@ -55,20 +55,20 @@ func (w *Writer) Write(ctx context.Context, namespace string) error {
 }
 
 // readAndWrite is Write, and returns what it has read.
-func (w *Writer) readAndWrite(ctx context.Context, namespace string) (view.Snapshot, error) {
+func (w *Writer) readAndWrite(ctx context.Context, namespace string) (inventory.Snapshot, error) {
 	if err := w.store.WaitForWrite(ctx, namespace); err != nil {
-		return view.Snapshot{}, err
+		return inventory.Snapshot{}, err
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	snapshot, err := w.view.Snapshot(ctx, namespace)
 	if err != nil {
-		return view.Snapshot{}, fmt.Errorf("read namespace %s: %w", namespace, err)
+		return inventory.Snapshot{}, fmt.Errorf("read namespace %s: %w", namespace, err)
 	}
 	return snapshot, w.writeSnapshot(ctx, snapshot)
 }
 
-func (w *Writer) writeSnapshot(ctx context.Context, snapshot view.Snapshot) error {
+func (w *Writer) writeSnapshot(ctx context.Context, snapshot inventory.Snapshot) error {
 	in := Input{
 		Snapshot: snapshot, Attempts: w.reach.Attempts(snapshot.Namespace),
 		Migration: w.store.MigrationStatus(snapshot.Namespace),
@@ -104,7 +104,7 @@ func (w *Writer) writeSnapshot(ctx context.Context, snapshot view.Snapshot) erro
 }
 
 // objects returns the CephClusterAddresses whose status is written.
-func (w *Writer) objects(ctx context.Context, snapshot view.Snapshot) ([]store.Object, error) {
+func (w *Writer) objects(ctx context.Context, snapshot inventory.Snapshot) ([]store.Object, error) {
 	switch {
 	case !snapshot.IsPartial:
 		return w.store.Objects(ctx, snapshot.Namespace)

@@ -81,7 +81,7 @@ func newAPIServer(t *testing.T, enabled string, objects ...client.Object) *apiSe
 			return c.SubResource(sub).Patch(ctx, o, p, opts...)
 		},
 	})
-	w.writer = NewWriter(fixture.View(view.Readers{Cached: w, Live: w}, kube.Discovered{Mapper: mapper}))
+	w.writer = writerWith(fixture.ViewOptions(view.Readers{Cached: w, Live: w}, kube.Discovered{Mapper: mapper}))
 	w.writer.now = func() time.Time { return noon }
 	return w
 }
@@ -186,8 +186,8 @@ func TestDisabledNamespaceGetsNoObjects(t *testing.T) {
 
 func TestNothingIsWrittenWithoutTheCRD(t *testing.T) {
 	w := newAPIServer(t, "true", cephCluster())
-	w.writer = NewWriter(
-		fixture.View(view.Readers{Cached: w, Live: w}, kube.Discovered{Mapper: meta.NewDefaultRESTMapper(nil)}))
+	w.writer = writerWith(
+		fixture.ViewOptions(view.Readers{Cached: w, Live: w}, kube.Discovered{Mapper: meta.NewDefaultRESTMapper(nil)}))
 	w.looks(t)
 	require.Zero(t, w.writes)
 	require.ErrorContains(t, w.writer.Write(t.Context(), "rook-ceph"), "is not installed")
@@ -200,11 +200,11 @@ func TestChangedRecordIsStoredOnce(t *testing.T) {
 	export.SetName(osd.Name())
 	export.SetLabels(v1alpha1.ManagedLabels())
 	w := newAPIServer(t, "true", cephCluster(), export)
-	w.writer.view.Store.Lead(t.Context())
+	w.writer.store.Lead(t.Context())
 	w.looks(t)
 	var notified []string
-	w.writer.view.Store.OnChange(func(namespace string) { notified = append(notified, namespace) })
-	err := w.writer.view.Store.SetRecord(t.Context(), osd, inventory.Record{GlobalIP: netip.MustParseAddr("242.0.0.9")})
+	w.writer.store.OnChange(func(namespace string) { notified = append(notified, namespace) })
+	err := w.writer.store.SetRecord(t.Context(), osd, inventory.Record{GlobalIP: netip.MustParseAddr("242.0.0.9")})
 	require.NoError(t, err)
 	require.Equal(t, []string{"rook-ceph"}, notified)
 	result, err := w.writer.Reconcile(t.Context(), "rook-ceph")
@@ -240,7 +240,7 @@ func TestDeletionOfTheObjectForgetsOnlyTheFailedAttemptsOfMons(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			daemon := rook.Daemon{Type: c.daemonType, ID: "a", Namespace: "rook-ceph"}
 			w := newAPIServer(t, "true", cephCluster())
-			records := w.writer.view.Store
+			records := w.writer.store
 			records.Lead(t.Context())
 			require.NoError(t, records.SetMigration(t.Context(), daemon, c.before, inventory.Asked{}))
 			migration := func() inventory.Migration {
@@ -268,13 +268,13 @@ func TestStepsOfAMigrationAreStoredASecondApart(t *testing.T) {
 		options := fixture.ViewOptions(view.Readers{Cached: w, Live: w}, kube.Discovered{Mapper: w.RESTMapper()})
 		options.Store = store.New(
 			store.Options{Cached: w, Live: w, Writer: w, Installed: options.Installed, WriteInterval: time.Second})
-		w.writer = NewWriter(view.New(options))
-		w.writer.view.Store.Lead(t.Context())
+		w.writer = writerWith(options)
+		w.writer.store.Lead(t.Context())
 		w.looks(t)
 		began := time.Now()
 		for step := 1; step <= 3; step++ {
 			require.NoError(
-				t, w.writer.view.Store.SetMigration(t.Context(), osd, inventory.Migration{Failed: step},
+				t, w.writer.store.SetMigration(t.Context(), osd, inventory.Migration{Failed: step},
 					inventory.Asked{}))
 			if step == 2 {
 				// A reconcile waits for its turn. After a requeue, frequent writes of the exporter would keep it out.
@@ -291,3 +291,5 @@ func TestStepsOfAMigrationAreStoredASecondApart(t *testing.T) {
 		require.Equal(t, 5*time.Second, time.Since(began), "a write of the exporter counts too")
 	})
 }
+
+func writerWith(o view.Options) *Writer { return NewWriter(view.New(o), o.Store) }

@@ -30,7 +30,7 @@ func run(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := writeVersion(); err != nil {
+	if err := errors.Join(writeVersion(), writeSettings()); err != nil {
 		return err
 	}
 	if err := writeManifests(ctx); err != nil {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/cli"
+	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 )
 
 const domain = "rook-clusterset.io/"
@@ -26,6 +27,7 @@ func Page(root string) (string, error) {
 	page.WriteString("# Reference\n\n<!-- Made from the code by `go generate`. -->\n\n" +
 		"All flags, labels, annotations and metrics. [Messages](messages.md) has the reasons and states.\n")
 	writeCommands(&page)
+	writeSettings(&page)
 	s.writeNames(&page)
 	s.writeMetrics(&page)
 	return page.String(), s.err
@@ -77,17 +79,18 @@ func cell(text string) string {
 	return strings.NewReplacer("|", `\|`, "<", "&lt;").Replace(oneLine(text))
 }
 
-// ofManifests are the labels that no Go file names.
-var ofManifests = []constant{
-	{
-		value: domain + "reads-metrics",
-		words: "on a namespace, with the value \"true\", lets its pods reach the metrics through the NetworkPolicy.",
-	},
+func writeSettings(page *strings.Builder) {
+	page.WriteString("\n## Settings of a namespace\n\nSet these on the Namespace of the CephCluster. The API server " +
+		"denies a wrong key, value or place. The leader reports a mistake that is\nolder than the installation as " +
+		"[`setting_invalid`](messages.md#setting_invalid).\n\n| name | place and values | meaning |\n|---|---|---|\n")
+	for _, key := range settings.Keys() {
+		fmt.Fprintf(page, "| `%s` | %s: %s | %s |\n", key.Name, key.Place, cell(key.Allowed), cell(key.Meaning))
+	}
 }
 
 func (s *source) writeNames(page *strings.Builder) {
-	page.WriteString("\n## Labels and annotations\n\n| name | meaning |\n|---|---|\n")
-	for _, c := range append(s.constants(filepath.Join(s.root, "api", "v1alpha1", "labels.go")), ofManifests...) {
+	page.WriteString("\n## Labels and annotations\n\nrook-clusterset writes these.\n\n| name | meaning |\n|---|---|\n")
+	for _, c := range s.constants(filepath.Join(s.root, "api", "v1alpha1", "labels.go")) {
 		if strings.Contains(c.value, "/") && c.value != domain && c.words != "" &&
 			!strings.Contains(c.value, "rook.io/") {
 			fmt.Fprintf(page, "| `%s` | %s |\n", c.value, cell(c.words))

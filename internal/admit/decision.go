@@ -46,7 +46,7 @@ func HoldOrRefuse(d rook.Daemon, code reason.Code, obstacle string, holdEnded re
 	switch holdEnded {
 	case "":
 		return decision
-	case reason.HoldTimedOut, reason.DryRun:
+	case reason.HoldEnded:
 		// The obstacle is more useful than the fact that the hold has ended.
 	default:
 		// This reason is about this replica at this moment, not about the daemon: the client can retry at once.

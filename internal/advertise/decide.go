@@ -65,7 +65,7 @@ func Decide(f Input) admit.Decision {
 		if skip := f.cluster().Unsupported(); skip.Code != "" {
 			return admit.Allowed(skip.Code)
 		}
-		if !f.Cluster.GivesGlobalIPs(f.Daemon.Type) && f.Daemon.Type != rook.Mon {
+		if f.Cluster.TargetOf(f.Observed()).Kind == inventory.PodIP {
 			return f.atPodIP(reason.NotRookDaemon)
 		}
 		if why := f.Cluster.NetworkProblem(); why.Code != "" && f.Daemon.Type != rook.Mon && !f.isRewritten() {
@@ -85,6 +85,18 @@ func Decide(f Input) admit.Decision {
 	}
 	return decideCreation(f)
 }
+
+// Observed returns the daemon as its stored Deployment and its export show it.
+func (f Input) Observed() inventory.Observed {
+	d := inventory.Observed{Daemon: f.Daemon, Export: f.Export, Deployed: f.Stored != nil}
+	if d.Deployed {
+		d.Address, _ = rook.Address(f.Stored)
+	}
+	return d
+}
+
+// HoldsNewDaemons returns whether a new mon or OSD has to wait for its global IP.
+func (f Input) HoldsNewDaemons() bool { return f.Cluster == nil || f.Cluster.HoldsNewDaemons() }
 
 // IsAsked returns whether the leader or an admin writes an existing daemon so that admission changes its address now.
 func (f Input) IsAsked() bool {
@@ -173,7 +185,7 @@ func decideUpdate(f Input) admit.Decision {
 	switch {
 	case f.Daemon.Type == rook.Mon:
 		otherwise = admit.Allowed(reason.MalformedDeployment)
-	case f.isOfFormerRange():
+	case f.Cluster != nil && f.Cluster.Provider.Excludes(f.Export.GlobalIP):
 		// The leader replaces the Service, and the daemon takes its address at a later update.
 	case f.Export.Ready() && f.InUseBy != "":
 		// Another daemon uses this global IP, so the OSD keeps its address until the conflict is resolved.
@@ -197,12 +209,6 @@ func decideUpdate(f Input) admit.Decision {
 	return otherwise
 }
 
-// isOfFormerRange returns whether the recorded global IP is outside of the range of the provider loadbalancer. An admin
-// can change the range until the first daemon advertises an address, and the record follows later.
-func (f Input) isOfFormerRange() bool {
-	return f.Cluster != nil && f.Cluster.UsesLoadBalancers && !f.Cluster.Range.Prefix.Contains(f.Export.GlobalIP)
-}
-
 // decideCreation gives a new daemon its global IP, or waits for it.
 func decideCreation(f Input) admit.Decision {
 	daemon := f.Daemon
@@ -216,8 +222,8 @@ func decideCreation(f Input) admit.Decision {
 			"it belongs to an older or newer CephCluster with this name", f.HoldEnded)
 	case f.Export.Advertised.IsValid():
 		return f.create(f.Export.Advertised, reason.AddressKept)
-	case f.Cluster.RollsBack && !f.Export.Ready():
-		return f.atClusterIP()
+	case !f.HoldsNewDaemons() && !f.Export.Ready():
+		return f.asWritten()
 	case f.Export.Exists && !f.Export.Managed:
 		// Waiting would not help, because rook-clusterset never changes an export of another owner.
 		_, obstacle := f.Export.Obstacle(daemon)
@@ -240,14 +246,14 @@ func decideCreation(f Input) admit.Decision {
 	return f.create(f.Export.GlobalIP, reason.Rewritten)
 }
 
-// atClusterIP lets Rook create a mon as it is during a rollback, unless its list has the mon at another address.
-func (f Input) atClusterIP() admit.Decision {
+// asWritten lets Rook create a daemon without a global IP, unless its list has the mon at another address.
+func (f Input) asWritten() admit.Decision {
 	if written, _ := rook.Address(f.New); f.Listed.IsValid() && f.Listed != written {
 		return admit.Decision{Action: admit.Refuse, Code: reason.EndpointWrong, Message: fmt.Sprintf(
 			"%s cannot be created at %s: it %s, %s; Rook will retry",
 			f.Daemon, written, reason.EndpointWrong.Sentence(), f.Listed)}
 	}
-	return admit.Allowed(reason.RolledBack)
+	return admit.Allowed(cmp.Or(f.Cluster.Goal().ExcludesPeers.Code, reason.AddressUnknown))
 }
 
 func (f Input) create(address netip.Addr, why reason.Code) admit.Decision {

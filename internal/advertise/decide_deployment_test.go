@@ -73,12 +73,12 @@ func TestDecideDeployment(t *testing.T) {
 			message: `mon "a" is not ready for its global IP: ` + notValid + `; Rook will retry`,
 		},
 		"a new mon whose export is not Valid is rejected after the hold": {
-			facts:  advertise.Input{New: newMon, Cluster: cluster, Export: waiting, HoldEnded: reason.HoldTimedOut},
+			facts:  advertise.Input{New: newMon, Cluster: cluster, Export: waiting, HoldEnded: reason.HoldEnded},
 			action: admit.Refuse, code: reason.ExportNotValid,
 			message: `mon "a" is not ready for its global IP: ` + notValid + `; Rook will retry`,
 		},
 		"a new mon whose export is not Valid is rejected in a dry run": {
-			facts:  advertise.Input{New: newMon, Cluster: cluster, Export: waiting, HoldEnded: reason.DryRun},
+			facts:  advertise.Input{New: newMon, Cluster: cluster, Export: waiting, HoldEnded: reason.HoldEnded},
 			action: admit.Refuse, code: reason.ExportNotValid,
 			message: `mon "a" is not ready for its global IP: ` + notValid + `; Rook will retry`,
 		},
@@ -101,7 +101,7 @@ func TestDecideDeployment(t *testing.T) {
 				`rook-ceph/rook-ceph-osd-0); Rook will retry`,
 		},
 		"a new OSD without an export is rejected after the hold": {
-			facts:  advertise.Input{New: newOSD, Cluster: cluster, HoldEnded: reason.HoldTimedOut},
+			facts:  advertise.Input{New: newOSD, Cluster: cluster, HoldEnded: reason.HoldEnded},
 			action: admit.Refuse, code: reason.ExportMissing,
 			message: `osd "0" is not ready for its global IP: it has no export yet (export ` +
 				`rook-ceph/rook-ceph-osd-0); Rook will retry`,
@@ -115,7 +115,7 @@ func TestDecideDeployment(t *testing.T) {
 		"a new OSD whose address is in use is rejected after the hold": {
 			facts: advertise.Input{
 				New: newOSD, Cluster: cluster, Export: osdReady, InUseBy: "other/rook-ceph-mon-b",
-				HoldEnded: reason.HoldTimedOut,
+				HoldEnded: reason.HoldEnded,
 			},
 			action: admit.Refuse, code: reason.UsedByAnother,
 			message: `osd "0" is not ready for its global IP: it was given the global IP of another daemon, ` +
@@ -135,7 +135,7 @@ func TestDecideDeployment(t *testing.T) {
 		},
 		"a new OSD with a wrong address is rejected, and the message has the cause": {
 			facts: advertise.Input{
-				New: newOSD, Cluster: cluster, HoldEnded: reason.HoldTimedOut,
+				New: newOSD, Cluster: cluster, HoldEnded: reason.HoldEnded,
 				Export: fixture.ExportWith(func(e *inventory.Export) {
 					e.GlobalIP, e.Refused, e.RefusedDetail = netip.Addr{}, reason.OutsideGlobalCIDR,
 						"1.2.3.4 is not in 242.0.0.0/16"
@@ -160,7 +160,7 @@ func TestDecideDeployment(t *testing.T) {
 			message: `osd "0" is not ready for its global IP: it belongs to an unknown CephCluster; Rook will retry`,
 		},
 		"a new mon of an unknown CephCluster is rejected after the hold": {
-			facts:  advertise.Input{New: newMon, Export: ready, HoldEnded: reason.HoldTimedOut},
+			facts:  advertise.Input{New: newMon, Export: ready, HoldEnded: reason.HoldEnded},
 			action: admit.Refuse, code: reason.ClusterUnknown,
 			message: `mon "a" is not ready for its global IP: it belongs to an unknown CephCluster; Rook will retry`,
 		},
@@ -435,7 +435,7 @@ func TestUpdatesAreNeverHeldOrRejected(t *testing.T) {
 		{},
 	}
 	for _, holdEnded := range []reason.Code{
-		"", reason.HoldTimedOut, reason.TooManyHeld, reason.ShuttingDown, reason.InternalFault,
+		"", reason.HoldEnded, reason.TooManyHeld, reason.ShuttingDown, reason.InternalFault,
 	} {
 		for _, cluster := range clusters {
 			for _, e := range exports {

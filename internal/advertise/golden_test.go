@@ -20,6 +20,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 )
 
 var update = flag.Bool("update", false, "write testdata/*.out.yaml anew")
@@ -29,7 +30,7 @@ const goldenImage = "registry.example.net/rook-clusterset:v1"
 
 // recordedCluster returns the CephCluster of the recordings, with global IPs for MDS daemons and mgrs.
 func recordedCluster() *inventory.Cluster {
-	return &inventory.Cluster{Name: "my-cluster", EnabledTypes: []rook.Type{rook.MDS, rook.Mgr}}
+	return &inventory.Cluster{Name: "my-cluster", Settings: settings.Namespace{Types: []rook.Type{rook.MDS, rook.Mgr}}}
 }
 
 func rewriteGolden(g fixture.Golden, d *appsv1.Deployment) reason.Code {

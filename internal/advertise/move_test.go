@@ -12,6 +12,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 )
 
 func TestOnlyTheAskedWriteMovesAMon(t *testing.T) {
@@ -62,7 +63,7 @@ func TestDaemonsDuringARollback(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			c.input.Cluster = &inventory.Cluster{Name: "rook-ceph", RollsBack: true}
+			c.input.Cluster = &inventory.Cluster{Name: "rook-ceph", Settings: settings.Namespace{Rollback: true}}
 			action := decide(c.input).Action
 			require.NotEqual(t, admit.Hold, action)
 			require.Equal(t, c.isRefused, action == admit.Refuse)

@@ -15,6 +15,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 )
 
 // askedForPodIP returns the Deployment as the leader writes it, so that admission gives it its pod IP.
@@ -27,7 +28,9 @@ func askedForPodIP(d *appsv1.Deployment) *appsv1.Deployment {
 func TestAnMDSAdvertisesItsGlobalIPAndNeverWaitsForIt(t *testing.T) {
 	const image, older = "rook-clusterset:v2", "rook-clusterset:v1"
 	ready := fixture.ReadyExport("242.0.0.10")
-	cluster := &inventory.Cluster{Namespace: "rook-ceph", Name: "rook-ceph", EnabledTypes: []rook.Type{rook.MDS}}
+	cluster := &inventory.Cluster{
+		Namespace: "rook-ceph", Name: "rook-ceph", Settings: settings.Namespace{Types: []rook.Type{rook.MDS}},
+	}
 	fromRook := fixture.GoldenNamed(t, "cephfs/v1.20.6").In
 	// write returns what is stored after a write.
 	write := func(t *testing.T, f advertise.Input) (*appsv1.Deployment, reason.Code) {
@@ -58,7 +61,7 @@ func TestAnMDSAdvertisesItsGlobalIPAndNeverWaitsForIt(t *testing.T) {
 		{Name: "rook-ceph-log", MountPath: "/log"},
 	}
 	disabled := *cluster
-	disabled.EnabledTypes = nil
+	disabled.Settings.Types = nil
 
 	for name, c := range map[string]struct {
 		facts advertise.Input

@@ -17,6 +17,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 )
 
 // asked returns a copy with this value of the annotation.
@@ -117,7 +118,7 @@ func templateOf(t *testing.T, d *appsv1.Deployment) string {
 }
 
 func TestAnUpdateOfRookKeepsThePodOfAnMDS(t *testing.T) {
-	enabled := &inventory.Cluster{Name: "rook-ceph", EnabledTypes: []rook.Type{rook.MDS}}
+	enabled := &inventory.Cluster{Name: "rook-ceph", Settings: settings.Namespace{Types: []rook.Type{rook.MDS}}}
 	fromRook := fixture.GoldenNamed(t, "cephfs/v1.20.6").In
 	global := admitted(advertise.Input{
 		New: asked(fromRook, "by-hand"), Stored: fromRook, Cluster: enabled, Export: fixture.ReadyExport("242.0.0.10"),
@@ -159,8 +160,8 @@ func TestOSDDoesNotTakeARecordedAddressOfAFormerRange(t *testing.T) {
 		atPodIP := osdWith("--foreground")
 		owner := metav1.GetControllerOf(atPodIP)
 		cluster := &inventory.Cluster{
-			Namespace: atPodIP.Namespace, Name: owner.Name, UID: owner.UID, UsesLoadBalancers: true,
-			Range: inventory.Range{Prefix: netip.MustParsePrefix(inRange)},
+			Namespace: atPodIP.Namespace, Name: owner.Name, UID: owner.UID,
+			Provider: inventory.Provider{ChoosesAddresses: true, Range: netip.MustParsePrefix(inRange)},
 		}
 		address, _ := rook.Address(admitted(advertise.Input{
 			New: restarted(atPodIP), Stored: atPodIP, Cluster: cluster, Export: fixture.ReadyExport("10.200.1.32"),

@@ -11,7 +11,7 @@ import (
 
 // The chart has its own values for these flags, or its objects define them.
 var notOfTheChart = []string{
-	"namespace", "leader-elect", "cert-dir", "webhook-port", "webhook-client-ca", "metrics-bind-address",
+	"namespace", "cert-dir", "webhook-port", "webhook-client-ca", "metrics-bind-address",
 	"health-probe-bind-address",
 	// These have values of their own, because the policies need them too.
 	"load-balancer-cidr", "load-balancer-mode", "load-balancer-class", "load-balancer-annotation",

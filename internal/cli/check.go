@@ -8,17 +8,19 @@ import (
 	"io"
 	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 
-	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
 	"github.com/rook-clusterset/rook-clusterset/internal/health"
+	"github.com/rook-clusterset/rook-clusterset/internal/manager"
 	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 	"github.com/rook-clusterset/rook-clusterset/internal/probe"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
 type checkOptions struct {
@@ -61,9 +63,11 @@ func checkCommand(version string) *cobra.Command {
 }
 
 func runCheck(cmd *cobra.Command, version string, o checkOptions) error {
-	if !slices.Contains([]string{"", v1alpha1.ProviderMCS, v1alpha1.ProviderLoadBalancer}, o.provider) {
-		return fmt.Errorf("--provider is %q: give mcs or loadbalancer", o.provider)
+	providers := manager.NewResolver(manager.Providers(), manager.DefaultSettings(), resolver.Clients{}).Names()
+	if o.provider != "" && !slices.Contains(providers, o.provider) {
+		return fmt.Errorf("--provider is %q: give %s", o.provider, strings.Join(providers, " or "))
 	}
+
 	if o.provider != "" && !o.before {
 		return errors.New("--provider needs --pre: after the installation, the namespaces select their providers")
 	}
@@ -80,7 +84,7 @@ func runCheck(cmd *cobra.Command, version string, o checkOptions) error {
 	env := c.checkEnv()
 	env.ReachesDNS = env.ReachesDNS || o.dnsServer != ""
 	env.Before = o.before
-	env.WithoutMCS = o.provider == v1alpha1.ProviderLoadBalancer
+	env.Provider = o.provider
 	var report check.Report
 	waitFor(cmd, o.wait, func(ctx context.Context) string {
 		env.Now = time.Now()
@@ -129,6 +133,7 @@ func (c connection) checkEnv() check.Env {
 		Client:           c,
 		Installed:        c.installed,
 		View:             c.view,
+		Resolver:         c.resolver,
 		Version:          c.kubernetes,
 		Namespace:        c.namespace,
 		ManagerNamespace: c.managerNamespace,

@@ -42,7 +42,6 @@ func TestEveryFlagOfTheManagerIsDocumented(t *testing.T) {
 	require.NoError(t, err)
 	for _, flag := range []string{
 		"cluster-id", "global-cidr", "allow-cluster-ip", "dns-server", "hold", "max-held", "orphan-grace",
-		"leader-elect",
 		"webhook-port", "cert-dir", "tls-min-version", "metrics-bind-address", "metrics-secure",
 		"health-probe-bind-address", "log-format", "log-level", "version",
 	} {

@@ -213,7 +213,7 @@ func connect(ctx context.Context, api client.Client, dnsServer string) connectio
 	c.missing = apierrors.IsNotFound(err)
 	c.settings, c.settingsErr = manager.PublishedSettings(ctx, c, c.managerNamespace)
 	c.settings.DNSServer = cmp.Or(dnsServer, c.settings.DNSServer)
-	c.resolver = manager.NewResolver(manager.DefaultProvider, c.settings,
+	c.resolver = manager.NewResolver(manager.Providers(), c.settings,
 		resolver.Clients{Cached: c.Client, Live: c.Client, Installed: c.installed})
 	c.view = view.New(view.Options{
 		Readers: view.Readers{

@@ -30,7 +30,7 @@ func TestConnectNeedsTwoClustersAndADirection(t *testing.T) {
 
 func TestAStaleTokenDoesNotPreventItsRenewal(t *testing.T) {
 	result := func(name string, verdict outcome.Verdict) check.Result {
-		return check.Result{Check: name, Finding: outcome.Outcome{Verdict: verdict}}
+		return check.Result{Check: name, Outcome: outcome.Outcome{Verdict: verdict}}
 	}
 	require.True(t, preventsConnect(result("leader", outcome.Failure)))
 	require.False(t, preventsConnect(result("encryption", outcome.Warning)))

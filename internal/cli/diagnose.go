@@ -16,28 +16,28 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
 	"github.com/rook-clusterset/rook-clusterset/internal/health"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
-	"github.com/rook-clusterset/rook-clusterset/internal/migration"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 )
 
 // examined is a namespace as status, plan and check show it.
 type examined struct {
-	migration.Input
+	method.Input
 	diagnosis health.Diagnosis
 	// published is the last report of the leader about the migration, or nil.
 	published *v1alpha1.MigrationStatus
+	// usage is how many addresses of the provider the cluster needs, or nil. Only plan sets it.
+	usage fmt.Stringer
 }
 
 // examine returns the diagnosis of a namespace that was read.
-func (c connection) examine(ctx context.Context, input migration.Input) (examined, error) {
+func (c connection) examine(ctx context.Context, input method.Input) (examined, error) {
 	in, err := health.ReadInput(ctx, c.view, input.Snapshot, input.Now)
 	if err != nil {
 		return examined{}, err
 	}
-	if in.Cluster != nil && in.Cluster.UsesLoadBalancers && apierrors.IsForbidden(c.settingsErr) {
+	if in.Cluster != nil && in.Cluster.Provider.ChoosesAddresses && apierrors.IsForbidden(c.settingsErr) {
 		// The default settings allow no range, which says nothing about the cluster.
-		cluster := *in.Cluster
-		cluster.RangeProblem = reason.Reason{Code: reason.SourceUnreadable, Detail: c.settingsErr.Error()}
-		in.Cluster = &cluster
+		in.ProviderProblem = reason.Reason{Code: reason.SourceUnreadable, Detail: c.settingsErr.Error()}
 	}
 	e := examined{Input: input, diagnosis: health.Diagnose(in), published: in.Reported.Migration}
 	if e.diagnosis.Class == reason.Unhealthy && !e.diagnosis.IsSkipped {

@@ -16,10 +16,10 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/certs"
+	"github.com/rook-clusterset/rook-clusterset/internal/caches"
 	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
 // selection is the objects of one kind that gather takes from one namespace.
@@ -91,7 +91,7 @@ func (c connection) selections(namespaces []string) []selection {
 			selection{kind: core.WithKind("ConfigMap"), namespace: in, name: v1alpha1.PeerTokensName},
 			selection{kind: core.WithKind("Event"), namespace: in})
 	}
-	for _, kind := range view.Kinds(c.resolver.Kinds()) {
+	for _, kind := range caches.Kinds(c.resolver.Kinds()) {
 		if gvk, isInstalled := c.installed.InstalledAs(kind.GroupKind); isInstalled && !kind.HasSecrets {
 			all = append(all, c.selectionsOf(kind, gvk, namespaces)...)
 		}

@@ -9,12 +9,12 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/exporter/status"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
-	"github.com/rook-clusterset/rook-clusterset/internal/migration"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // healthyCluster returns a cluster with three mons and two OSDs at their global IPs.
-func healthyCluster() migration.Input {
+func healthyCluster() method.Input {
 	f := runningCluster()
 	f.RookMemory.TokenCorrectSince = lookedAt.Add(-time.Hour)
 	for i := range f.Daemons {
@@ -64,15 +64,15 @@ func casesOfNewMons() (cases []stateCase) {
 			reason.WriteDenied, reason.HostNetwork, reason.ExportForeign, reason.NamespaceRestricted,
 			reason.ExportStuck, reason.ClusterIDUnknown, reason.DNSFailed, reason.SeveralExporters,
 			reason.SourcesDisagree, reason.Unroutable, reason.ServiceAddress, reason.OutsideGlobalCIDR,
-			reason.UsedByAnother, reason.RangeFull, reason.LoadBalancerOtherAddress, reason.LoadBalancerHostName,
-			reason.LoadBalancerProxy, reason.ServedByFallback, reason.NotStarted, reason.AddressDrifted,
+			reason.UsedByAnother, reason.RangeFull, reason.LoadBalancerOtherAddress, reason.LoadBalancerUnsuitable,
+			reason.ServedByFallback, reason.NotStarted, reason.AddressDrifted,
 		},
 	} {
 		for _, state := range states {
 			edit := func(f *status.Input) {
 				f.Daemons = append(f.Daemons, daemonIn(state, "d"))
-				f.Cluster.RollsBack = state == reason.AtClusterIP
-				if f.Cluster.RollsBack {
+				f.Cluster.Settings.Rollback = state == reason.AtClusterIP
+				if f.Cluster.Settings.Rollback {
 					f.Daemons = f.Daemons[len(f.Daemons)-1:]
 				}
 			}
@@ -103,7 +103,9 @@ func casesOfRunningDaemons() []stateCase {
 			f.Daemons[4].Daemon.Type, f.Daemons[4].Rollout.HostNetwork = rook.Mgr, true
 		}},
 		{"a mon floats", reason.KeepsClusterIP, unhealthy, unhealthy, func(f *status.Input) {
-			f.Daemons[0] = inventory.Daemon{Daemon: f.Daemons[0].Daemon, Floating: true, Listed: other}
+			f.Daemons[0] = inventory.Daemon{
+				Observed: inventory.Observed{Daemon: f.Daemons[0].Daemon, Floating: true}, Listed: other,
+			}
 		}},
 		{"a replaced mon is left behind", reason.KeepsClusterIP, inProgress, unhealthy, func(f *status.Input) {
 			left := daemonIn(reason.KeepsClusterIP, "d")
@@ -112,11 +114,11 @@ func casesOfRunningDaemons() []stateCase {
 		}},
 		{"the mons are external", reason.ExternalCluster, healthy, healthy, func(f *status.Input) {
 			f.Cluster.External = true
-			f.Daemons = []inventory.Daemon{{Daemon: f.Daemons[0].Daemon, Listed: other}}
+			f.Daemons = []inventory.Daemon{{Observed: inventory.Observed{Daemon: f.Daemons[0].Daemon}, Listed: other}}
 		}},
 		{"a mon will be on the host network", reason.HostNetwork, unhealthy, unhealthy, func(f *status.Input) {
 			f.Cluster.HostNetwork = "spec.network.provider is host"
-			f.Daemons = []inventory.Daemon{{Daemon: f.Daemons[0].Daemon, Listed: other}}
+			f.Daemons = []inventory.Daemon{{Observed: inventory.Observed{Daemon: f.Daemons[0].Daemon}, Listed: other}}
 		}},
 	}
 }
@@ -135,7 +137,7 @@ func casesOfClusters() []stateCase {
 			f.Cluster = nil
 		}},
 		{"the range cannot be checked", reason.SourceUnreadable, unknown, unhealthy, func(f *status.Input) {
-			f.Cluster.RangeProblem = reason.Reason{Code: reason.SourceUnreadable, Detail: "nodes is forbidden"}
+			f.ProviderProblem = reason.Reason{Code: reason.SourceUnreadable, Detail: "nodes is forbidden"}
 		}},
 		{"a setting has changed", reason.NetworkUnsupported, unhealthy, unhealthy, func(f *status.Input) {
 			f.Cluster.Multus, f.Cluster.HasGlobalIPs = "spec.network.provider is multus", true
@@ -149,8 +151,8 @@ func casesOfClusters() []stateCase {
 		fault(reason.NamespaceDisabled, func(f *status.Input) { f.Enabled = false }),
 		fault(reason.NetworkUnsupported, func(f *status.Input) { f.Cluster.Multus = "multus" }),
 		fault(reason.VersionTooOld, func(f *status.Input) { f.Cluster.RookVersion = "v1.10.13" }),
-		fault(reason.NoServiceExportKind, func(f *status.Input) { f.Cluster.NoExportKind = true }),
-		fault(reason.SettingInvalid, func(f *status.Input) { f.Cluster.ServiceMetadata.Invalid = "it is no JSON" }),
+		fault(reason.NoServiceExportKind, func(f *status.Input) { f.Cluster.Provider.LacksExportKind = true }),
+		fault(reason.SettingInvalid, func(f *status.Input) { f.Cluster.Settings.Mistakes = []string{"it is no JSON"} }),
 		fault(reason.WriteDenied, func(f *status.Input) {
 			f.Denied = []inventory.Denial{{Kind: "ConfigMap", Name: "x"}, {Kind: rook.CephClusterKind, Name: "y"}}
 		}),
@@ -166,11 +168,11 @@ func casesOfClusters() []stateCase {
 		wait(reason.PeerTokenStale, func(f *status.Input) { f.RookMemory.TokenCorrectSince = time.Time{} }),
 	}
 	for _, code := range []reason.Code{
-		reason.RangeInvalid, reason.RangeOverlaps, reason.RangeChanged, reason.SourceRangesRefused,
+		reason.RangeInvalid, reason.RangeChanged, reason.SourceRangesRefused,
 	} {
-		cases = append(cases, fault(code, func(f *status.Input) { f.Cluster.RangeProblem.Code = code }))
+		cases = append(cases, fault(code, func(f *status.Input) { f.ProviderProblem.Code = code }))
 	}
-	for _, code := range []reason.Code{reason.PeerTokenLostMons, reason.PeerTokenKeyRotated, reason.PeerRecordInvalid} {
+	for _, code := range []reason.Code{reason.PeerTokenOutdated, reason.PeerRecordInvalid} {
 		cases = append(cases, fault(code, func(f *status.Input) { f.PeerTokens.Code = code }))
 	}
 	return cases
@@ -187,7 +189,7 @@ func atStep(step reason.Code) func(*status.Input) {
 func casesOfMigrations() []stateCase {
 	rollback := func(step reason.Code) func(*status.Input) {
 		return func(f *status.Input) {
-			f.Cluster.RollsBack = true
+			f.Cluster.Settings.Rollback = true
 			f.Migration = &v1alpha1.MigrationStatus{Reason: step}
 		}
 	}

@@ -24,6 +24,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/health"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 )
 
 // moment is a case at one time: what the leader has stored, and what a command makes of that.
@@ -47,8 +48,9 @@ func (c stateCase) moments() (first, later moment) {
 func observe(in status.Input, before v1alpha1.CephClusterAddressesStatus, now time.Time) (m moment) {
 	in.Health.Checked = now
 	m.stored = status.Decide(in, before, now)
-	m.Input = migration.Input{
-		Snapshot: in.Snapshot, RookMemory: in.RookMemory, Settings: migration.DefaultSettings, Now: now,
+	m.Input = method.Input{
+		Methods:  migration.Methods(),
+		Snapshot: in.Snapshot, RookMemory: in.RookMemory, Settings: method.DefaultSettings, Now: now,
 	}
 	m.diagnosis = health.Diagnose(
 		health.Input{Snapshot: in.Snapshot, RookMemory: in.RookMemory, Reported: m.stored, Now: now})
@@ -119,7 +121,7 @@ func (m moment) requireClassInCommands(t *testing.T) {
 	require.Equal(t, exitCodes[m.want], codeOf(form.verdict()))
 	require.Contains(t, oneLine(printed(t, form, "")), remedy)
 
-	report := check.Report{{Check: "health", Finding: check.HealthFinding(diagnoses)}}
+	report := check.Report{{Check: "health", Outcome: check.HealthOutcome(diagnoses)}}
 	require.Equal(t, exitCodes[m.want], codeOf(checkVerdict(report)), "check")
 	require.Contains(t, report[0].Found, " is "+m.want.Words())
 	require.Contains(t, report[0].Do, remedy)
@@ -152,7 +154,7 @@ func (m moment) requireClassInConditions(t *testing.T) {
 	require.Equal(t, m.want == healthy, condition.Status == metav1.ConditionTrue)
 	require.Contains(t, condition.Message, m.diagnosis.Cause().Remedy)
 	isOnlyThePeer := m.PeerTokenProblem().Code != ""
-	if isOnlyThePeer || m.want == healthy && !m.diagnosis.IsSkipped && !m.Cluster.RollsBack {
+	if isOnlyThePeer || m.want == healthy && !m.diagnosis.IsSkipped && !m.Cluster.Settings.Rollback {
 		require.True(t, meta.IsStatusConditionTrue(m.stored.Conditions, v1alpha1.ConditionReady))
 	}
 }

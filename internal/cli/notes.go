@@ -14,11 +14,12 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/manager"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // readNamespace returns the state of a namespace for `status` and `plan`.
-func (c connection) readNamespace(ctx context.Context, namespace string) (migration.Input, error) {
+func (c connection) readNamespace(ctx context.Context, namespace string) (method.Input, error) {
 	input, err := migration.ReadInput(ctx, c.view, namespace, manager.MigrationSettings(c.settings), time.Now())
 	if apierrors.IsForbidden(err) && input.Cluster != nil {
 		// The user may not list the pods. The leader's report then says how far a move has come.
@@ -26,7 +27,7 @@ func (c connection) readNamespace(ctx context.Context, namespace string) (migrat
 	}
 	if c := input.Cluster; c != nil {
 		// The settings of the manager contain this too, but the user may not be allowed to read them.
-		c.IPv6GlobalIPs = c.IPv6GlobalIPs ||
+		c.Provider.AllowsIPv6 = c.Provider.AllowsIPv6 ||
 			slices.ContainsFunc(input.Daemons, func(d inventory.Daemon) bool { return d.Export.GlobalIP.Is6() })
 	}
 	return input, err
@@ -34,7 +35,7 @@ func (c connection) readNamespace(ctx context.Context, namespace string) (migrat
 
 // migrationNotes returns the number of daemons to migrate, and what the next one waits for. published is the last
 // report of the leader, and can be nil.
-func migrationNotes(f migration.Input, published *v1alpha1.MigrationStatus) []string {
+func migrationNotes(f method.Input, published *v1alpha1.MigrationStatus) []string {
 	plan := migration.MakePlan(f)
 	if !f.Enabled {
 		return nil
@@ -45,15 +46,11 @@ func migrationNotes(f migration.Input, published *v1alpha1.MigrationStatus) []st
 		}
 		return nil
 	}
-	goal := "be migrated to global IPs"
-	if f.Cluster.RollsBack {
-		goal = "leave their global IPs"
-	}
 	notes := []string{
-		fmt.Sprintf("%s: %s remain to %s", f.Namespace, counted(plan.Count()), goal),
+		fmt.Sprintf("%s: %s remain to %s", f.Namespace, counted(plan.Count()), f.Cluster.Goal().Verb),
 		fmt.Sprintf("%s: %s", f.Namespace, nextStep(f, plan, published)),
 	}
-	if plan.Why.Code == reason.MigrationOff && plan.Method.Name == v1alpha1.MonMigrationReplace {
+	if plan.Why.Code == reason.MigrationOff && plan.Method.WorksByHand {
 		notes = append(notes, fmt.Sprintf("%s: %s", f.Namespace, manualStep(f)))
 	}
 	return notes
@@ -61,10 +58,10 @@ func migrationNotes(f migration.Input, published *v1alpha1.MigrationStatus) []st
 
 // manualStep returns the command for the next step, or what it has to wait for. Without waiting, the quorum could be
 // lost.
-func manualStep(f migration.Input) string {
-	f = f.ByHand()
+func manualStep(f method.Input) string {
+	f = migration.ByHand(f)
 	plan := migration.MakePlan(f)
-	if plan.Next.Action == migration.StopMon || plan.Next.Action == migration.WriteDaemon {
+	if plan.Next.Action == method.StopMon || plan.Next.Action == method.WriteDaemon {
 		return "to do it by hand: " + byHand(plan.Next.Daemon, f.Now)
 	}
 	return "not to be done by hand either: " + nextStep(f, plan, nil)
@@ -72,8 +69,8 @@ func manualStep(f migration.Input) string {
 
 // nextStep returns what the leader does next, or waits for. A command does not connect to the mons, so it takes what
 // depends on that from the report of the leader.
-func nextStep(f migration.Input, plan migration.Plan, published *v1alpha1.MigrationStatus) string {
-	if published != nil && published.Message != "" && (f.NamespaceSettings.MovesMons || f.Move != nil) {
+func nextStep(f method.Input, plan migration.Plan, published *v1alpha1.MigrationStatus) string {
+	if published != nil && published.Message != "" {
 		isAboutMove := f.Move != nil && published.Daemon == plan.Next.Daemon.Name()
 		if isAboutMove || published.Reason.Is(reason.Probed) && plan.Next.Daemon.Type == rook.Mon {
 			return published.Message
@@ -81,11 +78,10 @@ func nextStep(f migration.Input, plan migration.Plan, published *v1alpha1.Migrat
 	}
 	for _, d := range f.Daemons {
 		if d.Daemon == plan.Next.Daemon && d.Denial != nil {
-			return f.Sentence(plan.Next, d.State())
+			return f.Sentence(plan.Next, f.StateOf(d))
 		}
 	}
-	restarts := []migration.Action{migration.StopMon, migration.WriteDaemon, migration.StartMove}
-	if f.Move == nil && slices.Contains(restarts, plan.Next.Action) {
+	if f.Move == nil && plan.Next.Restarts() {
 		return plan.Next.Daemon.String() + " " + reason.Settling.Sentence()
 	}
 	return f.Sentence(plan.Next, plan.Why)

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
-	"github.com/rook-clusterset/rook-clusterset/internal/migration"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 )
 
 // readersOfMonHost are the values of the label app of the daemons that start themselves again or reconnect with the
@@ -19,7 +19,7 @@ var readersOfMonHost = []string{
 
 // oldPodNotes names the pods that started before a migration gave all mons other addresses. A user who may not list
 // pods gets no note.
-func (c connection) oldPodNotes(ctx context.Context, f migration.Input) []string {
+func (c connection) oldPodNotes(ctx context.Context, f method.Input) []string {
 	written := f.RookMemory.MonHost.Written
 	if written.IsZero() {
 		return nil

@@ -12,7 +12,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	peering "github.com/rook-clusterset/rook-clusterset/internal/connect"
-	"github.com/rook-clusterset/rook-clusterset/internal/view"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
@@ -110,7 +110,7 @@ func waitUntilReady(cmd *cobra.Command, timeout time.Duration) peering.Wait {
 type site struct {
 	peering.Site
 	connection connection
-	snapshot   view.Snapshot
+	snapshot   inventory.Snapshot
 	membership resolver.Membership
 }
 
@@ -124,7 +124,7 @@ func (c connection) readSite(ctx context.Context, name string) (site, error) {
 		return site{}, fmt.Errorf("namespace %s is not enabled, so its mons have no global IPs. Run plan to see what "+
 			"the label %s=true would do", c.namespace, v1alpha1.EnabledLabel)
 	}
-	provider, err := c.resolver.In(ctx, c.namespace)
+	provider, err := c.resolver.For(ctx, c.namespace)
 	if err != nil {
 		return site{}, err
 	}

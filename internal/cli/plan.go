@@ -17,7 +17,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/health"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
 func planCommand(version string) *cobra.Command {
@@ -25,7 +27,7 @@ func planCommand(version string) *cobra.Command {
 		Use:   "plan",
 		Short: "Show how an existing cluster would be migrated to global IPs",
 		Long: "plan prints which mons and OSDs would be migrated, in which order, what blocks them, how long it " +
-			"takes, what clients notice, and how to start and to pause the migration. It also works for a namespace " +
+			"takes, what clients notice, and how to start and to suspend the migration. It also works for a namespace " +
 			"that is not enabled, and changes nothing.\n" +
 			"For an enabled namespace it also prints the diagnosis of status. The exit code is 1 if that is " +
 			"unhealthy, 2 if it is unknown, and otherwise 0, also while a migration is in progress.",
@@ -62,6 +64,13 @@ func (c connection) readPlans(ctx context.Context) ([]examined, error) {
 		if all[i], err = c.examine(ctx, input); err != nil {
 			return nil, err
 		}
+		provider, err := c.resolver.For(ctx, namespace)
+		if err != nil {
+			return nil, err
+		}
+		if planner, isLimited := provider.Provider.(resolver.Planner); isLimited {
+			all[i].usage = planner.Usage(input.Snapshot)
+		}
 	}
 	return all, nil
 }
@@ -81,24 +90,24 @@ func planVerdict(all []examined) error {
 }
 
 // planInput reads a namespace that has a CephCluster.
-func (c connection) planInput(ctx context.Context, namespace string) (migration.Input, error) {
+func (c connection) planInput(ctx context.Context, namespace string) (method.Input, error) {
 	input, err := c.readNamespace(ctx, namespace)
 	if err != nil {
-		return migration.Input{}, err
+		return method.Input{}, err
 	}
 	if input.Cluster == nil {
 		if err := requireNamespace(ctx, c, namespace); err != nil {
-			return migration.Input{}, err
+			return method.Input{}, err
 		}
-		return migration.Input{}, fmt.Errorf("no CephCluster was found in namespace %s: select another one with -n",
+		return method.Input{}, fmt.Errorf("no CephCluster was found in namespace %s: select another one with -n",
 			namespace)
 	}
 	if input.MissingForMoves, err = c.view.MissingForMoves(ctx); err != nil {
-		return migration.Input{}, err
+		return method.Input{}, err
 	}
-	provider, err := c.resolver.In(ctx, namespace)
+	provider, err := c.resolver.For(ctx, namespace)
 	if err != nil {
-		return migration.Input{}, err
+		return method.Input{}, err
 	}
 	if m, err := provider.Membership(ctx); !input.Enabled && (err != nil || input.Cluster.AcceptsAny(m.GlobalCIDRs)) {
 		// The addresses that afterEnabling assumes are in no network.
@@ -128,14 +137,18 @@ func printPlans(w io.Writer, output *outputFlags, all []examined) error {
 		table, blocked := planTable(plan)
 		if !output.forPeople() {
 			rows.Rows = append(rows.Rows, table.Rows...)
+			methods := []map[string]any{methodItem(plan.Method)}
+			for _, other := range plan.Others {
+				methods = append(methods, methodItem(other))
+			}
 			item := map[string]any{
 				"namespace": f.Namespace, "cluster": f.Cluster.Name, "enabled": enabled, "now": now,
 				"method": plan.Method.Name, "estimate": plan.Method.Estimate.String(),
-				"methods": []map[string]any{methodItem(plan.Method), methodItem(plan.Other)}, "daemons": records(table),
+				"methods": methods, "daemons": records(table),
 				"class": diagnosis.Class, "cause": diagnosis.Cause(),
 			}
-			if f.Cluster.UsesLoadBalancers {
-				item["addresses"] = countAddresses(f.Snapshot)
+			if all[i].usage != nil {
+				item["addresses"] = all[i].usage
 			}
 			items = append(items, item)
 			continue
@@ -158,8 +171,8 @@ func printPlans(w io.Writer, output *outputFlags, all []examined) error {
 			printText(w, "", "Nothing is done, because the namespace is not enabled. After it is enabled:")
 		}
 		printText(w, "", now+".")
-		if f.Cluster.UsesLoadBalancers {
-			printText(w, "Addresses: ", countAddresses(f.Snapshot).String())
+		if all[i].usage != nil {
+			printText(w, "Addresses: ", all[i].usage.String())
 		}
 		if len(plan.Daemons) > 0 {
 			printMethods(w, f, plan)
@@ -187,7 +200,7 @@ func printDiagnosis(w io.Writer, d health.Diagnosis) {
 }
 
 // afterEnabling returns the input as they will be after the namespace is enabled and all Services are exported.
-func afterEnabling(f migration.Input) migration.Input {
+func afterEnabling(f method.Input) method.Input {
 	f.Enabled = true
 	f.Daemons = slices.Clone(f.Daemons)
 	for i := range f.Daemons {
@@ -206,69 +219,55 @@ func planTable(plan migration.Plan) (*metav1.Table, []finding) {
 	table := newTable(5, "Name", "From", "To", "How", "Blocked")
 	var blocked []finding
 	for _, m := range plan.Daemons {
-		from, to, how := cmp.Or(rook.AddressText(m.From), "its pod IP"), "a global IP", "restarts once"
-		if m.To.IsValid() && !m.To.IsUnspecified() {
-			to = m.To.String()
-		}
-		isMoved := plan.Method.Name == v1alpha1.MonMigrationInPlace && (m.To.IsValid() || !m.UnderWay)
-		switch {
-		case m.Daemon.Type != rook.Mon:
-			if !m.To.IsValid() && m.From.IsValid() && m.BlockedBy.Code == "" {
-				to = "its pod IP"
-			}
-		case isMoved && m.UnderWay:
-			how = "moving"
-		case isMoved:
-			how = "moves in place"
-		case m.UnderWay:
-			to, how = "a new mon", "being replaced"
-		default:
-			to, how = "a new mon", "replaced by Rook"
-		}
+		from := cmp.Or(rook.AddressText(m.From), "its pod IP")
 		if m.BlockedBy.Code != "" {
 			blocked = append(blocked,
 				finding{kind: string(m.BlockedBy.Code), name: m.Daemon.String(), text: m.BlockedBy.String()})
 		}
 		table.Rows = append(table.Rows,
-			newRow(daemonKind, m.Daemon.Namespace, m.Daemon.Name(), m.Daemon.Name(), from, to, how,
+			newRow(daemonKind, m.Daemon.Namespace, m.Daemon.Name(), m.Daemon.Name(), from, destination(m), m.How,
 				string(m.BlockedBy.Code)))
 	}
 	return table, blocked
 }
 
-// printMigrationCommands prints how to start and to pause the migration. The setting can be a label or an annotation.
-func printMigrationCommands(w io.Writer, f migration.Input, enabled bool) {
-	fmt.Fprintln(w, "To start it, or to continue after a pause:")
+// destination returns where a daemon goes, for the table.
+func destination(p migration.Planned) string {
+	switch {
+	case p.IsReplaced:
+		return "a new " + string(p.Daemon.Type)
+	case p.To.IP.IsValid() && !p.To.IP.IsUnspecified():
+		return p.To.IP.String()
+	case p.To.Kind == inventory.PodIP:
+		return "its pod IP"
+	case p.To.Kind == inventory.ClusterIP:
+		return "its ClusterIP"
+	}
+	return "a global IP"
+}
+
+// printMigrationCommands prints how to start and to suspend the migration.
+func printMigrationCommands(w io.Writer, f method.Input, enabled bool) {
+	fmt.Fprintln(w, "To start it, or to continue:")
 	if !enabled {
 		fmt.Fprintf(w, "  kubectl label ns %s --overwrite %s=true\n", f.Namespace, v1alpha1.EnabledLabel)
 	}
-	if enabled || f.NamespaceSettings.Migrate != "" {
-		fmt.Fprintf(w, "  kubectl annotate ns %s %s-\n", f.Namespace, v1alpha1.MigrateKey)
-		fmt.Fprintf(w, "  kubectl label ns %s %s-\n", f.Namespace, v1alpha1.MigrateKey)
+	if enabled || f.Cluster.Settings.MigrationOff {
+		fmt.Fprintf(w, "  kubectl label ns %s %s-\n", f.Namespace, v1alpha1.MigrateLabel)
 	}
-	fmt.Fprintf(w, "To pause it after the current step:\n  kubectl annotate ns %s --overwrite %s=%s\n",
-		f.Namespace, v1alpha1.MigrateKey, v1alpha1.MigratePaused)
+	fmt.Fprintf(w, "To suspend it after the current step:\n  kubectl label ns %s --overwrite %s=false\n",
+		f.Namespace, v1alpha1.MigrateLabel)
 }
 
-func printEffects(w io.Writer, f migration.Input, plan migration.Plan) {
+func printEffects(w io.Writer, f method.Input, plan migration.Plan) {
 	daemons := plan.Count()
-	if f.Cluster.RollsBack {
+	if !f.Cluster.WantsGlobalIPs() {
 		printText(w, "WARNING: ",
 			"This is a rollback. Peers and clients outside of this cluster lose their access, and "+
 				"mirroring from this cluster stops.")
 	}
-	if daemons[rook.Mon] > 0 && plan.Method.Name == v1alpha1.MonMigrationInPlace {
-		printText(w, "Mons: ",
-			"One restarts at a time, and keeps its name and its store. The other mons keep the quorum, so clients "+
-				"continue. A new connection can wait about 10s. Ceph reports MON_DOWN meanwhile. At the end, each mgr "+
-				"restarts once.")
-	} else if daemons[rook.Mon] > 0 {
-		printText(w, "Mons: ",
-			fmt.Sprintf("Rook replaces a mon %s after it was stopped (spec.healthCheck.daemonHealth.mon.timeout, or "+
-				"ROOK_MON_OUT_TIMEOUT of its operator). If the mon is not replaced %s later, it is started again. The "+
-				"other mons keep the quorum, so clients continue. Ceph reports MON_DOWN, so silence alerts for it. "+
-				"Clients outside of the cluster that are configured with ClusterIPs of mons need the global IPs "+
-				"afterwards. At the end, each mgr restarts once.", f.Failover.Timeout, f.Settings.Slack))
+	if daemons[rook.Mon] > 0 {
+		printText(w, "Mons: ", plan.Method.Effects+" At the end, each mgr restarts once.")
 	}
 	if daemons[rook.Mon] > 0 && f.Failover.Stretch {
 		printText(w, "Stretch cluster: ",

@@ -7,19 +7,20 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // printMethods prints the estimate for the chosen method. If mons remain, it also prints the other method, or why that
 // is not possible.
-func printMethods(w io.Writer, f migration.Input, plan migration.Plan) {
+func printMethods(w io.Writer, f method.Input, plan migration.Plan) {
 	printText(w, "How long: ", fmt.Sprintf("about %s, as an estimate, if nothing blocks it.%s",
 		plan.Method.Estimate.Round(time.Minute), aboutReconciles(f, plan.Method)))
 	if plan.Count()[rook.Mon] == 0 {
 		return
 	}
 	fmt.Fprintf(w, "Methods for the mons (label %s):\n", v1alpha1.MonMigrationLabel)
-	for _, m := range []migration.Method{plan.Method, plan.Other} {
+	for _, m := range append([]migration.Method{plan.Method}, plan.Others...) {
 		text := fmt.Sprintf("about %s in all", m.Estimate.Round(time.Minute))
 		if m.Obstacle.Code != "" {
 			text = "not possible: " + m.Obstacle.Detail
@@ -42,7 +43,7 @@ func methodItem(m migration.Method) map[string]any {
 }
 
 // aboutReconciles returns how the full reconciles of Rook count in the estimate.
-func aboutReconciles(f migration.Input, m migration.Method) string {
+func aboutReconciles(f method.Input, m migration.Method) string {
 	reconciles := count(m.Reconciles, "full reconcile")
 	switch {
 	case m.Reconciles == 0:

@@ -18,18 +18,18 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/health"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
-	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
 var update = flag.Bool("update", false, "update testdata/*.txt")
 
 // runningCluster returns a healthy cluster with three mons and two OSDs without global IPs.
-func runningCluster() migration.Input {
+func runningCluster() method.Input {
 	now := time.Date(2026, 11, 25, 12, 0, 0, 0, time.UTC)
-	f := migration.Input{
-		Snapshot: view.Snapshot{
+	f := method.Input{
+		Methods: migration.Methods(),
+		Snapshot: inventory.Snapshot{
 			Namespace: "rook-ceph", Enabled: true,
 			Cluster: &inventory.Cluster{
 				Namespace: "rook-ceph", Name: "my-cluster", Phase: "Ready", CephVersion: "20.2.4-0",
@@ -37,9 +37,9 @@ func runningCluster() migration.Input {
 			},
 			Health:   rook.Health{Status: "HEALTH_OK", Checked: now.Add(-time.Minute), Mons: 3},
 			Failover: inventory.Failover{Timeout: 10 * time.Minute, Interval: 45 * time.Second},
-			List:     monlist.Summary{Mons: 3},
+			List:     inventory.MonList{Mons: 3},
 		},
-		Settings: migration.DefaultSettings, Now: now,
+		Settings: method.DefaultSettings, Now: now,
 	}
 	for i, d := range []rook.Daemon{
 		{Type: rook.Mon, ID: "a"},
@@ -49,7 +49,7 @@ func runningCluster() migration.Input {
 		{Type: rook.OSD, ID: "1"},
 	} {
 		d.Namespace, d.Cluster = "rook-ceph", "my-cluster"
-		facts := inventory.Daemon{
+		facts := inventory.Daemon{Observed: inventory.Observed{
 			Daemon: d, Deployed: true,
 			Export: inventory.Export{
 				Kind: "ServiceExport", Exists: true, Managed: true, Valid: metav1.ConditionTrue,
@@ -58,7 +58,7 @@ func runningCluster() migration.Input {
 			Rollout: inventory.Rollout{
 				Replicas: 1, Generation: 1, Available: true, AvailableSince: now.Add(-time.Hour),
 			},
-		}
+		}}
 		if d.Type == rook.Mon {
 			facts.Address = netip.AddrFrom4([4]byte{10, 96, 0, byte(i + 1)})
 			facts.Listed, facts.ClusterIPs = facts.Address, []netip.Addr{facts.Address}
@@ -69,45 +69,45 @@ func runningCluster() migration.Input {
 }
 
 func TestPlanOutput(t *testing.T) {
-	for name, edit := range map[string]func(*migration.Input){
-		"healthy": func(f *migration.Input) { f.RookMemory.ReconcileTook = 220 * time.Second },
-		"not-enabled": func(f *migration.Input) {
+	for name, edit := range map[string]func(*method.Input){
+		"healthy": func(f *method.Input) { f.RookMemory.ReconcileTook = 220 * time.Second },
+		"not-enabled": func(f *method.Input) {
 			f.Enabled = false
 			for i := range f.Daemons {
 				f.Daemons[i].Export = inventory.Export{}
 			}
 		},
-		"not-enabled-and-unhealthy": func(f *migration.Input) {
+		"not-enabled-and-unhealthy": func(f *method.Input) {
 			f.Enabled, f.Health.Checks = false, []string{"MON_DOWN"}
 			for i := range f.Daemons {
 				f.Daemons[i].Export = inventory.Export{}
 			}
 		},
-		"not-enabled-with-another-public-network": func(f *migration.Input) {
+		"not-enabled-with-another-public-network": func(f *method.Input) {
 			f.Enabled, f.Cluster.PublicNetwork = false, "10.244.0.0/16"
 			for i := range f.Daemons {
 				f.Daemons[i].Export = inventory.Export{}
 			}
 		},
-		"stretch-cluster-under-old-rook": func(f *migration.Input) {
+		"stretch-cluster-under-old-rook": func(f *method.Input) {
 			f.Failover.Stretch, f.Cluster.RookVersion = true, "v1.15.5"
 		},
-		"two-mons": func(f *migration.Input) { f.Cluster.MonCount = 2; f.Daemons = f.Daemons[1:] },
-		"mon-down": func(f *migration.Input) { f.Health.Status, f.Health.Checks = "HEALTH_WARN", []string{"MON_DOWN"} },
-		"paused":   func(f *migration.Input) { f.NamespaceSettings.Migrate = "pause" },
-		"mon-being-replaced": func(f *migration.Input) {
+		"two-mons": func(f *method.Input) { f.Cluster.MonCount = 2; f.Daemons = f.Daemons[1:] },
+		"mon-down": func(f *method.Input) { f.Health.Status, f.Health.Checks = "HEALTH_WARN", []string{"MON_DOWN"} },
+		"paused":   func(f *method.Input) { f.Cluster.Settings.MigrationOff = true },
+		"mon-being-replaced": func(f *method.Input) {
 			f.Daemons[0].Export.Migration = inventory.Migration{
 				Since: f.Now.Add(-time.Minute), Generation: 1, Newest: "c",
 			}
 			f.Daemons[0].Rollout = inventory.Rollout{Generation: 2}
 		},
-		"an-export-that-is-not-valid": func(f *migration.Input) {
+		"an-export-that-is-not-valid": func(f *method.Input) {
 			f.Daemons = f.Daemons[3:]
 			f.Failover.Timeout = 20 * time.Minute
 			f.Daemons[0].Export.Valid, f.Daemons[0].Export.ValidReason = metav1.ConditionFalse, "NoBroker"
 		},
-		"done": func(f *migration.Input) { *f = healthyCluster() },
-		"drifted-mon": func(f *migration.Input) {
+		"done": func(f *method.Input) { *f = healthyCluster() },
+		"drifted-mon": func(f *method.Input) {
 			*f = healthyCluster()
 			f.Daemons[0].Export.GlobalIP = netip.MustParseAddr("242.0.0.99")
 		},
@@ -156,7 +156,7 @@ func TestStatusReportsTheRemainingMigration(t *testing.T) {
 		"rook-ceph: 3 mons and 2 OSDs remain to be migrated to global IPs",
 		`rook-ceph: mon "a" is next, after the cluster has been healthy for a while`,
 	}, migrationNotes(f, nil))
-	f.NamespaceSettings.Migrate = "false"
+	f.Cluster.Settings.MigrationOff = true
 	require.Equal(t, "rook-ceph: to do it by hand: kubectl -n rook-ceph scale deployment rook-ceph-mon-a --replicas=0",
 		migrationNotes(f, nil)[2])
 	f.Daemons = f.Daemons[4:]
@@ -175,21 +175,21 @@ func TestStatusReportsTheRemainingMigration(t *testing.T) {
 
 func TestStatusShowsNoCommandThatWouldLoseTheQuorum(t *testing.T) {
 	for name, c := range map[string]struct {
-		edit func(*migration.Input)
+		edit func(*method.Input)
 		says string
 	}{
-		"with two mons": {func(f *migration.Input) {
+		"with two mons": {func(f *method.Input) {
 			f.Cluster.MonCount, f.Daemons, f.List.Mons, f.Health.Mons = 2, f.Daemons[1:], 2, 2
 		}, "spec.mon.count is 2"},
 		"with a mon down": {
-			func(f *migration.Input) { f.Health.Status, f.Health.Checks = "HEALTH_WARN", []string{"MON_DOWN"} },
+			func(f *method.Input) { f.Health.Status, f.Health.Checks = "HEALTH_WARN", []string{"MON_DOWN"} },
 			"MON_DOWN",
 		},
-		"without a failover": {func(f *migration.Input) { f.Failover.Off = true }, "healthCheck"},
+		"without a failover": {func(f *method.Input) { f.Failover.Off = true }, "healthCheck"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := runningCluster()
-			f.NamespaceSettings.Migrate = "pause"
+			f.Cluster.Settings.MigrationOff = true
 			c.edit(&f)
 			notes := migrationNotes(f, nil)
 			require.Len(t, notes, 3)

@@ -8,12 +8,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/caches"
 	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
 	"github.com/rook-clusterset/rook-clusterset/internal/health"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
-	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
 func statusCommand(version string) *cobra.Command {
@@ -72,11 +71,13 @@ func (c connection) status(ctx context.Context) (statusForm, error) {
 // gatherStatus returns the status of a namespace, or of all that are enabled. The problems are added to those that it
 // finds.
 func gatherStatus(ctx context.Context, c connection, namespace string, problems []string) (statusForm, error) {
-	ofProvider, err := c.providerKinds(ctx, namespace)
+	env := c.checkEnv()
+	env.Namespace = namespace
+	needed, err := env.NeededProviders(ctx)
 	if err != nil {
 		return statusForm{}, err
 	}
-	for _, kind := range view.Kinds(ofProvider) {
+	for _, kind := range caches.Kinds(needed.Kinds()) {
 		if _, served := c.installed.InstalledAs(kind.GroupKind); !served && kind.Needed {
 			problems = append(problems, kind.String()+" is not installed. Install the project that has this kind")
 		}
@@ -110,23 +111,11 @@ func (c connection) tokenLine(ctx context.Context, d health.Diagnosis) string {
 		return d.Token.Message
 	}
 	// A user who may not read the ID of this cluster still gets the state of the token.
-	if provider, err := c.resolver.In(ctx, d.Namespace); err == nil {
+	if provider, err := c.resolver.For(ctx, d.Namespace); err == nil {
 		if m, err := provider.Membership(ctx); err == nil && m.ClusterID == "" {
 			return "the peer token of namespace " + d.Namespace + " has the global IPs of the mons, but its copy " +
 				"needs the ID of this cluster. " + reason.ClusterIDUnknown.Remedy(d.Namespace, "")
 		}
 	}
 	return d.Token.Message
-}
-
-// providerKinds returns the kinds of the MCS implementation, unless no selected namespace needs it.
-func (c connection) providerKinds(ctx context.Context, namespace string) ([]kube.Kind, error) {
-	usesMCS, err := check.UsesMCS(ctx, c.view, namespace, c.settings)
-	if err != nil {
-		return nil, err
-	}
-	if !usesMCS {
-		return nil, nil
-	}
-	return c.resolver.Kinds(), nil
 }

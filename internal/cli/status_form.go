@@ -180,21 +180,39 @@ func (r daemonStatus) age(now time.Time) string {
 	return duration.HumanDuration(now.Sub(r.Exported.Time))
 }
 
-// summary counts the daemons by state. Those that were removed are named apart.
+// summary counts the daemons by state. Those without a managed address are named apart.
 func (f statusForm) summary() string {
-	removed := f.States[string(reason.Leaving)]
-	text := "no daemons"
-	if total := len(f.Daemons) - removed; total > 0 {
-		var states []string
-		for _, state := range slices.Sorted(maps.Keys(f.States)) {
-			if state != string(reason.Leaving) {
-				states = append(states, fmt.Sprintf("%d %s", f.States[state], state))
+	total, removed, unmanaged, byState := 0, 0, 0, map[reason.Code]int{}
+	for _, diagnosis := range f.diagnoses {
+		for i := range diagnosis.Daemons {
+			switch d := &diagnosis.Daemons[i]; {
+			case d.IsCounted():
+				total++
+				byState[d.Code]++
+			case d.IsRemoved():
+				removed++
+			default:
+				unmanaged++
 			}
+		}
+	}
+	text := "no daemons"
+	if total > 0 {
+		var states []string
+		for _, state := range slices.Sorted(maps.Keys(byState)) {
+			states = append(states, fmt.Sprintf("%d %s", byState[state], state))
 		}
 		text = count(total, "daemon") + ": " + strings.Join(states, ", ")
 	}
+	var others []string
 	if removed > 0 {
-		text += "; not counted: " + count(removed, "removed daemon")
+		others = append(others, count(removed, "removed daemon"))
+	}
+	if unmanaged > 0 {
+		others = append(others, count(unmanaged, "daemon")+" on the host network")
+	}
+	if len(others) > 0 {
+		text += "; not counted: " + strings.Join(others, ", ")
 	}
 	return text
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/probe"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 )
 
 // lookedAt is the current time in these tests.
@@ -28,13 +29,13 @@ var lookedAt = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 // daemonIn returns a mon in the state.
 func daemonIn(state reason.Code, id string) inventory.Daemon {
 	ip := netip.MustParseAddr(globalIP)
-	d := inventory.Daemon{
+	d := inventory.Daemon{Observed: inventory.Observed{
 		Daemon: rook.Daemon{Type: rook.Mon, ID: id, Namespace: "rook-ceph"},
 		Export: *exported(func(e *inventory.Export) {
 			e.Exists, e.Managed, e.Valid, e.Created = true, true, metav1.ConditionTrue, lookedAt.Add(-90*time.Minute)
 		}),
-		Deployed: true, Address: ip, Listed: ip, ClusterIPs: []netip.Addr{netip.MustParseAddr(clusterIP)},
-	}
+		Deployed: true, Address: ip, ClusterIPs: []netip.Addr{netip.MustParseAddr(clusterIP)},
+	}, Listed: ip}
 	old := netip.MustParseAddr(clusterIP)
 	newMon := func() {
 		d.Deployed, d.Address, d.Listed, d.Export.GlobalIP = false, netip.Addr{}, netip.Addr{}, netip.Addr{}
@@ -76,7 +77,7 @@ func daemonIn(state reason.Code, id string) inventory.Daemon {
 	case reason.MonMoving:
 		d.Move = &inventory.Move{Mon: id, From: old, To: ip}
 	case reason.AtClusterIP:
-		d.Disabled, d.Address, d.Listed = true, old, old
+		d.Address, d.Listed = old, old
 	case reason.Leaving:
 		d.Deployed, d.Address, d.Listed, d.Export.OrphanedSince = false, netip.Addr{}, netip.Addr{},
 			lookedAt.Add(-10*time.Minute)
@@ -124,7 +125,14 @@ func everyState(t *testing.T) statusForm {
 	for i, state := range reason.With(reason.State) {
 		daemons = append(daemons, daemonIn(state, monID(i)))
 	}
-	f := newStatusForm(lookedAt, diagnosed(daemons...),
+	diagnoses := diagnosed(daemons...)
+	// Only a cluster in a rollback has this state.
+	i := slices.Index(reason.With(reason.State), reason.AtClusterIP)
+	rolledBack := inventory.Snapshot{
+		Enabled: true, Cluster: &inventory.Cluster{Settings: settings.Namespace{Rollback: true}}, Daemons: daemons,
+	}
+	diagnoses[0].Daemons[i] = health.Diagnose(health.Input{Snapshot: rolledBack}).Daemons[i]
+	f := newStatusForm(lookedAt, diagnoses,
 		[]string{"MutatingWebhookConfiguration rook-clusterset is not installed: what Rook writes is not corrected"})
 	for i, state := range reason.With(reason.State) {
 		require.Equal(t, string(state), f.Daemons[i].State, "no state is missing from the golden files")

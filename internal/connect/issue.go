@@ -17,7 +17,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/peertoken"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
 // tokenKey has the token in a Secret, and secretType is the type of Rook's Secrets.
@@ -39,11 +38,11 @@ type Issued struct {
 
 // Issue returns the current token of the CephCluster in the snapshot. The error is a NotReadyError while the token
 // cannot be copied.
-func Issue(ctx context.Context, issuer Site, s view.Snapshot, m Mirror) (Issued, error) {
+func Issue(ctx context.Context, issuer Site, s inventory.Snapshot, m Mirror) (Issued, error) {
 	if _, err := issuer.rookObject(ctx, string(m.Kind), m.Name); err != nil {
 		return Issued{}, err
 	}
-	if m.Kind == Filesystem && !slices.Contains(s.Cluster.EnabledTypes, rook.MDS) {
+	if m.Kind == Filesystem && !slices.Contains(s.Cluster.Settings.Types, rook.MDS) {
 		return Issued{}, fmt.Errorf("the MDS daemons of %s have no global IPs, because namespace %s lacks the label "+
 			"%s=true. Read docs/cephfs.md before you set it", issuer.Name, issuer.Namespace, v1alpha1.CephFSLabel)
 	}

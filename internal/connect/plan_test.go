@@ -182,7 +182,7 @@ func TestCheckDistinct(t *testing.T) {
 	require.ErrorContains(t, CheckDistinct(east, member("west", "242.0.8.0/24")), "overlap")
 	require.ErrorContains(t, CheckDistinct(east, member("east", "242.1.0.0/16")), "both have the cluster ID east")
 
-	mon := inventory.Daemon{Deployed: true, Address: netip.MustParseAddr("242.0.0.7")}
+	mon := inventory.Daemon{Observed: inventory.Observed{Deployed: true, Address: netip.MustParseAddr("242.0.0.7")}}
 	mon.Export.GlobalIP = mon.Address
 	require.ErrorContains(t, CheckDistinct(east, Member{Daemons: []inventory.Daemon{mon}}), "(242.0.0.7/32) overlap",
 		"without a range, the daemons count")

@@ -3,7 +3,6 @@ package health
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -61,6 +60,8 @@ func (e *examination) skipped() Finding {
 	switch {
 	case !e.Enabled && exports > 0:
 		return disabled(e.Namespace, exports)
+	case !e.Enabled && e.ClusterOrSettings().Settings.HasMistake():
+		return e.ofCluster(e.ClusterOrSettings().Settings.Problem(), " is not enabled, and")
 	case !e.Enabled:
 		f.Message = fmt.Sprintf("namespace %s has no label %s=true", e.Namespace, v1alpha1.EnabledLabel)
 	case e.Cluster == nil:
@@ -77,8 +78,8 @@ func (e *examination) cluster(daemons []Daemon, token Finding) []Finding {
 	if migration, isUnderWay := e.migration(daemons, findings); isUnderWay {
 		return append(findings, migration)
 	}
-	if e.Cluster.RollsBack {
-		return append(findings, e.ofCluster(e.Cluster.Rollback(), ""))
+	if why := e.Cluster.Goal().ExcludesPeers; why.Code != "" {
+		return append(findings, e.ofCluster(why, ""))
 	}
 	// A daemon that is not healthy also explains a missing mon and a token that cannot be used.
 	if !slices.ContainsFunc(daemons, func(d Daemon) bool { return d.Class != reason.Healthy }) {
@@ -105,14 +106,12 @@ func (e *examination) problems() (findings []Finding) {
 			findings = append(findings, e.limited(e.ofCluster(state, between)))
 		}
 	}
-	add(e.Cluster.NetworkProblem(), " keeps its global IPs, but new OSDs get none: each")
-	add(e.Cluster.PortProblem(), " has a daemon that")
-	add(e.Cluster.RangeProblem, "")
-	if len(e.PeerOverlaps) > 0 {
-		add(reason.Reason{Code: reason.PeerCIDROverlaps, Detail: strings.Join(e.PeerOverlaps, "; ")}, "")
+	between := map[reason.Reason]string{
+		e.Cluster.NetworkProblem(): " keeps its global IPs, but new OSDs get none: each",
+		e.Cluster.PortProblem():    " has a daemon that",
 	}
-	if invalid := e.Cluster.ServiceMetadata.Invalid; invalid != "" {
-		add(reason.Reason{Code: reason.SettingInvalid, Detail: invalid}, "")
+	for _, problem := range e.ClusterProblems() {
+		add(problem, between[problem])
 	}
 	for i := range e.Denied {
 		if _, ofDaemon := e.Denied[i].Daemon(e.Namespace); !ofDaemon {

@@ -6,7 +6,6 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
-	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/store"
 )
 
@@ -23,24 +22,23 @@ const (
 func (e *examination) daemons() []Daemon {
 	daemons := make([]Daemon, len(e.Daemons))
 	for i, d := range e.Daemons {
-		daemons[i] = Daemon{Observed: d, Finding: withoutNeedlessRemedy(e.daemon(d))}
+		daemons[i] = Daemon{Observed: d, Target: e.TargetOf(d), Finding: withoutNeedlessRemedy(e.daemon(d))}
 	}
 	return daemons
 }
 
 func (e *examination) daemon(d inventory.Daemon) Finding {
-	f := ofDaemon(d, d.State())
+	f := ofDaemon(d, e.StateOf(d))
 	limit := daemonLimit
 	switch {
-	case f.Code == reason.HostNetwork && !d.Daemon.Type.IsMonOrOSD():
-		// The CephCluster asks for this, and peers can mirror without it.
+	case f.Code == reason.HostNetwork && e.TargetOf(d).Kind == inventory.Unmanaged:
 		f.Class = reason.Healthy
 		return f
 	case f.Code == reason.KeepsClusterIP && d.Floating:
 		f.Class = reason.Unhealthy
 		f.Remedy = "A floating mon cannot be migrated. Remove it from the CephCluster, so that peers reach every mon."
 		return f
-	case f.Code == reason.KeepsClusterIP && e.isLeftBehind(d):
+	case f.Code == reason.KeepsClusterIP && e.IsLeftBehind(d):
 		f.Remedy = reason.MonLeftBehind.Remedy(e.Namespace, d.Daemon.Name())
 	case f.Code == reason.MonReplacing:
 		limit = e.Failover.Timeout + failoverSlack
@@ -66,11 +64,6 @@ func ofDaemon(d inventory.Daemon, state reason.Reason) Finding {
 	}
 }
 
-// isLeftBehind returns whether only the stopped Deployment of a replaced mon remains.
-func (e *examination) isLeftBehind(d inventory.Daemon) bool {
-	return d.Daemon.Type == rook.Mon && d.Stopped && e.List.Mons > 0 && !d.Listed.IsValid()
-}
-
 // refusals are the states in which the provider has answered, but without an address.
 var refusals = []reason.Code{
 	reason.ExportNotValid, reason.NoAnswer, reason.GlobalIPNotAllocated, reason.LoadBalancerPending,
@@ -87,7 +80,7 @@ func hasLostAddress(d inventory.Daemon, state reason.Code) bool {
 func (e *examination) skippedDaemons(cluster Finding) []Daemon {
 	daemons := make([]Daemon, len(e.Daemons))
 	for i, d := range e.Daemons {
-		state := d.State()
+		state := e.StateOf(d)
 		switch {
 		case state.Code != reason.ExportMissing:
 		case e.Cluster != nil && e.Cluster.HostNetwork != "" && !d.Deployed:
@@ -100,7 +93,7 @@ func (e *examination) skippedDaemons(cluster Finding) []Daemon {
 		if state.Code.Class() == reason.Healthy {
 			f.Class = reason.Healthy
 		}
-		daemons[i] = Daemon{Observed: d, Finding: f}
+		daemons[i] = Daemon{Observed: d, Target: e.TargetOf(d), Finding: f}
 	}
 	return daemons
 }

@@ -12,12 +12,11 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
-	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
 // Input is the input of Diagnose.
 type Input struct {
-	view.Snapshot
+	inventory.Snapshot
 	RookMemory monlist.RookMemory
 	// Reported has what only the leader knows: the step of the migration, whether the mons answer, and since when a
 	// state has lasted.
@@ -38,11 +37,21 @@ type Finding struct {
 // Daemon is a daemon with its finding.
 type Daemon struct {
 	Observed inventory.Daemon
+	Target   inventory.Target
 	Finding
 }
 
-// IsRemoved returns whether only the export of the daemon remains. Such a daemon is not counted.
+// IsRemoved returns whether only the export of the daemon remains.
 func (d Daemon) IsRemoved() bool { return d.Code == reason.Leaving }
+
+// IsCounted returns whether the daemon is among those whose addresses rook-clusterset manages.
+func (d Daemon) IsCounted() bool { return !d.IsRemoved() && d.Target.Kind != inventory.Unmanaged }
+
+// ServesGlobalIP returns whether the daemon should run at a global IP, and does.
+func (d Daemon) ServesGlobalIP() bool {
+	runsThere := d.Observed.AtGlobalIP() && !d.Observed.Stopped
+	return d.Target.Kind == inventory.GlobalIP && d.Class == reason.Healthy && runsThere
+}
 
 // Diagnosis is the health of a namespace.
 type Diagnosis struct {
@@ -89,6 +98,19 @@ func Diagnose(in Input) Diagnosis {
 		d.Since = e.since
 	}
 	return d
+}
+
+// Count returns the number of daemons that count, and how many of them run at their global IPs.
+func (d Diagnosis) Count() (total, atGlobalIPs int) {
+	for i := range d.Daemons {
+		if d.Daemons[i].IsCounted() {
+			total++
+		}
+		if d.Daemons[i].ServesGlobalIP() {
+			atGlobalIPs++
+		}
+	}
+	return total, atGlobalIPs
 }
 
 // IsEmpty returns whether the namespace has nothing to diagnose, such as that of Rook's operator.

@@ -28,23 +28,22 @@ func (e *examination) step() v1alpha1.MigrationStatus {
 func (e *examination) waitsForMigration(d inventory.Daemon) bool {
 	step := e.step().Reason
 	switch {
-	case !d.Deployed, d.Rollout.HostNetwork, e.isLeftBehind(d):
+	case !d.Deployed, d.Rollout.HostNetwork, e.IsLeftBehind(d):
 		return false
 	case d.Move != nil:
 		return true
-	case e.Cluster.RollsBack:
-		return d.Address.IsValid() && !slices.Contains(d.ClusterIPs, d.Address)
+	case !e.Cluster.IsOffTarget(d):
+		return false
+	case e.TargetOf(d).Kind != inventory.GlobalIP:
+		return true
 	case step == reason.MigrationDone:
 		return false
-	case d.Daemon.Type == rook.Mon:
-		// Peers do not reach an address of a former range, so such a mon must not wait without a limit.
-		isInFormerRange := d.Foreign && !d.AtGlobalIP()
-		return d.KeepsClusterIP() || isInFormerRange && step != reason.MigrationOff
-	case d.HasNewGlobalIP():
-		// No client reaches it at its old global IP, so it must not wait without a limit.
-		return step != reason.MigrationOff
+	case d.KeepsClusterIP(), !d.Address.IsValid():
+		return true
 	}
-	return !d.Address.IsValid()
+	// No peer reaches it at a former global IP, so it must not wait without a limit.
+	isAtFormerIP := d.HasNewGlobalIP() || d.Daemon.Type == rook.Mon && d.LacksGlobalIP()
+	return isAtFormerIP && step != reason.MigrationOff
 }
 
 // migration returns the state of a migration or a rollback that is under way. others are the other findings of the
@@ -56,10 +55,8 @@ func (e *examination) migration(daemons []Daemon, others []Finding) (f Finding, 
 	if waiting == 0 && !restartsMgrs {
 		return Finding{}, false
 	}
-	state := reason.Reason{Code: reason.Migrating, Detail: fmt.Sprintf("daemons that remain: %d", waiting)}
-	if e.Cluster.RollsBack {
-		state.Code = reason.RollingBack
-	}
+	state := reason.Reason{Code: e.Cluster.Goal().UnderWay, Detail: fmt.Sprintf("daemons that remain: %d", waiting)}
+
 	if step.Reason == reason.MigrationOff {
 		state.Code = reason.MigrationOff
 		return e.ofCluster(state, ""), true

@@ -4,17 +4,18 @@ import (
 	"context"
 	"time"
 
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
 // ReadInput adds to a snapshot what the leader has stored about its CephCluster.
-func ReadInput(ctx context.Context, v *view.View, snapshot view.Snapshot, now time.Time) (Input, error) {
+func ReadInput(ctx context.Context, v *view.View, snapshot inventory.Snapshot, now time.Time) (Input, error) {
 	in := Input{Snapshot: snapshot, Now: now}
 	if snapshot.Cluster == nil {
 		return in, nil
 	}
-	objects, err := v.Store.Objects(ctx, snapshot.Namespace)
+	objects, err := v.Addresses(ctx, snapshot.Namespace)
 	for i := range objects {
 		if object := &objects[i]; object.Name == snapshot.Cluster.Name {
 			in.Reported = object.Status

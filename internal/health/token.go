@@ -15,11 +15,11 @@ import (
 // until a write of Rook has shown that it is correct.
 func (e *examination) token() Finding {
 	secret := "Secret " + e.Namespace + "/" + monlist.PeerTokenName(e.Cluster.Name)
-	if e.Cluster.RollsBack {
-		return e.ofCluster(e.Cluster.Rollback(), "")
+	if why := e.Cluster.Goal().ExcludesPeers; why.Code != "" {
+		return e.ofCluster(why, "")
 	}
 	if mon, found := inventory.MonWithoutGlobalIP(e.Daemons); found {
-		f := ofDaemon(mon, mon.State())
+		f := ofDaemon(mon, e.StateOf(mon))
 		if f.Class == reason.Healthy {
 			f = ofDaemon(mon, reason.Reason{Code: reason.PeerTokenStale})
 		}
@@ -44,7 +44,7 @@ func (e *examination) token() Finding {
 // memory is correct then, but the token is only written at the end of the reconcile.
 func (e *examination) removesMon() bool {
 	return !e.Cluster.IsReady() && slices.ContainsFunc(e.Daemons, func(d inventory.Daemon) bool {
-		if d.Daemon.Type != rook.Mon || d.State().Code != reason.Leaving {
+		if d.Daemon.Type != rook.Mon || e.StateOf(d).Code != reason.Leaving {
 			return false
 		}
 		missed := d.Export.OrphanedSince

@@ -1,11 +1,7 @@
 package inventory
 
 import (
-	"crypto/sha256"
-	"fmt"
-	"maps"
 	"net/netip"
-	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -25,14 +21,15 @@ const (
 	FallbackApp = v1alpha1.Manager + "-fallback"
 )
 
-const balancerPrefix = v1alpha1.Manager + "-"
+// BalancerPrefix begins the name of each LoadBalancer Service of rook-clusterset.
+const BalancerPrefix = v1alpha1.Manager + "-"
 
 // BalancerName returns the name of the LoadBalancer Service of a daemon, such as rook-clusterset-mon-a.
-func BalancerName(d rook.Daemon) string { return balancerPrefix + string(d.Type) + "-" + d.ID }
+func BalancerName(d rook.Daemon) string { return BalancerPrefix + string(d.Type) + "-" + d.ID }
 
 // DaemonName returns the name of the daemon that a LoadBalancer Service belongs to. It returns any other name as it is.
 func DaemonName(service string) string {
-	if rest, isBalancer := strings.CutPrefix(service, balancerPrefix); isBalancer {
+	if rest, isBalancer := strings.CutPrefix(service, BalancerPrefix); isBalancer {
 		return rook.NamePrefix + rest
 	}
 	return service
@@ -43,73 +40,6 @@ func DaemonOfBalancer(service metav1.Object, app string) (rook.Daemon, bool) {
 	kind, id, isDaemon := rook.ParseName(DaemonName(service.GetName()))
 	daemon := rook.Daemon{Type: kind, ID: id, Namespace: service.GetNamespace()}
 	return daemon, isDaemon && service.GetName() == BalancerName(daemon) && service.GetLabels()[rook.AppLabel] == app
-}
-
-// Balancer has the settings of one LoadBalancer Service.
-type Balancer struct {
-	// App is ExportApp or FallbackApp.
-	App     string
-	Address netip.Addr
-	// Class is the loadBalancerClass, or empty for the default load balancer of the cluster.
-	Class string
-	// Annotations override those that the admin adds to all Services of the namespace.
-	Annotations map[string]string
-	// SetsLoadBalancerIP is true if the load balancer reads the requested address from spec.loadBalancerIP.
-	SetsLoadBalancerIP bool
-	// IsLocal is true for the externalTrafficPolicy Local.
-	IsLocal      bool
-	SourceRanges []string
-}
-
-// NewBalancer returns the LoadBalancer Service that leads from an address to a daemon. It takes no node port, except
-// for the health check of the externalTrafficPolicy Local.
-func NewBalancer(d rook.Daemon, cluster Cluster, b Balancer) *corev1.Service {
-	service := NewService(d, cluster)
-	service.Name = BalancerName(d)
-	service.Labels = map[string]string{
-		rook.AppLabel: b.App, rook.ClusterLabel: d.Namespace, rook.DaemonTypeLabel: string(d.Type),
-		rook.DaemonIDLabel: d.ID,
-	}
-	maps.Copy(service.Labels, v1alpha1.ManagedLabels())
-	maps.Copy(service.Labels, cluster.ServiceMetadata.Labels)
-
-	annotations := map[string]string{}
-	maps.Copy(annotations, cluster.ServiceMetadata.Annotations)
-	maps.Copy(annotations, b.Annotations)
-	annotations[v1alpha1.AddressAnnotation] = b.Address.String()
-	// fmt prints maps in the order of their keys.
-	hash := sha256.Sum256(fmt.Appendf(nil, "%q%q", cluster.ServiceMetadata.Labels, annotations))
-	annotations[v1alpha1.MetadataHashAnnotation] = fmt.Sprintf("%x", hash[:8])
-	service.Annotations = annotations
-
-	spec := &service.Spec
-	if d.Type == rook.Mon {
-		spec.Selector = rook.MonSelector(d)
-		spec.Ports = []corev1.ServicePort{
-			servicePort(string(d.Type)+portV1Name, rook.MonPortV1),
-			servicePort(string(d.Type)+portV2Name, rook.MonPortV2),
-		}
-	}
-	spec.Type = corev1.ServiceTypeLoadBalancer
-	spec.AllocateLoadBalancerNodePorts = new(false)
-	spec.LoadBalancerSourceRanges = b.SourceRanges
-	// kube-proxy ignores an address of a family in which the Service has no ClusterIP.
-	spec.IPFamilyPolicy = new(corev1.IPFamilyPolicySingleStack)
-	spec.IPFamilies = []corev1.IPFamily{corev1.IPv4Protocol}
-	if b.Address.Is6() {
-		spec.IPFamilies = []corev1.IPFamily{corev1.IPv6Protocol}
-	}
-	spec.ExternalTrafficPolicy = corev1.ServiceExternalTrafficPolicyCluster
-	if b.IsLocal {
-		spec.ExternalTrafficPolicy = corev1.ServiceExternalTrafficPolicyLocal
-	}
-	if b.Class != "" {
-		spec.LoadBalancerClass = &b.Class
-	}
-	if b.SetsLoadBalancerIP {
-		spec.LoadBalancerIP = b.Address.String()
-	}
-	return service
 }
 
 // RequestedAddress returns the address that a LoadBalancer Service of rook-clusterset asks for, or none.
@@ -144,27 +74,27 @@ func BalancerProblem(service *corev1.Service) *reason.Reason {
 				"%s asks for %s and has %s; check that --load-balancer-annotation is the one by which this load "+
 					"balancer takes a request", name, requested, entry.IP)
 		case entry.IPMode != nil && *entry.IPMode == corev1.LoadBalancerIPModeProxy:
-			return reason.Errorf(reason.LoadBalancerProxy,
-				"%s; turn off the PROXY protocol of the load balancer, or use --load-balancer-mode=routed", name)
+			return reason.Errorf(reason.LoadBalancerUnsuitable,
+				"%s has ipMode Proxy; turn off the PROXY protocol, or use --load-balancer-mode=routed", name)
 		default:
 			hasAddress = true
 		}
 	}
 	if !hasAddress {
-		return reason.Errorf(reason.LoadBalancerHostName,
+		return reason.Errorf(reason.LoadBalancerUnsuitable,
 			"%s asks for %s and has %q; use a load balancer that reports an IP, or --load-balancer-mode=routed",
 			name, requested, ingress[0].Hostname)
 	}
 	return nil
 }
 
-// balancerAnnotations are the annotations of a LoadBalancer Service that are read.
-var balancerAnnotations = []string{v1alpha1.AddressAnnotation, v1alpha1.CIDRAnnotation, v1alpha1.CauseAnnotation}
+// BalancerAnnotations are the annotations of a LoadBalancer Service that are read.
+var BalancerAnnotations = []string{v1alpha1.AddressAnnotation, v1alpha1.CIDRAnnotation, v1alpha1.CauseAnnotation}
 
 // trimBalancer keeps the fields that are only read of LoadBalancer Services.
 func trimBalancer(trimmed, s *corev1.Service) {
 	const maxValue = 64
-	for _, key := range balancerAnnotations {
+	for _, key := range BalancerAnnotations {
 		if value := s.Annotations[key]; value != "" && len(value) <= maxValue {
 			metav1.SetMetaDataAnnotation(&trimmed.ObjectMeta, key, value)
 		}
@@ -200,47 +130,4 @@ func StubBalancer(s *corev1.Service) *corev1.Service {
 	stub := &corev1.Service{ObjectMeta: rook.TrimMeta(s.ObjectMeta, rook.AppLabel, v1alpha1.ManagedLabel)}
 	stub.OwnerReferences = nil
 	return stub
-}
-
-// Satisfies returns whether applying the wanted Service would change nothing. The caches have only a hash of the labels
-// and annotations that an admin adds.
-func Satisfies(service, wanted *corev1.Service, added ServiceMetadata) bool {
-	for key, value := range wanted.Labels {
-		_, isAdded := added.Labels[key]
-		// Policy engines can overwrite ManagedByLabel.
-		if !isAdded && key != v1alpha1.ManagedByLabel && service.Labels[key] != value {
-			return false
-		}
-	}
-	for _, port := range wanted.Spec.Ports {
-		isPort := func(other corev1.ServicePort) bool {
-			return other.Name == port.Name && other.Port == port.Port && other.TargetPort == port.TargetPort &&
-				other.Protocol == port.Protocol
-		}
-		if !slices.ContainsFunc(service.Spec.Ports, isPort) {
-			return false
-		}
-	}
-	if wanted.Spec.Type == corev1.ServiceTypeLoadBalancer && !satisfiesBalancer(service, wanted) {
-		return false
-	}
-	const hash = v1alpha1.MetadataHashAnnotation
-	return service.Annotations[hash] == wanted.Annotations[hash] &&
-		service.Spec.Type == wanted.Spec.Type &&
-		service.Spec.PublishNotReadyAddresses == wanted.Spec.PublishNotReadyAddresses &&
-		maps.Equal(service.Spec.Selector, wanted.Spec.Selector)
-}
-
-func satisfiesBalancer(service, wanted *corev1.Service) bool {
-	for _, key := range balancerAnnotations {
-		if service.Annotations[key] != wanted.Annotations[key] {
-			return false
-		}
-	}
-	allocatesNodePorts := service.Spec.AllocateLoadBalancerNodePorts == nil ||
-		*service.Spec.AllocateLoadBalancerNodePorts
-	return !allocatesNodePorts &&
-		service.Spec.ExternalTrafficPolicy == wanted.Spec.ExternalTrafficPolicy &&
-		service.Spec.LoadBalancerIP == wanted.Spec.LoadBalancerIP &&
-		slices.Equal(service.Spec.LoadBalancerSourceRanges, wanted.Spec.LoadBalancerSourceRanges)
 }

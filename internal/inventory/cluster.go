@@ -1,7 +1,7 @@
 package inventory
 
 import (
-	"net/netip"
+	"fmt"
 	"strings"
 	"time"
 
@@ -13,6 +13,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 )
 
 // Cluster has the fields of a CephCluster that decisions need.
@@ -23,30 +24,18 @@ type Cluster struct {
 	// HasGlobalIPs is true if a mon was created with a global IP. It is only set if the network does not support global
 	// IPs.
 	HasGlobalIPs bool
-	// NoExportKind is true if the provider lacks the CRD in which it stores exports.
-	NoExportKind bool
-	// UsesLoadBalancers is true if the namespace has the provider loadbalancer. Range is its range.
-	UsesLoadBalancers bool
-	Range             Range
-	// RangeProblem is why the annotations that select the range are not followed. Only a snapshot and the exporter set
-	// it, because it can need the API server.
-	RangeProblem reason.Reason
+	// Settings are those of the namespace, and Provider is its source of global IPs.
+	Settings settings.Namespace
+	Provider Provider
+	// CannotBegin is true if all mons are at their ClusterIPs, and the provider has no address for any of them. Rook
+	// then creates daemons as it did before the namespace was enabled, so that it can still replace a mon.
+	CannotBegin bool
 	// Encrypted is true if the CephCluster enables the encryption of Ceph's traffic.
 	Encrypted bool
 	// NativeMultiCluster is true if Rook itself exports the daemons.
 	NativeMultiCluster bool
 	External           bool
-	// EnabledTypes are the types of daemons that get global IPs besides mons and OSDs. This is a setting of the
-	// namespace.
-	EnabledTypes []rook.Type
-	// RollsBack is true if all daemons have to return to their pod IPs and ClusterIPs. It is also a setting of the
-	// namespace.
-	RollsBack bool
-	// ServiceMetadata is also a setting of the namespace.
-	ServiceMetadata ServiceMetadata
-	// IPv6GlobalIPs is true if global IPs can be IPv6. This is a setting of rook-clusterset, because Submariner only
-	// supports IPv4.
-	IPv6GlobalIPs bool
+
 	// CephVersion is as Rook writes it, for example 18.2.7-0.
 	CephVersion string
 	Phase       string
@@ -57,17 +46,6 @@ type Cluster struct {
 	PausedSince time.Time
 	// RookVersion comes from the label RookVersionLabel of the Deployments, because a CephCluster does not contain it.
 	RookVersion string
-}
-
-// Range is the range of the provider loadbalancer, and how many addresses it has for each type of daemon.
-type Range struct {
-	// Prefix is invalid if the namespace has no valid range.
-	Prefix           netip.Prefix
-	Mons, MgrsAndMDS uint64
-	// OSDs is the first OSD ID without an address.
-	OSDs uint64
-	// SourceRanges is the value of v1alpha1.SourceRangesAnnotation. A change concerns the Service of each daemon.
-	SourceRanges string
 }
 
 // ReadCluster reads a CephCluster. A field that is missing or has the wrong type counts as unset. Network.Add adds the
@@ -102,17 +80,9 @@ func ReadCluster(u *unstructured.Unstructured) Cluster {
 // IsReady returns whether the last reconcile of Rook succeeded and no other one is running.
 func (c Cluster) IsReady() bool { return c.Phase == phaseReady }
 
-// Provider returns the name of the provider of global IPs.
-func (c Cluster) Provider() string {
-	if c.UsesLoadBalancers {
-		return v1alpha1.ProviderLoadBalancer
-	}
-	return v1alpha1.ProviderMCS
-}
-
 // NetworkProblem returns the setting that excludes global IPs, or an empty Reason.
 func (c Cluster) NetworkProblem() reason.Reason {
-	if why := c.Obstacle(c.IPv6GlobalIPs); why != "" {
+	if why := c.Obstacle(c.Provider.AllowsIPv6); why != "" {
 		return reason.Reason{Code: reason.NetworkUnsupported, Detail: why}
 	}
 	return reason.Reason{}
@@ -127,12 +97,15 @@ func (c Cluster) Unsupported() reason.Reason {
 		return reason.Reason{Code: reason.ExternalCluster}
 	case c.NativeMultiCluster:
 		return reason.Reason{
-			Code: reason.NetworkUnsupported, Detail: "Rook exports its daemons itself: spec.network.multiClusterService is enabled",
+			Code:   reason.NetworkUnsupported,
+			Detail: "Rook exports its daemons itself: spec.network.multiClusterService is enabled",
 		}
 	case c.NetworkProblem().Code != "" && !c.HasGlobalIPs:
 		return c.NetworkProblem()
 	case c.RookTooOld():
-		return reason.Reason{Code: reason.VersionTooOld, Detail: "Rook " + c.RookVersion + ": upgrade to v1.11 or later"}
+		return reason.Reason{
+			Code: reason.VersionTooOld, Detail: "Rook " + c.RookVersion + ": upgrade to v1.11 or later",
+		}
 	case rook.OlderThan(c.CephVersion, rook.MinCeph):
 		return reason.Reason{
 			Code:   reason.VersionTooOld,
@@ -201,3 +174,39 @@ func ControlledBy(c Cluster) metav1.OwnerReference {
 
 // phaseReady is the phase of a CephCluster after a reconcile.
 const phaseReady = "Ready"
+
+// Controls returns whether the CephCluster controls the daemon, itself or with a CephFilesystem. A namespace has only
+// one CephCluster.
+func (c Cluster) Controls(d rook.Daemon) bool {
+	return d.Cluster != "" && (d.Cluster == c.Name || d.Type.OwnerKind() != rook.CephClusterKind)
+}
+
+// PortProblem returns the setting because of which the daemons of an enabled type keep their pod IPs, or an empty
+// Reason. At their global IPs, not even their own cluster would reach them.
+func (c Cluster) PortProblem() reason.Reason {
+	for _, t := range c.Settings.Types {
+		if c.OtherPorts(t) != "" && c.WantsGlobalIPs() {
+			why := fmt.Sprintf("each %s keeps its pod IP, because it does not listen on ports %d and %d: %s",
+				t, rook.PortV2, rook.PortV1, c.OtherPorts(t))
+			return reason.Reason{Code: reason.NetworkUnsupported, Detail: reason.Shorten(why, reason.MaxDetail)}
+		}
+	}
+	return reason.Reason{}
+}
+
+// SkipReason returns why the whole CephCluster is skipped, or an empty Reason.
+func (c Cluster) SkipReason() reason.Reason {
+	if c.Deleting {
+		return reason.Reason{
+			Code:   reason.ClusterDeleting,
+			Detail: "if that lasts, its condition DeletionIsBlocked names what Rook waits for",
+		}
+	}
+	if skip := c.Unsupported(); skip.Code != "" {
+		return skip
+	}
+	if c.Provider.LacksExportKind && c.WantsGlobalIPs() {
+		return reason.Reason{Code: reason.NoServiceExportKind}
+	}
+	return reason.Reason{}
+}

@@ -87,7 +87,7 @@ func TestUnsupportedClustersAreSkipped(t *testing.T) {
 		"address ranges": {inventory.Cluster{Network: rook.Network{AddressRanges: "x"}}, reason.NetworkUnsupported},
 		"only IPv6":      {inventory.Cluster{Network: rook.Network{IPv6: "x"}}, reason.NetworkUnsupported},
 		"only IPv6, with IPv6 global IPs": {
-			inventory.Cluster{Network: rook.Network{IPv6: "x"}, IPv6GlobalIPs: true}, "",
+			inventory.Cluster{Network: rook.Network{IPv6: "x"}, Provider: inventory.Provider{AllowsIPv6: true}}, "",
 		},
 		"external": {
 			inventory.Cluster{External: true, Network: rook.Network{HostNetwork: "x"}}, reason.ExternalCluster,

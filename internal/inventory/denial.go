@@ -77,8 +77,8 @@ func (d *Denial) Remedy(namespace string) string {
 	case "Deployment":
 		// The command is not printed here, because it is only safe while the cluster is healthy.
 		return fmt.Sprintf(
-			"%s. Or scale or annotate the Deployment by hand: with %s=%s on the namespace, status shows the command",
-			exempt, v1alpha1.MigrateKey, v1alpha1.MigratePaused)
+			"%s. Or scale or annotate the Deployment by hand: with %s=false on the namespace, status shows the command",
+			exempt, v1alpha1.MigrateLabel)
 	case rook.CephClusterKind:
 		return fmt.Sprintf("%s. If a migration has paused Rook, resume it: %s",
 			exempt, ResumeCommand(namespace, d.Name))

@@ -14,6 +14,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 )
 
 // requireSkipped asserts that the cluster is skipped because of a setting, or served if the setting is empty.
@@ -173,7 +174,7 @@ func TestSettingsInOtherObjectsChangeTheNetworkOfDaemons(t *testing.T) {
 }
 
 func TestIPv6IsServedWithIPv6GlobalIPs(t *testing.T) {
-	c := inventory.Cluster{Network: rook.Network{IPv6: "x"}, IPv6GlobalIPs: true}
+	c := inventory.Cluster{Network: rook.Network{IPv6: "x"}, Provider: inventory.Provider{AllowsIPv6: true}}
 	requireSkipped(t, c, "")
 	c.OSDPorts = "y"
 	requireSkipped(t, c, "y")
@@ -189,14 +190,14 @@ func TestMDSAndMgrWithOtherPortsKeepTheirPodIPs(t *testing.T) {
 		"[global]\nms_bind_port_min = 6900":     {false, false},
 	} {
 		t.Run(config, func(t *testing.T) {
-			c := inventory.Cluster{EnabledTypes: []rook.Type{rook.MDS, rook.Mgr}}
+			c := inventory.Cluster{Settings: settings.Namespace{Types: []rook.Type{rook.MDS, rook.Mgr}}}
 			c.Add(rook.Settings{
 				Override: rook.TrimSettings(&corev1.ConfigMap{Data: map[string]string{"config": config}}),
 			})
 			require.Equal(t, want.mds, c.GivesGlobalIPs(rook.MDS))
 			require.Equal(t, want.mgr, c.GivesGlobalIPs(rook.Mgr))
 			require.Equal(t, want.mds && want.mgr, c.PortProblem().Code == "")
-			c.EnabledTypes = nil
+			c.Settings.Types = nil
 			require.Empty(t, c.PortProblem(), "the ports of a type that is not enabled do not matter")
 		})
 	}

@@ -13,6 +13,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/services"
+	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 )
 
 func TestServiceOfAnOSDEqualsThatOfRooksMultiClusterMode(t *testing.T) {
@@ -20,7 +22,7 @@ func TestServiceOfAnOSDEqualsThatOfRooksMultiClusterMode(t *testing.T) {
 	osd, code := rook.Identify(written)
 	require.Empty(t, code)
 	cluster := inventory.Cluster{Namespace: "rook-ceph", Name: "my-cluster", UID: "uid-1"}
-	svc := inventory.NewService(osd, cluster)
+	svc := services.NewClusterIP(osd, cluster)
 
 	require.Equal(t, "rook-ceph-osd-3", svc.Name)
 	require.Equal(t, "rook-ceph", svc.Namespace)
@@ -47,7 +49,7 @@ func TestServiceOfAnOSDEqualsThatOfRooksMultiClusterMode(t *testing.T) {
 }
 
 func TestServiceOfAMgrDoesNotWaitForTheLabelOfTheActiveOne(t *testing.T) {
-	service := inventory.NewService(rook.Daemon{Type: rook.Mgr, ID: "a"}, inventory.Cluster{})
+	service := services.NewClusterIP(rook.Daemon{Type: rook.Mgr, ID: "a"}, inventory.Cluster{})
 	require.Equal(t, map[string]string{"app": "rook-ceph-mgr", "mgr": "a"}, service.Spec.Selector)
 	require.NotEqual(t, "rook-ceph-mgr", service.Labels["app"], "Rook would add mgr_role to the selector")
 	require.False(t, service.Spec.PublishNotReadyAddresses)
@@ -55,11 +57,12 @@ func TestServiceOfAMgrDoesNotWaitForTheLabelOfTheActiveOne(t *testing.T) {
 
 func TestServiceHasTheLabelsAndAnnotationsOfTheNamespace(t *testing.T) {
 	const labels, annotations = v1alpha1.ServiceLabelsAnnotation, v1alpha1.ServiceAnnotationsAnnotation
-	read := func(ofNamespace map[string]string) inventory.ServiceMetadata {
-		return inventory.ReadServiceMetadata(inventory.KeepServiceMetadata(ofNamespace))
+	read := func(ofNamespace map[string]string) settings.Namespace {
+		_, kept := settings.Keep(&metav1.ObjectMeta{Annotations: ofNamespace})
+		return settings.Read(&metav1.ObjectMeta{Annotations: kept})
 	}
 	added := read(map[string]string{labels: `{"owner":"storage"}`, annotations: `{"example.com/contact":"a, b"}`})
-	service := inventory.NewService(rook.Daemon{Type: rook.OSD, ID: "3"}, inventory.Cluster{ServiceMetadata: added})
+	service := services.NewClusterIP(rook.Daemon{Type: rook.OSD, ID: "3"}, inventory.Cluster{Settings: added})
 	require.Equal(t, "storage", service.Labels["owner"])
 	require.Equal(t, "a, b", service.Annotations["example.com/contact"])
 
@@ -73,7 +76,7 @@ func TestServiceHasTheLabelsAndAnnotationsOfTheNamespace(t *testing.T) {
 		"a text that is longer": {annotations, `{"a":"` + strings.Repeat("x", 5000) + `"}`, "shorten it"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			invalid := read(map[string]string{c.annotation: c.value}).Invalid
+			invalid := read(map[string]string{c.annotation: c.value}).Problem().Detail
 			require.Contains(t, invalid, c.annotation)
 			require.Contains(t, invalid, c.remedy)
 		})
@@ -94,7 +97,7 @@ func TestServiceOfAnOSDHasItsConfiguredPorts(t *testing.T) {
 				rook.Settings{Override: &corev1.ConfigMap{Data: map[string]string{"config": "[osd]\n" + setting}}})
 			require.Empty(t, cluster.Unsupported())
 			var ports []int32
-			for _, p := range inventory.NewService(rook.Daemon{Type: rook.OSD, ID: "3"}, cluster).Spec.Ports {
+			for _, p := range services.NewClusterIP(rook.Daemon{Type: rook.OSD, ID: "3"}, cluster).Spec.Ports {
 				require.Equal(t, p.Port, p.TargetPort.IntVal)
 				ports = append(ports, p.Port)
 			}

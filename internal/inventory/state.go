@@ -10,7 +10,7 @@ import (
 
 // State returns reason.OK for a daemon that advertises its global IP, and that Rook lists there. Otherwise it returns
 // the first problem.
-func (m Daemon) State() reason.Reason {
+func (m Daemon) State(target Target) reason.Reason {
 	why := m.Export.NotReadyReason(m.Daemon)
 	switch {
 	case m.Denial != nil:
@@ -21,10 +21,14 @@ func (m Daemon) State() reason.Reason {
 		if m.Export.OrphanedSince.IsZero() {
 			return reason.Reason{Code: reason.Leaving}
 		}
-		return reason.Reason{Code: reason.Leaving, Detail: "missed since " + m.Export.OrphanedSince.Format(time.RFC3339)}
+		return reason.Reason{
+			Code: reason.Leaving, Detail: "missed since " + m.Export.OrphanedSince.Format(time.RFC3339),
+		}
 	case m.Move != nil:
-		return reason.Reason{Code: reason.MonMoving, Detail: "from " + m.Move.From.String() + " to " + m.Move.To.String()}
-	case m.Disabled && m.KeepsClusterIP():
+		return reason.Reason{
+			Code: reason.MonMoving, Detail: "from " + m.Move.From.String() + " to " + m.Move.To.String(),
+		}
+	case target.Kind == ClusterIP && m.KeepsClusterIP():
 		return reason.Reason{Code: reason.AtClusterIP}
 	case m.Foreign:
 		return reason.Reason{Code: reason.AddressForeign, Detail: m.Address.String()}
@@ -43,9 +47,13 @@ func (m Daemon) State() reason.Reason {
 	case !m.Deployed:
 		return reason.Reason{Code: reason.NoDeployment}
 	case m.Address != m.Export.GlobalIP:
-		return reason.Reason{Code: reason.NotAdvertised, Detail: "it advertises " + cmp.Or(rook.AddressText(m.Address), "none")}
+		return reason.Reason{
+			Code: reason.NotAdvertised, Detail: "it advertises " + cmp.Or(rook.AddressText(m.Address), "none"),
+		}
 	case m.Daemon.Type == rook.Mon && m.Listed != m.Export.GlobalIP:
-		return reason.Reason{Code: reason.EndpointWrong, Detail: "Rook keeps " + cmp.Or(rook.AddressText(m.Listed), "none")}
+		return reason.Reason{
+			Code: reason.EndpointWrong, Detail: "Rook keeps " + cmp.Or(rook.AddressText(m.Listed), "none"),
+		}
 	case m.FallbackCause() != "":
 		return FallbackState(m.Fallback)
 	}
@@ -71,26 +79,4 @@ func MonWithoutGlobalIP(daemons []Daemon) (Daemon, bool) {
 		}
 	}
 	return Daemon{}, false
-}
-
-// Rollback returns reason.RolledBack if the namespace asks for that, or an empty Reason.
-func (c Cluster) Rollback() reason.Reason {
-	if c.RollsBack {
-		return reason.Reason{Code: reason.RolledBack}
-	}
-	return reason.Reason{}
-}
-
-// SkipReason returns why the whole CephCluster is skipped, or an empty Reason.
-func (c Cluster) SkipReason() reason.Reason {
-	if c.Deleting {
-		return reason.Reason{Code: reason.ClusterDeleting, Detail: "if that lasts, its condition DeletionIsBlocked names what Rook waits for"}
-	}
-	if skip := c.Unsupported(); skip.Code != "" {
-		return skip
-	}
-	if c.NoExportKind && !c.RollsBack {
-		return reason.Reason{Code: reason.NoServiceExportKind}
-	}
-	return reason.Reason{}
 }

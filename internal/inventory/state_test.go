@@ -25,7 +25,11 @@ func TestDaemonState(t *testing.T) {
 		},
 		"the mon is at its ClusterIP without an export": {
 			change: func(m *inventory.Daemon) {
-				*m = inventory.Daemon{Daemon: m.Daemon, Deployed: true, Address: other, ClusterIPs: []netip.Addr{other}}
+				*m = inventory.Daemon{
+					Observed: inventory.Observed{
+						Daemon: m.Daemon, Deployed: true, Address: other, ClusterIPs: []netip.Addr{other},
+					},
+				}
 			},
 			want: reason.Reason{Code: reason.KeepsClusterIP},
 			text: "was created with its ClusterIP and keeps it until it is migrated",
@@ -131,26 +135,28 @@ func TestDaemonState(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			m := inventory.Daemon{
-				Daemon: fixture.MonA, Export: fixture.ReadyExport(ip.String()), Deployed: true, Address: ip, Listed: ip,
-			}
+			m := inventory.Daemon{Observed: inventory.Observed{
+				Daemon: fixture.MonA, Export: fixture.ReadyExport(ip.String()), Deployed: true, Address: ip,
+			}, Listed: ip}
 			c.change(&m)
-			require.Equal(t, c.want, m.State())
-			require.Equal(t, c.text, m.State().String())
-			require.True(t, m.State().Code.Known())
+			require.Equal(t, c.want, m.State(global))
+			require.Equal(t, c.text, m.State(global).String())
+			require.True(t, m.State(global).Code.Known())
 		})
 	}
 }
 
+var global = inventory.Target{Kind: inventory.GlobalIP}
+
 var nodeIP = netip.MustParseAddr("192.168.0.1")
 
 func TestAddressIsForeignIfItIsNeitherAClusterIPNorGlobal(t *testing.T) {
-	at := func(m inventory.Daemon, address netip.Addr) inventory.Daemon { m.Address = address; return m }
+	at := func(m inventory.Observed, address netip.Addr) inventory.Observed { m.Address = address; return m }
 	old := fixture.OldMon("10.96.0.1")
 	lost := old
 	lost.ClusterIPs = nil
 	for name, c := range map[string]struct {
-		daemon inventory.Daemon
+		daemon inventory.Observed
 		want   bool
 	}{
 		"a mon at its global IP":          {fixture.CreatedMon("242.0.0.1", "10.96.0.1"), false},
@@ -161,11 +167,12 @@ func TestAddressIsForeignIfItIsNeitherAClusterIPNorGlobal(t *testing.T) {
 			at(fixture.CreatedMon("242.0.0.1", "10.96.0.1"), nodeIP), true,
 		},
 		"a mon without an address":   {at(old, netip.Addr{}), false},
-		"a mon without a Deployment": {inventory.Daemon{Address: nodeIP}, false},
+		"a mon without a Deployment": {inventory.Observed{Address: nodeIP}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			c.daemon.SetForeign([]netip.Prefix{netip.MustParsePrefix("242.0.0.0/16")})
-			require.Equal(t, c.want, c.daemon.Foreign)
+			d := inventory.Daemon{Observed: c.daemon}
+			d.SetForeign([]netip.Prefix{netip.MustParsePrefix("242.0.0.0/16")})
+			require.Equal(t, c.want, d.Foreign)
 		})
 	}
 }
@@ -174,12 +181,12 @@ func TestAddressIsForeignIfItIsNeitherAClusterIPNorGlobal(t *testing.T) {
 func TestStatesDuringAFailover(t *testing.T) {
 	ip := func(last byte) netip.Addr { return netip.AddrFrom4([4]byte{242, 0, 0, last}) }
 	mon := func(id string, last byte) inventory.Daemon {
-		return inventory.Daemon{
+		return inventory.Daemon{Observed: inventory.Observed{
 			Daemon:   rook.Daemon{Type: rook.Mon, ID: id, Namespace: "rook-ceph"},
 			Export:   fixture.ReadyExport(ip(last).String()),
-			Deployed: true, Address: ip(last), Listed: ip(last),
+			Deployed: true, Address: ip(last),
 			ClusterIPs: []netip.Addr{netip.MustParseAddr("10.96.0.7")},
-		}
+		}, Listed: ip(last)}
 	}
 	for name, c := range map[string]struct {
 		change func(a, d *inventory.Daemon)
@@ -220,17 +227,20 @@ func TestStatesDuringAFailover(t *testing.T) {
 			c.change(&mons[0], &mons[3])
 			inventory.SetReplacing(mons)
 			require.Equal(t, []reason.Code{c.a, reason.OK, reason.OK, c.d},
-				[]reason.Code{mons[0].State().Code, mons[1].State().Code, mons[2].State().Code, mons[3].State().Code})
+				[]reason.Code{
+					mons[0].State(global).Code, mons[1].State(global).Code, mons[2].State(global).Code,
+					mons[3].State(global).Code,
+				})
 		})
 	}
 }
 
 func TestDaemonsOnTheHostNetwork(t *testing.T) {
 	for _, kind := range rook.Types() {
-		facts := inventory.Daemon{
+		facts := inventory.Daemon{Observed: inventory.Observed{
 			Daemon: rook.Daemon{Type: kind, ID: "1"}, Deployed: true, Rollout: inventory.Rollout{HostNetwork: true},
-		}
-		require.Equal(t, reason.HostNetwork, facts.State().Code, kind)
+		}}
+		require.Equal(t, reason.HostNetwork, facts.State(global).Code, kind)
 	}
 }
 
@@ -243,14 +253,17 @@ func TestSkipReason(t *testing.T) {
 		"host network": {
 			inventory.Cluster{Network: rook.Network{HostNetwork: "x"}}, reason.NetworkUnsupported,
 		},
-		"native multi-cluster":           {inventory.Cluster{NativeMultiCluster: true}, reason.NetworkUnsupported},
-		"external":                       {inventory.Cluster{External: true}, reason.ExternalCluster},
-		"an old Rook":                    {inventory.Cluster{RookVersion: "v1.10.13"}, reason.VersionTooOld},
-		"an old Ceph":                    {inventory.Cluster{CephVersion: "17.2.5-0"}, reason.VersionTooOld},
-		"being deleted":                  {inventory.Cluster{Deleting: true}, reason.ClusterDeleting},
-		"ServiceExport is not installed": {inventory.Cluster{NoExportKind: true}, reason.NoServiceExportKind},
+		"native multi-cluster": {inventory.Cluster{NativeMultiCluster: true}, reason.NetworkUnsupported},
+		"external":             {inventory.Cluster{External: true}, reason.ExternalCluster},
+		"an old Rook":          {inventory.Cluster{RookVersion: "v1.10.13"}, reason.VersionTooOld},
+		"an old Ceph":          {inventory.Cluster{CephVersion: "17.2.5-0"}, reason.VersionTooOld},
+		"being deleted":        {inventory.Cluster{Deleting: true}, reason.ClusterDeleting},
+		"ServiceExport is not installed": {
+			inventory.Cluster{Provider: inventory.Provider{LacksExportKind: true}}, reason.NoServiceExportKind,
+		},
 		"ServiceExport is not installed, and the cluster is external": {
-			inventory.Cluster{External: true, NoExportKind: true}, reason.ExternalCluster,
+			inventory.Cluster{External: true, Provider: inventory.Provider{LacksExportKind: true}},
+			reason.ExternalCluster,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

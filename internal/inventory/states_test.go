@@ -47,7 +47,7 @@ func TestAllStatesOfADaemonAreInTheList(t *testing.T) {
 	can := slices.Concat(identifiers(t, "state.go", "State"), identifiers(t, "denial.go", "State"),
 		identifiers(t, "balancer.go", "BalancerProblem"), identifiers(t, "fallback.go"),
 		identifiers(t, "export.go", "NotReadyReason"), identifiers(t, "../../exporter/addresses.go"),
-		identifiers(t, "../../exporter/resolve.go", "inUse"))
+		identifiers(t, "../../exporter/resolve.go", "inUse"), identifiers(t, "../settings/read.go"))
 	common, err := filepath.Glob("../../resolver/*.go")
 	require.NoError(t, err)
 	providers, err := filepath.Glob("../../resolver/*/*.go")
@@ -57,8 +57,11 @@ func TestAllStatesOfADaemonAreInTheList(t *testing.T) {
 			can = append(can, identifiers(t, file)...)
 		}
 	}
-	// Constants that are no codes, codes of a CephCluster, and the code of a disconnected client.
-	others := []string{"Served", "NoServiceExportKind", "ClusterDeleting", "ClientGone"}
+	// Constants that are no codes, codes of a CephCluster or an event, and the code of a disconnected client.
+	others := []string{
+		"Served", "NoServiceExportKind", "ClusterDeleting", "ClientGone", "FloatingMon", "PeerCIDROverlaps",
+		"ServiceUnexpected", "AddressesSwapped",
+	}
 	can = slices.DeleteFunc(can, func(name string) bool { return slices.Contains(others, name) })
 	codes := map[string]reason.Code{}
 	for _, declaration := range parse(t, "../../api/reason/reason.go").Decls {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 )
 
 // ClusterFields are the paths that ReadCluster reads, besides the metadata.
@@ -46,7 +47,7 @@ func TrimDeployment(d *appsv1.Deployment) *appsv1.Deployment {
 
 // TrimService keeps the fields of a Service that are read.
 func TrimService(s *corev1.Service) *corev1.Service {
-	trimmed := &corev1.Service{ObjectMeta: rook.TrimMeta(s.ObjectMeta, serviceLabels...)}
+	trimmed := &corev1.Service{ObjectMeta: rook.TrimMeta(s.ObjectMeta, settings.ServiceLabels...)}
 	trimmed.CreationTimestamp = s.CreationTimestamp
 	trimmed.Spec = corev1.ServiceSpec{
 		Type:       s.Spec.Type,

@@ -19,6 +19,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/services"
 )
 
 // fieldsOf returns the paths of all fields of the object, without list indices.
@@ -130,7 +131,7 @@ func TestTrimmedDeploymentGivesTheSameFacts(t *testing.T) {
 }
 
 func TestCacheKeepsOnlyTheFieldsOfAServiceThatAreRead(t *testing.T) {
-	full := inventory.NewService(rook.Daemon{Type: rook.OSD, ID: "7", Namespace: "rook-ceph"},
+	full := services.NewClusterIP(rook.Daemon{Type: rook.OSD, ID: "7", Namespace: "rook-ceph"},
 		inventory.Cluster{Name: "my-cluster", UID: "uid"})
 	full.UID, full.ResourceVersion, full.CreationTimestamp = "uid", "7", metav1.NewTime(fixture.Noon)
 	full.Spec.ClusterIP, full.Spec.ClusterIPs = "10.96.0.7", []string{"10.96.0.7"}

@@ -10,30 +10,29 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 
+	"github.com/rook-clusterset/rook-clusterset/internal/caches"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
-// caches are those besides the cache of the manager, which has only one selector for each kind.
-type caches struct {
+// otherCaches are those besides the cache of the manager, which has only one selector for each kind.
+type otherCaches struct {
 	prepared, operators, overrides, peerTokens cache.Cache
-	// fallback is nil if fallback Services are off.
-	fallback cache.Cache
 }
 
 // addCaches adds the other caches and all indexes, and lets the scope follow the labels of the namespaces.
-func addCaches(ctx context.Context, mgr ctrl.Manager, scope *kube.Scope) (c caches, err error) {
-	if c.prepared, err = addCache(ctx, mgr, view.PreparedOptions(scope)); err != nil {
-		return caches{}, err
+func addCaches(ctx context.Context, mgr ctrl.Manager, scope *kube.Scope) (c otherCaches, err error) {
+	if c.prepared, err = addCache(ctx, mgr, caches.PreparedOptions(scope)); err != nil {
+		return otherCaches{}, err
 	}
-	if c.operators, err = addCache(ctx, mgr, view.OperatorOptions(scope)); err != nil {
-		return caches{}, err
+	if c.operators, err = addCache(ctx, mgr, caches.OperatorOptions(scope)); err != nil {
+		return otherCaches{}, err
 	}
-	if c.overrides, err = addCache(ctx, mgr, view.OverrideOptions(scope)); err != nil {
-		return caches{}, err
+	if c.overrides, err = addCache(ctx, mgr, caches.OverrideOptions(scope)); err != nil {
+		return otherCaches{}, err
 	}
-	if c.peerTokens, err = addCache(ctx, mgr, view.PeerTokenOptions(scope)); err != nil {
-		return caches{}, err
+	if c.peerTokens, err = addCache(ctx, mgr, caches.PeerTokenOptions(scope)); err != nil {
+		return otherCaches{}, err
 	}
 	return c, errors.Join(view.Index(ctx, mgr.GetFieldIndexer()), view.IndexPrepared(ctx, c.prepared),
 		followNamespaces(ctx, mgr.GetCache(), scope))
@@ -64,7 +63,7 @@ type awaited struct{ cache.Cache }
 
 func (c awaited) GetCache() cache.Cache { return c.Cache }
 
-// followNamespaces makes the scope contain the namespaces in the cache, which holds only those of view.IsInScope.
+// followNamespaces makes the scope contain the namespaces in the cache, which holds only those of caches.IsInScope.
 func followNamespaces(ctx context.Context, c cache.Cache, scope *kube.Scope) error {
 	informer, err := c.GetInformer(ctx, &corev1.Namespace{}, cache.BlockUntilSynced(false))
 	if err != nil {

@@ -32,7 +32,7 @@ const (
 // ends too. Before that, mgr answers admission requests until the API server sends them to the other replica.
 func (o *Options) newLeader(mgr ctrl.Manager) (ctrl.Manager, error) {
 	lock, err := leaderelection.NewResourceLock(mgr.GetConfig(), mgr, leaderelection.Options{
-		LeaderElection: o.leaderElect, LeaderElectionID: v1alpha1.LeaseName, LeaderElectionNamespace: o.namespace,
+		LeaderElection: true, LeaderElectionID: v1alpha1.LeaseName, LeaderElectionNamespace: o.namespace,
 		RenewDeadline: renewDeadline,
 	})
 	if err != nil {
@@ -47,7 +47,7 @@ func (o *Options) newLeader(mgr ctrl.Manager) (ctrl.Manager, error) {
 			return mgr.GetClient(), nil
 		},
 		Metrics:                             metricsserver.Options{BindAddress: "0"},
-		LeaderElection:                      o.leaderElect,
+		LeaderElection:                      true,
 		LeaderElectionID:                    v1alpha1.LeaseName,
 		LeaderElectionResourceLockInterface: lock,
 	})
@@ -81,9 +81,6 @@ func (o *Options) newLeader(mgr ctrl.Manager) (ctrl.Manager, error) {
 // release lets another replica lead at once, after everything that the leader runs has ended. With
 // LeaderElectionReleaseOnCancel, a leader that lost the Lease would go on until it is released.
 func release(ctx context.Context, lock resourcelock.Interface) error {
-	if lock == nil {
-		return nil
-	}
 	record, _, err := lock.Get(ctx)
 	if err != nil {
 		return client.IgnoreNotFound(err)

@@ -3,7 +3,6 @@ package manager
 import (
 	"errors"
 	"fmt"
-	"net/netip"
 	"strings"
 
 	"github.com/spf13/pflag"
@@ -87,9 +86,4 @@ func validateDelegated(s v1alpha1.ManagerSettings) error {
 		}
 	}
 	return nil
-}
-
-func (o *Options) fallbackRanges() []netip.Prefix {
-	ranges, _ := resolver.ParseCIDRs(o.settings.FallbackCIDRs...)
-	return ranges
 }

@@ -19,12 +19,11 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/certs"
 	"github.com/rook-clusterset/rook-clusterset/exporter"
-	"github.com/rook-clusterset/rook-clusterset/exporter/fallback"
 	"github.com/rook-clusterset/rook-clusterset/exporter/status"
+	"github.com/rook-clusterset/rook-clusterset/internal/caches"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
 	"github.com/rook-clusterset/rook-clusterset/internal/probe"
-	"github.com/rook-clusterset/rook-clusterset/internal/services"
 	"github.com/rook-clusterset/rook-clusterset/internal/store"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
@@ -66,10 +65,13 @@ func Run(
 // replica has the parts that admission and the leader share.
 type replica struct {
 	mgr       ctrl.Manager
-	caches    caches
+	caches    otherCaches
 	installed *kube.Watch
 	live      client.Reader
+	scope     *kube.Scope
 	view      *view.View
+	store     *store.Store
+	resolver  *resolver.Resolver
 }
 
 func (o *Options) newManager(ctx context.Context, config *rest.Config, version string) (ctrl.Manager, error) {
@@ -79,7 +81,7 @@ func (o *Options) newManager(ctx context.Context, config *rest.Config, version s
 	if err != nil {
 		return nil, err
 	}
-	if err := o.addLeader(r); err != nil {
+	if err := o.addLeader(ctx, r); err != nil {
 		return nil, fmt.Errorf("set up the controllers of the leader: %w", err)
 	}
 	if err := o.addWebhook(ctx, r, version); err != nil {
@@ -98,10 +100,10 @@ func (o *Options) newReplica(ctx context.Context, config *rest.Config) (replica,
 	}
 	scope := kube.NewScope()
 	// The caches need the kinds, and the provider needs the caches.
-	wanted := view.Kinds(o.NewProvider(o.settings, resolver.Clients{}).Kinds())
+	wanted := caches.Kinds(NewResolver(o.Providers, o.settings, resolver.Clients{}).Kinds())
 	mgr, err := ctrl.NewManager(config, ctrl.Options{
 		Scheme:                 kube.Scheme(),
-		Cache:                  view.CacheOptions(wanted, scope, certs.WebhookConfigurationName),
+		Cache:                  caches.Options(wanted, scope, certs.WebhookConfigurationName),
 		Metrics:                o.metricsOptions(),
 		HealthProbeBindAddress: o.probeAddress,
 		WebhookServer: webhook.NewServer(webhook.ServerOptions{
@@ -114,14 +116,9 @@ func (o *Options) newReplica(ctx context.Context, config *rest.Config) (replica,
 	if err != nil {
 		return replica{}, fmt.Errorf("set up the manager: %w", err)
 	}
-	r := replica{mgr: mgr, live: kube.NewShared(kube.Retrying{Reader: mgr.GetAPIReader()})}
+	r := replica{mgr: mgr, scope: scope, live: kube.NewShared(kube.Retrying{Reader: mgr.GetAPIReader()})}
 	if r.caches, err = addCaches(ctx, mgr, scope); err != nil {
 		return replica{}, err
-	}
-	if ranges := o.fallbackRanges(); len(ranges) > 0 {
-		if r.caches.fallback, err = addCache(ctx, mgr, fallback.CacheOptions(ranges, scope)); err != nil {
-			return replica{}, err
-		}
 	}
 	if r.installed, err = kube.NewWatch(mgr, wanted); err != nil {
 		return replica{}, fmt.Errorf("set up the watch of kinds: %w", err)
@@ -129,6 +126,11 @@ func (o *Options) newReplica(ctx context.Context, config *rest.Config) (replica,
 	clients := resolver.Clients{
 		Cached: mgr.GetCache(), Live: r.live, Writer: mgr.GetClient(), Installed: r.installed, HasIndexes: true,
 	}
+	r.store = store.New(store.Options{
+		Cached: clients.Cached, Live: clients.Live, Writer: clients.Writer, Installed: r.installed,
+		WriteInterval: statusInterval,
+	})
+	r.resolver = NewResolver(o.Providers, o.settings, clients)
 	r.view = view.New(view.Options{
 		Readers: view.Readers{
 			Cached:     clients.Cached,
@@ -138,15 +140,9 @@ func (o *Options) newReplica(ctx context.Context, config *rest.Config) (replica,
 			Overrides:  r.caches.overrides,
 			PeerTokens: r.caches.peerTokens,
 		},
-		Installed: r.installed,
-		Store: store.New(store.Options{
-			Cached:        clients.Cached,
-			Live:          clients.Live,
-			Writer:        clients.Writer,
-			Installed:     r.installed,
-			WriteInterval: statusInterval,
-		}),
-		Resolver:           NewResolver(o.NewProvider, o.settings, clients),
+		Installed:          r.installed,
+		Store:              r.store,
+		Resolver:           r.resolver,
 		Scope:              scope,
 		ResolvesNewDaemons: true,
 	})
@@ -154,34 +150,28 @@ func (o *Options) newReplica(ctx context.Context, config *rest.Config) (replica,
 }
 
 // addLeader adds everything that only the leader runs.
-func (o *Options) addLeader(r replica) error {
+func (o *Options) addLeader(ctx context.Context, r replica) error {
 	leader, err := o.newLeader(r.mgr)
 	if err != nil {
 		return err
 	}
 	var reach *status.Reach
 	if o.settings.ConnectToMons {
-		reach = status.NewReach(r.view, probe.Greet, r.mgr.GetLogger())
+		reach = status.NewReach(r.view, r.store, probe.Greet, r.mgr.GetLogger())
 		if err := leader.Add(reach); err != nil {
 			return fmt.Errorf("add the connections to mons: %w", err)
 		}
 	}
-	if r.caches.fallback != nil {
-		fallbacks := &fallback.Reconciler{
-			View: r.view, Writer: services.Writer{Client: r.mgr.GetClient(), Live: r.mgr.GetAPIReader()},
-			Ranges: o.fallbackRanges(), Unreachable: reach.Unreachable, Now: time.Now,
-		}
-		if err := fallbacks.Setup(leader, r.caches.fallback); err != nil {
-			return fmt.Errorf("add the controller of fallback Services: %w", err)
-		}
-	}
-	writer := status.NewWriter(r.view)
+	writer := status.NewWriter(r.view, r.store)
+	ensurer := exporter.NewEnsurer(r.view, r.store, r.resolver, r.mgr.GetClient(), r.mgr.GetAPIReader())
 	configMaps := []cache.Cache{r.caches.prepared, r.caches.overrides, r.caches.operators, r.caches.peerTokens}
 	return errors.Join(
-		exporter.Setup(leader, configMaps, r.view, r.installed, o.settings.OrphanGrace.Duration),
+		o.addFallback(ctx, r, leader, reach),
+		exporter.Setup(leader, configMaps, r.view, ensurer, r.installed, o.settings.OrphanGrace.Duration),
 		writer.Setup(leader, reach),
 		migration.Setup(leader, migration.Options{
-			View: r.view, Settings: MigrationSettings(o.settings), WriteStatus: writer.Write, Connect: probe.Advertised,
+			View: r.view, Store: r.store, Settings: MigrationSettings(o.settings), WriteStatus: writer.Write,
+			Connect: probe.Advertised,
 		}),
 		leader.Add(&publisher{mgr: r.mgr, namespace: o.namespace, settings: o.settings}),
 	)
@@ -193,12 +183,12 @@ func (o *Options) addWebhook(ctx context.Context, r replica, version string) err
 	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("read the image of the manager, which MDS daemons and mgrs need: %w", err)
 	}
-	ensurer := exporter.NewEnsurer(r.view, r.mgr.GetClient(), r.live)
-	return webhook.Setup(r.mgr, r.view, ensurer, r.view.Resolver, r.installed.Subscribe, webhook.Options{
+	ensurer := exporter.NewEnsurer(r.view, r.store, r.resolver, r.mgr.GetClient(), r.live)
+	return webhook.Setup(r.mgr, r.view, ensurer, r.resolver, r.installed.Subscribe, webhook.Options{
 		Hold:          o.settings.Hold.Duration,
 		MaxHeld:       o.settings.MaxHeld,
 		ShutdownDelay: webhook.ShutdownDelay,
-		Sources:       r.view.Resolver.Kinds(),
+		Sources:       r.resolver.Kinds(),
 		Image:         InstalledImage(deployment, version),
 	})
 }

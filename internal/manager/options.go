@@ -14,12 +14,11 @@ import (
 
 // Options are the flags of the manager. Their help texts are the documentation.
 type Options struct {
-	// NewProvider is DefaultProvider after AddFlags.
-	NewProvider NewProviderFunc
+	// Providers is the result of the function Providers after AddFlags.
+	Providers []RegisterFunc
 
 	namespace      string
 	settings       v1alpha1.ManagerSettings
-	leaderElect    bool
 	webhookPort    int
 	certDir        string
 	clientCA       string
@@ -33,7 +32,7 @@ type Options struct {
 
 // AddFlags adds the flags, and sets the options to their defaults.
 func (o *Options) AddFlags(f *pflag.FlagSet) {
-	o.NewProvider = DefaultProvider
+	o.Providers = Providers()
 	o.settings = DefaultSettings()
 	s := &o.settings
 	f.StringVarP(&o.namespace, "namespace", "n", cmp.Or(os.Getenv("POD_NAMESPACE"), v1alpha1.Name),
@@ -69,7 +68,6 @@ func (o *Options) AddFlags(f *pflag.FlagSet) {
 	f.BoolVar(&s.ConnectToMons, "connect-to-mons", s.ConnectToMons,
 		"regularly connect to the mons at their global IPs, and report those that do not answer; disable it if the "+
 			"pods may not open connections")
-	f.BoolVar(&o.leaderElect, "leader-elect", true, "let one replica at a time run the exporter")
 	f.IntVar(&o.webhookPort, "webhook-port", 9443, "port of the admission webhook")
 	f.StringVar(&o.certDir, "cert-dir", "/var/run/rook-clusterset/certs",
 		"directory with tls.crt and tls.key of the webhook; read again when they change")

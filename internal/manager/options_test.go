@@ -4,9 +4,12 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
+	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 )
 
 func TestGlobalIPsCanBeIPv6IfASettingAllowsIt(t *testing.T) {
@@ -21,7 +24,10 @@ func TestGlobalIPsCanBeIPv6IfASettingAllowsIt(t *testing.T) {
 		"an IPv4-mapped range": {v1alpha1.ManagerSettings{GlobalCIDRs: []string{"::ffff:242.0.0.0/112"}}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			require.Equal(t, c.want, NewResolver(DefaultProvider, c.settings, resolver.Clients{}).AllowsIPv6())
+			clients := resolver.Clients{Installed: kube.Discovered{Mapper: meta.NewDefaultRESTMapper(nil)}}
+			provider, err := NewResolver([]RegisterFunc{mcs.Register}, c.settings, clients).For(t.Context(), "a")
+			require.NoError(t, err)
+			require.Equal(t, c.want, provider.Properties().AllowsIPv6)
 		})
 	}
 }

@@ -1,66 +1,60 @@
 package manager
 
 import (
-	"net/netip"
-	"strings"
+	"context"
+	"fmt"
+	"time"
 
-	corev1 "k8s.io/api/core/v1"
+	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/exporter/status"
+	"github.com/rook-clusterset/rook-clusterset/internal/services"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 	"github.com/rook-clusterset/rook-clusterset/resolver/loadbalancer"
 	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
+	"github.com/rook-clusterset/rook-clusterset/resolver/mcs/fallback"
 )
 
-// NewProviderFunc returns a provider of global IPs. It must not use the clients yet.
-type NewProviderFunc func(v1alpha1.ManagerSettings, resolver.Clients) resolver.Provider
+// RegisterFunc returns a provider of global IPs. It must not use the clients yet.
+type RegisterFunc func(v1alpha1.ManagerSettings, resolver.Clients) resolver.Registration
 
-// DefaultProvider returns the provider for the Multi-Cluster Services API. This file is the only place that
+// Providers returns the providers in the order in which they can take a namespace. This file is the only place that
 // names an implementation.
-func DefaultProvider(settings v1alpha1.ManagerSettings, clients resolver.Clients) resolver.Provider {
-	return mcs.New(clients, mcs.Options{
-		ClusterID:           settings.ClusterID,
-		GlobalCIDRs:         globalCIDRs(settings),
-		AllowClusterIP:      settings.AllowClusterIP,
-		DNSServer:           settings.DNSServer,
-		DNSWithoutClusterID: settings.DNSWithoutClusterID,
-		SubmarinerNamespace: settings.SubmarinerNamespace,
-	})
+func Providers() []RegisterFunc {
+	return []RegisterFunc{
+		loadbalancer.Register,
+		mcs.Register,
+	}
 }
 
 const defaultSubmarinerNamespace = mcs.DefaultSubmarinerNamespace
 
 // NewResolver returns the Resolver of a manager with these settings.
-func NewResolver(
-	newProvider NewProviderFunc, settings v1alpha1.ManagerSettings, clients resolver.Clients,
-) *resolver.Resolver {
-	return resolver.New(newProvider(settings, clients), resolver.Options{
-		GlobalCIDRs: globalCIDRs(settings), AllowClusterIP: settings.AllowClusterIP,
-		Alternative: loadbalancer.New(clients, loadBalancerOptions(settings)),
-	})
+func NewResolver(providers []RegisterFunc, s v1alpha1.ManagerSettings, clients resolver.Clients) *resolver.Resolver {
+	var registered []resolver.Registration
+	for _, register := range providers {
+		registered = append(registered, register(s, clients))
+	}
+	return resolver.New(registered...)
 }
 
-func loadBalancerOptions(settings v1alpha1.ManagerSettings) loadbalancer.Options {
-	options := loadbalancer.Options{ClusterID: settings.ClusterID}
-	options.Allowed, _ = resolver.ParseCIDRs(settings.LoadBalancerCIDRs...)
-	options.PodCIDRs, _ = resolver.ParseCIDRs(settings.PodCIDRs...)
-	if settings.LoadBalancerMode != v1alpha1.ModeDelegated {
-		return options
+// addFallback adds the cache and the controller of the fallback Services of the provider mcs, if they are enabled.
+func (o *Options) addFallback(ctx context.Context, r replica, leader ctrl.Manager, reach *status.Reach) error {
+	ranges, _ := resolver.ParseCIDRs(o.settings.FallbackCIDRs...)
+	if len(ranges) == 0 {
+		return nil
 	}
-	options.Delegated = &loadbalancer.Delegated{
-		Class:       settings.LoadBalancerClass,
-		Annotations: map[string]string{},
-		IsLocal:     settings.LoadBalancerTrafficPolicy == string(corev1.ServiceExternalTrafficPolicyLocal),
+	inRanges, err := addCache(ctx, r.mgr, fallback.CacheOptions(ranges, r.scope))
+	if err != nil {
+		return err
 	}
-	for _, entry := range settings.LoadBalancerAnnotations {
-		key, value, _ := strings.Cut(entry, "=")
-		options.Delegated.Annotations[key] = value
+	fallbacks := &fallback.Reconciler{
+		View: r.view, Store: r.store, Writer: services.Writer{Client: r.mgr.GetClient(), Live: r.mgr.GetAPIReader()},
+		Ranges: ranges, Unreachable: reach.Unreachable, Now: time.Now,
 	}
-	return options
-}
-
-// globalCIDRs returns none if a range is malformed. A manager does not start with such a setting.
-func globalCIDRs(settings v1alpha1.ManagerSettings) []netip.Prefix {
-	ranges, _ := ParseRanges(settings.GlobalCIDRs)
-	return ranges
+	if err := fallbacks.Setup(leader, inRanges); err != nil {
+		return fmt.Errorf("add the controller of fallback Services: %w", err)
+	}
+	return nil
 }

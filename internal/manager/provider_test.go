@@ -2,91 +2,107 @@ package manager_test
 
 import (
 	"context"
+	"maps"
 	"net/netip"
+	"slices"
+	"sync"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
-	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// natProvider is the provider for a network that translates each ClusterIP into a global IP. It stores nothing: the
-// Service of a daemon is also its export.
-type natProvider struct{ clients resolver.Clients }
-
-func newNATProvider(_ v1alpha1.ManagerSettings, clients resolver.Clients) resolver.Provider {
-	return natProvider{clients: clients}
+// ipam is a third provider. It stands for an IP address management outside of Kubernetes, which hands out the next free
+// address of its range. It needs no Service and no CRD.
+type ipam struct {
+	mu     sync.Mutex
+	leases map[types.NamespacedName]netip.Addr
 }
 
-// translated returns the global IP of a ClusterIP.
-func translated(clusterIP netip.Addr) netip.Addr {
-	bytes := clusterIP.As4()
-	return netip.AddrFrom4([4]byte{243, 7, bytes[2], bytes[3]})
+var ipamRange = netip.MustParsePrefix("243.7.0.0/24")
+
+func (p *ipam) register(v1alpha1.ManagerSettings, resolver.Clients) resolver.Registration {
+	return resolver.ForAll("ipam", p)
 }
 
-func (natProvider) Kinds() []kube.Kind { return nil }
-
-func (natProvider) ExportKind() (schema.GroupVersionKind, bool) {
-	return corev1.SchemeGroupVersion.WithKind("Service"), true
-}
-
-func (natProvider) Membership(context.Context) (resolver.Membership, error) {
-	return resolver.Membership{GlobalCIDRs: []netip.Prefix{netip.MustParsePrefix("243.7.0.0/16")}}, nil
-}
-
-func (natProvider) Ensure(context.Context, types.NamespacedName) error { return nil }
-
-func (natProvider) Release(context.Context, types.NamespacedName, resolver.Export) error { return nil }
-
-func (p natProvider) Get(
-	ctx context.Context, name types.NamespacedName, from resolver.Freshness,
-) (resolver.Export, error) {
-	service := &corev1.Service{}
-	if err := p.reader(from).Get(ctx, name, service); err != nil {
-		return resolver.Export{}, client.IgnoreNotFound(err)
+func (*ipam) Properties() inventory.Provider {
+	return inventory.Provider{
+		Name: "ipam", ExportKind: schema.GroupVersionKind{Group: "ipam.example", Version: "v1", Kind: "Lease"},
+		SelectsPods: true, ChoosesAddresses: true, Range: ipamRange,
 	}
-	return exportOf(service), nil
 }
 
-func (p natProvider) List(
-	ctx context.Context, selected resolver.Selection, from resolver.Freshness,
+func (*ipam) Membership(context.Context) (resolver.Membership, error) {
+	return resolver.Membership{GlobalCIDRs: []netip.Prefix{ipamRange}}, nil
+}
+
+func (*ipam) Problem(context.Context) (*reason.Reason, error) { return nil, nil }
+
+func (*ipam) Obstacle(context.Context, rook.Daemon, settings.Namespace) (*reason.Reason, error) {
+	return nil, nil
+}
+
+func (p *ipam) Ensure(_ context.Context, need resolver.Need) (resolver.Result, error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	key := need.Daemon.Key()
+	if need.Leader == nil || !need.IsWanted || p.leases[key].IsValid() {
+		return resolver.Result{}, nil
+	}
+	address := ipamRange.Addr().Next()
+	for slices.Contains(slices.Collect(maps.Values(p.leases)), address) {
+		address = address.Next()
+	}
+	p.leases[key] = address
+	// No watch sees the lease.
+	need.Leader.Enqueue(key)
+	return resolver.Result{Created: true}, nil
+}
+
+func (p *ipam) Release(_ context.Context, daemon types.NamespacedName, _ resolver.Export) error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	delete(p.leases, daemon)
+	return nil
+}
+
+var leased = resolver.Export{Export: inventory.Export{Exists: true, Managed: true, Valid: metav1.ConditionTrue}}
+
+func (p *ipam) Get(_ context.Context, daemon types.NamespacedName, _ resolver.Freshness) (resolver.Export, error) {
+	if !p.addressOf(daemon.Namespace, daemon.Name).IsValid() {
+		return resolver.Export{}, nil
+	}
+	return leased, nil
+}
+
+func (p *ipam) List(
+	_ context.Context, selected resolver.Selection, _ resolver.Freshness,
 ) (map[types.NamespacedName]resolver.Export, error) {
-	services := &corev1.ServiceList{}
-	if err := p.reader(from).List(ctx, services, client.InNamespace(selected.Namespace)); err != nil {
-		return nil, err
-	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
 	exports := map[types.NamespacedName]resolver.Export{}
-	for _, service := range services.Items {
-		exports[client.ObjectKeyFromObject(&service)] = exportOf(&service)
+	for daemon := range p.leases {
+		isInNamespace := selected.Namespace == "" || selected.Namespace == daemon.Namespace
+		if kind, _, _ := rook.ParseName(daemon.Name); isInNamespace && (kind == rook.Mon || !selected.OnlyMons) {
+			exports[daemon] = leased
+		}
 	}
 	return exports, nil
 }
 
-func (natProvider) Lookup(_ context.Context, req resolver.Request) (resolver.Answer, error) {
-	if len(req.ClusterIPs) == 0 {
-		return resolver.Answer{}, reason.Errorf(reason.AddressUnknown, "Service %s has no ClusterIP", req.Name)
-	}
-	return resolver.Answer{IP: translated(req.ClusterIPs[0]), Source: "NAT"}, nil
+func (p *ipam) Lookup(_ context.Context, req resolver.Request) (resolver.Answer, error) {
+	return resolver.Answer{IP: p.addressOf(req.Namespace, req.Name), Source: "IPAM"}, nil
 }
 
-func (p natProvider) reader(from resolver.Freshness) client.Reader {
-	if from == resolver.Live {
-		return p.clients.Live
-	}
-	return p.clients.Cached
-}
-
-func exportOf(service *corev1.Service) resolver.Export {
-	return resolver.Export{
-		Export:          inventory.Export{Kind: "Service", Exists: true, Managed: true, Valid: metav1.ConditionTrue},
-		UID:             service.UID,
-		ResourceVersion: service.ResourceVersion,
-	}
+func (p *ipam) addressOf(namespace, name string) netip.Addr {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.leases[types.NamespacedName{Namespace: namespace, Name: name}]
 }

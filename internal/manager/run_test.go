@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -16,6 +17,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -48,7 +50,8 @@ func TestAnotherProviderBringsUpANewCluster(t *testing.T) {
 	plane := startPlane(t)
 	ctx, cancel := context.WithTimeout(t.Context(), runTimeout)
 	defer cancel()
-	runManager(ctx, t, plane, newNATProvider, "--max-held=40")
+	provider := &ipam{leases: map[types.NamespacedName]netip.Addr{}}
+	runManager(ctx, t, plane, provider.register, "--max-held=40")
 	cluster, err := (&world.World{Plane: plane}).NewCluster(ctx, cephNamespace, true)
 	require.NoError(t, err)
 	require.NoError(t, measure.BringUp(ctx, cluster, rookstandin.Options{}))
@@ -57,9 +60,9 @@ func TestAnotherProviderBringsUpANewCluster(t *testing.T) {
 	require.NoError(t, err)
 	globalIP := func(t *testing.T, name string) netip.Addr {
 		t.Helper()
-		service := &corev1.Service{}
-		require.NoError(t, api.Get(ctx, client.ObjectKey{Namespace: cephNamespace, Name: name}, service))
-		return translated(netip.MustParseAddr(service.Spec.ClusterIP))
+		address := provider.addressOf(cephNamespace, name)
+		require.True(t, ipamRange.Contains(address), name)
+		return address
 	}
 
 	t.Run("the CRDs of MCS and Submariner are not installed", func(t *testing.T) {
@@ -98,6 +101,7 @@ func TestAnotherProviderBringsUpANewCluster(t *testing.T) {
 			return isMigrated && meta.IsStatusConditionTrue(status.Conditions, v1alpha1.ConditionAddressesComplete), nil
 		})
 		require.NoError(t, err, "the last status is %+v", status)
+		require.Equal(t, "ipam", status.Provider)
 	})
 	t.Run("the leader publishes its settings", func(t *testing.T) {
 		var settings v1alpha1.ManagerSettings
@@ -127,7 +131,7 @@ func startPlane(t *testing.T) *controlplane.Plane {
 
 // runManager runs a replica in this process with the rights of the shipped ServiceAccount, and waits until it is ready.
 func runManager(
-	ctx context.Context, t *testing.T, plane *controlplane.Plane, newProvider manager.NewProviderFunc, args ...string,
+	ctx context.Context, t *testing.T, plane *controlplane.Plane, register manager.RegisterFunc, args ...string,
 ) {
 	t.Helper()
 	kubeconfig, err := plane.ServiceAccountKubeconfig(ctx, controlplane.Namespace, v1alpha1.Name)
@@ -143,7 +147,7 @@ func runManager(
 	var options manager.Options
 	flags := pflag.NewFlagSet("manager", pflag.ContinueOnError)
 	options.AddFlags(flags)
-	options.NewProvider = newProvider
+	options.Providers = slices.Insert(options.Providers, 0, register)
 	require.NoError(t, flags.Parse(append([]string{
 		"--namespace=" + controlplane.Namespace,
 		"--cert-dir=" + certDir,

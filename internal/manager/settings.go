@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/internal/migration"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 )
 
 // publishInterval is the time between two checks whether the published settings are still there.
@@ -86,9 +86,9 @@ func DefaultSettings() v1alpha1.ManagerSettings {
 		MaxHeld:             100,
 		OrphanGrace:         metav1.Duration{Duration: time.Hour},
 		Migrate:             true,
-		MigrateSettle:       metav1.Duration{Duration: migration.DefaultSettings.Settle},
-		MigrateSlack:        metav1.Duration{Duration: migration.DefaultSettings.Slack},
-		MigrateSpread:       metav1.Duration{Duration: migration.DefaultSettings.Spread},
+		MigrateSettle:       metav1.Duration{Duration: method.DefaultSettings.Settle},
+		MigrateSlack:        metav1.Duration{Duration: method.DefaultSettings.Slack},
+		MigrateSpread:       metav1.Duration{Duration: method.DefaultSettings.Spread},
 		ConnectToMons:       true,
 
 		LoadBalancerMode:          v1alpha1.ModeRouted,
@@ -97,8 +97,8 @@ func DefaultSettings() v1alpha1.ManagerSettings {
 }
 
 // MigrationSettings returns the settings that concern the migration.
-func MigrationSettings(s v1alpha1.ManagerSettings) migration.Settings {
-	return migration.Settings{
+func MigrationSettings(s v1alpha1.ManagerSettings) method.Settings {
+	return method.Settings{
 		Disabled: !s.Migrate, Settle: s.MigrateSettle.Duration, Slack: s.MigrateSlack.Duration,
 		Spread: s.MigrateSpread.Duration, NoProbes: !s.ConnectToMons,
 	}

@@ -34,6 +34,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/store"
@@ -202,7 +203,7 @@ func (c *aCluster) records(mons *appsv1.DeploymentList) {
 		if address, _ := rook.Address(d); kind == rook.Mon {
 			record.Advertised = address
 		}
-		err := c.leads.view.Store.SetRecord(c.t.Context(), rook.Daemon{Type: kind, ID: id, Namespace: ns}, record)
+		err := c.leads.store.SetRecord(c.t.Context(), rook.Daemon{Type: kind, ID: id, Namespace: ns}, record)
 		require.NoError(c.t, err)
 	}
 }
@@ -322,18 +323,20 @@ func (c *aCluster) comesUp(d *appsv1.Deployment) {
 
 // leader returns the loop of a new leader, which reads the stored state.
 func (c *aCluster) leader() *loop {
-	v := fixture.View(view.Readers{Cached: c.client, Live: c.client}, everythingServed)
-	v.Store.Lead(c.t.Context())
+	o := fixture.ViewOptions(view.Readers{Cached: c.client, Live: c.client}, everythingServed)
+	v := view.New(o)
+	o.Store.Lead(c.t.Context())
 	c.leads = newLoop(Options{
 		View: v, Writer: c.client, Live: c.client, Events: events.NewFakeRecorder(1000), Log: logr.Discard(),
-		Settings: DefaultSettings, WriteStatus: status.NewWriter(v).Write, Now: func() time.Time { return c.at },
+		Settings: method.DefaultSettings, WriteStatus: status.NewWriter(v, o.Store).Write, Store: o.Store,
+		Now: func() time.Time { return c.at },
 	})
 	return c.leads
 }
 
 // reconcile reconciles without a pause.
 func (l *loop) reconcile(ctx context.Context, namespace string) error {
-	l.reconciles = kube.NewLimiters(DefaultSettings.interval())
+	l.reconciles = kube.NewLimiters(intervalOf(method.DefaultSettings))
 	_, err := l.Reconcile(ctx, namespace)
 	return err
 }
@@ -343,7 +346,7 @@ func (c *aCluster) isDone() bool {
 	c.t.Helper()
 	facts, err := ReadInput(c.t.Context(), c.leads.live, ns, c.leads.settings, c.leads.now())
 	require.NoError(c.t, err)
-	_, moving := facts.migrating()
+	_, moving := beingReplaced(facts)
 	return !moving && len(MakePlan(facts).Daemons) == 0
 }
 
@@ -402,12 +405,14 @@ func TestNewLeaderContinuesAfterACrashAtAnyWrite(t *testing.T) {
 
 func TestOSDIsNotMarkedAfterAFailedWrite(t *testing.T) {
 	leader := newCluster(t).leader()
-	leader.store = func(context.Context, string) error { return errCrashed }
+	leader.writer.WriteStatus = func(context.Context, string) error { return errCrashed }
 	facts, err := ReadInput(t.Context(), leader.view, ns, leader.settings, leader.now())
 	require.NoError(t, err)
 	i := slices.IndexFunc(facts.Daemons, func(d inventory.Daemon) bool { return d.Daemon.Type == rook.OSD })
-	step := Step{Action: WriteDaemon, Daemon: facts.Daemons[i].Daemon, Migration: inventory.Migration{Failed: 1}}
-	require.ErrorIs(t, leader.execute(t.Context(), facts, step), errCrashed)
+	step := method.Step{
+		Action: method.WriteDaemon, Daemon: facts.Daemons[i].Daemon, Migration: inventory.Migration{Failed: 1},
+	}
+	require.ErrorIs(t, leader.writer.Execute(t.Context(), facts, step), errCrashed)
 	facts, err = ReadInput(t.Context(), leader.view, ns, leader.settings, leader.now())
 	require.NoError(t, err)
 	require.Zero(t, facts.Daemons[i].Export.Asked)
@@ -420,7 +425,7 @@ func TestAWriteWithoutAGlobalIPAsksForThePodIP(t *testing.T) {
 	facts, err := ReadInput(t.Context(), leader.view, ns, leader.settings, leader.now())
 	require.NoError(t, err)
 	osd := facts.Daemons[len(facts.Daemons)-1].Daemon
-	require.NoError(t, leader.execute(t.Context(), facts, Step{Action: WriteDaemon, Daemon: osd}))
+	require.NoError(t, leader.writer.Execute(t.Context(), facts, method.Step{Action: method.WriteDaemon, Daemon: osd}))
 	stored := &appsv1.Deployment{}
 	require.NoError(t, c.world.Get(t.Context(), client.ObjectKey{Namespace: ns, Name: osd.Name()}, stored))
 	require.Regexp(t, "^"+v1alpha1.AskedForPodIP, stored.Annotations[v1alpha1.AskedAnnotation])
@@ -450,11 +455,11 @@ func TestRookReconcilesAgainAfterItsNamespaceWasDisabled(t *testing.T) {
 func TestMonIsStartedIfTheStatusCannotBeStored(t *testing.T) {
 	c, leader := withStoppedMon(t)
 	ctx, timeOut := context.WithCancel(t.Context())
-	leader.store = func(context.Context, string) error { timeOut(); return ctx.Err() }
+	leader.writer.WriteStatus = func(context.Context, string) error { timeOut(); return ctx.Err() }
 	facts, err := ReadInput(t.Context(), leader.view, ns, leader.settings, leader.now())
 	require.NoError(t, err)
-	mon, _ := facts.migrating()
-	require.NoError(t, leader.execute(ctx, facts, Step{Action: StartMon, Daemon: mon.Daemon}))
+	mon, _ := beingReplaced(facts)
+	require.NoError(t, leader.writer.Execute(ctx, facts, method.Step{Action: method.StartMon, Daemon: mon.Daemon}))
 	stored := &appsv1.Deployment{}
 	require.NoError(t, c.world.Get(t.Context(), client.ObjectKey{Namespace: ns, Name: mon.Daemon.Name()}, stored))
 	require.NotZero(t, inventory.ReadRollout(stored).Replicas)
@@ -462,7 +467,7 @@ func TestMonIsStartedIfTheStatusCannotBeStored(t *testing.T) {
 
 func TestMonIsStartedIfRookCannotBeResumed(t *testing.T) {
 	c, leader := withStoppedMon(t)
-	leader.writer = interceptor.NewClient(c.client, interceptor.Funcs{
+	leader.writer.Client = interceptor.NewClient(c.client, interceptor.Funcs{
 		Patch: func(
 			ctx context.Context, w client.WithWatch, o client.Object, patch client.Patch, options ...client.PatchOption,
 		) error {
@@ -526,7 +531,7 @@ func TestClusterIsRequeuedUntilItIsMigrated(t *testing.T) {
 // rookReconciles records that Rook has written the addresses of the mons, as the exporter does.
 func (c *aCluster) rookReconciles() {
 	c.t.Helper()
-	patch := fmt.Appendf(nil, `{"status":{"rookMemory":{"peerTokenCorrectSince":%q}}}`, clock(c.at))
+	patch := fmt.Appendf(nil, `{"status":{"rookMemory":{"peerTokenCorrectSince":%q}}}`, method.Clock(c.at))
 	object := store.NewObject(inventory.Cluster{Namespace: ns, Name: "my-cluster"})
 	require.NoError(c.t, c.world.Status().Patch(c.t.Context(), object, client.RawPatch(types.MergePatchType, patch)))
 }
@@ -544,4 +549,9 @@ func TestMonIsNotStoppedRightAfterRookWasPaused(t *testing.T) {
 		require.NoError(t, err)
 		require.Empty(t, c.passes(time.Second))
 	}
+}
+
+func beingReplaced(f method.Input) (inventory.Daemon, bool) {
+	change, m := underWay(f)
+	return change.Daemon, m != nil
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/report"
 )
 
@@ -16,20 +17,20 @@ const (
 
 // noteDenial records the result of a step, and returns the denial that blocks the migration, or nil. A denial stays
 // while the migration waits for the same daemon, for example because Rook reconciles after the pause.
-func (l *loop) noteDenial(f Input, step Step, why reason.Reason, err error) *inventory.Denial {
+func (l *loop) noteDenial(f method.Input, step method.Step, why reason.Reason, err error) *inventory.Denial {
 	denial, isDenied := errors.AsType[*inventory.Denial](err)
 	switch {
 	case isDenied:
-		l.view.Store.SetDenial(f.Namespace, stepTask, *denial, f.Now)
+		l.store.SetDenial(f.Namespace, stepTask, *denial, f.Now)
 	case err != nil:
-	case step.Action != Wait, why.Code == reason.MigrationOff, !l.waitsForSameDaemon(f.Namespace, step):
-		l.view.Store.ClearDenial(f.Namespace, stepTask)
+	case step.Action != method.Wait, why.Code == reason.MigrationOff, !l.waitsForSameDaemon(f.Namespace, step):
+		l.store.ClearDenial(f.Namespace, stepTask)
 	}
-	return l.view.Store.Denial(f.Namespace, stepTask)
+	return l.store.Denial(f.Namespace, stepTask)
 }
 
 // waitsForSameDaemon returns whether the last published step was about the daemon of this one.
-func (l *loop) waitsForSameDaemon(namespace string, step Step) bool {
+func (l *loop) waitsForSameDaemon(namespace string, step method.Step) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return step.Daemon.ID != "" && l.published[namespace].daemon == step.Daemon.Name()
@@ -41,8 +42,8 @@ func (l *loop) notePauseDenial(cluster inventory.Cluster, err error) {
 	denial, isDenied := errors.AsType[*inventory.Denial](err)
 	switch {
 	case err == nil:
-		l.view.Store.ClearDenial(cluster.Namespace, pauseTask)
-	case isDenied && l.view.Store.SetDenial(cluster.Namespace, pauseTask, *denial, l.now()):
+		l.store.ClearDenial(cluster.Namespace, pauseTask)
+	case isDenied && l.store.SetDenial(cluster.Namespace, pauseTask, *denial, l.now()):
 		why := denial.State(cluster.Namespace)
 		report.Event(l.events, report.ClusterReference(cluster), nil, why.Code, denial.Action(),
 			"CephCluster "+cluster.Name+" "+why.String())

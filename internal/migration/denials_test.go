@@ -40,7 +40,7 @@ func (c *aCluster) run(leader *loop, duration time.Duration) (pauses int, report
 func TestFailedStepDoesNotLeaveRookPaused(t *testing.T) {
 	scaleFails := func(err error) func(*aCluster, *loop) {
 		return func(c *aCluster, leader *loop) {
-			leader.writer = interceptor.NewClient(c.client, interceptor.Funcs{
+			leader.writer.Client = interceptor.NewClient(c.client, interceptor.Funcs{
 				SubResourcePatch: func(
 					context.Context, client.Client, string, client.Object, client.Patch,
 					...client.SubResourcePatchOption,
@@ -58,10 +58,13 @@ func TestFailedStepDoesNotLeaveRookPaused(t *testing.T) {
 		"the scale of a mon is denied": {scaleFails(errFrozen), 0, `Warning WriteDenied mon "a" is blocked`},
 		"the scale of a mon times out": {scaleFails(context.DeadlineExceeded), 0, "Warning StepFailed"},
 		"the status cannot be written": {func(_ *aCluster, leader *loop) {
-			leader.store = func(context.Context, string) error { return errors.New("the CRD is not installed") }
+			leader.writer.WriteStatus = func(context.Context,
+				string) error {
+				return errors.New("the CRD is not installed")
+			}
 		}, 0, "the CRD is not installed"},
 		"the annotation of an OSD is denied": {func(c *aCluster, leader *loop) {
-			leader.writer = interceptor.NewClient(c.client, interceptor.Funcs{
+			leader.writer.Client = interceptor.NewClient(c.client, interceptor.Funcs{
 				Patch: func(
 					ctx context.Context, w client.WithWatch, o client.Object, patch client.Patch,
 					options ...client.PatchOption,
@@ -77,7 +80,7 @@ func TestFailedStepDoesNotLeaveRookPaused(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := newCluster(t)
 			leader := c.leader()
-			writer, store := leader.writer, leader.store
+			writer := leader.writer
 			tc.fail(c, leader)
 			pauses, reported := c.run(leader, 12*time.Minute)
 			require.False(t, c.isPaused())
@@ -85,10 +88,10 @@ func TestFailedStepDoesNotLeaveRookPaused(t *testing.T) {
 			require.Equal(t, 1, strings.Count(reported, tc.event), reported)
 			require.Empty(t, c.passes(0), "all daemons run")
 
-			leader.writer, leader.store = writer, store
+			leader.writer = writer
 			c.run(leader, 12*time.Minute)
 			require.True(t, c.isDone(), "the migration continues when the write succeeds")
-			require.Nil(t, leader.view.Store.Denial(ns, stepTask))
+			require.Nil(t, leader.store.Denial(ns, stepTask))
 		})
 	}
 }
@@ -97,8 +100,8 @@ func TestFailedStepDoesNotLeaveRookPaused(t *testing.T) {
 func TestStepThatFailsOnlyDuringAPauseIsRepeatedLessAndLess(t *testing.T) {
 	c := newCluster(t)
 	leader := c.leader()
-	store := leader.store
-	leader.store = func(ctx context.Context, namespace string) error {
+	store := leader.writer.WriteStatus
+	leader.writer.WriteStatus = func(ctx context.Context, namespace string) error {
 		if c.isPaused() {
 			return errors.New("the object is too large")
 		}
@@ -108,7 +111,7 @@ func TestStepThatFailsOnlyDuringAPauseIsRepeatedLessAndLess(t *testing.T) {
 	pauses, _ := c.run(leader, 20*time.Minute)
 	require.InDelta(t, 2, pauses, 1)
 
-	leader.store = store
+	leader.writer.WriteStatus = store
 	c.run(leader, 25*time.Minute)
 	require.True(t, c.isDone())
 }

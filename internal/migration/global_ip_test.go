@@ -9,6 +9,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
@@ -48,7 +49,7 @@ func TestMonAtItsRecordedGlobalIPIsNeverStopped(t *testing.T) {
 				f.Daemons[i].SetForeign([]netip.Prefix{netip.MustParsePrefix(tc.globalRange)})
 			}
 			step, why := migration.Next(*f)
-			require.Equal(t, tc.isStopped, step.Action == migration.StopMon, why.String())
+			require.Equal(t, tc.isStopped, step.Action == method.StopMon, why.String())
 			require.Equal(t, tc.isStopped, migration.MakePlan(*f).Count()[rook.Mon] > 0, "the plan has a mon")
 		})
 	}

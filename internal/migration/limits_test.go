@@ -9,6 +9,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
@@ -21,11 +22,11 @@ func TestArbiterIsNotStoppedIfRookNeverReplacesIt(t *testing.T) {
 			f := healthyCluster()
 			f.Cluster.RookVersion = version
 			step, _ := migration.Next(*f)
-			require.Equal(t, migration.StopMon, step.Action, "other clusters have no arbiter")
+			require.Equal(t, method.StopMon, step.Action, "other clusters have no arbiter")
 
 			f.Failover.Stretch = true
 			step, why := migration.Next(*f)
-			require.Equal(t, replaces, step.Action == migration.StopMon)
+			require.Equal(t, replaces, step.Action == method.StopMon)
 			if !replaces {
 				require.Equal(t, reason.NoFailover, why.Code)
 				require.Contains(t, why.Detail, "upgrade Rook to 1.15.6")
@@ -38,18 +39,18 @@ func TestMonIsNotStoppedAgainAfterThreeFailures(t *testing.T) {
 	f := healthyCluster()
 	f.Daemons[monA].Export.Migration = inventory.Migration{Failed: 3, RetryAt: now.Add(-24 * time.Hour)}
 	step, why := migration.Next(*f)
-	require.Equal(t, migration.Wait, step.Action)
+	require.Equal(t, method.Wait, step.Action)
 	require.Contains(t, why.Detail, "replace it by hand")
 
-	step, _ = migration.Next(f.ByHand())
-	require.Equal(t, migration.StopMon, step.Action, "status shows the command to an admin")
+	step, _ = migration.Next(migration.ByHand(*f))
+	require.Equal(t, method.StopMon, step.Action, "status shows the command to an admin")
 }
 
 func TestMgrOnTheHostNetworkIsNotMigrated(t *testing.T) {
 	f := withMDS(func(d *inventory.Daemon) {
 		d.Daemon = rook.Daemon{Type: rook.Mgr, ID: "a", Cluster: "my-cluster"}
 		d.Export, d.Rollout.HostNetwork = inventory.Export{}, true
-		require.Equal(t, reason.HostNetwork, d.State().Code)
+		require.Equal(t, reason.HostNetwork, d.State(inventory.Target{Kind: inventory.GlobalIP}).Code)
 	})
 	_, why := migration.Next(*f)
 	require.Equal(t, reason.MigrationDone, why.Code)

@@ -1,9 +1,8 @@
-// Package migration migrates an existing cluster to global IPs: one daemon at a time, and only while the cluster is
-// healthy.
+// Package migration brings the daemons of a cluster to their targets: one daemon at a time, and only while the cluster
+// is healthy.
 //
-// By default it stops a mon, so that Rook's failover replaces it by a new one with a global IP. With the method
-// in-place, it moves the mon instead: an init container changes its address in the monmap. It annotates the Deployment
-// of any other daemon, so that admission changes its address.
+// It has the loop, the pause of Rook, and the choice of the next daemon. The packages replace, move and roll have the
+// methods.
 //
 // Next decides and is a pure function: no client, clock or log. Its input is stored in objects, so that a new leader
 // continues where the last one ended.
@@ -29,6 +28,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist/keeper"
 	"github.com/rook-clusterset/rook-clusterset/internal/store"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
@@ -38,27 +38,24 @@ const (
 	// longestInterval and shortestInterval limit the time between two reconciles.
 	longestInterval  = 10 * time.Second
 	shortestInterval = 100 * time.Millisecond
-	// intervalPerDaemon makes the interval of a large cluster longer after its migration, because each reconcile reads all
-	// daemons.
+	// intervalPerDaemon makes the interval of a large cluster longer after its migration, because each reconcile reads
+	// all daemons.
 	intervalPerDaemon = 100 * time.Millisecond
-	// stepTimeout limits the time of a step, from reading the input to the last write. A large cluster also needs
-	// timePerDaemon to read its objects page by page. A lost Lease ends the step earlier.
-	stepTimeout   = 5 * time.Second
+	// timePerDaemon extends the time of a step, because a large cluster is read page by page.
 	timePerDaemon = 10 * time.Millisecond
 )
 
 type loop struct {
 	view     *view.View
 	live     *view.View
-	writer   client.Client
-	keeper   *keeper.Keeper
+	store    *store.Store
+	writer   method.Writer
 	connect  Connect
 	events   recorder.EventRecorder
 	log      logr.Logger
-	settings Settings
-	// store stores the records of a namespace, and returns once they are stored.
-	store func(ctx context.Context, namespace string) error
-	now   func() time.Time
+	settings method.Settings
+
+	now func() time.Time
 	// reconciles limits how often a namespace is read.
 	reconciles *kube.Limiters
 	// backoffs has the namespaces in which the last step failed during a pause.
@@ -84,12 +81,12 @@ func (l *loop) Reconcile(ctx context.Context, namespace string) (ctrl.Result, er
 		delete(l.published, namespace)
 		l.mu.Unlock()
 		delete(l.backoffs, namespace)
-		l.view.Store.ClearDenial(namespace, stepTask)
+		l.store.ClearDenial(namespace, stepTask)
 		return ctrl.Result{}, l.resumeDisabled(ctx, namespace)
 	}
 	input, err := ReadInput(ctx, l.view, namespace, l.settings, l.now())
 	if err == nil {
-		input.Probes = l.probe(ctx, input.toProbe())
+		input.Probes = l.probe(ctx, needs(input).Probes)
 		err = l.step(ctx, input)
 	} else {
 		err = errors.Join(err, l.resumeOverdue(ctx, namespace))
@@ -97,8 +94,8 @@ func (l *loop) Reconcile(ctx context.Context, namespace string) (ctrl.Result, er
 	if err != nil {
 		return ctrl.Result{}, fmt.Errorf("migrate the cluster in %s: %w", namespace, err)
 	}
-	interval := l.settings.interval()
-	if input.isFinal() {
+	interval := intervalOf(l.settings)
+	if isFinal(input) {
 		l.reconciles.SetInterval(namespace, l.now(),
 			max(interval, min(time.Duration(len(input.Daemons))*intervalPerDaemon, time.Minute)))
 		return ctrl.Result{}, nil
@@ -107,17 +104,17 @@ func (l *loop) Reconcile(ctx context.Context, namespace string) (ctrl.Result, er
 	return ctrl.Result{RequeueAfter: interval}, nil
 }
 
-// interval returns the time between two reconciles during a migration.
-func (s Settings) interval() time.Duration {
+// intervalOf returns the time between two reconciles during a migration.
+func intervalOf(s method.Settings) time.Duration {
 	return max(min(s.Settle, longestInterval), shortestInterval)
 }
 
 // step does the next step for a cluster, if there is one, and begins or ends the pause of Rook's reconciles.
-func (l *loop) step(ctx context.Context, input Input) error {
+func (l *loop) step(ctx context.Context, input method.Input) error {
 	step, why := Next(input)
-	stepCtx, cancel := context.WithTimeout(ctx, stepTimeout+time.Duration(len(input.Daemons))*timePerDaemon)
+	stepCtx, cancel := context.WithTimeout(ctx, method.StepTimeout+time.Duration(len(input.Daemons))*timePerDaemon)
 	defer cancel()
-	if step.Action != Wait || input.ChangesPause(step) {
+	if step.Action != method.Wait || ChangesPause(input, step) {
 		// The cache can be outdated, and Rook may have started a reconcile since.
 		live, err := ReadInput(stepCtx, l.live, input.Namespace, l.settings, l.now())
 		if err != nil {
@@ -128,7 +125,7 @@ func (l *loop) step(ctx context.Context, input Input) error {
 		step, why = Next(input)
 	}
 	// Rook may have begun a reconcile just before its pause changes, so the mon is only stopped after the next read.
-	isPostponed := step.beginsMon() && input.ChangesPause(step)
+	isPostponed := step.NeedsPause && ChangesPause(input, step)
 	if isPostponed && !input.Cluster.Paused() && input.Now.Before(l.backoffs[input.Namespace].until) {
 		return nil
 	}
@@ -145,7 +142,7 @@ func (l *loop) step(ctx context.Context, input Input) error {
 	if input.Cluster == nil {
 		return err
 	}
-	pause := input.pausesRook(step)
+	pause := pausesRook(input, step)
 	switch {
 	case apierrors.IsConflict(err):
 		// The next try has the newer object.
@@ -157,7 +154,7 @@ func (l *loop) step(ctx context.Context, input Input) error {
 			l.backoffs[input.Namespace] = l.backoffs[input.Namespace].afterFailure(input.Now,
 				max(l.settings.Settle, time.Second))
 		}
-	case step.Action != Wait && !isPostponed:
+	case step.Action != method.Wait && !isPostponed:
 		delete(l.backoffs, input.Namespace)
 	}
 	return errors.Join(err, l.setPause(ctx, *input.Cluster, pause))
@@ -165,13 +162,12 @@ func (l *loop) step(ctx context.Context, input Input) error {
 
 // try does a step, unless it is postponed. It begins with a dry run if Rook is about to be paused for the step, or if
 // it was denied before.
-func (l *loop) try(ctx context.Context, input Input, step Step, isPostponed bool) (err error) {
-	if step.Action == Wait {
+func (l *loop) try(ctx context.Context, input method.Input, step method.Step, isPostponed bool) (err error) {
+	if step.Action == method.Wait {
 		return nil
 	}
-	restarts := step.Action == StopMon || step.Action == StartMove || step.Action == WriteDaemon
-	if restarts && (isPostponed || l.view.Store.Denial(input.Namespace, stepTask) != nil) {
-		err = l.dryRun(ctx, input, step)
+	if step.Restarts() && (isPostponed || l.store.Denial(input.Namespace, stepTask) != nil) {
+		err = step.Method.DryRun(ctx, l.writer, input, step)
 	}
 	if err == nil && !isPostponed {
 		err = l.execute(ctx, input, step)
@@ -182,15 +178,29 @@ func (l *loop) try(ctx context.Context, input Input, step Step, isPostponed bool
 	return nil
 }
 
+func (l *loop) execute(ctx context.Context, f method.Input, step method.Step) error {
+	switch step.Action {
+	case method.NoteMonHost:
+		after := f.RookMemory
+		after.MonHost = step.MonHost
+		return l.writer.WriteMemory(ctx, f, after)
+	case method.EvictMgr:
+		return evict(ctx, l.writer.Client, f.Namespace, step.Pod)
+	default:
+		return step.Method.Execute(ctx, l.writer, f, step)
+	}
+}
+
 // Options are the parts of the controller.
 type Options struct {
-	View *view.View
+	View  *view.View
+	Store *store.Store
 	// Writer writes to the API server, and Live reads whole objects from it.
 	Writer   client.Client
 	Live     client.Reader
 	Events   recorder.EventRecorder
 	Log      logr.Logger
-	Settings Settings
+	Settings method.Settings
 	// WriteStatus stores the records of a namespace, and returns once they are stored.
 	WriteStatus func(ctx context.Context, namespace string) error
 	Connect     Connect
@@ -202,17 +212,19 @@ func NewReconciler(o Options) reconcile.TypedReconciler[string] { return newLoop
 
 func newLoop(o Options) *loop {
 	return &loop{
-		view:       o.View,
-		live:       o.View.Uncached(),
-		writer:     o.Writer,
-		keeper:     keeper.New(o.View, o.Writer, o.Live),
+		view: o.View,
+		live: o.View.Uncached(),
+		writer: method.Writer{
+			Client: o.Writer, View: o.View, Store: o.Store, Log: o.Log, WriteStatus: o.WriteStatus,
+			Keeper: keeper.New(o.View, o.Store, o.Writer, o.Live),
+		},
 		connect:    o.Connect,
 		events:     o.Events,
 		log:        o.Log,
 		settings:   o.Settings,
-		store:      o.WriteStatus,
+		store:      o.Store,
 		now:        o.Now,
-		reconciles: kube.NewLimiters(o.Settings.interval()),
+		reconciles: kube.NewLimiters(intervalOf(o.Settings)),
 		backoffs:   map[string]backoff{},
 		published:  map[string]progress{},
 	}
@@ -231,7 +243,7 @@ func Setup(mgr ctrl.Manager, o Options) error {
 	crmetrics.Registry.MustRegister(l)
 	return builder.TypedControllerManagedBy[string](mgr).
 		Named("migration").
-		WatchesRawSource(o.View.Store.Changes()).
+		WatchesRawSource(o.Store.Changes()).
 		WithOptions(controller.TypedOptions[string]{RateLimiter: store.Backoff(), ReconciliationTimeout: time.Minute}).
 		Complete(l)
 }

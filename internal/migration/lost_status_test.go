@@ -1,7 +1,6 @@
 package migration
 
 import (
-	"net/netip"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -11,6 +10,8 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/move"
 	"github.com/rook-clusterset/rook-clusterset/internal/store"
 )
 
@@ -31,7 +32,7 @@ func withLostMemory(t *testing.T) (*aCluster, *loop) {
 	return c, leader
 }
 
-func readLive(t *testing.T, leader *loop) Input {
+func readLive(t *testing.T, leader *loop) method.Input {
 	t.Helper()
 	f, err := ReadInput(t.Context(), leader.live, ns, leader.settings, leader.now())
 	require.NoError(t, err)
@@ -41,7 +42,9 @@ func readLive(t *testing.T, leader *loop) Input {
 func TestMovedMonStaysOutdatedIfTheStatusIsLostDuringTheNextMove(t *testing.T) {
 	_, leader := withLostMemory(t)
 	f := readLive(t, leader)
-	require.NoError(t, leader.noteChange(t.Context(), f, f.mons()[1], netip.MustParseAddr("10.96.0.2"), false))
+	mon := f.Mons()[1]
+	end := method.Step{Action: move.EndMove, Daemon: mon.Daemon, Move: inventory.Move{To: mon.Export.GlobalIP}}
+	require.NoError(t, move.Method{}.Execute(t.Context(), leader.writer, f, end))
 	require.Equal(t, 2, readLive(t, leader).List.Stale)
 }
 

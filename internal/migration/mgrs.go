@@ -1,51 +1,43 @@
 package migration
 
 import (
+	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// changesAllMons returns whether the step for this mon belongs to a migration of all mons. The repair of a few mons is
-// like an ordinary failover, after which a mgr still knows a living mon.
-func (f Input) changesAllMons(mon inventory.Daemon) bool {
-	isRepair := hasDrifted(mon) && !f.rollsBack()
-	return !isRepair || !slices.ContainsFunc(f.mons(), inventory.Daemon.AtGlobalIP)
-}
-
-// awaitsMonHost returns whether all mons have their new addresses, and Rook has yet to write them for the pods.
-func (f Input) awaitsMonHost() bool {
-	return f.RookMemory.MonHost.Changing && f.Move == nil && !slices.ContainsFunc(f.mons(), f.remains)
-}
-
 // noteMonHost returns the step that records when Rook has written the new addresses of all mons, if it has.
-func (f Input) noteMonHost() (Step, bool) {
+func noteMonHost(f method.Input) (method.Step, bool) {
 	memory := f.RookMemory
 	isWritten := f.List.Stale == 0 && !memory.TokenCorrectSince.IsZero() && !f.Cluster.Paused() && f.Cluster.IsReady()
-	step := Step{Action: NoteMonHost, MonHost: v1alpha1.MonHost{Written: kube.Time(f.Now.UTC().Truncate(time.Second))}}
-	return step, f.awaitsMonHost() && isWritten
-}
-
-// monHostUnwritten lets an MDS or mgr wait for the new addresses of the mons, so that it restarts only once.
-func monHostUnwritten(f Input, d inventory.Daemon) reason.Reason {
-	return when(!d.Daemon.Type.IsMonOrOSD() && f.awaitsMonHost(), reason.ClusterNotReady,
-		"it has to write the new addresses of the mons")
+	step := method.Step{
+		Action: method.NoteMonHost, MonHost: v1alpha1.MonHost{Written: kube.Time(f.Now.UTC().Truncate(time.Second))},
+	}
+	return step, f.AwaitsMonHost() && isWritten
 }
 
 // restartsMgrs returns whether mgrs can still have the old addresses of all mons.
-func (f Input) restartsMgrs() bool {
+func restartsMgrs(f method.Input) bool {
 	return !f.RookMemory.MonHost.Written.IsZero() && !f.RookMemory.MonHost.MgrsRestarted
 }
 
 // nextMgr returns the next step after all daemons have their addresses. A mgr starts itself again with the mon_host of
 // its container when a module is enabled or it fails over, and then finds no mon (measured with Ceph 20.2.4).
-func (f Input) nextMgr() (Step, reason.Reason) {
+func nextMgr(f method.Input) (method.Step, reason.Reason) {
 	monHost := f.RookMemory.MonHost
 	var old []inventory.Pod
 	var starting []string
@@ -61,17 +53,30 @@ func (f Input) nextMgr() (Step, reason.Reason) {
 	}
 	if len(old) == 0 {
 		monHost.MgrsRestarted = true
-		return Step{Action: NoteMonHost, MonHost: monHost}, f.done()
+		return method.Step{Action: method.NoteMonHost, MonHost: monHost}, done(f)
 	}
 	next := old[max(0, slices.IndexFunc(old, func(pod inventory.Pod) bool { return !pod.IsActiveMgr }))]
-	step := Step{Daemon: rook.Daemon{Type: rook.Mgr, ID: next.ID, Namespace: f.Namespace}}
-	if why, isBlocked := first(f, inventory.Daemon{}, []precondition{disabled, notReady}); isBlocked {
+	step := method.Step{Daemon: rook.Daemon{Type: rook.Mgr, ID: next.ID, Namespace: f.Namespace}}
+	if why, isBlocked := method.First(f, inventory.Daemon{}, method.Passing(method.Off, method.NotReady)); isBlocked {
 		return step, why
 	}
 	if len(starting) > 0 {
 		return step, reason.Reason{Code: reason.Unavailable, Detail: "pod " + strings.Join(starting, ", ")}
 	}
-	step.Action = EvictMgr
+	step.Action = method.EvictMgr
 	step.Pod = next
 	return step, reason.Reason{Code: reason.MgrRestarts, Detail: "pod " + next.Name}
+}
+
+// evict evicts the pod of a mgr, unless another pod has its name by now.
+func evict(ctx context.Context, writer client.Client, namespace string, pod inventory.Pod) error {
+	meta := metav1.ObjectMeta{Namespace: namespace, Name: pod.Name}
+	eviction := &policyv1.Eviction{
+		ObjectMeta: meta, DeleteOptions: &metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &pod.UID}},
+	}
+	err := writer.SubResource("eviction").Create(ctx, &corev1.Pod{ObjectMeta: meta}, eviction)
+	if client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("evict pod %s/%s: %w", namespace, pod.Name, inventory.DeniedWrite("Pod", pod.Name, err))
+	}
+	return nil
 }

@@ -13,21 +13,24 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/move"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 )
 
-type change = func(*migration.Input)
+type change = func(*method.Input)
 
 // inPlace is healthyCluster with the method in-place, after the changes. Each address leads to its mon.
-func inPlace(changes ...change) *migration.Input {
+func inPlace(changes ...change) *method.Input {
 	f := healthyCluster()
-	f.NamespaceSettings.MovesMons = true
+	f.Cluster.Settings.MonMethod = v1alpha1.MonMigrationInPlace
 	f.Settings.Spread = 90 * time.Second
-	f.Probes = migration.Probes{}
+	f.Probes = method.Probes{}
 	for _, mon := range f.Daemons[:osd0] {
-		f.Probes[at(mon.Address)] = migration.Probe{}
-		f.Probes[at(mon.Export.GlobalIP)] = migration.Probe{}
+		f.Probes[at(mon.Address)] = method.Probe{}
+		f.Probes[at(mon.Export.GlobalIP)] = method.Probe{}
 	}
 	for _, apply := range changes {
 		apply(f)
@@ -38,13 +41,13 @@ func inPlace(changes ...change) *migration.Input {
 func at(address netip.Addr) netip.AddrPort { return netip.AddrPortFrom(address, rook.MonPortV2) }
 
 func silent(address string) change {
-	return func(f *migration.Input) {
-		f.Probes[at(addr(address))] = migration.Probe{Err: errors.New("i/o timeout")}
+	return func(f *method.Input) {
+		f.Probes[at(addr(address))] = method.Probe{Err: errors.New("i/o timeout")}
 	}
 }
 
 func out(mon int) change {
-	return func(f *migration.Input) {
+	return func(f *method.Input) {
 		f.List.OutOfQuorum = append(f.List.OutOfQuorum, f.Daemons[mon].Daemon.ID)
 		f.Health.Mons--
 		f.Health.Checks = []string{"MON_DOWN"}
@@ -52,10 +55,10 @@ func out(mon int) change {
 }
 
 func quorum(ids ...string) change {
-	return func(f *migration.Input) { f.Health.Quorum = ids }
+	return func(f *method.Input) { f.Health.Quorum = ids }
 }
 
-func migrated(f *migration.Input) {
+func migrated(f *method.Input) {
 	for i := range f.Daemons {
 		global(&f.Daemons[i])
 	}
@@ -63,46 +66,44 @@ func migrated(f *migration.Input) {
 
 // drifted gives the export of a migrated mon another address, which leads to the mon.
 func drifted(mon int, address string) change {
-	return func(f *migration.Input) {
+	return func(f *method.Input) {
 		f.Daemons[mon].Export.GlobalIP = addr(address)
-		f.Probes[at(addr(address))] = migration.Probe{}
+		f.Probes[at(addr(address))] = method.Probe{}
 	}
 }
 
-func rollback(f *migration.Input) {
-	f.Cluster.RollsBack = true
-	for i := range f.Daemons {
-		f.Daemons[i].Disabled = true
-	}
+func rollback(f *method.Input) {
+	f.Cluster.Settings.Rollback = true
+
 }
 
-func withoutOSDs(f *migration.Input) { f.Daemons = f.Daemons[:osd0] }
+func withoutOSDs(f *method.Input) { f.Daemons = f.Daemons[:osd0] }
 
 func reconciled(ago time.Duration) change {
-	return func(f *migration.Input) {
+	return func(f *method.Input) {
 		f.RookMemory.Written = now.Add(-time.Hour)
 		f.RookMemory.TokenCorrectSince = now.Add(-ago)
 	}
 }
 
 // The stages of the move of mon a. Each includes the earlier ones.
-func recorded(f *migration.Input) {
+func recorded(f *method.Input) {
 	f.Move = &inventory.Move{Mon: "a", From: addr("10.96.0.1"), To: addr("242.0.0.1"), Since: now.Add(-5 * time.Minute)}
 	f.Daemons[monA].Move = f.Move
 }
 
-func listed(f *migration.Input) {
+func listed(f *method.Input) {
 	recorded(f)
 	f.Daemons[monA].Listed = f.Move.To
 }
 
-func restarted(f *migration.Input) {
+func restarted(f *method.Input) {
 	listed(f)
 	f.Daemons[monA].Address = f.Move.To
 }
 
 func withPod(mover inventory.Mover) change {
-	return func(f *migration.Input) {
+	return func(f *method.Input) {
 		pod := inventory.Pod{
 			Name: "rook-ceph-mon-a-1-x", Deployment: "rook-ceph-mon-a", Address: f.Move.To, Mover: mover,
 			Created: now.Add(-4 * time.Minute),
@@ -114,44 +115,44 @@ func withPod(mover inventory.Mover) change {
 	}
 }
 
-func confirmed(f *migration.Input) {
+func confirmed(f *method.Input) {
 	withPod(inventory.Mover{Exists: true, HasEnded: true, MovedTo: f.Move.To})(f)
 }
 
-func reversed(f *migration.Input) {
+func reversed(f *method.Input) {
 	f.Move.From, f.Move.To, f.Move.ReturnCause = f.Move.To, f.Move.From, "it failed"
 }
 
-func lostAddressOfB(f *migration.Input) {
+func lostAddressOfB(f *method.Input) {
 	global(&f.Daemons[monB])
 	drifted(monB, "242.0.0.9")(f)
 	silent("242.0.0.2")(f)
 }
 
-func fromLostAddress(f *migration.Input) {
+func fromLostAddress(f *method.Input) {
 	f.Move.From = addr("242.0.0.7")
 	silent("242.0.0.7")(f)
 }
 
-func podRejected(f *migration.Input) { f.Daemons[monA].Rollout.PodRejected = true }
+func podRejected(f *method.Input) { f.Daemons[monA].Rollout.PodRejected = true }
 
 // rejected reverses the move as the leader does if no pod is created.
-func rejected(f *migration.Input) {
+func rejected(f *method.Input) {
 	step, _ := migration.Next(*f)
 	step.Move.Since = f.Move.Since
 	*f.Move = step.Move
 }
 
-func listedBack(f *migration.Input) { f.Daemons[monA].Listed = f.Move.To }
+func listedBack(f *method.Input) { f.Daemons[monA].Listed = f.Move.To }
 
-func restartedBack(f *migration.Input) {
+func restartedBack(f *method.Input) {
 	listedBack(f)
 	f.Daemons[monA].Address = f.Move.To
 }
 
 type expectation struct {
-	input  *migration.Input
-	action migration.Action
+	input  *method.Input
+	action method.Action
 	daemon string
 	code   reason.Code
 }
@@ -168,12 +169,12 @@ func expect(t *testing.T, cases map[string]expectation) {
 }
 
 func TestStartOfAMove(t *testing.T) {
-	const start, wait = migration.StartMove, migration.Wait
+	const start, wait = move.StartMove, method.Wait
 	impossible := func(apply change) expectation {
 		return expectation{inPlace(apply), wait, "a", reason.MoveImpossible}
 	}
 	stale := func(mons ...int) change {
-		return func(f *migration.Input) {
+		return func(f *method.Input) {
 			f.Cluster.PausedSince = now.Add(-time.Minute)
 			f.RookMemory.Written = now.Add(-time.Minute)
 			f.List.Stale = len(mons)
@@ -183,40 +184,41 @@ func TestStartOfAMove(t *testing.T) {
 			}
 		}
 	}
-	lastMon := func(f *migration.Input) { global(&f.Daemons[monA]); global(&f.Daemons[monB]) }
+	lastMon := func(f *method.Input) { global(&f.Daemons[monA]); global(&f.Daemons[monB]) }
 	expect(t, map[string]expectation{
 		"a healthy cluster": {inPlace(), start, "a", reason.MonMoving},
 		"Rook replaces no mon": {
-			inPlace(func(f *migration.Input) { f.Failover.Off = true }), start, "a", reason.MonMoving,
+			inPlace(func(f *method.Input) { f.Failover.Off = true }), start, "a", reason.MonMoving,
 		},
-		"the policy is missing":   impossible(func(f *migration.Input) { f.MissingForMoves = "the policy" }),
-		"no connections to mons":  impossible(func(f *migration.Input) { f.Settings.NoProbes = true }),
-		"two mons":                impossible(func(f *migration.Input) { f.Cluster.MonCount = 2 }),
-		"a stretch cluster":       impossible(func(f *migration.Input) { f.Failover.Stretch = true }),
-		"Rook's timeout is short": impossible(func(f *migration.Input) { f.Failover.Timeout = 59 * time.Second }),
+		"the policy is missing":   impossible(func(f *method.Input) { f.MissingForMoves = "the policy" }),
+		"no connections to mons":  impossible(func(f *method.Input) { f.Settings.NoProbes = true }),
+		"two mons":                impossible(func(f *method.Input) { f.Cluster.MonCount = 2 }),
+		"a stretch cluster":       impossible(func(f *method.Input) { f.Failover.Stretch = true }),
+		"Rook's timeout is short": impossible(func(f *method.Input) { f.Failover.Timeout = 59 * time.Second }),
 		"a mistyped method": {
-			inPlace(func(f *migration.Input) {
-				f.NamespaceSettings.MovesMons, f.NamespaceSettings.UnknownMethod = false, "inplace"
+			inPlace(func(f *method.Input) {
+				f.Cluster.Settings = settings.Read(
+					&metav1.ObjectMeta{Labels: map[string]string{v1alpha1.MonMigrationLabel: "inplace"}})
 			}), wait, "a", reason.SettingInvalid,
 		},
 		"paused": {
-			inPlace(func(f *migration.Input) { f.NamespaceSettings.Migrate = v1alpha1.MigratePaused }),
+			inPlace(func(f *method.Input) { f.Cluster.Settings.MigrationOff = true }),
 			wait, "a", reason.MigrationOff,
 		},
 		"Rook reconciles": {
-			inPlace(func(f *migration.Input) { f.Cluster.Phase = "Progressing" }), wait, "a", reason.ClusterNotReady,
+			inPlace(func(f *method.Input) { f.Cluster.Phase = "Progressing" }), wait, "a", reason.ClusterNotReady,
 		},
 		"the data is degraded": {
-			inPlace(func(f *migration.Input) { f.Health.Checks = []string{"PG_DEGRADED"} }), wait, "a",
+			inPlace(func(f *method.Input) { f.Health.Checks = []string{"PG_DEGRADED"} }), wait, "a",
 			reason.CephUnhealthy,
 		},
 		"Ceph misses a mon that Rook does not name": {
-			inPlace(func(f *migration.Input) { f.Health.Mons = 2 }), wait, "a", reason.CephUnhealthy,
+			inPlace(func(f *method.Input) { f.Health.Mons = 2 }), wait, "a", reason.CephUnhealthy,
 		},
 		"the new address leads nowhere": {inPlace(silent("242.0.0.1")), wait, "a", reason.NewAddressUnreachable},
 		"the new address leads to another mon": {
-			inPlace(func(f *migration.Input) {
-				f.Probes[at(addr("242.0.0.1"))] = migration.Probe{Advertised: addr("10.96.0.2")}
+			inPlace(func(f *method.Input) {
+				f.Probes[at(addr("242.0.0.1"))] = method.Probe{Advertised: addr("10.96.0.2")}
 			}), wait, "a", reason.NewAddressUnreachable,
 		},
 		"the second mon, while Rook is paused": {inPlace(stale(monA)), start, "b", reason.MonMoving},
@@ -228,19 +230,19 @@ func TestStartOfAMove(t *testing.T) {
 			inPlace(lastMon, reconciled(90*time.Second)), start, "c", reason.MonMoving,
 		},
 		"after a failed move": {
-			inPlace(func(f *migration.Input) { f.Daemons[monB].Export.Migration.RetryAt = now.Add(time.Minute) }),
+			inPlace(func(f *method.Input) { f.Daemons[monB].Export.Migration.RetryAt = now.Add(time.Minute) }),
 			wait, "a", reason.MonNotMoved,
 		},
 
 		"a drifted mon": {inPlace(migrated, drifted(monB, "242.0.0.9")), start, "b", reason.MonMoving},
 		"a drifted mon without the method": {
-			inPlace(migrated, drifted(monB, "242.0.0.9"), func(f *migration.Input) {
-				f.NamespaceSettings.MovesMons = false
+			inPlace(migrated, drifted(monB, "242.0.0.9"), func(f *method.Input) {
+				f.Cluster.Settings.MonMethod = ""
 			}),
 			wait, "", reason.MigrationDone,
 		},
 		"a drifted mon while the data is degraded": {
-			inPlace(migrated, drifted(monB, "242.0.0.9"), func(f *migration.Input) {
+			inPlace(migrated, drifted(monB, "242.0.0.9"), func(f *method.Input) {
 				f.Health.Checks = []string{"PG_DEGRADED"}
 			}),
 			start, "b", reason.MonMoving,
@@ -265,18 +267,18 @@ func TestStartOfAMove(t *testing.T) {
 		},
 
 		"a rollback begins with the OSDs": {
-			inPlace(migrated, rollback), migration.WriteDaemon, "0", reason.PodIPRestored,
+			inPlace(migrated, rollback), method.WriteDaemon, "0", reason.PodIPRestored,
 		},
 		"a paused rollback": {
-			inPlace(migrated, rollback, func(f *migration.Input) {
-				f.NamespaceSettings.Migrate = v1alpha1.MigratePaused
+			inPlace(migrated, rollback, func(f *method.Input) {
+				f.Cluster.Settings.MigrationOff = true
 			}),
 			wait, "0", reason.MigrationOff,
 		},
 		"a rollback ends with the mons": {inPlace(migrated, rollback, withoutOSDs), start, "a", reason.MonMoving},
 		"a rollback without the method": {
-			inPlace(migrated, rollback, withoutOSDs, func(f *migration.Input) {
-				f.NamespaceSettings.MovesMons = false
+			inPlace(migrated, rollback, withoutOSDs, func(f *method.Input) {
+				f.Cluster.Settings.MonMethod = ""
 			}),
 			wait, "a", reason.MoveImpossible,
 		},
@@ -285,22 +287,22 @@ func TestStartOfAMove(t *testing.T) {
 }
 
 func TestMoveThatIsUnderWay(t *testing.T) {
-	const wait, end, reverse = migration.Wait, migration.EndMove, migration.ReverseMove
-	paused := func(f *migration.Input) { f.NamespaceSettings.Migrate = v1alpha1.MigratePaused }
+	const wait, end, reverse = method.Wait, move.EndMove, move.ReverseMove
+	paused := func(f *method.Input) { f.Cluster.Settings.MigrationOff = true }
 	running := func(since time.Duration) change {
 		return withPod(inventory.Mover{Exists: true, Since: now.Add(-since)})
 	}
 	notMoved := withPod(inventory.Mover{Exists: true, HasEnded: true})
 	expect(t, map[string]expectation{
-		"the list comes first": {inPlace(recorded), migration.WriteList, "a", reason.MonMoving},
-		"then the Deployment":  {inPlace(listed), migration.WriteDaemon, "a", reason.MonMoving},
+		"the list comes first": {inPlace(recorded), move.WriteList, "a", reason.MonMoving},
+		"then the Deployment":  {inPlace(listed), method.WriteDaemon, "a", reason.MonMoving},
 		"the record is brand new": {
-			inPlace(listed, func(f *migration.Input) { f.Move.Since = now }), wait, "a", reason.MonMoving,
+			inPlace(listed, func(f *method.Input) { f.Move.Since = now }), wait, "a", reason.MonMoving,
 		},
 
 		"another mon fails before the restart": {inPlace(listed, out(monB)), end, "a", reason.CephUnhealthy},
 		"another mon has just started, and may not have joined": {
-			inPlace(listed, func(f *migration.Input) { f.Daemons[monB].Rollout.AvailableSince = now }),
+			inPlace(listed, func(f *method.Input) { f.Daemons[monB].Rollout.AvailableSince = now }),
 			end, "a", reason.Settling,
 		},
 		"paused before the restart": {inPlace(listed, paused), end, "a", reason.MigrationOff},
@@ -309,7 +311,7 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 		},
 
 		"no pod yet": {
-			inPlace(restarted, podRejected, func(f *migration.Input) {
+			inPlace(restarted, podRejected, func(f *method.Input) {
 				f.Daemons[monA].Export.Asked.At = now.Add(-time.Minute)
 			}),
 			wait, "a", reason.MonMoving,
@@ -323,7 +325,7 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 			inPlace(restarted, podRejected, reversed, restartedBack), wait, "a", reason.MonMoving,
 		},
 		"a return does not wait for a drifted mon that is in quorum": {
-			inPlace(restarted, reversed, listedBack, lostAddressOfB), migration.WriteDaemon, "a", reason.MonMoving,
+			inPlace(restarted, reversed, listedBack, lostAddressOfB), method.WriteDaemon, "a", reason.MonMoving,
 		},
 		"a return waits for a drifted mon that is out of quorum": {
 			inPlace(restarted, reversed, listedBack, lostAddressOfB, out(monB)), wait, "a", reason.MonMoving,
@@ -336,13 +338,13 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 		"paused after the restart":     {inPlace(restarted, confirmed, paused), end, "a", reason.MonMoved},
 		"moved, but not in quorum":     {inPlace(restarted, confirmed, out(monA)), wait, "a", reason.MonMoving},
 		"moved, but the status is older": {
-			inPlace(restarted, confirmed, func(f *migration.Input) {
+			inPlace(restarted, confirmed, func(f *method.Input) {
 				f.Pods[0].ReadySince = now.Add(-70 * time.Second)
 			}),
 			wait, "a", reason.MonMoving,
 		},
 		"only the old pod has the container": {
-			inPlace(restarted, confirmed, func(f *migration.Input) { f.Pods[0].Terminating = true }), wait, "a",
+			inPlace(restarted, confirmed, func(f *method.Input) { f.Pods[0].Terminating = true }), wait, "a",
 			reason.MonMoving,
 		},
 		"the container found no quorum": {inPlace(restarted, notMoved, out(monB)), reverse, "a", reason.MonNotMoved},
@@ -354,7 +356,7 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 			inPlace(restarted, confirmed, silent("242.0.0.1")), reverse, "a", reason.MonNotMoved,
 		},
 		"no answer yet": {
-			inPlace(restarted, confirmed, silent("242.0.0.1"), func(f *migration.Input) { f.Pods[0].ReadySince = now }),
+			inPlace(restarted, confirmed, silent("242.0.0.1"), func(f *method.Input) { f.Pods[0].ReadySince = now }),
 			wait, "a", reason.MonMoving,
 		},
 		"no answer, and another mon is down": {
@@ -365,7 +367,7 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 		},
 
 		"the return restores the list at once": {
-			inPlace(restarted, reversed, out(monB)), migration.WriteList, "a", reason.MonMoving,
+			inPlace(restarted, reversed, out(monB)), move.WriteList, "a", reason.MonMoving,
 		},
 		"the return restarts no mon that the quorum needs": {
 			inPlace(restarted, reversed, listedBack, out(monB)), wait, "a", reason.MonMoving,
@@ -375,10 +377,10 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 		},
 		"the return restarts a mon that is out of quorum": {
 			inPlace(restarted, reversed, listedBack, out(monA), quorum("b", "c")),
-			migration.WriteDaemon, "a", reason.MonMoving,
+			method.WriteDaemon, "a", reason.MonMoving,
 		},
 		"Rook knows no other mon": {
-			inPlace(restarted, reversed, listedBack, func(f *migration.Input) {
+			inPlace(restarted, reversed, listedBack, func(f *method.Input) {
 				f.RookMemory.Mons = []monlist.Endpoint{{ID: "b"}, {ID: "c"}}
 			}), wait, "a", reason.MonMoving,
 		},
@@ -386,7 +388,7 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 			inPlace(restarted, reversed, listedBack, reconciled(time.Second)), wait, "a", reason.MonMoving,
 		},
 		"a mon does not return to an address that it has lost": {
-			inPlace(restarted, fromLostAddress, notMoved), migration.StopMon, "a", reason.MoveUnconfirmed,
+			inPlace(restarted, fromLostAddress, notMoved), method.StopMon, "a", reason.MoveUnconfirmed,
 		},
 		"a mon has lost the address to which it has returned": {
 			inPlace(restarted, fromLostAddress, reversed, restartedBack, confirmed, out(monA)),
@@ -397,41 +399,41 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 			end, "a", reason.MonUnreachable,
 		},
 		"the return restarts the mon": {
-			inPlace(restarted, reversed, listedBack), migration.WriteDaemon, "a", reason.MonMoving,
+			inPlace(restarted, reversed, listedBack), method.WriteDaemon, "a", reason.MonMoving,
 		},
 		"the return is confirmed": {
 			inPlace(restarted, reversed, restartedBack, confirmed), end, "a", reason.MonNotMoved,
 		},
 		"the return is not confirmed": {
-			inPlace(restarted, reversed, restartedBack, notMoved), migration.StopMon, "a", reason.MoveUnconfirmed,
+			inPlace(restarted, reversed, restartedBack, notMoved), method.StopMon, "a", reason.MoveUnconfirmed,
 		},
 		"the return is not confirmed, and another mon is down": {
 			inPlace(restarted, reversed, restartedBack, notMoved, out(monB)), wait, "a", reason.MoveUnconfirmed,
 		},
 
 		"the leader has stopped the mon for a new pod": {
-			inPlace(restarted, reversed, restartedBack, notMoved, func(f *migration.Input) {
+			inPlace(restarted, reversed, restartedBack, notMoved, func(f *method.Input) {
 				stop, _ := migration.Next(*f)
 				f.Daemons[monA].Export.Migration = stop.Migration
 				f.Daemons[monA].Rollout.Generation++
 				f.Daemons[monA].Stopped = true
-			}), migration.StartMon, "a", reason.MonMoving,
+			}), method.StartMon, "a", reason.MonMoving,
 		},
 		"Rook has stopped the mon": {
-			inPlace(restarted, func(f *migration.Input) { f.Daemons[monA].Stopped = true }), wait, "a",
+			inPlace(restarted, func(f *method.Input) { f.Daemons[monA].Stopped = true }), wait, "a",
 			reason.MonMoving,
 		},
 		"Rook has replaced the mon": {
-			inPlace(restarted, func(f *migration.Input) { f.Daemons = f.Daemons[monB:] }), end, "a", reason.MonReplaced,
+			inPlace(restarted, func(f *method.Input) { f.Daemons = f.Daemons[monB:] }), end, "a", reason.MonReplaced,
 		},
 	})
 }
 
 func TestRestartOfTheMgrs(t *testing.T) {
-	const wait, evict, note = migration.Wait, migration.EvictMgr, migration.NoteMonHost
-	changing := func(f *migration.Input) { f.RookMemory.MonHost.Changing = true }
+	const wait, evict, note = method.Wait, method.EvictMgr, method.NoteMonHost
+	changing := func(f *method.Input) { f.RookMemory.MonHost.Changing = true }
 	mgrs := func(createdA, createdB time.Duration) change {
-		return func(f *migration.Input) {
+		return func(f *method.Input) {
 			f.RookMemory.MonHost.Written = metav1.NewTime(now.Add(-10 * time.Minute))
 			for i, created := range []time.Duration{createdA, createdB} {
 				id := string(rune('a' + i))
@@ -443,7 +445,7 @@ func TestRestartOfTheMgrs(t *testing.T) {
 			}
 		}
 	}
-	newMDS := func(f *migration.Input) {
+	newMDS := func(f *method.Input) {
 		mds := daemon(rook.MDS, "myfs-a", 12)
 		f.Daemons = append(f.Daemons, mds)
 	}
@@ -461,8 +463,8 @@ func TestRestartOfTheMgrs(t *testing.T) {
 		"then the active one": {inPlace(migrated, mgrs(time.Hour, time.Minute)), evict, "a", reason.MgrRestarts},
 		"both are new":        {inPlace(migrated, mgrs(time.Minute, time.Minute)), note, "", reason.MigrationDone},
 		"paused": {
-			inPlace(migrated, mgrs(time.Hour, time.Hour), func(f *migration.Input) {
-				f.NamespaceSettings.Migrate = v1alpha1.MigratePaused
+			inPlace(migrated, mgrs(time.Hour, time.Hour), func(f *method.Input) {
+				f.Cluster.Settings.MigrationOff = true
 			}), wait, "b", reason.MigrationOff,
 		},
 	})

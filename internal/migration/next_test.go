@@ -16,9 +16,10 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
-	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/replace"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-	"github.com/rook-clusterset/rook-clusterset/internal/view"
+	"github.com/rook-clusterset/rook-clusterset/internal/services"
 )
 
 var now = time.Date(2026, 11, 25, 12, 0, 0, 0, time.UTC)
@@ -28,7 +29,7 @@ func addr(text string) netip.Addr { return netip.MustParseAddr(text) }
 // daemon returns a daemon that has run for an hour without its global IP.
 func daemon(kind rook.Type, id string, number int) inventory.Daemon {
 	last := strconv.Itoa(number)
-	d := inventory.Daemon{
+	d := inventory.Daemon{Observed: inventory.Observed{
 		Daemon:   rook.Daemon{Type: kind, ID: id, Namespace: "rook-ceph", Cluster: "my-cluster"},
 		Deployed: true,
 		Export: inventory.Export{
@@ -36,7 +37,7 @@ func daemon(kind rook.Type, id string, number int) inventory.Daemon {
 			Record: inventory.Record{GlobalIP: addr("242.0.0." + last)},
 		},
 		Rollout: inventory.Rollout{Replicas: 1, Generation: 1, Available: true, AvailableSince: now.Add(-time.Hour)},
-	}
+	}}
 	if kind == rook.Mon {
 		d.Address = addr("10.96.0." + last)
 		d.ClusterIPs = []netip.Addr{d.Address}
@@ -54,9 +55,10 @@ func global(d *inventory.Daemon) {
 }
 
 // healthyCluster returns a healthy cluster with three mons and two OSDs without global IPs. Its migration can begin.
-func healthyCluster() *migration.Input {
-	return &migration.Input{
-		Snapshot: view.Snapshot{
+func healthyCluster() *method.Input {
+	return &method.Input{
+		Methods: migration.Methods(),
+		Snapshot: inventory.Snapshot{
 			Namespace: "rook-ceph",
 			Enabled:   true,
 			Cluster: &inventory.Cluster{
@@ -65,13 +67,13 @@ func healthyCluster() *migration.Input {
 			},
 			Health:   rook.Health{Status: "HEALTH_OK", Checked: now.Add(-time.Minute), Mons: 3},
 			Failover: inventory.Failover{Timeout: 10 * time.Minute, Interval: 45 * time.Second},
-			List:     monlist.Summary{Mons: 3},
+			List:     inventory.MonList{Mons: 3},
 			Daemons: []inventory.Daemon{
 				daemon(rook.Mon, "a", 1), daemon(rook.Mon, "b", 2), daemon(rook.Mon, "c", 3),
 				daemon(rook.OSD, "0", 10), daemon(rook.OSD, "1", 11),
 			},
 		},
-		Settings: migration.Settings{Settle: 30 * time.Second, Slack: 10 * time.Minute},
+		Settings: method.Settings{Settle: 30 * time.Second, Slack: 10 * time.Minute},
 		Now:      now,
 	}
 }
@@ -86,7 +88,7 @@ const (
 )
 
 // monsDone returns the same cluster with migrated mons, so that OSD 0 is next.
-func monsDone() *migration.Input {
+func monsDone() *method.Input {
 	f := healthyCluster()
 	for i := range osd0 {
 		global(&f.Daemons[i])
@@ -94,203 +96,210 @@ func monsDone() *migration.Input {
 	return f
 }
 
+func withDisabledMDS(change func(*inventory.Daemon)) *method.Input {
+	f := withMDS(change)
+	f.Cluster.Settings.Types = nil
+	return f
+}
+
 // withMDS is the same cluster with its OSDs migrated too, and with an MDS at its pod IP, which is then changed.
-func withMDS(change func(*inventory.Daemon)) *migration.Input {
+func withMDS(change func(*inventory.Daemon)) *method.Input {
 	f := monsDone()
 	global(&f.Daemons[osd0])
 	global(&f.Daemons[osd1])
 	mds := daemon(rook.MDS, "myfs-a", 12)
 	mds.Daemon.Cluster = "myfs"
+	f.Cluster.Settings.Types = []rook.Type{rook.MDS}
 	change(&mds)
 	f.Daemons = append(f.Daemons, mds)
 	return f
 }
 
 func TestMigrationWaits(t *testing.T) {
-	mon := func(edit func(*migration.Input)) *migration.Input { f := healthyCluster(); edit(f); return f }
-	osd := func(edit func(*migration.Input)) *migration.Input { f := monsDone(); edit(f); return f }
-	mds := func(edit func(*migration.Input)) *migration.Input {
+	mon := func(edit func(*method.Input)) *method.Input { f := healthyCluster(); edit(f); return f }
+	osd := func(edit func(*method.Input)) *method.Input { f := monsDone(); edit(f); return f }
+	mds := func(edit func(*method.Input)) *method.Input {
 		f := withMDS(func(*inventory.Daemon) {})
 		edit(f)
 		return f
 	}
 	for name, c := range map[string]struct {
-		facts *migration.Input
+		facts *method.Input
 		want  reason.Code
 		// says is a part of the detail.
 		says string
 	}{
 		"namespace is not enabled": {
-			mon(func(f *migration.Input) { f.Enabled = false }), reason.NamespaceNotEnabled, "",
+			mon(func(f *method.Input) { f.Enabled = false }), reason.NamespaceNotEnabled, "",
 		},
-		"no CephCluster": {mon(func(f *migration.Input) { f.Cluster = nil }), reason.ClusterUnknown, ""},
+		"no CephCluster": {mon(func(f *method.Input) { f.Cluster = nil }), reason.ClusterUnknown, ""},
 		"CephCluster is being deleted": {
-			mon(func(f *migration.Input) { f.Cluster.Deleting = true }), reason.ClusterDeleting, "",
+			mon(func(f *method.Input) { f.Cluster.Deleting = true }), reason.ClusterDeleting, "",
 		},
 		"CephCluster is skipped": {
-			mon(func(f *migration.Input) { f.Cluster.HostNetwork = "spec.network.provider" }),
+			mon(func(f *method.Input) { f.Cluster.HostNetwork = "spec.network.provider" }),
 			reason.NetworkUnsupported, "",
 		},
 		"external CephCluster": {
-			mon(func(f *migration.Input) { f.Cluster.External = true }), reason.ExternalCluster, "",
+			mon(func(f *method.Input) { f.Cluster.External = true }), reason.ExternalCluster, "",
 		},
 		"Rook's own multi-cluster mode": {
-			mon(func(f *migration.Input) { f.Cluster.NativeMultiCluster = true }), reason.NetworkUnsupported, "",
+			mon(func(f *method.Input) { f.Cluster.NativeMultiCluster = true }), reason.NetworkUnsupported, "",
 		},
 		"ServiceExport is not installed": {
-			mon(func(f *migration.Input) { f.Cluster.NoExportKind = true }), reason.NoServiceExportKind, "",
+			mon(func(f *method.Input) { f.Cluster.Provider.LacksExportKind = true }), reason.NoServiceExportKind, "",
 		},
-		"disabled by the flag": {mon(func(f *migration.Input) { f.Settings.Disabled = true }), reason.MigrationOff, ""},
+		"disabled by the flag": {mon(func(f *method.Input) { f.Settings.Disabled = true }), reason.MigrationOff, ""},
 		"disabled on the namespace": {
-			mon(func(f *migration.Input) { f.NamespaceSettings.Migrate = "false" }), reason.MigrationOff, "",
+			mon(func(f *method.Input) { f.Cluster.Settings.MigrationOff = true }), reason.MigrationOff, "",
 		},
 		"mon, paused": {
-			mon(func(f *migration.Input) { f.NamespaceSettings.Migrate = "pause" }), reason.MigrationOff, "",
+			mon(func(f *method.Input) { f.Cluster.Settings.MigrationOff = true }), reason.MigrationOff, "",
 		},
 		"OSD, paused": {
-			osd(func(f *migration.Input) { f.NamespaceSettings.Migrate = "pause" }), reason.MigrationOff, "",
+			osd(func(f *method.Input) { f.Cluster.Settings.MigrationOff = true }), reason.MigrationOff, "",
 		},
 
-		"two mons":               {mon(func(f *migration.Input) { f.Cluster.MonCount = 2 }), reason.NoFailover, "2"},
-		"unknown number of mons": {mon(func(f *migration.Input) { f.Cluster.MonCount = 0 }), reason.NoFailover, "0"},
+		"two mons":               {mon(func(f *method.Input) { f.Cluster.MonCount = 2 }), reason.NoFailover, "2"},
+		"unknown number of mons": {mon(func(f *method.Input) { f.Cluster.MonCount = 0 }), reason.NoFailover, "0"},
 		"external mons in the CephCluster": {
-			mon(func(f *migration.Input) { f.Failover.External = true }), reason.NoFailover, "",
+			mon(func(f *method.Input) { f.Failover.External = true }), reason.NoFailover, "",
 		},
 		"external mons in Rook's list": {
-			mon(func(f *migration.Input) { f.List.External = true }), reason.NoFailover, "",
+			mon(func(f *method.Input) { f.List.External = true }), reason.NoFailover, "",
 		},
-		"floating mon": {mon(func(f *migration.Input) { f.Floating = true }), reason.NoFailover, ""},
+		"floating mon": {mon(func(f *method.Input) { f.Floating = true }), reason.NoFailover, ""},
 		"mons on the host network": {
-			mon(func(f *migration.Input) { everyMon(f, func(d *inventory.Daemon) { d.Rollout.HostNetwork = true }) }),
+			mon(func(f *method.Input) { everyMon(f, func(d *inventory.Daemon) { d.Rollout.HostNetwork = true }) }),
 			reason.HostNetwork, "",
 		},
 		"health checks of mons are disabled": {
-			mon(func(f *migration.Input) { f.Failover.Off = true }), reason.NoFailover, "",
+			mon(func(f *method.Input) { f.Failover.Off = true }), reason.NoFailover, "",
 		},
-		"failover is disabled": {mon(func(f *migration.Input) { f.Failover.Timeout = 0 }), reason.NoFailover, ""},
+		"failover is disabled": {mon(func(f *method.Input) { f.Failover.Timeout = 0 }), reason.NoFailover, ""},
 		"the last replacement of a mon failed": {
-			mon(func(f *migration.Input) { f.Daemons[monB].Export.Migration.RetryAt = now.Add(time.Minute) }),
+			mon(func(f *method.Input) { f.Daemons[monB].Export.Migration.RetryAt = now.Add(time.Minute) }),
 			reason.MonNotReplaced, "12:01",
 		},
 		"mon, another mon has the label do-not-reconcile": {
-			mon(func(f *migration.Input) { f.Daemons[monC].Rollout.Skipped = true }), reason.ReconcileSkipped,
+			mon(func(f *method.Input) { f.Daemons[monC].Rollout.Skipped = true }), reason.ReconcileSkipped,
 			`mon "c"`,
 		},
 		"CephCluster has the label do-not-reconcile": {
-			mon(func(f *migration.Input) { f.Failover.Skipped = true }), reason.ReconcileSkipped, "CephCluster",
+			mon(func(f *method.Input) { f.Failover.Skipped = true }), reason.ReconcileSkipped, "CephCluster",
 		},
 		"mon, Rook reconciles": {
-			mon(func(f *migration.Input) { f.Cluster.Phase = "Progressing" }), reason.ClusterNotReady, "Progressing",
+			mon(func(f *method.Input) { f.Cluster.Phase = "Progressing" }), reason.ClusterNotReady, "Progressing",
 		},
 		"OSD, Rook reconciles": {
-			osd(func(f *migration.Input) { f.Cluster.Phase = "Progressing" }), reason.ClusterNotReady, "Progressing",
+			osd(func(f *method.Input) { f.Cluster.Phase = "Progressing" }), reason.ClusterNotReady, "Progressing",
 		},
 		"Rook has an old mon list in memory": {
-			mon(func(f *migration.Input) { f.List.Stale = 2 }), reason.ClusterNotReady, "",
+			mon(func(f *method.Input) { f.List.Stale = 2 }), reason.ClusterNotReady, "",
 		},
 
 		"mon, the health status is old": {
-			mon(func(f *migration.Input) { f.Health.Checked = now.Add(-181 * time.Second) }), reason.StatusOld,
+			mon(func(f *method.Input) { f.Health.Checked = now.Add(-181 * time.Second) }), reason.StatusOld,
 			"11:56:59",
 		},
 		"OSD, the health status is old": {
-			osd(func(f *migration.Input) { f.Health.Checked = now.Add(-181 * time.Second) }), reason.StatusOld, "",
+			osd(func(f *method.Input) { f.Health.Checked = now.Add(-181 * time.Second) }), reason.StatusOld, "",
 		},
 		"the health status is from the future": {
-			mon(func(f *migration.Input) { f.Health.Checked = now.Add(181 * time.Second) }), reason.StatusOld,
+			mon(func(f *method.Input) { f.Health.Checked = now.Add(181 * time.Second) }), reason.StatusOld,
 			"12:03:01",
 		},
 		"no health status": {
-			mon(func(f *migration.Input) { f.Health.Checked = time.Time{} }), reason.StatusOld, "none",
+			mon(func(f *method.Input) { f.Health.Checked = time.Time{} }), reason.StatusOld, "none",
 		},
 		"mon, HEALTH_ERR": {
-			mon(func(f *migration.Input) { f.Health.Status, f.Health.Checks = "HEALTH_ERR", []string{"error"} }),
+			mon(func(f *method.Input) { f.Health.Status, f.Health.Checks = "HEALTH_ERR", []string{"error"} }),
 			reason.CephUnhealthy, "error",
 		},
 		"OSD, HEALTH_ERR": {
-			osd(func(f *migration.Input) { f.Health.Status = "HEALTH_ERR" }), reason.CephUnhealthy, "",
+			osd(func(f *method.Input) { f.Health.Status = "HEALTH_ERR" }), reason.CephUnhealthy, "",
 		},
-		"health is unknown": {mon(func(f *migration.Input) { f.Health.Status = "" }), reason.CephUnhealthy, ""},
+		"health is unknown": {mon(func(f *method.Input) { f.Health.Status = "" }), reason.CephUnhealthy, ""},
 		"mon, MON_DOWN":     {mon(unhealthyCluster("MON_DOWN")), reason.CephUnhealthy, ""},
 		"OSD, MON_DOWN":     {osd(unhealthyCluster("MON_DOWN")), reason.CephUnhealthy, ""},
 		"mon, another mon is out of quorum": {
-			mon(func(f *migration.Input) { f.List.OutOfQuorum = []string{"b"} }), reason.CephUnhealthy, "b",
+			mon(func(f *method.Input) { f.List.OutOfQuorum = []string{"b"} }), reason.CephUnhealthy, "b",
 		},
 		"Rook selects a node for a mon": {
-			mon(func(f *migration.Input) { f.Placing = true }), reason.ClusterNotReady, "node",
+			mon(func(f *method.Input) { f.Placing = true }), reason.ClusterNotReady, "node",
 		},
 		"a listed mon has no Deployment": {
-			mon(func(f *migration.Input) { f.Daemons[monC].Deployed = false }), reason.ClusterNotReady, `mon "c"`,
+			mon(func(f *method.Input) { f.Daemons[monC].Deployed = false }), reason.ClusterNotReady, `mon "c"`,
 		},
 		"one mon too many": {
-			mon(func(f *migration.Input) { f.Daemons = append(f.Daemons, daemon(rook.Mon, "d", 4)) }),
+			mon(func(f *method.Input) { f.Daemons = append(f.Daemons, daemon(rook.Mon, "d", 4)) }),
 			reason.MonCountDiffers, "4 deployed",
 		},
 		"mons are missing": {
-			mon(func(f *migration.Input) { f.Cluster.MonCount = 5 }), reason.MonCountDiffers, "5 are wanted",
+			mon(func(f *method.Input) { f.Cluster.MonCount = 5 }), reason.MonCountDiffers, "5 are wanted",
 		},
-		"a mon is not listed": {mon(func(f *migration.Input) { f.List.Mons = 2 }), reason.MonCountDiffers, "2 listed"},
+		"a mon is not listed": {mon(func(f *method.Input) { f.List.Mons = 2 }), reason.MonCountDiffers, "2 listed"},
 		"the monmap has one mon too many": {
-			mon(func(f *migration.Input) { f.Health.Mons = 4 }), reason.MonCountDiffers, "4 in quorum",
+			mon(func(f *method.Input) { f.Health.Mons = 4 }), reason.MonCountDiffers, "4 in quorum",
 		},
 		"mon, another mon is unavailable": {
-			mon(func(f *migration.Input) { f.Daemons[monB].Rollout.Available = false }), reason.Unavailable, `mon "b"`,
+			mon(func(f *method.Input) { f.Daemons[monB].Rollout.Available = false }), reason.Unavailable, `mon "b"`,
 		},
 		"OSD, a mon is unavailable": {
-			osd(func(f *migration.Input) { f.Daemons[monB].Rollout.Available = false }), reason.Unavailable, `mon "b"`,
+			osd(func(f *method.Input) { f.Daemons[monB].Rollout.Available = false }), reason.Unavailable, `mon "b"`,
 		},
-		"a new mon has another address than its export": {mon(func(f *migration.Input) {
+		"a new mon has another address than its export": {mon(func(f *method.Input) {
 			global(&f.Daemons[monC])
 			f.Daemons[monC].Export.GlobalIP = addr("242.0.0.99")
 		}), reason.AddressDrifted, `mon "c"`},
 
-		"mon, Submariner denies the namespace": {mon(func(f *migration.Input) {
+		"mon, Submariner denies the namespace": {mon(func(f *method.Input) {
 			f.Daemons[osd1].Export.Valid = metav1.ConditionFalse
 			f.Daemons[osd1].Export.Blocker = reason.Reason{
 				Code: reason.NamespaceRestricted, Detail: "allow the namespace",
 			}
 		}), reason.NamespaceRestricted, "allow the namespace"},
-		"OSD, Submariner denies the namespace": {osd(func(f *migration.Input) {
+		"OSD, Submariner denies the namespace": {osd(func(f *method.Input) {
 			f.Daemons[osd1].Export.Valid = metav1.ConditionFalse
 			f.Daemons[osd1].Export.Blocker = reason.Reason{
 				Code: reason.NamespaceRestricted, Detail: "allow the namespace",
 			}
 		}), reason.NamespaceRestricted, "allow the namespace"},
 		"mon, the public network does not contain the global IPs": {
-			mon(func(f *migration.Input) { f.Cluster.PublicNetwork = "10.244.0.0/16" }), reason.OutsideNetwork,
+			mon(func(f *method.Input) { f.Cluster.PublicNetwork = "10.244.0.0/16" }), reason.OutsideNetwork,
 			"10.244.0.0/16",
 		},
 		"OSD, the public network does not contain the global IPs": {
-			osd(func(f *migration.Input) { f.Cluster.PublicNetwork = "10.244.0.0/16" }), reason.OutsideNetwork,
+			osd(func(f *method.Input) { f.Cluster.PublicNetwork = "10.244.0.0/16" }), reason.OutsideNetwork,
 			"10.244.0.0/16",
 		},
-		"Ceph reports OSDs outside of its public network": {osd(func(f *migration.Input) {
+		"Ceph reports OSDs outside of its public network": {osd(func(f *method.Input) {
 			f.Health.Status, f.Health.Checks = "HEALTH_ERR", []string{"OSD_UNREACHABLE"}
 		}), reason.OutsideNetwork, "OSD_UNREACHABLE"},
-		"Rook replaces the disk of the last OSD": {osd(func(f *migration.Input) {
+		"Rook replaces the disk of the last OSD": {osd(func(f *method.Input) {
 			global(&f.Daemons[osd0])
 			replaceDisk(&f.Daemons[osd1])
 		}), reason.Unavailable, "disk"},
 
-		"no export of a mon is Valid": {mon(func(f *migration.Input) {
+		"no export of a mon is Valid": {mon(func(f *method.Input) {
 			everyMon(f, func(d *inventory.Daemon) { d.Export.Valid = metav1.ConditionFalse })
 		}), reason.ExportNotValid, ""},
-		"the addresses of all mons are refused": {mon(func(f *migration.Input) {
+		"the addresses of all mons are refused": {mon(func(f *method.Input) {
 			everyMon(f, func(d *inventory.Daemon) { d.Export.Refused = reason.SourcesDisagree })
 		}), reason.SourcesDisagree, ""},
-		"no mon has a global IP": {mon(func(f *migration.Input) {
+		"no mon has a global IP": {mon(func(f *method.Input) {
 			everyMon(f, func(d *inventory.Daemon) { d.Export.GlobalIP = netip.Addr{} })
 		}), reason.AddressUnknown, ""},
 		"no export of an OSD is Valid": {
-			osd(func(f *migration.Input) { f.Daemons[osd0].Export.Valid, f.Daemons[osd1].Export.Valid = "", "" }),
+			osd(func(f *method.Input) { f.Daemons[osd0].Export.Valid, f.Daemons[osd1].Export.Valid = "", "" }),
 			reason.ExportNotValid, "",
 		},
 		"mon, the health status is older than the last restart": {
-			mon(func(f *migration.Input) { f.Daemons[osd1].Rollout.AvailableSince = f.Health.Checked }),
+			mon(func(f *method.Input) { f.Daemons[osd1].Rollout.AvailableSince = f.Health.Checked }),
 			reason.Settling, "11:59",
 		},
 		"OSD, the health status is older than the last step": {
-			osd(func(f *migration.Input) { f.Daemons[osd1].Export.Asked.At = now.Add(-time.Second) }), reason.Settling,
+			osd(func(f *method.Input) { f.Daemons[osd1].Export.Asked.At = now.Add(-time.Second) }), reason.Settling,
 			"",
 		},
 
@@ -310,34 +319,34 @@ func TestMigrationWaits(t *testing.T) {
 		"OSD, MGR_DOWN":         {osd(unhealthyCluster("MGR_DOWN")), reason.CephUnhealthy, "MGR_DOWN"},
 		"OSD, OSDMAP_FLAGS":     {osd(unhealthyCluster("OSDMAP_FLAGS")), reason.CephUnhealthy, "OSDMAP_FLAGS"},
 		"OSD, another OSD is unavailable": {
-			osd(func(f *migration.Input) { f.Daemons[osd1].Rollout.Available = false }), reason.Unavailable, `osd "1"`,
+			osd(func(f *method.Input) { f.Daemons[osd1].Rollout.Available = false }), reason.Unavailable, `osd "1"`,
 		},
 		"OSD, a mon has the label do-not-reconcile": {
-			osd(func(f *migration.Input) { f.Daemons[monC].Rollout.Skipped = true }), reason.ReconcileSkipped,
+			osd(func(f *method.Input) { f.Daemons[monC].Rollout.Skipped = true }), reason.ReconcileSkipped,
 			`mon "c"`,
 		},
 		"OSD, a mon is out of quorum": {
-			osd(func(f *migration.Input) { f.List.OutOfQuorum = []string{"b"} }), reason.CephUnhealthy, "b",
+			osd(func(f *method.Input) { f.List.OutOfQuorum = []string{"b"} }), reason.CephUnhealthy, "b",
 		},
-		"OSD, the last write did not change the address": {osd(func(f *migration.Input) {
+		"OSD, the last write did not change the address": {osd(func(f *method.Input) {
 			f.Daemons[osd0].Export.Asked = inventory.Asked{For: addr("242.0.0.10"), At: now.Add(-time.Minute)}
 		}), reason.NotRewritten, "11:59"},
 		"MDS, FS_DEGRADED": {mds(unhealthyCluster("FS_DEGRADED")), reason.CephUnhealthy, "FS_DEGRADED"},
 		"MDS, FS_WITH_FAILED_MDS": {
 			mds(unhealthyCluster("FS_WITH_FAILED_MDS")), reason.CephUnhealthy, "FS_WITH_FAILED_MDS",
 		},
-		"MDS, another one did not start": {mds(func(f *migration.Input) {
+		"MDS, another one did not start": {mds(func(f *method.Input) {
 			failed := daemon(rook.MDS, "myfs-b", 13)
 			failed.Export.Migration.RetryAt = now.Add(time.Minute)
 			f.Daemons = append(f.Daemons, failed)
 		}), reason.NotStarted, "12:01"},
-		"all OSDs have the label do-not-reconcile": {osd(func(f *migration.Input) {
+		"all OSDs have the label do-not-reconcile": {osd(func(f *method.Input) {
 			f.Daemons[osd0].Rollout.Skipped, f.Daemons[osd1].Rollout.Skipped = true, true
 		}), reason.ReconcileSkipped, "rook-ceph-osd-0"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			step, why := migration.Next(*c.facts)
-			require.Equal(t, migration.Wait, step.Action)
+			require.Equal(t, method.Wait, step.Action)
 			require.Equal(t, c.want, why.Code, why.Detail)
 			require.Contains(t, why.Detail, c.says)
 			require.True(t, why.Code.Known())
@@ -351,18 +360,18 @@ func replaceDisk(osd *inventory.Daemon) {
 		true, true, true
 }
 
-func unhealthyCluster(check string) func(*migration.Input) {
-	return func(f *migration.Input) { f.Health.Status, f.Health.Checks = "HEALTH_WARN", []string{check} }
+func unhealthyCluster(check string) func(*method.Input) {
+	return func(f *method.Input) { f.Health.Status, f.Health.Checks = "HEALTH_WARN", []string{check} }
 }
 
-func everyMon(f *migration.Input, edit func(*inventory.Daemon)) {
+func everyMon(f *method.Input, edit func(*inventory.Daemon)) {
 	for i := range osd0 {
 		edit(&f.Daemons[i])
 	}
 }
 
 func TestNextStep(t *testing.T) {
-	stopped := func(f *migration.Input, edit func(*inventory.Daemon)) *migration.Input {
+	stopped := func(f *method.Input, edit func(*inventory.Daemon)) *method.Input {
 		a := &f.Daemons[monA]
 		a.Export.Migration = inventory.Migration{Since: now.Add(-5 * time.Minute), Generation: 1, Newest: "c"}
 		a.Rollout.Replicas, a.Rollout.Available, a.Rollout.Generation = 0, false, 2
@@ -370,17 +379,17 @@ func TestNextStep(t *testing.T) {
 		edit(a)
 		return f
 	}
-	restarted := func(undone int) *migration.Input {
+	restarted := func(undone int) *method.Input {
 		return stopped(healthyCluster(), func(a *inventory.Daemon) {
 			a.Rollout.Replicas, a.Rollout.Available, a.Rollout.Generation = 1, true, 3
 			a.Export.Migration.Undone = undone
 		})
 	}
-	calm := func(f *migration.Input) *migration.Input {
+	calm := func(f *method.Input) *method.Input {
 		f.Health.Checks, f.List.OutOfQuorum = nil, nil
 		return f
 	}
-	replaced := func(edit func(*migration.Input)) *migration.Input {
+	replaced := func(edit func(*method.Input)) *method.Input {
 		f := calm(stopped(healthyCluster(), func(a *inventory.Daemon) { a.Deployed, a.Listed = false, netip.Addr{} }))
 		d := daemon(rook.Mon, "d", 4)
 		global(&d)
@@ -391,7 +400,7 @@ func TestNextStep(t *testing.T) {
 		return f
 	}
 	// lost returns an MDS at a global IP that its export, created some time ago, does not have.
-	lost := func(created time.Duration, edit func(*inventory.Export)) *migration.Input {
+	lost := func(created time.Duration, edit func(*inventory.Export)) *method.Input {
 		return withMDS(func(d *inventory.Daemon) {
 			global(d)
 			d.Export.GlobalIP, d.Export.Created = netip.Addr{}, now.Add(created)
@@ -399,261 +408,261 @@ func TestNextStep(t *testing.T) {
 		})
 	}
 	for name, c := range map[string]struct {
-		facts  *migration.Input
-		action migration.Action
+		facts  *method.Input
+		action method.Action
 		daemon string
 		code   reason.Code
 		move   string
 	}{
 		"the first mon is stopped": {
-			healthyCluster(), migration.StopMon, "rook-ceph-mon-a", reason.MonStopped,
+			healthyCluster(), method.StopMon, "rook-ceph-mon-a", reason.MonStopped,
 			"since=2026-11-25T12:00:00Z generation=1 newest=c",
 		},
 		"a mon whose export is not Valid is migrated last": {
-			func() *migration.Input {
+			func() *method.Input {
 				f := healthyCluster()
 				f.Daemons[monA].Export.Valid = metav1.ConditionFalse
 				return f
-			}(), migration.StopMon, "rook-ceph-mon-b", reason.MonStopped,
+			}(), method.StopMon, "rook-ceph-mon-b", reason.MonStopped,
 			"since=2026-11-25T12:00:00Z generation=1 newest=c",
 		},
 		"the second mon is stopped after the first was migrated": {
-			func() *migration.Input {
+			func() *method.Input {
 				f := healthyCluster()
 				global(&f.Daemons[monA])
 				return f
-			}(), migration.StopMon, "rook-ceph-mon-b", reason.MonStopped,
+			}(), method.StopMon, "rook-ceph-mon-b", reason.MonStopped,
 			"since=2026-11-25T12:00:00Z generation=1 newest=c",
 		},
 		"the first mon is stopped in spite of an unrelated warning": {
-			func() *migration.Input { f := healthyCluster(); unhealthyCluster("PG_NOT_DEEP_SCRUBBED")(f); return f }(),
-			migration.StopMon, "rook-ceph-mon-a", reason.MonStopped, "since=2026-11-25T12:00:00Z generation=1 newest=c",
+			func() *method.Input { f := healthyCluster(); unhealthyCluster("PG_NOT_DEEP_SCRUBBED")(f); return f }(),
+			method.StopMon, "rook-ceph-mon-a", reason.MonStopped, "since=2026-11-25T12:00:00Z generation=1 newest=c",
 		},
 		"a stopped mon is replaced by Rook": {
-			stopped(healthyCluster(), func(*inventory.Daemon) {}), migration.Wait, "rook-ceph-mon-a", reason.MonStopped,
+			stopped(healthyCluster(), func(*inventory.Daemon) {}), method.Wait, "rook-ceph-mon-a", reason.MonStopped,
 			"",
 		},
-		"a stopped mon is replaced while the migration is disabled": {func() *migration.Input {
+		"a stopped mon is replaced while the migration is disabled": {func() *method.Input {
 			f := stopped(healthyCluster(), func(*inventory.Daemon) {})
 			f.Settings.Disabled = true
 			return f
-		}(), migration.Wait, "rook-ceph-mon-a", reason.MonStopped, ""},
+		}(), method.Wait, "rook-ceph-mon-a", reason.MonStopped, ""},
 		"Rook has its timeout and ten minutes to replace the mon": {
 			stopped(healthyCluster(), func(a *inventory.Daemon) {
 				a.Export.Migration.Since = now.Add(-20*time.Minute + time.Second)
-			}), migration.Wait, "rook-ceph-mon-a", reason.MonStopped, "",
+			}), method.Wait, "rook-ceph-mon-a", reason.MonStopped, "",
 		},
 		"a stopped mon with a time in the future is started": {
 			stopped(healthyCluster(), func(a *inventory.Daemon) { a.Export.Migration.Since = now.AddDate(100, 0, 0) }),
-			migration.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced,
+			method.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced,
 			"since=2126-11-25T12:00:00Z generation=1 newest=c failed=1 retry-at=2026-11-25T12:30:00Z",
 		},
 		"a mon that Rook did not replace is started, and retried after half an hour": {
 			stopped(healthyCluster(), func(a *inventory.Daemon) {
 				a.Export.Migration.Since = now.Add(-20 * time.Minute)
-			}), migration.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced,
+			}), method.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced,
 			"since=2026-11-25T11:40:00Z generation=1 newest=c failed=1 retry-at=2026-11-25T12:30:00Z",
 		},
 		"a mon with the label do-not-reconcile is not started": {stopped(healthyCluster(), func(a *inventory.Daemon) {
 			a.Export.Migration.Since, a.Rollout.Skipped = now.Add(-20*time.Minute), true
-		}), migration.Wait, "rook-ceph-mon-a", reason.ReconcileSkipped, ""},
+		}), method.Wait, "rook-ceph-mon-a", reason.ReconcileSkipped, ""},
 		"a new leader does not start a mon with the label do-not-reconcile": {
 			stopped(healthyCluster(), func(a *inventory.Daemon) {
 				a.Export.Migration.RetryAt, a.Rollout.Skipped = now.Add(time.Minute), true
-			}), migration.Wait, "rook-ceph-mon-a", reason.ReconcileSkipped, "",
+			}), method.Wait, "rook-ceph-mon-a", reason.ReconcileSkipped, "",
 		},
 		"after the second failure, the mon is retried after two hours": {
 			stopped(healthyCluster(), func(a *inventory.Daemon) {
 				a.Export.Migration.Since, a.Export.Migration.Failed = now.Add(-20*time.Minute), 1
-			}), migration.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced,
+			}), method.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced,
 			"since=2026-11-25T11:40:00Z generation=1 newest=c failed=2 retry-at=2026-11-25T14:00:00Z",
 		},
 		"a mon that Rook did not replace is started while the migration is disabled": {
-			func() *migration.Input {
+			func() *method.Input {
 				f := stopped(healthyCluster(), func(a *inventory.Daemon) {
 					a.Export.Migration.Since = now.Add(-20 * time.Minute)
 				})
-				f.NamespaceSettings.Migrate = "false"
+				f.Cluster.Settings.MigrationOff = true
 				return f
-			}(), migration.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced,
+			}(), method.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced,
 			"since=2026-11-25T11:40:00Z generation=1 newest=c failed=1 retry-at=2026-11-25T12:30:00Z",
 		},
 		"a stopped mon is started at once if another mon fails": {
-			func() *migration.Input {
+			func() *method.Input {
 				f := stopped(healthyCluster(), func(*inventory.Daemon) {})
 				f.Daemons[monB].Rollout.Available, f.Daemons[monB].Rollout.Down = false, true
 				return f
-			}(), migration.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced,
+			}(), method.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced,
 			"since=2026-11-25T11:55:00Z generation=1 newest=c failed=1 retry-at=2026-11-25T12:30:00Z",
 		},
-		"a stopped mon is not started if enough others are in quorum": {func() *migration.Input {
+		"a stopped mon is not started if enough others are in quorum": {func() *method.Input {
 			f := healthyCluster()
 			f.Daemons = slices.Insert(f.Daemons, osd0, daemon(rook.Mon, "d", 4), daemon(rook.Mon, "e", 5))
 			f = stopped(f, func(a *inventory.Daemon) { a.Export.Migration.Newest = "e" })
 			f.Daemons[monB].Rollout.Available, f.Daemons[monB].Rollout.Down = false, true
 			return f
-		}(), migration.Wait, "rook-ceph-mon-a", reason.MonStopped, ""},
-		"a stopped mon is not started if another one restarts": {func() *migration.Input {
+		}(), method.Wait, "rook-ceph-mon-a", reason.MonStopped, ""},
+		"a stopped mon is not started if another one restarts": {func() *method.Input {
 			f := stopped(healthyCluster(), func(*inventory.Daemon) {})
 			f.Daemons[monB].Rollout.Available = false
 			return f
-		}(), migration.Wait, "rook-ceph-mon-a", reason.MonStopped, ""},
-		"a stopped mon is not started if its replacement is down": {func() *migration.Input {
+		}(), method.Wait, "rook-ceph-mon-a", reason.MonStopped, ""},
+		"a stopped mon is not started if its replacement is down": {func() *method.Input {
 			f := stopped(healthyCluster(), func(*inventory.Daemon) {})
 			d := daemon(rook.Mon, "d", 4)
 			d.Rollout.Available, d.Rollout.Down = false, true
 			f.Daemons = slices.Insert(f.Daemons, osd0, d)
 			return f
-		}(), migration.Wait, "rook-ceph-mon-a", reason.MonStopped, ""},
+		}(), method.Wait, "rook-ceph-mon-a", reason.MonStopped, ""},
 		"a new leader starts the mon that the last leader wanted to start": {
 			stopped(healthyCluster(), func(a *inventory.Daemon) {
 				a.Export.Migration.Failed, a.Export.Migration.RetryAt = 1, now.Add(time.Minute)
-			}), migration.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced,
+			}), method.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced,
 			"since=2026-11-25T11:55:00Z generation=1 newest=c failed=1 retry-at=2026-11-25T12:01:00Z",
 		},
 		"a started mon is retried later": {
 			stopped(healthyCluster(), func(a *inventory.Daemon) {
 				a.Rollout.Replicas, a.Rollout.Generation = 1, 3
 				a.Export.Migration.Failed, a.Export.Migration.RetryAt = 1, now.Add(time.Minute)
-			}), migration.StoreProgress, "rook-ceph-mon-a", reason.MonNotReplaced,
+			}), method.StoreProgress, "rook-ceph-mon-a", reason.MonNotReplaced,
 			"failed=1 retry-at=2026-11-25T12:01:00Z",
 		},
 
 		"a stopped mon without a record is started": {stopped(healthyCluster(), func(a *inventory.Daemon) {
 			a.Export.Migration, a.Rollout.ScaledByMigration = inventory.Migration{}, true
-		}), migration.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced, ""},
-		"a stopped mon is started if its CephCluster is being deleted": {func() *migration.Input {
+		}), method.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced, ""},
+		"a stopped mon is started if its CephCluster is being deleted": {func() *method.Input {
 			f := stopped(healthyCluster(), func(a *inventory.Daemon) { a.Rollout.ScaledByMigration = true })
 			f.Cluster.Deleting = true
 			return f
-		}(), migration.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced, ""},
+		}(), method.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced, ""},
 		"a new leader stops the mon that the last leader wanted to stop": {
 			calm(stopped(healthyCluster(), func(a *inventory.Daemon) {
 				a.Rollout.Replicas, a.Rollout.Available, a.Rollout.Generation = 1, true, 1
-			})), migration.StopMon, "rook-ceph-mon-a", reason.MonStopped,
+			})), method.StopMon, "rook-ceph-mon-a", reason.MonStopped,
 			"since=2026-11-25T12:00:00Z generation=1 newest=c",
 		},
 		"a mon that Rook has started is stopped again": {
-			calm(restarted(0)), migration.StopMon, "rook-ceph-mon-a", reason.MonStopped,
+			calm(restarted(0)), method.StopMon, "rook-ceph-mon-a", reason.MonStopped,
 			"since=2026-11-25T12:00:00Z generation=3 newest=c undone=1",
 		},
 		"a mon that Rook has started is not stopped in an unhealthy cluster": {
-			restarted(0), migration.Wait, "rook-ceph-mon-a", reason.CephUnhealthy, "",
+			restarted(0), method.Wait, "rook-ceph-mon-a", reason.CephUnhealthy, "",
 		},
 		"a mon that Rook has started is not stopped while the migration is paused": {
-			func() *migration.Input { f := restarted(0); f.NamespaceSettings.Migrate = "pause"; return f }(),
-			migration.StoreProgress, "rook-ceph-mon-a", reason.MigrationOff, "",
+			func() *method.Input { f := restarted(0); f.Cluster.Settings.MigrationOff = true; return f }(),
+			method.StoreProgress, "rook-ceph-mon-a", reason.MigrationOff, "",
 		},
-		"a mon that Rook has started is not stopped if it has its global IP": {func() *migration.Input {
+		"a mon that Rook has started is not stopped if it has its global IP": {func() *method.Input {
 			f := calm(restarted(0))
 			global(&f.Daemons[monA])
 			return f
-		}(), migration.StoreProgress, "rook-ceph-mon-a", reason.AlreadyRight, ""},
+		}(), method.StoreProgress, "rook-ceph-mon-a", reason.AlreadyRight, ""},
 		"a mon that Rook has started twice is stopped a third time": {
-			calm(restarted(2)), migration.StopMon, "rook-ceph-mon-a", reason.MonStopped,
+			calm(restarted(2)), method.StopMon, "rook-ceph-mon-a", reason.MonStopped,
 			"since=2026-11-25T12:00:00Z generation=3 newest=c undone=3",
 		},
 		"a mon that Rook has started three times is retried later": {
-			calm(restarted(3)), migration.StoreProgress, "rook-ceph-mon-a", reason.MonNotReplaced,
+			calm(restarted(3)), method.StoreProgress, "rook-ceph-mon-a", reason.MonNotReplaced,
 			"failed=1 retry-at=2026-11-25T12:30:00Z",
 		},
 
 		"a deleted mon must leave Rook's list": {
-			calm(stopped(healthyCluster(), func(a *inventory.Daemon) { a.Deployed = false })), migration.Wait,
+			calm(stopped(healthyCluster(), func(a *inventory.Daemon) { a.Deployed = false })), method.Wait,
 			"rook-ceph-mon-a", reason.MonStopped, "",
 		},
 		"the migration of a replaced mon is finished": {
-			replaced(func(*migration.Input) {}), migration.StoreProgress, "rook-ceph-mon-a", reason.MonReplaced, "",
+			replaced(func(*method.Input) {}), method.StoreProgress, "rook-ceph-mon-a", reason.MonReplaced, "",
 		},
-		"the Deployment of a replaced mon is reported if Rook did not delete it": {replaced(func(f *migration.Input) {
+		"the Deployment of a replaced mon is reported if Rook did not delete it": {replaced(func(f *method.Input) {
 			f.Daemons[monA].Deployed, f.Daemons[monA].Rollout = true, inventory.Rollout{Generation: 2}
 			f.Daemons[monA].Export.Migration.Since = now.Add(-time.Hour)
-		}), migration.StoreProgress, "rook-ceph-mon-a", reason.MonLeftBehind, ""},
+		}), method.StoreProgress, "rook-ceph-mon-a", reason.MonLeftBehind, ""},
 		"the next mon is stopped, although Rook did not delete a replaced one": {
-			replaced(func(f *migration.Input) {
+			replaced(func(f *method.Input) {
 				f.Daemons[monA].Deployed, f.Daemons[monA].Rollout = true, inventory.Rollout{Generation: 2}
 				f.Daemons[monA].Export.Migration = inventory.Migration{Failed: 1, RetryAt: now.Add(time.Hour)}
-			}), migration.StopMon, "rook-ceph-mon-b", reason.MonStopped,
+			}), method.StopMon, "rook-ceph-mon-b", reason.MonStopped,
 			"since=2026-11-25T12:00:00Z generation=1 newest=d",
 		},
 		"waits until the new mon is available": {
-			replaced(func(f *migration.Input) { f.Daemons[osd0].Rollout.Available = false }), migration.Wait,
+			replaced(func(f *method.Input) { f.Daemons[osd0].Rollout.Available = false }), method.Wait,
 			"rook-ceph-mon-a", reason.Unavailable, "",
 		},
 		"waits while Rook creates another mon": {
-			replaced(func(f *migration.Input) { f.Placing = true }), migration.Wait, "rook-ceph-mon-a",
+			replaced(func(f *method.Input) { f.Placing = true }), method.Wait, "rook-ceph-mon-a",
 			reason.ClusterNotReady, "",
 		},
 		"waits for a new health status": {
-			replaced(func(f *migration.Input) { f.Health.Checked = now.Add(-time.Hour) }), migration.Wait,
+			replaced(func(f *method.Input) { f.Health.Checked = now.Add(-time.Hour) }), method.Wait,
 			"rook-ceph-mon-a", reason.StatusOld, "",
 		},
 		"waits during HEALTH_ERR": {
-			replaced(func(f *migration.Input) { f.Health.Status = "HEALTH_ERR" }), migration.Wait, "rook-ceph-mon-a",
+			replaced(func(f *method.Input) { f.Health.Status = "HEALTH_ERR" }), method.Wait, "rook-ceph-mon-a",
 			reason.CephUnhealthy, "",
 		},
 		"waits during MON_DOWN": {
-			replaced(unhealthyCluster("MON_DOWN")), migration.Wait, "rook-ceph-mon-a", reason.CephUnhealthy, "",
+			replaced(unhealthyCluster("MON_DOWN")), method.Wait, "rook-ceph-mon-a", reason.CephUnhealthy, "",
 		},
 		"waits while a mon is out of quorum": {
-			replaced(func(f *migration.Input) { f.List.OutOfQuorum = []string{"d"} }), migration.Wait,
+			replaced(func(f *method.Input) { f.List.OutOfQuorum = []string{"d"} }), method.Wait,
 			"rook-ceph-mon-a", reason.CephUnhealthy, "",
 		},
 		"waits until the new mon is listed": {
-			replaced(func(f *migration.Input) { f.List.Mons = 2 }), migration.Wait, "rook-ceph-mon-a",
+			replaced(func(f *method.Input) { f.List.Mons = 2 }), method.Wait, "rook-ceph-mon-a",
 			reason.MonCountDiffers, "",
 		},
 		"waits until Rook's list has the global IP of the new mon": {
-			replaced(func(f *migration.Input) { f.Daemons[osd0].Listed = addr("10.96.0.4") }), migration.Wait,
+			replaced(func(f *method.Input) { f.Daemons[osd0].Listed = addr("10.96.0.4") }), method.Wait,
 			"rook-ceph-mon-a", reason.EndpointWrong, "",
 		},
 		"waits for a health status after the start of the new mon": {
-			replaced(func(f *migration.Input) { f.Health.Checked = now.Add(-2 * time.Minute) }), migration.Wait,
+			replaced(func(f *method.Input) { f.Health.Checked = now.Add(-2 * time.Minute) }), method.Wait,
 			"rook-ceph-mon-a", reason.Settling, "",
 		},
-		"a new mon with its ClusterIP is a failure": {replaced(func(f *migration.Input) {
+		"a new mon with its ClusterIP is a failure": {replaced(func(f *method.Input) {
 			f.Daemons[osd0] = daemon(rook.Mon, "d", 4)
-		}), migration.StoreProgress, "rook-ceph-mon-d", reason.NotRewritten, "failed=1 retry-at=2026-11-25T12:30:00Z"},
+		}), method.StoreProgress, "rook-ceph-mon-d", reason.NotRewritten, "failed=1 retry-at=2026-11-25T12:30:00Z"},
 
 		"the first OSD is written after the last mon": {
-			monsDone(), migration.WriteDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, "",
+			monsDone(), method.WriteDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, "",
 		},
-		"an OSD with the label do-not-reconcile is skipped": {func() *migration.Input {
+		"an OSD with the label do-not-reconcile is skipped": {func() *method.Input {
 			f := monsDone()
 			f.Daemons[osd0].Rollout.Skipped = true
 			return f
-		}(), migration.WriteDaemon, "rook-ceph-osd-1", reason.DaemonRestarts, ""},
+		}(), method.WriteDaemon, "rook-ceph-osd-1", reason.DaemonRestarts, ""},
 		"the replacement of a disk does not delay a mon": {
-			func() *migration.Input {
+			func() *method.Input {
 				f := healthyCluster()
 				replaceDisk(&f.Daemons[osd0])
 				return f
-			}(), migration.StopMon, "rook-ceph-mon-a", reason.MonStopped,
+			}(), method.StopMon, "rook-ceph-mon-a", reason.MonStopped,
 			"since=2026-11-25T12:00:00Z generation=1 newest=c",
 		},
-		"the replacement of a disk does not delay another OSD": {func() *migration.Input {
+		"the replacement of a disk does not delay another OSD": {func() *method.Input {
 			f := monsDone()
 			replaceDisk(&f.Daemons[osd0])
 			return f
-		}(), migration.WriteDaemon, "rook-ceph-osd-1", reason.DaemonRestarts, ""},
-		"a muted check does not delay an OSD": {func() *migration.Input {
+		}(), method.WriteDaemon, "rook-ceph-osd-1", reason.DaemonRestarts, ""},
+		"a muted check does not delay an OSD": {func() *method.Input {
 			f := monsDone()
 			f.Health.Status, f.Health.Checks = "HEALTH_WARN", []string{"OSD_UNREACHABLE"}
 			return f
-		}(), migration.WriteDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
-		"an OSD whose address changed is written again": {func() *migration.Input {
+		}(), method.WriteDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
+		"an OSD whose address changed is written again": {func() *method.Input {
 			f := monsDone()
 			global(&f.Daemons[osd1])
 			f.Daemons[osd0].Address = addr("242.0.0.77")
 			f.Daemons[osd0].Export.Asked = inventory.Asked{For: addr("242.0.0.77"), At: now.Add(-2 * time.Minute)}
 			return f
-		}(), migration.WriteDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
-		"an OSD is written again after half an hour if its address did not change": {func() *migration.Input {
+		}(), method.WriteDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
+		"an OSD is written again after half an hour if its address did not change": {func() *method.Input {
 			f := monsDone()
 			f.Daemons[osd0].Export.Asked = inventory.Asked{For: addr("242.0.0.10"), At: now.Add(-30 * time.Minute)}
 			return f
-		}(), migration.WriteDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
-		"an OSD is written if the last writes have a time in the future": {func() *migration.Input {
+		}(), method.WriteDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
+		"an OSD is written if the last writes have a time in the future": {func() *method.Input {
 			f := monsDone()
 			for _, i := range []int{osd0, osd1} {
 				f.Daemons[i].Export.Asked = inventory.Asked{
@@ -661,141 +670,140 @@ func TestNextStep(t *testing.T) {
 				}
 			}
 			return f
-		}(), migration.WriteDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
-		"two migrated mons do not delay an OSD": {func() *migration.Input {
+		}(), method.WriteDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
+		"two migrated mons do not delay an OSD": {func() *method.Input {
 			f := monsDone()
 			f.Cluster.MonCount = 2
 			return f
-		}(), migration.WriteDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
+		}(), method.WriteDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
 		"an MDS gets its global IP after the OSDs": {
-			withMDS(func(*inventory.Daemon) {}), migration.WriteDaemon, "rook-ceph-mds-myfs-a", reason.DaemonRestarts,
+			withMDS(func(*inventory.Daemon) {}), method.WriteDaemon, "rook-ceph-mds-myfs-a", reason.DaemonRestarts,
 			"",
 		},
-		"an MDS of a type that is disabled gets its pod IP": {withMDS(func(d *inventory.Daemon) {
+		"an MDS of a type that is disabled gets its pod IP": {withDisabledMDS(func(d *inventory.Daemon) {
 			global(d)
-			d.Disabled, d.Export.Valid = true, metav1.ConditionFalse
-		}), migration.WriteDaemon, "rook-ceph-mds-myfs-a", reason.PodIPRestored, ""},
-		"it does so while the migration is disabled": {func() *migration.Input {
-			f := withMDS(func(d *inventory.Daemon) { global(d); d.Disabled = true })
+			d.Export.Valid = metav1.ConditionFalse
+		}), method.WriteDaemon, "rook-ceph-mds-myfs-a", reason.PodIPRestored, ""},
+		"it does so while the migration is disabled": {func() *method.Input {
+			f := withDisabledMDS(global)
 			f.Settings.Disabled = true
 			f.Daemons[osd0].Address = netip.Addr{}
 			return f
-		}(), migration.WriteDaemon, "rook-ceph-mds-myfs-a", reason.PodIPRestored, ""},
-		"an MDS with other ports gets its pod IP while Ceph is unhealthy": {func() *migration.Input {
-			f := withMDS(func(d *inventory.Daemon) { global(d); d.Disabled = true })
-			f.Cluster.EnabledTypes, f.Health.Status = []rook.Type{rook.MDS}, "HEALTH_ERR"
+		}(), method.WriteDaemon, "rook-ceph-mds-myfs-a", reason.PodIPRestored, ""},
+		"an MDS with other ports gets its pod IP while Ceph is unhealthy": {func() *method.Input {
+			f := withMDS(global)
+			f.Cluster.MDSPorts, f.Health.Status = "ms_bind_port_min is 7000", "HEALTH_ERR"
 			return f
-		}(), migration.WriteDaemon, "rook-ceph-mds-myfs-a", reason.PodIPRestored, ""},
+		}(), method.WriteDaemon, "rook-ceph-mds-myfs-a", reason.PodIPRestored, ""},
 		"an MDS that does not start gets its pod IP": {withMDS(func(d *inventory.Daemon) {
 			global(d)
 			d.Export.Asked = inventory.Asked{For: d.Address, At: now.Add(-4 * time.Minute)}
 			d.Export.Migration.Failed = 1
 			d.Rollout.Available, d.Rollout.Down, d.Rollout.AvailableSince = false, true,
 				now.Add(-4*time.Minute+10*time.Second)
-		}), migration.WriteDaemon, "rook-ceph-mds-myfs-a", reason.NotStarted, "failed=2 retry-at=2026-11-25T14:00:00Z"},
+		}), method.WriteDaemon, "rook-ceph-mds-myfs-a", reason.NotStarted, "failed=2 retry-at=2026-11-25T14:00:00Z"},
 		"an MDS whose node fails later is tried again sooner": {withMDS(func(d *inventory.Daemon) {
 			global(d)
 			d.Export.Migration.Failed = 1
 			d.Export.Asked = inventory.Asked{For: d.Address, At: now.Add(-time.Hour)}
 			d.Rollout.Available, d.Rollout.Down, d.Rollout.AvailableSince = false, true, now.Add(-10*time.Minute)
-		}), migration.WriteDaemon, "rook-ceph-mds-myfs-a", reason.NotStarted, "failed=1 retry-at=2026-11-25T12:30:00Z"},
+		}), method.WriteDaemon, "rook-ceph-mds-myfs-a", reason.NotStarted, "failed=1 retry-at=2026-11-25T12:30:00Z"},
 		"an MDS that is down does not wait for a mon": {
 			stopped(withMDS(func(d *inventory.Daemon) {
 				global(d)
 				d.Rollout.Available, d.Rollout.Down = false, true
-			}), func(*inventory.Daemon) {}), migration.WriteDaemon, "rook-ceph-mds-myfs-a", reason.NotStarted,
+			}), func(*inventory.Daemon) {}), method.WriteDaemon, "rook-ceph-mds-myfs-a", reason.NotStarted,
 			"failed=1 retry-at=2026-11-25T12:30:00Z",
 		},
 		"an MDS that restarts keeps its global IP": {withMDS(func(d *inventory.Daemon) {
 			global(d)
 			d.Rollout.Available, d.Rollout.Down, d.Rollout.AvailableSince = false, true, now.Add(-time.Minute)
-		}), migration.Wait, "", reason.MigrationDone, ""},
-		"an MDS of a type that is disabled gets its pod IP while it is down": {func() *migration.Input {
-			f := withMDS(func(d *inventory.Daemon) {
+		}), method.Wait, "", reason.MigrationDone, ""},
+		"an MDS of a type that is disabled gets its pod IP while it is down": {func() *method.Input {
+			f := withDisabledMDS(func(d *inventory.Daemon) {
 				global(d)
-				d.Disabled = true
 				d.Rollout.Available, d.Rollout.Down = false, true
 			})
 			unhealthyCluster("FS_DEGRADED")(f)
 			f.Daemons[osd0].Address = netip.Addr{}
 			return f
-		}(), migration.WriteDaemon, "rook-ceph-mds-myfs-a", reason.PodIPRestored, ""},
+		}(), method.WriteDaemon, "rook-ceph-mds-myfs-a", reason.PodIPRestored, ""},
 		"an MDS whose new export gets no global IP gets its pod IP": {
-			lost(-4*time.Minute, func(e *inventory.Export) { e.Valid = metav1.ConditionFalse }), migration.WriteDaemon,
+			lost(-4*time.Minute, func(e *inventory.Export) { e.Valid = metav1.ConditionFalse }), method.WriteDaemon,
 			"rook-ceph-mds-myfs-a", reason.PodIPRestored, "",
 		},
 		"an MDS whose new export has no global IP yet keeps its address": {
-			lost(-time.Minute, func(e *inventory.Export) { e.Valid = metav1.ConditionFalse }), migration.Wait,
+			lost(-time.Minute, func(e *inventory.Export) { e.Valid = metav1.ConditionFalse }), method.Wait,
 			"rook-ceph-mds-myfs-a", reason.ExportNotValid, "",
 		},
 		"an MDS without an export gets its pod IP": {
-			lost(0, func(e *inventory.Export) { *e = inventory.Export{} }), migration.WriteDaemon,
+			lost(0, func(e *inventory.Export) { *e = inventory.Export{} }), method.WriteDaemon,
 			"rook-ceph-mds-myfs-a", reason.PodIPRestored, "",
 		},
-		"an MDS without its LoadBalancer Service keeps its address": {func() *migration.Input {
+		"an MDS without its LoadBalancer Service keeps its address": {func() *method.Input {
 			f := lost(0, func(e *inventory.Export) { *e = inventory.Export{} })
-			f.Cluster.UsesLoadBalancers = true
-			f.Cluster.Range.Prefix = netip.MustParsePrefix("242.0.0.0/24")
+			f.Cluster.Provider.ChoosesAddresses = true
+			f.Cluster.Provider.Range = netip.MustParsePrefix("242.0.0.0/24")
 			return f
-		}(), migration.Wait, "rook-ceph-mds-myfs-a", reason.ExportMissing, ""},
+		}(), method.Wait, "rook-ceph-mds-myfs-a", reason.ExportMissing, ""},
 		"an MDS with a fallback Service keeps its address": {withMDS(func(d *inventory.Daemon) {
 			global(d)
 			d.Export = inventory.Export{}
-			d.Fallback = inventory.NewBalancer(d.Daemon, inventory.Cluster{}, inventory.Balancer{Address: d.Address})
+			d.Fallback = services.NewBalancer(d.Daemon, inventory.Cluster{}, services.Balancer{Address: d.Address})
 			d.Fallback.Status.LoadBalancer.Ingress = []corev1.LoadBalancerIngress{{IP: d.Address.String()}}
-		}), migration.Wait, "rook-ceph-mds-myfs-a", reason.ExportMissing, ""},
+		}), method.Wait, "rook-ceph-mds-myfs-a", reason.ExportMissing, ""},
 		"an MDS with an export of another owner gets its pod IP": {
 			lost(-time.Hour, func(e *inventory.Export) { e.Managed, e.GlobalIP = false, addr("242.0.0.12") }),
-			migration.WriteDaemon, "rook-ceph-mds-myfs-a", reason.PodIPRestored, "",
+			method.WriteDaemon, "rook-ceph-mds-myfs-a", reason.PodIPRestored, "",
 		},
 		"an MDS whose export has another global IP gets its pod IP": {
-			lost(-time.Hour, func(e *inventory.Export) { e.GlobalIP = addr("242.0.0.99") }), migration.WriteDaemon,
+			lost(-time.Hour, func(e *inventory.Export) { e.GlobalIP = addr("242.0.0.99") }), method.WriteDaemon,
 			"rook-ceph-mds-myfs-a", reason.PodIPRestored, "",
 		},
 		"an MDS keeps its address if the sources disagree": {
 			lost(-time.Hour, func(e *inventory.Export) {
 				e.GlobalIP, e.Refused = addr("242.0.0.99"), reason.SourcesDisagree
-			}), migration.Wait, "rook-ceph-mds-myfs-a", reason.SourcesDisagree, "",
+			}), method.Wait, "rook-ceph-mds-myfs-a", reason.SourcesDisagree, "",
 		},
 		"an MDS keeps its address if the sources fail after that": {
-			lost(-time.Hour, func(e *inventory.Export) { e.Refused = reason.DNSFailed }), migration.Wait,
+			lost(-time.Hour, func(e *inventory.Export) { e.Refused = reason.DNSFailed }), method.Wait,
 			"rook-ceph-mds-myfs-a", reason.DNSFailed, "",
 		},
 		"an MDS keeps its address after rook-clusterset was reinstalled": {
-			lost(-time.Hour, func(*inventory.Export) {}), migration.Wait, "rook-ceph-mds-myfs-a", reason.AddressUnknown,
+			lost(-time.Hour, func(*inventory.Export) {}), method.Wait, "rook-ceph-mds-myfs-a", reason.AddressUnknown,
 			"",
 		},
-		"OSDs are written before an MDS": {func() *migration.Input {
+		"OSDs are written before an MDS": {func() *method.Input {
 			f := withMDS(func(*inventory.Daemon) {})
 			f.Daemons[osd0].Address = netip.Addr{}
 			slices.Reverse(f.Daemons)
 			return f
-		}(), migration.WriteDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
-		"an OSD that is blocked does not delay an MDS": {func() *migration.Input {
+		}(), method.WriteDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
+		"an OSD that is blocked does not delay an MDS": {func() *method.Input {
 			f := withMDS(func(*inventory.Daemon) {})
 			f.Daemons[osd0].Address, f.Daemons[osd0].Rollout.Skipped = netip.Addr{}, true
 			return f
-		}(), migration.WriteDaemon, "rook-ceph-mds-myfs-a", reason.DaemonRestarts, ""},
+		}(), method.WriteDaemon, "rook-ceph-mds-myfs-a", reason.DaemonRestarts, ""},
 		"an MDS that did not start is tried again after the pause": {withMDS(func(d *inventory.Daemon) {
 			d.Export.Asked.At, d.Export.Migration = now.Add(-time.Hour), inventory.Migration{Failed: 1, RetryAt: now}
-		}), migration.WriteDaemon, "rook-ceph-mds-myfs-a", reason.DaemonRestarts, "failed=1"},
-		"an MDS that did not start does not delay a mgr": {func() *migration.Input {
+		}), method.WriteDaemon, "rook-ceph-mds-myfs-a", reason.DaemonRestarts, "failed=1"},
+		"an MDS that did not start does not delay a mgr": {func() *method.Input {
 			f := withMDS(func(d *inventory.Daemon) { d.Export.Migration.RetryAt = now.Add(time.Minute) })
 			f.Daemons = append(f.Daemons, daemon(rook.Mgr, "a", 13))
 			return f
-		}(), migration.WriteDaemon, "rook-ceph-mgr-a", reason.DaemonRestarts, ""},
-		"the migration is finished": {func() *migration.Input {
+		}(), method.WriteDaemon, "rook-ceph-mgr-a", reason.DaemonRestarts, ""},
+		"the migration is finished": {func() *method.Input {
 			f := monsDone()
 			global(&f.Daemons[osd0])
 			global(&f.Daemons[osd1])
 			return f
-		}(), migration.Wait, "", reason.MigrationDone, ""},
-		"a daemon without a CephCluster is not migrated": {func() *migration.Input {
+		}(), method.Wait, "", reason.MigrationDone, ""},
+		"a daemon without a CephCluster is not migrated": {func() *method.Input {
 			f := monsDone()
 			global(&f.Daemons[osd0])
 			f.Daemons[osd1].Daemon.Cluster = ""
 			return f
-		}(), migration.Wait, "", reason.MigrationDone, ""},
+		}(), method.Wait, "", reason.MigrationDone, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			step, why := migration.Next(*c.facts)
@@ -823,7 +831,7 @@ func TestPlanHasAllRemainingDaemonsInOrder(t *testing.T) {
 	require.Equal(t, "rook-ceph-mon-a rook-ceph-mon-c rook-ceph-mon-b rook-ceph-osd-0 rook-ceph-osd-1",
 		strings.Join(order, " "))
 	require.Equal(t, reason.ExportNotValid, plan.Daemons[2].BlockedBy.Code)
-	require.Equal(t, migration.StopMon, plan.Next.Action)
+	require.Equal(t, method.StopMon, plan.Next.Action)
 	require.Equal(t, map[rook.Type]int{rook.Mon: 3, rook.OSD: 2}, plan.Count())
 	known := 3*(10*time.Minute+45*time.Second+22*time.Second) + 5*90*time.Second
 	require.Equal(t, known, plan.Method.Estimate)
@@ -854,4 +862,30 @@ func written(m inventory.Migration) string {
 	add(m.Failed != 0, "failed", m.Failed)
 	add(!m.RetryAt.IsZero(), "retry-at", m.RetryAt.Format(time.RFC3339))
 	return strings.Join(fields, " ")
+}
+
+// rebuild is a fourth method. It takes all that it does not change from the method replace.
+type rebuild struct{ replace.Method }
+
+func (rebuild) IsSelected(f method.Input) bool { return f.Cluster.Settings.MonMethod == "rebuild" }
+
+func (rebuild) Begin(_ method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
+	return method.Step{Action: "rebuild", Daemon: mon.Daemon, NeedsPause: true}, reason.Reason{Code: reason.MonStopped}
+}
+
+func (rebuild) Outlook(method.Input, int) method.Outlook {
+	return method.Outlook{Name: "rebuild", How: "rebuilt"}
+}
+
+func TestAnotherMethodNeedsOnlyItsEntry(t *testing.T) {
+	f := *healthyCluster()
+	f.Methods = slices.Insert(f.Methods, 0, method.Interface(rebuild{}))
+	require.Equal(t, method.StopMon, migration.MakePlan(f).Next.Action)
+
+	f.Cluster.Settings.MonMethod = "rebuild"
+	plan := migration.MakePlan(f)
+	require.Equal(t, rebuild{}, plan.Next.Method)
+	require.Equal(t, "rebuilt", plan.Daemons[0].How)
+	require.Len(t, plan.Others, 2)
+	require.True(t, migration.ChangesPause(f, plan.Next))
 }

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
-	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
@@ -15,92 +15,84 @@ import (
 type Plan struct {
 	Daemons []Planned
 	// Next is the next step, and Why the reason for it.
-	Next Step
+	Next method.Step
 	Why  reason.Reason
-	// Method is the method that the namespace has chosen for its mons, with its estimate. Other is the other one.
-	Method, Other Method
+	// Method is the method that the namespace has chosen for its mons, with its estimate. Others are the other ones.
+	Method Method
+	Others []Method
 }
 
 // Method is one way to give the mons their addresses.
 type Method struct {
-	// Name is a value of v1alpha1.MonMigrationLabel.
-	Name string
+	method.Outlook
 	// Estimate is the duration of the whole migration, if nothing blocks it.
 	Estimate time.Duration
 	// Reconciles is the number of Rook's full reconciles in that time. Estimate includes them if the duration of one
 	// was observed.
 	Reconciles int
-	// Obstacle is why the method is not possible, or empty.
-	Obstacle reason.Reason
 }
 
 // Planned is a daemon to migrate.
 type Planned struct {
 	Daemon rook.Daemon
 	From   netip.Addr
-	// To is the new address, or none for a pod IP and for a mon that Rook replaces, whose successor gets another one.
-	To       netip.Addr
+	// To is the target. A mon that is replaced never gets there, because its successor has another address.
+	To         inventory.Target
+	IsReplaced bool
+	// How says what happens to the daemon.
+	How      string
 	UnderWay bool
 	// BlockedBy is why this daemon cannot be migrated, or empty.
 	BlockedBy reason.Reason
 }
 
-// Durations that are not in the CephCluster.
-const (
-	// statusInterval is the time between two updates of Ceph's health by Rook.
-	statusInterval = time.Minute
-	// replacing is the longest that Rook took from the creation of a mon to the removal of the old one (measured, Rook
-	// 1.20.6).
-	replacing = 22 * time.Second
-	// movingTime is the longest that a mon took from its restart to a full quorum (measured, Rook 1.20.6).
-	movingTime = 30 * time.Second
-)
+// statusInterval is the time between two updates of Ceph's health by Rook.
+const statusInterval = time.Minute
 
 // MakePlan returns the remaining migration.
-func MakePlan(f Input) Plan {
+func MakePlan(f method.Input) Plan {
 	p := Plan{}
 	p.Next, p.Why = Next(f)
-	underWay, migrating := find(f.Daemons, func(d inventory.Daemon) bool {
-		return d.Export.Migration.UnderWay() || d.Move != nil
-	})
-	if migrating {
-		p.add(f, underWay, true)
-	}
-	for _, d := range f.remaining() {
-		if !migrating || d.Daemon != underWay.Daemon {
-			p.add(f, d, false)
-		}
-	}
 	if f.Cluster == nil {
 		return p
 	}
-	p.Method, p.Other = p.byReplacement(f), p.inPlace(f)
-	if f.movesMons() {
-		p.Method, p.Other = p.Other, p.Method
+	change, m := underWay(f)
+	if m != nil && change.Daemon.Daemon.ID != "" {
+		current := planned(f, m, change.Daemon)
+		current.From = change.From
+		current.To.IP = change.To
+		current.How = m.Outlook(f, 1).HowUnderWay
+		current.UnderWay = true
+		p.Daemons = append(p.Daemons, current)
+	}
+	for _, d := range remaining(f) {
+		if d.Daemon != change.Daemon.Daemon {
+			p.Daemons = append(p.Daemons, planned(f, f.MethodFor(d.Daemon.Type), d))
+		}
+	}
+	for _, m := range f.Methods {
+		if m == f.MethodFor(rook.Mon) {
+			p.Method = p.estimate(f, m)
+		} else if m.IsFor(rook.Mon) {
+			p.Others = append(p.Others, p.estimate(f, m))
+		}
 	}
 	return p
 }
 
-func (p *Plan) add(f Input, d inventory.Daemon, underWay bool) {
-	planned := Planned{Daemon: d.Daemon, From: d.Address, UnderWay: underWay, BlockedBy: blocked(f, d)}
-	switch {
-	case d.Move != nil:
-		planned.From = d.Move.From
-		planned.To = d.Move.To
-	case d.Daemon.Type == rook.Mon && f.movesMons() && !underWay:
-		planned.To = f.target(d)
-	case d.Daemon.Type != rook.Mon && !d.Disabled:
-		planned.To = d.Export.GlobalIP
+func planned(f method.Input, m method.Interface, d inventory.Daemon) Planned {
+	outlook := m.Outlook(f, 1)
+	return Planned{
+		Daemon: d.Daemon, From: d.Address, To: f.TargetOf(d), IsReplaced: outlook.Replaces, How: outlook.How,
+		BlockedBy: blockedBy(f, d, isOfDaemon),
 	}
-	p.Daemons = append(p.Daemons, planned)
 }
 
-func (p *Plan) byReplacement(f Input) Method {
-	m := Method{Name: v1alpha1.MonMigrationReplace, Obstacle: noFailover(f, inventory.Daemon{})}
-	if f.rollsBack() {
-		m.Obstacle = reason.Reason{Code: reason.NoFailover, Detail: "a rollback only moves mons in place"}
-	}
+// estimate returns the duration of the migration with one method for the mons. After each daemon, the next waits for a
+// status of the CephCluster.
+func (p Plan) estimate(f method.Input, ofMons method.Interface) Method {
 	mons := p.Count()[rook.Mon]
+	m := Method{Outlook: ofMons.Outlook(f, mons)}
 	switch {
 	case mons == 0:
 	case !f.Cluster.CanPause():
@@ -111,36 +103,16 @@ func (p *Plan) byReplacement(f Input) Method {
 	default:
 		m.Reconciles = 2
 	}
-	m.Estimate = p.estimate(f, m.Reconciles, f.Failover.Timeout+f.Failover.Interval+replacing)
+	m.Estimate = m.Duration + time.Duration(len(p.Daemons))*(statusInterval+f.Settings.Settle) +
+		time.Duration(m.Reconciles)*f.RookMemory.ReconcileTook
 	return m
-}
-
-func (p *Plan) inPlace(f Input) Method {
-	m := Method{
-		Name: v1alpha1.MonMigrationInPlace, Obstacle: f.moveObstacle(), Reconciles: p.byReplacement(f).Reconciles,
-	}
-	m.Estimate = p.estimate(f, m.Reconciles, movingTime)
-	switch mons := p.Count()[rook.Mon]; {
-	case mons > 0 && !f.Cluster.CanPause():
-		m.Estimate += time.Duration(mons-1) * f.Settings.Spread
-	case mons > 0 && mons == f.List.Mons:
-		m.Estimate += f.Settings.Spread
-	}
-	return m
-}
-
-// estimate returns the duration of the migration, given that of one mon. After each daemon, the next waits for a status
-// of the CephCluster.
-func (p *Plan) estimate(f Input, reconciles int, perMon time.Duration) time.Duration {
-	return time.Duration(p.Count()[rook.Mon])*perMon +
-		time.Duration(len(p.Daemons))*(statusInterval+f.Settings.Settle) +
-		time.Duration(reconciles)*f.RookMemory.ReconcileTook
 }
 
 // ByHand returns the input for an admin who does the next step: without the settings and the failed attempts that hold
 // the leader.
-func (f Input) ByHand() Input {
-	f.NamespaceSettings.Migrate = ""
+func ByHand(f method.Input) method.Input {
+	f.Cluster = new(*f.Cluster)
+	f.Cluster.Settings.MigrationOff = false
 	f.Daemons = slices.Clone(f.Daemons)
 	for i := range f.Daemons {
 		f.Daemons[i].Denial = nil

@@ -10,6 +10,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/report"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
@@ -37,17 +38,17 @@ func (p progress) status(message string) v1alpha1.MigrationStatus {
 }
 
 // publish updates the metrics and the status, and creates an event on the CephCluster after a change.
-func (l *loop) publish(f Input, step Step, why reason.Reason) {
+func (l *loop) publish(f method.Input, step method.Step, why reason.Reason) {
 	l.publishAs(f, step, why, "Migrate")
 }
 
 // publishDenial is publish for a step whose write was denied.
-func (l *loop) publishDenial(f Input, step Step, denial inventory.Denial) {
+func (l *loop) publishDenial(f method.Input, step method.Step, denial inventory.Denial) {
 	l.publishAs(f, step, denial.State(f.Namespace), denial.Action())
 }
 
 // publishAs is publish with the action of the event.
-func (l *loop) publishAs(f Input, step Step, why reason.Reason, action string) {
+func (l *loop) publishAs(f method.Input, step method.Step, why reason.Reason, action string) {
 	now := progress{code: why.Code, action: action, since: f.Now, remaining: MakePlan(f).Count()}
 	if step.Daemon.ID != "" {
 		now.daemon = step.Daemon.Name()
@@ -55,11 +56,8 @@ func (l *loop) publishAs(f Input, step Step, why reason.Reason, action string) {
 	if f.Cluster != nil {
 		now.cluster = f.Cluster.Name
 	}
-	if underWay, migrating := f.migrating(); migrating {
-		now.since = underWay.Export.Migration.Since
-	}
-	if f.Move != nil {
-		now.since = f.Move.Since
+	if change, m := underWay(f); m != nil {
+		now.since = change.Since
 	}
 	l.mu.Lock()
 	before := l.published[f.Namespace]
@@ -74,25 +72,14 @@ func (l *loop) publishAs(f Input, step Step, why reason.Reason, action string) {
 	// Only a move and the wait before it have details that an admin waits for.
 	hasNews := (f.Move != nil || why.Code == reason.MonHostSpreading) && before.text != text
 	if !same || hasNews || !maps.Equal(before.remaining, now.remaining) {
-		l.view.Store.SetMigrationStatus(f.Namespace, now.status(text))
+		l.store.SetMigrationStatus(f.Namespace, now.status(text))
 	}
 	if same || quiet(before.code, why.Code) {
 		return
 	}
 	l.log.Info(text, "reason", why.Code, "namespace", f.Namespace)
 	report.Event(l.events, report.ClusterReference(*f.Cluster),
-		report.ExportReference(l.view.Resolver, *f.Cluster, now.daemon), why.Code, action, text)
-}
-
-// Sentence describes what a step does or waits for.
-func (f Input) Sentence(step Step, why reason.Reason) string {
-	if step.Daemon.ID == "" {
-		if f.Cluster == nil {
-			return "namespace " + f.Namespace + " " + why.String()
-		}
-		return "CephCluster " + f.Cluster.Name + " " + why.String()
-	}
-	return step.Daemon.String() + " " + why.String()
+		report.ExportReference(*f.Cluster, now.daemon), why.Code, action, text)
 }
 
 // quiet returns whether a change needs no event: other events report it, or the cluster had no daemons to migrate.

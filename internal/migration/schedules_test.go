@@ -14,7 +14,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
-	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
@@ -36,7 +36,7 @@ type schedule struct {
 	now    time.Time
 	mons   []*player
 	osds   []*player
-	facts  migration.Input
+	facts  method.Input
 	// failing is the mon that Rook replaces, and successor the new one.
 	failing, successor *player
 	// reconcileAt is the start of Rook's next reconcile, and reconciling the end of the current one.
@@ -209,7 +209,7 @@ func (s *schedule) status() {
 	s.facts.Health = health
 }
 
-func (s *schedule) read() migration.Input {
+func (s *schedule) read() method.Input {
 	f := s.facts
 	f.Now = s.now
 	cluster := *f.Cluster
@@ -218,7 +218,7 @@ func (s *schedule) read() migration.Input {
 	if s.now.Before(s.reconciling) {
 		f.Cluster.Phase = "Progressing"
 	}
-	f.Daemons, f.List = nil, monlist.Summary{Mons: len(s.listed())}
+	f.Daemons, f.List = nil, inventory.MonList{Mons: len(s.listed())}
 	for _, p := range slices.Concat(s.mons, s.osds) {
 		f.Daemons = append(f.Daemons, p.daemonState)
 		if p.stale && p.Listed.IsValid() {
@@ -239,23 +239,23 @@ func (s *schedule) leader() {
 	}
 	f := s.read()
 	step, why := migration.Next(f)
-	if f.ChangesPause(step) {
+	if migration.ChangesPause(f, step) {
 		if s.pausedSince.IsZero() {
 			s.pausedSince = s.now
 		} else {
 			s.pausedSince, s.reconcileAt = time.Time{}, s.now
 		}
 		s.say("the leader pauses Rook: %t", !s.pausedSince.IsZero())
-		if step.Action == migration.StopMon {
+		if step.Action == method.StopMon {
 			return
 		}
 	}
-	if step.Action == migration.Wait {
+	if step.Action == method.Wait {
 		return
 	}
 	p := s.find(step.Daemon)
 	generation := p.Rollout.Generation
-	if missing := s.missing(p); step.Action == migration.StopMon || step.Action == migration.WriteDaemon {
+	if missing := s.missing(p); step.Action == method.StopMon || step.Action == method.WriteDaemon {
 		if len(missing) > 0 || !p.up {
 			s.wrong = fmt.Sprintf("%s %s while %s are down", step.Action, step.Daemon, missing)
 		}
@@ -265,7 +265,7 @@ func (s *schedule) leader() {
 		s.rook()
 	}
 	s.say("the leader: %s %s (%s)", step.Action, step.Daemon, why.Code)
-	if step.Action != migration.WriteDaemon {
+	if step.Action != method.WriteDaemon {
 		p.Export.Migration = step.Migration
 	}
 	if p.Rollout.Generation != generation || s.chance(5) {
@@ -273,11 +273,11 @@ func (s *schedule) leader() {
 		return
 	}
 	switch step.Action {
-	case migration.StopMon:
+	case method.StopMon:
 		p.Rollout.Replicas = 0
-	case migration.StartMon:
+	case method.StartMon:
 		p.Rollout.Replicas = 1
-	case migration.WriteDaemon:
+	case method.WriteDaemon:
 		p.Address, p.up = p.Export.GlobalIP, false
 		p.Export.Asked = inventory.Asked{For: p.Export.GlobalIP, At: s.now}
 		p.Rollout.Available, p.Rollout.Down, p.Rollout.AvailableSince = false, true, s.now

@@ -32,7 +32,7 @@ func ReadStoredMons(endpoints *corev1.ConfigMap) StoredMons {
 
 // MonsForCopies is ReadStoredMons, but a new mon that waits at its ClusterIP (see listedAddress) has its global IP, or
 // the last known one. Rook would repeat the ClusterIP in a copy, and admission does not see such an update.
-func MonsForCopies(endpoints *corev1.ConfigMap, mons map[string]inventory.Daemon) StoredMons {
+func MonsForCopies(endpoints *corev1.ConfigMap, mons map[string]inventory.Observed) StoredMons {
 	stored := ReadStoredMons(endpoints)
 	for id, listed := range stored {
 		mon, entry := mons[id], Input{New: endpoints, Mons: mons}.entry(Endpoint{ID: id, Addr: listed})

@@ -20,20 +20,20 @@ type Input struct {
 	New *corev1.ConfigMap
 	// Stored is the object that New replaces, also if Rook creates an object that exists. It is nil if there is none.
 	Stored *corev1.ConfigMap
-	Mons   map[string]inventory.Daemon
+	Mons   map[string]inventory.Observed
 	// SkipReason is the result of SkipReason.
 	SkipReason reason.Code
 	// HoldEnded is why the request cannot wait longer.
 	HoldEnded reason.Code
 	// ByHand is true if the client is not Rook. It gets a warning if its write is corrected.
 	ByHand bool
-	// RollsBack is true if a new mon need not wait for a global IP.
-	RollsBack bool
+	// AllowsClusterIPs is true if a new mon need not wait for a global IP.
+	AllowsClusterIPs bool
 }
 
 // SkipReason returns why written mon endpoints are stored as they are, or "". The CephCluster is nil if there is none.
 // The input of the mons are by their IDs.
-func SkipReason(written *corev1.ConfigMap, cluster *inventory.Cluster, mons map[string]inventory.Daemon) reason.Code {
+func SkipReason(written *corev1.ConfigMap, cluster *inventory.Cluster, mons map[string]inventory.Observed) reason.Code {
 	if cluster != nil {
 		return cluster.Unsupported().Code
 	}

@@ -52,8 +52,8 @@ func highest(c *corev1.ConfigMap, number string) *corev1.ConfigMap {
 	return c
 }
 
-func newMonWith(actual, clusterIP string) inventory.Daemon {
-	return inventory.Daemon{
+func newMonWith(actual, clusterIP string) inventory.Observed {
+	return inventory.Observed{
 		Export: fixture.ReadyExport(actual), ClusterIPs: []netip.Addr{netip.MustParseAddr(clusterIP)}, Port: 6789,
 		ServiceOwner: fixture.TheCluster.UID,
 	}
@@ -61,10 +61,10 @@ func newMonWith(actual, clusterIP string) inventory.Daemon {
 
 func TestDecideEndpoints(t *testing.T) {
 	aCreated, aNew, aWaiting := fixture.CreatedMon("242.0.0.1", "10.96.0.1"), newMonWith("242.0.0.1", "10.96.0.1"),
-		inventory.Daemon{Export: fixture.WaitingExport()}
+		inventory.Observed{Export: fixture.WaitingExport()}
 	bCreated, bNew, bWaiting := fixture.CreatedMon("242.0.0.2", "10.96.0.2"), newMonWith("242.0.0.2", "10.96.0.2"),
-		inventory.Daemon{Export: fixture.WaitingExport()}
-	type mons = map[string]inventory.Daemon
+		inventory.Observed{Export: fixture.WaitingExport()}
+	type mons = map[string]inventory.Observed
 	const firstStored = `ConfigMap rook-ceph/rook-ceph-mon-endpoints has been stored with the global IP of the first ` +
 		`mon; this write is refused once so that Rook reloads it (mon "a" at 242.0.0.1)`
 
@@ -223,7 +223,7 @@ func TestDecideEndpoints(t *testing.T) {
 		// Mons that were deployed before.
 		"a restored list is allowed": {
 			write: highest(endpointsMap("k=10.99.1.10:6789,m=10.99.1.11:6789,o=242.0.0.12:6789"), "15"), mons: mons{},
-			holdEnded: reason.HoldTimedOut,
+			holdEnded: reason.HoldEnded,
 			action:    admit.Allow, code: reason.AlreadyRight,
 		},
 		"a restored list is allowed if the exports are new": {
@@ -253,7 +253,7 @@ func TestDecideEndpoints(t *testing.T) {
 			corrected: highest(endpointsMap("a=10.96.0.1:6789,b=242.0.0.2:6789"), "1"), wrong: "a=242.0.0.9:6789",
 		},
 		"a mon with an unused ID is new": {
-			write: highest(endpointsMap("q=10.99.1.10:6789"), "15"), mons: mons{}, holdEnded: reason.HoldTimedOut,
+			write: highest(endpointsMap("q=10.99.1.10:6789"), "15"), mons: mons{}, holdEnded: reason.HoldEnded,
 			action: admit.Refuse, code: reason.EndpointUnknown,
 			message: `mon "q" is not ready for its global IP: it has no export yet (export ` +
 				`rook-ceph/rook-ceph-mon-q); Rook will retry`,
@@ -269,13 +269,13 @@ func TestDecideEndpoints(t *testing.T) {
 		},
 		"a new mon without an address is rejected after the hold": {
 			write: endpointsMap("a=242.0.0.1:6789,b=10.96.0.2:6789"), stored: endpointsMap("a=242.0.0.1:6789"),
-			mons: mons{"a": aCreated, "b": bWaiting}, holdEnded: reason.HoldTimedOut,
+			mons: mons{"a": aCreated, "b": bWaiting}, holdEnded: reason.HoldEnded,
 			action: admit.Refuse, code: reason.EndpointUnknown,
 			message: `mon "b" is not ready for its global IP: ServiceExport rook-ceph/rook-ceph-mon-b is not Valid ` +
 				`(AwaitingExport: awaiting aggregation on the broker); Rook will retry`,
 		},
 		"a new mon without an export is rejected in a dry run": {
-			write: endpointsMap("a=10.96.0.1:6789"), mons: mons{}, holdEnded: reason.DryRun,
+			write: endpointsMap("a=10.96.0.1:6789"), mons: mons{}, holdEnded: reason.HoldEnded,
 			action: admit.Refuse, code: reason.EndpointUnknown,
 			message: `mon "a" is not ready for its global IP: it has no export yet (export ` +
 				`rook-ceph/rook-ceph-mon-a); Rook will retry`,
@@ -314,17 +314,17 @@ func TestDecideEndpoints(t *testing.T) {
 		},
 		"a mon at its ClusterIP whose Deployment was deleted": {
 			write: endpointsMap("a=10.96.0.1:6789"), mons: mons{"a": {Export: fixture.OldMon("10.96.0.1").Export}},
-			holdEnded: reason.HoldTimedOut,
+			holdEnded: reason.HoldEnded,
 			action:    admit.Allow, code: reason.AlreadyRight,
 		},
 		"a deployed mon whose address cannot be read": {
-			write: endpointsMap("a=10.96.0.1:6789"), mons: mons{"a": {Deployed: true}}, holdEnded: reason.HoldTimedOut,
+			write: endpointsMap("a=10.96.0.1:6789"), mons: mons{"a": {Deployed: true}}, holdEnded: reason.HoldEnded,
 			action: admit.Allow, code: reason.AlreadyRight,
 		},
 		"an external mon": {
 			write: fixture.Changed(endpointsMap("x=192.0.2.1:6789"), func(c *corev1.ConfigMap) {
 				c.Data[rook.EndpointsExternalMons] = "x"
-			}), mons: mons{}, holdEnded: reason.HoldTimedOut,
+			}), mons: mons{}, holdEnded: reason.HoldEnded,
 			action: admit.Allow, code: reason.AlreadyRight,
 		},
 		"only entries of deployed mons are wrong": {
@@ -342,7 +342,7 @@ func TestDecideEndpoints(t *testing.T) {
 			write: fixture.Changed(endpointsMap("a=10.96.0.1:6789"), func(c *corev1.ConfigMap) {
 				c.Data[rook.EndpointsOutOfQuorum] = "a"
 			}),
-			stored: endpointsMap("a=10.96.0.1:6789"), mons: mons{"a": aWaiting}, holdEnded: reason.HoldTimedOut,
+			stored: endpointsMap("a=10.96.0.1:6789"), mons: mons{"a": aWaiting}, holdEnded: reason.HoldEnded,
 			action: admit.Allow, code: reason.AlreadyRight,
 		},
 		"only another key changes, and the stored list is wrong": {
@@ -397,13 +397,13 @@ func TestDecideEndpoints(t *testing.T) {
 		},
 		"a new mon on the pod network needs a global IP beside one on the host network": {
 			write: endpointsMap("a=192.168.0.1:6789,b=10.96.0.2:6789"), mons: mons{"b": bWaiting},
-			holdEnded: reason.HoldTimedOut,
+			holdEnded: reason.HoldEnded,
 			action:    admit.Refuse, code: reason.EndpointUnknown,
 			message: `mon "b" is not ready for its global IP: ServiceExport rook-ceph/rook-ceph-mon-b is not Valid ` +
 				`(AwaitingExport: awaiting aggregation on the broker); Rook will retry`,
 		},
 		"a malformed list": {
-			write: endpointsMap("garbage"), mons: mons{"a": aNew}, holdEnded: reason.HoldTimedOut,
+			write: endpointsMap("garbage"), mons: mons{"a": aNew}, holdEnded: reason.HoldEnded,
 			action: admit.Allow, code: reason.MalformedEndpoints,
 			message: `mon endpoint "garbage" is not of the form ID=IP:PORT`,
 		},
@@ -485,7 +485,7 @@ func TestDecideEndpoints(t *testing.T) {
 			}
 			// The corrected or stored list is allowed without another correction.
 			next := monlist.Decide(
-				monlist.Input{New: answered, Stored: c.stored, Mons: c.mons, HoldEnded: reason.HoldTimedOut})
+				monlist.Input{New: answered, Stored: c.stored, Mons: c.mons, HoldEnded: reason.HoldEnded})
 			require.Equal(t, admit.Allow, next.Action)
 			require.Nil(t, next.Corrected)
 		})
@@ -500,14 +500,14 @@ func TestMonEndpointsOfAnExternalClusterAreSkipped(t *testing.T) {
 	written.OwnerReferences = []metav1.OwnerReference{inventory.ControlledBy(fixture.TheCluster)}
 	skipped := fixture.TheCluster
 	skipped.HostNetwork = "spec.network.provider"
-	running := map[string]inventory.Daemon{"a": {Deployed: true}}
-	leftover := map[string]inventory.Daemon{
+	running := map[string]inventory.Observed{"a": {Deployed: true}}
+	leftover := map[string]inventory.Observed{
 		"a": {Export: inventory.Export{Record: inventory.Record{Advertised: netip.MustParseAddr("242.0.0.1")}}},
 	}
 	for name, tc := range map[string]struct {
 		written *corev1.ConfigMap
 		cluster *inventory.Cluster
-		mons    map[string]inventory.Daemon
+		mons    map[string]inventory.Observed
 		reason  reason.Code
 	}{
 		"an import before the CephCluster": {written: imported, reason: reason.ExternalCluster},
@@ -534,14 +534,14 @@ func TestMonEndpointsOfAnExternalClusterAreSkipped(t *testing.T) {
 
 // The test simulates a new cluster and a failover. Rook's memory and the stored list can differ.
 func TestNewClusterIsRejectedExactlyOnce(t *testing.T) {
-	mons := map[string]inventory.Daemon{}
+	mons := map[string]inventory.Observed{}
 	var stored *corev1.ConfigMap
 	var after monlist.RookMemory
 	refused := 0
 	// write is a write of Rook, which reads the stored list again if it is rejected.
 	write := func(memory string) string {
 		d := monlist.Decide(
-			monlist.Input{New: endpointsMap(memory), Stored: stored, Mons: mons, HoldEnded: reason.HoldTimedOut})
+			monlist.Input{New: endpointsMap(memory), Stored: stored, Mons: mons, HoldEnded: reason.HoldEnded})
 		switch d.Action {
 		case admit.StoreAndRefuse:
 			refused++
@@ -602,7 +602,7 @@ func TestNewClusterIsRejectedExactlyOnce(t *testing.T) {
 
 // If such a write fails, a reconcile or a failover of Rook stops.
 func TestWritesWithoutANewMonAreNeverHeldOrRejected(t *testing.T) {
-	facts := []inventory.Daemon{
+	facts := []inventory.Observed{
 		{},
 		{Deployed: true},
 		{Export: fixture.WaitingExport()},
@@ -612,7 +612,7 @@ func TestWritesWithoutANewMonAreNeverHeldOrRejected(t *testing.T) {
 	for _, stored := range []string{"", "a=10.96.0.1:6789", "b=10.96.0.2:6789,a=10.96.0.1:6789,c=242.0.0.3:6789"} {
 		for _, a := range facts {
 			for _, b := range facts {
-				mons := map[string]inventory.Daemon{"a": a, "b": b}
+				mons := map[string]inventory.Observed{"a": a, "b": b}
 				writes := []string{stored, ""}
 				if head, _, several := strings.Cut(stored, ","); several {
 					writes = append(writes, head)
@@ -620,7 +620,7 @@ func TestWritesWithoutANewMonAreNeverHeldOrRejected(t *testing.T) {
 				for _, data := range writes {
 					d := monlist.Decide(monlist.Input{
 						New: endpointsMap(data), Stored: endpointsMap(stored), Mons: mons,
-						HoldEnded: reason.HoldTimedOut,
+						HoldEnded: reason.HoldEnded,
 					})
 					require.Contains(t, []admit.Action{admit.Allow, admit.Rewrite}, d.Action,
 						"%s after %s", data, stored)
@@ -639,7 +639,7 @@ func TestUnverifiedMonsAreReadFromTheAPIServer(t *testing.T) {
 		list     string
 		maxMonID string
 		external string
-		mon      inventory.Daemon
+		mon      inventory.Observed
 		byHand   bool
 		unsure   []string
 	}{
@@ -647,7 +647,7 @@ func TestUnverifiedMonsAreReadFromTheAPIServer(t *testing.T) {
 			list: "a=10.96.0.1:6789", maxMonID: "0", unsure: []string{"a"},
 		},
 		"a mon with a Deployment": {
-			list: "a=10.96.0.1:6789", maxMonID: "0", mon: inventory.Daemon{Deployed: true},
+			list: "a=10.96.0.1:6789", maxMonID: "0", mon: inventory.Observed{Deployed: true},
 		},
 		"a new mon without an address, written by Rook": {list: "a=10.96.0.1:6789", maxMonID: "-1"},
 		"a new mon without an address, written by another client": {
@@ -657,7 +657,7 @@ func TestUnverifiedMonsAreReadFromTheAPIServer(t *testing.T) {
 			list: "a=242.1.255.1:6789,a=242.1.255.2:6789", maxMonID: "-1", byHand: true, unsure: []string{"a"},
 		},
 		"a new mon with a global IP, written by another client": {
-			list: "a=242.1.255.1:6789", maxMonID: "-1", byHand: true, mon: inventory.Daemon{Export: ready},
+			list: "a=242.1.255.1:6789", maxMonID: "-1", byHand: true, mon: inventory.Observed{Export: ready},
 		},
 		"an external mon, written by another client": {
 			list: "a=192.0.2.1:6789", maxMonID: "-1", external: "a", byHand: true,
@@ -671,7 +671,7 @@ func TestUnverifiedMonsAreReadFromTheAPIServer(t *testing.T) {
 				rook.EndpointsDataKey: c.list, rook.EndpointsMaxMonIDKey: c.maxMonID,
 				rook.EndpointsExternalMons: c.external,
 			}}
-			facts := monlist.Input{New: written, Mons: map[string]inventory.Daemon{"a": c.mon}, ByHand: c.byHand}
+			facts := monlist.Input{New: written, Mons: map[string]inventory.Observed{"a": c.mon}, ByHand: c.byHand}
 			require.Equal(t, c.unsure, facts.Unverified())
 		})
 	}

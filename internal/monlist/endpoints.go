@@ -11,6 +11,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
@@ -130,24 +131,12 @@ func parseEndpoint(text string) (Endpoint, error) {
 	return Endpoint{ID: id, Addr: netip.AddrPortFrom(addr.Addr().Unmap(), addr.Port())}, nil
 }
 
-// Summary has the fields of Rook's mon endpoints besides the addresses.
-type Summary struct {
-	// Mons is how many they list.
-	Mons int
-	// OutOfQuorum are the mons that Rook last found out of quorum.
-	OutOfQuorum []string
-	External    bool
-	// Stale is the number of mons that have an outdated address in the memory of Rook. It reads the list in each full
-	// reconcile.
-	Stale int
-}
-
 // Summarize reads the mon endpoints, which may be nil. It does not set Stale, which comes from Memory.
-func Summarize(endpoints *corev1.ConfigMap) Summary {
+func Summarize(endpoints *corev1.ConfigMap) inventory.MonList {
 	if endpoints == nil {
-		return Summary{}
+		return inventory.MonList{}
 	}
-	l := Summary{
+	l := inventory.MonList{
 		Mons:     len(Listed(endpoints)),
 		External: endpoints.Data[rook.EndpointsExternalMons] != "",
 	}

@@ -76,7 +76,7 @@ func (f Input) entry(e Endpoint) monEntry {
 		address, known = Listed(f.Stored)[e.ID]
 	}
 	isPlanned := LifeOf(mon, f.New, e.ID) == Planned
-	isChosenByRook := !known && (!isPlanned || mon.Floating || f.RollsBack)
+	isChosenByRook := !known && (!isPlanned || mon.Floating || f.AllowsClusterIPs)
 	if isChosenByRook || !CanBeDaemon(f.New, e.ID) {
 		return monEntry{Endpoint: e, isReached: true}
 	}

@@ -13,7 +13,7 @@ import (
 // so the objects have to show it. Rook marks the mon as out of quorum and scales it to 0. It creates the Service of the
 // next letter, lists that mon and creates its Deployment. Last, it removes the old mon's entry, Service and Deployment
 // (rook v1.20 pkg/operator/ceph/cluster/mon/health.go).
-func FailoverUnderWay(cluster inventory.Cluster, endpoints *corev1.ConfigMap, mons map[string]inventory.Daemon) bool {
+func FailoverUnderWay(cluster inventory.Cluster, endpoints *corev1.ConfigMap, mons map[string]inventory.Observed) bool {
 	if endpoints == nil {
 		return false
 	}

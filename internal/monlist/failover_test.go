@@ -18,10 +18,10 @@ func TestFailoverIsDetectedFromObjects(t *testing.T) {
 	d := newMonWith("242.0.0.4", "10.96.0.4")
 	stopped, dCreated := b, fixture.CreatedMon("242.0.0.4", "10.96.0.4")
 	stopped.Stopped = true
-	floating := inventory.Daemon{Floating: true}
+	floating := inventory.Observed{Floating: true}
 	const three, four = "a=242.0.0.1:6789,b=242.0.0.2:6789,c=242.0.0.3:6789",
 		"a=242.0.0.1:6789,b=242.0.0.2:6789,c=242.0.0.3:6789,d=242.0.0.4:6789"
-	type mons = map[string]inventory.Daemon
+	type mons = map[string]inventory.Observed
 	for name, tc := range map[string]struct {
 		data, out, externals string
 		mons                 mons

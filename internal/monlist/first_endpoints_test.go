@@ -21,9 +21,9 @@ func dataOf(c *corev1.ConfigMap) string {
 }
 
 func TestFirstEndpoints(t *testing.T) {
-	type mons = map[string]inventory.Daemon
+	type mons = map[string]inventory.Observed
 	a, b := newMonWith("242.0.0.1", "10.96.0.1"), newMonWith("242.0.0.2", "10.96.0.2")
-	with := func(m inventory.Daemon, change func(*inventory.Daemon)) inventory.Daemon {
+	with := func(m inventory.Observed, change func(*inventory.Observed)) inventory.Observed {
 		change(&m)
 		return m
 	}
@@ -34,22 +34,23 @@ func TestFirstEndpoints(t *testing.T) {
 	}{
 		"the first mon gets its global IP": {endpointsMap(""), mons{"a": a}, "a=242.0.0.1:6789"},
 		"a mon with only msgr2 is listed with port 3300": {
-			endpointsMap(""), mons{"a": with(a, func(m *inventory.Daemon) { m.Port = 3300 })}, "a=242.0.0.1:3300",
+			endpointsMap(""), mons{"a": with(a, func(m *inventory.Observed) { m.Port = 3300 })}, "a=242.0.0.1:3300",
 		},
 		"a wrong entry is replaced": {endpointsMap("a=10.96.0.1:6789"), mons{"a": a}, "a=242.0.0.1:6789"},
 		"a mon whose Service has no port of a mon is omitted": {
-			endpointsMap(""), mons{"a": a, "zz": with(b, func(m *inventory.Daemon) { m.Port = 0 })}, "a=242.0.0.1:6789",
+			endpointsMap(""), mons{"a": a, "zz": with(b, func(m *inventory.Observed) { m.Port = 0 })},
+			"a=242.0.0.1:6789",
 		},
 		"a mon whose Service belongs to another CephCluster is omitted": {
-			endpointsMap(""), mons{"a": with(a, func(m *inventory.Daemon) { m.ServiceOwner = "another" })}, "",
+			endpointsMap(""), mons{"a": with(a, func(m *inventory.Observed) { m.ServiceOwner = "another" })}, "",
 		},
 		"a mon whose Service has no owner is omitted": {
-			endpointsMap(""), mons{"a": with(a, func(m *inventory.Daemon) { m.ServiceOwner = "" })}, "",
+			endpointsMap(""), mons{"a": with(a, func(m *inventory.Observed) { m.ServiceOwner = "" })}, "",
 		},
 
 		"a mon without a global IP is omitted": {
 			endpointsMap(""),
-			mons{"a": a, "b": with(b, func(m *inventory.Daemon) { m.Export = fixture.WaitingExport() })},
+			mons{"a": a, "b": with(b, func(m *inventory.Observed) { m.Export = fixture.WaitingExport() })},
 			"a=242.0.0.1:6789",
 		},
 		"nothing is stored if Rook reaches a mon": {
@@ -83,7 +84,7 @@ func TestFirstEndpoints(t *testing.T) {
 
 func TestFirstEndpointsCreateTheConfigMap(t *testing.T) {
 	first := monlist.WithFirstMon(nil, fixture.TheCluster,
-		map[string]inventory.Daemon{"a": newMonWith("242.0.0.1", "10.96.0.1")})
+		map[string]inventory.Observed{"a": newMonWith("242.0.0.1", "10.96.0.1")})
 	require.Equal(t, &corev1.ConfigMap{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: "rook-ceph", Name: rook.MonEndpointsName,
@@ -103,7 +104,7 @@ func TestFirstEndpointsCreateTheConfigMap(t *testing.T) {
 
 func TestFirstEndpointsKeepTheCSIConfigOfOtherClusters(t *testing.T) {
 	live := endpointsMap("")
-	mons := map[string]inventory.Daemon{"a": newMonWith("242.0.0.1", "10.96.0.1")}
+	mons := map[string]inventory.Observed{"a": newMonWith("242.0.0.1", "10.96.0.1")}
 	for text, wanted := range map[string]string{
 		`[{"clusterID":"other","monitors":["10.0.0.1:6789"]},{"clusterID":"fs","namespace":"rook-ceph","x":1.0,` +
 			`"monitors":[]}]`: `[{"clusterID":"other","monitors":["10.0.0.1:6789"]},{"clusterID":"fs",` +

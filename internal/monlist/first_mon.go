@@ -20,7 +20,7 @@ const disasterProtection = "ceph.rook.io/disaster-protection"
 // stored, because Rook reaches a stored mon or no address is known. It uses nothing of the write, because any client in
 // the network can send one.
 func WithFirstMon(
-	live *corev1.ConfigMap, cluster inventory.Cluster, mons map[string]inventory.Daemon,
+	live *corev1.ConfigMap, cluster inventory.Cluster, mons map[string]inventory.Observed,
 ) *corev1.ConfigMap {
 	stored := emptyEndpoints(cluster)
 	if live != nil {

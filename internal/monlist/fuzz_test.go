@@ -120,21 +120,21 @@ func FuzzDecideEndpoints(f *testing.F) {
 	f.Add("a=242.0.0.1:6789,b=10.96.0.2:6789", "a=242.0.0.1:6789", "x,b", uint8(4), uint8(1))
 	f.Add("a=10.96.0.1:6789,?", "a=10.96.0.1:6789", "", uint8(5), uint8(5))
 	f.Fuzz(func(t *testing.T, data, storedData, external string, a, b uint8) {
-		kinds := []inventory.Daemon{
+		kinds := []inventory.Observed{
 			{},
 			{Export: fixture.WaitingExport()},
 			newMonWith("242.0.0.1", "10.96.0.1"),
 			fixture.CreatedMon("242.0.0.1", "10.96.0.1"), fixture.OldMon("10.96.0.1"),
 			{Deployed: true},
 		}
-		mons := map[string]inventory.Daemon{"a": kinds[int(a)%len(kinds)], "b": kinds[int(b)%len(kinds)]}
+		mons := map[string]inventory.Observed{"a": kinds[int(a)%len(kinds)], "b": kinds[int(b)%len(kinds)]}
 		write, stored := endpointsMap(data), endpointsMap(storedData)
 		write.Data[rook.EndpointsExternalMons] = external
 		facts := monlist.Input{New: write, Stored: stored, Mons: mons}
 		d := monlist.Decide(facts)
 		require.True(t, d.Code.Known(), d.Code)
 		require.Equal(t, d.Action == admit.Rewrite, d.Corrected != nil)
-		facts.HoldEnded = reason.HoldTimedOut
+		facts.HoldEnded = reason.HoldEnded
 		after := monlist.Decide(facts)
 		require.NotEqual(t, admit.Hold, after.Action)
 		if data == storedData {
@@ -148,7 +148,7 @@ func FuzzDecideEndpoints(f *testing.F) {
 		if merged == nil {
 			merged = stored
 		}
-		second := monlist.Decide(monlist.Input{New: merged, Stored: merged, Mons: mons, HoldEnded: reason.HoldTimedOut})
+		second := monlist.Decide(monlist.Input{New: merged, Stored: merged, Mons: mons, HoldEnded: reason.HoldEnded})
 		require.Equal(t, admit.Allow, second.Action)
 		require.Nil(t, second.Corrected)
 	})

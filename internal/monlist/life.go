@@ -49,7 +49,7 @@ const (
 )
 
 // LifeOf returns how far the mon with this ID has come. The mon list can be nil.
-func LifeOf(mon inventory.Daemon, endpoints *corev1.ConfigMap, id string) Life {
+func LifeOf(mon inventory.Observed, endpoints *corev1.ConfigMap, id string) Life {
 	switch {
 	case mon.Deployed:
 		return Deployed
@@ -70,7 +70,7 @@ func LifeOf(mon inventory.Daemon, endpoints *corev1.ConfigMap, id string) Life {
 func CreatedWith(e inventory.Export, endpoints *corev1.ConfigMap, id string) netip.Addr {
 	listed := Listed(endpoints)[id]
 	isContradicted := e.Advertised.IsValid() && e.Advertised != listed
-	if isContradicted || LifeOf(inventory.Daemon{Export: e}, endpoints, id) == Planned {
+	if isContradicted || LifeOf(inventory.Observed{Export: e}, endpoints, id) == Planned {
 		return netip.Addr{}
 	}
 	return listed

@@ -130,7 +130,7 @@ func TestRookMemoryRoundTrip(t *testing.T) {
 }
 
 func TestCanBeInMemory(t *testing.T) {
-	mons := map[string]inventory.Daemon{"a": newMonWith("242.0.0.1", "10.96.0.1")}
+	mons := map[string]inventory.Observed{"a": newMonWith("242.0.0.1", "10.96.0.1")}
 	parse := func(data string) []monlist.Endpoint {
 		parsed, err := monlist.Parse(data)
 		require.NoError(t, err)

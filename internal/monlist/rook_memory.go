@@ -106,7 +106,7 @@ type OperatorWrite struct {
 // CanBeInMemory returns the entries that can come from Rook's memory. Rook takes the address of a mon from its Service
 // or from the stored mon endpoints (live, which may be nil), and can keep an older one. Another client made up the
 // other entries.
-func CanBeInMemory(written, before []Endpoint, live *corev1.ConfigMap, mons map[string]inventory.Daemon) []Endpoint {
+func CanBeInMemory(written, before []Endpoint, live *corev1.ConfigMap, mons map[string]inventory.Observed) []Endpoint {
 	listed := validEntries(live)
 	return slices.DeleteFunc(slices.Clone(written), func(e Endpoint) bool {
 		m := mons[e.ID]

@@ -48,11 +48,11 @@ func TestStaleTokensAreFound(t *testing.T) {
 			Pool, abc, "242.0.0.4:6789,242.0.0.2:6789,242.0.0.3:6789", 1, "", "",
 		},
 		"two of three mons were replaced": {
-			Pool, abc, "242.0.0.4:6789,242.0.0.5:6789,242.0.0.3:6789", 1, reason.PeerTokenLostMons,
+			Pool, abc, "242.0.0.4:6789,242.0.0.5:6789,242.0.0.3:6789", 1, reason.PeerTokenOutdated,
 			"the token of pool a in peer west has 1 of its 3 mons left",
 		},
 		"all mons were replaced": {
-			Filesystem, abc, "242.0.0.4:6789,242.0.0.5:6789,242.0.0.6:6789", 1, reason.PeerTokenLostMons,
+			Filesystem, abc, "242.0.0.4:6789,242.0.0.5:6789,242.0.0.6:6789", 1, reason.PeerTokenOutdated,
 			"the token of filesystem a in peer west has 0 of its 3 mons left",
 		},
 		"the only mon of the token is still there": {Pool, "242.0.0.1", listed, 1, "", ""},
@@ -60,11 +60,11 @@ func TestStaleTokensAreFound(t *testing.T) {
 			Pool, abc, "242.0.0.1:3300,242.0.0.2:3300,242.0.0.3:3300", 1, "", "",
 		},
 		"the token only has msgr1, which the mons no longer serve": {
-			Pool, listed, "242.0.0.1:3300,242.0.0.2:3300,242.0.0.3:6789", 1, reason.PeerTokenLostMons,
+			Pool, listed, "242.0.0.1:3300,242.0.0.2:3300,242.0.0.3:6789", 1, reason.PeerTokenOutdated,
 			"the token of pool a in peer west has 1 of its 3 mons left",
 		},
 		"the key was rotated": {
-			Pool, abc, listed, 2, reason.PeerTokenKeyRotated,
+			Pool, abc, listed, 2, reason.PeerTokenOutdated,
 			"the token of pool a in peer west has the key of generation 1, not 2",
 		},
 		"a file system has another key":       {Filesystem, abc, listed, 2, "", ""},
@@ -91,7 +91,7 @@ func TestStoredRecordsAreCompared(t *testing.T) {
 		return Trim(records)
 	}
 	require.Empty(t, State(nil, now), "without a record there is nothing to report")
-	require.Equal(t, reason.PeerTokenLostMons, State(store("west", "242.0.0.9"), now).Code)
+	require.Equal(t, reason.PeerTokenOutdated, State(store("west", "242.0.0.9"), now).Code)
 	require.Contains(t, State(store("north", "242.0.0.8"), now).Detail, "2 tokens are stale")
 	require.Contains(t, State(store("north", "242.0.0.1"), now).Detail, "peer west", "the other record stays")
 

@@ -56,7 +56,7 @@ func State(records *corev1.ConfigMap, now Issuer) reason.Reason {
 func (r Record) Problem(now Issuer) reason.Reason {
 	if r.Kind == Pool && now.KeyGeneration > r.KeyGeneration {
 		return reason.Reason{
-			Code:   reason.PeerTokenKeyRotated,
+			Code:   reason.PeerTokenOutdated,
 			Detail: fmt.Sprintf("%s has the key of generation %d, not %d", r, r.KeyGeneration, now.KeyGeneration),
 		}
 	}
@@ -69,7 +69,7 @@ func (r Record) Problem(now Issuer) reason.Reason {
 	}
 	if left.Len() < all.Len() && left.Len() <= 1 {
 		return reason.Reason{
-			Code:   reason.PeerTokenLostMons,
+			Code:   reason.PeerTokenOutdated,
 			Detail: fmt.Sprintf("%s has %d of its %d mons left", r, left.Len(), all.Len()),
 		}
 	}

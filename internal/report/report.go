@@ -11,8 +11,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-	"github.com/rook-clusterset/rook-clusterset/internal/services"
-	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
 // ClusterReference returns an object with only the identity of the CephCluster, for events and patches.
@@ -36,14 +34,11 @@ func Event(events recorder.EventRecorder, about, related runtime.Object, code re
 
 // ExportReference returns the export of a daemon as the related object of an event, or nil if there is no name or no
 // such kind. Without it, events with the same reason on one object would be counted as one.
-func ExportReference(provider resolver.Provider, cluster inventory.Cluster, name string) runtime.Object {
-	namespace := cluster.Namespace
-	if kind, id, isDaemon := rook.ParseName(name); isDaemon && cluster.UsesLoadBalancers {
-		return kube.Named(services.Kind, namespace, inventory.BalancerName(rook.Daemon{Type: kind, ID: id}))
-	}
-	gvk, installed := provider.ExportKind()
-	if name == "" || !installed {
+func ExportReference(cluster inventory.Cluster, name string) runtime.Object {
+	kind, id, isDaemon := rook.ParseName(name)
+	provider := cluster.Provider
+	if !isDaemon || provider.LacksExportKind {
 		return nil
 	}
-	return kube.Named(gvk, namespace, name)
+	return kube.Named(provider.ExportKind, cluster.Namespace, provider.ExportName(rook.Daemon{Type: kind, ID: id}))
 }

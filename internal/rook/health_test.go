@@ -121,8 +121,8 @@ func TestNumberOfWantedMonsIsRead(t *testing.T) {
 }
 
 func TestOtherKeysOfTheMonEndpointsAreRead(t *testing.T) {
-	require.Equal(t, monlist.Summary{}, monlist.Summarize(nil))
-	require.Equal(t, monlist.Summary{Mons: 2, OutOfQuorum: []string{"a", "b"}, External: true},
+	require.Equal(t, inventory.MonList{}, monlist.Summarize(nil))
+	require.Equal(t, inventory.MonList{Mons: 2, OutOfQuorum: []string{"a", "b"}, External: true},
 		monlist.Summarize(&corev1.ConfigMap{
 			Data: map[string]string{
 				"data": "a=242.0.0.1:6789,b=242.0.0.2:6789", "outOfQuorum": "a,b", "externalMons": "x",

@@ -1,4 +1,4 @@
-// Package services writes the Services that rook-clusterset manages.
+// Package services builds and writes the Services that rook-clusterset manages.
 package services
 
 import (

@@ -27,7 +27,7 @@ func (v *View) Cluster(ctx context.Context, namespace string) (*inventory.Cluste
 	if found == nil {
 		return nil, nil
 	}
-	provider, err := v.Resolver.In(ctx, namespace)
+	provider, err := v.provider(ctx, namespace)
 	if err != nil {
 		return nil, err
 	}
@@ -44,6 +44,9 @@ func (v *View) Cluster(ctx context.Context, namespace string) (*inventory.Cluste
 		return nil, err
 	}
 	cluster := readCluster(found, provider, mons)
+	if cluster.Settings, err = v.settingsWith(ctx, namespace, found); err != nil {
+		return nil, err
+	}
 	return &cluster, v.addSettings(ctx, &cluster, provider, services, mons)
 }
 
@@ -57,7 +60,7 @@ func (v *View) LatestCluster(ctx context.Context, namespace string) (*inventory.
 	if found == nil {
 		return nil, nil
 	}
-	provider, err := v.Resolver.In(ctx, namespace)
+	provider, err := v.provider(ctx, namespace)
 	if err != nil {
 		return nil, err
 	}
@@ -82,21 +85,13 @@ func (*View) oldestCluster(
 	return &oldest, nil
 }
 
-// readCluster reads a CephCluster, and adds the settings of rook-clusterset and the version of Rook, which is a label
+// readCluster reads a CephCluster, and adds the properties of the provider and the version of Rook, which is a label
 // of the Deployments.
 func readCluster(
-	u *unstructured.Unstructured, provider *resolver.Resolver, deployments []appsv1.Deployment,
+	u *unstructured.Unstructured, provider resolver.Selected, deployments []appsv1.Deployment,
 ) inventory.Cluster {
 	cluster := inventory.ReadCluster(u)
-	cluster.IPv6GlobalIPs = provider.AllowsIPv6()
-	_, hasExportKind := provider.ExportKind()
-	cluster.NoExportKind = !hasExportKind
-	if provider.Allocator != nil {
-		cluster.UsesLoadBalancers = true
-		cluster.Range = provider.Allocator.Range()
-		// An invalid range must not make an IPv6 cluster unsupported, because Rook would create mons at ClusterIPs.
-		cluster.IPv6GlobalIPs = cluster.IPv6GlobalIPs || !cluster.Range.Prefix.IsValid()
-	}
+	cluster.Provider = provider.Properties()
 	for i := range deployments {
 		version := deployments[i].Labels[rook.RookVersionLabel]
 		if version == "" {

@@ -9,6 +9,9 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/selection"
+	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -19,62 +22,26 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// Objects are the objects of one daemon. Missing ones are nil, or an Export that does not exist.
-type Objects struct {
-	Service    *corev1.Service
-	Deployment *appsv1.Deployment
-	Export     resolver.Export
-	// Prepared is true if Rook's prepare Job named the OSD, so that Rook will create its Deployment.
-	Prepared bool
-	// Move is that of the mon, if one is under way.
-	Move *inventory.Move
-}
-
-func (o Objects) state(daemon rook.Daemon) inventory.Daemon {
-	f := inventory.Daemon{
-		Daemon: rook.Daemon{Type: daemon.Type, ID: daemon.ID, Namespace: daemon.Namespace}, Export: o.Export.Export,
-		Move: o.Move,
-	}
-	if s := o.Service; s != nil {
-		f.ClusterIPs = rook.ClusterIPs(s)
-		f.Port = rook.MonPort(s)
-		f.ServiceOwner = rook.OwnerCluster(s)
-		f.Floating = s.Labels[rook.AppLabel] == rook.FloatingMonApp
-	}
-	if d := o.Deployment; d != nil {
-		switch identified, code := rook.Identify(d); code {
-		case "":
-			f.Daemon = identified
-			f.Deployed = true
-			f.Rollout = inventory.ReadRollout(d)
-			f.Stopped = f.Rollout.Replicas == 0
-			f.Address, _ = rook.Address(d)
-		case reason.FloatingMon:
-			// Otherwise the mon would count as a new one without a global IP.
-			f.Floating = true
-		}
-	}
-	return f
-}
-
 // Daemon returns the objects of a daemon.
-func (v *View) Daemon(ctx context.Context, daemon rook.Daemon) (Objects, error) {
-	provider, err := v.Resolver.In(ctx, daemon.Namespace)
+func (v *View) Daemon(ctx context.Context, daemon rook.Daemon) (resolver.Objects, error) {
+	provider, err := v.provider(ctx, daemon.Namespace)
 	if err != nil {
-		return Objects{}, err
+		return resolver.Objects{}, err
 	}
 	return v.objects(ctx, provider, daemon)
 }
 
-func (v *View) objects(ctx context.Context, provider *resolver.Resolver, daemon rook.Daemon) (o Objects, err error) {
+func (v *View) objects(
+	ctx context.Context, provider resolver.Selected, daemon rook.Daemon,
+) (o resolver.Objects, err error) {
 	if o.Deployment, err = v.Deployment(ctx, daemon.Namespace, daemon.Name()); err != nil {
-		return Objects{}, err
+		return resolver.Objects{}, err
 	}
 	if o.Export, err = v.export(ctx, provider, daemon); err != nil {
-		return Objects{}, err
+		return resolver.Objects{}, err
 	}
 	if o.Service, err = v.service(ctx, daemon.Namespace, daemon.Name()); err != nil {
-		return Objects{}, err
+		return resolver.Objects{}, err
 	}
 	if daemon.Type == rook.Mon {
 		move, err := v.Move(ctx, daemon.Namespace)
@@ -112,12 +79,12 @@ func isDaemonService(service *corev1.Service) bool {
 }
 
 // Mons returns the state of each mon in the namespace with a Service, a ServiceExport or a Deployment, by ID.
-func (v *View) Mons(ctx context.Context, namespace string) (map[string]inventory.Daemon, error) {
+func (v *View) Mons(ctx context.Context, namespace string) (map[string]inventory.Observed, error) {
 	daemons, err := v.daemons(ctx, resolver.Selection{Namespace: namespace, OnlyMons: true})
 	if err != nil {
 		return nil, err
 	}
-	mons := make(map[string]inventory.Daemon, len(daemons))
+	mons := make(map[string]inventory.Observed, len(daemons))
 	for _, state := range daemons {
 		if state, err = v.withCurrentAddress(ctx, state, resolver.Cached); err != nil {
 			return nil, err
@@ -131,7 +98,7 @@ func (v *View) Mons(ctx context.Context, namespace string) (map[string]inventory
 }
 
 // DeployedMons returns the state of the mons with a Deployment, sorted by ID. Unlike Mons, it asks no sources.
-func (v *View) DeployedMons(ctx context.Context, namespace string) (mons []inventory.Daemon, err error) {
+func (v *View) DeployedMons(ctx context.Context, namespace string) (mons []inventory.Observed, err error) {
 	deployments, err := v.deployments(ctx, client.InNamespace(namespace), resolver.OnlyMons)
 	for i := range deployments {
 		if mon, code := rook.Identify(&deployments[i]); code == "" {
@@ -139,16 +106,16 @@ func (v *View) DeployedMons(ctx context.Context, namespace string) (mons []inven
 			if err != nil {
 				return nil, err
 			}
-			mons = append(mons, objects.state(mon))
+			mons = append(mons, objects.Observed(mon))
 		}
 	}
-	slices.SortFunc(mons, func(a, b inventory.Daemon) int { return strings.Compare(a.Daemon.ID, b.Daemon.ID) })
+	slices.SortFunc(mons, func(a, b inventory.Observed) int { return strings.Compare(a.Daemon.ID, b.Daemon.ID) })
 	return mons, err
 }
 
 // daemons returns the state of the daemons in one namespace, by name.
-func (v *View) daemons(ctx context.Context, selected resolver.Selection) (map[string]inventory.Daemon, error) {
-	provider, err := v.Resolver.In(ctx, selected.Namespace)
+func (v *View) daemons(ctx context.Context, selected resolver.Selection) (map[string]inventory.Observed, error) {
+	provider, err := v.provider(ctx, selected.Namespace)
 	if err != nil {
 		return nil, err
 	}
@@ -176,7 +143,7 @@ func (v *View) daemons(ctx context.Context, selected resolver.Selection) (map[st
 }
 
 // withMove gives the mon its move, which can be nil.
-func withMove(daemons map[string]inventory.Daemon, move *inventory.Move) map[string]inventory.Daemon {
+func withMove(daemons map[string]inventory.Observed, move *inventory.Move) map[string]inventory.Observed {
 	if move == nil {
 		return daemons
 	}
@@ -190,7 +157,7 @@ func withMove(daemons map[string]inventory.Daemon, move *inventory.Move) map[str
 
 func combine(
 	namespace string, exports map[string]inventory.Export, services []corev1.Service, deployments []appsv1.Deployment,
-) map[string]inventory.Daemon {
+) map[string]inventory.Observed {
 	names, serviceOf, deploymentOf := sets.KeySet(exports), map[string]*corev1.Service{},
 		map[string]*appsv1.Deployment{}
 	for i := range services {
@@ -203,14 +170,14 @@ func combine(
 			deploymentOf[deployments[i].Name] = &deployments[i]
 		}
 	}
-	daemons := make(map[string]inventory.Daemon, len(names))
+	daemons := make(map[string]inventory.Observed, len(names))
 	for name := range names {
 		if kind, id, ok := rook.ParseName(name); ok {
-			objects := Objects{
+			objects := resolver.Objects{
 				Service: serviceOf[name], Deployment: deploymentOf[name],
 				Export: resolver.Export{Export: exports[name]},
 			}
-			daemons[name] = objects.state(rook.Daemon{Type: kind, ID: id, Namespace: namespace})
+			daemons[name] = objects.Observed(rook.Daemon{Type: kind, ID: id, Namespace: namespace})
 		}
 	}
 	return daemons
@@ -250,40 +217,51 @@ func ofDaemonsOnly(all []corev1.Service) []corev1.Service {
 }
 
 // LatestDaemon returns the state of a daemon from the API server. Use it for decisions that cannot be corrected later.
-func (v *View) LatestDaemon(ctx context.Context, daemon rook.Daemon) (inventory.Daemon, error) {
+func (v *View) LatestDaemon(ctx context.Context, daemon rook.Daemon) (inventory.Observed, error) {
 	objects, err := v.latestObjects(ctx, daemon)
 	if err != nil {
-		return inventory.Daemon{}, err
+		return inventory.Observed{}, err
 	}
-	state, err := v.withCurrentAddress(ctx, objects.state(daemon), resolver.Live)
+	state, err := v.withCurrentAddress(ctx, objects.Observed(daemon), resolver.Live)
 	if err != nil {
-		return inventory.Daemon{}, err
+		return inventory.Observed{}, err
 	}
 	state.InUseBy, err = v.InUseBy(ctx, state)
 	return state, err
 }
 
-// latestObjects reads the objects of a daemon from the API server, as far as its address depends on them. With an
-// Allocator, only a mon has a Service besides its export, and the address of an OSD does not depend on its Deployment.
-// So a new OSD needs one read.
-func (v *View) latestObjects(ctx context.Context, daemon rook.Daemon) (Objects, error) {
-	provider, err := v.Resolver.In(ctx, daemon.Namespace)
+// latestObjects reads the objects of a daemon from the API server, as far as its address depends on them. If exports
+// select pods, only a mon has a Service besides its export, and the address of an OSD does not depend on its
+// Deployment. So a new OSD needs one read.
+func (v *View) latestObjects(ctx context.Context, daemon rook.Daemon) (resolver.Objects, error) {
+	provider, err := v.provider(ctx, daemon.Namespace)
 	if err != nil {
-		return Objects{}, err
+		return resolver.Objects{}, err
 	}
 	live := v.Uncached()
-	if provider.Allocator == nil || daemon.Type == rook.Mon {
+	if !provider.Properties().SelectsPods || daemon.Type == rook.Mon {
 		return live.objects(ctx, provider, daemon)
 	}
-	var o Objects
+	var o resolver.Objects
 	if o.Deployment, err = v.Deployment(ctx, daemon.Namespace, daemon.Name()); err != nil {
-		return Objects{}, err
+		return resolver.Objects{}, err
 	}
 	if isNewOSD := daemon.Type == rook.OSD && o.Deployment == nil; !isNewOSD {
 		if o.Deployment, err = live.Deployment(ctx, daemon.Namespace, daemon.Name()); err != nil {
-			return Objects{}, err
+			return resolver.Objects{}, err
 		}
 	}
 	o.Export, err = live.export(ctx, provider, daemon)
 	return o, err
 }
+
+// OfDaemons selects the Deployments and Services of daemons.
+var OfDaemons = func() labels.Selector {
+	apps := []string{rook.FloatingMonApp, inventory.ExportApp, inventory.FallbackApp}
+	for _, kind := range rook.Types() {
+		apps = append(apps, kind.App(), inventory.ServiceApp(kind))
+	}
+	requirement, err := labels.NewRequirement(rook.AppLabel, selection.In, slices.Compact(apps))
+	utilruntime.Must(err)
+	return labels.NewSelector().Add(*requirement)
+}()

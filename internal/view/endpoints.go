@@ -48,5 +48,5 @@ func (v *View) RookMemory(ctx context.Context, namespace string) (monlist.RookMe
 	if cluster != nil {
 		name = cluster.GetName()
 	}
-	return v.Store.RookMemory(ctx, namespace, name)
+	return v.records.RookMemory(ctx, namespace, name)
 }

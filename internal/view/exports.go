@@ -21,7 +21,7 @@ func (v *View) Export(ctx context.Context, namespace, name string) (inventory.Ex
 	if err != nil {
 		return inventory.Export{}, err
 	}
-	state := objects.state(daemon)
+	state := objects.Observed(daemon)
 	if kind == rook.Mon || !state.Export.Ready() {
 		state, err = v.withCurrentAddress(ctx, state, resolver.Cached)
 	}
@@ -29,18 +29,18 @@ func (v *View) Export(ctx context.Context, namespace, name string) (inventory.Ex
 }
 
 // export returns the export of a daemon with its record.
-func (v *View) export(ctx context.Context, provider *resolver.Resolver, daemon rook.Daemon) (resolver.Export, error) {
+func (v *View) export(ctx context.Context, provider resolver.Selected, daemon rook.Daemon) (resolver.Export, error) {
 	export, err := provider.Get(ctx, daemon.Key(), v.freshness)
 	if err != nil {
 		return resolver.Export{}, err
 	}
-	export.Record, err = v.Store.Record(ctx, daemon.Namespace, daemon.Name())
+	export.Record, err = v.records.Record(ctx, daemon.Namespace, daemon.Name())
 	return export, err
 }
 
 // exports returns the selected exports of one namespace with their records, by name.
 func (v *View) exports(
-	ctx context.Context, provider *resolver.Resolver, selected resolver.Selection,
+	ctx context.Context, provider resolver.Selected, selected resolver.Selection,
 ) (map[string]inventory.Export, error) {
 	namespace := selected.Namespace
 	found, err := provider.List(ctx, selected, v.freshness)
@@ -51,7 +51,7 @@ func (v *View) exports(
 	for service, export := range found {
 		exports[service.Name] = export.Export
 	}
-	err = v.Store.WithRecords(ctx, namespace, func(records map[string]inventory.Record) {
+	err = v.records.WithRecords(ctx, namespace, func(records map[string]inventory.Record) {
 		for name, record := range records {
 			// A mon keeps its address without its export, and a new mon stays new.
 			// Other daemons keep what a fallback Service and the report of a full range need.
@@ -68,8 +68,8 @@ func (v *View) exports(
 // managedExports returns the daemons with a managed export of any provider. The namespace is empty for all.
 func (v *View) managedExports(ctx context.Context, namespace string) (sets.Set[types.NamespacedName], error) {
 	managed := sets.New[types.NamespacedName]()
-	for _, provider := range v.Resolver.AllExports() {
-		exports, err := provider.List(ctx, resolver.Selection{Namespace: namespace}, v.freshness)
+	for _, provider := range v.resolver.Registered() {
+		exports, err := provider.Exports.List(ctx, resolver.Selection{Namespace: namespace}, v.freshness)
 		for daemon, export := range exports {
 			if export.Managed {
 				managed.Insert(daemon)

@@ -25,7 +25,7 @@ func (v *View) Advertisers(ctx context.Context, address netip.Addr) ([]types.Nam
 
 // InUseBy returns the daemon in an enabled namespace that prevents the given daemon from advertising the global IP of
 // its export, or "". Only a move changes the address of a running mon, and the migration checks that itself.
-func (v *View) InUseBy(ctx context.Context, state inventory.Daemon) (string, error) {
+func (v *View) InUseBy(ctx context.Context, state inventory.Observed) (string, error) {
 	wanted := state.Export.GlobalIP
 	keepsAddress := state.Deployed && (state.Daemon.Type == rook.Mon || state.Address == wanted)
 	if !state.Export.Ready() || keepsAddress {
@@ -56,7 +56,7 @@ func (v *View) InUseBy(ctx context.Context, state inventory.Daemon) (string, err
 		if kind, _, _ := rook.ParseName(other.Name); kind != rook.Mon && state.Daemon.Type != rook.Mon {
 			// An OSD that lost its global IP to this one gets another at its next update. If two were swapped, neither
 			// has to wait.
-			record, err := v.Store.Record(ctx, other.Namespace, other.Name)
+			record, err := v.records.Record(ctx, other.Namespace, other.Name)
 			if err != nil {
 				return "", err
 			}

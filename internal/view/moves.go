@@ -21,25 +21,18 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-var moveKind = kube.Kind{
-	GroupKind: v1alpha1.MonMoveKind.GroupKind(),
-	Plural:    v1alpha1.MonMoveResource,
-	Versions:  []string{v1alpha1.MonMoveKind.Version},
-	Keep:      kube.KeepFields([]string{"spec"}),
-}
-
 // Move returns the move of a mon that is under way in the namespace, or nil.
 func (v *View) Move(ctx context.Context, namespace string) (*inventory.Move, error) {
 	key := types.NamespacedName{Namespace: namespace, Name: v1alpha1.MonMoveName}
-	found, err := v.kinds.Get(ctx, moveKind.GroupKind, key)
+	found, err := v.kinds.Get(ctx, v1alpha1.MonMoveKind.GroupKind(), key)
 	return inventory.ReadMove(found), ignoreForbidden(err)
 }
 
 // MissingForMoves returns the object of the installation without which no mon can move, or "". It reads the API server.
 // An object that the user of a command may not read counts as installed.
 func (v *View) MissingForMoves(ctx context.Context) (string, error) {
-	if _, isInstalled := v.kinds.Installed.InstalledAs(moveKind.GroupKind); !isInstalled {
-		return "the CRD " + moveKind.Plural + "." + moveKind.Group, nil
+	if _, isInstalled := v.kinds.Installed.InstalledAs(v1alpha1.MonMoveKind.GroupKind()); !isInstalled {
+		return "the CRD " + v1alpha1.MonMoveResource + "." + v1alpha1.MonMoveKind.Group, nil
 	}
 	for _, kind := range []string{"MutatingAdmissionPolicy", "MutatingAdmissionPolicyBinding"} {
 		object := kube.Object(admissionregistrationv1.SchemeGroupVersion.WithKind(kind))

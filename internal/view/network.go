@@ -8,10 +8,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/apimachinery/pkg/runtime"
-	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
@@ -22,51 +19,14 @@ import (
 
 var isOperator = labels.Set{rook.OperatorLabel: rook.OperatorLabelValue}
 
-// OperatorOptions limits the cache of the Deployments and the settings of Rook's operators. The namespace of an
-// operator need not be enabled, so the cache holds a few of these small objects of every namespace.
-func OperatorOptions(scope *kube.Scope) cache.Options {
-	options := configMapNamed(rook.OperatorConfigName, scope)
-	options.ByObject[&appsv1.Deployment{}] = cache.ByObject{
-		Label: labels.SelectorFromSet(isOperator), Transform: trim(rook.TrimOperator),
-	}
-	options.NewInformer = scope.NewInformer(func(runtime.Object) kube.Policy {
-		return kube.Policy{MaxStubs: kube.FewStubs, Stub: func(object client.Object) client.Object { return object }}
-	})
-	return options
-}
-
-// OverrideOptions limits the cache of the ConfigMaps with which people change the configuration of Ceph.
-func OverrideOptions(scope *kube.Scope) cache.Options {
-	return configMapNamed(rook.OverrideName, scope)
-}
-
-func configMapNamed(name string, scope *kube.Scope) cache.Options {
-	return configMaps(scope,
-		cache.ByObject{Field: fields.OneTermEqualSelector("metadata.name", name), Transform: trim(rook.TrimSettings)})
-}
-
-// configMaps limits a cache to the selected ConfigMaps in the scope.
-func configMaps(scope *kube.Scope, selected cache.ByObject) cache.Options {
-	return cache.Options{
-		ReaderFailOnMissingInformer: true,
-		NewInformer:                 scope.NewInformer(func(runtime.Object) kube.Policy { return kube.Policy{} }),
-		ByObject:                    map[client.Object]cache.ByObject{&corev1.ConfigMap{}: selected},
-	}
-}
-
 // addSettings adds the settings of other objects to a CephCluster, given the Services and Deployments of at least its
 // mons.
 func (v *View) addSettings(
-	ctx context.Context, cluster *inventory.Cluster, provider *resolver.Resolver, services []corev1.Service,
+	ctx context.Context, cluster *inventory.Cluster, provider resolver.Selected, services []corev1.Service,
 	deployments []appsv1.Deployment,
 ) error {
-	settings, err := v.NamespaceSettings(ctx, cluster.Namespace)
-	if err != nil {
-		return err
-	}
-	cluster.EnabledTypes = settings.Types
-	cluster.RollsBack = settings.RollsBack
-	cluster.ServiceMetadata = settings.ServiceMetadata
+	cluster.CannotBegin = cannotBegin(ctx, cluster, provider, services, deployments)
+	var err error
 	s := rook.Settings{Services: services}
 	if v.from.Overrides != nil {
 		if s.Override, err = kube.Get(ctx, v.from.Overrides, cluster.Namespace, rook.OverrideName, "ConfigMap",
@@ -102,7 +62,7 @@ func (v *View) addSettings(
 		}
 	}
 	// The records also know a mon whose Deployment is lost or stopped, and a global IP that is also a ClusterIP.
-	return v.Store.WithRecords(ctx, cluster.Namespace, func(records map[string]inventory.Record) {
+	return v.records.WithRecords(ctx, cluster.Namespace, func(records map[string]inventory.Record) {
 		for _, r := range records {
 			// Only the record of a mon has both.
 			if r.GlobalIP.IsValid() && r.Advertised.IsValid() {

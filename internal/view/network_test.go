@@ -175,9 +175,8 @@ func TestDeploymentsShowThatAClusterHasGlobalIPs(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			stored := newClient(t, append(c.objects, cluster("my-cluster"), settings)...)
 			v := fixture.View(view.Readers{Cached: stored, Live: stored, Overrides: stored}, everything())
-			v.Resolver = resolver.New(
-				mcs.New(resolver.Clients{Cached: stored, Installed: everything()}, mcs.Options{GlobalCIDRs: c.ranges}),
-				resolver.Options{})
+			v.SetProvider(
+				mcs.New(resolver.Clients{Cached: stored, Installed: everything()}, mcs.Options{GlobalCIDRs: c.ranges}))
 			found, err := v.Cluster(t.Context(), namespace)
 			require.NoError(t, err)
 			require.Equal(t, c.want, found.Unsupported().Code == "", "no status is stored")

@@ -5,8 +5,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/fields"
-	"sigs.k8s.io/controller-runtime/pkg/cache"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -14,13 +12,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/peertoken"
 )
-
-// PeerTokenOptions limits the cache of the ConfigMaps with the records of peer tokens.
-func PeerTokenOptions(scope *kube.Scope) cache.Options {
-	return configMaps(scope, cache.ByObject{
-		Field: fields.OneTermEqualSelector("metadata.name", v1alpha1.PeerTokensName), Transform: trim(peertoken.Trim),
-	})
-}
 
 // peerTokens returns the result of peertoken.State for a CephCluster and its mon endpoints, which can be nil.
 func (v *View) peerTokens(
@@ -36,12 +27,4 @@ func (v *View) peerTokens(
 	}
 	now := peertoken.Issuer{Mons: monlist.Addresses(endpoints), KeyGeneration: peertoken.KeyGeneration(cluster)}
 	return peertoken.State(records, now), nil
-}
-
-// PeerTokenProblem returns why a token that a peer has stored needs attention, or an empty Reason.
-func (s Snapshot) PeerTokenProblem() reason.Reason {
-	if s.PeerTokens.Code == reason.PeersUpToDate {
-		return reason.Reason{}
-	}
-	return s.PeerTokens
 }

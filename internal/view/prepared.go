@@ -5,24 +5,11 @@ import (
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/labels"
-	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
-	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
-
-// PreparedOptions limits the cache of the results of Rook's prepare Jobs. It is a separate cache, because the other one
-// selects ConfigMaps by another selector.
-func PreparedOptions(scope *kube.Scope) cache.Options {
-	return configMaps(scope, cache.ByObject{
-		Label: labels.SelectorFromSet(
-			labels.Set{rook.AppLabel: rook.OSDApp, rook.PrepareStatusLabel: rook.PrepareStatusValue}),
-		Transform: trim(rook.TrimPrepared),
-	})
-}
 
 // IndexPrepared adds the index by which prepared OSDs are found.
 func IndexPrepared(ctx context.Context, prepared client.FieldIndexer) error {

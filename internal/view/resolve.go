@@ -16,9 +16,13 @@ import (
 // CurrentAddress returns the global IP that the provider reports for a daemon now, or why it reports none. With
 // resolver.Live, it makes the checks for a daemon that is about to take the address.
 func (v *View) CurrentAddress(
-	ctx context.Context, d inventory.Daemon, from resolver.Freshness,
+	ctx context.Context, d inventory.Observed, from resolver.Freshness,
 ) (netip.Addr, *reason.Reason) {
-	answer, err := v.Resolver.Resolve(ctx, resolver.Request{
+	provider, err := v.provider(ctx, d.Daemon.Namespace)
+	if err != nil {
+		return netip.Addr{}, reason.OfSource(err)
+	}
+	answer, err := resolver.Resolve(ctx, provider, resolver.Request{
 		Namespace:  d.Daemon.Namespace,
 		Name:       d.Daemon.Name(),
 		ClusterIPs: d.ClusterIPs,
@@ -37,8 +41,8 @@ func (v *View) CurrentAddress(
 // for a daemon that is about to change its address. A mon that Rook creates again keeps its address. Other daemons are
 // returned as they are.
 func (v *View) withCurrentAddress(
-	ctx context.Context, d inventory.Daemon, from resolver.Freshness,
-) (inventory.Daemon, error) {
+	ctx context.Context, d inventory.Observed, from resolver.Freshness,
+) (inventory.Observed, error) {
 	// +guard=resolve-new-mon
 	changesAddress := from == resolver.Live && d.HasNewGlobalIP()
 	takesAddress := !d.Deployed || changesAddress
@@ -78,16 +82,17 @@ func (v *View) withCurrentAddress(
 }
 
 // withObstacle returns a daemon that has no export with the reason why the provider creates none, if it knows one.
-func (v *View) withObstacle(ctx context.Context, d inventory.Daemon) (inventory.Daemon, error) {
-	provider, err := v.Resolver.In(ctx, d.Daemon.Namespace)
+func (v *View) withObstacle(ctx context.Context, d inventory.Observed) (inventory.Observed, error) {
+	provider, err := v.provider(ctx, d.Daemon.Namespace)
 	if err != nil {
 		return d, err
 	}
-	if provider.Allocator == nil {
-		return d, nil
+	asked, err := v.Settings(ctx, d.Daemon.Namespace)
+	if err != nil {
+		return d, err
 	}
 	// An error only makes the message less exact. The leader reports it.
-	obstacle, _ := provider.Allocator.Obstacle(ctx, d.Daemon)
+	obstacle, _ := provider.Obstacle(ctx, d.Daemon, asked)
 	d.Export.SetRefusal(obstacle)
 	return d, nil
 }

@@ -9,27 +9,33 @@ import (
 	"slices"
 
 	"golang.org/x/sync/semaphore"
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 	"github.com/rook-clusterset/rook-clusterset/internal/store"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
 // Readers are the sources of a View. A command uses the API server for all but Prepared.
 type Readers struct {
-	// Cached reads from the caches with CacheOptions.
+	// Cached reads from the caches with caches.Options.
 	Cached client.Reader
 	// Live reads from the API server, for data that must not be outdated.
 	Live client.Reader
-	// Prepared reads from the cache with PreparedOptions. It can be nil.
+	// Prepared reads from the cache with caches.PreparedOptions. It can be nil.
 	Prepared client.Reader
-	// Operators reads from the cache with OperatorOptions, and Overrides from that with OverrideOptions. Both can be
-	// nil.
+	// Operators reads from the cache with caches.OperatorOptions, and Overrides from that with caches.OverrideOptions.
+	// Both can be nil.
 	Operators, Overrides client.Reader
-	// PeerTokens reads from the cache with PeerTokenOptions. It can be nil.
+	// PeerTokens reads from the cache with caches.PeerTokenOptions. It can be nil.
 	PeerTokens client.Reader
 }
 
@@ -49,9 +55,10 @@ type Options struct {
 // View reads the state of a cluster. What does not exist is nil or zero. An error means that the state is unknown.
 // Returned objects belong to the cache and must not be changed.
 type View struct {
-	// Store has the records, and Resolver the exports.
-	Store    *store.Store
-	Resolver *resolver.Resolver
+	records  records
+	resolver *resolver.Resolver
+	// selected is the provider of all reads, or nil if each read selects it.
+	selected *resolver.Selected
 
 	from               Readers
 	kinds              kube.Reader
@@ -61,17 +68,46 @@ type View struct {
 	listingOperators   *semaphore.Weighted
 }
 
+// records is the part of store.Store that only reads.
+type records interface {
+	NamespaceUID(ctx context.Context, namespace string) (types.UID, error)
+	Objects(ctx context.Context, namespace string) ([]store.Object, error)
+	Record(ctx context.Context, namespace, name string) (inventory.Record, error)
+	WithRecords(ctx context.Context, namespace string, read func(map[string]inventory.Record)) error
+	Denials(ctx context.Context, namespace string, uid types.UID) ([]inventory.Denial, error)
+	RookMemory(ctx context.Context, namespace, cluster string) (monlist.RookMemory, error)
+}
+
 // New returns a View.
 func New(o Options) *View {
 	return &View{
-		Store:              o.Store,
-		Resolver:           o.Resolver,
+		records:            o.Store,
+		resolver:           o.Resolver,
 		from:               o.Readers,
 		kinds:              kube.Reader{Objects: o.Cached, Installed: o.Installed},
 		scope:              o.Scope,
 		resolvesNewDaemons: o.ResolvesNewDaemons,
 		listingOperators:   semaphore.NewWeighted(1),
 	}
+}
+
+// With returns a View for one decision about one namespace, which uses this provider for all reads.
+func (v *View) With(provider resolver.Selected) *View {
+	with := *v
+	with.selected = &provider
+	return &with
+}
+
+func (v *View) provider(ctx context.Context, namespace string) (resolver.Selected, error) {
+	if v.selected != nil {
+		return *v.selected, nil
+	}
+	return v.resolver.For(ctx, namespace)
+}
+
+// Addresses returns the CephClusterAddresses of a namespace.
+func (v *View) Addresses(ctx context.Context, namespace string) ([]store.Object, error) {
+	return v.records.Objects(ctx, namespace)
 }
 
 // Uncached returns a View that only reads from the API server, for decisions that cannot be undone. Its objects have
@@ -105,7 +141,7 @@ func (v *View) isEnabled(ctx context.Context, from client.Reader, namespace stri
 	if err != nil {
 		return false, err
 	}
-	if found == nil || found.Labels[v1alpha1.EnabledLabel] != "true" {
+	if found == nil || !settings.Read(found).Enabled {
 		return false, nil
 	}
 	if err := v.AwaitCaches(ctx, namespace); err != nil {
@@ -126,10 +162,10 @@ func (v *View) Disabled(ctx context.Context, namespace string) (disabled, cleanu
 	if err != nil {
 		return false, false, err
 	}
-	if found == nil || found.DeletionTimestamp != nil || found.Labels[v1alpha1.EnabledLabel] == "true" {
+	if found == nil || found.DeletionTimestamp != nil || settings.Read(found).Enabled {
 		return false, false, nil
 	}
-	return true, found.Labels[v1alpha1.CleanupLabel] == "true", nil
+	return true, settings.Read(found).Cleanup, nil
 }
 
 // EnabledByCache returns whether the namespace is enabled according to the cache. It is for the reconciler, which runs
@@ -164,4 +200,18 @@ func (v *View) EnabledNamespaces(ctx context.Context) (names []string, err error
 	}
 	slices.Sort(names)
 	return names, nil
+}
+
+// trimLive trims an object from the API server like the caches do. Requests that admission holds keep such objects in
+// memory.
+func trimLive(object runtime.Object) runtime.Object {
+	switch o := object.(type) {
+	case *appsv1.Deployment:
+		return inventory.TrimDeployment(o)
+	case *corev1.Service:
+		return inventory.TrimService(o)
+	case *corev1.ConfigMap:
+		return monlist.Trim(o)
+	}
+	return object
 }

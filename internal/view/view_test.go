@@ -189,7 +189,7 @@ func TestMonFactsComeFromItsObjects(t *testing.T) {
 	of := func(id string) rook.Daemon { return rook.Daemon{Type: rook.Mon, ID: id, Namespace: namespace} }
 	b := of("b")
 	b.Cluster = "my-cluster"
-	require.Equal(t, map[string]inventory.Daemon{
+	require.Equal(t, map[string]inventory.Observed{
 		"a": {Daemon: of("a"), ClusterIPs: []netip.Addr{addr("10.96.0.1")}},
 		"b": {Daemon: b, Deployed: true, Address: addr("242.0.0.2"), Rollout: starting},
 		"c": {
@@ -211,7 +211,7 @@ func TestMonIsDeployedWithAnyOwner(t *testing.T) {
 	ownerless.OwnerReferences = nil
 	mons, err := viewOf(t, ownerless).Mons(t.Context(), namespace)
 	require.NoError(t, err)
-	require.Equal(t, map[string]inventory.Daemon{
+	require.Equal(t, map[string]inventory.Observed{
 		"a": {
 			Daemon: rook.Daemon{Type: rook.Mon, ID: "a", Namespace: namespace}, Deployed: true,
 			Address: addr("242.0.0.1"), Rollout: starting,
@@ -234,7 +234,7 @@ func TestLatestDaemonReadsTheAPIServer(t *testing.T) {
 	require.Equal(t, addr("242.0.0.1"), facts.Export.GlobalIP)
 	facts, err = v.LatestDaemon(t.Context(), daemon("rook-ceph-mon-b"))
 	require.NoError(t, err)
-	require.Equal(t, inventory.Daemon{Daemon: daemon("rook-ceph-mon-b")}, facts)
+	require.Equal(t, inventory.Daemon{Observed: inventory.Observed{Daemon: daemon("rook-ceph-mon-b")}}, facts)
 }
 
 func TestSnapshotHasEachDaemonOnceInOrder(t *testing.T) {
@@ -346,13 +346,13 @@ func TestAddressIsInUseWhileADaemonOfAnEnabledNamespaceAdvertisesIt(t *testing.T
 	}
 	canary := deployment("rook-ceph-mon-c", "242.0.0.1")
 	canary.Labels[rook.CanaryLabel] = "true"
-	osd := inventory.Daemon{
+	osd := inventory.Daemon{Observed: inventory.Observed{
 		Daemon: rook.Daemon{Type: rook.OSD, ID: "0", Namespace: namespace},
 		Export: inventory.Export{
 			Kind: "ServiceExport", Exists: true, Managed: true, Valid: metav1.ConditionTrue,
 			Record: inventory.Record{GlobalIP: wanted},
 		},
-	}
+	}}
 	moving := osd
 	moving.Deployed, moving.Address = true, addr("242.0.0.9")
 	for name, c := range map[string]struct {
@@ -380,7 +380,7 @@ func TestAddressIsInUseWhileADaemonOfAnEnabledNamespaceAdvertisesIt(t *testing.T
 					"rook-ceph-osd-1": {GlobalIP: wanted}, "rook-ceph-osd-2": {GlobalIP: addr("242.0.0.9")},
 				}))
 			for facts, want := range map[*inventory.Daemon]string{&osd: c.osd, &moving: c.moving} {
-				held, err := v.InUseBy(t.Context(), *facts)
+				held, err := v.InUseBy(t.Context(), facts.Observed)
 				require.NoError(t, err)
 				require.Equal(t, want, held)
 			}
@@ -533,9 +533,9 @@ func TestRecordsOfADeletedNamespaceAreDropped(t *testing.T) {
 	first.UID, second.UID = "first", "second"
 	c := newClient(t, first)
 	v := fixture.View(view.Readers{Cached: c, Live: c}, everything())
-	v.Store.Lead(t.Context())
+	v.Store().Lead(t.Context())
 	ip := addr("242.0.0.1")
-	err := v.Store.SetRecord(t.Context(), daemon("rook-ceph-mon-a"), inventory.Record{GlobalIP: ip, Advertised: ip})
+	err := v.Store().SetRecord(t.Context(), daemon("rook-ceph-mon-a"), inventory.Record{GlobalIP: ip, Advertised: ip})
 	require.NoError(t, err)
 	exports, err := v.Mons(t.Context(), namespace)
 	require.NoError(t, err)
@@ -644,7 +644,7 @@ func TestIPv6ClusterIsSupportedWithIPv6GlobalIPs(t *testing.T) {
 	found, err := v.Cluster(t.Context(), namespace)
 	require.NoError(t, err)
 	require.Equal(t, reason.NetworkUnsupported, found.Unsupported().Code)
-	v.Resolver = resolver.New(v.Resolver.Provider, resolver.Options{AllowClusterIP: true})
+	v.SetProvider(withIPv6{v.Provider()})
 	found, err = v.Cluster(t.Context(), namespace)
 	require.NoError(t, err)
 	require.Empty(t, found.Unsupported().Code)
@@ -669,6 +669,10 @@ func (a answering) Lookup(_ context.Context, req resolver.Request) (resolver.Ans
 
 // answerWith makes the view ask the function for the addresses of new daemons.
 func answerWith(v *view.View, answer func(resolver.Request) (netip.Addr, *reason.Reason)) {
-	v.Resolver = resolver.New(answering{v.Resolver.Provider, answer}, resolver.Options{})
+	v.SetProvider(answering{v.Provider(), answer})
 	v.ResolveNewDaemons()
 }
+
+type withIPv6 struct{ resolver.Provider }
+
+func (withIPv6) Properties() inventory.Provider { return inventory.Provider{AllowsIPv6: true} }

@@ -54,15 +54,16 @@ patches:
       - op: replace
         path: /spec/variables/22/expression
         value: '[variables.namespaceAnnotations[?''rook-clusterset.io/cidr''].orValue('''').trim()].all(r,
-          isCIDR(r) && cidr(r).containsIP(variables.address))'
+          isCIDR(r) ? cidr(r).containsIP(variables.address) : r != '''' && variables.creates)'
       - op: test
         path: /spec/variables/23/name
         value: hasNamespaceSourceRanges
       - op: replace
         path: /spec/variables/23/expression
-        value: '[[dyn(variables.sourceRanges), dyn(variables.namespaceSourceRanges)].map(l,
-          l.map(r, string(cidr(r).masked())))].all(l, l[0].all(r, r in l[1]) && l[1].all(r,
-          r in l[0]))'
+        value: |-
+          variables.creates && (size(variables.namespaceSourceRanges) == 0 ||
+            variables.namespaceSourceRanges.exists(r, !isCIDR(r) || cidr(r) != cidr(r).masked())) ||
+          [[dyn(variables.sourceRanges), dyn(variables.namespaceSourceRanges)].map(l, l.map(r, string(cidr(r).masked())))].all(l, l[0].all(r, r in l[1]) && l[1].all(r, r in l[0]))
 replacements:
   - source: {kind: ConfigMap, name: rook-clusterset-load-balancer, fieldPath: data.cidrs}
     targets:

@@ -9,39 +9,44 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// Range implements resolver.Allocator.
-func (p *Provider) Range() inventory.Range {
-	r := inventory.Range{
-		Prefix: p.inRange.Prefix, Mons: monAddresses, MgrsAndMDS: sharedAddresses, SourceRanges: p.sourceRanges,
-	}
-	if r.Prefix.IsValid() {
-		r.OSDs = p.inRange.OSDs()
-	}
-	return r
-}
-
-// Obstacle implements resolver.Allocator.
-func (p *Provider) Obstacle(ctx context.Context, d rook.Daemon) (*reason.Reason, error) {
-	problem, err := p.Problem(ctx)
+// Obstacle implements resolver.Provider.
+func (p *Provider) Obstacle(ctx context.Context, d rook.Daemon, asked settings.Namespace) (*reason.Reason, error) {
+	l, err := p.limits(ctx, asked)
 	if err != nil {
 		return nil, err
-	}
-	if problem != nil {
-		return problem, nil
 	}
 	self, others, err := p.reader(p.namespace, resolver.Cached).sharingBlock(ctx, d)
 	if err != nil {
 		return nil, err
 	}
-	_, refusal := p.inRange.addressFor(self, others)
+	_, refusal := p.inRange.addressFor(self, others, l)
 	return refusal, nil
 }
 
-// Allocate implements resolver.Allocator. The caches only show whether there is something to do. Each write follows
-// from a read of the API server, so that two daemons never get the same address.
+// Ensure implements resolver.Provider. Only the leader may choose addresses.
+func (p *Provider) Ensure(ctx context.Context, need resolver.Need) (result resolver.Result, err error) {
+	if need.Leader == nil {
+		return result, nil
+	}
+	isMissing := !need.Leader.Export.Exists
+	if isMissing {
+		if result.Refusal, err = p.Obstacle(ctx, need.Daemon, need.Cluster.Settings); err != nil {
+			return resolver.Result{KeepsRecord: true}, err
+		}
+	}
+	if !need.IsWanted || result.Refusal != nil {
+		return result, nil
+	}
+	err = p.Allocate(ctx, need.Daemon, need.Cluster)
+	return resolver.Result{Created: isMissing && err == nil}, err
+}
+
+// Allocate creates or corrects the Service of a daemon. The caches only show whether there is something to do. Each
+// write follows from a read of the API server, so that two daemons never get the same address.
 func (p *Provider) Allocate(ctx context.Context, d rook.Daemon, cluster inventory.Cluster) error {
 	s, err := p.next(ctx, d, cluster, resolver.Cached)
 	if err != nil {
@@ -82,11 +87,14 @@ func (p *Provider) next(
 	if err != nil {
 		return step{}, err
 	}
-	problem, err := p.Problem(ctx)
+	l, err := p.limits(ctx, cluster.Settings)
 	if err != nil {
 		return step{}, err
 	}
-	if problem != nil {
+	if l.problem != nil && self.service != nil {
+		if l.isUsable(self.requested()) {
+			return p.planStatus(self), nil
+		}
 		return p.nextDespiteProblem(ctx, self)
 	}
 	if self.service == nil {
@@ -99,7 +107,7 @@ func (p *Provider) next(
 			return step{remove: []*corev1.Service{inTheWay}}, nil
 		}
 	}
-	s, _ := p.plan(self, others, cluster)
+	s, _ := p.plan(self, others, cluster, l)
 	return s, nil
 }
 
@@ -107,17 +115,14 @@ func (p *Provider) next(
 // else in the cluster has it.
 func (p *Provider) nextDespiteProblem(ctx context.Context, self daemon) (step, error) {
 	s := p.planStatus(self)
-	_, isAllowed := resolver.Within(p.options.Allowed, self.advertised)
-	if s.isEmpty() || !isAllowed || self.advertised != self.requested() {
+	if s.isEmpty() || self.advertised != self.requested() {
 		return step{}, nil
 	}
 	networks, err := p.readNetworks(ctx)
 	if err != nil {
 		return step{}, err
 	}
-	// A copy of a namespace must not take a free address of the original, whose next mon needs it.
-	_, isOfOtherNamespace := resolver.Within(networks.servedRanges, self.advertised)
-	if isOfOtherNamespace || networks.ownerOf(single(self.advertised)) != "" {
+	if !p.isFree(networks, self.advertised) {
 		return step{}, nil
 	}
 	return s, nil

@@ -191,9 +191,9 @@ func TestAnswerOfALoadBalancer(t *testing.T) {
 		},
 		"another address":  {ingress{{IP: "10.200.1.33"}}, "asks for 10.200.1.32 and has 10.200.1.33"},
 		"a second address": {ingress{{IP: requested}, {IP: "192.0.2.1"}}, "load_balancer_other_address"},
-		"a name":           {ingress{{Hostname: "lb.example"}}, "load_balancer_host_name"},
+		"a name":           {ingress{{Hostname: "lb.example"}}, "load_balancer_unsuitable"},
 		"a proxy": {
-			ingress{{IP: requested, IPMode: new(corev1.LoadBalancerIPModeProxy)}}, "load_balancer_proxy",
+			ingress{{IP: requested, IPMode: new(corev1.LoadBalancerIPModeProxy)}}, "load_balancer_unsuitable",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -12,6 +12,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/services"
 )
 
 // addressFor returns the address of a daemon, given the others that share its block. The first rule that applies
@@ -21,13 +22,16 @@ import (
 //  2. It keeps the address of its Service, unless another daemon has a better right to it.
 //  3. It takes the lowest free address of its block. So the mons use few addresses in turn, and an old peer token still
 //     names living mons.
-func (r layout) addressFor(self daemon, others []daemon) (netip.Addr, *reason.Reason) {
+func (r layout) addressFor(self daemon, others []daemon, l limits) (netip.Addr, *reason.Reason) {
 	if r.isFor(self.Daemon, self.advertised) {
 		for _, other := range others {
 			if other.advertised == self.advertised && self.requested() != self.advertised {
 				return netip.Addr{}, reason.Errorf(reason.UsedByAnother,
 					"%s advertises %s too", other.Daemon, self.advertised)
 			}
+		}
+		if !l.isUsable(self.advertised) {
+			return netip.Addr{}, l.problem
 		}
 		return self.advertised, nil
 	}
@@ -50,9 +54,12 @@ func (r layout) addressFor(self daemon, others []daemon) (netip.Addr, *reason.Re
 			// +guard=advertised-address-is-taken
 			return other.advertised == address || isRequested
 		})
-		if isInside && !isTaken {
+		if isInside && !isTaken && l.isUsable(address) {
 			return address, nil
 		}
+	}
+	if l.problem != nil {
+		return netip.Addr{}, l.problem
 	}
 	return netip.Addr{}, r.full(self.Daemon)
 }
@@ -99,12 +106,12 @@ func (p *Provider) planStatus(self daemon) step {
 }
 
 // plan returns the step that gives a daemon the Service that it should have.
-func (p *Provider) plan(self daemon, others []daemon, cluster inventory.Cluster) (step, *reason.Reason) {
-	address, refusal := p.inRange.addressFor(self, others)
+func (p *Provider) plan(self daemon, others []daemon, cluster inventory.Cluster, l limits) (step, *reason.Reason) {
+	address, refusal := p.inRange.addressFor(self, others, l)
 	if refusal != nil {
 		return step{}, refusal
 	}
-	wanted := inventory.NewBalancer(self.Daemon, cluster, p.balancer(address))
+	wanted := services.NewBalancer(self.Daemon, cluster, p.balancer(address, l.sourceRanges))
 	existing := self.service
 	switch {
 	case existing == nil:
@@ -130,13 +137,11 @@ func (p *Provider) plan(self daemon, others []daemon, cluster inventory.Cluster)
 		return step{remove: []*corev1.Service{existing}}, nil
 	}
 	s := p.planStatus(self)
-	inventory.KeepPorts(wanted, existing)
+	services.KeepPorts(wanted, existing)
 	switch {
 	case !ptr.Equal(existing.Spec.LoadBalancerClass, wanted.Spec.LoadBalancerClass):
 		// The class cannot be changed, and a new Service would interrupt the daemon.
-	case cluster.ServiceMetadata.Invalid != "":
-		// A typing error must not remove the labels that the Service has.
-	case !inventory.Satisfies(existing, wanted, cluster.ServiceMetadata):
+	case services.NeedsUpdate(existing, wanted, cluster.Settings):
 		s.apply = wanted
 	case !inventory.IsRouted(existing) && !self.isServed():
 		// The caches do not show whether another client has removed the annotation with the request.
@@ -146,10 +151,10 @@ func (p *Provider) plan(self daemon, others []daemon, cluster inventory.Cluster)
 }
 
 // balancer returns the settings of the Service for an address.
-func (p *Provider) balancer(address netip.Addr) inventory.Balancer {
-	b := inventory.Balancer{
+func (p *Provider) balancer(address netip.Addr, sourceRanges []string) services.Balancer {
+	b := services.Balancer{
 		App: inventory.ExportApp, Address: address, Class: v1alpha1.RoutedClass,
-		Annotations: map[string]string{}, SourceRanges: splitRanges(p.sourceRanges),
+		Annotations: map[string]string{}, SourceRanges: sourceRanges,
 	}
 	if delegated := p.options.Delegated; delegated != nil {
 		b.Class = delegated.Class

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
+	"strings"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -60,10 +61,19 @@ func (w wish) String() string {
 		v1alpha1.CIDRAnnotation, w.namespace, reason.Shorten(w.text, 64))
 }
 
+// permits returns whether the admin leaves the address to the namespace. A malformed annotation takes none away.
+func (w wish) permits(address netip.Addr) bool {
+	prefix, err := netip.ParsePrefix(strings.TrimSpace(w.text))
+	isMalformed := err != nil && strings.TrimSpace(w.text) != ""
+	return isMalformed || prefix.Contains(address)
+}
+
 // choice is the provider and the range that a namespace uses.
 type choice struct {
 	// isChosen is false if the namespace uses the default provider.
 	isChosen bool
+	// isInUse is true if a daemon advertises an address of the range.
+	isInUse bool
 	// inRange has no prefix if the annotation is invalid and no daemon has an address yet.
 	inRange layout
 	// problem is why the annotation is not followed, or nil.
@@ -80,7 +90,9 @@ func choose(w wish, allowed []netip.Prefix, daemons []daemon) choice {
 		}
 	}
 	if len(users) > 0 {
-		return keepRange(w, users, daemons)
+		c := keepRange(w, users, daemons)
+		c.isInUse = true
+		return c
 	}
 	if w.text == "" {
 		return choice{}
@@ -143,7 +155,7 @@ func keepRange(w wish, users, daemons []daemon) choice {
 	return choice{
 		isChosen: true, inRange: layout{Prefix: needed, origin: origin},
 		problem: reason.Errorf(reason.RangeChanged,
-			"%s, but daemons advertise addresses of %s. They keep them, and new daemons wait. To set it again: "+
+			"%s, but daemons advertise addresses of %s. They keep them, and new daemons may wait. To set it again: "+
 				"kubectl annotate namespace %s --overwrite %s=%[2]s", w, needed, w.namespace, v1alpha1.CIDRAnnotation),
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
 func onHostNetwork(d *appsv1.Deployment) *appsv1.Deployment {
@@ -94,11 +95,11 @@ func TestChoiceOfProviderAndRange(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			cluster := newCluster(t, append(c.objects, withRange(c.annotation))...)
 			cluster.other.exported = c.exported
-			choice, err := cluster.Choose(t.Context(), testNamespace, cluster.other)
+			choice, err := cluster.Choose(t.Context(), testNamespace, []resolver.Exports{cluster.other})
 			require.NoError(t, err)
 			got, problem := otherProvider, choice.Ignored
 			if choice.Provider != nil {
-				text, _ := choice.Provider.Range().Prefix.MarshalText()
+				text, _ := choice.Provider.Properties().Range.MarshalText()
 				got, problem = string(text), cluster.problem()
 			}
 			require.Equal(t, c.want, got)

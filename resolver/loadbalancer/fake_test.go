@@ -20,6 +20,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/services"
+	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
@@ -83,7 +85,7 @@ func monList(highest int, entries ...string) *corev1.ConfigMap {
 
 // served returns a routed Service with its status, as the provider wrote it for a range.
 func served(name, address, inRange string) *corev1.Service {
-	service := inventory.NewBalancer(named(name), inventory.Cluster{}, inventory.Balancer{
+	service := services.NewBalancer(named(name), inventory.Cluster{}, services.Balancer{
 		App: inventory.ExportApp, Address: netip.MustParseAddr(address), Class: v1alpha1.RoutedClass,
 		Annotations: map[string]string{v1alpha1.CIDRAnnotation: inRange},
 	})
@@ -141,12 +143,19 @@ func newCluster(t *testing.T, objects ...client.Object) *cluster {
 	return c
 }
 
-func (c *cluster) provider() resolver.Allocator {
+func (c *cluster) provider() *Provider {
 	c.t.Helper()
-	choice, err := c.Choose(c.t.Context(), testNamespace, c.other)
+	choice, err := c.Choose(c.t.Context(), testNamespace, []resolver.Exports{c.other})
 	require.NoError(c.t, err)
 	require.NotNil(c.t, choice.Provider)
-	return choice.Provider
+	return choice.Provider.(*Provider)
+}
+
+func (c *cluster) asked() settings.Namespace {
+	c.t.Helper()
+	found := &corev1.Namespace{}
+	require.NoError(c.t, c.clients.Live.Get(c.t.Context(), client.ObjectKey{Name: testNamespace}, found))
+	return settings.Read(found)
 }
 
 func (c *cluster) problem() *reason.Reason {
@@ -162,10 +171,10 @@ func (c *cluster) allocate(name string) string {
 	d := named(name)
 	// A Service that is in the way is deleted in one call, and created in the next.
 	for range 2 {
-		require.NoError(c.t, c.provider().Allocate(c.t.Context(), d, inventory.Cluster{}))
+		require.NoError(c.t, c.provider().Allocate(c.t.Context(), d, inventory.Cluster{Settings: c.asked()}))
 	}
 	if c.service(name) == nil {
-		obstacle, err := c.provider().Obstacle(c.t.Context(), d)
+		obstacle, err := c.provider().Obstacle(c.t.Context(), d, c.asked())
 		require.NoError(c.t, err)
 		require.NotNil(c.t, obstacle)
 		return string(obstacle.Code) + ": " + obstacle.Detail

@@ -22,6 +22,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
@@ -43,7 +44,7 @@ type cachedNetworks struct {
 	at time.Time
 }
 
-// Problem implements resolver.Allocator.
+// Problem implements resolver.Provider.
 func (p *Provider) Problem(ctx context.Context) (*reason.Reason, error) {
 	if p.problem != nil {
 		return p.problem, nil
@@ -55,7 +56,8 @@ func (p *Provider) Problem(ctx context.Context) (*reason.Reason, error) {
 	if problem := p.problemWith(n); problem != nil {
 		return problem, nil
 	}
-	return p.rivalProblem(ctx)
+	rivals, err := p.rivals(ctx)
+	return rivals.overlapProblem(p.namespace, p.inRange.Prefix), err
 }
 
 func (p *Provider) problemWith(n networks) *reason.Reason {
@@ -65,37 +67,35 @@ func (p *Provider) problemWith(n networks) *reason.Reason {
 	return n.sourceRangesProblem(p.namespace, p.sourceRanges, p.inRange.Prefix)
 }
 
-// rivalProblem reports another enabled namespace that asks for a part of the range, or whose daemons have an address in
-// it. A namespace whose Services already have the range is not blocked by a later one.
-func (p *Provider) rivalProblem(ctx context.Context) (*reason.Reason, error) {
+// rivals returns the ranges that other enabled namespaces ask for, and the addresses of their daemons.
+// A namespace whose Services already have the range is not blocked by a later one.
+func (p *Provider) rivals(ctx context.Context) (n networks, _ error) {
 	namespaces := &corev1.NamespaceList{}
 	err := p.clients.Cached.List(ctx, namespaces, client.MatchingLabels{v1alpha1.EnabledLabel: "true"},
 		client.UnsafeDisableDeepCopy)
 	if ignoreForbidden(err, p.clients) != nil {
-		return nil, fmt.Errorf("list the enabled namespaces: %w", err)
+		return n, fmt.Errorf("list the enabled namespaces: %w", err)
 	}
 	others := slices.DeleteFunc(namespaces.Items, func(n corev1.Namespace) bool { return n.Name == p.namespace })
 	if len(others) == 0 {
-		return nil, nil
+		return n, nil
 	}
 	mons, err := p.reader(p.namespace, resolver.Cached).daemons(ctx, rook.Mon)
 	if err != nil {
-		return nil, err
+		return n, err
 	}
 	if slices.ContainsFunc(mons, func(d daemon) bool { return covers(d.recorded(), p.inRange.Prefix) }) {
-		return nil, nil
+		return n, nil
 	}
 	slices.SortFunc(others, func(a, b corev1.Namespace) int { return strings.Compare(a.Name, b.Name) })
 	for i := range others {
 		used, err := p.usedBy(ctx, &others[i], mons)
 		if err != nil {
-			return nil, err
+			return n, err
 		}
-		if problem := (networks{others: used}).overlapProblem(p.namespace, p.inRange.Prefix); problem != nil {
-			return problem, nil
-		}
+		n.others = append(n.others, used...)
 	}
-	return nil, nil
+	return n, nil
 }
 
 // usedBy returns the range and the addresses of another namespace. Its daemons keep their addresses if it loses its
@@ -103,7 +103,7 @@ func (p *Provider) rivalProblem(ctx context.Context) (*reason.Reason, error) {
 // had it first.
 func (p *Provider) usedBy(ctx context.Context, other *corev1.Namespace, mons []daemon) ([]network, error) {
 	var used []network
-	w := readWish(other.Name, other.Annotations[v1alpha1.CIDRAnnotation], p.options.Allowed)
+	w := readWish(other.Name, settings.Read(other).CIDR, p.options.Allowed)
 	isLater := slices.ContainsFunc(mons, func(mon daemon) bool { return w.prefix.Contains(mon.advertised) })
 	if w.invalid == nil && !isLater {
 		used = append(used, network{w.prefix, "the range of namespace " + other.Name})

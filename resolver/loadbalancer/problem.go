@@ -53,7 +53,7 @@ func (n networks) overlapProblem(namespace string, prefix netip.Prefix) *reason.
 	if owner == "" {
 		return nil
 	}
-	return reason.Errorf(reason.RangeOverlaps,
+	return reason.Errorf(reason.RangeInvalid,
 		"%s overlaps with %s; set the annotation %s of namespace %s to a range that nothing else uses",
 		prefix, owner, v1alpha1.CIDRAnnotation, namespace)
 }

@@ -43,29 +43,29 @@ func TestProblemsOfARange(t *testing.T) {
 				ObjectMeta: metav1.ObjectMeta{Name: "kubernetes"},
 				Spec:       networkingv1.ServiceCIDRSpec{CIDRs: []string{"10.192.0.0/12"}},
 			}},
-			want: "range_overlaps: 10.200.1.0/24 overlaps with 10.192.0.0/12 (the Service network",
+			want: "range_invalid: 10.200.1.0/24 overlaps with 10.192.0.0/12 (the Service network",
 		},
 		"the Service network of an old Kubernetes": {
 			objects: []client.Object{&corev1.Service{
 				ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "kubernetes"},
 				Spec:       corev1.ServiceSpec{ClusterIP: "10.200.1.1"},
 			}},
-			want: "range_overlaps: 10.200.1.0/24 overlaps with 10.200.1.1 (the first address of the Service network)",
+			want: "range_invalid: 10.200.1.0/24 overlaps with 10.200.1.1 (the first address of the Service network)",
 		},
 		"the pods of a node": {
 			objects: []client.Object{node("192.168.0.5", "10.200.1.128/25")},
-			want:    "range_overlaps: 10.200.1.0/24 overlaps with 10.200.1.128/25 (the pod network of node n1)",
+			want:    "range_invalid: 10.200.1.0/24 overlaps with 10.200.1.128/25 (the pod network of node n1)",
 		},
 		"the pods by the flag": {
-			podCIDR: "10.200.0.0/16", want: "range_overlaps: 10.200.1.0/24 overlaps with 10.200.0.0/16",
+			podCIDR: "10.200.0.0/16", want: "range_invalid: 10.200.1.0/24 overlaps with 10.200.0.0/16",
 		},
 		"a node": {
 			objects: []client.Object{node("10.200.1.200")},
-			want:    "range_overlaps: 10.200.1.0/24 overlaps with 10.200.1.200 (node n1)",
+			want:    "range_invalid: 10.200.1.0/24 overlaps with 10.200.1.200 (node n1)",
 		},
 		"another new namespace": {
 			objects: []client.Object{rival},
-			want:    "range_overlaps: 10.200.1.0/24 overlaps with 10.200.0.0/23 (the range of namespace other)",
+			want:    "range_invalid: 10.200.1.0/24 overlaps with 10.200.0.0/23 (the range of namespace other)",
 		},
 		"a later namespace": {
 			objects: []client.Object{rival, served("mon-a", "10.200.1.1", testRange)}, want: "10.200.1.32",
@@ -74,7 +74,7 @@ func TestProblemsOfARange(t *testing.T) {
 			objects: []client.Object{
 				deployment("osd-0", "10.200.1.32"), in("disabled", served("osd-0", "10.200.1.32", testRange)),
 			},
-			want: "range_overlaps: 10.200.1.0/24 overlaps with 10.200.1.32 (Service rook-clusterset-osd-0 of namespace",
+			want: "range_invalid: 10.200.1.0/24 overlaps with 10.200.1.32 (Service rook-clusterset-osd-0 of namespace",
 		},
 		"a Service of another user that only has our labels": {
 			objects: []client.Object{in("tenant", withoutStatus(served("osd-0", "10.200.1.32", testRange)))},

@@ -9,13 +9,11 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
-	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/services"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
@@ -30,17 +28,25 @@ type Provider struct {
 	*Selector
 	namespace string
 	choice
+	wish wish
 	// sourceRanges is the value of v1alpha1.SourceRangesAnnotation.
 	sourceRanges string
 }
 
-var _ resolver.Allocator = (*Provider)(nil)
+var _ interface {
+	resolver.Provider
+	resolver.Planner
+} = (*Provider)(nil)
 
-// Kinds implements resolver.Provider. Services are always watched.
-func (*Provider) Kinds() []kube.Kind { return nil }
-
-// ExportKind implements resolver.Provider.
-func (*Provider) ExportKind() (schema.GroupVersionKind, bool) { return services.Kind, true }
+// Properties implements resolver.Provider.
+func (p *Provider) Properties() inventory.Provider {
+	return inventory.Provider{
+		Name: v1alpha1.ProviderLoadBalancer, ExportKind: services.Kind, ExportPrefix: inventory.BalancerPrefix,
+		SelectsPods: true, LacksTunnel: true, ChoosesAddresses: true, Range: p.inRange.Prefix,
+		// An invalid range must not make an IPv6 cluster unsupported, because Rook would create mons at ClusterIPs.
+		AllowsIPv6: !p.inRange.Prefix.Addr().Is4(),
+	}
+}
 
 // Membership implements resolver.Provider. It knows no peers. The default ID comes from the origin of the range, which
 // never changes and differs from that of each peer.
@@ -59,9 +65,6 @@ func (p *Provider) Membership(context.Context) (resolver.Membership, error) {
 	m.Origin.ClusterID = cmp.Or(m.Origin.ClusterID, "its range")
 	return m, nil
 }
-
-// Ensure implements resolver.Provider. It writes nothing, because only the leader may choose addresses.
-func (*Provider) Ensure(context.Context, types.NamespacedName) error { return nil }
 
 // Get implements resolver.Provider.
 func (p *Provider) Get(

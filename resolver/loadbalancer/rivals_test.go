@@ -16,7 +16,7 @@ func TestAddressesOfAnotherNamespace(t *testing.T) {
 	}
 	withoutRange := namespace("other", nil)
 	withSameRange := namespace("other", map[string]string{v1alpha1.CIDRAnnotation: testRange})
-	const overlaps = "range_overlaps: 10.200.1.0/24 overlaps with "
+	const overlaps = "range_invalid: 10.200.1.0/24 overlaps with "
 	for name, c := range map[string]struct {
 		objects []client.Object
 		// want is the address of mon a, or the beginning of its problem.

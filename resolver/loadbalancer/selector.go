@@ -9,6 +9,7 @@ import (
 	"context"
 	"net/netip"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -20,6 +21,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/services"
+	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
@@ -48,7 +50,7 @@ type Delegated struct {
 	IsLocal bool
 }
 
-// Selector implements resolver.Alternative. It is safe for concurrent use.
+// Selector returns the Provider of each namespace that has a range. It is safe for concurrent use.
 type Selector struct {
 	clients resolver.Clients
 	writer  services.Writer
@@ -57,8 +59,6 @@ type Selector struct {
 	choosing sync.Mutex
 	networks networkCache
 }
-
-var _ resolver.Alternative = (*Selector)(nil)
 
 // New returns a Selector. It does not use the clients yet.
 func New(clients resolver.Clients, options Options) *Selector {
@@ -70,9 +70,40 @@ func New(clients resolver.Clients, options Options) *Selector {
 	}
 }
 
-// Choose implements resolver.Alternative. The choice follows from the cached objects alone, so all replicas and the
+// Register returns the provider with the settings of the manager. It does not use the clients yet.
+func Register(s v1alpha1.ManagerSettings, clients resolver.Clients) resolver.Registration {
+	return New(clients, optionsOf(s)).Registration()
+}
+
+func optionsOf(s v1alpha1.ManagerSettings) Options {
+	options := Options{ClusterID: s.ClusterID}
+	options.Allowed, _ = resolver.ParseCIDRs(s.LoadBalancerCIDRs...)
+	options.PodCIDRs, _ = resolver.ParseCIDRs(s.PodCIDRs...)
+	if s.LoadBalancerMode != v1alpha1.ModeDelegated {
+		return options
+	}
+	options.Delegated = &Delegated{
+		Class:       s.LoadBalancerClass,
+		Annotations: map[string]string{},
+		IsLocal:     s.LoadBalancerTrafficPolicy == string(corev1.ServiceExternalTrafficPolicyLocal),
+	}
+	for _, entry := range s.LoadBalancerAnnotations {
+		key, value, _ := strings.Cut(entry, "=")
+		options.Delegated.Annotations[key] = value
+	}
+	return options
+}
+
+// Registration returns the registration of the provider.
+func (s *Selector) Registration() resolver.Registration {
+	return resolver.Registration{
+		Name: v1alpha1.ProviderLoadBalancer, IsConfigured: len(s.options.Allowed) > 0, Exports: s, Choose: s.Choose,
+	}
+}
+
+// Choose is that of resolver.Registration. The choice follows from the cached objects alone, so all replicas and the
 // commands make the same one, also after the status of CephClusterAddresses was lost.
-func (s *Selector) Choose(ctx context.Context, namespace string, other resolver.Provider) (resolver.Choice, error) {
+func (s *Selector) Choose(ctx context.Context, namespace string, others []resolver.Exports) (resolver.Choice, error) {
 	found, err := kube.Get(ctx, s.clients.Cached, "", namespace, "Namespace", &corev1.Namespace{})
 	if err != nil {
 		return resolver.Choice{}, err
@@ -80,8 +111,9 @@ func (s *Selector) Choose(ctx context.Context, namespace string, other resolver.
 	if found == nil {
 		return resolver.Choice{}, nil
 	}
-	w := readWish(namespace, found.Annotations[v1alpha1.CIDRAnnotation], s.options.Allowed)
-	c, err := s.choose(ctx, w, other)
+	asked := settings.Read(found)
+	w := readWish(namespace, asked.CIDR, s.options.Allowed)
+	c, err := s.choose(ctx, w, others)
 	if err != nil {
 		return resolver.Choice{}, err
 	}
@@ -89,11 +121,11 @@ func (s *Selector) Choose(ctx context.Context, namespace string, other resolver.
 		return resolver.Choice{Ignored: c.problem}, nil
 	}
 	return resolver.Choice{Provider: &Provider{
-		Selector: s, namespace: namespace, choice: c, sourceRanges: found.Annotations[v1alpha1.SourceRangesAnnotation],
+		Selector: s, namespace: namespace, choice: c, wish: w, sourceRanges: asked.SourceRanges,
 	}}, nil
 }
 
-func (s *Selector) choose(ctx context.Context, w wish, other resolver.Provider) (choice, error) {
+func (s *Selector) choose(ctx context.Context, w wish, others []resolver.Exports) (choice, error) {
 	cached := s.reader(w.namespace, resolver.Cached)
 	if w.text == "" && len(s.options.Allowed) == 0 {
 		// Most installations do not use this provider, and one read shows that.
@@ -110,7 +142,7 @@ func (s *Selector) choose(ctx context.Context, w wish, other resolver.Provider) 
 		return choice{}, err
 	}
 	ofMons := resolver.Selection{Namespace: w.namespace, OnlyMons: cached.hasIndexes}
-	if err := s.addOtherExports(ctx, w, mons, other, ofMons); err != nil {
+	if err := s.addOtherExports(ctx, w, mons, others, ofMons); err != nil {
 		return choice{}, err
 	}
 	if c := choose(w, s.options.Allowed, mons); isSettledBy(w, c, mons) {
@@ -120,7 +152,7 @@ func (s *Selector) choose(ctx context.Context, w wish, other resolver.Provider) 
 	if err != nil {
 		return choice{}, err
 	}
-	if err := s.addOtherExports(ctx, w, all, other, resolver.Selection{Namespace: w.namespace}); err != nil {
+	if err := s.addOtherExports(ctx, w, all, others, resolver.Selection{Namespace: w.namespace}); err != nil {
 		return choice{}, err
 	}
 	return choose(w, s.options.Allowed, all), nil
@@ -128,7 +160,7 @@ func (s *Selector) choose(ctx context.Context, w wish, other resolver.Provider) 
 
 // addOtherExports sets hasOtherExport, if it can change the choice.
 func (s *Selector) addOtherExports(
-	ctx context.Context, w wish, daemons []daemon, other resolver.Provider, selected resolver.Selection,
+	ctx context.Context, w wish, daemons []daemon, others []resolver.Exports, selected resolver.Selection,
 ) error {
 	isUnexplained := func(d daemon) bool {
 		_, isAllowed := resolver.Within(s.options.Allowed, d.advertised)
@@ -137,11 +169,16 @@ func (s *Selector) addOtherExports(
 	if !slices.ContainsFunc(daemons, isUnexplained) {
 		return nil
 	}
-	exports, err := other.List(ctx, selected, resolver.Cached)
-	for i := range daemons {
-		daemons[i].hasOtherExport = exports[daemons[i].Key()].Managed
+	for _, other := range others {
+		exports, err := other.List(ctx, selected, resolver.Cached)
+		if err != nil {
+			return err
+		}
+		for i := range daemons {
+			daemons[i].hasOtherExport = daemons[i].hasOtherExport || exports[daemons[i].Key()].Managed
+		}
 	}
-	return err
+	return nil
 }
 
 // List implements resolver.Exports. The keys have the names of the daemons.

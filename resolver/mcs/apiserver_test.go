@@ -38,7 +38,7 @@ func TestAPIServerFindsServicesAndServiceCIDRs(t *testing.T) {
 	}, process.HangTimeout, 20*time.Millisecond, "the API server creates it only after it is ready")
 
 	resolveTo := func(address string) error {
-		r := newResolver(resolver.Clients{Cached: fake.NewClientBuilder().Build(), Live: live, Installed: served{}},
+		r := mcs.New(resolver.Clients{Cached: fake.NewClientBuilder().Build(), Live: live, Installed: served{}},
 			mcs.Options{
 				ClusterID: "cluster-a", GlobalCIDRs: ranges("0.0.0.0/0"),
 				LookupDNS: func(context.Context, string, string) ([]netip.Addr, error) {
@@ -61,6 +61,7 @@ func TestAPIServerFindsServicesAndServiceCIDRs(t *testing.T) {
 		require.NoError(t, live.Create(t.Context(), service))
 	}
 	r := fakeCluster{objects: objects(t, submarinerA, ingressIP), realAPIServer: live}.resolver(t)
-	_, err = r.Resolve(t.Context(), resolver.Request{Namespace: "rook-ceph", Name: "rook-ceph-mon-a", Permanent: true})
+	_, err = resolver.Resolve(t.Context(), r,
+		resolver.Request{Namespace: "rook-ceph", Name: "rook-ceph-mon-a", Permanent: true})
 	requireRefusal(t, err, reason.SourceUnreadable, "too many Services")
 }

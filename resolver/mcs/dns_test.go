@@ -87,7 +87,7 @@ func (datagrams) ReadFrom([]byte) (int, net.Addr, error) { return 0, nil, errors
 func (datagrams) WriteTo([]byte, net.Addr) (int, error)  { return 0, errors.ErrUnsupported }
 
 // resolveVirtually resolves in virtual time, so that the result does not depend on the speed of the machine.
-func resolveVirtually(t *testing.T, r *resolver.Resolver) (answer resolver.Answer, err error) {
+func resolveVirtually(t *testing.T, r *mcs.Provider) (answer resolver.Answer, err error) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		defer untilLookupsEnd()

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -40,14 +41,14 @@ var exportKind = kube.Kind{
 	MaxStubs:  maxOtherExports,
 }
 
-// ExportKind implements resolver.Provider.
-func (p *Provider) ExportKind() (schema.GroupVersionKind, bool) {
+// exportVersion returns the served version of ServiceExport, or false if its CRD is not installed.
+func (p *Provider) exportVersion() (schema.GroupVersionKind, bool) {
 	return p.cached.Installed.InstalledAs(ServiceExport)
 }
 
-// Ensure implements resolver.Provider.
-func (p *Provider) Ensure(ctx context.Context, service types.NamespacedName) error {
-	gvk, installed := p.ExportKind()
+// createExport creates a ServiceExport if there is none.
+func (p *Provider) createExport(ctx context.Context, service types.NamespacedName) error {
+	gvk, installed := p.exportVersion()
 	if !installed {
 		return reason.Errorf(reason.NoServiceExportKind, "%s", service)
 	}
@@ -109,9 +110,24 @@ func (p *Provider) exports(from resolver.Freshness) kube.Reader {
 	}
 }
 
-// Release implements resolver.Provider.
-func (p *Provider) Release(ctx context.Context, service types.NamespacedName, export resolver.Export) error {
-	gvk, installed := p.ExportKind()
+// Release implements resolver.Provider. The ServiceExport comes last, so that a failed removal is repeated.
+func (p *Provider) Release(ctx context.Context, daemon types.NamespacedName, export resolver.Export) error {
+	if kind, _, _ := rook.ParseName(daemon.Name); kind != rook.Mon {
+		service, err := kube.Get(ctx, p.live, daemon.Namespace, daemon.Name, "Service", &corev1.Service{})
+		if err != nil {
+			return err
+		}
+		if service != nil && v1alpha1.IsManaged(service.Labels) {
+			if err := p.services.Remove(ctx, service); err != nil {
+				return err
+			}
+		}
+	}
+	return p.deleteExport(ctx, daemon, export)
+}
+
+func (p *Provider) deleteExport(ctx context.Context, service types.NamespacedName, export resolver.Export) error {
+	gvk, installed := p.exportVersion()
 	if !installed {
 		return nil
 	}
@@ -119,21 +135,6 @@ func (p *Provider) Release(ctx context.Context, service types.NamespacedName, ex
 	err := p.writer.Delete(ctx, kube.Named(gvk, service.Namespace, service.Name), unchanged)
 	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("delete ServiceExport %s: %w", service, inventory.DeniedWrite(gvk.Kind, service.Name, err))
-	}
-	return nil
-}
-
-// Adopt implements resolver.Adopter, for the ServiceExports of Rook's own multi-cluster mode.
-func (p *Provider) Adopt(ctx context.Context, service types.NamespacedName, export resolver.Export) error {
-	gvk, installed := p.ExportKind()
-	if !installed {
-		return nil
-	}
-	err := kube.PatchMetadata(ctx, p.writer, kube.Named(gvk, service.Namespace, service.Name), v1alpha1.Manager,
-		inventory.Adoption(export.UID, export.Owners))
-	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("take over ServiceExport %s from Rook: %w",
-			service, inventory.DeniedWrite(gvk.Kind, service.Name, err))
 	}
 	return nil
 }

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
 const (
@@ -71,11 +72,9 @@ func (e externalIPs) finding() outcome.Outcome {
 	return outcome.Pass("Services can have external IPs, by which Globalnet routes global IPs")
 }
 
-// CheckNetwork implements resolver.Checker. It finds out whether global IPs of Globalnet can be reached. Other
-// implementations need no external IPs.
-func (p *Provider) CheckNetwork(
-	ctx context.Context, c client.Client, namespace string, kubernetesMinor int,
-) (outcome.Outcome, error) {
+// CheckNetwork finds out whether global IPs of Globalnet can be reached. Other implementations need no external IPs.
+func (p *Provider) CheckNetwork(ctx context.Context, in resolver.CheckInput) (outcome.Outcome, error) {
+	c := in.Client
 	m, err := p.ReadMembership(ctx)
 	if err != nil {
 		return outcome.Outcome{}, err
@@ -83,12 +82,12 @@ func (p *Provider) CheckNetwork(
 	if m.Submariner.Namespace == "" || len(m.GlobalCIDRs) == 0 {
 		return outcome.Pass("not needed, because Submariner's Globalnet is not installed"), nil
 	}
-	found := externalIPs{minor: kubernetesMinor}
+	found := externalIPs{minor: in.KubernetesMinor}
 	isAllowed, err := UsesExternalIPs(ctx, c)
 	if err != nil {
 		return outcome.Outcome{}, err
 	}
-	found.denied, err = tryExternalIP(ctx, c, namespace, m.GlobalCIDRs[0].Addr())
+	found.denied, err = tryExternalIP(ctx, c, in.Namespace, m.GlobalCIDRs[0].Addr())
 	// Services that existed before the plug-in was enabled keep their external IPs.
 	if isAllowed && !strings.Contains(found.denied, deniedForAll) {
 		found.denied = ""

@@ -160,7 +160,8 @@ func TestExternalIPsAreCheckedInTheCluster(t *testing.T) {
 						return nil
 					},
 				}).Build()
-			finding, err := providerIn(c.in).CheckNetwork(t.Context(), api, "rook-ceph", 0)
+			finding, err := providerIn(c.in).CheckNetwork(t.Context(),
+				resolver.CheckInput{Client: api, Namespace: "rook-ceph"})
 			if c.verdict == outcome.Unknown {
 				require.Error(t, err)
 				return
@@ -190,7 +191,8 @@ func TestDeniedExternalIPsAreReportedOnARealAPIServer(t *testing.T) {
 	defer func() { require.NoError(t, environment.Stop()) }()
 	api, err := client.New(config, client.Options{})
 	require.NoError(t, err)
-	finding, err := providerIn(globalnet).CheckNetwork(t.Context(), api, "default", 0)
+	finding, err := providerIn(globalnet).CheckNetwork(t.Context(),
+		resolver.CheckInput{Client: api, Namespace: "default"})
 	require.NoError(t, err)
 	require.Contains(t, finding.Found, deniedForAll)
 	require.Contains(t, finding.Do, "remove DenyServiceExternalIPs from the API server's admission plugins")

@@ -49,8 +49,8 @@ func kind(name string) schema.GroupKind {
 }
 
 // resolve resolves the address of mon a, as the exporter does.
-func resolve(ctx context.Context, r *resolver.Resolver) (resolver.Answer, error) {
-	return r.Resolve(ctx, monA())
+func resolve(ctx context.Context, r *mcs.Provider) (resolver.Answer, error) {
+	return resolver.Resolve(ctx, r, monA())
 }
 
 func everything() served {
@@ -80,7 +80,7 @@ type fakeCluster struct {
 	realAPIServer client.Reader
 }
 
-func (w fakeCluster) resolver(t testing.TB) *resolver.Resolver {
+func (w fakeCluster) resolver(t testing.TB) *mcs.Provider {
 	t.Helper()
 	if w.kinds == nil {
 		w.kinds = everything()
@@ -128,7 +128,7 @@ func (w fakeCluster) resolver(t testing.TB) *resolver.Resolver {
 			return c.List(ctx, list, opts...)
 		},
 	})
-	return newResolver(resolver.Clients{
+	return mcs.New(resolver.Clients{
 		Cached: builder.Build(), Live: cmp.Or(w.realAPIServer, w.apiServer(t)), Installed: w.kinds,
 	}, w.options)
 }
@@ -267,8 +267,3 @@ spec: {type: ClusterSetIP, ips: [242.0.255.253]}
 status: {clusters: [{cluster: cluster-a}]}
 `
 )
-
-func newResolver(clients resolver.Clients, options mcs.Options) *resolver.Resolver {
-	return resolver.New(mcs.New(clients, options),
-		resolver.Options{GlobalCIDRs: options.GlobalCIDRs, AllowClusterIP: options.AllowClusterIP})
-}

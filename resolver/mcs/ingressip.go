@@ -114,7 +114,7 @@ func allocatedAddress(object *unstructured.Unstructured, owner string) (netip.Ad
 // pkg/agent/controller/globalingressip.go).
 const noAddress = "ServiceGlobalIPUnavailable"
 
-// Stuck implements resolver.Diagnoser. It finds an export that lacks the global IP that Globalnet has allocated for it.
+// Stuck finds an export that lacks the global IP that Globalnet has allocated for it.
 // The API server rejects the status of a Lighthouse that does not match the ServiceExport CRD, and Lighthouse only
 // retries after a restart.
 func (p *Provider) Stuck(ctx context.Context, service types.NamespacedName, export resolver.Export) *reason.Reason {

@@ -112,7 +112,7 @@ func TestMonWaitsWhileGlobalnetsInternalServiceDiffers(t *testing.T) {
 			}.resolver(t)
 			request := monA()
 			request.Permanent = true
-			_, err := r.Resolve(t.Context(), request)
+			_, err := resolver.Resolve(t.Context(), r, request)
 			if c.code != "" {
 				requireRefusal(t, err, c.code, c.want)
 			} else {
@@ -121,12 +121,12 @@ func TestMonWaitsWhileGlobalnetsInternalServiceDiffers(t *testing.T) {
 			require.Equal(t, c.reads, asked)
 
 			request.Known = netip.MustParseAddr("242.0.255.253")
-			_, err = r.Resolve(t.Context(), request)
+			_, err = resolver.Resolve(t.Context(), r, request)
 			require.NoError(t, err, "a known address is not checked")
 			require.Equal(t, c.reads, asked)
 
 			request = monA()
-			_, err = r.Resolve(t.Context(), request)
+			_, err = resolver.Resolve(t.Context(), r, request)
 			require.NoError(t, err, "an address that can change later is used at once")
 			require.Equal(t, c.reads, asked)
 		})
@@ -137,7 +137,7 @@ func TestNewMonNeedsAnInternalServiceForTheAddressOfAServiceImport(t *testing.T)
 	r := fakeCluster{objects: objects(t, submarinerA, clusterImport)}.resolver(t)
 	request := monA()
 	request.Permanent = true
-	_, err := r.Resolve(t.Context(), request)
+	_, err := resolver.Resolve(t.Context(), r, request)
 	requireRefusal(t, err, reason.GlobalIPNotAllocated,
 		"SubmarinerServiceImport says 242.0.255.253, its internal Service carries nothing")
 }
@@ -149,11 +149,11 @@ func TestMonDoesNotUseAStaleServiceImport(t *testing.T) {
 	}.resolver(t)
 	request := monA()
 	request.Permanent = true
-	_, err := r.Resolve(t.Context(), request)
+	_, err := resolver.Resolve(t.Context(), r, request)
 	requireRefusal(t, err, reason.SourcesDisagree)
 
 	request.Known = netip.MustParseAddr("242.0.255.1")
-	got, err := r.Resolve(t.Context(), request)
+	got, err := resolver.Resolve(t.Context(), r, request)
 	require.NoError(t, err, "the address of an existing mon is confirmed")
 	require.Equal(t, request.Known, got.IP)
 }
@@ -167,12 +167,12 @@ func TestNewMonUsesItsClusterIPIfSubmarinerRunsWithoutGlobalnet(t *testing.T) {
 	r := w.resolver(t)
 	request := monA()
 	request.Permanent = true
-	got, err := r.Resolve(t.Context(), request)
+	got, err := resolver.Resolve(t.Context(), r, request)
 	require.NoError(t, err, "a ClusterIP needs no internal Service")
 	require.Equal(t, resolver.Answer{IP: request.ClusterIPs[0], Source: "SubmarinerServiceImport"}, got)
 
 	request.Latest = true
-	latest, err := r.Resolve(t.Context(), request)
+	latest, err := resolver.Resolve(t.Context(), r, request)
 	require.NoError(t, err)
 	require.Equal(t, got, latest)
 }

@@ -32,7 +32,7 @@ func TestAddressOfANewMonIsReadFromTheAPIServer(t *testing.T) {
 			r := fakeCluster{objects: objects(t, submarinerA, ingressIP), live: c.live}.resolver(t)
 			request := monA()
 			request.Permanent, request.Latest = true, true
-			got, err := r.Resolve(t.Context(), request)
+			got, err := resolver.Resolve(t.Context(), r, request)
 			if c.code != "" {
 				requireRefusal(t, err, c.code)
 				return
@@ -73,7 +73,7 @@ func TestOSDTakesNoAddressThatCanBelongToAnotherService(t *testing.T) {
 			r := fakeCluster{objects: objects(t, append(c.cached, submarinerA)...), live: c.live}.resolver(t)
 			request := monA()
 			request.Permanent, request.New, request.Latest = false, true, true
-			got, err := r.Resolve(t.Context(), request)
+			got, err := resolver.Resolve(t.Context(), r, request)
 			if c.code != "" {
 				requireRefusal(t, err, c.code)
 				return

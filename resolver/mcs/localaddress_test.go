@@ -129,7 +129,7 @@ func TestAddressFromDNSNeedsAKnownRange(t *testing.T) {
 func TestServicesAreOnlyListedForNewAddressesFromOtherSources(t *testing.T) {
 	asked := 0
 	options := mcs.Options{GlobalCIDRs: ranges("242.0.0.0/16")}
-	of := func(texts ...string) *resolver.Resolver {
+	of := func(texts ...string) *mcs.Provider {
 		return fakeCluster{objects: objects(t, texts...), options: options, asked: &asked}.resolver(t)
 	}
 	_, err := resolve(t.Context(), of(propertyA, serviceImport))
@@ -140,7 +140,7 @@ func TestServicesAreOnlyListedForNewAddressesFromOtherSources(t *testing.T) {
 	r := of(propertyA, serviceImport)
 	known := monA()
 	known.Known = netip.MustParseAddr("242.0.255.253")
-	_, err = r.Resolve(t.Context(), known)
+	_, err = resolver.Resolve(t.Context(), r, known)
 	require.NoError(t, err)
 	require.Zero(t, asked, "a known address is not checked again")
 

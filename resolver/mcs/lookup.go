@@ -37,6 +37,8 @@ type Options struct {
 	// SubmarinerNamespace is the only namespace whose objects of Submariner are trusted. The default is
 	// DefaultSubmarinerNamespace.
 	SubmarinerNamespace string
+	// FallbackCIDRs are the ranges in which package fallback serves lost addresses.
+	FallbackCIDRs []netip.Prefix
 	// LookupDNS replaces DNS lookups. If it is nil, DNS servers are used.
 	LookupDNS LookupDNS
 }

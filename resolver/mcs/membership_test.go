@@ -182,7 +182,7 @@ func TestMembership(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			w := fakeCluster{kinds: tt.kinds, options: tt.options, objects: objects(t, tt.objects...)}
-			got, err := w.resolver(t).Provider.(*mcs.Provider).ReadMembership(t.Context())
+			got, err := w.resolver(t).ReadMembership(t.Context())
 			if tt.code != "" {
 				requireRefusal(t, err, tt.code, tt.detail)
 				return

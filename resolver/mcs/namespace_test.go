@@ -39,14 +39,14 @@ func TestSubmarinerIsTrustedOnlyInItsNamespace(t *testing.T) {
 			require.Equal(t, tc.isTrusted, len(membership.GlobalCIDRs) > 0, "the range of this cluster")
 			require.Equal(t, tc.isTrusted, len(membership.PeerCIDRs) > 0, "the ranges of the peers")
 
-			answer, err := r.Resolve(t.Context(), monA())
+			answer, err := resolver.Resolve(t.Context(), r, monA())
 			require.Equal(t, tc.isTrusted, answer.IP.IsValid(), "the address in the ServiceImport: %v", err)
 		})
 	}
 }
 
 func TestCachesIgnoreWhatObjectsOutsideOfSubmarinersNamespaceClaim(t *testing.T) {
-	kinds := mcs.New(resolver.Clients{}, mcs.Options{SubmarinerNamespace: "elsewhere"}).Kinds()
+	kinds := mcs.New(resolver.Clients{}, mcs.Options{SubmarinerNamespace: "elsewhere"}).Registration().Kinds
 	for name, tc := range map[string]struct {
 		text string
 		// about is the namespace that has to be enabled for the caches to hold the object. It is empty for none.

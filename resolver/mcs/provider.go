@@ -5,35 +5,45 @@ package mcs
 
 import (
 	"cmp"
+	"context"
 	"net"
+	"net/netip"
+	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/services"
+	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
 // DefaultSubmarinerNamespace is where subctl installs Submariner.
 const DefaultSubmarinerNamespace = "submariner-operator"
 
-// Provider implements resolver.Provider and all its optional interfaces. It has no state and is safe for concurrent
-// use.
+// Provider implements resolver.Provider for all namespaces. It is safe for concurrent use.
 type Provider struct {
 	// cached reads objects from the caches, and latest from the API server.
 	cached, latest kube.Reader
 	live           client.Reader
 	writer         kube.Writer
 	options        Options
+	services       services.Writer
+
+	// Only the leader has pending exports and swaps.
+	pending pendingExports
+	swaps   swaps
 }
 
 var _ interface {
 	resolver.Provider
 	resolver.Verifier
-	resolver.Adopter
-	resolver.Diagnoser
-	resolver.Checker
 } = (*Provider)(nil)
 
 // New returns a Provider.
@@ -43,16 +53,56 @@ func New(clients resolver.Clients, options Options) *Provider {
 		options.LookupDNS = lookupAt(options.DNSServer, (&net.Dialer{}).DialContext)
 	}
 	return &Provider{
-		cached:  kube.Reader{Objects: clients.Cached, Installed: clients.Installed},
-		latest:  kube.Reader{Objects: clients.Live, Installed: clients.Installed},
-		live:    clients.Live,
-		writer:  clients.Writer,
-		options: options,
+		cached:   kube.Reader{Objects: clients.Cached, Installed: clients.Installed},
+		latest:   kube.Reader{Objects: clients.Live, Installed: clients.Installed},
+		live:     clients.Live,
+		writer:   clients.Writer,
+		options:  options,
+		services: services.Writer{Client: clients.Writer, Live: clients.Live},
 	}
 }
 
-// Kinds implements resolver.Provider.
-func (p *Provider) Kinds() []kube.Kind { return Kinds(p.options.SubmarinerNamespace) }
+// Register returns the provider with the settings of the manager. It does not use the clients yet.
+func Register(s v1alpha1.ManagerSettings, clients resolver.Clients) resolver.Registration {
+	options := Options{
+		ClusterID: s.ClusterID, AllowClusterIP: s.AllowClusterIP, DNSServer: s.DNSServer,
+		DNSWithoutClusterID: s.DNSWithoutClusterID, SubmarinerNamespace: s.SubmarinerNamespace,
+	}
+	options.GlobalCIDRs, _ = resolver.ParseCIDRs(s.GlobalCIDRs...)
+	options.FallbackCIDRs, _ = resolver.ParseCIDRs(s.FallbackCIDRs...)
+	return New(clients, options).Registration()
+}
+
+// Registration returns the registration of the provider, which takes each namespace.
+func (p *Provider) Registration() resolver.Registration {
+	r := resolver.ForAll(v1alpha1.ProviderMCS, p)
+	r.Kinds = Kinds(p.options.SubmarinerNamespace)
+	r.Checks = []resolver.Check{
+		{Name: "clusterset", Before: true, Run: p.checkClusterset},
+		{Name: "external-ips", Before: true, Run: p.CheckNetwork},
+		{Name: "fallback", Run: p.checkFallback},
+	}
+	return r
+}
+
+// Properties implements resolver.Provider. Submariner only supports IPv4, so IPv6 needs a setting.
+func (p *Provider) Properties() inventory.Provider {
+	isIPv6 := func(r netip.Prefix) bool { return r.Addr().Is6() && !r.Addr().Is4In6() }
+	kind, isInstalled := p.exportVersion()
+	return inventory.Provider{
+		Name: v1alpha1.ProviderMCS, ExportKind: kind, LacksExportKind: !isInstalled,
+		AllowsClusterIP: p.options.AllowClusterIP,
+		AllowsIPv6:      p.options.AllowClusterIP || slices.ContainsFunc(p.options.GlobalCIDRs, isIPv6),
+	}
+}
+
+// Problem implements resolver.Provider. A namespace has no settings for this provider.
+func (*Provider) Problem(context.Context) (*reason.Reason, error) { return nil, nil }
+
+// Obstacle implements resolver.Provider. Only the answer to an export shows whether it gets an address.
+func (*Provider) Obstacle(context.Context, rook.Daemon, settings.Namespace) (*reason.Reason, error) {
+	return nil, nil
+}
 
 // Kinds returns the kinds that a Provider reads, given the namespace of Submariner.
 func Kinds(submarinerNamespace string) []kube.Kind {

@@ -13,7 +13,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-	"github.com/rook-clusterset/rook-clusterset/internal/view"
+	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 )
 
 func TestWebhookIsOnlyBlamedForAnOSDThatItShouldDeny(t *testing.T) {
@@ -30,15 +30,18 @@ func TestWebhookIsOnlyBlamedForAnOSDThatItShouldDeny(t *testing.T) {
 		want    outcome.Verdict
 	}{
 		"a supported cluster": {inventory.Cluster{}, outcome.Failure},
-		"a rollback":          {inventory.Cluster{RollsBack: true}, outcome.OK},
+		"a rollback":          {inventory.Cluster{Settings: settings.Namespace{Rollback: true}}, outcome.OK},
 		"a setting that is not supported": {
 			inventory.Cluster{Network: rook.Network{HostNetwork: "x"}, HasGlobalIPs: true}, outcome.OK,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			finding, err := checkAdmission(t.Context(), &Env{
-				Client:    accepts,
-				supported: func() ([]view.Snapshot, error) { return []view.Snapshot{{Cluster: &c.cluster}}, nil },
+				Client: accepts,
+				supported: func() ([]inventory.Snapshot,
+					error) {
+					return []inventory.Snapshot{{Cluster: &c.cluster}}, nil
+				},
 			})
 			require.NoError(t, err)
 			require.Equal(t, c.want, finding.Verdict, finding.Found)

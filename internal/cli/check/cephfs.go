@@ -21,7 +21,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
 // podSecurityLabel is the label of a namespace with the Pod Security level that its pods must have.
@@ -56,7 +55,7 @@ func checkCephFS(ctx context.Context, e *Env) (outcome.Outcome, error) {
 // cephFSObjects are the objects that decide whether file systems of a namespace can be mirrored. Missing ones are
 // empty.
 type cephFSObjects struct {
-	view.Snapshot
+	inventory.Snapshot
 	namespace corev1.Namespace
 	// pods are those of MDS daemons and mgrs.
 	pods     corev1.PodList
@@ -67,7 +66,7 @@ type cephFSObjects struct {
 }
 
 func readCephFS(
-	ctx context.Context, c client.Reader, managerNamespace string, s view.Snapshot,
+	ctx context.Context, c client.Reader, managerNamespace string, s inventory.Snapshot,
 ) (*cephFSObjects, error) {
 	f, in := &cephFSObjects{Snapshot: s}, client.InNamespace(s.Namespace)
 	f.scc.SetGroupVersionKind(
@@ -115,7 +114,7 @@ func (f *cephFSObjects) finding() outcome.Outcome {
 		pod := &f.pods.Items[i]
 		kind := rook.Type(pod.Labels[rook.DaemonTypeLabel])
 		// The API server copies the pull secrets of the ServiceAccount into the pod.
-		if slices.Contains(f.Cluster.EnabledTypes, kind) && len(f.manager.Spec.Template.Spec.ImagePullSecrets) > 0 &&
+		if slices.Contains(f.Cluster.Settings.Types, kind) && len(f.manager.Spec.Template.Spec.ImagePullSecrets) > 0 &&
 			len(pod.Spec.ImagePullSecrets) == 0 {
 			return outcome.Warn(
 				"Add the pull secret to ServiceAccount "+pod.Spec.ServiceAccountName+
@@ -183,11 +182,12 @@ func initContainerOutcome(
 			}
 		}
 	}
+	global := inventory.Target{Kind: inventory.GlobalIP}
 	if i := slices.IndexFunc(daemons, func(d inventory.Daemon) bool {
-		return d.State().Code == reason.NotStarted
+		return d.State(global).Code == reason.NotStarted
 	}); i >= 0 {
 		return outcome.Fail("Read the events of its ReplicaSet and pods.",
-			"%s in namespace %s %s", daemons[i].Daemon, namespace.Name, daemons[i].State())
+			"%s in namespace %s %s", daemons[i].Daemon, namespace.Name, daemons[i].State(global))
 	}
 	return outcome.Outcome{Verdict: outcome.OK}
 }

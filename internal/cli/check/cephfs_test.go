@@ -12,7 +12,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-	"github.com/rook-clusterset/rook-clusterset/internal/view"
+	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 )
 
 func TestCheckOfCephFS(t *testing.T) {
@@ -66,19 +66,23 @@ func TestCheckOfCephFS(t *testing.T) {
 				require.NoError(t, yaml.Unmarshal([]byte(text), object))
 				stored.WithObjects(object)
 			}
-			daemon := inventory.Daemon{Daemon: rook.Daemon{Type: rook.MDS, ID: "myfs-a"}, Deployed: true}
+			daemon := inventory.Daemon{
+				Observed: inventory.Observed{Daemon: rook.Daemon{Type: rook.MDS, ID: "myfs-a"}, Deployed: true},
+			}
 			if !c.atPodIP {
 				daemon.Address = netip.MustParseAddr("242.0.0.10")
 			}
 			types := []rook.Type{rook.MDS}
-			supported := []view.Snapshot{{
-				Namespace: "rook-ceph", NamespaceSettings: view.NamespaceSettings{Types: types},
+			supported := []inventory.Snapshot{{
+				Namespace: "rook-ceph", NamespaceSettings: settings.Namespace{Types: types},
 				Daemons: []inventory.Daemon{daemon},
-				Cluster: &inventory.Cluster{EnabledTypes: types, Network: rook.Network{MDSPorts: c.ports}},
+				Cluster: &inventory.Cluster{
+					Settings: settings.Namespace{Types: types}, Network: rook.Network{MDSPorts: c.ports},
+				},
 			}}
 			finding, err := checkCephFS(t.Context(), &Env{
 				Client: stored.Build(), ManagerNamespace: "rook-clusterset",
-				supported: func() ([]view.Snapshot, error) { return supported, nil },
+				supported: func() ([]inventory.Snapshot, error) { return supported, nil },
 			})
 			require.NoError(t, err)
 			require.Equal(t, c.found == "", finding.Verdict == outcome.OK, finding.Found)

@@ -14,9 +14,11 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/health"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
 // Env is the cluster to check, with the rights of the user.
@@ -24,6 +26,7 @@ type Env struct {
 	Client    client.Client
 	Installed kube.Installed
 	View      *view.View
+	Resolver  *resolver.Resolver
 	Version   *version.Info
 	// Namespace is the only one to check, or empty.
 	Namespace string
@@ -33,8 +36,8 @@ type Env struct {
 	ReachesDNS bool
 	// Before is true if rook-clusterset is not installed yet.
 	Before bool
-	// WithoutMCS is true if the user says that only the provider loadbalancer will be used.
-	WithoutMCS bool
+	// Provider is the name of the only provider that the user will use, or empty.
+	Provider string
 	// Settings are those of the leader.
 	Settings v1alpha1.ManagerSettings
 	// SettingsErr is why Settings are only the defaults, or nil.
@@ -44,15 +47,7 @@ type Env struct {
 	Diagnose func(context.Context) ([]health.Diagnosis, error)
 
 	// supported returns the enabled namespaces with a supported CephCluster. They are read once for all checks.
-	supported func() ([]view.Snapshot, error)
-}
-
-// usesMCS returns whether the checks of the MCS implementation apply.
-func (e *Env) usesMCS(ctx context.Context) (bool, error) {
-	if e.WithoutMCS {
-		return false, nil
-	}
-	return UsesMCS(ctx, e.View, e.Namespace, e.Settings)
+	supported func() ([]inventory.Snapshot, error)
 }
 
 // Check is one requirement.
@@ -66,13 +61,11 @@ type Check struct {
 }
 
 // Checks returns all checks, each after those that it depends on.
-func Checks() []Check {
-	return []Check{
+func Checks(providers *resolver.Resolver) []Check {
+	return slices.Concat([]Check{
 		{"kubernetes", true, checkVersion},
 		{"kinds", true, checkKinds},
-		{"clusterset", true, onlyWithMCS(checkClusterset)},
-		{"external-ips", true, onlyWithMCS(checkNetwork)},
-		{"fallback", false, onlyWithMCS(checkFallback)},
+	}, ofProviders(providers), []Check{
 		{"range", false, checkRange},
 		{"encryption", false, checkEncryption},
 		{"rights", false, checkRights},
@@ -89,7 +82,7 @@ func Checks() []Check {
 		{"admission", false, checkAdmission},
 		{"sources", false, checkSources},
 		{"health", false, checkHealth},
-	}
+	})
 }
 
 // Result is the finding of a check, with a link to its documentation if there is something to do.
@@ -107,8 +100,8 @@ const Page = "https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/
 
 // Run runs all checks at the same time, or those that apply before the installation.
 func Run(ctx context.Context, env *Env) Report {
-	env.supported = sync.OnceValues(func() ([]view.Snapshot, error) { return env.readSupported(ctx) })
-	checks := slices.DeleteFunc(Checks(), func(c Check) bool { return env.Before && !c.Before })
+	env.supported = sync.OnceValues(func() ([]inventory.Snapshot, error) { return env.readSupported(ctx) })
+	checks := slices.DeleteFunc(Checks(env.Resolver), func(c Check) bool { return env.Before && !c.Before })
 	report := make(Report, len(checks))
 	var running sync.WaitGroup
 	for i, check := range checks {
@@ -130,14 +123,10 @@ func Run(ctx context.Context, env *Env) Report {
 // AskForRights is the remedy for a missing right of the user.
 const AskForRights = "Ask an admin to bind you to the ClusterRole rook-clusterset-diagnose (docs/security.md)."
 
-// lacksRight returns whether RBAC has denied a request of the user. It reads the text, because a reason keeps no more
-// of an error.
-func lacksRight(text string) bool { return strings.Contains(text, "is forbidden: User ") }
-
 // unknown returns the finding for an error. For a missing right, it replaces the details of the API server by the
 // remedy.
 func unknown(err error) outcome.Outcome {
-	if action, _, _ := strings.Cut(err.Error(), ":"); lacksRight(err.Error()) {
+	if action, _, _ := strings.Cut(err.Error(), ":"); outcome.LacksRight(err.Error()) {
 		return outcome.Outcome{Verdict: outcome.Unknown, Found: "you lack the right to " + action, Do: AskForRights}
 	}
 	return outcome.Outcome{Verdict: outcome.Unknown, Found: err.Error()}

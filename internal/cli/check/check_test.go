@@ -52,7 +52,7 @@ func TestEachCheckHasASectionInItsOrder(t *testing.T) {
 	for _, match := range regexp.MustCompile(`(?m)^## (.+)$`).FindAllStringSubmatch(string(text), -1) {
 		sections = append(sections, match[1])
 	}
-	for _, check := range Checks() {
+	for _, check := range Checks(providers(nil)) {
 		names = append(names, check.Name)
 	}
 	require.Equal(t, names, sections)
@@ -101,16 +101,20 @@ func TestFindings(t *testing.T) {
 		return leaderOutcome(v1alpha1.Name,
 			coordinationv1.LeaseSpec{HolderIdentity: &name, RenewTime: &metav1.MicroTime{Time: now.Add(renewed)}}, now)
 	}
-	pause := func(since time.Duration, hasLeader bool, s view.Snapshot) outcome.Outcome {
+	pause := func(since time.Duration, hasLeader bool, s inventory.Snapshot) outcome.Outcome {
 		return pauseOutcome(inventory.Cluster{Namespace: "rook-ceph", Name: "my-cluster", PausedSince: now.Add(since)},
 			s, hasLeader, now)
 	}
-	replacing := view.Snapshot{
+	replacing := inventory.Snapshot{
 		Daemons: []inventory.Daemon{
-			{Export: inventory.Export{Record: inventory.Record{Migration: inventory.Migration{Since: now}}}},
+			{
+				Observed: inventory.Observed{
+					Export: inventory.Export{Record: inventory.Record{Migration: inventory.Migration{Since: now}}},
+				},
+			},
 		},
 	}
-	denied := view.Snapshot{
+	denied := inventory.Snapshot{
 		Denied: []inventory.Denial{{Kind: "CephCluster", Name: "my-cluster", Message: "changes are frozen"}},
 	}
 	policy := func(name, boundTo string, action admissionregistrationv1.ValidationAction) outcome.Outcome {
@@ -146,9 +150,9 @@ func TestFindings(t *testing.T) {
 	_, err = admissionOutcome(v1alpha1.Name, errors.New("exceeded quota"))
 	require.Error(t, err, "another webhook or a quota denied it")
 
-	own, west := []netip.Prefix{netip.MustParsePrefix("242.0.0.0/16")},
-		[]netip.Prefix{netip.MustParsePrefix("242.0.128.0/17")}
-	osd := inventory.Daemon{Daemon: rook.Daemon{Type: rook.OSD, ID: "1", Namespace: "rook-ceph"}}
+	osd := inventory.Daemon{
+		Observed: inventory.Observed{Daemon: rook.Daemon{Type: rook.OSD, ID: "1", Namespace: "rook-ceph"}},
+	}
 	osd.Export.GlobalIP = netip.MustParseAddr("242.0.0.1")
 	for name, c := range map[string]struct {
 		finding outcome.Outcome
@@ -158,22 +162,6 @@ func TestFindings(t *testing.T) {
 		"Kubernetes of a provider": {versionOutcome(&version.Info{Major: "1", Minor: "30+"}), outcome.OK, ""},
 		"Kubernetes is too old": {
 			versionOutcome(&version.Info{Major: "1", Minor: "29"}), outcome.Failure, "older than 1.30",
-		},
-		"clusterset": {
-			clustersetOutcome(resolver.Membership{ClusterID: "east", GlobalCIDRs: own}), outcome.OK, "242.0.0.0/16",
-		},
-		"no range": {
-			clustersetOutcome(resolver.Membership{ClusterID: "east"}), outcome.Warning,
-			"range of global IPs is unknown",
-		},
-		"no cluster ID": {
-			clustersetOutcome(resolver.Membership{GlobalCIDRs: own}), outcome.Warning,
-			"ID of this cluster is unknown",
-		},
-		"overlapping ranges": {
-			clustersetOutcome(resolver.Membership{
-				GlobalCIDRs: own, PeerCIDRs: map[string][]netip.Prefix{"west": west},
-			}), outcome.Failure, "west",
 		},
 		"certificate": {certificate(cmmeta.ConditionTrue, 24*time.Hour, time.Hour), outcome.OK, ""},
 		"certificate not ready": {
@@ -204,13 +192,13 @@ func TestFindings(t *testing.T) {
 			leader("rook-clusterset-1", -10*time.Minute), outcome.Failure, "no replica is the leader",
 		},
 		"the Lease was released": {leader("", 0), outcome.Failure, "no replica is the leader"},
-		"a migration":            {pause(-time.Minute, true, view.Snapshot{}), outcome.OK, ""},
+		"a migration":            {pause(-time.Minute, true, inventory.Snapshot{}), outcome.OK, ""},
 		"a pause without a leader": {
-			pause(-time.Minute, false, view.Snapshot{}), outcome.Failure,
+			pause(-time.Minute, false, inventory.Snapshot{}), outcome.Failure,
 			"paused Rook's reconciles of CephCluster rook-ceph/my-cluster",
 		},
 		"a pause that does not end": {
-			pause(-35*time.Minute, true, view.Snapshot{}), outcome.Failure, "did not resume them",
+			pause(-35*time.Minute, true, inventory.Snapshot{}), outcome.Failure, "did not resume them",
 		},
 		"a pause for a stopped mon": {pause(-35*time.Minute, true, replacing), outcome.OK, ""},
 		"a pause that cannot end":   {pause(-time.Minute, true, denied), outcome.Failure, "changes are frozen"},
@@ -228,10 +216,10 @@ func TestFindings(t *testing.T) {
 			"level baseline of namespace rook-ceph forbids the capability NET_ADMIN",
 		},
 		"an MDS was down": {
-			initContainer("", "", inventory.Daemon{
+			initContainer("", "", inventory.Daemon{Observed: inventory.Observed{
 				Daemon: rook.Daemon{Type: rook.MDS, ID: "myfs-a"},
 				Export: inventory.Export{Record: inventory.Record{Migration: inventory.Migration{RetryAt: now}}},
-			}),
+			}}),
 			outcome.Failure, `mds "myfs-a" in namespace rook-ceph uses its pod IP`,
 		},
 		"its image is not pulled": {
@@ -284,7 +272,8 @@ func TestMissingKinds(t *testing.T) {
 	installed := kube.Discovered{Mapper: mapper}
 	for before, own := range map[bool]string{true: "", false: "CephClusterAddresses.rook-clusterset.io (v1alpha1), "} {
 		v := fixture.View(view.Readers{Cached: fake.NewClientBuilder().Build()}, installed)
-		finding, err := checkKinds(t.Context(), &Env{Installed: installed, View: v, Before: before})
+		finding, err := checkKinds(t.Context(),
+			&Env{Installed: installed, View: v, Resolver: providers(installed), Before: before})
 		require.NoError(t, err)
 		require.Equal(t, outcome.Failure, finding.Verdict)
 		require.Equal(
@@ -442,4 +431,8 @@ func TestAdviceStartsNoMigration(t *testing.T) {
 	require.NotContains(t, advice, "kubectl label")
 	require.Contains(t, advice, "starts a migration")
 	require.Contains(t, advice, "rook-clusterset plan -n running")
+}
+
+func providers(installed kube.Installed) *resolver.Resolver {
+	return resolver.New(mcs.Register(v1alpha1.ManagerSettings{}, resolver.Clients{Installed: installed}))
 }

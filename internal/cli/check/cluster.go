@@ -19,11 +19,11 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/caches"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
@@ -43,20 +43,16 @@ func versionOutcome(v *version.Info) outcome.Outcome {
 }
 
 func checkKinds(ctx context.Context, e *Env) (outcome.Outcome, error) {
-	usesMCS, err := e.usesMCS(ctx)
+	needed, err := e.NeededProviders(ctx)
 	if err != nil {
 		return outcome.Outcome{}, err
-	}
-	var ofProvider []kube.Kind
-	if usesMCS {
-		ofProvider = e.View.Resolver.Kinds()
 	}
 	certificate := kube.Kind{
 		GroupKind: schema.GroupKind{Group: "cert-manager.io", Kind: "Certificate"}, Versions: []string{"v1"},
 		Needed: true,
 	}
 	var supported, missing []string
-	for _, kind := range append(view.Kinds(ofProvider), certificate) {
+	for _, kind := range append(caches.Kinds(needed.Kinds()), certificate) {
 		if !kind.Needed && !kind.Own {
 			continue
 		}
@@ -76,58 +72,12 @@ func checkKinds(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	return outcome.Pass("%s", strings.Join(supported, ", ")), nil
 }
 
-func checkClusterset(ctx context.Context, e *Env) (outcome.Outcome, error) {
-	m, err := e.View.Resolver.Membership(ctx)
-	if err != nil && lacksRight(err.Error()) {
-		return outcome.Outcome{}, fmt.Errorf("read the objects of the clusterset: %w", err)
-	}
-	if err != nil {
-		return outcome.Fail("Correct this object, or set --global-cidr in the Deployment rook-clusterset.",
-			"%v", err), nil
-	}
-	return clustersetOutcome(m), nil
-}
-
-func clustersetOutcome(m resolver.Membership) outcome.Outcome {
-	switch overlaps := m.Overlaps(); {
-	case len(overlaps) > 0:
-		return outcome.Fail("Give each cluster its own range: subctl join --globalnet-cidr",
-			"this cluster %s: %s", reason.PeerCIDROverlaps.Sentence(), strings.Join(overlaps, "; "))
-	case len(m.GlobalCIDRs) == 0:
-		return outcome.Warn("Run Submariner with Globalnet, or set --global-cidr in the Deployment rook-clusterset.",
-			"the range of global IPs is unknown, so addresses from ServiceImports and DNS are rejected")
-	case m.ClusterID == "":
-		return outcome.Warn("Set --cluster-id in the Deployment rook-clusterset.",
-			"the ID of this cluster is unknown, so the clusterset DNS is not asked")
-	}
-	return outcome.Pass("cluster %q (%s) has the global IPs %v (%s)",
-		m.ClusterID, m.Origin.ClusterID, m.GlobalCIDRs, m.Origin.GlobalCIDRs)
-}
-
-// checkNetwork runs the provider's own check.
-func checkNetwork(ctx context.Context, e *Env) (outcome.Outcome, error) {
-	checker, hasCheck := e.View.Resolver.Provider.(resolver.Checker)
-	if !hasCheck {
-		return outcome.Pass("not needed by this provider"), nil
-	}
-	namespaces, err := Namespaces(ctx, e.Namespace, e.View.EnabledNamespaces)
-	if err != nil {
-		return outcome.Outcome{}, err
-	}
-	namespaces = append(namespaces, metav1.NamespaceDefault)
-	minor := 0
-	if e.Version != nil {
-		minor, _ = strconv.Atoi(strings.TrimRight(e.Version.Minor, "+"))
-	}
-	return checker.CheckNetwork(ctx, e.Client, namespaces[0], minor)
-}
-
-func (e *Env) readSupported(ctx context.Context) ([]view.Snapshot, error) {
+func (e *Env) readSupported(ctx context.Context) ([]inventory.Snapshot, error) {
 	namespaces, err := Namespaces(ctx, e.Namespace, e.View.EnabledNamespaces)
 	if err != nil {
 		return nil, err
 	}
-	var supported []view.Snapshot
+	var supported []inventory.Snapshot
 	for _, namespace := range namespaces {
 		s, err := e.View.Snapshot(ctx, namespace)
 		if err != nil {
@@ -183,7 +133,7 @@ func checkPause(ctx context.Context, e *Env) (outcome.Outcome, error) {
 const pauseSlack = 2 * time.Minute
 
 // pauseOutcome reports a pause that the leader cannot end, or has not ended in time.
-func pauseOutcome(c inventory.Cluster, s view.Snapshot, hasLeader bool, now time.Time) outcome.Outcome {
+func pauseOutcome(c inventory.Cluster, s inventory.Snapshot, hasLeader bool, now time.Time) outcome.Outcome {
 	resume := "Let Rook reconcile again: " + inventory.ResumeCommand(c.Namespace, c.Name)
 	found := fmt.Sprintf(
 		"a migration has paused Rook's reconciles of CephCluster %s/%s since %s, and did not resume them",
@@ -282,7 +232,7 @@ func checkSources(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	asked := 0
 	for _, s := range supported {
 		for _, d := range s.Daemons {
-			hasService := len(d.ClusterIPs) > 0 || s.Cluster.UsesLoadBalancers
+			hasService := len(d.ClusterIPs) > 0 || s.Cluster.Provider.SelectsPods
 			if d.Export.Managed && !d.KeepsClusterIP() && hasService && asked < maxAsked {
 				asked++
 				go func() { findings <- e.askSources(ctx, d) }()
@@ -298,7 +248,7 @@ func checkSources(ctx context.Context, e *Env) (outcome.Outcome, error) {
 }
 
 func (e *Env) askSources(ctx context.Context, d inventory.Daemon) outcome.Outcome {
-	address, refusal := e.View.CurrentAddress(ctx, d, resolver.Cached)
+	address, refusal := e.View.CurrentAddress(ctx, d.Observed, resolver.Cached)
 	if refusal != nil && refusal.Code == reason.DNSFailed && !e.ReachesDNS {
 		return outcome.Outcome{Verdict: outcome.OK}
 	}
@@ -310,7 +260,7 @@ func sourceOutcome(d inventory.Daemon, address netip.Addr, refusal *reason.Reaso
 		"Lighthouse agent or the load balancer."
 	name, stored := d.Daemon.Namespace+"/"+d.Daemon.Name(), d.Export.GlobalIP
 	switch {
-	case refusal != nil && lacksRight(refusal.Detail):
+	case refusal != nil && outcome.LacksRight(refusal.Detail):
 		return unknown(fmt.Errorf("read the sources of global IPs: %w", refusal))
 	case refusal != nil:
 		return outcome.Fail(do, "%s %v", name, refusal)

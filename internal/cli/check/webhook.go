@@ -26,7 +26,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	"github.com/rook-clusterset/rook-clusterset/webhook"
 )
 
@@ -231,7 +230,7 @@ func checkAdmission(ctx context.Context, e *Env) (outcome.Outcome, error) {
 
 // givesOSDsGlobalIPs returns whether the webhook demands a global IP for a new OSD. Otherwise it accepts the OSD, which
 // looks as if it was not called.
-func givesOSDsGlobalIPs(s view.Snapshot) bool {
+func givesOSDsGlobalIPs(s inventory.Snapshot) bool {
 	return s.Cluster.NetworkProblem().Code == "" && s.Cluster.GivesGlobalIPs(rook.OSD)
 }
 

@@ -24,28 +24,29 @@ import (
 // Keeper writes the mon list, and what is known of its copy in Rook's memory.
 type Keeper struct {
 	view   *view.View
+	store  *store.Store
 	writer kube.Writer
 	// live returns objects with all fields, which an update needs.
 	live client.Reader
 }
 
 // New returns a Keeper. It reads objects with the live reader before it overwrites them.
-func New(v *view.View, writer kube.Writer, live client.Reader) *Keeper {
-	return &Keeper{view: v, writer: writer, live: live}
+func New(v *view.View, s *store.Store, writer kube.Writer, live client.Reader) *Keeper {
+	return &Keeper{view: v, store: s, writer: writer, live: live}
 }
 
 // StoreRookMemory writes what admission has learned of Rook's memory. Every replica may call it.
 func (k *Keeper) StoreRookMemory(
 	ctx context.Context, cluster inventory.Cluster, before, after monlist.RookMemory,
 ) error {
-	return k.view.Store.WriteRookMemory(ctx, cluster,
+	return k.store.WriteRookMemory(ctx, cluster,
 		store.RookMemoryChange{Before: before, After: after, Manager: store.AdmissionManager})
 }
 
 // StoreEndpoints stores the mon endpoints with which Rook can start the first mon of a CephCluster. It writes nothing
 // if they are already correct.
 func (k *Keeper) StoreEndpoints(
-	ctx context.Context, cluster inventory.Cluster, mons map[string]inventory.Daemon,
+	ctx context.Context, cluster inventory.Cluster, mons map[string]inventory.Observed,
 ) error {
 	key := client.ObjectKey{Namespace: cluster.Namespace, Name: rook.MonEndpointsName}
 	err := retry.OnError(retry.DefaultBackoff, lostRace, func() error {
@@ -121,11 +122,11 @@ func (k *Keeper) CorrectLatest(ctx context.Context, cluster inventory.Cluster) e
 
 // corrected returns the mon endpoints with the addresses of the mons, or nil if they are correct.
 func corrected(
-	cluster inventory.Cluster, endpoints *corev1.ConfigMap, mons map[string]inventory.Daemon,
+	cluster inventory.Cluster, endpoints *corev1.ConfigMap, mons map[string]inventory.Observed,
 ) *corev1.ConfigMap {
 	return monlist.Decide(monlist.Input{
 		New: endpoints, Stored: endpoints, Mons: mons, SkipReason: monlist.SkipReason(endpoints, &cluster, mons),
-		RollsBack: cluster.RollsBack,
+		AllowsClusterIPs: !cluster.HoldsNewDaemons(),
 	}).Corrected
 }
 

@@ -41,7 +41,7 @@ func (k *Keeper) FollowRookMemory(
 	if err != nil {
 		return Outcome{}, err
 	}
-	if k.view.Store.IsInstalled() && reconcileTook > 0 && reconcileTook != rookMemory.ReconcileTook {
+	if k.store.IsInstalled() && reconcileTook > 0 && reconcileTook != rookMemory.ReconcileTook {
 		change := store.RookMemoryChange{Before: rookMemory, After: rookMemory}
 		change.After.ReconcileTook = reconcileTook
 		// The next call continues with the stored state.
@@ -85,8 +85,8 @@ func (k *Keeper) reloadInput(
 	f.Failover = monlist.FailoverUnderWay(cluster, endpoints, mons)
 	operator := rookMemory.Operator
 	if !rookMemory.Known() {
-		f.Lost = k.view.Store.IsInstalled() &&
-			slices.ContainsFunc(slices.Collect(maps.Values(mons)), inventory.Daemon.AtGlobalIP)
+		f.Lost = k.store.IsInstalled() &&
+			slices.ContainsFunc(slices.Collect(maps.Values(mons)), inventory.Observed.AtGlobalIP)
 		if operator, err = k.view.OperatorNamespace(ctx, namespace); err != nil {
 			return f, err
 		}
@@ -146,11 +146,11 @@ func (k *Keeper) followToken(
 
 // write makes a change of the leader, as soon as the limit for its writes allows it.
 func (k *Keeper) write(ctx context.Context, cluster inventory.Cluster, change store.RookMemoryChange) error {
-	if err := k.view.Store.WaitForWrite(ctx, cluster.Namespace); err != nil {
+	if err := k.store.WaitForWrite(ctx, cluster.Namespace); err != nil {
 		return err
 	}
 	change.Manager = v1alpha1.Manager
-	return k.view.Store.WriteRookMemory(ctx, cluster, change)
+	return k.store.WriteRookMemory(ctx, cluster, change)
 }
 
 // requestReload creates and deletes a ConfigMap that the CephCluster controls. Rook reconciles after such a deletion.

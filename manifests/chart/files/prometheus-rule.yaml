@@ -115,7 +115,7 @@ spec:
           # The excluded states have alerts of their own.
           expr: >-
             max by (namespace, exported_namespace, cluster, state) (rook_clusterset_cluster_state{class="unhealthy",
-            state!~"migration_stuck|mons_unreachable|quorum_endangered|peer_token_(lost_mons|key_rotated)"})
+            state!~"migration_stuck|mons_unreachable|quorum_endangered|peer_token_outdated"})
           for: 15m
           labels: {severity: warning}
           annotations:
@@ -134,7 +134,7 @@ spec:
             summary: A peer has an outdated token, so mirroring is at risk
             description: >-
               A token of {{ $labels.cluster }} in {{ or $labels.exported_namespace $labels.namespace }}
-              {{ if eq $labels.reason "PeerTokenKeyRotated" }}has an old key{{ else }}has at most one mon that still exists{{ end }}.
+              has an old key, or at most one mon that still exists.
               Mirroring can stop when the mirror daemon of the peer restarts. Run `kubectl rook-clusterset connect` again.
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetpeertokenoutdated
         - alert: RookClustersetExportsInDisabledNamespace
@@ -184,7 +184,7 @@ spec:
           # The excluded reasons concern one replica or client and not the daemon, or have an alert of their own.
           expr: >-
             sum by (reason) (increase(rook_clusterset_admissions_total{object="deployment",action="refused",
-            reason!~"shutting_down|too_many_held|client_gone|internal_fault"}[30m])) > 2
+            reason!~"shutting_down|client_gone|internal_fault"}[30m])) > 2
             unless on (reason) label_replace(rook_clusterset_daemon_state{class="unhealthy"}, "reason", "$1", "state", "(.*)")
           for: 15m
           labels: {severity: warning}
@@ -192,14 +192,6 @@ spec:
             summary: Rook cannot create a mon or OSD
             description: 'The webhook repeatedly rejects new mons or OSDs: {{ $labels.reason }}.'
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetdaemonsrejected
-        - alert: RookClustersetTooManyHeld
-          expr: sum(increase(rook_clusterset_admissions_total{reason="too_many_held"}[10m])) > 0
-          for: 10m
-          labels: {severity: warning}
-          annotations:
-            summary: Too many new mons and OSDs wait for a global IP
-            description: Rook retries after 10 s. Most likely, the MCS implementation is slow or allocates no addresses.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersettoomanyheld
         - alert: RookClustersetInternalError
           expr: sum by (object) (increase(rook_clusterset_admissions_total{reason="internal_fault"}[15m])) > 0
           labels: {severity: warning}

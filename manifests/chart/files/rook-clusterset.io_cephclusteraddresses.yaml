@@ -90,7 +90,7 @@ spec:
             properties:
               atGlobalIPs:
                 description: AtGlobalIPs is the number of daemons that advertise their
-                  global IPs.
+                  global IPs and are not stopped.
                 type: integer
               cidr:
                 description: |-
@@ -371,8 +371,9 @@ spec:
                 type: object
                 x-kubernetes-map-type: atomic
               total:
-                description: Total is the number of daemons, without those that were
-                  removed.
+                description: |-
+                  Total is the number of daemons, without those that were removed, and without mgrs and MDS daemons on the host
+                  network.
                 type: integer
               unhealthy:
                 additionalProperties:

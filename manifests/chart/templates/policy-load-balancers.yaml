@@ -72,17 +72,20 @@ spec:
       expression: {{ include "rook-clusterset.address-in" .Values.loadBalancer.cidrs }}
     - name: inFallbackRanges
       expression: {{ include "rook-clusterset.address-in" .Values.fallback.cidrs }}
+    # A malformed annotation must not keep Rook from replacing a mon. A new Service then gets the last good range and source ranges.
     - name: inNamespaceRange
       {{- if .Values.loadBalancer.cidrs }}
       expression: >-
         [variables.namespaceAnnotations[?'rook-clusterset.io/cidr'].orValue('').trim()].all(r,
-        isCIDR(r) && cidr(r).containsIP(variables.address))
+        isCIDR(r) ? cidr(r).containsIP(variables.address) : r != '' && variables.creates)
       {{- else }}
       expression: "false"
       {{- end }}
     - name: hasNamespaceSourceRanges
       {{- if .Values.loadBalancer.cidrs }}
       expression: >-
+        variables.creates && (size(variables.namespaceSourceRanges) == 0 ||
+          variables.namespaceSourceRanges.exists(r, !isCIDR(r) || cidr(r) != cidr(r).masked())) ||
         [[dyn(variables.sourceRanges), dyn(variables.namespaceSourceRanges)].map(l, l.map(r, string(cidr(r).masked())))].all(l,
         l[0].all(r, r in l[1]) && l[1].all(r, r in l[0]))
       {{- else }}

@@ -301,26 +301,26 @@ tests:
           - {labels: '{alertname="RookClustersetDaemonsUnhealthy"}', value: 1}
           - {labels: '{alertname="RookClustersetMigrationStuck"}', value: 1}
 
-  - name: one peer token has lost its mons, one has an old key, and one is current
+  - name: one peer token has lost its mons, one has an old key, or at most one mon that still exists, and one is current
     interval: 1m
     input_series:
-      - {series: 'rook_clusterset_condition{namespace="rook-ceph",cluster="one",type="PeersUpToDate",reason="PeerTokenLostMons"}', values: 0x60}
-      - {series: 'rook_clusterset_condition{namespace="rook-two",cluster="one",type="PeersUpToDate",reason="PeerTokenKeyRotated"}', values: 0x60}
+      - {series: 'rook_clusterset_condition{namespace="rook-ceph",cluster="one",type="PeersUpToDate",reason="PeerTokenOutdated"}', values: 0x60}
+      - {series: 'rook_clusterset_condition{namespace="rook-two",cluster="one",type="PeersUpToDate",reason="PeerTokenOutdated"}', values: 0x60}
       - {series: 'rook_clusterset_condition{namespace="rook-three",cluster="one",type="PeersUpToDate",reason="Ok"}', values: 1x60}
     alert_rule_test:
       - {alertname: RookClustersetPeerTokenOutdated, eval_time: 14m, exp_alerts: []}
       - alertname: RookClustersetPeerTokenOutdated
         eval_time: 16m
         exp_alerts:
-          - exp_labels: {severity: warning, namespace: rook-ceph, cluster: one, reason: PeerTokenLostMons}
+          - exp_labels: {severity: warning, namespace: rook-ceph, cluster: one, reason: PeerTokenOutdated}
             exp_annotations:
               summary: A peer has an outdated token, so mirroring is at risk
-              description: 'A token of one in rook-ceph has at most one mon that still exists. Mirroring can stop when the mirror daemon of the peer restarts. Run `kubectl rook-clusterset connect` again.'
+              description: 'A token of one in rook-ceph has an old key, or at most one mon that still exists. Mirroring can stop when the mirror daemon of the peer restarts. Run `kubectl rook-clusterset connect` again.'
               runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetpeertokenoutdated
-          - exp_labels: {severity: warning, namespace: rook-two, cluster: one, reason: PeerTokenKeyRotated}
+          - exp_labels: {severity: warning, namespace: rook-two, cluster: one, reason: PeerTokenOutdated}
             exp_annotations:
               summary: A peer has an outdated token, so mirroring is at risk
-              description: 'A token of one in rook-two has an old key. Mirroring can stop when the mirror daemon of the peer restarts. Run `kubectl rook-clusterset connect` again.'
+              description: 'A token of one in rook-two has an old key, or at most one mon that still exists. Mirroring can stop when the mirror daemon of the peer restarts. Run `kubectl rook-clusterset connect` again.'
               runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetpeertokenoutdated
 
   - name: ServiceExports in a disabled namespace
@@ -427,14 +427,11 @@ tests:
               summary: Rook cannot create a mon or OSD
               description: 'The webhook repeatedly rejects new mons or OSDs: export_not_valid.'
               runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetdaemonsrejected
-      - alertname: RookClustersetTooManyHeld
-        eval_time: 2h
-        exp_alerts:
-          - exp_labels: {severity: warning}
+          - exp_labels: {severity: warning, reason: too_many_held}
             exp_annotations:
-              summary: Too many new mons and OSDs wait for a global IP
-              description: Rook retries after 10 s. Most likely, the MCS implementation is slow or allocates no addresses.
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersettoomanyheld
+              summary: Rook cannot create a mon or OSD
+              description: 'The webhook repeatedly rejects new mons or OSDs: too_many_held.'
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetdaemonsrejected
       - alertname: RookClustersetInternalError
         eval_time: 2h
         exp_alerts:

@@ -1,0 +1,99 @@
+package check
+
+import (
+	"context"
+	"slices"
+	"strconv"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
+)
+
+// NeededProviders returns the providers of the selected namespace, or of all if that is empty. Before there is a
+// CephCluster, the settings of the namespaces and of the manager decide. The last provider is the default.
+func (e *Env) NeededProviders(ctx context.Context) (*resolver.Resolver, error) {
+	all := e.Resolver.Registered()
+	byDefault := all[len(all)-1].Name
+	needed := sets.New(e.Provider)
+	if e.Provider == "" {
+		var err error
+		if needed, err = e.usedProviders(ctx, byDefault); err != nil {
+			return e.Resolver, ignoreForbidden(err)
+		}
+	}
+	if needed.Len() == 0 {
+		needed.Insert(byDefault)
+	}
+	isUnused := func(r resolver.Registration) bool { return !needed.Has(r.Name) }
+	return resolver.New(slices.DeleteFunc(slices.Clone(all), isUnused)...), nil
+}
+
+func (e *Env) usedProviders(ctx context.Context, byDefault string) (sets.Set[string], error) {
+	used := sets.New[string]()
+	for _, provider := range e.Resolver.Registered() {
+		if provider.IsConfigured {
+			used.Insert(provider.Name)
+		}
+	}
+	namespaces, err := Namespaces(ctx, e.Namespace, e.View.EnabledNamespaces)
+	if err != nil {
+		return nil, err
+	}
+	for _, namespace := range namespaces {
+		provider, err := e.Resolver.For(ctx, namespace)
+		if err != nil {
+			return nil, err
+		}
+		cluster, err := e.View.With(provider).LatestCluster(ctx, namespace)
+		if err != nil {
+			return nil, err
+		}
+		// The namespace of Rook's operator is enabled too, and needs no provider.
+		hasDaemons := cluster != nil && cluster.Unsupported().Code == ""
+		if name := provider.Properties().Name; hasDaemons || name != byDefault {
+			used.Insert(name)
+		}
+	}
+	return used, nil
+}
+
+// ofProviders returns the checks of all providers. Each passes if no namespace needs its provider.
+func ofProviders(providers *resolver.Resolver) (checks []Check) {
+	for _, provider := range providers.Registered() {
+		for _, check := range provider.Checks {
+			run := func(ctx context.Context, e *Env) (outcome.Outcome, error) {
+				return e.runIfNeeded(ctx, provider.Name, check)
+			}
+			checks = append(checks, Check{check.Name, check.Before, run})
+		}
+	}
+	return checks
+}
+
+func (e *Env) runIfNeeded(ctx context.Context, provider string, check resolver.Check) (outcome.Outcome, error) {
+	needed, err := e.NeededProviders(ctx)
+	if err != nil {
+		return outcome.Outcome{}, err
+	}
+	if !slices.Contains(needed.Names(), provider) {
+		return outcome.Pass("not needed by the provider %s", strings.Join(needed.Names(), ", ")), nil
+	}
+	if !e.Before && apierrors.IsForbidden(e.SettingsErr) {
+		// The settings can replace what the objects of the provider say.
+		return outcome.Outcome{}, e.SettingsErr
+	}
+	namespaces, err := Namespaces(ctx, e.Namespace, e.View.EnabledNamespaces)
+	if ignoreForbidden(err) != nil {
+		return outcome.Outcome{}, err
+	}
+	in := resolver.CheckInput{Client: e.Client, Namespace: append(namespaces, metav1.NamespaceDefault)[0]}
+	if e.Version != nil {
+		in.KubernetesMinor, _ = strconv.Atoi(strings.TrimRight(e.Version.Minor, "+"))
+	}
+	return check.Run(ctx, in)
+}

@@ -1,0 +1,92 @@
+package method
+
+import (
+	"slices"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// Settings are those of the manager.
+type Settings struct {
+	// Disabled is true if no cluster is migrated.
+	Disabled bool
+	// Settle is how long after the last change of a daemon Rook must have updated the status, before the next step.
+	Settle time.Duration
+	// Slack is how much longer than Rook's own timeout the replacement of a mon may take.
+	Slack time.Duration
+	// Spread is how long the pods may take to see a change of a Secret that they mount.
+	Spread time.Duration
+	// NoProbes is true if the leader may not connect to mons.
+	NoProbes bool
+}
+
+// DefaultSettings are the defaults of the manager's flags. A pod saw a Secret up to 85 s late (measured with Kubernetes
+// 1.37.2).
+var DefaultSettings = Settings{Settle: 30 * time.Second, Slack: 10 * time.Minute, Spread: 90 * time.Second}
+
+// Input is the input of Next.
+type Input struct {
+	inventory.Snapshot
+	// RookMemory has the outdated mon addresses in the memory of Rook's operator, and the duration of its last full
+	// reconcile.
+	RookMemory monlist.RookMemory
+	// MissingForMoves is the object of the installation without which no mon can move. It is only read if one has to.
+	MissingForMoves string
+	// Pods are those of the mons during a move, and those of the mgrs before their restart.
+	Pods   []inventory.Pod
+	Probes Probes
+	// Methods are all methods. For each type of daemons, the last one is always selected.
+	Methods  []Interface
+	Settings Settings
+	Now      time.Time
+}
+
+const (
+	// StatusAge is the maximum age of the status of a CephCluster, which Rook writes once a minute. It is also the
+	// maximum difference of clocks.
+	StatusAge = rook.MaxHealthAge
+	// MaxFailed limits how often a mon is stopped in vain. Each time, the cluster bears one failure less for as long as
+	// the mon is stopped.
+	MaxFailed = 3
+	// MinMons are so many that one can be down.
+	MinMons = 3
+)
+
+// Find returns the state of a daemon.
+func (f Input) Find(daemon rook.Daemon) (inventory.Daemon, bool) {
+	return inventory.Find(f.Daemons, func(d inventory.Daemon) bool { return d.Daemon == daemon })
+}
+
+// Mons returns the mons that have a Deployment.
+func (f Input) Mons() []inventory.Daemon {
+	return inventory.Filter(f.Daemons, func(d inventory.Daemon) bool {
+		return d.Deployed && d.Daemon.Type == rook.Mon && !f.IsLeftBehind(d)
+	})
+}
+
+// Noted returns a stored time, or none if it is in the future, because of a wrong clock or a manual change.
+func (f Input) Noted(at time.Time) time.Time {
+	if at.After(f.Now.Add(StatusAge)) {
+		return time.Time{}
+	}
+	return at
+}
+
+// NeedsReload returns whether Rook has to read its mon endpoints before the next step. During a pause, it is enough
+// that it has the correct address of one mon besides the next one, because it then reaches the cluster. After a pause,
+// an outdated address shows that Rook has not reconciled yet, for example because its operator reconciles another
+// CephCluster. So no new pause begins.
+func (f Input) NeedsReload() bool {
+	return f.List.Stale > 0 && (!f.Cluster.Paused() || f.List.Mons-f.List.Stale < 2)
+}
+
+// AwaitsMonHost returns whether all mons have their new addresses, and Rook has yet to write them for the pods.
+func (f Input) AwaitsMonHost() bool {
+	return f.RookMemory.MonHost.Changing && f.Move == nil && !slices.ContainsFunc(f.Mons(), f.Remains)
+}
+
+// Clock returns a time as messages have it.
+func Clock(t time.Time) string { return t.UTC().Format(time.RFC3339) }

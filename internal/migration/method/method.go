@@ -1,0 +1,115 @@
+// Package method answers how a daemon gets to its target. It has the interface of a method, and the input, the steps,
+// the preconditions and the writes that the methods share.
+package method
+
+import (
+	"context"
+	"net/netip"
+	"slices"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// Interface is one way in which a daemon gets to its target. All methods but DryRun and Execute are pure.
+type Interface interface {
+	// IsFor returns whether the method can handle daemons of the type.
+	IsFor(kind rook.Type) bool
+	// IsSelected returns whether the namespace uses the method, unless an earlier one in Input.Methods is selected.
+	IsSelected(f Input) bool
+	// Takes returns whether the method brings this daemon to its target. The daemon is not there.
+	Takes(f Input, d inventory.Daemon) bool
+	// Rank returns the place of such a daemon in the order of the migration.
+	Rank(f Input, d inventory.Daemon) Rank
+	// Needs returns what has to be read for the next step, besides the snapshot.
+	Needs(f Input) Needs
+	// Preconditions returns what has to pass before Begin, in the order in which it is checked.
+	Preconditions(f Input, d inventory.Daemon) []Precondition
+	// Begin returns the first step for a daemon, and the reason for it.
+	Begin(f Input, d inventory.Daemon) (Step, reason.Reason)
+	// Continue returns the next step of what the method has begun, or an empty reason. Each method is asked, because an
+	// admin can select another one at any time.
+	Continue(f Input) (Step, reason.Reason)
+	// UnderWay returns the daemon whose change has begun and not ended.
+	UnderWay(f Input) (Progress, bool)
+	// Outlook describes the method for this number of daemons.
+	Outlook(f Input, daemons int) Outlook
+	// DryRun returns why a step that restarts a daemon would fail, and Execute does a step.
+	DryRun(ctx context.Context, w Writer, f Input, step Step) error
+	Execute(ctx context.Context, w Writer, f Input, step Step) error
+}
+
+// Rank is a group of daemons. A blocked mon blocks the other daemons, and any other blocked daemon comes last.
+type Rank int
+
+// The groups, in the order of their migration.
+const (
+	// RankLostMon is for a mon that the others cannot count on. It blocks every other step.
+	RankLostMon Rank = iota
+	// RankBackToPodIP comes early, because a disabled type does not wait for a migration that is off.
+	RankBackToPodIP
+	RankMon
+	RankBlockedMon
+	RankOSD
+	RankMDSOrMgr
+	RankBlocked
+)
+
+// Needs are the parts of an Input that are only read on demand.
+type Needs struct {
+	// MovePolicy asks for Input.MissingForMoves.
+	MovePolicy bool
+	// Pods has the values of rook.AppLabel of Input.Pods.
+	Pods []string
+	// Probes are the endpoints of Input.Probes. The method is asked for them after the rest was read.
+	Probes []netip.AddrPort
+}
+
+// Progress is the change of one daemon that is under way.
+type Progress struct {
+	Daemon inventory.Daemon
+	// To is invalid if another daemon takes its place.
+	From, To netip.Addr
+	Since    time.Time
+	// PausesRook is true while the full reconciles of Rook have to be paused for it.
+	PausesRook bool
+}
+
+// Outlook is what the command plan says about a method.
+type Outlook struct {
+	// Name is the value with which an admin selects it.
+	Name string
+	// How says what happens to a daemon, and HowUnderWay says it while it happens.
+	How, HowUnderWay string
+	// Replaces is true if a new daemon with another address takes the place of the old one.
+	Replaces bool
+	// WorksByHand is true if one command of an admin can do a step.
+	WorksByHand bool
+	// Effects says what clients notice, in sentences.
+	Effects string
+	// Duration is the time that the daemons take, without the waits that all methods share.
+	Duration time.Duration
+	// Obstacle is why the method is not possible, or empty.
+	Obstacle reason.Reason
+}
+
+// MethodFor returns the method that the namespace uses for a type of daemons.
+func (f Input) MethodFor(kind rook.Type) Interface {
+	isUsed := func(m Interface) bool { return m.IsFor(kind) && m.IsSelected(f) }
+	return f.Methods[slices.IndexFunc(f.Methods, isUsed)]
+}
+
+// Remains returns whether the migration has to bring a daemon to its target.
+func (f Input) Remains(d inventory.Daemon) bool {
+	if f.Cluster == nil || !f.Cluster.Controls(d.Daemon) || f.IsLeftBehind(d) {
+		return false
+	}
+	return f.Cluster.IsOffTarget(d) && f.MethodFor(d.Daemon.Type).Takes(f, d)
+}
+
+// LeavesGlobalIP returns whether the target of a daemon is the address that Rook gives it.
+func (f Input) LeavesGlobalIP(d inventory.Daemon) bool {
+	return f.TargetOf(d).Kind != inventory.GlobalIP
+}

@@ -1,0 +1,140 @@
+package method
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+)
+
+// Check returns what blocks the step for a daemon, or an empty Reason.
+type Check func(f Input, d inventory.Daemon) reason.Reason
+
+// Precondition is a check, and how long its failure can last.
+type Precondition struct {
+	Check Check
+	// IsLasting is true if the wait does not end by itself while Rook is paused, for example because it needs an admin.
+	IsLasting bool
+	// IsOfDaemon is true if it says nothing about the other daemons, so that they need not wait.
+	IsOfDaemon bool
+}
+
+// Passing returns preconditions whose failures end by themselves.
+func Passing(checks ...Check) []Precondition { return like(Precondition{}, checks) }
+
+// Lasting returns preconditions with IsLasting.
+func Lasting(checks ...Check) []Precondition { return like(Precondition{IsLasting: true}, checks) }
+
+// OfDaemon returns lasting preconditions with IsOfDaemon.
+func OfDaemon(checks ...Check) []Precondition {
+	return like(Precondition{IsLasting: true, IsOfDaemon: true}, checks)
+}
+
+func like(model Precondition, checks []Check) (preconditions []Precondition) {
+	for _, check := range checks {
+		model.Check = check
+		preconditions = append(preconditions, model)
+	}
+	return preconditions
+}
+
+// First returns the first reason that blocks the step for a daemon.
+func First(f Input, d inventory.Daemon, preconditions []Precondition) (reason.Reason, bool) {
+	for _, p := range preconditions {
+		if why := p.Check(f, d); why.Code != "" {
+			return why, true
+		}
+	}
+	return reason.Reason{}, false
+}
+
+// When returns the reason if isBlocked is true, and otherwise an empty one.
+func When(isBlocked bool, code reason.Code, format string, args ...any) reason.Reason {
+	if !isBlocked {
+		return reason.Reason{}
+	}
+	return reason.Reason{Code: code, Detail: fmt.Sprintf(format, args...)}
+}
+
+// About returns the code and the names of the daemons for which the function returns true.
+func About(
+	daemons []inventory.Daemon, code reason.Code, prefix string, matches func(inventory.Daemon) bool,
+) reason.Reason {
+	var names []string
+	for _, d := range inventory.Filter(daemons, matches) {
+		names = append(names, d.Daemon.String())
+	}
+	return When(len(names) > 0, code, "%s%s", prefix, strings.Join(names, ", "))
+}
+
+// Off returns why the settings let no step begin. A step that is under way continues.
+func Off(f Input, d inventory.Daemon) reason.Reason {
+	return cmp.Or(
+		When(f.Settings.Disabled, reason.MigrationOff, "--migrate of the manager is false"),
+		f.Cluster.NetworkProblem(),
+		Mistake(f, d),
+		When(f.Cluster.Settings.MigrationOff, reason.MigrationOff, "%s on the namespace is false",
+			v1alpha1.MigrateLabel),
+	)
+}
+
+// IsOff returns whether Off blocks all steps.
+func (f Input) IsOff() bool { return Off(f, inventory.Daemon{}).Code != "" }
+
+// Mistake reports a wrong setting. The admin can have meant to prevent the step.
+func Mistake(f Input, _ inventory.Daemon) reason.Reason { return f.Cluster.Settings.Problem() }
+
+// ProviderProblem blocks the whole cluster while a new daemon can get no address, or another than the admin means.
+func ProviderProblem(f Input, _ inventory.Daemon) reason.Reason { return f.ProviderProblem }
+
+// Blocked returns why this daemon cannot be migrated, or an empty Reason: it has no global IP, or must not be changed.
+func Blocked(f Input, d inventory.Daemon) reason.Reason {
+	switch why := d.Export.NotReadyReason(d.Daemon); {
+	case d.Rollout.HostNetwork:
+		return reason.Reason{Code: reason.HostNetwork}
+	case d.Rollout.Replaced:
+		return reason.Reason{
+			Code: reason.Unavailable, Detail: "Rook replaces its disk, and then creates it with its global IP",
+		}
+	case d.Rollout.Skipped:
+		return reason.Reason{Code: reason.ReconcileSkipped, Detail: "on " + d.Daemon.Name()}
+	case f.LeavesGlobalIP(d):
+		return reason.Reason{}
+	case d.Export.Refused != "":
+		return reason.Reason{Code: d.Export.Refused, Detail: d.Export.RefusedDetail}
+	case why != nil:
+		return *why
+	}
+	return reason.Reason{}
+}
+
+// Restricted blocks the whole cluster if the MCS implementation refuses one of its exports because of the namespace.
+// Some exports can still be Valid, but that of a new mon would be refused.
+func Restricted(f Input, _ inventory.Daemon) reason.Reason {
+	for _, d := range f.Daemons {
+		if why := d.Export.NotReadyReason(d.Daemon); why != nil && why.Code == reason.NamespaceRestricted {
+			return reason.Reason{Code: why.Code, Detail: why.Detail}
+		}
+	}
+	return reason.Reason{}
+}
+
+// OutsideNetwork reports a setting with which Ceph would be at HEALTH_ERR after the first OSD was migrated.
+func OutsideNetwork(f Input, d inventory.Daemon) reason.Reason {
+	ip := d.Export.GlobalIP
+	return When(ip.IsValid() && !f.LeavesGlobalIP(d) && !f.Cluster.Accepts(ip), reason.OutsideNetwork,
+		"it is %s", f.Cluster.PublicNetwork)
+}
+
+// Skipped concerns the whole cluster, because the label on the Deployment of one mon disables the failover of all.
+func Skipped(f Input, _ inventory.Daemon) reason.Reason {
+	if f.Failover.Skipped {
+		return reason.Reason{Code: reason.ReconcileSkipped, Detail: "on the CephCluster"}
+	}
+	return About(f.Mons(), reason.ReconcileSkipped, "on ", func(mon inventory.Daemon) bool {
+		return mon.Rollout.Skipped
+	})
+}

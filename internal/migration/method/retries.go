@@ -1,0 +1,28 @@
+package method
+
+import (
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// RetryDelays are the delays after each failed replacement of a mon, or failed start of an MDS at its global IP.
+var RetryDelays = []time.Duration{30 * time.Minute, 2 * time.Hour, 12 * time.Hour}
+
+// Failed returns the record of a daemon whose migration failed.
+func (f Input) Failed(attempt inventory.Migration) inventory.Migration {
+	delay := RetryDelays[min(attempt.Failed, len(RetryDelays)-1)]
+	return inventory.Migration{Failed: attempt.Failed + 1, RetryAt: f.Now.UTC().Add(delay).Truncate(time.Second)}
+}
+
+// RetryAt returns when the next daemon of the type can be migrated. It ignores the records of removed daemons.
+func (f Input) RetryAt(kind rook.Type) time.Time {
+	var latest time.Time
+	for _, d := range f.Daemons {
+		if d.Daemon.Type == kind && d.Deployed && !f.IsLeftBehind(d) && d.Export.Migration.RetryAt.After(latest) {
+			latest = d.Export.Migration.RetryAt
+		}
+	}
+	return latest
+}

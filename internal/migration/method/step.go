@@ -1,0 +1,64 @@
+package method
+
+import (
+	"net/netip"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// Action is the action of a step.
+type Action string
+
+// The actions that Writer and the loop do. A method can have more.
+const (
+	// Wait changes nothing.
+	Wait Action = ""
+	// StopMon stores the start of the replacement, and stops the mon.
+	StopMon Action = "stop mon"
+	// StartMon stores that the replacement failed, and starts the mon again.
+	StartMon Action = "start mon"
+	// StoreProgress stores the result of the replacement of a mon.
+	StoreProgress Action = "store progress"
+	// WriteDaemon annotates a daemon, so that admission gives it the address Step.For.
+	WriteDaemon Action = "write daemon"
+	// NoteMonHost stores Step.MonHost.
+	NoteMonHost Action = "store the progress of the mgrs in"
+	// EvictMgr evicts Step.Pod.
+	EvictMgr Action = "evict"
+)
+
+// Step is the next step of a migration.
+type Step struct {
+	Action Action
+	// Method is the one that does the step. It is nil for a step of the migration as a whole.
+	Method Interface
+	// NeedsPause is true if Rook has to be paused before the step.
+	NeedsPause bool
+	// Daemon is the daemon to change or to wait for. It has no ID if the step is about the whole cluster.
+	Daemon rook.Daemon
+	// Migration is the new progress of the daemon.
+	Migration inventory.Migration
+	// For is the address that WriteDaemon gives, or none for the pod IP.
+	For netip.Addr
+	// Move is the move that the step is about, as it is after the step.
+	Move    inventory.Move
+	MonHost v1alpha1.MonHost
+	Pod     inventory.Pod
+}
+
+// Restarts returns whether the step stops or restarts a daemon, or begins to.
+func (s Step) Restarts() bool { return s.NeedsPause || s.Action == StopMon || s.Action == WriteDaemon }
+
+// Sentence describes what a step does or waits for.
+func (f Input) Sentence(step Step, why reason.Reason) string {
+	if step.Daemon.ID == "" {
+		if f.Cluster == nil {
+			return "namespace " + f.Namespace + " " + why.String()
+		}
+		return "CephCluster " + f.Cluster.Name + " " + why.String()
+	}
+	return step.Daemon.String() + " " + why.String()
+}

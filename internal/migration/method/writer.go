@@ -1,0 +1,168 @@
+package method
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/go-logr/logr"
+	appsv1 "k8s.io/api/apps/v1"
+	autoscalingv1 "k8s.io/api/autoscaling/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/util/retry"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist/keeper"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/store"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
+)
+
+// StepTimeout limits the time of a step, from reading the input to the last write. A lost Lease ends it earlier.
+const StepTimeout = 5 * time.Second
+
+// Writer does the writes that the methods share.
+type Writer struct {
+	Client client.Client
+	View   *view.View
+	Store  *store.Store
+	Keeper *keeper.Keeper
+	Log    logr.Logger
+	// WriteStatus stores the records of a namespace, and returns once they are stored.
+	WriteStatus func(ctx context.Context, namespace string) error
+}
+
+// Execute does a step. It stores the progress first, so that a new leader knows what was begun.
+func (w Writer) Execute(ctx context.Context, f Input, step Step) error {
+	daemon, exists := f.Find(step.Daemon)
+	if !exists {
+		return fmt.Errorf("%s does not exist", step.Daemon)
+	}
+	asked := f.askedBy(step)
+	if err := w.Store.SetMigration(ctx, step.Daemon, step.Migration, asked); err != nil {
+		return err
+	}
+	storeErr := w.StoreProgress(ctx, f.Namespace)
+	if step.Action == StartMon {
+		// The quorum must not depend on the status, whose write can also have used up the time.
+		if storeErr != nil {
+			w.Log.Error(storeErr, "Failed to store the progress, starting the mon anyway", "namespace", f.Namespace)
+		}
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), StepTimeout)
+		defer cancel()
+		return scale(ctx, w.Client, daemon, 1)
+	}
+	err := storeErr
+	if err == nil {
+		err = restart(ctx, w.Client, step, daemon, asked)
+	}
+	if err == nil || step.Action == StoreProgress {
+		return err
+	}
+	_, isDenied := errors.AsType[*inventory.Denial](err)
+	isNotStopped := storeErr != nil || isDenied || apierrors.IsConflict(err)
+	if step.Action == WriteDaemon || isNotStopped {
+		// Otherwise the daemon would count as written, and the next try would wait. A mon would count as being
+		// replaced, and keep Rook paused.
+		err = errors.Join(err,
+			w.Store.SetMigration(ctx, step.Daemon, daemon.Export.Migration, daemon.Export.Asked))
+	}
+	return err
+}
+
+// DryRun returns why a step that restarts a daemon would fail, and changes no daemon. So Rook is not paused for a step
+// that is denied.
+func (w Writer) DryRun(ctx context.Context, f Input, step Step) error {
+	daemon, _ := f.Find(step.Daemon)
+	if err := restart(ctx, client.NewDryRunClient(w.Client), step, daemon, f.askedBy(step)); err != nil {
+		return err
+	}
+	return w.StoreProgress(ctx, f.Namespace)
+}
+
+// StoreProgress writes the status. It repeats a conflict, because the cache can be behind the last write.
+func (w Writer) StoreProgress(ctx context.Context, namespace string) error {
+	return retry.RetryOnConflict(retry.DefaultBackoff, func() error { return w.WriteStatus(ctx, namespace) })
+}
+
+// askedBy returns the record of the annotation that the step writes, or none.
+func (f Input) askedBy(step Step) inventory.Asked {
+	if step.Action != WriteDaemon {
+		return inventory.Asked{}
+	}
+	return inventory.Asked{For: step.For, At: f.Now.UTC().Truncate(time.Second)}
+}
+
+// restart does the write of a step that stops a mon, or restarts another daemon. Other steps have none.
+func restart(
+	ctx context.Context, writer client.Client, step Step, daemon inventory.Daemon, asked inventory.Asked,
+) error {
+	if step.Action == StopMon {
+		return scale(ctx, writer, daemon, 0)
+	}
+
+	if step.Action == WriteDaemon {
+		return write(ctx, writer, daemon, asked)
+	}
+	return nil
+}
+
+// write changes an annotation of the Deployment of a daemon, so that admission changes its address. It fails if
+// the Deployment has changed since the decision.
+func write(ctx context.Context, writer client.Client, osd inventory.Daemon, asked inventory.Asked) error {
+	object := &appsv1.Deployment{
+		ObjectMeta: metav1.ObjectMeta{Namespace: osd.Daemon.Namespace, Name: osd.Daemon.Name()},
+	}
+	err := kube.PatchMetadata(ctx, writer, object, v1alpha1.Manager, map[string]any{
+		"resourceVersion": osd.Rollout.Version,
+		"annotations":     map[string]string{v1alpha1.AskedAnnotation: AskedValue(asked)},
+	})
+	if err != nil {
+		return fmt.Errorf("annotate Deployment %s/%s: %w",
+			object.Namespace, object.Name, inventory.DeniedWrite("Deployment", object.Name, err))
+	}
+	return nil
+}
+
+// AskedValue returns the value of v1alpha1.AskedAnnotation for a write.
+func AskedValue(asked inventory.Asked) string {
+	return cmp.Or(rook.AddressText(asked.For), v1alpha1.AskedForPodIP) + " " + Clock(asked.At)
+}
+
+// scale scales the Deployment of a mon. It fails if the Deployment has changed since the decision.
+//
+// A leader that has lost its record finds a stopped mon by the field manager. The API server records none for an update
+// to 0 replicas, so this uses server-side apply (findings/scale-to-zero-has-no-field-manager.sh).
+func scale(ctx context.Context, writer client.Client, mon inventory.Daemon, replicas int32) error {
+	meta := metav1.ObjectMeta{Namespace: mon.Daemon.Namespace, Name: mon.Daemon.Name()}
+	body := fmt.Appendf(nil, `{"apiVersion":"autoscaling/v1","kind":"Scale",`+
+		`"metadata":{"namespace":%q,"name":%q,"resourceVersion":%q},"spec":{"replicas":%d}}`,
+		meta.Namespace, meta.Name, mon.Rollout.Version, replicas)
+	err := writer.SubResource("scale").Patch(ctx, &appsv1.Deployment{ObjectMeta: meta},
+		client.RawPatch(types.ApplyPatchType, body), client.WithSubResourceBody(&autoscalingv1.Scale{}),
+		client.FieldOwner(v1alpha1.Manager), client.ForceOwnership)
+	if err != nil {
+		return fmt.Errorf("scale Deployment %s/%s to %d: %w",
+			meta.Namespace, meta.Name, replicas, inventory.DeniedWrite("Deployment", meta.Name, err))
+	}
+	return nil
+}
+
+// WriteMemory stores what is known of Rook's memory, if that has changed.
+func (w Writer) WriteMemory(ctx context.Context, f Input, after monlist.RookMemory) error {
+	if equality.Semantic.DeepEqual(after.Data(), f.RookMemory.Data()) {
+		return nil
+	}
+	err := w.Store.WriteRookMemory(ctx, *f.Cluster,
+		store.RookMemoryChange{Before: f.RookMemory, After: after, Manager: v1alpha1.Manager})
+	return inventory.DeniedWrite(v1alpha1.AddressesKind.Kind, f.Cluster.Name, err)
+}

@@ -1,0 +1,156 @@
+package move
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/netip"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+)
+
+// The actions of a move, besides those of package method.
+const (
+	// StartMove creates the MonMove, ReverseMove turns it back, and EndMove deletes it. Each then does WriteList.
+	StartMove   method.Action = "start the move of"
+	ReverseMove method.Action = "reverse the move of"
+	EndMove     method.Action = "end the move of"
+	// WriteList writes the address of a mon that moves into Rook's mon endpoints.
+	WriteList method.Action = "write the mon endpoints for"
+)
+
+// executeMove does a step that writes the MonMove or Rook's list.
+func executeMove(ctx context.Context, w method.Writer, f method.Input, step method.Step) error {
+	mon, _ := f.Find(step.Daemon)
+	if step.Action == EndMove {
+		return endMove(ctx, w, f, step, mon)
+	}
+	// A new leader must not take Rook's memory for correct, so this comes first.
+	if step.Action == StartMove {
+		if err := noteChange(ctx, w, f, mon, step.Move.From, changesAllMons(f, mon)); err != nil {
+			return err
+		}
+	}
+	if step.Action != WriteList {
+		if err := writeMove(ctx, w.Client, step); err != nil {
+			return err
+		}
+	}
+	return w.Keeper.CorrectLatest(ctx, *f.Cluster)
+}
+
+// writeMove creates or reverses the MonMove. It fails if the object has changed since the decision.
+func writeMove(ctx context.Context, writer client.Client, step method.Step) error {
+	move := step.Move
+	spec := map[string]any{
+		"mon": move.Mon, "from": move.From.String(), "to": move.To.String(), "since": method.Clock(move.Since),
+	}
+	object := kube.Named(v1alpha1.MonMoveKind, step.Daemon.Namespace, v1alpha1.MonMoveName)
+	var err error
+	if step.Action == StartMove {
+		object.SetLabels(v1alpha1.ManagedLabels())
+		object.Object["spec"] = spec
+		err = writer.Create(ctx, object, client.FieldOwner(v1alpha1.Manager))
+	} else {
+		spec["returnCause"] = move.ReturnCause
+		// Maps of strings always have a JSON form.
+		patch, _ := json.Marshal(
+			map[string]any{"metadata": map[string]any{"resourceVersion": move.Version}, "spec": spec})
+		err = writer.Patch(ctx, object, client.RawPatch(types.MergePatchType, patch),
+			client.FieldOwner(v1alpha1.Manager))
+	}
+	if err != nil {
+		return fmt.Errorf("write the MonMove: %w",
+			inventory.DeniedWrite(v1alpha1.MonMoveKind.Kind, v1alpha1.MonMoveName, err))
+	}
+	return nil
+}
+
+// endMove deletes the MonMove, after it has stored what a new leader needs without it.
+func endMove(ctx context.Context, w method.Writer, f method.Input, step method.Step, mon inventory.Daemon) error {
+	if mon.Listed.IsValid() {
+		// Rook can have read its list at any moment of the move.
+		left := step.Move.From
+		if mon.Address != step.Move.To {
+			left = step.Move.To
+		}
+		if err := noteChange(ctx, w, f, mon, left, false); err != nil {
+			return err
+		}
+		if err := w.Store.SetMigration(ctx, step.Daemon, step.Migration, inventory.Asked{}); err != nil {
+			return err
+		}
+		if err := w.StoreProgress(ctx, f.Namespace); err != nil {
+			return err
+		}
+	}
+	object := kube.Named(v1alpha1.MonMoveKind, f.Namespace, v1alpha1.MonMoveName)
+	err := w.Client.Delete(ctx, object, client.Preconditions{UID: &step.Move.UID, ResourceVersion: &step.Move.Version})
+	if client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("delete the MonMove: %w",
+			inventory.DeniedWrite(v1alpha1.MonMoveKind.Kind, v1alpha1.MonMoveName, err))
+	}
+	return w.Keeper.CorrectLatest(ctx, *f.Cluster)
+}
+
+// noteChange records that Rook's memory has an address that a mon has left, so that Rook is made to read its list
+// again. No write of Rook shows that. isOfAll is true if all mons get other
+// addresses.
+func noteChange(
+	ctx context.Context, w method.Writer, f method.Input, mon inventory.Daemon, left netip.Addr, isOfAll bool,
+) error {
+	after := f.RookMemory
+	isNoted := slices.ContainsFunc(after.Mons, func(e monlist.Endpoint) bool { return e.ID == mon.Daemon.ID })
+	if !isNoted {
+		operator, err := w.View.OperatorNamespace(ctx, f.Namespace)
+		if err != nil {
+			return err
+		}
+		write := monlist.OperatorWrite{
+			Operator: cmp.Or(after.Operator, operator),
+			Wrong:    []monlist.Endpoint{{ID: mon.Daemon.ID, Addr: method.Endpoint(mon, left)}},
+		}
+		if !after.Known() {
+			write.Wrong = append(write.Wrong, movedBefore(f, mon)...)
+		}
+		after, _ = after.After(write, f.Now)
+	}
+	if isOfAll {
+		after.MonHost = v1alpha1.MonHost{Changing: true}
+	}
+	return w.WriteMemory(ctx, f, after)
+}
+
+// movedBefore returns the other mons that can have moved since Rook read its list, at the addresses that they would
+// have left. Only the status tells which have, and it can be lost.
+func movedBefore(f method.Input, mon inventory.Daemon) []monlist.Endpoint {
+	var moved []monlist.Endpoint
+	others, _ := others(f, mon)
+	for _, other := range others {
+		left := other.Export.GlobalIP
+		if !other.KeepsClusterIP() && len(other.ClusterIPs) > 0 {
+			left = other.ClusterIPs[0]
+		}
+		if other.KeepsClusterIP() == f.LeavesGlobalIP(other) && other.Address.IsValid() {
+			at := method.Endpoint(other, cmp.Or(left, other.Address))
+			moved = append(moved, monlist.Endpoint{ID: other.Daemon.ID, Addr: at})
+		}
+	}
+	return moved
+}
+
+// changesAllMons returns whether the step for this mon belongs to a migration of all mons. The repair of a few mons is
+// like an ordinary failover, after which a mgr still knows a living mon.
+func changesAllMons(f method.Input, mon inventory.Daemon) bool {
+	isRepair := mon.HasDrifted() && !f.LeavesGlobalIP(mon)
+	return !isRepair || !slices.ContainsFunc(f.Mons(), inventory.Daemon.AtGlobalIP)
+}

@@ -1,0 +1,152 @@
+package move
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// minMonTimeout is the shortest time after which Rook may replace a mon that is out of quorum. A move takes up to half
+// of it (measured: 22 to 30 s, Rook 1.20.6 and Ceph 20.2.4).
+const minMonTimeout = time.Minute
+
+// The preconditions of a move, in the order in which they are checked.
+var (
+	// whileListed has to pass from the decision for a move until the Deployment of the mon is written.
+	whileListed = method.Passing(
+		method.Off, noMove, noTarget, noQuorum, rookIsBusy, othersOutOfQuorum, othersSettling, newAddressSilent)
+
+	beforeEach = slices.Concat(
+		method.Lasting(method.Off, noMove, method.OutsideNetwork, movedInVain),
+		method.OfDaemon(method.Blocked),
+		method.Lasting(noTarget),
+		method.Passing(method.Skipped),
+		method.Lasting(noQuorum),
+		method.Passing(method.FailoverRunning, rookIsBusy, method.StatusOld, othersOutOfQuorum, method.Settling),
+		method.Lasting(spreading))
+	// beforeRepair has to pass before a mon moves that has lost its address. It does not wait for healthy data, because
+	// the data can be unhealthy for the same reason.
+	beforeRepair = slices.Concat(beforeEach, method.Lasting(newAddressSilent))
+	beforeMove   = slices.Concat(beforeEach,
+		method.Passing(method.MonCount, method.Unreachable, method.Unhealthy, method.Unavailable),
+		method.Lasting(newAddressSilent))
+)
+
+// noMove returns why no mon of the cluster can move in place.
+func noMove(f method.Input, _ inventory.Daemon) reason.Reason {
+	if f.Cluster.Settings.MonMethod != v1alpha1.MonMigrationInPlace {
+		return reason.Reason{Code: reason.MoveImpossible, Detail: fmt.Sprintf(
+			"a rollback needs the label %s=%s on the namespace",
+			v1alpha1.MonMigrationLabel, v1alpha1.MonMigrationInPlace)}
+	}
+	return moveObstacle(f)
+}
+
+// moveObstacle returns why the method in-place is not possible, whether the namespace has chosen it or not.
+func moveObstacle(f method.Input) reason.Reason {
+	replacesEarly := !f.Failover.Off && f.Failover.Timeout > 0 && f.Failover.Timeout < minMonTimeout
+	hasOldPort := slices.ContainsFunc(f.Mons(), func(mon inventory.Daemon) bool {
+		return !slices.Contains([]uint16{0, rook.MonPortV1, rook.MonPortV2}, mon.Port)
+	})
+	why := ""
+	switch {
+	case f.MissingForMoves != "":
+		why = "install " + f.MissingForMoves
+	case f.Settings.NoProbes:
+		why = "--connect-to-mons of the manager is false, so it cannot check the new address"
+	case f.Cluster.MonCount < method.MinMons:
+		why = fmt.Sprintf("spec.mon.count is %d: set it to %d", f.Cluster.MonCount, method.MinMons)
+	case f.Failover.Stretch:
+		why = "it was not tried in a stretch cluster"
+	case f.Failover.External || f.List.External:
+		why = "some mons run outside of Kubernetes"
+	case f.Floating:
+		why = "there is a floating mon"
+	case hasOldPort:
+		why = "a mon has the port of Rook 0.9: let Rook replace it"
+	case replacesEarly:
+		why = fmt.Sprintf(
+			"Rook would replace a mon after %s: set spec.healthCheck.daemonHealth.mon.timeout to at least %s",
+			f.Failover.Timeout, minMonTimeout)
+	}
+	return method.When(why != "", reason.MoveImpossible, "%s", why)
+}
+
+// noTarget returns why the mon has no address to move to.
+func noTarget(f method.Input, mon inventory.Daemon) reason.Reason {
+	if why := method.Blocked(f, mon); why.Code != "" {
+		return why
+	}
+	to := f.TargetOf(mon).IP
+	if !to.IsValid() || to.Is4() != mon.Address.Is4() {
+		return reason.Reason{Code: reason.AddressUnknown, Detail: "it has no other address of its IP family"}
+	}
+	// An OSD can still advertise the address, because it has other ports.
+	return method.About(f.Mons(), reason.UsedByAnother, to.String()+" is that of ", func(other inventory.Daemon) bool {
+		// +guard=move-to-free-address
+		return other.Daemon != mon.Daemon && other.Address == to
+	})
+}
+
+// movedInVain blocks all mons after a move has failed: for a while, and after maxFailed attempts until an admin acts.
+func movedInVain(f method.Input, _ inventory.Daemon) reason.Reason {
+	for _, mon := range f.Mons() {
+		failure := mon.Export.Migration
+		switch {
+		case !f.Remains(mon):
+		case failure.Failed >= method.MaxFailed:
+			return reason.Reason{Code: reason.MonNotMoved, Detail: fmt.Sprintf(
+				"%s is not tried again after %d attempts; the events of the CephCluster have their causes. When "+
+					"these are solved: kubectl -n %s delete %s %s",
+				mon.Daemon, method.MaxFailed, f.Namespace, v1alpha1.AddressesResource, f.Cluster.Name)}
+		case f.Now.Before(failure.RetryAt):
+			return reason.Reason{Code: reason.MonNotMoved, Detail: fmt.Sprintf(
+				"%s is tried again at %s; the events of the CephCluster have the cause",
+				mon.Daemon, method.Clock(failure.RetryAt))}
+		}
+	}
+	return reason.Reason{}
+}
+
+// rookIsBusy reports a reconcile of Rook, and the replacement of a mon.
+func rookIsBusy(f method.Input, mon inventory.Daemon) reason.Reason {
+	if why := method.NotReady(f, mon); why.Code != "" {
+		return why
+	}
+	wanted, deployed := f.Cluster.MonCount, len(f.Mons())
+	if deployed != wanted || f.List.Mons != wanted {
+		return method.MonCount(f, mon)
+	}
+	if f.Placing {
+		return reason.Reason{Code: reason.ClusterNotReady, Detail: "it looks for a node for a mon"}
+	}
+	return method.About(f.Mons(), reason.ClusterNotReady, "it replaces ",
+		func(d inventory.Daemon) bool { return d.Stopped })
+}
+
+// spreading waits until the pods have read the mon addresses that Rook last wrote. Each of the following moves then
+// leaves one of them alive, because needsReload stops before the last one.
+func spreading(f method.Input, _ inventory.Daemon) reason.Reason {
+	memory := f.RookMemory
+	if !memory.Known() || memory.Stale() {
+		return reason.Reason{}
+	}
+	if memory.TokenCorrectSince.IsZero() {
+		return reason.Reason{Code: reason.MonHostSpreading, Detail: "Rook has not written them yet"}
+	}
+	until := f.Noted(memory.TokenCorrectSince).Add(f.Settings.Spread)
+	return method.When(f.Now.Before(until), reason.MonHostSpreading, "until %s", method.Clock(until))
+}
+
+// newAddressSilent reports a new address that does not lead to the mon.
+func newAddressSilent(f method.Input, mon inventory.Daemon) reason.Reason {
+	to := f.TargetOf(mon).IP
+	problem := f.Probes.Problem(mon, to, mon.Address)
+	return method.When(problem != "", reason.NewAddressUnreachable, "%s: %s", to, problem)
+}

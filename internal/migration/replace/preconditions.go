@@ -1,0 +1,71 @@
+package replace
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+var (
+	// beforeStop has to pass before a mon is stopped. What needs an admin comes first.
+	beforeStop = slices.Concat(
+		method.Lasting(method.Off, noFailover, method.Restricted, method.ProviderProblem, method.OutsideNetwork,
+			failedBefore),
+		method.OfDaemon(method.Blocked), method.Passing(method.Skipped), afterMon)
+	// afterMon has to pass after a mon was replaced, before the next one is stopped.
+	afterMon = slices.Concat(method.Passing(method.FailoverRunning, method.MonCount, otherMonsWrong), method.Calm)
+)
+
+// noFailover returns why Rook cannot replace a mon.
+func noFailover(f method.Input, _ inventory.Daemon) reason.Reason {
+	why := ""
+	switch {
+	case f.Cluster.MonCount < method.MinMons:
+		why = fmt.Sprintf("spec.mon.count is %d: set it to %d", f.Cluster.MonCount, method.MinMons)
+	case f.Failover.External || f.List.External:
+		why = "some mons run outside of Kubernetes: replace the others by hand"
+	case f.Floating:
+		why = "there is a floating mon: remove it from the CephCluster until all are replaced"
+	case f.Failover.Off:
+		why = "spec.healthCheck.daemonHealth.mon.disabled is true"
+	case f.Failover.Timeout == 0:
+		why = "spec.healthCheck.daemonHealth.mon.timeout is 0"
+	case f.Failover.Stretch && !f.Cluster.ReplacesArbiter():
+		why = fmt.Sprintf("Rook %s never replaces the arbiter of a stretch cluster: upgrade Rook to 1.15.6 or later",
+			f.Cluster.RookVersion)
+	}
+	return method.When(why != "", reason.NoFailover, "%s", why)
+}
+
+// failedBefore blocks all mons after Rook has not replaced one: for a while, and after maxFailed attempts until an
+// admin replaces it.
+func failedBefore(f method.Input, _ inventory.Daemon) reason.Reason {
+	if mon, gaveUp := inventory.Find(f.Mons(), func(d inventory.Daemon) bool {
+		return d.LacksGlobalIP() && d.Export.Migration.Failed >= method.MaxFailed
+	}); gaveUp {
+		return reason.Reason{
+			Code: reason.MonNotReplaced,
+			Detail: fmt.Sprintf("%s is not tried again after %d attempts. Remove the cause, and "+
+				"replace it by hand: with %s=false on the namespace, status shows the command", mon.Daemon,
+				method.MaxFailed,
+				v1alpha1.MigrateLabel),
+		}
+	}
+	at := f.RetryAt(rook.Mon)
+	return method.When(f.Now.Before(at), reason.MonNotReplaced, "it is tried again at %s", method.Clock(at))
+}
+
+// otherMonsWrong reports a migrated mon that is not healthy.
+func otherMonsWrong(f method.Input, _ inventory.Daemon) reason.Reason {
+	for _, mon := range f.Mons() {
+		if state := f.StateOf(mon); !mon.LacksGlobalIP() && state.Code != reason.OK {
+			return reason.Reason{Code: state.Code, Detail: mon.Daemon.String() + ": " + state.Detail}
+		}
+	}
+	return reason.Reason{}
+}

@@ -1,0 +1,71 @@
+package roll
+
+import (
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
+)
+
+// unusableTimeout is how long an MDS or mgr may be down at its global IP, or advertise one that a new export does not
+// have. The image of its init container can be unavailable, or a policy can forbid the capability, and a file system
+// without an MDS is worse than one that peers do not reach.
+const unusableTimeout = 3 * time.Minute
+
+// unusable returns an MDS or mgr that its own cluster cannot use at its global IP. It also returns one that is down for
+// another reason, because its Deployment does not show the difference.
+func unusable(f method.Input) (inventory.Daemon, bool) {
+	return inventory.Find(f.Daemons, func(d inventory.Daemon) bool {
+		isAtGlobalIP := !d.Daemon.Type.IsMonOrOSD() && d.Address.IsValid() && f.Cluster.Controls(d.Daemon)
+		isLongAgo := func(at time.Time) bool { return f.Now.Sub(at) > unusableTimeout }
+		if !isAtGlobalIP || !isLongAgo(f.Noted(d.Export.Asked.At)) {
+			return false
+		}
+		isEnabled := slices.Contains(f.Cluster.Settings.Types, d.Daemon.Type)
+		hasOtherPorts := isEnabled && f.Cluster.OtherPorts(d.Daemon.Type) != ""
+		isDownTooLong := d.Rollout.Replicas > 0 && d.Rollout.Down && isLongAgo(d.Rollout.AvailableSince)
+		isAddressLost := isAddressReleased(f, d) && isLongAgo(d.Export.Created)
+		return hasOtherPorts || isDownTooLong || isAddressLost
+	})
+}
+
+// isAddressReleased returns whether the global IP that an MDS advertises was released. Then Globalnet does not route it
+// in its own cluster either. While the export is Valid, an address that the sources do not report is not lost: a source
+// can have failed.
+func isAddressReleased(f method.Input, d inventory.Daemon) bool {
+	switch export := d.Export; {
+	case f.Cluster.Provider.Range.Contains(d.Address):
+		// The provider gives it the same address again.
+		return false
+	case d.HasFallbackFor(d.Address):
+		return false
+	case !export.Managed:
+		return true
+	case export.Ready():
+		return d.Address != export.GlobalIP
+	default:
+		return !export.GlobalIP.IsValid() && export.Valid != metav1.ConditionTrue
+	}
+}
+
+// restorePodIP returns the step that gives a daemon its pod IP again. An MDS or mgr that was down at its global IP is
+// tried again after a delay.
+func restorePodIP(f method.Input, d inventory.Daemon) (method.Step, reason.Reason) {
+	step := method.Step{Action: method.WriteDaemon, Daemon: d.Daemon}
+	if f.LeavesGlobalIP(d) || isAddressReleased(f, d) {
+		return step, reason.Reason{Code: reason.PodIPRestored}
+	}
+	before := d.Export.Migration
+	if d.Rollout.AvailableSince.Sub(d.Export.Asked.At) > method.RetryDelays[0] {
+		// It has run at its global IP, so its node may have failed.
+		before.Failed = 0
+	}
+	step.Migration = f.Failed(before)
+	return step, reason.Reason{
+		Code: reason.NotStarted, Detail: "the next try is after " + method.Clock(step.Migration.RetryAt),
+	}
+}

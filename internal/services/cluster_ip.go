@@ -1,0 +1,108 @@
+package services
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/settings"
+)
+
+// The ends of the names of ports. They are those of OSDs in Rook's own multi-cluster mode.
+const (
+	portV1Name = "-port-v1"
+	portV2Name = "-port-v2"
+)
+
+// NewClusterIP returns the Service that exports a daemon other than a mon. It is not headless, because the global IP of
+// a headless Service is not reachable from its own cluster. It only depends on the ID and the CephCluster, so it can be
+// created before the Deployment and need not be written again. A write while Globalnet allocates can give a Service a
+// second address (measured on Globalnet 0.19).
+func NewClusterIP(d rook.Daemon, cluster inventory.Cluster) *corev1.Service {
+	idLabel := d.Type.IDLabel()
+	labels := map[string]string{
+		rook.AppLabel:        inventory.ServiceApp(d.Type),
+		rook.ClusterLabel:    d.Namespace,
+		rook.DaemonTypeLabel: string(d.Type),
+		rook.DaemonIDLabel:   d.ID,
+		string(d.Type):       d.ID,
+		idLabel:              d.ID,
+	}
+	maps.Copy(labels, v1alpha1.ManagedLabels())
+	maps.Copy(labels, cluster.Settings.Services.Labels)
+	// The daemons listen on both ports, and advertise both, also if the CephCluster requires msgr2 (measured with Rook
+	// 1.20.6).
+	ports := []corev1.ServicePort{
+		servicePort(string(d.Type)+portV1Name, rook.PortV1), servicePort(string(d.Type)+portV2Name, rook.PortV2),
+	}
+	// The OSDs of a cluster with global IPs use other ports after their next restart, if the setting has changed.
+	if lowest := int32(cluster.LowestOSDPort); lowest != 0 && d.Type == rook.OSD {
+		for port := lowest; port <= min(lowest+1, math.MaxUint16); port++ {
+			if port != rook.PortV1 && port != rook.PortV2 {
+				ports = append(ports, configuredPort(port))
+			}
+		}
+	}
+	return &corev1.Service{
+		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Service"},
+		ObjectMeta: metav1.ObjectMeta{
+			Name:        d.Name(),
+			Namespace:   d.Namespace,
+			Labels:      labels,
+			Annotations: annotationsWith(cluster.Settings.Services),
+		},
+		Spec: corev1.ServiceSpec{
+			Type:     corev1.ServiceTypeClusterIP,
+			Selector: map[string]string{rook.AppLabel: d.Type.App(), idLabel: d.ID},
+			Ports:    ports,
+			// Ceph sends clients to an OSD as soon as it is up, whether its pod is Ready or not. Unlike an OSD, an MDS
+			// or mgr can get its next pod while the old one still terminates on a failed node, and both would be
+			// endpoints.
+			PublishNotReadyAddresses: d.Type == rook.OSD,
+		},
+	}
+}
+
+func configuredPort(port int32) corev1.ServicePort {
+	return servicePort(fmt.Sprintf("osd-port-%d", port), port)
+}
+
+// KeepPorts adds the ports of earlier settings that the existing Service has to the wanted one. An OSD advertises them
+// until it restarts, and no object shows when it did.
+func KeepPorts(wanted, existing *corev1.Service) {
+	for _, port := range existing.Spec.Ports {
+		isWanted := slices.ContainsFunc(wanted.Spec.Ports, func(p corev1.ServicePort) bool {
+			return p.Port == port.Port
+		})
+		if kept := configuredPort(port.Port); !isWanted && port.Name == kept.Name &&
+			len(wanted.Spec.Ports) < rook.MaxEntries {
+			wanted.Spec.Ports = append(wanted.Spec.Ports, kept)
+		}
+	}
+}
+
+func servicePort(name string, port int32) corev1.ServicePort {
+	return corev1.ServicePort{Name: name, Port: port, TargetPort: intstr.FromInt32(port), Protocol: corev1.ProtocolTCP}
+}
+
+// annotationsWith returns the annotations of a Service, with MetadataHashAnnotation. It returns nil if the admin
+// adds nothing.
+func annotationsWith(m settings.ServiceMetadata) map[string]string {
+	if len(m.Labels) == 0 && len(m.Annotations) == 0 {
+		return nil
+	}
+	// fmt prints maps in the order of their keys.
+	hash := sha256.Sum256(fmt.Appendf(nil, "%q%q", m.Labels, m.Annotations))
+	annotations := map[string]string{v1alpha1.MetadataHashAnnotation: fmt.Sprintf("%x", hash[:8])}
+	maps.Copy(annotations, m.Annotations)
+	return annotations
+}

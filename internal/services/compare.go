@@ -1,0 +1,61 @@
+package services
+
+import (
+	"maps"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/settings"
+)
+
+// NeedsUpdate returns whether an existing Service has to be written. A typing error in the settings must not remove the
+// labels or the source ranges that it has.
+func NeedsUpdate(service, wanted *corev1.Service, asked settings.Namespace) bool {
+	return !asked.HasMistake() && !Satisfies(service, wanted, asked.Services)
+}
+
+// Satisfies returns whether applying the wanted Service would change nothing. The caches have only a hash of the labels
+// and annotations that an admin adds.
+func Satisfies(service, wanted *corev1.Service, added settings.ServiceMetadata) bool {
+	for key, value := range wanted.Labels {
+		_, isAdded := added.Labels[key]
+		// Policy engines can overwrite ManagedByLabel.
+		if !isAdded && key != v1alpha1.ManagedByLabel && service.Labels[key] != value {
+			return false
+		}
+	}
+	for _, port := range wanted.Spec.Ports {
+		isPort := func(other corev1.ServicePort) bool {
+			return other.Name == port.Name && other.Port == port.Port && other.TargetPort == port.TargetPort &&
+				other.Protocol == port.Protocol
+		}
+		if !slices.ContainsFunc(service.Spec.Ports, isPort) {
+			return false
+		}
+	}
+	if wanted.Spec.Type == corev1.ServiceTypeLoadBalancer && !satisfiesBalancer(service, wanted) {
+		return false
+	}
+	const hash = v1alpha1.MetadataHashAnnotation
+	return service.Annotations[hash] == wanted.Annotations[hash] &&
+		service.Spec.Type == wanted.Spec.Type &&
+		service.Spec.PublishNotReadyAddresses == wanted.Spec.PublishNotReadyAddresses &&
+		maps.Equal(service.Spec.Selector, wanted.Spec.Selector)
+}
+
+func satisfiesBalancer(service, wanted *corev1.Service) bool {
+	for _, key := range inventory.BalancerAnnotations {
+		if service.Annotations[key] != wanted.Annotations[key] {
+			return false
+		}
+	}
+	allocatesNodePorts := service.Spec.AllocateLoadBalancerNodePorts == nil ||
+		*service.Spec.AllocateLoadBalancerNodePorts
+	return !allocatesNodePorts &&
+		service.Spec.ExternalTrafficPolicy == wanted.Spec.ExternalTrafficPolicy &&
+		service.Spec.LoadBalancerIP == wanted.Spec.LoadBalancerIP &&
+		slices.Equal(service.Spec.LoadBalancerSourceRanges, wanted.Spec.LoadBalancerSourceRanges)
+}

@@ -1,0 +1,188 @@
+// Package settings answers what the admin has asked for. One table has each label and annotation of a Namespace that
+// rook-clusterset follows, and Read is the only function that interprets them. The reference and the policy
+// rook-clusterset-namespace-settings are generated from the table. Its functions are pure.
+package settings
+
+import (
+	"slices"
+	"strings"
+
+	apivalidation "k8s.io/apimachinery/pkg/api/validation"
+	metavalidation "k8s.io/apimachinery/pkg/apis/meta/v1/validation"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// Prefix begins each key of rook-clusterset.
+const Prefix = "rook-clusterset.io/"
+
+// Place is where a key belongs.
+type Place string
+
+// The places.
+const (
+	Label      Place = "label"
+	Annotation Place = "annotation"
+)
+
+// Key is one setting of a Namespace.
+type Key struct {
+	Name  string
+	Place Place
+	Values
+	// Meaning is the text of the reference.
+	Meaning string
+	// read stores a value. Its error follows the name of the key, and has the remedy.
+	read func(s *Namespace, value string) error
+}
+
+// Values are the values that a key allows.
+type Values struct {
+	// Pattern matches a whole value. It is in RE2 syntax, which Go and CEL share. CEL can parse neither JSON nor, in
+	// Kubernetes 1.30, addresses. So the pattern of an annotation finds fewer mistakes than its reader does.
+	Pattern string
+	// Allowed says the same in words that follow "must be".
+	Allowed string
+}
+
+func oneOf(values ...string) Values {
+	return Values{Pattern: strings.Join(values, "|"), Allowed: strings.Join(values, " or ")}
+}
+
+const (
+	octet      = `(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])`
+	ipv4Range  = octet + `(\.` + octet + `){3}/(3[0-2]|[12]?[0-9])`
+	ipv6Range  = `[0-9a-fA-F]{0,4}(:[0-9a-fA-F]{0,4}){2,7}/(12[0-8]|1[01][0-9]|[1-9]?[0-9])`
+	anyRange   = `(` + ipv4Range + `|` + ipv6Range + `)`
+	jsonString = `\s*"([^"\\]|\\.)*"\s*`
+	jsonPair   = jsonString + `:` + jsonString
+)
+
+var (
+	boolean    = oneOf("true", "false")
+	jsonObject = Values{
+		Pattern: `(\s*\{(\s*|` + jsonPair + `(,` + jsonPair + `)*)\}\s*)?`,
+		Allowed: `a JSON object of strings, such as {"owner":"storage"}`,
+	}
+)
+
+// Keys returns all settings, in the order of the reference.
+func Keys() []Key { return slices.Clone(keys) }
+
+var keys = []Key{
+	{
+		Name: v1alpha1.EnabledLabel, Place: Label, Values: boolean,
+		Meaning: "With `true`, mons and OSDs get global IPs. A cluster that already runs is migrated.",
+		read:    set(func(s *Namespace, value string) { s.Enabled = value == "true" }),
+	},
+	{
+		Name: v1alpha1.CephFSLabel, Place: Label, Values: boolean,
+		Meaning: "With `true`, MDS daemons get global IPs too.", read: enable(rook.MDS),
+	},
+	{
+		Name: v1alpha1.MgrLabel, Place: Label, Values: boolean,
+		Meaning: "With `true`, mgrs get global IPs too.", read: enable(rook.Mgr),
+	},
+	{
+		Name: v1alpha1.MigrateLabel, Place: Label, Values: boolean,
+		Meaning: "With `false`, no step of a migration or a rollback begins. A step that is under way finishes.",
+		read:    set(func(s *Namespace, value string) { s.MigrationOff = value == "false" }),
+	},
+	{
+		Name: v1alpha1.MonMigrationLabel, Place: Label,
+		Values: oneOf(v1alpha1.MonMigrationReplace, v1alpha1.MonMigrationInPlace),
+		Meaning: "How a mon gets another address. By default, Rook replaces it. With `in-place` it moves, and a mon " +
+			"that has lost its global IP heals.",
+		read: set(func(s *Namespace, value string) { s.MonMethod = value }),
+	},
+	{
+		Name: v1alpha1.RollbackLabel, Place: Label, Values: boolean,
+		Meaning: "With `true`, all daemons return to their pod IPs and ClusterIPs. Peers lose their access.",
+		read:    set(func(s *Namespace, value string) { s.Rollback = value == "true" }),
+	},
+	{
+		Name: v1alpha1.CleanupLabel, Place: Label, Values: boolean,
+		Meaning: "With `true` on a namespace that is not enabled, the exports that no daemon uses are deleted.",
+		read:    set(func(s *Namespace, value string) { s.Cleanup = value == "true" }),
+	},
+	{
+		Name: v1alpha1.ReadsMetricsLabel, Place: Label, Values: boolean,
+		Meaning: "With `true` on any namespace, its pods reach the metrics through the NetworkPolicy.",
+		read:    onlyForManifests,
+	},
+	{
+		Name: v1alpha1.CIDRAnnotation, Place: Annotation,
+		Values:  Values{Pattern: anyRange + `?`, Allowed: "one range, such as 10.200.1.0/24"},
+		Meaning: "Selects the provider `loadbalancer`, and is the range of the global IPs.",
+		read:    set(func(s *Namespace, value string) { s.CIDR = value }),
+	},
+	{
+		Name: v1alpha1.SourceRangesAnnotation, Place: Annotation,
+		Values: Values{
+			Pattern: `(\s*` + anyRange + `\s*(,\s*|$))*`,
+			Allowed: "ranges separated by commas, such as 192.168.0.0/24,10.244.0.0/16",
+		},
+		Meaning: "With the provider `loadbalancer`, clients may only connect from these ranges. They must include " +
+			"the pod network and the nodes of this cluster.",
+		read: set(func(s *Namespace, value string) { s.SourceRanges = value }),
+	},
+	{
+		Name: v1alpha1.ServiceLabelsAnnotation, Place: Annotation, Values: jsonObject,
+		Meaning: "More labels for the Services that rook-clusterset creates.",
+		read: func(s *Namespace, value string) (err error) {
+			s.Services.Labels, err = readMetadata(value, metavalidation.ValidateLabels)
+			return err
+		},
+	},
+	{
+		Name: v1alpha1.ServiceAnnotationsAnnotation, Place: Annotation, Values: jsonObject,
+		Meaning: "More annotations for these Services.",
+		read: func(s *Namespace, value string) (err error) {
+			s.Services.Annotations, err = readMetadata(value, apivalidation.ValidateAnnotations)
+			return err
+		},
+	},
+	{
+		Name: v1alpha1.ImagePrefixesAnnotation, Place: Annotation,
+		Values: Values{
+			Pattern: `[-a-zA-Z0-9._:/,\s]*`, Allowed: "prefixes separated by commas, such as mirror.example/",
+		},
+		Meaning: "Another admission policy may put these prefixes before the images that rook-clusterset writes.",
+		read:    onlyForManifests,
+	},
+}
+
+func set(store func(s *Namespace, value string)) func(*Namespace, string) error {
+	return func(s *Namespace, value string) error {
+		store(s, value)
+		return nil
+	}
+}
+
+func enable(kind rook.Type) func(*Namespace, string) error {
+	return set(func(s *Namespace, value string) {
+		if value == "true" {
+			s.Types = append(s.Types, kind)
+		}
+	})
+}
+
+// onlyForManifests reads a key that a policy follows, and no Go code.
+func onlyForManifests(*Namespace, string) error { return nil }
+
+// LabelOf returns the label that enables a type, or "" for mons and OSDs, which always get global IPs.
+func LabelOf(kind rook.Type) string {
+	return map[rook.Type]string{rook.MDS: v1alpha1.CephFSLabel, rook.Mgr: v1alpha1.MgrLabel}[kind]
+}
+
+// Names returns the keys of a place without Prefix, for messages.
+func Names(place Place) string {
+	var names []string
+	for _, key := range keys {
+		if key.Place == place {
+			names = append(names, strings.TrimPrefix(key.Name, Prefix))
+		}
+	}
+	return strings.Join(names, ", ")
+}

@@ -1,0 +1,73 @@
+package loadbalancer
+
+import (
+	"cmp"
+	"fmt"
+	"strconv"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// addressCount is how many addresses of its range a cluster with the provider loadbalancer needs.
+type addressCount struct {
+	// Range is empty if the namespace has no valid one.
+	Range      string     `json:"range,omitempty"`
+	Mons       blockCount `json:"mons"`
+	MgrsAndMDS blockCount `json:"mgrsAndMDS"`
+	OSDs       blockCount `json:"osds"`
+	// Services is the number of LoadBalancer Services.
+	Services int `json:"services"`
+}
+
+type blockCount struct {
+	Needed    uint64 `json:"needed"`
+	Available uint64 `json:"available"`
+}
+
+// Usage implements resolver.Planner. It counts the addresses of the daemons that exist. A failover needs one more for a
+// mon, and an OSD needs those of all lower IDs too.
+func (p *Provider) Usage(s inventory.Snapshot) fmt.Stringer {
+	c := addressCount{Mons: blockCount{Available: monAddresses}, MgrsAndMDS: blockCount{Available: sharedAddresses}}
+	if p.inRange.Prefix.IsValid() {
+		c.Range = p.inRange.Prefix.String()
+		c.OSDs.Available = p.inRange.OSDs()
+	}
+	mons := 0
+	for _, d := range s.Daemons {
+		isWaiting := d.Export.Refused == reason.RangeFull
+		if !d.Deployed && !isWaiting || s.TargetOf(d).Kind != inventory.GlobalIP {
+			continue
+		}
+		switch d.Daemon.Type {
+		case rook.Mon:
+			mons++
+			continue
+		case rook.OSD:
+			id, _ := strconv.ParseUint(d.Daemon.ID, 10, 64)
+			c.OSDs.Needed = max(c.OSDs.Needed, id+1)
+		case rook.MDS, rook.Mgr:
+			c.MgrsAndMDS.Needed++
+		}
+		c.Services++
+	}
+	mons = cmp.Or(s.Cluster.MonCount, mons)
+	c.Mons.Needed = uint64(max(mons, 0)) + 1
+	c.Services += mons
+	return c
+}
+
+// String returns the counts in sentences.
+func (c addressCount) String() string {
+	text := fmt.Sprintf(
+		"%d of %d for mons (one is for a failover), %d of %d for mgrs and MDS daemons, and %d of %d for "+
+			"OSDs, in %s. That takes %d LoadBalancer Services.",
+		c.Mons.Needed, c.Mons.Available, c.MgrsAndMDS.Needed, c.MgrsAndMDS.Available, c.OSDs.Needed, c.OSDs.Available,
+		cmp.Or(c.Range, "no valid range"), c.Services)
+	if c.Range != "" && c.OSDs.Needed > c.OSDs.Available {
+		text += " The range is too small: widen the annotation " + v1alpha1.CIDRAnnotation + "."
+	}
+	return text
+}

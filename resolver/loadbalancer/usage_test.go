@@ -1,0 +1,39 @@
+package loadbalancer
+
+import (
+	"net/netip"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/settings"
+)
+
+func TestPlanCountsTheAddresses(t *testing.T) {
+	deployed := func(kind rook.Type, id string) inventory.Daemon {
+		return inventory.Daemon{Observed: inventory.Observed{Daemon: rook.Daemon{Type: kind, ID: id}, Deployed: true}}
+	}
+	const begin = "4 of 10 for mons (one is for a failover), 1 of 21 for mgrs and MDS daemons, and "
+	for name, c := range map[string]struct{ highestOSD, want string }{
+		"all fit": {"31", begin + "32 of 32 for OSDs, in 10.200.1.0/26. That takes 6 LoadBalancer Services."},
+		"an ID is too high": {
+			"32", begin + "33 of 32 for OSDs, in 10.200.1.0/26. That takes 6 LoadBalancer Services. The range is too " +
+				"small: widen the annotation rook-clusterset.io/cidr.",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := inventory.Snapshot{
+				Cluster: &inventory.Cluster{MonCount: 3, Settings: settings.Namespace{Types: []rook.Type{rook.Mgr}}},
+				Daemons: []inventory.Daemon{
+					deployed(rook.Mon, "a"), deployed(rook.Mgr, "a"), deployed(rook.OSD, "0"),
+					deployed(rook.OSD, c.highestOSD),
+					{Observed: inventory.Observed{Daemon: rook.Daemon{Type: rook.OSD, ID: "99"}}},
+				},
+			}
+			p := &Provider{choice: choice{inRange: layout{Prefix: netip.MustParsePrefix("10.200.1.0/26")}}}
+			require.Equal(t, c.want, p.Usage(s).String())
+		})
+	}
+}

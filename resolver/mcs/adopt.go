@@ -1,0 +1,54 @@
+package mcs
+
+import (
+	"context"
+	"fmt"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/services"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
+)
+
+// adopt takes over the objects that Rook created in its own multi-cluster mode, after that mode was disabled. New
+// objects would get another global IP. It returns whether there are such objects.
+func (p *Provider) adopt(ctx context.Context, daemon rook.Daemon, o resolver.Objects) (found bool, err error) {
+	if s := o.Service; s != nil && daemon.Type == rook.OSD &&
+		rook.IsRooks(s.Labels[v1alpha1.ManagedByLabel], s.OwnerReferences) {
+		found = true
+		if err := p.takeOver(ctx, services.Kind, daemon, adoption(s.UID, s.OwnerReferences)); err != nil {
+			return found, err
+		}
+	}
+	kind, isInstalled := p.exportVersion()
+	if isInstalled && o.Export.Exists && rook.IsRooks(o.Export.Manager, o.Export.Owners) {
+		return true, p.takeOver(ctx, kind, daemon, adoption(o.Export.UID, o.Export.Owners))
+	}
+	return found, nil
+}
+
+func (p *Provider) takeOver(
+	ctx context.Context, kind schema.GroupVersionKind, daemon rook.Daemon, metadata map[string]any,
+) error {
+	object := kube.Named(kind, daemon.Namespace, daemon.Name())
+	if err := kube.PatchMetadata(ctx, p.writer, object, v1alpha1.Manager, metadata); client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("take over %s %s from Rook: %w",
+			kind.Kind, daemon.Key(), inventory.DeniedWrite(kind.Kind, daemon.Name(), err))
+	}
+	return nil
+}
+
+// adoption returns the metadata that makes an object of Rook a managed one: our labels, and its owners without the
+// CephCluster. The UID is the precondition of the patch.
+func adoption(uid types.UID, owners []metav1.OwnerReference) map[string]any {
+	return map[string]any{
+		"uid": uid, "labels": v1alpha1.ManagedLabels(), "ownerReferences": rook.WithoutCephClusters(owners),
+	}
+}

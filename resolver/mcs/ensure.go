@@ -1,0 +1,95 @@
+package mcs
+
+import (
+	"context"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
+)
+
+// Ensure implements resolver.Provider.
+func (p *Provider) Ensure(ctx context.Context, need resolver.Need) (resolver.Result, error) {
+	daemon, leader := need.Daemon, need.Leader
+	if leader == nil {
+		return p.create(ctx, daemon, planService(need.Cluster, daemon, resolver.Objects{}).apply)
+	}
+	if leader.Export.Valid == metav1.ConditionTrue {
+		if next, found := p.pending.end(daemon); found {
+			leader.Enqueue(next.Key())
+		}
+	}
+	if found, err := p.adopt(ctx, daemon, leader.Objects); found {
+		return resolver.Result{KeepsRecord: true}, err
+	}
+	service := planService(need.Cluster, daemon, leader.Objects)
+	if service.unusable.Code != "" && (need.IsWanted || leader.Export.Managed) {
+		return resolver.Result{KeepsRecord: true, Event: service.unusable}, nil
+	}
+	if !need.IsWanted {
+		return resolver.Result{}, nil
+	}
+	if !leader.Export.Exists {
+		return p.createInTurn(ctx, daemon, leader, service.apply)
+	}
+	swapped, err := p.swapWithDrifted(ctx, daemon, leader)
+	if err != nil || swapped.Code != "" {
+		return resolver.Result{KeepsRecord: true, Event: swapped, RequeueAfter: swapRelease}, err
+	}
+	return p.maintain(ctx, daemon, leader, service)
+}
+
+// createInTurn creates an export, unless other exports have to get their addresses first.
+func (p *Provider) createInTurn(
+	ctx context.Context, daemon rook.Daemon, leader *resolver.Leader, service *corev1.Service,
+) (resolver.Result, error) {
+	awaitsSwap, err := p.awaitsSwap(ctx, daemon, leader)
+	switch {
+	case err != nil:
+		return resolver.Result{}, err
+	case awaitsSwap:
+		return resolver.Result{IsPostponed: true, RequeueAfter: swapRelease / 4}, nil
+	case !p.pending.begin(daemon, leader.Now):
+		return resolver.Result{IsPostponed: true, RequeueAfter: pendingTimeout}, nil
+	}
+	return p.create(ctx, daemon, service)
+}
+
+// create writes the Service, which can be nil, before Globalnet allocates its address.
+func (p *Provider) create(ctx context.Context, daemon rook.Daemon, service *corev1.Service) (resolver.Result, error) {
+	if _, isInstalled := p.exportVersion(); isInstalled && service != nil {
+		if err := p.services.Apply(ctx, service); err != nil {
+			return resolver.Result{}, err
+		}
+	}
+	err := p.createExport(ctx, daemon.Key())
+	return resolver.Result{Created: err == nil}, err
+}
+
+// stuckAfter is the age after which an export should be Valid. A healthy one is within seconds.
+const stuckAfter = 15 * time.Second
+
+// allocationDelay is when to check again whether an export has its address, so that its Service can be updated.
+const allocationDelay = 5 * time.Second
+
+// maintain corrects the Service of an existing export, and reports an export that is stuck.
+func (p *Provider) maintain(
+	ctx context.Context, daemon rook.Daemon, leader *resolver.Leader, service servicePlan,
+) (result resolver.Result, err error) {
+	if stuck := p.Stuck(ctx, daemon.Key(), leader.Export); stuck != nil {
+		result.RequeueAfter = max(0, stuckAfter-leader.Now.Sub(leader.Export.Created))
+		if result.RequeueAfter == 0 {
+			result.Refusal = stuck
+		}
+	}
+	if service.awaitsAllocation {
+		result.RequeueAfter = allocationDelay
+	}
+	if service.apply != nil {
+		err = p.services.Apply(ctx, service.apply)
+	}
+	return result, err
+}

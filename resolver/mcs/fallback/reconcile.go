@@ -1,0 +1,227 @@
+package fallback
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/client-go/util/workqueue"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/event"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
+	logf "sigs.k8s.io/controller-runtime/pkg/log"
+	"sigs.k8s.io/controller-runtime/pkg/recorder"
+	"sigs.k8s.io/controller-runtime/pkg/source"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/report"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/services"
+	"github.com/rook-clusterset/rook-clusterset/internal/store"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
+)
+
+const (
+	// batchDelay is how long a change of a Service waits for more, because each reconcile reads all daemons.
+	batchDelay = time.Second
+	// resync is for changes of daemons, records and probes. None of them ends the service of an address.
+	resync = 10 * time.Second
+	// reconcileTimeout ends a reconcile that waits for a cache that does not sync.
+	reconcileTimeout = 2 * time.Minute
+	// task is the name under which the store has a denied write.
+	task = "fallback"
+)
+
+// Request is the only request of the Reconciler. It is for all namespaces, because their daemons share the addresses.
+type Request struct{}
+
+// Reconciler writes the fallback Services. It runs on the leader.
+type Reconciler struct {
+	View  *view.View
+	Store *store.Store
+	// Services reads from the cache with CacheOptions.
+	Services client.Reader
+	Writer   services.Writer
+	Events   recorder.EventRecorder
+	// Ranges are those in which the leader may serve addresses.
+	Ranges []netip.Prefix
+	// Unreachable returns the mons of a namespace that only answer at their ClusterIPs.
+	Unreachable func(namespace string) []rook.Daemon
+	Now         func() time.Time
+}
+
+// Setup adds the controller, and sets Services and Events. inRanges is the cache with CacheOptions.
+func (r *Reconciler) Setup(mgr ctrl.Manager, inRanges cache.Cache) error {
+	r.Services = inRanges
+	r.Events = mgr.GetEventRecorder(v1alpha1.Manager)
+	type queue = workqueue.TypedRateLimitingInterface[Request]
+	start := source.TypedFunc[Request](func(ctx context.Context, q queue) error {
+		r.Store.Lead(ctx)
+		q.Add(Request{})
+		return nil
+	})
+	changed := func(q queue) { q.AddAfter(Request{}, batchDelay) }
+	changes := handler.TypedFuncs[*corev1.Service, Request]{
+		CreateFunc: func(_ context.Context, _ event.TypedCreateEvent[*corev1.Service], q queue) { changed(q) },
+		UpdateFunc: func(_ context.Context, _ event.TypedUpdateEvent[*corev1.Service], q queue) { changed(q) },
+		DeleteFunc: func(_ context.Context, _ event.TypedDeleteEvent[*corev1.Service], q queue) { changed(q) },
+	}
+	return builder.TypedControllerManagedBy[Request](mgr).
+		Named(task).
+		WithOptions(controller.TypedOptions[Request]{
+			ReconciliationTimeout: reconcileTimeout,
+			RateLimiter:           workqueue.NewTypedItemExponentialFailureRateLimiter[Request](batchDelay, resync),
+		}).
+		WatchesRawSource(start).
+		WatchesRawSource(source.TypedKind(inRanges, &corev1.Service{}, changes)).
+		Complete(r)
+}
+
+// Reconcile implements reconcile.TypedReconciler.
+func (r *Reconciler) Reconcile(ctx context.Context, _ Request) (ctrl.Result, error) {
+	namespaces, err := r.namespaces(ctx)
+	if err != nil {
+		return ctrl.Result{}, err
+	}
+	var snapshots []inventory.Snapshot
+	var failed []error
+	for _, namespace := range namespaces {
+		snapshot, err := r.View.Snapshot(ctx, namespace)
+		if err != nil {
+			failed = append(failed, fmt.Errorf("read namespace %s: %w", namespace, err))
+			continue
+		}
+		snapshots = append(snapshots, snapshot)
+	}
+	// Globalnet creates its Service before a daemon advertises the address. So the Services are read last.
+	inRanges, err := r.inRanges(ctx)
+	if err != nil {
+		return ctrl.Result{}, err
+	}
+	for _, snapshot := range snapshots {
+		if err := r.reconcileNamespace(ctx, snapshot, inRanges); err != nil {
+			failed = append(failed,
+				fmt.Errorf("keep the daemons of namespace %s reachable: %w", snapshot.Namespace, err))
+		}
+	}
+	if len(failed) > 0 {
+		return ctrl.Result{}, errors.Join(failed...)
+	}
+	return ctrl.Result{RequeueAfter: resync}, nil
+}
+
+func (r *Reconciler) inRanges(ctx context.Context) (*corev1.ServiceList, error) {
+	list := &corev1.ServiceList{}
+	if err := r.Services.List(ctx, list, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("list the Services with global IPs: %w", err)
+	}
+	return list, nil
+}
+
+// namespaces returns the sorted names of the namespaces that are enabled or have a fallback Service.
+func (r *Reconciler) namespaces(ctx context.Context) ([]string, error) {
+	namespaces, err := r.View.EnabledNamespaces(ctx)
+	if err != nil {
+		return nil, err
+	}
+	inRanges, err := r.inRanges(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for i := range inRanges.Items {
+		service := &inRanges.Items[i]
+		if _, isFallback := inventory.DaemonOfBalancer(service, inventory.FallbackApp); isFallback {
+			namespaces = append(namespaces, service.Namespace)
+		}
+	}
+	slices.Sort(namespaces)
+	return slices.Compact(namespaces), nil
+}
+
+// reconcileNamespace adds the Services that it creates to the list, so that no other namespace takes their addresses.
+func (r *Reconciler) reconcileNamespace(
+	ctx context.Context, snapshot inventory.Snapshot, inRanges *corev1.ServiceList,
+) error {
+	namespace := snapshot.Namespace
+	input := Input{
+		Snapshot: snapshot, Ranges: r.Ranges, Services: inRanges.Items, Unreachable: r.Unreachable(namespace),
+	}
+	var denied *inventory.Denial
+	var failed []error
+	for _, s := range Decide(input) {
+		err := r.execute(ctx, s)
+		denial, isDenied := errors.AsType[*inventory.Denial](err)
+		switch {
+		case isDenied && denied == nil:
+			denied = denial
+		case isDenied:
+		case err != nil:
+			failed = append(failed, err)
+		default:
+			r.report(ctx, snapshot, s)
+		}
+		if s.IsNew {
+			created := s.Apply.DeepCopy()
+			created.Spec.ExternalIPs = []string{inventory.RequestedAddress(created).String()}
+			inRanges.Items = append(inRanges.Items, *created)
+		}
+	}
+	switch {
+	case denied == nil:
+		r.Store.ClearDenial(namespace, task)
+	case r.Store.SetDenial(namespace, task, *denied, r.Now()) && snapshot.Cluster != nil:
+		report.Event(r.Events, report.ClusterReference(*snapshot.Cluster), nil, reason.WriteDenied, denied.Action(),
+			"CephCluster "+snapshot.Cluster.Name+" "+denied.State(namespace).String())
+	}
+	return errors.Join(failed...)
+}
+
+func (r *Reconciler) execute(ctx context.Context, s Step) error {
+	if s.Remove != nil {
+		return r.Writer.Remove(ctx, s.Remove)
+	}
+	if s.Apply != nil {
+		if err := r.Writer.Apply(ctx, s.Apply); err != nil {
+			return err
+		}
+	}
+	if s.Serve != nil {
+		return r.Writer.Serve(ctx, s.Serve)
+	}
+	return nil
+}
+
+// report logs a new Service and one that was removed for a rival, and creates an event.
+func (r *Reconciler) report(ctx context.Context, snapshot inventory.Snapshot, s Step) {
+	var state reason.Reason
+	service := s.Apply
+	switch {
+	case s.IsNew:
+		state = inventory.FallbackState(s.Apply)
+	case s.Rival != nil:
+		service = s.Remove
+		state = reason.Reason{
+			Code: reason.FallbackRemoved,
+			Detail: fmt.Sprintf("Service %s/%s has %s now", s.Rival.Namespace, s.Rival.Name,
+				inventory.RequestedAddress(s.Remove)),
+		}
+	default:
+		return
+	}
+	text := s.Daemon.String() + " " + state.String()
+	logf.FromContext(ctx).Info(text, "reason", state.Code, "namespace", snapshot.Namespace, "daemon", s.Daemon.Name())
+	if snapshot.Enabled && snapshot.Cluster != nil {
+		report.Event(r.Events, report.ClusterReference(*snapshot.Cluster), services.Named(service), state.Code, "Serve",
+			text)
+	}
+}

@@ -1,0 +1,49 @@
+package resolver
+
+import (
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// Objects are the objects of one daemon. Missing ones are nil, or an Export that does not exist.
+type Objects struct {
+	Service    *corev1.Service
+	Deployment *appsv1.Deployment
+	Export     Export
+	// Prepared is true if Rook's prepare Job named the OSD, so that Rook will create its Deployment.
+	Prepared bool
+	// Move is that of the mon, if one is under way.
+	Move *inventory.Move
+}
+
+// Observed returns what the objects show of their daemon.
+func (o Objects) Observed(daemon rook.Daemon) inventory.Observed {
+	f := inventory.Observed{
+		Daemon: rook.Daemon{Type: daemon.Type, ID: daemon.ID, Namespace: daemon.Namespace}, Export: o.Export.Export,
+		Move: o.Move,
+	}
+	if s := o.Service; s != nil {
+		f.ClusterIPs = rook.ClusterIPs(s)
+		f.Port = rook.MonPort(s)
+		f.ServiceOwner = rook.OwnerCluster(s)
+		f.Floating = s.Labels[rook.AppLabel] == rook.FloatingMonApp
+	}
+	if d := o.Deployment; d != nil {
+		switch identified, code := rook.Identify(d); code {
+		case "":
+			f.Daemon = identified
+			f.Deployed = true
+			f.Rollout = inventory.ReadRollout(d)
+			f.Stopped = f.Rollout.Replicas == 0
+			f.Address, _ = rook.Address(d)
+		case reason.FloatingMon:
+			// Otherwise the mon would count as a new one without a global IP.
+			f.Floating = true
+		}
+	}
+	return f
+}
