@@ -35,7 +35,8 @@ func TestMetricsContainTheStateOfEachDaemon(t *testing.T) {
 		{"healthy", "osd-1", "ok"},
 	} {
 		fmt.Fprintf(&series,
-			"rook_clusterset_daemon_state{class=%q,daemon=\"rook-ceph-%s\",namespace=\"rook-ceph\",state=%q} 1\n",
+			"rook_clusterset_daemon_state{class=%q,daemon=\"rook-ceph-%s\",namespace=\"rook-ceph\",state=%q,"+
+				"target=\"global_ip\"} 1\n",
 			labels...)
 	}
 	require.NoError(t, testutil.GatherAndCompare(registry, bytes.NewBufferString(`

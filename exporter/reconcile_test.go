@@ -757,7 +757,7 @@ func TestGracePeriodOfAnOrphanContinuesWithANewLeader(t *testing.T) {
 	require.Equal(t, []string{"delete Service " + osd0, "delete ServiceExport " + osd0}, writes)
 	require.Equal(
 		t, []string{
-			`ExportRemoved: osd "0" lost its daemon and was removed after the grace period: ServiceExport ` +
+			`ExportRemoved: osd "0" no longer needs this export, which was removed: ServiceExport ` +
 				`rook-ceph/rook-ceph-osd-0`,
 		}, events)
 	require.Equal(t, 1.0, testutil.ToFloat64(l.metrics.orphans.WithLabelValues(testNamespace)))

@@ -108,7 +108,7 @@ func TestRanges(t *testing.T) {
 			c.reconcile()
 			c.waitForAddresses(want)
 			require.Equal(t, before, c.templates())
-			require.ErrorContains(t, c.World.Plane.Client.Create(t.Context(), c.copyOfOSD("5"),
+			require.ErrorContains(t, c.World.Plane.Client.Create(t.Context(), c.copyOfOSD("40"),
 				client.DryRunAll), "10.200.4.0/24", "a new daemon is rejected")
 			require.ElementsMatch(t, slices.Collect(maps.Keys(want)), slices.Collect(maps.Keys(c.loadBalancers())))
 

@@ -139,7 +139,7 @@ func (c *cluster) commandsShow(t *testing.T, want map[string]string) {
 
 	for daemon := range want {
 		series := `rook_clusterset_daemon_state{class="healthy",daemon="rook-ceph-` + daemon + `",namespace="` +
-			c.Namespace + `",state="ok"} 1`
+			c.Namespace + `",state="ok",target="global_ip"} 1`
 		c.waitUntil("the metrics have "+series, func() bool { return strings.Contains(c.metrics(), series) })
 	}
 }

@@ -27,8 +27,8 @@ func planCommand(version string) *cobra.Command {
 		Use:   "plan",
 		Short: "Show how an existing cluster would be migrated to global IPs",
 		Long: "plan prints which mons and OSDs would be migrated, in which order, what blocks them, how long it " +
-			"takes, what clients notice, and how to start and to suspend the migration. It also works for a namespace " +
-			"that is not enabled, and changes nothing.\n" +
+			"takes, what clients notice, and how to start and to suspend the migration. It also works for a " +
+			"namespace that is not enabled, and changes nothing.\n" +
 			"For an enabled namespace it also prints the diagnosis of status. The exit code is 1 if that is " +
 			"unhealthy, 2 if it is unknown, and otherwise 0, also while a migration is in progress.",
 		Example: "  " + called + " plan -n rook-ceph",

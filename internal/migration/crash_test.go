@@ -112,7 +112,8 @@ func newCluster(t *testing.T) *aCluster {
 	objects = append(objects, addresses)
 	c.world = fake.NewClientBuilder().WithScheme(scheme).WithObjects(objects...).
 		WithStatusSubresource(&appsv1.Deployment{}, addresses).
-		WithIndex(&appsv1.Deployment{}, "type", typeOf).WithIndex(&corev1.Service{}, "type", typeOf).Build()
+		WithIndex(&appsv1.Deployment{}, "type", typeOf).WithIndex(&corev1.Service{}, "type", typeOf).
+		WithIndex(kube.Object(mcs.ServiceExport.WithVersion("v1beta1")), "type", typeOf).Build()
 	c.client = interceptor.NewClient(c.world, interceptor.Funcs{
 		Patch: func(
 			ctx context.Context, w client.WithWatch, o client.Object, patch client.Patch, options ...client.PatchOption,

@@ -446,6 +446,7 @@ func TestRestartOfTheMgrs(t *testing.T) {
 		}
 	}
 	newMDS := func(f *method.Input) {
+		f.Cluster.Settings.Types = []rook.Type{rook.MDS}
 		mds := daemon(rook.MDS, "myfs-a", 12)
 		f.Daemons = append(f.Daemons, mds)
 	}

@@ -109,7 +109,7 @@ func withMDS(change func(*inventory.Daemon)) *method.Input {
 	global(&f.Daemons[osd1])
 	mds := daemon(rook.MDS, "myfs-a", 12)
 	mds.Daemon.Cluster = "myfs"
-	f.Cluster.Settings.Types = []rook.Type{rook.MDS}
+	f.Cluster.Settings.Types = []rook.Type{rook.MDS, rook.Mgr}
 	change(&mds)
 	f.Daemons = append(f.Daemons, mds)
 	return f
@@ -375,6 +375,7 @@ func TestNextStep(t *testing.T) {
 		a := &f.Daemons[monA]
 		a.Export.Migration = inventory.Migration{Since: now.Add(-5 * time.Minute), Generation: 1, Newest: "c"}
 		a.Rollout.Replicas, a.Rollout.Available, a.Rollout.Generation = 0, false, 2
+		a.Stopped = true
 		f.Health.Checks, f.List.OutOfQuorum = []string{"MON_DOWN"}, []string{"a"}
 		edit(a)
 		return f
@@ -382,6 +383,7 @@ func TestNextStep(t *testing.T) {
 	restarted := func(undone int) *method.Input {
 		return stopped(healthyCluster(), func(a *inventory.Daemon) {
 			a.Rollout.Replicas, a.Rollout.Available, a.Rollout.Generation = 1, true, 3
+			a.Stopped = false
 			a.Export.Migration.Undone = undone
 		})
 	}
@@ -523,6 +525,7 @@ func TestNextStep(t *testing.T) {
 		"a started mon is retried later": {
 			stopped(healthyCluster(), func(a *inventory.Daemon) {
 				a.Rollout.Replicas, a.Rollout.Generation = 1, 3
+				a.Stopped = false
 				a.Export.Migration.Failed, a.Export.Migration.RetryAt = 1, now.Add(time.Minute)
 			}), method.StoreProgress, "rook-ceph-mon-a", reason.MonNotReplaced,
 			"failed=1 retry-at=2026-11-25T12:01:00Z",
@@ -539,6 +542,7 @@ func TestNextStep(t *testing.T) {
 		"a new leader stops the mon that the last leader wanted to stop": {
 			calm(stopped(healthyCluster(), func(a *inventory.Daemon) {
 				a.Rollout.Replicas, a.Rollout.Available, a.Rollout.Generation = 1, true, 1
+				a.Stopped = false
 			})), method.StopMon, "rook-ceph-mon-a", reason.MonStopped,
 			"since=2026-11-25T12:00:00Z generation=1 newest=c",
 		},

@@ -138,6 +138,7 @@ func (s *schedule) rook() {
 			if p.Rollout.Replicas == 0 {
 				s.say("Rook starts %s", p.Daemon)
 				p.Rollout.Replicas = 1
+				p.Stopped = false
 			}
 			p.Rollout.Generation++
 			p.stale = false
@@ -170,6 +171,7 @@ func (s *schedule) replace(failing *player) {
 	s.mons = append(s.mons, s.successor)
 	s.say("Rook replaces %s by %s", failing.Daemon, d.Daemon)
 	failing.Rollout.Replicas = 0
+	failing.Stopped = true
 	failing.Rollout.Generation++
 }
 
@@ -275,8 +277,10 @@ func (s *schedule) leader() {
 	switch step.Action {
 	case method.StopMon:
 		p.Rollout.Replicas = 0
+		p.Stopped = true
 	case method.StartMon:
 		p.Rollout.Replicas = 1
+		p.Stopped = false
 	case method.WriteDaemon:
 		p.Address, p.up = p.Export.GlobalIP, false
 		p.Export.Asked = inventory.Asked{For: p.Export.GlobalIP, At: s.now}

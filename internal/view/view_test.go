@@ -234,7 +234,7 @@ func TestLatestDaemonReadsTheAPIServer(t *testing.T) {
 	require.Equal(t, addr("242.0.0.1"), facts.Export.GlobalIP)
 	facts, err = v.LatestDaemon(t.Context(), daemon("rook-ceph-mon-b"))
 	require.NoError(t, err)
-	require.Equal(t, inventory.Daemon{Observed: inventory.Observed{Daemon: daemon("rook-ceph-mon-b")}}, facts)
+	require.Equal(t, inventory.Observed{Daemon: daemon("rook-ceph-mon-b")}, facts)
 }
 
 func TestSnapshotHasEachDaemonOnceInOrder(t *testing.T) {

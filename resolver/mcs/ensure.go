@@ -26,7 +26,9 @@ func (p *Provider) Ensure(ctx context.Context, need resolver.Need) (resolver.Res
 		return resolver.Result{KeepsRecord: true}, err
 	}
 	service := planService(need.Cluster, daemon, leader.Objects)
-	if service.unusable.Code != "" && (need.IsWanted || leader.Export.Managed) {
+	// The exporter reports an export of another owner, which is the more useful message.
+	isForeign := leader.Export.Exists && !leader.Export.Managed
+	if service.unusable.Code != "" && !isForeign {
 		return resolver.Result{KeepsRecord: true, Event: service.unusable}, nil
 	}
 	if !need.IsWanted {
