@@ -74,6 +74,7 @@ loadBalancer:
   # contains {ip}, spec.loadBalancerIP requests the address.
   annotations: {}
   # Cluster, or Local for delegated. With Local, daemons see the addresses of clients, and each Service has a node port for health checks.
+  # The preset azure-internal needs Local, and kube-vip needs Cluster.
   externalTrafficPolicy: Cluster
   # The pod networks, if spec.podCIDRs of the nodes does not have them. Ranges must not overlap them, and source ranges must include them.
   podCIDRs: []

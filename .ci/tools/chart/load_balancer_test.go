@@ -15,6 +15,7 @@ import (
 const (
 	ranges    = "cidrs: [10.200.0.0/16]"
 	delegated = ranges + ", mode: delegated"
+	local     = "externalTrafficPolicy: Local"
 )
 
 func balancer(entries ...string) string { return "loadBalancer: {" + strings.Join(entries, ", ") + "}" }
@@ -56,8 +57,13 @@ func TestPresetsGiveTheSameAnnotationsToTheManagerAndThePolicy(t *testing.T) {
 		},
 	} {
 		t.Run(preset, func(t *testing.T) {
-			found := withRanges(t, balancer(delegated, "preset: "+preset))
+			entries := []string{delegated, "preset: " + preset}
 			args := []any{"manager", "--load-balancer-cidr=10.200.0.0/16", "--load-balancer-mode=delegated"}
+			if preset == "azure-internal" {
+				entries = append(entries, local)
+				args = append(args, "--load-balancer-traffic-policy=Local")
+			}
+			found := withRanges(t, balancer(entries...))
 			for key, value := range want {
 				args = append(args, "--load-balancer-annotation="+key+"="+value)
 				require.Regexp(t, "(?m)^. `"+preset+"` .*`"+key+"`.*(Tested|only read)", string(readme))
@@ -93,7 +99,7 @@ flags: {hold: 25s}`)
 		"--fallback-cidr=242.0.0.0/16",
 		"--hold=25s",
 	}, found.manager(t, "args"))
-	require.Contains(t, withRanges(t, balancer(delegated, "externalTrafficPolicy: Local")).manager(t, "args"),
+	require.Contains(t, withRanges(t, balancer(delegated, local)).manager(t, "args"),
 		"--load-balancer-traffic-policy=Local")
 }
 
@@ -157,9 +163,9 @@ func TestWrongLoadBalancerValuesAreRejected(t *testing.T) {
 		"routed with a preset":        {balancer(ranges, "preset: metallb"), onlyDelegated},
 		"routed with a class":         {balancer(ranges, "class: a"), onlyDelegated},
 		"routed with annotations":     {balancer(ranges, "annotations: {a: b}"), onlyDelegated},
-		"routed with Local":           {balancer(ranges, "externalTrafficPolicy: Local"), onlyDelegated},
+		"routed with Local":           {balancer(ranges, local), onlyDelegated},
 		"kube-vip with Local": {
-			balancer(delegated, "preset: kube-vip", "externalTrafficPolicy: Local"), "no daemon could start",
+			balancer(delegated, "preset: kube-vip", local), "no daemon could start",
 		},
 		"a range as a flag, without its policy": {
 			"flags: {load-balancer-cidr: [10.200.0.0/16]}", "'load-balancer-cidr' not allowed",
@@ -168,6 +174,48 @@ func TestWrongLoadBalancerValuesAreRejected(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			_, err := installOn(t, "31", chartDir, namespace, c.values)
 			require.ErrorContains(t, err, c.says)
+		})
+	}
+}
+
+func TestPresetsRejectOnlyWhatTheirLoadBalancerCannotServe(t *testing.T) {
+	const (
+		azure, gke     = "preset: azure-internal", "preset: gke-internal"
+		cilium, calico = "preset: cilium", "preset: calico"
+		withIPv6       = `mode: delegated, cidrs: [10.200.0.0/16, "fd00:200::/48"]`
+		layer2, bgp    = "class: io.cilium/l2-announcer", "class: io.cilium/bgp-control-plane"
+		removeIPv6     = "remove fd00:200::/48 from loadBalancer.cidrs"
+		accepted       = ""
+	)
+	for name, c := range map[string]struct{ values, remedy string }{
+		"Azure with Cluster": {balancer(delegated, azure), "set loadBalancer.externalTrafficPolicy=Local"},
+		"Azure with Local":   {balancer(delegated, azure, local), accepted},
+		"Azure with IPv6":    {balancer(withIPv6, azure, local), removeIPv6},
+		"Azure with a class": {balancer(delegated, azure, local, "class: a"), "remove loadBalancer.class"},
+		"GKE with IPv6":      {balancer(withIPv6, gke), removeIPv6},
+		"GKE with its class": {balancer(delegated, gke, "class: networking.gke.io/l4-regional-internal"), accepted},
+		"GKE with the external class": {
+			balancer(delegated, gke, "class: networking.gke.io/l4-regional-external"),
+			"set it to networking.gke.io/l4-regional-internal",
+		},
+		"Cilium on layer 2 with Local": {
+			balancer(delegated, cilium, layer2, local), "set loadBalancer.externalTrafficPolicy=Cluster",
+		},
+		"Cilium on layer 2 with Cluster": {balancer(withIPv6, cilium, layer2), accepted},
+		"Cilium with BGP and Local":      {balancer(delegated, cilium, bgp, local), accepted},
+		"Cilium with another class":      {balancer(delegated, cilium, "class: a"), "or io.cilium/l2-announcer"},
+		"Calico with its class":          {balancer(withIPv6, calico, "class: calico"), accepted},
+		"Calico with another class":      {balancer(delegated, calico, "class: a"), "set it to calico"},
+		"MetalLB with any class":         {balancer(withIPv6, "preset: metallb", "class: a", local), accepted},
+		"no preset":                      {balancer(withIPv6, layer2, local), accepted},
+	} {
+		t.Run(name, func(t *testing.T) {
+			_, err := installOn(t, "31", chartDir, namespace, c.values)
+			if c.remedy == accepted {
+				require.NoError(t, err)
+				return
+			}
+			require.ErrorContains(t, err, c.remedy)
 		})
 	}
 }
