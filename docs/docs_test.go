@@ -21,6 +21,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/e2e/pages"
 	"github.com/rook-clusterset/rook-clusterset/hack/reference"
+	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 )
 
 const (
@@ -40,6 +41,10 @@ func TestTheDesignNamesEachDirectoryAndNoOther(t *testing.T) {
 
 func TestTheDesignNamesEachAnnotationAndLabelAndNoOther(t *testing.T) {
 	named := firstColumn(read(t, "design.md"), nameRow)
+	// The reference has these.
+	for _, key := range settings.Keys() {
+		named = append(named, key.Name)
+	}
 	require.ElementsMatch(t, namesOfOurDomain(t), named)
 }
 

@@ -28,7 +28,7 @@ func (p *planner) planOrphan(wanted *inventory.Export, alive bool) {
 		// Rook has deleted its Service, so another daemon can have its global IP.
 		wanted.ForgetAddress()
 	}
-	if wanted.OrphanedSince.IsZero() {
+	if inventory.Past(wanted.OrphanedSince, p.now).IsZero() {
 		wanted.OrphanedSince = p.now.UTC().Truncate(time.Second)
 	}
 	grace := p.grace

@@ -155,7 +155,7 @@ func (p *planner) keepsRefusal() bool {
 		return false
 	}
 	wanted := p.export.Export
-	if wanted.OrphanedSince.IsZero() {
+	if inventory.Past(wanted.OrphanedSince, p.now).IsZero() {
 		wanted.OrphanedSince = p.now.UTC().Truncate(time.Second)
 	}
 	remaining := creationRetry - p.now.Sub(wanted.OrphanedSince)

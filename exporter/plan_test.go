@@ -390,7 +390,7 @@ func TestPlanForAnOSD(t *testing.T) {
 			facts: func(f *clusterFacts) {
 				f.cluster.Settings.Services.Labels = map[string]string{"owner": "storage"}
 				exportedOSD(f)
-				f.cluster.Settings = settings.Namespace{Mistakes: []string{"no JSON"}}
+				f.cluster.Settings = settings.Namespace{ServicesInDoubt: true}
 			},
 			want: outcome{},
 		},
@@ -570,4 +570,10 @@ func TestCreatedExportIsCheckedAgain(t *testing.T) {
 	s = planWithMCS(t, c.of(monA))
 	require.False(t, s.create)
 	require.Zero(t, s.requeueAfter)
+}
+
+func TestGracePeriodDoesNotBeginInTheFuture(t *testing.T) {
+	c := aCluster()
+	c.exports[osd0] = known(osd0, func(e *inventory.Export) { e.OrphanedSince = noon.AddDate(1, 0, 0) })
+	require.Equal(t, time.Hour, makePlan(c.of(osd0)).requeueAfter)
 }

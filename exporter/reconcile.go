@@ -185,7 +185,14 @@ func (t clusterReconciler) runCluster(ctx context.Context) (time.Duration, error
 	}
 	var notes []note
 	problem := t.provider.Report(ctx)
-	known := inventory.Snapshot{Cluster: &t.cluster, ProviderProblem: problem, PeerOverlaps: in.Overlaps()}
+	moves, err := t.view.Moves(ctx, t.cluster.Namespace)
+	if err != nil {
+		return 0, err
+	}
+	known := inventory.Snapshot{
+		Cluster: &t.cluster, ProviderProblem: problem, PeerOverlaps: in.Overlaps(),
+		ForeignMove: moves[inventory.ForeignMove],
+	}
 	for _, why := range known.ClusterProblems() {
 		notes = append(notes, note{code: why.Code, subject: whole, detail: why.Detail})
 	}

@@ -10,14 +10,17 @@ import (
 )
 
 // needsExport returns whether the export of a daemon is kept up: its target is a global IP, or it can still be at one.
-// Our policies allow no write for a type that the namespace does not enable, so such an export only stays.
+// Our policies allow no new export for a type that the namespace does not enable.
 func (f input) needsExport() bool {
 	kind := f.daemon.Type
-	mayWrite := kind.IsMonOrOSD() || slices.Contains(f.cluster.Settings.Types, kind)
-	if !mayWrite || f.cluster.Provider.LacksExportKind {
+	isEnabled := kind.IsMonOrOSD() || slices.Contains(f.cluster.Settings.Types, kind)
+	switch {
+	case f.cluster.Provider.LacksExportKind:
 		return false
+	case f.cluster.TargetOf(f.observed()).Kind == inventory.GlobalIP:
+		return isEnabled || f.export.Exists
 	}
-	return f.cluster.TargetOf(f.observed()).Kind == inventory.GlobalIP || f.usesGlobalIP(false)
+	return isEnabled && f.usesGlobalIP(false)
 }
 
 // runUnneeded creates no export, and removes an existing one after the grace period.

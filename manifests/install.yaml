@@ -270,7 +270,7 @@ spec:
                       type: string
                     asked:
                       description: Asked is the last attempt to change the address
-                        of an OSD, MDS or mgr.
+                        of the daemon. A mon has it until its move is confirmed.
                       properties:
                         at:
                           description: At is the time of the write.
@@ -385,9 +385,20 @@ spec:
                           has written the addresses of all into Secret rook-ceph-config.
                         type: boolean
                       mgrsRestarted:
-                        description: MgrsRestarted is true if no mgr is older than
-                          that.
+                        description: MgrsRestarted is true if none of these pods exists
+                          any more.
                         type: boolean
+                      oldMgrs:
+                        description: OldMgrs has the UIDs of the pods that the mgrs
+                          had at that time.
+                        items:
+                          description: |-
+                            UID is a type that holds unique ID values, including UUIDs.  Because we
+                            don't ONLY use UUIDs, this is an alias to string.  Being a type captures
+                            intent and helps make sure that UIDs and names do not get conflated.
+                          type: string
+                        type: array
+                        x-kubernetes-list-type: atomic
                       written:
                         description: Written is when Rook had written them.
                         format: date-time
@@ -519,6 +530,11 @@ spec:
           spec:
             description: Spec names the mon and its addresses.
             properties:
+              deploymentUID:
+                description: DeploymentUID is the UID of the Deployment of the mon.
+                  The leader gives no other Deployment the new address.
+                maxLength: 64
+                type: string
               from:
                 description: From is the IP address that the mon leaves.
                 maxLength: 39
@@ -529,6 +545,15 @@ spec:
                 maxLength: 6
                 pattern: ^[a-z]{1,6}$
                 type: string
+              objectUID:
+                description: |-
+                  ObjectUID is the UID of this object, which the leader adds after the creation. A MonMove with another UID, for
+                  example from a backup, has no effect.
+                maxLength: 64
+                type: string
+                x-kubernetes-validations:
+                - message: objectUID cannot be changed
+                  rule: self == oldSelf
               returnCause:
                 description: ReturnCause is why the mon returns to the address that
                   it had. It is empty unless the move has failed.
@@ -1874,6 +1899,9 @@ spec:
       expression: request.operation == 'CREATE'
     - name: writesStatus
       expression: request.?subResource.orValue('') == 'status'
+    # These writes begin to serve an address.
+    - name: begins
+      expression: variables.creates || variables.writesStatus
     - name: keepsSpec
       expression: variables.deletes || variables.writesStatus
     # Maps make it possible to compare all fields, also those that later versions of Kubernetes add.
@@ -1905,6 +1933,10 @@ spec:
       expression: variables.class == 'rook-clusterset.io/routed'
     - name: address
       expression: variables.annotations[?'rook-clusterset.io/address'].orValue('')
+    # The repair of a served Service must not depend on the annotations of the namespace.
+    - name: updatesServed
+      expression: >-
+        !variables.begins && dyn(oldObject).?status.?loadBalancer.?ingress.orValue([]).exists(i, i.?ip.orValue('') == variables.address)
     - name: sourceRanges
       expression: variables.spec.?loadBalancerSourceRanges.orValue([])
     - name: namespaceSourceRanges
@@ -1932,9 +1964,9 @@ spec:
           k in variables.annotations && variables.annotations[k] == variables.configuredAnnotations[k].replace('{ip}', variables.address)) &&
         (variables.spec.?loadBalancerIP.orValue('') == variables.address ||
           variables.configuredAnnotations.exists(k, variables.configuredAnnotations[k].contains('{ip}')))
-    # Ports that another client has added must not block an update.
+    # Ports that another client has added must not block an update, and must not be served.
     - name: newPorts
-      expression: variables.spec.ports.filter(p, !(p in variables.specBefore.?ports.orValue([])))
+      expression: variables.spec.ports.filter(p, variables.writesStatus || !(p in variables.specBefore.?ports.orValue([])))
     # The keys of a JSON object, which CEL cannot parse. The pattern consumes each value, so that no part of a value counts as a key.
     - name: namespaceAnnotationKeys
       expression: >-
@@ -1959,7 +1991,7 @@ spec:
         rook-clusterset.io/cephfs=true, and for a mgr also rook-clusterset.io/mgr=true
     - expression: >-
         variables.deletes || variables.creates ||
-        variables.address == variables.annotationsBefore[?'rook-clusterset.io/address'].orValue('') &&
+        (variables.address == variables.annotationsBefore[?'rook-clusterset.io/address'].orValue('') || variables.updatesServed) &&
         variables.app == variables.metadataBefore.labels.app &&
         variables.class == variables.specBefore.?loadBalancerClass.orValue('')
       message: rook-clusterset may not change the address, the label app or the class of a LoadBalancer Service
@@ -1973,15 +2005,14 @@ spec:
       message: >-
         rook-clusterset may only write fallback Services in the ranges that its installation allows. Add the range to the value
         fallback.cidrs of the chart, or to the kustomize component fallback
-    # Daemons keep their addresses if the annotation changes, so the status does not depend on it.
-    - expression: variables.keepsSpec || variables.isFallback || variables.address != '' && variables.inNamespaceRange
+    - expression: variables.deletes || variables.isFallback || variables.updatesServed || variables.address != '' && variables.inNamespaceRange
       message: rook-clusterset may only write a Service whose address is in the annotation rook-clusterset.io/cidr of the namespace
     - expression: >-
         variables.keepsSpec || variables.spec.type == 'LoadBalancer' &&
         (variables.isFallback ? variables.isRouted : !variables.creates || variables.class == variables.configuredClass)
       message: the Service must have the type LoadBalancer, and the class that the installation of rook-clusterset names
     - expression: >-
-        variables.keepsSpec || variables.spec.?selector.orValue({}) == (variables.daemonType == 'mon' ?
+        variables.deletes || variables.spec.?selector.orValue({}) == (variables.daemonType == 'mon' ?
           {'app': 'rook-ceph-mon', 'ceph_daemon_id': variables.daemonID, 'mon': variables.daemonID,
             'mon_cluster': string(request.namespace), 'rook_cluster': string(request.namespace)} :
           {'app': 'rook-ceph-' + variables.daemonType,
@@ -1989,7 +2020,7 @@ spec:
       message: the Service of a daemon must select exactly this daemon
     # An OSD can have other ports, if ms_bind_port_min is set.
     - expression: >-
-        variables.keepsSpec || variables.newPorts.all(p, p.protocol == 'TCP' && p.targetPort == p.port &&
+        variables.deletes || variables.newPorts.all(p, p.protocol == 'TCP' && p.targetPort == p.port &&
           (variables.daemonType == 'mon' ? p.port in [3300, 6789] : variables.daemonType == 'osd' ? p.port >= 1024 : p.port in [6800, 6801]))
       message: >-
         the Service of a daemon may only have TCP ports that lead to the same port: 3300 and 6789 for a mon, 6800 and 6801 for an MDS or
@@ -2004,7 +2035,8 @@ spec:
         'Local' in [variables.configuredTrafficPolicy, string(variables.specBefore.?externalTrafficPolicy.orValue(''))]
       message: the Service of a daemon may only have externalTrafficPolicy Local in the delegated mode, if the installation names it
     - expression: >-
-        variables.keepsSpec || (variables.isFallback ? size(variables.sourceRanges) == 0 : variables.hasNamespaceSourceRanges)
+        variables.deletes || !variables.begins && variables.sourceRanges == variables.specBefore.?loadBalancerSourceRanges.orValue([]) ||
+        (variables.isFallback ? size(variables.sourceRanges) == 0 : variables.hasNamespaceSourceRanges)
       message: >-
         the source ranges of a Service must be those in the annotation rook-clusterset.io/source-ranges of the namespace, and a fallback
         Service has none
@@ -2335,11 +2367,17 @@ spec:
       expression: >-
         namespaceObject.metadata.?annotations[?'rook-clusterset.io/image-prefixes'].orValue('').split(',')
         .map(p, p.trim()).filter(p, p != '').map(p, p.endsWith('/') ? p : p + '/')
+    # After a policy was removed and installed again, an API server can keep an outdated parameter until it restarts (Kubernetes issue
+    # 130887). So the policy has the image itself. The parameter is for an installation that changes only the Deployment.
+    - name: images
+      expression: >-
+        ['ghcr.io/rook-clusterset/rook-clusterset:v0.1.0'] +
+        params.spec.template.spec.containers.filter(m, m.name == 'manager').map(m, string(m.image))
   validations:
     - expression: >-
         object.spec.template.spec.initContainers.all(c, c.name != 'rook-clusterset-address' ||
-          params.spec.template.spec.containers.exists(m, c.image == m.image || variables.imagePrefixes.exists(prefix,
-            c.image in [prefix + m.image, prefix + m.image.substring(m.image.indexOf('/') + 1)])))
+          variables.images.exists(image, c.image == image || variables.imagePrefixes.exists(prefix,
+            c.image in [prefix + image, prefix + image.substring(image.indexOf('/') + 1)])))
       message: >-
         the container rook-clusterset-address must have the image of Deployment rook-clusterset/rook-clusterset. If a policy sends it to a
         mirror, set the annotation rook-clusterset.io/image-prefixes of the namespace to the prefix of the mirror
@@ -2452,9 +2490,11 @@ spec:
     # A write that is repeated after a lost answer changes nothing.
     - expression: >-
         request.operation != 'UPDATE' || variables.now.spec == variables.before.spec ||
+        variables.before.spec.all(k, k in variables.now.spec && variables.now.spec[k] == variables.before.spec[k]) &&
+        variables.now.spec.all(k, k == 'objectUID' || k in variables.before.spec) ||
         variables.now.spec.mon == variables.before.spec.mon &&
         variables.now.spec.from == variables.before.spec.to && variables.now.spec.to == variables.before.spec.from
-      message: rook-clusterset may only swap the two addresses of a MonMove
+      message: rook-clusterset may only swap the two addresses of a MonMove, and add its UID
 ---
 # A wrong key would be ignored, and its default can be the opposite of what the admin means. So this policy denies the whole write. It only
 # checks keys that change, so that a namespace with an older mistake can still be repaired and deleted. The leader reports such a mistake.

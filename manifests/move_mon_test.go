@@ -36,6 +36,10 @@ func newMonMove(namespace, mon, to string) *unstructured.Unstructured {
 func createMonMove(t *testing.T, admin client.Client, move *unstructured.Unstructured) {
 	t.Helper()
 	require.NoError(t, admin.Create(t.Context(), move))
+	if _, isRestored, _ := unstructured.NestedString(move.Object, "spec", "objectUID"); !isRestored {
+		require.NoError(t, unstructured.SetNestedField(move.Object, string(move.GetUID()), "spec", "objectUID"))
+		require.NoError(t, admin.Update(t.Context(), move))
+	}
 	t.Cleanup(func() { require.NoError(t, admin.Delete(context.WithoutCancel(t.Context()), move)) })
 }
 
@@ -165,4 +169,19 @@ func TestPolicyAddsTheContainerToNoOtherPod(t *testing.T) {
 			require.Len(t, admitted(t, admin, pod).Spec.InitContainers, len(pod.Spec.InitContainers))
 		})
 	}
+}
+
+func TestPolicyIgnoresAMonMoveFromABackup(t *testing.T) {
+	_, admin := apiServer(t)
+	installPolicy(t, admin)
+	const to = "242.0.0.77"
+	pod := goldens(t)["mon-v1.20.6-recorded"].podAt(to)
+	restored := newMonMove("enabled", pod.Labels["ceph_daemon_id"], to)
+	require.NoError(t, unstructured.SetNestedField(restored.Object, "uid-of-the-original", "spec", "objectUID"))
+	createMonMove(t, admin, restored)
+	// One watch delivers both, so the policy has the restored one too.
+	awaitMove(t, admin, pod, to)
+
+	pod.Namespace = "enabled"
+	require.False(t, moves(admitted(t, admin, pod)))
 }

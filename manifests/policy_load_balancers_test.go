@@ -217,7 +217,8 @@ func createNamespaces(t *testing.T, admin client.Client) {
 		{Name: "no-range", Labels: enabled},
 		{Name: "other-range", Labels: enabled, Annotations: map[string]string{cidrKey: "10.200.2.0/24"}},
 		{Name: "foreign-range", Labels: enabled, Annotations: map[string]string{cidrKey: "10.201.1.0/24"}},
-		{Name: "malformed-range", Labels: enabled, Annotations: map[string]string{cidrKey: "10.200.1.0"}},
+		// The policy for Namespaces does not find this mistake.
+		{Name: "malformed-range", Labels: enabled, Annotations: map[string]string{cidrKey: "fd00:200:1/64"}},
 		{Name: "ipv6", Labels: enabled, Annotations: map[string]string{cidrKey: "fd00:200:0:1::/120"}},
 		{Name: "restricted", Labels: enabled, Annotations: map[string]string{
 			cidrKey: "10.200.1.0/24", "rook-clusterset.io/source-ranges": "10.1.0.0/16, 192.0.2.0/24,FD00:1::/64",
@@ -341,7 +342,7 @@ func TestLoadBalancerPolicyForRoutedServices(t *testing.T) {
 		"an MDS without its label":       {create("mds-my-fs-a", in("only-rbd")), disabled},
 		"a mgr without its label":        {create("mgr-a", in("only-rbd")), disabled},
 		"a namespace without a range":    {create("osd-0", in("no-range")), ofNamespace},
-		"a malformed range":              {create("osd-0", in("malformed-range")), ofNamespace},
+		"a malformed range":              {create("osd-0", in("malformed-range")), allowed},
 		"the range of another namespace": {create("osd-0", at("10.200.2.32")), ofNamespace},
 		"IPv6 outside of the range":      {create("osd-0", in("ipv6"), at("fd00:200:0:2::20"), ipv6), ofNamespace},
 		"a change after the range":       {update(in("other-range"), relabel), ofNamespace},
@@ -428,11 +429,16 @@ func TestLoadBalancerPolicyForTheStatus(t *testing.T) {
 		"the address":                    {osd(unchanged, served), allowed},
 		"an IPv6 address":                {osd(all(in("ipv6"), at("fd00:200:0:1::20"), ipv6), served), allowed},
 		"the address of a fallback":      {osd(asFallback, served), allowed},
-		"after the range was removed":    {osd(in("no-range"), served), allowed},
-		"after the range was changed":    {osd(in("other-range"), served), allowed},
+		"after the range was removed":    {osd(in("no-range"), served), "of the namespace"},
+		"after the range was changed":    {osd(in("other-range"), served), "of the namespace"},
 		"after the range was malformed":  {osd(in("malformed-range"), served), allowed},
-		"after the source ranges change": {osd(in("restricted"), served), allowed},
-		"after CephFS was disabled":      {setStatus("mds-my-fs-a", in("only-rbd"), served), allowed},
+		"after the source ranges change": {osd(in("restricted"), served), "source ranges"},
+		"another selector": {
+			osd(func(s *corev1.Service) { s.Spec.Selector = map[string]string{"app": "web"} }, served),
+			"exactly this daemon",
+		},
+		"another port":              {osd(func(s *corev1.Service) { s.Spec.Ports[0].Port = 443 }, served), "TCP ports"},
+		"after CephFS was disabled": {setStatus("mds-my-fs-a", in("only-rbd"), served), allowed},
 
 		"another Service": {
 			osd(func(s *corev1.Service) { s.Name = "rook-ceph-osd-0" }, served), "the status of no other Service",

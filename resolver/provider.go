@@ -67,8 +67,11 @@ type Verifier interface {
 type Clients struct {
 	// Cached reads from the caches, and Live from the API server. A command uses the API server for both.
 	Cached, Live client.Reader
-	Writer       kube.Writer
-	Installed    kube.Installed
+	// Served reads the Services of all namespaces whose status has an address of --load-balancer-cidr. A command has no
+	// such cache.
+	Served    client.Reader
+	Writer    kube.Writer
+	Installed kube.Installed
 	// HasIndexes is true if Cached has MonIndex for Services and Deployments.
 	HasIndexes bool
 }

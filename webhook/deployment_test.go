@@ -115,8 +115,8 @@ func TestRulesOfAdmissionForDeployments(t *testing.T) {
 			},
 			request: create(osd("3")),
 			reason:  reason.ServiceUnexpected,
-			refused: `osd "3" could not be exported: has a Service that is not as it should be, and so is not ` +
-				`exported (rook-ceph/rook-ceph-osd-3); Rook will retry`,
+			refused: `osd "3" could not be exported: has a Service that is not as it should be` +
+				`(rook-ceph/rook-ceph-osd-3); Rook will retry`,
 			ensured: []string{"rook-ceph-osd-3"},
 		},
 		"a new OSD whose export has another owner is rejected": {

@@ -121,6 +121,8 @@ var (
 	MigrationStuck = define("migration_stuck", 0, 0, "has a migration or a rollback that does not continue")
 	RolledBack     = define("rolled_back", 0, 0,
 		"is in a namespace with the label rook-clusterset.io/rollback=true, so peers cannot use it")
+	MoveForeign = define("move_foreign", Warning, 0,
+		"is in a namespace with a MonMove from a backup or from another client, which has no effect")
 	PeerCIDROverlaps = define("peer_cidr_overlaps", Warning, 0, "shares its range of global IPs with a peer")
 	StatusNotStored  = define("status_not_stored", Warning, 0,
 		"has an outdated CephClusterAddresses, because a write failed")
@@ -148,7 +150,7 @@ var (
 var (
 	Exported          = define("exported", 0, 0, "is exported")
 	ServiceUnexpected = define("service_unexpected", Warning, 0,
-		"has a Service that is not as it should be, and so is not exported")
+		"has a Service that is not as it should be")
 	AddressResolved  = define("address_resolved", 0, 0, "has a global IP")
 	AddressesSwapped = define("addresses_swapped", 0, 0,
 		"was given the address of a drifted daemon, so both are exported again")
@@ -186,10 +188,12 @@ var (
 
 // Steps of a migration.
 var (
-	MigrationDone = define("migration_done", Migration, 0, "has no daemon left to migrate")
-	RollbackDone  = define("rollback_done", Migration, 0, "has no daemon at a global IP any more")
-	MigrationOff  = define("migration_off", Migration, 0, "is not migrated, because migration is disabled")
-	NoFailover    = define("no_failover", Migration|Warning, 0,
+	MigrationDone       = define("migration_done", Migration, 0, "has no daemon left to migrate")
+	RollbackDone        = define("rollback_done", Migration, 0, "has no daemon at a global IP any more")
+	MigrationIncomplete = define("migration_incomplete", Migration, 0,
+		"has daemons at other addresses than they should have, which the migration cannot change")
+	MigrationOff = define("migration_off", Migration, 0, "is not migrated, because migration is disabled")
+	NoFailover   = define("no_failover", Migration|Warning, 0,
 		"is not migrated, because Rook cannot replace its mons")
 	ReconcileSkipped = define("do_not_reconcile", Migration, 0,
 		"waits, because Rook does not reconcile with the label ceph.rook.io/do-not-reconcile")
@@ -225,7 +229,7 @@ var (
 		"cannot start, because its move has begun and needs a quorum of the other mons")
 	MonUnreachable = define("mon_unreachable", Migration|Warning|Probed, 0,
 		"has moved, and does not answer at its new address")
-	MoveUnconfirmed = define("move_unconfirmed", Migration|Warning, 0,
+	MoveUnconfirmed = define("move_unconfirmed", State|Migration|Warning, 0,
 		"can be at another address than Rook lists, because no container has confirmed its address")
 	MgrRestarts = define("mgr_restarts", Migration, 0,
 		"restarts once, so that it knows the new addresses of the mons")

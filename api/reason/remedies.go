@@ -97,7 +97,7 @@ var remedies = map[Code]remedy{
 	NamespaceNotEnabled: {
 		Unhealthy, "If a peer uses this CephCluster, see how to enable it: kubectl rook-clusterset plan -n NAMESPACE",
 	},
-	NamespaceDisabled: {Unhealthy, "Enable the namespace again, or finish the way back (docs/uninstall.md)."},
+	NamespaceDisabled: {Unhealthy, "If Ceph runs there, enable it again, or finish the way back (docs/uninstall.md)."},
 	WebhookUnserved:   {Unhealthy, "Start the replicas of rook-clusterset (docs/what-happens.md#no-replica-runs)."},
 	ClusterUnknown:    {Unknown, "Check the namespace and the name: kubectl get cephclusters -A"},
 	ClusterDeleting:   {InProgress, seeCluster},
@@ -115,12 +115,15 @@ var remedies = map[Code]remedy{
 	RollingBack:         {InProgress, runPlan},
 	MigrationStuck:      {Unhealthy, runPlan},
 	RolledBack:          {class: Healthy},
+	MoveForeign:         {Unhealthy, "Delete MonMove current in namespace NAMESPACE. No mon can move until then."},
 	PeerCIDROverlaps:    {Unhealthy, "Give each cluster its own range of global IPs."},
-	StatusNotStored:     {Unhealthy, "Solve the error in the parentheses."},
-	MonsReachable:       {class: Healthy},
-	MonsUnreachable:     {Unhealthy, runCheck},
-	QuorumEndangered:    {Unhealthy, "Do not restart any mon. " + runCheck},
-	PeerTokenRight:      {class: Healthy},
+	StatusNotStored: {
+		Unhealthy, "Solve the error in the parentheses. If the object is too large or invalid, delete it.",
+	},
+	MonsReachable:    {class: Healthy},
+	MonsUnreachable:  {Unhealthy, runCheck},
+	QuorumEndangered: {Unhealthy, "Do not restart any mon. " + runCheck},
+	PeerTokenRight:   {class: Healthy},
 	PeerTokenStale: {
 		InProgress, "Check that Rook's operator runs and finishes its reconcile. Then check for a Service of a mon " +
 			"that Rook has removed (docs/troubleshooting.md#rook-has-left-the-service-of-a-mon).",
@@ -134,8 +137,9 @@ var remedies = map[Code]remedy{
 	},
 
 	// Steps of a migration. An unhealthy step makes the migration stuck at once.
-	MigrationDone: {class: Healthy},
-	RollbackDone:  {class: Healthy},
+	MigrationDone:       {class: Healthy},
+	RollbackDone:        {class: Healthy},
+	MigrationIncomplete: {InProgress, "Follow the advice for these daemons (docs/messages.md#migration_incomplete)."},
 	MigrationOff: {
 		InProgress, "When you want to continue, see how: kubectl rook-clusterset plan -n NAMESPACE",
 	},
@@ -164,10 +168,13 @@ var remedies = map[Code]remedy{
 	MonNotMoved:           {Unhealthy, "Solve the cause in the events: kubectl -n NAMESPACE describe cephcluster"},
 	MonWaitsForQuorum:     {Unhealthy, seeRecovery},
 	MonUnreachable:        {Unhealthy, runCheck},
-	MoveUnconfirmed:       {Unhealthy, "Check that the MutatingAdmissionPolicy rook-clusterset-move-mon is installed."},
-	MgrRestarts:           {InProgress, runPlan},
-	DaemonRestarts:        {InProgress, runPlan},
-	PodIPRestored:         {InProgress, runPlan},
-	StepFailed:            {InProgress, "Solve the error that the message quotes."},
-	NotRewritten:          {Unhealthy, runCheck},
+	MoveUnconfirmed: {
+		Unhealthy, "Check that the MutatingAdmissionPolicy rook-clusterset-move-mon is installed, and that the " +
+			"migration is not suspended (docs/move-in-place.md#if-the-monmove-is-lost-or-restored).",
+	},
+	MgrRestarts:    {InProgress, runPlan},
+	DaemonRestarts: {InProgress, runPlan},
+	PodIPRestored:  {InProgress, runPlan},
+	StepFailed:     {InProgress, "Solve the error that the message quotes."},
+	NotRewritten:   {Unhealthy, runCheck},
 }

@@ -135,7 +135,7 @@ type DaemonDetails struct {
 	OrphanedSince metav1.Time `json:"orphanedSince,omitzero"`
 	// Migration is the progress of the replacement of a mon. An MDS or mgr has only failed and retryAt.
 	Migration DaemonMigration `json:"migration,omitzero"`
-	// Asked is the last attempt to change the address of an OSD, MDS or mgr.
+	// Asked is the last attempt to change the address of the daemon. A mon has it until its move is confirmed.
 	Asked AddressChange `json:"asked,omitzero"`
 }
 
@@ -220,6 +220,10 @@ type MonHost struct {
 	Changing bool `json:"changing,omitempty"`
 	// Written is when Rook had written them.
 	Written metav1.Time `json:"written,omitzero"`
-	// MgrsRestarted is true if no mgr is older than that.
+	// OldMgrs has the UIDs of the pods that the mgrs had at that time.
+	//
+	// +listType=atomic
+	OldMgrs []types.UID `json:"oldMgrs,omitempty"`
+	// MgrsRestarted is true if none of these pods exists any more.
 	MgrsRestarted bool `json:"mgrsRestarted,omitempty"`
 }

@@ -74,8 +74,9 @@ spec:
         - -c
         - |
           import socketserver
+          address = (bytes(8) + bytes([0, 2, 26, 133, 242, 0, 0, 10])).ljust(136, bytes(1))
           class Greet(socketserver.StreamRequestHandler):
-              def handle(self): self.wfile.write(b"ceph v027")
+              def handle(self): self.wfile.write(b"ceph v027" + 2 * address)
           socketserver.ThreadingTCPServer(("", 6789), Greet).serve_forever()
         args: [--public-addr=242.0.0.10]
         readinessProbe: {tcpSocket: {port: 6789}, periodSeconds: 1}
@@ -134,8 +135,14 @@ func TestKubeProxyWithoutExternalIPsIsReported(t *testing.T) {
 	options := fixture.ViewOptions(view.Readers{Cached: mgr.GetClient(), Live: api},
 		kube.Discovered{Mapper: api.RESTMapper()})
 	v, records := view.New(options), options.Store
-	reach := status.NewReach(v, records, func(ctx context.Context, mon netip.AddrPort, timeout time.Duration) error {
-		return n.InNetNS(func() error { return probe.Greet(ctx, mon, timeout) })
+	reach := status.NewReach(v, records, func(
+		ctx context.Context, mon netip.AddrPort, timeout time.Duration,
+	) (advertised netip.Addr, err error) {
+		err = n.InNetNS(func() error {
+			advertised, err = probe.Advertised(ctx, mon, timeout)
+			return err
+		})
+		return advertised, err
 	}, logr.Discard())
 	require.NoError(t, status.NewWriter(v, records).Setup(mgr, reach))
 	go func() { _ = mgr.Start(ctx) }()

@@ -7,9 +7,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/ceph"
 	"github.com/rook-clusterset/rook-clusterset/e2e/world"
 )
@@ -181,4 +183,48 @@ func podWithoutContainerHasNotMoved(t *testing.T) {
 	c.waitForMigration("mon_not_moved")
 	require.True(t, c.monsAreAt(clusterIPs))
 	require.Len(t, moves.end(), 1, "only mon a restarts")
+}
+
+func monMoveIsLostAndRestored(t *testing.T) {
+	c := newClusterToMove(t)
+	api, clusterIP := c.World.Plane.Client, c.endpoints()["a"]
+	monMove := func() *unstructured.Unstructured {
+		return world.Object("rook-clusterset.io/v1alpha1", "MonMove", c.Namespace, "current")
+	}
+	var backup map[string]any
+
+	c.step("a mon whose MonMove is lost is reported", func(t *testing.T) {
+		c.beginMove("a", ceph.WriteMark)
+		backup = get(c, "current", monMove()).Object["spec"].(map[string]any)
+		require.NoError(t, api.Delete(t.Context(), monMove()))
+		c.waitForMigration("move_unconfirmed")
+		require.NoError(t, api.DeleteAllOf(t.Context(), &corev1.Pod{}, client.InNamespace(c.Namespace),
+			client.MatchingLabels{"mon": "a"}))
+		c.waitUntil("the mon runs without the container", func() bool { return len(c.Ceph.InQuorum()) == 3 })
+		require.Equal(t, clusterIP, c.Ceph.Monmap()["a"])
+		said := c.status()
+		require.Equal(t, 1, said.Code)
+		require.Contains(t, said.Out, "move_unconfirmed")
+	})
+	c.step("the leader finishes its move", func(*testing.T) {
+		c.Ceph.ReleaseMove("a")
+		c.label("migrate", nil)
+		c.waitUntil("a new MonMove exists", func() bool { return c.move() != nil })
+		c.label("migrate", "false")
+		c.requireMoved("a")
+		c.waitForMigration("migration_off")
+	})
+	c.step("a MonMove from a backup is reported and not followed", func(t *testing.T) {
+		before, list := c.templates(), c.Ceph.Monmap()
+		restored := monMove()
+		restored.SetLabels(v1alpha1.ManagedLabels())
+		backup["from"], backup["to"], backup["returnCause"] = backup["to"], backup["from"], "it had failed"
+		restored.Object["spec"] = backup
+		require.NoError(t, api.Create(t.Context(), restored))
+		c.waitUntil("an event reports it", func() bool { return c.hasWarning("MoveForeign") })
+		c.waitForRookStatus()
+		require.Contains(t, c.status().Out, "move_foreign")
+		require.Equal(t, before, c.templates())
+		require.Contains(t, c.monList(), "a="+list["a"].String()+":")
+	})
 }

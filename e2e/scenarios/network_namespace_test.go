@@ -49,6 +49,7 @@ func TestWithNetwork(t *testing.T) {
 	t.Run("interruptions", movesSurviveInterruptions)
 	t.Run("faults", movesSurviveFaults)
 	t.Run("no container", podWithoutContainerHasNotMoved)
+	t.Run("lost MonMove", monMoveIsLostAndRestored)
 	t.Run("drift", driftHeals)
 	t.Run("replacement", replacementOfMons)
 	t.Run("released address", driftedMonIsReplaced)

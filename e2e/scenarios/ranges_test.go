@@ -7,8 +7,10 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 )
 
@@ -104,7 +106,13 @@ func TestRanges(t *testing.T) {
 			before := c.templates()
 			c.annotate("cidr", tc.cidr)
 			c.requireRangeProblem("RangeChanged", "10.200.4.0/24")
-			c.emptyStatus("osd-96")
+			c.patch(&corev1.Service{}, servicePrefix+"osd-96", map[string]any{
+				"metadata": map[string]any{"annotations": map[string]any{v1alpha1.AddressAnnotation: "10.200.4.70"}},
+				"spec":     map[string]any{"ports": []any{map[string]any{"name": "https", "port": 443}}},
+			})
+			c.waitUntil("the leader has repaired the Service", func() bool {
+				return len(c.loadBalancer("osd-96").Spec.Ports) == 2 && c.hasWarning("ServiceUnexpected", "ports")
+			})
 			c.reconcile()
 			c.waitForAddresses(want)
 			require.Equal(t, before, c.templates())

@@ -60,13 +60,14 @@ var (
 	// scenarios.
 	damaged = &stage{options: defaultOptions, slots: semaphore.NewWeighted(atOnce)}
 	// The other stages take the slots of shared, so that no more scenarios run at a time.
-	routed       = &stage{options: routedOptions, slots: shared.slots}
-	delegated    = &stage{options: delegatedOptions, slots: shared.slots}
-	withFallback = &stage{options: fallbackOptions, slots: shared.slots}
+	routed        = &stage{options: routedOptions, slots: shared.slots}
+	delegated     = &stage{options: delegatedOptions, slots: shared.slots}
+	withFallback  = &stage{options: fallbackOptions, slots: shared.slots}
+	withOtherUser = &stage{options: fallbackOptions, slots: shared.slots}
 	// monitored is the stage of TestMonitoring. The faults of other scenarios would fire alerts.
 	monitored = &stage{options: monitoredOptions, slots: shared.slots}
 
-	stages = []*stage{shared, damaged, routed, delegated, withFallback, monitored}
+	stages = []*stage{shared, damaged, routed, delegated, withFallback, withOtherUser, monitored}
 )
 
 func defaultOptions() world.Options {

@@ -27,7 +27,8 @@ var fallbackRequest = types.NamespacedName{Name: "fallback Services"}
 func newFallbackReconciler(r *replica) *fallback.Reconciler {
 	w := r.world
 	return &fallback.Reconciler{
-		View: r.view, Store: r.store,
+		Kinds: r.kinds,
+		View:  r.view, Store: r.store,
 		Services: lagging{
 			store: w.store, rules: map[schema.GroupKind]*rule{serviceKind: w.rules.fallback}, seen: r.seen,
 		},

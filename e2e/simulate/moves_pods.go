@@ -80,6 +80,10 @@ func readMove(o client.Object) move {
 		return move{}
 	}
 	spec, _, _ := unstructured.NestedStringMap(o.(*unstructured.Unstructured).Object, "spec")
+	if spec["objectUID"] != string(o.GetUID()) {
+		// The policy ignores it.
+		return move{}
+	}
 	return move{mon: spec["mon"], to: netip.MustParseAddr(spec["to"]), isReturn: spec["returnCause"] != ""}
 }
 

@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/exporter"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	productstore "github.com/rook-clusterset/rook-clusterset/internal/store"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
@@ -25,6 +26,7 @@ type replica struct {
 	world    *world
 	name     string
 	seen     map[string]int64
+	kinds    kube.Reader
 	view     *view.View
 	store    *productstore.Store
 	resolver *resolver.Resolver
@@ -58,6 +60,7 @@ func newReplica(w *world, name string) *replica {
 	}
 	r.resolver = resolver.New(loadbalancer.New(clients, w.loadBalancerOptions()).Registration(),
 		mcsprovider.New(clients, mcsprovider.Options{LookupDNS: noDNS}).Registration())
+	r.kinds = kube.Reader{Objects: cached, Installed: kinds}
 	r.store = productstore.New(
 		productstore.Options{Cached: cached, Live: direct, Writer: clients.Writer, Installed: kinds})
 	r.view = view.New(view.Options{

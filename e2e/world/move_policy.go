@@ -6,6 +6,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
@@ -44,6 +45,11 @@ func (w *World) AwaitMovePolicy(ctx context.Context) error {
 	}
 	if err := w.Plane.Apply(ctx, []byte(sampleMove)); err != nil {
 		return err
+	}
+	move := Object("rook-clusterset.io/v1alpha1", "MonMove", pod.Namespace, "current")
+	addUID := `[{"op":"copy","from":"/metadata/uid","path":"/spec/objectUID"}]`
+	if err := w.Plane.Client.Patch(ctx, move, client.RawPatch(types.JSONPatchType, []byte(addUID))); err != nil {
+		return fmt.Errorf("add its UID to the sample MonMove: %w", err)
 	}
 	err := wait.PollUntilContextTimeout(ctx, 200*time.Millisecond, process.HangTimeout, true,
 		func(ctx context.Context) (bool, error) {

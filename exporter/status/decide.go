@@ -275,7 +275,11 @@ func (f Input) reachable(before *metav1.Condition, now time.Time) *metav1.Condit
 		}
 		var names []string
 		for _, mon := range unreachable {
-			names = append(names, mon.String())
+			name := mon.String()
+			if other := f.Attempts[mon].Advertised; other.IsValid() {
+				name += fmt.Sprintf(" advertises %s instead, so let Rook replace it", other)
+			}
+			names = append(names, name)
 		}
 		state.Detail = strings.Join(names, ", ") + "; kubectl rook-clusterset check finds the cause"
 	}

@@ -32,8 +32,9 @@ const (
 	maxMons        = 9
 )
 
-// Connect returns nil if a Ceph daemon answers at the address within the timeout.
-type Connect func(ctx context.Context, mon netip.AddrPort, timeout time.Duration) error
+// Connect returns nil if a Ceph daemon answers at the address within the timeout, and the address that it advertises.
+// Over msgr2 that is invalid.
+type Connect func(ctx context.Context, mon netip.AddrPort, timeout time.Duration) (advertised netip.Addr, err error)
 
 // Reach connects to the mons at their global IPs on the leader. If the network stops to serve these addresses, every
 // object still looks right, and the mons lose each other after their next restart.
@@ -47,9 +48,16 @@ type Reach struct {
 	attempts map[string]Attempts
 }
 
-// Attempts is the number of failed attempts since the last success, for each mon that was available and answered at
-// some address.
-type Attempts map[rook.Daemon]int
+// Attempts has the failed attempts since the last success, for each mon that was available and answered at some
+// address.
+type Attempts map[rook.Daemon]Failures
+
+// Failures are the failed attempts to connect to one mon.
+type Failures struct {
+	Count int
+	// Advertised is the other address that the mon has named in its answer. It is invalid if the mon has not answered.
+	Advertised netip.Addr
+}
 
 // NewReach returns a Reach, which the manager of the leader has to run.
 func NewReach(v *view.View, s *store.Store, connect Connect, log logr.Logger) *Reach {
@@ -93,7 +101,7 @@ func (r *Reach) connectAll(ctx context.Context) error {
 					r.try(ctx, mon, failures, results)
 					return nil
 				})
-			} else if failures >= maxFailures {
+			} else if failures.Count >= maxFailures {
 				// It restarts, or its node is down. An unreachable mon stays so until it answers.
 				r.set(results, mon.Daemon, failures)
 			}
@@ -116,24 +124,32 @@ func (r *Reach) connectAll(ctx context.Context) error {
 
 // try connects to a mon, and sets the new number of failures. A failure only counts if the mon answers at its
 // ClusterIP. Otherwise the mon is down, or a NetworkPolicy blocks this pod.
-func (r *Reach) try(ctx context.Context, mon inventory.Observed, failures int, results Attempts) {
-	connect := func(ip netip.Addr) error { return r.connect(ctx, netip.AddrPortFrom(ip, mon.Port), reachTimeout) }
-	err := connect(mon.Address)
-	switch {
+func (r *Reach) try(ctx context.Context, mon inventory.Observed, failures Failures, results Attempts) {
+	connect := func(ip netip.Addr) (netip.Addr, error) {
+		return r.connect(ctx, netip.AddrPortFrom(ip, mon.Port), reachTimeout)
+	}
+	answers := func(ip netip.Addr) bool {
+		_, err := connect(ip)
+		return err == nil
+	}
+	switch advertised, err := connect(mon.Address); {
+	case err == nil && advertised.IsValid() && advertised != mon.Address:
+		// Ceph's clients disconnect from such a mon.
+		r.set(results, mon.Daemon, Failures{Count: failures.Count + 1, Advertised: advertised})
 	case err == nil:
-		r.set(results, mon.Daemon, 0)
-	case slices.ContainsFunc(mon.ClusterIPs, func(ip netip.Addr) bool { return connect(ip) == nil }):
-		if failures == 0 {
+		r.set(results, mon.Daemon, Failures{})
+	case slices.ContainsFunc(mon.ClusterIPs, answers):
+		if failures.Count == 0 {
 			r.log.Info("Failed to connect to a mon at its global IP", "namespace", mon.Daemon.Namespace, "daemon",
 				mon.Daemon.Name(), "error", err.Error())
 		}
-		r.set(results, mon.Daemon, failures+1)
-	case failures > 0:
+		r.set(results, mon.Daemon, Failures{Count: failures.Count + 1})
+	case failures.Count > 0:
 		r.set(results, mon.Daemon, failures)
 	}
 }
 
-func (r *Reach) set(results Attempts, mon rook.Daemon, failures int) {
+func (r *Reach) set(results Attempts, mon rook.Daemon, failures Failures) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	results[mon] = failures
@@ -157,9 +173,9 @@ func (a Attempts) unreachable() (mons []rook.Daemon, final bool) {
 	final = len(a) > 0
 	for mon, failures := range a {
 		switch {
-		case failures >= maxFailures:
+		case failures.Count >= maxFailures:
 			mons = append(mons, mon)
-		case failures > 0:
+		case failures.Count > 0:
 			final = false
 		}
 	}
@@ -170,6 +186,7 @@ func (a Attempts) unreachable() (mons []rook.Daemon, final bool) {
 // Unreachable returns the mons of a namespace that answer at their ClusterIPs, but not at their global IPs. It returns
 // none if r is nil.
 func (r *Reach) Unreachable(namespace string) []rook.Daemon {
-	mons, _ := r.Attempts(namespace).unreachable()
-	return mons
+	attempts := r.Attempts(namespace)
+	mons, _ := attempts.unreachable()
+	return slices.DeleteFunc(mons, func(mon rook.Daemon) bool { return attempts[mon].Advertised.IsValid() })
 }

@@ -32,18 +32,20 @@ type network struct {
 	mu sync.Mutex
 	// dead are the global IPs that do not answer.
 	dead map[string]bool
+	// advertised has the answers by msgr1.
+	advertised map[string]netip.Addr
 	// dialed are the addresses of the last round.
 	dialed []string
 }
 
-func (n *network) connect(_ context.Context, mon netip.AddrPort, timeout time.Duration) error {
+func (n *network) connect(_ context.Context, mon netip.AddrPort, timeout time.Duration) (netip.Addr, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.dialed = append(n.dialed, mon.String())
 	if n.dead[mon.Addr().String()] {
-		return errors.New("i/o timeout after " + timeout.String())
+		return netip.Addr{}, errors.New("i/o timeout after " + timeout.String())
 	}
-	return nil
+	return n.advertised[mon.Addr().String()], nil
 }
 
 // reachFixture is a cluster with three mons at 242.0.0.1 to 242.0.0.3.
@@ -240,7 +242,7 @@ func TestOnlyMonsAtGlobalIPsAreDialed(t *testing.T) {
 
 func TestUnreachableMonsOfASkippedClusterAreReported(t *testing.T) {
 	f := healthy()
-	f.Attempts = Attempts{f.Daemons[0].Daemon: maxFailures}
+	f.Attempts = Attempts{f.Daemons[0].Daemon: {Count: maxFailures}}
 	for name, edit := range map[string]func(*Input){
 		"skipped":  func(f *Input) { f.Cluster.External = true },
 		"deleting": func(f *Input) { f.Cluster.Deleting = true },
@@ -270,4 +272,17 @@ func TestRollbackRemovesMonsReachable(t *testing.T) {
 
 	f.Cluster.Settings.Rollback = true
 	require.Nil(t, meta.FindStatusCondition(Decide(f, before, noon).Conditions, v1alpha1.ConditionMonsReachable))
+}
+
+func TestMonThatAdvertisesAnotherAddressIsReported(t *testing.T) {
+	f := newReachFixture(t)
+	f.network.advertised = map[string]netip.Addr{
+		"242.0.0.1": netip.MustParseAddr("10.96.0.11"), "242.0.0.2": netip.MustParseAddr("242.0.0.2"),
+	}
+	require.Equal(t, "False (MonsUnreachable)", f.rounds(t, maxFailures))
+	_, status := f.object(t, "my-cluster")
+	message := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionMonsReachable).Message
+	require.Contains(t, message, `mon "a" advertises 10.96.0.11`)
+	require.NotContains(t, message, `mon "b"`)
+	require.Empty(t, f.reach.Unreachable("rook-ceph"), "a fallback Service would not help")
 }

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	logf "sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -96,8 +97,11 @@ func (w *Writer) writeSnapshot(ctx context.Context, snapshot inventory.Snapshot)
 				continue
 			}
 		}
-		if err := w.write(ctx, in, object); err != nil {
+		if err := w.write(ctx, in, object); err != nil && (isOwn(object) || in.Cluster == nil) {
 			return err
+		} else if err != nil {
+			// No decision reads this object.
+			logf.FromContext(ctx).Error(err, "Failed to write the status of an object without a CephCluster")
 		}
 	}
 	return nil

@@ -2,6 +2,7 @@ package status
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/netip"
 	"testing"
@@ -264,6 +265,7 @@ func TestStepsOfAMigrationAreStoredASecondApart(t *testing.T) {
 		export := kube.Object(mcs.ServiceExport.WithVersion("v1beta1"))
 		export.SetNamespace(osd.Namespace)
 		export.SetName(osd.Name())
+		export.SetLabels(v1alpha1.ManagedLabels())
 		w := newAPIServer(t, "true", cephCluster(), export)
 		options := fixture.ViewOptions(view.Readers{Cached: w, Live: w}, kube.Discovered{Mapper: w.RESTMapper()})
 		options.Store = store.New(
@@ -293,3 +295,19 @@ func TestStepsOfAMigrationAreStoredASecondApart(t *testing.T) {
 }
 
 func writerWith(o view.Options) *Writer { return NewWriter(view.New(o), o.Store) }
+
+func TestAnotherObjectThatCannotBeWrittenBlocksNoStep(t *testing.T) {
+	w := newAPIServer(t, "true", cephCluster(), kube.Named(v1alpha1.AddressesKind, "rook-ceph", "another"))
+	w.WithWatch = interceptor.NewClient(w.WithWatch, interceptor.Funcs{SubResourcePatch: func(
+		ctx context.Context, c client.Client, _ string, o client.Object, p client.Patch,
+		opts ...client.SubResourcePatchOption,
+	) error {
+		if o.GetName() == "another" {
+			return errors.New("etcdserver: request is too large")
+		}
+		return c.Status().Patch(ctx, o, p, opts...)
+	}})
+	require.NoError(t, w.writer.Write(t.Context(), "rook-ceph"))
+	_, status := w.object(t, "my-cluster")
+	require.NotEmpty(t, status.Conditions)
+}

@@ -130,7 +130,7 @@ func casesOfClusters() []stateCase {
 	wait := func(code reason.Code, edit func(*status.Input)) stateCase {
 		return stateCase{"the cluster is " + string(code), code, inProgress, unhealthy, edit}
 	}
-	unreachable := func(f *status.Input) { f.Attempts = status.Attempts{f.Daemons[0].Daemon: 10} }
+	unreachable := func(f *status.Input) { f.Attempts = status.Attempts{f.Daemons[0].Daemon: {Count: 10}} }
 	cases := []stateCase{
 		{"nothing is wrong", reason.Served, healthy, healthy, func(*status.Input) {}},
 		{"there is no CephCluster", reason.ClusterUnknown, unknown, unknown, func(f *status.Input) {
@@ -152,6 +152,7 @@ func casesOfClusters() []stateCase {
 		fault(reason.NetworkUnsupported, func(f *status.Input) { f.Cluster.Multus = "multus" }),
 		fault(reason.VersionTooOld, func(f *status.Input) { f.Cluster.RookVersion = "v1.10.13" }),
 		fault(reason.NoServiceExportKind, func(f *status.Input) { f.Cluster.Provider.LacksExportKind = true }),
+		fault(reason.MoveForeign, func(f *status.Input) { f.ForeignMove = &inventory.Move{Mon: "a"} }),
 		fault(reason.SettingInvalid, func(f *status.Input) { f.Cluster.Settings.Mistakes = []string{"it is no JSON"} }),
 		fault(reason.WriteDenied, func(f *status.Input) {
 			f.Denied = []inventory.Denial{{Kind: "ConfigMap", Name: "x"}, {Kind: rook.CephClusterKind, Name: "y"}}
@@ -222,6 +223,7 @@ var (
 		reason.ReconcileSkipped, reason.ClusterNotReady, reason.StatusOld, reason.CephUnhealthy, reason.MonCountDiffers,
 		reason.Unavailable, reason.Settling, reason.MonStopped, reason.MonReplaced, reason.MonLeftBehind,
 		reason.MonHostSpreading, reason.MonMoved, reason.MgrRestarts, reason.DaemonRestarts, reason.PodIPRestored,
+		reason.MigrationIncomplete,
 		reason.StepFailed,
 	}
 	stepsThatNeedAnAdmin = []reason.Code{

@@ -81,7 +81,7 @@ func nextStep(f method.Input, plan migration.Plan, published *v1alpha1.Migration
 			return f.Sentence(plan.Next, f.StateOf(d))
 		}
 	}
-	if f.Move == nil && plan.Next.Restarts() {
+	if f.Move == nil && plan.Next.Restarts() && plan.Next.Method != nil {
 		return plan.Next.Daemon.String() + " " + reason.Settling.Sentence()
 	}
 	return f.Sentence(plan.Next, plan.Why)

@@ -104,7 +104,7 @@ func TestStatusReportsADisabledNamespaceWithExports(t *testing.T) {
 	off.Labels = nil
 	require.NoError(t, c.Update(t.Context(), off))
 	const want = "namespace rook-ceph is disabled but has exported daemons: their addresses are no longer kept, and " +
-		"what Rook writes is not corrected (exports: 1). Enable the namespace again, or finish the way back " +
+		"what Rook writes is not corrected (exports: 1). If Ceph runs there, enable it again, or finish the way back " +
 		"(docs/uninstall.md)."
 	for _, asked := range []string{"", "rook-ceph"} {
 		form := statusOf(t, c, asked)

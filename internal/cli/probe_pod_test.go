@@ -157,7 +157,9 @@ func TestPodHasTheImageOfTheManager(t *testing.T) {
 	installed := &appsv1.Deployment{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "rook-clusterset", Name: "rook-clusterset"},
 	}
-	installed.Spec.Template.Spec.Containers = []corev1.Container{{Image: "registry.example/rook-clusterset:v9"}}
+	installed.Spec.Template.Spec.Containers = []corev1.Container{
+		{Name: "istio-proxy", Image: "sidecar"}, {Name: "manager", Image: "registry.example/rook-clusterset:v9"},
+	}
 	require.Equal(t, "registry.example/rook-clusterset:v9", manager.InstalledImage(installed, "v1"))
 	require.Equal(t, "ghcr.io/rook-clusterset/rook-clusterset:v1", manager.InstalledImage(&appsv1.Deployment{}, "v1"))
 }

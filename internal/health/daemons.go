@@ -40,6 +40,9 @@ func (e *examination) daemon(d inventory.Daemon) Finding {
 		return f
 	case f.Code == reason.KeepsClusterIP && e.IsLeftBehind(d):
 		f.Remedy = reason.MonLeftBehind.Remedy(e.Namespace, d.Daemon.Name())
+	case f.Code == reason.MoveUnconfirmed && e.step().Reason == reason.MonMoving:
+		// The end of a move takes several writes.
+		f.Class = reason.InProgress
 	case f.Code == reason.MonReplacing:
 		limit = e.Failover.Timeout + failoverSlack
 	case f.Class == reason.Healthy, f.Class == reason.Unhealthy:

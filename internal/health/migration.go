@@ -36,7 +36,7 @@ func (e *examination) waitsForMigration(d inventory.Daemon) bool {
 		return false
 	case e.TargetOf(d).Kind != inventory.GlobalIP:
 		return true
-	case step == reason.MigrationDone:
+	case step == reason.MigrationDone, step == reason.MigrationIncomplete:
 		return false
 	case d.KeepsClusterIP(), !d.Address.IsValid():
 		return true
@@ -52,7 +52,9 @@ func (e *examination) migration(daemons []Daemon, others []Finding) (f Finding, 
 	step, monHost := e.step(), e.RookMemory.MonHost
 	restartsMgrs := monHost.Changing || !monHost.Written.IsZero() && !monHost.MgrsRestarted
 	waiting := len(inventory.Filter(e.Daemons, e.waitsForMigration))
-	if waiting == 0 && !restartsMgrs {
+	// Without this, the cluster would count as rolled back.
+	isIncomplete := step.Reason == reason.MigrationIncomplete && !e.Cluster.WantsGlobalIPs()
+	if waiting == 0 && !restartsMgrs && !isIncomplete {
 		return Finding{}, false
 	}
 	state := reason.Reason{Code: e.Cluster.Goal().UnderWay, Detail: fmt.Sprintf("daemons that remain: %d", waiting)}

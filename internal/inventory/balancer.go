@@ -2,6 +2,7 @@ package inventory
 
 import (
 	"net/netip"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -45,6 +46,22 @@ func DaemonOfBalancer(service metav1.Object, app string) (rook.Daemon, bool) {
 // RequestedAddress returns the address that a LoadBalancer Service of rook-clusterset asks for, or none.
 func RequestedAddress(service *corev1.Service) netip.Addr {
 	return rook.AddressOrNone(service.Annotations[v1alpha1.AddressAnnotation])
+}
+
+// ServedAddresses returns the addresses in the status of a Service. Any user can write labels, annotations and the
+// spec, but only a load balancer, the leader or an admin can write the status.
+func ServedAddresses(service *corev1.Service) (addresses []netip.Addr) {
+	for _, entry := range service.Status.LoadBalancer.Ingress {
+		if address := rook.AddressOrNone(entry.IP); address.IsValid() {
+			addresses = append(addresses, address)
+		}
+	}
+	return addresses
+}
+
+// Serves returns whether the status of a Service has the address.
+func Serves(service *corev1.Service, address netip.Addr) bool {
+	return slices.Contains(ServedAddresses(service), address)
 }
 
 // IsRouted returns whether the leader writes the status of the Service.
@@ -121,13 +138,15 @@ func trimBalancer(trimmed, s *corev1.Service) {
 // MaxSourceRanges limits the entries of v1alpha1.SourceRangesAnnotation.
 const MaxSourceRanges = 32
 
-// StubBalancer returns the identity of a managed Service of the provider loadbalancer, which shows that a disabled
-// namespace still has exports. For any other Service it returns nil.
+// StubBalancer returns the identity and the address of a served Service of the provider loadbalancer, which shows that
+// a disabled namespace still has exports. For any other Service it returns nil.
 func StubBalancer(s *corev1.Service) *corev1.Service {
-	if _, isExport := DaemonOfBalancer(s, ExportApp); !isExport || !v1alpha1.IsManaged(s.Labels) {
+	served := ServedAddresses(s)
+	if _, isExport := DaemonOfBalancer(s, ExportApp); !isExport || len(served) == 0 || !v1alpha1.IsManaged(s.Labels) {
 		return nil
 	}
 	stub := &corev1.Service{ObjectMeta: rook.TrimMeta(s.ObjectMeta, rook.AppLabel, v1alpha1.ManagedLabel)}
 	stub.OwnerReferences = nil
+	stub.Status.LoadBalancer.Ingress = []corev1.LoadBalancerIngress{{IP: served[0].String()}}
 	return stub
 }

@@ -2,8 +2,10 @@ package inventory
 
 import (
 	"net/netip"
+	"strings"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -21,6 +23,8 @@ type Move struct {
 	// UID and Version identify the object.
 	UID     types.UID
 	Version string
+	// ObjectUID and DeploymentUID are the objects for which the leader has made it.
+	ObjectUID, DeploymentUID types.UID
 }
 
 // ReadMove reads a MonMove. It returns nil for nil, and for one whose addresses are none.
@@ -36,11 +40,54 @@ func ReadMove(u *unstructured.Unstructured) *Move {
 		Mon: text("mon"), From: rook.AddressOrNone(text("from")), To: rook.AddressOrNone(text("to")),
 		Since: rook.TimeOrNone(text("since")), ReturnCause: text("returnCause"),
 		UID: u.GetUID(), Version: u.GetResourceVersion(),
+		ObjectUID: types.UID(text("objectUID")), DeploymentUID: types.UID(text("deploymentUID")),
 	}
 	if !m.From.IsValid() || !m.To.IsValid() {
 		return nil
 	}
 	return m
+}
+
+// MoveAuthor says whether the leader has made a MonMove.
+type MoveAuthor int
+
+// The authors of a MonMove. Only an OwnMove is followed.
+const (
+	OwnMove MoveAuthor = iota
+	// UnfinishedMove was created by the leader, and lacks its own UID. Nothing has happened to the mon.
+	UnfinishedMove
+	// ForeignMove comes from a backup or from another client.
+	ForeignMove
+)
+
+// Author returns who has made the MonMove, given the Deployment of its mon, which can be nil. If Rook creates that
+// again during a move, it has the new address already.
+func (m *Move) Author(deployment *appsv1.Deployment) MoveAuthor {
+	isSame := deployment != nil && deployment.UID == m.DeploymentUID
+	switch {
+	case m.ObjectUID == "" && isSame:
+		return UnfinishedMove
+	case m.ObjectUID != m.UID:
+		return ForeignMove
+	case isSame, deployment == nil:
+		return OwnMove
+	}
+	if address, _ := rook.Address(deployment); address == m.To {
+		return OwnMove
+	}
+	return ForeignMove
+}
+
+// HasLostMove returns whether the Deployment of a mon got its address in a move that no container has confirmed, and
+// whose MonMove is gone. The monmap can still have the old address. The record and the annotation each show that,
+// because the first is lost with the status, and Rook removes the second.
+func (m Observed) HasLostMove() bool {
+	if m.Daemon.Type != rook.Mon || m.Move != nil || !m.Address.IsValid() {
+		return false
+	}
+	address, at, _ := strings.Cut(m.Rollout.Asked, " ")
+	isAnnotated := rook.AddressOrNone(address) == m.Address && !rook.TimeOrNone(at).IsZero()
+	return isAnnotated || m.Export.Asked.For == m.Address
 }
 
 // Of returns the move if it is that of the daemon, and otherwise nil. m can be nil.

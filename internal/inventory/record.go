@@ -68,7 +68,8 @@ type Migration struct {
 // UnderWay returns whether the replacement has begun and not ended.
 func (m Migration) UnderWay() bool { return !m.Since.IsZero() }
 
-// Asked is the last write of the leader that made admission change the address of a daemon other than a mon.
+// Asked is the last write of the leader that made admission change the address of a daemon. A mon has it until its move
+// is confirmed.
 type Asked struct {
 	// For is its new global IP, or none for the pod IP.
 	For netip.Addr

@@ -9,6 +9,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
@@ -20,6 +21,7 @@ type Rollout struct {
 	Replicas   int32
 	Generation int64
 	Version    string
+	UID        types.UID
 	// Available is true if the pod has the newest template and is ready.
 	Available bool
 	// Down is true if no pod is ready.
@@ -46,6 +48,7 @@ func ReadRollout(d *appsv1.Deployment) Rollout {
 	r := Rollout{
 		Replicas:          *cmp.Or(d.Spec.Replicas, new(int32(1))),
 		Generation:        d.Generation,
+		UID:               d.UID,
 		Version:           d.ResourceVersion,
 		HostNetwork:       d.Spec.Template.Spec.HostNetwork,
 		Skipped:           skipped,

@@ -41,6 +41,8 @@ type Snapshot struct {
 	AtPodIPs []Daemon
 	// Move is the move of a mon that is under way, or nil.
 	Move *Move
+	// UnfinishedMove and ForeignMove are a MonMove that is not followed, or nil.
+	UnfinishedMove, ForeignMove *Move
 	// Fallbacks are the fallback Services, also of daemons that do not exist any more.
 	Fallbacks []corev1.Service
 	// Denied has the writes of the leader that the API server denies.
@@ -103,11 +105,20 @@ func (s Snapshot) IsLeftBehind(d Daemon) bool {
 	return d.Daemon.Type == rook.Mon && d.Stopped && s.List.Mons > 0 && !d.Listed.IsValid()
 }
 
+// MoveProblem reports a MonMove that the leader has not made, or returns an empty Reason.
+func (s Snapshot) MoveProblem() reason.Reason {
+	if s.ForeignMove == nil {
+		return reason.Reason{}
+	}
+	return *reason.Errorf(reason.MoveForeign, "it names mon %q and %s", s.ForeignMove.Mon, s.ForeignMove.To)
+}
+
 // ClusterProblems returns the settings and faults that concern a whole CephCluster, for its events and its diagnosis.
 // It needs no daemons.
 func (s Snapshot) ClusterProblems() []reason.Reason {
 	c := s.ClusterOrSettings()
 	problems := []reason.Reason{c.NetworkProblem(), c.PortProblem(), s.ProviderProblem, c.Settings.Problem()}
+	problems = append(problems, s.MoveProblem())
 	if len(s.PeerOverlaps) > 0 {
 		problems = append(problems,
 			reason.Reason{Code: reason.PeerCIDROverlaps, Detail: strings.Join(s.PeerOverlaps, "; ")})

@@ -28,6 +28,8 @@ func (m Daemon) State(target Target) reason.Reason {
 		return reason.Reason{
 			Code: reason.MonMoving, Detail: "from " + m.Move.From.String() + " to " + m.Move.To.String(),
 		}
+	case m.HasLostMove():
+		return reason.Reason{Code: reason.MoveUnconfirmed, Detail: "its MonMove is lost"}
 	case target.Kind == ClusterIP && m.KeepsClusterIP():
 		return reason.Reason{Code: reason.AtClusterIP}
 	case m.Foreign:

@@ -126,6 +126,9 @@ func (o *Options) newReplica(ctx context.Context, config *rest.Config) (replica,
 	clients := resolver.Clients{
 		Cached: mgr.GetCache(), Live: r.live, Writer: mgr.GetClient(), Installed: r.installed, HasIndexes: true,
 	}
+	if clients.Served, err = o.addServedCache(ctx, r); err != nil {
+		return replica{}, err
+	}
 	r.store = store.New(store.Options{
 		Cached: clients.Cached, Live: clients.Live, Writer: clients.Writer, Installed: r.installed,
 		WriteInterval: statusInterval,
@@ -157,7 +160,7 @@ func (o *Options) addLeader(ctx context.Context, r replica) error {
 	}
 	var reach *status.Reach
 	if o.settings.ConnectToMons {
-		reach = status.NewReach(r.view, r.store, probe.Greet, r.mgr.GetLogger())
+		reach = status.NewReach(r.view, r.store, probe.Advertised, r.mgr.GetLogger())
 		if err := leader.Add(reach); err != nil {
 			return fmt.Errorf("add the connections to mons: %w", err)
 		}

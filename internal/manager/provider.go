@@ -6,9 +6,11 @@ import (
 	"time"
 
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/exporter/status"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/services"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 	"github.com/rook-clusterset/rook-clusterset/resolver/loadbalancer"
@@ -52,9 +54,19 @@ func (o *Options) addFallback(ctx context.Context, r replica, leader ctrl.Manage
 	fallbacks := &fallback.Reconciler{
 		View: r.view, Store: r.store, Writer: services.Writer{Client: r.mgr.GetClient(), Live: r.mgr.GetAPIReader()},
 		Ranges: ranges, Unreachable: reach.Unreachable, Now: time.Now,
+		Kinds: kube.Reader{Objects: r.mgr.GetCache(), Installed: r.installed},
 	}
 	if err := fallbacks.Setup(leader, inRanges); err != nil {
 		return fmt.Errorf("add the controller of fallback Services: %w", err)
 	}
 	return nil
+}
+
+// addServedCache returns resolver.Clients.Served, or nil if the provider loadbalancer is off.
+func (o *Options) addServedCache(ctx context.Context, r replica) (client.Reader, error) {
+	ranges, _ := resolver.ParseCIDRs(o.settings.LoadBalancerCIDRs...)
+	if len(ranges) == 0 {
+		return nil, nil
+	}
+	return addCache(ctx, r.mgr, loadbalancer.ServedOptions(ranges, r.scope))
 }

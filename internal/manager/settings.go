@@ -104,11 +104,13 @@ func MigrationSettings(s v1alpha1.ManagerSettings) method.Settings {
 	}
 }
 
-// InstalledImage returns the image in the Deployment of the manager. If that is empty, it returns the image of this
-// release.
+// InstalledImage returns the image in the Deployment of the manager. Other tools can inject containers there. Without
+// our own, it returns the image of this release.
 func InstalledImage(deployment *appsv1.Deployment, version string) string {
-	if containers := deployment.Spec.Template.Spec.Containers; len(containers) > 0 {
-		return containers[0].Image
+	for _, container := range deployment.Spec.Template.Spec.Containers {
+		if container.Name == "manager" {
+			return container.Image
+		}
 	}
 	return "ghcr.io/rook-clusterset/rook-clusterset:" + version
 }

@@ -404,9 +404,30 @@ func TestNewLeaderContinuesAfterACrashAtAnyWrite(t *testing.T) {
 	}
 }
 
-func TestOSDIsNotMarkedAfterAFailedWrite(t *testing.T) {
-	leader := newCluster(t).leader()
+func TestOSDIsMigratedWhileTheStatusCannotBeWritten(t *testing.T) {
+	c := newCluster(t)
+	leader := c.leader()
 	leader.writer.WriteStatus = func(context.Context, string) error { return errCrashed }
+	f := readLive(t, leader)
+	osd, _ := inventory.Find(f.Daemons, func(d inventory.Daemon) bool { return d.Daemon.Type == rook.OSD })
+	step := method.Step{Action: method.WriteDaemon, Daemon: osd.Daemon}
+	require.NoError(t, leader.writer.DryRun(t.Context(), f, step))
+	require.ErrorIs(t, leader.writer.Execute(t.Context(), readLive(t, leader), step), errCrashed, "it is reported")
+	osd, _ = readLive(t, leader).Find(osd.Daemon)
+	require.NotZero(t, osd.Export.Asked)
+	stored := &appsv1.Deployment{}
+	require.NoError(t, c.world.Get(t.Context(), osd.Daemon.Key(), stored))
+	require.Contains(t, stored.Annotations, v1alpha1.AskedAnnotation)
+}
+
+func TestOSDIsNotMarkedAfterAFailedWrite(t *testing.T) {
+	c := newCluster(t)
+	leader := c.leader()
+	leader.writer.Client = interceptor.NewClient(c.client, interceptor.Funcs{
+		Patch: func(context.Context, client.WithWatch, client.Object, client.Patch, ...client.PatchOption) error {
+			return errCrashed
+		},
+	})
 	facts, err := ReadInput(t.Context(), leader.view, ns, leader.settings, leader.now())
 	require.NoError(t, err)
 	i := slices.IndexFunc(facts.Daemons, func(d inventory.Daemon) bool { return d.Daemon.Type == rook.OSD })

@@ -60,7 +60,7 @@ func needs(f method.Input) (all method.Needs) {
 			all.Probes = append(all.Probes, own.Probes...)
 		}
 	}
-	if restartsMgrs(f) {
+	if restartsMgrs(f) || f.AwaitsMonHost() {
 		all.Pods = append(all.Pods, rook.Mgr.App())
 	}
 	return all

@@ -166,7 +166,7 @@ func (l *loop) try(ctx context.Context, input method.Input, step method.Step, is
 	if step.Action == method.Wait {
 		return nil
 	}
-	if step.Restarts() && (isPostponed || l.store.Denial(input.Namespace, stepTask) != nil) {
+	if step.Restarts() && step.Method != nil && (isPostponed || l.store.Denial(input.Namespace, stepTask) != nil) {
 		err = step.Method.DryRun(ctx, l.writer, input, step)
 	}
 	if err == nil && !isPostponed {

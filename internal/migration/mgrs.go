@@ -27,7 +27,17 @@ func noteMonHost(f method.Input) (method.Step, bool) {
 	step := method.Step{
 		Action: method.NoteMonHost, MonHost: v1alpha1.MonHost{Written: kube.Time(f.Now.UTC().Truncate(time.Second))},
 	}
+	// A time would depend on two clocks.
+	for _, pod := range f.Pods {
+		if isMgr(pod) {
+			step.MonHost.OldMgrs = append(step.MonHost.OldMgrs, pod.UID)
+		}
+	}
 	return step, f.AwaitsMonHost() && isWritten
+}
+
+func isMgr(pod inventory.Pod) bool {
+	return pod.App == rook.Mgr.App() && pod.Deployment == rook.Daemon{Type: rook.Mgr, ID: pod.ID}.Name()
 }
 
 // restartsMgrs returns whether mgrs can still have the old addresses of all mons.
@@ -42,16 +52,17 @@ func nextMgr(f method.Input) (method.Step, reason.Reason) {
 	var old []inventory.Pod
 	var starting []string
 	for _, pod := range f.Pods {
-		isSettled := !pod.ReadySince.IsZero() && f.Now.Sub(pod.ReadySince) >= f.Settings.Settle
+		isSettled := !pod.ReadySince.IsZero() && f.Now.Sub(f.Noted(pod.ReadySince)) >= f.Settings.Settle
 		switch {
-		case pod.App != rook.Mgr.App() || pod.Deployment != (rook.Daemon{Type: rook.Mgr, ID: pod.ID}).Name():
-		case pod.Created.Before(monHost.Written.Time) && !pod.Terminating:
+		case !isMgr(pod):
+		case slices.Contains(monHost.OldMgrs, pod.UID) && !pod.Terminating:
 			old = append(old, pod)
 		case pod.Terminating || !isSettled:
 			starting = append(starting, pod.Name)
 		}
 	}
 	if len(old) == 0 {
+		monHost.OldMgrs = nil
 		monHost.MgrsRestarted = true
 		return method.Step{Action: method.NoteMonHost, MonHost: monHost}, done(f)
 	}
@@ -65,6 +76,9 @@ func nextMgr(f method.Input) (method.Step, reason.Reason) {
 	}
 	step.Action = method.EvictMgr
 	step.Pod = next
+	if next.ReadySince.IsZero() || slices.Contains(f.Health.Checks, "MGR_DOWN") {
+		step.Exception = method.NotServing
+	}
 	return step, reason.Reason{Code: reason.MgrRestarts, Detail: "pod " + next.Name}
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -239,7 +240,7 @@ func TestStartOfAMove(t *testing.T) {
 			inPlace(migrated, drifted(monB, "242.0.0.9"), func(f *method.Input) {
 				f.Cluster.Settings.MonMethod = ""
 			}),
-			wait, "", reason.MigrationDone,
+			wait, "", reason.MigrationIncomplete,
 		},
 		"a drifted mon while the data is degraded": {
 			inPlace(migrated, drifted(monB, "242.0.0.9"), func(f *method.Input) {
@@ -437,7 +438,11 @@ func TestRestartOfTheMgrs(t *testing.T) {
 			f.RookMemory.MonHost.Written = metav1.NewTime(now.Add(-10 * time.Minute))
 			for i, created := range []time.Duration{createdA, createdB} {
 				id := string(rune('a' + i))
+				if created == time.Hour {
+					f.RookMemory.MonHost.OldMgrs = append(f.RookMemory.MonHost.OldMgrs, types.UID(id))
+				}
 				f.Pods = append(f.Pods, inventory.Pod{
+					UID:  types.UID(id),
 					Name: "rook-ceph-mgr-" + id + "-1-x", Deployment: "rook-ceph-mgr-" + id, App: "rook-ceph-mgr",
 					ID:      id,
 					Created: now.Add(-created), ReadySince: now.Add(-created), IsActiveMgr: id == "a",
@@ -461,6 +466,20 @@ func TestRestartOfTheMgrs(t *testing.T) {
 		"the new standby is too young": {
 			inPlace(migrated, mgrs(time.Hour, time.Second)), wait, "a", reason.Unavailable,
 		},
+		"the clock of the leader is ahead": {
+			inPlace(migrated, mgrs(20*time.Minute, 20*time.Minute)), note, "", reason.MigrationDone,
+		},
+		"Ceph has an error": {
+			inPlace(migrated, mgrs(time.Hour, time.Hour), func(f *method.Input) { f.Health.Status = rook.HealthError }),
+			wait, "b", reason.CephUnhealthy,
+		},
+		"no mgr works": {
+			inPlace(migrated, mgrs(time.Hour, time.Hour), unhealthyCluster("MGR_DOWN")), evict, "b", reason.MgrRestarts,
+		},
+		"an admin protects the mgr": {inPlace(migrated, mgrs(time.Hour, time.Hour), func(f *method.Input) {
+			f.AtPodIPs = []inventory.Daemon{daemon(rook.Mgr, "b", 12)}
+			f.AtPodIPs[0].Rollout.Skipped = true
+		}), wait, "b", reason.ReconcileSkipped},
 		"then the active one": {inPlace(migrated, mgrs(time.Hour, time.Minute)), evict, "a", reason.MgrRestarts},
 		"both are new":        {inPlace(migrated, mgrs(time.Minute, time.Minute)), note, "", reason.MigrationDone},
 		"paused": {

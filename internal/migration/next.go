@@ -1,6 +1,7 @@
 package migration
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/move"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/replace"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/roll"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // Methods returns the ways in which daemons get to their targets. A namespace uses the first one that is for the type
@@ -35,7 +37,8 @@ func Next(f method.Input) (method.Step, reason.Reason) {
 	}
 	daemons := remaining(f)
 	if len(daemons) == 0 {
-		return last(f)
+		step, why := last(f)
+		return gated(f, step, why)
 	}
 	next := daemons[0]
 	m := f.MethodFor(next.Daemon.Type)
@@ -44,13 +47,52 @@ func Next(f method.Input) (method.Step, reason.Reason) {
 	}
 	step, why := m.Begin(f, next)
 	step.Method = m
+	if step.Exception == method.NoException {
+		if later, why := laterObstacle(f, daemons); why.Code != "" {
+			return method.Step{Daemon: later}, why
+		}
+	}
+	return gated(f, step, why)
+}
+
+// gated returns the step, or the wait for method.Gate.
+func gated(f method.Input, step method.Step, why reason.Reason) (method.Step, reason.Reason) {
+	if blocker, isBlocked := method.Gate(f, step); isBlocked {
+		return method.Step{Daemon: step.Daemon}, blocker
+	}
 	return step, why
+}
+
+// laterObstacle returns a lasting reason why daemons of another type cannot follow the first one. Its restart would
+// then be in vain. It checks each mon, and the first daemon of each other type. Single daemons that are blocked come
+// last, and hold up no other.
+func laterObstacle(f method.Input, daemons []inventory.Daemon) (rook.Daemon, reason.Reason) {
+	first := daemons[0]
+	isChecked := map[rook.Type]bool{first.Daemon.Type: true}
+	for _, d := range daemons {
+		kind := d.Daemon.Type
+		hasOtherGoal := f.LeavesGlobalIP(d) != f.LeavesGlobalIP(first)
+		if isChecked[kind] || hasOtherGoal || f.MethodFor(kind).Rank(f, d) == method.RankBlocked {
+			continue
+		}
+		isChecked[kind] = kind != rook.Mon
+		if why := blockedBy(f, d, isLasting); why.Code != "" {
+			return d.Daemon, why
+		}
+	}
+	return rook.Daemon{}, reason.Reason{}
 }
 
 // continued returns the step of the first method that has to act on what it has begun, or else the first wait.
 func continued(f method.Input) (wait method.Step, waitsFor reason.Reason) {
 	for _, m := range f.Methods {
 		step, why := m.Continue(f)
+		if blocker, isBlocked := method.Gate(f, step); isBlocked {
+			if _, isUnderWay := m.UnderWay(f); !isUnderWay {
+				continue
+			}
+			step, why = method.Step{Daemon: step.Daemon}, blocker
+		}
 		if step.Action != method.Wait {
 			step.Method = m
 			return step, why
@@ -97,9 +139,22 @@ func blockedBy(f method.Input, d inventory.Daemon, isSelected func(method.Precon
 }
 
 func isLasting(p method.Precondition) bool  { return p.IsLasting }
+func endsPause(p method.Precondition) bool  { return p.EndsPause }
 func isOfDaemon(p method.Precondition) bool { return p.IsOfDaemon }
 
-func done(f method.Input) reason.Reason { return reason.Reason{Code: f.Cluster.Goal().Done} }
+// done returns the state after the last step. The migration is only done if each address is the target, also that of a
+// daemon which no method takes.
+func done(f method.Input) reason.Reason {
+	incomplete := method.About(f.Daemons, reason.MigrationIncomplete, "", func(d inventory.Daemon) bool {
+		if d.Listed.IsValid() && !d.Address.IsValid() && !d.Export.New {
+			// The mon does not run now, and returns at this address.
+			d.Deployed = true
+			d.Address = d.Listed
+		}
+		return f.Cluster.IsOffTarget(d) && !f.IsLeftBehind(d)
+	})
+	return cmp.Or(incomplete, reason.Reason{Code: f.Cluster.Goal().Done})
+}
 
 // last returns the next step after all daemons have their addresses.
 func last(f method.Input) (method.Step, reason.Reason) {

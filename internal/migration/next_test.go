@@ -807,7 +807,7 @@ func TestNextStep(t *testing.T) {
 			global(&f.Daemons[osd0])
 			f.Daemons[osd1].Daemon.Cluster = ""
 			return f
-		}(), method.Wait, "", reason.MigrationDone, ""},
+		}(), method.Wait, "", reason.MigrationIncomplete, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			step, why := migration.Next(*c.facts)

@@ -29,7 +29,7 @@ func pausesRook(f method.Input, step method.Step) bool {
 	}
 	if f.Cluster.Paused() {
 		daemons := remaining(f)
-		canContinue := len(daemons) > 0 && blockedBy(f, daemons[0], isLasting).Code == ""
+		canContinue := len(daemons) > 0 && blockedBy(f, daemons[0], endsPause).Code == ""
 		return canContinue && f.Now.Sub(f.Noted(f.Cluster.PausedSince)) < inventory.PauseLimit
 	}
 	return step.NeedsPause

@@ -42,7 +42,7 @@ func DecideReload(f ReloadInput, now time.Time) (reload bool, requeueAfter time.
 	case f.Failover:
 		return false, failoverRetry
 	}
-	if left := reloadInterval - now.Sub(f.RookMemory.ReloadRequested); left > 0 {
+	if left := reloadInterval - now.Sub(inventory.Past(f.RookMemory.ReloadRequested, now)); left > 0 {
 		return false, max(left, time.Second)
 	}
 	return true, reloadInterval
@@ -54,7 +54,7 @@ func (f ReloadInput) isOperatorRunning(now time.Time) bool {
 	if f.Operator.Known {
 		return f.Operator.Running
 	}
-	return now.Sub(f.RookMemory.Written) < operatorTimeout
+	return now.Sub(inventory.Past(f.RookMemory.Written, now)) < operatorTimeout
 }
 
 // IsTokenCorrect returns whether Rook has written the peer token since its memory is correct. Rook writes it in each

@@ -32,6 +32,10 @@ func TestDecideReload(t *testing.T) {
 			corrected: "b=10.96.0.2:6789", phase: "Ready", operator: there,
 			requested: fixture.Noon.Add(-30 * time.Second), requeueAfter: 90 * time.Second,
 		},
+		"the time of the last request is in the future": {
+			corrected: "b=10.96.0.2:6789", phase: "Ready", operator: there, requested: fixture.Noon.AddDate(1, 0, 0),
+			reload: true, requeueAfter: 2 * time.Minute,
+		},
 		"a reload was requested two minutes ago": {
 			corrected: "b=10.96.0.2:6789", phase: "Ready", operator: there,
 			requested: fixture.Noon.Add(-2 * time.Minute), reload: true, requeueAfter: 2 * time.Minute,

@@ -133,7 +133,7 @@ func (r RookMemory) After(w OperatorWrite, now time.Time) (RookMemory, bool) {
 		after.Operator = w.Operator
 		after.TokenCorrectSince = time.Time{}
 		// This time only shows that the operator is running, so it need not be exact.
-		if now.Sub(r.Written) > writtenGrain {
+		if now.Sub(inventory.Past(r.Written, now)) > writtenGrain {
 			after.Written = now.UTC().Truncate(time.Second)
 		}
 	}

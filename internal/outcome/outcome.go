@@ -26,17 +26,17 @@ type Outcome struct {
 	Do      string  `json:"do,omitempty"`
 }
 
-// Pass returns a outcome that needs no action.
+// Pass returns an outcome that needs no action.
 func Pass(format string, args ...any) Outcome {
 	return Outcome{Verdict: OK, Found: fmt.Sprintf(format, args...)}
 }
 
-// Warn returns a outcome that is a risk. do is the remedy.
+// Warn returns an outcome that is a risk. do is the remedy.
 func Warn(do, format string, args ...any) Outcome {
 	return Outcome{Verdict: Warning, Found: fmt.Sprintf(format, args...), Do: do}
 }
 
-// Fail returns a outcome that is a fault. do is the remedy.
+// Fail returns an outcome that is a fault. do is the remedy.
 func Fail(do, format string, args ...any) Outcome {
 	return Outcome{Verdict: Failure, Found: fmt.Sprintf(format, args...), Do: do}
 }

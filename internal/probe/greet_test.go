@@ -1,61 +1,36 @@
 package probe
 
 import (
-	"bytes"
-	"context"
-	"net/netip"
+	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
 )
 
-func TestGreet(t *testing.T) {
-	for name, c := range map[string]struct {
-		says string
-		want string
-	}{
-		"msgr v2":                     {"ceph v2\n\x10\x00", ""},
-		"msgr v1":                     {"ceph v027", ""},
-		"another server":              {"SSH-2.0-OpenSSH", "this is not Ceph"},
-		"a server that sends nothing": {"", "wait for the banner of Ceph"},
+func TestAdvertised(t *testing.T) {
+	address := make([]byte, legacySize)
+	copy(address[8:], []byte{0, 2, 0x1a, 0x85, 242, 0, 0, 10})
+	for name, c := range map[string]struct{ says, want, fault string }{
+		"msgr1":             {says: bannerV1 + string(address) + string(address), want: "242.0.0.10"},
+		"msgr2":             {says: bannerV2, want: "invalid IP"},
+		"only the banner":   {says: bannerV1, fault: "wait for the address"},
+		"another protocol":  {says: "HTTP/1.1 400 Bad Request", fault: "HTTP/1.1"},
+		"the daemon closes": {fault: "wait for the banner"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				ctx, cancel := context.WithTimeout(t.Context(), time.Second)
-				defer cancel()
-				err := readGreeting(ctx, connect(saying([]byte(c.says))))
-				if c.want == "" {
-					require.NoError(t, err)
-				} else {
-					require.ErrorContains(t, err, c.want)
-				}
-			})
-		})
-	}
-	require.NoError(t, Greet(t.Context(), serve(t, ceph(EntityMon, maxAnswer)), time.Minute))
-	require.Error(t, Greet(t.Context(), netip.MustParseAddrPort("127.0.0.1:1"), time.Minute))
-}
-
-func TestAdvertisedAddress(t *testing.T) {
-	for name, c := range map[string]struct {
-		says          []byte
-		want, problem string
-	}{
-		"msgr v1 has it":         {says: recorded(t, "mon-v1"), want: "10.9.0.1"},
-		"msgr v2 does not":       {says: []byte("ceph v2\n\x10\x00"), want: "invalid IP"},
-		"only the banner of v1":  {says: []byte("ceph v027"), problem: "wait for the address"},
-		"another server answers": {says: []byte("SSH-2.0-OpenSSH"), problem: "this is not Ceph"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			advertised, err := readAdvertised(bytes.NewReader(c.says))
-			if c.problem != "" {
-				require.ErrorContains(t, err, c.problem)
+			got, err := readAdvertised(strings.NewReader(c.says))
+			if c.fault != "" {
+				require.ErrorContains(t, err, c.fault)
 				return
 			}
 			require.NoError(t, err)
-			require.Equal(t, c.want, advertised.String())
+			require.Equal(t, c.want, got.String())
 		})
 	}
+
+	_, err := Advertised(t.Context(), serve(t, ceph(EntityMon, maxAnswer)), time.Minute)
+	require.NoError(t, err)
+	_, err = Advertised(t.Context(), serve(t, saying(nil)), 50*time.Millisecond)
+	require.Error(t, err, "a silent peer")
 }

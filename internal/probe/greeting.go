@@ -40,20 +40,9 @@ func DecodeGreeting(b []byte) (Greeting, error) {
 	return Greeting{Advertised: advertised, Seen: seen}, nil
 }
 
-// Greet returns nil if a Ceph daemon answers at the address within the timeout. Ceph sends its banner first, so Greet
-// sends nothing, and the daemon logs nothing.
-func Greet(ctx context.Context, endpoint netip.AddrPort, timeout time.Duration) error {
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", endpoint.String())
-	if err != nil {
-		return err
-	}
-	return readGreeting(ctx, conn)
-}
-
-// Advertised is Greet, and also returns the address that the daemon advertises. It is invalid for a port of msgr2,
-// where a daemon does not tell it before the authentication.
+// Advertised returns the address that the Ceph daemon at the endpoint advertises, or an error if none answers within
+// the timeout. The address is invalid for a port of msgr2, where a daemon does not tell it before the authentication.
+// Ceph sends its banner first, so Advertised sends nothing, and the daemon logs nothing.
 func Advertised(ctx context.Context, endpoint netip.AddrPort, timeout time.Duration) (netip.Addr, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -80,14 +69,6 @@ func readAdvertised(conn io.Reader) (netip.Addr, error) {
 	}
 	greeting, err := DecodeGreeting(received)
 	return greeting.Advertised.Addr(), err
-}
-
-// readGreeting returns nil if the first bytes are a banner of Ceph, and closes the connection.
-func readGreeting(ctx context.Context, conn net.Conn) error {
-	defer func() { _ = conn.Close() }()
-	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
-	_, err := readBanner(conn, make([]byte, len(bannerV2)))
-	return err
 }
 
 // readBanner fills first, which has the length of bannerV2, and returns whether it begins the banner of msgr v1.

@@ -46,7 +46,7 @@ func NewBalancer(d rook.Daemon, cluster inventory.Cluster, b Balancer) *corev1.S
 	maps.Copy(annotations, b.Annotations)
 	annotations[v1alpha1.AddressAnnotation] = b.Address.String()
 	// fmt prints maps in the order of their keys.
-	hash := sha256.Sum256(fmt.Appendf(nil, "%q%q", cluster.Settings.Services.Labels, annotations))
+	hash := sha256.Sum256(fmt.Appendf(nil, "%q%q%q", cluster.Settings.Services.Labels, annotations, b.SourceRanges))
 	annotations[v1alpha1.MetadataHashAnnotation] = fmt.Sprintf("%x", hash[:8])
 	service.Annotations = annotations
 

@@ -79,11 +79,16 @@ func configuredPort(port int32) corev1.ServicePort {
 // KeepPorts adds the ports of earlier settings that the existing Service has to the wanted one. An OSD advertises them
 // until it restarts, and no object shows when it did.
 func KeepPorts(wanted, existing *corev1.Service) {
+	if wanted.Labels[rook.DaemonTypeLabel] != string(rook.OSD) {
+		return
+	}
+	// Ceph does not run as root, so an OSD has never had a lower port.
+	const lowestPort = 1024
 	for _, port := range existing.Spec.Ports {
 		isWanted := slices.ContainsFunc(wanted.Spec.Ports, func(p corev1.ServicePort) bool {
 			return p.Port == port.Port
 		})
-		if kept := configuredPort(port.Port); !isWanted && port.Name == kept.Name &&
+		if kept := configuredPort(port.Port); !isWanted && port.Name == kept.Name && port.Port >= lowestPort &&
 			len(wanted.Spec.Ports) < rook.MaxEntries {
 			wanted.Spec.Ports = append(wanted.Spec.Ports, kept)
 		}

@@ -14,7 +14,7 @@ import (
 // NeedsUpdate returns whether an existing Service has to be written. A typing error in the settings must not remove the
 // labels or the source ranges that it has.
 func NeedsUpdate(service, wanted *corev1.Service, asked settings.Namespace) bool {
-	return !asked.HasMistake() && !Satisfies(service, wanted, asked.Services)
+	return !asked.ServicesInDoubt && !Satisfies(service, wanted, asked.Services)
 }
 
 // Satisfies returns whether applying the wanted Service would change nothing. The caches have only a hash of the labels
@@ -28,11 +28,7 @@ func Satisfies(service, wanted *corev1.Service, added settings.ServiceMetadata) 
 		}
 	}
 	for _, port := range wanted.Spec.Ports {
-		isPort := func(other corev1.ServicePort) bool {
-			return other.Name == port.Name && other.Port == port.Port && other.TargetPort == port.TargetPort &&
-				other.Protocol == port.Protocol
-		}
-		if !slices.ContainsFunc(service.Spec.Ports, isPort) {
+		if !hasPort(service, port) {
 			return false
 		}
 	}
@@ -58,4 +54,11 @@ func satisfiesBalancer(service, wanted *corev1.Service) bool {
 		service.Spec.ExternalTrafficPolicy == wanted.Spec.ExternalTrafficPolicy &&
 		service.Spec.LoadBalancerIP == wanted.Spec.LoadBalancerIP &&
 		slices.Equal(service.Spec.LoadBalancerSourceRanges, wanted.Spec.LoadBalancerSourceRanges)
+}
+
+func hasPort(service *corev1.Service, port corev1.ServicePort) bool {
+	return slices.ContainsFunc(service.Spec.Ports, func(other corev1.ServicePort) bool {
+		return other.Name == port.Name && other.Port == port.Port && other.TargetPort == port.TargetPort &&
+			other.Protocol == port.Protocol
+	})
 }

@@ -30,6 +30,8 @@ type Namespace struct {
 	// default can be the opposite of what the admin meant. So while there is a mistake, no step of a migration begins,
 	// no daemon loses its global IP, and no Service is opened wider.
 	Mistakes []string
+	// ServicesInDoubt is true if a mistake can concern the Services, for example their source ranges.
+	ServicesInDoubt bool
 }
 
 // HasMistake returns whether the admin can have meant something else than the fields say.
@@ -49,25 +51,29 @@ func Read(namespace metav1.Object) Namespace {
 	var s Namespace
 	for _, e := range entries(namespace) {
 		if err := e.readInto(&s); err != nil {
-			s.Mistakes = append(s.Mistakes,
-				fmt.Sprintf("%s %s of namespace %s %v", e.place, e.name, namespace.GetName(), err))
+			s.addMistake(e, fmt.Sprintf("%s %s of namespace %s %v", e.place, e.name, namespace.GetName(), err))
 		}
 	}
 	return s
 }
 
-// OnCluster returns a mistake for each of our keys on a CephCluster, where it has no effect.
-func OnCluster(cluster metav1.Object) (mistakes []string) {
+// AddCluster adds a mistake for each of our keys on the CephCluster, where it has no effect.
+func (s *Namespace) AddCluster(cluster metav1.Object) {
 	for _, e := range entries(cluster) {
-		mistakes = append(mistakes, fmt.Sprintf(
-			"%s %s of CephCluster %s has no effect there: remove it, and set it on the namespace",
-			e.place, e.name, cluster.GetName()))
+		s.addMistake(e,
+			fmt.Sprintf("%s %s of CephCluster %s has no effect there: remove it, and set it on the namespace",
+				e.place, e.name, cluster.GetName()))
 	}
-	return mistakes
 }
 
-// Keep returns the labels and annotations that Read and OnCluster need, within a bounded size. A value that is too long
-// stays too long.
+func (s *Namespace) addMistake(e entry, text string) {
+	s.Mistakes = append(s.Mistakes, text)
+	// All settings of the Services are annotations.
+	s.ServicesInDoubt = s.ServicesInDoubt || e.key == nil || e.key.Place == Annotation
+}
+
+// Keep returns the labels and annotations that Read and AddCluster need, within a bounded size. A value that is too
+// long stays too long.
 func Keep(object metav1.Object) (labels, annotations map[string]string) {
 	kept := map[Place]map[string]string{}
 	for _, e := range entries(object) {

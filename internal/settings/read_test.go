@@ -2,6 +2,7 @@ package settings_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -54,12 +55,13 @@ func TestMistakeNamesTheKeyAndTheRemedy(t *testing.T) {
 		"an unknown method":       {entries{"mon-migration": "inplace"}, nil, "mon-migration", "replace or in-place"},
 	} {
 		t.Run(name, func(t *testing.T) {
+			isUnknown := strings.Contains(name, "misspelled")
 			written := namespace(c.labels, c.annotations)
 			got := settings.Read(written)
 			require.Len(t, got.Mistakes, 1)
 			require.Contains(t, got.Mistakes[0], settings.Prefix+c.key+" of namespace rook-ceph")
 			require.Contains(t, got.Mistakes[0], c.remedy)
-			require.Equal(t, settings.Namespace{Mistakes: got.Mistakes}, got)
+			require.Equal(t, settings.Namespace{Mistakes: got.Mistakes, ServicesInDoubt: isUnknown}, got)
 
 			cached := &metav1.ObjectMeta{Name: written.Name}
 			cached.Labels, cached.Annotations = settings.Keep(written)

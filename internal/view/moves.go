@@ -23,9 +23,23 @@ import (
 
 // Move returns the move of a mon that is under way in the namespace, or nil.
 func (v *View) Move(ctx context.Context, namespace string) (*inventory.Move, error) {
+	moves, err := v.Moves(ctx, namespace)
+	return moves[inventory.OwnMove], err
+}
+
+// Moves returns the MonMove of a namespace by its author. It has at most one entry.
+func (v *View) Moves(ctx context.Context, namespace string) (map[inventory.MoveAuthor]*inventory.Move, error) {
 	key := types.NamespacedName{Namespace: namespace, Name: v1alpha1.MonMoveName}
 	found, err := v.kinds.Get(ctx, v1alpha1.MonMoveKind.GroupKind(), key)
-	return inventory.ReadMove(found), ignoreForbidden(err)
+	move := inventory.ReadMove(found)
+	if move == nil {
+		return nil, ignoreForbidden(err)
+	}
+	deployment, err := v.Deployment(ctx, namespace, rook.Daemon{Type: rook.Mon, ID: move.Mon}.Name())
+	if err != nil {
+		return nil, err
+	}
+	return map[inventory.MoveAuthor]*inventory.Move{move.Author(deployment): move}, nil
 }
 
 // MissingForMoves returns the object of the installation without which no mon can move, or "". It reads the API server.

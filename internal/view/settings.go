@@ -33,7 +33,7 @@ func (v *View) settingsWith(
 		asked = settings.Read(found)
 	}
 	if cluster != nil {
-		asked.Mistakes = append(asked.Mistakes, settings.OnCluster(cluster)...)
+		asked.AddCluster(cluster)
 	}
 	return asked, err
 }
@@ -57,7 +57,7 @@ func cannotBegin(
 		}
 		hasMons = hasMons || hasAddress
 	}
-	if !hasMons {
+	if !hasMons || !cluster.WantsGlobalIPs() {
 		return false
 	}
 	// The leader reports an error.

@@ -85,9 +85,13 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (inventory.Snapsh
 		return inventory.Snapshot{}, err
 	}
 	s.List = monlist.Summarize(endpoints)
-	if s.Move, err = v.Move(ctx, namespace); err != nil {
+	moves, err := v.Moves(ctx, namespace)
+	if err != nil {
 		return inventory.Snapshot{}, err
 	}
+	s.Move = moves[inventory.OwnMove]
+	s.UnfinishedMove = moves[inventory.UnfinishedMove]
+	s.ForeignMove = moves[inventory.ForeignMove]
 	observed := withMove(combine(namespace, exports, services, deployments), s.Move)
 	daemons := make(map[string]inventory.Daemon, len(observed))
 	for name, d := range observed {
@@ -142,7 +146,9 @@ func inOrder(
 		if isAtPodIP && d.Deployed {
 			atPodIPs = append(atPodIPs, d)
 		}
-		hasOnlyService := !d.Export.Exists && !d.Deployed && !d.Listed.IsValid()
+		// An export of another owner is only a problem for a daemon that needs its name.
+		hasExport := d.Export.Managed || d.Export.Exists && len(d.ClusterIPs) > 0
+		hasOnlyService := !hasExport && !d.Deployed && !d.Listed.IsValid()
 		return isAtPodIP || hasOnlyService
 	})
 	return managed, atPodIPs

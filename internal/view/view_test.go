@@ -676,3 +676,14 @@ func answerWith(v *view.View, answer func(resolver.Request) (netip.Addr, *reason
 type withIPv6 struct{ resolver.Provider }
 
 func (withIPv6) Properties() inventory.Provider { return inventory.Provider{AllowsIPv6: true} }
+
+func TestExportOfAnotherOwnerOnlyConcernsADaemonWithItsName(t *testing.T) {
+	ofNoDaemon, ofNewMon := export("rook-ceph-osd-99"), export("rook-ceph-mon-a")
+	ofNoDaemon.SetLabels(nil)
+	ofNewMon.SetLabels(nil)
+	v := viewOf(t, ofNoDaemon, ofNewMon, service("rook-ceph-mon-a", rook.MonApp, "10.96.0.1"))
+	s, err := v.Snapshot(t.Context(), namespace)
+	require.NoError(t, err)
+	require.Len(t, s.Daemons, 1)
+	require.Equal(t, reason.ExportForeign, s.StateOf(s.Daemons[0]).Code)
+}

@@ -34,10 +34,10 @@ patches:
   - target: {kind: ValidatingAdmissionPolicy, name: rook-clusterset-load-balancers}
     patch: |
       - op: test
-        path: /spec/variables/21/name
+        path: /spec/variables/23/name
         value: inFallbackRanges
       - op: replace
-        path: /spec/variables/21/expression
+        path: /spec/variables/23/expression
         value: '''RANGES''.split('','').exists(r, cidr(r).containsIP(variables.address))'
 replacements:
   - source: {kind: ConfigMap, name: rook-clusterset-fallback, fieldPath: data.cidrs}
@@ -46,5 +46,5 @@ replacements:
         fieldPaths: ["spec.template.spec.containers.0.args.[=--fallback-cidr=RANGES]"]
         options: {delimiter: "=", index: 1}
       - select: {kind: ValidatingAdmissionPolicy, name: rook-clusterset-load-balancers}
-        fieldPaths: ["spec.variables.21.expression"]
+        fieldPaths: ["spec.variables.23.expression"]
         options: {delimiter: "'", index: 1}

@@ -43,26 +43,26 @@ patches:
   - target: {kind: ValidatingAdmissionPolicy, name: rook-clusterset-load-balancers}
     patch: |
       - op: test
-        path: /spec/variables/20/name
+        path: /spec/variables/22/name
         value: inLoadBalancerRanges
       - op: replace
-        path: /spec/variables/20/expression
+        path: /spec/variables/22/expression
         value: '''RANGES''.split('','').exists(r, cidr(r).containsIP(variables.address))'
       - op: test
-        path: /spec/variables/22/name
+        path: /spec/variables/24/name
         value: inNamespaceRange
       - op: replace
-        path: /spec/variables/22/expression
+        path: /spec/variables/24/expression
         value: '[variables.namespaceAnnotations[?''rook-clusterset.io/cidr''].orValue('''').trim()].all(r,
-          isCIDR(r) ? cidr(r).containsIP(variables.address) : r != '''' && variables.creates)'
+          isCIDR(r) ? cidr(r).containsIP(variables.address) : r != '''' && variables.begins)'
       - op: test
-        path: /spec/variables/23/name
+        path: /spec/variables/25/name
         value: hasNamespaceSourceRanges
       - op: replace
-        path: /spec/variables/23/expression
+        path: /spec/variables/25/expression
         value: |-
-          variables.creates && (size(variables.namespaceSourceRanges) == 0 ||
-            variables.namespaceSourceRanges.exists(r, !isCIDR(r) || cidr(r) != cidr(r).masked())) ||
+          variables.begins && (size(variables.namespaceSourceRanges) == 0 ||
+            variables.namespaceSourceRanges.exists(r, !isCIDR(r))) ||
           [[dyn(variables.sourceRanges), dyn(variables.namespaceSourceRanges)].map(l, l.map(r, string(cidr(r).masked())))].all(l, l[0].all(r, r in l[1]) && l[1].all(r, r in l[0]))
 replacements:
   - source: {kind: ConfigMap, name: rook-clusterset-load-balancer, fieldPath: data.cidrs}
@@ -71,5 +71,5 @@ replacements:
         fieldPaths: ["spec.template.spec.containers.0.args.[=--load-balancer-cidr=RANGES]"]
         options: {delimiter: "=", index: 1}
       - select: {kind: ValidatingAdmissionPolicy, name: rook-clusterset-load-balancers}
-        fieldPaths: ["spec.variables.20.expression"]
+        fieldPaths: ["spec.variables.22.expression"]
         options: {delimiter: "'", index: 1}

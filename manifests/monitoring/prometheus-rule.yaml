@@ -181,11 +181,12 @@ spec:
     - name: rook-clusterset-admission
       rules:
         - alert: RookClustersetDaemonsRejected
-          # The excluded reasons concern one replica or client and not the daemon, or have an alert of their own.
+          # The excluded reasons concern one replica or client and not the daemon, or have an alert of their own. One burst of too_many_held is normal.
           expr: >-
             sum by (reason) (increase(rook_clusterset_admissions_total{object="deployment",action="refused",
-            reason!~"shutting_down|client_gone|internal_fault"}[30m])) > 2
+            reason!~"shutting_down|too_many_held|client_gone|internal_fault"}[30m])) > 2
             unless on (reason) label_replace(rook_clusterset_daemon_state{class="unhealthy"}, "reason", "$1", "state", "(.*)")
+            or sum by (reason) (increase(rook_clusterset_admissions_total{reason="too_many_held"}[10m])) > 0
           for: 15m
           labels: {severity: warning}
           annotations:

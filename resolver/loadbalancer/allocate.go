@@ -33,6 +33,8 @@ func (p *Provider) Ensure(ctx context.Context, need resolver.Need) (result resol
 		return result, nil
 	}
 	isMissing := !need.Leader.Export.Exists
+	// The load balancer can have given the address to another Service. An OSD has no other one.
+	p.isChoosing = need.IsWanted && need.Daemon.Type != rook.OSD && !need.Leader.Export.Ready()
 	if isMissing {
 		if result.Refusal, err = p.Obstacle(ctx, need.Daemon, need.Cluster.Settings); err != nil {
 			return resolver.Result{KeepsRecord: true}, err
@@ -41,27 +43,44 @@ func (p *Provider) Ensure(ctx context.Context, need resolver.Need) (result resol
 	if !need.IsWanted || result.Refusal != nil {
 		return result, nil
 	}
-	err = p.Allocate(ctx, need.Daemon, need.Cluster)
-	return resolver.Result{Created: isMissing && err == nil}, err
+	result.Event, err = p.allocate(ctx, need.Daemon, need.Cluster)
+	result.Created = isMissing && err == nil
+	if p.isChoosing {
+		result.RequeueAfter = networksAgeWithProblem
+	}
+	return result, err
 }
 
-// Allocate creates or corrects the Service of a daemon. The caches only show whether there is something to do. Each
-// write follows from a read of the API server, so that two daemons never get the same address.
-func (p *Provider) Allocate(ctx context.Context, d rook.Daemon, cluster inventory.Cluster) error {
+// allocate creates or corrects the Service of a daemon, and returns the event about a repair. The caches only show
+// whether there is something to do. Each write follows from a read of the API server, so that two daemons never get the
+// same address.
+func (p *Provider) allocate(
+	ctx context.Context, d rook.Daemon, cluster inventory.Cluster,
+) (none reason.Reason, _ error) {
 	s, err := p.next(ctx, d, cluster, resolver.Cached)
 	if err != nil {
-		return err
+		return none, err
 	}
 	if s.isEmpty() {
-		return nil
+		return none, nil
 	}
 	if d.Type != rook.OSD {
 		p.choosing.Lock()
 		defer p.choosing.Unlock()
 	}
 	if s, err = p.next(ctx, d, cluster, resolver.Live); err != nil {
-		return err
+		return none, err
 	}
+	if s.repair == nil {
+		return none, p.write(ctx, s)
+	}
+	if err := p.writer.Repair(ctx, s.repair); err != nil {
+		return none, err
+	}
+	return s.repair.Event(), nil
+}
+
+func (p *Provider) write(ctx context.Context, s step) error {
 	for _, service := range s.remove {
 		if err := p.writer.Remove(ctx, service); err != nil {
 			return err
@@ -91,12 +110,7 @@ func (p *Provider) next(
 	if err != nil {
 		return step{}, err
 	}
-	if l.problem != nil && self.service != nil {
-		if l.isUsable(self.requested()) {
-			return p.planStatus(self), nil
-		}
-		return p.nextDespiteProblem(ctx, self)
-	}
+
 	if self.service == nil {
 		// A Service without our labels can have the name, or a fallback Service of the other provider.
 		inTheWay, err := reader.balancer(ctx, d)
@@ -108,22 +122,5 @@ func (p *Provider) next(
 		}
 	}
 	s, _ := p.plan(self, others, cluster, l)
-	return s, nil
-}
-
-// nextDespiteProblem keeps serving an address that the daemon advertises, as long as the manager allows it and nothing
-// else in the cluster has it.
-func (p *Provider) nextDespiteProblem(ctx context.Context, self daemon) (step, error) {
-	s := p.planStatus(self)
-	if s.isEmpty() || self.advertised != self.requested() {
-		return step{}, nil
-	}
-	networks, err := p.readNetworks(ctx)
-	if err != nil {
-		return step{}, err
-	}
-	if !p.isFree(networks, self.advertised) {
-		return step{}, nil
-	}
 	return s, nil
 }

@@ -100,11 +100,6 @@ func TestAddressOfADaemon(t *testing.T) {
 			[]client.Object{withoutStatus(served("osd-0", "10.200.1.32", testRange))},
 			"10.200.1.32",
 		},
-		"an emptied status after the annotation was removed": {
-			"", "osd-0",
-			mons(deployment("osd-0", "10.200.1.32"), withoutStatus(served("osd-0", "10.200.1.32", testRange))),
-			"10.200.1.32",
-		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			cluster := newCluster(t, append(c.objects, withRange(c.annotation))...)
@@ -132,7 +127,7 @@ func TestDaemonsThatAreAllocatedAtOnceGetDifferentAddresses(t *testing.T) {
 	var running sync.WaitGroup
 	for i := range sharedAddresses {
 		running.Go(func() {
-			failed[i] = provider.Allocate(t.Context(), named(fmt.Sprintf("mds-fs-%c", 'a'+i)), inventory.Cluster{})
+			_, failed[i] = provider.allocate(t.Context(), named(fmt.Sprintf("mds-fs-%c", 'a'+i)), inventory.Cluster{})
 		})
 	}
 	running.Wait()
@@ -150,7 +145,7 @@ func TestForeignServiceIsNotChanged(t *testing.T) {
 	foreign := served("osd-0", "10.200.1.99", testRange)
 	foreign.Labels = nil
 	c := newCluster(t, withRange(testRange), foreign)
-	err := c.provider().Allocate(t.Context(), named("osd-0"), inventory.Cluster{})
+	_, err := c.provider().allocate(t.Context(), named("osd-0"), inventory.Cluster{})
 	require.Equal(t, reason.ServiceUnexpected, reason.OfSource(err).Code)
 	require.Equal(t, "10.200.1.99", inventory.RequestedAddress(c.service("osd-0")).String())
 }

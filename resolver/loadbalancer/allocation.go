@@ -1,6 +1,7 @@
 package loadbalancer
 
 import (
+	"cmp"
 	"net/netip"
 	"slices"
 	"strings"
@@ -19,7 +20,9 @@ import (
 // decides:
 //
 //  1. It keeps the address that it advertises.
-//  2. It keeps the address of its Service, unless another daemon has a better right to it.
+//  2. It keeps the address of its Service, unless another daemon has a better right to it, or another Service has got
+//
+// it.
 //  3. It takes the lowest free address of its block. So the mons use few addresses in turn, and an old peer token still
 //     names living mons.
 func (r layout) addressFor(self daemon, others []daemon, l limits) (netip.Addr, *reason.Reason) {
@@ -30,8 +33,8 @@ func (r layout) addressFor(self daemon, others []daemon, l limits) (netip.Addr, 
 					"%s advertises %s too", other.Daemon, self.advertised)
 			}
 		}
-		if !l.isUsable(self.advertised) {
-			return netip.Addr{}, l.problem
+		if refusal := l.refusal(self.advertised); refusal != nil && self.requested() != self.advertised {
+			return netip.Addr{}, refusal
 		}
 		return self.advertised, nil
 	}
@@ -40,10 +43,11 @@ func (r layout) addressFor(self daemon, others []daemon, l limits) (netip.Addr, 
 			isRival := other.requested() == own && !other.isGone
 			return other.advertised == own || isRival && (other.isServed() || !self.isServed())
 		}
-		if !slices.ContainsFunc(others, hasBetterRight) {
+		if isHeld := !self.isServed() && l.held[own] != ""; !isHeld && !slices.ContainsFunc(others, hasBetterRight) {
 			return own, nil
 		}
 	}
+	var refusal *reason.Reason
 	first, end := block(self.Daemon)
 	for offset := first; offset < end; offset++ {
 		address, isInside := r.at(offset)
@@ -54,12 +58,15 @@ func (r layout) addressFor(self daemon, others []daemon, l limits) (netip.Addr, 
 			// +guard=advertised-address-is-taken
 			return other.advertised == address || isRequested
 		})
-		if isInside && !isTaken && l.isUsable(address) {
+		if !isInside || isTaken {
+			continue
+		}
+		if refusal = l.refusal(address); refusal == nil {
 			return address, nil
 		}
 	}
-	if l.problem != nil {
-		return netip.Addr{}, l.problem
+	if refusal = cmp.Or(refusal, l.problem); refusal != nil {
+		return netip.Addr{}, refusal
 	}
 	return netip.Addr{}, r.full(self.Daemon)
 }
@@ -88,21 +95,15 @@ func (r layout) full(d rook.Daemon) *reason.Reason {
 type step struct {
 	// remove are Services that are in the way.
 	remove []*corev1.Service
+	// repair undoes the changes of another client, or is nil.
+	repair *services.Repair
 	apply  *corev1.Service
 	// serve is the Service whose status the leader has to write.
 	serve *corev1.Service
 }
 
-func (s step) isEmpty() bool { return len(s.remove) == 0 && s.apply == nil && s.serve == nil }
-
-// planStatus returns the step that only restores the status of an existing Service.
-func (p *Provider) planStatus(self daemon) step {
-	isUsable := self.service != nil && self.service.DeletionTimestamp == nil &&
-		v1alpha1.IsManaged(self.service.Labels) && p.inRange.isFor(self.Daemon, self.requested())
-	if isUsable && inventory.IsRouted(self.service) && !self.isServed() {
-		return step{serve: self.service}
-	}
-	return step{}
+func (s step) isEmpty() bool {
+	return len(s.remove) == 0 && s.repair == nil && s.apply == nil && s.serve == nil
 }
 
 // plan returns the step that gives a daemon the Service that it should have.
@@ -136,9 +137,18 @@ func (p *Provider) plan(self daemon, others []daemon, cluster inventory.Cluster,
 		// The deletion starts the next reconcile, which creates the Service again.
 		return step{remove: []*corev1.Service{existing}}, nil
 	}
-	s := p.planStatus(self)
 	services.KeepPorts(wanted, existing)
+	isRefused := l.refusal(address) != nil
+	if isRefused && !inventory.Serves(existing, address) {
+		return step{}, nil
+	}
+	if repair := services.PlanRepair(existing, wanted); repair != nil {
+		// The write starts the next reconcile.
+		return step{repair: repair}, nil
+	}
+	var s step
 	switch {
+	case l.problem != nil:
 	case !ptr.Equal(existing.Spec.LoadBalancerClass, wanted.Spec.LoadBalancerClass):
 		// The class cannot be changed, and a new Service would interrupt the daemon.
 	case services.NeedsUpdate(existing, wanted, cluster.Settings):
@@ -146,6 +156,10 @@ func (p *Provider) plan(self daemon, others []daemon, cluster inventory.Cluster,
 	case !inventory.IsRouted(existing) && !self.isServed():
 		// The caches do not show whether another client has removed the annotation with the request.
 		s.apply = wanted
+	}
+	hasSourceRanges := s.apply != nil || slices.Equal(existing.Spec.LoadBalancerSourceRanges, l.sourceRanges)
+	if inventory.IsRouted(existing) && !self.isServed() && hasSourceRanges && !isRefused {
+		s.serve = existing
 	}
 	return s, nil
 }

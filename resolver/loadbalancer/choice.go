@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
-	"strings"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -59,13 +58,6 @@ func (w wish) String() string {
 	}
 	return fmt.Sprintf("annotation %s of namespace %s is %q",
 		v1alpha1.CIDRAnnotation, w.namespace, reason.Shorten(w.text, 64))
-}
-
-// permits returns whether the admin leaves the address to the namespace. A malformed annotation takes none away.
-func (w wish) permits(address netip.Addr) bool {
-	prefix, err := netip.ParsePrefix(strings.TrimSpace(w.text))
-	isMalformed := err != nil && strings.TrimSpace(w.text) != ""
-	return isMalformed || prefix.Contains(address)
 }
 
 // choice is the provider and the range that a namespace uses.

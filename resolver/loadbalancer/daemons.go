@@ -35,10 +35,14 @@ type daemon struct {
 	hasOtherExport bool
 }
 
-// requested returns the address that its Service asks for, or none.
+// requested returns the address that its Service asks for, or none. A changed annotation does not take a served address
+// from the daemon that advertises it.
 func (d daemon) requested() netip.Addr {
 	if d.service == nil {
 		return netip.Addr{}
+	}
+	if inventory.Serves(d.service, d.advertised) {
+		return d.advertised
 	}
 	return inventory.RequestedAddress(d.service)
 }

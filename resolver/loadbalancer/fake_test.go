@@ -114,29 +114,21 @@ func (o otherProvider) List(
 	return exports, nil
 }
 
-// withoutFields ignores field selectors, for which the fake client needs indexes.
-type withoutFields struct{ client.Reader }
-
-func (r withoutFields) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
-	options := (&client.ListOptions{}).ApplyOptions(opts)
-	options.FieldSelector = nil
-	return r.Reader.List(ctx, list, options)
-}
-
 // cluster is a Selector on a fake API server.
 type cluster struct {
 	*Selector
-	t     *testing.T
-	api   client.Client
-	other otherProvider
-	now   time.Time
+	t      *testing.T
+	api    client.Client
+	other  otherProvider
+	events string
+	now    time.Time
 }
 
 func newCluster(t *testing.T, objects ...client.Object) *cluster {
 	t.Helper()
 	c := &cluster{t: t, now: time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)}
 	c.api = fake.NewClientBuilder().WithObjects(objects...).WithStatusSubresource(&corev1.Service{}).Build()
-	c.Selector = New(resolver.Clients{Cached: c.api, Live: withoutFields{c.api}, Writer: c.api}, Options{
+	c.Selector = New(resolver.Clients{Cached: c.api, Live: c.api, Served: c.api, Writer: c.api}, Options{
 		Allowed: []netip.Prefix{netip.MustParsePrefix("10.200.0.0/16"), netip.MustParsePrefix("fd00:200::/32")},
 		Now:     func() time.Time { return c.now },
 	})
@@ -171,7 +163,9 @@ func (c *cluster) allocate(name string) string {
 	d := named(name)
 	// A Service that is in the way is deleted in one call, and created in the next.
 	for range 2 {
-		require.NoError(c.t, c.provider().Allocate(c.t.Context(), d, inventory.Cluster{Settings: c.asked()}))
+		event, err := c.provider().allocate(c.t.Context(), d, inventory.Cluster{Settings: c.asked()})
+		require.NoError(c.t, err)
+		c.events += event.Detail
 	}
 	if c.service(name) == nil {
 		obstacle, err := c.provider().Obstacle(c.t.Context(), d, c.asked())

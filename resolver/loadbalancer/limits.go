@@ -1,9 +1,11 @@
 package loadbalancer
 
 import (
+	"cmp"
 	"context"
 	"net/netip"
 	"slices"
+	"strings"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
@@ -11,36 +13,49 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// limits say which new Services a namespace may have. Once its daemons advertise addresses, a wrong setting must not
-// keep Rook from replacing a mon. So the last good range and source ranges stay in force, and each address is checked
-// by itself.
+// limits say which addresses a namespace may begin to serve. Once its daemons advertise addresses, a wrong setting or a
+// failed check must not keep Rook from replacing a mon. So the last good range and source ranges stay in force, and
+// each address is checked by itself.
 type limits struct {
-	// problem is why existing Services are not changed, and why an address can be unusable. It can be nil.
+	// problem is why the settings are not written into existing Services. It can be nil.
 	problem      *reason.Reason
 	sourceRanges []string
-	isUsable     func(netip.Addr) bool
+	// isSpared returns whether the problem does not concern an address.
+	isSpared func(netip.Addr) bool
+	held     map[netip.Addr]string
+}
+
+// refusal returns why an address cannot be used, or nil.
+func (l limits) refusal(address netip.Addr) *reason.Reason {
+	switch {
+	case l.problem != nil && !l.isSpared(address):
+		return l.problem
+	case l.held[address] != "":
+		return reason.Errorf(reason.UsedByAnother, "%s has %s; give that Service another address", l.held[address],
+			address)
+	}
+	return nil
 }
 
 func (p *Provider) limits(ctx context.Context, asked settings.Namespace) (limits, error) {
 	problem, err := p.Problem(ctx)
-	if err != nil {
+	if err != nil && !p.isInUse {
 		return limits{}, err
 	}
-	if problem == nil && asked.HasMistake() {
+	problem = cmp.Or(reason.OfSource(err), problem)
+	if problem == nil && asked.ServicesInDoubt {
 		problem = new(asked.Problem())
 	}
+	// Problem has the error.
+	n, _ := p.readNetworks(ctx)
 	l := limits{
-		problem: problem, sourceRanges: splitRanges(p.sourceRanges),
-		isUsable: func(netip.Addr) bool { return problem == nil },
+		problem: problem, sourceRanges: splitRanges(p.sourceRanges), held: n.held,
+		isSpared: func(netip.Addr) bool { return false },
 	}
 	if problem == nil || !p.isInUse {
 		return l, nil
 	}
 
-	n, err := p.readNetworks(ctx)
-	if err != nil {
-		return limits{}, err
-	}
 	rivals, err := p.rivals(ctx)
 	if err != nil {
 		return limits{}, err
@@ -49,28 +64,44 @@ func (p *Provider) limits(ctx context.Context, asked settings.Namespace) (limits
 	if err != nil {
 		return limits{}, err
 	}
+	// A copy of a namespace must not take a free address of the original, whose next mon needs it.
+	isCopy := !slices.ContainsFunc(mons, daemon.isServed) &&
+		(networks{routed: n.routed}).ownerOf(p.inRange.Prefix) != ""
 	sourceRanges, areKnown := p.sourceRangesInForce(n, mons, asked)
 	l.sourceRanges = sourceRanges
-	l.isUsable = func(address netip.Addr) bool {
-		return areKnown && p.wish.permits(address) && p.isFree(n, address) && rivals.ownerOf(single(address)) == ""
+	l.isSpared = func(address netip.Addr) bool {
+		isFree := n.ownerOf(single(address)) == "" && rivals.ownerOf(single(address)) == ""
+		return areKnown && !isCopy && isFree && p.isGranted(address, mons)
 	}
 	return l, nil
 }
 
-// isFree returns whether the manager allows an address, and nothing else in the cluster has it.
-func (p *Provider) isFree(n networks, address netip.Addr) bool {
-	_, isAllowed := resolver.Within(p.options.Allowed, address)
-	// A copy of a namespace must not take a free address of the original, whose next mon needs it.
-	_, isOfOtherNamespace := resolver.Within(n.servedRanges, address)
-	return isAllowed && !isOfOtherNamespace && n.ownerOf(single(address)) == ""
+// isGranted returns whether the admin has given the address to the namespace. Any user of the namespace can make a
+// Deployment advertise one. If the annotation is malformed, the status of a mon's Service shows what it was.
+func (p *Provider) isGranted(address netip.Addr, mons []daemon) bool {
+	text := strings.TrimSpace(p.wish.text)
+	if _, isAllowed := resolver.Within(p.options.Allowed, address); !isAllowed || text == "" {
+		return false
+	}
+	if prefix, err := netip.ParsePrefix(text); err == nil {
+		return prefix.Contains(address)
+	}
+	smallest := netip.PrefixFrom(address, address.BitLen()-minHostBits)
+	return slices.ContainsFunc(mons,
+		func(mon daemon) bool { return mon.isServed() && smallest.Contains(mon.requested()) })
 }
 
 // sourceRangesInForce returns the source ranges of a new Service. It returns false if each choice would cut the daemon
 // off, or could let in more clients than the admin wants.
 func (p *Provider) sourceRangesInForce(n networks, mons []daemon, asked settings.Namespace) ([]string, bool) {
 	written := splitRanges(p.sourceRanges)
-	canBeMisspelled := len(written) == 0 && asked.HasMistake()
-	if !canBeMisspelled && n.sourceRangesProblem(p.namespace, p.sourceRanges, p.inRange.Prefix) == nil {
+	prefixes, malformed := resolver.ParseCIDRs(written...)
+	if len(malformed) == 0 {
+		// A range that is not written with its first address is reported, but its meaning is clear.
+		written = splitRanges(resolver.Joined(prefixes))
+	}
+	canBeMisspelled := len(written) == 0 && asked.ServicesInDoubt
+	if !canBeMisspelled && n.sourceRangesProblem(p.namespace, strings.Join(written, ","), p.inRange.Prefix) == nil {
 		return written, true
 	}
 	i := slices.IndexFunc(mons, daemon.isServed)
@@ -78,9 +109,6 @@ func (p *Provider) sourceRangesInForce(n networks, mons []daemon, asked settings
 		return nil, false
 	}
 	last := mons[i].service.Spec.LoadBalancerSourceRanges
-	isMalformed := slices.ContainsFunc(written, func(text string) bool {
-		prefix, err := netip.ParsePrefix(text)
-		return err != nil || prefix != prefix.Masked()
-	})
-	return last, canBeMisspelled || isMalformed || slices.Equal(last, written)
+
+	return last, canBeMisspelled || len(malformed) > 0 || slices.Equal(last, written)
 }

@@ -13,13 +13,11 @@ import (
 	networkingv1 "k8s.io/api/networking/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/settings"
@@ -120,14 +118,15 @@ func (p *Provider) usedBy(ctx context.Context, other *corev1.Namespace, mons []d
 	return used, ignoreForbidden(err, p.clients)
 }
 
-// readNetworks returns the networks of the cluster. They can be a minute old.
+// readNetworks returns the networks of the cluster. They can be a minute old. With an error, it returns the last ones
+// that it could read.
 func (p *Provider) readNetworks(ctx context.Context) (networks, error) {
 	cache, now := &p.networks, p.options.Now()
 	cache.mu.Lock()
 	last, isKnown := cache.byNamespace[p.namespace]
 	cache.mu.Unlock()
 	if age := now.Sub(last.at); isKnown && age < networksAge {
-		if age < networksAgeWithProblem || p.problemWith(last.networks) == nil {
+		if age < networksAgeWithProblem || !p.isChoosing && p.problemWith(last.networks) == nil {
 			return last.networks, nil
 		}
 	}
@@ -136,10 +135,13 @@ func (p *Provider) readNetworks(ctx context.Context) (networks, error) {
 		n.pods = append(n.pods, network{prefix, "--pod-cidr"})
 	}
 	for _, add := range []func(context.Context, *networks) error{
-		p.addServiceNetworks, p.addNodes, p.addOtherNamespaces,
+		p.addServed, p.addServiceNetworks, p.addNodes,
 	} {
 		if err := ignoreForbidden(add(ctx, &n), p.clients); err != nil {
-			return networks{}, err
+			if isKnown {
+				n = last.networks
+			}
+			return n, err
 		}
 	}
 	cache.mu.Lock()
@@ -206,31 +208,6 @@ func (p *Provider) addNodes(ctx context.Context, n *networks) error {
 	paged := kube.Paged{Reader: p.clients.Live, Size: kube.PageSize, Keep: add}
 	if err := paged.List(ctx, &corev1.NodeList{}); err != nil {
 		return fmt.Errorf("list the nodes: %w", err)
-	}
-	return nil
-}
-
-// addOtherNamespaces adds the addresses that are served for the daemons of other namespaces, also of disabled ones. Any
-// user can label a Service, but only a load balancer or an admin can write its status.
-func (p *Provider) addOtherNamespaces(ctx context.Context, n *networks) error {
-	add := func(object runtime.Object) runtime.Object {
-		service, _ := object.(*corev1.Service)
-		if service.Namespace != p.namespace && inventory.BalancerProblem(service) == nil {
-			n.others = append(n.others, network{
-				single(inventory.RequestedAddress(service)),
-				"Service " + service.Name + " of namespace " + service.Namespace,
-			})
-			if recorded := (daemon{service: service}).recorded(); !slices.Contains(n.servedRanges, recorded) {
-				n.servedRanges = append(n.servedRanges, recorded)
-			}
-		}
-		return nil
-	}
-	paged := kube.Paged{Reader: p.clients.Live, Size: kube.PageSize, Keep: add}
-	err := paged.List(ctx, &corev1.ServiceList{}, client.MatchingLabels{rook.AppLabel: inventory.ExportApp},
-		client.MatchingFieldsSelector{Selector: fields.OneTermNotEqualSelector("metadata.namespace", p.namespace)})
-	if err != nil {
-		return fmt.Errorf("list the LoadBalancer Services of other namespaces: %w", err)
 	}
 	return nil
 }

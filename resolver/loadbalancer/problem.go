@@ -30,13 +30,15 @@ type networks struct {
 	pods, nodes []network
 	// others are the networks of Services, the external addresses of nodes, and the addresses of other namespaces.
 	others []network
-	// servedRanges are the ranges in which the Services of other namespaces have their addresses.
-	servedRanges []netip.Prefix
+	// routed are the addresses that the leader serves for other namespaces.
+	routed []network
+	// held names the other Service that has an address in its status.
+	held map[netip.Addr]string
 }
 
 // ownerOf returns the first network that overlaps with the range, or "".
 func (n networks) ownerOf(prefix netip.Prefix) string {
-	for _, list := range [][]network{n.others, n.pods, n.nodes} {
+	for _, list := range [][]network{n.others, n.routed, n.pods, n.nodes} {
 		for _, used := range list {
 			if used.prefix.Overlaps(prefix) {
 				return used.String()
@@ -53,9 +55,14 @@ func (n networks) overlapProblem(namespace string, prefix netip.Prefix) *reason.
 	if owner == "" {
 		return nil
 	}
+	hint := ""
+	if (networks{nodes: n.nodes}).ownerOf(prefix) == owner {
+		hint = ". If the load balancer has put this address on an interface of the node, start the kubelet with " +
+			"--node-ip instead"
+	}
 	return reason.Errorf(reason.RangeInvalid,
-		"%s overlaps with %s; set the annotation %s of namespace %s to a range that nothing else uses",
-		prefix, owner, v1alpha1.CIDRAnnotation, namespace)
+		"%s overlaps with %s; set the annotation %s of namespace %s to a range that nothing else uses%s",
+		prefix, owner, v1alpha1.CIDRAnnotation, namespace, hint)
 }
 
 // splitRanges returns the entries of v1alpha1.SourceRangesAnnotation.

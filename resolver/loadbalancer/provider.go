@@ -29,6 +29,8 @@ type Provider struct {
 	namespace string
 	choice
 	wish wish
+	// isChoosing is true if a daemon is about to get an address, for which the networks must be recent.
+	isChoosing bool
 	// sourceRanges is the value of v1alpha1.SourceRangesAnnotation.
 	sourceRanges string
 }

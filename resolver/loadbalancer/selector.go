@@ -192,7 +192,9 @@ func (s *Selector) List(
 	found, err := s.reader(selected.Namespace, from).balancers(ctx, kind)
 	exports := make(map[types.NamespacedName]resolver.Export, len(found))
 	for i := range found {
-		if export := readExport(&found[i]); export.Exists {
+		// In a namespace that is not enabled, any user can have made a Service without a status.
+		counts := selected.Namespace != "" || len(inventory.ServedAddresses(&found[i])) > 0
+		if export := readExport(&found[i]); export.Exists && counts {
 			d, _ := inventory.DaemonOfBalancer(&found[i], inventory.ExportApp)
 			exports[d.Key()] = export
 		}

@@ -31,7 +31,8 @@ func (p *Provider) Ensure(ctx context.Context, need resolver.Need) (resolver.Res
 	if service.unusable.Code != "" && !isForeign {
 		return resolver.Result{KeepsRecord: true, Event: service.unusable}, nil
 	}
-	if !need.IsWanted {
+	// The ports of a Service follow from the CephCluster.
+	if !need.IsWanted || need.Cluster.Name == "" || need.Cluster.Deleting {
 		return resolver.Result{}, nil
 	}
 	if !leader.Export.Exists {

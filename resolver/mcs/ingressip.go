@@ -149,3 +149,15 @@ func (p *Provider) verifyUnique(ctx context.Context, answer resolver.Answer, req
 	}
 	return nil
 }
+
+// Allocations returns the namespaces for which Globalnet has allocated each address.
+func Allocations(ctx context.Context, from kube.Reader) (map[netip.Addr][]string, error) {
+	found, err := from.List(ctx, ingressIPKind.GroupKind)
+	namespaces := map[netip.Addr][]string{}
+	for i := range found {
+		if address, err := allocatedAddress(&found[i], ""); err == nil {
+			namespaces[address] = append(namespaces[address], found[i].GetNamespace())
+		}
+	}
+	return namespaces, err
+}

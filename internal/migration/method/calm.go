@@ -106,7 +106,7 @@ func (f Input) lastStep(next inventory.Daemon) time.Time {
 	var last time.Time
 	for _, d := range f.neighbours(next) {
 		for _, at := range []time.Time{
-			d.Rollout.AvailableSince, f.Noted(d.Export.Asked.At), f.Noted(d.Export.Migration.Since),
+			f.Noted(d.Rollout.AvailableSince), f.Noted(d.Export.Asked.At), f.Noted(d.Export.Migration.Since),
 		} {
 			if at.After(last) {
 				last = at
@@ -119,8 +119,8 @@ func (f Input) lastStep(next inventory.Daemon) time.Time {
 // neighbours returns the daemons that the next one has to wait for. If it leaves its global IP, those that did so
 // before it can still be restarting.
 func (f Input) neighbours(next inventory.Daemon) []inventory.Daemon {
-	if f.LeavesGlobalIP(next) {
-		return slices.Concat(f.Daemons, f.AtPodIPs)
+	wentBefore := func(d inventory.Daemon) bool {
+		return d.Daemon.Type == next.Daemon.Type || !f.Cluster.WantsGlobalIPs()
 	}
-	return f.Daemons
+	return slices.Concat(f.Daemons, inventory.Filter(f.AtPodIPs, wentBefore))
 }

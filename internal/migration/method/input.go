@@ -67,13 +67,8 @@ func (f Input) Mons() []inventory.Daemon {
 	})
 }
 
-// Noted returns a stored time, or none if it is in the future, because of a wrong clock or a manual change.
-func (f Input) Noted(at time.Time) time.Time {
-	if at.After(f.Now.Add(StatusAge)) {
-		return time.Time{}
-	}
-	return at
-}
+// Noted returns a stored time, or none if it is in the future.
+func (f Input) Noted(at time.Time) time.Time { return inventory.Past(at, f.Now) }
 
 // NeedsReload returns whether Rook has to read its mon endpoints before the next step. During a pause, it is enough
 // that it has the correct address of one mon besides the next one, because it then reaches the cluster. After a pause,

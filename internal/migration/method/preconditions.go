@@ -16,8 +16,11 @@ type Check func(f Input, d inventory.Daemon) reason.Reason
 // Precondition is a check, and how long its failure can last.
 type Precondition struct {
 	Check Check
-	// IsLasting is true if the wait does not end by itself while Rook is paused, for example because it needs an admin.
+	// IsLasting is true if the wait does not end by itself, for example because it needs an admin. No daemon of another
+	// type begins meanwhile.
 	IsLasting bool
+	// EndsPause is true if Rook must not stay paused during the wait.
+	EndsPause bool
 	// IsOfDaemon is true if it says nothing about the other daemons, so that they need not wait.
 	IsOfDaemon bool
 }
@@ -26,11 +29,18 @@ type Precondition struct {
 func Passing(checks ...Check) []Precondition { return like(Precondition{}, checks) }
 
 // Lasting returns preconditions with IsLasting.
-func Lasting(checks ...Check) []Precondition { return like(Precondition{IsLasting: true}, checks) }
+func Lasting(checks ...Check) []Precondition {
+	return like(Precondition{IsLasting: true, EndsPause: true}, checks)
+}
+
+// AfterReconcile returns preconditions whose failures end by themselves, but not while Rook is paused.
+func AfterReconcile(checks ...Check) []Precondition {
+	return like(Precondition{EndsPause: true}, checks)
+}
 
 // OfDaemon returns lasting preconditions with IsOfDaemon.
 func OfDaemon(checks ...Check) []Precondition {
-	return like(Precondition{IsLasting: true, IsOfDaemon: true}, checks)
+	return like(Precondition{IsLasting: true, EndsPause: true, IsOfDaemon: true}, checks)
 }
 
 func like(model Precondition, checks []Check) (preconditions []Precondition) {

@@ -1,6 +1,7 @@
 package method
 
 import (
+	"slices"
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
@@ -20,9 +21,16 @@ func (f Input) Failed(attempt inventory.Migration) inventory.Migration {
 func (f Input) RetryAt(kind rook.Type) time.Time {
 	var latest time.Time
 	for _, d := range f.Daemons {
-		if d.Daemon.Type == kind && d.Deployed && !f.IsLeftBehind(d) && d.Export.Migration.RetryAt.After(latest) {
-			latest = d.Export.Migration.RetryAt
+		at := d.Export.Migration.RetryAt
+		if d.Daemon.Type == kind && d.Deployed && !f.IsLeftBehind(d) && f.IsDelayed(at) && at.After(latest) {
+			latest = at
 		}
 	}
 	return latest
+}
+
+// IsDelayed returns whether the time of the next attempt has yet to come. No leader has stored a time beyond the
+// longest delay, unless its clock was wrong.
+func (f Input) IsDelayed(retryAt time.Time) bool {
+	return f.Now.Before(inventory.Past(retryAt, f.Now.Add(slices.Max(RetryDelays))))
 }

@@ -2,6 +2,7 @@ package method
 
 import (
 	"net/netip"
+	"slices"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -37,6 +38,8 @@ type Step struct {
 	Method Interface
 	// NeedsPause is true if Rook has to be paused before the step.
 	NeedsPause bool
+	// Exception lets a restart pass the Gate of a cluster that is not healthy.
+	Exception Exception
 	// Daemon is the daemon to change or to wait for. It has no ID if the step is about the whole cluster.
 	Daemon rook.Daemon
 	// Migration is the new progress of the daemon.
@@ -50,7 +53,9 @@ type Step struct {
 }
 
 // Restarts returns whether the step stops or restarts a daemon, or begins to.
-func (s Step) Restarts() bool { return s.NeedsPause || s.Action == StopMon || s.Action == WriteDaemon }
+func (s Step) Restarts() bool {
+	return s.NeedsPause || slices.Contains([]Action{StopMon, WriteDaemon, EvictMgr}, s.Action)
+}
 
 // Sentence describes what a step does or waits for.
 func (f Input) Sentence(step Step, why reason.Reason) string {

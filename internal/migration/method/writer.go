@@ -41,7 +41,9 @@ type Writer struct {
 	WriteStatus func(ctx context.Context, namespace string) error
 }
 
-// Execute does a step. It stores the progress first, so that a new leader knows what was begun.
+// Execute does a step. It stores the progress first, so that a new leader knows what was begun. Only the start of a
+// replacement depends on that. The Deployments show all other steps, so these are done, and then return the error, if
+// the status cannot be written.
 func (w Writer) Execute(ctx context.Context, f Input, step Step) error {
 	daemon, exists := f.Find(step.Daemon)
 	if !exists {
@@ -53,23 +55,23 @@ func (w Writer) Execute(ctx context.Context, f Input, step Step) error {
 	}
 	storeErr := w.StoreProgress(ctx, f.Namespace)
 	if step.Action == StartMon {
-		// The quorum must not depend on the status, whose write can also have used up the time.
 		if storeErr != nil {
 			w.Log.Error(storeErr, "Failed to store the progress, starting the mon anyway", "namespace", f.Namespace)
 		}
+		// The write of the status can have used up the time.
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), StepTimeout)
 		defer cancel()
 		return scale(ctx, w.Client, daemon, 1)
 	}
 	err := storeErr
-	if err == nil {
+	if err == nil || !step.NeedsPause {
 		err = restart(ctx, w.Client, step, daemon, asked)
 	}
-	if err == nil || step.Action == StoreProgress {
-		return err
+	if err == nil {
+		return storeErr
 	}
 	_, isDenied := errors.AsType[*inventory.Denial](err)
-	isNotStopped := storeErr != nil || isDenied || apierrors.IsConflict(err)
+	isNotStopped := storeErr != nil && step.NeedsPause || isDenied || apierrors.IsConflict(err)
 	if step.Action == WriteDaemon || isNotStopped {
 		// Otherwise the daemon would count as written, and the next try would wait. A mon would count as being
 		// replaced, and keep Rook paused.
@@ -86,6 +88,9 @@ func (w Writer) DryRun(ctx context.Context, f Input, step Step) error {
 	if err := restart(ctx, client.NewDryRunClient(w.Client), step, daemon, f.askedBy(step)); err != nil {
 		return err
 	}
+	if !step.NeedsPause {
+		return nil
+	}
 	return w.StoreProgress(ctx, f.Namespace)
 }
 
@@ -94,8 +99,11 @@ func (w Writer) StoreProgress(ctx context.Context, namespace string) error {
 	return retry.RetryOnConflict(retry.DefaultBackoff, func() error { return w.WriteStatus(ctx, namespace) })
 }
 
-// askedBy returns the record of the annotation that the step writes, or none.
+// askedBy returns the record of the annotation after the step. A mon keeps it until its move ends.
 func (f Input) askedBy(step Step) inventory.Asked {
+	if mon, _ := f.Find(step.Daemon); step.Action != WriteDaemon && mon.Move != nil {
+		return mon.Export.Asked
+	}
 	if step.Action != WriteDaemon {
 		return inventory.Asked{}
 	}

@@ -8,6 +8,8 @@ import (
 	"net/netip"
 	"slices"
 
+	appsv1 "k8s.io/api/apps/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -24,6 +26,9 @@ const (
 	StartMove   method.Action = "start the move of"
 	ReverseMove method.Action = "reverse the move of"
 	EndMove     method.Action = "end the move of"
+	// DropMove deletes a MonMove that has not begun, and ConfirmMove ends a move whose MonMove is lost.
+	DropMove    method.Action = "drop the move of"
+	ConfirmMove method.Action = "confirm the move of"
 	// WriteList writes the address of a mon that moves into Rook's mon endpoints.
 	WriteList method.Action = "write the mon endpoints for"
 )
@@ -31,12 +36,19 @@ const (
 // executeMove does a step that writes the MonMove or Rook's list.
 func executeMove(ctx context.Context, w method.Writer, f method.Input, step method.Step) error {
 	mon, _ := f.Find(step.Daemon)
-	if step.Action == EndMove {
+	switch step.Action {
+	case EndMove:
 		return endMove(ctx, w, f, step, mon)
+	case DropMove:
+		return deleteMove(ctx, w.Client, step)
+	case ConfirmMove:
+		return confirm(ctx, w, f, step, mon)
+	default:
 	}
 	// A new leader must not take Rook's memory for correct, so this comes first.
 	if step.Action == StartMove {
-		if err := noteChange(ctx, w, f, mon, step.Move.From, changesAllMons(f, mon)); err != nil {
+		if err := noteChange(ctx, w, f, mon, step.Move.From,
+			!step.Move.IsReturn() && changesAllMons(f, mon)); err != nil {
 			return err
 		}
 	}
@@ -50,27 +62,74 @@ func executeMove(ctx context.Context, w method.Writer, f method.Input, step meth
 
 // writeMove creates or reverses the MonMove. It fails if the object has changed since the decision.
 func writeMove(ctx context.Context, writer client.Client, step method.Step) error {
-	move := step.Move
+	if step.Action == ReverseMove {
+		return patchMove(ctx, writer, step, step.Move.Version, specOf(step.Move))
+	}
+	created, err := createMove(ctx, writer, step)
+	if err != nil {
+		return err
+	}
+	return patchMove(ctx, writer, step, created.GetResourceVersion(), map[string]any{"objectUID": created.GetUID()})
+}
+
+func specOf(move inventory.Move) map[string]any {
 	spec := map[string]any{
 		"mon": move.Mon, "from": move.From.String(), "to": move.To.String(), "since": method.Clock(move.Since),
+		"deploymentUID": string(move.DeploymentUID),
 	}
-	object := kube.Named(v1alpha1.MonMoveKind, step.Daemon.Namespace, v1alpha1.MonMoveName)
-	var err error
-	if step.Action == StartMove {
-		object.SetLabels(v1alpha1.ManagedLabels())
-		object.Object["spec"] = spec
-		err = writer.Create(ctx, object, client.FieldOwner(v1alpha1.Manager))
-	} else {
+	if move.IsReturn() {
 		spec["returnCause"] = move.ReturnCause
-		// Maps of strings always have a JSON form.
-		patch, _ := json.Marshal(
-			map[string]any{"metadata": map[string]any{"resourceVersion": move.Version}, "spec": spec})
-		err = writer.Patch(ctx, object, client.RawPatch(types.MergePatchType, patch),
-			client.FieldOwner(v1alpha1.Manager))
 	}
-	if err != nil {
-		return fmt.Errorf("write the MonMove: %w",
-			inventory.DeniedWrite(v1alpha1.MonMoveKind.Kind, v1alpha1.MonMoveName, err))
+	return spec
+}
+
+func createMove(ctx context.Context, writer client.Client, step method.Step) (client.Object, error) {
+	object := kube.Named(v1alpha1.MonMoveKind, step.Daemon.Namespace, v1alpha1.MonMoveName)
+	object.SetLabels(v1alpha1.ManagedLabels())
+	object.Object["spec"] = specOf(step.Move)
+	return object, failedTo("create", writer.Create(ctx, object, client.FieldOwner(v1alpha1.Manager)))
+}
+
+func patchMove(ctx context.Context, writer client.Client, step method.Step, version string, spec map[string]any) error {
+	object := kube.Named(v1alpha1.MonMoveKind, step.Daemon.Namespace, v1alpha1.MonMoveName)
+	// Maps of strings always have a JSON form.
+	patch, _ := json.Marshal(map[string]any{"metadata": map[string]any{"resourceVersion": version}, "spec": spec})
+	return failedTo("write",
+		writer.Patch(ctx, object, client.RawPatch(types.MergePatchType, patch), client.FieldOwner(v1alpha1.Manager)))
+}
+
+func deleteMove(ctx context.Context, writer client.Client, step method.Step) error {
+	object := kube.Named(v1alpha1.MonMoveKind, step.Daemon.Namespace, v1alpha1.MonMoveName)
+	err := writer.Delete(ctx, object, client.Preconditions{UID: &step.Move.UID, ResourceVersion: &step.Move.Version})
+	return failedTo("delete", client.IgnoreNotFound(err))
+}
+
+func failedTo(verb string, err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("%s the MonMove: %w",
+		verb, inventory.DeniedWrite(v1alpha1.MonMoveKind.Kind, v1alpha1.MonMoveName, err))
+}
+
+// confirm removes the two signs that the move of a mon has begun. That does not restart the mon.
+func confirm(ctx context.Context, w method.Writer, f method.Input, step method.Step, mon inventory.Daemon) error {
+	if mon.Rollout.Asked != "" {
+		object := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: f.Namespace, Name: mon.Daemon.Name()}}
+		err := kube.PatchMetadata(ctx, w.Client, object, v1alpha1.Manager, map[string]any{
+			"resourceVersion": mon.Rollout.Version, "annotations": map[string]any{v1alpha1.AskedAnnotation: nil},
+		})
+		if err != nil {
+			return fmt.Errorf("remove the annotation of Deployment %s: %w",
+				mon.Daemon.Key(), inventory.DeniedWrite("Deployment", mon.Daemon.Name(), err))
+		}
+	}
+	if err := w.Store.SetMigration(ctx, step.Daemon, step.Migration, inventory.Asked{}); err != nil {
+		return err
+	}
+	if err := w.StoreProgress(ctx, f.Namespace); err != nil {
+		// The pod of the mon still has the report of its container for a new leader.
+		w.Log.Error(err, "Failed to store the end of a move", "namespace", f.Namespace)
 	}
 	return nil
 }
@@ -86,18 +145,12 @@ func endMove(ctx context.Context, w method.Writer, f method.Input, step method.S
 		if err := noteChange(ctx, w, f, mon, left, false); err != nil {
 			return err
 		}
-		if err := w.Store.SetMigration(ctx, step.Daemon, step.Migration, inventory.Asked{}); err != nil {
-			return err
-		}
-		if err := w.StoreProgress(ctx, f.Namespace); err != nil {
+		if err := confirm(ctx, w, f, step, mon); err != nil {
 			return err
 		}
 	}
-	object := kube.Named(v1alpha1.MonMoveKind, f.Namespace, v1alpha1.MonMoveName)
-	err := w.Client.Delete(ctx, object, client.Preconditions{UID: &step.Move.UID, ResourceVersion: &step.Move.Version})
-	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("delete the MonMove: %w",
-			inventory.DeniedWrite(v1alpha1.MonMoveKind.Kind, v1alpha1.MonMoveName, err))
+	if err := deleteMove(ctx, w.Client, step); err != nil {
+		return err
 	}
 	return w.Keeper.CorrectLatest(ctx, *f.Cluster)
 }
@@ -151,6 +204,6 @@ func movedBefore(f method.Input, mon inventory.Daemon) []monlist.Endpoint {
 // changesAllMons returns whether the step for this mon belongs to a migration of all mons. The repair of a few mons is
 // like an ordinary failover, after which a mgr still knows a living mon.
 func changesAllMons(f method.Input, mon inventory.Daemon) bool {
-	isRepair := mon.HasDrifted() && !f.LeavesGlobalIP(mon)
-	return !isRepair || !slices.ContainsFunc(f.Mons(), inventory.Daemon.AtGlobalIP)
+	hasDrifted := mon.HasDrifted() && !f.LeavesGlobalIP(mon)
+	return !hasDrifted || !slices.ContainsFunc(f.Mons(), inventory.Daemon.AtGlobalIP)
 }

@@ -75,8 +75,7 @@ func moveStep(action method.Action, mon inventory.Daemon, move inventory.Move) m
 	return method.Step{Action: action, Daemon: mon.Daemon, Move: move, Migration: mon.Export.Migration}
 }
 
-// beforeRestart continues a move while the mon is untouched, so that it can end without a restart. A MonMove that a
-// backup has restored ends here too.
+// beforeRestart continues a move while the mon is untouched, so that it can end without a restart.
 func beforeRestart(f method.Input, mon inventory.Daemon, move inventory.Move) (method.Step, reason.Reason) {
 	cancel := moveStep(EndMove, mon, move)
 	if !isUsed(f) || mon.Address != move.From || f.TargetOf(mon).IP != move.To {
@@ -131,7 +130,7 @@ func afterRestart(f method.Input, mon inventory.Daemon, move inventory.Move) (me
 		return withoutPod(f, mon, move)
 	case !pod.Mover.Exists:
 		return notMoved(f, mon, move, pod, "its pod started without the container "+v1alpha1.MoveMonName)
-	case !pod.Mover.Since.IsZero() && f.Now.Sub(pod.Mover.Since) > markedAfter:
+	case !pod.Mover.Since.IsZero() && f.Now.Sub(f.Noted(pod.Mover.Since)) > markedAfter:
 		return wait, reason.Reason{Code: reason.MonWaitsForQuorum, Detail: fmt.Sprintf(
 			"since %s, in pod %s; bring the other mons back, or see docs/recovery.md",
 			method.Clock(pod.Mover.Since), pod.Name)}
@@ -154,7 +153,7 @@ func afterRestart(f method.Input, mon inventory.Daemon, move inventory.Move) (me
 	if !hasJoined(f, mon, pod) {
 		return wait, moving(move, "Rook has not seen it in quorum yet")
 	}
-	if move.IsReturn() {
+	if move.IsReturn() && move.From != move.To {
 		return endReturn(f, mon, move)
 	}
 	end := method.Step{Action: EndMove, Daemon: mon.Daemon, Move: move}
@@ -203,7 +202,7 @@ func podOf(f method.Input, mon inventory.Daemon, move inventory.Move) (newest in
 
 // hasJoined returns whether a status of the CephCluster from after the start of the pod has the mon in quorum.
 func hasJoined(f method.Input, mon inventory.Daemon, pod inventory.Pod) bool {
-	isNewer := f.Health.Checked.After(pod.ReadySince.Add(f.Settings.Settle))
+	isNewer := f.Health.Checked.After(f.Noted(pod.ReadySince).Add(f.Settings.Settle))
 	return isNewer && !isOut(f, mon) && unexplainedAbsence(f).Code == ""
 }
 
@@ -229,7 +228,7 @@ func notMoved(
 		why.Detail += "; install " + f.MissingForMoves
 	case busy.Code != "":
 		why.Detail += "; its next restart " + busy.String()
-	case f.Now.Sub(pod.Created) >= restartInterval:
+	case f.Now.Sub(f.Noted(pod.Created)) >= restartInterval:
 		stop := moveStep(method.StopMon, mon, move)
 		stop.Migration.Generation = mon.Rollout.Generation
 		return stop, why
@@ -242,7 +241,7 @@ func silent(
 	f method.Input, mon inventory.Daemon, move inventory.Move, pod inventory.Pod, problem string,
 ) (method.Step, reason.Reason) {
 	wait := method.Step{Daemon: mon.Daemon}
-	if f.Now.Sub(pod.ReadySince) < min(answerTimeout, 2*f.Settings.Settle) {
+	if f.Now.Sub(f.Noted(pod.ReadySince)) < min(answerTimeout, 2*f.Settings.Settle) {
 		return wait, moving(move, "it does not answer there yet")
 	}
 	why := reason.Reason{Code: reason.MonUnreachable, Detail: fmt.Sprintf("%s: %s", move.To, problem)}
@@ -264,6 +263,7 @@ func silent(
 // turnBack returns the step that reverses a move. It restores Rook's list, and restarts nothing yet.
 func turnBack(f method.Input, mon inventory.Daemon, move inventory.Move, cause string) (method.Step, reason.Reason) {
 	move.From, move.To = move.To, move.From
+	move.DeploymentUID = mon.Rollout.UID
 	move.Since = f.Now.UTC().Truncate(time.Second)
 	move.ReturnCause = reason.Shorten(cause, reason.MaxDetail/2)
 	return moveStep(ReverseMove, mon, move), reason.Reason{Code: reason.MonNotMoved, Detail: move.ReturnCause}

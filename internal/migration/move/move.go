@@ -33,9 +33,9 @@ func (Method) Takes(method.Input, inventory.Daemon) bool { return true }
 
 // Rank implements method.Interface.
 func (Method) Rank(f method.Input, mon inventory.Daemon) method.Rank {
-	isRepair := mon.HasDrifted() && !f.LeavesGlobalIP(mon)
+	hasDrifted := mon.HasDrifted() && !f.LeavesGlobalIP(mon)
 	switch {
-	case isRepair && (noMove(f, mon).Code != "" || movedInVain(f, mon).Code != ""):
+	case hasDrifted && (noMove(f, mon).Code != "" || movedInVain(f, mon).Code != ""):
 		// The OSDs can have lost their addresses too.
 		return method.RankBlocked
 	case noTarget(f, mon).Code != "":
@@ -49,12 +49,13 @@ func (Method) Rank(f method.Input, mon inventory.Daemon) method.Rank {
 // Needs implements method.Interface.
 func (Method) Needs(f method.Input) method.Needs {
 	isDue := isUsed(f) && slices.ContainsFunc(f.Mons(), f.Remains)
-	needs := method.Needs{MovePolicy: isDue || f.Move != nil}
-	if f.Move != nil {
+	hasBegun := f.Move != nil || slices.ContainsFunc(f.Mons(), inventory.Daemon.HasLostMove)
+	needs := method.Needs{MovePolicy: isDue || hasBegun}
+	if hasBegun {
 		needs.Pods = []string{rook.MonApp}
 	}
 	canBegin := isDue && !f.IsOff() && noMove(f, inventory.Daemon{}).Code == ""
-	if f.Move != nil || canBegin {
+	if hasBegun || canBegin {
 		needs.Probes = endpoints(f)
 	}
 	return needs
@@ -62,7 +63,7 @@ func (Method) Needs(f method.Input) method.Needs {
 
 // Preconditions implements method.Interface.
 func (Method) Preconditions(f method.Input, mon inventory.Daemon) []method.Precondition {
-	if mon.HasDrifted() || isLost(f, mon) {
+	if isRepair(f, mon) {
 		return beforeRepair
 	}
 	return beforeMove
@@ -72,20 +73,35 @@ func (Method) Preconditions(f method.Input, mon inventory.Daemon) []method.Preco
 func (Method) Begin(f method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
 	move := inventory.Move{
 		Mon: mon.Daemon.ID, From: mon.Address, To: f.TargetOf(mon).IP, Since: f.Now.UTC().Truncate(time.Second),
+		DeploymentUID: mon.Rollout.UID,
 	}
 	step := method.Step{
 		Action: StartMove, NeedsPause: true, Daemon: mon.Daemon, Move: move,
 		Migration: inventory.Migration{Failed: mon.Export.Migration.Failed},
+	}
+	if isRepair(f, mon) {
+		step.Exception = method.MonRepair
 	}
 	return step, moving(move, "")
 }
 
 // Continue implements method.Interface.
 func (Method) Continue(f method.Input) (method.Step, reason.Reason) {
-	if f.Move == nil || f.SkipReason().Code != "" {
-		return method.Step{}, reason.Reason{}
+	var step method.Step
+	var why reason.Reason
+	switch lost, hasLost := inventory.Find(f.Mons(), inventory.Daemon.HasLostMove); {
+	case f.SkipReason().Code != "":
+	case f.Move != nil:
+		step, why = followMove(f, *f.Move)
+	case f.UnfinishedMove != nil:
+		mon := rook.Daemon{Type: rook.Mon, ID: f.UnfinishedMove.Mon, Namespace: f.Namespace}
+		step = method.Step{Action: DropMove, Daemon: mon, Move: *f.UnfinishedMove}
+		why = reason.Reason{Code: reason.Settling}
+	case hasLost:
+		step, why = afterLoss(f, lost)
 	}
-	return followMove(f, *f.Move)
+	step.Exception = method.MoveUnderWay
+	return step, why
 }
 
 // UnderWay implements method.Interface. A reconcile would ask Ceph whether it may stop the other mons, and block the
@@ -124,7 +140,7 @@ func (Method) Outlook(f method.Input, daemons int) method.Outlook {
 // DryRun implements method.Interface.
 func (Method) DryRun(ctx context.Context, w method.Writer, f method.Input, step method.Step) error {
 	if step.Action == StartMove {
-		if err := writeMove(ctx, client.NewDryRunClient(w.Client), step); err != nil {
+		if _, err := createMove(ctx, client.NewDryRunClient(w.Client), step); err != nil {
 			return err
 		}
 	}
@@ -133,11 +149,14 @@ func (Method) DryRun(ctx context.Context, w method.Writer, f method.Input, step 
 
 // Execute implements method.Interface.
 func (Method) Execute(ctx context.Context, w method.Writer, f method.Input, step method.Step) error {
-	if slices.Contains([]method.Action{StartMove, ReverseMove, EndMove, WriteList}, step.Action) {
+	if slices.Contains([]method.Action{StartMove, ReverseMove, EndMove, DropMove, ConfirmMove, WriteList},
+		step.Action) {
 		return executeMove(ctx, w, f, step)
 	}
 	return w.Execute(ctx, f, step)
 }
+
+func isRepair(f method.Input, mon inventory.Daemon) bool { return mon.HasDrifted() || isLost(f, mon) }
 
 func isUsed(f method.Input) bool { return f.MethodFor(rook.Mon) == Method{} }
 

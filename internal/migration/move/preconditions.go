@@ -1,6 +1,7 @@
 package move
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -29,7 +30,7 @@ var (
 		method.Passing(method.Skipped),
 		method.Lasting(noQuorum),
 		method.Passing(method.FailoverRunning, rookIsBusy, method.StatusOld, othersOutOfQuorum, method.Settling),
-		method.Lasting(spreading))
+		method.AfterReconcile(spreading))
 	// beforeRepair has to pass before a mon moves that has lost its address. It does not wait for healthy data, because
 	// the data can be unhealthy for the same reason.
 	beforeRepair = slices.Concat(beforeEach, method.Lasting(newAddressSilent))
@@ -45,7 +46,7 @@ func noMove(f method.Input, _ inventory.Daemon) reason.Reason {
 			"a rollback needs the label %s=%s on the namespace",
 			v1alpha1.MonMigrationLabel, v1alpha1.MonMigrationInPlace)}
 	}
-	return moveObstacle(f)
+	return cmp.Or(f.MoveProblem(), moveObstacle(f))
 }
 
 // moveObstacle returns why the method in-place is not possible, whether the namespace has chosen it or not.
@@ -94,7 +95,7 @@ func noTarget(f method.Input, mon inventory.Daemon) reason.Reason {
 	})
 }
 
-// movedInVain blocks all mons after a move has failed: for a while, and after maxFailed attempts until an admin acts.
+// movedInVain blocks all mons after a move has failed: for a while, and after MaxFailed attempts until an admin acts.
 func movedInVain(f method.Input, _ inventory.Daemon) reason.Reason {
 	for _, mon := range f.Mons() {
 		failure := mon.Export.Migration
@@ -105,7 +106,7 @@ func movedInVain(f method.Input, _ inventory.Daemon) reason.Reason {
 				"%s is not tried again after %d attempts; the events of the CephCluster have their causes. When "+
 					"these are solved: kubectl -n %s delete %s %s",
 				mon.Daemon, method.MaxFailed, f.Namespace, v1alpha1.AddressesResource, f.Cluster.Name)}
-		case f.Now.Before(failure.RetryAt):
+		case f.IsDelayed(failure.RetryAt):
 			return reason.Reason{Code: reason.MonNotMoved, Detail: fmt.Sprintf(
 				"%s is tried again at %s; the events of the CephCluster have the cause",
 				mon.Daemon, method.Clock(failure.RetryAt))}
@@ -131,7 +132,7 @@ func rookIsBusy(f method.Input, mon inventory.Daemon) reason.Reason {
 }
 
 // spreading waits until the pods have read the mon addresses that Rook last wrote. Each of the following moves then
-// leaves one of them alive, because needsReload stops before the last one.
+// leaves one of them alive, because NeedsReload stops before the last one.
 func spreading(f method.Input, _ inventory.Daemon) reason.Reason {
 	memory := f.RookMemory
 	if !memory.Known() || memory.Stale() {

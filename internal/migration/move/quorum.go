@@ -57,7 +57,7 @@ func othersOutOfQuorum(f method.Input, mon inventory.Daemon) reason.Reason {
 func othersSettling(f method.Input, mon inventory.Daemon) reason.Reason {
 	all, _ := others(f, mon)
 	return method.About(all, reason.Settling, "after the start of ", func(d inventory.Daemon) bool {
-		return !d.Rollout.Down && !f.Health.Checked.After(d.Rollout.AvailableSince.Add(f.Settings.Settle))
+		return !d.Rollout.Down && !f.Health.Checked.After(f.Noted(d.Rollout.AvailableSince).Add(f.Settings.Settle))
 	})
 }
 

@@ -42,7 +42,7 @@ func noFailover(f method.Input, _ inventory.Daemon) reason.Reason {
 	return method.When(why != "", reason.NoFailover, "%s", why)
 }
 
-// failedBefore blocks all mons after Rook has not replaced one: for a while, and after maxFailed attempts until an
+// failedBefore blocks all mons after Rook has not replaced one: for a while, and after MaxFailed attempts until an
 // admin replaces it.
 func failedBefore(f method.Input, _ inventory.Daemon) reason.Reason {
 	if mon, gaveUp := inventory.Find(f.Mons(), func(d inventory.Daemon) bool {

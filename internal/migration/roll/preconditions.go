@@ -12,10 +12,12 @@ import (
 
 var (
 	beforeRestart = slices.Concat(
-		method.OfDaemon(method.Blocked, failedBefore), method.Lasting(notRewritten), method.Passing(method.Skipped),
+		method.OfDaemon(method.Blocked, failedBefore), method.AfterReconcile(notRewritten),
+		method.Passing(method.Skipped),
 		method.Calm)
 	beforeGlobalIP = slices.Concat(
-		method.Lasting(method.Off, method.Restricted, method.ProviderProblem, method.OutsideNetwork, monHostUnwritten),
+		method.Lasting(method.Off, method.Restricted, method.ProviderProblem, method.OutsideNetwork),
+		method.AfterReconcile(monHostUnwritten),
 		beforeRestart)
 	beforeRollback = slices.Concat(method.Lasting(method.Off), beforeRestart)
 	// beforeDisabling is for an MDS or mgr of a disabled type. It also gets its pod IP if the migration is off.

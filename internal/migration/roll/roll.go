@@ -70,7 +70,9 @@ func (Method) Continue(f method.Input) (method.Step, reason.Reason) {
 		return method.Step{}, reason.Reason{}
 	}
 	if d, isUnusable := unusable(f); isUnusable {
-		return restorePodIP(f, d)
+		step, why := restorePodIP(f, d)
+		step.Exception = method.NotServing
+		return step, why
 	}
 	return method.Step{}, reason.Reason{}
 }

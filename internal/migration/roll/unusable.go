@@ -26,7 +26,7 @@ func unusable(f method.Input) (inventory.Daemon, bool) {
 			return false
 		}
 		isEnabled := slices.Contains(f.Cluster.Settings.Types, d.Daemon.Type)
-		hasOtherPorts := isEnabled && f.Cluster.OtherPorts(d.Daemon.Type) != ""
+		hasOtherPorts := isEnabled && f.Cluster.WantsGlobalIPs() && f.Cluster.OtherPorts(d.Daemon.Type) != ""
 		isDownTooLong := d.Rollout.Replicas > 0 && d.Rollout.Down && isLongAgo(d.Rollout.AvailableSince)
 		isAddressLost := isAddressReleased(f, d) && isLongAgo(d.Export.Created)
 		return hasOtherPorts || isDownTooLong || isAddressLost
@@ -38,7 +38,7 @@ func unusable(f method.Input) (inventory.Daemon, bool) {
 // can have failed.
 func isAddressReleased(f method.Input, d inventory.Daemon) bool {
 	switch export := d.Export; {
-	case f.Cluster.Provider.Range.Contains(d.Address):
+	case f.Cluster.Provider.Range.Contains(d.Address) && slices.Contains(f.Cluster.Settings.Types, d.Daemon.Type):
 		// The provider gives it the same address again.
 		return false
 	case d.HasFallbackFor(d.Address):

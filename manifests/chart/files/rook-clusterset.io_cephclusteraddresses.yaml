@@ -203,7 +203,7 @@ spec:
                       type: string
                     asked:
                       description: Asked is the last attempt to change the address
-                        of an OSD, MDS or mgr.
+                        of the daemon. A mon has it until its move is confirmed.
                       properties:
                         at:
                           description: At is the time of the write.
@@ -318,9 +318,20 @@ spec:
                           has written the addresses of all into Secret rook-ceph-config.
                         type: boolean
                       mgrsRestarted:
-                        description: MgrsRestarted is true if no mgr is older than
-                          that.
+                        description: MgrsRestarted is true if none of these pods exists
+                          any more.
                         type: boolean
+                      oldMgrs:
+                        description: OldMgrs has the UIDs of the pods that the mgrs
+                          had at that time.
+                        items:
+                          description: |-
+                            UID is a type that holds unique ID values, including UUIDs.  Because we
+                            don't ONLY use UUIDs, this is an alias to string.  Being a type captures
+                            intent and helps make sure that UIDs and names do not get conflated.
+                          type: string
+                        type: array
+                        x-kubernetes-list-type: atomic
                       written:
                         description: Written is when Rook had written them.
                         format: date-time

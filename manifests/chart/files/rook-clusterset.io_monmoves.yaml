@@ -58,6 +58,11 @@ spec:
           spec:
             description: Spec names the mon and its addresses.
             properties:
+              deploymentUID:
+                description: DeploymentUID is the UID of the Deployment of the mon.
+                  The leader gives no other Deployment the new address.
+                maxLength: 64
+                type: string
               from:
                 description: From is the IP address that the mon leaves.
                 maxLength: 39
@@ -68,6 +73,15 @@ spec:
                 maxLength: 6
                 pattern: ^[a-z]{1,6}$
                 type: string
+              objectUID:
+                description: |-
+                  ObjectUID is the UID of this object, which the leader adds after the creation. A MonMove with another UID, for
+                  example from a backup, has no effect.
+                maxLength: 64
+                type: string
+                x-kubernetes-validations:
+                - message: objectUID cannot be changed
+                  rule: self == oldSelf
               returnCause:
                 description: ReturnCause is why the mon returns to the address that
                   it had. It is empty unless the move has failed.

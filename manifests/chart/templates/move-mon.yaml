@@ -29,6 +29,9 @@ spec:
         operations: [CREATE]
         scope: Namespaced
   matchConditions:
+    # A MonMove from a backup has the UID of the original in its spec.
+    - name: not-restored
+      expression: params.spec.?objectUID.orValue('') == params.metadata.uid
     - name: moving-mon
       expression: object.metadata.labels[?'ceph_daemon_id'].orValue('') == params.spec.mon
     - name: pod-network

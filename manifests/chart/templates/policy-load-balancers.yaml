@@ -31,6 +31,9 @@ spec:
       expression: request.operation == 'CREATE'
     - name: writesStatus
       expression: request.?subResource.orValue('') == 'status'
+    # These writes begin to serve an address.
+    - name: begins
+      expression: variables.creates || variables.writesStatus
     - name: keepsSpec
       expression: variables.deletes || variables.writesStatus
     # Maps make it possible to compare all fields, also those that later versions of Kubernetes add.
@@ -62,6 +65,10 @@ spec:
       expression: variables.class == 'rook-clusterset.io/routed'
     - name: address
       expression: variables.annotations[?'rook-clusterset.io/address'].orValue('')
+    # The repair of a served Service must not depend on the annotations of the namespace.
+    - name: updatesServed
+      expression: >-
+        !variables.begins && dyn(oldObject).?status.?loadBalancer.?ingress.orValue([]).exists(i, i.?ip.orValue('') == variables.address)
     - name: sourceRanges
       expression: variables.spec.?loadBalancerSourceRanges.orValue([])
     - name: namespaceSourceRanges
@@ -77,15 +84,15 @@ spec:
       {{- if .Values.loadBalancer.cidrs }}
       expression: >-
         [variables.namespaceAnnotations[?'rook-clusterset.io/cidr'].orValue('').trim()].all(r,
-        isCIDR(r) ? cidr(r).containsIP(variables.address) : r != '' && variables.creates)
+        isCIDR(r) ? cidr(r).containsIP(variables.address) : r != '' && variables.begins)
       {{- else }}
       expression: "false"
       {{- end }}
     - name: hasNamespaceSourceRanges
       {{- if .Values.loadBalancer.cidrs }}
       expression: >-
-        variables.creates && (size(variables.namespaceSourceRanges) == 0 ||
-          variables.namespaceSourceRanges.exists(r, !isCIDR(r) || cidr(r) != cidr(r).masked())) ||
+        variables.begins && (size(variables.namespaceSourceRanges) == 0 ||
+          variables.namespaceSourceRanges.exists(r, !isCIDR(r))) ||
         [[dyn(variables.sourceRanges), dyn(variables.namespaceSourceRanges)].map(l, l.map(r, string(cidr(r).masked())))].all(l,
         l[0].all(r, r in l[1]) && l[1].all(r, r in l[0]))
       {{- else }}
@@ -103,9 +110,9 @@ spec:
           k in variables.annotations && variables.annotations[k] == variables.configuredAnnotations[k].replace('{ip}', variables.address)) &&
         (variables.spec.?loadBalancerIP.orValue('') == variables.address ||
           variables.configuredAnnotations.exists(k, variables.configuredAnnotations[k].contains('{ip}')))
-    # Ports that another client has added must not block an update.
+    # Ports that another client has added must not block an update, and must not be served.
     - name: newPorts
-      expression: variables.spec.ports.filter(p, !(p in variables.specBefore.?ports.orValue([])))
+      expression: variables.spec.ports.filter(p, variables.writesStatus || !(p in variables.specBefore.?ports.orValue([])))
     # The keys of a JSON object, which CEL cannot parse. The pattern consumes each value, so that no part of a value counts as a key.
     - name: namespaceAnnotationKeys
       expression: >-
@@ -130,7 +137,7 @@ spec:
         rook-clusterset.io/cephfs=true, and for a mgr also rook-clusterset.io/mgr=true
     - expression: >-
         variables.deletes || variables.creates ||
-        variables.address == variables.annotationsBefore[?'rook-clusterset.io/address'].orValue('') &&
+        (variables.address == variables.annotationsBefore[?'rook-clusterset.io/address'].orValue('') || variables.updatesServed) &&
         variables.app == variables.metadataBefore.labels.app &&
         variables.class == variables.specBefore.?loadBalancerClass.orValue('')
       message: rook-clusterset may not change the address, the label app or the class of a LoadBalancer Service
@@ -144,15 +151,14 @@ spec:
       message: >-
         rook-clusterset may only write fallback Services in the ranges that its installation allows. Add the range to the value
         fallback.cidrs of the chart, or to the kustomize component fallback
-    # Daemons keep their addresses if the annotation changes, so the status does not depend on it.
-    - expression: variables.keepsSpec || variables.isFallback || variables.address != '' && variables.inNamespaceRange
+    - expression: variables.deletes || variables.isFallback || variables.updatesServed || variables.address != '' && variables.inNamespaceRange
       message: rook-clusterset may only write a Service whose address is in the annotation rook-clusterset.io/cidr of the namespace
     - expression: >-
         variables.keepsSpec || variables.spec.type == 'LoadBalancer' &&
         (variables.isFallback ? variables.isRouted : !variables.creates || variables.class == variables.configuredClass)
       message: the Service must have the type LoadBalancer, and the class that the installation of rook-clusterset names
     - expression: >-
-        variables.keepsSpec || variables.spec.?selector.orValue({}) == (variables.daemonType == 'mon' ?
+        variables.deletes || variables.spec.?selector.orValue({}) == (variables.daemonType == 'mon' ?
           {'app': 'rook-ceph-mon', 'ceph_daemon_id': variables.daemonID, 'mon': variables.daemonID,
             'mon_cluster': string(request.namespace), 'rook_cluster': string(request.namespace)} :
           {'app': 'rook-ceph-' + variables.daemonType,
@@ -160,7 +166,7 @@ spec:
       message: the Service of a daemon must select exactly this daemon
     # An OSD can have other ports, if ms_bind_port_min is set.
     - expression: >-
-        variables.keepsSpec || variables.newPorts.all(p, p.protocol == 'TCP' && p.targetPort == p.port &&
+        variables.deletes || variables.newPorts.all(p, p.protocol == 'TCP' && p.targetPort == p.port &&
           (variables.daemonType == 'mon' ? p.port in [3300, 6789] : variables.daemonType == 'osd' ? p.port >= 1024 : p.port in [6800, 6801]))
       message: >-
         the Service of a daemon may only have TCP ports that lead to the same port: 3300 and 6789 for a mon, 6800 and 6801 for an MDS or
@@ -175,7 +181,8 @@ spec:
         'Local' in [variables.configuredTrafficPolicy, string(variables.specBefore.?externalTrafficPolicy.orValue(''))]
       message: the Service of a daemon may only have externalTrafficPolicy Local in the delegated mode, if the installation names it
     - expression: >-
-        variables.keepsSpec || (variables.isFallback ? size(variables.sourceRanges) == 0 : variables.hasNamespaceSourceRanges)
+        variables.deletes || !variables.begins && variables.sourceRanges == variables.specBefore.?loadBalancerSourceRanges.orValue([]) ||
+        (variables.isFallback ? size(variables.sourceRanges) == 0 : variables.hasNamespaceSourceRanges)
       message: >-
         the source ranges of a Service must be those in the annotation rook-clusterset.io/source-ranges of the namespace, and a fallback
         Service has none

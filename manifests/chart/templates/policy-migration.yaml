@@ -283,11 +283,17 @@ spec:
       expression: >-
         namespaceObject.metadata.?annotations[?'rook-clusterset.io/image-prefixes'].orValue('').split(',')
         .map(p, p.trim()).filter(p, p != '').map(p, p.endsWith('/') ? p : p + '/')
+    # After a policy was removed and installed again, an API server can keep an outdated parameter until it restarts (Kubernetes issue
+    # 130887). So the policy has the image itself. The parameter is for an installation that changes only the Deployment.
+    - name: images
+      expression: >-
+        ['{{ include "rook-clusterset.image" . | trimAll "\"" }}'] +
+        params.spec.template.spec.containers.filter(m, m.name == 'manager').map(m, string(m.image))
   validations:
     - expression: >-
         object.spec.template.spec.initContainers.all(c, c.name != 'rook-clusterset-address' ||
-          params.spec.template.spec.containers.exists(m, c.image == m.image || variables.imagePrefixes.exists(prefix,
-            c.image in [prefix + m.image, prefix + m.image.substring(m.image.indexOf('/') + 1)])))
+          variables.images.exists(image, c.image == image || variables.imagePrefixes.exists(prefix,
+            c.image in [prefix + image, prefix + image.substring(image.indexOf('/') + 1)])))
       message: >-
         the container rook-clusterset-address must have the image of Deployment {{ .Release.Namespace }}/rook-clusterset. If a policy sends it to a
         mirror, set the annotation rook-clusterset.io/image-prefixes of the namespace to the prefix of the mirror

@@ -43,9 +43,11 @@ spec:
     # A write that is repeated after a lost answer changes nothing.
     - expression: >-
         request.operation != 'UPDATE' || variables.now.spec == variables.before.spec ||
+        variables.before.spec.all(k, k in variables.now.spec && variables.now.spec[k] == variables.before.spec[k]) &&
+        variables.now.spec.all(k, k == 'objectUID' || k in variables.before.spec) ||
         variables.now.spec.mon == variables.before.spec.mon &&
         variables.now.spec.from == variables.before.spec.to && variables.now.spec.to == variables.before.spec.from
-      message: rook-clusterset may only swap the two addresses of a MonMove
+      message: rook-clusterset may only swap the two addresses of a MonMove, and add its UID
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

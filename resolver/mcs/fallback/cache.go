@@ -72,7 +72,7 @@ func inside(service *corev1.Service, ranges []netip.Prefix) []netip.Addr {
 	})
 }
 
-// Trim keeps the fields of a Service that Decide reads. All its addresses in the ranges become external IPs.
+// Trim keeps the fields of a Service that Decide reads.
 func Trim(service *corev1.Service, ranges []netip.Prefix) *corev1.Service {
 	trimmed := &corev1.Service{ObjectMeta: rook.TrimMeta(service.ObjectMeta, rook.AppLabel, v1alpha1.ManagedLabel)}
 	trimmed.OwnerReferences = nil
@@ -81,7 +81,11 @@ func Trim(service *corev1.Service, ranges []netip.Prefix) *corev1.Service {
 	}
 	addresses := inside(service, ranges)
 	for _, address := range addresses[:min(len(addresses), rook.MaxEntries)] {
-		trimmed.Spec.ExternalIPs = append(trimmed.Spec.ExternalIPs, address.String())
+		if inventory.Serves(service, address) {
+			addToStatus(trimmed, address)
+		} else {
+			trimmed.Spec.ExternalIPs = append(trimmed.Spec.ExternalIPs, address.String())
+		}
 	}
 	for _, port := range service.Spec.Ports[:min(len(service.Spec.Ports), rook.MaxEntries)] {
 		trimmed.Spec.Ports = append(trimmed.Spec.Ports, corev1.ServicePort{Port: port.Port, Protocol: port.Protocol})
@@ -94,4 +98,23 @@ func Trim(service *corev1.Service, ranges []netip.Prefix) *corev1.Service {
 		trimmed.Spec.Selector = service.Spec.Selector
 	}
 	return trimmed
+}
+
+func addToStatus(service *corev1.Service, address netip.Addr) {
+	status := &service.Status.LoadBalancer
+	status.Ingress = append(status.Ingress, corev1.LoadBalancerIngress{IP: address.String()})
+}
+
+// asServed returns a new fallback Service as the cache is going to have it.
+func asServed(service *corev1.Service) *corev1.Service {
+	served := service.DeepCopy()
+	addToStatus(served, inventory.RequestedAddress(service))
+	return served
+}
+
+// isServedFallback returns whether the leader has written the status of a fallback Service. Any user can give a Service
+// the name and the labels of one.
+func isServedFallback(service *corev1.Service) bool {
+	_, isFallback := inventory.DaemonOfBalancer(service, inventory.FallbackApp)
+	return isFallback && inventory.Serves(service, inventory.RequestedAddress(service))
 }

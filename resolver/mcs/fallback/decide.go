@@ -24,6 +24,8 @@ type Input struct {
 	Ranges []netip.Prefix
 	// Services are those of all namespaces that have an address in the ranges, as Trim returns them.
 	Services []corev1.Service
+	// Allocations has the namespaces for which Globalnet has allocated each address.
+	Allocations map[netip.Addr][]string
 	// Unreachable are the mons that answer at their ClusterIPs, but not at their global IPs.
 	Unreachable []rook.Daemon
 }
@@ -33,8 +35,9 @@ type Step struct {
 	Daemon rook.Daemon
 	Remove *corev1.Service
 	// Rival is the Service with another backend because of which Remove is deleted, or nil.
-	Rival *corev1.Service
-	Apply *corev1.Service
+	Rival  *corev1.Service
+	Repair *services.Repair
+	Apply  *corev1.Service
 	// IsNew is true if Apply does not exist yet.
 	IsNew bool
 	// Serve is the Service whose status has to be written.
@@ -150,11 +153,17 @@ func (d *decider) compare(own *corev1.Service) (isServed bool, rival *corev1.Ser
 		case isSameNamespace && maps.Equal(other.Spec.Selector, own.Spec.Selector):
 			// A Service that is being deleted gets no new endpoints.
 			isServed = isServed || other.DeletionTimestamp == nil
-		case sharePort(own, other):
+		case sharePort(own, other) && d.isConfirmed(other, inventory.RequestedAddress(own)):
 			rival = other
 		}
 	}
 	return isServed, rival
+}
+
+// isConfirmed returns whether a load balancer or Globalnet has given the address to a Service. Any user can write it
+// into the external IPs.
+func (d *decider) isConfirmed(service *corev1.Service, address netip.Addr) bool {
+	return inventory.Serves(service, address) || slices.Contains(d.Allocations[address], service.Namespace)
 }
 
 func sharePort(a, b *corev1.Service) bool {
@@ -171,7 +180,8 @@ func (d *decider) step(daemon inventory.Daemon) Step {
 		if existing.DeletionTimestamp != nil || !v1alpha1.IsManaged(existing.Labels) {
 			return Step{}
 		}
-		if inventory.RequestedAddress(existing) != address || !inventory.IsRouted(existing) {
+		hasAddress := inventory.RequestedAddress(existing) == address || inventory.Serves(existing, address)
+		if !hasAddress || !inventory.IsRouted(existing) {
 			return d.remove(existing, nil)
 		}
 	}
@@ -195,7 +205,7 @@ func (d *decider) step(daemon inventory.Daemon) Step {
 	}
 	wanted := d.wanted(daemon, cause)
 	// Any user of the namespace can create a Service, so only its status shows that the leader has accepted it.
-	isAccepted := existing != nil && inventory.BalancerProblem(existing) == nil
+	isAccepted := existing != nil && inventory.Serves(existing, address)
 	// +guard=fallback-is-confirmed
 	if !isAccepted && !daemon.Export.HasConfirmed(address) {
 		return Step{}
@@ -204,14 +214,17 @@ func (d *decider) step(daemon inventory.Daemon) Step {
 		if cause == "" {
 			return Step{}
 		}
-		d.at[address] = append(d.at[address], wanted)
+		d.at[address] = append(d.at[address], asServed(wanted))
 		return Step{Apply: wanted, IsNew: true, Serve: wanted}
+	}
+	if repair := services.PlanRepair(existing, wanted); repair != nil {
+		return Step{Repair: repair}
 	}
 	var s Step
 	if services.NeedsUpdate(existing, wanted, d.ClusterOrSettings().Settings) {
 		s.Apply = wanted
 	}
-	if !isAccepted {
+	if inventory.BalancerProblem(existing) != nil {
 		s.Serve = existing
 	}
 	return s
@@ -220,7 +233,7 @@ func (d *decider) step(daemon inventory.Daemon) Step {
 // mayWrite returns whether the daemon may have a fallback Service. It may also have one after the CRDs of the MCS
 // implementation or the CephCluster were deleted, because it still runs.
 func (d *decider) mayWrite(daemon inventory.Daemon) bool {
-	if !d.Enabled || d.TargetOf(daemon).Kind != inventory.GlobalIP && !daemon.Daemon.Type.IsMonOrOSD() {
+	if !d.Enabled || !d.ClusterOrSettings().GivesGlobalIPs(daemon.Daemon.Type) && !daemon.Daemon.Type.IsMonOrOSD() {
 		return false
 	}
 	return d.Cluster == nil || !d.Cluster.Provider.ChoosesAddresses && d.Cluster.Unsupported().Code == ""
@@ -244,8 +257,8 @@ func (d *decider) removeRivalled() []Step {
 	var steps []Step
 	for i := range d.Services {
 		service := &d.Services[i]
-		daemon, isFallback := inventory.DaemonOfBalancer(service, inventory.FallbackApp)
-		if !isFallback || service.Namespace != d.Namespace || !v1alpha1.IsManaged(service.Labels) {
+		daemon, _ := inventory.DaemonOfBalancer(service, inventory.FallbackApp)
+		if !isServedFallback(service) || service.Namespace != d.Namespace || !v1alpha1.IsManaged(service.Labels) {
 			continue
 		}
 		if _, rival := d.compare(service); rival != nil {

@@ -39,7 +39,7 @@ func healthy() *state {
 			Namespace: namespace, Enabled: true, Cluster: &inventory.Cluster{Namespace: namespace},
 			Daemons: append(make([]inventory.Daemon, 0, 3), running(monA, monIP), running(osd0, osdIP)),
 		},
-		Ranges: ranges,
+		Ranges: ranges, Allocations: map[netip.Addr][]string{},
 	}}
 	s.mon, s.osd = &s.Daemons[0], &s.Daemons[1]
 	s.globalnetServes(monA, monIP)
@@ -59,6 +59,7 @@ func (s *state) globalnetServes(d rook.Daemon, address netip.Addr) *corev1.Servi
 	service := services.NewBalancer(d, inventory.Cluster{}, services.Balancer{})
 	service.ObjectMeta = metav1.ObjectMeta{Namespace: d.Namespace, Name: "submariner-" + d.Name()}
 	service.Spec.ExternalIPs = []string{address.String()}
+	s.Allocations[address] = append(s.Allocations[address], d.Namespace)
 	s.Services = append(s.Services, *fallback.Trim(service, ranges))
 	return &s.Services[len(s.Services)-1]
 }
@@ -87,6 +88,9 @@ func describe(steps []fallback.Step) (texts []string) {
 		words := []string{strings.TrimPrefix(s.Daemon.Name(), rook.NamePrefix) + ":"}
 		if s.Remove != nil {
 			words = append(words, "remove")
+		}
+		if s.Repair != nil {
+			words = append(words, "repair")
 		}
 		if s.Rival != nil {
 			words = append(words, "for "+s.Rival.Namespace+"/"+s.Rival.Name)
@@ -119,6 +123,25 @@ func TestDecide(t *testing.T) {
 	}{
 		"all is served":         {func(*state) {}, nil},
 		"the export is deleted": {(*state).loseOSDService, []string{servesOSD}},
+		"another user writes the address into a Service": {func(s *state) {
+			servedOSD(s)
+			s.globalnetServes(otherOSD, osdIP)
+			clear(s.Allocations)
+		}, nil},
+		"such a Service does not keep the leader from serving it": {func(s *state) {
+			s.loseOSDService()
+			s.globalnetServes(otherOSD, osdIP)
+			clear(s.Allocations)
+		}, []string{servesOSD}},
+		"a user changes the address of a served Service": {func(s *state) {
+			servedOSD(s)
+			s.osd.Fallback.Annotations[v1alpha1.AddressAnnotation] = "242.0.0.99"
+		}, []string{"osd-0: repair"}},
+		"a Service with another selector is not served": {func(s *state) {
+			servedOSD(s)
+			s.osd.Fallback.Status = corev1.ServiceStatus{}
+			s.osd.Fallback.Spec.Selector = map[string]string{"app": "web"}
+		}, []string{"osd-0: repair"}},
 		"only the internal Services are deleted": {
 			func(s *state) { s.Services = nil }, []string{servesMon, servesOSD},
 		},

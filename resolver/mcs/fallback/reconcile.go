@@ -24,11 +24,13 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/report"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/services"
 	"github.com/rook-clusterset/rook-clusterset/internal/store"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
+	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 )
 
 const (
@@ -51,8 +53,10 @@ type Reconciler struct {
 	Store *store.Store
 	// Services reads from the cache with CacheOptions.
 	Services client.Reader
-	Writer   services.Writer
-	Events   recorder.EventRecorder
+	// Kinds reads the objects of Globalnet from the caches.
+	Kinds  kube.Reader
+	Writer services.Writer
+	Events recorder.EventRecorder
 	// Ranges are those in which the leader may serve addresses.
 	Ranges []netip.Prefix
 	// Unreachable returns the mons of a namespace that only answer at their ClusterIPs.
@@ -140,7 +144,7 @@ func (r *Reconciler) namespaces(ctx context.Context) ([]string, error) {
 	}
 	for i := range inRanges.Items {
 		service := &inRanges.Items[i]
-		if _, isFallback := inventory.DaemonOfBalancer(service, inventory.FallbackApp); isFallback {
+		if isServedFallback(service) {
 			namespaces = append(namespaces, service.Namespace)
 		}
 	}
@@ -153,8 +157,13 @@ func (r *Reconciler) reconcileNamespace(
 	ctx context.Context, snapshot inventory.Snapshot, inRanges *corev1.ServiceList,
 ) error {
 	namespace := snapshot.Namespace
+	allocations, err := mcs.Allocations(ctx, r.Kinds)
+	if err != nil {
+		return err
+	}
 	input := Input{
 		Snapshot: snapshot, Ranges: r.Ranges, Services: inRanges.Items, Unreachable: r.Unreachable(namespace),
+		Allocations: allocations,
 	}
 	var denied *inventory.Denial
 	var failed []error
@@ -171,9 +180,7 @@ func (r *Reconciler) reconcileNamespace(
 			r.report(ctx, snapshot, s)
 		}
 		if s.IsNew {
-			created := s.Apply.DeepCopy()
-			created.Spec.ExternalIPs = []string{inventory.RequestedAddress(created).String()}
-			inRanges.Items = append(inRanges.Items, *created)
+			inRanges.Items = append(inRanges.Items, *asServed(s.Apply))
 		}
 	}
 	switch {
@@ -190,6 +197,9 @@ func (r *Reconciler) execute(ctx context.Context, s Step) error {
 	if s.Remove != nil {
 		return r.Writer.Remove(ctx, s.Remove)
 	}
+	if s.Repair != nil {
+		return r.Writer.Repair(ctx, s.Repair)
+	}
 	if s.Apply != nil {
 		if err := r.Writer.Apply(ctx, s.Apply); err != nil {
 			return err
@@ -201,15 +211,15 @@ func (r *Reconciler) execute(ctx context.Context, s Step) error {
 	return nil
 }
 
-// report logs a new Service and one that was removed for a rival, and creates an event.
+// report logs a new Service, a repair and a Service that was removed for a rival, and creates an event.
 func (r *Reconciler) report(ctx context.Context, snapshot inventory.Snapshot, s Step) {
 	var state reason.Reason
-	service := s.Apply
 	switch {
 	case s.IsNew:
 		state = inventory.FallbackState(s.Apply)
+	case s.Repair != nil:
+		state = s.Repair.Event()
 	case s.Rival != nil:
-		service = s.Remove
 		state = reason.Reason{
 			Code: reason.FallbackRemoved,
 			Detail: fmt.Sprintf("Service %s/%s has %s now", s.Rival.Namespace, s.Rival.Name,
@@ -221,7 +231,8 @@ func (r *Reconciler) report(ctx context.Context, snapshot inventory.Snapshot, s 
 	text := s.Daemon.String() + " " + state.String()
 	logf.FromContext(ctx).Info(text, "reason", state.Code, "namespace", snapshot.Namespace, "daemon", s.Daemon.Name())
 	if snapshot.Enabled && snapshot.Cluster != nil {
-		report.Event(r.Events, report.ClusterReference(*snapshot.Cluster), services.Named(service), state.Code, "Serve",
+		service := kube.Named(services.Kind, snapshot.Namespace, inventory.BalancerName(s.Daemon))
+		report.Event(r.Events, report.ClusterReference(*snapshot.Cluster), service, state.Code, "Serve",
 			text)
 	}
 }

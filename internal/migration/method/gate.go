@@ -1,0 +1,49 @@
+package method
+
+import (
+	"slices"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+)
+
+// Exception is why a restart does not wait for a healthy cluster.
+type Exception int
+
+// The exceptions.
+const (
+	NoException Exception = iota
+	// MonRepair moves a mon that has lost its address. The data can be unhealthy for the same reason.
+	MonRepair
+	// MoveUnderWay continues a move. A half-finished one is worse than its restart, and it checks the quorum itself.
+	MoveUnderWay
+	// NotServing restarts an MDS or mgr that is down or cannot be reached. The cluster can be unhealthy without it.
+	NotServing
+)
+
+// gates has what a restart waits for. None is exempt from the label with which an admin protects a Deployment.
+var gates = map[Exception][]Precondition{
+	NoException:  slices.Concat(Passing(protected, Mistake, Skipped), Calm),
+	MonRepair:    Passing(protected, Mistake, Skipped, NotReady, StatusOld),
+	MoveUnderWay: Passing(protected),
+	NotServing:   Passing(protected, clusterSkipped),
+}
+
+// Gate returns why a step must not stop or restart its daemon now. Each step passes it, whatever its method checks.
+func Gate(f Input, step Step) (reason.Reason, bool) {
+	if !step.Restarts() {
+		return reason.Reason{}, false
+	}
+	daemon, _ := inventory.Find(slices.Concat(f.Daemons, f.AtPodIPs), func(d inventory.Daemon) bool {
+		return d.Daemon.Type == step.Daemon.Type && d.Daemon.ID == step.Daemon.ID
+	})
+	return First(f, daemon, gates[step.Exception])
+}
+
+func protected(_ Input, d inventory.Daemon) reason.Reason {
+	return When(d.Rollout.Skipped, reason.ReconcileSkipped, "on %s", d.Daemon.Name())
+}
+
+func clusterSkipped(f Input, _ inventory.Daemon) reason.Reason {
+	return When(f.Failover.Skipped, reason.ReconcileSkipped, "on the CephCluster")
+}

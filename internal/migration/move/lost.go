@@ -1,0 +1,34 @@
+package move
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
+)
+
+// afterLoss continues with a mon whose MonMove was lost before a container had confirmed its address. If neither the
+// mon nor its pod shows the address, a new MonMove restarts the mon with the container, as after a failed move.
+func afterLoss(f method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
+	move := inventory.Move{
+		Mon: mon.Daemon.ID, From: mon.Address, To: mon.Address, Since: f.Now.UTC().Truncate(time.Second),
+		ReturnCause: "its MonMove was lost", DeploymentUID: mon.Rollout.UID,
+	}
+	pod, _ := podOf(f, mon, move)
+	advertised := f.Probes[method.Endpoint(mon, mon.Address)].Advertised
+	if cmp.Or(advertised, pod.Mover.MovedTo) == mon.Address {
+		return moveStep(ConfirmMove, mon, move), reason.Reason{Code: reason.Settling}
+	}
+	// The annotation can come from a backup, so this is a new step, which an admin can prevent.
+	if why := cmp.Or(method.Off(f, mon), noMove(f, mon)); why.Code != "" {
+		detail := "its MonMove is lost, and it " + why.String()
+		if advertised.IsValid() {
+			detail = fmt.Sprintf("it advertises %s; %s", advertised, detail)
+		}
+		return method.Step{Daemon: mon.Daemon}, reason.Reason{Code: reason.MoveUnconfirmed, Detail: detail}
+	}
+	return moveStep(StartMove, mon, move), moving(move, "")
+}

@@ -1,0 +1,105 @@
+package migration_test
+
+import (
+	"net/netip"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/move"
+)
+
+func TestMoveWithoutItsMonMove(t *testing.T) {
+	const address = "242.0.0.1"
+	inRecord := func(f *method.Input) { f.Daemons[monA].Export.Asked.For = addr(address) }
+	annotated := func(f *method.Input) { f.Daemons[monA].Rollout.Asked = address + " 2026-11-25T11:00:00Z" }
+	suspended := func(f *method.Input) { f.Cluster.Settings.MigrationOff = true }
+	advertises := func(text string) change {
+		return func(f *method.Input) { f.Probes[at(addr(address))] = method.Probe{Advertised: addr(text)} }
+	}
+	reported := func(f *method.Input) {
+		f.Pods = []inventory.Pod{
+			{Deployment: "rook-ceph-mon-a", Address: addr(address), Mover: inventory.Mover{MovedTo: addr(address)}},
+		}
+	}
+	expect(t, map[string]expectation{
+		"a mon that never moved":    {inPlace(migrated), method.Wait, "", reason.MigrationDone},
+		"the record shows the move": {inPlace(migrated, inRecord), move.StartMove, "a", reason.MonMoving},
+		"the status is lost too":    {inPlace(migrated, annotated), move.StartMove, "a", reason.MonMoving},
+		"the migration is suspended": {
+			inPlace(migrated, inRecord, suspended), method.Wait, "a", reason.MoveUnconfirmed,
+		},
+		"its container has reported": {inPlace(migrated, inRecord, reported), move.ConfirmMove, "a", reason.Settling},
+		"the mon names the address": {
+			inPlace(migrated, inRecord, advertises(address)), move.ConfirmMove, "a", reason.Settling,
+		},
+		"the mon names its ClusterIP": {
+			inPlace(migrated, inRecord, advertises("10.96.0.1")), move.StartMove, "a", reason.MonMoving,
+		},
+		"a restored MonMove has the name": {
+			inPlace(func(f *method.Input) { f.ForeignMove = &inventory.Move{Mon: "b"} }),
+			method.Wait, "a", reason.MoveForeign,
+		},
+		"the leader stopped before the MonMove had its UID": {
+			inPlace(func(f *method.Input) { f.UnfinishedMove = &inventory.Move{Mon: "b"} }),
+			move.DropMove, "b", reason.Settling,
+		},
+	})
+}
+
+func TestRollbackChecksTheMonsBeforeTheFirstOSD(t *testing.T) {
+	expect(t, map[string]expectation{
+		"the mons can move": {inPlace(migrated, rollback), method.WriteDaemon, "0", reason.PodIPRestored},
+		"the policy is missing": {
+			inPlace(migrated, rollback, func(f *method.Input) { f.MissingForMoves = "the policy" }),
+			method.Wait, "a", reason.MoveImpossible,
+		},
+		"the ClusterIP of the last mon leads nowhere": {
+			inPlace(migrated, rollback, silent("10.96.0.3")), method.Wait, "c", reason.NewAddressUnreachable,
+		},
+	})
+}
+
+func TestDoneIsAboutAllAddresses(t *testing.T) {
+	incomplete := func(changes ...change) expectation {
+		return expectation{inPlace(changes...), method.Wait, "", reason.MigrationIncomplete}
+	}
+	expect(t, map[string]expectation{
+		"a drifted mon that is only reported": incomplete(migrated, drifted(monA, "242.0.0.9"),
+			func(f *method.Input) { f.Cluster.Settings.MonMethod = v1alpha1.MonMigrationReplace }),
+		"a mon that is stopped for maintenance at its global IP": incomplete(rollback, withoutOSDs,
+			func(f *method.Input) {
+				global(&f.Daemons[monA])
+				f.Daemons[monA].Address = netip.Addr{}
+			}),
+		"an OSD that the CephCluster does not control": incomplete(rollback, func(f *method.Input) {
+			global(&f.Daemons[osd0])
+			f.Daemons[osd0].Daemon.Cluster = ""
+		}),
+	})
+}
+
+func TestTimeFromTheFutureStopsNothing(t *testing.T) {
+	future := now.AddDate(1, 0, 0)
+	begins := func(c change) expectation { return expectation{inPlace(c), move.StartMove, "a", reason.MonMoving} }
+	expect(t, map[string]expectation{
+		"the next attempt":      begins(func(f *method.Input) { f.Daemons[monB].Export.Migration.RetryAt = future }),
+		"the start of a daemon": begins(func(f *method.Input) { f.Daemons[osd0].Rollout.AvailableSince = future }),
+	})
+}
+
+func TestMDSThatIsDownIsNotRestartedWhileAnAdminProtectsIt(t *testing.T) {
+	for isProtected, want := range map[bool]method.Action{false: method.WriteDaemon, true: method.Wait} {
+		step, _ := migration.Next(*withMDS(func(d *inventory.Daemon) {
+			global(d)
+			d.Rollout.Down = true
+			d.Rollout.Skipped = isProtected
+		}))
+		require.Equal(t, want, step.Action)
+	}
+}

@@ -1,0 +1,83 @@
+package services
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+)
+
+// Repair undoes what another client has changed in a LoadBalancer Service. The Service stays, so that its daemon keeps
+// the address. Server-side apply would leave the ports that the other client owns.
+type Repair struct {
+	existing, wanted *corev1.Service
+	// fields names what differs.
+	fields []string
+}
+
+// PlanRepair returns the repair of a Service that leads to other pods or ports than it should, that asks for another
+// address, or that lets other clients in. It returns nil if the Service can be served as it is.
+func PlanRepair(existing, wanted *corev1.Service) *Repair {
+	r := &Repair{existing: existing, wanted: wanted}
+	if inventory.RequestedAddress(existing) != inventory.RequestedAddress(wanted) {
+		r.fields = append(r.fields, "address")
+	}
+	if !maps.Equal(existing.Spec.Selector, wanted.Spec.Selector) {
+		r.fields = append(r.fields, "selector")
+	}
+	if slices.ContainsFunc(existing.Spec.Ports, func(port corev1.ServicePort) bool { return !hasPort(wanted, port) }) {
+		r.fields = append(r.fields, "ports")
+	}
+	// With another hash, it is the admin who has changed the source ranges.
+	const hash = v1alpha1.MetadataHashAnnotation
+	if existing.Annotations[hash] == wanted.Annotations[hash] &&
+		!slices.Equal(existing.Spec.LoadBalancerSourceRanges, wanted.Spec.LoadBalancerSourceRanges) {
+		r.fields = append(r.fields, sourceRangesField)
+	}
+	if len(r.fields) == 0 {
+		return nil
+	}
+	return r
+}
+
+const sourceRangesField = "source ranges"
+
+// Event returns the report of the repair.
+func (r *Repair) Event() reason.Reason {
+	return *reason.Errorf(reason.ServiceUnexpected,
+		"another client had changed the %s of Service %s/%s, which was undone",
+		strings.Join(r.fields, " and the "), r.existing.Namespace, r.existing.Name)
+}
+
+// Repair writes a repair.
+func (w Writer) Repair(ctx context.Context, r *Repair) error {
+	// The caches omit a long selector.
+	stored := &corev1.Service{}
+	key := client.ObjectKeyFromObject(r.existing)
+	if err := w.Live.Get(ctx, key, stored); err != nil {
+		return fmt.Errorf("repair Service %s: %w", key, err)
+	}
+	repaired := stored.DeepCopy()
+	metav1.SetMetaDataAnnotation(&repaired.ObjectMeta, v1alpha1.AddressAnnotation,
+		inventory.RequestedAddress(r.wanted).String())
+	repaired.Spec.Selector = r.wanted.Spec.Selector
+	repaired.Spec.Ports = r.wanted.Spec.Ports
+	repaired.Spec.AllocateLoadBalancerNodePorts = new(false)
+	if slices.Contains(r.fields, sourceRangesField) {
+		repaired.Spec.LoadBalancerSourceRanges = r.wanted.Spec.LoadBalancerSourceRanges
+	}
+	patch := client.MergeFromWithOptions(stored, client.MergeFromWithOptimisticLock{})
+	if err := w.Client.Patch(ctx, repaired, patch, client.FieldOwner(v1alpha1.Manager)); err != nil {
+		return fmt.Errorf("repair Service %s: %w", key, inventory.DeniedWrite(Kind.Kind, key.Name, err))
+	}
+	return nil
+}
