@@ -248,19 +248,19 @@ func TestManagerCanAddTheAddressToThePodOfAnMDS(t *testing.T) {
 	require.ErrorContains(t, write(added, evil), "must have the image of Deployment rook-clusterset/rook-clusterset")
 
 	// The parameter of the policy has a sidecar, and another image than the chart.
-	own := &appsv1.Deployment{ObjectMeta: named(v1alpha1.Name, v1alpha1.Name, nil)}
+	parameter := &appsv1.Deployment{ObjectMeta: named(v1alpha1.Name, v1alpha1.Name, nil)}
 	patchOwn := func(containers string) {
 		patch := fmt.Appendf(nil, `{"spec":{"template":{"spec":{"containers":[%s]}}}}`, containers)
-		require.NoError(t, admin.Patch(t.Context(), own, client.RawPatch(types.StrategicMergePatchType, patch)))
+		require.NoError(t, admin.Patch(t.Context(), parameter, client.RawPatch(types.StrategicMergePatchType, patch)))
 	}
 	patchOwn(`{"name":"proxy","image":"sidecar"},{"name":"manager","image":"outdated"}`)
-	defer patchOwn(`{"name":"proxy","$patch":"delete"},{"name":"manager","image":"` + facts.Image + `"}`)
 	withImage := func(image string) error {
 		return write(added, admit.Operation{Op: "replace", Path: container + "/image", Value: image})
 	}
 	require.Eventually(t, func() bool { return withImage("outdated") == nil }, timeout, interval)
 	require.ErrorContains(t, withImage("sidecar"), "must have the image")
 	require.NoError(t, withImage(facts.Image))
+	patchOwn(`{"name":"proxy","$patch":"delete"},{"name":"manager","image":"` + facts.Image + `"}`)
 
 	// Without rook-clusterset, the policy must not prevent the updates of others.
 	own := one[*appsv1.Deployment](t, "rook-clusterset")

@@ -89,7 +89,8 @@ func (w *world) checkAssigned(daemon types.NamespacedName, address netip.Addr) {
 func (w *world) checkTaken(key types.NamespacedName, address netip.Addr) {
 	if !isInRange(address) {
 		for _, other := range w.running.keys(key.Namespace) {
-			if isInRange(w.running.at[other]) {
+			// While all mons are at ClusterIPs, a wrong range must not keep Rook from replacing one.
+			if isInRange(w.running.at[other]) && strings.HasPrefix(other.Name, monPrefix) {
 				w.violate("%s was created outside of the range, although %s is in it", key, other)
 			}
 		}

@@ -55,7 +55,7 @@ func (m *moveRun) observeWrite(ctx context.Context, before, after client.Object)
 	case gk == moveKind:
 		m.moveBefore, m.moveChanged = readMove(before), m.now
 		m.logf("the MonMove is %s", readMove(after))
-		if after == nil {
+		if after == nil && m.moveBefore.mon != "" {
 			m.checkEnded(m.moveBefore)
 		}
 	}

@@ -195,6 +195,11 @@ func casesOfMigrations() []stateCase {
 		}
 	}
 	cases := []stateCase{
+		{"a rollback is incomplete", reason.RollingBack, inProgress, unhealthy, func(f *status.Input) {
+			f.Cluster.Settings.Rollback = true
+			f.Daemons = nil
+			f.Migration = &v1alpha1.MigrationStatus{Reason: reason.MigrationIncomplete}
+		}},
 		{"a migration is paused", reason.MigrationOff, inProgress, inProgress, atStep(reason.MigrationOff)},
 		{"a rollback is under way", reason.RollingBack, inProgress, unhealthy, rollback(reason.PodIPRestored)},
 		{"a rollback has not begun", reason.RollingBack, inProgress, unhealthy, rollback(reason.MigrationDone)},
@@ -223,7 +228,6 @@ var (
 		reason.ReconcileSkipped, reason.ClusterNotReady, reason.StatusOld, reason.CephUnhealthy, reason.MonCountDiffers,
 		reason.Unavailable, reason.Settling, reason.MonStopped, reason.MonReplaced, reason.MonLeftBehind,
 		reason.MonHostSpreading, reason.MonMoved, reason.MgrRestarts, reason.DaemonRestarts, reason.PodIPRestored,
-		reason.MigrationIncomplete,
 		reason.StepFailed,
 	}
 	stepsThatNeedAnAdmin = []reason.Code{

@@ -224,7 +224,7 @@ func TestLongMigrationIsNotStuckWhileDaemonsAreMigrated(t *testing.T) {
 // that a problem has ended.
 var notDiagnosed = []reason.Code{
 	reason.WebhookUnserved, reason.StatusNotStored, reason.MonsReachable,
-	reason.MigrationDone, reason.RollbackDone, reason.PeersUpToDate,
+	reason.MigrationDone, reason.RollbackDone, reason.MigrationIncomplete, reason.PeersUpToDate,
 }
 
 // The test reads the source, so that it fails for a new state that lacks a class, a remedy or a case.
