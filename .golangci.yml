@@ -221,7 +221,7 @@ linters:
           files: ["**/internal/probe/*.go", "!$test"]
           list-mode: strict
           # It can run in a peer cluster, without access to an API server.
-          allow: [$gostd, golang.org/x/sync/errgroup]
+          allow: [$gostd, golang.org/x/sync/errgroup, github.com/rook-clusterset/rook-clusterset/api/advice]
         # Of the webhook it has the paths, and of the manifests the rights.
         check:
           files: ["**/internal/cli/check/*.go", "!$test"]

@@ -44,5 +44,5 @@ func (c Code) Class() Class { return remedies[c].class }
 // Remedy returns what an admin does about the state of a daemon or of a namespace. It is empty for a state that never
 // needs an action. daemon is the name of the Deployment.
 func (c Code) Remedy(namespace, daemon string) string {
-	return strings.NewReplacer("NAMESPACE", namespace, "DAEMON", daemon).Replace(remedies[c].text)
+	return strings.NewReplacer(anyNamespace, namespace, anyDaemon, daemon).Replace(remedies[c].text)
 }

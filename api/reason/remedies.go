@@ -1,5 +1,7 @@
 package reason
 
+import "github.com/rook-clusterset/rook-clusterset/api/advice"
+
 // remedy has the class of a state and what to do about it. For a state that is in progress, the text says what to do
 // if it lasts. Commands in a text must be safe to paste, so one that stops a daemon is only in the documentation.
 type remedy struct {
@@ -8,16 +10,24 @@ type remedy struct {
 	text string
 }
 
+// The placeholders in the text of a remedy.
 const (
-	runCheck      = "Run kubectl rook-clusterset check -n NAMESPACE, and solve its first problem."
-	runPlan       = "See what the migration waits for: kubectl rook-clusterset plan -n NAMESPACE"
+	anyNamespace = "NAMESPACE"
+	anyDaemon    = "DAEMON"
+)
+
+var (
+	runCheck   = advice.Check(anyNamespace).After("Solve the first problem that this command finds")
+	runPlan    = advice.Plan(anyNamespace).After("See what the migration waits for")
+	seeCluster = advice.Describe(anyNamespace, "cephcluster").After("See what Rook waits for")
+)
+
+const (
 	readRookLog   = "Read the log of Rook's operator."
 	seeRecovery   = "Bring the other mons back. If they are lost, follow docs/recovery.md."
 	correctRange  = "Correct the annotation of namespace NAMESPACE. Running daemons keep their addresses meanwhile."
 	useRoutedMode = "Use the routed mode, or another load balancer (docs/load-balancer.md)."
-	renewToken    = "Run kubectl rook-clusterset connect for this peer again, or remove a former peer " +
-		"(docs/stale-tokens.md)."
-	seeCluster = "See what Rook waits for: kubectl -n NAMESPACE describe cephcluster"
+	renewToken    = "Run the command connect for this peer again, or remove a former peer (docs/stale-tokens.md)."
 )
 
 // remedies has each state of a daemon, of a CephCluster and of a migration.
@@ -42,7 +52,7 @@ var remedies = map[Code]remedy{
 	AddressUnknown: {InProgress, runCheck},
 	NoAnswer:       {InProgress, "Check that the MCS implementation runs. If only DNS is used, check --cluster-id."},
 	GlobalIPNotAllocated: {
-		InProgress, "See what Globalnet reports: kubectl -n NAMESPACE describe globalingressip DAEMON",
+		InProgress, advice.Describe(anyNamespace, "globalingressip/"+anyDaemon).After("See what Globalnet reports"),
 	},
 	ClusterIDUnknown: {Unhealthy, "Set --cluster-id in the Deployment rook-clusterset."},
 	DNSFailed: {
@@ -50,7 +60,7 @@ var remedies = map[Code]remedy{
 			"NetworkPolicy blocks DNS.",
 	},
 	SourceUnreadable: {Unknown, "Solve the error in the parentheses."},
-	SeveralExporters: {Unhealthy, "Check Globalnet: subctl diagnose all"},
+	SeveralExporters: {Unhealthy, advice.DiagnoseSubmariner().After("Check Globalnet")},
 	SourcesDisagree:  {Unhealthy, "Restart the agent of Submariner's Lighthouse, which can report an old address."},
 	Unroutable: {
 		Unhealthy, "Correct the object in the parentheses. If the address is correct, set --global-cidr.",
@@ -67,7 +77,7 @@ var remedies = map[Code]remedy{
 	RangeFull: {Unhealthy, "For an OSD, widen the range (docs/load-balancer.md#grow-the-range)."},
 	LoadBalancerPending: {
 		InProgress,
-		"In the delegated mode, read the events of the Service. Otherwise run kubectl rook-clusterset check.",
+		advice.Check(anyNamespace).After("In the delegated mode, read the events of the Service. Otherwise run"),
 	},
 	LoadBalancerOtherAddress: {
 		Unhealthy, "Use the preset for your load balancer, and check its pool (docs/load-balancer.md#delegated).",
@@ -76,7 +86,7 @@ var remedies = map[Code]remedy{
 	ServedByFallback:       {Unhealthy, "Repair Submariner or kube-proxy (docs/fallback.md)."},
 	NoDeployment:           {InProgress, readRookLog},
 	KeepsClusterIP:         {InProgress, runPlan},
-	AddressForeign:         {InProgress, "Check the range of global IPs: kubectl rook-clusterset check -n NAMESPACE"},
+	AddressForeign:         {InProgress, advice.Check(anyNamespace).After("Check the range of global IPs")},
 	NotStarted: {
 		Unhealthy, "Find out why its pod did not start (docs/cephfs.md#if-an-mds-does-not-start).",
 	},
@@ -95,11 +105,11 @@ var remedies = map[Code]remedy{
 	// States of a CephCluster or a namespace.
 	Served: {class: Healthy},
 	NamespaceNotEnabled: {
-		Unhealthy, "If a peer uses this CephCluster, see how to enable it: kubectl rook-clusterset plan -n NAMESPACE",
+		Unhealthy, advice.Plan(anyNamespace).After("If a peer uses this CephCluster, see how to enable it"),
 	},
 	NamespaceDisabled: {Unhealthy, "If Ceph runs there, enable it again, or finish the way back (docs/uninstall.md)."},
 	WebhookUnserved:   {Unhealthy, "Start the replicas of rook-clusterset (docs/what-happens.md#no-replica-runs)."},
-	ClusterUnknown:    {Unknown, "Check the namespace and the name: kubectl get cephclusters -A"},
+	ClusterUnknown:    {Unknown, advice.GetClusters().After("Check the namespace and the name")},
 	ClusterDeleting:   {InProgress, seeCluster},
 	NetworkUnsupported: {
 		Unhealthy, "Remove the setting in the parentheses (docs/networks.md#cephcluster).",
@@ -141,7 +151,7 @@ var remedies = map[Code]remedy{
 	RollbackDone:        {class: Healthy},
 	MigrationIncomplete: {InProgress, "Follow the advice for these daemons (docs/messages.md#migration_incomplete)."},
 	MigrationOff: {
-		InProgress, "When you want to continue, see how: kubectl rook-clusterset plan -n NAMESPACE",
+		InProgress, advice.Plan(anyNamespace).After("When you want to continue, see how"),
 	},
 	NoFailover:       {Unhealthy, "Change the setting or upgrade Rook, as the message says."},
 	ReconcileSkipped: {InProgress, "Remove the label after the maintenance."},
@@ -153,7 +163,7 @@ var remedies = map[Code]remedy{
 	CephUnhealthy:   {InProgress, "Solve the problems that ceph health detail shows."},
 	MonCountDiffers: {InProgress, readRookLog},
 	Unavailable:     {InProgress, "Look at the pod of the daemon that is not available."},
-	Settling:        {InProgress, "Look for a daemon that restarts again and again: kubectl -n NAMESPACE get pods"},
+	Settling:        {InProgress, advice.Get(anyNamespace, "pods").After("Look for a daemon that keeps restarting")},
 	MonStopped:      {InProgress, readRookLog},
 	MonReplaced:     {InProgress, runPlan},
 	MonNotReplaced:  {Unhealthy, "Solve the error in the log of Rook's operator (docs/messages.md#mon_not_replaced)."},
@@ -161,13 +171,15 @@ var remedies = map[Code]remedy{
 	MoveImpossible: {
 		Unhealthy, "Solve the problem that the message names, or choose the other method (docs/migration.md).",
 	},
-	NewAddressUnreachable: {Unhealthy, runCheck + " Check also that no NetworkPolicy blocks the leader."},
+	NewAddressUnreachable: {Unhealthy, "Check that no NetworkPolicy blocks the leader. " + runCheck},
 	NoQuorum:              {Unhealthy, seeRecovery},
 	MonHostSpreading:      {InProgress, "Check that Rook's operator runs and finishes its reconcile."},
 	MonMoved:              {InProgress, runPlan},
-	MonNotMoved:           {Unhealthy, "Solve the cause in the events: kubectl -n NAMESPACE describe cephcluster"},
-	MonWaitsForQuorum:     {Unhealthy, seeRecovery},
-	MonUnreachable:        {Unhealthy, runCheck},
+	MonNotMoved: {
+		Unhealthy, advice.Describe(anyNamespace, "cephcluster").After("Solve the cause in the events"),
+	},
+	MonWaitsForQuorum: {Unhealthy, seeRecovery},
+	MonUnreachable:    {Unhealthy, runCheck},
 	MoveUnconfirmed: {
 		Unhealthy, "Check that the MutatingAdmissionPolicy rook-clusterset-move-mon is installed, and that the " +
 			"migration is not suspended (docs/move-in-place.md#if-the-monmove-is-lost-or-restored).",

@@ -140,7 +140,8 @@ func TestDeniedWrites(t *testing.T) {
 	c.step("the end of the pause", func(t *testing.T) {
 		// The mons are migrated. The pause has to end when the first OSD is denied.
 		message := denyNext("cephclusters", "'ceph.rook.io/do-not-reconcile' in object.metadata.?labels.orValue({})")
-		command := "kubectl -n " + c.Namespace + " label cephcluster my-cluster ceph.rook.io/do-not-reconcile-"
+		// check prints its connection flags before these words.
+		command := " -n " + c.Namespace + " label cephcluster my-cluster ceph.rook.io/do-not-reconcile-"
 		c.waitUntil("an event gives the command", func() bool { return c.hasWarning(message, command) })
 		c.waitUntil("check gives the command", func() bool { return strings.Contains(c.finding("pause").Do, command) })
 		require.True(t, c.isPaused())

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/health"
@@ -281,7 +282,7 @@ func (f Input) reachable(before *metav1.Condition, now time.Time) *metav1.Condit
 			}
 			names = append(names, name)
 		}
-		state.Detail = strings.Join(names, ", ") + "; kubectl rook-clusterset check finds the cause"
+		state.Detail = strings.Join(names, ", ") + advice.CheckAll().After("; find the cause")
 	}
 	condition.Reason = state.Code.Event()
 	condition.Message = "CephCluster " + f.Name + " " + state.String()

@@ -86,15 +86,15 @@ func runCheck(cmd *cobra.Command, version string, o checkOptions) error {
 	env.Before = o.before
 	env.Provider = o.provider
 	var report check.Report
-	waitFor(cmd, o.wait, func(ctx context.Context) string {
+	waitFor(cmd, o.wait, func(ctx context.Context) error {
 		env.Now = time.Now()
 		report = check.Run(ctx, &env)
 		for _, r := range report {
 			if r.Verdict != outcome.OK {
-				return r.Check + ": " + r.Found
+				return errors.New(r.Check + ": " + r.Found)
 			}
 		}
-		return ""
+		return nil
 	})
 	if o.output.forPeople() {
 		printReport(cmd.OutOrStdout(), report, o.output)
@@ -111,18 +111,16 @@ func runCheck(cmd *cobra.Command, version string, o checkOptions) error {
 }
 
 // waitFor tries until nothing is missing, and at least once. It prints what it waits for.
-func waitFor(cmd *cobra.Command, timeout time.Duration, try func(context.Context) (missing string)) {
+func waitFor(cmd *cobra.Command, timeout time.Duration, try func(context.Context) (missing error)) {
 	deadline, printed := time.Now().Add(timeout), ""
 	_ = wait.PollUntilContextCancel(cmd.Context(), checkInterval, true, func(ctx context.Context) (bool, error) {
 		missing := try(ctx)
-		if missing == "" || !time.Now().Before(deadline) {
-			return true, nil
+		isOver := missing == nil || !time.Now().Before(deadline)
+		if !isOver && missing.Error() != printed {
+			printError(cmd.ErrOrStderr(), "waiting: ", missing)
+			printed = missing.Error()
 		}
-		if missing != printed {
-			printText(cmd.ErrOrStderr(), "waiting: ", missing)
-			printed = missing
-		}
-		return false, nil
+		return isOver, nil
 	})
 }
 

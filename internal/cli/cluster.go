@@ -22,6 +22,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/certs"
@@ -152,7 +153,7 @@ func (c *clusterFlags) connect(ctx context.Context, version, dnsServer string) (
 	}
 	server, err := clients.Discovery().ServerVersion()
 	if err != nil {
-		return connection{}, unreachable(config.Host, err)
+		return connection{}, unreachable(withoutPassword(config.Host), err)
 	}
 	connected := connect(ctx, api, dnsServer)
 	connected.config = config
@@ -277,6 +278,6 @@ func requireInstall(ctx context.Context, c connection) error {
 		return nil
 	}
 	return unhealthyError{
-		errors.New("rook-clusterset is not installed. To install it: kubectl apply -f manifests/install.yaml"),
+		errors.New(advice.Install().After("rook-clusterset is not installed. To install it")),
 	}
 }

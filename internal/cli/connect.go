@@ -13,6 +13,8 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	peering "github.com/rook-clusterset/rook-clusterset/internal/connect"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 )
 
 type connectOptions struct {
@@ -90,7 +92,18 @@ func (o connectOptions) cluster(name, namespace string) *clusterFlags {
 	}
 }
 
-func (o connectOptions) open(ctx context.Context, name, namespace string) (site, error) {
+// flagsFor returns the connection flags for the commands that are printed about one of the two clusters.
+func (o connectOptions) flagsFor(name, peer string) advice.Connection {
+	flags := func(name string) []string {
+		if o.kubeconfig == "" {
+			return []string{"--context=" + name}
+		}
+		return []string{"--kubeconfig=" + o.kubeconfig, "--context=" + name}
+	}
+	return advice.Connection{Flags: flags(name), PeerFlags: flags(peer)}
+}
+
+func (o connectOptions) open(ctx context.Context, name, peer, namespace string) (site, error) {
 	c, err := o.cluster(name, namespace).connect(ctx, o.version, "")
 	if err != nil {
 		return site{}, fmt.Errorf("%s: %w", name, err)
@@ -99,6 +112,7 @@ func (o connectOptions) open(ctx context.Context, name, namespace string) (site,
 	if err != nil {
 		return site{}, fmt.Errorf("%s: %w", name, err)
 	}
+	s.flags = o.flagsFor(name, peer)
 	s.Exec = peering.NewExec(c.config, c.clients.CoreV1())
 	s.Toolbox = peering.NewToolbox(s.Exec, c.clients.CoreV1(), c.namespace)
 	return s, nil
@@ -109,11 +123,11 @@ func (s site) member() peering.Member {
 }
 
 func (o connectOptions) run(cmd *cobra.Command, contexts []string) error {
-	first, err := o.open(cmd.Context(), contexts[0], o.namespace)
+	first, err := o.open(cmd.Context(), contexts[0], contexts[1], o.namespace)
 	if err != nil {
 		return err
 	}
-	second, err := o.open(cmd.Context(), contexts[1], cmp.Or(o.peerNamespace, o.namespace))
+	second, err := o.open(cmd.Context(), contexts[1], contexts[0], cmp.Or(o.peerNamespace, o.namespace))
 	if err != nil {
 		return err
 	}
@@ -191,11 +205,11 @@ func (o connectOptions) links(cmd *cobra.Command, first, second site) (links []*
 		for _, w := range o.ways(first, second) {
 			issued, err := w.issuer.issue(ctx, w.what)
 			if err != nil {
-				return err
+				return errorAbout(err, w.issuer.flags)
 			}
 			link, err := peering.NewLink(ctx, issued, w.importer.Site)
 			if err != nil {
-				return err
+				return errorAbout(err, w.importer.flags)
 			}
 			links = append(links, link)
 		}

@@ -18,13 +18,13 @@ import (
 func (o connectOptions) checkBoth(cmd *cobra.Command, first, second site) error {
 	for _, s := range []site{first, second} {
 		if err := o.check(cmd, s); err != nil {
-			return err
+			return errorAbout(err, s.flags)
 		}
 	}
 	if err := o.probe(cmd, first, second); err != nil {
-		return err
+		return errorAbout(err, first.flags)
 	}
-	return o.probe(cmd, second, first)
+	return errorAbout(o.probe(cmd, second, first), second.flags)
 }
 
 // check waits until no check fails. It only prints warnings and unknown results.
@@ -35,19 +35,19 @@ func (o connectOptions) check(cmd *cobra.Command, s site) error {
 	env := s.connection.checkEnv()
 	var report check.Report
 	failed := -1
-	waitFor(cmd, o.timeout, func(ctx context.Context) string {
+	waitFor(cmd, o.timeout, func(ctx context.Context) error {
 		env.Now = time.Now()
 		report = check.Run(ctx, &env)
 		failed = slices.IndexFunc(report, preventsConnect)
 		if failed < 0 {
-			return ""
+			return nil
 		}
-		return fmt.Sprintf("%s: %s: %s", s.Name, report[failed].Check, report[failed].Found)
+		return errorAbout(fmt.Errorf("%s: %s: %s", s.Name, report[failed].Check, report[failed].Found), s.flags)
 	})
 	total := len(report)
 	problems := slices.DeleteFunc(report, func(r check.Result) bool { return r.Verdict == outcome.OK })
 	printText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %d of %d checks are ok", s.Name, total-len(problems), total))
-	printReport(cmd.OutOrStdout(), problems, &outputFlags{})
+	printReport(about(cmd.OutOrStdout(), s.flags), problems, &outputFlags{})
 	if failed >= 0 {
 		return unhealthyError{fmt.Errorf("a check fails in %s. Solve it, or give --skip-checks", s.Name)}
 	}
@@ -64,7 +64,7 @@ func preventsConnect(r check.Result) bool {
 func (o connectOptions) probe(cmd *cobra.Command, from, to site) error {
 	form, err := gatherStatus(cmd.Context(), to.connection, to.Namespace, nil)
 	if err != nil {
-		return fmt.Errorf("%s: %w", to.Name, err)
+		return errorAbout(fmt.Errorf("%s: %w", to.Name, err), to.flags)
 	}
 	status, err := json.Marshal(form)
 	if err != nil {
@@ -75,12 +75,13 @@ func (o connectOptions) probe(cmd *cobra.Command, from, to site) error {
 		return fmt.Errorf("%s: %w", to.Name, err)
 	}
 	flags := probeFlags{image: o.image, timeout: probeTimeout, podTimeout: probePodTimeout}
-	findings, err := flags.runPodIn(cmd.Context(), from.connection, o.version, addresses, cmd.ErrOrStderr())
+	findings, err := flags.runPodIn(cmd.Context(), from.connection, o.version, addresses,
+		about(cmd.ErrOrStderr(), from.flags))
 	if err != nil {
 		return fmt.Errorf("%s: %w", from.Name, err)
 	}
 	if slices.ContainsFunc(findings, func(f probe.Finding) bool { return f.Level != probe.LevelOK }) {
-		if err := printProbe(cmd.OutOrStdout(), findings, &outputFlags{}); err != nil {
+		if err := printProbe(about(cmd.OutOrStdout(), from.flags), findings, &outputFlags{}); err != nil {
 			return err
 		}
 	}

@@ -119,7 +119,9 @@ func (m moment) requireClassInCommands(t *testing.T) {
 	form := newStatusForm(m.Now, diagnoses, nil)
 	require.Equal(t, m.want, form.Class, "status: %s", m.diagnosis.Cause())
 	require.Equal(t, exitCodes[m.want], codeOf(form.verdict()))
-	require.Contains(t, oneLine(printed(t, form, "")), remedy)
+	var shown bytes.Buffer
+	printText(about(&shown, west), "", remedy)
+	require.Contains(t, oneLine(printed(t, form, "")), oneLine(shown.String()))
 
 	report := check.Report{{Check: "health", Outcome: check.HealthOutcome(diagnoses)}}
 	require.Equal(t, exitCodes[m.want], codeOf(checkVerdict(report)), "check")
@@ -139,11 +141,11 @@ func (m moment) requireClassInCommands(t *testing.T) {
 	if !m.Enabled {
 		return
 	}
-	require.NoError(t, printPlans(&text, as(""), []examined{m.examined}))
+	require.NoError(t, printPlans(about(&text, west), as(""), []examined{m.examined}))
 	require.Contains(t, text.String(), " is "+m.want.Words()+"\n")
 	if m.want != inProgress {
 		require.Equal(t, exitCodes[m.want], codeOf(planVerdict([]examined{m.examined})))
-		require.Contains(t, oneLine(text.String()), remedy)
+		require.Contains(t, oneLine(text.String()), oneLine(shown.String()))
 	}
 }
 

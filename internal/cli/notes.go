@@ -9,6 +9,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
@@ -62,7 +63,7 @@ func manualStep(f method.Input) string {
 	f = migration.ByHand(f)
 	plan := migration.MakePlan(f)
 	if plan.Next.Action == method.StopMon || plan.Next.Action == method.WriteDaemon {
-		return "to do it by hand: " + byHand(plan.Next.Daemon, f.Now)
+		return byHand(plan.Next.Daemon, f.Now).After("to do it by hand")
 	}
 	return "not to be done by hand either: " + nextStep(f, plan, nil)
 }
@@ -89,12 +90,11 @@ func nextStep(f method.Input, plan migration.Plan, published *v1alpha1.Migration
 
 // byHand returns the command with the same effect as the step of the leader. The time makes the value of the annotation
 // a new one.
-func byHand(d rook.Daemon, now time.Time) string {
+func byHand(d rook.Daemon, now time.Time) advice.Command {
 	if d.Type == rook.Mon {
-		return fmt.Sprintf("kubectl -n %s scale deployment %s --replicas=0", d.Namespace, d.Name())
+		return advice.StopDaemon(d.Namespace, d.Name())
 	}
-	return fmt.Sprintf("kubectl -n %s annotate deployment %s --overwrite %s=by-hand-%d",
-		d.Namespace, d.Name(), v1alpha1.AskedAnnotation, now.Unix())
+	return advice.AnnotateDaemon(d.Namespace, d.Name(), v1alpha1.AskedAnnotation, fmt.Sprint("by-hand-", now.Unix()))
 }
 
 func counted(daemons map[rook.Type]int) string {

@@ -65,7 +65,7 @@ func TestStatusReportsAnUnavailableWebhook(t *testing.T) {
 	}
 	const (
 		unserved = "Service rook-clusterset/rook-clusterset-webhook has no ready endpoints, so Rook cannot create " +
-			"mons or OSDs. See why: kubectl"
+			"mons or OSDs. See why: `kubectl"
 		missing = "MutatingWebhookConfiguration rook-clusterset is not installed: what Rook writes is not " +
 			"corrected. Apply your installation again"
 	)

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 )
@@ -43,8 +44,7 @@ func oldPodNotes(namespace string, pods []inventory.Pod, written time.Time) []st
 	if len(names) == 0 {
 		return nil
 	}
-	next := fmt.Sprintf("restart one at a time, when its clients can bear that: kubectl -n %s delete pod %s",
-		namespace, names[0])
+	next := advice.DeletePod(namespace, names[0]).After("restart one at a time, when its clients can bear that")
 	if isStarting {
 		next = "restart the next one when all others are Ready; status then shows the command"
 	}

@@ -81,7 +81,7 @@ func (o *outputFlags) print(w io.Writer, object any, t *metav1.Table, withNamesp
 		if err != nil {
 			return false, fmt.Errorf("encode the output: %w", err)
 		}
-		objects = []runtime.Object{&runtime.Unknown{Raw: text}}
+		objects = []runtime.Object{&runtime.Unknown{Raw: withConnection(text, connectionOf(w))}}
 	}
 	for _, object := range objects {
 		if err := printer.PrintObj(object, w); err != nil {

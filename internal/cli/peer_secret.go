@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	peering "github.com/rook-clusterset/rook-clusterset/internal/connect"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
@@ -93,11 +94,11 @@ func (c connection) peerSecret(
 // waitUntilReady returns a function that waits for Rook or the leader. When the time is up, the cluster is unhealthy.
 func waitUntilReady(cmd *cobra.Command, timeout time.Duration) peering.Wait {
 	return func(try func(context.Context) error) (err error) {
-		waitFor(cmd, timeout, func(ctx context.Context) string {
+		waitFor(cmd, timeout, func(ctx context.Context) error {
 			if err = try(ctx); peering.IsNotReady(err) {
-				return err.Error()
+				return err
 			}
-			return ""
+			return nil
 		})
 		if peering.IsNotReady(err) {
 			return unhealthyError{err}
@@ -112,6 +113,8 @@ type site struct {
 	connection connection
 	snapshot   inventory.Snapshot
 	membership resolver.Membership
+	// flags select this cluster in printed commands. Only connect sets them.
+	flags advice.Connection
 }
 
 // readSite reads the selected namespace. name is the name of the cluster in messages.

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
@@ -250,13 +251,13 @@ func destination(p migration.Planned) string {
 func printMigrationCommands(w io.Writer, f method.Input, enabled bool) {
 	fmt.Fprintln(w, "To start it, or to continue:")
 	if !enabled {
-		fmt.Fprintf(w, "  kubectl label ns %s --overwrite %s=true\n", f.Namespace, v1alpha1.EnabledLabel)
+		printCommand(w, advice.LabelNamespace(f.Namespace, v1alpha1.EnabledLabel, "true"))
 	}
 	if enabled || f.Cluster.Settings.MigrationOff {
-		fmt.Fprintf(w, "  kubectl label ns %s %s-\n", f.Namespace, v1alpha1.MigrateLabel)
+		printCommand(w, advice.UnlabelNamespace(f.Namespace, v1alpha1.MigrateLabel))
 	}
-	fmt.Fprintf(w, "To suspend it after the current step:\n  kubectl label ns %s --overwrite %s=false\n",
-		f.Namespace, v1alpha1.MigrateLabel)
+	fmt.Fprintln(w, "To suspend it after the current step:")
+	printCommand(w, advice.LabelNamespace(f.Namespace, v1alpha1.MigrateLabel, "false"))
 }
 
 func printEffects(w io.Writer, f method.Input, plan migration.Plan) {

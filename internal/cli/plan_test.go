@@ -129,9 +129,11 @@ func compareText(t *testing.T, name string, printTo func(io.Writer) error) {
 	var both bytes.Buffer
 	for _, width := range []int{80, 100} {
 		var out bytes.Buffer
-		require.NoError(t, printTo(terminal{Writer: &out, width: width}))
+		require.NoError(t, printTo(terminal{Writer: &out, width: width, connection: west}))
 		for line := range strings.Lines(out.String()) {
-			require.LessOrEqual(t, len([]rune(line))-1, maxWidth, line)
+			if !startOfCommand.MatchString(line) {
+				require.LessOrEqual(t, len([]rune(line))-1, maxWidth, line)
+			}
 		}
 		fmt.Fprintf(&both, "=== %d columns\n%s", width, out.String())
 	}
@@ -157,15 +159,16 @@ func TestStatusReportsTheRemainingMigration(t *testing.T) {
 		`rook-ceph: mon "a" is next, after the cluster has been healthy for a while`,
 	}, migrationNotes(f, nil))
 	f.Cluster.Settings.MigrationOff = true
-	require.Equal(t, "rook-ceph: to do it by hand: kubectl -n rook-ceph scale deployment rook-ceph-mon-a --replicas=0",
+	require.Equal(t,
+		"rook-ceph: to do it by hand: `kubectl -n rook-ceph scale deployment rook-ceph-mon-a --replicas=0`",
 		migrationNotes(f, nil)[2])
 	f.Daemons = f.Daemons[4:]
 	require.Equal(t, []string{
 		"rook-ceph: 0 mons and 1 OSD remain to be migrated to global IPs",
 		`rook-ceph: osd "1" is not migrated, because migration is disabled (rook-clusterset.io/migrate on the ` +
 			`namespace is false)`,
-		"rook-ceph: to do it by hand: kubectl -n rook-ceph annotate deployment rook-ceph-osd-1 --overwrite " +
-			"rook-clusterset.io/asked=by-hand-1795608000",
+		"rook-ceph: to do it by hand: `kubectl -n rook-ceph annotate deployment rook-ceph-osd-1 --overwrite " +
+			"rook-clusterset.io/asked=by-hand-1795608000`",
 	}, migrationNotes(f, nil))
 	f.Daemons = nil
 	require.Empty(t, migrationNotes(f, nil))

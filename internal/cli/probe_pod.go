@@ -19,6 +19,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/kubernetes"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/internal/manager"
 	"github.com/rook-clusterset/rook-clusterset/internal/probe"
 )
@@ -190,8 +191,8 @@ func remove(ctx context.Context, clients kubernetes.Interface, pod *corev1.Pod) 
 	defer cancel()
 	err := clients.CoreV1().Pods(pod.Namespace).Delete(ctx, pod.Name, metav1.DeleteOptions{})
 	if err != nil && !apierrors.IsNotFound(err) {
-		return fmt.Errorf("pod %[1]s/%[2]s is left (%[3]w): kubectl -n %[1]s delete pod %[2]s",
-			pod.Namespace, pod.Name, err)
+		return fmt.Errorf("pod %s/%s is left (%w): %s",
+			pod.Namespace, pod.Name, err, advice.DeletePod(pod.Namespace, pod.Name))
 	}
 	return nil
 }

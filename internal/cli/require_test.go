@@ -59,14 +59,12 @@ func withoutInstall(w http.ResponseWriter, r *http.Request) {
 	_ = json.NewEncoder(w).Encode(answer)
 }
 
-func TestMissingInstallOrNamespaceIsReportedInOneLine(t *testing.T) {
+func TestMissingInstallOrNamespaceIsReportedBriefly(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(withoutInstall))
 	defer server.Close()
-	const (
-		notInstalled = "error: rook-clusterset is not installed. To install it: kubectl apply -f " +
-			"manifests/install.yaml\n"
-		notFound = "error: namespace \"typo\" not found\n"
-	)
+	notInstalled := "error: rook-clusterset is not installed. To install it:\n" +
+		"    kubectl --kubeconfig=" + os.DevNull + " --server=" + server.URL + " apply -f manifests/install.yaml\n"
+	const notFound = "error: namespace \"typo\" not found\n"
 	for command, want := range map[string]struct {
 		line string
 		code int

@@ -24,7 +24,7 @@ func Main(ctx context.Context, version string, args []string, in io.Reader, out,
 		if code == exitInProgress {
 			label = "not finished: "
 		}
-		printText(errOut, label, err.Error())
+		printError(errOut, label, err)
 		return code
 	}
 	return 0
@@ -40,7 +40,8 @@ func run(ctx context.Context, version string, args []string, in io.Reader, out, 
 	root.SetIn(in)
 	root.SetOut(out)
 	root.SetErr(errOut)
-	return root.ExecuteContext(ctx)
+	cmd, err := root.ExecuteContextC(ctx)
+	return errorAbout(err, connectionFlags(cmd))
 }
 
 // Root returns the root command. program is the name by which the user called it.
@@ -60,6 +61,8 @@ func Root(version, program string) *cobra.Command {
 			// and the manager sets its own.
 			if cmd.Name() != "manager" {
 				ctrl.SetLogger(logr.Discard())
+				cmd.SetOut(about(cmd.OutOrStdout(), connectionFlags(cmd)))
+				cmd.SetErr(about(cmd.ErrOrStderr(), connectionFlags(cmd)))
 			}
 		},
 	}

@@ -115,7 +115,7 @@ func as(format string) *outputFlags {
 func printed(t *testing.T, f statusForm, format string) string {
 	t.Helper()
 	var out bytes.Buffer
-	require.NoError(t, f.print(&out, as(format), true))
+	require.NoError(t, f.print(about(&out, west), as(format), true))
 	return out.String()
 }
 

@@ -33,7 +33,7 @@ func TestWatchPrintsEachChangeOnce(t *testing.T) {
 				return statusForm{}, errors.New("connection refused")
 			}
 			form := newStatusForm(now, diagnosed(daemonIn(state, "a")), nil)
-			form.Warnings = []string{byHand(rook.Daemon{Type: rook.OSD, ID: "0"}, now)}
+			form.Warnings = []string{byHand(rook.Daemon{Type: rook.OSD, ID: "0"}, now).String()}
 			return form, nil
 		},
 		show:   func(form statusForm) error { shown = append(shown, form.Class); return nil },

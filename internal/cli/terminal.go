@@ -11,6 +11,8 @@ import (
 	"unicode/utf8"
 
 	"golang.org/x/term"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 )
 
 // maxWidth is the number of columns of a file or a pipe, and the maximum on a terminal.
@@ -21,6 +23,8 @@ type terminal struct {
 	io.Writer
 	width   int
 	colours bool
+	// connection has the flags for the commands that are printed.
+	connection advice.Connection
 }
 
 func newTerminal(w io.Writer) terminal {
@@ -63,8 +67,32 @@ func widthOf(w io.Writer) int {
 	return maxWidth
 }
 
-// printText prints a label and a text, which is broken into lines that fit. The other lines begin below the text.
+// printText prints a label and a message. Each command in the message gets a line of its own.
 func printText(w io.Writer, label, text string) {
+	for {
+		before, command, after, found := advice.Cut(text)
+		if !found {
+			printWrapped(w, label, text)
+			return
+		}
+		// The punctuation after a command must not be pasted with it.
+		text = strings.TrimLeft(after, ").,; ")
+		if closed := strings.Count(strings.TrimSuffix(after, text), ")"); closed > 0 {
+			before = strings.TrimRight(before, ": ") + strings.Repeat(")", closed) + ":"
+		}
+		if strings.TrimSpace(label+before) != "" {
+			printWrapped(w, label, before)
+		}
+		printCommand(w, command)
+		if text == "" {
+			return
+		}
+		label = strings.Repeat(" ", max(utf8.RuneCountInString(label), 2))
+	}
+}
+
+// printWrapped prints a label and a text, which is broken into lines that fit. The other lines begin below the text.
+func printWrapped(w io.Writer, label, text string) {
 	width, column := widthOf(w), utf8.RuneCountInString(label)
 	indent := max(column, 2)
 	var b strings.Builder

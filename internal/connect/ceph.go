@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 )
 
 // Toolbox runs a program of Ceph as the admin, and returns its standard output. The arguments go to the audit log of
@@ -57,8 +59,8 @@ func (run Toolbox) FilesystemPeer(ctx context.Context, filesystem string, token 
 		}
 		if err != nil || peer.Site != token.field(siteField) || peer.User != token.field(userField) {
 			// Rook would add a second peer that writes into the same file system.
-			return nil, fmt.Errorf("peer %[1]s of file system %[2]s was not added with a token of Rook. Remove it in "+
-				"the toolbox: ceph fs snapshot mirror peer_remove %[2]s %[1]s", uuid, filesystem)
+			return nil, fmt.Errorf("peer %s of file system %s was not added with a token of Rook. Remove it in "+
+				"the toolbox: %s", uuid, filesystem, advice.RemoveMirrorPeer(filesystem, uuid))
 		}
 		return &Peer{Token: stored, configKey: prefix + uuid}, nil
 	}

@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
@@ -81,14 +82,9 @@ func (d *Denial) Remedy(namespace string) string {
 			exempt, v1alpha1.MigrateLabel)
 	case rook.CephClusterKind:
 		return fmt.Sprintf("%s. If a migration has paused Rook, resume it: %s",
-			exempt, ResumeCommand(namespace, d.Name))
+			exempt, advice.ResumeRook(namespace, d.Name))
 	}
 	return exempt
-}
-
-// ResumeCommand returns the command that ends the pause of a CephCluster.
-func ResumeCommand(namespace, cluster string) string {
-	return fmt.Sprintf("kubectl -n %s label cephcluster %s %s-", namespace, cluster, rook.SkipReconcileLabel)
 }
 
 // Daemon returns the daemon whose object was denied. It returns false for an object of the whole cluster.

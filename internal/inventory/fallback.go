@@ -6,9 +6,9 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // FallbackCause returns why the daemon needs its fallback Service, or "" if it has none or does not need it any more.
@@ -30,9 +30,9 @@ func FallbackState(service *corev1.Service) reason.Reason {
 	detail := fmt.Sprintf("no other Service leads from %s to it: check that Submariner's Globalnet runs", address)
 	if service.Annotations[v1alpha1.CauseAnnotation] == v1alpha1.CauseMonsUnreachable {
 		detail = fmt.Sprintf(
-			"mons did not answer at their global IPs, and kubectl rook-clusterset check finds the cause. When "+
-				"that is solved: kubectl -n %s annotate service -l %s=%s %s-",
-			service.Namespace, rook.AppLabel, FallbackApp, v1alpha1.CauseAnnotation)
+			"mons did not answer at their global IPs. Find the cause: %s. When that is solved: %s",
+			advice.Check(service.Namespace),
+			advice.UnannotateApp(service.Namespace, FallbackApp, v1alpha1.CauseAnnotation))
 	}
 	return reason.Reason{Code: reason.ServedByFallback, Detail: detail}
 }

@@ -6,6 +6,8 @@ import (
 	"net/netip"
 	"path"
 	"slices"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 )
 
 // Verdict is the result of a conversation. Each has a section in docs/probe.md.
@@ -52,7 +54,7 @@ var known = map[Verdict]struct {
 	NotRouted: {
 		LevelFault,
 		"check the route to the global IPs of the other cluster: on the node ip route get ADDRESS, and with " +
-			"Submariner subctl show connections",
+			advice.ShowConnections().After("Submariner"),
 	},
 	ConnRefused: {
 		LevelFault,
@@ -71,23 +73,21 @@ var known = map[Verdict]struct {
 			"balancer has no backend",
 	},
 	OtherServer: {
-		LevelFault, "find the owner of this address in the other cluster: kubectl get service,globalingressip -A",
+		LevelFault, advice.AddressesOfPeer().After("find the owner of this address in the other cluster"),
 	},
 	WrongDaemon: {
 		LevelFault,
-		"run kubectl rook-clusterset status in the other cluster: another Service has this global IP now, " +
-			"or the list is old",
+		"another Service has this global IP now, or the list is old. " + seePeer,
 	},
 	AdvertisesOther: {
 		LevelFault,
-		"run kubectl rook-clusterset status in the other cluster: the daemon disconnects every client that " +
-			"connects to this address",
+		"the daemon disconnects every client that connects to this address. " + seePeer,
 	},
 	LargeFramesLost: {
 		LevelFault, "lower the MTU of the pod network, or clamp the MSS on the gateways: full-size packets are dropped",
 	},
 	NoAddress: {
-		LevelUnknown, "run kubectl rook-clusterset status in the other cluster: the daemon has no global IP",
+		LevelUnknown, "the daemon has no global IP. " + seePeer,
 	},
 	CouldNotBeProbed: {LevelUnknown, "solve the problem in the message, and probe again"},
 }
@@ -202,3 +202,5 @@ func finding(target Target, result Conversation) Finding {
 	}
 	return f
 }
+
+var seePeer = advice.StatusOfPeer().After("See the status of the other cluster")

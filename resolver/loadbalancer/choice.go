@@ -5,6 +5,7 @@ import (
 	"net/netip"
 	"slices"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
@@ -147,8 +148,8 @@ func keepRange(w wish, users, daemons []daemon) choice {
 	return choice{
 		isChosen: true, inRange: layout{Prefix: needed, origin: origin},
 		problem: reason.Errorf(reason.RangeChanged,
-			"%s, but daemons advertise addresses of %s. They keep them, and new daemons may wait. To set it again: "+
-				"kubectl annotate namespace %s --overwrite %s=%[2]s", w, needed, w.namespace, v1alpha1.CIDRAnnotation),
+			"%s, but daemons advertise addresses of %s. They keep them, and new daemons may wait. To set it again: %s",
+			w, needed, advice.AnnotateNamespace(w.namespace, v1alpha1.CIDRAnnotation, needed)),
 	}
 }
 

@@ -26,7 +26,7 @@ func (p *Provider) checkClusterset(ctx context.Context, _ resolver.CheckInput) (
 func clustersetOutcome(m resolver.Membership) outcome.Outcome {
 	switch overlaps := m.Overlaps(); {
 	case len(overlaps) > 0:
-		return outcome.Fail("Give each cluster its own range: subctl join --globalnet-cidr",
+		return outcome.Fail("Give each cluster its own range, with --globalnet-cidr when it joins the clusterset.",
 			"this cluster %s: %s", reason.PeerCIDROverlaps.Sentence(), strings.Join(overlaps, "; "))
 	case len(m.GlobalCIDRs) == 0:
 		return outcome.Warn("Run Submariner with Globalnet, or set --global-cidr in the Deployment rook-clusterset.",

@@ -53,7 +53,7 @@ func (e externalIPs) finding() outcome.Outcome {
 			"Services with external IPs are denied for this user, and Globalnet needs them: %s", e.denied)
 	case e.ciliumReplacesKubeProxy:
 		return outcome.Warn(
-			"Run kubectl rook-clusterset probe in a peer. If it reaches no daemon, run kube-proxy and set "+
+			"Run the command probe in a peer. If it reaches no daemon, run kube-proxy and set "+
 				"kubeProxyReplacement=false in Cilium"+otherwise,
 			"Cilium replaces kube-proxy (ConfigMap cilium-config), and peers may not reach the global IPs of Globalnet")
 	case e.gate == "false":

@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
@@ -133,8 +134,8 @@ func (f *cephFSObjects) finding() outcome.Outcome {
 		return d.Daemon.Type == rook.MDS && d.Deployed && !d.Address.IsValid()
 	}); i >= 0 {
 		return outcome.Warn(
-			`Run kubectl rook-clusterset status. Until the MDS has its global IP, a peer can reach `+
-				`a daemon of its own, which logs "could not decrypt ticket info" although the keys are correct.`,
+			`Until the MDS has its global IP, a peer can reach a daemon of its own, which logs "could not decrypt `+
+				`ticket info" although the keys are correct. `+advice.Status(f.Namespace).After("See why it waits"),
 			"%s in namespace %s advertises its pod IP", f.Daemons[i].Daemon, f.Namespace)
 	}
 	return outcome.Outcome{Verdict: outcome.OK}
@@ -166,7 +167,7 @@ func initContainerOutcome(
 ) outcome.Outcome {
 	if level := namespace.Labels[podSecurityLabel]; level == "baseline" || level == "restricted" {
 		return outcome.Fail(
-			fmt.Sprintf("kubectl label namespace %s --overwrite %s=privileged", namespace.Name, podSecurityLabel),
+			advice.LabelNamespace(namespace.Name, podSecurityLabel, "privileged").After("Allow the capability"),
 			"the Pod Security level %s of namespace %s forbids the capability NET_ADMIN", level, namespace.Name)
 	}
 	for i := range pods {

@@ -426,7 +426,7 @@ func TestNamespacesOfRookNeedALabel(t *testing.T) {
 func TestAdviceStartsNoMigration(t *testing.T) {
 	mons := []appsv1.Deployment{{ObjectMeta: metav1.ObjectMeta{Namespace: "running"}}}
 	require.Contains(t, labelsOutcome([]string{"new"}, mons).Do,
-		"kubectl label namespace new rook-clusterset.io/enabled=true")
+		"kubectl label namespace new --overwrite rook-clusterset.io/enabled=true")
 	advice := labelsOutcome([]string{"new", "running"}, mons).Do
 	require.NotContains(t, advice, "kubectl label")
 	require.Contains(t, advice, "starts a migration")

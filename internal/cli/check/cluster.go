@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/version"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/caches"
@@ -134,7 +135,7 @@ const pauseSlack = 2 * time.Minute
 
 // pauseOutcome reports a pause that the leader cannot end, or has not ended in time.
 func pauseOutcome(c inventory.Cluster, s inventory.Snapshot, hasLeader bool, now time.Time) outcome.Outcome {
-	resume := "Let Rook reconcile again: " + inventory.ResumeCommand(c.Namespace, c.Name)
+	resume := advice.ResumeRook(c.Namespace, c.Name).After("Let Rook reconcile again")
 	found := fmt.Sprintf(
 		"a migration has paused Rook's reconciles of CephCluster %s/%s since %s, and did not resume them",
 		c.Namespace, c.Name, c.PausedSince.Format(time.RFC3339))
@@ -201,15 +202,17 @@ func checkLabels(ctx context.Context, e *Env) (outcome.Outcome, error) {
 // labelsOutcome reports namespaces without the label. It prints no command that starts the migration of a running
 // cluster.
 func labelsOutcome(missing []string, mons []appsv1.Deployment) outcome.Outcome {
-	do := "Label them before the CephCluster is created: kubectl label namespace " + strings.Join(missing, " ") + " " +
-		v1alpha1.EnabledLabel + "=true"
+	do := "Label them before the CephCluster is created:"
+	for _, namespace := range missing {
+		do += " " + advice.LabelNamespace(namespace, v1alpha1.EnabledLabel, "true").String()
+	}
 	if i := slices.IndexFunc(mons, func(d appsv1.Deployment) bool {
 		return slices.Contains(missing, d.Namespace)
 	}); i >= 0 {
 		do = fmt.Sprintf(
 			"Mons run in %s, so the label starts a migration there: it stops one mon after the other, and restarts "+
-				"each OSD. This command shows the steps, and how to start them: kubectl rook-clusterset plan -n %[1]s",
-			mons[i].Namespace)
+				"each OSD. This command shows the steps, and how to start them: %s",
+			mons[i].Namespace, advice.Plan(mons[i].Namespace))
 	}
 	return outcome.Warn(do,
 		"namespaces of Rook without the label %s=true: %s", v1alpha1.EnabledLabel, strings.Join(missing, ", "))

@@ -19,6 +19,7 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/certs"
@@ -33,11 +34,11 @@ const (
 	// reinstall names no file, because the stock manifest would reset the image and the flags of any other
 	// installation.
 	reinstall = "Apply your installation again, with the tool and the settings that you installed it with, for " +
-		"example helm upgrade with your values."
+		"example by an upgrade of the Helm release with your values."
 )
 
 func seeLogs(namespace string) string {
-	return "See why: kubectl -n " + namespace + " logs -l app.kubernetes.io/name=rook-clusterset | grep readiness"
+	return advice.ReadinessLog(namespace).After("See why")
 }
 
 // WebhookFailures returns what prevents the API server from calling the webhook, each with its remedy, and what the
@@ -68,7 +69,7 @@ const renewalGrace = time.Hour
 
 // certificateOutcome does not use the Go types of cert-manager, which would link those of the Gateway API.
 func certificateOutcome(c *unstructured.Unstructured, now time.Time) outcome.Outcome {
-	describeCertificate := "See why: kubectl -n " + c.GetNamespace() + " describe certificate"
+	describeCertificate := advice.Describe(c.GetNamespace(), "certificate").After("See why")
 	isPast := func(field string, grace time.Duration) bool {
 		text, _, _ := unstructured.NestedString(c.Object, "status", field)
 		at, err := time.Parse(time.RFC3339, text)
@@ -112,7 +113,7 @@ func configurationOutcome(hooks []admissionregistrationv1.MutatingWebhook) outco
 			missing = slices.DeleteFunc(missing, func(path string) bool { return path == *service.Path })
 		}
 		if len(hook.ClientConfig.CABundle) == 0 {
-			return outcome.Fail("See why: kubectl -n cert-manager get pods",
+			return outcome.Fail(advice.Get("cert-manager", "pods").After("See why"),
 				"webhook %s has no CA, which cert-manager's cainjector adds", hook.Name)
 		}
 		if hook.Name == deploymentHook && ptr.Deref(hook.FailurePolicy, "") == admissionregistrationv1.Ignore {
@@ -142,7 +143,7 @@ func checkKeepAddresses(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	case err != nil:
 		return outcome.Outcome{}, fmt.Errorf("read MutatingAdmissionPolicyBinding %s: %w", keepAddresses, err)
 	case len(found.Items) == 0:
-		return outcome.Warn("With Helm, run helm upgrade with your values. Without Helm, add "+
+		return outcome.Warn("With Helm, upgrade the release with your values. Without Helm, add "+
 			"manifests/keep-addresses.yaml to your installation.",
 			"MutatingAdmissionPolicyBinding %s is not installed, so Rook needs a replica to update mons and OSDs",
 			keepAddresses), nil

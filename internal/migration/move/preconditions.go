@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
@@ -104,8 +105,8 @@ func movedInVain(f method.Input, _ inventory.Daemon) reason.Reason {
 		case failure.Failed >= method.MaxFailed:
 			return reason.Reason{Code: reason.MonNotMoved, Detail: fmt.Sprintf(
 				"%s is not tried again after %d attempts; the events of the CephCluster have their causes. When "+
-					"these are solved: kubectl -n %s delete %s %s",
-				mon.Daemon, method.MaxFailed, f.Namespace, v1alpha1.AddressesResource, f.Cluster.Name)}
+					"these are solved: %s",
+				mon.Daemon, method.MaxFailed, advice.DeleteAddresses(f.Namespace, f.Cluster.Name))}
 		case f.IsDelayed(failure.RetryAt):
 			return reason.Reason{Code: reason.MonNotMoved, Detail: fmt.Sprintf(
 				"%s is tried again at %s; the events of the CephCluster have the cause",

@@ -1,0 +1,38 @@
+package advice
+
+// The commands that a message can contain. Each function takes one value for each %s.
+var (
+	Check    = define(inCluster, "kubectl rook-clusterset check -n %s")
+	CheckAll = define(inCluster, "kubectl rook-clusterset check")
+	Plan     = define(inCluster, "kubectl rook-clusterset plan -n %s")
+	Status   = define(inCluster, "kubectl rook-clusterset status -n %s")
+
+	Get          = define(inCluster, "kubectl -n %s get %s")
+	GetClusters  = define(inCluster, "kubectl get cephclusters -A")
+	Describe     = define(inCluster, "kubectl -n %s describe %s")
+	ReadinessLog = define(inCluster, "kubectl -n %s logs -l app.kubernetes.io/name=rook-clusterset | grep readiness")
+
+	Install           = define(inCluster, "kubectl apply -f manifests/install.yaml")
+	LabelNamespace    = define(inCluster, "kubectl label namespace %s --overwrite %s=%s")
+	UnlabelNamespace  = define(inCluster, "kubectl label namespace %s %s-")
+	AnnotateNamespace = define(inCluster, "kubectl annotate namespace %s --overwrite %s=%s")
+	ResumeRook        = define(inCluster, "kubectl -n %s label cephcluster %s ceph.rook.io/do-not-reconcile-")
+	StopDaemon        = define(inCluster, "kubectl -n %s scale deployment %s --replicas=0")
+	StartDaemon       = define(inCluster, "kubectl -n %s scale deployment %s --replicas=1")
+	AnnotateDaemon    = define(inCluster, "kubectl -n %s annotate deployment %s --overwrite %s=%s")
+	UnannotateApp     = define(inCluster, "kubectl -n %s annotate service -l app=%s %s-")
+
+	DeletePod       = define(inCluster, "kubectl -n %s delete pod %s")
+	DeleteDaemon    = define(inCluster, "kubectl -n %s delete deployment %s")
+	DeleteAddresses = define(inCluster, "kubectl -n %s delete cephclusteraddresses %s")
+	DeleteManaged   = define(inCluster, "kubectl -n %s delete %s -l rook-clusterset.io/managed=true")
+	DeleteWebhooks  = define(inCluster, "kubectl delete mutatingwebhookconfiguration rook-clusterset")
+
+	DiagnoseSubmariner = define(inCluster, "subctl diagnose all")
+	ShowConnections    = define(inCluster, "subctl show connections")
+
+	StatusOfPeer    = define(inPeer, "kubectl rook-clusterset status -A")
+	AddressesOfPeer = define(inPeer, "kubectl get service,globalingressip -A")
+
+	RemoveMirrorPeer = define(inToolbox, "ceph fs snapshot mirror peer_remove %s %s")
+)
