@@ -51,7 +51,7 @@ func (c connection) examine(ctx context.Context, input method.Input) (examined, 
 }
 
 // examineAll returns the diagnosis of the selected namespace. If none is selected, it returns that of each enabled
-// namespace that has a CephCluster or a daemon, and of each disabled one that still has exports.
+// namespace that has a CephCluster or a daemon, and of each disabled one that has a CephCluster and exports.
 func (c connection) examineAll(ctx context.Context, selected string) ([]examined, error) {
 	namespaces, err := check.Namespaces(ctx, selected, c.view.EnabledNamespaces)
 	if err != nil {
@@ -79,7 +79,14 @@ func (c connection) examineAll(ctx context.Context, selected string) ([]examined
 		return nil, err
 	}
 	for _, namespace := range slices.Sorted(maps.Keys(exported)) {
-		all = append(all, examined{diagnosis: health.Disabled(namespace, exported[namespace])})
+		// Any user can create Services with our labels, and the remedy would enable the namespace of that user.
+		cluster, err := c.view.LatestCluster(ctx, namespace)
+		if err != nil {
+			return nil, err
+		}
+		if cluster != nil {
+			all = append(all, examined{diagnosis: health.Disabled(namespace, exported[namespace])})
+		}
 	}
 	return all, nil
 }

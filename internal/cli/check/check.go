@@ -102,14 +102,14 @@ const Page = "https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/
 func Run(ctx context.Context, env *Env) Report {
 	env.supported = sync.OnceValues(func() ([]inventory.Snapshot, error) { return env.readSupported(ctx) })
 	checks := slices.DeleteFunc(Checks(env.Resolver), func(c Check) bool { return env.Before && !c.Before })
+	if err := env.DiscoverKinds(); err != nil {
+		return Report{{Check: "kinds", Outcome: unknown(err), Link: Page + "#kinds"}}
+	}
 	report := make(Report, len(checks))
 	var running sync.WaitGroup
 	for i, check := range checks {
 		running.Go(func() {
-			finding, err := check.Run(ctx, env)
-			if err != nil {
-				finding = unknown(err)
-			}
+			finding := check.runTracked(ctx, env)
 			report[i] = Result{Check: check.Name, Outcome: finding}
 			if finding.Verdict != outcome.OK || finding.Do != "" {
 				report[i].Link = Page + "#" + check.Name

@@ -26,6 +26,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/apimachinery/pkg/version"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -368,7 +369,7 @@ func TestMissingRights(t *testing.T) {
 }
 
 func TestNamespacesOfRookNeedALabel(t *testing.T) {
-	const label = v1alpha1.EnabledLabel
+	const label, unverified = v1alpha1.EnabledLabel, "no advice"
 	for name, c := range map[string]struct {
 		clusters map[string]string
 		operator string
@@ -381,7 +382,9 @@ func TestNamespacesOfRookNeedALabel(t *testing.T) {
 		"a typing error":                          {map[string]string{"b": "False"}, "true", "b"},
 		"an operator without the label":           {map[string]string{"a": "true", "b": "false"}, "", "operator"},
 		"a disabled operator of an enabled one":   {map[string]string{"a": "true"}, "false", "operator"},
-		"an operator that has no CephCluster yet": {nil, "", "operator"},
+		"an operator that has no CephCluster yet": {nil, "", unverified},
+		"a Deployment of another user":            {map[string]string{"c": "true"}, "", unverified},
+		"a disabled namespace of another user":    {map[string]string{"c": "true"}, "false", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			namespace := func(name, value string) *corev1.Namespace {
@@ -399,6 +402,16 @@ func TestNamespacesOfRookNeedALabel(t *testing.T) {
 					Namespace: "operator", Name: "rook-ceph-operator", Labels: map[string]string{"operator": "rook"},
 				}},
 			}
+			// The mon of namespace a names the operator.
+			objects = append(objects, &corev1.Service{
+				ObjectMeta: metav1.ObjectMeta{Namespace: "a", Name: "rook-ceph-mon-a", Labels: map[string]string{
+					rook.AppLabel: rook.MonApp, rook.DaemonTypeLabel: "mon", rook.OperatorNamespaceLabel: "operator",
+				}},
+				Spec: corev1.ServiceSpec{
+					Selector: rook.MonSelector(rook.Daemon{Type: rook.Mon, ID: "a", Namespace: "a"}),
+					Ports:    []corev1.ServicePort{{Protocol: "TCP", Port: 3300, TargetPort: intstr.FromInt32(3300)}},
+				},
+			})
 			for name, value := range c.clusters {
 				object := kube.Object(cluster)
 				object.SetNamespace(name)
@@ -416,6 +429,11 @@ func TestNamespacesOfRookNeedALabel(t *testing.T) {
 			require.NoError(t, err)
 			if c.missing == "" {
 				require.Equal(t, outcome.OK, finding.Verdict, finding.Found)
+				return
+			}
+			if c.missing == unverified {
+				require.Equal(t, outcome.Warning, finding.Verdict)
+				require.NotContains(t, finding.Found+finding.Do, "=true")
 				return
 			}
 			require.Equal(t, "namespaces of Rook without the label "+label+"=true: "+c.missing, finding.Found)

@@ -43,17 +43,17 @@ func versionOutcome(v *version.Info) outcome.Outcome {
 	return outcome.Pass("Kubernetes %s", v.GitVersion)
 }
 
+var certificateKind = kube.Kind{
+	GroupKind: schema.GroupKind{Group: "cert-manager.io", Kind: "Certificate"}, Versions: []string{"v1"}, Needed: true,
+}
+
 func checkKinds(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	needed, err := e.NeededProviders(ctx)
 	if err != nil {
 		return outcome.Outcome{}, err
 	}
-	certificate := kube.Kind{
-		GroupKind: schema.GroupKind{Group: "cert-manager.io", Kind: "Certificate"}, Versions: []string{"v1"},
-		Needed: true,
-	}
 	var supported, missing []string
-	for _, kind := range append(caches.Kinds(needed.Kinds()), certificate) {
+	for _, kind := range append(caches.Kinds(needed.Kinds()), certificateKind) {
 		if !kind.Needed && !kind.Own {
 			continue
 		}
@@ -171,19 +171,21 @@ func checkLabels(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	for i := range found.Items {
 		labels[found.Items[i].Name] = found.Items[i].Labels[v1alpha1.EnabledLabel]
 	}
-	// Rook's operator can have any labels. The selector omits the mons and OSDs, of which there can be thousands.
-	notDaemon := &client.ListOptions{Raw: &metav1.ListOptions{LabelSelector: "!" + rook.DaemonTypeLabel}}
-	deployments := &appsv1.DeploymentList{}
-	if err := e.Client.List(ctx, deployments, notDaemon); err != nil {
-		return outcome.Outcome{}, fmt.Errorf("list the Deployments of Rook's operator: %w", err)
-	}
-	operators := slices.DeleteFunc(deployments.Items, func(d appsv1.Deployment) bool { return !rook.RunsOperator(&d) })
-	total := len(namespaces)
-	missing := slices.DeleteFunc(namespaces, func(name string) bool { return labels[name] == "false" })
-	disabled := total - len(missing)
-	if disabled == 0 || len(missing) > 0 {
-		for i := range operators {
-			missing = append(missing, operators[i].Namespace)
+	var missing []string
+	disabled := 0
+	for _, namespace := range namespaces {
+		switch labels[namespace] {
+		case "false":
+			disabled++
+		case "true":
+			// Only an enabled namespace can name the operator, because any user can create a Deployment like Rook's.
+			operators, err := namedOperators(ctx, e, namespace)
+			if err != nil {
+				return outcome.Outcome{}, err
+			}
+			missing = append(missing, operators...)
+		default:
+			missing = append(missing, namespace)
 		}
 	}
 	missing = slices.DeleteFunc(missing, func(name string) bool { return labels[name] == "true" })
@@ -196,13 +198,61 @@ func checkLabels(ctx context.Context, e *Env) (outcome.Outcome, error) {
 		}
 		return labelsOutcome(missing, mons.Items), nil
 	}
+	if disabled == 0 || disabled < len(namespaces) {
+		unverified, err := unlabelledOperators(ctx, e, labels)
+		if err != nil {
+			return outcome.Outcome{}, err
+		}
+		if len(unverified) > 0 {
+			return outcome.Warn(
+				"Any user can create such a Deployment. Find out who did (docs/troubleshooting.md#labels).",
+				"namespaces without the label %s have a Deployment that looks like Rook's operator, but no mon of "+
+					"an enabled namespace confirms that: %s",
+				v1alpha1.EnabledLabel, reason.Shorten(strings.Join(unverified, ", "), reason.MaxDetail)), nil
+		}
+	}
 	return outcome.Pass("each namespace of Rook has the label %s; disabled: %d", v1alpha1.EnabledLabel, disabled), nil
+}
+
+// namedOperators returns the namespaces of Rook's operator that the mon Services of a namespace name.
+func namedOperators(ctx context.Context, e *Env, namespace string) (names []string, err error) {
+	services := &corev1.ServiceList{}
+	err = e.Client.List(ctx, services, client.InNamespace(namespace), client.MatchingLabels{rook.AppLabel: rook.MonApp})
+	if err != nil {
+		return nil, fmt.Errorf("list the Services of mons: %w", err)
+	}
+	for i := range services.Items {
+		service := &services.Items[i]
+		if name := service.Labels[rook.OperatorNamespaceLabel]; name != "" && rook.MonPort(service) != 0 {
+			names = append(names, name)
+		}
+	}
+	return names, nil
+}
+
+// unlabelledOperators returns the namespaces that are neither enabled nor disabled, and seem to have Rook's operator.
+func unlabelledOperators(ctx context.Context, e *Env, labels map[string]string) ([]string, error) {
+	// Rook's operator can have any labels. The selector omits the mons and OSDs, of which there can be thousands.
+	notDaemon := &client.ListOptions{Raw: &metav1.ListOptions{LabelSelector: "!" + rook.DaemonTypeLabel}}
+	deployments := &appsv1.DeploymentList{}
+	if err := e.Client.List(ctx, deployments, notDaemon); err != nil {
+		return nil, fmt.Errorf("list the Deployments of Rook's operator: %w", err)
+	}
+	var names []string
+	for i := range deployments.Items {
+		d := &deployments.Items[i]
+		if value := labels[d.Namespace]; value != "true" && value != "false" && rook.RunsOperator(d) {
+			names = append(names, d.Namespace)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names), nil
 }
 
 // labelsOutcome reports namespaces without the label. It prints no command that starts the migration of a running
 // cluster.
 func labelsOutcome(missing []string, mons []appsv1.Deployment) outcome.Outcome {
-	do := "Label them before the CephCluster is created:"
+	do := "Label them before mons run there:"
 	for _, namespace := range missing {
 		do += " " + advice.LabelNamespace(namespace, v1alpha1.EnabledLabel, "true").String()
 	}
