@@ -93,8 +93,8 @@ var remedies = map[Code]remedy{
 	NotAdvertised: {InProgress, runPlan},
 	EndpointWrong: {InProgress, runCheck},
 	AddressDrifted: {
-		Unhealthy, "With the label rook-clusterset.io/mon-migration=in-place on the namespace, the mon moves by " +
-			"itself. Otherwise let Rook replace it (docs/recovery.md#a-mon-has-lost-its-global-ip).",
+		Unhealthy, "Let Rook replace the mon, unless status shows that it can move " +
+			"(docs/recovery.md#a-mon-has-lost-its-global-ip).",
 	},
 	MonReplacing: {Healthy, readRookLog},
 	MonMoving:    {InProgress, runPlan},
@@ -169,7 +169,8 @@ var remedies = map[Code]remedy{
 	MonNotReplaced:  {Unhealthy, "Solve the error in the log of Rook's operator (docs/messages.md#mon_not_replaced)."},
 	MonLeftBehind:   {InProgress, "Delete the Deployment and the Service of the mon that Rook has replaced."},
 	MoveImpossible: {
-		Unhealthy, "Solve the problem that the message names, or choose the other method (docs/migration.md).",
+		Unhealthy, "Solve the problem that the message names. If you cannot, let Rook replace the mons " +
+			"(docs/migration.md, and for a rollback docs/uninstall.md#by-hand).",
 	},
 	NewAddressUnreachable: {Unhealthy, "Check that no NetworkPolicy blocks the leader. " + runCheck},
 	NoQuorum:              {Unhealthy, seeRecovery},

@@ -121,7 +121,8 @@ func TestCommandsInStoredMessages(t *testing.T) {
 	for message, want := range map[string]string{
 		fmt.Sprintf("waits (see: %s). Then go on.", advice.Plan("a")): "waits (see):\n" +
 			"    kubectl rook-clusterset plan --context=west -n a\n  Then go on.\n",
-		advice.StatusOfPeer().String():             "    kubectl rook-clusterset status " + advice.UnknownContext + " -A\n",
+		advice.StatusOfPeer().String(): "    kubectl rook-clusterset status " +
+			advice.UnknownContext + " -A\n",
 		advice.RemoveMirrorPeer("a", "1").String(): "    ceph fs snapshot mirror peer_remove a 1\n",
 	} {
 		require.Equal(t, want, printed(message))

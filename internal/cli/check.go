@@ -28,9 +28,13 @@ type checkOptions struct {
 	output    *outputFlags
 	dnsServer string
 	before    bool
+	uninstall bool
+	helmHook  bool
 	provider  string
 	wait      time.Duration
 }
+
+const helmHookFlag = "helm-hook"
 
 // checkInterval is the time between two runs with --wait.
 const checkInterval = 2 * time.Second
@@ -45,9 +49,16 @@ func checkCommand(version string) *cobra.Command {
 			"It writes only dry runs and access reviews.\nThe exit code is 0 if all checks succeed, 1 after a " +
 			"failure or warning, 2 if a result is unknown, and 3 while something is in progress, such as a migration.",
 		Example: "  " + called + " check --pre                    # before the installation\n" +
-			"  " + called + " check -n rook-ceph --wait 1m   # after it",
+			"  " + called + " check -n rook-ceph --wait 1m   # after it\n" +
+			"  " + called + " check --uninstall              # what still needs it",
 		Args: noArguments,
-		RunE: func(cmd *cobra.Command, _ []string) error { return runCheck(cmd, version, o) },
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			err := runCheck(cmd, version, o)
+			if err != nil && o.helmHook && o.uninstall {
+				return fmt.Errorf("%w. To uninstall anyway, repeat the Helm command with --no-hooks", err)
+			}
+			return err
+		},
 	}
 	o.cluster = newNamespaceFlags(cmd, version, true)
 	cmd.Flags().Lookup("namespace").Usage = "only this namespace; by default all, because the cluster is checked"
@@ -55,6 +66,11 @@ func checkCommand(version string) *cobra.Command {
 	cmd.Flags().BoolVar(&o.before, "pre", false, "only check what must exist before the installation")
 	cmd.Flags().StringVar(&o.provider, "provider", "",
 		"with --pre, the provider that you will use: mcs or loadbalancer; by default the namespaces decide")
+	cmd.Flags().BoolVar(&o.uninstall, "uninstall", false,
+		"only list what still needs rook-clusterset; after the uninstallation, print the commands that clean up")
+	cmd.Flags().BoolVar(&o.helmHook, helmHookFlag, false,
+		"with --uninstall, only fail while Rook is paused, or a mon is stopped or moves")
+	cmd.MarkFlagsMutuallyExclusive("pre", "uninstall")
 	cmd.Flags().DurationVar(&o.wait, "wait", 0, "how long to repeat the checks until all succeed")
 	cmd.Flags().StringVar(&o.dnsServer, "dns-server", "",
 		"DNS server (host or host:port) for clusterset.local; by default the manager's, and in a pod those of "+
@@ -71,15 +87,17 @@ func runCheck(cmd *cobra.Command, version string, o checkOptions) error {
 	if o.provider != "" && !o.before {
 		return errors.New("--provider needs --pre: after the installation, the namespaces select their providers")
 	}
+	if o.helmHook && !o.uninstall {
+		return errors.New("--helm-hook needs --uninstall")
+	}
 	o.cluster.allNamespaces = o.cluster.allNamespaces || o.cluster.overrides.Context.Namespace == ""
 	c, err := o.cluster.connect(cmd.Context(), version, o.dnsServer)
 	if err != nil {
 		return err
 	}
-	if !o.before {
-		if err := requireInstall(cmd.Context(), c); err != nil {
-			return err
-		}
+	run, err := o.checks(cmd.Context(), c)
+	if err != nil {
+		return err
 	}
 	env := c.checkEnv()
 	env.ReachesDNS = env.ReachesDNS || o.dnsServer != ""
@@ -88,7 +106,7 @@ func runCheck(cmd *cobra.Command, version string, o checkOptions) error {
 	var report check.Report
 	waitFor(cmd, o.wait, func(ctx context.Context) error {
 		env.Now = time.Now()
-		report = check.Run(ctx, &env)
+		report = run(ctx, &env)
 		for _, r := range report {
 			if r.Verdict != outcome.OK {
 				return errors.New(r.Check + ": " + r.Found)
@@ -108,6 +126,26 @@ func runCheck(cmd *cobra.Command, version string, o checkOptions) error {
 		return err
 	}
 	return checkVerdict(report)
+}
+
+// checks returns the function that runs the selected checks, or why they do not apply to the cluster.
+func (o checkOptions) checks(
+	ctx context.Context, c connection,
+) (func(context.Context, *check.Env) check.Report, error) {
+	if o.before {
+		return check.Run, nil
+	}
+	if !o.uninstall {
+		return check.Run, requireInstall(ctx, c)
+	}
+	if c.namespace != "" {
+		if err := requireNamespace(ctx, c, c.namespace); err != nil {
+			return nil, err
+		}
+	}
+	options, err := c.installation(ctx)
+	options.OnlySteps = o.helmHook
+	return func(ctx context.Context, e *check.Env) check.Report { return check.Uninstall(ctx, e, options) }, err
 }
 
 // waitFor tries until nothing is missing, and at least once. It prints what it waits for.
@@ -168,7 +206,8 @@ func printReport(w io.Writer, report check.Report, output *outputFlags) {
 	if len(help) > 0 && !output.noHeaders {
 		fmt.Fprintln(w)
 		printFindings(w, help)
-		fmt.Fprintln(w, check.Page)
+		page, _, _ := strings.Cut(report[0].Link, "#")
+		fmt.Fprintln(w, cmp.Or(page, check.Page))
 	}
 }
 

@@ -26,6 +26,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/certs"
+	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/manager"
 	"github.com/rook-clusterset/rook-clusterset/internal/store"
@@ -160,6 +161,7 @@ func (c *clusterFlags) connect(ctx context.Context, version, dnsServer string) (
 	connected.clients = clients
 	connected.kubernetes = server
 	if !c.allNamespaces {
+		connected.isDefault = c.overrides.Context.Namespace == ""
 		if connected.namespace, _, err = c.config.Namespace(); err != nil {
 			return connection{}, fmt.Errorf("find the namespace: %w", err)
 		}
@@ -188,12 +190,16 @@ type connection struct {
 	kubernetes *apiversion.Info
 	// namespace is the selected one, or empty for all.
 	namespace string
+	// isDefault is true if the user gave neither -n nor -A.
+	isDefault bool
 	// managerNamespace is the namespace of the installation.
 	managerNamespace string
 	// manager is the installed Deployment, and missing is true if there is none. The user may not be allowed to read
 	// it.
 	manager *appsv1.Deployment
 	missing bool
+	// unread is the error of a failed request for the installation, or nil. The fields about it are then guesses.
+	unread error
 	// settings are those of the leader. If they cannot be read, they are the defaults, and settingsErr is the reason.
 	settings    v1alpha1.ManagerSettings
 	settingsErr error
@@ -204,6 +210,8 @@ type connection struct {
 
 // connect returns a connection that has the settings of the installed manager, as far as the user may read them.
 func connect(ctx context.Context, api client.Client, dnsServer string) connection {
+	api = check.TrackedClient{Client: api}
+	ctx, failure := check.TrackRequests(ctx)
 	c := connection{
 		Client:           pagedClient{api},
 		managerNamespace: findManager(ctx, api),
@@ -213,6 +221,7 @@ func connect(ctx context.Context, api client.Client, dnsServer string) connectio
 	err := c.Get(ctx, client.ObjectKey{Namespace: c.managerNamespace, Name: v1alpha1.Name}, c.manager)
 	c.missing = apierrors.IsNotFound(err)
 	c.settings, c.settingsErr = manager.PublishedSettings(ctx, c, c.managerNamespace)
+	c.unread = failure()
 	c.settings.DNSServer = cmp.Or(dnsServer, c.settings.DNSServer)
 	c.resolver = manager.NewResolver(manager.Providers(), c.settings,
 		resolver.Clients{Cached: c.Client, Live: c.Client, Installed: c.installed})
@@ -261,6 +270,36 @@ func requireNamespace(ctx context.Context, c client.Reader, name string) error {
 	return nil
 }
 
+// installation returns which parts of the installation exist, or an error if that is unknown.
+func (c connection) installation(ctx context.Context) (check.UninstallOptions, error) {
+	if c.unread != nil {
+		return check.UninstallOptions{}, fmt.Errorf("read the installation: %w", c.unread)
+	}
+	if !c.missing {
+		return check.UninstallOptions{}, nil
+	}
+	configurations := &admissionregistrationv1.MutatingWebhookConfigurationList{}
+	err := c.List(ctx, configurations, client.MatchingFields{"metadata.name": certs.WebhookConfigurationName})
+	if err != nil {
+		return check.UninstallOptions{}, withRightsAdvice(fmt.Errorf("find the installation: %w", err))
+	}
+	return check.UninstallOptions{IsUninstalled: true, HasWebhooks: len(configurations.Items) > 0}, nil
+}
+
+// orAllNamespaces returns a connection for all namespaces if the user has named none, and that of the context has no
+// CephCluster.
+func (c connection) orAllNamespaces(ctx context.Context) connection {
+	if !c.isDefault {
+		return c
+	}
+	found, err := c.view.ClusterNamespaces(ctx)
+	// The rights of the user can be limited to the namespace of the context.
+	if !apierrors.IsForbidden(err) && !slices.Contains(found, c.namespace) {
+		c.namespace = ""
+	}
+	return c
+}
+
 // requireInstall returns an error if the selected namespace does not exist or rook-clusterset is not installed.
 // A webhook configuration without the Deployment is no such error: it blocks Rook, so the user needs the details.
 func requireInstall(ctx context.Context, c connection) error {
@@ -269,12 +308,11 @@ func requireInstall(ctx context.Context, c connection) error {
 			return err
 		}
 	}
-	if !c.missing {
-		return nil
+	state, err := c.installation(ctx)
+	if err != nil {
+		return err
 	}
-	configurations := &admissionregistrationv1.MutatingWebhookConfigurationList{}
-	err := c.List(ctx, configurations, client.MatchingFields{"metadata.name": certs.WebhookConfigurationName})
-	if err == nil && len(configurations.Items) > 0 {
+	if !state.IsUninstalled || state.HasWebhooks {
 		return nil
 	}
 	return unhealthyError{

@@ -57,6 +57,33 @@ func migrationNotes(f method.Input, published *v1alpha1.MigrationStatus) []strin
 	return notes
 }
 
+// driftNotes returns whether the method in-place can repair a mon that has lost its global IP.
+func (c connection) driftNotes(ctx context.Context, f method.Input) []string {
+	if f.SkipReason().Code != "" || !slices.ContainsFunc(f.Mons(), inventory.Daemon.HasDrifted) {
+		return nil
+	}
+	var err error
+	if f.MissingForMoves, err = c.view.MissingForMoves(ctx); err != nil {
+		return []string{fmt.Sprintf("%s: it is unknown whether a mon can move in place: %v", f.Namespace, err)}
+	}
+	return inPlaceNotes(f)
+}
+
+// inPlaceNotes recommends the method in-place only if it is possible, and the namespace has not chosen it yet.
+func inPlaceNotes(f method.Input) []string {
+	for _, other := range migration.MakePlan(f).Others {
+		if other.Name != v1alpha1.MonMigrationInPlace {
+			continue
+		}
+		if other.Obstacle.Code != "" {
+			return []string{fmt.Sprintf("%s: a mon %s", f.Namespace, other.Obstacle)}
+		}
+		choose := advice.LabelNamespace(f.Namespace, v1alpha1.MonMigrationLabel, other.Name)
+		return []string{choose.After(f.Namespace + ": a migration can move the mon in place (docs/move-in-place.md)")}
+	}
+	return nil
+}
+
 // manualStep returns the command for the next step, or what it has to wait for. Without waiting, the quorum could be
 // lost.
 func manualStep(f method.Input) string {

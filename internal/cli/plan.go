@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/netip"
@@ -36,7 +37,7 @@ func planCommand(version string) *cobra.Command {
 	}
 	output := newOutputFlags(cmd, "")
 	return onCluster(cmd, version, true, func(cmd *cobra.Command, c connection) error {
-		all, err := c.readPlans(cmd.Context())
+		all, err := c.orAllNamespaces(cmd.Context()).readPlans(cmd.Context())
 		if err != nil {
 			return withRightsAdvice(err)
 		}
@@ -55,6 +56,9 @@ func (c connection) readPlans(ctx context.Context) ([]examined, error) {
 	namespaces, err := check.Namespaces(ctx, c.namespace, c.view.ClusterNamespaces)
 	if err != nil {
 		return nil, err
+	}
+	if len(namespaces) == 0 && c.isDefault {
+		return nil, errors.New("no CephCluster was found in any namespace")
 	}
 	all := make([]examined, len(namespaces))
 	for i, namespace := range namespaces {

@@ -20,7 +20,8 @@ func statusCommand(version string) *cobra.Command {
 		Use:   "status",
 		Short: "Show each mon and OSD and the address it advertises",
 		Long: "status reads the API server and prints a row for each mon and OSD, and what to do about each state " +
-			"that is not healthy. It changes nothing.\n" +
+			"that is not healthy. It changes nothing. Without -n, it shows all enabled namespaces, unless that of " +
+			"the context has a CephCluster.\n" +
 			"The exit code is 0 if the namespace is healthy and the webhook is available, 1 if one of them is " +
 			"unhealthy, 2 if the status is unknown, and 3 while something is in progress, such as a migration.",
 		Example: "  " + called + " status -n rook-ceph\n" +
@@ -29,6 +30,7 @@ func statusCommand(version string) *cobra.Command {
 	output := newOutputFlags(cmd, "")
 	watch := cmd.Flags().BoolP("watch", "w", false, "print the status again after each change, until you interrupt it")
 	return onCluster(cmd, version, true, func(cmd *cobra.Command, c connection) error {
+		c = c.orAllNamespaces(cmd.Context())
 		if err := requireInstall(cmd.Context(), c); err != nil {
 			return err
 		}
@@ -73,6 +75,9 @@ func (c connection) status(ctx context.Context) (statusForm, error) {
 func gatherStatus(ctx context.Context, c connection, namespace string, problems []string) (statusForm, error) {
 	env := c.checkEnv()
 	env.Namespace = namespace
+	if err := env.DiscoverKinds(); err != nil {
+		return statusForm{}, err
+	}
 	needed, err := env.NeededProviders(ctx)
 	if err != nil {
 		return statusForm{}, err
@@ -93,7 +98,7 @@ func gatherStatus(ctx context.Context, c connection, namespace string, problems 
 		if note := c.settingsNote(); note != "" && len(notes) > 0 {
 			notes = append(notes, note)
 		}
-		form.Warnings = slices.Concat(form.Warnings, notes, c.oldPodNotes(ctx, e.Input))
+		form.Warnings = slices.Concat(form.Warnings, notes, c.driftNotes(ctx, e.Input), c.oldPodNotes(ctx, e.Input))
 		// No peer can use the token of a cluster without global IPs.
 		hasGlobalIPs := slices.ContainsFunc(e.Daemons, func(d inventory.Daemon) bool {
 			return d.Daemon.Type == rook.Mon && d.AtGlobalIP()

@@ -42,12 +42,16 @@ var (
 
 // noMove returns why no mon of the cluster can move in place.
 func noMove(f method.Input, _ inventory.Daemon) reason.Reason {
+	// The label is only worth asking for if it helps.
+	if why := cmp.Or(f.MoveProblem(), moveObstacle(f)); why.Code != "" {
+		return why
+	}
 	if f.Cluster.Settings.MonMethod != v1alpha1.MonMigrationInPlace {
 		return reason.Reason{Code: reason.MoveImpossible, Detail: fmt.Sprintf(
 			"a rollback needs the label %s=%s on the namespace",
 			v1alpha1.MonMigrationLabel, v1alpha1.MonMigrationInPlace)}
 	}
-	return cmp.Or(f.MoveProblem(), moveObstacle(f))
+	return reason.Reason{}
 }
 
 // moveObstacle returns why the method in-place is not possible, whether the namespace has chosen it or not.

@@ -1,0 +1,112 @@
+package cli
+
+import (
+	"bytes"
+	"context"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// listDuringAStep returns the objects as they are while Rook is paused and the mon is stopped.
+func listDuringAStep(ctx context.Context, c client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {
+	err := c.List(ctx, list, opts...)
+	if mons, ok := list.(*appsv1.DeploymentList); ok && len(mons.Items) > 0 {
+		mons.Items[0].Spec.Replicas = new(int32(0))
+		mons.Items[0].ManagedFields = []metav1.ManagedFieldsEntry{{Manager: v1alpha1.Manager, Subresource: "scale"}}
+	}
+	if clusters, ok := list.(*unstructured.UnstructuredList); ok && clusters.GetKind() == "CephClusterList" {
+		clusters.Items[0].SetLabels(map[string]string{rook.SkipReconcileLabel: inventory.PauseValue(lookedAt)})
+	}
+	return err
+}
+
+func TestCheckUninstall(t *testing.T) {
+	after, hook := check.UninstallOptions{IsUninstalled: true}, check.UninstallOptions{OnlySteps: true}
+	const atGlobalIP, atClusterIP = "a=" + globalIP + ":6789", "a=" + clusterIP + ":6789"
+	for name, c := range map[string]struct {
+		options         check.UninstallOptions
+		address, list   string
+		inStep, hasMove bool
+		found           string
+		commands        []string
+	}{
+		"a daemon needs its export": {options: after, address: globalIP, list: atGlobalIP, found: "daemons"},
+		"the hook ignores daemons":  {options: hook, address: globalIP, list: atGlobalIP, found: "uninstall"},
+		"the hook finds each step": {
+			options: hook, address: globalIP, list: atGlobalIP, inStep: true, hasMove: true,
+			found: "move stopped-mon pause", commands: []string{"migrate=false"},
+		},
+		"the leader ends a step": {
+			address: clusterIP, list: atClusterIP, inStep: true,
+			found: "stopped-mon pause exports", commands: []string{"migrate=false"},
+		},
+		"the user ends a step": {
+			options: after, address: clusterIP, list: atClusterIP, inStep: true,
+			found:    "stopped-mon pause exports label",
+			commands: []string{"mon-a --replicas=1", "do-not-reconcile-", "delete serviceexports", "enabled-"},
+		},
+		"a replaced mon must not start": {
+			options: after, address: clusterIP, list: "d=" + globalIP + ":6789", inStep: true,
+			found: "stopped-mon pause daemons", commands: []string{"delete deployment", "do-not-reconcile-"},
+		},
+		"no command ends a move": {
+			options: after, address: clusterIP, list: atGlobalIP, inStep: true, found: "move stopped-mon pause",
+		},
+		"the webhooks remain": {
+			options: check.UninstallOptions{IsUninstalled: true, HasWebhooks: true}, address: globalIP,
+			list: atGlobalIP, found: "webhooks daemons", commands: []string{"delete mutatingwebhookconfiguration"},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			stored := daemonObjects{export: &inventory.Export{}, advertised: c.address}.stored(t, &corev1.Service{
+				ObjectMeta: metav1.ObjectMeta{
+					Namespace: "rook-ceph", Name: "rook-ceph-mon-a", Labels: map[string]string{
+						rook.AppLabel: rook.MonApp, rook.DaemonTypeLabel: "mon", rook.DaemonIDLabel: "a",
+					},
+				},
+				Spec: corev1.ServiceSpec{ClusterIP: clusterIP, ClusterIPs: []string{clusterIP}},
+			})
+			require.NoError(t, stored.Update(t.Context(), &corev1.ConfigMap{
+				ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: rook.MonEndpointsName},
+				Data:       map[string]string{rook.EndpointsDataKey: c.list},
+			}))
+			if c.hasMove {
+				stored.RESTMapper().(*meta.DefaultRESTMapper).Add(v1alpha1.MonMoveKind, meta.RESTScopeNamespace)
+				require.NoError(t, stored.Create(t.Context(), kube.Named(v1alpha1.MonMoveKind, "rook-ceph", "current")))
+			}
+			if c.inStep {
+				stored = interceptor.NewClient(stored, interceptor.Funcs{List: listDuringAStep})
+			}
+			report := check.Uninstall(t.Context(), new(connect(t.Context(), stored, "").checkEnv()), c.options)
+			var out bytes.Buffer
+			printReport(about(&out, west), report, as(""))
+			var names []string
+			for _, result := range report {
+				names = append(names, result.Check)
+			}
+			require.Equal(t, c.found, strings.Join(names, " "), out.String())
+			require.Equal(t, c.found == "uninstall", checkVerdict(report) == nil)
+			commands := regexp.MustCompile(`kubectl --context=west .*`).FindAllString(out.String(), -1)
+			require.Len(t, commands, len(c.commands), out.String())
+			for i, want := range c.commands {
+				require.Contains(t, commands[i], want)
+			}
+		})
+	}
+}
