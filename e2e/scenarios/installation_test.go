@@ -79,6 +79,7 @@ func TestInstallation(t *testing.T) {
 		u.runPages("uninstall")
 		u.requireUninstalled()
 	})
+	u.step("check prints the commands that clean up", u.cleansUpAfterUninstallation)
 	u.step("Helm upgrades an earlier release", func(*testing.T) {
 		u.label("enabled", nil)
 		u.label("cleanup", nil)
@@ -104,12 +105,14 @@ func TestInstallation(t *testing.T) {
 		require.True(t, u.manager().Spec.Template.Spec.HostNetwork)
 		require.Equal(t, before, u.webhooks().Generation, "the webhooks keep their CA")
 	})
+	u.step("Helm stops while Rook is paused", u.helmStopsDuringAPause)
 	u.step("Helm removes the webhooks before the pods", func(t *testing.T) {
 		webhooksDeleted := u.deletion(&admissionregistrationv1.MutatingWebhookConfigurationList{},
 			client.MatchingFields{"metadata.name": "rook-clusterset"})
 		managerDeleted := u.deletion(&appsv1.DeploymentList{}, client.InNamespace(controlplane.Namespace))
+		log := u.runUninstallJob()
 		u.runPages("helm-uninstall")
-		u.stopReplicas()
+		require.Contains(t, log(), "no step of a migration")
 		require.Less(t, webhooksDeleted(), managerDeleted())
 		u.runPages("helm-namespace")
 		u.requireUninstalled()
