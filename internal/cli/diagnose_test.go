@@ -50,7 +50,7 @@ func TestCheckBlamesNoObjectForAFailedRequest(t *testing.T) {
 func TestFailedRequestIsNoMissingInstallation(t *testing.T) {
 	for args, path := range map[string]string{
 		"check": "/mutatingwebhookconfigurations", "status": "/rook-clusterset-settings",
-		"check --pre": "/apis", "check --uninstall": "/deployments/rook-clusterset",
+		"check --pre": "/apis/ceph.rook.io/v1", "check --uninstall": "/deployments/rook-clusterset",
 	} {
 		t.Run(args, func(t *testing.T) {
 			server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

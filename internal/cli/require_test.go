@@ -32,7 +32,7 @@ func withoutInstall(w http.ResponseWriter, r *http.Request) {
 		"/version": version.Info{Major: "1", Minor: "34", GitVersion: "v1.34.2"},
 		"/api":     metav1.APIVersions{Versions: []string{"v1"}},
 		"/apis": metav1.APIGroupList{
-			Groups: []metav1.APIGroup{group("apps"), group("admissionregistration.k8s.io")},
+			Groups: []metav1.APIGroup{group("apps"), group("ceph.rook.io"), group("admissionregistration.k8s.io")},
 		},
 		"/api/v1": resources(
 			metav1.APIResource{Name: "namespaces", Kind: "Namespace"},

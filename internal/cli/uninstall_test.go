@@ -40,17 +40,26 @@ func TestCheckUninstall(t *testing.T) {
 	after, hook := check.UninstallOptions{IsUninstalled: true}, check.UninstallOptions{OnlySteps: true}
 	const atGlobalIP, atClusterIP = "a=" + globalIP + ":6789", "a=" + clusterIP + ":6789"
 	for name, c := range map[string]struct {
-		options         check.UninstallOptions
-		address, list   string
-		inStep, hasMove bool
-		found           string
-		commands        []string
+		options       check.UninstallOptions
+		address, list string
+		inStep        bool
+		// moveOf is the objectUID of a MonMove whose UID is own.
+		moveOf        string
+		isUnconfirmed bool
+		found         string
+		commands      []string
 	}{
 		"a daemon needs its export": {options: after, address: globalIP, list: atGlobalIP, found: "daemons"},
 		"the hook ignores daemons":  {options: hook, address: globalIP, list: atGlobalIP, found: "uninstall"},
 		"the hook finds each step": {
-			options: hook, address: globalIP, list: atGlobalIP, inStep: true, hasMove: true,
+			options: hook, address: globalIP, list: atGlobalIP, inStep: true, moveOf: "own",
 			found: "move stopped-mon pause", commands: []string{"migrate=false"},
+		},
+		"the hook ignores a restored MonMove": {
+			options: hook, address: globalIP, list: atGlobalIP, moveOf: "former", found: "uninstall",
+		},
+		"the hook finds a lost move": {
+			options: hook, address: globalIP, list: atGlobalIP, isUnconfirmed: true, found: "move",
 		},
 		"the leader ends a step": {
 			address: clusterIP, list: atClusterIP, inStep: true,
@@ -86,9 +95,22 @@ func TestCheckUninstall(t *testing.T) {
 				ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: rook.MonEndpointsName},
 				Data:       map[string]string{rook.EndpointsDataKey: c.list},
 			}))
-			if c.hasMove {
+			if c.isUnconfirmed {
+				mon := &appsv1.Deployment{
+					ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: "rook-ceph-mon-a"},
+				}
+				require.NoError(t, kube.PatchMetadata(t.Context(), stored, mon, "test", map[string]any{
+					"annotations": map[string]string{v1alpha1.AskedAnnotation: c.address + " 2026-03-01T12:00:00Z"},
+				}))
+			}
+			if c.moveOf != "" {
 				stored.RESTMapper().(*meta.DefaultRESTMapper).Add(v1alpha1.MonMoveKind, meta.RESTScopeNamespace)
-				require.NoError(t, stored.Create(t.Context(), kube.Named(v1alpha1.MonMoveKind, "rook-ceph", "current")))
+				move := kube.Named(v1alpha1.MonMoveKind, "rook-ceph", "current")
+				move.SetUID("own")
+				move.Object["spec"] = map[string]any{
+					"mon": "a", "from": clusterIP, "to": globalIP, "objectUID": c.moveOf,
+				}
+				require.NoError(t, stored.Create(t.Context(), move))
 			}
 			if c.inStep {
 				stored = interceptor.NewClient(stored, interceptor.Funcs{List: listDuringAStep})

@@ -63,7 +63,8 @@ type remains struct {
 	namespace string
 	// paused are names of CephClusters, and stopped are those of Deployments of mons.
 	paused, stopped []string
-	hasMove         bool
+	// hasMove is true for a MonMove that the leader follows, and hasLostMove for an unconfirmed move without one.
+	hasMove, hasLostMove bool
 
 	// The other fields are empty with UninstallOptions.OnlySteps.
 	snapshot        inventory.Snapshot
@@ -120,14 +121,28 @@ func (r *remains) readSteps(ctx context.Context, e *Env) error {
 	if err := e.Client.List(ctx, mons, in, client.MatchingLabels{rook.AppLabel: rook.MonApp}); err != nil {
 		return fmt.Errorf("list the Deployments of mons: %w", err)
 	}
+	moves, err := kinds.List(ctx, v1alpha1.MonMoveKind.GroupKind(), in)
+	if err != nil {
+		return err
+	}
+	byID := map[string]*appsv1.Deployment{}
 	for i := range mons.Items {
-		if rollout := inventory.ReadRollout(&mons.Items[i]); rollout.ScaledByMigration && rollout.Replicas == 0 {
-			r.stopped = append(r.stopped, mons.Items[i].Name)
+		deployment := &mons.Items[i]
+		mon := inventory.Observed{Rollout: inventory.ReadRollout(deployment)}
+		mon.Daemon, _ = rook.Identify(deployment)
+		mon.Address, _ = rook.Address(deployment)
+		byID[mon.Daemon.ID] = deployment
+		r.hasLostMove = r.hasLostMove || mon.HasLostMove()
+		if mon.Rollout.ScaledByMigration && mon.Rollout.Replicas == 0 {
+			r.stopped = append(r.stopped, deployment.Name)
 		}
 	}
-	moves, err := kinds.List(ctx, v1alpha1.MonMoveKind.GroupKind(), in)
-	r.hasMove = len(moves) > 0
-	return err
+	for i := range moves {
+		if move := inventory.ReadMove(&moves[i]); move != nil && move.Author(byID[move.Mon]) != inventory.ForeignMove {
+			r.hasMove = true
+		}
+	}
+	return nil
 }
 
 func (r *remains) readDependents(ctx context.Context, e *Env) (err error) {
@@ -167,11 +182,12 @@ func (r *remains) readDependents(ctx context.Context, e *Env) (err error) {
 	return nil
 }
 
-// isMoving returns whether a move has not ended. The uninstallation deletes the MonMove, and then only the two
-// addresses of the mon show it.
+// isMoving returns whether a move has not ended. The uninstallation deletes the MonMove, and then only Rook's
+// objects show it.
 func (r *remains) isMoving() bool {
-	return r.hasMove || slices.ContainsFunc(r.snapshot.Daemons, func(d inventory.Daemon) bool {
-		return len(r.managed) > 0 && d.Listed.IsValid() && d.Address.IsValid() && d.Listed != d.Address
+	return r.hasMove || r.hasLostMove || slices.ContainsFunc(r.snapshot.Daemons, func(d inventory.Daemon) bool {
+		differs := d.Listed.IsValid() && d.Address.IsValid() && d.Listed != d.Address
+		return d.HasLostMove() || (differs && len(r.managed) > 0)
 	})
 }
 
@@ -179,6 +195,9 @@ func (r *remains) isMoving() bool {
 func (r *remains) steps(byHand bool) (report Report) {
 	remedy := func(manual string) string {
 		switch {
+		case !byHand && r.isMoving() && !r.hasMove:
+			// A suspended migration would not repeat the move.
+			return advice.Status(r.namespace).After("Wait until the leader has confirmed the address of the mon")
 		case !byHand:
 			return advice.LabelNamespace(r.namespace, v1alpha1.MigrateLabel, "false").
 				After("Suspend the migration, and wait until the leader has ended its step")
