@@ -83,9 +83,14 @@ func (c *cluster) copyForOtherUser() {
 	namespace := fmt.Sprintf("other-%d", namespaceNumber.Add(1))
 	require.NoError(c.t, api.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}}))
 	for _, kind := range [][2]string{
-		{"v1", "Service"}, {"v1", "ConfigMap"}, {"v1", "Pod"}, {"apps/v1", "Deployment"},
-		{"ceph.rook.io/v1", "CephCluster"}, {"rook-clusterset.io/v1alpha1", "CephClusterAddresses"},
-		{"multicluster.x-k8s.io/v1alpha1", "ServiceExport"}, {"multicluster.x-k8s.io/v1alpha1", "ServiceImport"},
+		{"v1", "Service"},
+		{"v1", "ConfigMap"},
+		{"v1", "Pod"},
+		{"apps/v1", "Deployment"},
+		{"ceph.rook.io/v1", "CephCluster"},
+		{"rook-clusterset.io/v1alpha1", "CephClusterAddresses"},
+		{"multicluster.x-k8s.io/v1alpha1", "ServiceExport"},
+		{"multicluster.x-k8s.io/v1alpha1", "ServiceImport"},
 	} {
 		list := &unstructured.UnstructuredList{}
 		list.SetGroupVersionKind(schema.FromAPIVersionAndKind(kind[0], kind[1]+"List"))

@@ -12,9 +12,8 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/client-go/tools/clientcmd"
 
-	peering "github.com/rook-clusterset/rook-clusterset/internal/connect"
-
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	peering "github.com/rook-clusterset/rook-clusterset/internal/connect"
 )
 
 type connectOptions struct {

@@ -40,7 +40,9 @@ func TestTargetOfADaemon(t *testing.T) {
 		"a mistake takes no IP":  {rook.MDS, own, mistyped, nil, inventory.GlobalIP, own, false},
 		"a mistake gives no IP":  {rook.MDS, "", mistyped, nil, inventory.PodIP, "", false},
 		"an unknown address moves no mon": {
-			rook.Mon, own, asked{}, func(d *inventory.Daemon) { d.Export.ForgetAddress() }, inventory.GlobalIP, "",
+			rook.Mon, own,
+			asked{},
+			func(d *inventory.Daemon) { d.Export.ForgetAddress() }, inventory.GlobalIP, "",
 			false,
 		},
 	} {

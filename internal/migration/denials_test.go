@@ -59,7 +59,8 @@ func TestFailedStepDoesNotLeaveRookPaused(t *testing.T) {
 		"the scale of a mon times out": {scaleFails(context.DeadlineExceeded), 0, "Warning StepFailed"},
 		"the status cannot be written": {func(_ *aCluster, leader *loop) {
 			leader.writer.WriteStatus = func(context.Context,
-				string) error {
+				string,
+			) error {
 				return errors.New("the CRD is not installed")
 			}
 		}, 0, "the CRD is not installed"},

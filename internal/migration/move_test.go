@@ -75,7 +75,6 @@ func drifted(mon int, address string) change {
 
 func rollback(f *method.Input) {
 	f.Cluster.Settings.Rollback = true
-
 }
 
 func withoutOSDs(f *method.Input) { f.Daemons = f.Daemons[:osd0] }

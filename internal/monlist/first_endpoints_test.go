@@ -38,7 +38,8 @@ func TestFirstEndpoints(t *testing.T) {
 		},
 		"a wrong entry is replaced": {endpointsMap("a=10.96.0.1:6789"), mons{"a": a}, "a=242.0.0.1:6789"},
 		"a mon whose Service has no port of a mon is omitted": {
-			endpointsMap(""), mons{"a": a, "zz": with(b, func(m *inventory.Observed) { m.Port = 0 })},
+			endpointsMap(""),
+			mons{"a": a, "zz": with(b, func(m *inventory.Observed) { m.Port = 0 })},
 			"a=242.0.0.1:6789",
 		},
 		"a mon whose Service belongs to another CephCluster is omitted": {

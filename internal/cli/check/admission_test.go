@@ -39,7 +39,8 @@ func TestWebhookIsOnlyBlamedForAnOSDThatItShouldDeny(t *testing.T) {
 			finding, err := checkAdmission(t.Context(), &Env{
 				Client: accepts,
 				supported: func() ([]inventory.Snapshot,
-					error) {
+					error,
+				) {
 					return []inventory.Snapshot{{Cluster: &c.cluster}}, nil
 				},
 			})

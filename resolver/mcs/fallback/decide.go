@@ -131,7 +131,6 @@ func (d *decider) hasUnreachableMon() bool {
 }
 
 func (d *decider) wanted(daemon inventory.Daemon, cause string) *corev1.Service {
-
 	b := services.Balancer{App: inventory.FallbackApp, Address: advertised(daemon), Class: v1alpha1.RoutedClass}
 	if cause != "" {
 		b.Annotations = map[string]string{v1alpha1.CauseAnnotation: cause}
