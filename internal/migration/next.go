@@ -64,8 +64,8 @@ func gated(f method.Input, step method.Step, why reason.Reason) (method.Step, re
 }
 
 // laterObstacle returns a lasting reason why daemons of another type cannot follow the first one. Its restart would
-// then be in vain. It checks each mon, and the first daemon of each other type. Single daemons that are blocked come
-// last, and hold up no other.
+// then be in vain. Of those types, it checks each mon and the first of the other daemons. Single daemons that are
+// blocked come last, and hold up no other.
 func laterObstacle(f method.Input, daemons []inventory.Daemon) (rook.Daemon, reason.Reason) {
 	first := daemons[0]
 	isChecked := map[rook.Type]bool{first.Daemon.Type: true}

@@ -30,6 +30,10 @@ func pausesRook(f method.Input, step method.Step) bool {
 	if f.Cluster.Paused() {
 		daemons := remaining(f)
 		canContinue := len(daemons) > 0 && blockedBy(f, daemons[0], endsPause).Code == ""
+		if canContinue && step.Action == method.Wait && step.Daemon != daemons[0].Daemon {
+			_, obstacle := laterObstacle(f, daemons)
+			canContinue = obstacle.Code == ""
+		}
 		return canContinue && f.Now.Sub(f.Noted(f.Cluster.PausedSince)) < inventory.PauseLimit
 	}
 	return step.NeedsPause

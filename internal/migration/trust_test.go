@@ -27,7 +27,20 @@ func TestMoveWithoutItsMonMove(t *testing.T) {
 			{Deployment: "rook-ceph-mon-a", Address: addr(address), Mover: inventory.Mover{MovedTo: addr(address)}},
 		}
 	}
+	repeated := func(f *method.Input) {
+		f.Move.From = f.Move.To
+		f.Move.ReturnCause = "its MonMove was lost"
+	}
+	failed := func(f *method.Input) { f.Daemons[monA].Export.Migration = f.Failed(inventory.Migration{}) }
 	expect(t, map[string]expectation{
+		"a policy rejects the pod of the repeated move": {
+			inPlace(restarted, repeated, podRejected), move.DropMove, "a", reason.MoveUnconfirmed,
+		},
+		"the repeated move has failed": {inPlace(migrated, inRecord, failed), method.Wait, "a", reason.MoveUnconfirmed},
+		"an admin protects the mon": {
+			inPlace(migrated, inRecord, func(f *method.Input) { f.Daemons[monA].Rollout.Skipped = true }),
+			method.Wait, "a", reason.MoveUnconfirmed,
+		},
 		"a mon that never moved":    {inPlace(migrated), method.Wait, "", reason.MigrationDone},
 		"the record shows the move": {inPlace(migrated, inRecord), move.StartMove, "a", reason.MonMoving},
 		"the status is lost too":    {inPlace(migrated, annotated), move.StartMove, "a", reason.MonMoving},

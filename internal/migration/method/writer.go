@@ -41,9 +41,9 @@ type Writer struct {
 	WriteStatus func(ctx context.Context, namespace string) error
 }
 
-// Execute does a step. It stores the progress first, so that a new leader knows what was begun. Only the start of a
-// replacement depends on that. The Deployments show all other steps, so these are done, and then return the error, if
-// the status cannot be written.
+// Execute does a step. It stores the progress first, so that a new leader knows what was begun. Only the first step for
+// a mon depends on that. The Deployments show all other steps, so these are done even if the status cannot be written.
+// They then return the error, except during a move, where it would end the pause of Rook.
 func (w Writer) Execute(ctx context.Context, f Input, step Step) error {
 	daemon, exists := f.Find(step.Daemon)
 	if !exists {
@@ -66,6 +66,10 @@ func (w Writer) Execute(ctx context.Context, f Input, step Step) error {
 	err := storeErr
 	if err == nil || !step.NeedsPause {
 		err = restart(ctx, w.Client, step, daemon, asked)
+	}
+	if err == nil && storeErr != nil && daemon.Move != nil {
+		w.Log.Error(storeErr, "Failed to store the progress of a move", "namespace", f.Namespace)
+		return nil
 	}
 	if err == nil {
 		return storeErr

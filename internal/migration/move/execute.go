@@ -26,7 +26,7 @@ const (
 	StartMove   method.Action = "start the move of"
 	ReverseMove method.Action = "reverse the move of"
 	EndMove     method.Action = "end the move of"
-	// DropMove deletes a MonMove that has not begun, and ConfirmMove ends a move whose MonMove is lost.
+	// DropMove deletes a MonMove and confirms nothing. ConfirmMove ends a move whose MonMove is lost.
 	DropMove    method.Action = "drop the move of"
 	ConfirmMove method.Action = "confirm the move of"
 	// WriteList writes the address of a mon that moves into Rook's mon endpoints.
@@ -40,7 +40,7 @@ func executeMove(ctx context.Context, w method.Writer, f method.Input, step meth
 	case EndMove:
 		return endMove(ctx, w, f, step, mon)
 	case DropMove:
-		return deleteMove(ctx, w.Client, step)
+		return dropMove(ctx, w, step, mon)
 	case ConfirmMove:
 		return confirm(ctx, w, f, step, mon)
 	default:
@@ -96,6 +96,16 @@ func patchMove(ctx context.Context, writer client.Client, step method.Step, vers
 	patch, _ := json.Marshal(map[string]any{"metadata": map[string]any{"resourceVersion": version}, "spec": spec})
 	return failedTo("write",
 		writer.Patch(ctx, object, client.RawPatch(types.MergePatchType, patch), client.FieldOwner(v1alpha1.Manager)))
+}
+
+// dropMove records a failure, if the step has one, and keeps the signs of an unconfirmed move.
+func dropMove(ctx context.Context, w method.Writer, step method.Step, mon inventory.Daemon) error {
+	if step.Migration.Failed > 0 {
+		if err := w.Store.SetMigration(ctx, step.Daemon, step.Migration, mon.Export.Asked); err != nil {
+			return err
+		}
+	}
+	return deleteMove(ctx, w.Client, step)
 }
 
 func deleteMove(ctx context.Context, writer client.Client, step method.Step) error {

@@ -177,6 +177,11 @@ func withoutPod(f method.Input, mon inventory.Daemon, move inventory.Move) (meth
 		return turnBack(f, mon, move, noPodCause)
 	case move.ReturnCause == noPodCause:
 		return endReturn(f, mon, move)
+	case move.From == move.To:
+		// The mon ran without the container after its MonMove was lost. Let it do so again.
+		drop := moveStep(DropMove, mon, move)
+		drop.Migration = f.Failed(drop.Migration)
+		return drop, reason.Reason{Code: reason.MoveUnconfirmed, Detail: noPodCause}
 	}
 	return method.Step{Daemon: mon.Daemon}, moving(move, "it has no new pod yet")
 }

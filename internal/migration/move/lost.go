@@ -23,7 +23,8 @@ func afterLoss(f method.Input, mon inventory.Daemon) (method.Step, reason.Reason
 		return moveStep(ConfirmMove, mon, move), reason.Reason{Code: reason.Settling}
 	}
 	// The annotation can come from a backup, so this is a new step, which an admin can prevent.
-	if why := cmp.Or(method.Off(f, mon), noMove(f, mon)); why.Code != "" {
+	gate, _ := method.Gate(f, method.Step{Action: method.StopMon, Daemon: mon.Daemon, Exception: method.MonRepair})
+	if why := cmp.Or(method.Off(f, mon), noMove(f, mon), movedInVain(f, mon), gate); why.Code != "" {
 		detail := "its MonMove is lost, and it " + why.String()
 		if advertised.IsValid() {
 			detail = fmt.Sprintf("it advertises %s; %s", advertised, detail)

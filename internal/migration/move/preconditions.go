@@ -105,7 +105,7 @@ func movedInVain(f method.Input, _ inventory.Daemon) reason.Reason {
 	for _, mon := range f.Mons() {
 		failure := mon.Export.Migration
 		switch {
-		case !f.Remains(mon):
+		case !f.Remains(mon) && !mon.HasLostMove():
 		case failure.Failed >= method.MaxFailed:
 			return reason.Reason{Code: reason.MonNotMoved, Detail: fmt.Sprintf(
 				"%s is not tried again after %d attempts; the events of the CephCluster have their causes. When "+

@@ -22,7 +22,8 @@ func unusable(f method.Input) (inventory.Daemon, bool) {
 	return inventory.Find(f.Daemons, func(d inventory.Daemon) bool {
 		isAtGlobalIP := !d.Daemon.Type.IsMonOrOSD() && d.Address.IsValid() && f.Cluster.Controls(d.Daemon)
 		isLongAgo := func(at time.Time) bool { return f.Now.Sub(at) > unusableTimeout }
-		if !isAtGlobalIP || !isLongAgo(f.Noted(d.Export.Asked.At)) {
+		// A protected daemon is never restarted, and must not hide the next one.
+		if !isAtGlobalIP || d.Rollout.Skipped || !isLongAgo(f.Noted(d.Export.Asked.At)) {
 			return false
 		}
 		isEnabled := slices.Contains(f.Cluster.Settings.Types, d.Daemon.Type)
