@@ -83,13 +83,13 @@ func (c *cluster) migrate() {
 }
 
 // createClusterWithoutGlobalIPs creates a cluster in a namespace that is not enabled.
-func (c *cluster) createClusterWithoutGlobalIPs() {
+func (c *cluster) createClusterWithoutGlobalIPs(options ...func(*rookstandin.Options)) {
 	c.t.Helper()
 	c.createCephCluster(func(spec map[string]any) {
 		spec["healthCheck"] = map[string]any{"daemonHealth": map[string]any{"mon": map[string]any{"timeout": "1s"}}}
 	})
 	// Rook reverts a failover if the pod of the new mon starts too late.
-	c.startOperator(reportsHealth, func(o *rookstandin.Options) { o.Timing.QuorumTries = 300 })
+	c.startOperator(append(options, reportsHealth, func(o *rookstandin.Options) { o.Timing.QuorumTries = 300 })...)
 	c.waitForRook()
 	if c.World.MCS != nil {
 		require.Empty(c.t, c.exports(), "without the label, nothing is exported")

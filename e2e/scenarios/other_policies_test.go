@@ -107,7 +107,7 @@ func TestServicesGetTheMetadataThatTheAdminNames(t *testing.T) {
 	c.waitForGlobalIPs(3)
 	address := c.globalIP("rook-ceph-osd-0")
 
-	c.annotate("service-annotations", "owner=storage")
+	c.withoutSettingsPolicy(func() { c.annotate("service-annotations", "owner=storage") })
 	c.waitUntil("an event names the annotation", func() bool {
 		return c.hasWarning("SettingInvalid", v1alpha1.ServiceAnnotationsAnnotation)
 	})

@@ -82,6 +82,8 @@ func (c *cluster) copyForOtherUser() {
 	ctx, api := c.t.Context(), c.World.Plane.Client
 	namespace := fmt.Sprintf("other-%d", namespaceNumber.Add(1))
 	require.NoError(c.t, api.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}}))
+	require.NoError(c.t, client.IgnoreAlreadyExists(api.Create(ctx,
+		&corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "default"}})))
 	for _, kind := range [][2]string{
 		{"v1", "Service"},
 		{"v1", "ConfigMap"},
@@ -103,8 +105,9 @@ func (c *cluster) copyForOtherUser() {
 			copied.SetAnnotations(original.GetAnnotations())
 			kube.CopyField(copied, &original, "spec")
 			kube.CopyField(copied, &original, "data")
-			unstructured.RemoveNestedField(copied.Object, "spec", "clusterIP")
-			unstructured.RemoveNestedField(copied.Object, "spec", "clusterIPs")
+			for _, field := range []string{"clusterIP", "clusterIPs", "serviceAccount", "serviceAccountName"} {
+				unstructured.RemoveNestedField(copied.Object, "spec", field)
+			}
 			require.NoError(c.t, client.IgnoreAlreadyExists(api.Create(ctx, copied)))
 		}
 	}

@@ -23,9 +23,7 @@ import (
 func TestMistakesInTheSettings(t *testing.T) {
 	const sources = "10.244.0.0/16,192.168.0.0/24"
 	c := routed.newNamespaceWithRange(t, "10.200.20.0/24", false)
-	c.createCephCluster()
-	c.startOperator(withOSDs("0"))
-	c.waitForRook()
+	c.createClusterWithoutGlobalIPs(withOSDs("0"))
 	isReported := func(text string) {
 		c.waitUntil("status reports "+text, func() bool {
 			said := c.status()
