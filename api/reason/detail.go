@@ -47,3 +47,7 @@ func Shorten(text string, maxBytes int) string {
 
 // MaxDetail limits the length of a detail that is stored, in bytes.
 const MaxDetail = 1 << 10
+
+// Foreign returns the message of another program as a part of ours. It has no backquotes, because these mark the
+// commands that we print as safe to paste.
+func Foreign(message string) string { return strings.ReplaceAll(message, "`", "'") }

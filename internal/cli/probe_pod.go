@@ -20,6 +20,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/manager"
 	"github.com/rook-clusterset/rook-clusterset/internal/probe"
 )
@@ -164,11 +165,11 @@ func progressOf(pod *corev1.Pod) (ended bool, waiting string, err error) {
 		switch {
 		case state.Terminated != nil && state.Terminated.Reason == "StartError":
 			return false, "", fmt.Errorf("it cannot start (%s); give another image with --image",
-				state.Terminated.Message)
+				reason.Foreign(state.Terminated.Message))
 		case state.Terminated != nil && pod.Status.Reason == "":
 			return true, "", nil
 		case state.Waiting != nil && state.Waiting.Reason != "":
-			waiting = state.Waiting.Reason + ": " + state.Waiting.Message
+			waiting = state.Waiting.Reason + ": " + reason.Foreign(state.Waiting.Message)
 			if slices.Contains(hopeless, state.Waiting.Reason) {
 				return false, waiting, fmt.Errorf("it cannot start (%s); give another image with --image", waiting)
 			}
@@ -176,11 +177,11 @@ func progressOf(pod *corev1.Pod) (ended bool, waiting string, err error) {
 	}
 	if pod.Status.Phase == corev1.PodFailed {
 		return false, "", fmt.Errorf("it failed: %s",
-			cmp.Or(pod.Status.Message, pod.Status.Reason, "no reason is given"))
+			cmp.Or(reason.Foreign(pod.Status.Message), pod.Status.Reason, "no reason is given"))
 	}
 	for _, condition := range pod.Status.Conditions {
 		if waiting == "" && condition.Status == corev1.ConditionFalse && condition.Message != "" {
-			waiting = condition.Message
+			waiting = reason.Foreign(condition.Message)
 		}
 	}
 	return false, cmp.Or(waiting, "its phase is "+string(pod.Status.Phase)), nil

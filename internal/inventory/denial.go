@@ -38,7 +38,7 @@ func DeniedWrite(kind, name string, err error) error {
 	if !fromServer || apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) {
 		return err
 	}
-	message := status.ErrStatus.Message
+	message := reason.Foreign(status.ErrStatus.Message)
 	isRejected := apierrors.IsBadRequest(err) || apierrors.IsForbidden(err) || apierrors.IsInvalid(err)
 	// A webhook can deny with any code, and one that cannot be called fails the write with an internal error.
 	isByWebhook := strings.Contains(message, "denied the request") ||

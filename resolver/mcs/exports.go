@@ -171,7 +171,7 @@ func readExport(object *unstructured.Unstructured) resolver.Export {
 	if valid := kube.Latest(conditions, ValidCondition); valid != nil {
 		e.Valid = valid.Status
 		e.ValidReason = valid.Reason
-		e.ValidMessage = valid.Message
+		e.ValidMessage = reason.Foreign(valid.Message)
 	}
 	if e.Valid == metav1.ConditionFalse && e.ValidReason == restrictedNamespace {
 		e.Blocker = reason.Reason{
@@ -184,7 +184,7 @@ func readExport(object *unstructured.Unstructured) resolver.Export {
 	for _, of := range []string{ReadyCondition, ConflictCondition} {
 		if c := kube.Latest(conditions, of); IsProblem(c) {
 			problems = append(problems,
-				fmt.Sprintf("%s %s (%s)", c.Type, c.Status, inventory.JoinReason(c.Reason, c.Message)))
+				fmt.Sprintf("%s %s (%s)", c.Type, c.Status, inventory.JoinReason(c.Reason, reason.Foreign(c.Message))))
 		}
 	}
 	e.OtherConditions = strings.Join(problems, ", ")

@@ -101,7 +101,7 @@ func allocatedAddress(object *unstructured.Unstructured, owner string) (netip.Ad
 	}
 	if c := kube.Latest(kube.Conditions(object), allocated); c != nil && c.Status == metav1.ConditionFalse {
 		return netip.Addr{}, reason.Errorf(reason.GlobalIPNotAllocated,
-			"%s: %s", owner, reason.Shorten(c.Reason+": "+c.Message, maxMessage))
+			"%s: %s", owner, reason.Shorten(reason.Foreign(c.Reason+": "+c.Message), maxMessage))
 	}
 	ip := text(object, allocatedIP)
 	if ip == "" {

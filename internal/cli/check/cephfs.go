@@ -179,7 +179,7 @@ func initContainerOutcome(
 					"Make the image available to the nodes, or add its pull secret to ServiceAccount "+
 						pod.Spec.ServiceAccountName+".",
 					"pod %s/%s cannot pull the image %s: %s",
-					namespace.Name, pod.Name, container.Image, waiting.Message)
+					namespace.Name, pod.Name, container.Image, reason.Foreign(waiting.Message))
 			}
 		}
 	}

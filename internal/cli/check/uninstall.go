@@ -212,14 +212,15 @@ func (r *remains) steps(byHand bool) (report Report) {
 			outcome.Fail(remedy(""), "a mon in namespace %s is between two addresses", r.namespace)))
 	}
 	for _, name := range r.stopped {
-		manual := advice.StartDaemon(r.namespace, name).After("Start it")
+		do := remedy(advice.StartDaemon(r.namespace, name).After("Start it"))
 		if slices.ContainsFunc(r.snapshot.Daemons, func(d inventory.Daemon) bool {
 			return d.Daemon.Name() == name && r.snapshot.IsLeftBehind(d)
 		}) {
-			manual = advice.DeleteDaemon(r.namespace, name).After("Rook has replaced this mon, so delete it")
+			// No leader starts or deletes it.
+			do = advice.DeleteDaemon(r.namespace, name).After("Rook has replaced this mon, so delete it")
 		}
 		report = append(report, uninstallResult("stopped-mon",
-			outcome.Fail(remedy(manual), "a migration has scaled Deployment %s/%s to 0", r.namespace, name)))
+			outcome.Fail(do, "a migration has scaled Deployment %s/%s to 0", r.namespace, name)))
 	}
 	for _, name := range r.paused {
 		manual := advice.ResumeRook(r.namespace, name).After("Let Rook reconcile again")

@@ -81,7 +81,8 @@ func certificateOutcome(c *unstructured.Unstructured, now time.Time) outcome.Out
 	case ready == nil:
 		return outcome.Fail(describeCertificate, "Certificate %s has no condition Ready", c.GetName())
 	case ready.Status != metav1.ConditionTrue:
-		return outcome.Fail(describeCertificate, "Certificate %s is not Ready: %s", c.GetName(), ready.Message)
+		return outcome.Fail(describeCertificate, "Certificate %s is not Ready: %s", c.GetName(),
+			reason.Foreign(ready.Message))
 	case isPast("renewalTime", renewalGrace):
 		return outcome.Warn(describeCertificate, "Certificate %s is overdue for renewal", c.GetName())
 	}
