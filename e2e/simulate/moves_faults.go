@@ -112,7 +112,7 @@ func (m *moveRun) endFaults(ctx context.Context) {
 	m.installPolicy(true)
 	m.setLabel(ctx, v1alpha1.EnabledLabel, "true")
 	// Most runs only finish the step that is under way, which takes less time.
-	migrate := "pause"
+	migrate := "false"
 	if m.rng.IntN(8) == 0 {
 		migrate = ""
 	}

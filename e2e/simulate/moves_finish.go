@@ -110,17 +110,20 @@ func (m *moveRun) problem(step v1alpha1.MigrationStatus) string {
 // obstacle returns the reason in the status if Globalnet has left addresses that only an admin can repair, or "".
 func (m *moveRun) obstacle(step v1alpha1.MigrationStatus) string {
 	monmap := m.cluster.ceph.Monmap()
-	routed, isTaken := 0, false
+	routed, isTaken, isUnknown := 0, false, false
 	for id, address := range monmap {
 		if m.routes[address] == id {
 			routed++
 		}
+		// Rook has overwritten the address, and Globalnet has replaced it, so no object has it any more.
+		isUnknown = isUnknown || m.overwritten[id] && m.routes[address] != id
 		for other := range monmap {
 			isTaken = isTaken || other != id && m.mcs.allocated[monKey(other)] == address
 		}
 	}
 	hasNoQuorum := 2*routed <= len(monmap) && step.Reason != reason.MigrationDone && step.Reason != reason.RollbackDone
-	if hasNoQuorum || isTaken && step.Reason == reason.UsedByAnother {
+	if hasNoQuorum || isTaken && step.Reason == reason.UsedByAnother ||
+		isUnknown && step.Reason == reason.NewAddressUnreachable {
 		return "mon " + string(step.Reason)
 	}
 	return ""
