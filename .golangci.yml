@@ -59,7 +59,7 @@ linters:
       rules:
         # Only a provider knows ServiceExports, Submariner and DNS. One file of the manager selects it.
         providers:
-          files: ["$all", "!$test", "!**/resolver/mcs/*.go", "!**/internal/manager/provider.go", "!**/internal/fixture/*.go", "!**/e2e/**"]
+          files: ["$all", "!$test", "!**/resolver/mcs/*.go", "!**/resolver/mcs/fallback/*.go", "!**/internal/manager/provider.go", "!**/internal/fixture/*.go", "!**/e2e/**"]
           list-mode: lax
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset/resolver/mcs, desc: use resolver.Provider}
@@ -183,6 +183,7 @@ linters:
           allow:
             - github.com/rook-clusterset/rook-clusterset/api/
             - github.com/rook-clusterset/rook-clusterset/resolver$
+            - github.com/rook-clusterset/rook-clusterset/resolver/mcs$ # The rule providers limits this to its fallback Services.
             - github.com/rook-clusterset/rook-clusterset/internal/inventory$
             - github.com/rook-clusterset/rook-clusterset/internal/settings$
             - github.com/rook-clusterset/rook-clusterset/internal/kube$

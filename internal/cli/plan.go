@@ -126,7 +126,7 @@ func (c connection) planInput(ctx context.Context, namespace string) (method.Inp
 func printPlans(w io.Writer, output *outputFlags, all []examined) error {
 	items, rows := []map[string]any{}, &metav1.Table{}
 	for i := range all {
-		f, diagnosis := all[i].Input, all[i].diagnosis
+		f, diagnosis, usage := all[i].Input, all[i].diagnosis, all[i].usage
 		enabled := f.Enabled
 		if !enabled {
 			f = afterEnabling(f)
@@ -152,8 +152,8 @@ func printPlans(w io.Writer, output *outputFlags, all []examined) error {
 				"methods": methods, "daemons": records(table),
 				"class": diagnosis.Class, "cause": diagnosis.Cause(),
 			}
-			if all[i].usage != nil {
-				item["addresses"] = all[i].usage
+			if usage != nil {
+				item["addresses"] = usage
 			}
 			items = append(items, item)
 			continue
@@ -176,8 +176,8 @@ func printPlans(w io.Writer, output *outputFlags, all []examined) error {
 			printText(w, "", "Nothing is done, because the namespace is not enabled. After it is enabled:")
 		}
 		printText(w, "", now+".")
-		if all[i].usage != nil {
-			printText(w, "Addresses: ", all[i].usage.String())
+		if usage != nil {
+			printText(w, "Addresses: ", usage.String())
 		}
 		if len(plan.Daemons) > 0 {
 			printMethods(w, f, plan)

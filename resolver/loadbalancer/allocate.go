@@ -41,7 +41,7 @@ func (p *Provider) Ensure(ctx context.Context, need resolver.Need) (result resol
 		}
 	}
 	if !need.IsWanted || result.Refusal != nil {
-		return result, nil
+		return result, nil //nolint:nilerr // The result has the refusal.
 	}
 	result.Event, err = p.allocate(ctx, need.Daemon, need.Cluster)
 	result.Created = isMissing && err == nil

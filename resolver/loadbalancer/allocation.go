@@ -161,7 +161,7 @@ func (p *Provider) plan(self daemon, others []daemon, cluster inventory.Cluster,
 	if inventory.IsRouted(existing) && !self.isServed() && hasSourceRanges && !isRefused {
 		s.serve = existing
 	}
-	return s, nil
+	return s, nil //nolint:nilerr // Lookup reports the refusal.
 }
 
 // balancer returns the settings of the Service for an address.
