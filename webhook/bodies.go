@@ -11,8 +11,9 @@ import (
 )
 
 const (
-	// maxArriving limits the bytes of all bodies that are still arriving or wait to be decided on.
-	maxArriving = 16 << 20
+	// maxArriving limits the bytes of all bodies that are still arriving or wait to be decided on. A review that
+	// waits needs about three times its bytes, with its connection and its stack.
+	maxArriving = 8 << 20
 	// firstBuffer is the memory of a body of which nothing has arrived. The buffer doubles when it is full.
 	firstBuffer = 4 << 10
 )
