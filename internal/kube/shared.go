@@ -16,6 +16,9 @@ import (
 const (
 	// maxReads limits the reads that run at the same time. Each can need several MiB while it is decoded.
 	maxReads = 8
+	// maxSameReads limits those that ask for the same, so that one large object cannot take all slots. The second one
+	// lets callers pass a read that stalls.
+	maxSameReads = 2
 	// readTimeout frees the slot of a read that the API server does not answer, also if callers still wait.
 	readTimeout = 30 * time.Second
 )
@@ -32,11 +35,22 @@ type Shared struct {
 	mu sync.Mutex
 	// waiting has the reads that have not begun.
 	waiting map[readKey]*sharedRead
+	// same has an entry for each key with a read that waits or runs.
+	same map[readKey]*sameReads
+}
+
+// sameReads has the slots of one key, and the number of reads that have or want one.
+type sameReads struct {
+	slots *semaphore.Weighted
+	reads int
 }
 
 // NewShared returns a Shared that reads with the reader.
 func NewShared(reader client.Reader) *Shared {
-	return &Shared{reader: reader, slots: semaphore.NewWeighted(maxReads), waiting: map[readKey]*sharedRead{}}
+	return &Shared{
+		reader: reader, slots: semaphore.NewWeighted(maxReads),
+		waiting: map[readKey]*sharedRead{}, same: map[readKey]*sameReads{},
+	}
 }
 
 // readKey is equal for reads that ask for the same.
@@ -139,7 +153,12 @@ func (s *Shared) closeForCallers(key readKey, shared *sharedRead) {
 
 func (s *Shared) run(ctx context.Context, key readKey, shared *sharedRead, read readFunc) {
 	defer close(shared.done)
-	shared.err = s.slots.Acquire(ctx, 1)
+	slotsOfKey := s.countRead(key, 1)
+	defer s.countRead(key, -1)
+	if shared.err = slotsOfKey.Acquire(ctx, 1); shared.err == nil {
+		defer slotsOfKey.Release(1)
+		shared.err = s.slots.Acquire(ctx, 1)
+	}
 	s.mu.Lock()
 	s.closeForCallers(key, shared)
 	s.mu.Unlock()
@@ -147,4 +166,19 @@ func (s *Shared) run(ctx context.Context, key readKey, shared *sharedRead, read 
 		defer s.slots.Release(1)
 		shared.result, shared.err = read(ctx)
 	}
+}
+
+// countRead adds to the number of reads with the key, and returns their slots.
+func (s *Shared) countRead(key readKey, change int) *semaphore.Weighted {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	same := s.same[key]
+	if same == nil {
+		same = &sameReads{slots: semaphore.NewWeighted(maxSameReads)}
+		s.same[key] = same
+	}
+	if same.reads += change; same.reads == 0 {
+		delete(s.same, key)
+	}
+	return same.slots
 }

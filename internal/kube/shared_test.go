@@ -91,6 +91,22 @@ func TestCallerDoesNotShareAReadThatHasBegun(t *testing.T) {
 	})
 }
 
+func TestOneObjectDoesNotTakeAllSlots(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newSharedReads()
+		for range 2 * maxReads {
+			s.get(t.Context(), "large")
+		}
+		require.EqualValues(t, maxSameReads, s.begun.Load())
+		s.get(t.Context(), "other")
+		require.EqualValues(t, maxSameReads+1, s.begun.Load(), "another object is read at once")
+		close(s.resume)
+		synctest.Wait()
+		require.EqualValues(t, maxSameReads+2, s.begun.Load(), "those that waited share one read")
+		require.Empty(t, s.shared.same)
+	})
+}
+
 func TestWaitingCallersShareAReadOnlyIfTheyAskForTheSame(t *testing.T) {
 	type call = func(context.Context, *Shared) error
 	get := func(into client.Object, namespace, name string) call {
