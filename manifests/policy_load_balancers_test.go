@@ -386,7 +386,9 @@ func TestLoadBalancerPolicyForRoutedServices(t *testing.T) {
 			update(restricted, sources("192.0.2.0/24", "fd00:1::/64", "10.1.0.0/16", "10.2.0.0/16")), sourceRule,
 		},
 		"one source range less":          {update(restricted, sources("192.0.2.0/24", "fd00:1::/64")), sourceRule},
-		"source ranges that are not set": {create("osd-0", sources("192.0.2.0/24")), sourceRule},
+		"source ranges that are not set": {update(unchanged, sources("192.0.2.0/24")), sourceRule},
+		// The annotation can be misspelled. A new mon then gets the ranges of the other mons.
+		"a new Service with the last good source ranges": {create("osd-0", sources("192.0.2.0/24")), allowed},
 		"an external IP": {
 			create("osd-0", func(s *corev1.Service) { s.Spec.ExternalIPs = []string{"10.200.1.32"} }), otherField,
 		},

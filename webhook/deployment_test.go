@@ -115,7 +115,7 @@ func TestRulesOfAdmissionForDeployments(t *testing.T) {
 			},
 			request: create(osd("3")),
 			reason:  reason.ServiceUnexpected,
-			refused: `osd "3" could not be exported: has a Service that is not as it should be` +
+			refused: `osd "3" could not be exported: has a Service that is not as it should be ` +
 				`(rook-ceph/rook-ceph-osd-3); Rook will retry`,
 			ensured: []string{"rook-ceph-osd-3"},
 		},

@@ -387,6 +387,9 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 		"the pods may know no other mon yet": {
 			inPlace(restarted, reversed, listedBack, reconciled(time.Second)), wait, "a", reason.MonMoving,
 		},
+		"two mons have each other's addresses": {
+			inPlace(migrated, drifted(monA, "242.0.0.2"), drifted(monB, "242.0.0.1")), wait, "a", reason.UsedByAnother,
+		},
 		"a mon does not return to an address that it has lost": {
 			inPlace(restarted, fromLostAddress, notMoved), method.StopMon, "a", reason.MoveUnconfirmed,
 		},
