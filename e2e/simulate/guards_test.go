@@ -107,7 +107,7 @@ var guards = []guard{
 		marker: "move-needs-record", bypass: "if !f.MoveTo.IsValid() { f.MoveTo = f.Export.GlobalIP }",
 	},
 	{
-		name: "a mon does not move to the address of another", seed: 37, moves: true,
+		name: "a mon does not move to the address of another", seed: 868, moves: true,
 		often:  "addresses of mons swapped",
 		marker: "move-to-free-address", bypass: "return false",
 	},
