@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"time"
 
@@ -75,7 +76,8 @@ func (l *limits) guard(object string, next http.Handler) http.Handler {
 		}
 		defer l.memory.Release(reserved)
 		markAnswering(r)
-		r.Body = io.NopCloser(bytes.NewReader(body))
+		// The library copies the body. Unlike a bytes.Reader, Buffers frees it when it was read.
+		r.Body = io.NopCloser(&net.Buffers{body})
 		next.ServeHTTP(w, r.WithContext(ctx))
 	})
 }
