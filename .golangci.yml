@@ -191,6 +191,7 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/internal/monlist/keeper$
             - github.com/rook-clusterset/rook-clusterset/internal/health$
             - github.com/rook-clusterset/rook-clusterset/internal/report$
+            - github.com/rook-clusterset/rook-clusterset/internal/reach$
             - github.com/rook-clusterset/rook-clusterset/internal/migration/
             - github.com/rook-clusterset/rook-clusterset/internal/services$
             - github.com/rook-clusterset/rook-clusterset/internal/rook$

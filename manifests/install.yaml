@@ -280,6 +280,11 @@ spec:
                           description: For is the new global IP. It is empty for the
                             pod IP.
                           type: string
+                        stage:
+                          description: Stage is written, marking or marked until the
+                            leader has seen that an OSD, MDS or mgr works at the new
+                            address.
+                          type: string
                       type: object
                     formerIP:
                       description: FormerIP is the address that the daemon still advertises,
@@ -287,7 +292,7 @@ spec:
                       type: string
                     migration:
                       description: Migration is the progress of the replacement of
-                        a mon. An MDS or mgr has only failed and retryAt.
+                        a mon. Another daemon has only failed and retryAt.
                       properties:
                         failed:
                           description: Failed is how often the migration failed.
@@ -401,6 +406,43 @@ spec:
                         x-kubernetes-list-type: atomic
                       written:
                         description: Written is when Rook had written them.
+                        format: date-time
+                        type: string
+                    type: object
+                  monRestarts:
+                    description: MonRestarts is the progress of the restarts before
+                      and after the replacement of mons.
+                    properties:
+                      evicted:
+                        description: Evicted is the time of the last eviction.
+                        format: date-time
+                        type: string
+                      isFinal:
+                        description: IsFinal is true for the round after the last
+                          replacement.
+                        type: boolean
+                      needsFinal:
+                        description: NeedsFinal is true from the first replacement
+                          until the final round has ended.
+                        type: boolean
+                      pods:
+                        description: Pods has the UIDs of the pods that the mons had
+                          at that time.
+                        items:
+                          description: |-
+                            UID is a type that holds unique ID values, including UUIDs.  Because we
+                            don't ONLY use UUIDs, this is an alias to string.  Being a type captures
+                            intent and helps make sure that UIDs and names do not get conflated.
+                          type: string
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      quorumSince:
+                        description: QuorumSince is when the leader first saw all
+                          mons in quorum after that.
+                        format: date-time
+                        type: string
+                      since:
+                        description: Since is when the round began.
                         format: date-time
                         type: string
                     type: object
@@ -718,15 +760,16 @@ rules:
     resources: [mutatingadmissionpolicies, mutatingadmissionpolicybindings]
     resourceNames: [rook-clusterset-move-mon]
     verbs: [get]
-  # The pod of a mon has the result of its move. The mgrs are restarted after all mons have new addresses, and policy-evictions.yaml
-  # restricts the evictions to them.
+  # The pod of a mon has the result of its move, and other daemons are checked at their pod IPs. A migration restarts mons and mgrs, and
+  # policy-evictions.yaml restricts the evictions to them.
   - apiGroups: [""]
     resources: [pods]
     verbs: [list]
   - apiGroups: [""]
     resources: [pods/eviction]
     verbs: [create]
-  # The Services of mons belong to Rook, and are only read. Those of other daemons are written. policy-exports.yaml restricts these writes.
+  # The Services of mons belong to Rook, and only get publishNotReadyAddresses. Those of other daemons are written.
+  # policy-exports.yaml restricts these writes.
   - apiGroups: [""]
     resources: [services]
     verbs: [get, list, watch, create, patch, delete]
@@ -802,6 +845,10 @@ rules:
   - apiGroups: [events.k8s.io]
     resources: [events]
     verbs: [create, patch]
+  # The last mon of a migration waits for nodes that are not Ready. The range of a namespace must not contain a node or its pods.
+  - apiGroups: [""]
+    resources: [nodes]
+    verbs: [list]
 ---
 # Bind the ServiceAccount of Prometheus to this role.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -1552,8 +1599,8 @@ spec:
         request.operation != 'CREATE' || !has(object.metadata.finalizers) && !has(object.metadata.ownerReferences)
       message: rook-clusterset may not create CephClusterAddresses with ownerReferences or finalizers
 ---
-# After all mons have new addresses, rook-clusterset restarts the mgrs. Admission does not see the labels of an evicted pod, so this policy
-# goes by its name.
+# rook-clusterset restarts mons around their replacement, and the mgrs after all mons have new addresses. Admission does not see the labels
+# of an evicted pod, so this policy goes by its name.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -1576,8 +1623,8 @@ spec:
   validations:
     - expression: namespaceObject.metadata.?labels[?'rook-clusterset.io/enabled'].orValue('') == 'true'
       message: rook-clusterset may only evict pods in enabled namespaces. Label the namespace rook-clusterset.io/enabled=true
-    - expression: request.name.matches('^rook-ceph-mgr-[a-z]-')
-      message: rook-clusterset may only evict the pods of mgrs
+    - expression: request.name.matches('^rook-ceph-(mgr-[a-z]|mon-[a-z]+)-')
+      message: rook-clusterset may only evict the pods of mgrs and mons
     - expression: "!dyn(object).?deleteOptions.?gracePeriodSeconds.hasValue()"
       message: rook-clusterset may not change the grace period of a pod
 ---
@@ -1695,9 +1742,18 @@ spec:
         request.operation == 'DELETE' || has(object.metadata.labels) &&
         'rook-clusterset.io/managed' in object.metadata.labels &&
         object.metadata.labels['rook-clusterset.io/managed'] == 'true'
+    # The one write of a Service of Rook: a mon that moves back to its ClusterIP has to be an endpoint before its pod is Ready.
+    - name: publishesMon
+      expression: >-
+        request.operation == 'UPDATE' && request.name.matches('^rook-ceph-mon-[a-z]+$') &&
+          oldObject.metadata.?ownerReferences.orValue([]).exists(o, o.kind == 'CephCluster' && o.apiVersion.startsWith('ceph.rook.io/')) &&
+          object.spec.?publishNotReadyAddresses.orValue(false) &&
+          [[dyn(object).spec, dyn(oldObject).spec], [dyn(object).metadata, dyn(oldObject).metadata]].all(pair, pair.all(fields,
+            fields.all(k, k in ['publishNotReadyAddresses', 'managedFields', 'resourceVersion'] ||
+              k in pair[0] && k in pair[1] && pair[0][k] == pair[1][k])))
     # The spec of a Service that is taken over must not change.
     - name: keepsSpec
-      expression: request.operation == 'DELETE' || variables.createdByRook && object.spec == oldObject.spec
+      expression: request.operation == 'DELETE' || variables.publishesMon || variables.createdByRook && object.spec == oldObject.spec
     - name: daemonType
       expression: request.name.substring(10, 13)
     # A map makes it possible to compare all fields, also those that later versions of Kubernetes add.
@@ -1708,9 +1764,9 @@ spec:
   validations:
     - expression: request.operation == 'DELETE' || variables.enabled
       message: rook-clusterset may only write Services in enabled namespaces. Label the namespace rook-clusterset.io/enabled=true
-    - expression: request.name.matches('^rook-ceph-(osd-(0|[1-9][0-9]{0,8})|mds-.+-[a-z]+|mgr-[a-z])$')
+    - expression: variables.publishesMon || request.name.matches('^rook-ceph-(osd-(0|[1-9][0-9]{0,8})|mds-.+-[a-z]+|mgr-[a-z])$')
       message: rook-clusterset may only write the Services of OSDs, MDS daemons and mgrs
-    - expression: (variables.wasManaged || variables.createdByRook) && variables.isManaged
+    - expression: variables.publishesMon || (variables.wasManaged || variables.createdByRook) && variables.isManaged
       message: rook-clusterset may only write Services with the label rook-clusterset.io/managed=true
     - expression: >-
         variables.keepsSpec || (object.spec.type == 'ClusterIP' &&
@@ -2050,7 +2106,7 @@ spec:
           k == 'ipFamilyPolicy' && variables.spec[k] == 'SingleStack' ||
           k == 'sessionAffinity' && variables.spec[k] == 'None' ||
           k == 'internalTrafficPolicy' && variables.spec[k] == 'Cluster' ||
-          k == 'publishNotReadyAddresses' && variables.daemonType == 'osd')
+          k == 'publishNotReadyAddresses' && variables.daemonType in ['mon', 'osd'])
       message: rook-clusterset may not set externalIPs, another loadBalancerIP than the address, or other fields that a daemon does not need
     # kube-proxy does not serve an address of another family.
     - expression: >-
@@ -2172,9 +2228,10 @@ spec:
     - name: askedAddress
       expression: variables.asked.split(' ')[0]
     - name: rollsBackOSD
-      expression: >-
-        variables.daemonType == 'osd' && variables.askedAddress == 'pod-ip' &&
-        namespaceObject.metadata.?labels[?'rook-clusterset.io/rollback'].orValue('') == 'true'
+      expression: variables.daemonType == 'osd' && variables.askedAddress == 'pod-ip'
+    # Without this label, Rook writes the Deployment in its next reconcile.
+    - name: removableLabel
+      expression: "variables.daemonType == 'osd' && variables.asked == 'next-update' ? 'app.kubernetes.io/created-by' : ''"
     # Patterns of an IP address, of the flags that the webhook writes, and of keys that Rook, Kubernetes or rook-clusterset read.
     - name: address
       expression: "'([0-9]{1,3}([.][0-9]{1,3}){3}|[0-9a-f]{0,4}(:[0-9a-f]{0,4}){2,7})'"
@@ -2217,9 +2274,11 @@ spec:
     - expression: >-
         variables.scaled ||
         [{'now': variables.now.metadata.?labels.orValue({}), 'before': variables.before.metadata.?labels.orValue({})}].all(labels,
-          labels.before.all(k, k in labels.now && labels.now[k] == labels.before[k]) &&
+          labels.before.all(k, k in labels.now ? labels.now[k] == labels.before[k] : k == variables.removableLabel) &&
           labels.now.all(k, k in labels.before || !k.matches(variables.reservedKey)))
-      message: rook-clusterset may only add labels to a Deployment, and none that Rook, Kubernetes or rook-clusterset read
+      message: >-
+        rook-clusterset may only add labels to a Deployment, and none that Rook, Kubernetes or rook-clusterset read. It may only remove
+        app.kubernetes.io/created-by, from an OSD that it marks with next-update
     - expression: >-
         variables.scaled ||
         [{'now': variables.now.metadata.?annotations.orValue({}), 'before': variables.before.metadata.?annotations.orValue({})}].all(notes,
@@ -2288,7 +2347,7 @@ spec:
               ['--public-addr=$(ROOK_POD_IP)']))))
       message: >-
         rook-clusterset may only change the address flags of the daemon's own container, to an IP address or to the pod IP. It may only
-        remove those of an OSD, in a namespace with the label rook-clusterset.io/rollback=true
+        remove those of an OSD, with pod-ip in the annotation rook-clusterset.io/asked
     - expression: >-
         variables.scaled ||
         variables.containers.all(c, c.now.?env.orValue([]) == c.before.?env.orValue([]) ||
@@ -2479,10 +2538,10 @@ spec:
     - expression: >-
         request.operation != 'CREATE' ||
         namespaceObject.metadata.?labels[?'rook-clusterset.io/enabled'].orValue('') == 'true' &&
-        namespaceObject.metadata.?labels[?'rook-clusterset.io/mon-migration'].orValue('') == 'in-place'
+        namespaceObject.metadata.?labels[?'rook-clusterset.io/mon-migration'].orValue('') != 'replace'
       message: >-
-        rook-clusterset may only create a MonMove in namespaces with the labels rook-clusterset.io/enabled=true and
-        rook-clusterset.io/mon-migration=in-place
+        rook-clusterset may only create a MonMove in namespaces with the label rook-clusterset.io/enabled=true, and without
+        rook-clusterset.io/mon-migration=replace
     - expression: >-
         request.operation == 'DELETE' || ['finalizers', 'ownerReferences'].all(k,
           variables.now.metadata[?k].orValue([]) == (variables.before == null ? [] : variables.before.metadata[?k].orValue([])))
@@ -2538,6 +2597,11 @@ spec:
             "pattern": "^(true|false)$",
             "place": "label"
           },
+          "rook-clusterset.io/ignore-nodes": {
+            "allowed": "names of nodes separated by commas",
+            "pattern": "^([-a-z0-9.,\\s]*)$",
+            "place": "annotation"
+          },
           "rook-clusterset.io/image-prefixes": {
             "allowed": "prefixes separated by commas, such as mirror.example/",
             "pattern": "^([-a-zA-Z0-9._:/,\\s]*)$",
@@ -2556,6 +2620,11 @@ spec:
           "rook-clusterset.io/mon-migration": {
             "allowed": "replace or in-place",
             "pattern": "^(replace|in-place)$",
+            "place": "label"
+          },
+          "rook-clusterset.io/osd-migration": {
+            "allowed": "one-at-a-time or unchecked",
+            "pattern": "^(one-at-a-time|unchecked)$",
             "place": "label"
           },
           "rook-clusterset.io/reads-metrics": {
@@ -2609,14 +2678,14 @@ spec:
       message: the namespace has a wrong label of rook-clusterset
       messageExpression: >-
         [string(variables.wrongLabels[0])].map(key, 'label ' + key + (
-          !(key in variables.keys) ? ' is unknown: use one of the labels cephfs, cleanup, enabled, mgr, migrate, mon-migration, reads-metrics, rollback' :
+          !(key in variables.keys) ? ' is unknown: use one of the labels cephfs, cleanup, enabled, mgr, migrate, mon-migration, osd-migration, reads-metrics, rollback' :
           variables.keys[key].place != 'label' ? ' has no effect there: move it to the ' + variables.keys[key].place + 's' :
           ' must be ' + variables.keys[key].allowed))[0]
     - expression: size(variables.wrongAnnotations) == 0
       message: the namespace has a wrong annotation of rook-clusterset
       messageExpression: >-
         [string(variables.wrongAnnotations[0])].map(key, 'annotation ' + key + (
-          !(key in variables.keys) ? ' is unknown: use one of the annotations cidr, image-prefixes, service-annotations, service-labels, source-ranges' :
+          !(key in variables.keys) ? ' is unknown: use one of the annotations cidr, ignore-nodes, image-prefixes, service-annotations, service-labels, source-ranges' :
           variables.keys[key].place != 'annotation' ? ' has no effect there: move it to the ' + variables.keys[key].place + 's' :
           ' must be ' + variables.keys[key].allowed))[0]
 ---

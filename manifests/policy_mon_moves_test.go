@@ -49,16 +49,16 @@ func TestManagerCanOnlyCreateReverseAndDeleteItsMonMove(t *testing.T) {
 	manager, admin := withPolicies(t)
 	manager = client.NewDryRunClient(manager)
 	const to, from = "242.0.0.1", "10.96.0.99"
-	for _, namespace := range []string{"off", "rook-ceph"} {
-		labelNamespace(t, admin, namespace, v1alpha1.MonMigrationLabel, "in-place")
-	}
+	labelNamespace(t, admin, "enabled", v1alpha1.MonMigrationLabel, "replace")
 	create := func(namespace string, change func(*unstructured.Unstructured)) error {
 		move := newMonMove(namespace, "a", to)
 		change(move)
 		return manager.Create(t.Context(), move)
 	}
 	unchanged := func(*unstructured.Unstructured) {}
-	require.Eventually(t, func() bool { return create("rook-ceph", unchanged) == nil }, timeout, interval,
+	require.Eventually(t, func() bool {
+		return create("rook-ceph", unchanged) == nil && create("enabled", unchanged) != nil
+	}, timeout, interval,
 		"the policy knows the labels")
 	createMonMove(t, admin, newMonMove("disabled", "a", to))
 	foreign := newMonMove("unlabelled", "a", to)
@@ -70,7 +70,7 @@ func TestManagerCanOnlyCreateReverseAndDeleteItsMonMove(t *testing.T) {
 	}
 	const (
 		swap      = `"from":"` + to + `","to":"` + from + `","since":"2026-12-26T13:00:00Z","returnCause":"no quorum"`
-		labels    = "may only create a MonMove in namespaces with the labels"
+		labels    = "may only create a MonMove in namespaces with the label"
 		managed   = "with the label rook-clusterset.io/managed=true"
 		owners    = "may not set ownerReferences or finalizers"
 		onlySwaps = "may only swap the two addresses"

@@ -23,7 +23,7 @@ const (
 	Migration
 	// NoAllocation means that the provider loadbalancer creates no export for a daemon.
 	NoAllocation
-	// Probed means that only the leader can find it, because it connects to the mons.
+	// Probed means that only the leader can find it, because it connects to the daemons.
 	Probed
 )
 

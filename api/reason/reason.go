@@ -74,7 +74,9 @@ var (
 	AddressForeign = define("address_foreign", State, 0,
 		"advertises an address that is neither its ClusterIP nor a global IP of this cluster")
 	NotStarted = define("not_started", State|Warning|Migration, 0,
-		"uses its pod IP for now, because a daemon of this type was down at its global IP")
+		"uses its pod IP for now, because a daemon of this type was down or did not answer at its global IP")
+	DaemonUnreachable = define("daemon_unreachable", State|Warning|Migration|Probed, 0,
+		"answers at its pod IP, but not at the global IP that it advertises, so its clients wait")
 	NotAdvertised  = define("not_advertised", State, 0, "does not advertise its global IP")
 	EndpointWrong  = define("endpoint_wrong", State, 0, "has another address in Rook's mon endpoints")
 	AddressDrifted = define("address_drifted", State|Warning, 0,
@@ -219,6 +221,16 @@ var (
 	MoveImpossible        = define("move_impossible", Migration|Warning, 0, "cannot move in place")
 	NewAddressUnreachable = define("new_address_unreachable", Migration|Warning|Probed, 0,
 		"does not move, because its new address does not lead to it")
+	AddressUnchecked = define("address_unchecked", Migration|Warning|Probed, 0,
+		"waits, because the leader reaches it neither at its global IP nor at its pod IP")
+	NodeAway = define("node_away", Migration, 0,
+		"waits for a node, whose kernel may know no other mon")
+	MonRestarts = define("mon_restarts", Migration, 0,
+		"restarts once, so that Ceph gives no ID to two clients when mons are replaced")
+	OSDUpdateStarted = define("osd_update_started", Migration, 0,
+		"lets Rook restart its OSDs, one failure domain at a time")
+	OSDUpdateStopped = define("osd_update_stopped", Migration|Warning, 0,
+		"no longer lets Rook restart its remaining OSDs")
 	NoQuorum = define("no_quorum", Migration|Warning|Probed, 0,
 		"is not restarted, because the other mons have no quorum at their addresses: see docs/recovery.md")
 	MonHostSpreading = define("mon_host_spreading", Migration, 0,
@@ -233,7 +245,7 @@ var (
 		"can be at another address than Rook lists, because no container has confirmed its address")
 	MgrRestarts = define("mgr_restarts", Migration, 0,
 		"restarts once, so that it knows the new addresses of the mons")
-	DaemonRestarts = define("daemon_restarts", Migration, 0, "gets its global IP and restarts once")
+	DaemonRestarts = define("daemon_restarts", State|Migration, 0, "gets its global IP and restarts once")
 	PodIPRestored  = define("pod_ip_restored", Migration, 0, "gets its pod IP again and restarts once")
 	StepFailed     = define("step_failed", Migration|Warning, 0,
 		"is not migrated yet, because a request to the API server failed; Rook is not paused meanwhile")
@@ -246,7 +258,7 @@ func (c Code) Event() string {
 	var b strings.Builder
 	for word := range strings.SplitSeq(string(c), "_") {
 		switch word {
-		case "ip", "dns", "cidr", "id", "csi":
+		case "ip", "dns", "cidr", "id", "csi", "osd":
 			b.WriteString(strings.ToUpper(word))
 		case "cephcluster":
 			b.WriteString("CephCluster")

@@ -88,7 +88,10 @@ var remedies = map[Code]remedy{
 	KeepsClusterIP:         {InProgress, runPlan},
 	AddressForeign:         {InProgress, advice.Check(anyNamespace).After("Check the range of global IPs")},
 	NotStarted: {
-		Unhealthy, "Find out why its pod did not start (docs/cephfs.md#if-an-mds-does-not-start).",
+		Unhealthy, "Find out why its pod did not start, or what blocks its address (docs/messages.md#not_started).",
+	},
+	DaemonUnreachable: {
+		Unhealthy, "Look for a firewall rule against this address (docs/messages.md#daemon_unreachable). " + runCheck,
 	},
 	NotAdvertised: {InProgress, runPlan},
 	EndpointWrong: {InProgress, runCheck},
@@ -172,10 +175,21 @@ var remedies = map[Code]remedy{
 		Unhealthy, "Solve the problem that the message names. If you cannot, let Rook replace the mons " +
 			"(docs/migration.md, and for a rollback docs/uninstall.md#by-hand).",
 	},
-	NewAddressUnreachable: {Unhealthy, "Check that no NetworkPolicy blocks the leader. " + runCheck},
-	NoQuorum:              {Unhealthy, seeRecovery},
-	MonHostSpreading:      {InProgress, "Check that Rook's operator runs and finishes its reconcile."},
-	MonMoved:              {InProgress, runPlan},
+	NewAddressUnreachable: {Unhealthy, "Check that no firewall or NetworkPolicy blocks the address. " + runCheck},
+	AddressUnchecked: {
+		Unhealthy, "Allow these connections. To go on without the check, one OSD at a time, set the label " +
+			"rook-clusterset.io/osd-migration=unchecked on namespace NAMESPACE.",
+	},
+	NodeAway: {
+		InProgress, "Bring the node back. If it has no volumes of this cluster, or reboots before it returns, add " +
+			"it to the annotation rook-clusterset.io/ignore-nodes of namespace NAMESPACE.",
+	},
+	MonRestarts:      {InProgress, runPlan},
+	OSDUpdateStarted: {InProgress, readRookLog},
+	OSDUpdateStopped: {InProgress, runPlan},
+	NoQuorum:         {Unhealthy, seeRecovery},
+	MonHostSpreading: {InProgress, "Check that Rook's operator runs and finishes its reconcile."},
+	MonMoved:         {InProgress, runPlan},
 	MonNotMoved: {
 		Unhealthy, advice.Describe(anyNamespace, "cephcluster").After("Solve the cause in the events"),
 	},

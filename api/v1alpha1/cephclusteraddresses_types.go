@@ -133,7 +133,7 @@ type DaemonDetails struct {
 	RefusedDetail string `json:"refusedDetail,omitempty"`
 	// OrphanedSince is when the daemon was first missing.
 	OrphanedSince metav1.Time `json:"orphanedSince,omitzero"`
-	// Migration is the progress of the replacement of a mon. An MDS or mgr has only failed and retryAt.
+	// Migration is the progress of the replacement of a mon. Another daemon has only failed and retryAt.
 	Migration DaemonMigration `json:"migration,omitzero"`
 	// Asked is the last attempt to change the address of the daemon. A mon has it until its move is confirmed.
 	Asked AddressChange `json:"asked,omitzero"`
@@ -161,6 +161,8 @@ type AddressChange struct {
 	For string `json:"for,omitempty"`
 	// At is the time of the write.
 	At metav1.Time `json:"at,omitzero"`
+	// Stage is written, marking or marked until the leader has seen that an OSD, MDS or mgr works at the new address.
+	Stage string `json:"stage,omitempty"`
 }
 
 // DeniedWrite is a write of rook-clusterset that the API server denies.
@@ -211,6 +213,26 @@ type RookMemory struct {
 	ReconcileTook metav1.Duration `json:"reconcileTook,omitzero"`
 	// MonHost is the progress after a migration that gives all mons other addresses.
 	MonHost MonHost `json:"monHost,omitzero"`
+	// MonRestarts is the progress of the restarts before and after the replacement of mons.
+	MonRestarts MonRestarts `json:"monRestarts,omitzero"`
+}
+
+// MonRestarts is a round of restarts of mons. They keep Ceph from giving one ID to two clients when mons are replaced.
+type MonRestarts struct {
+	// Since is when the round began.
+	Since metav1.Time `json:"since,omitzero"`
+	// Pods has the UIDs of the pods that the mons had at that time.
+	//
+	// +listType=atomic
+	Pods []types.UID `json:"pods,omitempty"`
+	// Evicted is the time of the last eviction.
+	Evicted metav1.Time `json:"evicted,omitzero"`
+	// QuorumSince is when the leader first saw all mons in quorum after that.
+	QuorumSince metav1.Time `json:"quorumSince,omitzero"`
+	// NeedsFinal is true from the first replacement until the final round has ended.
+	NeedsFinal bool `json:"needsFinal,omitempty"`
+	// IsFinal is true for the round after the last replacement.
+	IsFinal bool `json:"isFinal,omitempty"`
 }
 
 // MonHost is the progress after a migration that gives all mons other addresses. A container keeps the mon_host of its

@@ -8,6 +8,7 @@ const (
 	MgrLabel                     = "rook-clusterset.io/mgr"
 	MigrateLabel                 = "rook-clusterset.io/migrate"
 	MonMigrationLabel            = "rook-clusterset.io/mon-migration"
+	OSDMigrationLabel            = "rook-clusterset.io/osd-migration"
 	RollbackLabel                = "rook-clusterset.io/rollback"
 	CleanupLabel                 = "rook-clusterset.io/cleanup"
 	ReadsMetricsLabel            = "rook-clusterset.io/reads-metrics"
@@ -15,6 +16,7 @@ const (
 	SourceRangesAnnotation       = "rook-clusterset.io/source-ranges"
 	ServiceLabelsAnnotation      = "rook-clusterset.io/service-labels"
 	ServiceAnnotationsAnnotation = "rook-clusterset.io/service-annotations"
+	IgnoreNodesAnnotation        = "rook-clusterset.io/ignore-nodes"
 	ImagePrefixesAnnotation      = "rook-clusterset.io/image-prefixes"
 )
 
@@ -70,6 +72,12 @@ const (
 const (
 	MonMigrationInPlace = "in-place"
 	MonMigrationReplace = "replace"
+)
+
+// The values of OSDMigrationLabel.
+const (
+	OSDMigrationOneAtATime = "one-at-a-time"
+	OSDMigrationUnchecked  = "unchecked"
 )
 
 const managedValue = "true"

@@ -25,7 +25,7 @@ type ManagerSettings struct {
 	MigrateSettle       metav1.Duration `json:"migrateSettle"`
 	MigrateSlack        metav1.Duration `json:"migrateSlack"`
 	MigrateSpread       metav1.Duration `json:"migrateSpread"`
-	ConnectToMons       bool            `json:"connectToMons"`
+	ConnectToDaemons    bool            `json:"connectToDaemons"`
 
 	LoadBalancerCIDRs         []string `json:"loadBalancerCIDRs,omitempty"`
 	LoadBalancerMode          string   `json:"loadBalancerMode"`

@@ -77,7 +77,7 @@ func (p *Plane) StartReplica(ctx context.Context, name string, args ...string) (
 		"--health-probe-bind-address=" + loopback(r.ports.health),
 		"--metrics-bind-address=" + loopback(r.ports.metrics),
 		// No network serves the global IPs here.
-		"--connect-to-mons=false",
+		"--connect-to-daemons=false",
 	}, args...)...)
 	if err != nil {
 		return nil, err

@@ -57,8 +57,7 @@ type clients struct {
 	failed   error
 	// hung has the error, with Ceph's log, of each new client that was started again.
 	hung []error
-	// writers has the IDs of the new clients that have written. reused has those that Ceph has given out again, and
-	// whose write it has dropped.
+	// writers has the IDs of the new clients that have written. reused has those that Ceph has given out again.
 	writers map[string]bool
 	reused  []string
 }
@@ -114,29 +113,21 @@ func (c *clients) writeWithNewClient(ctx context.Context, text string) error {
 	if err != nil {
 		return err
 	}
-	id, isReused := c.noteWriter(log)
+	match := clientID.FindStringSubmatch(log)
+	if match == nil {
+		return fmt.Errorf("the log of a client has no ID: %s", log)
+	}
+	id := match[1]
+	if c.writers[id] {
+		c.reused = append(c.reused, id)
+	}
+	c.writers[id] = true
 	read, err := realceph.ObjectSum(ctx, shell, c.disk.pool, "new-client")
 	if err != nil || read == sumOf([]byte(text)) {
 		return err
 	}
-	if isReused {
-		// See findings/ceph-reuses-client-ids-after-a-mon-is-removed.sh.
-		c.reused = append(c.reused, id)
-		return c.writeWithNewClient(ctx, text)
-	}
-	return fmt.Errorf("the data read differs from %q, which client %s has written: %s", text, id, log)
-}
 
-// noteWriter returns the ID in the log of a client, and whether an earlier client has written with it.
-func (c *clients) noteWriter(log string) (id string, isReused bool) {
-	match := clientID.FindStringSubmatch(log)
-	if match == nil {
-		return "", false
-	}
-	id = match[1]
-	isReused = c.writers[id]
-	c.writers[id] = true
-	return id, isReused
+	return fmt.Errorf("the data read differs from %q, which client %s has written: %s", text, id, log)
 }
 
 // stop stops the clients and returns all their requests.
@@ -149,9 +140,9 @@ func (c *clients) stop(ctx context.Context, pt point) []request {
 		pt.Logf("a new client hung and was started again: %v", err)
 	}
 	require.LessOrEqual(pt, len(c.hung), 1, "new clients that hung")
-	for _, id := range c.reused {
-		pt.logf("Ceph gave the ID %s to a second client and dropped its write, which was repeated", id)
-	}
+	// See findings/ceph-reuses-client-ids-after-a-mon-is-removed.sh.
+	require.Empty(pt, c.reused, "IDs that Ceph gave to two clients")
+	pt.logf("each of %d new clients had an ID of its own", len(c.writers))
 	all := c.requests
 	for line := range strings.Lines(c.output) {
 		var r request

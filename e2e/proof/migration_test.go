@@ -16,8 +16,9 @@ import (
 // longer on a busy machine.
 const maxPause = 2 * time.Minute
 
-// shortMonTimeout is the time after which Rook replaces a mon of the plain cluster.
-const shortMonTimeout = 5 * time.Second
+// shortMonTimeout is the time after which Rook replaces a mon of the plain cluster. A mon that only restarts is
+// back before that. It is too short for a move, so the migration replaces the mons.
+const shortMonTimeout = 30 * time.Second
 
 // migrated is the image that clients use during the migration.
 var migrated = disk{pool: "moved", image: "disk"}
@@ -50,12 +51,12 @@ func (p *proof) migrate(ctx context.Context, pt point) {
 	c.checkAddresses(ctx, pt)
 	require.Empty(pt, watcher.Violations())
 	require.Equal(pt, map[string]int{
-		"mon a": 1, "mon b": 1, "mon c": 1, "mon d": 1, "mon e": 1, "mon f": 1, "osd 0": 2, "osd 1": 2, "osd 2": 2,
+		"mon a": 1, "mon b": 2, "mon c": 2, "mon d": 2, "mon e": 2, "mon f": 1, "osd 0": 2, "osd 1": 2, "osd 2": 2,
 	}, watcher.PodCounts())
 	require.Zero(pt, c.operator.Journal().Count(rookstandin.FailoverReverted))
 	c.failMgr(ctx, pt)
 	require.Equal(pt, 2, watcher.mgrPodCount(), "pods of the mgr")
-	pt.logf("at most one mon or OSD was down at any time; each mon was replaced once, each OSD and mgr restarted once")
+	pt.logf("at most one mon or OSD was down at any time; four mons, each OSD and the mgr restarted once")
 	checkClients(pt, all)
 	p.mirrorMigrated(ctx, pt, c)
 }

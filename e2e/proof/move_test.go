@@ -46,7 +46,7 @@ func (p *proof) moveMons(ctx context.Context, pt point) {
 // migrateInPlace enables the namespace, checks the result, and returns the time until the third mon had moved.
 func (c *cephCluster) migrateInPlace(ctx context.Context, pt point, observer *migrationObserver) time.Duration {
 	labelled := time.Now()
-	c.label(ctx, pt, enabledLabel, inPlaceLabel)
+	c.label(ctx, pt, enabledLabel)
 	observer.waitForReason(ctx, pt, "migration_done")
 	pt.logf("the migration took %.0fs", time.Since(labelled).Seconds())
 	require.NoError(pt, until(ctx, func() error { return c.checkOSDsMigrated(ctx) }))

@@ -20,6 +20,7 @@ func (p *proof) consumerSteps() []step {
 		{"2", "a host probes east and writes to an image", p.followPageOnHost},
 		{"3", "Rook in apps connects in external mode", p.connectConsumer},
 		{"4", "Rook in apps follows when the mon of its import is replaced", p.replaceMonOfConsumer},
+		{"5", "Rook in apps has missed the moves of all mons, and gets their addresses", p.correctConsumer},
 	}
 }
 
@@ -94,4 +95,24 @@ func (p *proof) checkConsumer(ctx context.Context, pt point) {
 	read := need(realceph.ObjectSum(ctx, p.eastCeph.shell, "volumes", "from-apps"))(pt)
 	require.Equal(pt, sumOf([]byte(listed)), read)
 	pt.logf("the CephConnection in apps has %s, and a pod has written there with the key of the CSI driver", listed)
+}
+
+// correctConsumer gives Rook in apps the list that it has after missed moves: the right names at old addresses.
+func (p *proof) correctConsumer(ctx context.Context, pt point) {
+	apps := p.westCeph
+	var old []string
+	for id := range need(realceph.MonDump(ctx, p.eastCeph.shell))(pt) {
+		old = append(old, fmt.Sprintf("%s=192.0.2.%d:6789", id, len(old)+1))
+	}
+	apps.kubectl(ctx, pt, "scale", operatorDeployment, "--replicas=0")
+	apps.kubectl(ctx, pt, "delete", "pod", "-l", "app=rook-ceph-operator")
+	apps.kubectl(ctx, pt, "patch", "configmap/rook-ceph-mon-endpoints", "-p",
+		fmt.Sprintf(`{"data":{"data":%q}}`, strings.Join(old, ",")))
+	apps.kubectl(ctx, pt, "patch", "cephconnection", cephNamespace, "--type=merge", "-p",
+		`{"spec":{"monitors":["192.0.2.1:6789"]}}`)
+	apps.kubectl(ctx, pt, "scale", operatorDeployment, "--replicas=1")
+	require.NoError(pt, apps.waitForRollout(ctx, cephNamespace, operatorDeployment))
+
+	p.terminal(ctx, pt).runPages("correct-consumer")
+	p.checkConsumer(ctx, pt)
 }

@@ -31,7 +31,11 @@ func (p *proof) migrationSteps() []step {
 
 // createExistingCluster creates a Ceph cluster with Rook's default intervals and upgrade checks.
 func (p *proof) createExistingCluster(ctx context.Context, pt point) {
-	p.eastCeph = newRookCluster(ctx, pt, p.east, 3)
+	p.createOnThreeHosts(ctx, pt, 3)
+}
+
+func (p *proof) createOnThreeHosts(ctx context.Context, pt point, osds int) {
+	p.eastCeph = newRookCluster(ctx, pt, p.east, osds)
 	c := p.eastCeph
 	c.create(ctx, pt)
 	require.NoError(pt, until(ctx, func() error { return c.checkAllUp(ctx) }))

@@ -34,9 +34,9 @@ func TestRook(t *testing.T) {
 	}
 	parts := map[string]func(*proof) []step{
 		"mcs": (*proof).mcsSteps, "tutorial": (*proof).tutorialSteps, "migration": (*proof).migrationSteps,
-		"volumes": (*proof).volumesSteps, "consumer": (*proof).consumerSteps,
+		"volumes": (*proof).volumesSteps, "consumer": (*proof).consumerSteps, "osds": (*proof).osdSteps,
 	}
-	all := []string{"mcs", "tutorial", "migration", "volumes", "consumer"}
+	all := []string{"mcs", "tutorial", "migration", "osds", "volumes", "consumer"}
 	selected := all
 	if names := os.Getenv(partsVariable); names != "" {
 		selected = strings.Split(names, ",")

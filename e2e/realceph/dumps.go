@@ -32,12 +32,12 @@ type OSD struct {
 	HeartbeatBack  Addresses `json:"heartbeat_back_addrs"`
 }
 
-// OSDDump returns the OSDs of the osdmap by ID.
-func OSDDump(ctx context.Context, c Client) (map[string]OSD, error) {
+// OSDDump returns the OSDs of the osdmap by ID. Without an epoch, it reads the latest one.
+func OSDDump(ctx context.Context, c Client, epoch ...string) (map[string]OSD, error) {
 	var read struct {
 		OSDs []OSD `json:"osds"`
 	}
-	if err := runJSON(ctx, c, &read, "ceph", "osd", "dump"); err != nil {
+	if err := runJSON(ctx, c, &read, append([]string{"ceph", "osd", "dump"}, epoch...)...); err != nil {
 		return nil, err
 	}
 	osds := map[string]OSD{}
@@ -45,6 +45,15 @@ func OSDDump(ctx context.Context, c Client) (map[string]OSD, error) {
 		osds[strconv.Itoa(osd.ID)] = osd
 	}
 	return osds, nil
+}
+
+// OSDEpoch returns the epoch of the latest osdmap.
+func OSDEpoch(ctx context.Context, c Client) (int, error) {
+	var read struct {
+		Epoch int `json:"epoch"`
+	}
+	err := runJSON(ctx, c, &read, "ceph", "osd", "stat")
+	return read.Epoch, err
 }
 
 // Mgr is the active mgr in the mgrmap.

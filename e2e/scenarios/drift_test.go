@@ -33,7 +33,6 @@ func (c *cluster) waitUntilHealed() {
 
 func driftHeals(t *testing.T) {
 	c := withNetwork.newNamespace(t, 1, true)
-	c.label("mon-migration", "in-place")
 	c.createClusterForMoves("10m")
 	c.waitUntilReady()
 
@@ -71,16 +70,17 @@ func driftHeals(t *testing.T) {
 	})
 }
 
-// replacementOfMons uses the default method.
+// replacementOfMons has a timeout that is too short for a move, so the mons are replaced without a label.
 func replacementOfMons(t *testing.T) {
 	c := withNetwork.newNamespace(t, 1, false)
-	c.createClusterForMoves("1s")
-	c.step("the mgrs restart after the migration", func(t *testing.T) {
+	c.createClusterForMoves("15s")
+	c.step("four mons restart around the replacements, and then the mgrs", func(t *testing.T) {
 		moves := c.observeMoves()
 		c.label("enabled", "true")
 		c.waitUntilHealed()
-		require.Equal(t, map[string]int{"mon-d": 1, "mon-e": 1, "mon-f": 1, "osd-0": 1, "mgr-a": 1, "mgr-b": 1},
-			moves.end())
+		require.Equal(t, map[string]int{
+			"mon-b": 1, "mon-c": 1, "mon-d": 2, "mon-e": 2, "mon-f": 1, "osd-0": 1, "mgr-a": 1, "mgr-b": 1,
+		}, moves.end())
 		moves.requireStandbyFirst()
 	})
 	c.step("no mgr restarts after a failover", func(t *testing.T) {
@@ -96,6 +96,7 @@ func replacementOfMons(t *testing.T) {
 func driftedMonIsReplaced(t *testing.T) {
 	// No other scenario may take the released address.
 	c := withNetwork.newNamespace(t, networkSlots, true)
+	c.label("mon-migration", "replace")
 	c.createClusterForMoves("10m")
 	c.waitUntilReady()
 	c.World.MCS.SetFreshAddresses(false)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -25,7 +26,6 @@ func monsMoveThereAndBack(t *testing.T) {
 	c := withNetwork.newNamespace(t, 1, false)
 	c.createClusterForMoves("10m")
 	clusterIPs := c.endpoints()
-	c.label("mon-migration", "in-place")
 
 	migrate := func(start func()) {
 		moves := c.observeMoves()
@@ -163,4 +163,25 @@ func (c *cluster) requireMonStates(state string) {
 		}
 	}
 	require.Equal(c.t, c.Ceph.Monmap(), shown)
+}
+
+// lastMonWaitsForANode also delays the last mons of other scenarios until its end.
+func lastMonWaitsForANode(t *testing.T) {
+	c := withNetwork.newNamespace(t, 1, false)
+	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "away"}}
+	node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionUnknown}}
+	require.NoError(t, c.World.Plane.Client.Create(t.Context(), node))
+	defer func() { require.NoError(t, c.World.Plane.Client.Delete(t.Context(), node)) }()
+	c.createClusterForMoves("10m")
+	clusterIPs := c.endpoints()
+	c.label("enabled", "true")
+	c.waitForMigration(reason.NodeAway)
+	c.waitForRookStatus()
+	require.Regexp(t, `node\s+away\s+is\s+not\s+Ready`, c.command("plan"))
+	require.Equal(t, clusterIPs["c"], c.Ceph.Monmap()["c"])
+	require.Len(t, c.Ceph.InQuorum(), 3)
+	require.False(t, c.isPaused())
+
+	c.annotate("ignore-nodes", "away")
+	c.waitForGlobalIPs(1)
 }

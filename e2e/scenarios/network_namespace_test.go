@@ -52,6 +52,9 @@ func TestWithNetwork(t *testing.T) {
 	t.Run("lost MonMove", monMoveIsLostAndRestored)
 	t.Run("drift", driftHeals)
 	t.Run("replacement", replacementOfMons)
+	t.Run("OSDs", rookRestartsOSDs)
+	t.Run("killed leader", marksSurviveTheLeader)
+	t.Run("node", lastMonWaitsForANode)
 	t.Run("released address", driftedMonIsReplaced)
 }
 

@@ -33,12 +33,17 @@ var (
 type moveRun struct {
 	*world
 	cluster *simulatedCluster
+	subject subject
+	// knownToNode has the mon addresses of a node that is away, or nil.
+	knownToNode map[string]netip.Addr
 	// controllers are those of the current leader, besides the exporter.
 	controllers *controllers
 	// pods has the pod of each Deployment, by its name.
 	pods map[string]*pod
 	// routes has the ID of the mon that each address leads to, unless it is blocked.
 	routes map[netip.Addr]string
+	// osdRoutes has the same for the OSDs.
+	osdRoutes map[netip.Addr]string
 	// onlyMsgr2 is true if a probe cannot see what a mon advertises.
 	onlyMsgr2 bool
 	// joinsWithoutRoute is true if a mon whose address leads nowhere stays in the quorum.
@@ -85,12 +90,20 @@ func (w *world) startMoves(ctx context.Context) error {
 		m.cluster.mons = 5
 	case 1:
 		m.cluster.osds = []string{"0"}
+	case 2:
+		m.subject = []subject{ofOSDs, ofOSDs, ofReplacement, ofNode}[w.rng.IntN(4)]
 	}
 	w.moves, w.clusters = m, []*simulatedCluster{m.cluster}
 	w.actions, w.caches = moveFaultsOf(w.provider), append(w.caches, w.rules.main[moveKind])
+	if m.subject == ofOSDs {
+		m.cluster.osds = []string{"0", "1", "2", "3", "4", "5"}
+		w.actions = append(w.actions, osdFaults...)
+	}
 	namespace := namespaceOf(movesNamespace)
-	namespace.GetLabels()[v1alpha1.MonMigrationLabel] = v1alpha1.MonMigrationInPlace
-	if w.rng.IntN(5) > 0 {
+	if m.subject == ofReplacement {
+		namespace.GetLabels()[v1alpha1.MonMigrationLabel] = v1alpha1.MonMigrationReplace
+	}
+	if w.rng.IntN(5) > 0 || m.subject == ofReplacement {
 		delete(namespace.GetLabels(), v1alpha1.EnabledLabel)
 	}
 	operator := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{
@@ -113,7 +126,7 @@ func (w *world) startMoves(ctx context.Context) error {
 	if err := m.cluster.start(asActor(ctx, actorRook)); err != nil {
 		return err
 	}
-	timeout := []string{"60s", "2m", "10m"}[w.rng.IntN(3)]
+	timeout := []string{"3m", "4m", "10m"}[w.rng.IntN(3)]
 	w.logf("%d mons, mon timeout %s, only msgr2: %t, a mon without a route joins: %t",
 		m.cluster.mons, timeout, m.onlyMsgr2, m.joinsWithoutRoute)
 	return m.cluster.model.Client().Create(ctx, rookstandin.NewCephCluster(movesNamespace, clusterName,
@@ -135,17 +148,18 @@ func (m *moveRun) run(ctx context.Context) {
 	}
 	if m.label(v1alpha1.EnabledLabel) == "" {
 		m.setLabel(ctx, v1alpha1.EnabledLabel, "true")
-	} else if m.provider.isLoadBalancer() || m.rng.IntN(2) == 0 {
+	} else if m.provider.isLoadBalancer() || m.subject != ofMons || m.rng.IntN(2) == 0 {
 		m.setLabel(ctx, v1alpha1.RollbackLabel, "true")
 	} else {
 		m.drift(ctx)
 	}
-	for began := m.now; !m.hasBegun() && m.now.Sub(began) < 5*time.Minute && m.violation == ""; {
+	m.runUntilSubject(ctx)
+	for began := m.now; m.subject == ofMons && !m.hasBegun() && m.now.Sub(began) < 5*time.Minute && m.violation == ""; {
 		m.stepOfRook(ctx)
 	}
 	m.faulty = true
 	m.faultsEnd = m.now.Add(m.between(time.Minute, 3*time.Minute))
-	if m.rng.IntN(5) == 0 {
+	if m.rng.IntN(5) == 0 || m.subject != ofMons {
 		// That is enough for all mons.
 		m.faultsEnd = m.now.Add(m.between(6*time.Minute, 12*time.Minute))
 	}

@@ -28,7 +28,9 @@ type moveFaults struct {
 	// The API server refuses the writes of rook-clusterset to refusedKind.
 	refusedKind  schema.GroupKind
 	refusedUntil time.Time
-	hasPolicy    bool
+	// osdsBlockedUntil ends a firewall rule against the global IPs of all OSDs.
+	osdsBlockedUntil time.Time
+	hasPolicy        bool
 	// rejectsPods is true if another policy rejects each pod that has the container.
 	rejectsPods bool
 	// policyLag is how late the policy sees a change of the MonMove.
@@ -94,7 +96,7 @@ func (m *moveRun) stepOfFaults(ctx context.Context) {
 		return
 	}
 	odds := 30
-	if m.move().mon != "" {
+	if m.move().mon != "" || !m.areOSDsUp("") {
 		odds = 9
 	}
 	if m.rng.IntN(odds) == 0 {
@@ -113,11 +115,11 @@ func (m *moveRun) endFaults(ctx context.Context) {
 	m.setLabel(ctx, v1alpha1.EnabledLabel, "true")
 	// Most runs only finish the step that is under way, which takes less time.
 	migrate := "false"
-	if m.rng.IntN(8) == 0 {
+	if m.rng.IntN(8) == 0 || m.subject != ofMons && m.rng.IntN(2) == 0 {
 		migrate = ""
 	}
 	m.setLabel(ctx, v1alpha1.MigrateLabel, migrate)
-	m.setLabel(ctx, v1alpha1.MonMigrationLabel, v1alpha1.MonMigrationInPlace)
+	m.setLabel(ctx, v1alpha1.MonMigrationLabel, "")
 }
 
 func (m *moveRun) isCrashed(id string) bool { return m.now.Before(m.crashed[id]) }
@@ -233,7 +235,7 @@ func (m *moveRun) changeLabel(ctx context.Context) bool {
 		{v1alpha1.RollbackLabel, "true"},
 		{v1alpha1.RollbackLabel, "true"},
 		{v1alpha1.MigrateLabel, "false"},
-		{v1alpha1.MonMigrationLabel, v1alpha1.MonMigrationInPlace},
+		{v1alpha1.MonMigrationLabel, v1alpha1.MonMigrationReplace},
 		{v1alpha1.EnabledLabel, "true"},
 	}[m.rng.IntN(5)]
 	if m.label(label[0]) != "" {

@@ -104,7 +104,7 @@ func (m *moveRun) problem(step v1alpha1.MigrationStatus) string {
 	case migrates && step.Reason != done:
 		return "the migration is not done"
 	}
-	return ""
+	return m.osdProblem(migrates, rollsBack)
 }
 
 // obstacle returns the reason in the status if Globalnet has left addresses that only an admin can repair, or "".
@@ -112,7 +112,10 @@ func (m *moveRun) obstacle(step v1alpha1.MigrationStatus) string {
 	monmap := m.cluster.ceph.Monmap()
 	routed, isTaken, isUnknown := 0, false, false
 	for id, address := range monmap {
-		if m.routes[address] == id {
+		// A mon whose move has begun cannot start without a quorum of the others.
+		p := m.pods[monPrefix+id]
+		waitsForQuorum := p != nil && p.phase == podMoving && step.Reason == reason.MonWaitsForQuorum
+		if m.routes[address] == id && !waitsForQuorum {
 			routed++
 		}
 		// Rook has overwritten the address, and Globalnet has replaced it, so no object has it any more.
@@ -131,7 +134,8 @@ func (m *moveRun) obstacle(step v1alpha1.MigrationStatus) string {
 
 // isRetryPause returns whether a healthy cluster only waits for the next attempt after a failed move.
 func (m *moveRun) isRetryPause(step v1alpha1.MigrationStatus) bool {
-	return step.Reason == reason.MonNotMoved && m.move().mon == "" && m.now.Sub(m.skipped) > 3*time.Minute &&
+	hasFailed := step.Reason == reason.MonNotMoved || step.Reason == reason.NotStarted && m.areOSDsUp("")
+	return hasFailed && m.move().mon == "" && m.now.Sub(m.skipped) > 3*time.Minute &&
 		m.now.Sub(m.moveChanged) > 30*time.Second && !m.cluster.model.NeedsReconcile()
 }
 

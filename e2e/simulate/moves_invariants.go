@@ -27,8 +27,16 @@ const (
 	reportTime = 2 * time.Minute
 )
 
-// The summary of the runs counts these restarts of mons among the faults.
-const countedMoves, countedReturns = "mon restarted for a move", "mon restarted for a return"
+// The summary of the runs counts these steps among the faults.
+const (
+	countedMoves     = "mon restarted for a move"
+	countedReturns   = "mon restarted for a return"
+	countedEvictions = "mon evicted"
+	countedMarks     = "OSD marked"
+	countedUnmarks   = "OSD unmarked"
+	countedTakeBacks = "OSD taken back"
+	countedNodeWaits = "last mon waited for a node"
+)
 
 // monHost is a version of mon_host in Secret rook-ceph-config.
 type monHost struct {
@@ -69,6 +77,7 @@ func (m *moveRun) observeDeployment(ctx context.Context, before *appsv1.Deployme
 		m.cluster.ceph.DeleteMon(id)
 		return
 	}
+	m.checkOSDWrite(ctx, before, after)
 	restarts := !isEqual(&before.Spec.Template, &after.Spec.Template)
 	stops := ptr.Deref(before.Spec.Replicas, 1) > ptr.Deref(after.Spec.Replicas, 1)
 	if !restarts && !stops {
@@ -80,6 +89,7 @@ func (m *moveRun) observeDeployment(ctx context.Context, before *appsv1.Deployme
 	}
 	if isOfMon && actorOf(ctx) == actorLeader {
 		m.checkQuorumRemains(id)
+		m.checkNodeKeepsAMon(id)
 		if to := addressOf(after); to != addressOf(before) {
 			m.checkMoveBegins(id, to)
 		}

@@ -96,7 +96,7 @@ func (m *moveRun) stepOfMigration(ctx context.Context) {
 	if !c.isMigrationDue && (c.requeueAt.IsZero() || m.now.Before(c.requeueAt)) {
 		return
 	}
-	if !m.hasBegun() && m.rng.IntN(6) > 0 {
+	if m.subject == ofMons && !m.hasBegun() && m.rng.IntN(6) > 0 {
 		// Between two moves the leader is slow, which saves reconciles that only wait.
 		return
 	}
@@ -173,17 +173,17 @@ func (c migrationClient) Delete(ctx context.Context, o client.Object, opts ...cl
 	return c.writer.Delete(ctx, o, opts...)
 }
 
-// SubResource returns the subresource scale. No mgr has a pod, so the migration uses no other.
+// SubResource returns the subresources scale and eviction.
 func (c migrationClient) SubResource(string) client.SubResourceClient {
-	return scaleWriter{writer: c.writer}
+	return subresourceWriter{writer: c.writer}
 }
 
-type scaleWriter struct {
+type subresourceWriter struct {
 	client.SubResourceClient
 	writer productWriter
 }
 
-func (s scaleWriter) Patch(
+func (s subresourceWriter) Patch(
 	ctx context.Context, o client.Object, patch client.Patch, opts ...client.SubResourcePatchOption,
 ) error {
 	if len((&client.SubResourcePatchOptions{}).ApplyOptions(opts).DryRun) > 0 {
@@ -207,6 +207,27 @@ func (s scaleWriter) Patch(
 		scaled.Spec.Replicas = &scale.Spec.Replicas
 		scaled.ManagedFields = []metav1.ManagedFieldsEntry{{Manager: v1alpha1.Manager, Subresource: "scale"}}
 		w.api.replace(ctx, deploymentKind, key, stored, scaled)
+		return nil
+	})
+}
+
+// Create evicts the pod of a mon. No mgr has a pod.
+func (s subresourceWriter) Create(
+	ctx context.Context, o, _ client.Object, opts ...client.SubResourceCreateOption,
+) error {
+	if len((&client.SubResourceCreateOptions{}).ApplyOptions(opts).DryRun) > 0 {
+		return nil
+	}
+	return s.writer.write(ctx, o, func(context.Context, client.Client) error {
+		m := s.writer.world.moves
+		for _, p := range m.pods {
+			if p.name == o.GetName() {
+				m.logf("the leader evicts pod %s", p.name)
+				m.faults[countedEvictions]++
+				m.checkQuorumRemains(p.mon)
+				p.isOutdated = true
+			}
+		}
 		return nil
 	})
 }

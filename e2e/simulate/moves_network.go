@@ -10,14 +10,22 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// updateRoutes reads from the Services which address leads to which mon.
+// updateRoutes reads from the Services which address leads to which mon or OSD.
 func (m *moveRun) updateRoutes() {
 	m.routes = map[netip.Addr]string{}
+	m.osdRoutes = map[netip.Addr]string{}
 	for _, o := range m.store.all(serviceKind, movesNamespace) {
 		service := o.(*corev1.Service)
-		if service.Spec.Selector["app"] != "rook-ceph-mon" {
+		routes := m.routes
+		switch service.Spec.Selector["app"] {
+		case "rook-ceph-mon":
+		case "rook-ceph-osd":
+			routes = m.osdRoutes
+		default:
 			continue
 		}
 		addresses := append([]string{service.Spec.ClusterIP}, service.Spec.ExternalIPs...)
@@ -26,7 +34,8 @@ func (m *moveRun) updateRoutes() {
 		}
 		for _, text := range addresses {
 			if address, err := netip.ParseAddr(text); err == nil {
-				m.routes[address] = cmp.Or(service.Spec.Selector["ceph_daemon_id"], service.Spec.Selector["mon"])
+				selector := service.Spec.Selector
+				routes[address] = cmp.Or(selector["ceph_daemon_id"], selector["mon"], selector["ceph-osd-id"])
 			}
 		}
 	}
@@ -42,6 +51,9 @@ func (m *moveRun) monAt(address netip.Addr) string {
 
 // connect is the probe of the leader. It runs concurrently, so it changes nothing.
 func (m *moveRun) connect(_ context.Context, to netip.AddrPort, _ time.Duration) (netip.Addr, error) {
+	if to.Port() == rook.PortV2 || to.Port() == rook.PortV1 {
+		return m.connectToOSD(to.Addr())
+	}
 	id := m.monAt(to.Addr())
 	if p := m.pods[monPrefix+id]; p == nil || p.phase < podStarted || p.phase == podTerminating || m.isCrashed(id) {
 		return netip.Addr{}, errors.New("no answer")

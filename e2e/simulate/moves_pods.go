@@ -199,13 +199,13 @@ func (m *moveRun) removePod(deployment string) {
 	}
 }
 
-// enter begins a phase, and stores the pod of a mon.
+// enter begins a phase, and stores the pod of a mon or OSD.
 func (m *moveRun) enter(deployment string, p *pod, phase podPhase, lasts time.Duration) {
 	p.phase, p.since, p.until, p.readySince = phase, m.now, m.now.Add(lasts), time.Time{}
 	if phase == podStarted && !m.isCrashed(p.mon) {
 		p.readySince = m.now
 	}
-	if p.mon != "" {
+	if p.mon != "" || strings.HasPrefix(deployment, osdPrefix) {
 		m.store.put(podKind, types.NamespacedName{Namespace: movesNamespace, Name: p.name}, p.object(deployment))
 	}
 }
@@ -221,6 +221,12 @@ func (p *pod) object(deployment string) *corev1.Pod {
 		},
 	}}
 	o.Spec.Containers = []corev1.Container{{Name: "mon", Args: []string{"--public-addr=" + p.address.String()}}}
+	o.UID = types.UID(p.name)
+	if id, isOfOSD := strings.CutPrefix(deployment, osdPrefix); isOfOSD {
+		o.Labels["app"] = "rook-ceph-osd"
+		o.Labels["ceph_daemon_id"] = id
+		o.Status.PodIP = osdPodIP(id).String()
+	}
 	if p.phase == podTerminating {
 		o.DeletionTimestamp = new(toSecond(p.since))
 	}

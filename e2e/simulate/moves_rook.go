@@ -21,6 +21,9 @@ const pauseLabel = "ceph.rook.io/do-not-reconcile"
 // adaptRook lets an operator use the mons that run in pods, and wait long enough for them.
 func (m *moveRun) adaptRook(options *rookstandin.Options) {
 	options.Ceph = nil
+	if m.subject == ofOSDs {
+		options.Timing.OKToStopInterval = 5 * time.Second
+	}
 	// Without a list, the model would create three OSDs.
 	options.OSDs = append([]rookstandin.OSD{}, options.OSDs...)
 	options.Commands = routedCommands{Cluster: m.cluster.ceph, run: m, operator: m.cluster.rook}
@@ -92,6 +95,9 @@ func (m *moveRun) setHealth(cluster *unstructured.Unstructured) {
 	if down := len(quorum.Monmap) - len(quorum.Members); down > 0 {
 		fail("HEALTH_WARN", "MON_DOWN",
 			fmt.Sprintf("%d/%d mons down, quorum %s", down, len(quorum.Monmap), strings.Join(quorum.Members, ",")))
+	}
+	if err == nil && !m.areOSDsUp("") {
+		fail("HEALTH_WARN", "OSD_DOWN", fmt.Sprintf("%d osds down", len(m.downOSDs(""))))
 	}
 	m.logf("Rook writes %s with the mons %s", health["health"], quorum.Members)
 	m.noError(unstructured.SetNestedMap(cluster.Object, health, "status", "ceph"))

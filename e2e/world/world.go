@@ -149,7 +149,7 @@ func (w *World) AddReplica(ctx context.Context, name string, args ...string) err
 		flags = append(flags, "--dns-server="+w.MCS.DNSAddr())
 	}
 	if w.Network != nil {
-		flags = append(flags, "--connect-to-mons=true")
+		flags = append(flags, "--connect-to-daemons=true")
 	}
 	replica, err := w.Plane.StartReplica(ctx, name, append(flags, args...)...)
 	if err != nil {

@@ -31,6 +31,8 @@ type Input struct {
 	Migration *v1alpha1.MigrationStatus
 	// Attempts are those to connect to the mons. It is nil if that is disabled.
 	Attempts Attempts
+	// Routes are the checks of the other daemons. It is nil if they are disabled.
+	Routes Routes
 	// Name and Generation are those of the object.
 	Name       string
 	Generation int64
@@ -103,6 +105,7 @@ func (f Input) healthInput(
 		in.Daemons = nil
 	}
 	in.Reported.Migration = cmp.Or(f.Migration, before.Migration)
+	in.Reported.Unhealthy = f.Routes.unreachable(before.Unhealthy)
 	in.Reported.Since = maps.Clone(before.Since)
 	if f.Migration != nil && before.Migration != nil && f.Migration.Remaining < before.Migration.Remaining {
 		delete(in.Reported.Since, health.MigrationKey)

@@ -1,5 +1,7 @@
 package status
 
+import "github.com/rook-clusterset/rook-clusterset/internal/reach"
+
 import (
 	"context"
 	"errors"
@@ -21,9 +23,9 @@ import (
 )
 
 const (
-	// reachInterval is the time between two attempts to connect to a mon, and reachTimeout limits each.
+	// reachInterval is the time between two attempts to connect to a mon.
 	reachInterval = 20 * time.Second
-	reachTimeout  = 3 * time.Second
+
 	// maxFailures is the number of failed attempts in a row after which a mon counts as unreachable. It takes longer
 	// than a restart, and longer than Kubernetes needs to notice that a node is down.
 	maxFailures = 4
@@ -32,20 +34,18 @@ const (
 	maxMons        = 9
 )
 
-// Connect returns nil if a Ceph daemon answers at the address within the timeout, and the address that it advertises.
-// Over msgr2 that is invalid.
-type Connect func(ctx context.Context, mon netip.AddrPort, timeout time.Duration) (advertised netip.Addr, err error)
-
-// Reach connects to the mons at their global IPs on the leader. If the network stops to serve these addresses, every
+// Reach connects to the daemons at their global IPs on the leader. If the network stops to serve these addresses, every
 // object still looks right, and the mons lose each other after their next restart.
 type Reach struct {
 	view    *view.View
 	store   *store.Store
-	connect Connect
+	connect reach.Connect
 	log     logr.Logger
 
 	mu       sync.Mutex
 	attempts map[string]Attempts
+	// routes has the checks of the other daemons.
+	routes map[string]Routes
 }
 
 // Attempts has the failed attempts since the last success, for each mon that was available and answered at some
@@ -60,12 +60,16 @@ type Failures struct {
 }
 
 // NewReach returns a Reach, which the manager of the leader has to run.
-func NewReach(v *view.View, s *store.Store, connect Connect, log logr.Logger) *Reach {
+func NewReach(v *view.View, s *store.Store, connect reach.Connect, log logr.Logger) *Reach {
 	return &Reach{view: v, store: s, connect: connect, log: log.WithName("reach"), attempts: map[string]Attempts{}}
 }
 
 // Start implements manager.Runnable.
 func (r *Reach) Start(ctx context.Context) error {
+	// The mons must not wait for the timeouts of other daemons.
+	var running sync.WaitGroup
+	defer running.Wait()
+	running.Go(func() { wait.UntilWithContext(ctx, r.checkRoutes, reachInterval) })
 	wait.NonSlidingUntilWithContext(ctx, func(ctx context.Context) {
 		if err := r.connectAll(ctx); err != nil && ctx.Err() == nil {
 			r.log.Error(err, "Failed to find the mons to connect to")
@@ -126,7 +130,7 @@ func (r *Reach) connectAll(ctx context.Context) error {
 // ClusterIP. Otherwise the mon is down, or a NetworkPolicy blocks this pod.
 func (r *Reach) try(ctx context.Context, mon inventory.Observed, failures Failures, results Attempts) {
 	connect := func(ip netip.Addr) (netip.Addr, error) {
-		return r.connect(ctx, netip.AddrPortFrom(ip, mon.Port), reachTimeout)
+		return r.connect(ctx, netip.AddrPortFrom(ip, mon.Port), reach.Timeout)
 	}
 	answers := func(ip netip.Addr) bool {
 		_, err := connect(ip)

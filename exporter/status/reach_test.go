@@ -23,6 +23,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/reach"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 )
@@ -168,7 +169,7 @@ func TestDeadGlobalIPsAreReportedWithinTwoMinutes(t *testing.T) {
 	f.network.dead = map[string]bool{"242.0.0.1": true, "242.0.0.2": true, "242.0.0.3": true}
 	require.Equal(t, "True (MonsReachable)", f.rounds(t, maxFailures-1))
 	require.Equal(t, "False (MonsUnreachable)", f.rounds(t, 1))
-	require.Less(t, maxFailures*reachInterval+reachTimeout+time.Second+maxDelay, 2*time.Minute)
+	require.Less(t, maxFailures*reachInterval+reach.Timeout+time.Second+maxDelay, 2*time.Minute)
 	require.Contains(t, f.event(),
 		`Warning MonsUnreachable CephCluster my-cluster has mons that do not answer at their global IPs`)
 	_, status := f.object(t, "my-cluster")
@@ -237,7 +238,7 @@ func TestOnlyMonsAtGlobalIPsAreDialed(t *testing.T) {
 	f.looks(t)
 	_, status := f.object(t, "my-cluster")
 	require.Nil(t, meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionMonsReachable),
-		"--connect-to-mons=false removes the condition")
+		"--connect-to-daemons=false removes the condition")
 }
 
 func TestUnreachableMonsOfASkippedClusterAreReported(t *testing.T) {

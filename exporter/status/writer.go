@@ -71,7 +71,7 @@ func (w *Writer) readAndWrite(ctx context.Context, namespace string) (inventory.
 
 func (w *Writer) writeSnapshot(ctx context.Context, snapshot inventory.Snapshot) error {
 	in := Input{
-		Snapshot: snapshot, Attempts: w.reach.Attempts(snapshot.Namespace),
+		Snapshot: snapshot, Attempts: w.reach.Attempts(snapshot.Namespace), Routes: w.reach.Routes(snapshot.Namespace),
 		Migration: w.store.MigrationStatus(snapshot.Namespace),
 	}
 	objects, err := w.objects(ctx, snapshot)

@@ -73,7 +73,7 @@ func Decide(f Input) admit.Decision {
 		}
 	}
 	switch {
-	case !f.Daemon.Type.IsMonOrOSD() && f.IsAsked() &&
+	case f.Daemon.Type != rook.Mon && f.IsAsked() &&
 		strings.HasPrefix(f.New.Annotations[v1alpha1.AskedAnnotation], v1alpha1.AskedForPodIP):
 		return f.atPodIP(reason.AlreadyRight)
 	case f.Stored != nil:

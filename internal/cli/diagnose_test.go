@@ -95,7 +95,7 @@ func TestStatusFindsTheNamespacesOfRook(t *testing.T) {
 func TestInPlaceIsOnlyRecommendedWhereItIsPossible(t *testing.T) {
 	for name, edit := range map[string]func(*method.Input){
 		"possible":        func(*method.Input) {},
-		"old Kubernetes":  func(f *method.Input) { f.MissingForMoves = "the policy" },
+		"old Kubernetes":  func(f *method.Input) { f.MoveSupport.Missing = "the policy" },
 		"stretch cluster": func(f *method.Input) { f.Failover.Stretch = true },
 		"one mon":         func(f *method.Input) { f.Cluster.MonCount = 1 },
 	} {

@@ -23,7 +23,7 @@ import (
 func (c connection) readNamespace(ctx context.Context, namespace string) (method.Input, error) {
 	input, err := migration.ReadInput(ctx, c.view, namespace, manager.MigrationSettings(c.settings), time.Now())
 	if apierrors.IsForbidden(err) && input.Cluster != nil {
-		// The user may not list the pods. The leader's report then says how far a move has come.
+		// The user may not list pods or nodes. The leader's report then says how far a move has come.
 		err = nil
 	}
 	if c := input.Cluster; c != nil {
@@ -42,7 +42,7 @@ func migrationNotes(f method.Input, published *v1alpha1.MigrationStatus) []strin
 		return nil
 	}
 	if len(plan.Daemons) == 0 {
-		if plan.Next.Daemon.Type == rook.Mgr {
+		if plan.Next.Daemon.ID != "" {
 			return []string{fmt.Sprintf("%s: %s", f.Namespace, nextStep(f, plan, published))}
 		}
 		return nil
@@ -51,7 +51,8 @@ func migrationNotes(f method.Input, published *v1alpha1.MigrationStatus) []strin
 		fmt.Sprintf("%s: %s remain to %s", f.Namespace, counted(plan.Count()), f.Cluster.Goal().Verb),
 		fmt.Sprintf("%s: %s", f.Namespace, nextStep(f, plan, published)),
 	}
-	if plan.Why.Code == reason.MigrationOff && plan.Method.WorksByHand {
+	worksByHand := plan.Method.WorksByHand || plan.Next.Daemon.Type != rook.Mon
+	if plan.Why.Code == reason.MigrationOff && worksByHand {
 		notes = append(notes, fmt.Sprintf("%s: %s", f.Namespace, manualStep(f)))
 	}
 	return notes
@@ -63,7 +64,7 @@ func (c connection) driftNotes(ctx context.Context, f method.Input) []string {
 		return nil
 	}
 	var err error
-	if f.MissingForMoves, err = c.view.MissingForMoves(ctx); err != nil {
+	if f.MoveSupport, err = c.view.MoveSupport(ctx); err != nil {
 		return []string{fmt.Sprintf("%s: it is unknown whether a mon can move in place: %v", f.Namespace, err)}
 	}
 	return inPlaceNotes(f)
@@ -89,18 +90,22 @@ func inPlaceNotes(f method.Input) []string {
 func manualStep(f method.Input) string {
 	f = migration.ByHand(f)
 	plan := migration.MakePlan(f)
-	if plan.Next.Action == method.StopMon || plan.Next.Action == method.WriteDaemon {
+	if plan.Next.Action == method.StopMon {
+		return byHand(plan.Next.Daemon, f.Now).
+			After("after the restarts in docs/migration.md#client-ids, to do it by hand")
+	}
+	if plan.Next.Action == method.WriteDaemon {
 		return byHand(plan.Next.Daemon, f.Now).After("to do it by hand")
 	}
 	return "not to be done by hand either: " + nextStep(f, plan, nil)
 }
 
-// nextStep returns what the leader does next, or waits for. A command does not connect to the mons, so it takes what
+// nextStep returns what the leader does next, or waits for. A command does not connect to daemons, so it takes what
 // depends on that from the report of the leader.
 func nextStep(f method.Input, plan migration.Plan, published *v1alpha1.MigrationStatus) string {
 	if published != nil && published.Message != "" {
 		isAboutMove := f.Move != nil && published.Daemon == plan.Next.Daemon.Name()
-		if isAboutMove || published.Reason.Is(reason.Probed) && plan.Next.Daemon.Type == rook.Mon {
+		if isAboutMove || published.Reason.Is(reason.Probed) && plan.Why.Code != reason.MigrationOff {
 			return published.Message
 		}
 	}
@@ -109,7 +114,7 @@ func nextStep(f method.Input, plan migration.Plan, published *v1alpha1.Migration
 			return f.Sentence(plan.Next, f.StateOf(d))
 		}
 	}
-	if f.Move == nil && plan.Next.Restarts() && plan.Next.Method != nil {
+	if f.Move == nil && plan.Next.Restarts() && plan.Next.Method != nil && plan.Next.Daemon.ID != "" {
 		return plan.Next.Daemon.String() + " " + reason.Settling.Sentence()
 	}
 	return f.Sentence(plan.Next, plan.Why)

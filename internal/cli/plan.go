@@ -107,7 +107,7 @@ func (c connection) planInput(ctx context.Context, namespace string) (method.Inp
 		return method.Input{}, fmt.Errorf("no CephCluster was found in namespace %s: select another one with -n",
 			namespace)
 	}
-	if input.MissingForMoves, err = c.view.MissingForMoves(ctx); err != nil {
+	if input.MoveSupport, err = c.view.MoveSupport(ctx); err != nil {
 		return method.Input{}, err
 	}
 	provider, err := c.resolver.For(ctx, namespace)
@@ -134,7 +134,7 @@ func printPlans(w io.Writer, output *outputFlags, all []examined) error {
 		plan := migration.MakePlan(f)
 		now := "Nothing to migrate: it " + plan.Why.String()
 		switch {
-		case len(plan.Daemons) > 0:
+		case len(plan.Daemons) > 0, plan.Next.Daemon.ID != "":
 			now = "Now: " + oneLine(nextStep(f, plan, all[i].published))
 		case plan.Why.Code == reason.MigrationDone:
 			now = "Nothing to migrate"
@@ -149,6 +149,7 @@ func printPlans(w io.Writer, output *outputFlags, all []examined) error {
 			item := map[string]any{
 				"namespace": f.Namespace, "cluster": f.Cluster.Name, "enabled": enabled, "now": now,
 				"method": plan.Method.Name, "estimate": plan.Method.Estimate.String(),
+				"osdMethod": plan.OSDs.Name, "osdsDownAtOnce": plan.OSDs.AtOnce,
 				"methods": methods, "daemons": records(table),
 				"class": diagnosis.Class, "cause": diagnosis.Cause(),
 			}
@@ -279,9 +280,8 @@ func printEffects(w io.Writer, f method.Input, plan migration.Plan) {
 			"While a mon is stopped, the loss of a site can cost the quorum. Do no maintenance on a site meanwhile.")
 	}
 	if daemons[rook.OSD] > 0 {
-		printText(w, "OSDs: ",
-			"One restarts at a time. Reads and writes of its primary PGs pause until another OSD takes over, as at "+
-				"any restart. Ceph reports OSD_DOWN and PG_DEGRADED meanwhile.")
+		printText(w, "OSDs: ", plan.OSDs.Effects+" Reads and writes of a PG pause until another OSD takes over, as "+
+			"at any restart. Ceph reports OSD_DOWN and PG_DEGRADED meanwhile."+aboutChecks(f))
 	}
 	if daemons[rook.MDS] > 0 {
 		printText(w, "MDS daemons: ",

@@ -6,8 +6,10 @@ import (
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
+	"github.com/rook-clusterset/rook-clusterset/internal/reach"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
@@ -27,7 +29,7 @@ func printMethods(w io.Writer, f method.Input, plan migration.Plan) {
 		}
 		name := m.Name
 		if m == plan.Method {
-			name += " (chosen)"
+			name += " (chosen, " + whyChosen(f, m) + ")"
 		}
 		printText(w, "  "+name+": ", text+".")
 	}
@@ -52,4 +54,30 @@ func aboutReconciles(f method.Input, m migration.Method) string {
 		return " Add the time of " + reconciles + " of Rook. None was observed since the namespace was enabled."
 	}
 	return fmt.Sprintf(" This includes %s of Rook. The last one took %s.", reconciles, f.RookMemory.ReconcileTook)
+}
+
+func whyChosen(f method.Input, m migration.Method) string {
+	switch {
+	case f.Cluster.Settings.MonMethod == m.Name:
+		return "by the label"
+	case !f.Cluster.WantsGlobalIPs():
+		return "as in each rollback"
+	case m.Replaces:
+		return "because no move is possible"
+	}
+	return "as the default"
+}
+
+// aboutChecks returns whether the leader connects to the OSDs, as a sentence that follows another.
+func aboutChecks(f method.Input) string {
+	osd := inventory.Daemon{Observed: inventory.Observed{Daemon: rook.Daemon{Type: rook.OSD}}}
+	switch {
+	case f.LeavesGlobalIP(osd):
+		return ""
+	case !f.ChecksAddress(osd):
+		return " Their global IPs are not checked: if one does not work, clients wait."
+	}
+	ports := reach.RouteTo(*f.Cluster, osd.Observed).Ports
+	return fmt.Sprintf(" The leader checks each global IP before and after the restart, at TCP ports %d and %d.",
+		ports[0], ports[1])
 }

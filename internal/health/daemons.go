@@ -28,7 +28,12 @@ func (e *examination) daemons() []Daemon {
 }
 
 func (e *examination) daemon(d inventory.Daemon) Finding {
-	f := ofDaemon(d, e.StateOf(d))
+	state := e.StateOf(d)
+	isAtGlobalIP := state.Code == reason.OK || state.Code == reason.DaemonRestarts
+	if isAtGlobalIP && e.Reported.Unhealthy[store.Key(d.Daemon.Name())] == reason.DaemonUnreachable {
+		state = reason.Reason{Code: reason.DaemonUnreachable, Detail: d.Address.String()}
+	}
+	f := ofDaemon(d, state)
 	limit := daemonLimit
 	switch {
 	case f.Code == reason.HostNetwork && e.TargetOf(d).Kind == inventory.Unmanaged:

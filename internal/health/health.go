@@ -18,7 +18,7 @@ import (
 type Input struct {
 	inventory.Snapshot
 	RookMemory monlist.RookMemory
-	// Reported has what only the leader knows: the step of the migration, whether the mons answer, and since when a
+	// Reported has what only the leader knows: the step of the migration, whether daemons answer, and since when a
 	// state has lasted.
 	Reported v1alpha1.CephClusterAddressesStatus
 	Now      time.Time

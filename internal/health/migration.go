@@ -30,7 +30,7 @@ func (e *examination) waitsForMigration(d inventory.Daemon) bool {
 	switch {
 	case !d.Deployed, d.Rollout.HostNetwork, e.IsLeftBehind(d):
 		return false
-	case d.Move != nil:
+	case d.Move != nil, d.IsUnconfirmed():
 		return true
 	case !e.Cluster.IsOffTarget(d):
 		return false
@@ -54,7 +54,9 @@ func (e *examination) migration(daemons []Daemon, others []Finding) (f Finding, 
 	waiting := len(inventory.Filter(e.Daemons, e.waitsForMigration))
 	// Without this, the cluster would count as rolled back.
 	isIncomplete := step.Reason == reason.MigrationIncomplete && !e.Cluster.WantsGlobalIPs()
-	if waiting == 0 && !restartsMgrs && !isIncomplete {
+	restartsMons := e.RookMemory.MonRestarts.NeedsFinal && step.Reason != reason.MigrationIncomplete &&
+		step.Reason != e.Cluster.Goal().Done
+	if waiting == 0 && !restartsMgrs && !restartsMons && !isIncomplete {
 		return Finding{}, false
 	}
 	state := reason.Reason{Code: e.Cluster.Goal().UnderWay, Detail: fmt.Sprintf("daemons that remain: %d", waiting)}

@@ -108,3 +108,11 @@ func (m *Move) Origin() netip.Addr {
 	}
 	return m.From
 }
+
+// MoveSupport says what the installation lacks for a move. The zero value lacks nothing.
+type MoveSupport struct {
+	// IsTooOld is true if Kubernetes has no MutatingAdmissionPolicies.
+	IsTooOld bool
+	// Missing is what an admin has to install, or empty.
+	Missing string
+}

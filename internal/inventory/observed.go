@@ -114,3 +114,17 @@ func InUseMessage(address netip.Addr, otherDaemon string) string {
 func (m Observed) HasDrifted() bool {
 	return m.Address.IsValid() && !m.KeepsClusterIP() && m.Export.Ready() && m.Address != m.Export.GlobalIP
 }
+
+// IsUnconfirmed returns whether a migration has given an OSD, MDS or mgr its global IP, and has yet to see that it
+// works there.
+func (m Observed) IsUnconfirmed() bool {
+	return m.Export.Asked.Stage != "" && m.AtGlobalIP() && m.Address == m.Export.Asked.For
+}
+
+// IsMarked returns whether a migration has marked an OSD, so that Rook restarts it at its target. The record also
+// shows that, because another admission policy can restore the label.
+func (m Observed) IsMarked() bool {
+	asked := m.Export.Asked
+	isRecorded := (asked.Stage == Marking || asked.Stage == Marked) && m.Address != asked.For
+	return m.Daemon.Type == rook.OSD && m.Rollout.AtNextUpdate && (m.Rollout.ForcesUpdate || isRecorded)
+}

@@ -28,6 +28,9 @@ type Pod struct {
 	Terminating bool
 	// IsActiveMgr is true for the mgr that Rook has labelled as the active one.
 	IsActiveMgr bool
+	// IP is the pod IP, and Node the name of its node.
+	IP   netip.Addr
+	Node string
 	// Address is the one in the args of a mon.
 	Address netip.Addr
 	Mover   Mover
@@ -65,6 +68,8 @@ func ReadPod(pod *corev1.Pod) (Pod, bool) {
 		Terminating: pod.DeletionTimestamp != nil,
 		IsActiveMgr: pod.Labels[rook.MgrRoleLabel] == rook.MgrRoleActive,
 		Mover:       readMover(pod),
+		IP:          rook.AddressOrNone(pod.Status.PodIP),
+		Node:        pod.Spec.NodeName,
 	}
 	for _, status := range pod.Status.ContainerStatuses {
 		if running := status.State.Running; running != nil &&

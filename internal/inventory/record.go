@@ -48,7 +48,7 @@ func (r *Record) ForgetAddress() {
 	r.SetRefusal(nil)
 }
 
-// Migration is the progress of the replacement of a mon. For an MDS or mgr, only Failed and RetryAt are used.
+// Migration is the progress of the replacement of a mon. For another daemon, only Failed and RetryAt are used.
 type Migration struct {
 	// Since is when the replacement began, or zero. It is stored just before the mon is stopped.
 	Since time.Time
@@ -74,4 +74,19 @@ type Asked struct {
 	// For is its new global IP, or none for the pod IP.
 	For netip.Addr
 	At  time.Time
+	// Stage is empty for a mon, and after the leader has seen that the daemon works at the new address.
+	Stage Stage
 }
+
+// Stage says how an OSD, MDS or mgr gets its address.
+type Stage string
+
+// The stages.
+const (
+	// Written means that the write of the leader restarts the daemon.
+	Written Stage = "written"
+	// Marking means that the leader adds or removes the mark of an OSD. A new leader removes it.
+	Marking Stage = "marking"
+	// Marked means that Rook was asked to restart the OSD.
+	Marked Stage = "marked"
+)

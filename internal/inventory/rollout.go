@@ -34,6 +34,11 @@ type Rollout struct {
 	ScaledByMigration bool
 	// Asked is the value of v1alpha1.AskedAnnotation of a mon.
 	Asked string
+	// AtNextUpdate is true if Rook's next update gives an OSD its target. ForcesUpdate is true if the Deployment also
+	// lacks rook.CreatedByLabel, so that the next reconcile makes this update.
+	AtNextUpdate, ForcesUpdate bool
+	// Host is the CRUSH host of an OSD.
+	Host string
 	// HostNetwork is true if the daemon uses the address of its node, and Skipped if it has the label
 	// SkipReconcileLabel.
 	HostNetwork, Skipped bool
@@ -55,6 +60,9 @@ func ReadRollout(d *appsv1.Deployment) Rollout {
 		ScaledByMigration: slices.ContainsFunc(d.ManagedFields, isScaledByMigration),
 	}
 	r.Asked = askedOfMon(d)
+	r.AtNextUpdate = d.Annotations[v1alpha1.AskedAnnotation] == v1alpha1.AskedAtNextUpdate
+	r.ForcesUpdate = r.AtNextUpdate && d.Labels[rook.CreatedByLabel] == ""
+	r.Host = d.Labels[rook.HostLabel]
 	r.Replaced = isReplaced(d) && (skipped || r.Replicas == 0)
 	status := d.Status
 	r.Available = r.Replicas > 0 && status.ObservedGeneration >= d.Generation &&
@@ -110,6 +118,9 @@ func trimRollout(trimmed, d *appsv1.Deployment) {
 	}
 	if d.Annotations[v1alpha1.AskedAnnotation] == v1alpha1.AskedAtNextUpdate {
 		metav1.SetMetaDataAnnotation(&trimmed.ObjectMeta, v1alpha1.AskedAnnotation, v1alpha1.AskedAtNextUpdate)
+		if creator := d.Labels[rook.CreatedByLabel]; creator != "" {
+			metav1.SetMetaDataLabel(&trimmed.ObjectMeta, rook.CreatedByLabel, creator)
+		}
 	}
 	if asked := askedOfMon(d); asked != "" {
 		metav1.SetMetaDataAnnotation(&trimmed.ObjectMeta, v1alpha1.AskedAnnotation, asked)

@@ -29,6 +29,8 @@ type Snapshot struct {
 	// Health is the health of Ceph, and Failover the settings for the failover of mons.
 	Health   rook.Health
 	Failover Failover
+	// OSDUpdates says how Rook restarts OSDs.
+	OSDUpdates rook.OSDUpdates
 	// List has the fields of Rook's mon endpoints besides the addresses.
 	List MonList
 	// Placing is true while Rook looks for a node for a mon, and Floating if there is a floating mon.
@@ -47,7 +49,8 @@ type Snapshot struct {
 	Fallbacks []corev1.Service
 	// Denied has the writes of the leader that the API server denies.
 	Denied []Denial
-	// PeerTokens is the state of the tokens that peers have stored. It is empty if none is recorded.
+	// PeerTokens is the state of the tokens that peers have stored. It is empty if none is recorded, and in a
+	// rollback, where no token can be renewed.
 	PeerTokens reason.Reason
 	// PeerOverlaps describes the ranges of peers that overlap with the range of this cluster.
 	PeerOverlaps []string

@@ -58,6 +58,8 @@ func (m Daemon) State(target Target) reason.Reason {
 		}
 	case m.FallbackCause() != "":
 		return FallbackState(m.Fallback)
+	case m.IsUnconfirmed() && target.Kind == GlobalIP:
+		return reason.Reason{Code: reason.DaemonRestarts}
 	}
 	return reason.Reason{Code: reason.OK}
 }

@@ -33,7 +33,7 @@ var ClusterFields = [][]string{
 func TrimDeployment(d *appsv1.Deployment) *appsv1.Deployment {
 	trimmed := &appsv1.Deployment{ObjectMeta: rook.TrimMeta(d.ObjectMeta,
 		rook.AppLabel, rook.DaemonTypeLabel, rook.DaemonIDLabel, rook.CanaryLabel, rook.RookVersionLabel,
-		rook.SkipReconcileLabel, rook.OperatorNamespaceLabel)}
+		rook.SkipReconcileLabel, rook.OperatorNamespaceLabel, rook.HostLabel)}
 	trimRollout(trimmed, d)
 	trimmed.Spec.Template.Spec.HostNetwork = d.Spec.Template.Spec.HostNetwork
 	if addr, ok := rook.Address(d); ok {

@@ -159,7 +159,7 @@ func (o *Options) addLeader(ctx context.Context, r replica) error {
 		return err
 	}
 	var reach *status.Reach
-	if o.settings.ConnectToMons {
+	if o.settings.ConnectToDaemons {
 		reach = status.NewReach(r.view, r.store, probe.Advertised, r.mgr.GetLogger())
 		if err := leader.Add(reach); err != nil {
 			return fmt.Errorf("add the connections to mons: %w", err)

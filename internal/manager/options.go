@@ -65,8 +65,8 @@ func (o *Options) AddFlags(f *pflag.FlagSet) {
 	f.DurationVar(&s.MigrateSpread.Duration, "migrate-spread", s.MigrateSpread.Duration,
 		"how long pods may take to see new mon addresses in Secret rook-ceph-config, before the last mon moves in "+
 			"place")
-	f.BoolVar(&s.ConnectToMons, "connect-to-mons", s.ConnectToMons,
-		"regularly connect to the mons at their global IPs, and report those that do not answer; disable it if the "+
+	f.BoolVar(&s.ConnectToDaemons, "connect-to-daemons", s.ConnectToDaemons,
+		"check that daemons answer at their global IPs, regularly and in a migration; disable it if the "+
 			"pods may not open connections")
 	f.IntVar(&o.webhookPort, "webhook-port", 9443, "port of the admission webhook")
 	f.StringVar(&o.certDir, "cert-dir", "/var/run/rook-clusterset/certs",

@@ -113,7 +113,7 @@ func TestAnotherProviderBringsUpANewCluster(t *testing.T) {
 		require.NoError(t, err, "the last error is: %v", readErr)
 		want := manager.DefaultSettings()
 		want.MaxHeld = 40
-		want.ConnectToMons = false
+		want.ConnectToDaemons = false
 		require.Equal(t, want, settings)
 	})
 }
@@ -154,7 +154,7 @@ func runManager(
 		fmt.Sprintf("--webhook-port=%d", webhookPort),
 		fmt.Sprintf("--health-probe-bind-address=127.0.0.1:%d", healthPort),
 		"--metrics-bind-address=0",
-		"--connect-to-mons=false",
+		"--connect-to-daemons=false",
 		"--log-format=text",
 	}, args...)))
 

@@ -89,7 +89,7 @@ func DefaultSettings() v1alpha1.ManagerSettings {
 		MigrateSettle:       metav1.Duration{Duration: method.DefaultSettings.Settle},
 		MigrateSlack:        metav1.Duration{Duration: method.DefaultSettings.Slack},
 		MigrateSpread:       metav1.Duration{Duration: method.DefaultSettings.Spread},
-		ConnectToMons:       true,
+		ConnectToDaemons:    true,
 
 		LoadBalancerMode:          v1alpha1.ModeRouted,
 		LoadBalancerTrafficPolicy: string(corev1.ServiceExternalTrafficPolicyCluster),
@@ -100,7 +100,7 @@ func DefaultSettings() v1alpha1.ManagerSettings {
 func MigrationSettings(s v1alpha1.ManagerSettings) method.Settings {
 	return method.Settings{
 		Disabled: !s.Migrate, Settle: s.MigrateSettle.Duration, Slack: s.MigrateSlack.Duration,
-		Spread: s.MigrateSpread.Duration, NoProbes: !s.ConnectToMons,
+		Spread: s.MigrateSpread.Duration, NoProbes: !s.ConnectToDaemons,
 	}
 }
 

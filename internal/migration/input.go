@@ -37,7 +37,14 @@ func ReadInput(
 
 	wanted := needs(f)
 	if wanted.MovePolicy {
-		if f.MissingForMoves, err = v.MissingForMoves(ctx); err != nil {
+		if f.MoveSupport, err = v.MoveSupport(ctx); err != nil {
+			return f, err
+		}
+		// That can select another method.
+		wanted = needs(f)
+	}
+	if wanted.Nodes {
+		if f.Nodes, err = v.Nodes(ctx); err != nil {
 			return f, err
 		}
 	}
@@ -55,7 +62,9 @@ func needs(f method.Input) (all method.Needs) {
 	for _, m := range f.Methods {
 		own := m.Needs(f)
 		all.MovePolicy = all.MovePolicy || own.MovePolicy
+		all.Nodes = all.Nodes || own.Nodes
 		all.Pods = append(all.Pods, own.Pods...)
+		all.Routes = append(all.Routes, own.Routes...)
 		if !f.Settings.NoProbes {
 			all.Probes = append(all.Probes, own.Probes...)
 		}

@@ -1,12 +1,14 @@
-// Package migration brings the daemons of a cluster to their targets: one daemon at a time, and only while the cluster
+// Package migration brings the daemons of a cluster to their targets: step by step, and only while the cluster
 // is healthy.
 //
-// It has the loop, the pause of Rook, and the choice of the next daemon. The packages replace, move and roll have the
-// methods.
+// It has the loop, the pause of Rook, and the choice of the next daemon. The packages move, replace, batch and roll
+// have the methods.
 //
 // Next decides and is a pure function: no client, clock or log. Its input is stored in objects, so that a new leader
 // continues where the last one ended.
 package migration
+
+import "github.com/rook-clusterset/rook-clusterset/internal/reach"
 
 import (
 	"context"
@@ -43,6 +45,8 @@ const (
 	intervalPerDaemon = 100 * time.Millisecond
 	// timePerDaemon extends the time of a step, because a large cluster is read page by page.
 	timePerDaemon = 10 * time.Millisecond
+	// timePerWrite extends it for each daemon of a step that changes several.
+	timePerWrite = 500 * time.Millisecond
 )
 
 type loop struct {
@@ -50,7 +54,7 @@ type loop struct {
 	live     *view.View
 	store    *store.Store
 	writer   method.Writer
-	connect  Connect
+	connect  reach.Connect
 	events   recorder.EventRecorder
 	log      logr.Logger
 	settings method.Settings
@@ -86,7 +90,7 @@ func (l *loop) Reconcile(ctx context.Context, namespace string) (ctrl.Result, er
 	}
 	input, err := ReadInput(ctx, l.view, namespace, l.settings, l.now())
 	if err == nil {
-		input.Probes = l.probe(ctx, needs(input).Probes)
+		l.connectTo(ctx, &input)
 		err = l.step(ctx, input)
 	} else {
 		err = errors.Join(err, l.resumeOverdue(ctx, namespace))
@@ -112,7 +116,9 @@ func intervalOf(s method.Settings) time.Duration {
 // step does the next step for a cluster, if there is one, and begins or ends the pause of Rook's reconciles.
 func (l *loop) step(ctx context.Context, input method.Input) error {
 	step, why := Next(input)
-	stepCtx, cancel := context.WithTimeout(ctx, method.StepTimeout+time.Duration(len(input.Daemons))*timePerDaemon)
+	timeout := method.StepTimeout + time.Duration(len(input.Daemons)+len(input.Nodes))*timePerDaemon +
+		time.Duration(len(step.Daemons))*timePerWrite
+	stepCtx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	if step.Action != method.Wait || ChangesPause(input, step) {
 		// The cache can be outdated, and Rook may have started a reconcile since.
@@ -121,6 +127,7 @@ func (l *loop) step(ctx context.Context, input method.Input) error {
 			return errors.Join(err, l.resumeOverdue(ctx, input.Namespace))
 		}
 		live.Probes = input.Probes
+		live.Routes = input.Routes
 		input = live
 		step, why = Next(input)
 	}
@@ -179,16 +186,15 @@ func (l *loop) try(ctx context.Context, input method.Input, step method.Step, is
 }
 
 func (l *loop) execute(ctx context.Context, f method.Input, step method.Step) error {
-	switch step.Action {
-	case method.NoteMonHost:
-		after := f.RookMemory
-		after.MonHost = step.MonHost
-		return l.writer.WriteMemory(ctx, f, after)
-	case method.EvictMgr:
-		return evict(ctx, l.writer.Client, f.Namespace, step.Pod)
-	default:
+	if step.Method != nil {
 		return step.Method.Execute(ctx, l.writer, f, step)
 	}
+	if step.Action == method.Evict {
+		return method.EvictPod(ctx, l.writer.Client, f.Namespace, step.Pod)
+	}
+	after := f.RookMemory
+	after.MonHost = step.MonHost
+	return l.writer.WriteMemory(ctx, f, after)
 }
 
 // Options are the parts of the controller.
@@ -203,7 +209,7 @@ type Options struct {
 	Settings method.Settings
 	// WriteStatus stores the records of a namespace, and returns once they are stored.
 	WriteStatus func(ctx context.Context, namespace string) error
-	Connect     Connect
+	Connect     reach.Connect
 	Now         func() time.Time
 }
 
@@ -244,6 +250,8 @@ func Setup(mgr ctrl.Manager, o Options) error {
 	return builder.TypedControllerManagedBy[string](mgr).
 		Named("migration").
 		WatchesRawSource(o.Store.Changes()).
-		WithOptions(controller.TypedOptions[string]{RateLimiter: store.Backoff(), ReconciliationTimeout: time.Minute}).
+		WithOptions(controller.TypedOptions[string]{
+			RateLimiter: store.Backoff(), ReconciliationTimeout: 3 * time.Minute,
+		}).
 		Complete(l)
 }

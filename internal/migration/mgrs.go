@@ -1,16 +1,8 @@
 package migration
 
 import (
-	"context"
-	"fmt"
 	"slices"
 	"strings"
-	"time"
-
-	corev1 "k8s.io/api/core/v1"
-	policyv1 "k8s.io/api/policy/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -25,7 +17,7 @@ func noteMonHost(f method.Input) (method.Step, bool) {
 	memory := f.RookMemory
 	isWritten := f.List.Stale == 0 && !memory.TokenCorrectSince.IsZero() && !f.Cluster.Paused() && f.Cluster.IsReady()
 	step := method.Step{
-		Action: method.NoteMonHost, MonHost: v1alpha1.MonHost{Written: kube.Time(f.Now.UTC().Truncate(time.Second))},
+		Action: method.NoteMonHost, MonHost: v1alpha1.MonHost{Written: kube.Time(f.Timestamp())},
 	}
 	// A time would depend on two clocks.
 	for _, pod := range f.Pods {
@@ -61,6 +53,12 @@ func nextMgr(f method.Input) (method.Step, reason.Reason) {
 			starting = append(starting, pod.Name)
 		}
 	}
+	if len(old) == 0 && len(starting) > 0 {
+		return method.Step{}, reason.Reason{Code: reason.Unavailable, Detail: "pod " + strings.Join(starting, ", ")}
+	}
+	if len(old) == 0 && slices.Contains(f.Health.Checks, "MGR_DOWN") {
+		return method.Step{}, reason.Reason{Code: reason.CephUnhealthy, Detail: "MGR_DOWN"}
+	}
 	if len(old) == 0 {
 		monHost.OldMgrs = nil
 		monHost.MgrsRestarted = true
@@ -74,23 +72,10 @@ func nextMgr(f method.Input) (method.Step, reason.Reason) {
 	if len(starting) > 0 {
 		return step, reason.Reason{Code: reason.Unavailable, Detail: "pod " + strings.Join(starting, ", ")}
 	}
-	step.Action = method.EvictMgr
+	step.Action = method.Evict
 	step.Pod = next
 	if next.ReadySince.IsZero() || slices.Contains(f.Health.Checks, "MGR_DOWN") {
 		step.Exception = method.NotServing
 	}
 	return step, reason.Reason{Code: reason.MgrRestarts, Detail: "pod " + next.Name}
-}
-
-// evict evicts the pod of a mgr, unless another pod has its name by now.
-func evict(ctx context.Context, writer client.Client, namespace string, pod inventory.Pod) error {
-	meta := metav1.ObjectMeta{Namespace: namespace, Name: pod.Name}
-	eviction := &policyv1.Eviction{
-		ObjectMeta: meta, DeleteOptions: &metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &pod.UID}},
-	}
-	err := writer.SubResource("eviction").Create(ctx, &corev1.Pod{ObjectMeta: meta}, eviction)
-	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("evict pod %s/%s: %w", namespace, pod.Name, inventory.DeniedWrite("Pod", pod.Name, err))
-	}
-	return nil
 }

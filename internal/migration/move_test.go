@@ -190,7 +190,7 @@ func TestStartOfAMove(t *testing.T) {
 		"Rook replaces no mon": {
 			inPlace(func(f *method.Input) { f.Failover.Off = true }), start, "a", reason.MonMoving,
 		},
-		"the policy is missing":   impossible(func(f *method.Input) { f.MissingForMoves = "the policy" }),
+		"the policy is missing":   impossible(func(f *method.Input) { f.MoveSupport.Missing = "the policy" }),
 		"no connections to mons":  impossible(func(f *method.Input) { f.Settings.NoProbes = true }),
 		"two mons":                impossible(func(f *method.Input) { f.Cluster.MonCount = 2 }),
 		"a stretch cluster":       impossible(func(f *method.Input) { f.Failover.Stretch = true }),
@@ -433,7 +433,7 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 }
 
 func TestRestartOfTheMgrs(t *testing.T) {
-	const wait, evict, note = method.Wait, method.EvictMgr, method.NoteMonHost
+	const wait, evict, note = method.Wait, method.Evict, method.NoteMonHost
 	changing := func(f *method.Input) { f.RookMemory.MonHost.Changing = true }
 	mgrs := func(createdA, createdB time.Duration) change {
 		return func(f *method.Input) {

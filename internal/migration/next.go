@@ -2,11 +2,11 @@ package migration
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/batch"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/move"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/replace"
@@ -20,6 +20,7 @@ func Methods() []method.Interface {
 	return []method.Interface{
 		move.Method{},
 		replace.Method{},
+		batch.Method{},
 		roll.Method{},
 	}
 }
@@ -35,7 +36,15 @@ func Next(f method.Input) (method.Step, reason.Reason) {
 	if step, isDue := noteMonHost(f); isDue {
 		return step, reason.Reason{Code: reason.Settling}
 	}
-	daemons := remaining(f)
+	daemons := f.Remaining()
+	if len(daemons) == 0 || daemons[0].Daemon.Type != rook.Mon && !f.LeavesGlobalIP(daemons[0]) {
+		for _, m := range f.Methods {
+			if step, why := m.Finish(f); why.Code != "" {
+				step.Method = m
+				return gated(f, step, why)
+			}
+		}
+	}
 	if len(daemons) == 0 {
 		step, why := last(f)
 		return gated(f, step, why)
@@ -115,20 +124,6 @@ func underWay(f method.Input) (method.Progress, method.Interface) {
 		}
 	}
 	return method.Progress{}, nil
-}
-
-// remaining returns the daemons to migrate, in their order.
-func remaining(f method.Input) []inventory.Daemon {
-	byRank := map[method.Rank][]inventory.Daemon{}
-	for _, d := range inventory.Filter(f.Daemons, f.Remains) {
-		rank := f.MethodFor(d.Daemon.Type).Rank(f, d)
-		byRank[rank] = append(byRank[rank], d)
-	}
-	var all []inventory.Daemon
-	for _, rank := range slices.Sorted(maps.Keys(byRank)) {
-		all = append(all, byRank[rank]...)
-	}
-	return all
 }
 
 // blockedBy returns the first of the selected preconditions that blocks a daemon, or an empty Reason.

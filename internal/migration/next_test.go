@@ -14,12 +14,15 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/replace"
+	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/services"
+	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 )
 
 var now = time.Date(2026, 11, 25, 12, 0, 0, 0, time.UTC)
@@ -54,7 +57,8 @@ func global(d *inventory.Daemon) {
 	}
 }
 
-// healthyCluster returns a healthy cluster with three mons and two OSDs without global IPs. Its migration can begin.
+// healthyCluster returns a healthy cluster with three mons and two OSDs without global IPs. Its mons have
+// restarted, so the first one can be replaced.
 func healthyCluster() *method.Input {
 	return &method.Input{
 		Methods: migration.Methods(),
@@ -64,6 +68,7 @@ func healthyCluster() *method.Input {
 			Cluster: &inventory.Cluster{
 				Namespace: "rook-ceph", Name: "my-cluster", Phase: "Ready", CephVersion: "20.2.4-0",
 				RookVersion: "v1.20.6", MonCount: 3,
+				Settings: settings.Namespace{MonMethod: v1alpha1.MonMigrationReplace},
 			},
 			Health:   rook.Health{Status: "HEALTH_OK", Checked: now.Add(-time.Minute), Mons: 3},
 			Failover: inventory.Failover{Timeout: 10 * time.Minute, Interval: 45 * time.Second},
@@ -73,6 +78,9 @@ func healthyCluster() *method.Input {
 				daemon(rook.OSD, "0", 10), daemon(rook.OSD, "1", 11),
 			},
 		},
+		RookMemory: monlist.RookMemory{MonRestarts: v1alpha1.MonRestarts{
+			Since: metav1.NewTime(now.Add(-5 * time.Minute)), QuorumSince: metav1.NewTime(now.Add(-time.Minute)),
+		}},
 		Settings: method.Settings{Settle: 30 * time.Second, Slack: 10 * time.Minute},
 		Now:      now,
 	}

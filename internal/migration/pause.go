@@ -28,8 +28,10 @@ func pausesRook(f method.Input, step method.Step) bool {
 		return false
 	}
 	if f.Cluster.Paused() {
-		daemons := remaining(f)
-		canContinue := len(daemons) > 0 && blockedBy(f, daemons[0], endsPause).Code == ""
+		daemons := f.Remaining()
+		// After the last mon, Rook has to write their addresses for the CSI driver and into the peer token.
+		isMonNext := len(daemons) > 0 && daemons[0].Daemon.Type == rook.Mon
+		canContinue := isMonNext && blockedBy(f, daemons[0], endsPause).Code == ""
 		if canContinue && step.Action == method.Wait && step.Daemon != daemons[0].Daemon {
 			_, obstacle := laterObstacle(f, daemons)
 			canContinue = obstacle.Code == ""

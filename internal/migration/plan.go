@@ -20,6 +20,8 @@ type Plan struct {
 	// Method is the method that the namespace has chosen for its mons, with its estimate. Others are the other ones.
 	Method Method
 	Others []Method
+	// OSDs says how the OSDs restart.
+	OSDs method.Outlook
 }
 
 // Method is one way to give the mons their addresses.
@@ -58,18 +60,25 @@ func MakePlan(f method.Input) Plan {
 	}
 	change, m := underWay(f)
 	if m != nil && change.Daemon.Daemon.ID != "" {
-		current := planned(f, m, change.Daemon)
+		current := planned(f, m.Outlook(f, 1), change.Daemon)
 		current.From = change.From
 		current.To.IP = change.To
 		current.How = m.Outlook(f, 1).HowUnderWay
 		current.UnderWay = true
 		p.Daemons = append(p.Daemons, current)
 	}
-	for _, d := range remaining(f) {
+	outlooks := map[rook.Type]method.Outlook{}
+	for _, kind := range rook.Types() {
+		outlooks[kind] = f.MethodFor(kind).Outlook(f, 1)
+	}
+	for _, d := range f.Remaining() {
 		if d.Daemon != change.Daemon.Daemon {
-			p.Daemons = append(p.Daemons, planned(f, f.MethodFor(d.Daemon.Type), d))
+			p.Daemons = append(p.Daemons, planned(f, outlooks[d.Daemon.Type], d))
 		}
 	}
+	// The preferred method also says why it does not apply.
+	preferred := slices.IndexFunc(f.Methods, func(m method.Interface) bool { return m.IsFor(rook.OSD) })
+	p.OSDs = f.Methods[preferred].Outlook(f, p.Count()[rook.OSD])
 	for _, m := range f.Methods {
 		if m == f.MethodFor(rook.Mon) {
 			p.Method = p.estimate(f, m)
@@ -80,15 +89,14 @@ func MakePlan(f method.Input) Plan {
 	return p
 }
 
-func planned(f method.Input, m method.Interface, d inventory.Daemon) Planned {
-	outlook := m.Outlook(f, 1)
+func planned(f method.Input, outlook method.Outlook, d inventory.Daemon) Planned {
 	return Planned{
 		Daemon: d.Daemon, From: d.Address, To: f.TargetOf(d), IsReplaced: outlook.Replaces, How: outlook.How,
 		BlockedBy: blockedBy(f, d, isOfDaemon),
 	}
 }
 
-// estimate returns the duration of the migration with one method for the mons. After each daemon, the next waits for a
+// estimate returns the duration of the migration with one method for the mons. After each step, the next waits for a
 // status of the CephCluster.
 func (p Plan) estimate(f method.Input, ofMons method.Interface) Method {
 	mons := p.Count()[rook.Mon]
@@ -98,12 +106,14 @@ func (p Plan) estimate(f method.Input, ofMons method.Interface) Method {
 	case !f.Cluster.CanPause():
 		m.Reconciles = 2 * mons
 	case mons == f.List.Mons:
-		// Before the last mon, Rook has to read the addresses of the others.
-		m.Reconciles = 3
+		// Before the last mon, Rook has to read the addresses of the others. Two reconciles follow each pause,
+		// because the changed peer token starts the second.
+		m.Reconciles = 4
 	default:
 		m.Reconciles = 2
 	}
-	m.Estimate = m.Duration + time.Duration(len(p.Daemons))*(statusInterval+f.Settings.Settle) +
+	steps := m.Steps + p.OSDs.Steps + p.Count()[rook.MDS] + p.Count()[rook.Mgr]
+	m.Estimate = m.Duration + p.OSDs.Duration + time.Duration(steps)*(statusInterval+f.Settings.Settle) +
 		time.Duration(m.Reconciles)*f.RookMemory.ReconcileTook
 	return m
 }
@@ -111,6 +121,7 @@ func (p Plan) estimate(f method.Input, ofMons method.Interface) Method {
 // ByHand returns the input for an admin who does the next step: without the settings and the failed attempts that hold
 // the leader.
 func ByHand(f method.Input) method.Input {
+	f.IsByHand = true
 	f.Cluster = new(*f.Cluster)
 	f.Cluster.Settings.MigrationOff = false
 	f.Daemons = slices.Clone(f.Daemons)

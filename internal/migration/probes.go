@@ -4,24 +4,17 @@ import (
 	"context"
 	"net/netip"
 	"sync"
-	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
+	"github.com/rook-clusterset/rook-clusterset/internal/reach"
 )
-
-// probeTimeout limits each connection to a mon.
-const probeTimeout = 3 * time.Second
-
-// Connect returns nil if a Ceph daemon answers at the address within the timeout, and the address that it advertises.
-// Over msgr2 that is invalid, because a daemon does not tell it before the authentication.
-type Connect func(ctx context.Context, mon netip.AddrPort, timeout time.Duration) (advertised netip.Addr, err error)
 
 // probe connects to the endpoints at the same time.
 func (l *loop) probe(ctx context.Context, endpoints []netip.AddrPort) method.Probes {
 	results := make([]method.Probe, len(endpoints))
 	var running sync.WaitGroup
 	for i, to := range endpoints {
-		running.Go(func() { results[i].Advertised, results[i].Err = l.connect(ctx, to, probeTimeout) })
+		running.Go(func() { results[i].Advertised, results[i].Err = l.connect(ctx, to, reach.Timeout) })
 	}
 	running.Wait()
 	probes := make(method.Probes, len(endpoints))
@@ -29,4 +22,16 @@ func (l *loop) probe(ctx context.Context, endpoints []netip.AddrPort) method.Pro
 		probes[to] = results[i]
 	}
 	return probes
+}
+
+// connectTo adds the results of the connections that the next step needs.
+func (l *loop) connectTo(ctx context.Context, f *method.Input) {
+	wanted := needs(*f)
+	f.Probes = l.probe(ctx, wanted.Probes)
+	var err error
+	if f.Routes, err = (reach.Checker{Connect: l.connect, PodIPs: l.view.PodIPs}).Check(ctx,
+		wanted.Routes); err != nil {
+		// The daemons without a result wait. Other steps, such as the removal of marks, must not.
+		l.log.Error(err, "Failed to check the addresses of daemons", "namespace", f.Namespace)
+	}
 }

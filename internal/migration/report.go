@@ -69,8 +69,9 @@ func (l *loop) publishAs(f method.Input, step method.Step, why reason.Reason, ac
 	now.text = text
 	l.published[f.Namespace] = now
 	l.mu.Unlock()
-	// Only a move and the wait before it have details that an admin waits for.
-	hasNews := (f.Move != nil || why.Code == reason.MonHostSpreading) && before.text != text
+	// Only a move and the waits before it have details that an admin waits for.
+	hasNews := (f.Move != nil || why.Code == reason.MonHostSpreading || why.Code == reason.NodeAway) &&
+		before.text != text
 	if !same || hasNews || !maps.Equal(before.remaining, now.remaining) {
 		l.store.SetMigrationStatus(f.Namespace, now.status(text))
 	}

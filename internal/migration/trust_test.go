@@ -69,7 +69,7 @@ func TestRollbackChecksTheMonsBeforeTheFirstOSD(t *testing.T) {
 	expect(t, map[string]expectation{
 		"the mons can move": {inPlace(migrated, rollback), method.WriteDaemon, "0", reason.PodIPRestored},
 		"the policy is missing": {
-			inPlace(migrated, rollback, func(f *method.Input) { f.MissingForMoves = "the policy" }),
+			inPlace(migrated, rollback, func(f *method.Input) { f.MoveSupport.Missing = "the policy" }),
 			method.Wait, "a", reason.MoveImpossible,
 		},
 		"the ClusterIP of the last mon leads nowhere": {

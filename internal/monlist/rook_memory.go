@@ -31,6 +31,8 @@ type RookMemory struct {
 	ReconcileTook time.Duration
 	// MonHost is the progress after a migration of all mons.
 	MonHost v1alpha1.MonHost
+	// MonRestarts is the progress of the restarts around the replacement of mons.
+	MonRestarts v1alpha1.MonRestarts
 	// Version is the resource version of the CephClusterAddresses. It is empty if nothing is stored, because no mon had
 	// to be corrected yet or because the object was lost.
 	Version string
@@ -54,6 +56,7 @@ func ReadRookMemory(stored v1alpha1.RookMemory, version string, namespace types.
 		TokenCorrectSince: stored.PeerTokenCorrectSince.UTC(),
 		ReconcileTook:     max(stored.ReconcileTook.Duration, 0),
 		MonHost:           stored.MonHost,
+		MonRestarts:       stored.MonRestarts,
 		Version:           version,
 		Stored:            stored,
 		namespace:         namespace,
@@ -70,6 +73,7 @@ func (r RookMemory) Data() v1alpha1.RookMemory {
 		PeerTokenCorrectSince: toSecond(r.TokenCorrectSince),
 		ReconcileTook:         metav1.Duration{Duration: r.ReconcileTook},
 		MonHost:               r.MonHost,
+		MonRestarts:           r.MonRestarts,
 	}
 	for _, mon := range r.Mons {
 		data.Mons = append(data.Mons, mon.String())

@@ -1,5 +1,5 @@
 // Package peertoken records which mons and which key the peers of a cluster know, and finds tokens that are about to
-// stop working. Ceph never updates the mon addresses in a stored token. A record contains no key, so the manager reads
+// stop working. The mon addresses in a stored token can become outdated. A record contains no key, so the manager reads
 // no Secret.
 package peertoken
 

@@ -3,6 +3,7 @@ package rook
 import (
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -22,17 +23,23 @@ type Health struct {
 	Mons int
 	// Quorum has the IDs of the mons in quorum. Ceph only names them in the check MON_DOWN, so it is empty without it.
 	Quorum []string
+	// DownOSDs is the number in the check OSD_DOWN, or zero.
+	DownOSDs int
 }
 
 // HealthError is the worst status.
 const HealthError = "HEALTH_ERR"
 
-// HealthFields are the paths that ReadHealth and ReadFailover read, besides the labels.
+// HealthFields are the paths that ReadHealth, ReadOSDUpdates and ReadFailover read, besides the labels.
 var HealthFields = [][]string{
 	{"status", "ceph", "health"},
 	{"status", "ceph", "lastChecked"},
 	{"status", "ceph", "details"},
 	{"status", "ceph", "versions", "mon"},
+	{"spec", "skipUpgradeChecks"},
+	{"spec", "continueUpgradeAfterChecksEvenIfNotHealthy"},
+	{"spec", "upgradeOSDRequiresHealthyPGs"},
+	{"spec", "storage", "osdMaxUpdatesInParallel"},
 	{"spec", "mon", "externalMonIDs"},
 	{"spec", "mon", "stretchCluster", "zones"},
 	{"spec", "healthCheck", "daemonHealth", "mon", "disabled"},
@@ -54,6 +61,10 @@ func ReadHealth(u *unstructured.Unstructured) Health {
 	if _, names, found := strings.Cut(monDown, ", quorum "); found {
 		h.Quorum = strings.Split(names, ",")
 	}
+	// The message is "2 osds down".
+	osdDown, _, _ := unstructured.NestedString(details, "OSD_DOWN", "message")
+	down, _, _ := strings.Cut(osdDown, " ")
+	h.DownOSDs, _ = strconv.Atoi(down)
 	versions, _, _ := unstructured.NestedMap(content, "versions", "mon")
 	for _, count := range versions {
 		number, _ := count.(int64)

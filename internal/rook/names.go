@@ -40,6 +40,11 @@ const (
 	CanaryLabel      = "mon_canary"
 	RookVersionLabel = "rook-version"
 	CephVersionLabel = "ceph-version"
+	// HostLabel has the CRUSH host of an OSD.
+	HostLabel = "topology-location-host"
+	// CreatedByLabel has the value OperatorName. No selector has it, and Rook does not read it. If it is missing, Rook
+	// writes the Deployment in its next reconcile (measured with Rook 1.20.6).
+	CreatedByLabel = "app.kubernetes.io/created-by"
 	// MgrRoleLabel has the value MgrRoleActive on the pod of the active mgr.
 	MgrRoleLabel  = "mgr_role"
 	MgrRoleActive = "active"

@@ -19,3 +19,7 @@ func OlderThan(text string, minimum *version.Version) bool {
 // MinPause is the oldest release of Rook that reads SkipReconcileLabel on a CephCluster. Mons are still replaced with
 // the label.
 var MinPause = version.MustParseGeneric("1.18.9")
+
+// MinOKToStopOnOneHost is the oldest release of Rook that asks Ceph before it stops an OSD if all are on one host (read
+// in pkg/daemon/ceph/client/upgrade.go).
+var MinOKToStopOnOneHost = version.MustParseGeneric("1.16.4")

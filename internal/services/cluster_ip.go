@@ -64,10 +64,9 @@ func NewClusterIP(d rook.Daemon, cluster inventory.Cluster) *corev1.Service {
 			Type:     corev1.ServiceTypeClusterIP,
 			Selector: map[string]string{rook.AppLabel: d.Type.App(), idLabel: d.ID},
 			Ports:    ports,
-			// Ceph sends clients to an OSD as soon as it is up, whether its pod is Ready or not. Unlike an OSD, an MDS
-			// or mgr can get its next pod while the old one still terminates on a failed node, and both would be
-			// endpoints.
-			PublishNotReadyAddresses: d.Type == rook.OSD,
+			// Ceph uses a mon or OSD as soon as it runs, whether its pod is Ready or not. An MDS or mgr can get its
+			// next pod while the old one still terminates on a failed node, and both would be endpoints.
+			PublishNotReadyAddresses: d.Type.IsMonOrOSD(),
 		},
 	}
 }

@@ -92,9 +92,16 @@ var keys = []Key{
 	{
 		Name: v1alpha1.MonMigrationLabel, Place: Label,
 		Values: oneOf(v1alpha1.MonMigrationReplace, v1alpha1.MonMigrationInPlace),
-		Meaning: "How a mon gets another address. By default, Rook replaces it. With `in-place` it moves, and a mon " +
-			"that has lost its global IP heals.",
+		Meaning: "How a mon gets another address. Without the label, it moves in place if the cluster meets the " +
+			"requirements, and Rook replaces it otherwise. Only a move heals a mon that has lost its global IP.",
 		read: set(func(s *Namespace, value string) { s.MonMethod = value }),
+	},
+	{
+		Name: v1alpha1.OSDMigrationLabel, Place: Label,
+		Values: oneOf(v1alpha1.OSDMigrationOneAtATime, v1alpha1.OSDMigrationUnchecked),
+		Meaning: "With either value, OSDs restart one at a time, instead of a failure domain at a time. With " +
+			"`unchecked`, they also take their global IPs without a test that these work.",
+		read: set(func(s *Namespace, value string) { s.OSDMethod = value }),
 	},
 	{
 		Name: v1alpha1.RollbackLabel, Place: Label, Values: boolean,
@@ -142,6 +149,15 @@ var keys = []Key{
 			s.Services.Annotations, err = readMetadata(value, apivalidation.ValidateAnnotations)
 			return err
 		},
+	},
+	{
+		Name: v1alpha1.IgnoreNodesAnnotation, Place: Annotation,
+		Values: Values{Pattern: `[-a-z0-9.,\s]*`, Allowed: "names of nodes separated by commas"},
+		Meaning: "The last mon of a migration does not wait for these nodes. Reboot such a node before it uses " +
+			"its volumes again.",
+		read: set(func(s *Namespace, value string) {
+			s.IgnoredNodes = strings.Fields(strings.ReplaceAll(value, ",", " "))
+		}),
 	},
 	{
 		Name: v1alpha1.ImagePrefixesAnnotation, Place: Annotation,

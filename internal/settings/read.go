@@ -22,7 +22,11 @@ type Namespace struct {
 	MigrationOff bool
 	// MonMethod is the name of the method for the mons, or empty if the admin has chosen none.
 	MonMethod string
-	Services  ServiceMetadata
+	// OSDMethod is the value of v1alpha1.OSDMigrationLabel, or empty.
+	OSDMethod string
+	// IgnoredNodes are the names of the nodes that no mon waits for.
+	IgnoredNodes []string
+	Services     ServiceMetadata
 	// CIDR and SourceRanges are the texts of their annotations. The provider checks them, because whether a range is
 	// valid depends on the cluster.
 	CIDR, SourceRanges string

@@ -74,7 +74,9 @@ func detailsOf(r inventory.Record) v1alpha1.DaemonDetails {
 			Failed:     r.Migration.Failed,
 			RetryAt:    kube.Time(r.Migration.RetryAt),
 		},
-		Asked: v1alpha1.AddressChange{For: rook.AddressText(r.Asked.For), At: kube.Time(r.Asked.At)},
+		Asked: v1alpha1.AddressChange{
+			For: rook.AddressText(r.Asked.For), At: kube.Time(r.Asked.At), Stage: string(r.Asked.Stage),
+		},
 	}
 }
 
@@ -93,7 +95,9 @@ func recordOf(globalIP netip.Addr, d v1alpha1.DaemonDetails) inventory.Record {
 			Failed:     d.Migration.Failed,
 			RetryAt:    d.Migration.RetryAt.UTC(),
 		},
-		Asked: inventory.Asked{For: rook.AddressOrNone(d.Asked.For), At: d.Asked.At.UTC()},
+		Asked: inventory.Asked{
+			For: rook.AddressOrNone(d.Asked.For), At: d.Asked.At.UTC(), Stage: inventory.Stage(d.Asked.Stage),
+		},
 	}
 	if d.Refused.Known() {
 		r.Refused = d.Refused

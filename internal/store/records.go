@@ -58,8 +58,8 @@ func (s *Store) SetMigration(
 }
 
 // NoteObject notes the CephClusterAddresses that stores the records of its namespace. If it replaces another one, the
-// failed attempts of the mons are forgotten, so that an admin can delete it to have them tried again. The leader would
-// otherwise store them again from its memory.
+// failed attempts of migrations are forgotten, so that an admin can delete it to have them tried again. The leader
+// would otherwise store them again from its memory.
 func (s *Store) NoteObject(object Object) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -74,8 +74,7 @@ func (s *Store) NoteObject(object Object) {
 		return
 	}
 	for name, record := range records.byName {
-		daemonType, _, _ := rook.ParseName(name)
-		if daemonType == rook.Mon && record.Migration.Failed > 0 && !record.Migration.UnderWay() {
+		if record.Migration.Failed > 0 && !record.Migration.UnderWay() {
 			record.Migration = inventory.Migration{}
 			records.byName[name] = record
 			s.Notify(object.Namespace)

@@ -76,6 +76,9 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (inventory.Snapsh
 		}
 		s.Health = rook.ReadHealth(cluster)
 		s.Failover = inventory.ReadFailover(cluster)
+		s.OSDUpdates = rook.ReadOSDUpdates(cluster)
+	}
+	if cluster != nil && s.Cluster.WantsGlobalIPs() {
 		if s.PeerTokens, err = v.peerTokens(ctx, cluster, endpoints); err != nil {
 			return inventory.Snapshot{}, err
 		}

@@ -20,15 +20,6 @@ patches:
           apiGroups:
           - ""
           resources:
-          - nodes
-          verbs:
-          - list
-      - op: add
-        path: /rules/-
-        value:
-          apiGroups:
-          - ""
-          resources:
           - services/status
           verbs:
           - patch

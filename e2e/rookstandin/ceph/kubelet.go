@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/netip"
+	"sync/atomic"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -29,14 +30,16 @@ func runKubelet(ctx context.Context, c client.WithWatch, namespace string, nodes
 			return fmt.Errorf("create Node %s: %w", node.Name, err)
 		}
 	}
-	k := &kubelet{client: c, nodes: nodes, daemons: daemons, nextIP: netip.MustParseAddr("10.244.0.1")}
+	k := &kubelet{client: c, nodes: nodes, daemons: daemons}
 	return follow.Namespace(ctx, c, namespace, k.handle, &corev1.PodList{})
 }
+
+// startedPods gives the pods of all namespaces different addresses.
+var startedPods atomic.Uint32
 
 type kubelet struct {
 	client   client.Client
 	nodes    []Node
-	nextIP   netip.Addr
 	nextNode int
 	// daemons runs the containers of mons and mgrs. It is nil if pods run nothing.
 	daemons *daemonPods
@@ -61,9 +64,10 @@ func (k *kubelet) handle(ctx context.Context, event watch.EventType, o client.Ob
 		binding := &corev1.Binding{Target: corev1.ObjectReference{Kind: "Node", Name: node}}
 		_ = k.client.SubResource("binding").Create(ctx, pod, binding)
 	case pod.Status.Phase != corev1.PodRunning:
-		k.nextIP = k.nextIP.Next()
-		if !k.daemons.start(ctx, pod, k.nextIP) {
-			_ = patchStatus(ctx, k.client, pod, "runs", shapes.Values{"ip": k.nextIP})
+		number := startedPods.Add(1)
+		ip := netip.AddrFrom4([4]byte{10, 244, byte(number / 250), byte(number%250 + 2)})
+		if !k.daemons.start(ctx, pod, ip) {
+			_ = patchStatus(ctx, k.client, pod, "runs", shapes.Values{"ip": ip})
 		}
 	}
 }

@@ -35,6 +35,8 @@ type Cluster struct {
 	osds   map[string]*osdDaemon
 	// hosts has the CRUSH host of each OSD, also of those that are down.
 	hosts map[string]string
+	// neededHosts are those whose OSDs are never ok to stop.
+	neededHosts []string
 	// mgrs has the running mgrs, in the order of their starts.
 	mgrs []mgrDaemon
 	// holds has the steps before which moves wait.

@@ -1,6 +1,7 @@
 package ceph
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"fmt"
@@ -16,18 +17,19 @@ import (
 )
 
 // Network simulates kube-proxy and the sockets of the mons. A connection to the ClusterIP, an external IP or the load
-// balancer address of a Service gets the greeting of the mon that the Service selects, if that mon runs.
+// balancer address of a Service gets the greeting of the mon that the Service selects, if that mon runs. OSDs
+// answer in the same way, and at their pod IPs.
 type Network struct {
 	services client.Reader
 	// clusters has the Ceph clusters by namespace, and cut the addresses that lead nowhere.
 	clusters, cut sync.Map
 }
 
-// Listen starts a Network on the ports of the mons at all local addresses, until ctx ends. The process needs a network
-// namespace of its own, in which the addresses of Services are local.
+// Listen starts a Network on the ports of mons and OSDs at all local addresses, until ctx ends. The process needs a
+// network namespace of its own, in which the addresses of Services are local.
 func Listen(ctx context.Context, services client.Reader) (*Network, error) {
 	n := &Network{services: services}
-	for _, port := range []int{shapes.Msgr1Port, shapes.Msgr2Port} {
+	for _, port := range []int{shapes.Msgr1Port, shapes.Msgr2Port, osdPortV2, osdPortV1} {
 		listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", fmt.Sprintf(":%d", port))
 		if err != nil {
 			return nil, fmt.Errorf("listen for the clients of the mons: %w", err)
@@ -54,10 +56,14 @@ func (n *Network) Restore(address netip.Addr) { n.cut.Delete(address) }
 func (n *Network) greet(ctx context.Context, conn net.Conn) {
 	defer func() { _ = conn.Close() }()
 	dialled := netip.MustParseAddrPort(conn.LocalAddr().String())
-	advertised, answers := n.monAt(ctx, dialled.Addr())
+	daemonAt := n.monAt
+	if dialled.Port() == osdPortV2 || dialled.Port() == osdPortV1 {
+		daemonAt = n.osdAt
+	}
+	advertised, answers := daemonAt(ctx, dialled.Addr())
 	switch {
 	case !answers:
-	case dialled.Port() == shapes.Msgr2Port:
+	case dialled.Port() == shapes.Msgr2Port, dialled.Port() == osdPortV2:
 		// The banner is followed by the length of the supported and the required features, and by these.
 		_, _ = conn.Write(append([]byte("ceph v2\n\x10\x00"), make([]byte, 16)...))
 	default:
@@ -80,6 +86,31 @@ func (n *Network) monAt(ctx context.Context, address netip.Addr) (netip.Addr, bo
 				break
 			}
 			return c.(*Cluster).greeting(s.Spec.Selector["ceph_daemon_id"])
+		}
+	}
+	return netip.Addr{}, false
+}
+
+const osdPortV2, osdPortV1 = 6800, 6801
+
+// osdAt returns the address that the OSD behind an address advertises. It returns false if no OSD runs there.
+func (n *Network) osdAt(ctx context.Context, address netip.Addr) (netip.Addr, bool) {
+	services, pods := &corev1.ServiceList{}, &corev1.PodList{}
+	if _, cut := n.cut.Load(address); cut || n.services.List(ctx, services) != nil {
+		return netip.Addr{}, false
+	}
+	selected := []client.ListOption{client.MatchingFields{"status.podIP": address.String()}}
+	for i := range services.Items {
+		if s := &services.Items[i]; serves(s, address.String()) {
+			selected = []client.ListOption{client.InNamespace(s.Namespace), client.MatchingLabels(s.Spec.Selector)}
+		}
+	}
+	_ = n.services.List(ctx, pods, selected...)
+	for i := range pods.Items {
+		pod := &pods.Items[i]
+		podIP, err := netip.ParseAddr(pod.Status.PodIP)
+		if err == nil && pod.DeletionTimestamp == nil && pod.Labels["app"] == shapes.OSDApp {
+			return cmp.Or(PublicAddr(pod.Spec.Containers, "osd"), podIP), true
 		}
 	}
 	return netip.Addr{}, false

@@ -2,6 +2,7 @@ package ceph
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -19,6 +20,9 @@ func (c *Cluster) OKToStopOSD(ctx context.Context, access Access, id string, lim
 	if c.osds[id] == nil {
 		return batch, nil
 	}
+	if slices.Contains(c.neededHosts, c.hosts[id]) {
+		return nil, errors.New("PGs would become inactive")
+	}
 	for _, other := range slices.Sorted(maps.Keys(c.hosts)) {
 		isOnSameHost := c.hosts[other] == c.hosts[id]
 		if !isOnSameHost && c.osds[other] == nil {
@@ -29,6 +33,16 @@ func (c *Cluster) OKToStopOSD(ctx context.Context, access Access, id string, lim
 		}
 	}
 	return batch, nil
+}
+
+// NeedHostsOf makes ok-to-stop refuse all OSDs on the hosts of these OSDs, and no others.
+func (c *Cluster) NeedHostsOf(ids ...string) {
+	c.change(func() {
+		c.neededHosts = nil
+		for _, id := range ids {
+			c.neededHosts = append(c.neededHosts, c.hosts[id])
+		}
+	})
 }
 
 func (c *Cluster) placeOSD(id, host string) { c.change(func() { c.hosts[id] = host }) }

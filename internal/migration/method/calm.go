@@ -3,7 +3,6 @@ package method
 import (
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
@@ -96,24 +95,9 @@ func Unavailable(f Input, next inventory.Daemon) reason.Reason {
 
 // Settling waits until Rook has read the health of Ceph some time after the last change of a daemon.
 func Settling(f Input, next inventory.Daemon) reason.Reason {
-	settled := f.lastStep(next).Add(f.Settings.Settle)
+	settled := f.LastChange(f.neighbours(next)).Add(f.Settings.Settle)
 	return When(!f.Health.Checked.After(settled), reason.Settling,
 		"it needs a status of the CephCluster that is newer than %s", Clock(settled))
-}
-
-// lastStep returns when a daemon of the cluster last started, stopped, or was changed by a step.
-func (f Input) lastStep(next inventory.Daemon) time.Time {
-	var last time.Time
-	for _, d := range f.neighbours(next) {
-		for _, at := range []time.Time{
-			f.Noted(d.Rollout.AvailableSince), f.Noted(d.Export.Asked.At), f.Noted(d.Export.Migration.Since),
-		} {
-			if at.After(last) {
-				last = at
-			}
-		}
-	}
-	return last
 }
 
 // neighbours returns the daemons that the next one has to wait for. If it leaves its global IP, those that did so

@@ -19,6 +19,8 @@ const (
 	MoveUnderWay
 	// NotServing restarts an MDS or mgr that is down or cannot be reached. The cluster can be unhealthy without it.
 	NotServing
+	// TakeBack gives OSDs their pod IPs again, because no client reaches them. Ceph reports slow requests meanwhile.
+	TakeBack
 )
 
 // gates has what a restart waits for. None is exempt from the label with which an admin protects a Deployment.
@@ -27,6 +29,7 @@ var gates = map[Exception][]Precondition{
 	MonRepair:    Passing(protected, Mistake, Skipped, NotReady, StatusOld),
 	MoveUnderWay: Passing(protected),
 	NotServing:   Passing(protected, clusterSkipped),
+	TakeBack:     Passing(protected, clusterSkipped, StatusOld, otherDomainDown),
 }
 
 // Gate returns why a step must not stop or restart its daemon now. Each step passes it, whatever its method checks.

@@ -1,5 +1,7 @@
 package method
 
+import "github.com/rook-clusterset/rook-clusterset/internal/reach"
+
 import (
 	"slices"
 	"time"
@@ -19,7 +21,7 @@ type Settings struct {
 	Slack time.Duration
 	// Spread is how long the pods may take to see a change of a Secret that they mount.
 	Spread time.Duration
-	// NoProbes is true if the leader may not connect to mons.
+	// NoProbes is true if the leader may not connect to daemons.
 	NoProbes bool
 }
 
@@ -33,11 +35,16 @@ type Input struct {
 	// RookMemory has the outdated mon addresses in the memory of Rook's operator, and the duration of its last full
 	// reconcile.
 	RookMemory monlist.RookMemory
-	// MissingForMoves is the object of the installation without which no mon can move. It is only read if one has to.
-	MissingForMoves string
-	// Pods are those of the mons during a move, and those of the mgrs before their restart.
+	// MoveSupport is only read if a mon has to get another address.
+	MoveSupport inventory.MoveSupport
+	// Pods are those of the mons during a move, and those of the mons or mgrs before their restart.
 	Pods   []inventory.Pod
+	Nodes  []inventory.Node
 	Probes Probes
+	// Routes has the checks of the other daemons. It is nil in a command, which assumes that all addresses work.
+	Routes map[reach.Route]reach.Result
+	// IsByHand is true if an admin does the next step with one command.
+	IsByHand bool
 	// Methods are all methods. For each type of daemons, the last one is always selected.
 	Methods  []Interface
 	Settings Settings
@@ -85,3 +92,30 @@ func (f Input) AwaitsMonHost() bool {
 
 // Clock returns a time as messages have it.
 func Clock(t time.Time) string { return t.UTC().Format(time.RFC3339) }
+
+// OSDs returns the OSDs that have a Deployment, also those that a rollback has taken to their pod IPs.
+func (f Input) OSDs() []inventory.Daemon {
+	isOSD := func(d inventory.Daemon) bool { return d.Deployed && d.Daemon.Type == rook.OSD && !d.Rollout.Replaced }
+	return append(inventory.Filter(f.Daemons, isOSD), inventory.Filter(f.AtPodIPs, isOSD)...)
+}
+
+// ChangedAt returns when a daemon last started, stopped, or was changed by a step.
+func (f Input) ChangedAt(d inventory.Daemon) time.Time {
+	return slices.MaxFunc([]time.Time{
+		f.Noted(d.Rollout.AvailableSince), f.Noted(d.Export.Asked.At), f.Noted(d.Export.Migration.Since),
+	}, time.Time.Compare)
+}
+
+// LastChange returns the latest ChangedAt of the daemons.
+func (f Input) LastChange(daemons []inventory.Daemon) time.Time {
+	var last time.Time
+	for _, d := range daemons {
+		if at := f.ChangedAt(d); at.After(last) {
+			last = at
+		}
+	}
+	return last
+}
+
+// Timestamp returns the time as it is stored.
+func (f Input) Timestamp() time.Time { return f.Now.UTC().Truncate(time.Second) }

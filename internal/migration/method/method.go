@@ -4,12 +4,14 @@ package method
 
 import (
 	"context"
+	"maps"
 	"net/netip"
 	"slices"
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/reach"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
@@ -32,6 +34,10 @@ type Interface interface {
 	// Continue returns the next step of what the method has begun, or an empty reason. Each method is asked, because an
 	// admin can select another one at any time.
 	Continue(f Input) (Step, reason.Reason)
+	// Finish returns what the method still does or waits for after its daemons have their addresses, or an empty
+	// reason. Until then no other OSD, MDS or mgr gets a global IP, and the migration is not done. Each method is
+	// asked.
+	Finish(f Input) (Step, reason.Reason)
 	// UnderWay returns the daemon whose change has begun and not ended.
 	UnderWay(f Input) (Progress, bool)
 	// Outlook describes the method for this number of daemons.
@@ -55,16 +61,22 @@ const (
 	RankOSD
 	RankMDSOrMgr
 	RankBlocked
+	// RankNotChecked is for the daemons beyond MaxRoutes.
+	RankNotChecked
 )
 
 // Needs are the parts of an Input that are only read on demand.
 type Needs struct {
-	// MovePolicy asks for Input.MissingForMoves.
+	// MovePolicy asks for Input.MoveSupport.
 	MovePolicy bool
 	// Pods has the values of rook.AppLabel of Input.Pods.
 	Pods []string
 	// Probes are the endpoints of Input.Probes. The method is asked for them after the rest was read.
 	Probes []netip.AddrPort
+	// Routes are the keys of Input.Routes.
+	Routes []reach.Route
+	// Nodes asks for Input.Nodes.
+	Nodes bool
 }
 
 // Progress is the change of one daemon that is under way.
@@ -91,6 +103,10 @@ type Outlook struct {
 	Effects string
 	// Duration is the time that the daemons take, without the waits that all methods share.
 	Duration time.Duration
+	// Steps is how often the migration waits for a healthy cluster in that time.
+	Steps int
+	// AtOnce is the number of daemons that are down at the same time.
+	AtOnce int
 	// Obstacle is why the method is not possible, or empty.
 	Obstacle reason.Reason
 }
@@ -112,4 +128,18 @@ func (f Input) Remains(d inventory.Daemon) bool {
 // LeavesGlobalIP returns whether the target of a daemon is the address that Rook gives it.
 func (f Input) LeavesGlobalIP(d inventory.Daemon) bool {
 	return f.TargetOf(d).Kind != inventory.GlobalIP
+}
+
+// Remaining returns the daemons to migrate, in their order.
+func (f Input) Remaining() []inventory.Daemon {
+	byRank := map[Rank][]inventory.Daemon{}
+	for _, d := range inventory.Filter(f.Daemons, f.Remains) {
+		rank := f.MethodFor(d.Daemon.Type).Rank(f, d)
+		byRank[rank] = append(byRank[rank], d)
+	}
+	var all []inventory.Daemon
+	for _, rank := range slices.Sorted(maps.Keys(byRank)) {
+		all = append(all, byRank[rank]...)
+	}
+	return all
 }

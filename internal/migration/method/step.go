@@ -27,8 +27,10 @@ const (
 	WriteDaemon Action = "write daemon"
 	// NoteMonHost stores Step.MonHost.
 	NoteMonHost Action = "store the progress of the mgrs in"
-	// EvictMgr evicts Step.Pod.
-	EvictMgr Action = "evict"
+	// MarkOSDs lets Rook restart Step.Daemons.
+	MarkOSDs Action = "mark the OSDs in"
+	// Evict evicts Step.Pod.
+	Evict Action = "evict"
 )
 
 // Step is the next step of a migration.
@@ -42,19 +44,22 @@ type Step struct {
 	Exception Exception
 	// Daemon is the daemon to change or to wait for. It has no ID if the step is about the whole cluster.
 	Daemon rook.Daemon
+	// Daemons are those of a step that changes several.
+	Daemons []inventory.Daemon
 	// Migration is the new progress of the daemon.
 	Migration inventory.Migration
 	// For is the address that WriteDaemon gives, or none for the pod IP.
 	For netip.Addr
 	// Move is the move that the step is about, as it is after the step.
-	Move    inventory.Move
-	MonHost v1alpha1.MonHost
-	Pod     inventory.Pod
+	Move        inventory.Move
+	MonHost     v1alpha1.MonHost
+	MonRestarts v1alpha1.MonRestarts
+	Pod         inventory.Pod
 }
 
 // Restarts returns whether the step stops or restarts a daemon, or begins to.
 func (s Step) Restarts() bool {
-	return s.NeedsPause || slices.Contains([]Action{StopMon, WriteDaemon, EvictMgr}, s.Action)
+	return s.NeedsPause || slices.Contains([]Action{StopMon, WriteDaemon, Evict, MarkOSDs}, s.Action)
 }
 
 // Sentence describes what a step does or waits for.

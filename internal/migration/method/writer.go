@@ -10,6 +10,8 @@ import (
 	"github.com/go-logr/logr"
 	appsv1 "k8s.io/api/apps/v1"
 	autoscalingv1 "k8s.io/api/autoscaling/v1"
+	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -111,7 +113,11 @@ func (f Input) askedBy(step Step) inventory.Asked {
 	if step.Action != WriteDaemon {
 		return inventory.Asked{}
 	}
-	return inventory.Asked{For: step.For, At: f.Now.UTC().Truncate(time.Second)}
+	asked := inventory.Asked{For: step.For, At: f.Timestamp()}
+	if step.Daemon.Type != rook.Mon && step.For.IsValid() {
+		asked.Stage = inventory.Written
+	}
+	return asked
 }
 
 // restart does the write of a step that stops a mon, or restarts another daemon. Other steps have none.
@@ -123,14 +129,14 @@ func restart(
 	}
 
 	if step.Action == WriteDaemon {
-		return write(ctx, writer, daemon, asked)
+		return Annotate(ctx, writer, daemon, asked)
 	}
 	return nil
 }
 
-// write changes an annotation of the Deployment of a daemon, so that admission changes its address. It fails if
+// Annotate changes an annotation of the Deployment of a daemon, so that admission changes its address. It fails if
 // the Deployment has changed since the decision.
-func write(ctx context.Context, writer client.Client, osd inventory.Daemon, asked inventory.Asked) error {
+func Annotate(ctx context.Context, writer client.Client, osd inventory.Daemon, asked inventory.Asked) error {
 	object := &appsv1.Deployment{
 		ObjectMeta: metav1.ObjectMeta{Namespace: osd.Daemon.Namespace, Name: osd.Daemon.Name()},
 	}
@@ -177,4 +183,17 @@ func (w Writer) WriteMemory(ctx context.Context, f Input, after monlist.RookMemo
 	err := w.Store.WriteRookMemory(ctx, *f.Cluster,
 		store.RookMemoryChange{Before: f.RookMemory, After: after, Manager: v1alpha1.Manager})
 	return inventory.DeniedWrite(v1alpha1.AddressesKind.Kind, f.Cluster.Name, err)
+}
+
+// EvictPod evicts the pod of a daemon, unless another pod has its name by now.
+func EvictPod(ctx context.Context, writer client.Client, namespace string, pod inventory.Pod) error {
+	meta := metav1.ObjectMeta{Namespace: namespace, Name: pod.Name}
+	eviction := &policyv1.Eviction{
+		ObjectMeta: meta, DeleteOptions: &metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &pod.UID}},
+	}
+	err := writer.SubResource("eviction").Create(ctx, &corev1.Pod{ObjectMeta: meta}, eviction)
+	if client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("evict pod %s/%s: %w", namespace, pod.Name, inventory.DeniedWrite("Pod", pod.Name, err))
+	}
+	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -56,6 +57,7 @@ func executeMove(ctx context.Context, w method.Writer, f method.Input, step meth
 		if err := writeMove(ctx, w.Client, step); err != nil {
 			return err
 		}
+		publishEarly(ctx, w, f, mon, step.Move.To)
 	}
 	return w.Keeper.CorrectLatest(ctx, *f.Cluster)
 }
@@ -216,4 +218,18 @@ func movedBefore(f method.Input, mon inventory.Daemon) []monlist.Endpoint {
 func changesAllMons(f method.Input, mon inventory.Daemon) bool {
 	hasDrifted := mon.HasDrifted() && !f.LeavesGlobalIP(mon)
 	return !hasDrifted || !slices.ContainsFunc(f.Mons(), inventory.Daemon.AtGlobalIP)
+}
+
+// publishEarly makes a mon that moves to its ClusterIP an endpoint of Rook's Service before its startup probe has
+// passed. That saves 20 s without a full quorum (measured with Rook 1.20.6), so a failure does not stop the move. Rook
+// undoes the change after its pause. Without a pause, the change would start a reconcile.
+func publishEarly(ctx context.Context, w method.Writer, f method.Input, mon inventory.Daemon, to netip.Addr) {
+	if !f.Cluster.Paused() || !slices.Contains(mon.ClusterIPs, to) {
+		return
+	}
+	service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: f.Namespace, Name: mon.Daemon.Name()}}
+	patch := client.RawPatch(types.MergePatchType, []byte(`{"spec":{"publishNotReadyAddresses":true}}`))
+	if err := w.Client.Patch(ctx, service, patch, client.FieldOwner(v1alpha1.Manager)); err != nil {
+		w.Log.Error(err, "Failed to set publishNotReadyAddresses", "namespace", f.Namespace, "service", service.Name)
+	}
 }

@@ -229,8 +229,8 @@ func notMoved(
 		Code: reason.MoveUnconfirmed, Detail: fmt.Sprintf("it should be at %s, but %s", move.To, cause),
 	}
 	switch busy := mayRestart(f, mon); {
-	case f.MissingForMoves != "":
-		why.Detail += "; install " + f.MissingForMoves
+	case f.MoveSupport.Missing != "":
+		why.Detail += "; install " + f.MoveSupport.Missing
 	case busy.Code != "":
 		why.Detail += "; its next restart " + busy.String()
 	case f.Now.Sub(f.Noted(pod.Created)) >= restartInterval:
@@ -269,7 +269,7 @@ func silent(
 func turnBack(f method.Input, mon inventory.Daemon, move inventory.Move, cause string) (method.Step, reason.Reason) {
 	move.From, move.To = move.To, move.From
 	move.DeploymentUID = mon.Rollout.UID
-	move.Since = f.Now.UTC().Truncate(time.Second)
+	move.Since = f.Timestamp()
 	move.ReturnCause = reason.Shorten(cause, reason.MaxDetail/2)
 	return moveStep(ReverseMove, mon, move), reason.Reason{Code: reason.MonNotMoved, Detail: move.ReturnCause}
 }

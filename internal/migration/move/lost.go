@@ -3,7 +3,6 @@ package move
 import (
 	"cmp"
 	"fmt"
-	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
@@ -14,7 +13,7 @@ import (
 // mon nor its pod shows the address, a new MonMove restarts the mon with the container, as after a failed move.
 func afterLoss(f method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
 	move := inventory.Move{
-		Mon: mon.Daemon.ID, From: mon.Address, To: mon.Address, Since: f.Now.UTC().Truncate(time.Second),
+		Mon: mon.Daemon.ID, From: mon.Address, To: mon.Address, Since: f.Timestamp(),
 		ReturnCause: "its MonMove was lost", DeploymentUID: mon.Rollout.UID,
 	}
 	pod, _ := podOf(f, mon, move)

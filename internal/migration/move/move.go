@@ -23,9 +23,16 @@ type Method struct{}
 // IsFor implements method.Interface.
 func (Method) IsFor(kind rook.Type) bool { return kind == rook.Mon }
 
-// IsSelected implements method.Interface. No other method leads back to a ClusterIP.
+// IsSelected implements method.Interface. No other method leads back to a ClusterIP. A move is the default, because
+// Ceph can give one ID to two clients when a mon is added or removed.
 func (Method) IsSelected(f method.Input) bool {
-	return f.Cluster.Settings.MonMethod == v1alpha1.MonMigrationInPlace || !f.Cluster.WantsGlobalIPs()
+	switch chosen := f.Cluster.Settings.MonMethod; {
+	case !f.Cluster.WantsGlobalIPs():
+		return true
+	case chosen != "":
+		return chosen == v1alpha1.MonMigrationInPlace
+	}
+	return unmetRequirement(f) == ""
 }
 
 // Takes implements method.Interface.
@@ -50,11 +57,12 @@ func (Method) Rank(f method.Input, mon inventory.Daemon) method.Rank {
 func (Method) Needs(f method.Input) method.Needs {
 	isDue := isUsed(f) && slices.ContainsFunc(f.Mons(), f.Remains)
 	hasBegun := f.Move != nil || slices.ContainsFunc(f.Mons(), inventory.Daemon.HasLostMove)
-	needs := method.Needs{MovePolicy: isDue || hasBegun}
+	needs := method.Needs{MovePolicy: hasBegun || slices.ContainsFunc(f.Mons(), f.Cluster.IsOffTarget)}
 	if hasBegun {
 		needs.Pods = []string{rook.MonApp}
 	}
 	canBegin := isDue && !f.IsOff() && noMove(f, inventory.Daemon{}).Code == ""
+	needs.Nodes = canBegin && !hasBegun && f.IsAtLastMon()
 	if hasBegun || canBegin {
 		needs.Probes = endpoints(f)
 	}
@@ -72,7 +80,7 @@ func (Method) Preconditions(f method.Input, mon inventory.Daemon) []method.Preco
 // Begin implements method.Interface.
 func (Method) Begin(f method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
 	move := inventory.Move{
-		Mon: mon.Daemon.ID, From: mon.Address, To: f.TargetOf(mon).IP, Since: f.Now.UTC().Truncate(time.Second),
+		Mon: mon.Daemon.ID, From: mon.Address, To: f.TargetOf(mon).IP, Since: f.Timestamp(),
 		DeploymentUID: mon.Rollout.UID,
 	}
 	step := method.Step{
@@ -104,6 +112,11 @@ func (Method) Continue(f method.Input) (method.Step, reason.Reason) {
 	return step, why
 }
 
+// Finish implements method.Interface.
+func (Method) Finish(method.Input) (method.Step, reason.Reason) {
+	return method.Step{}, reason.Reason{}
+}
+
 // UnderWay implements method.Interface. A reconcile would ask Ceph whether it may stop the other mons, and block the
 // failover of one that is down.
 func (Method) UnderWay(f method.Input) (method.Progress, bool) {
@@ -131,9 +144,11 @@ func (Method) Outlook(f method.Input, daemons int) method.Outlook {
 	}
 	return method.Outlook{
 		Name: v1alpha1.MonMigrationInPlace, How: "moves in place", HowUnderWay: "moving",
-		Duration: duration, Obstacle: moveObstacle(f),
+		Duration: duration, Steps: daemons, AtOnce: 1, Obstacle: moveObstacle(f),
 		Effects: "One restarts at a time, and keeps its name and its store. The other mons keep the quorum, so " +
-			"clients continue. A new connection can wait about 10s. Ceph reports MON_DOWN meanwhile.",
+			"clients continue. A new connection can wait about 10s. Ceph reports MON_DOWN meanwhile. " +
+			"Another cluster that uses this one in Rook's external mode can miss a move and keep the old " +
+			"addresses: correct them there afterwards (docs/external-clients.md#after-mons-have-moved).",
 	}
 }
 

@@ -14,9 +14,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// minMonTimeout is the shortest time after which Rook may replace a mon that is out of quorum. A move takes up to half
-// of it (measured: 22 to 30 s, Rook 1.20.6 and Ceph 20.2.4).
-const minMonTimeout = time.Minute
+// minMonTimeout is the shortest time after which Rook may replace a mon that is out of quorum. A move took up to 54 s
+// (measured with Rook 1.20.6 and Ceph 20.2.4), and one that fails needs a second restart.
+const minMonTimeout = 3 * time.Minute
 
 // The preconditions of a move, in the order in which they are checked.
 var (
@@ -31,7 +31,7 @@ var (
 		method.Passing(method.Skipped),
 		method.Lasting(noQuorum),
 		method.Passing(method.FailoverRunning, rookIsBusy, method.StatusOld, othersOutOfQuorum, method.Settling),
-		method.AfterReconcile(spreading))
+		method.AfterReconcile(nodeAway, spreading))
 	// beforeRepair has to pass before a mon moves that has lost its address. It does not wait for healthy data, because
 	// the data can be unhealthy for the same reason.
 	beforeRepair = slices.Concat(beforeEach, method.Lasting(newAddressSilent))
@@ -42,30 +42,44 @@ var (
 
 // noMove returns why no mon of the cluster can move in place.
 func noMove(f method.Input, _ inventory.Daemon) reason.Reason {
-	// The label is only worth asking for if it helps.
 	if why := cmp.Or(f.MoveProblem(), moveObstacle(f)); why.Code != "" {
 		return why
 	}
-	if f.Cluster.Settings.MonMethod != v1alpha1.MonMigrationInPlace {
-		return reason.Reason{Code: reason.MoveImpossible, Detail: fmt.Sprintf(
-			"a rollback needs the label %s=%s on the namespace",
-			v1alpha1.MonMigrationLabel, v1alpha1.MonMigrationInPlace)}
+	return method.When(f.Cluster.Settings.MonMethod == v1alpha1.MonMigrationReplace, reason.MoveImpossible,
+		"a rollback only moves mons: remove the label %s from the namespace", v1alpha1.MonMigrationLabel)
+}
+
+// nodeAway is method.NodeAway if all mons get other addresses. A mon that no longer answers is of no use to a node.
+func nodeAway(f method.Input, mon inventory.Daemon) reason.Reason {
+	isOfAll := changesAllMons(f, mon) || f.RookMemory.MonHost.Changing
+	if !isOfAll || isLost(f, mon) {
+		return reason.Reason{}
 	}
-	return reason.Reason{}
+	return method.NodeAway(f, mon)
 }
 
 // moveObstacle returns why the method in-place is not possible, whether the namespace has chosen it or not.
 func moveObstacle(f method.Input) reason.Reason {
+	why := unmetRequirement(f)
+	if why == "" && f.MoveSupport.Missing != "" {
+		why = "install " + f.MoveSupport.Missing
+	}
+	return method.When(why != "", reason.MoveImpossible, "%s", why)
+}
+
+// unmetRequirement returns the lasting property of the cluster that excludes a move, or "". Only these select the other
+// method. For anything else, such as a missing policy or a blocked connection, the migration waits.
+func unmetRequirement(f method.Input) string {
 	replacesEarly := !f.Failover.Off && f.Failover.Timeout > 0 && f.Failover.Timeout < minMonTimeout
 	hasOldPort := slices.ContainsFunc(f.Mons(), func(mon inventory.Daemon) bool {
 		return !slices.Contains([]uint16{0, rook.MonPortV1, rook.MonPortV2}, mon.Port)
 	})
 	why := ""
 	switch {
-	case f.MissingForMoves != "":
-		why = "install " + f.MissingForMoves
+	case f.MoveSupport.IsTooOld:
+		why = "it needs " + f.MoveSupport.Missing
 	case f.Settings.NoProbes:
-		why = "--connect-to-mons of the manager is false, so it cannot check the new address"
+		why = "--connect-to-daemons of the manager is false, so it cannot check the new address"
 	case f.Cluster.MonCount < method.MinMons:
 		why = fmt.Sprintf("spec.mon.count is %d: set it to %d", f.Cluster.MonCount, method.MinMons)
 	case f.Failover.Stretch:
@@ -81,7 +95,7 @@ func moveObstacle(f method.Input) reason.Reason {
 			"Rook would replace a mon after %s: set spec.healthCheck.daemonHealth.mon.timeout to at least %s",
 			f.Failover.Timeout, minMonTimeout)
 	}
-	return method.When(why != "", reason.MoveImpossible, "%s", why)
+	return why
 }
 
 // noTarget returns why the mon has no address to move to.

@@ -172,7 +172,7 @@ func replacementTimeout(f method.Input) time.Duration { return f.Failover.Timeou
 
 // stop returns the step that stops a mon, for the first time or again.
 func stop(f method.Input, mon inventory.Daemon, attempt inventory.Migration) method.Step {
-	attempt.Since = f.Now.UTC().Truncate(time.Second)
+	attempt.Since = f.Timestamp()
 	attempt.Generation = mon.Rollout.Generation
 	attempt.RetryAt = time.Time{}
 	attempt.Newest = ""

@@ -15,8 +15,12 @@ var (
 	// beforeStop has to pass before a mon is stopped. What needs an admin comes first.
 	beforeStop = slices.Concat(
 		method.Lasting(method.Off, noFailover, method.Restricted, method.ProviderProblem, method.OutsideNetwork,
-			failedBefore),
-		method.OfDaemon(method.Blocked), method.Passing(method.Skipped), afterMon)
+			failedBefore, replacesEarly),
+		method.OfDaemon(method.Blocked), method.Passing(method.Skipped), afterMon,
+		method.AfterReconcile(method.NodeAway))
+	// beforeEviction has to pass before a mon restarts. beforeStop includes it.
+	beforeEviction = slices.Concat(
+		method.Passing(method.Off, replacesEarly, method.FailoverRunning, method.MonCount, otherMonsWrong), method.Calm)
 	// afterMon has to pass after a mon was replaced, before the next one is stopped.
 	afterMon = slices.Concat(method.Passing(method.FailoverRunning, method.MonCount, otherMonsWrong), method.Calm)
 )
@@ -68,4 +72,14 @@ func otherMonsWrong(f method.Input, _ inventory.Daemon) reason.Reason {
 		}
 	}
 	return reason.Reason{}
+}
+
+// replacesEarly reports a timeout with which Rook would replace a mon that only restarts. By default it demands 90 s:
+// a restart took up to 54 s (measured with Rook 1.20.6).
+func replacesEarly(f method.Input, _ inventory.Daemon) reason.Reason {
+	least := 3 * f.Settings.Settle
+	isTooShort := !f.Failover.Off && f.Failover.Timeout > 0 && f.Failover.Timeout < least
+	return method.When(isTooShort && !f.IsByHand, reason.NoFailover,
+		"after %s, it would also replace a mon that only restarts: set "+
+			"spec.healthCheck.daemonHealth.mon.timeout to at least %s", f.Failover.Timeout, least)
 }

@@ -5,7 +5,10 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"time"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -34,14 +37,26 @@ func (Method) Rank(f method.Input, mon inventory.Daemon) method.Rank {
 	return method.RankMon
 }
 
-// Needs implements method.Interface.
-func (Method) Needs(method.Input) method.Needs { return method.Needs{} }
+// Needs implements method.Interface. Each step that reads pods or nodes also needs a healthy cluster.
+func (m Method) Needs(f method.Input) method.Needs {
+	isDue := f.MethodFor(rook.Mon) == m && slices.ContainsFunc(f.Mons(), f.Remains)
+	if !isDue && !f.RookMemory.MonRestarts.NeedsFinal {
+		return method.Needs{}
+	}
+	if _, isBlocked := method.First(f, inventory.Daemon{}, beforeEviction); isBlocked {
+		return method.Needs{}
+	}
+	return method.Needs{Pods: []string{rook.MonApp}, Nodes: true}
+}
 
 // Preconditions implements method.Interface.
 func (Method) Preconditions(method.Input, inventory.Daemon) []method.Precondition { return beforeStop }
 
 // Begin implements method.Interface.
 func (Method) Begin(f method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
+	if step, why := restartsBefore(f, mon); why.Code != "" {
+		return step, why
+	}
 	return stop(f, mon, mon.Export.Migration), reason.Reason{Code: reason.MonStopped}
 }
 
@@ -82,33 +97,58 @@ func (Method) Outlook(f method.Input, daemons int) method.Outlook {
 	const replacing = 22 * time.Second
 	return method.Outlook{
 		Name: v1alpha1.MonMigrationReplace, How: "replaced by Rook", HowUnderWay: "being replaced",
-		Replaces: true, WorksByHand: true,
+		Replaces: true, WorksByHand: true, Steps: daemons + restartsLeft(f, daemons), AtOnce: 1,
 		Duration: time.Duration(daemons) * (f.Failover.Timeout + f.Failover.Interval + replacing),
 		Obstacle: cmp.Or(
 			method.When(!f.Cluster.WantsGlobalIPs(), reason.NoFailover, "a rollback only moves mons in place"),
-			noFailover(f, inventory.Daemon{})),
+			noFailover(f, inventory.Daemon{}), replacesEarly(f, inventory.Daemon{})),
 		Effects: fmt.Sprintf(
 			"Rook replaces a mon %s after it was stopped (spec.healthCheck.daemonHealth.mon.timeout, or "+
 				"ROOK_MON_OUT_TIMEOUT of its operator). If the mon is not replaced %s later, it is started again. The "+
 				"other mons keep the quorum, so clients continue. Ceph reports MON_DOWN, so silence alerts for it. "+
 				"Clients outside of the cluster that are configured with ClusterIPs of mons need the global IPs "+
-				"afterwards.", f.Failover.Timeout, f.Settings.Slack),
+				"afterwards. Before the first replacement and after the last, all mons but one restart. That keeps "+
+				"Ceph from giving one ID to two clients, which loses writes.", f.Failover.Timeout, f.Settings.Slack),
 	}
 }
 
 // DryRun implements method.Interface.
 func (Method) DryRun(ctx context.Context, w method.Writer, f method.Input, step method.Step) error {
+	if step.Action == method.Evict {
+		return method.EvictPod(ctx, client.NewDryRunClient(w.Client), f.Namespace, step.Pod)
+	}
 	return w.DryRun(ctx, f, step)
 }
 
 // Execute implements method.Interface.
-func (Method) Execute(ctx context.Context, w method.Writer, f method.Input, step method.Step) error {
-	if step.Action == method.StopMon {
-		after := f.RookMemory
-		after.MonHost = v1alpha1.MonHost{Changing: true}
+func (m Method) Execute(ctx context.Context, w method.Writer, f method.Input, step method.Step) error {
+	after := f.RookMemory
+	switch step.Action {
+	case BeginRestarts:
+		// No mon must restart for a replacement that is denied.
+		if err := w.DryRun(ctx, f, method.Step{Action: method.StopMon, Daemon: step.Daemon}); err != nil {
+			return err
+		}
+		fallthrough
+	case NoteRestarts:
+		after.MonRestarts = step.MonRestarts
+		return w.WriteMemory(ctx, f, after)
+	case method.Evict:
+		if err := m.DryRun(ctx, w, f, step); err != nil {
+			return err
+		}
+		after.MonRestarts = step.MonRestarts
 		if err := w.WriteMemory(ctx, f, after); err != nil {
 			return err
 		}
+		return method.EvictPod(ctx, w.Client, f.Namespace, step.Pod)
+	case method.StopMon:
+		after.MonHost = v1alpha1.MonHost{Changing: true}
+		after.MonRestarts.NeedsFinal = true
+		if err := w.WriteMemory(ctx, f, after); err != nil {
+			return err
+		}
+	default:
 	}
 	return w.Execute(ctx, f, step)
 }

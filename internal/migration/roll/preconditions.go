@@ -1,5 +1,7 @@
 package roll
 
+import "github.com/rook-clusterset/rook-clusterset/internal/reach"
+
 import (
 	"slices"
 	"time"
@@ -12,13 +14,13 @@ import (
 
 var (
 	beforeRestart = slices.Concat(
-		method.OfDaemon(method.Blocked, failedBefore), method.AfterReconcile(notRewritten),
+		method.OfDaemon(method.Blocked, failedBefore), method.AfterReconcile(notRewritten, paused),
 		method.Passing(method.Skipped),
 		method.Calm)
 	beforeGlobalIP = slices.Concat(
-		method.Lasting(method.Off, method.Restricted, method.ProviderProblem, method.OutsideNetwork),
+		method.Lasting(method.Off, method.Restricted, method.ProviderProblem, method.OutsideNetwork, osdFailedBefore),
 		method.AfterReconcile(monHostUnwritten),
-		beforeRestart)
+		beforeRestart, method.OfDaemon(method.RouteProblem), method.Passing(notChecked))
 	beforeRollback = slices.Concat(method.Lasting(method.Off), beforeRestart)
 	// beforeDisabling is for an MDS or mgr of a disabled type. It also gets its pod IP if the migration is off.
 	beforeDisabling = slices.Concat(method.Lasting(method.Mistake), beforeRestart)
@@ -30,19 +32,44 @@ func failedBefore(f method.Input, d inventory.Daemon) reason.Reason {
 	if d.Daemon.Type == rook.OSD || f.LeavesGlobalIP(d) {
 		return reason.Reason{}
 	}
-	at := f.RetryAt(d.Daemon.Type)
+	return delayed(f, d.Daemon.Type)
+}
+
+// osdFailedBefore is failedBefore for OSDs. It is checked once for all, because there can be thousands.
+func osdFailedBefore(f method.Input, d inventory.Daemon) reason.Reason {
+	if d.Daemon.Type != rook.OSD {
+		return reason.Reason{}
+	}
+	return delayed(f, rook.OSD)
+}
+
+func delayed(f method.Input, kind rook.Type) reason.Reason {
+	at := f.RetryAt(kind)
 	return method.When(f.Now.Before(at), reason.NotStarted, "the next try is after %s", method.Clock(at))
 }
 
-// monHostUnwritten lets an MDS or mgr wait for the new addresses of the mons, so that it restarts only once.
-func monHostUnwritten(f method.Input, d inventory.Daemon) reason.Reason {
-	return method.When(!d.Daemon.Type.IsMonOrOSD() && f.AwaitsMonHost(), reason.ClusterNotReady,
+// paused waits for the reconcile that the end of a pause starts.
+func paused(f method.Input, _ inventory.Daemon) reason.Reason {
+	return method.When(f.Cluster.Paused(), reason.ClusterNotReady, "its pause ends")
+}
+
+// notChecked reports a daemon that has changed since the leader checked the addresses.
+func notChecked(f method.Input, d inventory.Daemon) reason.Reason {
+	return method.When(f.Route(d).Verdict == reach.NotChecked, reason.Settling, "its address was not checked yet")
+}
+
+// monHostUnwritten lets a daemon wait for the new addresses of the mons, so that it starts with them.
+func monHostUnwritten(f method.Input, _ inventory.Daemon) reason.Reason {
+	return method.When(f.AwaitsMonHost(), reason.ClusterNotReady,
 		"it has to write the new addresses of the mons")
 }
 
 // notRewritten reports a daemon that was annotated, but whose address admission did not change.
 func notRewritten(f method.Input, d inventory.Daemon) reason.Reason {
 	asked, wanted := d.Export.Asked, f.TargetOf(d).IP
+	if asked.Stage == inventory.Marking || asked.Stage == inventory.Marked {
+		return reason.Reason{}
+	}
 	return method.When(asked.For == wanted && f.Now.Sub(f.Noted(asked.At)) < rewriteInterval, reason.NotRewritten,
 		"at %s", method.Clock(asked.At))
 }

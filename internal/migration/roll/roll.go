@@ -5,10 +5,14 @@ package roll
 import (
 	"cmp"
 	"context"
+	"slices"
+	"strings"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
+	"github.com/rook-clusterset/rook-clusterset/internal/reach"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
@@ -27,10 +31,12 @@ func (Method) Takes(method.Input, inventory.Daemon) bool { return true }
 // Rank implements method.Interface.
 func (Method) Rank(f method.Input, d inventory.Daemon) method.Rank {
 	switch {
-	case cmp.Or(method.Blocked(f, d), failedBefore(f, d)).Code != "":
+	case cmp.Or(method.Blocked(f, d), failedBefore(f, d), method.RouteProblem(f, d)).Code != "":
 		return method.RankBlocked
 	case f.LeavesGlobalIP(d):
 		return method.RankBackToPodIP
+	case len(f.Routes) >= method.MaxRoutes && f.Route(d).Verdict == reach.NotChecked:
+		return method.RankNotChecked
 	case d.Daemon.Type == rook.OSD:
 		return method.RankOSD
 	}
@@ -38,7 +44,29 @@ func (Method) Rank(f method.Input, d inventory.Daemon) method.Rank {
 }
 
 // Needs implements method.Interface.
-func (Method) Needs(method.Input) method.Needs { return method.Needs{} }
+func (Method) Needs(f method.Input) method.Needs {
+	return method.Needs{Routes: slices.Concat(f.RoutesTo(unconfirmed(f)), f.RoutesTo(Due(f)))}
+}
+
+// Due returns the daemons that could restart now if their addresses work. The next one is first. The others follow
+// host by host, so that method.MaxRoutes divides few hosts.
+func Due(f method.Input) []inventory.Daemon {
+	f.Routes = nil
+	remaining := f.Remaining()
+	if len(remaining) == 0 || remaining[0].Daemon.Type == rook.Mon {
+		return nil
+	}
+	next := remaining[0]
+	if _, isBlocked := method.First(f, next, Method{}.Preconditions(f, next)); isBlocked {
+		return nil
+	}
+	slices.SortStableFunc(remaining[1:], func(a, b inventory.Daemon) int {
+		return strings.Compare(a.Rollout.Host, b.Rollout.Host)
+	})
+	return inventory.Filter(remaining, func(d inventory.Daemon) bool {
+		return d.Daemon.Type != rook.Mon && method.Blocked(f, d).Code == ""
+	})
+}
 
 // Preconditions implements method.Interface.
 func (Method) Preconditions(f method.Input, d inventory.Daemon) []method.Precondition {
@@ -74,15 +102,21 @@ func (Method) Continue(f method.Input) (method.Step, reason.Reason) {
 		step.Exception = method.NotServing
 		return step, why
 	}
-	return method.Step{}, reason.Reason{}
+	if step, why := takeBack(f); why.Code != "" {
+		return step, why
+	}
+	return confirm(f)
 }
 
 // UnderWay implements method.Interface. One write is the whole change.
 func (Method) UnderWay(method.Input) (method.Progress, bool) { return method.Progress{}, false }
 
 // Outlook implements method.Interface.
-func (Method) Outlook(method.Input, int) method.Outlook {
-	return method.Outlook{How: "restarts once", WorksByHand: true}
+func (Method) Outlook(_ method.Input, daemons int) method.Outlook {
+	return method.Outlook{
+		Name: v1alpha1.OSDMigrationOneAtATime, How: "restarts once", WorksByHand: true, Steps: daemons, AtOnce: 1,
+		Effects: "One restarts at a time, and the next waits until no PG is degraded.",
+	}
 }
 
 // DryRun implements method.Interface.
@@ -92,5 +126,11 @@ func (Method) DryRun(ctx context.Context, w method.Writer, f method.Input, step 
 
 // Execute implements method.Interface.
 func (Method) Execute(ctx context.Context, w method.Writer, f method.Input, step method.Step) error {
+	switch {
+	case step.Action == Confirm:
+		return storeConfirmed(ctx, w, step.Daemons)
+	case len(step.Daemons) > 0:
+		return writePodIPs(ctx, w, f, step.Daemons)
+	}
 	return w.Execute(ctx, f, step)
 }

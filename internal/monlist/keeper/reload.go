@@ -104,7 +104,7 @@ func (k *Keeper) reload(
 	if err := k.write(ctx, cluster, change); err != nil {
 		return err
 	}
-	return k.requestReload(ctx, cluster)
+	return k.RequestReconcile(ctx, cluster)
 }
 
 // followToken records since when the peer token is correct. It reads the CephCluster after the memory, and only writes
@@ -153,8 +153,9 @@ func (k *Keeper) write(ctx context.Context, cluster inventory.Cluster, change st
 	return k.store.WriteRookMemory(ctx, cluster, change)
 }
 
-// requestReload creates and deletes a ConfigMap that the CephCluster controls. Rook reconciles after such a deletion.
-func (k *Keeper) requestReload(ctx context.Context, cluster inventory.Cluster) error {
+// RequestReconcile creates and deletes a ConfigMap that the CephCluster controls. Rook reconciles after such a
+// deletion.
+func (k *Keeper) RequestReconcile(ctx context.Context, cluster inventory.Cluster) error {
 	key := cluster.Namespace + "/" + v1alpha1.ReloadName
 	signal := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{
 		Namespace:       cluster.Namespace,

@@ -25,7 +25,7 @@ func TestReloadConfigMapIsControlledByTheCephCluster(t *testing.T) {
 			return c.Create(ctx, o, opts...)
 		},
 	}).Build()
-	require.NoError(t, New(nil, nil, api, api).requestReload(t.Context(), fixture.TheCluster))
+	require.NoError(t, New(nil, nil, api, api).RequestReconcile(t.Context(), fixture.TheCluster))
 	require.Equal(t, []metav1.OwnerReference{inventory.ControlledBy(fixture.TheCluster)}, created.OwnerReferences)
 	require.Equal(t, v1alpha1.Manager, created.Labels[v1alpha1.ManagedByLabel])
 	err := api.Get(t.Context(), client.ObjectKeyFromObject(created), &corev1.ConfigMap{})

@@ -213,6 +213,11 @@ spec:
                           description: For is the new global IP. It is empty for the
                             pod IP.
                           type: string
+                        stage:
+                          description: Stage is written, marking or marked until the
+                            leader has seen that an OSD, MDS or mgr works at the new
+                            address.
+                          type: string
                       type: object
                     formerIP:
                       description: FormerIP is the address that the daemon still advertises,
@@ -220,7 +225,7 @@ spec:
                       type: string
                     migration:
                       description: Migration is the progress of the replacement of
-                        a mon. An MDS or mgr has only failed and retryAt.
+                        a mon. Another daemon has only failed and retryAt.
                       properties:
                         failed:
                           description: Failed is how often the migration failed.
@@ -334,6 +339,43 @@ spec:
                         x-kubernetes-list-type: atomic
                       written:
                         description: Written is when Rook had written them.
+                        format: date-time
+                        type: string
+                    type: object
+                  monRestarts:
+                    description: MonRestarts is the progress of the restarts before
+                      and after the replacement of mons.
+                    properties:
+                      evicted:
+                        description: Evicted is the time of the last eviction.
+                        format: date-time
+                        type: string
+                      isFinal:
+                        description: IsFinal is true for the round after the last
+                          replacement.
+                        type: boolean
+                      needsFinal:
+                        description: NeedsFinal is true from the first replacement
+                          until the final round has ended.
+                        type: boolean
+                      pods:
+                        description: Pods has the UIDs of the pods that the mons had
+                          at that time.
+                        items:
+                          description: |-
+                            UID is a type that holds unique ID values, including UUIDs.  Because we
+                            don't ONLY use UUIDs, this is an alias to string.  Being a type captures
+                            intent and helps make sure that UIDs and names do not get conflated.
+                          type: string
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      quorumSince:
+                        description: QuorumSince is when the leader first saw all
+                          mons in quorum after that.
+                        format: date-time
+                        type: string
+                      since:
+                        description: Since is when the round began.
                         format: date-time
                         type: string
                     type: object

@@ -1,6 +1,6 @@
 {{- if .Values.enabled }}
-# After all mons have new addresses, rook-clusterset restarts the mgrs. Admission does not see the labels of an evicted pod, so this policy
-# goes by its name.
+# rook-clusterset restarts mons around their replacement, and the mgrs after all mons have new addresses. Admission does not see the labels
+# of an evicted pod, so this policy goes by its name.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -22,8 +22,8 @@ spec:
   validations:
     - expression: namespaceObject.metadata.?labels[?'rook-clusterset.io/enabled'].orValue('') == 'true'
       message: rook-clusterset may only evict pods in enabled namespaces. Label the namespace rook-clusterset.io/enabled=true
-    - expression: request.name.matches('^rook-ceph-mgr-[a-z]-')
-      message: rook-clusterset may only evict the pods of mgrs
+    - expression: request.name.matches('^rook-ceph-(mgr-[a-z]|mon-[a-z]+)-')
+      message: rook-clusterset may only evict the pods of mgrs and mons
     - expression: "!dyn(object).?deleteOptions.?gracePeriodSeconds.hasValue()"
       message: rook-clusterset may not change the grace period of a pod
 ---

@@ -121,9 +121,18 @@ spec:
         request.operation == 'DELETE' || has(object.metadata.labels) &&
         'rook-clusterset.io/managed' in object.metadata.labels &&
         object.metadata.labels['rook-clusterset.io/managed'] == 'true'
+    # The one write of a Service of Rook: a mon that moves back to its ClusterIP has to be an endpoint before its pod is Ready.
+    - name: publishesMon
+      expression: >-
+        request.operation == 'UPDATE' && request.name.matches('^rook-ceph-mon-[a-z]+$') &&
+          oldObject.metadata.?ownerReferences.orValue([]).exists(o, o.kind == 'CephCluster' && o.apiVersion.startsWith('ceph.rook.io/')) &&
+          object.spec.?publishNotReadyAddresses.orValue(false) &&
+          [[dyn(object).spec, dyn(oldObject).spec], [dyn(object).metadata, dyn(oldObject).metadata]].all(pair, pair.all(fields,
+            fields.all(k, k in ['publishNotReadyAddresses', 'managedFields', 'resourceVersion'] ||
+              k in pair[0] && k in pair[1] && pair[0][k] == pair[1][k])))
     # The spec of a Service that is taken over must not change.
     - name: keepsSpec
-      expression: request.operation == 'DELETE' || variables.createdByRook && object.spec == oldObject.spec
+      expression: request.operation == 'DELETE' || variables.publishesMon || variables.createdByRook && object.spec == oldObject.spec
     - name: daemonType
       expression: request.name.substring(10, 13)
     # A map makes it possible to compare all fields, also those that later versions of Kubernetes add.
@@ -134,9 +143,9 @@ spec:
   validations:
     - expression: request.operation == 'DELETE' || variables.enabled
       message: rook-clusterset may only write Services in enabled namespaces. Label the namespace rook-clusterset.io/enabled=true
-    - expression: request.name.matches('^rook-ceph-(osd-(0|[1-9][0-9]{0,8})|mds-.+-[a-z]+|mgr-[a-z])$')
+    - expression: variables.publishesMon || request.name.matches('^rook-ceph-(osd-(0|[1-9][0-9]{0,8})|mds-.+-[a-z]+|mgr-[a-z])$')
       message: rook-clusterset may only write the Services of OSDs, MDS daemons and mgrs
-    - expression: (variables.wasManaged || variables.createdByRook) && variables.isManaged
+    - expression: variables.publishesMon || (variables.wasManaged || variables.createdByRook) && variables.isManaged
       message: rook-clusterset may only write Services with the label rook-clusterset.io/managed=true
     - expression: >-
         variables.keepsSpec || (object.spec.type == 'ClusterIP' &&

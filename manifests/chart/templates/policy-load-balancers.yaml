@@ -196,7 +196,7 @@ spec:
           k == 'ipFamilyPolicy' && variables.spec[k] == 'SingleStack' ||
           k == 'sessionAffinity' && variables.spec[k] == 'None' ||
           k == 'internalTrafficPolicy' && variables.spec[k] == 'Cluster' ||
-          k == 'publishNotReadyAddresses' && variables.daemonType == 'osd')
+          k == 'publishNotReadyAddresses' && variables.daemonType in ['mon', 'osd'])
       message: rook-clusterset may not set externalIPs, another loadBalancerIP than the address, or other fields that a daemon does not need
     # kube-proxy does not serve an address of another family.
     - expression: >-

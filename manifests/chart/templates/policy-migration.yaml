@@ -79,9 +79,10 @@ spec:
     - name: askedAddress
       expression: variables.asked.split(' ')[0]
     - name: rollsBackOSD
-      expression: >-
-        variables.daemonType == 'osd' && variables.askedAddress == 'pod-ip' &&
-        namespaceObject.metadata.?labels[?'rook-clusterset.io/rollback'].orValue('') == 'true'
+      expression: variables.daemonType == 'osd' && variables.askedAddress == 'pod-ip'
+    # Without this label, Rook writes the Deployment in its next reconcile.
+    - name: removableLabel
+      expression: "variables.daemonType == 'osd' && variables.asked == 'next-update' ? 'app.kubernetes.io/created-by' : ''"
     # Patterns of an IP address, of the flags that the webhook writes, and of keys that Rook, Kubernetes or rook-clusterset read.
     - name: address
       expression: "'([0-9]{1,3}([.][0-9]{1,3}){3}|[0-9a-f]{0,4}(:[0-9a-f]{0,4}){2,7})'"
@@ -124,9 +125,11 @@ spec:
     - expression: >-
         variables.scaled ||
         [{'now': variables.now.metadata.?labels.orValue({}), 'before': variables.before.metadata.?labels.orValue({})}].all(labels,
-          labels.before.all(k, k in labels.now && labels.now[k] == labels.before[k]) &&
+          labels.before.all(k, k in labels.now ? labels.now[k] == labels.before[k] : k == variables.removableLabel) &&
           labels.now.all(k, k in labels.before || !k.matches(variables.reservedKey)))
-      message: rook-clusterset may only add labels to a Deployment, and none that Rook, Kubernetes or rook-clusterset read
+      message: >-
+        rook-clusterset may only add labels to a Deployment, and none that Rook, Kubernetes or rook-clusterset read. It may only remove
+        app.kubernetes.io/created-by, from an OSD that it marks with next-update
     - expression: >-
         variables.scaled ||
         [{'now': variables.now.metadata.?annotations.orValue({}), 'before': variables.before.metadata.?annotations.orValue({})}].all(notes,
@@ -195,7 +198,7 @@ spec:
               ['--public-addr=$(ROOK_POD_IP)']))))
       message: >-
         rook-clusterset may only change the address flags of the daemon's own container, to an IP address or to the pod IP. It may only
-        remove those of an OSD, in a namespace with the label rook-clusterset.io/rollback=true
+        remove those of an OSD, with pod-ip in the annotation rook-clusterset.io/asked
     - expression: >-
         variables.scaled ||
         variables.containers.all(c, c.now.?env.orValue([]) == c.before.?env.orValue([]) ||

@@ -32,10 +32,10 @@ spec:
     - expression: >-
         request.operation != 'CREATE' ||
         namespaceObject.metadata.?labels[?'rook-clusterset.io/enabled'].orValue('') == 'true' &&
-        namespaceObject.metadata.?labels[?'rook-clusterset.io/mon-migration'].orValue('') == 'in-place'
+        namespaceObject.metadata.?labels[?'rook-clusterset.io/mon-migration'].orValue('') != 'replace'
       message: >-
-        rook-clusterset may only create a MonMove in namespaces with the labels rook-clusterset.io/enabled=true and
-        rook-clusterset.io/mon-migration=in-place
+        rook-clusterset may only create a MonMove in namespaces with the label rook-clusterset.io/enabled=true, and without
+        rook-clusterset.io/mon-migration=replace
     - expression: >-
         request.operation == 'DELETE' || ['finalizers', 'ownerReferences'].all(k,
           variables.now.metadata[?k].orValue([]) == (variables.before == null ? [] : variables.before.metadata[?k].orValue([])))

@@ -36,15 +36,16 @@ rules:
     resources: [mutatingadmissionpolicies, mutatingadmissionpolicybindings]
     resourceNames: [rook-clusterset-move-mon]
     verbs: [get]
-  # The pod of a mon has the result of its move. The mgrs are restarted after all mons have new addresses, and policy-evictions.yaml
-  # restricts the evictions to them.
+  # The pod of a mon has the result of its move, and other daemons are checked at their pod IPs. A migration restarts mons and mgrs, and
+  # policy-evictions.yaml restricts the evictions to them.
   - apiGroups: [""]
     resources: [pods]
     verbs: [list]
   - apiGroups: [""]
     resources: [pods/eviction]
     verbs: [create]
-  # The Services of mons belong to Rook, and are only read. Those of other daemons are written. policy-exports.yaml restricts these writes.
+  # The Services of mons belong to Rook, and only get publishNotReadyAddresses. Those of other daemons are written.
+  # policy-exports.yaml restricts these writes.
   - apiGroups: [""]
     resources: [services]
     verbs: [get, list, watch, create, patch, delete]
@@ -120,11 +121,11 @@ rules:
   - apiGroups: [events.k8s.io]
     resources: [events]
     verbs: [create, patch]
-  {{- if .Values.loadBalancer.cidrs }}
-  # The range of a namespace must not contain a node or its pods.
+  # The last mon of a migration waits for nodes that are not Ready. The range of a namespace must not contain a node or its pods.
   - apiGroups: [""]
     resources: [nodes]
     verbs: [list]
+  {{- if .Values.loadBalancer.cidrs }}
   {{- if eq .Values.loadBalancer.mode "routed" }}
   # kube-proxy serves the address in the status of a routed Service. policy-load-balancers.yaml restricts this write.
   - apiGroups: [""]

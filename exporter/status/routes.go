@@ -1,0 +1,140 @@
+package status
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/reach"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/store"
+)
+
+const (
+	// routesPerRound limits the daemons of a cluster that are checked in turn in one reachInterval. As many again are
+	// checked because they have failed. So each of 1,000 OSDs is checked about every 11 minutes.
+	routesPerRound = 32
+	// maxRouteFailures is the number of failed checks in a row after which a daemon counts as unreachable.
+	maxRouteFailures = 2
+)
+
+// Routes has the checks of the OSDs, MDS daemons and mgrs of a namespace that advertise their global IPs.
+type Routes map[reach.Route]RouteChecks
+
+// RouteChecks are the checks of one daemon.
+type RouteChecks struct {
+	// Age is the number of rounds since the last check, and Failures that of the failed checks in a row.
+	Age, Failures int
+	IsChecked     bool
+}
+
+// checkRoutes checks some daemons of each enabled namespace. That only changes what the status reports.
+func (r *Reach) checkRoutes(ctx context.Context) {
+	namespaces, err := r.view.EnabledNamespaces(ctx)
+	if err != nil {
+		r.log.Error(err, "Failed to find the daemons to connect to")
+		return
+	}
+	all := map[string]Routes{}
+	for _, namespace := range namespaces {
+		if all[namespace], err = r.checkRound(ctx, namespace); err != nil && ctx.Err() == nil {
+			r.log.Error(err, "Failed to check the addresses of daemons", "namespace", namespace)
+		}
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for namespace, routes := range all {
+		if !maps.Equal(routes.unreachable(nil), r.routes[namespace].unreachable(nil)) {
+			r.store.Notify(namespace)
+		}
+	}
+	r.routes = all
+}
+
+// checkRound returns the checks after one more round. It also returns them with an error.
+func (r *Reach) checkRound(ctx context.Context, namespace string) (Routes, error) {
+	before := r.Routes(namespace)
+	snapshot, err := r.view.Snapshot(ctx, namespace)
+	if err != nil {
+		return before, err
+	}
+	routes := before.aged(snapshot)
+	results, err := reach.Checker{Connect: r.connect, PodIPs: r.view.PodIPs}.Check(ctx, routes.due())
+	routes.add(results)
+	return routes, err
+}
+
+// aged returns the checks of the daemons in the snapshot, one round later.
+func (r Routes) aged(snapshot inventory.Snapshot) Routes {
+	routes := Routes{}
+	for _, d := range snapshot.Daemons {
+		if d.Daemon.Type != rook.Mon && d.AtGlobalIP() {
+			route := reach.RouteTo(snapshot.ClusterOrSettings(), d.Observed)
+			checks := r[route]
+			checks.Age++
+			routes[route] = checks
+		}
+	}
+	return routes
+}
+
+// due returns the routes that were not checked for longest, and those that have failed.
+func (r Routes) due() (due []reach.Route) {
+	oldestFirst := slices.SortedFunc(maps.Keys(r), func(a, b reach.Route) int { return r[b].Age - r[a].Age })
+	for i, route := range oldestFirst {
+		if i < routesPerRound || r[route].Failures > 0 && len(due) < 2*routesPerRound {
+			due = append(due, route)
+		}
+	}
+	return due
+}
+
+func (r Routes) add(results map[reach.Route]reach.Result) {
+	for route, result := range results {
+		switch result.Verdict {
+		case reach.NotChecked:
+		case reach.Fails:
+			r[route] = RouteChecks{IsChecked: true, Failures: r[route].Failures + 1}
+		case reach.Works, reach.Unknown:
+			r[route] = RouteChecks{IsChecked: true}
+		}
+	}
+}
+
+// unreachable returns the daemons with reason.DaemonUnreachable, as the status has them. A new leader keeps those of
+// the stored status until it has a result of its own.
+func (r Routes) unreachable(stored map[string]reason.Code) map[string]reason.Code {
+	if r == nil {
+		return nil
+	}
+	states := map[string]reason.Code{}
+	for key, code := range stored {
+		if code == reason.DaemonUnreachable {
+			states[key] = code
+		}
+	}
+	for route, checks := range r {
+		switch key := store.Key(route.Daemon.Name()); {
+		case checks.Failures >= maxRouteFailures:
+			states[key] = reason.DaemonUnreachable
+		case checks.IsChecked && checks.Failures == 0:
+			delete(states, key)
+		}
+	}
+	return states
+}
+
+// Routes returns the checks of a namespace. It is nil only if r is nil.
+func (r *Reach) Routes(namespace string) Routes {
+	if r == nil {
+		return nil
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if found := r.routes[namespace]; found != nil {
+		return found
+	}
+	return Routes{}
+}

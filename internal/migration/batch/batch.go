@@ -1,0 +1,105 @@
+// Package batch is the method that leaves the restarts of OSDs to Rook. It marks their Deployments and starts one
+// reconcile. Rook asks Ceph which OSDs are ok to stop, and updates those together. Admission gives each its address in
+// that update.
+package batch
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/roll"
+	"github.com/rook-clusterset/rook-clusterset/internal/reach"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// Method implements method.Interface. The first OSD, and each that Rook skips, restarts as with roll.Method, which
+// also checks all OSDs after their restarts.
+type Method struct{ roll.Method }
+
+// minOSDs is the number of OSDs from which Rook asks Ceph before it stops one.
+const minOSDs = 3
+
+// minMarked is the number of OSDs from which a reconcile saves time.
+const minMarked = 2
+
+// IsFor implements method.Interface.
+func (Method) IsFor(kind rook.Type) bool { return kind == rook.OSD }
+
+// IsSelected implements method.Interface.
+func (Method) IsSelected(f method.Input) bool { return !f.IsByHand && excludedBy(f) == "" }
+
+// excludedBy returns the setting because of which OSDs restart one at a time, or "".
+func excludedBy(f method.Input) string {
+	switch {
+	case f.Cluster.Settings.OSDMethod != "":
+		return "the namespace has the label " + v1alpha1.OSDMigrationLabel
+	case f.OSDUpdates.IgnoresCeph != "":
+		return "with " + f.OSDUpdates.IgnoresCeph + ", Rook would stop OSDs that Ceph needs"
+	case f.Settings.NoProbes:
+		return "--connect-to-daemons of the manager is false"
+	}
+	return ""
+}
+
+// whyRookDoesNotAsk returns why Rook would stop the OSDs of this cluster without asking Ceph, or "".
+func whyRookDoesNotAsk(f method.Input) string {
+	osds := f.OSDs()
+	isElsewhere := func(d inventory.Daemon) bool { return d.Rollout.Host != osds[0].Rollout.Host }
+	switch {
+	case len(osds) < minOSDs:
+		return fmt.Sprintf("with fewer than %d OSDs, Rook would not ask Ceph", minOSDs)
+	case !slices.ContainsFunc(osds, isElsewhere) && rook.OlderThan(f.Cluster.RookVersion, rook.MinOKToStopOnOneHost):
+		return "with all OSDs on one host, this release of Rook would not ask Ceph"
+	}
+	return ""
+}
+
+// Needs implements method.Interface.
+func (m Method) Needs(f method.Input) method.Needs {
+	routes := f.RoutesTo(inventory.Filter(f.Daemons, inventory.Daemon.IsMarked))
+	if m.IsSelected(f) && len(roll.Due(f)) > 0 {
+		routes = append(routes, f.RoutesTo(firstMigrated(f))...)
+	}
+	return method.Needs{Routes: routes}
+}
+
+// firstMigrated returns an OSD that is at its target, or none.
+func firstMigrated(f method.Input) []inventory.Daemon {
+	migrated := inventory.Filter(f.OSDs(), func(d inventory.Daemon) bool {
+		return !f.Cluster.IsOffTarget(d) && !d.Rollout.HostNetwork
+	})
+	return migrated[:min(len(migrated), 1)]
+}
+
+// isForRook returns whether Rook can restart an OSD. It cannot if it was asked to before. An OSD that has lost its
+// global IP already takes the new one in each update of Rook.
+func isForRook(f method.Input, d inventory.Daemon) bool {
+	target, asked := f.TargetOf(d), d.Export.Asked
+	wasSkipped := asked.Stage == inventory.Marked && asked.For == target.IP
+	hasDrifted := d.Address.IsValid() && target.Kind == inventory.GlobalIP
+	return d.Daemon.Type == rook.OSD && !wasSkipped && !hasDrifted
+}
+
+// Begin implements method.Interface.
+func (m Method) Begin(f method.Input, next inventory.Daemon) (method.Step, reason.Reason) {
+	works := func(d inventory.Daemon) bool { return f.Route(d).Verdict == reach.Works }
+	osds := inventory.Filter(roll.Due(f), func(d inventory.Daemon) bool { return isForRook(f, d) && works(d) })
+	if !slices.ContainsFunc(firstMigrated(f), works) || len(osds) < minMarked || whyRookDoesNotAsk(f) != "" {
+		return m.Method.Begin(f, next)
+	}
+	osds = osds[:min(len(osds), method.MaxRoutes)]
+	return method.Step{Action: method.MarkOSDs, Daemons: osds}, marked(osds)
+}
+
+func marked(osds []inventory.Daemon) reason.Reason {
+	return *reason.Errorf(reason.OSDUpdateStarted, "OSDs that are marked: %d", len(osds))
+}
+
+// Finish implements method.Interface.
+func (Method) Finish(method.Input) (method.Step, reason.Reason) {
+	return method.Step{}, reason.Reason{}
+}

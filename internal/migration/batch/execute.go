@@ -1,0 +1,102 @@
+package batch
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	appsv1 "k8s.io/api/apps/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// DryRun implements method.Interface.
+func (m Method) DryRun(ctx context.Context, w method.Writer, f method.Input, step method.Step) error {
+	if step.Action == method.MarkOSDs {
+		return mark(ctx, client.NewDryRunClient(w.Client), step.Daemons)
+	}
+	return m.Method.DryRun(ctx, w, f, step)
+}
+
+// Execute implements method.Interface.
+func (m Method) Execute(ctx context.Context, w method.Writer, f method.Input, step method.Step) error {
+	switch step.Action {
+	case method.MarkOSDs:
+		return handOver(ctx, w, f, step.Daemons)
+	case Unmark:
+		return errors.Join(record(ctx, w, f, step.Daemons, inventory.Marking), unmark(ctx, w.Client, step.Daemons),
+			w.StoreProgress(ctx, f.Namespace))
+	case TakeOver:
+		return unmark(ctx, w.Client, step.Daemons)
+	default:
+		return m.Method.Execute(ctx, w, f, step)
+	}
+}
+
+// handOver marks the OSDs, and starts a reconcile. It stores their records first, so that a new leader checks each OSD
+// that Rook has restarted. If the status cannot be written, this leader still has them.
+func handOver(ctx context.Context, w method.Writer, f method.Input, osds []inventory.Daemon) error {
+	if err := record(ctx, w, f, osds, inventory.Marking); err != nil {
+		return err
+	}
+	storeErr := w.StoreProgress(ctx, f.Namespace)
+	if err := mark(ctx, w.Client, osds); err != nil {
+		return err
+	}
+	if err := w.Keeper.RequestReconcile(ctx, *f.Cluster); err != nil {
+		return err
+	}
+	return errors.Join(storeErr, record(ctx, w, f, osds, inventory.Marked))
+}
+
+func record(
+	ctx context.Context, w method.Writer, f method.Input, osds []inventory.Daemon, stage inventory.Stage,
+) error {
+	for _, d := range inventory.Filter(osds, f.Remains) {
+		asked := inventory.Asked{For: f.TargetOf(d).IP, At: f.Timestamp(), Stage: stage}
+		failures := inventory.Migration{Failed: d.Export.Migration.Failed}
+		if err := w.Store.SetMigration(ctx, d.Daemon, failures, asked); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// mark restarts nothing. Rook's update restores the label and removes the annotation.
+func mark(ctx context.Context, writer client.Client, osds []inventory.Daemon) error {
+	for _, d := range osds {
+		if err := patch(ctx, writer, d.Daemon, v1alpha1.AskedAtNextUpdate, nil); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// unmark goes on after an error, because each mark that stays lets Rook restart an OSD. It returns the first one.
+func unmark(ctx context.Context, writer client.Client, osds []inventory.Daemon) (first error) {
+	for _, d := range osds {
+		if err := patch(ctx, writer, d.Daemon, nil, rook.OperatorName); first == nil {
+			first = err
+		}
+	}
+	return first
+}
+
+// patch sets the annotation and the label of a mark. nil removes one.
+func patch(ctx context.Context, writer client.Client, osd rook.Daemon, asked, createdBy any) error {
+	object := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: osd.Namespace, Name: osd.Name()}}
+	err := kube.PatchMetadata(ctx, writer, object, v1alpha1.Manager, map[string]any{
+		"annotations": map[string]any{v1alpha1.AskedAnnotation: asked},
+		"labels":      map[string]any{rook.CreatedByLabel: createdBy},
+	})
+	if client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("patch Deployment %s: %w", osd.Key(), inventory.DeniedWrite("Deployment", osd.Name(), err))
+	}
+	return nil
+}

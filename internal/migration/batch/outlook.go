@@ -1,0 +1,61 @@
+package batch
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
+)
+
+// The longest that Rook took to reach the OSDs in a reconcile, and to restart those of one host (measured with Rook
+// 1.20.6 and Ceph 20.2.4).
+const (
+	timeToOSDs  = 150 * time.Second
+	timePerHost = 65 * time.Second
+)
+
+// Outlook implements method.Interface. It assumes that the failure domain is the host.
+func (m Method) Outlook(f method.Input, daemons int) method.Outlook {
+	forRook := inventory.Filter(f.Daemons, func(d inventory.Daemon) bool {
+		return f.Remains(d) && (isForRook(f, d) || d.IsMarked())
+	})
+	if len(firstMigrated(f)) == 0 && len(forRook) > 0 {
+		forRook = forRook[1:]
+	}
+	why := cmp.Or(excludedBy(f), whyRookDoesNotAsk(f))
+	if why == "" && len(forRook) < minMarked && !slices.ContainsFunc(forRook, inventory.Daemon.IsMarked) {
+		why = "too few remain that Rook can restart"
+	}
+	if why != "" {
+		outlook := m.Method.Outlook(f, daemons)
+		outlook.Effects += " Rook does not restart them host by host: " + why + "."
+		return outlook
+	}
+
+	perHost := map[string]int{}
+	for _, d := range forRook {
+		perHost[d.Rollout.Host]++
+	}
+	updates := (len(forRook) + method.MaxRoutes - 1) / method.MaxRoutes
+	outlook := method.Outlook{
+		Name: "by-rook", How: "restarts once", WorksByHand: true,
+		Steps: daemons - len(forRook) + updates, Duration: time.Duration(updates) * timeToOSDs,
+	}
+	limit := f.OSDUpdates.Limit()
+	for _, osds := range perHost {
+		outlook.Duration += time.Duration((osds+limit-1)/limit) * timePerHost
+		outlook.AtOnce = max(outlook.AtOnce, min(osds, limit))
+	}
+	between := "Between two hosts, Rook asks only ok-to-stop and does not wait for clean PGs, as in its upgrades."
+	if f.OSDUpdates.WaitsForCleanPGs {
+		between = "Between two hosts, Rook waits for clean PGs (spec.upgradeOSDRequiresHealthyPGs)."
+	}
+	outlook.Effects = fmt.Sprintf("The first restarts alone. Rook then restarts those of one host together: up to %d "+
+		"are down at once, or up to %d with a larger failure domain. %s For one at a time, set the label %s=%s.",
+		outlook.AtOnce, limit, between, v1alpha1.OSDMigrationLabel, v1alpha1.OSDMigrationOneAtATime)
+	return outlook
+}

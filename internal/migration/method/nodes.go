@@ -1,0 +1,53 @@
+package method
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+)
+
+const (
+	// catchUpTime is how long a node has to be back until its kernel has the monmap. Clients took up to 192 s to find
+	// the one mon that they knew (measured with Linux 6.12).
+	catchUpTime = 5 * time.Minute
+	// firstStart is the time after its creation in which a node becomes Ready without having been away.
+	firstStart = time.Minute
+	// maxNodes limits the names in a message.
+	maxNodes = 5
+)
+
+// IsAtLastMon returns whether all mons but one have their new addresses.
+func (f Input) IsAtLastMon() bool { return len(inventory.Filter(f.Mons(), f.Remains)) == 1 }
+
+// NodeAway keeps the last old address of a mon for the nodes that can have missed the new ones. A client in the kernel
+// knows only the last monmap that it got. Without a mon its I/O goes on at first, and waits hours later.
+func NodeAway(f Input, _ inventory.Daemon) reason.Reason {
+	if !f.IsAtLastMon() {
+		return reason.Reason{}
+	}
+	changed := inventory.Filter(f.Mons(), func(mon inventory.Daemon) bool {
+		return !f.Remains(mon) && mon.Rollout.Available
+	})
+	var away []string
+	for _, node := range f.Nodes {
+		hasJoinedSince := slices.ContainsFunc(changed, func(mon inventory.Daemon) bool {
+			return node.Created.After(mon.Rollout.AvailableSince)
+		})
+		wasAway := node.Since.Sub(node.Created) > firstStart
+		switch until := f.Noted(node.Since).Add(catchUpTime); {
+		case node.IsGone, hasJoinedSince, slices.Contains(f.Cluster.Settings.IgnoredNodes, node.Name):
+		case !node.IsReady:
+			away = append(away, "node "+node.Name+" is not Ready")
+		case wasAway && f.Now.Before(until):
+			away = append(away, "node "+node.Name+" is back, and has time until "+Clock(until))
+		}
+	}
+	if len(away) > maxNodes {
+		away = append(away[:maxNodes], fmt.Sprintf("%d more", len(away)-maxNodes))
+	}
+	return When(len(away) > 0, reason.NodeAway, "%s", strings.Join(away, "; "))
+}

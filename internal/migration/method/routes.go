@@ -1,0 +1,56 @@
+package method
+
+import (
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/reach"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// MaxRoutes limits the daemons that are checked for one step, and so the OSDs that are marked together.
+const MaxRoutes = 256
+
+// ChecksAddress returns whether the leader connects to an OSD, MDS or mgr before and after its restart.
+func (f Input) ChecksAddress(d inventory.Daemon) bool {
+	isWaived := d.Daemon.Type == rook.OSD && f.Cluster.Settings.OSDMethod == v1alpha1.OSDMigrationUnchecked
+	return !f.Settings.NoProbes && !isWaived && !f.LeavesGlobalIP(d)
+}
+
+// RoutesTo returns the routes that have to be checked for the daemons that run.
+func (f Input) RoutesTo(daemons []inventory.Daemon) (routes []reach.Route) {
+	for _, d := range daemons {
+		if d.Rollout.Available && d.Export.GlobalIP.IsValid() && f.ChecksAddress(d) && len(routes) < MaxRoutes {
+			routes = append(routes, reach.RouteTo(*f.Cluster, d.Observed))
+		}
+	}
+	return routes
+}
+
+// Route returns whether the global IP of a daemon leads to it. One that needs no check counts as working.
+func (f Input) Route(d inventory.Daemon) reach.Result {
+	switch {
+	case !d.Rollout.Available:
+		return reach.Result{}
+	case f.Routes == nil, !f.ChecksAddress(d):
+		return reach.Result{Verdict: reach.Works}
+	}
+	return f.Routes[reach.RouteTo(*f.Cluster, d.Observed)]
+}
+
+// RouteProblem reports a global IP that does not lead to its daemon. Only an OSD waits if that is unknown, because a
+// standby mgr does not listen.
+func RouteProblem(f Input, d inventory.Daemon) reason.Reason {
+	switch result := f.Route(d); {
+	case result.Verdict == reach.Fails && d.AtGlobalIP():
+		return reason.Reason{Code: reason.DaemonUnreachable, Detail: result.Problem}
+	case result.Verdict == reach.Fails:
+		return reason.Reason{Code: reason.NewAddressUnreachable, Detail: result.Problem}
+	case result.Verdict == reach.Unknown && d.Daemon.Type == rook.OSD:
+		ports := reach.RouteTo(*f.Cluster, d.Observed).Ports
+		return *reason.Errorf(reason.AddressUnchecked,
+			"%s; allow TCP from the pods of rook-clusterset to ports %d and %d of the OSDs",
+			result.Problem, ports[0], ports[1])
+	}
+	return reason.Reason{}
+}

@@ -1,0 +1,165 @@
+package replace
+
+import (
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// Each mon counts client IDs in its memory, and gives out those that fit its rank. When a mon is added or removed, it
+// can give out an ID again that another mon has used. An OSD then acknowledges writes without storing them. A mon that
+// restarts gets a block of unused IDs (measured with Ceph 20.2.4, Ceph tracker 63891).
+
+// The actions that store Step.MonRestarts.
+const (
+	// BeginRestarts first checks that Step.Daemon can be stopped.
+	BeginRestarts method.Action = "prepare the replacement of"
+	NoteRestarts  method.Action = "store the restarts of the mons for"
+)
+
+const (
+	// blockLifetime is how long a restart protects. A block lasts for about 2000 clients, which an idle Rook starts in
+	// 7 hours.
+	blockLifetime = time.Hour
+	// blockDelay is how long the quorum has to be full between two restarts. The mons reserve the next block about 5 s
+	// after one has started.
+	blockDelay = 10 * time.Second
+)
+
+// restartsBefore returns the next step of the restarts that precede the replacement of a mon, or an empty Reason.
+func restartsBefore(f method.Input, next inventory.Daemon) (method.Step, reason.Reason) {
+	switch {
+	case f.IsByHand:
+		return method.Step{}, reason.Reason{}
+	case !hasRecentRound(f):
+		// A round that cannot end would restart the other mons each hour.
+		for _, pod := range monPods(f) {
+			if why := cannotReturn(f, pod); why.Code != "" && pod.Deployment != next.Daemon.Name() {
+				return method.Step{Daemon: next.Daemon}, why
+			}
+		}
+		return method.Step{Action: BeginRestarts, Daemon: next.Daemon, MonRestarts: newRound(f, false)},
+			reason.Reason{Code: reason.Settling, Detail: "the other mons restart first"}
+	}
+	return continueRound(f, next.Daemon)
+}
+
+func hasRecentRound(f method.Input) bool {
+	round := f.RookMemory.MonRestarts
+	return !round.IsFinal && f.Now.Sub(f.Noted(round.Since.Time)) < blockLifetime
+}
+
+// Finish implements method.Interface. It restarts each mon but the newest.
+func (Method) Finish(f method.Input) (method.Step, reason.Reason) {
+	round, mons := f.RookMemory.MonRestarts, f.Mons()
+	// A mon that has lost its address may not join again, and the OSDs must not wait for its repair.
+	if !round.NeedsFinal || len(mons) < method.MinMons || slices.ContainsFunc(mons, f.Cluster.IsOffTarget) {
+		return method.Step{}, reason.Reason{}
+	}
+	if why, isBlocked := method.First(f, inventory.Daemon{}, beforeEviction); isBlocked {
+		return method.Step{}, why
+	}
+	newest := mons[len(mons)-1].Daemon
+	if !round.IsFinal {
+		return method.Step{Action: NoteRestarts, Daemon: mons[0].Daemon, MonRestarts: newRound(f, true)},
+			reason.Reason{Code: reason.Settling, Detail: "all mons but the newest restart"}
+	}
+	if step, why := continueRound(f, newest); why.Code != "" {
+		return step, why
+	}
+	return method.Step{Action: NoteRestarts}, reason.Reason{Code: reason.Settling}
+}
+
+// newRound returns a round that begins now. The caller has checked that all mons are in quorum.
+func newRound(f method.Input, isFinal bool) v1alpha1.MonRestarts {
+	before := f.RookMemory.MonRestarts
+	round := v1alpha1.MonRestarts{
+		Since: kube.Time(f.Timestamp()), QuorumSince: kube.Time(f.Timestamp()), Evicted: before.Evicted,
+		NeedsFinal: before.NeedsFinal, IsFinal: isFinal,
+	}
+	for _, pod := range monPods(f) {
+		round.Pods = append(round.Pods, pod.UID)
+	}
+	return round
+}
+
+func monPods(f method.Input) []inventory.Pod {
+	mons := f.Mons()
+	return slices.DeleteFunc(slices.Clone(f.Pods), func(pod inventory.Pod) bool {
+		isOwner := func(mon inventory.Daemon) bool { return mon.Daemon.Name() == pod.Deployment }
+		return !slices.ContainsFunc(mons, isOwner)
+	})
+}
+
+// continueRound returns the next step until each mon but the spared one has a new pod, and then an empty Reason.
+func continueRound(f method.Input, spared rook.Daemon) (method.Step, reason.Reason) {
+	round, pods := f.RookMemory.MonRestarts, monPods(f)
+	step := method.Step{Daemon: spared}
+	next := slices.IndexFunc(pods, func(pod inventory.Pod) bool {
+		return pod.Deployment != spared.Name() && slices.Contains(round.Pods, pod.UID)
+	})
+	if next >= 0 {
+		step.Daemon.ID = pods[next].ID
+	}
+
+	// The Deployments show an eviction only later.
+	changed := f.Noted(round.Evicted.Time)
+	for _, pod := range pods {
+		if pod.Terminating || pod.ReadySince.IsZero() {
+			return step, reason.Reason{Code: reason.Unavailable, Detail: "pod " + pod.Name}
+		}
+		if ready := f.Noted(pod.ReadySince); ready.After(changed) {
+			changed = ready
+		}
+	}
+	settling := reason.Reason{Code: reason.Settling, Detail: "all mons have to be in quorum for a while"}
+	// A stored time lacks the fraction of its second.
+	delay := min(blockDelay+time.Second, 4*f.Settings.Settle)
+	switch full := f.Noted(round.QuorumSince.Time); {
+	case !f.Health.Checked.After(changed.Add(f.Settings.Settle)):
+		return step, settling
+	case full.IsZero(), full.Before(changed) && changed.Before(f.Now):
+		round.QuorumSince = kube.Time(f.Timestamp())
+		return method.Step{Action: NoteRestarts, Daemon: step.Daemon, MonRestarts: round}, settling
+	case f.Now.Sub(full) < delay:
+		return step, settling
+	case next < 0:
+		return method.Step{}, reason.Reason{}
+	}
+	if why := cannotReturn(f, pods[next]); why.Code != "" {
+		return step, why
+	}
+	round.Evicted = kube.Time(f.Timestamp())
+	round.QuorumSince = metav1.Time{}
+	return method.Step{Action: method.Evict, Daemon: step.Daemon, Pod: pods[next], MonRestarts: round},
+		reason.Reason{Code: reason.MonRestarts, Detail: "pod " + pods[next].Name}
+}
+
+// cannotReturn reports a node on which the next pod of a mon would not start, so that Rook would replace the mon.
+func cannotReturn(f method.Input, pod inventory.Pod) reason.Reason {
+	isClosed := slices.ContainsFunc(f.Nodes, func(node inventory.Node) bool {
+		return node.Name == pod.Node && (node.IsCordoned || !node.IsReady)
+	})
+	return method.When(isClosed, reason.NoFailover,
+		"mon %q has to restart, and its node %s is cordoned or not Ready", pod.ID, pod.Node)
+}
+
+// restartsLeft returns the number of restarts around the replacement of so many mons, for an estimate.
+func restartsLeft(f method.Input, mons int) int {
+	switch perRound := max(f.List.Mons-1, 0); {
+	case mons == 0:
+		return 0
+	case hasRecentRound(f):
+		return perRound
+	default:
+		return 2 * perRound
+	}
+}

@@ -1,0 +1,73 @@
+package view
+
+import (
+	"context"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/selection"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// Pods returns the pods of Rook's daemons with one of these values of rook.AppLabel, sorted by name. It reads the API
+// server, because only a few steps of a migration need them.
+func (v *View) Pods(ctx context.Context, namespace string, apps ...string) ([]inventory.Pod, error) {
+	return v.pods(ctx, namespace, map[string][]string{rook.AppLabel: apps})
+}
+
+// PodIPs returns the IP of the Ready pod of each daemon that has one, by the name of its Deployment. It reads the API
+// server. The daemons must be in one namespace, and there must be at least one.
+func (v *View) PodIPs(ctx context.Context, daemons []rook.Daemon) (map[string]netip.Addr, error) {
+	apps, ids := sets.New[string](), sets.New[string]()
+	for _, d := range daemons {
+		apps.Insert(d.Type.App())
+		ids.Insert(d.ID)
+	}
+	pods, err := v.pods(ctx, daemons[0].Namespace,
+		map[string][]string{rook.AppLabel: sets.List(apps), rook.DaemonIDLabel: sets.List(ids)})
+	ips := map[string]netip.Addr{}
+	for _, pod := range pods {
+		if !pod.Terminating && !pod.ReadySince.IsZero() {
+			ips[pod.Deployment] = pod.IP
+		}
+	}
+	return ips, err
+}
+
+// pods returns the pods that have one of the values for each label.
+func (v *View) pods(ctx context.Context, namespace string, values map[string][]string) ([]inventory.Pod, error) {
+	selector := labels.NewSelector()
+	for label, allowed := range values {
+		requirement, err := labels.NewRequirement(label, selection.In, allowed)
+		if err != nil {
+			return nil, fmt.Errorf("select the pods of %v: %w", allowed, err)
+		}
+		selector = selector.Add(*requirement)
+	}
+	var pods []inventory.Pod
+	read := func(object runtime.Object) runtime.Object {
+		found, _ := object.(*corev1.Pod)
+		if pod, isOfRook := inventory.ReadPod(found); isOfRook {
+			pods = append(pods, pod)
+		}
+		return nil
+	}
+	err := kube.Paged{Reader: v.from.Live, Size: kube.PageSize, Keep: read}.List(ctx, &corev1.PodList{},
+		client.InNamespace(namespace), client.MatchingLabelsSelector{Selector: selector})
+	if err != nil {
+		return nil, fmt.Errorf("list the pods of %s in namespace %s: %w",
+			strings.Join(values[rook.AppLabel], ", "), namespace, err)
+	}
+	slices.SortFunc(pods, func(a, b inventory.Pod) int { return strings.Compare(a.Name, b.Name) })
+	return pods, nil
+}
