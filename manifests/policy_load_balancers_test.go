@@ -72,6 +72,7 @@ func daemonService(daemon string, changes []change) *corev1.Service {
 		ports(3300, 6789)(s)
 		maps.Copy(s.Spec.Selector,
 			map[string]string{"ceph_daemon_id": id, "mon_cluster": "ranged", "rook_cluster": "ranged"})
+		s.Spec.PublishNotReadyAddresses = true
 	case "osd":
 		s.Spec.Selector = map[string]string{"app": "rook-ceph-osd", "ceph-osd-id": id}
 		s.Spec.PublishNotReadyAddresses = true
@@ -403,9 +404,7 @@ func TestLoadBalancerPolicyForRoutedServices(t *testing.T) {
 		"both IP families": {create("osd-0", func(s *corev1.Service) {
 			s.Spec.IPFamilyPolicy = new(corev1.IPFamilyPolicyRequireDualStack)
 		}), otherField},
-		"a mon that is not ready": {
-			create("mon-a", func(s *corev1.Service) { s.Spec.PublishNotReadyAddresses = true }), otherField,
-		},
+
 		"another IP family":   {create("osd-0", ipv6), "IP family of its address"},
 		"a finalizer":         {create("osd-0", finalized), owners},
 		"a removed finalizer": {update(finalized, func(s *corev1.Service) { s.Finalizers = nil }), owners},

@@ -220,7 +220,7 @@ func TestOnlyANewAnnotationSendsAMonToTheWebhook(t *testing.T) {
 	}
 }
 
-func TestManagerCanRemoveTheAddressOfAnOSDOnlyInARollback(t *testing.T) {
+func TestManagerCanRemoveTheAddressOfAnOSDOnlyIfItAsksForThePodIP(t *testing.T) {
 	manager, admin := withPolicies(t)
 	flags := []string{"--public-addr=242.0.0.9", "--public-bind-addr=$(ROOK_POD_IP)", "--cluster-addr=$(ROOK_POD_IP)"}
 	osd := goldens(t)["osd-v1.20.6-recorded"].object
@@ -234,11 +234,8 @@ func TestManagerCanRemoveTheAddressOfAnOSDOnlyInARollback(t *testing.T) {
 			c.Args = slices.DeleteFunc(c.Args, func(arg string) bool { return slices.Contains(args, arg) })
 		}
 	}
-	const podIP, denial = v1alpha1.AskedForPodIP + askedAt, "with the label rook-clusterset.io/rollback=true"
-	requireVerdict(t, askFor(t, manager, osd, podIP, without(flags...)), denial)
-	labelNamespace(t, admin, "rook-ceph", v1alpha1.RollbackLabel, "true")
-	require.Eventually(t, func() bool { return askFor(t, manager, osd, podIP, without(flags...)) == nil }, timeout,
-		interval, "the policy knows the label")
+	const podIP, denial = v1alpha1.AskedForPodIP + askedAt, "with pod-ip in the annotation"
+	requireVerdict(t, askFor(t, manager, osd, podIP, without(flags...)), "")
 	for name, err := range map[string]error{
 		"with an address in the annotation": askFor(t, manager, osd, "242.0.0.9"+askedAt, without(flags...)),
 		"only one flag":                     askFor(t, manager, osd, podIP, without(flags[0])),
@@ -268,7 +265,8 @@ func TestManagerCanOnlyEvictMgrs(t *testing.T) {
 	}{
 		"a mgr":                         {namespace: "rook-ceph", pod: mgr},
 		"a mgr in a disabled namespace": {namespace: "off", pod: mgr, denial: "only evict pods in enabled namespaces"},
-		"a mon":                         {namespace: "rook-ceph", pod: "rook-ceph-mon-a-5d9c-x2x7k", denial: onlyMgrs},
+		"a mon":                         {namespace: "rook-ceph", pod: "rook-ceph-mon-a-5d9c-x2x7k"},
+		"an OSD":                        {namespace: "rook-ceph", pod: "rook-ceph-osd-1-5d9c-x2x7k", denial: onlyMgrs},
 		"a pod with a similar name":     {namespace: "rook-ceph", pod: "rook-ceph-mgr-proxy-0", denial: onlyMgrs},
 		"a mgr without its grace period": {
 			namespace: "rook-ceph", pod: mgr, options: *metav1.NewDeleteOptions(0), denial: "the grace period",
@@ -292,4 +290,40 @@ func TestManagerCanOnlyEvictMgrs(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestManagerCanOnlyPublishTheServiceOfAMon(t *testing.T) {
+	manager, admin := withPolicies(t)
+	mon := service(named("rook-ceph", "rook-ceph-mon-z", nil))
+	mon.SetOwnerReferences([]metav1.OwnerReference{
+		{APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "c", UID: "u"},
+	})
+	require.NoError(t, admin.Create(t.Context(), mon))
+	const publish, denied = `"publishNotReadyAddresses":true`, "may only write the Services of OSDs"
+	for patch, denial := range map[string]string{
+		`{"spec":{` + publish + `}}`:                                 "",
+		`{"spec":{` + publish + `,"selector":{"app":"other"}}}`:      denied,
+		`{"spec":{` + publish + `},"metadata":{"labels":{"a":"b"}}}`: denied,
+	} {
+		err := manager.Patch(t.Context(), mon, client.RawPatch(types.MergePatchType, []byte(patch)), client.DryRunAll)
+		requireVerdict(t, err, denial)
+	}
+}
+
+func TestManagerCanOnlyRemoveTheLabelOfAMark(t *testing.T) {
+	manager, admin := withPolicies(t)
+	osd := goldens(t)["osd-v1.20.6-recorded"].object
+	osd.Name = "rook-ceph-osd-8"
+	require.NoError(t, admin.Create(t.Context(), osd))
+	patch := func(asked, label, value string) error {
+		text := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%s},"labels":{%q:%s}}}`, v1alpha1.AskedAnnotation,
+			asked, label, value)
+		return manager.Patch(t.Context(), osd.DeepCopy(), client.RawPatch(types.MergePatchType, text))
+	}
+	const creator, denial = "app.kubernetes.io/created-by", "may only add labels"
+	requireVerdict(t, patch("null", creator, "null"), denial)
+	requireVerdict(t, patch(`"next-update"`, creator, `"other"`), denial)
+	requireVerdict(t, patch(`"next-update"`, "app.kubernetes.io/name", "null"), denial)
+	requireVerdict(t, patch(`"next-update"`, creator, "null"), "")
+	requireVerdict(t, patch("null", creator, `"rook-ceph-operator"`), "")
 }

@@ -78,6 +78,7 @@ func TestRights(t *testing.T) {
 		"monmoves.rook-clusterset.io":                  {"get", "list", "watch", "create", "patch", "delete"},
 		"mutatingadmissionpolicies" + movePolicy:       {"get"},
 		"mutatingadmissionpolicybindings" + movePolicy: {"get"},
+		"nodes":         {"list"},
 		"pods":          {"list"},
 		"pods/eviction": {"create"},
 	}, rights)

@@ -155,6 +155,7 @@ func (w *world) networkObjects() []client.Object {
 	if w.provider.isLoadBalancer() {
 		node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "node"}}
 		node.Spec.PodCIDRs = []string{"10.244.0.0/16"}
+		node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}}
 		node.Status.Addresses = []corev1.NodeAddress{{Type: corev1.NodeInternalIP, Address: "192.168.0.1"}}
 		services := &networkingv1.ServiceCIDR{ObjectMeta: metav1.ObjectMeta{Name: "kubernetes"}}
 		services.Spec.CIDRs = []string{clusterIPRange}

@@ -226,7 +226,7 @@ func TestChangedRecordIsStoredOnce(t *testing.T) {
 	require.Equal(t, before, w.writes)
 }
 
-func TestDeletionOfTheObjectForgetsOnlyTheFailedAttemptsOfMons(t *testing.T) {
+func TestDeletionOfTheObjectForgetsOnlyTheFailedAttempts(t *testing.T) {
 	failed := inventory.Migration{Failed: 3, RetryAt: noon}
 	for name, c := range map[string]struct {
 		daemonType    rook.Type
@@ -236,7 +236,7 @@ func TestDeletionOfTheObjectForgetsOnlyTheFailedAttemptsOfMons(t *testing.T) {
 		"a replacement that is under way": {
 			rook.Mon, inventory.Migration{Since: noon, Failed: 1}, inventory.Migration{Since: noon, Failed: 1},
 		},
-		"failed starts of a mgr": {rook.Mgr, failed, failed},
+		"failed starts of a mgr": {rook.Mgr, failed, inventory.Migration{}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			daemon := rook.Daemon{Type: c.daemonType, ID: "a", Namespace: "rook-ceph"}

@@ -158,6 +158,9 @@ func casesOfClusters() []stateCase {
 			f.Denied = []inventory.Denial{{Kind: "ConfigMap", Name: "x"}, {Kind: rook.CephClusterKind, Name: "y"}}
 		}),
 		fault(reason.MonsUnreachable, unreachable),
+		fault(reason.DaemonUnreachable, func(f *status.Input) {
+			f.Routes = status.Routes{{Daemon: f.Daemons[len(f.Daemons)-1].Daemon}: {IsChecked: true, Failures: 2}}
+		}),
 		fault(reason.QuorumEndangered, func(f *status.Input) {
 			unreachable(f)
 			f.Health.Checks = []string{"MON_DOWN"}
@@ -227,12 +230,15 @@ var (
 	stepsThatPass = []reason.Code{
 		reason.ReconcileSkipped, reason.ClusterNotReady, reason.StatusOld, reason.CephUnhealthy, reason.MonCountDiffers,
 		reason.Unavailable, reason.Settling, reason.MonStopped, reason.MonReplaced, reason.MonLeftBehind,
-		reason.MonHostSpreading, reason.MonMoved, reason.MgrRestarts, reason.DaemonRestarts, reason.PodIPRestored,
+		reason.MonHostSpreading,
+		reason.NodeAway, reason.MonRestarts, reason.OSDUpdateStarted, reason.OSDUpdateStopped,
+		reason.MonMoved, reason.MgrRestarts, reason.DaemonRestarts, reason.PodIPRestored,
 		reason.StepFailed,
 	}
 	stepsThatNeedAnAdmin = []reason.Code{
 		reason.NoFailover, reason.OutsideNetwork, reason.MonNotReplaced, reason.MoveImpossible,
-		reason.NewAddressUnreachable, reason.NoQuorum, reason.MonNotMoved, reason.MonWaitsForQuorum,
+		reason.NewAddressUnreachable, reason.AddressUnchecked, reason.NoQuorum, reason.MonNotMoved,
+		reason.MonWaitsForQuorum,
 		reason.MonUnreachable, reason.MoveUnconfirmed, reason.NotRewritten,
 	}
 )

@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/health"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
@@ -159,8 +160,11 @@ func TestStatusReportsTheRemainingMigration(t *testing.T) {
 		`rook-ceph: mon "a" is next, after the cluster has been healthy for a while`,
 	}, migrationNotes(f, nil))
 	f.Cluster.Settings.MigrationOff = true
+	require.Len(t, migrationNotes(f, nil), 2, "no command moves a mon")
+	f.Cluster.Settings.MonMethod = v1alpha1.MonMigrationReplace
 	require.Equal(t,
-		"rook-ceph: to do it by hand: `kubectl -n rook-ceph scale deployment rook-ceph-mon-a --replicas=0`",
+		"rook-ceph: after the restarts in docs/migration.md#client-ids, to do it by hand: "+
+			"`kubectl -n rook-ceph scale deployment rook-ceph-mon-a --replicas=0`",
 		migrationNotes(f, nil)[2])
 	f.Daemons = f.Daemons[4:]
 	require.Equal(t, []string{
@@ -192,6 +196,7 @@ func TestStatusShowsNoCommandThatWouldLoseTheQuorum(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := runningCluster()
+			f.Cluster.Settings.MonMethod = v1alpha1.MonMigrationReplace
 			f.Cluster.Settings.MigrationOff = true
 			c.edit(&f)
 			notes := migrationNotes(f, nil)

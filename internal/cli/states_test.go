@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"net/netip"
 	"os"
@@ -20,6 +21,7 @@ import (
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 	"sigs.k8s.io/yaml"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
@@ -97,7 +99,15 @@ func (d daemonObjects) stored(t *testing.T, more ...client.Object) client.WithWa
 		mapper.Add(corev1.SchemeGroupVersion.WithKind(kind), meta.RESTScopeNamespace)
 	}
 	mapper.Add(appsv1.SchemeGroupVersion.WithKind("Deployment"), meta.RESTScopeNamespace)
-	return fake.NewClientBuilder().WithScheme(scheme).WithRESTMapper(mapper).
+	// This Kubernetes is older than 1.36.
+	get := func(ctx context.Context, c client.WithWatch, key client.ObjectKey, o client.Object,
+		_ ...client.GetOption) error {
+		if key.Name == v1alpha1.MoveMonName {
+			return &meta.NoKindMatchError{}
+		}
+		return c.Get(ctx, key, o)
+	}
+	return fake.NewClientBuilder().WithScheme(scheme).WithRESTMapper(mapper).WithInterceptorFuncs(interceptor.Funcs{Get: get}).
 		WithObjects(append(d.objects(), more...)...).Build()
 }
 

@@ -78,5 +78,6 @@ func TestAllStatesOfADaemonAreInTheList(t *testing.T) {
 			states = append(states, code)
 		}
 	}
-	require.ElementsMatch(t, reason.With(reason.State), states)
+	// Package health adds this one, because no object shows it.
+	require.ElementsMatch(t, reason.With(reason.State), append(states, reason.DaemonUnreachable))
 }

@@ -75,10 +75,11 @@ func TestCacheKeepsOnlyTheFieldsOfADeploymentThatAreRead(t *testing.T) {
 	require.True(t, inventory.ReadRollout(kept).Replaced)
 	require.Equal(t, []string{
 		"metadata.annotations.osd.rook.io/replace", "metadata.annotations.rook-clusterset.io/asked",
-		"metadata.generation", "metadata.labels.app",
+		"metadata.generation", "metadata.labels.app", "metadata.labels.app.kubernetes.io/created-by",
 		"metadata.labels.ceph.rook.io/do-not-reconcile", "metadata.labels.ceph_daemon_id",
 		"metadata.labels.ceph_daemon_type",
-		"metadata.labels.rook-version", "metadata.labels.rook.io/operator-namespace", "metadata.name",
+		"metadata.labels.rook-version", "metadata.labels.rook.io/operator-namespace",
+		"metadata.labels.topology-location-host", "metadata.name",
 		"metadata.namespace", "metadata.ownerReferences[].apiVersion",
 		"metadata.ownerReferences[].blockOwnerDeletion", "metadata.ownerReferences[].controller",
 		"metadata.ownerReferences[].kind",

@@ -105,10 +105,13 @@ func newCluster(t *testing.T) *aCluster {
 	}
 	objects = append(objects, daemonObjects(rook.OSD, "0", "")...)
 	objects = append(objects, daemonObjects(rook.OSD, "1", "")...)
+	restarted := v1alpha1.MonRestarts{Since: kube.Time(began), QuorumSince: kube.Time(began.Add(-time.Minute))}
 	addresses := store.NewObject(inventory.Cluster{Namespace: ns, Name: "my-cluster"})
 	require.NoError(
 		t, store.SetStatus(addresses,
-			v1alpha1.CephClusterAddressesStatus{RookMemory: monlist.RookMemory{Written: began}.Data()}))
+			v1alpha1.CephClusterAddressesStatus{RookMemory: monlist.RookMemory{
+				Written: began, TokenCorrectSince: began, MonRestarts: restarted,
+			}.Data()}))
 	objects = append(objects, addresses)
 	c.world = fake.NewClientBuilder().WithScheme(scheme).WithObjects(objects...).
 		WithStatusSubresource(&appsv1.Deployment{}, addresses).
@@ -149,6 +152,13 @@ func newCluster(t *testing.T) *aCluster {
 		},
 	})
 	return c
+}
+
+// withoutProbes returns settings with which mons are replaced, and OSDs restart one at a time.
+func withoutProbes() method.Settings {
+	settings := method.DefaultSettings
+	settings.NoProbes = true
+	return settings
 }
 
 func typeOf(o client.Object) []string { return []string{o.GetLabels()[rook.DaemonTypeLabel]} }
@@ -329,7 +339,7 @@ func (c *aCluster) leader() *loop {
 	o.Store.Lead(c.t.Context())
 	c.leads = newLoop(Options{
 		View: v, Writer: c.client, Live: c.client, Events: events.NewFakeRecorder(1000), Log: logr.Discard(),
-		Settings: method.DefaultSettings, WriteStatus: status.NewWriter(v, o.Store).Write, Store: o.Store,
+		Settings: withoutProbes(), WriteStatus: status.NewWriter(v, o.Store).Write, Store: o.Store,
 		Now: func() time.Time { return c.at },
 	})
 	return c.leads

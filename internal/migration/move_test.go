@@ -235,9 +235,9 @@ func TestStartOfAMove(t *testing.T) {
 		},
 
 		"a drifted mon": {inPlace(migrated, drifted(monB, "242.0.0.9")), start, "b", reason.MonMoving},
-		"a drifted mon without the method": {
+		"a drifted mon with the method replace": {
 			inPlace(migrated, drifted(monB, "242.0.0.9"), func(f *method.Input) {
-				f.Cluster.Settings.MonMethod = ""
+				f.Cluster.Settings.MonMethod = "replace"
 			}),
 			wait, "", reason.MigrationIncomplete,
 		},
@@ -276,9 +276,9 @@ func TestStartOfAMove(t *testing.T) {
 			wait, "0", reason.MigrationOff,
 		},
 		"a rollback ends with the mons": {inPlace(migrated, rollback, withoutOSDs), start, "a", reason.MonMoving},
-		"a rollback without the method": {
+		"a rollback with the method replace": {
 			inPlace(migrated, rollback, withoutOSDs, func(f *method.Input) {
-				f.Cluster.Settings.MonMethod = ""
+				f.Cluster.Settings.MonMethod = "replace"
 			}),
 			wait, "a", reason.MoveImpossible,
 		},

@@ -845,12 +845,12 @@ func TestPlanHasAllRemainingDaemonsInOrder(t *testing.T) {
 	require.Equal(t, reason.ExportNotValid, plan.Daemons[2].BlockedBy.Code)
 	require.Equal(t, method.StopMon, plan.Next.Action)
 	require.Equal(t, map[rook.Type]int{rook.Mon: 3, rook.OSD: 2}, plan.Count())
-	known := 3*(10*time.Minute+45*time.Second+22*time.Second) + 5*90*time.Second
+	known := 3*(10*time.Minute+45*time.Second+22*time.Second) + (5+2)*90*time.Second
 	require.Equal(t, known, plan.Method.Estimate)
-	require.Equal(t, 3, plan.Method.Reconciles, "one before the last mon, and two at the end")
+	require.Equal(t, 4, plan.Method.Reconciles, "two before the last mon, and two at the end")
 
 	f.RookMemory.ReconcileTook = 4 * time.Minute
-	require.Equal(t, known+3*4*time.Minute, migration.MakePlan(*f).Method.Estimate)
+	require.Equal(t, known+4*4*time.Minute, migration.MakePlan(*f).Method.Estimate)
 	f.Cluster.RookVersion = "v1.17.9"
 	require.Equal(t, known+6*4*time.Minute, migration.MakePlan(*f).Method.Estimate,
 		"this release reconciles twice after each mon")

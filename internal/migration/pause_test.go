@@ -64,10 +64,10 @@ func TestPauseOfRooksReconciles(t *testing.T) {
 			replaced(f, monA, monB)
 			f.List.Stale = 2
 		}, false},
-		"continues with the OSDs": {paused, func(f *method.Input) {
+		"ends after the last mon": {paused, func(f *method.Input) {
 			replaced(f, monA, monB, monC)
 			f.List.Stale = 1
-		}, true},
+		}, false},
 		"ends after half an hour": {
 			paused, func(f *method.Input) { f.Cluster.PausedSince = now.Add(-30 * time.Minute) }, false,
 		},

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
@@ -54,7 +55,7 @@ type schedule struct {
 	log   []string
 }
 
-const monOutTimeout = time.Minute
+const monOutTimeout = 90 * time.Second
 
 func newSchedule(seed uint64) *schedule {
 	s := &schedule{random: rand.New(rand.NewPCG(seed, 0)), now: now, facts: *healthyCluster()}
@@ -230,6 +231,10 @@ func (s *schedule) read() method.Input {
 			f.List.OutOfQuorum = append(f.List.OutOfQuorum, p.Daemon.ID)
 		}
 	}
+	// This model has no pods. e2e/simulate has the restarts around a replacement.
+	restarted := metav1.NewTime(s.now.Add(-time.Minute))
+	f.RookMemory.MonRestarts = v1alpha1.MonRestarts{Since: restarted, QuorumSince: restarted}
+	f.Cluster.Settings.MonMethod = v1alpha1.MonMigrationReplace
 	f.Snapshot.Placing = s.failing != nil && s.chance(10)
 	return f
 }

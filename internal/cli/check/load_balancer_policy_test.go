@@ -72,7 +72,7 @@ func TestInstallationAllowsTheFlagsOfTheManager(t *testing.T) {
 		"delegated":       {delegated, sameRequest, "", ""},
 		"fallback":        {fallback, settings{FallbackCIDRs: global}, "", ""},
 		"a range only as a flag": {
-			byDefault, routing("10.200.0.0/16"), "list nodes, patch services/status",
+			byDefault, routing("10.200.0.0/16"), "patch services/status",
 			"--load-balancer-cidr=10.200.0.0/16",
 		},
 		"fallback only as a flag": {

@@ -83,9 +83,7 @@ func checkRights(ctx context.Context, e *Env) (outcome.Outcome, error) {
 func rightsForRanges(s v1alpha1.ManagerSettings) []authorizationv1.ResourceAttributes {
 	var rights []authorizationv1.ResourceAttributes
 	hasLoadBalancers := len(s.LoadBalancerCIDRs) > 0
-	if hasLoadBalancers {
-		rights = append(rights, authorizationv1.ResourceAttributes{Verb: "list", Resource: "nodes"})
-	}
+
 	isRouted := hasLoadBalancers && s.LoadBalancerMode != v1alpha1.ModeDelegated
 	if isRouted || len(s.FallbackCIDRs) > 0 {
 		rights = append(rights,
