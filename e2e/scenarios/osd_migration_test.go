@@ -33,6 +33,7 @@ func newClusterWithOSDsToMigrate(t *testing.T, weight int64) *cluster {
 		o.Timing.UpdateTimeout = process.HangTimeout
 	})
 	c.waitUntilReady()
+	c.reconcile()
 	c.returnOSDsToPodIPs()
 	return c
 }

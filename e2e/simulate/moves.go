@@ -146,6 +146,12 @@ func (m *moveRun) run(ctx context.Context) {
 			m.noError(errors.New("the first reconcile of Rook does not end"))
 		}
 	}
+	if m.subject == ofOSDs {
+		// The first update of some releases changes the pods, which would give the OSDs their addresses.
+		m.triggerRook(ctx)
+		m.stepOfRook(ctx)
+		m.runUntil(ctx, "Rook ends", func(v1alpha1.MigrationStatus) bool { return !m.cluster.model.NeedsReconcile() })
+	}
 	if m.label(v1alpha1.EnabledLabel) == "" {
 		m.setLabel(ctx, v1alpha1.EnabledLabel, "true")
 	} else if m.provider.isLoadBalancer() || m.subject != ofMons || m.rng.IntN(2) == 0 {

@@ -88,7 +88,7 @@ func (r routedCommands) OKToStopOSD(ctx context.Context, access ceph.Access, id 
 		return nil, errors.New("OSDs of another host are down")
 	}
 	return slices.DeleteFunc(slices.Clone(r.run.cluster.osds), func(other string) bool {
-		return r.run.osd(other).Labels[hostLabel] != host
+		return r.run.osd(other) == nil || r.run.osd(other).Labels[hostLabel] != host
 	}), nil
 }
 

@@ -107,7 +107,8 @@ func (d daemonObjects) stored(t *testing.T, more ...client.Object) client.WithWa
 		}
 		return c.Get(ctx, key, o)
 	}
-	return fake.NewClientBuilder().WithScheme(scheme).WithRESTMapper(mapper).WithInterceptorFuncs(interceptor.Funcs{Get: get}).
+	return fake.NewClientBuilder().WithScheme(scheme).WithRESTMapper(mapper).
+		WithInterceptorFuncs(interceptor.Funcs{Get: get}).
 		WithObjects(append(d.objects(), more...)...).Build()
 }
 
