@@ -125,7 +125,7 @@ var unsafeAdvice = map[string]struct {
 	"the label starts a migration": {
 		regexp.MustCompile(`label (ns|namespace) [^\n]*rook-clusterset\.io/enabled=true`),
 		[]string{
-			"README.md", "install.md", "migration.md", "mirror.md", "mirror-load-balancer.md", "playground.md",
+			"README.md", "install.md", "migration.md", "mirror.md", "mirror.md", "playground.md",
 			"recovery.md",
 		},
 	},

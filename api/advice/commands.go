@@ -34,5 +34,6 @@ var (
 	StatusOfPeer    = define(inPeer, "kubectl rook-clusterset status -A")
 	AddressesOfPeer = define(inPeer, "kubectl get service,globalingressip -A")
 
+	FlattenImage     = define(inToolbox, "rbd flatten %s")
 	RemoveMirrorPeer = define(inToolbox, "ceph fs snapshot mirror peer_remove %s %s")
 )

@@ -58,6 +58,9 @@ const (
 	// RestartPendingAnnotation is on the Secret with the token of a peer from its renewal until the command connect has
 	// restarted the mirror daemon. So the next run continues after an interruption.
 	RestartPendingAnnotation = "rook-clusterset.io/restart-pending"
+	// SnapshotIntervalAnnotation on a protected PersistentVolume is the interval of the schedule that its image gets
+	// when it becomes primary, unless another schedule covers it.
+	SnapshotIntervalAnnotation = "rook-clusterset.io/snapshot-interval"
 )
 
 // The values of CauseAnnotation.

@@ -26,7 +26,7 @@ var mirrorLabels = map[string]string{"app": "rook-ceph-rbd-mirror"}
 // connectPool creates the CephBlockPool and rbd-mirror in both clusters, and connects them with the command connect.
 func (p *proof) connectPool(ctx context.Context, pt point) {
 	manifest := fmt.Appendf(nil, "---\n{apiVersion: ceph.rook.io/v1, kind: CephBlockPool, metadata: {name: %s}, "+
-		"spec: {mirroring: {enabled: true, mode: pool}, statusCheck: {mirror: {interval: 10s}}}}", pool)
+		"spec: {mirroring: {enabled: true, mode: image}, statusCheck: {mirror: {interval: 10s}}}}", pool)
 	for _, c := range []*cephCluster{p.westCeph, p.eastCeph} {
 		need(c.node.Kubectl(ctx, manifest, "-n", c.namespace, "apply", "-f", "-"))(pt)
 		c.startMirror(ctx, pt)
@@ -60,6 +60,7 @@ func (p *proof) renewToken(ctx context.Context, pt point) {
 	need(west.node.Kubectl(ctx, nil, "-n", west.namespace, "delete", "pods", "-l", "app="+mirrorLabels["app"]))(pt)
 	require.NoError(pt, until(ctx, func() error { return realceph.CheckCutOff(ctx, west.shell, d.pool) }))
 	require.NoError(pt, realceph.CreateImage(ctx, east.shell, d.pool, d.image, imageSize))
+	need(east.shell.Run(ctx, nil, "rbd", "mirror", "image", "enable", d.spec(), "journal"))(pt)
 	pt.logf("after a restart, rbd-mirror in west reports that it cannot connect to east")
 
 	before := p.mirrorPods(ctx, pt)

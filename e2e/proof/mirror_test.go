@@ -2,14 +2,12 @@ package proof_test
 
 import (
 	"context"
-	"crypto/rand"
 	"fmt"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/node"
-	"github.com/rook-clusterset/rook-clusterset/e2e/process"
 	"github.com/rook-clusterset/rook-clusterset/e2e/realceph"
 )
 
@@ -21,31 +19,38 @@ const (
 
 type disk struct{ pool, image string }
 
-// mirrored is the image that fails over.
+func (d disk) spec() string { return d.pool + "/" + d.image }
+
+// mirrored is the image that fails over. It is mirrored by snapshots, and the others have a journal.
 var mirrored = disk{pool: pool, image: "disk"}
 
 // mirrorImage connects the pool, mirrors an image from east to west, fails over, and mirrors it back.
 func (p *proof) mirrorImage(ctx context.Context, pt point) {
 	east, west, d := p.eastCeph, p.westCeph, mirrored
 	p.connectPool(ctx, pt)
-	require.NoError(pt, realceph.CreateImage(ctx, east.shell, d.pool, d.image, imageSize))
-	east.writeAndMirror(ctx, pt, west, d, 0)
+	east.startRookToolbox(ctx, pt)
+	west.startRookToolbox(ctx, pt)
+	t := p.terminal(ctx, pt)
+	t.runPages("storage-class")
+	east.createVolume(ctx, pt, "data", d)
+	written := east.writeRandom(ctx, pt, d, 0)
+	t.runPages("protect")
+	west.checkImage(ctx, pt, d, written)
 
-	started := time.Now()
-	failing, end := context.WithTimeout(ctx, process.HangTimeout)
-	defer end()
-	require.NoError(pt, realceph.FailOver(failing, east.shell, west.shell, d.pool, d.image))
-	pt.logf("demoted in east and promoted in west after %.0fs", time.Since(started).Seconds())
-
+	written = east.writeRandom(ctx, pt, d, 0)
+	t.runPages("planned-failover")
+	west.checkImage(ctx, pt, d, written)
 	west.writeAndMirror(ctx, pt, east, d, writeSize)
+	// Unlike that of Rook, this toolbox does not follow the mons that later points replace.
+	east.kubectl(ctx, pt, "delete", "deployment/rook-ceph-tools")
 }
 
 // writeAndMirror writes random data into the image, and waits until the peer has the same image.
 func (c *cephCluster) writeAndMirror(ctx context.Context, pt point, peer *cephCluster, d disk, offset uint64) {
-	data := make([]byte, writeSize)
-	need(rand.Read(data))(pt)
-	require.NoError(pt, realceph.WriteImage(ctx, c.shell, d.pool, d.image, offset, data))
-	written := need(realceph.ImageSum(ctx, c.shell, d.pool, d.image))(pt)
+	written := c.writeRandom(ctx, pt, d, offset)
+	if d == mirrored {
+		need(c.shell.Run(ctx, nil, "rbd", "mirror", "image", "snapshot", d.spec()))(pt)
+	}
 	started := time.Now()
 	require.NoError(pt, peer.waitForImage(ctx, d, written))
 	pt.logf("16 MiB of new data in %s are in %s after %.0fs, SHA-256 %s...",

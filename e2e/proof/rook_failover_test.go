@@ -2,139 +2,192 @@ package proof_test
 
 import (
 	"context"
-	"crypto/rand"
-	"errors"
+	"fmt"
 	"regexp"
 	"strings"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/rook-clusterset/rook-clusterset/e2e/guest"
 	"github.com/rook-clusterset/rook-clusterset/e2e/realceph"
 )
 
-// volume is the image of the claim data. No CSI driver runs, so the test creates it, and writes to it with librbd.
+// volume is the image of the claim data.
 var volume = disk{pool: pool, image: "csi-vol-1"}
 
-// provisionedVolume has the fields that the pages read, in the form of ceph-csi.
-const provisionedVolume = `
-apiVersion: v1
-kind: PersistentVolume
-metadata: {name: pvc-1}
-spec:
-  accessModes: [ReadWriteOnce]
-  capacity: {storage: 1Gi}
-  csi:
-    driver: rook-ceph.rbd.csi.ceph.com
-    volumeHandle: 0001-0009-rook-ceph-0000000000000002-1
-    volumeAttributes: {clusterID: rook-ceph, pool: mirrored, imageName: csi-vol-1}
----
-apiVersion: v1
-kind: PersistentVolumeClaim
-metadata: {name: data}
-spec: {volumeName: pvc-1, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
-`
+// withoutTerminal answers the questions of the commands.
+var withoutTerminal = edit{`--all\b`, "--all --yes"}
 
-const promoted = "Image promoted to primary"
+// application is a Linux guest in one cluster, which writes files to ext4 on the volume.
+type application struct {
+	*guest.Guest
 
-// writeVolume changes the volume, as the application would, and returns its checksum.
-func (c *cephCluster) writeVolume(ctx context.Context, pt point) string {
-	data := make([]byte, writeSize)
-	need(rand.Read(data))(pt)
-	require.NoError(pt, realceph.WriteImage(ctx, c.shell, volume.pool, volume.image, 0, data))
-	return need(realceph.ImageSum(ctx, c.shell, volume.pool, volume.image))(pt)
+	terminal terminal
+	// mapImage is the command that maps the image.
+	mapImage string
 }
 
-// checkVolume does not wait, because a user starts the application right after the promotion.
-func (c *cephCluster) checkVolume(ctx context.Context, pt point, sum string) {
-	require.Equal(pt, sum, need(realceph.ImageSum(ctx, c.shell, volume.pool, volume.image))(pt), "data in %s", c.name)
-	pt.logf("%s has the data of its peer, SHA-256 %s...", c.name, sum[:16])
+func (c *cephCluster) newApplication(t terminal) application {
+	ctx, pt := t.ctx, t.pt
+	key := need(c.shell.Run(ctx, nil, "ceph", "auth", "get-or-create-key", "client.app",
+		"mon", "profile rbd", "osd", "profile rbd", "--key_type", "aes"))(pt)
+	var mons []string
+	for _, mon := range need(realceph.MonDump(ctx, c.shell))(pt) {
+		mons = append(mons, mon.V2.String())
+	}
+	a := application{Guest: need(guest.Start(ctx, c.node, c.dir))(pt), terminal: t}
+	pt.Cleanup(a.Stop)
+	a.mapImage = fmt.Sprintf("echo %s name=app,secret=%s,ms_mode=secure %s %s - >/sys/bus/rbd/add_single_major",
+		strings.Join(mons, ","), strings.TrimSpace(key), volume.pool, volume.image)
+	return a
 }
 
-func (p *proof) mirrorVolume(ctx context.Context, pt point) {
-	t := p.terminal(ctx, pt)
-	need(p.eastCeph.shell.Run(ctx, nil, "rbd", "create", volume.pool+"/"+volume.image, "--size=64M",
-		"--image-feature=layering"))(pt)
-	need(p.east.node.Kubectl(ctx, []byte(provisionedVolume), "apply", "-f", "-"))(pt)
-	sum := p.eastCeph.writeVolume(ctx, pt)
-	require.Equal(pt, "pvc-1 csi-vol-1\n", t.runPages("names-in-east"))
-	t.runPages("failover-functions")
-	require.Contains(pt, t.runPages("mirror-volume"), "up+replaying")
-	p.westCeph.checkVolume(ctx, pt, sum)
-
-	sum = p.eastCeph.writeVolume(ctx, pt)
-	require.Contains(pt, t.runPages("first-failover"), promoted)
-	p.westCeph.checkVolume(ctx, pt, sum)
-	t.runPages("prepare-west")
+func (a application) run(script string) string {
+	return need(a.Run(a.terminal.ctx, script))(a.terminal.pt)
 }
 
-func (p *proof) failBack(ctx context.Context, pt point) {
-	t := p.terminal(ctx, pt)
-	sum := p.westCeph.writeVolume(ctx, pt)
-	require.Contains(pt, t.runPages("failback"), promoted)
-	p.eastCeph.checkVolume(ctx, pt, sum)
-	require.Contains(pt, t.runPages("after-failback"), "up+replaying")
+// start mounts the volume, and returns its files with their checksums.
+func (a application) start() string {
+	a.run("mkdir -p /data; " + a.mapImage + "; mount -t ext4 /dev/rbd0 /data")
+	return a.files()
+}
+
+func (a application) files() string { return a.run("find /data -type f -exec md5sum {} + | sort") }
+
+// write adds a file, and returns its line of files.
+func (a application) write(name string) string {
+	return strings.TrimSpace(a.run(fmt.Sprintf("head -c 65536 /dev/urandom >/data/%[1]s; sync; md5sum /data/%[1]s",
+		name)))
+}
+
+// stop releases the volume, and returns its files.
+func (a application) stop() string {
+	files := a.files()
+	a.run("umount /data; echo 0 >/sys/bus/rbd/remove_single_major")
+	return files
 }
 
 func (p *proof) failOverAndBack(ctx context.Context, pt point) {
 	t := p.terminal(ctx, pt)
-	sum := p.eastCeph.writeVolume(ctx, pt)
-	require.Contains(pt, t.runPages("planned-failover"), promoted)
-	p.westCeph.checkVolume(ctx, pt, sum)
-	require.Contains(pt, t.runPages("after-failover"), "up+replaying")
-	p.failBack(ctx, pt)
+	t.runPages("storage-class")
+	t.run("mkfs.ext4 -q ext4.img 64M")
+	need(p.eastCeph.shell.Run(ctx, strings.NewReader(t.read("ext4.img")),
+		"rbd", "import", "--no-progress", "--image-feature=layering", "-", volume.spec()))(pt)
+	p.eastCeph.createClaim(ctx, pt, "data", volume)
+	inEast, inWest := p.eastCeph.newApplication(t), p.westCeph.newApplication(t)
+	inEast.start()
+	inEast.write("before-protect")
+	t.runPages("first-protect")
+	t.runPages("protect")
+	t.run("kubectl --context west wait pvc/data --for=jsonpath='{.status.phase}'=Bound")
+	last := inEast.write("after-protect")
+	_, err := t.try("kubectl rook-clusterset volume failover east west data --timeout 1s")
+	require.ErrorContains(pt, err, "open")
+
+	files := inEast.stop()
+	require.Contains(pt, files, last)
+	t.runPages("first-failover")
+	require.Equal(pt, files, inWest.start())
+	inWest.write("in-west")
+	files = inWest.stop()
+	t.runPages("failback")
+	require.Equal(pt, files, inEast.start())
+	inEast.stop()
+	pt.logf("the kernel has found all files in west, and again in east")
+	require.NoError(pt, until(ctx, func() error {
+		_, err := t.tryPages("volume-status")
+		return err
+	}))
 }
 
-// surviveDisaster cuts the link between the sites while east continues to write.
+// surviveDisaster cuts the link between the sites while east writes.
 func (p *proof) surviveDisaster(ctx context.Context, pt point) {
 	t := p.terminal(ctx, pt)
-	mirroredSum := need(realceph.ImageSum(ctx, p.eastCeph.shell, volume.pool, volume.image))(pt)
-	t.on(p.routerOf(p.east)).run("iptables -w -P FORWARD DROP")
-	lostSum := p.eastCeph.writeVolume(ctx, pt)
-
-	require.Equal(pt, "pvc-1 csi-vol-1\n", t.runPages("names-in-west"))
-	t.runPages("look-at-copy")
-	_, err := t.within(time.Minute).tryPages("forced-promotion")
-	if errors.Is(err, context.DeadlineExceeded) {
-		pt.logf("the forced promotion has not returned after a minute")
-		promoteWithoutMirror(t)
-	} else {
-		require.NoError(pt, err)
+	inEast, inWest := p.eastCeph.newApplication(t), p.westCeph.newApplication(t)
+	inEast.start()
+	written := map[string]time.Time{}
+	// The mirror daemon reports every 30 s.
+	for began := time.Now(); time.Since(began) < 45*time.Second; time.Sleep(2 * time.Second) {
+		file := inEast.write(fmt.Sprint("file-", len(written)))
+		written[file] = time.Now()
+		need(p.eastCeph.shell.Run(ctx, nil, "rbd", "mirror", "image", "snapshot", volume.spec()))(pt)
 	}
-	require.Contains(pt, t.runPages("claim-in-west"), "Bound")
-	p.westCeph.checkVolume(ctx, pt, mirroredSum)
-	p.westCeph.writeVolume(ctx, pt)
+	t.on(p.routerOf(p.east)).run("iptables -w -P FORWARD DROP")
+	lost := inEast.write("lost")
+
+	out := t.runPages("forced-failover", withoutTerminal)
+	pt.logf("%s", oneLine(out))
+	match := regexp.MustCompile(`has the data of (\S+Z)`).FindStringSubmatch(out)
+	require.NotNil(pt, match, out)
+	shown, files, promised := need(time.Parse(time.RFC3339, match[1]))(pt), inWest.start(), 0
+	for file, at := range written {
+		if at.Before(shown) {
+			require.Contains(pt, files, file)
+			promised++
+		}
+	}
+	require.Positive(pt, promised)
+	require.NotContains(pt, files, lost)
+	require.NoError(pt, p.west.waitForRollout(ctx, cephNamespace, "deployment/rook-ceph-rbd-mirror-a"))
+	pt.logf("the file system mounts in west, with all %d files from before the shown time", promised)
+	inWest.write("after-disaster")
 
 	t.on(p.routerOf(p.east)).run("iptables -w -P FORWARD ACCEPT")
-	require.Contains(pt, t.runPages("repair-east"), "namespace rook-ceph is healthy")
-	saved := need(realceph.ImageSum(ctx, p.eastCeph.shell, volume.pool, volume.image+"-before-resync"))(pt)
-	require.Equal(pt, lostSum, saved, "the copy of the changes that never reached west")
-	p.failBack(ctx, pt)
+	inEast.stop()
+	discarded := p.eastCeph.imageSum(ctx, pt, volume)
+	kept := regexp.MustCompile(volume.image +
+		`-before-resync-\w+`).FindString(t.runPages("repair-east", withoutTerminal))
+	require.Equal(pt, discarded, p.eastCeph.imageSum(ctx, pt, disk{pool: pool, image: kept}))
+	inWest.stop()
+	sum := p.westCeph.imageSum(ctx, pt, volume)
+	t.runPages("return-to-east")
+	p.eastCeph.checkImage(ctx, pt, volume, sum)
 }
 
-// promoteWithoutMirror follows the section about a forced promotion that hangs.
-func promoteWithoutMirror(t terminal) {
-	t.runPages("stop-mirror")
-	if _, err := t.tryPages("promote-again"); err != nil {
-		require.ErrorContains(t.pt, err, "image is already primary")
+// failOverMany compares the time for 20 volumes with that for one.
+func (p *proof) failOverMany(ctx context.Context, pt point) {
+	const many, maxRatio = 20, 5.0
+	t := p.terminal(ctx, pt)
+	var names []string
+	for i := range many + 1 {
+		name := fmt.Sprint("small-", i)
+		p.eastCeph.createVolume(ctx, pt, name, disk{pool: pool, image: name})
+		need(p.eastCeph.shell.Run(ctx, nil, "rbd", "bench", "--io-type=write", "--io-size=1M", "--io-total=1M",
+			pool+"/"+name))(pt)
+		names = append(names, name)
 	}
-	t.runPages("start-mirror")
+	t.run("kubectl rook-clusterset volume protect east west --all")
+	require.NoError(pt, until(ctx, func() error {
+		_, err := t.try("kubectl rook-clusterset volume status east west")
+		return err
+	}))
+	timeOf := func(claims []string) float64 {
+		began := time.Now()
+		t.run("kubectl rook-clusterset volume failover east west " + strings.Join(claims, " "))
+		return time.Since(began).Seconds()
+	}
+	one, all := timeOf(names[:1]), timeOf(names[1:])
+	pt.logf("a planned failover takes %.0fs for one volume, and %.0fs for %d: %.1f times as long", one, all, many,
+		all/one)
+	require.LessOrEqual(pt, all/one, maxRatio)
+	t.run("kubectl --context west delete pvc " + strings.Join(names, " "))
+	for _, name := range names {
+		t.runPages("unprotect", edit{"IMAGE", name}, edit{"east", "west"})
+	}
 }
 
 func (p *proof) replaceEast(ctx context.Context, pt point) {
 	t := p.terminal(ctx, pt)
-	sum := need(realceph.ImageSum(ctx, p.eastCeph.shell, volume.pool, volume.image))(pt)
+	sum := p.eastCeph.imageSum(ctx, pt, volume)
 	t.on(p.routerOf(p.east)).run("ip link delete " + p.east.id)
 	require.NoError(pt, p.east.node.Stop())
-	require.Contains(pt, t.runPages("unknown-image",
-		edit{"NAME-OF-THE-PERSISTENTVOLUME", "pvc-1"}, edit{"NAME-OF-THE-IMAGE", volume.image}), volume.image)
-	promoteWithoutMirror(t)
-	p.westCeph.checkVolume(ctx, pt, sum)
-
-	token := strings.Trim(t.runPages("list-tokens"), `["]`)
-	peer := regexp.MustCompile(`(?m)^UUID: (\S+)`).FindStringSubmatch(t.run("rbd_in west mirror pool info mirrored"))
-	require.NotNil(pt, peer, "the pool of west has no peer")
-	t.runPages("remove-east", edit{"NAME-OF-THE-TOKEN", token}, edit{"UUID-OF-THE-PEER", peer[1]})
+	_, err := t.tryPages("volume-status")
+	require.ErrorContains(pt, err, "exit status 1")
+	require.Regexp(pt, `data +<none> +west +\d`, err.Error())
+	t.runPages("forced-failover", withoutTerminal)
+	p.westCeph.checkImage(ctx, pt, volume, sum)
+	t.runPages("remove-east")
 
 	p.east = need(p.startSite(ctx, tutorialSites[0]))(pt)
 	require.NoError(pt, attachNode(ctx, p.routerOf(p.east), p.east))
@@ -146,8 +199,26 @@ func (p *proof) replaceEast(ctx context.Context, pt point) {
 	t.runPages("install-routed", onlyIn(p.east), edit{`kubectl --context west .*`, ""})
 	p.eastCeph = newRookCluster(ctx, pt, p.east, 3)
 	createFromPage(t, p.eastCeph)
+	t.runPages("storage-class")
 	t.runPages("connect-new-east")
 	p.eastCeph.waitForCreation(ctx, pt)
-	p.eastCeph.checkVolume(ctx, pt, sum)
-	p.failBack(ctx, pt)
+	t.runPages("return-to-east")
+	p.eastCeph.checkImage(ctx, pt, volume, sum)
+}
+
+// disconnect also shows that Rook does not mirror an erasure-coded pool, which connect refuses for that reason.
+func (p *proof) disconnect(ctx context.Context, pt point) {
+	t := p.terminal(ctx, pt)
+	p.eastCeph.apply(ctx, pt, `
+apiVersion: ceph.rook.io/v1
+kind: CephBlockPool
+metadata: {name: coded}
+spec: {failureDomain: osd, erasureCoded: {dataChunks: 2, codingChunks: 1}, mirroring: {enabled: true, mode: image}}`)
+	t.runPages("disconnect")
+	require.NotContains(pt, t.runPages("disconnect"), "remove")
+	p.eastCeph.checkImage(ctx, pt, volume, p.westCeph.imageSum(ctx, pt, volume))
+
+	p.eastCeph.waitForPhaseReady(ctx, pt, "cephblockpool/coded")
+	info, _ := p.eastCeph.shell.Run(ctx, nil, "rbd", "mirror", "pool", "info", "coded")
+	require.NotContains(pt, info, "Mode: image")
 }

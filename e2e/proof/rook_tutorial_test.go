@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// tutorialSites has the addresses of docs/mirror-load-balancer.md.
+// tutorialSites has the addresses of docs/mirror.md.
 var tutorialSites = [2]site{
 	{id: "east", nodeIP: "192.168.1.11", cidr: "10.200.1.0/24"},
 	{id: "west", nodeIP: "192.168.2.11", cidr: "10.200.2.0/24"},
@@ -21,16 +21,16 @@ patches:
   - {patch: "- {op: add, path: /spec/failureDomain, value: osd}", target: {kind: CephBlockPool}}
 `
 
-// tutorialSteps runs the blocks of docs/mirror-load-balancer.md and docs/failover.md.
+// tutorialSteps runs the blocks of docs/mirror.md, docs/failover.md and docs/disaster.md.
 func (p *proof) tutorialSteps() []step {
 	return []step{
 		{"0", "steps 1 to 4 route the ranges, and install Rook and rook-clusterset", p.installTutorial},
 		{"1", "steps 5 to 7 create and connect the Ceph clusters", p.connectTutorial},
-		{"2", "steps 8 and 9 mirror a volume and fail over, and west has its data", p.mirrorVolume},
-		{"3", "after the failback, east has the data of west", p.failBack},
-		{"4", "after a planned failover and another failback, the data is equal", p.failOverAndBack},
-		{"5", "west takes over after a disaster, and east is repaired and takes the volume back", p.surviveDisaster},
-		{"6", "east is lost for good, and a new cluster takes the volume back", p.replaceEast},
+		{"2", "steps 8 and 9 protect a volume and fail it over, and it returns to east", p.failOverAndBack},
+		{"3", "west takes over after a disaster, and east is repaired and takes the volume back", p.surviveDisaster},
+		{"4", "20 volumes fail over together", p.failOverMany},
+		{"5", "east is lost for good, and a new cluster takes the volume back", p.replaceEast},
+		{"6", "the clusters are disconnected, and both keep their images", p.disconnect},
 	}
 }
 
@@ -53,7 +53,7 @@ func (p *proof) connectTutorial(ctx context.Context, pt point) {
 	p.westCeph = newRookCluster(ctx, pt, p.west, 3)
 	createFromPage(t, p.eastCeph, p.westCeph)
 	// A user pastes the next block at once, so the test waits for nothing in between.
-	out := t.runPages("connect-routed")
+	out := t.runPages("connect") + t.runPages("global-ips")
 	for i, c := range []*cephCluster{p.eastCeph, p.westCeph} {
 		for _, offset := range []int{1, 2, 3, 32, 33, 34} {
 			require.Regexp(pt, fmt.Sprintf(`(?m) 10\.200\.%d\.%d .* ok$`, i+1, offset), out)
@@ -73,5 +73,5 @@ func createFromPage(t terminal, all ...*cephCluster) {
 	}
 	// Without this edit, Rook would take every empty disk of the machine.
 	adapt := edit{`apply -f ceph\.yaml`, "apply -f <(kubectl kustomize --load-restrictor LoadRestrictionsNone $c)"}
-	t.runPages("create-encrypted", onlyIn(clusters...), adapt)
+	t.runPages("create-ceph", onlyIn(clusters...), adapt)
 }

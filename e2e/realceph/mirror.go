@@ -100,37 +100,6 @@ func CheckCutOff(ctx context.Context, c Client, pool string) error {
 	return err
 }
 
-// FailOver demotes an image on one side, and promotes it on the other without data loss. It waits until all changes are
-// replayed, and until the demotion has arrived; otherwise, the image would have a split brain.
-func FailOver(ctx context.Context, from, to Client, pool, image string) error {
-	if err := awaitMirror(ctx, to, pool, image, "up+replaying", `"entries_behind_primary":0`); err != nil {
-		return err
-	}
-	if err := run(ctx, from, "rbd", "mirror", "image", "demote", pool+"/"+image); err != nil {
-		return err
-	}
-	if err := awaitMirror(ctx, to, pool, image, "up+unknown", "remote image"); err != nil {
-		return err
-	}
-	return run(ctx, to, "rbd", "mirror", "image", "promote", pool+"/"+image)
-}
-
-// awaitMirror waits until the mirror of an image has the state and the description.
-func awaitMirror(ctx context.Context, c Client, pool, image, state, description string) error {
-	return Await(ctx, func() error {
-		var now struct {
-			State       string `json:"state"`
-			Description string `json:"description"`
-		}
-		err := runJSON(ctx, c, &now, "rbd", "mirror", "image", "status", pool+"/"+image)
-		if err == nil && (now.State != state || !strings.Contains(now.Description, description)) {
-			err = fmt.Errorf("the mirror of image %s/%s is %s (%s), not %s (%s)",
-				pool, image, now.State, now.Description, state, description)
-		}
-		return err
-	})
-}
-
 // Await calls try until it succeeds, and returns its last error when ctx ends.
 func Await(ctx context.Context, try func() error) error {
 	for {

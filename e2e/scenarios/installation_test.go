@@ -50,7 +50,9 @@ func TestInstallation(t *testing.T) {
 		// Both clusters of the tutorial are this one, so each command also runs on its own result.
 		u.run("for c in east west; do kubectl config set-context $c --cluster=plane --user=plane; done")
 		u.runReplicasOnceInstalled()
-		u.runPages("mirror")
+		u.runPages("install-submariner")
+		u.runPages("create-ceph")
+		u.runPages("global-ips")
 		u.waitForGlobalIPs(3)
 		u.requireDocumentedOutput("docs/mirror.md",
 			u.run("kubectl rook-clusterset check -n rook-ceph; kubectl rook-clusterset status -n rook-ceph"))

@@ -138,7 +138,7 @@ func TestCommandsInStoredMessages(t *testing.T) {
 func TestConnectPrintsTheContextOfTheClusterWithTheProblem(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(withoutInstall))
 	defer server.Close()
-	o := connectOptions{kubeconfig: os.DevNull}
+	o := connectOptions{twoContexts: twoContexts{kubeconfig: os.DevNull}}
 	flags := o.cluster("", "rook-ceph")
 	flags.overrides.ClusterInfo.Server = server.URL
 	c, err := flags.connect(t.Context(), "", "")

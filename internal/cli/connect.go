@@ -5,24 +5,23 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
-	"k8s.io/client-go/tools/clientcmd"
 
-	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	peering "github.com/rook-clusterset/rook-clusterset/internal/connect"
 )
 
 type connectOptions struct {
-	version                              string
-	kubeconfig, namespace, peerNamespace string
-	pools, filesystems                   []string
-	from, image                          string
-	dryRun, skipChecks                   bool
-	timeout                              time.Duration
+	twoContexts
+
+	version                  string
+	namespace, peerNamespace string
+	pools, filesystems       []string
+	from, image              string
+	dryRun, skipChecks       bool
+	timeout                  time.Duration
 }
 
 func connectCommand(version string) *cobra.Command {
@@ -31,7 +30,8 @@ func connectCommand(version string) *cobra.Command {
 		Use:   "connect CONTEXT1 CONTEXT2 {--pool POOL | --filesystem NAME}",
 		Short: "Mirror pools or file systems between two clusters, or renew their peer tokens",
 		Long: "connect checks both clusters, probes both directions, copies the peer tokens, and waits until Rook " +
-			"reports that mirroring works. Pools are connected in both directions, and a file system in one.\n" +
+			"reports that mirroring works. A file system is mirrored in one direction, and a pool in both unless " +
+			"you give --from. A mirror that exists keeps its direction.\n" +
 			"You can run it again at any time. It renews a token that has old mons or an old key, and restarts the " +
 			"mirror daemon that uses it. When a token of a pool changes, it also restarts each rbd-mirror that " +
 			"has started with none of the current mons of its own cluster. If --dry-run finds nothing to change, " +
@@ -45,18 +45,14 @@ func connectCommand(version string) *cobra.Command {
 			"  " + called + " connect east west -n rook-ceph --pool replicapool --dry-run",
 		Args: func(_ *cobra.Command, contexts []string) error { return o.validate(contexts) },
 		RunE: func(cmd *cobra.Command, contexts []string) error { return o.run(cmd, contexts) },
-		ValidArgsFunction: func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-			config, _ := o.cluster("", "").config.RawConfig()
-			return slices.Sorted(maps.Keys(config.Contexts)), cobra.ShellCompDirectiveNoFileComp
-		},
 	}
+	o.addTo(cmd)
 	f := cmd.Flags()
-	f.StringVar(&o.kubeconfig, "kubeconfig", "", "path to the kubeconfig file that has both contexts")
 	f.StringVarP(&o.namespace, "namespace", "n", "", "namespace of the CephClusters; by default that of each context")
 	f.StringVar(&o.peerNamespace, "peer-namespace", "", "namespace in the second cluster, if it differs")
 	f.StringSliceVar(&o.pools, "pool", nil, "names of CephBlockPools that exist in both clusters")
 	f.StringSliceVar(&o.filesystems, "filesystem", nil, "names of CephFilesystems that exist in both clusters")
-	f.StringVar(&o.from, "from", "", "context whose file systems overwrite those in the other one")
+	f.StringVar(&o.from, "from", "", "the only context that sends; its file systems overwrite those in the other one")
 	f.BoolVar(&o.dryRun, "dry-run", false, "only compare the tokens, and print what would change")
 	f.BoolVar(&o.skipChecks, "skip-checks", false,
 		"omit the checks and the probe, for example to renew a token while an OSD is down")
@@ -67,39 +63,17 @@ func connectCommand(version string) *cobra.Command {
 
 func (o connectOptions) validate(contexts []string) error {
 	switch {
-	case len(contexts) != 2 || contexts[0] == contexts[1] || slices.Contains(contexts, ""):
-		return errors.New("give the contexts of two clusters, as kubectl config get-contexts shows them")
+	case !areTwoContexts(contexts):
+		return errContexts
 	case len(o.pools)+len(o.filesystems) == 0:
 		return errors.New("give --pool or --filesystem")
 	case len(o.filesystems) > 0 && !slices.Contains(contexts, o.from):
 		return fmt.Errorf("give --from %s or --from %s: the file system in the other cluster is overwritten",
 			contexts[0], contexts[1])
-	case len(o.filesystems) == 0 && o.from != "":
-		return errors.New("--from needs --filesystem: pools are connected in both directions")
+	case o.from != "" && !slices.Contains(contexts, o.from):
+		return fmt.Errorf("--from is %s: give %s or %s", o.from, contexts[0], contexts[1])
 	}
 	return nil
-}
-
-// cluster selects a context. kubectl's other flags, such as --server, cannot apply to two clusters.
-func (o connectOptions) cluster(name, namespace string) *clusterFlags {
-	files := clientcmd.NewDefaultClientConfigLoadingRules()
-	files.ExplicitPath = o.kubeconfig
-	overrides := &clientcmd.ConfigOverrides{CurrentContext: name}
-	overrides.Context.Namespace = namespace
-	return &clusterFlags{
-		config: clientcmd.NewNonInteractiveDeferredLoadingClientConfig(files, overrides), overrides: overrides,
-	}
-}
-
-// flagsFor returns the connection flags for the commands that are printed about one of the two clusters.
-func (o connectOptions) flagsFor(name, peer string) advice.Connection {
-	flags := func(name string) []string {
-		if o.kubeconfig == "" {
-			return []string{"--context=" + name}
-		}
-		return []string{"--kubeconfig=" + o.kubeconfig, "--context=" + name}
-	}
-	return advice.Connection{Flags: flags(name), PeerFlags: flags(peer)}
 }
 
 func (o connectOptions) open(ctx context.Context, name, peer, namespace string) (site, error) {
@@ -171,44 +145,28 @@ func (o connectOptions) run(cmd *cobra.Command, contexts []string) error {
 				"arrives (docs/cephfs.md)"
 		}
 		printText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s", l, result))
+		if field := l.ForGit(); field != "" {
+			fmt.Fprintf(cmd.OutOrStdout(), "  If this object is in Git, set there:\n    %s\n", field)
+		}
 	}
 	return nil
-}
-
-// way is the direction in which a token is copied.
-type way struct {
-	what             peering.Mirror
-	issuer, importer site
-}
-
-// ways returns the way of each token. The mirror daemon of a file system runs at the source, and writes to the issuer.
-func (o connectOptions) ways(first, second site) (ways []way) {
-	for _, name := range slices.Compact(slices.Sorted(slices.Values(o.pools))) {
-		pool := peering.Mirror{Kind: peering.Pool, Name: name}
-		ways = append(ways, way{pool, second, first}, way{pool, first, second})
-	}
-	source, target := first, second
-	if o.from == second.Name {
-		source, target = second, first
-	}
-	for _, name := range slices.Compact(slices.Sorted(slices.Values(o.filesystems))) {
-		ways = append(ways, way{peering.Mirror{Kind: peering.Filesystem, Name: name}, target, source})
-	}
-	return ways
 }
 
 // links returns the link for each token, as soon as all can be copied.
 func (o connectOptions) links(cmd *cobra.Command, first, second site) (links []*peering.Link, err error) {
 	err = waitUntilReady(cmd, o.timeout)(func(ctx context.Context) error {
 		links = nil
-		for _, w := range o.ways(first, second) {
-			issued, err := w.issuer.issue(ctx, w.what)
+		for _, name := range slices.Compact(slices.Sorted(slices.Values(o.pools))) {
+			ofPool, err := o.poolLinks(ctx, name, first, second)
 			if err != nil {
-				return errorAbout(err, w.issuer.flags)
+				return err
 			}
-			link, err := peering.NewLink(ctx, issued, w.importer.Site)
+			links = append(links, ofPool...)
+		}
+		for _, name := range slices.Compact(slices.Sorted(slices.Values(o.filesystems))) {
+			link, err := o.filesystemLink(ctx, name, first, second)
 			if err != nil {
-				return errorAbout(err, w.importer.flags)
+				return err
 			}
 			links = append(links, link)
 		}
@@ -218,11 +176,42 @@ func (o connectOptions) links(cmd *cobra.Command, first, second site) (links []*
 	return links, err
 }
 
+func (o connectOptions) poolLinks(ctx context.Context, name string, first, second site) (_ []*peering.Link, err error) {
+	var tokens [2]peering.Issued
+	for i, issuer := range []site{first, second} {
+		if tokens[i], err = issuer.issue(ctx, peering.Mirror{Kind: peering.Pool, Name: name}); err != nil {
+			return nil, errorAbout(err, issuer.flags)
+		}
+	}
+	return peering.PoolLinks(ctx, tokens, o.from)
+}
+
+func (o connectOptions) direction(first, second site) (source, target site) {
+	if o.from == second.Name {
+		return second, first
+	}
+	return first, second
+}
+
+// filesystemLink returns the link into the source, whose mirror daemon writes to the issuer.
+func (o connectOptions) filesystemLink(ctx context.Context, name string, first, second site) (*peering.Link, error) {
+	source, target := o.direction(first, second)
+	issued, err := target.issue(ctx, peering.Mirror{Kind: peering.Filesystem, Name: name})
+	if err != nil {
+		return nil, errorAbout(err, target.flags)
+	}
+	link, err := peering.NewLink(ctx, issued, source.Site)
+	return link, errorAbout(err, source.flags)
+}
+
 // printChanges prints the changes after a word such as "would", and returns the number of links that have some.
 func printChanges(cmd *cobra.Command, links []*peering.Link, word string) (changed int) {
 	for _, l := range links {
 		for _, warning := range l.Warnings {
 			printText(cmd.ErrOrStderr(), "WARNING: ", warning)
+		}
+		if source := l.Source(); source != "" {
+			printText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: only receives, and %s gets no key", l, source))
 		}
 		for _, change := range l.Changes() {
 			printText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s %s", l, word, change))

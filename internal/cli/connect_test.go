@@ -19,7 +19,7 @@ func TestConnectNeedsTwoClustersAndADirection(t *testing.T) {
 		"east west":                             "give --pool or --filesystem",
 		"east west --filesystem a":              "give --from east or --from west",
 		"east west --filesystem a --from north": "give --from east or --from west",
-		"east west --pool a --from east":        "pools are connected in both directions",
+		"east west --pool a --from north":       "give east or west",
 	} {
 		var errOut bytes.Buffer
 		code := Main(t.Context(), "", strings.Fields("rook-clusterset connect "+args), nil, io.Discard, &errOut)
@@ -42,9 +42,8 @@ func TestOnlyTheSourceOfAFileSystemGetsAToken(t *testing.T) {
 	east.Name = "east"
 	west.Name = "west"
 	for source, target := range map[string]string{"east": "west", "west": "east"} {
-		ways := connectOptions{filesystems: []string{"files"}, from: source}.ways(east, west)
-		require.Len(t, ways, 1)
-		require.Equal(t, source, ways[0].importer.Name)
-		require.Equal(t, target, ways[0].issuer.Name)
+		importer, issuer := connectOptions{from: source}.direction(east, west)
+		require.Equal(t, source, importer.Name)
+		require.Equal(t, target, issuer.Name)
 	}
 }

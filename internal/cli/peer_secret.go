@@ -142,7 +142,10 @@ func (c connection) readSite(ctx context.Context, name string) (site, error) {
 				"the Deployment rook-clusterset")
 	}
 	return site{
-		Site:       peering.Site{Name: name, ID: m.ClusterID, Namespace: c.namespace, Client: c.Client},
+		Site: peering.Site{
+			Name: name, ID: m.ClusterID, Namespace: c.namespace, Client: c.Client,
+			CephVersion: input.Cluster.CephVersion,
+		},
 		connection: c, snapshot: input.Snapshot, membership: m,
 	}, nil
 }

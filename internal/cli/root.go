@@ -74,6 +74,8 @@ func Root(version, program string) *cobra.Command {
 		probeCommand(version),
 		versionCommand(version),
 		connectCommand(version),
+		disconnectCommand(version),
+		volumeCommand(),
 		peerSecretCommand(version),
 		gatherCommand(version),
 	}
@@ -129,6 +131,9 @@ const called = "PROGRAM"
 // helped changes the help of a command: it has only its own flags, and its examples contain the name of the program.
 func helped(cmd *cobra.Command, name string) {
 	cmd.Example = strings.ReplaceAll(cmd.Example, called, name)
+	for _, child := range cmd.Commands() {
+		helped(child, name)
+	}
 	cmd.SetUsageFunc(usage)
 	cmd.SetHelpFunc(func(cmd *cobra.Command, _ []string) {
 		for line := range strings.Lines(cmp.Or(cmd.Long, cmd.Short)) {
@@ -145,6 +150,12 @@ func helped(cmd *cobra.Command, name string) {
 func usage(cmd *cobra.Command) error {
 	out := cmd.OutOrStdout()
 	fmt.Fprintf(out, "Usage:\n  %s\n", cmd.UseLine())
+	if cmd.HasSubCommands() {
+		fmt.Fprintln(out, "\nCommands:")
+	}
+	for _, child := range cmd.Commands() {
+		fmt.Fprintf(out, "  %-10s %s\n", child.Name(), child.Short)
+	}
 	if cmd.HasExample() {
 		fmt.Fprintf(out, "\nExamples:\n%s\n", cmd.Example)
 	}

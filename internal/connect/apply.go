@@ -35,7 +35,7 @@ func Apply(ctx context.Context, links []*Link, wait Wait) error {
 	}
 	for _, l := range renewed {
 		// A daemon that starts with the old mons tries them for five minutes.
-		if err := wait(l.checkImported); err != nil {
+		if err := wait(l.checkApplied); err != nil {
 			return err
 		}
 	}
@@ -73,9 +73,12 @@ func restartOldPods(ctx context.Context, links []*Link, wait Wait) error {
 func recordTokens(ctx context.Context, links []*Link, wait Wait) error {
 	for _, l := range links {
 		if l.plan.awaitImport {
-			if err := wait(l.checkImported); err != nil {
+			if err := wait(l.checkApplied); err != nil {
 				return err
 			}
+		}
+		if err := l.checkListed(ctx); err != nil {
+			return err
 		}
 		if err := l.issued.Record(ctx, l.importer.ID); err != nil {
 			return err
@@ -102,6 +105,18 @@ func (s Site) restartDaemon(ctx context.Context, kind Kind, wait Wait) error {
 	return s.restartPods(ctx, kind, old, wait)
 }
 
+// KillRBDMirror deletes the pods of rbd-mirror with the shortest grace period, because a daemon that waits for a dead
+// peer does not end by itself.
+func (s Site) KillRBDMirror(ctx context.Context) error {
+	pods, err := s.daemonPods(ctx, Pool)
+	for i := range pods {
+		if err := s.Client.Delete(ctx, &pods[i], client.GracePeriodSeconds(1)); client.IgnoreNotFound(err) != nil {
+			return fmt.Errorf("delete pod %s in %s: %w", pods[i].Name, s.Name, err)
+		}
+	}
+	return err
+}
+
 // restartPods evicts pods of a mirror daemon, and waits for new ones. A change of the Deployment would restart
 // them twice, because Rook reverts it.
 func (s Site) restartPods(ctx context.Context, kind Kind, old []corev1.Pod, wait Wait) error {
@@ -124,65 +139,4 @@ func (s Site) restartPods(ctx context.Context, kind Kind, old []corev1.Pod, wait
 		}
 		return nil
 	})
-}
-
-// Verify waits until Rook reports that the mirrors work. It returns the links for which Rook's check is disabled.
-func Verify(links []*Link, wait Wait) (unchecked []*Link, err error) {
-	// outdated has the time of Rook's last check, which can be older than the changes of this run or of an earlier one.
-	// It is only compared with the time of later checks, because the clocks of the user and of Rook can differ.
-	outdated := map[*Link]string{}
-	for _, l := range links {
-		var o mirroredObject
-		err := wait(func(ctx context.Context) (err error) {
-			o, err = l.reconciled(ctx)
-			return err
-		})
-		if err != nil {
-			return nil, err
-		}
-		if !o.isChecked() {
-			unchecked = append(unchecked, l)
-		}
-		outdated[l] = o.Status.Mirroring.LastChecked
-	}
-	for _, l := range links {
-		if slices.Contains(unchecked, l) {
-			continue
-		}
-		if err := wait(func(ctx context.Context) error { return l.checkWorks(ctx, outdated[l]) }); err != nil {
-			return nil, err
-		}
-	}
-	return unchecked, nil
-}
-
-// reconciled returns the pool or file system, or a NotReadyError until Rook has applied its spec.
-func (l *Link) reconciled(ctx context.Context) (mirroredObject, error) {
-	object, err := l.importer.rookObject(ctx, string(l.issued.Mirror.Kind), l.issued.Mirror.Name)
-	if err != nil {
-		return mirroredObject{}, err
-	}
-	o, err := readMirrored(object)
-	if err != nil {
-		return mirroredObject{}, err
-	}
-	if problem := o.reconcileProblem(); problem != "" {
-		return o, notReady("%s: %s. If this lasts, look for \"peer\" in the log of Rook's operator", l, problem)
-	}
-	return o, nil
-}
-
-// checkWorks returns a NotReadyError until a check of Rook other than the outdated one shows a working mirror.
-func (l *Link) checkWorks(ctx context.Context, outdated string) error {
-	o, err := l.reconciled(ctx)
-	if err != nil {
-		return err
-	}
-	if problem := o.Status.Mirroring.problem(l.issued); problem != "" {
-		return notReady("%s: %s. If this lasts, read the log of %s", l, problem, kinds[l.issued.Mirror.Kind].daemon)
-	}
-	if o.Status.Mirroring.LastChecked == outdated {
-		return notReady("%s: Rook has not checked the mirror again. By default, it does once a minute", l)
-	}
-	return nil
 }

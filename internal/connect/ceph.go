@@ -77,19 +77,28 @@ func (run Toolbox) RenewFilesystemPeer(ctx context.Context, peer Peer, token Tok
 
 // poolPeer returns the peer of the pool that a token leads to, or nil if Ceph has none.
 func (run Toolbox) poolPeer(ctx context.Context, pool string, token Token) (*Peer, error) {
-	var info struct {
-		Peers []map[string]any `json:"peers"`
-	}
-	if err := run.decode(ctx, &info, "rbd", "mirror", "pool", "info", "--all", "--format=json", pool); err != nil {
+	peers, err := run.poolPeers(ctx, pool)
+	if err != nil {
 		return nil, err
 	}
-	for _, fields := range info.Peers {
+	for _, stored := range peers {
 		// The name of a site is its fsid, unless an admin has set another one. A peer that only receives has no key.
-		stored := Token{fields}
 		isSameSite := stored.field(siteField) == token.field(fsidField) && stored.field(keyField) != ""
 		if isSameSite || stored.field(keyField) == token.field(keyField) {
 			return &Peer{Token: stored}, nil
 		}
 	}
 	return nil, nil
+}
+
+// poolPeers returns what Ceph has stored about each peer of the pool.
+func (run Toolbox) poolPeers(ctx context.Context, pool string) (peers []Token, err error) {
+	var info struct {
+		Peers []map[string]any `json:"peers"`
+	}
+	err = run.decode(ctx, &info, "rbd", "mirror", "pool", "info", "--all", "--format=json", pool)
+	for _, fields := range info.Peers {
+		peers = append(peers, Token{fields})
+	}
+	return peers, err
 }

@@ -2,6 +2,7 @@ package connect
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -20,6 +21,18 @@ import (
 // commandTimeout limits a command. Without a mon or a mgr, Ceph waits for five minutes or longer.
 const commandTimeout = time.Minute
 
+type timeoutKey struct{}
+
+// WithTimeout returns a context in which each command has this limit, instead of a minute.
+func WithTimeout(ctx context.Context, timeout time.Duration) context.Context {
+	return context.WithValue(ctx, timeoutKey{}, timeout)
+}
+
+func timeoutOf(ctx context.Context) time.Duration {
+	timeout, _ := ctx.Value(timeoutKey{}).(time.Duration)
+	return cmp.Or(timeout, commandTimeout)
+}
+
 // cephxKey matches a key of Ceph: base64 of at least 28 bytes that begin with a small number.
 var cephxKey = regexp.MustCompile(`A[A-Za-z0-9+/]{37,}=*`)
 
@@ -29,7 +42,7 @@ type Exec func(ctx context.Context, pod corev1.Pod, stdin []byte, command ...str
 // NewExec returns an Exec that works like kubectl exec.
 func NewExec(config *rest.Config, core typedcorev1.CoreV1Interface) Exec {
 	return func(ctx context.Context, pod corev1.Pod, stdin []byte, command ...string) ([]byte, error) {
-		ctx, cancel := context.WithTimeout(ctx, commandTimeout)
+		ctx, cancel := context.WithTimeout(ctx, timeoutOf(ctx))
 		defer cancel()
 		request := core.RESTClient().Post().Namespace(pod.Namespace).Resource("pods").Name(pod.Name).
 			SubResource("exec").VersionedParams(&corev1.PodExecOptions{

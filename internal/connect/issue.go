@@ -32,6 +32,8 @@ type Issued struct {
 	Token  Token
 	// KeyGeneration is that of the CephCluster when the token was read.
 	KeyGeneration int64
+	// IsOneWay is true if the importer of a pool only receives. The issuer then gets no key of the importer.
+	IsOneWay bool
 	// globalMons are the mons of the token that have global IPs. A peer may not reach the external ones.
 	globalMons []netip.AddrPort
 }
@@ -109,7 +111,7 @@ func currentToken(kind Kind, secret *corev1.Secret, mons monlist.StoredMons) (To
 
 // Secret returns the Secret for the peer, without a namespace.
 func (i Issued) Secret() *corev1.Secret {
-	return &corev1.Secret{
+	secret := &corev1.Secret{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"},
 		ObjectMeta: metav1.ObjectMeta{Name: i.Mirror.secretName(i.Issuer.ID)},
 		Type:       secretType,
@@ -117,6 +119,10 @@ func (i Issued) Secret() *corev1.Secret {
 			tokenKey: i.Token.encode(), kinds[i.Mirror.Kind].secretKey: []byte(i.Mirror.Name),
 		},
 	}
+	if i.IsOneWay {
+		secret.Data[directionKey] = []byte(receiveOnly)
+	}
+	return secret
 }
 
 func (i Issued) recordFor(peerID string) peertoken.Record {

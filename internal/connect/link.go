@@ -2,22 +2,21 @@ package connect
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 )
 
-// Link is the way of one token into the cluster whose mirror daemon uses it. A pool has one in each direction. The
+// Link is the way of one token into the cluster whose mirror daemon uses it. A pool has one for each direction. The
 // token of a file system goes from the target of the snapshots to their source.
 type Link struct {
 	// Warnings say what could not be read, and which risks Apply leaves.
@@ -33,6 +32,26 @@ func (l *Link) String() string { return fmt.Sprintf("%s in %s", l.issued.Mirror,
 
 // Kind returns whether the token is that of a pool or of a file system.
 func (l *Link) Kind() Kind { return l.issued.Mirror.Kind }
+
+// Source returns the name of the only cluster that sends the images of a pool, or "" if both do.
+func (l *Link) Source() string {
+	if !l.issued.IsOneWay {
+		return ""
+	}
+	return l.issued.Issuer.Name
+}
+
+// ForGit returns the field that Apply writes into the pool or file system, in YAML. It is empty if that stays.
+func (l *Link) ForGit() string {
+	if l.plan.secretNames == nil {
+		return ""
+	}
+	return secretNamesText(l.plan.secretNames)
+}
+
+func secretNamesText(names []string) string {
+	return strings.Join(secretNamesPath, ".") + ": [" + strings.Join(names, ", ") + "]"
+}
 
 // Changes describes what Apply would write. It is empty if the importer has the current token.
 func (l *Link) Changes() []string { return l.plan.changes }
@@ -57,6 +76,9 @@ func NewLink(ctx context.Context, issued Issued, importer Site) (*Link, error) {
 		return nil, fmt.Errorf("%s is mirrored from %s to %s, and Ceph cannot mirror it back: check --from",
 			m, issued.Issuer.Name, importer.Name)
 	}
+	if err := checkKeyType(issued, importer); err != nil {
+		return nil, err
+	}
 	pods, err := importer.daemonPods(ctx, m.Kind)
 	if err != nil {
 		return nil, err
@@ -79,6 +101,11 @@ func (s Site) enabledMirror(ctx context.Context, m Mirror) (*unstructured.Unstru
 	object, err := s.rookObject(ctx, string(m.Kind), m.Name)
 	if err != nil {
 		return nil, err
+	}
+	if chunks, _, _ := unstructured.NestedInt64(object.Object, "spec", "erasureCoded", "dataChunks"); chunks > 0 {
+		return nil,
+			fmt.Errorf("%s in %s is erasure-coded, so Rook does not mirror it: connect the replicated pool that "+
+				"has the metadata of the images, which is the parameter pool of their StorageClass", m, s.Name)
 	}
 	if enabled, _, _ := unstructured.NestedBool(object.Object, "spec", "mirroring", "enabled"); !enabled {
 		return nil, fmt.Errorf("%s in %s is not mirrored: set spec.mirroring.enabled to true", m, s.Name)
@@ -132,7 +159,8 @@ func (l *Link) write(ctx context.Context) error {
 		}
 	}
 	if l.plan.secretNames != nil {
-		if err := l.writeSecretNames(ctx); err != nil {
+		if err := l.importer.writeSecretNames(ctx, l.issued.Mirror, l.stored.secretNames,
+			l.plan.secretNames); err != nil {
 			return fmt.Errorf("write secretNames: %w", err)
 		}
 	}
@@ -153,6 +181,9 @@ func (l *Link) writeSecret(ctx context.Context) error {
 			// Other keys stay, such as the direction.
 			secret.Data = withEntry(secret.Data, tokenKey, token)
 		}
+		if l.issued.IsOneWay {
+			secret.Data = withEntry(secret.Data, directionKey, []byte(receiveOnly))
+		}
 	}
 	if l.plan.restart {
 		metav1.SetMetaDataAnnotation(&secret.ObjectMeta, v1alpha1.RestartPendingAnnotation, "true")
@@ -171,27 +202,6 @@ func withEntry(data map[string][]byte, key string, value []byte) map[string][]by
 	return data
 }
 
-// writeSecretNames fails if the list has changed since the plan, because the patch replaces the whole list. A change of
-// the status, which Rook writes every minute, is no obstacle.
-func (l *Link) writeSecretNames(ctx context.Context) error {
-	return retry.RetryOnConflict(retry.DefaultRetry, func() error {
-		before, err := l.importer.rookObject(ctx, string(l.issued.Mirror.Kind), l.issued.Mirror.Name)
-		if err != nil {
-			return err
-		}
-		if !slices.Equal(secretNamesOf(before), l.stored.secretNames) {
-			return errors.New("another client has changed the list: run the command again")
-		}
-		changed := before.DeepCopy()
-		err = unstructured.SetNestedStringSlice(changed.Object, l.plan.secretNames, secretNamesPath...)
-		if err != nil {
-			return err
-		}
-		patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
-		return l.importer.Client.Patch(ctx, changed, patch, client.FieldOwner(v1alpha1.Manager))
-	})
-}
-
 // checkImported returns a NotReadyError until Ceph has stored the current token.
 func (l *Link) checkImported(ctx context.Context) error {
 	peer, err := l.peerInCeph(ctx)
@@ -199,8 +209,7 @@ func (l *Link) checkImported(ctx context.Context) error {
 		return fmt.Errorf("%s: %w", l, err)
 	}
 	if peer == nil || peer.Token.Outdated(l.issued.Token) != "" {
-		return notReady("%s: Rook has not imported the token. If this lasts, look for \"peer\" in the log of Rook's "+
-			"operator, and restart the operator if it does not try", l)
+		return notReady("%s: Rook has not imported the token. %s", l, l.importer.lastWarning(ctx, l.issued.Mirror))
 	}
 	return nil
 }

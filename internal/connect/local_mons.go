@@ -22,12 +22,12 @@ type oldPods struct {
 }
 
 // PlanLocalRestarts adds the restarts without which an import would stop a working mirror. It writes nothing, and adds
-// a warning to a link if it cannot read a pod. The links of a pool must have both directions.
+// a warning to a link if it cannot read a pod. A one-way import does not concern the issuer.
 //
 // An import rewrites the stored token in both clusters. Each rbd-mirror can then connect again, also to its own
 // cluster, with the mons of its start. If all of them are gone, it fails until it restarts (seen with Ceph 18.2.7).
 func PlanLocalRestarts(ctx context.Context, links []*Link) {
-	pools := slices.DeleteFunc(slices.Clone(links), func(l *Link) bool { return l.Kind() != Pool })
+	pools := slices.DeleteFunc(slices.Clone(links), func(l *Link) bool { return l.Kind() != Pool || l.issued.IsOneWay })
 	changed := slices.IndexFunc(pools, func(l *Link) bool { return len(l.Changes()) > 0 })
 	for _, l := range issuersWithoutRestart(pools) {
 		site := l.issued.Issuer

@@ -6,13 +6,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
@@ -23,6 +26,8 @@ type Kind string
 const (
 	Pool       Kind = "CephBlockPool"
 	Filesystem Kind = "CephFilesystem"
+	// radosNamespace is mirrored with the token of its pool.
+	radosNamespace Kind = "CephBlockPoolRadosNamespace"
 )
 
 // kinds has Rook's names for each kind (rook v1.20 pkg/operator/ceph).
@@ -60,9 +65,11 @@ type Site struct {
 	// ID is the ID of the cluster in the clusterset.
 	ID        string
 	Namespace string
-	Client    client.Client
-	Exec      Exec
-	Toolbox   Toolbox
+	// CephVersion is as Rook writes it, or empty.
+	CephVersion string
+	Client      client.Client
+	Exec        Exec
+	Toolbox     Toolbox
 }
 
 // NotReadyError is an error that Rook or the leader can end without the user.
@@ -97,4 +104,25 @@ var secretNamesPath = []string{"spec", "mirroring", "peers", "secretNames"}
 func secretNamesOf(object *unstructured.Unstructured) []string {
 	names, _, _ := unstructured.NestedStringSlice(object.Object, secretNamesPath...)
 	return names
+}
+
+// writeSecretNames fails if the list has changed since the plan, because the patch replaces the whole list. A change of
+// the status, which Rook writes every minute, is no obstacle.
+func (s Site) writeSecretNames(ctx context.Context, m Mirror, planned, names []string) error {
+	return retry.RetryOnConflict(retry.DefaultRetry, func() error {
+		before, err := s.rookObject(ctx, string(m.Kind), m.Name)
+		if err != nil {
+			return err
+		}
+		if !slices.Equal(secretNamesOf(before), planned) {
+			return errors.New("another client has changed the list: run the command again")
+		}
+		changed := before.DeepCopy()
+		err = unstructured.SetNestedStringSlice(changed.Object, names, secretNamesPath...)
+		if err != nil {
+			return err
+		}
+		patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
+		return s.Client.Patch(ctx, changed, patch, client.FieldOwner(v1alpha1.Manager))
+	})
 }

@@ -47,6 +47,10 @@ func makePlan(issued Issued, s stored) (plan, error) {
 	} else if err := p.compareSecret(issued, secret); err != nil {
 		return plan{}, err
 	}
+	if secret != nil && issued.IsOneWay && string(secret.Data[directionKey]) != receiveOnly {
+		p.writeSecret = true
+		p.note("set the direction of Secret %s to %s", name, receiveOnly)
+	}
 	p.compareList(issued, s)
 	if issued.Mirror.Kind == Filesystem {
 		// Ceph ignores every import after the first, so a Secret says nothing about the token that the daemon uses.
@@ -88,7 +92,7 @@ func (p *plan) compareSecret(issued Issued, secret *corev1.Secret) error {
 	}
 	if fsid := token.field(fsidField); fsid != issued.Token.field(fsidField) {
 		return fmt.Errorf("Secret %s has the token of another Ceph cluster, with the fsid %s. If that cluster no "+
-			"longer exists, remove its peer in Ceph and delete the Secret. Otherwise, give %s another cluster ID",
+			"longer exists, remove it with the command disconnect. Otherwise, give %s another cluster ID",
 			secret.Name, fsid, issued.Issuer.Name)
 	}
 	if outdated := token.Outdated(issued.Token); outdated != "" {

@@ -14,7 +14,9 @@ type mirroredObject struct {
 	metav1.ObjectMeta `json:"metadata"`
 
 	Spec struct {
-		Mirroring struct {
+		// BlockPoolName is only set for a RADOS namespace.
+		BlockPoolName string `json:"blockPoolName"`
+		Mirroring     struct {
 			Mode string `json:"mode"`
 		} `json:"mirroring"`
 		StatusCheck struct {

@@ -18,7 +18,7 @@ const toolboxLabel = rook.AppLabel + "=rook-ceph-tools"
 // NewToolbox returns a Toolbox that runs its commands in Rook's toolbox in the namespace.
 func NewToolbox(exec Exec, core typedcorev1.CoreV1Interface, namespace string) Toolbox {
 	return func(ctx context.Context, stdin []byte, command ...string) ([]byte, error) {
-		ctx, cancel := context.WithTimeout(ctx, commandTimeout)
+		ctx, cancel := context.WithTimeout(ctx, timeoutOf(ctx))
 		defer cancel()
 		pods, err := core.Pods(namespace).List(ctx, metav1.ListOptions{LabelSelector: toolboxLabel})
 		if err != nil {

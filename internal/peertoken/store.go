@@ -4,6 +4,8 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -40,4 +42,15 @@ func Store(ctx context.Context, c client.Writer, namespace string, r Record) err
 		return fmt.Errorf("record %s in ConfigMap %s/%s: %w", r, namespace, v1alpha1.PeerTokensName, err)
 	}
 	return nil
+}
+
+// PoolKeys returns the keys of the records for a pool. If peer is not empty, it returns only that of this peer.
+func PoolKeys(records *corev1.ConfigMap, pool, peer string) (keys []string) {
+	for _, key := range slices.Sorted(maps.Keys(records.Data)) {
+		r, _ := parse(records.Data[key])
+		if r.Kind == Pool && r.Name == pool && (peer == "" || r.Peer == peer) {
+			keys = append(keys, key)
+		}
+	}
+	return keys
 }

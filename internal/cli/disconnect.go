@@ -1,0 +1,98 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	peering "github.com/rook-clusterset/rook-clusterset/internal/connect"
+)
+
+func disconnectCommand(version string) *cobra.Command {
+	o := connectOptions{version: version}
+	cmd := &cobra.Command{
+		Use:   "disconnect CONTEXT1 [CONTEXT2] --pool POOL",
+		Short: "End the mirroring of pools with a peer",
+		Long: "disconnect takes each cluster out of the pool of the other one, out of its Ceph and out of the " +
+			"records of rook-clusterset, and restarts rbd-mirror. If the peer is gone for good, give only the " +
+			"context of the cluster that remains.\n" +
+			"It deletes no image. You can run it again after an interruption. It needs Rook's toolbox.",
+		Example: "  " + called + " disconnect east west -n rook-ceph --pool replicapool\n" +
+			"  # East is lost.\n" +
+			"  " + called + " disconnect west -n rook-ceph --pool replicapool",
+		Args: func(_ *cobra.Command, contexts []string) error {
+			if isOne := len(contexts) == 1 && contexts[0] != ""; !isOne && !areTwoContexts(contexts) {
+				return errContexts
+			}
+			if len(o.pools) == 0 {
+				return errors.New("give --pool")
+			}
+			return nil
+		},
+		RunE: func(cmd *cobra.Command, contexts []string) error { return o.disconnect(cmd, contexts) },
+	}
+	o.addTo(cmd)
+	f := cmd.Flags()
+	f.StringVarP(&o.namespace, "namespace", "n", "", "namespace of the CephClusters; by default that of each context")
+	f.StringVar(&o.peerNamespace, "peer-namespace", "", "namespace in the second cluster, if it differs")
+	f.StringSliceVar(&o.pools, "pool", nil, "names of CephBlockPools")
+	f.BoolVar(&o.dryRun, "dry-run", false, "only print what would change")
+	f.DurationVar(&o.timeout, "timeout", 10*time.Minute, "how long to wait for each step")
+	return cmd
+}
+
+func (o connectOptions) removals(ctx context.Context, contexts []string) ([]*peering.Removal, error) {
+	var sites [2]*peering.Site
+	for i, name := range contexts {
+		namespace := []string{o.namespace, cmp.Or(o.peerNamespace, o.namespace)}[i]
+		s, err := o.open(ctx, name, contexts[len(contexts)-1-i], namespace)
+		if err != nil {
+			return nil, err
+		}
+		sites[i] = &s.Site
+	}
+	var removals []*peering.Removal
+	for _, pool := range slices.Compact(slices.Sorted(slices.Values(o.pools))) {
+		for i := range contexts {
+			r, err := peering.NewRemoval(ctx, *sites[i], sites[1-i], pool)
+			if err != nil {
+				return nil, err
+			}
+			removals = append(removals, r)
+		}
+	}
+	return removals, nil
+}
+
+func (o connectOptions) disconnect(cmd *cobra.Command, contexts []string) error {
+	removals, err := o.removals(cmd.Context(), contexts)
+	if err != nil {
+		return err
+	}
+	word := ""
+	if o.dryRun {
+		word = "would"
+	}
+	for _, r := range removals {
+		for _, change := range r.Changes() {
+			printText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s %s", r, word, change))
+		}
+		if len(r.Changes()) == 0 {
+			printText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: has no such peer", r))
+		}
+	}
+	if o.dryRun {
+		return nil
+	}
+	if err := peering.Disconnect(cmd.Context(), removals, waitUntilReady(cmd, o.timeout)); err != nil {
+		return err
+	}
+	printText(cmd.OutOrStdout(), "", "Disconnected. Before you connect another peer, promote each copy that you "+
+		"want to keep: rbd-mirror can delete a copy whose original the new peer lacks.")
+	return nil
+}

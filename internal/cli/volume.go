@@ -1,0 +1,245 @@
+package cli
+
+import (
+	"bufio"
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/term"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/volume"
+)
+
+// volumeOptions are the flags that the subcommands of volume share.
+type volumeOptions struct {
+	twoContexts
+
+	namespace, selector string
+	all, dryRun, yes    bool
+	timeout             time.Duration
+}
+
+func volumeCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "volume COMMAND",
+		Short: "Protect RBD volumes by mirroring, and fail them over",
+		Long: "These commands take the contexts of two clusters whose pools are connected, and claims by name, by " +
+			"label or with --all. They use your rights and Rook's toolbox. You can repeat each after an " +
+			"interruption. They never stop or start an application, and never delete a claim.\n" +
+			"The exit code is 1 if the state of a volume does not allow the command, and 2 after another error.",
+		Args: noArguments,
+		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+	}
+	cmd.AddCommand(protectCommand(), volumeStatusCommand(), failoverCommand(), resyncCommand())
+	return cmd
+}
+
+func protectCommand() *cobra.Command {
+	var o volumeOptions
+	var protect volume.ProtectOptions
+	cmd := &cobra.Command{
+		Use:   "protect FROM TO [CLAIM...]",
+		Short: "Mirror volumes, and create their claims in the peer",
+		Long: "protect enables snapshot mirroring for the image of each claim, makes sure that a schedule covers it, " +
+			"and waits for a complete copy. It then creates the PersistentVolume and the claim in the peer. Both " +
+			"PersistentVolumes get the reclaim policy Retain. Run it again after a resize.",
+		Example: "  " + called + " volume protect east west -n shop data",
+	}
+	cmd.Flags().StringVar(&protect.Interval, "interval", "",
+		"time between two snapshots, if no schedule covers the image; by default "+volume.DefaultInterval)
+	cmd.Flags().StringVar(&protect.StorageClass, "storage-class", "",
+		"StorageClass of the peer that names its driver and its Secret, if several have the pool")
+	return o.changes(cmd, func(r volume.Run, contexts []string) error {
+		if protect.Interval != "" && !volume.IsInterval(protect.Interval) {
+			return fmt.Errorf("--interval is %q: give minutes, hours or days, such as 5m, 2h or 1d", protect.Interval)
+		}
+		from, to, err := o.openBoth(contexts)
+		if err != nil {
+			return err
+		}
+		return r.Protect(cmd.Context(), from, to, protect)
+	})
+}
+
+func failoverCommand() *cobra.Command {
+	var o volumeOptions
+	var force bool
+	cmd := &cobra.Command{
+		Use:   "failover FROM TO [CLAIM...]",
+		Short: "Make volumes writable in the other cluster",
+		Long: "failover checks that no pod, node or client uses the volumes, and that their mirrors work. It then " +
+			"demotes them, waits until the last snapshot has arrived, and promotes them. No data is lost. To go " +
+			"back, swap the contexts.\n" +
+			"After a disaster, give --force. It uses only the second cluster, shows the time of the data there, " +
+			"and asks. All later writes are lost.",
+		Example: "  " + called + " volume failover east west -n shop --all\n" +
+			"  # East is down.\n" +
+			"  " + called + " volume failover east west -n shop --all --force",
+	}
+	cmd.Flags().BoolVar(&force, "force", false, "promote the copies without the first cluster")
+	cmd.Flags().BoolVar(&o.yes, "yes", false, "do not ask")
+	return o.changes(cmd, func(r volume.Run, contexts []string) error {
+		to, err := o.open(contexts[1])
+		if err != nil {
+			return err
+		}
+		if force {
+			return r.ForceFailover(cmd.Context(), to)
+		}
+		from, err := o.open(contexts[0])
+		if err != nil {
+			return err
+		}
+		return r.Failover(cmd.Context(), from, to)
+	})
+}
+
+func resyncCommand() *cobra.Command {
+	var o volumeOptions
+	var discard string
+	var keepCopy bool
+	cmd := &cobra.Command{
+		Use:   "resync CONTEXT1 CONTEXT2 [CLAIM...] --discard CONTEXT",
+		Short: "Discard one version of volumes after a split-brain",
+		Long: "resync shows which images it discards, and asks. It then waits until that cluster has copied the " +
+			"images of the other one. It refuses a volume that is in use where it would be discarded, or that is " +
+			"not primary in the other cluster.",
+		Example: "  " + called + " volume resync east west -n shop --all --discard east --keep-copy",
+	}
+	cmd.Flags().StringVar(&discard, "discard", "", "context whose images are discarded")
+	cmd.Flags().BoolVar(&keepCopy, "keep-copy", false, "first copy each image into one that is not mirrored")
+	cmd.Flags().BoolVar(&o.yes, "yes", false, "do not ask")
+	return o.changes(cmd, func(r volume.Run, contexts []string) error {
+		i := slices.Index(contexts, discard)
+		if i < 0 {
+			return fmt.Errorf("give --discard %s or --discard %s", contexts[0], contexts[1])
+		}
+		kept, discarded, err := o.openBoth([]string{contexts[1-i], discard})
+		if err != nil {
+			return err
+		}
+		return r.Resync(cmd.Context(), kept, discarded, keepCopy)
+	})
+}
+
+func (o *volumeOptions) addSelection(cmd *cobra.Command) {
+	o.addTo(cmd)
+	f := cmd.Flags()
+	f.StringVarP(&o.namespace, "namespace", "n", "", "namespace of the claims; by default that of the contexts")
+	f.StringVarP(&o.selector, "selector", "l", "", "select the claims by their labels")
+	f.BoolVar(&o.all, "all", false, "select all claims of the namespace")
+}
+
+// selection returns the claims that follow the two contexts in the arguments, or that the flags select.
+func (o *volumeOptions) selection(args []string) (s volume.Selection, err error) {
+	if !areTwoContexts(args[:min(len(args), 2)]) {
+		return s, errContexts
+	}
+	s.Names = args[2:]
+	ways := slices.DeleteFunc([]bool{len(s.Names) > 0, o.selector != "", o.all},
+		func(isUsed bool) bool { return !isUsed })
+	if len(ways) != 1 {
+		return s, errors.New("give either the names of claims, -l or --all")
+	}
+	if s.Labels, err = labels.Parse(o.selector); err != nil {
+		return s, fmt.Errorf("parse --selector: %w", err)
+	}
+	for _, name := range args[:2] {
+		// The context of a lost cluster can be gone too.
+		namespace, _, err := o.cluster(name, o.namespace).config.Namespace()
+		if err == nil && s.Namespace != "" && namespace != s.Namespace {
+			return s, fmt.Errorf("the contexts have the namespaces %s and %s: give -n", s.Namespace, namespace)
+		}
+		s.Namespace = cmp.Or(s.Namespace, namespace)
+	}
+	s.Namespace = cmp.Or(s.Namespace, metav1.NamespaceDefault)
+	return s, nil
+}
+
+// changes completes a command that changes volumes.
+func (o *volumeOptions) changes(cmd *cobra.Command, do func(r volume.Run, contexts []string) error) *cobra.Command {
+	o.addSelection(cmd)
+	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "only check the volumes, and print what would change")
+	cmd.Flags().DurationVar(&o.timeout, "timeout", time.Hour, "how long to wait for each step")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		selection, err := o.selection(args)
+		if err != nil {
+			return err
+		}
+		var printing sync.Mutex
+		err = do(volume.Run{
+			Selection: selection, DryRun: o.dryRun, Timeout: o.timeout, Interval: 2 * time.Second,
+			Confirm: func(question string) error { return o.confirm(cmd, question) },
+			Print: func(line string) {
+				printing.Lock()
+				defer printing.Unlock()
+				printText(cmd.OutOrStdout(), "", line)
+			},
+		}, args[:2])
+		return summarize(cmd, err)
+	}
+	return cmd
+}
+
+// summarize prints each error of a volume on a line of its own, and returns the last one with the exit code.
+func summarize(cmd *cobra.Command, err error) error {
+	if err == nil {
+		return nil
+	}
+	lines := strings.Split(err.Error(), "\n")
+	for _, line := range lines[:len(lines)-1] {
+		printText(cmd.ErrOrStderr(), "error: ", line)
+	}
+	last := errors.New(lines[len(lines)-1])
+	if _, isRefused := errors.AsType[volume.RefusedError](err); isRefused {
+		return unhealthyError{last}
+	}
+	return last
+}
+
+func (o *volumeOptions) confirm(cmd *cobra.Command, question string) error {
+	if o.yes {
+		return nil
+	}
+	printText(cmd.OutOrStdout(), "", question)
+	in, isFile := cmd.InOrStdin().(*os.File)
+	if !isFile || !term.IsTerminal(int(in.Fd())) {
+		return errors.New("nothing was changed, because there is no terminal to ask: give --yes")
+	}
+	fmt.Fprint(cmd.OutOrStdout(), "Type yes to go on: ")
+	answers := make(chan string, 1)
+	go func() {
+		answer, _ := bufio.NewReader(in).ReadString('\n')
+		answers <- strings.TrimSpace(answer)
+	}()
+	select {
+	case <-cmd.Context().Done():
+	case answer := <-answers:
+		if answer == "yes" {
+			return nil
+		}
+	}
+	return errors.New("nothing was changed")
+}
+
+func (o *volumeOptions) open(name string) (c volume.Cluster, err error) {
+	c.Name = name
+	c.Client, c.Toolbox, err = o.plainClients(name)
+	return c, err
+}
+
+func (o *volumeOptions) openBoth(contexts []string) (first, second volume.Cluster, err error) {
+	if first, err = o.open(contexts[0]); err == nil {
+		second, err = o.open(contexts[1])
+	}
+	return first, second, err
+}

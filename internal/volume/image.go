@@ -1,0 +1,167 @@
+package volume
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+)
+
+// image is an RBD image, from the JSON of rbd info, rbd snap ls and rbd mirror image status (Ceph 18 and 20). The zero
+// value is an image that does not exist.
+type image struct {
+	// ID changes with a resync.
+	ID       string   `json:"id"`
+	Size     int64    `json:"size"`
+	Features []string `json:"features"`
+	Parent   *struct {
+		Pool  string `json:"pool"`
+		Image string `json:"image"`
+	} `json:"parent"`
+	Mirroring struct {
+		Mode     string `json:"mode"`
+		State    string `json:"state"`
+		GlobalID string `json:"global_id"`
+		Primary  bool   `json:"primary"`
+	} `json:"mirroring"`
+
+	// snapshots are the mirror snapshots, the newest last.
+	snapshots []snapshot
+	report    report
+}
+
+// report is what the mirror daemon of the same cluster last said about an image. It does so every 30 s.
+type report struct {
+	State       string `json:"state"`
+	Description string `json:"description"`
+}
+
+// The states of a report.
+const (
+	replaying = "up+replaying"
+	// bothDemoted means that the daemon has stopped its work, because neither image is primary.
+	bothDemoted = "up+unknown"
+)
+
+// String omits the statistics in the description, which change all the time.
+func (r report) String() string {
+	if r.State == "" {
+		return "nothing"
+	}
+	text, _, _ := strings.Cut(r.Description, ", {")
+	if percent := r.statistics().Percent; percent > 0 {
+		text += fmt.Sprintf(", %d %%", percent)
+	}
+	return fmt.Sprintf("%s (%s)", r.State, reason.Foreign(text))
+}
+
+type statistics struct {
+	// DataTime is when the primary took the snapshot of the newest complete copy, in seconds since 1970.
+	DataTime int64 `json:"local_snapshot_timestamp"`
+	Percent  int   `json:"syncing_percent"`
+}
+
+func (r report) statistics() (s statistics) {
+	_, fields, _ := strings.Cut(r.Description, "{")
+	// Only the description of a running copy has them.
+	_ = json.Unmarshal([]byte("{"+fields), &s)
+	return s
+}
+
+func (r report) isSplit() bool { return strings.Contains(r.Description, "split-brain") }
+
+type snapshot struct {
+	ID        uint64 `json:"id"`
+	Name      string `json:"name"`
+	Timestamp string `json:"timestamp"`
+	Namespace struct {
+		Type     string `json:"type"`
+		State    string `json:"state"`
+		Complete bool   `json:"complete"`
+		// PrimaryUUID and PrimaryID identify the snapshot of which this is a copy.
+		PrimaryUUID string `json:"primary_mirror_uuid"`
+		PrimaryID   uint64 `json:"primary_snap_id"`
+	} `json:"namespace"`
+}
+
+// isOwn returns whether the image was primary when it took the snapshot. The state demoted does not show that.
+func (s snapshot) isOwn() bool { return strings.HasPrefix(s.Name, ".mirror.primary.") }
+
+func (s snapshot) isOwnDemotion() bool { return s.isOwn() && s.Namespace.State == "demoted" }
+
+// isCompleteCopy is false for the empty snapshot with which a forced promotion begins.
+func (s snapshot) isCompleteCopy() bool {
+	return !s.isOwn() && s.Namespace.Complete && s.Namespace.PrimaryUUID != ""
+}
+
+// parseTime reads a time that rbd has printed in UTC. It returns zero for any other text.
+func parseTime(text string) time.Time {
+	at, _ := time.Parse(time.ANSIC, text)
+	return at
+}
+
+func (i image) exists() bool { return i.ID != "" }
+
+func (i image) isMirrored() bool { return i.Mirroring.State == "enabled" }
+
+func (i image) isPrimary() bool { return i.isMirrored() && i.Mirroring.Primary }
+
+func (i image) newest() snapshot {
+	if len(i.snapshots) == 0 {
+		return snapshot{}
+	}
+	return i.snapshots[len(i.snapshots)-1]
+}
+
+// newestComplete returns the snapshot whose data an image that is not primary has after a promotion.
+func (i image) newestComplete() (snapshot, bool) {
+	for _, s := range slices.Backward(i.snapshots) {
+		if s.isCompleteCopy() || s.isOwnDemotion() {
+			return s, true
+		}
+	}
+	return snapshot{}, false
+}
+
+// hasReceived returns whether the image has the data of a snapshot of its peer, or newer data.
+func (i image) hasReceived(id uint64) bool {
+	s, _ := i.newestComplete()
+	return s.isCompleteCopy() && s.Namespace.PrimaryID >= id
+}
+
+// DataTime is the time of the data in a complete copy.
+type DataTime struct {
+	// Time is when the primary took the snapshot. The copy has all writes before it.
+	Time time.Time `json:"time"`
+	// IsUpperBound is true if only the start of the copy is known. The data is older, by the delay of the mirror.
+	IsUpperBound bool `json:"isUpperBound,omitempty"`
+}
+
+func (t DataTime) String() string {
+	text := t.Time.UTC().Format(time.RFC3339)
+	if t.IsUpperBound {
+		return "some time before " + text
+	}
+	return text
+}
+
+// dataTime returns the time of the newest complete copy, or nil if there is none. peer is zero if it cannot be read.
+// The snapshot of a copy has the time at which the copy began, so that comes last.
+func (i image) dataTime(peer image) *DataTime {
+	s, exists := i.newestComplete()
+	original := slices.IndexFunc(peer.snapshots, func(o snapshot) bool { return o.ID == s.Namespace.PrimaryID })
+	switch reported := i.report.statistics().DataTime; {
+	case !exists:
+		return nil
+	case s.isOwn():
+		return &DataTime{Time: parseTime(s.Timestamp)}
+	case original >= 0:
+		return &DataTime{Time: parseTime(peer.snapshots[original].Timestamp)}
+	case reported > 0:
+		return &DataTime{Time: time.Unix(reported, 0).UTC()}
+	}
+	return &DataTime{Time: parseTime(s.Timestamp), IsUpperBound: true}
+}

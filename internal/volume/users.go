@@ -1,0 +1,90 @@
+package volume
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+)
+
+// releaseTimeout is how long a node may take to release a volume after its pod has ended. The watch of a dead client
+// ends after 30 s.
+const releaseTimeout = 45 * time.Second
+
+// checkUnused refuses volumes that a pod, a node or another client uses. All are in one cluster.
+func (r Run) checkUnused(ctx context.Context, copies []*replica) error {
+	if len(copies) == 0 {
+		return nil
+	}
+	cluster, pods := copies[0].cluster, &corev1.PodList{}
+	if err := cluster.Client.List(ctx, pods, client.InNamespace(r.Namespace)); err != nil {
+		return fmt.Errorf("list the pods in %s: %w", cluster.Name, err)
+	}
+	r.Timeout = min(r.Timeout, releaseTimeout)
+	return await(ctx, r, copies, func(c *replica) error {
+		if i := slices.IndexFunc(pods.Items, c.isUsedBy); i >= 0 {
+			return refuse("pod %s in %s uses it: stop the application first", pods.Items[i].Name, cluster.Name)
+		}
+		if err := c.checkDetached(ctx); err != nil {
+			return err
+		}
+		return c.checkUnwatched(ctx)
+	})
+}
+
+func (c *replica) isUsedBy(pod corev1.Pod) bool {
+	if pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed {
+		return false
+	}
+	return slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool {
+		if v.Ephemeral != nil {
+			return pod.Name+"-"+v.Name == c.name()
+		}
+		return v.PersistentVolumeClaim != nil && v.PersistentVolumeClaim.ClaimName == c.name()
+	})
+}
+
+func (c *replica) checkDetached(ctx context.Context) error {
+	attachments := &storagev1.VolumeAttachmentList{}
+	if err := c.cluster.Client.List(ctx, attachments); err != nil {
+		return fmt.Errorf("list the VolumeAttachments in %s: %w", c.cluster.Name, err)
+	}
+	for _, a := range attachments.Items {
+		if ptr.Deref(a.Spec.Source.PersistentVolumeName, "") == c.pv.Name {
+			return pending("node %s in %s still has it attached (VolumeAttachment %s)", a.Spec.NodeName, c.cluster.Name,
+				a.Name)
+		}
+	}
+	return nil
+}
+
+// checkUnwatched reports a client that has the image open. Mirror daemons have that too. Like librbd, it knows them by
+// their watch of the object rbd_mirroring. rados prints those watchers only as text.
+func (c *replica) checkUnwatched(ctx context.Context) error {
+	var status struct {
+		Watchers []struct {
+			Address string `json:"address"`
+			Client  uint64 `json:"client"`
+		} `json:"watchers"`
+	}
+	if err := c.query(ctx, &status, "status", c.spec()); err != nil {
+		return err
+	}
+	daemons, err := c.cluster.Toolbox(c.rookNamespace)(ctx, nil, "rados", "--pool", c.pool, "listwatchers",
+		"rbd_mirroring")
+	if err != nil {
+		return fmt.Errorf("find the mirror daemons in %s: %w", c.cluster.Name, err)
+	}
+	for _, w := range status.Watchers {
+		if name := fmt.Sprint("client.", w.Client); !slices.Contains(strings.Fields(string(daemons)), name) {
+			return pending("%s at %s still has its image open in %s", name, w.Address, c.cluster.Name)
+		}
+	}
+	return nil
+}

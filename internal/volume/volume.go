@@ -1,0 +1,130 @@
+// Package volume protects the RBD volumes of claims by mirroring, and fails them over. Only commands use it, with the
+// rights of the user. It stores no progress: each run reads from Ceph and Kubernetes what remains to do.
+package volume
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+	"k8s.io/apimachinery/pkg/labels"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/connect"
+)
+
+// Cluster is one of the two Kubernetes clusters.
+type Cluster struct {
+	// Name is the context of the kubeconfig.
+	Name   string
+	Client client.Client
+	// Toolbox returns the toolbox in a namespace of Rook.
+	Toolbox func(namespace string) connect.Toolbox
+}
+
+// Selection selects claims, which have the same namespace and names in both clusters.
+type Selection struct {
+	Namespace string
+	// Names are those of the claims. Without them, Labels selects.
+	Names  []string
+	Labels labels.Selector
+}
+
+// Run is one run of a command.
+type Run struct {
+	Selection
+	DryRun bool
+	// Timeout limits each wait, and Interval is the time between two of its checks.
+	Timeout, Interval time.Duration
+	// Print shows a line of progress. It has to be safe for concurrent use.
+	Print func(line string)
+	// Confirm returns an error unless the user agrees.
+	Confirm func(question string) error
+}
+
+// RefusedError means that the state of a volume does not allow the command, or did not come in time.
+type RefusedError struct{ error }
+
+func (e RefusedError) Unwrap() error { return e.error }
+
+func refuse(format string, args ...any) error { return RefusedError{fmt.Errorf(format, args...)} }
+
+// pendingError is a state that can end by itself.
+type pendingError struct{ error }
+
+func pending(format string, args ...any) error { return pendingError{fmt.Errorf(format, args...)} }
+
+// maxParallel limits the commands in a toolbox at the same time. Each is a process with its own connections.
+const maxParallel = 8
+
+// named is a volume in one cluster or in both.
+type named interface{ name() string }
+
+// each calls the function for all volumes, also after an error, and returns the result for each.
+func each[T named](volumes []T, do func(T) error) []error {
+	results := make([]error, len(volumes))
+	var group errgroup.Group
+	group.SetLimit(maxParallel)
+	for i, v := range volumes {
+		group.Go(func() error {
+			if err := do(v); err != nil {
+				results[i] = fmt.Errorf("%s: %w", v.name(), err)
+			}
+			return nil
+		})
+	}
+	_ = group.Wait()
+	return results
+}
+
+func all[T named](volumes []T, do func(T) error) error { return errors.Join(each(volumes, do)...) }
+
+// await repeats the function for each volume while it returns a pendingError. All volumes wait at the same time.
+func await[T named](ctx context.Context, r Run, volumes []T, try func(T) error) error {
+	var failed []error
+	printed := map[string]bool{}
+	for deadline := time.Now().Add(r.Timeout); ; {
+		var waiting []T
+		for i, err := range each(volumes, try) {
+			switch _, isPending := errors.AsType[pendingError](err); {
+			case !isPending:
+				failed = append(failed, err)
+			case r.DryRun || time.Now().After(deadline):
+				failed = append(failed, RefusedError{err})
+			default:
+				waiting = append(waiting, volumes[i])
+				if !printed[err.Error()] {
+					printed[err.Error()] = true
+					r.Print(err.Error() + "; waiting")
+				}
+			}
+		}
+		if volumes = waiting; len(volumes) == 0 {
+			return errors.Join(failed...)
+		}
+		select {
+		case <-ctx.Done():
+			return errors.Join(append(failed, ctx.Err())...)
+		case <-time.After(r.Interval):
+		}
+	}
+}
+
+func (r Run) say(v named, format string, args ...any) {
+	r.Print(v.name() + ": " + fmt.Sprintf(format, args...))
+}
+
+// change announces a write in the cluster of the copy, and makes it unless this is a dry run.
+func (r Run) change(c *replica, what string, write func() error) error {
+	if r.DryRun {
+		r.say(c, "would %s in %s", what, c.cluster.Name)
+		return nil
+	}
+	r.say(c, "%s in %s", what, c.cluster.Name)
+	if err := write(); err != nil {
+		return fmt.Errorf("%s in %s: %w", what, c.cluster.Name, err)
+	}
+	return nil
+}
