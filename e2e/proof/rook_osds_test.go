@@ -2,11 +2,14 @@ package proof_test
 
 import (
 	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"os/exec"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -43,6 +46,12 @@ func (p *proof) createManyOSDs(ctx context.Context, pt point) {
 // returnOSDs suspends the migration, takes all OSDs to their pod IPs by hand, and forgets earlier attempts.
 func (c *cephCluster) returnOSDs(ctx context.Context, pt point) {
 	c.label(ctx, pt, pauseLabel)
+	require.NoError(pt, until(ctx, func() error {
+		if strings.Contains(c.kubectl(ctx, pt, "get", "cephclusteraddresses", "-o", "yaml"), "stage: written") {
+			return errors.New("the leader has not confirmed the last OSD")
+		}
+		return nil
+	}))
 	c.kubectl(ctx, pt, "annotate", "--overwrite", "deployment", "-l", "app=rook-ceph-osd",
 		v1alpha1.AskedAnnotation+"=pod-ip")
 	c.waitForGlobalOSDs(ctx, pt, 0)
@@ -71,17 +80,21 @@ func (c *cephCluster) waitForGlobalOSDs(ctx context.Context, pt point, want int)
 	}))
 }
 
+// writtenOSDs returns how many Deployments of OSDs have a global IP.
+func (c *cephCluster) writtenOSDs(ctx context.Context, pt point) int {
+	var list appsv1.DeploymentList
+	require.NoError(pt, c.node.Client.List(ctx, &list, client.InNamespace(c.namespace),
+		client.MatchingLabels{"app": "rook-ceph-osd"}))
+	return len(slices.DeleteFunc(list.Items, func(d appsv1.Deployment) bool {
+		return !ceph.PublicAddr(d.Spec.Template.Spec.Containers, "osd").IsValid()
+	}))
+}
+
 // waitForWrittenOSDs waits until at least so many Deployments of OSDs have a global IP, and returns that time.
 func (c *cephCluster) waitForWrittenOSDs(ctx context.Context, pt point, least int) time.Time {
 	require.NoError(pt, until(ctx, func() error {
-		var list appsv1.DeploymentList
-		require.NoError(pt, c.node.Client.List(ctx, &list, client.InNamespace(c.namespace),
-			client.MatchingLabels{"app": "rook-ceph-osd"}))
-		written := slices.DeleteFunc(list.Items, func(d appsv1.Deployment) bool {
-			return !ceph.PublicAddr(d.Spec.Template.Spec.Containers, "osd").IsValid()
-		})
-		if len(written) < least {
-			return fmt.Errorf("%d Deployments of OSDs have global IPs", len(written))
+		if written := c.writtenOSDs(ctx, pt); written < least {
+			return fmt.Errorf("%d Deployments of OSDs have global IPs", written)
 		}
 		return nil
 	}))
@@ -114,8 +127,35 @@ func (o *migrationObserver) restartedOSDs() map[string]int {
 	return restarts
 }
 
+// objectOnFirstOSD returns the name of an object of the pool volumes, and makes osd 0 its primary.
+func (c *cephCluster) objectOnFirstOSD(ctx context.Context, pt point) string {
+	const object = "probe"
+	placement := func() (pg struct {
+		ID      string `json:"pgid"`
+		Primary int    `json:"acting_primary"`
+	}) {
+		out := need(c.shell.Run(ctx, nil, "ceph", "osd", "map", "volumes", object, "-f", "json"))(pt)
+		require.NoError(pt, json.Unmarshal([]byte(out), &pg))
+		return pg
+	}
+	for _, command := range []string{
+		"balancer off", "osd pool set volumes pg_autoscale_mode off", "osd set-require-min-compat-client luminous",
+		"osd pg-upmap " + placement().ID + " 0 1 2",
+	} {
+		need(c.shell.Run(ctx, nil, strings.Fields("ceph "+command)...))(pt)
+	}
+	require.NoError(pt, until(ctx, func() error {
+		if pg := placement(); pg.Primary != 0 {
+			return fmt.Errorf("the primary of PG %s is osd %d", pg.ID, pg.Primary)
+		}
+		return nil
+	}))
+	return object
+}
+
 func (p *proof) migrateOSDsBehindFirewall(ctx context.Context, pt point) {
 	c := p.eastCeph
+	object := c.objectOnFirstOSD(ctx, pt)
 	observer := c.observeMigration(pt)
 	allow := p.blockOSDs(ctx, pt)
 	c.label(ctx, pt, resumeLabel)
@@ -128,10 +168,9 @@ func (p *proof) migrateOSDsBehindFirewall(ctx context.Context, pt point) {
 	allow = p.blockOSDs(ctx, pt)
 	c.waitForGlobalOSDs(ctx, pt, 1)
 	began := time.Now()
-	// So many objects also reach a PG whose primary is this OSD.
-	need(c.shell.within(process.HangTimeout).Run(ctx, nil,
-		"rados", "-p", "volumes", "bench", "5", "write", "-b", "4096"))(pt)
-	pt.logf("the rule came after the check: a client has finished its writes after %.0fs", time.Since(began).Seconds())
+	need(c.shell.within(process.HangTimeout).Run(ctx, nil, "rados", "-p", "volumes", "create", object))(pt)
+	require.Zero(pt, c.writtenOSDs(ctx, pt), "the write must wait for the return of the OSD")
+	pt.logf("the rule came after the check: a client has finished its write after %.0fs", time.Since(began).Seconds())
 	observer.waitForReason(ctx, pt, "not_started")
 	c.waitForGlobalOSDs(ctx, pt, 0)
 	require.Equal(pt, map[string]int{"osd 0": 2}, observer.restartedOSDs())

@@ -338,6 +338,7 @@ func TestMigrationWaits(t *testing.T) {
 		},
 		"OSD, the last write did not change the address": {osd(func(f *method.Input) {
 			f.Daemons[osd0].Export.Asked = inventory.Asked{For: addr("242.0.0.10"), At: now.Add(-time.Minute)}
+			f.Daemons[osd0].Export.Asked.Stage = inventory.Written
 		}), reason.NotRewritten, "11:59"},
 		"MDS, FS_DEGRADED": {mds(unhealthyCluster("FS_DEGRADED")), reason.CephUnhealthy, "FS_DEGRADED"},
 		"MDS, FS_WITH_FAILED_MDS": {

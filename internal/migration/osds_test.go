@@ -105,6 +105,11 @@ func TestNextStepForOSDs(t *testing.T) {
 		"one bad address holds up no other": {fails: "0", action: method.WriteDaemon, osds: "1"},
 		"a firewall":                        {fails: "012345", osds: "0", code: reason.NewAddressUnreachable},
 		"a NetworkPolicy":                   {unknown: "012345", osds: "0", code: reason.AddressUnchecked},
+		"an OSD that the admin has taken back moves again": {
+			changes: changes{ofOSDs("0", func(d *inventory.Daemon) {
+				d.Export.Asked = inventory.Asked{For: d.Export.GlobalIP, At: now.Add(-10 * time.Minute)}
+			})}, action: method.WriteDaemon, osds: "0",
+		},
 		"the admin waives the check": {
 			changes: changes{first, labelled("unchecked")}, unknown: "012345", action: method.WriteDaemon, osds: "1",
 		},

@@ -67,7 +67,9 @@ func monHostUnwritten(f method.Input, _ inventory.Daemon) reason.Reason {
 // notRewritten reports a daemon that was annotated, but whose address admission did not change.
 func notRewritten(f method.Input, d inventory.Daemon) reason.Reason {
 	asked, wanted := d.Export.Asked, f.TargetOf(d).IP
-	if asked.Stage == inventory.Marking || asked.Stage == inventory.Marked {
+	// A daemon that was confirmed has had the address, so somebody has taken it back since.
+	isConfirmed := asked.Stage == "" && asked.For.IsValid()
+	if isConfirmed || asked.Stage == inventory.Marking || asked.Stage == inventory.Marked {
 		return reason.Reason{}
 	}
 	return method.When(asked.For == wanted && f.Now.Sub(f.Noted(asked.At)) < rewriteInterval, reason.NotRewritten,
