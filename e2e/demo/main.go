@@ -8,6 +8,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"net"
 	"os"
 	"os/signal"
 	"syscall"
@@ -19,20 +20,29 @@ import (
 
 func main() {
 	directory := flag.String("playground", "", "keep running, and put a kubeconfig and programs into this directory")
+	isInside := flag.Bool(insideFlag, false, "set by the playground when it starts itself again")
 	flag.Parse()
 	ctrl.SetLogger(logr.Discard())
 	klog.SetLogger(logr.Discard())
-	if err := run(*directory); err != nil {
+	if err := run(*directory, *isInside); err != nil {
 		fmt.Fprintln(os.Stderr, "error:", err)
 		os.Exit(1)
 	}
 }
 
-func run(playgroundDirectory string) (err error) {
+func run(playgroundDirectory string, isInside bool) (err error) {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 	defer stop()
 	isPlayground := playgroundDirectory != ""
-	// The playground suggests the command check, which looks for cert-manager.
+	var outside net.Listener
+	if isPlayground {
+		if !isInside {
+			return runInNetworkNamespace(ctx)
+		}
+		if outside, err = enterNetwork(); err != nil {
+			return err
+		}
+	}
 	s, err := startSite(ctx, isPlayground)
 	if err != nil {
 		return err
@@ -41,7 +51,7 @@ func run(playgroundDirectory string) (err error) {
 	fmt.Println("Started etcd, kube-apiserver and two replicas of rook-clusterset.")
 	fmt.Println("Rook's operator, Ceph and Submariner Globalnet are stand-ins.")
 	if isPlayground {
-		return play(ctx, s, playgroundDirectory)
+		return play(ctx, s, playgroundDirectory, outside)
 	}
 	return show(ctx, s)
 }

@@ -5,6 +5,7 @@ import (
 	_ "embed"
 	"errors"
 	"fmt"
+	"net"
 	"os"
 	"path/filepath"
 	"strings"
@@ -27,8 +28,8 @@ var suggestions string
 const contextName = "playground"
 
 // play creates the clusters of the demo, prints what to try, and reports what happens until ctx ends.
-func play(ctx context.Context, s *site, directory string) (err error) {
-	remove, err := provideClients(ctx, s, directory)
+func play(ctx context.Context, s *site, directory string, outside net.Listener) (err error) {
+	remove, err := provideClients(ctx, s, directory, outside)
 	if err != nil {
 		return err
 	}
@@ -74,7 +75,9 @@ func play(ctx context.Context, s *site, directory string) (err error) {
 
 // provideClients creates the directory with a kubeconfig, kubectl and our plugin. It returns a function that removes
 // these files.
-func provideClients(ctx context.Context, s *site, directory string) (remove func() error, err error) {
+func provideClients(
+	ctx context.Context, s *site, directory string, outside net.Listener,
+) (remove func() error, err error) {
 	kubectl, err := assets.Program(ctx, "kubectl")
 	if err != nil {
 		return nil, err
@@ -90,11 +93,15 @@ func provideClients(ctx context.Context, s *site, directory string) (remove func
 	config.Contexts[contextName] = config.Contexts[config.CurrentContext]
 	delete(config.Contexts, config.CurrentContext)
 	config.CurrentContext = contextName
-	if err := clientcmd.WriteToFile(*config, s.Plane.Kubeconfig); err != nil {
+	cluster := config.Clusters[config.Contexts[contextName].Cluster]
+	go forward(ctx, outside, strings.Trim(strings.TrimPrefix(cluster.Server, "https:"), "/"))
+	cluster.Server = "https://" + outside.Addr().String()
+	kubeconfig := s.Plane.Kubeconfig + "-" + contextName
+	if err := clientcmd.WriteToFile(*config, kubeconfig); err != nil {
 		return nil, fmt.Errorf("write the kubeconfig of the playground: %w", err)
 	}
 	return link(directory, map[string]string{
-		"kubeconfig": s.Plane.Kubeconfig, "kubectl": kubectl, "kubectl-rook_clusterset": plugin,
+		"kubeconfig": kubeconfig, "kubectl": kubectl, "kubectl-rook_clusterset": plugin,
 	})
 }
 

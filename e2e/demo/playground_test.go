@@ -36,6 +36,7 @@ func TestSuggestionsOfThePlayground(t *testing.T) {
 	cast.output(intro[strings.Index(intro, "Started "):strings.Index(intro, "\nIn another")])
 
 	const atGlobalIP = ` +242\.0\.\S+ +242\.0\.\S+ +\S+ +ok\n`
+	const inRange = ` +10\.200\.1\.\d+ +10\.200\.1\.\d+ +\S+ +ok\n`
 	cases := []struct {
 		name string
 		// printed has patterns in the output of the commands, and logged has texts in that of the playground.
@@ -46,17 +47,12 @@ func TestSuggestionsOfThePlayground(t *testing.T) {
 		{name: "check", printed: []string{`ok +webhook-endpoints: 2 endpoints`, `namespace demo-new is healthy`}},
 		{
 			name: "migration", reports: "status",
-			printed: []string{`replaced by Rook`, `rook-ceph-mon-f` + atGlobalIP, `rook-ceph-osd-2` + atGlobalIP},
-			logged:  []string{`demo-existing: failover succeeded: mon "f"`},
+			printed: []string{`in place`, `rook-ceph-mon-c` + inRange, `rook-ceph-osd-2` + inRange},
 		},
+		{name: "rollback", reports: "status", printed: []string{`3 at_cluster_ip`}},
 		{
 			name: "lost export", reports: "status",
-			printed: []string{`service/rook-clusterset-mon-b condition met`, `demo-new is (unhealthy|in progress)`},
-		},
-		{
-			name: "mon failover", reports: "status",
-			printed: []string{`rook-ceph-mon-d` + atGlobalIP},
-			logged:  []string{`demo-new: failover succeeded: mon "d"`},
+			printed: []string{`service/rook-clusterset-mon-b condition met`, `rook-ceph-mon-b` + atGlobalIP},
 		},
 		{
 			name: "stopped replica", reports: "check",
@@ -219,7 +215,7 @@ func (r *recording) save(t *testing.T, path string) {
 	t.Helper()
 	var text strings.Builder
 	encoder := json.NewEncoder(&text)
-	require.NoError(t, encoder.Encode(map[string]int{"version": 2, "width": 112, "height": 34}))
+	require.NoError(t, encoder.Encode(map[string]int{"version": 2, "width": 126, "height": 34}))
 	for _, event := range r.events {
 		require.NoError(t, encoder.Encode(event))
 	}

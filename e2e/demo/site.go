@@ -26,7 +26,7 @@ const (
 const pace = 200 * time.Millisecond
 
 // managerFlags shorten the waits of rook-clusterset from minutes to seconds, as those of Rook's stand-in are.
-var managerFlags = []string{"--orphan-grace=5s", "--migrate-settle=1s"}
+var managerFlags = []string{"--orphan-grace=5s", "--migrate-settle=1s", "--migrate-spread=2s"}
 
 // site is one Kubernetes cluster with rook-clusterset, and the Ceph clusters in it.
 type site struct {
@@ -38,13 +38,18 @@ type site struct {
 	stopOperators context.CancelFunc
 }
 
-func startSite(ctx context.Context, withCertManager bool) (*site, error) {
+func startSite(ctx context.Context, isPlayground bool) (*site, error) {
 	w, err := world.StartWith(ctx, world.Options{
-		MCS:      &mcsstandin.Options{AllocationDelay: time.Second, FreshAddresses: true},
-		Settings: install.Settings{Fallback: install.Fallback{CIDRs: []string{"242.0.0.0/16"}}},
-		Args:     managerFlags,
+		MCS: &mcsstandin.Options{AllocationDelay: time.Second, FreshAddresses: true},
+		Settings: install.Settings{
+			Fallback:     install.Fallback{CIDRs: []string{"242.0.0.0/16"}},
+			LoadBalancer: install.LoadBalancer{CIDRs: []string{"10.200.0.0/16"}},
+		},
+		Args: managerFlags,
 
-		WithoutCertManager: !withCertManager,
+		Network: isPlayground,
+		// The playground suggests the command check, which looks for cert-manager.
+		WithoutCertManager: !isPlayground,
 	})
 	if err != nil {
 		return nil, err
@@ -76,7 +81,7 @@ func (s *site) createCluster(
 		return nil, err
 	}
 	if err := cluster.CreateCephCluster(ctx, func(spec map[string]any) {
-		spec["healthCheck"] = map[string]any{"daemonHealth": map[string]any{"mon": map[string]any{"timeout": "2s"}}}
+		spec["healthCheck"] = map[string]any{"daemonHealth": map[string]any{"mon": map[string]any{"timeout": "3m"}}}
 	}); err != nil {
 		return nil, err
 	}
