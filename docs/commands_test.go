@@ -75,12 +75,16 @@ func TestThePageOfThePlaygroundHasItsSuggestions(t *testing.T) {
 }
 
 var ourCommand = regexp.MustCompile(
-	`\brook-clusterset (check|connect|gather|manager|peer-secret|plan|probe|status|version)\b([^|\n#]*)`)
+	`\brook-clusterset (check|connect|disconnect|gather|manager|peer-secret|plan|probe|status|version|` +
+		`volume (?:protect|status|failover|resync))\b([^|\n#]*)`)
 
 func TestDocumentedCommandsUseExistingFlags(t *testing.T) {
 	commands := map[string]*cobra.Command{}
 	for _, command := range cli.Root("", "rook-clusterset").Commands() {
 		commands[command.Name()] = command
+		for _, sub := range command.Commands() {
+			commands[command.Name()+" "+sub.Name()] = sub
+		}
 	}
 	called := 0
 	for _, page := range allPages(t) {
@@ -125,7 +129,7 @@ var unsafeAdvice = map[string]struct {
 	"the label starts a migration": {
 		regexp.MustCompile(`label (ns|namespace) [^\n]*rook-clusterset\.io/enabled=true`),
 		[]string{
-			"README.md", "install.md", "migration.md", "mirror.md", "mirror.md", "playground.md",
+			"README.md", "install.md", "migration.md", "mirror.md", "playground.md",
 			"recovery.md",
 		},
 	},

@@ -146,6 +146,26 @@ func TestEveryLinkLeadsSomewhere(t *testing.T) {
 	}
 }
 
+func TestMessagesAndAlertsNameExistingPages(t *testing.T) {
+	anchors := map[string][]string{}
+	for _, page := range allPages(t) {
+		anchors[page.Path] = append(page.Anchors, "")
+	}
+	files, err := reference.ProductFiles(root)
+	require.NoError(t, err)
+	for _, pattern := range []string{"*/*.yaml", "chart/templates/*.*"} {
+		found, err := filepath.Glob(filepath.Join(root, "manifests", pattern))
+		require.NoError(t, err)
+		files = append(files, found...)
+	}
+	address := regexp.MustCompile(`(docs/[a-z-]+\.md)(?:#([\w-]+))?`)
+	for _, file := range files {
+		for _, match := range address.FindAllStringSubmatch(read(t, file), -1) {
+			require.Contains(t, anchors[match[1]], match[2], "%s names %s", file, match[0])
+		}
+	}
+}
+
 func TestTheIndexLeadsToEachPage(t *testing.T) {
 	led, named := map[string]bool{}, []string{}
 	for _, page := range allPages(t) {

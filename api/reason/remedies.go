@@ -27,7 +27,7 @@ const (
 	seeRecovery   = "Bring the other mons back. If they are lost, follow docs/recovery.md."
 	correctRange  = "Correct the annotation of namespace NAMESPACE. Running daemons keep their addresses meanwhile."
 	useRoutedMode = "Use the routed mode, or another load balancer (docs/load-balancer.md)."
-	renewToken    = "Run the command connect for this peer again, or remove a former peer (docs/stale-tokens.md)."
+	renewToken    = "Run the command connect for this peer again, or remove a former peer (docs/connect.md#stale-peer-tokens)."
 )
 
 // remedies has each state of a daemon, of a CephCluster and of a migration.
@@ -35,7 +35,8 @@ var remedies = map[Code]remedy{
 	// States of a daemon.
 	WriteDenied: {Unhealthy, "Allow the write, as the message says. The leader repeats it."},
 	HostNetwork: {
-		Unhealthy, "Take the daemon off the host network (docs/networks.md), or let the peers reach its node.",
+		Unhealthy,
+		"Take the daemon off the host network (docs/requirements.md#networks), or let the peers reach its node.",
 	},
 	ExportMissing: {InProgress, runCheck},
 	ExportForeign: {
@@ -111,11 +112,11 @@ var remedies = map[Code]remedy{
 		Unhealthy, advice.Plan(anyNamespace).After("If a peer uses this CephCluster, see how to enable it"),
 	},
 	NamespaceDisabled: {Unhealthy, "If Ceph runs there, enable it again, or finish the way back (docs/uninstall.md)."},
-	WebhookUnserved:   {Unhealthy, "Start the replicas of rook-clusterset (docs/what-happens.md#no-replica-runs)."},
+	WebhookUnserved:   {Unhealthy, "Start the replicas of rook-clusterset (docs/operate.md#no-replica-runs)."},
 	ClusterUnknown:    {Unknown, advice.GetClusters().After("Check the namespace and the name")},
 	ClusterDeleting:   {InProgress, seeCluster},
 	NetworkUnsupported: {
-		Unhealthy, "Remove the setting in the parentheses (docs/networks.md#cephcluster).",
+		Unhealthy, "Remove the setting in the parentheses (docs/requirements.md#cephcluster).",
 	},
 	ExternalCluster:     {class: Healthy},
 	VersionTooOld:       {Unhealthy, "Upgrade to Rook 1.11 and Ceph 17.2.6 or later."},
@@ -146,7 +147,7 @@ var remedies = map[Code]remedy{
 	PeersUpToDate:     {class: Healthy},
 	PeerTokenOutdated: {Unhealthy, renewToken},
 	PeerRecordInvalid: {
-		Unhealthy, "Remove this key from ConfigMap rook-clusterset-peer-tokens (docs/stale-tokens.md).",
+		Unhealthy, "Remove this key from ConfigMap rook-clusterset-peer-tokens (docs/connect.md#stale-peer-tokens).",
 	},
 
 	// Steps of a migration. An unhealthy step makes the migration stuck at once.
@@ -197,7 +198,7 @@ var remedies = map[Code]remedy{
 	MonUnreachable:    {Unhealthy, runCheck},
 	MoveUnconfirmed: {
 		Unhealthy, "Check that the MutatingAdmissionPolicy rook-clusterset-move-mon is installed, and that the " +
-			"migration is not suspended (docs/move-in-place.md#if-the-monmove-is-lost-or-restored).",
+			"migration is not suspended (docs/migration.md#if-the-monmove-is-lost-or-restored).",
 	},
 	MgrRestarts:    {InProgress, runPlan},
 	DaemonRestarts: {InProgress, runPlan},

@@ -13,7 +13,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/probe"
 )
 
-// TestProbeRecognizesEachFault causes faults between the probe and real daemons. docs/probe.md explains them.
+// TestProbeRecognizesEachFault causes faults between the probe and real daemons. docs/connect.md#test-the-connection
+// explains them.
 func TestProbeRecognizesEachFault(t *testing.T) {
 	if os.Getenv(proofVariable) == "" {
 		t.Skip("needs root and real Ceph: run make e2e, which sets " + proofVariable)

@@ -35,8 +35,9 @@ func TestRook(t *testing.T) {
 	parts := map[string]func(*proof) []step{
 		"mcs": (*proof).mcsSteps, "tutorial": (*proof).tutorialSteps, "migration": (*proof).migrationSteps,
 		"volumes": (*proof).volumesSteps, "consumer": (*proof).consumerSteps, "osds": (*proof).osdSteps,
+		"by-hand": (*proof).byHandSteps,
 	}
-	all := []string{"mcs", "tutorial", "migration", "osds", "volumes", "consumer"}
+	all := []string{"mcs", "tutorial", "migration", "osds", "by-hand", "volumes", "consumer"}
 	selected := all
 	if names := os.Getenv(partsVariable); names != "" {
 		selected = strings.Split(names, ",")

@@ -6,6 +6,7 @@ after the language. So markdown-it renders the pages. MkDocs runs in strict mode
 
 import functools
 import html
+import json
 import logging
 import re
 import shutil
@@ -14,6 +15,7 @@ from urllib.parse import unquote, urlsplit
 
 import pygments
 from markdown_it import MarkdownIt
+from markdown_it.token import Token
 from mkdocs.structure.toc import get_toc
 from pygments.formatters import HtmlFormatter
 from pygments.lexers import TextLexer, get_lexer_by_name
@@ -22,6 +24,22 @@ from pygments.util import ClassNotFound
 ROOT = Path(__file__).resolve().parents[2]
 DOCS = ROOT / "docs"
 INDEX = "README.md"
+# Links to these pages lead to GitHub.
+FOR_DEVELOPERS = ("decisions/", "design.md", "performance.md", "proof.md", "reliability.md", "simulation.md")
+# The search prefers this page, because its readers have no time.
+URGENT = "disaster.md"
+# Messages of earlier builds name these pages.
+MOVED = {
+    "air-gapped": "install.html#without-internet-access",
+    "gitops": "install.html#with-gitops",
+    "mirror-load-balancer": "mirror.html",
+    "move-in-place": "migration.html#move-mons-in-place",
+    "networks": "requirements.html#networks",
+    "probe": "connect.html#test-the-connection",
+    "stale-tokens": "connect.html#stale-peer-tokens",
+    "versions": "requirements.html",
+    "what-happens": "operate.html#when-a-component-fails",
+}
 
 log = logging.getLogger("mkdocs.hooks")
 parser = MarkdownIt("commonmark").enable(["table", "strikethrough"])
@@ -37,15 +55,14 @@ def on_config(config):
             config["nav"].append({line.removeprefix("## "): section})
         elif row := re.match(r"\| \[([^]]+)\]\(([\w-]+\.md)\)", line):
             section.append({row[1].strip("*"): row[2]})
-    # The last section is for developers.
-    section.append({"Decisions": [f"decisions/{path.name}" for path in sorted(DOCS.glob("decisions/*.md"))]})
+    config["nav"] = [entry for entry in config["nav"] if all(entry.values())]
     return config
 
 
 def on_files(files, config):
-    """Removes the tests of the pages from the site."""
+    """Removes the tests and the pages for developers from the site."""
     for file in list(files):
-        if file.src_uri.endswith(".go"):
+        if file.src_uri.endswith(".go") or file.src_uri.startswith(FOR_DEVELOPERS):
             files.remove(file)
     return files
 
@@ -66,7 +83,7 @@ def on_page_markdown(markdown, page, config, files):
 
 def on_page_content(content, page, config, files):
     """Returns the HTML of a page, and sets its table of contents."""
-    tokens = parse(DOCS / page.file.src_uri)
+    tokens = with_tabs(parse(DOCS / page.file.src_uri))
     for token in tokens:
         for child in token.children or []:
             attribute = {"link_open": "href", "image": "src"}.get(child.type)
@@ -77,8 +94,47 @@ def on_page_content(content, page, config, files):
 
 
 def on_post_build(config):
-    """Adds the icon of the chart, which is also that of the site."""
-    shutil.copy(ROOT / "manifests/chart/icon.svg", config["site_dir"])
+    """Adds the icon of the chart, which is also that of the site, the redirects, and the weights for the search."""
+    site = Path(config["site_dir"])
+    shutil.copy(ROOT / "manifests/chart/icon.svg", site)
+    for page, target in MOVED.items():
+        (site / f"{page}.html").write_text(f'<!doctype html><meta http-equiv="refresh" content="0; url={target}">\n')
+    index_file = site / "search/search_index.json"
+    index = json.loads(index_file.read_text(encoding="utf-8"))
+    for entry in index["docs"]:
+        if entry["location"] == URGENT.replace(".md", ".html"):
+            entry["boost"] = 3
+    index_file.write_text(json.dumps(index), encoding="utf-8")
+
+
+def with_tabs(tokens):
+    """Returns the tokens with a tab for each heading between the comments "tabs" and "end of tabs"."""
+
+    def markup(text):
+        return Token("html_block", "", 0, content=text)
+
+    result, start, titles = [], None, []
+    remaining = iter(tokens)
+    for token in remaining:
+        if token.content.strip() == "<!-- tabs -->":
+            start, titles = token, []
+        elif start and token.type == "heading_open":
+            title, _ = next(remaining), next(remaining)
+            token = markup(("</div>" if titles else "") + '<div class="tabbed-block">')
+            titles.append(html.escape(title.content))
+        elif token.content.strip() == "<!-- end of tabs -->":
+            name = f"tabs-{len(result)}"
+            inputs = labels = ""
+            for i, title in enumerate(titles):
+                inputs += f'<input type="radio" name="{name}" id="{name}-{i}"{"" if i else " checked"}>'
+                labels += f'<label for="{name}-{i}">{title}</label>'
+            start.content = (
+                f'<div class="tabbed-set tabbed-alternate">{inputs}'
+                f'<div class="tabbed-labels">{labels}</div><div class="tabbed-content">'
+            )
+            start, token = None, markup("</div></div></div>")
+        result.append(token)
+    return result
 
 
 def parse(path):

@@ -80,7 +80,10 @@ func inPlaceNotes(f method.Input) []string {
 			return []string{fmt.Sprintf("%s: a mon %s", f.Namespace, other.Obstacle)}
 		}
 		choose := advice.LabelNamespace(f.Namespace, v1alpha1.MonMigrationLabel, other.Name)
-		return []string{choose.After(f.Namespace + ": a migration can move the mon in place (docs/move-in-place.md)")}
+		return []string{
+			choose.After(f.Namespace +
+				": a migration can move the mon in place (docs/migration.md#move-mons-in-place)"),
+		}
 	}
 	return nil
 }

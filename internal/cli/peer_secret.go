@@ -85,7 +85,7 @@ func (c connection) peerSecret(
 	if isIgnored {
 		printText(cmd.ErrOrStderr(), "WARNING: ", fmt.Sprintf("%s already has a token of %s, and Ceph ignores a "+
 			"second one, so the record stays as it is. Renew the token with connect. If Ceph no longer has the peer, "+
-			"remove the record (docs/stale-tokens.md), and run this command again", peer, what))
+			"remove the record (docs/connect.md#stale-peer-tokens), and run this command again", peer, what))
 		return issued, nil
 	}
 	return issued, issued.Record(cmd.Context(), peer)

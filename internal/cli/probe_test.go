@@ -92,7 +92,7 @@ func TestDocumentationShowsTheOutputOfProbe(t *testing.T) {
 	var out bytes.Buffer
 	require.NoError(t, printProbe(&out, findings, as("")))
 	compareText(t, "probe", func(w io.Writer) error { return printProbe(w, findings, as("")) })
-	shown, err := pages.Shown("../..", "docs/probe.md")
+	shown, err := pages.Shown("../..", "docs/connect.md")
 	require.NoError(t, err)
 	require.True(t, strings.HasPrefix(out.String(), shown[0]), out.String())
 }
