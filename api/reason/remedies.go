@@ -27,7 +27,8 @@ const (
 	seeRecovery   = "Bring the other mons back. If they are lost, follow docs/recovery.md."
 	correctRange  = "Correct the annotation of namespace NAMESPACE. Running daemons keep their addresses meanwhile."
 	useRoutedMode = "Use the routed mode, or another load balancer (docs/load-balancer.md)."
-	renewToken    = "Run the command connect for this peer again, or remove a former peer (docs/connect.md#stale-peer-tokens)."
+	renewToken    = "Run the command connect for this peer again, or remove a former peer " +
+		"(docs/connect.md#stale-peer-tokens)."
 )
 
 // remedies has each state of a daemon, of a CephCluster and of a migration.

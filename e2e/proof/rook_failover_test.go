@@ -2,8 +2,11 @@ package proof_test
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
+	"os"
 	"regexp"
+	"strconv"
 	"strings"
 	"time"
 
@@ -36,7 +39,8 @@ func (c *cephCluster) newApplication(t terminal) application {
 	for _, mon := range need(realceph.MonDump(ctx, c.shell))(pt) {
 		mons = append(mons, mon.V2.String())
 	}
-	a := application{Guest: need(guest.Start(ctx, c.node, c.dir))(pt), terminal: t}
+	dir := need(os.MkdirTemp(c.dir, "guest"))(pt)
+	a := application{Guest: need(guest.Start(ctx, c.node, dir))(pt), terminal: t}
 	pt.Cleanup(a.Stop)
 	a.mapImage = fmt.Sprintf("echo %s name=app,secret=%s,ms_mode=secure %s %s - >/sys/bus/rbd/add_single_major",
 		strings.Join(mons, ","), strings.TrimSpace(key), volume.pool, volume.image)
@@ -185,6 +189,13 @@ func (p *proof) replaceEast(ctx context.Context, pt point) {
 	_, err := t.tryPages("volume-status")
 	require.ErrorContains(pt, err, "exit status 1")
 	require.Regexp(pt, `data +<none> +west +\d`, err.Error())
+	var snapshots []struct {
+		ID int `json:"id"`
+	}
+	listed := need(p.westCeph.shell.Run(ctx, nil, "rbd", "snap", "ls", "--all", "--format=json", volume.spec()))(pt)
+	require.NoError(pt, json.Unmarshal([]byte(listed), &snapshots))
+	t.runPages("rescue", edit{"IMAGE", volume.image}, edit{"SNAPSHOT_ID", strconv.Itoa(snapshots[len(snapshots)-1].ID)})
+	p.westCeph.checkImage(ctx, pt, disk{pool: pool, image: volume.image + "-rescued"}, sum)
 	t.runPages("forced-failover", withoutTerminal)
 	p.westCeph.checkImage(ctx, pt, volume, sum)
 	t.runPages("remove-east")

@@ -83,7 +83,8 @@ func (o connectOptions) disconnect(cmd *cobra.Command, contexts []string) error 
 			printText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s %s", r, word, change))
 		}
 		if len(r.Changes()) == 0 {
-			printText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: has no such peer", r))
+			printText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: has no such peer. If an earlier run was interrupted, "+
+				"restart its rbd-mirror", r))
 		}
 	}
 	if o.dryRun {

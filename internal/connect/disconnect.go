@@ -54,6 +54,8 @@ func NewRemoval(ctx context.Context, site Site, peer *Site, pool string) (*Remov
 		var token Token
 		if secret := setup.secrets[name]; secret != nil {
 			token, _ = ParseToken(secret.Data[tokenKey])
+		} else if !slices.Contains(setup.missing, name) {
+			return nil, fmt.Errorf("%s lists Secret %s: you need the right to get it", r, name)
 		}
 		if r.isPeer(token.field(fsidField)) || slices.Contains(setup.missing, name) {
 			r.unlisted = append(r.unlisted, name)

@@ -13,6 +13,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apimachinery/pkg/util/version"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -36,7 +37,7 @@ type poolSetup struct {
 	secrets map[string]*corev1.Secret
 	// missing has the listed Secrets that do not exist.
 	missing []string
-	// peers are those in Ceph, unless cephErr says why they are unknown.
+	// peers are those in Ceph, or with cephErr those that Rook has reported.
 	peers   []Token
 	cephErr error
 }
@@ -58,7 +59,13 @@ func (s Site) readPoolSetup(ctx context.Context, pool string) (poolSetup, error)
 			return poolSetup{}, fmt.Errorf("read Secret %s in %s: %w", name, s.Name, err)
 		}
 	}
-	setup.peers, setup.cephErr = s.Toolbox.poolPeers(ctx, pool)
+	if setup.peers, setup.cephErr = s.Toolbox.poolPeers(ctx, pool); setup.cephErr != nil {
+		reported, _, _ := unstructured.NestedSlice(object.Object, "status", "mirroringInfo", "peers")
+		for _, peer := range reported {
+			fields, _ := peer.(map[string]any)
+			setup.peers = append(setup.peers, Token{fields})
+		}
+	}
 	return setup, nil
 }
 
@@ -149,13 +156,18 @@ func PoolLinks(ctx context.Context, tokens [2]Issued, from string) ([]*Link, err
 	from = cmp.Or(from, existing)
 	var links []*Link
 	for i, importer := range setups {
-		if importer.site.Name == from {
+		// A sender gets one more peer too. That only matters if it imports a token itself.
+		isSender := importer.site.Name == from
+		if isSender && len(importer.listed) == 0 {
 			continue
 		}
 		issued := tokens[1-i]
 		issued.IsOneWay = from != ""
 		if err := importer.checkImport(issued); err != nil {
 			return nil, err
+		}
+		if isSender {
+			continue
 		}
 		link, err := NewLink(ctx, issued, importer.site)
 		if err != nil {

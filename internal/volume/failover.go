@@ -3,6 +3,7 @@ package volume
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -19,6 +20,9 @@ func (r Run) Failover(ctx context.Context, from, to Cluster) error {
 		return err
 	}
 	primaries := slices.DeleteFunc(slices.Clone(pairs), func(p pair) bool { return !p.from.image.isPrimary() })
+	if err := r.confirmOneWay(ctx, primaries); err != nil {
+		return err
+	}
 	err = r.prepareDemotion(ctx, primaries)
 	if err == nil {
 		err = all(primaries, func(p pair) error { return r.change(p.from, "demote", p.from.mirror(ctx, "demote")) })
@@ -30,6 +34,19 @@ func (r Run) Failover(ctx context.Context, from, to Cluster) error {
 		r.printPlaces(ctx, pairs)
 	}
 	return err
+}
+
+// confirmOneWay asks before volumes go to a cluster from which nothing is mirrored back.
+func (r Run) confirmOneWay(ctx context.Context, pairs []pair) error {
+	err := all(pairs, func(p pair) error { return p.from.checkPool(ctx, "tx-only") })
+	if _, isOneWay := errors.AsType[RefusedError](err); !isOneWay {
+		return err
+	}
+	r.Print("The mirror is one-way: after the failover, these volumes have no second copy and cannot return.")
+	if r.DryRun {
+		return nil
+	}
+	return r.Confirm("Fail over anyway?")
 }
 
 // prepareDemotion proves with a snapshot that data arrives, because the state up+replaying does not. That also makes
@@ -73,6 +90,8 @@ func (p pair) checkPromotion() error {
 	switch {
 	case p.from.image.isPrimary():
 		return refuse("another client has promoted it in %s again", p.from.cluster.Name)
+	case last.isOrphan():
+		return refuse("a forced promotion has begun in %s: finish it with --force", p.from.cluster.Name)
 	case newest.isOwnDemotion() && !last.isOwn():
 		// The other cluster was never promoted, so this takes back a demotion.
 		return nil
@@ -87,6 +106,12 @@ func (p pair) checkPromotion() error {
 }
 
 func (r Run) promote(ctx context.Context, p pair) error {
+	if p.to.image.newest().isOwnDemotion() {
+		// The promotion of an interrupted failover can still run in the other toolbox.
+		if err := p.from.checkUnwatched(ctx); err != nil {
+			return err
+		}
+	}
 	if err := p.read(ctx); err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package volume
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -62,18 +63,7 @@ func (c *replica) checkForce(ctx context.Context) error {
 func (r Run) promoteByForce(ctx context.Context, copies []*replica) error {
 	done := make(chan error, 1)
 	go func() {
-		done <- await(ctx, r, copies, func(c *replica) error {
-			// The rollback of an incomplete snapshot takes time.
-			failure := r.change(c, "promote by force",
-				c.mirror(connect.WithTimeout(ctx, r.Timeout), "promote", "--force"))
-			if err := c.read(ctx); err != nil {
-				return err
-			}
-			if failure != nil && !c.image.isPrimary() {
-				return pendingError{failure}
-			}
-			return nil
-		})
+		done <- await(ctx, r, copies, func(c *replica) error { return r.tryForce(ctx, c) })
 	}()
 	select {
 	case err := <-done:
@@ -94,4 +84,24 @@ func (r Run) promoteByForce(ctx context.Context, copies []*replica) error {
 		}
 	}
 	return <-done
+}
+
+// tryForce makes one attempt. A promotion goes on in the toolbox after an interruption of this command.
+func (r Run) tryForce(ctx context.Context, c *replica) error {
+	// This comes first, so that a promotion that ends meanwhile does not count as killed.
+	inUse := c.checkUnwatched(ctx)
+	switch err := c.read(ctx); {
+	case err != nil, c.image.isPrimary():
+		return err
+	case c.image.wouldStayIncomplete():
+		complete, _ := c.image.newestComplete()
+		return cmp.Or(inUse, refuse("Ceph would promote a half-copied snapshot of %s. The snapshot with the ID %d is "+
+			"complete: see docs/disaster.md#a-half-copied-snapshot", c.spec(), complete.ID))
+	}
+	// The rollback of an incomplete snapshot takes time.
+	err := r.change(c, "promote by force", c.mirror(connect.WithTimeout(ctx, r.Timeout), "promote", "--force"))
+	if err != nil {
+		return pendingError{err}
+	}
+	return c.read(ctx)
 }

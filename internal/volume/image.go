@@ -92,10 +92,10 @@ func (s snapshot) isOwn() bool { return strings.HasPrefix(s.Name, ".mirror.prima
 
 func (s snapshot) isOwnDemotion() bool { return s.isOwn() && s.Namespace.State == "demoted" }
 
-// isCompleteCopy is false for the empty snapshot with which a forced promotion begins.
-func (s snapshot) isCompleteCopy() bool {
-	return !s.isOwn() && s.Namespace.Complete && s.Namespace.PrimaryUUID != ""
-}
+// isOrphan returns whether this is the empty snapshot with which a forced promotion begins.
+func (s snapshot) isOrphan() bool { return s.Name != "" && !s.isOwn() && s.Namespace.PrimaryUUID == "" }
+
+func (s snapshot) isCompleteCopy() bool { return !s.isOwn() && s.Namespace.Complete && !s.isOrphan() }
 
 // parseTime reads a time that rbd has printed in UTC. It returns zero for any other text.
 func parseTime(text string) time.Time {
@@ -124,6 +124,17 @@ func (i image) newestComplete() (snapshot, bool) {
 		}
 	}
 	return snapshot{}, false
+}
+
+// wouldStayIncomplete returns whether a forced promotion would keep a half-copied snapshot. Ceph only rolls one back if
+// it is the newest, and no demotion (read in can_create_primary_snapshot of Ceph 20.2.4).
+func (i image) wouldStayIncomplete() bool {
+	for _, s := range slices.Backward(i.snapshots) {
+		if !s.isOrphan() {
+			return !s.isOwn() && !s.Namespace.Complete && (i.newest().isOrphan() || s.Namespace.State == "demoted")
+		}
+	}
+	return false
 }
 
 // hasReceived returns whether the image has the data of a snapshot of its peer, or newer data.

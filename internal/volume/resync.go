@@ -1,7 +1,9 @@
 package volume
 
 import (
+	"cmp"
 	"context"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/api/resource"
 
@@ -15,16 +17,21 @@ func (r Run) Resync(ctx context.Context, kept, discarded Cluster, keepCopy bool)
 	if err != nil {
 		return err
 	}
-	var diverged []*replica
+	pairs = slices.DeleteFunc(pairs, func(p pair) bool {
+		if !p.from.image.isPrimary() {
+			r.say(p, "skipped: it is not primary in %s", kept.Name)
+		}
+		return !p.from.image.isPrimary()
+	})
+	if len(pairs) == 0 {
+		return refuse("these volumes are not primary in %s, so nothing is discarded: run volume status", kept.Name)
+	}
+	var diverged []pair
 	oldIDs := map[string]string{}
 	for _, p := range pairs {
-		if !p.from.image.isPrimary() {
-			return refuse("%s: it is not primary in %s, so %s can have the newest data: check --discard",
-				p.name(), kept.Name, discarded.Name)
-		}
-		if i := p.to.image; i.newest().isOwn() || i.report.isSplit() {
-			diverged = append(diverged, p.to)
-			oldIDs[p.name()] = i.ID
+		if p.hasDiverged() {
+			diverged = append(diverged, p)
+			oldIDs[p.name()] = p.to.image.ID
 		}
 	}
 	if err := r.discard(ctx, diverged, keepCopy); err != nil {
@@ -46,14 +53,48 @@ func (r Run) Resync(ctx context.Context, kept, discarded Cluster, keepCopy bool)
 	})
 }
 
-func (r Run) discard(ctx context.Context, copies []*replica, keepCopy bool) error {
+// hasDiverged returns whether the receiving image can have data that its primary never got.
+func (p pair) hasDiverged() bool {
+	newest := p.to.image.newest()
+	isOriginal := func(s snapshot) bool { return s.ID == newest.Namespace.PrimaryID }
+	if slices.ContainsFunc(p.from.image.snapshots, isOriginal) {
+		// A report of a split-brain is that of an image that was discarded before.
+		return false
+	}
+	isHandedOver := newest.isOwnDemotion() && p.from.image.hasReceived(newest.ID)
+	return p.to.image.report.isSplit() || newest.isOrphan() || newest.isOwn() && !isHandedOver
+}
+
+// checkStillPrimary reads the kept image again, because a question or a copy can take long.
+func (p pair) checkStillPrimary(ctx context.Context) error {
+	id := p.from.image.ID
+	if err := p.from.read(ctx); err != nil {
+		return err
+	}
+	if !p.from.image.isPrimary() || p.from.image.ID != id {
+		return refuse("it is no longer primary in %s, so it is not discarded", p.from.cluster.Name)
+	}
+	return nil
+}
+
+func (r Run) discard(ctx context.Context, pairs []pair, keepCopy bool) error {
+	var copies []*replica
+	for _, p := range pairs {
+		copies = append(copies, p.to)
+	}
 	if len(copies) == 0 {
 		return nil
+	}
+	if err := all(copies, func(c *replica) error { return c.checkPool(ctx, "tx-only") }); err != nil {
+		return err
 	}
 	if err := r.checkUnused(ctx, copies); err != nil {
 		return err
 	}
 	for _, c := range copies {
+		if slices.ContainsFunc(c.image.snapshots, snapshot.isOrphan) {
+			r.say(c, "warning: it was promoted by force in %s, so this can be the newer version", c.cluster.Name)
+		}
 		r.say(c, "%s loses its image %s (%s), with its snapshots and with all writes that never reached the peer",
 			c.cluster.Name, c.spec(), resource.NewQuantity(c.image.Size, resource.BinarySI))
 	}
@@ -66,7 +107,11 @@ func (r Run) discard(ctx context.Context, copies []*replica, keepCopy bool) erro
 			return err
 		}
 	}
-	return all(copies, func(c *replica) error {
+	return all(pairs, func(p pair) error {
+		c := p.to
+		if err := p.checkStillPrimary(ctx); err != nil {
+			return err
+		}
 		// A demoted image cannot change while it is copied.
 		if c.image.isPrimary() {
 			if err := r.change(c, "demote", c.mirror(ctx, "demote")); err != nil {
@@ -74,7 +119,7 @@ func (r Run) discard(ctx context.Context, copies []*replica, keepCopy bool) erro
 			}
 		}
 		if keepCopy {
-			if err := r.keepCopy(ctx, c); err != nil {
+			if err := cmp.Or(r.keepCopy(ctx, c), p.checkStillPrimary(ctx)); err != nil {
 				return err
 			}
 		}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -104,6 +105,9 @@ func (c *replica) examine(ctx context.Context) error {
 			return refuse("rbd-mirror in %s reports %s", c.cluster.Name, c.image.report)
 		}
 		return nil
+	}
+	if slices.Contains(c.image.Features, "non-primary") {
+		return refuse("its promotion in %s has not ended, so clients cannot write", c.cluster.Name)
 	}
 	isScheduled, err := c.isScheduled(ctx)
 	if err == nil && !isScheduled {

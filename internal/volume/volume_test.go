@@ -159,6 +159,7 @@ func TestOneRefusedVolumeChangesNoOther(t *testing.T) {
   spec: {nodeName: n1, source: {persistentVolumeName: pvc-b}}}`)
 	replication := inEast(`{apiVersion: replication.storage.openshift.io/v1alpha1, kind: VolumeReplication,
   metadata: {name: r, namespace: shop}, spec: {dataSource: {name: b}}}`)
+	oneWay := with(func(w *world) { w.east.direction = "tx-only" })
 	clone := func(_ *testing.T, w *world, _ Run) error {
 		return json.Unmarshal([]byte(`{"parent":{"pool":"pool","image":"a"}}`), &w.east.images["pool/b"].image)
 	}
@@ -194,6 +195,8 @@ func TestOneRefusedVolumeChangesNoOther(t *testing.T) {
 			[]action{protect, with(func(w *world) { w.east.images["pool/b"].isWatched = true })}, toWest, "client.77",
 		},
 		"a split-brain":              {[]action{protect, force}, toEast, "volume resync"},
+		"one-way without a yes":      {[]action{protect, oneWay}, toWest, "declined"},
+		"resync against the mirror":  {[]action{protect, force, oneWay}, resyncEast, "connect"},
 		"force without a yes":        {[]action{protect}, force, "declined"},
 		"resync without a yes":       {[]action{protect, force}, resyncEast, "declined"},
 		"resync of a volume in use":  {[]action{protect, force, pod}, resyncEast, "pod app"},
@@ -226,6 +229,66 @@ func TestForceShowsTheTimeOfThePrimaryAndSkipsAnIncompleteCopy(t *testing.T) {
 	require.Contains(t, w.printed.String(), "a: west has the data of "+taken.Format(time.RFC3339))
 	require.True(t, w.west.images["pool/a"].isPrimary())
 	require.False(t, w.west.images["pool/b"].isPrimary())
+}
+
+func TestForceDoesNotPromoteWhatCephWouldNotRollBack(t *testing.T) {
+	orphan := func(s *site, i *fakeImage) { s.snapshot(i, "non_primary", "non-primary").Namespace.Complete = true }
+	for name, c := range map[string]struct {
+		change func(*site, *fakeImage)
+		want   string
+	}{
+		"an earlier promotion was killed": {orphan, "half-copied"},
+		"an earlier promotion still runs": {func(s *site, i *fakeImage) { orphan(s, i); i.isWatched = true }, "open"},
+		"a demotion has not arrived": {
+			func(_ *site, i *fakeImage) { i.snapshots[len(i.snapshots)-1].Namespace.State = "demoted" }, "half-copied",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := worldAfter(t, protect, writeInEast, disaster)
+			w.west.hangs = false
+			c.change(w.west, w.west.images["pool/a"])
+			r := w.run()
+			r.Timeout = 0
+			require.ErrorContains(t, force(t, w, r), c.want)
+			require.False(t, w.west.images["pool/a"].isPrimary())
+			require.True(t, w.west.images["pool/b"].isPrimary())
+		})
+	}
+}
+
+func TestResyncKeepsImagesThatAreStillNeeded(t *testing.T) {
+	forceOnlyA := func(t *testing.T, w *world, r Run) error {
+		r.Names = []string{"a"}
+		return force(t, w, r)
+	}
+	for name, c := range map[string]struct {
+		before             []action
+		isDemotedMeanwhile bool
+		wantDiscarded      []string
+	}{
+		"only one was promoted":          {before: []action{protect, forceOnlyA}, wantDiscarded: []string{"pool/a"}},
+		"after a planned failover":       {before: []action{protect, toWest}},
+		"the other is demoted meanwhile": {before: []action{protect, forceOnlyA}, isDemotedMeanwhile: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := worldAfter(t, c.before...)
+			w.isCut = true
+			r := w.run()
+			r.Timeout = 0
+			r.Confirm = func(string) error {
+				w.west.images["pool/a"].Mirroring.Primary = !c.isDemotedMeanwhile
+				return nil
+			}
+			require.Error(t, resyncEast(t, w, r), "no copy can arrive")
+			var discarded []string
+			for spec, i := range w.east.images {
+				if i.needsResync {
+					discarded = append(discarded, spec)
+				}
+			}
+			require.Equal(t, c.wantDiscarded, discarded)
+		})
+	}
 }
 
 func TestStatusWithOneClusterDown(t *testing.T) {

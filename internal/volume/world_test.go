@@ -1,6 +1,7 @@
 package volume
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -52,6 +53,8 @@ type site struct {
 	images map[string]*fakeImage
 	// hangs lets promotions fail until the mirror daemon restarts.
 	hangs bool
+	// direction is that of the peer of the pool. It is empty for both.
+	direction string
 }
 
 type fakeImage struct {
@@ -255,7 +258,7 @@ func (s *site) answer(verb string, i *fakeImage) any {
 	case "mirror image status":
 		return i.report
 	case "mirror pool info pool":
-		return json.RawMessage(`{"mode":"image","peers":[{"direction":"rx-tx"}]}`)
+		return json.RawMessage(`{"mode":"image","peers":[{"direction":"` + cmp.Or(s.direction, "rx-tx") + `"}]}`)
 	case "status":
 		if i.isWatched {
 			return json.RawMessage(`{"watchers":[{"client":7},{"client":77}]}`)
