@@ -151,7 +151,9 @@ func (p *proof) surviveDisaster(ctx context.Context, pt point) {
 
 // failOverMany compares the time for 20 volumes with that for one.
 func (p *proof) failOverMany(ctx context.Context, pt point) {
-	const many, maxRatio = 20, 5.0
+	// On two cores, both clusters and all commands share the CPU, and one report of rbd-mirror can add 30 s. So the
+	// limit only catches volumes that wait for each other.
+	const many, maxRatio = 20, 10.0
 	t := p.terminal(ctx, pt)
 	var names []string
 	for i := range many + 1 {

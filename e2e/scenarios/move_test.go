@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/recorder"
 	"github.com/rook-clusterset/rook-clusterset/e2e/world"
@@ -63,6 +64,13 @@ func monsMoveThereAndBack(t *testing.T) {
 		c.waitUntil("the exports are removed", func() bool { return len(c.exports())+len(c.loadBalancers()) == 0 })
 		c.waitUntil("the condition reports it", func() bool { return strings.HasSuffix(c.ready(), " RolledBack") })
 		c.requireMonStates("at_cluster_ip")
+		records := &corev1.ConfigMap{
+			ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: v1alpha1.PeerTokensName},
+			Data:       map[string]string{"west.pool.mirrored": "unusable"},
+		}
+		require.NoError(t, c.World.Plane.Client.Create(t.Context(), records))
+		require.NotContains(t, c.command("status"), "west", "no token can be renewed after a rollback")
+		require.NoError(t, c.World.Plane.Client.Delete(t.Context(), records))
 	}
 
 	c.step("plan shows both methods", func(t *testing.T) {

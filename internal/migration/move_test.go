@@ -464,7 +464,12 @@ func TestRestartOfTheMgrs(t *testing.T) {
 		"Rook has reconciled": {
 			inPlace(migrated, changing, reconciled(time.Second)), note, "", reason.Settling,
 		},
-		"the standby comes first": {inPlace(migrated, mgrs(time.Hour, time.Hour)), evict, "b", reason.MgrRestarts},
+		"the standby comes first": {
+			inPlace(migrated, mgrs(time.Hour, time.Hour)), evict, "b", reason.MgrRestarts,
+		},
+		"the last mgr has only just started": {
+			inPlace(migrated, mgrs(time.Second, time.Minute)), wait, "", reason.Unavailable,
+		},
 		"the new standby is too young": {
 			inPlace(migrated, mgrs(time.Hour, time.Second)), wait, "a", reason.Unavailable,
 		},

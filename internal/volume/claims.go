@@ -26,6 +26,8 @@ type replica struct {
 	location
 	// image is the result of the last read.
 	image image
+	// mirrorDaemons contains the client names of the mirror daemons that were seen last.
+	mirrorDaemons []string
 }
 
 func (c *replica) name() string { return c.claim.Name }
@@ -177,8 +179,10 @@ type pair struct{ from, to *replica }
 
 func (p pair) name() string { return p.from.name() }
 
-// read reads the receiving image first, so that it has no snapshot that the other read lacks.
-func (p pair) read(ctx context.Context) error { return errors.Join(p.to.read(ctx), p.from.read(ctx)) }
+// readProgress reads the receiving image first, so that it has no snapshot that the other read lacks.
+func (p pair) readProgress(ctx context.Context) error {
+	return errors.Join(p.to.readProgress(ctx), p.from.readProgress(ctx))
+}
 
 // pairs returns the selected volumes, which have to be protected.
 func (r Run) pairs(ctx context.Context, from, to Cluster) ([]pair, error) {

@@ -38,7 +38,10 @@ func (r Run) Failover(ctx context.Context, from, to Cluster) error {
 
 // confirmOneWay asks before volumes go to a cluster from which nothing is mirrored back.
 func (r Run) confirmOneWay(ctx context.Context, pairs []pair) error {
-	err := all(pairs, func(p pair) error { return p.from.checkPool(ctx, "tx-only") })
+	onePerPool := slices.CompactFunc(slices.Clone(pairs), func(a, b pair) bool {
+		return a.from.rookNamespace == b.from.rookNamespace && a.from.pool == b.from.pool
+	})
+	err := all(onePerPool, func(p pair) error { return p.from.checkPool(ctx, "tx-only") })
 	if _, isOneWay := errors.AsType[RefusedError](err); !isOneWay {
 		return err
 	}
@@ -63,13 +66,13 @@ func (r Run) prepareDemotion(ctx context.Context, pairs []pair) error {
 		if err := r.change(c, "take a snapshot", c.mirror(ctx, "snapshot")); err != nil {
 			return err
 		}
-		return c.read(ctx)
+		return c.readProgress(ctx)
 	})
 	if err != nil {
 		return err
 	}
 	err = await(ctx, r, pairs, func(p pair) error {
-		if err := p.to.read(ctx); err != nil {
+		if err := p.to.readProgress(ctx); err != nil {
 			return err
 		}
 		hasArrived := r.DryRun || p.to.image.hasReceived(p.from.image.newest().ID)
@@ -112,7 +115,7 @@ func (r Run) promote(ctx context.Context, p pair) error {
 			return err
 		}
 	}
-	if err := p.read(ctx); err != nil {
+	if err := p.readProgress(ctx); err != nil {
 		return err
 	}
 	if err := p.checkNotSplit(); err != nil {
@@ -140,7 +143,7 @@ func (r Run) finishPromotion(ctx context.Context, c *replica) error {
 func (r Run) printPlaces(ctx context.Context, pairs []pair) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), answerTimeout)
 	defer cancel()
-	for i, err := range each(pairs, func(p pair) error { return p.read(ctx) }) {
+	for i, err := range each(pairs, func(p pair) error { return p.readProgress(ctx) }) {
 		p := pairs[i]
 		switch where := primariesOf(p.from, p.to); {
 		case len(where) > 0:

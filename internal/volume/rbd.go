@@ -63,11 +63,7 @@ func (c *replica) info(ctx context.Context, spec string) (i image, err error) {
 func (c *replica) read(ctx context.Context) error {
 	i, err := c.info(ctx, c.spec())
 	if i.isMirrored() {
-		err = c.query(ctx, &i.snapshots, "snap", "ls", "--all", c.spec())
-		i.snapshots = slices.DeleteFunc(i.snapshots, func(s snapshot) bool { return s.Namespace.Type != "mirror" })
-	}
-	if err == nil && i.isMirrored() && !i.isPrimary() {
-		err = c.query(ctx, &i.report, "mirror", "image", "status", c.spec())
+		i, err = c.withProgress(ctx, i)
 	}
 	if err != nil && i.exists() {
 		// In a resync, the mirror daemon can remove the image between two commands.
@@ -76,6 +72,31 @@ func (c *replica) read(ctx context.Context) error {
 		}
 	}
 	c.image = i
+	return err
+}
+
+// withProgress returns the image with its current snapshots and report.
+func (c *replica) withProgress(ctx context.Context, i image) (image, error) {
+	var snapshots []snapshot
+	if err := c.query(ctx, &snapshots, "snap", "ls", "--all", c.spec()); err != nil {
+		return i, err
+	}
+	i.snapshots = slices.DeleteFunc(snapshots, func(s snapshot) bool { return s.Namespace.Type != "mirror" })
+	if len(i.snapshots) > 0 {
+		// Ceph derives it in the same way.
+		i.Mirroring.Primary = i.newest().Namespace.State == "primary"
+	}
+	i.report = report{}
+	if i.isPrimary() {
+		return i, nil
+	}
+	err := c.query(ctx, &i.report, "mirror", "image", "status", c.spec())
+	return i, err
+}
+
+// readProgress is read for an image that stays mirrored. It needs one command less.
+func (c *replica) readProgress(ctx context.Context) (err error) {
+	c.image, err = c.withProgress(ctx, c.image)
 	return err
 }
 

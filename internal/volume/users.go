@@ -76,13 +76,17 @@ func (c *replica) checkUnwatched(ctx context.Context) error {
 	if err := c.query(ctx, &status, "status", c.spec()); err != nil {
 		return err
 	}
-	daemons, err := c.cluster.Toolbox(c.rookNamespace)(ctx, nil, "rados", "--pool", c.pool, "listwatchers",
-		"rbd_mirroring")
-	if err != nil {
-		return fmt.Errorf("find the mirror daemons in %s: %w", c.cluster.Name, err)
-	}
 	for _, w := range status.Watchers {
-		if name := fmt.Sprint("client.", w.Client); !slices.Contains(strings.Fields(string(daemons)), name) {
+		name := fmt.Sprint("client.", w.Client)
+		if slices.Contains(c.mirrorDaemons, name) {
+			continue
+		}
+		out, err := c.cluster.Toolbox(c.rookNamespace)(ctx, nil,
+			"rados", "--pool", c.pool, "listwatchers", "rbd_mirroring")
+		if err != nil {
+			return fmt.Errorf("find the mirror daemons in %s: %w", c.cluster.Name, err)
+		}
+		if c.mirrorDaemons = strings.Fields(string(out)); !slices.Contains(c.mirrorDaemons, name) {
 			return pending("%s at %s still has its image open in %s", name, w.Address, c.cluster.Name)
 		}
 	}

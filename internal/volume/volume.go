@@ -57,7 +57,7 @@ type pendingError struct{ error }
 func pending(format string, args ...any) error { return pendingError{fmt.Errorf(format, args...)} }
 
 // maxParallel limits the commands in a toolbox at the same time. Each is a process with its own connections.
-const maxParallel = 8
+const maxParallel = 20
 
 // named is a volume in one cluster or in both.
 type named interface{ name() string }

@@ -276,7 +276,9 @@ func TestResyncKeepsImagesThatAreStillNeeded(t *testing.T) {
 			r := w.run()
 			r.Timeout = 0
 			r.Confirm = func(string) error {
-				w.west.images["pool/a"].Mirroring.Primary = !c.isDemotedMeanwhile
+				if c.isDemotedMeanwhile {
+					return w.west.write("demote", w.west.images["pool/a"], []string{"pool/a"})
+				}
 				return nil
 			}
 			require.Error(t, resyncEast(t, w, r), "no copy can arrive")

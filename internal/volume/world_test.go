@@ -208,7 +208,8 @@ func (s *site) replay(spec string) {
 			replaying, fmt.Sprintf(`replaying, {"local_snapshot_timestamp":%d}`, last.Namespace.PrimaryID),
 		}
 	case remote.newest().isOwn() && local.newest().Namespace.PrimaryID != remote.newest().ID:
-		begun := s.snapshot(local, "non_primary", remote.newest().Namespace.State)
+		state := strings.Replace(remote.newest().Namespace.State, "primary", "non-primary", 1)
+		begun := s.snapshot(local, "non_primary", state)
 		begun.Namespace.PrimaryUUID = s.peer.Name
 		begun.Namespace.PrimaryID = remote.newest().ID
 		local.data = "torn"
@@ -231,7 +232,7 @@ func (s *site) toolbox(_ context.Context, _ []byte, command ...string) (out []by
 	}
 	isWrite := !slices.Contains(command, "--format=json")
 	err = s.world.request(isWrite, func() (err error) {
-		if verb[0] == "info" {
+		if verb[0] == "snap" || verb[0] == "info" && s.images[specs[0]] == nil {
 			s.replay(specs[0])
 		}
 		var i *fakeImage
