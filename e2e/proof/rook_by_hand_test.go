@@ -12,8 +12,10 @@ import (
 // byHandSteps runs the blocks of docs/migration.md and docs/uninstall.md that need Rook or Ceph.
 func (p *proof) byHandSteps() []step {
 	return []step{
-		{"0", "east runs, with Rook and rook-clusterset",
-			p.startEast("--migrate-settle=5s", "--migrate-spread=5s", "--orphan-grace=5s")},
+		{
+			"0", "east runs, with Rook and rook-clusterset",
+			p.startEast("--migrate-settle=5s", "--migrate-spread=5s", "--orphan-grace=5s"),
+		},
 		{"1", "two mons and an OSD are migrated by hand", p.migrateByHand},
 		{"2", "the OSD and one mon go back by hand", p.returnByHand},
 		{"3", "the other mon goes back with the label, and nothing remains", p.returnWithLabel},

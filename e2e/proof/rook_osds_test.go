@@ -133,7 +133,8 @@ func (c *cephCluster) objectOnFirstOSD(ctx context.Context, pt point) string {
 	placement := func() (pg struct {
 		ID      string `json:"pgid"`
 		Primary int    `json:"acting_primary"`
-	}) {
+	},
+	) {
 		out := need(c.shell.Run(ctx, nil, "ceph", "osd", "map", "volumes", object, "-f", "json"))(pt)
 		require.NoError(pt, json.Unmarshal([]byte(out), &pg))
 		return pg

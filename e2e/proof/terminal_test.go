@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 	"syscall"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -27,8 +26,7 @@ type terminal struct {
 	pt  point
 	dir string
 	// prefix is the command that starts Bash.
-	prefix  []string
-	timeout time.Duration
+	prefix []string
 }
 
 // edit replaces the matches of a regular expression in the blocks of a page with a literal text.
@@ -53,7 +51,7 @@ func (p *proof) terminal(ctx context.Context, pt point) terminal {
 		require.NoError(pt, os.Symlink(filepath.Join(p.paths.programs, "kubectl"), filepath.Join(dir, "kubectl")))
 		require.NoError(pt, os.WriteFile(filepath.Join(dir, "state"), nil, 0o600))
 	}
-	return terminal{ctx: ctx, pt: pt, dir: dir, timeout: process.HangTimeout, prefix: []string{
+	return terminal{ctx: ctx, pt: pt, dir: dir, prefix: []string{
 		"env", "-i", "HOME=" + dir, "PATH=" + dir + ":" + os.Getenv("PATH"), "KUBECONFIG=" + p.kubeconfig(ctx, pt),
 		examplesVariable + "=" + os.Getenv(examplesVariable),
 	}}
@@ -62,12 +60,6 @@ func (p *proof) terminal(ctx context.Context, pt point) terminal {
 // on returns a terminal on another machine, which is a network namespace.
 func (t terminal) on(namespace string) terminal {
 	t.prefix = slices.Concat(t.prefix, []string{"ip", "netns", "exec", namespace})
-	return t
-}
-
-// within returns the terminal of a user who interrupts a block after this time.
-func (t terminal) within(timeout time.Duration) terminal {
-	t.timeout = timeout
 	return t
 }
 
@@ -106,7 +98,7 @@ func (t terminal) run(script string) string { return need(t.try(script))(t.pt) }
 
 func (t terminal) try(script string) (string, error) {
 	const keepState = "source ~/state; set -ae; trap '{ export -p; declare -f; } >~/state' EXIT\n"
-	ctx, cancel := context.WithTimeout(t.ctx, t.timeout)
+	ctx, cancel := context.WithTimeout(t.ctx, process.HangTimeout)
 	defer cancel()
 	command := slices.Concat(t.prefix, []string{"bash", "-c", keepState + script})
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)

@@ -101,7 +101,8 @@ func (d daemonObjects) stored(t *testing.T, more ...client.Object) client.WithWa
 	mapper.Add(appsv1.SchemeGroupVersion.WithKind("Deployment"), meta.RESTScopeNamespace)
 	// This Kubernetes is older than 1.36.
 	get := func(ctx context.Context, c client.WithWatch, key client.ObjectKey, o client.Object,
-		_ ...client.GetOption) error {
+		_ ...client.GetOption,
+	) error {
 		if key.Name == v1alpha1.MoveMonName {
 			return &meta.NoKindMatchError{}
 		}

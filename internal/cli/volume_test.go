@@ -15,7 +15,7 @@ import (
 func TestVolumeCommandsRejectWrongArguments(t *testing.T) {
 	for args, want := range map[string]string{
 		"volume protect east":                          "contexts of two clusters",
-		"volume failover east east data":               "contexts of two clusters",
+		"volume failover east --all east":              "contexts of two clusters",
 		"volume failover east west":                    "names of claims, -l or --all",
 		"volume failover east west data --all":         "names of claims, -l or --all",
 		"volume protect east west data --interval 30s": "minutes, hours or days",

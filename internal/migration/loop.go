@@ -8,8 +8,6 @@
 // continues where the last one ended.
 package migration
 
-import "github.com/rook-clusterset/rook-clusterset/internal/reach"
-
 import (
 	"context"
 	"errors"
@@ -32,6 +30,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist/keeper"
+	"github.com/rook-clusterset/rook-clusterset/internal/reach"
 	"github.com/rook-clusterset/rook-clusterset/internal/store"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )

@@ -88,12 +88,18 @@ func TestEachCommandEndsCorrectlyAfterAnInterruptionAtEachWrite(t *testing.T) {
 			[]action{protect, writeInEast}, toWest, toEast, []string{"east"}, []string{"first", "second"}, "",
 		},
 		"force": {
-			[]action{protect, writeInEast, disaster}, force, force, []string{"east", "west"},
-			[]string{"first", "second"}, "first",
+			[]action{protect, writeInEast, disaster},
+			force, force,
+			[]string{"east", "west"},
+			[]string{"first", "second"},
+			"first",
 		},
 		"resync": {
-			[]action{protect, writeInEast, disaster, force, reconnect}, resyncEast, resyncEast, []string{"west"},
-			[]string{"first", "first", "first", "second"}, "first",
+			[]action{protect, writeInEast, disaster, force, reconnect},
+			resyncEast, resyncEast,
+			[]string{"west"},
+			[]string{"first", "first", "first", "second"},
+			"first",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

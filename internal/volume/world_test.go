@@ -118,7 +118,8 @@ func (w *world) newSite(name string) *site {
 			return w.request(isReal, func() error { return c.Create(ctx, o, opts...) })
 		},
 		Patch: func(ctx context.Context, c client.WithWatch, o client.Object, p client.Patch,
-			_ ...client.PatchOption) error {
+			_ ...client.PatchOption,
+		) error {
 			return w.request(true, func() error { return c.Patch(ctx, o, p) })
 		},
 		Delete: func(context.Context, client.WithWatch, client.Object, ...client.DeleteOption) error {

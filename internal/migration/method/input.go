@@ -1,13 +1,12 @@
 package method
 
-import "github.com/rook-clusterset/rook-clusterset/internal/reach"
-
 import (
 	"slices"
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/reach"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 

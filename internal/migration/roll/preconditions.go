@@ -1,7 +1,5 @@
 package roll
 
-import "github.com/rook-clusterset/rook-clusterset/internal/reach"
-
 import (
 	"slices"
 	"time"
@@ -9,6 +7,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
+	"github.com/rook-clusterset/rook-clusterset/internal/reach"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
