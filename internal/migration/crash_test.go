@@ -430,6 +430,21 @@ func TestOSDIsMigratedWhileTheStatusCannotBeWritten(t *testing.T) {
 	require.Contains(t, stored.Annotations, v1alpha1.AskedAnnotation)
 }
 
+// An error would end the pause of Rook in the middle of the move.
+func TestMoveGoesOnWhileTheStatusCannotBeWritten(t *testing.T) {
+	c := newCluster(t)
+	leader := c.leader()
+	leader.writer.WriteStatus = func(context.Context, string) error { return errCrashed }
+	f := readLive(t, leader)
+	mon := &f.Daemons[slices.IndexFunc(f.Daemons, func(d inventory.Daemon) bool { return d.Daemon.Type == rook.Mon })]
+	mon.Move = &inventory.Move{Mon: mon.Daemon.ID, From: mon.Address, To: globalIP(mon.Daemon.Name())}
+	step := method.Step{Action: method.WriteDaemon, Daemon: mon.Daemon, For: mon.Move.To}
+	require.NoError(t, leader.writer.Execute(t.Context(), f, step))
+	stored := &appsv1.Deployment{}
+	require.NoError(t, c.world.Get(t.Context(), mon.Daemon.Key(), stored))
+	require.Contains(t, stored.Annotations, v1alpha1.AskedAnnotation)
+}
+
 func TestOSDIsNotMarkedAfterAFailedWrite(t *testing.T) {
 	c := newCluster(t)
 	leader := c.leader()

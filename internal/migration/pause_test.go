@@ -68,6 +68,9 @@ func TestPauseOfRooksReconciles(t *testing.T) {
 			replaced(f, monA, monB, monC)
 			f.List.Stale = 1
 		}, false},
+		"ends if the OSDs could not follow the mons": {paused, func(f *method.Input) {
+			f.Daemons[osd1].Export.Migration = f.Failed(inventory.Migration{})
+		}, false},
 		"ends after half an hour": {
 			paused, func(f *method.Input) { f.Cluster.PausedSince = now.Add(-30 * time.Minute) }, false,
 		},

@@ -116,3 +116,18 @@ func TestMDSThatIsDownIsNotRestartedWhileAnAdminProtectsIt(t *testing.T) {
 		require.Equal(t, want, step.Action)
 	}
 }
+
+func TestProtectedMDSHidesNoOtherThatIsDown(t *testing.T) {
+	f := withMDS(func(d *inventory.Daemon) {
+		global(d)
+		d.Rollout.Down = true
+		d.Rollout.Skipped = true
+	})
+	other := f.Daemons[len(f.Daemons)-1]
+	other.Daemon.ID = "myfs-b"
+	other.Rollout.Skipped = false
+	f.Daemons = append(f.Daemons, other)
+	step, _ := migration.Next(*f)
+	require.Equal(t, method.WriteDaemon, step.Action)
+	require.Equal(t, other.Daemon, step.Daemon)
+}

@@ -193,6 +193,9 @@ func TestOneRefusedVolumeChangesNoOther(t *testing.T) {
 		"another image in the peer": {
 			[]action{with(func(w *world) { w.west.create("pool/b") })}, protect, "other data",
 		},
+		"a cluster that only receives": {
+			[]action{with(func(w *world) { w.east.direction = "rx-only" })}, protect, "connect",
+		},
 		"no StorageClass": {[]action{noClass}, protect, "no StorageClass"},
 		"not protected":   {nil, toWest, "volume protect"},
 		"a pod":           {[]action{protect, pod}, toWest, "pod app"},
