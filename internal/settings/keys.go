@@ -93,7 +93,8 @@ var keys = []Key{
 		Name: v1alpha1.MonMigrationLabel, Place: Label,
 		Values: oneOf(v1alpha1.MonMigrationReplace, v1alpha1.MonMigrationInPlace),
 		Meaning: "How a mon gets another address. Without the label, it moves in place if the cluster meets the " +
-			"requirements, and Rook replaces it otherwise. Only a move heals a mon that has lost its global IP.",
+			"requirements, and Rook replaces it otherwise. A mon that has lost its global IP is repaired only " +
+			"where mons move in place. Elsewhere it is reported.",
 		read: set(func(s *Namespace, value string) { s.MonMethod = value }),
 	},
 	{
