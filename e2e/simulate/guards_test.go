@@ -116,7 +116,7 @@ var guards = []guard{
 		marker: "move-is-confirmed", bypass: "pod.Mover.MovedTo = move.To",
 	},
 	{
-		name: "a lost mon only moves if the others have a quorum", seed: 20, moves: true,
+		name: "a lost mon only moves if the others have a quorum", seed: 232, moves: true,
 		often:  "address blocked,mon crashed",
 		marker: "move-needs-quorum", bypass: "return reason.Reason{}",
 	},
