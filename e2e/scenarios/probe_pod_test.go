@@ -67,10 +67,11 @@ func runPods(t *testing.T, namespace string) <-chan *corev1.Pod {
 	require.NoError(t, k8s.Create(t.Context(), service))
 	shared.Plane.Route(types.NamespacedName{Namespace: namespace, Name: "kubelet"}, server.Listener.Addr().String())
 	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "node-of-" + namespace}}
-	require.NoError(t, k8s.Create(t.Context(), node))
+	// Other scenarios share the API server, and their last mons would wait for a Node that is not Ready.
+	node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}}
 	node.Status.Addresses = []corev1.NodeAddress{{Type: corev1.NodeInternalIP, Address: service.Spec.ClusterIP}}
 	node.Status.DaemonEndpoints.KubeletEndpoint.Port = 10250
-	require.NoError(t, k8s.Status().Update(t.Context(), node))
+	require.NoError(t, k8s.Create(t.Context(), node))
 
 	ended := make(chan *corev1.Pod, 1)
 	err = follow.Namespace(t.Context(), k8s, namespace,
