@@ -141,7 +141,7 @@ func (p *proof) surviveDisaster(ctx context.Context, pt point) {
 	inEast.stop()
 	discarded := p.eastCeph.imageSum(ctx, pt, volume)
 	kept := regexp.MustCompile(volume.image +
-		`-before-resync-\w+`).FindString(t.runPages("repair-east", withoutTerminal))
+		`-before-resync-\w+-\d+`).FindString(t.runPages("repair-east", withoutTerminal))
 	require.Equal(pt, discarded, p.eastCeph.imageSum(ctx, pt, disk{pool: pool, image: kept}))
 	inWest.stop()
 	sum := p.westCeph.imageSum(ctx, pt, volume)

@@ -212,9 +212,14 @@ func (r Run) pairs(ctx context.Context, from, to Cluster) ([]pair, error) {
 	})
 }
 
-// checkSameData refuses two volumes that only have the same name.
+// checkSameData refuses two volumes unless one is the copy of the other, or can become it.
 func (p pair) checkSameData() error {
 	from, to := p.from.image, p.to.image
+	if to.exists() && to.ID == from.ID {
+		// One primary image would look like a split-brain, and a resync would discard it.
+		return refuse("%s and %s both lead to the same image: check that the contexts select two Ceph clusters",
+			p.from.cluster.Name, p.to.cluster.Name)
+	}
 	// rbd-mirror creates an image before it links it to its primary.
 	isLinked := to.Mirroring.GlobalID != "" || !slices.Contains(to.Features, "non-primary")
 	isOtherImage := to.exists() && isLinked &&

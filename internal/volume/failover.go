@@ -41,7 +41,7 @@ func (r Run) confirmOneWay(ctx context.Context, pairs []pair) error {
 	onePerPool := slices.CompactFunc(slices.Clone(pairs), func(a, b pair) bool {
 		return a.from.rookNamespace == b.from.rookNamespace && a.from.pool == b.from.pool
 	})
-	err := all(onePerPool, func(p pair) error { return p.from.checkPool(ctx, "tx-only") })
+	err := all(onePerPool, func(p pair) error { return p.from.checkReceives(ctx) })
 	if _, isOneWay := errors.AsType[RefusedError](err); !isOneWay {
 		return err
 	}
@@ -121,15 +121,27 @@ func (r Run) promote(ctx context.Context, p pair) error {
 	if err := p.checkNotSplit(); err != nil {
 		return err
 	}
-	if !p.to.image.isPrimary() {
-		if err := p.checkPromotion(); err != nil && !r.DryRun {
-			return err
-		}
-		if err := r.change(p.to, "promote", p.to.mirror(ctx, "promote")); err != nil {
-			return err
-		}
+	if p.to.image.isPrimary() {
+		return r.finishEarlierPromotion(ctx, p.to)
+	}
+	if err := p.checkPromotion(); err != nil && !r.DryRun {
+		return err
+	}
+	if err := r.change(p.to, "promote", p.to.mirror(ctx, "promote")); err != nil {
+		return err
 	}
 	return r.finishPromotion(ctx, p.to)
+}
+
+// finishEarlierPromotion is finishPromotion for an image whose promotion can have been killed.
+func (r Run) finishEarlierPromotion(ctx context.Context, c *replica) error {
+	if err := c.read(ctx); err != nil {
+		return err
+	}
+	if err := c.checkWritable(); err != nil {
+		return err
+	}
+	return r.finishPromotion(ctx, c)
 }
 
 func (r Run) finishPromotion(ctx context.Context, c *replica) error {
@@ -143,7 +155,15 @@ func (r Run) finishPromotion(ctx context.Context, c *replica) error {
 func (r Run) printPlaces(ctx context.Context, pairs []pair) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), answerTimeout)
 	defer cancel()
-	for i, err := range each(pairs, func(p pair) error { return p.readProgress(ctx) }) {
+	// The last read of an image can be from before its demotion.
+	readAgain := func(c *replica) error {
+		err := c.readProgress(ctx)
+		if err != nil {
+			c.image = image{}
+		}
+		return err
+	}
+	for i, err := range each(pairs, func(p pair) error { return errors.Join(readAgain(p.to), readAgain(p.from)) }) {
 		p := pairs[i]
 		switch where := primariesOf(p.from, p.to); {
 		case len(where) > 0:

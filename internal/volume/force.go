@@ -44,17 +44,31 @@ func (r Run) ForceFailover(ctx context.Context, to Cluster) error {
 	err = r.promoteByForce(ctx, copies)
 	usable = slices.DeleteFunc(usable, func(c *replica) bool { return !c.image.isPrimary() })
 	return errors.Join(errors.Join(refusals...), err,
-		all(usable, func(c *replica) error { return r.finishPromotion(ctx, c) }))
+		all(usable, func(c *replica) error { return r.finishEarlierPromotion(ctx, c) }))
 }
 
 func (c *replica) checkForce(ctx context.Context) error {
 	if err := c.open(ctx); err != nil {
 		return err
 	}
-	if _, isComplete := c.image.newestComplete(); c.checkMirrored() == nil && !c.image.isPrimary() && !isComplete {
-		return refuse("%s has no complete copy, so it is not promoted", c.cluster.Name)
+	if err := c.checkMirrored(); err != nil {
+		return err
 	}
-	return c.checkMirrored()
+	switch _, isComplete := c.image.newestComplete(); {
+	case c.image.isPrimary():
+	case !isComplete:
+		return refuse("%s has no complete copy, so it is not promoted", c.cluster.Name)
+	case c.image.wouldStayIncomplete() && !c.image.newest().isOrphan():
+		// With an orphan snapshot, an earlier promotion can still run. tryForce waits for it.
+		return c.halfCopied()
+	}
+	return nil
+}
+
+func (c *replica) halfCopied() error {
+	complete, _ := c.image.newestComplete()
+	return refuse("Ceph would promote a half-copied snapshot of %s. The snapshot with the ID %d is complete: see "+
+		"docs/disaster.md#a-half-copied-snapshot", c.spec(), complete.ID)
 }
 
 // promoteByForce restarts the mirror daemons if the promotions do not end. A promotion waits for the daemon, and that
@@ -94,9 +108,7 @@ func (r Run) tryForce(ctx context.Context, c *replica) error {
 	case err != nil, c.image.isPrimary():
 		return err
 	case c.image.wouldStayIncomplete():
-		complete, _ := c.image.newestComplete()
-		return cmp.Or(inUse, refuse("Ceph would promote a half-copied snapshot of %s. The snapshot with the ID %d is "+
-			"complete: see docs/disaster.md#a-half-copied-snapshot", c.spec(), complete.ID))
+		return cmp.Or(inUse, c.halfCopied())
 	}
 	// The rollback of an incomplete snapshot takes time.
 	err := r.change(c, "promote by force", c.mirror(connect.WithTimeout(ctx, r.Timeout), "promote", "--force"))

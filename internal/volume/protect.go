@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
@@ -38,28 +37,50 @@ func (r Run) Protect(ctx context.Context, from, to Cluster, o ProtectOptions) er
 		pairs = append(pairs, pair{source, &replica{cluster: to}})
 	}
 	err = all(pairs, func(p pair) error {
-		if err := p.from.checkSource(ctx); err != nil {
+		if err := p.from.open(ctx); err != nil {
 			return err
 		}
 		if err := p.planPeer(ctx, classes.Items, o.StorageClass); err != nil {
 			return err
 		}
-		return p.checkPeer(ctx)
+		if err := p.checkPeer(ctx); err != nil {
+			return err
+		}
+		if p.needsOnlyClaim() {
+			return nil
+		}
+		return cmp.Or(p.from.checkSource(ctx), p.checkPools(ctx), p.checkNotSplit())
 	})
 	if err != nil {
 		return err
 	}
-	if err := all(pairs, func(p pair) error { return r.startMirror(ctx, p, o.Interval) }); err != nil {
+	var mirrors, claims []pair
+	for _, p := range pairs {
+		if p.needsOnlyClaim() {
+			claims = append(claims, p)
+		} else {
+			mirrors = append(mirrors, p)
+		}
+	}
+	if err := all(claims, func(p pair) error { return r.writeClaim(ctx, p) }); err != nil {
 		return err
 	}
-	return await(ctx, r, pairs, func(p pair) error { return r.finishProtection(ctx, p) })
+	if err := all(mirrors, func(p pair) error { return r.startMirror(ctx, p, o.Interval) }); err != nil {
+		return err
+	}
+	return await(ctx, r, mirrors, func(p pair) error { return r.finishProtection(ctx, p) })
 }
 
-// checkSource opens a volume, and refuses it unless it can be the source of a mirror.
+// needsOnlyClaim returns whether the peer has lost the claim of a protected volume, and cannot receive its data now.
+// The commands that change this, failover and resync, need both claims.
+func (p pair) needsOnlyClaim() bool {
+	hasLostClaim := isStored(p.to.pv) && !isStored(p.to.claim) && p.to.image.isMirrored()
+	canReceive := p.from.image.isPrimary() && p.checkNotSplit() == nil
+	return hasLostClaim && !canReceive
+}
+
+// checkSource refuses a volume unless it can be the source of a mirror.
 func (c *replica) checkSource(ctx context.Context) error {
-	if err := c.open(ctx); err != nil {
-		return err
-	}
 	if !c.image.exists() || c.image.isMirrored() {
 		if err := c.checkMirrored(); err != nil {
 			return err
@@ -77,28 +98,6 @@ func (c *replica) checkSource(ctx context.Context) error {
 			return refuse("it is a clone of %s/%s, which is not mirrored. Make it independent in the toolbox of %s: %s",
 				parent.Pool, parent.Image, c.cluster.Name, advice.FlattenImage(c.spec()))
 		}
-	}
-	return c.checkPool(ctx, "rx-only")
-}
-
-// checkPool refuses a pool that does not mirror single images, or whose peers only have the wrong direction.
-func (c *replica) checkPool(ctx context.Context, wrongDirection string) error {
-	type peer struct {
-		Direction string `json:"direction"`
-	}
-	var pool struct {
-		Mode  string `json:"mode"`
-		Peers []peer `json:"peers"`
-	}
-	if err := c.query(ctx, &pool, "mirror", "pool", "info", c.pool); err != nil {
-		return err
-	}
-	if pool.Mode != "image" {
-		return refuse("pool %s in %s has the mirroring mode %s: enable spec.mirroring with the mode image",
-			c.pool, c.cluster.Name, pool.Mode)
-	}
-	if !slices.ContainsFunc(pool.Peers, func(p peer) bool { return p.Direction != wrongDirection }) {
-		return refuse("pool %s in %s has no peer for this direction: run connect first", c.pool, c.cluster.Name)
 	}
 	return nil
 }
@@ -144,10 +143,10 @@ func (p pair) checkPeer(ctx context.Context) error {
 			return refuse("%s would not accept the claim: %w", to.cluster.Name, err)
 		}
 	}
-	if err := cmp.Or(to.checkUnmanaged(ctx), to.checkPool(ctx, "tx-only"), to.read(ctx)); err != nil {
+	if err := cmp.Or(to.checkUnmanaged(ctx), to.read(ctx)); err != nil {
 		return err
 	}
-	return cmp.Or(p.checkSameData(), p.checkNotSplit())
+	return p.checkSameData()
 }
 
 func (p pair) checkNotSplit() error {
@@ -188,19 +187,25 @@ func (r Run) finishProtection(ctx context.Context, p pair) error {
 	if !r.DryRun && !p.isCopied() {
 		return to.notYet("has no complete copy")
 	}
-	if err := r.writeVolume(ctx, to, p.from.pv.Spec.Capacity, p.from.interval()); err != nil {
+	if err := r.writeClaim(ctx, p); err != nil {
 		return err
-	}
-	if !isStored(to.claim) {
-		err := r.change(to, "create the claim", func() error {
-			return to.cluster.Client.Create(ctx, to.claim, client.FieldOwner(v1alpha1.Manager))
-		})
-		if err != nil {
-			return err
-		}
 	}
 	if !r.DryRun {
 		r.say(p, "protected: %s has a complete copy", to.cluster.Name)
 	}
 	return nil
+}
+
+// writeClaim creates or corrects the PersistentVolume in the peer, and creates the claim if it is missing.
+func (r Run) writeClaim(ctx context.Context, p pair) error {
+	to := p.to
+	if err := r.writeVolume(ctx, to, p.from.pv.Spec.Capacity, p.from.interval()); err != nil {
+		return err
+	}
+	if isStored(to.claim) {
+		return nil
+	}
+	return r.change(to, "create the claim", func() error {
+		return to.cluster.Client.Create(ctx, to.claim, client.FieldOwner(v1alpha1.Manager))
+	})
 }

@@ -113,6 +113,15 @@ func (c *replica) checkMirrored() error {
 	return nil
 }
 
+// checkWritable refuses a primary image that still has the feature which a promotion removes at its end.
+func (c *replica) checkWritable() error {
+	if slices.Contains(c.image.Features, "non-primary") {
+		return refuse("its promotion in %s has not ended, so clients cannot write. If that lasts, copy image %s with "+
+			"rbd cp, and give the application the copy", c.cluster.Name, c.spec())
+	}
+	return nil
+}
+
 // notYet returns a pendingError with the report of the mirror daemon.
 func (c *replica) notYet(what string) error {
 	return pending("%s %s, and its rbd-mirror reports %s", c.cluster.Name, what, c.image.report)

@@ -3,6 +3,7 @@ package volume
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -85,7 +86,7 @@ func (r Run) discard(ctx context.Context, pairs []pair, keepCopy bool) error {
 	if len(copies) == 0 {
 		return nil
 	}
-	if err := all(copies, func(c *replica) error { return c.checkPool(ctx, "tx-only") }); err != nil {
+	if err := all(copies, func(c *replica) error { return c.checkReceives(ctx) }); err != nil {
 		return err
 	}
 	if err := r.checkUnused(ctx, copies); err != nil {
@@ -133,7 +134,11 @@ func (r Run) discard(ctx context.Context, pairs []pair, keepCopy bool) error {
 
 // keepCopy copies an image. The copy only gets its name when it is complete.
 func (r Run) keepCopy(ctx context.Context, c *replica) error {
-	name := c.spec() + "-before-resync-" + c.image.ID
+	if err := c.readProgress(ctx); err != nil {
+		return err
+	}
+	// The image can have been promoted, written and demoted again since an interrupted run has copied it.
+	name := fmt.Sprintf("%s-before-resync-%s-%d", c.spec(), c.image.ID, c.image.newest().ID)
 	existing, err := c.info(ctx, name)
 	if err != nil {
 		return err

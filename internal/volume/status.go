@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"sync"
 	"time"
 
@@ -106,8 +105,8 @@ func (c *replica) examine(ctx context.Context) error {
 		}
 		return nil
 	}
-	if slices.Contains(c.image.Features, "non-primary") {
-		return refuse("its promotion in %s has not ended, so clients cannot write", c.cluster.Name)
+	if err := c.checkWritable(); err != nil {
+		return err
 	}
 	isScheduled, err := c.isScheduled(ctx)
 	if err == nil && !isScheduled {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"strings"
 	"testing"
 	"time"
 
@@ -15,6 +16,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 	"sigs.k8s.io/yaml"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/connect"
 )
 
 type action = func(t *testing.T, w *world, r Run) error
@@ -196,6 +199,14 @@ func TestOneRefusedVolumeChangesNoOther(t *testing.T) {
 		"a cluster that only receives": {
 			[]action{with(func(w *world) { w.east.direction = "rx-only" })}, protect, "connect",
 		},
+		"pools with other peers": {
+			[]action{with(func(w *world) { w.east.peer, w.west.peer = w.newSite("north"), w.newSite("south") })},
+			protect, "another cluster than west",
+		},
+		"resync with two contexts of one cluster": {
+			[]action{protect, with(func(w *world) { w.west.Client, w.west.Toolbox = w.east.Client, w.east.Toolbox })},
+			resyncEast, "the same image",
+		},
 		"no StorageClass": {[]action{noClass}, protect, "no StorageClass"},
 		"not protected":   {nil, toWest, "volume protect"},
 		"a pod":           {[]action{protect, pod}, toWest, "pod app"},
@@ -230,6 +241,74 @@ func TestMirrorThatOnlyReportsReplayingDemotesNothing(t *testing.T) {
 	require.Contains(t, w.printed.String(), "a: now primary in east\nb: now primary in east\nTo go on")
 }
 
+func TestFailoverDoesNotCallAnImagePrimaryThatItCannotRead(t *testing.T) {
+	w := worldAfter(t, protect)
+	w.east.Toolbox = func(string) connect.Toolbox {
+		return func(ctx context.Context, in []byte, command ...string) ([]byte, error) {
+			if !w.east.images["pool/a"].isPrimary() {
+				return nil, errors.New("no route")
+			}
+			return w.east.toolbox(ctx, in, command...)
+		}
+	}
+	r := w.run()
+	r.Names = []string{"a"}
+	require.ErrorContains(t, toWest(t, w, r), "no route")
+	require.Contains(t, w.printed.String(), "a: its state is unknown")
+}
+
+func TestKilledPromotionIsNoSuccess(t *testing.T) {
+	for name, command := range map[string]action{"planned": toWest, "forced": force} {
+		t.Run(name, func(t *testing.T) {
+			w := worldAfter(t, protect, command)
+			w.west.images["pool/a"].Features = []string{"non-primary"}
+			require.ErrorContains(t, command(t, w, w.run()), "a: its promotion in west has not ended")
+			require.NotContains(t, w.printed.String(), "a: primary in west")
+			require.Contains(t, w.printed.String(), "b: primary in west")
+		})
+	}
+}
+
+func TestProtectRestoresADeletedClaimForTheNextCommand(t *testing.T) {
+	for name, c := range map[string]struct {
+		before []action
+		next   action
+	}{
+		"where the image is primary": {[]action{protect}, toWest},
+		"in a split-brain":           {[]action{protect, force}, resyncEast},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := worldAfter(t, c.before...)
+			require.NoError(t, w.east.admin.Delete(t.Context(), claimNamed("a")))
+			r := w.run()
+			r.Names = []string{"a"}
+			require.Error(t, c.next(t, w, r))
+			require.NoError(t, r.Protect(t.Context(), w.west.Cluster, w.east.Cluster, ProtectOptions{}))
+			require.NoError(t, c.next(t, w, r))
+			require.Equal(t, []string{"west"}, w.status(t)[0].Primary)
+		})
+	}
+}
+
+func TestResyncKeepsTheWritesAfterAnInterruptedRun(t *testing.T) {
+	w := worldAfter(t, protect, force)
+	r := w.run()
+	r.Names = []string{"a"}
+	// These are the demotion, the copy and its new name.
+	w.lastWrite = 3
+	require.ErrorIs(t, resyncEast(t, w, r), errInterrupted)
+	w.lastWrite = 0
+	require.NoError(t, r.ForceFailover(t.Context(), w.east.Cluster))
+	w.east.images["pool/a"].data = "later"
+
+	require.NoError(t, resyncEast(t, w, r))
+	var inEast []string
+	for _, i := range w.east.images {
+		inEast = append(inEast, i.data)
+	}
+	require.Contains(t, inEast, "later")
+}
+
 func TestForceShowsTheTimeOfThePrimaryAndSkipsAnIncompleteCopy(t *testing.T) {
 	w := worldAfter(t, protect, writeInEast, disaster)
 	w.west.images["pool/b"].snapshots[0].Namespace.Complete = false
@@ -245,11 +324,16 @@ func TestForceDoesNotPromoteWhatCephWouldNotRollBack(t *testing.T) {
 	for name, c := range map[string]struct {
 		change func(*site, *fakeImage)
 		want   string
+		// isOffered is false if the question must not count the volume.
+		isOffered bool
 	}{
-		"an earlier promotion was killed": {orphan, "half-copied"},
-		"an earlier promotion still runs": {func(s *site, i *fakeImage) { orphan(s, i); i.isWatched = true }, "open"},
+		"an earlier promotion was killed": {orphan, "half-copied", true},
+		"an earlier promotion still runs": {
+			func(s *site, i *fakeImage) { orphan(s, i); i.isWatched = true }, "open", true,
+		},
 		"a demotion has not arrived": {
-			func(_ *site, i *fakeImage) { i.snapshots[len(i.snapshots)-1].Namespace.State = "demoted" }, "half-copied",
+			func(_ *site, i *fakeImage) { i.snapshots[len(i.snapshots)-1].Namespace.State = "demoted" },
+			"half-copied", false,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -259,6 +343,7 @@ func TestForceDoesNotPromoteWhatCephWouldNotRollBack(t *testing.T) {
 			r := w.run()
 			r.Timeout = 0
 			require.ErrorContains(t, force(t, w, r), c.want)
+			require.Equal(t, c.isOffered, strings.Contains(w.printed.String(), "a: west has the data of"))
 			require.False(t, w.west.images["pool/a"].isPrimary())
 			require.True(t, w.west.images["pool/b"].isPrimary())
 		})

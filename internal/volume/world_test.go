@@ -260,7 +260,8 @@ func (s *site) answer(verb string, i *fakeImage) any {
 	case "mirror image status":
 		return i.report
 	case "mirror pool info pool":
-		return json.RawMessage(`{"mode":"image","peers":[{"direction":"` + cmp.Or(s.direction, "rx-tx") + `"}]}`)
+		return json.RawMessage(fmt.Sprintf(`{"mode":"image","site_name":%q,"peers":[{"direction":%q,"site_name":%q}]}`,
+			s.Name, cmp.Or(s.direction, "rx-tx"), s.peer.Name))
 	case "status":
 		if i.isWatched {
 			return json.RawMessage(`{"watchers":[{"client":7},{"client":77}]}`)

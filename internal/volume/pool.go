@@ -1,0 +1,70 @@
+package volume
+
+import (
+	"context"
+	"slices"
+)
+
+// mirrorPool is the JSON of rbd mirror pool info (Ceph 18 and 20).
+type mirrorPool struct {
+	Mode string `json:"mode"`
+	// Site is the name under which the peers list this cluster.
+	Site  string       `json:"site_name"`
+	Peers []mirrorPeer `json:"peers"`
+}
+
+type mirrorPeer struct {
+	Site      string `json:"site_name"`
+	Direction string `json:"direction"`
+}
+
+// The directions of a peer in a one-way mirror, as the cluster sees it that lists the peer.
+const (
+	onlySends    = "tx-only"
+	onlyReceives = "rx-only"
+)
+
+func (p mirrorPool) lists(other mirrorPool) bool {
+	return slices.ContainsFunc(p.Peers, func(peer mirrorPeer) bool { return peer.Site == other.Site })
+}
+
+// readPool returns the pool of the image. It refuses one that does not mirror single images, or whose peers only have
+// the wrong direction.
+func (c *replica) readPool(ctx context.Context, wrongDirection string) (pool mirrorPool, err error) {
+	if err := c.query(ctx, &pool, "mirror", "pool", "info", c.pool); err != nil {
+		return pool, err
+	}
+	if pool.Mode != "image" {
+		return pool, refuse("pool %s in %s has the mirroring mode %s: enable spec.mirroring with the mode image",
+			c.pool, c.cluster.Name, pool.Mode)
+	}
+	if !slices.ContainsFunc(pool.Peers, func(p mirrorPeer) bool { return p.Direction != wrongDirection }) {
+		return pool, refuse("pool %s in %s has no peer for this direction: run connect first", c.pool, c.cluster.Name)
+	}
+	return pool, nil
+}
+
+// checkReceives refuses a pool that gets no data from a peer.
+func (c *replica) checkReceives(ctx context.Context) error {
+	_, err := c.readPool(ctx, onlySends)
+	return err
+}
+
+// checkPools refuses pools that do not mirror from the one cluster to the other. Ceph would send the data to the peer
+// of the pool, whichever cluster the user has named.
+func (p pair) checkPools(ctx context.Context) error {
+	sender, err := p.from.readPool(ctx, onlyReceives)
+	if err != nil {
+		return err
+	}
+	receiver, err := p.to.readPool(ctx, onlySends)
+	if err != nil {
+		return err
+	}
+	// One entry is enough, because the other can have the former name of a site.
+	if !sender.lists(receiver) && !receiver.lists(sender) {
+		return refuse("pool %s in %s is connected to another cluster than %s: check the contexts",
+			p.from.pool, p.from.cluster.Name, p.to.cluster.Name)
+	}
+	return nil
+}
