@@ -122,9 +122,10 @@ func (m Observed) IsUnconfirmed() bool {
 }
 
 // IsMarked returns whether a migration has marked an OSD, so that Rook restarts it at its target. The record also
-// shows that, because another admission policy can restore the label.
+// shows that, because another admission policy can restore the label. It does not for a drifted OSD: the exporter gives
+// that one the same annotation, and its record can be from a rollback that was cancelled.
 func (m Observed) IsMarked() bool {
 	asked := m.Export.Asked
-	isRecorded := (asked.Stage == Marking || asked.Stage == Marked) && m.Address != asked.For
+	isRecorded := (asked.Stage == Marking || asked.Stage == Marked) && m.Address != asked.For && !m.HasDrifted()
 	return m.Daemon.Type == rook.OSD && m.Rollout.AtNextUpdate && (m.Rollout.ForcesUpdate || isRecorded)
 }

@@ -445,6 +445,24 @@ func TestMoveGoesOnWhileTheStatusCannotBeWritten(t *testing.T) {
 	require.Contains(t, stored.Annotations, v1alpha1.AskedAnnotation)
 }
 
+func TestFailedReadIsReported(t *testing.T) {
+	c := newCluster(t)
+	c.client = interceptor.NewClient(c.client, interceptor.Funcs{
+		List: func(ctx context.Context, w client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {
+			if _, isOfNodes := list.(*corev1.NodeList); isOfNodes {
+				return errors.New("nodes is forbidden")
+			}
+			return w.List(ctx, list, opts...)
+		},
+	})
+	leader := c.leader()
+	for range 3 {
+		c.passes(time.Minute)
+	}
+	require.Error(t, leader.reconcile(t.Context(), ns))
+	require.Contains(t, leader.published[ns].text, "nodes is forbidden")
+}
+
 func TestOSDIsNotMarkedAfterAFailedWrite(t *testing.T) {
 	c := newCluster(t)
 	leader := c.leader()

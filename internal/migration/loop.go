@@ -92,6 +92,10 @@ func (l *loop) Reconcile(ctx context.Context, namespace string) (ctrl.Result, er
 		l.connectTo(ctx, &input)
 		err = l.step(ctx, input)
 	} else {
+		if input.Cluster != nil {
+			// The status would otherwise show the last step for as long as the read fails.
+			l.publish(input, method.Step{}, reason.Reason{Code: reason.StepFailed, Detail: err.Error()})
+		}
 		err = errors.Join(err, l.resumeOverdue(ctx, namespace))
 	}
 	if err != nil {

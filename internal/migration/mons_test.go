@@ -79,6 +79,9 @@ func TestLastMonWaitsForNodes(t *testing.T) {
 			away, func(f *method.Input) { f.Daemons[monB] = daemon(rook.Mon, "b", 2) }, false,
 		},
 		"the mon no longer answers": {away, silent("10.96.0.3"), false},
+		"the mon answers, although its pod is not Ready": {
+			away, func(f *method.Input) { notRunning(&f.Daemons[monC]) }, true,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := inPlace(func(f *method.Input) { global(&f.Daemons[monA]); global(&f.Daemons[monB]) })

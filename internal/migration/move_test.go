@@ -305,6 +305,22 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 			inPlace(listed, func(f *method.Input) { f.Daemons[monB].Rollout.AvailableSince = now }),
 			end, "a", reason.Settling,
 		},
+		"Ceph is unhealthy, and the mon answers again after one failed connection": {
+			inPlace(listed, unhealthyCluster("PG_DEGRADED")), end, "a", reason.CephUnhealthy,
+		},
+		"Ceph is unhealthy, and the mon still does not answer": {
+			inPlace(listed, unhealthyCluster("PG_DEGRADED"), silent("10.96.0.1")), method.WriteDaemon, "a",
+			reason.MonMoving,
+		},
+		"a node is away before the restart of the last mon": {
+			inPlace(listed, func(f *method.Input) {
+				global(&f.Daemons[monB])
+				global(&f.Daemons[monC])
+				if (move.Method{}).Needs(*f).Nodes {
+					f.Nodes = []inventory.Node{{Name: "n1", Created: now.Add(-24 * time.Hour)}}
+				}
+			}), end, "a", reason.NodeAway,
+		},
 		"paused before the restart": {inPlace(listed, paused), end, "a", reason.MigrationOff},
 		"the record is from a backup": {
 			inPlace(listed, drifted(monA, "242.0.0.9")), end, "a", reason.MonNotMoved,

@@ -167,6 +167,13 @@ func TestNextStepForOSDs(t *testing.T) {
 			changes: changes{updating, ofOSDs("235", func(d *inventory.Daemon) { d.Export.Asked = inventory.Asked{} })},
 			action:  batch.Unmark, osds: "235",
 		},
+		"an OSD drifts after a cancelled rollback had marked it": {
+			changes: changes{migrated, ofOSDs("2", func(d *inventory.Daemon) {
+				d.Export.Asked = inventory.Asked{At: now.Add(-time.Hour), Stage: inventory.Marked}
+				d.Export.GlobalIP = addr("242.1.0.99")
+				d.Rollout.AtNextUpdate = true
+			})}, action: method.WriteDaemon, osds: "2",
+		},
 		"Rook has finished without them": {
 			changes: changes{updating, func(f *method.Input) { f.Cluster.Phase = "Ready" }}, action: batch.TakeOver,
 			osds: "235",

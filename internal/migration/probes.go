@@ -31,7 +31,7 @@ func (l *loop) connectTo(ctx context.Context, f *method.Input) {
 	var err error
 	if f.Routes, err = (reach.Checker{Connect: l.connect, PodIPs: l.view.PodIPs}).Check(ctx,
 		wanted.Routes); err != nil {
-		// The daemons without a result wait. Other steps, such as the removal of marks, must not.
+		// The results report it. Other steps, such as the removal of marks, must go on.
 		l.log.Error(err, "Failed to check the addresses of daemons", "namespace", f.Namespace)
 	}
 }

@@ -72,7 +72,7 @@ type Checker struct {
 }
 
 // Check checks routes of one namespace, all at the same time. It reads no pod of a daemon that answers at the address
-// that it advertises. If the pods cannot be read, it returns the error and the other results.
+// that it advertises. If the pods cannot be read, it returns the error, and Unknown for the routes that need them.
 func (c Checker) Check(ctx context.Context, routes []Route) (map[Route]Result, error) {
 	results := each(routes, func(r Route) Result {
 		if r.Advertised.IsValid() && c.ask(ctx, r.Address, r.Advertised, r.Ports[:]...) == nil {
@@ -93,6 +93,9 @@ func (c Checker) Check(ctx context.Context, routes []Route) (map[Route]Result, e
 	}
 	podIPs, err := c.PodIPs(ctx, daemons)
 	if err != nil {
+		for _, r := range open {
+			results[r] = Result{Verdict: Unknown, Problem: err.Error()}
+		}
 		return results, err
 	}
 	maps.Copy(results, each(open, func(r Route) Result { return c.compare(ctx, r, podIPs[r.Daemon.Name()]) }))

@@ -68,3 +68,13 @@ func TestCheck(t *testing.T) {
 		})
 	}
 }
+
+func TestRouteIsUnknownIfThePodsCannotBeRead(t *testing.T) {
+	checker := reach.Checker{PodIPs: func(context.Context, []rook.Daemon) (map[string]netip.Addr, error) {
+		return nil, errors.New("pods is forbidden")
+	}}
+	route := reach.Route{Daemon: rook.Daemon{Type: rook.OSD, ID: "0"}, Address: netip.MustParseAddr("242.0.0.10")}
+	results, err := checker.Check(t.Context(), []reach.Route{route})
+	require.Error(t, err)
+	require.Equal(t, reach.Result{Verdict: reach.Unknown, Problem: "pods is forbidden"}, results[route])
+}

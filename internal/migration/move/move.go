@@ -62,7 +62,10 @@ func (Method) Needs(f method.Input) method.Needs {
 		needs.Pods = []string{rook.MonApp}
 	}
 	canBegin := isDue && !f.IsOff() && noMove(f, inventory.Daemon{}).Code == ""
-	needs.Nodes = canBegin && !hasBegun && f.IsAtLastMon()
+	isBeforeRestart := slices.ContainsFunc(f.Mons(), func(mon inventory.Daemon) bool {
+		return mon.Move != nil && !mon.Move.IsReturn() && mon.Address != mon.Move.To
+	})
+	needs.Nodes = canBegin && f.IsAtLastMon() && (!hasBegun || isBeforeRestart)
 	if hasBegun || canBegin {
 		needs.Probes = endpoints(f)
 	}

@@ -22,7 +22,8 @@ const minMonTimeout = 3 * time.Minute
 var (
 	// whileListed has to pass from the decision for a move until the Deployment of the mon is written.
 	whileListed = method.Passing(
-		method.Off, noMove, noTarget, noQuorum, rookIsBusy, othersOutOfQuorum, othersSettling, newAddressSilent)
+		method.Off, noMove, noTarget, noQuorum, rookIsBusy, othersOutOfQuorum, othersSettling, newAddressSilent,
+		nodeAway, unhealthyWithoutRepair)
 
 	beforeEach = slices.Concat(
 		method.Lasting(method.Off, noMove, method.OutsideNetwork, movedInVain),
@@ -52,10 +53,19 @@ func noMove(f method.Input, _ inventory.Daemon) reason.Reason {
 // nodeAway is method.NodeAway if all mons get other addresses. A mon that no longer answers is of no use to a node.
 func nodeAway(f method.Input, mon inventory.Daemon) reason.Reason {
 	isOfAll := changesAllMons(f, mon) || f.RookMemory.MonHost.Changing
-	if !isOfAll || isLost(f, mon) {
+	if !isOfAll || isSilent(f, mon) {
 		return reason.Reason{}
 	}
 	return method.NodeAway(f, mon)
+}
+
+// unhealthyWithoutRepair is method.Unhealthy for a mon that needs no repair. One failed connection is enough to begin a
+// move as a repair, and the mon can answer again before its restart.
+func unhealthyWithoutRepair(f method.Input, mon inventory.Daemon) reason.Reason {
+	if isRepair(f, mon) {
+		return reason.Reason{}
+	}
+	return method.Unhealthy(f, mon)
 }
 
 // moveObstacle returns why the method in-place is not possible, whether the namespace has chosen it or not.

@@ -19,7 +19,12 @@ func isOut(f method.Input, mon inventory.Daemon) bool {
 // isLost returns whether the other mons and the clients cannot count on a mon. A mon at an address that leads nowhere
 // stays in the quorum through the connections that it opens itself (measured with Ceph 20.2.4).
 func isLost(f method.Input, mon inventory.Daemon) bool {
-	return isOut(f, mon) || mon.Move == nil && f.Probes.Problem(mon, mon.Address, mon.Address) != ""
+	return isOut(f, mon) || isSilent(f, mon)
+}
+
+// isSilent returns whether a mon that does not move fails to answer at its address.
+func isSilent(f method.Input, mon inventory.Daemon) bool {
+	return mon.Move == nil && f.Probes.Problem(mon, mon.Address, mon.Address) != ""
 }
 
 // others returns the other mons, and those of them that are lost.
