@@ -39,8 +39,8 @@ func PlanRepair(existing, wanted *corev1.Service) *Repair {
 	}
 	// With another hash, it is the admin who has changed the source ranges.
 	const hash = v1alpha1.MetadataHashAnnotation
-	if existing.Annotations[hash] == wanted.Annotations[hash] &&
-		!slices.Equal(existing.Spec.LoadBalancerSourceRanges, wanted.Spec.LoadBalancerSourceRanges) {
+	isByAdmin := existing.Annotations[hash] != "" && existing.Annotations[hash] != wanted.Annotations[hash]
+	if !isByAdmin && !slices.Equal(existing.Spec.LoadBalancerSourceRanges, wanted.Spec.LoadBalancerSourceRanges) {
 		r.fields = append(r.fields, sourceRangesField)
 	}
 	if len(r.fields) == 0 {

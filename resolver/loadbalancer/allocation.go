@@ -20,9 +20,7 @@ import (
 // decides:
 //
 //  1. It keeps the address that it advertises.
-//  2. It keeps the address of its Service, unless another daemon has a better right to it, or another Service has got
-//
-// it.
+//  2. It keeps the address of its Service, unless another daemon has a better right to it or another Service has it.
 //  3. It takes the lowest free address of its block. So the mons use few addresses in turn, and an old peer token still
 //     names living mons.
 func (r layout) addressFor(self daemon, others []daemon, l limits) (netip.Addr, *reason.Reason) {
@@ -148,13 +146,13 @@ func (p *Provider) plan(self daemon, others []daemon, cluster inventory.Cluster,
 	}
 	var s step
 	switch {
-	case l.problem != nil:
 	case !ptr.Equal(existing.Spec.LoadBalancerClass, wanted.Spec.LoadBalancerClass):
 		// The class cannot be changed, and a new Service would interrupt the daemon.
-	case services.NeedsUpdate(existing, wanted, cluster.Settings):
+	case !inventory.IsRouted(existing) && !self.isServed() && !isRefused:
+		// The caches do not show whether another client has changed the annotation with the request. While the settings
+		// have a problem, this writes what a new Service would get.
 		s.apply = wanted
-	case !inventory.IsRouted(existing) && !self.isServed():
-		// The caches do not show whether another client has removed the annotation with the request.
+	case l.problem == nil && services.NeedsUpdate(existing, wanted, cluster.Settings):
 		s.apply = wanted
 	}
 	hasSourceRanges := s.apply != nil || slices.Equal(existing.Spec.LoadBalancerSourceRanges, l.sourceRanges)

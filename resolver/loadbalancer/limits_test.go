@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -139,16 +140,22 @@ func TestServiceIsOnlyServedInTheRangeOfItsNamespace(t *testing.T) {
 }
 
 func TestChangedServiceIsRepairedAndKeepsItsAddress(t *testing.T) {
-	for field, change := range map[string]func(*corev1.Service){
+	narrow := func(s *corev1.Service) { s.Spec.LoadBalancerSourceRanges = []string{"192.0.2.0/24"} }
+	for name, change := range map[string]func(*corev1.Service){
 		"selector":      func(s *corev1.Service) { s.Spec.Selector = map[string]string{"app": "web"} },
 		"address":       func(s *corev1.Service) { s.Annotations[v1alpha1.AddressAnnotation] = "10.200.1.9" },
-		"source ranges": func(s *corev1.Service) { s.Spec.LoadBalancerSourceRanges = []string{"192.0.2.0/24"} },
+		"source ranges": narrow,
+		"source ranges, without the hash": func(s *corev1.Service) {
+			narrow(s)
+			delete(s.Annotations, v1alpha1.MetadataHashAnnotation)
+		},
 		"ports": func(s *corev1.Service) {
 			s.Spec.Ports = append(s.Spec.Ports, corev1.ServicePort{Name: "osd-port-443", Port: 443})
 		},
 	} {
+		field, _, _ := strings.Cut(name, ",")
 		for _, annotation := range []string{testRange, ""} {
-			t.Run(field+", annotation "+annotation, func(t *testing.T) {
+			t.Run(name+", annotation "+annotation, func(t *testing.T) {
 				want := served("mon-a", "10.200.1.1", testRange)
 				want.UID = "first"
 				changed := want.DeepCopy()
@@ -161,6 +168,18 @@ func TestChangedServiceIsRepairedAndKeepsItsAddress(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestChangedRequestOfADelegatedServiceIsRepairedWhileTheRangeHasAProblem(t *testing.T) {
+	changed := served("mon-b", "10.200.1.2", testRange)
+	changed.Spec.LoadBalancerClass = nil
+	changed.Annotations["lb/ip"] = "10.200.1.9"
+	changed.Status.LoadBalancer.Ingress[0].IP = "10.200.1.9"
+	c := withMonA(t, nil, nil, changed, deployment("mon-b", "10.200.1.2"), nodeAt("n1", "10.200.1.200"))
+	c.options.Delegated = &Delegated{Annotations: map[string]string{"lb/ip": "{ip}"}}
+	require.ErrorContains(t, c.problem(), "node n1")
+	c.allocate("mon-b")
+	require.Equal(t, "10.200.1.2", c.service("mon-b").Annotations["lb/ip"])
 }
 
 func TestServiceWithoutAStatusIsNoExportOfAnotherNamespace(t *testing.T) {
