@@ -2,6 +2,7 @@ package connect
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"testing"
@@ -13,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 	"sigs.k8s.io/yaml"
 )
 
@@ -226,6 +228,58 @@ func TestDisconnect(t *testing.T) {
 			}
 			require.Empty(t, r.Changes())
 			require.Equal(t, map[string]string{"by-hand": ""}, west.secrets(), "only the Secret of connect is deleted")
+		})
+	}
+}
+
+func TestDisconnectEndsAfterAnInterruptionAtEachWrite(t *testing.T) {
+	errInterrupted := errors.New("interrupted")
+	for last, write := range []string{"the Secret", "the list", "the peer in Ceph", "the record"} {
+		t.Run(write, func(t *testing.T) {
+			east, west := newTestSite(t, "east"), newTestSite(t, "west")
+			west.globalMons = west.Token.mons()
+			east.connect(west, "")
+			west.peers = `[{"site_name":"f-east","uuid":"u"}]`
+			require.NoError(t, west.Issuer.KillRBDMirror(t.Context()))
+			disconnect := func(site Site) error {
+				r, err := NewRemoval(t.Context(), site, &east.Issuer, "data")
+				require.NoError(t, err)
+				return Disconnect(t.Context(), []*Removal{r}, west.once)
+			}
+
+			// The answer to the last write is lost.
+			writes := 0
+			count := func(err error) error {
+				if writes++; writes > last {
+					return errInterrupted
+				}
+				return err
+			}
+			interrupted := west.Issuer
+			interrupted.Client = interceptor.NewClient(west.Issuer.Client.(client.WithWatch), interceptor.Funcs{
+				Delete: func(ctx context.Context, c client.WithWatch, o client.Object, _ ...client.DeleteOption) error {
+					return count(c.Delete(ctx, o))
+				},
+				Patch: func(ctx context.Context, c client.WithWatch, o client.Object, p client.Patch,
+					_ ...client.PatchOption,
+				) error {
+					return count(c.Patch(ctx, o, p))
+				},
+			})
+			interrupted.Toolbox = func(ctx context.Context, in []byte, command ...string) ([]byte, error) {
+				out, err := west.toolbox(ctx, in, command...)
+				if slices.Contains(command, "remove") {
+					err = count(err)
+				}
+				return out, err
+			}
+			require.ErrorIs(t, disconnect(interrupted), errInterrupted)
+
+			require.NoError(t, disconnect(west.Issuer))
+			r, err := NewRemoval(t.Context(), west.Issuer, nil, "data")
+			require.NoError(t, err)
+			require.Empty(t, r.Changes())
+			require.Empty(t, west.secrets())
 		})
 	}
 }
