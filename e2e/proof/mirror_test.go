@@ -45,6 +45,24 @@ func (p *proof) mirrorImage(ctx context.Context, pt point) {
 	east.kubectl(ctx, pt, "delete", "deployment/rook-ceph-tools")
 }
 
+// forceAndResync promotes the copy in east by force, writes to it, and discards it again. The test of the tutorial does
+// so with Ceph 20, whose output differs.
+func (p *proof) forceAndResync(ctx context.Context, pt point) {
+	east, d, t := p.eastCeph, mirrored, p.terminal(ctx, pt)
+	east.startRookToolbox(ctx, pt)
+	require.NoError(pt, until(ctx, func() error {
+		_, err := t.tryPages("volume-status")
+		return err
+	}))
+	sum := need(realceph.ImageSum(ctx, p.westCeph.shell, d.pool, d.image))(pt)
+	require.Regexp(pt, `has the data of \S+Z`,
+		t.run("kubectl rook-clusterset volume failover west east data --force --yes"))
+	east.writeRandom(ctx, pt, d, 0)
+	t.run("kubectl rook-clusterset volume resync east west data --discard east --keep-copy --yes")
+	east.checkImage(ctx, pt, d, sum)
+	east.kubectl(ctx, pt, "delete", "deployment/rook-ceph-tools")
+}
+
 // writeAndMirror writes random data into the image, and waits until the peer has the same image.
 func (c *cephCluster) writeAndMirror(ctx context.Context, pt point, peer *cephCluster, d disk, offset uint64) {
 	written := c.writeRandom(ctx, pt, d, offset)

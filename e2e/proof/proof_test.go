@@ -68,6 +68,7 @@ func TestProof(t *testing.T) {
 		{"2", "a pod in west reads and writes in east at global IPs", p.reachEast},
 		{"3", "a Ceph cluster without rook-clusterset is not reachable", p.failWithoutProduct},
 		{"4", "connect mirrors a pool, and an image fails over and is mirrored back", p.mirrorImage},
+		{"21", "the copy of that image is promoted by force, and discarded again", p.forceAndResync},
 		{"5", "pods restart at their global IPs without the webhook", p.restartPods},
 		{"6", "Rook replaces a mon while a client continues", p.replaceMon},
 		// It comes here, because point 6 has replaced one of the three mons.
