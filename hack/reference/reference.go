@@ -42,12 +42,22 @@ func writeCommands(page *strings.Builder) {
 	flags := genericclioptions.NewConfigFlags(true)
 	flags.Namespace = nil
 	flags.AddFlags(kubectl)
-	for _, command := range program.Commands() {
+	writeSubcommands(page, program, kubectl)
+}
+
+// writeSubcommands writes a section for each command below the parent, with the flags that kubectl does not have.
+func writeSubcommands(page *strings.Builder, parent *cobra.Command, kubectl *pflag.FlagSet) {
+	for _, command := range parent.Commands() {
 		if !command.IsAvailableCommand() {
 			continue
 		}
-		fmt.Fprintf(page, "\n### %s\n\n%s\n\n", command.Name(), sentence(command))
-		page.WriteString("| flag | default | meaning |\n|---|---|---|\n")
+		_, name, _ := strings.Cut(command.CommandPath(), " ")
+		fmt.Fprintf(page, "\n### %s\n\n%s\n", name, sentence(command))
+		if command.HasAvailableSubCommands() {
+			writeSubcommands(page, command, kubectl)
+			continue
+		}
+		page.WriteString("\n| flag | default | meaning |\n|---|---|---|\n")
 		command.Flags().VisitAll(func(f *pflag.Flag) {
 			if kubectl.Lookup(f.Name) == nil {
 				writeFlag(page, f)

@@ -56,7 +56,7 @@ func (o *Options) AddFlags(f *pflag.FlagSet) {
 	f.IntVar(&s.MaxHeld, "max-held", s.MaxHeld, "how many writes may wait at once; a quarter of them in one namespace")
 	f.DurationVar(&s.OrphanGrace.Duration, "orphan-grace", s.OrphanGrace.Duration,
 		"how long the export of a missing daemon is kept; its deletion releases the global IP for good")
-	f.BoolVar(&s.Migrate, "migrate", s.Migrate, "migrate existing clusters to global IPs, one mon or OSD at a time")
+	f.BoolVar(&s.Migrate, "migrate", s.Migrate, "migrate existing clusters to global IPs, step by step")
 	f.DurationVar(&s.MigrateSettle.Duration, "migrate-settle", s.MigrateSettle.Duration,
 		"how long after the last restart of a daemon Rook must have updated the status, before the next mon or OSD "+
 			"is migrated")
