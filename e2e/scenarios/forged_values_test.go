@@ -256,8 +256,10 @@ func (c *cluster) forgeDeployment(user client.Client, name string) {
 			}
 		}
 	}
-	d.ResourceVersion, d.Annotations["rook-clusterset.io/asked"], d.Annotations["osd.rook.io/replace"] = "", "pod-ip",
-		"true"
+	d.ResourceVersion = ""
+	// The value pod-ip would be no forgery: with it, an admin takes an OSD back.
+	d.Annotations["rook-clusterset.io/asked"] = forgedIP
+	d.Annotations["osd.rook.io/replace"] = "true"
 	d.Labels["rook-version"] = "v9.9.9"
 	d.ManagedFields[0].Manager, d.ManagedFields[0].Subresource = "rook-clusterset", "scale"
 	if name == "rook-ceph-osd-2" {
