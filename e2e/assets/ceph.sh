@@ -45,6 +45,11 @@ make_root() {
 	local installed
 	installed=$(inside dpkg-query -W -f '${Version}' ceph-mon)
 	[[ $installed == "$release".* ]] || { say "Debian $suite now has Ceph $installed instead of $release: update ceph.sh" && exit 1; }
+	if [ "$release" = 18 ]; then
+		# Each module of the mgr imports this package, which fails in the mgr's Python. No test needs a password hash.
+		rm -r "$root/usr/lib/python3/dist-packages/bcrypt"
+		touch "$root/usr/lib/python3/dist-packages/bcrypt.py"
+	fi
 	inside apt-get clean >&2
 	rm -rf "$root"/var/lib/apt/lists/* "$root"/usr/share/{doc,info,locale,man}/*
 	find "$root/var/cache" "$root/var/log" -type f -delete

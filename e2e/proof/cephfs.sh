@@ -70,9 +70,6 @@ install_ceph() {
 	mount --bind /dev "$root/dev"
 	cp /etc/resolv.conf "$root/etc/"
 	chroot "$root" bash -c 'apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends ceph-mds cephfs-mirror python3-cephfs' >"$dir/apt.log" 2>&1
-	# The mgr cannot load this Python package of Debian, and mirroring does not use it.
-	rm -rf "$root/usr/lib/python3/dist-packages/bcrypt"
-	touch "$root/usr/lib/python3/dist-packages/bcrypt.py"
 	cp e2e/proof/testdata/cephfs.py "$root/client.py"
 	CGO_ENABLED=0 go build -o "$dir/" . ./e2e/proof/renew
 }

@@ -68,7 +68,7 @@ func OSDsOnFiles() (osds []rookstandin.OSD) {
 	return osds
 }
 
-// MuteDebian mutes health warnings about modules of the mgr that lack Python packages in Debian.
+// MuteDebian mutes health warnings about modules of the mgr that are disabled, or lack Python packages in Debian.
 func MuteDebian(ctx context.Context, c Client) error {
 	var all []error
 	for _, code := range []string{"MGR_MODULE_DEPENDENCY", "MGR_MODULE_ERROR", "RECENT_MGR_MODULE_CRASH"} {
