@@ -55,7 +55,8 @@ func (p *proof) forceAndResync(ctx context.Context, pt point) {
 		return err
 	}))
 	sum := need(realceph.ImageSum(ctx, p.westCeph.shell, d.pool, d.image))(pt)
-	require.Regexp(pt, `has the data of \S+Z`,
+	// The mirror daemon reports the exact time only every 30 s.
+	require.Regexp(pt, `has the data of (some time before )?\S+Z`,
 		t.run("kubectl rook-clusterset volume failover west east data --force --yes"))
 	east.writeRandom(ctx, pt, d, 0)
 	t.run("kubectl rook-clusterset volume resync east west data --discard east --keep-copy --yes")

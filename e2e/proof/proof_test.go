@@ -68,13 +68,13 @@ func TestProof(t *testing.T) {
 		{"2", "a pod in west reads and writes in east at global IPs", p.reachEast},
 		{"3", "a Ceph cluster without rook-clusterset is not reachable", p.failWithoutProduct},
 		{"4", "connect mirrors a pool, and an image fails over and is mirrored back", p.mirrorImage},
-		{"21", "the copy of that image is promoted by force, and discarded again", p.forceAndResync},
 		{"5", "pods restart at their global IPs without the webhook", p.restartPods},
 		{"6", "Rook replaces a mon while a client continues", p.replaceMon},
 		// It comes here, because point 6 has replaced one of the three mons.
 		{"19", "connect repairs the mirror after all mons of east have other addresses", p.renewToken},
 		{"8", "the Ceph cluster of point 3 is migrated while clients use it, and mirrored", p.migrate},
 		{"9", "new clients read and write while a running OSD is not Ready", p.useUnreadyOSD},
+		{"21", "the copy of point 4 is promoted by force, and discarded again", p.forceAndResync},
 		{"10", "local clients continue while Globalnet loses all addresses", p.loseGlobalnet},
 		// cephfs.sh has the points 11 to 17, and 20.
 		{"18", "three mons move to global IPs and back while clients use them", p.moveMons},
