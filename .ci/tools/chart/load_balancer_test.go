@@ -104,7 +104,7 @@ flags: {hold: 25s}`)
 }
 
 func TestOnlyAnEnabledFeatureAddsRights(t *testing.T) {
-	const nodes, status = "[list] [nodes]", "[patch] [services/status]"
+	const status = "[patch] [services/status]"
 	const fallback = "fallback: {cidrs: [242.0.0.0/16]}"
 	rules := func(found objects) []any { return found.at(t, "ClusterRole/rook-clusterset", "rules").([]any) }
 	byDefault := rules(rendered(t, ""))
@@ -113,10 +113,10 @@ func TestOnlyAnEnabledFeatureAddsRights(t *testing.T) {
 		want   []string
 	}{
 		"no ranges":              {"{loadBalancer: {cidrs: []}, fallback: {cidrs: []}}", nil},
-		"routed":                 {balancer(ranges), []string{nodes, status}},
-		"delegated":              {balancer(delegated), []string{nodes}},
+		"routed":                 {balancer(ranges), []string{status}},
+		"delegated":              {balancer(delegated), nil},
 		"fallback":               {fallback, []string{status}},
-		"delegated and fallback": {balancer(delegated) + "\n" + fallback, []string{nodes, status}},
+		"delegated and fallback": {balancer(delegated) + "\n" + fallback, []string{status}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			found := rules(withRanges(t, c.values))
