@@ -161,7 +161,16 @@ func last(f method.Input) (method.Step, reason.Reason) {
 	case restartsMgrs(f):
 		return nextMgr(f)
 	}
-	return method.Step{}, done(f)
+	return method.Step{}, cmp.Or(stillRestarting(f), done(f))
+}
+
+// stillRestarting reports the daemons that a rollback has given their pod IPs, and that do not run yet. One that stays
+// down has another problem than its address.
+func stillRestarting(f method.Input) reason.Reason {
+	return method.About(f.AtPodIPs, reason.Unavailable, "", func(d inventory.Daemon) bool {
+		staysDown := d.Rollout.Replicas == 0 || d.Rollout.Down && roll.IsOverdue(f, d)
+		return !f.Cluster.WantsGlobalIPs() && !d.Rollout.Available && !staysDown
+	})
 }
 
 // isFinal returns whether no step can follow before an object changes. An MDS or mgr at its global IP can become

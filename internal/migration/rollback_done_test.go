@@ -1,0 +1,33 @@
+package migration_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
+)
+
+// The mons are at their ClusterIPs already, so no step follows that would wait for the last OSD.
+func TestRollbackIsDoneWhenTheLastOSDRuns(t *testing.T) {
+	withLastOSD := func(rollout inventory.Rollout, want reason.Code) expectation {
+		f := inPlace(rollback)
+		f.Daemons, f.AtPodIPs = f.Daemons[:osd0], f.Daemons[osd0:]
+		f.AtPodIPs[1].Rollout = rollout
+		return expectation{f, method.Wait, "", want}
+	}
+	justNow, longAgo := now.Add(-time.Second), now.Add(-time.Hour)
+	expect(t, map[string]expectation{
+		"its old pod still runs": withLastOSD(
+			inventory.Rollout{Replicas: 1, AvailableSince: longAgo}, reason.Unavailable),
+		"it starts": withLastOSD(
+			inventory.Rollout{Replicas: 1, Down: true, AvailableSince: justNow}, reason.Unavailable),
+		"it runs": withLastOSD(
+			inventory.Rollout{Replicas: 1, Available: true, AvailableSince: justNow}, reason.RollbackDone),
+		"it has been down for an hour": withLastOSD(
+			inventory.Rollout{Replicas: 1, Down: true, AvailableSince: longAgo}, reason.RollbackDone),
+		"the admin has stopped it": withLastOSD(
+			inventory.Rollout{Down: true, AvailableSince: justNow}, reason.RollbackDone),
+	})
+}
