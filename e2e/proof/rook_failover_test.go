@@ -190,7 +190,7 @@ func (p *proof) replaceEast(ctx context.Context, pt point) {
 	require.NoError(pt, p.east.node.Stop())
 	_, err := t.tryPages("volume-status")
 	require.ErrorContains(pt, err, "exit status 1")
-	require.Regexp(pt, `data +<none> +west +\d`, err.Error())
+	require.Regexp(pt, `data +<none> +west +>?\d`, err.Error())
 	var snapshots []struct {
 		ID int `json:"id"`
 	}
