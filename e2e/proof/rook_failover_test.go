@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/guest"
+	"github.com/rook-clusterset/rook-clusterset/e2e/process"
 	"github.com/rook-clusterset/rook-clusterset/e2e/realceph"
 )
 
@@ -219,7 +220,7 @@ func (p *proof) replaceEast(ctx context.Context, pt point) {
 	p.eastCeph.checkImage(ctx, pt, volume, sum)
 }
 
-// disconnect also shows that Rook does not mirror an erasure-coded pool, which connect refuses for that reason.
+// disconnect also shows that Ceph cannot mirror an erasure-coded pool, which connect refuses for that reason.
 func (p *proof) disconnect(ctx context.Context, pt point) {
 	t := p.terminal(ctx, pt)
 	p.eastCeph.apply(ctx, pt, `
@@ -231,7 +232,8 @@ spec: {failureDomain: osd, erasureCoded: {dataChunks: 2, codingChunks: 1}, mirro
 	require.NotContains(pt, t.runPages("disconnect"), "remove")
 	p.eastCeph.checkImage(ctx, pt, volume, p.westCeph.imageSum(ctx, pt, volume))
 
-	p.eastCeph.waitForPhaseReady(ctx, pt, "cephblockpool/coded")
-	info, _ := p.eastCeph.shell.Run(ctx, nil, "rbd", "mirror", "pool", "info", "coded")
-	require.NotContains(pt, info, "Mode: image")
+	p.eastCeph.kubectl(ctx, pt, "wait", "cephblockpool/coded", "--for=jsonpath={.status.phase}=Failure",
+		"--timeout="+process.HangTimeout.String())
+	_, err := p.eastCeph.shell.Run(ctx, nil, "rbd", "mirror", "pool", "enable", "coded", "image")
+	require.ErrorContains(pt, err, "Operation not supported")
 }

@@ -104,8 +104,9 @@ func (s Site) enabledMirror(ctx context.Context, m Mirror) (*unstructured.Unstru
 	}
 	if chunks, _, _ := unstructured.NestedInt64(object.Object, "spec", "erasureCoded", "dataChunks"); chunks > 0 {
 		return nil,
-			fmt.Errorf("%s in %s is erasure-coded, so Rook does not mirror it: connect the replicated pool that "+
-				"has the metadata of the images, which is the parameter pool of their StorageClass", m, s.Name)
+			fmt.Errorf("%s in %s is erasure-coded, so Ceph cannot mirror it: set its spec.mirroring.enabled to "+
+				"false, and connect the replicated pool that has the metadata of the images, which is the "+
+				"parameter pool of their StorageClass", m, s.Name)
 	}
 	if enabled, _, _ := unstructured.NestedBool(object.Object, "spec", "mirroring", "enabled"); !enabled {
 		return nil, fmt.Errorf("%s in %s is not mirrored: set spec.mirroring.enabled to true", m, s.Name)
