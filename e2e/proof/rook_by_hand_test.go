@@ -3,6 +3,7 @@ package proof_test
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -28,6 +29,20 @@ func (p *proof) terminalOfEast(ctx context.Context, pt point) terminal {
 	return t
 }
 
+// waitForIdleRook waits until the CephCluster stays Ready. It is also Ready for a moment between two reconciles, and
+// the second one would wait for the stopped mon instead of replacing it.
+func (c *cephCluster) waitForIdleRook(ctx context.Context, pt point) {
+	require.NoError(pt, until(ctx, func() error {
+		c.waitForPhaseReady(ctx, pt, "cephcluster/my-cluster")
+		time.Sleep(5 * time.Second)
+		phase := c.kubectl(ctx, pt, "get", "cephcluster/my-cluster", "-o", "jsonpath={.status.phase}")
+		if phase != "Ready" {
+			return fmt.Errorf("the phase of the CephCluster is %s", phase)
+		}
+		return nil
+	}))
+}
+
 // waitForReplacement calls stop until Rook has replaced the mon, because a reconcile starts it again. It returns how
 // many mons then have global IPs.
 func (c *cephCluster) waitForReplacement(ctx context.Context, pt point, id string, stop func()) (global int) {
@@ -35,7 +50,7 @@ func (c *cephCluster) waitForReplacement(ctx context.Context, pt point, id strin
 	require.NoError(pt, until(ctx, func() (err error) {
 		if c.kubectl(ctx, pt, "get", "deployment", "rook-ceph-mon-"+id, "--ignore-not-found",
 			"-o", "jsonpath={.spec.replicas}") == "1" {
-			c.waitForPhaseReady(ctx, pt, "cephcluster/my-cluster")
+			c.waitForIdleRook(ctx, pt)
 			stop()
 		}
 		c.shell = c.withCurrentMons(ctx, pt).shell
