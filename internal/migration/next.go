@@ -164,8 +164,8 @@ func last(f method.Input) (method.Step, reason.Reason) {
 	return method.Step{}, cmp.Or(stillRestarting(f), done(f))
 }
 
-// stillRestarting reports the daemons that a rollback has given their pod IPs, and that do not run yet. One that stays
-// down has another problem than its address.
+// stillRestarting reports the daemons that restart at their pod IPs while the namespace asks for a rollback. A daemon
+// that stays down does not count, because its address is not the cause.
 func stillRestarting(f method.Input) reason.Reason {
 	return method.About(f.AtPodIPs, reason.Unavailable, "", func(d inventory.Daemon) bool {
 		staysDown := d.Rollout.Replicas == 0 || d.Rollout.Down && roll.IsOverdue(f, d)

@@ -18,7 +18,11 @@ func TestRollbackIsDoneWhenTheLastOSDRuns(t *testing.T) {
 		return expectation{f, method.Wait, "", want}
 	}
 	justNow, longAgo := now.Add(-time.Second), now.Add(-time.Hour)
+	forward := inPlace(migrated)
+	forward.AtPodIPs = make([]inventory.Daemon, 1)
+	forward.AtPodIPs[0].Rollout.Replicas = 1
 	expect(t, map[string]expectation{
+		"without a rollback, it does not count": {forward, method.Wait, "", reason.MigrationDone},
 		"its old pod still runs": withLastOSD(
 			inventory.Rollout{Replicas: 1, AvailableSince: longAgo}, reason.Unavailable),
 		"it starts": withLastOSD(
