@@ -246,11 +246,12 @@ linters:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "check writes nothing"}
         # The manager never reads a key.
         keys:
-          files: ["$all", "!$test", "!**/internal/cli/*.go", "!**/internal/volume/*.go", "!**/e2e/**"]
+          files: ["$all", "!$test", "!**/internal/cli/*.go", "!**/internal/volume/*.go", "!**/internal/connect/*.go", "!**/e2e/**"]
           list-mode: lax
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset/internal/connect, desc: only commands read peer tokens}
             - {pkg: github.com/rook-clusterset/rook-clusterset/internal/volume, desc: only commands use the toolbox}
+            - {pkg: github.com/rook-clusterset/rook-clusterset/internal/rbd, desc: only commands use the toolbox}
         main:
           files: ["**/main.go", "!**/e2e/**", "!**/.ci/**", "!**/hack/**"]
           list-mode: strict

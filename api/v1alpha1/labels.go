@@ -58,9 +58,24 @@ const (
 	// RestartPendingAnnotation is on the Secret with the token of a peer from its renewal until the command connect has
 	// restarted the mirror daemon. So the next run continues after an interruption.
 	RestartPendingAnnotation = "rook-clusterset.io/restart-pending"
-	// SnapshotIntervalAnnotation on a protected PersistentVolume is the interval of the schedule that its image gets
-	// when it becomes primary, unless another schedule covers it.
+	// SnapshotIntervalAnnotation marks a PersistentVolume as protected. Its value is the time between two mirror
+	// snapshots, which the image keeps when it becomes primary in the other cluster.
 	SnapshotIntervalAnnotation = "rook-clusterset.io/snapshot-interval"
+	// ClaimAnnotation on a protected PersistentVolume has the namespace, the name and the labels of its PVC as JSON,
+	// so that a failover can find the volume and create the PVC again.
+	ClaimAnnotation = "rook-clusterset.io/pvc"
+	// ForcedFailoverAnnotation on a PersistentVolume records, as JSON, when a forced failover promoted its image and
+	// which data the image had.
+	ForcedFailoverAnnotation = "rook-clusterset.io/forced-failover"
+	// DiscardedImageAnnotation on a PersistentVolume is the ID of the image that a resync has discarded. Ceph keeps
+	// that image until it reaches the peer, and a forced failover must not take it for a copy.
+	DiscardedImageAnnotation = "rook-clusterset.io/discarded-image"
+	// VolumeMetadataKey in the metadata of a protected RBD image has its PersistentVolume as JSON, so that a failover
+	// can create that again too.
+	VolumeMetadataKey = "rook-clusterset.io/pv"
+	// VolumeLocksName is the ConfigMap in Rook's namespace through which the volume commands exclude each other. It
+	// only exists while one of them runs, or after one was killed.
+	VolumeLocksName = "rook-clusterset-volume-locks"
 )
 
 // The values of CauseAnnotation.

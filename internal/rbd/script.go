@@ -1,0 +1,193 @@
+// Package rbd runs the operations on RBD pools and images that the rbd command lacks. They are functions of script.py,
+// which runs in Rook's toolbox with the Python bindings that are part of every Ceph image.
+package rbd
+
+import (
+	"context"
+	_ "embed"
+	"encoding/json"
+	"fmt"
+	"path"
+	"strconv"
+	"time"
+)
+
+//go:embed script.py
+var script []byte
+
+// Pool is an RBD pool in one Ceph cluster.
+type Pool struct {
+	Name string
+	// Toolbox runs a program as Ceph's admin, and returns its standard output.
+	Toolbox func(ctx context.Context, stdin []byte, command ...string) ([]byte, error)
+}
+
+// call runs an operation of the script and decodes its result, unless into is nil.
+func (p Pool) call(ctx context.Context, into any, operation string, args ...string) error {
+	// Python converts the times of objects to the local zone, which is ambiguous for one hour of the year.
+	out, err := p.Toolbox(ctx, script, append([]string{"env", "TZ=UTC", "python3", "-", operation, p.Name}, args...)...)
+	if err != nil || into == nil {
+		return err
+	}
+	if err := json.Unmarshal(out, into); err != nil {
+		return fmt.Errorf("decode the result of %s: %w", operation, err)
+	}
+	return nil
+}
+
+func id(snapshot uint64) string { return strconv.FormatUint(snapshot, 10) }
+
+// MirroredImage is an image for which mirroring is enabled.
+type MirroredImage struct {
+	// Namespace is the RADOS namespace, which is usually empty.
+	Namespace string `json:"namespace"`
+	Name      string `json:"name"`
+	// GlobalID is the same for an image and its copies.
+	GlobalID  string `json:"globalID"`
+	IsPrimary bool   `json:"isPrimary"`
+}
+
+// Spec returns the name by which rbd knows the image: POOL/NAME, or POOL/NAMESPACE/NAME.
+func (p Pool) Spec(image MirroredImage) string { return path.Join(p.Name, image.Namespace, image.Name) }
+
+// MirroredImages returns the mirrored images in all RADOS namespaces of the pool. It doesn't depend on rbd-mirror.
+func (p Pool) MirroredImages(ctx context.Context) (images []MirroredImage, err error) {
+	return images, p.call(ctx, &images, "images")
+}
+
+// Metadata returns the keys and values that are stored with an image. Ceph mirrors them with each snapshot.
+func (p Pool) Metadata(ctx context.Context, image MirroredImage) (map[string]string, error) {
+	out, err := p.Toolbox(ctx, nil, "rbd", "image-meta", "list", "--format=json", "--", p.Spec(image))
+	if err != nil || len(out) == 0 {
+		return nil, err
+	}
+	var metadata map[string]string
+	if err := json.Unmarshal(out, &metadata); err != nil {
+		return nil, fmt.Errorf("decode the metadata of image %s: %w", p.Spec(image), err)
+	}
+	return metadata, nil
+}
+
+// DeleteDelayOption is how long rbd-mirror keeps a copy in the trash before it deletes it, in seconds.
+const DeleteDelayOption = "rbd_mirroring_delete_delay"
+
+// DeleteDelay is the value of DeleteDelayOption.
+type DeleteDelay struct {
+	Seconds int64 `json:"seconds"`
+	// IsSet is false if nobody has set the option, so that Ceph's default of 0 applies.
+	IsSet bool `json:"isSet"`
+}
+
+// Duration returns the delay.
+func (d DeleteDelay) Duration() time.Duration { return time.Duration(d.Seconds) * time.Second }
+
+// DeleteDelay returns the delay that applies to an image, or to the pool if the name is empty. It looks at the image,
+// the pool and the configuration database of the mons. It can't see a value in the daemon's own ceph.conf.
+func (p Pool) DeleteDelay(ctx context.Context, image string) (delay DeleteDelay, err error) {
+	return delay, p.call(ctx, &delay, "delete_delay", image)
+}
+
+// SetDeleteDelay sets the delay for all images of the pool.
+func (p Pool) SetDeleteDelay(ctx context.Context, delay time.Duration) error {
+	_, err := p.Toolbox(ctx, nil, "rbd", "config", "pool", "set", p.Name, DeleteDelayOption,
+		strconv.Itoa(int(delay.Seconds())))
+	return err
+}
+
+// Space has sizes in bytes, before replication.
+type Space struct {
+	// Used is the allocated size of an image, without its snapshots.
+	Used int64 `json:"used"`
+	// Available is what DataPool can still store before it is full or reaches its quota.
+	DataPool  string `json:"dataPool"`
+	Available int64  `json:"available"`
+}
+
+// Space returns the size of an image and the free space in the pool that has its data.
+func (p Pool) Space(ctx context.Context, image string) (space Space, err error) {
+	return space, p.call(ctx, &space, "space", image)
+}
+
+// HasChanged returns whether an image has been written since one of its snapshots. It visits every object.
+func (p Pool) HasChanged(ctx context.Context, image string, snapshot uint64) (hasChanged bool, err error) {
+	return hasChanged, p.call(ctx, &hasChanged, "changed", image, id(snapshot))
+}
+
+// Comparison says how the two snapshots of an interrupted copy differ from each other and from the image.
+type Comparison struct {
+	// CompleteHasData is false if the complete snapshot has no objects.
+	CompleteHasData bool `json:"completeHasData"`
+	// HeadDiffers is true if the image has writes that the incomplete snapshot lacks.
+	HeadDiffers bool `json:"headDiffers"`
+	// The other fields say when the objects were written in which the incomplete snapshot differs from the complete
+	// one: before the interrupted copy began, or after. The time is unknown for an object that was deleted, or written
+	// in the same second.
+	ChangedBeforeCopy    bool `json:"changedBeforeCopy"`
+	ChangedDuringCopy    bool `json:"changedDuringCopy"`
+	ChangedAtUnknownTime bool `json:"changedAtUnknownTime"`
+}
+
+// Compare compares the last complete mirror snapshot of an image with the incomplete one. It visits every object.
+func (p Pool) Compare(ctx context.Context, image string, complete, incomplete uint64) (c Comparison, err error) {
+	return c, p.call(ctx, &c, "compare", image, id(complete), id(incomplete))
+}
+
+// Saved describes an image that has the data of a snapshot of another image.
+type Saved struct {
+	// ImageID and Snapshot identify the source.
+	ImageID  string `json:"imageID"`
+	Snapshot uint64 `json:"snapshot"`
+	// Complete is the newest complete snapshot of the source at that time.
+	Complete uint64 `json:"complete"`
+	// Size is the size to restore, in bytes.
+	Size int64 `json:"size"`
+}
+
+// Save replaces the image target by a clone of a snapshot, or by a copy if Ceph can't clone it. It fails instead of
+// filling the pool with a copy.
+func (p Pool) Save(ctx context.Context, image, target string, what Saved) error {
+	record, err := json.Marshal(what)
+	if err != nil {
+		return fmt.Errorf("encode the record of the snapshot: %w", err)
+	}
+	return p.call(ctx, nil, "save", image, target, string(record))
+}
+
+// Saved returns what Save has stored in the image target. It returns nil if Save hasn't finished, and after Restore.
+func (p Pool) Saved(ctx context.Context, target string) (saved *Saved, err error) {
+	return saved, p.call(ctx, &saved, "saved", target)
+}
+
+// Restore gives a primary image the data that Save has stored in source, and replaces its mirror snapshots by one with
+// that data. It can be repeated after an interruption, and fails once it has finished.
+func (p Pool) Restore(ctx context.Context, image, source string) error {
+	return p.call(ctx, nil, "restore", image, source)
+}
+
+// Remove deletes an image, if it exists.
+func (p Pool) Remove(ctx context.Context, image string) error {
+	return p.call(ctx, nil, "remove_image", image)
+}
+
+// Hide makes an image unavailable under its name, and available under the alias instead. Unlike a rename, this works
+// for an image that isn't primary. It doesn't affect clients that have the image open, or that open it by its ID.
+func (p Pool) Hide(ctx context.Context, image, alias string) error {
+	return p.call(ctx, nil, "hide", image, alias)
+}
+
+// Reveal undoes Hide, if the image is hidden.
+func (p Pool) Reveal(ctx context.Context, image, alias string) error {
+	return p.call(ctx, nil, "reveal", image, alias)
+}
+
+// PromoteByForce promotes an image, given the ID of its newest mirror snapshot and whether that is complete. It gives
+// up if rbd-mirror begins or finishes a copy, because Ceph would then roll back to data that the caller hasn't saved.
+func (p Pool) PromoteByForce(ctx context.Context, image string, newest uint64, isComplete bool) error {
+	return p.call(ctx, nil, "promote", image, id(newest), strconv.FormatBool(isComplete))
+}
+
+// EndPromotion removes the feature non-primary from a primary image. A promotion that is killed just before its end
+// leaves that feature, and clients then can't write.
+func (p Pool) EndPromotion(ctx context.Context, image string) error {
+	return p.call(ctx, nil, "end_promotion", image)
+}
