@@ -36,6 +36,11 @@ func Nodes(ctx context.Context) (string, error) { return run(ctx, "nodes.sh") }
 // can create it.
 func Ceph(ctx context.Context) (string, error) { return run(ctx, "ceph.sh") }
 
+// CephRelease is Ceph for the release 18 or 20.
+func CephRelease(ctx context.Context, release string) (string, error) {
+	return run(ctx, "ceph.sh", release)
+}
+
 // CephForRook returns a directory like that of Ceph, with Ceph 20. If the path of Rook's program is not empty, the
 // image can also run Rook's operator.
 func CephForRook(ctx context.Context, rook string) (string, error) { return run(ctx, "rook.sh", rook) }

@@ -1,0 +1,69 @@
+# Runs as process 1 in new network, mount and PID namespaces, and starts a Ceph cluster with one mon, mgr and OSD.
+# Usage: bash -c "$(cat site.sh)" site ROOT NAME ADDRESS
+set -euo pipefail
+root=$1 name=$2 address=$3
+ip link set lo up
+ip address add "$address/32" dev lo
+mount --bind -o ro "$root" "$root"
+mount -t proc proc "$root/proc"
+mount --bind /dev "$root/dev"
+for directory in etc/ceph var/lib/ceph var/log run tmp; do mount -t tmpfs tmpfs "$root/$directory"; done
+exec chroot "$root" env -i PATH=/usr/sbin:/usr/bin bash -euo pipefail -s "$name" "$address" <<'END'
+name=$1 address=$2 fsid=$(</proc/sys/kernel/random/uuid) uuid=$(</proc/sys/kernel/random/uuid)
+mkdir /var/lib/ceph/{osd,mgr}
+cat >/etc/ceph/ceph.conf <<CONF
+[global]
+fsid = $fsid
+mon_host = v2:$address:3300
+keyring = /etc/ceph/keyring
+run_dir = /run
+log_to_file = false
+mon_cluster_log_to_file = false
+mon_data = /var/lib/ceph/mon
+mon_allow_pool_size_one = true
+mgr_data = /var/lib/ceph/mgr
+mgr_initial_modules = rbd_support
+osd_data = /var/lib/ceph/osd
+osd_objectstore = memstore
+memstore_device_bytes = 4294967296
+osd_pool_default_size = 1
+osd_pool_default_pg_autoscale_mode = off
+osd_crush_chooseleaf_type = 0
+# Each snapshot needs a commit of the mon, and the watch of a killed client blocks a promotion until it expires.
+paxos_propose_interval = 0.05
+osd_client_watch_timeout = 15
+[mon]
+public_addr = $address
+[mgr]
+public_addr = $address
+[osd]
+public_addr = $address
+cluster_addr = $address
+CONF
+{
+	ceph-authtool -C /etc/ceph/keyring -g -n mon. --cap mon 'allow *'
+	for entity in client.admin mgr.a osd.0; do
+		ceph-authtool /etc/ceph/keyring -g -n $entity --cap mon 'allow *' --cap osd 'allow *' --cap mgr 'allow *'
+	done
+	monmaptool --create --fsid "$fsid" --addv a "[v2:$address:3300]" /tmp/monmap
+	ceph-mon -i a --mkfs --monmap /tmp/monmap
+	ceph-mon -i a
+	ceph-mgr -i a
+	ceph osd new "$uuid"
+	ceph-osd -i 0 --mkfs --osd-uuid "$uuid"
+	ceph-osd -i 0
+	ceph osd pool create pool 4
+	rbd pool init pool
+	rbd mirror pool enable pool image --site-name "$name"
+} >&2
+echo ready
+# Like a Deployment, this starts the mirror daemon again when it ends. It copies all images at once, one object of each
+# at a time, so that a test can interrupt many copies together.
+while true; do
+	rbd-mirror --foreground --log-file=/var/log/rbd-mirror --log-to-file=true \
+		--rbd-mirror-concurrent-image-syncs=200 --rbd-concurrent-management-ops=1 \
+		--rbd-mirror-image-state-check-interval=5 --rbd-mirror-pool-replayers-refresh-interval=5 </dev/null >/dev/null 2>&1 &
+	echo $! >/run/rbd-mirror.pid
+	wait $! || true
+done
+END
