@@ -30,6 +30,7 @@ func (p *proof) connectPool(ctx context.Context, pt point) {
 	for _, c := range []*cephCluster{p.westCeph, p.eastCeph} {
 		need(c.node.Kubectl(ctx, manifest, "-n", c.namespace, "apply", "-f", "-"))(pt)
 		c.startMirror(ctx, pt)
+		c.startRookToolbox(ctx, pt)
 	}
 	before := p.mirrorPods(ctx, pt)
 	require.Contains(pt, p.runConnect(ctx, pt, 1, "--dry-run"), "in west: would create Secret")
@@ -39,8 +40,11 @@ func (p *proof) connectPool(ctx context.Context, pt point) {
 	require.Contains(pt, out, "west reaches the 6 daemons of east")
 	require.Equal(pt, 2, strings.Count(out, "Rook reports that mirroring works"), out)
 	require.Equal(pt, before, p.mirrorPods(ctx, pt))
-	pt.logf("connect has checked, probed and connected both clusters in %.0fs, without a toolbox",
-		time.Since(started).Seconds())
+	for _, c := range []*cephCluster{p.westCeph, p.eastCeph} {
+		require.Equal(pt, "604800", strings.TrimSpace(
+			need(c.shell.Run(ctx, nil, "rbd", "config", "pool", "get", pool, "rbd_mirroring_delete_delay"))(pt)))
+	}
+	pt.logf("connect has checked, probed and connected both clusters in %.0fs", time.Since(started).Seconds())
 }
 
 // renewToken replaces the remaining mons of the token of east, and repairs the mirror in west with connect.
@@ -49,6 +53,7 @@ func (p *proof) renewToken(ctx context.Context, pt point) {
 	west.startRookToolbox(ctx, pt)
 	require.NoError(pt, east.checkTokensCurrent(ctx, "True"))
 	east.replaceFirstMons(ctx, pt)
+	east.startRookToolbox(ctx, pt)
 	// A mgr that misses its beacons during a failover starts again with the first mons, and never returns.
 	east.deletePod(ctx, pt, mgrLabels)
 	east.waitForMgr(ctx, pt, realceph.Mgr{})

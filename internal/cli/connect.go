@@ -19,6 +19,7 @@ type connectOptions struct {
 	version                  string
 	namespace, peerNamespace string
 	pools, filesystems       []string
+	givenUp                  []string
 	from, image              string
 	dryRun, skipChecks       bool
 	timeout                  time.Duration
@@ -35,7 +36,10 @@ func connectCommand(version string) *cobra.Command {
 			"You can run it again at any time. It renews a token that has old mons or an old key, and restarts the " +
 			"mirror daemon that uses it. When a token of a pool changes, it also restarts each rbd-mirror that " +
 			"has started with none of the current mons of its own cluster. If --dry-run finds nothing to change, " +
-			"nothing restarts. File systems and renewals need Rook's toolbox.\n" +
+			"nothing restarts.\n" +
+			"For a pool, it sets rbd_mirroring_delete_delay to 7 days unless you have set that option. It refuses " +
+			"while Ceph would delete a copy because the other cluster lacks its original, unless you name that copy " +
+			"with --give-up. The command needs Rook's toolbox.\n" +
 			"The exit code is 0 if the mirrors work, 1 if a cluster has a problem or --dry-run finds something to " +
 			"change, and 2 after another error.",
 		Example: "  " + called + " connect east west -n rook-ceph --pool replicapool\n" +
@@ -53,12 +57,26 @@ func connectCommand(version string) *cobra.Command {
 	f.StringSliceVar(&o.pools, "pool", nil, "names of CephBlockPools that exist in both clusters")
 	f.StringSliceVar(&o.filesystems, "filesystem", nil, "names of CephFilesystems that exist in both clusters")
 	f.StringVar(&o.from, "from", "", "the only context that sends; its file systems overwrite those in the other one")
+	o.addGiveUp(cmd)
 	f.BoolVar(&o.dryRun, "dry-run", false, "only compare the tokens, and print what would change")
 	f.BoolVar(&o.skipChecks, "skip-checks", false,
 		"omit the checks and the probe, for example to renew a token while an OSD is down")
 	f.StringVar(&o.image, "image", "", "image of the pods that probe; by default that of the installed rook-clusterset")
 	f.DurationVar(&o.timeout, "timeout", 10*time.Minute, "how long to wait for each step")
 	return cmd
+}
+
+func (o *connectOptions) addGiveUp(cmd *cobra.Command) {
+	cmd.Flags().StringSliceVar(&o.givenUp, "give-up", nil,
+		"unpromoted copies that Ceph may delete, as NAMESPACE/PVC or POOL/IMAGE")
+}
+
+// unhealthyIfLastCopies gives the refusal the exit code of a finding.
+func unhealthyIfLastCopies(err error) error {
+	if _, isRefused := errors.AsType[peering.LastCopiesError](err); isRefused {
+		return unhealthyError{err}
+	}
+	return err
 }
 
 func (o connectOptions) validate(contexts []string) error {
@@ -183,7 +201,11 @@ func (o connectOptions) poolLinks(ctx context.Context, name string, first, secon
 			return nil, errorAbout(err, issuer.flags)
 		}
 	}
-	return peering.PoolLinks(ctx, tokens, o.from)
+	links, err := peering.PoolLinks(ctx, tokens, o.from)
+	if err != nil {
+		return nil, err
+	}
+	return links, unhealthyIfLastCopies(peering.PlanCopies(ctx, links, o.givenUp))
 }
 
 func (o connectOptions) direction(first, second site) (source, target site) {
@@ -228,7 +250,7 @@ func printChanges(cmd *cobra.Command, links []*peering.Link, word string) (chang
 func printDryRun(cmd *cobra.Command, links []*peering.Link) error {
 	if changed := printChanges(cmd, links, "would"); changed > 0 {
 		return unhealthyError{
-			fmt.Errorf("%d of %d tokens are outdated or missing: run this command without --dry-run",
+			fmt.Errorf("%d of %d mirrors need a change: run this command without --dry-run",
 				changed, len(links)),
 		}
 	}

@@ -21,7 +21,9 @@ func disconnectCommand(version string) *cobra.Command {
 		Long: "disconnect takes each cluster out of the pool of the other one, out of its Ceph and out of the " +
 			"records of rook-clusterset, and restarts rbd-mirror. If the peer is gone for good, give only the " +
 			"context of the cluster that remains.\n" +
-			"It deletes no image. You can run it again after an interruption. It needs Rook's toolbox.",
+			"It doesn't delete any image, but the next peer makes Ceph delete each copy whose original that peer " +
+			"lacks. So the command refuses while such a copy hasn't been promoted, unless you name it with " +
+			"--give-up. You can run it again after an interruption. It needs Rook's toolbox.",
 		Example: "  " + called + " disconnect east west -n rook-ceph --pool replicapool\n" +
 			"  # East is lost.\n" +
 			"  " + called + " disconnect west -n rook-ceph --pool replicapool",
@@ -41,6 +43,7 @@ func disconnectCommand(version string) *cobra.Command {
 	f.StringVarP(&o.namespace, "namespace", "n", "", "namespace of the CephClusters; by default that of each context")
 	f.StringVar(&o.peerNamespace, "peer-namespace", "", "namespace in the second cluster, if it differs")
 	f.StringSliceVar(&o.pools, "pool", nil, "names of CephBlockPools")
+	o.addGiveUp(cmd)
 	f.BoolVar(&o.dryRun, "dry-run", false, "only print what would change")
 	f.DurationVar(&o.timeout, "timeout", 10*time.Minute, "how long to wait for each step")
 	return cmd
@@ -62,6 +65,11 @@ func (o connectOptions) removals(ctx context.Context, contexts []string) ([]*pee
 			r, err := peering.NewRemoval(ctx, *sites[i], sites[1-i], pool)
 			if err != nil {
 				return nil, err
+			}
+			if len(r.Changes()) > 0 {
+				if err := sites[i].CheckLastCopies(ctx, pool, sites[1-i], o.givenUp); err != nil {
+					return nil, unhealthyIfLastCopies(err)
+				}
 			}
 			removals = append(removals, r)
 		}
@@ -93,7 +101,6 @@ func (o connectOptions) disconnect(cmd *cobra.Command, contexts []string) error 
 	if err := peering.Disconnect(cmd.Context(), removals, waitUntilReady(cmd, o.timeout)); err != nil {
 		return err
 	}
-	printText(cmd.OutOrStdout(), "", "Disconnected. Before you connect another peer, promote each copy that you "+
-		"want to keep: rbd-mirror can delete a copy whose original the new peer lacks.")
+	printText(cmd.OutOrStdout(), "", "Disconnected.")
 	return nil
 }

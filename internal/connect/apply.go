@@ -25,6 +25,9 @@ func Apply(ctx context.Context, links []*Link, wait Wait) error {
 			return err
 		}
 	}
+	if err := setDeleteDelays(ctx, links); err != nil {
+		return err
+	}
 	if err := restartOldPods(ctx, links, wait); err != nil {
 		return err
 	}

@@ -18,7 +18,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/peertoken"
 )
 
-// Removal takes a peer out of a pool in one cluster. It deletes no image.
+// Removal takes a peer out of a pool in one cluster. It doesn't delete images, but see CheckLastCopies.
 type Removal struct {
 	setup poolSetup
 	pool  Mirror

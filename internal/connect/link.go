@@ -54,7 +54,12 @@ func secretNamesText(names []string) string {
 }
 
 // Changes describes what Apply would write. It is empty if the importer has the current token.
-func (l *Link) Changes() []string { return l.plan.changes }
+func (l *Link) Changes() []string {
+	if l.plan.setDeleteDelay {
+		return append([]string{deleteDelayChange}, l.plan.changes...)
+	}
+	return l.plan.changes
+}
 
 func (l *Link) warn(format string, args ...any) {
 	l.Warnings = append(l.Warnings, fmt.Sprintf(format, args...))

@@ -28,7 +28,7 @@ type oldPods struct {
 // cluster, with the mons of its start. If all of them are gone, it fails until it restarts (seen with Ceph 18.2.7).
 func PlanLocalRestarts(ctx context.Context, links []*Link) {
 	pools := slices.DeleteFunc(slices.Clone(links), func(l *Link) bool { return l.Kind() != Pool || l.issued.IsOneWay })
-	changed := slices.IndexFunc(pools, func(l *Link) bool { return len(l.Changes()) > 0 })
+	changed := slices.IndexFunc(pools, func(l *Link) bool { return len(l.plan.changes) > 0 })
 	for _, l := range issuersWithoutRestart(pools) {
 		site := l.issued.Issuer
 		pods, err := site.podsWithoutMons(ctx, l.issued.Token.mons())

@@ -27,12 +27,14 @@ type plan struct {
 	// secretNames is the new list, or nil if the list stays.
 	secretNames []string
 	renewPeer   bool
-	restart     bool
+	// setDeleteDelay is true if nobody has set the delete delay of the pool.
+	setDeleteDelay bool
+	restart        bool
 	// restartFirst has the pods, of either cluster, that would stop mirroring after the import.
 	restartFirst []oldPods
 	// awaitImport is true if the cluster has the token, but Rook has not imported it.
 	awaitImport bool
-	// changes describes the writes for the user.
+	// changes describes the writes for the user, except for the delete delay, which has no effect on the daemons.
 	changes []string
 }
 

@@ -24,11 +24,13 @@ type testSite struct {
 
 	t     *testing.T
 	peers string
+	// images is the JSON of the mirrored images, and delay that of the delete delay.
+	images, delay string
 }
 
 func newTestSite(t *testing.T, name string) *testSite {
 	t.Helper()
-	s := &testSite{t: t, peers: "[]"}
+	s := &testSite{t: t, peers: "[]", images: "[]", delay: "{}"}
 	s.Mirror = Mirror{Pool, "data"}
 	s.Token = Token{
 		map[string]any{"fsid": "f-" + name, "key": "key-" + name, "mon_host": fmt.Sprintf("242.0.0.%d", name[0])},
@@ -53,8 +55,18 @@ func newScheme(t *testing.T) *runtime.Scheme {
 }
 
 func (s *testSite) toolbox(_ context.Context, _ []byte, command ...string) ([]byte, error) {
-	if slices.Contains(command, "remove") {
+	switch {
+	case slices.Contains(command, "remove"):
 		s.peers = "[]"
+	case slices.Contains(command, "images"):
+		return []byte(s.images), nil
+	case slices.Contains(command, "delete_delay"):
+		return []byte(s.delay), nil
+	case slices.Contains(command, "image-meta"):
+		return []byte(`{"csi.storage.k8s.io/pvc/namespace":"billing","csi.storage.k8s.io/pvc/name":"forgotten"}`), nil
+	case slices.Contains(command, "set"):
+		require.Empty(s.t, s.secrets(), "the delay has to come before the token")
+		s.delay = `{"isSet":true,"seconds":` + command[len(command)-1] + `}`
 	}
 	return fmt.Appendf(nil, `{"fsid":%q,"peers":%s}`, s.Token.field(fsidField), s.peers), nil
 }

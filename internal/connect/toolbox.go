@@ -2,6 +2,7 @@ package connect
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -15,6 +16,10 @@ import (
 // toolboxLabel is on the pod of the toolbox, by Rook's manifest and by its chart.
 const toolboxLabel = rook.AppLabel + "=rook-ceph-tools"
 
+// ErrNoToolbox is the error of a Toolbox whose pod doesn't exist or isn't ready.
+var ErrNoToolbox = errors.New("no ready pod with the label " + toolboxLabel +
+	": start Rook's toolbox (deploy/examples/toolbox.yaml)")
+
 // NewToolbox returns a Toolbox that runs its commands in Rook's toolbox in the namespace.
 func NewToolbox(exec Exec, core typedcorev1.CoreV1Interface, namespace string) Toolbox {
 	return func(ctx context.Context, stdin []byte, command ...string) ([]byte, error) {
@@ -26,8 +31,7 @@ func NewToolbox(exec Exec, core typedcorev1.CoreV1Interface, namespace string) T
 		}
 		i := slices.IndexFunc(pods.Items, isReady)
 		if i < 0 {
-			return nil, fmt.Errorf("namespace %s has no ready pod with the label %s: start Rook's toolbox "+
-				"(deploy/examples/toolbox.yaml)", namespace, toolboxLabel)
+			return nil, fmt.Errorf("namespace %s has %w", namespace, ErrNoToolbox)
 		}
 		return exec(ctx, pods.Items[i], stdin, command...)
 	}
