@@ -115,6 +115,16 @@ e2e-load-balancer: e2e-prepare ## Test the same with the provider loadbalancer, 
 e2e-move-faults: e2e-prepare ## Test faults while mons move in place, with real Ceph
 	$(PROOF) -run '^TestMoveFaults$$' ./e2e/proof
 
+# The releases of Ceph for e2e-volumes.
+RELEASES ?= 18 20
+
+.PHONY: e2e-volumes
+e2e-volumes: export PATH := $(PATH):/usr/sbin:/sbin
+e2e-volumes: ## Cut the link between two real Ceph clusters, and check the data after the volume commands (root)
+	@[ "$$(id -u)" = 0 ] || { echo "this test needs root for network namespaces and mounts" >&2; exit 1; }
+	@e2e/assets/debian.sh
+	ROOK_CLUSTERSET_CEPH="$(RELEASES)" go test -count=1 -timeout 2h -v -run '/^Ceph' ./internal/volume
+
 # A release of Rook, and the parts of docs/proof.md that run. The tests run in another directory, so they get absolute paths.
 ROOK_EXAMPLES ?=
 ROOK_IMAGE ?=

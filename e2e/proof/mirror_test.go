@@ -28,8 +28,6 @@ var mirrored = disk{pool: pool, image: "disk"}
 func (p *proof) mirrorImage(ctx context.Context, pt point) {
 	east, west, d := p.eastCeph, p.westCeph, mirrored
 	p.connectPool(ctx, pt)
-	east.startRookToolbox(ctx, pt)
-	west.startRookToolbox(ctx, pt)
 	t := p.terminal(ctx, pt)
 	t.runPages("storage-class")
 	east.createVolume(ctx, pt, "data", d)
@@ -55,14 +53,14 @@ func (p *proof) forceAndResync(ctx context.Context, pt point) {
 		return err
 	}))
 	sum := need(realceph.ImageSum(ctx, p.westCeph.shell, d.pool, d.image))(pt)
-	// The mirror daemon reports the exact time only every 30 s.
-	require.Regexp(pt, `has the data of (some time before )?\S+Z`,
+	require.Regexp(pt, `has the data of \S+Z`,
 		t.run("kubectl rook-clusterset volume failover west east data --force --yes"))
-	beforeWrite := east.newestSnapshot(ctx, pt, d)
-	east.writeRandom(ctx, pt, d, 0)
-	require.Equal(pt, sum, east.rescue(t, d, beforeWrite))
-	t.run("kubectl rook-clusterset volume resync east west data --discard east --keep-copy --yes")
 	east.checkImage(ctx, pt, d, sum)
+	discarded := east.writeRandom(ctx, pt, d, 0)
+	out := t.run("kubectl rook-clusterset volume resync east west data --discard east --yes")
+	require.Contains(pt, oneLine(out), "warning: east took it over by force")
+	east.checkImage(ctx, pt, d, sum)
+	require.Equal(pt, discarded, east.recoverFromTrash(t, d))
 	east.kubectl(ctx, pt, "delete", "deployment/rook-ceph-tools")
 }
 

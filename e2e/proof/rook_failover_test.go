@@ -3,10 +3,10 @@ package proof_test
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"regexp"
-	"strconv"
 	"strings"
 	"time"
 
@@ -21,7 +21,7 @@ import (
 var volume = disk{pool: pool, image: "csi-vol-1"}
 
 // withoutTerminal answers the questions of the commands.
-var withoutTerminal = edit{`--all\b`, "--all --yes"}
+var withoutTerminal = edit{` -A\b`, " -A --yes"}
 
 // application is a Linux guest in one cluster, which writes files to ext4 on the volume.
 type application struct {
@@ -90,8 +90,16 @@ func (p *proof) failOverAndBack(ctx context.Context, pt point) {
 	_, err := t.try("kubectl rook-clusterset volume failover east west data --timeout 1s")
 	require.ErrorContains(pt, err, "open")
 
+	// This is the state after a node has mapped the image between the last check and the demotion.
+	need(p.eastCeph.shell.Run(ctx, nil, "rbd", "mirror", "image", "demote", volume.spec()))(pt)
+	late := inEast.write("after-demotion")
 	files := inEast.stop()
 	require.Contains(pt, files, last)
+	require.Contains(pt, files, late)
+	_, err = t.tryPages("planned-failover")
+	require.ErrorContains(pt, err, "a client in east has written to it after the demotion")
+	t.runPages("failback")
+
 	t.runPages("first-failover")
 	require.Equal(pt, files, inWest.start())
 	inWest.write("in-west")
@@ -106,47 +114,49 @@ func (p *proof) failOverAndBack(ctx context.Context, pt point) {
 	}))
 }
 
-// surviveDisaster cuts the link between the sites while east writes.
+// surviveDisaster cuts the link between the sites in the middle of a copy.
 func (p *proof) surviveDisaster(ctx context.Context, pt point) {
 	t := p.terminal(ctx, pt)
+	router := t.on(p.routerOf(p.east))
 	inEast, inWest := p.eastCeph.newApplication(t), p.westCeph.newApplication(t)
+	// Only the test takes snapshots, so that it knows their data.
+	t.run("kubectl rook-clusterset volume protect east west data --interval 1d")
 	inEast.start()
-	written := map[string]time.Time{}
-	// The mirror daemon reports every 30 s.
-	for began := time.Now(); time.Since(began) < 45*time.Second; time.Sleep(2 * time.Second) {
-		file := inEast.write(fmt.Sprint("file-", len(written)))
-		written[file] = time.Now()
-		need(p.eastCeph.shell.Run(ctx, nil, "rbd", "mirror", "image", "snapshot", volume.spec()))(pt)
-	}
-	t.on(p.routerOf(p.east)).run("iptables -w -P FORWARD DROP")
-	lost := inEast.write("lost")
+	inEast.write("newest")
+	files := inEast.files()
+	t.run("kubectl rook-clusterset volume protect east west data")
+	taken, sum := p.eastCeph.newestSnapshot(ctx, pt, volume).time(pt), p.westCeph.imageSum(ctx, pt, volume)
 
-	out := t.runPages("forced-failover", withoutTerminal)
-	pt.logf("%s", oneLine(out))
-	match := regexp.MustCompile(`has the data of (\S+Z)`).FindStringSubmatch(out)
-	require.NotNil(pt, match, out)
-	shown, files, promised := need(time.Parse(time.RFC3339, match[1]))(pt), inWest.start(), 0
-	for file, at := range written {
-		if at.Before(shown) {
-			require.Contains(pt, files, file)
-			promised++
+	router.run("tc qdisc add dev wan root tbf rate 4mbit burst 64k latency 1s")
+	inEast.run("head -c 40000000 /dev/urandom >/data/lost; sync")
+	need(p.eastCeph.shell.Run(ctx, nil, "rbd", "mirror", "image", "snapshot", volume.spec()))(pt)
+	require.NoError(pt, until(ctx, func() error {
+		if p.westCeph.imageSum(ctx, pt, volume) == sum {
+			return errors.New("the copy hasn't changed the image in west")
 		}
-	}
-	require.Positive(pt, promised)
-	require.NotContains(pt, files, lost)
+		return nil
+	}))
+	router.run("iptables -w -P FORWARD DROP")
+	require.False(pt, p.westCeph.newestSnapshot(ctx, pt, volume).Namespace.Complete, "the copy is under way")
+
+	out := oneLine(t.runPages("forced-failover", withoutTerminal))
+	pt.logf("%s", out)
+	require.Contains(pt, out, "west has the data of "+taken.Format(time.RFC3339))
+	p.westCeph.checkImage(ctx, pt, volume, sum)
+	require.Equal(pt, files, inWest.start())
 	require.NoError(pt, p.west.waitForRollout(ctx, cephNamespace, "deployment/rook-ceph-rbd-mirror-a"))
-	pt.logf("the file system mounts in west, with all %d files from before the shown time", promised)
+	pt.logf("the file system mounts in west, with exactly the files of the time shown")
 	inWest.write("after-disaster")
 
-	t.on(p.routerOf(p.east)).run("iptables -w -P FORWARD ACCEPT")
+	router.run("iptables -w -P FORWARD ACCEPT; tc qdisc delete dev wan root")
 	inEast.stop()
 	discarded := p.eastCeph.imageSum(ctx, pt, volume)
-	kept := regexp.MustCompile(volume.image +
-		`-before-resync-\w+-\d+`).FindString(t.runPages("repair-east", withoutTerminal))
-	require.Equal(pt, discarded, p.eastCeph.imageSum(ctx, pt, disk{pool: pool, image: kept}))
+	t.runPages("delete-delay", edit{"west", "east"})
+	t.runPages("repair-east", withoutTerminal)
+	require.Equal(pt, discarded, p.eastCeph.recoverFromTrash(t, volume))
 	inWest.stop()
-	sum := p.westCeph.imageSum(ctx, pt, volume)
-	t.runPages("return-to-east")
+	sum = p.westCeph.imageSum(ctx, pt, volume)
+	t.runPages("return-to-east", withoutTerminal)
 	p.eastCeph.checkImage(ctx, pt, volume, sum)
 }
 
@@ -182,32 +192,42 @@ func (p *proof) failOverMany(ctx context.Context, pt point) {
 		require.Contains(pt, need(p.westCeph.shell.Run(ctx, nil, "rbd", "info", pool+"/"+name))(pt),
 			"mirroring primary: true")
 	}
-	t.run("kubectl --context west delete pvc " + strings.Join(names, " "))
+	for _, c := range p.clusters() {
+		t.run(fmt.Sprintf("kubectl --context %s delete pvc %s", c.id, strings.Join(names, " ")))
+	}
+	t.run("kubectl --context east delete pv pvc-" + strings.Join(names, " pvc-"))
 	for _, name := range names {
 		t.runPages("unprotect", edit{"POOL/IMAGE", pool + "/" + name}, edit{"east", "west"})
 	}
+	require.NotContains(pt, t.runPages("volume-status"), "small")
 }
 
-// newestSnapshot returns the ID of the last snapshot of the image.
-func (c *cephCluster) newestSnapshot(ctx context.Context, pt point, d disk) int {
-	var snapshots []struct {
-		ID int `json:"id"`
-	}
+type snapshot struct {
+	Timestamp string
+	Namespace struct{ Complete bool }
+}
+
+func (s snapshot) time(pt point) time.Time { return need(time.Parse(time.ANSIC, s.Timestamp))(pt) }
+
+func (c *cephCluster) newestSnapshot(ctx context.Context, pt point, d disk) snapshot {
+	var snapshots []snapshot
 	listed := need(c.shell.Run(ctx, nil, "rbd", "snap", "ls", "--all", "--format=json", d.spec()))(pt)
 	require.NoError(pt, json.Unmarshal([]byte(listed), &snapshots))
 	require.NotEmpty(pt, snapshots)
-	return snapshots[len(snapshots)-1].ID
+	return snapshots[len(snapshots)-1]
 }
 
-// rescue copies a snapshot to a new image with the block of docs/disaster.md, and returns the checksum of that image.
-func (c *cephCluster) rescue(t terminal, d disk, snapshot int) string {
-	rescued := disk{pool: d.pool, image: d.image + "-rescued"}
-	out := t.runPages("rescue", edit{"west", c.cluster.id}, edit{"POOL/IMAGE", d.spec()},
-		edit{"SNAPSHOT_ID", strconv.Itoa(snapshot)})
-	require.Contains(t.pt, out, "The new image is "+rescued.image)
-	sum := c.imageSum(t.ctx, t.pt, rescued)
-	// The copy must be writable, also if its source is not primary.
-	c.writeRandom(t.ctx, t.pt, rescued, 0)
+// recoverFromTrash gets an image back with the blocks of docs/failover.md, and returns the checksum of the result.
+func (c *cephCluster) recoverFromTrash(t terminal, d disk) string {
+	here := edit{"west", c.cluster.id}
+	listed := t.runPages("list-trash", here)
+	row := regexp.MustCompile(`(?m)^(\w+) +` + d.image + ` .*protected until`).FindStringSubmatch(listed)
+	require.NotNil(t.pt, row, listed)
+	t.runPages("restore-from-trash", here, edit{"IMAGE_ID", row[1]})
+	recovered := disk{pool: d.pool, image: "recovered-" + row[1]}
+	sum := c.imageSum(t.ctx, t.pt, recovered)
+	c.writeRandom(t.ctx, t.pt, recovered, 0)
+	need(c.shell.Run(t.ctx, nil, "rbd", "rm", "--no-progress", d.pool+"/restored-"+row[1]))(t.pt)
 	return sum
 }
 
@@ -219,7 +239,10 @@ func (p *proof) replaceEast(ctx context.Context, pt point) {
 	_, err := t.tryPages("volume-status")
 	require.ErrorContains(pt, err, "exit status 1")
 	require.Regexp(pt, `data +<none> +west +>?\d`, err.Error())
-	require.Equal(pt, sum, p.westCeph.rescue(t, volume, p.westCeph.newestSnapshot(ctx, pt, volume)))
+	_, err = t.tryPages("planned-failover")
+	require.ErrorContains(pt, err, "--force")
+	_, err = t.tryPages("remove-east")
+	require.ErrorContains(pt, err, "default/data")
 	t.runPages("forced-failover", withoutTerminal)
 	p.westCeph.checkImage(ctx, pt, volume, sum)
 	t.runPages("remove-east")
@@ -237,7 +260,7 @@ func (p *proof) replaceEast(ctx context.Context, pt point) {
 	t.runPages("storage-class")
 	t.runPages("connect-new-east")
 	p.eastCeph.waitForCreation(ctx, pt)
-	t.runPages("return-to-east")
+	t.runPages("return-to-east", withoutTerminal)
 	p.eastCeph.checkImage(ctx, pt, volume, sum)
 }
 

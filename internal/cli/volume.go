@@ -24,7 +24,8 @@ type volumeOptions struct {
 	twoContexts
 
 	namespace, selector string
-	all, dryRun, yes    bool
+	all, allNamespaces  bool
+	dryRun, yes         bool
 	timeout             time.Duration
 }
 
@@ -32,9 +33,10 @@ func volumeCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "volume COMMAND",
 		Short: "Protect RBD volumes by mirroring, and fail them over",
-		Long: "These commands take the contexts of two clusters whose pools are connected, and claims by name, by " +
-			"label or with --all. They use your rights and Rook's toolbox. You can repeat each after an " +
-			"interruption. They never stop or start an application, and never delete a claim.\n" +
+		Long: "These commands take the contexts of two clusters whose pools are connected. Select PVCs by name, by " +
+			"label, with --all for a namespace, or with -A for the whole cluster. The commands use your rights and " +
+			"Rook's toolbox, and you can repeat each after an interruption. Only one of them can change a volume at " +
+			"a time. They never stop or start an application, and never delete a PVC.\n" +
 			"The exit code is 1 if the state of a volume does not allow the command, and 2 after another error.",
 		Args: noArguments,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
@@ -47,26 +49,22 @@ func protectCommand() *cobra.Command {
 	var o volumeOptions
 	var protect volume.ProtectOptions
 	cmd := &cobra.Command{
-		Use:   "protect FROM TO [CLAIM...]",
-		Short: "Mirror volumes, and create their claims in the peer",
-		Long: "protect enables snapshot mirroring for the image of each claim, makes sure that a schedule covers it, " +
-			"and waits for a complete copy. It then creates the PersistentVolume and the claim in the peer. Both " +
+		Use:   "protect FROM TO [PVC...]",
+		Short: "Mirror volumes, and create their PVCs in the peer",
+		Long: "protect enables snapshot mirroring for the image of each PVC, schedules its snapshots, and " +
+			"waits until a new snapshot has arrived. It then creates the PersistentVolume and the PVC in the peer. Both " +
 			"PersistentVolumes get the reclaim policy Retain. Run it again after a resize.",
 		Example: "  " + called + " volume protect east west -n shop data",
 	}
 	cmd.Flags().StringVar(&protect.Interval, "interval", "",
-		"time between two snapshots, if no schedule covers the image; by default "+volume.DefaultInterval)
+		"time between two snapshots; by default the one that already applies, or "+volume.DefaultInterval)
 	cmd.Flags().StringVar(&protect.StorageClass, "storage-class", "",
 		"StorageClass of the peer that names its driver and its Secret, if several have the pool")
 	return o.changes(cmd, func(r volume.Run, contexts []string) error {
 		if protect.Interval != "" && !volume.IsInterval(protect.Interval) {
 			return fmt.Errorf("--interval is %q: give minutes, hours or days, such as 5m, 2h or 1d", protect.Interval)
 		}
-		from, to, err := o.openBoth(contexts)
-		if err != nil {
-			return err
-		}
-		return r.Protect(cmd.Context(), from, to, protect)
+		return r.Protect(cmd.Context(), o.open(contexts[0]), o.open(contexts[1]), protect)
 	})
 }
 
@@ -74,30 +72,23 @@ func failoverCommand() *cobra.Command {
 	var o volumeOptions
 	var force bool
 	cmd := &cobra.Command{
-		Use:   "failover FROM TO [CLAIM...]",
+		Use:   "failover FROM TO [PVC...]",
 		Short: "Make volumes writable in the other cluster",
 		Long: "failover checks that no pod, node or client uses the volumes, and that their mirrors work. It then " +
 			"demotes them, waits until the last snapshot has arrived, and promotes them. No data is lost. To go " +
 			"back, swap the contexts.\n" +
-			"After a disaster, give --force. It uses only the second cluster, shows the time of the data there, " +
-			"and asks. All later writes are lost.",
+			"After a disaster, add --force. The command then only needs the second cluster. It shows the time of " +
+			"the newest complete copy of each volume, and asks for confirmation. All later writes are lost.",
 		Example: "  " + called + " volume failover east west -n shop --all\n" +
 			"  # East is down.\n" +
-			"  " + called + " volume failover east west -n shop --all --force",
+			"  " + called + " volume failover east west -A --force",
 	}
 	cmd.Flags().BoolVar(&force, "force", false, "promote the copies without the first cluster")
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "do not ask")
 	return o.changes(cmd, func(r volume.Run, contexts []string) error {
-		to, err := o.open(contexts[1])
-		if err != nil {
-			return err
-		}
+		from, to := o.open(contexts[0]), o.open(contexts[1])
 		if force {
-			return r.ForceFailover(cmd.Context(), to)
-		}
-		from, err := o.open(contexts[0])
-		if err != nil {
-			return err
+			return r.ForceFailover(cmd.Context(), from, to)
 		}
 		return r.Failover(cmd.Context(), from, to)
 	})
@@ -106,52 +97,57 @@ func failoverCommand() *cobra.Command {
 func resyncCommand() *cobra.Command {
 	var o volumeOptions
 	var discard string
-	var keepCopy bool
+	var isPermanent bool
 	cmd := &cobra.Command{
-		Use:   "resync CONTEXT1 CONTEXT2 [CLAIM...] --discard CONTEXT",
+		Use:   "resync CONTEXT1 CONTEXT2 [PVC...] --discard CONTEXT",
 		Short: "Discard one version of volumes after a split-brain",
 		Long: "resync shows which images it discards, and asks. It then waits until that cluster has copied the " +
 			"images of the other one. It refuses a volume that is in use where it would be discarded, or that is " +
-			"not primary in the other cluster.",
-		Example: "  " + called + " volume resync east west -n shop --all --discard east --keep-copy",
+			"not primary in the other cluster. Ceph keeps the discarded images in the trash for the time of " +
+			"rbd_mirroring_delete_delay, so the pool needs room for both versions.",
+		Example: "  " + called + " volume resync east west -n shop --all --discard east",
 	}
 	cmd.Flags().StringVar(&discard, "discard", "", "context whose images are discarded")
-	cmd.Flags().BoolVar(&keepCopy, "keep-copy", false, "first copy each image into one that is not mirrored")
+	cmd.Flags().BoolVar(&isPermanent, "permanently", false, "also discard images that Ceph won't keep in the trash")
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "do not ask")
 	return o.changes(cmd, func(r volume.Run, contexts []string) error {
 		i := slices.Index(contexts, discard)
 		if i < 0 {
 			return fmt.Errorf("give --discard %s or --discard %s", contexts[0], contexts[1])
 		}
-		kept, discarded, err := o.openBoth([]string{contexts[1-i], discard})
-		if err != nil {
-			return err
-		}
-		return r.Resync(cmd.Context(), kept, discarded, keepCopy)
+		return r.Resync(cmd.Context(), o.open(contexts[1-i]), o.open(discard), isPermanent)
 	})
 }
 
 func (o *volumeOptions) addSelection(cmd *cobra.Command) {
 	o.addTo(cmd)
 	f := cmd.Flags()
-	f.StringVarP(&o.namespace, "namespace", "n", "", "namespace of the claims; by default that of the contexts")
-	f.StringVarP(&o.selector, "selector", "l", "", "select the claims by their labels")
-	f.BoolVar(&o.all, "all", false, "select all claims of the namespace")
+	f.StringVarP(&o.namespace, "namespace", "n", "", "namespace of the PVCs; by default that of the contexts")
+	f.StringVarP(&o.selector, "selector", "l", "", "select the PVCs by their labels")
+	f.BoolVar(&o.all, "all", false, "select all PVCs of the namespace")
+	f.BoolVarP(&o.allNamespaces, "all-namespaces", "A", false, "select the PVCs of all namespaces")
 }
 
-// selection returns the claims that follow the two contexts in the arguments, or that the flags select.
+// selection returns the PVCs that follow the two contexts in the arguments, or that the flags select.
 func (o *volumeOptions) selection(args []string) (s volume.Selection, err error) {
 	if !areTwoContexts(args[:min(len(args), 2)]) {
 		return s, errContexts
 	}
 	s.Names = args[2:]
-	ways := slices.DeleteFunc([]bool{len(s.Names) > 0, o.selector != "", o.all},
+	selectsAll := o.all || o.allNamespaces && o.selector == ""
+	ways := slices.DeleteFunc([]bool{len(s.Names) > 0, o.selector != "", selectsAll},
 		func(isUsed bool) bool { return !isUsed })
 	if len(ways) != 1 {
-		return s, errors.New("give either the names of claims, -l or --all")
+		return s, errors.New("give either the names of PVCs, -l, --all or -A")
 	}
 	if s.Labels, err = labels.Parse(o.selector); err != nil {
 		return s, fmt.Errorf("parse --selector: %w", err)
+	}
+	if o.allNamespaces {
+		if o.namespace != "" {
+			return s, errors.New("give either -n or -A")
+		}
+		return s, nil
 	}
 	for _, name := range args[:2] {
 		// The context of a lost cluster can be gone too.
@@ -178,6 +174,7 @@ func (o *volumeOptions) changes(cmd *cobra.Command, do func(r volume.Run, contex
 		var printing sync.Mutex
 		err = do(volume.Run{
 			Selection: selection, DryRun: o.dryRun, Timeout: o.timeout, Interval: 2 * time.Second,
+			Holder:  holder(cmd, args[:2]),
 			Confirm: func(question string) error { return o.confirm(cmd, question) },
 			Print: func(line string) {
 				printing.Lock()
@@ -188,6 +185,13 @@ func (o *volumeOptions) changes(cmd *cobra.Command, do func(r volume.Run, contex
 		return summarize(cmd, err)
 	}
 	return cmd
+}
+
+// holder describes this command to somebody else who finds its lock.
+func holder(cmd *cobra.Command, contexts []string) string {
+	host, _ := os.Hostname()
+	name := cmp.Or(os.Getenv("USER"), os.Getenv("USERNAME"), "somebody")
+	return fmt.Sprintf("volume %s %s, run by %s on %s", cmd.Name(), strings.Join(contexts, " "), name, host)
 }
 
 // summarize prints each error of a volume on a line of its own, and returns the last one with the exit code.
@@ -231,15 +235,9 @@ func (o *volumeOptions) confirm(cmd *cobra.Command, question string) error {
 	return errors.New("nothing was changed")
 }
 
-func (o *volumeOptions) open(name string) (c volume.Cluster, err error) {
+// open returns a cluster that counts as down if the kubeconfig lacks its context.
+func (o *volumeOptions) open(name string) (c volume.Cluster) {
 	c.Name = name
-	c.Client, c.Toolbox, err = o.plainClients(name)
-	return c, err
-}
-
-func (o *volumeOptions) openBoth(contexts []string) (first, second volume.Cluster, err error) {
-	if first, err = o.open(contexts[0]); err == nil {
-		second, err = o.open(contexts[1])
-	}
-	return first, second, err
+	c.Client, c.Toolbox, c.Err = o.plainClients(name)
+	return c
 }

@@ -4,7 +4,6 @@ import (
 	"io"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/stretchr/testify/require"
@@ -16,10 +15,12 @@ func TestVolumeCommandsRejectWrongArguments(t *testing.T) {
 	for args, want := range map[string]string{
 		"volume protect east":                          "contexts of two clusters",
 		"volume failover east --all east":              "contexts of two clusters",
-		"volume failover east west":                    "names of claims, -l or --all",
-		"volume failover east west data --all":         "names of claims, -l or --all",
+		"volume failover east west":                    "names of PVCs, -l, --all or -A",
+		"volume failover east west data --all":         "names of PVCs, -l, --all or -A",
 		"volume protect east west data --interval 30s": "minutes, hours or days",
 		"volume resync east west data":                 "--discard east or --discard west",
+		"volume failover east west data -A":            "names of PVCs, -l, --all or -A",
+		"volume failover east west -A -n shop":         "either -n or -A",
 		"disconnect west":                              "give --pool",
 	} {
 		t.Run(args, func(t *testing.T) {
@@ -37,25 +38,17 @@ func TestQuestionWithoutATerminalNeedsYes(t *testing.T) {
 	require.NoError(t, (&volumeOptions{yes: true}).confirm(cmd, "Discard?"))
 }
 
-func TestMaxAge(t *testing.T) {
-	at := time.Date(2026, 12, 28, 12, 0, 0, 0, time.UTC)
-	for name, c := range map[string]struct {
-		data  volume.DataTime
-		shown string
-		fails bool
-	}{
-		"a recent copy": {volume.DataTime{Time: at.Add(-4 * time.Minute)}, " 4m ", false},
-		"an old copy":   {volume.DataTime{Time: at.Add(-20 * time.Minute)}, " 20m ", true},
-		"a copy whose age is unknown": {
-			volume.DataTime{Time: at.Add(-4 * time.Minute), IsUpperBound: true}, ">4m ", true,
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
+func TestVolumeStatusOnlySucceedsIfAllAreProtected(t *testing.T) {
+	for _, state := range []volume.State{volume.Protected, volume.Unprotected, volume.Problem, volume.Unknown} {
+		t.Run(string(state), func(t *testing.T) {
 			var out strings.Builder
-			err := printVolumes(&out, &outputFlags{}, "shop",
-				withAges([]volume.Status{{Claim: "data", Copy: &c.data}}, at, 15*time.Minute))
-			require.Contains(t, out.String(), c.shown)
-			require.Equal(t, c.fails, exitCode(err) == exitUnhealthy)
+			err := printVolumes(&out, &outputFlags{}, "", []volume.Status{{
+				Namespace: "shop", Claim: "data", State: state, Primary: []string{"east"}, Interval: "5m",
+				CopyIn: "west", Copy: &volume.DataTime{IsUpperBound: true}, AgeSeconds: new(int64(240)),
+				Warnings: []string{"a warning"},
+			}})
+			require.Regexp(t, `(?m)^shop +data +east +west +>4m +5m +`+string(state)+`\nshop/data: a warning$`, out.String())
+			require.Equal(t, state != volume.Protected, exitCode(err) == exitUnhealthy)
 		})
 	}
 }

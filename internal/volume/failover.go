@@ -1,114 +1,178 @@
 package volume
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/connect"
 )
 
 // Failover makes the selected volumes primary in the other cluster, without loss of data. It demotes none before all
-// are unused and their mirrors work. With the clusters swapped, it takes back a failover that has not finished.
+// are unused and their mirrors work, and promotes none before all data has arrived. With the clusters swapped, it
+// takes back a failover that has not finished.
 func (r Run) Failover(ctx context.Context, from, to Cluster) error {
-	pairs, err := r.pairs(ctx, from, to)
-	if err != nil {
-		return err
-	}
-	if err := all(pairs, func(p pair) error { return cmp.Or(p.to.checkMirrored(), p.checkNotSplit()) }); err != nil {
-		return err
-	}
-	primaries := slices.DeleteFunc(slices.Clone(pairs), func(p pair) bool { return !p.from.image.isPrimary() })
-	if err := r.confirmOneWay(ctx, primaries); err != nil {
-		return err
-	}
-	err = r.prepareDemotion(ctx, primaries)
+	pairs, found, err := r.protectedPairs(ctx, from, to)
 	if err == nil {
-		err = all(primaries, func(p pair) error { return r.change(p.from, "demote", p.from.mirror(ctx, "demote")) })
+		err = r.locked(ctx, bothSides(pairs), func(ctx context.Context, r Run) error {
+			return r.failOver(ctx, pairs, found)
+		})
 	}
-	if err == nil {
-		err = await(ctx, r, pairs, func(p pair) error { return r.promote(ctx, p) })
-	}
-	if err != nil && !r.DryRun {
-		r.printPlaces(ctx, pairs)
+	if ctx.Err() == nil && seemsDown(err, from.Name) {
+		err = errors.Join(err, fmt.Errorf("a planned failover needs both clusters, and %[1]s doesn't answer. If %[1]s "+
+			"is down, add --force, which loses the writes that haven't reached %[2]s (docs/disaster.md)",
+			from.Name, to.Name))
 	}
 	return err
 }
 
-// confirmOneWay asks before volumes go to a cluster from which nothing is mirrored back.
-func (r Run) confirmOneWay(ctx context.Context, pairs []pair) error {
-	onePerPool := slices.CompactFunc(slices.Clone(pairs), func(a, b pair) bool {
-		return a.from.rookNamespace == b.from.rookNamespace && a.from.pool == b.from.pool
-	})
-	err := all(onePerPool, func(p pair) error { return p.from.checkReceives(ctx) })
-	if _, isOneWay := errors.AsType[RefusedError](err); !isOneWay {
-		return err
-	}
-	r.Print("The mirror is one-way: after the failover, these volumes have no second copy and cannot return.")
-	if r.DryRun {
-		return nil
-	}
-	return r.Confirm("Fail over anyway?")
+// seemsDown returns whether an error says that a cluster couldn't be reached, rather than that it said no.
+func seemsDown(err error, cluster string) bool {
+	unreadable, isUnreadable := errors.AsType[unreadableError](err)
+	isDenied := apierrors.IsForbidden(unreadable.error) || apierrors.IsUnauthorized(unreadable.error)
+	return isUnreadable && unreadable.cluster == cluster && !isDenied &&
+		!errors.Is(unreadable.error, connect.ErrNoToolbox) && !errors.Is(unreadable.error, context.Canceled)
 }
 
-// prepareDemotion proves with a snapshot that data arrives, because the state up+replaying does not. That also makes
-// the time short in which no image is primary.
-func (r Run) prepareDemotion(ctx context.Context, pairs []pair) error {
-	var sources []*replica
+func (r Run) failOver(ctx context.Context, pairs []pair, found []*candidate) error {
+	receivers := destinations(pairs)
+	err := all(pairs, func(p pair) error {
+		if err := r.openPair(ctx, p); err != nil {
+			return err
+		}
+		if err := errors.Join(p.from.checkMirrored(), p.to.checkMirrored(), p.checkNotSplit()); err != nil {
+			return err
+		}
+		if err := p.to.checkOneVolumePerClaim(receivers); err != nil {
+			return err
+		}
+		return p.to.checkClaimable(ctx)
+	})
+	if err != nil {
+		return err
+	}
+	primaries := slices.DeleteFunc(slices.Clone(pairs), func(p pair) bool { return !p.from.image.isPrimary() })
+	if err := r.confirmFailover(ctx, primaries, found); err != nil {
+		return err
+	}
+	if err := r.prepareDemotion(ctx, primaries); err != nil {
+		return err
+	}
+	if err := all(pairs, func(p pair) error { return r.writeObjects(ctx, p, p.intervalToKeep(ctx)) }); err != nil {
+		return err
+	}
+	err = r.handOver(ctx, pairs, primaries)
+	if err == nil || r.DryRun {
+		return err
+	}
+	r.printPlaces(ctx, pairs)
+	if !errors.Is(err, errLateClient) {
+		r.Print(fmt.Sprintf("To go on, run the same command again. To go back, run it with %s before %s.",
+			pairs[0].to.cluster.Name, pairs[0].from.cluster.Name))
+	}
+	return err
+}
+
+// intervalToKeep returns the interval that a volume has in the cluster that it leaves.
+func (p pair) intervalToKeep(ctx context.Context) interval {
+	if !p.from.image.isPrimary() {
+		return p.to.interval()
+	}
+	// The mgr has the schedules, and its failure is no reason to stay in that cluster.
+	current, _ := p.from.schedule(ctx)
+	return p.from.interval(current.interval())
+}
+
+// confirmFailover asks once if a whole site moves, if a PVC stays behind, or if nothing will be mirrored back.
+func (r Run) confirmFailover(ctx context.Context, pairs []pair, found []*candidate) error {
+	isRisky := false
+	for _, v := range found {
+		switch {
+		case v.protection == protected || !v.from.hasClaim():
+		case v.protection == unprotected:
+			isRisky = true
+			r.say(v, "warning: it stays in %s, because %v", v.from.cluster.Name, v.reason)
+		default:
+			r.say(v, "skipped: %v", v.reason)
+		}
+	}
+	err := all(pairs, func(p pair) error { return p.from.checkReceives(ctx) })
+	if _, isOneWay := errors.AsType[RefusedError](err); isOneWay {
+		isRisky = true
+		r.Print("The mirror is one-way: after the failover, these volumes have no second copy and can't return.")
+	} else if err != nil {
+		return err
+	}
+	if len(pairs) == 0 || r.DryRun || !isRisky && r.Namespace != "" {
+		return nil
+	}
 	for _, p := range pairs {
-		sources = append(sources, p.from)
+		r.say(p, "will move to %s", p.to.cluster.Name)
 	}
-	if err := r.checkUnused(ctx, sources); err != nil {
+	return r.Confirm(fmt.Sprintf("Fail these volumes over to %s?", pairs[0].to.cluster.Name))
+}
+
+// prepareDemotion proves with a snapshot that data arrives. That also shortens the time in which no image is primary.
+func (r Run) prepareDemotion(ctx context.Context, pairs []pair) error {
+	if err := r.checkUnused(ctx, sources(pairs)); err != nil {
 		return err
 	}
-	err := all(sources, func(c *replica) error {
-		if err := r.change(c, "take a snapshot", c.mirror(ctx, "snapshot")); err != nil {
-			return err
-		}
-		return c.readProgress(ctx)
-	})
-	if err != nil {
+	if err := all(pairs, func(p pair) error { return r.takeSnapshot(ctx, p.from) }); err != nil {
 		return err
 	}
-	err = await(ctx, r, pairs, func(p pair) error {
-		if err := p.to.readProgress(ctx); err != nil {
+	err := r.awaitCopies(ctx, pairs, func(p pair) error {
+		if err := errors.Join(p.to.readProgress(ctx), p.checkNotSplit()); err != nil {
 			return err
 		}
-		hasArrived := r.DryRun || p.to.image.hasReceived(p.from.image.newest().ID)
-		if !hasArrived || p.to.image.report.State != replaying {
-			return cmp.Or(p.checkNotSplit(), p.to.notYet("has not confirmed the snapshot"))
+		if hasArrived := r.DryRun || p.hasArrived(); !hasArrived || p.to.image.report.State != replaying {
+			return p.notYet(ctx, "hasn't confirmed the snapshot")
 		}
 		return nil
 	})
 	if err != nil {
 		return err
 	}
-	return r.checkUnused(ctx, sources)
+	return r.checkUnused(ctx, sources(pairs))
 }
 
-// checkPromotion returns nil if the image that is not primary has all data, and can be promoted.
-func (p pair) checkPromotion() error {
-	last, newest := p.from.image.newest(), p.to.image.newest()
-	switch {
-	case p.from.image.isPrimary():
-		return refuse("another client has promoted it in %s again", p.from.cluster.Name)
-	case last.isOrphan():
-		return refuse("a forced promotion has begun in %s: finish it with --force", p.from.cluster.Name)
-	case newest.isOwnDemotion() && !last.isOwn():
-		// The other cluster was never promoted, so this takes back a demotion.
-		return nil
-	case !last.isOwnDemotion() || !newest.isCompleteCopy() || newest.Namespace.PrimaryID != last.ID:
-		return p.to.notYet("does not have the last snapshot")
-	case p.to.image.report.State != bothDemoted:
-		// A daemon that still works on the image would delete a snapshot that the other cluster needs, which ends in a
-		// split-brain (seen with Ceph 20.2.4).
-		return p.to.notYet("has the last snapshot")
+// errLateClient ends the message about a client that was still there after the demotion.
+var errLateClient = errors.New("these volumes weren't promoted, because those writes would be lost")
+
+// handOver demotes the primaries, and promotes the images of all pairs in the other cluster.
+func (r Run) handOver(ctx context.Context, pairs, primaries []pair) error {
+	err := all(primaries, func(p pair) error { return r.change(p.from, "demote", p.from.mirror(ctx, "demote")) })
+	if err != nil {
+		return err
 	}
-	return nil
+	if !r.DryRun {
+		if err := r.awaitCopies(ctx, pairs, func(p pair) error { return p.checkPromotion(ctx) }); err != nil {
+			return err
+		}
+		var demoted []*replica
+		for _, p := range pairs {
+			if !p.to.image.isPrimary() && p.from.image.newest().isOwnDemotion() {
+				demoted = append(demoted, p.from)
+			}
+		}
+		err := r.checkNoLateWrites(ctx, demoted)
+		if _, hasClient := errors.AsType[RefusedError](err); hasClient {
+			return errors.Join(err, fmt.Errorf("%[1]w. To keep them, go back: run the same command with %[2]s before "+
+				"%[3]s. Then stop the client, and fail over again",
+				errLateClient, pairs[0].to.cluster.Name, pairs[0].from.cluster.Name))
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return r.awaitCopies(ctx, pairs, func(p pair) error { return r.promote(ctx, p) })
 }
 
-func (r Run) promote(ctx context.Context, p pair) error {
+// checkPromotion reads both images. It returns nil if the receiving one is primary, or has all data and can become so.
+func (p pair) checkPromotion(ctx context.Context) error {
 	if p.to.image.newest().isOwnDemotion() {
 		// The promotion of an interrupted failover can still run in the other toolbox.
 		if err := p.from.checkUnwatched(ctx); err != nil {
@@ -121,34 +185,48 @@ func (r Run) promote(ctx context.Context, p pair) error {
 	if err := p.checkNotSplit(); err != nil {
 		return err
 	}
-	if p.to.image.isPrimary() {
-		return r.finishEarlierPromotion(ctx, p.to)
+	last, newest := p.from.image.newest(), p.to.image.newest()
+	switch {
+	case p.to.image.isPrimary():
+		return nil
+	case p.from.image.isPrimary():
+		return refuse("another client has promoted it in %s again", p.from.cluster.Name)
+	case last.isOrphan():
+		return refuse("a forced promotion has begun in %s: finish it with --force", p.from.cluster.Name)
+	case newest.isOwnDemotion() && !last.isOwn():
+		// The other cluster was never promoted, so this takes back a demotion.
+		return nil
+	case !last.isOwnDemotion() || !newest.isCompleteCopy() || newest.Namespace.PrimaryID != last.ID:
+		return p.notYet(ctx, "doesn't have the last snapshot")
+	case p.to.image.report.State != bothDemoted:
+		// A daemon that still works on the image would delete a snapshot that the other cluster needs, which ends in a
+		// split-brain (seen with Ceph 20.2.4).
+		return p.notYet(ctx, "has the last snapshot")
 	}
-	if err := p.checkPromotion(); err != nil && !r.DryRun {
-		return err
-	}
-	if err := r.change(p.to, "promote", p.to.mirror(ctx, "promote")); err != nil {
-		return err
-	}
-	return r.finishPromotion(ctx, p.to)
+	return nil
 }
 
-// finishEarlierPromotion is finishPromotion for an image whose promotion can have been killed.
-func (r Run) finishEarlierPromotion(ctx context.Context, c *replica) error {
-	if err := c.read(ctx); err != nil {
-		return err
-	}
-	if err := c.checkWritable(); err != nil {
-		return err
-	}
-	return r.finishPromotion(ctx, c)
-}
-
-func (r Run) finishPromotion(ctx context.Context, c *replica) error {
+func (r Run) promote(ctx context.Context, p pair) error {
 	if !r.DryRun {
-		r.say(c, "primary in %s", c.cluster.Name)
+		if err := p.checkPromotion(ctx); err != nil {
+			return err
+		}
 	}
-	return r.ensureSchedule(ctx, c)
+	if p.to.image.isPrimary() {
+		// An earlier promotion can have been killed.
+		if err := p.to.read(ctx); err != nil {
+			return err
+		}
+		if err := p.to.checkWritable(); err != nil {
+			return err
+		}
+	} else if err := r.change(p.to, "promote", p.to.mirror(ctx, "promote")); err != nil {
+		return err
+	}
+	if !r.DryRun {
+		r.say(p, "primary in %s", p.to.cluster.Name)
+	}
+	return r.ensureSchedule(ctx, p.to, p.to.interval())
 }
 
 // printPlaces says where each volume is after a failover that has not finished, also after Ctrl-C.
@@ -165,7 +243,7 @@ func (r Run) printPlaces(ctx context.Context, pairs []pair) {
 	}
 	for i, err := range each(pairs, func(p pair) error { return errors.Join(readAgain(p.to), readAgain(p.from)) }) {
 		p := pairs[i]
-		switch where := primariesOf(p.from, p.to); {
+		switch where := p.primaries(); {
 		case len(where) > 0:
 			r.say(p, "now primary in %s", strings.Join(where, " and "))
 		case err != nil:
@@ -174,14 +252,12 @@ func (r Run) printPlaces(ctx context.Context, pairs []pair) {
 			r.say(p, "now primary in neither cluster; no data is lost")
 		}
 	}
-	r.Print(fmt.Sprintf("To go on, run the same command again. To go back, run it with %s before %s.",
-		pairs[0].to.cluster.Name, pairs[0].from.cluster.Name))
 }
 
-// primariesOf returns the names of the clusters in which the image is primary.
-func primariesOf(copies ...*replica) []string {
+// primaries returns the names of the clusters in which the image is primary.
+func (p pair) primaries() []string {
 	names := []string{}
-	for _, c := range copies {
+	for _, c := range p.sides() {
 		if c.image.isPrimary() {
 			names = append(names, c.cluster.Name)
 		}

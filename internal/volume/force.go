@@ -1,119 +1,408 @@
 package volume
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/connect"
 )
 
-// patience is the number of intervals after which a forced promotion counts as waiting for the dead peer.
-const patience = 10
+const (
+	// aliveTimeout is how long a forced failover tries the cluster that should be down.
+	aliveTimeout = 5 * time.Second
+	// patience is the time after which a forced promotion counts as waiting for the dead peer.
+	patience = 20 * time.Second
+	// reportTimeout is long enough for rbd-mirror to renew its report and to store it.
+	reportTimeout = 50 * time.Second
+)
 
-// ForceFailover promotes the selected volumes without their peer, after the user has seen the time of their data. A
-// volume that it refuses does not hold up the others.
-func (r Run) ForceFailover(ctx context.Context, to Cluster) error {
-	selected, err := to.selected(ctx, r.Selection)
-	if err != nil {
-		return err
-	}
-	refusals := each(selected, func(c *replica) error { return c.checkForce(ctx) })
-	var usable, copies []*replica
-	for i, c := range selected {
-		if refusals[i] != nil {
-			r.Print(refusals[i].Error())
-			continue
-		}
-		usable = append(usable, c)
-		if !c.image.isPrimary() {
-			copies = append(copies, c)
-			r.say(c, "%s has the data of %s", to.Name, c.image.dataTime(image{}))
-		}
-	}
-	if len(copies) > 0 && !r.DryRun {
-		err := r.Confirm(fmt.Sprintf("All later writes are lost. The application must not serve users in the other "+
-			"cluster, also when that returns. Promote these volumes in %s?", to.Name))
-		if err != nil {
-			return err
-		}
-	}
-	err = r.promoteByForce(ctx, copies)
-	usable = slices.DeleteFunc(usable, func(c *replica) bool { return !c.image.isPrimary() })
-	return errors.Join(errors.Join(refusals...), err,
-		all(usable, func(c *replica) error { return r.finishEarlierPromotion(ctx, c) }))
+// takeover is the forced promotion of one volume.
+type takeover struct {
+	*replica
+
+	// peer is the volume in the other cluster if that answers, and otherwise nil.
+	peer *replica
+	// last is the newest snapshot at the time of the plan, and data the time of the data that the volume will have.
+	last snapshot
+	data DataTime
+	// recovery is nil unless the image is half-copied.
+	recovery *recovery
+	// claimErr says why no pod can get the volume through its PVC.
+	claimErr error
 }
 
-func (c *replica) checkForce(ctx context.Context) error {
-	if err := c.open(ctx); err != nil {
+// ForceFailover promotes the selected volumes without their peer, after the user has seen the time of their data. Each
+// gets the newest data that had arrived in full. A volume that it refuses doesn't hold up the others. It only reads
+// from the cluster from, which doesn't have to answer.
+func (r Run) ForceFailover(ctx context.Context, from, to Cluster) error {
+	probed := make(chan *inventory, 1)
+	go func() { probed <- readInventory(ctx, from, r.Namespace, aliveTimeout) }()
+	own := readInventory(ctx, to, r.Namespace, answerTimeout)
+	if own.Err != nil {
+		return own.Err
+	}
+	lost := &inventory{Cluster: Cluster{Name: from.Name, Err: errors.New("it counts as down")}}
+	found := r.find(ctx, lost, own)
+	takeovers, refusal := r.takeoversOf(found, <-probed)
+	if len(takeovers) == 0 {
+		if refusal != nil {
+			return refusal
+		}
+		return r.errNothingSelected(found, "protected volume")
+	}
+	var replicas []*replica
+	for _, t := range takeovers {
+		replicas = append(replicas, t.replica)
+	}
+	return errors.Join(refusal, r.locked(ctx, replicas, func(ctx context.Context, r Run) error {
+		for _, t := range takeovers {
+			t.claimErr = t.checkOneVolumePerClaim(replicas)
+		}
+		return r.takeOver(ctx, takeovers)
+	}))
+}
+
+// takeoversOf returns the protected volumes, and an error for those that can't be promoted.
+func (r Run) takeoversOf(found []*candidate, peer *inventory) (takeovers []*takeover, err error) {
+	if isAlive := peer.Err == nil || apierrors.IsForbidden(peer.Err) || apierrors.IsUnauthorized(peer.Err); isAlive {
+		r.Print(fmt.Sprintf("Warning: %s still answers. If its Ceph works too, a failover without --force loses no "+
+			"data. With --force, the volumes become writable in both clusters.", peer.Name))
+	}
+	peers := map[string]*replica{}
+	for i := range peer.volumes {
+		if c, err := peer.replicaOf(&peer.volumes[i]); err == nil {
+			peers[c.spec()] = c
+		}
+	}
+	errs := []error{r.checkNames(found, func(v *candidate) bool { return v.protection == protected })}
+	for _, v := range found {
+		err := v.reason
+		switch {
+		case v.protection == protected:
+			if err = v.complete(""); err == nil {
+				takeovers = append(takeovers, &takeover{replica: v.to, peer: peers[v.to.spec()]})
+				continue
+			}
+		case len(r.Names) > 0:
+			continue
+		case v.protection != undecided:
+			r.say(v, "skipped: %v", v.reason)
+			continue
+		}
+		errs = append(errs, fmt.Errorf("%s: %w", v.name(), err))
+	}
+	return takeovers, errors.Join(errs...)
+}
+
+func (r Run) takeOver(ctx context.Context, takeovers []*takeover) error {
+	var errs []error
+	// step runs for the volumes that haven't failed.
+	step := func(results []error) {
+		var remaining []*takeover
+		for i, err := range results {
+			if err == nil {
+				remaining = append(remaining, takeovers[i])
+			}
+		}
+		takeovers, errs = remaining, append(errs, results...)
+	}
+	// Copying and comparing take as long as the image is large.
+	long := connect.WithTimeout(ctx, r.Timeout)
+
+	step(each(takeovers, func(t *takeover) error { return t.check(ctx) }))
+	r.awaitReports(ctx, takeovers)
+	step(each(takeovers, func(t *takeover) error { return t.plan(long) }))
+	if err := r.confirmForce(takeovers, errs); err != nil {
 		return err
 	}
-	if err := c.checkMirrored(); err != nil {
+	step(each(takeovers, func(t *takeover) error { return r.prepare(long, t) }))
+	errs = append(errs, r.promoteByForce(long, takeovers))
+	takeovers = slices.DeleteFunc(takeovers, func(t *takeover) bool { return !t.image.isPrimary() })
+	return errors.Join(append(errs, await(ctx, r, takeovers, func(t *takeover) error { return r.finish(long, t) }))...)
+}
+
+// check reads the image, and refuses one that has no data to promote.
+func (t *takeover) check(ctx context.Context) error {
+	if err := t.checkUnmanaged(ctx); err != nil {
 		return err
 	}
-	switch _, isComplete := c.image.newestComplete(); {
-	case c.image.isPrimary():
-	case !isComplete:
-		return refuse("%s has no complete copy, so it is not promoted", c.cluster.Name)
-	case c.image.wouldStayIncomplete() && !c.image.newest().isOrphan():
-		// With an orphan snapshot, an earlier promotion can still run. tryForce waits for it.
-		return c.halfCopied()
+	if err := t.read(ctx); err != nil {
+		return err
+	}
+	if t.claimErr == nil {
+		t.claimErr = t.checkClaimable(ctx)
+	}
+	if err := t.checkCopy(); err != nil {
+		return err
+	}
+	t.readPeer(ctx)
+	return nil
+}
+
+// readPeer reads the image in the other cluster, which has the time of each snapshot. Its Ceph can be down although
+// its API server answers.
+func (t *takeover) readPeer(ctx context.Context) {
+	if t.peer == nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, aliveTimeout)
+	defer cancel()
+	if t.peer.read(ctx) != nil || t.peer.image.Mirroring.GlobalID != t.image.Mirroring.GlobalID {
+		t.peer = nil
+	}
+}
+
+func (t *takeover) checkCopy() error {
+	if err := t.checkMirrored(); err != nil || t.image.isPrimary() {
+		return err
+	}
+	if t.pv.Annotations[v1alpha1.DiscardedImageAnnotation] == t.image.ID {
+		return refuse("%s has no complete copy, but only the version that volume resync was about to discard. To "+
+			"promote that one anyway, remove the annotation %s from PersistentVolume %s",
+			t.cluster.Name, v1alpha1.DiscardedImageAnnotation, t.pv.Name)
+	}
+	if _, isComplete := t.image.newestComplete(); !isComplete {
+		return refuse("%s has no complete copy, so it isn't promoted", t.cluster.Name)
 	}
 	return nil
 }
 
-func (c *replica) halfCopied() error {
-	complete, _ := c.image.newestComplete()
-	return refuse("Ceph would promote a half-copied snapshot of %s. The snapshot with the ID %d is complete: see "+
-		"docs/disaster.md#a-half-copied-snapshot", c.spec(), complete.ID)
+// dataTime returns the time of the newest complete copy. After an interrupted run, rbd-mirror no longer reports it.
+func (t *takeover) dataTime() DataTime {
+	var peer image
+	if t.peer != nil {
+		peer = t.peer.image
+	}
+	complete, _ := t.image.newestComplete()
+	found := *t.image.dataTime(peer)
+	if earlier := t.lastForcedFailover(); earlier != nil && earlier.Snapshot == complete.ID && found.IsUpperBound {
+		return earlier.Data
+	}
+	return found
 }
 
-// promoteByForce restarts the mirror daemons if the promotions do not end. A promotion waits for the daemon, and that
+// awaitReports gives rbd-mirror the chance to report the exact time of a copy that has only just arrived.
+func (r Run) awaitReports(ctx context.Context, takeovers []*takeover) {
+	r.Timeout = min(r.Timeout, reportTimeout)
+	// Without the report, the user sees an upper bound. plan finds any other error again.
+	_ = await(ctx, r, takeovers, func(t *takeover) error {
+		isKnown := func() bool {
+			return t.image.isPrimary() || t.checkCopy() != nil || !t.dataTime().IsUpperBound ||
+				t.image.report.State != replaying
+		}
+		if isKnown() || t.readProgress(ctx) != nil || isKnown() {
+			return nil
+		}
+		return pending("rbd-mirror in %s hasn't reported the time of the newest copy yet", t.cluster.Name)
+	})
+}
+
+// plan decides which data the volume gets.
+func (t *takeover) plan(ctx context.Context) error {
+	if err := t.checkCopy(); err != nil || t.image.isPrimary() {
+		return err
+	}
+	t.last, t.data, t.recovery = t.image.lastCopy(), t.dataTime(), nil
+	if !t.image.isHalfCopied() {
+		return nil
+	}
+	complete, _ := t.image.newestComplete()
+	comparison, err := t.script().Compare(ctx, t.openName(), complete.ID, t.last.ID)
+	if err != nil {
+		return t.cluster.unreadable("compare its snapshots", err)
+	}
+	plan, isUsable := planRecovery(t.image, comparison)
+	if !isUsable {
+		return refuse("%s has no complete copy, because the interrupted one has overwritten a part of the first. It "+
+			"isn't promoted (docs/disaster.md#if-the-command-keeps-a-second-image)", t.cluster.Name)
+	}
+	t.recovery = &plan
+	t.data.IsUpperBound = t.data.IsUpperBound || plan.isOlder
+	return nil
+}
+
+func (r Run) showPlan(t *takeover) {
+	r.say(t, "%s has the data of %s", t.cluster.Name, t.data)
+	if t.recovery == nil || t.recovery.alternative == 0 {
+		return
+	}
+	doubt := "the interrupted copy may have changed a part of this data"
+	if t.recovery.isOlder {
+		doubt = "the interrupted copy may have damaged the newest data, so the volume gets that of the copy before"
+	}
+	r.say(t, "warning: %s. The other state is kept as image %s/%s "+
+		"(docs/disaster.md#if-the-command-keeps-a-second-image)", doubt, t.pool, t.alternativeName(*t.recovery))
+}
+
+func (r Run) confirmForce(takeovers []*takeover, refusals []error) error {
+	for _, refusal := range refusals {
+		// The user should know before the question which volumes stay behind.
+		if refusal != nil && len(takeovers) > 0 {
+			r.Print(refusal.Error())
+		}
+	}
+	copies := slices.DeleteFunc(slices.Clone(takeovers), func(t *takeover) bool { return t.image.isPrimary() })
+	for _, t := range copies {
+		r.showPlan(t)
+	}
+	if len(copies) == 0 || r.DryRun {
+		return nil
+	}
+	return r.Confirm(fmt.Sprintf("All later writes are lost. The application must not serve users in the other "+
+		"cluster, even when that cluster returns. Promote these volumes in %s?", copies[0].cluster.Name))
+}
+
+// prepare records the failover and saves the data, before anything can destroy it. It also creates a missing PVC.
+func (r Run) prepare(ctx context.Context, t *takeover) error {
+	notes := map[string]string{}
+	if !t.image.isPrimary() {
+		complete, _ := t.image.newestComplete()
+		notes[v1alpha1.ForcedFailoverAnnotation] = encode(forcedFailover{
+			At: time.Now().UTC().Truncate(time.Second), ImageID: t.image.ID, Snapshot: complete.ID, Data: t.data,
+		})
+	}
+	if t.hasVolume() || t.claimErr == nil {
+		if err := r.writeVolume(ctx, t.replica, nil, notes); err != nil {
+			return err
+		}
+	}
+	if t.claimErr == nil {
+		// Somebody else can have created the PVC since it was checked. That is no reason to leave the image behind.
+		t.claimErr = r.writeClaim(ctx, t.replica)
+	}
+	if t.recovery == nil {
+		return nil
+	}
+	return r.save(ctx, t.replica, *t.recovery)
+}
+
+// promoteByForce restarts the mirror daemons if the promotions don't end. A promotion waits for the daemon, and that
 // can wait for the dead peer without end. A new daemon opens no image without its peer. Unlike a stop, a restart leaves
 // nothing to undo if this command is interrupted.
-func (r Run) promoteByForce(ctx context.Context, copies []*replica) error {
+func (r Run) promoteByForce(ctx context.Context, takeovers []*takeover) error {
+	copies := slices.DeleteFunc(slices.Clone(takeovers), func(t *takeover) bool { return t.image.isPrimary() })
 	done := make(chan error, 1)
 	go func() {
-		done <- await(ctx, r, copies, func(c *replica) error { return r.tryForce(ctx, c) })
+		done <- await(ctx, r, copies, func(t *takeover) error { return r.tryPromotion(ctx, t) })
 	}()
 	select {
 	case err := <-done:
 		return err
-	case <-time.After(patience * r.Interval):
+	case <-time.After(patience):
 	}
 	restarted := map[string]bool{}
-	for _, c := range copies {
-		if restarted[c.rookNamespace] {
+	for _, t := range copies {
+		if restarted[t.rookNamespace] {
 			continue
 		}
-		restarted[c.rookNamespace] = true
-		site := connect.Site{Name: c.cluster.Name, Namespace: c.rookNamespace, Client: c.cluster.Client}
-		err := r.change(c, "the promotion waits, so restart rbd-mirror",
+		restarted[t.rookNamespace] = true
+		site := connect.Site{Name: t.cluster.Name, Namespace: t.rookNamespace, Client: t.cluster.Client}
+		err := r.change(t.replica, "the promotion waits, so restart rbd-mirror",
 			func() error { return site.KillRBDMirror(ctx) })
 		if err != nil {
-			r.say(c, "%v", err)
+			r.say(t, "%v", err)
 		}
 	}
 	return <-done
 }
 
-// tryForce makes one attempt. A promotion goes on in the toolbox after an interruption of this command.
-func (r Run) tryForce(ctx context.Context, c *replica) error {
-	// This comes first, so that a promotion that ends meanwhile does not count as killed.
-	inUse := c.checkUnwatched(ctx)
-	switch err := c.read(ctx); {
-	case err != nil, c.image.isPrimary():
+// tryPromotion makes one attempt. A promotion goes on in the toolbox after an interruption of this command.
+func (r Run) tryPromotion(ctx context.Context, t *takeover) error {
+	if err := t.read(ctx); err != nil || t.image.isPrimary() {
 		return err
-	case c.image.wouldStayIncomplete():
-		return cmp.Or(inUse, c.halfCopied())
 	}
-	// The rollback of an incomplete snapshot takes time.
-	err := r.change(c, "promote by force", c.mirror(connect.WithTimeout(ctx, r.Timeout), "promote", "--force"))
+	if t.image.lastCopy() != t.last {
+		// The link still works.
+		t.readPeer(ctx)
+		if err := t.plan(ctx); err != nil {
+			return err
+		}
+		r.showPlan(t)
+		if err := r.prepare(ctx, t); err != nil {
+			return err
+		}
+	}
+	if err := r.checkIdle(ctx, t); err != nil {
+		return err
+	}
+	if err := r.hideIfHalfCopied(ctx, t); err != nil {
+		return err
+	}
+	err := r.change(t.replica, "promote by force", func() error {
+		if err := t.script().PromoteByForce(ctx, t.openName(), t.last.ID, t.last.Namespace.Complete); err != nil {
+			return pendingError{err}
+		}
+		return nil
+	})
 	if err != nil {
-		return pendingError{err}
+		return err
 	}
-	return c.read(ctx)
+	return t.read(ctx)
+}
+
+// checkIdle reports a client that could still change the image. Ceph waits for rbd-mirror itself, except if the
+// snapshot that it is copying is a demotion.
+func (r Run) checkIdle(ctx context.Context, t *takeover) error {
+	if t.image.newest().isOrphan() {
+		// An earlier promotion can still run.
+		if err := t.checkUnwatched(ctx); err != nil {
+			return err
+		}
+	}
+	if t.recovery == nil || r.DryRun {
+		return nil
+	}
+	watchers, err := t.watchers(ctx)
+	if err == nil && len(watchers) > 0 {
+		return pending("rbd-mirror or another client in %s still has its image open", t.cluster.Name)
+	}
+	return err
+}
+
+// hideIfHalfCopied also undoes what was prepared for a copy that has been completed since.
+func (r Run) hideIfHalfCopied(ctx context.Context, t *takeover) error {
+	if t.recovery != nil {
+		return r.hide(ctx, t.replica)
+	}
+	leftover, err := t.info(ctx, t.pool+"/"+t.savedName())
+	if err != nil || !leftover.exists() && !t.isHidden {
+		return err
+	}
+	return r.endRecovery(ctx, t.replica)
+}
+
+// finish makes a primary image usable.
+func (r Run) finish(ctx context.Context, t *takeover) error {
+	if err := t.read(ctx); err != nil {
+		return err
+	}
+	if slices.Contains(t.image.Features, "non-primary") {
+		// The promotion can still run.
+		if err := t.checkUnwatched(ctx); err != nil {
+			return err
+		}
+		err := r.change(t.replica, "finish an interrupted promotion",
+			func() error { return t.script().EndPromotion(ctx, t.openName()) })
+		if err != nil {
+			return err
+		}
+	}
+	if earlier := t.lastForcedFailover(); t.isHidden && earlier != nil && t.data.Time.IsZero() {
+		// An interrupted run has promoted it.
+		t.data = earlier.Data
+		r.showPlan(t)
+	}
+	if err := r.restore(ctx, t.replica); err != nil {
+		return err
+	}
+	if !r.DryRun {
+		r.say(t, "primary in %s", t.cluster.Name)
+	}
+	return errors.Join(r.ensureSchedule(ctx, t.replica, t.interval()), t.claimErr)
 }

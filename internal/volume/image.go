@@ -14,13 +14,10 @@ import (
 // value is an image that does not exist.
 type image struct {
 	// ID changes with a resync.
-	ID       string   `json:"id"`
-	Size     int64    `json:"size"`
-	Features []string `json:"features"`
-	Parent   *struct {
-		Pool  string `json:"pool"`
-		Image string `json:"image"`
-	} `json:"parent"`
+	ID        string   `json:"id"`
+	Size      int64    `json:"size"`
+	Features  []string `json:"features"`
+	Parent    *parent  `json:"parent"`
 	Mirroring struct {
 		Mode     string `json:"mode"`
 		State    string `json:"state"`
@@ -30,13 +27,26 @@ type image struct {
 
 	// snapshots are the mirror snapshots, the newest last.
 	snapshots []snapshot
-	report    report
+	// userSnapshots are the IDs of the snapshots that rbd snap create has made.
+	userSnapshots []uint64
+	report        report
+}
+
+// parent is the image of which another one is a clone.
+type parent struct {
+	Pool  string `json:"pool"`
+	Image string `json:"image"`
 }
 
 // report is what the mirror daemon of the same cluster last said about an image. It does so every 30 s.
 type report struct {
 	State       string `json:"state"`
 	Description string `json:"description"`
+	// LastUpdate is in UTC, and has the format time.DateTime.
+	LastUpdate string `json:"last_update"`
+	// Peers has what the daemons of other clusters have written into this one, and Site the name of such a cluster.
+	Peers []report `json:"peer_sites"`
+	Site  string   `json:"site_name"`
 }
 
 // The states of a report.
@@ -62,6 +72,8 @@ type statistics struct {
 	// DataTime is when the primary took the snapshot of the newest complete copy, in seconds since 1970.
 	DataTime int64 `json:"local_snapshot_timestamp"`
 	Percent  int   `json:"syncing_percent"`
+	// State is idle between two copies.
+	State string `json:"replay_state"`
 }
 
 func (r report) statistics() (s statistics) {
@@ -73,9 +85,13 @@ func (r report) statistics() (s statistics) {
 
 func (r report) isSplit() bool { return strings.Contains(r.Description, "split-brain") }
 
+// isDown returns whether the daemon that wrote the report has lost its connection to this cluster.
+func (r report) isDown() bool { return strings.HasPrefix(r.State, "down+") }
+
 type snapshot struct {
 	ID        uint64 `json:"id"`
 	Name      string `json:"name"`
+	Size      int64  `json:"size"`
 	Timestamp string `json:"timestamp"`
 	Namespace struct {
 		Type     string `json:"type"`
@@ -116,7 +132,8 @@ func (i image) newest() snapshot {
 	return i.snapshots[len(i.snapshots)-1]
 }
 
-// newestComplete returns the snapshot whose data an image that is not primary has after a promotion.
+// newestComplete returns the snapshot that stands for the newest data that an image has received in full. Reading the
+// snapshot doesn't return that data: see planRecovery.
 func (i image) newestComplete() (snapshot, bool) {
 	for _, s := range slices.Backward(i.snapshots) {
 		if s.isCompleteCopy() || s.isOwnDemotion() {
@@ -126,15 +143,20 @@ func (i image) newestComplete() (snapshot, bool) {
 	return snapshot{}, false
 }
 
-// wouldStayIncomplete returns whether a forced promotion would keep a half-copied snapshot. Ceph only rolls one back if
-// it is the newest, and no demotion (read in can_create_primary_snapshot of Ceph 20.2.4).
-func (i image) wouldStayIncomplete() bool {
+// lastCopy returns the newest snapshot that isn't an orphan.
+func (i image) lastCopy() snapshot {
 	for _, s := range slices.Backward(i.snapshots) {
 		if !s.isOrphan() {
-			return !s.isOwn() && !s.Namespace.Complete && (i.newest().isOrphan() || s.Namespace.State == "demoted")
+			return s
 		}
 	}
-	return false
+	return snapshot{}
+}
+
+// isHalfCopied returns whether a copy has begun and not ended, so that the image is a mix of two snapshots.
+func (i image) isHalfCopied() bool {
+	last := i.lastCopy()
+	return last.Name != "" && !last.isOwn() && !last.Namespace.Complete
 }
 
 // hasReceived returns whether the image has the data of a snapshot of its peer, or newer data.
@@ -159,7 +181,21 @@ func (t DataTime) String() string {
 	return text
 }
 
-// dataTime returns the time of the newest complete copy, or nil if there is none. peer is zero if it cannot be read.
+// reportRefresh is longer than the 10 s after which rbd-mirror renews the text of a report.
+const reportRefresh = 15 * time.Second
+
+// isReportCurrent returns whether the report was written after the newest complete copy had ended. An older one has
+// the time of an earlier copy.
+func (i image) isReportCurrent() bool {
+	written, _ := time.Parse(time.DateTime, i.report.LastUpdate)
+	began := parseTime(i.lastCopy().Timestamp)
+	if i.isHalfCopied() {
+		return written.After(began)
+	}
+	return i.report.statistics().State == "idle" && written.After(began.Add(reportRefresh))
+}
+
+// dataTime returns the time of the newest complete copy, or nil if there is none. peer is zero if it can't be read.
 // The snapshot of a copy has the time at which the copy began, so that comes last.
 func (i image) dataTime(peer image) *DataTime {
 	s, exists := i.newestComplete()
@@ -171,7 +207,7 @@ func (i image) dataTime(peer image) *DataTime {
 		return &DataTime{Time: parseTime(s.Timestamp)}
 	case original >= 0:
 		return &DataTime{Time: parseTime(peer.snapshots[original].Timestamp)}
-	case reported > 0:
+	case reported > 0 && i.isReportCurrent():
 		return &DataTime{Time: time.Unix(reported, 0).UTC()}
 	}
 	return &DataTime{Time: parseTime(s.Timestamp), IsUpperBound: true}

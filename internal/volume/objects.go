@@ -23,11 +23,11 @@ const (
 	secretNamespaceParameter = "csi.storage.k8s.io/node-stage-secret-namespace"
 )
 
-// classFor returns the StorageClass that says how the peer maps images of the pool. chosen can be empty.
-func classFor(classes []storagev1.StorageClass, source *replica, chosen string) (storagev1.StorageClass, error) {
+// classFor returns the StorageClass that says how the cluster maps images of the pool. chosen can be empty.
+func (i *inventory) classFor(source *replica, chosen string) (storagev1.StorageClass, error) {
 	var fitting []storagev1.StorageClass
 	var names []string
-	for _, class := range classes {
+	for _, class := range i.classes {
 		p := class.Parameters
 		if !strings.HasSuffix(class.Provisioner, rbdDriver) || p["pool"] != source.pool ||
 			p[secretNameParameter] == "" {
@@ -41,11 +41,12 @@ func classFor(classes []storagev1.StorageClass, source *replica, chosen string) 
 	}
 	switch {
 	case len(fitting) == 0:
-		return storagev1.StorageClass{}, refuse("the peer has no StorageClass for pool %s: create one, because it "+
-			"names the driver and the Secret there", source.pool)
+		return storagev1.StorageClass{}, refuse("%s has no StorageClass for pool %s: create one, because it "+
+			"names the driver and the Secret there", i.Name, source.pool)
 	case len(fitting) > 1 || chosen != "":
-		return storagev1.StorageClass{}, refuse("choose a StorageClass of the peer with --storage-class: %s",
-			strings.Join(names, ", "))
+		return storagev1.StorageClass{}, refuse("the StorageClasses for pool %s in %s are %s. Choose one with "+
+			"volume protect --storage-class, or create one named %s",
+			source.pool, i.Name, strings.Join(names, ", "), cmp.Or(chosen, source.pv.Spec.StorageClassName))
 	}
 	return fitting[0], nil
 }
@@ -66,7 +67,10 @@ func peerVolume(source *replica, class storagev1.StorageClass) *corev1.Persisten
 	expand := strings.NewReplacer("${pv.name}", source.pv.Name, "${pvc.name}", source.claim.Name,
 		"${pvc.namespace}", source.claim.Namespace).Replace
 	return &corev1.PersistentVolume{
-		ObjectMeta: metav1.ObjectMeta{Name: source.pv.Name},
+		ObjectMeta: metav1.ObjectMeta{
+			Name:        source.pv.Name,
+			Annotations: map[string]string{v1alpha1.SnapshotIntervalAnnotation: source.interval().String()},
+		},
 		Spec: corev1.PersistentVolumeSpec{
 			Capacity: spec.Capacity, AccessModes: spec.AccessModes, VolumeMode: spec.VolumeMode,
 			MountOptions: spec.MountOptions, StorageClassName: class.Name,
@@ -91,6 +95,24 @@ func referenceTo(claim *corev1.PersistentVolumeClaim) *corev1.ObjectReference {
 	}
 }
 
+// formerClaim returns a PVC like the one that a PersistentVolume has or had. It has the name of the PersistentVolume
+// and no namespace if nothing is known about that PVC.
+func formerClaim(pv *corev1.PersistentVolume) *corev1.PersistentVolumeClaim {
+	record, _ := claimRecordOf(pv)
+	meta := metav1.ObjectMeta{Namespace: record.Namespace, Name: cmp.Or(record.Name, pv.Name), Labels: record.Labels}
+	if ref := pv.Spec.ClaimRef; ref != nil {
+		meta.Namespace, meta.Name = ref.Namespace, ref.Name
+	}
+	return &corev1.PersistentVolumeClaim{
+		ObjectMeta: meta,
+		Spec: corev1.PersistentVolumeClaimSpec{
+			AccessModes: pv.Spec.AccessModes, VolumeMode: pv.Spec.VolumeMode,
+			VolumeName: pv.Name, StorageClassName: new(pv.Spec.StorageClassName),
+			Resources: corev1.VolumeResourceRequirements{Requests: pv.Spec.Capacity},
+		},
+	}
+}
+
 // peerClaim has the labels of the source, so that the same selector finds it after a disaster.
 func peerClaim(source *replica, pv *corev1.PersistentVolume) *corev1.PersistentVolumeClaim {
 	claim := source.claim
@@ -99,35 +121,123 @@ func peerClaim(source *replica, pv *corev1.PersistentVolume) *corev1.PersistentV
 		*claim.Spec.Resources.Requests.Storage(), *source.pv.Spec.Capacity.Storage(),
 	},
 		func(a, b resource.Quantity) int { return a.Cmp(b) })
-	return &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Namespace: claim.Namespace, Name: claim.Name, Labels: claim.Labels},
-		Spec: corev1.PersistentVolumeClaimSpec{
-			AccessModes: claim.Spec.AccessModes, VolumeMode: claim.Spec.VolumeMode,
-			VolumeName: pv.Name, StorageClassName: new(pv.Spec.StorageClassName),
-			Resources: corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: size}},
-		},
-	}
+	built := formerClaim(pv)
+	built.ObjectMeta = metav1.ObjectMeta{Namespace: claim.Namespace, Name: claim.Name, Labels: claim.Labels}
+	built.Spec.AccessModes = claim.Spec.AccessModes
+	built.Spec.Resources.Requests = corev1.ResourceList{corev1.ResourceStorage: size}
+	return built
 }
 
 func isStored(object client.Object) bool { return object.GetResourceVersion() != "" }
 
-// writeVolume creates or corrects the PersistentVolume. With the reclaim policy Delete, the deletion of the claim would
-// delete the primary image, and the mirror daemon of the peer would then delete its copy.
-func (r Run) writeVolume(ctx context.Context, c *replica, capacity corev1.ResourceList, interval string) error {
+// complete builds the objects that one cluster lacks from those of the other one, without writing them. class names
+// the StorageClass for a new PersistentVolume, and can be empty.
+func (p pair) complete(class string) error {
+	source := *p.from
+	if !p.from.hasVolume() && p.to.hasVolume() {
+		source = *p.to
+	}
+	for _, c := range p.sides() {
+		if c.cluster.Err == nil {
+			if err := c.completeFrom(&source, class); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (c *replica) completeFrom(source *replica, chosen string) (err error) {
+	if c.hasVolume() {
+		if !c.hasClaim() && (source.hasClaim() || c.claim.Namespace == "") {
+			c.claim = peerClaim(source, c.pv)
+		}
+		return nil
+	}
+	class, err := c.cluster.classFor(source, chosen)
+	if err != nil {
+		return err
+	}
+	c.pv = peerVolume(source, class)
+	c.claim = peerClaim(source, c.pv)
+	// Any other PVC of this name has another volume, or is about to get one.
+	stored := c.cluster.claims[client.ObjectKeyFromObject(c.claim)]
+	if stored != nil && stored.Spec.VolumeName == c.pv.Name {
+		c.claim = stored
+	}
+	c.location, err = locate(c.pv)
+	return err
+}
+
+// checkClaimName refuses a volume if its objects can't have their names.
+func (c *replica) checkClaimName() error {
+	hasName := func(pv corev1.PersistentVolume) bool { return pv.Name == c.pv.Name }
+	stored := c.cluster.claims[client.ObjectKeyFromObject(c.claim)]
+	switch {
+	case !c.hasVolume() && slices.ContainsFunc(c.cluster.volumes, hasName):
+		return refuse("PersistentVolume %s in %s is for other data: rename or remove it there",
+			c.pv.Name, c.cluster.Name)
+	case c.claim.Namespace == "":
+		return refuse("PersistentVolume %s in %s doesn't name a PVC: set its spec.claimRef", c.pv.Name, c.cluster.Name)
+	case stored != nil && stored.DeletionTimestamp != nil:
+		return refuse("its PVC in %s is being deleted: run this command again when it is gone", c.cluster.Name)
+	case stored != nil && !c.hasClaim():
+		return refuse("the PVC of this name in %s is for other data, and not for PersistentVolume %s. To bind the "+
+			"mirrored volume, save what you need from that PVC, delete it, and run this command again",
+			c.cluster.Name, c.pv.Name)
+	}
+	return nil
+}
+
+// checkClaimable refuses a volume that a pod couldn't get through its PVC, even after writeObjects.
+func (c *replica) checkClaimable(ctx context.Context) error {
+	if err := c.checkClaimName(); err != nil || c.hasClaim() {
+		return err
+	}
+	// This finds a missing namespace, a quota and a policy.
+	if err := c.cluster.Client.Create(ctx, c.claim.DeepCopy(), client.DryRunAll); err != nil {
+		return refuse("%s would not accept the PVC: %w", c.cluster.Name, err)
+	}
+	return nil
+}
+
+// checkOneVolumePerClaim refuses a volume whose PVC is missing if another volume wants a PVC of the same name. That
+// happens if a PVC was deleted, created again and protected again.
+func (c *replica) checkOneVolumePerClaim(others []*replica) error {
+	for _, other := range others {
+		isRival := other != c && client.ObjectKeyFromObject(other.claim) == client.ObjectKeyFromObject(c.claim)
+		if isRival && !c.hasClaim() {
+			return refuse("PersistentVolumes %s and %s in %s are both protected for this PVC, and %[1]s isn't bound. "+
+				"Give it another name in spec.claimRef in both clusters, or end its protection (docs/failover.md)",
+				c.pv.Name, other.pv.Name, c.cluster.Name)
+		}
+	}
+	return nil
+}
+
+// writeVolume creates or corrects the PersistentVolume, and adds the annotations. With the reclaim policy Delete, the
+// deletion of the PVC would delete the primary image, and the mirror daemon of the peer would then delete its copy.
+func (r Run) writeVolume(ctx context.Context, c *replica, size corev1.ResourceList, notes map[string]string) error {
 	before := c.pv.DeepCopy()
 	c.pv.Spec.PersistentVolumeReclaimPolicy = corev1.PersistentVolumeReclaimRetain
-	if capacity.Storage().Cmp(*c.pv.Spec.Capacity.Storage()) > 0 {
-		c.pv.Spec.Capacity = capacity
+	if size.Storage().Cmp(*c.pv.Spec.Capacity.Storage()) > 0 {
+		c.pv.Spec.Capacity = size
 	}
-	metav1.SetMetaDataAnnotation(&c.pv.ObjectMeta, v1alpha1.SnapshotIntervalAnnotation, interval)
-	if !isStored(c.claim) {
-		// The UID of a deleted claim would keep the volume from binding to the new one.
-		c.pv.Spec.ClaimRef = referenceTo(c.claim)
+	for key, value := range notes {
+		metav1.SetMetaDataAnnotation(&c.pv.ObjectMeta, key, value)
+	}
+	if c.claim.Namespace != "" {
+		metav1.SetMetaDataAnnotation(&c.pv.ObjectMeta, v1alpha1.ClaimAnnotation,
+			encode(claimRecord{c.claim.Namespace, c.claim.Name, c.claim.Labels}))
+		// The UID of a deleted PVC would keep the volume from binding to a new one.
+		if ref := c.pv.Spec.ClaimRef; ref == nil || ref.UID != "" && ref.UID != c.claim.UID {
+			c.pv.Spec.ClaimRef = referenceTo(c.claim)
+		}
 	}
 	owner := client.FieldOwner(v1alpha1.Manager)
 	what := fmt.Sprintf("PersistentVolume %s (%s, reclaim policy Retain)", c.pv.Name, c.pv.Spec.Capacity.Storage())
 	switch {
-	case !isStored(c.pv):
+	case !c.hasVolume():
 		return r.change(c, "create "+what, func() error { return c.cluster.Client.Create(ctx, c.pv, owner) })
 	case equality.Semantic.DeepEqual(before, c.pv):
 		return nil
@@ -135,4 +245,22 @@ func (r Run) writeVolume(ctx context.Context, c *replica, capacity corev1.Resour
 	return r.change(c, "update "+what, func() error {
 		return c.cluster.Client.Patch(ctx, c.pv, client.MergeFrom(before), owner)
 	})
+}
+
+// writeClaim creates the PVC if it is missing.
+func (r Run) writeClaim(ctx context.Context, c *replica) error {
+	if c.hasClaim() {
+		return nil
+	}
+	return r.change(c, "create the PVC", func() error {
+		return c.cluster.Client.Create(ctx, c.claim, client.FieldOwner(v1alpha1.Manager))
+	})
+}
+
+// writeObjects gives the receiving cluster a PersistentVolume with the size of the source and the interval, and a PVC.
+func (r Run) writeObjects(ctx context.Context, p pair, every interval) error {
+	if err := r.writeVolume(ctx, p.to, p.from.pv.Spec.Capacity, every.annotation()); err != nil {
+		return err
+	}
+	return r.writeClaim(ctx, p.to)
 }

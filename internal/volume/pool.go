@@ -28,10 +28,24 @@ func (p mirrorPool) lists(other mirrorPool) bool {
 	return slices.ContainsFunc(p.Peers, func(peer mirrorPeer) bool { return peer.Site == other.Site })
 }
 
-// readPool returns the pool of the image. It refuses one that does not mirror single images, or whose peers only have
-// the wrong direction.
-func (c *replica) readPool(ctx context.Context, wrongDirection string) (pool mirrorPool, err error) {
-	if err := c.query(ctx, &pool, "mirror", "pool", "info", c.pool); err != nil {
+func (p mirrorPool) isMirrored() bool { return p.Mode == "image" || p.Mode == "pool" }
+
+// poolInfo returns the pool of the image. A pool that doesn't exist isn't mirrored.
+func (c *replica) poolInfo(ctx context.Context) (mirrorPool, error) {
+	return once(c, "info of "+c.pool, func() (pool mirrorPool, err error) {
+		err = c.query(ctx, &pool, "mirror", "pool", "info", c.pool)
+		if hasExitCode(err, notFound) {
+			return mirrorPool{Mode: "disabled"}, nil
+		}
+		return pool, err
+	})
+}
+
+// readPool is poolInfo, but refuses a pool that does not mirror single images, or whose peers only have the wrong
+// direction.
+func (c *replica) readPool(ctx context.Context, wrongDirection string) (mirrorPool, error) {
+	pool, err := c.poolInfo(ctx)
+	if err != nil {
 		return pool, err
 	}
 	if pool.Mode != "image" {

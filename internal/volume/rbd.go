@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"k8s.io/client-go/util/exec"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 // The exit codes of rbd are error numbers of Linux.
@@ -27,6 +29,21 @@ func (c *replica) rbd(ctx context.Context, args ...string) ([]byte, error) {
 	return c.cluster.Toolbox(c.rookNamespace)(ctx, nil, append([]string{"env", "TZ=UTC", "rbd"}, args...)...)
 }
 
+// script returns the pool of the image, for the operations that rbd lacks.
+func (c *replica) script() rbd.Pool {
+	return rbd.Pool{Name: c.pool, Toolbox: c.cluster.Toolbox(c.rookNamespace)}
+}
+
+// openName returns the name under which the image can be opened now.
+func (c *replica) openName() string {
+	if c.isHidden {
+		return c.hiddenName()
+	}
+	return c.imageName
+}
+
+func (c *replica) openSpec() string { return c.pool + "/" + c.openName() }
+
 // command returns the function that runs rbd, for Run.change.
 func (c *replica) command(ctx context.Context, args ...string) func() error {
 	return func() error {
@@ -37,13 +54,13 @@ func (c *replica) command(ctx context.Context, args ...string) func() error {
 
 // mirror is command for a subcommand of rbd mirror image.
 func (c *replica) mirror(ctx context.Context, verb string, args ...string) func() error {
-	return c.command(ctx, append([]string{"mirror", "image", verb, c.spec()}, args...)...)
+	return c.command(ctx, append([]string{"mirror", "image", verb, c.openSpec()}, args...)...)
 }
 
 func (c *replica) query(ctx context.Context, into any, args ...string) error {
 	out, err := c.rbd(ctx, append(args, "--format=json")...)
 	if err != nil {
-		return fmt.Errorf("ask Ceph in %s: %w", c.cluster.Name, err)
+		return c.cluster.unreadable("ask Ceph", err)
 	}
 	if err := json.Unmarshal(out, into); err != nil {
 		return fmt.Errorf("decode the output of rbd %s in %s: %w", strings.Join(args, " "), c.cluster.Name, err)
@@ -59,15 +76,22 @@ func (c *replica) info(ctx context.Context, spec string) (i image, err error) {
 	return i, nil
 }
 
-// read reads the image again.
+// read reads the image again. It also finds one that a forced failover has hidden.
 func (c *replica) read(ctx context.Context) error {
 	i, err := c.info(ctx, c.spec())
+	c.isHidden = false
+	if err == nil && !i.exists() {
+		i, err = c.info(ctx, c.pool+"/"+c.hiddenName())
+		if c.isHidden = i.isMirrored(); !c.isHidden {
+			i = image{}
+		}
+	}
 	if i.isMirrored() {
 		i, err = c.withProgress(ctx, i)
 	}
 	if err != nil && i.exists() {
 		// In a resync, the mirror daemon can remove the image between two commands.
-		if now, again := c.info(ctx, c.spec()); again == nil && (now.ID != i.ID || !now.isMirrored()) {
+		if now, again := c.info(ctx, c.openSpec()); again == nil && (now.ID != i.ID || !now.isMirrored()) {
 			i, err = now, nil
 		}
 	}
@@ -78,10 +102,18 @@ func (c *replica) read(ctx context.Context) error {
 // withProgress returns the image with its current snapshots and report.
 func (c *replica) withProgress(ctx context.Context, i image) (image, error) {
 	var snapshots []snapshot
-	if err := c.query(ctx, &snapshots, "snap", "ls", "--all", c.spec()); err != nil {
+	if err := c.query(ctx, &snapshots, "snap", "ls", "--all", c.openSpec()); err != nil {
 		return i, err
 	}
-	i.snapshots = slices.DeleteFunc(snapshots, func(s snapshot) bool { return s.Namespace.Type != "mirror" })
+	i.snapshots, i.userSnapshots = nil, nil
+	for _, s := range snapshots {
+		switch s.Namespace.Type {
+		case "mirror":
+			i.snapshots = append(i.snapshots, s)
+		case "user":
+			i.userSnapshots = append(i.userSnapshots, s.ID)
+		}
+	}
 	if len(i.snapshots) > 0 {
 		// Ceph derives it in the same way.
 		i.Mirroring.Primary = i.newest().Namespace.State == "primary"
@@ -90,8 +122,13 @@ func (c *replica) withProgress(ctx context.Context, i image) (image, error) {
 	if i.isPrimary() {
 		return i, nil
 	}
-	err := c.query(ctx, &i.report, "mirror", "image", "status", c.spec())
+	err := c.query(ctx, &i.report, "mirror", "image", "status", c.openSpec())
 	return i, err
+}
+
+// readReport reads the report of an image. read omits it for a primary one, where it rarely matters.
+func (c *replica) readReport(ctx context.Context) (r report, err error) {
+	return r, c.query(ctx, &r, "mirror", "image", "status", c.openSpec())
 }
 
 // readProgress is read for an image that stays mirrored. It needs one command less.
@@ -104,7 +141,8 @@ func (c *replica) readProgress(ctx context.Context) (err error) {
 func (c *replica) checkMirrored() error {
 	switch {
 	case !c.image.exists():
-		return refuse("%s has no image %s", c.cluster.Name, c.spec())
+		return refuse("%s has no image %s. If it was deleted recently, it may still be in the trash "+
+			"(docs/failover.md#recover-a-deleted-image)", c.cluster.Name, c.spec())
 	case !c.image.isMirrored():
 		return refuse("its image in %s is not mirrored: run volume protect", c.cluster.Name)
 	case c.image.Mirroring.Mode != "snapshot":
@@ -113,16 +151,11 @@ func (c *replica) checkMirrored() error {
 	return nil
 }
 
-// checkWritable refuses a primary image that still has the feature which a promotion removes at its end.
+// checkWritable refuses a primary image whose promotion hasn't ended. Ceph removes the feature non-primary last.
 func (c *replica) checkWritable() error {
-	if slices.Contains(c.image.Features, "non-primary") {
-		return refuse("its promotion in %s has not ended, so clients cannot write. If that lasts, copy image %s with "+
-			"rbd cp, and give the application the copy", c.cluster.Name, c.spec())
+	if c.isHidden || slices.Contains(c.image.Features, "non-primary") {
+		return refuse("its promotion in %[1]s hasn't finished, so it can't be mounted. To finish it, run volume "+
+			"failover with --force and with %[1]s as the second context", c.cluster.Name)
 	}
 	return nil
-}
-
-// notYet returns a pendingError with the report of the mirror daemon.
-func (c *replica) notYet(what string) error {
-	return pending("%s %s, and its rbd-mirror reports %s", c.cluster.Name, what, c.image.report)
 }

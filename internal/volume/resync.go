@@ -1,55 +1,76 @@
 package volume
 
 import (
-	"cmp"
 	"context"
-	"fmt"
+	"errors"
 	"slices"
+	"sync"
+	"time"
 
 	"k8s.io/apimachinery/pkg/api/resource"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/connect"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 // Resync discards the images in one cluster after a split-brain, and waits until it has copied those of the other one.
-// It discards no image that follows its primary. With keepCopy, it first copies each into one that is not mirrored.
-func (r Run) Resync(ctx context.Context, kept, discarded Cluster, keepCopy bool) error {
-	pairs, err := r.pairs(ctx, kept, discarded)
+// It discards no image that follows its primary. Ceph keeps a discarded image in the trash for the delete delay, and
+// without such a delay Resync refuses unless isPermanent is true.
+func (r Run) Resync(ctx context.Context, kept, discarded Cluster, isPermanent bool) error {
+	pairs, _, err := r.protectedPairs(ctx, kept, discarded)
 	if err != nil {
+		return err
+	}
+	return r.locked(ctx, bothSides(pairs), func(ctx context.Context, r Run) error {
+		return r.resync(ctx, pairs, isPermanent)
+	})
+}
+
+func (r Run) resync(ctx context.Context, pairs []pair, isPermanent bool) error {
+	kept := pairs[0].from.cluster.Name
+	if err := all(pairs, func(p pair) error { return r.openPair(ctx, p) }); err != nil {
 		return err
 	}
 	pairs = slices.DeleteFunc(pairs, func(p pair) bool {
 		if !p.from.image.isPrimary() {
-			r.say(p, "skipped: it is not primary in %s", kept.Name)
+			r.say(p, "skipped: it is not primary in %s", kept)
 		}
 		return !p.from.image.isPrimary()
 	})
 	if len(pairs) == 0 {
-		return refuse("these volumes are not primary in %s, so nothing is discarded: run volume status", kept.Name)
+		return refuse("these volumes are not primary in %s, so nothing is discarded: run volume status", kept)
 	}
-	var diverged []pair
-	oldIDs := map[string]string{}
-	for _, p := range pairs {
-		if p.hasDiverged() {
-			diverged = append(diverged, p)
-			oldIDs[p.name()] = p.to.image.ID
-		}
+	err := all(pairs, func(p pair) error {
+		return errors.Join(p.from.checkMirrored(), p.from.checkWritable(), p.checkPools(ctx))
+	})
+	if err != nil {
+		return err
 	}
-	if err := r.discard(ctx, diverged, keepCopy); err != nil {
+	diverged := slices.DeleteFunc(slices.Clone(pairs), func(p pair) bool { return !p.hasDiverged() })
+	oldIDs := map[*replica]string{}
+	for _, p := range diverged {
+		oldIDs[p.to] = p.to.image.ID
+	}
+	if err := r.discard(ctx, diverged, isPermanent); err != nil {
 		return err
 	}
 	if r.DryRun {
 		return nil
 	}
-	return await(ctx, r, pairs, func(p pair) error {
+	// The oldest snapshot is copied first, and can be as old as the failover.
+	if err := all(pairs, func(p pair) error { return r.takeSnapshot(ctx, p.from) }); err != nil {
+		return err
+	}
+	return r.awaitCopies(ctx, pairs, func(p pair) error {
 		if err := p.to.read(ctx); err != nil {
 			return err
 		}
 		// The report can still be that of the old image, and would stop a failover.
-		if i := p.to.image; i.ID == oldIDs[p.name()] || !i.hasReceived(0) || i.report.State != replaying {
-			return p.to.notYet("has not confirmed a complete copy")
+		if i := p.to.image; i.ID == oldIDs[p.to] || !p.hasArrived() || i.report.State != replaying {
+			return p.notYet(ctx, "hasn't confirmed a complete copy")
 		}
-		r.say(p, "protected: %s has a complete copy", discarded.Name)
+		r.say(p, "protected: %s has a complete copy", p.to.cluster.Name)
 		return nil
 	})
 }
@@ -66,7 +87,7 @@ func (p pair) hasDiverged() bool {
 	return p.to.image.report.isSplit() || newest.isOrphan() || newest.isOwn() && !isHandedOver
 }
 
-// checkStillPrimary reads the kept image again, because a question or a copy can take long.
+// checkStillPrimary reads the kept image again, because the question can take long.
 func (p pair) checkStillPrimary(ctx context.Context) error {
 	id := p.from.image.ID
 	if err := p.from.read(ctx); err != nil {
@@ -78,49 +99,132 @@ func (p pair) checkStillPrimary(ctx context.Context) error {
 	return nil
 }
 
-func (r Run) discard(ctx context.Context, pairs []pair, keepCopy bool) error {
-	var copies []*replica
-	for _, p := range pairs {
-		copies = append(copies, p.to)
+// replacement is what a resync does to the pool of one image.
+type replacement struct {
+	delay rbd.DeleteDelay
+	// old is the image that is discarded, and needed the size of the one that replaces it, in bytes.
+	old    rbd.Space
+	needed int64
+}
+
+func (p pair) readReplacement(ctx context.Context) (r replacement, err error) {
+	if r.delay, err = p.to.script().DeleteDelay(ctx, p.to.openName()); err != nil {
+		return r, p.to.cluster.unreadable("read "+rbd.DeleteDelayOption, err)
 	}
-	if len(copies) == 0 {
+	if r.old, err = p.to.script().Space(ctx, p.to.openName()); err != nil {
+		return r, p.to.cluster.unreadable("read the free space", err)
+	}
+	kept, err := p.from.script().Space(ctx, p.from.openName())
+	r.needed = kept.Used
+	return r, p.from.cluster.unreadable("read the size of the image", err)
+}
+
+// checkSpace refuses replacements that would use more than nine tenths of the free space of a pool. A full pool
+// blocks the writes to all of its volumes, and those need room meanwhile.
+func checkSpace(cluster string, replacements map[pair]replacement) error {
+	needed, available := map[[2]string]int64{}, map[[2]string]int64{}
+	for p, r := range replacements {
+		pool := [2]string{p.to.rookNamespace, r.old.DataPool}
+		needed[pool] += r.needed
+		if r.delay.Seconds == 0 {
+			needed[pool] -= r.old.Used
+		}
+		available[pool] = r.old.Available
+	}
+	for pool, size := range needed {
+		if size > available[pool]/10*9 {
+			return refuse("the new copies need %s in pool %s in %s, which has only %s free. Nothing was discarded. "+
+				"Add capacity, or select fewer volumes (docs/disaster.md#if-the-pool-is-too-small)",
+				formatBytes(size), pool[1], cluster, formatBytes(available[pool]))
+		}
+	}
+	return nil
+}
+
+// formatBytes rounds up to whole MiB.
+func formatBytes(size int64) string {
+	const mebibyte = 1 << 20
+	return resource.NewQuantity((size+mebibyte-1)/mebibyte*mebibyte, resource.BinarySI).String()
+}
+
+// tookOver returns when a forced failover made the receiving image primary, unless one did so for the other image
+// later.
+func (p pair) tookOver() (time.Time, bool) {
+	own, other := p.to.lastForcedFailover(), p.from.lastForcedFailover()
+	if own == nil || other != nil && other.At.After(own.At) {
+		return time.Time{}, false
+	}
+	return own.At, true
+}
+
+// confirmDiscard shows what is lost, and asks.
+func (r Run) confirmDiscard(ctx context.Context, pairs []pair, isPermanent bool) error {
+	cluster := pairs[0].to.cluster.Name
+	replacements := map[pair]replacement{}
+	var storing sync.Mutex
+	err := all(pairs, func(p pair) error {
+		found, err := p.readReplacement(connect.WithTimeout(ctx, r.Timeout))
+		if err == nil && found.delay.Seconds == 0 && !isPermanent {
+			return refuse("Ceph in %s would delete its image at once, because %s is 0 for pool %s. Set a delay "+
+				"(docs/failover.md#recover-a-deleted-image), or add --permanently", cluster, rbd.DeleteDelayOption,
+				p.to.pool)
+		}
+		storing.Lock()
+		defer storing.Unlock()
+		replacements[p] = found
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	if err := checkSpace(cluster, replacements); err != nil {
+		return err
+	}
+	for _, p := range pairs {
+		if at, tookOver := p.tookOver(); tookOver {
+			r.say(p, "warning: %s took it over by force at %s, so it probably has the newer data. Check --discard",
+				cluster, at.Format(time.RFC3339))
+		}
+		fate := "It can't be recovered"
+		if delay := replacements[p].delay.Duration(); delay > 0 {
+			fate = "You can recover it from the trash until " + time.Now().Add(delay).UTC().Format(time.RFC3339)
+		}
+		r.say(p, "%s discards its image %s (ID %s), with all writes that never reached %s. %s",
+			cluster, p.to.spec(), p.to.image.ID, p.from.cluster.Name, fate)
+	}
+	if r.DryRun {
 		return nil
 	}
-	if err := all(copies, func(c *replica) error { return c.checkReceives(ctx) }); err != nil {
+	return r.Confirm("Discard these images in " + cluster + "?")
+}
+
+func (r Run) discard(ctx context.Context, pairs []pair, isPermanent bool) error {
+	if len(pairs) == 0 {
+		return nil
+	}
+	if err := r.checkUnused(ctx, destinations(pairs)); err != nil {
 		return err
 	}
-	if err := r.checkUnused(ctx, copies); err != nil {
+	if err := r.confirmDiscard(ctx, pairs, isPermanent); err != nil {
 		return err
 	}
-	for _, c := range copies {
-		if slices.ContainsFunc(c.image.snapshots, snapshot.isOrphan) {
-			r.say(c, "warning: it was promoted by force in %s, so this can be the newer version", c.cluster.Name)
-		}
-		r.say(c, "%s loses its image %s (%s), with its snapshots and with all writes that never reached the peer",
-			c.cluster.Name, c.spec(), resource.NewQuantity(c.image.Size, resource.BinarySI))
-	}
-	if !r.DryRun {
-		if err := r.Confirm("Discard these images in " + copies[0].cluster.Name + "?"); err != nil {
-			return err
-		}
-		// The answer can have taken long.
-		if err := r.checkUnused(ctx, copies); err != nil {
-			return err
-		}
+	// The answer can have taken long.
+	if err := r.checkUnused(ctx, destinations(pairs)); err != nil {
+		return err
 	}
 	return all(pairs, func(p pair) error {
 		c := p.to
 		if err := p.checkStillPrimary(ctx); err != nil {
 			return err
 		}
-		// A demoted image cannot change while it is copied.
-		if c.image.isPrimary() {
-			if err := r.change(c, "demote", c.mirror(ctx, "demote")); err != nil {
+		if c.hasVolume() {
+			notes := map[string]string{v1alpha1.DiscardedImageAnnotation: c.image.ID}
+			if err := r.writeVolume(ctx, c, nil, notes); err != nil {
 				return err
 			}
 		}
-		if keepCopy {
-			if err := cmp.Or(r.keepCopy(ctx, c), p.checkStillPrimary(ctx)); err != nil {
+		if c.image.isPrimary() {
+			if err := r.change(c, "demote", c.mirror(ctx, "demote")); err != nil {
 				return err
 			}
 		}
@@ -129,32 +233,5 @@ func (r Run) discard(ctx context.Context, pairs []pair, keepCopy bool) error {
 			return err
 		}
 		return nil
-	})
-}
-
-// keepCopy copies an image. The copy only gets its name when it is complete.
-func (r Run) keepCopy(ctx context.Context, c *replica) error {
-	if err := c.readProgress(ctx); err != nil {
-		return err
-	}
-	// The image can have been promoted, written and demoted again since an interrupted run has copied it.
-	name := fmt.Sprintf("%s-before-resync-%s-%d", c.spec(), c.image.ID, c.image.newest().ID)
-	existing, err := c.info(ctx, name)
-	if err != nil {
-		return err
-	}
-	if existing.exists() {
-		return nil
-	}
-	ctx = connect.WithTimeout(ctx, r.Timeout)
-	return r.change(c, "keep a copy as "+name, func() error {
-		partial := name + "-partial"
-		if _, err := c.rbd(ctx, "rm", "--no-progress", partial); err != nil && !hasExitCode(err, notFound) {
-			return err
-		}
-		if _, err := c.rbd(ctx, "cp", "--no-progress", c.spec(), partial); err != nil {
-			return err
-		}
-		return c.command(ctx, "rename", partial, name)()
 	})
 }

@@ -2,8 +2,11 @@ package volume
 
 import (
 	"context"
+	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
+	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 )
@@ -12,47 +15,138 @@ import (
 const DefaultInterval = "5m"
 
 // IsInterval returns whether rbd accepts the text as the interval of a schedule.
-func IsInterval(text string) bool { return intervalPattern.MatchString(text) }
+func IsInterval(text string) bool { return parseInterval(text) != 0 }
 
-var intervalPattern = regexp.MustCompile(`^[1-9][0-9]{0,4}[mhd]$`)
+// interval is the time between two mirror snapshots, in minutes. It is zero if there is no schedule.
+type interval int
+
+const (
+	hour interval = 60
+	day           = 24 * hour
+)
+
+var intervalPattern = regexp.MustCompile(`^([1-9][0-9]{0,4})([mhd])$`)
+
+// parseInterval returns zero unless the text has the form that rbd uses.
+func parseInterval(text string) interval {
+	parts := intervalPattern.FindStringSubmatch(text)
+	if parts == nil {
+		return 0
+	}
+	number, _ := strconv.Atoi(parts[1])
+	return interval(number) * map[string]interval{"m": 1, "h": hour, "d": day}[parts[2]]
+}
+
+func (i interval) String() string {
+	switch {
+	case i%day == 0:
+		return fmt.Sprintf("%dd", i/day)
+	case i%hour == 0:
+		return fmt.Sprintf("%dh", i/hour)
+	}
+	return fmt.Sprintf("%dm", int(i))
+}
+
+func (i interval) duration() time.Duration { return time.Duration(i) * time.Minute }
+
+func (i interval) annotation() map[string]string {
+	return map[string]string{v1alpha1.SnapshotIntervalAnnotation: i.String()}
+}
+
+// shortest returns the shortest interval that isn't zero, or zero.
+func shortest(intervals ...interval) interval {
+	intervals = slices.DeleteFunc(intervals, func(i interval) bool { return i == 0 })
+	if len(intervals) == 0 {
+		return 0
+	}
+	return slices.Min(intervals)
+}
 
 // schedule has the intervals of the cluster, a pool, a RADOS namespace or an image. The value - stands for all.
 type schedule struct {
-	Pool      string `json:"pool"`
-	Namespace string `json:"namespace"`
-	Image     string `json:"image"`
-	Items     []any  `json:"items"`
+	Pool      string         `json:"pool"`
+	Namespace string         `json:"namespace"`
+	Image     string         `json:"image"`
+	Items     []scheduleItem `json:"items"`
 }
 
-func (s schedule) covers(l location) bool {
-	matches := func(level, name string) bool { return level == "-" || level == name }
-	return len(s.Items) > 0 && matches(s.Pool, l.pool) && matches(s.Namespace, "") && matches(s.Image, l.imageName)
+type scheduleItem struct {
+	Interval  string `json:"interval"`
+	StartTime string `json:"start_time"`
 }
 
-func (c *replica) isScheduled(ctx context.Context) (bool, error) {
-	var schedules []schedule
-	err := c.query(ctx, &schedules, "mirror", "snapshot", "schedule", "ls", "--recursive")
-	return slices.ContainsFunc(schedules, func(s schedule) bool { return s.covers(c.location) }), err
-}
-
-// interval returns the interval that protect has stored.
-func (c *replica) interval() string {
-	if stored := c.pv.Annotations[v1alpha1.SnapshotIntervalAnnotation]; IsInterval(stored) {
-		return stored
+// scheduleFor returns the schedule that applies to an image. Ceph only uses the most specific one.
+func scheduleFor(schedules []schedule, l location) schedule {
+	for _, level := range [][3]string{
+		{l.pool, "", l.imageName}, {l.pool, "", "-"}, {l.pool, "-", "-"}, {"-", "-", "-"},
+	} {
+		for _, s := range schedules {
+			if [3]string{s.Pool, s.Namespace, s.Image} == level && len(s.Items) > 0 {
+				return s
+			}
+		}
 	}
-	return DefaultInterval
+	return schedule{}
 }
 
-// ensureSchedule adds a schedule for a primary image, unless one covers it. Ceph does not mirror schedules, so each
-// promotion needs this too.
-func (r Run) ensureSchedule(ctx context.Context, c *replica) error {
-	isScheduled, err := c.isScheduled(ctx)
+// interval returns the longest time that can pass without a snapshot, as far as one item guarantees it.
+func (s schedule) interval() (found interval) {
+	for _, item := range s.Items {
+		found = shortest(found, parseInterval(item.Interval))
+	}
+	return found
+}
+
+func (c *replica) readSchedules(ctx context.Context) (schedules []schedule, err error) {
+	return schedules, c.query(ctx, &schedules, "mirror", "snapshot", "schedule", "ls", "--recursive")
+}
+
+// schedule returns the schedule that applied to the image when the command first asked.
+func (c *replica) schedule(ctx context.Context) (schedule, error) {
+	schedules, err := once(c, "schedules", func() ([]schedule, error) { return c.readSchedules(ctx) })
+	return scheduleFor(schedules, c.location), err
+}
+
+// promisedInterval returns the interval that protect has stored, or zero.
+func (c *replica) promisedInterval() interval {
+	return parseInterval(c.pv.Annotations[v1alpha1.SnapshotIntervalAnnotation])
+}
+
+// interval returns the interval that an image should have, given the one that applies to it. That can be omitted.
+func (c *replica) interval(applied ...interval) interval {
+	if found := shortest(append(applied, c.promisedInterval())...); found != 0 {
+		return found
+	}
+	return parseInterval(DefaultInterval)
+}
+
+// ensureSchedule makes an interval apply to a primary image. Ceph doesn't mirror schedules, so each promotion needs
+// this too. It only changes the schedule of the image itself.
+func (r Run) ensureSchedule(ctx context.Context, c *replica, every interval) error {
+	current, err := c.schedule(ctx)
 	if err != nil {
 		return err
 	}
-	if isScheduled {
+	command := func(verb string, args ...string) func() error {
+		return c.command(ctx, append([]string{
+			"mirror", "snapshot", "schedule", verb, "--pool=" + c.pool, "--image=" + c.imageName,
+		}, args...)...)
+	}
+	if current.interval() == every {
 		return nil
 	}
-	return r.change(c, "schedule a snapshot every "+c.interval(),
-		c.command(ctx, "mirror", "snapshot", "schedule", "add", "--pool="+c.pool, "--image="+c.imageName, c.interval()))
+	// The new item comes first, so that an interruption doesn't leave the image without a schedule.
+	if err := r.change(c, "schedule a snapshot every "+every.String(), command("add", every.String())); err != nil {
+		return err
+	}
+	for _, item := range current.Items {
+		if current.Image != c.imageName || parseInterval(item.Interval) == every {
+			continue
+		}
+		args := slices.DeleteFunc([]string{item.Interval, item.StartTime}, func(arg string) bool { return arg == "" })
+		if err := r.change(c, "remove its schedule of "+item.Interval, command("remove", args...)); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -1,5 +1,5 @@
-// Package volume protects the RBD volumes of claims by mirroring, and fails them over. Only commands use it, with the
-// rights of the user. It stores no progress: each run reads from Ceph and Kubernetes what remains to do.
+// Package volume protects the RBD volumes of PVCs by mirroring, and fails them over. Only commands use it, with the
+// rights of the user. Each run reads from Ceph and Kubernetes what remains to do, so it can follow an interrupted one.
 package volume
 
 import (
@@ -22,12 +22,16 @@ type Cluster struct {
 	Client client.Client
 	// Toolbox returns the toolbox in a namespace of Rook.
 	Toolbox func(namespace string) connect.Toolbox
+	// Err says why there is no client, for example because the kubeconfig lacks the context. Such a cluster counts as
+	// down.
+	Err error
 }
 
-// Selection selects claims, which have the same namespace and names in both clusters.
+// Selection selects volumes by their PVCs, which have the same namespace and name in both clusters.
 type Selection struct {
+	// Namespace is empty for all namespaces.
 	Namespace string
-	// Names are those of the claims. Without them, Labels selects.
+	// Names are those of the PVCs. Without them, Labels selects.
 	Names  []string
 	Labels labels.Selector
 }
@@ -42,6 +46,11 @@ type Run struct {
 	Print func(line string)
 	// Confirm returns an error unless the user agrees.
 	Confirm func(question string) error
+	// Holder tells other people who has locked the volumes.
+	Holder string
+
+	// checkLock returns an error unless the run still holds its lock. See locked.
+	checkLock func() error
 }
 
 // RefusedError means that the state of a volume does not allow the command, or did not come in time.
@@ -55,6 +64,23 @@ func refuse(format string, args ...any) error { return RefusedError{fmt.Errorf(f
 type pendingError struct{ error }
 
 func pending(format string, args ...any) error { return pendingError{fmt.Errorf(format, args...)} }
+
+// unreadableError means that Kubernetes or Ceph in a cluster didn't answer a question.
+type unreadableError struct {
+	error
+
+	cluster string
+}
+
+func (e unreadableError) Unwrap() error { return e.error }
+
+// unreadable returns nil if err is nil. action is what failed, such as "list the pods".
+func (c Cluster) unreadable(action string, err error) error {
+	if err == nil {
+		return nil
+	}
+	return unreadableError{fmt.Errorf("%s in %s: %w", action, c.Name, err), c.Name}
+}
 
 // maxParallel limits the commands in a toolbox at the same time. Each is a process with its own connections.
 const maxParallel = 20
@@ -116,11 +142,15 @@ func (r Run) say(v named, format string, args ...any) {
 	r.Print(v.name() + ": " + fmt.Sprintf(format, args...))
 }
 
-// change announces a write in the cluster of the copy, and makes it unless this is a dry run.
+// change announces a write in the cluster of the replica, and makes it unless this is a dry run. Every write goes
+// through it, so none is made without the lock.
 func (r Run) change(c *replica, what string, write func() error) error {
 	if r.DryRun {
 		r.say(c, "would %s in %s", what, c.cluster.Name)
 		return nil
+	}
+	if err := r.checkLock(); err != nil {
+		return err
 	}
 	r.say(c, "%s in %s", what, c.cluster.Name)
 	if err := write(); err != nil {

@@ -3,15 +3,14 @@ package volume
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"path"
+	"maps"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -19,309 +18,312 @@ import (
 	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/util/exec"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
-	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+	"sigs.k8s.io/yaml"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/connect"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
-var errInterrupted = errors.New("interrupted")
+// The objects are small, so that a copy of a small image takes long enough to be interrupted.
+const (
+	objectSize  = 4 << 10
+	objectCount = 256
+)
 
-// world has two clusters with a model of RBD mirroring. e2e/proof runs the same commands with real Ceph.
+// hangTimeout only ends a test that hangs.
+const hangTimeout = 10 * time.Minute
+
+// content has a label for each object of an image, which is empty for zeros.
+type content []string
+
+// ceph is the Ceph cluster of one site: the model, or a real one.
+type ceph interface {
+	// Run is the toolbox.
+	Run(ctx context.Context, stdin []byte, command ...string) ([]byte, error)
+	Read(ctx context.Context, image string) (content, error)
+	// Write changes the objects whose entry isn't nil. A late write ignores that the image is demoted, like the kernel.
+	Write(ctx context.Context, image string, changes []*string, isLate bool) error
+	RestartMirror(ctx context.Context) error
+}
+
+// link is the network between the Ceph clusters.
+type link interface {
+	Slow(ctx context.Context) error
+	Cut(ctx context.Context) error
+	Repair(ctx context.Context) error
+}
+
+var realReleases = map[string]func(*testing.T) (east, west ceph, between link){}
+
+// world has two sites. Their Kubernetes is a fake client.
 type world struct {
-	mu         sync.Mutex
+	t          *testing.T
 	east, west *site
-	// writes counts the writes. After number lastWrite, each request fails.
-	writes, lastWrite int
-	// clock gives IDs and times.
-	clock uint64
-	// isCut stops all mirroring, and leaves the reports as they are.
-	isCut      bool
-	violations []string
-	printed    strings.Builder
+	link       link
+	// model is nil with real Ceph.
+	model *model
 }
 
 type site struct {
-	Cluster
+	ceph
 
-	world *world
-	peer  *site
-	// admin is the client of the test, whose writes do not count.
-	admin  client.WithWatch
-	images map[string]*fakeImage
-	// hangs lets promotions fail until the mirror daemon restarts.
-	hangs bool
-	// direction is that of the peer of the pool. It is empty for both.
-	direction string
+	t    *testing.T
+	name string
+	// admin is the client of the test.
+	admin client.WithWatch
+	// isDown makes the API server fail, and with it the toolbox.
+	isDown bool
 }
 
-type fakeImage struct {
-	image
-
-	// data is the content, and contents that of each snapshot.
-	data                                string
-	contents                            map[uint64]string
-	isScheduled, isWatched, needsResync bool
-}
-
-func newWorld(t *testing.T) *world {
+// withModel runs a test in virtual time.
+func withModel(t *testing.T, test func(*testing.T, *world)) {
 	t.Helper()
-	w := &world{}
-	w.east, w.west = w.newSite("east"), w.newSite("west")
-	w.east.peer, w.west.peer = w.west, w.east
-	w.west.add(t, &storagev1.StorageClass{
-		ObjectMeta: metav1.ObjectMeta{Name: "block"}, Provisioner: "storage.rbd.csi.ceph.com",
+	synctest.Test(t, func(t *testing.T) {
+		m := startModel(t, false)
+		w := newWorld(t, m.east, m.west, m)
+		w.model = m
+		test(t, w)
+	})
+}
+
+// withEachCeph runs a test with the model, and in `make e2e-volumes` also with real Ceph.
+func withEachCeph(t *testing.T, test func(*testing.T, *world)) {
+	t.Helper()
+	t.Run("model", func(t *testing.T) { withModel(t, test) })
+	for _, name := range slices.Sorted(maps.Keys(realReleases)) {
+		t.Run(name, func(t *testing.T) {
+			east, west, between := realReleases[name](t)
+			test(t, newWorld(t, east, west, between))
+		})
+	}
+}
+
+func newWorld(t *testing.T, east, west ceph, between link) *world {
+	t.Helper()
+	return &world{t: t, east: newSite(t, "east", east), west: newSite(t, "west", west), link: between}
+}
+
+// newSite returns a cluster after connect, with a StorageClass and the pod of rbd-mirror.
+func newSite(t *testing.T, name string, c ceph) *site {
+	t.Helper()
+	// The fake client adds kinds to its scheme.
+	scheme := runtime.NewScheme()
+	require.NoError(t, errors.Join(corev1.AddToScheme(scheme), storagev1.AddToScheme(scheme)))
+	s := &site{ceph: c, t: t, name: name, admin: fake.NewClientBuilder().WithScheme(scheme).Build()}
+	s.add(&storagev1.StorageClass{
+		ObjectMeta: metav1.ObjectMeta{Name: "block"}, Provisioner: name + ".rbd.csi.ceph.com",
 		Parameters: map[string]string{
-			"pool": "pool", "clusterID": "storage", secretNameParameter: "node-of-west",
-			secretNamespaceParameter: "storage",
+			"pool": "pool", "clusterID": "rook-" + name, secretNameParameter: "node-of-" + name,
+			secretNamespaceParameter: "rook-" + name,
 		},
 	}, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{
-		Namespace: "storage", Name: "mirror", Labels: map[string]string{"app": "rook-ceph-rbd-mirror"},
+		Namespace: "rook-" + name, Name: "mirror", Labels: map[string]string{"app": "rook-ceph-rbd-mirror"},
 	}})
-	for _, name := range []string{"a", "b"} {
-		size := corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("1Gi")}
-		claim := claimNamed(name)
-		claim.Spec.VolumeName = "pvc-" + name
-		claim.Spec.Resources.Requests = size
-		pv := volumeNamed(name)
-		pv.Spec = corev1.PersistentVolumeSpec{
-			Capacity: size, ClaimRef: referenceTo(claim),
-			PersistentVolumeReclaimPolicy: corev1.PersistentVolumeReclaimDelete,
-		}
-		pv.Spec.CSI = &corev1.CSIPersistentVolumeSource{
-			Driver: "rook-ceph.rbd.csi.ceph.com", FSType: "xfs",
-			VolumeAttributes: map[string]string{"clusterID": "rook-ceph", "pool": "pool", "imageName": name},
-		}
-		w.east.add(t, claim, pv)
-		w.east.create("pool/" + name).data = "first"
-	}
-	return w
+	s.rbd("config pool set pool %s 604800", rbd.DeleteDelayOption)
+	return s
 }
 
+func (s *site) add(objects ...client.Object) {
+	s.t.Helper()
+	for _, object := range objects {
+		require.NoError(s.t, s.admin.Create(s.t.Context(), object))
+	}
+}
+
+func (s *site) apply(manifest string) {
+	s.t.Helper()
+	object := &unstructured.Unstructured{}
+	require.NoError(s.t, yaml.Unmarshal([]byte(manifest), object))
+	s.add(object)
+}
+
+func (s *site) remove(objects ...client.Object) {
+	s.t.Helper()
+	for _, object := range objects {
+		require.NoError(s.t, s.admin.Delete(s.t.Context(), object))
+	}
+}
+
+// get reads the object with the name of the argument.
+func get[T client.Object](s *site, object T) T {
+	s.t.Helper()
+	require.NoError(s.t, s.admin.Get(s.t.Context(), client.ObjectKeyFromObject(object), object))
+	return object
+}
+
+func (s *site) editVolume(name string, change func(*corev1.PersistentVolume)) {
+	s.t.Helper()
+	pv := get(s, volumeNamed(name))
+	change(pv)
+	require.NoError(s.t, s.admin.Update(s.t.Context(), pv))
+}
+
+// claimNamed takes NAMESPACE/NAME, or a name in the namespace shop. The other functions only take the name.
 func claimNamed(name string) *corev1.PersistentVolumeClaim {
-	return &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: name}}
+	meta := metav1.ObjectMeta{Namespace: "shop", Name: name}
+	if namespace, name, found := strings.Cut(name, "/"); found {
+		meta.Namespace, meta.Name = namespace, name
+	}
+	return &corev1.PersistentVolumeClaim{ObjectMeta: meta}
 }
 
 func volumeNamed(name string) *corev1.PersistentVolume {
 	return &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: "pvc-" + name}}
 }
 
-func (w *world) newSite(name string) *site {
-	s := &site{world: w, images: map[string]*fakeImage{}, admin: fake.NewClientBuilder().Build()}
-	s.Name = name
-	s.Toolbox = func(string) connect.Toolbox { return s.toolbox }
-	s.Client = interceptor.NewClient(s.admin, interceptor.Funcs{
-		Create: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.CreateOption) error {
-			isReal := len((&client.CreateOptions{}).ApplyOptions(opts).DryRun) == 0
-			return w.request(isReal, func() error { return c.Create(ctx, o, opts...) })
-		},
-		Patch: func(ctx context.Context, c client.WithWatch, o client.Object, p client.Patch,
-			_ ...client.PatchOption,
-		) error {
-			return w.request(true, func() error { return c.Patch(ctx, o, p) })
-		},
-		Delete: func(context.Context, client.WithWatch, client.Object, ...client.DeleteOption) error {
-			return w.request(true, func() error { s.hangs = false; return nil })
-		},
-	})
-	return s
+// provision creates a PVC with an empty image, as ceph-csi does. The image and the PersistentVolume get the name id.
+func (s *site) provision(claimName, id string, features ...string) {
+	s.t.Helper()
+	size := corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("1Gi")}
+	claim, pv := claimNamed(claimName), volumeNamed(id)
+	claim.UID, claim.Labels = types.UID(s.name+id), map[string]string{"app": claim.Name}
+	claim.Spec.VolumeName, claim.Spec.Resources.Requests = pv.Name, size
+	pv.Spec = corev1.PersistentVolumeSpec{
+		Capacity: size, ClaimRef: referenceTo(claim), StorageClassName: "block",
+		PersistentVolumeReclaimPolicy: corev1.PersistentVolumeReclaimDelete,
+	}
+	pv.Spec.ClaimRef.UID = claim.UID
+	pv.Spec.CSI = &corev1.CSIPersistentVolumeSource{
+		Driver: s.name + ".rbd.csi.ceph.com", FSType: "xfs",
+		VolumeAttributes: map[string]string{"clusterID": "rook-" + s.name, "pool": "pool", "imageName": id},
+	}
+	s.add(claim, pv)
+	s.rbd("create pool/%s --size=%dK --object-size=%dK --image-feature=%s", id, objectCount*objectSize>>10,
+		objectSize>>10, strings.Join(append(features, "layering"), ","))
 }
 
-// request runs a request, unless the command was interrupted. The answer to the last write is lost.
-func (w *world) request(isWrite bool, do func() error) error {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if w.isInterrupted() {
-		return errInterrupted
+// withVolumes gives east volumes that have the data "first".
+func (w *world) withVolumes(claims ...string) *world {
+	w.t.Helper()
+	for _, claim := range claims {
+		name := claimNamed(claim).Name
+		w.east.provision(claim, name)
+		w.east.write(name, "first")
 	}
-	err := do()
-	if isWrite && err == nil {
-		w.writes++
-	}
-	if w.isInterrupted() {
-		return errInterrupted
-	}
-	return err
+	return w
 }
 
-func (w *world) isInterrupted() bool { return w.lastWrite > 0 && w.writes >= w.lastWrite }
-
-func (w *world) run() Run {
-	return Run{
-		Selection: Selection{Namespace: "shop"}, Timeout: time.Minute, Interval: time.Millisecond,
-		Confirm: func(string) error { return nil },
-		Print: func(line string) {
-			w.mu.Lock()
-			defer w.mu.Unlock()
-			w.printed.WriteString(line + "\n")
-		},
-	}
+// withProtected is withVolumes, followed by volume protect -A.
+func (w *world) withProtected(claims ...string) *world {
+	w.t.Helper()
+	w.withVolumes(claims...).command().everywhere().must(protect)
+	return w
 }
 
-func (s *site) add(t *testing.T, objects ...client.Object) {
+func (s *site) rbd(format string, args ...any) []byte {
+	s.t.Helper()
+	out, err := s.Run(s.t.Context(), nil, strings.Fields("rbd "+fmt.Sprintf(format, args...))...)
+	require.NoError(s.t, err)
+	return out
+}
+
+// write changes most objects of an image, and returns the new data. Which ones depends on the label, so that an image
+// which misses a copy, or mixes two, differs from every state that was written.
+func (s *site) write(name, label string) content {
+	s.t.Helper()
+	changes, seed := make([]*string, objectCount), 0
+	for _, letter := range label {
+		seed += int(letter)
+	}
+	for number := range changes {
+		if (number+seed)%5 != 0 {
+			changes[number] = &label
+		}
+	}
+	require.NoError(s.t, s.Write(s.t.Context(), name, changes, false))
+	return s.read(name)
+}
+
+func (s *site) read(name string) content {
+	s.t.Helper()
+	data, err := s.Read(s.t.Context(), name)
+	require.NoError(s.t, err)
+	return data
+}
+
+// requireData compares a summary first, because that is easier to read.
+func requireData(t *testing.T, want, got content, about string) {
 	t.Helper()
-	for _, object := range objects {
-		require.NoError(t, s.admin.Create(t.Context(), object))
+	count := func(data content) map[string]int {
+		counts := map[string]int{}
+		for _, label := range data {
+			counts[cmp.Or(label, "zeros")]++
+		}
+		return counts
+	}
+	require.Equal(t, count(want), count(got), about)
+	require.Equal(t, want, got, about)
+}
+
+// image returns the image that a client gets for this name. It is zero if there is none.
+func (s *site) image(name string) image {
+	s.t.Helper()
+	c := &replica{cluster: &inventory{Cluster: s.cluster(nil)}, location: location{pool: "pool", imageName: name}}
+	require.NoError(s.t, c.read(s.t.Context()))
+	if c.isHidden {
+		return image{}
+	}
+	return c.image
+}
+
+// isMountable returns whether ceph-csi would map the image for a pod.
+func (s *site) isMountable(name string) bool {
+	s.t.Helper()
+	i := s.image(name)
+	return i.isPrimary() && !slices.Contains(i.Features, "non-primary")
+}
+
+func (w *world) await(what string, isDone func() bool) {
+	w.t.Helper()
+	for deadline := time.Now().Add(hangTimeout); !isDone(); time.Sleep(time.Second) {
+		require.False(w.t, time.Now().After(deadline), "wait until %s", what)
 	}
 }
 
-func (s *site) create(spec string) *fakeImage {
-	s.world.clock++
-	s.images[spec] = &fakeImage{image: image{ID: strconv.FormatUint(s.world.clock, 10)}, contents: map[uint64]string{}}
-	return s.images[spec]
+// snapshot takes a mirror snapshot that has a time of its own, and returns it.
+func (s *site) snapshot(name string) snapshot {
+	s.t.Helper()
+	time.Sleep(time.Until(parseTime(s.image(name).newest().Timestamp).Add(2 * time.Second)))
+	s.rbd("mirror image snapshot pool/%s", name)
+	return s.image(name).newest()
 }
 
-func (s *site) snapshot(i *fakeImage, kind, state string) *snapshot {
-	s.world.clock++
-	taken := snapshot{ID: s.world.clock, Name: ".mirror." + kind + ".x"}
-	taken.Timestamp = time.Unix(int64(taken.ID), 0).UTC().Format(time.ANSIC)
-	taken.Namespace.Type = "mirror"
-	taken.Namespace.State = state
-	taken.Namespace.Complete = taken.isOwn()
-	i.snapshots = append(i.snapshots, taken)
-	i.contents[taken.ID] = i.data
-	return &i.snapshots[len(i.snapshots)-1]
+// mirror waits until the receiving site has the present data of an image.
+func (w *world) mirror(from, to *site, name string) snapshot {
+	w.t.Helper()
+	taken := from.snapshot(name)
+	w.await(name+" has arrived", func() bool { return to.image(name).hasReceived(taken.ID) })
+	return taken
 }
 
-// replay is one step of the mirror daemon for an image.
-func (s *site) replay(spec string) {
-	local, remote := s.images[spec], s.peer.images[spec]
-	switch {
-	case s.world.isCut || remote == nil || !remote.isMirrored():
-	case local == nil:
-		local = s.create(spec)
-		local.Mirroring = remote.Mirroring
-		local.Mirroring.Primary = false
-	case local.needsResync:
-		delete(s.images, spec)
-	case local.isPrimary() || !local.isMirrored():
-	case local.newest().isOwn() && remote.newest().isOwn() && !remote.hasReceived(local.newest().ID):
-		local.report = report{State: "up+error", Description: "split-brain"}
-	case len(local.snapshots) > 0 && !local.newest().Namespace.Complete:
-		last := &local.snapshots[len(local.snapshots)-1]
-		last.Namespace.Complete = true
-		local.data = remote.contents[last.Namespace.PrimaryID]
-		local.contents[last.ID] = local.data
-		local.Size = remote.Size
-		local.report = report{
-			replaying, fmt.Sprintf(`replaying, {"local_snapshot_timestamp":%d}`, last.Namespace.PrimaryID),
-		}
-	case remote.newest().isOwn() && local.newest().Namespace.PrimaryID != remote.newest().ID:
-		state := strings.Replace(remote.newest().Namespace.State, "primary", "non-primary", 1)
-		begun := s.snapshot(local, "non_primary", state)
-		begun.Namespace.PrimaryUUID = s.peer.Name
-		begun.Namespace.PrimaryID = remote.newest().ID
-		local.data = "torn"
-	case !remote.isPrimary():
-		local.report = report{State: bothDemoted}
-	}
+// disaster cuts the link, and lets the API server of east fail.
+func (w *world) disaster() {
+	w.t.Helper()
+	require.NoError(w.t, w.link.Cut(w.t.Context()))
+	w.east.isDown = true
 }
 
-func (s *site) toolbox(_ context.Context, _ []byte, command ...string) (out []byte, err error) {
-	if command[0] == "rados" {
-		return []byte("watcher=10.0.0.1:0/1 client.7 cookie=1\n"), nil
-	}
-	var verb, specs []string
-	for _, word := range command[3:] {
-		if name, isImage := strings.CutPrefix(strings.Replace(word, "--image=", "pool/", 1), "pool/"); isImage {
-			specs = append(specs, "pool/"+name)
-		} else if !strings.HasPrefix(word, "--") || word == "--force" {
-			verb = append(verb, word)
-		}
-	}
-	isWrite := !slices.Contains(command, "--format=json")
-	err = s.world.request(isWrite, func() (err error) {
-		if verb[0] == "snap" || verb[0] == "info" && s.images[specs[0]] == nil {
-			s.replay(specs[0])
-		}
-		var i *fakeImage
-		if len(specs) > 0 {
-			if i = s.images[specs[0]]; i == nil {
-				return exec.CodeExitError{Err: errors.New("no such image"), Code: notFound}
-			}
-		}
-		if isWrite {
-			return s.write(strings.Join(verb, " "), i, specs)
-		}
-		out, err = json.Marshal(s.answer(strings.Join(verb, " "), i))
-		return err
-	})
-	return out, err
+func (w *world) repair() {
+	w.t.Helper()
+	// The connections of the daemons would take minutes to recover.
+	ctx := w.t.Context()
+	require.NoError(w.t, errors.Join(w.link.Repair(ctx), w.east.RestartMirror(ctx), w.west.RestartMirror(ctx)))
+	w.east.isDown = false
 }
 
-func (s *site) answer(verb string, i *fakeImage) any {
-	switch verb {
-	case "info":
-		return i.image
-	case "snap ls":
-		return i.snapshots
-	case "mirror image status":
-		return i.report
-	case "mirror pool info pool":
-		return json.RawMessage(fmt.Sprintf(`{"mode":"image","site_name":%q,"peers":[{"direction":%q,"site_name":%q}]}`,
-			s.Name, cmp.Or(s.direction, "rx-tx"), s.peer.Name))
-	case "status":
-		if i.isWatched {
-			return json.RawMessage(`{"watchers":[{"client":7},{"client":77}]}`)
-		}
-		return json.RawMessage(`{"watchers":[{"client":7}]}`)
+// together calls a function for all items at the same time.
+func together[T any](t *testing.T, items []T, do func(T)) {
+	t.Helper()
+	var running sync.WaitGroup
+	for _, item := range items {
+		running.Go(func() { do(item) })
 	}
-	var schedules []schedule
-	for spec, i := range s.images {
-		if i.isScheduled {
-			schedules = append(schedules, schedule{Pool: "pool", Image: path.Base(spec), Items: []any{"5m"}})
-		}
+	running.Wait()
+	if t.Failed() {
+		t.FailNow()
 	}
-	return schedules
-}
-
-func (s *site) write(verb string, i *fakeImage, specs []string) error {
-	remote := s.peer.images[specs[0]]
-	switch strings.TrimPrefix(verb, "mirror image ") {
-	case "mirror snapshot schedule add 5m":
-		i.isScheduled = true
-	case "enable snapshot":
-		i.Mirroring.State = "enabled"
-		i.Mirroring.Mode = "snapshot"
-		i.Mirroring.GlobalID = i.ID
-		s.promote(i)
-	case "snapshot":
-		s.snapshot(i, "primary", "primary")
-	case "demote":
-		i.Mirroring.Primary = false
-		s.snapshot(i, "primary", "demoted")
-	case "promote":
-		isComplete := i.newest().isOwn() || i.data == remote.data && i.report.State == bothDemoted
-		if remote.isPrimary() || !isComplete {
-			s.world.violations = append(s.world.violations, s.Name+" promotes "+specs[0]+" too early")
-		}
-		s.promote(i)
-	case "promote --force":
-		if s.hangs {
-			return errors.New("the daemon does not release the image")
-		}
-		complete, _ := i.newestComplete()
-		i.data = i.contents[complete.ID]
-		s.promote(i)
-	case "resync":
-		i.needsResync = true
-	case "cp":
-		s.create(specs[1]).data = i.data
-	case "rename":
-		s.images[specs[1]] = i
-		fallthrough
-	case "rm":
-		delete(s.images, specs[0])
-	default:
-		return errors.New("unknown command " + verb)
-	}
-	return nil
-}
-
-func (s *site) promote(i *fakeImage) {
-	i.Mirroring.Primary = true
-	i.report = report{State: "up+stopped"}
-	s.snapshot(i, "primary", "primary")
 }

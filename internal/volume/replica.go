@@ -1,17 +1,14 @@
 package volume
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -20,17 +17,27 @@ import (
 
 // replica is a volume in one cluster.
 type replica struct {
-	cluster Cluster
-	claim   *corev1.PersistentVolumeClaim
-	pv      *corev1.PersistentVolume
+	cluster *inventory
+	// label names the volume in messages.
+	label string
+	// claim and pv are the stored objects, or those that the commands would create. Both are nil until complete has
+	// built them for a cluster that has no PersistentVolume.
+	claim *corev1.PersistentVolumeClaim
+	pv    *corev1.PersistentVolume
 	location
 	// image is the result of the last read.
 	image image
+	// isHidden is true while a forced failover keeps clients from opening the image.
+	isHidden bool
 	// mirrorDaemons contains the client names of the mirror daemons that were seen last.
 	mirrorDaemons []string
 }
 
-func (c *replica) name() string { return c.claim.Name }
+func (c *replica) name() string { return c.label }
+
+func (c *replica) hasVolume() bool { return c.pv != nil && isStored(c.pv) }
+
+func (c *replica) hasClaim() bool { return c.claim != nil && isStored(c.claim) }
 
 // location is where the image of a PersistentVolume is.
 type location struct {
@@ -44,7 +51,7 @@ func (l location) spec() string { return l.pool + "/" + l.imageName }
 // rbdDriver ends the name of ceph-csi's driver, which Rook prefixes with the namespace of its operator.
 const rbdDriver = "rbd.csi.ceph.com"
 
-var errNotRBD = errors.New("it is no RBD volume of ceph-csi")
+var errNotRBD = errors.New("it isn't an RBD volume of ceph-csi")
 
 // plainName matches a name that rbd takes neither for a flag nor for a path.
 var plainName = regexp.MustCompile(`^\w[\w.-]*$`)
@@ -56,7 +63,7 @@ func locate(pv *corev1.PersistentVolume) (location, error) {
 	case csi != nil && strings.HasSuffix(csi.Driver, "cephfs.csi.ceph.com"):
 		return location{}, refuse("%w, but a CephFS volume: see docs/cephfs.md", errNotRBD)
 	case csi == nil || !strings.HasSuffix(csi.Driver, rbdDriver):
-		return location{}, refuse("%w: select only the other claims", errNotRBD)
+		return location{}, RefusedError{errNotRBD}
 	}
 	attributes := csi.VolumeAttributes
 	l := location{rookNamespace: attributes["clusterID"], pool: attributes["pool"], imageName: attributes["imageName"]}
@@ -81,89 +88,26 @@ func isTrue(text string) bool {
 	return value
 }
 
-// claims returns the selected claims that exist, sorted by name. Each still has to be resolved.
-func (c Cluster) claims(ctx context.Context, s Selection) ([]*replica, error) {
-	list := &corev1.PersistentVolumeClaimList{}
-	if err := c.Client.List(ctx, list,
-		&client.ListOptions{Namespace: s.Namespace, LabelSelector: s.Labels}); err != nil {
-		return nil, fmt.Errorf("list the claims in %s: %w", c.Name, err)
-	}
-	var found []*replica
-	for i := range list.Items {
-		if claim := &list.Items[i]; len(s.Names) == 0 || slices.Contains(s.Names, claim.Name) {
-			found = append(found, &replica{cluster: c, claim: claim})
-		}
-	}
-	slices.SortFunc(found, func(a, b *replica) int { return strings.Compare(a.name(), b.name()) })
-	return found, nil
-}
-
-// selected is claims, but fails if a named claim is missing, or none is selected.
-func (c Cluster) selected(ctx context.Context, s Selection) ([]*replica, error) {
-	found, err := c.claims(ctx, s)
-	if err != nil {
-		return nil, err
-	}
-	for _, name := range s.Names {
-		if !slices.ContainsFunc(found, func(v *replica) bool { return v.name() == name }) {
-			return nil, refuse("%s has no claim %s in namespace %s: check the name and -n", c.Name, name, s.Namespace)
-		}
-	}
-	if len(found) == 0 {
-		return nil, refuse("no claim is selected in namespace %s of %s: check -n and -l", s.Namespace, c.Name)
-	}
-	return found, nil
-}
-
-// resolve reads the PersistentVolume of the claim, and locates its image.
-func (c *replica) resolve(ctx context.Context) (err error) {
-	if c.claim.Spec.VolumeName == "" {
-		return refuse("the claim in %s has no volume yet", c.cluster.Name)
-	}
-	c.pv = &corev1.PersistentVolume{}
-	if err := c.cluster.Client.Get(ctx, client.ObjectKey{Name: c.claim.Spec.VolumeName}, c.pv); err != nil {
-		return fmt.Errorf("read its PersistentVolume in %s: %w", c.cluster.Name, err)
-	}
-	// Any user can name the volume of another one in a claim.
-	if !isFor(c.pv, c.claim) {
-		return refuse("PersistentVolume %s in %s is not bound to this claim", c.pv.Name, c.cluster.Name)
-	}
-	c.location, err = locate(c.pv)
-	return err
-}
-
-func isFor(pv *corev1.PersistentVolume, claim *corev1.PersistentVolumeClaim) bool {
-	ref := pv.Spec.ClaimRef
-	return ref != nil && ref.Namespace == claim.Namespace && ref.Name == claim.Name
-}
-
-// open resolves the claim and reads its image, for a command that changes it.
-func (c *replica) open(ctx context.Context) error {
-	if err := c.resolve(ctx); err != nil {
-		return err
-	}
-	if err := c.checkUnmanaged(ctx); err != nil {
-		return err
-	}
-	return c.read(ctx)
-}
-
 const replicationGroup = "replication.storage.openshift.io"
 
 // checkUnmanaged refuses a claim whose image csi-addons promotes and demotes. It would undo each change.
 func (c *replica) checkUnmanaged(ctx context.Context) error {
+	if !c.hasClaim() {
+		return nil
+	}
 	list := &unstructured.UnstructuredList{}
 	list.SetAPIVersion(replicationGroup + "/v1alpha1")
 	list.SetKind("VolumeReplicationList")
 	if err := c.cluster.Client.List(ctx, list, client.InNamespace(c.claim.Namespace)); err != nil && !kube.Absent(err) {
-		return fmt.Errorf("list the VolumeReplications in %s: %w", c.cluster.Name, err)
+		return c.cluster.unreadable("list the VolumeReplications", err)
 	}
 	manager := ""
 	if group := c.claim.Annotations[replicationGroup+"/volume-group-replication-name"]; group != "" {
 		manager = "VolumeGroupReplication " + group
 	}
 	for _, item := range list.Items {
-		if source, _, _ := unstructured.NestedString(item.Object, "spec", "dataSource", "name"); source == c.name() {
+		source, _, _ := unstructured.NestedString(item.Object, "spec", "dataSource", "name")
+		if source == c.claim.Name {
 			manager = "VolumeReplication " + item.GetName()
 		}
 	}
@@ -179,37 +123,61 @@ type pair struct{ from, to *replica }
 
 func (p pair) name() string { return p.from.name() }
 
+func (p pair) sides() []*replica { return []*replica{p.from, p.to} }
+
+func sources(pairs []pair) (found []*replica) {
+	for _, p := range pairs {
+		found = append(found, p.from)
+	}
+	return found
+}
+
+func destinations(pairs []pair) (found []*replica) {
+	for _, p := range pairs {
+		found = append(found, p.to)
+	}
+	return found
+}
+
+func bothSides(pairs []pair) []*replica { return append(sources(pairs), destinations(pairs)...) }
+
 // readProgress reads the receiving image first, so that it has no snapshot that the other read lacks.
 func (p pair) readProgress(ctx context.Context) error {
 	return errors.Join(p.to.readProgress(ctx), p.from.readProgress(ctx))
 }
 
-// pairs returns the selected volumes, which have to be protected.
-func (r Run) pairs(ctx context.Context, from, to Cluster) ([]pair, error) {
-	sources, err := from.selected(ctx, r.Selection)
-	if err != nil {
-		return nil, err
+// open reads the image, for a command that holds its lock and changes it. It takes back what an interrupted forced
+// failover has done before the promotion.
+func (r Run) open(ctx context.Context, c *replica) error {
+	if err := c.checkUnmanaged(ctx); err != nil {
+		return err
 	}
-	var pairs []pair
-	for _, source := range sources {
-		pairs = append(pairs, pair{source, &replica{cluster: to, claim: &corev1.PersistentVolumeClaim{}}})
+	if err := c.read(ctx); err != nil {
+		return err
 	}
-	return pairs, all(pairs, func(p pair) error {
-		if err := p.from.open(ctx); err != nil {
-			return err
-		}
-		err := to.Client.Get(ctx, client.ObjectKeyFromObject(p.from.claim), p.to.claim)
-		if apierrors.IsNotFound(err) {
-			return refuse("%s has no such claim: run volume protect first", to.Name)
-		}
-		if err != nil {
-			return fmt.Errorf("read the claim in %s: %w", to.Name, err)
-		}
-		if err := p.to.open(ctx); err != nil {
-			return err
-		}
-		return cmp.Or(p.from.checkMirrored(), p.checkSameData())
-	})
+	if !c.isHidden {
+		return nil
+	}
+	if c.image.isPrimary() || c.checkUnwatched(ctx) != nil {
+		return c.checkWritable()
+	}
+	return r.endRecovery(ctx, c)
+}
+
+// openPair is open for both images of a volume, which must be copies of each other.
+func (r Run) openPair(ctx context.Context, p pair) error {
+	if err := errors.Join(r.open(ctx, p.from), r.open(ctx, p.to)); err != nil {
+		return err
+	}
+	return p.checkSameData()
+}
+
+func (p pair) checkNotSplit() error {
+	arePrimaries := p.from.image.isPrimary() && p.to.image.isPrimary()
+	if arePrimaries || p.from.image.report.isSplit() || p.to.image.report.isSplit() {
+		return refuse("both clusters have changed it (split-brain): discard one version with volume resync")
+	}
+	return nil
 }
 
 // checkSameData refuses two volumes unless one is the copy of the other, or can become it.

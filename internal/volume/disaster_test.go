@@ -1,0 +1,239 @@
+package volume
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+// victim is a volume in a disaster, with the newest state that has arrived in full.
+type victim struct {
+	*world
+	cutPoint
+
+	name string
+	// lastWrite is the write of the forced failover after which it is killed, or zero.
+	lastWrite int
+	want      content
+	wantTime  time.Time
+	// older is the state before want.
+	older content
+}
+
+// cutPoint is a moment at which the link can be cut.
+type cutPoint struct {
+	features []string
+	// history has the labels of the copies that arrive in full. The first is that of protect.
+	history []string
+	// prepare follows the history. begin starts what is under way when the link is cut.
+	prepare, begin func(v *victim)
+	// isKilled selects the points at which the command is also killed at each of its writes.
+	isKilled bool
+	// isRefused is true if no consistent data has arrived, and getsOlder if the interrupted copy destroys the newest.
+	isRefused, getsOlder bool
+}
+
+func takeSnapshot(v *victim) { v.east.snapshot(v.name) }
+
+func enableMirroring(v *victim) { v.east.rbd("mirror image enable pool/%s snapshot", v.name) }
+
+func writeLost(v *victim) { v.east.write(v.name, "lost") }
+
+func writeWithUserSnapshot(v *victim) {
+	writeLost(v)
+	v.east.rbd("snap create pool/%s@backup", v.name)
+}
+
+var fastDiff = []string{"exclusive-lock", "object-map", "fast-diff"}
+
+var cutPoints = map[string]cutPoint{
+	"first":   {prepare: writeLost, begin: enableMirroring, isRefused: true},
+	"second":  {history: []string{"A"}, prepare: writeLost, begin: takeSnapshot, isKilled: true},
+	"later":   {history: []string{"A", "B", "C"}, prepare: writeLost, begin: takeSnapshot},
+	"between": {history: []string{"A", "B"}, prepare: writeLost, isKilled: true},
+	"planned": {
+		history: []string{"A", "B"}, prepare: writeLost, isKilled: true,
+		begin: func(v *victim) { v.east.rbd("mirror image demote pool/%s", v.name) },
+	},
+	"fast-diff-second": {features: fastDiff, history: []string{"A"}, prepare: writeLost, begin: takeSnapshot},
+	"fast-diff-planned": {
+		features: fastDiff, history: []string{"A", "B"}, prepare: writeLost,
+		begin: func(v *victim) { v.east.rbd("mirror image demote pool/%s", v.name) },
+	},
+	// The copy hasn't reached the only object that has changed.
+	"nothing-written": {history: []string{"A", "B"}, begin: takeSnapshot, prepare: func(v *victim) {
+		changes := append(make([]*string, objectCount-1), new("lost"))
+		require.NoError(v.t, v.east.Write(v.t.Context(), v.name, changes, false))
+	}},
+	"grown": {history: []string{"A", "B"}, begin: takeSnapshot, prepare: func(v *victim) {
+		v.east.rbd("resize pool/%s --size=%dK", v.name, 2*objectCount*objectSize>>10)
+		writeLost(v)
+	}},
+	"after-resync": {history: []string{"A"}, begin: takeSnapshot, prepare: func(v *victim) {
+		v.command(v.name).must(forceWest)
+		v.west.write(v.name, "discarded")
+		v.want = v.east.write(v.name, "kept")
+		v.command(v.name).must(discardWest)
+		v.wantTime = parseTime(v.east.image(v.name).newest().Timestamp)
+		writeLost(v)
+	}},
+	"during-resync": {
+		history: []string{"A"}, isRefused: true, prepare: writeLost,
+		begin: func(v *victim) { v.west.rbd("mirror image resync pool/%s", v.name) },
+	},
+	"after-failback": {history: []string{"A"}, begin: takeSnapshot, prepare: func(v *victim) {
+		v.command(v.name).must(toWest)
+		v.want = v.west.write(v.name, "west")
+		v.command(v.name).must(toEast)
+		v.wantTime = parseTime(v.mirror(v.east, v.west, v.name).Timestamp)
+		writeLost(v)
+	}},
+	"user-snapshot": {history: []string{"A", "B"}, prepare: writeWithUserSnapshot, begin: takeSnapshot, getsOlder: true},
+	"user-snapshot-second": {
+		history: []string{"A"}, prepare: writeWithUserSnapshot, begin: takeSnapshot, isRefused: true,
+	},
+}
+
+// maxForceWrites is at least the number of writes of a forced failover of one volume.
+const maxForceWrites = 9
+
+func (v *victim) live() {
+	v.east.provision(v.name, v.name, v.features...)
+	for i, label := range v.history {
+		v.older, v.want = v.want, v.east.write(v.name, label)
+		if i == 0 {
+			v.command(v.name).must(protectEvery("1d"))
+		} else {
+			v.mirror(v.east, v.west, v.name)
+		}
+		v.wantTime = parseTime(v.east.image(v.name).newest().Timestamp)
+	}
+	v.prepare(v)
+}
+
+// strike cuts the link when all copies are under way, and have been for long enough to change the images.
+func strike(w *world, victims []*victim) {
+	require.NoError(w.t, w.link.Slow(w.t.Context()))
+	copying := slices.DeleteFunc(slices.Clone(victims), func(v *victim) bool { return v.begin == nil })
+	together(w.t, copying, func(v *victim) { v.begin(v) })
+	for _, v := range copying {
+		w.await(v.name+" is being copied", func() bool { return w.west.image(v.name).isHalfCopied() })
+	}
+	time.Sleep(8 * time.Second)
+	w.disaster()
+	for _, v := range copying {
+		require.True(w.t, w.west.image(v.name).isHalfCopied(), "%s was copied before the link was cut", v.name)
+	}
+}
+
+// checkOutput requires the time of the data. An upper bound is only accepted if rbd-mirror has restarted.
+func (v *victim) checkOutput(output string, mayBeUpperBound bool) {
+	shown := regexp.MustCompile(`(?m)^`+v.name+`: west has the data of (some time before )?(\S+)$`).
+		FindAllStringSubmatch(output, -1)
+	require.NotEmpty(v.t, shown, "%s in:\n%s", v.name, output)
+	for _, match := range shown {
+		at, err := time.Parse(time.RFC3339, match[2])
+		require.NoError(v.t, err)
+		if match[1] != "" && mayBeUpperBound {
+			require.False(v.t, at.Before(v.wantTime), "%s has newer data than %s", v.name, match[0])
+		} else {
+			require.Equal(v.t, v.name+": west has the data of "+v.wantTime.Format(time.RFC3339), match[0])
+		}
+	}
+}
+
+// checkMountable is a pod that waits for the volume.
+func (v *victim) checkMountable() bool {
+	isMountable := v.west.isMountable(v.name)
+	if isMountable {
+		requireData(v.t, v.want, v.west.read(v.name), v.name)
+	}
+	return isMountable
+}
+
+func (v *victim) forceTwice() {
+	killed := v.command(v.name)
+	killed.lastWrite = v.lastWrite
+	err := forceWest(killed)
+	if v.lastWrite == maxForceWrites {
+		require.NoError(v.t, err, "raise maxForceWrites:\n%s", killed.output())
+	}
+	if v.checkMountable() {
+		v.want = v.west.write(v.name, "pod")
+	}
+	output := killed.output() + v.command(v.name).must(forceWest)
+	require.True(v.t, v.checkMountable(), output)
+	v.checkOutput(output, true)
+}
+
+func testDisaster(t *testing.T, w *world) {
+	t.Helper()
+	var victims, whole, killed []*victim
+	for name, point := range cutPoints {
+		if w.model != nil && w.model.isFixed && strings.HasPrefix(name, "user-snapshot") {
+			continue
+		}
+		whole = append(whole, &victim{world: w, cutPoint: point, name: name})
+		for write := 1; point.isKilled && write <= maxForceWrites; write++ {
+			killed = append(killed, &victim{world: w, cutPoint: point, name: fmt.Sprint(name, "-", write), lastWrite: write})
+		}
+	}
+	victims = slices.Concat(whole, killed)
+	together(t, victims, (*victim).live)
+	strike(w, victims)
+
+	c := w.command()
+	for _, v := range whole {
+		c.Names = append(c.Names, v.name)
+		if v.getsOlder {
+			v.want = v.older
+		}
+	}
+	err := forceWest(c)
+	t.Log(c.output(), err)
+	require.Len(t, c.questions, 1)
+	for _, v := range whole {
+		if v.isRefused {
+			require.Regexp(t, `(?m)^(there is no PVC or protected volume `+v.name+` |`+v.name+`: west has no complete copy)`,
+				err.Error())
+			require.False(t, w.west.isMountable(v.name), v.name)
+			continue
+		}
+		require.True(t, v.checkMountable(), v.name)
+		v.checkOutput(c.output(), v.getsOlder)
+		if v.getsOlder {
+			require.Contains(t, c.output(), v.name+": warning")
+		}
+	}
+	together(t, killed, (*victim).forceTwice)
+	for _, v := range victims {
+		require.False(t, w.west.image(v.name+"-rook-clusterset-saved").exists(), v.name)
+	}
+
+	// East must not build on what it has, not even if it had demoted its image.
+	w.repair()
+	repaired := slices.DeleteFunc(whole, func(v *victim) bool { return v.isRefused })
+	c = w.command()
+	for _, v := range repaired {
+		c.Names = append(c.Names, v.name)
+	}
+	require.NotContains(t, c.must(discardEast), "warning")
+	for _, v := range repaired {
+		requireData(t, v.want, w.east.read(v.name), v.name+" in east")
+	}
+}
+
+func TestVolumeHasTheDataOfTheTimeShown(t *testing.T) {
+	withEachCeph(t, testDisaster)
+	t.Run("model of a Ceph whose snapshots don't lag", func(t *testing.T) {
+		withModel(t, func(t *testing.T, w *world) {
+			w.model.edit(func() { w.model.isFixed = true })
+			testDisaster(t, w)
+		})
+	})
+}

@@ -1,0 +1,226 @@
+package volume
+
+import (
+	"errors"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+)
+
+func TestOneRefusedVolumeChangesNoOther(t *testing.T) {
+	type step = func(w *world)
+	edit := func(change func(*corev1.PersistentVolumeSpec)) step {
+		return func(w *world) { w.east.editVolume("b", func(pv *corev1.PersistentVolume) { change(&pv.Spec) }) }
+	}
+	inModel := func(change func(*model)) step { return func(w *world) { w.model.edit(func() { change(w.model) }) } }
+	inEast := func(manifest string) step { return func(w *world) { w.east.apply(manifest) } }
+	run := func(do action) step { return func(w *world) { w.command().must(do) } }
+	byName := func(do action) action { return func(c *command) error { c.Names = []string{"a", "b"}; return do(c) } }
+	pod := inEast(`{apiVersion: v1, kind: Pod, metadata: {name: app, namespace: shop},
+  spec: {volumes: [{name: v, persistentVolumeClaim: {claimName: b}}]}}`)
+	attachment := inEast(`{apiVersion: storage.k8s.io/v1, kind: VolumeAttachment, metadata: {name: x},
+  spec: {nodeName: n1, source: {persistentVolumeName: pvc-b}}}`)
+	replication := inEast(`{apiVersion: replication.storage.openshift.io/v1alpha1, kind: VolumeReplication,
+  metadata: {name: r, namespace: shop}, spec: {dataSource: {name: b}}}`)
+	oneWay := inModel(func(m *model) { m.east.direction = onlySends })
+	protected, forced := run(protect), run(forceWest)
+	type spec = *corev1.PersistentVolumeSpec
+	for name, c := range map[string]struct {
+		before  []step
+		command action
+		want    string
+	}{
+		"CephFS": {[]step{edit(func(s spec) { s.CSI.Driver = "east.cephfs.csi.ceph.com" })}, byName(protect), "CephFS"},
+		"encrypted": {
+			[]step{edit(func(s spec) { s.CSI.VolumeAttributes["encrypted"] = "true" })}, protect, "encrypted",
+		},
+		"the volume of another PVC": {
+			[]step{edit(func(s spec) { s.ClaimRef.Namespace = "bank" })}, byName(protect), "not bound",
+		},
+		"a VolumeReplication": {[]step{replication}, protect, "VolumeReplication r"},
+		"a clone": {
+			[]step{inModel(func(m *model) { m.east.images["b"].Parent = &parent{Pool: "pool", Image: "a"} })},
+			protect, "rbd flatten pool/b",
+		},
+		"another PVC in the peer":   {[]step{func(w *world) { w.west.add(claimNamed("b")) }}, protect, "other data"},
+		"another image in the peer": {[]step{inModel(func(m *model) { m.west.create("b", 1) })}, protect, "other data"},
+		"a cluster that only receives": {
+			[]step{inModel(func(m *model) { m.east.direction = onlyReceives })}, protect, "connect",
+		},
+		"pools with other peers": {
+			[]step{inModel(func(m *model) { m.east.peer, m.west.peer = m.newSite("north"), m.newSite("south") })},
+			protect, "another cluster than west",
+		},
+		"resync with two contexts of one cluster": {
+			[]step{protected, func(w *world) { w.west = w.east }}, discardEast, "the same image",
+		},
+		"no StorageClass": {
+			[]step{func(w *world) { require.NoError(t, w.west.admin.DeleteAllOf(t.Context(), &storagev1.StorageClass{})) }},
+			protect, "no StorageClass",
+		},
+		"not protected": {nil, toWest, "volume protect"},
+		"an unknown name": {
+			[]step{protected}, func(c *command) error { c.Names = []string{"a", "c"}; return toWest(c) }, "check the name",
+		},
+		"a pod":         {[]step{protected, pod}, toWest, "pod app"},
+		"an attachment": {[]step{protected, attachment}, toWest, "node n1"},
+		"a client": {
+			[]step{protected, inModel(func(m *model) { m.east.images["b"].hasClient = true })}, toWest, "client.77",
+		},
+		"a split-brain":              {[]step{protected, forced}, toEast, "volume resync"},
+		"one-way without a yes":      {[]step{protected, oneWay}, toWest, "declined"},
+		"resync against the mirror":  {[]step{protected, forced, oneWay}, discardEast, "connect"},
+		"force without a yes":        {[]step{protected}, forceWest, "declined"},
+		"resync without a yes":       {[]step{protected, forced}, discardEast, "declined"},
+		"resync of a volume in use":  {[]step{protected, forced, pod}, discardEast, "pod app"},
+		"resync of the only primary": {[]step{protected}, discardEast, "not primary in west"},
+		"resync without a delete delay": {
+			[]step{protected, forced, inModel(func(m *model) { m.east.delay.Seconds = 0 })}, discardEast, "--permanently",
+		},
+		"resync with room for only one new copy": {
+			[]step{protected, forced, inModel(func(m *model) { m.east.available = 3 * objectCount * objectSize / 2 })},
+			discardEast, "need 2Mi in pool pool in east",
+		},
+		"east is down": {
+			[]step{protected, func(w *world) { w.east.isDown = true }}, toWest, "If east is down, add --force",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withModel(t, func(t *testing.T, w *world) {
+				w.withVolumes("a", "b")
+				for _, do := range c.before {
+					do(w)
+				}
+				refused := w.command().impatient()
+				require.ErrorContains(t, c.command(refused), c.want)
+				require.Zero(t, refused.writes)
+				require.NotContains(t, refused.output(), "To go on")
+			})
+		})
+	}
+}
+
+func TestLateClientStopsThePromotionAndKeepsItsWrites(t *testing.T) {
+	withEachCeph(t, func(t *testing.T, w *world) {
+		w.withProtected("a", "b")
+		c := w.command()
+		// The client is gone again before the command can see it.
+		writeLate := sync.OnceFunc(func() {
+			require.NoError(t, w.east.Write(t.Context(), "a", []*string{nil, new("late")}, true))
+		})
+		c.afterWrite = func() {
+			if !w.east.image("a").isPrimary() {
+				writeLate()
+			}
+		}
+		for _, attempt := range []*command{c, w.command()} {
+			err := toWest(attempt)
+			require.ErrorContains(t, err, "a: a client in east has written to it after the demotion")
+			require.ErrorContains(t, err, "run the same command with west before east")
+			require.NotContains(t, attempt.output(), "To go on")
+			require.False(t, w.west.isMountable("a") || w.west.isMountable("b"))
+		}
+
+		w.command().must(toEast)
+		want := w.east.read("a")
+		require.Equal(t, "late", want[1])
+		w.command().must(toWest)
+		requireData(t, want, w.west.read("a"), "west")
+	})
+}
+
+func TestClientThatStaysAfterTheDemotionStopsThePromotion(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		c := w.withProtected("a").command()
+		c.before = func(_ *site, text string) error {
+			if strings.Contains(text, "demote") {
+				w.model.edit(func() { w.model.east.images["a"].hasClient = true })
+			}
+			return nil
+		}
+		require.ErrorContains(t, toWest(c), "client.77")
+		require.False(t, w.west.isMountable("a"))
+		w.command().must(toEast)
+		require.True(t, w.east.isMountable("a"))
+	})
+}
+
+func TestMirrorThatOnlyReportsReplayingDemotesNothing(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		w.withProtected("a")
+		require.NoError(t, w.link.Cut(t.Context()))
+		err := toWest(w.command())
+		require.ErrorContains(t, err, "reports up+replaying")
+		require.ErrorContains(t, err, "east last heard down+replaying")
+		require.True(t, w.east.isMountable("a"))
+	})
+}
+
+func TestFailoverDoesNotCallAnImagePrimaryThatItCannotRead(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		c := w.withProtected("a").command()
+		c.before = func(s *site, _ string) error {
+			if s == w.east && !w.east.image("a").isPrimary() {
+				return errDown
+			}
+			return nil
+		}
+		require.ErrorContains(t, toWest(c), "add --force")
+		require.Contains(t, c.output(), "a: its state is unknown")
+	})
+}
+
+func TestFailoverChangesAllVolumesAtTheSameTime(t *testing.T) {
+	for _, verb := range []string{"snapshot", "demote", "promote"} {
+		t.Run(verb, func(t *testing.T) {
+			withModel(t, func(t *testing.T, w *world) {
+				c := w.withProtected("a", "b").command()
+				// The command for one volume starts only together with that for the other.
+				meeting := make(chan struct{})
+				var haveMet atomic.Bool
+				c.before = func(_ *site, text string) error {
+					if !strings.Contains(text, "mirror image "+verb) {
+						return nil
+					}
+					select {
+					case meeting <- struct{}{}:
+					case <-meeting:
+						haveMet.Store(true)
+					case <-time.After(time.Minute):
+						return errors.New("the other volume waits for this one")
+					}
+					return nil
+				}
+				c.must(toWest)
+				require.True(t, haveMet.Load(), "the failover ran no such command")
+			})
+		})
+	}
+}
+
+func TestVolumeInThePeerFitsThereAndFollowsAResize(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		w.withProtected("b").east.rbd("resize pool/b --size=2048K")
+		w.east.editVolume("b", func(pv *corev1.PersistentVolume) {
+			pv.Spec.Capacity[corev1.ResourceStorage] = resource.MustParse("2Gi")
+		})
+		w.command().must(protect)
+		pv := get(w.west, volumeNamed("b"))
+		require.Equal(t, "2Gi", pv.Spec.Capacity.Storage().String())
+		require.EqualValues(t, 2<<20, w.west.image("b").Size)
+		require.Equal(t, &corev1.CSIPersistentVolumeSource{
+			Driver: "west.rbd.csi.ceph.com", VolumeHandle: "b", FSType: "xfs",
+			VolumeAttributes: map[string]string{
+				"clusterID": "rook-west", "pool": "pool", "staticVolume": "true", "imageFeatures": "layering",
+			},
+			NodeStageSecretRef: &corev1.SecretReference{Name: "node-of-west", Namespace: "rook-west"},
+		}, pv.Spec.CSI)
+	})
+}

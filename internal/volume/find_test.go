@@ -1,0 +1,182 @@
+package volume
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/labels"
+)
+
+// deleteClaim leaves the PersistentVolume released, as Kubernetes does.
+func (s *site) deleteClaim(name string) {
+	s.t.Helper()
+	s.remove(claimNamed(name))
+	s.editVolume(name, func(pv *corev1.PersistentVolume) { pv.Spec.ClaimRef.UID = "of the deleted PVC" })
+}
+
+// requireUsable requires that a pod gets the data through the PVC.
+func (s *site) requireUsable(claimName string, want content) {
+	s.t.Helper()
+	claim := get(s, claimNamed(claimName))
+	pv := get(s, volumeNamed(claim.Name))
+	require.Equal(s.t, pv.Name, claim.Spec.VolumeName)
+	require.Equal(s.t, claim.Name, claim.Labels["app"])
+	require.Equal(s.t, []string{claim.Namespace, claim.Name}, []string{pv.Spec.ClaimRef.Namespace, pv.Spec.ClaimRef.Name})
+	require.Contains(s.t, []string{"", string(claim.UID)}, string(pv.Spec.ClaimRef.UID), "a PVC can't bind it")
+	l, err := locate(pv)
+	require.NoError(s.t, err)
+	require.Equal(s.t, "rook-"+s.name, l.rookNamespace)
+	require.True(s.t, s.isMountable(l.imageName))
+	requireData(s.t, want, s.read(l.imageName), claimName)
+}
+
+func TestFailoverFindsAVolumeWhoseObjectsAreGone(t *testing.T) {
+	deleteAll := func(s *site) { s.remove(claimNamed("db"), volumeNamed("db")) }
+	for loss, lose := range map[string]func(*world){
+		"the PVC in east":              func(w *world) { w.east.deleteClaim("db") },
+		"the PVC in west":              func(w *world) { w.west.deleteClaim("db") },
+		"both PVCs":                    func(w *world) { w.east.deleteClaim("db"); w.west.deleteClaim("db") },
+		"the PersistentVolume in east": func(w *world) { deleteAll(w.east) },
+		"the PersistentVolume in west": func(w *world) { deleteAll(w.west) },
+		"the objects of both clusters": func(w *world) { deleteAll(w.east); deleteAll(w.west) },
+		"west's PVC and claimRef": func(w *world) {
+			w.west.deleteClaim("db")
+			w.west.editVolume("db", func(pv *corev1.PersistentVolume) {
+				pv.Spec.ClaimRef = nil
+			})
+		},
+	} {
+		for selection, choose := range map[string]func(*command){
+			"--all":   func(*command) {},
+			"-A":      func(c *command) { c.everywhere() },
+			"by name": func(c *command) { c.Names = []string{"db"} },
+			"-l":      func(c *command) { c.Labels = labels.Set{"app": "db"}.AsSelector() },
+		} {
+			for kind, do := range map[string]action{"planned": toWest, "forced": forceWest} {
+				t.Run(loss+", "+selection+", "+kind, func(t *testing.T) {
+					withModel(t, func(_ *testing.T, w *world) {
+						want := w.withProtected("db", "uploads").east.read("db")
+						lose(w)
+						if kind == "forced" {
+							w.disaster()
+						}
+						c := w.command()
+						choose(c)
+						c.must(do)
+						w.west.requireUsable("db", want)
+					})
+				})
+			}
+		}
+	}
+}
+
+func TestForceFindsACopyThatOnlyCephHas(t *testing.T) {
+	withEachCeph(t, func(_ *testing.T, w *world) {
+		want := w.withProtected("db").east.read("db")
+		w.west.remove(claimNamed("db"), volumeNamed("db"))
+		w.east.isDown = true
+		w.command().everywhere().must(forceWest)
+		w.west.requireUsable("db", want)
+	})
+}
+
+func TestCopyWhosePVCWasCreatedAgain(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		want := w.withProtected("logs", "data").east.read("logs")
+		w.west.deleteClaim("logs")
+		w.west.provision("logs", "new-and-empty")
+		const advice = "logs: the PVC of this name in west is for other data, and not for PersistentVolume pvc-logs"
+
+		planned := w.command()
+		require.ErrorContains(t, toWest(planned), advice)
+		require.Zero(t, planned.writes)
+		w.disaster()
+		require.ErrorContains(t, forceWest(w.command()), advice)
+		require.True(t, w.west.isMountable("logs"), "only a promotion keeps the next peer from deleting it")
+		require.Equal(t, "pvc-new-and-empty", get(w.west, claimNamed("logs")).Spec.VolumeName)
+
+		w.west.remove(claimNamed("logs"))
+		w.command().must(forceWest)
+		w.west.requireUsable("logs", want)
+	})
+}
+
+// addOtherStorage adds PVCs that the commands can't protect.
+func addOtherStorage(s *site) {
+	s.t.Helper()
+	for name, change := range map[string]func(*corev1.PersistentVolumeSpec){
+		"files":      func(s *corev1.PersistentVolumeSpec) { s.CSI.Driver = "east.cephfs.csi.ceph.com" },
+		"local":      func(s *corev1.PersistentVolumeSpec) { s.CSI = nil },
+		"unmirrored": func(s *corev1.PersistentVolumeSpec) { s.CSI.VolumeAttributes["pool"] = "plain" },
+		"external":   func(s *corev1.PersistentVolumeSpec) { s.CSI.VolumeAttributes["clusterID"] = "elsewhere" },
+	} {
+		s.provision(name, s.name+"-"+name)
+		s.editVolume(s.name+"-"+name, func(pv *corev1.PersistentVolume) { change(&pv.Spec) })
+	}
+	s.add(claimNamed("pending"))
+}
+
+func TestWholeSiteMovesWithOneConfirmation(t *testing.T) {
+	for kind, do := range map[string]action{"planned": toWest, "forced": forceWest} {
+		t.Run(kind, func(t *testing.T) {
+			withModel(t, func(t *testing.T, w *world) {
+				addOtherStorage(w.east)
+				addOtherStorage(w.west)
+				want := w.withProtected("shop/a", "billing/b").east.read("a")
+				w.withVolumes("billing/new")
+
+				states := w.command().everywhere().status()
+				require.Len(t, states, 3)
+				require.Equal(t, Protected, states["b"].State, "%+v", states["b"])
+				require.Equal(t, Unprotected, states["new"].State)
+
+				c := w.command().everywhere()
+				output := c.must(do)
+				require.Len(t, c.questions, 1)
+				require.Contains(t, output, "billing/b: primary in west")
+				if kind == "planned" {
+					require.Contains(t, output, "billing/new: warning: it stays in east")
+				}
+				w.west.requireUsable("shop/a", want)
+				w.west.requireUsable("billing/b", want)
+			})
+		})
+	}
+}
+
+func TestFailoverAsksBeforeItLeavesAPVCBehind(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		addOtherStorage(w.withProtected("a").withVolumes("new").east)
+		require.ErrorIs(t, toWest(w.command().impatient()), errDeclined)
+		w.east.remove(claimNamed("new"))
+		c := w.command()
+		c.must(toWest)
+		require.Empty(t, c.questions)
+	})
+}
+
+func TestProtectRestoresADeletedPVC(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		want := w.withProtected("a").east.read("a")
+		w.east.deleteClaim("a")
+		c := w.command("a")
+		require.NoError(t, c.Protect(t.Context(), w.west.cluster(c), w.east.cluster(c), ProtectOptions{}))
+		w.east.requireUsable("a", want)
+	})
+}
+
+func TestCommandsWithoutTheContextOfEast(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		c := w.withProtected("a").command()
+		east := Cluster{Name: "east", Err: errors.New("the kubeconfig has no such context")}
+		states, err := c.Status(t.Context(), east, w.west.cluster(c), 0)
+		require.NoError(t, err)
+		require.Equal(t, Unknown, states[0].State)
+		require.Equal(t, "west", states[0].CopyIn)
+		require.ErrorContains(t, c.Failover(t.Context(), east, w.west.cluster(c)), "add --force")
+		require.NoError(t, c.ForceFailover(t.Context(), east, w.west.cluster(c)))
+	})
+}

@@ -1,0 +1,150 @@
+package volume
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
+)
+
+func TestPlanRecovery(t *testing.T) {
+	const complete, user, incomplete = 1, 2, 3
+	withUserSnapshot := func(i *image) { i.userSnapshots = []uint64{user} }
+	withOrphan := func(i *image) {
+		i.snapshots = append(i.snapshots, snapshot{ID: 4, Name: ".mirror.non_primary.x"})
+	}
+	for name, c := range map[string]struct {
+		change func(*image)
+		facts  rbd.Comparison
+		want   recovery
+	}{
+		"the copy went past its snapshot": {
+			facts: rbd.Comparison{HeadDiffers: true, ChangedAtUnknownTime: true}, want: recovery{snapshot: incomplete},
+		},
+		"the copy hasn't written anything": {
+			facts: rbd.Comparison{ChangedBeforeCopy: true}, want: recovery{snapshot: incomplete},
+		},
+		"both snapshots are equal": {want: recovery{snapshot: incomplete}},
+		"a later Ceph writes into the snapshot": {
+			facts: rbd.Comparison{ChangedDuringCopy: true}, want: recovery{snapshot: complete},
+		},
+		"a later Ceph has begun to roll back": {
+			withOrphan, rbd.Comparison{ChangedDuringCopy: true, HeadDiffers: true}, recovery{snapshot: complete},
+		},
+		"nothing shows which Ceph this is": {
+			facts: rbd.Comparison{ChangedAtUnknownTime: true}, want: recovery{snapshot: incomplete, alternative: complete},
+		},
+		"a user snapshot hasn't been copied yet": {
+			withUserSnapshot, rbd.Comparison{ChangedBeforeCopy: true}, recovery{snapshot: incomplete},
+		},
+		"a user snapshot is being copied": {
+			withUserSnapshot, rbd.Comparison{ChangedBeforeCopy: true, ChangedDuringCopy: true},
+			recovery{snapshot: complete, alternative: incomplete, isOlder: true},
+		},
+		"the image was shrunk": {
+			func(i *image) { i.snapshots[1].Size = -1 }, rbd.Comparison{HeadDiffers: true, ChangedAtUnknownTime: true},
+			recovery{snapshot: complete, alternative: incomplete, isOlder: true},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var i image
+			for _, id := range []uint64{complete, incomplete} {
+				s := snapshot{ID: id, Name: ".mirror.non_primary.x"}
+				s.Namespace.PrimaryUUID, s.Namespace.Complete = "east", id == complete
+				i.snapshots = append(i.snapshots, s)
+			}
+			if c.change != nil {
+				c.change(&i)
+			}
+			c.facts.CompleteHasData = true
+			got, isUsable := planRecovery(i, c.facts)
+			require.True(t, isUsable)
+			require.Equal(t, c.want, got)
+		})
+	}
+}
+
+func TestForceKeepsBothStatesIfItCannotTell(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		want := w.withProtected("a").east.read("a")
+		w.model.edit(func() { w.model.isFixed = true })
+		halfCopy(w)
+		var kept string
+		w.model.edit(func() {
+			i := w.model.west.images["a"]
+			// This is a Ceph without the lag, whose copy was interrupted within its first second.
+			i.contents[i.snapshots[0].ID] = w.model.east.images["a"].contents[i.snapshots[0].Namespace.PrimaryID]
+			for n, o := range i.head {
+				if o.label == "lost" {
+					i.head[n].modified = i.began
+				} else {
+					i.head[n] = i.contents[i.snapshots[0].ID][n]
+				}
+			}
+			i.contents[i.lastCopy().ID] = i.head
+			kept = (&replica{location: location{imageName: "a"}, image: i.image}).
+				alternativeName(recovery{alternative: i.snapshots[0].ID})
+		})
+		require.Contains(t, w.command().must(forceWest), "The other state is kept as image pool/"+kept)
+		requireData(t, want, w.west.read(kept), "the other state")
+	})
+}
+
+// A drill, or a network that only separates the admin from east, leaves rbd-mirror at work.
+func TestForceWhileTheLinkWorks(t *testing.T) {
+	withEachCeph(t, func(t *testing.T, w *world) {
+		w.withVolumes("copying", "begins").command().must(protectEvery("1d"))
+		want := map[string]content{"copying": w.east.write("copying", "B"), "begins": w.east.write("begins", "B")}
+		require.NoError(t, w.link.Slow(t.Context()))
+		beginCopy := func(name string) {
+			w.east.snapshot(name)
+			w.await("the copy has begun", func() bool { return w.west.image(name).isHalfCopied() })
+		}
+		beginCopy("copying")
+		c, hasBegun := w.command(), false
+		c.before = func(_ *site, text string) error {
+			if strings.Contains(text, "promote pool begins") && !hasBegun {
+				hasBegun = true
+				beginCopy("begins")
+			}
+			return nil
+		}
+		output := c.must(forceWest)
+		t.Log(output)
+		require.Contains(t, output, "Warning: east still answers")
+		for name, data := range want {
+			requireData(t, data, w.west.read(name), name)
+			taken := parseTime(w.east.image(name).newest().Timestamp)
+			require.Contains(t, output, name+": west has the data of "+taken.Format(time.RFC3339))
+		}
+	})
+}
+
+func TestForceDoesNotShowTheTimeOfAnOldReport(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		w.withProtected("a")
+		time.Sleep(time.Minute)
+		taken := w.mirror(w.east, w.west, "a")
+		w.disaster()
+		require.NotEqual(t, parseTime(taken.Timestamp).Unix(), w.west.image("a").report.statistics().DataTime)
+		output := w.command().must(forceWest)
+		require.Contains(t, output, "a: west has the data of "+parseTime(taken.Timestamp).Format(time.RFC3339))
+		require.NotContains(t, output, "still answers")
+	})
+}
+
+func TestForceRefusesTheVersionThatAResyncDiscards(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		splitBrain(w.withProtected("a"))
+		require.NoError(t, w.link.Cut(t.Context()))
+		c := w.command()
+		c.Timeout = time.Minute
+		require.ErrorContains(t, discardEast(c), "unable to connect to remote cluster")
+		w.west.isDown = true
+		require.ErrorContains(t, forceEast(w.command()), "only the version that volume resync was about to discard")
+		require.False(t, w.east.isMountable("a"))
+	})
+}

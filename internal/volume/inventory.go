@@ -1,0 +1,85 @@
+package volume
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+)
+
+// answerTimeout is the time after which an API server counts as down.
+const answerTimeout = 20 * time.Second
+
+// inventory is a cluster with the objects that it had when the command began. It has none if Err is set.
+type inventory struct {
+	Cluster
+
+	// claims are those of the selected namespace.
+	claims  map[types.NamespacedName]*corev1.PersistentVolumeClaim
+	volumes []corev1.PersistentVolume
+	classes []storagev1.StorageClass
+	// answers has a function for each question that is asked only once.
+	answers sync.Map
+}
+
+// readInventory stores an error in the result, because most commands go on without one of the clusters.
+func readInventory(ctx context.Context, cluster Cluster, namespace string, timeout time.Duration) *inventory {
+	found := &inventory{Cluster: cluster}
+	if cluster.Err != nil {
+		found.Err = unreadableError{cluster.Err, cluster.Name}
+		return found
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	claims, volumes := &corev1.PersistentVolumeClaimList{}, &corev1.PersistentVolumeList{}
+	classes := &storagev1.StorageClassList{}
+	// The discovery of kinds ignores the context.
+	done := make(chan error, 1)
+	go func() {
+		err := cluster.Client.List(ctx, claims, client.InNamespace(namespace))
+		if err == nil {
+			err = cluster.Client.List(ctx, volumes)
+		}
+		if err == nil {
+			err = cluster.Client.List(ctx, classes)
+		}
+		done <- err
+	}()
+	var err error
+	select {
+	case err = <-done:
+	case <-ctx.Done():
+		err = fmt.Errorf("the API server didn't answer within %s: %w", timeout, ctx.Err())
+	}
+	if err != nil {
+		found.Err = cluster.unreadable("list the volumes", err)
+		return found
+	}
+	found.volumes, found.classes = volumes.Items, classes.Items
+	found.claims = map[types.NamespacedName]*corev1.PersistentVolumeClaim{}
+	for i := range claims.Items {
+		found.claims[client.ObjectKeyFromObject(&claims.Items[i])] = &claims.Items[i]
+	}
+	return found
+}
+
+// readInventories reads both clusters at the same time.
+func (r Run) readInventories(ctx context.Context, a, b Cluster) (first, second *inventory) {
+	var reading sync.WaitGroup
+	reading.Go(func() { first = readInventory(ctx, a, r.Namespace, answerTimeout) })
+	second = readInventory(ctx, b, r.Namespace, answerTimeout)
+	reading.Wait()
+	return first, second
+}
+
+// once asks a question about the Ceph cluster of a replica only the first time, and then repeats the answer.
+func once[T any](c *replica, question string, ask func() (T, error)) (T, error) {
+	stored, _ := c.cluster.answers.LoadOrStore([2]string{c.rookNamespace, question}, sync.OnceValues(ask))
+	answer, _ := stored.(func() (T, error))
+	return answer()
+}

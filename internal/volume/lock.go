@@ -1,0 +1,296 @@
+package volume
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+)
+
+const (
+	lockRenewal = 5 * time.Second
+	// lockValidity is how long a command relies on its lock after a renewal.
+	lockValidity = 20 * time.Second
+	// lockExpiry is how long another command must see no renewal before it removes the lock. Like a Lease, this
+	// doesn't need the clocks of two machines to agree.
+	lockExpiry = 30 * time.Second
+)
+
+// lockEntry is what one command has stored in the ConfigMap VolumeLocksName, under a random key. With all entries in
+// one object, a single update checks and locks any number of volumes.
+type lockEntry struct {
+	Holder   string    `json:"holder"`
+	Since    time.Time `json:"since"`
+	Renewals int       `json:"renewals"`
+	// Images has POOL/NAME for each volume.
+	Images []string `json:"images"`
+}
+
+// lock is the hold of one command on images of one Ceph cluster.
+type lock struct {
+	cluster   *inventory
+	namespace string
+	// site is the name of the Ceph cluster, which is the same for all users.
+	site string
+	key  string
+	// others has the entries of other commands for the same images, and seen is when they were first read.
+	others map[string]string
+	seen   time.Time
+
+	mu         sync.Mutex
+	entry      lockEntry
+	validUntil time.Time
+}
+
+// locked calls do while no other command can change the images. It cancels the context of do if it loses a lock.
+func (r Run) locked(ctx context.Context, replicas []*replica, do func(context.Context, Run) error) error {
+	if r.DryRun {
+		return do(ctx, r)
+	}
+	locks, err := r.planLocks(ctx, replicas)
+	if err != nil {
+		return err
+	}
+	ctx, stop := context.WithCancelCause(ctx)
+	var renewing sync.WaitGroup
+	defer renewing.Wait()
+	defer stop(nil)
+	for _, l := range locks {
+		if err := l.acquire(ctx, r); err != nil {
+			// The answer to the write can have been lost.
+			l.release(ctx)
+			return err
+		}
+		renewing.Go(func() {
+			l.keep(ctx, stop)
+			l.release(ctx)
+		})
+	}
+	r.checkLock = func() error {
+		for _, l := range locks {
+			if err := l.check(ctx); err != nil {
+				stop(err)
+				return err
+			}
+		}
+		return nil
+	}
+	err = do(ctx, r)
+	if cause := context.Cause(ctx); err != nil && cause != nil && !errors.Is(err, cause) {
+		return errors.Join(err, cause)
+	}
+	return err
+}
+
+// planLocks returns a lock for each Ceph cluster. All users get the same order, so one of two commands wins both.
+func (r Run) planLocks(ctx context.Context, replicas []*replica) (locks []*lock, err error) {
+	key := rand.Text()
+	for _, c := range replicas {
+		isSame := func(l *lock) bool { return l.cluster == c.cluster && l.namespace == c.rookNamespace }
+		if !slices.ContainsFunc(locks, isSame) {
+			pool, err := c.poolInfo(ctx)
+			if err != nil {
+				return nil, err
+			}
+			locks = append(locks, &lock{
+				cluster: c.cluster, namespace: c.rookNamespace, site: pool.Site, key: key,
+				entry: lockEntry{Holder: r.Holder, Since: time.Now().UTC().Truncate(time.Second)},
+			})
+		}
+		l := locks[slices.IndexFunc(locks, isSame)]
+		l.entry.Images = append(l.entry.Images, c.spec())
+	}
+	slices.SortFunc(locks, func(a, b *lock) int { return cmp.Compare(a.site, b.site) })
+	// The locks of a killed command expire at the same time in both clusters.
+	for _, l := range locks {
+		table, err := l.read(ctx)
+		if err != nil {
+			return nil, err
+		}
+		l.others, l.seen = l.conflicts(table.Data), time.Now()
+	}
+	return locks, nil
+}
+
+func decodeLock(text string) (entry lockEntry) {
+	// An entry that can't be decoded locks nothing.
+	_ = json.Unmarshal([]byte(text), &entry)
+	return entry
+}
+
+// conflicts returns the entries of other commands that have one of the images.
+func (l *lock) conflicts(entries map[string]string) map[string]string {
+	found := map[string]string{}
+	isWanted := func(image string) bool { return slices.Contains(l.entry.Images, image) }
+	for key, text := range entries {
+		if key != l.key && slices.ContainsFunc(decodeLock(text).Images, isWanted) {
+			found[key] = text
+		}
+	}
+	return found
+}
+
+func (l *lock) read(ctx context.Context) (*corev1.ConfigMap, error) {
+	table := &corev1.ConfigMap{}
+	table.Namespace, table.Name = l.namespace, v1alpha1.VolumeLocksName
+	err := client.IgnoreNotFound(l.cluster.Client.Get(ctx, client.ObjectKeyFromObject(table), table))
+	if table.Data == nil {
+		table.Data = map[string]string{}
+	}
+	return table, l.cluster.unreadable("read ConfigMap "+v1alpha1.VolumeLocksName, err)
+}
+
+// update changes the entries atomically, unless change fails. The ConfigMap goes with its last entry.
+func (l *lock) update(ctx context.Context, change func(entries map[string]string) error) error {
+	for {
+		table, err := l.read(ctx)
+		if err != nil {
+			return err
+		}
+		if err := change(table.Data); err != nil {
+			return err
+		}
+		owner := client.FieldOwner(v1alpha1.Manager)
+		switch {
+		case len(table.Data) == 0 && !isStored(table):
+		case len(table.Data) == 0:
+			err = l.cluster.Client.Delete(ctx, table, client.Preconditions{ResourceVersion: &table.ResourceVersion})
+		case isStored(table):
+			err = l.cluster.Client.Update(ctx, table, owner)
+		default:
+			err = l.cluster.Client.Create(ctx, table, owner)
+		}
+		wasDeleted := isStored(table) && apierrors.IsNotFound(err)
+		if !apierrors.IsConflict(err) && !apierrors.IsAlreadyExists(err) && !wasDeleted {
+			return l.cluster.unreadable("write ConfigMap "+v1alpha1.VolumeLocksName, err)
+		}
+	}
+}
+
+// acquire refuses if another command is at work on one of the images. It waits for the lock of a dead one to expire.
+func (l *lock) acquire(ctx context.Context, r Run) error {
+	for hasWaited := false; ; hasWaited = true {
+		began := time.Now()
+		err := l.update(ctx, func(entries map[string]string) error {
+			if err := l.removeExpired(entries); err != nil {
+				return err
+			}
+			entries[l.key] = encode(l.entry)
+			return nil
+		})
+		if _, isPending := errors.AsType[pendingError](err); !isPending {
+			l.validUntil = began.Add(lockValidity)
+			return err
+		}
+		if !hasWaited {
+			r.Print(err.Error())
+		}
+		select {
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		case <-time.After(r.Interval):
+		}
+	}
+}
+
+// removeExpired removes the conflicting entries, or returns why they still count.
+func (l *lock) removeExpired(entries map[string]string) error {
+	for key, text := range l.others {
+		if other := decodeLock(text); entries[key] != text {
+			return refuse("another command was changing the same volumes in %s a moment ago (%s, since %s). Agree "+
+				"with that person on what to do, and check volume status before you try again",
+				l.cluster.Name, reason.Foreign(other.Holder), other.Since.Format(time.RFC3339))
+		}
+	}
+	conflicts := l.conflicts(entries)
+	if len(conflicts) > len(l.others) {
+		l.others, l.seen = conflicts, time.Now()
+	}
+	for key, text := range conflicts {
+		if time.Since(l.seen) < lockExpiry {
+			return pending("Another command has locked these volumes in %s (%s). If it no longer runs, its lock "+
+				"expires within %s.", l.cluster.Name, reason.Foreign(decodeLock(text).Holder), lockExpiry)
+		}
+		delete(entries, key)
+	}
+	return nil
+}
+
+// keep renews the lock until the context ends, and calls stop if it is lost.
+func (l *lock) keep(ctx context.Context, stop context.CancelCauseFunc) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(lockRenewal):
+		}
+		began := time.Now()
+		l.entry.Renewals++
+		attempt, cancel := context.WithTimeout(ctx, lockRenewal)
+		err := l.update(attempt, func(entries map[string]string) error {
+			if entries[l.key] == "" {
+				return l.lost()
+			}
+			entries[l.key] = encode(l.entry)
+			return nil
+		})
+		cancel()
+		if err == nil {
+			l.mu.Lock()
+			l.validUntil = began.Add(lockValidity)
+			l.mu.Unlock()
+		} else if _, isLost := errors.AsType[RefusedError](err); isLost || !l.isValid() {
+			stop(fmt.Errorf("renew the lock: %w", err))
+			return
+		}
+	}
+}
+
+func (l *lock) isValid() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return time.Now().Before(l.validUntil)
+}
+
+func (l *lock) lost() error {
+	return refuse("this command has lost its lock in %s, so it stops. Check volume status before you run it again",
+		l.cluster.Name)
+}
+
+// check returns an error unless the command still holds the lock. It asks the API server, because the clock of a
+// suspended laptop stands still.
+func (l *lock) check(ctx context.Context) error {
+	table, err := l.read(ctx)
+	if err != nil {
+		return err
+	}
+	if table.Data[l.key] == "" || !l.isValid() {
+		return l.lost()
+	}
+	return nil
+}
+
+// release also works after Ctrl-C. If it fails, the lock expires.
+func (l *lock) release(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), lockRenewal)
+	defer cancel()
+	_ = l.update(ctx, func(entries map[string]string) error {
+		if entries[l.key] == "" {
+			return l.lost()
+		}
+		delete(entries, l.key)
+		return nil
+	})
+}

@@ -1,0 +1,103 @@
+package volume
+
+import (
+	"errors"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+)
+
+func locksOf(s *site) []corev1.ConfigMap {
+	s.t.Helper()
+	list := &corev1.ConfigMapList{}
+	require.NoError(s.t, s.admin.List(s.t.Context(), list))
+	return list.Items
+}
+
+func TestOnePersonGoesOnAndAnotherGoesBack(t *testing.T) {
+	withEachCeph(t, func(t *testing.T, w *world) {
+		names := []string{"a", "b", "c", "d"}
+		w.withProtected(names...)
+		for _, name := range names {
+			w.east.rbd("mirror image demote pool/%s", name)
+			w.await("both are demoted", func() bool { return w.west.image(name).report.State == bothDemoted })
+		}
+		// Neither promotes before the other one is about to, or has given up.
+		var arrived, running sync.WaitGroup
+		arrived.Add(2)
+		results := make([]error, 2)
+		for i, do := range []action{toWest, toEast} {
+			c, arrive := w.command(), sync.OnceFunc(arrived.Done)
+			c.before = func(_ *site, text string) error {
+				if strings.Contains(text, "promote") {
+					arrive()
+					arrived.Wait()
+				}
+				return nil
+			}
+			running.Go(func() {
+				defer arrive()
+				results[i] = do(c)
+			})
+		}
+		running.Wait()
+		require.NotEqual(t, results[0] == nil, results[1] == nil, "exactly one succeeds: %v", results)
+		require.ErrorContains(t, errors.Join(results...), "another command")
+		for _, name := range names {
+			require.NotEqual(t, w.east.isMountable(name), w.west.isMountable(name), name)
+		}
+		require.Empty(t, append(locksOf(w.east), locksOf(w.west)...))
+	})
+}
+
+func TestCommandAtItsQuestionKeepsItsLock(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		first := w.withProtected("a", "b").command("a")
+		first.Holder = "volume failover, run by kim"
+		first.Confirm = func(string) error {
+			time.Sleep(time.Hour)
+			require.Empty(t, locksOf(w.east), "--force only locks the cluster that survives")
+			for name, do := range map[string]action{
+				"protect": protect, "failover": toWest, "force": forceWest, "resync": discardEast,
+			} {
+				second := w.command()
+				require.ErrorContains(t, do(second), "run by kim", name)
+				require.Zero(t, second.writes)
+			}
+			w.command("b").must(toWest)
+			return nil
+		}
+		first.must(forceWest)
+	})
+}
+
+func TestCommandStopsWithoutItsLock(t *testing.T) {
+	remove := func(w *world) {
+		table := &corev1.ConfigMap{}
+		table.Namespace, table.Name = "rook-west", v1alpha1.VolumeLocksName
+		w.west.remove(table)
+	}
+	for name, lose := range map[string]func(*world){
+		"it is removed": remove,
+		"it can't be renewed": func(w *world) {
+			w.west.isDown = true
+			time.Sleep(lockExpiry)
+			w.west.isDown = false
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withModel(t, func(t *testing.T, w *world) {
+				c := w.withProtected("a").command().everywhere()
+				c.Confirm = func(string) error { lose(w); return nil }
+				require.ErrorContains(t, toWest(c), "lock")
+				require.Zero(t, c.writes)
+			})
+		})
+	}
+}

@@ -1,0 +1,77 @@
+package volume
+
+import (
+	"encoding/json"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+)
+
+// encode returns the JSON of a record. None has a type that can fail.
+func encode(record any) string {
+	text, _ := json.Marshal(record)
+	return string(text)
+}
+
+// isMarked returns whether protect has annotated the PersistentVolume.
+func (c *replica) isMarked() bool {
+	return c.pv != nil && c.pv.Annotations[v1alpha1.SnapshotIntervalAnnotation] != ""
+}
+
+// claimRecord is the value of ClaimAnnotation.
+type claimRecord struct {
+	Namespace string            `json:"namespace"`
+	Name      string            `json:"name"`
+	Labels    map[string]string `json:"labels,omitempty"`
+}
+
+func claimRecordOf(pv *corev1.PersistentVolume) (record claimRecord, exists bool) {
+	err := json.Unmarshal([]byte(pv.Annotations[v1alpha1.ClaimAnnotation]), &record)
+	return record, err == nil && record.Name != ""
+}
+
+// encodeVolume returns the value of VolumeMetadataKey. It has what peerVolume and formerClaim need.
+func encodeVolume(pv *corev1.PersistentVolume) string {
+	record := corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: pv.Name}, Spec: *pv.Spec.DeepCopy()}
+	record.Spec.ClaimRef = referenceTo(formerClaim(pv))
+	for _, key := range []string{v1alpha1.SnapshotIntervalAnnotation, v1alpha1.ClaimAnnotation} {
+		metav1.SetMetaDataAnnotation(&record.ObjectMeta, key, pv.Annotations[key])
+	}
+	return encode(record)
+}
+
+// decodeVolume returns the volume of encodeVolume without a cluster, or nil for any other text.
+func decodeVolume(text string) *replica {
+	pv := &corev1.PersistentVolume{}
+	if json.Unmarshal([]byte(text), pv) != nil {
+		return nil
+	}
+	l, err := locate(pv)
+	if err != nil {
+		return nil
+	}
+	pv.ResourceVersion = ""
+	return &replica{pv: pv, claim: formerClaim(pv), location: l}
+}
+
+// forcedFailover is the value of ForcedFailoverAnnotation.
+type forcedFailover struct {
+	At time.Time `json:"at"`
+	// ImageID and Snapshot identify the complete copy that was promoted, and Data is its time.
+	ImageID  string   `json:"imageID"`
+	Snapshot uint64   `json:"snapshot"`
+	Data     DataTime `json:"data"`
+}
+
+// lastForcedFailover returns the record for the current image, or nil. A resync replaces the image.
+func (c *replica) lastForcedFailover() *forcedFailover {
+	var record forcedFailover
+	err := json.Unmarshal([]byte(c.pv.Annotations[v1alpha1.ForcedFailoverAnnotation]), &record)
+	if err != nil || record.ImageID != c.image.ID {
+		return nil
+	}
+	return &record
+}

@@ -1,0 +1,35 @@
+"""A client of an image, for the tests with real Ceph. Each object of the image repeats a short label.
+
+Usage: python3 -c SCRIPT read|write|write-late POOL IMAGE. The labels are a JSON list, in which null leaves an object
+as it is.
+"""
+import json
+import sys
+
+import rados
+import rbd
+
+verb, pool_name, name = sys.argv[1:]
+with rados.Rados(conffile="") as cluster, cluster.open_ioctx(pool_name) as pool, \
+        rbd.Image(pool, name, read_only=verb != "write") as image:
+    size = image.stat()["obj_size"]
+
+    def encode(label):
+        return label.encode().ljust(16) * (size // 16) if label else bytes(size)
+
+    if verb == "read":
+        data = image.read(0, image.size())
+        objects = [data[offset:offset + size] for offset in range(0, len(data), size)]
+        labels = [piece[:16].decode(errors="replace").strip(" \0") for piece in objects]
+        print(json.dumps([label if encode(label) == piece else "garbage" for label, piece in zip(labels, objects)]))
+        sys.exit()
+
+    # Like the kernel, this client writes to the objects although the image is no longer primary.
+    pool.set_self_managed_snap_write([snapshot["id"] for snapshot in image.list_snaps()] if verb == "write-late" else [])
+    for number, label in enumerate(json.load(sys.stdin)):
+        if label is None:
+            continue
+        if verb == "write-late":
+            pool.write("{}.{:016x}".format(image.block_name_prefix(), number), encode(label))
+        else:
+            image.write(encode(label), number * size)
