@@ -67,7 +67,7 @@ const (
 	// ForcedFailoverAnnotation on a PersistentVolume records, as JSON, when a forced failover promoted its image and
 	// which data the image had.
 	ForcedFailoverAnnotation = "rook-clusterset.io/forced-failover"
-	// DiscardedImageAnnotation on a PersistentVolume is the ID of the image that a resync has discarded. Ceph keeps
+	// DiscardedImageAnnotation on a PersistentVolume identifies the image that a resync has discarded. Ceph keeps
 	// that image until it reaches the peer, and a forced failover must not take it for a copy.
 	DiscardedImageAnnotation = "rook-clusterset.io/discarded-image"
 	// VolumeMetadataKey in the metadata of a protected RBD image has its PersistentVolume as JSON, so that a failover

@@ -27,7 +27,8 @@ spec:
     fsType: ext4
     volumeHandle: 0001-0009-rook-ceph-0000000000000002-%[1]s
     volumeAttributes:
-      {clusterID: rook-ceph, pool: %[2]s, journalPool: %[2]s, imageName: %[3]s, imageFeatures: layering}
+      {clusterID: rook-ceph, pool: %[2]s, journalPool: %[2]s, imageName: %[3]s, imageFeatures: layering,
+       mapOptions: "krbd:notrim"}
     nodeStageSecretRef: {name: rook-csi-rbd-node, namespace: rook-ceph}
 ---
 apiVersion: v1

@@ -43,8 +43,8 @@ func (c *cephCluster) newApplication(t terminal) application {
 	dir := need(os.MkdirTemp(c.dir, "guest"))(pt)
 	a := application{Guest: need(guest.Start(ctx, c.node, dir))(pt), terminal: t}
 	pt.Cleanup(a.Stop)
-	a.mapImage = fmt.Sprintf("echo %s name=app,secret=%s,ms_mode=secure %s %s - >/sys/bus/rbd/add_single_major",
-		strings.Join(mons, ","), strings.TrimSpace(key), volume.pool, volume.image)
+	a.mapImage = fmt.Sprintf("echo %s name=app,secret=%s,ms_mode=secure,notrim %s %s - "+
+		">/sys/bus/rbd/add_single_major", strings.Join(mons, ","), strings.TrimSpace(key), volume.pool, volume.image)
 	return a
 }
 
@@ -82,6 +82,8 @@ func (p *proof) failOverAndBack(ctx context.Context, pt point) {
 	p.eastCeph.createClaim(ctx, pt, "data", volume)
 	inEast, inWest := p.eastCeph.newApplication(t), p.westCeph.newApplication(t)
 	inEast.start()
+	require.Equal(pt, "0", strings.TrimSpace(inEast.run("cat /sys/block/rbd0/queue/write_zeroes_max_bytes")),
+		"with notrim, the kernel writes zeros as data")
 	inEast.write("before-protect")
 	t.runPages("first-protect")
 	t.runPages("protect")

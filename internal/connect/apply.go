@@ -108,6 +108,12 @@ func (s Site) restartDaemon(ctx context.Context, kind Kind, wait Wait) error {
 	return s.restartPods(ctx, kind, old, wait)
 }
 
+// HasRBDMirror returns whether the namespace has a pod of rbd-mirror.
+func (s Site) HasRBDMirror(ctx context.Context) (bool, error) {
+	pods, err := s.daemonPods(ctx, Pool)
+	return len(pods) > 0, err
+}
+
 // KillRBDMirror deletes the pods of rbd-mirror with the shortest grace period, because a daemon that waits for a dead
 // peer does not end by itself.
 func (s Site) KillRBDMirror(ctx context.Context) error {

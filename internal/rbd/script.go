@@ -158,8 +158,14 @@ func (p Pool) Saved(ctx context.Context, target string) (saved *Saved, err error
 	return saved, p.call(ctx, &saved, "saved", target)
 }
 
-// Restore gives a primary image the data that Save has stored in source, and replaces its mirror snapshots by one with
-// that data. It can be repeated after an interruption, and fails once it has finished.
+// ReplaceSnapshots replaces the mirror snapshots of a primary image by a new one. A peer that has an older version of
+// the image then reports a split-brain, instead of building on that version.
+func (p Pool) ReplaceSnapshots(ctx context.Context, image string) error {
+	return p.call(ctx, nil, "replace_snapshots", image)
+}
+
+// Restore gives a primary image the data that Save has stored in source, and then does what ReplaceSnapshots does.
+// It can be repeated after an interruption, and fails once it has finished.
 func (p Pool) Restore(ctx context.Context, image, source string) error {
 	return p.call(ctx, nil, "restore", image, source)
 }

@@ -4,6 +4,7 @@ Usage: python3 - OPERATION POOL [ARGUMENT...] <script.py
 The result is JSON on the standard output. script.go documents each operation.
 """
 import concurrent.futures
+import fcntl
 import json
 import os
 import struct
@@ -167,6 +168,8 @@ def save(name, target, record):
         except (rbd.InvalidArgument, rbd.FunctionNotSupported):
             # Ceph 18 can't clone a mirror snapshot, and no release can clone an image without the feature layering.
             image.set_snap_by_id(snapshot)
+            # One copy runs at a time, so that each sees the space which the others have taken.
+            fcntl.flock(os.open("/", os.O_RDONLY), fcntl.LOCK_EX)
             room = space_of(image)
             if room["used"] > room["available"] * 0.9:
                 sys.exit("a copy needs {used} bytes, but pool {dataPool} has only {available} free".format(**room))
@@ -231,6 +234,20 @@ def end_promotion(name):
         pool.execute("rbd_header." + image.id(), "rbd", "set_features", features_and_mask)
 
 
+def replace_snapshots_of(image):
+    # Ceph only takes a snapshot if the pool sends to a peer.
+    sends = any(peer["direction"] != rbd.RBD_MIRROR_PEER_DIRECTION_RX for peer in rbd.RBD().mirror_peer_list(pool))
+    kept = image.mirror_image_create_snapshot() if sends else mirror_snapshots(image)[-1]["id"]
+    for snapshot in mirror_snapshots(image):
+        if snapshot["id"] < kept:
+            image.remove_snap_by_id(snapshot["id"])
+
+
+def replace_snapshots(name):
+    with rbd.Image(pool, name) as image:
+        replace_snapshots_of(image)
+
+
 def restore(name, source_name):
     with rbd.Image(pool, name) as image, rbd.Image(pool, source_name) as source:
         record = json.loads(source.metadata_get(SAVED))
@@ -259,20 +276,14 @@ def restore(name, source_name):
         with concurrent.futures.ThreadPoolExecutor(THREADS) as threads:
             list(threads.map(restore_at, offsets))
         image.flush()
-
-        # The older snapshots have data that the volume never had, and a peer would copy them or build on them.
-        # Ceph only takes a new one if the pool sends to a peer.
-        sends = any(peer["direction"] != rbd.RBD_MIRROR_PEER_DIRECTION_RX for peer in rbd.RBD().mirror_peer_list(pool))
-        kept = image.mirror_image_create_snapshot() if sends else mirror_snapshots(image)[-1]["id"]
-        for snapshot in mirror_snapshots(image):
-            if snapshot["id"] < kept:
-                image.remove_snap_by_id(snapshot["id"])
+        # The older snapshots have data that the volume never had, and a resync would copy them first.
+        replace_snapshots_of(image)
         source.metadata_remove(SAVED)
 
 
 OPERATIONS = [
     images, delete_delay, space, changed, compare, saved, save, hide, reveal, promote, end_promotion, restore,
-    remove_image,
+    replace_snapshots, remove_image,
 ]
 
 try:

@@ -99,8 +99,8 @@ var cutPoints = map[string]cutPoint{
 	},
 }
 
-// maxForceWrites is at least the number of writes of a forced failover of one volume.
-const maxForceWrites = 9
+// maxForceWrites is more than the number of writes of a forced failover of one volume.
+const maxForceWrites = 10
 
 func (v *victim) live() {
 	v.east.provision(v.name, v.name, v.features...)

@@ -74,13 +74,14 @@ func TestOneRefusedVolumeChangesNoOther(t *testing.T) {
 		"a client": {
 			[]step{protected, inModel(func(m *model) { m.east.images["b"].hasClient = true })}, toWest, "client.77",
 		},
-		"a split-brain":              {[]step{protected, forced}, toEast, "volume resync"},
-		"one-way without a yes":      {[]step{protected, oneWay}, toWest, "declined"},
-		"resync against the mirror":  {[]step{protected, forced, oneWay}, discardEast, "connect"},
-		"force without a yes":        {[]step{protected}, forceWest, "declined"},
-		"resync without a yes":       {[]step{protected, forced}, discardEast, "declined"},
-		"resync of a volume in use":  {[]step{protected, forced, pod}, discardEast, "pod app"},
-		"resync of the only primary": {[]step{protected}, discardEast, "not primary in west"},
+		"protect in the wrong direction": {[]step{protected, run(toWest)}, protect, "list that cluster first"},
+		"a split-brain":                  {[]step{protected, forced}, toEast, "volume resync"},
+		"one-way without a yes":          {[]step{protected, oneWay}, toWest, "declined"},
+		"resync against the mirror":      {[]step{protected, forced, oneWay}, discardEast, "connect"},
+		"force without a yes":            {[]step{protected}, forceWest, "declined"},
+		"resync without a yes":           {[]step{protected, forced}, discardEast, "declined"},
+		"resync of a volume in use":      {[]step{protected, forced, pod}, discardEast, "pod app"},
+		"resync of the only primary":     {[]step{protected}, discardEast, "not primary in west"},
 		"resync without a delete delay": {
 			[]step{protected, forced, inModel(func(m *model) { m.east.delay.Seconds = 0 })}, discardEast, "--permanently",
 		},
@@ -222,5 +223,17 @@ func TestVolumeInThePeerFitsThereAndFollowsAResize(t *testing.T) {
 			},
 			NodeStageSecretRef: &corev1.SecretReference{Name: "node-of-west", Namespace: "rook-west"},
 		}, pv.Spec.CSI)
+	})
+}
+
+func TestForceAfterALateWriteEndsInASplitBrain(t *testing.T) {
+	withEachCeph(t, func(t *testing.T, w *world) {
+		want := w.withProtected("a").east.read("a")
+		w.east.rbd("mirror image demote pool/a")
+		require.NoError(t, w.east.Write(t.Context(), "a", []*string{new("late")}, true))
+		require.ErrorIs(t, toWest(w.command()), errLateClient)
+		w.command().must(forceWest)
+		require.Contains(t, w.command().must(discardEast), "east discards its image")
+		requireData(t, want, w.east.read("a"), "east's new copy")
 	})
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/connect"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 // find returns the selected volumes, and what Ceph says about their protection. Every command starts here, so that
@@ -31,58 +32,71 @@ func (r Run) find(ctx context.Context, from, to *inventory) []*candidate {
 	return found
 }
 
-// classify asks Ceph whether a volume is mirrored. The annotation alone doesn't show it: an admin can have set up the
-// mirror by hand, or ended it.
+// classify says whether a volume is protected, and why not. The annotation alone doesn't show it: an admin can have
+// set up the mirror by hand, or ended it.
 func (v *candidate) classify(ctx context.Context) (protection, error) {
-	if v.from.isMarked() && v.to.isMarked() && v.reason == nil {
+	isMarked := v.from.isMarked() || v.to.isMarked()
+	switch {
+	case isMarked && v.reason != nil:
+		return unprotected, v.reason
+	case v.from.isMarked() && v.to.isMarked():
 		return protected, nil
 	}
 	c := v.from
 	if c.pv == nil {
 		c = v.to
 	}
-	isMarked := v.from.isMarked() || v.to.isMarked()
-	pool, err := c.poolInfo(ctx)
-	switch {
-	case isMarked && v.reason != nil:
-		return unprotected, v.reason
-	case isMarked && err != nil:
-		return protected, nil
-	case errors.Is(err, connect.ErrNoToolbox) && !c.cluster.protectsIn(c.rookNamespace):
+	if !isMarked {
+		return c.classifyUnmarked(ctx, v.reason)
+	}
+	// The commands read the image again, and report it if it is missing or can't be read.
+	if i, _ := c.info(ctx, c.spec()); i.exists() && !i.isMirrored() && !i.hasReadOnlyFlag() {
+		return unprotected, c.errNotMirrored()
+	}
+	return protected, nil
+}
+
+// classifyUnmarked is classify for a volume that protect hasn't handled. obstacle says why it can't, or is nil.
+func (c *replica) classifyUnmarked(ctx context.Context, obstacle error) (protection, error) {
+	switch pool, err := c.poolInfo(ctx); {
+	case c.isForeign(ctx, err):
 		return otherStorage, RefusedError{err}
 	case err != nil:
 		return undecided, err
-	case !pool.isMirrored() && !isMarked:
+	case !pool.isMirrored():
 		return otherStorage, refuse("its pool %s in %s isn't mirrored", c.pool, c.cluster.Name)
-	case v.reason != nil:
-		return unprotected, v.reason
+	case obstacle != nil:
+		return unprotected, obstacle
 	}
-	i, err := c.info(ctx, c.spec())
-	switch {
-	case isMarked && (err != nil || !i.exists()):
-		return protected, nil
+	switch i, err := c.info(ctx, c.spec()); {
 	case err != nil:
 		return undecided, err
 	case !i.isMirrored():
-		return unprotected, refuse("its image in %s is not mirrored: run volume protect", c.cluster.Name)
-	case isMarked:
-		return protected, nil
+		return unprotected, c.errNotMirrored()
 	}
-	err = c.checkUnmanaged(ctx)
+	err := c.checkUnmanaged(ctx)
 	if _, isManaged := errors.AsType[RefusedError](err); isManaged {
 		return otherStorage, err
 	}
 	return protected, nil
 }
 
-// protectsIn returns whether the cluster has a protected volume in the Ceph cluster of a namespace.
-func (i *inventory) protectsIn(rookNamespace string) bool {
-	for n := range i.volumes {
-		if c, _ := i.replicaOf(&i.volumes[n]); c.isMarked() && c.rookNamespace == rookNamespace {
-			return true
-		}
+// isForeign returns whether an error only means that the volume is in a Ceph cluster that has nothing to do with
+// mirroring, such as an external one. Such a cluster has no toolbox, no mirror daemon and no protected volume.
+func (c *replica) isForeign(ctx context.Context, err error) bool {
+	if !errors.Is(err, connect.ErrNoToolbox) {
+		return false
 	}
-	return false
+	isForeign, _ := once(c, "is foreign", func() (bool, error) {
+		for n := range c.cluster.volumes {
+			if v, _ := c.cluster.replicaOf(&c.cluster.volumes[n]); v.isMarked() && v.rookNamespace == c.rookNamespace {
+				return false, nil
+			}
+		}
+		hasDaemon, err := connect.Site{Namespace: c.rookNamespace, Client: c.cluster.Client}.HasRBDMirror(ctx)
+		return err == nil && !hasDaemon, nil
+	})
+	return isForeign
 }
 
 // pools returns a replica without an image for each pool that a StorageClass or a protected volume names.
@@ -117,49 +131,66 @@ func (r Run) findWithoutVolumes(ctx context.Context, from, to *inventory) (found
 			known[l.spec()] = true
 		}
 	}
-	for _, pool := range append(to.pools(), from.pools()...) {
-		records, err := pool.volumeRecords(ctx, known)
-		if err != nil && !errors.Is(err, connect.ErrNoToolbox) {
-			r.say(pool, "warning: it couldn't be searched for copies that have no PersistentVolume: %v", err)
+	add := func(c *replica, label string, state protection, reason error) {
+		v := &candidate{pair: pair{c, &replica{cluster: to}}, protection: state, reason: reason}
+		v.key.Name = label
+		if c.claim != nil {
+			v.key = client.ObjectKeyFromObject(c.claim)
 		}
-		for _, c := range records {
-			known[c.spec()] = true
-			if r.selects(c.claim) {
-				c.cluster, c.label = from, r.label(client.ObjectKeyFromObject(c.claim))
-				found = append(found, &candidate{
-					pair: pair{c, &replica{cluster: to, label: c.label}}, key: client.ObjectKeyFromObject(c.claim),
-					protection: protected,
-				})
+		c.cluster, c.label, v.to.label = from, label, label
+		found = append(found, v)
+	}
+	for _, pool := range append(to.pools(), from.pools()...) {
+		images, err := pool.mirroredImages(ctx)
+		if err != nil && !pool.isForeign(ctx, err) {
+			add(&replica{}, pool.label, undecided, fmt.Errorf("search it for volumes without a PersistentVolume: %w", err))
+		}
+		for _, i := range images {
+			spec := pool.script().Spec(i)
+			if known[spec] {
+				continue
+			}
+			known[spec] = true
+			switch c, err := pool.recordedVolume(ctx, i); {
+			case err != nil:
+				add(&replica{}, spec, undecided, err)
+			case c != nil && r.selects(c.claim):
+				add(c, r.label(client.ObjectKeyFromObject(c.claim)), protected, nil)
+			case c == nil && !i.IsPrimary && r.Namespace == "":
+				add(&replica{}, spec, otherStorage, refuse("this copy in %s has no PersistentVolume, and volume protect "+
+					"didn't create it. To fail it over, create a static PersistentVolume and a PVC for it",
+					pool.cluster.Name))
 			}
 		}
 	}
-	return found
+	// A name that no volume has is an error anyway.
+	return slices.DeleteFunc(found, func(v *candidate) bool { return len(r.Names) > 0 && v.protection != protected })
 }
 
-// volumeRecords returns the volumes that protect has stored in the images of a pool, except for the known images.
-func (c *replica) volumeRecords(ctx context.Context, known map[string]bool) (found []*replica, err error) {
+func (c *replica) mirroredImages(ctx context.Context) ([]rbd.MirroredImage, error) {
 	if pool, err := c.poolInfo(ctx); err != nil || !pool.isMirrored() {
 		return nil, err
 	}
+	images, err := c.script().MirroredImages(ctx)
+	return images, c.cluster.unreadable("list the images", err)
+}
+
+// recordedVolume returns the volume that protect has stored in an image of the pool, or nil.
+func (c *replica) recordedVolume(ctx context.Context, i rbd.MirroredImage) (*replica, error) {
 	pool := c.script()
-	images, err := pool.MirroredImages(ctx)
-	if err != nil {
-		return nil, c.cluster.unreadable("list the images", err)
+	metadata, err := pool.Metadata(ctx, i)
+	if hasExitCode(err, notFound) {
+		metadata, err = pool.Metadata(ctx, rbd.MirroredImage{Name: location{imageName: i.Name}.hiddenName()})
 	}
-	for _, i := range images {
-		if known[pool.Spec(i)] {
-			continue
-		}
-		metadata, err := pool.Metadata(ctx, i)
-		if err != nil {
-			return found, c.cluster.unreadable("read image "+pool.Spec(i), err)
-		}
-		// A clone inherits the metadata of its parent.
-		if v := decodeVolume(metadata[v1alpha1.VolumeMetadataKey]); v != nil && v.spec() == pool.Spec(i) {
-			found = append(found, v)
-		}
+	// rbd-mirror can have deleted the image since it was listed.
+	if err != nil && !hasExitCode(err, notFound) {
+		return nil, c.cluster.unreadable("read its metadata", err)
 	}
-	return found, nil
+	// A clone inherits the metadata of its parent.
+	if v := decodeVolume(metadata[v1alpha1.VolumeMetadataKey]); v != nil && v.spec() == pool.Spec(i) {
+		return v, nil
+	}
+	return nil, nil
 }
 
 // checkNames refuses a name for which there is no volume that the command accepts.
@@ -208,12 +239,13 @@ func (r Run) protectedPairs(ctx context.Context, a, b Cluster) (pairs []pair, fo
 	var errs []error
 	for _, v := range found {
 		var err error
-		switch {
-		case v.protection == undecided:
+		switch v.protection {
+		case undecided:
 			err = v.reason
-		case v.protection == protected:
+		case protected:
 			pairs = append(pairs, v.pair)
 			err = v.complete("")
+		case unprotected, otherStorage:
 		}
 		if err != nil {
 			errs = append(errs, fmt.Errorf("%s: %w", v.name(), err))

@@ -180,3 +180,38 @@ func TestCommandsWithoutTheContextOfEast(t *testing.T) {
 		require.NoError(t, c.ForceFailover(t.Context(), east, w.west.cluster(c)))
 	})
 }
+
+func TestLabelThatIsAddedLaterReachesThePeer(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		claim := get(w.withProtected("a").east, claimNamed("a"))
+		claim.Labels["tier"] = "db"
+		require.NoError(t, w.east.admin.Update(t.Context(), claim))
+		require.Contains(t, encode(w.command().status()["a"].Warnings), "lacks some labels")
+		w.command().must(protect)
+		c := w.command()
+		c.Labels = labels.Set{"tier": "db"}.AsSelector()
+		c.must(forceWest)
+		require.True(t, w.west.isMountable("a"))
+	})
+}
+
+func TestForceFindsAHiddenImageWithoutObjects(t *testing.T) {
+	withModel(t, func(_ *testing.T, w *world) {
+		want := w.withProtected("a").east.read("a")
+		halfCopy(w)
+		killAfter(w, "promote by force")
+		w.west.remove(claimNamed("a"), volumeNamed("a"))
+		w.command().must(forceWest)
+		w.west.requireUsable("a", want)
+	})
+}
+
+func TestVolumeOfAMirroringClusterWithoutAToolboxIsUnknown(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		w.withProtected("a").withVolumes("b")
+		w.east.editVolume("b", func(pv *corev1.PersistentVolume) { pv.Spec.CSI.VolumeAttributes["clusterID"] = "second" })
+		w.east.apply(`{apiVersion: v1, kind: Pod,
+  metadata: {name: mirror, namespace: second, labels: {app: rook-ceph-rbd-mirror}}}`)
+		require.Equal(t, Unknown, w.command().status()["b"].State)
+	})
+}

@@ -33,8 +33,8 @@ type takeover struct {
 	data DataTime
 	// recovery is nil unless the image is half-copied.
 	recovery *recovery
-	// claimErr says why no pod can get the volume through its PVC.
-	claimErr error
+	// claimErr says why no pod can get the volume through its PVC, and volumeErr why its PersistentVolume wasn't written.
+	claimErr, volumeErr error
 }
 
 // ForceFailover promotes the selected volumes without their peer, after the user has seen the time of their data. Each
@@ -49,7 +49,7 @@ func (r Run) ForceFailover(ctx context.Context, from, to Cluster) error {
 	}
 	lost := &inventory{Cluster: Cluster{Name: from.Name, Err: errors.New("it counts as down")}}
 	found := r.find(ctx, lost, own)
-	takeovers, refusal := r.takeoversOf(found, <-probed)
+	takeovers, refusal := r.takeoversOf(ctx, found, <-probed)
 	if len(takeovers) == 0 {
 		if refusal != nil {
 			return refusal
@@ -69,10 +69,13 @@ func (r Run) ForceFailover(ctx context.Context, from, to Cluster) error {
 }
 
 // takeoversOf returns the protected volumes, and an error for those that can't be promoted.
-func (r Run) takeoversOf(found []*candidate, peer *inventory) (takeovers []*takeover, err error) {
+func (r Run) takeoversOf(ctx context.Context, found []*candidate, peer *inventory) ([]*takeover, error) {
+	var takeovers []*takeover
 	if isAlive := peer.Err == nil || apierrors.IsForbidden(peer.Err) || apierrors.IsUnauthorized(peer.Err); isAlive {
 		r.Print(fmt.Sprintf("Warning: %s still answers. If its Ceph works too, a failover without --force loses no "+
 			"data. With --force, the volumes become writable in both clusters.", peer.Name))
+	} else {
+		r.Print(fmt.Sprintf("%s can't be reached: %v", peer.Name, peer.Err))
 	}
 	peers := map[string]*replica{}
 	for i := range peer.volumes {
@@ -86,6 +89,10 @@ func (r Run) takeoversOf(found []*candidate, peer *inventory) (takeovers []*take
 		switch {
 		case v.protection == protected:
 			if err = v.complete(""); err == nil {
+				// A Ceph cluster that doesn't answer must not keep the others from being locked.
+				_, err = v.to.poolInfo(ctx)
+			}
+			if err == nil {
 				takeovers = append(takeovers, &takeover{replica: v.to, peer: peers[v.to.spec()]})
 				continue
 			}
@@ -162,7 +169,7 @@ func (t *takeover) checkCopy() error {
 	if err := t.checkMirrored(); err != nil || t.image.isPrimary() {
 		return err
 	}
-	if t.pv.Annotations[v1alpha1.DiscardedImageAnnotation] == t.image.ID {
+	if t.pv.Annotations[v1alpha1.DiscardedImageAnnotation] == t.image.version() {
 		return refuse("%s has no complete copy, but only the version that volume resync was about to discard. To "+
 			"promote that one anyway, remove the annotation %s from PersistentVolume %s",
 			t.cluster.Name, v1alpha1.DiscardedImageAnnotation, t.pv.Name)
@@ -190,14 +197,17 @@ func (t *takeover) dataTime() DataTime {
 // awaitReports gives rbd-mirror the chance to report the exact time of a copy that has only just arrived.
 func (r Run) awaitReports(ctx context.Context, takeovers []*takeover) {
 	r.Timeout = min(r.Timeout, reportTimeout)
-	// Without the report, the user sees an upper bound. plan finds any other error again.
+	// Without the report, the user sees an upper bound. The next step finds any other error again.
 	_ = await(ctx, r, takeovers, func(t *takeover) error {
 		isKnown := func() bool {
 			return t.image.isPrimary() || t.checkCopy() != nil || !t.dataTime().IsUpperBound ||
 				t.image.report.State != replaying
 		}
-		if isKnown() || t.readProgress(ctx) != nil || isKnown() {
+		if isKnown() {
 			return nil
+		}
+		if err := t.readProgress(ctx); err != nil || isKnown() {
+			return err
 		}
 		return pending("rbd-mirror in %s hasn't reported the time of the newest copy yet", t.cluster.Name)
 	})
@@ -248,8 +258,19 @@ func (r Run) confirmForce(takeovers []*takeover, refusals []error) error {
 		}
 	}
 	copies := slices.DeleteFunc(slices.Clone(takeovers), func(t *takeover) bool { return t.image.isPrimary() })
-	for _, t := range copies {
-		r.showPlan(t)
+	for _, t := range takeovers {
+		switch {
+		case !t.image.isPrimary():
+			r.showPlan(t)
+		case !t.isHidden:
+			r.say(t, "it is already primary in %s and keeps its data. If it was also primary in the other cluster, it "+
+				"lacks everything that was written there in that time", t.cluster.Name)
+		}
+	}
+	// The first context can be mistyped, and another pool can have another peer.
+	if i := slices.IndexFunc(copies, func(t *takeover) bool { return t.image.report.hasLivePeer() }); i >= 0 {
+		r.Print(fmt.Sprintf("Warning: the peer of pool %s was still connected to %s a moment ago. Make sure that it is "+
+			"the cluster that is down.", copies[i].pool, copies[i].cluster.Name))
 	}
 	if len(copies) == 0 || r.DryRun {
 		return nil
@@ -267,13 +288,9 @@ func (r Run) prepare(ctx context.Context, t *takeover) error {
 			At: time.Now().UTC().Truncate(time.Second), ImageID: t.image.ID, Snapshot: complete.ID, Data: t.data,
 		})
 	}
-	if t.hasVolume() || t.claimErr == nil {
-		if err := r.writeVolume(ctx, t.replica, nil, notes); err != nil {
-			return err
-		}
-	}
-	if t.claimErr == nil {
-		// Somebody else can have created the PVC since it was checked. That is no reason to leave the image behind.
+	// A write that Kubernetes denies is no reason to leave the image behind.
+	t.volumeErr = r.writeVolume(ctx, t.replica, nil, notes)
+	if t.claimErr == nil && (t.hasVolume() || r.DryRun) {
 		t.claimErr = r.writeClaim(ctx, t.replica)
 	}
 	if t.recovery == nil {
@@ -370,10 +387,6 @@ func (r Run) hideIfHalfCopied(ctx context.Context, t *takeover) error {
 	if t.recovery != nil {
 		return r.hide(ctx, t.replica)
 	}
-	leftover, err := t.info(ctx, t.pool+"/"+t.savedName())
-	if err != nil || !leftover.exists() && !t.isHidden {
-		return err
-	}
 	return r.endRecovery(ctx, t.replica)
 }
 
@@ -382,7 +395,7 @@ func (r Run) finish(ctx context.Context, t *takeover) error {
 	if err := t.read(ctx); err != nil {
 		return err
 	}
-	if slices.Contains(t.image.Features, "non-primary") {
+	if t.image.hasReadOnlyFlag() {
 		// The promotion can still run.
 		if err := t.checkUnwatched(ctx); err != nil {
 			return err
@@ -398,11 +411,28 @@ func (r Run) finish(ctx context.Context, t *takeover) error {
 		t.data = earlier.Data
 		r.showPlan(t)
 	}
+	wasHidden := t.isHidden
 	if err := r.restore(ctx, t.replica); err != nil {
 		return err
+	}
+	if !wasHidden && t.continuesDemotion() {
+		err := r.change(t.replica, "end the history that it shares with the other cluster",
+			func() error { return t.script().ReplaceSnapshots(ctx, t.openName()) })
+		if err != nil {
+			return err
+		}
 	}
 	if !r.DryRun {
 		r.say(t, "primary in %s", t.cluster.Name)
 	}
-	return errors.Join(r.ensureSchedule(ctx, t.replica, t.interval()), t.claimErr)
+	return errors.Join(r.ensureSchedule(ctx, t.replica, t.interval()), t.volumeErr, t.claimErr)
+}
+
+// continuesDemotion returns whether the image was promoted by force from a complete copy of a demotion. Ceph takes
+// that for a planned failover, and lets the other image follow. But nothing has checked that one for late writes.
+func (t *takeover) continuesDemotion() bool {
+	record := t.lastForcedFailover()
+	return record != nil && slices.ContainsFunc(t.image.snapshots, func(s snapshot) bool {
+		return s.ID == record.Snapshot && s.isCompleteCopy() && s.Namespace.State == "demoted"
+	})
 }

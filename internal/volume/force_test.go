@@ -1,11 +1,16 @@
 package volume
 
 import (
+	"context"
+	"errors"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
@@ -146,5 +151,85 @@ func TestForceRefusesTheVersionThatAResyncDiscards(t *testing.T) {
 		w.west.isDown = true
 		require.ErrorContains(t, forceEast(w.command()), "only the version that volume resync was about to discard")
 		require.False(t, w.east.isMountable("a"))
+	})
+}
+
+// Each case has the volumes a and b, and something is wrong with b.
+func TestForceReportsWhatItCannotDoAndPromotesTheRest(t *testing.T) {
+	loseObjects := func(c *command) { c.west.remove(claimNamed("b"), volumeNamed("b")) }
+	for name, c := range map[string]struct {
+		change     func(*command)
+		want       string
+		isPromoted bool
+	}{
+		"the pool can't be searched": {change: func(c *command) {
+			loseObjects(c)
+			c.before = func(_ *site, text string) error {
+				if strings.Contains(text, " images ") {
+					return errDown
+				}
+				return nil
+			}
+		}, want: "search it for volumes"},
+		"another Ceph cluster has no toolbox": {change: func(c *command) {
+			c.west.editVolume("b", func(pv *corev1.PersistentVolume) { pv.Spec.CSI.VolumeAttributes["clusterID"] = "x" })
+		}, want: "toolbox"},
+		"it was restored from the trash": {change: func(c *command) {
+			c.model.edit(func() { c.model.west.images["b"].Mirroring.State = "" })
+		}, want: "read-only copy"},
+		"its PersistentVolume can't be written": {change: func(c *command) {
+			c.west.admin = interceptor.NewClient(c.west.admin, interceptor.Funcs{
+				Patch: func(context.Context, client.WithWatch, client.Object, client.Patch, ...client.PatchOption) error {
+					return errors.New("a webhook is down")
+				},
+			})
+		}, want: "a webhook is down", isPromoted: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withModel(t, func(t *testing.T, w *world) {
+				w.withProtected("a", "b").disaster()
+				force := w.command().everywhere()
+				c.change(force)
+				require.ErrorContains(t, forceWest(force), c.want)
+				require.True(t, w.west.isMountable("a"))
+				require.Equal(t, c.isPromoted, w.west.isMountable("b"))
+			})
+		})
+	}
+}
+
+func TestForceTellsTheUser(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(*world)
+		want   string
+	}{
+		"the first context isn't the peer": {func(w *world) { w.east.isDown = true }, "was still connected to west"},
+		"the volume is already primary":    {func(w *world) { w.command().must(forceWest) }, "a: it is already primary"},
+		"a copy was set up by hand": {func(w *world) {
+			w.withVolumes("b").east.rbd("mirror image enable pool/b snapshot")
+			w.mirror(w.east, w.west, "b")
+		}, "pool/b: skipped: this copy in west has no PersistentVolume"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withModel(t, func(t *testing.T, w *world) {
+				c.change(w.withProtected("a"))
+				require.Contains(t, w.command().everywhere().must(forceWest), c.want)
+			})
+		})
+	}
+}
+
+func TestForceAcceptsACopyAfterAnAbandonedResync(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		splitBrain(w.withProtected("a"))
+		mistake := w.command()
+		mistake.lastWrite = 2
+		require.ErrorIs(t, discardWest(mistake), errKilled)
+		w.west.rbd("mirror image promote pool/a")
+		w.command().must(discardEast)
+		w.command().must(toEast)
+		w.mirror(w.east, w.west, "a")
+		w.disaster()
+		w.command().must(forceWest)
 	})
 }

@@ -88,6 +88,12 @@ func (r report) isSplit() bool { return strings.Contains(r.Description, "split-b
 // isDown returns whether the daemon that wrote the report has lost its connection to this cluster.
 func (r report) isDown() bool { return strings.HasPrefix(r.State, "down+") }
 
+// hasLivePeer returns whether the daemon of another cluster is connected to this one. Ceph takes up to a minute to
+// notice that it is gone.
+func (r report) hasLivePeer() bool {
+	return slices.ContainsFunc(r.Peers, func(peer report) bool { return strings.HasPrefix(peer.State, "up+") })
+}
+
 type snapshot struct {
 	ID        uint64 `json:"id"`
 	Name      string `json:"name"`
@@ -142,6 +148,15 @@ func (i image) newestComplete() (snapshot, bool) {
 	}
 	return snapshot{}, false
 }
+
+// version identifies the data of an image that isn't primary.
+func (i image) version() string {
+	complete, _ := i.newestComplete()
+	return fmt.Sprintf("%s@%d", i.ID, complete.ID)
+}
+
+// hasReadOnlyFlag returns whether librbd refuses to write to the image.
+func (i image) hasReadOnlyFlag() bool { return slices.Contains(i.Features, "non-primary") }
 
 // lastCopy returns the newest snapshot that isn't an orphan.
 func (i image) lastCopy() snapshot {

@@ -123,18 +123,29 @@ func TestForceNeverWritesOverAnImageThatSomebodyElsePromoted(t *testing.T) {
 
 func TestEastReturnsAfterAnInterruptedForce(t *testing.T) {
 	for name, next := range map[string]action{"force again": forceWest, "planned failover": toWest} {
-		t.Run(name, func(t *testing.T) {
-			withModel(t, func(t *testing.T, w *world) {
-				halfCopy(w.withProtected("a"))
-				killAfter(w, "keep pods from mounting")
-				w.repair()
-				time.Sleep(time.Minute)
-				w.command().must(next)
-				requireData(t, w.east.read("a"), w.west.read("a"), "the copy that has arrived since")
-				require.False(t, w.west.image("a-rook-clusterset-saved").exists())
+		for _, last := range []string{"save its data", "keep pods from mounting"} {
+			t.Run(name+" after "+last, func(t *testing.T) {
+				withModel(t, func(t *testing.T, w *world) {
+					halfCopy(w.withProtected("a"))
+					killAfter(w, last)
+					w.repair()
+					time.Sleep(time.Minute)
+					require.NotContains(t, encode(w.command().status()), "--force")
+					w.command().must(next)
+					requireData(t, w.east.read("a"), w.west.read("a"), "the copy that has arrived since")
+					require.False(t, w.west.image("a-rook-clusterset-saved").exists())
+				})
 			})
-		})
+		}
 	}
+}
+
+func TestResyncAddsTheScheduleThatAnInterruptedForceDidNot(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		killAfter(w.withProtected("a"), "promote by force")
+		w.command().must(discardEast)
+		require.Equal(t, "5m", w.command().status()["a"].Interval)
+	})
 }
 
 func TestOtherCommandsLeaveAnUnrestoredImageAlone(t *testing.T) {

@@ -233,6 +233,9 @@ func (s *modelSite) script(ctx context.Context, operation string, args []string)
 		return "", s.promoteByForce(ctx, i, expected)
 	case "end_promotion":
 		i.Features = nil
+	case "replace_snapshots":
+		i.snapshots = nil
+		s.snapshot(i, "primary", "primary")
 	case "restore":
 		source := s.images[args[1]]
 		i.head, i.snapshots = slices.Clone(source.head), nil

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -254,6 +255,24 @@ func (r Run) writeClaim(ctx context.Context, c *replica) error {
 	}
 	return r.change(c, "create the PVC", func() error {
 		return c.cluster.Client.Create(ctx, c.claim, client.FieldOwner(v1alpha1.Manager))
+	})
+}
+
+// lacksLabels returns whether a selector could find the volume in the sending cluster, and miss it after a disaster.
+func (p pair) lacksLabels() bool {
+	return p.from.hasClaim() && p.to.claim != nil &&
+		!labels.SelectorFromValidatedSet(p.from.claim.Labels).Matches(labels.Set(p.to.claim.Labels))
+}
+
+// copyLabels adds the labels of the sending cluster's PVC to the other one.
+func (r Run) copyLabels(ctx context.Context, p pair) error {
+	if !p.lacksLabels() {
+		return nil
+	}
+	c, before := p.to, p.to.claim.DeepCopy()
+	c.claim.Labels = labels.Merge(c.claim.Labels, p.from.claim.Labels)
+	return r.change(c, "update the labels of the PVC", func() error {
+		return c.cluster.Client.Patch(ctx, c.claim, client.MergeFrom(before), client.FieldOwner(v1alpha1.Manager))
 	})
 }
 

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -39,7 +41,11 @@ func (r Run) Protect(ctx context.Context, from, to Cluster, o ProtectOptions) er
 				mirrors = append(mirrors, p)
 			}
 		}
-		if err := all(claims, func(p pair) error { return r.writeObjects(ctx, p, p.to.interval()) }); err != nil {
+		if len(mirrors)+len(claims) == 0 {
+			return refuse("these volumes are primary in %s: list that cluster first", to.Name)
+		}
+		r.warnOfTrim(mirrors)
+		if err := all(claims, func(p pair) error { return r.restoreClaim(ctx, p) }); err != nil {
 			return err
 		}
 		if err := all(mirrors, func(p pair) error { return r.startMirror(ctx, p, o.Interval) }); err != nil {
@@ -117,6 +123,20 @@ func (r Run) checkProtection(ctx context.Context, p pair) error {
 	return p.checkNotSplit()
 }
 
+// warnOfTrim warns once if a node can zero parts of an image by deleting or truncating its objects. rbd-mirror doesn't
+// copy that (findings/rbd-mirror-keeps-zeroed-objects.sh), and only a new PersistentVolume can get other options.
+func (r Run) warnOfTrim(pairs []pair) {
+	canTrim := func(c *replica) bool {
+		return !strings.Contains(c.pv.Spec.CSI.VolumeAttributes["mapOptions"], "notrim")
+	}
+	if replicas := bothSides(pairs); slices.ContainsFunc(replicas, canTrim) {
+		c := replicas[slices.IndexFunc(replicas, canTrim)]
+		r.Print(fmt.Sprintf("Warning: some volumes, such as %s in %s, lack the map option notrim. If an application "+
+			"zeroes a range of such a volume, the copy can keep the old data (docs/failover.md#zeroed-ranges).",
+			c.name(), c.cluster.Name))
+	}
+}
+
 // wantsClaim returns false if the user has deleted the PVC in the first cluster. Only a failover brings it back then.
 func (p pair) wantsClaim() bool { return p.from.hasClaim() }
 
@@ -127,6 +147,15 @@ func (p pair) needsOnlyClaim() bool {
 	hasLostClaim := p.wantsClaim() && !p.to.hasClaim() && p.to.image.isMirrored()
 	canReceive := p.from.image.isPrimary() && p.checkNotSplit() == nil
 	return hasLostClaim && !canReceive
+}
+
+// restoreClaim is all that protect does for a volume that can't be mirrored in the given direction.
+func (r Run) restoreClaim(ctx context.Context, p pair) error {
+	if err := r.writeObjects(ctx, p, p.to.interval()); err != nil {
+		return err
+	}
+	r.say(p, "its mirror and its interval are unchanged, because it can't be mirrored from %s now", p.from.cluster.Name)
+	return p.checkNotSplit()
 }
 
 // checkSource refuses a volume unless it can be the source of a mirror.
@@ -199,6 +228,9 @@ func (r Run) finishProtection(ctx context.Context, p pair) error {
 	}
 	if !r.DryRun && !p.hasArrived() {
 		return p.notYet(ctx, "hasn't received the snapshot")
+	}
+	if err := r.copyLabels(ctx, p); err != nil {
+		return err
 	}
 	every := p.from.interval()
 	if err := r.writeVolume(ctx, p.to, p.from.pv.Spec.Capacity, every.annotation()); err != nil {

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"k8s.io/client-go/util/exec"
@@ -143,17 +142,28 @@ func (c *replica) checkMirrored() error {
 	case !c.image.exists():
 		return refuse("%s has no image %s. If it was deleted recently, it may still be in the trash "+
 			"(docs/failover.md#recover-a-deleted-image)", c.cluster.Name, c.spec())
+	case !c.image.isMirrored() && c.image.hasReadOnlyFlag():
+		return refuse("its image in %s is a read-only copy that isn't linked to a primary. If it was restored from "+
+			"the trash, make a writable copy of it (docs/failover.md#recover-a-deleted-image)", c.cluster.Name)
 	case !c.image.isMirrored():
-		return refuse("its image in %s is not mirrored: run volume protect", c.cluster.Name)
+		return c.errNotMirrored()
 	case c.image.Mirroring.Mode != "snapshot":
 		return refuse("its image is mirrored with a journal, and these commands need snapshots")
 	}
 	return nil
 }
 
+func (c *replica) errNotMirrored() error {
+	return refuse("its image in %s is not mirrored: run volume protect", c.cluster.Name)
+}
+
 // checkWritable refuses a primary image whose promotion hasn't ended. Ceph removes the feature non-primary last.
 func (c *replica) checkWritable() error {
-	if c.isHidden || slices.Contains(c.image.Features, "non-primary") {
+	if c.isHidden && !c.image.isPrimary() {
+		return refuse("a forced failover to %s was interrupted before the promotion. If the other cluster is down, "+
+			"run it again. Otherwise, volume protect takes it back", c.cluster.Name)
+	}
+	if c.isHidden || c.image.hasReadOnlyFlag() {
 		return refuse("its promotion in %[1]s hasn't finished, so it can't be mounted. To finish it, run volume "+
 			"failover with --force and with %[1]s as the second context", c.cluster.Name)
 	}

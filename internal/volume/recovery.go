@@ -121,16 +121,11 @@ func (r Run) restore(ctx context.Context, c *replica) error {
 		if err != nil {
 			return err
 		}
-	case !c.isHidden:
-		// A run can have been interrupted just before its last write.
-		if leftover, err := c.info(ctx, c.pool+"/"+c.savedName()); err != nil || !leftover.exists() {
-			return err
-		}
 	}
 	return r.endRecovery(ctx, c)
 }
 
-// endRecovery makes the image available again, and removes the saved data.
+// endRecovery makes the image available again, and removes the saved data, as far as that is still to do.
 func (r Run) endRecovery(ctx context.Context, c *replica) error {
 	pool := c.script()
 	if c.isHidden {
@@ -141,5 +136,9 @@ func (r Run) endRecovery(ctx context.Context, c *replica) error {
 		}
 		c.isHidden = r.DryRun
 	}
-	return r.change(c, "remove image "+c.pool+"/"+c.savedName(), func() error { return pool.Remove(ctx, c.savedName()) })
+	spec := c.pool + "/" + c.savedName()
+	if saved, err := c.info(ctx, spec); err != nil || !saved.exists() {
+		return err
+	}
+	return r.change(c, "remove image "+spec, func() error { return pool.Remove(ctx, c.savedName()) })
 }

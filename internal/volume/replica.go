@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -155,11 +154,11 @@ func (r Run) open(ctx context.Context, c *replica) error {
 	if err := c.read(ctx); err != nil {
 		return err
 	}
-	if !c.isHidden {
-		return nil
-	}
-	if c.image.isPrimary() || c.checkUnwatched(ctx) != nil {
+	if c.isHidden && (c.image.isPrimary() || c.checkUnwatched(ctx) != nil) {
 		return c.checkWritable()
+	}
+	if c.image.isPrimary() || !c.isHidden && c.lastForcedFailover() == nil {
+		return nil
 	}
 	return r.endRecovery(ctx, c)
 }
@@ -189,7 +188,7 @@ func (p pair) checkSameData() error {
 			p.from.cluster.Name, p.to.cluster.Name)
 	}
 	// rbd-mirror creates an image before it links it to its primary.
-	isLinked := to.Mirroring.GlobalID != "" || !slices.Contains(to.Features, "non-primary")
+	isLinked := to.Mirroring.GlobalID != "" || !to.hasReadOnlyFlag()
 	isOtherImage := to.exists() && isLinked &&
 		(to.Mirroring.GlobalID == "" || to.Mirroring.GlobalID != from.Mirroring.GlobalID)
 	if p.from.spec() != p.to.spec() || isOtherImage {

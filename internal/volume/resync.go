@@ -58,8 +58,15 @@ func (r Run) resync(ctx context.Context, pairs []pair, isPermanent bool) error {
 	if r.DryRun {
 		return nil
 	}
-	// The oldest snapshot is copied first, and can be as old as the failover.
-	if err := all(pairs, func(p pair) error { return r.takeSnapshot(ctx, p.from) }); err != nil {
+	err = all(pairs, func(p pair) error {
+		// The forced failover can have been interrupted before it added the schedule.
+		if err := r.ensureSchedule(ctx, p.from, p.intervalToKeep(ctx)); err != nil {
+			return err
+		}
+		// The oldest snapshot is copied first, and can be as old as the failover.
+		return r.takeSnapshot(ctx, p.from)
+	})
+	if err != nil {
 		return err
 	}
 	return r.awaitCopies(ctx, pairs, func(p pair) error {
@@ -217,16 +224,13 @@ func (r Run) discard(ctx context.Context, pairs []pair, isPermanent bool) error 
 		if err := p.checkStillPrimary(ctx); err != nil {
 			return err
 		}
-		if c.hasVolume() {
-			notes := map[string]string{v1alpha1.DiscardedImageAnnotation: c.image.ID}
-			if err := r.writeVolume(ctx, c, nil, notes); err != nil {
-				return err
-			}
-		}
 		if c.image.isPrimary() {
 			if err := r.change(c, "demote", c.mirror(ctx, "demote")); err != nil {
 				return err
 			}
+		}
+		if err := r.markDiscarded(ctx, c); err != nil {
+			return err
 		}
 		// Ceph has stored the request if only a dead client fails to confirm it.
 		if err := r.change(c, "request a resync", c.mirror(ctx, "resync")); !hasExitCode(err, timedOut) {
@@ -234,4 +238,12 @@ func (r Run) discard(ctx context.Context, pairs []pair, isPermanent bool) error 
 		}
 		return nil
 	})
+}
+
+// markDiscarded keeps a forced failover from taking the image for a copy until Ceph has replaced it.
+func (r Run) markDiscarded(ctx context.Context, c *replica) error {
+	if err := c.read(ctx); err != nil || !c.hasVolume() {
+		return err
+	}
+	return r.writeVolume(ctx, c, nil, map[string]string{v1alpha1.DiscardedImageAnnotation: c.image.version()})
 }

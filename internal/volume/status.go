@@ -208,6 +208,14 @@ func (s *Status) examinePrimary(ctx context.Context, p pair) interval {
 		s.note(refuse("%s takes a snapshot every %s, but it was protected with an interval of %s: run volume protect",
 			c.cluster.Name, applied, promised))
 	}
+	if p.to.hasVolume() && p.to.interval() > applied {
+		s.Warnings = append(s.Warnings, fmt.Sprintf("after a forced failover, %s would only take a snapshot every %s: "+
+			"run volume protect", p.to.cluster.Name, p.to.interval()))
+	}
+	if p.lacksLabels() {
+		s.Warnings = append(s.Warnings, fmt.Sprintf("the PVC in %s lacks some labels, so -l could miss it after a "+
+			"disaster: run volume protect", p.to.cluster.Name))
+	}
 	s.Interval = applied.String()
 	return applied
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
 )
 
 func (w *world) awaitProtected(name string) Status {
@@ -84,6 +85,10 @@ func TestStatus(t *testing.T) {
 			w.east.rbd("mirror snapshot schedule remove --pool=pool --image=a")
 			w.east.rbd("mirror snapshot schedule add --pool=pool 24h")
 		}, Problem, "every 1d, but it was protected with an interval of 5m"},
+		"a shorter schedule that west doesn't know": {
+			func(w *world) { w.east.rbd("mirror snapshot schedule add --pool=pool --image=a 1m") },
+			Protected, "west would only take a snapshot every 5m",
+		},
 		"no delete delay": {
 			func(w *world) { w.west.rbd("config pool remove pool rbd_mirroring_delete_delay") }, Problem, "run connect",
 		},
@@ -145,4 +150,16 @@ func TestMaxAge(t *testing.T) {
 			require.Len(t, s.Unknown, c.unknown)
 		})
 	}
+}
+
+func TestProtectWarnsOfVolumesThatCanBeTrimmed(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		require.Contains(t, w.withVolumes("a").command().must(protect), "such as a in east, lack the map option notrim")
+		for _, s := range []*site{w.east, w.west} {
+			s.editVolume("a", func(pv *corev1.PersistentVolume) {
+				pv.Spec.CSI.VolumeAttributes["mapOptions"] = "krbd:notrim"
+			})
+		}
+		require.NotContains(t, w.command().must(protect), "notrim")
+	})
 }
