@@ -20,7 +20,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/assets"
 )
 
-// Pool is the name of the mirrored pool.
+// Pool is the name of the mirrored pool. Each site also has the pool "data", for images with a data pool.
 const Pool = "pool"
 
 //go:embed site.sh

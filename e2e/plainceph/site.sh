@@ -53,6 +53,7 @@ CONF
 	ceph-osd -i 0 --mkfs --osd-uuid "$uuid"
 	ceph-osd -i 0
 	ceph osd pool create pool 4
+	ceph osd pool create data 4
 	rbd pool init pool
 	rbd mirror pool enable pool image --site-name "$name"
 } >&2

@@ -52,8 +52,8 @@ func protectCommand() *cobra.Command {
 		Use:   "protect FROM TO [PVC...]",
 		Short: "Mirror volumes, and create their PVCs in the peer",
 		Long: "protect enables snapshot mirroring for the image of each PVC, schedules its snapshots, and " +
-			"waits until a new snapshot has arrived. It then creates the PersistentVolume and the PVC in the peer. Both " +
-			"PersistentVolumes get the reclaim policy Retain. Run it again after a resize.",
+			"waits until a new snapshot has arrived. It then creates the PersistentVolume and the PVC in the " +
+			"peer. Both PersistentVolumes get the reclaim policy Retain. Run it again after a resize.",
 		Example: "  " + called + " volume protect east west -n shop data",
 	}
 	cmd.Flags().StringVar(&protect.Interval, "interval", "",

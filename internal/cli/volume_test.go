@@ -47,7 +47,8 @@ func TestVolumeStatusOnlySucceedsIfAllAreProtected(t *testing.T) {
 				CopyIn: "west", Copy: &volume.DataTime{IsUpperBound: true}, AgeSeconds: new(int64(240)),
 				Warnings: []string{"a warning"},
 			}})
-			require.Regexp(t, `(?m)^shop +data +east +west +>4m +5m +`+string(state)+`\nshop/data: a warning$`, out.String())
+			require.Regexp(t, `(?m)^shop +data +east +west +>4m +5m +`+string(state)+`\nshop/data: a warning$`,
+				out.String())
 			require.Equal(t, state != volume.Protected, exitCode(err) == exitUnhealthy)
 		})
 	}

@@ -36,9 +36,9 @@ func (e LastCopiesError) Error() string {
 	if e.peer != "" {
 		cause = e.peer + " doesn't have their originals, so Ceph would delete them"
 	}
-	return fmt.Sprintf("pool %s in %s has copies that haven't been promoted: %s. %s. To keep them, run volume failover "+
-		"with -A and --force, and with %[2]s as the second context. It says what to do about copies that it can't "+
-		"promote. If you no longer need them, name them with --give-up",
+	return fmt.Sprintf("pool %s in %s has copies that haven't been promoted: %s. %s. To keep them, run volume "+
+		"failover with -A and --force, and with %[2]s as the second context. It says what to do about copies that it "+
+		"can't promote. If you no longer need them, name them with --give-up",
 		e.pool, e.site, reason.Foreign(strings.Join(e.Names, ", ")), cause)
 }
 

@@ -16,6 +16,7 @@ func planWithCopies(east, west *testSite, givenUp ...string) ([]*Link, error) {
 func TestConnectRefusesToDeleteALastCopy(t *testing.T) {
 	const (
 		aCopy    = `[{"name":"x","globalID":"g"}]`
+		nested   = `[{"namespace":"n","name":"x","globalID":"g"}]`
 		original = `[{"name":"x","globalID":"g","isPrimary":true}]`
 	)
 	for name, c := range map[string]struct {
@@ -26,7 +27,7 @@ func TestConnectRefusesToDeleteALastCopy(t *testing.T) {
 		"a new peer":                       {"[]", aCopy, nil, true},
 		"the copy is in the first cluster": {aCopy, "[]", nil, true},
 		"another image has the same name":  {`[{"name":"x","globalID":"h","isPrimary":true}]`, aCopy, nil, true},
-		"a RADOS namespace":                {"[]", `[{"namespace":"n","name":"x","globalID":"g"}]`, []string{"data/x"}, true},
+		"a RADOS namespace":                {"[]", nested, []string{"data/x"}, true},
 		"another copy is given up":         {"[]", aCopy, []string{"shop/forgotten"}, true},
 		"it is given up":                   {"[]", aCopy, []string{"billing/forgotten"}, false},
 		"it was promoted":                  {"[]", original, nil, false},

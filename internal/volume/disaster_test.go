@@ -27,11 +27,12 @@ type victim struct {
 
 // cutPoint is a moment at which the link can be cut.
 type cutPoint struct {
-	features []string
+	// flags are those of rbd create.
+	flags []string
 	// history has the labels of the copies that arrive in full. The first is that of protect.
 	history []string
-	// prepare follows the history. begin starts what is under way when the link is cut.
-	prepare, begin func(v *victim)
+	// prepare follows the history. begin starts what is under way when the link is cut, and afterCut follows that.
+	prepare, begin, afterCut func(v *victim)
 	// isKilled selects the points at which the command is also killed at each of its writes.
 	isKilled bool
 	// isRefused is true if no consistent data has arrived, and getsOlder if the interrupted copy destroys the newest.
@@ -49,7 +50,7 @@ func writeWithUserSnapshot(v *victim) {
 	v.east.rbd("snap create pool/%s@backup", v.name)
 }
 
-var fastDiff = []string{"exclusive-lock", "object-map", "fast-diff"}
+var fastDiff = []string{"--image-feature=exclusive-lock,object-map,fast-diff"}
 
 var cutPoints = map[string]cutPoint{
 	"first":   {prepare: writeLost, begin: enableMirroring, isRefused: true},
@@ -60,11 +61,22 @@ var cutPoints = map[string]cutPoint{
 		history: []string{"A", "B"}, prepare: writeLost, isKilled: true,
 		begin: func(v *victim) { v.east.rbd("mirror image demote pool/%s", v.name) },
 	},
-	"fast-diff-second": {features: fastDiff, history: []string{"A"}, prepare: writeLost, begin: takeSnapshot},
+	"fast-diff-second": {flags: fastDiff, history: []string{"A"}, prepare: writeLost, begin: takeSnapshot},
 	"fast-diff-planned": {
-		features: fastDiff, history: []string{"A", "B"}, prepare: writeLost,
+		flags: fastDiff, history: []string{"A", "B"}, prepare: writeLost,
 		begin: func(v *victim) { v.east.rbd("mirror image demote pool/%s", v.name) },
 	},
+	"striped-with-data-pool": {
+		flags:   []string{"--stripe-unit=1024", "--stripe-count=3", "--data-pool=data"},
+		history: []string{"A", "B"}, prepare: writeLost, begin: takeSnapshot,
+	},
+	// An admin tries rbd first, and gives up because it waits for the mirror daemon. Ceph then no longer rolls back.
+	"tried-with-rbd": {history: []string{"A", "B"}, prepare: writeLost, begin: takeSnapshot, afterCut: func(v *victim) {
+		_, err := v.west.Run(v.t.Context(), nil, "timeout", "3", "rbd", "mirror", "image", "promote", "--force",
+			"pool/"+v.name)
+		require.Error(v.t, err)
+		require.True(v.t, v.west.image(v.name).newest().isOrphan())
+	}},
 	// The copy hasn't reached the only object that has changed.
 	"nothing-written": {history: []string{"A", "B"}, begin: takeSnapshot, prepare: func(v *victim) {
 		changes := append(make([]*string, objectCount-1), new("lost"))
@@ -93,7 +105,9 @@ var cutPoints = map[string]cutPoint{
 		v.wantTime = parseTime(v.mirror(v.east, v.west, v.name).Timestamp)
 		writeLost(v)
 	}},
-	"user-snapshot": {history: []string{"A", "B"}, prepare: writeWithUserSnapshot, begin: takeSnapshot, getsOlder: true},
+	"user-snapshot": {
+		history: []string{"A", "B"}, prepare: writeWithUserSnapshot, begin: takeSnapshot, getsOlder: true,
+	},
 	"user-snapshot-second": {
 		history: []string{"A"}, prepare: writeWithUserSnapshot, begin: takeSnapshot, isRefused: true,
 	},
@@ -103,7 +117,7 @@ var cutPoints = map[string]cutPoint{
 const maxForceWrites = 10
 
 func (v *victim) live() {
-	v.east.provision(v.name, v.name, v.features...)
+	v.east.provision(v.name, v.name, v.flags...)
 	for i, label := range v.history {
 		v.older, v.want = v.want, v.east.write(v.name, label)
 		if i == 0 {
@@ -128,6 +142,9 @@ func strike(w *world, victims []*victim) {
 	w.disaster()
 	for _, v := range copying {
 		require.True(w.t, w.west.image(v.name).isHalfCopied(), "%s was copied before the link was cut", v.name)
+		if v.afterCut != nil {
+			v.afterCut(v)
+		}
 	}
 }
 
@@ -180,7 +197,8 @@ func testDisaster(t *testing.T, w *world) {
 		}
 		whole = append(whole, &victim{world: w, cutPoint: point, name: name})
 		for write := 1; point.isKilled && write <= maxForceWrites; write++ {
-			killed = append(killed, &victim{world: w, cutPoint: point, name: fmt.Sprint(name, "-", write), lastWrite: write})
+			v := &victim{world: w, cutPoint: point, name: fmt.Sprint(name, "-", write), lastWrite: write}
+			killed = append(killed, v)
 		}
 	}
 	victims = slices.Concat(whole, killed)
@@ -199,8 +217,8 @@ func testDisaster(t *testing.T, w *world) {
 	require.Len(t, c.questions, 1)
 	for _, v := range whole {
 		if v.isRefused {
-			require.Regexp(t, `(?m)^(there is no PVC or protected volume `+v.name+` |`+v.name+`: west has no complete copy)`,
-				err.Error())
+			const refusal = `(?m)^(there is no PVC or protected volume %[1]s |%[1]s: west has no complete copy)`
+			require.Regexp(t, fmt.Sprintf(refusal, v.name), err.Error())
 			require.False(t, w.west.isMountable(v.name), v.name)
 			continue
 		}

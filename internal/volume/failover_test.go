@@ -30,6 +30,9 @@ func TestOneRefusedVolumeChangesNoOther(t *testing.T) {
 	replication := inEast(`{apiVersion: replication.storage.openshift.io/v1alpha1, kind: VolumeReplication,
   metadata: {name: r, namespace: shop}, spec: {dataSource: {name: b}}}`)
 	oneWay := inModel(func(m *model) { m.east.direction = onlySends })
+	noClass := func(w *world) {
+		require.NoError(w.t, w.west.admin.DeleteAllOf(w.t.Context(), &storagev1.StorageClass{}))
+	}
 	protected, forced := run(protect), run(forceWest)
 	type spec = *corev1.PersistentVolumeSpec
 	for name, c := range map[string]struct {
@@ -61,13 +64,12 @@ func TestOneRefusedVolumeChangesNoOther(t *testing.T) {
 		"resync with two contexts of one cluster": {
 			[]step{protected, func(w *world) { w.west = w.east }}, discardEast, "the same image",
 		},
-		"no StorageClass": {
-			[]step{func(w *world) { require.NoError(t, w.west.admin.DeleteAllOf(t.Context(), &storagev1.StorageClass{})) }},
-			protect, "no StorageClass",
-		},
-		"not protected": {nil, toWest, "volume protect"},
+		"no StorageClass": {[]step{noClass}, protect, "no StorageClass"},
+		"not protected":   {nil, toWest, "volume protect"},
 		"an unknown name": {
-			[]step{protected}, func(c *command) error { c.Names = []string{"a", "c"}; return toWest(c) }, "check the name",
+			[]step{protected},
+			func(c *command) error { c.Names = []string{"a", "c"}; return toWest(c) },
+			"check the name",
 		},
 		"a pod":         {[]step{protected, pod}, toWest, "pod app"},
 		"an attachment": {[]step{protected, attachment}, toWest, "node n1"},
@@ -83,11 +85,12 @@ func TestOneRefusedVolumeChangesNoOther(t *testing.T) {
 		"resync of a volume in use":      {[]step{protected, forced, pod}, discardEast, "pod app"},
 		"resync of the only primary":     {[]step{protected}, discardEast, "not primary in west"},
 		"resync without a delete delay": {
-			[]step{protected, forced, inModel(func(m *model) { m.east.delay.Seconds = 0 })}, discardEast, "--permanently",
+			[]step{protected, forced, inModel(func(m *model) { m.east.delay.Seconds = 0 })},
+			discardEast, "--permanently",
 		},
 		"resync with room for only one new copy": {
 			[]step{protected, forced, inModel(func(m *model) { m.east.available = 3 * objectCount * objectSize / 2 })},
-			discardEast, "need 2Mi in pool pool in east",
+			discardEast, "the new copies need 2Mi",
 		},
 		"east is down": {
 			[]step{protected, func(w *world) { w.east.isDown = true }}, toWest, "If east is down, add --force",

@@ -104,7 +104,7 @@ func (i *inventory) pools() (pools []*replica) {
 	add := func(l location) {
 		l.imageName = ""
 		isKnown := slices.ContainsFunc(pools, func(c *replica) bool { return c.location == l })
-		if !isKnown && plainName.MatchString(l.rookNamespace) && plainName.MatchString(l.pool) {
+		if !isKnown && l.hasPool() {
 			pools = append(pools, &replica{cluster: i, location: l, label: "pool " + l.pool})
 		}
 	}
@@ -143,7 +143,8 @@ func (r Run) findWithoutVolumes(ctx context.Context, from, to *inventory) (found
 	for _, pool := range append(to.pools(), from.pools()...) {
 		images, err := pool.mirroredImages(ctx)
 		if err != nil && !pool.isForeign(ctx, err) {
-			add(&replica{}, pool.label, undecided, fmt.Errorf("search it for volumes without a PersistentVolume: %w", err))
+			add(&replica{}, pool.label, undecided,
+				fmt.Errorf("search it for volumes without a PersistentVolume: %w", err))
 		}
 		for _, i := range images {
 			spec := pool.script().Spec(i)
@@ -157,8 +158,8 @@ func (r Run) findWithoutVolumes(ctx context.Context, from, to *inventory) (found
 			case c != nil && r.selects(c.claim):
 				add(c, r.label(client.ObjectKeyFromObject(c.claim)), protected, nil)
 			case c == nil && !i.IsPrimary && r.Namespace == "":
-				add(&replica{}, spec, otherStorage, refuse("this copy in %s has no PersistentVolume, and volume protect "+
-					"didn't create it. To fail it over, create a static PersistentVolume and a PVC for it",
+				add(&replica{}, spec, otherStorage, refuse("this copy in %s has no PersistentVolume, and volume "+
+					"protect didn't create it. To fail it over, create a static PersistentVolume and a PVC for it",
 					pool.cluster.Name))
 			}
 		}

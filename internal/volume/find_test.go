@@ -23,7 +23,7 @@ func (s *site) requireUsable(claimName string, want content) {
 	pv := get(s, volumeNamed(claim.Name))
 	require.Equal(s.t, pv.Name, claim.Spec.VolumeName)
 	require.Equal(s.t, claim.Name, claim.Labels["app"])
-	require.Equal(s.t, []string{claim.Namespace, claim.Name}, []string{pv.Spec.ClaimRef.Namespace, pv.Spec.ClaimRef.Name})
+	require.Equal(s.t, claim.Namespace+"/"+claim.Name, pv.Spec.ClaimRef.Namespace+"/"+pv.Spec.ClaimRef.Name)
 	require.Contains(s.t, []string{"", string(claim.UID)}, string(pv.Spec.ClaimRef.UID), "a PVC can't bind it")
 	l, err := locate(pv)
 	require.NoError(s.t, err)
@@ -209,7 +209,9 @@ func TestForceFindsAHiddenImageWithoutObjects(t *testing.T) {
 func TestVolumeOfAMirroringClusterWithoutAToolboxIsUnknown(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		w.withProtected("a").withVolumes("b")
-		w.east.editVolume("b", func(pv *corev1.PersistentVolume) { pv.Spec.CSI.VolumeAttributes["clusterID"] = "second" })
+		w.east.editVolume("b", func(pv *corev1.PersistentVolume) {
+			pv.Spec.CSI.VolumeAttributes["clusterID"] = "second"
+		})
 		w.east.apply(`{apiVersion: v1, kind: Pod,
   metadata: {name: mirror, namespace: second, labels: {app: rook-ceph-rbd-mirror}}}`)
 		require.Equal(t, Unknown, w.command().status()["b"].State)

@@ -33,7 +33,8 @@ type takeover struct {
 	data DataTime
 	// recovery is nil unless the image is half-copied.
 	recovery *recovery
-	// claimErr says why no pod can get the volume through its PVC, and volumeErr why its PersistentVolume wasn't written.
+	// claimErr says why no pod can get the volume through its PVC, and volumeErr why its PersistentVolume wasn't
+	// written.
 	claimErr, volumeErr error
 }
 
@@ -269,8 +270,8 @@ func (r Run) confirmForce(takeovers []*takeover, refusals []error) error {
 	}
 	// The first context can be mistyped, and another pool can have another peer.
 	if i := slices.IndexFunc(copies, func(t *takeover) bool { return t.image.report.hasLivePeer() }); i >= 0 {
-		r.Print(fmt.Sprintf("Warning: the peer of pool %s was still connected to %s a moment ago. Make sure that it is "+
-			"the cluster that is down.", copies[i].pool, copies[i].cluster.Name))
+		r.Print(fmt.Sprintf("Warning: the peer of pool %s was still connected to %s a moment ago. Make sure that "+
+			"it is the cluster that is down.", copies[i].pool, copies[i].cluster.Name))
 	}
 	if len(copies) == 0 || r.DryRun {
 		return nil

@@ -40,17 +40,20 @@ func TestPlanRecovery(t *testing.T) {
 			withOrphan, rbd.Comparison{ChangedDuringCopy: true, HeadDiffers: true}, recovery{snapshot: complete},
 		},
 		"nothing shows which Ceph this is": {
-			facts: rbd.Comparison{ChangedAtUnknownTime: true}, want: recovery{snapshot: incomplete, alternative: complete},
+			facts: rbd.Comparison{ChangedAtUnknownTime: true},
+			want:  recovery{snapshot: incomplete, alternative: complete},
 		},
 		"a user snapshot hasn't been copied yet": {
 			withUserSnapshot, rbd.Comparison{ChangedBeforeCopy: true}, recovery{snapshot: incomplete},
 		},
 		"a user snapshot is being copied": {
-			withUserSnapshot, rbd.Comparison{ChangedBeforeCopy: true, ChangedDuringCopy: true},
+			withUserSnapshot,
+			rbd.Comparison{ChangedBeforeCopy: true, ChangedDuringCopy: true},
 			recovery{snapshot: complete, alternative: incomplete, isOlder: true},
 		},
 		"the image was shrunk": {
-			func(i *image) { i.snapshots[1].Size = -1 }, rbd.Comparison{HeadDiffers: true, ChangedAtUnknownTime: true},
+			func(i *image) { i.snapshots[1].Size = -1 },
+			rbd.Comparison{HeadDiffers: true, ChangedAtUnknownTime: true},
 			recovery{snapshot: complete, alternative: incomplete, isOlder: true},
 		},
 	} {
@@ -172,14 +175,18 @@ func TestForceReportsWhatItCannotDoAndPromotesTheRest(t *testing.T) {
 			}
 		}, want: "search it for volumes"},
 		"another Ceph cluster has no toolbox": {change: func(c *command) {
-			c.west.editVolume("b", func(pv *corev1.PersistentVolume) { pv.Spec.CSI.VolumeAttributes["clusterID"] = "x" })
+			c.west.editVolume("b", func(pv *corev1.PersistentVolume) {
+				pv.Spec.CSI.VolumeAttributes["clusterID"] = "second"
+			})
 		}, want: "toolbox"},
 		"it was restored from the trash": {change: func(c *command) {
 			c.model.edit(func() { c.model.west.images["b"].Mirroring.State = "" })
 		}, want: "read-only copy"},
 		"its PersistentVolume can't be written": {change: func(c *command) {
 			c.west.admin = interceptor.NewClient(c.west.admin, interceptor.Funcs{
-				Patch: func(context.Context, client.WithWatch, client.Object, client.Patch, ...client.PatchOption) error {
+				Patch: func(context.Context, client.WithWatch, client.Object, client.Patch,
+					...client.PatchOption,
+				) error {
 					return errors.New("a webhook is down")
 				},
 			})
@@ -203,8 +210,8 @@ func TestForceTellsTheUser(t *testing.T) {
 		change func(*world)
 		want   string
 	}{
-		"the first context isn't the peer": {func(w *world) { w.east.isDown = true }, "was still connected to west"},
-		"the volume is already primary":    {func(w *world) { w.command().must(forceWest) }, "a: it is already primary"},
+		"a mistyped context": {func(w *world) { w.east.isDown = true }, "was still connected to west"},
+		"a second run":       {func(w *world) { w.command().must(forceWest) }, "is already primary"},
 		"a copy was set up by hand": {func(w *world) {
 			w.withVolumes("b").east.rbd("mirror image enable pool/b snapshot")
 			w.mirror(w.east, w.west, "b")

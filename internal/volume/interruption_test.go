@@ -116,7 +116,8 @@ func TestForceNeverWritesOverAnImageThatSomebodyElsePromoted(t *testing.T) {
 			require.NoError(t, w.model.west.promoteByForce(t.Context(), i, i.lastCopy()))
 		})
 		want := w.west.write("a", "pod")
-		require.ErrorContains(t, forceWest(w.command()), "Image pool/a-rook-clusterset-saved has the data that was shown")
+		require.ErrorContains(t, forceWest(w.command()),
+			"Image pool/a-rook-clusterset-saved has the data that was shown")
 		requireData(t, want, w.west.read("a"), "the volume")
 	})
 }

@@ -1,7 +1,6 @@
 package volume
 
 import (
-	"errors"
 	"slices"
 	"strings"
 
@@ -90,7 +89,8 @@ func match(s Selection, from, to *inventory) []*candidate {
 			if err != nil {
 				v := add(c, side)
 				v.protection, v.reason = otherStorage, err
-				if !errors.Is(err, errNotRBD) && plainName.MatchString(c.rookNamespace) && plainName.MatchString(c.pool) {
+				if c.hasPool() {
+					// It only matters if its pool is mirrored.
 					v.protection = undecided
 				}
 				continue

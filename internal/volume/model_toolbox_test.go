@@ -33,6 +33,11 @@ func (s *modelSite) Run(ctx context.Context, _ []byte, command ...string) ([]byt
 	switch command[0] {
 	case "rados":
 		return []byte("watcher=10.0.0.1:0/1 client.7 cookie=1\n"), nil
+	case "timeout":
+		ctx, cancel := context.WithTimeout(ctx, time.Duration(parseID(command[1]))*time.Second)
+		defer cancel()
+		i := s.open(strings.TrimPrefix(command[len(command)-1], "pool/"))
+		err = s.promoteByForce(ctx, i, i.lastCopy())
 	case "python3":
 		answer, err = s.script(ctx, command[2], append(command[4:], "", ""))
 	default:
@@ -107,7 +112,8 @@ func (s *modelSite) poolCommand(verb, image string, values []string) (any, error
 	case "config pool remove pool " + rbd.DeleteDelayOption:
 		s.delay = rbd.DeleteDelay{}
 	default:
-		if _, err := fmt.Sscanf(verb, "config pool set pool "+rbd.DeleteDelayOption+" %d", &s.delay.Seconds); err != nil {
+		_, err := fmt.Sscanf(verb, "config pool set pool "+rbd.DeleteDelayOption+" %d", &s.delay.Seconds)
+		if err != nil {
 			return nil, errors.New("unknown command " + verb)
 		}
 		s.delay.IsSet = true
@@ -195,7 +201,8 @@ func (s *modelSite) script(ctx context.Context, operation string, args []string)
 		images := []rbd.MirroredImage{}
 		for name, i := range s.images {
 			if i.isMirrored() {
-				images = append(images, rbd.MirroredImage{Name: name, GlobalID: i.Mirroring.GlobalID, IsPrimary: i.isPrimary()})
+				images = append(images,
+					rbd.MirroredImage{Name: name, GlobalID: i.Mirroring.GlobalID, IsPrimary: i.isPrimary()})
 			}
 		}
 		return images, nil

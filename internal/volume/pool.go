@@ -53,8 +53,8 @@ func (c *replica) readPool(ctx context.Context, wrongDirection string) (mirrorPo
 			c.pool, c.cluster.Name, pool.Mode)
 	}
 	if !slices.ContainsFunc(pool.Peers, func(p mirrorPeer) bool { return p.Direction != wrongDirection }) {
-		return pool, refuse("pool %s in %s has no peer for this direction: run connect. If the pool is mirrored in the "+
-			"other direction only, run disconnect before that", c.pool, c.cluster.Name)
+		return pool, refuse("pool %s in %s has no peer for this direction: run connect. If the pool is mirrored "+
+			"in the other direction only, run disconnect before that", c.pool, c.cluster.Name)
 	}
 	return pool, nil
 }

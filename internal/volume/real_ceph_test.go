@@ -7,12 +7,14 @@ import (
 	_ "embed"
 	"encoding/json"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/plainceph"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 //go:embed testdata/client.py
@@ -52,4 +54,64 @@ func (c realCeph) Write(ctx context.Context, name string, changes []*string, isL
 	}
 	_, err := c.client(ctx, verb, name, changes)
 	return err
+}
+
+func TestForceEndsAPromotionThatWasKilledAtItsLastStep(t *testing.T) {
+	withRealCeph(t, func(t *testing.T, w *world) {
+		w.withProtected("a").command().must(toWest)
+		_, err := w.west.ceph.(realCeph).client(t.Context(), "flag", "a", nil)
+		require.NoError(t, err)
+		require.False(t, w.west.isMountable("a"))
+		w.command().must(forceWest)
+		w.west.write("a", "pod")
+	})
+}
+
+// Ceph takes no mirror snapshot in a pool that only receives.
+func TestForceDuringACopyOfAOneWayMirror(t *testing.T) {
+	withRealCeph(t, func(t *testing.T, w *world) {
+		var pool struct{ Peers []struct{ UUID string } }
+		require.NoError(t, json.Unmarshal(w.west.rbd("mirror pool info pool --format=json"), &pool))
+		w.west.rbd("mirror pool peer set pool %s direction rx-only", pool.Peers[0].UUID)
+		want := w.withProtected("a").east.read("a")
+		w.east.write("a", "lost")
+		require.NoError(t, w.link.Slow(t.Context()))
+		w.east.snapshot("a")
+		w.await("the copy has begun", func() bool { return slices.Contains(w.west.read("a"), "lost") })
+		w.disaster()
+		require.Contains(t, w.command().must(forceWest), "write the saved data back")
+		requireData(t, want, w.west.read("a"), "the volume")
+	})
+}
+
+func TestDeleteDelayAndFreeSpaceComeFromWhereAnAdminSetsThem(t *testing.T) {
+	withRealCeph(t, func(t *testing.T, w *world) {
+		pool := rbd.Pool{Name: plainceph.Pool, Toolbox: w.withVolumes("a").east.Run}
+		run := func(command string) {
+			command = strings.ReplaceAll(command, "OPTION", rbd.DeleteDelayOption)
+			_, err := pool.Toolbox(t.Context(), nil, strings.Fields(command)...)
+			require.NoError(t, err)
+		}
+		for _, step := range []struct {
+			command string
+			want    rbd.DeleteDelay
+		}{
+			{"rbd config pool remove pool OPTION", rbd.DeleteDelay{}},
+			{"ceph config set global OPTION 0", rbd.DeleteDelay{IsSet: true}},
+			{"ceph config set client.rbd-mirror.a OPTION 10", rbd.DeleteDelay{Seconds: 10, IsSet: true}},
+			{"rbd config pool set pool OPTION 20", rbd.DeleteDelay{Seconds: 20, IsSet: true}},
+			{"rbd config image set pool/a OPTION 0", rbd.DeleteDelay{IsSet: true}},
+		} {
+			run(step.command)
+			delay, err := pool.DeleteDelay(t.Context(), "a")
+			require.NoError(t, err)
+			require.Equal(t, step.want, delay, step.command)
+		}
+
+		run("ceph osd pool set-quota pool max_bytes 10000000")
+		space, err := pool.Space(t.Context(), "a")
+		require.NoError(t, err)
+		require.InDelta(t, objectCount*objectSize*4/5, space.Used, objectSize)
+		require.InDelta(t, 10_000_000, space.Available, 2*objectCount*objectSize)
+	})
 }

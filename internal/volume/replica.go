@@ -47,6 +47,11 @@ type location struct {
 
 func (l location) spec() string { return l.pool + "/" + l.imageName }
 
+// hasPool returns whether the location names a pool that the toolbox can be asked about.
+func (l location) hasPool() bool {
+	return plainName.MatchString(l.rookNamespace) && plainName.MatchString(l.pool)
+}
+
 // rbdDriver ends the name of ceph-csi's driver, which Rook prefixes with the namespace of its operator.
 const rbdDriver = "rbd.csi.ceph.com"
 
@@ -74,8 +79,7 @@ func locate(pv *corev1.PersistentVolume) (location, error) {
 		return l, refuse("it is encrypted, and the peer would not find its key: see docs/volume-replication.md")
 	case attributes["radosNamespace"] != "":
 		return l, refuse("its image is in a RADOS namespace: see docs/volume-replication.md")
-	case !plainName.MatchString(l.rookNamespace) || !plainName.MatchString(l.pool) ||
-		!plainName.MatchString(l.imageName):
+	case !l.hasPool() || !plainName.MatchString(l.imageName):
 		return l, refuse("PersistentVolume %s needs a valid clusterID, pool and imageName in spec.csi.volumeAttributes",
 			pv.Name)
 	}

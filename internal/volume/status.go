@@ -257,7 +257,8 @@ func (s *Status) checkAge(now time.Time, every interval, maxAge time.Duration) {
 	case maxAge > 0 && age > maxAge:
 		s.note(refuse("the copy has the data of %s, and --max-age is %s", s.Copy, maxAge))
 	case maxAge == 0 && age > staleIntervals*every.duration():
-		s.note(refuse("the copy is %s old, although a new one should arrive every %s", duration.HumanDuration(age), every))
+		s.note(refuse("the copy is %s old, although a new one should arrive every %s",
+			duration.HumanDuration(age), every))
 	case s.Copy.IsUpperBound:
 		s.note(fmt.Errorf("the age of the copy is unknown, because it has the data of %s", s.Copy))
 	}

@@ -49,7 +49,8 @@ func TestFailoverKeepsTheIntervalOfThePool(t *testing.T) {
 				w.east.rbd("mirror snapshot schedule add --pool=pool 2m")
 				w.west.rbd("mirror snapshot schedule add --pool=pool 24h")
 				w.withProtected("a").command().must(do)
-				require.Equal(t, "2m", scheduleFor(w.model.west.schedules, location{pool: "pool", imageName: "a"}).interval().String())
+				w.east.isDown = true
+				require.Equal(t, "2m", w.command().status()["a"].Interval)
 			})
 		})
 	}
@@ -79,7 +80,8 @@ func TestStatus(t *testing.T) {
 		"two intervals old":  {func(*world) { time.Sleep(10 * time.Minute) }, Protected, ""},
 		"four intervals old": {func(*world) { time.Sleep(20 * time.Minute) }, Problem, "should arrive every 5m"},
 		"no schedule": {
-			func(w *world) { w.east.rbd("mirror snapshot schedule remove --pool=pool --image=a") }, Problem, "no schedule",
+			func(w *world) { w.east.rbd("mirror snapshot schedule remove --pool=pool --image=a") },
+			Problem, "no schedule",
 		},
 		"only the schedule of the pool is left": {func(w *world) {
 			w.east.rbd("mirror snapshot schedule remove --pool=pool --image=a")
@@ -93,7 +95,8 @@ func TestStatus(t *testing.T) {
 			func(w *world) { w.west.rbd("config pool remove pool rbd_mirroring_delete_delay") }, Problem, "run connect",
 		},
 		"the admin wants no delete delay": {
-			func(w *world) { w.west.rbd("config pool set pool rbd_mirroring_delete_delay 0") }, Protected, "is 0 for pool",
+			func(w *world) { w.west.rbd("config pool set pool rbd_mirroring_delete_delay 0") },
+			Protected, "is 0 for pool",
 		},
 		"no PVC in west": {func(w *world) { w.west.deleteClaim("a") }, Protected, "a failover to west creates one"},
 		"no objects in west": {
@@ -141,7 +144,7 @@ func TestMaxAge(t *testing.T) {
 	}{
 		"a copy that is many intervals old": {data: DataTime{Time: now.Add(-14 * time.Minute)}},
 		"an older copy":                     {data: DataTime{Time: now.Add(-20 * time.Minute)}, problems: 1},
-		"a copy whose age is unknown":       {data: DataTime{Time: now.Add(-time.Minute), IsUpperBound: true}, unknown: 1},
+		"a copy whose age is unknown":       {data: DataTime{Time: now, IsUpperBound: true}, unknown: 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := Status{Copy: &c.data}

@@ -94,6 +94,12 @@ func withModel(t *testing.T, test func(*testing.T, *world)) {
 func withEachCeph(t *testing.T, test func(*testing.T, *world)) {
 	t.Helper()
 	t.Run("model", func(t *testing.T) { withModel(t, test) })
+	withRealCeph(t, test)
+}
+
+// withRealCeph only runs a test in `make e2e-volumes`.
+func withRealCeph(t *testing.T, test func(*testing.T, *world)) {
+	t.Helper()
 	for _, name := range slices.Sorted(maps.Keys(realReleases)) {
 		t.Run(name, func(t *testing.T) {
 			east, west, between := realReleases[name](t)
@@ -176,7 +182,7 @@ func volumeNamed(name string) *corev1.PersistentVolume {
 }
 
 // provision creates a PVC with an empty image, as ceph-csi does. The image and the PersistentVolume get the name id.
-func (s *site) provision(claimName, id string, features ...string) {
+func (s *site) provision(claimName, id string, flags ...string) {
 	s.t.Helper()
 	size := corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("1Gi")}
 	claim, pv := claimNamed(claimName), volumeNamed(id)
@@ -192,8 +198,8 @@ func (s *site) provision(claimName, id string, features ...string) {
 		VolumeAttributes: map[string]string{"clusterID": "rook-" + s.name, "pool": "pool", "imageName": id},
 	}
 	s.add(claim, pv)
-	s.rbd("create pool/%s --size=%dK --object-size=%dK --image-feature=%s", id, objectCount*objectSize>>10,
-		objectSize>>10, strings.Join(append(features, "layering"), ","))
+	s.rbd("create pool/%s --size=%dK --object-size=%dK --image-feature=layering %s", id,
+		objectCount*objectSize>>10, objectSize>>10, strings.Join(flags, " "))
 }
 
 // withVolumes gives east volumes that have the data "first".

@@ -1,9 +1,10 @@
 """A client of an image, for the tests with real Ceph. Each object of the image repeats a short label.
 
-Usage: python3 -c SCRIPT read|write|write-late POOL IMAGE. The labels are a JSON list, in which null leaves an object
-as it is.
+Usage: python3 -c SCRIPT read|write|write-late|flag POOL IMAGE. The labels are a JSON list, in which null leaves an
+object as it is.
 """
 import json
+import struct
 import sys
 
 import rados
@@ -17,6 +18,12 @@ with rados.Rados(conffile="") as cluster, cluster.open_ioctx(pool_name) as pool,
     def encode(label):
         return label.encode().ljust(16) * (size // 16) if label else bytes(size)
 
+    if verb == "flag":
+        # A primary image has this feature until the last step of its promotion.
+        flag = rbd.RBD_FEATURE_NON_PRIMARY
+        pool.execute("rbd_header." + image.id(), "rbd", "set_features", struct.pack("<QQ", flag, flag))
+        sys.exit()
+
     if verb == "read":
         data = image.read(0, image.size())
         objects = [data[offset:offset + size] for offset in range(0, len(data), size)]
@@ -24,8 +31,9 @@ with rados.Rados(conffile="") as cluster, cluster.open_ioctx(pool_name) as pool,
         print(json.dumps([label if encode(label) == piece else "garbage" for label, piece in zip(labels, objects)]))
         sys.exit()
 
-    # Like the kernel, this client writes to the objects although the image is no longer primary.
-    pool.set_self_managed_snap_write([snapshot["id"] for snapshot in image.list_snaps()] if verb == "write-late" else [])
+    if verb == "write-late":
+        # Like the kernel, this client writes to the objects although the image is no longer primary.
+        pool.set_self_managed_snap_write([snapshot["id"] for snapshot in image.list_snaps()])
     for number, label in enumerate(json.load(sys.stdin)):
         if label is None:
             continue
