@@ -22,8 +22,8 @@ func volumeStatusCommand() *cobra.Command {
 		Short: "Show where volumes are primary, and how old their copies are",
 		Long: "status shows the interval of each volume and the age of its newest complete copy, which is what a " +
 			"disaster would lose now. It also works while one cluster is down, or missing from the kubeconfig. By " +
-			"default it shows all PVCs of the namespace that are in mirrored pools, including those that nobody " +
-			"has protected.\n" +
+			"default it shows all PVCs of the namespace that are in mirrored pools, including unprotected " +
+			"ones.\n" +
 			"The exit code is 1 unless all of them are known to be protected, and 2 if neither cluster answers or " +
 			"no volume is found.",
 		Example: "  " + called + " volume status east west -A",
@@ -36,6 +36,9 @@ func volumeStatusCommand() *cobra.Command {
 		selection, err := o.selection(args)
 		if err != nil {
 			return err
+		}
+		if maxAge < 0 {
+			return fmt.Errorf("--max-age is %s: give a positive duration, such as 15m", maxAge)
 		}
 		r := volume.Run{Selection: selection, Print: func(line string) { printText(cmd.ErrOrStderr(), "", line) }}
 		states, err := r.Status(cmd.Context(), o.open(args[0]), o.open(args[1]), maxAge)

@@ -21,6 +21,7 @@ func TestVolumeCommandsRejectWrongArguments(t *testing.T) {
 		"volume resync east west data":                 "--discard east or --discard west",
 		"volume failover east west data -A":            "names of PVCs, -l, --all or -A",
 		"volume failover east west -A -n shop":         "either -n or -A",
+		"volume status east west --max-age=-1m":        "a positive duration",
 		"disconnect west":                              "give --pool",
 	} {
 		t.Run(args, func(t *testing.T) {

@@ -37,8 +37,8 @@ func (e LastCopiesError) Error() string {
 		cause = e.peer + " doesn't have their originals, so Ceph would delete them"
 	}
 	return fmt.Sprintf("pool %s in %s has copies that haven't been promoted: %s. %s. To keep them, run volume "+
-		"failover with -A and --force, and with %[2]s as the second context. It says what to do about copies that it "+
-		"can't promote. If you no longer need them, name them with --give-up",
+		"failover for exactly these PVCs, with --force and with %[2]s as the second context. A copy without a PVC "+
+		"first needs a static PersistentVolume. If you no longer need them, name them with --give-up",
 		e.pool, e.site, reason.Foreign(strings.Join(e.Names, ", ")), cause)
 }
 
@@ -78,6 +78,7 @@ func (s Site) CheckLastCopies(ctx context.Context, pool string, peer *Site, give
 	volumes := &corev1.PersistentVolumeList{}
 	// Without the right to list them, the metadata of the image still has a name.
 	_ = s.Client.List(ctx, volumes)
+	specs := map[string][]string{}
 	for _, image := range copies {
 		spec := s.rbdPool(pool).Spec(image)
 		name := claimOf(volumes.Items, pool, image)
@@ -85,8 +86,18 @@ func (s Site) CheckLastCopies(ctx context.Context, pool string, peer *Site, give
 			metadata, _ := s.rbdPool(pool).Metadata(ctx, image)
 			name = claimIn(metadata, spec)
 		}
-		if !slices.Contains(givenUp, name) && !slices.Contains(givenUp, spec) {
-			refusal.Names = append(refusal.Names, name)
+		specs[name] = append(specs[name], spec)
+	}
+	for name, images := range specs {
+		for _, spec := range images {
+			switch {
+			case slices.Contains(givenUp, spec):
+			case len(images) > 1:
+				// The PVC was deleted and created again, so its name doesn't say which copy the user means.
+				refusal.Names = append(refusal.Names, spec+" of "+name)
+			case !slices.Contains(givenUp, name):
+				refusal.Names = append(refusal.Names, name)
+			}
 		}
 	}
 	if len(refusal.Names) == 0 {

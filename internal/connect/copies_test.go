@@ -63,3 +63,10 @@ func TestConnectWaitsForAToolboxThatCanShowTheCopies(t *testing.T) {
 	_, err := planWithCopies(east, west)
 	require.True(t, IsNotReady(err), err)
 }
+
+func TestNameOfTwoCopiesGivesUpNeither(t *testing.T) {
+	west := newTestSite(t, "west")
+	west.images = `[{"name":"old","globalID":"g"},{"name":"new","globalID":"h"}]`
+	err := west.Issuer.CheckLastCopies(t.Context(), "data", nil, []string{"billing/forgotten", "data/old"})
+	require.ErrorContains(t, err, "promoted: data/new of billing/forgotten. ")
+}

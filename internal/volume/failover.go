@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/client-go/util/exec"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/connect"
 )
@@ -33,10 +34,16 @@ func (r Run) Failover(ctx context.Context, from, to Cluster) error {
 // seemsDown returns whether an error says that a cluster couldn't be reached, rather than that it said no.
 func seemsDown(err error, cluster string) bool {
 	unreadable, isUnreadable := errors.AsType[unreadableError](err)
-	isDenied := apierrors.IsForbidden(unreadable.error) || apierrors.IsUnauthorized(unreadable.error)
-	return isUnreadable && unreadable.cluster == cluster && !isDenied &&
-		!errors.Is(unreadable.error, connect.ErrNoToolbox) && !errors.Is(unreadable.error, context.Canceled)
+	if !isUnreadable || unreadable.cluster != cluster {
+		return false
+	}
+	_, hasRun := errors.AsType[exec.CodeExitError](unreadable.error)
+	hasCephAnswered := hasRun && !hasExitCode(unreadable.error, timedOut)
+	hasAPIAnswered := isDenied(unreadable.error) || errors.Is(unreadable.error, connect.ErrNoToolbox)
+	return !hasCephAnswered && !hasAPIAnswered && !errors.Is(unreadable.error, context.Canceled)
 }
+
+func isDenied(err error) bool { return apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err) }
 
 func (r Run) failOver(ctx context.Context, pairs []pair, found []*candidate) error {
 	receivers := destinations(pairs)
@@ -65,16 +72,33 @@ func (r Run) failOver(ctx context.Context, pairs []pair, found []*candidate) err
 	if err := all(pairs, func(p pair) error { return r.writeObjects(ctx, p, p.intervalToKeep(ctx)) }); err != nil {
 		return err
 	}
+	wayBack := describeWayBack(pairs)
 	err = r.handOver(ctx, pairs, primaries)
 	if err == nil || r.DryRun {
 		return err
 	}
 	r.printPlaces(ctx, pairs)
-	if !errors.Is(err, errLateClient) {
-		r.Print(fmt.Sprintf("To go on, run the same command again. To go back, run it with %s before %s.",
-			pairs[0].to.cluster.Name, pairs[0].from.cluster.Name))
+	if errors.Is(err, errLateClient) {
+		return fmt.Errorf("%w. To keep them, go back: %s. Then stop the client, and fail over again", err, wayBack)
 	}
+	r.Print("To go on, run the same command again. To go back, " + wayBack + ".")
 	return err
+}
+
+// describeWayBack says how to take back a failover that is about to begin, without moving volumes that it didn't move.
+func describeWayBack(pairs []pair) string {
+	from, to := pairs[0].from.cluster.Name, pairs[0].to.cluster.Name
+	var moving []string
+	for _, p := range pairs {
+		if !p.to.image.isPrimary() {
+			moving = append(moving, p.name())
+		}
+	}
+	if len(moving) == len(pairs) || len(moving) == 0 {
+		return fmt.Sprintf("run the same command with %s before %s", to, from)
+	}
+	return fmt.Sprintf("run it with %s before %s for %s. The other volumes were already primary in %[1]s",
+		to, from, strings.Join(moving, ", "))
 }
 
 // intervalToKeep returns the interval that a volume has in the cluster that it leaves.
@@ -82,9 +106,7 @@ func (p pair) intervalToKeep(ctx context.Context) interval {
 	if !p.from.image.isPrimary() {
 		return p.to.interval()
 	}
-	// The mgr has the schedules, and its failure is no reason to stay in that cluster.
-	current, _ := p.from.schedule(ctx)
-	return p.from.interval(current.interval())
+	return p.from.currentInterval(ctx)
 }
 
 // confirmFailover asks once if a whole site moves, if a PVC stays behind, or if nothing will be mirrored back.
@@ -160,9 +182,7 @@ func (r Run) handOver(ctx context.Context, pairs, primaries []pair) error {
 		}
 		err := r.checkNoLateWrites(ctx, demoted)
 		if _, hasClient := errors.AsType[RefusedError](err); hasClient {
-			return errors.Join(err, fmt.Errorf("%[1]w. To keep them, go back: run the same command with %[2]s before "+
-				"%[3]s. Then stop the client, and fail over again",
-				errLateClient, pairs[0].to.cluster.Name, pairs[0].from.cluster.Name))
+			return errors.Join(err, errLateClient)
 		}
 		if err != nil {
 			return err
@@ -212,7 +232,9 @@ func (r Run) promote(ctx context.Context, p pair) error {
 			return err
 		}
 	}
+	every := p.to.interval()
 	if p.to.image.isPrimary() {
+		every = p.to.currentInterval(ctx)
 		// An earlier promotion can have been killed.
 		if err := p.to.read(ctx); err != nil {
 			return err
@@ -223,10 +245,11 @@ func (r Run) promote(ctx context.Context, p pair) error {
 	} else if err := r.change(p.to, "promote", p.to.mirror(ctx, "promote")); err != nil {
 		return err
 	}
-	if !r.DryRun {
-		r.say(p, "primary in %s", p.to.cluster.Name)
+	if r.DryRun {
+		return r.ensureSchedule(ctx, p.to, every)
 	}
-	return r.ensureSchedule(ctx, p.to, p.to.interval())
+	r.say(p, "primary in %s", p.to.cluster.Name)
+	return errors.Join(r.ensureSchedule(ctx, p.to, every), p.to.checkStillClaimed(ctx))
 }
 
 // printPlaces says where each volume is after a failover that has not finished, also after Ctrl-C.

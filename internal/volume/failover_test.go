@@ -12,6 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/client-go/util/exec"
 )
 
 func TestOneRefusedVolumeChangesNoOther(t *testing.T) {
@@ -90,8 +91,21 @@ func TestOneRefusedVolumeChangesNoOther(t *testing.T) {
 		},
 		"resync with room for only one new copy": {
 			[]step{protected, forced, inModel(func(m *model) { m.east.available = 3 * objectCount * objectSize / 2 })},
-			discardEast, "the new copies need 2Mi",
+			discardEast, "the new copies need at least 2Mi",
 		},
+		"resync while that of another volume hasn't finished": {
+			[]step{protected, forced, inModel(func(m *model) { m.east.available = 1 << 30 }), func(w *world) {
+				require.NoError(w.t, w.link.Cut(w.t.Context()))
+				c := w.command("a")
+				c.Timeout = 0
+				require.ErrorContains(w.t, discardEast(c), "hasn't confirmed")
+			}},
+			func(c *command) error { c.Names = []string{"b"}; return discardEast(c) }, "unfinished resyncs",
+		},
+		"a PersistentVolume that is being deleted": {[]step{protected, func(w *world) {
+			w.west.editVolume("b", func(pv *corev1.PersistentVolume) { pv.Finalizers = []string{"example.com/hold"} })
+			w.west.remove(volumeNamed("b"))
+		}}, toWest, "is being deleted"},
 		"east is down": {
 			[]step{protected, func(w *world) { w.east.isDown = true }}, toWest, "If east is down, add --force",
 		},
@@ -163,6 +177,7 @@ func TestMirrorThatOnlyReportsReplayingDemotesNothing(t *testing.T) {
 		err := toWest(w.command())
 		require.ErrorContains(t, err, "reports up+replaying")
 		require.ErrorContains(t, err, "east last heard down+replaying")
+		require.ErrorContains(t, err, "unable to connect to remote cluster")
 		require.True(t, w.east.isMountable("a"))
 	})
 }
@@ -238,5 +253,35 @@ func TestForceAfterALateWriteEndsInASplitBrain(t *testing.T) {
 		w.command().must(forceWest)
 		require.Contains(t, w.command().must(discardEast), "east discards its image")
 		requireData(t, want, w.east.read("a"), "east's new copy")
+	})
+}
+
+func TestFailoverLeavesAVolumeThatIsAlreadyThereAsItIs(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		w.withProtected("a", "b").command("a").must(toWest)
+		w.west.rbd("mirror snapshot schedule add --pool=pool --image=a 1m")
+		w.east.rbd("mirror image demote pool/b")
+		w.model.edit(func() { w.model.east.images["b"].hasClient = true })
+		require.ErrorContains(t, toWest(w.command()), "run it with west before east for b.")
+		w.model.edit(func() { w.model.east.images["b"].hasClient = false })
+		for _, do := range []action{toWest, forceWest} {
+			w.command().must(do)
+			require.Equal(t, "1m", w.command().status()["a"].Interval)
+		}
+	})
+}
+
+func TestFailedCommandInALiveClusterIsNoReasonForForce(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		c := w.withProtected("a").command()
+		c.before = func(_ *site, text string) error {
+			if strings.Contains(text, " changed ") {
+				return exec.CodeExitError{Err: errors.New("out of memory"), Code: 137}
+			}
+			return nil
+		}
+		err := toWest(c)
+		require.ErrorContains(t, err, "out of memory")
+		require.NotContains(t, err.Error(), "--force")
 	})
 }

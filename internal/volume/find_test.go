@@ -217,3 +217,28 @@ func TestVolumeOfAMirroringClusterWithoutAToolboxIsUnknown(t *testing.T) {
 		require.Equal(t, Unknown, w.command().status()["b"].State)
 	})
 }
+
+func TestLostPVCIsBoundAgain(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		claim := get(w.withProtected("a").west, claimNamed("a"))
+		w.west.remove(claim, volumeNamed("a"))
+		claim.ResourceVersion, claim.UID, claim.Status.Phase = "", "lost", corev1.ClaimLost
+		w.west.add(claim)
+		w.command().must(toWest)
+		require.EqualValues(t, "lost", get(w.west, volumeNamed("a")).Spec.ClaimRef.UID)
+	})
+}
+
+func TestPVCThatIsDeletedDuringAFailoverIsReported(t *testing.T) {
+	for kind, do := range map[string]action{"planned": toWest, "forced": forceWest} {
+		t.Run(kind, func(t *testing.T) {
+			withModel(t, func(t *testing.T, w *world) {
+				c := w.withProtected("a").command().everywhere()
+				c.Confirm = func(string) error { w.west.deleteClaim("a"); return nil }
+				require.ErrorContains(t, do(c), "was deleted in the meantime")
+				w.command().must(do)
+				w.west.requireUsable("a", w.east.read("a"))
+			})
+		})
+	}
+}

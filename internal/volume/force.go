@@ -7,8 +7,6 @@ import (
 	"slices"
 	"time"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/connect"
 )
@@ -57,22 +55,44 @@ func (r Run) ForceFailover(ctx context.Context, from, to Cluster) error {
 		}
 		return r.errNothingSelected(found, "protected volume")
 	}
+	return errors.Join(refusal, r.lockAndTakeOver(ctx, takeovers))
+}
+
+// lockAndTakeOver leaves out the volumes that another command has locked.
+func (r Run) lockAndTakeOver(ctx context.Context, takeovers []*takeover) error {
 	var replicas []*replica
 	for _, t := range takeovers {
 		replicas = append(replicas, t.replica)
 	}
-	return errors.Join(refusal, r.locked(ctx, replicas, func(ctx context.Context, r Run) error {
+	err := r.locked(ctx, replicas, func(ctx context.Context, r Run) error {
 		for _, t := range takeovers {
 			t.claimErr = t.checkOneVolumePerClaim(replicas)
 		}
 		return r.takeOver(ctx, takeovers)
-	}))
+	})
+	held, isHeld := errors.AsType[heldError](err)
+	if !isHeld {
+		return err
+	}
+	var errs []error
+	others := slices.DeleteFunc(takeovers, func(t *takeover) bool {
+		isLocked := slices.Contains(held.images, t.spec())
+		if isLocked {
+			errs = append(errs, fmt.Errorf("%s: %w", t.name(), err))
+			r.say(t, "skipped: another command has locked it")
+		}
+		return isLocked
+	})
+	if len(others) > 0 {
+		errs = append(errs, r.lockAndTakeOver(ctx, others))
+	}
+	return errors.Join(errs...)
 }
 
 // takeoversOf returns the protected volumes, and an error for those that can't be promoted.
 func (r Run) takeoversOf(ctx context.Context, found []*candidate, peer *inventory) ([]*takeover, error) {
 	var takeovers []*takeover
-	if isAlive := peer.Err == nil || apierrors.IsForbidden(peer.Err) || apierrors.IsUnauthorized(peer.Err); isAlive {
+	if peer.Err == nil || isDenied(peer.Err) {
 		r.Print(fmt.Sprintf("Warning: %s still answers. If its Ceph works too, a failover without --force loses no "+
 			"data. With --force, the volumes become writable in both clusters.", peer.Name))
 	} else {
@@ -170,9 +190,10 @@ func (t *takeover) checkCopy() error {
 	if err := t.checkMirrored(); err != nil || t.image.isPrimary() {
 		return err
 	}
-	if t.pv.Annotations[v1alpha1.DiscardedImageAnnotation] == t.image.version() {
+	if t.isDiscarded() {
 		return refuse("%s has no complete copy, but only the version that volume resync was about to discard. To "+
-			"promote that one anyway, remove the annotation %s from PersistentVolume %s",
+			"promote that one anyway, remove the annotation %s from PersistentVolume %s. Ceph will then still replace "+
+			"it by a new copy after its next demotion",
 			t.cluster.Name, v1alpha1.DiscardedImageAnnotation, t.pv.Name)
 	}
 	if _, isComplete := t.image.newestComplete(); !isComplete {
@@ -407,6 +428,10 @@ func (r Run) finish(ctx context.Context, t *takeover) error {
 			return err
 		}
 	}
+	every := t.interval()
+	if t.data.Time.IsZero() {
+		every = t.currentInterval(ctx)
+	}
 	if earlier := t.lastForcedFailover(); t.isHidden && earlier != nil && t.data.Time.IsZero() {
 		// An interrupted run has promoted it.
 		t.data = earlier.Data
@@ -425,8 +450,11 @@ func (r Run) finish(ctx context.Context, t *takeover) error {
 	}
 	if !r.DryRun {
 		r.say(t, "primary in %s", t.cluster.Name)
+		if t.claimErr == nil && t.hasClaim() {
+			t.claimErr = t.checkStillClaimed(ctx)
+		}
 	}
-	return errors.Join(r.ensureSchedule(ctx, t.replica, t.interval()), t.volumeErr, t.claimErr)
+	return errors.Join(r.ensureSchedule(ctx, t.replica, every), t.volumeErr, t.claimErr)
 }
 
 // continuesDemotion returns whether the image was promoted by force from a complete copy of a demotion. Ceph takes

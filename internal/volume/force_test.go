@@ -145,16 +145,20 @@ func TestForceDoesNotShowTheTimeOfAnOldReport(t *testing.T) {
 }
 
 func TestForceRefusesTheVersionThatAResyncDiscards(t *testing.T) {
-	withModel(t, func(t *testing.T, w *world) {
-		splitBrain(w.withProtected("a"))
-		require.NoError(t, w.link.Cut(t.Context()))
-		c := w.command()
-		c.Timeout = time.Minute
-		require.ErrorContains(t, discardEast(c), "unable to connect to remote cluster")
-		w.west.isDown = true
-		require.ErrorContains(t, forceEast(w.command()), "only the version that volume resync was about to discard")
-		require.False(t, w.east.isMountable("a"))
-	})
+	for name, lastWrite := range map[string]int{"after the demotion": 2, "after the request": 3} {
+		t.Run(name, func(t *testing.T) {
+			withModel(t, func(t *testing.T, w *world) {
+				splitBrain(w.withProtected("a"))
+				require.NoError(t, w.link.Cut(t.Context()))
+				c := w.command()
+				c.lastWrite = lastWrite
+				require.ErrorIs(t, discardEast(c), errKilled)
+				w.west.isDown = true
+				require.ErrorContains(t, forceEast(w.command()), "the version that volume resync was about to discard")
+				require.False(t, w.east.isMountable("a"))
+			})
+		})
+	}
 }
 
 // Each case has the volumes a and b, and something is wrong with b.

@@ -149,12 +149,6 @@ func (i image) newestComplete() (snapshot, bool) {
 	return snapshot{}, false
 }
 
-// version identifies the data of an image that isn't primary.
-func (i image) version() string {
-	complete, _ := i.newestComplete()
-	return fmt.Sprintf("%s@%d", i.ID, complete.ID)
-}
-
 // hasReadOnlyFlag returns whether librbd refuses to write to the image.
 func (i image) hasReadOnlyFlag() bool { return slices.Contains(i.Features, "non-primary") }
 

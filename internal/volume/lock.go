@@ -38,6 +38,15 @@ type lockEntry struct {
 	Images []string `json:"images"`
 }
 
+// heldError means that another command is at work on some of the images.
+type heldError struct {
+	error
+
+	images []string
+}
+
+func (e heldError) Unwrap() error { return e.error }
+
 // lock is the hold of one command on images of one Ceph cluster.
 type lock struct {
 	cluster   *inventory
@@ -209,9 +218,9 @@ func (l *lock) acquire(ctx context.Context, r Run) error {
 func (l *lock) removeExpired(entries map[string]string) error {
 	for key, text := range l.others {
 		if other := decodeLock(text); entries[key] != text {
-			return refuse("another command was changing the same volumes in %s a moment ago (%s, since %s). Agree "+
-				"with that person on what to do, and check volume status before you try again",
-				l.cluster.Name, reason.Foreign(other.Holder), other.Since.Format(time.RFC3339))
+			return heldError{refuse("another command was changing the same volumes in %s a moment ago (%s, since %s). "+
+				"Agree with that person on what to do, or break the lock (docs/failover.md#one-command-at-a-time)",
+				l.cluster.Name, reason.Foreign(other.Holder), other.Since.Format(time.RFC3339)), other.Images}
 		}
 	}
 	conflicts := l.conflicts(entries)

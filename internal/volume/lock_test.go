@@ -64,13 +64,15 @@ func TestCommandAtItsQuestionKeepsItsLock(t *testing.T) {
 			time.Sleep(time.Hour)
 			require.Empty(t, locksOf(w.east), "--force only locks the cluster that survives")
 			for name, do := range map[string]action{
-				"protect": protect, "failover": toWest, "force": forceWest, "resync": discardEast,
+				"protect": protect, "failover": toWest, "resync": discardEast,
 			} {
 				second := w.command()
 				require.ErrorContains(t, do(second), "run by kim", name)
 				require.Zero(t, second.writes)
 			}
-			w.command("b").must(toWest)
+			require.ErrorContains(t, forceWest(w.command()), "a: another command")
+			require.False(t, w.west.isMountable("a"))
+			require.True(t, w.west.isMountable("b"), "--force goes on with the other volumes")
 			return nil
 		}
 		first.must(forceWest)

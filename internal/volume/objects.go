@@ -180,6 +180,9 @@ func (c *replica) checkClaimName() error {
 			c.pv.Name, c.cluster.Name)
 	case c.claim.Namespace == "":
 		return refuse("PersistentVolume %s in %s doesn't name a PVC: set its spec.claimRef", c.pv.Name, c.cluster.Name)
+	case c.pv.DeletionTimestamp != nil:
+		return refuse("PersistentVolume %s in %s is being deleted, and waits for its PVC to go. Make sure that its "+
+			"reclaim policy is Retain, delete the PVC, and run this command again", c.pv.Name, c.cluster.Name)
 	case stored != nil && stored.DeletionTimestamp != nil:
 		return refuse("its PVC in %s is being deleted: run this command again when it is gone", c.cluster.Name)
 	case stored != nil && !c.hasClaim():
@@ -202,6 +205,21 @@ func (c *replica) checkClaimable(ctx context.Context) error {
 	return nil
 }
 
+// checkStillClaimed reads the PVC again at the end of a failover, which can take long. A StatefulSet that finds no PVC
+// silently starts on an empty volume.
+func (c *replica) checkStillClaimed(ctx context.Context) error {
+	now := &corev1.PersistentVolumeClaim{}
+	err := c.cluster.Client.Get(ctx, client.ObjectKeyFromObject(c.claim), now)
+	if client.IgnoreNotFound(err) != nil {
+		return c.cluster.unreadable("read its PVC", err)
+	}
+	if !isStored(now) || now.UID != c.claim.UID || now.DeletionTimestamp != nil {
+		return refuse("its PVC in %s was deleted in the meantime. Run this command again before you start the "+
+			"application", c.cluster.Name)
+	}
+	return nil
+}
+
 // checkOneVolumePerClaim refuses a volume whose PVC is missing if another volume wants a PVC of the same name. That
 // happens if a PVC was deleted, created again and protected again.
 func (c *replica) checkOneVolumePerClaim(others []*replica) error {
@@ -216,8 +234,8 @@ func (c *replica) checkOneVolumePerClaim(others []*replica) error {
 	return nil
 }
 
-// writeVolume creates or corrects the PersistentVolume, and adds the annotations. With the reclaim policy Delete, the
-// deletion of the PVC would delete the primary image, and the mirror daemon of the peer would then delete its copy.
+// writeVolume creates or corrects the PersistentVolume, and sets the annotations. An empty one is removed. With the
+// reclaim policy Delete, the deletion of the PVC would delete the primary image, and then the peer's copy too.
 func (r Run) writeVolume(ctx context.Context, c *replica, size corev1.ResourceList, notes map[string]string) error {
 	before := c.pv.DeepCopy()
 	c.pv.Spec.PersistentVolumeReclaimPolicy = corev1.PersistentVolumeReclaimRetain
@@ -226,6 +244,9 @@ func (r Run) writeVolume(ctx context.Context, c *replica, size corev1.ResourceLi
 	}
 	for key, value := range notes {
 		metav1.SetMetaDataAnnotation(&c.pv.ObjectMeta, key, value)
+		if value == "" {
+			delete(c.pv.Annotations, key)
+		}
 	}
 	if c.claim.Namespace != "" {
 		metav1.SetMetaDataAnnotation(&c.pv.ObjectMeta, v1alpha1.ClaimAnnotation,
@@ -233,6 +254,10 @@ func (r Run) writeVolume(ctx context.Context, c *replica, size corev1.ResourceLi
 		// The UID of a deleted PVC would keep the volume from binding to a new one.
 		if ref := c.pv.Spec.ClaimRef; ref == nil || ref.UID != "" && ref.UID != c.claim.UID {
 			c.pv.Spec.ClaimRef = referenceTo(c.claim)
+		}
+		// Kubernetes only binds a PVC that has lost its volume to one that names its UID.
+		if c.claim.Status.Phase == corev1.ClaimLost {
+			c.pv.Spec.ClaimRef.UID = c.claim.UID
 		}
 	}
 	owner := client.FieldOwner(v1alpha1.Manager)

@@ -2,6 +2,7 @@ package volume
 
 import (
 	"encoding/json"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -74,4 +75,19 @@ func (c *replica) lastForcedFailover() *forcedFailover {
 		return nil
 	}
 	return &record
+}
+
+// discardedImage is the value of DiscardedImageAnnotation.
+type discardedImage struct {
+	ImageID string `json:"imageID"`
+	// Snapshot was the newest one of the image.
+	Snapshot uint64 `json:"snapshot"`
+}
+
+// isDiscarded returns whether a resync has discarded the image, and it hasn't received a copy since.
+func (c *replica) isDiscarded() bool {
+	var record discardedImage
+	err := json.Unmarshal([]byte(c.pv.Annotations[v1alpha1.DiscardedImageAnnotation]), &record)
+	isNewer := func(s snapshot) bool { return s.isCompleteCopy() && s.ID > record.Snapshot }
+	return err == nil && record.ImageID == c.image.ID && !slices.ContainsFunc(c.image.snapshots, isNewer)
 }

@@ -3,6 +3,7 @@ package volume
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -78,7 +79,10 @@ func (r Run) resync(ctx context.Context, pairs []pair, isPermanent bool) error {
 			return p.notYet(ctx, "hasn't confirmed a complete copy")
 		}
 		r.say(p, "protected: %s has a complete copy", p.to.cluster.Name)
-		return nil
+		if p.to.pv.Annotations[v1alpha1.DiscardedImageAnnotation] == "" {
+			return nil
+		}
+		return r.writeVolume(ctx, p.to, nil, map[string]string{v1alpha1.DiscardedImageAnnotation: ""})
 	})
 }
 
@@ -126,23 +130,36 @@ func (p pair) readReplacement(ctx context.Context) (r replacement, err error) {
 	return r, p.from.cluster.unreadable("read the size of the image", err)
 }
 
-// checkSpace refuses replacements that would use more than nine tenths of the free space of a pool. A full pool
-// blocks the writes to all of its volumes, and those need room meanwhile.
-func checkSpace(cluster string, replacements map[pair]replacement) error {
-	needed, available := map[[2]string]int64{}, map[[2]string]int64{}
-	for p, r := range replacements {
-		pool := [2]string{p.to.rookNamespace, r.old.DataPool}
-		needed[pool] += r.needed
-		if r.delay.Seconds == 0 {
-			needed[pool] -= r.old.Used
+// unfinishedResyncs returns how many bytes the earlier resyncs of other volumes may still take in each Ceph cluster.
+func unfinishedResyncs(pairs []pair) map[string]int64 {
+	cluster, sizes := pairs[0].to.cluster, map[string]int64{}
+	for i := range cluster.volumes {
+		c, _ := cluster.replicaOf(&cluster.volumes[i])
+		isSelected := slices.ContainsFunc(pairs, func(p pair) bool { return p.to.location == c.location })
+		if !isSelected && c.pv.Annotations[v1alpha1.DiscardedImageAnnotation] != "" {
+			sizes[c.rookNamespace] += c.pv.Spec.Capacity.Storage().Value()
 		}
-		available[pool] = r.old.Available
 	}
-	for pool, size := range needed {
-		if size > available[pool]/10*9 {
-			return refuse("the new copies need %s in pool %s in %s, which has only %s free. Nothing was discarded. "+
-				"Add capacity, or select fewer volumes (docs/disaster.md#if-the-pool-is-too-small)",
-				formatBytes(size), pool[1], cluster, formatBytes(available[pool]))
+	return sizes
+}
+
+// checkSpace refuses replacements that would use more than nine tenths of the free space. A full pool blocks the
+// writes to all of its volumes, and those need room meanwhile. The pools of a Ceph cluster usually share their OSDs, so
+// their shares add up.
+func checkSpace(replacements map[pair]replacement, unfinished map[string]int64) error {
+	needed, share := maps.Clone(unfinished), map[string]float64{}
+	for p, r := range replacements {
+		cluster, size := p.to.rookNamespace, r.needed
+		if r.delay.Seconds == 0 {
+			size = max(0, size-r.old.Used)
+		}
+		available := float64(max(1, r.old.Available))
+		needed[cluster] += size
+		share[cluster] += float64(size) / available
+		if share[cluster]+float64(unfinished[cluster])/available > 0.9 {
+			return refuse("the new copies need at least %s in %s, including those of unfinished resyncs, and pool %s "+
+				"has only %s free. Nothing was discarded (docs/disaster.md#if-the-pool-is-too-small)",
+				formatBytes(needed[cluster]), p.to.cluster.Name, r.old.DataPool, formatBytes(r.old.Available))
 		}
 	}
 	return nil
@@ -164,8 +181,11 @@ func (p pair) tookOver() (time.Time, bool) {
 	return own.At, true
 }
 
-// confirmDiscard shows what is lost, and asks.
-func (r Run) confirmDiscard(ctx context.Context, pairs []pair, isPermanent bool) error {
+// checkDiscard refuses images that are in use, that couldn't be recovered, or whose replacements wouldn't fit.
+func (r Run) checkDiscard(ctx context.Context, pairs []pair, isPermanent bool) (map[pair]replacement, error) {
+	if err := r.checkUnused(ctx, destinations(pairs)); err != nil {
+		return nil, err
+	}
 	cluster := pairs[0].to.cluster.Name
 	replacements := map[pair]replacement{}
 	var storing sync.Mutex
@@ -182,11 +202,14 @@ func (r Run) confirmDiscard(ctx context.Context, pairs []pair, isPermanent bool)
 		return err
 	})
 	if err != nil {
-		return err
+		return nil, err
 	}
-	if err := checkSpace(cluster, replacements); err != nil {
-		return err
-	}
+	return replacements, checkSpace(replacements, unfinishedResyncs(pairs))
+}
+
+// confirmDiscard shows what is lost, and asks.
+func (r Run) confirmDiscard(pairs []pair, replacements map[pair]replacement) error {
+	cluster := pairs[0].to.cluster.Name
 	for _, p := range pairs {
 		if at, tookOver := p.tookOver(); tookOver {
 			r.say(p, "warning: %s took it over by force at %s, so it probably has the newer data. Check --discard",
@@ -209,14 +232,15 @@ func (r Run) discard(ctx context.Context, pairs []pair, isPermanent bool) error 
 	if len(pairs) == 0 {
 		return nil
 	}
-	if err := r.checkUnused(ctx, destinations(pairs)); err != nil {
+	replacements, err := r.checkDiscard(ctx, pairs, isPermanent)
+	if err != nil {
 		return err
 	}
-	if err := r.confirmDiscard(ctx, pairs, isPermanent); err != nil {
+	if err := r.confirmDiscard(pairs, replacements); err != nil {
 		return err
 	}
 	// The answer can have taken long.
-	if err := r.checkUnused(ctx, destinations(pairs)); err != nil {
+	if _, err := r.checkDiscard(ctx, pairs, isPermanent); err != nil {
 		return err
 	}
 	return all(pairs, func(p pair) error {
@@ -224,13 +248,13 @@ func (r Run) discard(ctx context.Context, pairs []pair, isPermanent bool) error 
 		if err := p.checkStillPrimary(ctx); err != nil {
 			return err
 		}
+		if err := r.markDiscarded(ctx, c); err != nil {
+			return err
+		}
 		if c.image.isPrimary() {
 			if err := r.change(c, "demote", c.mirror(ctx, "demote")); err != nil {
 				return err
 			}
-		}
-		if err := r.markDiscarded(ctx, c); err != nil {
-			return err
 		}
 		// Ceph has stored the request if only a dead client fails to confirm it.
 		if err := r.change(c, "request a resync", c.mirror(ctx, "resync")); !hasExitCode(err, timedOut) {
@@ -240,10 +264,12 @@ func (r Run) discard(ctx context.Context, pairs []pair, isPermanent bool) error 
 	})
 }
 
-// markDiscarded keeps a forced failover from taking the image for a copy until Ceph has replaced it.
+// markDiscarded keeps a forced failover from taking the image for a copy until Ceph has replaced it. That has to come
+// before the demotion, whose snapshot looks like recent data.
 func (r Run) markDiscarded(ctx context.Context, c *replica) error {
-	if err := c.read(ctx); err != nil || !c.hasVolume() {
-		return err
+	if !c.hasVolume() {
+		return nil
 	}
-	return r.writeVolume(ctx, c, nil, map[string]string{v1alpha1.DiscardedImageAnnotation: c.image.version()})
+	record := encode(discardedImage{ImageID: c.image.ID, Snapshot: c.image.newest().ID})
+	return r.writeVolume(ctx, c, nil, map[string]string{v1alpha1.DiscardedImageAnnotation: record})
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/connect"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 // recoverFromTrash returns the data of the only image in the trash, and until when Ceph keeps it.
@@ -118,4 +119,25 @@ func TestForgottenNamespaceStopsDisconnectAndANewPeer(t *testing.T) {
 		w.command().everywhere().must(forceWest)
 		require.NoError(t, check(nil))
 	})
+}
+
+func TestResyncReadsTheDelayAgainAfterItsQuestion(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		splitBrain(w.withProtected("a"))
+		c := w.command()
+		c.Confirm = func(string) error { w.east.rbd("config pool set pool rbd_mirroring_delete_delay 0"); return nil }
+		require.ErrorContains(t, discardEast(c), "--permanently")
+		require.Zero(t, c.writes)
+	})
+}
+
+func TestPoolsOfOneCephClusterShareTheirSpace(t *testing.T) {
+	replacements := map[pair]replacement{}
+	for _, pool := range []string{"first", "second"} {
+		require.NoError(t, checkSpace(replacements, map[string]int64{}))
+		replacements[pair{to: &replica{cluster: &inventory{}}}] = replacement{
+			delay: rbd.DeleteDelay{Seconds: 1}, old: rbd.Space{DataPool: pool, Available: 100 << 30}, needed: 80 << 30,
+		}
+	}
+	require.ErrorContains(t, checkSpace(replacements, map[string]int64{}), "at least 160Gi")
 }

@@ -120,6 +120,13 @@ func (c *replica) interval(applied ...interval) interval {
 	return parseInterval(DefaultInterval)
 }
 
+// currentInterval is interval for an image that was already primary, whose admin can have chosen a shorter one.
+func (c *replica) currentInterval(ctx context.Context) interval {
+	// The mgr has the schedules, and its failure is no reason to stop a failover.
+	current, _ := c.schedule(ctx)
+	return c.interval(current.interval())
+}
+
 // ensureSchedule makes an interval apply to a primary image. Ceph doesn't mirror schedules, so each promotion needs
 // this too. It only changes the schedule of the image itself.
 func (r Run) ensureSchedule(ctx context.Context, c *replica, every interval) error {

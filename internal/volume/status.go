@@ -165,8 +165,9 @@ func (s *Status) examineSide(ctx context.Context, c *replica) bool {
 		s.note(refuse("%s has no PersistentVolume for it: run volume protect", c.cluster.Name))
 	case c.pv.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimRetain:
 		s.note(refuse("deleting the PVC in %s can delete both images: run volume protect", c.cluster.Name))
-	case c.hasClaim():
-	case s.note(c.checkClaimName()):
+	case c.claim.Status.Phase == corev1.ClaimLost:
+		s.note(refuse("the PVC in %s has lost its PersistentVolume: run volume protect", c.cluster.Name))
+	case s.note(c.checkClaimName()) && !c.hasClaim():
 		s.Warnings = append(s.Warnings,
 			fmt.Sprintf("%[1]s has no PVC for it, but a failover to %[1]s creates one", c.cluster.Name))
 	}
