@@ -123,8 +123,8 @@ func (r Run) checkProtection(ctx context.Context, p pair) error {
 	return p.checkNotSplit()
 }
 
-// warnOfTrim warns once if a node can zero parts of an image by deleting or truncating its objects. rbd-mirror doesn't
-// copy that (findings/rbd-mirror-keeps-zeroed-objects.sh), and only a new PersistentVolume can get other options.
+// warnOfTrim warns once if a node can zero parts of an image by deallocating them. rbd-mirror doesn't copy that
+// (findings/rbd-mirror-keeps-zeroed-objects.sh), and only a new PersistentVolume can get other options.
 func (r Run) warnOfTrim(pairs []pair) {
 	canTrim := func(c *replica) bool {
 		return !strings.Contains(c.pv.Spec.CSI.VolumeAttributes["mapOptions"], "notrim")
