@@ -18,7 +18,7 @@ func volumeStatusCommand() *cobra.Command {
 	var o volumeOptions
 	var maxAge time.Duration
 	cmd := &cobra.Command{
-		Use:   "status CONTEXT1 CONTEXT2 [PVC...]",
+		Use:   "status CONTEXT1 [CONTEXT2 [PVC...]]",
 		Short: "Show where volumes are primary, and how old their copies are",
 		Long: "status shows the interval of each volume and the age of its newest complete copy, which is what a " +
 			"disaster would lose now. It also works while one cluster is down, or missing from the kubeconfig. By " +
@@ -32,6 +32,10 @@ func volumeStatusCommand() *cobra.Command {
 	cmd.Flags().DurationVar(&maxAge, "max-age", 0, "report a copy that is older than this; by default three intervals")
 	output := newOutputFlags(cmd, "")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		hasOneContext := len(args) == 1
+		if hasOneContext {
+			args = append(args, "the other cluster")
+		}
 		o.all = o.all || len(args) == 2 && o.selector == ""
 		selection, err := o.selection(args)
 		if err != nil {
@@ -41,7 +45,11 @@ func volumeStatusCommand() *cobra.Command {
 			return fmt.Errorf("--max-age is %s: give a positive duration, such as 15m", maxAge)
 		}
 		r := volume.Run{Selection: selection, Print: func(line string) { printText(cmd.ErrOrStderr(), "", line) }}
-		states, err := r.Status(cmd.Context(), o.open(args[0]), o.open(args[1]), maxAge)
+		second := volume.Cluster{Name: args[1], Err: errors.New("the other cluster wasn't named")}
+		if !hasOneContext {
+			second = o.open(args[1])
+		}
+		states, err := r.Status(cmd.Context(), o.open(args[0]), second, maxAge)
 		if err != nil {
 			// Exit code 1 is for volumes that were found.
 			return summarize(cmd, errors.New(err.Error()))

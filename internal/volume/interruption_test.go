@@ -122,6 +122,16 @@ func TestForceNeverWritesOverAnImageThatSomebodyElsePromoted(t *testing.T) {
 	})
 }
 
+func TestForceDoesNotRevealAnImageWhoseSavedDataIsGone(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		halfCopy(w.withProtected("a"))
+		killAfter(w, "promote by force")
+		w.model.edit(func() { delete(w.model.west.images, "a-rook-clusterset-saved") })
+		require.ErrorContains(t, forceWest(w.command()), "was removed before its data had been written back")
+		require.False(t, w.west.isMountable("a"))
+	})
+}
+
 func TestEastReturnsAfterAnInterruptedForce(t *testing.T) {
 	for name, next := range map[string]action{"force again": forceWest, "planned failover": toWest} {
 		for _, last := range []string{"save its data", "keep pods from mounting"} {

@@ -103,6 +103,9 @@ func (r Run) restore(ctx context.Context, c *replica) error {
 		if err := c.checkUnwatched(ctx); err != nil {
 			return err
 		}
+		if err := c.checkSavedExists(ctx); err != nil {
+			return err
+		}
 	}
 	pool := c.script()
 	saved, err := pool.Saved(ctx, c.savedName())
@@ -123,6 +126,17 @@ func (r Run) restore(ctx context.Context, c *replica) error {
 		}
 	}
 	return r.endRecovery(ctx, c)
+}
+
+// checkSavedExists refuses a hidden image whose saved data somebody has removed. endRecovery only does that afterwards.
+func (c *replica) checkSavedExists(ctx context.Context) error {
+	saved, err := c.info(ctx, c.pool+"/"+c.savedName())
+	if err == nil && !saved.exists() {
+		return refuse("image %s/%s was removed before its data had been written back, so the volume may have older "+
+			"data than was shown, or none. It stays hidden from pods. You can copy what is left from image %s",
+			c.pool, c.savedName(), c.openSpec())
+	}
+	return err
 }
 
 // endRecovery makes the image available again, and removes the saved data, as far as that is still to do.
