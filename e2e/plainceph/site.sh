@@ -56,6 +56,7 @@ CONF
 	ceph osd pool create data 4
 	rbd pool init pool
 	rbd mirror pool enable pool image --site-name "$name"
+	until rbd mirror snapshot schedule ls --recursive; do sleep 1; done
 } >&2
 echo ready
 # Like a Deployment, this starts the mirror daemon again when it ends. It copies all images at once, one object of each

@@ -22,7 +22,7 @@ func TestVolumeCommandsRejectWrongArguments(t *testing.T) {
 		"volume failover east west data -A":            "names of PVCs, -l, --all or -A",
 		"volume failover east west -A -n shop":         "either -n or -A",
 		"volume status east west --max-age=-1m":        "a positive duration",
-		"volume status west --kubeconfig=/dev/null":    "read the context west",
+		"volume status west --kubeconfig=/dev/null":    "the other cluster wasn't named",
 		"disconnect west":                              "give --pool",
 	} {
 		t.Run(args, func(t *testing.T) {

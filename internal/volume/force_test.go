@@ -188,10 +188,13 @@ func TestForceReportsWhatItCannotDoAndPromotesTheRest(t *testing.T) {
 		}, want: "read-only copy"},
 		"its PersistentVolume can't be written": {change: func(c *command) {
 			c.west.admin = interceptor.NewClient(c.west.admin, interceptor.Funcs{
-				Patch: func(context.Context, client.WithWatch, client.Object, client.Patch,
-					...client.PatchOption,
+				Patch: func(ctx context.Context, to client.WithWatch, o client.Object, p client.Patch,
+					_ ...client.PatchOption,
 				) error {
-					return errors.New("a webhook is down")
+					if o.GetName() == "pvc-b" {
+						return errors.New("a webhook is down")
+					}
+					return to.Patch(ctx, o, p)
 				},
 			})
 		}, want: "a webhook is down", isPromoted: true},

@@ -13,6 +13,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
@@ -151,9 +153,12 @@ func (l *lock) conflicts(entries map[string]string) map[string]string {
 	return found
 }
 
+func (l *lock) table() *corev1.ConfigMap {
+	return &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: l.namespace, Name: v1alpha1.VolumeLocksName}}
+}
+
 func (l *lock) read(ctx context.Context) (*corev1.ConfigMap, error) {
-	table := &corev1.ConfigMap{}
-	table.Namespace, table.Name = l.namespace, v1alpha1.VolumeLocksName
+	table := l.table()
 	err := client.IgnoreNotFound(l.cluster.Client.Get(ctx, client.ObjectKeyFromObject(table), table))
 	if table.Data == nil {
 		table.Data = map[string]string{}
@@ -245,26 +250,36 @@ func (l *lock) keep(ctx context.Context, stop context.CancelCauseFunc) {
 			return
 		case <-time.After(lockRenewal):
 		}
-		began := time.Now()
-		l.entry.Renewals++
-		attempt, cancel := context.WithTimeout(ctx, lockRenewal)
-		err := l.update(attempt, func(entries map[string]string) error {
-			if entries[l.key] == "" {
-				return l.lost()
+		if err := l.renew(ctx); err != nil {
+			if _, isLost := errors.AsType[RefusedError](err); isLost || !l.isValid() {
+				stop(fmt.Errorf("renew the lock: %w", err))
+				return
 			}
-			entries[l.key] = encode(l.entry)
-			return nil
-		})
-		cancel()
-		if err == nil {
-			l.mu.Lock()
-			l.validUntil = began.Add(lockValidity)
-			l.mu.Unlock()
-		} else if _, isLost := errors.AsType[RefusedError](err); isLost || !l.isValid() {
-			stop(fmt.Errorf("renew the lock: %w", err))
-			return
 		}
 	}
+}
+
+// renew changes the entry, if it still exists. Unlike an update, a patch can't lose against the writes of others.
+func (l *lock) renew(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, lockValidity)
+	defer cancel()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	began, path := time.Now(), "/data/"+l.key
+	l.entry.Renewals++
+	patch := encode([]map[string]string{
+		{"op": "remove", "path": path}, {"op": "add", "path": path, "value": encode(l.entry)},
+	})
+	err := l.cluster.Client.Patch(ctx, l.table(), client.RawPatch(types.JSONPatchType, []byte(patch)),
+		client.FieldOwner(v1alpha1.Manager))
+	if err == nil {
+		l.validUntil = began.Add(lockValidity)
+		return nil
+	}
+	if table, readErr := l.read(ctx); readErr == nil && table.Data[l.key] == "" {
+		return l.lost()
+	}
+	return l.cluster.unreadable("write ConfigMap "+v1alpha1.VolumeLocksName, err)
 }
 
 func (l *lock) isValid() bool {
@@ -285,8 +300,12 @@ func (l *lock) check(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if table.Data[l.key] == "" || !l.isValid() {
+	if table.Data[l.key] == "" {
 		return l.lost()
+	}
+	if !l.isValid() {
+		// Another command can be about to remove it.
+		return l.renew(ctx)
 	}
 	return nil
 }

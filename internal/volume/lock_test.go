@@ -87,6 +87,12 @@ func TestCommandStopsWithoutItsLock(t *testing.T) {
 	}
 	for name, lose := range map[string]func(*world){
 		"it is removed": remove,
+		"another command has taken it": func(w *world) {
+			table := &locksOf(w.west)[0]
+			table.Data = map[string]string{"other": "{}"}
+			require.NoError(w.t, w.west.admin.Update(w.t.Context(), table))
+			time.Sleep(2 * lockRenewal)
+		},
 		"it can't be renewed": func(w *world) {
 			w.west.isDown = true
 			time.Sleep(lockExpiry)
