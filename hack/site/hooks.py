@@ -90,7 +90,8 @@ def on_page_content(content, page, config, files):
             if attribute:
                 child.attrSet(attribute, resolve(child.attrGet(attribute), page, config, files))
     page.toc = get_toc(table_of_contents(tokens))
-    return parser.renderer.render(tokens, parser.options, {"source": repository_url(config, DOCS / page.file.src_uri)})
+    source = repository_url(config, DOCS / page.file.src_uri)
+    return with_warnings(parser.renderer.render(tokens, parser.options, {"source": source}))
 
 
 def on_post_build(config):
@@ -105,6 +106,12 @@ def on_post_build(config):
         if entry["location"] == URGENT.replace(".md", ".html"):
             entry["boost"] = 3
     index_file.write_text(json.dumps(index), encoding="utf-8")
+
+
+def with_warnings(text):
+    """Returns the HTML with the theme's warning box in place of each quotation that GitHub shows as a warning."""
+    box = r'<div class="admonition warning"><p class="admonition-title">Warning</p><p>\1</div>'
+    return re.sub(r"<blockquote>\s*<p>\[!WARNING\](.*?)</blockquote>", box, text, flags=re.DOTALL)
 
 
 def with_tabs(tokens):
