@@ -132,7 +132,7 @@ func (c *command) isKilled() bool {
 // request sends a request, unless the site is down or the command was killed. The answer to its last write is lost.
 func (c *command) request(s *site, isWrite bool, send func() error) error {
 	switch {
-	case s.isDown:
+	case s.isDown.Load():
 		return errDown
 	case c.isKilled():
 		return errKilled

@@ -107,7 +107,7 @@ func TestOneRefusedVolumeChangesNoOther(t *testing.T) {
 			w.west.remove(volumeNamed("b"))
 		}}, toWest, "is being deleted"},
 		"east is down": {
-			[]step{protected, func(w *world) { w.east.isDown = true }}, toWest, "If east is down, add --force",
+			[]step{protected, func(w *world) { w.east.isDown.Store(true) }}, toWest, "If east is down, add --force",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -77,7 +77,7 @@ func TestForceFindsACopyThatOnlyCephHas(t *testing.T) {
 	withEachCeph(t, func(_ *testing.T, w *world) {
 		want := w.withProtected("db").east.read("db")
 		w.west.remove(claimNamed("db"), volumeNamed("db"))
-		w.east.isDown = true
+		w.east.isDown.Store(true)
 		w.command().everywhere().must(forceWest)
 		w.west.requireUsable("db", want)
 	})

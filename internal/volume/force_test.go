@@ -153,7 +153,7 @@ func TestForceRefusesTheVersionThatAResyncDiscards(t *testing.T) {
 				c := w.command()
 				c.lastWrite = lastWrite
 				require.ErrorIs(t, discardEast(c), errKilled)
-				w.west.isDown = true
+				w.west.isDown.Store(true)
 				require.ErrorContains(t, forceEast(w.command()), "the version that volume resync was about to discard")
 				require.False(t, w.east.isMountable("a"))
 			})
@@ -217,7 +217,7 @@ func TestForceTellsTheUser(t *testing.T) {
 		change func(*world)
 		want   string
 	}{
-		"a mistyped context": {func(w *world) { w.east.isDown = true }, "was still connected to west"},
+		"a mistyped context": {func(w *world) { w.east.isDown.Store(true) }, "was still connected"},
 		"a second run":       {func(w *world) { w.command().must(forceWest) }, "is already primary"},
 		"a copy was set up by hand": {func(w *world) {
 			w.withVolumes("b").east.rbd("mirror image enable pool/b snapshot")

@@ -68,7 +68,7 @@ func TestEachCommandEndsCorrectlyAfterAnInterruptionAtEachWrite(t *testing.T) {
 					primary := map[string]*site{"east": w.east, "west": w.west}[c.primary]
 					require.True(t, primary.isMountable("a"), about)
 					requireData(t, want, primary.read("a"), about)
-					if w.east.isDown {
+					if w.east.isDown.Load() {
 						return
 					}
 					time.Sleep(time.Minute)
@@ -100,6 +100,8 @@ func killAfter(w *world, text string) {
 	c := w.command()
 	c.afterWrite = func() {
 		if strings.Contains(c.output(), text) {
+			c.mu.Lock()
+			defer c.mu.Unlock()
 			c.lastWrite = 1
 		}
 	}

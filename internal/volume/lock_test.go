@@ -94,9 +94,9 @@ func TestCommandStopsWithoutItsLock(t *testing.T) {
 			time.Sleep(2 * lockRenewal)
 		},
 		"it can't be renewed": func(w *world) {
-			w.west.isDown = true
+			w.west.isDown.Store(true)
 			time.Sleep(lockExpiry)
-			w.west.isDown = false
+			w.west.isDown.Store(false)
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -86,11 +86,13 @@ func TestResyncKeepsImagesThatAreStillNeeded(t *testing.T) {
 				}
 				require.Error(t, discardEast(resync), "no copy can arrive")
 				var discarded []string
-				for name, i := range w.model.east.images {
-					if i.needsResync {
-						discarded = append(discarded, name)
+				w.model.edit(func() {
+					for name, i := range w.model.east.images {
+						if i.needsResync {
+							discarded = append(discarded, name)
+						}
 					}
-				}
+				})
 				require.Equal(t, c.wantDiscarded, discarded)
 			})
 		})
@@ -107,7 +109,7 @@ func TestForgottenNamespaceStopsDisconnectAndANewPeer(t *testing.T) {
 		w.withProtected("shop/done", "billing/forgotten", "billing/unbound")
 		require.NoError(t, check(siteOf(w.east)), "a healthy pair")
 
-		w.east.isDown = true
+		w.east.isDown.Store(true)
 		w.command().must(forceWest)
 		w.west.remove(claimNamed("billing/unbound"), volumeNamed("unbound"))
 		newEast := &connect.Site{Name: "east", Toolbox: (&model{}).newSite("east").Run}

@@ -49,7 +49,7 @@ func TestFailoverKeepsTheIntervalOfThePool(t *testing.T) {
 				w.east.rbd("mirror snapshot schedule add --pool=pool 2m")
 				w.west.rbd("mirror snapshot schedule add --pool=pool 24h")
 				w.withProtected("a").command().must(do)
-				w.east.isDown = true
+				w.east.isDown.Store(true)
 				require.Equal(t, "2m", w.command().status()["a"].Interval)
 			})
 		})

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -76,7 +77,7 @@ type site struct {
 	// admin is the client of the test.
 	admin client.WithWatch
 	// isDown makes the API server fail, and with it the toolbox.
-	isDown bool
+	isDown atomic.Bool
 }
 
 // withModel runs a test in virtual time.
@@ -310,7 +311,7 @@ func (w *world) mirror(from, to *site, name string) snapshot {
 func (w *world) disaster() {
 	w.t.Helper()
 	require.NoError(w.t, w.link.Cut(w.t.Context()))
-	w.east.isDown = true
+	w.east.isDown.Store(true)
 }
 
 func (w *world) repair() {
@@ -318,7 +319,7 @@ func (w *world) repair() {
 	// The connections of the daemons would take minutes to recover.
 	ctx := w.t.Context()
 	require.NoError(w.t, errors.Join(w.link.Repair(ctx), w.east.RestartMirror(ctx), w.west.RestartMirror(ctx)))
-	w.east.isDown = false
+	w.east.isDown.Store(false)
 }
 
 // together calls a function for all items at the same time.
