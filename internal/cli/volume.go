@@ -103,8 +103,8 @@ func resyncCommand() *cobra.Command {
 		Short: "Discard one version of volumes after a split-brain",
 		Long: "resync shows which images it discards, and asks. It then waits until that cluster has copied the " +
 			"images of the other one. It refuses a volume that is in use where it would be discarded, or that is " +
-			"not primary in the other cluster. Ceph keeps the discarded images in the trash for the time of " +
-			"rbd_mirroring_delete_delay, so the pool needs room for both versions.",
+			"not primary in the other cluster. Ceph keeps the discarded images in the trash until " +
+			"rbd_mirroring_delete_delay has passed, so the pool needs room for both versions.",
 		Example: "  " + called + " volume resync east west -n shop --all --discard east",
 	}
 	cmd.Flags().StringVar(&discard, "discard", "", "context whose images are discarded")
