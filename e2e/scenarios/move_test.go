@@ -3,6 +3,7 @@ package scenarios_test
 import (
 	"maps"
 	"net/netip"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -185,7 +186,10 @@ func lastMonWaitsForANode(t *testing.T) {
 	c.label("enabled", "true")
 	c.waitForMigration(reason.NodeAway)
 	c.waitForRookStatus()
-	require.Regexp(t, `node\s+away\s+is\s+not\s+Ready`, c.command("plan"))
+	// The wait for the node ends Rook's pause, so plan reports Rook's reconcile for a while.
+	c.waitUntil("plan names the node", func() bool {
+		return regexp.MustCompile(`node\s+away\s+is\s+not\s+Ready`).MatchString(c.command("plan"))
+	})
 	require.Equal(t, clusterIPs["c"], c.Ceph.Monmap()["c"])
 	require.Len(t, c.Ceph.InQuorum(), 3)
 	require.False(t, c.isPaused())
