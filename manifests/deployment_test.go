@@ -52,11 +52,21 @@ func TestRollingUpdateKeepsReplicasAvailable(t *testing.T) {
 	budget := one[*policyv1.PodDisruptionBudget](t, "rook-clusterset")
 	require.Equal(t, new(intstr.FromInt32(1)), budget.Spec.MinAvailable)
 	require.Equal(t, deployment.Spec.Selector, budget.Spec.Selector)
-	for _, constraint := range deployment.Spec.Template.Spec.TopologySpreadConstraints {
-		require.Equal(t, deployment.Spec.Selector, constraint.LabelSelector)
-		require.Equal(t, corev1.ScheduleAnyway, constraint.WhenUnsatisfiable,
-			"a cluster with one node must also get both replicas")
-	}
+}
+
+func TestPodsPreferDifferentNodesEvenWithoutZones(t *testing.T) {
+	deployment, _ := manager(t)
+	pod := deployment.Spec.Template.Spec
+	require.Len(t, pod.TopologySpreadConstraints, 1, "a node that lacks one of the labels ignores all constraints")
+	nodes := pod.TopologySpreadConstraints[0]
+	require.Equal(t, corev1.LabelHostname, nodes.TopologyKey)
+	require.Equal(t, deployment.Spec.Selector, nodes.LabelSelector)
+	require.Equal(t, corev1.ScheduleAnyway, nodes.WhenUnsatisfiable, "a cluster with one node must also get both pods")
+
+	require.Empty(t, pod.Affinity.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution)
+	zones := pod.Affinity.PodAntiAffinity.PreferredDuringSchedulingIgnoredDuringExecution[0].PodAffinityTerm
+	require.Equal(t, corev1.LabelTopologyZone, zones.TopologyKey)
+	require.Equal(t, deployment.Spec.Selector, zones.LabelSelector)
 }
 
 func TestPodWaitsForItsCertificate(t *testing.T) {

@@ -1011,6 +1011,15 @@ spec:
       terminationGracePeriodSeconds: 45
       nodeSelector:
         kubernetes.io/os: linux
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/name: rook-clusterset
+              topologyKey: topology.kubernetes.io/zone
+            weight: 100
       topologySpreadConstraints:
         - labelSelector:
             matchLabels:
@@ -1019,14 +1028,6 @@ spec:
           - pod-template-hash
           maxSkew: 1
           topologyKey: kubernetes.io/hostname
-          whenUnsatisfiable: ScheduleAnyway
-        - labelSelector:
-            matchLabels:
-              app.kubernetes.io/name: rook-clusterset
-          matchLabelKeys:
-          - pod-template-hash
-          maxSkew: 1
-          topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: ScheduleAnyway
       securityContext:
         # There is no runAsUser, because OpenShift sets its own. The image has user 65532.

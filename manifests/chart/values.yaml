@@ -38,8 +38,18 @@ priorityClassName: system-cluster-critical
 nodeSelector:
   kubernetes.io/os: linux
 tolerations: []
-affinity: {}
-# Spreads the replicas over nodes and zones. A cluster with one node also gets both replicas.
+# Prefers different zones for the pods, if the nodes have zones.
+affinity:
+  podAntiAffinity:
+    preferredDuringSchedulingIgnoredDuringExecution:
+      - weight: 100
+        podAffinityTerm:
+          topologyKey: topology.kubernetes.io/zone
+          labelSelector:
+            matchLabels:
+              app.kubernetes.io/name: rook-clusterset
+# Prefers different nodes for the pods. A cluster with one node still gets both. Only add a constraint for a label that all nodes have:
+# on a node that lacks one of the labels, the scheduler ignores all constraints with ScheduleAnyway.
 topologySpreadConstraints:
   - topologyKey: kubernetes.io/hostname
     maxSkew: 1
@@ -48,13 +58,6 @@ topologySpreadConstraints:
       matchLabels:
         app.kubernetes.io/name: rook-clusterset
     # Without this, a rolling update also counts the old replicas.
-    matchLabelKeys: [pod-template-hash]
-  - topologyKey: topology.kubernetes.io/zone
-    maxSkew: 1
-    whenUnsatisfiable: ScheduleAnyway
-    labelSelector:
-      matchLabels:
-        app.kubernetes.io/name: rook-clusterset
     matchLabelKeys: [pod-template-hash]
 
 # Global IPs from LoadBalancer Services, without Submariner. This can expose Ceph, so a namespace must enable it too, with the annotation
