@@ -73,6 +73,7 @@ func Checks(providers *resolver.Resolver) []Check {
 		{"certificate", false, checkCertificate},
 		{"webhook-configuration", false, checkConfiguration},
 		{"webhook-endpoints", false, checkEndpoints},
+		{"webhook-nodes", false, checkNodes},
 		{"keep-addresses", false, checkKeepAddresses},
 		{"leader", false, checkLeader},
 		{"pause", false, checkPause},
