@@ -45,8 +45,20 @@ func CephRelease(ctx context.Context, release string) (string, error) {
 // image can also run Rook's operator.
 func CephForRook(ctx context.Context, rook string) (string, error) { return run(ctx, "rook.sh", rook) }
 
-// Kernel returns the directory with the files of a Linux guest: vmlinuz, and root with busybox and the modules.
-func Kernel(ctx context.Context) (string, error) { return run(ctx, "kernel.sh") }
+// Guest returns the directory with the kernel, the initramfs and the disk of a guest. The disk has the programs of a
+// node, BusyboxImage and the images of these archives.
+func Guest(ctx context.Context, archives ...string) (string, error) {
+	return run(ctx, "guest.sh", archives...)
+}
+
+// BusyboxImage is the name under which a guest has Debian's busybox.
+const BusyboxImage = "busybox:stable"
+
+// CSI returns a directory with an archive NAME.tar for each image of the CSI driver. inputs has their archives or
+// their programs, and examples is the directory deploy/examples of Rook, which gives the images their names.
+func CSI(ctx context.Context, inputs, examples string) (string, error) {
+	return run(ctx, "csi.sh", inputs, examples)
+}
 
 // Prometheus returns the directory with prometheus and promtool.
 func Prometheus(ctx context.Context) (string, error) { return run(ctx, "prometheus.sh") }

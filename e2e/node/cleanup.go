@@ -34,7 +34,10 @@ func cleanUp(name string, dirs ...string) error {
 	if err := endProcesses(name, dirs); err != nil {
 		return err
 	}
-	all := []error{removeNamespace(name), removeCgroups(name)}
+	all := []error{removeCgroups(name)}
+	for _, path := range namespaces(name) {
+		all = append(all, removeNamespace(path))
+	}
 	for _, dir := range dirs {
 		if dir != "" {
 			all = append(all, removeFiles(dir, name))
@@ -90,16 +93,12 @@ func unmountBelow(dir string) error {
 }
 
 // removeNamespace removes the name. The kernel deletes the namespace with its last process.
-func removeNamespace(name string) error {
-	path := namespacePath(name)
-	if _, err := os.Lstat(path); errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
+func removeNamespace(path string) error {
 	if err := unix.Unmount(path, unix.MNT_DETACH); err != nil && !errors.Is(err, unix.EINVAL) {
-		return fmt.Errorf("remove network namespace %s: %w", name, err)
+		return fmt.Errorf("remove network namespace %s: %w", path, err)
 	}
 	if err := os.Remove(path); err != nil {
-		return fmt.Errorf("remove network namespace %s: %w", name, err)
+		return fmt.Errorf("remove network namespace %s: %w", path, err)
 	}
 	return nil
 }

@@ -1,12 +1,8 @@
 package node
 
 import (
-	"bytes"
 	"context"
 	"fmt"
-	"os"
-	"path/filepath"
-	"text/template"
 )
 
 // containerdConfiguration keeps all files in the directory of the node.
@@ -57,14 +53,12 @@ const cniConfiguration = `
 }]}
 `
 
+func (n *Node) containerdArgs() []string {
+	return []string{"--config=" + n.seenDir + "/containerd.toml", "--log-level=warn"}
+}
+
 func (n *Node) startContainerd(ctx context.Context) error {
-	if err := n.write("containerd.toml", containerdConfiguration); err != nil {
-		return err
-	}
-	if err := n.write("cni/pods.conflist", cniConfiguration); err != nil {
-		return err
-	}
-	if err := n.run("containerd", "--config="+n.path("containerd.toml"), "--log-level=warn"); err != nil {
+	if err := n.run("containerd", n.containerdArgs()...); err != nil {
 		return err
 	}
 	return n.eventually(ctx, "containerd answers", func(ctx context.Context) error {
@@ -76,9 +70,13 @@ func (n *Node) startContainerd(ctx context.Context) error {
 	})
 }
 
-// importImages also unpacks the images, so that the first pod starts faster.
 func (n *Node) importImages(ctx context.Context) error {
-	for _, archive := range append([]string{n.program("pause.tar")}, n.options.Images...) {
+	return n.ImportImages(ctx, append([]string{n.program("pause.tar")}, n.options.Images...)...)
+}
+
+// ImportImages imports image archives into this node. It also unpacks them, so that the first pod starts faster.
+func (n *Node) ImportImages(ctx context.Context, archives ...string) error {
+	for _, archive := range archives {
 		if out, err := n.ctr(ctx, "--namespace=k8s.io", "images", "import", archive); err != nil {
 			return fmt.Errorf("import image %s: %w: %s", archive, err, out)
 		}
@@ -97,30 +95,6 @@ func (n *Node) TagImage(ctx context.Context, image, name string) error {
 func (n *Node) ctr(ctx context.Context, args ...string) ([]byte, error) {
 	address := "--address=" + n.path("containerd.sock")
 	return n.Command(ctx, n.program("ctr"), append([]string{address}, args...)...).CombinedOutput()
-}
-
-// write fills in the template and writes it as a file of the node.
-func (n *Node) write(name, text string) error {
-	parsed, err := template.New(name).Parse(text)
-	if err != nil {
-		return fmt.Errorf("parse the template of %s: %w", name, err)
-	}
-	var filled bytes.Buffer
-	if err := parsed.Execute(&filled, map[string]string{
-		"Name": n.Name, "Dir": n.options.Dir, "NodeIP": n.NodeIP.String(), "PodCIDR": PodCIDR,
-		"PauseImage": PauseImage, "CGroup": cgroupName(n.Name),
-		"CNIPlugins": cniPlugins, "CNINetwork": cniNetwork(n.Name), "CNIDevice": cniDevice,
-	}); err != nil {
-		return fmt.Errorf("execute the template of %s: %w", name, err)
-	}
-	path := n.path(name)
-	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-		return fmt.Errorf("write %s: %w", name, err)
-	}
-	if err := os.WriteFile(path, filled.Bytes(), 0o600); err != nil {
-		return fmt.Errorf("write %s: %w", name, err)
-	}
-	return nil
 }
 
 // The images in pause.tar of assets.Nodes, and in ceph.tar of assets.Ceph.

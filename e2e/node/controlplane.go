@@ -2,9 +2,10 @@ package node
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
-	"slices"
+	"os"
 	"syscall"
 
 	"k8s.io/client-go/discovery"
@@ -31,25 +32,39 @@ func (n *Node) makeCredentials() error {
 	if err := n.credentials.Server("apiserver", names, net.IPv4(127, 0, 0, 1), nodeIP, serviceIP); err != nil {
 		return err
 	}
-	if err := n.credentials.Server("kubelet", []string{n.Name}, nodeIP); err != nil {
-		return err
-	}
 	// The client certificate of the API server for the kubelet.
 	if err := n.credentials.Client("apiserver-kubelet", "kube-apiserver", "system:masters"); err != nil {
-		return err
-	}
-	kubelet, err := n.credentials.Config(apiServerURL, "system:node:"+n.Name, "system:nodes")
-	if err != nil {
-		return err
-	}
-	if err := credentials.WriteKubeconfig(n.path("kubelet.kubeconfig"), kubelet); err != nil {
 		return err
 	}
 	if n.Config, err = n.credentials.Admin(apiServerURL); err != nil {
 		return err
 	}
 	n.Config.Dial = n.DialContext
-	return credentials.WriteKubeconfig(n.Kubeconfig, n.Config)
+	return n.writeCredentials(apiServerURL)
+}
+
+// writeCredentials gives the kubelet its certificates, and writes the kubeconfigs for the API server at the URL.
+func (n *Node) writeCredentials(url string) error {
+	if err := n.credentials.Server(n.Name, []string{n.Name}, n.NodeIP.AsSlice()); err != nil {
+		return err
+	}
+	for name, source := range map[string]string{
+		"ca.crt": "ca.crt", "kubelet.crt": n.Name + ".crt", "kubelet.key": n.Name + ".key",
+	} {
+		if err := os.Link(n.credentials.Path(source), n.path(name)); err != nil {
+			return fmt.Errorf("give the kubelet its certificates: %w", err)
+		}
+	}
+	kubelet, err := n.credentials.Config(url, "system:node:"+n.Name, "system:nodes")
+	if err != nil {
+		return err
+	}
+	admin, err := n.credentials.Admin(url)
+	if err != nil {
+		return err
+	}
+	return errors.Join(credentials.WriteKubeconfig(n.path("kubelet.kubeconfig"), kubelet),
+		credentials.WriteKubeconfig(n.Kubeconfig, admin))
 }
 
 // startControlPlane starts etcd and the control plane.
@@ -79,16 +94,20 @@ func (n *Node) startControlPlane(ctx context.Context) error {
 }
 
 func (n *Node) startKubeProxy(args ...string) error {
-	kubeProxy, err := n.startProgram("kube-proxy", slices.Concat([]string{
-		"--kubeconfig=" + n.Kubeconfig, "--hostname-override=" + n.Name,
+	kubeProxy, err := n.startProgram("kube-proxy", append(n.kubeProxyArgs(), args...)...)
+	n.kubeProxy = kubeProxy
+	return err
+}
+
+func (n *Node) kubeProxyArgs() []string {
+	return append([]string{
+		"--kubeconfig=" + n.seenDir + "/kubeconfig", "--hostname-override=" + n.Name,
 		"--proxy-mode=iptables", "--cluster-cidr=" + PodCIDR, "--iptables-localhost-nodeports=false",
 		// Apply changes of Services at once.
 		"--iptables-min-sync-period=100ms",
 		// The limit belongs to the machine and cannot be changed in a network namespace.
 		"--conntrack-max-per-core=0",
-	}, n.options.KubeProxyArgs, args)...)
-	n.kubeProxy = kubeProxy
-	return err
+	}, n.options.KubeProxyArgs...)
 }
 
 // RestartKubeProxy restarts kube-proxy with additional arguments.

@@ -13,7 +13,7 @@ import (
 // AddDisk attaches an empty sparse file of so many bytes as a loop device, and returns its name, such as loop3. Stop
 // detaches it. Privileged pods of all nodes see all disks of the machine, so the caller must select it by this name.
 func (n *Node) AddDisk(ctx context.Context, size int64) (string, error) {
-	file, err := os.CreateTemp(n.options.Dir, "disk-")
+	file, err := os.CreateTemp(n.dir, "disk-")
 	if err != nil {
 		return "", fmt.Errorf("create a disk: %w", err)
 	}

@@ -15,10 +15,10 @@ const cgroupRoot = "/sys/fs/cgroup"
 const kubeletConfiguration = `
 apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
-authentication: {anonymous: {enabled: false}, webhook: {enabled: false}, x509: {clientCAFile: {{.Dir}}/pki/ca.crt}}
+authentication: {anonymous: {enabled: false}, webhook: {enabled: false}, x509: {clientCAFile: {{.Dir}}/ca.crt}}
 authorization: {mode: AlwaysAllow}
-tlsCertFile: {{.Dir}}/pki/kubelet.crt
-tlsPrivateKeyFile: {{.Dir}}/pki/kubelet.key
+tlsCertFile: {{.Dir}}/kubelet.crt
+tlsPrivateKeyFile: {{.Dir}}/kubelet.key
 containerRuntimeEndpoint: unix://{{.Dir}}/containerd.sock
 podLogsDir: {{.Dir}}/podlogs
 volumePluginDir: {{.Dir}}/volumeplugins
@@ -31,8 +31,8 @@ enforceNodeAllocatable: []
 failCgroupV1: false
 failSwapOn: false
 makeIPTablesUtilChains: false
-# The test serves DNS at the address of the node.
-clusterDNS: ["{{.NodeIP}}"]
+# The test serves DNS at the address of the first node.
+clusterDNS: ["{{.FirstIP}}"]
 clusterDomain: cluster.local
 resolvConf: {{.Dir}}/resolv.conf
 # Never delete images, and ignore the disk usage of the machine.
@@ -49,26 +49,24 @@ registryPullQPS: 0
 `
 
 func (n *Node) startKubelet() error {
-	if err := makeCgroups(n.Name); err != nil {
+	if err := makeCgroups(n.cgroup); err != nil {
 		return err
 	}
-	if err := n.write("kubelet.yaml", kubeletConfiguration); err != nil {
-		return err
-	}
-	if err := n.write("resolv.conf", "nameserver {{.NodeIP}}\n"); err != nil {
-		return err
-	}
-	return n.run("kubelet",
-		"--config="+n.path("kubelet.yaml"), "--kubeconfig="+n.path("kubelet.kubeconfig"),
-		"--root-dir="+n.path("kubelet"),
-		"--hostname-override="+n.Name, "--node-ip="+n.NodeIP.String(),
+	return n.run("kubelet", n.kubeletArgs()...)
+}
+
+func (n *Node) kubeletArgs() []string {
+	return []string{
+		"--config=" + n.seenDir + "/kubelet.yaml", "--kubeconfig=" + n.seenDir + "/kubelet.kubeconfig",
+		"--root-dir=" + n.seenDir + "/kubelet",
+		"--hostname-override=" + n.Name, "--node-ip=" + n.NodeIP.String(),
 		// No test reads the statistics of containers.
 		"--housekeeping-interval=1m",
-	)
+	}
 }
 
 // makeCgroups creates the cgroup for the kubelet, in each hierarchy of version 1 or in version 2.
-func makeCgroups(name string) error {
+func makeCgroups(cgroup string) error {
 	controllers, err := os.ReadFile(filepath.Join(cgroupRoot, "cgroup.controllers"))
 	tops := []string{cgroupRoot}
 	if err != nil {
@@ -84,7 +82,7 @@ func makeCgroups(name string) error {
 		}
 	}
 	for _, top := range tops {
-		if err := os.Mkdir(filepath.Join(top, cgroupName(name)), 0o755); err != nil && !errors.Is(err, fs.ErrExist) {
+		if err := os.Mkdir(filepath.Join(top, cgroup), 0o755); err != nil && !errors.Is(err, fs.ErrExist) {
 			return fmt.Errorf("create the cgroup of the node: %w", err)
 		}
 	}

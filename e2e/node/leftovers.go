@@ -13,11 +13,11 @@ import (
 	"strings"
 )
 
-// cgroupName is the cgroup of all containers of the node, and cniNetwork the name of the pod network.
+// cgroupName is the cgroup of all containers of a cluster, and cniNetwork the name of the pod network.
 func cgroupName(name string) string { return "clusterset-" + name }
 func cniNetwork(name string) string { return "clusterset-" + name }
 
-// marker is in the environment of all processes of the node outside of containers.
+// marker is in the environment of all processes of a cluster outside of containers.
 func marker(name string) string { return "ROOK_CLUSTERSET_NODE=" + name }
 
 // Leftovers returns what still exists of the node: processes, mounts, the network namespace, loop devices, cgroups and
@@ -30,8 +30,8 @@ func Leftovers(dir, name string) []string {
 	for _, path := range mountsBelow(dir) {
 		all = append(all, "mount "+path)
 	}
-	if _, err := os.Lstat(namespacePath(name)); err == nil {
-		all = append(all, "network namespace "+name)
+	for _, path := range namespaces(name) {
+		all = append(all, "network namespace "+filepath.Base(path))
 	}
 	for _, device := range loopDevices(dir) {
 		all = append(all, "loop device "+device)
