@@ -93,13 +93,16 @@ PROOF_TIMEOUT := 55m
 PROOF = ROOK_CLUSTERSET_PROOF=1 ROOK_CLUSTERSET_IMAGE=$(CURDIR)/bin/rook-clusterset-image.tar ROOK_CLUSTERSET_POINTS=$(POINTS) \
   ROOK_CLUSTERSET_KEEP_CLUSTERS=$(KEEP) go test -count=1 -p 1 -timeout $(if $(KEEP),0,$(PROOF_TIMEOUT)) -v
 
+NODE_CONTROLS := TestCleanUpAfterACrash|TestPodsOfAllKindsOfNodesReachEachOther
+GUEST_PACKAGES := qemu-system-x86 e2fsprogs xz-utils
+
 E2E_TARGETS := e2e e2e-controls e2e-load-balancer e2e-move-faults e2e-rook e2e-prepare
 .PHONY: $(E2E_TARGETS)
 $(E2E_TARGETS): export PATH := $(PATH):/usr/sbin:/sbin
 
 e2e: e2e-prepare ## Test two real clusters with overlapping networks and real Ceph (root, Debian 12)
 ifeq ($(POINTS),)
-	$(PROOF) -skip '^(TestLoadBalancer|TestMoveFaults|TestRook|TestControls|TestCleanUpAfterACrash)$$' ./e2e/node ./e2e/proof
+	$(PROOF) -skip '^(TestLoadBalancer|TestMoveFaults|TestRook|TestControls|$(NODE_CONTROLS))$$' ./e2e/node ./e2e/proof
 	$(PROOF) -parallel 8 ./e2e/movemon
 	@e2e/proof/cephfs.sh
 else
@@ -107,7 +110,8 @@ else
 endif
 
 e2e-controls: e2e-prepare ## Test what e2e assumes about Ceph and about its own nodes
-	$(PROOF) -run '^(TestCleanUpAfterACrash|TestControls)$$' ./e2e/node ./e2e/proof
+	@e2e/assets/debian.sh $(GUEST_PACKAGES)
+	$(PROOF) -run '^($(NODE_CONTROLS)|TestControls)$$' ./e2e/node ./e2e/proof
 
 e2e-load-balancer: e2e-prepare ## Test the same with the provider loadbalancer, without Submariner
 	$(PROOF) -run '^TestLoadBalancer$$' ./e2e/proof
@@ -125,17 +129,18 @@ e2e-volumes: ## Cut the link between two real Ceph clusters, and check the data 
 	@e2e/assets/debian.sh
 	ROOK_CLUSTERSET_CEPH="$(RELEASES)" go test -count=1 -timeout 2h -v -run '/^Ceph' ./internal/volume
 
-# A release of Rook, and the parts of docs/proof.md that run. The tests run in another directory, so they get absolute paths.
+# A release of Rook, its CSI driver, and the parts of docs/proof.md that run. The tests run in another directory, so they get absolute paths.
 ROOK_EXAMPLES ?=
 ROOK_IMAGE ?=
 ROOK_PROGRAM ?=
+CSI ?=
 PARTS ?=
-ROOK := $(foreach name,ROOK_EXAMPLES ROOK_IMAGE ROOK_PROGRAM,$(name)="$(abspath $($(name)))")
+ROOK := $(foreach name,ROOK_EXAMPLES ROOK_IMAGE ROOK_PROGRAM CSI,$(name)="$(abspath $($(name)))")
 
 e2e-rook: PROOF_TIMEOUT := 4h
-e2e-rook: ## Test with the real Rook, Ceph 20 and a kernel client (ROOK_EXAMPLES, and ROOK_IMAGE or ROOK_PROGRAM)
-	@$(ROOK) e2e/proof/rook-inputs.sh
-	@$(MAKE) e2e-prepare CEPH=20 PACKAGES="qemu-system-x86 e2fsprogs xz-utils jq"
+e2e-rook: ## Test with the real Rook, CSI driver and Ceph 20 (ROOK_EXAMPLES, ROOK_IMAGE or ROOK_PROGRAM, and CSI)
+	@$(ROOK) PARTS=$(PARTS) e2e/proof/rook-inputs.sh
+	@$(MAKE) e2e-prepare CEPH=20 PACKAGES="$(GUEST_PACKAGES) jq"
 	$(ROOK) ROOK_CLUSTERSET_PARTS=$(PARTS) $(PROOF) -run '^TestRook$$' ./e2e/proof
 
 CEPH := 18

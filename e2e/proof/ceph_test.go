@@ -196,7 +196,9 @@ func (c *cephCluster) journal() string {
 	objects, _ := c.node.Kubectl(ctx, nil, "-n", c.namespace, "get", kinds, "-o", "wide")
 	logs, _ := c.node.Kubectl(ctx, nil, "-n", "rook-clusterset", "logs", "deployment/rook-clusterset", "--tail=50",
 		"--all-pods=true")
-	return text.String() + objects + logs
+	// These explain why a volume isn't provisioned or mounted.
+	events, _ := c.node.Kubectl(ctx, nil, "-n", "default", "events")
+	return text.String() + objects + logs + events
 }
 
 // podOf returns the pod of a daemon that is not being deleted.

@@ -3,53 +3,77 @@ package proof_test
 import (
 	"context"
 	"crypto/rand"
+	"encoding/json"
 	"fmt"
 	"strconv"
 
 	"github.com/stretchr/testify/require"
+	"k8s.io/apimachinery/pkg/util/uuid"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/realceph"
 )
 
-// provisionedVolume is a claim with its PersistentVolume, in the form that ceph-csi writes. No CSI driver runs here.
+// imageFeatures are those of the tutorial's StorageClass.
+const imageFeatures = "layering,exclusive-lock,object-map,fast-diff,deep-flatten"
+
+// provisionedVolume is the PersistentVolume that ceph-csi 3.17 writes for the tutorial's StorageClass. Its handle has
+// the length of the cluster ID, that ID, the ID of the pool and the UUID of the image.
 const provisionedVolume = `
 apiVersion: v1
 kind: PersistentVolume
-metadata: {name: pvc-%[1]s}
+metadata:
+  name: pvc-%[2]s
+  annotations:
+    pv.kubernetes.io/provisioned-by: rook-ceph.rbd.csi.ceph.com
+    volume.kubernetes.io/provisioner-deletion-secret-name: rook-csi-rbd-provisioner
+    volume.kubernetes.io/provisioner-deletion-secret-namespace: rook-ceph
+  finalizers: [external-provisioner.volume.kubernetes.io/finalizer]
 spec:
   accessModes: [ReadWriteOnce]
-  capacity: {storage: 1Gi}
+  capacity: {storage: %[7]dMi}
   storageClassName: mirrored
   persistentVolumeReclaimPolicy: Delete
-  claimRef: {namespace: default, name: %[1]s}
+  volumeMode: Filesystem
+  claimRef: {apiVersion: v1, kind: PersistentVolumeClaim, namespace: default, name: %[1]s, uid: %[2]s}
   csi:
     driver: rook-ceph.rbd.csi.ceph.com
     fsType: ext4
-    volumeHandle: 0001-0009-rook-ceph-0000000000000002-%[1]s
+    volumeHandle: 0001-0009-rook-ceph-%016[4]x-%[5]s
     volumeAttributes:
-      {clusterID: rook-ceph, pool: %[2]s, journalPool: %[2]s, imageName: %[3]s, imageFeatures: layering,
-       mapOptions: "krbd:notrim"}
+      clusterID: rook-ceph
+      pool: %[3]s
+      journalPool: %[3]s
+      imageName: csi-vol-%[5]s
+      imageFeatures: %[6]s
+      mapOptions: krbd:notrim
+      storage.kubernetes.io/csiProvisionerIdentity: 1798548497232-1885-rook-ceph.rbd.csi.ceph.com
+    controllerExpandSecretRef: {name: rook-csi-rbd-provisioner, namespace: rook-ceph}
+    controllerPublishSecretRef: {name: rook-csi-rbd-provisioner, namespace: rook-ceph}
     nodeStageSecretRef: {name: rook-csi-rbd-node, namespace: rook-ceph}
----
-apiVersion: v1
-kind: PersistentVolumeClaim
-metadata: {name: %[1]s}
-spec:
-  volumeName: pvc-%[1]s
-  storageClassName: mirrored
-  accessModes: [ReadWriteOnce]
-  resources: {requests: {storage: 1Gi}}
 `
 
-func (c *cephCluster) createClaim(ctx context.Context, pt point, name string, d disk) {
-	need(c.node.Kubectl(ctx, fmt.Appendf(nil, provisionedVolume, name, d.pool, d.image), "apply", "-f", "-"))(pt)
+// provisionWithoutDriver creates a PVC with an empty image, as the CSI driver would, for the tests that don't have it.
+func (c *cephCluster) provisionWithoutDriver(ctx context.Context, pt point, claim string) disk {
+	id := string(uuid.NewUUID())
+	d := disk{pool: pool, image: "csi-vol-" + id}
+	need(c.shell.Run(ctx, nil, "rbd", "create", d.spec(), "--size", strconv.Itoa(imageSize),
+		"--image-feature="+imageFeatures))(pt)
+	c.requestClaims(ctx, pt, claim)
+	uid := need(c.node.Kubectl(ctx, nil, "get", "pvc", claim, "-o", "jsonpath={.metadata.uid}"))(pt)
+	manifest := fmt.Appendf(nil, provisionedVolume, claim, uid, d.pool, c.poolID(ctx, pt), id, imageFeatures, imageSize)
+	need(c.node.Kubectl(ctx, manifest, "create", "-f", "-"))(pt)
+	return c.volumeOf(ctx, pt, claim).disk
 }
 
-// createVolume creates an empty image and its claim.
-func (c *cephCluster) createVolume(ctx context.Context, pt point, claim string, d disk) {
-	need(c.shell.Run(ctx, nil, "rbd", "create", d.spec(), "--size", strconv.Itoa(imageSize),
-		"--image-feature=layering"))(pt)
-	c.createClaim(ctx, pt, claim, d)
+// poolID returns the ID of the mirrored pool.
+func (c *cephCluster) poolID(ctx context.Context, pt point) int {
+	var found struct {
+		ID int `json:"pool_id"`
+	}
+	out := need(c.shell.Run(ctx, nil, "ceph", "osd", "pool", "get", pool, "size", "--format=json"))(pt)
+	require.NoError(pt, json.Unmarshal([]byte(out), &found))
+	require.Positive(pt, found.ID, out)
+	return found.ID
 }
 
 // writeRandom changes an image, and returns its checksum.

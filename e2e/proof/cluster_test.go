@@ -30,6 +30,9 @@ type cluster struct {
 	linkEnd
 	// id is also the name of its context.
 	id string
+	// worker and guest are further nodes, which most clusters don't have.
+	worker *node.Node
+	guest  *node.Guest
 	// mcs and stopSubmariner are nil in a cluster without Submariner.
 	mcs            *mcsstandin.Standin
 	stopSubmariner func()
@@ -158,6 +161,8 @@ type paths struct {
 	root, programs, image, program string
 	// ceph has the image and the root directory of Ceph. rookImage is the image archive of Rook, or empty.
 	ceph, rookImage string
+	// csi has the image archives of the CSI driver, if the part needs it.
+	csi string
 }
 
 // findPaths returns the same directory for each run with this name, so that it can clean up after an interrupted one.

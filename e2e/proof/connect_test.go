@@ -84,7 +84,7 @@ func (p *proof) renewToken(ctx context.Context, pt point) {
 	require.NotEqual(pt, before[1], renewed[1], "rbd-mirror in west")
 	pt.logf("connect has renewed the token and restarted both mirror daemons in %.0fs", time.Since(started).Seconds())
 	east.writeAndMirror(ctx, pt, west, d, 0)
-	west.writeAndMirror(ctx, pt, east, mirrored, 0)
+	west.writeAndMirror(ctx, pt, east, p.data, 0)
 	require.NoError(pt, until(ctx, func() error { return east.checkTokensCurrent(ctx, "True") }))
 
 	out = p.runConnect(ctx, pt, 0, "--dry-run")

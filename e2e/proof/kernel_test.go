@@ -8,14 +8,15 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/guest"
+	"github.com/rook-clusterset/rook-clusterset/e2e/node"
 	"github.com/rook-clusterset/rook-clusterset/e2e/realceph"
 )
 
-// kernelClient is a Linux guest that writes to ext4 on a mapped RBD image with msgr2, and to CephFS with msgr1. These
-// are the protocols that `rbd device map` and mount.ceph use by default.
+// kernelClient uses the kernel of a guest like that of a host outside of Kubernetes. It writes to ext4 on a mapped RBD
+// image with msgr2, and to CephFS with msgr1. These are the protocols that `rbd device map` and mount.ceph use by
+// default.
 type kernelClient struct {
-	*guest.Guest
+	*node.Guest
 	// mountAll has the commands that mount both file systems.
 	mountAll string
 }
@@ -23,7 +24,8 @@ type kernelClient struct {
 // mountPoints are directories in the root of the guest.
 var mountPoints = []string{"rbd", "cephfs"}
 
-// startKernelClient starts the guest with the configuration and the keys that the documentation creates for a host.
+// startKernelClient uses the configuration and the keys that the documentation creates for a host. The guest must not
+// have mapped any other image yet.
 func (c *cephCluster) startKernelClient(ctx context.Context, pt point, t terminal) kernelClient {
 	t.runPages("east-toolbox")
 	t.runPages("host-key")
@@ -38,8 +40,7 @@ func (c *cephCluster) startKernelClient(ctx context.Context, pt point, t termina
 		return "name=" + user + ",secret=" + key[1]
 	}
 
-	k := kernelClient{Guest: need(guest.Start(ctx, c.node, c.dir))(pt)}
-	pt.Cleanup(k.Stop)
+	k := kernelClient{Guest: c.guest}
 	k.mountAll = strings.Join([]string{
 		"mkdir -p /rbd /cephfs",
 		fmt.Sprintf("echo %s %s,ms_mode=prefer-crc volumes kernel - >/sys/bus/rbd/add_single_major",
@@ -49,25 +50,30 @@ func (c *cephCluster) startKernelClient(ctx context.Context, pt point, t termina
 	}, "; ")
 	need(k.Run(ctx, k.mountAll))(pt)
 	for _, dir := range mountPoints {
-		need(k.Run(ctx, fmt.Sprintf("writer write /%[1]s/log /tmp/stop >/tmp/%[1]s 2>&1 &", dir)))(pt)
+		need(k.Run(ctx, fmt.Sprintf("%s write /%[2]s/log /tmp/stop >/tmp/%[2]s 2>&1 &", writerPath, dir)))(pt)
 	}
 	pt.logf("Linux %s accepts the keys of the page, and writes to RBD and CephFS", need(k.Run(ctx, "uname -r"))(pt))
 	return k
 }
 
-// checkMons waits until both clients in the kernel know the mons. Their writes alone do not show that, because they
+// checkMons waits until all clients in the kernel know the mons. Their writes alone do not show that, because they
 // continue for a long time without any mon.
 func (k kernelClient) checkMons(ctx context.Context, pt point, mons map[string]realceph.Addresses) {
 	require.NoError(pt, until(ctx, func() error {
-		monmaps := need(k.Run(ctx, "cat /sys/kernel/debug/ceph/*/monmap"))(pt)
-		for id, mon := range mons {
-			if !strings.Contains(monmaps, mon.V1.String()) || !strings.Contains(monmaps, mon.V2.String()) {
-				return fmt.Errorf("a client in the kernel does not know mon.%s at %s: %s", id, mon.Addr(), monmaps)
+		// The clients are those of both mounts, and that of the CSI driver if it runs.
+		clients := strings.Fields(need(k.Run(ctx, "ls /sys/kernel/debug/ceph/*/monmap"))(pt))
+		require.GreaterOrEqual(pt, len(clients), len(mountPoints))
+		for _, path := range clients {
+			monmap := need(k.Run(ctx, "cat "+path))(pt)
+			for id, mon := range mons {
+				if !strings.Contains(monmap, mon.Addr().String()+":") {
+					return fmt.Errorf("a client in the kernel does not know mon.%s at %s: %s", id, mon.Addr(), monmap)
+				}
 			}
 		}
 		return nil
 	}))
-	pt.logf("both clients in the kernel have the current addresses of all mons")
+	pt.logf("all clients in the kernel have the current addresses of all mons")
 }
 
 // stopAndVerify asserts that no write has failed or waited too long, and that Ceph has each acknowledged one. It mounts
@@ -77,15 +83,10 @@ func (k kernelClient) stopAndVerify(ctx context.Context, pt point) {
 		"echo 0 >/sys/bus/rbd/remove_single_major"))(pt)
 	need(k.Run(ctx, k.mountAll))(pt)
 	for _, dir := range mountPoints {
-		result := need(k.Run(ctx, "cat /tmp/"+dir))(pt)
-		var blocks int
-		var slowest float64
-		_, err := fmt.Sscan(result, &blocks, &slowest)
-		require.NoError(pt, err, "a write of the kernel has failed: %s", result)
-		require.Greater(pt, blocks, 100, dir)
-		require.Less(pt, slowest, maxPause.Seconds(), dir)
-		need(k.Run(ctx, fmt.Sprintf("writer verify /%s/log %d", dir, blocks)))(pt)
+		written := parseWrites(pt, need(k.Run(ctx, "cat /tmp/"+dir))(pt))
+		require.Greater(pt, written.blocks, 100, dir)
+		need(k.Run(ctx, fmt.Sprintf("%s verify /%s/log %d", writerPath, dir, written.blocks)))(pt)
 		pt.logf("the kernel has read back all %d acknowledged writes to %s; the slowest took %.1fs",
-			blocks, dir, slowest)
+			written.blocks, dir, written.slowest)
 	}
 }

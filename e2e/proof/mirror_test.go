@@ -3,6 +3,7 @@ package proof_test
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -21,16 +22,18 @@ type disk struct{ pool, image string }
 
 func (d disk) spec() string { return d.pool + "/" + d.image }
 
-// mirrored is the image that fails over. It is mirrored by snapshots, and the others have a journal.
-var mirrored = disk{pool: pool, image: "disk"}
+// isOfClaim returns whether the image is that of a PVC. Those are mirrored by snapshots, and the others have a journal.
+func (d disk) isOfClaim() bool { return strings.HasPrefix(d.image, "csi-vol-") }
 
 // mirrorImage connects the pool, mirrors an image from east to west, fails over, and mirrors it back.
 func (p *proof) mirrorImage(ctx context.Context, pt point) {
-	east, west, d := p.eastCeph, p.westCeph, mirrored
+	east, west := p.eastCeph, p.westCeph
+	require.NotEqual(pt, east.poolID(ctx, pt), west.poolID(ctx, pt))
 	p.connectPool(ctx, pt)
 	t := p.terminal(ctx, pt)
 	t.runPages("storage-class")
-	east.createVolume(ctx, pt, "data", d)
+	p.data = east.provisionWithoutDriver(ctx, pt, "data")
+	d := p.data
 	written := east.writeRandom(ctx, pt, d, 0)
 	t.runPages("protect")
 	west.checkImage(ctx, pt, d, written)
@@ -46,7 +49,7 @@ func (p *proof) mirrorImage(ctx context.Context, pt point) {
 // forceAndResync promotes the copy in east by force, writes to it, and discards it again. The test of the tutorial does
 // so with Ceph 20, whose output differs.
 func (p *proof) forceAndResync(ctx context.Context, pt point) {
-	east, d, t := p.eastCeph, mirrored, p.terminal(ctx, pt)
+	east, d, t := p.eastCeph, p.data, p.terminal(ctx, pt)
 	east.startRookToolbox(ctx, pt)
 	require.NoError(pt, until(ctx, func() error {
 		_, err := t.tryPages("volume-status")
@@ -67,7 +70,7 @@ func (p *proof) forceAndResync(ctx context.Context, pt point) {
 // writeAndMirror writes random data into the image, and waits until the peer has the same image.
 func (c *cephCluster) writeAndMirror(ctx context.Context, pt point, peer *cephCluster, d disk, offset uint64) {
 	written := c.writeRandom(ctx, pt, d, offset)
-	if d == mirrored {
+	if d.isOfClaim() {
 		need(c.shell.Run(ctx, nil, "rbd", "mirror", "image", "snapshot", d.spec()))(pt)
 	}
 	started := time.Now()

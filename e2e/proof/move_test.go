@@ -43,10 +43,16 @@ func (p *proof) moveMons(ctx context.Context, pt point) {
 	p.compareWithReplacement(pt, took)
 }
 
-// migrateInPlace enables the namespace, checks the result, and returns the time until the third mon had moved.
-func (c *cephCluster) migrateInPlace(ctx context.Context, pt point, observer *migrationObserver) time.Duration {
+// migrateInPlace enables the namespace, calls the functions, checks the result, and returns the time until the third
+// mon had moved.
+func (c *cephCluster) migrateInPlace(
+	ctx context.Context, pt point, observer *migrationObserver, meanwhile ...func(),
+) time.Duration {
 	labelled := time.Now()
 	c.label(ctx, pt, enabledLabel)
+	for _, do := range meanwhile {
+		do()
+	}
 	observer.waitForReason(ctx, pt, "migration_done")
 	pt.logf("the migration took %.0fs", time.Since(labelled).Seconds())
 	require.NoError(pt, until(ctx, func() error { return c.checkOSDsMigrated(ctx) }))
@@ -61,9 +67,13 @@ func (c *cephCluster) migrateInPlace(ctx context.Context, pt point, observer *mi
 // rollBack asserts that a rollback returns the mons to their addresses from before the migration.
 func (c *cephCluster) rollBack(
 	ctx context.Context, pt point, observer *migrationObserver, before map[string]realceph.Addresses,
+	meanwhile ...func(),
 ) {
 	labelled := time.Now()
 	c.label(ctx, pt, "rook-clusterset.io/rollback=true")
+	for _, do := range meanwhile {
+		do()
+	}
 	observer.waitForReason(ctx, pt, "rollback_done")
 	pt.logf("the rollback took %.0fs", time.Since(labelled).Seconds())
 	require.Equal(pt, before, need(realceph.MonDump(ctx, c.shell))(pt))

@@ -50,6 +50,8 @@ type proof struct {
 	eastCeph, westCeph, plain *cephCluster
 	// moved has the mons that move in place.
 	moved *cephCluster
+	// data is the image of the PVC of this name.
+	data disk
 	// replacements is the time from the label of plain until Rook had replaced its third mon.
 	replacements time.Duration
 }

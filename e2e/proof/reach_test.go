@@ -85,6 +85,12 @@ func (c *cephCluster) checkAllUp(ctx context.Context) error {
 // checkUse asserts that a client can use the Ceph cluster, and that no stored object ever had a wrong address of a
 // running mon.
 func (c *cephCluster) checkUse(ctx context.Context, pt point) {
+	if c.id == "west" {
+		// The mirrored pool often has another ID in each cluster. One pool before it isn't enough to be sure of that,
+		// because the mgr in east can create one too.
+		require.NoError(pt, realceph.CreatePool(ctx, c.shell, "first"))
+		require.NoError(pt, realceph.CreatePool(ctx, c.shell, "second"))
+	}
 	require.NoError(pt, realceph.CreatePool(ctx, c.shell, pool))
 	text := "written in " + c.name
 	require.NoError(pt, realceph.PutObject(ctx, c.shell, pool, "greeting", strings.NewReader(text)))

@@ -32,3 +32,8 @@ elif [ -n "$ROOK_PROGRAM" ]; then
 else
 	fail "Neither ROOK_IMAGE nor ROOK_PROGRAM is set."
 fi
+
+# Without PARTS, all parts run.
+if [[ ,${PARTS:-tutorial}, =~ ,(tutorial|peers|migration), ]]; then
+	"$(dirname "${BASH_SOURCE[0]}")/../assets/csi.sh" --check "$CSI" "$ROOK_EXAMPLES"
+fi

@@ -42,13 +42,18 @@ func newRookCluster(ctx context.Context, pt point, k8s *cluster, osds int) *ceph
 	return c
 }
 
-// oneNodePatch adds the disks to the node, and returns a merge patch that adapts a CephCluster to it. Rook then takes
+// oneNodePatch adds the disks, and returns a merge patch that adapts a CephCluster to a single machine. Rook then takes
 // no other disk of the machine. The startup probes stay, because they change the course of a move. The liveness probes
 // would start a Python program every few seconds.
 func (c *cephCluster) oneNodePatch(ctx context.Context, pt point) string {
 	var devices []string
 	for range c.osds {
 		devices = append(devices, "{name: "+need(c.node.AddDisk(ctx, diskSize))(pt)+"}")
+	}
+	storage := fmt.Sprintf("useAllNodes: %t, devices: [%s]", c.osds > 0, join(devices))
+	if c.worker != nil {
+		// Both nodes see all disks, so only one of them can have OSDs.
+		storage = fmt.Sprintf("useAllNodes: false, nodes: [{name: %s, devices: [%s]}]", c.worker.Name, join(devices))
 	}
 	return fmt.Sprintf(`
 apiVersion: ceph.rook.io/v1
@@ -62,8 +67,8 @@ spec:
   crashCollector: {disable: true}
   monitoring: {metricsDisabled: true}
   healthCheck: {livenessProbe: {mon: {disabled: true}, mgr: {disabled: true}, osd: {disabled: true}}}
-  storage: {useAllNodes: %t, useAllDevices: false, devices: [%s]}
-`, c.namespace, node.CephImage, filepath.Join(c.dir, "rook"), c.osds > 0, join(devices))
+  storage: {useAllDevices: false, %s}
+`, c.namespace, node.CephImage, filepath.Join(c.dir, "rook"), storage)
 }
 
 // create creates a CephCluster with three mons and the fields of the spec, and waits until Rook has reconciled it.

@@ -3,6 +3,7 @@ package proof_test
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -23,21 +24,39 @@ spec:
 
 func (p *proof) migrationSteps() []step {
 	return []step{
-		{"0", "east runs, with Rook and rook-clusterset", p.startEast()},
-		{"1", "a Ceph cluster at ClusterIPs has pools of size 3 on 3 CRUSH hosts", p.createExistingCluster},
-		{"2", "it is migrated in place and rolled back while the kernel and librados write", p.migrateUnderKernel},
+		{"0", "east has two nodes, with Rook and a pod of rook-clusterset on each", p.startEastWithWorker},
+		{"1", "a Ceph cluster at ClusterIPs has mons on both nodes, and pools of size 3", p.createExistingCluster},
+		{"2", "east gets a guest, and the CSI driver", p.addGuestsWithDriver},
+		{"3", "it is migrated in place and rolled back while pods, the kernel and librados write", p.migrateUnderPods},
 	}
+}
+
+func (p *proof) startEastWithWorker(ctx context.Context, pt point) {
+	p.east = need(p.startSite(ctx, sites[0]))(pt)
+	p.east.worker = need(p.east.node.AddWorker(ctx))(pt)
+	p.installRook(ctx, pt, p.east)
+	p.east.installProduct(ctx, pt)
+	// As on bare metal, the nodes don't have a zone.
+	p.east.requireOnBothNodes(ctx, pt, "rook-clusterset", "app.kubernetes.io/name=rook-clusterset")
+}
+
+func (c *cluster) requireOnBothNodes(ctx context.Context, pt point, namespace, selector string) {
+	nodes := strings.Fields(need(c.node.Kubectl(ctx, nil, "-n", namespace, "get", "pods", "-l", selector,
+		"-o", "jsonpath={.items[*].spec.nodeName}"))(pt))
+	require.Subset(pt, nodes, []string{c.node.Name, c.worker.Name}, "nodes of the pods %s", selector)
+	pt.logf("the pods %s run on %s", selector, join(nodes))
 }
 
 // createExistingCluster creates a Ceph cluster with Rook's default intervals and upgrade checks.
 func (p *proof) createExistingCluster(ctx context.Context, pt point) {
-	p.createOnThreeHosts(ctx, pt, 3)
+	p.createOnThreeHosts(ctx, pt, 3, "security: {cephx: {csi: {keyType: aes}}}")
+	p.east.requireOnBothNodes(ctx, pt, cephNamespace, "app=rook-ceph-mon")
 }
 
-func (p *proof) createOnThreeHosts(ctx context.Context, pt point, osds int) {
+func (p *proof) createOnThreeHosts(ctx context.Context, pt point, osds int, fields ...string) {
 	p.eastCeph = newRookCluster(ctx, pt, p.east, osds)
 	c := p.eastCeph
-	c.create(ctx, pt)
+	c.create(ctx, pt, fields...)
 	require.NoError(pt, until(ctx, func() error { return c.checkAllUp(ctx) }))
 	// An OSD would otherwise return to the host of its node at each start.
 	need(c.shell.Run(ctx, nil, "ceph", "config", "set", "osd", "osd_crush_update_on_start", "false"))(pt)
@@ -50,25 +69,40 @@ func (p *proof) createOnThreeHosts(ctx context.Context, pt point, osds int) {
 	c.waitForPhaseReady(ctx, pt, "cephfilesystem/files")
 }
 
-func (p *proof) migrateUnderKernel(ctx context.Context, pt point) {
+func (p *proof) migrateUnderPods(ctx context.Context, pt point) {
 	c, d, t := p.eastCeph, disk{pool: "volumes", image: "disk"}, p.terminal(ctx, pt)
 	require.NoError(pt, realceph.CreateImage(ctx, c.shell, d.pool, d.image, imageSize))
 	before := need(realceph.MonDump(ctx, c.shell))(pt)
 	kernel := c.startKernelClient(ctx, pt, t)
+	t.runPages("storage-class", onlyIn(p.east), edit{"pool: mirrored", "pool: volumes"})
+	writers := &writingPods{cluster: p.east}
+	writers.add(ctx, pt, "from-the-start")
 	observer := c.observeMigration(pt)
+	// During the second move of a direction, the driver still has the old addresses of all mons.
+	addDuringMove := func(number int, name string) func() {
+		return func() {
+			observer.waitForMove(ctx, pt, func(move) bool { return len(observer.allMoves()) >= number })
+			writers.add(ctx, pt, name)
+			moves := observer.allMoves()
+			require.False(pt, len(moves) > number && moves[number].hasEnded(), "the mount has waited for the last mon")
+		}
+	}
 	clients := c.startClients(ctx, pt, d, 10*time.Second)
 	mdsPods := func() string { return c.kubectl(ctx, pt, "get", "pods", "-l", "app=rook-ceph-mds", "-o", "name") }
 	firstMDSPods := mdsPods()
 
-	c.migrateInPlace(ctx, pt, observer)
+	c.migrateInPlace(ctx, pt, observer, addDuringMove(2, "during-the-migration"))
+	writers.add(ctx, pt, "after-the-migration")
 	kernel.checkMons(ctx, pt, need(realceph.MonDump(ctx, c.withCurrentMons(ctx, pt).shell))(pt))
 	c.restartOperator(ctx, pt)
 
-	c.rollBack(ctx, pt, observer, before)
+	c.rollBack(ctx, pt, observer, before, addDuringMove(5, "during-the-rollback"))
+	writers.add(ctx, pt, "after-the-rollback")
 	kernel.checkMons(ctx, pt, before)
 	c.restartOperator(ctx, pt)
 
 	require.Equal(pt, firstMDSPods, mdsPods(), "the MDS daemons keep their pod IPs, so they must not restart")
+	writers.stopAndVerify(ctx, pt)
 	kernel.stopAndVerify(ctx, pt)
 	checkClients(pt, clients.stop(ctx, pt))
 }

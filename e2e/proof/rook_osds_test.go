@@ -193,6 +193,7 @@ func (p *proof) migrateOSDsBehindFirewall(ctx context.Context, pt point) {
 
 func (p *proof) compareOSDMethods(ctx context.Context, pt point) {
 	c := p.eastCeph
+	c.addGuest(ctx, pt)
 	kernel := c.startKernelClient(ctx, pt, p.terminal(ctx, pt))
 	c.label(ctx, pt, resumeLabel, "rook-clusterset.io/osd-migration=one-at-a-time")
 	first, third := c.waitForWrittenOSDs(ctx, pt, 1), c.waitForWrittenOSDs(ctx, pt, 3)

@@ -24,6 +24,9 @@ const (
 	rookProgramVariable = "ROOK_PROGRAM"
 )
 
+// csiVariable has the path of a directory with the images or the programs of the CSI driver.
+const csiVariable = "CSI"
+
 // partsVariable selects parts by their names, separated by commas. All run if it is empty.
 const partsVariable = "ROOK_CLUSTERSET_PARTS"
 
@@ -33,11 +36,13 @@ func TestRook(t *testing.T) {
 		t.Skip("needs root and a release of Rook: run make e2e-rook")
 	}
 	parts := map[string]func(*proof) []step{
-		"mcs": (*proof).mcsSteps, "tutorial": (*proof).tutorialSteps, "migration": (*proof).migrationSteps,
-		"volumes": (*proof).volumesSteps, "consumer": (*proof).consumerSteps, "osds": (*proof).osdSteps,
-		"by-hand": (*proof).byHandSteps,
+		"mcs": (*proof).mcsSteps, "tutorial": (*proof).tutorialSteps, "peers": (*proof).peersSteps,
+		"migration": (*proof).migrationSteps, "volumes": (*proof).volumesSteps, "consumer": (*proof).consumerSteps,
+		"osds": (*proof).osdSteps, "by-hand": (*proof).byHandSteps,
 	}
-	all := []string{"mcs", "tutorial", "migration", "osds", "by-hand", "volumes", "consumer"}
+	all := []string{"mcs", "tutorial", "peers", "migration", "osds", "by-hand", "volumes", "consumer"}
+	// rook-inputs.sh has the same list.
+	withDriver := []string{"tutorial", "peers", "migration"}
 	selected := all
 	if names := os.Getenv(partsVariable); names != "" {
 		selected = strings.Split(names, ",")
@@ -50,6 +55,9 @@ func TestRook(t *testing.T) {
 				return assets.CephForRook(ctx, os.Getenv(rookProgramVariable))
 			})
 			p.paths.rookImage = os.Getenv(rookImageVariable)
+			if slices.Contains(withDriver, name) {
+				p.paths.csi = need(assets.CSI(t.Context(), os.Getenv(csiVariable), os.Getenv(examplesVariable)))(t)
+			}
 			isInterrupted = p.run(t, parts[name](p))
 		})
 		if isInterrupted {
@@ -78,8 +86,13 @@ func (c *cluster) nameImages(ctx context.Context) error {
 		if match == nil {
 			return fmt.Errorf("%s names no image", example(name))
 		}
-		if err := c.node.TagImage(ctx, node.CephImage, string(match[1])); err != nil {
-			return err
+		for _, n := range []*node.Node{c.node, c.worker} {
+			if n == nil {
+				continue
+			}
+			if err := n.TagImage(ctx, node.CephImage, string(match[1])); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
@@ -94,7 +107,7 @@ func (p *proof) installRook(ctx context.Context, pt point, clusters ...*cluster)
 		edit{`rook=https://\S+`, `rook=$` + examplesVariable})
 	for _, c := range clusters {
 		for _, args := range [][]string{
-			// Rook needs the CRDs of the CSI operator, but not its pod.
+			// Rook needs the CRDs of the CSI operator, but not its pod. startDriver starts that.
 			{"scale", "deployment/ceph-csi-controller-manager", "--replicas=0"},
 			{"patch", "configmap/rook-ceph-operator-config", "-p", `{"data":{"ROOK_CEPH_ALLOW_LOOP_DEVICES":"true"}}`},
 		} {

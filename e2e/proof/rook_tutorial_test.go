@@ -26,11 +26,10 @@ func (p *proof) tutorialSteps() []step {
 	return []step{
 		{"0", "steps 1 to 4 route the ranges, and install Rook and rook-clusterset", p.installTutorial},
 		{"1", "steps 5 to 7 create and connect the Ceph clusters", p.connectTutorial},
-		{"2", "steps 8 and 9 protect a volume and fail it over, and it returns to east", p.failOverAndBack},
-		{"3", "west takes over after a disaster, and east is repaired and takes the volume back", p.surviveDisaster},
-		{"4", "20 volumes fail over together", p.failOverMany},
-		{"5", "east is lost for good, and a new cluster takes the volume back", p.replaceEast},
-		{"6", "the clusters are disconnected, and both keep their images", p.disconnect},
+		{"2", "each cluster gets a guest, and the CSI driver", p.addGuestsWithDriver},
+		{"3", "steps 8 and 9 protect the volume of a pod and fail it over, and it returns to east", p.failOverAndBack},
+		{"4", "west takes over after a disaster, and east is repaired and takes the volume back", p.surviveDisaster},
+		{"5", "the volume grows, and a write after its demotion isn't lost", p.resizeAndWriteLate},
 	}
 }
 
@@ -60,6 +59,12 @@ func (p *proof) connectTutorial(ctx context.Context, pt point) {
 		}
 		c.waitForCreation(ctx, pt)
 		c.checkAddresses(ctx, pt)
+	}
+}
+
+func (p *proof) addGuestsWithDriver(ctx context.Context, pt point) {
+	for _, c := range p.clusters() {
+		p.addGuestWithDriver(ctx, pt, c)
 	}
 }
 

@@ -79,8 +79,7 @@ func attachNode(ctx context.Context, router string, c *cluster) error {
 	if err := attach(ctx, router, c.id, c.node.Name, c.node.NodeIP, "link set uplink master "+node.Bridge); err != nil {
 		return err
 	}
-	return c.run(ctx, "iptables", "-w", "-t", "nat", "-A", "POSTROUTING", "-s", node.PodCIDR, "-o", node.Bridge,
-		"-j", "MASQUERADE")
+	return c.run(ctx, "iptables", strings.Fields(node.MasqueradeRule)...)
 }
 
 // attach links a device of the router with the device uplink in a network namespace, which gets its default route.

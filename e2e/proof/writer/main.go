@@ -1,4 +1,4 @@
-// Command writer writes to a file system in the guest, and later reads all of it back.
+// Command writer writes to a file system in a guest, and later reads all of it back.
 //
 //	writer write FILE STOP-FILE   appends two blocks a second until STOP-FILE exists. It then prints the number of
 //	                              blocks that fsync has acknowledged, and the time of the slowest in seconds
