@@ -20,7 +20,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/assets"
 )
 
-// Pool is the name of the mirrored pool. Each site also has the pool "data", for images with a data pool.
+// Pool is the name of the mirrored pool. Its ID is 1 in east and 2 in west. Each site also has the pool "data", for
+// images with a data pool.
 const Pool = "pool"
 
 //go:embed site.sh

@@ -27,6 +27,7 @@ osd_data = /var/lib/ceph/osd
 osd_objectstore = memstore
 memstore_device_bytes = 4294967296
 osd_pool_default_size = 1
+mgr_pool = false
 osd_pool_default_pg_autoscale_mode = off
 osd_crush_chooseleaf_type = 0
 # Each snapshot needs a commit of the mon, and the watch of a killed client blocks a promotion until it expires.
@@ -52,8 +53,9 @@ CONF
 	ceph osd new "$uuid"
 	ceph-osd -i 0 --mkfs --osd-uuid "$uuid"
 	ceph-osd -i 0
-	ceph osd pool create pool 4
-	ceph osd pool create data 4
+	# Two clusters often have different IDs for the mirrored pool.
+	[ "$name" = east ] && pools="pool data" || pools="data pool"
+	for pool in $pools; do ceph osd pool create "$pool" 4; done
 	rbd pool init pool
 	rbd mirror pool enable pool image --site-name "$name"
 	until rbd mirror snapshot schedule ls --recursive; do sleep 1; done

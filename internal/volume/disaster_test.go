@@ -41,16 +41,17 @@ type cutPoint struct {
 
 func takeSnapshot(v *victim) { v.east.snapshot(v.name) }
 
-func enableMirroring(v *victim) { v.east.rbd("mirror image enable pool/%s snapshot", v.name) }
+func enableMirroring(v *victim) { v.east.rbd("mirror image enable pool/%s snapshot", imageOf(v.name)) }
 
 func writeLost(v *victim) { v.east.write(v.name, "lost") }
 
 func writeWithUserSnapshot(v *victim) {
 	writeLost(v)
-	v.east.rbd("snap create pool/%s@backup", v.name)
+	v.east.rbd("snap create pool/%s@backup", imageOf(v.name))
 }
 
-var fastDiff = []string{"--image-feature=exclusive-lock,object-map,fast-diff"}
+// onlyLayering creates an image like Rook's example of a StorageClass does.
+var onlyLayering = []string{"--image-feature=layering"}
 
 var cutPoints = map[string]cutPoint{
 	"first":   {prepare: writeLost, begin: enableMirroring, isRefused: true},
@@ -59,12 +60,12 @@ var cutPoints = map[string]cutPoint{
 	"between": {history: []string{"A", "B"}, prepare: writeLost, isKilled: true},
 	"planned": {
 		history: []string{"A", "B"}, prepare: writeLost, isKilled: true,
-		begin: func(v *victim) { v.east.rbd("mirror image demote pool/%s", v.name) },
+		begin: func(v *victim) { v.east.rbd("mirror image demote pool/%s", imageOf(v.name)) },
 	},
-	"fast-diff-second": {flags: fastDiff, history: []string{"A"}, prepare: writeLost, begin: takeSnapshot},
-	"fast-diff-planned": {
-		flags: fastDiff, history: []string{"A", "B"}, prepare: writeLost,
-		begin: func(v *victim) { v.east.rbd("mirror image demote pool/%s", v.name) },
+	"layering-second": {flags: onlyLayering, history: []string{"A"}, prepare: writeLost, begin: takeSnapshot},
+	"layering-planned": {
+		flags: onlyLayering, history: []string{"A", "B"}, prepare: writeLost,
+		begin: func(v *victim) { v.east.rbd("mirror image demote pool/%s", imageOf(v.name)) },
 	},
 	"striped-with-data-pool": {
 		flags:   []string{"--stripe-unit=1024", "--stripe-count=3", "--data-pool=data"},
@@ -73,17 +74,17 @@ var cutPoints = map[string]cutPoint{
 	// An admin tries rbd first, and gives up because it waits for the mirror daemon. Ceph then no longer rolls back.
 	"tried-with-rbd": {history: []string{"A", "B"}, prepare: writeLost, begin: takeSnapshot, afterCut: func(v *victim) {
 		_, err := v.west.Run(v.t.Context(), nil, "timeout", "3", "rbd", "mirror", "image", "promote", "--force",
-			"pool/"+v.name)
+			"pool/"+imageOf(v.name))
 		require.Error(v.t, err)
 		require.True(v.t, v.west.image(v.name).newest().isOrphan())
 	}},
 	// The copy hasn't reached the only object that has changed.
 	"nothing-written": {history: []string{"A", "B"}, begin: takeSnapshot, prepare: func(v *victim) {
 		changes := append(make([]*string, objectCount-1), new("lost"))
-		require.NoError(v.t, v.east.Write(v.t.Context(), v.name, changes, false))
+		require.NoError(v.t, v.east.Write(v.t.Context(), imageOf(v.name), changes, false))
 	}},
 	"grown": {history: []string{"A", "B"}, begin: takeSnapshot, prepare: func(v *victim) {
-		v.east.rbd("resize pool/%s --size=%dK", v.name, 2*objectCount*objectSize>>10)
+		v.east.rbd("resize pool/%s --size=%dK", imageOf(v.name), 2*objectCount*objectSize>>10)
 		writeLost(v)
 	}},
 	"after-resync": {history: []string{"A"}, begin: takeSnapshot, prepare: func(v *victim) {
@@ -96,7 +97,7 @@ var cutPoints = map[string]cutPoint{
 	}},
 	"during-resync": {
 		history: []string{"A"}, isRefused: true, prepare: writeLost,
-		begin: func(v *victim) { v.west.rbd("mirror image resync pool/%s", v.name) },
+		begin: func(v *victim) { v.west.rbd("mirror image resync pool/%s", imageOf(v.name)) },
 	},
 	"after-failback": {history: []string{"A"}, begin: takeSnapshot, prepare: func(v *victim) {
 		v.command(v.name).must(toWest)
@@ -230,7 +231,7 @@ func testDisaster(t *testing.T, w *world) {
 	}
 	together(t, killed, (*victim).forceTwice)
 	for _, v := range victims {
-		require.False(t, w.west.image(v.name+"-rook-clusterset-saved").exists(), v.name)
+		require.False(t, w.west.imageNamed(savedImageOf(v.name)).exists(), v.name)
 	}
 
 	// East must not build on what it has, not even if it had demoted its image.

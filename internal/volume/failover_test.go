@@ -27,7 +27,7 @@ func TestOneRefusedVolumeChangesNoOther(t *testing.T) {
 	pod := inEast(`{apiVersion: v1, kind: Pod, metadata: {name: app, namespace: shop},
   spec: {volumes: [{name: v, persistentVolumeClaim: {claimName: b}}]}}`)
 	attachment := inEast(`{apiVersion: storage.k8s.io/v1, kind: VolumeAttachment, metadata: {name: x},
-  spec: {nodeName: n1, source: {persistentVolumeName: pvc-b}}}`)
+  spec: {nodeName: n1, source: {persistentVolumeName: ` + volumeNamed("b").Name + `}}}`)
 	replication := inEast(`{apiVersion: replication.storage.openshift.io/v1alpha1, kind: VolumeReplication,
   metadata: {name: r, namespace: shop}, spec: {dataSource: {name: b}}}`)
 	oneWay := inModel(func(m *model) { m.east.direction = onlySends })
@@ -50,11 +50,15 @@ func TestOneRefusedVolumeChangesNoOther(t *testing.T) {
 		},
 		"a VolumeReplication": {[]step{replication}, protect, "VolumeReplication r"},
 		"a clone": {
-			[]step{inModel(func(m *model) { m.east.images["b"].Parent = &parent{Pool: "pool", Image: "a"} })},
-			protect, "rbd flatten pool/b",
+			[]step{inModel(func(m *model) {
+				m.east.images[imageOf("b")].Parent = &parent{Pool: "pool", Image: imageOf("a")}
+			})},
+			protect, "rbd flatten pool/" + imageOf("b"),
 		},
 		"another PVC in the peer":   {[]step{func(w *world) { w.west.add(claimNamed("b")) }}, protect, "other data"},
-		"another image in the peer": {[]step{inModel(func(m *model) { m.west.create("b", 1) })}, protect, "other data"},
+		"another image in the peer": {
+			[]step{inModel(func(m *model) { m.west.create(imageOf("b"), 1) })}, protect, "other data",
+		},
 		"a cluster that only receives": {
 			[]step{inModel(func(m *model) { m.east.direction = onlyReceives })}, protect, "connect",
 		},
@@ -75,7 +79,8 @@ func TestOneRefusedVolumeChangesNoOther(t *testing.T) {
 		"a pod":         {[]step{protected, pod}, toWest, "pod app"},
 		"an attachment": {[]step{protected, attachment}, toWest, "node n1"},
 		"a client": {
-			[]step{protected, inModel(func(m *model) { m.east.images["b"].hasClient = true })}, toWest, "client.77",
+			[]step{protected, inModel(func(m *model) { m.east.images[imageOf("b")].hasClient = true })},
+			toWest, "client.77",
 		},
 		"protect in the wrong direction": {[]step{protected, run(toWest)}, protect, "list that cluster first"},
 		"a split-brain":                  {[]step{protected, forced}, toEast, "volume resync"},
@@ -131,7 +136,7 @@ func TestLateClientStopsThePromotionAndKeepsItsWrites(t *testing.T) {
 		c := w.command()
 		// The client is gone again before the command can see it.
 		writeLate := sync.OnceFunc(func() {
-			require.NoError(t, w.east.Write(t.Context(), "a", []*string{nil, new("late")}, true))
+			require.NoError(t, w.east.Write(t.Context(), imageOf("a"), []*string{nil, new("late")}, true))
 		})
 		c.afterWrite = func() {
 			if !w.east.image("a").isPrimary() {
@@ -159,7 +164,7 @@ func TestClientThatStaysAfterTheDemotionStopsThePromotion(t *testing.T) {
 		c := w.withProtected("a").command()
 		c.before = func(_ *site, text string) error {
 			if strings.Contains(text, "demote") {
-				w.model.edit(func() { w.model.east.images["a"].hasClient = true })
+				w.model.edit(func() { w.model.east.images[imageOf("a")].hasClient = true })
 			}
 			return nil
 		}
@@ -226,7 +231,7 @@ func TestFailoverChangesAllVolumesAtTheSameTime(t *testing.T) {
 
 func TestVolumeInThePeerFitsThereAndFollowsAResize(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
-		w.withProtected("b").east.rbd("resize pool/b --size=2048K")
+		w.withProtected("b").east.rbd("resize pool/%s --size=2048K", imageOf("b"))
 		w.east.editVolume("b", func(pv *corev1.PersistentVolume) {
 			pv.Spec.Capacity[corev1.ResourceStorage] = resource.MustParse("2Gi")
 		})
@@ -235,9 +240,9 @@ func TestVolumeInThePeerFitsThereAndFollowsAResize(t *testing.T) {
 		require.Equal(t, "2Gi", pv.Spec.Capacity.Storage().String())
 		require.EqualValues(t, 2<<20, w.west.image("b").Size)
 		require.Equal(t, &corev1.CSIPersistentVolumeSource{
-			Driver: "west.rbd.csi.ceph.com", VolumeHandle: "b", FSType: "xfs",
+			Driver: "west.rbd.csi.ceph.com", VolumeHandle: imageOf("b"), FSType: "xfs",
 			VolumeAttributes: map[string]string{
-				"clusterID": "rook-west", "pool": "pool", "staticVolume": "true", "imageFeatures": "layering",
+				"clusterID": "rook-west", "pool": "pool", "staticVolume": "true", "imageFeatures": imageFeatures,
 			},
 			NodeStageSecretRef: &corev1.SecretReference{Name: "node-of-west", Namespace: "rook-west"},
 		}, pv.Spec.CSI)
@@ -247,8 +252,8 @@ func TestVolumeInThePeerFitsThereAndFollowsAResize(t *testing.T) {
 func TestForceAfterALateWriteEndsInASplitBrain(t *testing.T) {
 	withEachCeph(t, func(t *testing.T, w *world) {
 		want := w.withProtected("a").east.read("a")
-		w.east.rbd("mirror image demote pool/a")
-		require.NoError(t, w.east.Write(t.Context(), "a", []*string{new("late")}, true))
+		w.east.rbd("mirror image demote pool/%s", imageOf("a"))
+		require.NoError(t, w.east.Write(t.Context(), imageOf("a"), []*string{new("late")}, true))
 		require.ErrorIs(t, toWest(w.command()), errLateClient)
 		w.command().must(forceWest)
 		require.Contains(t, w.command().must(discardEast), "east discards its image")
@@ -259,11 +264,11 @@ func TestForceAfterALateWriteEndsInASplitBrain(t *testing.T) {
 func TestFailoverLeavesAVolumeThatIsAlreadyThereAsItIs(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		w.withProtected("a", "b").command("a").must(toWest)
-		w.west.rbd("mirror snapshot schedule add --pool=pool --image=a 1m")
-		w.east.rbd("mirror image demote pool/b")
-		w.model.edit(func() { w.model.east.images["b"].hasClient = true })
+		w.west.rbd("mirror snapshot schedule add --pool=pool --image=%s 1m", imageOf("a"))
+		w.east.rbd("mirror image demote pool/%s", imageOf("b"))
+		w.model.edit(func() { w.model.east.images[imageOf("b")].hasClient = true })
 		require.ErrorContains(t, toWest(w.command()), "run it with west before east for b.")
-		w.model.edit(func() { w.model.east.images["b"].hasClient = false })
+		w.model.edit(func() { w.model.east.images[imageOf("b")].hasClient = false })
 		for _, do := range []action{toWest, forceWest} {
 			w.command().must(do)
 			require.Equal(t, "1m", w.command().status()["a"].Interval)

@@ -28,8 +28,9 @@ func (s *site) requireUsable(claimName string, want content) {
 	l, err := locate(pv)
 	require.NoError(s.t, err)
 	require.Equal(s.t, "rook-"+s.name, l.rookNamespace)
-	require.True(s.t, s.isMountable(l.imageName))
-	requireData(s.t, want, s.read(l.imageName), claimName)
+	require.Equal(s.t, imageOf(claim.Name), l.imageName)
+	require.True(s.t, s.isMountable(claim.Name))
+	requireData(s.t, want, s.read(claim.Name), claimName)
 }
 
 func TestFailoverFindsAVolumeWhoseObjectsAreGone(t *testing.T) {
@@ -88,7 +89,8 @@ func TestCopyWhosePVCWasCreatedAgain(t *testing.T) {
 		want := w.withProtected("logs", "data").east.read("logs")
 		w.west.deleteClaim("logs")
 		w.west.provision("logs", "new-and-empty")
-		const advice = "logs: the PVC of this name in west is for other data, and not for PersistentVolume pvc-logs"
+		advice := "logs: the PVC of this name in west is for other data, and not for PersistentVolume " +
+			volumeNamed("logs").Name
 
 		planned := w.command()
 		require.ErrorContains(t, toWest(planned), advice)
@@ -96,7 +98,7 @@ func TestCopyWhosePVCWasCreatedAgain(t *testing.T) {
 		w.disaster()
 		require.ErrorContains(t, forceWest(w.command()), advice)
 		require.True(t, w.west.isMountable("logs"), "only a promotion keeps the next peer from deleting it")
-		require.Equal(t, "pvc-new-and-empty", get(w.west, claimNamed("logs")).Spec.VolumeName)
+		require.Equal(t, volumeNamed("new-and-empty").Name, get(w.west, claimNamed("logs")).Spec.VolumeName)
 
 		w.west.remove(claimNamed("logs"))
 		w.command().must(forceWest)

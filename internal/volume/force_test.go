@@ -82,9 +82,10 @@ func TestForceKeepsBothStatesIfItCannotTell(t *testing.T) {
 		halfCopy(w)
 		var kept string
 		w.model.edit(func() {
-			i := w.model.west.images["a"]
+			i := w.model.west.images[imageOf("a")]
 			// This is a Ceph without the lag, whose copy was interrupted within its first second.
-			i.contents[i.snapshots[0].ID] = w.model.east.images["a"].contents[i.snapshots[0].Namespace.PrimaryID]
+			original := w.model.east.images[imageOf("a")]
+			i.contents[i.snapshots[0].ID] = original.contents[i.snapshots[0].Namespace.PrimaryID]
 			for n, o := range i.head {
 				if o.label == "lost" {
 					i.head[n].modified = i.began
@@ -93,11 +94,11 @@ func TestForceKeepsBothStatesIfItCannotTell(t *testing.T) {
 				}
 			}
 			i.contents[i.lastCopy().ID] = i.head
-			kept = (&replica{location: location{imageName: "a"}, image: i.image}).
+			kept = (&replica{location: location{imageName: imageOf("a")}, image: i.image}).
 				alternativeName(recovery{alternative: i.snapshots[0].ID})
 		})
 		require.Contains(t, w.command().must(forceWest), "The other state is kept as image pool/"+kept)
-		requireData(t, want, w.west.read(kept), "the other state")
+		requireData(t, want, w.west.readImage(kept), "the other state")
 	})
 }
 
@@ -114,7 +115,7 @@ func TestForceWhileTheLinkWorks(t *testing.T) {
 		beginCopy("copying")
 		c, hasBegun := w.command(), false
 		c.before = func(_ *site, text string) error {
-			if strings.Contains(text, "promote pool begins") && !hasBegun {
+			if strings.Contains(text, "promote pool "+imageOf("begins")) && !hasBegun {
 				hasBegun = true
 				beginCopy("begins")
 			}
@@ -184,14 +185,14 @@ func TestForceReportsWhatItCannotDoAndPromotesTheRest(t *testing.T) {
 			})
 		}, want: "toolbox"},
 		"it was restored from the trash": {change: func(c *command) {
-			c.model.edit(func() { c.model.west.images["b"].Mirroring.State = "" })
+			c.model.edit(func() { c.model.west.images[imageOf("b")].Mirroring.State = "" })
 		}, want: "read-only copy"},
 		"its PersistentVolume can't be written": {change: func(c *command) {
 			c.west.admin = interceptor.NewClient(c.west.admin, interceptor.Funcs{
 				Patch: func(ctx context.Context, to client.WithWatch, o client.Object, p client.Patch,
 					_ ...client.PatchOption,
 				) error {
-					if o.GetName() == "pvc-b" {
+					if o.GetName() == volumeNamed("b").Name {
 						return errors.New("a webhook is down")
 					}
 					return to.Patch(ctx, o, p)
@@ -220,9 +221,9 @@ func TestForceTellsTheUser(t *testing.T) {
 		"a mistyped context": {func(w *world) { w.east.isDown.Store(true) }, "was still connected"},
 		"a second run":       {func(w *world) { w.command().must(forceWest) }, "is already primary"},
 		"a copy was set up by hand": {func(w *world) {
-			w.withVolumes("b").east.rbd("mirror image enable pool/b snapshot")
+			w.withVolumes("b").east.rbd("mirror image enable pool/%s snapshot", imageOf("b"))
 			w.mirror(w.east, w.west, "b")
-		}, "pool/b: skipped: this copy in west has no PersistentVolume"},
+		}, "pool/" + imageOf("b") + ": skipped: this copy in west has no PersistentVolume"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			withModel(t, func(t *testing.T, w *world) {
@@ -239,7 +240,7 @@ func TestForceAcceptsACopyAfterAnAbandonedResync(t *testing.T) {
 		mistake := w.command()
 		mistake.lastWrite = 2
 		require.ErrorIs(t, discardWest(mistake), errKilled)
-		w.west.rbd("mirror image promote pool/a")
+		w.west.rbd("mirror image promote pool/%s", imageOf("a"))
 		w.command().must(discardEast)
 		w.command().must(toEast)
 		w.mirror(w.east, w.west, "a")

@@ -85,7 +85,7 @@ func TestEachCommandEndsCorrectlyAfterAnInterruptionAtEachWrite(t *testing.T) {
 func TestKilledPromotionIsNoSuccessUntilForceFinishesIt(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		w.withProtected("a", "b").command().must(toWest)
-		w.model.edit(func() { w.model.west.images["a"].Features = []string{"non-primary"} })
+		w.model.edit(func() { w.model.west.images[imageOf("a")].Features = []string{"non-primary"} })
 		c := w.command()
 		require.ErrorContains(t, toWest(c), "a: its promotion in west hasn't finished")
 		require.NotContains(t, c.output(), "a: primary in west")
@@ -114,12 +114,12 @@ func TestForceNeverWritesOverAnImageThatSomebodyElsePromoted(t *testing.T) {
 		killAfter(w, "save its data")
 		require.NoError(t, w.west.RestartMirror(t.Context()))
 		w.model.edit(func() {
-			i := w.model.west.images["a"]
+			i := w.model.west.images[imageOf("a")]
 			require.NoError(t, w.model.west.promoteByForce(t.Context(), i, i.lastCopy()))
 		})
 		want := w.west.write("a", "pod")
 		require.ErrorContains(t, forceWest(w.command()),
-			"Image pool/a-rook-clusterset-saved has the data that was shown")
+			"Image pool/"+savedImageOf("a")+" has the data that was shown")
 		requireData(t, want, w.west.read("a"), "the volume")
 	})
 }
@@ -128,7 +128,7 @@ func TestForceDoesNotRevealAnImageWhoseSavedDataIsGone(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		halfCopy(w.withProtected("a"))
 		killAfter(w, "promote by force")
-		w.model.edit(func() { delete(w.model.west.images, "a-rook-clusterset-saved") })
+		w.model.edit(func() { delete(w.model.west.images, savedImageOf("a")) })
 		require.ErrorContains(t, forceWest(w.command()), "was removed before its data had been written back")
 		require.False(t, w.west.isMountable("a"))
 	})
@@ -146,7 +146,7 @@ func TestEastReturnsAfterAnInterruptedForce(t *testing.T) {
 					require.NotContains(t, encode(w.command().status()), "--force")
 					w.command().must(next)
 					requireData(t, w.east.read("a"), w.west.read("a"), "the copy that has arrived since")
-					require.False(t, w.west.image("a-rook-clusterset-saved").exists())
+					require.False(t, w.west.imageNamed(savedImageOf("a")).exists())
 				})
 			})
 		}

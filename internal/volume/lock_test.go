@@ -25,7 +25,7 @@ func TestOnePersonGoesOnAndAnotherGoesBack(t *testing.T) {
 		names := []string{"a", "b", "c", "d"}
 		w.withProtected(names...)
 		for _, name := range names {
-			w.east.rbd("mirror image demote pool/%s", name)
+			w.east.rbd("mirror image demote pool/%s", imageOf(name))
 			w.await("both are demoted", func() bool { return w.west.image(name).report.State == bothDemoted })
 		}
 		// Neither promotes before the other one is about to, or has given up.

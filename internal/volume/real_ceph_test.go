@@ -59,7 +59,7 @@ func (c realCeph) Write(ctx context.Context, name string, changes []*string, isL
 func TestForceEndsAPromotionThatWasKilledAtItsLastStep(t *testing.T) {
 	withRealCeph(t, func(t *testing.T, w *world) {
 		w.withProtected("a").command().must(toWest)
-		_, err := w.west.ceph.(realCeph).client(t.Context(), "flag", "a", nil)
+		_, err := w.west.ceph.(realCeph).client(t.Context(), "flag", imageOf("a"), nil)
 		require.NoError(t, err)
 		require.False(t, w.west.isMountable("a"))
 		w.command().must(forceWest)
@@ -100,16 +100,16 @@ func TestDeleteDelayAndFreeSpaceComeFromWhereAnAdminSetsThem(t *testing.T) {
 			{"ceph config set global OPTION 0", rbd.DeleteDelay{IsSet: true}},
 			{"ceph config set client.rbd-mirror.a OPTION 10", rbd.DeleteDelay{Seconds: 10, IsSet: true}},
 			{"rbd config pool set pool OPTION 20", rbd.DeleteDelay{Seconds: 20, IsSet: true}},
-			{"rbd config image set pool/a OPTION 0", rbd.DeleteDelay{IsSet: true}},
+			{"rbd config image set pool/" + imageOf("a") + " OPTION 0", rbd.DeleteDelay{IsSet: true}},
 		} {
 			run(step.command)
-			delay, err := pool.DeleteDelay(t.Context(), "a")
+			delay, err := pool.DeleteDelay(t.Context(), imageOf("a"))
 			require.NoError(t, err)
 			require.Equal(t, step.want, delay, step.command)
 		}
 
 		run("ceph osd pool set-quota pool max_bytes 10000000")
-		space, err := pool.Space(t.Context(), "a")
+		space, err := pool.Space(t.Context(), imageOf("a"))
 		require.NoError(t, err)
 		require.InDelta(t, objectCount*objectSize*4/5, space.Used, objectSize)
 		require.InDelta(t, 10_000_000, space.Available, 2*objectCount*objectSize)

@@ -21,14 +21,14 @@ func (w *world) recoverFromTrash(s *site) (content, time.Time) {
 			require.Len(w.t, m.trash, 1)
 			m.images["recovered"] = m.trash[0]
 		})
-		return s.read("recovered"), time.Now().Add(7 * 24 * time.Hour)
+		return s.readImage("recovered"), time.Now().Add(7 * 24 * time.Hour)
 	}
 	var trash []struct{ ID, Status string }
 	require.NoError(w.t, json.Unmarshal(s.rbd("trash ls --all --long --format=json pool"), &trash))
 	require.Len(w.t, trash, 1)
 	s.rbd("trash restore pool/%s --image restored", trash[0].ID)
 	s.rbd("cp --no-progress pool/restored pool/recovered")
-	return s.read("recovered"), parseTime(regexp.MustCompile(`^protected until `).ReplaceAllString(trash[0].Status, ""))
+	return s.readImage("recovered"), parseTime(regexp.MustCompile(`^protected until `).ReplaceAllString(trash[0].Status, ""))
 }
 
 func TestDiscardedImageCanBeRecoveredUntilTheTimeShown(t *testing.T) {
@@ -69,7 +69,7 @@ func TestResyncKeepsImagesThatAreStillNeeded(t *testing.T) {
 		isDemotedMeanwhile bool
 		wantDiscarded      []string
 	}{
-		"only one was promoted":          {before: forceOnlyA, wantDiscarded: []string{"a"}},
+		"only one was promoted":          {before: forceOnlyA, wantDiscarded: []string{imageOf("a")}},
 		"after a planned failover":       {before: toWest},
 		"the other is demoted meanwhile": {before: forceOnlyA, isDemotedMeanwhile: true},
 	} {
@@ -80,7 +80,7 @@ func TestResyncKeepsImagesThatAreStillNeeded(t *testing.T) {
 				resync := w.command().impatient()
 				resync.Confirm = func(string) error {
 					if c.isDemotedMeanwhile {
-						w.west.rbd("mirror image demote pool/a")
+						w.west.rbd("mirror image demote pool/%s", imageOf("a"))
 					}
 					return nil
 				}
@@ -116,7 +116,7 @@ func TestForgottenNamespaceStopsDisconnectAndANewPeer(t *testing.T) {
 		for _, peer := range []*connect.Site{nil, newEast} {
 			require.ErrorContains(t, check(peer), "promoted: billing/forgotten, billing/unbound. ")
 			require.ErrorContains(t, check(peer, "billing/unbound"), "promoted: billing/forgotten. ")
-			require.NoError(t, check(peer, "billing/unbound", "pool/forgotten"))
+			require.NoError(t, check(peer, "billing/unbound", "pool/"+imageOf("forgotten")))
 		}
 		w.command().everywhere().must(forceWest)
 		require.NoError(t, check(nil))

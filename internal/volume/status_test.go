@@ -80,15 +80,15 @@ func TestStatus(t *testing.T) {
 		"two intervals old":  {func(*world) { time.Sleep(10 * time.Minute) }, Protected, ""},
 		"four intervals old": {func(*world) { time.Sleep(20 * time.Minute) }, Problem, "should arrive every 5m"},
 		"no schedule": {
-			func(w *world) { w.east.rbd("mirror snapshot schedule remove --pool=pool --image=a") },
+			func(w *world) { w.east.rbd("mirror snapshot schedule remove --pool=pool --image=%s", imageOf("a")) },
 			Problem, "no schedule",
 		},
 		"only the schedule of the pool is left": {func(w *world) {
-			w.east.rbd("mirror snapshot schedule remove --pool=pool --image=a")
+			w.east.rbd("mirror snapshot schedule remove --pool=pool --image=%s", imageOf("a"))
 			w.east.rbd("mirror snapshot schedule add --pool=pool 24h")
 		}, Problem, "every 1d, but it was protected with an interval of 5m"},
 		"a shorter schedule that west doesn't know": {
-			func(w *world) { w.east.rbd("mirror snapshot schedule add --pool=pool --image=a 1m") },
+			func(w *world) { w.east.rbd("mirror snapshot schedule add --pool=pool --image=%s 1m", imageOf("a")) },
 			Protected, "west would only take a snapshot every 5m",
 		},
 		"no delete delay": {
@@ -124,7 +124,7 @@ func TestOneSlowReadOnlyLeavesItsOwnVolumeUnknown(t *testing.T) {
 		c := w.withProtected("a", "b").command()
 		c.before = func(s *site, text string) error {
 			time.Sleep(15 * time.Second)
-			if s == w.west && strings.Contains(text, "snap ls --all pool/a") {
+			if s == w.west && strings.Contains(text, "snap ls --all pool/"+imageOf("a")) {
 				return errDown
 			}
 			return nil

@@ -17,11 +17,9 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
-	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/yaml"
@@ -74,6 +72,8 @@ type site struct {
 
 	t    *testing.T
 	name string
+	// poolID is the ID of the mirrored pool, which is the same as in package plainceph.
+	poolID int
 	// admin is the client of the test.
 	admin client.WithWatch
 	// isDown makes the API server fail, and with it the toolbox.
@@ -111,16 +111,16 @@ func withRealCeph(t *testing.T, test func(*testing.T, *world)) {
 
 func newWorld(t *testing.T, east, west ceph, between link) *world {
 	t.Helper()
-	return &world{t: t, east: newSite(t, "east", east), west: newSite(t, "west", west), link: between}
+	return &world{t: t, east: newSite(t, "east", 1, east), west: newSite(t, "west", 2, west), link: between}
 }
 
 // newSite returns a cluster after connect, with a StorageClass and the pod of rbd-mirror.
-func newSite(t *testing.T, name string, c ceph) *site {
+func newSite(t *testing.T, name string, poolID int, c ceph) *site {
 	t.Helper()
 	// The fake client adds kinds to its scheme.
 	scheme := runtime.NewScheme()
 	require.NoError(t, errors.Join(corev1.AddToScheme(scheme), storagev1.AddToScheme(scheme)))
-	s := &site{ceph: c, t: t, name: name, admin: fake.NewClientBuilder().WithScheme(scheme).Build()}
+	s := &site{ceph: c, t: t, name: name, poolID: poolID, admin: fake.NewClientBuilder().WithScheme(scheme).Build()}
 	s.add(&storagev1.StorageClass{
 		ObjectMeta: metav1.ObjectMeta{Name: "block"}, Provisioner: name + ".rbd.csi.ceph.com",
 		Parameters: map[string]string{
@@ -178,31 +178,6 @@ func claimNamed(name string) *corev1.PersistentVolumeClaim {
 	return &corev1.PersistentVolumeClaim{ObjectMeta: meta}
 }
 
-func volumeNamed(name string) *corev1.PersistentVolume {
-	return &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: "pvc-" + name}}
-}
-
-// provision creates a PVC with an empty image, as ceph-csi does. The image and the PersistentVolume get the name id.
-func (s *site) provision(claimName, id string, flags ...string) {
-	s.t.Helper()
-	size := corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("1Gi")}
-	claim, pv := claimNamed(claimName), volumeNamed(id)
-	claim.UID, claim.Labels = types.UID(s.name+id), map[string]string{"app": claim.Name}
-	claim.Spec.VolumeName, claim.Spec.Resources.Requests = pv.Name, size
-	pv.Spec = corev1.PersistentVolumeSpec{
-		Capacity: size, ClaimRef: referenceTo(claim), StorageClassName: "block",
-		PersistentVolumeReclaimPolicy: corev1.PersistentVolumeReclaimDelete,
-	}
-	pv.Spec.ClaimRef.UID = claim.UID
-	pv.Spec.CSI = &corev1.CSIPersistentVolumeSource{
-		Driver: s.name + ".rbd.csi.ceph.com", FSType: "xfs",
-		VolumeAttributes: map[string]string{"clusterID": "rook-" + s.name, "pool": "pool", "imageName": id},
-	}
-	s.add(claim, pv)
-	s.rbd("create pool/%s --size=%dK --object-size=%dK --image-feature=layering %s", id,
-		objectCount*objectSize>>10, objectSize>>10, strings.Join(flags, " "))
-}
-
 // withVolumes gives east volumes that have the data "first".
 func (w *world) withVolumes(claims ...string) *world {
 	w.t.Helper()
@@ -241,11 +216,16 @@ func (s *site) write(name, label string) content {
 			changes[number] = &label
 		}
 	}
-	require.NoError(s.t, s.Write(s.t.Context(), name, changes, false))
+	require.NoError(s.t, s.Write(s.t.Context(), imageOf(name), changes, false))
 	return s.read(name)
 }
 
 func (s *site) read(name string) content {
+	s.t.Helper()
+	return s.readImage(imageOf(name))
+}
+
+func (s *site) readImage(name string) content {
 	s.t.Helper()
 	data, err := s.Read(s.t.Context(), name)
 	require.NoError(s.t, err)
@@ -266,8 +246,13 @@ func requireData(t *testing.T, want, got content, about string) {
 	require.Equal(t, want, got, about)
 }
 
-// image returns the image that a client gets for this name. It is zero if there is none.
 func (s *site) image(name string) image {
+	s.t.Helper()
+	return s.imageNamed(imageOf(name))
+}
+
+// imageNamed returns the image that a client gets for this name. It is zero if there is none.
+func (s *site) imageNamed(name string) image {
 	s.t.Helper()
 	c := &replica{cluster: &inventory{Cluster: s.cluster(nil)}, location: location{pool: "pool", imageName: name}}
 	require.NoError(s.t, c.read(s.t.Context()))
@@ -295,7 +280,7 @@ func (w *world) await(what string, isDone func() bool) {
 func (s *site) snapshot(name string) snapshot {
 	s.t.Helper()
 	time.Sleep(time.Until(parseTime(s.image(name).newest().Timestamp).Add(2 * time.Second)))
-	s.rbd("mirror image snapshot pool/%s", name)
+	s.rbd("mirror image snapshot pool/%s", imageOf(name))
 	return s.image(name).newest()
 }
 

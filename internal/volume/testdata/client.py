@@ -39,5 +39,9 @@ with rados.Rados(conffile="") as cluster, cluster.open_ioctx(pool_name) as pool,
             continue
         if verb == "write-late":
             pool.write("{}.{:016x}".format(image.block_name_prefix(), number), encode(label))
+            if image.features() & rbd.RBD_FEATURE_OBJECT_MAP:
+                # The kernel also marks the object as changed.
+                arguments = struct.pack("<QQBB", number, number + 1, 1, 0)
+                pool.execute("rbd_object_map." + image.id(), "rbd", "object_map_update", arguments)
         else:
             image.write(encode(label), number * size)
