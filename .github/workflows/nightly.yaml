@@ -34,12 +34,12 @@ jobs:
       # The short measurements have a time limit, which the first compilation would exceed.
       - run: make demo
       - run: make ${{ matrix.target }}
-  # The release of Rook is an input of the test. It comes from Rook's own image and repository.
+  # The release of Rook and its CSI driver are inputs of the test. They come from Rook's repository and from the official images.
   rook:
     strategy:
       fail-fast: false
       matrix:
-        part: [mcs, tutorial, migration, osds, by-hand, volumes, consumer]
+        part: [mcs, tutorial, peers, migration, osds, by-hand, volumes, consumer]
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     container:
@@ -59,4 +59,11 @@ jobs:
           cache-dependency-path: "**/go.sum"
       - run: git clone --depth 1 --branch "$ROOK_RELEASE" https://github.com/rook/rook /tmp/rook
       - run: skopeo copy "docker://rook/ceph:$ROOK_RELEASE" "docker-archive:/tmp/rook.tar:rook/ceph:$ROOK_RELEASE"
-      - run: make e2e-rook ROOK_EXAMPLES=/tmp/rook/deploy/examples ROOK_IMAGE=/tmp/rook.tar PARTS=${{ matrix.part }}
+      - name: Pull the images of the CSI driver that this release of Rook names
+        run: |
+          mkdir /tmp/csi
+          for image in $(grep -E '/(cephcsi|ceph-csi-operator|csi-[a-z-]+):' /tmp/rook/deploy/examples/images.txt); do
+            name=$(basename "${image%:*}")
+            skopeo copy "docker://$image" "docker-archive:/tmp/csi/$name.tar:$image"
+          done
+      - run: make e2e-rook ROOK_EXAMPLES=/tmp/rook/deploy/examples ROOK_IMAGE=/tmp/rook.tar CSI=/tmp/csi PARTS=${{ matrix.part }}

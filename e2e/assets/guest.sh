@@ -75,7 +75,7 @@ unpack_images() (
 make_disk() {
 	install_busybox "$work/busybox"
 	tar --directory "$work/busybox" --numeric-owner -cf "$work/layer.tar" .
-	pack docker.io/library/busybox:stable "$work/busybox.tar" /bin/sh "$work/layer.tar"
+	pack busybox:stable "$work/busybox.tar" /bin/sh "$work/layer.tar"
 
 	install_busybox "$root"
 	mkdir -p "$root"/{dev,lib,var/log}

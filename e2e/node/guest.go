@@ -117,6 +117,7 @@ func (n *Node) qemuArgs(machine string) []string {
 	}
 	ip := n.NodeIP.As4()
 	return []string{
+		// Images that are based on Enterprise Linux 9 need at least this CPU (x86-64-v2).
 		"-accel", "tcg", "-cpu", "Nehalem", "-m", "2048", "-nodefaults", "-no-reboot", "-display", "none",
 		"-kernel", filepath.Join(machine, "vmlinuz"), "-initrd", filepath.Join(machine, "initramfs"),
 		"-append", strings.Join(kernel, " "),
