@@ -54,19 +54,20 @@ func TestRollingUpdateKeepsReplicasAvailable(t *testing.T) {
 	require.Equal(t, deployment.Spec.Selector, budget.Spec.Selector)
 }
 
-func TestPodsPreferDifferentNodesEvenWithoutZones(t *testing.T) {
+func TestPodsGetDifferentNodesEvenWithoutZones(t *testing.T) {
 	deployment, _ := manager(t)
-	pod := deployment.Spec.Template.Spec
-	require.Len(t, pod.TopologySpreadConstraints, 1, "a node that lacks one of the labels ignores all constraints")
-	nodes := pod.TopologySpreadConstraints[0]
-	require.Equal(t, corev1.LabelHostname, nodes.TopologyKey)
-	require.Equal(t, deployment.Spec.Selector, nodes.LabelSelector)
-	require.Equal(t, corev1.ScheduleAnyway, nodes.WhenUnsatisfiable, "a cluster with one node must also get both pods")
-
-	require.Empty(t, pod.Affinity.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution)
-	zones := pod.Affinity.PodAntiAffinity.PreferredDuringSchedulingIgnoredDuringExecution[0].PodAffinityTerm
-	require.Equal(t, corev1.LabelTopologyZone, zones.TopologyKey)
-	require.Equal(t, deployment.Spec.Selector, zones.LabelSelector)
+	constraints := map[string]corev1.TopologySpreadConstraint{}
+	for _, constraint := range deployment.Spec.Template.Spec.TopologySpreadConstraints {
+		require.Equal(t, deployment.Spec.Selector, constraint.LabelSelector)
+		require.Equal(t, []string{appsv1.DefaultDeploymentUniqueLabelKey}, constraint.MatchLabelKeys)
+		constraints[constraint.TopologyKey] = constraint
+	}
+	nodes, zones := constraints[corev1.LabelHostname], constraints[corev1.LabelTopologyZone]
+	require.Equal(t, corev1.DoNotSchedule, nodes.WhenUnsatisfiable, "a node without a zone ignores all soft constraints")
+	require.Equal(t, new(corev1.NodeInclusionPolicyHonor), nodes.NodeTaintsPolicy,
+		"the only worker beside a tainted control plane must get both pods")
+	require.Nil(t, nodes.MinDomains, "a cluster with one node must get both pods")
+	require.Equal(t, corev1.ScheduleAnyway, zones.WhenUnsatisfiable, "nodes without a zone must get pods too")
 }
 
 func TestPodWaitsForItsCertificate(t *testing.T) {

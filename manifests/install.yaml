@@ -1011,15 +1011,6 @@ spec:
       terminationGracePeriodSeconds: 45
       nodeSelector:
         kubernetes.io/os: linux
-      affinity:
-        podAntiAffinity:
-          preferredDuringSchedulingIgnoredDuringExecution:
-          - podAffinityTerm:
-              labelSelector:
-                matchLabels:
-                  app.kubernetes.io/name: rook-clusterset
-              topologyKey: topology.kubernetes.io/zone
-            weight: 100
       topologySpreadConstraints:
         - labelSelector:
             matchLabels:
@@ -1027,7 +1018,16 @@ spec:
           matchLabelKeys:
           - pod-template-hash
           maxSkew: 1
+          nodeTaintsPolicy: Honor
           topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: DoNotSchedule
+        - labelSelector:
+            matchLabels:
+              app.kubernetes.io/name: rook-clusterset
+          matchLabelKeys:
+          - pod-template-hash
+          maxSkew: 1
+          topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: ScheduleAnyway
       securityContext:
         # There is no runAsUser, because OpenShift sets its own. The image has user 65532.

@@ -38,26 +38,26 @@ priorityClassName: system-cluster-critical
 nodeSelector:
   kubernetes.io/os: linux
 tolerations: []
-# Prefers different zones for the pods, if the nodes have zones.
-affinity:
-  podAntiAffinity:
-    preferredDuringSchedulingIgnoredDuringExecution:
-      - weight: 100
-        podAffinityTerm:
-          topologyKey: topology.kubernetes.io/zone
-          labelSelector:
-            matchLabels:
-              app.kubernetes.io/name: rook-clusterset
-# Prefers different nodes for the pods. A cluster with one node still gets both. Only add a constraint for a label that all nodes have:
-# on a node that lacks one of the labels, the scheduler ignores all constraints with ScheduleAnyway.
+affinity: {}
+# Spreads the pods over the nodes that can run them, and if possible over zones. If only one node can run them, it gets both.
 topologySpreadConstraints:
   - topologyKey: kubernetes.io/hostname
+    maxSkew: 1
+    # With ScheduleAnyway, the scheduler would ignore this constraint on nodes that lack the zone label of the next one.
+    whenUnsatisfiable: DoNotSchedule
+    # Don't wait for a node that is cordoned or down, or has another taint that the pods don't tolerate.
+    nodeTaintsPolicy: Honor
+    labelSelector:
+      matchLabels:
+        app.kubernetes.io/name: rook-clusterset
+    # Without this, a rolling update also counts the old replicas.
+    matchLabelKeys: [pod-template-hash]
+  - topologyKey: topology.kubernetes.io/zone
     maxSkew: 1
     whenUnsatisfiable: ScheduleAnyway
     labelSelector:
       matchLabels:
         app.kubernetes.io/name: rook-clusterset
-    # Without this, a rolling update also counts the old replicas.
     matchLabelKeys: [pod-template-hash]
 
 # Global IPs from LoadBalancer Services, without Submariner. This can expose Ceph, so a namespace must enable it too, with the annotation

@@ -183,8 +183,8 @@ func TestWhereAndHowPodsAreScheduled(t *testing.T) {
 		found.at(t, deployment, append(pod, "imagePullSecrets")...))
 	require.Equal(t, "storage", found.at(t, deployment, append(pod, "priorityClassName")...))
 	require.NotContains(t, found, "ResourceQuota/rook-clusterset", "only system priority classes need it")
-	require.Equal(t, map[string]any{}, found.at(t, deployment, append(pod, "affinity", "nodeAffinity")...))
-	require.Contains(t, found.at(t, deployment, append(pod, "affinity")...), "podAntiAffinity")
+	require.Equal(t, map[string]any{"nodeAffinity": map[string]any{}},
+		found.at(t, deployment, append(pod, "affinity")...))
 	require.NotContains(t, found.at(t, deployment, pod...), "topologySpreadConstraints")
 	require.Contains(t, found.manager(t, "env"), map[string]any{"name": "A", "value": "b"})
 	require.Equal(t, map[string]any{
