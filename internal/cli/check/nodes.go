@@ -3,51 +3,63 @@ package check
 import (
 	"context"
 	"fmt"
+	"slices"
 
+	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
-	discoveryv1 "k8s.io/api/discovery/v1"
-	"k8s.io/utils/ptr"
+	scheduling "k8s.io/component-helpers/scheduling/corev1"
+	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 )
 
-// checkNodes reports whether the webhook survives the loss of a node.
+// checkNodes reports whether the webhook survives the loss of a node. checkEndpoints reports too few ready pods.
 func checkNodes(ctx context.Context, e *Env) (outcome.Outcome, error) {
-	endpoints, err := e.listEndpoints(ctx)
-	if err != nil {
-		return outcome.Outcome{}, err
+	pods := &corev1.PodList{}
+	if err := e.Client.List(ctx, pods, client.InNamespace(e.ManagerNamespace),
+		client.MatchingLabels{"app.kubernetes.io/name": v1alpha1.Name}); err != nil {
+		return outcome.Outcome{}, fmt.Errorf("list the pods of rook-clusterset: %w", err)
+	}
+	ready := slices.DeleteFunc(pods.Items, func(pod corev1.Pod) bool { return !isServing(pod) })
+	if len(ready) < 2 {
+		return outcome.Pass("not checked, because fewer than two rook-clusterset pods are ready"), nil
+	}
+	if slices.ContainsFunc(ready, func(pod corev1.Pod) bool { return pod.Spec.NodeName != ready[0].Spec.NodeName }) {
+		return outcome.Pass("the rook-clusterset pods run on different nodes"), nil
 	}
 	nodes := &corev1.NodeList{}
-	if err := e.Client.List(ctx, nodes, client.Limit(2)); err != nil {
+	if err := e.Client.List(ctx, nodes); err != nil {
 		return outcome.Outcome{}, fmt.Errorf("list the nodes: %w", err)
 	}
-	return nodesOutcome(e.ManagerNamespace, endpoints, len(nodes.Items) > 1), nil
+	return sharedNodeOutcome(ready[0], nodes.Items), nil
 }
 
-// nodesOutcome leaves it to checkEndpoints to report that too few pods are ready.
-func nodesOutcome(namespace string, all []discoveryv1.EndpointSlice, hasSeveralNodes bool) outcome.Outcome {
-	if !hasSeveralNodes {
-		return outcome.Pass("the cluster doesn't have a second node")
-	}
-	// A pod is an endpoint once for each IP family.
-	pods, nodes := map[string]bool{}, map[string]bool{}
-	var pod, node string
-	for _, endpoint := range readyEndpoints(all) {
-		if endpoint.TargetRef != nil && ptr.Deref(endpoint.NodeName, "") != "" {
-			pod, node = endpoint.TargetRef.Name, *endpoint.NodeName
-			pods[pod], nodes[node] = true, true
+func isServing(pod corev1.Pod) bool {
+	return pod.DeletionTimestamp == nil && slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
+	})
+}
+
+// sharedNodeOutcome only warns if moving the pod is possible, because a warning makes check fail.
+func sharedNodeOutcome(pod corev1.Pod, nodes []corev1.Node) outcome.Outcome {
+	for _, node := range nodes {
+		if node.Name != pod.Spec.NodeName && canRun(node, pod) {
+			return outcome.Warn(
+				advice.DeletePod(pod.Namespace, pod.Name).After("Let the scheduler move one of them"),
+				"all ready rook-clusterset pods run on node %s, although node %s could run one. If %[1]s fails, Rook "+
+					"can't create mons or OSDs", pod.Spec.NodeName, node.Name)
 		}
 	}
-	switch {
-	case len(pods) < 2:
-		return outcome.Pass("not checked, because fewer than two rook-clusterset pods are ready")
-	case len(nodes) == 1:
-		return outcome.Warn(
-			advice.DeletePod(namespace, pod).After("If another node can run them, let the scheduler move one"),
-			"all %d ready rook-clusterset pods run on node %s. If it fails, Rook can't create mons or OSDs",
-			len(pods), node)
-	}
-	return outcome.Pass("the rook-clusterset pods run on %d nodes", len(nodes))
+	return outcome.Pass("the rook-clusterset pods share node %s, because no other node can run them", pod.Spec.NodeName)
+}
+
+// canRun returns whether the labels and the taints of a node allow the pod. It doesn't look at free resources.
+func canRun(node corev1.Node, pod corev1.Pod) bool {
+	isSelected, _ := nodeaffinity.GetRequiredNodeAffinity(&pod).Match(&node)
+	_, isTainted := scheduling.FindMatchingUntoleratedTaint(logr.Discard(), node.Spec.Taints, pod.Spec.Tolerations,
+		func(taint *corev1.Taint) bool { return taint.Effect != corev1.TaintEffectPreferNoSchedule }, true)
+	return isSelected && !isTainted && !node.Spec.Unschedulable
 }

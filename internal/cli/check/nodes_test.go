@@ -1,62 +1,70 @@
 package check
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	discoveryv1 "k8s.io/api/discovery/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
-	"github.com/rook-clusterset/rook-clusterset/certs"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 )
 
-func TestCheckWarnsIfOneNodeHasAllPods(t *testing.T) {
+func TestCheckWarnsIfThePodsShareANodeWithoutNeed(t *testing.T) {
+	linux := map[string]string{corev1.LabelOSStable: "linux"}
+	newPod := func(name string) *corev1.Pod {
+		return &corev1.Pod{
+			ObjectMeta: metav1.ObjectMeta{
+				Namespace: "storage", Name: name, Labels: map[string]string{"app.kubernetes.io/name": v1alpha1.Name},
+			},
+			Spec: corev1.PodSpec{
+				NodeName: "n1", NodeSelector: linux,
+				Tolerations: []corev1.Toleration{{Key: "storage", Operator: corev1.TolerationOpExists}},
+			},
+			Status: corev1.PodStatus{
+				Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}},
+			},
+		}
+	}
+	// Without a change, the pods a and b run on n1, and n2 is free. A change gets b and n2.
+	type change = func(*corev1.Pod, *corev1.Node)
+	taint := func(key string, effect corev1.TaintEffect) change {
+		return func(_ *corev1.Pod, n *corev1.Node) { n.Spec.Taints = []corev1.Taint{{Key: key, Effect: effect}} }
+	}
+	const warning, noOther, tooFew = "run on node n1, although node n2 could", "no other node", "not checked"
 	for name, tc := range map[string]struct {
-		// pods has entries POD@NODE, with a question mark for a pod that isn't ready.
-		nodes, pods string
-		want        outcome.Verdict
-		found, do   string
+		change change
+		want   string
 	}{
-		"each pod has its own node": {nodes: "n1 n2", pods: "a@n1 b@n2", want: outcome.OK, found: "run on 2 nodes"},
-		"both pods share a node": {
-			nodes: "n1 n2 n3", pods: "a@n1 b@n1", want: outcome.Warning,
-			found: "all 2 ready rook-clusterset pods run on node n1", do: "`kubectl -n storage delete pod b`",
-		},
-		"the pod on the other node isn't ready": {
-			nodes: "n1 n2", pods: "a@n1 b@n1 c@n2?", want: outcome.Warning, found: "node n1", do: "delete pod b",
-		},
-		"two of three pods share a node": {nodes: "n1 n2", pods: "a@n1 b@n1 c@n2", want: outcome.OK},
-		"the cluster has one node":       {nodes: "n1", pods: "a@n1 b@n1", want: outcome.OK, found: "second node"},
-		"the only ready pod must stay":   {nodes: "n1 n2", pods: "a@n1 b@n1?", want: outcome.OK, found: "not checked"},
-		"the only pod has two addresses": {nodes: "n1 n2", pods: "a@n1 a@n1", want: outcome.OK, found: "not checked"},
-		"the endpoints name no node":     {nodes: "n1 n2", pods: "a@ b@", want: outcome.OK, found: "not checked"},
+		"another node is free":       {func(*corev1.Pod, *corev1.Node) {}, warning},
+		"its taint is tolerated":     {taint("storage", corev1.TaintEffectNoSchedule), warning},
+		"its taint is a preference":  {taint("spot", corev1.TaintEffectPreferNoSchedule), warning},
+		"it is the control plane":    {taint("control-plane", corev1.TaintEffectNoSchedule), noOther},
+		"it is cordoned":             {func(_ *corev1.Pod, n *corev1.Node) { n.Spec.Unschedulable = true }, noOther},
+		"it lacks the label":         {func(_ *corev1.Pod, n *corev1.Node) { n.Labels = nil }, noOther},
+		"each pod has its own node":  {func(p *corev1.Pod, _ *corev1.Node) { p.Spec.NodeName = "n2" }, "different"},
+		"the second pod isn't ready": {func(p *corev1.Pod, _ *corev1.Node) { p.Status.Conditions = nil }, tooFew},
+		"the second pod isn't ours":  {func(p *corev1.Pod, _ *corev1.Node) { p.Labels = nil }, tooFew},
+		"the second pod is ending": {func(p *corev1.Pod, _ *corev1.Node) {
+			p.DeletionTimestamp, p.Finalizers = new(metav1.Now()), []string{"example.com/hold"}
+		}, tooFew},
 	} {
 		t.Run(name, func(t *testing.T) {
-			slice := &discoveryv1.EndpointSlice{ObjectMeta: metav1.ObjectMeta{
-				Namespace: "storage", Name: "slice",
-				Labels: map[string]string{discoveryv1.LabelServiceName: certs.ServiceName},
-			}}
-			for entry := range strings.FieldsSeq(tc.pods) {
-				entry, isUnready := strings.CutSuffix(entry, "?")
-				pod, node, _ := strings.Cut(entry, "@")
-				slice.Endpoints = append(slice.Endpoints, discoveryv1.Endpoint{
-					Addresses: []string{"10.244.0.9"}, NodeName: &node, TargetRef: &corev1.ObjectReference{Name: pod},
-					Conditions: discoveryv1.EndpointConditions{Ready: new(!isUnready)},
-				})
-			}
-			cluster := fake.NewClientBuilder().WithObjects(slice)
-			for node := range strings.FieldsSeq(tc.nodes) {
-				cluster.WithObjects(&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: node}})
-			}
-			got, err := checkNodes(t.Context(), &Env{Client: cluster.Build(), ManagerNamespace: "storage"})
+			first := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "n1", Labels: linux}}
+			pod, node := newPod("b"), &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "n2", Labels: linux}}
+			tc.change(pod, node)
+			cluster := fake.NewClientBuilder().WithObjects(newPod("a"), pod, first, node).Build()
+			got, err := checkNodes(t.Context(), &Env{Client: cluster, ManagerNamespace: "storage"})
 			require.NoError(t, err)
-			require.Equal(t, tc.want, got.Verdict, got.Found)
-			require.Contains(t, got.Found, tc.found)
-			require.Contains(t, got.Do, tc.do)
+			require.Contains(t, got.Found, tc.want)
+			if tc.want == warning {
+				require.Equal(t, outcome.Warning, got.Verdict)
+				require.Contains(t, got.Do, "`kubectl -n storage delete pod a`")
+			} else {
+				require.Equal(t, outcome.OK, got.Verdict)
+			}
 		})
 	}
 }

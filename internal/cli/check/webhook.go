@@ -153,37 +153,24 @@ func checkKeepAddresses(ctx context.Context, e *Env) (outcome.Outcome, error) {
 }
 
 func checkEndpoints(ctx context.Context, e *Env) (outcome.Outcome, error) {
-	all, err := e.listEndpoints(ctx)
-	if err != nil {
-		return outcome.Outcome{}, err
-	}
-	return endpointsOutcome(e.ManagerNamespace, all), nil
-}
-
-func (e *Env) listEndpoints(ctx context.Context) ([]discoveryv1.EndpointSlice, error) {
 	found := &discoveryv1.EndpointSliceList{}
 	err := e.Client.List(ctx, found, client.InNamespace(e.ManagerNamespace),
 		client.MatchingLabels{discoveryv1.LabelServiceName: certs.ServiceName})
 	if err != nil {
-		return nil, fmt.Errorf("list the endpoints of Service %s: %w", certs.ServiceName, err)
+		return outcome.Outcome{}, fmt.Errorf("list the endpoints of Service %s: %w", certs.ServiceName, err)
 	}
-	return found.Items, nil
-}
-
-func readyEndpoints(all []discoveryv1.EndpointSlice) []discoveryv1.Endpoint {
-	var ready []discoveryv1.Endpoint
-	for _, s := range all {
-		for _, endpoint := range s.Endpoints {
-			if len(endpoint.Addresses) > 0 && ptr.Deref(endpoint.Conditions.Ready, true) {
-				ready = append(ready, endpoint)
-			}
-		}
-	}
-	return ready
+	return endpointsOutcome(e.ManagerNamespace, found.Items), nil
 }
 
 func endpointsOutcome(namespace string, all []discoveryv1.EndpointSlice) outcome.Outcome {
-	ready := len(readyEndpoints(all))
+	ready := 0
+	for _, s := range all {
+		for _, endpoint := range s.Endpoints {
+			if len(endpoint.Addresses) > 0 && ptr.Deref(endpoint.Conditions.Ready, true) {
+				ready++
+			}
+		}
+	}
 	switch ready {
 	case 0:
 		return outcome.Fail(seeLogs(namespace),
