@@ -71,12 +71,16 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// crash starts a node with a pod, prints the result, and waits.
+// crash starts a node with a pod and a worker, prints the result, and waits.
 func crash(dir string) {
 	ctx := context.Background()
 	programs, err := assets.Nodes(ctx)
+	var n *node.Node
 	if err == nil {
-		_, err = start(ctx, programs, dir)
+		n, err = start(ctx, programs, dir)
+	}
+	if err == nil {
+		_, err = n.AddWorker(ctx)
 	}
 	fmt.Println(err)
 	if err != nil {
@@ -214,7 +218,7 @@ func TestCleanUpAfterACrash(t *testing.T) {
 	left := strings.Join(node.Leftovers(dir, nodeName), "\n")
 	for _, kind := range []string{
 		"process", "/usr/local/bin/pause", "python3 -u", "containerd-shim", "mount", "network namespace", "cgroup",
-		"directory",
+		"directory", "network namespace " + nodeName + "-worker1",
 	} {
 		require.Contains(t, left, kind)
 	}

@@ -78,25 +78,28 @@ func (p *proof) migrateUnderPods(ctx context.Context, pt point) {
 	writers := &writingPods{cluster: p.east}
 	writers.add(ctx, pt, "from-the-start")
 	observer := c.observeMigration(pt)
-	// During the second move of a direction, the driver still has the old addresses of all mons.
-	addDuringMove := func(number int, name string) func() {
+	// Rook is paused until two mons have moved, so the driver has to work with a list of mons that is out of date.
+	addAfterMove := func(index int, name string) func() {
 		return func() {
-			observer.waitForMove(ctx, pt, func(move) bool { return len(observer.allMoves()) >= number })
+			observer.waitForMove(ctx, pt, func(move) bool {
+				moves := observer.allMoves()
+				return len(moves) > index && moves[index].hasEnded()
+			})
 			writers.add(ctx, pt, name)
-			moves := observer.allMoves()
-			require.False(pt, len(moves) > number && moves[number].hasEnded(), "the mount has waited for the last mon")
+			require.Contains(pt, c.kubectl(ctx, pt, "get", "configmap", "ceph-csi-config", "-o", "yaml"),
+				observer.allMoves()[index].from+":", "the mount has waited until the driver knew the new address")
 		}
 	}
 	clients := c.startClients(ctx, pt, d, 10*time.Second)
 	mdsPods := func() string { return c.kubectl(ctx, pt, "get", "pods", "-l", "app=rook-ceph-mds", "-o", "name") }
 	firstMDSPods := mdsPods()
 
-	c.migrateInPlace(ctx, pt, observer, addDuringMove(2, "during-the-migration"))
+	c.migrateInPlace(ctx, pt, observer, addAfterMove(0, "during-the-migration"))
 	writers.add(ctx, pt, "after-the-migration")
 	kernel.checkMons(ctx, pt, need(realceph.MonDump(ctx, c.withCurrentMons(ctx, pt).shell))(pt))
 	c.restartOperator(ctx, pt)
 
-	c.rollBack(ctx, pt, observer, before, addDuringMove(5, "during-the-rollback"))
+	c.rollBack(ctx, pt, observer, before, addAfterMove(3, "during-the-rollback"))
 	writers.add(ctx, pt, "after-the-rollback")
 	kernel.checkMons(ctx, pt, before)
 	c.restartOperator(ctx, pt)
