@@ -63,7 +63,7 @@ func TestPodsGetDifferentNodesEvenWithoutZones(t *testing.T) {
 		constraints[constraint.TopologyKey] = constraint
 	}
 	nodes, zones := constraints[corev1.LabelHostname], constraints[corev1.LabelTopologyZone]
-	require.Equal(t, corev1.DoNotSchedule, nodes.WhenUnsatisfiable, "a node without a zone ignores all soft constraints")
+	require.Equal(t, corev1.DoNotSchedule, nodes.WhenUnsatisfiable, "a node without a zone ignores soft constraints")
 	require.Equal(t, new(corev1.NodeInclusionPolicyHonor), nodes.NodeTaintsPolicy,
 		"the only worker beside a tainted control plane must get both pods")
 	require.Nil(t, nodes.MinDomains, "a cluster with one node must get both pods")

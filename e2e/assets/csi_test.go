@@ -34,8 +34,10 @@ func TestMissingInputOfTheCSIDriverIsNamed(t *testing.T) {
 		files map[string]string
 		want  string
 	}{
-		"only programs":        {files: map[string]string{"csi-resizer": program}},
-		"programs and images":  {files: map[string]string{"csi-resizer.tar": archiveOf(t, "example.com/csi-resizer:v1")}},
+		"only programs": {files: map[string]string{"csi-resizer": program}},
+		"programs and images": {
+			files: map[string]string{"csi-resizer.tar": archiveOf(t, "example.com/csi-resizer:v1")},
+		},
 		"a sidecar is missing": {want: "neither csi-resizer.tar nor the program csi-resizer"},
 		"a script":             {files: map[string]string{"csi-resizer": "#!/bin/sh"}, want: "isn't a program"},
 		"not an archive":       {files: map[string]string{"csi-resizer.tar": "text"}, want: "isn't the archive"},

@@ -37,8 +37,8 @@ type Guest struct {
 	shell *guestShell
 }
 
-// AddGuest adds a node that can mount Ceph's volumes, and waits until it is Ready. QEMU emulates its CPU, so the machine
-// needs neither KVM nor Ceph's kernel modules, but it must be amd64 and have the packages of `make e2e-rook`.
+// AddGuest adds a node that can mount Ceph's volumes, and waits until it is Ready. QEMU emulates its CPU, so the
+// machine needs neither KVM nor Ceph's kernel modules. It must be amd64, and have the packages of `make e2e-rook`.
 //
 // A guest needs half a core while it mounts a volume, so give a cluster at most one. The rules of AddWorker apply too.
 func (n *Node) AddGuest(ctx context.Context, o GuestOptions) (*Guest, error) {

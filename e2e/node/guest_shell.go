@@ -9,6 +9,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 
@@ -78,8 +79,12 @@ func (s *guestShell) readResult(ctx context.Context) (string, error) {
 	return out.String(), errors.Join(errors.New("the guest doesn't answer"), ctx.Err(), s.lines.Err())
 }
 
+// harmless matches the errors that the kubelet of a guest logs every 10 s, because it can't measure its disk.
+var harmless = regexp.MustCompile(`(?m)^.*cannot find filesystem info.*\n`)
+
 // lastWords returns an error with the end of the console's log, which has the messages of the kernel and the kubelet.
 func (s *guestShell) lastWords() error {
 	log, _ := os.ReadFile(s.console)
+	log = harmless.ReplaceAll(log, nil)
 	return fmt.Errorf("the console of the guest ends with:\n%s", log[max(0, len(log)-3000):])
 }

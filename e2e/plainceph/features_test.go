@@ -61,11 +61,16 @@ func (s shell) run(command string) []byte {
 	return out
 }
 
-// requests returns how many requests of clients the OSD has served.
+// requests returns how many requests of clients the OSD has received. Its counter "op" would leave out those for
+// objects that don't exist.
 func (s shell) requests() int {
-	var counters struct{ OSD struct{ Op int } }
+	var counters struct {
+		OSD struct {
+			Queued struct{ AvgCount int } `json:"op_before_queue_op_lat"`
+		}
+	}
 	require.NoError(s.b, json.Unmarshal(s.run("ceph tell osd.0 perf dump osd"), &counters))
-	return counters.OSD.Op
+	return counters.OSD.Queued.AvgCount
 }
 
 type snapshot struct {

@@ -18,7 +18,10 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/process"
 )
 
-const rbdDriver = "rook-ceph.rbd.csi.ceph.com"
+const (
+	rbdDriver        = "rook-ceph.rbd.csi.ceph.com"
+	controllerPlugin = "deployment/" + rbdDriver + "-ctrlplugin"
+)
 
 //go:embed testdata/pods-on-the-guest.yaml
 var podsOnTheGuest []byte
@@ -62,11 +65,11 @@ func (p *proof) startDriver(ctx context.Context, pt point, c *cluster) {
 		{"delete", "driver/rook-ceph.cephfs.csi.ceph.com"},
 		{"patch", "driver/" + rbdDriver, "--type=merge", "-p", fmt.Sprintf(driverPatch, node.GuestLabel, c.node.Name)},
 		{"patch", "deployment/ceph-csi-controller-manager", "-p", fmt.Sprintf(csiOperatorPatch, c.node.Name)},
-		{"wait", "--for=create", "deployment/" + rbdDriver + "-ctrlplugin", "--timeout=" + process.HangTimeout.String()},
+		{"wait", "--for=create", controllerPlugin, "--timeout=" + process.HangTimeout.String()},
 	} {
 		need(c.node.Kubectl(ctx, nil, append([]string{"-n", cephNamespace}, args...)...))(pt)
 	}
-	require.NoError(pt, c.waitForRollout(ctx, cephNamespace, "deployment/"+rbdDriver+"-ctrlplugin"))
+	require.NoError(pt, c.waitForRollout(ctx, cephNamespace, controllerPlugin))
 	pt.logf("%s: the controller plugin of the CSI driver runs", c.id)
 }
 

@@ -55,7 +55,7 @@ func TestOneRefusedVolumeChangesNoOther(t *testing.T) {
 			})},
 			protect, "rbd flatten pool/" + imageOf("b"),
 		},
-		"another PVC in the peer":   {[]step{func(w *world) { w.west.add(claimNamed("b")) }}, protect, "other data"},
+		"another PVC in the peer": {[]step{func(w *world) { w.west.add(claimNamed("b")) }}, protect, "other data"},
 		"another image in the peer": {
 			[]step{inModel(func(m *model) { m.west.create(imageOf("b"), 1) })}, protect, "other data",
 		},
