@@ -306,9 +306,13 @@ func (r Run) prepare(ctx context.Context, t *takeover) error {
 	notes := map[string]string{}
 	if !t.image.isPrimary() {
 		complete, _ := t.image.newestComplete()
-		notes[v1alpha1.ForcedFailoverAnnotation] = encode(forcedFailover{
+		record := forcedFailover{
 			At: time.Now().UTC().Truncate(time.Second), ImageID: t.image.ID, Snapshot: complete.ID, Data: t.data,
-		})
+		}
+		if last := t.image.lastCopy(); !last.isOwn() && last.Namespace.State == "demoted" {
+			record.PeerDemoted = parseTime(last.Timestamp)
+		}
+		notes[v1alpha1.ForcedFailoverAnnotation] = encode(record)
 	}
 	// A write that Kubernetes denies is no reason to leave the image behind.
 	t.volumeErr = r.writeVolume(ctx, t.replica, nil, notes)

@@ -13,8 +13,9 @@ import (
 // image is an RBD image, from the JSON of rbd info, rbd snap ls and rbd mirror image status (Ceph 18 and 20). The zero
 // value is an image that does not exist.
 type image struct {
-	// ID changes with a resync.
+	// ID and Created change with a resync. parseTime reads the latter.
 	ID        string   `json:"id"`
+	Created   string   `json:"create_timestamp"`
 	Size      int64    `json:"size"`
 	Features  []string `json:"features"`
 	Parent    *parent  `json:"parent"`

@@ -175,7 +175,7 @@ func (m *model) object(label string) object {
 
 func (s *modelSite) create(name string, objects int) *modelImage {
 	i := &modelImage{name: name, contents: map[uint64][]object{}, metadata: map[string]string{}}
-	i.ID = strconv.FormatUint(s.next(), 10)
+	i.ID, i.Created = strconv.FormatUint(s.next(), 10), time.Now().UTC().Format(time.ANSIC)
 	i.resize(objects)
 	s.images[name] = i
 	return i

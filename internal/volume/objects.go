@@ -303,7 +303,12 @@ func (r Run) copyLabels(ctx context.Context, p pair) error {
 
 // writeObjects gives the receiving cluster a PersistentVolume with the size of the source and the interval, and a PVC.
 func (r Run) writeObjects(ctx context.Context, p pair, every interval) error {
-	if err := r.writeVolume(ctx, p.to, p.from.pv.Spec.Capacity, every.annotation()); err != nil {
+	notes := every.annotation()
+	if !p.to.image.isPrimary() {
+		// A forced failover that was given up, or an earlier one, says nothing about the next promotion.
+		notes[v1alpha1.ForcedFailoverAnnotation] = ""
+	}
+	if err := r.writeVolume(ctx, p.to, p.from.pv.Spec.Capacity, notes); err != nil {
 		return err
 	}
 	return r.writeClaim(ctx, p.to)

@@ -65,6 +65,9 @@ type forcedFailover struct {
 	ImageID  string   `json:"imageID"`
 	Snapshot uint64   `json:"snapshot"`
 	Data     DataTime `json:"data"`
+	// PeerDemoted is when this cluster began to copy the demotion of the peer's image. It is zero if that image was
+	// still primary.
+	PeerDemoted time.Time `json:"peerDemoted,omitzero"`
 }
 
 // lastForcedFailover returns the record for the current image, or nil. A resync replaces the image.
@@ -75,6 +78,17 @@ func (c *replica) lastForcedFailover() *forcedFailover {
 		return nil
 	}
 	return &record
+}
+
+// hasOverruled returns whether a forced failover has promoted this image after the other one was demoted, and no resync
+// has replaced that one since. Ceph takes this for a planned failover, so it can let the other image follow and call
+// it a complete copy. But that image can have late writes, or data that never arrived here.
+func (c *replica) hasOverruled(other *replica) bool {
+	record := c.lastForcedFailover()
+	if record == nil || !c.image.isPrimary() || !other.image.exists() {
+		return false
+	}
+	return parseTime(other.image.Created).Before(record.PeerDemoted)
 }
 
 // discardedImage is the value of DiscardedImageAnnotation.

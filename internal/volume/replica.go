@@ -177,7 +177,9 @@ func (r Run) openPair(ctx context.Context, p pair) error {
 
 func (p pair) checkNotSplit() error {
 	arePrimaries := p.from.image.isPrimary() && p.to.image.isPrimary()
-	if arePrimaries || p.from.image.report.isSplit() || p.to.image.report.isSplit() {
+	isReported := p.from.image.report.isSplit() || p.to.image.report.isSplit()
+	isOverruled := p.from.hasOverruled(p.to) || p.to.hasOverruled(p.from)
+	if arePrimaries || isReported || isOverruled {
 		return refuse("both clusters have changed it (split-brain): discard one version with volume resync")
 	}
 	return nil

@@ -88,6 +88,9 @@ func (r Run) resync(ctx context.Context, pairs []pair, isPermanent bool) error {
 
 // hasDiverged returns whether the receiving image can have data that its primary never got.
 func (p pair) hasDiverged() bool {
+	if p.from.hasOverruled(p.to) {
+		return true
+	}
 	newest := p.to.image.newest()
 	isOriginal := func(s snapshot) bool { return s.ID == newest.Namespace.PrimaryID }
 	if slices.ContainsFunc(p.from.image.snapshots, isOriginal) {
