@@ -10,6 +10,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/client-go/util/exec"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/connect"
 )
 
@@ -242,7 +243,7 @@ func (r Run) promote(ctx context.Context, p pair) error {
 		if err := p.to.checkWritable(); err != nil {
 			return err
 		}
-	} else if err := r.change(p.to, "promote", p.to.mirror(ctx, "promote")); err != nil {
+	} else if err := r.promoteInOrder(ctx, p); err != nil {
 		return err
 	}
 	if r.DryRun {
@@ -250,6 +251,17 @@ func (r Run) promote(ctx context.Context, p pair) error {
 	}
 	r.say(p, "primary in %s", p.to.cluster.Name)
 	return errors.Join(r.ensureSchedule(ctx, p.to, every), p.to.checkStillClaimed(ctx))
+}
+
+// promoteInOrder first removes the records of forced failovers. The images agree now, and the record of one that was
+// given up would make this promotion look forced.
+func (r Run) promoteInOrder(ctx context.Context, p pair) error {
+	for _, c := range p.sides() {
+		if err := r.removeAnnotation(ctx, c, v1alpha1.ForcedFailoverAnnotation); err != nil {
+			return err
+		}
+	}
+	return r.change(p.to, "promote", p.to.mirror(ctx, "promote"))
 }
 
 // printPlaces says where each volume is after a failover that has not finished, also after Ctrl-C.

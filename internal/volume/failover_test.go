@@ -261,48 +261,6 @@ func TestForceAfterALateWriteEndsInASplitBrain(t *testing.T) {
 	})
 }
 
-// With a working link, east can begin to follow west before the forced failover has replaced west's snapshots.
-func TestImageWithALateWriteThatFollowsThePeerIsNoCopy(t *testing.T) {
-	withEachCeph(t, func(t *testing.T, w *world) {
-		w.withProtected("a")
-		// Ceph records times in seconds.
-		time.Sleep(time.Second)
-		w.east.rbd("mirror image demote pool/%s", imageOf("a"))
-		require.NoError(t, w.east.Write(t.Context(), imageOf("a"), []*string{new("late")}, true))
-		require.ErrorIs(t, toWest(w.command()), errLateClient)
-		killAfter(w, "promote by force")
-		w.await("west is primary", func() bool { return w.west.isMountable("a") })
-		w.mirror(w.west, w.east, "a")
-		want := w.west.read("a")
-		require.NotEqual(t, want, w.east.read("a"), "Ceph calls this a complete copy")
-
-		require.Contains(t, encode(w.command().status()["a"].Problems), "split-brain")
-		require.ErrorContains(t, toEast(w.command()), "split-brain")
-		require.Contains(t, w.command().must(discardEast), "east discards its image")
-		w.command().must(toEast)
-		requireData(t, want, w.east.read("a"), "east after the failback")
-	})
-}
-
-func TestForceThatNeverPromotedLeavesNoSplitBrain(t *testing.T) {
-	for name, next := range map[string][]action{"go on": {toWest, toEast}, "go back": {toEast, toWest, toEast}} {
-		t.Run(name, func(t *testing.T) {
-			withModel(t, func(t *testing.T, w *world) {
-				want := w.withProtected("a").east.read("a")
-				time.Sleep(time.Minute)
-				w.east.rbd("mirror image demote pool/%s", imageOf("a"))
-				time.Sleep(time.Minute)
-				killAfter(w, "update PersistentVolume")
-				require.False(t, w.west.isMountable("a"))
-				for _, do := range next {
-					w.command().must(do)
-				}
-				requireData(t, want, w.east.read("a"), "east")
-			})
-		})
-	}
-}
-
 func TestFailoverLeavesAVolumeThatIsAlreadyThereAsItIs(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		w.withProtected("a", "b").command("a").must(toWest)

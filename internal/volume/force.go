@@ -196,6 +196,10 @@ func (t *takeover) checkCopy() error {
 			"it by a new copy after its next demotion",
 			t.cluster.Name, v1alpha1.DiscardedImageAnnotation, t.pv.Name)
 	}
+	if t.peer != nil && t.peer.hasOverruled(t.replica) && !t.image.lastCopy().isOwn() {
+		return refuse("the image in %[1]s is a mix of its own version and that of %[2]s, which took the volume over by "+
+			"force. Replace it with volume resync --discard %[1]s", t.cluster.Name, t.peer.cluster.Name)
+	}
 	if _, isComplete := t.image.newestComplete(); !isComplete {
 		return refuse("%s has no complete copy, so it isn't promoted", t.cluster.Name)
 	}
@@ -311,6 +315,8 @@ func (r Run) prepare(ctx context.Context, t *takeover) error {
 		}
 		if last := t.image.lastCopy(); !last.isOwn() && last.Namespace.State == "demoted" {
 			record.PeerDemoted = parseTime(last.Timestamp)
+		} else if earlier := t.lastForcedFailover(); earlier != nil && last.isOwn() {
+			record.PeerDemoted = earlier.PeerDemoted
 		}
 		notes[v1alpha1.ForcedFailoverAnnotation] = encode(record)
 	}
@@ -465,7 +471,10 @@ func (r Run) finish(ctx context.Context, t *takeover) error {
 // that for a planned failover, and lets the other image follow. But nothing has checked that one for late writes.
 func (t *takeover) continuesDemotion() bool {
 	record := t.lastForcedFailover()
-	return record != nil && slices.ContainsFunc(t.image.snapshots, func(s snapshot) bool {
+	if record == nil || record.PeerDemoted.IsZero() {
+		return false
+	}
+	return slices.ContainsFunc(t.image.snapshots, func(s snapshot) bool {
 		return s.ID == record.Snapshot && s.isCompleteCopy() && s.Namespace.State == "demoted"
 	})
 }

@@ -273,6 +273,14 @@ func (r Run) writeVolume(ctx context.Context, c *replica, size corev1.ResourceLi
 	})
 }
 
+// removeAnnotation only writes the PersistentVolume if that has the annotation.
+func (r Run) removeAnnotation(ctx context.Context, c *replica, key string) error {
+	if !c.hasVolume() || c.pv.Annotations[key] == "" {
+		return nil
+	}
+	return r.writeVolume(ctx, c, nil, map[string]string{key: ""})
+}
+
 // writeClaim creates the PVC if it is missing.
 func (r Run) writeClaim(ctx context.Context, c *replica) error {
 	if c.hasClaim() {
@@ -303,12 +311,7 @@ func (r Run) copyLabels(ctx context.Context, p pair) error {
 
 // writeObjects gives the receiving cluster a PersistentVolume with the size of the source and the interval, and a PVC.
 func (r Run) writeObjects(ctx context.Context, p pair, every interval) error {
-	notes := every.annotation()
-	if !p.to.image.isPrimary() {
-		// A forced failover that was given up, or an earlier one, says nothing about the next promotion.
-		notes[v1alpha1.ForcedFailoverAnnotation] = ""
-	}
-	if err := r.writeVolume(ctx, p.to, p.from.pv.Spec.Capacity, notes); err != nil {
+	if err := r.writeVolume(ctx, p.to, p.from.pv.Spec.Capacity, every.annotation()); err != nil {
 		return err
 	}
 	return r.writeClaim(ctx, p.to)

@@ -66,7 +66,7 @@ type forcedFailover struct {
 	Snapshot uint64   `json:"snapshot"`
 	Data     DataTime `json:"data"`
 	// PeerDemoted is when this cluster began to copy the demotion of the peer's image. It is zero if that image was
-	// still primary.
+	// still primary, and after a resync has replaced it.
 	PeerDemoted time.Time `json:"peerDemoted,omitzero"`
 }
 
@@ -85,10 +85,15 @@ func (c *replica) lastForcedFailover() *forcedFailover {
 // it a complete copy. But that image can have late writes, or data that never arrived here.
 func (c *replica) hasOverruled(other *replica) bool {
 	record := c.lastForcedFailover()
-	if record == nil || !c.image.isPrimary() || !other.image.exists() {
+	if record == nil || !record.hasPromoted(c.image) || !other.image.exists() {
 		return false
 	}
 	return parseTime(other.image.Created).Before(record.PeerDemoted)
+}
+
+// hasPromoted returns false if the forced failover was given up after it had written the record.
+func (f forcedFailover) hasPromoted(i image) bool {
+	return slices.ContainsFunc(i.snapshots, func(s snapshot) bool { return s.isOwn() && s.ID > f.Snapshot })
 }
 
 // discardedImage is the value of DiscardedImageAnnotation.

@@ -33,12 +33,18 @@ func (r Run) resync(ctx context.Context, pairs []pair, isPermanent bool) error {
 	if err := all(pairs, func(p pair) error { return r.openPair(ctx, p) }); err != nil {
 		return err
 	}
+	isSplit := false
 	pairs = slices.DeleteFunc(pairs, func(p pair) bool {
 		if !p.from.image.isPrimary() {
 			r.say(p, "skipped: it is not primary in %s", kept)
+			isSplit = isSplit || p.checkNotSplit() != nil
 		}
 		return !p.from.image.isPrimary()
 	})
+	if len(pairs) == 0 && isSplit {
+		return refuse("these volumes are not primary in %s, so nothing is discarded. If you want to keep its versions, "+
+			"first promote them there with volume failover --force", kept)
+	}
 	if len(pairs) == 0 {
 		return refuse("these volumes are not primary in %s, so nothing is discarded: run volume status", kept)
 	}
@@ -79,11 +85,19 @@ func (r Run) resync(ctx context.Context, pairs []pair, isPermanent bool) error {
 			return p.notYet(ctx, "hasn't confirmed a complete copy")
 		}
 		r.say(p, "protected: %s has a complete copy", p.to.cluster.Name)
-		if p.to.pv.Annotations[v1alpha1.DiscardedImageAnnotation] == "" {
-			return nil
-		}
-		return r.writeVolume(ctx, p.to, nil, map[string]string{v1alpha1.DiscardedImageAnnotation: ""})
+		return errors.Join(r.removeAnnotation(ctx, p.to, v1alpha1.DiscardedImageAnnotation),
+			r.recordReplacement(ctx, p.from))
 	})
+}
+
+// recordReplacement ends hasOverruled, without relying on the clocks of both clusters.
+func (r Run) recordReplacement(ctx context.Context, kept *replica) error {
+	record := kept.lastForcedFailover()
+	if record == nil || record.PeerDemoted.IsZero() {
+		return nil
+	}
+	record.PeerDemoted = time.Time{}
+	return r.writeVolume(ctx, kept, nil, map[string]string{v1alpha1.ForcedFailoverAnnotation: encode(record)})
 }
 
 // hasDiverged returns whether the receiving image can have data that its primary never got.
