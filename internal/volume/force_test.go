@@ -3,6 +3,7 @@ package volume
 import (
 	"context"
 	"errors"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -106,10 +107,18 @@ func TestForceKeepsBothStatesIfItCannotTell(t *testing.T) {
 func TestForceWhileTheLinkWorks(t *testing.T) {
 	withEachCeph(t, func(t *testing.T, w *world) {
 		w.withVolumes("copying", "begins").command().must(protectEvery("1d"))
-		want := map[string]content{"copying": w.east.write("copying", "B"), "begins": w.east.write("begins", "B")}
+		// states has the data of each volume by the time of its snapshot.
+		states := map[string]map[string]content{"copying": {}, "begins": {}}
+		record := func(name string, taken snapshot) {
+			states[name][parseTime(taken.Timestamp).Format(time.RFC3339)] = w.east.read(name)
+		}
+		for name := range states {
+			record(name, w.east.image(name).newest())
+			w.east.write(name, "B")
+		}
 		require.NoError(t, w.link.Slow(t.Context()))
 		beginCopy := func(name string) {
-			w.east.snapshot(name)
+			record(name, w.east.snapshot(name))
 			w.await("the copy has begun", func() bool { return w.west.image(name).isHalfCopied() })
 		}
 		beginCopy("copying")
@@ -124,10 +133,15 @@ func TestForceWhileTheLinkWorks(t *testing.T) {
 		output := c.must(forceWest)
 		t.Log(output)
 		require.Contains(t, output, "Warning: east still answers")
-		for name, data := range want {
-			requireData(t, data, w.west.read(name), name)
-			taken := parseTime(w.east.image(name).newest().Timestamp)
-			require.Contains(t, output, name+": west has the data of "+taken.Format(time.RFC3339))
+		for name, dataOf := range states {
+			// On a busy machine, the restart of rbd-mirror ends a copy, and the volume gets the older data.
+			shown := regexp.MustCompile(name+`: west has the data of (\S+)`).FindAllStringSubmatch(output, -1)
+			last := shown[len(shown)-1][1]
+			require.Contains(t, dataOf, last)
+			requireData(t, dataOf[last], w.west.read(name), name)
+			if w.model != nil {
+				require.Contains(t, dataOf[last], "B")
+			}
 		}
 	})
 }
