@@ -78,11 +78,14 @@ var cutPoints = map[string]cutPoint{
 		require.Error(v.t, err)
 		require.True(v.t, v.west.image(v.name).newest().isOrphan())
 	}},
-	// The copy hasn't reached the only object that has changed.
-	"nothing-written": {history: []string{"A", "B"}, begin: takeSnapshot, prepare: func(v *victim) {
-		changes := append(make([]*string, objectCount-1), new("lost"))
-		require.NoError(v.t, v.east.Write(v.t.Context(), imageOf(v.name), changes, false))
-	}},
+	// The copy hasn't reached the only object that has changed. With fast-diff, it would go there directly.
+	"nothing-written": {
+		flags: onlyLayering, history: []string{"A", "B"}, begin: takeSnapshot,
+		prepare: func(v *victim) {
+			changes := append(make([]*string, objectCount-1), new("lost"))
+			require.NoError(v.t, v.east.Write(v.t.Context(), imageOf(v.name), changes, false))
+		},
+	},
 	"grown": {history: []string{"A", "B"}, begin: takeSnapshot, prepare: func(v *victim) {
 		v.east.rbd("resize pool/%s --size=%dK", imageOf(v.name), 2*objectCount*objectSize>>10)
 		writeLost(v)
