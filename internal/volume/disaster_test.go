@@ -152,7 +152,7 @@ func strike(w *world, victims []*victim) {
 	}
 }
 
-// checkOutput requires the time of the data. An upper bound is only accepted if rbd-mirror has restarted.
+// checkOutput requires the time of the data. An upper bound is only accepted if rbd-mirror can't report it.
 func (v *victim) checkOutput(output string, mayBeUpperBound bool) {
 	shown := regexp.MustCompile(`(?m)^`+v.name+`: west has the data of (some time before )?(\S+)$`).
 		FindAllStringSubmatch(output, -1)
@@ -227,7 +227,8 @@ func testDisaster(t *testing.T, w *world) {
 			continue
 		}
 		require.True(t, v.checkMountable(), v.name)
-		v.checkOutput(c.output(), v.getsOlder)
+		// rbd-mirror stops reporting the time once it has noticed an attempt to promote.
+		v.checkOutput(c.output(), v.getsOlder || v.afterCut != nil)
 		if v.getsOlder {
 			require.Contains(t, c.output(), v.name+": warning")
 		}
