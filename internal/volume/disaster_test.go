@@ -130,8 +130,9 @@ func (v *victim) live() {
 			v.mirror(v.east, v.west, v.name)
 		}
 		v.wantTime = parseTime(v.east.image(v.name).newest().Timestamp)
+		// This tells a fault of rbd-mirror from one of the forced failover.
+		requireData(v.t, v.want, v.west.read(v.name), "Ceph's copy "+label+" of "+v.name)
 	}
-	v.prepare(v)
 }
 
 // strike cuts the link when all copies are under way, and have been for long enough to change the images.
@@ -207,6 +208,9 @@ func testDisaster(t *testing.T, w *world) {
 	}
 	victims = slices.Concat(whole, killed)
 	together(t, victims, (*victim).live)
+	// A preparation can restart rbd-mirror, which would damage the copies that are under way. See
+	// findings/rbd-mirror-skips-an-object-when-it-resumes.sh.
+	together(t, victims, func(v *victim) { v.prepare(v) })
 	strike(w, victims)
 
 	c := w.command()

@@ -242,7 +242,13 @@ func requireData(t *testing.T, want, got content, about string) {
 		}
 		return counts
 	}
-	require.Equal(t, count(want), count(got), about)
+	var different []int
+	for number := range min(len(want), len(got)) {
+		if want[number] != got[number] {
+			different = append(different, number)
+		}
+	}
+	require.Equal(t, count(want), count(got), "%s: the objects %v differ", about, different)
 	require.Equal(t, want, got, about)
 }
 
