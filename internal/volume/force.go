@@ -197,8 +197,8 @@ func (t *takeover) checkCopy() error {
 			t.cluster.Name, v1alpha1.DiscardedImageAnnotation, t.pv.Name)
 	}
 	if t.peer != nil && t.peer.hasOverruled(t.replica) && !t.image.lastCopy().isOwn() {
-		return refuse("the image in %[1]s is a mix of its own version and that of %[2]s, which took the volume over by "+
-			"force. Replace it with volume resync --discard %[1]s", t.cluster.Name, t.peer.cluster.Name)
+		return refuse("the image in %[1]s is a mix of its own version and that of %[2]s, which took the volume over "+
+			"by force. Replace it with volume resync --discard %[1]s", t.cluster.Name, t.peer.cluster.Name)
 	}
 	if _, isComplete := t.image.newestComplete(); !isComplete {
 		return refuse("%s has no complete copy, so it isn't promoted", t.cluster.Name)

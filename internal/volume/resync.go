@@ -42,8 +42,8 @@ func (r Run) resync(ctx context.Context, pairs []pair, isPermanent bool) error {
 		return !p.from.image.isPrimary()
 	})
 	if len(pairs) == 0 && isSplit {
-		return refuse("these volumes are not primary in %s, so nothing is discarded. If you want to keep its versions, "+
-			"first promote them there with volume failover --force", kept)
+		return refuse("these volumes are not primary in %s, so nothing is discarded. If you want to keep its "+
+			"versions, first promote them there with volume failover --force", kept)
 	}
 	if len(pairs) == 0 {
 		return refuse("these volumes are not primary in %s, so nothing is discarded: run volume status", kept)
