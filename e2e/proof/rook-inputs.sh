@@ -34,6 +34,6 @@ else
 fi
 
 # Without PARTS, all parts run.
-if [[ ,${PARTS:-tutorial}, =~ ,(tutorial|peers|migration), ]]; then
+if [[ ,${PARTS:-tutorial}, =~ ,(tutorial|peers|host-network|migration), ]]; then
 	"$(dirname "${BASH_SOURCE[0]}")/../assets/csi.sh" --check "$CSI" "$ROOK_EXAMPLES"
 fi

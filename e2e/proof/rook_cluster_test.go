@@ -75,11 +75,16 @@ spec:
 func (c *cephCluster) create(ctx context.Context, pt point, fields ...string) {
 	manifest := c.oneNodePatch(ctx, pt)
 	for _, field := range append(fields, "mon: {count: 3}") {
-		manifest = need(c.node.Kubectl(ctx, []byte(manifest),
-			"patch", "--local", "-f", "-", "-o", "yaml", "--type=merge", "-p", "spec: {"+field+"}"))(pt)
+		manifest = c.withSpec(ctx, pt, manifest, "{"+field+"}")
 	}
 	c.apply(ctx, pt, manifest)
 	c.waitForCreation(ctx, pt)
+}
+
+// withSpec merges fields into the spec of a manifest.
+func (c *cephCluster) withSpec(ctx context.Context, pt point, manifest, spec string) string {
+	return need(c.node.Kubectl(ctx, []byte(manifest),
+		"patch", "--local", "-f", "-", "-o", "yaml", "--type=merge", "-p", "spec: "+spec))(pt)
 }
 
 // waitForCreation waits for Rook's first reconcile and its toolbox, and gives the shell access to Ceph.

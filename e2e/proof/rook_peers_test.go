@@ -106,7 +106,7 @@ func (p *proof) replaceEast(ctx context.Context, pt point) {
 	p.installRook(ctx, pt, p.east)
 	t.runPages("install-routed", onlyIn(p.east), edit{`kubectl --context west .*`, ""})
 	p.eastCeph = newRookCluster(ctx, pt, p.east, 3)
-	createFromPage(t, p.eastCeph)
+	createFromPage(t, "{}", p.eastCeph)
 	t.runPages("storage-class")
 	t.runPages("connect-new-east")
 	p.eastCeph.waitForCreation(ctx, pt)

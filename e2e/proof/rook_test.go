@@ -38,11 +38,11 @@ func TestRook(t *testing.T) {
 	parts := map[string]func(*proof) []step{
 		"mcs": (*proof).mcsSteps, "tutorial": (*proof).tutorialSteps, "peers": (*proof).peersSteps,
 		"migration": (*proof).migrationSteps, "volumes": (*proof).volumesSteps, "consumer": (*proof).consumerSteps,
-		"osds": (*proof).osdSteps, "by-hand": (*proof).byHandSteps,
+		"osds": (*proof).osdSteps, "by-hand": (*proof).byHandSteps, "host-network": (*proof).hostNetworkSteps,
 	}
-	all := []string{"mcs", "tutorial", "peers", "migration", "osds", "by-hand", "volumes", "consumer"}
+	all := []string{"mcs", "tutorial", "peers", "host-network", "migration", "osds", "by-hand", "volumes", "consumer"}
 	// rook-inputs.sh has the same list.
-	withDriver := []string{"tutorial", "peers", "migration"}
+	withDriver := []string{"tutorial", "peers", "host-network", "migration"}
 	selected := all
 	if names := os.Getenv(partsVariable); names != "" {
 		selected = strings.Split(names, ",")

@@ -50,7 +50,7 @@ func (p *proof) connectTutorial(ctx context.Context, pt point) {
 	t := p.terminal(ctx, pt)
 	p.eastCeph = newRookCluster(ctx, pt, p.east, 3)
 	p.westCeph = newRookCluster(ctx, pt, p.west, 3)
-	createFromPage(t, p.eastCeph, p.westCeph)
+	createFromPage(t, "{}", p.eastCeph, p.westCeph)
 	// A user pastes the next block at once, so the test waits for nothing in between.
 	out := t.runPages("connect") + t.runPages("global-ips")
 	for i, c := range []*cephCluster{p.eastCeph, p.westCeph} {
@@ -68,12 +68,12 @@ func (p *proof) addGuestsWithDriver(ctx context.Context, pt point) {
 	}
 }
 
-// createFromPage runs step 5 of the tutorial in the clusters.
-func createFromPage(t terminal, all ...*cephCluster) {
+// createFromPage runs step 5 of the tutorial in the clusters. spec has further fields for the CephCluster.
+func createFromPage(t terminal, spec string, all ...*cephCluster) {
 	var clusters []*cluster
 	for _, c := range all {
 		t.write(c.id+"/kustomization.yaml", oneNodeKustomization)
-		t.write(c.id+"/cluster.yaml", c.oneNodePatch(t.ctx, t.pt))
+		t.write(c.id+"/cluster.yaml", c.withSpec(t.ctx, t.pt, c.oneNodePatch(t.ctx, t.pt), spec))
 		clusters = append(clusters, c.cluster)
 	}
 	// Without this edit, Rook would take every empty disk of the machine.
