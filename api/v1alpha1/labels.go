@@ -61,9 +61,13 @@ const (
 	// SnapshotIntervalAnnotation marks a PersistentVolume as protected. Its value is the time between two mirror
 	// snapshots, which the image keeps when it becomes primary in the other cluster.
 	SnapshotIntervalAnnotation = "rook-clusterset.io/snapshot-interval"
-	// ClaimAnnotation on a protected PersistentVolume has the namespace, the name and the labels of its PVC as JSON,
-	// so that a failover can find the volume and create the PVC again.
+	// ClaimAnnotation on a protected PersistentVolume has the metadata and the spec of its PVC as JSON, so that a
+	// failover can find the volume and create the PVC again.
 	ClaimAnnotation = "rook-clusterset.io/pvc"
+	// ReclaimPolicyAnnotation on a protected PersistentVolume has the reclaim policy that Retain has replaced.
+	ReclaimPolicyAnnotation = "rook-clusterset.io/reclaim-policy"
+	// RetryDetachAnnotation on a VolumeAttachment has the time at which a volume command made the attacher try again.
+	RetryDetachAnnotation = "rook-clusterset.io/retry-detach"
 	// ForcedFailoverAnnotation on a PersistentVolume records, as JSON, when a forced failover promoted its image and
 	// which data the image had.
 	ForcedFailoverAnnotation = "rook-clusterset.io/forced-failover"

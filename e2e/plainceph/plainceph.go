@@ -9,6 +9,7 @@ import (
 	_ "embed"
 	"errors"
 	"fmt"
+	"io"
 	"os/exec"
 	"path/filepath"
 	"strconv"
@@ -133,29 +134,47 @@ func (p *Pair) Repair(ctx context.Context) error {
 	return p.onBothEnds(ctx, "iptables -w -F INPUT && tc qdisc replace dev link0 root pfifo")
 }
 
-// Run runs a program as Ceph's admin and returns its standard output, like kubectl exec in Rook's toolbox. As there,
-// the program goes on if the context ends, and a failure is a CodeExitError.
-func (s *Site) Run(ctx context.Context, stdin []byte, command ...string) ([]byte, error) {
+// Stream runs a program as Ceph's admin, like kubectl exec in Rook's toolbox. As there, the program goes on if the
+// context ends, and a failure is a CodeExitError.
+func (s *Site) Stream(ctx context.Context, stdin io.Reader, stdout io.Writer, command ...string) error {
 	if err := ctx.Err(); err != nil {
-		return nil, err
+		return err
 	}
 	cmd := exec.CommandContext(context.WithoutCancel(ctx), "nsenter", append([]string{
 		"--target", s.pid(), "--net", "--mount", "--pid", "--root", "--wd", "env", "-i", "PATH=/usr/sbin:/usr/bin",
 	}, command...)...)
-	var stdout, stderr bytes.Buffer
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = bytes.NewReader(stdin), &stdout, &stderr
+	var stderr bytes.Buffer
+	cmd.Stdout, cmd.Stderr = stdout, &stderr
+	// With cmd.Stdin, Run would wait for the end of the input after the program has ended.
+	input, err := cmd.StdinPipe()
+	if err != nil {
+		return fmt.Errorf("run %s: %w", command[0], err)
+	}
+	go func() {
+		_, _ = io.Copy(input, stdin)
+		_ = input.Close()
+	}()
 	done := make(chan error, 1)
 	go func() { done <- cmd.Run() }()
 	select {
 	case <-ctx.Done():
-		return nil, ctx.Err()
+		return ctx.Err()
 	case err := <-done:
 		if err == nil {
-			return stdout.Bytes(), nil
+			return nil
 		}
 		err = fmt.Errorf("run %.200s: %w: %s", strings.Join(command, " "), err, bytes.TrimSpace(stderr.Bytes()))
-		return nil, utilexec.CodeExitError{Err: err, Code: cmd.ProcessState.ExitCode()}
+		return utilexec.CodeExitError{Err: err, Code: cmd.ProcessState.ExitCode()}
 	}
+}
+
+// Run is Stream, and returns the standard output.
+func (s *Site) Run(ctx context.Context, stdin []byte, command ...string) ([]byte, error) {
+	var stdout bytes.Buffer
+	if err := s.Stream(ctx, bytes.NewReader(stdin), &stdout, command...); err != nil {
+		return nil, err
+	}
+	return stdout.Bytes(), nil
 }
 
 // RestartMirror kills rbd-mirror, which then starts again.

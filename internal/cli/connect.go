@@ -104,7 +104,8 @@ func (o connectOptions) open(ctx context.Context, name, peer, namespace string) 
 		return site{}, fmt.Errorf("%s: %w", name, err)
 	}
 	s.flags = o.flagsFor(name, peer)
-	s.Exec = peering.NewExec(c.config, c.clients.CoreV1())
+	stream := peering.NewStream(c.config, c.clients.CoreV1())
+	s.Exec, s.RBD = stream.Exec, peering.NewRBD(stream, c.clients.CoreV1(), c.namespace)
 	s.Toolbox = peering.NewToolbox(s.Exec, c.clients.CoreV1(), c.namespace)
 	return s, nil
 }

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sync"
+	"time"
 
 	"github.com/spf13/cobra"
 	"k8s.io/client-go/kubernetes"
@@ -15,6 +17,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	peering "github.com/rook-clusterset/rook-clusterset/internal/connect"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 // twoContexts has the flag of a command whose arguments begin with contexts.
@@ -56,9 +59,9 @@ func (o twoContexts) flagsFor(name, peer string) advice.Connection {
 	return advice.Connection{Flags: flags(name), PeerFlags: flags(peer)}
 }
 
-// plainClients returns a client for a context, and the toolbox in each of its namespaces. It sends no request, and
-// needs nothing of rook-clusterset in the cluster.
-func (o twoContexts) plainClients(name string) (client.Client, func(namespace string) peering.Toolbox, error) {
+// plainClients returns a client for a context, and the way to the Ceph cluster in each of its namespaces. It sends no
+// request, and needs nothing of rook-clusterset in the cluster. timeout limits each request to the API server.
+func (o twoContexts) plainClients(name string, timeout time.Duration) (client.Client, func(string) rbd.Caller, error) {
 	config, err := o.cluster(name, "").config.ClientConfig()
 	if err != nil {
 		return nil, nil, fmt.Errorf("read the context %s: %w", name, err)
@@ -70,12 +73,19 @@ func (o twoContexts) plainClients(name string) (client.Client, func(namespace st
 	}
 	// The discovery of kinds ignores the context of a request.
 	limited := rest.CopyConfig(config)
-	limited.Timeout = requestTimeout
+	limited.Timeout = timeout
 	objects, err := client.New(limited, client.Options{Scheme: kube.Scheme()})
 	if err != nil {
 		return nil, nil, fmt.Errorf("create the client for %s: %w", name, err)
 	}
-	exec := peering.NewExec(config, clients.CoreV1())
-	return objects,
-		func(namespace string) peering.Toolbox { return peering.NewToolbox(exec, clients.CoreV1(), namespace) }, nil
+	stream, callers := peering.NewStream(config, clients.CoreV1()), map[string]rbd.Caller{}
+	var mu sync.Mutex
+	return objects, func(namespace string) rbd.Caller {
+		mu.Lock()
+		defer mu.Unlock()
+		if callers[namespace] == nil {
+			callers[namespace] = peering.NewRBD(stream, clients.CoreV1(), namespace)
+		}
+		return callers[namespace]
+	}, nil
 }

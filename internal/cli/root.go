@@ -12,6 +12,7 @@ import (
 
 	"github.com/go-logr/logr"
 	"github.com/spf13/cobra"
+	"k8s.io/klog/v2"
 	ctrl "sigs.k8s.io/controller-runtime"
 )
 
@@ -61,6 +62,8 @@ func Root(version, program string) *cobra.Command {
 			// and the manager sets its own.
 			if cmd.Name() != "manager" {
 				ctrl.SetLogger(logr.Discard())
+				// client-go logs broken connections, which the commands report as errors themselves.
+				klog.SetLogger(logr.Discard())
 				cmd.SetOut(about(cmd.OutOrStdout(), connectionFlags(cmd)))
 				cmd.SetErr(about(cmd.ErrOrStderr(), connectionFlags(cmd)))
 			}

@@ -3,6 +3,7 @@ package cli
 import (
 	"bufio"
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -16,6 +17,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
+	peering "github.com/rook-clusterset/rook-clusterset/internal/connect"
 	"github.com/rook-clusterset/rook-clusterset/internal/volume"
 )
 
@@ -23,10 +25,11 @@ import (
 type volumeOptions struct {
 	twoContexts
 
-	namespace, selector string
-	all, allNamespaces  bool
-	dryRun, yes         bool
-	timeout             time.Duration
+	namespace, selector     string
+	all, allNamespaces      bool
+	dryRun, yes             bool
+	verbose                 bool
+	timeout, requestTimeout time.Duration
 }
 
 func volumeCommand() *cobra.Command {
@@ -36,12 +39,12 @@ func volumeCommand() *cobra.Command {
 		Long: "These commands take the contexts of two clusters whose pools are connected. Select PVCs by name, by " +
 			"label, with --all for a namespace, or with -A for the whole cluster. The commands use your rights and " +
 			"Rook's toolbox, and you can repeat each after an interruption. Only one of them can change a volume at " +
-			"a time. They never stop or start an application, and never delete a PVC.\n" +
+			"a time. They never stop or start an application, and only unprotect deletes a PVC.\n" +
 			"The exit code is 1 if the state of a volume does not allow the command, and 2 after another error.",
 		Args: noArguments,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	cmd.AddCommand(protectCommand(), volumeStatusCommand(), failoverCommand(), resyncCommand())
+	cmd.AddCommand(protectCommand(), volumeStatusCommand(), failoverCommand(), resyncCommand(), unprotectCommand())
 	return cmd
 }
 
@@ -53,30 +56,33 @@ func protectCommand() *cobra.Command {
 		Short: "Mirror volumes, and create their PVCs in the peer",
 		Long: "protect enables snapshot mirroring for the image of each PVC, schedules its snapshots, and " +
 			"waits until a new snapshot has arrived. It then creates the PersistentVolume and the PVC in the " +
-			"peer. Both PersistentVolumes get the reclaim policy Retain. Run it again after a resize.",
+			"peer, so that the application's manifests bind the copy there. Both PersistentVolumes get the reclaim " +
+			"policy Retain.",
 		Example: "  " + called + " volume protect east west -n shop data",
 	}
 	cmd.Flags().StringVar(&protect.Interval, "interval", "",
 		"time between two snapshots; by default the one that already applies, or "+volume.DefaultInterval)
 	cmd.Flags().StringVar(&protect.StorageClass, "storage-class", "",
-		"StorageClass of the peer that names its driver and its Secret, if several have the pool")
-	return o.changes(cmd, func(r volume.Run, contexts []string) error {
+		"StorageClass of the peer that names its driver and its Secrets, if several have the pool")
+	cmd.Flags().BoolVar(&protect.OnlyNew, "only-new", false,
+		"leave protected volumes alone, and go on after a refusal; meant for a run on a schedule")
+	return o.changes(cmd, func(ctx context.Context, r volume.Run, contexts []string) error {
 		if protect.Interval != "" && !volume.IsInterval(protect.Interval) {
 			return fmt.Errorf("--interval is %q: give minutes, hours or days, such as 5m, 2h or 1d", protect.Interval)
 		}
-		return r.Protect(cmd.Context(), o.open(contexts[0]), o.open(contexts[1]), protect)
+		return r.Protect(ctx, o.open(contexts[0]), o.open(contexts[1]), protect)
 	})
 }
 
 func failoverCommand() *cobra.Command {
 	var o volumeOptions
-	var force bool
+	var force, skipComparison bool
 	cmd := &cobra.Command{
 		Use:   "failover FROM TO [PVC...]",
 		Short: "Make volumes writable in the other cluster",
 		Long: "failover checks that no pod, node or client uses the volumes, and that their mirrors work. It then " +
-			"demotes them, waits until the last snapshot has arrived, and promotes them. No data is lost. To go " +
-			"back, swap the contexts.\n" +
+			"compares the data of both clusters, sends what a copy lacks, demotes the volumes, and promotes them in " +
+			"the second cluster. No data is lost. To go back, swap the contexts.\n" +
 			"After a disaster, add --force. The command then only needs the second cluster. It shows the time of " +
 			"the newest complete copy of each volume, and asks for confirmation. All later writes are lost.",
 		Example: "  " + called + " volume failover east west -n shop --all\n" +
@@ -84,13 +90,16 @@ func failoverCommand() *cobra.Command {
 			"  " + called + " volume failover east west -A --force",
 	}
 	cmd.Flags().BoolVar(&force, "force", false, "promote the copies without the first cluster")
+	cmd.Flags().BoolVar(&skipComparison, "skip-comparison", false,
+		"don't read all data first; this is faster for large volumes, but trusts Ceph that the copies are complete")
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "do not ask")
-	return o.changes(cmd, func(r volume.Run, contexts []string) error {
+	return o.changes(cmd, func(ctx context.Context, r volume.Run, contexts []string) error {
 		from, to := o.open(contexts[0]), o.open(contexts[1])
+		r.SkipComparison = skipComparison
 		if force {
-			return r.ForceFailover(cmd.Context(), from, to)
+			return r.ForceFailover(ctx, from, to)
 		}
-		return r.Failover(cmd.Context(), from, to)
+		return r.Failover(ctx, from, to)
 	})
 }
 
@@ -110,12 +119,28 @@ func resyncCommand() *cobra.Command {
 	cmd.Flags().StringVar(&discard, "discard", "", "context whose images are discarded")
 	cmd.Flags().BoolVar(&isPermanent, "permanently", false, "also discard images that Ceph won't keep in the trash")
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "do not ask")
-	return o.changes(cmd, func(r volume.Run, contexts []string) error {
+	return o.changes(cmd, func(ctx context.Context, r volume.Run, contexts []string) error {
 		i := slices.Index(contexts, discard)
 		if i < 0 {
 			return fmt.Errorf("give --discard %s or --discard %s", contexts[0], contexts[1])
 		}
-		return r.Resync(cmd.Context(), o.open(contexts[1-i]), o.open(discard), isPermanent)
+		return r.Resync(ctx, o.open(contexts[1-i]), o.open(discard), isPermanent)
+	})
+}
+
+func unprotectCommand() *cobra.Command {
+	var o volumeOptions
+	cmd := &cobra.Command{
+		Use:   "unprotect CONTEXT1 CONTEXT2 [PVC...]",
+		Short: "Stop mirroring volumes, and remove their copies",
+		Long: "unprotect keeps each volume in the cluster where it is primary. After you have confirmed, it deletes " +
+			"the PVC and the PersistentVolume in the other cluster, and Ceph moves the copy to the trash. The " +
+			"remaining PersistentVolume gets its original reclaim policy back if it is bound to its PVC.",
+		Example: "  " + called + " volume unprotect east west -n shop data",
+	}
+	cmd.Flags().BoolVar(&o.yes, "yes", false, "do not ask")
+	return o.changes(cmd, func(ctx context.Context, r volume.Run, contexts []string) error {
+		return r.Unprotect(ctx, o.open(contexts[0]), o.open(contexts[1]))
 	})
 }
 
@@ -126,12 +151,17 @@ func (o *volumeOptions) addSelection(cmd *cobra.Command) {
 	f.StringVarP(&o.selector, "selector", "l", "", "select the PVCs by their labels")
 	f.BoolVar(&o.all, "all", false, "select all PVCs of the namespace")
 	f.BoolVarP(&o.allNamespaces, "all-namespaces", "A", false, "select the PVCs of all namespaces")
+	f.DurationVar(&o.requestTimeout, "request-timeout", time.Minute,
+		"how long to wait for a single answer of an API server or of Ceph")
 }
 
 // selection returns the PVCs that follow the two contexts in the arguments, or that the flags select.
 func (o *volumeOptions) selection(args []string) (s volume.Selection, err error) {
 	if !areTwoContexts(args[:min(len(args), 2)]) {
 		return s, errContexts
+	}
+	if o.requestTimeout <= 0 {
+		return s, fmt.Errorf("--request-timeout is %s: give a positive duration, such as 2m", o.requestTimeout)
 	}
 	s.Names = args[2:]
 	selectsAll := o.all || o.allNamespaces && o.selector == ""
@@ -162,19 +192,22 @@ func (o *volumeOptions) selection(args []string) (s volume.Selection, err error)
 }
 
 // changes completes a command that changes volumes.
-func (o *volumeOptions) changes(cmd *cobra.Command, do func(r volume.Run, contexts []string) error) *cobra.Command {
+func (o *volumeOptions) changes(
+	cmd *cobra.Command, do func(ctx context.Context, r volume.Run, contexts []string) error,
+) *cobra.Command {
 	o.addSelection(cmd)
 	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "only check the volumes, and print what would change")
 	cmd.Flags().DurationVar(&o.timeout, "timeout", time.Hour, "how long to wait for each step")
+	cmd.Flags().BoolVar(&o.verbose, "verbose", false, "show the progress of each volume, even if there are many")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		selection, err := o.selection(args)
 		if err != nil {
 			return err
 		}
 		var printing sync.Mutex
-		err = do(volume.Run{
+		err = do(peering.WithTimeout(cmd.Context(), o.requestTimeout), volume.Run{
 			Selection: selection, DryRun: o.dryRun, Timeout: o.timeout, Interval: 2 * time.Second,
-			Holder:  holder(cmd, args[:2]),
+			Verbose: o.verbose, Holder: holder(cmd, args[:2]),
 			Confirm: func(question string) error { return o.confirm(cmd, question) },
 			Print: func(line string) {
 				printing.Lock()
@@ -238,6 +271,6 @@ func (o *volumeOptions) confirm(cmd *cobra.Command, question string) error {
 // open returns a cluster that counts as down if the kubeconfig lacks its context.
 func (o *volumeOptions) open(name string) (c volume.Cluster) {
 	c.Name = name
-	c.Client, c.Toolbox, c.Err = o.plainClients(name)
+	c.Client, c.RBD, c.Err = o.plainClients(name, o.requestTimeout)
 	return c
 }

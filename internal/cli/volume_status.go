@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/util/duration"
 
+	peering "github.com/rook-clusterset/rook-clusterset/internal/connect"
 	"github.com/rook-clusterset/rook-clusterset/internal/volume"
 )
 
@@ -49,7 +50,8 @@ func volumeStatusCommand() *cobra.Command {
 		if !hasOneContext {
 			second = o.open(args[1])
 		}
-		states, err := r.Status(cmd.Context(), o.open(args[0]), second, maxAge)
+		ctx := peering.WithTimeout(cmd.Context(), o.requestTimeout)
+		states, err := r.Status(ctx, o.open(args[0]), second, maxAge)
 		if err != nil {
 			// Exit code 1 is for volumes that were found.
 			return summarize(cmd, errors.New(err.Error()))

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"testing"
 
@@ -75,6 +76,6 @@ func (failingCommand) StreamWithContext(_ context.Context, streams remotecommand
 }
 
 func TestTheErrorOfACommandHasNoKey(t *testing.T) {
-	_, err := stream(t.Context(), failingCommand{}, nil)
+	err := stream(t.Context(), failingCommand{}, nil, io.Discard)
 	require.EqualError(t, err, "exit code 22: Error EINVAL: bad value KEY")
 }

@@ -42,7 +42,7 @@ func (e LastCopiesError) Error() string {
 		e.pool, e.site, reason.Foreign(strings.Join(e.Names, ", ")), cause)
 }
 
-func (s Site) rbdPool(name string) rbd.Pool { return rbd.Pool{Name: name, Toolbox: s.Toolbox} }
+func (s Site) rbdPool(name string) rbd.Pool { return rbd.Pool{Name: name, Call: s.RBD} }
 
 func (s Site) mirroredImages(ctx context.Context, pool string) ([]rbd.MirroredImage, error) {
 	images, err := s.rbdPool(pool).MirroredImages(ctx)

@@ -2,9 +2,12 @@ package connect
 
 import (
 	"context"
+	"encoding/json"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 func planWithCopies(east, west *testSite, givenUp ...string) ([]*Link, error) {
@@ -59,7 +62,7 @@ func TestConnectSetsTheDeleteDelayUnlessTheAdminHas(t *testing.T) {
 
 func TestConnectWaitsForAToolboxThatCanShowTheCopies(t *testing.T) {
 	east, west := newTestSite(t, "east"), newTestSite(t, "west")
-	west.Issuer.Toolbox = func(context.Context, []byte, ...string) ([]byte, error) { return nil, ErrNoToolbox }
+	west.Issuer.RBD = func(context.Context, rbd.Request) (json.RawMessage, error) { return nil, ErrNoToolbox }
 	_, err := planWithCopies(east, west)
 	require.True(t, IsNotReady(err), err)
 }

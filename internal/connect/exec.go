@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"net/http"
 	"regexp"
 	"strings"
@@ -16,10 +17,15 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/remotecommand"
 	"k8s.io/streaming/pkg/httpstream"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
 )
 
 // commandTimeout limits a command. Without a mon or a mgr, Ceph waits for five minutes or longer.
 const commandTimeout = time.Minute
+
+// maxCommand limits a command in an error, because it can contain a script.
+const maxCommand = 120
 
 type timeoutKey struct{}
 
@@ -36,14 +42,13 @@ func timeoutOf(ctx context.Context) time.Duration {
 // cephxKey matches a key of Ceph: base64 of at least 28 bytes that begin with a small number.
 var cephxKey = regexp.MustCompile(`A[A-Za-z0-9+/]{37,}=*`)
 
-// Exec runs a command in the first container of a pod, and returns its standard output. An error contains no key.
-type Exec func(ctx context.Context, pod corev1.Pod, stdin []byte, command ...string) ([]byte, error)
+// Stream runs a command in the first container of a pod until it ends, like kubectl exec. stdin can be nil. An error
+// has the standard error of the command, without keys.
+type Stream func(ctx context.Context, pod corev1.Pod, stdin io.Reader, stdout io.Writer, command ...string) error
 
-// NewExec returns an Exec that works like kubectl exec.
-func NewExec(config *rest.Config, core typedcorev1.CoreV1Interface) Exec {
-	return func(ctx context.Context, pod corev1.Pod, stdin []byte, command ...string) ([]byte, error) {
-		ctx, cancel := context.WithTimeout(ctx, timeoutOf(ctx))
-		defer cancel()
+// NewStream returns the Stream of a cluster.
+func NewStream(config *rest.Config, core typedcorev1.CoreV1Interface) Stream {
+	return func(ctx context.Context, pod corev1.Pod, stdin io.Reader, stdout io.Writer, command ...string) error {
 		request := core.RESTClient().Post().Namespace(pod.Namespace).Resource("pods").Name(pod.Name).
 			SubResource("exec").VersionedParams(&corev1.PodExecOptions{
 			Container: pod.Spec.Containers[0].Name, Command: command,
@@ -51,14 +56,28 @@ func NewExec(config *rest.Config, core typedcorev1.CoreV1Interface) Exec {
 		}, scheme.ParameterCodec)
 		executor, err := newExecutor(config, request)
 		if err != nil {
-			return nil, fmt.Errorf("connect to pod %s: %w", pod.Name, err)
+			return fmt.Errorf("connect to the pod: %w", err)
 		}
-		out, err := stream(ctx, executor, stdin)
-		if err != nil {
-			return nil, fmt.Errorf("run %s in pod %s: %w", strings.Join(command, " "), pod.Name, err)
-		}
-		return out, nil
+		return stream(ctx, executor, stdin, stdout)
 	}
+}
+
+// Exec runs a command in the first container of a pod, and returns its standard output. An error contains no key.
+type Exec func(ctx context.Context, pod corev1.Pod, stdin []byte, command ...string) ([]byte, error)
+
+// Exec is an Exec for short commands. See WithTimeout.
+func (s Stream) Exec(ctx context.Context, pod corev1.Pod, stdin []byte, command ...string) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeoutOf(ctx))
+	defer cancel()
+	var input io.Reader
+	if stdin != nil {
+		input = bytes.NewReader(stdin)
+	}
+	var stdout bytes.Buffer
+	if err := s(ctx, pod, input, &stdout, command...); err != nil {
+		return nil, fmt.Errorf("run %s in pod %s: %w", reason.Shorten(strings.Join(command, " "), maxCommand), pod.Name, err)
+	}
+	return stdout.Bytes(), nil
 }
 
 // newExecutor tries WebSockets and then SPDY, as kubectl does.
@@ -76,20 +95,16 @@ func newExecutor(config *rest.Config, request *rest.Request) (remotecommand.Exec
 	})
 }
 
-// stream returns the standard output. Its error has the standard error without keys.
-func stream(ctx context.Context, executor remotecommand.Executor, stdin []byte) ([]byte, error) {
-	var stdout, stderr bytes.Buffer
-	streams := remotecommand.StreamOptions{Stdout: &stdout, Stderr: &stderr}
-	if stdin != nil {
-		streams.Stdin = bytes.NewReader(stdin)
-	}
-	err := executor.StreamWithContext(ctx, streams)
+// stream returns an error with the standard error, without keys.
+func stream(ctx context.Context, executor remotecommand.Executor, stdin io.Reader, stdout io.Writer) error {
+	var stderr bytes.Buffer
+	err := executor.StreamWithContext(ctx, remotecommand.StreamOptions{Stdin: stdin, Stdout: stdout, Stderr: &stderr})
 	if ctx.Err() != nil {
-		// The streams can still write to the buffers.
-		return nil, ctx.Err()
+		// The streams can still write to the buffer.
+		return ctx.Err()
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%w: %s", err, cephxKey.ReplaceAll(bytes.TrimSpace(stderr.Bytes()), []byte("KEY")))
+		return fmt.Errorf("%w: %s", err, cephxKey.ReplaceAll(bytes.TrimSpace(stderr.Bytes()), []byte("KEY")))
 	}
-	return stdout.Bytes(), nil
+	return nil
 }

@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
@@ -62,14 +63,18 @@ func (m Mirror) secretName(clusterID string) string {
 type Site struct {
 	// Name is the name in messages, such as the context of the kubeconfig.
 	Name string
-	// ID is the ID of the cluster in the clusterset.
-	ID        string
-	Namespace string
+	// ID is the ID of the cluster in the clusterset, and FSID that of its Ceph cluster, which can be empty.
+	ID, FSID string
+	// HasOwnAddresses is true if the daemons don't get their addresses from rook-clusterset, which then doesn't have to
+	// be installed.
+	HasOwnAddresses bool
+	Namespace       string
 	// CephVersion is as Rook writes it, or empty.
 	CephVersion string
 	Client      client.Client
 	Exec        Exec
 	Toolbox     Toolbox
+	RBD         rbd.Caller
 }
 
 // NotReadyError is an error that Rook or the leader can end without the user.
@@ -81,6 +86,16 @@ func notReady(format string, args ...any) error { return NotReadyError{fmt.Error
 func IsNotReady(err error) bool {
 	_, found := errors.AsType[NotReadyError](err)
 	return found
+}
+
+// ReadFSID returns the fsid in the status of a CephCluster. It is empty until Rook has created the Ceph cluster.
+func (s Site) ReadFSID(ctx context.Context, name string) (string, error) {
+	cluster, err := s.rookObject(ctx, rook.CephClusterKind, name)
+	if err != nil {
+		return "", err
+	}
+	fsid, _, _ := unstructured.NestedString(cluster.Object, "status", "ceph", "fsid")
+	return fsid, nil
 }
 
 // rookObject returns an object of Rook in the namespace.

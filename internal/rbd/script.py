@@ -1,14 +1,18 @@
-"""Operations on RBD images that the rbd command lacks. They run in Rook's toolbox, with Ceph's own bindings.
+"""Operations on RBD pools and images. They run in Rook's toolbox, with Ceph's own bindings and one connection.
 
-Usage: python3 - OPERATION POOL [ARGUMENT...] <script.py
-The result is JSON on the standard output. script.go documents each operation.
+Each line of the standard input is a request, and each line of the standard output is an answer. Requests run
+concurrently. session.go describes the format, and pool.go documents each operation. The variable SOURCE has the text
+of this script.
 """
 import concurrent.futures
-import fcntl
+import errno
+import hashlib
 import json
 import os
 import struct
+import subprocess
 import sys
+import threading
 import time
 
 import rados
@@ -18,17 +22,229 @@ DELETE_DELAY = "rbd_mirroring_delete_delay"
 # The metadata key that marks a saved snapshot as complete.
 SAVED = "rook-clusterset.io/saved-snapshot"
 HEAD = rados.LIBRADOS_SNAP_HEAD
-THREADS = 8
+# Work that visits every object of an image is split into PARTS. All images share the workers.
+PARTS = 8
+workers = concurrent.futures.ThreadPoolExecutor(32)
+# The toolbox often has a memory limit, so only this much is read at once, and only so many processes run.
+MAX_READ = 4 << 20
+processes = threading.Semaphore(12)
+# One image is copied at a time, so that each copy sees the space which the others have taken.
+copying = threading.Lock()
+
+
+class Failure(Exception):
+    def __init__(self, message, number=None):
+        super().__init__(message)
+        self.errno = number
+
+
+def run(command, text=""):
+    with processes:
+        process = subprocess.run(command, input=text.encode(), stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+    if process.returncode != 0:
+        raise Failure(process.stderr.decode(errors="replace").strip(), process.returncode)
+    return process.stdout.decode()
+
+
+def in_parts(items, work):
+    """Calls work with each share of the items, and joins the lists that it returns."""
+    shares = [items[first::PARTS] for first in range(min(PARTS, len(items)))]
+    futures = [workers.submit(work, share) for share in shares]
+    # After an error, the caller closes the image, so no worker may still use it.
+    concurrent.futures.wait(futures)
+    return [result for future in futures for result in future.result()]
 
 
 def mon_command(prefix, **arguments):
     code, output, message = cluster.mon_command(json.dumps(dict(arguments, prefix=prefix, format="json")), b"")
     if code != 0:
-        sys.exit("ceph {}: {}".format(prefix, message))
+        raise Failure("ceph {}: {}".format(prefix, message))
     return json.loads(output)
 
 
-def images():
+def command(_, *args):
+    # The exit code of rbd is an error number.
+    return run(("rbd",) + args)
+
+
+def pool_id(pool):
+    return pool.get_pool_id()
+
+
+def data_pool_for(pool, wanted):
+    default = {option["name"]: option["value"] for option in rbd.RBD().config_list(pool)}["rbd_default_data_pool"]
+    return next((name for name in (default, wanted) if name and cluster.pool_exists(name)), "")
+
+
+FEATURES = {"deep-flatten": rbd.RBD_FEATURE_DEEP_FLATTEN, "non-primary": rbd.RBD_FEATURE_NON_PRIMARY}
+MIRROR_STATES = {rbd.RBD_MIRROR_IMAGE_ENABLED: "enabled", rbd.RBD_MIRROR_IMAGE_DISABLING: "disabling"}
+# These two lists are indexed by librbd's numbers.
+SNAPSHOT_STATES = ["primary", "demoted", "non-primary", "demoted"]
+REPORT_STATES = ["unknown", "error", "syncing", "starting_replay", "replaying", "stopping_replay", "stopped"]
+SNAPSHOT_TYPES = {rbd.RBD_SNAP_NAMESPACE_TYPE_USER: "user", rbd.RBD_SNAP_NAMESPACE_TYPE_MIRROR: "mirror"}
+
+
+def describe_snapshot(image, snapshot):
+    namespace = {"type": SNAPSHOT_TYPES.get(snapshot["namespace"], "other")}
+    if namespace["type"] == "mirror":
+        mirror = snapshot["mirror"]
+        namespace.update(state=SNAPSHOT_STATES[mirror["state"]], complete=bool(mirror["complete"]))
+        if mirror["state"] >= rbd.RBD_SNAP_MIRROR_STATE_NON_PRIMARY:
+            namespace.update(primary_mirror_uuid=mirror["primary_mirror_uuid"],
+                             primary_snap_id=mirror["primary_snap_id"])
+    return {"id": snapshot["id"], "name": snapshot["name"], "size": snapshot["size"], "namespace": namespace,
+            "timestamp": image.get_snap_timestamp(snapshot["id"]).ctime()}
+
+
+def report_of(pool, image):
+    def describe_site(site):
+        if "state" not in site:
+            return {}
+        return {"state": ("up+" if site["up"] else "down+") + REPORT_STATES[site["state"]],
+                "description": site["description"], "last_update": site["last_update"].strftime("%Y-%m-%d %H:%M:%S")}
+
+    status = image.mirror_image_get_status()
+    names = {peer["mirror_uuid"]: peer["site_name"] for peer in rbd.RBD().mirror_peer_list(pool)}
+    peers = [dict(describe_site(site), site_name=names.get(site["mirror_uuid"], ""))
+             for site in status["remote_statuses"]]
+    return dict(describe_site(status), peer_sites=peers)
+
+
+def report(pool, name):
+    with rbd.Image(pool, name, read_only=True) as image:
+        return report_of(pool, image)
+
+
+def describe_image(pool, image):
+    found = {
+        "id": image.id(), "create_timestamp": image.create_timestamp().ctime(), "size": image.size(),
+        "features": [name for name, bit in FEATURES.items() if image.features() & bit],
+        "op_features": ["clone-child"] if image.op_features() & rbd.RBD_OPERATION_FEATURE_CLONE_CHILD else [],
+        "snapshots": [describe_snapshot(image, snapshot) for snapshot in image.list_snaps()],
+    }
+    if image.data_pool_id() != pool.get_pool_id():
+        found["data_pool"] = cluster.pool_reverse_lookup(image.data_pool_id())
+    try:
+        parent = image.get_parent_image_spec()
+        found["parent"] = {"pool": parent["pool_name"], "image": parent["image_name"]}
+    except rbd.ImageNotFound:
+        pass
+    info = image.mirror_image_get_info()
+    if info["state"] in MIRROR_STATES:
+        by_snapshots = image.mirror_image_get_mode() == rbd.RBD_MIRROR_IMAGE_MODE_SNAPSHOT
+        states = [entry["namespace"]["state"] for entry in found["snapshots"] if "state" in entry["namespace"]]
+        # Ceph derives it in the same way, but has read the snapshots again.
+        is_primary = states[-1] == "primary" if states else bool(info["primary"])
+        found["mirroring"] = {"state": MIRROR_STATES[info["state"]], "global_id": info["global_id"],
+                              "mode": "snapshot" if by_snapshots else "journal", "primary": is_primary}
+        if not is_primary:
+            found["report"] = report_of(pool, image)
+    return found
+
+
+def describe(pool, name):
+    # rbd-mirror can remove or replace the image while it is read.
+    for is_last in (False, False, True):
+        try:
+            image = rbd.Image(pool, name, read_only=True)
+        except rbd.ImageNotFound:
+            return {}
+        with image:
+            try:
+                return describe_image(pool, image)
+            except (rbd.ImageNotFound, rbd.InvalidArgument) as error:
+                if is_last:
+                    raise Failure(str(error))
+
+
+def descendants(pool, name):
+    with rbd.Image(pool, name, read_only=True) as image:
+        return ["/".join(filter(None, (child["pool"], child["pool_namespace"], child["image"])))
+                for child in image.list_descendants() if not child["trash"]]
+
+
+mirror_daemons, listing_daemons = set(), threading.Lock()
+
+
+def clients(pool, name):
+    with rbd.Image(pool, name, read_only=True) as image:
+        watchers = [{"address": entry["addr"], "name": "client.{}".format(entry["id"])}
+                    for entry in image.watchers_list()]
+    watchers = [watcher for watcher in watchers if watcher["name"] != "client.{}".format(cluster.get_instance_id())]
+    # Like librbd, this knows the mirror daemons by their watch of rbd_mirroring. The bindings can't list that.
+    with listing_daemons:
+        if any(watcher["name"] not in mirror_daemons for watcher in watchers):
+            mirror_daemons.update(run(["rados", "--pool", pool.name, "listwatchers", "rbd_mirroring"]).split())
+        return [dict(watcher, isMirror=watcher["name"] in mirror_daemons) for watcher in watchers]
+
+
+MIRROR_ACTIONS = {
+    "enable": lambda image: image.mirror_image_enable(rbd.RBD_MIRROR_IMAGE_MODE_SNAPSHOT),
+    "disable": lambda image: image.mirror_image_disable(False),
+    "snapshot": lambda image: image.mirror_image_create_snapshot(),
+    "demote": lambda image: image.mirror_image_demote(),
+    "promote": lambda image: image.mirror_image_promote(False),
+    "resync": lambda image: image.mirror_image_resync(),
+}
+
+
+def mirror(pool, action, name):
+    with rbd.Image(pool, name) as image:
+        MIRROR_ACTIONS[action](image)
+
+
+def schedule(pool, action, name, interval, start_time):
+    request = {"prefix": "rbd mirror snapshot schedule " + action, "level_spec": pool.name + "/" + name,
+               "interval": interval}
+    if start_time:
+        request["start_time"] = start_time
+    code, _, message = cluster.mgr_command(json.dumps(request), b"")
+    if code != 0:
+        raise Failure(message, -code)
+
+
+def metadata(pool, namespace, name):
+    pool.set_namespace(namespace)
+    with rbd.Image(pool, name, read_only=True) as image:
+        return dict(image.metadata_list())
+
+
+def set_metadata(pool, name, key, value):
+    with rbd.Image(pool, name) as image:
+        if value:
+            image.metadata_set(key, value)
+        elif key in dict(image.metadata_list()):
+            image.metadata_remove(key)
+
+
+def omap(pool, name, keys):
+    with rados.ReadOpCtx() as operation:
+        entries, _ = pool.get_omap_vals_by_keys(operation, tuple(keys))
+        try:
+            pool.operate_read_op(operation, name)
+        except rados.ObjectNotFound:
+            return {}
+        return {key: (value or b"").decode(errors="replace") for key, value in entries}
+
+
+def set_omap(pool, name, entries):
+    with rados.WriteOpCtx() as operation:
+        for key, value in entries.items():
+            if value:
+                pool.set_omap(operation, (key,), (value.encode(),))
+            else:
+                pool.remove_omap_keys(operation, (key,))
+        pool.operate_write_op(operation, name)
+
+
+def remove_object(pool, name):
+    try:
+        pool.remove_object(name)
+    except rados.ObjectNotFound:
+        pass
+
+
+def images(pool):
     found = []
     for namespace in [""] + rbd.RBD().namespace_list(pool):
         pool.set_namespace(namespace)
@@ -40,7 +256,7 @@ def images():
     return found
 
 
-def delete_delay(name=None):
+def delete_delay(pool, name):
     if name:
         with rbd.Image(pool, name, read_only=True) as image:
             options = list(image.config_list())
@@ -68,7 +284,7 @@ def space_of(image):
     return {"used": sum(extents), "dataPool": stats["name"], "available": available}
 
 
-def space(name):
+def space(pool, name):
     with rbd.Image(pool, name, read_only=True) as image:
         return space_of(image)
 
@@ -84,7 +300,7 @@ def scan(image, visit):
     count = -(-size // (object_size * width)) * width
     prefix, data_pool = image.block_name_prefix(), image.data_pool_id()
 
-    def scan_part(first):
+    def scan_part(numbers):
         with cluster.open_ioctx2(data_pool) as data:
             def stat(snapshot):
                 data.set_read(snapshot)
@@ -95,27 +311,60 @@ def scan(image, visit):
                 return data.get_last_version(), time.mktime(modified)
 
             results = []
-            for number in range(first, count, THREADS):
+            for number in numbers:
                 result = visit(number, stat)
                 if result is not None:
                     results.append(result)
             return results
 
-    with concurrent.futures.ThreadPoolExecutor(THREADS) as threads:
-        return [result for part in threads.map(scan_part, range(THREADS)) for result in part]
+    return in_parts(range(count), scan_part)
 
 
 def objects_changed_since(image, snapshot):
     return scan(image, lambda number, stat: number if stat(snapshot) != stat(HEAD) else None)
 
 
-def changed(name, snapshot):
+def changed(pool, name, snapshot):
     with rbd.Image(pool, name, read_only=True) as image:
-        return bool(objects_changed_since(image, int(snapshot)))
+        return bool(objects_changed_since(image, snapshot))
 
 
-def compare(name, complete, incomplete):
-    complete, incomplete = int(complete), int(incomplete)
+def period_of(image):
+    """Returns the size of the pieces of an image that don't share an object."""
+    return image.stat()["obj_size"] * image.stripe_count()
+
+
+def read_chunk(image, offset):
+    period = period_of(image)
+    return image.read(offset, min(MAX_READ, period - offset % period, image.size() - offset))
+
+
+def checksums(pool, name):
+    with rbd.Image(pool, name, read_only=True) as image:
+        period, width, size = period_of(image), image.stripe_count(), image.size()
+        starts = set(scan(image, lambda number, stat: number // width * period if stat(HEAD) else None))
+        offsets = [offset for start in sorted(starts) for offset in range(start, min(size, start + period), MAX_READ)]
+
+        def checksums_at(share):
+            chunks = ((offset, read_chunk(image, offset)) for offset in share)
+            return [(offset, hashlib.sha256(data).hexdigest()[:24]) for offset, data in chunks
+                    if data != bytes(len(data))]
+
+        return dict(in_parts(offsets, checksums_at))
+
+
+def rewrite(pool, name, offsets):
+    with rbd.Image(pool, name) as image:
+        for offset in offsets:
+            data = read_chunk(image, offset)
+            # A write of another client between this read and the write below would be lost.
+            if any(not client["isMirror"] for client in clients(pool, name)):
+                raise Failure("another client has opened the image")
+            image.write(data, offset)
+            image.flush()
+
+
+def compare(pool, name, complete, incomplete):
     with rbd.Image(pool, name, read_only=True) as image:
         # The mirror daemon writes this object just before it copies data, so both times come from the same clock.
         try:
@@ -141,7 +390,7 @@ def compare(name, complete, incomplete):
         return {fact: True for facts in scan(image, visit) for fact in facts}
 
 
-def saved(name):
+def saved(pool, name):
     try:
         with rbd.Image(pool, name, read_only=True) as image:
             return json.loads(dict(image.metadata_list()).get(SAVED, "null"))
@@ -149,16 +398,16 @@ def saved(name):
         return None
 
 
-def remove_image(name):
+def remove_image(pool, name):
     try:
         rbd.RBD().remove(pool, name)
     except rbd.ImageNotFound:
         pass
 
 
-def save(name, target, record):
-    snapshot = json.loads(record)["snapshot"]
-    remove_image(target)
+def save(pool, name, target, record):
+    snapshot = record["snapshot"]
+    remove_image(pool, target)
     with rbd.Image(pool, name, read_only=True) as image:
         options = {"features": rbd.RBD_FEATURE_LAYERING}
         if image.data_pool_id() != pool.get_pool_id():
@@ -168,27 +417,27 @@ def save(name, target, record):
         except (rbd.InvalidArgument, rbd.FunctionNotSupported):
             # Ceph 18 can't clone a mirror snapshot, and no release can clone an image without the feature layering.
             image.set_snap_by_id(snapshot)
-            # One copy runs at a time, so that each sees the space which the others have taken.
-            fcntl.flock(os.open("/", os.O_RDONLY), fcntl.LOCK_EX)
-            room = space_of(image)
-            if room["used"] > room["available"] * 0.9:
-                sys.exit("a copy needs {used} bytes, but pool {dataPool} has only {available} free".format(**room))
-            image.copy(pool, target, **options)
+            with copying:
+                room = space_of(image)
+                if room["used"] > room["available"] * 0.9:
+                    raise Failure(
+                        "a copy needs {used} bytes, but pool {dataPool} has only {available} free".format(**room))
+                image.copy(pool, target, **options)
     with rbd.Image(pool, name, read_only=True) as image:
         if snapshot not in [entry["id"] for entry in image.list_snaps()]:
-            sys.exit("rbd-mirror has removed the snapshot in the meantime")
+            raise Failure("rbd-mirror has removed the snapshot in the meantime")
     with rbd.Image(pool, target) as image:
-        image.metadata_set(SAVED, record)
+        image.metadata_set(SAVED, json.dumps(record))
 
 
 # librbd and the kernel find an image through the object rbd_id.NAME. Ceph refuses to rename an image that isn't
 # primary, so hide and reveal move only that object. The directory of the pool keeps the name.
-def hide(name, alias):
+def hide(pool, name, alias):
     pool.write_full("rbd_id." + alias, pool.read("rbd_id." + name))
     pool.remove_object("rbd_id." + name)
 
 
-def reveal(name, alias):
+def reveal(pool, name, alias):
     try:
         pointer = pool.read("rbd_id." + alias)
     except rados.ObjectNotFound:
@@ -203,8 +452,16 @@ def mirror_snapshots(image):
     return [snapshot for snapshot in image.list_snaps() if snapshot.get("mirror")]
 
 
-def promote(name, newest, is_complete):
-    expected = (int(newest), is_complete == "true")
+def promote_by_force(pool, *args):
+    # Only the end of its process stops a promotion, so it gets a process of its own.
+    request = {"id": 0, "operation": "promote_or_exit", "pool": pool.name, "args": args}
+    answer = json.loads(run([sys.executable, "-c", SOURCE], json.dumps(request)))
+    if "error" in answer:
+        raise Failure(answer["error"]["message"], answer["error"]["errno"])
+
+
+def promote_or_exit(pool, name, newest, is_complete):
+    expected = (newest, is_complete)
 
     def check_unchanged(image):
         try:
@@ -215,7 +472,7 @@ def promote(name, newest, is_complete):
             return
         if any(copy > expected for copy in copies):
             print("rbd-mirror has received more data in the meantime", file=sys.stderr, flush=True)
-            # Only the end of the process stops a promotion. It still waits for the daemon, so it hasn't rolled back.
+            # The promotion still waits for the daemon, so it hasn't rolled back.
             os._exit(1)
 
     with rbd.Image(pool, name) as image, concurrent.futures.ThreadPoolExecutor(1) as thread:
@@ -227,14 +484,14 @@ def promote(name, newest, is_complete):
         promotion.result()
 
 
-def end_promotion(name):
+def end_promotion(pool, name):
     # This is the last step of Ceph's own promotion. No function of librbd repeats it.
     with rbd.Image(pool, name, read_only=True) as image:
         features_and_mask = struct.pack("<QQ", 0, rbd.RBD_FEATURE_NON_PRIMARY)
         pool.execute("rbd_header." + image.id(), "rbd", "set_features", features_and_mask)
 
 
-def replace_snapshots_of(image):
+def replace_snapshots_of(pool, image):
     # Ceph only takes a snapshot if the pool sends to a peer.
     sends = any(peer["direction"] != rbd.RBD_MIRROR_PEER_DIRECTION_RX for peer in rbd.RBD().mirror_peer_list(pool))
     kept = image.mirror_image_create_snapshot() if sends else mirror_snapshots(image)[-1]["id"]
@@ -243,16 +500,15 @@ def replace_snapshots_of(image):
             image.remove_snap_by_id(snapshot["id"])
 
 
-def replace_snapshots(name):
+def replace_snapshots(pool, name):
     with rbd.Image(pool, name) as image:
-        replace_snapshots_of(image)
+        replace_snapshots_of(pool, image)
 
 
-def restore(name, source_name):
+def restore(pool, name, source_name):
     with rbd.Image(pool, name) as image, rbd.Image(pool, source_name) as source:
         record = json.loads(source.metadata_get(SAVED))
-        size, width = record["size"], image.stripe_count()
-        period = image.stat()["obj_size"] * width
+        size, width, period = record["size"], image.stripe_count(), period_of(image)
         image.resize(size)
         if image.features() & rbd.RBD_FEATURE_OBJECT_MAP:
             # A rollback that was killed leaves an object map that doesn't match the objects.
@@ -273,22 +529,44 @@ def restore(name, source_name):
             else:
                 image.write(data, offset)
 
-        with concurrent.futures.ThreadPoolExecutor(THREADS) as threads:
-            list(threads.map(restore_at, offsets))
+        in_parts(offsets, lambda share: [restore_at(offset) for offset in share])
         image.flush()
         # The older snapshots have data that the volume never had, and a resync would copy them first.
-        replace_snapshots_of(image)
+        replace_snapshots_of(pool, image)
         source.metadata_remove(SAVED)
 
 
-OPERATIONS = [
-    images, delete_delay, space, changed, compare, saved, save, hide, reveal, promote, end_promotion, restore,
-    replace_snapshots, remove_image,
-]
+OPERATIONS = {function.__name__: function for function in (
+    command, pool_id, data_pool_for, describe, report, descendants, clients, mirror, schedule, metadata, set_metadata,
+    omap, set_omap, remove_object, images, delete_delay, space, changed, checksums, rewrite, compare, saved, save, hide,
+    reveal, promote_by_force, promote_or_exit, end_promotion, restore, replace_snapshots, remove_image,
+)}
+answering = threading.Lock()
+
+
+def serve(request):
+    answer = {"id": request["id"]}
+    try:
+        with cluster.open_ioctx(request["pool"]) as pool:
+            answer["result"] = OPERATIONS[request["operation"]](pool, *(request["args"] or []))
+    except Exception as error:
+        answer["error"] = {"message": str(error) or repr(error), "errno": getattr(error, "errno", None) or 0}
+    with answering:
+        print(json.dumps(answer), flush=True)
+
 
 try:
-    with rados.Rados(conffile="") as cluster, cluster.open_ioctx(sys.argv[2]) as pool:
-        operation = next(function for function in OPERATIONS if function.__name__ == sys.argv[1])
-        print(json.dumps(operation(*sys.argv[3:])))
-except (rados.Error, rbd.Error) as error:
-    sys.exit(str(error))
+    cluster = rados.Rados(conffile="")
+    cluster.connect()
+except rados.Error as error:
+    print(error, file=sys.stderr)
+    sys.exit(errno.ETIMEDOUT if isinstance(error, rados.TimedOut) else 1)
+# If the caller goes away, the requests that have begun still finish.
+serving = []
+for line in sys.stdin:
+    serving = [thread for thread in serving if thread.is_alive()]
+    serving.append(threading.Thread(target=serve, args=(json.loads(line),)))
+    serving[-1].start()
+for thread in serving:
+    thread.join()
+cluster.shutdown()

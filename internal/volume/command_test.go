@@ -2,6 +2,7 @@ package volume
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"slices"
 	"strings"
@@ -14,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/connect"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 var (
@@ -30,7 +32,7 @@ type command struct {
 
 	// lastWrite is the number of the write after which the command is killed, or zero. Those of the lock don't count.
 	lastWrite int
-	// before is called with the site and the text of each command in a toolbox, and afterWrite after each write.
+	// before is called with the site and the text of each request to its Ceph, and afterWrite after each write.
 	before     func(s *site, text string) error
 	afterWrite func()
 
@@ -95,6 +97,10 @@ func toWest(c *command) error { return c.Failover(c.t.Context(), c.east.cluster(
 
 func toEast(c *command) error { return c.Failover(c.t.Context(), c.west.cluster(c), c.east.cluster(c)) }
 
+func unprotect(c *command) error {
+	return c.Unprotect(c.t.Context(), c.east.cluster(c), c.west.cluster(c))
+}
+
 func forceWest(c *command) error {
 	return c.ForceFailover(c.t.Context(), c.east.cluster(c), c.west.cluster(c))
 }
@@ -152,35 +158,33 @@ func (c *command) request(s *site, isWrite bool, send func() error) error {
 	return nil
 }
 
-func isWrite(command []string) bool {
-	if slices.Contains(command, "python3") {
-		return !slices.Contains([]string{"images", "delete_delay", "space", "changed", "compare", "saved"}, command[4])
-	}
-	return command[0] != "rados" && !slices.Contains(command, "--format=json")
+var readingOperations = []string{
+	"command", "pool_id", "data_pool_for", "describe", "report", "descendants", "clients", "metadata", "omap", "images",
+	"delete_delay", "space", "changed", "checksums", "compare", "saved",
 }
 
 // cluster returns the site as a command sees it, or with nil as the test does.
 func (s *site) cluster(c *command) Cluster {
 	if c == nil {
-		return Cluster{Name: s.name, Client: s.admin, Toolbox: func(string) connect.Toolbox { return s.Run }}
+		return Cluster{Name: s.name, Client: s.admin, RBD: func(string) rbd.Caller { return s.Call }}
 	}
-	toolbox := func(ctx context.Context, stdin []byte, command ...string) (out []byte, err error) {
+	call := func(ctx context.Context, request rbd.Request) (result json.RawMessage, err error) {
 		if c.before != nil {
-			if err := c.before(s, strings.Join(command, " ")); err != nil {
+			if err := c.before(s, request.String()); err != nil {
 				return nil, err
 			}
 		}
-		err = c.request(s, isWrite(command), func() (err error) {
-			out, err = s.Run(ctx, stdin, command...)
+		err = c.request(s, !slices.Contains(readingOperations, request.Operation), func() (err error) {
+			result, err = s.Call(ctx, request)
 			return err
 		})
-		return out, err
+		return result, err
 	}
-	return Cluster{Name: s.name, Client: s.clientFor(c), Toolbox: func(namespace string) connect.Toolbox {
+	return Cluster{Name: s.name, Client: s.clientFor(c), RBD: func(namespace string) rbd.Caller {
 		if namespace != "rook-"+s.name {
-			return func(context.Context, []byte, ...string) ([]byte, error) { return nil, connect.ErrNoToolbox }
+			return func(context.Context, rbd.Request) (json.RawMessage, error) { return nil, connect.ErrNoToolbox }
 		}
-		return toolbox
+		return call
 	}}
 }
 
@@ -199,15 +203,15 @@ func (s *site) clientFor(c *command) client.Client {
 		},
 		Create: func(ctx context.Context, to api, o client.Object, opts ...client.CreateOption) error {
 			if isDryRun := len((&client.CreateOptions{}).ApplyOptions(opts).DryRun) > 0; isDryRun {
-				return c.request(s, false, func() error { return nil })
+				return c.request(s, false, func() error { return to.Create(ctx, o, opts...) })
 			}
 			return write(o, func() error { return to.Create(ctx, o, opts...) })
 		},
 		Update: func(ctx context.Context, to api, o client.Object, _ ...client.UpdateOption) error {
 			return write(o, func() error { return to.Update(ctx, o) })
 		},
-		Patch: func(ctx context.Context, to api, o client.Object, p client.Patch, _ ...client.PatchOption) error {
-			return write(o, func() error { return to.Patch(ctx, o, p) })
+		Patch: func(ctx context.Context, to api, o client.Object, p client.Patch, opts ...client.PatchOption) error {
+			return write(o, func() error { return to.Patch(ctx, o, p, opts...) })
 		},
 		Delete: func(ctx context.Context, to api, o client.Object, opts ...client.DeleteOption) error {
 			if _, isPod := o.(*corev1.Pod); isPod {

@@ -3,6 +3,7 @@ package volume
 import (
 	"crypto/sha256"
 	_ "embed"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,8 +11,11 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/yaml"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 // imageFeatures are those of the tutorial's StorageClass.
@@ -63,4 +67,31 @@ func (s *site) provision(claimName, name string, flags ...string) {
 	}
 	claim.Status.Phase = corev1.ClaimBound
 	s.add(claim, pv)
+	pool := s.pool()
+	require.NoError(s.t, errors.Join(
+		pool.SetOmap(s.t.Context(), "csi.volumes.default", map[string]string{"csi.volume." + pv.Name: uuidOf(name)}),
+		pool.SetOmap(s.t.Context(), "csi.volume."+uuidOf(name),
+			map[string]string{"csi.imagename": imageOf(name), "csi.volname": pv.Name})))
+}
+
+func (s *site) pool() rbd.Pool { return rbd.Pool{Name: "pool", Call: s.Call} }
+
+// records returns what the driver would find about a volume in the pool.
+func (s *site) records(name string) map[string]string {
+	s.t.Helper()
+	record, err := s.pool().Omap(s.t.Context(), "csi.volume."+uuidOf(name), "csi.imagename", "csi.volname")
+	require.NoError(s.t, err)
+	key := "csi.volume." + volumeNamed(name).Name
+	entries, err := s.pool().Omap(s.t.Context(), "csi.volumes.default", key)
+	require.NoError(s.t, err)
+	if uuid, exists := entries[key]; exists {
+		return labels.Merge(record, map[string]string{"directory": uuid})
+	}
+	return record
+}
+
+func recordsOf(name string) map[string]string {
+	return map[string]string{
+		"csi.imagename": imageOf(name), "csi.volname": volumeNamed(name).Name, "directory": uuidOf(name),
+	}
 }

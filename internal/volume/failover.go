@@ -6,21 +6,23 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/client-go/util/exec"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/connect"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 // Failover makes the selected volumes primary in the other cluster, without loss of data. It demotes none before all
-// are unused and their mirrors work, and promotes none before all data has arrived. With the clusters swapped, it
-// takes back a failover that has not finished.
+// are unused and their mirrors work, and promotes none before all data has arrived and has been compared. With the
+// clusters swapped, it takes back a failover that has not finished.
 func (r Run) Failover(ctx context.Context, from, to Cluster) error {
-	pairs, found, err := r.protectedPairs(ctx, from, to)
+	pairs, found, err := r.findPairs(ctx, from, to, isProtected)
 	if err == nil {
-		err = r.locked(ctx, bothSides(pairs), func(ctx context.Context, r Run) error {
+		err = r.work(ctx, pairs, func(ctx context.Context, r Run) error {
 			return r.failOver(ctx, pairs, found)
 		})
 	}
@@ -38,8 +40,9 @@ func seemsDown(err error, cluster string) bool {
 	if !isUnreadable || unreadable.cluster != cluster {
 		return false
 	}
-	_, hasRun := errors.AsType[exec.CodeExitError](unreadable.error)
-	hasCephAnswered := hasRun && !hasExitCode(unreadable.error, timedOut)
+	failure, hasFailed := errors.AsType[rbd.Error](unreadable.error)
+	exit, hasExited := errors.AsType[exec.CodeExitError](unreadable.error)
+	hasCephAnswered := hasFailed && failure.Number != rbd.TimedOut || hasExited && exit.Code != rbd.TimedOut
 	hasAPIAnswered := isDenied(unreadable.error) || errors.Is(unreadable.error, connect.ErrNoToolbox)
 	return !hasCephAnswered && !hasAPIAnswered && !errors.Is(unreadable.error, context.Canceled)
 }
@@ -58,7 +61,10 @@ func (r Run) failOver(ctx context.Context, pairs []pair, found []*candidate) err
 		if err := p.to.checkOneVolumePerClaim(receivers); err != nil {
 			return err
 		}
-		return p.to.checkClaimable(ctx)
+		if err := p.to.checkClaimable(ctx); err != nil {
+			return err
+		}
+		return p.to.checkUsable(ctx, p.from)
 	})
 	if err != nil {
 		return err
@@ -70,7 +76,16 @@ func (r Run) failOver(ctx context.Context, pairs []pair, found []*candidate) err
 	if err := r.prepareDemotion(ctx, primaries); err != nil {
 		return err
 	}
-	if err := all(pairs, func(p pair) error { return r.writeObjects(ctx, p, p.intervalToKeep(ctx)) }); err != nil {
+	err = all(pairs, func(p pair) error {
+		if err := r.writeObjects(ctx, p, p.intervalToKeep(ctx)); err != nil {
+			return err
+		}
+		if !p.from.image.isPrimary() {
+			return nil
+		}
+		return r.forgetForcedFailovers(ctx, p)
+	})
+	if err != nil {
 		return err
 	}
 	wayBack := describeWayBack(pairs)
@@ -80,9 +95,11 @@ func (r Run) failOver(ctx context.Context, pairs []pair, found []*candidate) err
 	}
 	r.printPlaces(ctx, pairs)
 	if errors.Is(err, errLateClient) {
-		return fmt.Errorf("%w. To keep them, go back: %s. Then stop the client, and fail over again", err, wayBack)
+		return fmt.Errorf("%w. To keep them, go back: %s. Then stop any client, and fail over again", err, wayBack)
 	}
-	r.Print("To go on, run the same command again. To go back, " + wayBack + ".")
+	if slices.ContainsFunc(pairs, func(p pair) bool { return !p.from.image.isPrimary() }) {
+		r.Print("To go on, run the same command again. To go back, " + wayBack + ".")
+	}
 	return err
 }
 
@@ -144,10 +161,21 @@ func (r Run) prepareDemotion(ctx context.Context, pairs []pair) error {
 	if err := r.checkUnused(ctx, sources(pairs)); err != nil {
 		return err
 	}
+	if err := r.sendSnapshots(ctx, pairs); err != nil {
+		return err
+	}
+	if err := r.repairCopies(ctx, pairs); err != nil {
+		return err
+	}
+	return r.checkUnused(ctx, sources(pairs))
+}
+
+// sendSnapshots takes a snapshot of each volume, and waits until it has arrived.
+func (r Run) sendSnapshots(ctx context.Context, pairs []pair) error {
 	if err := all(pairs, func(p pair) error { return r.takeSnapshot(ctx, p.from) }); err != nil {
 		return err
 	}
-	err := r.awaitCopies(ctx, pairs, func(p pair) error {
+	return r.awaitCopies(ctx, pairs, func(p pair) error {
 		if err := errors.Join(p.to.readProgress(ctx), p.checkNotSplit()); err != nil {
 			return err
 		}
@@ -156,10 +184,6 @@ func (r Run) prepareDemotion(ctx context.Context, pairs []pair) error {
 		}
 		return nil
 	})
-	if err != nil {
-		return err
-	}
-	return r.checkUnused(ctx, sources(pairs))
 }
 
 // errLateClient ends the message about a client that was still there after the demotion.
@@ -175,13 +199,14 @@ func (r Run) handOver(ctx context.Context, pairs, primaries []pair) error {
 		if err := r.awaitCopies(ctx, pairs, func(p pair) error { return p.checkPromotion(ctx) }); err != nil {
 			return err
 		}
-		var demoted []*replica
-		for _, p := range pairs {
-			if !p.to.image.isPrimary() && p.from.image.newest().isOwnDemotion() {
-				demoted = append(demoted, p.from)
-			}
+		demoted := slices.DeleteFunc(slices.Clone(pairs), func(p pair) bool {
+			return p.to.image.isPrimary() || !p.from.image.newest().isOwnDemotion()
+		})
+		err := r.checkNoLateWrites(ctx, sources(demoted))
+		if err == nil {
+			demotedEarlier := slices.DeleteFunc(demoted, func(p pair) bool { return slices.Contains(primaries, p) })
+			err = all(demotedEarlier, func(p pair) error { return r.checkEqual(ctx, p) })
 		}
-		err := r.checkNoLateWrites(ctx, demoted)
 		if _, hasClient := errors.AsType[RefusedError](err); hasClient {
 			return errors.Join(err, errLateClient)
 		}
@@ -249,24 +274,38 @@ func (r Run) promote(ctx context.Context, p pair) error {
 	if r.DryRun {
 		return r.ensureSchedule(ctx, p.to, every)
 	}
-	r.say(p, "primary in %s", p.to.cluster.Name)
+	r.progress(p, "primary in %s", p.to.cluster.Name)
+	r.prepareForPods(ctx, p.to)
+	if err := r.reserve(ctx, p.from); err != nil {
+		r.say(p, "warning: %v", err)
+	}
 	return errors.Join(r.ensureSchedule(ctx, p.to, every), p.to.checkStillClaimed(ctx))
 }
 
-// promoteInOrder first removes the records of forced failovers. The images agree now, and the record of one that was
-// given up would make this promotion look forced.
-func (r Run) promoteInOrder(ctx context.Context, p pair) error {
+// forgetForcedFailovers is for images that agree. The record of a forced failover that was given up would make the next
+// promotion look forced.
+func (r Run) forgetForcedFailovers(ctx context.Context, p pair) error {
 	for _, c := range p.sides() {
 		if err := r.removeAnnotation(ctx, c, v1alpha1.ForcedFailoverAnnotation); err != nil {
 			return err
 		}
 	}
+	return nil
+}
+
+func (r Run) promoteInOrder(ctx context.Context, p pair) error {
+	if err := r.forgetForcedFailovers(ctx, p); err != nil {
+		return err
+	}
 	return r.change(p.to, "promote", p.to.mirror(ctx, "promote"))
 }
 
+// placesTimeout keeps a cluster that is down from delaying the end of a command that has failed.
+const placesTimeout = 30 * time.Second
+
 // printPlaces says where each volume is after a failover that has not finished, also after Ctrl-C.
 func (r Run) printPlaces(ctx context.Context, pairs []pair) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), answerTimeout)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), placesTimeout)
 	defer cancel()
 	// The last read of an image can be from before its demotion.
 	readAgain := func(c *replica) error {
@@ -280,11 +319,11 @@ func (r Run) printPlaces(ctx context.Context, pairs []pair) {
 		p := pairs[i]
 		switch where := p.primaries(); {
 		case len(where) > 0:
-			r.say(p, "now primary in %s", strings.Join(where, " and "))
+			r.progress(p, "now primary in %s", strings.Join(where, " and "))
 		case err != nil:
-			r.say(p, "its state is unknown")
+			r.progress(p, "its state is unknown")
 		default:
-			r.say(p, "now primary in neither cluster; no data is lost")
+			r.progress(p, "now primary in neither cluster; no data is lost")
 		}
 	}
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
-	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/client-go/util/exec"
 )
 
@@ -55,7 +54,7 @@ func TestOneRefusedVolumeChangesNoOther(t *testing.T) {
 			})},
 			protect, "rbd flatten pool/" + imageOf("b"),
 		},
-		"another PVC in the peer": {[]step{func(w *world) { w.west.add(claimNamed("b")) }}, protect, "other data"},
+		"another PVC in the peer": {[]step{func(w *world) { w.west.provision("b", "empty") }}, protect, "other data"},
 		"another image in the peer": {
 			[]step{inModel(func(m *model) { m.west.create(imageOf("b"), 1) })}, protect, "other data",
 		},
@@ -210,7 +209,7 @@ func TestFailoverChangesAllVolumesAtTheSameTime(t *testing.T) {
 				meeting := make(chan struct{})
 				var haveMet atomic.Bool
 				c.before = func(_ *site, text string) error {
-					if !strings.Contains(text, "mirror image "+verb) {
+					if !strings.Contains(text, "mirror pool "+verb) {
 						return nil
 					}
 					select {
@@ -227,26 +226,6 @@ func TestFailoverChangesAllVolumesAtTheSameTime(t *testing.T) {
 			})
 		})
 	}
-}
-
-func TestVolumeInThePeerFitsThereAndFollowsAResize(t *testing.T) {
-	withModel(t, func(t *testing.T, w *world) {
-		w.withProtected("b").east.rbd("resize pool/%s --size=2048K", imageOf("b"))
-		w.east.editVolume("b", func(pv *corev1.PersistentVolume) {
-			pv.Spec.Capacity[corev1.ResourceStorage] = resource.MustParse("2Gi")
-		})
-		w.command().must(protect)
-		pv := get(w.west, volumeNamed("b"))
-		require.Equal(t, "2Gi", pv.Spec.Capacity.Storage().String())
-		require.EqualValues(t, 2<<20, w.west.image("b").Size)
-		require.Equal(t, &corev1.CSIPersistentVolumeSource{
-			Driver: "west.rbd.csi.ceph.com", VolumeHandle: imageOf("b"), FSType: "xfs",
-			VolumeAttributes: map[string]string{
-				"clusterID": "rook-west", "pool": "pool", "staticVolume": "true", "imageFeatures": imageFeatures,
-			},
-			NodeStageSecretRef: &corev1.SecretReference{Name: "node-of-west", Namespace: "rook-west"},
-		}, pv.Spec.CSI)
-	})
 }
 
 func TestForceAfterALateWriteEndsInASplitBrain(t *testing.T) {
@@ -280,7 +259,7 @@ func TestFailedCommandInALiveClusterIsNoReasonForForce(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		c := w.withProtected("a").command()
 		c.before = func(_ *site, text string) error {
-			if strings.Contains(text, " changed ") {
+			if strings.Contains(text, "changed ") {
 				return exec.CodeExitError{Err: errors.New("out of memory"), Code: 137}
 			}
 			return nil

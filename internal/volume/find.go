@@ -5,8 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -25,7 +26,7 @@ func (r Run) find(ctx context.Context, from, to *inventory) []*candidate {
 		return nil
 	})
 	found = slices.DeleteFunc(found, func(v *candidate) bool {
-		return v.protection == unprotected && !v.from.hasClaim() && !v.to.hasClaim()
+		return v.protection == unprotected && !v.isInUse()
 	})
 	found = append(found, r.findWithoutVolumes(ctx, from, to)...)
 	sortCandidates(found)
@@ -47,10 +48,13 @@ func (v *candidate) classify(ctx context.Context) (protection, error) {
 		c = v.to
 	}
 	if !isMarked {
+		if err := checkNotEphemeral(c.claim); err != nil {
+			return otherStorage, err
+		}
 		return c.classifyUnmarked(ctx, v.reason)
 	}
 	// The commands read the image again, and report it if it is missing or can't be read.
-	if i, _ := c.info(ctx, c.spec()); i.exists() && !i.isMirrored() && !i.hasReadOnlyFlag() {
+	if i, _ := c.describe(ctx, c.pool, c.imageName); i.exists() && !i.isMirrored() && !i.hasReadOnlyFlag() {
 		return unprotected, c.errNotMirrored()
 	}
 	return protected, nil
@@ -60,7 +64,7 @@ func (v *candidate) classify(ctx context.Context) (protection, error) {
 func (c *replica) classifyUnmarked(ctx context.Context, obstacle error) (protection, error) {
 	switch pool, err := c.poolInfo(ctx); {
 	case c.isForeign(ctx, err):
-		return otherStorage, RefusedError{err}
+		return otherStorage, c.errForeign(ctx, err)
 	case err != nil:
 		return undecided, err
 	case !pool.isMirrored():
@@ -68,7 +72,7 @@ func (c *replica) classifyUnmarked(ctx context.Context, obstacle error) (protect
 	case obstacle != nil:
 		return unprotected, obstacle
 	}
-	switch i, err := c.info(ctx, c.spec()); {
+	switch i, err := c.describe(ctx, c.pool, c.imageName); {
 	case err != nil:
 		return undecided, err
 	case !i.isMirrored():
@@ -99,6 +103,20 @@ func (c *replica) isForeign(ctx context.Context, err error) bool {
 	return isForeign
 }
 
+// errForeign says why a volume for which isForeign is true can't be protected. err is that of the toolbox.
+func (c *replica) errForeign(ctx context.Context, err error) error {
+	isNamespace, _ := once(c, "is a namespace", func() (bool, error) {
+		err := c.cluster.Client.Get(ctx, client.ObjectKey{Name: c.rookNamespace}, &corev1.Namespace{})
+		return !apierrors.IsNotFound(err), nil
+	})
+	if isNamespace {
+		return RefusedError{err}
+	}
+	return refuse("its clusterID %s isn't a namespace of Rook in %s. These commands can't protect a volume whose "+
+		"Ceph runs elsewhere, or that is in a RADOS namespace: see docs/volume-replication.md",
+		c.rookNamespace, c.cluster.Name)
+}
+
 // pools returns a replica without an image for each pool that a StorageClass or a protected volume names.
 func (i *inventory) pools() (pools []*replica) {
 	add := func(l location) {
@@ -109,8 +127,8 @@ func (i *inventory) pools() (pools []*replica) {
 		}
 	}
 	for _, class := range i.classes {
-		if strings.HasSuffix(class.Provisioner, rbdDriver) {
-			add(location{rookNamespace: class.Parameters["clusterID"], pool: class.Parameters["pool"]})
+		for _, pool := range poolsOf(class) {
+			add(location{rookNamespace: class.Parameters["clusterID"], pool: pool})
 		}
 	}
 	for n := range i.volumes {
@@ -180,11 +198,11 @@ func (c *replica) mirroredImages(ctx context.Context) ([]rbd.MirroredImage, erro
 func (c *replica) recordedVolume(ctx context.Context, i rbd.MirroredImage) (*replica, error) {
 	pool := c.script()
 	metadata, err := pool.Metadata(ctx, i)
-	if hasExitCode(err, notFound) {
+	if rbd.HasNumber(err, rbd.NotFound) {
 		metadata, err = pool.Metadata(ctx, rbd.MirroredImage{Name: location{imageName: i.Name}.hiddenName()})
 	}
 	// rbd-mirror can have deleted the image since it was listed.
-	if err != nil && !hasExitCode(err, notFound) {
+	if err != nil && !rbd.HasNumber(err, rbd.NotFound) {
 		return nil, c.cluster.unreadable("read its metadata", err)
 	}
 	// A clone inherits the metadata of its parent.
@@ -226,27 +244,30 @@ func (r Run) errNothingSelected(found []*candidate, what string) error {
 	return errors.Join(append(errs, refuse("no %s is selected in %s: check -n and -l", what, where))...)
 }
 
-// protectedPairs returns the selected volumes that are protected, with objects for both clusters. It fails if a named
-// volume isn't protected, or if Ceph can't say whether a volume is. found has all selected volumes.
-func (r Run) protectedPairs(ctx context.Context, a, b Cluster) (pairs []pair, found []*candidate, err error) {
+func isProtected(v *candidate) bool { return v.protection == protected }
+
+// findPairs returns the selected volumes that a command accepts, with objects for both clusters. It fails for a named
+// volume that isn't accepted, or if Ceph can't say whether a volume is protected. found has all selected volumes.
+func (r Run) findPairs(
+	ctx context.Context, a, b Cluster, accepts func(*candidate) bool,
+) (pairs []pair, found []*candidate, err error) {
 	from, to := r.readInventories(ctx, a, b)
 	if err := errors.Join(from.Err, to.Err); err != nil {
 		return nil, nil, err
 	}
 	found = r.find(ctx, from, to)
-	if err := r.checkNames(found, func(v *candidate) bool { return v.protection == protected }); err != nil {
+	if err := r.checkNames(found, accepts); err != nil {
 		return nil, nil, err
 	}
 	var errs []error
 	for _, v := range found {
 		var err error
-		switch v.protection {
-		case undecided:
+		switch {
+		case v.protection == undecided:
 			err = v.reason
-		case protected:
+		case accepts(v):
 			pairs = append(pairs, v.pair)
-			err = v.complete("")
-		case unprotected, otherStorage:
+			err = v.complete(ctx, "")
 		}
 		if err != nil {
 			errs = append(errs, fmt.Errorf("%s: %w", v.name(), err))

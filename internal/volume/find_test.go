@@ -9,6 +9,13 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 )
 
+func (s *site) editClaim(name string, change func(*corev1.PersistentVolumeClaim)) {
+	s.t.Helper()
+	claim := get(s, claimNamed(name))
+	change(claim)
+	require.NoError(s.t, s.admin.Update(s.t.Context(), claim))
+}
+
 // deleteClaim leaves the PersistentVolume released, as Kubernetes does.
 func (s *site) deleteClaim(name string) {
 	s.t.Helper()
@@ -29,6 +36,7 @@ func (s *site) requireUsable(claimName string, want content) {
 	require.NoError(s.t, err)
 	require.Equal(s.t, "rook-"+s.name, l.rookNamespace)
 	require.Equal(s.t, imageOf(claim.Name), l.imageName)
+	require.Equal(s.t, recordsOf(claim.Name), s.records(claim.Name))
 	require.True(s.t, s.isMountable(claim.Name))
 	requireData(s.t, want, s.read(claim.Name), claimName)
 }

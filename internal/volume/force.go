@@ -31,9 +31,9 @@ type takeover struct {
 	data DataTime
 	// recovery is nil unless the image is half-copied.
 	recovery *recovery
-	// claimErr says why no pod can get the volume through its PVC, and volumeErr why its PersistentVolume wasn't
-	// written.
-	claimErr, volumeErr error
+	// claimErr says why no pod can get the volume through its PVC, usableErr why none can mount it, and volumeErr why
+	// its PersistentVolume wasn't written. The image is promoted anyway.
+	claimErr, usableErr, volumeErr error
 }
 
 // ForceFailover promotes the selected volumes without their peer, after the user has seen the time of their data. Each
@@ -41,8 +41,13 @@ type takeover struct {
 // from the cluster from, which doesn't have to answer.
 func (r Run) ForceFailover(ctx context.Context, from, to Cluster) error {
 	probed := make(chan *inventory, 1)
-	go func() { probed <- readInventory(ctx, from, r.Namespace, aliveTimeout) }()
-	own := readInventory(ctx, to, r.Namespace, answerTimeout)
+	go func() {
+		ctx, cancel := context.WithTimeoutCause(ctx, aliveTimeout,
+			fmt.Errorf("the API server didn't answer within %s", aliveTimeout))
+		defer cancel()
+		probed <- readInventory(ctx, from, r.Namespace)
+	}()
+	own := readInventory(ctx, to, r.Namespace)
 	if own.Err != nil {
 		return own.Err
 	}
@@ -55,6 +60,8 @@ func (r Run) ForceFailover(ctx context.Context, from, to Cluster) error {
 		}
 		return r.errNothingSelected(found, "protected volume")
 	}
+	r, stop := r.summarize(len(takeovers))
+	defer stop()
 	return errors.Join(refusal, r.lockAndTakeOver(ctx, takeovers))
 }
 
@@ -104,12 +111,12 @@ func (r Run) takeoversOf(ctx context.Context, found []*candidate, peer *inventor
 			peers[c.spec()] = c
 		}
 	}
-	errs := []error{r.checkNames(found, func(v *candidate) bool { return v.protection == protected })}
+	errs := []error{r.checkNames(found, isProtected)}
 	for _, v := range found {
 		err := v.reason
 		switch {
 		case v.protection == protected:
-			if err = v.complete(""); err == nil {
+			if err = v.complete(ctx, ""); err == nil {
 				// A Ceph cluster that doesn't answer must not keep the others from being locked.
 				_, err = v.to.poolInfo(ctx)
 			}
@@ -166,6 +173,7 @@ func (t *takeover) check(ctx context.Context) error {
 	if t.claimErr == nil {
 		t.claimErr = t.checkClaimable(ctx)
 	}
+	t.usableErr = t.checkUsable(ctx, nil)
 	if err := t.checkCopy(); err != nil {
 		return err
 	}
@@ -321,7 +329,10 @@ func (r Run) prepare(ctx context.Context, t *takeover) error {
 		notes[v1alpha1.ForcedFailoverAnnotation] = encode(record)
 	}
 	// A write that Kubernetes denies is no reason to leave the image behind.
-	t.volumeErr = r.writeVolume(ctx, t.replica, nil, notes)
+	t.volumeErr = r.writeVolume(ctx, t.replica, notes)
+	if t.volumeErr == nil && t.usableErr == nil && t.hasVolume() {
+		t.volumeErr = r.writeRecords(ctx, t.replica)
+	}
 	if t.claimErr == nil && (t.hasVolume() || r.DryRun) {
 		t.claimErr = r.writeClaim(ctx, t.replica)
 	}
@@ -407,8 +418,8 @@ func (r Run) checkIdle(ctx context.Context, t *takeover) error {
 	if t.recovery == nil || r.DryRun {
 		return nil
 	}
-	watchers, err := t.watchers(ctx)
-	if err == nil && len(watchers) > 0 {
+	clients, err := t.clients(ctx)
+	if err == nil && len(clients) > 0 {
 		return pending("rbd-mirror or another client in %s still has its image open", t.cluster.Name)
 	}
 	return err
@@ -459,12 +470,17 @@ func (r Run) finish(ctx context.Context, t *takeover) error {
 		}
 	}
 	if !r.DryRun {
-		r.say(t, "primary in %s", t.cluster.Name)
+		// The restore can have changed the size.
+		if err := t.read(ctx); err != nil {
+			return err
+		}
+		r.progress(t, "primary in %s", t.cluster.Name)
+		r.prepareForPods(ctx, t.replica)
 		if t.claimErr == nil && t.hasClaim() {
 			t.claimErr = t.checkStillClaimed(ctx)
 		}
 	}
-	return errors.Join(r.ensureSchedule(ctx, t.replica, every), t.volumeErr, t.claimErr)
+	return errors.Join(r.ensureSchedule(ctx, t.replica, every), t.volumeErr, t.claimErr, t.usableErr)
 }
 
 // continuesDemotion returns whether the image was promoted by force from a complete copy of a demotion. Ceph takes

@@ -124,7 +124,7 @@ func TestForceWhileTheLinkWorks(t *testing.T) {
 		beginCopy("copying")
 		c, hasBegun := w.command(), false
 		c.before = func(_ *site, text string) error {
-			if strings.Contains(text, "promote pool "+imageOf("begins")) && !hasBegun {
+			if strings.Contains(text, "promote_by_force pool "+imageOf("begins")) && !hasBegun {
 				hasBegun = true
 				beginCopy("begins")
 			}
@@ -187,7 +187,7 @@ func TestForceReportsWhatItCannotDoAndPromotesTheRest(t *testing.T) {
 		"the pool can't be searched": {change: func(c *command) {
 			loseObjects(c)
 			c.before = func(_ *site, text string) error {
-				if strings.Contains(text, " images ") {
+				if strings.Contains(text, "images ") {
 					return errDown
 				}
 				return nil

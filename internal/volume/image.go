@@ -10,15 +10,18 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 )
 
-// image is an RBD image, from the JSON of rbd info, rbd snap ls and rbd mirror image status (Ceph 18 and 20). The zero
-// value is an image that does not exist.
+// image is an RBD image, as rbd.Pool.Describe returns it. The zero value is an image that does not exist.
 type image struct {
 	// ID and Created change with a resync. parseTime reads the latter.
-	ID        string   `json:"id"`
-	Created   string   `json:"create_timestamp"`
-	Size      int64    `json:"size"`
-	Features  []string `json:"features"`
-	Parent    *parent  `json:"parent"`
+	ID       string   `json:"id"`
+	Created  string   `json:"create_timestamp"`
+	Size     int64    `json:"size"`
+	Features []string `json:"features"`
+	// OpFeatures has clone-child while the image or one of its snapshots depends on another image.
+	OpFeatures []string `json:"op_features"`
+	// DataPool is empty unless the data is in another pool than the metadata.
+	DataPool  string  `json:"data_pool"`
+	Parent    *parent `json:"parent"`
 	Mirroring struct {
 		Mode     string `json:"mode"`
 		State    string `json:"state"`
@@ -131,6 +134,11 @@ func (i image) exists() bool { return i.ID != "" }
 func (i image) isMirrored() bool { return i.Mirroring.State == "enabled" }
 
 func (i image) isPrimary() bool { return i.isMirrored() && i.Mirroring.Primary }
+
+// isWritable is true for a primary image whose promotion has ended, and for an ordinary one.
+func (i image) isWritable() bool {
+	return i.exists() && !i.hasReadOnlyFlag() && (i.Mirroring.Primary || !i.isMirrored())
+}
 
 func (i image) newest() snapshot {
 	if len(i.snapshots) == 0 {

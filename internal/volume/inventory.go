@@ -2,18 +2,13 @@ package volume
 
 import (
 	"context"
-	"fmt"
 	"sync"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
-
-// answerTimeout is the time after which an API server counts as down.
-const answerTimeout = 20 * time.Second
 
 // inventory is a cluster with the objects that it had when the command began. It has none if Err is set.
 type inventory struct {
@@ -28,14 +23,12 @@ type inventory struct {
 }
 
 // readInventory stores an error in the result, because most commands go on without one of the clusters.
-func readInventory(ctx context.Context, cluster Cluster, namespace string, timeout time.Duration) *inventory {
+func readInventory(ctx context.Context, cluster Cluster, namespace string) *inventory {
 	found := &inventory{Cluster: cluster}
 	if cluster.Err != nil {
 		found.Err = unreadableError{cluster.Err, cluster.Name}
 		return found
 	}
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
 	claims, volumes := &corev1.PersistentVolumeClaimList{}, &corev1.PersistentVolumeList{}
 	classes := &storagev1.StorageClassList{}
 	// The discovery of kinds ignores the context.
@@ -54,7 +47,7 @@ func readInventory(ctx context.Context, cluster Cluster, namespace string, timeo
 	select {
 	case err = <-done:
 	case <-ctx.Done():
-		err = fmt.Errorf("the API server didn't answer within %s: %w", timeout, ctx.Err())
+		err = context.Cause(ctx)
 	}
 	if err != nil {
 		found.Err = cluster.unreadable("list the volumes", err)
@@ -71,8 +64,8 @@ func readInventory(ctx context.Context, cluster Cluster, namespace string, timeo
 // readInventories reads both clusters at the same time.
 func (r Run) readInventories(ctx context.Context, a, b Cluster) (first, second *inventory) {
 	var reading sync.WaitGroup
-	reading.Go(func() { first = readInventory(ctx, a, r.Namespace, answerTimeout) })
-	second = readInventory(ctx, b, r.Namespace, answerTimeout)
+	reading.Go(func() { first = readInventory(ctx, a, r.Namespace) })
+	second = readInventory(ctx, b, r.Namespace)
 	reading.Wait()
 	return first, second
 }

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/sync/singleflight"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -59,6 +60,8 @@ type lock struct {
 	// others has the entries of other commands for the same images, and seen is when they were first read.
 	others map[string]string
 	seen   time.Time
+
+	checks singleflight.Group
 
 	mu         sync.Mutex
 	entry      lockEntry
@@ -296,12 +299,16 @@ func (l *lock) lost() error {
 // check returns an error unless the command still holds the lock. It asks the API server, because the clock of a
 // suspended laptop stands still.
 func (l *lock) check(ctx context.Context) error {
-	table, err := l.read(ctx)
+	// The volumes that are about to write at the same time share one request.
+	_, err, _ := l.checks.Do("", func() (any, error) {
+		table, err := l.read(ctx)
+		if err == nil && table.Data[l.key] == "" {
+			return nil, l.lost()
+		}
+		return nil, err
+	})
 	if err != nil {
 		return err
-	}
-	if table.Data[l.key] == "" {
-		return l.lost()
 	}
 	if !l.isValid() {
 		// Another command can be about to remove it.

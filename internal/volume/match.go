@@ -33,6 +33,10 @@ type candidate struct {
 	reason error
 }
 
+func (v *candidate) isInUse() bool {
+	return v.from.hasClaim() || v.to.hasClaim() || v.from.isMarked() || v.to.isMarked()
+}
+
 func (s Selection) label(key types.NamespacedName) string {
 	if s.Namespace == "" {
 		return key.String()
@@ -136,8 +140,7 @@ func (s Selection) rank(c *replica) int {
 func (s Selection) selected(candidates []*candidate) (found []*candidate) {
 	for _, v := range candidates {
 		i := slices.IndexFunc(v.sides(), func(c *replica) bool { return s.selects(c.claim) || s.maySelect(c) })
-		isInUse := v.from.hasClaim() || v.to.hasClaim() || v.from.isMarked() || v.to.isMarked()
-		if i < 0 || !isInUse {
+		if i < 0 || !v.isInUse() {
 			continue
 		}
 		v.key = client.ObjectKeyFromObject(v.sides()[i].claim)

@@ -38,6 +38,9 @@ type modelSite struct {
 	// aliases has the image behind each name of Hide.
 	aliases   map[string]string
 	schedules []schedule
+	omaps     map[string]map[string]string
+	// dataPool is the one that a copy gets if its original has one.
+	dataPool  string
 	delay     rbd.DeleteDelay
 	available int64
 	// direction is that of the peer of the pool. It is empty for both.
@@ -53,11 +56,12 @@ type object struct {
 type modelImage struct {
 	image
 
-	name     string
-	head     []object
-	contents map[uint64][]object
-	metadata map[string]string
-	saved    *rbd.Saved
+	name        string
+	head        []object
+	contents    map[uint64][]object
+	metadata    map[string]string
+	saved       *rbd.Saved
+	descendants []string
 	// isOpen is true while the mirror daemon has the image open, and hasClient while another client has.
 	isOpen, hasClient bool
 	needsResync       bool
@@ -97,6 +101,7 @@ func startModel(t *testing.T, isFixed bool) *model {
 func (m *model) newSite(name string) *modelSite {
 	return &modelSite{
 		model: m, name: name, images: map[string]*modelImage{}, aliases: map[string]string{}, available: 1 << 40,
+		omaps: map[string]map[string]string{}, dataPool: "data",
 	}
 }
 
@@ -227,6 +232,9 @@ func source(local, remote *modelImage) (start, end snapshot, isRelated bool) {
 func (s *modelSite) replay(name string) {
 	local, remote := s.images[name], s.peer.images[name]
 	switch {
+	case !remote.isMirrored() && local != nil && local.isMirrored() && !local.isPrimary() && !s.isCut:
+		delete(s.images, name)
+		s.trash = append(s.trash, local)
 	case !remote.isMirrored() || s.direction == onlySends:
 	case s.isCut:
 		if local != nil && local.isOpen {
@@ -236,6 +244,9 @@ func (s *modelSite) replay(name string) {
 		local = s.create(name, len(remote.head))
 		local.Mirroring, local.Features = remote.Mirroring, []string{"non-primary"}
 		local.Mirroring.Primary = false
+		if remote.DataPool != "" {
+			local.DataPool = s.dataPool
+		}
 	case local.isPrimary() || local.Mirroring.GlobalID != remote.Mirroring.GlobalID:
 	case local.needsResync && remote.isPrimary():
 		delete(s.images, name)

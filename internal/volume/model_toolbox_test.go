@@ -6,42 +6,44 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
-	"k8s.io/client-go/util/exec"
+	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
-var errNoImage = exec.CodeExitError{Err: errors.New("no such image"), Code: notFound}
+var errNoImage = rbd.Error{Message: "no such image", Number: rbd.NotFound}
 
-// Run answers a command of the toolbox.
+// Run answers a command that an admin runs in the toolbox.
 func (s *modelSite) Run(ctx context.Context, _ []byte, command ...string) ([]byte, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if command[0] == "timeout" {
+		seconds, _ := strconv.Atoi(command[1])
+		ctx, cancel := context.WithTimeout(ctx, time.Duration(seconds)*time.Second)
+		defer cancel()
+		i := s.open(strings.TrimPrefix(command[len(command)-1], "pool/"))
+		return nil, s.promoteByForce(ctx, i, i.lastCopy())
+	}
+	answer, err := s.rbd(command[1:])
+	return []byte(encode(answer)), err
+}
+
+// Call answers a request for the script of package rbd.
+func (s *modelSite) Call(ctx context.Context, request rbd.Request) (json.RawMessage, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if command[0] == "env" {
-		command = command[2:]
-	}
-	var answer any
-	var err error
-	switch command[0] {
-	case "rados":
-		return []byte("watcher=10.0.0.1:0/1 client.7 cookie=1\n"), nil
-	case "timeout":
-		ctx, cancel := context.WithTimeout(ctx, time.Duration(parseID(command[1]))*time.Second)
-		defer cancel()
-		i := s.open(strings.TrimPrefix(command[len(command)-1], "pool/"))
-		err = s.promoteByForce(ctx, i, i.lastCopy())
-	case "python3":
-		answer, err = s.script(ctx, command[2], append(command[4:], "", ""))
-	default:
-		answer, err = s.rbd(command[1:])
+	answer, err := s.script(ctx, request)
+	if _, isFailure := errors.AsType[rbd.Error](err); err != nil && !isFailure {
+		err = rbd.Error{Message: err.Error()}
 	}
 	return []byte(encode(answer)), err
 }
@@ -67,7 +69,8 @@ func (s *modelSite) rbd(args []string) (any, error) {
 	switch {
 	case verb == "create":
 		size, _ := strconv.Atoi(strings.TrimSuffix(flags["--size"], "K"))
-		return s.create(name, size<<10/objectSize).ID, nil
+		s.create(name, size<<10/objectSize).DataPool = flags["--data-pool"]
+		return "", nil
 	case name == "":
 		return s.poolCommand(verb, cmp.Or(flags["--image"], "-"), values)
 	}
@@ -76,10 +79,7 @@ func (s *modelSite) rbd(args []string) (any, error) {
 	if i == nil {
 		return nil, errNoImage
 	}
-	if answer := s.query(verb, i); answer != nil {
-		return answer, nil
-	}
-	return "", s.change(verb, i, flags, values)
+	return "", s.change(verb, i, flags)
 }
 
 func (s *modelSite) poolCommand(verb, image string, values []string) (any, error) {
@@ -121,45 +121,40 @@ func (s *modelSite) poolCommand(verb, image string, values []string) (any, error
 	return "", nil
 }
 
-// query returns nil unless the command only reads.
-func (s *modelSite) query(verb string, i *modelImage) any {
-	switch verb {
-	case "info":
-		return i.image
-	case "image-meta list":
-		return i.metadata
-	case "snap ls":
-		listed := slices.Clone(i.snapshots)
-		for _, id := range i.userSnapshots {
-			user := snapshot{ID: id}
-			user.Namespace.Type = "user"
-			listed = append(listed, user)
-		}
-		return listed
-	case "mirror image status":
-		status := i.report
-		if other := s.peer.images[i.name]; other != nil {
-			heard := other.report
-			if heard.Site = s.peer.name; s.isCut && time.Since(s.cutAt) > 30*time.Second {
-				heard.State = strings.Replace(heard.State, "up+", "down+", 1)
-			}
-			status.Peers = []report{heard}
-		}
-		return status
-	case "status":
-		watchers := []watcher{}
-		if i.isOpen {
-			watchers = append(watchers, watcher{Client: 7})
-		}
-		if i.hasClient {
-			watchers = append(watchers, watcher{Client: 77})
-		}
-		return map[string]any{"watchers": watchers}
+func (s *modelSite) describe(i *modelImage) any {
+	if i == nil {
+		return struct{}{}
 	}
-	return nil
+	found := struct {
+		image
+
+		Snapshots []snapshot `json:"snapshots"`
+		Report    report     `json:"report"`
+	}{image: i.image, Snapshots: slices.Clone(i.snapshots)}
+	for _, id := range i.userSnapshots {
+		user := snapshot{ID: id}
+		user.Namespace.Type = "user"
+		found.Snapshots = append(found.Snapshots, user)
+	}
+	if i.isMirrored() && !i.isPrimary() {
+		found.Report = s.reportOf(i)
+	}
+	return found
 }
 
-func (s *modelSite) change(verb string, i *modelImage, flags map[string]string, values []string) error {
+func (s *modelSite) reportOf(i *modelImage) report {
+	status := i.report
+	if other := s.peer.images[i.name]; other != nil {
+		heard := other.report
+		if heard.Site = s.peer.name; s.isCut && time.Since(s.cutAt) > 30*time.Second {
+			heard.State = strings.Replace(heard.State, "up+", "down+", 1)
+		}
+		status.Peers = []report{heard}
+	}
+	return status
+}
+
+func (s *modelSite) change(verb string, i *modelImage, flags map[string]string) error {
 	newest := i.newest()
 	switch verb = strings.TrimPrefix(verb, "mirror image "); {
 	case verb == "enable":
@@ -180,23 +175,38 @@ func (s *modelSite) change(verb string, i *modelImage, flags map[string]string, 
 	case verb == "resize":
 		size, _ := strconv.Atoi(strings.TrimSuffix(flags["--size"], "K"))
 		i.resize(size << 10 / objectSize)
-	case verb == "image-meta set":
-		i.metadata[values[0]] = values[1]
+	case verb == "disable":
+		// rbd-mirror deletes the copy.
+		i.Mirroring, i.snapshots = image{}.Mirroring, nil
 	default:
 		return errors.New("unknown command " + verb)
 	}
 	return nil
 }
 
-func parseID(text string) uint64 {
-	id, _ := strconv.ParseUint(text, 10, 64)
-	return id
-}
-
-// script has the operations of package rbd.
-func (s *modelSite) script(ctx context.Context, operation string, args []string) (any, error) {
-	i := s.open(args[0])
-	switch operation {
+// script has the operations that don't need an image.
+func (s *modelSite) script(ctx context.Context, request rbd.Request) (any, error) {
+	// The first three words are the operation, the pool and the first argument.
+	words, args := strings.Split(request.String()+"   ", " "), request.Args
+	switch name := words[2]; request.Operation {
+	case "command":
+		answer, err := s.rbd(strings.Fields(request.String())[2:])
+		return encode(answer), err
+	case "pool_id":
+		return map[string]int{"east": 1, "west": 2}[s.name], nil
+	case "data_pool_for":
+		return s.dataPool, nil
+	case "describe":
+		return s.describe(s.open(name)), nil
+	case "schedule":
+		return s.poolCommand("mirror snapshot schedule "+name, words[3], words[4:5])
+	case "omap":
+		return s.omaps[name], nil
+	case "set_omap":
+		s.omaps[name] = labels.Merge(s.omaps[name], args[1].(map[string]string))
+		maps.DeleteFunc(s.omaps[name], func(_, value string) bool { return value == "" })
+	case "remove_object":
+		delete(s.omaps, name)
 	case "images":
 		images := []rbd.MirroredImage{}
 		for name, i := range s.images {
@@ -209,42 +219,79 @@ func (s *modelSite) script(ctx context.Context, operation string, args []string)
 	case "delete_delay":
 		return s.delay, nil
 	case "saved":
-		return cmp.Or(i, &modelImage{}).saved, nil
+		return cmp.Or(s.open(name), &modelImage{}).saved, nil
 	case "remove_image":
-		delete(s.images, args[0])
-		return "", nil
+		delete(s.images, name)
 	case "reveal":
-		delete(s.aliases, args[1])
-		return "", nil
+		delete(s.aliases, words[3])
+	case "mirror", "metadata":
+		return s.onImage(ctx, request.Operation, s.open(args[1].(string)), args[:1])
+	default:
+		return s.onImage(ctx, request.Operation, s.open(name), args[1:])
 	}
+	return nil, nil
+}
+
+func (s *modelSite) onImage(ctx context.Context, operation string, i *modelImage, args []any) (any, error) {
 	if i == nil {
 		return nil, errNoImage
 	}
 	switch operation {
+	case "report":
+		return s.reportOf(i), nil
+	case "descendants":
+		return i.descendants, nil
+	case "clients":
+		clients := []rbd.Client{}
+		if i.isOpen {
+			clients = append(clients, rbd.Client{Name: "client.7", IsMirror: true})
+		}
+		if i.hasClient {
+			clients = append(clients, rbd.Client{Name: "client.77"})
+		}
+		return clients, nil
+	case "mirror":
+		return nil, s.change(args[0].(string), i, nil)
+	case "metadata":
+		return i.metadata, nil
+	case "set_metadata":
+		i.metadata[args[0].(string)] = args[1].(string)
+		maps.DeleteFunc(i.metadata, func(_, value string) bool { return value == "" })
 	case "space":
 		return rbd.Space{Used: i.Size, DataPool: "pool", Available: s.available}, nil
 	case "changed":
-		return !slices.Equal(i.head, i.contents[parseID(args[1])]), nil
+		return !slices.Equal(i.head, i.contents[args[0].(uint64)]), nil
+	case "checksums":
+		sums := map[int]string{}
+		for number, o := range i.head {
+			if o.label != "" {
+				sums[number*objectSize] = o.label
+			}
+		}
+		return sums, nil
+	case "rewrite":
+		for _, offset := range args[0].([]int64) {
+			i.head[offset/objectSize] = s.object(i.head[offset/objectSize].label)
+		}
 	case "compare":
-		return i.compare(parseID(args[1]), parseID(args[2])), nil
+		return i.compare(args[0].(uint64), args[1].(uint64)), nil
 	case "save":
-		target := s.create(args[1], 0)
-		err := json.Unmarshal([]byte(args[2]), &target.saved)
+		target := s.create(args[0].(string), 0)
+		target.saved = new(args[1].(rbd.Saved))
 		target.head = slices.Clone(i.contents[target.saved.Snapshot])
-		return "", err
 	case "hide":
-		s.aliases[args[1]] = args[0]
-	case "promote":
-		expected := snapshot{ID: parseID(args[1])}
-		expected.Namespace.Complete = args[2] == "true"
-		return "", s.promoteByForce(ctx, i, expected)
+		s.aliases[args[0].(string)] = i.name
+	case "promote_by_force":
+		expected := snapshot{ID: args[0].(uint64)}
+		expected.Namespace.Complete = args[1].(bool)
+		return nil, s.promoteByForce(ctx, i, expected)
 	case "end_promotion":
 		i.Features = nil
 	case "replace_snapshots":
 		i.snapshots = nil
 		s.snapshot(i, "primary", "primary")
 	case "restore":
-		source := s.images[args[1]]
+		source := s.images[args[0].(string)]
 		i.head, i.snapshots = slices.Clone(source.head), nil
 		i.resize(int(source.saved.Size / objectSize))
 		s.snapshot(i, "primary", "primary")
@@ -252,7 +299,7 @@ func (s *modelSite) script(ctx context.Context, operation string, args []string)
 	default:
 		return nil, errors.New("unknown operation " + operation)
 	}
-	return "", nil
+	return nil, nil
 }
 
 func (i *modelImage) compare(complete, incomplete uint64) (c rbd.Comparison) {

@@ -4,89 +4,74 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
-	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 )
 
-// The parameters of a StorageClass that name the Secret with which a node maps an image.
-const (
-	secretNameParameter      = "csi.storage.k8s.io/node-stage-secret-name"
-	secretNamespaceParameter = "csi.storage.k8s.io/node-stage-secret-namespace"
-)
-
-// classFor returns the StorageClass that says how the cluster maps images of the pool. chosen can be empty.
-func (i *inventory) classFor(source *replica, chosen string) (storagev1.StorageClass, error) {
-	var fitting []storagev1.StorageClass
-	var names []string
-	for _, class := range i.classes {
-		p := class.Parameters
-		if !strings.HasSuffix(class.Provisioner, rbdDriver) || p["pool"] != source.pool ||
-			p[secretNameParameter] == "" {
-			continue
-		}
-		if class.Name == cmp.Or(chosen, source.pv.Spec.StorageClassName) {
-			return class, nil
-		}
-		fitting = append(fitting, class)
-		names = append(names, class.Name)
+// peerVolume returns the PersistentVolume for the copy of an image, as if ceph-csi had provisioned it with the class in
+// the pool with this ID. If the handle of the source isn't known, the volume is static and can only be mounted.
+func peerVolume(source *replica, class storagev1.StorageClass, poolID int64) *corev1.PersistentVolume {
+	spec := source.pv.Spec.DeepCopy()
+	csi := &corev1.CSIPersistentVolumeSource{
+		Driver: class.Provisioner, FSType: spec.CSI.FSType, NodeStageSecretRef: secretOf(class, "node-stage", source),
+		VolumeAttributes: map[string]string{
+			"clusterID": class.Parameters["clusterID"], "pool": source.pool,
+			"imageFeatures": cmp.Or(spec.CSI.VolumeAttributes["imageFeatures"], "layering"),
+		},
 	}
-	switch {
-	case len(fitting) == 0:
-		return storagev1.StorageClass{}, refuse("%s has no StorageClass for pool %s: create one, because it "+
-			"names the driver and the Secret there", i.Name, source.pool)
-	case len(fitting) > 1 || chosen != "":
-		return storagev1.StorageClass{}, refuse("the StorageClasses for pool %s in %s are %s. Choose one with "+
-			"volume protect --storage-class, or create one named %s",
-			source.pool, i.Name, strings.Join(names, ", "), cmp.Or(chosen, source.pv.Spec.StorageClassName))
-	}
-	return fitting[0], nil
-}
-
-// peerVolume returns the static PersistentVolume for the copy of an image. ceph-csi never deletes the image of such a
-// volume, and needs no records of its own for it.
-func peerVolume(source *replica, class storagev1.StorageClass) *corev1.PersistentVolume {
-	spec := source.pv.Spec
-	attributes := map[string]string{
-		"clusterID": class.Parameters["clusterID"], "pool": source.pool, "staticVolume": "true",
-		"imageFeatures": cmp.Or(spec.CSI.VolumeAttributes["imageFeatures"], "layering"),
-	}
+	// The other parameters say how to store new data, and the copy is stored as its original is.
 	for _, key := range []string{"mounter", "tryOtherMounters", "mapOptions", "unmapOptions"} {
 		if value := class.Parameters[key]; value != "" {
-			attributes[key] = value
+			csi.VolumeAttributes[key] = value
 		}
 	}
-	expand := strings.NewReplacer("${pv.name}", source.pv.Name, "${pvc.name}", source.claim.Name,
-		"${pvc.namespace}", source.claim.Namespace).Replace
-	return &corev1.PersistentVolume{
-		ObjectMeta: metav1.ObjectMeta{
-			Name:        source.pv.Name,
-			Annotations: map[string]string{v1alpha1.SnapshotIntervalAnnotation: source.interval().String()},
-		},
+	pv := &corev1.PersistentVolume{
+		ObjectMeta: metav1.ObjectMeta{Name: source.pv.Name, Annotations: source.interval().annotation()},
 		Spec: corev1.PersistentVolumeSpec{
 			Capacity: spec.Capacity, AccessModes: spec.AccessModes, VolumeMode: spec.VolumeMode,
-			MountOptions: spec.MountOptions, StorageClassName: class.Name,
+			MountOptions: spec.MountOptions, VolumeAttributesClassName: spec.VolumeAttributesClassName,
+			// The application's manifest names the class, which can't be changed in a PVC.
+			StorageClassName:              spec.StorageClassName,
 			PersistentVolumeReclaimPolicy: corev1.PersistentVolumeReclaimRetain,
 			ClaimRef:                      referenceTo(source.claim),
-			PersistentVolumeSource: corev1.PersistentVolumeSource{CSI: &corev1.CSIPersistentVolumeSource{
-				Driver: class.Provisioner, VolumeHandle: source.imageName, FSType: spec.CSI.FSType,
-				VolumeAttributes: attributes,
-				NodeStageSecretRef: &corev1.SecretReference{
-					Name:      expand(class.Parameters[secretNameParameter]),
-					Namespace: expand(class.Parameters[secretNamespaceParameter]),
-				},
-			}},
+			PersistentVolumeSource:        corev1.PersistentVolumeSource{CSI: csi},
 		},
 	}
+	h, isKnown := handleOf(source.pv)
+	if !isKnown {
+		csi.VolumeHandle, csi.VolumeAttributes["staticVolume"] = source.imageName, "true"
+		return pv
+	}
+	csi.VolumeHandle = handle{clusterID: class.Parameters["clusterID"], poolID: poolID, uuid: h.uuid}.String()
+	csi.VolumeAttributes["imageName"], csi.VolumeAttributes["journalPool"] = source.imageName, source.pool
+	csi.ControllerExpandSecretRef = secretOf(class, "controller-expand", source)
+	csi.ControllerPublishSecretRef = secretOf(class, "controller-publish", source)
+	csi.NodeExpandSecretRef = secretOf(class, "node-expand", source)
+	pv.Annotations["pv.kubernetes.io/provisioned-by"] = class.Provisioner
+	if secret := secretOf(class, "provisioner", source); secret != nil {
+		pv.Annotations["volume.kubernetes.io/provisioner-deletion-secret-name"] = secret.Name
+		pv.Annotations["volume.kubernetes.io/provisioner-deletion-secret-namespace"] = secret.Namespace
+	}
+	if policy := originalPolicy(source.pv); policy != corev1.PersistentVolumeReclaimRetain {
+		pv.Annotations[v1alpha1.ReclaimPolicyAnnotation] = string(policy)
+	}
+	return pv
+}
+
+// originalPolicy returns the reclaim policy that a volume would have if it weren't protected.
+func originalPolicy(pv *corev1.PersistentVolume) corev1.PersistentVolumeReclaimPolicy {
+	isDelete := pv.Spec.PersistentVolumeReclaimPolicy == corev1.PersistentVolumeReclaimDelete
+	wasDelete := pv.Annotations[v1alpha1.ReclaimPolicyAnnotation] == string(corev1.PersistentVolumeReclaimDelete)
+	if isDelete || wasDelete {
+		return corev1.PersistentVolumeReclaimDelete
+	}
+	return corev1.PersistentVolumeReclaimRetain
 }
 
 // referenceTo reserves a PersistentVolume for any claim with this name.
@@ -96,51 +81,18 @@ func referenceTo(claim *corev1.PersistentVolumeClaim) *corev1.ObjectReference {
 	}
 }
 
-// formerClaim returns a PVC like the one that a PersistentVolume has or had. It has the name of the PersistentVolume
-// and no namespace if nothing is known about that PVC.
-func formerClaim(pv *corev1.PersistentVolume) *corev1.PersistentVolumeClaim {
-	record, _ := claimRecordOf(pv)
-	meta := metav1.ObjectMeta{Namespace: record.Namespace, Name: cmp.Or(record.Name, pv.Name), Labels: record.Labels}
-	if ref := pv.Spec.ClaimRef; ref != nil {
-		meta.Namespace, meta.Name = ref.Namespace, ref.Name
-	}
-	return &corev1.PersistentVolumeClaim{
-		ObjectMeta: meta,
-		Spec: corev1.PersistentVolumeClaimSpec{
-			AccessModes: pv.Spec.AccessModes, VolumeMode: pv.Spec.VolumeMode,
-			VolumeName: pv.Name, StorageClassName: new(pv.Spec.StorageClassName),
-			Resources: corev1.VolumeResourceRequirements{Requests: pv.Spec.Capacity},
-		},
-	}
-}
-
-// peerClaim has the labels of the source, so that the same selector finds it after a disaster.
-func peerClaim(source *replica, pv *corev1.PersistentVolume) *corev1.PersistentVolumeClaim {
-	claim := source.claim
-	// During a resize, the claim asks for more than the volume has.
-	size := slices.MinFunc([]resource.Quantity{
-		*claim.Spec.Resources.Requests.Storage(), *source.pv.Spec.Capacity.Storage(),
-	},
-		func(a, b resource.Quantity) int { return a.Cmp(b) })
-	built := formerClaim(pv)
-	built.ObjectMeta = metav1.ObjectMeta{Namespace: claim.Namespace, Name: claim.Name, Labels: claim.Labels}
-	built.Spec.AccessModes = claim.Spec.AccessModes
-	built.Spec.Resources.Requests = corev1.ResourceList{corev1.ResourceStorage: size}
-	return built
-}
-
 func isStored(object client.Object) bool { return object.GetResourceVersion() != "" }
 
 // complete builds the objects that one cluster lacks from those of the other one, without writing them. class names
 // the StorageClass for a new PersistentVolume, and can be empty.
-func (p pair) complete(class string) error {
+func (p pair) complete(ctx context.Context, class string) error {
 	source := *p.from
 	if !p.from.hasVolume() && p.to.hasVolume() {
 		source = *p.to
 	}
 	for _, c := range p.sides() {
 		if c.cluster.Err == nil {
-			if err := c.completeFrom(&source, class); err != nil {
+			if err := c.completeFrom(ctx, &source, class); err != nil {
 				return err
 			}
 		}
@@ -148,100 +100,44 @@ func (p pair) complete(class string) error {
 	return nil
 }
 
-func (c *replica) completeFrom(source *replica, chosen string) (err error) {
-	if c.hasVolume() {
-		if !c.hasClaim() && (source.hasClaim() || c.claim.Namespace == "") {
-			c.claim = peerClaim(source, c.pv)
+func (c *replica) completeFrom(ctx context.Context, source *replica, chosen string) error {
+	isNew := !c.hasVolume()
+	if isNew {
+		class, err := c.cluster.classFor(source, chosen)
+		if err != nil {
+			return err
 		}
+		c.location = location{rookNamespace: class.Parameters["clusterID"], pool: source.pool, imageName: source.imageName}
+		if !c.hasPool() {
+			return refuse("StorageClass %s in %s needs a valid clusterID", class.Name, c.cluster.Name)
+		}
+		poolID, err := c.poolID(ctx)
+		if err != nil {
+			return err
+		}
+		c.pv = peerVolume(source, class, poolID)
+	}
+	if !isNew && c.hasClaim() {
 		return nil
 	}
-	class, err := c.cluster.classFor(source, chosen)
-	if err != nil {
-		return err
+	if isNew || source.hasClaim() || c.claim.Namespace == "" {
+		c.claim = peerClaim(source, c.pv)
 	}
-	c.pv = peerVolume(source, class)
-	c.claim = peerClaim(source, c.pv)
-	// Any other PVC of this name has another volume, or is about to get one.
-	stored := c.cluster.claims[client.ObjectKeyFromObject(c.claim)]
-	if stored != nil && stored.Spec.VolumeName == c.pv.Name {
+	if stored := c.cluster.claims[client.ObjectKeyFromObject(c.claim)]; stored != nil && c.canBind(stored) {
 		c.claim = stored
-	}
-	c.location, err = locate(c.pv)
-	return err
-}
-
-// checkClaimName refuses a volume if its objects can't have their names.
-func (c *replica) checkClaimName() error {
-	hasName := func(pv corev1.PersistentVolume) bool { return pv.Name == c.pv.Name }
-	stored := c.cluster.claims[client.ObjectKeyFromObject(c.claim)]
-	switch {
-	case !c.hasVolume() && slices.ContainsFunc(c.cluster.volumes, hasName):
-		return refuse("PersistentVolume %s in %s is for other data: rename or remove it there",
-			c.pv.Name, c.cluster.Name)
-	case c.claim.Namespace == "":
-		return refuse("PersistentVolume %s in %s doesn't name a PVC: set its spec.claimRef", c.pv.Name, c.cluster.Name)
-	case c.pv.DeletionTimestamp != nil:
-		return refuse("PersistentVolume %s in %s is being deleted, and waits for its PVC to go. Make sure that its "+
-			"reclaim policy is Retain, delete the PVC, and run this command again", c.pv.Name, c.cluster.Name)
-	case stored != nil && stored.DeletionTimestamp != nil:
-		return refuse("its PVC in %s is being deleted: run this command again when it is gone", c.cluster.Name)
-	case stored != nil && !c.hasClaim():
-		return refuse("the PVC of this name in %s is for other data, and not for PersistentVolume %s. To bind the "+
-			"mirrored volume, save what you need from that PVC, delete it, and run this command again",
-			c.cluster.Name, c.pv.Name)
-	}
-	return nil
-}
-
-// checkClaimable refuses a volume that a pod couldn't get through its PVC, even after writeObjects.
-func (c *replica) checkClaimable(ctx context.Context) error {
-	if err := c.checkClaimName(); err != nil || c.hasClaim() {
-		return err
-	}
-	// This finds a missing namespace, a quota and a policy.
-	if err := c.cluster.Client.Create(ctx, c.claim.DeepCopy(), client.DryRunAll); err != nil {
-		return refuse("%s would not accept the PVC: %w", c.cluster.Name, err)
-	}
-	return nil
-}
-
-// checkStillClaimed reads the PVC again at the end of a failover, which can take long. A StatefulSet that finds no PVC
-// silently starts on an empty volume.
-func (c *replica) checkStillClaimed(ctx context.Context) error {
-	now := &corev1.PersistentVolumeClaim{}
-	err := c.cluster.Client.Get(ctx, client.ObjectKeyFromObject(c.claim), now)
-	if client.IgnoreNotFound(err) != nil {
-		return c.cluster.unreadable("read its PVC", err)
-	}
-	if !isStored(now) || now.UID != c.claim.UID || now.DeletionTimestamp != nil {
-		return refuse("its PVC in %s was deleted in the meantime. Run this command again before you start the "+
-			"application", c.cluster.Name)
-	}
-	return nil
-}
-
-// checkOneVolumePerClaim refuses a volume whose PVC is missing if another volume wants a PVC of the same name. That
-// happens if a PVC was deleted, created again and protected again.
-func (c *replica) checkOneVolumePerClaim(others []*replica) error {
-	for _, other := range others {
-		isRival := other != c && client.ObjectKeyFromObject(other.claim) == client.ObjectKeyFromObject(c.claim)
-		if isRival && !c.hasClaim() {
-			return refuse("PersistentVolumes %s and %s in %s are both protected for this PVC, and %[1]s isn't bound. "+
-				"Give it another name in spec.claimRef in both clusters, or end its protection (docs/failover.md)",
-				c.pv.Name, other.pv.Name, c.cluster.Name)
-		}
 	}
 	return nil
 }
 
 // writeVolume creates or corrects the PersistentVolume, and sets the annotations. An empty one is removed. With the
 // reclaim policy Delete, the deletion of the PVC would delete the primary image, and then the peer's copy too.
-func (r Run) writeVolume(ctx context.Context, c *replica, size corev1.ResourceList, notes map[string]string) error {
-	before := c.pv.DeepCopy()
-	c.pv.Spec.PersistentVolumeReclaimPolicy = corev1.PersistentVolumeReclaimRetain
-	if size.Storage().Cmp(*c.pv.Spec.Capacity.Storage()) > 0 {
-		c.pv.Spec.Capacity = size
+func (r Run) writeVolume(ctx context.Context, c *replica, notes map[string]string) error {
+	before, size := c.pv.DeepCopy(), c.size()
+	if policy := originalPolicy(c.pv); policy != corev1.PersistentVolumeReclaimRetain {
+		metav1.SetMetaDataAnnotation(&c.pv.ObjectMeta, v1alpha1.ReclaimPolicyAnnotation, string(policy))
 	}
+	c.pv.Spec.PersistentVolumeReclaimPolicy = corev1.PersistentVolumeReclaimRetain
+	c.pv.Spec.Capacity = corev1.ResourceList{corev1.ResourceStorage: size.capacity}
 	for key, value := range notes {
 		metav1.SetMetaDataAnnotation(&c.pv.ObjectMeta, key, value)
 		if value == "" {
@@ -249,8 +145,7 @@ func (r Run) writeVolume(ctx context.Context, c *replica, size corev1.ResourceLi
 		}
 	}
 	if c.claim.Namespace != "" {
-		metav1.SetMetaDataAnnotation(&c.pv.ObjectMeta, v1alpha1.ClaimAnnotation,
-			encode(claimRecord{c.claim.Namespace, c.claim.Name, c.claim.Labels}))
+		metav1.SetMetaDataAnnotation(&c.pv.ObjectMeta, v1alpha1.ClaimAnnotation, encode(recordOf(c.claim, size)))
 		// The UID of a deleted PVC would keep the volume from binding to a new one.
 		if ref := c.pv.Spec.ClaimRef; ref == nil || ref.UID != "" && ref.UID != c.claim.UID {
 			c.pv.Spec.ClaimRef = referenceTo(c.claim)
@@ -260,16 +155,28 @@ func (r Run) writeVolume(ctx context.Context, c *replica, size corev1.ResourceLi
 			c.pv.Spec.ClaimRef.UID = c.claim.UID
 		}
 	}
-	owner := client.FieldOwner(v1alpha1.Manager)
-	what := fmt.Sprintf("PersistentVolume %s (%s, reclaim policy Retain)", c.pv.Name, c.pv.Spec.Capacity.Storage())
-	switch {
-	case !c.hasVolume():
-		return r.change(c, "create "+what, func() error { return c.cluster.Client.Create(ctx, c.pv, owner) })
-	case equality.Semantic.DeepEqual(before, c.pv):
+	if !c.hasVolume() {
+		return r.createVolume(ctx, c)
+	}
+	if equality.Semantic.DeepEqual(before, c.pv) {
 		return nil
 	}
-	return r.change(c, "update "+what, func() error {
-		return c.cluster.Client.Patch(ctx, c.pv, client.MergeFrom(before), owner)
+	return r.change(c, "update the PersistentVolume (reclaim policy Retain)", func() error {
+		return c.cluster.Client.Patch(ctx, c.pv, client.MergeFrom(before), client.FieldOwner(v1alpha1.Manager))
+	})
+}
+
+func (r Run) createVolume(ctx context.Context, c *replica) error {
+	if err := r.writeRecords(ctx, c); err != nil {
+		return err
+	}
+	if isStatic(c.pv) {
+		r.say(c, "warning: its PersistentVolume in %s is static, because the original is static or has a "+
+			"volumeHandle of an unknown form. Pods can mount it there, but it can't be resized, snapshotted or cloned",
+			c.cluster.Name)
+	}
+	return r.change(c, "create the PersistentVolume (reclaim policy Retain)", func() error {
+		return c.cluster.Client.Create(ctx, c.pv, client.FieldOwner(v1alpha1.Manager))
 	})
 }
 
@@ -278,41 +185,45 @@ func (r Run) removeAnnotation(ctx context.Context, c *replica, key string) error
 	if !c.hasVolume() || c.pv.Annotations[key] == "" {
 		return nil
 	}
-	return r.writeVolume(ctx, c, nil, map[string]string{key: ""})
+	return r.writeVolume(ctx, c, map[string]string{key: ""})
 }
 
-// writeClaim creates the PVC if it is missing.
-func (r Run) writeClaim(ctx context.Context, c *replica) error {
-	if c.hasClaim() {
-		return nil
+// writePeerVolume gives the receiving cluster a PersistentVolume with the interval and the size of the source.
+func (r Run) writePeerVolume(ctx context.Context, p pair, every interval) error {
+	p.to.minimum = p.from.size()
+	if p.to.hasVolume() {
+		// It can have been restored from a backup.
+		if err := r.writeRecords(ctx, p.to); err != nil {
+			return err
+		}
 	}
-	return r.change(c, "create the PVC", func() error {
-		return c.cluster.Client.Create(ctx, c.claim, client.FieldOwner(v1alpha1.Manager))
-	})
+	return r.writeVolume(ctx, p.to, every.annotation())
 }
 
-// lacksLabels returns whether a selector could find the volume in the sending cluster, and miss it after a disaster.
-func (p pair) lacksLabels() bool {
-	return p.from.hasClaim() && p.to.claim != nil &&
-		!labels.SelectorFromValidatedSet(p.from.claim.Labels).Matches(labels.Set(p.to.claim.Labels))
-}
-
-// copyLabels adds the labels of the sending cluster's PVC to the other one.
-func (r Run) copyLabels(ctx context.Context, p pair) error {
-	if !p.lacksLabels() {
-		return nil
-	}
-	c, before := p.to, p.to.claim.DeepCopy()
-	c.claim.Labels = labels.Merge(c.claim.Labels, p.from.claim.Labels)
-	return r.change(c, "update the labels of the PVC", func() error {
-		return c.cluster.Client.Patch(ctx, c.claim, client.MergeFrom(before), client.FieldOwner(v1alpha1.Manager))
-	})
-}
-
-// writeObjects gives the receiving cluster a PersistentVolume with the size of the source and the interval, and a PVC.
+// writeObjects is writePeerVolume, and gives the receiving cluster a PVC too.
 func (r Run) writeObjects(ctx context.Context, p pair, every interval) error {
-	if err := r.writeVolume(ctx, p.to, p.from.pv.Spec.Capacity, every.annotation()); err != nil {
+	if err := r.copyMetadata(ctx, p); err != nil {
+		return err
+	}
+	if err := r.writePeerVolume(ctx, p, every); err != nil {
 		return err
 	}
 	return r.writeClaim(ctx, p.to)
+}
+
+// reserve frees a volume from a PVC that was deleted with its application. Otherwise, the next PVC of that name would
+// get a new, empty volume.
+func (r Run) reserve(ctx context.Context, c *replica) error {
+	if !c.hasVolume() || c.claim.Namespace == "" {
+		return nil
+	}
+	now, err := c.readClaim(ctx)
+	if err != nil || isStored(now) {
+		return err
+	}
+	c.claim = portableClaim(c.claim)
+	if err := r.writeVolume(ctx, c, nil); err != nil {
+		return fmt.Errorf("keep the volume for the next PVC of its name: %w", err)
+	}
+	return nil
 }

@@ -94,7 +94,7 @@ func TestForceThatNeverPromotedLeavesNoSplitBrain(t *testing.T) {
 				time.Sleep(time.Minute)
 				w.east.rbd("mirror image demote pool/%s", imageOf("a"))
 				time.Sleep(time.Minute)
-				killAfter(w, "update PersistentVolume")
+				killAfter(w, "update the PersistentVolume")
 				require.False(t, w.west.isMountable("a"))
 				for _, do := range next {
 					w.command().must(do)

@@ -3,6 +3,8 @@ package volume
 import (
 	"context"
 	"slices"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 // mirrorPool is the JSON of rbd mirror pool info (Ceph 18 and 20).
@@ -34,10 +36,20 @@ func (p mirrorPool) isMirrored() bool { return p.Mode == "image" || p.Mode == "p
 func (c *replica) poolInfo(ctx context.Context) (mirrorPool, error) {
 	return once(c, "info of "+c.pool, func() (pool mirrorPool, err error) {
 		err = c.query(ctx, &pool, "mirror", "pool", "info", c.pool)
-		if hasExitCode(err, notFound) {
+		if rbd.HasNumber(err, rbd.NotFound) {
 			return mirrorPool{Mode: "disabled"}, nil
 		}
 		return pool, err
+	})
+}
+
+func (c *replica) poolID(ctx context.Context) (int64, error) {
+	return once(c, "ID of "+c.pool, func() (int64, error) {
+		id, err := c.script().ID(ctx)
+		if rbd.HasNumber(err, rbd.NotFound) {
+			return 0, refuse("%s has no pool %s: create it, and run connect", c.cluster.Name, c.pool)
+		}
+		return id, c.cluster.unreadable("ask Ceph", err)
 	})
 }
 

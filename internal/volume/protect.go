@@ -11,52 +11,69 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 )
 
-// ProtectOptions are the choices of the user. Both can be empty.
+// ProtectOptions are the choices of the user. All can be empty.
 type ProtectOptions struct {
-	// StorageClass is that of the peer.
+	// StorageClass is the one that names the driver and the Secrets in the peer.
 	StorageClass string
 	// Interval is the time between two snapshots. Without it, a volume keeps the interval that it has.
 	Interval string
+	// OnlyNew is for a run on a schedule. It neither locks nor changes a volume that has been protected before, and a
+	// volume that is refused doesn't hold up the others.
+	OnlyNew bool
 }
 
 // Protect mirrors the selected volumes to the peer, and creates their PersistentVolumes and PVCs there when a new
 // snapshot has arrived. It checks all volumes before it changes the first.
 func (r Run) Protect(ctx context.Context, from, to Cluster, o ProtectOptions) error {
-	pairs, err := r.pairsToProtect(ctx, from, to, o.StorageClass)
+	found, err := r.volumesToProtect(ctx, from, to, o)
 	if err != nil {
 		return err
 	}
-	return r.locked(ctx, bothSides(pairs), func(ctx context.Context, r Run) error {
-		if err := all(pairs, func(p pair) error { return r.checkProtection(ctx, p) }); err != nil {
+	if len(found) == 0 {
+		r.Print(fmt.Sprintf("%s has no new volume to protect.", from.Name))
+		return nil
+	}
+	found, planErr := passing(found, func(v *candidate) error { return v.planProtection(ctx, o.StorageClass) })
+	if planErr != nil && !o.OnlyNew {
+		return planErr
+	}
+	var pairs []pair
+	for _, v := range found {
+		pairs = append(pairs, v.pair)
+	}
+	return errors.Join(planErr, r.work(ctx, pairs, func(ctx context.Context, r Run) error {
+		pairs, err := passing(pairs, func(p pair) error { return r.checkProtection(ctx, p) })
+		if err != nil && !o.OnlyNew {
 			return err
 		}
-		var mirrors, claims []pair
-		for _, p := range pairs {
-			switch {
-			case p.needsOnlyClaim():
-				claims = append(claims, p)
-			case p.isReversed():
-				r.say(p, "skipped: it is mirrored from %s to %s", to.Name, from.Name)
-			default:
-				mirrors = append(mirrors, p)
-			}
-		}
-		if len(mirrors)+len(claims) == 0 {
-			return refuse("these volumes are primary in %s: list that cluster first", to.Name)
-		}
-		r.warnOfTrim(mirrors)
-		if err := all(claims, func(p pair) error { return r.restoreClaim(ctx, p) }); err != nil {
-			return err
-		}
-		if err := all(mirrors, func(p pair) error { return r.startMirror(ctx, p, o.Interval) }); err != nil {
-			return err
-		}
-		return r.awaitCopies(ctx, mirrors, func(p pair) error { return r.finishProtection(ctx, p) })
-	})
+		return errors.Join(err, r.protect(ctx, pairs, o))
+	}))
 }
 
-// pairsToProtect returns the selected volumes of the first cluster that are in mirrored pools.
-func (r Run) pairsToProtect(ctx context.Context, a, b Cluster, class string) (pairs []pair, err error) {
+func (r Run) protect(ctx context.Context, pairs []pair, o ProtectOptions) error {
+	var mirrors, claims []pair
+	for _, p := range pairs {
+		switch {
+		case p.needsOnlyClaim():
+			claims = append(claims, p)
+		case p.isReversed():
+			r.progress(p, "skipped: it is mirrored from %s to %s", p.to.cluster.Name, p.from.cluster.Name)
+		default:
+			mirrors = append(mirrors, p)
+		}
+	}
+	if len(mirrors)+len(claims) == 0 && !o.OnlyNew {
+		return refuse("these volumes are primary in %s: list that cluster first", pairs[0].to.cluster.Name)
+	}
+	r.warnOfTrim(mirrors)
+	claimErr := all(claims, func(p pair) error { return r.restoreClaim(ctx, p) })
+	started, startErr := passing(mirrors, func(p pair) error { return r.startMirror(ctx, p, o.Interval) })
+	return errors.Join(claimErr, startErr,
+		r.awaitCopies(ctx, started, func(p pair) error { return r.finishProtection(ctx, p) }))
+}
+
+// volumesToProtect returns the selected volumes of the first cluster that are in mirrored pools.
+func (r Run) volumesToProtect(ctx context.Context, a, b Cluster, o ProtectOptions) (accepted []*candidate, err error) {
 	from, to := r.readInventories(ctx, a, b)
 	if err := errors.Join(from.Err, to.Err); err != nil {
 		return nil, err
@@ -68,26 +85,23 @@ func (r Run) pairsToProtect(ctx context.Context, a, b Cluster, class string) (pa
 	if err := r.checkNames(found, accepts); err != nil {
 		return nil, err
 	}
-	var errs []error
 	for _, v := range found {
-		if !accepts(v) {
-			if v.from.hasClaim() {
-				r.say(v, "skipped: %v", v.reason)
-			}
-			continue
-		}
-		pairs = append(pairs, v.pair)
-		if err := v.planProtection(class); err != nil {
-			errs = append(errs, fmt.Errorf("%s: %w", v.name(), err))
+		// The peer gets its PersistentVolume last, so a volume is new until then.
+		isNew := v.from.hasClaim() && (!v.from.isMarked() || !v.to.isMarked())
+		switch {
+		case accepts(v) && (isNew || !o.OnlyNew):
+			accepted = append(accepted, v)
+		case !accepts(v) && v.from.hasClaim():
+			r.say(v, "skipped: %v", v.reason)
 		}
 	}
-	if len(pairs) == 0 {
+	if len(accepted) == 0 && !o.OnlyNew {
 		return nil, r.errNothingSelected(nil, "PVC of "+a.Name+" in a mirrored pool")
 	}
-	return pairs, errors.Join(errs...)
+	return accepted, nil
 }
 
-func (v *candidate) planProtection(class string) error {
+func (v *candidate) planProtection(ctx context.Context, class string) error {
 	if v.protection == undecided {
 		return v.reason
 	}
@@ -96,7 +110,7 @@ func (v *candidate) planProtection(class string) error {
 			return err
 		}
 	}
-	return v.complete(class)
+	return v.complete(ctx, class)
 }
 
 func (r Run) checkProtection(ctx context.Context, p pair) error {
@@ -111,16 +125,21 @@ func (r Run) checkProtection(ctx context.Context, p pair) error {
 			return err
 		}
 	}
-	if p.needsOnlyClaim() {
-		return nil
-	}
-	if err := p.from.checkSource(ctx); err != nil {
+	if err := p.to.checkUsable(ctx, p.from); err != nil || p.needsOnlyClaim() {
 		return err
+	}
+	if err := p.from.checkSource(); err != nil {
+		return err
+	}
+	if !p.to.image.exists() {
+		if err := p.from.checkIndependent(ctx); err != nil {
+			return err
+		}
 	}
 	if err := p.checkPools(ctx); err != nil {
 		return err
 	}
-	return p.checkNotSplit()
+	return errors.Join(p.checkDataPool(ctx), p.checkNotSplit())
 }
 
 // warnOfTrim warns once if a node can zero parts of an image by deallocating them. rbd-mirror doesn't copy that
@@ -159,7 +178,7 @@ func (r Run) restoreClaim(ctx context.Context, p pair) error {
 }
 
 // checkSource refuses a volume unless it can be the source of a mirror.
-func (c *replica) checkSource(ctx context.Context) error {
+func (c *replica) checkSource() error {
 	if !c.image.exists() || c.image.isMirrored() {
 		if err := c.checkMirrored(); err != nil {
 			return err
@@ -168,17 +187,47 @@ func (c *replica) checkSource(ctx context.Context) error {
 			return refuse("it is not primary in %s: list the cluster in which it is primary first", c.cluster.Name)
 		}
 	}
-	if parent := c.image.Parent; parent != nil {
-		found, err := c.info(ctx, parent.Pool+"/"+parent.Image)
-		if err != nil {
+	return nil
+}
+
+// checkIndependent refuses an image that needs another one which isn't mirrored. rbd-mirror never copies it.
+func (c *replica) checkIndependent(ctx context.Context) error {
+	parent := c.image.Parent
+	if parent == nil && !slices.Contains(c.image.OpFeatures, "clone-child") {
+		return nil
+	}
+	if parent != nil {
+		found, err := c.describe(ctx, parent.Pool, parent.Image)
+		if err != nil || found.isMirrored() {
 			return err
 		}
-		if !found.isMirrored() {
-			return refuse("it is a clone of %s/%s, which is not mirrored. Make it independent in the toolbox of %s: %s",
-				parent.Pool, parent.Image, c.cluster.Name, advice.FlattenImage(c.spec()))
+	}
+	var steps []string
+	// Without deep-flatten, the snapshots of an image keep their parent when the image is flattened.
+	if parent == nil || !slices.Contains(c.image.Features, "deep-flatten") {
+		descendants, err := c.script().Descendants(ctx, c.imageName)
+		if err != nil {
+			return c.cluster.unreadable("list its clones", err)
+		}
+		if len(descendants) > 0 {
+			steps = append(steps, fmt.Sprintf("Delete its VolumeSnapshots and the volumes that were cloned or "+
+				"restored from it. To keep them instead, flatten their images: %s", strings.Join(descendants, ", ")))
+		}
+		if len(c.image.userSnapshots) > 0 {
+			steps = append(steps, "Remove the snapshots that rbd snap ls shows for "+c.spec())
 		}
 	}
-	return nil
+	if parent == nil {
+		if len(steps) == 0 {
+			steps = append(steps, "Remove the snapshots that rbd snap ls --all shows for "+c.spec()+", and their clones")
+		}
+		return refuse("it was flattened, but its snapshots still depend on an image that isn't mirrored. %s",
+			strings.Join(steps, ". "))
+	}
+	steps = append(steps, fmt.Sprintf("Make it independent in the toolbox of %s: %s", c.cluster.Name,
+		advice.FlattenImage(c.spec())))
+	return refuse("it is a clone of %s/%s, which is not mirrored. %s", parent.Pool, parent.Image,
+		strings.Join(steps, ". "))
 }
 
 // startMirror enables mirroring and the schedule, and takes the snapshot for which finishProtection waits.
@@ -192,11 +241,12 @@ func (r Run) startMirror(ctx context.Context, p pair, named string) error {
 	if named != "" {
 		every = parseInterval(named)
 	}
-	if err := r.writeVolume(ctx, from, nil, every.annotation()); err != nil {
+	if err := r.writeVolume(ctx, from, every.annotation()); err != nil {
 		return err
 	}
-	err = r.change(from, "store the PersistentVolume in the metadata of "+from.spec(),
-		from.command(ctx, "image-meta", "set", from.spec(), v1alpha1.VolumeMetadataKey, encodeVolume(from.pv)))
+	err = r.change(from, "store the PersistentVolume in the metadata of the image", func() error {
+		return from.script().SetMetadata(ctx, from.imageName, v1alpha1.VolumeMetadataKey, encodeVolume(from.pv))
+	})
 	if err != nil {
 		return err
 	}
@@ -204,7 +254,7 @@ func (r Run) startMirror(ctx context.Context, p pair, named string) error {
 		err = r.takeSnapshot(ctx, from)
 	} else {
 		// This takes the first snapshot.
-		err = r.change(from, "enable mirroring for "+from.spec(), from.mirror(ctx, "enable", "snapshot"))
+		err = r.change(from, "enable mirroring", from.mirror(ctx, "enable"))
 		if err == nil {
 			err = from.read(ctx)
 		}
@@ -212,9 +262,9 @@ func (r Run) startMirror(ctx context.Context, p pair, named string) error {
 	if err != nil {
 		return err
 	}
-	if p.to.hasVolume() {
+	if p.to.isMarked() && p.to.hasVolume() {
 		// A disaster can come before the snapshot has arrived, and a forced failover only knows this annotation.
-		if err := r.writeVolume(ctx, p.to, nil, every.annotation()); err != nil {
+		if err := r.writeVolume(ctx, p.to, every.annotation()); err != nil {
 			return err
 		}
 	}
@@ -229,11 +279,11 @@ func (r Run) finishProtection(ctx context.Context, p pair) error {
 	if !r.DryRun && !p.hasArrived() {
 		return p.notYet(ctx, "hasn't received the snapshot")
 	}
-	if err := r.copyLabels(ctx, p); err != nil {
+	if err := r.copyMetadata(ctx, p); err != nil {
 		return err
 	}
 	every := p.from.interval()
-	if err := r.writeVolume(ctx, p.to, p.from.pv.Spec.Capacity, every.annotation()); err != nil {
+	if err := r.writePeerVolume(ctx, p, every); err != nil {
 		return err
 	}
 	if p.wantsClaim() {
@@ -241,8 +291,11 @@ func (r Run) finishProtection(ctx context.Context, p pair) error {
 			return err
 		}
 	}
+	for _, warning := range p.deploymentWarnings() {
+		r.progress(p, "warning: %s", warning)
+	}
 	if !r.DryRun {
-		r.say(p, "protected: %s has a complete copy, and gets a new one every %s", p.to.cluster.Name, every)
+		r.progress(p, "protected: %s has a complete copy, and gets a new one every %s", p.to.cluster.Name, every)
 	}
 	return nil
 }

@@ -2,35 +2,13 @@ package volume
 
 import (
 	"context"
-	"encoding/json"
-	"errors"
-	"fmt"
-	"strings"
-
-	"k8s.io/client-go/util/exec"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
-// The exit codes of rbd are error numbers of Linux.
-const (
-	notFound = 2
-	timedOut = 110
-)
-
-func hasExitCode(err error, code int) bool {
-	exit, isExit := errors.AsType[exec.CodeExitError](err)
-	return isExit && exit.Code == code
-}
-
-// rbd runs rbd in the toolbox. It prints times without their zone.
-func (c *replica) rbd(ctx context.Context, args ...string) ([]byte, error) {
-	return c.cluster.Toolbox(c.rookNamespace)(ctx, nil, append([]string{"env", "TZ=UTC", "rbd"}, args...)...)
-}
-
-// script returns the pool of the image, for the operations that rbd lacks.
+// script returns the pool of the image.
 func (c *replica) script() rbd.Pool {
-	return rbd.Pool{Name: c.pool, Toolbox: c.cluster.Toolbox(c.rookNamespace)}
+	return rbd.Pool{Name: c.pool, Call: c.cluster.RBD(c.rookNamespace)}
 }
 
 // openName returns the name under which the image can be opened now.
@@ -43,69 +21,31 @@ func (c *replica) openName() string {
 
 func (c *replica) openSpec() string { return c.pool + "/" + c.openName() }
 
-// command returns the function that runs rbd, for Run.change.
-func (c *replica) command(ctx context.Context, args ...string) func() error {
-	return func() error {
-		_, err := c.rbd(ctx, args...)
-		return err
-	}
+// mirror returns the function that runs a subcommand of rbd mirror image, for Run.change.
+func (c *replica) mirror(ctx context.Context, action string) func() error {
+	return func() error { return c.script().Mirror(ctx, action, c.openName()) }
 }
 
-// mirror is command for a subcommand of rbd mirror image.
-func (c *replica) mirror(ctx context.Context, verb string, args ...string) func() error {
-	return c.command(ctx, append([]string{"mirror", "image", verb, c.openSpec()}, args...)...)
+// query runs rbd, for a question about the whole pool or cluster.
+func (c *replica) query(ctx context.Context, into any, args ...any) error {
+	return c.cluster.unreadable("ask Ceph", c.script().Query(ctx, into, args...))
 }
 
-func (c *replica) query(ctx context.Context, into any, args ...string) error {
-	out, err := c.rbd(ctx, append(args, "--format=json")...)
-	if err != nil {
-		return c.cluster.unreadable("ask Ceph", err)
-	}
-	if err := json.Unmarshal(out, into); err != nil {
-		return fmt.Errorf("decode the output of rbd %s in %s: %w", strings.Join(args, " "), c.cluster.Name, err)
-	}
-	return nil
-}
+// describe reads an image of the same Ceph cluster.
+func (c *replica) describe(ctx context.Context, pool, name string) (image, error) {
+	var found struct {
+		image
 
-// info returns an image without its snapshots and its report.
-func (c *replica) info(ctx context.Context, spec string) (i image, err error) {
-	if err := c.query(ctx, &i, "info", spec); err != nil && !hasExitCode(err, notFound) {
-		return image{}, err
+		Snapshots []snapshot `json:"snapshots"`
+		Report    report     `json:"report"`
 	}
-	return i, nil
-}
-
-// read reads the image again. It also finds one that a forced failover has hidden.
-func (c *replica) read(ctx context.Context) error {
-	i, err := c.info(ctx, c.spec())
-	c.isHidden = false
-	if err == nil && !i.exists() {
-		i, err = c.info(ctx, c.pool+"/"+c.hiddenName())
-		if c.isHidden = i.isMirrored(); !c.isHidden {
-			i = image{}
-		}
+	err := rbd.Pool{Name: pool, Call: c.script().Call}.Describe(ctx, name, &found)
+	if err != nil && !rbd.HasNumber(err, rbd.NotFound) {
+		return image{}, c.cluster.unreadable("ask Ceph", err)
 	}
-	if i.isMirrored() {
-		i, err = c.withProgress(ctx, i)
-	}
-	if err != nil && i.exists() {
-		// In a resync, the mirror daemon can remove the image between two commands.
-		if now, again := c.info(ctx, c.openSpec()); again == nil && (now.ID != i.ID || !now.isMirrored()) {
-			i, err = now, nil
-		}
-	}
-	c.image = i
-	return err
-}
-
-// withProgress returns the image with its current snapshots and report.
-func (c *replica) withProgress(ctx context.Context, i image) (image, error) {
-	var snapshots []snapshot
-	if err := c.query(ctx, &snapshots, "snap", "ls", "--all", c.openSpec()); err != nil {
-		return i, err
-	}
-	i.snapshots, i.userSnapshots = nil, nil
-	for _, s := range snapshots {
+	i := found.image
+	i.report = found.Report
+	for _, s := range found.Snapshots {
 		switch s.Namespace.Type {
 		case "mirror":
 			i.snapshots = append(i.snapshots, s)
@@ -113,27 +53,40 @@ func (c *replica) withProgress(ctx context.Context, i image) (image, error) {
 			i.userSnapshots = append(i.userSnapshots, s.ID)
 		}
 	}
-	if len(i.snapshots) > 0 {
-		// Ceph derives it in the same way.
-		i.Mirroring.Primary = i.newest().Namespace.State == "primary"
+	return i, nil
+}
+
+// read reads the image again. It also finds one that a forced failover has hidden.
+func (c *replica) read(ctx context.Context) error {
+	i, err := c.describe(ctx, c.pool, c.imageName)
+	c.isHidden = false
+	if err == nil && !i.exists() {
+		i, err = c.describe(ctx, c.pool, c.hiddenName())
+		if c.isHidden = i.isMirrored(); !c.isHidden {
+			i = image{}
+		}
 	}
-	i.report = report{}
-	if i.isPrimary() {
-		return i, nil
-	}
-	err := c.query(ctx, &i.report, "mirror", "image", "status", c.openSpec())
-	return i, err
+	c.image = i
+	return err
 }
 
 // readReport reads the report of an image. read omits it for a primary one, where it rarely matters.
 func (c *replica) readReport(ctx context.Context) (r report, err error) {
-	return r, c.query(ctx, &r, "mirror", "image", "status", c.openSpec())
+	return r, c.cluster.unreadable("ask Ceph", c.script().Report(ctx, c.openName(), &r))
 }
 
-// readProgress is read for an image that stays mirrored. It needs one command less.
-func (c *replica) readProgress(ctx context.Context) (err error) {
-	c.image, err = c.withProgress(ctx, c.image)
-	return err
+// readProgress is read for an image that has to stay the same mirrored image.
+func (c *replica) readProgress(ctx context.Context) error {
+	i, err := c.describe(ctx, c.pool, c.openName())
+	if err != nil {
+		return err
+	}
+	if c.image.isMirrored() && (!i.isMirrored() || i.ID != c.image.ID) {
+		return refuse("something else has removed or replaced its image in %s, or disabled its mirroring. Check "+
+			"volume status", c.cluster.Name)
+	}
+	c.image = i
+	return nil
 }
 
 // checkMirrored refuses an image that is not mirrored by snapshots.

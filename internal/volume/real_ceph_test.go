@@ -28,12 +28,15 @@ func init() {
 			pair, err := plainceph.Start(t.Context(), release)
 			require.NoError(t, err)
 			t.Cleanup(pair.Stop)
-			return realCeph{pair.East}, realCeph{pair.West}, pair
+			return realCeph{pair.East, rbd.NewSession(pair.East.Stream)}, realCeph{pair.West, rbd.NewSession(pair.West.Stream)}, pair
 		}
 	}
 }
 
-type realCeph struct{ *plainceph.Site }
+type realCeph struct {
+	*plainceph.Site
+	*rbd.Session
+}
 
 func (c realCeph) client(ctx context.Context, verb, name string, input any) ([]byte, error) {
 	return c.Run(ctx, []byte(encode(input)), "python3", "-c", clientScript, verb, plainceph.Pool, name)
@@ -86,10 +89,10 @@ func TestForceDuringACopyOfAOneWayMirror(t *testing.T) {
 
 func TestDeleteDelayAndFreeSpaceComeFromWhereAnAdminSetsThem(t *testing.T) {
 	withRealCeph(t, func(t *testing.T, w *world) {
-		pool := rbd.Pool{Name: plainceph.Pool, Toolbox: w.withVolumes("a").east.Run}
+		pool := w.withVolumes("a").east.pool()
 		run := func(command string) {
 			command = strings.ReplaceAll(command, "OPTION", rbd.DeleteDelayOption)
-			_, err := pool.Toolbox(t.Context(), nil, strings.Fields(command)...)
+			_, err := w.east.Run(t.Context(), nil, strings.Fields(command)...)
 			require.NoError(t, err)
 		}
 		for _, step := range []struct {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -24,9 +25,20 @@ func (c *replica) isMarked() bool {
 
 // claimRecord is the value of ClaimAnnotation.
 type claimRecord struct {
-	Namespace string            `json:"namespace"`
-	Name      string            `json:"name"`
-	Labels    map[string]string `json:"labels,omitempty"`
+	Namespace   string            `json:"namespace"`
+	Name        string            `json:"name"`
+	Labels      map[string]string `json:"labels,omitempty"`
+	Annotations map[string]string `json:"annotations,omitempty"`
+	// Spec has the request that belongs to Capacity, which was that of the PersistentVolume at the time.
+	Spec     *corev1.PersistentVolumeClaimSpec `json:"spec,omitempty"`
+	Capacity resource.Quantity                 `json:"capacity"`
+}
+
+func recordOf(claim *corev1.PersistentVolumeClaim, s size) claimRecord {
+	claim = portableClaim(claim)
+	claim.Spec.VolumeName = ""
+	setRequest(claim, s.request)
+	return claimRecord{claim.Namespace, claim.Name, claim.Labels, claim.Annotations, &claim.Spec, s.capacity}
 }
 
 func claimRecordOf(pv *corev1.PersistentVolume) (record claimRecord, exists bool) {
@@ -38,7 +50,9 @@ func claimRecordOf(pv *corev1.PersistentVolume) (record claimRecord, exists bool
 func encodeVolume(pv *corev1.PersistentVolume) string {
 	record := corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: pv.Name}, Spec: *pv.Spec.DeepCopy()}
 	record.Spec.ClaimRef = referenceTo(formerClaim(pv))
-	for _, key := range []string{v1alpha1.SnapshotIntervalAnnotation, v1alpha1.ClaimAnnotation} {
+	for _, key := range []string{
+		v1alpha1.SnapshotIntervalAnnotation, v1alpha1.ClaimAnnotation, v1alpha1.ReclaimPolicyAnnotation,
+	} {
 		metav1.SetMetaDataAnnotation(&record.ObjectMeta, key, pv.Annotations[key])
 	}
 	return encode(record)

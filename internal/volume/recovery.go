@@ -130,7 +130,7 @@ func (r Run) restore(ctx context.Context, c *replica) error {
 
 // checkSavedExists refuses a hidden image whose saved data somebody has removed. endRecovery only does that afterwards.
 func (c *replica) checkSavedExists(ctx context.Context) error {
-	saved, err := c.info(ctx, c.pool+"/"+c.savedName())
+	saved, err := c.describe(ctx, c.pool, c.savedName())
 	if err == nil && !saved.exists() {
 		return refuse("image %s/%s was removed before its data had been written back, so the volume may have older "+
 			"data than was shown, or none. It stays hidden from pods. You can copy what is left from image %s",
@@ -151,7 +151,7 @@ func (r Run) endRecovery(ctx context.Context, c *replica) error {
 		c.isHidden = r.DryRun
 	}
 	spec := c.pool + "/" + c.savedName()
-	if saved, err := c.info(ctx, spec); err != nil || !saved.exists() {
+	if saved, err := c.describe(ctx, c.pool, c.savedName()); err != nil || !saved.exists() {
 		return err
 	}
 	return r.change(c, "remove image "+spec, func() error { return pool.Remove(ctx, c.savedName()) })

@@ -28,8 +28,8 @@ type replica struct {
 	image image
 	// isHidden is true while a forced failover keeps clients from opening the image.
 	isHidden bool
-	// mirrorDaemons contains the client names of the mirror daemons that were seen last.
-	mirrorDaemons []string
+	// minimum is the size that the volume is known to have, although its objects may not show it yet.
+	minimum size
 }
 
 func (c *replica) name() string { return c.label }
@@ -71,7 +71,7 @@ func locate(pv *corev1.PersistentVolume) (location, error) {
 	}
 	attributes := csi.VolumeAttributes
 	l := location{rookNamespace: attributes["clusterID"], pool: attributes["pool"], imageName: attributes["imageName"]}
-	if isTrue(attributes["staticVolume"]) {
+	if isStatic(pv) {
 		l.imageName = csi.VolumeHandle
 	}
 	switch {
@@ -98,10 +98,13 @@ func (c *replica) checkUnmanaged(ctx context.Context) error {
 	if !c.hasClaim() {
 		return nil
 	}
-	list := &unstructured.UnstructuredList{}
-	list.SetAPIVersion(replicationGroup + "/v1alpha1")
-	list.SetKind("VolumeReplicationList")
-	if err := c.cluster.Client.List(ctx, list, client.InNamespace(c.claim.Namespace)); err != nil && !kube.Absent(err) {
+	list, err := once(c, "VolumeReplications in "+c.claim.Namespace, func() (*unstructured.UnstructuredList, error) {
+		list := &unstructured.UnstructuredList{}
+		list.SetAPIVersion(replicationGroup + "/v1alpha1")
+		list.SetKind("VolumeReplicationList")
+		return list, c.cluster.Client.List(ctx, list, client.InNamespace(c.claim.Namespace))
+	})
+	if err != nil && !kube.Absent(err) {
 		return c.cluster.unreadable("list the VolumeReplications", err)
 	}
 	manager := ""

@@ -19,11 +19,11 @@ import (
 // It discards no image that follows its primary. Ceph keeps a discarded image in the trash for the delete delay, and
 // without such a delay Resync refuses unless isPermanent is true.
 func (r Run) Resync(ctx context.Context, kept, discarded Cluster, isPermanent bool) error {
-	pairs, _, err := r.protectedPairs(ctx, kept, discarded)
+	pairs, _, err := r.findPairs(ctx, kept, discarded, isProtected)
 	if err != nil {
 		return err
 	}
-	return r.locked(ctx, bothSides(pairs), func(ctx context.Context, r Run) error {
+	return r.work(ctx, pairs, func(ctx context.Context, r Run) error {
 		return r.resync(ctx, pairs, isPermanent)
 	})
 }
@@ -84,7 +84,7 @@ func (r Run) resync(ctx context.Context, pairs []pair, isPermanent bool) error {
 		if i := p.to.image; i.ID == oldIDs[p.to] || !p.hasArrived() || i.report.State != replaying {
 			return p.notYet(ctx, "hasn't confirmed a complete copy")
 		}
-		r.say(p, "protected: %s has a complete copy", p.to.cluster.Name)
+		r.progress(p, "protected: %s has a complete copy", p.to.cluster.Name)
 		return errors.Join(r.removeAnnotation(ctx, p.to, v1alpha1.DiscardedImageAnnotation),
 			r.recordReplacement(ctx, p.from))
 	})
@@ -97,7 +97,7 @@ func (r Run) recordReplacement(ctx context.Context, kept *replica) error {
 		return nil
 	}
 	record.PeerDemoted = time.Time{}
-	return r.writeVolume(ctx, kept, nil, map[string]string{v1alpha1.ForcedFailoverAnnotation: encode(record)})
+	return r.writeVolume(ctx, kept, map[string]string{v1alpha1.ForcedFailoverAnnotation: encode(record)})
 }
 
 // hasDiverged returns whether the receiving image can have data that its primary never got.
@@ -224,6 +224,14 @@ func (r Run) checkDiscard(ctx context.Context, pairs []pair, isPermanent bool) (
 	return replacements, checkSpace(replacements, unfinishedResyncs(pairs))
 }
 
+// describeFate says what becomes of an image that rbd-mirror deletes now.
+func describeFate(delay rbd.DeleteDelay, now time.Time) string {
+	if delay.Seconds == 0 {
+		return "It can't be recovered"
+	}
+	return "You can recover it from the trash until " + now.Add(delay.Duration()).UTC().Format(time.RFC3339)
+}
+
 // confirmDiscard shows what is lost, and asks.
 func (r Run) confirmDiscard(pairs []pair, replacements map[pair]replacement) error {
 	cluster := pairs[0].to.cluster.Name
@@ -232,12 +240,8 @@ func (r Run) confirmDiscard(pairs []pair, replacements map[pair]replacement) err
 			r.say(p, "warning: %s took it over by force at %s, so it probably has the newer data. Check --discard",
 				cluster, at.Format(time.RFC3339))
 		}
-		fate := "It can't be recovered"
-		if delay := replacements[p].delay.Duration(); delay > 0 {
-			fate = "You can recover it from the trash until " + time.Now().Add(delay).UTC().Format(time.RFC3339)
-		}
 		r.say(p, "%s discards its image %s (ID %s), with all writes that never reached %s. %s",
-			cluster, p.to.spec(), p.to.image.ID, p.from.cluster.Name, fate)
+			cluster, p.to.spec(), p.to.image.ID, p.from.cluster.Name, describeFate(replacements[p].delay, time.Now()))
 	}
 	if r.DryRun {
 		return nil
@@ -274,7 +278,7 @@ func (r Run) discard(ctx context.Context, pairs []pair, isPermanent bool) error 
 			}
 		}
 		// Ceph has stored the request if only a dead client fails to confirm it.
-		if err := r.change(c, "request a resync", c.mirror(ctx, "resync")); !hasExitCode(err, timedOut) {
+		if err := r.change(c, "request a resync", c.mirror(ctx, "resync")); !rbd.HasNumber(err, rbd.TimedOut) {
 			return err
 		}
 		return nil
@@ -288,5 +292,5 @@ func (r Run) markDiscarded(ctx context.Context, c *replica) error {
 		return nil
 	}
 	record := encode(discardedImage{ImageID: c.image.ID, Snapshot: c.image.newest().ID})
-	return r.writeVolume(ctx, c, nil, map[string]string{v1alpha1.DiscardedImageAnnotation: record})
+	return r.writeVolume(ctx, c, map[string]string{v1alpha1.DiscardedImageAnnotation: record})
 }

@@ -103,7 +103,7 @@ func TestResyncKeepsImagesThatAreStillNeeded(t *testing.T) {
 // The check is in package connect, but only this package has volumes with real Ceph.
 func TestForgottenNamespaceStopsDisconnectAndANewPeer(t *testing.T) {
 	withEachCeph(t, func(t *testing.T, w *world) {
-		siteOf := func(s *site) *connect.Site { return &connect.Site{Name: s.name, Client: s.admin, Toolbox: s.Run} }
+		siteOf := func(s *site) *connect.Site { return &connect.Site{Name: s.name, Client: s.admin, RBD: s.Call} }
 		check := func(peer *connect.Site, givenUp ...string) error {
 			return siteOf(w.west).CheckLastCopies(t.Context(), "pool", peer, givenUp)
 		}
@@ -113,7 +113,7 @@ func TestForgottenNamespaceStopsDisconnectAndANewPeer(t *testing.T) {
 		w.east.isDown.Store(true)
 		w.command().must(forceWest)
 		w.west.remove(claimNamed("billing/unbound"), volumeNamed("unbound"))
-		newEast := &connect.Site{Name: "east", Toolbox: (&model{}).newSite("east").Run}
+		newEast := &connect.Site{Name: "east", RBD: (&model{}).newSite("east").Call}
 		for _, peer := range []*connect.Site{nil, newEast} {
 			require.ErrorContains(t, check(peer), "promoted: billing/forgotten, billing/unbound. ")
 			require.ErrorContains(t, check(peer, "billing/unbound"), "promoted: billing/forgotten. ")

@@ -134,24 +134,27 @@ func (r Run) ensureSchedule(ctx context.Context, c *replica, every interval) err
 	if err != nil {
 		return err
 	}
-	command := func(verb string, args ...string) func() error {
-		return c.command(ctx, append([]string{
-			"mirror", "snapshot", "schedule", verb, "--pool=" + c.pool, "--image=" + c.imageName,
-		}, args...)...)
-	}
 	if current.interval() == every {
 		return nil
 	}
 	// The new item comes first, so that an interruption doesn't leave the image without a schedule.
-	if err := r.change(c, "schedule a snapshot every "+every.String(), command("add", every.String())); err != nil {
+	err = r.change(c, "schedule a snapshot every "+every.String(),
+		func() error { return c.script().Schedule(ctx, "add", c.imageName, every.String(), "") })
+	if err != nil {
 		return err
 	}
+	return r.removeSchedules(ctx, c, current, every)
+}
+
+// removeSchedules removes the items of the image's own schedule, except for the interval to keep, which can be zero.
+func (r Run) removeSchedules(ctx context.Context, c *replica, current schedule, keep interval) error {
 	for _, item := range current.Items {
-		if current.Image != c.imageName || parseInterval(item.Interval) == every {
+		if current.Image != c.imageName || parseInterval(item.Interval) == keep {
 			continue
 		}
-		args := slices.DeleteFunc([]string{item.Interval, item.StartTime}, func(arg string) bool { return arg == "" })
-		if err := r.change(c, "remove its schedule of "+item.Interval, command("remove", args...)); err != nil {
+		err := r.change(c, "remove its schedule of "+item.Interval,
+			func() error { return c.script().Schedule(ctx, "remove", c.imageName, item.Interval, item.StartTime) })
+		if err != nil {
 			return err
 		}
 	}

@@ -118,7 +118,7 @@ func (v *candidate) status(ctx context.Context, maxAge time.Duration) Status {
 
 // examine reads both images. A failed read only leaves its own part unknown.
 func (s *Status) examine(ctx context.Context, p pair, maxAge time.Duration) {
-	s.note(p.complete(""))
+	s.note(p.complete(ctx, ""))
 	isFromRead, isToRead := s.examineSide(ctx, p.from), s.examineSide(ctx, p.to)
 	if isFromRead && isToRead && (p.lacksOriginal() || pair{p.to, p.from}.lacksOriginal()) {
 		// A copy can have arrived between the two reads.
@@ -168,8 +168,12 @@ func (s *Status) examineSide(ctx context.Context, c *replica) bool {
 	case c.claim.Status.Phase == corev1.ClaimLost:
 		s.note(refuse("the PVC in %s has lost its PersistentVolume: run volume protect", c.cluster.Name))
 	case s.note(c.checkClaimName()) && !c.hasClaim():
-		s.Warnings = append(s.Warnings,
-			fmt.Sprintf("%[1]s has no PVC for it, but a failover to %[1]s creates one", c.cluster.Name))
+		warning := fmt.Sprintf("%[1]s has no PVC for it, but a failover to %[1]s creates one", c.cluster.Name)
+		if ref := c.pv.Spec.ClaimRef; ref == nil || ref.UID != "" {
+			warning += ". A PVC that you create there before that gets an empty volume, unless you run volume " +
+				"protect first"
+		}
+		s.Warnings = append(s.Warnings, warning)
 	}
 	// The pool is only read once, so that not every volume waits for a Ceph that is down.
 	if _, err := c.poolInfo(ctx); !s.note(err) {
@@ -213,17 +217,25 @@ func (s *Status) examinePrimary(ctx context.Context, p pair) interval {
 		s.Warnings = append(s.Warnings, fmt.Sprintf("after a forced failover, %s would only take a snapshot every %s: "+
 			"run volume protect", p.to.cluster.Name, p.to.interval()))
 	}
-	if p.lacksLabels() {
-		s.Warnings = append(s.Warnings, fmt.Sprintf("the PVC in %s lacks some labels, so -l could miss it after a "+
-			"disaster: run volume protect", p.to.cluster.Name))
+	if p.lacksMetadata() {
+		s.Warnings = append(s.Warnings, fmt.Sprintf("the PVC in %s lacks some labels or annotations, so -l or Helm "+
+			"may not recognize it after a disaster: run volume protect", p.to.cluster.Name))
 	}
+	s.Warnings = append(s.Warnings, p.deploymentWarnings()...)
 	s.Interval = applied.String()
 	return applied
 }
 
 // examineCopy checks the image that receives.
 func (s *Status) examineCopy(ctx context.Context, p pair) {
-	c := p.to
+	c, source := p.to, p.from
+	if source.pv == nil || source.cluster.Err != nil {
+		source = nil
+	}
+	if s.note(c.checkUsable(ctx, source)) && c.hasVolume() {
+		s.note(c.checkRecorded(ctx))
+	}
+	s.note(p.checkDataPool(ctx))
 	if c.image.report.State != replaying {
 		s.note(refuse("rbd-mirror in %s reports %s", c.cluster.Name, c.image.report))
 	}

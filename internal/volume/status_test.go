@@ -124,7 +124,7 @@ func TestOneSlowReadOnlyLeavesItsOwnVolumeUnknown(t *testing.T) {
 		c := w.withProtected("a", "b").command()
 		c.before = func(s *site, text string) error {
 			time.Sleep(15 * time.Second)
-			if s == w.west && strings.Contains(text, "snap ls --all pool/"+imageOf("a")) {
+			if s == w.west && strings.Contains(text, "describe pool "+imageOf("a")) {
 				return errDown
 			}
 			return nil

@@ -2,42 +2,84 @@ package volume
 
 import (
 	"context"
-	"fmt"
 	"slices"
-	"strings"
+	"sync"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/connect"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
-// releaseTimeout is how long a node may take to release a volume after its pod has ended. The watch of a dead client
-// ends after 30 s.
-const releaseTimeout = 45 * time.Second
+// lateClientTimeout is how long a client may stay after a demotion, while the volume is primary nowhere. The watch of a
+// dead client ends after 30 s.
+const lateClientTimeout = 45 * time.Second
 
-// checkUnused refuses volumes that a pod, a node or another client uses. All are in one cluster.
-func (r Run) checkUnused(ctx context.Context, copies []*replica) error {
-	if len(copies) == 0 {
-		return nil
-	}
-	cluster, pods := copies[0].cluster, &corev1.PodList{}
+// users are the objects of a cluster that can use a volume.
+type users struct {
+	pods        []corev1.Pod
+	attachments []storagev1.VolumeAttachment
+}
+
+func (r Run) readUsers(ctx context.Context, cluster *inventory) (users, error) {
+	pods := &corev1.PodList{}
 	if err := cluster.Client.List(ctx, pods, client.InNamespace(r.Namespace)); err != nil {
-		return cluster.unreadable("list the pods", err)
+		return users{}, cluster.unreadable("list the pods", err)
 	}
-	r.Timeout = min(r.Timeout, releaseTimeout)
-	return await(ctx, r, copies, func(c *replica) error {
-		if i := slices.IndexFunc(pods.Items, c.isUsedBy); i >= 0 {
-			return refuse("pod %s in %s uses it: stop the application first", pods.Items[i].Name, cluster.Name)
+	attachments, err := cluster.listAttachments(ctx)
+	return users{pods.Items, attachments}, err
+}
+
+// checkUnused refuses volumes that a pod uses. It waits for pods that are ending, for nodes and for other clients.
+func (r Run) checkUnused(ctx context.Context, replicas []*replica) error {
+	var retried sync.Map
+	return awaitInRounds(ctx, r, replicas, func() func(*replica) error {
+		read := map[*inventory]func() (users, error){}
+		for _, c := range replicas {
+			read[c.cluster] = sync.OnceValues(func() (users, error) { return r.readUsers(ctx, c.cluster) })
 		}
-		if err := c.checkDetached(ctx); err != nil {
-			return err
+		return func(c *replica) error {
+			found, err := read[c.cluster]()
+			if err != nil {
+				return err
+			}
+			if err := c.checkNoPod(found.pods); err != nil {
+				return err
+			}
+			for _, a := range c.attachmentsIn(found.attachments) {
+				if isStuck(a) && !c.image.isPrimary() {
+					continue
+				}
+				if _, isRetried := retried.Load(c); isStuck(a) && !isRetried {
+					retried.Store(c, true)
+					// If this fails, the attacher only takes longer.
+					_ = r.retryDetach(ctx, c, found.attachments)
+				}
+				return pending("node %s in %s still has it attached (VolumeAttachment %s)", a.Spec.NodeName,
+					c.cluster.Name, a.Name)
+			}
+			if !c.image.exists() {
+				return nil
+			}
+			return c.checkUnwatched(ctx)
 		}
-		return c.checkUnwatched(ctx)
 	})
+}
+
+func (c *replica) checkNoPod(pods []corev1.Pod) (err error) {
+	for _, pod := range pods {
+		switch {
+		case !c.isUsedBy(pod):
+		case pod.DeletionTimestamp == nil:
+			return refuse("pod %s in %s uses it: stop the application first", pod.Name, c.cluster.Name)
+		default:
+			err = pending("pod %s in %s is still shutting down", pod.Name, c.cluster.Name)
+		}
+	}
+	return err
 }
 
 func (c *replica) isUsedBy(pod corev1.Pod) bool {
@@ -53,56 +95,18 @@ func (c *replica) isUsedBy(pod corev1.Pod) bool {
 	})
 }
 
-func (c *replica) checkDetached(ctx context.Context) error {
-	attachments := &storagev1.VolumeAttachmentList{}
-	if err := c.cluster.Client.List(ctx, attachments); err != nil {
-		return c.cluster.unreadable("list the VolumeAttachments", err)
-	}
-	for _, a := range attachments.Items {
-		if ptr.Deref(a.Spec.Source.PersistentVolumeName, "") == c.pv.Name {
-			return pending("node %s in %s still has it attached (VolumeAttachment %s)", a.Spec.NodeName, c.cluster.Name,
-				a.Name)
-		}
-	}
-	return nil
+func (c *replica) clients(ctx context.Context) ([]rbd.Client, error) {
+	clients, err := c.script().Clients(ctx, c.openName())
+	return clients, c.cluster.unreadable("list its clients", err)
 }
 
-// watcher is a client that has an image open.
-type watcher struct {
-	Address string `json:"address"`
-	Client  uint64 `json:"client"`
-}
-
-func (c *replica) watchers(ctx context.Context) ([]watcher, error) {
-	var status struct {
-		Watchers []watcher `json:"watchers"`
-	}
-	err := c.query(ctx, &status, "status", c.openSpec())
-	return status.Watchers, err
-}
-
-// checkUnwatched reports a client that has the image open. Mirror daemons have that too. Like librbd, it knows them by
-// their watch of the object rbd_mirroring. rados prints those watchers only as text.
+// checkUnwatched reports a client that has the image open, other than a mirror daemon.
 func (c *replica) checkUnwatched(ctx context.Context) error {
-	watchers, err := c.watchers(ctx)
-	if err != nil {
-		return err
+	clients, err := c.clients(ctx)
+	if i := slices.IndexFunc(clients, func(client rbd.Client) bool { return !client.IsMirror }); i >= 0 {
+		return pending("%s at %s still has its image open in %s", clients[i].Name, clients[i].Address, c.cluster.Name)
 	}
-	for _, w := range watchers {
-		name := fmt.Sprint("client.", w.Client)
-		if slices.Contains(c.mirrorDaemons, name) {
-			continue
-		}
-		out, err := c.cluster.Toolbox(c.rookNamespace)(ctx, nil,
-			"rados", "--pool", c.pool, "listwatchers", "rbd_mirroring")
-		if err != nil {
-			return c.cluster.unreadable("find the mirror daemons", err)
-		}
-		if c.mirrorDaemons = strings.Fields(string(out)); !slices.Contains(c.mirrorDaemons, name) {
-			return pending("%s at %s still has its image open in %s", name, w.Address, c.cluster.Name)
-		}
-	}
-	return nil
+	return err
 }
 
 // checkNoLateWrites refuses demoted images that have writes which the peer will never get, or a client that can still
@@ -110,7 +114,7 @@ func (c *replica) checkUnwatched(ctx context.Context) error {
 // 6.12). That client can be gone again by now, so only the data shows what it did.
 func (r Run) checkNoLateWrites(ctx context.Context, demoted []*replica) error {
 	long := connect.WithTimeout(ctx, r.Timeout)
-	r.Timeout = min(r.Timeout, releaseTimeout)
+	r.Timeout = min(r.Timeout, lateClientTimeout)
 	return await(ctx, r, demoted, func(c *replica) error {
 		if err := c.checkUnwatched(ctx); err != nil {
 			return err

@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/connect"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 // Cluster is one of the two Kubernetes clusters.
@@ -20,8 +20,8 @@ type Cluster struct {
 	// Name is the context of the kubeconfig.
 	Name   string
 	Client client.Client
-	// Toolbox returns the toolbox in a namespace of Rook.
-	Toolbox func(namespace string) connect.Toolbox
+	// RBD returns the way to the Ceph cluster in a namespace of Rook. It is called for each request.
+	RBD func(namespace string) rbd.Caller
 	// Err says why there is no client, for example because the kubeconfig lacks the context. Such a cluster counts as
 	// down.
 	Err error
@@ -40,6 +40,10 @@ type Selection struct {
 type Run struct {
 	Selection
 	DryRun bool
+	// Verbose shows the progress of each volume, even if there are many.
+	Verbose bool
+	// SkipComparison lets a planned failover trust Ceph that a copy is complete, instead of reading both images.
+	SkipComparison bool
 	// Timeout limits each wait, and Interval is the time between two of its checks.
 	Timeout, Interval time.Duration
 	// Print shows a line of progress. It has to be safe for concurrent use.
@@ -51,6 +55,8 @@ type Run struct {
 
 	// checkLock returns an error unless the run still holds its lock. See locked.
 	checkLock func() error
+	// summary is nil unless the progress is summed up.
+	summary *summary
 }
 
 // RefusedError means that the state of a volume does not allow the command, or did not come in time.
@@ -82,8 +88,9 @@ func (c Cluster) unreadable(action string, err error) error {
 	return unreadableError{fmt.Errorf("%s in %s: %w", action, c.Name, err), c.Name}
 }
 
-// maxParallel limits the commands in a toolbox at the same time. Each is a process with its own connections.
-const maxParallel = 20
+// maxParallel limits the volumes that are worked on at the same time. Most of that work is waiting for the mons, which
+// commit the changes of many images together.
+const maxParallel = 64
 
 // named is a volume in one cluster or in both.
 type named interface{ name() string }
@@ -107,26 +114,51 @@ func each[T named](volumes []T, do func(T) error) []error {
 
 func all[T named](volumes []T, do func(T) error) error { return errors.Join(each(volumes, do)...) }
 
+// passing is all, and also returns the volumes for which the function has succeeded.
+func passing[T named](volumes []T, do func(T) error) (passed []T, err error) {
+	results := each(volumes, do)
+	for i, err := range results {
+		if err == nil {
+			passed = append(passed, volumes[i])
+		}
+	}
+	return passed, errors.Join(results...)
+}
+
 // await repeats the function for each volume while it returns a pendingError. All volumes wait at the same time.
 func await[T named](ctx context.Context, r Run, volumes []T, try func(T) error) error {
+	return awaitInRounds(ctx, r, volumes, func() func(T) error { return try })
+}
+
+// awaitInRounds is await with a new function for each round, so that the volumes can share what is read for it.
+func awaitInRounds[T named](ctx context.Context, r Run, volumes []T, round func() func(T) error) error {
 	var failed []error
 	printed := map[string]bool{}
+	show := func(reasons []error) {
+		for _, err := range reasons {
+			if !printed[err.Error()] {
+				printed[err.Error()] = true
+				r.Print(err.Error() + "; waiting")
+			}
+		}
+	}
+	if r.summary != nil {
+		show = r.summary.setWaiting
+	}
 	for deadline := time.Now().Add(r.Timeout); ; {
 		var waiting []T
-		for i, err := range each(volumes, try) {
+		var reasons []error
+		for i, err := range each(volumes, round()) {
 			switch _, isPending := errors.AsType[pendingError](err); {
 			case !isPending:
 				failed = append(failed, err)
 			case r.DryRun || time.Now().After(deadline):
 				failed = append(failed, RefusedError{err})
 			default:
-				waiting = append(waiting, volumes[i])
-				if !printed[err.Error()] {
-					printed[err.Error()] = true
-					r.Print(err.Error() + "; waiting")
-				}
+				waiting, reasons = append(waiting, volumes[i]), append(reasons, err)
 			}
 		}
+		show(reasons)
 		if volumes = waiting; len(volumes) == 0 {
 			return errors.Join(failed...)
 		}
@@ -138,8 +170,11 @@ func await[T named](ctx context.Context, r Run, volumes []T, try func(T) error) 
 	}
 }
 
-func (r Run) say(v named, format string, args ...any) {
-	r.Print(v.name() + ": " + fmt.Sprintf(format, args...))
+// work calls do with both sides of the volumes locked.
+func (r Run) work(ctx context.Context, pairs []pair, do func(context.Context, Run) error) error {
+	r, stop := r.summarize(len(pairs))
+	defer stop()
+	return r.locked(ctx, bothSides(pairs), do)
 }
 
 // change announces a write in the cluster of the replica, and makes it unless this is a dry run. Every write goes
@@ -152,7 +187,7 @@ func (r Run) change(c *replica, what string, write func() error) error {
 	if err := r.checkLock(); err != nil {
 		return err
 	}
-	r.say(c, "%s in %s", what, c.cluster.Name)
+	r.progress(c, "%s in %s", what, c.cluster.Name)
 	if err := write(); err != nil {
 		return fmt.Errorf("%s in %s: %w", what, c.cluster.Name, err)
 	}

@@ -3,6 +3,7 @@ package volume
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -43,6 +44,8 @@ type content []string
 type ceph interface {
 	// Run is the toolbox.
 	Run(ctx context.Context, stdin []byte, command ...string) ([]byte, error)
+	// Call is the script of package rbd.
+	Call(ctx context.Context, request rbd.Request) (json.RawMessage, error)
 	Read(ctx context.Context, image string) (content, error)
 	// Write changes the objects whose entry isn't nil. A late write ignores that the image is demoted, like the kernel.
 	Write(ctx context.Context, image string, changes []*string, isLate bool) error
@@ -121,17 +124,28 @@ func newSite(t *testing.T, name string, poolID int, c ceph) *site {
 	scheme := runtime.NewScheme()
 	require.NoError(t, errors.Join(corev1.AddToScheme(scheme), storagev1.AddToScheme(scheme)))
 	s := &site{ceph: c, t: t, name: name, poolID: poolID, admin: fake.NewClientBuilder().WithScheme(scheme).Build()}
-	s.add(&storagev1.StorageClass{
+	s.rbd("config pool set pool %s 604800", rbd.DeleteDelayOption)
+	s.addRook()
+	return s
+}
+
+func (s *site) addRook() {
+	s.t.Helper()
+	name := s.name
+	s.add(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "rook-" + name}}, &storagev1.StorageClass{
 		ObjectMeta: metav1.ObjectMeta{Name: "block"}, Provisioner: name + ".rbd.csi.ceph.com",
 		Parameters: map[string]string{
-			"pool": "pool", "clusterID": "rook-" + name, secretNameParameter: "node-of-" + name,
-			secretNamespaceParameter: "rook-" + name,
+			"pool": "pool", "clusterID": "rook-" + name,
+			parameterPrefix + "secret-name": "provisioner-of-" + name, parameterPrefix + "secret-namespace": "rook-" + name,
+			parameterPrefix + "node-stage-secret-name":      "node-of-" + name,
+			parameterPrefix + "node-stage-secret-namespace": "rook-" + name,
 		},
+		AllowVolumeExpansion: new(true),
+	}, &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "rook-" + name, Name: "node-of-" + name},
 	}, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{
 		Namespace: "rook-" + name, Name: "mirror", Labels: map[string]string{"app": "rook-ceph-rbd-mirror"},
-	}})
-	s.rbd("config pool set pool %s 604800", rbd.DeleteDelayOption)
-	return s
+	}, Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "mirror", Image: "ceph"}}}})
 }
 
 func (s *site) add(objects ...client.Object) {

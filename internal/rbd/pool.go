@@ -1,10 +1,9 @@
-// Package rbd runs the operations on RBD pools and images that the rbd command lacks. They are functions of script.py,
-// which runs in Rook's toolbox with the Python bindings that are part of every Ceph image.
+// Package rbd runs operations on RBD pools and images. They are functions of script.py, which runs in Rook's toolbox
+// with the Python bindings that are part of every Ceph image.
 package rbd
 
 import (
 	"context"
-	_ "embed"
 	"encoding/json"
 	"fmt"
 	"path"
@@ -12,30 +11,115 @@ import (
 	"time"
 )
 
-//go:embed script.py
-var script []byte
-
-// Pool is an RBD pool in one Ceph cluster.
+// Pool is an RBD pool in one Ceph cluster. Its methods return an Error with the number NotFound if it doesn't exist.
 type Pool struct {
 	Name string
-	// Toolbox runs a program as Ceph's admin, and returns its standard output.
-	Toolbox func(ctx context.Context, stdin []byte, command ...string) ([]byte, error)
+	Call Caller
 }
 
 // call runs an operation of the script and decodes its result, unless into is nil.
-func (p Pool) call(ctx context.Context, into any, operation string, args ...string) error {
-	// Python converts the times of objects to the local zone, which is ambiguous for one hour of the year.
-	out, err := p.Toolbox(ctx, script, append([]string{"env", "TZ=UTC", "python3", "-", operation, p.Name}, args...)...)
+func (p Pool) call(ctx context.Context, into any, operation string, args ...any) error {
+	result, err := p.Call(ctx, Request{Operation: operation, Pool: p.Name, Args: args})
 	if err != nil || into == nil {
 		return err
 	}
-	if err := json.Unmarshal(out, into); err != nil {
+	if err := json.Unmarshal(result, into); err != nil {
 		return fmt.Errorf("decode the result of %s: %w", operation, err)
 	}
 	return nil
 }
 
-func id(snapshot uint64) string { return strconv.FormatUint(snapshot, 10) }
+// Query runs the program rbd with --format=json, and decodes its output. That starts a process, so it is meant for
+// questions about the whole pool or cluster.
+func (p Pool) Query(ctx context.Context, into any, args ...any) error {
+	var out string
+	if err := p.call(ctx, &out, "command", append(args, "--format=json")...); err != nil {
+		return err
+	}
+	if err := json.Unmarshal([]byte(out), into); err != nil {
+		return fmt.Errorf("decode the output of rbd %v: %w", args, err)
+	}
+	return nil
+}
+
+// ID returns the number of the pool, which differs between clusters.
+func (p Pool) ID(ctx context.Context) (id int64, err error) { return id, p.call(ctx, &id, "pool_id") }
+
+// DataPoolFor returns the data pool that rbd-mirror chooses for the copy of an image whose data pool has the given
+// name. It is empty if the copy gets none, so that its data goes into this pool.
+func (p Pool) DataPoolFor(ctx context.Context, original string) (name string, err error) {
+	return name, p.call(ctx, &name, "data_pool_for", original)
+}
+
+// Describe decodes an image from the JSON of `rbd info`, with times in UTC. The field snapshots has the output of
+// `rbd snap ls --all`, and the field report has that of `rbd mirror image status` unless the image is primary. The
+// object is empty if the image doesn't exist. Of the features, it only lists deep-flatten, non-primary and clone-child.
+func (p Pool) Describe(ctx context.Context, image string, into any) error {
+	return p.call(ctx, into, "describe", image)
+}
+
+// Report decodes the JSON of `rbd mirror image status`.
+func (p Pool) Report(ctx context.Context, image string, into any) error {
+	return p.call(ctx, into, "report", image)
+}
+
+// Descendants returns POOL/NAME for each image outside of the trash that depends on a snapshot of the image.
+func (p Pool) Descendants(ctx context.Context, image string) (specs []string, err error) {
+	return specs, p.call(ctx, &specs, "descendants", image)
+}
+
+// Client is a client that has an image open for writing, or follows its changes.
+type Client struct {
+	// Name has the form client.NUMBER.
+	Name    string `json:"name"`
+	Address string `json:"address"`
+	// IsMirror is true for the mirror daemons of all clusters.
+	IsMirror bool `json:"isMirror"`
+}
+
+// Clients returns the clients of an image, except for the script itself.
+func (p Pool) Clients(ctx context.Context, image string) (clients []Client, err error) {
+	return clients, p.call(ctx, &clients, "clients", image)
+}
+
+// Mirror does what `rbd mirror image ACTION` does. The action is enable, disable, snapshot, demote, promote or resync,
+// and enable selects snapshot mirroring.
+func (p Pool) Mirror(ctx context.Context, action, image string) error {
+	return p.call(ctx, nil, "mirror", action, image)
+}
+
+// Schedule does what `rbd mirror snapshot schedule ACTION` does for one image. The action is add or remove, and
+// startTime can be empty.
+func (p Pool) Schedule(ctx context.Context, action, image, interval, startTime string) error {
+	return p.call(ctx, nil, "schedule", action, image, interval, startTime)
+}
+
+// Omap returns the values of those keys that exist in the omap of a RADOS object, which doesn't have to exist.
+func (p Pool) Omap(ctx context.Context, object string, keys ...string) (values map[string]string, err error) {
+	return values, p.call(ctx, &values, "omap", object, keys)
+}
+
+// SetOmap writes keys into the omap of a RADOS object in one step. An empty value removes its key.
+func (p Pool) SetOmap(ctx context.Context, object string, values map[string]string) error {
+	return p.call(ctx, nil, "set_omap", object, values)
+}
+
+// RemoveObject deletes a RADOS object, if it exists.
+func (p Pool) RemoveObject(ctx context.Context, object string) error {
+	return p.call(ctx, nil, "remove_object", object)
+}
+
+// Checksums reads all data of an image, and returns a checksum for each chunk by its offset in bytes. It omits chunks
+// that only have zeros. An image and its copy are divided into the same chunks.
+func (p Pool) Checksums(ctx context.Context, image string) (sums map[int64]string, err error) {
+	return sums, p.call(ctx, &sums, "checksums", image)
+}
+
+// Rewrite writes chunks of Checksums again with the data that they have, so that the next mirror snapshot contains
+// them. It fails if a client other than a mirror daemon has the image open.
+func (p Pool) Rewrite(ctx context.Context, image string, offsets []int64) error {
+	return p.call(ctx, nil, "rewrite", image, offsets)
+}
 
 // MirroredImage is an image for which mirroring is enabled.
 type MirroredImage struct {
@@ -56,16 +140,13 @@ func (p Pool) MirroredImages(ctx context.Context) (images []MirroredImage, err e
 }
 
 // Metadata returns the keys and values that are stored with an image. Ceph mirrors them with each snapshot.
-func (p Pool) Metadata(ctx context.Context, image MirroredImage) (map[string]string, error) {
-	out, err := p.Toolbox(ctx, nil, "rbd", "image-meta", "list", "--format=json", "--", p.Spec(image))
-	if err != nil || len(out) == 0 {
-		return nil, err
-	}
-	var metadata map[string]string
-	if err := json.Unmarshal(out, &metadata); err != nil {
-		return nil, fmt.Errorf("decode the metadata of image %s: %w", p.Spec(image), err)
-	}
-	return metadata, nil
+func (p Pool) Metadata(ctx context.Context, image MirroredImage) (values map[string]string, err error) {
+	return values, p.call(ctx, &values, "metadata", image.Namespace, image.Name)
+}
+
+// SetMetadata stores a value with an image. An empty value removes the key.
+func (p Pool) SetMetadata(ctx context.Context, image, key, value string) error {
+	return p.call(ctx, nil, "set_metadata", image, key, value)
 }
 
 // DeleteDelayOption is how long rbd-mirror keeps a copy in the trash before it deletes it, in seconds.
@@ -89,9 +170,8 @@ func (p Pool) DeleteDelay(ctx context.Context, image string) (delay DeleteDelay,
 
 // SetDeleteDelay sets the delay for all images of the pool.
 func (p Pool) SetDeleteDelay(ctx context.Context, delay time.Duration) error {
-	_, err := p.Toolbox(ctx, nil, "rbd", "config", "pool", "set", p.Name, DeleteDelayOption,
-		strconv.Itoa(int(delay.Seconds())))
-	return err
+	seconds := strconv.Itoa(int(delay.Seconds()))
+	return p.call(ctx, nil, "command", "config", "pool", "set", p.Name, DeleteDelayOption, seconds)
 }
 
 // Space has sizes in bytes, before replication.
@@ -110,7 +190,7 @@ func (p Pool) Space(ctx context.Context, image string) (space Space, err error) 
 
 // HasChanged returns whether an image has been written since one of its snapshots. It visits every object.
 func (p Pool) HasChanged(ctx context.Context, image string, snapshot uint64) (hasChanged bool, err error) {
-	return hasChanged, p.call(ctx, &hasChanged, "changed", image, id(snapshot))
+	return hasChanged, p.call(ctx, &hasChanged, "changed", image, snapshot)
 }
 
 // Comparison says how the two snapshots of an interrupted copy differ from each other and from the image.
@@ -129,7 +209,7 @@ type Comparison struct {
 
 // Compare compares the last complete mirror snapshot of an image with the incomplete one. It visits every object.
 func (p Pool) Compare(ctx context.Context, image string, complete, incomplete uint64) (c Comparison, err error) {
-	return c, p.call(ctx, &c, "compare", image, id(complete), id(incomplete))
+	return c, p.call(ctx, &c, "compare", image, complete, incomplete)
 }
 
 // Saved describes an image that has the data of a snapshot of another image.
@@ -146,11 +226,7 @@ type Saved struct {
 // Save replaces the image target by a clone of a snapshot, or by a copy if Ceph can't clone it. It fails instead of
 // filling the pool with a copy.
 func (p Pool) Save(ctx context.Context, image, target string, what Saved) error {
-	record, err := json.Marshal(what)
-	if err != nil {
-		return fmt.Errorf("encode the record of the snapshot: %w", err)
-	}
-	return p.call(ctx, nil, "save", image, target, string(record))
+	return p.call(ctx, nil, "save", image, target, what)
 }
 
 // Saved returns what Save has stored in the image target. It returns nil if Save hasn't finished, and after Restore.
@@ -189,7 +265,7 @@ func (p Pool) Reveal(ctx context.Context, image, alias string) error {
 // PromoteByForce promotes an image, given the ID of its newest mirror snapshot and whether that is complete. It gives
 // up if rbd-mirror begins or finishes a copy, because Ceph would then roll back to data that the caller hasn't saved.
 func (p Pool) PromoteByForce(ctx context.Context, image string, newest uint64, isComplete bool) error {
-	return p.call(ctx, nil, "promote", image, id(newest), strconv.FormatBool(isComplete))
+	return p.call(ctx, nil, "promote_by_force", image, newest, isComplete)
 }
 
 // EndPromotion removes the feature non-primary from a primary image. A promotion that is killed just before its end

@@ -1,0 +1,291 @@
+package volume
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/client-go/util/retry"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+)
+
+// localAnnotations are the prefixes of the annotations that describe the binding of a PVC in one cluster.
+var localAnnotations = []string{
+	"pv.kubernetes.io/", "volume.kubernetes.io/", "volume.beta.kubernetes.io/storage-provisioner", "rook-clusterset.io/",
+}
+
+// portableClaim returns what the author of a PVC has written. Helm recognizes its PVCs by their labels and annotations,
+// and the API server refuses a manifest whose spec differs. Owners are left out, because their UIDs differ in another
+// cluster, where the garbage collector would delete the PVC.
+func portableClaim(claim *corev1.PersistentVolumeClaim) *corev1.PersistentVolumeClaim {
+	claim = claim.DeepCopy()
+	maps.DeleteFunc(claim.Annotations, func(key, _ string) bool {
+		return slices.ContainsFunc(localAnnotations, func(prefix string) bool { return strings.HasPrefix(key, prefix) })
+	})
+	if owner := metav1.GetControllerOf(claim); owner != nil && owner.Kind == "DataVolume" {
+		// KubeVirt's importer then adopts the PVC, instead of refusing it.
+		metav1.SetMetaDataAnnotation(&claim.ObjectMeta, "cdi.kubevirt.io/storage.populatedFor", owner.Name)
+	}
+	return &corev1.PersistentVolumeClaim{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: claim.Namespace, Name: claim.Name, Labels: claim.Labels, Annotations: claim.Annotations,
+		},
+		Spec: claim.Spec,
+	}
+}
+
+// formerClaim returns a PVC like the one that a PersistentVolume has or had. It has the name of the PersistentVolume
+// and no namespace if nothing is known about that PVC.
+func formerClaim(pv *corev1.PersistentVolume) *corev1.PersistentVolumeClaim {
+	record, _ := claimRecordOf(pv)
+	claim := &corev1.PersistentVolumeClaim{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: record.Namespace, Name: cmp.Or(record.Name, pv.Name),
+			Labels: record.Labels, Annotations: record.Annotations,
+		},
+		Spec: corev1.PersistentVolumeClaimSpec{
+			AccessModes: pv.Spec.AccessModes, VolumeMode: pv.Spec.VolumeMode,
+			StorageClassName: new(pv.Spec.StorageClassName), VolumeAttributesClassName: pv.Spec.VolumeAttributesClassName,
+		},
+	}
+	if ref := pv.Spec.ClaimRef; ref != nil {
+		claim.Namespace, claim.Name = ref.Namespace, ref.Name
+	}
+	if record.Spec != nil {
+		claim.Spec = *record.Spec
+	}
+	claim.Spec.VolumeName = pv.Name
+	request, isRecorded := recordedRequest(pv)
+	if !isRecorded {
+		request = *pv.Spec.Capacity.Storage()
+	}
+	setRequest(claim, request)
+	return claim
+}
+
+// peerClaim returns the PVC of the source for a PersistentVolume in the other cluster.
+func peerClaim(source *replica, pv *corev1.PersistentVolume) *corev1.PersistentVolumeClaim {
+	claim := portableClaim(source.claim)
+	claim.Spec.VolumeName = pv.Name
+	setRequest(claim, source.size().request)
+	return claim
+}
+
+// canBind returns whether a PVC that isn't bound to the volume asks for it, or still waits for any volume.
+func (c *replica) canBind(claim *corev1.PersistentVolumeClaim) bool {
+	if claim.Spec.VolumeName != "" {
+		return claim.Spec.VolumeName == c.pv.Name
+	}
+	return !slices.ContainsFunc(c.cluster.volumes, func(other corev1.PersistentVolume) bool {
+		ref := other.Spec.ClaimRef
+		return ref != nil && ref.Namespace == claim.Namespace && ref.Name == claim.Name && isFor(&other, claim)
+	})
+}
+
+// checkNotEphemeral refuses the PVC of a generic ephemeral volume.
+func checkNotEphemeral(claim *corev1.PersistentVolumeClaim) error {
+	// A StatefulSet can also make a pod the owner, but the name of the pod then ends that of the PVC.
+	owner := metav1.GetControllerOf(claim)
+	if owner != nil && owner.Kind == "Pod" && strings.HasPrefix(claim.Name, owner.Name+"-") {
+		return refuse("it is an ephemeral volume of pod %s, and no other pod may use such a PVC. To protect the "+
+			"data, give the pod a PVC of its own", owner.Name)
+	}
+	return nil
+}
+
+// checkClaimName refuses a volume if its objects can't have their names.
+func (c *replica) checkClaimName() error {
+	hasName := func(pv corev1.PersistentVolume) bool { return pv.Name == c.pv.Name }
+	stored := c.cluster.claims[client.ObjectKeyFromObject(c.claim)]
+	switch {
+	case !c.hasVolume() && slices.ContainsFunc(c.cluster.volumes, hasName):
+		return refuse("PersistentVolume %s in %s is for other data: rename or remove it there",
+			c.pv.Name, c.cluster.Name)
+	case c.claim.Namespace == "":
+		return refuse("PersistentVolume %s in %s doesn't name a PVC: set its spec.claimRef", c.pv.Name, c.cluster.Name)
+	case c.pv.DeletionTimestamp != nil:
+		return refuse("PersistentVolume %s in %s is being deleted, and waits for its PVC to go. Make sure that its "+
+			"reclaim policy is Retain, delete the PVC, and run this command again", c.pv.Name, c.cluster.Name)
+	case stored != nil && stored.DeletionTimestamp != nil:
+		return refuse("its PVC in %s is being deleted: run this command again when it is gone", c.cluster.Name)
+	case stored != nil && !c.hasClaim():
+		return refuse("the PVC of this name in %s is for other data, and not for PersistentVolume %s. To bind the "+
+			"mirrored volume, pause any tool that would create that PVC again, save what you need from it, delete "+
+			"it, and run this command again", c.cluster.Name, c.pv.Name)
+	}
+	return nil
+}
+
+// checkClaimable refuses a volume that a pod couldn't get through its PVC, even after writeObjects.
+func (c *replica) checkClaimable(ctx context.Context) error {
+	if err := c.checkClaimName(); err != nil || c.hasClaim() {
+		return err
+	}
+	// This finds a missing namespace, a quota and a policy.
+	if err := c.cluster.Client.Create(ctx, c.claim.DeepCopy(), client.DryRunAll); err != nil {
+		return refuse("%s would not accept the PVC: %w", c.cluster.Name, err)
+	}
+	return nil
+}
+
+// readClaim returns the PVC of the volume's name as it is now. It isn't stored if there is none.
+func (c *replica) readClaim(ctx context.Context) (*corev1.PersistentVolumeClaim, error) {
+	now := &corev1.PersistentVolumeClaim{}
+	err := client.IgnoreNotFound(c.cluster.Client.Get(ctx, client.ObjectKeyFromObject(c.claim), now))
+	return now, c.cluster.unreadable("read its PVC", err)
+}
+
+// checkStillClaimed reads the PVC again at the end of a failover, which can take long. A StatefulSet that finds no PVC
+// silently starts on an empty volume.
+func (c *replica) checkStillClaimed(ctx context.Context) error {
+	now, err := c.readClaim(ctx)
+	if err != nil {
+		return err
+	}
+	if !isStored(now) || now.UID != c.claim.UID || now.DeletionTimestamp != nil {
+		return refuse("its PVC in %s was deleted in the meantime. Run this command again before you start the "+
+			"application", c.cluster.Name)
+	}
+	return nil
+}
+
+// checkOneVolumePerClaim refuses a volume whose PVC is missing if another volume wants a PVC of the same name. That
+// happens if a PVC was deleted, created again and protected again.
+func (c *replica) checkOneVolumePerClaim(others []*replica) error {
+	for _, other := range others {
+		isRival := other != c && client.ObjectKeyFromObject(other.claim) == client.ObjectKeyFromObject(c.claim)
+		if isRival && (!c.hasClaim() || c.claim.Spec.VolumeName == "") {
+			return refuse("PersistentVolumes %s and %s in %s are both protected for this PVC, and %[1]s isn't bound. "+
+				"Give it another name in spec.claimRef in both clusters, and then keep it or run volume unprotect",
+				c.pv.Name, other.pv.Name, c.cluster.Name)
+		}
+	}
+	return nil
+}
+
+// writeClaim creates the PVC if it is missing, and binds one that waits for a volume.
+func (r Run) writeClaim(ctx context.Context, c *replica) error {
+	if !c.hasClaim() {
+		setRequest(c.claim, c.size().request)
+		return r.change(c, "create the PVC", func() error {
+			if err := c.cluster.Client.Create(ctx, c.claim, client.FieldOwner(v1alpha1.Manager)); err != nil {
+				return err
+			}
+			return c.releaseFields(ctx)
+		})
+	}
+	if c.claim.Spec.VolumeName == "" {
+		// Kubernetes would find the volume too, but the provisioner could be faster. The API server refuses this write
+		// if it was, because the field can only be set once.
+		return r.patchClaim(ctx, c, "bind the PVC that waits", func() { c.claim.Spec.VolumeName = c.pv.Name })
+	}
+	if ownsFields(c.claim) {
+		return r.change(c, "hand the PVC over to the application", func() error { return c.releaseFields(ctx) })
+	}
+	return nil
+}
+
+func (r Run) patchClaim(ctx context.Context, c *replica, what string, change func()) error {
+	before := c.claim.DeepCopy()
+	change()
+	return r.change(c, what, func() error {
+		err := c.cluster.Client.Patch(ctx, c.claim, client.MergeFrom(before), client.FieldOwner(v1alpha1.Manager))
+		if err != nil {
+			return err
+		}
+		return c.releaseFields(ctx)
+	})
+}
+
+// onlyVolumeName is the set of fields that these commands keep in the managedFields of a PVC. Without any entry, the
+// API server would invent a manager for all fields.
+const onlyVolumeName = `{"f:spec":{"f:volumeName":{}}}`
+
+func isOwnEntry(entry metav1.ManagedFieldsEntry) bool {
+	return entry.Manager == v1alpha1.Manager && entry.FieldsV1 != nil && entry.FieldsV1.String() != onlyVolumeName
+}
+
+func ownsFields(claim *corev1.PersistentVolumeClaim) bool {
+	return slices.ContainsFunc(claim.ManagedFields, isOwnEntry)
+}
+
+// releaseFields gives up the fields that a write has taken. Otherwise, a server-side apply, as Helm 4 and Flux use it,
+// would fail with a conflict as soon as the manifest changes a label or the size.
+func (c *replica) releaseFields(ctx context.Context) error {
+	if !ownsFields(c.claim) {
+		return nil
+	}
+	// Kubernetes writes a new PVC several times while it binds it.
+	backoff := retry.DefaultBackoff
+	backoff.Steps, backoff.Factor = 10, 2
+	return retry.RetryOnConflict(backoff, func() error {
+		before, err := c.readClaim(ctx)
+		if err != nil || !ownsFields(before) {
+			return err
+		}
+		claim := before.DeepCopy()
+		claim.ManagedFields[slices.IndexFunc(claim.ManagedFields, isOwnEntry)].FieldsV1 = metav1.NewFieldsV1(onlyVolumeName)
+		err = c.cluster.Client.Patch(ctx, claim, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
+		if err == nil {
+			c.claim.ManagedFields = claim.ManagedFields
+		}
+		return err
+	})
+}
+
+// missingMetadata returns the labels and annotations of the sending cluster's PVC that the other one needs. An
+// annotation that it already has keeps its value, which a deployment tool can have chosen for that cluster.
+func (p pair) missingMetadata() (missingLabels, missingAnnotations map[string]string) {
+	if !p.from.hasClaim() || p.to.claim == nil {
+		return nil, nil
+	}
+	wanted := portableClaim(p.from.claim)
+	maps.DeleteFunc(wanted.Labels, func(key, value string) bool {
+		own, exists := p.to.claim.Labels[key]
+		return exists && own == value
+	})
+	maps.DeleteFunc(wanted.Annotations,
+		func(key, _ string) bool { return metav1.HasAnnotation(p.to.claim.ObjectMeta, key) })
+	return wanted.Labels, wanted.Annotations
+}
+
+func (p pair) lacksMetadata() bool {
+	missingLabels, missingAnnotations := p.missingMetadata()
+	return len(missingLabels)+len(missingAnnotations) > 0
+}
+
+// copyMetadata adds what missingMetadata returns, unless the application already runs in the receiving cluster.
+func (r Run) copyMetadata(ctx context.Context, p pair) error {
+	if !p.lacksMetadata() || !p.to.hasClaim() || p.to.image.isPrimary() {
+		return nil
+	}
+	missingLabels, missingAnnotations := p.missingMetadata()
+	return r.patchClaim(ctx, p.to, "copy the labels and annotations of the PVC", func() {
+		p.to.claim.Labels = labels.Merge(p.to.claim.Labels, missingLabels)
+		p.to.claim.Annotations = labels.Merge(p.to.claim.Annotations, missingAnnotations)
+	})
+}
+
+// differingField returns a field that can't be changed and that differs between two PVCs, or "".
+func differingField(a, b corev1.PersistentVolumeClaimSpec) string {
+	equal := equality.Semantic.DeepEqual
+	switch {
+	case !equal(a.StorageClassName, b.StorageClassName):
+		return "storageClassName"
+	case !equal(a.DataSourceRef, b.DataSourceRef):
+		return "dataSourceRef"
+	case !equal(a.AccessModes, b.AccessModes):
+		return "accessModes"
+	case !equal(a.Selector, b.Selector):
+		return "selector"
+	}
+	return ""
+}

@@ -1,0 +1,80 @@
+package volume
+
+import (
+	"cmp"
+	"encoding/json"
+	"os"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
+)
+
+// parameterPrefix begins the parameters of a StorageClass that Kubernetes' own sidecars read.
+const parameterPrefix = "csi.storage.k8s.io/"
+
+// poolsOf returns the pools in which a StorageClass of ceph-csi creates RBD images.
+func poolsOf(class storagev1.StorageClass) []string {
+	if !strings.HasSuffix(class.Provisioner, rbdDriver) {
+		return nil
+	}
+	var constrained []struct {
+		PoolName string `json:"poolName"`
+	}
+	// The driver reports a list that it can't read.
+	_ = json.Unmarshal([]byte(class.Parameters["topologyConstrainedPools"]), &constrained)
+	pools := []string{class.Parameters["pool"]}
+	for _, pool := range constrained {
+		pools = append(pools, pool.PoolName)
+	}
+	return pools
+}
+
+// secretOf returns the Secret that a class names for a purpose such as node-stage, or nil. It fills in the placeholders
+// as the provisioner does.
+func secretOf(class storagev1.StorageClass, purpose string, source *replica) *corev1.SecretReference {
+	prefix := parameterPrefix + purpose + "-secret-"
+	if class.Parameters[prefix+"name"] == "" {
+		prefix = parameterPrefix + "secret-"
+	}
+	if class.Parameters[prefix+"name"] == "" {
+		return nil
+	}
+	values := map[string]string{
+		"pv.name": source.pv.Name, "pvc.name": source.claim.Name, "pvc.namespace": source.claim.Namespace,
+	}
+	for key, value := range source.claim.Annotations {
+		values["pvc.annotations['"+key+"']"] = value
+	}
+	expand := func(field string) string {
+		return os.Expand(class.Parameters[prefix+field], func(key string) string { return values[key] })
+	}
+	return &corev1.SecretReference{Name: expand("name"), Namespace: expand("namespace")}
+}
+
+// classFor returns the StorageClass that names the driver and the Secrets for the pool. chosen can be empty.
+func (i *inventory) classFor(source *replica, chosen string) (storagev1.StorageClass, error) {
+	var fitting []storagev1.StorageClass
+	var names []string
+	for _, class := range i.classes {
+		if !slices.Contains(poolsOf(class), source.pool) || secretOf(class, "node-stage", source) == nil {
+			continue
+		}
+		if class.Name == cmp.Or(chosen, source.pv.Spec.StorageClassName) {
+			return class, nil
+		}
+		fitting = append(fitting, class)
+		names = append(names, class.Name)
+	}
+	switch {
+	case len(fitting) == 0:
+		return storagev1.StorageClass{}, refuse("%s has no StorageClass for pool %s: create one, because it "+
+			"names the driver and the Secrets there", i.Name, source.pool)
+	case len(fitting) > 1 || chosen != "":
+		return storagev1.StorageClass{}, refuse("the StorageClasses for pool %s in %s are %s. Choose one with "+
+			"volume protect --storage-class, or create one named %s",
+			source.pool, i.Name, strings.Join(names, ", "), cmp.Or(chosen, source.pv.Spec.StorageClassName))
+	}
+	return fitting[0], nil
+}
