@@ -33,6 +33,8 @@ func connectCommand(version string) *cobra.Command {
 		Long: "connect checks both clusters, probes both directions, copies the peer tokens, and waits until Rook " +
 			"reports that mirroring works. A file system is mirrored in one direction, and a pool in both unless " +
 			"you give --from. A mirror that exists keeps its direction.\n" +
+			"rook-clusterset doesn't have to be installed if the daemons already reach each other, for example on " +
+			"the host network.\n" +
 			"You can run it again at any time. It renews a token that has old mons or an old key, and restarts the " +
 			"mirror daemon that uses it. When a token of a pool changes, it also restarts each rbd-mirror that " +
 			"has started with none of the current mons of its own cluster. If --dry-run finds nothing to change, " +
@@ -103,6 +105,10 @@ func (o connectOptions) open(ctx context.Context, name, peer, namespace string) 
 	if err != nil {
 		return site{}, fmt.Errorf("%s: %w", name, err)
 	}
+	if s.HasOwnAddresses && s.FSID == "" {
+		return site{}, unhealthyError{fmt.Errorf("%s: the status of CephCluster %s has no fsid yet. Wait until it is "+
+			"Ready", name, s.snapshot.Cluster.Name)}
+	}
 	s.flags = o.flagsFor(name, peer)
 	stream := peering.NewStream(c.config, c.clients.CoreV1())
 	s.Exec, s.RBD = stream.Exec, peering.NewRBD(stream, c.clients.CoreV1(), c.namespace)
@@ -137,7 +143,7 @@ func (o connectOptions) run(cmd *cobra.Command, contexts []string) error {
 		return printDryRun(cmd, links)
 	}
 	if !o.skipChecks {
-		if err := o.checkBoth(cmd, first, second); err != nil {
+		if err := o.checkBoth(cmd, first, second, links); err != nil {
 			return err
 		}
 		if links, err = o.links(cmd, first, second); err != nil {

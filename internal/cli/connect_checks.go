@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -10,21 +11,45 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
+	peering "github.com/rook-clusterset/rook-clusterset/internal/connect"
 	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 	"github.com/rook-clusterset/rook-clusterset/internal/probe"
 )
 
-// checkBoth does what the commands check and probe do, in both clusters.
-func (o connectOptions) checkBoth(cmd *cobra.Command, first, second site) error {
+// checkBoth does what the commands check and probe do, as far as the clusters use rook-clusterset.
+func (o connectOptions) checkBoth(cmd *cobra.Command, first, second site, links []*peering.Link) error {
 	for _, s := range []site{first, second} {
+		if s.HasOwnAddresses {
+			continue
+		}
 		if err := o.check(cmd, s); err != nil {
 			return errorAbout(err, s.flags)
 		}
+	}
+	if first.HasOwnAddresses || second.HasOwnAddresses {
+		return o.checkReach(cmd, links)
 	}
 	if err := o.probe(cmd, first, second); err != nil {
 		return errorAbout(err, first.flags)
 	}
 	return errorAbout(o.probe(cmd, second, first), second.flags)
+}
+
+// checkReach tests the connections from the mirror daemons, because a cluster may lack the image of the probe.
+func (o connectOptions) checkReach(cmd *cobra.Command, links []*peering.Link) error {
+	for _, l := range links {
+		err := waitUntilReady(cmd, o.timeout)(l.CheckReach)
+		if _, isUnreachable := errors.AsType[peering.UnreachableError](err); isUnreachable {
+			return unhealthyError{fmt.Errorf("%w. Check the routes and firewalls between the clusters. If these are "+
+				"ClusterIPs or pod IPs, the daemons first need global IPs (docs/migration.md). To go on anyway, give "+
+				"--skip-checks", err)}
+		}
+		if err != nil {
+			return err
+		}
+		printText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: the mirror daemon reaches all daemons of its peer", l))
+	}
+	return nil
 }
 
 // check waits until no check fails. It only prints warnings and unknown results.

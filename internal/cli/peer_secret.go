@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -63,6 +64,12 @@ func (c connection) peerSecret(
 	if err != nil {
 		return issued, err
 	}
+	if s.HasOwnAddresses {
+		// Unlike connect, this command can't test whether the peer reaches the addresses in the token.
+		return issued, fmt.Errorf("namespace %s is not enabled or is skipped, so its mons have no global IPs. If the "+
+			"peer reaches their own addresses, use connect. Otherwise, run plan to see what the label %s=true would do",
+			c.namespace, v1alpha1.EnabledLabel)
+	}
 	if peer == "" {
 		peers := slices.Collect(maps.Keys(s.membership.PeerCIDRs))
 		if len(peers) != 1 {
@@ -107,7 +114,7 @@ func waitUntilReady(cmd *cobra.Command, timeout time.Duration) peering.Wait {
 	}
 }
 
-// site is an enabled namespace with a CephCluster, which issues or imports tokens.
+// site is a namespace with a CephCluster, which issues or imports tokens.
 type site struct {
 	peering.Site
 	connection connection
@@ -123,35 +130,36 @@ func (c connection) readSite(ctx context.Context, name string) (site, error) {
 	if err != nil {
 		return site{}, err
 	}
-	if !input.Enabled {
-		return site{}, fmt.Errorf("namespace %s is not enabled, so its mons have no global IPs. Run plan to see what "+
-			"the label %s=true would do", c.namespace, v1alpha1.EnabledLabel)
+	s := site{connection: c, snapshot: input.Snapshot, Site: peering.Site{
+		Name: name, Namespace: c.namespace, Client: c.Client, CephVersion: input.Cluster.CephVersion,
+		HasOwnAddresses: !input.Enabled || input.Cluster.Unsupported().Code != "",
+	}}
+	if s.FSID, err = s.ReadFSID(ctx, input.Cluster.Name); err != nil {
+		return site{}, err
+	}
+	if s.HasOwnAddresses {
+		start, _, _ := strings.Cut(s.FSID, "-")
+		s.ID = "ceph-" + start
+		return s, nil
 	}
 	provider, err := c.resolver.For(ctx, c.namespace)
 	if err != nil {
 		return site{}, err
 	}
-	m, err := provider.Membership(ctx)
-	if err != nil {
+	if s.membership, err = provider.Membership(ctx); err != nil {
 		return site{}, err
 	}
-	if m.ClusterID == "" {
+	if s.ID = s.membership.ClusterID; s.ID == "" {
 		// Two peers of a cluster would get the same name.
 		return site{},
 			errors.New("the name of the Secret needs the ID of this cluster, which is unknown. Set --cluster-id in " +
 				"the Deployment rook-clusterset")
 	}
-	return site{
-		Site: peering.Site{
-			Name: name, ID: m.ClusterID, Namespace: c.namespace, Client: c.Client,
-			CephVersion: input.Cluster.CephVersion,
-		},
-		connection: c, snapshot: input.Snapshot, membership: m,
-	}, nil
+	return s, nil
 }
 
 func (s site) warnOfExternalMons(cmd *cobra.Command) {
-	if s.snapshot.List.External {
+	if s.snapshot.List.External && !s.HasOwnAddresses {
 		printText(cmd.ErrOrStderr(), "WARNING: ", s.Name+" has external mons. They are in its token, but have no "+
 			"global IPs. A peer that cannot reach them uses the other mons, and can take longer to connect")
 	}

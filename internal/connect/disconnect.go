@@ -26,6 +26,8 @@ type Removal struct {
 	peerNames []string
 	// unlisted are the names that leave secretNames, and records the keys that leave the ConfigMap.
 	unlisted, records []string
+	// unlistedFromDaemons are the tokens that leave the lists of CephRBDMirrors.
+	unlistedFromDaemons []daemonToken
 }
 
 func (r *Removal) String() string { return fmt.Sprintf("%s in %s", r.pool, r.setup.site.Name) }
@@ -59,6 +61,11 @@ func NewRemoval(ctx context.Context, site Site, peer *Site, pool string) (*Remov
 		}
 		if r.isPeer(token.field(fsidField)) || slices.Contains(setup.missing, name) {
 			r.unlisted = append(r.unlisted, name)
+		}
+	}
+	for _, t := range setup.ofDaemons {
+		if token, _ := ParseToken(t.secret.Data[tokenKey]); r.isPeer(token.field(fsidField)) {
+			r.unlistedFromDaemons = append(r.unlistedFromDaemons, t)
 		}
 	}
 	records := r.recordsObject()
@@ -108,6 +115,9 @@ func (r *Removal) Changes() (changes []string) {
 		}
 		changes = append(changes, "remove "+name+" from secretNames")
 	}
+	for _, t := range r.unlistedFromDaemons {
+		changes = append(changes, t.removal())
+	}
 	for _, peer := range r.setup.peers {
 		if name := peer.field(siteField); r.isPeer(name) {
 			changes = append(changes, "remove the peer "+name+" in Ceph")
@@ -155,8 +165,8 @@ func (r *Removal) remaining() []string {
 
 // unlist deletes the Secrets first, because the next run finds them only in the list.
 func (r *Removal) unlist(ctx context.Context) error {
-	if len(r.unlisted) == 0 {
-		return nil
+	if err := r.setup.site.unlistDaemonTokens(ctx, r.unlistedFromDaemons); err != nil || len(r.unlisted) == 0 {
+		return err
 	}
 	for _, name := range r.unlisted {
 		if secret := r.setup.secrets[name]; isOwn(secret) {
@@ -177,6 +187,9 @@ func (r *Removal) checkUnlisted(ctx context.Context) error {
 	if sets.New(secretNamesOf(object)...).HasAny(r.unlisted...) {
 		return fmt.Errorf("another client, such as a GitOps tool, has restored secretNames. Put this into its source, "+
 			"and run the command again: %s", secretNamesText(r.remaining()))
+	}
+	if err := r.setup.site.checkDaemonTokensUnlisted(ctx, r.pool.Name, r.unlistedFromDaemons); err != nil {
+		return err
 	}
 	_, err = r.setup.site.reconciled(ctx, r.pool)
 	return err

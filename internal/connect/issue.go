@@ -44,13 +44,8 @@ func Issue(ctx context.Context, issuer Site, s inventory.Snapshot, m Mirror) (Is
 	if _, err := issuer.rookObject(ctx, string(m.Kind), m.Name); err != nil {
 		return Issued{}, err
 	}
-	if m.Kind == Filesystem && !slices.Contains(s.Cluster.Settings.Types, rook.MDS) {
-		return Issued{}, fmt.Errorf("the MDS daemons of %s have no global IPs, because namespace %s lacks the label "+
-			"%s=true. Read docs/cephfs.md before you set it", issuer.Name, issuer.Namespace, v1alpha1.CephFSLabel)
-	}
-	if mon, found := inventory.MonWithoutGlobalIP(s.Daemons); found {
-		return Issued{}, notReady("the token of %s cannot be copied, because %s is not at its global IP: see status",
-			issuer.Name, mon.Daemon)
+	if err := issuer.checkGlobalIPs(s, m.Kind); err != nil {
+		return Issued{}, err
 	}
 	cluster, err := issuer.rookObject(ctx, rook.CephClusterKind, s.Cluster.Name)
 	if err != nil {
@@ -82,6 +77,22 @@ func Issue(ctx context.Context, issuer Site, s inventory.Snapshot, m Mirror) (Is
 		Mirror: m, Issuer: issuer, Token: token, KeyGeneration: peertoken.KeyGeneration(cluster),
 		globalMons: withoutExternalMons(token.mons(), endpoints),
 	}, nil
+}
+
+// checkGlobalIPs returns an error unless the daemons have the global IPs that rook-clusterset is to give them.
+func (s Site) checkGlobalIPs(snapshot inventory.Snapshot, kind Kind) error {
+	if s.HasOwnAddresses {
+		return nil
+	}
+	if kind == Filesystem && !slices.Contains(snapshot.Cluster.Settings.Types, rook.MDS) {
+		return fmt.Errorf("the MDS daemons of %s have no global IPs, because namespace %s lacks the label "+
+			"%s=true. Read docs/cephfs.md before you set it", s.Name, s.Namespace, v1alpha1.CephFSLabel)
+	}
+	if mon, found := inventory.MonWithoutGlobalIP(snapshot.Daemons); found {
+		return notReady("the token of %s cannot be copied, because %s is not at its global IP: see status",
+			s.Name, mon.Daemon)
+	}
+	return nil
 }
 
 func withoutExternalMons(mons []netip.AddrPort, endpoints *corev1.ConfigMap) []netip.AddrPort {
@@ -136,6 +147,10 @@ func (i Issued) recordFor(peerID string) peertoken.Record {
 
 // Record stores in the cluster of the issuer that the peer has this token, so that the leader can report its age.
 func (i Issued) Record(ctx context.Context, peerID string) error {
+	if i.Issuer.HasOwnAddresses {
+		// No leader would read it.
+		return nil
+	}
 	if err := peertoken.Store(ctx, i.Issuer.Client, i.Issuer.Namespace, i.recordFor(peerID)); err != nil {
 		return fmt.Errorf("record the token of %s in %s: %w", i.Mirror, i.Issuer.Name, err)
 	}

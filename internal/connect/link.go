@@ -77,7 +77,7 @@ func NewLink(ctx context.Context, issued Issued, importer Site) (*Link, error) {
 	if err != nil {
 		return nil, err
 	}
-	if m.Kind == Filesystem && slices.Contains(secretNamesOf(ofIssuer), m.secretName(importer.ID)) {
+	if m.Kind == Filesystem && issued.Issuer.listsTokenOf(ctx, importer, m, secretNamesOf(ofIssuer)) {
 		return nil, fmt.Errorf("%s is mirrored from %s to %s, and Ceph cannot mirror it back: check --from",
 			m, issued.Issuer.Name, importer.Name)
 	}
@@ -99,6 +99,16 @@ func NewLink(ctx context.Context, issued Issued, importer Site) (*Link, error) {
 		return nil, fmt.Errorf("%s: %w", l, err)
 	}
 	return l, nil
+}
+
+// listsTokenOf returns whether one of the Secrets has a token of the peer, as far as the user may read them.
+func (s Site) listsTokenOf(ctx context.Context, peer Site, m Mirror, secretNames []string) bool {
+	return slices.ContainsFunc(secretNames, func(name string) bool {
+		secret := &corev1.Secret{}
+		_ = s.Client.Get(ctx, client.ObjectKey{Namespace: s.Namespace, Name: name}, secret)
+		token, err := ParseToken(secret.Data[tokenKey])
+		return name == m.secretName(peer.ID) || err == nil && token.field(fsidField) == peer.FSID
+	})
 }
 
 // enabledMirror returns the pool or file system, or an error if it does not enable mirroring.
@@ -136,11 +146,17 @@ func (l *Link) readStored(ctx context.Context, secretNames []string) (err error)
 		}
 	}
 	isPool := l.issued.Mirror.Kind == Pool
-	if isPool && len(l.stored.secretNames) == 0 {
-		return nil
+	if isPool {
+		if l.stored.ofDaemons, err = l.importer.daemonTokens(ctx, l.issued.Mirror.Name); err != nil {
+			return err
+		}
 	}
 	l.stored.peer, err = l.peerInCeph(ctx)
 	l.stored.lacksPeer = err == nil && l.stored.peer == nil
+	if err != nil && isPool && len(l.stored.copies(l.issued.Token)) == 0 {
+		// PlanCopies reports the missing toolbox.
+		return nil
+	}
 	if err != nil && isPool {
 		// Rook imports the Secret of a pool in each reconcile, so Ceph rarely has another token.
 		l.warn("%s: only the Secret is compared, and not the peer in Ceph: %v", l, err)
@@ -163,6 +179,10 @@ func (l *Link) write(ctx context.Context) error {
 		if err := l.writeSecret(ctx); err != nil {
 			return fmt.Errorf("write Secret %s: %w", l.issued.Secret().Name, err)
 		}
+	}
+	// This comes before the import of the new token, which Rook could otherwise overwrite with the old one.
+	if err := l.importer.unlistDaemonTokens(ctx, l.plan.unlistFromDaemons); err != nil {
+		return err
 	}
 	if l.plan.secretNames != nil {
 		if err := l.importer.writeSecretNames(ctx, l.issued.Mirror, l.stored.secretNames,

@@ -15,6 +15,8 @@ type stored struct {
 	secretNames []string
 	// secrets has the listed Secrets and the one of the token by name, as far as they exist and the user may read them.
 	secrets map[string]*corev1.Secret
+	// ofDaemons has the tokens for the pool that a CephRBDMirror lists.
+	ofDaemons []daemonToken
 	// peer is the peer in Ceph, or nil.
 	peer *Peer
 	// lacksPeer is true if Ceph has answered that it has no such peer.
@@ -26,7 +28,9 @@ type plan struct {
 	writeSecret bool
 	// secretNames is the new list, or nil if the list stays.
 	secretNames []string
-	renewPeer   bool
+	// unlistFromDaemons has the tokens that leave the lists of CephRBDMirrors.
+	unlistFromDaemons []daemonToken
+	renewPeer         bool
 	// setDeleteDelay is true if nobody has set the delete delay of the pool.
 	setDeleteDelay bool
 	restart        bool
@@ -41,19 +45,12 @@ type plan struct {
 // makePlan compares what a cluster has stored with the current token of its peer.
 func makePlan(issued Issued, s stored) (plan, error) {
 	var p plan
-	name := issued.Secret().Name
-	secret := s.secrets[name]
-	if secret == nil {
-		p.writeSecret = true
-		p.note("create Secret %s", name)
-	} else if err := p.compareSecret(issued, secret); err != nil {
-		return plan{}, err
+	secret := s.secrets[issued.Secret().Name]
+	if !s.worksAsItIs(issued) {
+		if err := p.planOwnSecret(issued, s); err != nil {
+			return plan{}, err
+		}
 	}
-	if secret != nil && issued.IsOneWay && string(secret.Data[directionKey]) != receiveOnly {
-		p.writeSecret = true
-		p.note("set the direction of Secret %s to %s", name, receiveOnly)
-	}
-	p.compareList(issued, s)
 	if issued.Mirror.Kind == Filesystem {
 		// Ceph ignores every import after the first, so a Secret says nothing about the token that the daemon uses.
 		p.restart = false
@@ -75,9 +72,72 @@ func makePlan(issued Issued, s stored) (plan, error) {
 	}
 	if s.lacksPeer && len(p.changes) == 0 {
 		p.awaitImport = true
-		p.note("wait until Rook imports Secret %s, because Ceph has no such peer", name)
+		p.note("wait until Rook imports the token, because Ceph has no such peer")
 	}
 	return p, nil
+}
+
+// copies returns the Secrets from which Rook imports a token of the same peer.
+func (s stored) copies(current Token) (found []*corev1.Secret) {
+	for _, name := range s.secretNames {
+		found = append(found, s.secrets[name])
+	}
+	for _, t := range s.ofDaemons {
+		found = append(found, t.secret)
+	}
+	return slices.DeleteFunc(found, func(secret *corev1.Secret) bool {
+		_, isCopy := copyOf(current, secret)
+		return !isCopy
+	})
+}
+
+// worksAsItIs returns whether the cluster has the current token and no outdated one, whoever has put it there. The
+// lists often belong to Git or to Helm, so they only change if that is necessary.
+func (s stored) worksAsItIs(issued Issued) bool {
+	name, copies := issued.Secret().Name, s.copies(issued.Token)
+	isOwn := func(secret *corev1.Secret) bool { return secret.Name == name }
+	switch {
+	case s.peer != nil && s.peer.Token.Outdated(issued.Token) != "":
+		return false
+	case slices.Contains(s.secretNames, name) && !slices.ContainsFunc(copies, isOwn):
+		return false
+	case len(copies) == 0:
+		// An admin has imported the token with rbd, or the import in the other cluster has added this peer.
+		return s.peer != nil && s.secrets[name] == nil
+	}
+	return !slices.ContainsFunc(copies, func(secret *corev1.Secret) bool {
+		token, _ := copyOf(issued.Token, secret)
+		// Ceph ignores every import for a file system after the first.
+		isIgnored := issued.Mirror.Kind == Filesystem && s.peer != nil && !isOwn(secret)
+		sendsKeyBack := issued.IsOneWay && string(secret.Data[directionKey]) != receiveOnly
+		return token.Outdated(issued.Token) != "" && !isIgnored || sendsKeyBack
+	})
+}
+
+// planOwnSecret makes the Secret of connect the only one with a token of the peer. Rook only notices a change in a
+// Secret that has such a name.
+func (p *plan) planOwnSecret(issued Issued, s stored) error {
+	name := issued.Secret().Name
+	secret := s.secrets[name]
+	if secret == nil {
+		p.writeSecret = true
+		p.note("create Secret %s", name)
+	} else if err := p.compareSecret(issued, secret); err != nil {
+		return err
+	}
+	if secret != nil && issued.IsOneWay && string(secret.Data[directionKey]) != receiveOnly {
+		p.writeSecret = true
+		p.note("set the direction of Secret %s to %s", name, receiveOnly)
+	}
+	p.compareList(issued, s)
+	for _, t := range s.ofDaemons {
+		if token, isCopy := copyOf(issued.Token, t.secret); isCopy {
+			p.unlistFromDaemons = append(p.unlistFromDaemons, t)
+			p.restart = p.restart || token.Outdated(issued.Token) != ""
+			p.note("%s, because it is another token of %s", t.removal(), issued.Issuer.Name)
+		}
+	}
+	return nil
 }
 
 func (p *plan) note(format string, args ...any) {

@@ -101,10 +101,20 @@ func TestPlan(t *testing.T) {
 			plan{writeSecret: true, secretNames: []string{"north", pool}, restart: true},
 			"remove by-hand",
 		},
-		"a current copy under another name restarts no daemon": {
-			ofPool, listed(&poolToken, secretWith("by-hand", poolToken)),
-			plan{writeSecret: true, secretNames: []string{pool}},
+		"a current token under another name stays": {
+			ofPool, listed(&poolToken, secretWith("in-git", poolToken)), plan{}, "",
+		},
+		"a current peer without any Secret stays": {ofPool, listed(&poolToken), plan{}, ""},
+		"an old peer without any Secret is renewed": {
+			ofPool, listed(&oldPool), plan{writeSecret: true, secretNames: []string{pool}, restart: true}, "old mons",
+		},
+		"a current token doesn't hide an old one": {
+			ofPool, listed(&poolToken, secretWith("in-git", poolToken), secretWith("by-hand", oldPool)),
+			plan{writeSecret: true, secretNames: []string{pool}, restart: true},
 			"remove by-hand",
+		},
+		"a file system that works keeps its Secret, which Ceph ignores": {
+			ofFS, listed(&fsToken, secretWith("in-git", oldFS)), plan{}, "",
 		},
 		"an interrupted run is finished": {ofPool, listed(&poolToken, interrupted), plan{restart: true}, "earlier run"},
 		"the peer of a file system counts, although its Secret is current": {

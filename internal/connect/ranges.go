@@ -28,8 +28,12 @@ func (m Member) ranges() []netip.Prefix {
 	return addresses
 }
 
-// CheckDistinct returns an error if two clusters have overlapping ranges or the same ID.
+// CheckDistinct returns an error if two clusters are the same, or have overlapping ranges or the same ID.
 func CheckDistinct(a, b Member) error {
+	if a.Site.FSID != "" && a.Site.FSID == b.Site.FSID {
+		return fmt.Errorf("%s and %s lead to the same Ceph cluster, with the fsid %s. Check that the contexts select "+
+			"two clusters", a.Site.Name, b.Site.Name, a.Site.FSID)
+	}
 	for _, ofA := range a.ranges() {
 		for _, ofB := range b.ranges() {
 			if ofA.Overlaps(ofB) {

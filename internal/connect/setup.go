@@ -37,6 +37,8 @@ type poolSetup struct {
 	secrets map[string]*corev1.Secret
 	// missing has the listed Secrets that do not exist.
 	missing []string
+	// ofDaemons has the tokens that a CephRBDMirror lists for the pool.
+	ofDaemons []daemonToken
 	// peers are those in Ceph, or with cephErr those that Rook has reported.
 	peers   []Token
 	cephErr error
@@ -58,6 +60,9 @@ func (s Site) readPoolSetup(ctx context.Context, pool string) (poolSetup, error)
 		case !apierrors.IsForbidden(err):
 			return poolSetup{}, fmt.Errorf("read Secret %s in %s: %w", name, s.Name, err)
 		}
+	}
+	if setup.ofDaemons, err = s.daemonTokens(ctx, pool); err != nil {
+		return poolSetup{}, err
 	}
 	if setup.peers, setup.cephErr = s.Toolbox.poolPeers(ctx, pool); setup.cephErr != nil {
 		reported, _, _ := unstructured.NestedSlice(object.Object, "status", "mirroringInfo", "peers")
@@ -87,10 +92,8 @@ func isPeer(stored, token Token) bool {
 // directions returns how the cluster has imported the token, in its Secrets and in Ceph.
 func (s poolSetup) directions(token Token) sets.Set[string] {
 	found := sets.New[string]()
-	for _, secret := range s.secrets {
-		if _, isCopy := copyOf(token, secret); isCopy {
-			found.Insert(string(secret.Data[directionKey]))
-		}
+	for _, secret := range (stored{secretNames: s.listed, secrets: s.secrets, ofDaemons: s.ofDaemons}).copies(token) {
+		found.Insert(string(secret.Data[directionKey]))
 	}
 	if len(found) > 0 {
 		// Rook gives Ceph the direction of the Secret in each reconcile.
@@ -121,6 +124,13 @@ func (s poolSetup) checkImport(issued Issued) error {
 			return fmt.Errorf("%s in %s lists Secret %s, which is not known to be a token of %s. %s",
 				issued.Mirror, s.site.Name, name, issued.Issuer.Name, onePeer)
 		}
+	}
+	for _, t := range s.ofDaemons {
+		if _, isCopy := copyOf(issued.Token, t.secret); !isCopy {
+			return fmt.Errorf("CephRBDMirror %s in %s lists Secret %s for %s, which is not a token of %s. %s",
+				t.daemon, s.site.Name, t.secret.Name, issued.Mirror, issued.Issuer.Name, onePeer)
+		}
+		hasToken = true
 	}
 	isIssuer := func(peer Token) bool { return isPeer(peer, issued.Token) }
 	if len(s.peers) > 0 && !hasToken && !slices.ContainsFunc(s.peers, isIssuer) {
@@ -158,7 +168,7 @@ func PoolLinks(ctx context.Context, tokens [2]Issued, from string) ([]*Link, err
 	for i, importer := range setups {
 		// A sender gets one more peer too. That only matters if it imports a token itself.
 		isSender := importer.site.Name == from
-		if isSender && len(importer.listed) == 0 {
+		if isSender && len(importer.listed)+len(importer.ofDaemons) == 0 {
 			continue
 		}
 		issued := tokens[1-i]

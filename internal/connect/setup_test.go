@@ -2,9 +2,11 @@ package connect
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -16,6 +18,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 	"sigs.k8s.io/yaml"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 // testSite is a cluster with the pool data. peers is the JSON of the peers in its Ceph.
@@ -35,7 +39,7 @@ func newTestSite(t *testing.T, name string) *testSite {
 	s.Token = Token{
 		map[string]any{"fsid": "f-" + name, "key": "key-" + name, "mon_host": fmt.Sprintf("242.0.0.%d", name[0])},
 	}
-	s.Issuer = Site{Name: name, ID: name, Namespace: "rook", CephVersion: "20.2.4-0", Toolbox: s.toolbox}
+	s.Issuer = Site{Name: name, ID: name, Namespace: "rook", CephVersion: "20.2.4-0", Toolbox: s.toolbox, RBD: s.rbd}
 	s.Issuer.Client = fake.NewClientBuilder().WithScheme(newScheme(t)).WithReturnManagedFields().
 		WithIndex(&corev1.Event{}, "involvedObject.name", func(o client.Object) []string {
 			return []string{o.(*corev1.Event).InvolvedObject.Name}
@@ -55,20 +59,27 @@ func newScheme(t *testing.T) *runtime.Scheme {
 }
 
 func (s *testSite) toolbox(_ context.Context, _ []byte, command ...string) ([]byte, error) {
-	switch {
-	case slices.Contains(command, "remove"):
+	if slices.Contains(command, "remove") {
 		s.peers = "[]"
-	case slices.Contains(command, "images"):
-		return []byte(s.images), nil
-	case slices.Contains(command, "delete_delay"):
-		return []byte(s.delay), nil
-	case slices.Contains(command, "image-meta"):
-		return []byte(`{"csi.storage.k8s.io/pvc/namespace":"billing","csi.storage.k8s.io/pvc/name":"forgotten"}`), nil
-	case slices.Contains(command, "set"):
-		require.Empty(s.t, s.secrets(), "the delay has to come before the token")
-		s.delay = `{"isSet":true,"seconds":` + command[len(command)-1] + `}`
 	}
-	return fmt.Appendf(nil, `{"fsid":%q,"peers":%s}`, s.Token.field(fsidField), s.peers), nil
+	return fmt.Appendf(nil, `{"fsid":%q,"peers":%s,"osds":[
+  {"osd":0,"up":1,"public_addrs":{"addrvec":[{"addr":"192.168.1.11:6800"},{"addr":"192.168.1.11:6801"}]}},
+  {"osd":1,"up":0,"public_addrs":{"addrvec":[{"addr":"192.168.1.12:6800"}]}}]}`,
+		s.Token.field(fsidField), s.peers), nil
+}
+
+func (s *testSite) rbd(_ context.Context, request rbd.Request) (json.RawMessage, error) {
+	switch request.Operation {
+	case "images":
+		return []byte(s.images), nil
+	case "delete_delay":
+		return []byte(s.delay), nil
+	case "metadata":
+		return []byte(`{"csi.storage.k8s.io/pvc/namespace":"billing","csi.storage.k8s.io/pvc/name":"forgotten"}`), nil
+	}
+	require.Empty(s.t, s.secrets(), "the delay has to come before the token")
+	s.delay = fmt.Sprintf(`{"isSet":true,"seconds":%s}`, request.Args[len(request.Args)-1])
+	return nil, nil
 }
 
 func (s *testSite) create(manifest string) {
@@ -85,8 +96,8 @@ func (s *testSite) patchPool(patch string) {
 		s.Issuer.Client.Patch(s.t.Context(), pool, client.RawPatch(types.MergePatchType, []byte(patch))))
 }
 
-func (s *testSite) list(name string) {
-	s.patchPool(`{"spec":{"mirroring":{"peers":{"secretNames":["` + name + `"]}}}}`)
+func (s *testSite) list(names ...string) {
+	s.patchPool(`{"spec":{"mirroring":{"peers":{"secretNames":["` + strings.Join(names, `","`) + `"]}}}}`)
 }
 
 // importByHand lists a Secret with the token.
@@ -161,9 +172,12 @@ func TestSourceOfAOneWayMirrorGetsNoKey(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			east, west := newTestSite(t, "east"), newTestSite(t, "west")
 			if from == "" {
-				west.importByHand(east.Token, "rx-only")
+				west.importByHand(east.Token.with(keyField, "old"), "rx-only")
 			}
-			east.connect(west, from)
+			links, err := PoolLinks(t.Context(), [2]Issued{east.Issued, west.Issued}, from)
+			require.NoError(t, err)
+			require.Len(t, links, 1)
+			require.NoError(t, links[0].write(t.Context()))
 			require.Empty(t, east.secrets())
 			require.Equal(t, "rx-only", west.secrets()["cluster-peer-token-east-data"])
 		})
@@ -220,8 +234,11 @@ func TestDisconnect(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			east, west := newTestSite(t, "east"), newTestSite(t, "west")
 			west.globalMons = west.Token.mons()
-			west.importByHand(east.Token, "")
 			east.connect(west, "")
+			if c.peer == "east" {
+				west.importByHand(east.Token, "")
+				west.list("by-hand", "cluster-peer-token-east-data")
+			}
 			west.peers = `[{"site_name":"f-east","uuid":"u"}]`
 			require.NoError(t, west.Issuer.KillRBDMirror(t.Context()))
 			var peer *Site
@@ -239,7 +256,10 @@ func TestDisconnect(t *testing.T) {
 				return
 			}
 			require.Empty(t, r.Changes())
-			require.Equal(t, map[string]string{"by-hand": ""}, west.secrets(), "only the Secret of connect is deleted")
+			require.NotContains(t, west.secrets(), "cluster-peer-token-east-data")
+			if c.peer == "east" {
+				require.Contains(t, west.secrets(), "by-hand", "only the Secret of connect is deleted")
+			}
 		})
 	}
 }

@@ -13,11 +13,12 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/peertoken"
 )
 
-// The fields of a token. Only that of a file system has the last three.
+// The fields of a token. Only that of a pool has a client ID, and only that of a file system has the last three.
 const (
 	fsidField       = "fsid"
 	keyField        = "key"
 	monHostField    = "mon_host"
+	clientIDField   = "client_id"
 	userField       = "user"
 	siteField       = "site_name"
 	filesystemField = "filesystem"

@@ -132,7 +132,7 @@ func (l *Link) checkListed(ctx context.Context) error {
 		return fmt.Errorf("%s: another client, such as a GitOps tool, has changed secretNames. Put this into its "+
 			"source, and run the command again: %s", l, secretNamesText(wanted))
 	}
-	return nil
+	return l.importer.checkDaemonTokensUnlisted(ctx, l.issued.Mirror.Name, l.plan.unlistFromDaemons)
 }
 
 // checkApplied is checkImported after the writes.
