@@ -135,13 +135,19 @@ ROOK_IMAGE ?=
 ROOK_PROGRAM ?=
 CSI ?=
 PARTS ?=
-ROOK := $(foreach name,ROOK_EXAMPLES ROOK_IMAGE ROOK_PROGRAM CSI,$(name)="$(abspath $($(name)))")
+BASELINE ?=
+ROOK := $(foreach name,ROOK_EXAMPLES ROOK_IMAGE ROOK_PROGRAM CSI BASELINE,$(name)="$(abspath $($(name)))")
 
 e2e-rook: PROOF_TIMEOUT := 4h
 e2e-rook: ## Test with the real Rook, CSI driver and Ceph 20 (ROOK_EXAMPLES, ROOK_IMAGE or ROOK_PROGRAM, and CSI)
 	@$(ROOK) PARTS=$(PARTS) e2e/proof/rook-inputs.sh
 	@$(MAKE) e2e-prepare CEPH=20 PACKAGES="$(GUEST_PACKAGES) jq"
 	$(ROOK) ROOK_CLUSTERSET_PARTS=$(PARTS) $(PROOF) -run '^TestRook$$' ./e2e/proof
+
+.PHONY: bench-volumes
+bench-volumes: ## Compare the volume commands with another build of the plugin (BASELINE, and the inputs of e2e-rook)
+	@[ -x "$(BASELINE)" ] || { echo "Set BASELINE to the path of the program to compare with." >&2; exit 1; }
+	@$(MAKE) e2e-rook PARTS=host-network POINTS=0,1,5
 
 CEPH := 18
 PACKAGES :=

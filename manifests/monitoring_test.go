@@ -35,7 +35,12 @@ var (
 // alertRules returns the spec of the PrometheusRule, which is a valid rule file, and its alerts.
 func alertRules(t *testing.T) (text []byte, alerts []map[string]any) {
 	t.Helper()
-	file, err := os.ReadFile("monitoring/prometheus-rule.yaml")
+	return alertRulesIn(t, "monitoring")
+}
+
+func alertRulesIn(t *testing.T, directory string) (text []byte, alerts []map[string]any) {
+	t.Helper()
+	file, err := os.ReadFile(directory + "/prometheus-rule.yaml")
 	require.NoError(t, err)
 	var object struct {
 		Spec struct {
@@ -209,12 +214,19 @@ func TestAlertRules(t *testing.T) {
 	if testing.Short() {
 		t.Skip("downloads promtool")
 	}
+	for _, directory := range []string{"monitoring", "volumes"} {
+		t.Run(directory, func(t *testing.T) { testAlertRules(t, directory) })
+	}
+}
+
+func testAlertRules(t *testing.T, directory string) {
+	t.Helper()
 	programs, err := assets.Prometheus(t.Context())
 	require.NoError(t, err)
 	dir := t.TempDir()
-	text, _ := alertRules(t)
+	text, _ := alertRulesIn(t, directory)
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "rules.yaml"), text, 0o600))
-	testCases, err := os.ReadFile("monitoring/testdata/rules_test.yaml")
+	testCases, err := os.ReadFile(directory + "/testdata/rules_test.yaml")
 	require.NoError(t, err)
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "rules_test.yaml"), testCases, 0o600))
 	for _, args := range [][]string{

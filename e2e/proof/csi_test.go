@@ -125,11 +125,16 @@ type boundVolume struct {
 	persistentVolume string
 }
 
-// volumeOf waits until a PVC is bound.
+// volumeOf is volumeIn for the default namespace.
 func (c *cluster) volumeOf(ctx context.Context, pt point, name string) boundVolume {
+	return c.volumeIn(ctx, pt, "default", name)
+}
+
+// volumeIn waits until a PVC is bound.
+func (c *cluster) volumeIn(ctx context.Context, pt point, namespace, name string) boundVolume {
 	var claim corev1.PersistentVolumeClaim
 	require.NoError(pt, until(ctx, func() error {
-		err := c.node.Client.Get(ctx, client.ObjectKey{Namespace: "default", Name: name}, &claim)
+		err := c.node.Client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, &claim)
 		if err == nil && claim.Status.Phase != corev1.ClaimBound {
 			err = fmt.Errorf("PVC %s in %s is %s", name, c.id, claim.Status.Phase)
 		}

@@ -32,6 +32,10 @@ func (p *proof) mirrorImage(ctx context.Context, pt point) {
 	p.connectPool(ctx, pt)
 	t := p.terminal(ctx, pt)
 	t.runPages("storage-class")
+	for _, c := range []*cephCluster{east, west} {
+		// The real Rook creates it for the CSI driver.
+		c.kubectl(ctx, pt, "create", "secret", "generic", "rook-csi-rbd-node")
+	}
 	p.data = east.provisionWithoutDriver(ctx, pt, "data")
 	d := p.data
 	written := east.writeRandom(ctx, pt, d, 0)

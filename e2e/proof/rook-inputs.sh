@@ -37,3 +37,8 @@ fi
 if [[ ,${PARTS:-tutorial}, =~ ,(tutorial|peers|host-network|migration), ]]; then
 	"$(dirname "${BASH_SOURCE[0]}")/../assets/csi.sh" --check "$CSI" "$ROOK_EXAMPLES"
 fi
+if [[ ,${PARTS:-tutorial}, == *,tutorial,* ]] && ! [[ -x $CSI/snapshot-controller && -d $CSI/snapshot-crds ]]; then
+	echo "CSI: for VolumeSnapshots, the part tutorial also needs the program $CSI/snapshot-controller, and the CRDs of" \
+		"the same release in the directory $CSI/snapshot-crds. See docs/proof.md#with-the-real-rook." >&2
+	exit 1
+fi

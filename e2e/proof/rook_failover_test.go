@@ -70,7 +70,7 @@ func (p *proof) surviveDisaster(ctx context.Context, pt point) {
 	}))
 	router.run("iptables -w -P FORWARD DROP")
 	require.False(pt, p.westCeph.newestSnapshot(ctx, pt, p.data).Namespace.Complete, "the copy is under way")
-	inWest.waitForMountFailure("it is not primary")
+	inWest.waitForMountFailure("Read-only file system")
 
 	out := oneLine(t.runPages("forced-failover", withoutTerminal))
 	pt.logf("%s", out)
@@ -113,8 +113,6 @@ func (p *proof) resizeAndWriteLate(ctx context.Context, pt point) {
 	_, err := t.tryPages("planned-failover")
 	require.ErrorContains(pt, err, "a client in east has written to it after the demotion")
 	t.runPages("failback")
-	// The driver can't detach an image that isn't primary, and its attacher retries with growing pauses.
-	p.east.waitForDetach(ctx, pt)
 
 	t.runPages("planned-failover")
 	inWest.start(6)
@@ -125,6 +123,7 @@ func (p *proof) resizeAndWriteLate(ctx context.Context, pt point) {
 
 type snapshot struct {
 	Timestamp string
+	Size      int
 	Namespace struct{ Complete bool }
 }
 

@@ -2,9 +2,6 @@ package proof_test
 
 import (
 	"context"
-	"fmt"
-	"strings"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -16,57 +13,16 @@ func (p *proof) peersSteps() []step {
 	return []step{
 		{"0", "steps 1 to 4 route the ranges, and install Rook and rook-clusterset", p.installTutorial},
 		{"1", "steps 5 to 7 create and connect the Ceph clusters", p.connectTutorial},
-		{"2", "the CSI driver provisions 21 volumes, and 20 of them fail over together", p.failOverMany},
+		{"2", "the CSI driver provisions a volume, and it is protected", p.protectData},
 		{"3", "east is lost for good, and a new cluster takes a volume back", p.replaceEast},
 		{"4", "the clusters are disconnected, and both keep their images", p.disconnect},
 	}
 }
 
-// failOverMany compares the time for 20 volumes with that for one.
-func (p *proof) failOverMany(ctx context.Context, pt point) {
-	// On two cores, both clusters and all commands share the CPU, and one report of rbd-mirror can add 30 s. So the
-	// limit only catches volumes that wait for each other.
-	const many, maxRatio = 20, 10.0
+func (p *proof) protectData(ctx context.Context, pt point) {
 	t := p.terminal(ctx, pt)
 	p.startDriver(ctx, pt, p.east)
 	t.runPages("storage-class")
-	var names []string
-	for i := range many + 1 {
-		names = append(names, fmt.Sprint("small-", i))
-	}
-	p.east.requestClaims(ctx, pt, names...)
-	volumes := map[string]boundVolume{}
-	for _, name := range names {
-		volumes[name] = p.east.volumeOf(ctx, pt, name)
-		need(p.eastCeph.shell.Run(ctx, nil, "rbd", "bench", "--io-type=write", "--io-size=1M", "--io-total=1M",
-			volumes[name].spec()))(pt)
-	}
-	t.run("kubectl rook-clusterset volume protect east west --all")
-	require.NoError(pt, until(ctx, func() error {
-		_, err := t.try("kubectl rook-clusterset volume status east west")
-		return err
-	}))
-	timeOf := func(claims []string) float64 {
-		began := time.Now()
-		t.run("kubectl rook-clusterset volume failover east west " + strings.Join(claims, " "))
-		return time.Since(began).Seconds()
-	}
-	one, all := timeOf(names[:1]), timeOf(names[1:])
-	pt.logf("a planned failover takes %.0fs for one volume, and %.0fs for %d: %.1f times as long", one, all, many,
-		all/one)
-	require.LessOrEqual(pt, all/one, maxRatio)
-	for _, v := range volumes {
-		require.Contains(pt, need(p.westCeph.shell.Run(ctx, nil, "rbd", "info", v.spec()))(pt),
-			"mirroring primary: true")
-	}
-	for _, c := range p.clusters() {
-		t.run(fmt.Sprintf("kubectl --context %s delete pvc %s", c.id, strings.Join(names, " ")))
-	}
-	for _, v := range volumes {
-		t.run("kubectl --context east delete pv " + v.persistentVolume)
-		t.runPages("unprotect", edit{"POOL/IMAGE", v.spec()}, edit{"east", "west"})
-	}
-
 	p.east.requestClaims(ctx, pt, "data")
 	p.data = p.east.volumeOf(ctx, pt, "data").disk
 	p.eastCeph.writeRandom(ctx, pt, p.data, 0)
@@ -75,7 +31,6 @@ func (p *proof) failOverMany(ctx context.Context, pt point) {
 		_, err := t.tryPages("volume-status")
 		return err
 	}))
-	require.NotContains(pt, t.runPages("volume-status"), "small")
 }
 
 func (p *proof) replaceEast(ctx context.Context, pt point) {

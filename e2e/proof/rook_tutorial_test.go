@@ -30,6 +30,9 @@ func (p *proof) tutorialSteps() []step {
 		{"3", "steps 8 and 9 protect the volume of a pod and fail it over, and it returns to east", p.failOverAndBack},
 		{"4", "west takes over after a disaster, and east is repaired and takes the volume back", p.surviveDisaster},
 		{"5", "the volume grows, and a write after its demotion isn't lost", p.resizeAndWriteLate},
+		{"6", "a Helm release moves to west, is resized and restored there, and returns", p.moveRelease},
+		{"7", "the release starts in west while east is cut off", p.forceRelease},
+		{"8", "after unprotect, deleting the release leaves nothing behind", p.removeRelease},
 	}
 }
 
