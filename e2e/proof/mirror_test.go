@@ -33,8 +33,9 @@ func (p *proof) mirrorImage(ctx context.Context, pt point) {
 	t := p.terminal(ctx, pt)
 	t.runPages("storage-class")
 	for _, c := range []*cephCluster{east, west} {
-		// The real Rook creates it for the CSI driver.
+		// The real Rook creates these for the CSI driver.
 		c.kubectl(ctx, pt, "create", "secret", "generic", "rook-csi-rbd-node")
+		c.kubectl(ctx, pt, "create", "secret", "generic", "rook-csi-rbd-provisioner")
 	}
 	p.data = east.provisionWithoutDriver(ctx, pt, "data")
 	d := p.data

@@ -42,7 +42,7 @@ func connectCommand(version string) *cobra.Command {
 			"For a pool, it sets rbd_mirroring_delete_delay to 7 days unless you have set that option. It refuses " +
 			"while Ceph would delete a copy because the other cluster lacks its original, unless you name that copy " +
 			"with --give-up. The command needs Rook's toolbox.\n" +
-			"The exit code is 0 if the mirrors work, 1 if a cluster has a problem or --dry-run finds something to " +
+			"The exit code is 0 if the mirrors work, 1 if a cluster has a problem or --dry-run finds a token to " +
 			"change, and 2 after another error.",
 		Example: "  " + called + " connect east west -n rook-ceph --pool replicapool\n" +
 			"  # Snapshots from east overwrite the file system in west.\n" +
@@ -233,7 +233,8 @@ func (o connectOptions) filesystemLink(ctx context.Context, name string, first, 
 	return link, errorAbout(err, source.flags)
 }
 
-// printChanges prints the changes after a word such as "would", and returns the number of links that have some.
+// printChanges prints the changes after a word such as "would", and returns the number of links whose token
+// changes.
 func printChanges(cmd *cobra.Command, links []*peering.Link, word string) (changed int) {
 	for _, l := range links {
 		for _, warning := range l.Warnings {
@@ -245,10 +246,10 @@ func printChanges(cmd *cobra.Command, links []*peering.Link, word string) (chang
 		for _, change := range l.Changes() {
 			printText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s %s", l, word, change))
 		}
-		if len(l.Changes()) > 0 {
-			changed++
-		} else {
+		if l.HasCurrentToken() {
 			printText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: the token is current", l))
+		} else {
+			changed++
 		}
 	}
 	return changed

@@ -83,7 +83,7 @@ func (s Site) CheckLastCopies(ctx context.Context, pool string, peer *Site, give
 		spec := s.rbdPool(pool).Spec(image)
 		name := claimOf(volumes.Items, pool, image)
 		if name == "" {
-			metadata, _ := s.rbdPool(pool).Metadata(ctx, image)
+			metadata, _ := s.rbdPool(pool).Metadata(ctx, image, v1alpha1.VolumeMetadataKey, claimNamespaceKey, claimNameKey)
 			name = claimIn(metadata, spec)
 		}
 		specs[name] = append(specs[name], spec)
@@ -121,14 +121,20 @@ func claimOf(volumes []corev1.PersistentVolume, pool string, image rbd.MirroredI
 	return ""
 }
 
+// ceph-csi writes these keys into the metadata of an image.
+const (
+	claimNamespaceKey = "csi.storage.k8s.io/pvc/namespace"
+	claimNameKey      = "csi.storage.k8s.io/pvc/name"
+)
+
 // claimIn returns NAMESPACE/PVC from the metadata that volume protect or ceph-csi has written, or else the fallback.
 func claimIn(metadata map[string]string, fallback string) string {
 	var pv corev1.PersistentVolume
 	if json.Unmarshal([]byte(metadata[v1alpha1.VolumeMetadataKey]), &pv) == nil && pv.Spec.ClaimRef != nil {
 		return pv.Spec.ClaimRef.Namespace + "/" + pv.Spec.ClaimRef.Name
 	}
-	if name := metadata["csi.storage.k8s.io/pvc/name"]; name != "" {
-		return metadata["csi.storage.k8s.io/pvc/namespace"] + "/" + name
+	if name := metadata[claimNameKey]; name != "" {
+		return metadata[claimNamespaceKey] + "/" + name
 	}
 	return fallback
 }

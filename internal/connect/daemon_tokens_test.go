@@ -64,3 +64,22 @@ func TestDisconnectTakesTheTokenOutOfACephRBDMirror(t *testing.T) {
 	}))
 	require.Empty(t, west.listedInDaemon("data"))
 }
+
+func TestOnlyTheOldTokenLeavesIfThePoolListsTheCurrentOne(t *testing.T) {
+	s := listed(&poolToken, secretWith("in-git", poolToken))
+	s.ofDaemons = []daemonToken{{"mirror", secretWith("old", poolToken.WithMonHost(oldMons))}}
+	got, err := makePlan(ofPool, s)
+	require.NoError(t, err)
+	got.changes = nil
+	require.Equal(t, plan{unlistFromDaemons: s.ofDaemons}, got)
+}
+
+func TestTokenIsRenewedIfOnlyTheReceiverHasADaemon(t *testing.T) {
+	east, west := newTestSite(t, "east"), newTestSite(t, "west")
+	west.listInDaemon(east.Token.WithMonHost(oldMons), "data")
+	require.NoError(t, east.Issuer.KillRBDMirror(t.Context()))
+	links, err := PoolLinks(t.Context(), [2]Issued{east.Issued, west.Issued}, "")
+	require.NoError(t, err)
+	require.Len(t, links, 1)
+	require.Contains(t, links[0].Changes(), "restart rbd-mirror")
+}

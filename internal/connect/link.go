@@ -61,6 +61,9 @@ func (l *Link) Changes() []string {
 	return l.plan.changes
 }
 
+// HasCurrentToken returns whether Apply would at most set the delete delay.
+func (l *Link) HasCurrentToken() bool { return len(l.plan.changes) == 0 }
+
 func (l *Link) warn(format string, args ...any) {
 	l.Warnings = append(l.Warnings, fmt.Sprintf(format, args...))
 }

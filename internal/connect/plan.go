@@ -46,7 +46,15 @@ type plan struct {
 func makePlan(issued Issued, s stored) (plan, error) {
 	var p plan
 	secret := s.secrets[issued.Secret().Name]
-	if !s.worksAsItIs(issued) {
+	current, outdated := s.withoutOutdatedDaemonTokens(issued.Token)
+	switch {
+	case s.worksAsItIs(issued):
+	case s.peer != nil && len(current.copies(issued.Token)) > 0 && current.worksAsItIs(issued):
+		// Rook's last import was that of the current token, so the daemon has it too.
+		for _, t := range outdated {
+			p.unlist(t, issued)
+		}
+	default:
 		if err := p.planOwnSecret(issued, s); err != nil {
 			return plan{}, err
 		}
@@ -91,6 +99,19 @@ func (s stored) copies(current Token) (found []*corev1.Secret) {
 	})
 }
 
+func (s stored) withoutOutdatedDaemonTokens(current Token) (rest stored, outdated []daemonToken) {
+	rest = s
+	rest.ofDaemons = nil
+	for _, t := range s.ofDaemons {
+		if token, isCopy := copyOf(current, t.secret); isCopy && token.Outdated(current) != "" {
+			outdated = append(outdated, t)
+		} else {
+			rest.ofDaemons = append(rest.ofDaemons, t)
+		}
+	}
+	return rest, outdated
+}
+
 // worksAsItIs returns whether the cluster has the current token and no outdated one, whoever has put it there. The
 // lists often belong to Git or to Helm, so they only change if that is necessary.
 func (s stored) worksAsItIs(issued Issued) bool {
@@ -132,12 +153,16 @@ func (p *plan) planOwnSecret(issued Issued, s stored) error {
 	p.compareList(issued, s)
 	for _, t := range s.ofDaemons {
 		if token, isCopy := copyOf(issued.Token, t.secret); isCopy {
-			p.unlistFromDaemons = append(p.unlistFromDaemons, t)
+			p.unlist(t, issued)
 			p.restart = p.restart || token.Outdated(issued.Token) != ""
-			p.note("%s, because it is another token of %s", t.removal(), issued.Issuer.Name)
 		}
 	}
 	return nil
+}
+
+func (p *plan) unlist(t daemonToken, issued Issued) {
+	p.unlistFromDaemons = append(p.unlistFromDaemons, t)
+	p.note("%s, because it is another token of %s", t.removal(), issued.Issuer.Name)
 }
 
 func (p *plan) note(format string, args ...any) {

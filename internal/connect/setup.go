@@ -167,9 +167,15 @@ func PoolLinks(ctx context.Context, tokens [2]Issued, from string) ([]*Link, err
 	var links []*Link
 	for i, importer := range setups {
 		// A sender gets one more peer too. That only matters if it imports a token itself.
-		isSender := importer.site.Name == from
-		if isSender && len(importer.listed)+len(importer.ofDaemons) == 0 {
+		isSender, listsTokens := importer.site.Name == from, len(importer.listed)+len(importer.ofDaemons) > 0
+		if isSender && !listsTokens {
 			continue
+		}
+		if from == "" && !listsTokens && len(setups[1-i].listed)+len(setups[1-i].ofDaemons) > 0 {
+			// A mirror that was set up by hand can be one-way only because this cluster has no daemon.
+			if hasDaemon, err := importer.site.HasRBDMirror(ctx); err == nil && !hasDaemon {
+				continue
+			}
 		}
 		issued := tokens[1-i]
 		issued.IsOneWay = from != ""

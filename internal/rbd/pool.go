@@ -139,9 +139,10 @@ func (p Pool) MirroredImages(ctx context.Context) (images []MirroredImage, err e
 	return images, p.call(ctx, &images, "images")
 }
 
-// Metadata returns the keys and values that are stored with an image. Ceph mirrors them with each snapshot.
-func (p Pool) Metadata(ctx context.Context, image MirroredImage) (values map[string]string, err error) {
-	return values, p.call(ctx, &values, "metadata", image.Namespace, image.Name)
+// Metadata returns values that are stored with an image. That of a missing key is empty. Ceph mirrors them with each
+// snapshot.
+func (p Pool) Metadata(ctx context.Context, image MirroredImage, keys ...string) (values map[string]string, err error) {
+	return values, p.call(ctx, &values, "metadata", image.Namespace, image.Name, keys)
 }
 
 // SetMetadata stores a value with an image. An empty value removes the key.

@@ -30,6 +30,7 @@ MAX_READ = 4 << 20
 processes = threading.Semaphore(12)
 # One image is copied at a time, so that each copy sees the space which the others have taken.
 copying = threading.Lock()
+caller_is_gone = threading.Event()
 
 
 class Failure(Exception):
@@ -38,8 +39,15 @@ class Failure(Exception):
         self.errno = number
 
 
+def check_wanted():
+    if caller_is_gone.is_set():
+        raise Failure("the command has ended")
+
+
 def run(command, text=""):
     with processes:
+        # A promotion that has waited here must not begin after its command has given up the lock.
+        check_wanted()
         process = subprocess.run(command, input=text.encode(), stdout=subprocess.PIPE, stderr=subprocess.PIPE)
     if process.returncode != 0:
         raise Failure(process.stderr.decode(errors="replace").strip(), process.returncode)
@@ -203,17 +211,25 @@ def schedule(pool, action, name, interval, start_time):
         raise Failure(message, -code)
 
 
-def metadata(pool, namespace, name):
+def value_of(image, key):
+    # metadata_list would give a key the value of another one if any value is empty.
+    try:
+        return image.metadata_get(key)
+    except KeyError:
+        return ""
+
+
+def metadata(pool, namespace, name, keys):
     pool.set_namespace(namespace)
     with rbd.Image(pool, name, read_only=True) as image:
-        return dict(image.metadata_list())
+        return {key: value_of(image, key) for key in keys}
 
 
 def set_metadata(pool, name, key, value):
     with rbd.Image(pool, name) as image:
         if value:
             image.metadata_set(key, value)
-        elif key in dict(image.metadata_list()):
+        elif value_of(image, key):
             image.metadata_remove(key)
 
 
@@ -335,6 +351,7 @@ def period_of(image):
 
 
 def read_chunk(image, offset):
+    check_wanted()
     period = period_of(image)
     return image.read(offset, min(MAX_READ, period - offset % period, image.size() - offset))
 
@@ -393,7 +410,7 @@ def compare(pool, name, complete, incomplete):
 def saved(pool, name):
     try:
         with rbd.Image(pool, name, read_only=True) as image:
-            return json.loads(dict(image.metadata_list()).get(SAVED, "null"))
+            return json.loads(value_of(image, SAVED) or "null")
     except rbd.ImageNotFound:
         return None
 
@@ -414,8 +431,9 @@ def save(pool, name, target, record):
             options["data_pool"] = cluster.pool_reverse_lookup(image.data_pool_id())
         try:
             rbd.RBD().clone(pool, name, snapshot, pool, target, clone_format=2, **options)
-        except (rbd.InvalidArgument, rbd.FunctionNotSupported):
-            # Ceph 18 can't clone a mirror snapshot, and no release can clone an image without the feature layering.
+        except (rbd.InvalidArgument, rbd.FunctionNotSupported, TypeError):
+            # Ceph 18 can't clone a mirror snapshot, and its first releases lack the argument clone_format. No release
+            # can clone an image without the feature layering.
             image.set_snap_by_id(snapshot)
             with copying:
                 room = space_of(image)
@@ -561,12 +579,13 @@ try:
 except rados.Error as error:
     print(error, file=sys.stderr)
     sys.exit(errno.ETIMEDOUT if isinstance(error, rados.TimedOut) else 1)
-# If the caller goes away, the requests that have begun still finish.
+# If the caller goes away, the changes that have begun still finish.
 serving = []
 for line in sys.stdin:
     serving = [thread for thread in serving if thread.is_alive()]
     serving.append(threading.Thread(target=serve, args=(json.loads(line),)))
     serving[-1].start()
+caller_is_gone.set()
 for thread in serving:
     thread.join()
 cluster.shutdown()

@@ -67,9 +67,12 @@ func (c *replica) readRecord(ctx context.Context, h handle) (map[string]string, 
 func (c *replica) checkHandle(ctx context.Context, source *replica) error {
 	h, isKnown := handleOf(c.pv)
 	if !isKnown {
-		isCopied := source != nil && !isStatic(c.pv) && source.pv.Spec.CSI.VolumeHandle == c.pv.Spec.CSI.VolumeHandle
-		if isCopied {
-			return c.errUnusable("has the volumeHandle of the other cluster")
+		if source == nil || isStatic(c.pv) {
+			return nil
+		}
+		// An unknown handle is only trusted in the original, whose peer is static because of it.
+		if !isStatic(source.pv) {
+			return c.errUnusable("has a volumeHandle that doesn't lead to its image")
 		}
 		return nil
 	}

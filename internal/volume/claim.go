@@ -22,14 +22,20 @@ var localAnnotations = []string{
 	"pv.kubernetes.io/", "volume.kubernetes.io/", "volume.beta.kubernetes.io/storage-provisioner", "rook-clusterset.io/",
 }
 
+func portableAnnotations(object client.Object) map[string]string {
+	annotations := maps.Clone(object.GetAnnotations())
+	maps.DeleteFunc(annotations, func(key, _ string) bool {
+		return slices.ContainsFunc(localAnnotations, func(prefix string) bool { return strings.HasPrefix(key, prefix) })
+	})
+	return annotations
+}
+
 // portableClaim returns what the author of a PVC has written. Helm recognizes its PVCs by their labels and annotations,
 // and the API server refuses a manifest whose spec differs. Owners are left out, because their UIDs differ in another
 // cluster, where the garbage collector would delete the PVC.
 func portableClaim(claim *corev1.PersistentVolumeClaim) *corev1.PersistentVolumeClaim {
 	claim = claim.DeepCopy()
-	maps.DeleteFunc(claim.Annotations, func(key, _ string) bool {
-		return slices.ContainsFunc(localAnnotations, func(prefix string) bool { return strings.HasPrefix(key, prefix) })
-	})
+	claim.Annotations = portableAnnotations(claim)
 	if owner := metav1.GetControllerOf(claim); owner != nil && owner.Kind == "DataVolume" {
 		// KubeVirt's importer then adopts the PVC, instead of refusing it.
 		metav1.SetMetaDataAnnotation(&claim.ObjectMeta, "cdi.kubevirt.io/storage.populatedFor", owner.Name)
@@ -82,12 +88,23 @@ func peerClaim(source *replica, pv *corev1.PersistentVolume) *corev1.PersistentV
 // canBind returns whether a PVC that isn't bound to the volume asks for it, or still waits for any volume.
 func (c *replica) canBind(claim *corev1.PersistentVolumeClaim) bool {
 	if claim.Spec.VolumeName != "" {
-		return claim.Spec.VolumeName == c.pv.Name
+		return claim.Spec.VolumeName == c.pv.Name && !c.isNameTaken()
 	}
 	return !slices.ContainsFunc(c.cluster.volumes, func(other corev1.PersistentVolume) bool {
-		ref := other.Spec.ClaimRef
-		return ref != nil && ref.Namespace == claim.Namespace && ref.Name == claim.Name && isFor(&other, claim)
+		return refersTo(&other, claim) && isFor(&other, claim)
 	})
+}
+
+// isNameTaken returns whether the PersistentVolume is missing, and another one has its name.
+func (c *replica) isNameTaken() bool {
+	hasName := func(pv corev1.PersistentVolume) bool { return pv.Name == c.pv.Name }
+	return !c.hasVolume() && slices.ContainsFunc(c.cluster.volumes, hasName)
+}
+
+// refersTo returns whether a PersistentVolume is bound to, or reserved for, a PVC of this name.
+func refersTo(pv *corev1.PersistentVolume, claim *corev1.PersistentVolumeClaim) bool {
+	ref := pv.Spec.ClaimRef
+	return ref != nil && ref.Namespace == claim.Namespace && ref.Name == claim.Name
 }
 
 // checkNotEphemeral refuses the PVC of a generic ephemeral volume.
@@ -103,10 +120,9 @@ func checkNotEphemeral(claim *corev1.PersistentVolumeClaim) error {
 
 // checkClaimName refuses a volume if its objects can't have their names.
 func (c *replica) checkClaimName() error {
-	hasName := func(pv corev1.PersistentVolume) bool { return pv.Name == c.pv.Name }
 	stored := c.cluster.claims[client.ObjectKeyFromObject(c.claim)]
 	switch {
-	case !c.hasVolume() && slices.ContainsFunc(c.cluster.volumes, hasName):
+	case c.isNameTaken():
 		return refuse("PersistentVolume %s in %s is for other data: rename or remove it there",
 			c.pv.Name, c.cluster.Name)
 	case c.claim.Namespace == "":
@@ -117,11 +133,28 @@ func (c *replica) checkClaimName() error {
 	case stored != nil && stored.DeletionTimestamp != nil:
 		return refuse("its PVC in %s is being deleted: run this command again when it is gone", c.cluster.Name)
 	case stored != nil && !c.hasClaim():
-		return refuse("the PVC of this name in %s is for other data, and not for PersistentVolume %s. To bind the "+
-			"mirrored volume, pause any tool that would create that PVC again, save what you need from it, delete "+
-			"it, and run this command again", c.cluster.Name, c.pv.Name)
+		return c.errOtherClaim()
 	}
 	return nil
+}
+
+func (c *replica) errOtherClaim() error {
+	return refuse("the PVC of this name in %s is for other data, and not for PersistentVolume %s. To bind the "+
+		"mirrored volume, pause any tool that would create that PVC again, save what you need from it, delete "+
+		"it, and run this command again", c.cluster.Name, c.pv.Name)
+}
+
+// checkSameClaim refuses a volume that is bound to a PVC of another name than in the other cluster. The application
+// would get an empty volume. That PVC can be in a namespace that the command hasn't listed.
+func (c *replica) checkSameClaim(source *replica) error {
+	ref := c.pv.Spec.ClaimRef
+	isBound := c.pv.Status.Phase == corev1.VolumeBound || c.hasClaim() && refersTo(c.pv, c.claim)
+	if ref == nil || !isBound || !source.hasClaim() || refersTo(c.pv, source.claim) {
+		return nil
+	}
+	return refuse("its PVC in %[1]s is %[2]s/%[3]s, so the application wouldn't find the volume there. Make sure that "+
+		"PersistentVolume %[4]s in %[1]s has the reclaim policy Retain, delete that PVC, and run this command again",
+		c.cluster.Name, ref.Namespace, ref.Name, c.pv.Name)
 }
 
 // checkClaimable refuses a volume that a pod couldn't get through its PVC, even after writeObjects.
@@ -153,6 +186,9 @@ func (c *replica) checkStillClaimed(ctx context.Context) error {
 	if !isStored(now) || now.UID != c.claim.UID || now.DeletionTimestamp != nil {
 		return refuse("its PVC in %s was deleted in the meantime. Run this command again before you start the "+
 			"application", c.cluster.Name)
+	}
+	if now.Spec.VolumeName != c.pv.Name {
+		return c.errOtherClaim()
 	}
 	return nil
 }
@@ -186,6 +222,10 @@ func (r Run) writeClaim(ctx context.Context, c *replica) error {
 		// Kubernetes would find the volume too, but the provisioner could be faster. The API server refuses this write
 		// if it was, because the field can only be set once.
 		return r.patchClaim(ctx, c, "bind the PVC that waits", func() { c.claim.Spec.VolumeName = c.pv.Name })
+	}
+	if c.claim.Spec.VolumeName != c.pv.Name {
+		// It has waited when the command began.
+		return c.errOtherClaim()
 	}
 	if ownsFields(c.claim) {
 		return r.change(c, "hand the PVC over to the application", func() error { return c.releaseFields(ctx) })

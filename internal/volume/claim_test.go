@@ -1,6 +1,7 @@
 package volume
 
 import (
+	"sync"
 	"testing"
 	"time"
 
@@ -96,6 +97,36 @@ func TestPVCThatWaitsInThePeerGetsTheVolume(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestPVCThatStopsWaitingDuringProtectIsNoSuccess(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		w.withVolumes("a").west.add(claimNamed("a"))
+		c := w.command()
+		c.afterWrite = sync.OnceFunc(func() {
+			w.west.editClaim("a", func(claim *corev1.PersistentVolumeClaim) { claim.Spec.VolumeName = "empty" })
+		})
+		require.ErrorContains(t, protect(c), "is for other data")
+	})
+}
+
+func TestPVCThatWasRenamedInOneCluster(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		renamed := get(w.withProtected("a").east, claimNamed("a"))
+		w.east.remove(claimNamed("a"))
+		renamed.Name, renamed.ResourceVersion = "renamed", ""
+		w.east.add(renamed)
+		w.east.editVolume("a", func(pv *corev1.PersistentVolume) { pv.Spec.ClaimRef.Name = "renamed" })
+		const refusal = "its PVC in west is shop/a"
+		require.ErrorContains(t, protect(w.command()), refusal)
+		require.ErrorContains(t, toWest(w.command()), refusal)
+		require.Contains(t, encode(w.command().status()["renamed"].Problems), refusal)
+
+		w.west.remove(claimNamed("a"))
+		w.command().must(toWest)
+		require.Equal(t, referenceTo(renamed), get(w.west, volumeNamed("a")).Spec.ClaimRef)
+		require.Equal(t, volumeNamed("a").Name, get(w.west, claimNamed("renamed")).Spec.VolumeName)
+	})
 }
 
 func TestVolumeThatIsLeftBehindWaitsForItsNextPVC(t *testing.T) {

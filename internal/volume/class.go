@@ -53,6 +53,9 @@ func secretOf(class storagev1.StorageClass, purpose string, source *replica) *co
 	return &corev1.SecretReference{Name: expand("name"), Namespace: expand("namespace")}
 }
 
+// anyClass is the choice of a command that only has to find the copy, and creates no PersistentVolume.
+const anyClass = "*"
+
 // classFor returns the StorageClass that names the driver and the Secrets for the pool. chosen can be empty.
 func (i *inventory) classFor(source *replica, chosen string) (storagev1.StorageClass, error) {
 	var fitting []storagev1.StorageClass
@@ -61,7 +64,7 @@ func (i *inventory) classFor(source *replica, chosen string) (storagev1.StorageC
 		if !slices.Contains(poolsOf(class), source.pool) || secretOf(class, "node-stage", source) == nil {
 			continue
 		}
-		if class.Name == cmp.Or(chosen, source.pv.Spec.StorageClassName) {
+		if chosen == anyClass || class.Name == cmp.Or(chosen, source.pv.Spec.StorageClassName) {
 			return class, nil
 		}
 		fitting = append(fitting, class)
@@ -77,4 +80,14 @@ func (i *inventory) classFor(source *replica, chosen string) (storagev1.StorageC
 			source.pool, i.Name, strings.Join(names, ", "), cmp.Or(chosen, source.pv.Spec.StorageClassName))
 	}
 	return fitting[0], nil
+}
+
+// classNamed returns nil if there is no such class.
+func (i *inventory) classNamed(name string) *storagev1.StorageClass {
+	for n := range i.classes {
+		if i.classes[n].Name == name {
+			return &i.classes[n]
+		}
+	}
+	return nil
 }

@@ -20,7 +20,7 @@ import (
 // are unused and their mirrors work, and promotes none before all data has arrived and has been compared. With the
 // clusters swapped, it takes back a failover that has not finished.
 func (r Run) Failover(ctx context.Context, from, to Cluster) error {
-	pairs, found, err := r.findPairs(ctx, from, to, isProtected)
+	pairs, found, err := r.findPairs(ctx, from, to, "", isProtected)
 	if err == nil {
 		err = r.work(ctx, pairs, func(ctx context.Context, r Run) error {
 			return r.failOver(ctx, pairs, found)
@@ -204,8 +204,12 @@ func (r Run) handOver(ctx context.Context, pairs, primaries []pair) error {
 		})
 		err := r.checkNoLateWrites(ctx, sources(demoted))
 		if err == nil {
+			// These weren't compared, and can't be repaired until they are primary again.
 			demotedEarlier := slices.DeleteFunc(demoted, func(p pair) bool { return slices.Contains(primaries, p) })
-			err = all(demotedEarlier, func(p pair) error { return r.checkEqual(ctx, p) })
+			err = r.checkEqual(ctx, demotedEarlier, func(p pair) error {
+				return refuse("the copy in %s lacks some of the writes in %s, although Ceph calls it complete",
+					p.to.cluster.Name, p.from.cluster.Name)
+			})
 		}
 		if _, hasClient := errors.AsType[RefusedError](err); hasClient {
 			return errors.Join(err, errLateClient)

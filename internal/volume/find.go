@@ -197,9 +197,10 @@ func (c *replica) mirroredImages(ctx context.Context) ([]rbd.MirroredImage, erro
 // recordedVolume returns the volume that protect has stored in an image of the pool, or nil.
 func (c *replica) recordedVolume(ctx context.Context, i rbd.MirroredImage) (*replica, error) {
 	pool := c.script()
-	metadata, err := pool.Metadata(ctx, i)
+	metadata, err := pool.Metadata(ctx, i, v1alpha1.VolumeMetadataKey)
 	if rbd.HasNumber(err, rbd.NotFound) {
-		metadata, err = pool.Metadata(ctx, rbd.MirroredImage{Name: location{imageName: i.Name}.hiddenName()})
+		hidden := rbd.MirroredImage{Name: location{imageName: i.Name}.hiddenName()}
+		metadata, err = pool.Metadata(ctx, hidden, v1alpha1.VolumeMetadataKey)
 	}
 	// rbd-mirror can have deleted the image since it was listed.
 	if err != nil && !rbd.HasNumber(err, rbd.NotFound) {
@@ -249,7 +250,7 @@ func isProtected(v *candidate) bool { return v.protection == protected }
 // findPairs returns the selected volumes that a command accepts, with objects for both clusters. It fails for a named
 // volume that isn't accepted, or if Ceph can't say whether a volume is protected. found has all selected volumes.
 func (r Run) findPairs(
-	ctx context.Context, a, b Cluster, accepts func(*candidate) bool,
+	ctx context.Context, a, b Cluster, class string, accepts func(*candidate) bool,
 ) (pairs []pair, found []*candidate, err error) {
 	from, to := r.readInventories(ctx, a, b)
 	if err := errors.Join(from.Err, to.Err); err != nil {
@@ -267,7 +268,7 @@ func (r Run) findPairs(
 			err = v.reason
 		case accepts(v):
 			pairs = append(pairs, v.pair)
-			err = v.complete(ctx, "")
+			err = v.complete(ctx, class)
 		}
 		if err != nil {
 			errs = append(errs, fmt.Errorf("%s: %w", v.name(), err))

@@ -14,6 +14,8 @@ import (
 const (
 	// aliveTimeout is how long a forced failover tries the cluster that should be down.
 	aliveTimeout = 5 * time.Second
+	// peerTimeout is how long it tries the Ceph of that cluster, if the API server has answered.
+	peerTimeout = 20 * time.Second
 	// patience is the time after which a forced promotion counts as waiting for the dead peer.
 	patience = 20 * time.Second
 	// reportTimeout is long enough for rbd-mirror to renew its report and to store it.
@@ -187,9 +189,9 @@ func (t *takeover) readPeer(ctx context.Context) {
 	if t.peer == nil {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, aliveTimeout)
-	defer cancel()
-	if t.peer.read(ctx) != nil || t.peer.image.Mirroring.GlobalID != t.image.Mirroring.GlobalID {
+	// The pool is only read once, so that not every volume waits for a Ceph that is down.
+	_, err := t.peer.poolInfo(connect.WithTimeout(ctx, peerTimeout))
+	if err != nil || t.peer.read(ctx) != nil || t.peer.image.Mirroring.GlobalID != t.image.Mirroring.GlobalID {
 		t.peer = nil
 	}
 }
@@ -473,6 +475,12 @@ func (r Run) finish(ctx context.Context, t *takeover) error {
 		// The restore can have changed the size.
 		if err := t.read(ctx); err != nil {
 			return err
+		}
+		if t.usableErr != nil {
+			// The user is told to delete the PersistentVolume, and protect may never have seen this image.
+			if err := r.recordVolume(ctx, t.replica); err != nil {
+				return err
+			}
 		}
 		r.progress(t, "primary in %s", t.cluster.Name)
 		r.prepareForPods(ctx, t.replica)

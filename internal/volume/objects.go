@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
@@ -32,7 +33,7 @@ func peerVolume(source *replica, class storagev1.StorageClass, poolID int64) *co
 		}
 	}
 	pv := &corev1.PersistentVolume{
-		ObjectMeta: metav1.ObjectMeta{Name: source.pv.Name, Annotations: source.interval().annotation()},
+		ObjectMeta: metav1.ObjectMeta{Name: source.pv.Name, Labels: maps.Clone(source.pv.Labels), Annotations: source.interval().annotation()},
 		Spec: corev1.PersistentVolumeSpec{
 			Capacity: spec.Capacity, AccessModes: spec.AccessModes, VolumeMode: spec.VolumeMode,
 			MountOptions: spec.MountOptions, VolumeAttributesClassName: spec.VolumeAttributesClassName,
@@ -45,7 +46,7 @@ func peerVolume(source *replica, class storagev1.StorageClass, poolID int64) *co
 	}
 	h, isKnown := handleOf(source.pv)
 	if !isKnown {
-		csi.VolumeHandle, csi.VolumeAttributes["staticVolume"] = source.imageName, "true"
+		makeStatic(pv, source)
 		return pv
 	}
 	csi.VolumeHandle = handle{clusterID: class.Parameters["clusterID"], poolID: poolID, uuid: h.uuid}.String()
@@ -62,6 +63,21 @@ func peerVolume(source *replica, class storagev1.StorageClass, poolID int64) *co
 		pv.Annotations[v1alpha1.ReclaimPolicyAnnotation] = string(policy)
 	}
 	return pv
+}
+
+// makeStatic completes the result of peerVolume. A static original can be one of the application's manifests, so it is
+// copied as it is if that works.
+func makeStatic(pv *corev1.PersistentVolume, source *replica) {
+	csi, original := pv.Spec.CSI, source.pv.Spec.CSI
+	csi.VolumeHandle, csi.VolumeAttributes["staticVolume"] = source.imageName, "true"
+	if !isStatic(source.pv) {
+		return
+	}
+	maps.Copy(pv.Annotations, portableAnnotations(source.pv))
+	isSameCeph := csi.Driver == original.Driver && csi.VolumeAttributes["clusterID"] == source.rookNamespace
+	if isSameCeph && equality.Semantic.DeepEqual(csi.NodeStageSecretRef, original.NodeStageSecretRef) {
+		pv.Spec.CSI = original.DeepCopy()
+	}
 }
 
 // originalPolicy returns the reclaim policy that a volume would have if it weren't protected.
@@ -147,7 +163,7 @@ func (r Run) writeVolume(ctx context.Context, c *replica, notes map[string]strin
 	if c.claim.Namespace != "" {
 		metav1.SetMetaDataAnnotation(&c.pv.ObjectMeta, v1alpha1.ClaimAnnotation, encode(recordOf(c.claim, size)))
 		// The UID of a deleted PVC would keep the volume from binding to a new one.
-		if ref := c.pv.Spec.ClaimRef; ref == nil || ref.UID != "" && ref.UID != c.claim.UID {
+		if ref := c.pv.Spec.ClaimRef; !refersTo(c.pv, c.claim) || ref.UID != "" && ref.UID != c.claim.UID {
 			c.pv.Spec.ClaimRef = referenceTo(c.claim)
 		}
 		// Kubernetes only binds a PVC that has lost its volume to one that names its UID.

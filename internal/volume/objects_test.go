@@ -87,6 +87,7 @@ func restoreInWest(w *world, adapt func(*corev1.PersistentVolumeSpec)) {
 	csi.Driver, csi.VolumeAttributes["clusterID"] = "west.rbd.csi.ceph.com", "rook-west"
 	csi.VolumeHandle = handle{"rook-west", 2, uuidOf("a")}.String()
 	csi.NodeStageSecretRef = &corev1.SecretReference{Name: "node-of-west", Namespace: "rook-west"}
+	csi.ControllerPublishSecretRef = nil
 	adapt(&pv.Spec)
 	w.west.add(pv, claim)
 }
@@ -106,12 +107,19 @@ func TestExistingVolumeInThePeerIsChecked(t *testing.T) {
 		"east's cluster ID": {
 			func(s spec) { s.CSI.VolumeHandle = handle{"rook-east", 2, uuidOf("a")}.String() }, "of rook-east",
 		},
-		"east's driver":       {func(s spec) { s.CSI.Driver = "east.rbd.csi.ceph.com" }, "names the driver"},
-		"east's Secret":       {func(s spec) { s.CSI.NodeStageSecretRef.Name = "node-of-east" }, "doesn't exist"},
-		"no Secret":           {func(s spec) { s.CSI.NodeStageSecretRef = nil }, "no nodeStageSecretRef"},
-		"east's zone":         {func(s spec) { s.NodeAffinity = inZoneA }, "nodeAffinity"},
-		"another file system": {func(s spec) { s.CSI.FSType = "" }, "fsType ext4 instead of xfs"},
-		"a block device":      {func(s spec) { s.VolumeMode = new(corev1.PersistentVolumeBlock) }, "volumeMode"},
+		"the handle of another volume": {
+			func(s spec) { s.CSI.VolumeHandle = handle{"rook-west", 2, uuidOf("b")}.String() }, "doesn't lead to its image",
+		},
+		"east's Secret for attaching": {func(s spec) {
+			s.CSI.ControllerPublishSecretRef = &corev1.SecretReference{Namespace: "rook-east", Name: "provisioner"}
+		}, "doesn't exist"},
+		"a shared file system": {func(s spec) { s.AccessModes[0] = corev1.ReadWriteMany }, "ReadWriteMany"},
+		"east's driver":        {func(s spec) { s.CSI.Driver = "east.rbd.csi.ceph.com" }, "names the driver"},
+		"east's Secret":        {func(s spec) { s.CSI.NodeStageSecretRef.Name = "node-of-east" }, "doesn't exist"},
+		"no Secret":            {func(s spec) { s.CSI.NodeStageSecretRef = nil }, "no nodeStageSecretRef"},
+		"east's zone":          {func(s spec) { s.NodeAffinity = inZoneA }, "nodeAffinity"},
+		"another file system":  {func(s spec) { s.CSI.FSType = "" }, "fsType ext4 instead of xfs"},
+		"a block device":       {func(s spec) { s.VolumeMode = new(corev1.PersistentVolumeBlock) }, "volumeMode"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			withModel(t, func(t *testing.T, w *world) {
@@ -146,9 +154,11 @@ func TestRestoredVolumeThatFitsGetsItsRecords(t *testing.T) {
 
 func TestForceReportsAVolumeThatNoPodCanMount(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
-		w.withProtected("a").west.editVolume("a", func(pv *corev1.PersistentVolume) {
-			pv.Spec.CSI.VolumeHandle = handle{"rook-west", 1, uuidOf("a")}.String()
+		restoreInWest(w.withVolumes("a"), func(s *corev1.PersistentVolumeSpec) {
+			s.CSI.VolumeHandle = handle{"rook-west", 1, uuidOf("a")}.String()
 		})
+		w.east.rbd("mirror image enable pool/%s snapshot", imageOf("a"))
+		w.mirror(w.east, w.west, "a")
 		w.disaster()
 		require.ErrorContains(t, forceWest(w.command()), "for pool ID 1")
 		w.west.remove(claimNamed("a"), volumeNamed("a"))
@@ -248,15 +258,43 @@ func TestSizesFollowInBothDirections(t *testing.T) {
 }
 
 func TestForceTakesTheSizeFromTheImage(t *testing.T) {
+	for request, want := range map[string]string{"1Mi": "2Mi of 2Mi", "1M": "1M of 2Mi"} {
+		t.Run(request, func(t *testing.T) {
+			withModel(t, func(t *testing.T, w *world) {
+				w.withVolumes("a").east.resize("a", request, "1Mi")
+				w.command().must(protect)
+				w.east.rbd("resize pool/%s --size=2048K", imageOf("a"))
+				w.mirror(w.east, w.west, "a")
+				w.disaster()
+				w.command().must(forceWest)
+				require.Equal(t, want, w.west.sizes("a"))
+			})
+		})
+	}
+}
+
+func TestPeerThatCannotResizeIsReported(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
-		w.withVolumes("a").east.resize("a", "1Mi", "1Mi")
-		w.command().must(protect)
-		w.east.rbd("resize pool/%s --size=2048K", imageOf("a"))
-		w.mirror(w.east, w.west, "a")
-		w.disaster()
-		w.command().must(forceWest)
-		require.Equal(t, "2Mi of 2Mi", w.west.sizes("a"))
+		w.west.editClass(func(class *storagev1.StorageClass) { class.AllowVolumeExpansion = nil })
+		require.Contains(t, w.withVolumes("a").command().must(protect), "it can't be resized in west")
 	})
+}
+
+func TestStaticVolumeOfAChartIsCopiedAsItIs(t *testing.T) {
+	original := &corev1.PersistentVolume{}
+	original.Labels, original.Annotations = map[string]string{"app": "db"}, helmAnnotations
+	original.Spec.CSI = &corev1.CSIPersistentVolumeSource{
+		Driver: rbdDriver, VolumeHandle: "disk", NodeStageSecretRef: &corev1.SecretReference{Name: "node"},
+		VolumeAttributes: map[string]string{"clusterID": "rook", "pool": "pool", "staticVolume": "true"},
+	}
+	source, err := (&inventory{}).replicaOf(original)
+	require.NoError(t, err)
+	pv := peerVolume(source, storagev1.StorageClass{Provisioner: rbdDriver, Parameters: map[string]string{
+		"clusterID": "rook", "mapOptions": "notrim", parameterPrefix + "secret-name": "node",
+	}}, 1)
+	require.Equal(t, original.Spec.CSI, pv.Spec.CSI)
+	require.Equal(t, original.Labels, pv.Labels)
+	require.Subset(t, pv.Annotations, helmAnnotations)
 }
 
 func TestCloneIsRefusedUntilNothingDependsOnItsParent(t *testing.T) {

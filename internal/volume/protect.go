@@ -86,7 +86,7 @@ func (r Run) volumesToProtect(ctx context.Context, a, b Cluster, o ProtectOption
 		return nil, err
 	}
 	for _, v := range found {
-		// The peer gets its PersistentVolume last, so a volume is new until then.
+		// The peer only gets its PersistentVolume when the first copy has arrived.
 		isNew := v.from.hasClaim() && (!v.from.isMarked() || !v.to.isMarked())
 		switch {
 		case accepts(v) && (isNew || !o.OnlyNew):
@@ -230,6 +230,13 @@ func (c *replica) checkIndependent(ctx context.Context) error {
 		strings.Join(steps, ". "))
 }
 
+// recordVolume stores the PersistentVolume with its primary image, so that a failover can create it again.
+func (r Run) recordVolume(ctx context.Context, c *replica) error {
+	return r.change(c, "store the PersistentVolume in the metadata of the image", func() error {
+		return c.script().SetMetadata(ctx, c.imageName, v1alpha1.VolumeMetadataKey, encodeVolume(c.pv))
+	})
+}
+
 // startMirror enables mirroring and the schedule, and takes the snapshot for which finishProtection waits.
 func (r Run) startMirror(ctx context.Context, p pair, named string) error {
 	from := p.from
@@ -244,10 +251,7 @@ func (r Run) startMirror(ctx context.Context, p pair, named string) error {
 	if err := r.writeVolume(ctx, from, every.annotation()); err != nil {
 		return err
 	}
-	err = r.change(from, "store the PersistentVolume in the metadata of the image", func() error {
-		return from.script().SetMetadata(ctx, from.imageName, v1alpha1.VolumeMetadataKey, encodeVolume(from.pv))
-	})
-	if err != nil {
+	if err := r.recordVolume(ctx, from); err != nil {
 		return err
 	}
 	if from.image.isMirrored() {

@@ -48,7 +48,10 @@ func claimRecordOf(pv *corev1.PersistentVolume) (record claimRecord, exists bool
 
 // encodeVolume returns the value of VolumeMetadataKey. It has what peerVolume and formerClaim need.
 func encodeVolume(pv *corev1.PersistentVolume) string {
-	record := corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: pv.Name}, Spec: *pv.Spec.DeepCopy()}
+	record := corev1.PersistentVolume{
+		ObjectMeta: metav1.ObjectMeta{Name: pv.Name, Labels: pv.Labels, Annotations: portableAnnotations(pv)},
+		Spec:       *pv.Spec.DeepCopy(),
+	}
 	record.Spec.ClaimRef = referenceTo(formerClaim(pv))
 	for _, key := range []string{
 		v1alpha1.SnapshotIntervalAnnotation, v1alpha1.ClaimAnnotation, v1alpha1.ReclaimPolicyAnnotation,

@@ -19,7 +19,7 @@ import (
 // It discards no image that follows its primary. Ceph keeps a discarded image in the trash for the delete delay, and
 // without such a delay Resync refuses unless isPermanent is true.
 func (r Run) Resync(ctx context.Context, kept, discarded Cluster, isPermanent bool) error {
-	pairs, _, err := r.findPairs(ctx, kept, discarded, isProtected)
+	pairs, _, err := r.findPairs(ctx, kept, discarded, "", isProtected)
 	if err != nil {
 		return err
 	}

@@ -51,8 +51,19 @@ func (r Run) grow(ctx context.Context, c *replica) error {
 	if isStatic(c.pv) || !c.hasVolume() {
 		return nil
 	}
-	if actual := *resource.NewQuantity(c.image.Size, resource.BinarySI); actual.Cmp(c.size().capacity) > 0 {
-		c.minimum = size{actual, actual}
+	actual, known := *resource.NewQuantity(c.image.Size, resource.BinarySI), c.size()
+	switch actual.Cmp(known.capacity) {
+	case -1:
+		// A disaster has come between a resize and the next snapshot.
+		r.progress(c, "note: its image in %s is smaller than its PersistentVolume. Raise the size of the PVC to "+
+			"correct that", c.cluster.Name)
+	case 1:
+		// The volume has grown since the last protect, and the request is lost with the other cluster. A manifest may
+		// not ask for less than its PVC, so it has to raise a request that the driver would round.
+		c.minimum.capacity = actual
+		if known.request.Equal(known.capacity) {
+			c.minimum.request = actual
+		}
 		if err := r.writeVolume(ctx, c, nil); err != nil {
 			return err
 		}

@@ -19,7 +19,7 @@ import (
 // doesn't matter.
 func (r Run) Unprotect(ctx context.Context, a, b Cluster) error {
 	// The annotations of the primary go last, so they still mark a volume after an interruption.
-	pairs, _, err := r.findPairs(ctx, a, b, func(v *candidate) bool {
+	pairs, _, err := r.findPairs(ctx, a, b, anyClass, func(v *candidate) bool {
 		return v.protection == protected || v.from.isMarked() || v.to.isMarked()
 	})
 	if err != nil {

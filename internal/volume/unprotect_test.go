@@ -7,8 +7,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
@@ -40,9 +42,10 @@ func requireUnprotected(t *testing.T, kept, removed *site, want content) {
 	requireData(t, want, kept.read("a"), "the volume that stays")
 	pv := get(kept, volumeNamed("a"))
 	require.Equal(t, corev1.PersistentVolumeReclaimDelete, pv.Spec.PersistentVolumeReclaimPolicy)
-	metadata, err := kept.pool().Metadata(t.Context(), rbd.MirroredImage{Name: imageOf("a")})
+	metadata, err := kept.pool().Metadata(t.Context(), rbd.MirroredImage{Name: imageOf("a")}, v1alpha1.VolumeMetadataKey)
 	require.NoError(t, err)
-	require.NotContains(t, encode(pv.Annotations)+encode(metadata), "rook-clusterset")
+	require.NotContains(t, encode(pv.Annotations), "rook-clusterset")
+	require.Empty(t, metadata[v1alpha1.VolumeMetadataKey])
 }
 
 func TestUnprotectKeepsThePrimaryWhoeverCreatedIt(t *testing.T) {
@@ -70,6 +73,12 @@ func TestUnprotectEndsAfterAnInterruptionAtEachWrite(t *testing.T) {
 	for write, hasEnded := 1, false; !hasEnded; write++ {
 		withModel(t, func(t *testing.T, w *world) {
 			want, dry := w.withProtected("a").east.read("a"), w.command()
+			// Without the PersistentVolume in west, neither of these classes is the obvious one.
+			w.west.editClass(func(class *storagev1.StorageClass) {
+				second := class.DeepCopy()
+				class.Name, second.Name = "first", "second"
+				w.west.add(second)
+			})
 			dry.DryRun = true
 			dry.must(unprotect)
 			require.Zero(t, dry.writes)
@@ -140,12 +149,24 @@ func TestUnprotectRefuses(t *testing.T) {
 	}
 }
 
-func TestUnprotectLeavesAnotherPVCOfTheSameName(t *testing.T) {
-	withModel(t, func(t *testing.T, w *world) {
-		w.withProtected("a").west.deleteClaim("a")
-		w.west.provision("a", "other")
-		w.command().must(unprotect)
-		require.True(t, w.west.has(claimNamed("a")) && w.west.has(volumeNamed("other")))
-		require.False(t, w.west.has(volumeNamed("a")))
-	})
+func TestUnprotectLeavesOtherDataOfTheSameName(t *testing.T) {
+	for name, replace := range map[string]func(west *site){
+		"a PVC": func(west *site) { west.deleteClaim("a"); west.provision("a", "other") },
+		"a PVC and its PersistentVolume": func(west *site) {
+			west.editVolume("a", func(pv *corev1.PersistentVolume) {
+				pv.Annotations, pv.Spec.CSI.VolumeAttributes["imageName"] = nil, "other"
+			})
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withModel(t, func(t *testing.T, w *world) {
+				replace(w.withProtected("a").west)
+				w.command().must(unprotect)
+				other := &corev1.PersistentVolume{}
+				other.Name = get(w.west, claimNamed("a")).Spec.VolumeName
+				require.NotEqual(t, imageOf("a"), get(w.west, other).Spec.CSI.VolumeAttributes["imageName"])
+				require.False(t, w.west.image("a").exists())
+			})
+		})
+	}
 }

@@ -20,14 +20,22 @@ import (
 // checkUsable refuses a volume that a pod couldn't mount, or that it would get in another form than in the other
 // cluster. Its PersistentVolume can be anybody's, for example from a backup. source is nil if that cluster is down.
 func (c *replica) checkUsable(ctx context.Context, source *replica) error {
+	if source != nil {
+		if err := c.checkSameClaim(source); err != nil {
+			return err
+		}
+	}
 	if err := c.checkSpec(source); err != nil {
 		return err
 	}
 	if err := c.checkHandle(ctx, source); err != nil {
 		return err
 	}
-	if err := c.checkSecret(ctx); err != nil {
-		return err
+	csi := c.pv.Spec.CSI
+	for _, ref := range []*corev1.SecretReference{csi.NodeStageSecretRef, csi.ControllerPublishSecretRef} {
+		if err := c.checkSecret(ctx, ref); err != nil {
+			return err
+		}
 	}
 	return c.checkNodes(ctx)
 }
@@ -67,6 +75,8 @@ func (c *replica) checkSpec(source *replica) error {
 	case modeOf(c.claim.Spec.VolumeMode) != mode:
 		return refuse("its PVC in %s has the volumeMode %s instead of %s. Correct its manifest, and delete that PVC",
 			c.cluster.Name, modeOf(c.claim.Spec.VolumeMode), mode)
+	case mode == corev1.PersistentVolumeFilesystem && slices.Contains(c.pv.Spec.AccessModes, corev1.ReadWriteMany):
+		return c.errUnusable("has the access mode ReadWriteMany, which the driver refuses for a file system")
 	case source == nil:
 	case modeOf(source.pv.Spec.VolumeMode) != mode:
 		return c.errUnusable("has the volumeMode %s instead of %s", mode, modeOf(source.pv.Spec.VolumeMode))
@@ -78,9 +88,11 @@ func (c *replica) checkSpec(source *replica) error {
 	return nil
 }
 
-// checkSecret only reads the metadata of the Secret, and passes if the user may not.
-func (c *replica) checkSecret(ctx context.Context) error {
-	ref := c.pv.Spec.CSI.NodeStageSecretRef
+// checkSecret only reads the metadata of the Secret, and passes if the user may not. ref can be nil.
+func (c *replica) checkSecret(ctx context.Context, ref *corev1.SecretReference) error {
+	if ref == nil {
+		return nil
+	}
 	key := client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}
 	isMissing, err := once(c, "lacks Secret "+key.String(), func() (bool, error) {
 		secret := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"}}
@@ -145,6 +157,10 @@ func (p pair) checkDataPool(ctx context.Context) error {
 	return nil
 }
 
+func canResize(class *storagev1.StorageClass, pv *corev1.PersistentVolume) bool {
+	return ptr.Deref(class.AllowVolumeExpansion, false) && pv.Spec.CSI.ControllerExpandSecretRef != nil
+}
+
 // deploymentWarnings says what could keep the manifests of the sending cluster from working in the other one.
 func (p pair) deploymentWarnings() (warnings []string) {
 	c := p.to
@@ -157,10 +173,15 @@ func (p pair) deploymentWarnings() (warnings []string) {
 			c.cluster.Name, field, p.from.cluster.Name))
 	}
 	name := ptr.Deref(c.claim.Spec.StorageClassName, "")
-	hasName := func(class storagev1.StorageClass) bool { return class.Name == name }
-	if slices.ContainsFunc(p.from.cluster.classes, hasName) && !slices.ContainsFunc(c.cluster.classes, hasName) {
+	switch original, class := p.from.cluster.classNamed(name), c.cluster.classNamed(name); {
+	case original == nil || c.cluster.Err != nil:
+	case class == nil:
 		warnings = append(warnings, fmt.Sprintf("%s has no StorageClass %s. The volume works without it, but can't "+
 			"be resized there, and new PVCs of the application won't get a volume", c.cluster.Name, name))
+	case canResize(original, p.from.pv) && !canResize(class, c.pv) && !isStatic(c.pv):
+		warnings = append(warnings, fmt.Sprintf("it can't be resized in %s, so a manifest with a larger size would be "+
+			"refused there. StorageClass %s needs allowVolumeExpansion, and the PersistentVolume needs "+
+			"spec.csi.controllerExpandSecretRef", c.cluster.Name, name))
 	}
 	owner := metav1.GetControllerOf(p.from.claim)
 	if owner != nil && !slices.Contains([]string{"StatefulSet", "Pod", "DataVolume"}, owner.Kind) {

@@ -97,9 +97,13 @@ type named interface{ name() string }
 
 // each calls the function for all volumes, also after an error, and returns the result for each.
 func each[T named](volumes []T, do func(T) error) []error {
+	return eachWithLimit(maxParallel, volumes, do)
+}
+
+func eachWithLimit[T named](limit int, volumes []T, do func(T) error) []error {
 	results := make([]error, len(volumes))
 	var group errgroup.Group
-	group.SetLimit(maxParallel)
+	group.SetLimit(limit)
 	for i, v := range volumes {
 		group.Go(func() error {
 			if err := do(v); err != nil {
@@ -148,11 +152,13 @@ func awaitInRounds[T named](ctx context.Context, r Run, volumes []T, round func(
 	for deadline := time.Now().Add(r.Timeout); ; {
 		var waiting []T
 		var reasons []error
+		// A round can take long, and a volume is only refused for a state that it had after the deadline.
+		isLast := r.DryRun || !time.Now().Before(deadline)
 		for i, err := range each(volumes, round()) {
 			switch _, isPending := errors.AsType[pendingError](err); {
 			case !isPending:
 				failed = append(failed, err)
-			case r.DryRun || time.Now().After(deadline):
+			case isLast:
 				failed = append(failed, RefusedError{err})
 			default:
 				waiting, reasons = append(waiting, volumes[i]), append(reasons, err)

@@ -143,6 +143,8 @@ func (s *site) addRook() {
 		AllowVolumeExpansion: new(true),
 	}, &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "rook-" + name, Name: "node-of-" + name},
+	}, &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "rook-" + name, Name: "provisioner-of-" + name},
 	}, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{
 		Namespace: "rook-" + name, Name: "mirror", Labels: map[string]string{"app": "rook-ceph-rbd-mirror"},
 	}, Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "mirror", Image: "ceph"}}}})
