@@ -76,7 +76,7 @@ func TestThePageOfThePlaygroundHasItsSuggestions(t *testing.T) {
 
 var ourCommand = regexp.MustCompile(
 	`\brook-clusterset (check|connect|disconnect|gather|manager|peer-secret|plan|probe|status|version|` +
-		`volume (?:protect|status|failover|resync))\b([^|\n#]*)`)
+		`volume (?:protect|status|failover|resync|unprotect))\b([^|\n#]*)`)
 
 func TestDocumentedCommandsUseExistingFlags(t *testing.T) {
 	commands := map[string]*cobra.Command{}

@@ -39,7 +39,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [mcs, tutorial, peers, migration, osds, by-hand, volumes, consumer]
+        part: [mcs, tutorial, peers, host-network, migration, osds, by-hand, volumes, consumer]
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     container:
@@ -66,4 +66,11 @@ jobs:
             name=$(basename "${image%:*}")
             skopeo copy "docker://$image" "docker-archive:/tmp/csi/$name.tar:$image"
           done
+      - name: Build the snapshot controller, which Rook leaves to the distribution of Kubernetes
+        run: |
+          release=$(sed -n 's|.*/csi-snapshotter:||p' /tmp/rook/deploy/examples/images.txt)
+          git clone --depth 1 --branch "$release" https://github.com/kubernetes-csi/external-snapshotter /tmp/snapshotter
+          CGO_ENABLED=0 go -C /tmp/snapshotter build -o /tmp/csi/snapshot-controller ./cmd/snapshot-controller
+          mkdir /tmp/csi/snapshot-crds
+          cp /tmp/snapshotter/client/config/crd/*_*.yaml /tmp/csi/snapshot-crds
       - run: make e2e-rook ROOK_EXAMPLES=/tmp/rook/deploy/examples ROOK_IMAGE=/tmp/rook.tar CSI=/tmp/csi PARTS=${{ matrix.part }}

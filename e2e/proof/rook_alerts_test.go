@@ -83,4 +83,8 @@ func (p *proof) alertOnOldCopies(ctx context.Context, pt point) {
 	router.run("iptables -w -P FORWARD ACCEPT")
 	waitFor(`ceph_rbd_mirror_snapshot_image_local_timestamp` + ofData + ` unless on (image) ALERTS ` +
 		`unless on () ALERTS{alertname="VolumeMirrorStopped"}`)
+
+	t.run("kubectl rook-clusterset volume failover east west --all")
+	waitFor("absent_over_time(ceph_rbd_mirror_snapshot_image_local_timestamp[20s])")
+	require.Empty(pt, need(query("ALERTS"))(pt), "after all volumes have moved here")
 }

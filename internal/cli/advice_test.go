@@ -147,7 +147,7 @@ func TestConnectPrintsTheContextOfTheClusterWithTheProblem(t *testing.T) {
 	cmd.SetContext(t.Context())
 	cmd.SetOut(io.Discard)
 	var out bytes.Buffer
-	err = o.checkBoth(cmd, site{connection: c, flags: o.flagsFor("north", "south")}, site{})
+	err = o.checkBoth(cmd, site{connection: c, flags: o.flagsFor("north", "south")}, site{}, nil)
 	printError(&out, "", errorAbout(err, west))
 	require.Contains(t, out.String(), "kubectl --kubeconfig="+os.DevNull+" --context=north apply")
 	require.Contains(t, advice.StatusOfPeer().Line(o.flagsFor("north", "south")), "--context=south")

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"io"
 	"os"
 	"path/filepath"
 	"testing"
@@ -8,10 +9,11 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"k8s.io/klog/v2"
 	ctrl "sigs.k8s.io/controller-runtime"
 )
 
-func TestCommandThatRunsForAMinutePrintsNoStackTrace(t *testing.T) {
+func TestCommandThatRunsForAMinutePrintsNoLogs(t *testing.T) {
 	stderr, err := os.Create(filepath.Join(t.TempDir(), "stderr"))
 	require.NoError(t, err)
 	defer func(original *os.File) { os.Stderr = original }(os.Stderr)
@@ -25,6 +27,7 @@ func TestCommandThatRunsForAMinutePrintsNoStackTrace(t *testing.T) {
 		time.Sleep(time.Until(inAMinute))
 		ctrl.Log.Info("a message of controller-runtime")
 	})
+	klog.ErrorS(io.ErrUnexpectedEOF, "a message of client-go")
 
 	printed, err := os.ReadFile(stderr.Name())
 	require.NoError(t, err)

@@ -23,16 +23,22 @@ spec:
               This cluster has no recent complete copy of image {{ $labels.pool }}/{{ $labels.image }}, so a disaster would
               lose more data than planned. Run kubectl rook-clusterset volume status to see why.
         - alert: VolumeMirrorStopped
-          # A daemon that can't reach its peer when it starts has no counters for any image. They also disappear when all
-          # volumes have moved to this cluster, but the daemon has then copied their last snapshots.
+          # A daemon that isn't connected to the peer of a pool has no counters for its images. They also disappear when
+          # all volumes have moved to this cluster, but the daemon then still has a socket for the peer of each pool.
           expr: |
-            count by (cluster, namespace) (last_over_time(ceph_rbd_mirror_snapshot_image_local_timestamp[1d]))
-              unless count by (cluster, namespace) (ceph_rbd_mirror_snapshot_image_local_timestamp)
-              unless sum by (cluster, namespace) (ceph_rbd_mirror_snapshot_snapshots) > 0
+            count by (cluster, namespace) (
+              last_over_time(ceph_rbd_mirror_snapshot_image_local_timestamp[1d])
+                unless on (cluster, namespace, pool) ceph_rbd_mirror_snapshot_image_local_timestamp
+            )
+            unless
+              count by (cluster, namespace) (
+                group by (cluster, namespace, pool) (last_over_time(ceph_rbd_mirror_snapshot_image_local_timestamp[1d]))
+              )
+              <= sum by (cluster, namespace) (ceph_daemon_socket_up{ceph_daemon=~".*rbd-mirror-peer.*"})
           for: 15m
           labels: {severity: critical}
           annotations:
             summary: rbd-mirror has stopped copying volumes
             description: >-
-              rbd-mirror in namespace {{ $labels.namespace }} isn't running, or hasn't copied anything since it started.
+              rbd-mirror in namespace {{ $labels.namespace }} isn't running, or isn't connected to the peer of a pool.
               Run kubectl rook-clusterset volume status to see how old the copies are.

@@ -15,24 +15,33 @@ tests:
       - expr: count by (alertname, image) (ALERTS{alertstate="firing"})
         eval_time: 50m
         exp_samples: [{labels: '{alertname="VolumeCopyOld", image="old"}', value: 1}]
-  - name: the daemon restarts without its peer, or ends, or all volumes move here
+  - name: the counters of a pool disappear
     interval: 1m
     input_series:
       - series: ceph_rbd_mirror_snapshot_image_local_timestamp{namespace="restarts", pool="p", image="i"}
         values: 0+60x10 stale
-      - series: ceph_rbd_mirror_snapshot_snapshots{namespace="restarts"}
-        values: 0+1x10 0x120
+      - series: ceph_daemon_socket_up{namespace="restarts", ceph_daemon="client.rbd-mirror-peer.1"}
+        values: 1x10 0x120
+      - series: ceph_daemon_socket_up{namespace="restarts", ceph_daemon="client.rbd-mirror.a.1"}
+        values: 1x130
       - series: ceph_rbd_mirror_snapshot_image_local_timestamp{namespace="ends", pool="p", image="i"}
         values: 0+60x10 stale
+      - series: ceph_rbd_mirror_snapshot_image_local_timestamp{namespace="loses-one-pool", pool="p", image="i"}
+        values: 0+60x10 stale
+      - series: ceph_rbd_mirror_snapshot_image_local_timestamp{namespace="loses-one-pool", pool="q", image="i"}
+        values: 0+60x130
+      - series: ceph_daemon_socket_up{namespace="loses-one-pool", ceph_daemon="client.rbd-mirror-peer.2"}
+        values: 1x130
       - series: ceph_rbd_mirror_snapshot_image_local_timestamp{namespace="takes-over", pool="p", image="i"}
         values: 0+60x10 stale
-      - series: ceph_rbd_mirror_snapshot_snapshots{namespace="takes-over"}
-        values: 0+1x10 10x120
-      - series: ceph_rbd_mirror_snapshot_snapshots{namespace="only-sends"}
-        values: 0x130
+      - series: ceph_daemon_socket_up{namespace="takes-over", ceph_daemon="client.rbd-mirror-peer.1"}
+        values: 1x130
+      - series: ceph_rbd_mirror_snapshot_image_local_timestamp{namespace="another-user", pool="p", image="i"}
+        values: 0+60x130
     promql_expr_test:
       - expr: count by (alertname, namespace) (ALERTS{alertstate="firing"})
         eval_time: 2h
         exp_samples:
           - {labels: '{alertname="VolumeMirrorStopped", namespace="restarts"}', value: 1}
           - {labels: '{alertname="VolumeMirrorStopped", namespace="ends"}', value: 1}
+          - {labels: '{alertname="VolumeMirrorStopped", namespace="loses-one-pool"}', value: 1}
