@@ -32,7 +32,8 @@ func (c *cluster) startPrometheus(t terminal) func(query string) (string, error)
 	ctx, pt := t.ctx, t.pt
 	shipped := string(need(os.ReadFile(moduleRoot + "/manifests/volumes/prometheus-rule.yaml"))(pt))
 	require.Contains(pt, shipped, "> 30 * 60")
-	shortened := regexp.MustCompile(`for: \w+`).ReplaceAllString(strings.Replace(shipped, "30 * 60", "150", 1), "for: 15s")
+	shortened := strings.Replace(shipped, "30 * 60", "150", 1)
+	shortened = regexp.MustCompile(`for: \w+`).ReplaceAllString(shortened, "for: 15s")
 	var rule struct{ Spec any }
 	require.NoError(pt, yaml.Unmarshal([]byte(shortened), &rule))
 	t.write("rules.yaml", string(need(yaml.Marshal(rule.Spec))(pt)))

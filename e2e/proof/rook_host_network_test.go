@@ -104,7 +104,8 @@ kubectl --context west apply -f late.yaml -f claim.yaml`)
 	t.runPages("failback")
 	p.eastCeph.checkImage(ctx, pt, p.data, sum)
 	waitForCapacity(p.east)
-	require.Equal(pt, "128Mi", t.run("kubectl --context east get pvc data -o jsonpath={.spec.resources.requests.storage}"))
+	require.Equal(pt, "128Mi",
+		t.run("kubectl --context east get pvc data -o jsonpath={.spec.resources.requests.storage}"))
 }
 
 func (p *proof) protectOnASchedule(ctx context.Context, pt point) {

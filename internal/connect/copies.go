@@ -83,7 +83,8 @@ func (s Site) CheckLastCopies(ctx context.Context, pool string, peer *Site, give
 		spec := s.rbdPool(pool).Spec(image)
 		name := claimOf(volumes.Items, pool, image)
 		if name == "" {
-			metadata, _ := s.rbdPool(pool).Metadata(ctx, image, v1alpha1.VolumeMetadataKey, claimNamespaceKey, claimNameKey)
+			metadata, _ := s.rbdPool(pool).Metadata(ctx, image,
+				v1alpha1.VolumeMetadataKey, claimNamespaceKey, claimNameKey)
 			name = claimIn(metadata, spec)
 		}
 		specs[name] = append(specs[name], spec)

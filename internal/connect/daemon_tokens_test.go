@@ -31,7 +31,7 @@ func TestTokenInACephRBDMirror(t *testing.T) {
 	}{
 		"a current token stays":       {pool: "data", wantListed: true},
 		"an old token leaves":         {field: monHostField, value: oldMons, pool: "data", wantOwnSecret: true},
-		"that of another pool stays":  {field: keyField, value: "old", pool: "b", wantOwnSecret: true, wantListed: true},
+		"that of another pool stays":  {pool: "other", wantOwnSecret: true, wantListed: true},
 		"a third site is no new peer": {field: fsidField, value: "f-north", pool: "data", wantError: "only one peer"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -75,7 +75,8 @@ func (s Stream) Exec(ctx context.Context, pod corev1.Pod, stdin []byte, command 
 	}
 	var stdout bytes.Buffer
 	if err := s(ctx, pod, input, &stdout, command...); err != nil {
-		return nil, fmt.Errorf("run %s in pod %s: %w", reason.Shorten(strings.Join(command, " "), maxCommand), pod.Name, err)
+		shown := reason.Shorten(strings.Join(command, " "), maxCommand)
+		return nil, fmt.Errorf("run %s in pod %s: %w", shown, pod.Name, err)
 	}
 	return stdout.Bytes(), nil
 }

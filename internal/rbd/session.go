@@ -80,8 +80,9 @@ type answer struct {
 
 // process is one run of the script.
 type process struct {
-	// Context ends with the process, and its cause says why.
-	context.Context
+	// ended is closed when the process has ended, and err then says why.
+	ended chan struct{}
+	err   error
 
 	requests chan []byte
 	// waiting has a channel for the answer to each ID.
@@ -113,8 +114,8 @@ func (s *Session) Call(ctx context.Context, request Request) (json.RawMessage, e
 				return nil, *a.Error
 			}
 			return a.Result, nil
-		case <-p.Done():
-			return nil, context.Cause(p)
+		case <-p.ended:
+			return nil, p.err
 		case <-ctx.Done():
 			return nil, context.Cause(ctx)
 		}
@@ -124,11 +125,11 @@ func (s *Session) Call(ctx context.Context, request Request) (json.RawMessage, e
 func (s *Session) running(ctx context.Context) *process {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.current != nil && s.current.Err() == nil {
+	if s.current != nil && !s.current.hasEnded() {
 		return s.current
 	}
-	lifetime, end := context.WithCancelCause(context.WithoutCancel(ctx))
-	p := &process{Context: lifetime, requests: make(chan []byte)}
+	lifetime, end := context.WithCancel(context.WithoutCancel(ctx))
+	p := &process{ended: make(chan struct{}), requests: make(chan []byte)}
 	stdin, toScript := io.Pipe()
 	fromScript, stdout := io.Pipe()
 	go func() {
@@ -138,11 +139,22 @@ func (s *Session) running(ctx context.Context) *process {
 	}()
 	go p.send(toScript)
 	go func() {
-		end(p.receive(fromScript))
+		defer end()
+		p.err = p.receive(fromScript)
+		close(p.ended)
 		_, _ = stdin.Close(), fromScript.Close()
 	}()
 	s.current = p
 	return p
+}
+
+func (p *process) hasEnded() bool {
+	select {
+	case <-p.ended:
+		return true
+	default:
+		return false
+	}
 }
 
 var errEnded = errors.New("the script in the toolbox has ended without an answer")
@@ -154,7 +166,7 @@ func (p *process) send(to io.WriteCloser) {
 		_, _ = to.Write(append(line, '\n'))
 		select {
 		case line = <-p.requests:
-		case <-p.Done():
+		case <-p.ended:
 			return
 		}
 	}

@@ -26,7 +26,7 @@ func fakeScript(starts *atomic.Int32) Start {
 			var request struct {
 				ID              int
 				Operation, Pool string
-				Args            []time.Duration
+				Args            []int
 			}
 			if err = decoder.Decode(&request); request.Operation == "end" {
 				return errPodDeleted
@@ -35,7 +35,8 @@ func fakeScript(starts *atomic.Int32) Start {
 			if request.Operation == "fail" {
 				field = `"error":{"message":"no such image","errno":2}`
 			}
-			time.AfterFunc(request.Args[0]*time.Second, func() { fmt.Fprintf(stdout, `{"id":%d,%s}`, request.ID, field) })
+			time.AfterFunc(time.Duration(request.Args[0])*time.Second,
+				func() { fmt.Fprintf(stdout, `{"id":%d,%s}`, request.ID, field) })
 		}
 		return nil
 	}

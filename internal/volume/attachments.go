@@ -67,7 +67,8 @@ func (r Run) retryDetach(ctx context.Context, c *replica, all []storagev1.Volume
 
 // earlierAttachments returns the attachments that the cluster had when the command first asked.
 func (c *replica) earlierAttachments(ctx context.Context) ([]storagev1.VolumeAttachment, error) {
-	return once(c, "attachments", func() ([]storagev1.VolumeAttachment, error) { return c.cluster.listAttachments(ctx) })
+	return once(c, "attachments",
+		func() ([]storagev1.VolumeAttachment, error) { return c.cluster.listAttachments(ctx) })
 }
 
 // releaseAttachments lets the stuck attachments of a copy go that will never be primary. They would keep its

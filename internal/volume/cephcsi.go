@@ -121,7 +121,8 @@ func (r Run) writeRecords(ctx context.Context, c *replica) error {
 		if err := pool.SetOmap(ctx, directory, map[string]string{recordPrefix + c.pv.Name: h.uuid}); err != nil {
 			return err
 		}
-		return pool.SetOmap(ctx, recordPrefix+h.uuid, map[string]string{imageNameKey: c.imageName, volumeKey: c.pv.Name})
+		return pool.SetOmap(ctx, recordPrefix+h.uuid,
+			map[string]string{imageNameKey: c.imageName, volumeKey: c.pv.Name})
 	})
 }
 

@@ -19,7 +19,8 @@ import (
 
 // localAnnotations are the prefixes of the annotations that describe the binding of a PVC in one cluster.
 var localAnnotations = []string{
-	"pv.kubernetes.io/", "volume.kubernetes.io/", "volume.beta.kubernetes.io/storage-provisioner", "rook-clusterset.io/",
+	"pv.kubernetes.io/", "volume.kubernetes.io/", "volume.beta.kubernetes.io/storage-provisioner",
+	"rook-clusterset.io/",
 }
 
 func portableAnnotations(object client.Object) map[string]string {
@@ -59,7 +60,8 @@ func formerClaim(pv *corev1.PersistentVolume) *corev1.PersistentVolumeClaim {
 		},
 		Spec: corev1.PersistentVolumeClaimSpec{
 			AccessModes: pv.Spec.AccessModes, VolumeMode: pv.Spec.VolumeMode,
-			StorageClassName: new(pv.Spec.StorageClassName), VolumeAttributesClassName: pv.Spec.VolumeAttributesClassName,
+			StorageClassName:          new(pv.Spec.StorageClassName),
+			VolumeAttributesClassName: pv.Spec.VolumeAttributesClassName,
 		},
 	}
 	if ref := pv.Spec.ClaimRef; ref != nil {
@@ -272,8 +274,10 @@ func (c *replica) releaseFields(ctx context.Context) error {
 			return err
 		}
 		claim := before.DeepCopy()
-		claim.ManagedFields[slices.IndexFunc(claim.ManagedFields, isOwnEntry)].FieldsV1 = metav1.NewFieldsV1(onlyVolumeName)
-		err = c.cluster.Client.Patch(ctx, claim, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
+		own := slices.IndexFunc(claim.ManagedFields, isOwnEntry)
+		claim.ManagedFields[own].FieldsV1 = metav1.NewFieldsV1(onlyVolumeName)
+		patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
+		err = c.cluster.Client.Patch(ctx, claim, patch)
 		if err == nil {
 			c.claim.ManagedFields = claim.ManagedFields
 		}

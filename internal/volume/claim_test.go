@@ -1,6 +1,7 @@
 package volume
 
 import (
+	"maps"
 	"sync"
 	"testing"
 	"time"
@@ -23,9 +24,7 @@ func fromChart(claim *corev1.PersistentVolumeClaim) {
 		"pv.kubernetes.io/bind-completed": "yes", "volume.kubernetes.io/selected-node": "east-1",
 		"volume.beta.kubernetes.io/storage-provisioner": "east.rbd.csi.ceph.com",
 	}
-	for key, value := range helmAnnotations {
-		claim.Annotations[key] = value
-	}
+	maps.Copy(claim.Annotations, helmAnnotations)
 	claim.Spec.DataSourceRef = &corev1.TypedObjectReference{
 		APIGroup: new("volsync.backube"), Kind: "ReplicationDestination", Name: "restore",
 	}
@@ -149,13 +148,15 @@ func TestPVCWithAnOwner(t *testing.T) {
 		"a pod that is scaled down":  {kind: "Pod", owner: "db-0"},
 		"the operator of a database": {kind: "Cluster", owner: "db", warning: "belongs to Cluster db"},
 		"the disk of a virtual machine": {
-			kind: "DataVolume", owner: "disk", annotations: map[string]string{"cdi.kubevirt.io/storage.populatedFor": "disk"},
+			kind: "DataVolume", owner: "disk",
+			annotations: map[string]string{"cdi.kubevirt.io/storage.populatedFor": "disk"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			withModel(t, func(t *testing.T, w *world) {
 				w.withVolumes("data-db-0").east.editClaim("data-db-0", func(claim *corev1.PersistentVolumeClaim) {
-					claim.OwnerReferences = []metav1.OwnerReference{{Kind: c.kind, Name: c.owner, Controller: new(true)}}
+					owner := metav1.OwnerReference{Kind: c.kind, Name: c.owner, Controller: new(true)}
+					claim.OwnerReferences = []metav1.OwnerReference{owner}
 				})
 				run := w.command("data-db-0")
 				if c.refusal != "" {

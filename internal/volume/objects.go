@@ -33,7 +33,9 @@ func peerVolume(source *replica, class storagev1.StorageClass, poolID int64) *co
 		}
 	}
 	pv := &corev1.PersistentVolume{
-		ObjectMeta: metav1.ObjectMeta{Name: source.pv.Name, Labels: maps.Clone(source.pv.Labels), Annotations: source.interval().annotation()},
+		ObjectMeta: metav1.ObjectMeta{
+			Name: source.pv.Name, Labels: maps.Clone(source.pv.Labels), Annotations: source.interval().annotation(),
+		},
 		Spec: corev1.PersistentVolumeSpec{
 			Capacity: spec.Capacity, AccessModes: spec.AccessModes, VolumeMode: spec.VolumeMode,
 			MountOptions: spec.MountOptions, VolumeAttributesClassName: spec.VolumeAttributesClassName,
@@ -123,7 +125,8 @@ func (c *replica) completeFrom(ctx context.Context, source *replica, chosen stri
 		if err != nil {
 			return err
 		}
-		c.location = location{rookNamespace: class.Parameters["clusterID"], pool: source.pool, imageName: source.imageName}
+		c.location = source.location
+		c.rookNamespace = class.Parameters["clusterID"]
 		if !c.hasPool() {
 			return refuse("StorageClass %s in %s needs a valid clusterID", class.Name, c.cluster.Name)
 		}

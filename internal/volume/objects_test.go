@@ -52,7 +52,9 @@ func TestVolumeInThePeerIsAnOrdinaryOneOfItsDriver(t *testing.T) {
 
 func TestUnknownHandleGivesAStaticVolume(t *testing.T) {
 	for name, change := range map[string]func(*corev1.CSIPersistentVolumeSource){
-		"a later format": func(csi *corev1.CSIPersistentVolumeSource) { csi.VolumeHandle = "0002" + csi.VolumeHandle[4:] },
+		"a later format": func(csi *corev1.CSIPersistentVolumeSource) {
+			csi.VolumeHandle = "0002" + csi.VolumeHandle[4:]
+		},
 		"a wrong length": func(csi *corev1.CSIPersistentVolumeSource) {
 			csi.VolumeHandle = strings.Replace(csi.VolumeHandle, "0009", "0008", 1)
 		},
@@ -108,7 +110,8 @@ func TestExistingVolumeInThePeerIsChecked(t *testing.T) {
 			func(s spec) { s.CSI.VolumeHandle = handle{"rook-east", 2, uuidOf("a")}.String() }, "of rook-east",
 		},
 		"the handle of another volume": {
-			func(s spec) { s.CSI.VolumeHandle = handle{"rook-west", 2, uuidOf("b")}.String() }, "doesn't lead to its image",
+			func(s spec) { s.CSI.VolumeHandle = handle{"rook-west", 2, uuidOf("b")}.String() },
+			"doesn't lead to its image",
 		},
 		"east's Secret for attaching": {func(s spec) {
 			s.CSI.ControllerPublishSecretRef = &corev1.SecretReference{Namespace: "rook-east", Name: "provisioner"}

@@ -219,7 +219,7 @@ func (c *replica) checkIndependent(ctx context.Context) error {
 	}
 	if parent == nil {
 		if len(steps) == 0 {
-			steps = append(steps, "Remove the snapshots that rbd snap ls --all shows for "+c.spec()+", and their clones")
+			steps = append(steps, "Remove the snapshots that rbd snap ls --all shows for "+c.spec())
 		}
 		return refuse("it was flattened, but its snapshots still depend on an image that isn't mirrored. %s",
 			strings.Join(steps, ". "))

@@ -28,7 +28,9 @@ func init() {
 			pair, err := plainceph.Start(t.Context(), release)
 			require.NoError(t, err)
 			t.Cleanup(pair.Stop)
-			return realCeph{pair.East, rbd.NewSession(pair.East.Stream)}, realCeph{pair.West, rbd.NewSession(pair.West.Stream)}, pair
+			east = realCeph{pair.East, rbd.NewSession(pair.East.Stream)}
+			west = realCeph{pair.West, rbd.NewSession(pair.West.Stream)}
+			return east, west, pair
 		}
 	}
 }

@@ -180,7 +180,8 @@ func (c *replica) checkRemoved(ctx context.Context) error {
 	now := &corev1.PersistentVolume{}
 	err := c.cluster.Client.Get(ctx, client.ObjectKeyFromObject(c.pv), now)
 	if err == nil {
-		return pending("PersistentVolume %s in %s still has the finalizers %v", now.Name, c.cluster.Name, now.Finalizers)
+		return pending("PersistentVolume %s in %s still has the finalizers %v",
+			now.Name, c.cluster.Name, now.Finalizers)
 	}
 	return c.cluster.unreadable("read its PersistentVolume", client.IgnoreNotFound(err))
 }

@@ -42,7 +42,8 @@ func requireUnprotected(t *testing.T, kept, removed *site, want content) {
 	requireData(t, want, kept.read("a"), "the volume that stays")
 	pv := get(kept, volumeNamed("a"))
 	require.Equal(t, corev1.PersistentVolumeReclaimDelete, pv.Spec.PersistentVolumeReclaimPolicy)
-	metadata, err := kept.pool().Metadata(t.Context(), rbd.MirroredImage{Name: imageOf("a")}, v1alpha1.VolumeMetadataKey)
+	metadata, err := kept.pool().Metadata(t.Context(), rbd.MirroredImage{Name: imageOf("a")},
+		v1alpha1.VolumeMetadataKey)
 	require.NoError(t, err)
 	require.NotContains(t, encode(pv.Annotations), "rook-clusterset")
 	require.Empty(t, metadata[v1alpha1.VolumeMetadataKey])
@@ -86,7 +87,7 @@ func TestUnprotectEndsAfterAnInterruptionAtEachWrite(t *testing.T) {
 			killed := w.command()
 			killed.lastWrite = write
 			hasEnded = unprotect(killed) == nil
-			if get(w.east, volumeNamed("a")).Spec.PersistentVolumeReclaimPolicy == corev1.PersistentVolumeReclaimRetain {
+			if get(w.east, volumeNamed("a")).Annotations[v1alpha1.SnapshotIntervalAnnotation] != "" {
 				w.command().must(unprotect)
 			}
 			require.True(t, !hasEnded || write > 5, fmt.Sprint("only ", write, " writes"))

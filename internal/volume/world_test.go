@@ -136,7 +136,8 @@ func (s *site) addRook() {
 		ObjectMeta: metav1.ObjectMeta{Name: "block"}, Provisioner: name + ".rbd.csi.ceph.com",
 		Parameters: map[string]string{
 			"pool": "pool", "clusterID": "rook-" + name,
-			parameterPrefix + "secret-name": "provisioner-of-" + name, parameterPrefix + "secret-namespace": "rook-" + name,
+			parameterPrefix + "secret-name":                 "provisioner-of-" + name,
+			parameterPrefix + "secret-namespace":            "rook-" + name,
 			parameterPrefix + "node-stage-secret-name":      "node-of-" + name,
 			parameterPrefix + "node-stage-secret-namespace": "rook-" + name,
 		},
