@@ -212,7 +212,7 @@ def schedule(pool, action, name, interval, start_time):
 
 
 def value_of(image, key):
-    # metadata_list would give a key the value of another one if any value is empty.
+    # metadata_list can return the value of another key (findings/rbd-python-shifts-image-metadata.sh).
     try:
         return image.metadata_get(key)
     except KeyError:

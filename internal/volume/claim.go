@@ -3,6 +3,7 @@ package volume
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/client-go/util/retry"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -109,13 +111,34 @@ func refersTo(pv *corev1.PersistentVolume, claim *corev1.PersistentVolumeClaim) 
 	return ref != nil && ref.Namespace == claim.Namespace && ref.Name == claim.Name
 }
 
-// checkNotEphemeral refuses the PVC of a generic ephemeral volume.
-func checkNotEphemeral(claim *corev1.PersistentVolumeClaim) error {
-	// A StatefulSet can also make a pod the owner, but the name of the pod then ends that of the PVC.
-	owner := metav1.GetControllerOf(claim)
-	if owner != nil && owner.Kind == "Pod" && strings.HasPrefix(claim.Name, owner.Name+"-") {
+// checkLasting refuses a PVC that only exists for one task, or that a task is still filling. In the other cluster, that
+// task would start again and overwrite the copy.
+func checkLasting(claim *corev1.PersistentVolumeClaim) error {
+	owner := ptr.Deref(metav1.GetControllerOf(claim), metav1.OwnerReference{})
+	// A StatefulSet makes a pod the owner before it scales down. The name of the pod then ends that of the PVC.
+	isOfPod := owner.Kind == "Pod" && !strings.HasSuffix(claim.Name, "-"+owner.Name)
+	// These are the PVCs of volume populators and of Velero.
+	isHelper := slices.Contains([]string{"PersistentVolumeClaim", "DataUpload", "DataDownload"}, owner.Kind)
+	phase := claim.Annotations["cdi.kubevirt.io/storage.pod.phase"]
+	switch {
+	case isOfPod:
 		return refuse("it is an ephemeral volume of pod %s, and no other pod may use such a PVC. To protect the "+
 			"data, give the pod a PVC of its own", owner.Name)
+	case isHelper:
+		return refuse("it is a temporary PVC of %s %s", owner.Kind, owner.Name)
+	case phase != "" && phase != string(corev1.PodSucceeded):
+		return refuse("KubeVirt is still importing its data: protect it when that has finished")
+	}
+	return nil
+}
+
+// checkNotHook refuses a PVC that its deployment tool deletes and creates again, instead of adopting it.
+func checkNotHook(claim *corev1.PersistentVolumeClaim) error {
+	for _, key := range []string{"helm.sh/hook", "argocd.argoproj.io/hook"} {
+		if value := claim.Annotations[key]; value != "" && value != "Skip" {
+			return refuse("its PVC has the annotation %s, so a deployment in the other cluster would replace the "+
+				"PVC and get an empty volume. Make it an ordinary resource of the application", key)
+		}
 	}
 	return nil
 }
@@ -141,9 +164,22 @@ func (c *replica) checkClaimName() error {
 }
 
 func (c *replica) errOtherClaim() error {
-	return refuse("the PVC of this name in %s is for other data, and not for PersistentVolume %s. To bind the "+
-		"mirrored volume, pause any tool that would create that PVC again, save what you need from it, delete "+
-		"it, and run this command again", c.cluster.Name, c.pv.Name)
+	stored := c.cluster.claims[client.ObjectKeyFromObject(c.claim)]
+	isProtected := func(pv corev1.PersistentVolume) bool {
+		return stored != nil && pv.Name == stored.Spec.VolumeName && (&replica{pv: &pv}).isMarked()
+	}
+	if !c.hasVolume() && slices.ContainsFunc(c.cluster.volumes, isProtected) {
+		return refuse("the PVC of this name in %s still has the copy of an earlier volume, PersistentVolume %s. If you "+
+			"no longer need that one, run volume unprotect for this name, and then volume protect",
+			c.cluster.Name, stored.Spec.VolumeName)
+	}
+	text := fmt.Sprintf("the PVC of this name in %s is for other data, and not for PersistentVolume %s. ",
+		c.cluster.Name, c.pv.Name)
+	if c.hasVolume() {
+		text += "If that PVC has replaced the mirrored volume, run volume unprotect for this name. "
+	}
+	return refuse("%sTo bind the mirrored volume, pause any tool that would create that PVC again, save what you need "+
+		"from it, delete it, and run this command again", text)
 }
 
 // checkSameClaim refuses a volume that is bound to a PVC of another name than in the other cluster. The application
@@ -286,7 +322,7 @@ func (c *replica) releaseFields(ctx context.Context) error {
 }
 
 // missingMetadata returns the labels and annotations of the sending cluster's PVC that the other one needs. An
-// annotation that it already has keeps its value, which a deployment tool can have chosen for that cluster.
+// annotation that a deployment tool has written in the receiving cluster keeps its value.
 func (p pair) missingMetadata() (missingLabels, missingAnnotations map[string]string) {
 	if !p.from.hasClaim() || p.to.claim == nil {
 		return nil, nil
@@ -296,8 +332,14 @@ func (p pair) missingMetadata() (missingLabels, missingAnnotations map[string]st
 		own, exists := p.to.claim.Labels[key]
 		return exists && own == value
 	})
-	maps.DeleteFunc(wanted.Annotations,
-		func(key, _ string) bool { return metav1.HasAnnotation(p.to.claim.ObjectMeta, key) })
+	maps.DeleteFunc(wanted.Annotations, func(key, value string) bool {
+		own, exists := p.to.claim.Annotations[key]
+		isOfTool := slices.ContainsFunc(p.to.claim.ManagedFields, func(entry metav1.ManagedFieldsEntry) bool {
+			return entry.Manager != v1alpha1.Manager && entry.FieldsV1 != nil &&
+				strings.Contains(entry.FieldsV1.String(), `"f:`+key+`"`)
+		})
+		return exists && (own == value || isOfTool)
+	})
 	return wanted.Labels, wanted.Annotations
 }
 

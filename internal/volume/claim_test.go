@@ -66,6 +66,47 @@ func TestAnnotationThatIsAddedLaterReachesThePeer(t *testing.T) {
 	}
 }
 
+func TestAnnotationThatChangesReachesThePeer(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		const key = "meta.helm.sh/release-name"
+		w.withVolumes("a").east.editClaim("a", fromChart)
+		w.command().must(protect)
+		w.east.editClaim("a", func(claim *corev1.PersistentVolumeClaim) { claim.Annotations[key] = "renamed" })
+		w.command().must(protect)
+		require.Equal(t, "renamed", get(w.west, claimNamed("a")).Annotations[key])
+	})
+}
+
+func TestPVCThatWouldBeOverwrittenInThePeerIsRefused(t *testing.T) {
+	for key, c := range map[string]struct{ value, want string }{
+		"helm.sh/hook":                      {"pre-install", "would replace the PVC"},
+		"cdi.kubevirt.io/storage.pod.phase": {"Running", "still importing"},
+	} {
+		t.Run(key, func(t *testing.T) {
+			withModel(t, func(t *testing.T, w *world) {
+				w.withVolumes("a").east.editClaim("a", func(claim *corev1.PersistentVolumeClaim) {
+					claim.Annotations = map[string]string{key: c.value}
+				})
+				require.ErrorContains(t, protect(w.command("a")), c.want)
+			})
+		})
+	}
+}
+
+func TestAdviceForAStatefulSetThatHasShrunkAndGrown(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		w.withProtected("db-2").east.deleteClaim("db-2")
+		w.east.provision("db-2", "second")
+		want := w.east.write("second", "new")
+		require.ErrorContains(t, protect(w.command()), "run volume unprotect for this name, and then volume protect")
+		w.command("db-2").must(unprotect)
+		w.command().must(protect)
+		w.command().must(toWest)
+		require.Equal(t, volumeNamed("second").Name, get(w.west, claimNamed("db-2")).Spec.VolumeName)
+		requireData(t, want, w.west.read("second"), "the new volume")
+	})
+}
+
 func TestPVCThatWaitsInThePeerGetsTheVolume(t *testing.T) {
 	deploy := func(w *world) {
 		claim := claimNamed("a")
@@ -144,6 +185,7 @@ func TestPVCWithAnOwner(t *testing.T) {
 		annotations                   map[string]string
 	}{
 		"an ephemeral volume":        {kind: "Pod", owner: "data", refusal: "ephemeral volume of pod data"},
+		"the PVC of a populator":     {kind: "PersistentVolumeClaim", owner: "disk", refusal: "temporary PVC"},
 		"a StatefulSet":              {kind: "StatefulSet", owner: "db"},
 		"a pod that is scaled down":  {kind: "Pod", owner: "db-0"},
 		"the operator of a database": {kind: "Cluster", owner: "db", warning: "belongs to Cluster db"},

@@ -94,6 +94,7 @@ func (r Run) failOver(ctx context.Context, pairs []pair, found []*candidate) err
 		return err
 	}
 	r.printPlaces(ctx, pairs)
+	r.summary.flush()
 	if errors.Is(err, errLateClient) {
 		return fmt.Errorf("%w. To keep them, go back: %s. Then stop any client, and fail over again", err, wayBack)
 	}
@@ -325,9 +326,9 @@ func (r Run) printPlaces(ctx context.Context, pairs []pair) {
 		case len(where) > 0:
 			r.progress(p, "now primary in %s", strings.Join(where, " and "))
 		case err != nil:
-			r.progress(p, "its state is unknown")
+			r.say(p, "its state is unknown")
 		default:
-			r.progress(p, "now primary in neither cluster; no data is lost")
+			r.say(p, "now primary in neither cluster; no data is lost")
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -48,7 +49,7 @@ func (v *candidate) classify(ctx context.Context) (protection, error) {
 		c = v.to
 	}
 	if !isMarked {
-		if err := checkNotEphemeral(c.claim); err != nil {
+		if err := checkLasting(c.claim); err != nil {
 			return otherStorage, err
 		}
 		return c.classifyUnmarked(ctx, v.reason)
@@ -85,10 +86,15 @@ func (c *replica) classifyUnmarked(ctx context.Context, obstacle error) (protect
 	return protected, nil
 }
 
+// generatedClusterID matches an fsid, and the hash that Rook uses as the clusterID of a RADOS namespace.
+var generatedClusterID = regexp.MustCompile(`^[0-9a-f-]{32,36}$`)
+
 // isForeign returns whether an error only means that the volume is in a Ceph cluster that has nothing to do with
 // mirroring, such as an external one. Such a cluster has no toolbox, no mirror daemon and no protected volume.
 func (c *replica) isForeign(ctx context.Context, err error) bool {
-	if !errors.Is(err, connect.ErrNoToolbox) {
+	// A user with few rights may not even look for a toolbox in a namespace that doesn't exist.
+	isNoNamespace := apierrors.IsForbidden(err) && generatedClusterID.MatchString(c.rookNamespace)
+	if !errors.Is(err, connect.ErrNoToolbox) && !isNoNamespace {
 		return false
 	}
 	isForeign, _ := once(c, "is foreign", func() (bool, error) {
@@ -98,7 +104,7 @@ func (c *replica) isForeign(ctx context.Context, err error) bool {
 			}
 		}
 		hasDaemon, err := connect.Site{Namespace: c.rookNamespace, Client: c.cluster.Client}.HasRBDMirror(ctx)
-		return err == nil && !hasDaemon, nil
+		return isNoNamespace || err == nil && !hasDaemon, nil
 	})
 	return isForeign
 }
@@ -109,7 +115,7 @@ func (c *replica) errForeign(ctx context.Context, err error) error {
 		err := c.cluster.Client.Get(ctx, client.ObjectKey{Name: c.rookNamespace}, &corev1.Namespace{})
 		return !apierrors.IsNotFound(err), nil
 	})
-	if isNamespace {
+	if isNamespace && !generatedClusterID.MatchString(c.rookNamespace) {
 		return RefusedError{err}
 	}
 	return refuse("its clusterID %s isn't a namespace of Rook in %s. These commands can't protect a volume whose "+

@@ -233,8 +233,10 @@ func (s *modelSite) replay(name string) {
 	local, remote := s.images[name], s.peer.images[name]
 	switch {
 	case !remote.isMirrored() && local != nil && local.isMirrored() && !local.isPrimary() && !s.isCut:
-		delete(s.images, name)
-		s.trash = append(s.trash, local)
+		if local.newest().Namespace.State != "demoted" {
+			delete(s.images, name)
+			s.trash = append(s.trash, local)
+		}
 	case !remote.isMirrored() || s.direction == onlySends:
 	case s.isCut:
 		if local != nil && local.isOpen {

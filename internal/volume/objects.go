@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
@@ -77,9 +78,18 @@ func makeStatic(pv *corev1.PersistentVolume, source *replica) {
 	}
 	maps.Copy(pv.Annotations, portableAnnotations(source.pv))
 	isSameCeph := csi.Driver == original.Driver && csi.VolumeAttributes["clusterID"] == source.rookNamespace
-	if isSameCeph && equality.Semantic.DeepEqual(csi.NodeStageSecretRef, original.NodeStageSecretRef) {
+	hasSameSecret := equality.Semantic.DeepEqual(csi.NodeStageSecretRef, original.NodeStageSecretRef)
+	if isSameCeph && (hasSameSecret || isFromManifest(source.pv)) {
 		pv.Spec.CSI = original.DeepCopy()
 	}
+}
+
+// isFromManifest returns whether Helm, Argo CD, Flux or kubectl apply has written a PersistentVolume.
+func isFromManifest(pv *corev1.PersistentVolume) bool {
+	return slices.ContainsFunc([]string{
+		"meta.helm.sh/release-name", "argocd.argoproj.io/tracking-id", "kustomize.toolkit.fluxcd.io/name",
+		corev1.LastAppliedConfigAnnotation,
+	}, func(key string) bool { return pv.Annotations[key] != "" || pv.Labels[key] != "" })
 }
 
 // originalPolicy returns the reclaim policy that a volume would have if it weren't protected.

@@ -1,16 +1,21 @@
 package volume
 
 import (
+	"context"
+	"encoding/json"
+	"errors"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 func (s *site) editClass(change func(*storagev1.StorageClass)) {
@@ -344,6 +349,27 @@ func TestVolumeOfACephClusterElsewhere(t *testing.T) {
 		err := protect(w.command("a"))
 		require.ErrorContains(t, err, "its clusterID "+fsid+" isn't a namespace of Rook in east")
 		require.NotContains(t, err.Error(), "toolbox")
+	})
+}
+
+func TestClassOfAnotherCephClusterNeedsNoRights(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		w.withProtected("a").east.add(&storagev1.StorageClass{
+			ObjectMeta: metav1.ObjectMeta{Name: "tenant"}, Provisioner: rbdDriver,
+			Parameters: map[string]string{"pool": "pool", "clusterID": strings.Repeat("0a", 16)},
+		})
+		c := w.command()
+		east := w.east.cluster(c)
+		callers := east.RBD
+		east.RBD = func(namespace string) rbd.Caller {
+			if namespace == "rook-east" {
+				return callers(namespace)
+			}
+			return func(context.Context, rbd.Request) (json.RawMessage, error) {
+				return nil, apierrors.NewForbidden(corev1.Resource("pods"), "", errors.New("no such right"))
+			}
+		}
+		require.NoError(t, c.Failover(t.Context(), east, w.west.cluster(c)))
 	})
 }
 

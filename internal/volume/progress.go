@@ -40,10 +40,6 @@ func (r Run) summarize(total int) (_ Run, stop func()) {
 	}
 	s, confirm := &summary{print: r.Print, total: total}, r.Confirm
 	r.summary = s
-	r.Print = func(line string) {
-		s.flush()
-		s.print(line)
-	}
 	r.Confirm = func(question string) error {
 		s.flush()
 		return confirm(question)
@@ -101,8 +97,11 @@ func (s *summary) setWaiting(reasons []error) {
 	}
 }
 
-// flush prints the numbers that have changed.
+// flush prints the numbers that have changed. It does nothing without a summary.
 func (s *summary) flush() {
+	if s == nil {
+		return
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, step := range s.steps {

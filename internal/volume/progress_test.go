@@ -14,7 +14,12 @@ func TestManyVolumesAreSummedUpAndShareTheirQuestions(t *testing.T) {
 		for i := range 30 {
 			names = append(names, fmt.Sprint("v", i))
 		}
-		c, asked := w.withProtected(names...).command(), map[string]int{}
+		w.withVolumes(names...)
+		for _, name := range names {
+			w.east.resize(name, "1Mi", "1Mi")
+		}
+		w.command().must(protect)
+		c, asked := w.command(), map[string]int{}
 		c.before = func(s *site, text string) error {
 			c.mu.Lock()
 			defer c.mu.Unlock()

@@ -128,7 +128,7 @@ func (r Run) checkProtection(ctx context.Context, p pair) error {
 	if err := p.to.checkUsable(ctx, p.from); err != nil || p.needsOnlyClaim() {
 		return err
 	}
-	if err := p.from.checkSource(); err != nil {
+	if err := errors.Join(p.from.checkSource(), checkNotHook(p.from.claim)); err != nil {
 		return err
 	}
 	if !p.to.image.exists() {
@@ -296,7 +296,7 @@ func (r Run) finishProtection(ctx context.Context, p pair) error {
 		}
 	}
 	for _, warning := range p.deploymentWarnings() {
-		r.progress(p, "warning: %s", warning)
+		r.say(p, "warning: %s", warning)
 	}
 	if !r.DryRun {
 		r.progress(p, "protected: %s has a complete copy, and gets a new one every %s", p.to.cluster.Name, every)

@@ -55,7 +55,7 @@ func (r Run) grow(ctx context.Context, c *replica) error {
 	switch actual.Cmp(known.capacity) {
 	case -1:
 		// A disaster has come between a resize and the next snapshot.
-		r.progress(c, "note: its image in %s is smaller than its PersistentVolume. Raise the size of the PVC to "+
+		r.say(c, "note: its image in %s is smaller than its PersistentVolume. Raise the size of the PVC to "+
 			"correct that", c.cluster.Name)
 	case 1:
 		// The volume has grown since the last protect, and the request is lost with the other cluster. A manifest may

@@ -221,6 +221,7 @@ func (s *Status) examinePrimary(ctx context.Context, p pair) interval {
 		s.Warnings = append(s.Warnings, fmt.Sprintf("the PVC in %s lacks some labels or annotations, so -l or Helm "+
 			"may not recognize it after a disaster: run volume protect", p.to.cluster.Name))
 	}
+	s.note(checkNotHook(c.claim))
 	s.Warnings = append(s.Warnings, p.deploymentWarnings()...)
 	s.Interval = applied.String()
 	return applied

@@ -47,6 +47,9 @@ func (r Run) unprotect(ctx context.Context, pairs []pair) error {
 	if err := r.checkUnused(ctx, destinations(pairs)); err != nil {
 		return err
 	}
+	if err := r.awaitCopies(ctx, pairs, func(p pair) error { return p.checkFollows(ctx) }); err != nil {
+		return err
+	}
 	if err := r.confirmUnprotect(ctx, pairs); err != nil {
 		return err
 	}
@@ -92,6 +95,21 @@ func (p pair) checkUnprotect(ctx context.Context) error {
 	case removed.image.isWritable():
 		return refuse("both clusters have a writable image %s, and they aren't copies of each other. Check which one "+
 			"you need, and remove the other one with its PVC and its PersistentVolume", kept.spec())
+	}
+	return nil
+}
+
+// checkFollows returns a pendingError until the copy has begun to follow its primary after a failover. rbd-mirror would
+// never delete it otherwise (findings/rbd-mirror-keeps-a-demoted-image.sh).
+func (p pair) checkFollows(ctx context.Context) error {
+	if !p.from.image.isMirrored() {
+		return nil
+	}
+	if err := p.to.read(ctx); err != nil {
+		return err
+	}
+	if newest := p.to.image.newest(); newest.Namespace.State == "demoted" || newest.isOrphan() {
+		return p.notYet(ctx, "doesn't follow the primary yet")
 	}
 	return nil
 }

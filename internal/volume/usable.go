@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/component-helpers/storage/volume"
@@ -108,8 +109,8 @@ func (c *replica) checkSecret(ctx context.Context, ref *corev1.SecretReference) 
 	case c.hasVolume():
 		return c.errUnusable("names Secret %s, which doesn't exist", key)
 	}
-	return refuse("the StorageClass for pool %s in %s names Secret %s, which doesn't exist, so a pod couldn't use the "+
-		"copy. Create the Secret or correct the class", c.pool, c.cluster.Name, key)
+	return refuse("a pod in %s would need Secret %s to use the copy, and it doesn't exist. Create the Secret, or "+
+		"correct the StorageClass for pool %s", c.cluster.Name, key, c.pool)
 }
 
 // checkNodes passes if the user may not list the nodes.
@@ -182,6 +183,10 @@ func (p pair) deploymentWarnings() (warnings []string) {
 		warnings = append(warnings, fmt.Sprintf("it can't be resized in %s, so a manifest with a larger size would be "+
 			"refused there. StorageClass %s needs allowVolumeExpansion, and the PersistentVolume needs "+
 			"spec.csi.controllerExpandSecretRef", c.cluster.Name, name))
+	}
+	if isFromManifest(p.from.pv) && !equality.Semantic.DeepEqual(p.from.pv.Spec.CSI, c.pv.Spec.CSI) {
+		warnings = append(warnings, fmt.Sprintf("its PersistentVolume is one of your manifests, but needs another "+
+			"spec.csi in %s. Leave the PersistentVolume out when you deploy there", c.cluster.Name))
 	}
 	owner := metav1.GetControllerOf(p.from.claim)
 	if owner != nil && !slices.Contains([]string{"StatefulSet", "Pod", "DataVolume"}, owner.Kind) {
