@@ -327,11 +327,11 @@ func TestCloneIsRefusedUntilNothingDependsOnItsParent(t *testing.T) {
 		}, "mv "+spec+" pool/golden", "snap create pool/golden@s", clone+" pool/golden@s "+spec,
 			"snap create "+spec+"@s", clone+",deep-flatten "+spec+"@s pool/csi-snap-1", "snap rm "+spec+"@s")
 		err := protect(w.command())
-		require.ErrorContains(t, err, "Delete its VolumeSnapshots")
+		require.ErrorContains(t, err, "Its VolumeSnapshots and clones must be deleted")
 		require.ErrorContains(t, err, "rbd flatten "+spec)
 
 		step(func(i *modelImage) { i.Parent = nil }, "flatten "+spec)
-		require.ErrorContains(t, protect(w.command()), "flatten their images: pool/csi-snap-1")
+		require.ErrorContains(t, protect(w.command()), "these images: pool/csi-snap-1")
 		require.False(t, w.east.image("a").isMirrored())
 
 		step(func(i *modelImage) { i.OpFeatures = nil }, "flatten pool/csi-snap-1")

@@ -210,8 +210,8 @@ func (c *replica) checkIndependent(ctx context.Context) error {
 			return c.cluster.unreadable("list its clones", err)
 		}
 		if len(descendants) > 0 {
-			steps = append(steps, fmt.Sprintf("Delete its VolumeSnapshots and the volumes that were cloned or "+
-				"restored from it. To keep them instead, flatten their images: %s", strings.Join(descendants, ", ")))
+			steps = append(steps, fmt.Sprintf("Its VolumeSnapshots and clones must be deleted or become independent. "+
+				"To keep them, run rbd flatten for each of these images: %s", strings.Join(descendants, ", ")))
 		}
 		if len(c.image.userSnapshots) > 0 {
 			steps = append(steps, "Remove the snapshots that rbd snap ls shows for "+c.spec())
