@@ -3,7 +3,7 @@
 #
 # Expected: if rbd-mirror is killed during the copy of a mirror snapshot, it resumes, and the finished copy equals its original.
 # Actual:   it leaves out the first object that it hadn't copied yet, and still lists the snapshot as "copied". It stores how many objects
-#           it has copied, and resumes as if that were the number of the last one. The source code of Ceph 20.2.4 does the same.
+#           it has copied, and resumes as if that were the number of the last one. We have also seen this with Ceph 20.2.4.
 set -euo pipefail
 export PATH=$PATH:/usr/sbin
 tmp=$(mktemp -d)
