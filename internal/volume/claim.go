@@ -169,8 +169,8 @@ func (c *replica) errOtherClaim() error {
 		return stored != nil && pv.Name == stored.Spec.VolumeName && (&replica{pv: &pv}).isMarked()
 	}
 	if !c.hasVolume() && slices.ContainsFunc(c.cluster.volumes, isProtected) {
-		return refuse("the PVC of this name in %s still has the copy of an earlier volume, PersistentVolume %s. If you "+
-			"no longer need that one, run volume unprotect for this name, and then volume protect",
+		return refuse("the PVC of this name in %s still has the copy of an earlier volume, PersistentVolume %s. If "+
+			"you no longer need that one, run volume unprotect for this name, and then volume protect",
 			c.cluster.Name, stored.Spec.VolumeName)
 	}
 	text := fmt.Sprintf("the PVC of this name in %s is for other data, and not for PersistentVolume %s. ",
