@@ -62,7 +62,7 @@ func (c *cephCluster) provisionWithoutDriver(ctx context.Context, pt point, clai
 	uid := need(c.node.Kubectl(ctx, nil, "get", "pvc", claim, "-o", "jsonpath={.metadata.uid}"))(pt)
 	manifest := fmt.Appendf(nil, provisionedVolume, claim, uid, d.pool, c.poolID(ctx, pt), id, imageFeatures, imageSize)
 	need(c.node.Kubectl(ctx, manifest, "create", "-f", "-"))(pt)
-	return c.volumeOf(ctx, pt, claim).disk
+	return c.volumeOf(ctx, pt, claim)
 }
 
 // poolID returns the ID of the mirrored pool.

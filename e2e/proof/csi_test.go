@@ -119,19 +119,13 @@ func (c *cluster) requestClaims(ctx context.Context, pt point, names ...string) 
 	need(c.node.Kubectl(ctx, manifest, "create", "-f", "-"))(pt)
 }
 
-// boundVolume is what the driver has provisioned for a PVC.
-type boundVolume struct {
-	disk
-	persistentVolume string
-}
-
 // volumeOf is volumeIn for the default namespace.
-func (c *cluster) volumeOf(ctx context.Context, pt point, name string) boundVolume {
+func (c *cluster) volumeOf(ctx context.Context, pt point, name string) disk {
 	return c.volumeIn(ctx, pt, "default", name)
 }
 
-// volumeIn waits until a PVC is bound.
-func (c *cluster) volumeIn(ctx context.Context, pt point, namespace, name string) boundVolume {
+// volumeIn waits until a PVC is bound, and returns its image.
+func (c *cluster) volumeIn(ctx context.Context, pt point, namespace, name string) disk {
 	var claim corev1.PersistentVolumeClaim
 	require.NoError(pt, until(ctx, func() error {
 		err := c.node.Client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, &claim)
@@ -143,7 +137,7 @@ func (c *cluster) volumeIn(ctx context.Context, pt point, namespace, name string
 	var pv corev1.PersistentVolume
 	require.NoError(pt, c.node.Client.Get(ctx, client.ObjectKey{Name: claim.Spec.VolumeName}, &pv))
 	attributes := pv.Spec.CSI.VolumeAttributes
-	return boundVolume{disk{pool: attributes["pool"], image: attributes["imageName"]}, pv.Name}
+	return disk{pool: attributes["pool"], image: attributes["imageName"]}
 }
 
 // waitForDetach waits until no volume is attached. The kernel has then written all data, and dropped its caches.

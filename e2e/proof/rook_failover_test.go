@@ -22,7 +22,7 @@ func (p *proof) failOverAndBack(ctx context.Context, pt point) {
 	t.runPages("storage-class")
 	t.runPages("first-app")
 	inEast.checkStart(1)
-	p.data = p.east.volumeOf(ctx, pt, "data").disk
+	p.data = p.east.volumeOf(ctx, pt, "data")
 	inEast.write("before-protect")
 	require.NotContains(pt, t.runPages("first-protect"), "warning")
 	t.runPages("protect")

@@ -135,7 +135,7 @@ func (p *proof) forceRelease(ctx context.Context, pt point) {
 	inWest.kubectl("delete", "pvc", "uploads")
 	inEast.helm("upgrade shop CHART --set size=192Mi")
 	inEast.requireUploadsSize(192)
-	uploads := p.east.volumeIn(ctx, pt, "shop", "uploads").disk
+	uploads := p.east.volumeIn(ctx, pt, "shop", "uploads")
 	need(p.eastCeph.shell.Run(ctx, nil, "rbd", "mirror", "image", "snapshot", uploads.spec()))(pt)
 	require.NoError(pt, until(ctx, func() error {
 		if s := p.westCeph.newestSnapshot(ctx, pt, uploads); s.Size != 192<<20 || !s.Namespace.Complete {

@@ -87,9 +87,9 @@ func (p *proof) failOverOnHostNetwork(ctx context.Context, pt point) {
 kubectl --context east apply -f late.yaml -f claim.yaml
 echo 'volumeBindingMode: WaitForFirstConsumer' >>late.yaml
 kubectl --context west apply -f late.yaml -f claim.yaml`)
-	p.data = p.east.volumeOf(ctx, pt, "data").disk
+	p.data = p.east.volumeOf(ctx, pt, "data")
 	t.runPages("protect")
-	require.Equal(pt, p.data, p.west.volumeOf(ctx, pt, "data").disk)
+	require.Equal(pt, p.data, p.west.volumeOf(ctx, pt, "data"))
 	sum := p.eastCeph.writeRandom(ctx, pt, p.data, 0)
 	t.runPages("planned-failover")
 	p.westCeph.checkImage(ctx, pt, p.data, sum)
@@ -111,13 +111,13 @@ kubectl --context west apply -f late.yaml -f claim.yaml`)
 func (p *proof) protectOnASchedule(ctx context.Context, pt point) {
 	t := p.terminal(ctx, pt)
 	p.east.requestClaims(ctx, pt, "data-db-1")
-	added := p.east.volumeOf(ctx, pt, "data-db-1").disk
+	added := p.east.volumeOf(ctx, pt, "data-db-1")
 	sum := p.eastCeph.writeRandom(ctx, pt, added, 0)
 	image := regexp.MustCompile(`image: (\S+)`).FindSubmatch(manifests.Install)[1]
 	t.runPages("scheduled-protect", edit{`registry\.example/rook-clusterset`, string(image)}, edit{`\*/5`, "*"},
 		// The kubeconfig of the test has addresses that only work outside of the clusters.
 		edit{`server=.*`, `server=https://$($k get nodes -o jsonpath='{.items[0].status.addresses[0].address}'):6443`})
-	require.Equal(pt, added, p.west.volumeOf(ctx, pt, "data-db-1").disk)
+	require.Equal(pt, added, p.west.volumeOf(ctx, pt, "data-db-1"))
 	p.westCeph.checkImage(ctx, pt, added, sum)
 	for _, c := range p.clusters() {
 		need(c.node.Kubectl(ctx, nil, "-n", "volume-protection", "wait", "cronjob/protect",

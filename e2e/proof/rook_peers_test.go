@@ -24,7 +24,7 @@ func (p *proof) protectData(ctx context.Context, pt point) {
 	p.startDriver(ctx, pt, p.east)
 	t.runPages("storage-class")
 	p.east.requestClaims(ctx, pt, "data")
-	p.data = p.east.volumeOf(ctx, pt, "data").disk
+	p.data = p.east.volumeOf(ctx, pt, "data")
 	p.eastCeph.writeRandom(ctx, pt, p.data, 0)
 	t.runPages("protect")
 	require.NoError(pt, until(ctx, func() error {
