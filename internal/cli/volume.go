@@ -134,8 +134,8 @@ func unprotectCommand() *cobra.Command {
 		Use:   "unprotect CONTEXT1 CONTEXT2 [PVC...]",
 		Short: "Stop mirroring volumes, and remove their copies",
 		Long: "unprotect keeps each volume in the cluster where it is primary. After you have confirmed, it deletes " +
-			"the PVC and the PersistentVolume in the other cluster, and Ceph moves the copy to the trash. The " +
-			"remaining PersistentVolume gets its original reclaim policy back if it is bound to its PVC.",
+			"the PVC and the PersistentVolume in the other cluster, and Ceph deletes the copy after its delete " +
+			"delay. The remaining PersistentVolume gets its original reclaim policy back if it is bound to its PVC.",
 		Example: "  " + called + " volume unprotect east west -n shop data",
 	}
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "do not ask")

@@ -72,6 +72,17 @@ func TestForceEndsAPromotionThatWasKilledAtItsLastStep(t *testing.T) {
 	})
 }
 
+func TestPlannedFailoverRepairsARangeThatWasTrimmed(t *testing.T) {
+	withRealCeph(t, func(t *testing.T, w *world) {
+		_, err := w.withProtected("a").east.ceph.(realCeph).client(t.Context(), "trim", imageOf("a"), nil)
+		require.NoError(t, err)
+		want := w.east.read("a")
+		require.Equal(t, make(content, 8), want[:8])
+		t.Log(w.command().must(toWest))
+		requireData(t, want, w.west.read("a"), "west")
+	})
+}
+
 // Ceph takes no mirror snapshot in a pool that only receives.
 func TestForceDuringACopyOfAOneWayMirror(t *testing.T) {
 	withRealCeph(t, func(t *testing.T, w *world) {

@@ -1,7 +1,7 @@
 """A client of an image, for the tests with real Ceph. Each object of the image repeats a short label.
 
-Usage: python3 -c SCRIPT read|write|write-late|flag POOL IMAGE. The labels are a JSON list, in which null leaves an
-object as it is.
+Usage: python3 -c SCRIPT read|write|write-late|flag|trim POOL IMAGE. The labels are a JSON list, in which null leaves
+an object as it is.
 """
 import json
 import struct
@@ -12,7 +12,7 @@ import rbd
 
 verb, pool_name, name = sys.argv[1:]
 with rados.Rados(conffile="") as cluster, cluster.open_ioctx(pool_name) as pool, \
-        rbd.Image(pool, name, read_only=verb != "write") as image:
+        rbd.Image(pool, name, read_only=verb not in ("write", "trim")) as image:
     size = image.stat()["obj_size"]
 
     def encode(label):
@@ -22,6 +22,10 @@ with rados.Rados(conffile="") as cluster, cluster.open_ioctx(pool_name) as pool,
         # A primary image has this feature until the last step of its promotion.
         flag = rbd.RBD_FEATURE_NON_PRIMARY
         pool.execute("rbd_header." + image.id(), "rbd", "set_features", struct.pack("<QQ", flag, flag))
+        sys.exit()
+
+    if verb == "trim":
+        image.discard(0, 8 * size)
         sys.exit()
 
     if verb == "read":
