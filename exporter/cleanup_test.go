@@ -1,14 +1,12 @@
 package exporter
 
 import (
-	"errors"
 	"net/netip"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 )
 
@@ -67,26 +65,5 @@ func TestUnusedExportIsRemovedAfterTheGracePeriod(t *testing.T) {
 			c.facts.now = noon.Add(-time.Second)
 			require.False(t, makeCleanupPlan(c.facts, c.advertised).release)
 		})
-	}
-}
-
-func TestFailedCleanupDoesNotBlockOthers(t *testing.T) {
-	l := newLoop(t, enabledNamespace(), cephClusterObject(nil), endpointsOf(""))
-	l.relabel(map[string]string{v1alpha1.CleanupLabel: "true"})
-	mons := []string{
-		monA, "rook-ceph-mon-b", "rook-ceph-mon-c", "rook-ceph-mon-d", "rook-ceph-mon-e", "rook-ceph-mon-f",
-	}
-	for _, name := range mons {
-		l.record(rookDaemon(name), inventory.Record{OrphanedSince: noon.Add(-2 * time.Hour)})
-	}
-	l.deny = func(write string) error {
-		if write == "delete ServiceExport rook-ceph-mon-a" {
-			return errors.New("denied by an admission policy")
-		}
-		return nil
-	}
-	l.reconcile()
-	for _, name := range mons {
-		require.Equal(t, name == monA, l.export(name).Exists, name)
 	}
 }

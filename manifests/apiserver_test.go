@@ -85,7 +85,7 @@ func apiServer(t *testing.T) (*rest.Config, client.Client) {
 			"enabled": enabled, "disabled": {v1alpha1.EnabledLabel: "false"}, "unlabelled": nil,
 			"rook-ceph": {v1alpha1.EnabledLabel: "true", v1alpha1.CephFSLabel: "true"},
 			"off":       {v1alpha1.EnabledLabel: "false"},
-			"cleanup":   {v1alpha1.EnabledLabel: "false", v1alpha1.CleanupLabel: "true"},
+			"cleanup":   {v1alpha1.EnabledLabel: "false"},
 		} {
 			require.NoError(t, admin.Create(t.Context(), &corev1.Namespace{ObjectMeta: named("", name, labels)}))
 		}

@@ -17,9 +17,7 @@ var (
 	UnlabelNamespace  = define(inCluster, "kubectl label namespace %s %s-")
 	AnnotateNamespace = define(inCluster, "kubectl annotate namespace %s --overwrite %s=%s")
 	ResumeRook        = define(inCluster, "kubectl -n %s label cephcluster %s ceph.rook.io/do-not-reconcile-")
-	StopDaemon        = define(inCluster, "kubectl -n %s scale deployment %s --replicas=0")
 	StartDaemon       = define(inCluster, "kubectl -n %s scale deployment %s --replicas=1")
-	AnnotateDaemon    = define(inCluster, "kubectl -n %s annotate deployment %s --overwrite %s=%s")
 	UnannotateApp     = define(inCluster, "kubectl -n %s annotate service -l app=%s %s-")
 
 	DeletePod       = define(inCluster, "kubectl -n %s delete pod %s")

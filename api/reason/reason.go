@@ -212,7 +212,7 @@ var (
 		"waits for a daemon whose Deployment is not available")
 	Settling   = define("settling", 0, 0, "is next, after the cluster has been healthy for a while")
 	MonStopped = define("mon_stopped", Migration, 0,
-		"is stopped, so that Rook replaces it by one with a global IP")
+		"is stopped, so that Rook replaces it by one at the new address")
 	MonReplaced    = define("mon_replaced", Migration, 0, "was replaced by Rook")
 	MonNotReplaced = define("mon_not_replaced", Migration|Warning, 0,
 		"was not replaced by Rook: the log of its operator says why")
@@ -250,7 +250,7 @@ var (
 	StepFailed     = define("step_failed", Migration|Warning, 0,
 		"is not migrated yet, because a request to the API server failed; Rook is not paused meanwhile")
 	NotRewritten = define("not_rewritten", Migration|Warning, 0,
-		"was written without its global IP: check the webhook")
+		"did not get its new address: check the webhook")
 )
 
 // Event returns the code in CamelCase, for the reason of a Kubernetes event.

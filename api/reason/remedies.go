@@ -175,7 +175,7 @@ var remedies = map[Code]remedy{
 	MonLeftBehind:   {InProgress, "Delete the Deployment and the Service of the mon that Rook has replaced."},
 	MoveImpossible: {
 		Unhealthy, "Solve the problem that the message names. If you cannot, let Rook replace the mons " +
-			"(docs/migration.md, and for a rollback docs/uninstall.md#by-hand).",
+			"(docs/migration.md#select-the-method).",
 	},
 	NewAddressUnreachable: {Unhealthy, "Check that no firewall or NetworkPolicy blocks the address. " + runCheck},
 	AddressUnchecked: {

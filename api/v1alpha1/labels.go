@@ -10,7 +10,6 @@ const (
 	MonMigrationLabel            = "rook-clusterset.io/mon-migration"
 	OSDMigrationLabel            = "rook-clusterset.io/osd-migration"
 	RollbackLabel                = "rook-clusterset.io/rollback"
-	CleanupLabel                 = "rook-clusterset.io/cleanup"
 	ReadsMetricsLabel            = "rook-clusterset.io/reads-metrics"
 	CIDRAnnotation               = "rook-clusterset.io/cidr"
 	SourceRangesAnnotation       = "rook-clusterset.io/source-ranges"

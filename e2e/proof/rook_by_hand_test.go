@@ -11,16 +11,11 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/realceph"
 )
 
-// byHandSteps runs the blocks of docs/migration.md and docs/uninstall.md that need Rook or Ceph.
+// byHandSteps runs the blocks of docs/recovery.md that take a cluster back to ClusterIPs without rook-clusterset.
 func (p *proof) byHandSteps() []step {
 	return []step{
-		{
-			"0", "east runs, with Rook and rook-clusterset",
-			p.startEast("--migrate-settle=5s", "--migrate-spread=5s", "--orphan-grace=5s"),
-		},
-		{"1", "two mons and an OSD are migrated by hand", p.migrateByHand},
-		{"2", "the OSD and one mon go back by hand", p.returnByHand},
-		{"3", "a mon restarts, the other goes back with the label, and nothing remains", p.returnWithLabel},
+		{"0", "east runs, with Rook and rook-clusterset", p.startEast()},
+		{"1", "without rook-clusterset, an OSD and a mon leave their global IPs", p.returnByHand},
 	}
 }
 
@@ -69,20 +64,6 @@ func (c *cephCluster) waitForReplacement(ctx context.Context, pt point, id strin
 	return global
 }
 
-func (p *proof) migrateByHand(ctx context.Context, pt point) {
-	p.eastCeph = newRookCluster(ctx, pt, p.east, 1)
-	c, t := p.eastCeph, p.terminalOfEast(ctx, pt)
-	c.create(ctx, pt, fastFailover)
-	c.label(ctx, pt, enabledLabel, pauseLabel)
-	for i, id := range []string{"a", "b"} {
-		stop := func() { t.runPages("stop-old-mon", edit{"mon-a", "mon-" + id}) }
-		require.Equal(pt, i+1, c.waitForReplacement(ctx, pt, id, stop))
-		require.Contains(pt, t.runPages("mon-stat"), "3 mons")
-	}
-	t.runPages("restart-osd")
-	c.waitForGlobalOSDs(ctx, pt, 1)
-}
-
 // restartMonByHand returns when the mon has a new pod that is ready.
 func (c *cephCluster) restartMonByHand(t terminal, id string) {
 	selector := "--selector=app=rook-ceph-mon,mon=" + id
@@ -94,27 +75,18 @@ func (c *cephCluster) restartMonByHand(t terminal, id string) {
 }
 
 func (p *proof) returnByHand(ctx context.Context, pt point) {
+	p.eastCeph = newRookCluster(ctx, pt, p.east, 1)
 	c, t := p.eastCeph, p.terminalOfEast(ctx, pt)
-	c.label(ctx, pt, "rook-clusterset.io/enabled=false")
+	c.label(ctx, pt, enabledLabel)
+	c.create(ctx, pt, fastStatus)
+	c.waitForGlobalOSDs(ctx, pt, 1)
+	t.run("kubectl -n rook-clusterset scale deployment rook-clusterset --replicas=0")
+
+	t.runPages("disable-namespace")
 	t.runPages("return-osds")
 	c.waitForGlobalOSDs(ctx, pt, 0)
-	require.Equal(pt, 1, c.waitForReplacement(ctx, pt, "d", func() { t.runPages("stop-global-mon") }))
-}
-
-func (p *proof) returnWithLabel(ctx context.Context, pt point) {
-	c, t := p.eastCeph, p.terminalOfEast(ctx, pt)
-	c.kubectl(ctx, pt, "patch", "cephcluster/my-cluster", "--type=merge", "-p", "spec: {"+fastStatus+"}")
-	// With the earlier timeout for mons, Rook could replace a mon that only restarts.
 	c.waitForIdleRook(ctx, pt)
 	c.restartMonByHand(t, "c")
-	c.label(ctx, pt, enabledLabel, resumeLabel, "rook-clusterset.io/rollback=true")
-	require.Contains(pt, t.runPages("await-rollback"), "3 at_cluster_ip")
-	clusterIP := c.kubectl(ctx, pt, "get", "service/rook-ceph-mon-e", "-o", "jsonpath={.spec.clusterIP}")
-	require.Contains(pt, t.runPages("log-of-move", edit{"id=a", "id=e"}), clusterIP)
-
-	t.run("while kubectl -n rook-ceph get services -l rook-clusterset.io/managed=true | grep .; do sleep 1; done")
-	require.Contains(pt, t.runPages("list-exports", edit{`serviceexports\S+,`, ""}), "No resources found")
-	t.runPages("delete-fallbacks")
-	c.label(ctx, pt, "rook-clusterset.io/enabled=false", "rook-clusterset.io/rollback-")
-	t.runPages("check-uninstall")
+	require.Equal(pt, 2, c.waitForReplacement(ctx, pt, "a", func() { t.runPages("stop-global-mon") }))
+	require.Contains(pt, t.runPages("mon-stat"), "3 mons")
 }

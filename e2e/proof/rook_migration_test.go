@@ -95,6 +95,7 @@ func (p *proof) migrateUnderPods(ctx context.Context, pt point) {
 	firstMDSPods := mdsPods()
 
 	c.migrateInPlace(ctx, pt, observer, addAfterMove(0, "during-the-migration"))
+	require.Contains(pt, t.runPages("log-of-move"), observer.allMoves()[0].to)
 	writers.add(ctx, pt, "after-the-migration")
 	kernel.checkMons(ctx, pt, need(realceph.MonDump(ctx, c.withCurrentMons(ctx, pt).shell))(pt))
 	c.restartOperator(ctx, pt)

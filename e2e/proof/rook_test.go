@@ -39,8 +39,11 @@ func TestRook(t *testing.T) {
 		"mcs": (*proof).mcsSteps, "tutorial": (*proof).tutorialSteps, "peers": (*proof).peersSteps,
 		"migration": (*proof).migrationSteps, "volumes": (*proof).volumesSteps, "consumer": (*proof).consumerSteps,
 		"osds": (*proof).osdSteps, "by-hand": (*proof).byHandSteps, "host-network": (*proof).hostNetworkSteps,
+		"rollback": (*proof).rollbackSteps,
 	}
-	all := []string{"mcs", "tutorial", "peers", "host-network", "migration", "osds", "by-hand", "volumes", "consumer"}
+	all := []string{
+		"mcs", "tutorial", "peers", "host-network", "migration", "rollback", "osds", "by-hand", "volumes", "consumer",
+	}
 	// rook-inputs.sh has the same list.
 	withDriver := []string{"tutorial", "peers", "host-network", "migration"}
 	selected := all

@@ -84,7 +84,6 @@ func TestInstallation(t *testing.T) {
 	u.step("check prints the commands that clean up", u.cleansUpAfterUninstallation)
 	u.step("Helm upgrades an earlier release", func(*testing.T) {
 		u.label("enabled", nil)
-		u.label("cleanup", nil)
 		u.runReplicasOnceInstalled()
 		u.run(`cp -R manifests/chart old; sed -i -E 's/^(appV|v)ersion.*/\1ersion: 0.0.1/' old/Chart.yaml
 			helm install rook-clusterset ./old --namespace rook-clusterset --create-namespace`)

@@ -37,11 +37,6 @@ func TestMigration(t *testing.T) {
 		c.waitUntil("Rook has restarted the OSDs without global IPs", func() bool { return c.osdsAtClusterIPs(3) })
 		require.Len(t, c.exports(), 6, "the global IPs are kept")
 	})
-	c.step("a cleanup releases the global IPs of the OSDs only", func(*testing.T) {
-		c.label("cleanup", "true")
-		c.waitUntil("the exports of the OSDs are deleted", func() bool { return len(c.exports()) == 3 })
-		require.True(t, c.monsAtGlobalIPs(3))
-	})
 }
 
 // Since 2026, Submariner refuses the exports of some namespaces. A new mon would get no address there.

@@ -175,16 +175,6 @@ func TestMigrationToRoutedAddresses(t *testing.T) {
 		return maps.Equal(c.advertised(), c.served())
 	})
 	require.True(t, c.peerTokenIsRight())
-
-	c.step("a cleanup deletes the Services of the OSDs only", func(t *testing.T) {
-		c.label("enabled", "false")
-		c.waitUntil("the condition reports it", func() bool { return c.ready() == "False NamespaceNotEnabled" })
-		c.patchCephCluster(map[string]any{"logCollector": map[string]any{"enabled": true}})
-		c.waitUntil("Rook has restarted the OSDs without global IPs", func() bool { return c.osdsAtClusterIPs(3) })
-		c.label("cleanup", "true")
-		c.waitUntil("three Services remain", func() bool { return len(c.loadBalancers()) == 3 })
-		require.True(t, c.monsAtGlobalIPs(3))
-	})
 }
 
 // A load balancer can select its pool by these labels, and would withdraw the address without them.

@@ -98,11 +98,9 @@ func stubService(object client.Object) client.Object {
 	return nil
 }
 
-// IsInScope returns whether the caches hold the objects of a namespace. Both labels are set by admins of the Kubernetes
-// cluster.
+// IsInScope returns whether the caches hold the objects of a namespace.
 func IsInScope(namespace metav1.Object) bool {
-	asked := settings.Read(namespace)
-	return asked.Enabled || asked.Cleanup
+	return settings.Read(namespace).Enabled
 }
 
 // trim returns the transform for a function on one type.

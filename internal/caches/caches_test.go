@@ -196,9 +196,9 @@ func TestCachesKeepOnlyTheFieldsOfBuiltInKindsThatAreRead(t *testing.T) {
 		Labels: map[string]string{"team": "storage", v1alpha1.EnabledLabel: "true"},
 	}}
 	require.Equal(t, []string{"metadata.labels.enabled", "metadata.name"}, fieldsOf(t, trimNamespace(namespace)))
-	namespace.Annotations[v1alpha1.MigrateLabel], namespace.Labels[v1alpha1.CleanupLabel] = "pause", "true"
+	namespace.Annotations[v1alpha1.MigrateLabel] = "pause"
 	require.Equal(t,
-		[]string{"metadata.annotations.migrate", "metadata.labels.cleanup", "metadata.labels.enabled", "metadata.name"},
+		[]string{"metadata.annotations.migrate", "metadata.labels.enabled", "metadata.name"},
 		fieldsOf(t, trimNamespace(namespace)))
 	namespace.Labels[v1alpha1.CephFSLabel], namespace.Labels[v1alpha1.MgrLabel] = "true", "true"
 	require.Equal(t, []rook.Type{rook.MDS, rook.Mgr}, settings.Read(trimNamespace(namespace)).Types)

@@ -47,15 +47,10 @@ func migrationNotes(f method.Input, published *v1alpha1.MigrationStatus) []strin
 		}
 		return nil
 	}
-	notes := []string{
+	return []string{
 		fmt.Sprintf("%s: %s remain to %s", f.Namespace, counted(plan.Count()), f.Cluster.Goal().Verb),
 		fmt.Sprintf("%s: %s", f.Namespace, nextStep(f, plan, published)),
 	}
-	worksByHand := plan.Method.WorksByHand || plan.Next.Daemon.Type != rook.Mon
-	if plan.Why.Code == reason.MigrationOff && worksByHand {
-		notes = append(notes, fmt.Sprintf("%s: %s", f.Namespace, manualStep(f)))
-	}
-	return notes
 }
 
 // driftNotes returns whether the method in-place can repair a mon that has lost its global IP.
@@ -88,21 +83,6 @@ func inPlaceNotes(f method.Input) []string {
 	return nil
 }
 
-// manualStep returns the command for the next step, or what it has to wait for. Without waiting, the quorum could be
-// lost.
-func manualStep(f method.Input) string {
-	f = migration.ByHand(f)
-	plan := migration.MakePlan(f)
-	if plan.Next.Action == method.StopMon {
-		return byHand(plan.Next.Daemon, f.Now).
-			After("after the restarts in docs/migration.md#client-ids, to do it by hand")
-	}
-	if plan.Next.Action == method.WriteDaemon {
-		return byHand(plan.Next.Daemon, f.Now).After("to do it by hand")
-	}
-	return "not to be done by hand either: " + nextStep(f, plan, nil)
-}
-
 // nextStep returns what the leader does next, or waits for. A command does not connect to daemons, so it takes what
 // depends on that from the report of the leader.
 func nextStep(f method.Input, plan migration.Plan, published *v1alpha1.MigrationStatus) string {
@@ -121,15 +101,6 @@ func nextStep(f method.Input, plan migration.Plan, published *v1alpha1.Migration
 		return plan.Next.Daemon.String() + " " + reason.Settling.Sentence()
 	}
 	return f.Sentence(plan.Next, plan.Why)
-}
-
-// byHand returns the command with the same effect as the step of the leader. The time makes the value of the annotation
-// a new one.
-func byHand(d rook.Daemon, now time.Time) advice.Command {
-	if d.Type == rook.Mon {
-		return advice.StopDaemon(d.Namespace, d.Name())
-	}
-	return advice.AnnotateDaemon(d.Namespace, d.Name(), v1alpha1.AskedAnnotation, fmt.Sprint("by-hand-", now.Unix()))
 }
 
 func counted(daemons map[rook.Type]int) string {

@@ -60,8 +60,6 @@ func whyChosen(f method.Input, m migration.Method) string {
 	switch {
 	case f.Cluster.Settings.MonMethod == m.Name:
 		return "by the label"
-	case !f.Cluster.WantsGlobalIPs():
-		return "as in each rollback"
 	case m.Replaces:
 		return "because no move is possible"
 	}

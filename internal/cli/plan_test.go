@@ -15,7 +15,6 @@ import (
 	"github.com/stretchr/testify/require"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/health"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
@@ -160,49 +159,14 @@ func TestStatusReportsTheRemainingMigration(t *testing.T) {
 		`rook-ceph: mon "a" is next, after the cluster has been healthy for a while`,
 	}, migrationNotes(f, nil))
 	f.Cluster.Settings.MigrationOff = true
-	require.Len(t, migrationNotes(f, nil), 2, "no command moves a mon")
-	f.Cluster.Settings.MonMethod = v1alpha1.MonMigrationReplace
-	require.Equal(t,
-		"rook-ceph: after the restarts in docs/migration.md#client-ids, to do it by hand: "+
-			"`kubectl -n rook-ceph scale deployment rook-ceph-mon-a --replicas=0`",
-		migrationNotes(f, nil)[2])
 	f.Daemons = f.Daemons[4:]
 	require.Equal(t, []string{
 		"rook-ceph: 0 mons and 1 OSD remain to be migrated to global IPs",
 		`rook-ceph: osd "1" is not migrated, because migration is disabled (rook-clusterset.io/migrate on the ` +
 			`namespace is false)`,
-		"rook-ceph: to do it by hand: `kubectl -n rook-ceph annotate deployment rook-ceph-osd-1 --overwrite " +
-			"rook-clusterset.io/asked=by-hand-1795608000`",
 	}, migrationNotes(f, nil))
 	f.Daemons = nil
 	require.Empty(t, migrationNotes(f, nil))
 	require.Equal(t, "0 mons and 1 OSD and 2 MDS daemons and 1 mgr",
 		counted(map[rook.Type]int{rook.OSD: 1, rook.MDS: 2, rook.Mgr: 1}))
-}
-
-func TestStatusShowsNoCommandThatWouldLoseTheQuorum(t *testing.T) {
-	for name, c := range map[string]struct {
-		edit func(*method.Input)
-		says string
-	}{
-		"with two mons": {func(f *method.Input) {
-			f.Cluster.MonCount, f.Daemons, f.List.Mons, f.Health.Mons = 2, f.Daemons[1:], 2, 2
-		}, "spec.mon.count is 2"},
-		"with a mon down": {
-			func(f *method.Input) { f.Health.Status, f.Health.Checks = "HEALTH_WARN", []string{"MON_DOWN"} },
-			"MON_DOWN",
-		},
-		"without a failover": {func(f *method.Input) { f.Failover.Off = true }, "healthCheck"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			f := runningCluster()
-			f.Cluster.Settings.MonMethod = v1alpha1.MonMigrationReplace
-			f.Cluster.Settings.MigrationOff = true
-			c.edit(&f)
-			notes := migrationNotes(f, nil)
-			require.Len(t, notes, 3)
-			require.NotContains(t, notes[2], "kubectl")
-			require.Contains(t, notes[2], c.says)
-		})
-	}
 }

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"regexp"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -62,12 +61,9 @@ func (w watcher) run(ctx context.Context) error {
 	}
 }
 
-// byHandValue finds the current time in the result of byHand.
-var byHandValue = regexp.MustCompile(`by-hand-\d+`)
-
 // content returns the status without the parts that only show the current time.
 func (f statusForm) content() string {
 	f.Time = metav1.Time{}
 	text, _ := json.Marshal(f)
-	return byHandValue.ReplaceAllString(string(text), "")
+	return string(text)
 }

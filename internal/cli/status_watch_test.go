@@ -10,7 +10,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
-	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 func TestWatchPrintsEachChangeOnce(t *testing.T) {
@@ -32,9 +31,7 @@ func TestWatchPrintsEachChangeOnce(t *testing.T) {
 			if state == "" {
 				return statusForm{}, errors.New("connection refused")
 			}
-			form := newStatusForm(now, diagnosed(daemonIn(state, "a")), nil)
-			form.Warnings = []string{byHand(rook.Daemon{Type: rook.OSD, ID: "0"}, now).String()}
-			return form, nil
+			return newStatusForm(now, diagnosed(daemonIn(state, "a")), nil), nil
 		},
 		show:   func(form statusForm) error { shown = append(shown, form.Class); return nil },
 		errOut: &out,

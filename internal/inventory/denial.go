@@ -75,11 +75,6 @@ func (d *Denial) Remedy(namespace string) string {
 	case "Service":
 		return fmt.Sprintf("%s, or add what it demands with the annotations %s and %s of the namespace",
 			exempt, v1alpha1.ServiceLabelsAnnotation, v1alpha1.ServiceAnnotationsAnnotation)
-	case "Deployment":
-		// The command is not printed here, because it is only safe while the cluster is healthy.
-		return fmt.Sprintf(
-			"%s. Or scale or annotate the Deployment by hand: with %s=false on the namespace, status shows the command",
-			exempt, v1alpha1.MigrateLabel)
 	case rook.CephClusterKind:
 		return fmt.Sprintf("%s. If a migration has paused Rook, resume it: %s",
 			exempt, advice.ResumeRook(namespace, d.Name))

@@ -40,10 +40,7 @@ func TestMonIsNotStoppedAgainAfterThreeFailures(t *testing.T) {
 	f.Daemons[monA].Export.Migration = inventory.Migration{Failed: 3, RetryAt: now.Add(-24 * time.Hour)}
 	step, why := migration.Next(*f)
 	require.Equal(t, method.Wait, step.Action)
-	require.Contains(t, why.Detail, "replace it by hand")
-
-	step, _ = migration.Next(migration.ByHand(*f))
-	require.Equal(t, method.StopMon, step.Action, "status shows the command to an admin")
+	require.Contains(t, why.Detail, "`kubectl -n rook-ceph delete cephclusteraddresses my-cluster`")
 }
 
 func TestMgrOnTheHostNetworkIsNotMigrated(t *testing.T) {

@@ -43,6 +43,10 @@ func TestMethodWithoutALabel(t *testing.T) {
 		"a rollback": {
 			func(f *method.Input) { migrated(f); withoutOSDs(f); rollback(f) }, reason.MonMoving,
 		},
+		"a rollback where Kubernetes is too old": {
+			func(f *method.Input) { migrated(f); withoutOSDs(f); rollback(f); f.MoveSupport.IsTooOld = true },
+			reason.MonStopped,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, why := migration.Next(*inPlace(func(f *method.Input) { f.Cluster.Settings.MonMethod = "" }, c.change))
@@ -156,7 +160,21 @@ func TestRestartsAroundReplacements(t *testing.T) {
 				replaced(1), func(f *method.Input) { f.RookMemory.MonRestarts.Since.Time = now.Add(-2 * time.Hour) },
 			}, "ac",
 		},
-		"after the last mon": {[]change{replaced(3)}, "ab"},
+		"after the last mon":                 {[]change{replaced(3)}, "ab"},
+		"before the first mon of a rollback": {[]change{migrated, withoutOSDs, rollback, never}, "bc"},
+		"after the last mon of a rollback":   {[]change{replaced(0), withoutOSDs, rollback}, "ab"},
+		"in a rollback while the range is invalid": {
+			[]change{
+				migrated, withoutOSDs, rollback, never,
+				func(f *method.Input) { f.ProviderProblem.Code = reason.RangeInvalid },
+			}, "bc",
+		},
+		"in a rollback while a mon has lost its address": {
+			[]change{
+				migrated, withoutOSDs, rollback, never,
+				func(f *method.Input) { f.Daemons[monB].Export.GlobalIP = addr("242.0.0.99") },
+			}, " and waits",
+		},
 		"a node is cordoned": {
 			[]change{
 				never, func(f *method.Input) {

@@ -280,7 +280,7 @@ func TestStartOfAMove(t *testing.T) {
 			inPlace(migrated, rollback, withoutOSDs, func(f *method.Input) {
 				f.Cluster.Settings.MonMethod = "replace"
 			}),
-			wait, "a", reason.MoveImpossible,
+			method.StopMon, "a", reason.MonStopped,
 		},
 		"a finished rollback": {inPlace(rollback), wait, "", reason.RollbackDone},
 	})

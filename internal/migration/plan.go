@@ -118,22 +118,6 @@ func (p Plan) estimate(f method.Input, ofMons method.Interface) Method {
 	return m
 }
 
-// ByHand returns the input for an admin who does the next step: without the settings and the failed attempts that hold
-// the leader.
-func ByHand(f method.Input) method.Input {
-	f.IsByHand = true
-	f.Cluster = new(*f.Cluster)
-	f.Cluster.Settings.MigrationOff = false
-	f.Daemons = slices.Clone(f.Daemons)
-	for i := range f.Daemons {
-		f.Daemons[i].Denial = nil
-		if progress := &f.Daemons[i].Export.Migration; f.Daemons[i].Daemon.Type == rook.Mon && !progress.UnderWay() {
-			*progress = inventory.Migration{}
-		}
-	}
-	return f
-}
-
 // Count returns the number of daemons to migrate.
 func (p Plan) Count() map[rook.Type]int {
 	counts := map[rook.Type]int{}

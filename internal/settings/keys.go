@@ -110,11 +110,6 @@ var keys = []Key{
 		read:    set(func(s *Namespace, value string) { s.Rollback = value == "true" }),
 	},
 	{
-		Name: v1alpha1.CleanupLabel, Place: Label, Values: boolean,
-		Meaning: "With `true` on a namespace that is not enabled, the exports that no daemon uses are deleted.",
-		read:    set(func(s *Namespace, value string) { s.Cleanup = value == "true" }),
-	},
-	{
 		Name: v1alpha1.ReadsMetricsLabel, Place: Label, Values: boolean,
 		Meaning: "With `true` on any namespace, its pods reach the metrics through the NetworkPolicy.",
 		read:    onlyForManifests,

@@ -13,7 +13,7 @@ import (
 
 // Namespace is what the admin asks for in one namespace. The zero value has the defaults.
 type Namespace struct {
-	Enabled, Cleanup bool
+	Enabled bool
 	// Rollback is true if all daemons have to leave their global IPs.
 	Rollback bool
 	// Types get global IPs besides mons and OSDs.

@@ -29,14 +29,14 @@ func TestReadReturnsEachSetting(t *testing.T) {
 	got := settings.Read(namespace(
 		entries{
 			"enabled": "true", "cephfs": "true", "mgr": "false", "migrate": "false", "mon-migration": "in-place",
-			"rollback": "true", "cleanup": "true", "reads-metrics": "true",
+			"rollback": "true", "reads-metrics": "true",
 		},
 		entries{
 			"cidr": "10.200.1.0/24", "source-ranges": "10.0.0.0/8", "service-labels": `{"a":"b"}`,
 			"service-annotations": `{"c":"d"}`, "image-prefixes": "mirror.example/",
 		}))
 	require.Equal(t, settings.Namespace{
-		Enabled: true, Cleanup: true, Rollback: true, Types: []rook.Type{rook.MDS}, MigrationOff: true,
+		Enabled: true, Rollback: true, Types: []rook.Type{rook.MDS}, MigrationOff: true,
 		MonMethod: "in-place", CIDR: "10.200.1.0/24", SourceRanges: "10.0.0.0/8",
 		Services: settings.ServiceMetadata{Labels: entries{"a": "b"}, Annotations: entries{"c": "d"}},
 	}, got)

@@ -155,17 +155,9 @@ func (v *View) AwaitCaches(ctx context.Context, namespace string) error {
 	return v.scope.Await(ctx, namespace)
 }
 
-// Disabled returns whether the namespace exists and is disabled, and whether its unused exports are to be removed. It
-// reads the API server, because the cache can be outdated.
-func (v *View) Disabled(ctx context.Context, namespace string) (disabled, cleanup bool, err error) {
-	found, err := kube.Get(ctx, v.from.Live, "", namespace, "Namespace", &corev1.Namespace{})
-	if err != nil {
-		return false, false, err
-	}
-	if found == nil || found.DeletionTimestamp != nil || settings.Read(found).Enabled {
-		return false, false, nil
-	}
-	return true, settings.Read(found).Cleanup, nil
+// LatestNamespace returns the Namespace from the API server, or nil if it doesn't exist.
+func (v *View) LatestNamespace(ctx context.Context, name string) (*corev1.Namespace, error) {
+	return kube.Get(ctx, v.from.Live, "", name, "Namespace", &corev1.Namespace{})
 }
 
 // EnabledByCache returns whether the namespace is enabled according to the cache. It is for the reconciler, which runs

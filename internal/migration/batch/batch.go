@@ -30,7 +30,7 @@ const minMarked = 2
 func (Method) IsFor(kind rook.Type) bool { return kind == rook.OSD }
 
 // IsSelected implements method.Interface.
-func (Method) IsSelected(f method.Input) bool { return !f.IsByHand && excludedBy(f) == "" }
+func (Method) IsSelected(f method.Input) bool { return excludedBy(f) == "" }
 
 // excludedBy returns the setting because of which OSDs restart one at a time, or "".
 func excludedBy(f method.Input) string {

@@ -42,7 +42,7 @@ func (m Method) Outlook(f method.Input, daemons int) method.Outlook {
 	}
 	updates := (len(forRook) + method.MaxRoutes - 1) / method.MaxRoutes
 	outlook := method.Outlook{
-		Name: "by-rook", How: "restarts once", WorksByHand: true,
+		Name: "by-rook", How: "restarts once",
 		Steps: daemons - len(forRook) + updates, Duration: time.Duration(updates) * timeToOSDs,
 	}
 	limit := f.OSDUpdates.Limit()

@@ -42,8 +42,6 @@ type Input struct {
 	Probes Probes
 	// Routes has the checks of the other daemons. It is nil in a command, which assumes that all addresses work.
 	Routes map[reach.Route]reach.Result
-	// IsByHand is true if an admin does the next step with one command.
-	IsByHand bool
 	// Methods are all methods. For each type of daemons, the last one is always selected.
 	Methods  []Interface
 	Settings Settings

@@ -97,8 +97,6 @@ type Outlook struct {
 	How, HowUnderWay string
 	// Replaces is true if a new daemon with another address takes the place of the old one.
 	Replaces bool
-	// WorksByHand is true if one command of an admin can do a step.
-	WorksByHand bool
 	// Effects says what clients notice, in sentences.
 	Effects string
 	// Duration is the time that the daemons take, without the waits that all methods share.

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
@@ -15,6 +17,13 @@ var RetryDelays = []time.Duration{30 * time.Minute, 2 * time.Hour, 12 * time.Hou
 func (f Input) Failed(attempt inventory.Migration) inventory.Migration {
 	delay := RetryDelays[min(attempt.Failed, len(RetryDelays)-1)]
 	return inventory.Migration{Failed: attempt.Failed + 1, RetryAt: f.Now.UTC().Add(delay).Truncate(time.Second)}
+}
+
+// GaveUp returns why no further attempt follows after MaxFailed, with the command that starts the attempts again.
+func (f Input) GaveUp(code reason.Code, mon rook.Daemon) reason.Reason {
+	return *reason.Errorf(code,
+		"%s is not tried again after %d attempts; the events of the CephCluster have their causes. When these are "+
+			"solved: %s", mon, MaxFailed, advice.DeleteAddresses(f.Namespace, f.Cluster.Name))
 }
 
 // RetryAt returns when the next daemon of the type can be migrated. It ignores the records of removed daemons.

@@ -23,13 +23,10 @@ type Method struct{}
 // IsFor implements method.Interface.
 func (Method) IsFor(kind rook.Type) bool { return kind == rook.Mon }
 
-// IsSelected implements method.Interface. No other method leads back to a ClusterIP. A move is the default, because
-// Ceph can give one ID to two clients when a mon is added or removed.
+// IsSelected implements method.Interface. A move is the default, because Ceph can give one ID to two clients when a mon
+// is added or removed.
 func (Method) IsSelected(f method.Input) bool {
-	switch chosen := f.Cluster.Settings.MonMethod; {
-	case !f.Cluster.WantsGlobalIPs():
-		return true
-	case chosen != "":
+	if chosen := f.Cluster.Settings.MonMethod; chosen != "" {
 		return chosen == v1alpha1.MonMigrationInPlace
 	}
 	return unmetRequirement(f) == ""

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
@@ -47,7 +46,7 @@ func noMove(f method.Input, _ inventory.Daemon) reason.Reason {
 		return why
 	}
 	return method.When(f.Cluster.Settings.MonMethod == v1alpha1.MonMigrationReplace, reason.MoveImpossible,
-		"a rollback only moves mons: remove the label %s from the namespace", v1alpha1.MonMigrationLabel)
+		"the label %s of the namespace forbids it", v1alpha1.MonMigrationLabel)
 }
 
 // nodeAway is method.NodeAway if all mons get other addresses. A mon that no longer answers is of no use to a node.
@@ -131,10 +130,7 @@ func movedInVain(f method.Input, _ inventory.Daemon) reason.Reason {
 		switch {
 		case !f.Remains(mon) && !mon.HasLostMove():
 		case failure.Failed >= method.MaxFailed:
-			return reason.Reason{Code: reason.MonNotMoved, Detail: fmt.Sprintf(
-				"%s is not tried again after %d attempts; the events of the CephCluster have their causes. When "+
-					"these are solved: %s",
-				mon.Daemon, method.MaxFailed, advice.DeleteAddresses(f.Namespace, f.Cluster.Name))}
+			return f.GaveUp(reason.MonNotMoved, mon.Daemon)
 		case f.IsDelayed(failure.RetryAt):
 			return reason.Reason{Code: reason.MonNotMoved, Detail: fmt.Sprintf(
 				"%s is tried again at %s; the events of the CephCluster have the cause",

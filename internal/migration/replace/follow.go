@@ -109,7 +109,7 @@ func resume(f method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
 	}
 }
 
-// finish ends the replacement when the new mon is in quorum at its global IP.
+// finish ends the replacement when the new mon is in quorum at its target.
 func finish(f method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
 	attempt := mon.Export.Migration
 	if mon.Listed.IsValid() {
@@ -132,12 +132,17 @@ func finish(f method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
 		reason.Reason{Code: code, Detail: successor(f, mon)}
 }
 
-// createdWrong returns the new mon if it was not created with its global IP, unless that is recorded already.
+// createdWrong returns the new mon if it was not created at its target, unless that is recorded already.
 func createdWrong(f method.Input, after inventory.Daemon) (inventory.Daemon, bool) {
 	return inventory.Find(f.Mons(), func(d inventory.Daemon) bool {
-		return isLater(d.Daemon.ID, after.Export.Migration.Newest) && d.LacksGlobalIP() &&
+		return isLater(d.Daemon.ID, after.Export.Migration.Newest) && isDue(f, d) &&
 			d.Export.Migration.RetryAt.IsZero()
 	})
+}
+
+// isDue returns whether this method would replace a mon, whichever method the namespace has selected by now.
+func isDue(f method.Input, mon inventory.Daemon) bool {
+	return f.Cluster.IsOffTarget(mon) && Method{}.Takes(f, mon)
 }
 
 // successor describes the mon that Rook created last, for messages.

@@ -1,11 +1,11 @@
 package replace
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
-	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
@@ -14,8 +14,7 @@ import (
 var (
 	// beforeStop has to pass before a mon is stopped. What needs an admin comes first.
 	beforeStop = slices.Concat(
-		method.Lasting(method.Off, noFailover, method.Restricted, method.ProviderProblem, method.OutsideNetwork,
-			failedBefore, replacesEarly),
+		method.Lasting(method.Off, noFailover, noNewGlobalIP, method.OutsideNetwork, failedBefore, replacesEarly),
 		method.OfDaemon(method.Blocked), method.Passing(method.Skipped), afterMon,
 		method.AfterReconcile(method.NodeAway))
 	// beforeEviction has to pass before a mon restarts. beforeStop includes it.
@@ -32,7 +31,7 @@ func noFailover(f method.Input, _ inventory.Daemon) reason.Reason {
 	case f.Cluster.MonCount < method.MinMons:
 		why = fmt.Sprintf("spec.mon.count is %d: set it to %d", f.Cluster.MonCount, method.MinMons)
 	case f.Failover.External || f.List.External:
-		why = "some mons run outside of Kubernetes: replace the others by hand"
+		why = "some mons run outside of Kubernetes: remove them from the CephCluster until all are replaced"
 	case f.Floating:
 		why = "there is a floating mon: remove it from the CephCluster until all are replaced"
 	case f.Failover.Off:
@@ -46,28 +45,32 @@ func noFailover(f method.Input, _ inventory.Daemon) reason.Reason {
 	return method.When(why != "", reason.NoFailover, "%s", why)
 }
 
+// noNewGlobalIP returns why the next mon that Rook creates would not get the global IP that it needs.
+func noNewGlobalIP(f method.Input, mon inventory.Daemon) reason.Reason {
+	if f.LeavesGlobalIP(mon) {
+		return reason.Reason{}
+	}
+	return cmp.Or(method.Restricted(f, mon), method.ProviderProblem(f, mon))
+}
+
 // failedBefore blocks all mons after Rook has not replaced one: for a while, and after MaxFailed attempts until an
-// admin replaces it.
+// admin acts.
 func failedBefore(f method.Input, _ inventory.Daemon) reason.Reason {
 	if mon, gaveUp := inventory.Find(f.Mons(), func(d inventory.Daemon) bool {
-		return d.LacksGlobalIP() && d.Export.Migration.Failed >= method.MaxFailed
+		return isDue(f, d) && d.Export.Migration.Failed >= method.MaxFailed
 	}); gaveUp {
-		return reason.Reason{
-			Code: reason.MonNotReplaced,
-			Detail: fmt.Sprintf("%s is not tried again after %d attempts. Remove the cause, and "+
-				"replace it by hand: with %s=false on the namespace, status shows the command", mon.Daemon,
-				method.MaxFailed,
-				v1alpha1.MigrateLabel),
-		}
+		return f.GaveUp(reason.MonNotReplaced, mon.Daemon)
 	}
 	at := f.RetryAt(rook.Mon)
 	return method.When(f.Now.Before(at), reason.MonNotReplaced, "it is tried again at %s", method.Clock(at))
 }
 
-// otherMonsWrong reports a migrated mon that is not healthy.
+// otherMonsWrong reports a mon at a global IP that is not healthy, because it may not join the quorum again after a
+// restart. A rollback accepts one that a fallback Service serves, because it is the way out of that state.
 func otherMonsWrong(f method.Input, _ inventory.Daemon) reason.Reason {
 	for _, mon := range f.Mons() {
-		if state := f.StateOf(mon); !mon.LacksGlobalIP() && state.Code != reason.OK {
+		isServedUntilItLeaves := f.LeavesGlobalIP(mon) && mon.HasFallbackFor(mon.Address)
+		if state := f.StateOf(mon); !mon.LacksGlobalIP() && state.Code != reason.OK && !isServedUntilItLeaves {
 			return reason.Reason{Code: state.Code, Detail: mon.Daemon.String() + ": " + state.Detail}
 		}
 	}
@@ -79,7 +82,7 @@ func otherMonsWrong(f method.Input, _ inventory.Daemon) reason.Reason {
 func replacesEarly(f method.Input, _ inventory.Daemon) reason.Reason {
 	least := 3 * f.Settings.Settle
 	isTooShort := !f.Failover.Off && f.Failover.Timeout > 0 && f.Failover.Timeout < least
-	return method.When(isTooShort && !f.IsByHand, reason.NoFailover,
+	return method.When(isTooShort, reason.NoFailover,
 		"after %s, it would also replace a mon that only restarts: set "+
 			"spec.healthCheck.daemonHealth.mon.timeout to at least %s", f.Failover.Timeout, least)
 }

@@ -1,4 +1,4 @@
-// Package replace is the method that stops a mon, so that Rook's failover replaces it by a new one with a global IP.
+// Package replace is the method that stops a mon, so that Rook's failover replaces it by a new one at its target.
 package replace
 
 import (
@@ -26,8 +26,10 @@ func (Method) IsFor(kind rook.Type) bool { return kind == rook.Mon }
 // IsSelected implements method.Interface.
 func (Method) IsSelected(method.Input) bool { return true }
 
-// Takes implements method.Interface. A mon that has drifted is only reported.
-func (Method) Takes(_ method.Input, mon inventory.Daemon) bool { return mon.LacksGlobalIP() }
+// Takes implements method.Interface. A mon that has drifted from one global IP to another is only reported.
+func (Method) Takes(f method.Input, mon inventory.Daemon) bool {
+	return mon.LacksGlobalIP() || f.LeavesGlobalIP(mon)
+}
 
 // Rank implements method.Interface.
 func (Method) Rank(f method.Input, mon inventory.Daemon) method.Rank {
@@ -39,8 +41,8 @@ func (Method) Rank(f method.Input, mon inventory.Daemon) method.Rank {
 
 // Needs implements method.Interface. Each step that reads pods or nodes also needs a healthy cluster.
 func (m Method) Needs(f method.Input) method.Needs {
-	isDue := f.MethodFor(rook.Mon) == m && slices.ContainsFunc(f.Mons(), f.Remains)
-	if !isDue && !f.RookMemory.MonRestarts.NeedsFinal {
+	hasWork := f.MethodFor(rook.Mon) == m && slices.ContainsFunc(f.Mons(), f.Remains)
+	if !hasWork && !f.RookMemory.MonRestarts.NeedsFinal {
 		return method.Needs{}
 	}
 	if _, isBlocked := method.First(f, inventory.Daemon{}, beforeEviction); isBlocked {
@@ -97,16 +99,14 @@ func (Method) Outlook(f method.Input, daemons int) method.Outlook {
 	const replacing = 22 * time.Second
 	return method.Outlook{
 		Name: v1alpha1.MonMigrationReplace, How: "replaced by Rook", HowUnderWay: "being replaced",
-		Replaces: true, WorksByHand: true, Steps: daemons + restartsLeft(f, daemons), AtOnce: 1,
+		Replaces: true, Steps: daemons + restartsLeft(f, daemons), AtOnce: 1,
 		Duration: time.Duration(daemons) * (f.Failover.Timeout + f.Failover.Interval + replacing),
-		Obstacle: cmp.Or(
-			method.When(!f.Cluster.WantsGlobalIPs(), reason.NoFailover, "a rollback only moves mons in place"),
-			noFailover(f, inventory.Daemon{}), replacesEarly(f, inventory.Daemon{})),
+		Obstacle: cmp.Or(noFailover(f, inventory.Daemon{}), replacesEarly(f, inventory.Daemon{})),
 		Effects: fmt.Sprintf(
 			"Rook replaces a mon %s after it was stopped (spec.healthCheck.daemonHealth.mon.timeout, or "+
 				"ROOK_MON_OUT_TIMEOUT of its operator). If the mon is not replaced %s later, it is started again. The "+
 				"other mons keep the quorum, so clients continue. Ceph reports MON_DOWN, so silence alerts for it. "+
-				"Clients outside of the cluster that are configured with ClusterIPs of mons need the global IPs "+
+				"Clients that you have configured with the addresses of the mons yourself need the new addresses "+
 				"afterwards. Before the first replacement and after the last, all mons but one restart. That keeps "+
 				"Ceph from giving one ID to two clients, which loses writes.", f.Failover.Timeout, f.Settings.Slack),
 	}

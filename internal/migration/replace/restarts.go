@@ -36,10 +36,7 @@ const (
 
 // restartsBefore returns the next step of the restarts that precede the replacement of a mon, or an empty Reason.
 func restartsBefore(f method.Input, next inventory.Daemon) (method.Step, reason.Reason) {
-	switch {
-	case f.IsByHand:
-		return method.Step{}, reason.Reason{}
-	case !hasRecentRound(f):
+	if !hasRecentRound(f) {
 		// A round that cannot end would restart the other mons each hour.
 		for _, pod := range monPods(f) {
 			if why := cannotReturn(f, pod); why.Code != "" && pod.Deployment != next.Daemon.Name() {
