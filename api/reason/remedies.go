@@ -179,8 +179,8 @@ var remedies = map[Code]remedy{
 	},
 	NewAddressUnreachable: {Unhealthy, "Check that no firewall or NetworkPolicy blocks the address. " + runCheck},
 	AddressUnchecked: {
-		Unhealthy, "Allow these connections. To go on without the check, one OSD at a time, set the label " +
-			"rook-clusterset.io/osd-migration=unchecked on namespace NAMESPACE.",
+		Unhealthy, "Allow these connections. To go on without the check, one OSD at a time, give the manager " +
+			"the flag --connect-to-daemons=false.",
 	},
 	NodeAway: {
 		InProgress, "Bring the node back. If it has no volumes of this cluster, or reboots before it returns, add " +

@@ -95,11 +95,8 @@ const (
 	MonMigrationReplace = "replace"
 )
 
-// The values of OSDMigrationLabel.
-const (
-	OSDMigrationOneAtATime = "one-at-a-time"
-	OSDMigrationUnchecked  = "unchecked"
-)
+// OSDMigrationOneAtATime is the value of OSDMigrationLabel.
+const OSDMigrationOneAtATime = "one-at-a-time"
 
 const managedValue = "true"
 

@@ -21,7 +21,6 @@ type ManagerSettings struct {
 	Hold                metav1.Duration `json:"hold"`
 	MaxHeld             int             `json:"maxHeld"`
 	OrphanGrace         metav1.Duration `json:"orphanGrace"`
-	Migrate             bool            `json:"migrate"`
 	MigrateSettle       metav1.Duration `json:"migrateSettle"`
 	MigrateSlack        metav1.Duration `json:"migrateSlack"`
 	MigrateSpread       metav1.Duration `json:"migrateSpread"`

@@ -94,14 +94,14 @@ func rookRestartsOSDs(t *testing.T) {
 	restarts := c.observeMoves()
 	allowGlobalIPs, allowPodIPs := c.block(c.osdGlobalIP), c.block(c.osdPodIP)
 	c.Ceph.NeedHostsOf("1", "2")
-	c.step("with a NetworkPolicy, the commands name the ports and the label", func(t *testing.T) {
+	c.step("with a NetworkPolicy, the commands name the ports and the flag", func(t *testing.T) {
 		c.label("migrate", nil)
 		c.waitForMigration(reason.AddressUnchecked)
 		for _, command := range []string{"plan", "status"} {
 			said, err := c.World.RunAsPod(t.Context(), command, "-n", c.Namespace)
 			require.NoError(t, err)
 			require.Regexp(t, `6800\s+and\s+6801\s+of`, said.Out+said.Err)
-			require.Contains(t, said.Out+said.Err, "osd-migration=unchecked")
+			require.Contains(t, said.Out+said.Err, "--connect-to-daemons=false")
 		}
 	})
 	c.step("behind a firewall, no OSD restarts", func(*testing.T) {

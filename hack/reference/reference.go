@@ -59,7 +59,7 @@ func writeSubcommands(page *strings.Builder, parent *cobra.Command, kubectl *pfl
 		}
 		page.WriteString("\n| flag | default | meaning |\n|---|---|---|\n")
 		command.Flags().VisitAll(func(f *pflag.Flag) {
-			if kubectl.Lookup(f.Name) == nil {
+			if kubectl.Lookup(f.Name) == nil && !f.Hidden {
 				writeFlag(page, f)
 			}
 		})

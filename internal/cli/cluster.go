@@ -258,7 +258,7 @@ func (c connection) settingsNote() string {
 	if c.settingsErr == nil || c.missing {
 		return ""
 	}
-	return fmt.Sprintf("the default settings of the manager are assumed, such as --migrate=true: %v", c.settingsErr)
+	return fmt.Sprintf("the default settings of the manager are assumed: %v", c.settingsErr)
 }
 
 // requireNamespace returns an error if the namespace does not exist. It ignores other errors, such as a missing

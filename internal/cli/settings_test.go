@@ -33,9 +33,9 @@ func installedIn(namespace string, api client.WithWatch) client.Client {
 	})
 }
 
-func TestStatusAndPlanUseThePublishedSettings(t *testing.T) {
+func TestCommandsUseThePublishedSettings(t *testing.T) {
 	const (
-		disabled = "--migrate of the manager is false"
+		disabled = "--connect-to-daemons of the manager is false"
 		assumed  = "the default settings of the manager are assumed"
 	)
 	for name, tc := range map[string]struct {
@@ -43,10 +43,10 @@ func TestStatusAndPlanUseThePublishedSettings(t *testing.T) {
 		namespace, published  string
 		isDisabled, isAssumed bool
 	}{
-		"the migration is enabled":      {namespace: v1alpha1.Name, published: `{"migrate": true}`},
-		"the migration is disabled":     {namespace: v1alpha1.Name, published: `{"migrate": false}`, isDisabled: true},
-		"another namespace is used":     {namespace: "tools", published: `{"migrate": false}`, isDisabled: true},
-		"no settings are published yet": {namespace: v1alpha1.Name, isAssumed: true},
+		"the manager connects to daemons": {namespace: v1alpha1.Name, published: `{}`},
+		"it doesn't":                      {namespace: v1alpha1.Name, published: `{"connectToDaemons": false}`, isDisabled: true},
+		"another namespace is used":       {namespace: "tools", published: `{"connectToDaemons": false}`, isDisabled: true},
+		"no settings are published yet":   {namespace: v1alpha1.Name, isAssumed: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			settings := &corev1.ConfigMap{}
@@ -70,15 +70,15 @@ func TestStatusAndPlanUseThePublishedSettings(t *testing.T) {
 			form, err := gatherStatus(t.Context(), c, "rook-ceph", nil)
 			require.NoError(t, err)
 			warnings := strings.Join(form.Warnings, "\n")
-			require.Equal(t, tc.isDisabled, strings.Contains(warnings, disabled), warnings)
 			require.Equal(t, tc.isAssumed, strings.Contains(warnings, assumed), warnings)
 
 			c.namespace = "rook-ceph"
 			plans, err := c.readPlans(t.Context())
 			require.NoError(t, err)
 			var plan bytes.Buffer
-			require.NoError(t, printPlans(&plan, as("json"), plans))
-			require.Equal(t, tc.isDisabled, strings.Contains(plan.String(), disabled), plan.String())
+			require.NoError(t, printPlans(&plan, as(""), plans))
+			words := strings.Join(strings.Fields(plan.String()), " ")
+			require.Equal(t, tc.isDisabled, strings.Contains(words, disabled), words)
 		})
 	}
 }

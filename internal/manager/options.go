@@ -56,7 +56,6 @@ func (o *Options) AddFlags(f *pflag.FlagSet) {
 	f.IntVar(&s.MaxHeld, "max-held", s.MaxHeld, "how many writes may wait at once; a quarter of them in one namespace")
 	f.DurationVar(&s.OrphanGrace.Duration, "orphan-grace", s.OrphanGrace.Duration,
 		"how long the export of a missing daemon is kept; its deletion releases the global IP for good")
-	f.BoolVar(&s.Migrate, "migrate", s.Migrate, "migrate existing clusters to global IPs, step by step")
 	f.DurationVar(&s.MigrateSettle.Duration, "migrate-settle", s.MigrateSettle.Duration,
 		"how long after the last restart of a daemon Rook must have updated the status, before the next mon or OSD "+
 			"is migrated")
@@ -83,6 +82,10 @@ func (o *Options) AddFlags(f *pflag.FlagSet) {
 	f.StringVar(&o.probeAddress, "health-probe-bind-address", ":8081", "address of /healthz and /readyz")
 	f.StringVar(&o.logFormat, "log-format", "json", "format of the log: json or text")
 	f.StringVar(&o.logLevel, "log-level", "info", "minimum log level: debug, info, warn or error")
+	// Only tests and measurements need other values for these.
+	for _, name := range []string{"hold", "max-held", "migrate-settle", "migrate-slack", "migrate-spread"} {
+		f.Lookup(name).Hidden = true
+	}
 }
 
 // maxHold is shorter than the webhook timeout of 30 s, so that the API server receives the refusal.

@@ -85,7 +85,6 @@ func DefaultSettings() v1alpha1.ManagerSettings {
 		Hold:                metav1.Duration{Duration: 20 * time.Second},
 		MaxHeld:             100,
 		OrphanGrace:         metav1.Duration{Duration: time.Hour},
-		Migrate:             true,
 		MigrateSettle:       metav1.Duration{Duration: method.DefaultSettings.Settle},
 		MigrateSlack:        metav1.Duration{Duration: method.DefaultSettings.Slack},
 		MigrateSpread:       metav1.Duration{Duration: method.DefaultSettings.Spread},
@@ -99,7 +98,7 @@ func DefaultSettings() v1alpha1.ManagerSettings {
 // MigrationSettings returns the settings that concern the migration.
 func MigrationSettings(s v1alpha1.ManagerSettings) method.Settings {
 	return method.Settings{
-		Disabled: !s.Migrate, Settle: s.MigrateSettle.Duration, Slack: s.MigrateSlack.Duration,
+		Settle: s.MigrateSettle.Duration, Slack: s.MigrateSlack.Duration,
 		Spread: s.MigrateSpread.Duration, NoProbes: !s.ConnectToDaemons,
 	}
 }

@@ -33,9 +33,9 @@ func settingsConfigMap(data map[string]string) *corev1.ConfigMap {
 
 func TestLeaderKeepsItsSettingsPublished(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		// The defaults of Migrate and MaxHeld are not their zero values.
+		// The defaults of ConnectToDaemons and MaxHeld are not their zero values.
 		settings := DefaultSettings()
-		settings.Migrate = false
+		settings.ConnectToDaemons = false
 		settings.MaxHeld = 0
 		settings.GlobalCIDRs = []string{"242.0.0.0/16"}
 		stored := settingsConfigMap(map[string]string{v1alpha1.SettingsKey: `{"clusterID": "of-the-last-leader"}`})

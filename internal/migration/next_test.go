@@ -157,7 +157,6 @@ func TestMigrationWaits(t *testing.T) {
 		"ServiceExport is not installed": {
 			mon(func(f *method.Input) { f.Cluster.Provider.LacksExportKind = true }), reason.NoServiceExportKind, "",
 		},
-		"disabled by the flag": {mon(func(f *method.Input) { f.Settings.Disabled = true }), reason.MigrationOff, ""},
 		"disabled on the namespace": {
 			mon(func(f *method.Input) { f.Cluster.Settings.MigrationOff = true }), reason.MigrationOff, "",
 		},
@@ -455,7 +454,7 @@ func TestNextStep(t *testing.T) {
 		},
 		"a stopped mon is replaced while the migration is disabled": {func() *method.Input {
 			f := stopped(healthyCluster(), func(*inventory.Daemon) {})
-			f.Settings.Disabled = true
+			f.Cluster.Settings.MigrationOff = true
 			return f
 		}(), method.Wait, "rook-ceph-mon-a", reason.MonStopped, ""},
 		"Rook has its timeout and ten minutes to replace the mon": {
@@ -699,7 +698,7 @@ func TestNextStep(t *testing.T) {
 		}), method.WriteDaemon, "rook-ceph-mds-myfs-a", reason.PodIPRestored, ""},
 		"it does so while the migration is disabled": {func() *method.Input {
 			f := withDisabledMDS(global)
-			f.Settings.Disabled = true
+			f.Cluster.Settings.MigrationOff = true
 			f.Daemons[osd0].Address = netip.Addr{}
 			return f
 		}(), method.WriteDaemon, "rook-ceph-mds-myfs-a", reason.PodIPRestored, ""},

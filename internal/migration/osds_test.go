@@ -111,7 +111,8 @@ func TestNextStepForOSDs(t *testing.T) {
 			})}, action: method.WriteDaemon, osds: "0",
 		},
 		"the admin waives the check": {
-			changes: changes{first, labelled("unchecked")}, unknown: "012345", action: method.WriteDaemon, osds: "1",
+			changes: changes{first, func(f *method.Input) { f.Settings.NoProbes = true }},
+			unknown: "012345", action: method.WriteDaemon, osds: "1",
 		},
 		"the first is confirmed": {changes: changes{ofOSDs("0", back)}, action: roll.Confirm, osds: "0"},
 		"the first is silent": {

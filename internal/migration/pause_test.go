@@ -101,9 +101,6 @@ func TestPauseOfRooksReconciles(t *testing.T) {
 		},
 		"ends if the namespace is disabled":  {paused, func(f *method.Input) { f.Enabled = false }, false},
 		"ends if the CephCluster is deleted": {paused, func(f *method.Input) { f.Cluster.Deleting = true }, false},
-		"ends if the flag disables migrations": {
-			paused, func(f *method.Input) { f.Settings.Disabled = true }, false,
-		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := healthyCluster()

@@ -99,10 +99,9 @@ var keys = []Key{
 	},
 	{
 		Name: v1alpha1.OSDMigrationLabel, Place: Label,
-		Values: oneOf(v1alpha1.OSDMigrationOneAtATime, v1alpha1.OSDMigrationUnchecked),
-		Meaning: "With either value, OSDs restart one at a time, instead of a failure domain at a time. With " +
-			"`unchecked`, they also take their global IPs without a test that these work.",
-		read: set(func(s *Namespace, value string) { s.OSDMethod = value }),
+		Values:  oneOf(v1alpha1.OSDMigrationOneAtATime),
+		Meaning: "OSDs restart one at a time, instead of a failure domain at a time.",
+		read:    set(func(s *Namespace, value string) { s.OSDMethod = value }),
 	},
 	{
 		Name: v1alpha1.RollbackLabel, Place: Label, Values: boolean,

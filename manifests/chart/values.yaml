@@ -98,7 +98,7 @@ keepAddresses:
 uninstallCheck:
   enabled: true
 
-# Flags of `rook-clusterset manager` without the leading dashes, for example {hold: 25s, global-cidr: [242.0.0.0/16]}.
+# Flags of `rook-clusterset manager` without the leading dashes, for example {log-level: debug, global-cidr: [242.0.0.0/16]}.
 flags: {}
 # Environment variables of the manager, for example [{name: HTTPS_PROXY, value: "http://proxy.example:3128"}].
 extraEnv: []

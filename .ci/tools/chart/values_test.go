@@ -16,10 +16,10 @@ const deployment = "Deployment/rook-clusterset"
 
 func TestFlagsAreGivenToTheManager(t *testing.T) {
 	found := rendered(t,
-		`{flags: {hold: 25s, global-cidr: [242.0.0.0/16, 242.1.0.0/16], migrate: false, max-held: 1000000}}`)
+		`{flags: {global-cidr: [242.0.0.0/16, 242.1.0.0/16], connect-to-daemons: false, max-held: 1000000}}`)
 	require.Equal(
 		t, []any{
-			"manager", "--global-cidr=242.0.0.0/16,242.1.0.0/16", "--hold=25s", "--max-held=1000000", "--migrate=false",
+			"manager", "--connect-to-daemons=false", "--global-cidr=242.0.0.0/16,242.1.0.0/16", "--max-held=1000000",
 		}, found.manager(t, "args"))
 }
 

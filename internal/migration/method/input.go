@@ -12,8 +12,6 @@ import (
 
 // Settings are those of the manager.
 type Settings struct {
-	// Disabled is true if no cluster is migrated.
-	Disabled bool
 	// Settle is how long after the last change of a daemon Rook must have updated the status, before the next step.
 	Settle time.Duration
 	// Slack is how much longer than Rook's own timeout the replacement of a mon may take.

@@ -83,7 +83,6 @@ func About(
 // Off returns why the settings let no step begin. A step that is under way continues.
 func Off(f Input, d inventory.Daemon) reason.Reason {
 	return cmp.Or(
-		When(f.Settings.Disabled, reason.MigrationOff, "--migrate of the manager is false"),
 		f.Cluster.NetworkProblem(),
 		Mistake(f, d),
 		When(f.Cluster.Settings.MigrationOff, reason.MigrationOff, "%s on the namespace is false",

@@ -2,7 +2,6 @@ package method
 
 import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
-	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/reach"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
@@ -13,8 +12,7 @@ const MaxRoutes = 256
 
 // ChecksAddress returns whether the leader connects to an OSD, MDS or mgr before and after its restart.
 func (f Input) ChecksAddress(d inventory.Daemon) bool {
-	isWaived := d.Daemon.Type == rook.OSD && f.Cluster.Settings.OSDMethod == v1alpha1.OSDMigrationUnchecked
-	return !f.Settings.NoProbes && !isWaived && !f.LeavesGlobalIP(d)
+	return !f.Settings.NoProbes && !f.LeavesGlobalIP(d)
 }
 
 // RoutesTo returns the routes that have to be checked for the daemons that run.
