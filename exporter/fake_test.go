@@ -46,7 +46,7 @@ type clusterFacts struct {
 func aCluster() clusterFacts {
 	return clusterFacts{
 		cluster: inventory.Cluster{
-			Namespace: testNamespace, Name: testCluster, UID: testUID, CephVersion: "18.2.7-0", RookVersion: "v1.17.9",
+			Namespace: testNamespace, Name: testCluster, UID: testUID, CephVersion: "18.2.7-0", RookVersion: "v1.18.9",
 			Phase: "Ready",
 		},
 		services:    map[string]*corev1.Service{},
@@ -108,7 +108,7 @@ func deployment(name, publicAddr string) *appsv1.Deployment {
 	d := rookDaemon(name)
 	labels := map[string]string{
 		rook.AppLabel: "rook-ceph-" + string(d.Type), rook.DaemonTypeLabel: string(d.Type), rook.DaemonIDLabel: d.ID,
-		v1alpha1.ManagedByLabel: "rook-ceph-operator", rook.RookVersionLabel: "v1.17.9",
+		v1alpha1.ManagedByLabel: "rook-ceph-operator", rook.RookVersionLabel: "v1.18.9",
 	}
 	if d.Type == rook.OSD {
 		labels[rook.OSDIDLabel] = d.ID

@@ -15,14 +15,14 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// daemon returns a Deployment as Rook v1.17 writes it, without unrelated fields of its containers.
+// daemon returns a Deployment as Rook v1.18 writes it, without unrelated fields of its containers.
 func daemon(kind rook.Type, id string) *appsv1.Deployment {
 	name := "rook-ceph-" + string(kind) + "-" + id
 	labels := map[string]string{
 		"app": "rook-ceph-" + string(kind), "ceph_daemon_type": string(kind), "ceph_daemon_id": id,
 		"rook_cluster":                 rookNamespace,
 		"app.kubernetes.io/managed-by": "rook-ceph-operator", "app.kubernetes.io/part-of": rookNamespace,
-		"rook-version": "v1.17.9", "ceph-version": "18.2.7-0",
+		"rook-version": "v1.18.9", "ceph-version": "18.2.7-0",
 	}
 	return &appsv1.Deployment{
 		TypeMeta: metav1.TypeMeta{APIVersion: "apps/v1", Kind: "Deployment"},

@@ -100,7 +100,7 @@ func newFakeCluster() *fakeCluster {
 		enabled: map[string]bool{rookNamespace: true, operatorNamespace: true},
 		cluster: &inventory.Cluster{
 			Namespace: rookNamespace, Name: rookNamespace, UID: "cluster-uid", CephVersion: "18.2.7-0", Phase: "Ready",
-			RookVersion: "v1.17.9",
+			RookVersion: "v1.18.9",
 		},
 		deployments: map[string]*appsv1.Deployment{},
 		exports:     map[string]inventory.Export{},

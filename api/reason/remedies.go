@@ -120,7 +120,7 @@ var remedies = map[Code]remedy{
 		Unhealthy, "Remove the setting in the parentheses (docs/requirements.md#cephcluster).",
 	},
 	ExternalCluster:     {class: Healthy},
-	VersionTooOld:       {Unhealthy, "Upgrade to Rook 1.11 and Ceph 17.2.6 or later."},
+	VersionTooOld:       {Unhealthy, "Upgrade to Rook 1.18.9 and Ceph 17.2.6 or later."},
 	NoServiceExportKind: {Unhealthy, "Install an MCS implementation, such as Submariner."},
 	SettingInvalid:      {Unhealthy, "Correct this label or annotation. No step of a migration begins until then."},
 	RangeInvalid:        {Unhealthy, correctRange},
@@ -158,7 +158,7 @@ var remedies = map[Code]remedy{
 	MigrationOff: {
 		InProgress, advice.Plan(anyNamespace).After("When you want to continue, see how"),
 	},
-	NoFailover:       {Unhealthy, "Change the setting or upgrade Rook, as the message says."},
+	NoFailover:       {Unhealthy, "Change the setting that the message names."},
 	ReconcileSkipped: {InProgress, "Remove the label after the maintenance."},
 	ClusterNotReady:  {InProgress, seeCluster},
 	StatusOld:        {InProgress, "Start Rook's operator, or a mgr."},

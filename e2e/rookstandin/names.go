@@ -1,6 +1,6 @@
 // Package rookstandin simulates Rook's operator and its Ceph cluster in tests and in the demo.
 //
-// The Operator writes the same objects as Rook 1.11 to 1.20, in the same order, with the same waits and failures. It
+// The Operator writes the same objects as Rook 1.17 to 1.20, in the same order, with the same waits and failures. It
 // keeps the addresses of the mons in memory like Rook. By default, package ceph simulates the daemons: a mon gets its
 // address from the monmap, and only answers at that address. If the operator has another address in memory, it does not
 // reach the mon, like the real operator. Package shapes has the objects, and package recorder records all writes that

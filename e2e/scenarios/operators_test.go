@@ -28,9 +28,8 @@ func TestOlderReleasesOfRook(t *testing.T) {
 		// copies are the objects in which the release repeats the addresses of mons.
 		copies []string
 	}{
-		"v1.11.11": {release: rookstandin.Release{Minor: 11, Patch: 11}, copies: []string{csiConfig}},
-		"v1.17.9, only at port 3300": {
-			release: rookstandin.Release{Minor: 17, Patch: 9}, edits: []func(map[string]any){msgr2},
+		"v1.18.9, only at port 3300": {
+			release: rookstandin.Release{Minor: 18, Patch: 9}, edits: []func(map[string]any){msgr2},
 			copies: []string{csiConfig, slice},
 		},
 		"v1.19.10": {

@@ -100,7 +100,7 @@ func newWorld(ctx context.Context, seed uint64, shared setup, log *[]string) (*w
 	w.actions, w.caches = faultsOf(w.provider), w.rules.of(w.provider)
 	w.maxLag = time.Duration(w.rng.IntN(8)) * time.Second
 	w.release = []rookstandin.Release{
-		{Minor: 20, Patch: 6}, {Minor: 20, Patch: 6}, {Minor: 18, Patch: 9}, {Minor: 17, Patch: 9},
+		{Minor: 20, Patch: 6}, {Minor: 20, Patch: 6}, {Minor: 18, Patch: 9}, {Minor: 19, Patch: 10},
 	}[w.rng.IntN(4)]
 	w.api = &apiServer{
 		live: live{store: w.store}, world: w, clusterIPs: netip.MustParsePrefix(clusterIPRange),

@@ -30,7 +30,10 @@ const goldenImage = "registry.example.net/rook-clusterset:v1"
 
 // recordedCluster returns the CephCluster of the recordings, with global IPs for MDS daemons and mgrs.
 func recordedCluster() *inventory.Cluster {
-	return &inventory.Cluster{Name: "my-cluster", Settings: settings.Namespace{Types: []rook.Type{rook.MDS, rook.Mgr}}}
+	return &inventory.Cluster{
+		Name: "my-cluster", RookVersion: "v1.20.6",
+		Settings: settings.Namespace{Types: []rook.Type{rook.MDS, rook.Mgr}},
+	}
 }
 
 func rewriteGolden(g fixture.Golden, d *appsv1.Deployment) reason.Code {

@@ -104,12 +104,8 @@ func TestInPlaceIsOnlyRecommendedWhereItIsPossible(t *testing.T) {
 			f.Daemons[0].Address = f.Daemons[0].Export.GlobalIP.Prev()
 			f.Cluster.Settings.MonMethod = v1alpha1.MonMigrationReplace
 			edit(&f)
-			drift := append(inPlaceNotes(f), reason.AddressDrifted.Remedy(f.Namespace, ""))
-			f.Cluster.Settings.Rollback = true
-			for _, notes := range [][]string{drift, migrationNotes(f, nil)} {
-				require.Equal(t, name == "possible", strings.Contains(strings.Join(notes, " "), "/mon-migration"),
-					notes)
-			}
+			notes := append(inPlaceNotes(f), reason.AddressDrifted.Remedy(f.Namespace, ""))
+			require.Equal(t, name == "possible", strings.Contains(strings.Join(notes, " "), "/mon-migration"), notes)
 		})
 	}
 }

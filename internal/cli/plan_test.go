@@ -89,12 +89,10 @@ func TestPlanOutput(t *testing.T) {
 				f.Daemons[i].Export = inventory.Export{}
 			}
 		},
-		"stretch-cluster-under-old-rook": func(f *method.Input) {
-			f.Failover.Stretch, f.Cluster.RookVersion = true, "v1.15.5"
-		},
-		"two-mons": func(f *method.Input) { f.Cluster.MonCount = 2; f.Daemons = f.Daemons[1:] },
-		"mon-down": func(f *method.Input) { f.Health.Status, f.Health.Checks = "HEALTH_WARN", []string{"MON_DOWN"} },
-		"paused":   func(f *method.Input) { f.Cluster.Settings.MigrationOff = true },
+		"stretch-cluster": func(f *method.Input) { f.Failover.Stretch = true },
+		"two-mons":        func(f *method.Input) { f.Cluster.MonCount = 2; f.Daemons = f.Daemons[1:] },
+		"mon-down":        func(f *method.Input) { f.Health.Status, f.Health.Checks = "HEALTH_WARN", []string{"MON_DOWN"} },
+		"paused":          func(f *method.Input) { f.Cluster.Settings.MigrationOff = true },
 		"mon-being-replaced": func(f *method.Input) {
 			f.Daemons[0].Export.Migration = inventory.Migration{
 				Since: f.Now.Add(-time.Minute), Generation: 1, Newest: "c",

@@ -35,18 +35,18 @@ func installedIn(namespace string, api client.WithWatch) client.Client {
 
 func TestCommandsUseThePublishedSettings(t *testing.T) {
 	const (
-		disabled = "--connect-to-daemons of the manager is false"
-		assumed  = "the default settings of the manager are assumed"
+		slack   = "If the mon is not replaced 7m0s later"
+		assumed = "the default settings of the manager are assumed"
 	)
 	for name, tc := range map[string]struct {
 		// published is empty if no leader has run yet.
-		namespace, published  string
-		isDisabled, isAssumed bool
+		namespace, published string
+		hasSlack, isAssumed  bool
 	}{
-		"the manager connects to daemons": {namespace: v1alpha1.Name, published: `{}`},
-		"it doesn't":                      {namespace: v1alpha1.Name, published: `{"connectToDaemons": false}`, isDisabled: true},
-		"another namespace is used":       {namespace: "tools", published: `{"connectToDaemons": false}`, isDisabled: true},
-		"no settings are published yet":   {namespace: v1alpha1.Name, isAssumed: true},
+		"the manager has the defaults":  {namespace: v1alpha1.Name, published: `{}`},
+		"it has another setting":        {namespace: v1alpha1.Name, published: `{"migrateSlack": "7m"}`, hasSlack: true},
+		"another namespace is used":     {namespace: "tools", published: `{"migrateSlack": "7m"}`, hasSlack: true},
+		"no settings are published yet": {namespace: v1alpha1.Name, isAssumed: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			settings := &corev1.ConfigMap{}
@@ -78,7 +78,7 @@ func TestCommandsUseThePublishedSettings(t *testing.T) {
 			var plan bytes.Buffer
 			require.NoError(t, printPlans(&plan, as(""), plans))
 			words := strings.Join(strings.Fields(plan.String()), " ")
-			require.Equal(t, tc.isDisabled, strings.Contains(words, disabled), words)
+			require.Equal(t, tc.hasSlack, strings.Contains(words, slack), words)
 		})
 	}
 }

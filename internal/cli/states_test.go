@@ -228,7 +228,7 @@ func TestStatusAndMetricsHaveTheSameState(t *testing.T) {
 }
 
 func TestStatusAndAdmissionAgreeInEveryState(t *testing.T) {
-	requireSameAnswers(t, "mon-v1.15.9-pvc")
+	requireSameAnswers(t, "mon-v1.20.6-recorded")
 	requireSameAnswers(t, "osd-v1.20.6-node")
 }
 

@@ -108,6 +108,7 @@ func (e *examination) problems() (findings []Finding) {
 	}
 	between := map[reason.Reason]string{
 		e.Cluster.NetworkProblem(): " keeps its global IPs, but new OSDs get none: each",
+		e.Cluster.ReleaseProblem(): " keeps its global IPs, but can't be migrated or rolled back: each daemon",
 		e.Cluster.PortProblem():    " has a daemon that",
 	}
 	for _, problem := range e.ClusterProblems() {

@@ -8,7 +8,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/version"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -21,8 +20,8 @@ type Cluster struct {
 	Namespace, Name string
 	UID             types.UID
 	rook.Network
-	// HasGlobalIPs is true if a mon was created with a global IP. It is only set if the network does not support global
-	// IPs.
+	// HasGlobalIPs is true if a mon was created with a global IP. It is only set if the network or the release of
+	// Rook is not supported.
 	HasGlobalIPs bool
 	// Settings are those of the namespace, and Provider is its source of global IPs.
 	Settings settings.Namespace
@@ -90,7 +89,7 @@ func (c Cluster) NetworkProblem() reason.Reason {
 
 // Unsupported returns why the cluster is not supported, or an empty Reason. An unknown version counts as supported,
 // because Rook writes the version only after it has inspected the image. A cluster with global IPs stays supported if
-// its network changes, because its mons would lose each other at other addresses.
+// its network changes or its Rook is too old, because its daemons would otherwise lose their addresses.
 func (c Cluster) Unsupported() reason.Reason {
 	switch {
 	case c.External:
@@ -102,10 +101,8 @@ func (c Cluster) Unsupported() reason.Reason {
 		}
 	case c.NetworkProblem().Code != "" && !c.HasGlobalIPs:
 		return c.NetworkProblem()
-	case c.RookTooOld():
-		return reason.Reason{
-			Code: reason.VersionTooOld, Detail: "Rook " + c.RookVersion + ": upgrade to v1.11 or later",
-		}
+	case c.RookTooOld() && !c.HasGlobalIPs:
+		return c.ReleaseProblem()
 	case rook.OlderThan(c.CephVersion, rook.MinCeph):
 		return reason.Reason{
 			Code:   reason.VersionTooOld,
@@ -117,6 +114,14 @@ func (c Cluster) Unsupported() reason.Reason {
 
 // RookTooOld returns true if the CephCluster is managed by a Rook that is not supported.
 func (c Cluster) RookTooOld() bool { return rook.OlderThan(c.RookVersion, rook.MinRook) }
+
+// ReleaseProblem reports a release of Rook that is not supported, or returns an empty Reason.
+func (c Cluster) ReleaseProblem() reason.Reason {
+	if !c.RookTooOld() {
+		return reason.Reason{}
+	}
+	return *reason.Errorf(reason.VersionTooOld, "Rook %s: upgrade to v%s or later", c.RookVersion, rook.MinRook)
+}
 
 // A migration pauses the full reconciles of a CephCluster with SkipReconcileLabel. Its value has this prefix, and the
 // time of the pause.
@@ -144,20 +149,6 @@ func readSkipLabel(cluster *unstructured.Unstructured) (pausedSince time.Time, s
 
 // Paused returns whether a migration has paused the full reconciles of Rook.
 func (c Cluster) Paused() bool { return !c.PausedSince.IsZero() }
-
-// ReplacesArbiter returns whether this release of Rook replaces the arbiter of a stretch cluster. From 1.13.9 and from
-// 1.14.4 to 1.15.5 it does not (read in pkg/operator/ceph/cluster/mon/health.go). An unknown release counts as one that
-// does.
-func (c Cluster) ReplacesArbiter() bool {
-	isBetween := func(first, fixed string) bool {
-		return rook.OlderThan(c.RookVersion, version.MustParseGeneric(fixed)) &&
-			!rook.OlderThan(c.RookVersion, version.MustParseGeneric(first))
-	}
-	return !isBetween("1.13.9", "1.14.0") && !isBetween("1.14.4", "1.15.6")
-}
-
-// CanPause returns whether this release of Rook supports a pause. An unknown release counts as supported.
-func (c Cluster) CanPause() bool { return !rook.OlderThan(c.RookVersion, rook.MinPause) }
 
 // ControlledBy returns an owner reference that makes Rook notice the deletion of the object. It does not block the
 // deletion of the CephCluster, which would need the right to set finalizers of CephClusters.

@@ -92,14 +92,15 @@ func TestUnsupportedClustersAreSkipped(t *testing.T) {
 		"external": {
 			inventory.Cluster{External: true, Network: rook.Network{HostNetwork: "x"}}, reason.ExternalCluster,
 		},
-		"the oldest supported versions": {inventory.Cluster{RookVersion: "v1.11.0", CephVersion: "17.2.6-0"}, ""},
+		"the oldest supported versions": {inventory.Cluster{RookVersion: "v1.18.9", CephVersion: "17.2.6-0"}, ""},
 		"later versions":                {inventory.Cluster{RookVersion: "v1.20.6", CephVersion: "20.2.4-0"}, ""},
 		"a next major version":          {inventory.Cluster{RookVersion: "v2.0.0", CephVersion: "21.0.0"}, ""},
 		"a development build":           {inventory.Cluster{RookVersion: "v1.20.0-alpha.0.12.g1234"}, ""},
 		"an old development build": {
 			inventory.Cluster{RookVersion: "v1.10.0-alpha.0.12.g1234"}, reason.VersionTooOld,
 		},
-		"an old Rook":                      {inventory.Cluster{RookVersion: "v1.10.13"}, reason.VersionTooOld},
+		"an old Rook with global IPs":      {inventory.Cluster{RookVersion: "v1.18.8", HasGlobalIPs: true}, ""},
+		"an old Rook":                      {inventory.Cluster{RookVersion: "v1.18.8"}, reason.VersionTooOld},
 		"a very old Rook":                  {inventory.Cluster{RookVersion: "v0.9.3"}, reason.VersionTooOld},
 		"an old Ceph":                      {inventory.Cluster{CephVersion: "17.2.5-10"}, reason.VersionTooOld},
 		"an old Ceph with two numbers":     {inventory.Cluster{CephVersion: "16.2"}, reason.VersionTooOld},

@@ -120,8 +120,10 @@ func (s Snapshot) MoveProblem() reason.Reason {
 // It needs no daemons.
 func (s Snapshot) ClusterProblems() []reason.Reason {
 	c := s.ClusterOrSettings()
-	problems := []reason.Reason{c.NetworkProblem(), c.PortProblem(), s.ProviderProblem, c.Settings.Problem()}
-	problems = append(problems, s.MoveProblem())
+	problems := []reason.Reason{
+		c.NetworkProblem(), c.PortProblem(), c.ReleaseProblem(), s.ProviderProblem, c.Settings.Problem(),
+		s.MoveProblem(),
+	}
 	if len(s.PeerOverlaps) > 0 {
 		problems = append(problems,
 			reason.Reason{Code: reason.PeerCIDROverlaps, Detail: strings.Join(s.PeerOverlaps, "; ")})

@@ -119,13 +119,17 @@ func evictions(t *testing.T, f *method.Input) (mons string) {
 		if f.Now.Before(joined) {
 			f.Health.Checks = []string{"MON_DOWN"}
 		}
-		step, _ := migration.Next(*f)
+		step, why := migration.Next(*f)
 		if step.Restarts() {
 			require.GreaterOrEqual(t, f.Now.Sub(joined), 10*time.Second, "time with a full quorum")
 		}
 		switch step.Action {
 		case method.StopMon, method.WriteDaemon:
 			return mons
+		case method.Wait:
+			if why.Code == reason.RollbackDone {
+				return mons
+			}
 		case method.Evict:
 			mons += step.Daemon.ID
 			f.Pods[step.Daemon.ID[0]-'a'].UID += "+"

@@ -157,6 +157,13 @@ func TestMigrationWaits(t *testing.T) {
 		"ServiceExport is not installed": {
 			mon(func(f *method.Input) { f.Cluster.Provider.LacksExportKind = true }), reason.NoServiceExportKind, "",
 		},
+		"a Rook that is too old": {
+			mon(func(f *method.Input) { f.Cluster.RookVersion = "v1.18.8" }), reason.VersionTooOld, "",
+		},
+		"a Rook that is too old, with global IPs": {
+			mon(func(f *method.Input) { f.Cluster.RookVersion, f.Cluster.HasGlobalIPs = "v1.18.8", true }),
+			reason.VersionTooOld, "",
+		},
 		"disabled on the namespace": {
 			mon(func(f *method.Input) { f.Cluster.Settings.MigrationOff = true }), reason.MigrationOff, "",
 		},
@@ -851,11 +858,7 @@ func TestPlanHasAllRemainingDaemonsInOrder(t *testing.T) {
 
 	f.RookMemory.ReconcileTook = 4 * time.Minute
 	require.Equal(t, known+4*4*time.Minute, migration.MakePlan(*f).Method.Estimate)
-	f.Cluster.RookVersion = "v1.17.9"
-	require.Equal(t, known+6*4*time.Minute, migration.MakePlan(*f).Method.Estimate,
-		"this release reconciles twice after each mon")
 	global(&f.Daemons[monA])
-	f.Cluster.RookVersion = "v1.20.6"
 	require.Equal(t, 2, migration.MakePlan(*f).Method.Reconciles, "Rook knows the new mon")
 }
 

@@ -138,10 +138,6 @@ func TestNextStepForOSDs(t *testing.T) {
 		"not with the label": {
 			changes: changes{first, labelled("one-at-a-time")}, action: method.WriteDaemon, osds: "1",
 		},
-		"not with an old Rook on one host": {
-			changes: changes{first, oneHost, func(f *method.Input) { f.Cluster.RookVersion = "v1.16.3" }},
-			action:  method.WriteDaemon, osds: "1",
-		},
 		"not those that Rook has skipped": {
 			changes: changes{first, ofOSDs("12345", markedSince(5*time.Minute), unmarked)}, action: method.WriteDaemon,
 			osds: "1",

@@ -17,8 +17,7 @@ import (
 // status, continue during a pause. After a restart of the operator, they only begin with its first full reconcile, so a
 // pause ends if the status is old.
 func pausesRook(f method.Input, step method.Step) bool {
-	if f.SkipReason().Code != "" || f.Failover.Skipped || !f.Cluster.CanPause() ||
-		method.StatusOld(f, inventory.Daemon{}).Code != "" {
+	if f.SkipReason().Code != "" || f.Failover.Skipped || method.StatusOld(f, inventory.Daemon{}).Code != "" {
 		return false
 	}
 	if change, m := underWay(f); m != nil {

@@ -39,9 +39,6 @@ func TestPauseOfRooksReconciles(t *testing.T) {
 		"does not begin if only OSDs remain": {
 			before, func(f *method.Input) { replaced(f, monA, monB, monC) }, false,
 		},
-		"does not begin with a Rook that ignores it": {
-			before, func(f *method.Input) { f.Cluster.RookVersion = "v1.18.8" }, false,
-		},
 		"begins while Rook corrects the peer token": {before, func(f *method.Input) {
 			replaced(f, monB)
 			stopped(f)

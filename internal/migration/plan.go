@@ -103,8 +103,6 @@ func (p Plan) estimate(f method.Input, ofMons method.Interface) Method {
 	m := Method{Outlook: ofMons.Outlook(f, mons)}
 	switch {
 	case mons == 0:
-	case !f.Cluster.CanPause():
-		m.Reconciles = 2 * mons
 	case mons == f.List.Mons:
 		// Before the last mon, Rook has to read the addresses of the others. Two reconciles follow each pause,
 		// because the changed peer token starts the second.

@@ -129,8 +129,7 @@ func (f Input) Unverified() []string {
 	return ids
 }
 
-// isExternal returns whether the mon endpoints, which may be nil, list the mon as one that runs outside of Kubernetes
-// (rook >= v1.17).
+// isExternal returns whether the mon endpoints, which may be nil, list the mon as one that runs outside of Kubernetes.
 func isExternal(endpoints *corev1.ConfigMap, id string) bool {
 	if endpoints == nil || isTooLong(endpoints.Data[rook.EndpointsExternalMons]) {
 		return false

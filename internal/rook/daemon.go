@@ -68,7 +68,7 @@ func Identify(d *appsv1.Deployment) (Daemon, reason.Code) {
 	if app == FloatingMonApp {
 		return Daemon{}, reason.FloatingMon
 	}
-	// Canaries have this label in every release. Rook marks the other mons only since v1.15.7.
+	// Canaries have this label.
 	_, hasCanaryLabel := d.Labels[CanaryLabel]
 	hasCanaryName := app == MonApp && strings.HasSuffix(d.Name, canarySuffix)
 	if hasCanaryLabel || hasCanaryName {

@@ -2,7 +2,7 @@
 // settings of a CephCluster. Its functions are pure: no client, no clock, no log.
 package rook
 
-// The names that Rook uses, from v1.11 to v1.20.
+// The names that Rook uses, from v1.18 to v1.20.
 const (
 	// MonEndpointsName is the ConfigMap in which Rook keeps the address of each mon (rook v1.19
 	// pkg/operator/ceph/cluster/mon/mon.go).
@@ -11,7 +11,7 @@ const (
 	ConfigSecretName = "rook-ceph-config"
 	// CSIConfigName is the ConfigMap of the CSI drivers in the namespace of the operator (rook <= v1.19).
 	CSIConfigName = "rook-ceph-csi-config"
-	// ActiveMonsIPv4Name and ActiveMonsIPv6Name are the EndpointSlices of the mons in quorum (rook >= v1.17).
+	// ActiveMonsIPv4Name and ActiveMonsIPv6Name are the EndpointSlices of the mons in quorum.
 	ActiveMonsIPv4Name = "rook-ceph-active-mons-ipv4"
 	ActiveMonsIPv6Name = "rook-ceph-active-mons-ipv6"
 
@@ -72,7 +72,7 @@ const (
 	OperatorLabelValue = "rook"
 	// OperatorConfigName is the ConfigMap with the settings of Rook's operator, in its namespace.
 	OperatorConfigName = "rook-ceph-operator-config"
-	// enforceHostNetwork is a setting there, or a variable of the operator (rook >= v1.16).
+	// enforceHostNetwork is a setting there, or a variable of the operator.
 	enforceHostNetwork = "ROOK_ENFORCE_HOST_NETWORK"
 	// OverrideName is the ConfigMap whose key overrideKey is the ceph.conf of every daemon.
 	OverrideName = "rook-config-override"

@@ -9,7 +9,7 @@ import (
 )
 
 // The result of Rook's prepare Job, which names the OSDs on a node or PVC before Rook creates their Deployments (rook
-// v1.11 to v1.20 pkg/operator/ceph/cluster/osd/status.go).
+// v1.18 to v1.20 pkg/operator/ceph/cluster/osd/status.go).
 const (
 	// PrepareStatusLabel with the value PrepareStatusValue is on the ConfigMap rook-ceph-osd-<node>-status.
 	PrepareStatusLabel = "status"

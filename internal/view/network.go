@@ -52,7 +52,7 @@ func (v *View) addSettings(
 		}
 	}
 	cluster.Add(s)
-	if cluster.NetworkProblem().Code == "" {
+	if cluster.NetworkProblem().Code == "" && !cluster.RookTooOld() {
 		return nil
 	}
 	ranges := provider.Ranges(ctx)

@@ -1,4 +1,4 @@
-// Package shapes creates the objects of Rook 1.11 to 1.20 from YAML templates. Differences between releases and
+// Package shapes creates the objects of Rook 1.17 to 1.20 from YAML templates. Differences between releases and
 // settings are in the templates.
 //
 // e2e/rookstandin compares them with recordings of real operators.

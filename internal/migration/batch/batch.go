@@ -47,13 +47,8 @@ func excludedBy(f method.Input) string {
 
 // whyRookDoesNotAsk returns why Rook would stop the OSDs of this cluster without asking Ceph, or "".
 func whyRookDoesNotAsk(f method.Input) string {
-	osds := f.OSDs()
-	isElsewhere := func(d inventory.Daemon) bool { return d.Rollout.Host != osds[0].Rollout.Host }
-	switch {
-	case len(osds) < minOSDs:
+	if len(f.OSDs()) < minOSDs {
 		return fmt.Sprintf("with fewer than %d OSDs, Rook would not ask Ceph", minOSDs)
-	case !slices.ContainsFunc(osds, isElsewhere) && rook.OlderThan(f.Cluster.RookVersion, rook.MinOKToStopOnOneHost):
-		return "with all OSDs on one host, this release of Rook would not ask Ceph"
 	}
 	return ""
 }

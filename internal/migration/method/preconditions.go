@@ -84,6 +84,7 @@ func About(
 func Off(f Input, d inventory.Daemon) reason.Reason {
 	return cmp.Or(
 		f.Cluster.NetworkProblem(),
+		f.Cluster.ReleaseProblem(),
 		Mistake(f, d),
 		When(f.Cluster.Settings.MigrationOff, reason.MigrationOff, "%s on the namespace is false",
 			v1alpha1.MigrateLabel),

@@ -136,10 +136,7 @@ func (Method) Outlook(f method.Input, daemons int) method.Outlook {
 	// The longest that a mon took from its restart to a full quorum (measured, Rook 1.20.6).
 	const movingTime = 30 * time.Second
 	duration := time.Duration(daemons) * movingTime
-	switch {
-	case daemons > 0 && !f.Cluster.CanPause():
-		duration += time.Duration(daemons-1) * f.Settings.Spread
-	case daemons > 0 && daemons == f.List.Mons:
+	if daemons > 0 && daemons == f.List.Mons {
 		duration += f.Settings.Spread
 	}
 	return method.Outlook{

@@ -38,9 +38,6 @@ func noFailover(f method.Input, _ inventory.Daemon) reason.Reason {
 		why = "spec.healthCheck.daemonHealth.mon.disabled is true"
 	case f.Failover.Timeout == 0:
 		why = "spec.healthCheck.daemonHealth.mon.timeout is 0"
-	case f.Failover.Stretch && !f.Cluster.ReplacesArbiter():
-		why = fmt.Sprintf("Rook %s never replaces the arbiter of a stretch cluster: upgrade Rook to 1.15.6 or later",
-			f.Cluster.RookVersion)
 	}
 	return method.When(why != "", reason.NoFailover, "%s", why)
 }
