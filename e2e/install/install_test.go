@@ -52,8 +52,7 @@ func TestManifestHasTheObjectsOfTheChart(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			helm := exec.CommandContext(t.Context(), filepath.Join(directory, "helm"), "template", "rook-clusterset",
-				"../../manifests/chart", "--namespace=rook-clusterset", "--set=createNamespace=true", "--values=-",
-				"--no-hooks")
+				"../../manifests/chart", "--namespace=rook-clusterset", "--set=createNamespace=true", "--values=-")
 			helm.Stdin, helm.Stderr = strings.NewReader(toJSON(settings)), t.Output()
 			rendered, err := helm.Output()
 			require.NoError(t, err)

@@ -106,14 +106,11 @@ func TestInstallation(t *testing.T) {
 		require.True(t, u.manager().Spec.Template.Spec.HostNetwork)
 		require.Equal(t, before, u.webhooks().Generation, "the webhooks keep their CA")
 	})
-	u.step("Helm stops while Rook is paused", u.helmStopsDuringAPause)
 	u.step("Helm removes the webhooks before the pods", func(t *testing.T) {
 		webhooksDeleted := u.deletion(&admissionregistrationv1.MutatingWebhookConfigurationList{},
 			client.MatchingFields{"metadata.name": "rook-clusterset"})
 		managerDeleted := u.deletion(&appsv1.DeploymentList{}, client.InNamespace(controlplane.Namespace))
-		log := u.runUninstallJob()
 		u.runPages("helm-uninstall")
-		require.Contains(t, log(), "no step of a migration")
 		require.Less(t, webhooksDeleted(), managerDeleted())
 		u.runPages("helm-namespace")
 		u.requireUninstalled()

@@ -68,7 +68,7 @@ func writeManifests(ctx context.Context) error {
 
 func render(ctx context.Context, helm string, args ...string) (string, error) {
 	cmd := exec.CommandContext(ctx, helm,
-		append([]string{"template", v1alpha1.Name, chart, "--no-hooks", "--namespace=" + v1alpha1.Name}, args...)...)
+		append([]string{"template", v1alpha1.Name, chart, "--namespace=" + v1alpha1.Name}, args...)...)
 	cmd.Stderr = os.Stderr
 	out, err := cmd.Output()
 	if err != nil {

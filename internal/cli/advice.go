@@ -39,8 +39,8 @@ func connectionFlags(cmd *cobra.Command) advice.Connection {
 			flags = append(flags, "--"+name+"="+text)
 		}
 	}
-	if cmd.Name() == "connect" || cmd.Flags().Changed(helmHookFlag) {
-		// connect has two clusters, and the log of the hook is read outside of its cluster.
+	if cmd.Name() == "connect" {
+		// connect has two clusters.
 		flags = append(flags, advice.UnknownContext)
 	}
 	return advice.Connection{Flags: flags}

@@ -29,12 +29,9 @@ type checkOptions struct {
 	dnsServer string
 	before    bool
 	uninstall bool
-	helmHook  bool
 	provider  string
 	wait      time.Duration
 }
-
-const helmHookFlag = "helm-hook"
 
 // checkInterval is the time between two runs with --wait.
 const checkInterval = 2 * time.Second
@@ -53,11 +50,7 @@ func checkCommand(version string) *cobra.Command {
 			"  " + called + " check --uninstall              # what still needs it",
 		Args: noArguments,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			err := runCheck(cmd, version, o)
-			if err != nil && o.helmHook && o.uninstall {
-				return fmt.Errorf("%w. To uninstall anyway, repeat the Helm command with --no-hooks", err)
-			}
-			return err
+			return runCheck(cmd, version, o)
 		},
 	}
 	o.cluster = newNamespaceFlags(cmd, version, true)
@@ -68,8 +61,6 @@ func checkCommand(version string) *cobra.Command {
 		"with --pre, the provider that you will use: mcs or loadbalancer; by default the namespaces decide")
 	cmd.Flags().BoolVar(&o.uninstall, "uninstall", false,
 		"only list what still needs rook-clusterset; after the uninstallation, print the commands that clean up")
-	cmd.Flags().BoolVar(&o.helmHook, helmHookFlag, false,
-		"with --uninstall, only fail while Rook is paused, or a mon is stopped or moves")
 	cmd.MarkFlagsMutuallyExclusive("pre", "uninstall")
 	cmd.Flags().DurationVar(&o.wait, "wait", 0, "how long to repeat the checks until all succeed")
 	cmd.Flags().StringVar(&o.dnsServer, "dns-server", "",
@@ -86,9 +77,6 @@ func runCheck(cmd *cobra.Command, version string, o checkOptions) error {
 
 	if o.provider != "" && !o.before {
 		return errors.New("--provider needs --pre: after the installation, the namespaces select their providers")
-	}
-	if o.helmHook && !o.uninstall {
-		return errors.New("--helm-hook needs --uninstall")
 	}
 	o.cluster.allNamespaces = o.cluster.allNamespaces || o.cluster.overrides.Context.Namespace == ""
 	c, err := o.cluster.connect(cmd.Context(), version, o.dnsServer)
@@ -144,7 +132,6 @@ func (o checkOptions) checks(
 		}
 	}
 	options, err := c.installation(ctx)
-	options.OnlySteps = o.helmHook
 	return func(ctx context.Context, e *check.Env) check.Report { return check.Uninstall(ctx, e, options) }, err
 }
 

@@ -18,6 +18,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
+	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
@@ -37,7 +38,7 @@ func listDuringAStep(ctx context.Context, c client.WithWatch, list client.Object
 }
 
 func TestCheckUninstall(t *testing.T) {
-	after, hook := check.UninstallOptions{IsUninstalled: true}, check.UninstallOptions{OnlySteps: true}
+	after := check.UninstallOptions{IsUninstalled: true}
 	const atGlobalIP, atClusterIP = "a=" + globalIP + ":6789", "a=" + clusterIP + ":6789"
 	for name, c := range map[string]struct {
 		options       check.UninstallOptions
@@ -46,24 +47,25 @@ func TestCheckUninstall(t *testing.T) {
 		// moveOf is the objectUID of a MonMove whose UID is own.
 		moveOf        string
 		isUnconfirmed bool
+		hasMarkedOSD  bool
 		found         string
 		commands      []string
 	}{
 		"a daemon needs its export": {options: after, address: globalIP, list: atGlobalIP, found: "daemons"},
-		"the hook ignores daemons":  {options: hook, address: globalIP, list: atGlobalIP, found: "uninstall"},
-		"the hook finds each step": {
-			options: hook, address: globalIP, list: atGlobalIP, inStep: true, moveOf: "own",
-			found: "move stopped-mon pause", commands: []string{"migrate=false"},
+		"a mon moves": {
+			address: globalIP, list: atGlobalIP, moveOf: "own", found: "step daemons", commands: []string{"status"},
 		},
-		"the hook ignores a restored MonMove": {
-			options: hook, address: globalIP, list: atGlobalIP, moveOf: "former", found: "uninstall",
+		"a restored MonMove is no step": {address: globalIP, list: atGlobalIP, moveOf: "former", found: "daemons"},
+		"a move is unconfirmed": {
+			address: globalIP, list: atGlobalIP, isUnconfirmed: true, found: "step daemons",
+			commands: []string{"status"},
 		},
-		"the hook finds a lost move": {
-			options: hook, address: globalIP, list: atGlobalIP, isUnconfirmed: true, found: "move",
+		"a mon is stopped": {
+			address: clusterIP, list: atClusterIP, inStep: true, found: "step exports", commands: []string{"status"},
 		},
-		"the leader ends a step": {
-			address: clusterIP, list: atClusterIP, inStep: true,
-			found: "stopped-mon pause exports", commands: []string{"migrate=false"},
+		"Rook restarts the OSDs": {
+			address: globalIP, list: atGlobalIP, hasMarkedOSD: true, found: "step daemons",
+			commands: []string{"status"},
 		},
 		"the user ends a step": {
 			options: after, address: clusterIP, list: atClusterIP, inStep: true,
@@ -102,6 +104,13 @@ func TestCheckUninstall(t *testing.T) {
 				require.NoError(t, kube.PatchMetadata(t.Context(), stored, mon, "test", map[string]any{
 					"annotations": map[string]string{v1alpha1.AskedAnnotation: c.address + " 2026-03-01T12:00:00Z"},
 				}))
+			}
+			if c.hasMarkedOSD {
+				osd := fixture.GoldenNamed(t, "osd-v1.20.6-node").In
+				osd.ResourceVersion = ""
+				osd.Annotations = map[string]string{v1alpha1.AskedAnnotation: v1alpha1.AskedAtNextUpdate}
+				delete(osd.Labels, "app.kubernetes.io/created-by")
+				require.NoError(t, stored.Create(t.Context(), osd))
 			}
 			if c.moveOf != "" {
 				stored.RESTMapper().(*meta.DefaultRESTMapper).Add(v1alpha1.MonMoveKind, meta.RESTScopeNamespace)

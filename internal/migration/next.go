@@ -27,7 +27,7 @@ func Methods() []method.Interface {
 
 // Next returns the next step of a migration, and the reason for it.
 func Next(f method.Input) (method.Step, reason.Reason) {
-	if step, why := continued(f); why.Code != "" {
+	if step, why := Continued(f); why.Code != "" {
 		return step, why
 	}
 	if why := f.SkipReason(); why.Code != "" {
@@ -92,8 +92,9 @@ func laterObstacle(f method.Input, daemons []inventory.Daemon) (rook.Daemon, rea
 	return rook.Daemon{}, reason.Reason{}
 }
 
-// continued returns the step of the first method that has to act on what it has begun, or else the first wait.
-func continued(f method.Input) (wait method.Step, waitsFor reason.Reason) {
+// Continued returns the step of the first method that has to act on what it has begun, or else the first wait. The
+// reason is empty if no step is under way.
+func Continued(f method.Input) (wait method.Step, waitsFor reason.Reason) {
 	for _, m := range f.Methods {
 		step, why := m.Continue(f)
 		if blocker, isBlocked := method.Gate(f, step); isBlocked {

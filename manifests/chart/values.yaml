@@ -94,10 +94,6 @@ keepAddresses:
   # Includes both policies even if Helm does not see their kind, as with `helm template`. An older cluster rejects them.
   force: false
 
-# A hook stops `helm uninstall` while a migration has paused Rook, has stopped a mon, or moves one. `--no-hooks` skips it once.
-uninstallCheck:
-  enabled: true
-
 # Flags of `rook-clusterset manager` without the leading dashes, for example {log-level: debug, global-cidr: [242.0.0.0/16]}.
 flags: {}
 # Environment variables of the manager, for example [{name: HTTPS_PROXY, value: "http://proxy.example:3128"}].

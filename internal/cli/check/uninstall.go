@@ -6,14 +6,17 @@ import (
 	"slices"
 	"strings"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/manager"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
@@ -25,8 +28,6 @@ const UninstallPage = "https://github.com/rook-clusterset/rook-clusterset/blob/m
 type UninstallOptions struct {
 	// IsUninstalled is true if the Deployment of the manager is gone, and HasWebhooks if its webhooks remain.
 	IsUninstalled, HasWebhooks bool
-	// OnlySteps limits the report to unfinished steps of a migration, which needs only the rights of the Helm hook.
-	OnlySteps bool
 }
 
 // Uninstall returns the state that only rook-clusterset ends, and the daemons that still need it. After the
@@ -37,19 +38,15 @@ func Uninstall(ctx context.Context, e *Env, o UninstallOptions) Report {
 		report = append(report, uninstallResult("webhooks", outcome.Fail(advice.DeleteWebhooks().After("Delete them"),
 			"the webhooks remain without a replica, so the API server denies writes of Rook")))
 	}
-	all, err := readRemains(ctx, e, o.OnlySteps)
+	all, err := readRemains(ctx, e)
 	if err != nil {
 		return append(report, uninstallResult("uninstall", unknown(err)))
 	}
 	for _, r := range all {
-		// Only the snapshot shows whether a step can be ended by hand.
-		report = slices.Concat(report, r.steps(o.IsUninstalled && !o.OnlySteps), r.dependents(o.IsUninstalled))
+		report = slices.Concat(report, r.steps(o.IsUninstalled), r.dependents(o.IsUninstalled))
 	}
-	switch {
-	case len(report) > 0:
+	if len(report) > 0 {
 		return report
-	case o.OnlySteps:
-		return Report{uninstallResult("uninstall", outcome.Pass("no step of a migration is under way"))}
 	}
 	return Report{uninstallResult("uninstall", outcome.Pass("nothing needs rook-clusterset"))}
 }
@@ -60,105 +57,43 @@ func uninstallResult(name string, found outcome.Outcome) Result {
 
 // remains is what rook-clusterset has begun or created in a namespace.
 type remains struct {
-	namespace string
-	// paused are names of CephClusters, and stopped are those of Deployments of mons.
-	paused, stopped []string
-	// hasMove is true for a MonMove that the leader follows, and hasLostMove for an unconfirmed move without one.
-	hasMove, hasLostMove bool
-
-	// The other fields are empty with UninstallOptions.OnlySteps.
-	snapshot        inventory.Snapshot
-	hasOldAddresses bool
+	method.Input
 	// managed are the resources that have managed objects.
 	managed []string
 }
 
 // readRemains reads only namespaces that are enabled or have a CephCluster, so that other users cannot block an
 // uninstallation.
-func readRemains(ctx context.Context, e *Env, onlySteps bool) ([]*remains, error) {
+func readRemains(ctx context.Context, e *Env) ([]remains, error) {
 	if err := e.DiscoverKinds(); err != nil {
 		return nil, err
 	}
-	namespaces, err := Namespaces(ctx, e.Namespace, e.View.ClusterNamespaces)
+	withCluster, err := Namespaces(ctx, e.Namespace, e.View.ClusterNamespaces)
 	if err != nil {
 		return nil, err
 	}
-	if !onlySteps {
-		enabled, err := Namespaces(ctx, e.Namespace, e.View.EnabledNamespaces)
-		if err != nil {
-			return nil, err
-		}
-		namespaces = append(namespaces, enabled...)
+	enabled, err := Namespaces(ctx, e.Namespace, e.View.EnabledNamespaces)
+	if err != nil {
+		return nil, err
 	}
-	slices.Sort(namespaces)
-	var all []*remains
-	for _, namespace := range slices.Compact(namespaces) {
-		r := &remains{namespace: namespace}
-		err := r.readSteps(ctx, e)
-		if err == nil && !onlySteps {
-			err = r.readDependents(ctx, e)
-		}
+	var all []remains
+	for _, namespace := range sets.List(sets.New(withCluster...).Insert(enabled...)) {
+		input, err := migration.ReadInput(ctx, e.View, namespace, manager.MigrationSettings(e.Settings), e.Now)
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, r)
+		managed, err := managedResources(ctx, e, namespace)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, remains{Input: input, managed: managed})
 	}
 	return all, nil
 }
 
-func (r *remains) readSteps(ctx context.Context, e *Env) error {
-	kinds, in := kube.Reader{Objects: e.Client, Installed: e.Installed}, client.InNamespace(r.namespace)
-	clusters, err := kinds.List(ctx, kube.CephCluster, in)
-	if err != nil {
-		return err
-	}
-	for i := range clusters {
-		if cluster := inventory.ReadCluster(&clusters[i]); cluster.Paused() {
-			r.paused = append(r.paused, cluster.Name)
-		}
-	}
-	mons := &appsv1.DeploymentList{}
-	if err := e.Client.List(ctx, mons, in, client.MatchingLabels{rook.AppLabel: rook.MonApp}); err != nil {
-		return fmt.Errorf("list the Deployments of mons: %w", err)
-	}
-	moves, err := kinds.List(ctx, v1alpha1.MonMoveKind.GroupKind(), in)
-	if err != nil {
-		return err
-	}
-	byID := map[string]*appsv1.Deployment{}
-	for i := range mons.Items {
-		deployment := &mons.Items[i]
-		mon := inventory.Observed{Rollout: inventory.ReadRollout(deployment)}
-		mon.Daemon, _ = rook.Identify(deployment)
-		mon.Address, _ = rook.Address(deployment)
-		byID[mon.Daemon.ID] = deployment
-		r.hasLostMove = r.hasLostMove || mon.HasLostMove()
-		if mon.Rollout.ScaledByMigration && mon.Rollout.Replicas == 0 {
-			r.stopped = append(r.stopped, deployment.Name)
-		}
-	}
-	for i := range moves {
-		if move := inventory.ReadMove(&moves[i]); move != nil && move.Author(byID[move.Mon]) != inventory.ForeignMove {
-			r.hasMove = true
-		}
-	}
-	return nil
-}
-
-func (r *remains) readDependents(ctx context.Context, e *Env) (err error) {
-	if r.snapshot, err = e.View.Snapshot(ctx, r.namespace); err != nil {
-		return err
-	}
-	memory, err := e.View.RookMemory(ctx, r.namespace)
-	if err != nil {
-		return err
-	}
-	mgrsWait := !memory.MonHost.Written.IsZero() && !memory.MonHost.MgrsRestarted
-	r.hasOldAddresses = memory.Stale() || mgrsWait
-
-	managed := []client.ListOption{
-		client.InNamespace(r.namespace), client.MatchingLabels{v1alpha1.ManagedLabel: "true"},
-	}
+// managedResources returns the resources of which a namespace has objects that rook-clusterset created.
+func managedResources(ctx context.Context, e *Env, namespace string) (resources []string, _ error) {
+	managed := []client.ListOption{client.InNamespace(namespace), client.MatchingLabels{v1alpha1.ManagedLabel: "true"}}
 	for _, kind := range e.Resolver.Kinds() {
 		// The other kinds of a provider are sources, which it only reads.
 		if !kind.Needed {
@@ -166,40 +101,44 @@ func (r *remains) readDependents(ctx context.Context, e *Env) (err error) {
 		}
 		exports, err := kube.Reader{Objects: e.Client, Installed: e.Installed}.List(ctx, kind.GroupKind, managed...)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		if len(exports) > 0 {
-			r.managed = append(r.managed, kind.Plural+"."+kind.Group)
+			resources = append(resources, kind.Plural+"."+kind.Group)
 		}
 	}
 	services := &corev1.ServiceList{}
 	if err := e.Client.List(ctx, services, managed...); err != nil {
-		return fmt.Errorf("list the managed Services: %w", err)
+		return nil, fmt.Errorf("list the managed Services: %w", err)
 	}
 	if len(services.Items) > 0 {
-		r.managed = append(r.managed, "services")
+		resources = append(resources, "services")
 	}
-	return nil
+	return resources, nil
 }
 
 // isMoving returns whether a move has not ended. The uninstallation deletes the MonMove, and then only Rook's
 // objects show it.
-func (r *remains) isMoving() bool {
-	return r.hasMove || r.hasLostMove || slices.ContainsFunc(r.snapshot.Daemons, func(d inventory.Daemon) bool {
+func (r remains) isMoving() bool {
+	return r.Move != nil || slices.ContainsFunc(r.Daemons, func(d inventory.Daemon) bool {
 		differs := d.Listed.IsValid() && d.Address.IsValid() && d.Listed != d.Address
 		return d.HasLostMove() || (differs && len(r.managed) > 0)
 	})
 }
 
-// steps returns the unfinished steps of a migration. byHand is true if no leader will end them.
-func (r *remains) steps(byHand bool) (report Report) {
+// steps returns the step of a migration that the leader is still working on. Where no leader continues one, because the
+// namespace is disabled or rook-clusterset is uninstalled, it returns what the step has left behind.
+func (r remains) steps(isUninstalled bool) (report Report) {
+	if step, why := migration.Continued(r.Input); why.Code != "" && !isUninstalled {
+		return Report{uninstallResult("step", outcome.Fail(advice.Status(r.Namespace).After("Wait until it has ended"),
+			"a step of the migration is under way in namespace %s: %s", r.Namespace, r.Sentence(step, why)))}
+	}
 	remedy := func(manual string) string {
 		switch {
-		case !byHand && r.isMoving() && !r.hasMove:
-			// A suspended migration would not repeat the move.
-			return advice.Status(r.namespace).After("Wait until the leader has confirmed the address of the mon")
-		case !byHand:
-			return advice.LabelNamespace(r.namespace, v1alpha1.MigrateLabel, "false").
+		case !isUninstalled && !r.Enabled:
+			return "Enable the namespace again, so that the leader can end its step."
+		case !isUninstalled:
+			return advice.LabelNamespace(r.Namespace, v1alpha1.MigrateLabel, "false").
 				After("Suspend the migration, and wait until the leader has ended its step")
 		case r.isMoving():
 			// A reconcile of Rook can start the mon at another address than the monmap has.
@@ -209,34 +148,37 @@ func (r *remains) steps(byHand bool) (report Report) {
 	}
 	if r.isMoving() {
 		report = append(report, uninstallResult("move",
-			outcome.Fail(remedy(""), "a mon in namespace %s is between two addresses", r.namespace)))
+			outcome.Fail(remedy(""), "a mon in namespace %s is between two addresses", r.Namespace)))
 	}
-	for _, name := range r.stopped {
-		do := remedy(advice.StartDaemon(r.namespace, name).After("Start it"))
-		if slices.ContainsFunc(r.snapshot.Daemons, func(d inventory.Daemon) bool {
-			return d.Daemon.Name() == name && r.snapshot.IsLeftBehind(d)
-		}) {
+	for _, mon := range r.Daemons {
+		if mon.Daemon.Type != rook.Mon || !mon.Rollout.ScaledByMigration || mon.Rollout.Replicas > 0 {
+			continue
+		}
+		name := mon.Daemon.Name()
+		do := remedy(advice.StartDaemon(r.Namespace, name).After("Start it"))
+		if r.IsLeftBehind(mon) {
 			// No leader starts or deletes it.
-			do = advice.DeleteDaemon(r.namespace, name).After("Rook has replaced this mon, so delete it")
+			do = advice.DeleteDaemon(r.Namespace, name).After("Rook has replaced this mon, so delete it")
 		}
 		report = append(report, uninstallResult("stopped-mon",
-			outcome.Fail(do, "a migration has scaled Deployment %s/%s to 0", r.namespace, name)))
+			outcome.Fail(do, "a migration has scaled Deployment %s/%s to 0", r.Namespace, name)))
 	}
-	for _, name := range r.paused {
-		manual := advice.ResumeRook(r.namespace, name).After("Let Rook reconcile again")
+	if r.Cluster != nil && r.Cluster.Paused() {
+		name := r.Cluster.Name
+		manual := advice.ResumeRook(r.Namespace, name).After("Let Rook reconcile again")
 		report = append(report, uninstallResult("pause", outcome.Fail(remedy(manual),
-			"a migration has paused Rook's reconciles of CephCluster %s/%s", r.namespace, name)))
+			"a migration has paused Rook's reconciles of CephCluster %s/%s", r.Namespace, name)))
 	}
 	return report
 }
 
 // atGlobalIPs returns the names of the daemons that advertise another address than Rook gives them. It uses neither
 // records nor ranges, because the uninstallation deletes both.
-func (r *remains) atGlobalIPs() (names []string) {
-	if r.snapshot.ClusterOrSettings().NativeMultiCluster && len(r.managed) == 0 {
+func (r remains) atGlobalIPs() (names []string) {
+	if r.ClusterOrSettings().NativeMultiCluster && len(r.managed) == 0 {
 		return nil
 	}
-	for _, d := range r.snapshot.Daemons {
+	for _, d := range r.Daemons {
 		isMonAtClusterIP := d.Daemon.Type == rook.Mon && slices.Contains(d.ClusterIPs, d.Address)
 		isOfRook := isMonAtClusterIP || d.Rollout.HostNetwork || d.Floating
 		// Without its Deployment, a listed mon comes back at the listed address.
@@ -249,17 +191,18 @@ func (r *remains) atGlobalIPs() (names []string) {
 }
 
 // dependents returns the daemons that need rook-clusterset. Only without them, it returns what can be deleted.
-func (r *remains) dependents(isUninstalled bool) (report Report) {
-	if r.hasOldAddresses {
+func (r remains) dependents(isUninstalled bool) (report Report) {
+	mgrsWait := !r.RookMemory.MonHost.Written.IsZero() && !r.RookMemory.MonHost.MgrsRestarted
+	if r.RookMemory.Stale() || mgrsWait {
 		report = append(report, uninstallResult("old-addresses", outcome.Warn(
-			advice.Status(r.namespace).After("Wait until the leader has renewed them. See what it waits for"),
-			"Rook's operator or a mgr still has old addresses of the mons in namespace %s", r.namespace)))
+			advice.Status(r.Namespace).After("Wait until the leader has renewed them. See what it waits for"),
+			"Rook's operator or a mgr still has old addresses of the mons in namespace %s", r.Namespace)))
 	}
 	if names := r.atGlobalIPs(); len(names) > 0 {
 		return append(report, uninstallResult("daemons", outcome.Warn(
 			"Go back to ClusterIPs (docs/uninstall.md). Until then, keep the exports and Services of these daemons, "+
 				"and for an MDS or mgr the image of rook-clusterset.",
-			"these daemons in namespace %s advertise global IPs: %s", r.namespace, strings.Join(names, ", "))))
+			"these daemons in namespace %s advertise global IPs: %s", r.Namespace, strings.Join(names, ", "))))
 	}
 	if r.isMoving() {
 		return report
@@ -268,15 +211,15 @@ func (r *remains) dependents(isUninstalled bool) (report Report) {
 		resources := strings.Join(r.managed, ",")
 		do := "Run this check again after the uninstallation. It then prints the command that deletes them."
 		if isUninstalled {
-			do = advice.DeleteManaged(r.namespace, resources).After("Delete them")
+			do = advice.DeleteManaged(r.Namespace, resources).After("Delete them")
 		}
 		report = append(report, uninstallResult("exports",
-			outcome.Warn(do, "namespace %s has managed objects that no daemon uses: %s", r.namespace, resources)))
+			outcome.Warn(do, "namespace %s has managed objects that no daemon uses: %s", r.Namespace, resources)))
 	}
-	if isUninstalled && r.snapshot.Enabled && r.snapshot.Cluster != nil {
+	if isUninstalled && r.Enabled && r.Cluster != nil {
 		report = append(report, uninstallResult("label", outcome.Warn(
-			advice.UnlabelNamespace(r.namespace, v1alpha1.EnabledLabel).After("Remove the label"),
-			"namespace %s is still enabled, so a new installation can start a migration", r.namespace)))
+			advice.UnlabelNamespace(r.Namespace, v1alpha1.EnabledLabel).After("Remove the label"),
+			"namespace %s is still enabled, so a new installation can start a migration", r.Namespace)))
 	}
 	return report
 }
