@@ -63,9 +63,12 @@ func NewReconciler(
 
 // Reconcile implements reconcile.TypedReconciler.
 func (r *Reconciler) Reconcile(ctx context.Context, to request) (ctrl.Result, error) {
+	if !r.view.IsNamed(to.Namespace) {
+		// The caches have the objects of some kinds in all namespaces.
+		return ctrl.Result{}, nil
+	}
 	// The status of the namespace depends on the same objects.
 	defer r.store.Notify(to.Namespace)
-	// This comes first, because it waits for the objects of a namespace that was just enabled.
 	enabled, err := r.view.EnabledByCache(ctx, to.Namespace)
 	if err != nil {
 		return ctrl.Result{}, err

@@ -11,7 +11,7 @@ import (
 )
 
 // needsExport returns whether the export of a daemon is kept up: its target is a global IP, or it can still be at one.
-// Our policies allow no new export for a type that the namespace does not enable.
+// A type that the namespace does not enable gets no new export.
 func (f input) needsExport() bool {
 	kind := f.daemon.Type
 	isEnabled := kind.IsMonOrOSD() || slices.Contains(f.cluster.Settings.Types, kind)

@@ -1,4 +1,4 @@
-# Generated from manifests/chart by `go generate`. Do not edit. Install cert-manager first.
+# Generated from manifests/chart by `go generate`. Do not edit. Install cert-manager and create the namespace rook-ceph first.
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -647,6 +647,10 @@ rules:
     resources: [configmaps]
     resourceNames: [rook-ceph-mon-endpoints, rook-ceph-operator-config, rook-config-override, rook-clusterset-peer-tokens, rook-clusterset-settings]
     verbs: [get]
+  - apiGroups: [rbac.authorization.k8s.io]
+    resources: [rolebindings]
+    resourceNames: [rook-clusterset-writer]
+    verbs: [get]
   # The pods of a migration, of rook-clusterset and of kube-proxy.
   - apiGroups: [""]
     resources: [pods]
@@ -698,7 +702,7 @@ rules:
   # The check rights.
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [clusterroles, roles]
-    resourceNames: [rook-clusterset]
+    resourceNames: [rook-clusterset, rook-clusterset-writer]
     verbs: [get]
   - apiGroups: [authorization.k8s.io]
     resources: [subjectaccessreviews]
@@ -722,7 +726,8 @@ rules:
     resourceNames: [rook-ceph-osd-99999]
     verbs: [patch]
 ---
-# An admin can enable any namespace later, so the rights apply to all namespaces. There are no rights for Secrets: admission receives the
+# This role applies to the whole cluster, and can't change any object. Its reads aren't limited to Rook's namespaces, so that a namespace
+# that is missing or has lost its RoleBinding can't keep the pods from starting. There are no rights for Secrets: admission receives the
 # only Secret that is corrected. docs/security.md has an overview.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -732,85 +737,45 @@ metadata:
     app.kubernetes.io/name: rook-clusterset
     app.kubernetes.io/version: v0.1.0
 rules:
-  # Enabled namespaces, and the CephClusters and daemons in them.
+  # The settings of the namespaces, and the CephClusters and daemons in them.
   - apiGroups: [""]
-    resources: [namespaces]
+    resources: [namespaces, services]
     verbs: [get, list, watch]
   - apiGroups: [ceph.rook.io]
     resources: [cephclusters]
     verbs: [list, watch]
-  # Migration: a label pauses the reconciles of Rook. policy-migration.yaml restricts this write to the label.
-  - apiGroups: [ceph.rook.io]
-    resources: [cephclusters]
-    verbs: [patch]
   - apiGroups: [apps]
     resources: [deployments]
     verbs: [get, list, watch]
-  # Migration: a mon is scaled to 0, so that Rook replaces it, or a daemon gets an annotation, so that the webhook is called.
-  # policy-migration.yaml restricts these writes.
-  - apiGroups: [apps]
-    resources: [deployments, deployments/scale]
-    verbs: [patch]
-  # The record of a mon that moves in place. policy-mon-moves.yaml restricts these writes.
+  - apiGroups: [rook-clusterset.io]
+    resources: [cephclusteraddresses]
+    verbs: [list, watch]
   - apiGroups: [rook-clusterset.io]
     resources: [monmoves]
-    verbs: [get, list, watch, create, patch, delete]
+    verbs: [get, list, watch]
+  # A namespace that was restored from a backup can lack this RoleBinding.
+  - apiGroups: [rbac.authorization.k8s.io]
+    resources: [rolebindings]
+    resourceNames: [rook-clusterset-writer]
+    verbs: [get, list, watch]
   # No move begins without the policy that adds the init container.
   - apiGroups: [admissionregistration.k8s.io]
     resources: [mutatingadmissionpolicies, mutatingadmissionpolicybindings]
     resourceNames: [rook-clusterset-move-mon]
     verbs: [get]
-  # The pod of a mon has the result of its move, and other daemons are checked at their pod IPs. A migration restarts mons and mgrs, and
-  # policy-evictions.yaml restricts the evictions to them.
-  - apiGroups: [""]
-    resources: [pods]
-    verbs: [list]
-  - apiGroups: [""]
-    resources: [pods/eviction]
-    verbs: [create]
-  # The Services of mons belong to Rook, and only get publishNotReadyAddresses. Those of other daemons are written.
-  # policy-exports.yaml restricts these writes.
-  - apiGroups: [""]
-    resources: [services]
-    verbs: [get, list, watch, create, patch, delete]
-  - apiGroups: [multicluster.x-k8s.io]
-    resources: [serviceexports]
-    verbs: [get, list, watch, create, patch, delete]
-  # Rook's mon endpoints are written for the first mon.
-  - apiGroups: [""]
-    resources: [configmaps]
-    resourceNames: [rook-ceph-mon-endpoints]
-    verbs: [get, update]
   # Rook's prepare Jobs list the new OSDs of a node in ConfigMap rook-ceph-osd-<node>-status, so that all can be exported at once. RBAC
   # cannot restrict a watch by label. The watch selects app=rook-ceph-osd,status=provisioning.
   - apiGroups: [""]
     resources: [configmaps]
     verbs: [list, watch]
-  # Settings that change where daemons listen, and the records of peer tokens. The manager watches them, and a command that runs in its
-  # pod reads them.
+  # Rook's mon endpoints, the settings that change where daemons listen, and the records of peer tokens.
   - apiGroups: [""]
     resources: [configmaps]
-    resourceNames: [rook-ceph-operator-config, rook-config-override, rook-clusterset-peer-tokens]
+    resourceNames: [rook-ceph-mon-endpoints, rook-ceph-operator-config, rook-config-override, rook-clusterset-peer-tokens]
     verbs: [get]
-  # Rook reconciles after the deletion of this ConfigMap.
-  - apiGroups: [""]
-    resources: [configmaps]
-    resourceNames: [rook-clusterset-reload]
-    verbs: [delete]
-  # For the two named ConfigMaps above. RBAC cannot restrict a creation by name, but policy-exports.yaml does.
-  - apiGroups: [""]
-    resources: [configmaps]
-    verbs: [create]
-  # The status stores the global IPs and all other state.
-  - apiGroups: [rook-clusterset.io]
-    resources: [cephclusteraddresses]
-    verbs: [list, watch, create]
-  - apiGroups: [rook-clusterset.io]
-    resources: [cephclusteraddresses/status]
-    verbs: [patch]
-  # Sources of global IPs, of their range, and of the ID of this cluster.
+  # Exports, and the sources of global IPs, of their range, and of the ID of this cluster.
   - apiGroups: [multicluster.x-k8s.io]
-    resources: [serviceimports]
+    resources: [serviceexports, serviceimports]
     verbs: [get, list, watch]
   - apiGroups: [submariner.io]
     resources: [globalingressips]
@@ -841,14 +806,70 @@ rules:
   - apiGroups: [authorization.k8s.io]
     resources: [subjectaccessreviews]
     verbs: [create]
-  # Events about CephClusters.
-  - apiGroups: [events.k8s.io]
-    resources: [events]
-    verbs: [create, patch]
   # The last mon of a migration waits for nodes that are not Ready. The range of a namespace must not contain a node or its pods.
   - apiGroups: [""]
     resources: [nodes]
     verbs: [list]
+---
+# This role has all writes outside of the namespace of rook-clusterset. It is only bound in the namespaces that the installation names.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: rook-clusterset-writer
+  labels:
+    app.kubernetes.io/name: rook-clusterset
+    app.kubernetes.io/version: v0.1.0
+rules:
+  # Each daemon is exported. The Services of mons belong to Rook, and only get publishNotReadyAddresses.
+  - apiGroups: [""]
+    resources: [services]
+    verbs: [create, patch, delete]
+  - apiGroups: [multicluster.x-k8s.io]
+    resources: [serviceexports]
+    verbs: [create, patch, delete]
+  # The status stores the global IPs and all other state.
+  - apiGroups: [rook-clusterset.io]
+    resources: [cephclusteraddresses]
+    verbs: [create]
+  - apiGroups: [rook-clusterset.io]
+    resources: [cephclusteraddresses/status]
+    verbs: [patch]
+  # Rook's mon endpoints are written for the first mon.
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [rook-ceph-mon-endpoints]
+    verbs: [update]
+  # Rook reconciles after the deletion of this ConfigMap.
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [rook-clusterset-reload]
+    verbs: [delete]
+  # For the two ConfigMaps above. RBAC cannot restrict a creation by name.
+  - apiGroups: [""]
+    resources: [configmaps]
+    verbs: [create]
+  - apiGroups: [events.k8s.io]
+    resources: [events]
+    verbs: [create, patch]
+  # Migration: a label pauses the reconciles of Rook.
+  - apiGroups: [ceph.rook.io]
+    resources: [cephclusters]
+    verbs: [patch]
+  # Migration: a mon is scaled to 0, so that Rook replaces it, or a daemon gets an annotation, so that the webhook is called.
+  - apiGroups: [apps]
+    resources: [deployments, deployments/scale]
+    verbs: [patch]
+  # The record of a mon that moves in place.
+  - apiGroups: [rook-clusterset.io]
+    resources: [monmoves]
+    verbs: [create, patch, delete]
+  # The pod of a mon has the result of its move, and other daemons are checked at their pod IPs. A migration restarts mons and mgrs.
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [list]
+  - apiGroups: [""]
+    resources: [pods/eviction]
+    verbs: [create]
 ---
 # Bind the ServiceAccount of Prometheus to this role.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -921,6 +942,23 @@ rules:
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
     verbs: [list]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: rook-clusterset-writer
+  namespace: "rook-ceph"
+  labels:
+    app.kubernetes.io/name: rook-clusterset
+    app.kubernetes.io/version: v0.1.0
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: rook-clusterset-writer
+subjects:
+  - kind: ServiceAccount
+    name: rook-clusterset
+    namespace: rook-clusterset
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -1040,6 +1078,7 @@ spec:
           imagePullPolicy: IfNotPresent
           args:
             - manager
+            - --rook-namespaces=rook-ceph
           env:
             - name: POD_NAMESPACE
               valueFrom:
@@ -1109,8 +1148,9 @@ spec:
               - key: tls.key
                 path: tls.key
 ---
-# Except for the heartbeat, the webhooks only match objects with addresses of daemons, in enabled namespaces. Pods and ReplicaSets are not
-# matched. Objects without a suitable label are matched by their name, which a request with generateName does not have.
+# Except for the heartbeat, the webhooks only match objects with addresses of daemons, in namespaces that the installation names and
+# that are enabled. Pods and ReplicaSets are not matched.
+# Objects without a suitable label are matched by their name, which a request with generateName does not have.
 #
 # An update that changes no address does not need a webhook, so Rook can also write it while no replica runs. Mons are compared as sets,
 # because Rook writes them in random order. keep-addresses.yaml restores the addresses of existing daemons before these conditions.
@@ -1149,6 +1189,9 @@ webhooks:
         - key: rook-clusterset.io/enabled
           operator: In
           values: ["true"]
+        - key: kubernetes.io/metadata.name
+          operator: In
+          values: ["rook-ceph"]
         # AKS has added these expressions to earlier installations. Without them, a server-side apply would be a conflict.
         - key: control-plane
           operator: NotIn
@@ -1567,995 +1610,6 @@ spec:
         handSize: 2
         queueLengthLimit: 100
 ---
-# rook-clusterset may only create CephClusterAddresses in enabled namespaces, and write their status.
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicy
-metadata:
-  name: rook-clusterset-addresses
-  labels:
-    app.kubernetes.io/name: rook-clusterset
-    app.kubernetes.io/version: v0.1.0
-spec:
-  failurePolicy: Fail
-  matchConstraints:
-    resourceRules:
-      - apiGroups: [rook-clusterset.io]
-        apiVersions: ["*"]
-        resources: [cephclusteraddresses, cephclusteraddresses/status]
-        operations: [CREATE, UPDATE, DELETE]
-        scope: Namespaced
-  matchConditions:
-    - name: service-account
-      expression: request.userInfo.username == 'system:serviceaccount:rook-clusterset:rook-clusterset'
-  validations:
-    - expression: >-
-        request.operation == 'CREATE' || request.operation == 'UPDATE' && has(request.subResource) && request.subResource == 'status'
-      message: rook-clusterset may only create CephClusterAddresses and write their status
-    - expression: >-
-        request.operation != 'CREATE' || has(namespaceObject.metadata.labels) &&
-        'rook-clusterset.io/enabled' in namespaceObject.metadata.labels &&
-        namespaceObject.metadata.labels['rook-clusterset.io/enabled'] == 'true'
-      message: rook-clusterset may only create CephClusterAddresses in enabled namespaces. Label the namespace rook-clusterset.io/enabled=true
-    - expression: >-
-        request.operation != 'CREATE' || !has(object.metadata.finalizers) && !has(object.metadata.ownerReferences)
-      message: rook-clusterset may not create CephClusterAddresses with ownerReferences or finalizers
----
-# rook-clusterset restarts mons around their replacement, and the mgrs after all mons have new addresses. Admission does not see the labels
-# of an evicted pod, so this policy goes by its name.
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicy
-metadata:
-  name: rook-clusterset-evictions
-  labels:
-    app.kubernetes.io/name: rook-clusterset
-    app.kubernetes.io/version: v0.1.0
-spec:
-  failurePolicy: Fail
-  matchConstraints:
-    resourceRules:
-      - apiGroups: [""]
-        apiVersions: [v1]
-        resources: [pods/eviction]
-        operations: [CREATE]
-        scope: Namespaced
-  matchConditions:
-    - name: service-account
-      expression: request.userInfo.username == 'system:serviceaccount:rook-clusterset:rook-clusterset'
-  validations:
-    - expression: namespaceObject.metadata.?labels[?'rook-clusterset.io/enabled'].orValue('') == 'true'
-      message: rook-clusterset may only evict pods in enabled namespaces. Label the namespace rook-clusterset.io/enabled=true
-    - expression: request.name.matches('^rook-ceph-(mgr-[a-z]|mon-[a-z]+)-')
-      message: rook-clusterset may only evict the pods of mgrs and mons
-    - expression: "!dyn(object).?deleteOptions.?gracePeriodSeconds.hasValue()"
-      message: rook-clusterset may not change the grace period of a pod
----
-# RBAC cannot restrict a right by label or by a part of the name, so the ServiceAccount has rights on all Services, ServiceExports and
-# ConfigMaps. These policies restrict them to the objects of daemons in enabled namespaces. In disabled namespaces, managed
-# ServiceExports and Services can still be deleted.
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicy
-metadata:
-  name: rook-clusterset-exports
-  labels:
-    app.kubernetes.io/name: rook-clusterset
-    app.kubernetes.io/version: v0.1.0
-spec:
-  failurePolicy: Fail
-  matchConstraints:
-    resourceRules:
-      - apiGroups: [multicluster.x-k8s.io]
-        apiVersions: ["*"]
-        resources: [serviceexports]
-        operations: [CREATE, UPDATE, DELETE]
-        scope: Namespaced
-  matchConditions:
-    - name: service-account
-      expression: request.userInfo.username == 'system:serviceaccount:rook-clusterset:rook-clusterset'
-  variables:
-    # MDS daemons and mgrs need a label of their own.
-    - name: enabled
-      expression: >-
-        has(namespaceObject.metadata.labels) && (['enabled'] + (request.name.startsWith('rook-ceph-mds-') ? ['cephfs'] :
-          request.name.startsWith('rook-ceph-mgr-') ? ['mgr'] : [])).all(l, 'rook-clusterset.io/' + l in namespaceObject.metadata.labels &&
-          namespaceObject.metadata.labels['rook-clusterset.io/' + l] == 'true')
-    - name: wasManaged
-      expression: >-
-        request.operation == 'CREATE' || has(oldObject.metadata.labels) &&
-        'rook-clusterset.io/managed' in oldObject.metadata.labels &&
-        oldObject.metadata.labels['rook-clusterset.io/managed'] == 'true'
-    # Objects that Rook created with its own multiClusterService are taken over after that is disabled.
-    - name: createdByRook
-      expression: >-
-        request.operation == 'UPDATE' && has(oldObject.metadata.ownerReferences) &&
-        oldObject.metadata.ownerReferences.exists(o, o.kind == 'CephCluster' && o.apiVersion.startsWith('ceph.rook.io/')) &&
-        (!has(oldObject.metadata.labels) || !('app.kubernetes.io/managed-by' in oldObject.metadata.labels) ||
-        oldObject.metadata.labels['app.kubernetes.io/managed-by'] == 'rook-ceph-operator')
-    - name: isManaged
-      expression: >-
-        request.operation == 'DELETE' || has(object.metadata.labels) &&
-        'rook-clusterset.io/managed' in object.metadata.labels &&
-        object.metadata.labels['rook-clusterset.io/managed'] == 'true'
-  validations:
-    - expression: request.name.matches('^rook-ceph-(mon-[a-z]+|osd-(0|[1-9][0-9]{0,8})|mds-.+-[a-z]+|mgr-[a-z])$')
-      message: rook-clusterset may only export the Services of mons, OSDs, MDS daemons and mgrs
-    - expression: request.operation == 'DELETE' || variables.enabled
-      message: >-
-        rook-clusterset may only export in enabled namespaces. Label the namespace rook-clusterset.io/enabled=true, for an MDS also
-        rook-clusterset.io/cephfs=true, and for a mgr also rook-clusterset.io/mgr=true
-    - expression: (variables.wasManaged || variables.createdByRook) && variables.isManaged
-      message: rook-clusterset may only write ServiceExports with the label rook-clusterset.io/managed=true
-    - expression: >-
-        request.operation != 'CREATE' || (!has(object.metadata.ownerReferences) && !has(object.metadata.finalizers))
-      message: rook-clusterset may not create ServiceExports with ownerReferences or finalizers
-    - expression: >-
-        request.operation != 'UPDATE' ||
-        object.metadata.?finalizers.orValue([]) == oldObject.metadata.?finalizers.orValue([]) &&
-        object.metadata.?ownerReferences.orValue([]).all(o, o in oldObject.metadata.?ownerReferences.orValue([]))
-      message: rook-clusterset may not change the finalizers of a ServiceExport, or add an owner
-    - expression: >-
-        request.operation == 'DELETE' ||
-        dyn(object).?spec.orValue({}) == (request.operation == 'CREATE' ? dyn({}) : dyn(oldObject).?spec.orValue({}))
-      message: rook-clusterset may not set the spec of a ServiceExport
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicy
-metadata:
-  name: rook-clusterset-services
-  labels:
-    app.kubernetes.io/name: rook-clusterset
-    app.kubernetes.io/version: v0.1.0
-spec:
-  failurePolicy: Fail
-  matchConstraints:
-    resourceRules:
-      - apiGroups: [""]
-        apiVersions: [v1]
-        resources: [services]
-        operations: [CREATE, UPDATE, DELETE]
-        scope: Namespaced
-  matchConditions:
-    - name: service-account
-      expression: request.userInfo.username == 'system:serviceaccount:rook-clusterset:rook-clusterset'
-    # The policy rook-clusterset-load-balancers restricts these.
-    - name: not-a-load-balancer
-      expression: "!request.?name.orValue('').startsWith('rook-clusterset-')"
-  variables:
-    # MDS daemons and mgrs need a label of their own.
-    - name: enabled
-      expression: >-
-        has(namespaceObject.metadata.labels) && (['enabled'] + (request.name.startsWith('rook-ceph-mds-') ? ['cephfs'] :
-          request.name.startsWith('rook-ceph-mgr-') ? ['mgr'] : [])).all(l, 'rook-clusterset.io/' + l in namespaceObject.metadata.labels &&
-          namespaceObject.metadata.labels['rook-clusterset.io/' + l] == 'true')
-    - name: wasManaged
-      expression: >-
-        request.operation == 'CREATE' || has(oldObject.metadata.labels) &&
-        'rook-clusterset.io/managed' in oldObject.metadata.labels &&
-        oldObject.metadata.labels['rook-clusterset.io/managed'] == 'true'
-    # Objects that Rook created with its own multiClusterService are taken over after that is disabled.
-    - name: createdByRook
-      expression: >-
-        request.operation == 'UPDATE' && has(oldObject.metadata.ownerReferences) &&
-        oldObject.metadata.ownerReferences.exists(o, o.kind == 'CephCluster' && o.apiVersion.startsWith('ceph.rook.io/')) &&
-        (!has(oldObject.metadata.labels) || !('app.kubernetes.io/managed-by' in oldObject.metadata.labels) ||
-        oldObject.metadata.labels['app.kubernetes.io/managed-by'] == 'rook-ceph-operator')
-    - name: isManaged
-      expression: >-
-        request.operation == 'DELETE' || has(object.metadata.labels) &&
-        'rook-clusterset.io/managed' in object.metadata.labels &&
-        object.metadata.labels['rook-clusterset.io/managed'] == 'true'
-    # The one write of a Service of Rook: a mon that moves back to its ClusterIP has to be an endpoint before its pod is Ready.
-    - name: publishesMon
-      expression: >-
-        request.operation == 'UPDATE' && request.name.matches('^rook-ceph-mon-[a-z]+$') &&
-          oldObject.metadata.?ownerReferences.orValue([]).exists(o, o.kind == 'CephCluster' && o.apiVersion.startsWith('ceph.rook.io/')) &&
-          object.spec.?publishNotReadyAddresses.orValue(false) &&
-          [[dyn(object).spec, dyn(oldObject).spec], [dyn(object).metadata, dyn(oldObject).metadata]].all(pair, pair.all(fields,
-            fields.all(k, k in ['publishNotReadyAddresses', 'managedFields', 'resourceVersion'] ||
-              k in pair[0] && k in pair[1] && pair[0][k] == pair[1][k])))
-    # The spec of a Service that is taken over must not change.
-    - name: keepsSpec
-      expression: request.operation == 'DELETE' || variables.publishesMon || variables.createdByRook && object.spec == oldObject.spec
-    - name: daemonType
-      expression: request.name.substring(10, 13)
-    # A map makes it possible to compare all fields, also those that later versions of Kubernetes add.
-    - name: spec
-      expression: dyn(object).spec
-    - name: specBefore
-      expression: "request.operation == 'CREATE' ? dyn({}) : dyn(oldObject).spec"
-  validations:
-    - expression: request.operation == 'DELETE' || variables.enabled
-      message: rook-clusterset may only write Services in enabled namespaces. Label the namespace rook-clusterset.io/enabled=true
-    - expression: variables.publishesMon || request.name.matches('^rook-ceph-(osd-(0|[1-9][0-9]{0,8})|mds-.+-[a-z]+|mgr-[a-z])$')
-      message: rook-clusterset may only write the Services of OSDs, MDS daemons and mgrs
-    - expression: variables.publishesMon || (variables.wasManaged || variables.createdByRook) && variables.isManaged
-      message: rook-clusterset may only write Services with the label rook-clusterset.io/managed=true
-    - expression: >-
-        variables.keepsSpec || (object.spec.type == 'ClusterIP' &&
-        (!has(object.spec.externalIPs) || object.spec.externalIPs.size() == 0) && !has(object.spec.externalName))
-      message: the Service of a daemon must have the type ClusterIP, and neither externalIPs nor an externalName
-    - expression: >-
-        variables.keepsSpec || (has(object.spec.selector) && object.spec.selector == {'app': 'rook-ceph-' + variables.daemonType,
-          (variables.daemonType == 'osd' ? 'ceph-osd-id' : variables.daemonType): request.name.substring(14)})
-      message: the Service of a daemon must select exactly this daemon
-    # An OSD can have other ports, if ms_bind_port_min is set.
-    - expression: >-
-        variables.keepsSpec || variables.spec.ports.all(p, p in variables.specBefore.?ports.orValue([]) ||
-          p.protocol == 'TCP' && p.targetPort == p.port && (p.port in [6800, 6801] || variables.daemonType == 'osd' && p.port >= 1024))
-      message: the Service of a daemon may only have TCP ports from 1024 that lead to the same port, and that of an MDS or mgr only 6800 and 6801
-    # The API server sets the addresses, the IP families and the defaults.
-    - expression: >-
-        variables.keepsSpec || variables.spec.all(k,
-          k in ['type', 'selector', 'ports', 'clusterIPs', 'ipFamilies', 'ipFamilyPolicy'] ||
-          k in variables.specBefore && variables.spec[k] == variables.specBefore[k] ||
-          k == 'clusterIP' && variables.spec[k] != 'None' ||
-          k == 'sessionAffinity' && variables.spec[k] == 'None' ||
-          k == 'internalTrafficPolicy' && variables.spec[k] == 'Cluster' ||
-          k == 'publishNotReadyAddresses' && variables.daemonType == 'osd')
-      message: rook-clusterset may only set the selector and the ports of a Service, and publishNotReadyAddresses for an OSD
-    - expression: >-
-        request.operation != 'CREATE' || (!has(object.metadata.ownerReferences) && !has(object.metadata.finalizers))
-      message: rook-clusterset may not create Services with ownerReferences or finalizers
-    - expression: >-
-        request.operation != 'UPDATE' ||
-        object.metadata.?finalizers.orValue([]) == oldObject.metadata.?finalizers.orValue([]) &&
-        object.metadata.?ownerReferences.orValue([]).all(o, o in oldObject.metadata.?ownerReferences.orValue([]))
-      message: rook-clusterset may not change the finalizers of a Service, or add an owner
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicy
-metadata:
-  name: rook-clusterset-configmaps
-  labels:
-    app.kubernetes.io/name: rook-clusterset
-    app.kubernetes.io/version: v0.1.0
-spec:
-  failurePolicy: Fail
-  matchConstraints:
-    resourceRules:
-      - apiGroups: [""]
-        apiVersions: [v1]
-        resources: [configmaps]
-        operations: [CREATE, UPDATE, DELETE]
-        scope: Namespaced
-  matchConditions:
-    - name: service-account
-      expression: request.userInfo.username == 'system:serviceaccount:rook-clusterset:rook-clusterset'
-    # RBAC restricts this write by the name, and nothing decides by its content.
-    - name: not-the-settings
-      expression: >-
-        request.operation != 'UPDATE' || request.namespace != 'rook-clusterset' || request.name != 'rook-clusterset-settings'
-  variables:
-    - name: endpoints
-      expression: request.name == 'rook-ceph-mon-endpoints'
-    - name: reload
-      expression: request.name == 'rook-clusterset-reload'
-    - name: data
-      expression: dyn(object).?data.orValue({})
-    # New mon endpoints are compared with those that Rook stores before the first mon.
-    - name: dataBefore
-      expression: >-
-        request.operation != 'CREATE' ? dyn(oldObject).?data.orValue({}) :
-        dyn({'maxMonId': '-1', 'mapping': '{"node":{}}', 'outOfQuorum': '', 'externalMons': '',
-          'csi-cluster-config-json': '[{"clusterID":"' + request.namespace + '","monitors":[],"namespace":""}]'})
-    # The pattern of an IP address with a port.
-    - name: endpoint
-      expression: "'([0-9]{1,3}([.][0-9]{1,3}){3}|[[][0-9a-f]{0,4}(:[0-9a-f]{0,4}){2,7}[]]):[0-9]{1,5}'"
-  validations:
-    - expression: >-
-        has(namespaceObject.metadata.labels) && 'rook-clusterset.io/enabled' in namespaceObject.metadata.labels &&
-        namespaceObject.metadata.labels['rook-clusterset.io/enabled'] == 'true'
-      message: rook-clusterset may only write ConfigMaps in enabled namespaces. Label the namespace rook-clusterset.io/enabled=true
-    - expression: >-
-        variables.endpoints && request.operation != 'DELETE' || variables.reload && request.operation != 'UPDATE'
-      message: rook-clusterset may only create and update ConfigMap rook-ceph-mon-endpoints, and create and delete rook-clusterset-reload
-    - expression: "!variables.reload || request.operation == 'DELETE' || (!has(object.data) && !has(object.binaryData))"
-      message: ConfigMap rook-clusterset-reload must be empty
-    - expression: >-
-        !variables.endpoints || request.operation != 'UPDATE' ||
-        ['labels', 'ownerReferences', 'finalizers'].all(k,
-          (k in dyn(object).metadata) == (k in dyn(oldObject).metadata) &&
-          (!(k in dyn(object).metadata) || dyn(object).metadata[k] == dyn(oldObject).metadata[k]))
-      message: rook-clusterset may not change labels, ownerReferences and finalizers of ConfigMap rook-ceph-mon-endpoints
-    - expression: >-
-        request.operation != 'UPDATE' || object.metadata.?annotations.orValue({}) == oldObject.metadata.?annotations.orValue({})
-      message: rook-clusterset may not change the annotations of ConfigMap rook-ceph-mon-endpoints
-    - expression: >-
-        request.operation != 'CREATE' ||
-        object.metadata.?finalizers.orValue([]).all(f, variables.endpoints && f == 'ceph.rook.io/disaster-protection') &&
-        object.metadata.?ownerReferences.orValue([]).all(o, o.kind == 'CephCluster' && o.apiVersion.startsWith('ceph.rook.io/'))
-      message: rook-clusterset may only create a ConfigMap with the owner and the finalizer that Rook gives it
-    - expression: >-
-        request.operation != 'DELETE' || oldObject.metadata.?labels[?'rook-clusterset.io/managed'].orValue('') == 'true'
-      message: rook-clusterset may only delete a ConfigMap with the label rook-clusterset.io/managed=true
-    - expression: >-
-        request.operation == 'DELETE' || dyn(object).all(k, k in ['apiVersion', 'kind', 'metadata', 'data'] ||
-          request.operation == 'UPDATE' && k in dyn(oldObject) && dyn(object)[k] == dyn(oldObject)[k])
-      message: rook-clusterset may only write the field data of a ConfigMap
-    - expression: >-
-        !variables.endpoints || request.operation == 'DELETE' ||
-        variables.dataBefore.all(k, k in variables.data) && variables.data.all(k, k in ['data', 'csi-cluster-config-json'] ||
-          k in variables.dataBefore && variables.data[k] == variables.dataBefore[k])
-      message: rook-clusterset may only change the keys data and csi-cluster-config-json of ConfigMap rook-ceph-mon-endpoints
-    - expression: >-
-        !variables.endpoints || request.operation == 'DELETE' ||
-        [[variables.data, variables.dataBefore].map(d, d[?'data'].orValue('').split(','))].all(mons,
-          mons[0].all(mon, mon in mons[1] || mon.matches('^[a-z]+=' + variables.endpoint + '$')) &&
-          mons[1].all(mon, !mon.matches('^[^=]+=' + variables.endpoint + '$') || mons[0].exists(m, m.startsWith(mon.split('=')[0] + '='))))
-      message: rook-clusterset may only write mons as ID=IP:PORT into ConfigMap rook-ceph-mon-endpoints, and may not remove one
-    # CEL cannot parse JSON, so this checks each string in it.
-    - expression: >-
-        !variables.endpoints || request.operation == 'DELETE' ||
-        [[variables.data, variables.dataBefore].map(d, d[?'csi-cluster-config-json'].orValue(''))].all(texts,
-          texts[0].findAll('"[^"]*"').all(text, texts[1].contains(text) || text.matches('^"' + variables.endpoint + '"$')))
-      message: rook-clusterset may only change the addresses of mons in the key csi-cluster-config-json
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicy
-metadata:
-  name: rook-clusterset-events
-  labels:
-    app.kubernetes.io/name: rook-clusterset
-    app.kubernetes.io/version: v0.1.0
-spec:
-  failurePolicy: Fail
-  matchConstraints:
-    # Events of the leader election use the core API group, and a Role restricts them. With Equivalent, they would match too.
-    matchPolicy: Exact
-    resourceRules:
-      - apiGroups: [events.k8s.io]
-        apiVersions: ["*"]
-        resources: [events]
-        operations: [CREATE, UPDATE]
-        scope: Namespaced
-  matchConditions:
-    - name: service-account
-      expression: request.userInfo.username == 'system:serviceaccount:rook-clusterset:rook-clusterset'
-  validations:
-    # In a disabled namespace, NamespaceDisabled reports ServiceExports, and WriteDenied a pause or a cleanup that cannot end.
-    - expression: >-
-        object.reason in ['NamespaceDisabled', 'WriteDenied'] || has(namespaceObject.metadata.labels) &&
-        'rook-clusterset.io/enabled' in namespaceObject.metadata.labels &&
-        namespaceObject.metadata.labels['rook-clusterset.io/enabled'] == 'true'
-      message: rook-clusterset may only create events in enabled namespaces. Label the namespace rook-clusterset.io/enabled=true
-    - expression: >-
-        [object, oldObject].all(e, e == null || e.reportingController == 'rook-clusterset' &&
-          (e.regarding.kind in ['CephCluster', 'ServiceExport'] ||
-          e.regarding.kind == 'Service' && e.regarding.name.startsWith('rook-clusterset-')) &&
-          !has(e.metadata.finalizers) && !has(e.metadata.ownerReferences))
-      message: rook-clusterset may only write its own events, about a CephCluster, a ServiceExport or one of its LoadBalancer Services
----
-# kube-proxy sends the traffic for the address of a LoadBalancer Service to its pods, on every node. So this policy restricts the Services
-# rook-clusterset-TYPE-ID and all writes of a status to the allowed ranges. Without ranges, it only allows the deletion of such Services.
-# Only an installation with ranges uses CEL's functions for addresses, because Kubernetes 1.30 rejects them.
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicy
-metadata:
-  name: rook-clusterset-load-balancers
-  labels:
-    app.kubernetes.io/name: rook-clusterset
-    app.kubernetes.io/version: v0.1.0
-spec:
-  failurePolicy: Fail
-  matchConstraints:
-    resourceRules:
-      - apiGroups: [""]
-        apiVersions: [v1]
-        resources: [services, services/status]
-        operations: [CREATE, UPDATE, DELETE]
-        scope: Namespaced
-  matchConditions:
-    - name: service-account
-      expression: request.userInfo.username == 'system:serviceaccount:rook-clusterset:rook-clusterset'
-    # The policy rook-clusterset-services restricts all other writes.
-    - name: load-balancer-or-status
-      expression: request.?name.orValue('').startsWith('rook-clusterset-') || request.?subResource.orValue('') == 'status'
-  variables:
-    - name: deletes
-      expression: request.operation == 'DELETE'
-    - name: creates
-      expression: request.operation == 'CREATE'
-    - name: writesStatus
-      expression: request.?subResource.orValue('') == 'status'
-    # These writes begin to serve an address.
-    - name: begins
-      expression: variables.creates || variables.writesStatus
-    - name: keepsSpec
-      expression: variables.deletes || variables.writesStatus
-    # Maps make it possible to compare all fields, also those that later versions of Kubernetes add.
-    - name: metadata
-      expression: dyn(object).metadata
-    - name: metadataBefore
-      expression: "variables.creates ? dyn({}) : dyn(oldObject).metadata"
-    - name: spec
-      expression: dyn(object).spec
-    - name: specBefore
-      expression: "variables.creates ? dyn({}) : dyn(oldObject).spec"
-    - name: annotations
-      expression: variables.metadata.?annotations.orValue({})
-    - name: annotationsBefore
-      expression: variables.metadataBefore.?annotations.orValue({})
-    - name: namespaceAnnotations
-      expression: namespaceObject.metadata.?annotations.orValue({})
-    - name: daemonType
-      expression: request.name.substring(16, 19)
-    - name: daemonID
-      expression: request.name.substring(20)
-    - name: app
-      expression: variables.metadata.?labels.?app.orValue('')
-    - name: isFallback
-      expression: variables.app == 'rook-clusterset-fallback'
-    - name: class
-      expression: variables.spec.?loadBalancerClass.orValue('')
-    - name: isRouted
-      expression: variables.class == 'rook-clusterset.io/routed'
-    - name: address
-      expression: variables.annotations[?'rook-clusterset.io/address'].orValue('')
-    # The repair of a served Service must not depend on the annotations of the namespace.
-    - name: updatesServed
-      expression: >-
-        !variables.begins && dyn(oldObject).?status.?loadBalancer.?ingress.orValue([]).exists(i, i.?ip.orValue('') == variables.address)
-    - name: sourceRanges
-      expression: variables.spec.?loadBalancerSourceRanges.orValue([])
-    - name: namespaceSourceRanges
-      expression: >-
-        variables.namespaceAnnotations[?'rook-clusterset.io/source-ranges'].orValue('').split(',').map(r, r.trim()).filter(r, r != '')
-    # The next variables follow from the values loadBalancer and fallback. The command check compares them with the flags of the manager.
-    - name: inLoadBalancerRanges
-      expression: "false"
-    - name: inFallbackRanges
-      expression: "false"
-    # A malformed annotation must not keep Rook from replacing a mon. A new Service then gets the last good range and source ranges.
-    - name: inNamespaceRange
-      expression: "false"
-    - name: hasNamespaceSourceRanges
-      expression: "false"
-    - name: configuredClass
-      expression: '"rook-clusterset.io/routed"'
-    - name: configuredTrafficPolicy
-      expression: '"Cluster"'
-    - name: configuredAnnotations
-      expression: "dyn({})"
-    - name: hasConfiguredRequest
-      expression: >-
-        variables.class == variables.configuredClass && variables.configuredAnnotations.all(k,
-          k in variables.annotations && variables.annotations[k] == variables.configuredAnnotations[k].replace('{ip}', variables.address)) &&
-        (variables.spec.?loadBalancerIP.orValue('') == variables.address ||
-          variables.configuredAnnotations.exists(k, variables.configuredAnnotations[k].contains('{ip}')))
-    # Ports that another client has added must not block an update, and must not be served.
-    - name: newPorts
-      expression: variables.spec.ports.filter(p, variables.writesStatus || !(p in variables.specBefore.?ports.orValue([])))
-    # The keys of a JSON object, which CEL cannot parse. The pattern consumes each value, so that no part of a value counts as a key.
-    - name: namespaceAnnotationKeys
-      expression: >-
-        variables.namespaceAnnotations[?'rook-clusterset.io/service-annotations'].orValue('')
-        .findAll(r'"[^"]*"\s*:\s*"([^"\\]|\\.)*"').map(pair, pair.split('"')[1])
-  validations:
-    - expression: request.name.matches('^rook-clusterset-(mon-[a-z]+|osd-(0|[1-9][0-9]{0,8})|mds-.+-[a-z]+|mgr-[a-z])$')
-      message: rook-clusterset may only write the LoadBalancer Services of mons, OSDs, MDS daemons and mgrs, and the status of no other Service
-    - expression: >-
-        [object, oldObject].all(s, s == null || s.metadata.?labels[?'rook-clusterset.io/managed'].orValue('') == 'true' &&
-          s.metadata.?labels.?app.orValue('') in ['rook-clusterset-export', 'rook-clusterset-fallback'])
-      message: >-
-        rook-clusterset may only write LoadBalancer Services with the labels rook-clusterset.io/managed=true and
-        app=rook-clusterset-export or app=rook-clusterset-fallback
-    # MDS daemons and mgrs need a label of their own. They keep their address without it, so their status does not.
-    - expression: >-
-        variables.deletes ||
-        (['enabled'] + (variables.writesStatus ? [] : {'mds': ['cephfs'], 'mgr': ['mgr']}[?variables.daemonType].orValue([]))).all(l,
-          namespaceObject.metadata.?labels[?('rook-clusterset.io/' + l)].orValue('') == 'true')
-      message: >-
-        rook-clusterset may only write Services in enabled namespaces. Label the namespace rook-clusterset.io/enabled=true, for an MDS also
-        rook-clusterset.io/cephfs=true, and for a mgr also rook-clusterset.io/mgr=true
-    - expression: >-
-        variables.deletes || variables.creates ||
-        (variables.address == variables.annotationsBefore[?'rook-clusterset.io/address'].orValue('') || variables.updatesServed) &&
-        variables.app == variables.metadataBefore.labels.app &&
-        variables.class == variables.specBefore.?loadBalancerClass.orValue('')
-      message: rook-clusterset may not change the address, the label app or the class of a LoadBalancer Service
-    - expression: >-
-        variables.deletes || variables.isFallback || variables.address != '' && variables.inLoadBalancerRanges
-      message: >-
-        rook-clusterset may only serve addresses in the ranges that its installation allows. Add the range to the value
-        loadBalancer.cidrs of the chart, or to the kustomize component load-balancer
-    - expression: >-
-        variables.deletes || !variables.isFallback || variables.address != '' && variables.inFallbackRanges
-      message: >-
-        rook-clusterset may only write fallback Services in the ranges that its installation allows. Add the range to the value
-        fallback.cidrs of the chart, or to the kustomize component fallback
-    - expression: variables.deletes || variables.isFallback || variables.updatesServed || variables.address != '' && variables.inNamespaceRange
-      message: rook-clusterset may only write a Service whose address is in the annotation rook-clusterset.io/cidr of the namespace
-    - expression: >-
-        variables.keepsSpec || variables.spec.type == 'LoadBalancer' &&
-        (variables.isFallback ? variables.isRouted : !variables.creates || variables.class == variables.configuredClass)
-      message: the Service must have the type LoadBalancer, and the class that the installation of rook-clusterset names
-    - expression: >-
-        variables.deletes || variables.spec.?selector.orValue({}) == (variables.daemonType == 'mon' ?
-          {'app': 'rook-ceph-mon', 'ceph_daemon_id': variables.daemonID, 'mon': variables.daemonID,
-            'mon_cluster': string(request.namespace), 'rook_cluster': string(request.namespace)} :
-          {'app': 'rook-ceph-' + variables.daemonType,
-            (variables.daemonType == 'osd' ? 'ceph-osd-id' : variables.daemonType): variables.daemonID})
-      message: the Service of a daemon must select exactly this daemon
-    # An OSD can have other ports, if ms_bind_port_min is set.
-    - expression: >-
-        variables.deletes || variables.newPorts.all(p, p.protocol == 'TCP' && p.targetPort == p.port &&
-          (variables.daemonType == 'mon' ? p.port in [3300, 6789] : variables.daemonType == 'osd' ? p.port >= 1024 : p.port in [6800, 6801]))
-      message: >-
-        the Service of a daemon may only have TCP ports that lead to the same port: 3300 and 6789 for a mon, 6800 and 6801 for an MDS or
-        mgr, and ports from 1024 for an OSD
-    - expression: >-
-        variables.keepsSpec ||
-        !variables.spec.?allocateLoadBalancerNodePorts.orValue(true) && variables.newPorts.all(p, !has(p.nodePort))
-      message: the Service of a daemon may not have node ports
-    # Local takes a node port for the health check. An existing Service keeps its policy if the installation changes.
-    - expression: >-
-        variables.keepsSpec || variables.spec.?externalTrafficPolicy.orValue('') == 'Cluster' || !variables.isRouted &&
-        'Local' in [variables.configuredTrafficPolicy, string(variables.specBefore.?externalTrafficPolicy.orValue(''))]
-      message: the Service of a daemon may only have externalTrafficPolicy Local in the delegated mode, if the installation names it
-    - expression: >-
-        variables.deletes || !variables.begins && variables.sourceRanges == variables.specBefore.?loadBalancerSourceRanges.orValue([]) ||
-        (variables.isFallback ? size(variables.sourceRanges) == 0 : variables.hasNamespaceSourceRanges)
-      message: >-
-        the source ranges of a Service must be those in the annotation rook-clusterset.io/source-ranges of the namespace, and a fallback
-        Service has none
-    # The API server sets the ClusterIPs, the port of the health check and the defaults.
-    - expression: >-
-        variables.keepsSpec || variables.spec.all(k,
-          k in ['type', 'selector', 'ports', 'clusterIP', 'clusterIPs', 'ipFamilies', 'allocateLoadBalancerNodePorts',
-            'externalTrafficPolicy', 'healthCheckNodePort', 'loadBalancerClass', 'loadBalancerSourceRanges'] ||
-          k in variables.specBefore && variables.spec[k] == variables.specBefore[k] ||
-          k == 'loadBalancerIP' && !variables.isRouted && variables.spec[k] == variables.address ||
-          k == 'ipFamilyPolicy' && variables.spec[k] == 'SingleStack' ||
-          k == 'sessionAffinity' && variables.spec[k] == 'None' ||
-          k == 'internalTrafficPolicy' && variables.spec[k] == 'Cluster' ||
-          k == 'publishNotReadyAddresses' && variables.daemonType in ['mon', 'osd'])
-      message: rook-clusterset may not set externalIPs, another loadBalancerIP than the address, or other fields that a daemon does not need
-    # kube-proxy does not serve an address of another family.
-    - expression: >-
-        variables.keepsSpec || variables.spec.ipFamilies == [variables.address.contains(':') ? 'IPv6' : 'IPv4']
-      message: the Service of a daemon must have the IP family of its address
-    - expression: "!variables.creates || variables.isRouted || variables.hasConfiguredRequest"
-      message: a new Service must request its address from the load balancer, with the annotations that the installation names
-    # A Service can keep the request of earlier settings, which is in the annotations that contain the address.
-    - expression: >-
-        variables.keepsSpec || variables.isRouted || variables.hasConfiguredRequest ||
-        (has(variables.spec.loadBalancerIP) || !has(variables.specBefore.loadBalancerIP)) &&
-        variables.annotationsBefore.all(k, k.startsWith('rook-clusterset.io/') ||
-          !(k in variables.configuredAnnotations) && !variables.annotationsBefore[k].contains(variables.address) ||
-          k in variables.annotations && variables.annotations[k] == variables.annotationsBefore[k])
-      message: rook-clusterset may not change or remove the request for the address of a Service
-    - expression: >-
-        variables.keepsSpec || variables.isRouted || variables.annotations.all(k, k.startsWith('rook-clusterset.io/') ||
-          k in variables.annotationsBefore && variables.annotations[k] == variables.annotationsBefore[k] ||
-          (k in variables.configuredAnnotations ?
-            variables.annotations[k] == variables.configuredAnnotations[k].replace('{ip}', variables.address) :
-            k in variables.namespaceAnnotationKeys))
-      message: >-
-        rook-clusterset may only give a delegated Service the annotations that its installation names. Add others to the annotation
-        rook-clusterset.io/service-annotations of the namespace
-    - expression: >-
-        variables.deletes ||
-        variables.metadata.?finalizers.orValue([]) == variables.metadataBefore.?finalizers.orValue([]) &&
-        variables.metadata.?ownerReferences.orValue([]) == variables.metadataBefore.?ownerReferences.orValue([])
-      message: rook-clusterset may not set or change the finalizers and owners of a LoadBalancer Service
-    - expression: >-
-        !variables.writesStatus || variables.isRouted &&
-        dyn(object).status.?loadBalancer.?ingress.orValue([]) == [{'ip': string(variables.address), 'ipMode': 'VIP'}]
-      message: rook-clusterset may only write the status of a routed Service, and only its address with ipMode VIP
-    # A write of the status can also change the metadata.
-    - expression: >-
-        !variables.writesStatus || variables.annotations == variables.annotationsBefore &&
-        variables.metadata.labels == variables.metadataBefore.labels &&
-        dyn(object).status.?conditions.orValue([]) == dyn(oldObject).status.?conditions.orValue([])
-      message: rook-clusterset may not change labels, annotations or conditions with the status of a Service
----
-# The right to patch Deployments is enough to run any program, and RBAC cannot restrict a right by field. This policy restricts only the
-# service account of rook-clusterset: it may scale mons and set one annotation on mons, OSDs, MDS daemons and mgrs, in enabled namespaces.
-#
-# The policy sees only the final object, and lists what may differ from the stored one:
-# * what the webhook adds: the address flags, the variable that they need, and the init container of an MDS or mgr;
-# * what other admission policies often add: labels and annotations of the Deployment, a stricter securityContext, and an image from a
-#   mirror that the admin has named.
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicy
-metadata:
-  name: rook-clusterset-migration
-  labels:
-    app.kubernetes.io/name: rook-clusterset
-    app.kubernetes.io/version: v0.1.0
-spec:
-  failurePolicy: Fail
-  matchConstraints:
-    resourceRules:
-      - apiGroups: [apps]
-        apiVersions: [v1]
-        resources: [deployments, deployments/scale, deployments/status]
-        operations: [CREATE, UPDATE, DELETE]
-        scope: Namespaced
-  matchConditions:
-    - name: service-account
-      expression: request.userInfo.username == 'system:serviceaccount:rook-clusterset:rook-clusterset'
-  variables:
-    # MDS daemons and mgrs need a label of their own.
-    - name: getsGlobalIP
-      expression: >-
-        [['mds', 'cephfs'], ['mgr', 'mgr']].all(t, !request.name.startsWith('rook-ceph-' + t[0] + '-') ||
-          has(namespaceObject.metadata.labels) && 'rook-clusterset.io/' + t[1] in namespaceObject.metadata.labels &&
-          namespaceObject.metadata.labels['rook-clusterset.io/' + t[1]] == 'true')
-    - name: scaled
-      expression: has(request.subResource) && request.subResource == 'scale'
-    # Maps make it possible to compare all fields, also those that later versions of Kubernetes add.
-    - name: now
-      expression: dyn(object)
-    - name: before
-      expression: dyn(oldObject)
-    - name: pod
-      expression: dyn(object).spec.template.spec
-    - name: podBefore
-      expression: dyn(oldObject).spec.template.spec
-    # The type of the daemon is also the name of its container.
-    - name: daemonType
-      expression: request.name.substring(10, 13)
-    # The init container that adds the address to the pod, as a list of at most one. It is checked apart from Rook's containers.
-    - name: added
-      expression: variables.pod.?initContainers.orValue([]).filter(c, c.name == 'rook-clusterset-address')
-    - name: addedBefore
-      expression: variables.podBefore.?initContainers.orValue([]).filter(c, c.name == 'rook-clusterset-address')
-    - name: initContainers
-      expression: variables.pod.?initContainers.orValue([]).filter(c, c.name != 'rook-clusterset-address')
-    - name: initContainersBefore
-      expression: variables.podBefore.?initContainers.orValue([]).filter(c, c.name != 'rook-clusterset-address')
-    # Each container of Rook, as it is written and as it is stored.
-    - name: containers
-      expression: >-
-        (variables.pod.containers + variables.initContainers).map(c, {'now': dyn(c),
-          'before': dyn((variables.podBefore.containers + variables.initContainersBefore).filter(b, b.name == c.name)[0])})
-    # Each securityContext, as it is written and as it is stored. A new init container is compared with what the webhook writes.
-    - name: securityContexts
-      expression: >-
-        ([{'now': dyn(variables.pod), 'before': dyn(variables.podBefore)}] + variables.containers +
-          variables.added.map(c, {'now': dyn(c), 'before': variables.addedBefore.size() > 0 ? dyn(variables.addedBefore[0]) :
-            dyn({'securityContext': {'runAsUser': dyn(0), 'runAsNonRoot': dyn(false), 'allowPrivilegeEscalation': dyn(false),
-              'readOnlyRootFilesystem': dyn(true), 'capabilities': dyn({'add': ['NET_ADMIN'], 'drop': ['ALL']})}})}))
-        .map(c, {'now': dyn(c.now.?securityContext.orValue({})), 'before': dyn(c.before.?securityContext.orValue({}))})
-    - name: imagePrefixes
-      expression: >-
-        namespaceObject.metadata.?annotations[?'rook-clusterset.io/image-prefixes'].orValue('').split(',')
-        .map(p, p.trim()).filter(p, p != '').map(p, p.endsWith('/') ? p : p + '/')
-    - name: asked
-      expression: variables.now.metadata.?annotations[?'rook-clusterset.io/asked'].orValue('')
-    - name: askedBefore
-      expression: variables.before.metadata.?annotations[?'rook-clusterset.io/asked'].orValue('')
-    # The annotation without its time.
-    - name: askedAddress
-      expression: variables.asked.split(' ')[0]
-    - name: rollsBackOSD
-      expression: variables.daemonType == 'osd' && variables.askedAddress == 'pod-ip'
-    # Without this label, Rook writes the Deployment in its next reconcile.
-    - name: removableLabel
-      expression: "variables.daemonType == 'osd' && variables.asked == 'next-update' ? 'app.kubernetes.io/created-by' : ''"
-    # Patterns of an IP address, of the flags that the webhook writes, and of keys that Rook, Kubernetes or rook-clusterset read.
-    - name: address
-      expression: "'([0-9]{1,3}([.][0-9]{1,3}){3}|[0-9a-f]{0,4}(:[0-9a-f]{0,4}){2,7})'"
-    - name: addressFlag
-      expression: "'^--(public-addr|public-bind-addr|cluster-addr)='"
-    - name: reservedKey
-      expression: >-
-        '^(([a-z0-9.-]+[.])?(rook[.]io|rook-clusterset[.]io|banzaicloud[.]com)/|(deployment|kubectl)[.]kubernetes[.]io/|deprecated[.]deployment[.]|' +
-        '(rook|ceph|cephx|mon|mgr|mds|osd|pvc|device|topology-location)([-_][^/]*)?$|' +
-        '(app|instance|operator|portable|encrypted|zone|stretch-zone|failure-domain|do_not_reconcile)$)'
-    - name: podIP
-      expression: >-
-        dyn({'name': dyn('ROOK_POD_IP'),
-        'valueFrom': dyn({'fieldRef': {'apiVersion': 'v1', 'fieldPath': 'status.podIP'}})})
-  validations:
-    - expression: request.operation == 'UPDATE' && (variables.scaled || !has(request.subResource) || request.subResource == '')
-      message: rook-clusterset may not create or delete Deployments, or write their status
-    - expression: >-
-        has(namespaceObject.metadata.labels) && 'rook-clusterset.io/enabled' in namespaceObject.metadata.labels &&
-        namespaceObject.metadata.labels['rook-clusterset.io/enabled'] == 'true'
-      message: rook-clusterset may only write Deployments in enabled namespaces. Label the namespace rook-clusterset.io/enabled=true
-    - expression: "request.name.matches(variables.scaled ? '^rook-ceph-mon-[a-z]+$' : '^rook-ceph-(mon-[a-z]+|osd-[0-9]+|mds-.+-[a-z]+|mgr-[a-z])$')"
-      message: rook-clusterset may only scale the Deployments of mons, and patch those of mons, OSDs, MDS daemons and mgrs
-    # A Scale with 0 replicas has no field replicas.
-    - expression: >-
-        !variables.scaled || !has(variables.now.spec) || !has(variables.now.spec.replicas) || variables.now.spec.replicas <= 1
-      message: rook-clusterset may only scale a mon to 0 or 1
-    # The owner is missing after a CephCluster was restored.
-    - expression: >-
-        variables.scaled ||
-        variables.before.metadata.?labels.?app.orValue('') == 'rook-ceph-' + variables.daemonType &&
-        variables.before.metadata.?ownerReferences.orValue([]).all(o, !o.?controller.orValue(false) || o.apiVersion.startsWith('ceph.rook.io/'))
-      message: rook-clusterset may only patch Deployments of Rook
-    - expression: >-
-        variables.scaled ||
-        variables.now.metadata.all(k, k in ['labels', 'annotations', 'generation', 'managedFields', 'resourceVersion'] ||
-          k in variables.before.metadata && variables.now.metadata[k] == variables.before.metadata[k]) &&
-        variables.before.metadata.all(k, k in variables.now.metadata || k in ['annotations', 'managedFields'])
-      message: rook-clusterset may not change the metadata of a Deployment, except for labels and annotations
-    - expression: >-
-        variables.scaled ||
-        [{'now': variables.now.metadata.?labels.orValue({}), 'before': variables.before.metadata.?labels.orValue({})}].all(labels,
-          labels.before.all(k, k in labels.now ? labels.now[k] == labels.before[k] : k == variables.removableLabel) &&
-          labels.now.all(k, k in labels.before || !k.matches(variables.reservedKey)))
-      message: >-
-        rook-clusterset may only add labels to a Deployment, and none that Rook, Kubernetes or rook-clusterset read. It may only remove
-        app.kubernetes.io/created-by, from an OSD that it marks with next-update
-    - expression: >-
-        variables.scaled ||
-        [{'now': variables.now.metadata.?annotations.orValue({}), 'before': variables.before.metadata.?annotations.orValue({})}].all(notes,
-          notes.before.all(k, k == 'rook-clusterset.io/asked' || k in notes.now && notes.now[k] == notes.before[k]) &&
-          notes.now.all(k, k == 'rook-clusterset.io/asked' || k in notes.before || !k.matches(variables.reservedKey)))
-      message: >-
-        rook-clusterset may only change the annotation rook-clusterset.io/asked of a Deployment, and add annotations that Rook, Kubernetes
-        and rook-clusterset do not read
-    - expression: >-
-        variables.scaled || variables.asked in ['', 'next-update', variables.askedBefore] ||
-        variables.asked.matches('^(pod-ip|' + variables.address + ')( [0-9T:-]{19}Z)?$')
-      message: rook-clusterset may only set the annotation rook-clusterset.io/asked to next-update, or to an address and a time
-    - expression: >-
-        variables.scaled || variables.daemonType != 'mon' || variables.asked in ['', variables.askedBefore] ||
-        variables.asked.matches('^' + variables.address + ' ')
-      message: rook-clusterset may only set the annotation rook-clusterset.io/asked of a mon to an IP address and a time
-    - expression: >-
-        variables.scaled ||
-        variables.now.spec.all(k, k == 'template' || k in variables.before.spec && variables.now.spec[k] == variables.before.spec[k]) &&
-        variables.before.spec.all(k, k in variables.now.spec) &&
-        variables.now.spec.template.all(k, k == 'spec' ||
-          k in variables.before.spec.template && variables.now.spec.template[k] == variables.before.spec.template[k]) &&
-        variables.before.spec.template.all(k, k in variables.now.spec.template)
-      message: rook-clusterset may only change spec.template.spec of a Deployment
-    - expression: >-
-        variables.scaled ||
-        variables.pod.all(k, k in ['containers', 'initContainers', 'securityContext'] ||
-          k in variables.podBefore && variables.pod[k] == variables.podBefore[k]) &&
-        variables.podBefore.all(k, k == 'initContainers' || k in variables.pod) &&
-        variables.pod.containers.map(c, c.name) == variables.podBefore.containers.map(c, c.name) &&
-        variables.initContainers.map(c, c.name) == variables.initContainersBefore.map(c, c.name) &&
-        variables.containers.all(c,
-          c.now.all(k, k in ['args', 'env', 'image', 'securityContext'] || k in c.before && c.before[k] == c.now[k]) &&
-          c.before.all(k, k in c.now))
-      message: rook-clusterset may only change args and env of the containers of a Deployment
-    # A mirror either precedes the whole image, or replaces its registry.
-    - expression: >-
-        variables.scaled ||
-        variables.containers.all(c, c.now.image == c.before.image || variables.imagePrefixes.exists(prefix,
-          c.now.image in [prefix + c.before.image, prefix + c.before.image.substring(c.before.image.indexOf('/') + 1)]))
-      message: >-
-        rook-clusterset may not change the image of a container. If a policy sends it to a mirror, set the annotation
-        rook-clusterset.io/image-prefixes of the namespace to the prefix of the mirror
-    # The webhook compares the address with the MonMove. This policy cannot: to deny a write without a MonMove, it would need a parameter
-    # whose absence also denies the writes of Rook.
-    - expression: >-
-        variables.scaled || variables.daemonType != 'mon' ||
-        variables.containers.all(c, c.now.?env.orValue([]) == c.before.?env.orValue([])) &&
-        (variables.containers.all(c, c.now.?args.orValue([]) == c.before.?args.orValue([])) ||
-          variables.containers.all(c, c.now.?args.orValue([]) == c.before.?args.orValue([]).map(a,
-            c.now.name in ['init-mon-fs', 'mon'] && a.startsWith('--public-addr=') ? '--public-addr=' + variables.askedAddress : a)))
-      message: >-
-        rook-clusterset may only change --public-addr of a mon, in both init-mon-fs and mon, to the address in the annotation
-        rook-clusterset.io/asked
-    - expression: >-
-        variables.scaled || variables.daemonType == 'mon' ||
-        variables.containers.all(c, [{'now': c.now.?args.orValue([]), 'before': c.before.?args.orValue([])}].all(args,
-          args.now == args.before ||
-          c.now.name == 'osd' && variables.rollsBackOSD && args.now == args.before.filter(a, !a.startsWith('--public-addr=') &&
-            !(a in ['--public-bind-addr=$(ROOK_POD_IP)', '--cluster-addr=$(ROOK_POD_IP)'])) ||
-          c.now.name == variables.daemonType &&
-          args.now.filter(a, !a.matches(variables.addressFlag)) == args.before.filter(a, !a.matches(variables.addressFlag)) &&
-          args.now.filter(a, a.startsWith('--public-addr=')).size() == 1 &&
-          args.now.all(a, a in args.before || a.matches('^--public-addr=' + variables.address + '$') ||
-            a in (variables.daemonType == 'osd' ? ['--public-bind-addr=$(ROOK_POD_IP)', '--cluster-addr=$(ROOK_POD_IP)'] :
-              ['--public-addr=$(ROOK_POD_IP)']))))
-      message: >-
-        rook-clusterset may only change the address flags of the daemon's own container, to an IP address or to the pod IP. It may only
-        remove those of an OSD, with pod-ip in the annotation rook-clusterset.io/asked
-    - expression: >-
-        variables.scaled ||
-        variables.containers.all(c, c.now.?env.orValue([]) == c.before.?env.orValue([]) ||
-          c.now.name == variables.daemonType && c.now.?env.orValue([]) == c.before.?env.orValue([]) + [variables.podIP])
-      message: rook-clusterset may only change the address flags of the daemon's own container, and add the variable ROOK_POD_IP
-    # The policy rook-clusterset-image checks the image.
-    - expression: >-
-        variables.scaled ||
-        variables.added.all(c, variables.daemonType in ['mds', 'mgr'] &&
-          c.args.size() == 2 && c.args[0] == 'add-address' && c.args[1].matches('^' + variables.address + '$') &&
-          c.all(k, k in ['name', 'image', 'imagePullPolicy', 'args', 'securityContext'] ||
-            variables.addedBefore.exists(b, k in b && b[k] == c[k]) ||
-            k == 'resources' && variables.pod.containers.exists(d, d.name == variables.daemonType && d.resources == c.resources) ||
-            k == 'terminationMessagePath' && c[k] == '/dev/termination-log' ||
-            k == 'terminationMessagePolicy' && c[k] == 'File'))
-      message: >-
-        rook-clusterset may only add the container rook-clusterset-address to an MDS or mgr, with an IP address, the resources of the daemon
-        and no volume
-    - expression: >-
-        variables.scaled ||
-        variables.securityContexts.all(s, s.before.all(k, k in s.now) && s.now.all(k,
-          k in s.before && s.now[k] == s.before[k] ||
-          k in ['allowPrivilegeEscalation', 'privileged'] && s.now[k] == false ||
-          k in ['readOnlyRootFilesystem', 'runAsNonRoot'] && s.now[k] == true ||
-          k == 'seccompProfile' && s.now[k].type == 'RuntimeDefault' && s.before.?seccompProfile.?type.orValue('') != 'Localhost' ||
-          k == 'capabilities' &&
-            s.now[k].?add.orValue([]).all(c, c in s.before.?capabilities.?add.orValue([])) &&
-            s.before.?capabilities.?drop.orValue([]).all(c, c in s.now[k].?drop.orValue([]) || 'ALL' in s.now[k].?drop.orValue([]))))
-      message: rook-clusterset may only make a securityContext stricter, and give its own container only the capability NET_ADMIN
-    - expression: >-
-        variables.scaled || variables.getsGlobalIP || variables.added.size() == 0 && variables.pod.containers.all(c,
-          c.?args.orValue([]).all(a, a.endsWith('=$(ROOK_POD_IP)') || !a.matches(variables.addressFlag)))
-      message: >-
-        rook-clusterset may only give this daemon its pod IP. For a global IP, label the namespace rook-clusterset.io/cephfs=true for an MDS,
-        or rook-clusterset.io/mgr=true for a mgr
-    # The leader marks many OSDs at once with next-update. If another policy changed their pods in that write, all would restart.
-    - expression: >-
-        variables.scaled || variables.now.spec.template == variables.before.spec.template ||
-        !(variables.asked in ['', 'next-update', variables.askedBefore])
-      message: rook-clusterset may only restart a daemon with a new address in the annotation rook-clusterset.io/asked
----
-# The container that adds an address runs as root, so the service account of rook-clusterset may only add it with the image of the manager.
-# An existing one keeps its image. The API server reads the parameter before it checks the conditions. So a missing parameter must not deny the
-# updates of other clients, and the policy only selects MDS daemons and mgrs.
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicy
-metadata:
-  name: rook-clusterset-image
-  labels:
-    app.kubernetes.io/name: rook-clusterset
-    app.kubernetes.io/version: v0.1.0
-spec:
-  failurePolicy: Fail
-  paramKind:
-    apiVersion: apps/v1
-    kind: Deployment
-  matchConstraints:
-    resourceRules:
-      - apiGroups: [apps]
-        apiVersions: [v1]
-        resources: [deployments]
-        operations: [UPDATE]
-        scope: Namespaced
-    objectSelector:
-      matchExpressions:
-        - {key: app, operator: In, values: [rook-ceph-mds, rook-ceph-mgr]}
-  matchConditions:
-    - name: service-account
-      expression: request.userInfo.username == 'system:serviceaccount:rook-clusterset:rook-clusterset'
-    - name: new-image
-      expression: >-
-        object.spec.template.spec.?initContainers.orValue([]).exists(c, c.name == 'rook-clusterset-address' &&
-          !oldObject.spec.template.spec.?initContainers.orValue([]).exists(b, b.name == c.name && b.image == c.image))
-  variables:
-    - name: imagePrefixes
-      expression: >-
-        namespaceObject.metadata.?annotations[?'rook-clusterset.io/image-prefixes'].orValue('').split(',')
-        .map(p, p.trim()).filter(p, p != '').map(p, p.endsWith('/') ? p : p + '/')
-    # After a policy was removed and installed again, an API server can keep an outdated parameter until it restarts (Kubernetes issue
-    # 130887). So the policy has the image itself. The parameter is for an installation that changes only the Deployment.
-    - name: images
-      expression: >-
-        ['ghcr.io/rook-clusterset/rook-clusterset:v0.1.0'] +
-        params.spec.template.spec.containers.filter(m, m.name == 'manager').map(m, string(m.image))
-  validations:
-    - expression: >-
-        object.spec.template.spec.initContainers.all(c, c.name != 'rook-clusterset-address' ||
-          variables.images.exists(image, c.image == image || variables.imagePrefixes.exists(prefix,
-            c.image in [prefix + image, prefix + image.substring(image.indexOf('/') + 1)])))
-      message: >-
-        the container rook-clusterset-address must have the image of Deployment rook-clusterset/rook-clusterset. If a policy sends it to a
-        mirror, set the annotation rook-clusterset.io/image-prefixes of the namespace to the prefix of the mirror
----
-# During a migration, rook-clusterset pauses the reconciles of Rook with a label on the CephCluster. With the right to do so, its service
-# account could also change the spec. This policy prevents that, and does not restrict other clients.
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicy
-metadata:
-  name: rook-clusterset-pause
-  labels:
-    app.kubernetes.io/name: rook-clusterset
-    app.kubernetes.io/version: v0.1.0
-spec:
-  failurePolicy: Fail
-  matchConstraints:
-    resourceRules:
-      - apiGroups: [ceph.rook.io]
-        apiVersions: ["*"]
-        resources: [cephclusters, cephclusters/*]
-        operations: [CREATE, UPDATE, DELETE]
-        scope: Namespaced
-  matchConditions:
-    - name: service-account
-      expression: request.userInfo.username == 'system:serviceaccount:rook-clusterset:rook-clusterset'
-  variables:
-    - name: now
-      expression: dyn(object)
-    - name: before
-      expression: dyn(oldObject)
-    - name: labels
-      expression: "has(variables.now.metadata.labels) ? variables.now.metadata.labels : {}"
-    - name: labelsBefore
-      expression: "has(variables.before.metadata.labels) ? variables.before.metadata.labels : {}"
-    - name: annotations
-      expression: variables.now.metadata.?annotations.orValue({})
-    - name: annotationsBefore
-      expression: variables.before.metadata.?annotations.orValue({})
-    - name: pause
-      expression: "'ceph.rook.io/do-not-reconcile'"
-    # A pause must also end if another policy adds a label or an annotation to that write.
-    - name: endsPause
-      expression: variables.pause in variables.labelsBefore && !(variables.pause in variables.labels)
-    - name: reservedKey
-      expression: "'rook|ceph|^do_not_reconcile$|^kubectl[.]kubernetes[.]io/'"
-  validations:
-    - expression: >-
-        request.operation == 'UPDATE' && (!has(request.subResource) || request.subResource == '') &&
-        variables.now.all(k, k == 'metadata' || k in variables.before && variables.now[k] == variables.before[k]) &&
-        variables.before.all(k, k in variables.now) &&
-        variables.now.metadata.all(k, k in ['labels', 'annotations', 'managedFields', 'resourceVersion'] ||
-          k in variables.before.metadata && variables.now.metadata[k] == variables.before.metadata[k]) &&
-        variables.before.metadata.all(k, k in variables.now.metadata || k in ['labels', 'managedFields']) &&
-        variables.labelsBefore.all(k, k == variables.pause || k in variables.labels && variables.labels[k] == variables.labelsBefore[k]) &&
-        variables.labels.all(k, k == variables.pause || k in variables.labelsBefore ||
-          variables.endsPause && !k.matches(variables.reservedKey)) &&
-        variables.annotationsBefore.all(k, k in variables.annotations && variables.annotations[k] == variables.annotationsBefore[k]) &&
-        variables.annotations.all(k, k in variables.annotationsBefore || variables.endsPause && !k.matches(variables.reservedKey))
-      message: rook-clusterset may only change the label ceph.rook.io/do-not-reconcile of a CephCluster
-    - expression: >-
-        [variables.labels, variables.labelsBefore].all(l, !(variables.pause in l) ||
-          l[variables.pause].matches('^rook-clusterset-[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{6}Z$'))
-      message: rook-clusterset may only change its own value of the label ceph.rook.io/do-not-reconcile
-    - expression: >-
-        !(variables.pause in variables.labels) || namespaceObject.metadata.?labels[?'rook-clusterset.io/enabled'].orValue('') == 'true'
-      message: rook-clusterset may only pause Rook in enabled namespaces. Label the namespace rook-clusterset.io/enabled=true
----
-# A MonMove changes the monmap at the next start of a mon. So rook-clusterset may only create one where the admin has chosen this method. A
-# move that has begun must end, so it may reverse and delete its MonMove in any namespace.
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicy
-metadata:
-  name: rook-clusterset-mon-moves
-  labels:
-    app.kubernetes.io/name: rook-clusterset
-    app.kubernetes.io/version: v0.1.0
-spec:
-  failurePolicy: Fail
-  matchConstraints:
-    resourceRules:
-      - apiGroups: [rook-clusterset.io]
-        apiVersions: ["*"]
-        resources: [monmoves]
-        operations: [CREATE, UPDATE, DELETE]
-        scope: Namespaced
-  matchConditions:
-    - name: service-account
-      expression: request.userInfo.username == 'system:serviceaccount:rook-clusterset:rook-clusterset'
-  variables:
-    - name: now
-      expression: dyn(object)
-    - name: before
-      expression: dyn(oldObject)
-  validations:
-    - expression: >-
-        [variables.now, variables.before].all(o, o == null ||
-          o.metadata.name == 'current' && o.metadata.?labels[?'rook-clusterset.io/managed'].orValue('') == 'true')
-      message: rook-clusterset may only write the MonMove current with the label rook-clusterset.io/managed=true
-    - expression: >-
-        request.operation != 'CREATE' ||
-        namespaceObject.metadata.?labels[?'rook-clusterset.io/enabled'].orValue('') == 'true' &&
-        namespaceObject.metadata.?labels[?'rook-clusterset.io/mon-migration'].orValue('') != 'replace'
-      message: >-
-        rook-clusterset may only create a MonMove in namespaces with the label rook-clusterset.io/enabled=true, and without
-        rook-clusterset.io/mon-migration=replace
-    - expression: >-
-        request.operation == 'DELETE' || ['finalizers', 'ownerReferences'].all(k,
-          variables.now.metadata[?k].orValue([]) == (variables.before == null ? [] : variables.before.metadata[?k].orValue([])))
-      message: rook-clusterset may not set ownerReferences or finalizers of a MonMove
-    # A write that is repeated after a lost answer changes nothing.
-    - expression: >-
-        request.operation != 'UPDATE' || variables.now.spec == variables.before.spec ||
-        variables.before.spec.all(k, k in variables.now.spec && variables.now.spec[k] == variables.before.spec[k]) &&
-        variables.now.spec.all(k, k == 'objectUID' || k in variables.before.spec) ||
-        variables.now.spec.mon == variables.before.spec.mon &&
-        variables.now.spec.from == variables.before.spec.to && variables.now.spec.to == variables.before.spec.from
-      message: rook-clusterset may only swap the two addresses of a MonMove, and add its UID
----
 # A wrong key would be ignored, and its default can be the opposite of what the admin means. So this policy denies the whole write. It only
 # checks keys that change, so that a namespace with an older mistake can still be repaired and deleted. The leader reports such a mistake.
 apiVersion: admissionregistration.k8s.io/v1
@@ -2588,11 +1642,6 @@ spec:
             "pattern": "^(((25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])(\\.(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])){3}/(3[0-2]|[12]?[0-9])|[0-9a-fA-F]{0,4}(:[0-9a-fA-F]{0,4}){2,7}/(12[0-8]|1[01][0-9]|[1-9]?[0-9]))?)$",
             "place": "annotation"
           },
-          "rook-clusterset.io/cleanup": {
-            "allowed": "true or false",
-            "pattern": "^(true|false)$",
-            "place": "label"
-          },
           "rook-clusterset.io/enabled": {
             "allowed": "true or false",
             "pattern": "^(true|false)$",
@@ -2601,11 +1650,6 @@ spec:
           "rook-clusterset.io/ignore-nodes": {
             "allowed": "names of nodes separated by commas",
             "pattern": "^([-a-z0-9.,\\s]*)$",
-            "place": "annotation"
-          },
-          "rook-clusterset.io/image-prefixes": {
-            "allowed": "prefixes separated by commas, such as mirror.example/",
-            "pattern": "^([-a-zA-Z0-9._:/,\\s]*)$",
             "place": "annotation"
           },
           "rook-clusterset.io/mgr": {
@@ -2624,8 +1668,8 @@ spec:
             "place": "label"
           },
           "rook-clusterset.io/osd-migration": {
-            "allowed": "one-at-a-time or unchecked",
-            "pattern": "^(one-at-a-time|unchecked)$",
+            "allowed": "one-at-a-time",
+            "pattern": "^(one-at-a-time)$",
             "place": "label"
           },
           "rook-clusterset.io/reads-metrics": {
@@ -2679,48 +1723,136 @@ spec:
       message: the namespace has a wrong label of rook-clusterset
       messageExpression: >-
         [string(variables.wrongLabels[0])].map(key, 'label ' + key + (
-          !(key in variables.keys) ? ' is unknown: use one of the labels cephfs, cleanup, enabled, mgr, migrate, mon-migration, osd-migration, reads-metrics, rollback' :
+          !(key in variables.keys) ? ' is unknown: use one of the labels cephfs, enabled, mgr, migrate, mon-migration, osd-migration, reads-metrics, rollback' :
           variables.keys[key].place != 'label' ? ' has no effect there: move it to the ' + variables.keys[key].place + 's' :
           ' must be ' + variables.keys[key].allowed))[0]
     - expression: size(variables.wrongAnnotations) == 0
       message: the namespace has a wrong annotation of rook-clusterset
       messageExpression: >-
         [string(variables.wrongAnnotations[0])].map(key, 'annotation ' + key + (
-          !(key in variables.keys) ? ' is unknown: use one of the annotations cidr, ignore-nodes, image-prefixes, service-annotations, service-labels, source-ranges' :
+          !(key in variables.keys) ? ' is unknown: use one of the annotations cidr, ignore-nodes, service-annotations, service-labels, source-ranges' :
           variables.keys[key].place != 'annotation' ? ' has no effect there: move it to the ' + variables.keys[key].place + 's' :
           ' must be ' + variables.keys[key].allowed))[0]
 ---
+# rook-clusterset has no rights in a namespace that the installation doesn't name, and its webhook isn't called there. So this policy
+# keeps such a namespace from being enabled. If one was enabled before the installation changed, it keeps Rook from restarting the daemons
+# without their global IPs, until an admin names the namespace again or disables it.
 apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicyBinding
+kind: ValidatingAdmissionPolicy
 metadata:
-  name: rook-clusterset-addresses
+  name: rook-clusterset-other-namespaces
   labels:
     app.kubernetes.io/name: rook-clusterset
     app.kubernetes.io/version: v0.1.0
 spec:
-  policyName: rook-clusterset-addresses
+  # It sees the writes of other clients, so an error of its own must not block them.
+  failurePolicy: Ignore
+  matchConstraints:
+    # For the write of a Namespace, the selector applies to its new labels.
+    namespaceSelector:
+      matchExpressions:
+        - key: rook-clusterset.io/enabled
+          operator: In
+          values: ["true"]
+        - key: kubernetes.io/metadata.name
+          operator: NotIn
+          values: ["rook-ceph"]
+    resourceRules:
+      - apiGroups: [""]
+        apiVersions: [v1]
+        resources: [namespaces]
+        operations: [CREATE, UPDATE]
+      - apiGroups: [apps]
+        apiVersions: [v1]
+        resources: [deployments]
+        operations: [UPDATE]
+  variables:
+    - name: isNamespace
+      expression: request.kind.kind == 'Namespace'
+    - name: isDaemon
+      expression: >-
+        !variables.isNamespace &&
+        dyn(oldObject).metadata.?labels.?app.orValue('') in ['rook-ceph-mds', 'rook-ceph-mgr', 'rook-ceph-mon', 'rook-ceph-osd']
+    # The fixed addresses of the daemon after the write and before it. A pod IP comes from a variable.
+    - name: addresses
+      expression: >-
+        [dyn(object), dyn(oldObject)].map(o, o.spec.template.spec.containers.filter(c, c.name in ['mds', 'mgr', 'mon', 'osd'])
+          .map(c, c.?args.orValue([]).filter(a, a.matches('^--public-addr=[^$]')).join(' ')).join(''))
+  validations:
+    - expression: >-
+        !variables.isNamespace || oldObject != null && dyn(oldObject).metadata.?labels[?'rook-clusterset.io/enabled'].orValue('') == 'true'
+      message: >-
+        the installation of rook-clusterset doesn't name this namespace. Add it to the value namespaces of the chart or to your kustomize
+        overlay, apply the installation again, and then set the label rook-clusterset.io/enabled
+    - expression: "!variables.isDaemon || variables.addresses[1] in ['', variables.addresses[0]]"
+      message: >-
+        this daemon would lose its address, because its namespace is enabled and the installation of rook-clusterset doesn't name it. Add
+        the namespace to the value namespaces of the chart or to your kustomize overlay, and apply the installation again. To give up the
+        global IPs instead, remove the label rook-clusterset.io/enabled from the namespace
+---
+# kube-proxy sends the traffic for the external IPs and the LoadBalancer addresses of a Service to its pods, from every namespace and on
+# every node. RBAC can't limit these addresses, so this policy does. Only an installation with ranges uses CEL's functions for addresses,
+# because Kubernetes 1.30 rejects them.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: rook-clusterset-services
+  labels:
+    app.kubernetes.io/name: rook-clusterset
+    app.kubernetes.io/version: v0.1.0
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [""]
+        apiVersions: [v1]
+        resources: [services, services/status]
+        operations: [CREATE, UPDATE]
+        scope: Namespaced
+  matchConditions:
+    - name: service-account
+      expression: request.userInfo.username == 'system:serviceaccount:rook-clusterset:rook-clusterset'
+  variables:
+    # The addresses that a LoadBalancer Service asks for, and those that a write of its status begins to serve.
+    - name: addresses
+      expression: >-
+        object.spec.type != 'LoadBalancer' ? dyn([]) :
+        dyn([object.metadata.?annotations[?'rook-clusterset.io/address'].orValue(''), ?object.spec.?loadBalancerIP] +
+          (request.?subResource.orValue('') == 'status' ?
+            object.status.?loadBalancer.?ingress.orValue([]).map(i, i.?ip.orValue('')) : []))
+    - name: inLoadBalancerRanges
+      expression: "false"
+    - name: inFallbackRanges
+      expression: "false"
+  validations:
+    - expression: >-
+        object.spec.?externalIPs.orValue([]).all(a, oldObject != null && a in oldObject.spec.?externalIPs.orValue([]))
+      message: rook-clusterset may not give a Service external IPs
+    - expression: size(variables.addresses) == 0 || variables.inLoadBalancerRanges || variables.inFallbackRanges
+      message: >-
+        rook-clusterset may only serve addresses in the ranges that its installation allows. Add the range to the value loadBalancer.cidrs
+        or fallback.cidrs of the chart, or to the kustomize component load-balancer or fallback
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: rook-clusterset-namespace-settings
+  labels:
+    app.kubernetes.io/name: rook-clusterset
+    app.kubernetes.io/version: v0.1.0
+spec:
+  policyName: rook-clusterset-namespace-settings
   validationActions: [Deny]
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
-  name: rook-clusterset-evictions
+  name: rook-clusterset-other-namespaces
   labels:
     app.kubernetes.io/name: rook-clusterset
     app.kubernetes.io/version: v0.1.0
 spec:
-  policyName: rook-clusterset-evictions
-  validationActions: [Deny]
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicyBinding
-metadata:
-  name: rook-clusterset-exports
-  labels:
-    app.kubernetes.io/name: rook-clusterset
-    app.kubernetes.io/version: v0.1.0
-spec:
-  policyName: rook-clusterset-exports
+  policyName: rook-clusterset-other-namespaces
   validationActions: [Deny]
 ---
 apiVersion: admissionregistration.k8s.io/v1
@@ -2732,96 +1864,4 @@ metadata:
     app.kubernetes.io/version: v0.1.0
 spec:
   policyName: rook-clusterset-services
-  validationActions: [Deny]
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicyBinding
-metadata:
-  name: rook-clusterset-configmaps
-  labels:
-    app.kubernetes.io/name: rook-clusterset
-    app.kubernetes.io/version: v0.1.0
-spec:
-  policyName: rook-clusterset-configmaps
-  validationActions: [Deny]
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicyBinding
-metadata:
-  name: rook-clusterset-events
-  labels:
-    app.kubernetes.io/name: rook-clusterset
-    app.kubernetes.io/version: v0.1.0
-spec:
-  policyName: rook-clusterset-events
-  validationActions: [Deny]
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicyBinding
-metadata:
-  name: rook-clusterset-load-balancers
-  labels:
-    app.kubernetes.io/name: rook-clusterset
-    app.kubernetes.io/version: v0.1.0
-spec:
-  policyName: rook-clusterset-load-balancers
-  validationActions: [Deny]
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicyBinding
-metadata:
-  name: rook-clusterset-migration
-  labels:
-    app.kubernetes.io/name: rook-clusterset
-    app.kubernetes.io/version: v0.1.0
-spec:
-  policyName: rook-clusterset-migration
-  validationActions: [Deny]
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicyBinding
-metadata:
-  name: rook-clusterset-image
-  labels:
-    app.kubernetes.io/name: rook-clusterset
-    app.kubernetes.io/version: v0.1.0
-spec:
-  policyName: rook-clusterset-image
-  paramRef:
-    name: rook-clusterset
-    namespace: rook-clusterset
-    parameterNotFoundAction: Allow
-  validationActions: [Deny]
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicyBinding
-metadata:
-  name: rook-clusterset-pause
-  labels:
-    app.kubernetes.io/name: rook-clusterset
-    app.kubernetes.io/version: v0.1.0
-spec:
-  policyName: rook-clusterset-pause
-  validationActions: [Deny]
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicyBinding
-metadata:
-  name: rook-clusterset-mon-moves
-  labels:
-    app.kubernetes.io/name: rook-clusterset
-    app.kubernetes.io/version: v0.1.0
-spec:
-  policyName: rook-clusterset-mon-moves
-  validationActions: [Deny]
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicyBinding
-metadata:
-  name: rook-clusterset-namespace-settings
-  labels:
-    app.kubernetes.io/name: rook-clusterset
-    app.kubernetes.io/version: v0.1.0
-spec:
-  policyName: rook-clusterset-namespace-settings
   validationActions: [Deny]

@@ -42,7 +42,6 @@ func TestPolicyChecksTheSettingsOfANamespace(t *testing.T) {
 		{"annotations", "service-labels", "{\n  \"a\": \"b\",\n  \"c\": \"d\"\n}\n", ""},
 		{"annotations", "service-annotations", `{"a":"say \"b\""}`, ""},
 		{"annotations", "service-labels", "owner=storage", "a JSON object of strings"},
-		{"annotations", "image-prefixes", "mirror.example:5000/, other.example/", ""},
 	} {
 		t.Run(c.place+" "+c.key+"="+c.value, func(t *testing.T) {
 			if err := write(c.place, c.key, c.value, client.DryRunAll); c.denial == "" {

@@ -99,6 +99,7 @@ var (
 	NamespaceDisabled = define("namespace_disabled", Warning, 0,
 		"is disabled but has exported daemons: their addresses are no longer kept, and what Rook writes is not "+
 			"corrected")
+	NoRights           = define("no_rights", Warning, 0, "is in a namespace in which rook-clusterset has no rights")
 	WebhookUnserved    = define("webhook_unserved", 0, 0, "has no ready endpoints, so Rook cannot create mons or OSDs")
 	ClusterUnknown     = define("cephcluster_unknown", 0, 0, "belongs to an unknown CephCluster")
 	ClusterDeleting    = define("cephcluster_deleting", 0, 0, "belongs to a CephCluster that is being deleted")

@@ -113,9 +113,13 @@ var remedies = map[Code]remedy{
 		Unhealthy, advice.Plan(anyNamespace).After("If a peer uses this CephCluster, see how to enable it"),
 	},
 	NamespaceDisabled: {Unhealthy, "If Ceph runs there, enable it again, or finish the way back (docs/uninstall.md)."},
-	WebhookUnserved:   {Unhealthy, "Start the replicas of rook-clusterset (docs/operate.md#no-replica-runs)."},
-	ClusterUnknown:    {Unknown, advice.GetClusters().After("Check the namespace and the name")},
-	ClusterDeleting:   {InProgress, seeCluster},
+	NoRights: {
+		Unhealthy, "Apply the installation of rook-clusterset again, with NAMESPACE among its namespaces " +
+			"(docs/install.md#name-rooks-namespaces).",
+	},
+	WebhookUnserved: {Unhealthy, "Start the replicas of rook-clusterset (docs/operate.md#no-replica-runs)."},
+	ClusterUnknown:  {Unknown, advice.GetClusters().After("Check the namespace and the name")},
+	ClusterDeleting: {InProgress, seeCluster},
 	NetworkUnsupported: {
 		Unhealthy, "Remove the setting in the parentheses (docs/requirements.md#cephcluster).",
 	},

@@ -16,7 +16,6 @@ const (
 	ServiceLabelsAnnotation      = "rook-clusterset.io/service-labels"
 	ServiceAnnotationsAnnotation = "rook-clusterset.io/service-annotations"
 	IgnoreNodesAnnotation        = "rook-clusterset.io/ignore-nodes"
-	ImagePrefixesAnnotation      = "rook-clusterset.io/image-prefixes"
 )
 
 // The names that rook-clusterset writes.

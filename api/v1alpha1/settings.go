@@ -1,6 +1,8 @@
 package v1alpha1
 
-import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
 
 // The leader publishes its ManagerSettings as JSON, in the key SettingsKey of ConfigMap SettingsName in its own
 // namespace.
@@ -12,6 +14,9 @@ const (
 // ManagerSettings are the flags of the manager that decide what it does with daemons. docs/reference.md explains each
 // flag.
 type ManagerSettings struct {
+	// RookNamespaces are the namespaces that the installation names. They are empty if they are unknown.
+	RookNamespaces []string `json:"rookNamespaces,omitempty"`
+
 	ClusterID           string          `json:"clusterID,omitempty"`
 	GlobalCIDRs         []string        `json:"globalCIDRs,omitempty"`
 	AllowClusterIP      bool            `json:"allowClusterIP"`

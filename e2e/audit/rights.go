@@ -66,7 +66,9 @@ func Compare(given, needed []Right) (missing, unused []Right) {
 	return missing, unused
 }
 
-// Rights returns the rights of the ClusterRole and the Role called rook-clusterset in a manifest.
+var rolesOfManager = []string{"rook-clusterset", "rook-clusterset-writer"}
+
+// Rights returns the rights of the roles of the manager in a manifest.
 func Rights(manifest []byte) ([]Right, error) {
 	var rights []Right
 	for decoder := utilyaml.NewYAMLOrJSONDecoder(bytes.NewReader(manifest), 4096); ; {
@@ -77,7 +79,7 @@ func Rights(manifest []byte) ([]Right, error) {
 		} else if err != nil {
 			return nil, fmt.Errorf("decode the manifest: %w", err)
 		}
-		if strings.HasSuffix(role.Kind, "Role") && role.Name == "rook-clusterset" {
+		if strings.HasSuffix(role.Kind, "Role") && slices.Contains(rolesOfManager, role.Name) {
 			for _, rule := range role.Rules {
 				rights = append(rights, split(rule, role.Namespace)...)
 			}

@@ -1,12 +1,12 @@
-// Package install returns the shipped objects with the provider loadbalancer or fallback Services enabled. It needs no
-// Helm: it builds the shipped kustomize components. Its test compares the result with Helm's.
+// Package install returns the shipped objects with other namespaces, the provider loadbalancer or fallback Services.
+// It needs no Helm, because it uses kustomize. Its test compares the result with Helm's.
 package install
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -21,6 +21,8 @@ import (
 
 // Settings are values of the chart, and have their names in JSON. The zero value is the default installation.
 type Settings struct {
+	// Namespaces are those of Rook. The default is rook-ceph.
+	Namespaces   []string     `json:"namespaces,omitempty"`
 	LoadBalancer LoadBalancer `json:"loadBalancer,omitzero"`
 	Fallback     Fallback     `json:"fallback,omitzero"`
 }
@@ -42,9 +44,19 @@ type Fallback struct {
 	CIDRs []string `json:"cidrs,omitempty"`
 }
 
+// HasRanges returns whether the installation can have LoadBalancer Services, which needs Kubernetes 1.31.
+func (s Settings) HasRanges() bool { return len(s.LoadBalancer.CIDRs) > 0 || len(s.Fallback.CIDRs) > 0 }
+
+func (s Settings) namespaces() []string {
+	if len(s.Namespaces) == 0 {
+		return []string{"rook-ceph"}
+	}
+	return s.Namespaces
+}
+
 // Flags returns the flags that the manager has in the Deployment of Manifest.
 func (s Settings) Flags() []string {
-	var flags []string
+	flags := []string{"--rook-namespaces=" + strings.Join(s.namespaces(), ",")}
 	add := func(name, value string) {
 		if value != "" {
 			flags = append(flags, "--"+name+"="+value)
@@ -66,10 +78,10 @@ func (s Settings) Flags() []string {
 // Manifest returns the objects of install.yaml with the settings, as a YAML stream. The manager gets the flags of
 // Flags, and then args.
 func (s Settings) Manifest(args ...string) ([]byte, error) {
-	args = append(s.Flags(), args...)
-	if len(args) == 0 {
+	if len(args) == 0 && len(s.Namespaces) == 0 && !s.HasRanges() {
 		return manifests.Install, nil
 	}
+	args = append(s.Flags(), args...)
 	var components []string
 	var generators []fields
 	for _, component := range []struct {
@@ -95,12 +107,32 @@ func (s Settings) Manifest(args ...string) ([]byte, error) {
 		return nil, err
 	}
 	if s.LoadBalancer.Mode == "delegated" {
-		if err := s.LoadBalancer.delegate(objects); err != nil {
-			return nil, fmt.Errorf("set the delegated mode: %w", err)
+		removeRoutedRight(objects)
+	}
+	manifest, err := objects.AsYaml()
+	if err != nil {
+		return nil, fmt.Errorf("encode the manifest: %w", err)
+	}
+	return withNamespaces(manifest, s.namespaces()), nil
+}
+
+// withNamespaces returns kustomize's output with the namespaces in place of rook-ceph.
+func withNamespaces(manifest []byte, namespaces []string) []byte {
+	var documents []string
+	for document := range strings.SplitSeq(string(manifest), "\n---\n") {
+		const ofBinding = "\n  namespace: rook-ceph\n"
+		if !strings.Contains(document, ofBinding) {
+			documents = append(documents, inSelector.ReplaceAllLiteralString(document, "values: "+toJSON(namespaces)))
+			continue
+		}
+		for _, name := range namespaces {
+			documents = append(documents, strings.Replace(document, ofBinding, "\n  namespace: "+name+"\n", 1))
 		}
 	}
-	return objects.AsYaml()
+	return []byte(strings.Join(documents, "\n---\n"))
 }
+
+var inSelector = regexp.MustCompile(`(?m)values:\n +- rook-ceph$`)
 
 type fields = map[string]any
 
@@ -128,34 +160,19 @@ func build(kustomization fields) (resmap.ResMap, error) {
 // building serializes builds, because kustomize keeps its schema in global variables.
 var building sync.Mutex
 
-// delegate changes the objects of the routed mode. The components do not have the delegated mode.
-func (b LoadBalancer) delegate(objects resmap.ResMap) error {
-	annotations := map[string]string{}
-	maps.Copy(annotations, b.Annotations)
-	variables := map[string]string{
-		"configuredClass":         toJSON(b.Class),
-		"configuredTrafficPolicy": toJSON(cmp.Or(b.ExternalTrafficPolicy, "Cluster")),
-		"configuredAnnotations":   "dyn(" + toJSON(annotations) + ")",
-	}
+// removeRoutedRight turns the objects of the routed mode into those of the delegated mode, which has no component.
+func removeRoutedRight(objects resmap.ResMap) {
 	for _, object := range objects.Resources() {
-		switch object.GetKind() + "/" + object.GetName() {
-		case "ValidatingAdmissionPolicy/rook-clusterset-load-balancers":
-			for name, expression := range variables {
-				if err := object.PipeE(yaml.Lookup("spec", "variables", "[name="+name+"]"),
-					yaml.SetField("expression", yaml.NewStringRNode(expression))); err != nil {
-					return err
-				}
-			}
-		case "ClusterRole/rook-clusterset":
-			// The first rule for the status is that of the routed mode. A second one is for fallback Services.
-			rules := object.Field("rules").Value.YNode()
-			first := slices.IndexFunc(rules.Content, func(rule *yaml.Node) bool {
-				return strings.Contains(yaml.NewRNode(rule).MustString(), "services/status")
-			})
-			rules.Content = slices.Delete(rules.Content, first, first+1)
+		if object.GetKind() != "ClusterRole" || object.GetName() != "rook-clusterset-writer" {
+			continue
 		}
+		// The first rule for the status is that of the routed mode. A second one is for fallback Services.
+		rules := object.Field("rules").Value.YNode()
+		first := slices.IndexFunc(rules.Content, func(rule *yaml.Node) bool {
+			return strings.Contains(yaml.NewRNode(rule).MustString(), "services/status")
+		})
+		rules.Content = slices.Delete(rules.Content, first, first+1)
 	}
-	return nil
 }
 
 func toJSON(value any) string {

@@ -2,6 +2,7 @@ package install
 
 import (
 	"encoding/json"
+	"fmt"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -26,7 +27,8 @@ func byName(t *testing.T, manifest []byte) map[string]fields {
 		var object fields
 		// kustomize adds empty lines to CEL expressions.
 		require.NoError(t, json.Unmarshal(newlines.ReplaceAll(encoded, []byte(`\n`)), &object))
-		objects[object["kind"].(string)+"/"+object["metadata"].(fields)["name"].(string)] = object
+		metadata := object["metadata"].(fields)
+		objects[fmt.Sprint(object["kind"], "/", metadata["namespace"], "/", metadata["name"])] = object
 	}
 	return objects
 }
@@ -40,12 +42,13 @@ func TestManifestHasTheObjectsOfTheChart(t *testing.T) {
 	require.NoError(t, err)
 	ranges, fallback := []string{"10.200.0.0/16", "fd00:200::/48"}, Fallback{CIDRs: []string{"242.0.0.0/16"}}
 	for name, settings := range map[string]Settings{
-		"default":   {},
-		"routed":    {LoadBalancer: LoadBalancer{CIDRs: ranges}},
-		"fallback":  {Fallback: fallback},
-		"both":      {LoadBalancer{CIDRs: ranges, PodCIDRs: []string{"10.244.0.0/16"}}, fallback},
-		"delegated": {LoadBalancer: LoadBalancer{CIDRs: ranges, Mode: "delegated"}},
-		"delegated with all values": {LoadBalancer{
+		"default":        {},
+		"routed":         {LoadBalancer: LoadBalancer{CIDRs: ranges}},
+		"fallback":       {Fallback: fallback},
+		"both":           {nil, LoadBalancer{CIDRs: ranges, PodCIDRs: []string{"10.244.0.0/16"}}, fallback},
+		"two namespaces": {Namespaces: []string{"ceph-a", "ceph-b"}},
+		"delegated":      {LoadBalancer: LoadBalancer{CIDRs: ranges, Mode: "delegated"}},
+		"delegated with all values": {nil, LoadBalancer{
 			CIDRs: ranges, Mode: "delegated", Class: "example.com/balancer", ExternalTrafficPolicy: "Local",
 			Annotations: map[string]string{"example.com/ips": `["{ip}"]`, "example.com/internal": "true"},
 		}, fallback},

@@ -19,7 +19,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/world"
 	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
 	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
-	"github.com/rook-clusterset/rook-clusterset/manifests"
 )
 
 // waitForCheck is how long `rook-clusterset check --wait` may take.
@@ -132,7 +131,7 @@ func (c *cluster) breakCluster() (repair func()) {
 	require.NoError(c.t, k8s.Create(ctx, cilium))
 	return func() {
 		c.t.Helper()
-		require.NoError(c.t, c.World.Plane.Apply(ctx, manifests.Install))
+		require.NoError(c.t, c.World.ApplyManifests(ctx))
 		change(mcsstandin.OperatorNamespace, "west", peer, func() {
 			require.NoError(c.t,
 				unstructured.SetNestedStringSlice(peer.Object, []string{"242.1.0.0/16"}, "spec", "global_cidr"))

@@ -9,7 +9,6 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -29,8 +28,6 @@ import (
 
 var globalRange = netip.MustParsePrefix("242.0.0.0/16")
 
-var namespaceNumber atomic.Int32
-
 // cluster is the CephCluster of a scenario, in a namespace of its own, with its Rook operator and its model of Ceph.
 type cluster struct {
 	*world.Cluster
@@ -44,7 +41,7 @@ type cluster struct {
 func (s *stage) newNamespace(t *testing.T, weight int64, enabled bool) *cluster {
 	t.Helper()
 	s.enter(t, weight)
-	return newCluster(t, s.World, fmt.Sprintf("rook-%d", namespaceNumber.Add(1)), enabled)
+	return newCluster(t, s.World, s.nextNamespace(t), enabled)
 }
 
 func newCluster(t *testing.T, w *world.World, namespace string, enabled bool) *cluster {

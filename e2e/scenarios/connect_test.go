@@ -146,7 +146,7 @@ const peerObjects = `
 
 func newPeer(t *testing.T, name string) *peer {
 	t.Helper()
-	namespace := fmt.Sprintf("rook-%d", namespaceNumber.Add(1))
+	namespace := shared.nextNamespace(t)
 	p := &peer{cluster: newCluster(t, shared.World, namespace, false), admin: shared.Plane.Client}
 	root, err := assets.ModuleRoot(t.Context())
 	require.NoError(t, err)

@@ -71,8 +71,10 @@ func TestInstallation(t *testing.T) {
 			return
 		}
 		u.runPages("ranges")
-		require.Equal(t, []string{"manager", "--load-balancer-cidr=10.200.0.0/16", "--fallback-cidr=242.0.0.0/16"},
-			u.manager().Spec.Template.Spec.Containers[0].Args)
+		require.Equal(t, []string{
+			"manager", "--rook-namespaces=rook-ceph", "--load-balancer-cidr=10.200.0.0/16",
+			"--fallback-cidr=242.0.0.0/16",
+		}, u.manager().Spec.Template.Spec.Containers[0].Args)
 	})
 	u.step("kubectl removes everything but the exports", func(t *testing.T) {
 		u.runPages("install")

@@ -33,7 +33,7 @@ func (s *stage) newNamespaceWithRange(t *testing.T, cidr string, enabled bool) *
 
 func newClusterWithRange(t *testing.T, s *stage, cidr string, enabled bool) *cluster {
 	t.Helper()
-	c := newCluster(t, s.World, fmt.Sprintf("rook-%d", namespaceNumber.Add(1)), false)
+	c := newCluster(t, s.World, s.nextNamespace(t), false)
 	c.setRange(cidr)
 	if enabled {
 		c.label("enabled", "true")

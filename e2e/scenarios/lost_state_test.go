@@ -18,7 +18,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/mcsstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/world"
-	"github.com/rook-clusterset/rook-clusterset/manifests"
 )
 
 // TestLostState creates a cluster and migrates another, while the object that holds the state is deleted, changed or
@@ -178,7 +177,7 @@ func (c *cluster) deleteCRD() (end func()) {
 }
 
 func (c *cluster) installCRD() {
-	require.NoError(c.t, c.World.Plane.Apply(c.t.Context(), manifests.Install))
+	require.NoError(c.t, c.World.ApplyManifests(c.t.Context()))
 }
 
 // rollBackCRD removes the fields with the state from the schema, so that the API server drops them.

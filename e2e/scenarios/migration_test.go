@@ -45,7 +45,7 @@ func TestMigrationInADeniedNamespace(t *testing.T) {
 	if *submariner019 {
 		t.Skip("Submariner 0.19 denies no namespace")
 	}
-	c := newCluster(t, shared.World, "openshift-rook", false)
+	c := newCluster(t, shared.World, deniedNamespace, false)
 	c.createClusterWithoutGlobalIPs()
 	mons := c.endpoints()
 	c.label("enabled", "true")

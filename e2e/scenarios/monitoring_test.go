@@ -14,7 +14,6 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/controlplane"
 	"github.com/rook-clusterset/rook-clusterset/e2e/world"
-	"github.com/rook-clusterset/rook-clusterset/manifests"
 )
 
 // monitoredOptions have the default hold. With a short one, a slow machine rejects daemons, which fires a true alert.
@@ -63,7 +62,7 @@ func TestMonitoring(t *testing.T) {
 		p.waitFor(t, firedAlerts)
 		require.Equal(t, []map[string]string{{"alertname": "RookClustersetWebhookUnreachable", "severity": "critical"}},
 			p.query(t, `count by (alertname, severity) (ALERTS{alertstate="firing"})`))
-		require.NoError(t, c.World.Plane.Apply(t.Context(), manifests.Install))
+		require.NoError(t, c.World.ApplyManifests(t.Context()))
 		p.waitFor(t, heartbeatsArrive)
 	})
 	c.step("the heartbeat fails without new connections, as with a NetworkPolicy", func(t *testing.T) {
@@ -92,7 +91,7 @@ func (c *cluster) runUsualOperations() {
 		c.waitUntil("Rook has removed the mon", func() bool { return !c.knowsMon("b") })
 		c.waitForGlobalIPs(3)
 	})
-	newCluster(c.t, c.World, c.Namespace+"-existing", false).migrate()
+	newCluster(c.t, c.World, monitored.nextNamespace(c.t), false).migrate()
 	c.step("check runs ten times", func(t *testing.T) {
 		for range 10 {
 			report, _ := c.check("-n", c.Namespace, "--dns-server="+c.World.MCS.DNSAddr())

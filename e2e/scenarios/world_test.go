@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -47,25 +48,28 @@ type stage struct {
 	*world.World
 	// options returns what the World installs.
 	options func() world.Options
-	slots   *semaphore.Weighted
-	begun   sync.Once
+	// namespaces is how many namespaces the installation names, and used how many of them scenarios have taken.
+	namespaces int32
+	used       atomic.Int32
+	slots      *semaphore.Weighted
+	begun      sync.Once
 }
 
 // submariner019 selects the older release. TestInstallation always runs with it, so one run covers both.
 var submariner019 = flag.Bool("submariner-0.19", false, "run the scenarios with Submariner 0.19 instead of 0.24")
 
 var (
-	shared = &stage{options: defaultOptions, slots: semaphore.NewWeighted(atOnce)}
+	shared = &stage{options: defaultOptions, namespaces: 32, slots: semaphore.NewWeighted(atOnce)}
 	// damaged is the stage of TestLostState. Its parts remove the CRD and mostly wait, so they would block all other
 	// scenarios.
-	damaged = &stage{options: defaultOptions, slots: semaphore.NewWeighted(atOnce)}
+	damaged = &stage{options: defaultOptions, namespaces: 8, slots: semaphore.NewWeighted(atOnce)}
 	// The other stages take the slots of shared, so that no more scenarios run at a time.
-	routed        = &stage{options: routedOptions, slots: shared.slots}
-	delegated     = &stage{options: delegatedOptions, slots: shared.slots}
-	withFallback  = &stage{options: fallbackOptions, slots: shared.slots}
-	withOtherUser = &stage{options: fallbackOptions, slots: shared.slots}
+	routed        = &stage{options: routedOptions, namespaces: 16, slots: shared.slots}
+	delegated     = &stage{options: delegatedOptions, namespaces: 4, slots: shared.slots}
+	withFallback  = &stage{options: fallbackOptions, namespaces: 4, slots: shared.slots}
+	withOtherUser = &stage{options: fallbackOptions, namespaces: 4, slots: shared.slots}
 	// monitored is the stage of TestMonitoring. The faults of other scenarios would fire alerts.
-	monitored = &stage{options: monitoredOptions, slots: shared.slots}
+	monitored = &stage{options: monitoredOptions, namespaces: 4, slots: shared.slots}
 
 	stages = []*stage{shared, damaged, routed, delegated, withFallback, withOtherUser, monitored}
 )
@@ -137,7 +141,7 @@ func (s *stage) endWith(t *testing.T) {
 // enter waits until the test may run. The first test starts the World, which outlives it.
 func (s *stage) enter(t *testing.T, weight int64) {
 	t.Helper()
-	if len(s.options().Settings.Flags()) > 0 {
+	if s.options().Settings.HasRanges() {
 		supported, err := supportsRanges()
 		require.NoError(t, err)
 		if !supported {
@@ -149,6 +153,10 @@ func (s *stage) enter(t *testing.T, weight int64) {
 		ctx := context.WithoutCancel(t.Context())
 		options := s.options()
 		options.Args = slices.Concat(managerFlags, options.Args)
+		options.Settings.Namespaces = []string{deniedNamespace}
+		for i := range s.namespaces {
+			options.Settings.Namespaces = append(options.Settings.Namespaces, fmt.Sprint("rook-", i+1))
+		}
 		w, err := world.StartWith(ctx, options)
 		require.NoError(t, err)
 		s.World = w
@@ -157,6 +165,17 @@ func (s *stage) enter(t *testing.T, weight int64) {
 	})
 	require.NotNil(t, s.World, "the control plane did not start")
 	watchReplicas(t, s.Plane)
+}
+
+// deniedNamespace has a name from which Submariner exports nothing.
+const deniedNamespace = "openshift-rook"
+
+// nextNamespace returns an unused namespace that the installation names.
+func (s *stage) nextNamespace(t *testing.T) string {
+	t.Helper()
+	number := s.used.Add(1)
+	require.LessOrEqual(t, number, s.namespaces, "give the stage more namespaces")
+	return fmt.Sprint("rook-", number)
 }
 
 // supportsRanges returns whether the API server is recent enough for the provider loadbalancer and fallback Services.

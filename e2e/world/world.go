@@ -6,6 +6,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -38,7 +40,7 @@ type Options struct {
 	// MCS configures the simulated MCS implementation. With nil, the cluster has no CRDs of MCS and Submariner, and
 	// World.MCS is nil.
 	MCS *mcsstandin.Options
-	// Settings enable the provider loadbalancer and fallback Services.
+	// Settings name the namespaces, and enable the provider loadbalancer and fallback Services.
 	Settings install.Settings
 	// Args are more arguments of the first replicas.
 	Args []string
@@ -141,6 +143,24 @@ func (w *World) ApplyManifests(ctx context.Context) error {
 	return nil
 }
 
+// Bind applies the RoleBinding of a namespace that was created after the installation. It does nothing for one that
+// Settings.Namespaces doesn't list.
+func (w *World) Bind(ctx context.Context, namespace string) error {
+	if !slices.Contains(w.Settings.Namespaces, namespace) {
+		return nil
+	}
+	manifest, err := w.Settings.Manifest()
+	if err != nil {
+		return err
+	}
+	for document := range strings.SplitSeq(string(manifest), "\n---\n") {
+		if strings.Contains(document, "\n  namespace: "+namespace+"\n") {
+			return w.Plane.Apply(ctx, []byte(document))
+		}
+	}
+	return fmt.Errorf("the manifest has no RoleBinding in namespace %s", namespace)
+}
+
 // AddReplica starts a replica with the settings of the world, and adds it to the Service. The replica uses the
 // simulated DNS of the clusterset, if there is one.
 func (w *World) AddReplica(ctx context.Context, name string, args ...string) error {
@@ -185,6 +205,9 @@ func (w *World) NewCluster(ctx context.Context, namespace string, enabled bool) 
 	}
 	if err := api.Create(ctx, ns); err != nil {
 		return nil, fmt.Errorf("create Namespace %s: %w", namespace, err)
+	}
+	if err := w.Bind(ctx, namespace); err != nil {
+		return nil, err
 	}
 	if err := rookstandin.Install(ctx, w.Plane.Config, namespace); err != nil {
 		return nil, err

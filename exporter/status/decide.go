@@ -55,8 +55,8 @@ func Decide(f Input, before v1alpha1.CephClusterAddressesStatus, now time.Time) 
 	diagnosis := health.Diagnose(in)
 	after.Since = diagnosis.Since
 	switch {
-	case f.IsPartial:
-		// The daemons are not known, and a cleanup needs their records.
+	case !f.Enabled:
+		// The records are needed if the namespace is enabled again.
 		after.Daemons = before.Daemons
 		after.Details = before.Details
 		after.Provider = before.Provider

@@ -73,8 +73,7 @@ func (w *Writer) Reconcile(ctx context.Context, namespace string) (ctrl.Result, 
 	return ctrl.Result{}, err
 }
 
-// isUsed returns whether a namespace is enabled or has a CephCluster. It only reads caches, because any user can cause
-// a change in another namespace.
+// isUsed returns whether a namespace is enabled or has a CephCluster. It only reads caches.
 func (w *Writer) isUsed(ctx context.Context, namespace string) (bool, error) {
 	enabled, err := w.view.EnabledByCache(ctx, namespace)
 	if err != nil {

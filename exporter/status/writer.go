@@ -74,7 +74,7 @@ func (w *Writer) writeSnapshot(ctx context.Context, snapshot inventory.Snapshot)
 		Snapshot: snapshot, Attempts: w.reach.Attempts(snapshot.Namespace), Routes: w.reach.Routes(snapshot.Namespace),
 		Migration: w.store.MigrationStatus(snapshot.Namespace),
 	}
-	objects, err := w.objects(ctx, snapshot)
+	objects, err := w.store.Objects(ctx, snapshot.Namespace)
 	if err != nil {
 		return err
 	}
@@ -105,18 +105,6 @@ func (w *Writer) writeSnapshot(ctx context.Context, snapshot inventory.Snapshot)
 		}
 	}
 	return nil
-}
-
-// objects returns the CephClusterAddresses whose status is written.
-func (w *Writer) objects(ctx context.Context, snapshot inventory.Snapshot) ([]store.Object, error) {
-	switch {
-	case !snapshot.IsPartial:
-		return w.store.Objects(ctx, snapshot.Namespace)
-	case snapshot.Cluster == nil:
-		return nil, nil
-	}
-	// The cache has no status of such a namespace.
-	return w.store.LatestObjects(ctx, snapshot.Namespace, client.MatchingFields{"metadata.name": snapshot.Cluster.Name})
 }
 
 // maxOthers limits how many objects without a CephCluster of their name get a status. It shows an admin that the name

@@ -58,7 +58,7 @@ func writeManifests(ctx context.Context) error {
 		return err
 	}
 	return errors.Join(
-		write("manifests/install.yaml", header+" Install cert-manager first.\n"+install),
+		write("manifests/install.yaml", header+" Install cert-manager and create the namespace rook-ceph first.\n"+install),
 		write("manifests/keep-addresses.yaml", header+"\n"+policy),
 		write("manifests/keep-addresses/policy.yaml", header+"\n"+policy),
 		writeComponent(ctx, helm, "load-balancer", "loadBalancer.cidrs"),

@@ -1,4 +1,4 @@
-// Package caches limits the caches of the manager to the objects and fields that package caches reads.
+// Package caches limits the caches of the manager to the objects and fields that package view reads.
 package caches
 
 import (
@@ -7,12 +7,12 @@ import (
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apiextensions-apiserver/pkg/apihelpers"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/fields"
-	"k8s.io/apimachinery/pkg/runtime"
 	toolscache "k8s.io/client-go/tools/cache"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -36,33 +36,35 @@ func Kinds(ofProvider []kube.Kind) []kube.Kind {
 		Versions:  []string{rook.CephAPIVersion},
 		Needed:    true,
 		Keep:      keepCluster,
-		Stub:      stubCluster,
-		MaxStubs:  kube.FewStubs,
 	}
 	return slices.Concat([]kube.Kind{cephCluster}, ofProvider, []kube.Kind{store.Kind(), moveKind})
 }
 
-// Options limits the caches to the fields and objects that are read, so that memory only grows with the number of
-// daemons in the scope. Reading a kind without an informer is an error, because it would start a watch of all objects.
-// wanted is the result of Kinds.
-func Options(wanted []kube.Kind, scope *kube.Scope, webhookConfiguration string) cache.Options {
+// Options limits the caches to the fields and objects that are read. Reading a kind without an informer is an error,
+// because it would start a watch of all objects. wanted is the result of Kinds. These kinds are cached in all
+// namespaces, because cache.ByObject would need their CRDs at the start.
+func Options(wanted []kube.Kind, namespaces []string, webhookConfiguration string) cache.Options {
 	return cache.Options{
 		ReaderFailOnMissingInformer: true,
-		NewInformer: scope.NewInformer(func(empty runtime.Object) kube.Policy {
-			return policyOf(wanted, empty)
-		}),
-		DefaultTransform: keep(wanted),
+		NewInformer:                 kube.NewInformer,
+		DefaultTransform:            keep(wanted),
 		ByObject: map[client.Object]cache.ByObject{
-			&appsv1.Deployment{}: {Label: view.OfDaemons, Transform: trim(inventory.TrimDeployment)},
-			&corev1.Service{}:    {Label: view.OfDaemons, Transform: trim(inventory.TrimService)},
-			// RBAC allows a watch of objects by name only if it selects them by name.
+			&appsv1.Deployment{}: {
+				Namespaces: in(namespaces), Label: view.OfDaemons, Transform: trim(inventory.TrimDeployment),
+			},
+			&corev1.Service{}: {
+				Namespaces: in(namespaces), Label: view.OfDaemons, Transform: trim(inventory.TrimService),
+			},
 			&corev1.ConfigMap{}: {
-				Field:     fields.OneTermEqualSelector("metadata.name", rook.MonEndpointsName),
-				Transform: trim(monlist.Trim),
+				Namespaces: in(namespaces), Field: named(rook.MonEndpointsName), Transform: trim(monlist.Trim),
+			},
+			&rbacv1.RoleBinding{}: {
+				Namespaces: in(namespaces), Field: named(v1alpha1.WriterName),
+				Transform: cache.TransformStripManagedFields(),
 			},
 			&corev1.Namespace{}: {Transform: trim(trimNamespace)},
 			&admissionregistrationv1.MutatingWebhookConfiguration{}: {
-				Field:     fields.OneTermEqualSelector("metadata.name", webhookConfiguration),
+				Field:     named(webhookConfiguration),
 				Transform: cache.TransformStripManagedFields(),
 			},
 			&apiextensionsv1.CustomResourceDefinition{}: {Transform: trim(trimDefinition)},
@@ -70,38 +72,17 @@ func Options(wanted []kube.Kind, scope *kube.Scope, webhookConfiguration string)
 	}
 }
 
-// policyOf returns what the caches hold of a kind outside of their scope.
-func policyOf(wanted []kube.Kind, empty runtime.Object) kube.Policy {
-	if _, isNamespace := empty.(*corev1.Namespace); isNamespace {
-		// A label selector cannot ask for one of two labels.
-		return kube.Policy{Subject: func(namespace metav1.Object) (string, bool) { return "", IsInScope(namespace) }}
+// in returns the value of cache.ByObject.Namespaces.
+func in(namespaces []string) map[string]cache.Config {
+	configs := map[string]cache.Config{}
+	for _, name := range namespaces {
+		configs[name] = cache.Config{}
 	}
-	if _, isService := empty.(*corev1.Service); isService {
-		return kube.Policy{Stub: stubService, MaxStubs: maxOtherBalancers}
-	}
-	for _, kind := range wanted {
-		if kind.GroupKind == empty.GetObjectKind().GroupVersionKind().GroupKind() {
-			return kind.Policy()
-		}
-	}
-	return kube.Policy{}
+	return configs
 }
 
-// maxOtherBalancers limits the LoadBalancer Services that are held, and so counted, of a namespace that is not enabled.
-const maxOtherBalancers = 2_000
-
-func stubService(object client.Object) client.Object {
-	service, _ := object.(*corev1.Service)
-	if stub := inventory.StubBalancer(service); stub != nil {
-		return stub
-	}
-	return nil
-}
-
-// IsInScope returns whether the caches hold the objects of a namespace.
-func IsInScope(namespace metav1.Object) bool {
-	return settings.Read(namespace).Enabled
-}
+// named selects objects by their name. RBAC only allows a watch of some names if the watch selects them.
+func named(name string) fields.Selector { return fields.OneTermEqualSelector("metadata.name", name) }
 
 // trim returns the transform for a function on one type.
 func trim[T any](what func(T) T) toolscache.TransformFunc {
@@ -158,15 +139,6 @@ func keepCluster(cluster *unstructured.Unstructured) *unstructured.Unstructured 
 	kept.SetAnnotations(ownAnnotations)
 	kube.CopyField(kept, cluster, "metadata", "labels", rook.SkipReconcileLabel)
 	return kept
-}
-
-// stubCluster keeps what is needed to end a pause, and to create events about a CephCluster in a namespace that is not
-// enabled.
-func stubCluster(cluster *unstructured.Unstructured) *unstructured.Unstructured {
-	stub := kube.KeepIdentity(cluster)
-	stub.SetCreationTimestamp(cluster.GetCreationTimestamp())
-	kube.CopyField(stub, cluster, "metadata", "labels", rook.SkipReconcileLabel)
-	return stub
 }
 
 var moveKind = kube.Kind{

@@ -3,9 +3,7 @@ package caches
 import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -15,52 +13,46 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// OperatorOptions limits the cache of the Deployments and the settings of Rook's operators. The namespace of an
-// operator need not be enabled, so the cache holds a few of these small objects of every namespace.
-func OperatorOptions(scope *kube.Scope) cache.Options {
-	options := configMapNamed(rook.OperatorConfigName, scope)
+// OperatorOptions limits the cache of the Deployments and the settings of Rook's operators. It has those of all
+// namespaces, because the settings of an operator also apply if the installation doesn't name its namespace.
+func OperatorOptions() cache.Options {
+	options := configMaps(cache.ByObject{Field: named(rook.OperatorConfigName), Transform: trim(rook.TrimSettings)})
 	options.ByObject[&appsv1.Deployment{}] = cache.ByObject{
 		Label:     labels.SelectorFromSet(labels.Set{rook.OperatorLabel: rook.OperatorLabelValue}),
 		Transform: trim(rook.TrimOperator),
 	}
-	options.NewInformer = scope.NewInformer(func(runtime.Object) kube.Policy {
-		return kube.Policy{MaxStubs: kube.FewStubs, Stub: func(object client.Object) client.Object { return object }}
-	})
 	return options
 }
 
 // OverrideOptions limits the cache of the ConfigMaps with which people change the configuration of Ceph.
-func OverrideOptions(scope *kube.Scope) cache.Options {
-	return configMapNamed(rook.OverrideName, scope)
+func OverrideOptions(namespaces []string) cache.Options {
+	return configMaps(cache.ByObject{
+		Namespaces: in(namespaces), Field: named(rook.OverrideName), Transform: trim(rook.TrimSettings),
+	})
 }
 
 // PeerTokenOptions limits the cache of the ConfigMaps with the records of peer tokens.
-func PeerTokenOptions(scope *kube.Scope) cache.Options {
-	return configMaps(scope, cache.ByObject{
-		Field: fields.OneTermEqualSelector("metadata.name", v1alpha1.PeerTokensName), Transform: trim(peertoken.Trim),
+func PeerTokenOptions(namespaces []string) cache.Options {
+	return configMaps(cache.ByObject{
+		Namespaces: in(namespaces), Field: named(v1alpha1.PeerTokensName), Transform: trim(peertoken.Trim),
 	})
 }
 
 // PreparedOptions limits the cache of the results of Rook's prepare Jobs. It is a separate cache, because the other one
 // selects ConfigMaps by another selector.
-func PreparedOptions(scope *kube.Scope) cache.Options {
-	return configMaps(scope, cache.ByObject{
+func PreparedOptions(namespaces []string) cache.Options {
+	return configMaps(cache.ByObject{
+		Namespaces: in(namespaces),
 		Label: labels.SelectorFromSet(
 			labels.Set{rook.AppLabel: rook.OSDApp, rook.PrepareStatusLabel: rook.PrepareStatusValue}),
 		Transform: trim(rook.TrimPrepared),
 	})
 }
 
-func configMapNamed(name string, scope *kube.Scope) cache.Options {
-	return configMaps(scope,
-		cache.ByObject{Field: fields.OneTermEqualSelector("metadata.name", name), Transform: trim(rook.TrimSettings)})
-}
-
-// configMaps limits a cache to the selected ConfigMaps in the scope.
-func configMaps(scope *kube.Scope, selected cache.ByObject) cache.Options {
+func configMaps(selected cache.ByObject) cache.Options {
 	return cache.Options{
 		ReaderFailOnMissingInformer: true,
-		NewInformer:                 scope.NewInformer(func(runtime.Object) kube.Policy { return kube.Policy{} }),
+		NewInformer:                 kube.NewInformer,
 		ByObject:                    map[client.Object]cache.ByObject{&corev1.ConfigMap{}: selected},
 	}
 }

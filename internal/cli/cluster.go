@@ -229,9 +229,10 @@ func connect(ctx context.Context, api client.Client, dnsServer string) connectio
 		Readers: view.Readers{
 			Cached: c.Client, Live: c.Client, Operators: c.Client, Overrides: c.Client, PeerTokens: c.Client,
 		},
-		Installed: c.installed,
-		Store:     store.New(store.Options{Cached: c.Client, Live: c.Client, Installed: c.installed}),
-		Resolver:  c.resolver,
+		Installed:  c.installed,
+		Store:      store.New(store.Options{Cached: c.Client, Live: c.Client, Installed: c.installed}),
+		Resolver:   c.resolver,
+		Namespaces: c.settings.RookNamespaces,
 	})
 	return c
 }

@@ -51,7 +51,8 @@ func (c connection) examine(ctx context.Context, input method.Input) (examined, 
 }
 
 // examineAll returns the diagnosis of the selected namespace. If none is selected, it returns that of each enabled
-// namespace that has a CephCluster or a daemon, and of each disabled one that has a CephCluster and exports.
+// namespace that has a CephCluster or a daemon, of each one that the installation has dropped, and of each disabled
+// one that has a CephCluster and exports.
 func (c connection) examineAll(ctx context.Context, selected string) ([]examined, error) {
 	namespaces, err := check.Namespaces(ctx, selected, c.view.EnabledNamespaces)
 	if err != nil {
@@ -73,6 +74,13 @@ func (c connection) examineAll(ctx context.Context, selected string) ([]examined
 	}
 	if selected != "" {
 		return all, nil
+	}
+	dropped, err := c.view.DroppedNamespaces(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, namespace := range dropped {
+		all = append(all, examined{diagnosis: health.Dropped(namespace)})
 	}
 	exported, err := c.view.DisabledExports(ctx)
 	if err != nil && !apierrors.IsForbidden(err) {

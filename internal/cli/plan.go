@@ -83,7 +83,7 @@ func (c connection) readPlans(ctx context.Context) ([]examined, error) {
 // planVerdict returns the error that gives plan its exit code. A migration that remains and a namespace that is not
 // enabled are what plan is for, so they are no failure.
 func planVerdict(all []examined) error {
-	enabled := slices.DeleteFunc(slices.Clone(all), func(e examined) bool { return !e.Enabled })
+	enabled := slices.DeleteFunc(slices.Clone(all), func(e examined) bool { return !e.Enabled && !e.IsUnnamed })
 	if len(enabled) == 0 {
 		return nil
 	}

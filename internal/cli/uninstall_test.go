@@ -133,7 +133,7 @@ func TestCheckUninstall(t *testing.T) {
 			}
 			require.Equal(t, c.found, strings.Join(names, " "), out.String())
 			require.Equal(t, c.found == "uninstall", checkVerdict(report) == nil)
-			commands := regexp.MustCompile(`kubectl --context=west .*`).FindAllString(out.String(), -1)
+			commands := regexp.MustCompile(`kubectl .*--context=west .*`).FindAllString(out.String(), -1)
 			require.Len(t, commands, len(c.commands), out.String())
 			for i, want := range c.commands {
 				require.Contains(t, commands[i], want)

@@ -44,6 +44,22 @@ func Disabled(namespace string, exports int) Diagnosis {
 	return Diagnosis{Namespace: namespace, Class: f.Class, Findings: []Finding{f}, IsSkipped: true, Token: f}
 }
 
+// Dropped returns the diagnosis of a namespace that has the label that enables it, but that the installation doesn't
+// name.
+func Dropped(namespace string) Diagnosis {
+	f := unnamed(namespace)
+	return Diagnosis{Namespace: namespace, Class: f.Class, Findings: []Finding{f}, IsSkipped: true, Token: f}
+}
+
+func unnamed(namespace string) Finding {
+	code := reason.NoRights
+	return Finding{
+		Code: code, Class: code.Class(), Remedy: code.Remedy(namespace, ""),
+		Message: fmt.Sprintf("rook-clusterset has no rights in namespace %s, because its installation doesn't name it",
+			namespace),
+	}
+}
+
 func disabled(namespace string, exports int) Finding {
 	code := reason.NamespaceDisabled
 	return Finding{
@@ -58,6 +74,8 @@ func (e *examination) skipped() Finding {
 	f := e.ofCluster(why, " is skipped: each daemon")
 	exports := len(inventory.Filter(e.Daemons, func(d inventory.Daemon) bool { return d.Export.Managed }))
 	switch {
+	case e.IsUnnamed:
+		return unnamed(e.Namespace)
 	case !e.Enabled && exports > 0:
 		return disabled(e.Namespace, exports)
 	case !e.Enabled && e.ClusterOrSettings().Settings.HasMistake():

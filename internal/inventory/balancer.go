@@ -137,16 +137,3 @@ func trimBalancer(trimmed, s *corev1.Service) {
 
 // MaxSourceRanges limits the entries of v1alpha1.SourceRangesAnnotation.
 const MaxSourceRanges = 32
-
-// StubBalancer returns the identity and the address of a served Service of the provider loadbalancer, which shows that
-// a disabled namespace still has exports. For any other Service it returns nil.
-func StubBalancer(s *corev1.Service) *corev1.Service {
-	served := ServedAddresses(s)
-	if _, isExport := DaemonOfBalancer(s, ExportApp); !isExport || len(served) == 0 || !v1alpha1.IsManaged(s.Labels) {
-		return nil
-	}
-	stub := &corev1.Service{ObjectMeta: rook.TrimMeta(s.ObjectMeta, rook.AppLabel, v1alpha1.ManagedLabel)}
-	stub.OwnerReferences = nil
-	stub.Status.LoadBalancer.Ingress = []corev1.LoadBalancerIngress{{IP: served[0].String()}}
-	return stub
-}

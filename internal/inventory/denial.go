@@ -66,11 +66,14 @@ func (d *Denial) Action() string { return "Write" + d.Kind }
 
 // Remedy returns what an admin can do, without a full stop.
 func (d *Denial) Remedy(namespace string) string {
-	exempt := "Exempt the ServiceAccount of rook-clusterset from that rule"
-	if strings.Contains(d.Message, "ValidatingAdmissionPolicy '"+v1alpha1.Manager+"-") {
-		exempt = "Another admission policy has probably changed the write: exempt the ServiceAccount of " +
-			"rook-clusterset from it"
+	// The API server doesn't say in any other way who has denied a request.
+	switch {
+	case strings.Contains(d.Message, "is forbidden: User "):
+		return strings.TrimSuffix(reason.NoRights.Remedy(namespace, ""), ".")
+	case strings.Contains(d.Message, "ValidatingAdmissionPolicy '"+v1alpha1.Manager+"-services'"):
+		return "Name the range in the installation, and check that no other admission policy adds external IPs"
 	}
+	const exempt = "Exempt the ServiceAccount of rook-clusterset from that rule"
 	switch d.Kind {
 	case "Service":
 		return fmt.Sprintf("%s, or add what it demands with the annotations %s and %s of the namespace",

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 )
@@ -17,9 +18,9 @@ type Snapshot struct {
 	Namespace    string
 	NamespaceUID types.UID
 	Enabled      bool
-	// IsPartial is true if the namespace is outside of the scope of the caches. Then only the fields above are known,
-	// and of the CephCluster its identity and the pause.
-	IsPartial bool
+	// IsUnnamed is true if the installation doesn't name the namespace, which then doesn't count as enabled.
+	// LacksRoleBinding is true if the installation does, but its RoleBinding is missing.
+	IsUnnamed, LacksRoleBinding bool
 	// Cluster is nil if there is no CephCluster.
 	Cluster *Cluster
 	// NamespaceSettings are for a namespace without a CephCluster. Otherwise read those of the CephCluster.
@@ -71,12 +72,26 @@ type MonList struct {
 // SkipReason returns why no daemon of the namespace is managed, or an empty Reason.
 func (s Snapshot) SkipReason() reason.Reason {
 	switch {
+	case s.IsUnnamed:
+		return Unnamed(s.Namespace)
 	case !s.Enabled:
 		return reason.Reason{Code: reason.NamespaceNotEnabled}
 	case s.Cluster == nil:
 		return reason.Reason{Code: reason.ClusterUnknown}
 	}
 	return s.Cluster.SkipReason()
+}
+
+// Unnamed returns the reason for a namespace that the installation doesn't name.
+func Unnamed(namespace string) reason.Reason {
+	return *reason.Errorf(reason.NoRights, "its installation doesn't name namespace %s", namespace)
+}
+
+func (s Snapshot) roleBindingProblem() reason.Reason {
+	if !s.LacksRoleBinding {
+		return reason.Reason{}
+	}
+	return *reason.Errorf(reason.NoRights, "RoleBinding %s/%s is missing", s.Namespace, v1alpha1.WriterName)
 }
 
 // PeerTokenProblem returns why a token that a peer has stored needs attention, or an empty Reason.
@@ -121,8 +136,8 @@ func (s Snapshot) MoveProblem() reason.Reason {
 func (s Snapshot) ClusterProblems() []reason.Reason {
 	c := s.ClusterOrSettings()
 	problems := []reason.Reason{
-		c.NetworkProblem(), c.PortProblem(), c.ReleaseProblem(), s.ProviderProblem, c.Settings.Problem(),
-		s.MoveProblem(),
+		s.roleBindingProblem(), c.NetworkProblem(), c.PortProblem(), c.ReleaseProblem(), s.ProviderProblem,
+		c.Settings.Problem(), s.MoveProblem(),
 	}
 	if len(s.PeerOverlaps) > 0 {
 		problems = append(problems,

@@ -1,5 +1,5 @@
 // Package kube has what rook-clusterset needs of Kubernetes beyond controller-runtime: kinds whose CRDs come and go,
-// caches that are limited to some namespaces, and limits for reads from the API server.
+// caches that keep few fields, and limits for reads from the API server.
 package kube
 
 import (
@@ -28,36 +28,10 @@ type Kind struct {
 	// About returns the Service that an object is about. If it is nil, the object is about all Services.
 	About   func(metav1.Object) types.NamespacedName
 	Indexes map[string]client.IndexerFunc
-	// Home is the namespace of the project that owns the kind, or empty. Without About, objects elsewhere are ignored.
+	// Home is the namespace of the project that owns the kind, or empty.
 	Home string
-	// Stub returns what the caches hold of an object outside of their Scope, or nil. It gets the result of Keep. If
-	// Stub is nil, they hold nothing. MaxStubs limits the number in one namespace.
-	Stub     func(*unstructured.Unstructured) *unstructured.Unstructured
-	MaxStubs int
 	// HasSecrets is true if objects must not be part of a bug report.
 	HasSecrets bool
-}
-
-// Policy returns what the caches hold of objects outside of their Scope.
-func (k Kind) Policy() Policy {
-	p := Policy{MaxStubs: k.MaxStubs}
-	switch {
-	case k.About != nil:
-		p.Home = k.Home
-		p.Subject = func(o metav1.Object) (string, bool) { return k.About(o).Namespace, true }
-	case k.Home != "":
-		p.Subject = func(o metav1.Object) (string, bool) { return "", o.GetNamespace() == k.Home }
-	}
-	if k.Stub != nil {
-		p.Stub = func(o client.Object) client.Object {
-			object, _ := o.(*unstructured.Unstructured)
-			if stub := k.Stub(k.Keep(object)); stub != nil {
-				return stub
-			}
-			return nil
-		}
-	}
-	return p
 }
 
 // SameName returns the Service that has the name of the object. It is a value for Kind.About.

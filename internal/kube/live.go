@@ -17,6 +17,10 @@ import (
 // maxListed limits the number of objects that a list reads.
 const maxListed = 25_000
 
+// PageSize is the number of objects in one response to a Paged reader of the manager. Objects can be large, and each
+// page is decoded at once.
+const PageSize = 20
+
 // Paged reads lists from the API server one page at a time, because other users can create many large objects.
 type Paged struct {
 	client.Reader

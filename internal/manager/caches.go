@@ -5,13 +5,11 @@ import (
 	"errors"
 	"fmt"
 
-	corev1 "k8s.io/api/core/v1"
-	toolscache "k8s.io/client-go/tools/cache"
+	rbacv1 "k8s.io/api/rbac/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/caches"
-	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
@@ -20,22 +18,24 @@ type otherCaches struct {
 	prepared, operators, overrides, peerTokens cache.Cache
 }
 
-// addCaches adds the other caches and all indexes, and lets the scope follow the labels of the namespaces.
-func addCaches(ctx context.Context, mgr ctrl.Manager, scope *kube.Scope) (c otherCaches, err error) {
-	if c.prepared, err = addCache(ctx, mgr, caches.PreparedOptions(scope)); err != nil {
+// addCaches adds the other caches and all indexes.
+func addCaches(ctx context.Context, mgr ctrl.Manager, namespaces []string) (c otherCaches, err error) {
+	if c.prepared, err = addCache(ctx, mgr, caches.PreparedOptions(namespaces)); err != nil {
 		return otherCaches{}, err
 	}
-	if c.operators, err = addCache(ctx, mgr, caches.OperatorOptions(scope)); err != nil {
+	if c.operators, err = addCache(ctx, mgr, caches.OperatorOptions()); err != nil {
 		return otherCaches{}, err
 	}
-	if c.overrides, err = addCache(ctx, mgr, caches.OverrideOptions(scope)); err != nil {
+	if c.overrides, err = addCache(ctx, mgr, caches.OverrideOptions(namespaces)); err != nil {
 		return otherCaches{}, err
 	}
-	if c.peerTokens, err = addCache(ctx, mgr, caches.PeerTokenOptions(scope)); err != nil {
+	if c.peerTokens, err = addCache(ctx, mgr, caches.PeerTokenOptions(namespaces)); err != nil {
 		return otherCaches{}, err
 	}
-	return c, errors.Join(view.Index(ctx, mgr.GetFieldIndexer()), view.IndexPrepared(ctx, c.prepared),
-		followNamespaces(ctx, mgr.GetCache(), scope))
+	if _, err := mgr.GetCache().GetInformer(ctx, &rbacv1.RoleBinding{}, cache.BlockUntilSynced(false)); err != nil {
+		return otherCaches{}, fmt.Errorf("watch the RoleBindings: %w", err)
+	}
+	return c, errors.Join(view.Index(ctx, mgr.GetFieldIndexer()), view.IndexPrepared(ctx, c.prepared))
 }
 
 func addCache(ctx context.Context, mgr ctrl.Manager, options cache.Options) (cache.Cache, error) {
@@ -62,31 +62,3 @@ func addCache(ctx context.Context, mgr ctrl.Manager, options cache.Options) (cac
 type awaited struct{ cache.Cache }
 
 func (c awaited) GetCache() cache.Cache { return c.Cache }
-
-// followNamespaces makes the scope contain the namespaces in the cache, which holds only those of caches.IsInScope.
-func followNamespaces(ctx context.Context, c cache.Cache, scope *kube.Scope) error {
-	informer, err := c.GetInformer(ctx, &corev1.Namespace{}, cache.BlockUntilSynced(false))
-	if err != nil {
-		return fmt.Errorf("watch the namespaces: %w", err)
-	}
-	set := func(isInScope bool) func(any) {
-		return func(object any) {
-			if name, err := toolscache.DeletionHandlingObjectToName(object); err == nil {
-				scope.Set(name.Name, isInScope)
-			}
-		}
-	}
-	handler, err := informer.AddEventHandler(
-		toolscache.ResourceEventHandlerFuncs{AddFunc: set(true), DeleteFunc: set(false)})
-	if err != nil {
-		return fmt.Errorf("follow the namespaces: %w", err)
-	}
-	go func() {
-		select {
-		case <-handler.HasSyncedChecker().Done():
-			scope.Start()
-		case <-ctx.Done():
-		}
-	}()
-	return nil
-}

@@ -68,7 +68,6 @@ type replica struct {
 	caches    otherCaches
 	installed *kube.Watch
 	live      client.Reader
-	scope     *kube.Scope
 	view      *view.View
 	store     *store.Store
 	resolver  *resolver.Resolver
@@ -98,12 +97,11 @@ func (o *Options) newReplica(ctx context.Context, config *rest.Config) (replica,
 	if err != nil {
 		return replica{}, err
 	}
-	scope := kube.NewScope()
 	// The caches need the kinds, and the provider needs the caches.
 	wanted := caches.Kinds(NewResolver(o.Providers, o.settings, resolver.Clients{}).Kinds())
 	mgr, err := ctrl.NewManager(config, ctrl.Options{
 		Scheme:                 kube.Scheme(),
-		Cache:                  caches.Options(wanted, scope, certs.WebhookConfigurationName),
+		Cache:                  caches.Options(wanted, o.settings.RookNamespaces, certs.WebhookConfigurationName),
 		Metrics:                o.metricsOptions(),
 		HealthProbeBindAddress: o.probeAddress,
 		WebhookServer: webhook.NewServer(webhook.ServerOptions{
@@ -116,8 +114,8 @@ func (o *Options) newReplica(ctx context.Context, config *rest.Config) (replica,
 	if err != nil {
 		return replica{}, fmt.Errorf("set up the manager: %w", err)
 	}
-	r := replica{mgr: mgr, scope: scope, live: kube.NewShared(kube.Retrying{Reader: mgr.GetAPIReader()})}
-	if r.caches, err = addCaches(ctx, mgr, scope); err != nil {
+	r := replica{mgr: mgr, live: kube.NewShared(kube.Retrying{Reader: mgr.GetAPIReader()})}
+	if r.caches, err = addCaches(ctx, mgr, o.settings.RookNamespaces); err != nil {
 		return replica{}, err
 	}
 	if r.installed, err = kube.NewWatch(mgr, wanted); err != nil {
@@ -146,7 +144,7 @@ func (o *Options) newReplica(ctx context.Context, config *rest.Config) (replica,
 		Installed:          r.installed,
 		Store:              r.store,
 		Resolver:           r.resolver,
-		Scope:              scope,
+		Namespaces:         o.settings.RookNamespaces,
 		ResolvesNewDaemons: true,
 	})
 	return r, nil

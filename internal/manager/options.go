@@ -5,9 +5,12 @@ import (
 	"fmt"
 	"net/netip"
 	"os"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/pflag"
+	"k8s.io/apimachinery/pkg/api/validate/content"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 )
@@ -37,6 +40,8 @@ func (o *Options) AddFlags(f *pflag.FlagSet) {
 	s := &o.settings
 	f.StringVarP(&o.namespace, "namespace", "n", cmp.Or(os.Getenv("POD_NAMESPACE"), v1alpha1.Name),
 		"namespace that rook-clusterset is installed in")
+	f.StringSliceVar(&s.RookNamespaces, "rook-namespaces", []string{"rook-ceph"},
+		"namespaces of the CephClusters and of Rook's operator; each needs the RoleBinding of the installation")
 	f.StringVar(&s.ClusterID, "cluster-id", "",
 		"ID of this cluster in the clusterset; by default it is read from the ClusterProperty "+
 			"cluster.clusterset.k8s.io or from Submariner")
@@ -94,6 +99,11 @@ const maxHold = 25 * time.Second
 // validate returns an error for the first flag with an invalid value.
 func (o *Options) validate() error {
 	s := o.settings
+	isInvalid := func(name string) bool { return len(content.IsDNS1123Label(name)) > 0 }
+	if len(s.RookNamespaces) == 0 || slices.ContainsFunc(s.RookNamespaces, isInvalid) {
+		return fmt.Errorf("--rook-namespaces is %q: give the names of namespaces, separated by commas",
+			strings.Join(s.RookNamespaces, ","))
+	}
 	if _, known := tlsVersions[o.tlsMinVersion]; !known {
 		return fmt.Errorf("--tls-min-version %q is not known: give 1.3 or 1.2", o.tlsMinVersion)
 	}

@@ -47,7 +47,7 @@ func (o *Options) addFallback(ctx context.Context, r replica, leader ctrl.Manage
 	if len(ranges) == 0 {
 		return nil
 	}
-	inRanges, err := addCache(ctx, r.mgr, fallback.CacheOptions(ranges, r.scope))
+	inRanges, err := addCache(ctx, r.mgr, fallback.CacheOptions(ranges))
 	if err != nil {
 		return err
 	}
@@ -64,9 +64,8 @@ func (o *Options) addFallback(ctx context.Context, r replica, leader ctrl.Manage
 
 // addServedCache returns resolver.Clients.Served, or nil if the provider loadbalancer is off.
 func (o *Options) addServedCache(ctx context.Context, r replica) (client.Reader, error) {
-	ranges, _ := resolver.ParseCIDRs(o.settings.LoadBalancerCIDRs...)
-	if len(ranges) == 0 {
+	if len(o.settings.LoadBalancerCIDRs) == 0 {
 		return nil, nil
 	}
-	return addCache(ctx, r.mgr, loadbalancer.ServedOptions(ranges, r.scope))
+	return addCache(ctx, r.mgr, loadbalancer.ServedOptions())
 }

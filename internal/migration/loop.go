@@ -240,8 +240,7 @@ func newLoop(o Options) *loop {
 }
 
 // Setup adds the controller, which runs on the leader. It takes the clients, the log and the clock from the manager.
-// Its rights and their reasons are in manifests/chart/templates/rbac.yaml, and their limits in
-// manifests/chart/templates/policy-migration.yaml.
+// Its rights and their reasons are in manifests/chart/templates/rbac.yaml.
 func Setup(mgr ctrl.Manager, o Options) error {
 	o.Writer = mgr.GetClient()
 	o.Live = mgr.GetAPIReader()

@@ -45,8 +45,7 @@ func ChangesPause(f method.Input, step method.Step) bool {
 	return f.Cluster != nil && pausesRook(f, step) != f.Cluster.Paused()
 }
 
-// setPause pauses or resumes the full reconciles of Rook, unless they are so already. policy-migration.yaml prevents
-// that the label of another client is changed.
+// setPause pauses or resumes the full reconciles of Rook, unless they are so already.
 func (l *loop) setPause(ctx context.Context, cluster inventory.Cluster, pause bool) error {
 	if pause == cluster.Paused() {
 		l.notePauseDenial(cluster, nil)

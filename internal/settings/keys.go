@@ -154,14 +154,6 @@ var keys = []Key{
 			s.IgnoredNodes = strings.Fields(strings.ReplaceAll(value, ",", " "))
 		}),
 	},
-	{
-		Name: v1alpha1.ImagePrefixesAnnotation, Place: Annotation,
-		Values: Values{
-			Pattern: `[-a-zA-Z0-9._:/,\s]*`, Allowed: "prefixes separated by commas, such as mirror.example/",
-		},
-		Meaning: "Another admission policy may put these prefixes before the images that rook-clusterset writes.",
-		read:    onlyForManifests,
-	},
 }
 
 func set(store func(s *Namespace, value string)) func(*Namespace, string) error {

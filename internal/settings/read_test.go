@@ -33,7 +33,7 @@ func TestReadReturnsEachSetting(t *testing.T) {
 		},
 		entries{
 			"cidr": "10.200.1.0/24", "source-ranges": "10.0.0.0/8", "service-labels": `{"a":"b"}`,
-			"service-annotations": `{"c":"d"}`, "image-prefixes": "mirror.example/",
+			"service-annotations": `{"c":"d"}`,
 		}))
 	require.Equal(t, settings.Namespace{
 		Enabled: true, Rollback: true, Types: []rook.Type{rook.MDS}, MigrationOff: true,

@@ -73,8 +73,6 @@ func Kind() kube.Kind {
 		Versions:  []string{v1alpha1.AddressesKind.Version},
 		Own:       true,
 		Keep:      kube.KeepFields([]string{"status"}, []string{"metadata", "managedFields"}),
-		Stub:      kube.KeepIdentity,
-		MaxStubs:  kube.FewStubs,
 	}
 }
 

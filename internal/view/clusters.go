@@ -17,8 +17,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// Cluster returns the CephCluster that Rook manages in the namespace, or nil. Outside of the scope of the caches, it
-// has only its identity and the pause.
+// Cluster returns the CephCluster that Rook manages in the namespace, or nil.
 func (v *View) Cluster(ctx context.Context, namespace string) (*inventory.Cluster, error) {
 	found, err := v.oldestCluster(ctx, v.kinds, namespace)
 	if err != nil {
@@ -30,9 +29,6 @@ func (v *View) Cluster(ctx context.Context, namespace string) (*inventory.Cluste
 	provider, err := v.provider(ctx, namespace)
 	if err != nil {
 		return nil, err
-	}
-	if !v.scope.IsComplete(namespace) {
-		return new(readCluster(found, provider, nil)), nil
 	}
 	ofMons := []client.ListOption{client.InNamespace(namespace), resolver.OnlyMons}
 	mons, err := v.deployments(ctx, ofMons...)

@@ -92,8 +92,8 @@ func (v *View) ManagedExports(ctx context.Context, namespace string) (names []st
 	return names, err
 }
 
-// DisabledExports returns the number of managed exports in each namespace that is not enabled. It omits namespaces
-// without any.
+// DisabledExports returns the number of managed exports in each named namespace that is not enabled. It omits
+// namespaces without any.
 func (v *View) DisabledExports(ctx context.Context) (map[string]int, error) {
 	enabled, err := v.EnabledNamespaces(ctx)
 	if err != nil {
@@ -102,7 +102,7 @@ func (v *View) DisabledExports(ctx context.Context) (map[string]int, error) {
 	managed, err := v.managedExports(ctx, "")
 	exported := map[string]int{}
 	for daemon := range managed {
-		if !slices.Contains(enabled, daemon.Namespace) {
+		if v.IsNamed(daemon.Namespace) && !slices.Contains(enabled, daemon.Namespace) {
 			exported[daemon.Namespace]++
 		}
 	}

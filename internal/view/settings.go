@@ -15,7 +15,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// Settings returns what the admin asks for in a namespace. The cache has nothing for one that is not enabled.
+// Settings returns what the admin asks for in a namespace.
 func (v *View) Settings(ctx context.Context, namespace string) (settings.Namespace, error) {
 	cluster, err := v.oldestCluster(ctx, v.kinds, namespace)
 	if err != nil {

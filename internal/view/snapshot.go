@@ -18,9 +18,10 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// Snapshot reads a namespace. Its cost grows with the number of daemons there.
+// Snapshot reads a namespace. Its cost grows with the number of daemons there. The manager can only read a
+// namespace that the installation names.
 func (v *View) Snapshot(ctx context.Context, namespace string) (inventory.Snapshot, error) {
-	s := inventory.Snapshot{Namespace: namespace}
+	s := inventory.Snapshot{Namespace: namespace, IsUnnamed: !v.IsNamed(namespace)}
 	var err error
 	if s.Enabled, err = v.Enabled(ctx, namespace); err != nil {
 		return inventory.Snapshot{}, err
@@ -28,10 +29,8 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (inventory.Snapsh
 	if s.NamespaceUID, err = v.records.NamespaceUID(ctx, namespace); err != nil {
 		return inventory.Snapshot{}, err
 	}
-	if !v.scope.IsComplete(namespace) {
-		s.IsPartial = true
-		s.Cluster, err = v.Cluster(ctx, namespace)
-		return s, err
+	if s.LacksRoleBinding, err = v.lacksRoleBinding(ctx, namespace); err != nil {
+		return inventory.Snapshot{}, err
 	}
 	provider, err := v.provider(ctx, namespace)
 	if err != nil {

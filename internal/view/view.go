@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sync/semaphore"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -45,8 +46,9 @@ type Options struct {
 	Installed kube.Installed
 	Store     *store.Store
 	Resolver  *resolver.Resolver
-	// Scope has the namespaces whose objects the caches hold. It is nil if there are no caches.
-	Scope *kube.Scope
+	// Namespaces are those that the installation names. The caches don't have the daemons of any other. If it is nil,
+	// every namespace counts as named.
+	Namespaces []string
 	// ResolvesNewDaemons asks the provider for the global IP of a daemon that is about to take it. Otherwise the record
 	// is used.
 	ResolvesNewDaemons bool
@@ -63,7 +65,7 @@ type View struct {
 	from               Readers
 	kinds              kube.Reader
 	freshness          resolver.Freshness
-	scope              *kube.Scope
+	namespaces         []string
 	resolvesNewDaemons bool
 	listingOperators   *semaphore.Weighted
 }
@@ -85,7 +87,7 @@ func New(o Options) *View {
 		resolver:           o.Resolver,
 		from:               o.Readers,
 		kinds:              kube.Reader{Objects: o.Cached, Installed: o.Installed},
-		scope:              o.Scope,
+		namespaces:         o.Namespaces,
 		resolvesNewDaemons: o.ResolvesNewDaemons,
 		listingOperators:   semaphore.NewWeighted(1),
 	}
@@ -118,13 +120,16 @@ func (v *View) Uncached() *View {
 	live.from.Cached = reader
 	live.kinds.Objects = reader
 	live.freshness = resolver.Live
-	live.scope = nil
 	return &live
 }
 
-// Enabled returns whether the namespace is enabled. If the cache does not have the label, it asks the API server,
-// because the namespace can have been enabled a moment ago. It returns true only when the caches hold the objects of
-// the namespace.
+// IsNamed returns whether the installation names the namespace. Only such a namespace can be enabled.
+func (v *View) IsNamed(namespace string) bool {
+	return v.namespaces == nil || slices.Contains(v.namespaces, namespace)
+}
+
+// Enabled returns whether the namespace is named and has the label that enables it. If the cache does not have the
+// label, it asks the API server, because the namespace can have been enabled a moment ago.
 func (v *View) Enabled(ctx context.Context, namespace string) (bool, error) {
 	enabled, err := v.EnabledByCache(ctx, namespace)
 	if err != nil {
@@ -137,22 +142,11 @@ func (v *View) Enabled(ctx context.Context, namespace string) (bool, error) {
 }
 
 func (v *View) isEnabled(ctx context.Context, from client.Reader, namespace string) (bool, error) {
-	found, err := kube.Get(ctx, from, "", namespace, "Namespace", &corev1.Namespace{})
-	if err != nil {
-		return false, err
-	}
-	if found == nil || !settings.Read(found).Enabled {
+	if !v.IsNamed(namespace) {
 		return false, nil
 	}
-	if err := v.AwaitCaches(ctx, namespace); err != nil {
-		return false, err
-	}
-	return true, nil
-}
-
-// AwaitCaches returns when the caches hold all objects of a namespace that has a label of IsInScope.
-func (v *View) AwaitCaches(ctx context.Context, namespace string) error {
-	return v.scope.Await(ctx, namespace)
+	found, err := kube.Get(ctx, from, "", namespace, "Namespace", &corev1.Namespace{})
+	return found != nil && settings.Read(found).Enabled, err
 }
 
 // LatestNamespace returns the Namespace from the API server, or nil if it doesn't exist.
@@ -177,21 +171,40 @@ func (v *View) ClusterNamespaces(ctx context.Context) ([]string, error) {
 	return slices.Compact(names), err
 }
 
-// EnabledNamespaces returns the sorted names of the enabled namespaces. It omits one whose objects the caches are still
-// reading.
-func (v *View) EnabledNamespaces(ctx context.Context) (names []string, err error) {
+// EnabledNamespaces returns the sorted names of the enabled namespaces.
+func (v *View) EnabledNamespaces(ctx context.Context) ([]string, error) {
+	labelled, err := v.labelledNamespaces(ctx)
+	return slices.DeleteFunc(labelled, func(name string) bool { return !v.IsNamed(name) }), err
+}
+
+// DroppedNamespaces returns the sorted names of the namespaces that have the label that enables them, but that the
+// installation doesn't name.
+func (v *View) DroppedNamespaces(ctx context.Context) ([]string, error) {
+	labelled, err := v.labelledNamespaces(ctx)
+	return slices.DeleteFunc(labelled, v.IsNamed), err
+}
+
+func (v *View) labelledNamespaces(ctx context.Context) (names []string, _ error) {
 	list := &corev1.NamespaceList{}
 	if err := v.from.Cached.List(ctx, list, client.UnsafeDisableDeepCopy,
 		client.MatchingLabels{v1alpha1.EnabledLabel: "true"}); err != nil {
 		return nil, fmt.Errorf("list the enabled namespaces: %w", err)
 	}
 	for i := range list.Items {
-		if name := list.Items[i].Name; v.scope.IsComplete(name) {
-			names = append(names, name)
-		}
+		names = append(names, list.Items[i].Name)
 	}
 	slices.Sort(names)
 	return names, nil
+}
+
+// lacksRoleBinding returns whether a named namespace has lost the RoleBinding of the installation. It returns false if
+// the user of a command may not read that, or doesn't know the installation.
+func (v *View) lacksRoleBinding(ctx context.Context, namespace string) (bool, error) {
+	if v.namespaces == nil || !v.IsNamed(namespace) {
+		return false, nil
+	}
+	found, err := kube.Get(ctx, v.from.Cached, namespace, v1alpha1.WriterName, "RoleBinding", &rbacv1.RoleBinding{})
+	return found == nil && err == nil, ignoreForbidden(err)
 }
 
 // trimLive trims an object from the API server like the caches do. Requests that admission holds keep such objects in

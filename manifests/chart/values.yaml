@@ -4,6 +4,10 @@
 # A parent chart can use this value as the condition of the dependency. With false, the chart contains no objects.
 enabled: true
 
+# The namespaces of your CephClusters, and that of Rook's operator if it is another one. rook-clusterset can only write there. They must
+# exist before you install the chart, and nothing happens in them until they have the label rook-clusterset.io/enabled=true.
+namespaces: [rook-ceph]
+
 # Parent charts share these values between all charts.
 global:
   # Replaces the registry in image.repository, for example registry.example.

@@ -12,7 +12,7 @@ patches:
       - op: add
         path: /metadata/annotations/config.kubernetes.io~1local-config
         value: "true"
-  - target: {kind: ClusterRole, name: rook-clusterset}
+  - target: {kind: ClusterRole, name: rook-clusterset-writer}
     patch: |
       - op: add
         path: /rules/-
@@ -31,20 +31,20 @@ patches:
       - op: add
         path: /spec/template/spec/containers/0/args/-
         value: --fallback-cidr=RANGES
-  - target: {kind: ValidatingAdmissionPolicy, name: rook-clusterset-load-balancers}
+  - target: {kind: ValidatingAdmissionPolicy, name: rook-clusterset-services}
     patch: |
       - op: test
-        path: /spec/variables/23/name
+        path: /spec/variables/2/name
         value: inFallbackRanges
       - op: replace
-        path: /spec/variables/23/expression
-        value: '''RANGES''.split('','').exists(r, cidr(r).containsIP(variables.address))'
+        path: /spec/variables/2/expression
+        value: variables.addresses.all(a, isIP(a) && 'RANGES'.split(',').exists(r, cidr(r).containsIP(a)))
 replacements:
   - source: {kind: ConfigMap, name: rook-clusterset-fallback, fieldPath: data.cidrs}
     targets:
       - select: {kind: Deployment, name: rook-clusterset}
         fieldPaths: ["spec.template.spec.containers.0.args.[=--fallback-cidr=RANGES]"]
         options: {delimiter: "=", index: 1}
-      - select: {kind: ValidatingAdmissionPolicy, name: rook-clusterset-load-balancers}
-        fieldPaths: ["spec.variables.23.expression"]
+      - select: {kind: ValidatingAdmissionPolicy, name: rook-clusterset-services}
+        fieldPaths: ["spec.variables.2.expression"]
         options: {delimiter: "'", index: 1}

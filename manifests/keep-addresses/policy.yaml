@@ -13,6 +13,7 @@ spec:
   # The webhook catches a later change. A second evaluation would take as long as the first.
   reinvocationPolicy: Never
   matchConstraints:
+    # It also protects an enabled namespace that the installation no longer names.
     namespaceSelector:
       matchLabels:
         rook-clusterset.io/enabled: "true"

@@ -12,7 +12,7 @@ patches:
       - op: add
         path: /metadata/annotations/config.kubernetes.io~1local-config
         value: "true"
-  - target: {kind: ClusterRole, name: rook-clusterset}
+  - target: {kind: ClusterRole, name: rook-clusterset-writer}
     patch: |
       - op: add
         path: /rules/-
@@ -31,36 +31,20 @@ patches:
       - op: add
         path: /spec/template/spec/containers/0/args/-
         value: --load-balancer-cidr=RANGES
-  - target: {kind: ValidatingAdmissionPolicy, name: rook-clusterset-load-balancers}
+  - target: {kind: ValidatingAdmissionPolicy, name: rook-clusterset-services}
     patch: |
       - op: test
-        path: /spec/variables/22/name
+        path: /spec/variables/1/name
         value: inLoadBalancerRanges
       - op: replace
-        path: /spec/variables/22/expression
-        value: '''RANGES''.split('','').exists(r, cidr(r).containsIP(variables.address))'
-      - op: test
-        path: /spec/variables/24/name
-        value: inNamespaceRange
-      - op: replace
-        path: /spec/variables/24/expression
-        value: '[variables.namespaceAnnotations[?''rook-clusterset.io/cidr''].orValue('''').trim()].all(r,
-          isCIDR(r) ? cidr(r).containsIP(variables.address) : r != '''' && variables.begins)'
-      - op: test
-        path: /spec/variables/25/name
-        value: hasNamespaceSourceRanges
-      - op: replace
-        path: /spec/variables/25/expression
-        value: |-
-          variables.begins && (size(variables.namespaceSourceRanges) == 0 ||
-            variables.namespaceSourceRanges.exists(r, !isCIDR(r))) ||
-          [[dyn(variables.sourceRanges), dyn(variables.namespaceSourceRanges)].map(l, l.map(r, string(cidr(r).masked())))].all(l, l[0].all(r, r in l[1]) && l[1].all(r, r in l[0]))
+        path: /spec/variables/1/expression
+        value: variables.addresses.all(a, isIP(a) && 'RANGES'.split(',').exists(r, cidr(r).containsIP(a)))
 replacements:
   - source: {kind: ConfigMap, name: rook-clusterset-load-balancer, fieldPath: data.cidrs}
     targets:
       - select: {kind: Deployment, name: rook-clusterset}
         fieldPaths: ["spec.template.spec.containers.0.args.[=--load-balancer-cidr=RANGES]"]
         options: {delimiter: "=", index: 1}
-      - select: {kind: ValidatingAdmissionPolicy, name: rook-clusterset-load-balancers}
-        fieldPaths: ["spec.variables.22.expression"]
+      - select: {kind: ValidatingAdmissionPolicy, name: rook-clusterset-services}
+        fieldPaths: ["spec.variables.1.expression"]
         options: {delimiter: "'", index: 1}

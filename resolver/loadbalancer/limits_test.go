@@ -13,7 +13,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
@@ -187,6 +186,5 @@ func TestServiceWithoutAStatusIsNoExportOfAnotherNamespace(t *testing.T) {
 		exports, err := newCluster(t, service).List(t.Context(), resolver.Selection{}, resolver.Cached)
 		require.NoError(t, err)
 		require.Len(t, exports, want)
-		require.Equal(t, want == 1, inventory.StubBalancer(service) != nil)
 	}
 }

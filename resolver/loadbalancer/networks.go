@@ -74,7 +74,10 @@ func (p *Provider) rivals(ctx context.Context) (n networks, _ error) {
 	if ignoreForbidden(err, p.clients) != nil {
 		return n, fmt.Errorf("list the enabled namespaces: %w", err)
 	}
-	others := slices.DeleteFunc(namespaces.Items, func(n corev1.Namespace) bool { return n.Name == p.namespace })
+	others := slices.DeleteFunc(namespaces.Items, func(n corev1.Namespace) bool {
+		isNamed := p.options.Namespaces == nil || slices.Contains(p.options.Namespaces, n.Name)
+		return n.Name == p.namespace || !isNamed
+	})
 	if len(others) == 0 {
 		return n, nil
 	}

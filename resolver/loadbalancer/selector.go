@@ -29,6 +29,8 @@ import (
 type Options struct {
 	// Allowed are the ranges inside of which a namespace can have its own. Without any, no Service is written.
 	Allowed []netip.Prefix
+	// Namespaces are those that the installation names, or nil for all. Only these can have a range.
+	Namespaces []string
 	// PodCIDRs are the pod networks, besides those in the spec of the nodes.
 	PodCIDRs []netip.Prefix
 	// ClusterID names this cluster for peers. By default, it is made from the range.
@@ -76,7 +78,7 @@ func Register(s v1alpha1.ManagerSettings, clients resolver.Clients) resolver.Reg
 }
 
 func optionsOf(s v1alpha1.ManagerSettings) Options {
-	options := Options{ClusterID: s.ClusterID}
+	options := Options{ClusterID: s.ClusterID, Namespaces: s.RookNamespaces}
 	options.Allowed, _ = resolver.ParseCIDRs(s.LoadBalancerCIDRs...)
 	options.PodCIDRs, _ = resolver.ParseCIDRs(s.PodCIDRs...)
 	if s.LoadBalancerMode != v1alpha1.ModeDelegated {

@@ -9,39 +9,23 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
-	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// maxServed limits the served Services that are known of a namespace that is not enabled, and all that a command reads.
+// maxServed limits the served Services that a command reads.
 const maxServed = 2_000
 
-// ServedOptions limits a cache to the Services of all namespaces whose status has an address in the ranges. No user can
-// fill it, because each entry needs an answer of a load balancer.
-func ServedOptions(ranges []netip.Prefix, scope *kube.Scope) cache.Options {
-	isInside := func(address netip.Addr) bool {
-		_, isInside := resolver.Within(ranges, address)
-		return isInside
-	}
-	policy := kube.Policy{
-		Subject: func(object metav1.Object) (string, bool) {
-			service, _ := object.(*corev1.Service)
-			return service.Namespace, slices.ContainsFunc(inventory.ServedAddresses(service), isInside)
-		},
-		Stub:     func(object client.Object) client.Object { return object },
-		MaxStubs: maxServed,
-	}
+// ServedOptions returns the options of the cache with the LoadBalancer Services of all namespaces.
+func ServedOptions() cache.Options {
 	return cache.Options{
 		ReaderFailOnMissingInformer: true,
-		NewInformer:                 scope.NewInformer(func(runtime.Object) kube.Policy { return policy }),
+		NewInformer:                 kube.NewInformer,
 		ByObject: map[client.Object]cache.ByObject{&corev1.Service{}: {
 			Field:     fields.OneTermEqualSelector("spec.type", string(corev1.ServiceTypeLoadBalancer)),
 			Transform: trimServed,

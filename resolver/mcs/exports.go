@@ -26,9 +26,6 @@ import (
 // ServiceExport is the kind by which a Service is exported.
 var ServiceExport = schema.GroupKind{Group: mcsv1beta1.GroupName, Kind: "ServiceExport"}
 
-// maxOtherExports limits the managed ServiceExports that are held, and so counted, of a namespace that is not enabled.
-const maxOtherExports = 2_000
-
 var exportKind = kube.Kind{
 	GroupKind: ServiceExport,
 	Plural:    "serviceexports",
@@ -37,8 +34,6 @@ var exportKind = kube.Kind{
 	Keep:      keepExport,
 	About:     kube.SameName,
 	Indexes:   map[string]client.IndexerFunc{resolver.MonIndex: resolver.IndexMons},
-	Stub:      stubExport,
-	MaxStubs:  maxOtherExports,
 }
 
 // exportVersion returns the served version of ServiceExport, or false if its CRD is not installed.
@@ -189,17 +184,6 @@ func readExport(object *unstructured.Unstructured) resolver.Export {
 	}
 	e.OtherConditions = strings.Join(problems, ", ")
 	return e
-}
-
-// stubExport keeps only the identity of a managed ServiceExport, which shows that a disabled namespace still has
-// exports.
-func stubExport(export *unstructured.Unstructured) *unstructured.Unstructured {
-	if !v1alpha1.IsManaged(export.GetLabels()) {
-		return nil
-	}
-	stub := kube.KeepIdentity(export)
-	kube.CopyField(stub, export, "metadata", "labels", v1alpha1.ManagedLabel)
-	return stub
 }
 
 // IsProblem returns whether ReadyCondition or ConflictCondition reports a problem.

@@ -26,8 +26,6 @@ var ingressIPKind = kube.Kind{
 	Versions:  []string{"v1"},
 	Keep:      keepIngressIP,
 	About:     kube.SameName,
-	Stub:      stubIngressIP,
-	MaxStubs:  maxOtherIngressIPs,
 	Indexes: map[string]client.IndexerFunc{allocatedIndex: func(o client.Object) []string {
 		if object, ok := o.(*unstructured.Unstructured); ok {
 			if ip, err := allocatedAddress(object, ""); err == nil {
@@ -36,21 +34,6 @@ var ingressIPKind = kube.Kind{
 		}
 		return nil
 	}},
-}
-
-// maxOtherIngressIPs limits the GlobalIngressIPs that are held of a namespace that is not enabled.
-const maxOtherIngressIPs = 10_000
-
-// stubIngressIP keeps only the address of a GlobalIngressIP, which shows that the address is taken. Without an address
-// it returns nil.
-func stubIngressIP(object *unstructured.Unstructured) *unstructured.Unstructured {
-	ip, err := allocatedAddress(object, "")
-	if err != nil || ip.Zone() != "" {
-		return nil
-	}
-	stub := kube.KeepIdentity(object)
-	_ = unstructured.SetNestedField(stub.Object, ip.String(), allocatedIP...)
-	return stub
 }
 
 // keepIngressIP keeps the fields that globalIngressIP reads. It only keeps conditions that report a problem, because

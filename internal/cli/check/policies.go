@@ -12,8 +12,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/manifests"
 )
 
-// checkPolicies finds missing ValidatingAdmissionPolicies. RBAC alone lets the ServiceAccount change every Deployment
-// and Service.
+// checkPolicies finds missing ValidatingAdmissionPolicies.
 func checkPolicies(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	shipped, err := objectsOf(manifests.Install)
 	if err != nil {
@@ -33,20 +32,7 @@ func checkPolicies(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	if err := e.Client.List(ctx, bindings); err != nil {
 		return outcome.Outcome{}, fmt.Errorf("list the ValidatingAdmissionPolicyBindings: %w", err)
 	}
-	finding := policiesOutcome(wanted, policies.Items, bindings.Items)
-	if finding.Verdict != outcome.OK {
-		return finding, nil
-	}
-	for i := range policies.Items {
-		if policy := &policies.Items[i]; policy.Name == loadBalancerPolicy {
-			if flags := flagsDeniedBy(policy, e.Settings); len(flags) > 0 {
-				return outcome.Fail(setRanges,
-					"ValidatingAdmissionPolicy %s denies the Services that these flags of the manager ask for: %s",
-					policy.Name, strings.Join(flags, ", ")), nil
-			}
-		}
-	}
-	return finding, nil
+	return policiesOutcome(wanted, policies.Items, bindings.Items), nil
 }
 
 func policiesOutcome(
@@ -67,11 +53,10 @@ func policiesOutcome(
 	}
 	if len(missing) > 0 {
 		return outcome.Fail(reinstall,
-			"the ServiceAccount of rook-clusterset can change objects of others, because these "+
-				"ValidatingAdmissionPolicies are missing or have no binding that denies: %s",
+			"these ValidatingAdmissionPolicies are missing, or have no binding that denies: %s",
 			strings.Join(missing, ", "))
 	}
-	return outcome.Pass("%d policies limit the writes of rook-clusterset", len(wanted))
+	return outcome.Pass("the %d admission policies are in force", len(wanted))
 }
 
 // checkWrites reports writes of the leader that the API server denies.

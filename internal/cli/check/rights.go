@@ -23,6 +23,9 @@ import (
 
 const maxReviews = 8
 
+const setRanges = "Set the ranges with the values loadBalancer and fallback of the chart, or with the kustomize " +
+	"components load-balancer and fallback. A flag of the manager alone changes no right and no policy."
+
 // checkRights compares the rights of the manager with those of this release.
 func checkRights(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	roles, err := managerRoles(manifests.Install)
@@ -42,26 +45,29 @@ func checkRights(ctx context.Context, e *Env) (outcome.Outcome, error) {
 		if e.Client.Get(ctx, client.ObjectKeyFromObject(role), installed) != nil {
 			installed.Object = nil
 		}
-		rights, granted := rightsOf(role), rightsOf(installed)
-		if role.GetNamespace() == "" {
-			rights = append(rights, rightsForRanges(e.Settings)...)
-		}
-		total += len(rights)
-		for i, right := range rights {
-			// One review shows that the installed role is bound. Then the manager has all of its rights.
-			if i > 0 && slices.Contains(granted, right) {
-				continue
+		granted := rightsOf(installed)
+		for _, namespace := range boundIn(role, e.Settings) {
+			rights := rightsOf(role)
+			if role.GetName() == v1alpha1.WriterName {
+				rights = append(rights, rightsForRanges(e.Settings)...)
 			}
-			reviews.Go(func() error {
-				allowed, err := managerMay(ctx, e, right)
-				if err == nil && !allowed {
-					mu.Lock()
-					defer mu.Unlock()
-					resource := path.Join(right.Resource, right.Subresource)
-					missing = append(missing, right.Verb+" "+strings.TrimSuffix(resource+"."+right.Group, "."))
+			total += len(rights)
+			for i, right := range rights {
+				// One review shows that the installed role is bound. Then the manager has all of its rights.
+				if i > 0 && slices.Contains(granted, right) {
+					continue
 				}
-				return err
-			})
+				right.Namespace = namespace
+				reviews.Go(func() error {
+					allowed, err := managerMay(ctx, e, right)
+					if err == nil && !allowed {
+						mu.Lock()
+						defer mu.Unlock()
+						missing = append(missing, describeRight(right))
+					}
+					return err
+				})
+			}
 		}
 	}
 	if err := reviews.Wait(); err != nil {
@@ -77,6 +83,22 @@ func checkRights(ctx context.Context, e *Env) (outcome.Outcome, error) {
 			"rook-clusterset lacks %d of its %d rights: %s", len(missing), total, strings.Join(missing, ", ")), nil
 	}
 	return outcome.Pass("rook-clusterset has its %d rights", total), nil
+}
+
+// boundIn returns the namespaces in which a role of the manager is bound, or "" for the whole cluster.
+func boundIn(role *unstructured.Unstructured, s v1alpha1.ManagerSettings) []string {
+	if role.GetName() == v1alpha1.WriterName {
+		return s.RookNamespaces
+	}
+	return []string{role.GetNamespace()}
+}
+
+func describeRight(right authorizationv1.ResourceAttributes) string {
+	text := right.Verb + " " + strings.TrimSuffix(path.Join(right.Resource, right.Subresource)+"."+right.Group, ".")
+	if right.Namespace != "" {
+		text += " in namespace " + right.Namespace
+	}
+	return text
 }
 
 // rightsForRanges returns the rights that the chart adds to those of install.yaml, for the ranges in the settings.
@@ -109,7 +131,8 @@ func managerMay(ctx context.Context, e *Env, right authorizationv1.ResourceAttri
 func managerRoles(install []byte) ([]*unstructured.Unstructured, error) {
 	objects, err := objectsOf(install)
 	return slices.DeleteFunc(objects, func(o *unstructured.Unstructured) bool {
-		return o.GetName() != v1alpha1.Name || !strings.HasSuffix(o.GetKind(), "Role")
+		isOfManager := o.GetName() == v1alpha1.Name || o.GetName() == v1alpha1.WriterName
+		return !isOfManager || !strings.HasSuffix(o.GetKind(), "Role")
 	}), err
 }
 

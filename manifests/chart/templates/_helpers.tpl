@@ -45,6 +45,12 @@
 {{- end }}
 
 {{- define "rook-clusterset.validate" }}
+{{- /* `helm template` doesn't see the cluster, so this only stops an installation or an upgrade. */}}
+{{- range (lookup "v1" "Namespace" "" "").items }}
+{{- if and (eq (dig "labels" "rook-clusterset.io/enabled" "" .metadata) "true") (not (has .metadata.name $.Values.namespaces)) }}
+{{- fail (printf "namespace %s is enabled but isn't in the value namespaces, so its daemons would lose their global IPs: add it to the value, or first roll it back and remove its label rook-clusterset.io/enabled" .metadata.name) }}
+{{- end }}
+{{- end }}
 {{- if and .Values.networkPolicy.enabled (not .Values.networkPolicy.apiServers) }}
 {{- fail "networkPolicy.apiServers is empty, so Rook could not create mons and OSDs: set the ranges from which API servers reach pods" }}
 {{- end }}

@@ -44,10 +44,10 @@
 {{- toYaml $flags }}
 {{- end }}
 
-{{- /* Returns a CEL expression that is true if the address of the Service is in one of the given ranges. */}}
+{{- /* Returns a CEL expression that is true if all addresses of the Service are in the given ranges. */}}
 {{- define "rook-clusterset.address-in" }}
 {{- if . }}
-{{- printf "'%s'.split(',').exists(r, cidr(r).containsIP(variables.address))" (join "," .) | quote }}
+{{- printf "variables.addresses.all(a, isIP(a) && '%s'.split(',').exists(r, cidr(r).containsIP(a)))" (join "," .) | quote }}
 {{- else }}
 {{- quote "false" }}
 {{- end }}

@@ -71,6 +71,7 @@ spec:
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           args:
             - manager
+            - --rook-namespaces={{ join "," .Values.namespaces }}
             {{- with .Values.ports }}
             {{- if ne (int .webhook) 9443 }}
             - --webhook-port={{ .webhook }}

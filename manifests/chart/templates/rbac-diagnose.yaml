@@ -25,6 +25,10 @@ rules:
     resources: [configmaps]
     resourceNames: [rook-ceph-mon-endpoints, rook-ceph-operator-config, rook-config-override, rook-clusterset-peer-tokens, rook-clusterset-settings]
     verbs: [get]
+  - apiGroups: [rbac.authorization.k8s.io]
+    resources: [rolebindings]
+    resourceNames: [rook-clusterset-writer]
+    verbs: [get]
   # The pods of a migration, of rook-clusterset and of kube-proxy.
   - apiGroups: [""]
     resources: [pods]
@@ -76,7 +80,7 @@ rules:
   # The check rights.
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [clusterroles, roles]
-    resourceNames: [rook-clusterset]
+    resourceNames: [rook-clusterset, rook-clusterset-writer]
     verbs: [get]
   - apiGroups: [authorization.k8s.io]
     resources: [subjectaccessreviews]

@@ -1,5 +1,6 @@
 {{- if .Values.enabled }}
-# An admin can enable any namespace later, so the rights apply to all namespaces. There are no rights for Secrets: admission receives the
+# This role applies to the whole cluster, and can't change any object. Its reads aren't limited to Rook's namespaces, so that a namespace
+# that is missing or has lost its RoleBinding can't keep the pods from starting. There are no rights for Secrets: admission receives the
 # only Secret that is corrected. docs/security.md has an overview.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -8,85 +9,45 @@ metadata:
   labels:
     {{- include "rook-clusterset.labels" . | nindent 4 }}
 rules:
-  # Enabled namespaces, and the CephClusters and daemons in them.
+  # The settings of the namespaces, and the CephClusters and daemons in them.
   - apiGroups: [""]
-    resources: [namespaces]
+    resources: [namespaces, services]
     verbs: [get, list, watch]
   - apiGroups: [ceph.rook.io]
     resources: [cephclusters]
     verbs: [list, watch]
-  # Migration: a label pauses the reconciles of Rook. policy-migration.yaml restricts this write to the label.
-  - apiGroups: [ceph.rook.io]
-    resources: [cephclusters]
-    verbs: [patch]
   - apiGroups: [apps]
     resources: [deployments]
     verbs: [get, list, watch]
-  # Migration: a mon is scaled to 0, so that Rook replaces it, or a daemon gets an annotation, so that the webhook is called.
-  # policy-migration.yaml restricts these writes.
-  - apiGroups: [apps]
-    resources: [deployments, deployments/scale]
-    verbs: [patch]
-  # The record of a mon that moves in place. policy-mon-moves.yaml restricts these writes.
+  - apiGroups: [rook-clusterset.io]
+    resources: [cephclusteraddresses]
+    verbs: [list, watch]
   - apiGroups: [rook-clusterset.io]
     resources: [monmoves]
-    verbs: [get, list, watch, create, patch, delete]
+    verbs: [get, list, watch]
+  # A namespace that was restored from a backup can lack this RoleBinding.
+  - apiGroups: [rbac.authorization.k8s.io]
+    resources: [rolebindings]
+    resourceNames: [rook-clusterset-writer]
+    verbs: [get, list, watch]
   # No move begins without the policy that adds the init container.
   - apiGroups: [admissionregistration.k8s.io]
     resources: [mutatingadmissionpolicies, mutatingadmissionpolicybindings]
     resourceNames: [rook-clusterset-move-mon]
     verbs: [get]
-  # The pod of a mon has the result of its move, and other daemons are checked at their pod IPs. A migration restarts mons and mgrs, and
-  # policy-evictions.yaml restricts the evictions to them.
-  - apiGroups: [""]
-    resources: [pods]
-    verbs: [list]
-  - apiGroups: [""]
-    resources: [pods/eviction]
-    verbs: [create]
-  # The Services of mons belong to Rook, and only get publishNotReadyAddresses. Those of other daemons are written.
-  # policy-exports.yaml restricts these writes.
-  - apiGroups: [""]
-    resources: [services]
-    verbs: [get, list, watch, create, patch, delete]
-  - apiGroups: [multicluster.x-k8s.io]
-    resources: [serviceexports]
-    verbs: [get, list, watch, create, patch, delete]
-  # Rook's mon endpoints are written for the first mon.
-  - apiGroups: [""]
-    resources: [configmaps]
-    resourceNames: [rook-ceph-mon-endpoints]
-    verbs: [get, update]
   # Rook's prepare Jobs list the new OSDs of a node in ConfigMap rook-ceph-osd-<node>-status, so that all can be exported at once. RBAC
   # cannot restrict a watch by label. The watch selects app=rook-ceph-osd,status=provisioning.
   - apiGroups: [""]
     resources: [configmaps]
     verbs: [list, watch]
-  # Settings that change where daemons listen, and the records of peer tokens. The manager watches them, and a command that runs in its
-  # pod reads them.
+  # Rook's mon endpoints, the settings that change where daemons listen, and the records of peer tokens.
   - apiGroups: [""]
     resources: [configmaps]
-    resourceNames: [rook-ceph-operator-config, rook-config-override, rook-clusterset-peer-tokens]
+    resourceNames: [rook-ceph-mon-endpoints, rook-ceph-operator-config, rook-config-override, rook-clusterset-peer-tokens]
     verbs: [get]
-  # Rook reconciles after the deletion of this ConfigMap.
-  - apiGroups: [""]
-    resources: [configmaps]
-    resourceNames: [rook-clusterset-reload]
-    verbs: [delete]
-  # For the two named ConfigMaps above. RBAC cannot restrict a creation by name, but policy-exports.yaml does.
-  - apiGroups: [""]
-    resources: [configmaps]
-    verbs: [create]
-  # The status stores the global IPs and all other state.
-  - apiGroups: [rook-clusterset.io]
-    resources: [cephclusteraddresses]
-    verbs: [list, watch, create]
-  - apiGroups: [rook-clusterset.io]
-    resources: [cephclusteraddresses/status]
-    verbs: [patch]
-  # Sources of global IPs, of their range, and of the ID of this cluster.
+  # Exports, and the sources of global IPs, of their range, and of the ID of this cluster.
   - apiGroups: [multicluster.x-k8s.io]
-    resources: [serviceimports]
+    resources: [serviceexports, serviceimports]
     verbs: [get, list, watch]
   - apiGroups: [submariner.io]
     resources: [globalingressips]
@@ -117,28 +78,99 @@ rules:
   - apiGroups: [authorization.k8s.io]
     resources: [subjectaccessreviews]
     verbs: [create]
-  # Events about CephClusters.
-  - apiGroups: [events.k8s.io]
-    resources: [events]
-    verbs: [create, patch]
   # The last mon of a migration waits for nodes that are not Ready. The range of a namespace must not contain a node or its pods.
   - apiGroups: [""]
     resources: [nodes]
     verbs: [list]
-  {{- if .Values.loadBalancer.cidrs }}
-  {{- if eq .Values.loadBalancer.mode "routed" }}
-  # kube-proxy serves the address in the status of a routed Service. policy-load-balancers.yaml restricts this write.
+---
+# This role has all writes outside of the namespace of rook-clusterset. It is only bound in the namespaces that the installation names.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: rook-clusterset-writer
+  labels:
+    {{- include "rook-clusterset.labels" . | nindent 4 }}
+rules:
+  # Each daemon is exported. The Services of mons belong to Rook, and only get publishNotReadyAddresses.
+  - apiGroups: [""]
+    resources: [services]
+    verbs: [create, patch, delete]
+  - apiGroups: [multicluster.x-k8s.io]
+    resources: [serviceexports]
+    verbs: [create, patch, delete]
+  # The status stores the global IPs and all other state.
+  - apiGroups: [rook-clusterset.io]
+    resources: [cephclusteraddresses]
+    verbs: [create]
+  - apiGroups: [rook-clusterset.io]
+    resources: [cephclusteraddresses/status]
+    verbs: [patch]
+  # Rook's mon endpoints are written for the first mon.
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [rook-ceph-mon-endpoints]
+    verbs: [update]
+  # Rook reconciles after the deletion of this ConfigMap.
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [rook-clusterset-reload]
+    verbs: [delete]
+  # For the two ConfigMaps above. RBAC cannot restrict a creation by name.
+  - apiGroups: [""]
+    resources: [configmaps]
+    verbs: [create]
+  - apiGroups: [events.k8s.io]
+    resources: [events]
+    verbs: [create, patch]
+  # Migration: a label pauses the reconciles of Rook.
+  - apiGroups: [ceph.rook.io]
+    resources: [cephclusters]
+    verbs: [patch]
+  # Migration: a mon is scaled to 0, so that Rook replaces it, or a daemon gets an annotation, so that the webhook is called.
+  - apiGroups: [apps]
+    resources: [deployments, deployments/scale]
+    verbs: [patch]
+  # The record of a mon that moves in place.
+  - apiGroups: [rook-clusterset.io]
+    resources: [monmoves]
+    verbs: [create, patch, delete]
+  # The pod of a mon has the result of its move, and other daemons are checked at their pod IPs. A migration restarts mons and mgrs.
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [list]
+  - apiGroups: [""]
+    resources: [pods/eviction]
+    verbs: [create]
+  {{- if and .Values.loadBalancer.cidrs (eq .Values.loadBalancer.mode "routed") }}
+  # kube-proxy serves the address in the status of a routed Service. policy-services.yaml restricts this write.
   - apiGroups: [""]
     resources: [services/status]
     verbs: [patch]
-  {{- end }}
   {{- end }}
   {{- if .Values.fallback.cidrs }}
-  # kube-proxy serves the address in the status of a fallback Service. policy-load-balancers.yaml restricts this write.
+  # kube-proxy serves the address in the status of a fallback Service. policy-services.yaml restricts this write.
   - apiGroups: [""]
     resources: [services/status]
     verbs: [patch]
   {{- end }}
+{{- range .Values.namespaces }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: rook-clusterset-writer
+  namespace: {{ quote . }}
+  labels:
+    {{- include "rook-clusterset.labels" $ | nindent 4 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: rook-clusterset-writer
+subjects:
+  - kind: ServiceAccount
+    name: rook-clusterset
+    namespace: {{ $.Release.Namespace }}
+{{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

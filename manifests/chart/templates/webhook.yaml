@@ -1,6 +1,7 @@
 {{- if .Values.enabled }}
-# Except for the heartbeat, the webhooks only match objects with addresses of daemons, in enabled namespaces. Pods and ReplicaSets are not
-# matched. Objects without a suitable label are matched by their name, which a request with generateName does not have.
+# Except for the heartbeat, the webhooks only match objects with addresses of daemons, in namespaces that the installation names and
+# that are enabled. Pods and ReplicaSets are not matched.
+# Objects without a suitable label are matched by their name, which a request with generateName does not have.
 #
 # An update that changes no address does not need a webhook, so Rook can also write it while no replica runs. Mons are compared as sets,
 # because Rook writes them in random order. keep-addresses.yaml restores the addresses of existing daemons before these conditions.
@@ -38,6 +39,9 @@ webhooks:
         - key: rook-clusterset.io/enabled
           operator: In
           values: ["true"]
+        - key: kubernetes.io/metadata.name
+          operator: In
+          values: {{ toJson .Values.namespaces }}
         # AKS has added these expressions to earlier installations. Without them, a server-side apply would be a conflict.
         - key: control-plane
           operator: NotIn

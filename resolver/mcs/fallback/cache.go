@@ -6,7 +6,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -17,36 +16,28 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-const (
-	// maxOtherServices limits the Services that are held of a namespace that is not enabled.
-	maxOtherServices = 10_000
-	// maxSelector limits the length of a selector that is held, in bytes. That of a daemon is shorter.
-	maxSelector = 400
-)
+// maxSelector limits the length of a selector that is held, in bytes. That of a daemon is shorter.
+const maxSelector = 400
 
-// CacheOptions limits a cache to the Services of all namespaces that have an address in the ranges.
-func CacheOptions(ranges []netip.Prefix, scope *kube.Scope) cache.Options {
-	trim := func(object client.Object) client.Object {
-		service, _ := object.(*corev1.Service)
-		return Trim(service, ranges)
-	}
-	policy := kube.Policy{
-		Subject: func(object metav1.Object) (string, bool) {
-			service, _ := object.(*corev1.Service)
-			return service.Namespace, len(inside(service, ranges)) > 0
-		},
-		Stub:     trim,
-		MaxStubs: maxOtherServices,
+// CacheOptions returns the options of the cache with the Services of all namespaces. Of a Service without an address
+// in the ranges, it only keeps the name.
+func CacheOptions(ranges []netip.Prefix) cache.Options {
+	trim := func(object any) (any, error) {
+		service, isService := object.(*corev1.Service)
+		switch {
+		case !isService:
+			return object, nil
+		case len(inside(service, ranges)) == 0:
+			return &corev1.Service{ObjectMeta: metav1.ObjectMeta{
+				Namespace: service.Namespace, Name: service.Name, ResourceVersion: service.ResourceVersion,
+			}}, nil
+		}
+		return Trim(service, ranges), nil
 	}
 	return cache.Options{
 		ReaderFailOnMissingInformer: true,
-		NewInformer:                 scope.NewInformer(func(runtime.Object) kube.Policy { return policy }),
-		ByObject: map[client.Object]cache.ByObject{&corev1.Service{}: {Transform: func(object any) (any, error) {
-			if service, isService := object.(*corev1.Service); isService {
-				return trim(service), nil
-			}
-			return object, nil
-		}}},
+		NewInformer:                 kube.NewInformer,
+		ByObject:                    map[client.Object]cache.ByObject{&corev1.Service{}: {Transform: trim}},
 	}
 }
 

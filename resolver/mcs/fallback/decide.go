@@ -52,7 +52,7 @@ func Decide(f Input) []Step {
 			d.at[address] = append(d.at[address], &f.Services[i])
 		}
 	}
-	if f.IsPartial {
+	if !f.Enabled {
 		return d.removeRivalled()
 	}
 	d.isProbeFailing = d.hasUnreachableMon()
@@ -232,7 +232,7 @@ func (d *decider) step(daemon inventory.Daemon) Step {
 // mayWrite returns whether the daemon may have a fallback Service. It may also have one after the CRDs of the MCS
 // implementation or the CephCluster were deleted, because it still runs.
 func (d *decider) mayWrite(daemon inventory.Daemon) bool {
-	if !d.Enabled || !d.ClusterOrSettings().GivesGlobalIPs(daemon.Daemon.Type) && !daemon.Daemon.Type.IsMonOrOSD() {
+	if !d.ClusterOrSettings().GivesGlobalIPs(daemon.Daemon.Type) && !daemon.Daemon.Type.IsMonOrOSD() {
 		return false
 	}
 	return d.Cluster == nil || !d.Cluster.Provider.ChoosesAddresses && d.Cluster.Unsupported().Code == ""

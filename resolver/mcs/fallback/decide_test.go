@@ -197,14 +197,14 @@ func TestDecide(t *testing.T) {
 			[]string{"osd-0: remove for other/submariner-rook-ceph-osd-0"},
 		},
 		"it stays after the namespace is disabled": {
-			func(s *state) { servedOSD(s); s.Snapshot = inventory.Snapshot{Namespace: namespace, IsPartial: true} },
+			func(s *state) { servedOSD(s); s.Snapshot = inventory.Snapshot{Namespace: namespace} },
 			nil,
 		},
 		"Globalnet gives it away after the namespace is disabled": {
 			func(s *state) {
 				servedOSD(s)
 				s.globalnetServes(otherOSD, osdIP)
-				s.Snapshot = inventory.Snapshot{Namespace: namespace, IsPartial: true}
+				s.Snapshot = inventory.Snapshot{Namespace: namespace}
 			}, []string{"osd-0: remove for other/submariner-rook-ceph-osd-0"},
 		},
 		"the OSD takes its new address": {

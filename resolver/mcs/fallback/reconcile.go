@@ -74,11 +74,21 @@ func (r *Reconciler) Setup(mgr ctrl.Manager, inRanges cache.Cache) error {
 		q.Add(Request{})
 		return nil
 	})
-	changed := func(q queue) { q.AddAfter(Request{}, batchDelay) }
+	changed := func(q queue, versions ...*corev1.Service) {
+		if slices.ContainsFunc(versions, func(s *corev1.Service) bool { return len(addressesOf(s)) > 0 }) {
+			q.AddAfter(Request{}, batchDelay)
+		}
+	}
 	changes := handler.TypedFuncs[*corev1.Service, Request]{
-		CreateFunc: func(_ context.Context, _ event.TypedCreateEvent[*corev1.Service], q queue) { changed(q) },
-		UpdateFunc: func(_ context.Context, _ event.TypedUpdateEvent[*corev1.Service], q queue) { changed(q) },
-		DeleteFunc: func(_ context.Context, _ event.TypedDeleteEvent[*corev1.Service], q queue) { changed(q) },
+		CreateFunc: func(_ context.Context, e event.TypedCreateEvent[*corev1.Service], q queue) {
+			changed(q, e.Object)
+		},
+		UpdateFunc: func(_ context.Context, e event.TypedUpdateEvent[*corev1.Service], q queue) {
+			changed(q, e.ObjectOld, e.ObjectNew)
+		},
+		DeleteFunc: func(_ context.Context, e event.TypedDeleteEvent[*corev1.Service], q queue) {
+			changed(q, e.Object)
+		},
 	}
 	return builder.TypedControllerManagedBy[Request](mgr).
 		Named(task).
@@ -129,6 +139,7 @@ func (r *Reconciler) inRanges(ctx context.Context) (*corev1.ServiceList, error) 
 	if err := r.Services.List(ctx, list, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, fmt.Errorf("list the Services with global IPs: %w", err)
 	}
+	list.Items = slices.DeleteFunc(list.Items, func(s corev1.Service) bool { return len(addressesOf(&s)) == 0 })
 	return list, nil
 }
 
@@ -144,7 +155,7 @@ func (r *Reconciler) namespaces(ctx context.Context) ([]string, error) {
 	}
 	for i := range inRanges.Items {
 		service := &inRanges.Items[i]
-		if isServedFallback(service) {
+		if isServedFallback(service) && r.View.IsNamed(service.Namespace) {
 			namespaces = append(namespaces, service.Namespace)
 		}
 	}

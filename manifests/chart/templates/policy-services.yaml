@@ -1,0 +1,53 @@
+{{- if .Values.enabled }}
+# kube-proxy sends the traffic for the external IPs and the LoadBalancer addresses of a Service to its pods, from every namespace and on
+# every node. RBAC can't limit these addresses, so this policy does. Only an installation with ranges uses CEL's functions for addresses,
+# because Kubernetes 1.30 rejects them.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: rook-clusterset-services
+  labels:
+    {{- include "rook-clusterset.labels" . | nindent 4 }}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [""]
+        apiVersions: [v1]
+        resources: [services, services/status]
+        operations: [CREATE, UPDATE]
+        scope: Namespaced
+  matchConditions:
+    - name: service-account
+      expression: request.userInfo.username == 'system:serviceaccount:{{ .Release.Namespace }}:rook-clusterset'
+  variables:
+    # The addresses that a LoadBalancer Service asks for, and those that a write of its status begins to serve.
+    - name: addresses
+      expression: >-
+        object.spec.type != 'LoadBalancer' ? dyn([]) :
+        dyn([object.metadata.?annotations[?'rook-clusterset.io/address'].orValue(''), ?object.spec.?loadBalancerIP] +
+          (request.?subResource.orValue('') == 'status' ?
+            object.status.?loadBalancer.?ingress.orValue([]).map(i, i.?ip.orValue('')) : []))
+    - name: inLoadBalancerRanges
+      expression: {{ include "rook-clusterset.address-in" .Values.loadBalancer.cidrs }}
+    - name: inFallbackRanges
+      expression: {{ include "rook-clusterset.address-in" .Values.fallback.cidrs }}
+  validations:
+    - expression: >-
+        object.spec.?externalIPs.orValue([]).all(a, oldObject != null && a in oldObject.spec.?externalIPs.orValue([]))
+      message: rook-clusterset may not give a Service external IPs
+    - expression: size(variables.addresses) == 0 || variables.inLoadBalancerRanges || variables.inFallbackRanges
+      message: >-
+        rook-clusterset may only serve addresses in the ranges that its installation allows. Add the range to the value loadBalancer.cidrs
+        or fallback.cidrs of the chart, or to the kustomize component load-balancer or fallback
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: rook-clusterset-services
+  labels:
+    {{- include "rook-clusterset.labels" . | nindent 4 }}
+spec:
+  policyName: rook-clusterset-services
+  validationActions: [Deny]
+{{- end }}
