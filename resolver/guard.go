@@ -27,7 +27,7 @@ func Resolve(ctx context.Context, provider Provider, req Request) (Answer, error
 	if err != nil {
 		return refused, reason.OfSource(err)
 	}
-	if refusal := Guard(answer.IP, req, membership, provider.Properties().AllowsClusterIP); refusal != nil {
+	if refusal := Guard(answer.IP, req, membership); refusal != nil {
 		return refused, reason.Errorf(refusal.Code, "%s says %s", answer.Source, refusal.Detail)
 	}
 	if verifier, verifies := provider.(Verifier); verifies {
@@ -40,7 +40,7 @@ func Resolve(ctx context.Context, provider Provider, req Request) (Answer, error
 
 // Guard returns why the address must not be advertised for the Service, or nil. A mon stores the address of its first
 // start, so a wrong one is worse than none.
-func Guard(ip netip.Addr, req Request, m Membership, allowClusterIP bool) *reason.Reason {
+func Guard(ip netip.Addr, req Request, m Membership) *reason.Reason {
 	if !ip.IsValid() {
 		return reason.Errorf(reason.Unroutable, "there is none")
 	}
@@ -48,10 +48,8 @@ func Guard(ip netip.Addr, req Request, m Membership, allowClusterIP bool) *reaso
 	if kind := unroutable(ip); kind != "" {
 		return reason.Errorf(reason.Unroutable, "%s is a %s address", ip, kind)
 	}
-	isClusterIP := Contains(req.ClusterIPs, ip)
-	if isClusterIP && !allowClusterIP {
-		return reason.Errorf(reason.ServiceAddress,
-			"%s; where the networks of the clusters do not overlap, set --allow-cluster-ip", ip)
+	if Contains(req.ClusterIPs, ip) {
+		return reason.Errorf(reason.ServiceAddress, "%s, which is the ClusterIP of the Service", ip)
 	}
 	own, inside := Within(m.GlobalCIDRs, ip)
 	for _, peer := range slices.Sorted(maps.Keys(m.PeerCIDRs)) {
@@ -64,8 +62,7 @@ func Guard(ip netip.Addr, req Request, m Membership, allowClusterIP bool) *reaso
 		}
 	}
 	switch {
-	case inside, isClusterIP:
-		// An allowed ClusterIP is in the range of Services, and not in that of global IPs.
+	case inside:
 		return nil
 	case len(m.GlobalCIDRs) > 0:
 		return reason.Errorf(reason.OutsideGlobalCIDR,

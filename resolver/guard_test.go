@@ -26,12 +26,11 @@ func TestGuard(t *testing.T) {
 		ClusterIPs: []netip.Addr{addr("10.96.7.1"), addr("fd00:96::7"), addr("::ffff:10.96.7.2")},
 	}
 	tests := []struct {
-		name           string
-		ip             netip.Addr
-		member         resolver.Membership
-		allowClusterIP bool
-		code           reason.Code
-		particulars    []string
+		name        string
+		ip          netip.Addr
+		member      resolver.Membership
+		code        reason.Code
+		particulars []string
 	}{
 		{name: "an address in the range of this cluster is allowed", ip: addr("242.0.255.253"), member: member},
 		{name: "an address in the second range of this cluster is allowed", ip: addr("242.5.0.1"), member: member},
@@ -61,7 +60,7 @@ func TestGuard(t *testing.T) {
 		},
 		{
 			name: "the ClusterIP of the Service is rejected", ip: addr("10.96.7.1"), member: member,
-			code: reason.ServiceAddress, particulars: []string{"10.96.7.1", "--allow-cluster-ip"},
+			code: reason.ServiceAddress, particulars: []string{"10.96.7.1", "ClusterIP"},
 		},
 		{
 			name: "the IPv4-mapped ClusterIP of the Service is rejected", ip: addr("::ffff:10.96.7.1"),
@@ -74,14 +73,6 @@ func TestGuard(t *testing.T) {
 		{
 			name: "the second ClusterIP of the Service is rejected", ip: addr("fd00:96::7"),
 			code: reason.ServiceAddress, particulars: []string{"fd00:96::7"},
-		},
-		{
-			name: "the ClusterIP is allowed outside of the range with --allow-cluster-ip", ip: addr("10.96.7.1"),
-			member: member, allowClusterIP: true,
-		},
-		{
-			name: "another address outside of the range is rejected with --allow-cluster-ip", ip: addr("10.96.7.3"),
-			member: member, allowClusterIP: true, code: reason.OutsideGlobalCIDR,
 		},
 		{
 			name: "an address outside of the ranges of this cluster is rejected", ip: addr("243.0.0.1"), member: member,
@@ -169,7 +160,7 @@ func TestGuard(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			refusal := resolver.Guard(tt.ip, request, tt.member, tt.allowClusterIP)
+			refusal := resolver.Guard(tt.ip, request, tt.member)
 			if tt.code == "" {
 				require.Nil(t, refusal)
 				return
@@ -187,15 +178,12 @@ func TestSpecialPurposeAddressNeedsAConfiguredRange(t *testing.T) {
 	} {
 		t.Run(address, func(t *testing.T) {
 			ip := netip.MustParseAddr(address)
-			requireRefusal(t, resolver.Guard(ip, resolver.Request{}, resolver.Membership{}, false), reason.Unroutable,
+			requireRefusal(t, resolver.Guard(ip, resolver.Request{}, resolver.Membership{}), reason.Unroutable,
 				address, "--global-cidr")
 			given := resolver.Membership{GlobalCIDRs: []netip.Prefix{netip.PrefixFrom(ip, ip.BitLen()-8)}}
-			require.Nil(t, resolver.Guard(ip, resolver.Request{}, given, false))
+			require.Nil(t, resolver.Guard(ip, resolver.Request{}, given))
 		})
 	}
-	own := resolver.Request{ClusterIPs: []netip.Addr{netip.MustParseAddr("10.96.0.7")}}
-	require.Nil(t, resolver.Guard(own.ClusterIPs[0], own, resolver.Membership{}, true),
-		"with --allow-cluster-ip, a private ClusterIP is allowed")
 }
 
 func requireRefusal(t *testing.T, refusal *reason.Reason, code reason.Code, particulars ...string) {

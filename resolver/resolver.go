@@ -127,9 +127,3 @@ func (r *Resolver) IsGlobal(ctx context.Context, namespace string, address netip
 	_, inside := Within(provider.Ranges(ctx), address)
 	return inside
 }
-
-// AllowsClusterIP returns whether the global IP of a Service in the namespace can be its own ClusterIP.
-func (r *Resolver) AllowsClusterIP(ctx context.Context, namespace string) bool {
-	provider, err := r.For(ctx, namespace)
-	return err == nil && provider.Properties().AllowsClusterIP
-}

@@ -38,7 +38,6 @@ type View interface {
 // GlobalRange is the range of this cluster's global IPs. It is implemented by *resolver.Resolver.
 type GlobalRange interface {
 	IsGlobal(ctx context.Context, namespace string, address netip.Addr) bool
-	AllowsClusterIP(ctx context.Context, namespace string) bool
 }
 
 // Ensurer does the writes of admission. It is implemented by *exporter.Ensurer.

@@ -58,8 +58,6 @@ type fakeCluster struct {
 	inUseBy map[netip.Addr]string
 	// globalCIDR is the range of global IPs, and invalid if it is unknown.
 	globalCIDR netip.Prefix
-	// allowsClusterIP is set if the networks of the clusters do not overlap.
-	allowsClusterIP bool
 	// endpoints are the mon endpoints in the cache, and liveEndpoints those in the API server if they differ.
 	endpoints     *corev1.ConfigMap
 	liveEndpoints *corev1.ConfigMap
@@ -227,8 +225,6 @@ func (w *fakeCluster) patience(ctx context.Context) {
 func (w *fakeCluster) IsGlobal(_ context.Context, _ string, address netip.Addr) bool {
 	return w.globalCIDR.IsValid() && w.globalCIDR.Contains(address)
 }
-
-func (w *fakeCluster) AllowsClusterIP(context.Context, string) bool { return w.allowsClusterIP }
 
 func (w *fakeCluster) InUseBy(ctx context.Context, facts inventory.Observed) (string, error) {
 	done, err := w.read(ctx)

@@ -53,9 +53,6 @@ func (s *monServices) isClusterIP(ctx context.Context, namespace, id string, req
 	if s.global.IsGlobal(ctx, namespace, requested) {
 		return false, nil
 	}
-	if s.global.AllowsClusterIP(ctx, namespace) {
-		return true, nil
-	}
 	mons, err := s.view.Mons(ctx, namespace)
 	if err != nil {
 		return false, err

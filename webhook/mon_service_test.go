@@ -86,12 +86,6 @@ func TestRestoredServiceOfAMonKeepsItsClusterIP(t *testing.T) {
 		"of a skipped CephCluster": func(w *fakeCluster) {
 			w.globalCIDR, w.cluster.Multus = known, "spec.network.provider"
 		},
-		"with ClusterIPs as global IPs": func(w *fakeCluster) {
-			w.allowsClusterIP = true
-			lives := createdMon(clusterIP, clusterIP)
-			lives.ClusterIPs = nil
-			w.mons["a"], w.exports["rook-ceph-mon-a"] = lives, lives.Export
-		},
 		"of a floating mon": func(w *fakeCluster) {
 			w.globalCIDR = known
 			w.mons["a"] = inventory.Observed{Floating: true}
@@ -110,12 +104,4 @@ func TestRestoredServiceOfAMonKeepsItsClusterIP(t *testing.T) {
 			require.Empty(t, response.Patch)
 		})
 	}
-}
-
-func TestGlobalIPIsRemovedFromAMonServiceIfClusterIPsAreAllowed(t *testing.T) {
-	w := newFakeCluster()
-	w.allowsClusterIP, w.globalCIDR = true, netip.MustParsePrefix("242.1.0.0/16")
-	response := newStage(t, w, Options{}).handle(t.Context(), MonServicePath,
-		creation(t, monService("a", "242.1.255.1")))
-	require.Equal(t, reason.ClusterIPDropped, reasonOf(response))
 }

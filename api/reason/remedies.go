@@ -68,8 +68,8 @@ var remedies = map[Code]remedy{
 		Unhealthy, "Correct the object in the parentheses. If the address is correct, set --global-cidr.",
 	},
 	ServiceAddress: {
-		Unhealthy, "Run Submariner with Globalnet. If the networks of the clusters do not overlap, set " +
-			"--allow-cluster-ip instead.",
+		Unhealthy, "Run Submariner with Globalnet. If the networks of the clusters don't overlap, peers can use the " +
+			"ClusterIPs, and you don't need rook-clusterset.",
 	},
 	OutsideGlobalCIDR: {Unhealthy, "Check --global-cidr and --cluster-id (docs/troubleshooting.md#clusterset)."},
 	UsedByAnother: {

@@ -19,7 +19,6 @@ type ManagerSettings struct {
 
 	ClusterID           string          `json:"clusterID,omitempty"`
 	GlobalCIDRs         []string        `json:"globalCIDRs,omitempty"`
-	AllowClusterIP      bool            `json:"allowClusterIP"`
 	DNSServer           string          `json:"dnsServer,omitempty"`
 	DNSWithoutClusterID bool            `json:"dnsWithoutClusterID"`
 	SubmarinerNamespace string          `json:"submarinerNamespace"`

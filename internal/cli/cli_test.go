@@ -41,7 +41,7 @@ func TestEveryFlagOfTheManagerIsDocumented(t *testing.T) {
 	help, _, err := command(t, "", "manager", "--help")
 	require.NoError(t, err)
 	for _, flag := range []string{
-		"cluster-id", "global-cidr", "allow-cluster-ip", "dns-server", "orphan-grace",
+		"cluster-id", "global-cidr", "dns-server", "orphan-grace",
 		"webhook-port", "cert-dir", "tls-min-version", "metrics-bind-address", "metrics-secure",
 		"health-probe-bind-address", "log-format", "log-level", "version",
 	} {

@@ -18,9 +18,8 @@ type Provider struct {
 	LacksExportKind bool
 	// ExportPrefix begins the name of such an object. It is empty if the object has the name of its daemon.
 	ExportPrefix string
-	// AllowsIPv6 is true if a global IP can be an IPv6 address, and AllowsClusterIP if it can be the ClusterIP of its
-	// Service.
-	AllowsIPv6, AllowsClusterIP bool
+	// AllowsIPv6 is true if a global IP can be an IPv6 address.
+	AllowsIPv6 bool
 	// SelectsPods is true if an export leads to the pods without a ClusterIP Service.
 	SelectsPods bool
 	// LacksTunnel is true if the traffic between the clusters is only encrypted if Ceph does that.

@@ -47,8 +47,6 @@ func (o *Options) AddFlags(f *pflag.FlagSet) {
 			"cluster.clusterset.k8s.io or from Submariner")
 	f.StringSliceVar(&s.GlobalCIDRs, "global-cidr", nil,
 		"range of this cluster's global IPs, such as 242.0.0.0/16; by default it is read from Submariner")
-	f.BoolVar(&s.AllowClusterIP, "allow-cluster-ip", false,
-		"accept a Service's own ClusterIP as its global IP: for clustersets whose networks do not overlap")
 	f.StringVar(&s.DNSServer, "dns-server", "",
 		"DNS server (host or host:port) for clusterset.local; by default those of /etc/resolv.conf")
 	f.BoolVar(&s.DNSWithoutClusterID, "dns-without-cluster-id", false,

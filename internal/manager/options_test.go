@@ -18,7 +18,6 @@ func TestGlobalIPsCanBeIPv6IfASettingAllowsIt(t *testing.T) {
 		want     bool
 	}{
 		"an IPv6 range":        {v1alpha1.ManagerSettings{GlobalCIDRs: []string{"242.0.0.0/16", "fd42::/64"}}, true},
-		"ClusterIPs":           {v1alpha1.ManagerSettings{AllowClusterIP: true}, true},
 		"an IPv4 range":        {v1alpha1.ManagerSettings{GlobalCIDRs: []string{"242.0.0.0/16"}}, false},
 		"no setting":           {v1alpha1.ManagerSettings{}, false},
 		"an IPv4-mapped range": {v1alpha1.ManagerSettings{GlobalCIDRs: []string{"::ffff:242.0.0.0/112"}}, false},

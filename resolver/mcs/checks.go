@@ -51,7 +51,7 @@ func (p *Provider) checkFallback(ctx context.Context, _ resolver.CheckInput) (ou
 // fallbackOutcome passes without the setting, because that is a choice of the admin.
 func fallbackOutcome(global []netip.Prefix, options Options) outcome.Outcome {
 	allowed := options.FallbackCIDRs
-	if len(global) == 0 || options.AllowClusterIP {
+	if len(global) == 0 {
 		return outcome.Pass("not needed without a range of global IPs")
 	}
 	if len(allowed) == 0 {

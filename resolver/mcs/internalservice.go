@@ -95,8 +95,7 @@ func (p *Provider) verifyAllocation(ctx context.Context, answer resolver.Answer,
 	// +guard=address-is-routed
 	isNewFromImport := req.New && answer.Source == SourceClusterImport
 	needed := req.Permanent || isNewFromImport
-	// Submariner without Globalnet creates no internal Service. Guard has already accepted a ClusterIP.
-	if !needed || isLocal(answer.Source) || answer.IP == req.Known || resolver.Contains(req.ClusterIPs, answer.IP) {
+	if !needed || isLocal(answer.Source) || answer.IP == req.Known {
 		return nil
 	}
 	ips, refusal := p.externalIPs(ctx, req)

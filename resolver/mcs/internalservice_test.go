@@ -12,7 +12,6 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
-	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 )
 
 // internalService returns the Service that Globalnet creates for an exported Service. It has the global IP as external
@@ -158,21 +157,15 @@ func TestMonDoesNotUseAStaleServiceImport(t *testing.T) {
 	require.Equal(t, request.Known, got.IP)
 }
 
-func TestNewMonUsesItsClusterIPIfSubmarinerRunsWithoutGlobalnet(t *testing.T) {
+func TestClusterIPIsRefusedIfSubmarinerRunsWithoutGlobalnet(t *testing.T) {
 	submariner := strings.ReplaceAll(submarinerA, ", globalCIDR: 242.0.0.0/16", "")
 	own := strings.ReplaceAll(clusterImport, "242.0.255.253", "10.96.7.1")
-	w := fakeCluster{
-		objects: objects(t, submariner, own), options: mcs.Options{AllowClusterIP: true}, live: clientObjects(t, own),
-	}
-	r := w.resolver(t)
+	r := fakeCluster{objects: objects(t, submariner, own), live: clientObjects(t, own)}.resolver(t)
 	request := monA()
 	request.Permanent = true
-	got, err := resolver.Resolve(t.Context(), r, request)
-	require.NoError(t, err, "a ClusterIP needs no internal Service")
-	require.Equal(t, resolver.Answer{IP: request.ClusterIPs[0], Source: "SubmarinerServiceImport"}, got)
-
-	request.Latest = true
-	latest, err := resolver.Resolve(t.Context(), r, request)
-	require.NoError(t, err)
-	require.Equal(t, got, latest)
+	for _, latest := range []bool{false, true} {
+		request.Latest = latest
+		_, err := resolver.Resolve(t.Context(), r, request)
+		requireRefusal(t, err, reason.ServiceAddress, "SubmarinerServiceImport says 10.96.7.1")
+	}
 }

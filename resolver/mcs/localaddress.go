@@ -31,13 +31,12 @@ func (p *Provider) verifyLocal(
 	ctx context.Context, answer resolver.Answer, req resolver.Request, m Membership,
 ) *reason.Reason {
 	switch {
-	case !isLocal(answer.Source), resolver.Contains(req.ClusterIPs, answer.IP):
-		// Guard has already accepted a ClusterIP.
+	case !isLocal(answer.Source):
 		return nil
 	case len(m.GlobalCIDRs) == 0:
 		return reason.Errorf(reason.OutsideGlobalCIDR,
 			"%s says %s, and the range is not known: set --global-cidr", answer.Source, answer.IP)
-	case p.options.AllowClusterIP, answer.IP == req.Known:
+	case answer.IP == req.Known:
 		return nil
 	}
 	owner, err := p.serviceWith(ctx, answer.IP)
@@ -48,9 +47,7 @@ func (p *Provider) verifyLocal(
 	if owner == "" {
 		return nil
 	}
-	return reason.Errorf(reason.ServiceAddress,
-		"%s says %s, which is %s; where the networks of the clusters do not overlap, set --allow-cluster-ip",
-		answer.Source, answer.IP, owner)
+	return reason.Errorf(reason.ServiceAddress, "%s says %s, which is %s", answer.Source, answer.IP, owner)
 }
 
 // serviceWith returns the Service or the ServiceCIDR that an address belongs to, or "". It asks the API server once for

@@ -67,7 +67,7 @@ func TestLocalAddresses(t *testing.T) {
 		"ClusterIP of a derived Service": {
 			objects: []string{derivedImport}, options: mcs.Options{GlobalCIDRs: wide},
 			code:        reason.ServiceAddress,
-			particulars: []string{"ServiceImport rook-ceph/rook-ceph-mon-a", "derived-abc", "--allow-cluster-ip"},
+			particulars: []string{"ServiceImport rook-ceph/rook-ceph-mon-a", "derived-abc"},
 		},
 		"ClusterIP of a derived Service, with an unknown global CIDR": {
 			objects: []string{derivedImport}, code: reason.ServiceAddress, particulars: []string{"derived-abc"},
@@ -76,24 +76,17 @@ func TestLocalAddresses(t *testing.T) {
 			objects: []string{public}, code: reason.OutsideGlobalCIDR,
 			particulars: []string{"ServiceImport says 8.8.4.4", "--global-cidr"},
 		},
-		"public address, with an unknown global CIDR and --allow-cluster-ip": {
-			objects: []string{public}, options: mcs.Options{AllowClusterIP: true}, code: reason.OutsideGlobalCIDR,
-		},
 		"ClusterIP of another Service": {
 			objects: []string{underived}, options: mcs.Options{GlobalCIDRs: wide},
 			live:        []client.Object{serviceAt("100.75.140.235")},
 			code:        reason.ServiceAddress,
-			particulars: []string{"100.75.140.235", "Service elsewhere/web", "--allow-cluster-ip"},
+			particulars: []string{"100.75.140.235", "Service elsewhere/web"},
 		},
 		"address in a ServiceCIDR": {
 			objects: []string{underived}, options: mcs.Options{GlobalCIDRs: wide},
 			live:        []client.Object{serviceCIDR("fd00:96::/112", "100.75.0.0/16")},
 			code:        reason.ServiceAddress,
 			particulars: []string{"100.75.140.235", "100.75.0.0/16", "ServiceCIDR kubernetes"},
-		},
-		"ClusterIP with --allow-cluster-ip is allowed": {
-			objects: []string{derivedImport}, options: mcs.Options{GlobalCIDRs: wide, AllowClusterIP: true},
-			live: []client.Object{serviceAt("100.75.140.235"), serviceCIDR("100.75.0.0/16")}, want: "100.75.140.235",
 		},
 		"address that no Service and no ServiceCIDR contains is allowed": {
 			objects: []string{underived}, options: mcs.Options{GlobalCIDRs: wide},

@@ -28,8 +28,6 @@ type Options struct {
 	ClusterID string
 	// GlobalCIDRs override the ranges in Submariner's objects.
 	GlobalCIDRs []netip.Prefix
-	// AllowClusterIP accepts a Service's own ClusterIP as its global IP, for networks that do not overlap.
-	AllowClusterIP bool
 	// DNSServer is a host, with or without a port; empty means the servers of /etc/resolv.conf.
 	DNSServer string
 	// DNSWithoutClusterID also looks up the name without a cluster ID, which can return the Service of a peer.

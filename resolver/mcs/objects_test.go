@@ -327,12 +327,6 @@ func TestResolveObjects(t *testing.T) {
 			objects: []string{status(ingressIP, `{allocatedIP: 10.96.7.1}`)}, code: reason.ServiceAddress,
 		},
 		{
-			name:    "the ClusterIP of the Service is used with --allow-cluster-ip",
-			options: mcs.Options{AllowClusterIP: true},
-			objects: []string{submarinerA, status(ingressIP, `{allocatedIP: 10.96.7.1}`)}, want: "10.96.7.1",
-			source: "GlobalIngressIP",
-		},
-		{
 			name:    "--global-cidr is preferred to the range of Submariner",
 			options: mcs.Options{GlobalCIDRs: []netip.Prefix{netip.MustParsePrefix("198.18.0.0/15")}},
 			objects: []string{submarinerA, ingressIP},

@@ -65,7 +65,7 @@ func New(clients resolver.Clients, options Options) *Provider {
 // Register returns the provider with the settings of the manager. It does not use the clients yet.
 func Register(s v1alpha1.ManagerSettings, clients resolver.Clients) resolver.Registration {
 	options := Options{
-		ClusterID: s.ClusterID, AllowClusterIP: s.AllowClusterIP, DNSServer: s.DNSServer,
+		ClusterID: s.ClusterID, DNSServer: s.DNSServer,
 		DNSWithoutClusterID: s.DNSWithoutClusterID, SubmarinerNamespace: s.SubmarinerNamespace,
 	}
 	options.GlobalCIDRs, _ = resolver.ParseCIDRs(s.GlobalCIDRs...)
@@ -91,8 +91,7 @@ func (p *Provider) Properties() inventory.Provider {
 	kind, isInstalled := p.exportVersion()
 	return inventory.Provider{
 		Name: v1alpha1.ProviderMCS, ExportKind: kind, LacksExportKind: !isInstalled,
-		AllowsClusterIP: p.options.AllowClusterIP,
-		AllowsIPv6:      p.options.AllowClusterIP || slices.ContainsFunc(p.options.GlobalCIDRs, isIPv6),
+		AllowsIPv6: slices.ContainsFunc(p.options.GlobalCIDRs, isIPv6),
 	}
 }
 

@@ -88,10 +88,9 @@ func (p *Provider) serviceImport(
 		return netip.Addr{}, reason.Errorf(reason.NoAnswer,
 			"%s has an IP that Submariner shares between clusters", owner)
 	}
-	if derived := annotations[derivedServiceAnnotation]; derived != "" && !p.options.AllowClusterIP {
-		return netip.Addr{}, reason.Errorf(reason.ServiceAddress, "%s has the ClusterIP %s of the derived Service %s; "+
-			"where the networks of the clusters do not overlap, set --allow-cluster-ip", owner, strings.Join(ips, ", "),
-			derived)
+	if derived := annotations[derivedServiceAnnotation]; derived != "" {
+		return netip.Addr{}, reason.Errorf(reason.ServiceAddress, "%s has the ClusterIP %s of the derived Service %s",
+			owner, strings.Join(ips, ", "), derived)
 	}
 	exporters := importExporters(object)
 	switch {
