@@ -129,7 +129,6 @@ var (
 	PeerCIDROverlaps = define("peer_cidr_overlaps", Warning, 0, "shares its range of global IPs with a peer")
 	StatusNotStored  = define("status_not_stored", Warning, 0,
 		"has an outdated CephClusterAddresses, because a write failed")
-	MonsReachable   = define("mons_reachable", 0, 0, "has mons that answer at their global IPs")
 	MonsUnreachable = define("mons_unreachable", Warning, 0,
 		"has mons that do not answer at their global IPs: peers cannot use them, but they have their quorum")
 	QuorumEndangered = define("quorum_endangered", Warning, 0,

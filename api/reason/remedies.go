@@ -139,7 +139,6 @@ var remedies = map[Code]remedy{
 	StatusNotStored: {
 		Unhealthy, "Solve the error in the parentheses. If the object is too large or invalid, delete it.",
 	},
-	MonsReachable:    {class: Healthy},
 	MonsUnreachable:  {Unhealthy, runCheck},
 	QuorumEndangered: {Unhealthy, "Do not restart any mon. " + runCheck},
 	PeerTokenRight:   {class: Healthy},

@@ -84,14 +84,18 @@ type CephClusterAddressesStatus struct {
 	//
 	// +listType=atomic
 	Denied []DeniedWrite `json:"denied,omitempty"`
+	// AddressesComplete is true if the CephCluster has all its mons and every daemon is healthy. It first becomes true
+	// when Rook has finished a reconcile, and the leader stores it so that later reconciles don't make Ready False.
+	AddressesComplete bool `json:"addressesComplete,omitempty"`
+	// UnreachableMons is set while mons don't answer at their global IPs. A new leader keeps it until its own attempts
+	// to connect have a result.
+	UnreachableMons *UnreachableMons `json:"unreachableMons,omitempty"`
 	// Migration is the state of the migration to global IPs.
 	Migration *MigrationStatus `json:"migration,omitempty"`
 	// RookMemory is what the writes of Rook's operator have shown of the mon addresses in its memory.
 	RookMemory RookMemory `json:"rookMemory,omitzero"`
-	// Conditions has these types. AddressesComplete is True if the CephCluster has all its mons, and every daemon
-	// advertises its global IP. PeerTokenRight is True if the peer token is not known to contain wrong addresses.
-	// MonsReachable is True if the mons answer at their global IPs. Ready is True if these three are.
-	// PeersUpToDate is False if a token that a peer has stored has to be renewed.
+	// Conditions has these types. Ready is True if a peer can use this cluster. Healthy is True if there is nothing to
+	// do or to wait for. PeersUpToDate is False if a token that a peer has stored has to be renewed.
 	//
 	// +listType=map
 	// +listMapKey=type
@@ -101,19 +105,13 @@ type CephClusterAddressesStatus struct {
 
 // The types of the conditions. kstatus, and the tools that use it, read ConditionReady.
 const (
-	// ConditionReady is True if a peer can mirror from here. It depends on all other conditions except
-	// ConditionPeersUpToDate.
+	// ConditionReady is True if a peer can mirror from here: the addresses are complete, the peer token contains the
+	// global IPs of the mons, and no mon is known to be unreachable. Otherwise its message describes each of these
+	// checks that fails, and its reason is that of the first one.
 	ConditionReady = "Ready"
 	// ConditionHealthy is True if nothing has to be done or waited for. Its reason is the class that the commands and
 	// the metrics show. Ready does not depend on it.
 	ConditionHealthy = "Healthy"
-	// ConditionAddressesComplete is True if Rook has reconciled the cluster and each daemon has its global IP.
-	ConditionAddressesComplete = "AddressesComplete"
-	// ConditionPeerTokenRight is True if the bootstrap peer token contains the global IPs of the mons.
-	ConditionPeerTokenRight = "PeerTokenRight"
-	// ConditionMonsReachable is True if the leader can connect to the mons at their global IPs. It is missing until
-	// that is known.
-	ConditionMonsReachable = "MonsReachable"
 	// ConditionPeersUpToDate is False if a token that a peer has stored has lost a mon and has at most one left, or
 	// if its key was rotated. It is missing if no token is recorded.
 	ConditionPeersUpToDate = "PeersUpToDate"
@@ -175,6 +173,14 @@ type DeniedWrite struct {
 	Message string `json:"message"`
 	// Since is when the write was first denied.
 	Since metav1.Time `json:"since,omitzero"`
+}
+
+// UnreachableMons describes the mons that the leader can't connect to at their global IPs.
+type UnreachableMons struct {
+	// Reason is mons_unreachable, or quorum_endangered if Ceph doesn't report all mons in quorum.
+	Reason reason.Code `json:"reason"`
+	// Message names the mons.
+	Message string `json:"message,omitempty"`
 }
 
 // MigrationStatus is the state of the migration of a CephCluster.

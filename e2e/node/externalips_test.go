@@ -10,12 +10,12 @@ import (
 
 	"github.com/go-logr/logr"
 	"github.com/stretchr/testify/require"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/e2e/mcsstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/process"
@@ -26,6 +26,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/probe"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/store"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
@@ -154,21 +155,26 @@ func TestKubeProxyWithoutExternalIPsIsReported(t *testing.T) {
 	require.NoError(t, err)
 	go func() { _ = reach.Start(ctx) }()
 
-	reported := func() string {
+	reported := func() reason.Code {
 		object := kube.Object(v1alpha1.AddressesKind)
 		if api.Get(ctx, client.ObjectKeyFromObject(cluster), object) != nil {
 			return ""
 		}
-		if c := meta.FindStatusCondition(kube.Conditions(object), v1alpha1.ConditionMonsReachable); c != nil {
-			return c.Reason
+		if unreachable := store.Decode(object).Status.UnreachableMons; unreachable != nil {
+			return unreachable.Reason
 		}
-		return ""
+		return reason.OK
 	}
-	require.Eventually(t, func() bool { return reported() == "MonsReachable" }, process.HangTimeout, time.Second)
+	isReachable := func() bool {
+		failures, wasTried := reach.Attempts("rook-ceph")[rook.Daemon{Type: rook.Mon, ID: "a", Namespace: "rook-ceph"}]
+		return wasTried && failures.Count == 0 && reported() == reason.OK
+	}
+	require.Eventually(t, isReachable, process.HangTimeout, time.Second)
 	stopped := time.Now()
 	require.NoError(t, n.RestartKubeProxy("--feature-gates=AllowServiceExternalIPs=false"))
 	// Without Rook, no health of Ceph shows a quorum.
-	require.Eventually(t, func() bool { return reported() == "QuorumEndangered" }, process.HangTimeout, time.Second)
+	isEndangered := func() bool { return reported() == reason.QuorumEndangered }
+	require.Eventually(t, isEndangered, process.HangTimeout, time.Second)
 	t.Logf("reported after %s", time.Since(stopped).Round(time.Second))
 	_, err = n.Kubectl(ctx, []byte(kubeProxyPod), "apply", "-f", "-")
 	require.NoError(t, err)
@@ -181,5 +187,5 @@ func TestKubeProxyWithoutExternalIPsIsReported(t *testing.T) {
 	require.NoError(t, err)
 	require.Contains(t, finding.Found, "kube-proxy ignores external IPs")
 	require.NoError(t, n.RestartKubeProxy())
-	require.Eventually(t, func() bool { return reported() == "MonsReachable" }, process.HangTimeout, time.Second)
+	require.Eventually(t, isReachable, process.HangTimeout, time.Second)
 }

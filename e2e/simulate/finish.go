@@ -182,9 +182,9 @@ func (w *world) rangeProblems(c *simulatedCluster) []string {
 	if status.Provider != v1alpha1.ProviderLoadBalancer || status.CIDR != w.rightCIDR(c) {
 		return []string{"the status of " + c.namespace + " has " + status.Provider + " " + status.CIDR}
 	}
-	complete := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionAddressesComplete)
-	if complete == nil || strings.HasPrefix(complete.Reason, "Range") {
-		return []string{fmt.Sprintf("the status of %s has the condition %v", c.namespace, complete)}
+	ready := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionReady)
+	if ready == nil || strings.HasPrefix(ready.Reason, "Range") {
+		return []string{fmt.Sprintf("the status of %s has the condition %v", c.namespace, ready)}
 	}
 	return nil
 }

@@ -11,7 +11,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -203,7 +202,7 @@ func (m *moveRun) checkReported(wrong string) {
 	switch {
 	case wrong == "" || !canWrite:
 		m.wrongSince = time.Time{}
-	case !meta.IsStatusConditionTrue(m.status().Conditions, "AddressesComplete"):
+	case !m.status().AddressesComplete:
 		m.wrongSince = time.Time{}
 	case m.wrongSince.IsZero():
 		m.wrongSince = m.now

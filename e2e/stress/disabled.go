@@ -9,7 +9,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -190,7 +189,7 @@ func (e *environment) decisions(ctx context.Context) (all sets.Set[string], isRe
 	}
 	for _, object := range addresses.Items {
 		status := object.Status
-		isReady = meta.IsStatusConditionTrue(status.Conditions, v1alpha1.ConditionAddressesComplete)
+		isReady = status.AddressesComplete
 		all.Insert(fmt.Sprintf("%d of %d daemons are at global IPs", status.AtGlobalIPs, status.Total))
 		for daemon, address := range status.Daemons {
 			all.Insert(fmt.Sprintf("%s has %s", daemon, address))

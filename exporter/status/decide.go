@@ -50,8 +50,8 @@ func Decide(f Input, before v1alpha1.CephClusterAddressesStatus, now time.Time) 
 	if f.skipReason().Code == "" {
 		after.Migration = cmp.Or(f.Migration, before.Migration)
 	}
-	reachable := f.reachable(meta.FindStatusCondition(own, v1alpha1.ConditionMonsReachable), now)
-	in := f.healthInput(before, reachable, now)
+	after.UnreachableMons = f.unreachableMons(before.UnreachableMons, now)
+	in := f.healthInput(before, after.UnreachableMons, now)
 	diagnosis := health.Diagnose(in)
 	after.Since = diagnosis.Since
 	switch {
@@ -64,32 +64,18 @@ func Decide(f Input, before v1alpha1.CephClusterAddressesStatus, now time.Time) 
 	case f.Cluster == nil || f.Cluster.Name == f.Name:
 		f.addDaemons(&after, diagnosis)
 	}
-	complete := f.complete(diagnosis, in)
-	conditions := []metav1.Condition{complete, token(diagnosis, complete)}
-	if reachable != nil {
-		conditions = append(conditions, *reachable)
-	} else {
-		meta.RemoveStatusCondition(&after.Conditions, v1alpha1.ConditionMonsReachable)
-	}
-	ready := complete
-	if i := slices.IndexFunc(conditions, func(c metav1.Condition) bool {
-		return c.Status != metav1.ConditionTrue
-	}); i >= 0 {
-		ready = conditions[i]
-	} else {
-		ready.Message += ", and the peer token is not known to be wrong"
-	}
-	ready.Type = v1alpha1.ConditionReady
+	addresses := f.addresses(diagnosis, in)
+	after.AddressesComplete = addresses.code == reason.OK
+	conditions := []metav1.Condition{f.ready(addresses, diagnosis, after.UnreachableMons), classOf(diagnosis)}
 	// Ready does not depend on this one: the peer has to act, and a sync of this cluster must not wait for that.
 	if current := f.peerTokens(); current != nil {
 		conditions = append(conditions, *current)
 	} else {
 		meta.RemoveStatusCondition(&after.Conditions, v1alpha1.ConditionPeersUpToDate)
 	}
-	for _, condition := range append(slices.Insert(conditions, 0, ready), classOf(diagnosis)) {
+	for _, condition := range conditions {
 		condition.ObservedGeneration = f.Generation
 		condition.LastTransitionTime = metav1.Time{Time: now.UTC().Truncate(time.Second)}
-		condition.Message = reason.Shorten(condition.Message, maxMessage)
 		meta.SetStatusCondition(&after.Conditions, condition)
 	}
 	return after
@@ -97,7 +83,7 @@ func Decide(f Input, before v1alpha1.CephClusterAddressesStatus, now time.Time) 
 
 // healthInput returns the input of the diagnosis, with what the new status is going to report.
 func (f Input) healthInput(
-	before v1alpha1.CephClusterAddressesStatus, reachable *metav1.Condition, now time.Time,
+	before v1alpha1.CephClusterAddressesStatus, unreachable *v1alpha1.UnreachableMons, now time.Time,
 ) health.Input {
 	in := health.Input{Snapshot: f.Snapshot, RookMemory: f.RookMemory, Now: now}
 	if f.Cluster != nil && f.Cluster.Name != f.Name {
@@ -110,12 +96,8 @@ func (f Input) healthInput(
 	if f.Migration != nil && before.Migration != nil && f.Migration.Remaining < before.Migration.Remaining {
 		delete(in.Reported.Since, health.MigrationKey)
 	}
-	complete := meta.FindStatusCondition(before.Conditions, v1alpha1.ConditionAddressesComplete)
-	for _, condition := range []*metav1.Condition{complete, reachable} {
-		if condition != nil {
-			in.Reported.Conditions = append(in.Reported.Conditions, *condition)
-		}
-	}
+	in.Reported.AddressesComplete = before.AddressesComplete
+	in.Reported.UnreachableMons = unreachable
 	return in
 }
 
@@ -149,17 +131,14 @@ func (f Input) addDaemons(status *v1alpha1.CephClusterAddressesStatus, diagnosis
 	}
 }
 
-var conditionTypes = []string{
-	v1alpha1.ConditionReady, v1alpha1.ConditionAddressesComplete, v1alpha1.ConditionPeerTokenRight,
-	v1alpha1.ConditionHealthy, v1alpha1.ConditionMonsReachable, v1alpha1.ConditionPeersUpToDate,
-}
+var conditionTypes = []string{v1alpha1.ConditionReady, v1alpha1.ConditionHealthy, v1alpha1.ConditionPeersUpToDate}
 
 const (
 	// maxExplained limits the number of orphans that are stored, and of refusals with their detail.
 	maxExplained = 500
 	// maxDenied limits the number of denied writes that are stored.
 	maxDenied = 100
-	// maxMessage limits the length of the message of a condition, and maxNamed the number of daemons in it.
+	// maxMessage limits the length of each cause in a condition, and maxNamed the number of daemons in it.
 	maxMessage = 1000
 	maxNamed   = 3
 )
@@ -172,41 +151,73 @@ func (f Input) skipReason() reason.Reason {
 	return f.SkipReason()
 }
 
-// complete returns the condition AddressesComplete. It stays True while Rook reconciles, as long as no daemon changes.
-func (f Input) complete(diagnosis health.Diagnosis, in health.Input) metav1.Condition {
-	no := func(code reason.Code, message string) metav1.Condition {
+// check is the result of one of the checks that the condition Ready depends on. Its code is reason.OK if it passes.
+type check struct {
+	code    reason.Code
+	message string
+}
+
+// ready returns the condition Ready. Its reason is that of the first check that fails, and its message describes all
+// that fail, so that a lasting problem with one daemon doesn't hide a wrong peer token or unreachable mons.
+func (f Input) ready(
+	addresses check, diagnosis health.Diagnosis, unreachable *v1alpha1.UnreachableMons,
+) metav1.Condition {
+	var failed []check
+	if addresses.code != reason.OK {
+		failed = append(failed, addresses)
+	}
+	// If the cluster isn't meant for peers at all, the first check has already said so.
+	servesPeers := !diagnosis.IsSkipped && f.Cluster.Goal().ExcludesPeers.Code == ""
+	if servesPeers && diagnosis.Token.Code != reason.PeerTokenRight {
+		failed = append(failed, check{diagnosis.Token.Code, diagnosis.Token.Message})
+	}
+	// The leader doesn't connect to the mons of a disabled namespace, so its last result can be outdated.
+	if unreachable != nil && f.Enabled {
+		failed = append(failed, check{unreachable.Reason, unreachable.Message})
+	}
+	if len(failed) == 0 {
 		return metav1.Condition{
-			Type: v1alpha1.ConditionAddressesComplete, Status: metav1.ConditionFalse, Reason: code.Event(),
-			Message: message,
+			Type: v1alpha1.ConditionReady, Status: metav1.ConditionTrue, Reason: reason.OK.Event(),
+			Message: addresses.message + ", and the peer token is not known to be wrong",
 		}
 	}
+	messages := make([]string, len(failed))
+	for i, c := range failed {
+		messages[i] = reason.Shorten(c.message, maxMessage)
+	}
+	return metav1.Condition{
+		Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Reason: failed[0].code.Event(),
+		Message: strings.Join(messages, ". "),
+	}
+}
+
+// addresses checks that the CephCluster has all its mons and that every daemon is healthy. Once it has passed, it keeps
+// passing while Rook reconciles, as long as no daemon changes.
+func (f Input) addresses(diagnosis health.Diagnosis, in health.Input) check {
 	why := f.skipReason()
 	if why.Code == "" {
 		why = cmp.Or(f.Cluster.Goal().ExcludesPeers, f.Cluster.NetworkProblem(), f.Cluster.PortProblem(),
 			f.ProviderProblem)
 	}
 	if why.Code != "" {
-		return no(why.Code, "CephCluster "+f.Name+" "+why.String())
+		return check{why.Code, "CephCluster " + f.Name + " " + why.String()}
 	}
 	total, atGlobalIPs := diagnosis.Count()
 	unhealthy := slices.DeleteFunc(slices.Clone(diagnosis.Daemons), func(d health.Daemon) bool {
 		return !d.IsCounted() || d.Class == reason.Healthy
 	})
 	if len(unhealthy) > 0 {
-		return no(unhealthy[0].Code, counted(unhealthy, total))
+		return check{unhealthy[0].Code, counted(unhealthy, total)}
 	}
 	if why := in.WaitForRook(); why.Code != "" {
-		return no(why.Code, "it "+why.String())
+		return check{why.Code, "it " + why.String()}
 	}
 	message := fmt.Sprintf("all %d daemons advertise their global IPs", total)
 	if atGlobalIPs < total {
 		message = fmt.Sprintf("%d of %d daemons advertise their global IPs; the others are stopped, belong to a "+
 			"failover, or return to their pod IPs", atGlobalIPs, total)
 	}
-	return metav1.Condition{
-		Type: v1alpha1.ConditionAddressesComplete, Status: metav1.ConditionTrue, Reason: reason.OK.Event(),
-		Message: message,
-	}
+	return check{reason.OK, message}
 }
 
 // counted returns the number of daemons that are not healthy, and the names of the first ones.
@@ -222,23 +233,6 @@ func counted(unhealthy []health.Daemon, total int) string {
 		len(unhealthy), total, strings.Join(named, "; "))
 }
 
-// token returns the condition PeerTokenRight.
-func token(diagnosis health.Diagnosis, complete metav1.Condition) metav1.Condition {
-	condition := metav1.Condition{
-		Type: v1alpha1.ConditionPeerTokenRight, Status: metav1.ConditionFalse, Reason: diagnosis.Token.Code.Event(),
-		Message: diagnosis.Token.Message,
-	}
-	switch {
-	case diagnosis.IsSkipped:
-		condition.Status = metav1.ConditionUnknown
-		condition.Reason = complete.Reason
-		condition.Message = complete.Message
-	case diagnosis.Token.Code == reason.PeerTokenRight:
-		condition.Status = metav1.ConditionTrue
-	}
-	return condition
-}
-
 var statusOfClass = map[reason.Class]metav1.ConditionStatus{
 	reason.Healthy: metav1.ConditionTrue, reason.InProgress: metav1.ConditionFalse,
 	reason.Unhealthy: metav1.ConditionFalse, reason.Unknown: metav1.ConditionUnknown,
@@ -251,13 +245,13 @@ func classOf(diagnosis health.Diagnosis) metav1.Condition {
 	cause.Message = reason.Shorten(cause.Message, maxMessage*2/3)
 	return metav1.Condition{
 		Type: v1alpha1.ConditionHealthy, Status: statusOfClass[diagnosis.Class], Reason: diagnosis.Class.Event(),
-		Message: cause.String(),
+		Message: reason.Shorten(cause.String(), maxMessage),
 	}
 }
 
-// reachable returns the condition MonsReachable, or nil if there is none. It does not change before the result is
-// final, so that neither a restart of a mon nor a new leader changes it.
-func (f Input) reachable(before *metav1.Condition, now time.Time) *metav1.Condition {
+// unreachableMons returns the mons that don't answer at their global IPs, or nil. It keeps the previous result until
+// the new one is final, so that neither a restart of a mon nor a new leader changes it.
+func (f Input) unreachableMons(before *v1alpha1.UnreachableMons, now time.Time) *v1alpha1.UnreachableMons {
 	if f.Attempts == nil || f.Cluster == nil || f.Cluster.Name != f.Name {
 		return nil
 	}
@@ -269,27 +263,25 @@ func (f Input) reachable(before *metav1.Condition, now time.Time) *metav1.Condit
 	if !final {
 		return before
 	}
-	condition := &metav1.Condition{Type: v1alpha1.ConditionMonsReachable, Status: metav1.ConditionTrue}
-	state := reason.Reason{Code: reason.MonsReachable}
-	if len(unreachable) > 0 {
-		condition.Status = metav1.ConditionFalse
-		state.Code = reason.MonsUnreachable
-		if !f.Health.HasQuorum(now) {
-			state.Code = reason.QuorumEndangered
-		}
-		var names []string
-		for _, mon := range unreachable {
-			name := mon.String()
-			if other := f.Attempts[mon].Advertised; other.IsValid() {
-				name += fmt.Sprintf(" advertises %s instead, so let Rook replace it", other)
-			}
-			names = append(names, name)
-		}
-		state.Detail = strings.Join(names, ", ") + advice.CheckAll().After("; find the cause")
+	if len(unreachable) == 0 {
+		return nil
 	}
-	condition.Reason = state.Code.Event()
-	condition.Message = "CephCluster " + f.Name + " " + state.String()
-	return condition
+	state := reason.Reason{Code: reason.MonsUnreachable}
+	if !f.Health.HasQuorum(now) {
+		state.Code = reason.QuorumEndangered
+	}
+	var names []string
+	for _, mon := range unreachable {
+		name := mon.String()
+		if other := f.Attempts[mon].Advertised; other.IsValid() {
+			name += fmt.Sprintf(" advertises %s instead, so let Rook replace it", other)
+		}
+		names = append(names, name)
+	}
+	state.Detail = strings.Join(names, ", ") + advice.CheckAll().After("; find the cause")
+	return &v1alpha1.UnreachableMons{
+		Reason: state.Code, Message: reason.Shorten("CephCluster "+f.Name+" "+state.String(), maxMessage),
+	}
 }
 
 // peerTokens returns the condition PeersUpToDate, or nil if no token is recorded.
@@ -299,7 +291,7 @@ func (f Input) peerTokens() *metav1.Condition {
 	}
 	condition := &metav1.Condition{
 		Type: v1alpha1.ConditionPeersUpToDate, Status: metav1.ConditionFalse, Reason: f.PeerTokens.Code.Event(),
-		Message: "CephCluster " + f.Name + " " + f.PeerTokens.String(),
+		Message: reason.Shorten("CephCluster "+f.Name+" "+f.PeerTokens.String(), maxMessage),
 	}
 	if f.PeerTokens.Code == reason.PeersUpToDate {
 		condition.Status = metav1.ConditionTrue

@@ -57,31 +57,25 @@ func healthy() Input {
 	return f
 }
 
-// conditionsOf returns the status and reason of each condition.
-func conditionsOf(s v1alpha1.CephClusterAddressesStatus) string {
-	var words []string
-	for _, name := range []string{
-		v1alpha1.ConditionReady, v1alpha1.ConditionAddressesComplete, v1alpha1.ConditionPeerTokenRight,
-	} {
-		c := meta.FindStatusCondition(s.Conditions, name)
-		words = append(words, fmt.Sprintf("%s (%s)", c.Status, c.Reason))
-	}
-	return strings.Join(words, ", ")
+// readyOf returns the status and the reason of the condition Ready.
+func readyOf(s v1alpha1.CephClusterAddressesStatus) string {
+	c := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionReady)
+	return fmt.Sprintf("%s (%s)", c.Status, c.Reason)
 }
 
-func TestConditionsReportTheFirstProblem(t *testing.T) {
+func TestReadyHasTheReasonOfTheFirstProblem(t *testing.T) {
 	for name, c := range map[string]struct {
 		edit func(*Input)
-		// want has the conditions Ready, AddressesComplete and PeerTokenRight.
+		// want has the status and the reason of Ready.
 		want    string
 		message string
 	}{
 		"all daemons are at their global IPs": {
-			func(*Input) {}, "True (Ok), True (Ok), True (PeerTokenRight)", "all 5 daemons advertise their global IPs",
+			func(*Input) {}, "True (Ok)", "all 5 daemons advertise their global IPs",
 		},
 		"an OSD has no address": {
 			func(f *Input) { f.Daemons[4].Export.GlobalIP, f.Daemons[4].Deployed = netip.Addr{}, false },
-			"False (AddressUnknown), False (AddressUnknown), True (PeerTokenRight)",
+			"False (AddressUnknown)",
 			`1 of 5 daemons are not at their global IPs: osd "1" has no global IP yet`,
 		},
 		"several daemons have another address": {
@@ -91,7 +85,7 @@ func TestConditionsReportTheFirstProblem(t *testing.T) {
 					f.Daemons[i].Address = netip.MustParseAddr("10.96.0.9")
 				}
 			},
-			"False (AddressDrifted), False (AddressDrifted), False (AddressDrifted)", "; and 1 more",
+			"False (AddressDrifted)", "; and 1 more",
 		},
 		"a replaced mon is an orphan": {
 			func(f *Input) {
@@ -99,27 +93,27 @@ func TestConditionsReportTheFirstProblem(t *testing.T) {
 				gone.Daemon.ID, gone.Deployed, gone.Listed, gone.Export.OrphanedSince = "x", false, netip.Addr{}, noon
 				f.Daemons = append(f.Daemons, gone)
 			},
-			"True (Ok), True (Ok), True (PeerTokenRight)", "all 5 daemons",
+			"True (Ok)", "all 5 daemons",
 		},
 		"a mon is on the host network": {
 			func(f *Input) {
 				mon, node := &f.Daemons[0], netip.MustParseAddr("192.168.0.1")
 				mon.Address, mon.Listed, mon.Export, mon.Rollout.HostNetwork = node, node, inventory.Export{}, true
 			},
-			"False (HostNetwork), False (HostNetwork), False (HostNetwork)", `mon "a" runs on the host network`,
+			"False (HostNetwork)", `mon "a" runs on the host network`,
 		},
 		"one of three mons is missing": {
 			func(f *Input) { f.Daemons = f.Daemons[1:] },
-			"False (MonCountDiffers), False (MonCountDiffers), True (PeerTokenRight)",
+			"False (MonCountDiffers)",
 			"it waits for the mons to be as many as spec.mon.count says (of 3 there are 2)",
 		},
 		"there are no daemons": {
 			func(f *Input) { f.Daemons, f.Cluster.MonCount = nil, 0 },
-			"False (MonCountDiffers), False (MonCountDiffers), True (PeerTokenRight)", "there are 0",
+			"False (MonCountDiffers)", "there are 0",
 		},
 		"Rook has not finished its reconcile": {
 			func(f *Input) { f.Cluster.Phase = "Progressing" },
-			"False (CephClusterNotReady), False (CephClusterNotReady), True (PeerTokenRight)",
+			"False (CephClusterNotReady)",
 			"it waits for Rook to finish its work on the CephCluster",
 		},
 		"Rook has a wrong address in memory": {
@@ -128,45 +122,45 @@ func TestConditionsReportTheFirstProblem(t *testing.T) {
 					Version: "1", Mons: []monlist.Endpoint{{ID: "b"}}, TokenCorrectSince: noon,
 				}
 			},
-			"False (PeerTokenStale), True (Ok), False (PeerTokenStale)",
+			"False (PeerTokenStale)",
 			"Secret rook-ceph/cluster-peer-token-my-cluster can contain ClusterIPs",
 		},
 		"Rook has reloaded, and not written the token yet": {
 			func(f *Input) { f.RookMemory = monlist.RookMemory{Version: "1"} },
-			"False (PeerTokenStale), True (Ok), False (PeerTokenStale)", "can contain ClusterIPs",
+			"False (PeerTokenStale)", "can contain ClusterIPs",
 		},
 		"the memory of Rook is unknown": {
 			func(f *Input) { f.RookMemory = monlist.RookMemory{} },
-			"False (PeerTokenStale), True (Ok), False (PeerTokenStale)", "can contain ClusterIPs",
+			"False (PeerTokenStale)", "can contain ClusterIPs",
 		},
 		"the namespace was disabled": {
 			func(f *Input) { f.Enabled = false },
-			"False (NamespaceNotEnabled), False (NamespaceNotEnabled), Unknown (NamespaceNotEnabled)",
+			"False (NamespaceNotEnabled)",
 			"is in a namespace without the label",
 		},
 		"there is no CephCluster": {
 			func(f *Input) { f.Cluster = nil },
-			"False (CephClusterUnknown), False (CephClusterUnknown), Unknown (CephClusterUnknown)",
+			"False (CephClusterUnknown)",
 			"CephCluster my-cluster",
 		},
 		"the CephCluster is being deleted": {
 			func(f *Input) { f.Cluster.Deleting = true },
-			"False (CephClusterDeleting), False (CephClusterDeleting), Unknown (CephClusterDeleting)",
+			"False (CephClusterDeleting)",
 			"DeletionIsBlocked",
 		},
 		"the CephCluster has another name": {
 			func(f *Input) { f.Name = "my-clustre" },
-			"False (CephClusterUnknown), False (CephClusterUnknown), Unknown (CephClusterUnknown)",
+			"False (CephClusterUnknown)",
 			"CephCluster my-clustre",
 		},
 		"the CephCluster is skipped": {
 			func(f *Input) { f.Cluster.HostNetwork = "spec.network.provider" },
-			"False (NetworkUnsupported), False (NetworkUnsupported), Unknown (NetworkUnsupported)",
+			"False (NetworkUnsupported)",
 			"use the host network",
 		},
 		"ServiceExport is not installed": {
 			func(f *Input) { f.Cluster.Provider.LacksExportKind = true },
-			"False (NoServiceExportKind), False (NoServiceExportKind), Unknown (NoServiceExportKind)",
+			"False (NoServiceExportKind)",
 			"is not installed",
 		},
 	} {
@@ -174,9 +168,11 @@ func TestConditionsReportTheFirstProblem(t *testing.T) {
 			f := healthy()
 			c.edit(&f)
 			decided := Decide(f, v1alpha1.CephClusterAddressesStatus{}, noon)
-			require.Equal(t, c.want, conditionsOf(decided))
+			require.Equal(t, c.want, readyOf(decided))
 			require.Contains(t, meta.FindStatusCondition(decided.Conditions, v1alpha1.ConditionReady).Message,
 				c.message)
+			isComplete := c.want == "True (Ok)" || c.want == "False (PeerTokenStale)"
+			require.Equal(t, isComplete, decided.AddressesComplete)
 			require.EqualValues(t, 1, decided.ObservedGeneration)
 			require.Equal(t, decided, Decide(f, decided, noon.Add(10*time.Minute)),
 				"without a change, the status stays the same")
@@ -184,11 +180,36 @@ func TestConditionsReportTheFirstProblem(t *testing.T) {
 	}
 }
 
-func TestConditionsStayDuringAReconcileOfRook(t *testing.T) {
+func TestMessageOfReadyHasEachProblem(t *testing.T) {
+	const daemon, token, mons = `osd "0"`, "do not copy it to a peer", `do not answer at their global IPs`
+	message := func(f Input) string {
+		conditions := Decide(f, v1alpha1.CephClusterAddressesStatus{}, noon).Conditions
+		return meta.FindStatusCondition(conditions, v1alpha1.ConditionReady).Message
+	}
 	f := healthy()
-	before := Decide(f, v1alpha1.CephClusterAddressesStatus{}, noon)
-	f.Cluster.Phase = "Progressing"
-	require.Equal(t, before, Decide(f, before, noon.Add(time.Hour)))
+	f.Daemons[3].Address = netip.MustParseAddr("10.244.0.9")
+	require.Contains(t, message(f), daemon)
+	require.NotContains(t, message(f), token)
+
+	f.RookMemory = monlist.RookMemory{}
+	f.Attempts = Attempts{f.Daemons[0].Daemon: {Count: maxFailures}}
+	require.Regexp(t, daemon+".*"+token+".*"+mons, message(f))
+}
+
+func TestConditionsStayDuringAReconcileOfRook(t *testing.T) {
+	for name, edit := range map[string]func(*Input){
+		"ready":            func(*Input) {},
+		"a stale token":    func(f *Input) { f.RookMemory = monlist.RookMemory{} },
+		"unreachable mons": func(f *Input) { f.Attempts = Attempts{f.Daemons[0].Daemon: {Count: maxFailures}} },
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := healthy()
+			edit(&f)
+			before := Decide(f, v1alpha1.CephClusterAddressesStatus{}, noon)
+			f.Cluster.Phase = "Progressing"
+			require.Equal(t, before, Decide(f, before, noon.Add(time.Hour)))
+		})
+	}
 }
 
 func TestTransitionTimeIsTheTimeOfTheChange(t *testing.T) {
@@ -200,7 +221,7 @@ func TestTransitionTimeIsTheTimeOfTheChange(t *testing.T) {
 		return meta.FindStatusCondition(s.Conditions, name).LastTransitionTime.Time
 	}
 	require.Equal(t, noon.Add(time.Hour), at(after, v1alpha1.ConditionReady))
-	require.Equal(t, noon, at(after, v1alpha1.ConditionPeerTokenRight))
+	require.Equal(t, noon.Add(time.Hour), at(Decide(f, after, noon.Add(2*time.Hour)), v1alpha1.ConditionReady))
 	require.Equal(t, 5, after.Total)
 	require.Equal(t, 4, after.AtGlobalIPs)
 }
@@ -234,14 +255,14 @@ func TestReasonOfAConditionIsValidForAnyStoredCode(t *testing.T) {
 	}
 }
 
-func TestConditionsOfOtherClientsAreRemoved(t *testing.T) {
+func TestConditionsOfOtherClientsAndVersionsAreRemoved(t *testing.T) {
 	var before v1alpha1.CephClusterAddressesStatus
-	for i := range 8 {
-		before.Conditions = append(before.Conditions,
-			metav1.Condition{Type: fmt.Sprint("Other", i), Status: metav1.ConditionTrue})
+	for _, name := range []string{"Other", "AddressesComplete", "PeerTokenRight", "MonsReachable"} {
+		before.Conditions = append(before.Conditions, metav1.Condition{Type: name, Status: metav1.ConditionTrue})
 	}
 	after := Decide(healthy(), before, noon)
-	require.Len(t, after.Conditions, 4, "the CRD allows eight conditions")
+	require.Equal(t, Decide(healthy(), v1alpha1.CephClusterAddressesStatus{}, noon), after)
+	require.Len(t, after.Conditions, 2)
 	require.Equal(t, after, Decide(healthy(), after, noon.Add(time.Hour)))
 }
 

@@ -35,7 +35,7 @@ var (
 		[]string{
 			"namespace",
 			"cluster", // the name of the CephCluster
-			"type",    // Ready, Healthy, AddressesComplete, PeerTokenRight, MonsReachable, PeersUpToDate
+			"type",    // Ready, Healthy, PeersUpToDate
 			"reason",  // that of the condition, such as MonsUnreachable
 		}, nil)
 	disabledExportsDesc = prometheus.NewDesc("rook_clusterset_exports_in_disabled_namespace",

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -20,7 +21,9 @@ import (
 	"k8s.io/client-go/tools/events"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/health"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/reach"
@@ -113,8 +116,8 @@ func (f *reachFixture) newLeader() {
 	f.writer.reach, f.writer.events = f.reach, f.events
 }
 
-// rounds connects to the mons count times, and returns the condition MonsReachable.
-func (f *reachFixture) rounds(t *testing.T, count int) string {
+// rounds connects to the mons count times, and returns the reason in status.unreachableMons, if there is one.
+func (f *reachFixture) rounds(t *testing.T, count int) reason.Code {
 	t.Helper()
 	for range count {
 		f.network.dialed = nil
@@ -122,11 +125,10 @@ func (f *reachFixture) rounds(t *testing.T, count int) string {
 		f.looks(t)
 	}
 	_, status := f.object(t, "my-cluster")
-	c := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionMonsReachable)
-	if c == nil {
-		return "none"
+	if status.UnreachableMons == nil {
+		return ""
 	}
-	return fmt.Sprintf("%s (%s)", c.Status, c.Reason)
+	return status.UnreachableMons.Reason
 }
 
 func (f *reachFixture) edit(t *testing.T, edit func(*appsv1.Deployment)) {
@@ -144,10 +146,10 @@ func (f *reachFixture) setHealth(t *testing.T, checked time.Time, check string) 
 	t.Helper()
 	cluster := cephCluster()
 	require.NoError(t, f.Get(t.Context(), client.ObjectKeyFromObject(cluster), cluster))
-	health := map[string]any{
+	reported := map[string]any{
 		"lastChecked": checked.Format(time.RFC3339), "details": map[string]any{check: map[string]any{}},
 	}
-	require.NoError(t, unstructured.SetNestedMap(cluster.Object, health, "status", "ceph"))
+	require.NoError(t, unstructured.SetNestedMap(cluster.Object, reported, "status", "ceph"))
 	require.NoError(t, f.Update(t.Context(), cluster))
 }
 
@@ -162,13 +164,13 @@ func (f *reachFixture) event() string {
 
 func TestDeadGlobalIPsAreReportedWithinTwoMinutes(t *testing.T) {
 	f := newReachFixture(t)
-	require.Equal(t, "True (MonsReachable)", f.rounds(t, 1))
+	require.Empty(t, f.rounds(t, 1))
 	require.ElementsMatch(t, []string{"242.0.0.1:6789", "242.0.0.2:6789", "242.0.0.3:6789"}, f.network.dialed)
 	require.Empty(t, f.event())
 
 	f.network.dead = map[string]bool{"242.0.0.1": true, "242.0.0.2": true, "242.0.0.3": true}
-	require.Equal(t, "True (MonsReachable)", f.rounds(t, maxFailures-1))
-	require.Equal(t, "False (MonsUnreachable)", f.rounds(t, 1))
+	require.Empty(t, f.rounds(t, maxFailures-1))
+	require.Equal(t, reason.MonsUnreachable, f.rounds(t, 1))
 	require.Less(t, maxFailures*reachInterval+reach.Timeout+time.Second+maxDelay, 2*time.Minute)
 	require.Contains(t, f.event(),
 		`Warning MonsUnreachable CephCluster my-cluster has mons that do not answer at their global IPs`)
@@ -176,20 +178,19 @@ func TestDeadGlobalIPsAreReportedWithinTwoMinutes(t *testing.T) {
 	require.Equal(t, metav1.ConditionFalse, meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionReady).Status)
 
 	f.setHealth(t, noon.Add(-4*time.Minute), "")
-	require.Equal(t, "False (QuorumEndangered)", f.rounds(t, 1), "nothing shows a quorum")
+	require.Equal(t, reason.QuorumEndangered, f.rounds(t, 1), "nothing shows a quorum")
 	require.Contains(t, f.event(), "Warning QuorumEndangered")
 	f.setHealth(t, noon, "")
-	require.Equal(t, "False (MonsUnreachable)", f.rounds(t, 1))
+	require.Equal(t, reason.MonsUnreachable, f.rounds(t, 1))
 	require.Contains(t, f.event(), "Warning MonsUnreachable")
 	f.setHealth(t, noon, "error")
-	require.Equal(t, "False (QuorumEndangered)", f.rounds(t, 1))
+	require.Equal(t, reason.QuorumEndangered, f.rounds(t, 1))
 	require.Contains(t, f.event(), "Warning QuorumEndangered")
 
 	f.newLeader()
-	require.Equal(t, "False (QuorumEndangered)", f.rounds(t, 1), "a new leader does not know better yet")
+	require.Equal(t, reason.QuorumEndangered, f.rounds(t, 1), "a new leader does not know better yet")
 	f.network.dead = nil
-	require.Equal(t, "True (MonsReachable)", f.rounds(t, 1))
-	require.Contains(t, f.event(), "Normal MonsReachable")
+	require.Empty(t, f.rounds(t, 1))
 	require.Empty(t, f.event())
 }
 
@@ -197,19 +198,19 @@ func TestRestartOfAMonIsNotReported(t *testing.T) {
 	f := newReachFixture(t)
 	f.rounds(t, 1)
 	f.network.dead["242.0.0.1"] = true
-	require.Equal(t, "True (MonsReachable)", f.rounds(t, 2), "Kubernetes has not noticed it yet")
+	require.Empty(t, f.rounds(t, 2), "Kubernetes has not noticed it yet")
 	f.edit(t, func(d *appsv1.Deployment) { d.Status.AvailableReplicas = 0 })
-	require.Equal(t, "True (MonsReachable)", f.rounds(t, 10))
+	require.Empty(t, f.rounds(t, 10))
 	require.Len(t, f.network.dialed, 2)
 	f.edit(t, func(d *appsv1.Deployment) { d.Status.AvailableReplicas = 1 })
-	require.Equal(t, "True (MonsReachable)", f.rounds(t, 2), "it does not listen yet")
-	require.Equal(t, "False (MonsUnreachable)", f.rounds(t, 2))
+	require.Empty(t, f.rounds(t, 2), "it does not listen yet")
+	require.Equal(t, reason.MonsUnreachable, f.rounds(t, 2))
 	f.edit(t, func(d *appsv1.Deployment) { d.Status.AvailableReplicas = 0 })
-	require.Equal(t, "False (MonsUnreachable)", f.rounds(t, 1), "a restart is no answer")
+	require.Equal(t, reason.MonsUnreachable, f.rounds(t, 1), "a restart is no answer")
 	require.NoError(
 		t, f.Delete(t.Context(),
 			&appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: "rook-ceph-mon-a"}}))
-	require.Equal(t, "True (MonsReachable)", f.rounds(t, 1), "Rook has replaced it")
+	require.Empty(t, f.rounds(t, 1), "Rook has replaced it")
 }
 
 func TestBlockedEgressIsNotReported(t *testing.T) {
@@ -217,13 +218,13 @@ func TestBlockedEgressIsNotReported(t *testing.T) {
 	for i := 1; i <= 3; i++ {
 		f.network.dead[fmt.Sprintf("242.0.0.%d", i)], f.network.dead[fmt.Sprintf("10.96.0.1%d", i)] = true, true
 	}
-	require.Equal(t, "none", f.rounds(t, 2*maxFailures), "no mon answers at any address")
+	require.Empty(t, f.rounds(t, 2*maxFailures), "no mon answers at any address")
 	require.Empty(t, f.event())
 
 	for i := 1; i <= 3; i++ {
 		delete(f.network.dead, fmt.Sprintf("10.96.0.1%d", i))
 	}
-	require.Equal(t, "False (MonsUnreachable)", f.rounds(t, maxFailures))
+	require.Equal(t, reason.MonsUnreachable, f.rounds(t, maxFailures))
 }
 
 func TestOnlyMonsAtGlobalIPsAreDialed(t *testing.T) {
@@ -231,48 +232,63 @@ func TestOnlyMonsAtGlobalIPsAreDialed(t *testing.T) {
 	f.edit(t, func(d *appsv1.Deployment) {
 		d.Spec.Template.Spec.Containers[0].Args = []string{"--public-addr=10.96.0.11"}
 	})
-	require.Equal(t, "True (MonsReachable)", f.rounds(t, 1))
+	require.Empty(t, f.rounds(t, 1))
 	require.ElementsMatch(t, []string{"242.0.0.2:6789", "242.0.0.3:6789"}, f.network.dialed)
 
+	f.network.dead["242.0.0.2"] = true
+	require.Equal(t, reason.MonsUnreachable, f.rounds(t, maxFailures))
 	f.writer.reach = nil
 	f.looks(t)
 	_, status := f.object(t, "my-cluster")
-	require.Nil(t, meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionMonsReachable),
-		"--connect-to-daemons=false removes the condition")
+	require.Nil(t, status.UnreachableMons, "--connect-to-daemons=false removes the result")
+}
+
+func TestUnreachableMonsAloneMakeReadyFalse(t *testing.T) {
+	f := healthy()
+	f.Attempts = Attempts{f.Daemons[0].Daemon: {Count: maxFailures}}
+	status := Decide(f, v1alpha1.CephClusterAddressesStatus{}, noon)
+	require.Equal(t, "False (QuorumEndangered)", readyOf(status))
+
+	f.Attempts = Attempts{}
+	require.Equal(t, status, Decide(f, status, noon), "a new leader has made no attempt yet")
+
+	f.Attempts = Attempts{f.Daemons[0].Daemon: {}}
+	require.Equal(t, "True (Ok)", readyOf(Decide(f, status, noon)))
 }
 
 func TestUnreachableMonsOfASkippedClusterAreReported(t *testing.T) {
-	f := healthy()
-	f.Attempts = Attempts{f.Daemons[0].Daemon: {Count: maxFailures}}
-	for name, edit := range map[string]func(*Input){
-		"skipped":  func(f *Input) { f.Cluster.External = true },
-		"deleting": func(f *Input) { f.Cluster.Deleting = true },
+	for name, c := range map[string]struct {
+		edit       func(*Input)
+		isReported bool
+	}{
+		"skipped":        {func(f *Input) { f.Cluster.External = true }, true},
+		"deleting":       {func(f *Input) { f.Cluster.Deleting = true }, true},
+		"disabled":       {func(f *Input) { f.Enabled = false }, false},
+		"no CephCluster": {func(f *Input) { f.Cluster = nil }, false},
 	} {
-		edited := f
-		edited.Cluster = new(*f.Cluster)
-		edit(&edited)
-		c := meta.FindStatusCondition(Decide(edited, v1alpha1.CephClusterAddressesStatus{}, noon).Conditions,
-			v1alpha1.ConditionMonsReachable)
-		require.NotNil(t, c, name)
-		require.Equal(t, metav1.ConditionFalse, c.Status, name)
+		t.Run(name, func(t *testing.T) {
+			f := healthy()
+			f.Attempts = Attempts{f.Daemons[0].Daemon: {Count: maxFailures}}
+			c.edit(&f)
+			status := Decide(f, v1alpha1.CephClusterAddressesStatus{}, noon)
+			message := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionReady).Message
+			require.Equal(t, c.isReported, strings.Contains(message, `mon "a"`), message)
+
+			// The alert depends on this finding.
+			findings := health.Diagnose(health.Input{Snapshot: f.Snapshot, Reported: status, Now: noon}).Findings
+			require.Equal(t, c.isReported, findings[len(findings)-1].Code == reason.QuorumEndangered)
+		})
 	}
-	f.Cluster = nil
-	require.Nil(
-		t, meta.FindStatusCondition(Decide(f, v1alpha1.CephClusterAddressesStatus{}, noon).Conditions,
-			v1alpha1.ConditionMonsReachable))
 }
 
-func TestRollbackRemovesMonsReachable(t *testing.T) {
+func TestRollbackRemovesUnreachableMons(t *testing.T) {
 	f := healthy()
 	f.Attempts = Attempts{}
-	before := v1alpha1.CephClusterAddressesStatus{Conditions: []metav1.Condition{
-		{Type: v1alpha1.ConditionMonsReachable, Status: metav1.ConditionFalse, Reason: "MonsUnreachable"},
-	}}
-	require.NotNil(t, meta.FindStatusCondition(Decide(f, before, noon).Conditions, v1alpha1.ConditionMonsReachable),
-		"a new leader has made no attempt yet")
-
 	f.Cluster.Settings.Rollback = true
-	require.Nil(t, meta.FindStatusCondition(Decide(f, before, noon).Conditions, v1alpha1.ConditionMonsReachable))
+	before := v1alpha1.CephClusterAddressesStatus{
+		UnreachableMons: &v1alpha1.UnreachableMons{Reason: reason.MonsUnreachable},
+	}
+	require.Nil(t, Decide(f, before, noon).UnreachableMons)
 }
 
 func TestMonThatAdvertisesAnotherAddressIsReported(t *testing.T) {
@@ -280,9 +296,9 @@ func TestMonThatAdvertisesAnotherAddressIsReported(t *testing.T) {
 	f.network.advertised = map[string]netip.Addr{
 		"242.0.0.1": netip.MustParseAddr("10.96.0.11"), "242.0.0.2": netip.MustParseAddr("242.0.0.2"),
 	}
-	require.Equal(t, "False (MonsUnreachable)", f.rounds(t, maxFailures))
+	require.Equal(t, reason.MonsUnreachable, f.rounds(t, maxFailures))
 	_, status := f.object(t, "my-cluster")
-	message := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionMonsReachable).Message
+	message := status.UnreachableMons.Message
 	require.Contains(t, message, `mon "a" advertises 10.96.0.11`)
 	require.NotContains(t, message, `mon "b"`)
 	require.Empty(t, f.reach.Unreachable("rook-ceph"), "a fallback Service would not help")

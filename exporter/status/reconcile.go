@@ -29,7 +29,7 @@ const (
 )
 
 // Setup adds the controller, which runs on the leader and reconciles a namespace after the store was notified of a
-// change there. reach adds the condition MonsReachable, and can be nil.
+// change there. reach finds the daemons that don't answer at their global IPs, and can be nil.
 func (w *Writer) Setup(mgr ctrl.Manager, reach *Reach) error {
 	w.reach = reach
 	w.events = mgr.GetEventRecorder(v1alpha1.Manager)

@@ -126,20 +126,29 @@ func (w *Writer) write(ctx context.Context, in Input, object store.Object) error
 		after.Denied = nil
 	}
 	written, err := w.store.WriteStatus(ctx, object, after)
-	if written {
-		w.reportChange(in.Cluster, object.Status, after, v1alpha1.ConditionMonsReachable, "Connect")
-		w.reportChange(in.Cluster, object.Status, after, v1alpha1.ConditionPeersUpToDate, "CompareTokens")
+	if written && w.events != nil {
+		w.reportUnreachableMons(in.Cluster, object.Status.UnreachableMons, after.UnreachableMons)
+		w.reportPeerTokens(in.Cluster, object.Status, after)
 	}
 	return err
 }
 
-// reportChange creates an event if the condition became False, got another reason, or is True again.
-func (w *Writer) reportChange(
-	cluster *inventory.Cluster, before, after v1alpha1.CephClusterAddressesStatus, conditionType, action string,
-) {
-	was := meta.FindStatusCondition(before.Conditions, conditionType)
-	is := meta.FindStatusCondition(after.Conditions, conditionType)
-	if w.events == nil || is == nil {
+// reportUnreachableMons creates an event if mons have become unreachable, or if the reason has changed.
+func (w *Writer) reportUnreachableMons(cluster *inventory.Cluster, before, after *v1alpha1.UnreachableMons) {
+	if after == nil {
+		return
+	}
+	if before == nil || before.Reason != after.Reason {
+		w.events.Eventf(report.ClusterReference(*cluster), nil, corev1.EventTypeWarning, after.Reason.Event(),
+			"Connect", "%s", after.Message)
+	}
+}
+
+// reportPeerTokens creates an event if the condition PeersUpToDate became False, got another reason, or is True again.
+func (w *Writer) reportPeerTokens(cluster *inventory.Cluster, before, after v1alpha1.CephClusterAddressesStatus) {
+	was := meta.FindStatusCondition(before.Conditions, v1alpha1.ConditionPeersUpToDate)
+	is := meta.FindStatusCondition(after.Conditions, v1alpha1.ConditionPeersUpToDate)
+	if is == nil {
 		return
 	}
 	isFirstAndHealthy := was == nil && is.Status == metav1.ConditionTrue
@@ -151,5 +160,5 @@ func (w *Writer) reportChange(
 	if is.Status != metav1.ConditionTrue {
 		kind = corev1.EventTypeWarning
 	}
-	w.events.Eventf(report.ClusterReference(*cluster), nil, kind, is.Reason, action, "%s", is.Message)
+	w.events.Eventf(report.ClusterReference(*cluster), nil, kind, is.Reason, "CompareTokens", "%s", is.Message)
 }

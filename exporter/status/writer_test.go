@@ -131,7 +131,7 @@ func TestCephClusterAddressesStayAfterTheirCephClusterIsDeleted(t *testing.T) {
 	made, status := w.object(t, "my-cluster")
 	require.Empty(t, made.GetOwnerReferences(), "Rook's recovery guide deletes the CephCluster and creates it again")
 	require.Equal(t, "true", made.GetLabels()[v1alpha1.ManagedLabel])
-	require.Equal(t, "False (MonCountDiffers), False (MonCountDiffers), False (PeerTokenStale)", conditionsOf(status))
+	require.Equal(t, "False (MonCountDiffers)", readyOf(status))
 
 	before := w.writes
 	w.looks(t)
@@ -146,9 +146,9 @@ func TestObjectOfAnAdminOnlyGetsAStatus(t *testing.T) {
 	kept, status := w.object(t, "my-cluster")
 	require.Empty(t, kept.GetOwnerReferences())
 	require.Equal(t, map[string]string{"argocd.argoproj.io/instance": "storage"}, kept.GetLabels())
-	require.Contains(t, conditionsOf(status), "MonCountDiffers")
+	require.Contains(t, readyOf(status), "MonCountDiffers")
 	_, misspelt := w.object(t, "my-clustre")
-	require.Contains(t, conditionsOf(misspelt), "CephClusterUnknown")
+	require.Contains(t, readyOf(misspelt), "CephClusterUnknown")
 }
 
 // A user with write access to the namespace of a CephCluster can create any number of objects, each of a megabyte.
@@ -160,7 +160,7 @@ func TestObjectsOfOtherProgramsAreNotCached(t *testing.T) {
 	w := newAPIServer(t, "true", objects...)
 	w.looks(t)
 	_, status := w.object(t, "my-cluster")
-	require.Contains(t, conditionsOf(status), "MonCountDiffers",
+	require.Contains(t, readyOf(status), "MonCountDiffers",
 		"the object of the CephCluster is cached, although it is the last one")
 	require.LessOrEqual(t, w.writes, 10)
 }
@@ -169,14 +169,14 @@ func TestEnabledNamespaceWithoutClusterIsReported(t *testing.T) {
 	w := newAPIServer(t, "true", object("my-cluster"))
 	w.looks(t)
 	_, status := w.object(t, "my-cluster")
-	require.Contains(t, conditionsOf(status), "False (CephClusterUnknown)")
+	require.Contains(t, readyOf(status), "False (CephClusterUnknown)")
 }
 
 func TestDisabledNamespaceGetsNoObjects(t *testing.T) {
 	w := newAPIServer(t, "false", cephCluster(), object("my-cluster"))
 	w.looks(t)
 	_, status := w.object(t, "my-cluster")
-	require.Contains(t, conditionsOf(status), "False (NamespaceNotEnabled)")
+	require.Contains(t, readyOf(status), "False (NamespaceNotEnabled)")
 
 	for _, others := range [][]client.Object{nil, {object("my-clustre")}} {
 		w := newAPIServer(t, "false", append(others, cephCluster())...)

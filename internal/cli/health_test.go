@@ -182,7 +182,7 @@ func (m moment) requireTokenAsPeerSecretSeesIt(t *testing.T) {
 	})
 	if isRefused {
 		require.NotContains(t, m.diagnosis.Token.Message, "can be copied")
-		require.False(t, meta.IsStatusConditionTrue(m.stored.Conditions, v1alpha1.ConditionPeerTokenRight))
+		require.False(t, meta.IsStatusConditionTrue(m.stored.Conditions, v1alpha1.ConditionReady))
 	}
 }
 
@@ -225,7 +225,7 @@ func TestLongMigrationIsNotStuckWhileDaemonsAreMigrated(t *testing.T) {
 // notDiagnosed are the states that no diagnosis of a namespace has. They are about the installation, or only report
 // that a problem has ended.
 var notDiagnosed = []reason.Code{
-	reason.WebhookUnserved, reason.StatusNotStored, reason.MonsReachable,
+	reason.WebhookUnserved, reason.StatusNotStored,
 	reason.MigrationDone, reason.RollbackDone, reason.MigrationIncomplete, reason.PeersUpToDate,
 }
 

@@ -5,9 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
@@ -137,18 +134,25 @@ func (e *examination) problems() (findings []Finding) {
 			add(e.Denied[i].State(e.Namespace), "")
 		}
 	}
-	reachable := meta.FindStatusCondition(e.Reported.Conditions, v1alpha1.ConditionMonsReachable)
-	if reachable != nil && reachable.Status == metav1.ConditionFalse {
-		code := reason.MonsUnreachable
-		if reachable.Reason == reason.QuorumEndangered.Event() {
-			code = reason.QuorumEndangered
-		}
-		f := e.ofCluster(reason.Reason{Code: code}, "")
-		f.Message = reachable.Message
-		findings = append(findings, f)
-	}
+	findings = append(findings, e.unreachableMons()...)
 	add(e.PeerTokenProblem(), "")
 	return findings
+}
+
+// unreachableMons returns a finding if the leader has reported mons that don't answer at their global IPs. The leader
+// also connects to the mons of a skipped CephCluster, but not to those of a disabled namespace.
+func (e *examination) unreachableMons() []Finding {
+	reported := e.Reported.UnreachableMons
+	if reported == nil || !e.Enabled {
+		return nil
+	}
+	code := reason.MonsUnreachable
+	if reported.Reason == reason.QuorumEndangered {
+		code = reason.QuorumEndangered
+	}
+	f := e.ofCluster(reason.Reason{Code: code}, "")
+	f.Message = reported.Message
+	return []Finding{f}
 }
 
 // WaitForRook returns what Rook has yet to do in a managed cluster, or an empty Reason. Once the addresses were
@@ -157,13 +161,12 @@ func (in Input) WaitForRook() reason.Reason {
 	mons := len(inventory.Filter(in.Daemons, func(d inventory.Daemon) bool {
 		return d.Daemon.Type == rook.Mon && d.Deployed
 	}))
-	wasComplete := meta.IsStatusConditionTrue(in.Reported.Conditions, v1alpha1.ConditionAddressesComplete)
 	switch {
 	case mons == 0 || mons < in.Cluster.MonCount:
 		return reason.Reason{
 			Code: reason.MonCountDiffers, Detail: fmt.Sprintf("of %d there are %d", in.Cluster.MonCount, mons),
 		}
-	case !wasComplete && !in.Cluster.IsReady():
+	case !in.Reported.AddressesComplete && !in.Cluster.IsReady():
 		return reason.Reason{Code: reason.ClusterNotReady}
 	}
 	return reason.Reason{}

@@ -80,7 +80,7 @@ func Diagnose(in Input) Diagnosis {
 	}
 	if d.IsSkipped {
 		skipped := e.skipped()
-		d.Findings = []Finding{skipped}
+		d.Findings = append([]Finding{skipped}, e.unreachableMons()...)
 		d.Daemons = e.skippedDaemons(skipped)
 		d.Token = skipped
 	} else {

@@ -16,7 +16,6 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
-	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
@@ -98,7 +97,7 @@ func TestAnotherProviderBringsUpANewCluster(t *testing.T) {
 			}
 			status = store.Decode(object).Status
 			isMigrated := status.Migration != nil && status.Migration.Reason == reason.MigrationDone
-			return isMigrated && meta.IsStatusConditionTrue(status.Conditions, v1alpha1.ConditionAddressesComplete), nil
+			return isMigrated && status.AddressesComplete, nil
 		})
 		require.NoError(t, err, "the last status is %+v", status)
 		require.Equal(t, "ipam", status.Provider)

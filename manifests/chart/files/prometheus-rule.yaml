@@ -83,8 +83,8 @@ spec:
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetmondrifted
         - alert: RookClustersetMonsUnreachable
           expr: >-
-            max by (namespace, exported_namespace, cluster, reason) (rook_clusterset_condition{type="MonsReachable",reason="QuorumEndangered"}) == 0
-            or (max by (namespace, exported_namespace, cluster, reason) (rook_clusterset_condition{type="MonsReachable"}) == 0
+            max by (namespace, exported_namespace, cluster, state) (rook_clusterset_cluster_state{state="quorum_endangered"})
+            or (max by (namespace, exported_namespace, cluster, state) (rook_clusterset_cluster_state{state="mons_unreachable"})
             unless on (namespace, exported_namespace) rook_clusterset_daemon_state{class="unhealthy",state="address_drifted"}
             unless on (namespace, exported_namespace) rook_clusterset_migration_step_timestamp_seconds{reason="mon_unreachable"})
           for: 1m
@@ -93,7 +93,7 @@ spec:
             summary: Mons do not answer at their global IPs
             description: >-
               CephCluster {{ $labels.cluster }} in {{ or $labels.exported_namespace $labels.namespace }}:
-              {{ if eq $labels.reason "QuorumEndangered" }}the mons can lose their quorum
+              {{ if eq $labels.state "quorum_endangered" }}the mons can lose their quorum
               {{- else }}peers cannot use the mons, which still have their quorum{{ end }}.
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetmonsunreachable
         - alert: RookClustersetDaemonsUnhealthy

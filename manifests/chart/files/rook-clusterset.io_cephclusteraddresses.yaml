@@ -88,6 +88,11 @@ spec:
               Status is the state that rook-clusterset observed. It is rebuilt if it is lost. A new object has the condition
               Ready with the status Unknown, because some GitOps tools treat an object without conditions as healthy.
             properties:
+              addressesComplete:
+                description: |-
+                  AddressesComplete is true if the CephCluster has all its mons and every daemon is healthy. It first becomes true
+                  when Rook has finished a reconcile, and the leader stores it so that later reconciles don't make Ready False.
+                type: boolean
               atGlobalIPs:
                 description: AtGlobalIPs is the number of daemons that advertise their
                   global IPs and are not stopped.
@@ -99,10 +104,8 @@ spec:
                 type: string
               conditions:
                 description: |-
-                  Conditions has these types. AddressesComplete is True if the CephCluster has all its mons, and every daemon
-                  advertises its global IP. PeerTokenRight is True if the peer token is not known to contain wrong addresses.
-                  MonsReachable is True if the mons answer at their global IPs. Ready is True if these three are.
-                  PeersUpToDate is False if a token that a peer has stored has to be renewed.
+                  Conditions has these types. Ready is True if a peer can use this cluster. Healthy is True if there is nothing to
+                  do or to wait for. PeersUpToDate is False if a token that a peer has stored has to be renewed.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -436,6 +439,19 @@ spec:
                 description: Unhealthy has the state of each daemon that is not healthy.
                 type: object
                 x-kubernetes-map-type: atomic
+              unreachableMons:
+                description: |-
+                  UnreachableMons is set while mons don't answer at their global IPs. A new leader keeps it until its own attempts
+                  to connect have a result.
+                properties:
+                  message:
+                    description: Message names the mons.
+                    type: string
+                  reason:
+                    description: Reason is mons_unreachable, or quorum_endangered
+                      if Ceph doesn't report all mons in quorum.
+                    type: string
+                type: object
             type: object
         type: object
     served: true

@@ -159,9 +159,8 @@ tests:
       - {series: 'rook_clusterset_webhook_reachable', values: 1x240}
       - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-mon-a",class="unhealthy",state="address_drifted",instance="1"}', values: 1x60}
       - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-mon-a",class="unhealthy",state="address_drifted",instance="2"}', values: 1x60}
-      - {series: 'rook_clusterset_condition{namespace="rook-ceph",cluster="one",type="MonsReachable",reason="MonsUnreachable"}', values: 0x20 stale}
       - {series: 'rook_clusterset_cluster_state{namespace="rook-ceph",cluster="one",class="unhealthy",state="mons_unreachable"}', values: 1x20 stale}
-      - {series: 'rook_clusterset_condition{namespace="rook-ceph",cluster="one",type="MonsReachable",reason="QuorumEndangered"}', values: _x21 0x20}
+      - {series: 'rook_clusterset_cluster_state{namespace="rook-ceph",cluster="one",class="unhealthy",state="quorum_endangered"}', values: _x21 1x20}
     alert_rule_test:
       - alertname: RookClustersetMonDrifted
         eval_time: 6m
@@ -228,21 +227,20 @@ tests:
   - name: the network stops to serve the global IPs of two clusters, one of which loses its quorum
     interval: 1m
     input_series:
-      - {series: 'rook_clusterset_condition{namespace="rook-ceph",cluster="one",type="MonsReachable",reason="MonsReachable",instance="1"}', values: 1x10 _x20}
-      - {series: 'rook_clusterset_condition{namespace="rook-ceph",cluster="one",type="MonsReachable",reason="MonsUnreachable",instance="1"}', values: _x11 0x19}
-      - {series: 'rook_clusterset_condition{namespace="rook-two",cluster="two",type="MonsReachable",reason="QuorumEndangered",instance="1"}', values: _x11 0x19}
-      - {series: 'rook_clusterset_condition{namespace="rook-two",cluster="two",type="Ready",reason="QuorumEndangered",instance="1"}', values: _x11 0x19}
+      - {series: 'rook_clusterset_cluster_state{namespace="rook-ceph",cluster="one",class="healthy",state="served",instance="1"}', values: 1x10 _x20}
+      - {series: 'rook_clusterset_cluster_state{namespace="rook-ceph",cluster="one",class="unhealthy",state="mons_unreachable",instance="1"}', values: _x11 1x19}
+      - {series: 'rook_clusterset_cluster_state{namespace="rook-two",cluster="two",class="unhealthy",state="quorum_endangered",instance="1"}', values: _x11 1x19}
     alert_rule_test:
       - {alertname: RookClustersetMonsUnreachable, eval_time: 10m, exp_alerts: []}
       - alertname: RookClustersetMonsUnreachable
         eval_time: 13m
         exp_alerts:
-          - exp_labels: {severity: critical, namespace: rook-ceph, cluster: one, reason: MonsUnreachable}
+          - exp_labels: {severity: critical, namespace: rook-ceph, cluster: one, state: mons_unreachable}
             exp_annotations:
               summary: Mons do not answer at their global IPs
               description: 'CephCluster one in rook-ceph: peers cannot use the mons, which still have their quorum.'
               runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetmonsunreachable
-          - exp_labels: {severity: critical, namespace: rook-two, cluster: two, reason: QuorumEndangered}
+          - exp_labels: {severity: critical, namespace: rook-two, cluster: two, state: quorum_endangered}
             exp_annotations:
               summary: Mons do not answer at their global IPs
               description: 'CephCluster two in rook-two: the mons can lose their quorum.'
@@ -377,7 +375,7 @@ tests:
       - {series: 'rook_clusterset_webhook_reachable', values: 1x240}
       - {series: 'rook_clusterset_cluster_state{namespace="rook-ceph",cluster="one",class="unhealthy",state="migration_stuck"}', values: 1x60}
       - {series: 'rook_clusterset_migration_step_timestamp_seconds{namespace="rook-ceph",cluster="one",reason="mon_unreachable"}', values: 0x60}
-      - {series: 'rook_clusterset_condition{namespace="rook-ceph",cluster="one",type="MonsReachable",reason="MonsUnreachable"}', values: 0x60}
+      - {series: 'rook_clusterset_cluster_state{namespace="rook-ceph",cluster="one",class="unhealthy",state="mons_unreachable"}', values: 1x60}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS)
         eval_time: 50m
