@@ -67,7 +67,6 @@ func (m *metrics) startAtZero() {
 		}
 	}
 	for _, path := range Paths() {
-		create(path, actionRejected, reason.BodyRejected, reason.TooBusy)
 		create(path, actionAllowed, reason.InternalFault)
 	}
 	create(MonEndpointsPath, actionRefused, reason.TooManyHeld, reason.InternalFault)

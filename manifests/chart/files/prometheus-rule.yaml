@@ -20,33 +20,18 @@ spec:
             description: If none runs, Rook cannot create mons and OSDs. Without the policy rook-clusterset-keep-addresses, it cannot update them either. Running daemons are not affected.
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetdown
         - alert: RookClustersetWebhookUnreachable
-          # With the range, the alert also fires if only some calls fail.
-          expr: min(min_over_time(rook_clusterset_webhook_reachable[2m])) == 0
+          # With the range, the alert also fires if only some calls fail. It also fires if no heartbeat has a result, because an outage would then go unnoticed.
+          expr: >-
+            min(min_over_time(rook_clusterset_webhook_reachable[2m])) == 0
+            or (count(up{job="rook-clusterset-metrics"} == 1) unless count(rook_clusterset_webhook_reachable))
           for: 5m
           labels: {severity: critical}
           annotations:
-            summary: The API server cannot call the webhook of rook-clusterset
+            summary: The heartbeat doesn't reach the webhook of rook-clusterset
             description: >-
-              Rook cannot create mons and OSDs, or creates them without global IPs. Running daemons are not affected.
+              Unless only the heartbeat is blocked, Rook cannot create mons and OSDs, or creates them without global IPs. Running daemons are not affected.
               Run `kubectl rook-clusterset check`.
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetwebhookunreachable
-        - alert: RookClustersetWebhookNotTested
-          expr: count(up{job="rook-clusterset-metrics"} == 1) unless count(rook_clusterset_webhook_reachable)
-          for: 30m
-          labels: {severity: warning}
-          annotations:
-            summary: rook-clusterset cannot test its webhook
-            description: >-
-              The API server denies the dry run of the heartbeat, so no alert would report that it cannot call the webhook.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetwebhooknottested
-        - alert: RookClustersetReplicaDown
-          expr: up{job="rook-clusterset-metrics"} == 0 and on () up{job="rook-clusterset-metrics"} == 1
-          for: 15m
-          labels: {severity: warning}
-          annotations:
-            summary: A replica of rook-clusterset is not available
-            description: 'Replica {{ $labels.instance }} has not answered for 15 minutes. If the last replica fails, Rook cannot create mons and OSDs.'
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetreplicadown
         - alert: RookClustersetNoLeader
           expr: sum(leader_election_master_status{name="rook-clusterset-exporter"}) == 0
           for: 5m
@@ -55,20 +40,13 @@ spec:
             summary: No replica of rook-clusterset is the leader
             description: New mons are not exported, so Rook cannot create them. Migration and cleanup stop. Running daemons are not affected.
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetnoleader
-        - alert: RookClustersetCertificateNotRenewed
-          expr: (min(rook_clusterset_certificate_expiry_timestamp_seconds) - time() < 20 * 86400) >= 2 * 86400
-          for: 1h
-          labels: {severity: warning}
-          annotations:
-            summary: The certificate of rook-clusterset was not renewed
-            description: It expires in {{ $value | humanizeDuration }}. cert-manager should renew it 30 days before.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetcertificatenotrenewed
         - alert: RookClustersetCertificateExpires
-          expr: min(rook_clusterset_certificate_expiry_timestamp_seconds) - time() < 2 * 86400
+          # cert-manager renews the certificate 30 days before it expires.
+          expr: min(rook_clusterset_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
           for: 5m
           labels: {severity: critical}
           annotations:
-            summary: The certificate of rook-clusterset expires in less than two days
+            summary: The certificate of rook-clusterset expires in less than two weeks
             description: After that, the API server cannot call the webhook, and Rook cannot create mons and OSDs. Without the policy rook-clusterset-keep-addresses, it cannot update them either.
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetcertificateexpires
     - name: rook-clusterset-daemons
@@ -170,14 +148,6 @@ spec:
             summary: A mon cannot move to its new address
             description: 'A mon of {{ $labels.cluster }} in {{ or $labels.exported_namespace $labels.namespace }} can be down or unreachable. Run `kubectl rook-clusterset status -n {{ or $labels.exported_namespace $labels.namespace }}`.'
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetmonmovestuck
-        - alert: RookClustersetMonEndpointsReloadedTooOften
-          expr: sum by (namespace, exported_namespace) (increase(rook_clusterset_reloads_total[1h])) > 6
-          for: 15m
-          labels: {severity: warning}
-          annotations:
-            summary: Rook was requested too often to read its mon endpoints again
-            description: 'Rook still has outdated mon addresses of {{ or $labels.exported_namespace $labels.namespace }} in memory.'
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetmonendpointsreloadedtoooften
     - name: rook-clusterset-admission
       rules:
         - alert: RookClustersetDaemonsRejected
@@ -200,11 +170,3 @@ spec:
             summary: rook-clusterset had an internal error during admission
             description: 'An object ({{ $labels.object }}) was stored without changes, or was rejected.'
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetinternalerror
-        - alert: RookClustersetInvalidRequests
-          expr: sum by (reason) (rate(rook_clusterset_admissions_total{action="rejected"}[5m])) > 0
-          for: 10m
-          labels: {severity: warning}
-          annotations:
-            summary: The webhook receives invalid requests
-            description: 'It rejects them: {{ $labels.reason }}. Most likely, another client than the API server sends them.'
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetinvalidrequests

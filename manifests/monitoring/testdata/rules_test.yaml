@@ -21,7 +21,6 @@ tests:
       - {series: 'rook_clusterset_admissions_total{object="deployment",action="patched",reason="rewritten"}', values: 0+5x240}
       - {series: 'rook_clusterset_admissions_total{object="deployment",action="refused",reason="shutting_down"}', values: 0+5x240}
       - {series: 'rook_clusterset_admissions_total{object="mon-endpoints",action="refused",reason="first_mon_stored"}', values: 0 1x240}
-      - {series: 'rook_clusterset_reloads_total{namespace="rook-ceph"}', values: 0 1 2x240}
     promql_expr_test:
       - expr: count(ALERTS) or vector(0)
         eval_time: 4h
@@ -33,8 +32,7 @@ tests:
       - {series: 'up{job="rook-clusterset-metrics",instance="1"}', values: 1x10 0x60}
     alert_rule_test:
       - {alertname: RookClustersetDown, eval_time: 15m, exp_alerts: []}
-      - {alertname: RookClustersetReplicaDown, eval_time: 40m, exp_alerts: []}
-      - {alertname: RookClustersetWebhookNotTested, eval_time: 60m, exp_alerts: []}
+      - {alertname: RookClustersetWebhookUnreachable, eval_time: 60m, exp_alerts: []}
       - alertname: RookClustersetDown
         eval_time: 17m
         exp_alerts:
@@ -57,16 +55,16 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical}
             exp_annotations:
-              summary: The API server cannot call the webhook of rook-clusterset
-              description: 'Rook cannot create mons and OSDs, or creates them without global IPs. Running daemons are not affected. Run `kubectl rook-clusterset check`.'
+              summary: The heartbeat doesn't reach the webhook of rook-clusterset
+              description: 'Unless only the heartbeat is blocked, Rook cannot create mons and OSDs, or creates them without global IPs. Running daemons are not affected. Run `kubectl rook-clusterset check`.'
               runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetwebhookunreachable
       - alertname: RookClustersetWebhookUnreachable
         eval_time: 38m
         exp_alerts:
           - exp_labels: {severity: critical}
             exp_annotations:
-              summary: The API server cannot call the webhook of rook-clusterset
-              description: 'Rook cannot create mons and OSDs, or creates them without global IPs. Running daemons are not affected. Run `kubectl rook-clusterset check`.'
+              summary: The heartbeat doesn't reach the webhook of rook-clusterset
+              description: 'Unless only the heartbeat is blocked, Rook cannot create mons and OSDs, or creates them without global IPs. Running daemons are not affected. Run `kubectl rook-clusterset check`.'
               runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetwebhookunreachable
       - {alertname: RookClustersetWebhookUnreachable, eval_time: 45m, exp_alerts: []}
 
@@ -74,16 +72,12 @@ tests:
     interval: 1m
     input_series:
       - {series: 'up{job="rook-clusterset-metrics"}', values: 1x240}
-    alert_rule_test:
-      - {alertname: RookClustersetWebhookNotTested, eval_time: 29m, exp_alerts: []}
-      - alertname: RookClustersetWebhookNotTested
-        eval_time: 31m
-        exp_alerts:
-          - exp_labels: {severity: warning}
-            exp_annotations:
-              summary: rook-clusterset cannot test its webhook
-              description: 'The API server denies the dry run of the heartbeat, so no alert would report that it cannot call the webhook.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetwebhooknottested
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 4m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="RookClustersetWebhookUnreachable"}', value: 1}
 
   - name: one of two replicas is available
     interval: 1m
@@ -92,15 +86,6 @@ tests:
       - {series: 'up{job="rook-clusterset-metrics",instance="2"}', values: 0x60}
     alert_rule_test:
       - {alertname: RookClustersetDown, eval_time: 30m, exp_alerts: []}
-      - {alertname: RookClustersetReplicaDown, eval_time: 14m, exp_alerts: []}
-      - alertname: RookClustersetReplicaDown
-        eval_time: 16m
-        exp_alerts:
-          - exp_labels: {severity: warning, job: rook-clusterset-metrics, instance: "2"}
-            exp_annotations:
-              summary: A replica of rook-clusterset is not available
-              description: Replica 2 has not answered for 15 minutes. If the last replica fails, Rook cannot create mons and OSDs.
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetreplicadown
 
   - name: no replica is the leader, first for a moment while the Lease changes its holder
     interval: 1m
@@ -119,36 +104,19 @@ tests:
               description: New mons are not exported, so Rook cannot create them. Migration and cleanup stop. Running daemons are not affected.
               runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetnoleader
 
-  - name: one of two certificates expires in 20 days
+  - name: one of two certificates expires in two weeks
     interval: 5m
     input_series:
-      - {series: 'rook_clusterset_certificate_expiry_timestamp_seconds{instance="1"}', values: 1731600x40}
-      - {series: 'rook_clusterset_certificate_expiry_timestamp_seconds{instance="2"}', values: 9731600x40}
-    alert_rule_test:
-      - {alertname: RookClustersetCertificateNotRenewed, eval_time: 1h, exp_alerts: []}
-      - {alertname: RookClustersetCertificateExpires, eval_time: 2h10m, exp_alerts: []}
-      - alertname: RookClustersetCertificateNotRenewed
-        eval_time: 2h10m
-        exp_alerts:
-          - exp_labels: {severity: warning}
-            exp_annotations:
-              summary: The certificate of rook-clusterset was not renewed
-              description: It expires in 19d 22h 50m 0s. cert-manager should renew it 30 days before.
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetcertificatenotrenewed
-
-  - name: a certificate expires in two days
-    interval: 5m
-    input_series:
-      - {series: 'rook_clusterset_certificate_expiry_timestamp_seconds{instance="1"}', values: 176400x24}
+      - {series: 'rook_clusterset_certificate_expiry_timestamp_seconds{instance="1"}', values: 1213200x24}
+      - {series: 'rook_clusterset_certificate_expiry_timestamp_seconds{instance="2"}', values: 9731600x24}
     alert_rule_test:
       - {alertname: RookClustersetCertificateExpires, eval_time: 1h, exp_alerts: []}
-      - {alertname: RookClustersetCertificateNotRenewed, eval_time: 1h10m, exp_alerts: []}
       - alertname: RookClustersetCertificateExpires
         eval_time: 1h10m
         exp_alerts:
           - exp_labels: {severity: critical}
             exp_annotations:
-              summary: The certificate of rook-clusterset expires in less than two days
+              summary: The certificate of rook-clusterset expires in less than two weeks
               description: After that, the API server cannot call the webhook, and Rook cannot create mons and OSDs. Without the policy rook-clusterset-keep-addresses, it cannot update them either.
               runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetcertificateexpires
 
@@ -403,20 +371,10 @@ tests:
   - name: counters that increase all the time
     interval: 1m
     input_series:
-      - {series: 'rook_clusterset_reloads_total{namespace="rook-ceph"}', values: 0+0.2x240}
       - {series: 'rook_clusterset_admissions_total{object="deployment",action="refused",reason="export_not_valid"}', values: 0+1x240}
       - {series: 'rook_clusterset_admissions_total{object="deployment",action="refused",reason="too_many_held"}', values: 0+1x240}
       - {series: 'rook_clusterset_admissions_total{object="ceph-config",action="allowed",reason="internal_fault"}', values: 0+1x240}
-      - {series: 'rook_clusterset_admissions_total{object="deployment",action="rejected",reason="body_rejected"}', values: 0+1x240}
     alert_rule_test:
-      - alertname: RookClustersetMonEndpointsReloadedTooOften
-        eval_time: 2h
-        exp_alerts:
-          - exp_labels: {severity: warning, namespace: rook-ceph}
-            exp_annotations:
-              summary: Rook was requested too often to read its mon endpoints again
-              description: Rook still has outdated mon addresses of rook-ceph in memory.
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetmonendpointsreloadedtoooften
       - alertname: RookClustersetDaemonsRejected
         eval_time: 2h
         exp_alerts:
@@ -438,24 +396,14 @@ tests:
               summary: rook-clusterset had an internal error during admission
               description: An object (ceph-config) was stored without changes, or was rejected.
               runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetinternalerror
-      - alertname: RookClustersetInvalidRequests
-        eval_time: 2h
-        exp_alerts:
-          - exp_labels: {severity: warning, reason: body_rejected}
-            exp_annotations:
-              summary: The webhook receives invalid requests
-              description: 'It rejects them: body_rejected. Most likely, another client than the API server sends them.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetinvalidrequests
 
   - name: counters that increase rarely
     interval: 1m
     input_series:
       - {series: 'up{job="rook-clusterset-metrics",instance="1"}', values: 1x240}
       - {series: 'rook_clusterset_webhook_reachable{instance="1"}', values: 1x240}
-      - {series: 'rook_clusterset_reloads_total{namespace="rook-ceph"}', values: 0+0.02x240}
       - {series: 'rook_clusterset_admissions_total{object="deployment",action="refused",reason="export_not_valid"}', values: 0x60 1x180}
       - {series: 'rook_clusterset_admissions_total{object="deployment",action="refused",reason="too_many_held"}', values: 0x60 3x180}
-      - {series: 'rook_clusterset_admissions_total{object="deployment",action="rejected",reason="too_busy"}', values: 0x60 1x180}
     promql_expr_test:
       - expr: count(ALERTS{alertstate="firing"}) or vector(0)
         eval_time: 80m
