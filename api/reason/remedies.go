@@ -82,7 +82,7 @@ var remedies = map[Code]remedy{
 		advice.Check(anyNamespace).After("In the delegated mode, read the events of the Service. Otherwise run"),
 	},
 	LoadBalancerOtherAddress: {
-		Unhealthy, "Use the preset for your load balancer, and check its pool (docs/load-balancer.md#delegated).",
+		Unhealthy, "Check the annotations for your load balancer, and its pool (docs/load-balancer.md#delegated).",
 	},
 	LoadBalancerUnsuitable: {Unhealthy, useRoutedMode},
 	ServedByFallback:       {Unhealthy, "Repair Submariner or kube-proxy (docs/fallback.md)."},

@@ -72,8 +72,8 @@ loadBalancer:
   # routed: rook-clusterset writes the status of the Services, and you route the range from the peer to any nodes.
   # delegated: the load balancer of the cluster serves the addresses.
   mode: routed
-  # Only for delegated. Sets the annotations for one load balancer: metallb, cilium, calico, kube-vip, gke-internal or azure-internal.
-  # The README says which of them were tested.
+  # Only for delegated. Set it to metallb to get the annotation for MetalLB. For another load balancer, set annotations instead:
+  # docs/load-balancer.md has examples.
   preset: ""
   # Only for delegated. The loadBalancerClass of the Services. Without it, the default load balancer of the cluster serves them.
   class: ""
@@ -81,7 +81,6 @@ loadBalancer:
   # contains {ip}, spec.loadBalancerIP requests the address.
   annotations: {}
   # Cluster, or Local for delegated. With Local, daemons see the addresses of clients, and each Service has a node port for health checks.
-  # The preset azure-internal needs Local, and kube-vip needs Cluster.
   externalTrafficPolicy: Cluster
   # The pod networks, if spec.podCIDRs of the nodes does not have them. Ranges must not overlap them, and source ranges must include them.
   podCIDRs: []

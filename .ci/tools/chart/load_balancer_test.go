@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -40,38 +41,40 @@ func (o objects) policyVariable(t *testing.T, name string) string {
 	return ""
 }
 
-func TestPresetsGiveTheSameAnnotationsToTheManagerAndThePolicy(t *testing.T) {
-	readme, err := os.ReadFile(filepath.Join(chartDir, "README.md"))
-	require.NoError(t, err)
-	for preset, want := range map[string]map[string]string{
-		"metallb": {"metallb.io/loadBalancerIPs": "{ip}"},
-		"cilium":  {"lbipam.cilium.io/ips": "{ip}"},
-		"calico":  {"projectcalico.org/loadBalancerIPs": `["{ip}"]`},
-		"kube-vip": {
-			"kube-vip.io/loadbalancerIPs": "{ip}", "kube-vip.io/allow-reconcile-without-endpoints": "true",
-		},
-		"gke-internal": {"networking.gke.io/load-balancer-type": "Internal"},
-		"azure-internal": {
-			"service.beta.kubernetes.io/azure-load-balancer-internal": "true",
-			"service.beta.kubernetes.io/azure-load-balancer-ipv4":     "{ip}",
+func TestManagerAndPolicyGetTheSameAnnotations(t *testing.T) {
+	for name, c := range map[string]struct {
+		entry string
+		want  map[string]string
+	}{
+		"the preset": {"preset: metallb", map[string]string{"metallb.io/loadBalancerIPs": "{ip}"}},
+		"annotations without a preset": {
+			`annotations: {example.com/ips: '["{ip}"]', example.com/internal: "true"}`,
+			map[string]string{"example.com/ips": `["{ip}"]`, "example.com/internal": "true"},
 		},
 	} {
-		t.Run(preset, func(t *testing.T) {
-			entries := []string{delegated, "preset: " + preset}
+		t.Run(name, func(t *testing.T) {
+			found := withRanges(t, balancer(delegated, c.entry))
 			args := []any{"manager", "--load-balancer-cidr=10.200.0.0/16", "--load-balancer-mode=delegated"}
-			if preset == "azure-internal" {
-				entries = append(entries, local)
-				args = append(args, "--load-balancer-traffic-policy=Local")
-			}
-			found := withRanges(t, balancer(entries...))
-			for key, value := range want {
+			for key, value := range c.want {
 				args = append(args, "--load-balancer-annotation="+key+"="+value)
-				require.Regexp(t, "(?m)^. `"+preset+"` .*`"+key+"`.*(Tested|only read)", string(readme))
 			}
 			require.ElementsMatch(t, args, found.manager(t, "args"))
-			encoded, err := json.Marshal(want)
+			encoded, err := json.Marshal(c.want)
 			require.NoError(t, err)
 			require.Equal(t, "dyn("+string(encoded)+")", found.policyVariable(t, "configuredAnnotations"))
+		})
+	}
+}
+
+func TestChartAcceptsTheDocumentedExamples(t *testing.T) {
+	page, err := os.ReadFile(filepath.Join(chartDir, "../../docs/load-balancer.md"))
+	require.NoError(t, err)
+	examples := regexp.MustCompile("#### (.+)\n\n```yaml\n([^`]+)```").FindAllStringSubmatch(string(page), -1)
+	require.NotEmpty(t, examples)
+	for _, example := range examples {
+		t.Run(example[1], func(t *testing.T) {
+			found := withRanges(t, example[2]+"  mode: delegated\n  "+ranges)
+			require.Contains(t, fmt.Sprint(found.manager(t, "args")), "--load-balancer-annotation=")
 		})
 	}
 }
@@ -81,9 +84,9 @@ func TestLoadBalancerValuesBecomeFlags(t *testing.T) {
 loadBalancer:
   cidrs: [10.200.0.0/16, "fd00:200::/48"]
   mode: delegated
-  preset: kube-vip
+  preset: metallb
   class: example.com/balancer
-  annotations: {kube-vip.io/loadbalancerIPs: "{ip}/32", example.com/note: "a, b: 'c' # d"}
+  annotations: {metallb.io/loadBalancerIPs: "{ip}/32", example.com/note: "a, b: 'c' # d"}
   podCIDRs: [10.244.0.0/16, 10.245.0.0/16]
 fallback: {cidrs: [242.0.0.0/16]}
 flags: {hold: 25s}`)
@@ -93,8 +96,7 @@ flags: {hold: 25s}`)
 		"--load-balancer-mode=delegated",
 		"--load-balancer-class=example.com/balancer",
 		"--load-balancer-annotation=example.com/note=a, b: 'c' # d",
-		"--load-balancer-annotation=kube-vip.io/allow-reconcile-without-endpoints=true",
-		"--load-balancer-annotation=kube-vip.io/loadbalancerIPs={ip}/32",
+		"--load-balancer-annotation=metallb.io/loadBalancerIPs={ip}/32",
 		"--pod-cidr=10.244.0.0/16,10.245.0.0/16",
 		"--fallback-cidr=242.0.0.0/16",
 		"--hold=25s",
@@ -164,9 +166,6 @@ func TestWrongLoadBalancerValuesAreRejected(t *testing.T) {
 		"routed with a class":         {balancer(ranges, "class: a"), onlyDelegated},
 		"routed with annotations":     {balancer(ranges, "annotations: {a: b}"), onlyDelegated},
 		"routed with Local":           {balancer(ranges, local), onlyDelegated},
-		"kube-vip with Local": {
-			balancer(delegated, "preset: kube-vip", local), "no daemon could start",
-		},
 		"a range as a flag, without its policy": {
 			"flags: {load-balancer-cidr: [10.200.0.0/16]}", "'load-balancer-cidr' not allowed",
 		},
@@ -174,48 +173,6 @@ func TestWrongLoadBalancerValuesAreRejected(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			_, err := installOn(t, "31", chartDir, namespace, c.values)
 			require.ErrorContains(t, err, c.says)
-		})
-	}
-}
-
-func TestPresetsRejectOnlyWhatTheirLoadBalancerCannotServe(t *testing.T) {
-	const (
-		azure, gke     = "preset: azure-internal", "preset: gke-internal"
-		cilium, calico = "preset: cilium", "preset: calico"
-		withIPv6       = `mode: delegated, cidrs: [10.200.0.0/16, "fd00:200::/48"]`
-		layer2, bgp    = "class: io.cilium/l2-announcer", "class: io.cilium/bgp-control-plane"
-		removeIPv6     = "remove fd00:200::/48 from loadBalancer.cidrs"
-		accepted       = ""
-	)
-	for name, c := range map[string]struct{ values, remedy string }{
-		"Azure with Cluster": {balancer(delegated, azure), "set loadBalancer.externalTrafficPolicy=Local"},
-		"Azure with Local":   {balancer(delegated, azure, local), accepted},
-		"Azure with IPv6":    {balancer(withIPv6, azure, local), removeIPv6},
-		"Azure with a class": {balancer(delegated, azure, local, "class: a"), "remove loadBalancer.class"},
-		"GKE with IPv6":      {balancer(withIPv6, gke), removeIPv6},
-		"GKE with its class": {balancer(delegated, gke, "class: networking.gke.io/l4-regional-internal"), accepted},
-		"GKE with the external class": {
-			balancer(delegated, gke, "class: networking.gke.io/l4-regional-external"),
-			"set it to networking.gke.io/l4-regional-internal",
-		},
-		"Cilium on layer 2 with Local": {
-			balancer(delegated, cilium, layer2, local), "set loadBalancer.externalTrafficPolicy=Cluster",
-		},
-		"Cilium on layer 2 with Cluster": {balancer(withIPv6, cilium, layer2), accepted},
-		"Cilium with BGP and Local":      {balancer(delegated, cilium, bgp, local), accepted},
-		"Cilium with another class":      {balancer(delegated, cilium, "class: a"), "or io.cilium/l2-announcer"},
-		"Calico with its class":          {balancer(withIPv6, calico, "class: calico"), accepted},
-		"Calico with another class":      {balancer(delegated, calico, "class: a"), "set it to calico"},
-		"MetalLB with any class":         {balancer(withIPv6, "preset: metallb", "class: a", local), accepted},
-		"no preset":                      {balancer(withIPv6, layer2, local), accepted},
-	} {
-		t.Run(name, func(t *testing.T) {
-			_, err := installOn(t, "31", chartDir, namespace, c.values)
-			if c.remedy == accepted {
-				require.NoError(t, err)
-				return
-			}
-			require.ErrorContains(t, err, c.remedy)
 		})
 	}
 }
