@@ -47,7 +47,8 @@ type Fallback struct {
 // HasRanges returns whether the installation can have LoadBalancer Services, which needs Kubernetes 1.31.
 func (s Settings) HasRanges() bool { return len(s.LoadBalancer.CIDRs) > 0 || len(s.Fallback.CIDRs) > 0 }
 
-func (s Settings) namespaces() []string {
+// RookNamespaces returns Namespaces, or their default.
+func (s Settings) RookNamespaces() []string {
 	if len(s.Namespaces) == 0 {
 		return []string{"rook-ceph"}
 	}
@@ -56,7 +57,7 @@ func (s Settings) namespaces() []string {
 
 // Flags returns the flags that the manager has in the Deployment of Manifest.
 func (s Settings) Flags() []string {
-	flags := []string{"--rook-namespaces=" + strings.Join(s.namespaces(), ",")}
+	flags := []string{"--rook-namespaces=" + strings.Join(s.RookNamespaces(), ",")}
 	add := func(name, value string) {
 		if value != "" {
 			flags = append(flags, "--"+name+"="+value)
@@ -113,7 +114,7 @@ func (s Settings) Manifest(args ...string) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("encode the manifest: %w", err)
 	}
-	return withNamespaces(manifest, s.namespaces()), nil
+	return withNamespaces(manifest, s.RookNamespaces()), nil
 }
 
 // withNamespaces returns kustomize's output with the namespaces in place of rook-ceph.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -123,7 +124,12 @@ func (c *cephCluster) prepare(ctx context.Context, p clusterOptions) error {
 	if p.cidr != "" {
 		namespace.Annotations = map[string]string{"rook-clusterset.io/cidr": p.cidr}
 	}
-	if err := c.node.Client.Create(ctx, namespace); err != nil {
+	err := c.node.Client.Create(ctx, namespace)
+	if apierrors.IsAlreadyExists(err) {
+		// The installation of rook-clusterset has needed it.
+		err = c.node.Client.Update(ctx, namespace)
+	}
+	if err != nil {
 		return fmt.Errorf("create Namespace %s: %w", p.namespace, err)
 	}
 	if err := rookstandin.Install(ctx, c.node.Config, p.namespace); err != nil {
@@ -132,7 +138,6 @@ func (c *cephCluster) prepare(ctx context.Context, p clusterOptions) error {
 	if err := c.node.Client.Create(ctx, realceph.ConfigOverride(p.namespace)); err != nil {
 		return fmt.Errorf("configure the Ceph cluster of %s: %w", p.name, err)
 	}
-	var err error
 	c.shell, err = startToolbox(ctx, c.node, p.namespace, "toolbox")
 	return err
 }

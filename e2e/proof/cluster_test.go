@@ -11,6 +11,9 @@ import (
 	"runtime"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/assets"
@@ -116,6 +119,12 @@ func (c *cluster) install(ctx context.Context, settings install.Settings) error 
 func (c *cluster) installWith(ctx context.Context, settings install.Settings, flags ...string) error {
 	if err := c.installCertManager(ctx); err != nil {
 		return err
+	}
+	for _, name := range settings.RookNamespaces() {
+		err := c.node.Client.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}})
+		if client.IgnoreAlreadyExists(err) != nil {
+			return fmt.Errorf("create Namespace %s: %w", name, err)
+		}
 	}
 	product, err := settings.Manifest(flags...)
 	if err != nil {

@@ -167,7 +167,10 @@ func (p *proof) startClusters(ctx context.Context, pt point) {
 	installed := time.Now()
 	_, _, err := both(func(i int, m member) (*cluster, error) {
 		c := p.clusters()[i]
-		return c, c.install(ctx, install.Settings{Fallback: install.Fallback{CIDRs: []string{m.global}}})
+		return c, c.install(ctx, install.Settings{
+			Namespaces: []string{cephNamespace, plainNamespace, movedNamespace},
+			Fallback:   install.Fallback{CIDRs: []string{m.global}},
+		})
 	})
 	require.NoError(pt, err)
 	pt.logf("after the installation, all replicas are Ready after %.0fs", time.Since(installed).Seconds())

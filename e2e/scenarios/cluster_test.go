@@ -9,6 +9,7 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -27,6 +28,9 @@ import (
 )
 
 var globalRange = netip.MustParsePrefix("242.0.0.0/16")
+
+// serial makes the names of other things than Rook's namespaces unique.
+var serial atomic.Int32
 
 // cluster is the CephCluster of a scenario, in a namespace of its own, with its Rook operator and its model of Ceph.
 type cluster struct {

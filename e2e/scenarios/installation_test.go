@@ -193,7 +193,7 @@ func (u user) runReplicasOnceInstalled() {
 		<-installed.ResultChan()
 		installed.Stop()
 		for _, name := range []string{"replica-0", "replica-1"} {
-			if err := u.World.AddReplica(ctx, name+"-"+strconv.Itoa(int(namespaceNumber.Add(1))),
+			if err := u.World.AddReplica(ctx, name+"-"+strconv.Itoa(int(serial.Add(1))),
 				managerFlags...); err != nil {
 				u.t.Error(err)
 			}

@@ -80,7 +80,7 @@ func (c *cluster) stateWithout(omitted ...string) map[string][]any {
 func (c *cluster) copyForOtherUser() {
 	c.t.Helper()
 	ctx, api := c.t.Context(), c.World.Plane.Client
-	namespace := fmt.Sprintf("other-%d", namespaceNumber.Add(1))
+	namespace := fmt.Sprintf("other-%d", serial.Add(1))
 	require.NoError(c.t, api.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}}))
 	require.NoError(c.t, client.IgnoreAlreadyExists(api.Create(ctx,
 		&corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "default"}})))

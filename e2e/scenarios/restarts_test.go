@@ -22,7 +22,7 @@ func (c *cluster) requireHarmlessWrites() {
 	all := &appsv1.DeploymentList{}
 	require.NoError(c.t, k8s.List(ctx, all, client.InNamespace(c.Namespace), client.HasLabels{"ceph_daemon_type"}))
 	require.GreaterOrEqual(c.t, len(all.Items), 8)
-	value := strconv.Itoa(int(namespaceNumber.Add(1)))
+	value := strconv.Itoa(int(serial.Add(1)))
 	for i := range all.Items {
 		for what, change := range map[string]func(*appsv1.Deployment){
 			"a label":       func(d *appsv1.Deployment) { d.Labels["cost-center"] = value },

@@ -175,7 +175,7 @@ func (c *cluster) startReplicas() {
 
 func (c *cluster) startReplica() {
 	c.t.Helper()
-	name := fmt.Sprintf("replica-%d", namespaceNumber.Add(1))
+	name := fmt.Sprintf("replica-%d", serial.Add(1))
 	// Other scenarios need the replica when the context of this one has ended.
 	require.NoError(c.t, c.World.AddReplica(context.WithoutCancel(c.t.Context()), name, managerFlags...))
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -27,9 +26,7 @@ type rule struct {
 	label     labels.Selector
 	field     fields.Selector
 	transform toolscache.TransformFunc
-	// filter selects objects after the transform. It can be nil.
-	filter  func(client.Object) bool
-	indexes map[string]client.IndexerFunc
+	indexes   map[string]client.IndexerFunc
 }
 
 // cacheRules has the rules for all caches of a replica.
@@ -65,11 +62,9 @@ func newCacheRules() (*cacheRules, error) {
 	if err := view.IndexPrepared(context.Background(), &cacheRules{main: rules.preparedOnly()}); err != nil {
 		return nil, fmt.Errorf("index the cache of prepared OSDs: %w", err)
 	}
-	for object, by := range fallback.CacheOptions(fallbackRanges, nil).ByObject {
+	for object, by := range fallback.CacheOptions(fallbackRanges).ByObject {
 		rules.fallback = newRule("fallback", kindOf(object), by)
 	}
-	// The informer of the product applies this filter.
-	rules.fallback.filter = func(kept client.Object) bool { return len(kept.(*corev1.Service).Spec.ExternalIPs) > 0 }
 	return rules, nil
 }
 
@@ -122,9 +117,6 @@ func (r *rule) keep(of *revision) client.Object {
 				panic(fmt.Sprintf("transform %s for the cache: %v", of.object.GetName(), err))
 			}
 			kept, _ = transformed.(client.Object)
-		}
-		if r.filter != nil && !r.filter(kept) {
-			kept = nil
 		}
 	}
 	of.kept[r.name] = kept
