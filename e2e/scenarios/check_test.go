@@ -48,7 +48,7 @@ var foundInFaultyCluster = map[string]string{
 	"clusterset":            "shares its range of global IPs with a peer",
 	"external-ips":          "Cilium replaces kube-proxy",
 	"rights":                "lacks 1 of its",
-	"policies":              "no binding that denies: rook-clusterset-events",
+	"policies":              "no binding that denies: rook-clusterset-services",
 	"webhook-configuration": "no webhook calls",
 	"webhook-endpoints":     "has no ready endpoints",
 	"leader":                "no replica is the leader",
@@ -112,7 +112,7 @@ func (c *cluster) breakCluster() (repair func()) {
 		}
 	})
 	binding := &admissionregistrationv1.ValidatingAdmissionPolicyBinding{
-		ObjectMeta: metav1.ObjectMeta{Name: "rook-clusterset-events"},
+		ObjectMeta: metav1.ObjectMeta{Name: "rook-clusterset-services"},
 	}
 	require.NoError(c.t, k8s.Delete(ctx, binding))
 	peer := world.Object("submariner.io/v1", "Cluster", "", "")

@@ -64,7 +64,9 @@ func TestInstallation(t *testing.T) {
 		u.runPages("switches")
 		u.runPages("recovery")
 		u.runPages("escape")
+		u.runPages("delete-old-policies")
 	})
+	u.step("kustomize names other namespaces, and the daemons keep their addresses", u.dropsItsNamespace)
 	u.step("kustomize sets the ranges", func(t *testing.T) {
 		if !u.supportsRanges() {
 			t.Log("ranges need Kubernetes and kubectl 1.31")
@@ -92,6 +94,11 @@ func TestInstallation(t *testing.T) {
 		u.runPages("helm")
 		u.label("enabled", "true")
 		u.waitForGlobalIPs(3)
+	})
+	u.step("Helm doesn't drop an enabled namespace", func(t *testing.T) {
+		said := u.run("! helm upgrade rook-clusterset manifests/chart --namespace rook-clusterset " +
+			"--set 'namespaces={default}' 2>&1")
+		require.Contains(t, said, "namespace rook-ceph is enabled but isn't in the value namespaces")
 	})
 	u.step("Helm moves it to the host network", func(t *testing.T) {
 		before := u.webhooks().Generation

@@ -76,13 +76,6 @@ func TestMDSWhileAPolicySendsImagesToAMirror(t *testing.T) {
 		  value: "cache.example/" + each.image})`,
 		"cache.example/")
 	c.label("cephfs", "true")
-	const wayOut = "rook-clusterset.io/image-prefixes"
-	c.waitUntil("an event names the way out", func() bool { return c.hasWarning("WriteDenied", wayOut) })
-	c.waitUntil("status names the way out", func() bool { return strings.Contains(c.status().Out, wayOut) })
-	require.Contains(t, c.finding("writes").Found, wayOut)
-	require.False(t, isMigrated())
-
-	c.annotate("image-prefixes", "cache.example")
 	c.waitUntil("the MDS has its global IP", isMigrated)
 	for _, container := range c.deployment(mds).Spec.Template.Spec.InitContainers {
 		require.Regexp(t, `^cache\.example/`, container.Image)

@@ -38,6 +38,11 @@ func (c *cluster) keepsAddressesInRestore(t *testing.T) {
 		require.NoError(t, client.IgnoreAlreadyExists(k8s.Create(t.Context(), object, client.FieldOwner("backup"))),
 			"%s %s", object.GetKind(), object.GetName())
 	}
+	missing := "RoleBinding " + c.Namespace + "/rook-clusterset-writer is missing"
+	require.Contains(t, strings.Join(strings.Fields(c.status().Out), " "), missing)
+	require.Contains(t, c.finding("rights").Found, "in namespace "+c.Namespace)
+
+	require.NoError(t, c.World.Bind(t.Context(), c.Namespace))
 	c.waitForAddresses(addresses)
 	c.waitUntil("the status has the addresses", func() bool {
 		return c.ready() != "" && maps.Equal(addresses, c.addresses().Daemons)

@@ -24,10 +24,11 @@ spec:
     # The addresses that a LoadBalancer Service asks for, and those that a write of its status begins to serve.
     - name: addresses
       expression: >-
-        object.spec.type != 'LoadBalancer' ? dyn([]) :
-        dyn([object.metadata.?annotations[?'rook-clusterset.io/address'].orValue(''), ?object.spec.?loadBalancerIP] +
-          (request.?subResource.orValue('') == 'status' ?
-            object.status.?loadBalancer.?ingress.orValue([]).map(i, i.?ip.orValue('')) : []))
+        object.spec.type != 'LoadBalancer' ? [] :
+        [string(object.metadata.?annotations[?'rook-clusterset.io/address'].orValue(''))] +
+        (has(object.spec.loadBalancerIP) ? [string(object.spec.loadBalancerIP)] : []) +
+        (request.?subResource.orValue('') != 'status' ? [] :
+        object.?status.?loadBalancer.?ingress.orValue([]).map(i, string(i.?ip.orValue(''))))
     - name: inLoadBalancerRanges
       expression: {{ include "rook-clusterset.address-in" .Values.loadBalancer.cidrs }}
     - name: inFallbackRanges
