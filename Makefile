@@ -53,16 +53,29 @@ test: ## Run the unit tests and the main scenarios on a real API server, before 
 	go test -short -count=1 -timeout 60m ./e2e/scenarios -submariner-0.19
 
 .PHONY: test-all
-test-all: verify ## Run all tests, before a release and in CI
-	@e2e/assets/program.sh etcd kube-apiserver kubectl controllers cert-manager >/dev/null
+test-all: verify test-offline test-packages test-scenarios ## Run all tests that need no real Ceph, before a release
+
+.PHONY: test-offline
+test-offline: ## Run the tests that wait for nothing: the simulation, the chart and the build tools
 	@e2e/assets/helm.sh >/dev/null
-	go test -timeout 60m $$(go list ./... | grep -v /e2e/scenarios)
-	@# The scenarios need both cores of a small machine. A replica loses its Lease if its API server stalls for 10 s.
-	@# Without a package in its arguments, go test shows the times that the scenarios print.
-	go -C e2e/scenarios test -timeout 60m
+	go test -timeout 60m ./e2e/simulate
 	go -C $(IMAGE_MODULE) test ./...
 	go -C $(CHART_MODULE) test ./...
 	go -C $(RELEASE_MODULE) test ./...
+
+.PHONY: test-packages
+test-packages: ## Run the tests of all packages, also those that start an API server
+	@e2e/assets/program.sh etcd kube-apiserver kubectl controllers cert-manager >/dev/null
+	@e2e/assets/helm.sh >/dev/null
+	go test -timeout 60m $$(go list ./... | grep -vE '/e2e/(scenarios|simulate)$$')
+
+# The scenarios need both cores of a small machine. A replica loses its Lease if its API server stalls for 10 s.
+.PHONY: test-scenarios
+test-scenarios: ## Run all scenarios on a real API server
+	@e2e/assets/program.sh etcd kube-apiserver kubectl controllers cert-manager >/dev/null
+	@e2e/assets/helm.sh >/dev/null
+	@# Without a package in its arguments, go test shows the times that the scenarios print.
+	go -C e2e/scenarios test -timeout 60m
 
 .PHONY: race
 race: ## Run the unit tests with the race detector, if gcc is installed

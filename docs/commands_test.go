@@ -54,7 +54,7 @@ func TestWhatCIIsSaidToRunItRuns(t *testing.T) {
 	for _, block := range blocks {
 		for line := range strings.Lines(block.Script) {
 			command, _, _ := strings.Cut(strings.TrimSpace(line), " #")
-			require.Regexp(t, `(?m)^`+regexp.QuoteMeta(strings.TrimSpace(command))+`\b`, script, "%s", block)
+			require.Regexp(t, `(?m)^\s*`+regexp.QuoteMeta(strings.TrimSpace(command))+`\b`, script, "%s", block)
 		}
 	}
 }

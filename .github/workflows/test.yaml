@@ -10,8 +10,12 @@ concurrency:
   cancel-in-progress: true
 jobs:
   test:
+    strategy:
+      fail-fast: false
+      matrix:
+        job: [checks, packages, scenarios, mcs, load-balancer]
     runs-on: ubuntu-24.04
-    timeout-minutes: 180
+    timeout-minutes: 90
     # Debian 12, and privileged, for `make e2e`: it makes nodes out of namespaces, mounts and cgroups.
     container:
       image: debian:12
@@ -28,5 +32,5 @@ jobs:
       - uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
           path: ~/.cache/rook-clusterset
-          key: programs-${{ hashFiles('e2e/assets/**', '.ci/tools/lint/go.sum') }}
-      - run: .ci/run
+          key: programs-${{ matrix.job }}-${{ hashFiles('e2e/assets/**', '.ci/tools/lint/go.sum') }}
+      - run: .ci/run ${{ matrix.job }}

@@ -26,9 +26,7 @@ var migrated = disk{pool: "moved", image: "disk"}
 // migrate migrates the plain cluster by labelling its namespace, while clients use it.
 func (p *proof) migrate(ctx context.Context, pt point) {
 	c := p.plain
-	for _, each := range []*cephCluster{c, p.westCeph} {
-		require.NoError(pt, realceph.CreatePool(ctx, each.shell, migrated.pool))
-	}
+	require.NoError(pt, realceph.CreatePool(ctx, c.shell, migrated.pool))
 	require.NoError(pt, realceph.CreateImage(ctx, c.shell, migrated.pool, migrated.image, imageSize))
 	watcher := c.observeMigration(pt)
 	clients := c.startClients(ctx, pt, migrated, time.Second)
@@ -58,7 +56,6 @@ func (p *proof) migrate(ctx context.Context, pt point) {
 	require.Equal(pt, 2, watcher.mgrPodCount(), "pods of the mgr")
 	pt.logf("at most one mon or OSD was down at any time; four mons, each OSD and the mgr restarted once")
 	checkClients(pt, all)
-	p.mirrorMigrated(ctx, pt, c)
 }
 
 // checkMonsReplaced returns an error until Rook has removed three mons, each after its replacement was in quorum.
@@ -132,7 +129,9 @@ func checkQuorumOverTime(pt point, requests []request) {
 }
 
 // mirrorMigrated checks that west gets the data that was written during and after the migration.
-func (p *proof) mirrorMigrated(ctx context.Context, pt point, c *cephCluster) {
+func (p *proof) mirrorMigrated(ctx context.Context, pt point) {
+	c := p.plain
+	require.NoError(pt, realceph.CreatePool(ctx, p.westCeph.shell, migrated.pool))
 	require.NoError(pt, realceph.Peer(ctx, c.shell, p.westCeph.shell, migrated.pool))
 	written := need(realceph.ImageSum(ctx, c.shell, migrated.pool, migrated.image))(pt)
 	started := time.Now()

@@ -11,6 +11,7 @@ import (
 	"os/signal"
 	"slices"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -54,6 +55,8 @@ type proof struct {
 	data disk
 	// replacements is the time from the label of plain until Rook had replaced its third mon.
 	replacements time.Duration
+	// overlap names a point that runs beside the following ones, and the first point that waits for it.
+	overlap struct{ point, until string }
 }
 
 // step is a point that has not run yet.
@@ -64,17 +67,20 @@ type step struct {
 
 func TestProof(t *testing.T) {
 	p := newProof(t, "make e2e")
+	// Point 8 mostly waits, and has a Ceph cluster of its own.
+	p.overlap.point, p.overlap.until = "8", "22"
 	p.run(t, []step{
 		{"0", "both clusters run, and rook-clusterset is installed", p.startClusters},
 		{"1", "both Ceph clusters use global IPs", p.createCephClusters},
 		{"2", "a pod in west reads and writes in east at global IPs", p.reachEast},
 		{"3", "a Ceph cluster without rook-clusterset is not reachable", p.failWithoutProduct},
-		{"4", "connect mirrors a pool, and an image fails over and is mirrored back", p.mirrorImage},
 		{"5", "pods restart at their global IPs without the webhook", p.restartPods},
+		{"8", "the Ceph cluster of point 3 is migrated while clients use it", p.migrate},
+		{"4", "connect mirrors a pool, and an image fails over and is mirrored back", p.mirrorImage},
 		{"6", "Rook replaces a mon while a client continues", p.replaceMon},
 		// It comes here, because point 6 has replaced one of the three mons.
 		{"19", "connect repairs the mirror after all mons of east have other addresses", p.renewToken},
-		{"8", "the Ceph cluster of point 3 is migrated while clients use it, and mirrored", p.migrate},
+		{"22", "west mirrors the data of point 8", p.mirrorMigrated},
 		{"9", "new clients read and write while a running OSD is not Ready", p.useUnreadyOSD},
 		{"21", "the copy of point 4 is promoted by force, and discarded again", p.forceAndResync},
 		{"10", "local clients continue while Globalnet loses all addresses", p.loseGlobalnet},
@@ -130,17 +136,30 @@ func (p *proof) run(t *testing.T, steps []step) (isInterrupted bool) {
 	// Each point needs the previous ones.
 	ok := true
 	selected := os.Getenv(pointsVariable)
+	var overlapping sync.WaitGroup
 	for _, s := range steps {
+		if s.number == p.overlap.until {
+			overlapping.Wait()
+			ok = !t.Failed()
+		}
 		excluded := selected != "" && !slices.Contains(strings.Split(selected, ","), s.number)
 		if !ok || excluded || slices.Contains(strings.Split(os.Getenv(withoutVariable), ","), s.number) {
 			p.report.skip(s.number, s.text)
 			continue
 		}
-		ok = p.report.run(t, s.number, s.text, func(pt point) {
-			pt.Cleanup(func() { p.logJournals(pt) })
-			s.run(ctx, pt)
-		})
+		run := func() bool {
+			return p.report.run(t, s.number, s.text, func(pt point) {
+				pt.Cleanup(func() { p.logJournals(pt) })
+				s.run(ctx, pt)
+			})
+		}
+		if s.number == p.overlap.point {
+			overlapping.Go(func() { run() })
+		} else {
+			ok = run()
+		}
 	}
+	overlapping.Wait()
 	if os.Getenv(keepClustersVariable) != "" {
 		p.keepClusters(ctx, point{T: t, report: p.report})
 	}

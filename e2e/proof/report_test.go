@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"strings"
+	"sync"
 	"testing"
 	"text/tabwriter"
 	"time"
@@ -12,7 +13,10 @@ import (
 // report prints the progress, and a table at the end.
 type report struct {
 	started time.Time
-	rows    []row
+
+	// mu guards the other fields, because two points can run at once.
+	mu   sync.Mutex
+	rows []row
 	// failures are repeated below the table.
 	failures []string
 }
@@ -31,7 +35,9 @@ type point struct {
 // Errorf fails the point, and keeps the reason for the report.
 func (p point) Errorf(format string, args ...any) {
 	p.Helper()
+	p.report.mu.Lock()
 	p.report.failures = append(p.report.failures, fmt.Sprintf(format, args...))
+	p.report.mu.Unlock()
 	p.T.Errorf(format, args...)
 }
 
@@ -44,13 +50,19 @@ func (r *report) run(t *testing.T, number, text string, proof func(p point)) boo
 	if ok {
 		result = "passed"
 	}
-	r.rows = append(r.rows, row{number, text, result, time.Since(started)})
+	r.add(row{number, text, result, time.Since(started)})
 	return ok
 }
 
 // skip adds a point that was skipped.
 func (r *report) skip(number, text string) {
-	r.rows = append(r.rows, row{number: number, text: text, result: "skipped"})
+	r.add(row{number: number, text: text, result: "skipped"})
+}
+
+func (r *report) add(result row) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.rows = append(r.rows, result)
 }
 
 // logf prints a line with the elapsed time.

@@ -19,35 +19,28 @@ import (
 )
 
 const (
-	// runsPerGuard limits the seeds that are searched for a violation; runsPerGuardShort applies outside of make
-	// simulate-broken.
-	runsPerGuard, runsPerGuardShort = 300, 100
+	// runsPerGuard limits the seeds that are searched for a violation.
+	runsPerGuard = 300
 	// disabledVariable names the guard that a program of buildWithGuards disables.
 	disabledVariable = "ROOK_CLUSTERSET_DISABLED_GUARD"
 )
 
 // TestSimulationFindsEachDisabledGuard disables one guard of the product after the other, and expects a violation each
-// time. A change of the product also changes the run of a seed, so the search continues with the next seeds. make
-// simulate-broken also runs the guards that few seeds need.
+// time. A change of the product also changes the run of a seed, so the search continues with the next seeds.
 func TestSimulationFindsEachDisabledGuard(t *testing.T) {
-	all := os.Getenv("ROOK_CLUSTERSET_ALL_GUARDS") != ""
+	if os.Getenv("ROOK_CLUSTERSET_ALL_GUARDS") == "" {
+		t.Skip("this tests the simulation and not the product: run make simulate-broken")
+	}
 	program := buildWithGuards(t)
 	for _, g := range guards {
 		t.Run(g.name, func(t *testing.T) {
 			t.Parallel()
-			runs := runsPerGuard
-			if !all {
-				if g.rare {
-					t.Skip("only in make simulate-broken, which runs more seeds")
-				}
-				runs = runsPerGuardShort
-			}
 			cmd := exec.CommandContext(t.Context(), program, "-workers", "1", "-max-failures", "1",
-				"-first", fmt.Sprint(g.seed), "-schedules", fmt.Sprint(runs), "-often", g.often,
+				"-first", fmt.Sprint(g.seed), "-schedules", fmt.Sprint(runsPerGuard), "-often", g.often,
 				"-provider", cmp.Or(g.provider, "mcs"), fmt.Sprintf("-moves=%t", g.moves))
 			cmd.Env = append(os.Environ(), disabledVariable+"="+g.name)
 			out, err := cmd.Output()
-			require.Error(t, err, "%d runs from seed %d: %s", runs, g.seed, out)
+			require.Error(t, err, "%d runs from seed %d: %s", runsPerGuard, g.seed, out)
 			_, failed, found := strings.Cut(string(out), "\nseed ")
 			require.True(t, found, "%s", out)
 			failed, _, _ = strings.Cut(failed, "\n")

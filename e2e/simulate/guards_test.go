@@ -7,10 +7,9 @@ type guard struct {
 	// marker names the line "// +guard=MARKER" in the product. If the guard is disabled, the statements in bypass run
 	// there.
 	marker, bypass string
-	// A run with this seed violates an invariant without the guard. rare is set if few other seeds do. often has the
+	// A run with this seed violates an invariant without the guard. often has the
 	// faults, separated by commas, that these runs need more often.
 	seed  uint64
-	rare  bool
 	often string
 	// provider is the value of -provider. The default is mcs.
 	provider string
@@ -90,7 +89,7 @@ var guards = []guard{
 	},
 	{
 		name: "a namespace does not get the addresses that another one advertises", seed: 82, provider: "loadbalancer",
-		often: "range changed,Services and status lost,range removed", rare: true,
+		often:  "range changed,Services and status lost,range removed",
 		marker: "address-of-other-namespace", bypass: "d.advertised = netip.Addr{}",
 	},
 	{
