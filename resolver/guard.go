@@ -42,11 +42,11 @@ func Resolve(ctx context.Context, provider Provider, req Request) (Answer, error
 // start, so a wrong one is worse than none.
 func Guard(ip netip.Addr, req Request, m Membership) *reason.Reason {
 	if !ip.IsValid() {
-		return reason.Errorf(reason.Unroutable, "there is none")
+		return reason.Errorf(reason.OutsideGlobalCIDR, "there is none")
 	}
 	ip = ip.Unmap()
 	if kind := unroutable(ip); kind != "" {
-		return reason.Errorf(reason.Unroutable, "%s is a %s address", ip, kind)
+		return reason.Errorf(reason.OutsideGlobalCIDR, "%s is a %s address", ip, kind)
 	}
 	if Contains(req.ClusterIPs, ip) {
 		return reason.Errorf(reason.ServiceAddress, "%s, which is the ClusterIP of the Service", ip)
@@ -69,7 +69,7 @@ func Guard(ip netip.Addr, req Request, m Membership) *reason.Reason {
 			"%s is not in %s: is --global-cidr right?", ip, Joined(m.GlobalCIDRs))
 	}
 	if r, special := Within(specialPurpose, ip); special {
-		return reason.Errorf(reason.Unroutable,
+		return reason.Errorf(reason.OutsideGlobalCIDR,
 			"%s is in the special-purpose range %s, and it is not known to be of this cluster's range: set "+
 				"--global-cidr if it is", ip, r)
 	}

@@ -52,11 +52,11 @@ func TestGuard(t *testing.T) {
 		{
 			name: "a loopback address is rejected in the range of --global-cidr", ip: addr("127.0.0.7"),
 			member: resolver.Membership{GlobalCIDRs: []netip.Prefix{prefix("0.0.0.0/0")}},
-			code:   reason.Unroutable, particulars: []string{"loopback"},
+			code:   reason.OutsideGlobalCIDR, particulars: []string{"loopback"},
 		},
 		{
 			name: "an invalid address is rejected", member: member,
-			code: reason.Unroutable,
+			code: reason.OutsideGlobalCIDR,
 		},
 		{
 			name: "the ClusterIP of the Service is rejected", ip: addr("10.96.7.1"), member: member,
@@ -126,35 +126,41 @@ func TestGuard(t *testing.T) {
 			},
 		},
 		{
-			name: "0.0.0.0 is rejected", ip: addr("0.0.0.0"), code: reason.Unroutable,
+			name: "0.0.0.0 is rejected", ip: addr("0.0.0.0"), code: reason.OutsideGlobalCIDR,
 			particulars: []string{"unspecified"},
 		},
-		{name: ":: is rejected", ip: addr("::"), code: reason.Unroutable, particulars: []string{"unspecified"}},
+		{name: ":: is rejected", ip: addr("::"), code: reason.OutsideGlobalCIDR, particulars: []string{"unspecified"}},
 		{
-			name: "127.0.0.1 is rejected", ip: addr("127.0.0.1"), code: reason.Unroutable,
+			name: "127.0.0.1 is rejected", ip: addr("127.0.0.1"), code: reason.OutsideGlobalCIDR,
 			particulars: []string{"loopback"},
 		},
 		{
-			name: "IPv4-mapped 127.0.0.1 is rejected", ip: addr("::ffff:127.0.0.1"), code: reason.Unroutable,
+			name: "IPv4-mapped 127.0.0.1 is rejected", ip: addr("::ffff:127.0.0.1"), code: reason.OutsideGlobalCIDR,
 			particulars: []string{"127.0.0.1 is a loopback"},
 		},
-		{name: "::1 is rejected", ip: addr("::1"), code: reason.Unroutable, particulars: []string{"loopback"}},
+		{name: "::1 is rejected", ip: addr("::1"), code: reason.OutsideGlobalCIDR, particulars: []string{"loopback"}},
 		{
-			name: "169.254.1.1 is rejected", ip: addr("169.254.1.1"), code: reason.Unroutable,
+			name: "169.254.1.1 is rejected", ip: addr("169.254.1.1"), code: reason.OutsideGlobalCIDR,
 			particulars: []string{"169.254.0.0/16"},
 		},
-		{name: "fe80::1 is rejected", ip: addr("fe80::1"), code: reason.Unroutable, particulars: []string{"fe80::/10"}},
 		{
-			name: "an address with a zone is rejected", ip: addr("2001:db8::1%eth0"), code: reason.Unroutable,
+			name: "fe80::1 is rejected", ip: addr("fe80::1"), code: reason.OutsideGlobalCIDR,
+			particulars: []string{"fe80::/10"},
+		},
+		{
+			name: "an address with a zone is rejected", ip: addr("2001:db8::1%eth0"), code: reason.OutsideGlobalCIDR,
 			particulars: []string{"link-local"},
 		},
 		{
-			name: "224.0.0.1 is rejected", ip: addr("224.0.0.1"), code: reason.Unroutable,
+			name: "224.0.0.1 is rejected", ip: addr("224.0.0.1"), code: reason.OutsideGlobalCIDR,
 			particulars: []string{"multicast"},
 		},
-		{name: "ff05::1 is rejected", ip: addr("ff05::1"), code: reason.Unroutable, particulars: []string{"multicast"}},
 		{
-			name: "255.255.255.255 is rejected", ip: addr("255.255.255.255"), code: reason.Unroutable,
+			name: "ff05::1 is rejected", ip: addr("ff05::1"), code: reason.OutsideGlobalCIDR,
+			particulars: []string{"multicast"},
+		},
+		{
+			name: "255.255.255.255 is rejected", ip: addr("255.255.255.255"), code: reason.OutsideGlobalCIDR,
 			particulars: []string{"broadcast"},
 		},
 	}
@@ -178,7 +184,7 @@ func TestSpecialPurposeAddressNeedsAConfiguredRange(t *testing.T) {
 	} {
 		t.Run(address, func(t *testing.T) {
 			ip := netip.MustParseAddr(address)
-			requireRefusal(t, resolver.Guard(ip, resolver.Request{}, resolver.Membership{}), reason.Unroutable,
+			requireRefusal(t, resolver.Guard(ip, resolver.Request{}, resolver.Membership{}), reason.OutsideGlobalCIDR,
 				address, "--global-cidr")
 			given := resolver.Membership{GlobalCIDRs: []netip.Prefix{netip.PrefixFrom(ip, ip.BitLen()-8)}}
 			require.Nil(t, resolver.Guard(ip, resolver.Request{}, given))

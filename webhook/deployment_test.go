@@ -200,7 +200,7 @@ func TestRulesOfAdmissionForDeployments(t *testing.T) {
 		},
 		"a Deployment that a CephCluster does not control is skipped with a warning": {
 			request: create(with(osd("3"), func(d *appsv1.Deployment) { d.OwnerReferences = nil })),
-			reason:  reason.ForeignOwner,
+			reason:  reason.NotRookDaemon,
 			warned:  true,
 		},
 		"an OSD without container osd is skipped with a warning": {
@@ -208,7 +208,7 @@ func TestRulesOfAdmissionForDeployments(t *testing.T) {
 			request: replace(
 				with(osd("3"), func(d *appsv1.Deployment) { d.Spec.Template.Spec.Containers[0].Name = "else" }),
 				osd("3")),
-			reason: reason.MalformedDeployment,
+			reason: reason.Malformed,
 			warned: true,
 		},
 		"a cluster in Rook's own multi-cluster mode is skipped": {

@@ -164,7 +164,7 @@ func TestRulesOfAdmissionForMonEndpoints(t *testing.T) {
 		"a malformed list is allowed with a warning": {
 			data:   "not a list",
 			stored: monEndpointsOf(""),
-			reason: reason.MalformedEndpoints,
+			reason: reason.Malformed,
 			wanted: "not a list",
 			csi:    `"monitors":[]`,
 			warned: true,
@@ -290,7 +290,7 @@ func TestInvalidMonIDIsAllowedAndReported(t *testing.T) {
 		response := s.handle(t.Context(), MonEndpointsPath, creation(t, readCase(t, "mon-endpoints-unknown-id.yaml")))
 		require.Zero(t, time.Since(began), "it does not wait")
 		require.True(t, response.Allowed)
-		require.Equal(t, reason.MalformedEndpoints, reasonOf(response))
+		require.Equal(t, reason.Malformed, reasonOf(response))
 		require.Len(t, response.Warnings, 1)
 		require.Contains(t, response.Warnings[0],
 			`mon endpoint "ext-mon-1=203.0.113.9:6789" has an ID that Rook gives to no mon, and that externalMons `+

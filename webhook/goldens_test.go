@@ -69,7 +69,7 @@ func TestAdmissionReturnsTheGoldenDeployments(t *testing.T) {
 				}
 				require.Empty(t, response.Patch)
 				kind, _, _ := rook.ParseName(incoming.Name)
-				createdWrong := reason.Code(code) == reason.MalformedDeployment ||
+				createdWrong := reason.Code(code) == reason.Malformed ||
 					reason.Code(code) == reason.AddressFamilyMismatch
 				require.Equal(t, kind == rook.Mon && createdWrong, !response.Allowed)
 			})

@@ -222,7 +222,7 @@ func malformedNames() []malformed {
 		{
 			name: "a container of another name", from: "osd",
 			edit:   at("request.object.spec.template.spec.containers.0.name", "other"),
-			wanted: "allowed malformed_deployment",
+			wanted: "allowed malformed",
 		},
 	}
 }
@@ -266,14 +266,14 @@ func malformedDeployments() []malformed {
 			name: "a spec that is a number", from: "osd", edit: at("request.object.spec", 7),
 			wanted: "refused internal_fault",
 		},
-		{name: "no spec", from: "osd", edit: without("request.object", "spec"), wanted: "allowed malformed_deployment"},
+		{name: "no spec", from: "osd", edit: without("request.object", "spec"), wanted: "allowed malformed"},
 		{
 			name: "a template that is null", from: "osd", edit: at("request.object.spec.template", nil),
-			wanted: "allowed malformed_deployment",
+			wanted: "allowed malformed",
 		},
 		{
 			name: "containers that are null", from: "osd",
-			edit: at("request.object.spec.template.spec.containers", nil), wanted: "allowed malformed_deployment",
+			edit: at("request.object.spec.template.spec.containers", nil), wanted: "allowed malformed",
 		},
 		{
 			name: "containers that are an object", from: "osd",
@@ -282,11 +282,11 @@ func malformedDeployments() []malformed {
 		},
 		{
 			name: "no containers", from: "osd", edit: at("request.object.spec.template.spec.containers", []any{}),
-			wanted: "allowed malformed_deployment",
+			wanted: "allowed malformed",
 		},
 		{
 			name: "a container that is null", from: "osd",
-			edit: at("request.object.spec.template.spec.containers.0", nil), wanted: "allowed malformed_deployment",
+			edit: at("request.object.spec.template.spec.containers.0", nil), wanted: "allowed malformed",
 		},
 		{
 			name: "a container that is a text", from: "osd",
@@ -305,7 +305,7 @@ func malformedDeployments() []malformed {
 		{
 			name: "args that are null", from: "osd",
 			edit:   at("request.object.spec.template.spec.containers.0.args", nil),
-			wanted: "allowed malformed_deployment",
+			wanted: "allowed malformed",
 		},
 		{
 			name: "an arg that is null", from: "osd",
@@ -319,7 +319,7 @@ func malformedDeployments() []malformed {
 		{
 			name: "an address in the last arg without a value", from: "osd",
 			edit:   at("request.object.spec.template.spec.containers.0.args", []any{"--foreground", "--public-addr"}),
-			wanted: "allowed malformed_deployment",
+			wanted: "allowed malformed",
 		},
 		{
 			name: "two addresses in the args", from: "osd",
@@ -375,7 +375,7 @@ func malformedDeployments() []malformed {
 		},
 		{
 			name: "an owner that is null", from: "osd", edit: at("request.object.metadata.ownerReferences", []any{nil}),
-			wanted: "allowed foreign_owner",
+			wanted: "allowed not_a_rook_daemon",
 		},
 		{
 			name: "an owner of another UID", from: "osd",
@@ -392,7 +392,7 @@ func malformedDeployments() []malformed {
 		},
 		{
 			name: "a mon without container init-mon-fs", from: "mon",
-			edit: at("request.object.spec.template.spec.initContainers", nil), wanted: "refused malformed_deployment",
+			edit: at("request.object.spec.template.spec.initContainers", nil), wanted: "refused malformed",
 		},
 		{
 			name: "a mon whose containers disagree on its address", from: "mon",
@@ -407,31 +407,31 @@ func malformedObjects() []malformed {
 	return []malformed{
 		{
 			name: "mon endpoints with an entry without an address", from: "endpoints",
-			edit: at("request.object.data.data", "a="), wanted: "allowed malformed_endpoints",
+			edit: at("request.object.data.data", "a="), wanted: "allowed malformed",
 		},
 		{
 			name: "mon endpoints with an entry without a name", from: "endpoints",
-			edit: at("request.object.data.data", "=10.96.0.1:6789"), wanted: "allowed malformed_endpoints",
+			edit: at("request.object.data.data", "=10.96.0.1:6789"), wanted: "allowed malformed",
 		},
 		{
 			name: "mon endpoints with an entry without a port", from: "endpoints",
-			edit: at("request.object.data.data", "a=10.96.0.1"), wanted: "allowed malformed_endpoints",
+			edit: at("request.object.data.data", "a=10.96.0.1"), wanted: "allowed malformed",
 		},
 		{
 			name: "mon endpoints with a port of 56 digits", from: "endpoints",
-			edit: at("request.object.data.data", "a=10.96.0.1:"+digits), wanted: "allowed malformed_endpoints",
+			edit: at("request.object.data.data", "a=10.96.0.1:"+digits), wanted: "allowed malformed",
 		},
 		{
 			name: "mon endpoints with a port below zero", from: "endpoints",
-			edit: at("request.object.data.data", "a=10.96.0.1:-1"), wanted: "allowed malformed_endpoints",
+			edit: at("request.object.data.data", "a=10.96.0.1:-1"), wanted: "allowed malformed",
 		},
 		{
 			name: "mon endpoints with a name for an address", from: "endpoints",
-			edit: at("request.object.data.data", "a=evil.example:6789"), wanted: "allowed malformed_endpoints",
+			edit: at("request.object.data.data", "a=evil.example:6789"), wanted: "allowed malformed",
 		},
 		{
 			name: "mon endpoints with no entry but commas", from: "endpoints",
-			edit: at("request.object.data.data", ",,,,"), wanted: "allowed malformed_endpoints",
+			edit: at("request.object.data.data", ",,,,"), wanted: "allowed malformed",
 		},
 		{
 			name: "mon endpoints with two entries of one mon", from: "endpoints",
@@ -445,19 +445,19 @@ func malformedObjects() []malformed {
 		},
 		{
 			name: "mon endpoints with IPv6 without brackets", from: "endpoints",
-			edit: at("request.object.data.data", "a=fd00::1:6789"), wanted: "allowed malformed_endpoints",
+			edit: at("request.object.data.data", "a=fd00::1:6789"), wanted: "allowed malformed",
 		},
 		{
 			name: "mon endpoints with two equal signs", from: "endpoints",
-			edit: at("request.object.data.data", "a==10.96.0.1:6789"), wanted: "allowed malformed_endpoints",
+			edit: at("request.object.data.data", "a==10.96.0.1:6789"), wanted: "allowed malformed",
 		},
 		{
 			name: "mon endpoints with spaces around", from: "endpoints",
-			edit: at("request.object.data.data", " a = 10.96.0.1:6789 "), wanted: "allowed malformed_endpoints",
+			edit: at("request.object.data.data", " a = 10.96.0.1:6789 "), wanted: "allowed malformed",
 		},
 		{
 			name: "mon endpoints in Arabic digits", from: "endpoints",
-			edit: at("request.object.data.data", "a=١٠.96.0.1:6789"), wanted: "allowed malformed_endpoints",
+			edit: at("request.object.data.data", "a=١٠.96.0.1:6789"), wanted: "allowed malformed",
 		},
 		{
 			name: "mon endpoints with a mebibyte of commas", from: "endpoints",
@@ -465,7 +465,7 @@ func malformedObjects() []malformed {
 		},
 		{
 			name: "mon endpoints with a mon whose name is a path", from: "endpoints",
-			edit: at("request.object.data.data", "../x=10.96.0.1:6789"), wanted: "allowed malformed_endpoints",
+			edit: at("request.object.data.data", "../x=10.96.0.1:6789"), wanted: "allowed malformed",
 		},
 		{
 			name: "mon endpoints that are a number", from: "endpoints", edit: at("request.object.data.data", 7),
@@ -489,11 +489,11 @@ func malformedObjects() []malformed {
 		},
 		{
 			name: "mon endpoints whose CSI keys are no JSON", from: "endpoints",
-			edit: at("request.object.data.csi-cluster-config-json", "[{"), wanted: "patched malformed_endpoints",
+			edit: at("request.object.data.csi-cluster-config-json", "[{"), wanted: "patched malformed",
 		},
 		{
 			name: "mon endpoints whose CSI keys are an object", from: "endpoints",
-			edit: at("request.object.data.csi-cluster-config-json", "{}"), wanted: "patched malformed_endpoints",
+			edit: at("request.object.data.csi-cluster-config-json", "{}"), wanted: "patched malformed",
 		},
 		{
 			name: "a Secret that is not in base64", from: "secret", edit: at("request.object.data.mon_host", "%%"),
@@ -524,7 +524,7 @@ func malformedObjects() []malformed {
 		},
 		{
 			name: "a CSI config that is no JSON", from: "csi",
-			edit: at("request.object.data.csi-cluster-config-json", "[{"), wanted: "allowed malformed_endpoints",
+			edit: at("request.object.data.csi-cluster-config-json", "[{"), wanted: "allowed malformed",
 		},
 		{
 			name: "a CSI config that is a number", from: "csi",
@@ -544,7 +544,7 @@ func malformedObjects() []malformed {
 		{
 			name: "a CSI config nested without end", from: "csi",
 			edit:   at("request.object.data.csi-cluster-config-json", strings.Repeat("[", 100_000)),
-			wanted: "allowed malformed_endpoints",
+			wanted: "allowed malformed",
 		},
 		{
 			name: "a CephConnection with monitors that are a text", from: "connection",

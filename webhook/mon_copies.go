@@ -47,7 +47,7 @@ func (c *monCopy[T]) decide(ctx context.Context, req admission.Request) (answer,
 	changed, err := c.update(updated, stored)
 	switch {
 	case err != nil:
-		return answer{code: reason.MalformedEndpoints, message: err.Error()}, nil
+		return answer{code: reason.Malformed, message: err.Error()}, nil
 	case !changed:
 		return answer{code: reason.AlreadyRight}, nil
 	}

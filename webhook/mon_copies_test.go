@@ -205,7 +205,7 @@ func TestMonCopies(t *testing.T) {
 			stored: stored, object: csiConfig("[]"), want: "[]", reason: reason.AlreadyRight,
 		},
 		"CSI config that is not JSON": {
-			stored: stored, object: csiConfig(`["`), want: `["`, reason: reason.MalformedEndpoints,
+			stored: stored, object: csiConfig(`["`), want: `["`, reason: reason.Malformed,
 		},
 
 		"CephConnection": {
@@ -236,7 +236,7 @@ func TestMonCopies(t *testing.T) {
 			req := creation(t, tc.object)
 			response := s.handle(t.Context(), path, req)
 			require.Equal(t, tc.reason, reasonOf(response))
-			require.Equal(t, tc.reason == reason.MalformedEndpoints, len(response.Warnings) > 0)
+			require.Equal(t, tc.reason == reason.Malformed, len(response.Warnings) > 0)
 
 			admitted := patchedRaw(t, req, response)
 			object, _ := tc.object.DeepCopyObject().(client.Object)

@@ -11,15 +11,15 @@ type Code string
 var (
 	Rewritten     = define("rewritten", 0, 0, "now advertises its global IP")
 	AlreadyRight  = define("already_right", 0, 0, "is already as it should be")
-	NotRookDaemon = define("not_a_rook_daemon", WarnsWriter, 0, "is not a mon or OSD that Rook wrote")
-	ForeignOwner  = define("foreign_owner", WarnsWriter, 0,
-		"is not controlled by a CephCluster of its namespace")
+	NotRookDaemon = define("not_a_rook_daemon", WarnsWriter, 0,
+		"is not a mon or OSD that Rook wrote for a CephCluster of its namespace")
 	Canary                = define("mon_canary", 0, 0, "is a mon canary, which never serves")
 	FloatingMon           = define("floating_mon", 0, 0, "is a floating mon, whose address is in a shell script")
 	AddressKept           = define("address_kept", 0, 0, "keeps the address that it already advertises")
 	AddressFamilyMismatch = define("address_family_mismatch", WarnsWriter, 0,
 		"cannot bind an address of the family of its global IP")
-	MalformedDeployment = define("malformed_deployment", WarnsWriter, 0, "is not written as Rook writes it")
+	// Malformed is also for the mon endpoints and their copies.
+	Malformed = define("malformed", WarnsWriter, 0, "is not written as Rook writes it")
 )
 
 // States of a daemon.
@@ -50,22 +50,18 @@ var (
 		"shares its ServiceImport with another cluster")
 	SourcesDisagree = define("sources_disagree", State|Warning|Wrong, 0,
 		"has more than one global IP in its sources")
-	Unroutable = define("unroutable_address", State|Warning|Wrong, 0,
-		"was given an address that no peer can reach")
 	ServiceAddress = define("service_address", State|Warning|Wrong, 0,
 		"was given an address of a Service, which is only valid in this cluster")
 	OutsideGlobalCIDR = define("outside_global_cidr", State|Warning|Wrong, 0,
-		"was given an address outside this cluster's global CIDR")
+		"was given an address that is not known to be in this cluster's global CIDR")
 	UsedByAnother = define("used_by_another_daemon", State|Warning|Wrong|NoAllocation, 0,
 		"was given the global IP of another daemon")
 	RangeFull = define("range_full", State|Warning|NoAllocation, 0,
 		"has no free address in the range of its namespace")
 	LoadBalancerPending = define("load_balancer_pending", State, 0,
 		"has a LoadBalancer Service that reports no address")
-	LoadBalancerOtherAddress = define("load_balancer_other_address", State|Warning|Wrong, 0,
-		"was given another address than its LoadBalancer Service asks for")
 	LoadBalancerUnsuitable = define("load_balancer_unsuitable", State|Warning|Wrong, 0,
-		"was given a host name, or an address that the nodes of this cluster do not serve")
+		"did not get the address that its LoadBalancer Service asks for, or not in a form that the nodes serve")
 	ServedByFallback = define("served_by_fallback", State|Warning, 0,
 		"depends on a fallback Service of rook-clusterset: this cluster reaches it, but peers may not")
 	NoDeployment   = define("no_deployment", State, 0, "has no Deployment")
@@ -113,11 +109,7 @@ var (
 	SettingInvalid = define("setting_invalid", State|Warning|NoAllocation, 0,
 		"is in a namespace with a wrong setting")
 	RangeInvalid = define("range_invalid", State|Warning|Migration|NoAllocation, 0,
-		"is in a namespace whose range of global IPs is invalid, not allowed, or overlaps with other addresses")
-	RangeChanged = define("range_changed", State|Warning|Migration|NoAllocation, 0,
-		"is in a namespace whose range of global IPs was changed while daemons advertise their addresses")
-	SourceRangesRefused = define("source_ranges_refused", State|Warning|Migration|NoAllocation, 0,
-		"is in a namespace whose source ranges would cut off clients in this cluster, or are invalid")
+		"is in a namespace whose range of global IPs or source ranges cannot be used as they are set")
 	Migrating   = define("migrating", 0, 0, "is being migrated to global IPs")
 	RollingBack = define("rolling_back", 0, 0,
 		"leaves its global IPs, because its namespace has the label rook-clusterset.io/rollback=true")
@@ -168,9 +160,8 @@ var (
 		"was edited by hand; the mon addresses were restored")
 	FirstMonStored = define("first_mon_stored", 0, 0,
 		"has been stored with the global IP of the first mon; this write is refused once so that Rook reloads it")
-	EndpointUnknown    = define("endpoint_unknown", 0, 0, "names a new mon whose global IP is not known yet")
-	MalformedEndpoints = define("malformed_endpoints", WarnsWriter, 0, "is not written as Rook writes it")
-	ClusterIPDropped   = define("cluster_ip_dropped", 0, 0,
+	EndpointUnknown  = define("endpoint_unknown", 0, 0, "names a new mon whose global IP is not known yet")
+	ClusterIPDropped = define("cluster_ip_dropped", 0, 0,
 		"requested a global IP as its ClusterIP, which the API server would reject")
 	ReloadRequested = define("reload_requested", 0, 0, "has to read the mon endpoints again")
 	PeerTokenRight  = define("peer_token_right", 0, 0,
@@ -225,8 +216,8 @@ var (
 		"waits, because the leader reaches it neither at its global IP nor at its pod IP")
 	NodeAway = define("node_away", Migration, 0,
 		"waits for a node, whose kernel may know no other mon")
-	MonRestarts = define("mon_restarts", Migration, 0,
-		"restarts once, so that Ceph gives no ID to two clients when mons are replaced")
+	PodRestarts = define("pod_restarts", Migration, 0,
+		"restarts once as part of the change of the mon addresses")
 	OSDUpdateStarted = define("osd_update_started", Migration, 0,
 		"lets Rook restart its OSDs, one failure domain at a time")
 	OSDUpdateStopped = define("osd_update_stopped", Migration|Warning, 0,
@@ -243,8 +234,6 @@ var (
 		"has moved, and does not answer at its new address")
 	MoveUnconfirmed = define("move_unconfirmed", State|Migration|Warning, 0,
 		"can be at another address than Rook lists, because no container has confirmed its address")
-	MgrRestarts = define("mgr_restarts", Migration, 0,
-		"restarts once, so that it knows the new addresses of the mons")
 	DaemonRestarts = define("daemon_restarts", State|Migration, 0, "gets its global IP and restarts once")
 	PodIPRestored  = define("pod_ip_restored", Migration, 0, "gets its pod IP again and restarts once")
 	StepFailed     = define("step_failed", Migration|Warning, 0,

@@ -23,11 +23,9 @@ var (
 )
 
 const (
-	readRookLog   = "Read the log of Rook's operator."
-	seeRecovery   = "Bring the other mons back. If they are lost, follow docs/recovery.md."
-	correctRange  = "Correct the annotation of namespace NAMESPACE. Running daemons keep their addresses meanwhile."
-	useRoutedMode = "Use the routed mode, or another load balancer (docs/load-balancer.md)."
-	renewToken    = "Run the command connect for this peer again, or remove a former peer " +
+	readRookLog = "Read the log of Rook's operator."
+	seeRecovery = "Bring the other mons back. If they are lost, follow docs/recovery.md."
+	renewToken  = "Run the command connect for this peer again, or remove a former peer " +
 		"(docs/connect.md#stale-peer-tokens)."
 )
 
@@ -64,14 +62,14 @@ var remedies = map[Code]remedy{
 	SourceUnreadable: {Unknown, "Solve the error in the parentheses."},
 	SeveralExporters: {Unhealthy, advice.DiagnoseSubmariner().After("Check Globalnet")},
 	SourcesDisagree:  {Unhealthy, "Restart the agent of Submariner's Lighthouse, which can report an old address."},
-	Unroutable: {
-		Unhealthy, "Correct the object in the parentheses. If the address is correct, set --global-cidr.",
-	},
 	ServiceAddress: {
 		Unhealthy, "Run Submariner with Globalnet. If the networks of the clusters don't overlap, peers can use the " +
 			"ClusterIPs, and you don't need rook-clusterset.",
 	},
-	OutsideGlobalCIDR: {Unhealthy, "Check --global-cidr and --cluster-id (docs/troubleshooting.md#clusterset)."},
+	OutsideGlobalCIDR: {
+		Unhealthy, "Check --global-cidr and --cluster-id (docs/troubleshooting.md#clusterset). If they are right, " +
+			"correct the object in the parentheses.",
+	},
 	UsedByAnother: {
 		Unhealthy, "Give the daemon that does not advertise this address a new export " +
 			"(docs/messages.md#used_by_another_daemon).",
@@ -81,14 +79,14 @@ var remedies = map[Code]remedy{
 		InProgress,
 		advice.Check(anyNamespace).After("In the delegated mode, read the events of the Service. Otherwise run"),
 	},
-	LoadBalancerOtherAddress: {
-		Unhealthy, "Check the annotations for your load balancer, and its pool (docs/load-balancer.md#delegated).",
+	LoadBalancerUnsuitable: {
+		Unhealthy, "Check the annotations for your load balancer, and its pool (docs/load-balancer.md#delegated). " +
+			"If it cannot assign the address, use the routed mode.",
 	},
-	LoadBalancerUnsuitable: {Unhealthy, useRoutedMode},
-	ServedByFallback:       {Unhealthy, "Repair Submariner or kube-proxy (docs/fallback.md)."},
-	NoDeployment:           {InProgress, readRookLog},
-	KeepsClusterIP:         {InProgress, runPlan},
-	AddressForeign:         {InProgress, advice.Check(anyNamespace).After("Check the range of global IPs")},
+	ServedByFallback: {Unhealthy, "Repair Submariner or kube-proxy (docs/fallback.md)."},
+	NoDeployment:     {InProgress, readRookLog},
+	KeepsClusterIP:   {InProgress, runPlan},
+	AddressForeign:   {InProgress, advice.Check(anyNamespace).After("Check the range of global IPs")},
 	NotStarted: {
 		Unhealthy, "Find out why its pod did not start, or what blocks its address (docs/messages.md#not_started).",
 	},
@@ -127,15 +125,15 @@ var remedies = map[Code]remedy{
 	VersionTooOld:       {Unhealthy, "Upgrade to Rook 1.18.9 and Ceph 17.2.6 or later."},
 	NoServiceExportKind: {Unhealthy, "Install an MCS implementation, such as Submariner."},
 	SettingInvalid:      {Unhealthy, "Correct this label or annotation. No step of a migration begins until then."},
-	RangeInvalid:        {Unhealthy, correctRange},
-	RangeChanged:        {Unhealthy, correctRange},
-	SourceRangesRefused: {Unhealthy, correctRange},
-	Migrating:           {InProgress, runPlan},
-	RollingBack:         {InProgress, runPlan},
-	MigrationStuck:      {Unhealthy, runPlan},
-	RolledBack:          {class: Healthy},
-	MoveForeign:         {Unhealthy, "Delete MonMove current in namespace NAMESPACE. No mon can move until then."},
-	PeerCIDROverlaps:    {Unhealthy, "Give each cluster its own range of global IPs."},
+	RangeInvalid: {
+		Unhealthy, "Correct the annotation of namespace NAMESPACE. Running daemons keep their addresses meanwhile.",
+	},
+	Migrating:        {InProgress, runPlan},
+	RollingBack:      {InProgress, runPlan},
+	MigrationStuck:   {Unhealthy, runPlan},
+	RolledBack:       {class: Healthy},
+	MoveForeign:      {Unhealthy, "Delete MonMove current in namespace NAMESPACE. No mon can move until then."},
+	PeerCIDROverlaps: {Unhealthy, "Give each cluster its own range of global IPs."},
 	StatusNotStored: {
 		Unhealthy, "Solve the error in the parentheses. If the object is too large or invalid, delete it.",
 	},
@@ -189,7 +187,7 @@ var remedies = map[Code]remedy{
 		InProgress, "Bring the node back. If it has no volumes of this cluster, or reboots before it returns, add " +
 			"it to the annotation rook-clusterset.io/ignore-nodes of namespace NAMESPACE.",
 	},
-	MonRestarts:      {InProgress, runPlan},
+	PodRestarts:      {InProgress, runPlan},
 	OSDUpdateStarted: {InProgress, readRookLog},
 	OSDUpdateStopped: {InProgress, runPlan},
 	NoQuorum:         {Unhealthy, seeRecovery},
@@ -204,7 +202,6 @@ var remedies = map[Code]remedy{
 		Unhealthy, "Check that the MutatingAdmissionPolicy rook-clusterset-move-mon is installed, and that the " +
 			"migration is not suspended (docs/migration.md#if-the-monmove-is-lost-or-restored).",
 	},
-	MgrRestarts:    {InProgress, runPlan},
 	DaemonRestarts: {InProgress, runPlan},
 	PodIPRestored:  {InProgress, runPlan},
 	StepFailed:     {InProgress, "Solve the error that the message quotes."},

@@ -40,7 +40,7 @@ func TestDelegatedMode(t *testing.T) {
 		{
 			"another address", "0",
 			corev1.LoadBalancerIngress{IP: "10.200.1.200"},
-			"load_balancer_other_address", "10.200.1.200",
+			"load_balancer_unsuitable", "10.200.1.200",
 		},
 		{
 			"a host name", "1",

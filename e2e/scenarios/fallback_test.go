@@ -48,7 +48,7 @@ func TestFallback(t *testing.T) {
 	})
 	c.step("a range has no effect while daemons advertise addresses of MCS", func(t *testing.T) {
 		c.annotate("cidr", "10.200.2.0/24")
-		c.waitForProblem("RangeChanged")
+		c.waitForProblem("RangeInvalid")
 		c.reconcile()
 		require.True(t, c.monsAtGlobalIPs(3) && c.osdsAtGlobalIPs(3))
 		require.Empty(t, c.loadBalancers())

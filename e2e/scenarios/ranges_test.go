@@ -35,12 +35,12 @@ func TestRanges(t *testing.T) {
 		{"of another namespace", "10.200.3.128/25", "", "RangeInvalid", []string{neighbor.Namespace}},
 		{
 			"with source ranges that lack the nodes", "10.200.4.64/26", "10.244.0.0/16,198.51.100.0/24",
-			"SourceRangesRefused",
+			"RangeInvalid",
 			[]string{"192.168.0."},
 		},
 		{
 			"with source ranges that lack the pods", "10.200.4.64/26", "192.168.0.0/24,198.51.100.0/24",
-			"SourceRangesRefused",
+			"RangeInvalid",
 			[]string{"10.244.0.0/16"},
 		},
 	} {
@@ -105,7 +105,7 @@ func TestRanges(t *testing.T) {
 		c.step("the daemons keep their addresses if the range is "+tc.name, func(t *testing.T) {
 			before := c.templates()
 			c.annotate("cidr", tc.cidr)
-			c.requireRangeProblem("RangeChanged", "10.200.4.0/24")
+			c.requireRangeProblem("RangeInvalid", "10.200.4.0/24")
 			c.patch(&corev1.Service{}, servicePrefix+"osd-96", map[string]any{
 				"metadata": map[string]any{"annotations": map[string]any{v1alpha1.AddressAnnotation: "10.200.4.70"}},
 				"spec":     map[string]any{"ports": []any{map[string]any{"name": "https", "port": 443}}},
@@ -121,7 +121,7 @@ func TestRanges(t *testing.T) {
 			require.ElementsMatch(t, slices.Collect(maps.Keys(want)), slices.Collect(maps.Keys(c.loadBalancers())))
 
 			c.annotate("cidr", "10.200.4.0/24")
-			c.waitUntil("the problem ends", func() bool { return c.ready() != "False RangeChanged" })
+			c.waitUntil("the problem ends", func() bool { return c.ready() != "False RangeInvalid" })
 		})
 	}
 }

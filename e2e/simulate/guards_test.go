@@ -33,7 +33,7 @@ var guards = []guard{
 		name: "a Deployment without an owner is still a daemon of Rook", seed: 402,
 		often:  "CephCluster restored,export deleted",
 		marker: "daemon-without-owner",
-		bypass: "if len(d.OwnerReferences) == 0 { return Daemon{}, reason.ForeignOwner }",
+		bypass: "if len(d.OwnerReferences) == 0 { return Daemon{}, reason.NotRookDaemon }",
 	},
 	{
 		name: "the address of a running daemon is in use", seed: 13, often: addressFaults,

@@ -52,7 +52,7 @@ func Decide(f Input) admit.Decision {
 		return admit.Allowed(reason.HostNetwork)
 	}
 	if f.Cluster != nil && !f.Cluster.Controls(f.Daemon) {
-		return admit.Allowed(reason.ForeignOwner)
+		return admit.Allowed(reason.NotRookDaemon)
 	}
 	// +guard=move-needs-record
 	if f.isAskedToMove() {
@@ -184,7 +184,7 @@ func decideUpdate(f Input) admit.Decision {
 	otherwise := admit.Allowed(reason.AddressUnknown)
 	switch {
 	case f.Daemon.Type == rook.Mon:
-		otherwise = admit.Allowed(reason.MalformedDeployment)
+		otherwise = admit.Allowed(reason.Malformed)
 	case f.Cluster != nil && f.Cluster.Provider.Excludes(f.Export.GlobalIP):
 		// The leader replaces the Service, and the daemon takes its address at a later update.
 	case f.Export.Ready() && f.InUseBy != "":
@@ -260,7 +260,7 @@ func (f Input) create(address netip.Addr, why reason.Code) admit.Decision {
 	d := f.rewriteTo(address, why)
 	// An OSD can take its global IP at a later update. A mon that cannot be rewritten would keep its ClusterIP,
 	// while everything that Rook writes contains its global IP.
-	if f.Daemon.Type == rook.Mon && (d.Code == reason.AddressFamilyMismatch || d.Code == reason.MalformedDeployment) {
+	if f.Daemon.Type == rook.Mon && (d.Code == reason.AddressFamilyMismatch || d.Code == reason.Malformed) {
 		d.Action = admit.Refuse
 		d.Message = fmt.Sprintf("%s cannot be given its global IP %s: its Deployment %s; Rook will retry",
 			f.Daemon, address, d.Code.Sentence())

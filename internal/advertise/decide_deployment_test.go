@@ -142,8 +142,8 @@ func TestDecideDeployment(t *testing.T) {
 				}),
 			},
 			action: admit.Refuse, code: reason.OutsideGlobalCIDR,
-			message: `osd "0" is not ready for its global IP: it was given an address outside this cluster's global ` +
-				`CIDR (1.2.3.4 is not in 242.0.0.0/16); Rook will retry`,
+			message: `osd "0" is not ready for its global IP: it was given an address that is not known to be in ` +
+				`this cluster's global CIDR (1.2.3.4 is not in 242.0.0.0/16); Rook will retry`,
 		},
 		"a new mon whose export has another owner is rejected at once": {
 			facts: advertise.Input{
@@ -207,7 +207,7 @@ func TestDecideDeployment(t *testing.T) {
 		},
 		"a malformed new mon is rejected": {
 			facts:  advertise.Input{New: renamed(monAt("10.96.0.1"), "other"), Cluster: cluster, Export: ready},
-			action: admit.Refuse, code: reason.MalformedDeployment,
+			action: admit.Refuse, code: reason.Malformed,
 			message: `mon "a" cannot be given its global IP 242.0.0.10: its Deployment is not written as Rook writes ` +
 				`it; Rook will retry`,
 		},
@@ -217,7 +217,7 @@ func TestDecideDeployment(t *testing.T) {
 		},
 		"a malformed new OSD is allowed": {
 			facts:  advertise.Input{New: osdWith("--public-addr"), Cluster: cluster, Export: osdReady},
-			action: admit.Allow, code: reason.MalformedDeployment,
+			action: admit.Allow, code: reason.Malformed,
 		},
 
 		// Existing daemons.
@@ -241,7 +241,7 @@ func TestDecideDeployment(t *testing.T) {
 		},
 		"a mon without a stored address is allowed": {
 			facts:  advertise.Input{New: newMon, Stored: monAt(""), Cluster: cluster, Export: ready},
-			action: admit.Allow, code: reason.MalformedDeployment,
+			action: admit.Allow, code: reason.Malformed,
 		},
 		"an OSD without a global IP gets it": {
 			facts:  advertise.Input{New: newOSD, Stored: newOSD, Cluster: cluster, Export: osdReady},
@@ -312,7 +312,7 @@ func TestDecideDeployment(t *testing.T) {
 			facts: advertise.Input{
 				New: renamed(monAt("10.96.0.1"), "other"), Stored: monAt("242.0.0.77"), Cluster: cluster, Export: ready,
 			},
-			action: admit.Allow, code: reason.MalformedDeployment,
+			action: admit.Allow, code: reason.Malformed,
 		},
 
 		// Skipped Deployments.
@@ -348,13 +348,13 @@ func TestDecideDeployment(t *testing.T) {
 				New:     fixture.Changed(osdAt("10.1.1.1"), func(d *appsv1.Deployment) { d.OwnerReferences = nil }),
 				Cluster: cluster,
 			},
-			action: admit.Allow, code: reason.ForeignOwner,
+			action: admit.Allow, code: reason.NotRookDaemon,
 		},
 		"a Deployment of another CephCluster": {
 			facts: advertise.Input{
 				New: newOSD, Cluster: with(func(c *inventory.Cluster) { c.Name = "other" }), Export: osdReady,
 			},
-			action: admit.Allow, code: reason.ForeignOwner,
+			action: admit.Allow, code: reason.NotRookDaemon,
 		},
 		"a daemon in Rook's own multi-cluster mode": {
 			facts: advertise.Input{

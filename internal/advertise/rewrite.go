@@ -24,7 +24,7 @@ func plan(
 	pod := &d.Spec.Template.Spec
 	own, ok := find(pod, containers, string(daemon.Type))
 	if !ok || hasAddressFlags(own.Command) {
-		return nil, reason.MalformedDeployment
+		return nil, reason.Malformed
 	}
 	if ip.IsValid() && !canBind(own.Args, ip) {
 		return nil, reason.AddressFamilyMismatch
@@ -40,7 +40,7 @@ func plan(
 	}
 	switch {
 	case !ok:
-		return nil, reason.MalformedDeployment
+		return nil, reason.Malformed
 	case len(changes) == 0:
 		return nil, reason.AlreadyRight
 	}

@@ -234,7 +234,7 @@ func TestMalformedEntriesAreKept(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			before := d.DeepCopy()
-			require.Equal(t, reason.MalformedDeployment, rewrite(d, globalIP))
+			require.Equal(t, reason.Malformed, rewrite(d, globalIP))
 			require.Equal(t, before, d)
 		})
 	}

@@ -63,8 +63,8 @@ func casesOfNewMons() (cases []stateCase) {
 		{unhealthy, unhealthy}: {
 			reason.WriteDenied, reason.HostNetwork, reason.ExportForeign, reason.NamespaceRestricted,
 			reason.ExportStuck, reason.ClusterIDUnknown, reason.DNSFailed, reason.SeveralExporters,
-			reason.SourcesDisagree, reason.Unroutable, reason.ServiceAddress, reason.OutsideGlobalCIDR,
-			reason.UsedByAnother, reason.RangeFull, reason.LoadBalancerOtherAddress, reason.LoadBalancerUnsuitable,
+			reason.SourcesDisagree, reason.ServiceAddress, reason.OutsideGlobalCIDR,
+			reason.UsedByAnother, reason.RangeFull, reason.LoadBalancerUnsuitable,
 			reason.ServedByFallback, reason.NotStarted, reason.AddressDrifted,
 		},
 	} {
@@ -170,11 +170,7 @@ func casesOfClusters() []stateCase {
 		wait(reason.ClusterNotReady, func(f *status.Input) { f.Cluster.Phase = "Progressing" }),
 		fault(reason.PeerCIDROverlaps, func(f *status.Input) { f.PeerOverlaps = []string{"west has the same range"} }),
 		wait(reason.PeerTokenStale, func(f *status.Input) { f.RookMemory.TokenCorrectSince = time.Time{} }),
-	}
-	for _, code := range []reason.Code{
-		reason.RangeInvalid, reason.RangeChanged, reason.SourceRangesRefused,
-	} {
-		cases = append(cases, fault(code, func(f *status.Input) { f.ProviderProblem.Code = code }))
+		fault(reason.RangeInvalid, func(f *status.Input) { f.ProviderProblem.Code = reason.RangeInvalid }),
 	}
 	for _, code := range []reason.Code{reason.PeerTokenOutdated, reason.PeerRecordInvalid} {
 		cases = append(cases, fault(code, func(f *status.Input) { f.PeerTokens.Code = code }))
@@ -231,8 +227,8 @@ var (
 		reason.ReconcileSkipped, reason.ClusterNotReady, reason.StatusOld, reason.CephUnhealthy, reason.MonCountDiffers,
 		reason.Unavailable, reason.Settling, reason.MonStopped, reason.MonReplaced, reason.MonLeftBehind,
 		reason.MonHostSpreading,
-		reason.NodeAway, reason.MonRestarts, reason.OSDUpdateStarted, reason.OSDUpdateStopped,
-		reason.MonMoved, reason.MgrRestarts, reason.DaemonRestarts, reason.PodIPRestored,
+		reason.NodeAway, reason.PodRestarts, reason.OSDUpdateStarted, reason.OSDUpdateStopped,
+		reason.MonMoved, reason.DaemonRestarts, reason.PodIPRestored,
 		reason.StepFailed,
 	}
 	stepsThatNeedAnAdmin = []reason.Code{

@@ -87,7 +87,7 @@ func BalancerProblem(service *corev1.Service) *reason.Reason {
 		case entry.IP == "":
 			// Some load balancers report a name, and the address in another entry.
 		case rook.AddressOrNone(entry.IP) != requested:
-			return reason.Errorf(reason.LoadBalancerOtherAddress,
+			return reason.Errorf(reason.LoadBalancerUnsuitable,
 				"%s asks for %s and has %s; check that --load-balancer-annotation is the one by which this load "+
 					"balancer takes a request", name, requested, entry.IP)
 		case entry.IPMode != nil && *entry.IPMode == corev1.LoadBalancerIPModeProxy:

@@ -60,7 +60,7 @@ func TestDaemonState(t *testing.T) {
 					"1.2.3.4"
 			},
 			want: reason.Reason{Code: reason.OutsideGlobalCIDR, Detail: "1.2.3.4"},
-			text: "was given an address outside this cluster's global CIDR (1.2.3.4)",
+			text: "was given an address that is not known to be in this cluster's global CIDR (1.2.3.4)",
 		},
 		"no source has an address": {
 			change: func(m *inventory.Daemon) { m.Export.GlobalIP = netip.Addr{} },

@@ -77,5 +77,6 @@ func nextMgr(f method.Input) (method.Step, reason.Reason) {
 	if next.ReadySince.IsZero() || slices.Contains(f.Health.Checks, "MGR_DOWN") {
 		step.Exception = method.NotServing
 	}
-	return step, reason.Reason{Code: reason.MgrRestarts, Detail: "pod " + next.Name}
+	detail := "pod " + next.Name + ", so that it knows the new addresses"
+	return step, reason.Reason{Code: reason.PodRestarts, Detail: detail}
 }

@@ -481,7 +481,7 @@ func TestRestartOfTheMgrs(t *testing.T) {
 			inPlace(migrated, changing, reconciled(time.Second)), note, "", reason.Settling,
 		},
 		"the standby comes first": {
-			inPlace(migrated, mgrs(time.Hour, time.Hour)), evict, "b", reason.MgrRestarts,
+			inPlace(migrated, mgrs(time.Hour, time.Hour)), evict, "b", reason.PodRestarts,
 		},
 		"the last mgr has only just started": {
 			inPlace(migrated, mgrs(time.Second, time.Minute)), wait, "", reason.Unavailable,
@@ -497,13 +497,13 @@ func TestRestartOfTheMgrs(t *testing.T) {
 			wait, "b", reason.CephUnhealthy,
 		},
 		"no mgr works": {
-			inPlace(migrated, mgrs(time.Hour, time.Hour), unhealthyCluster("MGR_DOWN")), evict, "b", reason.MgrRestarts,
+			inPlace(migrated, mgrs(time.Hour, time.Hour), unhealthyCluster("MGR_DOWN")), evict, "b", reason.PodRestarts,
 		},
 		"an admin protects the mgr": {inPlace(migrated, mgrs(time.Hour, time.Hour), func(f *method.Input) {
 			f.AtPodIPs = []inventory.Daemon{daemon(rook.Mgr, "b", 12)}
 			f.AtPodIPs[0].Rollout.Skipped = true
 		}), wait, "b", reason.ReconcileSkipped},
-		"then the active one": {inPlace(migrated, mgrs(time.Hour, time.Minute)), evict, "a", reason.MgrRestarts},
+		"then the active one": {inPlace(migrated, mgrs(time.Hour, time.Minute)), evict, "a", reason.PodRestarts},
 		"both are new":        {inPlace(migrated, mgrs(time.Minute, time.Minute)), note, "", reason.MigrationDone},
 		"paused": {
 			inPlace(migrated, mgrs(time.Hour, time.Hour), func(f *method.Input) {

@@ -137,7 +137,7 @@ func (f Input) correct(entries []monEntry) Decision {
 		}
 	}
 	if len(malformed) > 0 {
-		d.Code = reason.MalformedEndpoints
+		d.Code = reason.Malformed
 		d.Message = reason.Shorten(strings.Join(malformed, "; "), reason.MaxDetail)
 	}
 	return d

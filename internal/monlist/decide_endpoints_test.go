@@ -404,7 +404,7 @@ func TestDecideEndpoints(t *testing.T) {
 		},
 		"a malformed list": {
 			write: endpointsMap("garbage"), mons: mons{"a": aNew}, holdEnded: reason.HoldEnded,
-			action: admit.Allow, code: reason.MalformedEndpoints,
+			action: admit.Allow, code: reason.Malformed,
 			message: `mon endpoint "garbage" is not of the form ID=IP:PORT`,
 		},
 		"two new mons, and Rook has the address of one in memory for the other": {
@@ -418,7 +418,7 @@ func TestDecideEndpoints(t *testing.T) {
 		},
 		"a list with malformed entries": {
 			write: endpointsMap("garbage,b=10.96.0.2:6789,c"), mons: mons{"b": bCreated},
-			action: admit.Rewrite, code: reason.MalformedEndpoints,
+			action: admit.Rewrite, code: reason.Malformed,
 			message: `mon endpoint "garbage" is not of the form ID=IP:PORT; mon endpoint "c" is not of the form ` +
 				`ID=IP:PORT`,
 			corrected: fixture.Changed(endpointsMap("garbage,b=10.96.0.2:6789,c"), func(c *corev1.ConfigMap) {
@@ -427,18 +427,18 @@ func TestDecideEndpoints(t *testing.T) {
 		},
 		"a mon with an ID that Rook never gives is allowed": {
 			write: endpointsMap("a=242.0.0.1:6789,ext-mon-1=203.0.113.9:6789"), mons: mons{"a": aCreated},
-			action: admit.Allow, code: reason.MalformedEndpoints,
+			action: admit.Allow, code: reason.Malformed,
 			message: `mon endpoint "ext-mon-1=203.0.113.9:6789" has an ID that Rook gives to no mon, and that ` +
 				`externalMons does not list`,
 		},
 		"a mon with a space before its ID is allowed": {
 			write: endpointsMap("a=242.0.0.1:6789, b=10.96.0.2:6789"), mons: mons{"a": aCreated, "b": bWaiting},
-			action: admit.Allow, code: reason.MalformedEndpoints,
+			action: admit.Allow, code: reason.Malformed,
 			message: `mon endpoint " b=10.96.0.2:6789" is not of the form ID=IP:PORT`,
 		},
 		"mons with capital letters or digits in their IDs are allowed": {
 			write: endpointsMap("A=10.96.0.1:6789,b2=10.96.0.2:6789"), mons: mons{},
-			action: admit.Allow, code: reason.MalformedEndpoints,
+			action: admit.Allow, code: reason.Malformed,
 			message: `mon endpoint "A=10.96.0.1:6789" has an ID that Rook gives to no mon, and that externalMons ` +
 				`does not list; mon endpoint "b2=10.96.0.2:6789" has an ID that Rook gives to no mon, and that ` +
 				`externalMons does not list`,
@@ -453,7 +453,7 @@ func TestDecideEndpoints(t *testing.T) {
 			write: fixture.Changed(endpointsMap("a=242.0.0.1:6789"), func(c *corev1.ConfigMap) {
 				c.Data[rook.EndpointsCSIKey] = "["
 			}), mons: mons{"a": aCreated},
-			action: admit.Allow, code: reason.MalformedEndpoints,
+			action: admit.Allow, code: reason.Malformed,
 			message: "csi-cluster-config-json is not a JSON list of CephClusters",
 		},
 	} {

@@ -56,7 +56,7 @@ func ParseName(name string) (Type, string, bool) {
 func IdentifyManaged(d *appsv1.Deployment) (Daemon, reason.Code) {
 	daemon, code := Identify(d)
 	if code == "" && daemon.Cluster == "" {
-		return Daemon{}, reason.ForeignOwner
+		return Daemon{}, reason.NotRookDaemon
 	}
 	return daemon, code
 }

@@ -93,21 +93,21 @@ func TestIdentifyManaged(t *testing.T) {
 		},
 		"an OSD without an owner": {
 			golden: "osd-v1.20.6-node", change: func(d *appsv1.Deployment) { d.OwnerReferences = nil },
-			code: reason.ForeignOwner,
+			code: reason.NotRookDaemon,
 		},
 		"an OSD with an owner that is not its controller": {
 			golden: "osd-v1.20.6-node", change: func(d *appsv1.Deployment) { d.OwnerReferences[0].Controller = nil },
-			code: reason.ForeignOwner,
+			code: reason.NotRookDaemon,
 		},
 		"an OSD with an owner of another kind": {
 			golden: "osd-v1.20.6-node",
 			change: func(d *appsv1.Deployment) { d.OwnerReferences[0].Kind = "CephFilesystem" },
-			code:   reason.ForeignOwner,
+			code:   reason.NotRookDaemon,
 		},
 		"an OSD with a CephCluster of another API group": {
 			golden: "osd-v1.20.6-node",
 			change: func(d *appsv1.Deployment) { d.OwnerReferences[0].APIVersion = "ceph.example.net/v1" },
-			code:   reason.ForeignOwner,
+			code:   reason.NotRookDaemon,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

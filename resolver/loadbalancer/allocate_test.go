@@ -185,7 +185,7 @@ func TestAnswerOfALoadBalancer(t *testing.T) {
 			nil, "load_balancer_pending: Service rook-ceph/rook-clusterset-osd-0 asks for",
 		},
 		"another address":  {ingress{{IP: "10.200.1.33"}}, "asks for 10.200.1.32 and has 10.200.1.33"},
-		"a second address": {ingress{{IP: requested}, {IP: "192.0.2.1"}}, "load_balancer_other_address"},
+		"a second address": {ingress{{IP: requested}, {IP: "192.0.2.1"}}, "load_balancer_unsuitable"},
 		"a name":           {ingress{{Hostname: "lb.example"}}, "load_balancer_unsuitable"},
 		"a proxy": {
 			ingress{{IP: requested, IPMode: new(corev1.LoadBalancerIPModeProxy)}}, "load_balancer_unsuitable",
@@ -245,5 +245,5 @@ func TestLatestLookupTrustsTheCacheOnlyAtTheVersionThatWasRead(t *testing.T) {
 	require.NoError(t, c.api.Status().Update(t.Context(), service))
 	request.ExportVersion = service.ResourceVersion
 	_, err = c.provider().Lookup(t.Context(), request)
-	require.Equal(t, reason.LoadBalancerOtherAddress, reason.OfSource(err).Code)
+	require.Equal(t, reason.LoadBalancerUnsuitable, reason.OfSource(err).Code)
 }

@@ -94,7 +94,7 @@ func choose(w wish, allowed []netip.Prefix, daemons []daemon) choice {
 	for _, d := range daemons {
 		// A mon whose Service was lost can also advertise an unknown address, which is its old ClusterIP.
 		if d.isDeployed && d.advertised.IsValid() && (d.hasOtherExport || !hasServices) {
-			return choice{problem: reason.Errorf(reason.RangeChanged,
+			return choice{problem: reason.Errorf(reason.RangeInvalid,
 				"%s, but %s advertises %s of another provider. Remove the annotation, or first go back to ClusterIPs",
 				w, d.Daemon, d.advertised)}
 		}
@@ -147,7 +147,7 @@ func keepRange(w wish, users, daemons []daemon) choice {
 	}
 	return choice{
 		isChosen: true, inRange: layout{Prefix: needed, origin: origin},
-		problem: reason.Errorf(reason.RangeChanged,
+		problem: reason.Errorf(reason.RangeInvalid,
 			"%s, but daemons advertise addresses of %s. They keep them, and new daemons may wait. To set it again: %s",
 			w, needed, advice.AnnotateNamespace(w.namespace, v1alpha1.CIDRAnnotation, needed)),
 	}

@@ -60,21 +60,21 @@ func TestChoiceOfProviderAndRange(t *testing.T) {
 		},
 		"shrunk past an OSD": {
 			annotation: "10.200.1.0/26", objects: running(deployment("osd-32", "10.200.1.64")), want: testRange,
-			problem: reason.RangeChanged,
+			problem: reason.RangeInvalid,
 		},
 		"changed": {
-			annotation: "10.200.2.0/24", objects: running(), want: testRange, problem: reason.RangeChanged,
+			annotation: "10.200.2.0/24", objects: running(), want: testRange, problem: reason.RangeInvalid,
 			detail: "kubectl annotate namespace rook-ceph --overwrite rook-clusterset.io/cidr=10.200.1.0/24",
 		},
-		"mistyped": {annotation: "x", objects: running(), want: testRange, problem: reason.RangeChanged},
-		"removed":  {objects: running(), want: testRange, problem: reason.RangeChanged, detail: "has no annotation"},
+		"mistyped": {annotation: "x", objects: running(), want: testRange, problem: reason.RangeInvalid},
+		"removed":  {objects: running(), want: testRange, problem: reason.RangeInvalid, detail: "has no annotation"},
 		"removed, and all Services are lost": {
 			objects: []client.Object{deployment("mon-a", "10.200.1.1"), deployment("osd-40", "10.200.1.72")},
-			want:    "10.200.1.0/25", problem: reason.RangeChanged,
+			want:    "10.200.1.0/25", problem: reason.RangeInvalid,
 		},
 		"removed while only an OSD has an address": {
 			objects: []client.Object{served("mon-a", "10.200.1.1", testRange), deployment("osd-0", "10.200.1.32")},
-			want:    testRange, problem: reason.RangeChanged,
+			want:    testRange, problem: reason.RangeInvalid,
 		},
 		"changed before any daemon has an address": {
 			annotation: "10.200.2.0/24", objects: []client.Object{served("mon-a", "10.200.1.1", testRange)},
@@ -85,11 +85,11 @@ func TestChoiceOfProviderAndRange(t *testing.T) {
 		},
 		"added while a mon has an address of the other provider": {
 			annotation: testRange, objects: []client.Object{deployment("mon-a", "242.0.255.253")},
-			want: otherProvider, problem: reason.RangeChanged, detail: `mon "a" advertises 242.0.255.253`,
+			want: otherProvider, problem: reason.RangeInvalid, detail: `mon "a" advertises 242.0.255.253`,
 		},
 		"added while only an OSD has an address of the other provider": {
 			annotation: testRange, objects: []client.Object{deployment("osd-0", "242.0.255.250")},
-			exported: []string{"osd-0"}, want: otherProvider, problem: reason.RangeChanged,
+			exported: []string{"osd-0"}, want: otherProvider, problem: reason.RangeInvalid,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

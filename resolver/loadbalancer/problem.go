@@ -80,7 +80,7 @@ func splitRanges(text string) []string {
 // also applies them to clients in the cluster (measured with 1.37.2), so they could cut off the mons from each other.
 func (n networks) sourceRangesProblem(namespace, text string, prefix netip.Prefix) *reason.Reason {
 	refuse := func(format string, args ...any) *reason.Reason {
-		return reason.Errorf(reason.SourceRangesRefused, "annotation %s of namespace %s %s",
+		return reason.Errorf(reason.RangeInvalid, "annotation %s of namespace %s %s",
 			v1alpha1.SourceRangesAnnotation, namespace, fmt.Sprintf(format, args...))
 	}
 	entries := splitRanges(text)

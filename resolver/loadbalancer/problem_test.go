@@ -29,7 +29,7 @@ func in(namespace string, service *corev1.Service) *corev1.Service {
 func TestProblemsOfARange(t *testing.T) {
 	rival := namespace("other", map[string]string{v1alpha1.CIDRAnnotation: "10.200.0.0/23"})
 	usual := node("192.168.0.5", "10.244.1.0/24", "fd00:244::/64")
-	const refused = "source_ranges_refused: annotation rook-clusterset.io/source-ranges of namespace rook-ceph "
+	const refused = "range_invalid: annotation rook-clusterset.io/source-ranges of namespace rook-ceph "
 	for name, c := range map[string]struct {
 		objects      []client.Object
 		sourceRanges string

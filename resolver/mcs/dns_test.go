@@ -265,7 +265,7 @@ func TestResolveDNS(t *testing.T) {
 		{
 			name:   "a loopback address is rejected",
 			handle: records(map[string][]string{prefixed: a(prefixed, "127.0.0.1")}),
-			code:   reason.Unroutable, particulars: []string{"DNS says 127.0.0.1"},
+			code:   reason.OutsideGlobalCIDR, particulars: []string{"DNS says 127.0.0.1"},
 		},
 		{
 			name:    "the name without a cluster ID is not queried by default",

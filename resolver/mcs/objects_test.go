@@ -107,7 +107,7 @@ func TestResolveObjects(t *testing.T) {
 		{
 			name:        "a malformed allocatedIP is rejected",
 			objects:     []string{status(ingressIP, `{allocatedIP: 242.0.0.256}`)},
-			code:        reason.Unroutable,
+			code:        reason.OutsideGlobalCIDR,
 			particulars: []string{"GlobalIngressIP rook-ceph/rook-ceph-mon-a", "242.0.0.256"},
 		},
 
@@ -197,7 +197,7 @@ func TestResolveObjects(t *testing.T) {
 		{
 			name:    "a malformed IP of a ServiceImport is rejected",
 			objects: []string{submarinerA, edit("[242.0.255.253]", "[pending]").Replace(clusterImport)},
-			code:    reason.Unroutable, particulars: []string{`"pending"`},
+			code:    reason.OutsideGlobalCIDR, particulars: []string{`"pending"`},
 		},
 		{
 			name:    "the ServiceImport of Submariner needs a cluster ID",

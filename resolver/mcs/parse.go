@@ -17,7 +17,7 @@ const maxAddressShown = 64
 func parseAddress(text, owner string) (netip.Addr, error) {
 	ip, err := netip.ParseAddr(strings.TrimSpace(text))
 	if err != nil {
-		return netip.Addr{}, reason.Errorf(reason.Unroutable,
+		return netip.Addr{}, reason.Errorf(reason.OutsideGlobalCIDR,
 			"%s says %q, which is no IP address", owner, reason.Shorten(text, maxAddressShown))
 	}
 	return ip.Unmap(), nil

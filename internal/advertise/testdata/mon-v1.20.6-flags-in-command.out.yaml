@@ -1,1 +1,1 @@
-# reason: malformed_deployment
+# reason: malformed

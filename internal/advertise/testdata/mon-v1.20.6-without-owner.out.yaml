@@ -1,1 +1,1 @@
-# reason: foreign_owner
+# reason: not_a_rook_daemon

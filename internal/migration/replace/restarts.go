@@ -136,8 +136,9 @@ func continueRound(f method.Input, spared rook.Daemon) (method.Step, reason.Reas
 	}
 	round.Evicted = kube.Time(f.Timestamp())
 	round.QuorumSince = metav1.Time{}
+	detail := "pod " + pods[next].Name + ", so that Ceph doesn't give one ID to two clients"
 	return method.Step{Action: method.Evict, Daemon: step.Daemon, Pod: pods[next], MonRestarts: round},
-		reason.Reason{Code: reason.MonRestarts, Detail: "pod " + pods[next].Name}
+		reason.Reason{Code: reason.PodRestarts, Detail: detail}
 }
 
 // cannotReturn reports a node on which the next pod of a mon would not start, so that Rook would replace the mon.
