@@ -12,6 +12,6 @@ FROM scratch
 COPY LICENSE /LICENSE
 COPY --from=build /rook-clusterset /usr/local/bin/rook-clusterset
 ENV PATH=/usr/local/bin
-# A number, for the kubelet cannot tell of a name whether it is root.
+# The user is numeric, because the kubelet can only verify runAsNonRoot for a numeric ID.
 USER 65532:65532
 ENTRYPOINT ["/usr/local/bin/rook-clusterset"]
