@@ -128,6 +128,7 @@ linters:
           allow:
             - github.com/rook-clusterset/rook-clusterset/api/
             - github.com/rook-clusterset/rook-clusterset/resolver$
+            - github.com/rook-clusterset/rook-clusterset/internal/outcome$
             - github.com/rook-clusterset/rook-clusterset/internal/inventory$
             - github.com/rook-clusterset/rook-clusterset/internal/settings$
             - github.com/rook-clusterset/rook-clusterset/internal/kube$

@@ -35,7 +35,8 @@ func (c connection) examine(ctx context.Context, input method.Input) (examined, 
 	if err != nil {
 		return examined{}, err
 	}
-	if in.Cluster != nil && in.Cluster.Provider.ChoosesAddresses && apierrors.IsForbidden(c.settingsErr) {
+	usesLoadBalancer := in.Cluster != nil && in.Cluster.Provider.Name == v1alpha1.ProviderLoadBalancer
+	if usesLoadBalancer && apierrors.IsForbidden(c.settingsErr) {
 		// The default settings allow no range, which says nothing about the cluster.
 		in.ProviderProblem = reason.Reason{Code: reason.SourceUnreadable, Detail: c.settingsErr.Error()}
 	}

@@ -66,7 +66,6 @@ func Checks(providers *resolver.Resolver) []Check {
 		{"kubernetes", true, checkVersion},
 		{"kinds", true, checkKinds},
 	}, ofProviders(providers), []Check{
-		{"range", false, checkRange},
 		{"encryption", false, checkEncryption},
 		{"rights", false, checkRights},
 		{"policies", false, checkPolicies},

@@ -43,6 +43,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	"github.com/rook-clusterset/rook-clusterset/manifests"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
+	"github.com/rook-clusterset/rook-clusterset/resolver/loadbalancer"
 	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 )
 
@@ -53,7 +54,8 @@ func TestEachCheckHasASectionInItsOrder(t *testing.T) {
 	for _, match := range regexp.MustCompile(`(?m)^## (.+)$`).FindAllStringSubmatch(string(text), -1) {
 		sections = append(sections, match[1])
 	}
-	for _, check := range Checks(providers(nil)) {
+	balancer := loadbalancer.Register(v1alpha1.ManagerSettings{}, resolver.Clients{})
+	for _, check := range Checks(resolver.New(balancer, providers(nil).Registered()[0])) {
 		names = append(names, check.Name)
 	}
 	require.Equal(t, names, sections)

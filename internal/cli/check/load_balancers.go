@@ -2,14 +2,10 @@ package check
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
-	"github.com/rook-clusterset/rook-clusterset/api/reason"
-	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 )
@@ -19,38 +15,6 @@ func ignoreForbidden(err error) error {
 		return nil
 	}
 	return err
-}
-
-// checkRange reports annotations of the provider loadbalancer that are not followed. It needs no CephCluster.
-func checkRange(ctx context.Context, e *Env) (outcome.Outcome, error) {
-	namespaces, err := Namespaces(ctx, e.Namespace, e.View.EnabledNamespaces)
-	if err != nil {
-		return outcome.Outcome{}, err
-	}
-	var ranges []string
-	for _, namespace := range namespaces {
-		provider, err := e.Resolver.For(ctx, namespace)
-		if err != nil {
-			return outcome.Outcome{}, err
-		}
-		if provider.Properties().ChoosesAddresses && apierrors.IsForbidden(e.SettingsErr) {
-			return outcome.Outcome{}, e.SettingsErr
-		}
-		problem := provider.Report(ctx)
-		switch {
-		case problem.Code == reason.SourceUnreadable:
-			return outcome.Outcome{}, errors.New(problem.Detail)
-		case problem.Code != "":
-			return outcome.Fail("Correct this. Running daemons keep their addresses meanwhile.",
-				"%s: %s", problem.Code, problem.Detail), nil
-		case provider.Properties().ChoosesAddresses:
-			ranges = append(ranges, fmt.Sprintf("%s has %s", namespace, provider.Properties().Range))
-		}
-	}
-	if len(ranges) == 0 {
-		return outcome.Pass("no namespace has the annotation %s", v1alpha1.CIDRAnnotation), nil
-	}
-	return outcome.Pass("namespace %s", strings.Join(ranges, ", ")), nil
 }
 
 // checkEncryption warns of a CephCluster whose traffic leaves the cluster in clear text. Submariner has a tunnel, but a

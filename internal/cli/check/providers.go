@@ -62,17 +62,34 @@ func (e *Env) usedProviders(ctx context.Context, byDefault string) (sets.Set[str
 	return used, nil
 }
 
-// ofProviders returns the checks of all providers. Each passes if no namespace needs its provider.
-func ofProviders(providers *resolver.Resolver) (checks []Check) {
+// ofProviders returns the checks of all providers. Those that always run come last, and the others pass if no
+// namespace needs their provider.
+func ofProviders(providers *resolver.Resolver) []Check {
+	var ifNeeded, always []Check
 	for _, provider := range providers.Registered() {
 		for _, check := range provider.Checks {
 			run := func(ctx context.Context, e *Env) (outcome.Outcome, error) {
+				if check.Always {
+					return e.runAlways(ctx, check)
+				}
 				return e.runIfNeeded(ctx, provider.Name, check)
 			}
-			checks = append(checks, Check{check.Name, check.Before, run})
+			if check.Always {
+				always = append(always, Check{check.Name, check.Before, run})
+			} else {
+				ifNeeded = append(ifNeeded, Check{check.Name, check.Before, run})
+			}
 		}
 	}
-	return checks
+	return append(ifNeeded, always...)
+}
+
+func (e *Env) runAlways(ctx context.Context, check resolver.Check) (outcome.Outcome, error) {
+	namespaces, err := Namespaces(ctx, e.Namespace, e.View.EnabledNamespaces)
+	if err != nil {
+		return outcome.Outcome{}, err
+	}
+	return check.Run(ctx, e.checkInput(namespaces))
 }
 
 func (e *Env) runIfNeeded(ctx context.Context, provider string, check resolver.Check) (outcome.Outcome, error) {
@@ -91,9 +108,16 @@ func (e *Env) runIfNeeded(ctx context.Context, provider string, check resolver.C
 	if ignoreForbidden(err) != nil {
 		return outcome.Outcome{}, err
 	}
-	in := resolver.CheckInput{Client: e.Client, Namespace: append(namespaces, metav1.NamespaceDefault)[0]}
+	return check.Run(ctx, e.checkInput(namespaces))
+}
+
+func (e *Env) checkInput(namespaces []string) resolver.CheckInput {
+	in := resolver.CheckInput{
+		Client: e.Client, Providers: e.Resolver, Namespaces: namespaces, SettingsErr: e.SettingsErr,
+		Namespace: append(namespaces, metav1.NamespaceDefault)[0],
+	}
 	if e.Version != nil {
 		in.KubernetesMinor, _ = strconv.Atoi(strings.TrimRight(e.Version.Minor, "+"))
 	}
-	return check.Run(ctx, in)
+	return in
 }
