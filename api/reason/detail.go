@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 )
 
 // Reason is a code with its details: the state of a daemon, the cause of a wait, or why an address is refused. The zero
@@ -11,6 +13,8 @@ import (
 type Reason struct {
 	Code   Code
 	Detail string
+	// lacksRight is true if a source is unreadable because RBAC has denied the request.
+	lacksRight bool
 }
 
 // Errorf returns a Reason with a formatted detail.
@@ -23,8 +27,35 @@ func OfSource(err error) *Reason {
 	if known, ok := errors.AsType[*Reason](err); ok || err == nil {
 		return known
 	}
-	return Errorf(SourceUnreadable, "%v", err)
+	return Unreadable(err)
 }
+
+// Unreadable returns SourceUnreadable with the error as its detail.
+func Unreadable(err error) *Reason {
+	return &Reason{Code: SourceUnreadable, Detail: err.Error(), lacksRight: LacksRight(err)}
+}
+
+// LacksRight returns whether RBAC has denied the request that caused the error.
+func LacksRight(err error) bool {
+	if known, ok := errors.AsType[*Reason](err); ok {
+		return known.lacksRight
+	}
+	status, ok := errors.AsType[*apierrors.StatusError](err)
+	if !ok || !apierrors.IsForbidden(status) {
+		return false
+	}
+	// Admission uses the same status, and the API server only says in its message who has denied a request.
+	return strings.Contains(status.ErrStatus.Message, "is forbidden: User ")
+}
+
+// Cause returns an error that has only the detail as its message. LacksRight has the same result for it.
+func (e Reason) Cause() error { return causeError{&e} }
+
+type causeError struct{ reason *Reason }
+
+func (e causeError) Error() string { return e.reason.Detail }
+
+func (e causeError) Unwrap() error { return e.reason }
 
 // Error implements error.
 func (e *Reason) Error() string { return e.String() }

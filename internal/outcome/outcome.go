@@ -3,7 +3,6 @@ package outcome
 
 import (
 	"fmt"
-	"strings"
 )
 
 // Verdict is the result of a check.
@@ -40,7 +39,3 @@ func Warn(do, format string, args ...any) Outcome {
 func Fail(do, format string, args ...any) Outcome {
 	return Outcome{Verdict: Failure, Found: fmt.Sprintf(format, args...), Do: do}
 }
-
-// LacksRight returns whether RBAC has denied a request of the user. It reads the text, because a reason keeps no more
-// of an error.
-func LacksRight(text string) bool { return strings.Contains(text, "is forbidden: User ") }

@@ -2,7 +2,6 @@ package loadbalancer
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 
@@ -29,7 +28,7 @@ func checkRange(ctx context.Context, in resolver.CheckInput) (outcome.Outcome, e
 		problem := provider.Report(ctx)
 		switch {
 		case problem.Code == reason.SourceUnreadable:
-			return outcome.Outcome{}, errors.New(problem.Detail)
+			return outcome.Outcome{}, problem.Cause()
 		case problem.Code != "":
 			return outcome.Fail("Correct this. Running daemons keep their addresses meanwhile.",
 				"%s: %s", problem.Code, problem.Detail), nil

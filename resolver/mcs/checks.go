@@ -13,7 +13,7 @@ import (
 
 func (p *Provider) checkClusterset(ctx context.Context, _ resolver.CheckInput) (outcome.Outcome, error) {
 	m, err := p.Membership(ctx)
-	if err != nil && outcome.LacksRight(err.Error()) {
+	if reason.LacksRight(err) {
 		return outcome.Outcome{}, fmt.Errorf("read the objects of the clusterset: %w", err)
 	}
 	if err != nil {

@@ -24,7 +24,7 @@ func (p *Provider) externalIPs(ctx context.Context, req resolver.Request) ([]net
 	err := p.live.List(ctx, internal, client.InNamespace(req.Namespace),
 		client.MatchingLabels{exportedServiceLabel: req.Name}, client.Limit(maxInternalServices))
 	if err != nil {
-		return nil, reason.Errorf(reason.SourceUnreadable, "list the internal Services of Globalnet: %v", err)
+		return nil, reason.Unreadable(fmt.Errorf("list the internal Services of Globalnet: %w", err))
 	}
 	if internal.Continue != "" {
 		return nil, reason.Errorf(reason.SourceUnreadable,
@@ -106,7 +106,7 @@ func (p *Provider) verifyAllocation(ctx context.Context, answer resolver.Answer,
 	if len(ips) == 0 && answer.Source == SourceGlobalIngressIP {
 		used, err := UsesExternalIPs(ctx, p.live, client.InNamespace(req.Namespace))
 		if err != nil {
-			return reason.Errorf(reason.SourceUnreadable, "%v", err)
+			return reason.Unreadable(err)
 		}
 		if !used {
 			return nil

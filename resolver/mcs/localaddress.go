@@ -2,6 +2,7 @@ package mcs
 
 import (
 	"context"
+	"fmt"
 	"net/netip"
 
 	corev1 "k8s.io/api/core/v1"
@@ -41,8 +42,8 @@ func (p *Provider) verifyLocal(
 	}
 	owner, err := p.serviceWith(ctx, answer.IP)
 	if err != nil {
-		return reason.Errorf(reason.SourceUnreadable,
-			"%s says %s, but the Services with this address cannot be listed: %v", answer.Source, answer.IP, err)
+		return reason.Unreadable(fmt.Errorf(
+			"%s says %s, but the Services with this address cannot be listed: %w", answer.Source, answer.IP, err))
 	}
 	if owner == "" {
 		return nil

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/version"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/health"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
@@ -126,7 +127,8 @@ const AskForRights = "Ask an admin to bind you to the ClusterRole rook-clusterse
 // unknown returns the finding for an error. For a missing right, it replaces the details of the API server by the
 // remedy.
 func unknown(err error) outcome.Outcome {
-	if action, _, _ := strings.Cut(err.Error(), ":"); outcome.LacksRight(err.Error()) {
+	if reason.LacksRight(err) {
+		action, _, _ := strings.Cut(err.Error(), ":")
 		return outcome.Outcome{Verdict: outcome.Unknown, Found: "you lack the right to " + action, Do: AskForRights}
 	}
 	return outcome.Outcome{Verdict: outcome.Unknown, Found: err.Error()}

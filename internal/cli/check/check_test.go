@@ -248,8 +248,9 @@ func TestFindings(t *testing.T) {
 			sourceOutcome(osd, netip.MustParseAddr("242.0.0.2"), nil), outcome.Failure, "sources report 242.0.0.2",
 		},
 		"the user may not read the source": {
-			sourceOutcome(osd, netip.Addr{}, reason.Errorf(reason.SourceUnreadable,
-				`submariners.submariner.io is forbidden: User "dev" cannot list resource "submariners"`)),
+			sourceOutcome(osd, netip.Addr{}, reason.OfSource(apierrors.NewForbidden(
+				schema.GroupResource{Group: "submariner.io", Resource: "submariners"}, "",
+				errors.New(`User "dev" cannot list resource "submariners"`)))),
 			outcome.Unknown, "you lack the right to read the sources",
 		},
 		"the source fails": {

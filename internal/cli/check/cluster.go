@@ -313,7 +313,7 @@ func sourceOutcome(d inventory.Daemon, address netip.Addr, refusal *reason.Reaso
 		"Lighthouse agent or the load balancer."
 	name, stored := d.Daemon.Namespace+"/"+d.Daemon.Name(), d.Export.GlobalIP
 	switch {
-	case refusal != nil && outcome.LacksRight(refusal.Detail):
+	case refusal != nil && reason.LacksRight(refusal):
 		return unknown(fmt.Errorf("read the sources of global IPs: %w", refusal))
 	case refusal != nil:
 		return outcome.Fail(do, "%s %v", name, refusal)
