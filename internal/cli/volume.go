@@ -227,20 +227,25 @@ func holder(cmd *cobra.Command, contexts []string) string {
 	return fmt.Sprintf("volume %s %s, run by %s on %s", cmd.Name(), strings.Join(contexts, " "), name, host)
 }
 
-// summarize prints each error of a volume on a line of its own, and returns the last one with the exit code.
+// summarize prints the errors of a command, and returns the last one with the exit code.
 func summarize(cmd *cobra.Command, err error) error {
 	if err == nil {
 		return nil
 	}
-	lines := strings.Split(err.Error(), "\n")
-	for _, line := range lines[:len(lines)-1] {
-		printText(cmd.ErrOrStderr(), "error: ", line)
-	}
-	last := errors.New(lines[len(lines)-1])
+	last := printAllButLast(cmd, err)
 	if _, isRefused := errors.AsType[volume.RefusedError](err); isRefused {
 		return unhealthyError{last}
 	}
 	return last
+}
+
+// printAllButLast prints each line of the error as an error of its own, and returns the last line for the caller.
+func printAllButLast(cmd *cobra.Command, err error) error {
+	lines := strings.Split(err.Error(), "\n")
+	for _, line := range lines[:len(lines)-1] {
+		printText(cmd.ErrOrStderr(), "error: ", line)
+	}
+	return errors.New(lines[len(lines)-1])
 }
 
 func (o *volumeOptions) confirm(cmd *cobra.Command, question string) error {

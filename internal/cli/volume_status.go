@@ -54,7 +54,7 @@ func volumeStatusCommand() *cobra.Command {
 		states, err := r.Status(ctx, o.open(args[0]), second, maxAge)
 		if err != nil {
 			// Exit code 1 is for volumes that were found.
-			return summarize(cmd, errors.New(err.Error()))
+			return printAllButLast(cmd, err)
 		}
 		return printVolumes(cmd.OutOrStdout(), output, selection.Namespace, states)
 	}
