@@ -15,36 +15,36 @@ import (
 // advertised returns the address that a mon was created with. It returns none for an OSD and for a new mon.
 func (p *planner) advertised() netip.Addr {
 	switch {
-	case p.daemon.Type != rook.Mon:
+	case p.in.daemon.Type != rook.Mon:
 		return netip.Addr{}
-	case p.deployment == nil && p.endpoints == nil:
+	case p.in.deployment == nil && p.in.endpoints == nil:
 		// Without the mon endpoints, keep the recorded address.
-		return p.export.Advertised
-	case p.deployment == nil:
-		return monlist.CreatedWith(p.export.Export, p.endpoints, p.daemon.ID)
+		return p.in.export.Advertised
+	case p.in.deployment == nil:
+		return monlist.CreatedWith(p.in.export.Export, p.in.endpoints, p.in.daemon.ID)
 	}
-	if address, ok := rook.Address(p.deployment); ok {
+	if address, ok := rook.Address(p.in.deployment); ok {
 		return address
 	}
 	// An admin has stopped the daemon for maintenance.
-	return cmp.Or(p.export.Advertised, p.listed)
+	return cmp.Or(p.in.export.Advertised, p.in.listed)
 }
 
 func (p *planner) planAddress(wanted *inventory.Export) {
 	switch {
-	case !p.export.Exists:
+	case !p.in.export.Exists:
 		// Its new export gets an address of its own.
 		wanted.ForgetAddress()
-		wanted.SetRefusal(p.ensured.Refusal)
+		wanted.SetRefusal(p.in.ensured.Refusal)
 	case wanted.Valid != metav1.ConditionTrue:
-		wanted.SetRefusal(p.ensured.Refusal)
-	case p.resolution == nil:
+		wanted.SetRefusal(p.in.ensured.Refusal)
+	case p.in.resolution == nil:
 	default:
 		// +guard=drift-is-reported
-		if p.resolution.answer.IP.IsValid() {
-			wanted.GlobalIP = p.resolution.answer.IP
+		if p.in.resolution.answer.IP.IsValid() {
+			wanted.GlobalIP = p.in.resolution.answer.IP
 		}
-		p.refuse(wanted, p.resolution.refusal)
+		p.refuse(wanted, p.in.resolution.refusal)
 	}
 }
 
@@ -52,10 +52,10 @@ func (p *planner) planAddress(wanted *inventory.Export) {
 // fallback Service may only serve such an address.
 func (p *planner) formerIP(wanted inventory.Export) netip.Addr {
 	at := wanted.Advertised
-	if p.daemon.Type != rook.Mon && p.deployment != nil {
-		at, _ = rook.Address(p.deployment)
+	if p.in.daemon.Type != rook.Mon && p.in.deployment != nil {
+		at, _ = rook.Address(p.in.deployment)
 	}
-	if at == wanted.GlobalIP || !p.export.HasConfirmed(at) {
+	if at == wanted.GlobalIP || !p.in.export.HasConfirmed(at) {
 		return netip.Addr{}
 	}
 	return at
@@ -66,7 +66,7 @@ func (p *planner) refuse(wanted *inventory.Export, refusal *reason.Reason) {
 	switch {
 	case refusal == nil, wanted.GlobalIP.IsValid() && !refusal.Code.Is(reason.Wrong):
 		wanted.SetRefusal(nil)
-	case refusal.Code.Is(reason.Wrong), !p.resolution.early && wanted.Refused != refusal.Code:
+	case refusal.Code.Is(reason.Wrong), !p.in.resolution.early && wanted.Refused != refusal.Code:
 		// The text of a missing answer can differ each time, which is not worth a write.
 		wanted.SetRefusal(refusal)
 	}

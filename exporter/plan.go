@@ -93,72 +93,73 @@ func (n note) text() string {
 
 // makePlan returns the step for a daemon of a supported CephCluster.
 func makePlan(f input) step {
-	p := planner{input: f}
+	p := planner{in: f}
 	p.plan()
 	return p.step
 }
 
+// planner reads in, and decides step.
 type planner struct {
-	input
-	step
+	in   input
+	step step
 }
 
 func (p *planner) plan() {
-	p.requeueAfter = p.ensured.RequeueAfter
-	if event := p.ensured.Event; event.Code != "" {
+	p.step.requeueAfter = p.in.ensured.RequeueAfter
+	if event := p.in.ensured.Event; event.Code != "" {
 		p.report(event.Code, "%s", event.Detail)
 	}
-	if p.ensured.KeepsRecord || p.isOnHostNetwork() {
+	if p.in.ensured.KeepsRecord || p.in.isOnHostNetwork() {
 		return
 	}
-	if p.hasForeignExport() {
-		p.report(reason.ExportForeign, "%s", p.export.Name(p.daemon))
+	if p.in.hasForeignExport() {
+		p.report(reason.ExportForeign, "%s", p.in.export.Name(p.in.daemon))
 		return
 	}
-	if !p.export.Exists && !p.exportable() {
+	if !p.in.export.Exists && !p.exportable() {
 		if p.keepsRefusal() {
 			return
 		}
 		if !p.advertised().IsValid() {
-			p.recordAs(inventory.Export{Record: inventory.Record{New: p.export.New && p.listed.IsValid()}})
+			p.recordAs(inventory.Export{Record: inventory.Record{New: p.in.export.New && p.in.listed.IsValid()}})
 		}
-		if p.service != nil && p.daemon.Type == rook.Mon {
+		if p.in.service != nil && p.in.daemon.Type == rook.Mon {
 			// If it were exported, any selected pod would get a global IP.
 			p.report(reason.ServiceUnexpected,
-				"Service %s does not have the owner, selector or ports that Rook gives it", p.key())
+				"Service %s does not have the owner, selector or ports that Rook gives it", p.in.key())
 		}
 		return
 	}
 
-	wanted := p.export.Export
+	wanted := p.in.export.Export
 	wanted.Advertised = p.advertised()
-	wanted.New = p.daemon.Type == rook.Mon && !wanted.Advertised.IsValid() &&
-		(wanted.New || !monlist.HasHadDeployment(p.endpoints, p.daemon.ID))
+	wanted.New = p.in.daemon.Type == rook.Mon && !wanted.Advertised.IsValid() &&
+		(wanted.New || !monlist.HasHadDeployment(p.in.endpoints, p.in.daemon.ID))
 	p.planAddress(&wanted)
 	wanted.FormerIP = p.formerIP(wanted)
 	p.planOrphan(&wanted, p.alive())
-	if p.release {
+	if p.step.release {
 		return
 	}
-	if !p.export.Exists {
+	if !p.in.export.Exists {
 		p.requeue(createdDelay)
 	}
 	p.recordAs(wanted)
-	p.ask = p.hasOldAddress(wanted)
+	p.step.ask = p.hasOldAddress(wanted)
 	p.reportChanges(wanted)
 }
 
 // keepsRefusal keeps the report that a new OSD has no address, until Rook tries the OSD again. Between its attempts, no
 // object of the cluster names the OSD.
 func (p *planner) keepsRefusal() bool {
-	if p.daemon.Type != rook.OSD || p.ensured.Refusal == nil || p.export.Refused != p.ensured.Refusal.Code {
+	if p.in.daemon.Type != rook.OSD || p.in.ensured.Refusal == nil || p.in.export.Refused != p.in.ensured.Refusal.Code {
 		return false
 	}
-	wanted := p.export.Export
-	if inventory.Past(wanted.OrphanedSince, p.now).IsZero() {
-		wanted.OrphanedSince = p.now.UTC().Truncate(time.Second)
+	wanted := p.in.export.Export
+	if inventory.Past(wanted.OrphanedSince, p.in.now).IsZero() {
+		wanted.OrphanedSince = p.in.now.UTC().Truncate(time.Second)
 	}
-	remaining := creationRetry - p.now.Sub(wanted.OrphanedSince)
+	remaining := creationRetry - p.in.now.Sub(wanted.OrphanedSince)
 	if remaining <= 0 {
 		return false
 	}
@@ -170,13 +171,13 @@ func (p *planner) keepsRefusal() bool {
 // hasOldAddress returns whether an OSD advertises another address than its global IP, and Rook's next update is not
 // asked for yet.
 func (p *planner) hasOldAddress(wanted inventory.Export) bool {
-	if p.daemon.Type != rook.OSD || !wanted.Ready() {
+	if p.in.daemon.Type != rook.OSD || !wanted.Ready() {
 		return false
 	}
-	osd := p.observed()
+	osd := p.in.observed()
 	osd.Export = wanted
-	return p.cluster.TargetOf(osd).Kind == inventory.GlobalIP && osd.HasNewGlobalIP() &&
-		p.deployment.Annotations[v1alpha1.AskedAnnotation] != v1alpha1.AskedAtNextUpdate
+	return p.in.cluster.TargetOf(osd).Kind == inventory.GlobalIP && osd.HasNewGlobalIP() &&
+		p.in.deployment.Annotations[v1alpha1.AskedAnnotation] != v1alpha1.AskedAtNextUpdate
 }
 
 // createdDelay is when to check an export after its creation, because a watch that is interrupted can miss an event.
@@ -184,8 +185,8 @@ func (p *planner) hasOldAddress(wanted inventory.Export) bool {
 const createdDelay = 30 * time.Second
 
 func (p *planner) recordAs(wanted inventory.Export) {
-	if wanted.Record != p.export.Record {
-		p.record = &wanted.Record
+	if wanted.Record != p.in.export.Record {
+		p.step.record = &wanted.Record
 	}
 }
 
@@ -197,7 +198,7 @@ func (f input) hasForeignExport() bool { return f.export.Exists && !f.export.Man
 
 // wantsExport returns whether the provider has to create or correct the export of the daemon.
 func (f input) wantsExport() bool {
-	p := planner{input: f}
+	p := planner{in: f}
 	switch {
 	case f.isOnHostNetwork(), f.hasForeignExport():
 		return false
@@ -216,20 +217,20 @@ func (f input) objects() resolver.Objects {
 func (f input) observed() inventory.Observed { return f.objects().Observed(f.daemon) }
 
 // expected returns whether the Deployment exists, or is that of an OSD that is about to be created.
-func (p *planner) expected() bool { return p.deployment != nil || p.prepared }
+func (p *planner) expected() bool { return p.in.deployment != nil || p.in.prepared }
 
 // exportable returns whether the daemon exists or is about to be created, and has a Service that can be exported.
 func (p *planner) exportable() bool {
-	if p.daemon.Type != rook.Mon {
+	if p.in.daemon.Type != rook.Mon {
 		return p.expected()
 	}
-	if p.cluster.Provider.SelectsPods && p.deployment != nil {
+	if p.in.cluster.Provider.SelectsPods && p.in.deployment != nil {
 		// Rook may need the mons to create their Services again.
 		return true
 	}
 	// The Service of a running mon can have lost its owner, if the CephCluster was deleted and created again.
-	return p.service != nil && rook.MonPort(p.service) != 0 &&
-		(p.deployment != nil || inventory.IsMonServiceOf(p.service, p.cluster))
+	return p.in.service != nil && rook.MonPort(p.in.service) != 0 &&
+		(p.in.deployment != nil || inventory.IsMonServiceOf(p.in.service, p.in.cluster))
 }
 
 // exportName returns the kind, the namespace and the name of the object that stores the export.
@@ -242,27 +243,28 @@ func (f input) exportName() string {
 func (f input) key() string { return f.daemon.Namespace + "/" + f.daemon.Name() }
 
 func (p *planner) report(code reason.Code, format string, args ...any) {
-	p.notes = append(p.notes, note{code: code, subject: p.daemon.String(), detail: fmt.Sprintf(format, args...)})
+	n := note{code: code, subject: p.in.daemon.String(), detail: fmt.Sprintf(format, args...)}
+	p.step.notes = append(p.step.notes, n)
 }
 
 func (p *planner) reportChanges(after inventory.Export) {
-	before := p.export.Export
+	before := p.in.export.Export
 	// There can be many OSDs, so only their addresses and problems are reported.
-	if p.ensured.Created && p.daemon.Type == rook.Mon {
-		p.report(reason.Exported, "%s", p.exportName())
+	if p.in.ensured.Created && p.in.daemon.Type == rook.Mon {
+		p.report(reason.Exported, "%s", p.in.exportName())
 	}
 	if after.GlobalIP.IsValid() && after.GlobalIP != before.GlobalIP {
 		switch {
 		case before.GlobalIP.IsValid() && before.GlobalIP == before.Advertised:
 			p.report(reason.AddressDrifted, "%s instead of %s", after.GlobalIP, after.Advertised)
-		case before.GlobalIP.IsValid() && p.deployment != nil && p.daemon.Type == rook.OSD:
+		case before.GlobalIP.IsValid() && p.in.deployment != nil && p.in.daemon.Type == rook.OSD:
 			p.report(reason.AddressResolved,
 				"%s instead of %s, with Rook's next update", after.GlobalIP, before.GlobalIP)
 		default:
-			p.report(reason.AddressResolved, "%s from %s", after.GlobalIP, p.resolution.answer.Source)
-			if p.daemon.Type == rook.OSD {
-				p.notes[len(p.notes)-1].common = "one more OSD has a global IP: see CephClusterAddresses " +
-					p.cluster.Name
+			p.report(reason.AddressResolved, "%s from %s", after.GlobalIP, p.in.resolution.answer.Source)
+			if p.in.daemon.Type == rook.OSD {
+				p.step.notes[len(p.step.notes)-1].common = "one more OSD has a global IP: see CephClusterAddresses " +
+					p.in.cluster.Name
 			}
 		}
 	}
@@ -273,7 +275,7 @@ func (p *planner) reportChanges(after inventory.Export) {
 
 // requeue requests a reconcile after the duration, unless an earlier one is requested.
 func (p *planner) requeue(after time.Duration) {
-	p.requeueAfter = sooner(p.requeueAfter, max(after, time.Second))
+	p.step.requeueAfter = sooner(p.step.requeueAfter, max(after, time.Second))
 }
 
 // sooner returns the shorter of two durations, where zero means never.

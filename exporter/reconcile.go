@@ -169,9 +169,9 @@ func (t clusterReconciler) runOrphan(ctx context.Context, daemon rook.Daemon) (t
 			return 0, err
 		}
 	}
-	p := planner{input: f}
+	p := planner{in: f}
 	p.planCleanup(p.alive())
-	return p.requeueAfter, t.execute(ctx, f, p.step)
+	return p.step.requeueAfter, t.execute(ctx, f, p.step)
 }
 
 // runCluster reconciles the shared state of a namespace, and enqueues all daemons if it changed.

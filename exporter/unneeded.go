@@ -35,24 +35,24 @@ func (t clusterReconciler) runUnneeded(ctx context.Context, f input) (time.Durat
 }
 
 func makeUnneededPlan(f input) step {
-	p := planner{input: f}
-	wanted := p.export.Export
+	p := planner{in: f}
+	wanted := p.in.export.Export
 	// Rook creates a mon that has lost its Deployment again at this address.
 	wanted.Advertised = p.advertised()
 	wanted.New = false
 	switch {
-	case p.export.Managed:
-		p.planOrphan(&wanted, p.usesGlobalIP(false))
-	case p.deployment == nil && !p.listed.IsValid():
+	case p.in.export.Managed:
+		p.planOrphan(&wanted, p.in.usesGlobalIP(false))
+	case p.in.deployment == nil && !p.in.listed.IsValid():
 		wanted.Record = inventory.Record{}
-	case p.daemon.Type == rook.Mon, p.usesGlobalIP(false):
+	case p.in.daemon.Type == rook.Mon, p.in.usesGlobalIP(false):
 		wanted.ForgetAddress()
 		wanted.FormerIP = p.formerIP(wanted)
 		wanted.OrphanedSince = time.Time{}
 	default:
 		wanted.Record = inventory.Record{}
 	}
-	if !p.release {
+	if !p.step.release {
 		p.recordAs(wanted)
 	}
 	return p.step
@@ -77,7 +77,7 @@ func (t clusterReconciler) cleanUp(ctx context.Context, daemon rook.Daemon) erro
 // makeCleanupPlan returns the plan for an export that is no longer wanted. advertised is true if a daemon advertises
 // its global IP.
 func makeCleanupPlan(f input, advertised bool) step {
-	p := planner{input: f}
+	p := planner{in: f}
 	p.planCleanup(f.usesGlobalIP(advertised))
 	return p.step
 }
