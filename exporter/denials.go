@@ -22,22 +22,22 @@ func taskOf(to request) string { return "export " + to.Name }
 
 // reportDenial records whether a reconcile ended with a denied write, and creates an event for a new denial. It returns
 // the result of the reconcile. A denied write is repeated after as long as it has been denied, within limits.
-func (t clusterReconciler) reportDenial(
+func (c clusterReconciler) reportDenial(
 	ctx context.Context, to request, requeueAfter time.Duration, err error,
 ) (time.Duration, error) {
 	denial, isDenied := errors.AsType[*inventory.Denial](err)
 	switch {
 	case err == nil:
-		t.store.ClearDenial(to.Namespace, taskOf(to))
+		c.store.ClearDenial(to.Namespace, taskOf(to))
 		return requeueAfter, nil
 	case errors.Is(err, errPostponed):
 		return requeueAfter, nil
 	case !isDenied:
 		return 0, err
 	}
-	if t.store.SetDenial(to.Namespace, taskOf(to), *denial, t.Now()) {
+	if c.store.SetDenial(to.Namespace, taskOf(to), *denial, c.Now()) {
 		n := note{
-			code: reason.WriteDenied, action: denial.Action(), subject: "CephCluster " + t.cluster.Name,
+			code: reason.WriteDenied, action: denial.Action(), subject: "CephCluster " + c.cluster.Name,
 			detail: denial.State(to.Namespace).Detail,
 		}
 		name := ""
@@ -45,18 +45,18 @@ func (t clusterReconciler) reportDenial(
 			n.subject = daemon.String()
 			name = daemon.Name()
 		}
-		t.record(ctx, name, n)
+		c.record(ctx, name, n)
 	}
-	denied := t.Now().Sub(t.store.Denial(to.Namespace, taskOf(to)).Since)
+	denied := c.Now().Sub(c.store.Denial(to.Namespace, taskOf(to)).Since)
 	return min(max(denied, minRetryDelay), maxRetryDelay), nil
 }
 
 // waitsForRook returns whether the export of a new OSD was denied, and Rook has not tried the OSD again yet. Between
 // its attempts, no object of the cluster names the OSD.
-func (t clusterReconciler) waitsForRook(f input) bool {
-	if f.daemon.Type != rook.OSD || f.deployment != nil || f.prepared || f.export.Exists {
+func (c clusterReconciler) waitsForRook(in input) bool {
+	if in.daemon.Type != rook.OSD || in.deployment != nil || in.prepared || in.export.Exists {
 		return false
 	}
-	denial := t.store.Denial(f.daemon.Namespace, taskOf(request{Name: f.daemon.Name()}))
-	return denial != nil && f.now.Sub(denial.Last) < creationRetry
+	denial := c.store.Denial(in.daemon.Namespace, taskOf(request{Name: in.daemon.Name()}))
+	return denial != nil && in.now.Sub(denial.Last) < creationRetry
 }

@@ -16,15 +16,15 @@ const (
 )
 
 // runDisabled reports the exports that remain in a disabled namespace.
-func (t clusterReconciler) runDisabled(ctx context.Context, to request) (time.Duration, error) {
+func (c clusterReconciler) runDisabled(ctx context.Context, to request) (time.Duration, error) {
 	if to.Name != "" {
 		// One event reports all exports.
-		t.Enqueue(request{Namespace: to.Namespace})
+		c.Enqueue(request{Namespace: to.Namespace})
 		return 0, nil
 	}
 	// All daemons are reconciled after the namespace is enabled again.
-	t.state.SetSharedInput(nil)
-	remaining, err := t.view.ManagedExports(ctx, to.Namespace)
+	c.state.SetSharedInput(nil)
+	remaining, err := c.view.ManagedExports(ctx, to.Namespace)
 	if err != nil {
 		return 0, err
 	}
@@ -32,22 +32,22 @@ func (t clusterReconciler) runDisabled(ctx context.Context, to request) (time.Du
 		return 0, nil
 	}
 	// The cache can be outdated.
-	namespace, err := t.view.LatestNamespace(ctx, to.Namespace)
+	namespace, err := c.view.LatestNamespace(ctx, to.Namespace)
 	if err != nil {
 		return 0, err
 	}
 	if namespace == nil || namespace.DeletionTimestamp != nil || settings.Read(namespace).Enabled {
 		return 0, nil
 	}
-	t.recordNews(ctx, remaining[0], []note{{
+	c.recordNews(ctx, remaining[0], []note{{
 		code: reason.NamespaceDisabled, subject: "Namespace " + to.Namespace,
 		detail: "label it " + v1alpha1.EnabledLabel +
 			"=true again, which migrates daemons that lost their global IPs, or delete its exports " +
 			"once no daemon advertises a global IP",
 	}})
-	return t.disabledDelay(), nil
+	return c.disabledDelay(), nil
 }
 
-func (t clusterReconciler) disabledDelay() time.Duration {
-	return min(max(t.grace/4, minDisabledDelay), maxDisabledDelay)
+func (c clusterReconciler) disabledDelay() time.Duration {
+	return min(max(c.grace/4, minDisabledDelay), maxDisabledDelay)
 }

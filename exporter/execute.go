@@ -18,18 +18,18 @@ import (
 
 // ensure lets the provider make its writes. An object of another owner is reported, and not tried again before
 // something changes.
-func (t clusterReconciler) ensure(ctx context.Context, f input) (resolver.Result, error) {
-	leader := &resolver.Leader{Objects: f.objects(), Now: f.now, Enqueue: t.Enqueue}
+func (c clusterReconciler) ensure(ctx context.Context, in input) (resolver.Result, error) {
+	leader := &resolver.Leader{Objects: in.objects(), Now: in.now, Enqueue: c.Enqueue}
 	leader.Read = func(ctx context.Context, daemon rook.Daemon, from resolver.Freshness) (resolver.Objects, error) {
-		other, err := t.gather(ctx, from, daemon)
+		other, err := c.gather(ctx, from, daemon)
 		return other.objects(), err
 	}
-	if f.resolution != nil {
-		leader.Answer = f.resolution.answer.IP
-		leader.InUseBy = f.resolution.holder
+	if in.resolution != nil {
+		leader.Answer = in.resolution.answer.IP
+		leader.InUseBy = in.resolution.holder
 	}
-	result, err := t.provider.Ensure(ctx,
-		resolver.Need{Cluster: f.cluster, Daemon: f.daemon, IsWanted: f.wantsExport(), Leader: leader})
+	result, err := c.provider.Ensure(ctx,
+		resolver.Need{Cluster: in.cluster, Daemon: in.daemon, IsWanted: in.wantsExport(), Leader: leader})
 	if refusal, isRefused := errors.AsType[*reason.Reason](err); isRefused {
 		return resolver.Result{Event: *refusal, KeepsRecord: true}, nil
 	}
@@ -40,18 +40,18 @@ func (t clusterReconciler) ensure(ctx context.Context, f input) (resolver.Result
 }
 
 // execute does a step. The annotation comes last, so that its denial does not keep a new address out of the record.
-func (t clusterReconciler) execute(ctx context.Context, f input, s step) error {
-	switch err := t.write(ctx, f, s); {
+func (c clusterReconciler) execute(ctx context.Context, in input, s step) error {
+	switch err := c.write(ctx, in, s); {
 	case errors.Is(err, errOutdated):
 		return nil
 	case err != nil:
 		return err
 	}
 	for _, n := range s.notes {
-		t.record(ctx, f.daemon.Name(), n)
+		c.record(ctx, in.daemon.Name(), n)
 	}
 	if s.ask {
-		return t.ensurer.ask(ctx, f.deployment)
+		return c.ensurer.ask(ctx, in.deployment)
 	}
 	return nil
 }
@@ -60,81 +60,81 @@ func (t clusterReconciler) execute(ctx context.Context, f input, s step) error {
 // reconcile.
 var errOutdated = errors.New("the cache is outdated")
 
-func (t clusterReconciler) write(ctx context.Context, f input, s step) error {
-	if s.forgetsMon(f) {
+func (c clusterReconciler) write(ctx context.Context, in input, s step) error {
+	if s.forgetsMon(in) {
 		// The address of a mon cannot be restored once its record lacks it.
-		if err := t.verifyMissing(ctx, f); err != nil {
+		if err := c.verifyMissing(ctx, in); err != nil {
 			return err
 		}
 	}
 	if s.record != nil {
-		if err := t.store.SetRecord(ctx, f.daemon, *s.record); err != nil {
+		if err := c.store.SetRecord(ctx, in.daemon, *s.record); err != nil {
 			return err
 		}
 	}
 	if !s.release {
 		return nil
 	}
-	return t.release(ctx, f)
+	return c.release(ctx, in)
 }
 
 // verifyMissing returns errOutdated if the API server has the daemon, or another export of it, although the cache lacks
 // them.
-func (t clusterReconciler) verifyMissing(ctx context.Context, f input) error {
-	if f.live {
+func (c clusterReconciler) verifyMissing(ctx context.Context, in input) error {
+	if in.live {
 		return nil
 	}
-	latest, err := t.view.Uncached().Daemon(ctx, f.daemon)
+	latest, err := c.view.Uncached().Daemon(ctx, in.daemon)
 	if err != nil {
 		return err
 	}
-	if latest.Deployment != nil || latest.Export.UID != f.export.UID {
+	if latest.Deployment != nil || latest.Export.UID != in.export.UID {
 		return errOutdated
 	}
-	if f.daemon.Type != rook.Mon {
+	if in.daemon.Type != rook.Mon {
 		return nil
 	}
-	endpoints, err := t.view.Uncached().MonEndpoints(ctx, f.daemon.Namespace)
-	if monlist.Listed(endpoints)[f.daemon.ID].IsValid() {
+	endpoints, err := c.view.Uncached().MonEndpoints(ctx, in.daemon.Namespace)
+	if monlist.Listed(endpoints)[in.daemon.ID].IsValid() {
 		return errOutdated
 	}
 	return err
 }
 
-func (t clusterReconciler) release(ctx context.Context, f input) error {
-	if err := t.verifyMissing(ctx, f); err != nil {
+func (c clusterReconciler) release(ctx context.Context, in input) error {
+	if err := c.verifyMissing(ctx, in); err != nil {
 		return err
 	}
-	if err := t.provider.Release(ctx, f.daemon.Key(), f.export); err != nil {
+	if err := c.provider.Release(ctx, in.daemon.Key(), in.export); err != nil {
 		return err
 	}
-	if err := t.store.SetRecord(ctx, f.daemon, inventory.Record{}); err != nil {
+	if err := c.store.SetRecord(ctx, in.daemon, inventory.Record{}); err != nil {
 		return err
 	}
-	t.metrics.orphans.WithLabelValues(f.daemon.Namespace).Inc()
+	c.metrics.orphans.WithLabelValues(in.daemon.Namespace).Inc()
 	return nil
 }
 
 // record logs a note and creates an event on the CephCluster. The event recorder counts an event that repeats and
 // does not write it each time. If there is no CephCluster, the event is on the export of the daemon.
-func (t clusterReconciler) record(ctx context.Context, daemon string, n note) {
+func (c clusterReconciler) record(ctx context.Context, daemon string, n note) {
 	logf.FromContext(ctx).Info(n.text(), "reason", n.code, "daemon", daemon)
 	if n.common != "" {
 		daemon = ""
 	}
-	var about runtime.Object = report.ClusterReference(t.cluster)
-	related := report.ExportReference(t.cluster, daemon)
-	if t.cluster.Name == "" && related != nil {
+	var about runtime.Object = report.ClusterReference(c.cluster)
+	related := report.ExportReference(c.cluster, daemon)
+	if c.cluster.Name == "" && related != nil {
 		about, related = related, nil
 	}
-	report.Event(t.events, about, related, n.code, cmp.Or(n.action, "Export"), cmp.Or(n.common, n.text()))
+	report.Event(c.events, about, related, n.code, cmp.Or(n.action, "Export"), cmp.Or(n.common, n.text()))
 }
 
-func (t clusterReconciler) recordNews(ctx context.Context, daemon string, notes []note) {
-	if !t.state.HasNews(notes) {
+func (c clusterReconciler) recordNews(ctx context.Context, daemon string, notes []note) {
+	if !c.state.HasNews(notes) {
 		return
 	}
 	for _, n := range notes {
-		t.record(ctx, daemon, n)
+		c.record(ctx, daemon, n)
 	}
 }

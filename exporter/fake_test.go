@@ -58,15 +58,15 @@ func aCluster() clusterFacts {
 // of returns the facts of one daemon.
 func (c clusterFacts) of(name string) input {
 	d := rookDaemon(name)
-	f := input{
+	in := input{
 		now: noon, grace: time.Hour, cluster: c.cluster, daemon: d,
 		service: c.services[name], deployment: c.deployments[name], export: c.exports[name],
 		listed: monlist.Listed(c.endpoints)[d.ID], endpoints: c.endpoints, prepared: c.prepared == name,
 	}
 	if answer, asked := c.answers[name]; asked {
-		f.resolution = &answer
+		in.resolution = &answer
 	}
-	return f
+	return in
 }
 
 func rookDaemon(name string) rook.Daemon {

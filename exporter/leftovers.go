@@ -18,14 +18,14 @@ const maxLeftoverDelay = time.Minute
 
 // removeLeftovers releases the exports of the provider that the namespace does not use any more. It returns when to
 // call it again, or zero.
-func (t clusterReconciler) removeLeftovers(ctx context.Context) (time.Duration, error) {
+func (c clusterReconciler) removeLeftovers(ctx context.Context) (time.Duration, error) {
 	type leftover struct {
 		resolver.Export
 		of resolver.Exports
 	}
-	namespace := t.cluster.Namespace
+	namespace := c.cluster.Namespace
 	byName := map[string]leftover{}
-	for _, other := range t.provider.Others {
+	for _, other := range c.provider.Others {
 		exports, err := other.List(ctx, resolver.Selection{Namespace: namespace}, resolver.Cached)
 		if err != nil {
 			return 0, err
@@ -36,11 +36,11 @@ func (t clusterReconciler) removeLeftovers(ctx context.Context) (time.Duration, 
 			}
 		}
 	}
-	age := t.state.LeftoverAge(len(byName) > 0, t.Now())
+	age := c.state.LeftoverAge(len(byName) > 0, c.Now())
 	if len(byName) == 0 {
 		return 0, nil
 	}
-	if remaining := min(t.grace, maxLeftoverDelay) - age; remaining > 0 {
+	if remaining := min(c.grace, maxLeftoverDelay) - age; remaining > 0 {
 		return remaining, nil
 	}
 	for _, name := range slices.Sorted(maps.Keys(byName)) {
@@ -48,18 +48,18 @@ func (t clusterReconciler) removeLeftovers(ctx context.Context) (time.Duration, 
 		if !isDaemon {
 			continue
 		}
-		f, err := t.gather(ctx, resolver.Live, rook.Daemon{Type: kind, ID: id, Namespace: namespace})
+		in, err := c.gather(ctx, resolver.Live, rook.Daemon{Type: kind, ID: id, Namespace: namespace})
 		if err != nil {
 			return 0, err
 		}
-		if f.advertisesOtherProvider() {
+		if in.advertisesOtherProvider() {
 			continue
 		}
-		if err := byName[name].of.Release(ctx, f.daemon.Key(), byName[name].Export); err != nil {
+		if err := byName[name].of.Release(ctx, in.daemon.Key(), byName[name].Export); err != nil {
 			return 0, err
 		}
-		t.record(ctx, name, note{
-			code: reason.ExportRemoved, subject: f.daemon.String(),
+		c.record(ctx, name, note{
+			code: reason.ExportRemoved, subject: in.daemon.String(),
 			detail: "that of its former provider",
 			common: "an unused export of the former provider was removed",
 		})
@@ -69,15 +69,15 @@ func (t clusterReconciler) removeLeftovers(ctx context.Context) (time.Duration, 
 
 // advertisesOtherProvider returns whether the daemon has an address that is neither its ClusterIP nor the global IP of
 // the current provider.
-func (f input) advertisesOtherProvider() bool {
-	address := f.listed
-	if f.deployment != nil {
-		if own, hasAddress := rook.Address(f.deployment); hasAddress {
+func (in input) advertisesOtherProvider() bool {
+	address := in.listed
+	if in.deployment != nil {
+		if own, hasAddress := rook.Address(in.deployment); hasAddress {
 			address = own
 		}
 	}
-	isClusterIP := f.service != nil && slices.Contains(rook.ClusterIPs(f.service), address)
+	isClusterIP := in.service != nil && slices.Contains(rook.ClusterIPs(in.service), address)
 	// Both providers share the record, so without an export its global IP is that of the former provider.
-	isOfCurrentProvider := f.export.Exists && address == f.export.GlobalIP
+	isOfCurrentProvider := in.export.Exists && address == in.export.GlobalIP
 	return address.IsValid() && !isClusterIP && !isOfCurrentProvider
 }

@@ -18,10 +18,10 @@ func TestLeftoverStaysWhileItsDaemonAdvertisesIt(t *testing.T) {
 		"its ClusterIP":                       {clusterIP, former, false, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := input{deployment: deployment(monA, c.advertised), service: monService(monA, clusterIP)}
-			f.export.Exists = c.isExported
-			f.export.GlobalIP = addr(c.recorded)
-			require.Equal(t, c.stays, f.advertisesOtherProvider())
+			in := input{deployment: deployment(monA, c.advertised), service: monService(monA, clusterIP)}
+			in.export.Exists = c.isExported
+			in.export.GlobalIP = addr(c.recorded)
+			require.Equal(t, c.stays, in.advertisesOtherProvider())
 		})
 	}
 }

@@ -68,8 +68,8 @@ type step struct {
 }
 
 // forgetsMon returns whether the step removes the address that a mon was created with.
-func (s step) forgetsMon(f input) bool {
-	return f.export.Advertised.IsValid() && s.record != nil && !s.record.Advertised.IsValid()
+func (s step) forgetsMon(in input) bool {
+	return in.export.Advertised.IsValid() && s.record != nil && !s.record.Advertised.IsValid()
 }
 
 // note is an event on the CephCluster.
@@ -92,8 +92,8 @@ func (n note) text() string {
 }
 
 // makePlan returns the step for a daemon of a supported CephCluster.
-func makePlan(f input) step {
-	p := planner{in: f}
+func makePlan(in input) step {
+	p := planner{in: in}
 	p.plan()
 	return p.step
 }
@@ -190,31 +190,31 @@ func (p *planner) recordAs(wanted inventory.Export) {
 	}
 }
 
-func (f input) isOnHostNetwork() bool {
-	return f.deployment != nil && f.deployment.Spec.Template.Spec.HostNetwork
+func (in input) isOnHostNetwork() bool {
+	return in.deployment != nil && in.deployment.Spec.Template.Spec.HostNetwork
 }
 
-func (f input) hasForeignExport() bool { return f.export.Exists && !f.export.Managed }
+func (in input) hasForeignExport() bool { return in.export.Exists && !in.export.Managed }
 
 // wantsExport returns whether the provider has to create or correct the export of the daemon.
-func (f input) wantsExport() bool {
-	p := planner{in: f}
+func (in input) wantsExport() bool {
+	p := planner{in: in}
 	switch {
-	case f.isOnHostNetwork(), f.hasForeignExport():
+	case in.isOnHostNetwork(), in.hasForeignExport():
 		return false
-	case f.export.Exists:
+	case in.export.Exists:
 		return p.alive()
 	}
 	return p.exportable()
 }
 
-func (f input) objects() resolver.Objects {
+func (in input) objects() resolver.Objects {
 	return resolver.Objects{
-		Service: f.service, Deployment: f.deployment, Export: f.export, Prepared: f.prepared, Move: f.move,
+		Service: in.service, Deployment: in.deployment, Export: in.export, Prepared: in.prepared, Move: in.move,
 	}
 }
 
-func (f input) observed() inventory.Observed { return f.objects().Observed(f.daemon) }
+func (in input) observed() inventory.Observed { return in.objects().Observed(in.daemon) }
 
 // expected returns whether the Deployment exists, or is that of an OSD that is about to be created.
 func (p *planner) expected() bool { return p.in.deployment != nil || p.in.prepared }
@@ -234,13 +234,13 @@ func (p *planner) exportable() bool {
 }
 
 // exportName returns the kind, the namespace and the name of the object that stores the export.
-func (f input) exportName() string {
-	provider := f.cluster.Provider
-	return provider.ExportKind.Kind + " " + f.daemon.Namespace + "/" + provider.ExportName(f.daemon)
+func (in input) exportName() string {
+	provider := in.cluster.Provider
+	return provider.ExportKind.Kind + " " + in.daemon.Namespace + "/" + provider.ExportName(in.daemon)
 }
 
 // key returns the namespace and the name of the daemon's objects.
-func (f input) key() string { return f.daemon.Namespace + "/" + f.daemon.Name() }
+func (in input) key() string { return in.daemon.Namespace + "/" + in.daemon.Name() }
 
 func (p *planner) report(code reason.Code, format string, args ...any) {
 	n := note{code: code, subject: p.in.daemon.String(), detail: fmt.Sprintf(format, args...)}

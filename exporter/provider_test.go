@@ -92,27 +92,27 @@ type planned struct {
 	remove objects
 }
 
-func planWithMCS(t *testing.T, f input) planned { return newLoop(t).plan(f) }
+func planWithMCS(t *testing.T, in input) planned { return newLoop(t).plan(in) }
 
-func (l *loop) plan(f input) (p planned) {
-	ctx, name := l.t.Context(), f.daemon.Name()
+func (l *loop) plan(in input) (p planned) {
+	ctx, name := l.t.Context(), in.daemon.Name()
 	var err error
-	f.ensured, err = clusterReconciler{Reconciler: l.Reconciler, provider: resolver.Selected{Provider: l.provider}}.
-		ensure(ctx, f)
+	in.ensured, err = clusterReconciler{Reconciler: l.Reconciler, provider: resolver.Selected{Provider: l.provider}}.
+		ensure(ctx, in)
 	require.NoError(l.t, err)
-	p.step = makePlan(f)
+	p.step = makePlan(in)
 	p.create = slices.Contains(l.writes, "create ServiceExport "+name)
 	p.apply, err = kube.Get(ctx, l.client, testNamespace, name, "Service", &corev1.Service{})
 	require.NoError(l.t, err)
 	if !p.release {
 		return p
 	}
-	if f.service != nil {
-		service := f.service.DeepCopy()
+	if in.service != nil {
+		service := in.service.DeepCopy()
 		service.ResourceVersion = ""
 		l.create(service)
 	}
-	require.NoError(l.t, l.provider.Release(ctx, f.daemon.Key(), f.export))
+	require.NoError(l.t, l.provider.Release(ctx, in.daemon.Key(), in.export))
 	p.remove.service = slices.Contains(l.writes, "delete Service "+name)
 	p.remove.export = slices.Contains(l.writes, "delete ServiceExport "+name)
 	return p

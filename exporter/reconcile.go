@@ -89,16 +89,16 @@ func (r *Reconciler) Reconcile(ctx context.Context, to request) (ctrl.Result, er
 			return ctrl.Result{}, err
 		}
 	}
-	t := clusterReconciler{
+	c := clusterReconciler{
 		Reconciler: r, view: v, provider: provider, cluster: *cluster, state: r.stateOf(to.Namespace),
 	}
-	run := t.runDisabled
+	run := c.runDisabled
 	if enabled {
-		run = t.run
+		run = c.run
 		r.metrics.startAtZero(to.Namespace)
 	}
 	requeueAfter, err := run(ctx, to)
-	if requeueAfter, err = t.reportDenial(ctx, to, requeueAfter, err); err != nil {
+	if requeueAfter, err = c.reportDenial(ctx, to, requeueAfter, err); err != nil {
 		return ctrl.Result{}, fmt.Errorf("export %s of CephCluster %s/%s: %w",
 			whatOf(to), to.Namespace, cluster.Name, err)
 	}
@@ -119,103 +119,103 @@ type clusterReconciler struct {
 
 // clusterGone returns whether the CephCluster does not exist or is being deleted. Its daemons can still run, and a new
 // CephCluster can take them over.
-func (t clusterReconciler) clusterGone() bool { return t.cluster.Name == "" || t.cluster.Deleting }
+func (c clusterReconciler) clusterGone() bool { return c.cluster.Name == "" || c.cluster.Deleting }
 
-func (t clusterReconciler) run(ctx context.Context, to request) (time.Duration, error) {
+func (c clusterReconciler) run(ctx context.Context, to request) (time.Duration, error) {
 	kind, id, ok := rook.ParseName(to.Name)
-	daemon := rook.Daemon{Type: kind, ID: id, Namespace: to.Namespace, Cluster: t.cluster.Name}
+	daemon := rook.Daemon{Type: kind, ID: id, Namespace: to.Namespace, Cluster: c.cluster.Name}
 	switch {
 	case to.Name == "":
-		return t.runNamespace(ctx)
+		return c.runNamespace(ctx)
 	case !ok:
 		return 0, nil
-	case t.clusterGone():
-		return t.runOrphan(ctx, daemon)
-	case t.cluster.SkipReason().Code != "":
+	case c.clusterGone():
+		return c.runOrphan(ctx, daemon)
+	case c.cluster.SkipReason().Code != "":
 		// The objects of a daemon can be the reason, and nothing else triggers a reconcile of the cluster then.
-		return t.runCluster(ctx)
+		return c.runCluster(ctx)
 	}
-	return t.runDaemon(ctx, daemon)
+	return c.runDaemon(ctx, daemon)
 }
 
 // runNamespace reconciles what does not belong to a single daemon.
-func (t clusterReconciler) runNamespace(ctx context.Context) (time.Duration, error) {
+func (c clusterReconciler) runNamespace(ctx context.Context) (time.Duration, error) {
 	var requeueAfter time.Duration
 	var err error
-	if t.clusterGone() {
-		err = t.enqueueAll(ctx, reason.Reason{})
+	if c.clusterGone() {
+		err = c.enqueueAll(ctx, reason.Reason{})
 	} else {
-		requeueAfter, err = t.runCluster(ctx)
+		requeueAfter, err = c.runCluster(ctx)
 	}
 	if err != nil {
 		return requeueAfter, err
 	}
-	leftovers, err := t.removeLeftovers(ctx)
+	leftovers, err := c.removeLeftovers(ctx)
 	return sooner(requeueAfter, leftovers), err
 }
 
 // runOrphan keeps the export of a running daemon, and removes that of a missing one.
-func (t clusterReconciler) runOrphan(ctx context.Context, daemon rook.Daemon) (time.Duration, error) {
-	f, err := t.gather(ctx, resolver.Cached, daemon)
+func (c clusterReconciler) runOrphan(ctx context.Context, daemon rook.Daemon) (time.Duration, error) {
+	in, err := c.gather(ctx, resolver.Cached, daemon)
 	if err != nil {
 		return 0, err
 	}
-	if !f.export.Managed || f.isOnHostNetwork() {
+	if !in.export.Managed || in.isOnHostNetwork() {
 		return 0, nil
 	}
-	if f.deployment != nil && f.export.Valid != metav1.ConditionTrue {
+	if in.deployment != nil && in.export.Valid != metav1.ConditionTrue {
 		// A CephCluster that is created again needs its mons.
-		if _, err := t.ensure(ctx, f); err != nil {
+		if _, err := c.ensure(ctx, in); err != nil {
 			return 0, err
 		}
 	}
-	p := planner{in: f}
+	p := planner{in: in}
 	p.planCleanup(p.alive())
-	return p.step.requeueAfter, t.execute(ctx, f, p.step)
+	return p.step.requeueAfter, c.execute(ctx, in, p.step)
 }
 
 // runCluster reconciles the shared state of a namespace, and enqueues all daemons if it changed.
-func (t clusterReconciler) runCluster(ctx context.Context) (time.Duration, error) {
-	whole := "CephCluster " + t.cluster.Namespace + "/" + t.cluster.Name
-	if state := t.cluster.SkipReason(); state.Code != "" {
-		t.recordNews(ctx, "", []note{{code: state.Code, subject: whole, detail: state.Detail}})
-		t.state.SetSharedInput(nil)
+func (c clusterReconciler) runCluster(ctx context.Context) (time.Duration, error) {
+	whole := "CephCluster " + c.cluster.Namespace + "/" + c.cluster.Name
+	if state := c.cluster.SkipReason(); state.Code != "" {
+		c.recordNews(ctx, "", []note{{code: state.Code, subject: whole, detail: state.Detail}})
+		c.state.SetSharedInput(nil)
 		return 0, nil
 	}
-	in, err := t.provider.Membership(ctx)
+	in, err := c.provider.Membership(ctx)
 	if err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "Failed to read the range of global IPs")
 	}
 	var notes []note
-	problem := t.provider.Report(ctx)
-	moves, err := t.view.Moves(ctx, t.cluster.Namespace)
+	problem := c.provider.Report(ctx)
+	moves, err := c.view.Moves(ctx, c.cluster.Namespace)
 	if err != nil {
 		return 0, err
 	}
 	known := inventory.Snapshot{
-		Cluster: &t.cluster, ProviderProblem: problem, PeerOverlaps: in.Overlaps(),
+		Cluster: &c.cluster, ProviderProblem: problem, PeerOverlaps: in.Overlaps(),
 		ForeignMove: moves[inventory.ForeignMove],
 	}
 	for _, why := range known.ClusterProblems() {
 		notes = append(notes, note{code: why.Code, subject: whole, detail: why.Detail})
 	}
-	if !t.cluster.AcceptsAny(in.GlobalCIDRs) {
+	if !c.cluster.AcceptsAny(in.GlobalCIDRs) {
 		notes = append(notes,
-			note{code: reason.OutsideNetwork, subject: whole, detail: "it is " + t.cluster.PublicNetwork})
+			note{code: reason.OutsideNetwork, subject: whole, detail: "it is " + c.cluster.PublicNetwork})
 	}
-	t.recordNews(ctx, "", notes)
-	if err := t.enqueueAll(ctx, problem); err != nil {
+	c.recordNews(ctx, "", notes)
+	if err := c.enqueueAll(ctx, problem); err != nil {
 		return 0, err
 	}
-	if err := t.ensurer.Correct(ctx, t.cluster); err != nil {
+	if err := c.ensurer.Correct(ctx, c.cluster); err != nil {
 		return 0, err
 	}
-	requeueAfter, err := t.followRookMemory(ctx)
+	requeueAfter, err := c.followRookMemory(ctx)
 	// A problem can begin and end with a change of a node or of another namespace, which starts no reconcile here.
 	switch {
 	case problem.Code != "":
 		requeueAfter = sooner(requeueAfter, minRetryDelay)
-	case t.cluster.Provider.ChoosesAddresses:
+	case c.cluster.Provider.ChoosesAddresses:
 		requeueAfter = sooner(requeueAfter, maxRetryDelay)
 	}
 	return requeueAfter, err
@@ -223,16 +223,16 @@ func (t clusterReconciler) runCluster(ctx context.Context) (time.Duration, error
 
 // followRookMemory makes Rook read a corrected mon list. A reconcile of Rook changes the phase of the CephCluster,
 // which triggers the next reconcile here.
-func (t clusterReconciler) followRookMemory(ctx context.Context) (time.Duration, error) {
-	outcome, err := t.ensurer.FollowRookMemory(ctx, t.cluster, t.Now(), t.state.ReconcileTook())
+func (c clusterReconciler) followRookMemory(ctx context.Context) (time.Duration, error) {
+	outcome, err := c.ensurer.FollowRookMemory(ctx, c.cluster, c.Now(), c.state.ReconcileTook())
 	if err != nil {
 		return 0, err
 	}
 	if outcome.Code == reason.ReloadRequested {
-		t.metrics.reloads.WithLabelValues(t.cluster.Namespace).Inc()
+		c.metrics.reloads.WithLabelValues(c.cluster.Namespace).Inc()
 	}
 	if outcome.Code != "" {
-		t.record(ctx, "", note{code: outcome.Code, subject: outcome.Subject, detail: outcome.Detail})
+		c.record(ctx, "", note{code: outcome.Code, subject: outcome.Subject, detail: outcome.Detail})
 	}
 	if outcome.IsPostponed {
 		return outcome.RequeueAfter, errPostponed
@@ -241,49 +241,49 @@ func (t clusterReconciler) followRookMemory(ctx context.Context) (time.Duration,
 }
 
 // enqueueAll enqueues every daemon if the state on which all daemons depend has changed.
-func (t clusterReconciler) enqueueAll(ctx context.Context, ofProvider reason.Reason) error {
-	if !t.state.SetSharedInput(newSharedInput(t.cluster, ofProvider, t.changes.Load())) {
+func (c clusterReconciler) enqueueAll(ctx context.Context, ofProvider reason.Reason) error {
+	if !c.state.SetSharedInput(newSharedInput(c.cluster, ofProvider, c.changes.Load())) {
 		return nil
 	}
-	names, err := t.view.Names(ctx, t.cluster.Namespace)
+	names, err := c.view.Names(ctx, c.cluster.Namespace)
 	if err != nil {
 		return err
 	}
 	for _, name := range names {
-		t.Enqueue(request{Namespace: t.cluster.Namespace, Name: name})
+		c.Enqueue(request{Namespace: c.cluster.Namespace, Name: name})
 	}
 	return nil
 }
 
-func (t clusterReconciler) runDaemon(ctx context.Context, daemon rook.Daemon) (time.Duration, error) {
-	f, err := t.gather(ctx, resolver.Cached, daemon)
+func (c clusterReconciler) runDaemon(ctx context.Context, daemon rook.Daemon) (time.Duration, error) {
+	in, err := c.gather(ctx, resolver.Cached, daemon)
 	if err != nil {
 		return 0, err
 	}
-	if !f.needsExport() {
-		return t.runUnneeded(ctx, f)
+	if !in.needsExport() {
+		return c.runUnneeded(ctx, in)
 	}
-	if t.waitsForRook(f) {
+	if c.waitsForRook(in) {
 		return maxRetryDelay, errPostponed
 	}
-	if f.resolution, err = t.resolve(ctx, f); err != nil {
+	if in.resolution, err = c.resolve(ctx, in); err != nil {
 		return 0, err
 	}
 	// A write that fails must not keep a new address out of the record, so its error comes last.
 	var notEnsured error
-	f.ensured, notEnsured = t.ensure(ctx, f)
-	s := makePlan(f)
-	if err := t.execute(ctx, f, s); err != nil {
+	in.ensured, notEnsured = c.ensure(ctx, in)
+	s := makePlan(in)
+	if err := c.execute(ctx, in, s); err != nil {
 		return 0, err
 	}
-	if f.resolution != nil {
-		return sooner(s.requeueAfter, f.resolution.requeueAfter), notEnsured
+	if in.resolution != nil {
+		return sooner(s.requeueAfter, in.resolution.requeueAfter), notEnsured
 	}
 	return s.requeueAfter, notEnsured
 }
 
-func (t clusterReconciler) gather(ctx context.Context, from resolver.Freshness, daemon rook.Daemon) (input, error) {
-	v := t.view
+func (c clusterReconciler) gather(ctx context.Context, from resolver.Freshness, daemon rook.Daemon) (input, error) {
+	v := c.view
 	if from == resolver.Live {
 		v = v.Uncached()
 	}
@@ -291,23 +291,23 @@ func (t clusterReconciler) gather(ctx context.Context, from resolver.Freshness, 
 	if err != nil {
 		return input{}, err
 	}
-	f := input{
-		now: t.Now(), grace: t.grace, cluster: t.cluster, daemon: daemon, live: from == resolver.Live,
+	in := input{
+		now: c.Now(), grace: c.grace, cluster: c.cluster, daemon: daemon, live: from == resolver.Live,
 		export: objects.Export, prepared: objects.Prepared, move: objects.Move,
 	}
 	if d := objects.Deployment; d != nil {
 		if _, code := rook.Identify(d); code == "" {
-			f.deployment = d
+			in.deployment = d
 		}
 	}
 	if s := objects.Service; s != nil && s.Labels[rook.AppLabel] == inventory.ServiceApp(daemon.Type) {
-		f.service = s
+		in.service = s
 	}
 	if daemon.Type == rook.Mon {
-		if f.endpoints, err = t.view.MonEndpoints(ctx, daemon.Namespace); err != nil {
+		if in.endpoints, err = c.view.MonEndpoints(ctx, daemon.Namespace); err != nil {
 			return input{}, err
 		}
-		f.listed = monlist.Listed(f.endpoints)[daemon.ID]
+		in.listed = monlist.Listed(in.endpoints)[daemon.ID]
 	}
-	return f, nil
+	return in, nil
 }

@@ -24,40 +24,40 @@ const (
 )
 
 // resolve asks the sources for the global IP of the daemon. It returns nil if the export is not Valid yet.
-func (t clusterReconciler) resolve(ctx context.Context, f input) (*resolution, error) {
-	name := f.daemon.Name()
-	if !f.export.Managed || f.export.Valid != metav1.ConditionTrue {
-		t.state.ForgetFailure(name)
+func (c clusterReconciler) resolve(ctx context.Context, in input) (*resolution, error) {
+	name := in.daemon.Name()
+	if !in.export.Managed || in.export.Valid != metav1.ConditionTrue {
+		c.state.ForgetFailure(name)
 		return nil, nil
 	}
 	lookup := resolver.Request{
-		Namespace: f.daemon.Namespace, Name: name, Known: f.export.GlobalIP, New: f.deployment == nil,
+		Namespace: in.daemon.Namespace, Name: name, Known: in.export.GlobalIP, New: in.deployment == nil,
 	}
 	// The status of a new mon needs the same checks as its admission.
-	lookup.Permanent = lookup.New && f.daemon.Type == rook.Mon && !f.export.Advertised.IsValid()
-	if f.service != nil {
-		lookup.ClusterIPs = rook.ClusterIPs(f.service)
+	lookup.Permanent = lookup.New && in.daemon.Type == rook.Mon && !in.export.Advertised.IsValid()
+	if in.service != nil {
+		lookup.ClusterIPs = rook.ClusterIPs(in.service)
 	}
-	answer, err := resolver.Resolve(ctx, t.provider, lookup)
+	answer, err := resolver.Resolve(ctx, c.provider, lookup)
 	refusal := reason.OfSource(err)
 	if err := ctx.Err(); err != nil {
-		return nil, fmt.Errorf("ask for the global IP of %s/%s: %w", f.daemon.Namespace, name, err)
+		return nil, fmt.Errorf("ask for the global IP of %s/%s: %w", in.daemon.Namespace, name, err)
 	}
 	holder := ""
 	if refusal == nil {
-		if holder, err = t.holder(ctx, f, answer); err != nil {
+		if holder, err = c.holder(ctx, in, answer); err != nil {
 			return nil, err
 		}
 		refusal = inUse(answer, holder)
 	}
-	t.metrics.resolved(answer.Source, refusal)
+	c.metrics.resolved(answer.Source, refusal)
 	if refusal == nil {
-		t.state.ForgetFailure(name)
+		c.state.ForgetFailure(name)
 		return &resolution{answer: answer}, nil
 	}
-	failing := f.now.Sub(t.state.Failed(name, f.now))
+	failing := in.now.Sub(c.state.Failed(name, in.now))
 	requeueAfter := min(max(failing, minRetryDelay), maxRetryDelay)
-	if f.export.GlobalIP.IsValid() && !isUnverified(refusal.Code) {
+	if in.export.GlobalIP.IsValid() && !isUnverified(refusal.Code) {
 		// The address is known, and a change of the sources starts the next reconcile.
 		requeueAfter = 0
 	}
@@ -67,11 +67,11 @@ func (t clusterReconciler) resolve(ctx context.Context, f input) (*resolution, e
 }
 
 // holder returns the other daemon that advertises the address, or "".
-func (t clusterReconciler) holder(ctx context.Context, f input, answer resolver.Answer) (string, error) {
-	daemon := f.observed()
+func (c clusterReconciler) holder(ctx context.Context, in input, answer resolver.Answer) (string, error) {
+	daemon := in.observed()
 	daemon.Export.GlobalIP = answer.IP
 	daemon.Export.Refused = ""
-	return t.view.InUseBy(ctx, daemon)
+	return c.view.InUseBy(ctx, daemon)
 }
 
 // inUse returns the refusal for an address that has a holder, or nil.

@@ -12,30 +12,30 @@ import (
 
 // needsExport returns whether the export of a daemon is kept up: its target is a global IP, or it can still be at one.
 // A type that the namespace does not enable gets no new export.
-func (f input) needsExport() bool {
-	kind := f.daemon.Type
-	isEnabled := kind.IsMonOrOSD() || slices.Contains(f.cluster.Settings.Types, kind)
+func (in input) needsExport() bool {
+	kind := in.daemon.Type
+	isEnabled := kind.IsMonOrOSD() || slices.Contains(in.cluster.Settings.Types, kind)
 	switch {
-	case f.cluster.Provider.LacksExportKind:
+	case in.cluster.Provider.LacksExportKind:
 		return false
-	case f.cluster.TargetOf(f.observed()).Kind == inventory.GlobalIP:
-		return isEnabled || f.export.Exists
+	case in.cluster.TargetOf(in.observed()).Kind == inventory.GlobalIP:
+		return isEnabled || in.export.Exists
 	}
-	return isEnabled && f.usesGlobalIP(false)
+	return isEnabled && in.usesGlobalIP(false)
 }
 
 // runUnneeded creates no export, and removes an existing one after the grace period.
-func (t clusterReconciler) runUnneeded(ctx context.Context, f input) (time.Duration, error) {
-	s := makeUnneededPlan(f)
+func (c clusterReconciler) runUnneeded(ctx context.Context, in input) (time.Duration, error) {
+	s := makeUnneededPlan(in)
 	if s.release {
 		// The removal needs the API server, and the daemons of other namespaces.
-		return t.disabledDelay(), t.cleanUp(ctx, f.daemon)
+		return c.disabledDelay(), c.cleanUp(ctx, in.daemon)
 	}
-	return s.requeueAfter, t.execute(ctx, f, s)
+	return s.requeueAfter, c.execute(ctx, in, s)
 }
 
-func makeUnneededPlan(f input) step {
-	p := planner{in: f}
+func makeUnneededPlan(in input) step {
+	p := planner{in: in}
 	wanted := p.in.export.Export
 	// Rook creates a mon that has lost its Deployment again at this address.
 	wanted.Advertised = p.advertised()
@@ -59,48 +59,48 @@ func makeUnneededPlan(f input) step {
 }
 
 // cleanUp removes the export of a daemon after the grace period in which no daemon uses its global IP.
-func (t clusterReconciler) cleanUp(ctx context.Context, daemon rook.Daemon) error {
-	f, err := t.gather(ctx, resolver.Live, daemon)
+func (c clusterReconciler) cleanUp(ctx context.Context, daemon rook.Daemon) error {
+	in, err := c.gather(ctx, resolver.Live, daemon)
 	if err != nil {
 		return err
 	}
-	if !f.export.Exists || !f.export.Managed {
+	if !in.export.Exists || !in.export.Managed {
 		return nil
 	}
-	advertisers, err := t.view.Advertisers(ctx, f.export.GlobalIP)
+	advertisers, err := c.view.Advertisers(ctx, in.export.GlobalIP)
 	if err != nil {
 		return err
 	}
-	return t.execute(ctx, f, makeCleanupPlan(f, len(advertisers) > 0))
+	return c.execute(ctx, in, makeCleanupPlan(in, len(advertisers) > 0))
 }
 
 // makeCleanupPlan returns the plan for an export that is no longer wanted. advertised is true if a daemon advertises
 // its global IP.
-func makeCleanupPlan(f input, advertised bool) step {
-	p := planner{in: f}
-	p.planCleanup(f.usesGlobalIP(advertised))
+func makeCleanupPlan(in input, advertised bool) step {
+	p := planner{in: in}
+	p.planCleanup(in.usesGlobalIP(advertised))
 	return p.step
 }
 
 // usesGlobalIP returns whether a daemon can be at the global IP of the export.
-func (f input) usesGlobalIP(advertised bool) bool {
-	at := f.export.GlobalIP
-	if f.move != nil || at.IsValid() && (f.listed == at || advertised) {
+func (in input) usesGlobalIP(advertised bool) bool {
+	at := in.export.GlobalIP
+	if in.move != nil || at.IsValid() && (in.listed == at || advertised) {
 		return true
 	}
-	if f.deployment == nil {
+	if in.deployment == nil {
 		return false
 	}
-	address, ok := rook.Address(f.deployment)
+	address, ok := rook.Address(in.deployment)
 	switch {
 	case !ok:
 		// A stopped mon starts where it was.
-		return f.export.Advertised.IsValid()
+		return in.export.Advertised.IsValid()
 	case address == at:
 		return true
-	case f.deployment.Spec.Template.Spec.HostNetwork:
+	case in.deployment.Spec.Template.Spec.HostNetwork:
 		return false
 	}
 	// Only an export can have given it any other address than its ClusterIP.
-	return f.service == nil || !slices.Contains(rook.ClusterIPs(f.service), address)
+	return in.service == nil || !slices.Contains(rook.ClusterIPs(in.service), address)
 }

@@ -103,7 +103,7 @@ var guards = []guard{
 	},
 	{
 		name: "only a MonMove changes the address of a mon", seed: 6, moves: true, often: "mon annotated",
-		marker: "move-needs-record", bypass: "if !f.MoveTo.IsValid() { f.MoveTo = f.Export.GlobalIP }",
+		marker: "move-needs-record", bypass: "if !in.MoveTo.IsValid() { in.MoveTo = in.Export.GlobalIP }",
 	},
 	{
 		name: "a mon does not move to the address of another", seed: 868, moves: true,

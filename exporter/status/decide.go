@@ -39,42 +39,43 @@ type Input struct {
 }
 
 // Decide returns the new status of an object. A condition that does not change keeps its lastTransitionTime.
-func Decide(f Input, before v1alpha1.CephClusterAddressesStatus, now time.Time) v1alpha1.CephClusterAddressesStatus {
+func Decide(in Input, before v1alpha1.CephClusterAddressesStatus, now time.Time) v1alpha1.CephClusterAddressesStatus {
 	// Remove conditions of other clients and releases, which nothing would update.
 	own := slices.DeleteFunc(slices.Clone(before.Conditions), func(c metav1.Condition) bool {
 		return !slices.Contains(conditionTypes, c.Type)
 	})
 	after := v1alpha1.CephClusterAddressesStatus{
-		ObservedGeneration: f.Generation, NamespaceUID: f.NamespaceUID, RookMemory: before.RookMemory, Conditions: own,
+		ObservedGeneration: in.Generation, NamespaceUID: in.NamespaceUID, RookMemory: before.RookMemory,
+		Conditions: own,
 	}
-	if f.skipReason().Code == "" {
-		after.Migration = cmp.Or(f.Migration, before.Migration)
+	if in.skipReason().Code == "" {
+		after.Migration = cmp.Or(in.Migration, before.Migration)
 	}
-	after.UnreachableMons = f.unreachableMons(before.UnreachableMons, now)
-	in := f.healthInput(before, after.UnreachableMons, now)
-	diagnosis := health.Diagnose(in)
+	after.UnreachableMons = in.unreachableMons(before.UnreachableMons, now)
+	observed := in.healthInput(before, after.UnreachableMons, now)
+	diagnosis := health.Diagnose(observed)
 	after.Since = diagnosis.Since
 	switch {
-	case !f.Enabled:
+	case !in.Enabled:
 		// The records are needed if the namespace is enabled again.
 		after.Daemons = before.Daemons
 		after.Details = before.Details
 		after.Provider = before.Provider
 		after.CIDR = before.CIDR
-	case f.Cluster == nil || f.Cluster.Name == f.Name:
-		f.addDaemons(&after, diagnosis)
+	case in.Cluster == nil || in.Cluster.Name == in.Name:
+		in.addDaemons(&after, diagnosis)
 	}
-	addresses := f.addresses(diagnosis, in)
+	addresses := in.addresses(diagnosis, observed)
 	after.AddressesComplete = addresses.code == reason.OK
-	conditions := []metav1.Condition{f.ready(addresses, diagnosis, after.UnreachableMons), classOf(diagnosis)}
+	conditions := []metav1.Condition{in.ready(addresses, diagnosis, after.UnreachableMons), classOf(diagnosis)}
 	// Ready does not depend on this one: the peer has to act, and a sync of this cluster must not wait for that.
-	if current := f.peerTokens(); current != nil {
+	if current := in.peerTokens(); current != nil {
 		conditions = append(conditions, *current)
 	} else {
 		meta.RemoveStatusCondition(&after.Conditions, v1alpha1.ConditionPeersUpToDate)
 	}
 	for _, condition := range conditions {
-		condition.ObservedGeneration = f.Generation
+		condition.ObservedGeneration = in.Generation
 		condition.LastTransitionTime = metav1.Time{Time: now.UTC().Truncate(time.Second)}
 		meta.SetStatusCondition(&after.Conditions, condition)
 	}
@@ -82,35 +83,35 @@ func Decide(f Input, before v1alpha1.CephClusterAddressesStatus, now time.Time) 
 }
 
 // healthInput returns the input of the diagnosis, with what the new status is going to report.
-func (f Input) healthInput(
+func (in Input) healthInput(
 	before v1alpha1.CephClusterAddressesStatus, unreachable *v1alpha1.UnreachableMons, now time.Time,
 ) health.Input {
-	in := health.Input{Snapshot: f.Snapshot, RookMemory: f.RookMemory, Now: now}
-	if f.Cluster != nil && f.Cluster.Name != f.Name {
-		in.Cluster = nil
-		in.Daemons = nil
+	observed := health.Input{Snapshot: in.Snapshot, RookMemory: in.RookMemory, Now: now}
+	if in.Cluster != nil && in.Cluster.Name != in.Name {
+		observed.Cluster = nil
+		observed.Daemons = nil
 	}
-	in.Reported.Migration = cmp.Or(f.Migration, before.Migration)
-	in.Reported.Unhealthy = f.Routes.unreachable(before.Unhealthy)
-	in.Reported.Since = maps.Clone(before.Since)
-	if f.Migration != nil && before.Migration != nil && f.Migration.Remaining < before.Migration.Remaining {
-		delete(in.Reported.Since, health.MigrationKey)
+	observed.Reported.Migration = cmp.Or(in.Migration, before.Migration)
+	observed.Reported.Unhealthy = in.Routes.unreachable(before.Unhealthy)
+	observed.Reported.Since = maps.Clone(before.Since)
+	if in.Migration != nil && before.Migration != nil && in.Migration.Remaining < before.Migration.Remaining {
+		delete(observed.Reported.Since, health.MigrationKey)
 	}
-	in.Reported.AddressesComplete = before.AddressesComplete
-	in.Reported.UnreachableMons = unreachable
-	return in
+	observed.Reported.AddressesComplete = before.AddressesComplete
+	observed.Reported.UnreachableMons = unreachable
+	return observed
 }
 
 // addDaemons adds the record of each daemon, the state of those that are not healthy, and their numbers.
-func (f Input) addDaemons(status *v1alpha1.CephClusterAddressesStatus, diagnosis health.Diagnosis) {
-	if f.Cluster != nil {
-		status.Provider = f.Cluster.Provider.Name
-		if f.Cluster.Provider.Range.IsValid() {
-			status.CIDR = f.Cluster.Provider.Range.String()
+func (in Input) addDaemons(status *v1alpha1.CephClusterAddressesStatus, diagnosis health.Diagnosis) {
+	if in.Cluster != nil {
+		status.Provider = in.Cluster.Provider.Name
+		if in.Cluster.Provider.Range.IsValid() {
+			status.CIDR = in.Cluster.Provider.Range.String()
 		}
 	}
 	status.Unhealthy = map[string]reason.Code{}
-	status.Denied = store.DeniedWrites(f.Denied[:min(len(f.Denied), maxDenied)])
+	status.Denied = store.DeniedWrites(in.Denied[:min(len(in.Denied), maxDenied)])
 	for _, d := range diagnosis.Daemons {
 		record := d.Observed.Export.Record
 		if len(status.Details) >= maxExplained {
@@ -144,11 +145,11 @@ const (
 )
 
 // skipReason returns why the CephCluster is skipped, or an empty Reason.
-func (f Input) skipReason() reason.Reason {
-	if f.Cluster != nil && f.Cluster.Name != f.Name {
-		f.Cluster = nil
+func (in Input) skipReason() reason.Reason {
+	if in.Cluster != nil && in.Cluster.Name != in.Name {
+		in.Cluster = nil
 	}
-	return f.SkipReason()
+	return in.SkipReason()
 }
 
 // check is the result of one of the checks that the condition Ready depends on. Its code is reason.OK if it passes.
@@ -159,7 +160,7 @@ type check struct {
 
 // ready returns the condition Ready. Its reason is that of the first check that fails, and its message describes all
 // that fail, so that a lasting problem with one daemon doesn't hide a wrong peer token or unreachable mons.
-func (f Input) ready(
+func (in Input) ready(
 	addresses check, diagnosis health.Diagnosis, unreachable *v1alpha1.UnreachableMons,
 ) metav1.Condition {
 	var failed []check
@@ -167,12 +168,12 @@ func (f Input) ready(
 		failed = append(failed, addresses)
 	}
 	// If the cluster isn't meant for peers at all, the first check has already said so.
-	servesPeers := !diagnosis.IsSkipped && f.Cluster.Goal().ExcludesPeers.Code == ""
+	servesPeers := !diagnosis.IsSkipped && in.Cluster.Goal().ExcludesPeers.Code == ""
 	if servesPeers && diagnosis.Token.Code != reason.PeerTokenRight {
 		failed = append(failed, check{diagnosis.Token.Code, diagnosis.Token.Message})
 	}
 	// The leader doesn't connect to the mons of a disabled namespace, so its last result can be outdated.
-	if unreachable != nil && f.Enabled {
+	if unreachable != nil && in.Enabled {
 		failed = append(failed, check{unreachable.Reason, unreachable.Message})
 	}
 	if len(failed) == 0 {
@@ -193,14 +194,14 @@ func (f Input) ready(
 
 // addresses checks that the CephCluster has all its mons and that every daemon is healthy. Once it has passed, it keeps
 // passing while Rook reconciles, as long as no daemon changes.
-func (f Input) addresses(diagnosis health.Diagnosis, in health.Input) check {
-	why := f.skipReason()
+func (in Input) addresses(diagnosis health.Diagnosis, observed health.Input) check {
+	why := in.skipReason()
 	if why.Code == "" {
-		why = cmp.Or(f.Cluster.Goal().ExcludesPeers, f.Cluster.NetworkProblem(), f.Cluster.PortProblem(),
-			f.ProviderProblem)
+		why = cmp.Or(in.Cluster.Goal().ExcludesPeers, in.Cluster.NetworkProblem(), in.Cluster.PortProblem(),
+			in.ProviderProblem)
 	}
 	if why.Code != "" {
-		return check{why.Code, "CephCluster " + f.Name + " " + why.String()}
+		return check{why.Code, "CephCluster " + in.Name + " " + why.String()}
 	}
 	total, atGlobalIPs := diagnosis.Count()
 	unhealthy := slices.DeleteFunc(slices.Clone(diagnosis.Daemons), func(d health.Daemon) bool {
@@ -209,7 +210,7 @@ func (f Input) addresses(diagnosis health.Diagnosis, in health.Input) check {
 	if len(unhealthy) > 0 {
 		return check{unhealthy[0].Code, counted(unhealthy, total)}
 	}
-	if why := in.WaitForRook(); why.Code != "" {
+	if why := observed.WaitForRook(); why.Code != "" {
 		return check{why.Code, "it " + why.String()}
 	}
 	message := fmt.Sprintf("all %d daemons advertise their global IPs", total)
@@ -251,15 +252,15 @@ func classOf(diagnosis health.Diagnosis) metav1.Condition {
 
 // unreachableMons returns the mons that don't answer at their global IPs, or nil. It keeps the previous result until
 // the new one is final, so that neither a restart of a mon nor a new leader changes it.
-func (f Input) unreachableMons(before *v1alpha1.UnreachableMons, now time.Time) *v1alpha1.UnreachableMons {
-	if f.Attempts == nil || f.Cluster == nil || f.Cluster.Name != f.Name {
+func (in Input) unreachableMons(before *v1alpha1.UnreachableMons, now time.Time) *v1alpha1.UnreachableMons {
+	if in.Attempts == nil || in.Cluster == nil || in.Cluster.Name != in.Name {
 		return nil
 	}
-	if !f.Cluster.WantsGlobalIPs() && len(f.Attempts) == 0 {
+	if !in.Cluster.WantsGlobalIPs() && len(in.Attempts) == 0 {
 		// No mon is at a global IP any more.
 		return nil
 	}
-	unreachable, final := f.Attempts.unreachable()
+	unreachable, final := in.Attempts.unreachable()
 	if !final {
 		return before
 	}
@@ -267,33 +268,33 @@ func (f Input) unreachableMons(before *v1alpha1.UnreachableMons, now time.Time) 
 		return nil
 	}
 	state := reason.Reason{Code: reason.MonsUnreachable}
-	if !f.Health.HasQuorum(now) {
+	if !in.Health.HasQuorum(now) {
 		state.Code = reason.QuorumEndangered
 	}
 	var names []string
 	for _, mon := range unreachable {
 		name := mon.String()
-		if other := f.Attempts[mon].Advertised; other.IsValid() {
+		if other := in.Attempts[mon].Advertised; other.IsValid() {
 			name += fmt.Sprintf(" advertises %s instead, so let Rook replace it", other)
 		}
 		names = append(names, name)
 	}
 	state.Detail = strings.Join(names, ", ") + advice.CheckAll().After("; find the cause")
 	return &v1alpha1.UnreachableMons{
-		Reason: state.Code, Message: reason.Shorten("CephCluster "+f.Name+" "+state.String(), maxMessage),
+		Reason: state.Code, Message: reason.Shorten("CephCluster "+in.Name+" "+state.String(), maxMessage),
 	}
 }
 
 // peerTokens returns the condition PeersUpToDate, or nil if no token is recorded.
-func (f Input) peerTokens() *metav1.Condition {
-	if f.PeerTokens.Code == "" || f.skipReason().Code != "" {
+func (in Input) peerTokens() *metav1.Condition {
+	if in.PeerTokens.Code == "" || in.skipReason().Code != "" {
 		return nil
 	}
 	condition := &metav1.Condition{
-		Type: v1alpha1.ConditionPeersUpToDate, Status: metav1.ConditionFalse, Reason: f.PeerTokens.Code.Event(),
-		Message: reason.Shorten("CephCluster "+f.Name+" "+f.PeerTokens.String(), maxMessage),
+		Type: v1alpha1.ConditionPeersUpToDate, Status: metav1.ConditionFalse, Reason: in.PeerTokens.Code.Event(),
+		Message: reason.Shorten("CephCluster "+in.Name+" "+in.PeerTokens.String(), maxMessage),
 	}
-	if f.PeerTokens.Code == reason.PeersUpToDate {
+	if in.PeerTokens.Code == reason.PeersUpToDate {
 		condition.Status = metav1.ConditionTrue
 	}
 	return condition

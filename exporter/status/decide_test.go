@@ -25,7 +25,7 @@ var noon = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 
 // healthy returns a healthy cluster with three mons and two OSDs at their global IPs.
 func healthy() Input {
-	f := Input{
+	in := Input{
 		Snapshot: inventory.Snapshot{
 			Namespace: "rook-ceph", Enabled: true,
 			Cluster: &inventory.Cluster{
@@ -52,9 +52,9 @@ func healthy() Input {
 		if d.Type == rook.Mon {
 			facts.Listed = ip
 		}
-		f.Daemons = append(f.Daemons, facts)
+		in.Daemons = append(in.Daemons, facts)
 	}
-	return f
+	return in
 }
 
 // readyOf returns the status and the reason of the condition Ready.
@@ -74,51 +74,51 @@ func TestReadyHasTheReasonOfTheFirstProblem(t *testing.T) {
 			func(*Input) {}, "True (Ok)", "all 5 daemons advertise their global IPs",
 		},
 		"an OSD has no address": {
-			func(f *Input) { f.Daemons[4].Export.GlobalIP, f.Daemons[4].Deployed = netip.Addr{}, false },
+			func(in *Input) { in.Daemons[4].Export.GlobalIP, in.Daemons[4].Deployed = netip.Addr{}, false },
 			"False (AddressUnknown)",
 			`1 of 5 daemons are not at their global IPs: osd "1" has no global IP yet`,
 		},
 		"several daemons have another address": {
-			func(f *Input) {
-				f.Daemons = append(f.Daemons, f.Daemons[4])
+			func(in *Input) {
+				in.Daemons = append(in.Daemons, in.Daemons[4])
 				for i := 2; i < 6; i++ {
-					f.Daemons[i].Address = netip.MustParseAddr("10.96.0.9")
+					in.Daemons[i].Address = netip.MustParseAddr("10.96.0.9")
 				}
 			},
 			"False (AddressDrifted)", "; and 1 more",
 		},
 		"a replaced mon is an orphan": {
-			func(f *Input) {
-				gone := f.Daemons[0]
+			func(in *Input) {
+				gone := in.Daemons[0]
 				gone.Daemon.ID, gone.Deployed, gone.Listed, gone.Export.OrphanedSince = "x", false, netip.Addr{}, noon
-				f.Daemons = append(f.Daemons, gone)
+				in.Daemons = append(in.Daemons, gone)
 			},
 			"True (Ok)", "all 5 daemons",
 		},
 		"a mon is on the host network": {
-			func(f *Input) {
-				mon, node := &f.Daemons[0], netip.MustParseAddr("192.168.0.1")
+			func(in *Input) {
+				mon, node := &in.Daemons[0], netip.MustParseAddr("192.168.0.1")
 				mon.Address, mon.Listed, mon.Export, mon.Rollout.HostNetwork = node, node, inventory.Export{}, true
 			},
 			"False (HostNetwork)", `mon "a" runs on the host network`,
 		},
 		"one of three mons is missing": {
-			func(f *Input) { f.Daemons = f.Daemons[1:] },
+			func(in *Input) { in.Daemons = in.Daemons[1:] },
 			"False (MonCountDiffers)",
 			"it waits for the mons to be as many as spec.mon.count says (of 3 there are 2)",
 		},
 		"there are no daemons": {
-			func(f *Input) { f.Daemons, f.Cluster.MonCount = nil, 0 },
+			func(in *Input) { in.Daemons, in.Cluster.MonCount = nil, 0 },
 			"False (MonCountDiffers)", "there are 0",
 		},
 		"Rook has not finished its reconcile": {
-			func(f *Input) { f.Cluster.Phase = "Progressing" },
+			func(in *Input) { in.Cluster.Phase = "Progressing" },
 			"False (CephClusterNotReady)",
 			"it waits for Rook to finish its work on the CephCluster",
 		},
 		"Rook has a wrong address in memory": {
-			func(f *Input) {
-				f.RookMemory = monlist.RookMemory{
+			func(in *Input) {
+				in.RookMemory = monlist.RookMemory{
 					Version: "1", Mons: []monlist.Endpoint{{ID: "b"}}, TokenCorrectSince: noon,
 				}
 			},
@@ -126,55 +126,55 @@ func TestReadyHasTheReasonOfTheFirstProblem(t *testing.T) {
 			"Secret rook-ceph/cluster-peer-token-my-cluster can contain ClusterIPs",
 		},
 		"Rook has reloaded, and not written the token yet": {
-			func(f *Input) { f.RookMemory = monlist.RookMemory{Version: "1"} },
+			func(in *Input) { in.RookMemory = monlist.RookMemory{Version: "1"} },
 			"False (PeerTokenStale)", "can contain ClusterIPs",
 		},
 		"the memory of Rook is unknown": {
-			func(f *Input) { f.RookMemory = monlist.RookMemory{} },
+			func(in *Input) { in.RookMemory = monlist.RookMemory{} },
 			"False (PeerTokenStale)", "can contain ClusterIPs",
 		},
 		"the namespace was disabled": {
-			func(f *Input) { f.Enabled = false },
+			func(in *Input) { in.Enabled = false },
 			"False (NamespaceNotEnabled)",
 			"is in a namespace without the label",
 		},
 		"there is no CephCluster": {
-			func(f *Input) { f.Cluster = nil },
+			func(in *Input) { in.Cluster = nil },
 			"False (CephClusterUnknown)",
 			"CephCluster my-cluster",
 		},
 		"the CephCluster is being deleted": {
-			func(f *Input) { f.Cluster.Deleting = true },
+			func(in *Input) { in.Cluster.Deleting = true },
 			"False (CephClusterDeleting)",
 			"DeletionIsBlocked",
 		},
 		"the CephCluster has another name": {
-			func(f *Input) { f.Name = "my-clustre" },
+			func(in *Input) { in.Name = "my-clustre" },
 			"False (CephClusterUnknown)",
 			"CephCluster my-clustre",
 		},
 		"the CephCluster is skipped": {
-			func(f *Input) { f.Cluster.HostNetwork = "spec.network.provider" },
+			func(in *Input) { in.Cluster.HostNetwork = "spec.network.provider" },
 			"False (NetworkUnsupported)",
 			"use the host network",
 		},
 		"ServiceExport is not installed": {
-			func(f *Input) { f.Cluster.Provider.LacksExportKind = true },
+			func(in *Input) { in.Cluster.Provider.LacksExportKind = true },
 			"False (NoServiceExportKind)",
 			"is not installed",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := healthy()
-			c.edit(&f)
-			decided := Decide(f, v1alpha1.CephClusterAddressesStatus{}, noon)
+			in := healthy()
+			c.edit(&in)
+			decided := Decide(in, v1alpha1.CephClusterAddressesStatus{}, noon)
 			require.Equal(t, c.want, readyOf(decided))
 			require.Contains(t, meta.FindStatusCondition(decided.Conditions, v1alpha1.ConditionReady).Message,
 				c.message)
 			isComplete := c.want == "True (Ok)" || c.want == "False (PeerTokenStale)"
 			require.Equal(t, isComplete, decided.AddressesComplete)
 			require.EqualValues(t, 1, decided.ObservedGeneration)
-			require.Equal(t, decided, Decide(f, decided, noon.Add(10*time.Minute)),
+			require.Equal(t, decided, Decide(in, decided, noon.Add(10*time.Minute)),
 				"without a change, the status stays the same")
 		})
 	}
@@ -182,58 +182,58 @@ func TestReadyHasTheReasonOfTheFirstProblem(t *testing.T) {
 
 func TestMessageOfReadyHasEachProblem(t *testing.T) {
 	const daemon, token, mons = `osd "0"`, "do not copy it to a peer", `do not answer at their global IPs`
-	message := func(f Input) string {
-		conditions := Decide(f, v1alpha1.CephClusterAddressesStatus{}, noon).Conditions
+	message := func(in Input) string {
+		conditions := Decide(in, v1alpha1.CephClusterAddressesStatus{}, noon).Conditions
 		return meta.FindStatusCondition(conditions, v1alpha1.ConditionReady).Message
 	}
-	f := healthy()
-	f.Daemons[3].Address = netip.MustParseAddr("10.244.0.9")
-	require.Contains(t, message(f), daemon)
-	require.NotContains(t, message(f), token)
+	in := healthy()
+	in.Daemons[3].Address = netip.MustParseAddr("10.244.0.9")
+	require.Contains(t, message(in), daemon)
+	require.NotContains(t, message(in), token)
 
-	f.RookMemory = monlist.RookMemory{}
-	f.Attempts = Attempts{f.Daemons[0].Daemon: {Count: maxFailures}}
-	require.Regexp(t, daemon+".*"+token+".*"+mons, message(f))
+	in.RookMemory = monlist.RookMemory{}
+	in.Attempts = Attempts{in.Daemons[0].Daemon: {Count: maxFailures}}
+	require.Regexp(t, daemon+".*"+token+".*"+mons, message(in))
 }
 
 func TestConditionsStayDuringAReconcileOfRook(t *testing.T) {
 	for name, edit := range map[string]func(*Input){
 		"ready":            func(*Input) {},
-		"a stale token":    func(f *Input) { f.RookMemory = monlist.RookMemory{} },
-		"unreachable mons": func(f *Input) { f.Attempts = Attempts{f.Daemons[0].Daemon: {Count: maxFailures}} },
+		"a stale token":    func(in *Input) { in.RookMemory = monlist.RookMemory{} },
+		"unreachable mons": func(in *Input) { in.Attempts = Attempts{in.Daemons[0].Daemon: {Count: maxFailures}} },
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := healthy()
-			edit(&f)
-			before := Decide(f, v1alpha1.CephClusterAddressesStatus{}, noon)
-			f.Cluster.Phase = "Progressing"
-			require.Equal(t, before, Decide(f, before, noon.Add(time.Hour)))
+			in := healthy()
+			edit(&in)
+			before := Decide(in, v1alpha1.CephClusterAddressesStatus{}, noon)
+			in.Cluster.Phase = "Progressing"
+			require.Equal(t, before, Decide(in, before, noon.Add(time.Hour)))
 		})
 	}
 }
 
 func TestTransitionTimeIsTheTimeOfTheChange(t *testing.T) {
-	f := healthy()
-	before := Decide(f, v1alpha1.CephClusterAddressesStatus{}, noon)
-	f.Daemons[3].Address = netip.MustParseAddr("10.244.0.9")
-	after := Decide(f, before, noon.Add(time.Hour))
+	in := healthy()
+	before := Decide(in, v1alpha1.CephClusterAddressesStatus{}, noon)
+	in.Daemons[3].Address = netip.MustParseAddr("10.244.0.9")
+	after := Decide(in, before, noon.Add(time.Hour))
 	at := func(s v1alpha1.CephClusterAddressesStatus, name string) time.Time {
 		return meta.FindStatusCondition(s.Conditions, name).LastTransitionTime.Time
 	}
 	require.Equal(t, noon.Add(time.Hour), at(after, v1alpha1.ConditionReady))
-	require.Equal(t, noon.Add(time.Hour), at(Decide(f, after, noon.Add(2*time.Hour)), v1alpha1.ConditionReady))
+	require.Equal(t, noon.Add(time.Hour), at(Decide(in, after, noon.Add(2*time.Hour)), v1alpha1.ConditionReady))
 	require.Equal(t, 5, after.Total)
 	require.Equal(t, 4, after.AtGlobalIPs)
 }
 
 func TestMessageForAThousandOSDsIsShort(t *testing.T) {
-	f := healthy()
+	in := healthy()
 	for i := range 1000 {
-		d := f.Daemons[4]
+		d := in.Daemons[4]
 		d.Daemon.ID, d.Address = fmt.Sprint(i+2), netip.Addr{}
-		f.Daemons = append(f.Daemons, d)
+		in.Daemons = append(in.Daemons, d)
 	}
-	message := meta.FindStatusCondition(Decide(f, v1alpha1.CephClusterAddressesStatus{}, noon).Conditions,
+	message := meta.FindStatusCondition(Decide(in, v1alpha1.CephClusterAddressesStatus{}, noon).Conditions,
 		v1alpha1.ConditionReady).Message
 	require.Less(t, len(message), 500)
 	require.Contains(t, message, "and 997 more")
@@ -243,12 +243,12 @@ func TestMessageForAThousandOSDsIsShort(t *testing.T) {
 // this one does not know.
 func TestReasonOfAConditionIsValidForAnyStoredCode(t *testing.T) {
 	for _, refused := range []reason.Code{reason.Code(strings.Repeat("x", 2000)), "_", "öl_éa"} {
-		f := healthy()
+		in := healthy()
 		stored := v1alpha1.CephClusterAddressesStatus{
 			Details: map[string]v1alpha1.DaemonDetails{"osd-1": {Refused: refused}},
 		}
-		f.Daemons[4].Export.Record = store.RecordsOf(stored)["rook-ceph-osd-1"]
-		for _, c := range Decide(f, v1alpha1.CephClusterAddressesStatus{}, noon).Conditions {
+		in.Daemons[4].Export.Record = store.RecordsOf(stored)["rook-ceph-osd-1"]
+		for _, c := range Decide(in, v1alpha1.CephClusterAddressesStatus{}, noon).Conditions {
 			require.Regexp(t, "^[A-Za-z0-9]+$", c.Reason, c.Type)
 			require.LessOrEqual(t, len(c.Reason), 1024, c.Type)
 		}
@@ -268,11 +268,11 @@ func TestConditionsOfOtherClientsAndVersionsAreRemoved(t *testing.T) {
 
 // A user who can only write ServiceExports must not be able to block each write of the status.
 func TestFalseExportsDoNotMakeTheStatusTooLarge(t *testing.T) {
-	f := healthy()
-	daemons := f.Daemons
-	f.Daemons = nil
+	in := healthy()
+	daemons := in.Daemons
+	in.Daemons = nil
 	for i := range 10_000 {
-		f.Daemons = append(f.Daemons, inventory.Daemon{Observed: inventory.Observed{
+		in.Daemons = append(in.Daemons, inventory.Daemon{Observed: inventory.Observed{
 			Daemon: rook.Daemon{
 				Namespace: "rook-ceph", Type: rook.Mon, ID: fmt.Sprintf("%s%d", strings.Repeat("x", 200), i),
 			},
@@ -280,8 +280,8 @@ func TestFalseExportsDoNotMakeTheStatusTooLarge(t *testing.T) {
 		}})
 	}
 	daemons[0].Export.Migration.Since = noon
-	f.Daemons = append(f.Daemons, daemons...)
-	status := Decide(f, v1alpha1.CephClusterAddressesStatus{}, noon)
+	in.Daemons = append(in.Daemons, daemons...)
+	status := Decide(in, v1alpha1.CephClusterAddressesStatus{}, noon)
 	text, err := json.Marshal(status)
 	require.NoError(t, err)
 	require.Less(t, len(text), 250_000)
@@ -292,15 +292,15 @@ func TestFalseExportsDoNotMakeTheStatusTooLarge(t *testing.T) {
 
 // An outage of Submariner refuses all daemons at once, and etcd accepts 1.5 MiB.
 func TestManyRefusalsDoNotMakeTheStatusTooLarge(t *testing.T) {
-	f := healthy()
+	in := healthy()
 	record := inventory.Record{Refused: reason.NoAnswer, RefusedDetail: strings.Repeat("x", 400)}
 	for i := range 5000 {
-		f.Daemons = append(f.Daemons, inventory.Daemon{Observed: inventory.Observed{
+		in.Daemons = append(in.Daemons, inventory.Daemon{Observed: inventory.Observed{
 			Daemon: rook.Daemon{Namespace: "rook-ceph", Type: rook.OSD, ID: strconv.Itoa(100 + i)},
 			Export: inventory.Export{Exists: true, Managed: true, Record: record},
 		}})
 	}
-	status := Decide(f, v1alpha1.CephClusterAddressesStatus{}, noon)
+	status := Decide(in, v1alpha1.CephClusterAddressesStatus{}, noon)
 	text, err := json.Marshal(status)
 	require.NoError(t, err)
 	require.Less(t, len(text), 1<<20)
@@ -318,11 +318,11 @@ func TestReadyDoesNotDependOnTheTokensOfPeers(t *testing.T) {
 		"an invalid record": {reason.PeerRecordInvalid, metav1.ConditionFalse},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := healthy()
-			f.PeerTokens.Code = reason.PeerTokenOutdated
-			before := Decide(f, v1alpha1.CephClusterAddressesStatus{}, noon)
-			f.PeerTokens.Code = c.code
-			conditions := Decide(f, before, noon).Conditions
+			in := healthy()
+			in.PeerTokens.Code = reason.PeerTokenOutdated
+			before := Decide(in, v1alpha1.CephClusterAddressesStatus{}, noon)
+			in.PeerTokens.Code = c.code
+			conditions := Decide(in, before, noon).Conditions
 			require.True(t, meta.IsStatusConditionTrue(conditions, v1alpha1.ConditionReady))
 			current := meta.FindStatusCondition(conditions, v1alpha1.ConditionPeersUpToDate)
 			if c.code == "" {

@@ -244,16 +244,16 @@ func TestOnlyMonsAtGlobalIPsAreDialed(t *testing.T) {
 }
 
 func TestUnreachableMonsAloneMakeReadyFalse(t *testing.T) {
-	f := healthy()
-	f.Attempts = Attempts{f.Daemons[0].Daemon: {Count: maxFailures}}
-	status := Decide(f, v1alpha1.CephClusterAddressesStatus{}, noon)
+	in := healthy()
+	in.Attempts = Attempts{in.Daemons[0].Daemon: {Count: maxFailures}}
+	status := Decide(in, v1alpha1.CephClusterAddressesStatus{}, noon)
 	require.Equal(t, "False (QuorumEndangered)", readyOf(status))
 
-	f.Attempts = Attempts{}
-	require.Equal(t, status, Decide(f, status, noon), "a new leader has made no attempt yet")
+	in.Attempts = Attempts{}
+	require.Equal(t, status, Decide(in, status, noon), "a new leader has made no attempt yet")
 
-	f.Attempts = Attempts{f.Daemons[0].Daemon: {}}
-	require.Equal(t, "True (Ok)", readyOf(Decide(f, status, noon)))
+	in.Attempts = Attempts{in.Daemons[0].Daemon: {}}
+	require.Equal(t, "True (Ok)", readyOf(Decide(in, status, noon)))
 }
 
 func TestUnreachableMonsOfASkippedClusterAreReported(t *testing.T) {
@@ -261,34 +261,34 @@ func TestUnreachableMonsOfASkippedClusterAreReported(t *testing.T) {
 		edit       func(*Input)
 		isReported bool
 	}{
-		"skipped":        {func(f *Input) { f.Cluster.External = true }, true},
-		"deleting":       {func(f *Input) { f.Cluster.Deleting = true }, true},
-		"disabled":       {func(f *Input) { f.Enabled = false }, false},
-		"no CephCluster": {func(f *Input) { f.Cluster = nil }, false},
+		"skipped":        {func(in *Input) { in.Cluster.External = true }, true},
+		"deleting":       {func(in *Input) { in.Cluster.Deleting = true }, true},
+		"disabled":       {func(in *Input) { in.Enabled = false }, false},
+		"no CephCluster": {func(in *Input) { in.Cluster = nil }, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := healthy()
-			f.Attempts = Attempts{f.Daemons[0].Daemon: {Count: maxFailures}}
-			c.edit(&f)
-			status := Decide(f, v1alpha1.CephClusterAddressesStatus{}, noon)
+			in := healthy()
+			in.Attempts = Attempts{in.Daemons[0].Daemon: {Count: maxFailures}}
+			c.edit(&in)
+			status := Decide(in, v1alpha1.CephClusterAddressesStatus{}, noon)
 			message := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionReady).Message
 			require.Equal(t, c.isReported, strings.Contains(message, `mon "a"`), message)
 
 			// The alert depends on this finding.
-			findings := health.Diagnose(health.Input{Snapshot: f.Snapshot, Reported: status, Now: noon}).Findings
+			findings := health.Diagnose(health.Input{Snapshot: in.Snapshot, Reported: status, Now: noon}).Findings
 			require.Equal(t, c.isReported, findings[len(findings)-1].Code == reason.QuorumEndangered)
 		})
 	}
 }
 
 func TestRollbackRemovesUnreachableMons(t *testing.T) {
-	f := healthy()
-	f.Attempts = Attempts{}
-	f.Cluster.Settings.Rollback = true
+	in := healthy()
+	in.Attempts = Attempts{}
+	in.Cluster.Settings.Rollback = true
 	before := v1alpha1.CephClusterAddressesStatus{
 		UnreachableMons: &v1alpha1.UnreachableMons{Reason: reason.MonsUnreachable},
 	}
-	require.Nil(t, Decide(f, before, noon).UnreachableMons)
+	require.Nil(t, Decide(in, before, noon).UnreachableMons)
 }
 
 func TestMonThatAdvertisesAnotherAddressIsReported(t *testing.T) {

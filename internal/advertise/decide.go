@@ -47,105 +47,106 @@ type Input struct {
 
 // Decide decides on the write of a Deployment. It only holds or refuses new mons and OSDs. An existing daemon keeps its
 // pod template, unless the write is meant to restart it.
-func Decide(f Input) admit.Decision {
-	if f.New.Spec.Template.Spec.HostNetwork {
+func Decide(in Input) admit.Decision {
+	if in.New.Spec.Template.Spec.HostNetwork {
 		return admit.Allowed(reason.HostNetwork)
 	}
-	if f.Cluster != nil && !f.Cluster.Controls(f.Daemon) {
+	if in.Cluster != nil && !in.Cluster.Controls(in.Daemon) {
 		return admit.Allowed(reason.NotRookDaemon)
 	}
 	// +guard=move-needs-record
-	if f.isAskedToMove() {
-		return f.rewriteTo(f.MoveTo, reason.Rewritten)
+	if in.isAskedToMove() {
+		return in.rewriteTo(in.MoveTo, reason.Rewritten)
 	}
-	if f.keepsTemplate() {
-		return f.keepTemplate()
+	if in.keepsTemplate() {
+		return in.keepTemplate()
 	}
-	if f.Cluster != nil {
-		if skip := f.cluster().Unsupported(); skip.Code != "" {
+	if in.Cluster != nil {
+		if skip := in.cluster().Unsupported(); skip.Code != "" {
 			return admit.Allowed(skip.Code)
 		}
-		if f.Cluster.TargetOf(f.Observed()).Kind == inventory.PodIP {
-			return f.atPodIP(reason.NotRookDaemon)
+		if in.Cluster.TargetOf(in.Observed()).Kind == inventory.PodIP {
+			return in.atPodIP(reason.NotRookDaemon)
 		}
-		if why := f.Cluster.NetworkProblem(); why.Code != "" && f.Daemon.Type != rook.Mon && !f.isRewritten() {
+		if why := in.Cluster.NetworkProblem(); why.Code != "" && in.Daemon.Type != rook.Mon && !in.isRewritten() {
 			return admit.Allowed(why.Code)
 		}
 	}
 	switch {
-	case f.Daemon.Type != rook.Mon && f.IsAsked() &&
-		strings.HasPrefix(f.New.Annotations[v1alpha1.AskedAnnotation], v1alpha1.AskedForPodIP):
-		return f.atPodIP(reason.AlreadyRight)
-	case f.Stored != nil:
-		return decideUpdate(f)
-	case !f.Daemon.Type.IsMonOrOSD():
+	case in.Daemon.Type != rook.Mon && in.IsAsked() &&
+		strings.HasPrefix(in.New.Annotations[v1alpha1.AskedAnnotation], v1alpha1.AskedForPodIP):
+		return in.atPodIP(reason.AlreadyRight)
+	case in.Stored != nil:
+		return decideUpdate(in)
+	case !in.Daemon.Type.IsMonOrOSD():
 		return admit.Allowed(reason.AddressUnknown)
-	case f.OtherClient:
+	case in.OtherClient:
 		return admit.Allowed(reason.NotRookDaemon)
 	}
-	return decideCreation(f)
+	return decideCreation(in)
 }
 
 // Observed returns the daemon as its stored Deployment and its export show it.
-func (f Input) Observed() inventory.Observed {
-	d := inventory.Observed{Daemon: f.Daemon, Export: f.Export, Deployed: f.Stored != nil}
+func (in Input) Observed() inventory.Observed {
+	d := inventory.Observed{Daemon: in.Daemon, Export: in.Export, Deployed: in.Stored != nil}
 	if d.Deployed {
-		d.Address, _ = rook.Address(f.Stored)
+		d.Address, _ = rook.Address(in.Stored)
 	}
 	return d
 }
 
 // HoldsNewDaemons returns whether a new mon or OSD has to wait for its global IP.
-func (f Input) HoldsNewDaemons() bool { return f.Cluster == nil || f.Cluster.HoldsNewDaemons() }
+func (in Input) HoldsNewDaemons() bool { return in.Cluster == nil || in.Cluster.HoldsNewDaemons() }
 
 // IsAsked returns whether the leader or an admin writes an existing daemon so that admission changes its address now.
-func (f Input) IsAsked() bool {
-	if f.Stored == nil {
+func (in Input) IsAsked() bool {
+	if in.Stored == nil {
 		return false
 	}
-	asked := f.New.Annotations[v1alpha1.AskedAnnotation]
-	return asked != "" && asked != v1alpha1.AskedAtNextUpdate && asked != f.Stored.Annotations[v1alpha1.AskedAnnotation]
+	asked := in.New.Annotations[v1alpha1.AskedAnnotation]
+	return asked != "" && asked != v1alpha1.AskedAtNextUpdate &&
+		asked != in.Stored.Annotations[v1alpha1.AskedAnnotation]
 }
 
 // isAskedToMove returns whether the write asks for exactly the address in the MonMove of a mon. No other write changes
 // the address of a mon, because only the container of a move changes the monmap.
-func (f Input) isAskedToMove() bool {
-	asked, _, _ := strings.Cut(f.New.Annotations[v1alpha1.AskedAnnotation], " ")
-	return f.Daemon.Type == rook.Mon && f.IsAsked() && f.MoveTo.IsValid() && rook.AddressOrNone(asked) == f.MoveTo
+func (in Input) isAskedToMove() bool {
+	asked, _, _ := strings.Cut(in.New.Annotations[v1alpha1.AskedAnnotation], " ")
+	return in.Daemon.Type == rook.Mon && in.IsAsked() && in.MoveTo.IsValid() && rook.AddressOrNone(asked) == in.MoveTo
 }
 
 // DropsNextUpdate returns whether the write removes the value AskedAtNextUpdate from an OSD. Rook does that in an
 // update that it builds anew, before which it asks Ceph whether the OSD is ok to stop. Its other writes change the
 // stored object, and keep the annotation.
-func (f Input) DropsNextUpdate() bool {
-	if f.Stored == nil || f.Daemon.Type != rook.OSD {
+func (in Input) DropsNextUpdate() bool {
+	if in.Stored == nil || in.Daemon.Type != rook.OSD {
 		return false
 	}
-	return f.Stored.Annotations[v1alpha1.AskedAnnotation] == v1alpha1.AskedAtNextUpdate &&
-		f.New.Annotations[v1alpha1.AskedAnnotation] == ""
+	return in.Stored.Annotations[v1alpha1.AskedAnnotation] == v1alpha1.AskedAtNextUpdate &&
+		in.New.Annotations[v1alpha1.AskedAnnotation] == ""
 }
 
 // keepsTemplate returns whether the write must not restart an existing daemon, because no client means it to.
-func (f Input) keepsTemplate() bool {
-	if f.Stored == nil {
+func (in Input) keepsTemplate() bool {
+	if in.Stored == nil {
 		return false
 	}
-	isAsked := f.IsAsked() && f.Daemon.Type != rook.Mon
-	isNextUpdate := f.DropsNextUpdate() && f.ByOperator
-	_, hasAddress := rook.Address(f.New)
+	isAsked := in.IsAsked() && in.Daemon.Type != rook.Mon
+	isNextUpdate := in.DropsNextUpdate() && in.ByOperator
+	_, hasAddress := rook.Address(in.New)
 	// In its own multi-cluster mode, Rook chooses the addresses.
-	isChosenByRook := hasAddress && f.Cluster != nil && f.Cluster.NativeMultiCluster
+	isChosenByRook := hasAddress && in.Cluster != nil && in.Cluster.NativeMultiCluster
 	// A mon cannot run without an address, so it has none to keep.
-	repairsMon := hasAddress && f.Daemon.Type == rook.Mon && !f.isRewritten()
+	repairsMon := hasAddress && in.Daemon.Type == rook.Mon && !in.isRewritten()
 	if isAsked || isNextUpdate || isChosenByRook || repairsMon {
 		return false
 	}
-	return differsOnlyInAddress(f.Daemon.Type, &f.New.Spec.Template, &f.Stored.Spec.Template)
+	return differsOnlyInAddress(in.Daemon.Type, &in.New.Spec.Template, &in.Stored.Spec.Template)
 }
 
 // keepTemplate returns the decision to store the pod template as it is stored already.
-func (f Input) keepTemplate() admit.Decision {
-	changes := restoreTemplate(f.Daemon.Type, &f.New.Spec.Template.Spec, &f.Stored.Spec.Template.Spec)
+func (in Input) keepTemplate() admit.Decision {
+	changes := restoreTemplate(in.Daemon.Type, &in.New.Spec.Template.Spec, &in.Stored.Spec.Template.Spec)
 	if len(changes) == 0 {
 		return admit.Allowed(reason.AlreadyRight)
 	}
@@ -153,129 +154,129 @@ func (f Input) keepTemplate() admit.Decision {
 }
 
 // isRewritten returns whether the daemon runs at a fixed address, which an OSD has only from rook-clusterset.
-func (f Input) isRewritten() bool {
-	if f.Stored == nil {
+func (in Input) isRewritten() bool {
+	if in.Stored == nil {
 		return false
 	}
-	_, ok := rook.Address(f.Stored)
+	_, ok := rook.Address(in.Stored)
 	return ok
 }
 
 // cluster adds the versions in the labels of the Deployment, because the status of the CephCluster may not have them
 // yet.
-func (f Input) cluster() inventory.Cluster {
-	c := *f.Cluster
-	c.RookVersion = cmp.Or(c.RookVersion, f.New.Labels[rook.RookVersionLabel])
-	c.CephVersion = cmp.Or(c.CephVersion, f.New.Labels[rook.CephVersionLabel])
+func (in Input) cluster() inventory.Cluster {
+	c := *in.Cluster
+	c.RookVersion = cmp.Or(c.RookVersion, in.New.Labels[rook.RookVersionLabel])
+	c.CephVersion = cmp.Or(c.CephVersion, in.New.Labels[rook.CephVersionLabel])
 	return c
 }
 
 // atPodIP returns the decision to let an OSD, MDS or mgr use its pod IP. unchanged is the reason if it already does.
-func (f Input) atPodIP(unchanged reason.Code) admit.Decision {
-	if _, fixed := rook.Address(f.New); !fixed {
+func (in Input) atPodIP(unchanged reason.Code) admit.Decision {
+	if _, fixed := rook.Address(in.New); !fixed {
 		return admit.Allowed(unchanged)
 	}
-	return f.rewriteTo(netip.Addr{}, reason.PodIPRestored)
+	return in.rewriteTo(netip.Addr{}, reason.PodIPRestored)
 }
 
 // decideUpdate decides on an update that restarts the daemon. It keeps the address of a mon, and gives any other daemon
 // the global IP of its export.
-func decideUpdate(f Input) admit.Decision {
+func decideUpdate(in Input) admit.Decision {
 	otherwise := admit.Allowed(reason.AddressUnknown)
 	switch {
-	case f.Daemon.Type == rook.Mon:
+	case in.Daemon.Type == rook.Mon:
 		otherwise = admit.Allowed(reason.Malformed)
-	case f.Cluster != nil && f.Cluster.Provider.Excludes(f.Export.GlobalIP):
+	case in.Cluster != nil && in.Cluster.Provider.Excludes(in.Export.GlobalIP):
 		// The leader replaces the Service, and the daemon takes its address at a later update.
-	case f.Export.Ready() && f.InUseBy != "":
+	case in.Export.Ready() && in.InUseBy != "":
 		// Another daemon uses this global IP, so the OSD keeps its address until the conflict is resolved.
 		otherwise = admit.Decision{
-			Code: reason.UsedByAnother, Message: inventory.InUseMessage(f.Export.GlobalIP, f.InUseBy),
+			Code: reason.UsedByAnother, Message: inventory.InUseMessage(in.Export.GlobalIP, in.InUseBy),
 		}
-	case f.Export.Ready():
-		d := f.rewriteTo(f.Export.GlobalIP, reason.Rewritten)
+	case in.Export.Ready():
+		d := in.rewriteTo(in.Export.GlobalIP, reason.Rewritten)
 		if d.Code != reason.AddressFamilyMismatch {
 			return d
 		}
 		// Keep the address that it has.
 		otherwise = d
 	}
-	if stored, ok := rook.Address(f.Stored); ok {
-		return f.rewriteTo(stored, reason.AddressKept)
+	if stored, ok := rook.Address(in.Stored); ok {
+		return in.rewriteTo(stored, reason.AddressKept)
 	}
-	if f.Export.Advertised.IsValid() {
-		return f.rewriteTo(f.Export.Advertised, reason.AddressKept)
+	if in.Export.Advertised.IsValid() {
+		return in.rewriteTo(in.Export.Advertised, reason.AddressKept)
 	}
 	return otherwise
 }
 
 // decideCreation gives a new daemon its global IP, or waits for it.
-func decideCreation(f Input) admit.Decision {
-	daemon := f.Daemon
+func decideCreation(in Input) admit.Decision {
+	daemon := in.Daemon
 	switch {
-	case f.Cluster == nil:
-		return admit.HoldOrRefuse(daemon, reason.ClusterUnknown, "it "+reason.ClusterUnknown.Sentence(), f.HoldEnded)
-	case f.hasOtherOwner():
+	case in.Cluster == nil:
+		return admit.HoldOrRefuse(daemon, reason.ClusterUnknown, "it "+reason.ClusterUnknown.Sentence(), in.HoldEnded)
+	case in.hasOtherOwner():
 		// The CephCluster was deleted and created again. Either the cache has the old one, or the Deployment belongs to
 		// the old one and will be garbage-collected.
 		return admit.HoldOrRefuse(daemon, reason.ClusterUnknown,
-			"it belongs to an older or newer CephCluster with this name", f.HoldEnded)
-	case f.Export.Advertised.IsValid():
-		return f.create(f.Export.Advertised, reason.AddressKept)
-	case !f.HoldsNewDaemons() && !f.Export.Ready():
-		return f.asWritten()
-	case f.Export.Exists && !f.Export.Managed:
+			"it belongs to an older or newer CephCluster with this name", in.HoldEnded)
+	case in.Export.Advertised.IsValid():
+		return in.create(in.Export.Advertised, reason.AddressKept)
+	case !in.HoldsNewDaemons() && !in.Export.Ready():
+		return in.asWritten()
+	case in.Export.Exists && !in.Export.Managed:
 		// Waiting would not help, because rook-clusterset never changes an export of another owner.
-		_, obstacle := f.Export.Obstacle(daemon)
+		_, obstacle := in.Export.Obstacle(daemon)
 		return admit.Decision{
 			Action: admit.Refuse, Code: reason.ExportForeign, Message: admit.NotReady(daemon, obstacle),
 		}
-	case !f.Export.Ready():
-		code, obstacle := f.Export.Obstacle(daemon)
-		return admit.HoldOrRefuse(daemon, code, obstacle, f.HoldEnded)
-	case f.InUseBy != "":
-		return admit.HoldOrRefuse(daemon, reason.UsedByAnother, inventory.InUseMessage(f.Export.GlobalIP, f.InUseBy),
-			f.HoldEnded)
-	case daemon.Type == rook.Mon && f.Listed.IsValid() && f.Listed != f.Export.GlobalIP:
+	case !in.Export.Ready():
+		code, obstacle := in.Export.Obstacle(daemon)
+		return admit.HoldOrRefuse(daemon, code, obstacle, in.HoldEnded)
+	case in.InUseBy != "":
+		return admit.HoldOrRefuse(daemon, reason.UsedByAnother, inventory.InUseMessage(in.Export.GlobalIP, in.InUseBy),
+			in.HoldEnded)
+	case daemon.Type == rook.Mon && in.Listed.IsValid() && in.Listed != in.Export.GlobalIP:
 		// The Service was created again after Rook stored its addresses. mon_host has the lost address too, and a mon
 		// that starts with it never gets a rank. Rook stores the new address when it retries.
 		return admit.Decision{Action: admit.Refuse, Code: reason.EndpointWrong, Message: fmt.Sprintf(
 			"%s cannot be given its global IP %s: it %s, %s; Rook will retry",
-			daemon, f.Export.GlobalIP, reason.EndpointWrong.Sentence(), f.Listed)}
+			daemon, in.Export.GlobalIP, reason.EndpointWrong.Sentence(), in.Listed)}
 	}
-	return f.create(f.Export.GlobalIP, reason.Rewritten)
+	return in.create(in.Export.GlobalIP, reason.Rewritten)
 }
 
 // asWritten lets Rook create a daemon without a global IP, unless its list has the mon at another address.
-func (f Input) asWritten() admit.Decision {
-	if written, _ := rook.Address(f.New); f.Listed.IsValid() && f.Listed != written {
+func (in Input) asWritten() admit.Decision {
+	if written, _ := rook.Address(in.New); in.Listed.IsValid() && in.Listed != written {
 		return admit.Decision{Action: admit.Refuse, Code: reason.EndpointWrong, Message: fmt.Sprintf(
 			"%s cannot be created at %s: it %s, %s; Rook will retry",
-			f.Daemon, written, reason.EndpointWrong.Sentence(), f.Listed)}
+			in.Daemon, written, reason.EndpointWrong.Sentence(), in.Listed)}
 	}
-	return admit.Allowed(cmp.Or(f.Cluster.Goal().ExcludesPeers.Code, reason.AddressUnknown))
+	return admit.Allowed(cmp.Or(in.Cluster.Goal().ExcludesPeers.Code, reason.AddressUnknown))
 }
 
-func (f Input) create(address netip.Addr, why reason.Code) admit.Decision {
-	d := f.rewriteTo(address, why)
+func (in Input) create(address netip.Addr, why reason.Code) admit.Decision {
+	d := in.rewriteTo(address, why)
 	// An OSD can take its global IP at a later update. A mon that cannot be rewritten would keep its ClusterIP,
 	// while everything that Rook writes contains its global IP.
-	if f.Daemon.Type == rook.Mon && (d.Code == reason.AddressFamilyMismatch || d.Code == reason.Malformed) {
+	if in.Daemon.Type == rook.Mon && (d.Code == reason.AddressFamilyMismatch || d.Code == reason.Malformed) {
 		d.Action = admit.Refuse
 		d.Message = fmt.Sprintf("%s cannot be given its global IP %s: its Deployment %s; Rook will retry",
-			f.Daemon, address, d.Code.Sentence())
+			in.Daemon, address, d.Code.Sentence())
 	}
 	return d
 }
 
-func (f Input) hasOtherOwner() bool {
-	owner := metav1.GetControllerOfNoCopy(f.New)
-	return f.Cluster.UID != "" && owner.UID != "" && owner.UID != f.Cluster.UID
+func (in Input) hasOtherOwner() bool {
+	owner := metav1.GetControllerOfNoCopy(in.New)
+	return in.Cluster.UID != "" && owner.UID != "" && owner.UID != in.Cluster.UID
 }
 
 // rewriteTo returns the decision to give the Deployment the address, or why it is not changed.
-func (f Input) rewriteTo(ip netip.Addr, why reason.Code) admit.Decision {
-	changes, code := plan(f.Daemon, f.New, ip, f.ownAddressOf())
+func (in Input) rewriteTo(ip netip.Addr, why reason.Code) admit.Decision {
+	changes, code := plan(in.Daemon, in.New, ip, in.ownAddressOf())
 	switch code {
 	case reason.Rewritten:
 		return admit.Decision{Action: admit.Rewrite, Code: why, Changes: changes}

@@ -18,13 +18,13 @@ import (
 )
 
 // decide decides as admission does, which allows all other Deployments before it reads any facts.
-func decide(f advertise.Input) admit.Decision {
-	daemon, code := rook.IdentifyManaged(f.New)
+func decide(in advertise.Input) admit.Decision {
+	daemon, code := rook.IdentifyManaged(in.New)
 	if code != "" {
 		return admit.Decision{Action: admit.Allow, Code: code}
 	}
-	f.Daemon = daemon
-	return advertise.Decide(f)
+	in.Daemon = daemon
+	return advertise.Decide(in)
 }
 
 func TestDecideDeployment(t *testing.T) {

@@ -99,14 +99,14 @@ func TestRecordedUpdatesAreStoredAsByThePolicy(t *testing.T) {
 		older = admitted(advertise.Input{
 			New: asked(older, "by-hand"), Stored: older, Cluster: recordedCluster(), Export: export, Image: goldenImage,
 		})
-		for what, f := range map[string]advertise.Input{
+		for what, in := range map[string]advertise.Input{
 			"the pod is unchanged":                       {Stored: stored, Export: export},
 			"the pod changes":                            {Stored: older, Export: export},
 			"the pod changes while the export is absent": {Stored: older},
 		} {
 			t.Run(name+"/"+what, func(t *testing.T) {
-				f.New, f.Cluster, f.Image = sent, recordedCluster(), "newer"
-				after := admitted(f)
+				in.New, in.Cluster, in.Image = sent, recordedCluster(), "newer"
+				after := admitted(in)
 				// The API server sets these defaults after admission.
 				for i := range after.Spec.Template.Spec.InitContainers {
 					container := &after.Spec.Template.Spec.InitContainers[i]

@@ -33,15 +33,15 @@ func TestAnMDSAdvertisesItsGlobalIPAndNeverWaitsForIt(t *testing.T) {
 	}
 	fromRook := fixture.GoldenNamed(t, "cephfs/v1.20.6").In
 	// write returns what is stored after a write.
-	write := func(t *testing.T, f advertise.Input) (*appsv1.Deployment, reason.Code) {
+	write := func(t *testing.T, in advertise.Input) (*appsv1.Deployment, reason.Code) {
 		t.Helper()
-		if f.Stored != nil {
+		if in.Stored != nil {
 			// The stored pod differs, so the write restarts it anyway.
-			f.Stored = restarted(f.Stored)
+			in.Stored = restarted(in.Stored)
 		}
-		d := decide(f)
+		d := decide(in)
 		require.Contains(t, []admit.Action{admit.Allow, admit.Rewrite}, d.Action, d.Message)
-		stored := f.New.DeepCopy()
+		stored := in.New.DeepCopy()
 		patch.MustApply(stored, d.Changes)
 		return stored, d.Code
 	}

@@ -133,15 +133,15 @@ const (
 
 // ownAddressOf returns the init container that adds an address to the pod. It needs one capability, and root to have
 // it.
-func (f Input) ownAddressOf() corev1.Container {
-	if f.Stored != nil {
-		if stored, ok := find(&f.Stored.Spec.Template.Spec, initContainers, ownAddressContainer); ok {
+func (in Input) ownAddressOf() corev1.Container {
+	if in.Stored != nil {
+		if stored, ok := find(&in.Stored.Spec.Template.Spec, initContainers, ownAddressContainer); ok {
 			// Another release of rook-clusterset must not restart the daemon.
-			f.Image = stored.Image
+			in.Image = stored.Image
 		}
 	}
 	return corev1.Container{
-		Name: ownAddressContainer, Image: f.Image, ImagePullPolicy: corev1.PullIfNotPresent,
+		Name: ownAddressContainer, Image: in.Image, ImagePullPolicy: corev1.PullIfNotPresent,
 		SecurityContext: &corev1.SecurityContext{
 			RunAsUser: new(int64(0)), RunAsNonRoot: new(false), AllowPrivilegeEscalation: new(false),
 			ReadOnlyRootFilesystem: new(true),

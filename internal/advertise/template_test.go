@@ -35,9 +35,9 @@ func restarted(d *appsv1.Deployment) *appsv1.Deployment {
 }
 
 // admitted returns the Deployment that is stored after the write.
-func admitted(f advertise.Input) *appsv1.Deployment {
-	stored := f.New.DeepCopy()
-	patch.MustApply(stored, decide(f).Changes)
+func admitted(in advertise.Input) *appsv1.Deployment {
+	stored := in.New.DeepCopy()
+	patch.MustApply(stored, decide(in).Changes)
 	return stored
 }
 

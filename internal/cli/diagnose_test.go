@@ -95,16 +95,16 @@ func TestStatusFindsTheNamespacesOfRook(t *testing.T) {
 func TestInPlaceIsOnlyRecommendedWhereItIsPossible(t *testing.T) {
 	for name, edit := range map[string]func(*method.Input){
 		"possible":        func(*method.Input) {},
-		"old Kubernetes":  func(f *method.Input) { f.MoveSupport.Missing = "the policy" },
-		"stretch cluster": func(f *method.Input) { f.Failover.Stretch = true },
-		"one mon":         func(f *method.Input) { f.Cluster.MonCount = 1 },
+		"old Kubernetes":  func(in *method.Input) { in.MoveSupport.Missing = "the policy" },
+		"stretch cluster": func(in *method.Input) { in.Failover.Stretch = true },
+		"one mon":         func(in *method.Input) { in.Cluster.MonCount = 1 },
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := runningCluster()
-			f.Daemons[0].Address = f.Daemons[0].Export.GlobalIP.Prev()
-			f.Cluster.Settings.MonMethod = v1alpha1.MonMigrationReplace
-			edit(&f)
-			notes := append(inPlaceNotes(f), reason.AddressDrifted.Remedy(f.Namespace, ""))
+			in := runningCluster()
+			in.Daemons[0].Address = in.Daemons[0].Export.GlobalIP.Prev()
+			in.Cluster.Settings.MonMethod = v1alpha1.MonMigrationReplace
+			edit(&in)
+			notes := append(inPlaceNotes(in), reason.AddressDrifted.Remedy(in.Namespace, ""))
 			require.Equal(t, name == "possible", strings.Contains(strings.Join(notes, " "), "/mon-migration"), notes)
 		})
 	}

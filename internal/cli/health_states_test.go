@@ -15,16 +15,16 @@ import (
 
 // healthyCluster returns a cluster with three mons and two OSDs at their global IPs.
 func healthyCluster() method.Input {
-	f := runningCluster()
-	f.RookMemory.TokenCorrectSince = lookedAt.Add(-time.Hour)
-	for i := range f.Daemons {
-		d := &f.Daemons[i]
+	in := runningCluster()
+	in.RookMemory.TokenCorrectSince = lookedAt.Add(-time.Hour)
+	for i := range in.Daemons {
+		d := &in.Daemons[i]
 		d.Address = d.Export.GlobalIP
 		if d.Listed.IsValid() {
 			d.Listed = d.Address
 		}
 	}
-	return f
+	return in
 }
 
 // stateCase is a cluster in one state.
@@ -69,11 +69,11 @@ func casesOfNewMons() (cases []stateCase) {
 		},
 	} {
 		for _, state := range states {
-			edit := func(f *status.Input) {
-				f.Daemons = append(f.Daemons, daemonIn(state, "d"))
-				f.Cluster.Settings.Rollback = state == reason.AtClusterIP
-				if f.Cluster.Settings.Rollback {
-					f.Daemons = f.Daemons[len(f.Daemons)-1:]
+			edit := func(in *status.Input) {
+				in.Daemons = append(in.Daemons, daemonIn(state, "d"))
+				in.Cluster.Settings.Rollback = state == reason.AtClusterIP
+				if in.Cluster.Settings.Rollback {
+					in.Daemons = in.Daemons[len(in.Daemons)-1:]
 				}
 			}
 			cases = append(cases, stateCase{"a mon is " + string(state), state, classes[0], classes[1], edit})
@@ -85,40 +85,40 @@ func casesOfNewMons() (cases []stateCase) {
 func casesOfRunningDaemons() []stateCase {
 	other := netip.MustParseAddr("242.0.0.99")
 	return []stateCase{
-		{"an OSD has lost its address", reason.NoAnswer, unhealthy, unhealthy, func(f *status.Input) {
-			f.Daemons[3].Export.Refused = reason.NoAnswer
+		{"an OSD has lost its address", reason.NoAnswer, unhealthy, unhealthy, func(in *status.Input) {
+			in.Daemons[3].Export.Refused = reason.NoAnswer
 		}},
-		{"a mon has lost its address", reason.ExportNotValid, unhealthy, unhealthy, func(f *status.Input) {
-			f.Daemons[0].Export.Valid, f.Daemons[0].Export.GlobalIP = "False", netip.Addr{}
+		{"a mon has lost its address", reason.ExportNotValid, unhealthy, unhealthy, func(in *status.Input) {
+			in.Daemons[0].Export.Valid, in.Daemons[0].Export.GlobalIP = "False", netip.Addr{}
 		}},
-		{"an OSD has drifted during a pause", reason.NotAdvertised, inProgress, unhealthy, func(f *status.Input) {
-			f.Daemons[3].Export.GlobalIP = other
-			f.Migration = &v1alpha1.MigrationStatus{Reason: reason.MigrationOff}
+		{"an OSD has drifted during a pause", reason.NotAdvertised, inProgress, unhealthy, func(in *status.Input) {
+			in.Daemons[3].Export.GlobalIP = other
+			in.Migration = &v1alpha1.MigrationStatus{Reason: reason.MigrationOff}
 		}},
-		{"a mon is in an old range in a pause", reason.AddressForeign, inProgress, unhealthy, func(f *status.Input) {
-			f.Daemons = append(f.Daemons, daemonIn(reason.AddressForeign, "d"))
-			f.Migration = &v1alpha1.MigrationStatus{Reason: reason.MigrationOff}
+		{"a mon is in an old range in a pause", reason.AddressForeign, inProgress, unhealthy, func(in *status.Input) {
+			in.Daemons = append(in.Daemons, daemonIn(reason.AddressForeign, "d"))
+			in.Migration = &v1alpha1.MigrationStatus{Reason: reason.MigrationOff}
 		}},
-		{"a mgr is on the host network", reason.HostNetwork, healthy, healthy, func(f *status.Input) {
-			f.Daemons[4].Daemon.Type, f.Daemons[4].Rollout.HostNetwork = rook.Mgr, true
+		{"a mgr is on the host network", reason.HostNetwork, healthy, healthy, func(in *status.Input) {
+			in.Daemons[4].Daemon.Type, in.Daemons[4].Rollout.HostNetwork = rook.Mgr, true
 		}},
-		{"a mon floats", reason.KeepsClusterIP, unhealthy, unhealthy, func(f *status.Input) {
-			f.Daemons[0] = inventory.Daemon{
-				Observed: inventory.Observed{Daemon: f.Daemons[0].Daemon, Floating: true}, Listed: other,
+		{"a mon floats", reason.KeepsClusterIP, unhealthy, unhealthy, func(in *status.Input) {
+			in.Daemons[0] = inventory.Daemon{
+				Observed: inventory.Observed{Daemon: in.Daemons[0].Daemon, Floating: true}, Listed: other,
 			}
 		}},
-		{"a replaced mon is left behind", reason.KeepsClusterIP, inProgress, unhealthy, func(f *status.Input) {
+		{"a replaced mon is left behind", reason.KeepsClusterIP, inProgress, unhealthy, func(in *status.Input) {
 			left := daemonIn(reason.KeepsClusterIP, "d")
 			left.Stopped, left.Listed = true, netip.Addr{}
-			f.Daemons = append(f.Daemons, left)
+			in.Daemons = append(in.Daemons, left)
 		}},
-		{"the mons are external", reason.ExternalCluster, healthy, healthy, func(f *status.Input) {
-			f.Cluster.External = true
-			f.Daemons = []inventory.Daemon{{Observed: inventory.Observed{Daemon: f.Daemons[0].Daemon}, Listed: other}}
+		{"the mons are external", reason.ExternalCluster, healthy, healthy, func(in *status.Input) {
+			in.Cluster.External = true
+			in.Daemons = []inventory.Daemon{{Observed: inventory.Observed{Daemon: in.Daemons[0].Daemon}, Listed: other}}
 		}},
-		{"a mon will be on the host network", reason.HostNetwork, unhealthy, unhealthy, func(f *status.Input) {
-			f.Cluster.HostNetwork = "spec.network.provider is host"
-			f.Daemons = []inventory.Daemon{{Observed: inventory.Observed{Daemon: f.Daemons[0].Daemon}, Listed: other}}
+		{"a mon will be on the host network", reason.HostNetwork, unhealthy, unhealthy, func(in *status.Input) {
+			in.Cluster.HostNetwork = "spec.network.provider is host"
+			in.Daemons = []inventory.Daemon{{Observed: inventory.Observed{Daemon: in.Daemons[0].Daemon}, Listed: other}}
 		}},
 	}
 }
@@ -130,85 +130,91 @@ func casesOfClusters() []stateCase {
 	wait := func(code reason.Code, edit func(*status.Input)) stateCase {
 		return stateCase{"the cluster is " + string(code), code, inProgress, unhealthy, edit}
 	}
-	unreachable := func(f *status.Input) { f.Attempts = status.Attempts{f.Daemons[0].Daemon: {Count: 10}} }
+	unreachable := func(in *status.Input) { in.Attempts = status.Attempts{in.Daemons[0].Daemon: {Count: 10}} }
 	cases := []stateCase{
 		{"nothing is wrong", reason.Served, healthy, healthy, func(*status.Input) {}},
-		{"there is no CephCluster", reason.ClusterUnknown, unknown, unknown, func(f *status.Input) {
-			f.Cluster = nil
+		{"there is no CephCluster", reason.ClusterUnknown, unknown, unknown, func(in *status.Input) {
+			in.Cluster = nil
 		}},
-		{"the range cannot be checked", reason.SourceUnreadable, unknown, unhealthy, func(f *status.Input) {
-			f.ProviderProblem = reason.Reason{Code: reason.SourceUnreadable, Detail: "nodes is forbidden"}
+		{"the range cannot be checked", reason.SourceUnreadable, unknown, unhealthy, func(in *status.Input) {
+			in.ProviderProblem = reason.Reason{Code: reason.SourceUnreadable, Detail: "nodes is forbidden"}
 		}},
-		{"a setting has changed", reason.NetworkUnsupported, unhealthy, unhealthy, func(f *status.Input) {
-			f.Cluster.Multus, f.Cluster.HasGlobalIPs = "spec.network.provider is multus", true
+		{"a setting has changed", reason.NetworkUnsupported, unhealthy, unhealthy, func(in *status.Input) {
+			in.Cluster.Multus, in.Cluster.HasGlobalIPs = "spec.network.provider is multus", true
 		}},
-		fault(reason.NamespaceNotEnabled, func(f *status.Input) {
-			f.Enabled = false
-			for i := range f.Daemons {
-				f.Daemons[i].Export = inventory.Export{}
+		fault(reason.NamespaceNotEnabled, func(in *status.Input) {
+			in.Enabled = false
+			for i := range in.Daemons {
+				in.Daemons[i].Export = inventory.Export{}
 			}
 		}),
-		fault(reason.NamespaceDisabled, func(f *status.Input) { f.Enabled = false }),
-		fault(reason.NetworkUnsupported, func(f *status.Input) { f.Cluster.Multus = "multus" }),
-		fault(reason.VersionTooOld, func(f *status.Input) { f.Cluster.RookVersion = "v1.10.13" }),
-		fault(reason.NoServiceExportKind, func(f *status.Input) { f.Cluster.Provider.LacksExportKind = true }),
-		fault(reason.MoveForeign, func(f *status.Input) { f.ForeignMove = &inventory.Move{Mon: "a"} }),
-		fault(reason.SettingInvalid, func(f *status.Input) { f.Cluster.Settings.Mistakes = []string{"it is no JSON"} }),
-		fault(reason.WriteDenied, func(f *status.Input) {
-			f.Denied = []inventory.Denial{{Kind: "ConfigMap", Name: "x"}, {Kind: rook.CephClusterKind, Name: "y"}}
+		fault(reason.NamespaceDisabled, func(in *status.Input) { in.Enabled = false }),
+		fault(reason.NetworkUnsupported, func(in *status.Input) { in.Cluster.Multus = "multus" }),
+		fault(reason.VersionTooOld, func(in *status.Input) { in.Cluster.RookVersion = "v1.10.13" }),
+		fault(reason.NoServiceExportKind, func(in *status.Input) { in.Cluster.Provider.LacksExportKind = true }),
+		fault(reason.MoveForeign, func(in *status.Input) { in.ForeignMove = &inventory.Move{Mon: "a"} }),
+		fault(reason.SettingInvalid, func(in *status.Input) {
+			in.Cluster.Settings.Mistakes = []string{"it is no JSON"}
+		}),
+		fault(reason.WriteDenied, func(in *status.Input) {
+			in.Denied = []inventory.Denial{{Kind: "ConfigMap", Name: "x"}, {Kind: rook.CephClusterKind, Name: "y"}}
 		}),
 		fault(reason.MonsUnreachable, unreachable),
-		fault(reason.DaemonUnreachable, func(f *status.Input) {
-			f.Routes = status.Routes{{Daemon: f.Daemons[len(f.Daemons)-1].Daemon}: {IsChecked: true, Failures: 2}}
+		fault(reason.DaemonUnreachable, func(in *status.Input) {
+			in.Routes = status.Routes{{Daemon: in.Daemons[len(in.Daemons)-1].Daemon}: {IsChecked: true, Failures: 2}}
 		}),
-		fault(reason.QuorumEndangered, func(f *status.Input) {
-			unreachable(f)
-			f.Health.Checks = []string{"MON_DOWN"}
+		fault(reason.QuorumEndangered, func(in *status.Input) {
+			unreachable(in)
+			in.Health.Checks = []string{"MON_DOWN"}
 		}),
-		wait(reason.ClusterDeleting, func(f *status.Input) { f.Cluster.Deleting = true }),
-		wait(reason.MonCountDiffers, func(f *status.Input) { f.Daemons = f.Daemons[1:] }),
-		wait(reason.ClusterNotReady, func(f *status.Input) { f.Cluster.Phase = "Progressing" }),
-		fault(reason.PeerCIDROverlaps, func(f *status.Input) { f.PeerOverlaps = []string{"west has the same range"} }),
-		wait(reason.PeerTokenStale, func(f *status.Input) { f.RookMemory.TokenCorrectSince = time.Time{} }),
-		fault(reason.RangeInvalid, func(f *status.Input) { f.ProviderProblem.Code = reason.RangeInvalid }),
+		wait(reason.ClusterDeleting, func(in *status.Input) { in.Cluster.Deleting = true }),
+		wait(reason.MonCountDiffers, func(in *status.Input) { in.Daemons = in.Daemons[1:] }),
+		wait(reason.ClusterNotReady, func(in *status.Input) { in.Cluster.Phase = "Progressing" }),
+		fault(reason.PeerCIDROverlaps, func(in *status.Input) {
+			in.PeerOverlaps = []string{"west has the same range"}
+		}),
+		wait(reason.PeerTokenStale, func(in *status.Input) { in.RookMemory.TokenCorrectSince = time.Time{} }),
+		fault(reason.RangeInvalid, func(in *status.Input) {
+			in.ProviderProblem.Code = reason.RangeInvalid
+		}),
 	}
 	for _, code := range []reason.Code{reason.PeerTokenOutdated, reason.PeerRecordInvalid} {
-		cases = append(cases, fault(code, func(f *status.Input) { f.PeerTokens.Code = code }))
+		cases = append(cases, fault(code, func(in *status.Input) { in.PeerTokens.Code = code }))
 	}
 	return cases
 }
 
 // atStep returns an edit after which all daemons wait for a migration with this step.
 func atStep(step reason.Code) func(*status.Input) {
-	return func(f *status.Input) {
-		f.Daemons = runningCluster().Daemons
-		f.Migration = &v1alpha1.MigrationStatus{Reason: step, Message: "it " + step.Sentence(), Remaining: 5}
+	return func(in *status.Input) {
+		in.Daemons = runningCluster().Daemons
+		in.Migration = &v1alpha1.MigrationStatus{Reason: step, Message: "it " + step.Sentence(), Remaining: 5}
 	}
 }
 
 func casesOfMigrations() []stateCase {
 	rollback := func(step reason.Code) func(*status.Input) {
-		return func(f *status.Input) {
-			f.Cluster.Settings.Rollback = true
-			f.Migration = &v1alpha1.MigrationStatus{Reason: step}
+		return func(in *status.Input) {
+			in.Cluster.Settings.Rollback = true
+			in.Migration = &v1alpha1.MigrationStatus{Reason: step}
 		}
 	}
 	cases := []stateCase{
-		{"a rollback is incomplete", reason.RollingBack, inProgress, unhealthy, func(f *status.Input) {
-			f.Cluster.Settings.Rollback = true
-			f.Daemons = nil
-			f.Migration = &v1alpha1.MigrationStatus{Reason: reason.MigrationIncomplete}
+		{"a rollback is incomplete", reason.RollingBack, inProgress, unhealthy, func(in *status.Input) {
+			in.Cluster.Settings.Rollback = true
+			in.Daemons = nil
+			in.Migration = &v1alpha1.MigrationStatus{Reason: reason.MigrationIncomplete}
 		}},
 		{"a migration is paused", reason.MigrationOff, inProgress, inProgress, atStep(reason.MigrationOff)},
 		{"a rollback is under way", reason.RollingBack, inProgress, unhealthy, rollback(reason.PodIPRestored)},
 		{"a rollback has not begun", reason.RollingBack, inProgress, unhealthy, rollback(reason.MigrationDone)},
 		{"a rollback is paused", reason.MigrationOff, inProgress, inProgress, rollback(reason.MigrationOff)},
-		{"a rollback is done", reason.RolledBack, healthy, healthy, func(f *status.Input) {
-			rollback(reason.RollbackDone)(f)
-			f.Daemons = []inventory.Daemon{daemonIn(reason.AtClusterIP, "a")}
+		{"a rollback is done", reason.RolledBack, healthy, healthy, func(in *status.Input) {
+			rollback(reason.RollbackDone)(in)
+			in.Daemons = []inventory.Daemon{daemonIn(reason.AtClusterIP, "a")}
 		}},
-		{"the mgrs have to restart", reason.Migrating, inProgress, unhealthy, func(f *status.Input) {
-			f.RookMemory.MonHost.Written.Time = lookedAt
+		{"the mgrs have to restart", reason.Migrating, inProgress, unhealthy, func(in *status.Input) {
+			in.RookMemory.MonHost.Written.Time = lookedAt
 		}},
 	}
 	for _, step := range stepsThatPass {

@@ -36,47 +36,47 @@ func (c connection) readNamespace(ctx context.Context, namespace string) (method
 
 // migrationNotes returns the number of daemons to migrate, and what the next one waits for. published is the last
 // report of the leader, and can be nil.
-func migrationNotes(f method.Input, published *v1alpha1.MigrationStatus) []string {
-	plan := migration.MakePlan(f)
-	if !f.Enabled {
+func migrationNotes(in method.Input, published *v1alpha1.MigrationStatus) []string {
+	plan := migration.MakePlan(in)
+	if !in.Enabled {
 		return nil
 	}
 	if len(plan.Daemons) == 0 {
 		if plan.Next.Daemon.ID != "" {
-			return []string{fmt.Sprintf("%s: %s", f.Namespace, nextStep(f, plan, published))}
+			return []string{fmt.Sprintf("%s: %s", in.Namespace, nextStep(in, plan, published))}
 		}
 		return nil
 	}
 	return []string{
-		fmt.Sprintf("%s: %s remain to %s", f.Namespace, counted(plan.Count()), f.Cluster.Goal().Verb),
-		fmt.Sprintf("%s: %s", f.Namespace, nextStep(f, plan, published)),
+		fmt.Sprintf("%s: %s remain to %s", in.Namespace, counted(plan.Count()), in.Cluster.Goal().Verb),
+		fmt.Sprintf("%s: %s", in.Namespace, nextStep(in, plan, published)),
 	}
 }
 
 // driftNotes returns whether the method in-place can repair a mon that has lost its global IP.
-func (c connection) driftNotes(ctx context.Context, f method.Input) []string {
-	if f.SkipReason().Code != "" || !slices.ContainsFunc(f.Mons(), inventory.Daemon.HasDrifted) {
+func (c connection) driftNotes(ctx context.Context, in method.Input) []string {
+	if in.SkipReason().Code != "" || !slices.ContainsFunc(in.Mons(), inventory.Daemon.HasDrifted) {
 		return nil
 	}
 	var err error
-	if f.MoveSupport, err = c.view.MoveSupport(ctx); err != nil {
-		return []string{fmt.Sprintf("%s: it is unknown whether a mon can move in place: %v", f.Namespace, err)}
+	if in.MoveSupport, err = c.view.MoveSupport(ctx); err != nil {
+		return []string{fmt.Sprintf("%s: it is unknown whether a mon can move in place: %v", in.Namespace, err)}
 	}
-	return inPlaceNotes(f)
+	return inPlaceNotes(in)
 }
 
 // inPlaceNotes recommends the method in-place only if it is possible, and the namespace has not chosen it yet.
-func inPlaceNotes(f method.Input) []string {
-	for _, other := range migration.MakePlan(f).Others {
+func inPlaceNotes(in method.Input) []string {
+	for _, other := range migration.MakePlan(in).Others {
 		if other.Name != v1alpha1.MonMigrationInPlace {
 			continue
 		}
 		if other.Obstacle.Code != "" {
-			return []string{fmt.Sprintf("%s: a mon %s", f.Namespace, other.Obstacle)}
+			return []string{fmt.Sprintf("%s: a mon %s", in.Namespace, other.Obstacle)}
 		}
-		choose := advice.LabelNamespace(f.Namespace, v1alpha1.MonMigrationLabel, other.Name)
+		choose := advice.LabelNamespace(in.Namespace, v1alpha1.MonMigrationLabel, other.Name)
 		return []string{
-			choose.After(f.Namespace +
+			choose.After(in.Namespace +
 				": a migration can move the mon in place (docs/migration.md#move-mons-in-place)"),
 		}
 	}
@@ -85,22 +85,22 @@ func inPlaceNotes(f method.Input) []string {
 
 // nextStep returns what the leader does next, or waits for. A command does not connect to daemons, so it takes what
 // depends on that from the report of the leader.
-func nextStep(f method.Input, plan migration.Plan, published *v1alpha1.MigrationStatus) string {
+func nextStep(in method.Input, plan migration.Plan, published *v1alpha1.MigrationStatus) string {
 	if published != nil && published.Message != "" {
-		isAboutMove := f.Move != nil && published.Daemon == plan.Next.Daemon.Name()
+		isAboutMove := in.Move != nil && published.Daemon == plan.Next.Daemon.Name()
 		if isAboutMove || published.Reason.Is(reason.Probed) && plan.Why.Code != reason.MigrationOff {
 			return published.Message
 		}
 	}
-	for _, d := range f.Daemons {
+	for _, d := range in.Daemons {
 		if d.Daemon == plan.Next.Daemon && d.Denial != nil {
-			return f.Sentence(plan.Next, f.StateOf(d))
+			return in.Sentence(plan.Next, in.StateOf(d))
 		}
 	}
-	if f.Move == nil && plan.Next.Restarts() && plan.Next.Method != nil && plan.Next.Daemon.ID != "" {
+	if in.Move == nil && plan.Next.Restarts() && plan.Next.Method != nil && plan.Next.Daemon.ID != "" {
 		return plan.Next.Daemon.String() + " " + reason.Settling.Sentence()
 	}
-	return f.Sentence(plan.Next, plan.Why)
+	return in.Sentence(plan.Next, plan.Why)
 }
 
 func counted(daemons map[rook.Type]int) string {

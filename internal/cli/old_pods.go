@@ -20,13 +20,13 @@ var readersOfMonHost = []string{
 
 // oldPodNotes names the pods that started before a migration gave all mons other addresses. A user who may not list
 // pods gets no note.
-func (c connection) oldPodNotes(ctx context.Context, f method.Input) []string {
-	written := f.RookMemory.MonHost.Written
+func (c connection) oldPodNotes(ctx context.Context, in method.Input) []string {
+	written := in.RookMemory.MonHost.Written
 	if written.IsZero() {
 		return nil
 	}
-	pods, _ := c.view.Pods(ctx, f.Namespace, readersOfMonHost...)
-	return oldPodNotes(f.Namespace, pods, written.Time)
+	pods, _ := c.view.Pods(ctx, in.Namespace, readersOfMonHost...)
+	return oldPodNotes(in.Namespace, pods, written.Time)
 }
 
 // oldPodNotes prints one command at a time, because the pods can be the standbys of each other. It deletes the pod,

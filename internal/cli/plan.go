@@ -126,16 +126,16 @@ func (c connection) planInput(ctx context.Context, namespace string) (method.Inp
 func printPlans(w io.Writer, output *outputFlags, all []examined) error {
 	items, rows := []map[string]any{}, &metav1.Table{}
 	for i := range all {
-		f, diagnosis, usage := all[i].Input, all[i].diagnosis, all[i].usage
-		enabled := f.Enabled
+		in, diagnosis, usage := all[i].Input, all[i].diagnosis, all[i].usage
+		enabled := in.Enabled
 		if !enabled {
-			f = afterEnabling(f)
+			in = afterEnabling(in)
 		}
-		plan := migration.MakePlan(f)
+		plan := migration.MakePlan(in)
 		now := "Nothing to migrate: it " + plan.Why.String()
 		switch {
 		case len(plan.Daemons) > 0, plan.Next.Daemon.ID != "":
-			now = "Now: " + oneLine(nextStep(f, plan, all[i].published))
+			now = "Now: " + oneLine(nextStep(in, plan, all[i].published))
 		case plan.Why.Code == reason.MigrationDone:
 			now = "Nothing to migrate"
 		}
@@ -147,7 +147,7 @@ func printPlans(w io.Writer, output *outputFlags, all []examined) error {
 				methods = append(methods, methodItem(other))
 			}
 			item := map[string]any{
-				"namespace": f.Namespace, "cluster": f.Cluster.Name, "enabled": enabled, "now": now,
+				"namespace": in.Namespace, "cluster": in.Cluster.Name, "enabled": enabled, "now": now,
 				"method": plan.Method.Name, "estimate": plan.Method.Estimate.String(),
 				"osdMethod": plan.OSDs.Name, "osdsDownAtOnce": plan.OSDs.AtOnce,
 				"methods": methods, "daemons": records(table),
@@ -161,9 +161,9 @@ func printPlans(w io.Writer, output *outputFlags, all []examined) error {
 		}
 		if !output.noHeaders {
 			printText(w, "",
-				fmt.Sprintf("CephCluster %s/%s, Rook %s, Ceph %s", f.Namespace, f.Cluster.Name,
-					cmp.Or(f.Cluster.RookVersion, "of unknown version"),
-					cmp.Or(f.Cluster.CephVersion, "of unknown version")))
+				fmt.Sprintf("CephCluster %s/%s, Rook %s, Ceph %s", in.Namespace, in.Cluster.Name,
+					cmp.Or(in.Cluster.RookVersion, "of unknown version"),
+					cmp.Or(in.Cluster.CephVersion, "of unknown version")))
 		}
 		if more, err := output.print(w, nil, table, false); err != nil {
 			return err
@@ -181,9 +181,9 @@ func printPlans(w io.Writer, output *outputFlags, all []examined) error {
 			printText(w, "Addresses: ", usage.String())
 		}
 		if len(plan.Daemons) > 0 {
-			printMethods(w, f, plan)
-			printEffects(w, f, plan)
-			printMigrationCommands(w, f, enabled)
+			printMethods(w, in, plan)
+			printEffects(w, in, plan)
+			printMigrationCommands(w, in, enabled)
 		}
 	}
 	if output.forPeople() {
@@ -206,18 +206,18 @@ func printDiagnosis(w io.Writer, d health.Diagnosis) {
 }
 
 // afterEnabling returns the input as they will be after the namespace is enabled and all Services are exported.
-func afterEnabling(f method.Input) method.Input {
-	f.Enabled = true
-	f.Daemons = slices.Clone(f.Daemons)
-	for i := range f.Daemons {
-		if d := &f.Daemons[i]; !d.Export.Exists {
+func afterEnabling(in method.Input) method.Input {
+	in.Enabled = true
+	in.Daemons = slices.Clone(in.Daemons)
+	for i := range in.Daemons {
+		if d := &in.Daemons[i]; !d.Export.Exists {
 			d.Export = inventory.Export{
 				Exists: true, Managed: true, Valid: metav1.ConditionTrue,
 				Record: inventory.Record{GlobalIP: netip.IPv4Unspecified()},
 			}
 		}
 	}
-	return f
+	return in
 }
 
 // planTable returns the daemons in the order of their migration, and what blocks them.
@@ -253,21 +253,21 @@ func destination(p migration.Planned) string {
 }
 
 // printMigrationCommands prints how to start and to suspend the migration.
-func printMigrationCommands(w io.Writer, f method.Input, enabled bool) {
+func printMigrationCommands(w io.Writer, in method.Input, enabled bool) {
 	fmt.Fprintln(w, "To start it, or to continue:")
 	if !enabled {
-		printCommand(w, advice.LabelNamespace(f.Namespace, v1alpha1.EnabledLabel, "true"))
+		printCommand(w, advice.LabelNamespace(in.Namespace, v1alpha1.EnabledLabel, "true"))
 	}
-	if enabled || f.Cluster.Settings.MigrationOff {
-		printCommand(w, advice.UnlabelNamespace(f.Namespace, v1alpha1.MigrateLabel))
+	if enabled || in.Cluster.Settings.MigrationOff {
+		printCommand(w, advice.UnlabelNamespace(in.Namespace, v1alpha1.MigrateLabel))
 	}
 	fmt.Fprintln(w, "To suspend it after the current step:")
-	printCommand(w, advice.LabelNamespace(f.Namespace, v1alpha1.MigrateLabel, "false"))
+	printCommand(w, advice.LabelNamespace(in.Namespace, v1alpha1.MigrateLabel, "false"))
 }
 
-func printEffects(w io.Writer, f method.Input, plan migration.Plan) {
+func printEffects(w io.Writer, in method.Input, plan migration.Plan) {
 	daemons := plan.Count()
-	if !f.Cluster.WantsGlobalIPs() {
+	if !in.Cluster.WantsGlobalIPs() {
 		printText(w, "WARNING: ",
 			"This is a rollback. Peers and clients outside of this cluster lose their access, and "+
 				"mirroring from this cluster stops.")
@@ -275,13 +275,13 @@ func printEffects(w io.Writer, f method.Input, plan migration.Plan) {
 	if daemons[rook.Mon] > 0 {
 		printText(w, "Mons: ", plan.Method.Effects+" At the end, each mgr restarts once.")
 	}
-	if daemons[rook.Mon] > 0 && f.Failover.Stretch {
+	if daemons[rook.Mon] > 0 && in.Failover.Stretch {
 		printText(w, "Stretch cluster: ",
 			"While a mon is stopped, the loss of a site can cost the quorum. Do no maintenance on a site meanwhile.")
 	}
 	if daemons[rook.OSD] > 0 {
 		printText(w, "OSDs: ", plan.OSDs.Effects+" Reads and writes of a PG pause until another OSD takes over, as "+
-			"at any restart. Ceph reports OSD_DOWN and PG_DEGRADED meanwhile."+aboutChecks(f))
+			"at any restart. Ceph reports OSD_DOWN and PG_DEGRADED meanwhile."+aboutChecks(in))
 	}
 	if daemons[rook.MDS] > 0 {
 		printText(w, "MDS daemons: ",

@@ -15,9 +15,9 @@ import (
 
 // printMethods prints the estimate for the chosen method. If mons remain, it also prints the other method, or why that
 // is not possible.
-func printMethods(w io.Writer, f method.Input, plan migration.Plan) {
+func printMethods(w io.Writer, in method.Input, plan migration.Plan) {
 	printText(w, "How long: ", fmt.Sprintf("about %s, as an estimate, if nothing blocks it.%s",
-		plan.Method.Estimate.Round(time.Minute), aboutReconciles(f, plan.Method)))
+		plan.Method.Estimate.Round(time.Minute), aboutReconciles(in, plan.Method)))
 	if plan.Count()[rook.Mon] == 0 {
 		return
 	}
@@ -29,7 +29,7 @@ func printMethods(w io.Writer, f method.Input, plan migration.Plan) {
 		}
 		name := m.Name
 		if m == plan.Method {
-			name += " (chosen, " + whyChosen(f, m) + ")"
+			name += " (chosen, " + whyChosen(in, m) + ")"
 		}
 		printText(w, "  "+name+": ", text+".")
 	}
@@ -45,20 +45,20 @@ func methodItem(m migration.Method) map[string]any {
 }
 
 // aboutReconciles returns how the full reconciles of Rook count in the estimate.
-func aboutReconciles(f method.Input, m migration.Method) string {
+func aboutReconciles(in method.Input, m migration.Method) string {
 	reconciles := count(m.Reconciles, "full reconcile")
 	switch {
 	case m.Reconciles == 0:
 		return ""
-	case f.RookMemory.ReconcileTook == 0:
+	case in.RookMemory.ReconcileTook == 0:
 		return " Add the time of " + reconciles + " of Rook. None was observed since the namespace was enabled."
 	}
-	return fmt.Sprintf(" This includes %s of Rook. The last one took %s.", reconciles, f.RookMemory.ReconcileTook)
+	return fmt.Sprintf(" This includes %s of Rook. The last one took %s.", reconciles, in.RookMemory.ReconcileTook)
 }
 
-func whyChosen(f method.Input, m migration.Method) string {
+func whyChosen(in method.Input, m migration.Method) string {
 	switch {
-	case f.Cluster.Settings.MonMethod == m.Name:
+	case in.Cluster.Settings.MonMethod == m.Name:
 		return "by the label"
 	case m.Replaces:
 		return "because no move is possible"
@@ -67,15 +67,15 @@ func whyChosen(f method.Input, m migration.Method) string {
 }
 
 // aboutChecks returns whether the leader connects to the OSDs, as a sentence that follows another.
-func aboutChecks(f method.Input) string {
+func aboutChecks(in method.Input) string {
 	osd := inventory.Daemon{Observed: inventory.Observed{Daemon: rook.Daemon{Type: rook.OSD}}}
 	switch {
-	case f.LeavesGlobalIP(osd):
+	case in.LeavesGlobalIP(osd):
 		return ""
-	case !f.ChecksAddress(osd):
+	case !in.ChecksAddress(osd):
 		return " Their global IPs are not checked: if one does not work, clients wait."
 	}
-	ports := reach.RouteTo(*f.Cluster, osd.Observed).Ports
+	ports := reach.RouteTo(*in.Cluster, osd.Observed).Ports
 	return fmt.Sprintf(" The leader checks each global IP before and after the restart, at TCP ports %d and %d.",
 		ports[0], ports[1])
 }

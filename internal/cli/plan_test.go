@@ -27,7 +27,7 @@ var update = flag.Bool("update", false, "update testdata/*.txt")
 // runningCluster returns a healthy cluster with three mons and two OSDs without global IPs.
 func runningCluster() method.Input {
 	now := time.Date(2026, 11, 25, 12, 0, 0, 0, time.UTC)
-	f := method.Input{
+	in := method.Input{
 		Methods: migration.Methods(),
 		Snapshot: inventory.Snapshot{
 			Namespace: "rook-ceph", Enabled: true,
@@ -63,59 +63,61 @@ func runningCluster() method.Input {
 			facts.Address = netip.AddrFrom4([4]byte{10, 96, 0, byte(i + 1)})
 			facts.Listed, facts.ClusterIPs = facts.Address, []netip.Addr{facts.Address}
 		}
-		f.Daemons = append(f.Daemons, facts)
+		in.Daemons = append(in.Daemons, facts)
 	}
-	return f
+	return in
 }
 
 func TestPlanOutput(t *testing.T) {
 	for name, edit := range map[string]func(*method.Input){
-		"healthy": func(f *method.Input) { f.RookMemory.ReconcileTook = 220 * time.Second },
-		"not-enabled": func(f *method.Input) {
-			f.Enabled = false
-			for i := range f.Daemons {
-				f.Daemons[i].Export = inventory.Export{}
+		"healthy": func(in *method.Input) { in.RookMemory.ReconcileTook = 220 * time.Second },
+		"not-enabled": func(in *method.Input) {
+			in.Enabled = false
+			for i := range in.Daemons {
+				in.Daemons[i].Export = inventory.Export{}
 			}
 		},
-		"not-enabled-and-unhealthy": func(f *method.Input) {
-			f.Enabled, f.Health.Checks = false, []string{"MON_DOWN"}
-			for i := range f.Daemons {
-				f.Daemons[i].Export = inventory.Export{}
+		"not-enabled-and-unhealthy": func(in *method.Input) {
+			in.Enabled, in.Health.Checks = false, []string{"MON_DOWN"}
+			for i := range in.Daemons {
+				in.Daemons[i].Export = inventory.Export{}
 			}
 		},
-		"not-enabled-with-another-public-network": func(f *method.Input) {
-			f.Enabled, f.Cluster.PublicNetwork = false, "10.244.0.0/16"
-			for i := range f.Daemons {
-				f.Daemons[i].Export = inventory.Export{}
+		"not-enabled-with-another-public-network": func(in *method.Input) {
+			in.Enabled, in.Cluster.PublicNetwork = false, "10.244.0.0/16"
+			for i := range in.Daemons {
+				in.Daemons[i].Export = inventory.Export{}
 			}
 		},
-		"stretch-cluster": func(f *method.Input) { f.Failover.Stretch = true },
-		"two-mons":        func(f *method.Input) { f.Cluster.MonCount = 2; f.Daemons = f.Daemons[1:] },
-		"mon-down":        func(f *method.Input) { f.Health.Status, f.Health.Checks = "HEALTH_WARN", []string{"MON_DOWN"} },
-		"paused":          func(f *method.Input) { f.Cluster.Settings.MigrationOff = true },
-		"mon-being-replaced": func(f *method.Input) {
-			f.Daemons[0].Export.Migration = inventory.Migration{
-				Since: f.Now.Add(-time.Minute), Generation: 1, Newest: "c",
+		"stretch-cluster": func(in *method.Input) { in.Failover.Stretch = true },
+		"two-mons":        func(in *method.Input) { in.Cluster.MonCount = 2; in.Daemons = in.Daemons[1:] },
+		"mon-down": func(in *method.Input) {
+			in.Health.Status, in.Health.Checks = "HEALTH_WARN", []string{"MON_DOWN"}
+		},
+		"paused": func(in *method.Input) { in.Cluster.Settings.MigrationOff = true },
+		"mon-being-replaced": func(in *method.Input) {
+			in.Daemons[0].Export.Migration = inventory.Migration{
+				Since: in.Now.Add(-time.Minute), Generation: 1, Newest: "c",
 			}
-			f.Daemons[0].Rollout = inventory.Rollout{Generation: 2}
+			in.Daemons[0].Rollout = inventory.Rollout{Generation: 2}
 		},
-		"an-export-that-is-not-valid": func(f *method.Input) {
-			f.Daemons = f.Daemons[3:]
-			f.Failover.Timeout = 20 * time.Minute
-			f.Daemons[0].Export.Valid, f.Daemons[0].Export.ValidReason = metav1.ConditionFalse, "NoBroker"
+		"an-export-that-is-not-valid": func(in *method.Input) {
+			in.Daemons = in.Daemons[3:]
+			in.Failover.Timeout = 20 * time.Minute
+			in.Daemons[0].Export.Valid, in.Daemons[0].Export.ValidReason = metav1.ConditionFalse, "NoBroker"
 		},
-		"done": func(f *method.Input) { *f = healthyCluster() },
-		"drifted-mon": func(f *method.Input) {
-			*f = healthyCluster()
-			f.Daemons[0].Export.GlobalIP = netip.MustParseAddr("242.0.0.99")
+		"done": func(in *method.Input) { *in = healthyCluster() },
+		"drifted-mon": func(in *method.Input) {
+			*in = healthyCluster()
+			in.Daemons[0].Export.GlobalIP = netip.MustParseAddr("242.0.0.99")
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := runningCluster()
-			edit(&f)
+			in := runningCluster()
+			edit(&in)
 			compareText(t, "plan-"+name, func(w io.Writer) error {
-				return printPlans(w, as(""), []examined{{Input: f, diagnosis: health.Diagnose(
-					health.Input{Snapshot: f.Snapshot, RookMemory: f.RookMemory, Now: f.Now})}})
+				return printPlans(w, as(""), []examined{{Input: in, diagnosis: health.Diagnose(
+					health.Input{Snapshot: in.Snapshot, RookMemory: in.RookMemory, Now: in.Now})}})
 			})
 		})
 	}
@@ -151,20 +153,20 @@ func compareGolden(t *testing.T, name string, got []byte) {
 }
 
 func TestStatusReportsTheRemainingMigration(t *testing.T) {
-	f := runningCluster()
+	in := runningCluster()
 	require.Equal(t, []string{
 		"rook-ceph: 3 mons and 2 OSDs remain to be migrated to global IPs",
 		`rook-ceph: mon "a" is next, after the cluster has been healthy for a while`,
-	}, migrationNotes(f, nil))
-	f.Cluster.Settings.MigrationOff = true
-	f.Daemons = f.Daemons[4:]
+	}, migrationNotes(in, nil))
+	in.Cluster.Settings.MigrationOff = true
+	in.Daemons = in.Daemons[4:]
 	require.Equal(t, []string{
 		"rook-ceph: 0 mons and 1 OSD remain to be migrated to global IPs",
 		`rook-ceph: osd "1" is not migrated, because migration is disabled (rook-clusterset.io/migrate on the ` +
 			`namespace is false)`,
-	}, migrationNotes(f, nil))
-	f.Daemons = nil
-	require.Empty(t, migrationNotes(f, nil))
+	}, migrationNotes(in, nil))
+	in.Daemons = nil
+	require.Empty(t, migrationNotes(in, nil))
 	require.Equal(t, "0 mons and 1 OSD and 2 MDS daemons and 1 mgr",
 		counted(map[rook.Type]int{rook.OSD: 1, rook.MDS: 2, rook.Mgr: 1}))
 }

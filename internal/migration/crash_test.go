@@ -418,10 +418,10 @@ func TestOSDIsMigratedWhileTheStatusCannotBeWritten(t *testing.T) {
 	c := newCluster(t)
 	leader := c.leader()
 	leader.writer.WriteStatus = func(context.Context, string) error { return errCrashed }
-	f := readLive(t, leader)
-	osd, _ := inventory.Find(f.Daemons, func(d inventory.Daemon) bool { return d.Daemon.Type == rook.OSD })
+	in := readLive(t, leader)
+	osd, _ := inventory.Find(in.Daemons, func(d inventory.Daemon) bool { return d.Daemon.Type == rook.OSD })
 	step := method.Step{Action: method.WriteDaemon, Daemon: osd.Daemon}
-	require.NoError(t, leader.writer.DryRun(t.Context(), f, step))
+	require.NoError(t, leader.writer.DryRun(t.Context(), in, step))
 	require.ErrorIs(t, leader.writer.Execute(t.Context(), readLive(t, leader), step), errCrashed, "it is reported")
 	osd, _ = readLive(t, leader).Find(osd.Daemon)
 	require.NotZero(t, osd.Export.Asked)
@@ -435,11 +435,11 @@ func TestMoveGoesOnWhileTheStatusCannotBeWritten(t *testing.T) {
 	c := newCluster(t)
 	leader := c.leader()
 	leader.writer.WriteStatus = func(context.Context, string) error { return errCrashed }
-	f := readLive(t, leader)
-	mon := &f.Daemons[slices.IndexFunc(f.Daemons, func(d inventory.Daemon) bool { return d.Daemon.Type == rook.Mon })]
+	in := readLive(t, leader)
+	mon := &in.Daemons[slices.IndexFunc(in.Daemons, func(d inventory.Daemon) bool { return d.Daemon.Type == rook.Mon })]
 	mon.Move = &inventory.Move{Mon: mon.Daemon.ID, From: mon.Address, To: globalIP(mon.Daemon.Name())}
 	step := method.Step{Action: method.WriteDaemon, Daemon: mon.Daemon, For: mon.Move.To}
-	require.NoError(t, leader.writer.Execute(t.Context(), f, step))
+	require.NoError(t, leader.writer.Execute(t.Context(), in, step))
 	stored := &appsv1.Deployment{}
 	require.NoError(t, c.world.Get(t.Context(), mon.Daemon.Key(), stored))
 	require.Contains(t, stored.Annotations, v1alpha1.AskedAnnotation)
@@ -616,7 +616,7 @@ func TestMonIsNotStoppedRightAfterRookWasPaused(t *testing.T) {
 	}
 }
 
-func beingReplaced(f method.Input) (inventory.Daemon, bool) {
-	change, m := underWay(f)
+func beingReplaced(in method.Input) (inventory.Daemon, bool) {
+	change, m := underWay(in)
 	return change.Daemon, m != nil
 }

@@ -17,16 +17,16 @@ const (
 
 // noteDenial records the result of a step, and returns the denial that blocks the migration, or nil. A denial stays
 // while the migration waits for the same daemon, for example because Rook reconciles after the pause.
-func (l *loop) noteDenial(f method.Input, step method.Step, why reason.Reason, err error) *inventory.Denial {
+func (l *loop) noteDenial(in method.Input, step method.Step, why reason.Reason, err error) *inventory.Denial {
 	denial, isDenied := errors.AsType[*inventory.Denial](err)
 	switch {
 	case isDenied:
-		l.store.SetDenial(f.Namespace, stepTask, *denial, f.Now)
+		l.store.SetDenial(in.Namespace, stepTask, *denial, in.Now)
 	case err != nil:
-	case step.Action != method.Wait, why.Code == reason.MigrationOff, !l.waitsForSameDaemon(f.Namespace, step):
-		l.store.ClearDenial(f.Namespace, stepTask)
+	case step.Action != method.Wait, why.Code == reason.MigrationOff, !l.waitsForSameDaemon(in.Namespace, step):
+		l.store.ClearDenial(in.Namespace, stepTask)
 	}
-	return l.store.Denial(f.Namespace, stepTask)
+	return l.store.Denial(in.Namespace, stepTask)
 }
 
 // waitsForSameDaemon returns whether the last published step was about the daemon of this one.

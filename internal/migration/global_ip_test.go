@@ -41,16 +41,16 @@ func TestMonAtItsRecordedGlobalIPIsNeverStopped(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := monsDone()
+			in := monsDone()
 			if tc.change != nil {
-				tc.change(&f.Daemons[monA])
+				tc.change(&in.Daemons[monA])
 			}
-			for i := range f.Daemons {
-				f.Daemons[i].SetForeign([]netip.Prefix{netip.MustParsePrefix(tc.globalRange)})
+			for i := range in.Daemons {
+				in.Daemons[i].SetForeign([]netip.Prefix{netip.MustParsePrefix(tc.globalRange)})
 			}
-			step, why := migration.Next(*f)
+			step, why := migration.Next(*in)
 			require.Equal(t, tc.isStopped, step.Action == method.StopMon, why.String())
-			require.Equal(t, tc.isStopped, migration.MakePlan(*f).Count()[rook.Mon] > 0, "the plan has a mon")
+			require.Equal(t, tc.isStopped, migration.MakePlan(*in).Count()[rook.Mon] > 0, "the plan has a mon")
 		})
 	}
 }

@@ -33,43 +33,43 @@ func ReadInput(
 			snapshot.List.Stale = len(mons)
 		}
 	}
-	f := method.Input{Snapshot: snapshot, RookMemory: rookMemory, Methods: Methods(), Settings: settings, Now: now}
+	in := method.Input{Snapshot: snapshot, RookMemory: rookMemory, Methods: Methods(), Settings: settings, Now: now}
 
-	wanted := needs(f)
+	wanted := needs(in)
 	if wanted.MovePolicy {
-		if f.MoveSupport, err = v.MoveSupport(ctx); err != nil {
-			return f, err
+		if in.MoveSupport, err = v.MoveSupport(ctx); err != nil {
+			return in, err
 		}
 		// That can select another method.
-		wanted = needs(f)
+		wanted = needs(in)
 	}
 	if wanted.Nodes {
-		if f.Nodes, err = v.Nodes(ctx); err != nil {
-			return f, err
+		if in.Nodes, err = v.Nodes(ctx); err != nil {
+			return in, err
 		}
 	}
 	if len(wanted.Pods) > 0 {
-		f.Pods, err = v.Pods(ctx, namespace, wanted.Pods...)
+		in.Pods, err = v.Pods(ctx, namespace, wanted.Pods...)
 	}
-	return f, err
+	return in, err
 }
 
 // needs returns what has to be read for the next step, besides the snapshot.
-func needs(f method.Input) (all method.Needs) {
-	if f.SkipReason().Code != "" {
+func needs(in method.Input) (all method.Needs) {
+	if in.SkipReason().Code != "" {
 		return all
 	}
-	for _, m := range f.Methods {
-		own := m.Needs(f)
+	for _, m := range in.Methods {
+		own := m.Needs(in)
 		all.MovePolicy = all.MovePolicy || own.MovePolicy
 		all.Nodes = all.Nodes || own.Nodes
 		all.Pods = append(all.Pods, own.Pods...)
 		all.Routes = append(all.Routes, own.Routes...)
-		if !f.Settings.NoProbes {
+		if !in.Settings.NoProbes {
 			all.Probes = append(all.Probes, own.Probes...)
 		}
 	}
-	if restartsMgrs(f) || f.AwaitsMonHost() {
+	if restartsMgrs(in) || in.AwaitsMonHost() {
 		all.Pods = append(all.Pods, rook.Mgr.App())
 	}
 	return all

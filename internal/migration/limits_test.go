@@ -14,19 +14,19 @@ import (
 )
 
 func TestMonIsNotStoppedAgainAfterThreeFailures(t *testing.T) {
-	f := healthyCluster()
-	f.Daemons[monA].Export.Migration = inventory.Migration{Failed: 3, RetryAt: now.Add(-24 * time.Hour)}
-	step, why := migration.Next(*f)
+	in := healthyCluster()
+	in.Daemons[monA].Export.Migration = inventory.Migration{Failed: 3, RetryAt: now.Add(-24 * time.Hour)}
+	step, why := migration.Next(*in)
 	require.Equal(t, method.Wait, step.Action)
 	require.Contains(t, why.Detail, "`kubectl -n rook-ceph delete cephclusteraddresses my-cluster`")
 }
 
 func TestMgrOnTheHostNetworkIsNotMigrated(t *testing.T) {
-	f := withMDS(func(d *inventory.Daemon) {
+	in := withMDS(func(d *inventory.Daemon) {
 		d.Daemon = rook.Daemon{Type: rook.Mgr, ID: "a", Cluster: "my-cluster"}
 		d.Export, d.Rollout.HostNetwork = inventory.Export{}, true
 		require.Equal(t, reason.HostNetwork, d.State(inventory.Target{Kind: inventory.GlobalIP}).Code)
 	})
-	_, why := migration.Next(*f)
+	_, why := migration.Next(*in)
 	require.Equal(t, reason.MigrationDone, why.Code)
 }

@@ -188,16 +188,16 @@ func (l *loop) try(ctx context.Context, input method.Input, step method.Step, is
 	return nil
 }
 
-func (l *loop) execute(ctx context.Context, f method.Input, step method.Step) error {
+func (l *loop) execute(ctx context.Context, in method.Input, step method.Step) error {
 	if step.Method != nil {
-		return step.Method.Execute(ctx, l.writer, f, step)
+		return step.Method.Execute(ctx, l.writer, in, step)
 	}
 	if step.Action == method.Evict {
-		return method.EvictPod(ctx, l.writer.Client, f.Namespace, step.Pod)
+		return method.EvictPod(ctx, l.writer.Client, in.Namespace, step.Pod)
 	}
-	after := f.RookMemory
+	after := in.RookMemory
 	after.MonHost = step.MonHost
-	return l.writer.WriteMemory(ctx, f, after)
+	return l.writer.WriteMemory(ctx, in, after)
 }
 
 // Options are the parts of the controller.

@@ -34,17 +34,17 @@ func withLostMemory(t *testing.T) (*aCluster, *loop) {
 
 func readLive(t *testing.T, leader *loop) method.Input {
 	t.Helper()
-	f, err := ReadInput(t.Context(), leader.live, ns, leader.settings, leader.now())
+	in, err := ReadInput(t.Context(), leader.live, ns, leader.settings, leader.now())
 	require.NoError(t, err)
-	return f
+	return in
 }
 
 func TestMovedMonStaysOutdatedIfTheStatusIsLostDuringTheNextMove(t *testing.T) {
 	_, leader := withLostMemory(t)
-	f := readLive(t, leader)
-	mon := f.Mons()[1]
+	in := readLive(t, leader)
+	mon := in.Mons()[1]
 	end := method.Step{Action: move.EndMove, Daemon: mon.Daemon, Move: inventory.Move{To: mon.Export.GlobalIP}}
-	require.NoError(t, move.Method{}.Execute(t.Context(), leader.writer, f, end))
+	require.NoError(t, move.Method{}.Execute(t.Context(), leader.writer, in, end))
 	require.Equal(t, 2, readLive(t, leader).List.Stale)
 }
 

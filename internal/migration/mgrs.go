@@ -13,19 +13,20 @@ import (
 )
 
 // noteMonHost returns the step that records when Rook has written the new addresses of all mons, if it has.
-func noteMonHost(f method.Input) (method.Step, bool) {
-	memory := f.RookMemory
-	isWritten := f.List.Stale == 0 && !memory.TokenCorrectSince.IsZero() && !f.Cluster.Paused() && f.Cluster.IsReady()
+func noteMonHost(in method.Input) (method.Step, bool) {
+	memory := in.RookMemory
+	isWritten := in.List.Stale == 0 && !memory.TokenCorrectSince.IsZero() &&
+		!in.Cluster.Paused() && in.Cluster.IsReady()
 	step := method.Step{
-		Action: method.NoteMonHost, MonHost: v1alpha1.MonHost{Written: kube.Time(f.Timestamp())},
+		Action: method.NoteMonHost, MonHost: v1alpha1.MonHost{Written: kube.Time(in.Timestamp())},
 	}
 	// A time would depend on two clocks.
-	for _, pod := range f.Pods {
+	for _, pod := range in.Pods {
 		if isMgr(pod) {
 			step.MonHost.OldMgrs = append(step.MonHost.OldMgrs, pod.UID)
 		}
 	}
-	return step, f.AwaitsMonHost() && isWritten
+	return step, in.AwaitsMonHost() && isWritten
 }
 
 func isMgr(pod inventory.Pod) bool {
@@ -33,18 +34,18 @@ func isMgr(pod inventory.Pod) bool {
 }
 
 // restartsMgrs returns whether mgrs can still have the old addresses of all mons.
-func restartsMgrs(f method.Input) bool {
-	return !f.RookMemory.MonHost.Written.IsZero() && !f.RookMemory.MonHost.MgrsRestarted
+func restartsMgrs(in method.Input) bool {
+	return !in.RookMemory.MonHost.Written.IsZero() && !in.RookMemory.MonHost.MgrsRestarted
 }
 
 // nextMgr returns the next step after all daemons have their addresses. A mgr starts itself again with the mon_host of
 // its container when a module is enabled or it fails over, and then finds no mon (measured with Ceph 20.2.4).
-func nextMgr(f method.Input) (method.Step, reason.Reason) {
-	monHost := f.RookMemory.MonHost
+func nextMgr(in method.Input) (method.Step, reason.Reason) {
+	monHost := in.RookMemory.MonHost
 	var old []inventory.Pod
 	var starting []string
-	for _, pod := range f.Pods {
-		isSettled := !pod.ReadySince.IsZero() && f.Now.Sub(f.Noted(pod.ReadySince)) >= f.Settings.Settle
+	for _, pod := range in.Pods {
+		isSettled := !pod.ReadySince.IsZero() && in.Now.Sub(in.Noted(pod.ReadySince)) >= in.Settings.Settle
 		switch {
 		case !isMgr(pod):
 		case slices.Contains(monHost.OldMgrs, pod.UID) && !pod.Terminating:
@@ -56,17 +57,17 @@ func nextMgr(f method.Input) (method.Step, reason.Reason) {
 	if len(old) == 0 && len(starting) > 0 {
 		return method.Step{}, reason.Reason{Code: reason.Unavailable, Detail: "pod " + strings.Join(starting, ", ")}
 	}
-	if len(old) == 0 && slices.Contains(f.Health.Checks, "MGR_DOWN") {
+	if len(old) == 0 && slices.Contains(in.Health.Checks, "MGR_DOWN") {
 		return method.Step{}, reason.Reason{Code: reason.CephUnhealthy, Detail: "MGR_DOWN"}
 	}
 	if len(old) == 0 {
 		monHost.OldMgrs = nil
 		monHost.MgrsRestarted = true
-		return method.Step{Action: method.NoteMonHost, MonHost: monHost}, done(f)
+		return method.Step{Action: method.NoteMonHost, MonHost: monHost}, done(in)
 	}
 	next := old[max(0, slices.IndexFunc(old, func(pod inventory.Pod) bool { return !pod.IsActiveMgr }))]
-	step := method.Step{Daemon: rook.Daemon{Type: rook.Mgr, ID: next.ID, Namespace: f.Namespace}}
-	if why, isBlocked := method.First(f, inventory.Daemon{}, method.Passing(method.Off, method.NotReady)); isBlocked {
+	step := method.Step{Daemon: rook.Daemon{Type: rook.Mgr, ID: next.ID, Namespace: in.Namespace}}
+	if why, isBlocked := method.First(in, inventory.Daemon{}, method.Passing(method.Off, method.NotReady)); isBlocked {
 		return step, why
 	}
 	if len(starting) > 0 {
@@ -74,7 +75,7 @@ func nextMgr(f method.Input) (method.Step, reason.Reason) {
 	}
 	step.Action = method.Evict
 	step.Pod = next
-	if next.ReadySince.IsZero() || slices.Contains(f.Health.Checks, "MGR_DOWN") {
+	if next.ReadySince.IsZero() || slices.Contains(in.Health.Checks, "MGR_DOWN") {
 		step.Exception = method.NotServing
 	}
 	detail := "pod " + next.Name + ", so that it knows the new addresses"

@@ -25,129 +25,131 @@ type change = func(*method.Input)
 
 // inPlace is healthyCluster with the method in-place, after the changes. Each address leads to its mon.
 func inPlace(changes ...change) *method.Input {
-	f := healthyCluster()
-	f.Cluster.Settings.MonMethod = v1alpha1.MonMigrationInPlace
-	f.Settings.Spread = 90 * time.Second
-	f.Probes = method.Probes{}
-	for _, mon := range f.Daemons[:osd0] {
-		f.Probes[at(mon.Address)] = method.Probe{}
-		f.Probes[at(mon.Export.GlobalIP)] = method.Probe{}
+	in := healthyCluster()
+	in.Cluster.Settings.MonMethod = v1alpha1.MonMigrationInPlace
+	in.Settings.Spread = 90 * time.Second
+	in.Probes = method.Probes{}
+	for _, mon := range in.Daemons[:osd0] {
+		in.Probes[at(mon.Address)] = method.Probe{}
+		in.Probes[at(mon.Export.GlobalIP)] = method.Probe{}
 	}
 	for _, apply := range changes {
-		apply(f)
+		apply(in)
 	}
-	return f
+	return in
 }
 
 func at(address netip.Addr) netip.AddrPort { return netip.AddrPortFrom(address, rook.MonPortV2) }
 
 func silent(address string) change {
-	return func(f *method.Input) {
-		f.Probes[at(addr(address))] = method.Probe{Err: errors.New("i/o timeout")}
+	return func(in *method.Input) {
+		in.Probes[at(addr(address))] = method.Probe{Err: errors.New("i/o timeout")}
 	}
 }
 
 func out(mon int) change {
-	return func(f *method.Input) {
-		f.List.OutOfQuorum = append(f.List.OutOfQuorum, f.Daemons[mon].Daemon.ID)
-		f.Health.Mons--
-		f.Health.Checks = []string{"MON_DOWN"}
+	return func(in *method.Input) {
+		in.List.OutOfQuorum = append(in.List.OutOfQuorum, in.Daemons[mon].Daemon.ID)
+		in.Health.Mons--
+		in.Health.Checks = []string{"MON_DOWN"}
 	}
 }
 
 func quorum(ids ...string) change {
-	return func(f *method.Input) { f.Health.Quorum = ids }
+	return func(in *method.Input) { in.Health.Quorum = ids }
 }
 
-func migrated(f *method.Input) {
-	for i := range f.Daemons {
-		global(&f.Daemons[i])
+func migrated(in *method.Input) {
+	for i := range in.Daemons {
+		global(&in.Daemons[i])
 	}
 }
 
 // drifted gives the export of a migrated mon another address, which leads to the mon.
 func drifted(mon int, address string) change {
-	return func(f *method.Input) {
-		f.Daemons[mon].Export.GlobalIP = addr(address)
-		f.Probes[at(addr(address))] = method.Probe{}
+	return func(in *method.Input) {
+		in.Daemons[mon].Export.GlobalIP = addr(address)
+		in.Probes[at(addr(address))] = method.Probe{}
 	}
 }
 
-func rollback(f *method.Input) {
-	f.Cluster.Settings.Rollback = true
+func rollback(in *method.Input) {
+	in.Cluster.Settings.Rollback = true
 }
 
-func withoutOSDs(f *method.Input) { f.Daemons = f.Daemons[:osd0] }
+func withoutOSDs(in *method.Input) { in.Daemons = in.Daemons[:osd0] }
 
 func reconciled(ago time.Duration) change {
-	return func(f *method.Input) {
-		f.RookMemory.Written = now.Add(-time.Hour)
-		f.RookMemory.TokenCorrectSince = now.Add(-ago)
+	return func(in *method.Input) {
+		in.RookMemory.Written = now.Add(-time.Hour)
+		in.RookMemory.TokenCorrectSince = now.Add(-ago)
 	}
 }
 
 // The stages of the move of mon a. Each includes the earlier ones.
-func recorded(f *method.Input) {
-	f.Move = &inventory.Move{Mon: "a", From: addr("10.96.0.1"), To: addr("242.0.0.1"), Since: now.Add(-5 * time.Minute)}
-	f.Daemons[monA].Move = f.Move
+func recorded(in *method.Input) {
+	in.Move = &inventory.Move{
+		Mon: "a", From: addr("10.96.0.1"), To: addr("242.0.0.1"), Since: now.Add(-5 * time.Minute),
+	}
+	in.Daemons[monA].Move = in.Move
 }
 
-func listed(f *method.Input) {
-	recorded(f)
-	f.Daemons[monA].Listed = f.Move.To
+func listed(in *method.Input) {
+	recorded(in)
+	in.Daemons[monA].Listed = in.Move.To
 }
 
-func restarted(f *method.Input) {
-	listed(f)
-	f.Daemons[monA].Address = f.Move.To
+func restarted(in *method.Input) {
+	listed(in)
+	in.Daemons[monA].Address = in.Move.To
 }
 
 func withPod(mover inventory.Mover) change {
-	return func(f *method.Input) {
+	return func(in *method.Input) {
 		pod := inventory.Pod{
-			Name: "rook-ceph-mon-a-1-x", Deployment: "rook-ceph-mon-a", Address: f.Move.To, Mover: mover,
+			Name: "rook-ceph-mon-a-1-x", Deployment: "rook-ceph-mon-a", Address: in.Move.To, Mover: mover,
 			Created: now.Add(-4 * time.Minute),
 		}
 		if mover.HasEnded || !mover.Exists {
 			pod.ReadySince = now.Add(-3 * time.Minute)
 		}
-		f.Pods = []inventory.Pod{pod}
+		in.Pods = []inventory.Pod{pod}
 	}
 }
 
-func confirmed(f *method.Input) {
-	withPod(inventory.Mover{Exists: true, HasEnded: true, MovedTo: f.Move.To})(f)
+func confirmed(in *method.Input) {
+	withPod(inventory.Mover{Exists: true, HasEnded: true, MovedTo: in.Move.To})(in)
 }
 
-func reversed(f *method.Input) {
-	f.Move.From, f.Move.To, f.Move.ReturnCause = f.Move.To, f.Move.From, "it failed"
+func reversed(in *method.Input) {
+	in.Move.From, in.Move.To, in.Move.ReturnCause = in.Move.To, in.Move.From, "it failed"
 }
 
-func lostAddressOfB(f *method.Input) {
-	global(&f.Daemons[monB])
-	drifted(monB, "242.0.0.9")(f)
-	silent("242.0.0.2")(f)
+func lostAddressOfB(in *method.Input) {
+	global(&in.Daemons[monB])
+	drifted(monB, "242.0.0.9")(in)
+	silent("242.0.0.2")(in)
 }
 
-func fromLostAddress(f *method.Input) {
-	f.Move.From = addr("242.0.0.7")
-	silent("242.0.0.7")(f)
+func fromLostAddress(in *method.Input) {
+	in.Move.From = addr("242.0.0.7")
+	silent("242.0.0.7")(in)
 }
 
-func podRejected(f *method.Input) { f.Daemons[monA].Rollout.PodRejected = true }
+func podRejected(in *method.Input) { in.Daemons[monA].Rollout.PodRejected = true }
 
 // rejected reverses the move as the leader does if no pod is created.
-func rejected(f *method.Input) {
-	step, _ := migration.Next(*f)
-	step.Move.Since = f.Move.Since
-	*f.Move = step.Move
+func rejected(in *method.Input) {
+	step, _ := migration.Next(*in)
+	step.Move.Since = in.Move.Since
+	*in.Move = step.Move
 }
 
-func listedBack(f *method.Input) { f.Daemons[monA].Listed = f.Move.To }
+func listedBack(in *method.Input) { in.Daemons[monA].Listed = in.Move.To }
 
-func restartedBack(f *method.Input) {
-	listedBack(f)
-	f.Daemons[monA].Address = f.Move.To
+func restartedBack(in *method.Input) {
+	listedBack(in)
+	in.Daemons[monA].Address = in.Move.To
 }
 
 type expectation struct {
@@ -174,51 +176,51 @@ func TestStartOfAMove(t *testing.T) {
 		return expectation{inPlace(apply), wait, "a", reason.MoveImpossible}
 	}
 	stale := func(mons ...int) change {
-		return func(f *method.Input) {
-			f.Cluster.PausedSince = now.Add(-time.Minute)
-			f.RookMemory.Written = now.Add(-time.Minute)
-			f.List.Stale = len(mons)
+		return func(in *method.Input) {
+			in.Cluster.PausedSince = now.Add(-time.Minute)
+			in.RookMemory.Written = now.Add(-time.Minute)
+			in.List.Stale = len(mons)
 			for _, mon := range mons {
-				global(&f.Daemons[mon])
-				f.RookMemory.Mons = append(f.RookMemory.Mons, monlist.Endpoint{ID: f.Daemons[mon].Daemon.ID})
+				global(&in.Daemons[mon])
+				in.RookMemory.Mons = append(in.RookMemory.Mons, monlist.Endpoint{ID: in.Daemons[mon].Daemon.ID})
 			}
 		}
 	}
-	lastMon := func(f *method.Input) { global(&f.Daemons[monA]); global(&f.Daemons[monB]) }
+	lastMon := func(in *method.Input) { global(&in.Daemons[monA]); global(&in.Daemons[monB]) }
 	expect(t, map[string]expectation{
 		"a healthy cluster": {inPlace(), start, "a", reason.MonMoving},
 		"Rook replaces no mon": {
-			inPlace(func(f *method.Input) { f.Failover.Off = true }), start, "a", reason.MonMoving,
+			inPlace(func(in *method.Input) { in.Failover.Off = true }), start, "a", reason.MonMoving,
 		},
-		"the policy is missing":   impossible(func(f *method.Input) { f.MoveSupport.Missing = "the policy" }),
-		"no connections to mons":  impossible(func(f *method.Input) { f.Settings.NoProbes = true }),
-		"two mons":                impossible(func(f *method.Input) { f.Cluster.MonCount = 2 }),
-		"a stretch cluster":       impossible(func(f *method.Input) { f.Failover.Stretch = true }),
-		"Rook's timeout is short": impossible(func(f *method.Input) { f.Failover.Timeout = 59 * time.Second }),
+		"the policy is missing":   impossible(func(in *method.Input) { in.MoveSupport.Missing = "the policy" }),
+		"no connections to mons":  impossible(func(in *method.Input) { in.Settings.NoProbes = true }),
+		"two mons":                impossible(func(in *method.Input) { in.Cluster.MonCount = 2 }),
+		"a stretch cluster":       impossible(func(in *method.Input) { in.Failover.Stretch = true }),
+		"Rook's timeout is short": impossible(func(in *method.Input) { in.Failover.Timeout = 59 * time.Second }),
 		"a mistyped method": {
-			inPlace(func(f *method.Input) {
-				f.Cluster.Settings = settings.Read(
+			inPlace(func(in *method.Input) {
+				in.Cluster.Settings = settings.Read(
 					&metav1.ObjectMeta{Labels: map[string]string{v1alpha1.MonMigrationLabel: "inplace"}})
 			}), wait, "a", reason.SettingInvalid,
 		},
 		"paused": {
-			inPlace(func(f *method.Input) { f.Cluster.Settings.MigrationOff = true }),
+			inPlace(func(in *method.Input) { in.Cluster.Settings.MigrationOff = true }),
 			wait, "a", reason.MigrationOff,
 		},
 		"Rook reconciles": {
-			inPlace(func(f *method.Input) { f.Cluster.Phase = "Progressing" }), wait, "a", reason.ClusterNotReady,
+			inPlace(func(in *method.Input) { in.Cluster.Phase = "Progressing" }), wait, "a", reason.ClusterNotReady,
 		},
 		"the data is degraded": {
-			inPlace(func(f *method.Input) { f.Health.Checks = []string{"PG_DEGRADED"} }), wait, "a",
+			inPlace(func(in *method.Input) { in.Health.Checks = []string{"PG_DEGRADED"} }), wait, "a",
 			reason.CephUnhealthy,
 		},
 		"Ceph misses a mon that Rook does not name": {
-			inPlace(func(f *method.Input) { f.Health.Mons = 2 }), wait, "a", reason.CephUnhealthy,
+			inPlace(func(in *method.Input) { in.Health.Mons = 2 }), wait, "a", reason.CephUnhealthy,
 		},
 		"the new address leads nowhere": {inPlace(silent("242.0.0.1")), wait, "a", reason.NewAddressUnreachable},
 		"the new address leads to another mon": {
-			inPlace(func(f *method.Input) {
-				f.Probes[at(addr("242.0.0.1"))] = method.Probe{Advertised: addr("10.96.0.2")}
+			inPlace(func(in *method.Input) {
+				in.Probes[at(addr("242.0.0.1"))] = method.Probe{Advertised: addr("10.96.0.2")}
 			}), wait, "a", reason.NewAddressUnreachable,
 		},
 		"the second mon, while Rook is paused": {inPlace(stale(monA)), start, "b", reason.MonMoving},
@@ -230,20 +232,20 @@ func TestStartOfAMove(t *testing.T) {
 			inPlace(lastMon, reconciled(90*time.Second)), start, "c", reason.MonMoving,
 		},
 		"after a failed move": {
-			inPlace(func(f *method.Input) { f.Daemons[monB].Export.Migration.RetryAt = now.Add(time.Minute) }),
+			inPlace(func(in *method.Input) { in.Daemons[monB].Export.Migration.RetryAt = now.Add(time.Minute) }),
 			wait, "a", reason.MonNotMoved,
 		},
 
 		"a drifted mon": {inPlace(migrated, drifted(monB, "242.0.0.9")), start, "b", reason.MonMoving},
 		"a drifted mon with the method replace": {
-			inPlace(migrated, drifted(monB, "242.0.0.9"), func(f *method.Input) {
-				f.Cluster.Settings.MonMethod = "replace"
+			inPlace(migrated, drifted(monB, "242.0.0.9"), func(in *method.Input) {
+				in.Cluster.Settings.MonMethod = "replace"
 			}),
 			wait, "", reason.MigrationIncomplete,
 		},
 		"a drifted mon while the data is degraded": {
-			inPlace(migrated, drifted(monB, "242.0.0.9"), func(f *method.Input) {
-				f.Health.Checks = []string{"PG_DEGRADED"}
+			inPlace(migrated, drifted(monB, "242.0.0.9"), func(in *method.Input) {
+				in.Health.Checks = []string{"PG_DEGRADED"}
 			}),
 			start, "b", reason.MonMoving,
 		},
@@ -270,15 +272,15 @@ func TestStartOfAMove(t *testing.T) {
 			inPlace(migrated, rollback), method.WriteDaemon, "0", reason.PodIPRestored,
 		},
 		"a paused rollback": {
-			inPlace(migrated, rollback, func(f *method.Input) {
-				f.Cluster.Settings.MigrationOff = true
+			inPlace(migrated, rollback, func(in *method.Input) {
+				in.Cluster.Settings.MigrationOff = true
 			}),
 			wait, "0", reason.MigrationOff,
 		},
 		"a rollback ends with the mons": {inPlace(migrated, rollback, withoutOSDs), start, "a", reason.MonMoving},
 		"a rollback with the method replace": {
-			inPlace(migrated, rollback, withoutOSDs, func(f *method.Input) {
-				f.Cluster.Settings.MonMethod = "replace"
+			inPlace(migrated, rollback, withoutOSDs, func(in *method.Input) {
+				in.Cluster.Settings.MonMethod = "replace"
 			}),
 			method.StopMon, "a", reason.MonStopped,
 		},
@@ -288,7 +290,7 @@ func TestStartOfAMove(t *testing.T) {
 
 func TestMoveThatIsUnderWay(t *testing.T) {
 	const wait, end, reverse = method.Wait, move.EndMove, move.ReverseMove
-	paused := func(f *method.Input) { f.Cluster.Settings.MigrationOff = true }
+	paused := func(in *method.Input) { in.Cluster.Settings.MigrationOff = true }
 	running := func(since time.Duration) change {
 		return withPod(inventory.Mover{Exists: true, Since: now.Add(-since)})
 	}
@@ -297,12 +299,12 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 		"the list comes first": {inPlace(recorded), move.WriteList, "a", reason.MonMoving},
 		"then the Deployment":  {inPlace(listed), method.WriteDaemon, "a", reason.MonMoving},
 		"the record is brand new": {
-			inPlace(listed, func(f *method.Input) { f.Move.Since = now }), wait, "a", reason.MonMoving,
+			inPlace(listed, func(in *method.Input) { in.Move.Since = now }), wait, "a", reason.MonMoving,
 		},
 
 		"another mon fails before the restart": {inPlace(listed, out(monB)), end, "a", reason.CephUnhealthy},
 		"another mon has just started, and may not have joined": {
-			inPlace(listed, func(f *method.Input) { f.Daemons[monB].Rollout.AvailableSince = now }),
+			inPlace(listed, func(in *method.Input) { in.Daemons[monB].Rollout.AvailableSince = now }),
 			end, "a", reason.Settling,
 		},
 		"Ceph is unhealthy, and the mon answers again after one failed connection": {
@@ -313,11 +315,11 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 			reason.MonMoving,
 		},
 		"a node is away before the restart of the last mon": {
-			inPlace(listed, func(f *method.Input) {
-				global(&f.Daemons[monB])
-				global(&f.Daemons[monC])
-				if (move.Method{}).Needs(*f).Nodes {
-					f.Nodes = []inventory.Node{{Name: "n1", Created: now.Add(-24 * time.Hour)}}
+			inPlace(listed, func(in *method.Input) {
+				global(&in.Daemons[monB])
+				global(&in.Daemons[monC])
+				if (move.Method{}).Needs(*in).Nodes {
+					in.Nodes = []inventory.Node{{Name: "n1", Created: now.Add(-24 * time.Hour)}}
 				}
 			}), end, "a", reason.NodeAway,
 		},
@@ -327,8 +329,8 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 		},
 
 		"no pod yet": {
-			inPlace(restarted, podRejected, func(f *method.Input) {
-				f.Daemons[monA].Export.Asked.At = now.Add(-time.Minute)
+			inPlace(restarted, podRejected, func(in *method.Input) {
+				in.Daemons[monA].Export.Asked.At = now.Add(-time.Minute)
 			}),
 			wait, "a", reason.MonMoving,
 		},
@@ -354,13 +356,13 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 		"paused after the restart":     {inPlace(restarted, confirmed, paused), end, "a", reason.MonMoved},
 		"moved, but not in quorum":     {inPlace(restarted, confirmed, out(monA)), wait, "a", reason.MonMoving},
 		"moved, but the status is older": {
-			inPlace(restarted, confirmed, func(f *method.Input) {
-				f.Pods[0].ReadySince = now.Add(-70 * time.Second)
+			inPlace(restarted, confirmed, func(in *method.Input) {
+				in.Pods[0].ReadySince = now.Add(-70 * time.Second)
 			}),
 			wait, "a", reason.MonMoving,
 		},
 		"only the old pod has the container": {
-			inPlace(restarted, confirmed, func(f *method.Input) { f.Pods[0].Terminating = true }), wait, "a",
+			inPlace(restarted, confirmed, func(in *method.Input) { in.Pods[0].Terminating = true }), wait, "a",
 			reason.MonMoving,
 		},
 		"the container found no quorum": {inPlace(restarted, notMoved, out(monB)), reverse, "a", reason.MonNotMoved},
@@ -372,7 +374,7 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 			inPlace(restarted, confirmed, silent("242.0.0.1")), reverse, "a", reason.MonNotMoved,
 		},
 		"no answer yet": {
-			inPlace(restarted, confirmed, silent("242.0.0.1"), func(f *method.Input) { f.Pods[0].ReadySince = now }),
+			inPlace(restarted, confirmed, silent("242.0.0.1"), func(in *method.Input) { in.Pods[0].ReadySince = now }),
 			wait, "a", reason.MonMoving,
 		},
 		"no answer, and another mon is down": {
@@ -396,8 +398,8 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 			method.WriteDaemon, "a", reason.MonMoving,
 		},
 		"Rook knows no other mon": {
-			inPlace(restarted, reversed, listedBack, func(f *method.Input) {
-				f.RookMemory.Mons = []monlist.Endpoint{{ID: "b"}, {ID: "c"}}
+			inPlace(restarted, reversed, listedBack, func(in *method.Input) {
+				in.RookMemory.Mons = []monlist.Endpoint{{ID: "b"}, {ID: "c"}}
 			}), wait, "a", reason.MonMoving,
 		},
 		"the pods may know no other mon yet": {
@@ -431,35 +433,35 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 		},
 
 		"the leader has stopped the mon for a new pod": {
-			inPlace(restarted, reversed, restartedBack, notMoved, func(f *method.Input) {
-				stop, _ := migration.Next(*f)
-				f.Daemons[monA].Export.Migration = stop.Migration
-				f.Daemons[monA].Rollout.Generation++
-				f.Daemons[monA].Stopped = true
+			inPlace(restarted, reversed, restartedBack, notMoved, func(in *method.Input) {
+				stop, _ := migration.Next(*in)
+				in.Daemons[monA].Export.Migration = stop.Migration
+				in.Daemons[monA].Rollout.Generation++
+				in.Daemons[monA].Stopped = true
 			}), method.StartMon, "a", reason.MonMoving,
 		},
 		"Rook has stopped the mon": {
-			inPlace(restarted, func(f *method.Input) { f.Daemons[monA].Stopped = true }), wait, "a",
+			inPlace(restarted, func(in *method.Input) { in.Daemons[monA].Stopped = true }), wait, "a",
 			reason.MonMoving,
 		},
 		"Rook has replaced the mon": {
-			inPlace(restarted, func(f *method.Input) { f.Daemons = f.Daemons[monB:] }), end, "a", reason.MonReplaced,
+			inPlace(restarted, func(in *method.Input) { in.Daemons = in.Daemons[monB:] }), end, "a", reason.MonReplaced,
 		},
 	})
 }
 
 func TestRestartOfTheMgrs(t *testing.T) {
 	const wait, evict, note = method.Wait, method.Evict, method.NoteMonHost
-	changing := func(f *method.Input) { f.RookMemory.MonHost.Changing = true }
+	changing := func(in *method.Input) { in.RookMemory.MonHost.Changing = true }
 	mgrs := func(createdA, createdB time.Duration) change {
-		return func(f *method.Input) {
-			f.RookMemory.MonHost.Written = metav1.NewTime(now.Add(-10 * time.Minute))
+		return func(in *method.Input) {
+			in.RookMemory.MonHost.Written = metav1.NewTime(now.Add(-10 * time.Minute))
 			for i, created := range []time.Duration{createdA, createdB} {
 				id := string(rune('a' + i))
 				if created == time.Hour {
-					f.RookMemory.MonHost.OldMgrs = append(f.RookMemory.MonHost.OldMgrs, types.UID(id))
+					in.RookMemory.MonHost.OldMgrs = append(in.RookMemory.MonHost.OldMgrs, types.UID(id))
 				}
-				f.Pods = append(f.Pods, inventory.Pod{
+				in.Pods = append(in.Pods, inventory.Pod{
 					UID:  types.UID(id),
 					Name: "rook-ceph-mgr-" + id + "-1-x", Deployment: "rook-ceph-mgr-" + id, App: "rook-ceph-mgr",
 					ID:      id,
@@ -468,10 +470,10 @@ func TestRestartOfTheMgrs(t *testing.T) {
 			}
 		}
 	}
-	newMDS := func(f *method.Input) {
-		f.Cluster.Settings.Types = []rook.Type{rook.MDS}
+	newMDS := func(in *method.Input) {
+		in.Cluster.Settings.Types = []rook.Type{rook.MDS}
 		mds := daemon(rook.MDS, "myfs-a", 12)
-		f.Daemons = append(f.Daemons, mds)
+		in.Daemons = append(in.Daemons, mds)
 	}
 	expect(t, map[string]expectation{
 		"after an ordinary failover":     {inPlace(migrated, reconciled(time.Minute)), wait, "", reason.MigrationDone},
@@ -493,21 +495,22 @@ func TestRestartOfTheMgrs(t *testing.T) {
 			inPlace(migrated, mgrs(20*time.Minute, 20*time.Minute)), note, "", reason.MigrationDone,
 		},
 		"Ceph has an error": {
-			inPlace(migrated, mgrs(time.Hour, time.Hour), func(f *method.Input) { f.Health.Status = rook.HealthError }),
+			inPlace(migrated, mgrs(time.Hour, time.Hour),
+				func(in *method.Input) { in.Health.Status = rook.HealthError }),
 			wait, "b", reason.CephUnhealthy,
 		},
 		"no mgr works": {
 			inPlace(migrated, mgrs(time.Hour, time.Hour), unhealthyCluster("MGR_DOWN")), evict, "b", reason.PodRestarts,
 		},
-		"an admin protects the mgr": {inPlace(migrated, mgrs(time.Hour, time.Hour), func(f *method.Input) {
-			f.AtPodIPs = []inventory.Daemon{daemon(rook.Mgr, "b", 12)}
-			f.AtPodIPs[0].Rollout.Skipped = true
+		"an admin protects the mgr": {inPlace(migrated, mgrs(time.Hour, time.Hour), func(in *method.Input) {
+			in.AtPodIPs = []inventory.Daemon{daemon(rook.Mgr, "b", 12)}
+			in.AtPodIPs[0].Rollout.Skipped = true
 		}), wait, "b", reason.ReconcileSkipped},
 		"then the active one": {inPlace(migrated, mgrs(time.Hour, time.Minute)), evict, "a", reason.PodRestarts},
 		"both are new":        {inPlace(migrated, mgrs(time.Minute, time.Minute)), note, "", reason.MigrationDone},
 		"paused": {
-			inPlace(migrated, mgrs(time.Hour, time.Hour), func(f *method.Input) {
-				f.Cluster.Settings.MigrationOff = true
+			inPlace(migrated, mgrs(time.Hour, time.Hour), func(in *method.Input) {
+				in.Cluster.Settings.MigrationOff = true
 			}), wait, "b", reason.MigrationOff,
 		},
 	})

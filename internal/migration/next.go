@@ -26,47 +26,47 @@ func Methods() []method.Interface {
 }
 
 // Next returns the next step of a migration, and the reason for it.
-func Next(f method.Input) (method.Step, reason.Reason) {
-	if step, why := Continued(f); why.Code != "" {
+func Next(in method.Input) (method.Step, reason.Reason) {
+	if step, why := Continued(in); why.Code != "" {
 		return step, why
 	}
-	if why := f.SkipReason(); why.Code != "" {
+	if why := in.SkipReason(); why.Code != "" {
 		return method.Step{}, why
 	}
-	if step, isDue := noteMonHost(f); isDue {
+	if step, isDue := noteMonHost(in); isDue {
 		return step, reason.Reason{Code: reason.Settling}
 	}
-	daemons := f.Remaining()
-	if len(daemons) == 0 || daemons[0].Daemon.Type != rook.Mon && !f.LeavesGlobalIP(daemons[0]) {
-		for _, m := range f.Methods {
-			if step, why := m.Finish(f); why.Code != "" {
+	daemons := in.Remaining()
+	if len(daemons) == 0 || daemons[0].Daemon.Type != rook.Mon && !in.LeavesGlobalIP(daemons[0]) {
+		for _, m := range in.Methods {
+			if step, why := m.Finish(in); why.Code != "" {
 				step.Method = m
-				return gated(f, step, why)
+				return gated(in, step, why)
 			}
 		}
 	}
 	if len(daemons) == 0 {
-		step, why := last(f)
-		return gated(f, step, why)
+		step, why := last(in)
+		return gated(in, step, why)
 	}
 	next := daemons[0]
-	m := f.MethodFor(next.Daemon.Type)
-	if why, isBlocked := method.First(f, next, m.Preconditions(f, next)); isBlocked {
+	m := in.MethodFor(next.Daemon.Type)
+	if why, isBlocked := method.First(in, next, m.Preconditions(in, next)); isBlocked {
 		return method.Step{Daemon: next.Daemon}, why
 	}
-	step, why := m.Begin(f, next)
+	step, why := m.Begin(in, next)
 	step.Method = m
 	if step.Exception == method.NoException {
-		if later, why := laterObstacle(f, daemons); why.Code != "" {
+		if later, why := laterObstacle(in, daemons); why.Code != "" {
 			return method.Step{Daemon: later}, why
 		}
 	}
-	return gated(f, step, why)
+	return gated(in, step, why)
 }
 
 // gated returns the step, or the wait for method.Gate.
-func gated(f method.Input, step method.Step, why reason.Reason) (method.Step, reason.Reason) {
-	if blocker, isBlocked := method.Gate(f, step); isBlocked {
+func gated(in method.Input, step method.Step, why reason.Reason) (method.Step, reason.Reason) {
+	if blocker, isBlocked := method.Gate(in, step); isBlocked {
 		return method.Step{Daemon: step.Daemon}, blocker
 	}
 	return step, why
@@ -75,17 +75,17 @@ func gated(f method.Input, step method.Step, why reason.Reason) (method.Step, re
 // laterObstacle returns a lasting reason why daemons of another type cannot follow the first one. Its restart would
 // then be in vain. Of those types, it checks each mon and the first of the other daemons. Single daemons that are
 // blocked come last, and hold up no other.
-func laterObstacle(f method.Input, daemons []inventory.Daemon) (rook.Daemon, reason.Reason) {
+func laterObstacle(in method.Input, daemons []inventory.Daemon) (rook.Daemon, reason.Reason) {
 	first := daemons[0]
 	isChecked := map[rook.Type]bool{first.Daemon.Type: true}
 	for _, d := range daemons {
 		kind := d.Daemon.Type
-		hasOtherGoal := f.LeavesGlobalIP(d) != f.LeavesGlobalIP(first)
-		if isChecked[kind] || hasOtherGoal || f.MethodFor(kind).Rank(f, d) == method.RankBlocked {
+		hasOtherGoal := in.LeavesGlobalIP(d) != in.LeavesGlobalIP(first)
+		if isChecked[kind] || hasOtherGoal || in.MethodFor(kind).Rank(in, d) == method.RankBlocked {
 			continue
 		}
 		isChecked[kind] = kind != rook.Mon
-		if why := blockedBy(f, d, isLasting); why.Code != "" {
+		if why := blockedBy(in, d, isLasting); why.Code != "" {
 			return d.Daemon, why
 		}
 	}
@@ -94,11 +94,11 @@ func laterObstacle(f method.Input, daemons []inventory.Daemon) (rook.Daemon, rea
 
 // Continued returns the step of the first method that has to act on what it has begun, or else the first wait. The
 // reason is empty if no step is under way.
-func Continued(f method.Input) (wait method.Step, waitsFor reason.Reason) {
-	for _, m := range f.Methods {
-		step, why := m.Continue(f)
-		if blocker, isBlocked := method.Gate(f, step); isBlocked {
-			if _, isUnderWay := m.UnderWay(f); !isUnderWay {
+func Continued(in method.Input) (wait method.Step, waitsFor reason.Reason) {
+	for _, m := range in.Methods {
+		step, why := m.Continue(in)
+		if blocker, isBlocked := method.Gate(in, step); isBlocked {
+			if _, isUnderWay := m.UnderWay(in); !isUnderWay {
 				continue
 			}
 			step, why = method.Step{Daemon: step.Daemon}, blocker
@@ -115,12 +115,12 @@ func Continued(f method.Input) (wait method.Step, waitsFor reason.Reason) {
 }
 
 // underWay returns the change that has begun and not ended, and its method. Without one, the method is nil.
-func underWay(f method.Input) (method.Progress, method.Interface) {
-	if f.Cluster == nil {
+func underWay(in method.Input) (method.Progress, method.Interface) {
+	if in.Cluster == nil {
 		return method.Progress{}, nil
 	}
-	for _, m := range f.Methods {
-		if p, isUnderWay := m.UnderWay(f); isUnderWay {
+	for _, m := range in.Methods {
+		if p, isUnderWay := m.UnderWay(in); isUnderWay {
 			return p, m
 		}
 	}
@@ -128,9 +128,9 @@ func underWay(f method.Input) (method.Progress, method.Interface) {
 }
 
 // blockedBy returns the first of the selected preconditions that blocks a daemon, or an empty Reason.
-func blockedBy(f method.Input, d inventory.Daemon, isSelected func(method.Precondition) bool) reason.Reason {
-	all := slices.Clone(f.MethodFor(d.Daemon.Type).Preconditions(f, d))
-	why, _ := method.First(f, d, slices.DeleteFunc(all, func(p method.Precondition) bool { return !isSelected(p) }))
+func blockedBy(in method.Input, d inventory.Daemon, isSelected func(method.Precondition) bool) reason.Reason {
+	all := slices.Clone(in.MethodFor(d.Daemon.Type).Preconditions(in, d))
+	why, _ := method.First(in, d, slices.DeleteFunc(all, func(p method.Precondition) bool { return !isSelected(p) }))
 	return why
 }
 
@@ -140,47 +140,47 @@ func isOfDaemon(p method.Precondition) bool { return p.IsOfDaemon }
 
 // done returns the state after the last step. The migration is only done if each address is the target, also that of a
 // daemon which no method takes.
-func done(f method.Input) reason.Reason {
-	incomplete := method.About(f.Daemons, reason.MigrationIncomplete, "", func(d inventory.Daemon) bool {
+func done(in method.Input) reason.Reason {
+	incomplete := method.About(in.Daemons, reason.MigrationIncomplete, "", func(d inventory.Daemon) bool {
 		if d.Listed.IsValid() && !d.Address.IsValid() && !d.Export.New {
 			// The mon does not run now, and returns at this address.
 			d.Deployed = true
 			d.Address = d.Listed
 		}
-		return f.Cluster.IsOffTarget(d) && !f.IsLeftBehind(d)
+		return in.Cluster.IsOffTarget(d) && !in.IsLeftBehind(d)
 	})
-	return cmp.Or(incomplete, reason.Reason{Code: f.Cluster.Goal().Done})
+	return cmp.Or(incomplete, reason.Reason{Code: in.Cluster.Goal().Done})
 }
 
 // last returns the next step after all daemons have their addresses.
-func last(f method.Input) (method.Step, reason.Reason) {
+func last(in method.Input) (method.Step, reason.Reason) {
 	switch {
-	case f.AwaitsMonHost():
+	case in.AwaitsMonHost():
 		return method.Step{}, reason.Reason{
 			Code: reason.ClusterNotReady, Detail: "it has to write the new addresses of the mons",
 		}
-	case restartsMgrs(f):
-		return nextMgr(f)
+	case restartsMgrs(in):
+		return nextMgr(in)
 	}
-	return method.Step{}, cmp.Or(stillRestarting(f), done(f))
+	return method.Step{}, cmp.Or(stillRestarting(in), done(in))
 }
 
 // stillRestarting reports the daemons that restart at their pod IPs while the namespace asks for a rollback. A daemon
 // that stays down does not count, because its address is not the cause.
-func stillRestarting(f method.Input) reason.Reason {
-	return method.About(f.AtPodIPs, reason.Unavailable, "", func(d inventory.Daemon) bool {
-		staysDown := d.Rollout.Replicas == 0 || d.Rollout.Down && roll.IsOverdue(f, d)
-		return !f.Cluster.WantsGlobalIPs() && !d.Rollout.Available && !staysDown
+func stillRestarting(in method.Input) reason.Reason {
+	return method.About(in.AtPodIPs, reason.Unavailable, "", func(d inventory.Daemon) bool {
+		staysDown := d.Rollout.Replicas == 0 || d.Rollout.Down && roll.IsOverdue(in, d)
+		return !in.Cluster.WantsGlobalIPs() && !d.Rollout.Available && !staysDown
 	})
 }
 
 // isFinal returns whether no step can follow before an object changes. An MDS or mgr at its global IP can become
 // unusable at any time.
-func isFinal(f method.Input) bool {
-	_, why := Next(f)
-	canFail := slices.ContainsFunc(f.Daemons, func(d inventory.Daemon) bool { return !d.Daemon.Type.IsMonOrOSD() })
-	if f.Cluster == nil {
+func isFinal(in method.Input) bool {
+	_, why := Next(in)
+	canFail := slices.ContainsFunc(in.Daemons, func(d inventory.Daemon) bool { return !d.Daemon.Type.IsMonOrOSD() })
+	if in.Cluster == nil {
 		return true
 	}
-	return why == done(f) && !restartsMgrs(f) && !f.Cluster.Paused() && !canFail
+	return why == done(in) && !restartsMgrs(in) && !in.Cluster.Paused() && !canFail
 }

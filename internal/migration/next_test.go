@@ -97,39 +97,39 @@ const (
 
 // monsDone returns the same cluster with migrated mons, so that OSD 0 is next.
 func monsDone() *method.Input {
-	f := healthyCluster()
+	in := healthyCluster()
 	for i := range osd0 {
-		global(&f.Daemons[i])
+		global(&in.Daemons[i])
 	}
-	return f
+	return in
 }
 
 func withDisabledMDS(change func(*inventory.Daemon)) *method.Input {
-	f := withMDS(change)
-	f.Cluster.Settings.Types = nil
-	return f
+	in := withMDS(change)
+	in.Cluster.Settings.Types = nil
+	return in
 }
 
 // withMDS is the same cluster with its OSDs migrated too, and with an MDS at its pod IP, which is then changed.
 func withMDS(change func(*inventory.Daemon)) *method.Input {
-	f := monsDone()
-	global(&f.Daemons[osd0])
-	global(&f.Daemons[osd1])
+	in := monsDone()
+	global(&in.Daemons[osd0])
+	global(&in.Daemons[osd1])
 	mds := daemon(rook.MDS, "myfs-a", 12)
 	mds.Daemon.Cluster = "myfs"
-	f.Cluster.Settings.Types = []rook.Type{rook.MDS, rook.Mgr}
+	in.Cluster.Settings.Types = []rook.Type{rook.MDS, rook.Mgr}
 	change(&mds)
-	f.Daemons = append(f.Daemons, mds)
-	return f
+	in.Daemons = append(in.Daemons, mds)
+	return in
 }
 
 func TestMigrationWaits(t *testing.T) {
-	mon := func(edit func(*method.Input)) *method.Input { f := healthyCluster(); edit(f); return f }
-	osd := func(edit func(*method.Input)) *method.Input { f := monsDone(); edit(f); return f }
+	mon := func(edit func(*method.Input)) *method.Input { in := healthyCluster(); edit(in); return in }
+	osd := func(edit func(*method.Input)) *method.Input { in := monsDone(); edit(in); return in }
 	mds := func(edit func(*method.Input)) *method.Input {
-		f := withMDS(func(*inventory.Daemon) {})
-		edit(f)
-		return f
+		in := withMDS(func(*inventory.Daemon) {})
+		edit(in)
+		return in
 	}
 	for name, c := range map[string]struct {
 		facts *method.Input
@@ -138,182 +138,182 @@ func TestMigrationWaits(t *testing.T) {
 		says string
 	}{
 		"namespace is not enabled": {
-			mon(func(f *method.Input) { f.Enabled = false }), reason.NamespaceNotEnabled, "",
+			mon(func(in *method.Input) { in.Enabled = false }), reason.NamespaceNotEnabled, "",
 		},
-		"no CephCluster": {mon(func(f *method.Input) { f.Cluster = nil }), reason.ClusterUnknown, ""},
+		"no CephCluster": {mon(func(in *method.Input) { in.Cluster = nil }), reason.ClusterUnknown, ""},
 		"CephCluster is being deleted": {
-			mon(func(f *method.Input) { f.Cluster.Deleting = true }), reason.ClusterDeleting, "",
+			mon(func(in *method.Input) { in.Cluster.Deleting = true }), reason.ClusterDeleting, "",
 		},
 		"CephCluster is skipped": {
-			mon(func(f *method.Input) { f.Cluster.HostNetwork = "spec.network.provider" }),
+			mon(func(in *method.Input) { in.Cluster.HostNetwork = "spec.network.provider" }),
 			reason.NetworkUnsupported, "",
 		},
 		"external CephCluster": {
-			mon(func(f *method.Input) { f.Cluster.External = true }), reason.ExternalCluster, "",
+			mon(func(in *method.Input) { in.Cluster.External = true }), reason.ExternalCluster, "",
 		},
 		"Rook's own multi-cluster mode": {
-			mon(func(f *method.Input) { f.Cluster.NativeMultiCluster = true }), reason.NetworkUnsupported, "",
+			mon(func(in *method.Input) { in.Cluster.NativeMultiCluster = true }), reason.NetworkUnsupported, "",
 		},
 		"ServiceExport is not installed": {
-			mon(func(f *method.Input) { f.Cluster.Provider.LacksExportKind = true }), reason.NoServiceExportKind, "",
+			mon(func(in *method.Input) { in.Cluster.Provider.LacksExportKind = true }), reason.NoServiceExportKind, "",
 		},
 		"a Rook that is too old": {
-			mon(func(f *method.Input) { f.Cluster.RookVersion = "v1.18.8" }), reason.VersionTooOld, "",
+			mon(func(in *method.Input) { in.Cluster.RookVersion = "v1.18.8" }), reason.VersionTooOld, "",
 		},
 		"a Rook that is too old, with global IPs": {
-			mon(func(f *method.Input) { f.Cluster.RookVersion, f.Cluster.HasGlobalIPs = "v1.18.8", true }),
+			mon(func(in *method.Input) { in.Cluster.RookVersion, in.Cluster.HasGlobalIPs = "v1.18.8", true }),
 			reason.VersionTooOld, "",
 		},
 		"disabled on the namespace": {
-			mon(func(f *method.Input) { f.Cluster.Settings.MigrationOff = true }), reason.MigrationOff, "",
+			mon(func(in *method.Input) { in.Cluster.Settings.MigrationOff = true }), reason.MigrationOff, "",
 		},
 		"mon, paused": {
-			mon(func(f *method.Input) { f.Cluster.Settings.MigrationOff = true }), reason.MigrationOff, "",
+			mon(func(in *method.Input) { in.Cluster.Settings.MigrationOff = true }), reason.MigrationOff, "",
 		},
 		"OSD, paused": {
-			osd(func(f *method.Input) { f.Cluster.Settings.MigrationOff = true }), reason.MigrationOff, "",
+			osd(func(in *method.Input) { in.Cluster.Settings.MigrationOff = true }), reason.MigrationOff, "",
 		},
 
-		"two mons":               {mon(func(f *method.Input) { f.Cluster.MonCount = 2 }), reason.NoFailover, "2"},
-		"unknown number of mons": {mon(func(f *method.Input) { f.Cluster.MonCount = 0 }), reason.NoFailover, "0"},
+		"two mons":               {mon(func(in *method.Input) { in.Cluster.MonCount = 2 }), reason.NoFailover, "2"},
+		"unknown number of mons": {mon(func(in *method.Input) { in.Cluster.MonCount = 0 }), reason.NoFailover, "0"},
 		"external mons in the CephCluster": {
-			mon(func(f *method.Input) { f.Failover.External = true }), reason.NoFailover, "",
+			mon(func(in *method.Input) { in.Failover.External = true }), reason.NoFailover, "",
 		},
 		"external mons in Rook's list": {
-			mon(func(f *method.Input) { f.List.External = true }), reason.NoFailover, "",
+			mon(func(in *method.Input) { in.List.External = true }), reason.NoFailover, "",
 		},
-		"floating mon": {mon(func(f *method.Input) { f.Floating = true }), reason.NoFailover, ""},
+		"floating mon": {mon(func(in *method.Input) { in.Floating = true }), reason.NoFailover, ""},
 		"mons on the host network": {
-			mon(func(f *method.Input) { everyMon(f, func(d *inventory.Daemon) { d.Rollout.HostNetwork = true }) }),
+			mon(func(in *method.Input) { everyMon(in, func(d *inventory.Daemon) { d.Rollout.HostNetwork = true }) }),
 			reason.HostNetwork, "",
 		},
 		"health checks of mons are disabled": {
-			mon(func(f *method.Input) { f.Failover.Off = true }), reason.NoFailover, "",
+			mon(func(in *method.Input) { in.Failover.Off = true }), reason.NoFailover, "",
 		},
-		"failover is disabled": {mon(func(f *method.Input) { f.Failover.Timeout = 0 }), reason.NoFailover, ""},
+		"failover is disabled": {mon(func(in *method.Input) { in.Failover.Timeout = 0 }), reason.NoFailover, ""},
 		"the last replacement of a mon failed": {
-			mon(func(f *method.Input) { f.Daemons[monB].Export.Migration.RetryAt = now.Add(time.Minute) }),
+			mon(func(in *method.Input) { in.Daemons[monB].Export.Migration.RetryAt = now.Add(time.Minute) }),
 			reason.MonNotReplaced, "12:01",
 		},
 		"mon, another mon has the label do-not-reconcile": {
-			mon(func(f *method.Input) { f.Daemons[monC].Rollout.Skipped = true }), reason.ReconcileSkipped,
+			mon(func(in *method.Input) { in.Daemons[monC].Rollout.Skipped = true }), reason.ReconcileSkipped,
 			`mon "c"`,
 		},
 		"CephCluster has the label do-not-reconcile": {
-			mon(func(f *method.Input) { f.Failover.Skipped = true }), reason.ReconcileSkipped, "CephCluster",
+			mon(func(in *method.Input) { in.Failover.Skipped = true }), reason.ReconcileSkipped, "CephCluster",
 		},
 		"mon, Rook reconciles": {
-			mon(func(f *method.Input) { f.Cluster.Phase = "Progressing" }), reason.ClusterNotReady, "Progressing",
+			mon(func(in *method.Input) { in.Cluster.Phase = "Progressing" }), reason.ClusterNotReady, "Progressing",
 		},
 		"OSD, Rook reconciles": {
-			osd(func(f *method.Input) { f.Cluster.Phase = "Progressing" }), reason.ClusterNotReady, "Progressing",
+			osd(func(in *method.Input) { in.Cluster.Phase = "Progressing" }), reason.ClusterNotReady, "Progressing",
 		},
 		"Rook has an old mon list in memory": {
-			mon(func(f *method.Input) { f.List.Stale = 2 }), reason.ClusterNotReady, "",
+			mon(func(in *method.Input) { in.List.Stale = 2 }), reason.ClusterNotReady, "",
 		},
 
 		"mon, the health status is old": {
-			mon(func(f *method.Input) { f.Health.Checked = now.Add(-181 * time.Second) }), reason.StatusOld,
+			mon(func(in *method.Input) { in.Health.Checked = now.Add(-181 * time.Second) }), reason.StatusOld,
 			"11:56:59",
 		},
 		"OSD, the health status is old": {
-			osd(func(f *method.Input) { f.Health.Checked = now.Add(-181 * time.Second) }), reason.StatusOld, "",
+			osd(func(in *method.Input) { in.Health.Checked = now.Add(-181 * time.Second) }), reason.StatusOld, "",
 		},
 		"the health status is from the future": {
-			mon(func(f *method.Input) { f.Health.Checked = now.Add(181 * time.Second) }), reason.StatusOld,
+			mon(func(in *method.Input) { in.Health.Checked = now.Add(181 * time.Second) }), reason.StatusOld,
 			"12:03:01",
 		},
 		"no health status": {
-			mon(func(f *method.Input) { f.Health.Checked = time.Time{} }), reason.StatusOld, "none",
+			mon(func(in *method.Input) { in.Health.Checked = time.Time{} }), reason.StatusOld, "none",
 		},
 		"mon, HEALTH_ERR": {
-			mon(func(f *method.Input) { f.Health.Status, f.Health.Checks = "HEALTH_ERR", []string{"error"} }),
+			mon(func(in *method.Input) { in.Health.Status, in.Health.Checks = "HEALTH_ERR", []string{"error"} }),
 			reason.CephUnhealthy, "error",
 		},
 		"OSD, HEALTH_ERR": {
-			osd(func(f *method.Input) { f.Health.Status = "HEALTH_ERR" }), reason.CephUnhealthy, "",
+			osd(func(in *method.Input) { in.Health.Status = "HEALTH_ERR" }), reason.CephUnhealthy, "",
 		},
-		"health is unknown": {mon(func(f *method.Input) { f.Health.Status = "" }), reason.CephUnhealthy, ""},
+		"health is unknown": {mon(func(in *method.Input) { in.Health.Status = "" }), reason.CephUnhealthy, ""},
 		"mon, MON_DOWN":     {mon(unhealthyCluster("MON_DOWN")), reason.CephUnhealthy, ""},
 		"OSD, MON_DOWN":     {osd(unhealthyCluster("MON_DOWN")), reason.CephUnhealthy, ""},
 		"mon, another mon is out of quorum": {
-			mon(func(f *method.Input) { f.List.OutOfQuorum = []string{"b"} }), reason.CephUnhealthy, "b",
+			mon(func(in *method.Input) { in.List.OutOfQuorum = []string{"b"} }), reason.CephUnhealthy, "b",
 		},
 		"Rook selects a node for a mon": {
-			mon(func(f *method.Input) { f.Placing = true }), reason.ClusterNotReady, "node",
+			mon(func(in *method.Input) { in.Placing = true }), reason.ClusterNotReady, "node",
 		},
 		"a listed mon has no Deployment": {
-			mon(func(f *method.Input) { f.Daemons[monC].Deployed = false }), reason.ClusterNotReady, `mon "c"`,
+			mon(func(in *method.Input) { in.Daemons[monC].Deployed = false }), reason.ClusterNotReady, `mon "c"`,
 		},
 		"one mon too many": {
-			mon(func(f *method.Input) { f.Daemons = append(f.Daemons, daemon(rook.Mon, "d", 4)) }),
+			mon(func(in *method.Input) { in.Daemons = append(in.Daemons, daemon(rook.Mon, "d", 4)) }),
 			reason.MonCountDiffers, "4 deployed",
 		},
 		"mons are missing": {
-			mon(func(f *method.Input) { f.Cluster.MonCount = 5 }), reason.MonCountDiffers, "5 are wanted",
+			mon(func(in *method.Input) { in.Cluster.MonCount = 5 }), reason.MonCountDiffers, "5 are wanted",
 		},
-		"a mon is not listed": {mon(func(f *method.Input) { f.List.Mons = 2 }), reason.MonCountDiffers, "2 listed"},
+		"a mon is not listed": {mon(func(in *method.Input) { in.List.Mons = 2 }), reason.MonCountDiffers, "2 listed"},
 		"the monmap has one mon too many": {
-			mon(func(f *method.Input) { f.Health.Mons = 4 }), reason.MonCountDiffers, "4 in quorum",
+			mon(func(in *method.Input) { in.Health.Mons = 4 }), reason.MonCountDiffers, "4 in quorum",
 		},
 		"mon, another mon is unavailable": {
-			mon(func(f *method.Input) { f.Daemons[monB].Rollout.Available = false }), reason.Unavailable, `mon "b"`,
+			mon(func(in *method.Input) { in.Daemons[monB].Rollout.Available = false }), reason.Unavailable, `mon "b"`,
 		},
 		"OSD, a mon is unavailable": {
-			osd(func(f *method.Input) { f.Daemons[monB].Rollout.Available = false }), reason.Unavailable, `mon "b"`,
+			osd(func(in *method.Input) { in.Daemons[monB].Rollout.Available = false }), reason.Unavailable, `mon "b"`,
 		},
-		"a new mon has another address than its export": {mon(func(f *method.Input) {
-			global(&f.Daemons[monC])
-			f.Daemons[monC].Export.GlobalIP = addr("242.0.0.99")
+		"a new mon has another address than its export": {mon(func(in *method.Input) {
+			global(&in.Daemons[monC])
+			in.Daemons[monC].Export.GlobalIP = addr("242.0.0.99")
 		}), reason.AddressDrifted, `mon "c"`},
 
-		"mon, Submariner denies the namespace": {mon(func(f *method.Input) {
-			f.Daemons[osd1].Export.Valid = metav1.ConditionFalse
-			f.Daemons[osd1].Export.Blocker = reason.Reason{
+		"mon, Submariner denies the namespace": {mon(func(in *method.Input) {
+			in.Daemons[osd1].Export.Valid = metav1.ConditionFalse
+			in.Daemons[osd1].Export.Blocker = reason.Reason{
 				Code: reason.NamespaceRestricted, Detail: "allow the namespace",
 			}
 		}), reason.NamespaceRestricted, "allow the namespace"},
-		"OSD, Submariner denies the namespace": {osd(func(f *method.Input) {
-			f.Daemons[osd1].Export.Valid = metav1.ConditionFalse
-			f.Daemons[osd1].Export.Blocker = reason.Reason{
+		"OSD, Submariner denies the namespace": {osd(func(in *method.Input) {
+			in.Daemons[osd1].Export.Valid = metav1.ConditionFalse
+			in.Daemons[osd1].Export.Blocker = reason.Reason{
 				Code: reason.NamespaceRestricted, Detail: "allow the namespace",
 			}
 		}), reason.NamespaceRestricted, "allow the namespace"},
 		"mon, the public network does not contain the global IPs": {
-			mon(func(f *method.Input) { f.Cluster.PublicNetwork = "10.244.0.0/16" }), reason.OutsideNetwork,
+			mon(func(in *method.Input) { in.Cluster.PublicNetwork = "10.244.0.0/16" }), reason.OutsideNetwork,
 			"10.244.0.0/16",
 		},
 		"OSD, the public network does not contain the global IPs": {
-			osd(func(f *method.Input) { f.Cluster.PublicNetwork = "10.244.0.0/16" }), reason.OutsideNetwork,
+			osd(func(in *method.Input) { in.Cluster.PublicNetwork = "10.244.0.0/16" }), reason.OutsideNetwork,
 			"10.244.0.0/16",
 		},
-		"Ceph reports OSDs outside of its public network": {osd(func(f *method.Input) {
-			f.Health.Status, f.Health.Checks = "HEALTH_ERR", []string{"OSD_UNREACHABLE"}
+		"Ceph reports OSDs outside of its public network": {osd(func(in *method.Input) {
+			in.Health.Status, in.Health.Checks = "HEALTH_ERR", []string{"OSD_UNREACHABLE"}
 		}), reason.OutsideNetwork, "OSD_UNREACHABLE"},
-		"Rook replaces the disk of the last OSD": {osd(func(f *method.Input) {
-			global(&f.Daemons[osd0])
-			replaceDisk(&f.Daemons[osd1])
+		"Rook replaces the disk of the last OSD": {osd(func(in *method.Input) {
+			global(&in.Daemons[osd0])
+			replaceDisk(&in.Daemons[osd1])
 		}), reason.Unavailable, "disk"},
 
-		"no export of a mon is Valid": {mon(func(f *method.Input) {
-			everyMon(f, func(d *inventory.Daemon) { d.Export.Valid = metav1.ConditionFalse })
+		"no export of a mon is Valid": {mon(func(in *method.Input) {
+			everyMon(in, func(d *inventory.Daemon) { d.Export.Valid = metav1.ConditionFalse })
 		}), reason.ExportNotValid, ""},
-		"the addresses of all mons are refused": {mon(func(f *method.Input) {
-			everyMon(f, func(d *inventory.Daemon) { d.Export.Refused = reason.SourcesDisagree })
+		"the addresses of all mons are refused": {mon(func(in *method.Input) {
+			everyMon(in, func(d *inventory.Daemon) { d.Export.Refused = reason.SourcesDisagree })
 		}), reason.SourcesDisagree, ""},
-		"no mon has a global IP": {mon(func(f *method.Input) {
-			everyMon(f, func(d *inventory.Daemon) { d.Export.GlobalIP = netip.Addr{} })
+		"no mon has a global IP": {mon(func(in *method.Input) {
+			everyMon(in, func(d *inventory.Daemon) { d.Export.GlobalIP = netip.Addr{} })
 		}), reason.AddressUnknown, ""},
 		"no export of an OSD is Valid": {
-			osd(func(f *method.Input) { f.Daemons[osd0].Export.Valid, f.Daemons[osd1].Export.Valid = "", "" }),
+			osd(func(in *method.Input) { in.Daemons[osd0].Export.Valid, in.Daemons[osd1].Export.Valid = "", "" }),
 			reason.ExportNotValid, "",
 		},
 		"mon, the health status is older than the last restart": {
-			mon(func(f *method.Input) { f.Daemons[osd1].Rollout.AvailableSince = f.Health.Checked }),
+			mon(func(in *method.Input) { in.Daemons[osd1].Rollout.AvailableSince = in.Health.Checked }),
 			reason.Settling, "11:59",
 		},
 		"OSD, the health status is older than the last step": {
-			osd(func(f *method.Input) { f.Daemons[osd1].Export.Asked.At = now.Add(-time.Second) }), reason.Settling,
+			osd(func(in *method.Input) { in.Daemons[osd1].Export.Asked.At = now.Add(-time.Second) }), reason.Settling,
 			"",
 		},
 
@@ -333,30 +333,30 @@ func TestMigrationWaits(t *testing.T) {
 		"OSD, MGR_DOWN":         {osd(unhealthyCluster("MGR_DOWN")), reason.CephUnhealthy, "MGR_DOWN"},
 		"OSD, OSDMAP_FLAGS":     {osd(unhealthyCluster("OSDMAP_FLAGS")), reason.CephUnhealthy, "OSDMAP_FLAGS"},
 		"OSD, another OSD is unavailable": {
-			osd(func(f *method.Input) { f.Daemons[osd1].Rollout.Available = false }), reason.Unavailable, `osd "1"`,
+			osd(func(in *method.Input) { in.Daemons[osd1].Rollout.Available = false }), reason.Unavailable, `osd "1"`,
 		},
 		"OSD, a mon has the label do-not-reconcile": {
-			osd(func(f *method.Input) { f.Daemons[monC].Rollout.Skipped = true }), reason.ReconcileSkipped,
+			osd(func(in *method.Input) { in.Daemons[monC].Rollout.Skipped = true }), reason.ReconcileSkipped,
 			`mon "c"`,
 		},
 		"OSD, a mon is out of quorum": {
-			osd(func(f *method.Input) { f.List.OutOfQuorum = []string{"b"} }), reason.CephUnhealthy, "b",
+			osd(func(in *method.Input) { in.List.OutOfQuorum = []string{"b"} }), reason.CephUnhealthy, "b",
 		},
-		"OSD, the last write did not change the address": {osd(func(f *method.Input) {
-			f.Daemons[osd0].Export.Asked = inventory.Asked{For: addr("242.0.0.10"), At: now.Add(-time.Minute)}
-			f.Daemons[osd0].Export.Asked.Stage = inventory.Written
+		"OSD, the last write did not change the address": {osd(func(in *method.Input) {
+			in.Daemons[osd0].Export.Asked = inventory.Asked{For: addr("242.0.0.10"), At: now.Add(-time.Minute)}
+			in.Daemons[osd0].Export.Asked.Stage = inventory.Written
 		}), reason.NotRewritten, "11:59"},
 		"MDS, FS_DEGRADED": {mds(unhealthyCluster("FS_DEGRADED")), reason.CephUnhealthy, "FS_DEGRADED"},
 		"MDS, FS_WITH_FAILED_MDS": {
 			mds(unhealthyCluster("FS_WITH_FAILED_MDS")), reason.CephUnhealthy, "FS_WITH_FAILED_MDS",
 		},
-		"MDS, another one did not start": {mds(func(f *method.Input) {
+		"MDS, another one did not start": {mds(func(in *method.Input) {
 			failed := daemon(rook.MDS, "myfs-b", 13)
 			failed.Export.Migration.RetryAt = now.Add(time.Minute)
-			f.Daemons = append(f.Daemons, failed)
+			in.Daemons = append(in.Daemons, failed)
 		}), reason.NotStarted, "12:01"},
-		"all OSDs have the label do-not-reconcile": {osd(func(f *method.Input) {
-			f.Daemons[osd0].Rollout.Skipped, f.Daemons[osd1].Rollout.Skipped = true, true
+		"all OSDs have the label do-not-reconcile": {osd(func(in *method.Input) {
+			in.Daemons[osd0].Rollout.Skipped, in.Daemons[osd1].Rollout.Skipped = true, true
 		}), reason.ReconcileSkipped, "rook-ceph-osd-0"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -376,24 +376,24 @@ func replaceDisk(osd *inventory.Daemon) {
 }
 
 func unhealthyCluster(check string) func(*method.Input) {
-	return func(f *method.Input) { f.Health.Status, f.Health.Checks = "HEALTH_WARN", []string{check} }
+	return func(in *method.Input) { in.Health.Status, in.Health.Checks = "HEALTH_WARN", []string{check} }
 }
 
-func everyMon(f *method.Input, edit func(*inventory.Daemon)) {
+func everyMon(in *method.Input, edit func(*inventory.Daemon)) {
 	for i := range osd0 {
-		edit(&f.Daemons[i])
+		edit(&in.Daemons[i])
 	}
 }
 
 func TestNextStep(t *testing.T) {
-	stopped := func(f *method.Input, edit func(*inventory.Daemon)) *method.Input {
-		a := &f.Daemons[monA]
+	stopped := func(in *method.Input, edit func(*inventory.Daemon)) *method.Input {
+		a := &in.Daemons[monA]
 		a.Export.Migration = inventory.Migration{Since: now.Add(-5 * time.Minute), Generation: 1, Newest: "c"}
 		a.Rollout.Replicas, a.Rollout.Available, a.Rollout.Generation = 0, false, 2
 		a.Stopped = true
-		f.Health.Checks, f.List.OutOfQuorum = []string{"MON_DOWN"}, []string{"a"}
+		in.Health.Checks, in.List.OutOfQuorum = []string{"MON_DOWN"}, []string{"a"}
 		edit(a)
-		return f
+		return in
 	}
 	restarted := func(undone int) *method.Input {
 		return stopped(healthyCluster(), func(a *inventory.Daemon) {
@@ -402,19 +402,19 @@ func TestNextStep(t *testing.T) {
 			a.Export.Migration.Undone = undone
 		})
 	}
-	calm := func(f *method.Input) *method.Input {
-		f.Health.Checks, f.List.OutOfQuorum = nil, nil
-		return f
+	calm := func(in *method.Input) *method.Input {
+		in.Health.Checks, in.List.OutOfQuorum = nil, nil
+		return in
 	}
 	replaced := func(edit func(*method.Input)) *method.Input {
-		f := calm(stopped(healthyCluster(), func(a *inventory.Daemon) { a.Deployed, a.Listed = false, netip.Addr{} }))
+		in := calm(stopped(healthyCluster(), func(a *inventory.Daemon) { a.Deployed, a.Listed = false, netip.Addr{} }))
 		d := daemon(rook.Mon, "d", 4)
 		global(&d)
 		d.Rollout.AvailableSince = now.Add(-2 * time.Minute)
-		f.Daemons = append(f.Daemons[:osd0:osd0], d, f.Daemons[osd0], f.Daemons[osd1])
-		f.Daemons[monA].Rollout = inventory.Rollout{}
-		edit(f)
-		return f
+		in.Daemons = append(in.Daemons[:osd0:osd0], d, in.Daemons[osd0], in.Daemons[osd1])
+		in.Daemons[monA].Rollout = inventory.Rollout{}
+		edit(in)
+		return in
 	}
 	// lost returns an MDS at a global IP that its export, created some time ago, does not have.
 	lost := func(created time.Duration, edit func(*inventory.Export)) *method.Input {
@@ -437,22 +437,22 @@ func TestNextStep(t *testing.T) {
 		},
 		"a mon whose export is not Valid is migrated last": {
 			func() *method.Input {
-				f := healthyCluster()
-				f.Daemons[monA].Export.Valid = metav1.ConditionFalse
-				return f
+				in := healthyCluster()
+				in.Daemons[monA].Export.Valid = metav1.ConditionFalse
+				return in
 			}(), method.StopMon, "rook-ceph-mon-b", reason.MonStopped,
 			"since=2026-11-25T12:00:00Z generation=1 newest=c",
 		},
 		"the second mon is stopped after the first was migrated": {
 			func() *method.Input {
-				f := healthyCluster()
-				global(&f.Daemons[monA])
-				return f
+				in := healthyCluster()
+				global(&in.Daemons[monA])
+				return in
 			}(), method.StopMon, "rook-ceph-mon-b", reason.MonStopped,
 			"since=2026-11-25T12:00:00Z generation=1 newest=c",
 		},
 		"the first mon is stopped in spite of an unrelated warning": {
-			func() *method.Input { f := healthyCluster(); unhealthyCluster("PG_NOT_DEEP_SCRUBBED")(f); return f }(),
+			func() *method.Input { in := healthyCluster(); unhealthyCluster("PG_NOT_DEEP_SCRUBBED")(in); return in }(),
 			method.StopMon, "rook-ceph-mon-a", reason.MonStopped, "since=2026-11-25T12:00:00Z generation=1 newest=c",
 		},
 		"a stopped mon is replaced by Rook": {
@@ -460,9 +460,9 @@ func TestNextStep(t *testing.T) {
 			"",
 		},
 		"a stopped mon is replaced while the migration is disabled": {func() *method.Input {
-			f := stopped(healthyCluster(), func(*inventory.Daemon) {})
-			f.Cluster.Settings.MigrationOff = true
-			return f
+			in := stopped(healthyCluster(), func(*inventory.Daemon) {})
+			in.Cluster.Settings.MigrationOff = true
+			return in
 		}(), method.Wait, "rook-ceph-mon-a", reason.MonStopped, ""},
 		"Rook has its timeout and ten minutes to replace the mon": {
 			stopped(healthyCluster(), func(a *inventory.Daemon) {
@@ -496,40 +496,40 @@ func TestNextStep(t *testing.T) {
 		},
 		"a mon that Rook did not replace is started while the migration is disabled": {
 			func() *method.Input {
-				f := stopped(healthyCluster(), func(a *inventory.Daemon) {
+				in := stopped(healthyCluster(), func(a *inventory.Daemon) {
 					a.Export.Migration.Since = now.Add(-20 * time.Minute)
 				})
-				f.Cluster.Settings.MigrationOff = true
-				return f
+				in.Cluster.Settings.MigrationOff = true
+				return in
 			}(), method.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced,
 			"since=2026-11-25T11:40:00Z generation=1 newest=c failed=1 retry-at=2026-11-25T12:30:00Z",
 		},
 		"a stopped mon is started at once if another mon fails": {
 			func() *method.Input {
-				f := stopped(healthyCluster(), func(*inventory.Daemon) {})
-				f.Daemons[monB].Rollout.Available, f.Daemons[monB].Rollout.Down = false, true
-				return f
+				in := stopped(healthyCluster(), func(*inventory.Daemon) {})
+				in.Daemons[monB].Rollout.Available, in.Daemons[monB].Rollout.Down = false, true
+				return in
 			}(), method.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced,
 			"since=2026-11-25T11:55:00Z generation=1 newest=c failed=1 retry-at=2026-11-25T12:30:00Z",
 		},
 		"a stopped mon is not started if enough others are in quorum": {func() *method.Input {
-			f := healthyCluster()
-			f.Daemons = slices.Insert(f.Daemons, osd0, daemon(rook.Mon, "d", 4), daemon(rook.Mon, "e", 5))
-			f = stopped(f, func(a *inventory.Daemon) { a.Export.Migration.Newest = "e" })
-			f.Daemons[monB].Rollout.Available, f.Daemons[monB].Rollout.Down = false, true
-			return f
+			in := healthyCluster()
+			in.Daemons = slices.Insert(in.Daemons, osd0, daemon(rook.Mon, "d", 4), daemon(rook.Mon, "e", 5))
+			in = stopped(in, func(a *inventory.Daemon) { a.Export.Migration.Newest = "e" })
+			in.Daemons[monB].Rollout.Available, in.Daemons[monB].Rollout.Down = false, true
+			return in
 		}(), method.Wait, "rook-ceph-mon-a", reason.MonStopped, ""},
 		"a stopped mon is not started if another one restarts": {func() *method.Input {
-			f := stopped(healthyCluster(), func(*inventory.Daemon) {})
-			f.Daemons[monB].Rollout.Available = false
-			return f
+			in := stopped(healthyCluster(), func(*inventory.Daemon) {})
+			in.Daemons[monB].Rollout.Available = false
+			return in
 		}(), method.Wait, "rook-ceph-mon-a", reason.MonStopped, ""},
 		"a stopped mon is not started if its replacement is down": {func() *method.Input {
-			f := stopped(healthyCluster(), func(*inventory.Daemon) {})
+			in := stopped(healthyCluster(), func(*inventory.Daemon) {})
 			d := daemon(rook.Mon, "d", 4)
 			d.Rollout.Available, d.Rollout.Down = false, true
-			f.Daemons = slices.Insert(f.Daemons, osd0, d)
-			return f
+			in.Daemons = slices.Insert(in.Daemons, osd0, d)
+			return in
 		}(), method.Wait, "rook-ceph-mon-a", reason.MonStopped, ""},
 		"a new leader starts the mon that the last leader wanted to start": {
 			stopped(healthyCluster(), func(a *inventory.Daemon) {
@@ -550,9 +550,9 @@ func TestNextStep(t *testing.T) {
 			a.Export.Migration, a.Rollout.ScaledByMigration = inventory.Migration{}, true
 		}), method.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced, ""},
 		"a stopped mon is started if its CephCluster is being deleted": {func() *method.Input {
-			f := stopped(healthyCluster(), func(a *inventory.Daemon) { a.Rollout.ScaledByMigration = true })
-			f.Cluster.Deleting = true
-			return f
+			in := stopped(healthyCluster(), func(a *inventory.Daemon) { a.Rollout.ScaledByMigration = true })
+			in.Cluster.Deleting = true
+			return in
 		}(), method.StartMon, "rook-ceph-mon-a", reason.MonNotReplaced, ""},
 		"a new leader stops the mon that the last leader wanted to stop": {
 			calm(stopped(healthyCluster(), func(a *inventory.Daemon) {
@@ -569,13 +569,13 @@ func TestNextStep(t *testing.T) {
 			restarted(0), method.Wait, "rook-ceph-mon-a", reason.CephUnhealthy, "",
 		},
 		"a mon that Rook has started is not stopped while the migration is paused": {
-			func() *method.Input { f := restarted(0); f.Cluster.Settings.MigrationOff = true; return f }(),
+			func() *method.Input { in := restarted(0); in.Cluster.Settings.MigrationOff = true; return in }(),
 			method.StoreProgress, "rook-ceph-mon-a", reason.MigrationOff, "",
 		},
 		"a mon that Rook has started is not stopped if it has its global IP": {func() *method.Input {
-			f := calm(restarted(0))
-			global(&f.Daemons[monA])
-			return f
+			in := calm(restarted(0))
+			global(&in.Daemons[monA])
+			return in
 		}(), method.StoreProgress, "rook-ceph-mon-a", reason.AlreadyRight, ""},
 		"a mon that Rook has started twice is stopped a third time": {
 			calm(restarted(2)), method.StopMon, "rook-ceph-mon-a", reason.MonStopped,
@@ -593,107 +593,107 @@ func TestNextStep(t *testing.T) {
 		"the migration of a replaced mon is finished": {
 			replaced(func(*method.Input) {}), method.StoreProgress, "rook-ceph-mon-a", reason.MonReplaced, "",
 		},
-		"the Deployment of a replaced mon is reported if Rook did not delete it": {replaced(func(f *method.Input) {
-			f.Daemons[monA].Deployed, f.Daemons[monA].Rollout = true, inventory.Rollout{Generation: 2}
-			f.Daemons[monA].Export.Migration.Since = now.Add(-time.Hour)
+		"the Deployment of a replaced mon is reported if Rook did not delete it": {replaced(func(in *method.Input) {
+			in.Daemons[monA].Deployed, in.Daemons[monA].Rollout = true, inventory.Rollout{Generation: 2}
+			in.Daemons[monA].Export.Migration.Since = now.Add(-time.Hour)
 		}), method.StoreProgress, "rook-ceph-mon-a", reason.MonLeftBehind, ""},
 		"the next mon is stopped, although Rook did not delete a replaced one": {
-			replaced(func(f *method.Input) {
-				f.Daemons[monA].Deployed, f.Daemons[monA].Rollout = true, inventory.Rollout{Generation: 2}
-				f.Daemons[monA].Export.Migration = inventory.Migration{Failed: 1, RetryAt: now.Add(time.Hour)}
+			replaced(func(in *method.Input) {
+				in.Daemons[monA].Deployed, in.Daemons[monA].Rollout = true, inventory.Rollout{Generation: 2}
+				in.Daemons[monA].Export.Migration = inventory.Migration{Failed: 1, RetryAt: now.Add(time.Hour)}
 			}), method.StopMon, "rook-ceph-mon-b", reason.MonStopped,
 			"since=2026-11-25T12:00:00Z generation=1 newest=d",
 		},
 		"waits until the new mon is available": {
-			replaced(func(f *method.Input) { f.Daemons[osd0].Rollout.Available = false }), method.Wait,
+			replaced(func(in *method.Input) { in.Daemons[osd0].Rollout.Available = false }), method.Wait,
 			"rook-ceph-mon-a", reason.Unavailable, "",
 		},
 		"waits while Rook creates another mon": {
-			replaced(func(f *method.Input) { f.Placing = true }), method.Wait, "rook-ceph-mon-a",
+			replaced(func(in *method.Input) { in.Placing = true }), method.Wait, "rook-ceph-mon-a",
 			reason.ClusterNotReady, "",
 		},
 		"waits for a new health status": {
-			replaced(func(f *method.Input) { f.Health.Checked = now.Add(-time.Hour) }), method.Wait,
+			replaced(func(in *method.Input) { in.Health.Checked = now.Add(-time.Hour) }), method.Wait,
 			"rook-ceph-mon-a", reason.StatusOld, "",
 		},
 		"waits during HEALTH_ERR": {
-			replaced(func(f *method.Input) { f.Health.Status = "HEALTH_ERR" }), method.Wait, "rook-ceph-mon-a",
+			replaced(func(in *method.Input) { in.Health.Status = "HEALTH_ERR" }), method.Wait, "rook-ceph-mon-a",
 			reason.CephUnhealthy, "",
 		},
 		"waits during MON_DOWN": {
 			replaced(unhealthyCluster("MON_DOWN")), method.Wait, "rook-ceph-mon-a", reason.CephUnhealthy, "",
 		},
 		"waits while a mon is out of quorum": {
-			replaced(func(f *method.Input) { f.List.OutOfQuorum = []string{"d"} }), method.Wait,
+			replaced(func(in *method.Input) { in.List.OutOfQuorum = []string{"d"} }), method.Wait,
 			"rook-ceph-mon-a", reason.CephUnhealthy, "",
 		},
 		"waits until the new mon is listed": {
-			replaced(func(f *method.Input) { f.List.Mons = 2 }), method.Wait, "rook-ceph-mon-a",
+			replaced(func(in *method.Input) { in.List.Mons = 2 }), method.Wait, "rook-ceph-mon-a",
 			reason.MonCountDiffers, "",
 		},
 		"waits until Rook's list has the global IP of the new mon": {
-			replaced(func(f *method.Input) { f.Daemons[osd0].Listed = addr("10.96.0.4") }), method.Wait,
+			replaced(func(in *method.Input) { in.Daemons[osd0].Listed = addr("10.96.0.4") }), method.Wait,
 			"rook-ceph-mon-a", reason.EndpointWrong, "",
 		},
 		"waits for a health status after the start of the new mon": {
-			replaced(func(f *method.Input) { f.Health.Checked = now.Add(-2 * time.Minute) }), method.Wait,
+			replaced(func(in *method.Input) { in.Health.Checked = now.Add(-2 * time.Minute) }), method.Wait,
 			"rook-ceph-mon-a", reason.Settling, "",
 		},
-		"a new mon with its ClusterIP is a failure": {replaced(func(f *method.Input) {
-			f.Daemons[osd0] = daemon(rook.Mon, "d", 4)
+		"a new mon with its ClusterIP is a failure": {replaced(func(in *method.Input) {
+			in.Daemons[osd0] = daemon(rook.Mon, "d", 4)
 		}), method.StoreProgress, "rook-ceph-mon-d", reason.NotRewritten, "failed=1 retry-at=2026-11-25T12:30:00Z"},
 
 		"the first OSD is written after the last mon": {
 			monsDone(), method.WriteDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, "",
 		},
 		"an OSD with the label do-not-reconcile is skipped": {func() *method.Input {
-			f := monsDone()
-			f.Daemons[osd0].Rollout.Skipped = true
-			return f
+			in := monsDone()
+			in.Daemons[osd0].Rollout.Skipped = true
+			return in
 		}(), method.WriteDaemon, "rook-ceph-osd-1", reason.DaemonRestarts, ""},
 		"the replacement of a disk does not delay a mon": {
 			func() *method.Input {
-				f := healthyCluster()
-				replaceDisk(&f.Daemons[osd0])
-				return f
+				in := healthyCluster()
+				replaceDisk(&in.Daemons[osd0])
+				return in
 			}(), method.StopMon, "rook-ceph-mon-a", reason.MonStopped,
 			"since=2026-11-25T12:00:00Z generation=1 newest=c",
 		},
 		"the replacement of a disk does not delay another OSD": {func() *method.Input {
-			f := monsDone()
-			replaceDisk(&f.Daemons[osd0])
-			return f
+			in := monsDone()
+			replaceDisk(&in.Daemons[osd0])
+			return in
 		}(), method.WriteDaemon, "rook-ceph-osd-1", reason.DaemonRestarts, ""},
 		"a muted check does not delay an OSD": {func() *method.Input {
-			f := monsDone()
-			f.Health.Status, f.Health.Checks = "HEALTH_WARN", []string{"OSD_UNREACHABLE"}
-			return f
+			in := monsDone()
+			in.Health.Status, in.Health.Checks = "HEALTH_WARN", []string{"OSD_UNREACHABLE"}
+			return in
 		}(), method.WriteDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
 		"an OSD whose address changed is written again": {func() *method.Input {
-			f := monsDone()
-			global(&f.Daemons[osd1])
-			f.Daemons[osd0].Address = addr("242.0.0.77")
-			f.Daemons[osd0].Export.Asked = inventory.Asked{For: addr("242.0.0.77"), At: now.Add(-2 * time.Minute)}
-			return f
+			in := monsDone()
+			global(&in.Daemons[osd1])
+			in.Daemons[osd0].Address = addr("242.0.0.77")
+			in.Daemons[osd0].Export.Asked = inventory.Asked{For: addr("242.0.0.77"), At: now.Add(-2 * time.Minute)}
+			return in
 		}(), method.WriteDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
 		"an OSD is written again after half an hour if its address did not change": {func() *method.Input {
-			f := monsDone()
-			f.Daemons[osd0].Export.Asked = inventory.Asked{For: addr("242.0.0.10"), At: now.Add(-30 * time.Minute)}
-			return f
+			in := monsDone()
+			in.Daemons[osd0].Export.Asked = inventory.Asked{For: addr("242.0.0.10"), At: now.Add(-30 * time.Minute)}
+			return in
 		}(), method.WriteDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
 		"an OSD is written if the last writes have a time in the future": {func() *method.Input {
-			f := monsDone()
+			in := monsDone()
 			for _, i := range []int{osd0, osd1} {
-				f.Daemons[i].Export.Asked = inventory.Asked{
-					For: f.Daemons[i].Export.GlobalIP, At: now.AddDate(100, 0, 0),
+				in.Daemons[i].Export.Asked = inventory.Asked{
+					For: in.Daemons[i].Export.GlobalIP, At: now.AddDate(100, 0, 0),
 				}
 			}
-			return f
+			return in
 		}(), method.WriteDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
 		"two migrated mons do not delay an OSD": {func() *method.Input {
-			f := monsDone()
-			f.Cluster.MonCount = 2
-			return f
+			in := monsDone()
+			in.Cluster.MonCount = 2
+			return in
 		}(), method.WriteDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
 		"an MDS gets its global IP after the OSDs": {
 			withMDS(func(*inventory.Daemon) {}), method.WriteDaemon, "rook-ceph-mds-myfs-a", reason.DaemonRestarts,
@@ -704,15 +704,15 @@ func TestNextStep(t *testing.T) {
 			d.Export.Valid = metav1.ConditionFalse
 		}), method.WriteDaemon, "rook-ceph-mds-myfs-a", reason.PodIPRestored, ""},
 		"it does so while the migration is disabled": {func() *method.Input {
-			f := withDisabledMDS(global)
-			f.Cluster.Settings.MigrationOff = true
-			f.Daemons[osd0].Address = netip.Addr{}
-			return f
+			in := withDisabledMDS(global)
+			in.Cluster.Settings.MigrationOff = true
+			in.Daemons[osd0].Address = netip.Addr{}
+			return in
 		}(), method.WriteDaemon, "rook-ceph-mds-myfs-a", reason.PodIPRestored, ""},
 		"an MDS with other ports gets its pod IP while Ceph is unhealthy": {func() *method.Input {
-			f := withMDS(global)
-			f.Cluster.MDSPorts, f.Health.Status = "ms_bind_port_min is 7000", "HEALTH_ERR"
-			return f
+			in := withMDS(global)
+			in.Cluster.MDSPorts, in.Health.Status = "ms_bind_port_min is 7000", "HEALTH_ERR"
+			return in
 		}(), method.WriteDaemon, "rook-ceph-mds-myfs-a", reason.PodIPRestored, ""},
 		"an MDS that does not start gets its pod IP": {withMDS(func(d *inventory.Daemon) {
 			global(d)
@@ -739,13 +739,13 @@ func TestNextStep(t *testing.T) {
 			d.Rollout.Available, d.Rollout.Down, d.Rollout.AvailableSince = false, true, now.Add(-time.Minute)
 		}), method.Wait, "", reason.MigrationDone, ""},
 		"an MDS of a type that is disabled gets its pod IP while it is down": {func() *method.Input {
-			f := withDisabledMDS(func(d *inventory.Daemon) {
+			in := withDisabledMDS(func(d *inventory.Daemon) {
 				global(d)
 				d.Rollout.Available, d.Rollout.Down = false, true
 			})
-			unhealthyCluster("FS_DEGRADED")(f)
-			f.Daemons[osd0].Address = netip.Addr{}
-			return f
+			unhealthyCluster("FS_DEGRADED")(in)
+			in.Daemons[osd0].Address = netip.Addr{}
+			return in
 		}(), method.WriteDaemon, "rook-ceph-mds-myfs-a", reason.PodIPRestored, ""},
 		"an MDS whose new export gets no global IP gets its pod IP": {
 			lost(-4*time.Minute, func(e *inventory.Export) { e.Valid = metav1.ConditionFalse }), method.WriteDaemon,
@@ -760,10 +760,10 @@ func TestNextStep(t *testing.T) {
 			"rook-ceph-mds-myfs-a", reason.PodIPRestored, "",
 		},
 		"an MDS without its LoadBalancer Service keeps its address": {func() *method.Input {
-			f := lost(0, func(e *inventory.Export) { *e = inventory.Export{} })
-			f.Cluster.Provider.ChoosesAddresses = true
-			f.Cluster.Provider.Range = netip.MustParsePrefix("242.0.0.0/24")
-			return f
+			in := lost(0, func(e *inventory.Export) { *e = inventory.Export{} })
+			in.Cluster.Provider.ChoosesAddresses = true
+			in.Cluster.Provider.Range = netip.MustParsePrefix("242.0.0.0/24")
+			return in
 		}(), method.Wait, "rook-ceph-mds-myfs-a", reason.ExportMissing, ""},
 		"an MDS with a fallback Service keeps its address": {withMDS(func(d *inventory.Daemon) {
 			global(d)
@@ -793,35 +793,35 @@ func TestNextStep(t *testing.T) {
 			"",
 		},
 		"OSDs are written before an MDS": {func() *method.Input {
-			f := withMDS(func(*inventory.Daemon) {})
-			f.Daemons[osd0].Address = netip.Addr{}
-			slices.Reverse(f.Daemons)
-			return f
+			in := withMDS(func(*inventory.Daemon) {})
+			in.Daemons[osd0].Address = netip.Addr{}
+			slices.Reverse(in.Daemons)
+			return in
 		}(), method.WriteDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
 		"an OSD that is blocked does not delay an MDS": {func() *method.Input {
-			f := withMDS(func(*inventory.Daemon) {})
-			f.Daemons[osd0].Address, f.Daemons[osd0].Rollout.Skipped = netip.Addr{}, true
-			return f
+			in := withMDS(func(*inventory.Daemon) {})
+			in.Daemons[osd0].Address, in.Daemons[osd0].Rollout.Skipped = netip.Addr{}, true
+			return in
 		}(), method.WriteDaemon, "rook-ceph-mds-myfs-a", reason.DaemonRestarts, ""},
 		"an MDS that did not start is tried again after the pause": {withMDS(func(d *inventory.Daemon) {
 			d.Export.Asked.At, d.Export.Migration = now.Add(-time.Hour), inventory.Migration{Failed: 1, RetryAt: now}
 		}), method.WriteDaemon, "rook-ceph-mds-myfs-a", reason.DaemonRestarts, "failed=1"},
 		"an MDS that did not start does not delay a mgr": {func() *method.Input {
-			f := withMDS(func(d *inventory.Daemon) { d.Export.Migration.RetryAt = now.Add(time.Minute) })
-			f.Daemons = append(f.Daemons, daemon(rook.Mgr, "a", 13))
-			return f
+			in := withMDS(func(d *inventory.Daemon) { d.Export.Migration.RetryAt = now.Add(time.Minute) })
+			in.Daemons = append(in.Daemons, daemon(rook.Mgr, "a", 13))
+			return in
 		}(), method.WriteDaemon, "rook-ceph-mgr-a", reason.DaemonRestarts, ""},
 		"the migration is finished": {func() *method.Input {
-			f := monsDone()
-			global(&f.Daemons[osd0])
-			global(&f.Daemons[osd1])
-			return f
+			in := monsDone()
+			global(&in.Daemons[osd0])
+			global(&in.Daemons[osd1])
+			return in
 		}(), method.Wait, "", reason.MigrationDone, ""},
 		"a daemon without a CephCluster is not migrated": {func() *method.Input {
-			f := monsDone()
-			global(&f.Daemons[osd0])
-			f.Daemons[osd1].Daemon.Cluster = ""
-			return f
+			in := monsDone()
+			global(&in.Daemons[osd0])
+			in.Daemons[osd1].Daemon.Cluster = ""
+			return in
 		}(), method.Wait, "", reason.MigrationIncomplete, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -840,9 +840,9 @@ func TestNextStep(t *testing.T) {
 }
 
 func TestPlanHasAllRemainingDaemonsInOrder(t *testing.T) {
-	f := healthyCluster()
-	f.Daemons[monB].Export.Valid = metav1.ConditionFalse
-	plan := migration.MakePlan(*f)
+	in := healthyCluster()
+	in.Daemons[monB].Export.Valid = metav1.ConditionFalse
+	plan := migration.MakePlan(*in)
 	var order []string
 	for _, m := range plan.Daemons {
 		order = append(order, m.Daemon.Name())
@@ -856,10 +856,10 @@ func TestPlanHasAllRemainingDaemonsInOrder(t *testing.T) {
 	require.Equal(t, known, plan.Method.Estimate)
 	require.Equal(t, 4, plan.Method.Reconciles, "two before the last mon, and two at the end")
 
-	f.RookMemory.ReconcileTook = 4 * time.Minute
-	require.Equal(t, known+4*4*time.Minute, migration.MakePlan(*f).Method.Estimate)
-	global(&f.Daemons[monA])
-	require.Equal(t, 2, migration.MakePlan(*f).Method.Reconciles, "Rook knows the new mon")
+	in.RookMemory.ReconcileTook = 4 * time.Minute
+	require.Equal(t, known+4*4*time.Minute, migration.MakePlan(*in).Method.Estimate)
+	global(&in.Daemons[monA])
+	require.Equal(t, 2, migration.MakePlan(*in).Method.Reconciles, "Rook knows the new mon")
 }
 
 // written returns the fields of a move that are set.
@@ -882,7 +882,7 @@ func written(m inventory.Migration) string {
 // rebuild is a fourth method. It takes all that it does not change from the method replace.
 type rebuild struct{ replace.Method }
 
-func (rebuild) IsSelected(f method.Input) bool { return f.Cluster.Settings.MonMethod == "rebuild" }
+func (rebuild) IsSelected(in method.Input) bool { return in.Cluster.Settings.MonMethod == "rebuild" }
 
 func (rebuild) Begin(_ method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
 	return method.Step{Action: "rebuild", Daemon: mon.Daemon, NeedsPause: true}, reason.Reason{Code: reason.MonStopped}
@@ -893,14 +893,14 @@ func (rebuild) Outlook(method.Input, int) method.Outlook {
 }
 
 func TestAnotherMethodNeedsOnlyItsEntry(t *testing.T) {
-	f := *healthyCluster()
-	f.Methods = slices.Insert(f.Methods, 0, method.Interface(rebuild{}))
-	require.Equal(t, method.StopMon, migration.MakePlan(f).Next.Action)
+	in := *healthyCluster()
+	in.Methods = slices.Insert(in.Methods, 0, method.Interface(rebuild{}))
+	require.Equal(t, method.StopMon, migration.MakePlan(in).Next.Action)
 
-	f.Cluster.Settings.MonMethod = "rebuild"
-	plan := migration.MakePlan(f)
+	in.Cluster.Settings.MonMethod = "rebuild"
+	plan := migration.MakePlan(in)
 	require.Equal(t, rebuild{}, plan.Next.Method)
 	require.Equal(t, "rebuilt", plan.Daemons[0].How)
 	require.Len(t, plan.Others, 2)
-	require.True(t, migration.ChangesPause(f, plan.Next))
+	require.True(t, migration.ChangesPause(in, plan.Next))
 }

@@ -23,23 +23,23 @@ import (
 
 // withOSDs returns a cluster with migrated mons, whose OSD i is on host i modulo hosts.
 func withOSDs(count, hosts int) *method.Input {
-	f := monsDone()
-	withoutOSDs(f)
+	in := monsDone()
+	withoutOSDs(in)
 	for id := range count {
 		osd := daemon(rook.OSD, strconv.Itoa(id), 0)
 		osd.Export.GlobalIP = netip.AddrFrom4([4]byte{242, 1, byte(id / 256), byte(id)})
 		osd.Rollout.Host = fmt.Sprint("host", id%hosts)
-		f.Daemons = append(f.Daemons, osd)
+		in.Daemons = append(in.Daemons, osd)
 	}
-	return f
+	return in
 }
 
 // ofOSDs changes the OSDs whose IDs are the digits.
 func ofOSDs(digits string, changes ...func(*inventory.Daemon)) change {
-	return func(f *method.Input) {
+	return func(in *method.Input) {
 		for _, digit := range digits {
 			for _, apply := range changes {
-				apply(&f.Daemons[osd0+int(digit-'0')])
+				apply(&in.Daemons[osd0+int(digit-'0')])
 			}
 		}
 	}
@@ -70,27 +70,27 @@ func notRunning(d *inventory.Daemon) {
 }
 
 // checkRoutes checks what the methods ask for, like the leader.
-func checkRoutes(f *method.Input, verdictOf func(id string) reach.Verdict) {
+func checkRoutes(in *method.Input, verdictOf func(id string) reach.Verdict) {
 	results := map[reach.Route]reach.Result{}
-	for _, m := range f.Methods {
-		for _, route := range m.Needs(*f).Routes {
+	for _, m := range in.Methods {
+		for _, route := range m.Needs(*in).Routes {
 			results[route] = reach.Result{Verdict: verdictOf(route.Daemon.ID)}
 		}
 	}
-	f.Routes = results
+	in.Routes = results
 }
 
 func TestNextStepForOSDs(t *testing.T) {
 	first := ofOSDs("0", global)
 	back := restartedSince(2 * time.Minute)
-	updating := func(f *method.Input) {
-		first(f)
-		ofOSDs("14", back)(f)
-		ofOSDs("235", markedSince(3*time.Minute))(f)
-		f.Cluster.Phase = "Progressing"
+	updating := func(in *method.Input) {
+		first(in)
+		ofOSDs("14", back)(in)
+		ofOSDs("235", markedSince(3*time.Minute))(in)
+		in.Cluster.Phase = "Progressing"
 	}
-	labelled := func(value string) change { return func(f *method.Input) { f.Cluster.Settings.OSDMethod = value } }
-	skipsChecks := func(f *method.Input) { f.OSDUpdates.IgnoresCeph = "spec.skipUpgradeChecks" }
+	labelled := func(value string) change { return func(in *method.Input) { in.Cluster.Settings.OSDMethod = value } }
+	skipsChecks := func(in *method.Input) { in.OSDUpdates.IgnoresCeph = "spec.skipUpgradeChecks" }
 	oneHost := ofOSDs("012345", func(d *inventory.Daemon) { d.Rollout.Host = "host" })
 	type changes = []change
 	for name, c := range map[string]struct {
@@ -111,7 +111,7 @@ func TestNextStepForOSDs(t *testing.T) {
 			})}, action: method.WriteDaemon, osds: "0",
 		},
 		"the admin waives the check": {
-			changes: changes{first, func(f *method.Input) { f.Settings.NoProbes = true }},
+			changes: changes{first, func(in *method.Input) { in.Settings.NoProbes = true }},
 			unknown: "012345", action: method.WriteDaemon, osds: "1",
 		},
 		"the first is confirmed": {changes: changes{ofOSDs("0", back)}, action: roll.Confirm, osds: "0"},
@@ -151,11 +151,11 @@ func TestNextStepForOSDs(t *testing.T) {
 			osds: "235",
 		},
 		"no progress": {
-			changes: changes{updating, func(f *method.Input) { f.Now = now.Add(19 * time.Minute) }},
+			changes: changes{updating, func(in *method.Input) { in.Now = now.Add(19 * time.Minute) }},
 			action:  batch.Unmark, osds: "235",
 		},
 		"HEALTH_ERR": {
-			changes: changes{updating, func(f *method.Input) { f.Health.Status = rook.HealthError }},
+			changes: changes{updating, func(in *method.Input) { in.Health.Status = rook.HealthError }},
 			action:  batch.Unmark, osds: "235",
 		},
 		"skipUpgradeChecks comes late": {changes: changes{updating, skipsChecks}, action: batch.Unmark, osds: "235"},
@@ -172,7 +172,7 @@ func TestNextStepForOSDs(t *testing.T) {
 			})}, action: method.WriteDaemon, osds: "2",
 		},
 		"Rook has finished without them": {
-			changes: changes{updating, func(f *method.Input) { f.Cluster.Phase = "Ready" }}, action: batch.TakeOver,
+			changes: changes{updating, func(in *method.Input) { in.Cluster.Phase = "Ready" }}, action: batch.TakeOver,
 			osds: "235",
 		},
 		"Rook has not begun": {
@@ -207,11 +207,11 @@ func TestNextStepForOSDs(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := withOSDs(6, 3)
+			in := withOSDs(6, 3)
 			for _, apply := range c.changes {
-				apply(f)
+				apply(in)
 			}
-			checkRoutes(f, func(id string) reach.Verdict {
+			checkRoutes(in, func(id string) reach.Verdict {
 				switch {
 				case strings.Contains(c.fails, id):
 					return reach.Fails
@@ -220,7 +220,7 @@ func TestNextStepForOSDs(t *testing.T) {
 				}
 				return reach.Works
 			})
-			step, why := migration.Next(*f)
+			step, why := migration.Next(*in)
 			require.Equal(t, c.action, step.Action, why)
 			ids := sets.New(step.Daemon.ID)
 			for _, d := range step.Daemons {
@@ -235,10 +235,10 @@ func TestNextStepForOSDs(t *testing.T) {
 }
 
 func TestFirewallIsReportedForMoreOSDsThanAreChecked(t *testing.T) {
-	f := withOSDs(1000, 50)
-	checkRoutes(f, func(string) reach.Verdict { return reach.Fails })
-	require.Len(t, f.Routes, method.MaxRoutes)
-	_, why := migration.Next(*f)
+	in := withOSDs(1000, 50)
+	checkRoutes(in, func(string) reach.Verdict { return reach.Fails })
+	require.Len(t, in.Routes, method.MaxRoutes)
+	_, why := migration.Next(*in)
 	require.Equal(t, reason.NewAddressUnreachable, why.Code)
 }
 
@@ -246,20 +246,20 @@ func TestDaemonThatDoesNotListenHoldsNothingUp(t *testing.T) {
 	for want, state := range map[method.Action]func(*inventory.Daemon){
 		method.WriteDaemon: func(*inventory.Daemon) {}, roll.Confirm: restartedSince(2 * time.Minute),
 	} {
-		f := withMDS(state)
-		checkRoutes(f, func(string) reach.Verdict { return reach.Unknown })
-		step, _ := migration.Next(*f)
+		in := withMDS(state)
+		checkRoutes(in, func(string) reach.Verdict { return reach.Unknown })
+		step, _ := migration.Next(*in)
 		require.Equal(t, want, step.Action)
 	}
 }
 
 func TestEstimateFor200OSDsOn10Hosts(t *testing.T) {
-	f := withOSDs(200, 10)
-	byRook := migration.MakePlan(*f)
+	in := withOSDs(200, 10)
+	byRook := migration.MakePlan(*in)
 	require.Equal(t, 20, byRook.OSDs.AtOnce)
 	require.Contains(t, byRook.OSDs.Effects, "does not wait for clean PGs")
-	f.OSDUpdates.IgnoresCeph = "spec.skipUpgradeChecks"
-	single := migration.MakePlan(*f)
+	in.OSDUpdates.IgnoresCeph = "spec.skipUpgradeChecks"
+	single := migration.MakePlan(*in)
 	require.Contains(t, single.OSDs.Effects, "spec.skipUpgradeChecks")
 	require.Equal(t, 5*time.Hour, single.Method.Estimate)
 	require.Less(t, byRook.Method.Estimate, single.Method.Estimate/10)

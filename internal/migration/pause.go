@@ -16,33 +16,33 @@ import (
 // a stopped mon, and each removal of a mon triggers two. Rook's health checks, which replace mons and update the
 // status, continue during a pause. After a restart of the operator, they only begin with its first full reconcile, so a
 // pause ends if the status is old.
-func pausesRook(f method.Input, step method.Step) bool {
-	if f.SkipReason().Code != "" || f.Failover.Skipped || method.StatusOld(f, inventory.Daemon{}).Code != "" {
+func pausesRook(in method.Input, step method.Step) bool {
+	if in.SkipReason().Code != "" || in.Failover.Skipped || method.StatusOld(in, inventory.Daemon{}).Code != "" {
 		return false
 	}
-	if change, m := underWay(f); m != nil {
+	if change, m := underWay(in); m != nil {
 		return change.PausesRook
 	}
-	if f.IsOff() || f.NeedsReload() {
+	if in.IsOff() || in.NeedsReload() {
 		return false
 	}
-	if f.Cluster.Paused() {
-		daemons := f.Remaining()
+	if in.Cluster.Paused() {
+		daemons := in.Remaining()
 		// After the last mon, Rook has to write their addresses for the CSI driver and into the peer token.
 		isMonNext := len(daemons) > 0 && daemons[0].Daemon.Type == rook.Mon
-		canContinue := isMonNext && blockedBy(f, daemons[0], endsPause).Code == ""
+		canContinue := isMonNext && blockedBy(in, daemons[0], endsPause).Code == ""
 		if canContinue && step.Action == method.Wait && step.Daemon != daemons[0].Daemon {
-			_, obstacle := laterObstacle(f, daemons)
+			_, obstacle := laterObstacle(in, daemons)
 			canContinue = obstacle.Code == ""
 		}
-		return canContinue && f.Now.Sub(f.Noted(f.Cluster.PausedSince)) < inventory.PauseLimit
+		return canContinue && in.Now.Sub(in.Noted(in.Cluster.PausedSince)) < inventory.PauseLimit
 	}
 	return step.NeedsPause
 }
 
 // ChangesPause returns whether the reconciles of Rook have to be paused or resumed before the step.
-func ChangesPause(f method.Input, step method.Step) bool {
-	return f.Cluster != nil && pausesRook(f, step) != f.Cluster.Paused()
+func ChangesPause(in method.Input, step method.Step) bool {
+	return in.Cluster != nil && pausesRook(in, step) != in.Cluster.Paused()
 }
 
 // setPause pauses or resumes the full reconciles of Rook, unless they are so already.

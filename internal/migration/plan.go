@@ -52,58 +52,58 @@ type Planned struct {
 const statusInterval = time.Minute
 
 // MakePlan returns the remaining migration.
-func MakePlan(f method.Input) Plan {
+func MakePlan(in method.Input) Plan {
 	p := Plan{}
-	p.Next, p.Why = Next(f)
-	if f.Cluster == nil {
+	p.Next, p.Why = Next(in)
+	if in.Cluster == nil {
 		return p
 	}
-	change, m := underWay(f)
+	change, m := underWay(in)
 	if m != nil && change.Daemon.Daemon.ID != "" {
-		current := planned(f, m.Outlook(f, 1), change.Daemon)
+		current := planned(in, m.Outlook(in, 1), change.Daemon)
 		current.From = change.From
 		current.To.IP = change.To
-		current.How = m.Outlook(f, 1).HowUnderWay
+		current.How = m.Outlook(in, 1).HowUnderWay
 		current.UnderWay = true
 		p.Daemons = append(p.Daemons, current)
 	}
 	outlooks := map[rook.Type]method.Outlook{}
 	for _, kind := range rook.Types() {
-		outlooks[kind] = f.MethodFor(kind).Outlook(f, 1)
+		outlooks[kind] = in.MethodFor(kind).Outlook(in, 1)
 	}
-	for _, d := range f.Remaining() {
+	for _, d := range in.Remaining() {
 		if d.Daemon != change.Daemon.Daemon {
-			p.Daemons = append(p.Daemons, planned(f, outlooks[d.Daemon.Type], d))
+			p.Daemons = append(p.Daemons, planned(in, outlooks[d.Daemon.Type], d))
 		}
 	}
 	// The preferred method also says why it does not apply.
-	preferred := slices.IndexFunc(f.Methods, func(m method.Interface) bool { return m.IsFor(rook.OSD) })
-	p.OSDs = f.Methods[preferred].Outlook(f, p.Count()[rook.OSD])
-	for _, m := range f.Methods {
-		if m == f.MethodFor(rook.Mon) {
-			p.Method = p.estimate(f, m)
+	preferred := slices.IndexFunc(in.Methods, func(m method.Interface) bool { return m.IsFor(rook.OSD) })
+	p.OSDs = in.Methods[preferred].Outlook(in, p.Count()[rook.OSD])
+	for _, m := range in.Methods {
+		if m == in.MethodFor(rook.Mon) {
+			p.Method = p.estimate(in, m)
 		} else if m.IsFor(rook.Mon) {
-			p.Others = append(p.Others, p.estimate(f, m))
+			p.Others = append(p.Others, p.estimate(in, m))
 		}
 	}
 	return p
 }
 
-func planned(f method.Input, outlook method.Outlook, d inventory.Daemon) Planned {
+func planned(in method.Input, outlook method.Outlook, d inventory.Daemon) Planned {
 	return Planned{
-		Daemon: d.Daemon, From: d.Address, To: f.TargetOf(d), IsReplaced: outlook.Replaces, How: outlook.How,
-		BlockedBy: blockedBy(f, d, isOfDaemon),
+		Daemon: d.Daemon, From: d.Address, To: in.TargetOf(d), IsReplaced: outlook.Replaces, How: outlook.How,
+		BlockedBy: blockedBy(in, d, isOfDaemon),
 	}
 }
 
 // estimate returns the duration of the migration with one method for the mons. After each step, the next waits for a
 // status of the CephCluster.
-func (p Plan) estimate(f method.Input, ofMons method.Interface) Method {
+func (p Plan) estimate(in method.Input, ofMons method.Interface) Method {
 	mons := p.Count()[rook.Mon]
-	m := Method{Outlook: ofMons.Outlook(f, mons)}
+	m := Method{Outlook: ofMons.Outlook(in, mons)}
 	switch {
 	case mons == 0:
-	case mons == f.List.Mons:
+	case mons == in.List.Mons:
 		// Before the last mon, Rook has to read the addresses of the others. Two reconciles follow each pause,
 		// because the changed peer token starts the second.
 		m.Reconciles = 4
@@ -111,8 +111,8 @@ func (p Plan) estimate(f method.Input, ofMons method.Interface) Method {
 		m.Reconciles = 2
 	}
 	steps := m.Steps + p.OSDs.Steps + p.Count()[rook.MDS] + p.Count()[rook.Mgr]
-	m.Estimate = m.Duration + p.OSDs.Duration + time.Duration(steps)*(statusInterval+f.Settings.Settle) +
-		time.Duration(m.Reconciles)*f.RookMemory.ReconcileTook
+	m.Estimate = m.Duration + p.OSDs.Duration + time.Duration(steps)*(statusInterval+in.Settings.Settle) +
+		time.Duration(m.Reconciles)*in.RookMemory.ReconcileTook
 	return m
 }
 

@@ -25,13 +25,13 @@ func (l *loop) probe(ctx context.Context, endpoints []netip.AddrPort) method.Pro
 }
 
 // connectTo adds the results of the connections that the next step needs.
-func (l *loop) connectTo(ctx context.Context, f *method.Input) {
-	wanted := needs(*f)
-	f.Probes = l.probe(ctx, wanted.Probes)
+func (l *loop) connectTo(ctx context.Context, in *method.Input) {
+	wanted := needs(*in)
+	in.Probes = l.probe(ctx, wanted.Probes)
 	var err error
-	if f.Routes, err = (reach.Checker{Connect: l.connect, PodIPs: l.view.PodIPs}).Check(ctx,
+	if in.Routes, err = (reach.Checker{Connect: l.connect, PodIPs: l.view.PodIPs}).Check(ctx,
 		wanted.Routes); err != nil {
 		// The results report it. Other steps, such as the removal of marks, must go on.
-		l.log.Error(err, "Failed to check the addresses of daemons", "namespace", f.Namespace)
+		l.log.Error(err, "Failed to check the addresses of daemons", "namespace", in.Namespace)
 	}
 }

@@ -38,49 +38,49 @@ func (p progress) status(message string) v1alpha1.MigrationStatus {
 }
 
 // publish updates the metrics and the status, and creates an event on the CephCluster after a change.
-func (l *loop) publish(f method.Input, step method.Step, why reason.Reason) {
-	l.publishAs(f, step, why, "Migrate")
+func (l *loop) publish(in method.Input, step method.Step, why reason.Reason) {
+	l.publishAs(in, step, why, "Migrate")
 }
 
 // publishDenial is publish for a step whose write was denied.
-func (l *loop) publishDenial(f method.Input, step method.Step, denial inventory.Denial) {
-	l.publishAs(f, step, denial.State(f.Namespace), denial.Action())
+func (l *loop) publishDenial(in method.Input, step method.Step, denial inventory.Denial) {
+	l.publishAs(in, step, denial.State(in.Namespace), denial.Action())
 }
 
 // publishAs is publish with the action of the event.
-func (l *loop) publishAs(f method.Input, step method.Step, why reason.Reason, action string) {
-	now := progress{code: why.Code, action: action, since: f.Now, remaining: MakePlan(f).Count()}
+func (l *loop) publishAs(in method.Input, step method.Step, why reason.Reason, action string) {
+	now := progress{code: why.Code, action: action, since: in.Now, remaining: MakePlan(in).Count()}
 	if step.Daemon.ID != "" {
 		now.daemon = step.Daemon.Name()
 	}
-	if f.Cluster != nil {
-		now.cluster = f.Cluster.Name
+	if in.Cluster != nil {
+		now.cluster = in.Cluster.Name
 	}
-	if change, m := underWay(f); m != nil {
+	if change, m := underWay(in); m != nil {
 		now.since = change.Since
 	}
 	l.mu.Lock()
-	before := l.published[f.Namespace]
+	before := l.published[in.Namespace]
 	same := before.code == now.code && before.daemon == now.daemon && before.action == now.action
 	if same {
 		now.since = before.since
 	}
-	text := f.Sentence(step, why)
+	text := in.Sentence(step, why)
 	now.text = text
-	l.published[f.Namespace] = now
+	l.published[in.Namespace] = now
 	l.mu.Unlock()
 	// Only a move and the waits before it have details that an admin waits for.
-	hasNews := (f.Move != nil || why.Code == reason.MonHostSpreading || why.Code == reason.NodeAway) &&
+	hasNews := (in.Move != nil || why.Code == reason.MonHostSpreading || why.Code == reason.NodeAway) &&
 		before.text != text
 	if !same || hasNews || !maps.Equal(before.remaining, now.remaining) {
-		l.store.SetMigrationStatus(f.Namespace, now.status(text))
+		l.store.SetMigrationStatus(in.Namespace, now.status(text))
 	}
 	if same || quiet(before.code, why.Code) {
 		return
 	}
-	l.log.Info(text, "reason", why.Code, "namespace", f.Namespace)
-	report.Event(l.events, report.ClusterReference(*f.Cluster),
-		report.ExportReference(*f.Cluster, now.daemon), why.Code, action, text)
+	l.log.Info(text, "reason", why.Code, "namespace", in.Namespace)
+	report.Event(l.events, report.ClusterReference(*in.Cluster),
+		report.ExportReference(*in.Cluster, now.daemon), why.Code, action, text)
 }
 
 // quiet returns whether a change needs no event: other events report it, or the cluster had no daemons to migrate.

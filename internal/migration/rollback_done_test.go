@@ -12,10 +12,10 @@ import (
 // The mons are at their ClusterIPs already, so no step follows that would wait for the last OSD.
 func TestRollbackIsDoneWhenTheLastOSDRuns(t *testing.T) {
 	withLastOSD := func(rollout inventory.Rollout, want reason.Code) expectation {
-		f := inPlace(rollback)
-		f.Daemons, f.AtPodIPs = f.Daemons[:osd0], f.Daemons[osd0:]
-		f.AtPodIPs[1].Rollout = rollout
-		return expectation{f, method.Wait, "", want}
+		in := inPlace(rollback)
+		in.Daemons, in.AtPodIPs = in.Daemons[:osd0], in.Daemons[osd0:]
+		in.AtPodIPs[1].Rollout = rollout
+		return expectation{in, method.Wait, "", want}
 	}
 	justNow, longAgo := now.Add(-time.Second), now.Add(-time.Hour)
 	forward := inPlace(migrated)

@@ -213,30 +213,30 @@ func (s *schedule) status() {
 }
 
 func (s *schedule) read() method.Input {
-	f := s.facts
-	f.Now = s.now
-	cluster := *f.Cluster
-	f.Cluster = &cluster
+	in := s.facts
+	in.Now = s.now
+	cluster := *in.Cluster
+	in.Cluster = &cluster
 	cluster.PausedSince = s.pausedSince
 	if s.now.Before(s.reconciling) {
-		f.Cluster.Phase = "Progressing"
+		in.Cluster.Phase = "Progressing"
 	}
-	f.Daemons, f.List = nil, inventory.MonList{Mons: len(s.listed())}
+	in.Daemons, in.List = nil, inventory.MonList{Mons: len(s.listed())}
 	for _, p := range slices.Concat(s.mons, s.osds) {
-		f.Daemons = append(f.Daemons, p.daemonState)
+		in.Daemons = append(in.Daemons, p.daemonState)
 		if p.stale && p.Listed.IsValid() {
-			f.List.Stale++
+			in.List.Stale++
 		}
 		if p.Listed.IsValid() && !p.up && p.Deployed && !p.outSince.IsZero() {
-			f.List.OutOfQuorum = append(f.List.OutOfQuorum, p.Daemon.ID)
+			in.List.OutOfQuorum = append(in.List.OutOfQuorum, p.Daemon.ID)
 		}
 	}
 	// This model has no pods. e2e/simulate has the restarts around a replacement.
 	restarted := metav1.NewTime(s.now.Add(-time.Minute))
-	f.RookMemory.MonRestarts = v1alpha1.MonRestarts{Since: restarted, QuorumSince: restarted}
-	f.Cluster.Settings.MonMethod = v1alpha1.MonMigrationReplace
-	f.Snapshot.Placing = s.failing != nil && s.chance(10)
-	return f
+	in.RookMemory.MonRestarts = v1alpha1.MonRestarts{Since: restarted, QuorumSince: restarted}
+	in.Cluster.Settings.MonMethod = v1alpha1.MonMigrationReplace
+	in.Snapshot.Placing = s.failing != nil && s.chance(10)
+	return in
 }
 
 // leader runs one step of the leader. Rook can act between its read and its write.
@@ -244,9 +244,9 @@ func (s *schedule) leader() {
 	if s.chance(3) {
 		s.say("the leader ends")
 	}
-	f := s.read()
-	step, why := migration.Next(f)
-	if migration.ChangesPause(f, step) {
+	in := s.read()
+	step, why := migration.Next(in)
+	if migration.ChangesPause(in, step) {
 		if s.pausedSince.IsZero() {
 			s.pausedSince = s.now
 		} else {

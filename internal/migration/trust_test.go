@@ -16,29 +16,29 @@ import (
 
 func TestMoveWithoutItsMonMove(t *testing.T) {
 	const address = "242.0.0.1"
-	inRecord := func(f *method.Input) { f.Daemons[monA].Export.Asked.For = addr(address) }
-	annotated := func(f *method.Input) { f.Daemons[monA].Rollout.Asked = address + " 2026-11-25T11:00:00Z" }
-	suspended := func(f *method.Input) { f.Cluster.Settings.MigrationOff = true }
+	inRecord := func(in *method.Input) { in.Daemons[monA].Export.Asked.For = addr(address) }
+	annotated := func(in *method.Input) { in.Daemons[monA].Rollout.Asked = address + " 2026-11-25T11:00:00Z" }
+	suspended := func(in *method.Input) { in.Cluster.Settings.MigrationOff = true }
 	advertises := func(text string) change {
-		return func(f *method.Input) { f.Probes[at(addr(address))] = method.Probe{Advertised: addr(text)} }
+		return func(in *method.Input) { in.Probes[at(addr(address))] = method.Probe{Advertised: addr(text)} }
 	}
-	reported := func(f *method.Input) {
-		f.Pods = []inventory.Pod{
+	reported := func(in *method.Input) {
+		in.Pods = []inventory.Pod{
 			{Deployment: "rook-ceph-mon-a", Address: addr(address), Mover: inventory.Mover{MovedTo: addr(address)}},
 		}
 	}
-	repeated := func(f *method.Input) {
-		f.Move.From = f.Move.To
-		f.Move.ReturnCause = "its MonMove was lost"
+	repeated := func(in *method.Input) {
+		in.Move.From = in.Move.To
+		in.Move.ReturnCause = "its MonMove was lost"
 	}
-	failed := func(f *method.Input) { f.Daemons[monA].Export.Migration = f.Failed(inventory.Migration{}) }
+	failed := func(in *method.Input) { in.Daemons[monA].Export.Migration = in.Failed(inventory.Migration{}) }
 	expect(t, map[string]expectation{
 		"a policy rejects the pod of the repeated move": {
 			inPlace(restarted, repeated, podRejected), move.DropMove, "a", reason.MoveUnconfirmed,
 		},
 		"the repeated move has failed": {inPlace(migrated, inRecord, failed), method.Wait, "a", reason.MoveUnconfirmed},
 		"an admin protects the mon": {
-			inPlace(migrated, inRecord, func(f *method.Input) { f.Daemons[monA].Rollout.Skipped = true }),
+			inPlace(migrated, inRecord, func(in *method.Input) { in.Daemons[monA].Rollout.Skipped = true }),
 			method.Wait, "a", reason.MoveUnconfirmed,
 		},
 		"a mon that never moved":    {inPlace(migrated), method.Wait, "", reason.MigrationDone},
@@ -55,11 +55,11 @@ func TestMoveWithoutItsMonMove(t *testing.T) {
 			inPlace(migrated, inRecord, advertises("10.96.0.1")), move.StartMove, "a", reason.MonMoving,
 		},
 		"a restored MonMove has the name": {
-			inPlace(func(f *method.Input) { f.ForeignMove = &inventory.Move{Mon: "b"} }),
+			inPlace(func(in *method.Input) { in.ForeignMove = &inventory.Move{Mon: "b"} }),
 			method.Wait, "a", reason.MoveForeign,
 		},
 		"the leader stopped before the MonMove had its UID": {
-			inPlace(func(f *method.Input) { f.UnfinishedMove = &inventory.Move{Mon: "b"} }),
+			inPlace(func(in *method.Input) { in.UnfinishedMove = &inventory.Move{Mon: "b"} }),
 			move.DropMove, "b", reason.Settling,
 		},
 	})
@@ -69,7 +69,7 @@ func TestRollbackChecksTheMonsBeforeTheFirstOSD(t *testing.T) {
 	expect(t, map[string]expectation{
 		"the mons can move": {inPlace(migrated, rollback), method.WriteDaemon, "0", reason.PodIPRestored},
 		"the policy is missing": {
-			inPlace(migrated, rollback, func(f *method.Input) { f.MoveSupport.Missing = "the policy" }),
+			inPlace(migrated, rollback, func(in *method.Input) { in.MoveSupport.Missing = "the policy" }),
 			method.Wait, "a", reason.MoveImpossible,
 		},
 		"the ClusterIP of the last mon leads nowhere": {
@@ -84,15 +84,15 @@ func TestDoneIsAboutAllAddresses(t *testing.T) {
 	}
 	expect(t, map[string]expectation{
 		"a drifted mon that is only reported": incomplete(migrated, drifted(monA, "242.0.0.9"),
-			func(f *method.Input) { f.Cluster.Settings.MonMethod = v1alpha1.MonMigrationReplace }),
+			func(in *method.Input) { in.Cluster.Settings.MonMethod = v1alpha1.MonMigrationReplace }),
 		"a mon that is stopped for maintenance at its global IP": incomplete(rollback, withoutOSDs,
-			func(f *method.Input) {
-				global(&f.Daemons[monA])
-				f.Daemons[monA].Address = netip.Addr{}
+			func(in *method.Input) {
+				global(&in.Daemons[monA])
+				in.Daemons[monA].Address = netip.Addr{}
 			}),
-		"an OSD that the CephCluster does not control": incomplete(rollback, func(f *method.Input) {
-			global(&f.Daemons[osd0])
-			f.Daemons[osd0].Daemon.Cluster = ""
+		"an OSD that the CephCluster does not control": incomplete(rollback, func(in *method.Input) {
+			global(&in.Daemons[osd0])
+			in.Daemons[osd0].Daemon.Cluster = ""
 		}),
 	})
 }
@@ -101,8 +101,8 @@ func TestTimeFromTheFutureStopsNothing(t *testing.T) {
 	future := now.AddDate(1, 0, 0)
 	begins := func(c change) expectation { return expectation{inPlace(c), move.StartMove, "a", reason.MonMoving} }
 	expect(t, map[string]expectation{
-		"the next attempt":      begins(func(f *method.Input) { f.Daemons[monB].Export.Migration.RetryAt = future }),
-		"the start of a daemon": begins(func(f *method.Input) { f.Daemons[osd0].Rollout.AvailableSince = future }),
+		"the next attempt":      begins(func(in *method.Input) { in.Daemons[monB].Export.Migration.RetryAt = future }),
+		"the start of a daemon": begins(func(in *method.Input) { in.Daemons[osd0].Rollout.AvailableSince = future }),
 	})
 }
 
@@ -118,16 +118,16 @@ func TestMDSThatIsDownIsNotRestartedWhileAnAdminProtectsIt(t *testing.T) {
 }
 
 func TestProtectedMDSHidesNoOtherThatIsDown(t *testing.T) {
-	f := withMDS(func(d *inventory.Daemon) {
+	in := withMDS(func(d *inventory.Daemon) {
 		global(d)
 		d.Rollout.Down = true
 		d.Rollout.Skipped = true
 	})
-	other := f.Daemons[len(f.Daemons)-1]
+	other := in.Daemons[len(in.Daemons)-1]
 	other.Daemon.ID = "myfs-b"
 	other.Rollout.Skipped = false
-	f.Daemons = append(f.Daemons, other)
-	step, _ := migration.Next(*f)
+	in.Daemons = append(in.Daemons, other)
+	step, _ := migration.Next(*in)
 	require.Equal(t, method.WriteDaemon, step.Action)
 	require.Equal(t, other.Daemon, step.Daemon)
 }

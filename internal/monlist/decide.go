@@ -52,9 +52,9 @@ func SkipReason(written *corev1.ConfigMap, cluster *inventory.Cluster, mons map[
 }
 
 // NamesGlobalIP returns whether the write contains the global IP of a mon.
-func (f Input) NamesGlobalIP() bool {
-	for id, listed := range Listed(f.New) {
-		if listed == f.Mons[id].Export.GlobalIP {
+func (in Input) NamesGlobalIP() bool {
+	for id, listed := range Listed(in.New) {
+		if listed == in.Mons[id].Export.GlobalIP {
 			return true
 		}
 	}
@@ -72,18 +72,18 @@ type Decision struct {
 
 // Decide decides on a write of the mon endpoints by the table at monEntry. It only holds or refuses a write that adds a
 // new mon, because Rook retries that at once. Every other write must never fail.
-func Decide(f Input) Decision {
-	if f.SkipReason != "" {
-		return Decision{Decision: admit.Allowed(f.SkipReason)}
+func Decide(in Input) Decision {
+	if in.SkipReason != "" {
+		return Decision{Decision: admit.Allowed(in.SkipReason)}
 	}
-	entries := f.entries()
+	entries := in.entries()
 	reachesAny := slices.ContainsFunc(entries, func(e monEntry) bool { return e.isReached })
-	newMons := f.newMons(entries, reachesAny)
+	newMons := in.newMons(entries, reachesAny)
 	for _, e := range newMons {
 		if !e.address.IsValid() {
-			mon := rook.Daemon{Type: rook.Mon, ID: e.ID, Namespace: f.New.Namespace}
+			mon := rook.Daemon{Type: rook.Mon, ID: e.ID, Namespace: in.New.Namespace}
 			return Decision{
-				Decision: admit.HoldOrRefuse(mon, reason.EndpointUnknown, f.Mons[e.ID].Obstacle(mon), f.HoldEnded),
+				Decision: admit.HoldOrRefuse(mon, reason.EndpointUnknown, in.Mons[e.ID].Obstacle(mon), in.HoldEnded),
 			}
 		}
 	}
@@ -92,29 +92,29 @@ func Decide(f Input) Decision {
 		return Decision{
 			Decision: admit.Decision{Action: admit.StoreAndRefuse, Code: reason.FirstMonStored, Message: fmt.Sprintf(
 				"ConfigMap %s/%s %s (mon %q at %s)",
-				f.New.Namespace, f.New.Name, reason.FirstMonStored.Sentence(), newMons[0].ID, newMons[0].address)},
+				in.New.Namespace, in.New.Name, reason.FirstMonStored.Sentence(), newMons[0].ID, newMons[0].address)},
 		}
 	}
-	return f.correct(entries)
+	return in.correct(entries)
 }
 
 // correct corrects the mon list and the copy of it for CSI. It does not change what it cannot parse, and reports that.
-func (f Input) correct(entries []monEntry) Decision {
-	stored, addresses := Listed(f.Stored), map[string]netip.Addr{}
+func (in Input) correct(entries []monEntry) Decision {
+	stored, addresses := Listed(in.Stored), map[string]netip.Addr{}
 	var malformed []string
 	for _, e := range entries {
 		if e.address.IsValid() {
-			addresses[e.ID] = f.listedAddress(e, stored[e.ID])
+			addresses[e.ID] = in.listedAddress(e, stored[e.ID])
 		}
-		if !rook.Mon.IsID(e.ID) && !isExternal(f.New, e.ID) {
+		if !rook.Mon.IsID(e.ID) && !isExternal(in.New, e.ID) {
 			malformed = append(malformed,
 				fmt.Sprintf("mon endpoint %q has an ID that Rook gives to no mon, and that %s does not list",
 					e.Endpoint, rook.EndpointsExternalMons))
 		}
 	}
-	data, wrong, err := Correct(f.New.Data[rook.EndpointsDataKey], addresses)
-	csi, csiChanged, csiErr := UpdateCSIConfig(f.New.Data[rook.EndpointsCSIKey],
-		map[string]StoredMons{f.New.Namespace: parseStoredMons(data)})
+	data, wrong, err := Correct(in.New.Data[rook.EndpointsDataKey], addresses)
+	csi, csiChanged, csiErr := UpdateCSIConfig(in.New.Data[rook.EndpointsCSIKey],
+		map[string]StoredMons{in.New.Namespace: parseStoredMons(data)})
 	for _, err := range []error{err, csiErr} {
 		if err != nil {
 			malformed = append(malformed, strings.ReplaceAll(err.Error(), "\n", "; "))
@@ -125,12 +125,12 @@ func (f Input) correct(entries []monEntry) Decision {
 	if len(wrong) > 0 || csiChanged {
 		d.Action = admit.Rewrite
 		d.Code = reason.EndpointsCorrected
-		d.Corrected = f.New.DeepCopy()
+		d.Corrected = in.New.DeepCopy()
 		d.Corrected.Data[rook.EndpointsDataKey], d.Corrected.Data[rook.EndpointsCSIKey] = data, csi
-		if f.ByHand {
+		if in.ByHand {
 			d.Code = reason.HandEditCorrected
 		}
-		if f.ByHand && len(wrong) > 0 {
+		if in.ByHand && len(wrong) > 0 {
 			d.Message = reason.Shorten(Format(wrong), reason.MaxDetail) +
 				" was replaced. To restore the list of an earlier cluster, " +
 				"first remove the label " + v1alpha1.EnabledLabel + " from the namespace"

@@ -37,16 +37,16 @@ type monEntry struct {
 	isNew bool
 }
 
-func (f Input) entries() []monEntry {
-	endpoints, _ := Parse(f.New.Data[rook.EndpointsDataKey])
-	nodes := nodeAddresses(f.New)
+func (in Input) entries() []monEntry {
+	endpoints, _ := Parse(in.New.Data[rook.EndpointsDataKey])
+	nodes := nodeAddresses(in.New)
 	entries := make([]monEntry, len(endpoints))
 	for i, e := range endpoints {
-		if e.Addr.Addr() == nodes[e.ID] && len(f.Mons[e.ID].ClusterIPs) == 0 {
+		if e.Addr.Addr() == nodes[e.ID] && len(in.Mons[e.ID].ClusterIPs) == 0 {
 			entries[i] = monEntry{Endpoint: e, isReached: true}
 			continue
 		}
-		entries[i] = f.entry(e)
+		entries[i] = in.entry(e)
 	}
 	return entries
 }
@@ -69,15 +69,15 @@ func nodeAddresses(endpoints *corev1.ConfigMap) map[string]netip.Addr {
 	return addresses
 }
 
-func (f Input) entry(e Endpoint) monEntry {
-	mon := f.Mons[e.ID]
+func (in Input) entry(e Endpoint) monEntry {
+	mon := in.Mons[e.ID]
 	address, known := mon.ActualAddress()
 	if !known && mon.Deployed && slices.Contains(mon.ClusterIPs, e.Addr.Addr()) {
-		address, known = Listed(f.Stored)[e.ID]
+		address, known = Listed(in.Stored)[e.ID]
 	}
-	isPlanned := LifeOf(mon, f.New, e.ID) == Planned
-	isChosenByRook := !known && (!isPlanned || mon.Floating || f.AllowsClusterIPs)
-	if isChosenByRook || !CanBeDaemon(f.New, e.ID) {
+	isPlanned := LifeOf(mon, in.New, e.ID) == Planned
+	isChosenByRook := !known && (!isPlanned || mon.Floating || in.AllowsClusterIPs)
+	if isChosenByRook || !CanBeDaemon(in.New, e.ID) {
 		return monEntry{Endpoint: e, isReached: true}
 	}
 	return monEntry{Endpoint: e, address: address, isReached: known && address == e.Addr.Addr(), isNew: isPlanned}
@@ -86,10 +86,10 @@ func (f Input) entry(e Endpoint) monEntry {
 // newMons returns the new mons that the write adds and that Rook does not reach. Rook repeats a stored mon if it only
 // updates another key. But if it reaches no mon at all, it would wait in vain for a stored one too. A stored mon
 // without a Service has to pass, because Rook creates the Service only after this write.
-func (f Input) newMons(entries []monEntry, reachesAny bool) []monEntry {
-	stored := validEntries(f.Stored)
+func (in Input) newMons(entries []monEntry, reachesAny bool) []monEntry {
+	stored := validEntries(in.Stored)
 	return slices.DeleteFunc(slices.Clone(entries), func(e monEntry) bool {
-		hasService := len(f.Mons[e.ID].ClusterIPs) > 0
+		hasService := len(in.Mons[e.ID].ClusterIPs) > 0
 		// +guard=mon-without-service
 		isRepeated := slices.Contains(stored, e.Endpoint) && (reachesAny || !hasService)
 		return !e.isNew || e.isReached || isRepeated
@@ -99,8 +99,8 @@ func (f Input) newMons(entries []monEntry, reachesAny bool) []monEntry {
 // listedAddress returns the address to store for a mon. If the global IP of a new mon has changed, Rook can already
 // have copied the stored one to mon_host, and a mon that starts with that never gets a rank. So the ClusterIP is stored
 // first. Admission refuses the mon until Rook has written the list and mon_host again.
-func (f Input) listedAddress(e monEntry, stored netip.Addr) netip.Addr {
-	clusterIPs := f.Mons[e.ID].ClusterIPs
+func (in Input) listedAddress(e monEntry, stored netip.Addr) netip.Addr {
+	clusterIPs := in.Mons[e.ID].ClusterIPs
 	if e.isNew && !e.isReached && stored.IsValid() && stored != e.address && len(clusterIPs) > 0 &&
 		!slices.Contains(clusterIPs, stored) {
 		return clusterIPs[0]
@@ -114,15 +114,15 @@ const maxUnverified = 16
 // Unverified returns the IDs of listed mons for which the cache is not enough: mons that were deployed according to
 // their ID, and have no Deployment in the cache; and mons with an unknown address that a client other than Rook wrote.
 // Such a client is this webhook on another replica, whose cache can be newer.
-func (f Input) Unverified() []string {
+func (in Input) Unverified() []string {
 	var ids []string
-	for _, e := range f.entries() {
-		isUnknownByHand := f.ByHand && !e.isReached && !e.address.IsValid()
-		isUnverified := HasHadDeployment(f.New, e.ID) || isUnknownByHand
+	for _, e := range in.entries() {
+		isUnknownByHand := in.ByHand && !e.isReached && !e.address.IsValid()
+		isUnverified := HasHadDeployment(in.New, e.ID) || isUnknownByHand
 		// The leader writes the list a moment after it has begun, reversed or ended a move.
-		canHaveMoved := f.ByHand && f.Mons[e.ID].Deployed && e.address.IsValid() && !e.isReached
-		needsRead := isUnverified && !f.Mons[e.ID].Deployed || canHaveMoved
-		if needsRead && CanBeDaemon(f.New, e.ID) && !slices.Contains(ids, e.ID) && len(ids) < maxUnverified {
+		canHaveMoved := in.ByHand && in.Mons[e.ID].Deployed && e.address.IsValid() && !e.isReached
+		needsRead := isUnverified && !in.Mons[e.ID].Deployed || canHaveMoved
+		if needsRead && CanBeDaemon(in.New, e.ID) && !slices.Contains(ids, e.ID) && len(ids) < maxUnverified {
 			ids = append(ids, e.ID)
 		}
 	}

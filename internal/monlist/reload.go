@@ -30,19 +30,19 @@ type ReloadInput struct {
 // DecideReload returns whether Rook has to read its mon endpoints again, and when to check again (zero means never). A
 // reload is needed while Rook has outdated addresses in its memory. During a failover, a reload would make Rook forget
 // the new mon and scale up the old one. An operator that is not running reads everything when it starts.
-func DecideReload(f ReloadInput, now time.Time) (reload bool, requeueAfter time.Duration) {
+func DecideReload(in ReloadInput, now time.Time) (reload bool, requeueAfter time.Duration) {
 	switch {
-	case !f.RookMemory.Stale() && !f.Lost, !f.Cluster.IsReady(), f.Cluster.Paused():
+	case !in.RookMemory.Stale() && !in.Lost, !in.Cluster.IsReady(), in.Cluster.Paused():
 		return false, 0
-	case f.Lost && !f.Operator.Running:
+	case in.Lost && !in.Operator.Running:
 		// The first reconcile of the operator shows its memory.
 		return false, 0
-	case !f.isOperatorRunning(now):
+	case !in.isOperatorRunning(now):
 		return false, reloadInterval
-	case f.Failover:
+	case in.Failover:
 		return false, failoverRetry
 	}
-	if left := reloadInterval - now.Sub(inventory.Past(f.RookMemory.ReloadRequested, now)); left > 0 {
+	if left := reloadInterval - now.Sub(inventory.Past(in.RookMemory.ReloadRequested, now)); left > 0 {
 		return false, max(left, time.Second)
 	}
 	return true, reloadInterval
@@ -50,11 +50,11 @@ func DecideReload(f ReloadInput, now time.Time) (reload bool, requeueAfter time.
 
 // isOperatorRunning checks the Deployment of the operator. An operator without the usual Deployment counts as running
 // while it writes.
-func (f ReloadInput) isOperatorRunning(now time.Time) bool {
-	if f.Operator.Known {
-		return f.Operator.Running
+func (in ReloadInput) isOperatorRunning(now time.Time) bool {
+	if in.Operator.Known {
+		return in.Operator.Running
 	}
-	return now.Sub(inventory.Past(f.RookMemory.Written, now)) < operatorTimeout
+	return now.Sub(inventory.Past(in.RookMemory.Written, now)) < operatorTimeout
 }
 
 // IsTokenCorrect returns whether Rook has written the peer token since its memory is correct. Rook writes it in each

@@ -30,61 +30,61 @@ const minMarked = 2
 func (Method) IsFor(kind rook.Type) bool { return kind == rook.OSD }
 
 // IsSelected implements method.Interface.
-func (Method) IsSelected(f method.Input) bool { return excludedBy(f) == "" }
+func (Method) IsSelected(in method.Input) bool { return excludedBy(in) == "" }
 
 // excludedBy returns the setting because of which OSDs restart one at a time, or "".
-func excludedBy(f method.Input) string {
+func excludedBy(in method.Input) string {
 	switch {
-	case f.Cluster.Settings.OSDMethod != "":
+	case in.Cluster.Settings.OSDMethod != "":
 		return "the namespace has the label " + v1alpha1.OSDMigrationLabel
-	case f.OSDUpdates.IgnoresCeph != "":
-		return "with " + f.OSDUpdates.IgnoresCeph + ", Rook would stop OSDs that Ceph needs"
-	case f.Settings.NoProbes:
+	case in.OSDUpdates.IgnoresCeph != "":
+		return "with " + in.OSDUpdates.IgnoresCeph + ", Rook would stop OSDs that Ceph needs"
+	case in.Settings.NoProbes:
 		return "--connect-to-daemons of the manager is false"
 	}
 	return ""
 }
 
 // whyRookDoesNotAsk returns why Rook would stop the OSDs of this cluster without asking Ceph, or "".
-func whyRookDoesNotAsk(f method.Input) string {
-	if len(f.OSDs()) < minOSDs {
+func whyRookDoesNotAsk(in method.Input) string {
+	if len(in.OSDs()) < minOSDs {
 		return fmt.Sprintf("with fewer than %d OSDs, Rook would not ask Ceph", minOSDs)
 	}
 	return ""
 }
 
 // Needs implements method.Interface.
-func (m Method) Needs(f method.Input) method.Needs {
-	routes := f.RoutesTo(inventory.Filter(f.Daemons, inventory.Daemon.IsMarked))
-	if m.IsSelected(f) && len(roll.Due(f)) > 0 {
-		routes = append(routes, f.RoutesTo(firstMigrated(f))...)
+func (m Method) Needs(in method.Input) method.Needs {
+	routes := in.RoutesTo(inventory.Filter(in.Daemons, inventory.Daemon.IsMarked))
+	if m.IsSelected(in) && len(roll.Due(in)) > 0 {
+		routes = append(routes, in.RoutesTo(firstMigrated(in))...)
 	}
 	return method.Needs{Routes: routes}
 }
 
 // firstMigrated returns an OSD that is at its target, or none.
-func firstMigrated(f method.Input) []inventory.Daemon {
-	migrated := inventory.Filter(f.OSDs(), func(d inventory.Daemon) bool {
-		return !f.Cluster.IsOffTarget(d) && !d.Rollout.HostNetwork
+func firstMigrated(in method.Input) []inventory.Daemon {
+	migrated := inventory.Filter(in.OSDs(), func(d inventory.Daemon) bool {
+		return !in.Cluster.IsOffTarget(d) && !d.Rollout.HostNetwork
 	})
 	return migrated[:min(len(migrated), 1)]
 }
 
 // isForRook returns whether Rook can restart an OSD. It cannot if it was asked to before. An OSD that has lost its
 // global IP already takes the new one in each update of Rook.
-func isForRook(f method.Input, d inventory.Daemon) bool {
-	target, asked := f.TargetOf(d), d.Export.Asked
+func isForRook(in method.Input, d inventory.Daemon) bool {
+	target, asked := in.TargetOf(d), d.Export.Asked
 	wasSkipped := asked.Stage == inventory.Marked && asked.For == target.IP
 	hasDrifted := d.Address.IsValid() && target.Kind == inventory.GlobalIP
 	return d.Daemon.Type == rook.OSD && !wasSkipped && !hasDrifted
 }
 
 // Begin implements method.Interface.
-func (m Method) Begin(f method.Input, next inventory.Daemon) (method.Step, reason.Reason) {
-	works := func(d inventory.Daemon) bool { return f.Route(d).Verdict == reach.Works }
-	osds := inventory.Filter(roll.Due(f), func(d inventory.Daemon) bool { return isForRook(f, d) && works(d) })
-	if !slices.ContainsFunc(firstMigrated(f), works) || len(osds) < minMarked || whyRookDoesNotAsk(f) != "" {
-		return m.Method.Begin(f, next)
+func (m Method) Begin(in method.Input, next inventory.Daemon) (method.Step, reason.Reason) {
+	works := func(d inventory.Daemon) bool { return in.Route(d).Verdict == reach.Works }
+	osds := inventory.Filter(roll.Due(in), func(d inventory.Daemon) bool { return isForRook(in, d) && works(d) })
+	if !slices.ContainsFunc(firstMigrated(in), works) || len(osds) < minMarked || whyRookDoesNotAsk(in) != "" {
+		return m.Method.Begin(in, next)
 	}
 	osds = osds[:min(len(osds), method.MaxRoutes)]
 	return method.Step{Action: method.MarkOSDs, Daemons: osds}, marked(osds)

@@ -17,49 +17,49 @@ import (
 )
 
 // DryRun implements method.Interface.
-func (m Method) DryRun(ctx context.Context, w method.Writer, f method.Input, step method.Step) error {
+func (m Method) DryRun(ctx context.Context, w method.Writer, in method.Input, step method.Step) error {
 	if step.Action == method.MarkOSDs {
 		return mark(ctx, client.NewDryRunClient(w.Client), step.Daemons)
 	}
-	return m.Method.DryRun(ctx, w, f, step)
+	return m.Method.DryRun(ctx, w, in, step)
 }
 
 // Execute implements method.Interface.
-func (m Method) Execute(ctx context.Context, w method.Writer, f method.Input, step method.Step) error {
+func (m Method) Execute(ctx context.Context, w method.Writer, in method.Input, step method.Step) error {
 	switch step.Action {
 	case method.MarkOSDs:
-		return handOver(ctx, w, f, step.Daemons)
+		return handOver(ctx, w, in, step.Daemons)
 	case Unmark:
-		return errors.Join(record(ctx, w, f, step.Daemons, inventory.Marking), unmark(ctx, w.Client, step.Daemons),
-			w.StoreProgress(ctx, f.Namespace))
+		return errors.Join(record(ctx, w, in, step.Daemons, inventory.Marking), unmark(ctx, w.Client, step.Daemons),
+			w.StoreProgress(ctx, in.Namespace))
 	case TakeOver:
 		return unmark(ctx, w.Client, step.Daemons)
 	default:
-		return m.Method.Execute(ctx, w, f, step)
+		return m.Method.Execute(ctx, w, in, step)
 	}
 }
 
 // handOver marks the OSDs, and starts a reconcile. It stores their records first, so that a new leader checks each OSD
 // that Rook has restarted. If the status cannot be written, this leader still has them.
-func handOver(ctx context.Context, w method.Writer, f method.Input, osds []inventory.Daemon) error {
-	if err := record(ctx, w, f, osds, inventory.Marking); err != nil {
+func handOver(ctx context.Context, w method.Writer, in method.Input, osds []inventory.Daemon) error {
+	if err := record(ctx, w, in, osds, inventory.Marking); err != nil {
 		return err
 	}
-	storeErr := w.StoreProgress(ctx, f.Namespace)
+	storeErr := w.StoreProgress(ctx, in.Namespace)
 	if err := mark(ctx, w.Client, osds); err != nil {
 		return err
 	}
-	if err := w.Keeper.RequestReconcile(ctx, *f.Cluster); err != nil {
+	if err := w.Keeper.RequestReconcile(ctx, *in.Cluster); err != nil {
 		return err
 	}
-	return errors.Join(storeErr, record(ctx, w, f, osds, inventory.Marked))
+	return errors.Join(storeErr, record(ctx, w, in, osds, inventory.Marked))
 }
 
 func record(
-	ctx context.Context, w method.Writer, f method.Input, osds []inventory.Daemon, stage inventory.Stage,
+	ctx context.Context, w method.Writer, in method.Input, osds []inventory.Daemon, stage inventory.Stage,
 ) error {
-	for _, d := range inventory.Filter(osds, f.Remains) {
-		asked := inventory.Asked{For: f.TargetOf(d).IP, At: f.Timestamp(), Stage: stage}
+	for _, d := range inventory.Filter(osds, in.Remains) {
+		asked := inventory.Asked{For: in.TargetOf(d).IP, At: in.Timestamp(), Stage: stage}
 		failures := inventory.Migration{Failed: d.Export.Migration.Failed}
 		if err := w.Store.SetMigration(ctx, d.Daemon, failures, asked); err != nil {
 			return err

@@ -25,24 +25,24 @@ const progressTimeout = 20 * time.Minute
 
 // Continue implements method.Interface. Admission gives a marked OSD its address whatever has happened since, so only
 // the removal of the marks stops Rook.
-func (Method) Continue(f method.Input) (method.Step, reason.Reason) {
-	osds := inventory.Filter(f.OSDs(), inventory.Daemon.IsMarked)
-	if len(osds) == 0 || !f.Enabled || f.Cluster == nil {
+func (Method) Continue(in method.Input) (method.Step, reason.Reason) {
+	osds := inventory.Filter(in.OSDs(), inventory.Daemon.IsMarked)
+	if len(osds) == 0 || !in.Enabled || in.Cluster == nil {
 		return method.Step{}, reason.Reason{}
 	}
 	end := func(action method.Action, cause string) (method.Step, reason.Reason) {
 		return method.Step{Action: action, Daemons: osds}, reason.Reason{Code: reason.OSDUpdateStopped, Detail: cause}
 	}
-	if cause := cmp.Or(clusterProblem(f), osdProblem(f)); cause != "" {
+	if cause := cmp.Or(clusterProblem(in), osdProblem(in)); cause != "" {
 		return end(Unmark, cause)
 	}
-	lastChange := f.LastChange(inventory.Filter(f.OSDs(), func(d inventory.Daemon) bool { return !d.IsMarked() }))
-	since := f.Noted(osds[0].Export.Asked.At)
-	idle := min(f.Now.Sub(lastChange), f.Now.Sub(since))
+	lastChange := in.LastChange(inventory.Filter(in.OSDs(), func(d inventory.Daemon) bool { return !d.IsMarked() }))
+	since := in.Noted(osds[0].Export.Asked.At)
+	idle := min(in.Now.Sub(lastChange), in.Now.Sub(since))
 	// The phase is also Ready before the reconcile, while the operator works on another CephCluster.
-	hasEnded := lastChange.After(since) && idle > 2*f.Settings.Settle
+	hasEnded := lastChange.After(since) && idle > 2*in.Settings.Settle
 	switch {
-	case f.Cluster.IsReady() && (hasEnded || idle > progressTimeout):
+	case in.Cluster.IsReady() && (hasEnded || idle > progressTimeout):
 		return end(TakeOver, "Rook has skipped them, so they restart one at a time")
 	case idle > progressTimeout:
 		return end(Unmark, fmt.Sprintf("Rook has restarted none for %s; the log of its operator says why",
@@ -52,31 +52,31 @@ func (Method) Continue(f method.Input) (method.Step, reason.Reason) {
 }
 
 // clusterProblem returns the setting or state of the cluster because of which Rook has to stop, or "".
-func clusterProblem(f method.Input) string {
+func clusterProblem(in method.Input) string {
 	var none inventory.Daemon
-	if why := cmp.Or(f.SkipReason(), method.Off(f, none), method.Skipped(f, none)); why.Code != "" {
+	if why := cmp.Or(in.SkipReason(), method.Off(in, none), method.Skipped(in, none)); why.Code != "" {
 		return "it " + why.String()
 	}
-	if f.Health.Status == rook.HealthError {
+	if in.Health.Status == rook.HealthError {
 		return "Ceph reports " + rook.HealthError
 	}
-	return excludedBy(f)
+	return excludedBy(in)
 }
 
 // osdProblem returns the state of an OSD because of which Rook has to stop, or "".
-func osdProblem(f method.Input) string {
-	for _, d := range f.OSDs() {
-		asked, problem := d.Export.Asked, method.RouteProblem(f, d)
+func osdProblem(in method.Input) string {
+	for _, d := range in.OSDs() {
+		asked, problem := d.Export.Asked, method.RouteProblem(in, d)
 		// An OSD that has just started is Ready before it listens.
-		isStarting := !d.IsMarked() && problem.Code == reason.AddressUnchecked && !roll.IsOverdue(f, d)
+		isStarting := !d.IsMarked() && problem.Code == reason.AddressUnchecked && !roll.IsOverdue(in, d)
 		switch {
-		case d.IsMarked() && (!f.Remains(d) || asked.Stage != "" && asked.For != f.TargetOf(d).IP):
+		case d.IsMarked() && (!in.Remains(d) || asked.Stage != "" && asked.For != in.TargetOf(d).IP):
 			return d.Daemon.String() + " needs another address now"
 		case d.IsMarked() && asked.Stage != inventory.Marked:
 			return "the leader was interrupted while it changed the marks"
 		case problem.Code != "" && !isStarting && (d.IsMarked() || d.IsUnconfirmed()):
 			return d.Daemon.String() + " " + problem.String()
-		case d.Rollout.Down && roll.IsOverdue(f, d):
+		case d.Rollout.Down && roll.IsOverdue(in, d):
 			return d.Daemon.String() + " has not returned"
 		}
 	}

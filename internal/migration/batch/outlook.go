@@ -19,19 +19,19 @@ const (
 )
 
 // Outlook implements method.Interface. It assumes that the failure domain is the host.
-func (m Method) Outlook(f method.Input, daemons int) method.Outlook {
-	forRook := inventory.Filter(f.Daemons, func(d inventory.Daemon) bool {
-		return f.Remains(d) && (isForRook(f, d) || d.IsMarked())
+func (m Method) Outlook(in method.Input, daemons int) method.Outlook {
+	forRook := inventory.Filter(in.Daemons, func(d inventory.Daemon) bool {
+		return in.Remains(d) && (isForRook(in, d) || d.IsMarked())
 	})
-	if len(firstMigrated(f)) == 0 && len(forRook) > 0 {
+	if len(firstMigrated(in)) == 0 && len(forRook) > 0 {
 		forRook = forRook[1:]
 	}
-	why := cmp.Or(excludedBy(f), whyRookDoesNotAsk(f))
+	why := cmp.Or(excludedBy(in), whyRookDoesNotAsk(in))
 	if why == "" && len(forRook) < minMarked && !slices.ContainsFunc(forRook, inventory.Daemon.IsMarked) {
 		why = "too few remain that Rook can restart"
 	}
 	if why != "" {
-		outlook := m.Method.Outlook(f, daemons)
+		outlook := m.Method.Outlook(in, daemons)
 		outlook.Effects += " Rook does not restart them host by host: " + why + "."
 		return outlook
 	}
@@ -45,13 +45,13 @@ func (m Method) Outlook(f method.Input, daemons int) method.Outlook {
 		Name: "by-rook", How: "restarts once",
 		Steps: daemons - len(forRook) + updates, Duration: time.Duration(updates) * timeToOSDs,
 	}
-	limit := f.OSDUpdates.Limit()
+	limit := in.OSDUpdates.Limit()
 	for _, osds := range perHost {
 		outlook.Duration += time.Duration((osds+limit-1)/limit) * timePerHost
 		outlook.AtOnce = max(outlook.AtOnce, min(osds, limit))
 	}
 	between := "Between two hosts, Rook asks only ok-to-stop and does not wait for clean PGs, as in its upgrades."
-	if f.OSDUpdates.WaitsForCleanPGs {
+	if in.OSDUpdates.WaitsForCleanPGs {
 		between = "Between two hosts, Rook waits for clean PGs (spec.upgradeOSDRequiresHealthyPGs)."
 	}
 	outlook.Effects = fmt.Sprintf("The first restarts alone. Rook then restarts those of one host together: up to %d "+

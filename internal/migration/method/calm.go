@@ -13,44 +13,45 @@ import (
 var Calm = Passing(NotReady, StatusOld, Unreachable, Unhealthy, Unavailable, Settling)
 
 // NotReady reports a reconcile of Rook that runs or has failed.
-func NotReady(f Input, _ inventory.Daemon) reason.Reason {
-	return When(!f.Cluster.IsReady(), reason.ClusterNotReady, "its phase is %s", f.Cluster.Phase)
+func NotReady(in Input, _ inventory.Daemon) reason.Reason {
+	return When(!in.Cluster.IsReady(), reason.ClusterNotReady, "its phase is %s", in.Cluster.Phase)
 }
 
 // StatusOld reports that the health of Ceph is not known.
-func StatusOld(f Input, _ inventory.Daemon) reason.Reason {
-	if f.Health.Checked.IsZero() {
+func StatusOld(in Input, _ inventory.Daemon) reason.Reason {
+	if in.Health.Checked.IsZero() {
 		return reason.Reason{Code: reason.StatusOld, Detail: "there is none"}
 	}
-	return When(f.Now.Sub(f.Health.Checked).Abs() > StatusAge, reason.StatusOld, "it is of %s", Clock(f.Health.Checked))
+	return When(in.Now.Sub(in.Health.Checked).Abs() > StatusAge, reason.StatusOld,
+		"it is of %s", Clock(in.Health.Checked))
 }
 
 // Unreachable reports what OutsideNetwork does, but from Ceph, because public_network can also be set with ceph config
 // set. An admin can mute the check.
-func Unreachable(f Input, _ inventory.Daemon) reason.Reason {
+func Unreachable(in Input, _ inventory.Daemon) reason.Reason {
 	const check = "OSD_UNREACHABLE"
-	return When(f.Health.Status == rook.HealthError && slices.Contains(f.Health.Checks, check), reason.OutsideNetwork,
+	return When(in.Health.Status == rook.HealthError && slices.Contains(in.Health.Checks, check), reason.OutsideNetwork,
 		"Ceph reports %s", check)
 }
 
 // Unhealthy reports failed health checks with which no daemon may be stopped.
-func Unhealthy(f Input, d inventory.Daemon) reason.Reason {
+func Unhealthy(in Input, d inventory.Daemon) reason.Reason {
 	blocking := blockingChecks
 	if d.Daemon.Type == rook.MDS {
 		blocking = slices.Concat(blocking, fileSystemChecks)
 	}
-	isError := f.Health.Status == rook.HealthError
+	isError := in.Health.Status == rook.HealthError
 	var complaints []string
-	for _, check := range f.Health.Checks {
+	for _, check := range in.Health.Checks {
 		areOSDsDown := strings.HasPrefix(check, "OSD_") && strings.HasSuffix(check, "_DOWN")
 		if isError || areOSDsDown || slices.Contains(blocking, check) {
 			complaints = append(complaints, check)
 		}
 	}
-	for _, mon := range f.List.OutOfQuorum {
+	for _, mon := range in.List.OutOfQuorum {
 		complaints = append(complaints, "mon "+mon+" out of quorum")
 	}
-	bad := isError || f.Health.Status == "" || len(complaints) > 0
+	bad := isError || in.Health.Status == "" || len(complaints) > 0
 	return When(bad, reason.CephUnhealthy, "%s", strings.Join(complaints, ", "))
 }
 
@@ -67,44 +68,44 @@ var fileSystemChecks = []string{"FS_DEGRADED", "FS_WITH_FAILED_MDS"}
 
 // FailoverRunning reports a mon that Rook is creating, and a full reconcile to come, in which Rook would start a
 // stopped mon.
-func FailoverRunning(f Input, _ inventory.Daemon) reason.Reason {
+func FailoverRunning(in Input, _ inventory.Daemon) reason.Reason {
 	switch {
-	case f.NeedsReload():
+	case in.NeedsReload():
 		return reason.Reason{Code: reason.ClusterNotReady, Detail: "it has to read its mon endpoints again"}
-	case f.Placing:
+	case in.Placing:
 		return reason.Reason{Code: reason.ClusterNotReady, Detail: "it looks for a node for a mon"}
 	}
-	return About(f.Daemons, reason.ClusterNotReady, "it is about to create ", func(d inventory.Daemon) bool {
+	return About(in.Daemons, reason.ClusterNotReady, "it is about to create ", func(d inventory.Daemon) bool {
 		return d.Listed.IsValid() && !d.Deployed
 	})
 }
 
 // MonCount reports that there are more or fewer mons than wanted.
-func MonCount(f Input, _ inventory.Daemon) reason.Reason {
-	wanted, deployed := f.Cluster.MonCount, len(f.Mons())
-	return When(deployed != wanted || f.List.Mons != wanted || f.Health.Mons != wanted, reason.MonCountDiffers,
-		"%d are wanted, %d deployed, %d listed by Rook, %d in quorum", wanted, deployed, f.List.Mons, f.Health.Mons)
+func MonCount(in Input, _ inventory.Daemon) reason.Reason {
+	wanted, deployed := in.Cluster.MonCount, len(in.Mons())
+	return When(deployed != wanted || in.List.Mons != wanted || in.Health.Mons != wanted, reason.MonCountDiffers,
+		"%d are wanted, %d deployed, %d listed by Rook, %d in quorum", wanted, deployed, in.List.Mons, in.Health.Mons)
 }
 
 // Unavailable reports the daemons that do not run.
-func Unavailable(f Input, next inventory.Daemon) reason.Reason {
-	return About(f.neighbours(next), reason.Unavailable, "", func(d inventory.Daemon) bool {
-		return d.Deployed && !f.IsLeftBehind(d) && !d.Rollout.Available && !d.Rollout.Replaced
+func Unavailable(in Input, next inventory.Daemon) reason.Reason {
+	return About(in.neighbours(next), reason.Unavailable, "", func(d inventory.Daemon) bool {
+		return d.Deployed && !in.IsLeftBehind(d) && !d.Rollout.Available && !d.Rollout.Replaced
 	})
 }
 
 // Settling waits until Rook has read the health of Ceph some time after the last change of a daemon.
-func Settling(f Input, next inventory.Daemon) reason.Reason {
-	settled := f.LastChange(f.neighbours(next)).Add(f.Settings.Settle)
-	return When(!f.Health.Checked.After(settled), reason.Settling,
+func Settling(in Input, next inventory.Daemon) reason.Reason {
+	settled := in.LastChange(in.neighbours(next)).Add(in.Settings.Settle)
+	return When(!in.Health.Checked.After(settled), reason.Settling,
 		"it needs a status of the CephCluster that is newer than %s", Clock(settled))
 }
 
 // neighbours returns the daemons that the next one has to wait for. If it leaves its global IP, those that did so
 // before it can still be restarting.
-func (f Input) neighbours(next inventory.Daemon) []inventory.Daemon {
+func (in Input) neighbours(next inventory.Daemon) []inventory.Daemon {
 	wentBefore := func(d inventory.Daemon) bool {
-		return d.Daemon.Type == next.Daemon.Type || !f.Cluster.WantsGlobalIPs()
+		return d.Daemon.Type == next.Daemon.Type || !in.Cluster.WantsGlobalIPs()
 	}
-	return slices.Concat(f.Daemons, inventory.Filter(f.AtPodIPs, wentBefore))
+	return slices.Concat(in.Daemons, inventory.Filter(in.AtPodIPs, wentBefore))
 }

@@ -12,9 +12,9 @@ import (
 
 // FailureDomain returns the OSDs that can be down together with this one, and all others. Pools are not known here, so
 // it assumes the CRUSH host, which is Rook's default. With fewer hosts than copies, each OSD is its own domain.
-func (f Input) FailureDomain(osd inventory.Daemon) (same, others []inventory.Daemon) {
+func (in Input) FailureDomain(osd inventory.Daemon) (same, others []inventory.Daemon) {
 	const copies = 3
-	all, hosts := f.OSDs(), sets.New[string]()
+	all, hosts := in.OSDs(), sets.New[string]()
 	for _, d := range all {
 		hosts.Insert(d.Rollout.Host)
 	}
@@ -31,17 +31,17 @@ func (f Input) FailureDomain(osd inventory.Daemon) (same, others []inventory.Dae
 
 // otherDomainDown reports OSDs of another failure domain that are down. A Ready OSD need not be up, so only a later
 // status of Ceph shows that it is.
-func otherDomainDown(f Input, osd inventory.Daemon) reason.Reason {
-	same, others := f.FailureDomain(osd)
+func otherDomainDown(in Input, osd inventory.Daemon) reason.Reason {
+	same, others := in.FailureDomain(osd)
 	isDown := func(d inventory.Daemon) bool { return !d.Rollout.Available }
-	isUnexplained := slices.Contains(f.Health.Checks, "OSD_DOWN") &&
-		(f.Health.DownOSDs == 0 || f.Health.DownOSDs > len(inventory.Filter(same, isDown)))
-	changed := f.LastChange(others)
+	isUnexplained := slices.Contains(in.Health.Checks, "OSD_DOWN") &&
+		(in.Health.DownOSDs == 0 || in.Health.DownOSDs > len(inventory.Filter(same, isDown)))
+	changed := in.LastChange(others)
 	return cmp.Or(
 		About(others, reason.Unavailable, "", isDown),
 		When(isUnexplained, reason.CephUnhealthy, "OSD_DOWN"),
-		When(slices.Contains(f.Health.Checks, "error"), reason.CephUnhealthy, "Rook gets no answer from the mons"),
-		When(!f.Health.Checked.After(changed), reason.Settling,
+		When(slices.Contains(in.Health.Checks, "error"), reason.CephUnhealthy, "Rook gets no answer from the mons"),
+		When(!in.Health.Checked.After(changed), reason.Settling,
 			"it needs a status of the CephCluster that is newer than %s", Clock(changed)),
 	)
 }

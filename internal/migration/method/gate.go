@@ -33,20 +33,20 @@ var gates = map[Exception][]Precondition{
 }
 
 // Gate returns why a step must not stop or restart its daemon now. Each step passes it, whatever its method checks.
-func Gate(f Input, step Step) (reason.Reason, bool) {
+func Gate(in Input, step Step) (reason.Reason, bool) {
 	if !step.Restarts() {
 		return reason.Reason{}, false
 	}
-	daemon, _ := inventory.Find(slices.Concat(f.Daemons, f.AtPodIPs), func(d inventory.Daemon) bool {
+	daemon, _ := inventory.Find(slices.Concat(in.Daemons, in.AtPodIPs), func(d inventory.Daemon) bool {
 		return d.Daemon.Type == step.Daemon.Type && d.Daemon.ID == step.Daemon.ID
 	})
-	return First(f, daemon, gates[step.Exception])
+	return First(in, daemon, gates[step.Exception])
 }
 
 func protected(_ Input, d inventory.Daemon) reason.Reason {
 	return When(d.Rollout.Skipped, reason.ReconcileSkipped, "on %s", d.Daemon.Name())
 }
 
-func clusterSkipped(f Input, _ inventory.Daemon) reason.Reason {
-	return When(f.Failover.Skipped, reason.ReconcileSkipped, "on the CephCluster")
+func clusterSkipped(in Input, _ inventory.Daemon) reason.Reason {
+	return When(in.Failover.Skipped, reason.ReconcileSkipped, "on the CephCluster")
 }

@@ -58,54 +58,54 @@ const (
 )
 
 // Find returns the state of a daemon.
-func (f Input) Find(daemon rook.Daemon) (inventory.Daemon, bool) {
-	return inventory.Find(f.Daemons, func(d inventory.Daemon) bool { return d.Daemon == daemon })
+func (in Input) Find(daemon rook.Daemon) (inventory.Daemon, bool) {
+	return inventory.Find(in.Daemons, func(d inventory.Daemon) bool { return d.Daemon == daemon })
 }
 
 // Mons returns the mons that have a Deployment.
-func (f Input) Mons() []inventory.Daemon {
-	return inventory.Filter(f.Daemons, func(d inventory.Daemon) bool {
-		return d.Deployed && d.Daemon.Type == rook.Mon && !f.IsLeftBehind(d)
+func (in Input) Mons() []inventory.Daemon {
+	return inventory.Filter(in.Daemons, func(d inventory.Daemon) bool {
+		return d.Deployed && d.Daemon.Type == rook.Mon && !in.IsLeftBehind(d)
 	})
 }
 
 // Noted returns a stored time, or none if it is in the future.
-func (f Input) Noted(at time.Time) time.Time { return inventory.Past(at, f.Now) }
+func (in Input) Noted(at time.Time) time.Time { return inventory.Past(at, in.Now) }
 
 // NeedsReload returns whether Rook has to read its mon endpoints before the next step. During a pause, it is enough
 // that it has the correct address of one mon besides the next one, because it then reaches the cluster. After a pause,
 // an outdated address shows that Rook has not reconciled yet, for example because its operator reconciles another
 // CephCluster. So no new pause begins.
-func (f Input) NeedsReload() bool {
-	return f.List.Stale > 0 && (!f.Cluster.Paused() || f.List.Mons-f.List.Stale < 2)
+func (in Input) NeedsReload() bool {
+	return in.List.Stale > 0 && (!in.Cluster.Paused() || in.List.Mons-in.List.Stale < 2)
 }
 
 // AwaitsMonHost returns whether all mons have their new addresses, and Rook has yet to write them for the pods.
-func (f Input) AwaitsMonHost() bool {
-	return f.RookMemory.MonHost.Changing && f.Move == nil && !slices.ContainsFunc(f.Mons(), f.Remains)
+func (in Input) AwaitsMonHost() bool {
+	return in.RookMemory.MonHost.Changing && in.Move == nil && !slices.ContainsFunc(in.Mons(), in.Remains)
 }
 
 // Clock returns a time as messages have it.
 func Clock(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
 // OSDs returns the OSDs that have a Deployment, also those that a rollback has taken to their pod IPs.
-func (f Input) OSDs() []inventory.Daemon {
+func (in Input) OSDs() []inventory.Daemon {
 	isOSD := func(d inventory.Daemon) bool { return d.Deployed && d.Daemon.Type == rook.OSD && !d.Rollout.Replaced }
-	return append(inventory.Filter(f.Daemons, isOSD), inventory.Filter(f.AtPodIPs, isOSD)...)
+	return append(inventory.Filter(in.Daemons, isOSD), inventory.Filter(in.AtPodIPs, isOSD)...)
 }
 
 // ChangedAt returns when a daemon last started, stopped, or was changed by a step.
-func (f Input) ChangedAt(d inventory.Daemon) time.Time {
+func (in Input) ChangedAt(d inventory.Daemon) time.Time {
 	return slices.MaxFunc([]time.Time{
-		f.Noted(d.Rollout.AvailableSince), f.Noted(d.Export.Asked.At), f.Noted(d.Export.Migration.Since),
+		in.Noted(d.Rollout.AvailableSince), in.Noted(d.Export.Asked.At), in.Noted(d.Export.Migration.Since),
 	}, time.Time.Compare)
 }
 
 // LastChange returns the latest ChangedAt of the daemons.
-func (f Input) LastChange(daemons []inventory.Daemon) time.Time {
+func (in Input) LastChange(daemons []inventory.Daemon) time.Time {
 	var last time.Time
 	for _, d := range daemons {
-		if at := f.ChangedAt(d); at.After(last) {
+		if at := in.ChangedAt(d); at.After(last) {
 			last = at
 		}
 	}
@@ -113,4 +113,4 @@ func (f Input) LastChange(daemons []inventory.Daemon) time.Time {
 }
 
 // Timestamp returns the time as it is stored.
-func (f Input) Timestamp() time.Time { return f.Now.UTC().Truncate(time.Second) }
+func (in Input) Timestamp() time.Time { return in.Now.UTC().Truncate(time.Second) }

@@ -20,31 +20,31 @@ type Interface interface {
 	// IsFor returns whether the method can handle daemons of the type.
 	IsFor(kind rook.Type) bool
 	// IsSelected returns whether the namespace uses the method, unless an earlier one in Input.Methods is selected.
-	IsSelected(f Input) bool
+	IsSelected(in Input) bool
 	// Takes returns whether the method brings this daemon to its target. The daemon is not there.
-	Takes(f Input, d inventory.Daemon) bool
+	Takes(in Input, d inventory.Daemon) bool
 	// Rank returns the place of such a daemon in the order of the migration.
-	Rank(f Input, d inventory.Daemon) Rank
+	Rank(in Input, d inventory.Daemon) Rank
 	// Needs returns what has to be read for the next step, besides the snapshot.
-	Needs(f Input) Needs
+	Needs(in Input) Needs
 	// Preconditions returns what has to pass before Begin, in the order in which it is checked.
-	Preconditions(f Input, d inventory.Daemon) []Precondition
+	Preconditions(in Input, d inventory.Daemon) []Precondition
 	// Begin returns the first step for a daemon, and the reason for it.
-	Begin(f Input, d inventory.Daemon) (Step, reason.Reason)
+	Begin(in Input, d inventory.Daemon) (Step, reason.Reason)
 	// Continue returns the next step of what the method has begun, or an empty reason. Each method is asked, because an
 	// admin can select another one at any time.
-	Continue(f Input) (Step, reason.Reason)
+	Continue(in Input) (Step, reason.Reason)
 	// Finish returns what the method still does or waits for after its daemons have their addresses, or an empty
 	// reason. Until then no other OSD, MDS or mgr gets a global IP, and the migration is not done. Each method is
 	// asked.
-	Finish(f Input) (Step, reason.Reason)
+	Finish(in Input) (Step, reason.Reason)
 	// UnderWay returns the daemon whose change has begun and not ended.
-	UnderWay(f Input) (Progress, bool)
+	UnderWay(in Input) (Progress, bool)
 	// Outlook describes the method for this number of daemons.
-	Outlook(f Input, daemons int) Outlook
+	Outlook(in Input, daemons int) Outlook
 	// DryRun returns why a step that restarts a daemon would fail, and Execute does a step.
-	DryRun(ctx context.Context, w Writer, f Input, step Step) error
-	Execute(ctx context.Context, w Writer, f Input, step Step) error
+	DryRun(ctx context.Context, w Writer, in Input, step Step) error
+	Execute(ctx context.Context, w Writer, in Input, step Step) error
 }
 
 // Rank is a group of daemons. A blocked mon blocks the other daemons, and any other blocked daemon comes last.
@@ -110,29 +110,29 @@ type Outlook struct {
 }
 
 // MethodFor returns the method that the namespace uses for a type of daemons.
-func (f Input) MethodFor(kind rook.Type) Interface {
-	isUsed := func(m Interface) bool { return m.IsFor(kind) && m.IsSelected(f) }
-	return f.Methods[slices.IndexFunc(f.Methods, isUsed)]
+func (in Input) MethodFor(kind rook.Type) Interface {
+	isUsed := func(m Interface) bool { return m.IsFor(kind) && m.IsSelected(in) }
+	return in.Methods[slices.IndexFunc(in.Methods, isUsed)]
 }
 
 // Remains returns whether the migration has to bring a daemon to its target.
-func (f Input) Remains(d inventory.Daemon) bool {
-	if f.Cluster == nil || !f.Cluster.Controls(d.Daemon) || f.IsLeftBehind(d) {
+func (in Input) Remains(d inventory.Daemon) bool {
+	if in.Cluster == nil || !in.Cluster.Controls(d.Daemon) || in.IsLeftBehind(d) {
 		return false
 	}
-	return f.Cluster.IsOffTarget(d) && f.MethodFor(d.Daemon.Type).Takes(f, d)
+	return in.Cluster.IsOffTarget(d) && in.MethodFor(d.Daemon.Type).Takes(in, d)
 }
 
 // LeavesGlobalIP returns whether the target of a daemon is the address that Rook gives it.
-func (f Input) LeavesGlobalIP(d inventory.Daemon) bool {
-	return f.TargetOf(d).Kind != inventory.GlobalIP
+func (in Input) LeavesGlobalIP(d inventory.Daemon) bool {
+	return in.TargetOf(d).Kind != inventory.GlobalIP
 }
 
 // Remaining returns the daemons to migrate, in their order.
-func (f Input) Remaining() []inventory.Daemon {
+func (in Input) Remaining() []inventory.Daemon {
 	byRank := map[Rank][]inventory.Daemon{}
-	for _, d := range inventory.Filter(f.Daemons, f.Remains) {
-		rank := f.MethodFor(d.Daemon.Type).Rank(f, d)
+	for _, d := range inventory.Filter(in.Daemons, in.Remains) {
+		rank := in.MethodFor(d.Daemon.Type).Rank(in, d)
 		byRank[rank] = append(byRank[rank], d)
 	}
 	var all []inventory.Daemon

@@ -21,28 +21,28 @@ const (
 )
 
 // IsAtLastMon returns whether all mons but one have their new addresses.
-func (f Input) IsAtLastMon() bool { return len(inventory.Filter(f.Mons(), f.Remains)) == 1 }
+func (in Input) IsAtLastMon() bool { return len(inventory.Filter(in.Mons(), in.Remains)) == 1 }
 
 // NodeAway keeps the last old address of a mon for the nodes that can have missed the new ones. A client in the kernel
 // knows only the last monmap that it got. Without a mon its I/O goes on at first, and waits hours later.
-func NodeAway(f Input, _ inventory.Daemon) reason.Reason {
-	if !f.IsAtLastMon() {
+func NodeAway(in Input, _ inventory.Daemon) reason.Reason {
+	if !in.IsAtLastMon() {
 		return reason.Reason{}
 	}
-	changed := inventory.Filter(f.Mons(), func(mon inventory.Daemon) bool {
-		return !f.Remains(mon) && mon.Rollout.Available
+	changed := inventory.Filter(in.Mons(), func(mon inventory.Daemon) bool {
+		return !in.Remains(mon) && mon.Rollout.Available
 	})
 	var away []string
-	for _, node := range f.Nodes {
+	for _, node := range in.Nodes {
 		hasJoinedSince := slices.ContainsFunc(changed, func(mon inventory.Daemon) bool {
 			return node.Created.After(mon.Rollout.AvailableSince)
 		})
 		wasAway := node.Since.Sub(node.Created) > firstStart
-		switch until := f.Noted(node.Since).Add(catchUpTime); {
-		case node.IsGone, hasJoinedSince, slices.Contains(f.Cluster.Settings.IgnoredNodes, node.Name):
+		switch until := in.Noted(node.Since).Add(catchUpTime); {
+		case node.IsGone, hasJoinedSince, slices.Contains(in.Cluster.Settings.IgnoredNodes, node.Name):
 		case !node.IsReady:
 			away = append(away, "node "+node.Name+" is not Ready")
-		case wasAway && f.Now.Before(until):
+		case wasAway && in.Now.Before(until):
 			away = append(away, "node "+node.Name+" is back, and has time until "+Clock(until))
 		}
 	}

@@ -11,7 +11,7 @@ import (
 )
 
 // Check returns what blocks the step for a daemon, or an empty Reason.
-type Check func(f Input, d inventory.Daemon) reason.Reason
+type Check func(in Input, d inventory.Daemon) reason.Reason
 
 // Precondition is a check, and how long its failure can last.
 type Precondition struct {
@@ -52,9 +52,9 @@ func like(model Precondition, checks []Check) (preconditions []Precondition) {
 }
 
 // First returns the first reason that blocks the step for a daemon.
-func First(f Input, d inventory.Daemon, preconditions []Precondition) (reason.Reason, bool) {
+func First(in Input, d inventory.Daemon, preconditions []Precondition) (reason.Reason, bool) {
 	for _, p := range preconditions {
-		if why := p.Check(f, d); why.Code != "" {
+		if why := p.Check(in, d); why.Code != "" {
 			return why, true
 		}
 	}
@@ -81,27 +81,27 @@ func About(
 }
 
 // Off returns why the settings let no step begin. A step that is under way continues.
-func Off(f Input, d inventory.Daemon) reason.Reason {
+func Off(in Input, d inventory.Daemon) reason.Reason {
 	return cmp.Or(
-		f.Cluster.NetworkProblem(),
-		f.Cluster.ReleaseProblem(),
-		Mistake(f, d),
-		When(f.Cluster.Settings.MigrationOff, reason.MigrationOff, "%s on the namespace is false",
+		in.Cluster.NetworkProblem(),
+		in.Cluster.ReleaseProblem(),
+		Mistake(in, d),
+		When(in.Cluster.Settings.MigrationOff, reason.MigrationOff, "%s on the namespace is false",
 			v1alpha1.MigrateLabel),
 	)
 }
 
 // IsOff returns whether Off blocks all steps.
-func (f Input) IsOff() bool { return Off(f, inventory.Daemon{}).Code != "" }
+func (in Input) IsOff() bool { return Off(in, inventory.Daemon{}).Code != "" }
 
 // Mistake reports a wrong setting. The admin can have meant to prevent the step.
-func Mistake(f Input, _ inventory.Daemon) reason.Reason { return f.Cluster.Settings.Problem() }
+func Mistake(in Input, _ inventory.Daemon) reason.Reason { return in.Cluster.Settings.Problem() }
 
 // ProviderProblem blocks the whole cluster while a new daemon can get no address, or another than the admin means.
-func ProviderProblem(f Input, _ inventory.Daemon) reason.Reason { return f.ProviderProblem }
+func ProviderProblem(in Input, _ inventory.Daemon) reason.Reason { return in.ProviderProblem }
 
 // Blocked returns why this daemon cannot be migrated, or an empty Reason: it has no global IP, or must not be changed.
-func Blocked(f Input, d inventory.Daemon) reason.Reason {
+func Blocked(in Input, d inventory.Daemon) reason.Reason {
 	switch why := d.Export.NotReadyReason(d.Daemon); {
 	case d.Rollout.HostNetwork:
 		return reason.Reason{Code: reason.HostNetwork}
@@ -111,7 +111,7 @@ func Blocked(f Input, d inventory.Daemon) reason.Reason {
 		}
 	case d.Rollout.Skipped:
 		return reason.Reason{Code: reason.ReconcileSkipped, Detail: "on " + d.Daemon.Name()}
-	case f.LeavesGlobalIP(d):
+	case in.LeavesGlobalIP(d):
 		return reason.Reason{}
 	case d.Export.Refused != "":
 		return reason.Reason{Code: d.Export.Refused, Detail: d.Export.RefusedDetail}
@@ -123,8 +123,8 @@ func Blocked(f Input, d inventory.Daemon) reason.Reason {
 
 // Restricted blocks the whole cluster if the MCS implementation refuses one of its exports because of the namespace.
 // Some exports can still be Valid, but that of a new mon would be refused.
-func Restricted(f Input, _ inventory.Daemon) reason.Reason {
-	for _, d := range f.Daemons {
+func Restricted(in Input, _ inventory.Daemon) reason.Reason {
+	for _, d := range in.Daemons {
 		if why := d.Export.NotReadyReason(d.Daemon); why != nil && why.Code == reason.NamespaceRestricted {
 			return reason.Reason{Code: why.Code, Detail: why.Detail}
 		}
@@ -133,18 +133,18 @@ func Restricted(f Input, _ inventory.Daemon) reason.Reason {
 }
 
 // OutsideNetwork reports a setting with which Ceph would be at HEALTH_ERR after the first OSD was migrated.
-func OutsideNetwork(f Input, d inventory.Daemon) reason.Reason {
+func OutsideNetwork(in Input, d inventory.Daemon) reason.Reason {
 	ip := d.Export.GlobalIP
-	return When(ip.IsValid() && !f.LeavesGlobalIP(d) && !f.Cluster.Accepts(ip), reason.OutsideNetwork,
-		"it is %s", f.Cluster.PublicNetwork)
+	return When(ip.IsValid() && !in.LeavesGlobalIP(d) && !in.Cluster.Accepts(ip), reason.OutsideNetwork,
+		"it is %s", in.Cluster.PublicNetwork)
 }
 
 // Skipped concerns the whole cluster, because the label on the Deployment of one mon disables the failover of all.
-func Skipped(f Input, _ inventory.Daemon) reason.Reason {
-	if f.Failover.Skipped {
+func Skipped(in Input, _ inventory.Daemon) reason.Reason {
+	if in.Failover.Skipped {
 		return reason.Reason{Code: reason.ReconcileSkipped, Detail: "on the CephCluster"}
 	}
-	return About(f.Mons(), reason.ReconcileSkipped, "on ", func(mon inventory.Daemon) bool {
+	return About(in.Mons(), reason.ReconcileSkipped, "on ", func(mon inventory.Daemon) bool {
 		return mon.Rollout.Skipped
 	})
 }

@@ -14,24 +14,24 @@ import (
 var RetryDelays = []time.Duration{30 * time.Minute, 2 * time.Hour, 12 * time.Hour}
 
 // Failed returns the record of a daemon whose migration failed.
-func (f Input) Failed(attempt inventory.Migration) inventory.Migration {
+func (in Input) Failed(attempt inventory.Migration) inventory.Migration {
 	delay := RetryDelays[min(attempt.Failed, len(RetryDelays)-1)]
-	return inventory.Migration{Failed: attempt.Failed + 1, RetryAt: f.Now.UTC().Add(delay).Truncate(time.Second)}
+	return inventory.Migration{Failed: attempt.Failed + 1, RetryAt: in.Now.UTC().Add(delay).Truncate(time.Second)}
 }
 
 // GaveUp returns why no further attempt follows after MaxFailed, with the command that starts the attempts again.
-func (f Input) GaveUp(code reason.Code, mon rook.Daemon) reason.Reason {
+func (in Input) GaveUp(code reason.Code, mon rook.Daemon) reason.Reason {
 	return *reason.Errorf(code,
 		"%s is not tried again after %d attempts; the events of the CephCluster have their causes. When these are "+
-			"solved: %s", mon, MaxFailed, advice.DeleteAddresses(f.Namespace, f.Cluster.Name))
+			"solved: %s", mon, MaxFailed, advice.DeleteAddresses(in.Namespace, in.Cluster.Name))
 }
 
 // RetryAt returns when the next daemon of the type can be migrated. It ignores the records of removed daemons.
-func (f Input) RetryAt(kind rook.Type) time.Time {
+func (in Input) RetryAt(kind rook.Type) time.Time {
 	var latest time.Time
-	for _, d := range f.Daemons {
+	for _, d := range in.Daemons {
 		at := d.Export.Migration.RetryAt
-		if d.Daemon.Type == kind && d.Deployed && !f.IsLeftBehind(d) && f.IsDelayed(at) && at.After(latest) {
+		if d.Daemon.Type == kind && d.Deployed && !in.IsLeftBehind(d) && in.IsDelayed(at) && at.After(latest) {
 			latest = at
 		}
 	}
@@ -40,6 +40,6 @@ func (f Input) RetryAt(kind rook.Type) time.Time {
 
 // IsDelayed returns whether the time of the next attempt has yet to come. No leader has stored a time beyond the
 // longest delay, unless its clock was wrong.
-func (f Input) IsDelayed(retryAt time.Time) bool {
-	return f.Now.Before(inventory.Past(retryAt, f.Now.Add(slices.Max(RetryDelays))))
+func (in Input) IsDelayed(retryAt time.Time) bool {
+	return in.Now.Before(inventory.Past(retryAt, in.Now.Add(slices.Max(RetryDelays))))
 }

@@ -11,41 +11,41 @@ import (
 const MaxRoutes = 256
 
 // ChecksAddress returns whether the leader connects to an OSD, MDS or mgr before and after its restart.
-func (f Input) ChecksAddress(d inventory.Daemon) bool {
-	return !f.Settings.NoProbes && !f.LeavesGlobalIP(d)
+func (in Input) ChecksAddress(d inventory.Daemon) bool {
+	return !in.Settings.NoProbes && !in.LeavesGlobalIP(d)
 }
 
 // RoutesTo returns the routes that have to be checked for the daemons that run.
-func (f Input) RoutesTo(daemons []inventory.Daemon) (routes []reach.Route) {
+func (in Input) RoutesTo(daemons []inventory.Daemon) (routes []reach.Route) {
 	for _, d := range daemons {
-		if d.Rollout.Available && d.Export.GlobalIP.IsValid() && f.ChecksAddress(d) && len(routes) < MaxRoutes {
-			routes = append(routes, reach.RouteTo(*f.Cluster, d.Observed))
+		if d.Rollout.Available && d.Export.GlobalIP.IsValid() && in.ChecksAddress(d) && len(routes) < MaxRoutes {
+			routes = append(routes, reach.RouteTo(*in.Cluster, d.Observed))
 		}
 	}
 	return routes
 }
 
 // Route returns whether the global IP of a daemon leads to it. One that needs no check counts as working.
-func (f Input) Route(d inventory.Daemon) reach.Result {
+func (in Input) Route(d inventory.Daemon) reach.Result {
 	switch {
 	case !d.Rollout.Available:
 		return reach.Result{}
-	case f.Routes == nil, !f.ChecksAddress(d):
+	case in.Routes == nil, !in.ChecksAddress(d):
 		return reach.Result{Verdict: reach.Works}
 	}
-	return f.Routes[reach.RouteTo(*f.Cluster, d.Observed)]
+	return in.Routes[reach.RouteTo(*in.Cluster, d.Observed)]
 }
 
 // RouteProblem reports a global IP that does not lead to its daemon. Only an OSD waits if that is unknown, because a
 // standby mgr does not listen.
-func RouteProblem(f Input, d inventory.Daemon) reason.Reason {
-	switch result := f.Route(d); {
+func RouteProblem(in Input, d inventory.Daemon) reason.Reason {
+	switch result := in.Route(d); {
 	case result.Verdict == reach.Fails && d.AtGlobalIP():
 		return reason.Reason{Code: reason.DaemonUnreachable, Detail: result.Problem}
 	case result.Verdict == reach.Fails:
 		return reason.Reason{Code: reason.NewAddressUnreachable, Detail: result.Problem}
 	case result.Verdict == reach.Unknown && d.Daemon.Type == rook.OSD:
-		ports := reach.RouteTo(*f.Cluster, d.Observed).Ports
+		ports := reach.RouteTo(*in.Cluster, d.Observed).Ports
 		return *reason.Errorf(reason.AddressUnchecked,
 			"%s; allow TCP from the pods of rook-clusterset to ports %d and %d of the OSDs",
 			result.Problem, ports[0], ports[1])

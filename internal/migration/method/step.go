@@ -63,12 +63,12 @@ func (s Step) Restarts() bool {
 }
 
 // Sentence describes what a step does or waits for.
-func (f Input) Sentence(step Step, why reason.Reason) string {
+func (in Input) Sentence(step Step, why reason.Reason) string {
 	if step.Daemon.ID == "" {
-		if f.Cluster == nil {
-			return "namespace " + f.Namespace + " " + why.String()
+		if in.Cluster == nil {
+			return "namespace " + in.Namespace + " " + why.String()
 		}
-		return "CephCluster " + f.Cluster.Name + " " + why.String()
+		return "CephCluster " + in.Cluster.Name + " " + why.String()
 	}
 	return step.Daemon.String() + " " + why.String()
 }

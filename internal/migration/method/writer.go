@@ -46,19 +46,19 @@ type Writer struct {
 // Execute does a step. It stores the progress first, so that a new leader knows what was begun. Only the first step for
 // a mon depends on that. The Deployments show all other steps, so these are done even if the status cannot be written.
 // They then return the error, except during a move, where it would end the pause of Rook.
-func (w Writer) Execute(ctx context.Context, f Input, step Step) error {
-	daemon, exists := f.Find(step.Daemon)
+func (w Writer) Execute(ctx context.Context, in Input, step Step) error {
+	daemon, exists := in.Find(step.Daemon)
 	if !exists {
 		return fmt.Errorf("%s does not exist", step.Daemon)
 	}
-	asked := f.askedBy(step)
+	asked := in.askedBy(step)
 	if err := w.Store.SetMigration(ctx, step.Daemon, step.Migration, asked); err != nil {
 		return err
 	}
-	storeErr := w.StoreProgress(ctx, f.Namespace)
+	storeErr := w.StoreProgress(ctx, in.Namespace)
 	if step.Action == StartMon {
 		if storeErr != nil {
-			w.Log.Error(storeErr, "Failed to store the progress, starting the mon anyway", "namespace", f.Namespace)
+			w.Log.Error(storeErr, "Failed to store the progress, starting the mon anyway", "namespace", in.Namespace)
 		}
 		// The write of the status can have used up the time.
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), StepTimeout)
@@ -70,7 +70,7 @@ func (w Writer) Execute(ctx context.Context, f Input, step Step) error {
 		err = restart(ctx, w.Client, step, daemon, asked)
 	}
 	if err == nil && storeErr != nil && daemon.Move != nil {
-		w.Log.Error(storeErr, "Failed to store the progress of a move", "namespace", f.Namespace)
+		w.Log.Error(storeErr, "Failed to store the progress of a move", "namespace", in.Namespace)
 		return nil
 	}
 	if err == nil {
@@ -89,15 +89,15 @@ func (w Writer) Execute(ctx context.Context, f Input, step Step) error {
 
 // DryRun returns why a step that restarts a daemon would fail, and changes no daemon. So Rook is not paused for a step
 // that is denied.
-func (w Writer) DryRun(ctx context.Context, f Input, step Step) error {
-	daemon, _ := f.Find(step.Daemon)
-	if err := restart(ctx, client.NewDryRunClient(w.Client), step, daemon, f.askedBy(step)); err != nil {
+func (w Writer) DryRun(ctx context.Context, in Input, step Step) error {
+	daemon, _ := in.Find(step.Daemon)
+	if err := restart(ctx, client.NewDryRunClient(w.Client), step, daemon, in.askedBy(step)); err != nil {
 		return err
 	}
 	if !step.NeedsPause {
 		return nil
 	}
-	return w.StoreProgress(ctx, f.Namespace)
+	return w.StoreProgress(ctx, in.Namespace)
 }
 
 // StoreProgress writes the status. It repeats a conflict, because the cache can be behind the last write.
@@ -106,14 +106,14 @@ func (w Writer) StoreProgress(ctx context.Context, namespace string) error {
 }
 
 // askedBy returns the record of the annotation after the step. A mon keeps it until its move ends.
-func (f Input) askedBy(step Step) inventory.Asked {
-	if mon, _ := f.Find(step.Daemon); step.Action != WriteDaemon && mon.Move != nil {
+func (in Input) askedBy(step Step) inventory.Asked {
+	if mon, _ := in.Find(step.Daemon); step.Action != WriteDaemon && mon.Move != nil {
 		return mon.Export.Asked
 	}
 	if step.Action != WriteDaemon {
 		return inventory.Asked{}
 	}
-	asked := inventory.Asked{For: step.For, At: f.Timestamp()}
+	asked := inventory.Asked{For: step.For, At: in.Timestamp()}
 	if step.Daemon.Type != rook.Mon && step.For.IsValid() {
 		asked.Stage = inventory.Written
 	}
@@ -176,13 +176,13 @@ func scale(ctx context.Context, writer client.Client, mon inventory.Daemon, repl
 }
 
 // WriteMemory stores what is known of Rook's memory, if that has changed.
-func (w Writer) WriteMemory(ctx context.Context, f Input, after monlist.RookMemory) error {
-	if equality.Semantic.DeepEqual(after.Data(), f.RookMemory.Data()) {
+func (w Writer) WriteMemory(ctx context.Context, in Input, after monlist.RookMemory) error {
+	if equality.Semantic.DeepEqual(after.Data(), in.RookMemory.Data()) {
 		return nil
 	}
-	err := w.Store.WriteRookMemory(ctx, *f.Cluster,
-		store.RookMemoryChange{Before: f.RookMemory, After: after, Manager: v1alpha1.Manager})
-	return inventory.DeniedWrite(v1alpha1.AddressesKind.Kind, f.Cluster.Name, err)
+	err := w.Store.WriteRookMemory(ctx, *in.Cluster,
+		store.RookMemoryChange{Before: in.RookMemory, After: after, Manager: v1alpha1.Manager})
+	return inventory.DeniedWrite(v1alpha1.AddressesKind.Kind, in.Cluster.Name, err)
 }
 
 // EvictPod evicts the pod of a daemon, unless another pod has its name by now.

@@ -35,21 +35,21 @@ const (
 )
 
 // executeMove does a step that writes the MonMove or Rook's list.
-func executeMove(ctx context.Context, w method.Writer, f method.Input, step method.Step) error {
-	mon, _ := f.Find(step.Daemon)
+func executeMove(ctx context.Context, w method.Writer, in method.Input, step method.Step) error {
+	mon, _ := in.Find(step.Daemon)
 	switch step.Action {
 	case EndMove:
-		return endMove(ctx, w, f, step, mon)
+		return endMove(ctx, w, in, step, mon)
 	case DropMove:
 		return dropMove(ctx, w, step, mon)
 	case ConfirmMove:
-		return confirm(ctx, w, f, step, mon)
+		return confirm(ctx, w, in, step, mon)
 	default:
 	}
 	// A new leader must not take Rook's memory for correct, so this comes first.
 	if step.Action == StartMove {
-		if err := noteChange(ctx, w, f, mon, step.Move.From,
-			!step.Move.IsReturn() && changesAllMons(f, mon)); err != nil {
+		if err := noteChange(ctx, w, in, mon, step.Move.From,
+			!step.Move.IsReturn() && changesAllMons(in, mon)); err != nil {
 			return err
 		}
 	}
@@ -57,9 +57,9 @@ func executeMove(ctx context.Context, w method.Writer, f method.Input, step meth
 		if err := writeMove(ctx, w.Client, step); err != nil {
 			return err
 		}
-		publishEarly(ctx, w, f, mon, step.Move.To)
+		publishEarly(ctx, w, in, mon, step.Move.To)
 	}
-	return w.Keeper.CorrectLatest(ctx, *f.Cluster)
+	return w.Keeper.CorrectLatest(ctx, *in.Cluster)
 }
 
 // writeMove creates or reverses the MonMove. It fails if the object has changed since the decision.
@@ -125,9 +125,9 @@ func failedTo(verb string, err error) error {
 }
 
 // confirm removes the two signs that the move of a mon has begun. That does not restart the mon.
-func confirm(ctx context.Context, w method.Writer, f method.Input, step method.Step, mon inventory.Daemon) error {
+func confirm(ctx context.Context, w method.Writer, in method.Input, step method.Step, mon inventory.Daemon) error {
 	if mon.Rollout.Asked != "" {
-		object := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: f.Namespace, Name: mon.Daemon.Name()}}
+		object := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: in.Namespace, Name: mon.Daemon.Name()}}
 		err := kube.PatchMetadata(ctx, w.Client, object, v1alpha1.Manager, map[string]any{
 			"resourceVersion": mon.Rollout.Version, "annotations": map[string]any{v1alpha1.AskedAnnotation: nil},
 		})
@@ -139,44 +139,44 @@ func confirm(ctx context.Context, w method.Writer, f method.Input, step method.S
 	if err := w.Store.SetMigration(ctx, step.Daemon, step.Migration, inventory.Asked{}); err != nil {
 		return err
 	}
-	if err := w.StoreProgress(ctx, f.Namespace); err != nil {
+	if err := w.StoreProgress(ctx, in.Namespace); err != nil {
 		// The pod of the mon still has the report of its container for a new leader.
-		w.Log.Error(err, "Failed to store the end of a move", "namespace", f.Namespace)
+		w.Log.Error(err, "Failed to store the end of a move", "namespace", in.Namespace)
 	}
 	return nil
 }
 
 // endMove deletes the MonMove, after it has stored what a new leader needs without it.
-func endMove(ctx context.Context, w method.Writer, f method.Input, step method.Step, mon inventory.Daemon) error {
+func endMove(ctx context.Context, w method.Writer, in method.Input, step method.Step, mon inventory.Daemon) error {
 	if mon.Listed.IsValid() {
 		// Rook can have read its list at any moment of the move.
 		left := step.Move.From
 		if mon.Address != step.Move.To {
 			left = step.Move.To
 		}
-		if err := noteChange(ctx, w, f, mon, left, false); err != nil {
+		if err := noteChange(ctx, w, in, mon, left, false); err != nil {
 			return err
 		}
-		if err := confirm(ctx, w, f, step, mon); err != nil {
+		if err := confirm(ctx, w, in, step, mon); err != nil {
 			return err
 		}
 	}
 	if err := deleteMove(ctx, w.Client, step); err != nil {
 		return err
 	}
-	return w.Keeper.CorrectLatest(ctx, *f.Cluster)
+	return w.Keeper.CorrectLatest(ctx, *in.Cluster)
 }
 
 // noteChange records that Rook's memory has an address that a mon has left, so that Rook is made to read its list
 // again. No write of Rook shows that. isOfAll is true if all mons get other
 // addresses.
 func noteChange(
-	ctx context.Context, w method.Writer, f method.Input, mon inventory.Daemon, left netip.Addr, isOfAll bool,
+	ctx context.Context, w method.Writer, in method.Input, mon inventory.Daemon, left netip.Addr, isOfAll bool,
 ) error {
-	after := f.RookMemory
+	after := in.RookMemory
 	isNoted := slices.ContainsFunc(after.Mons, func(e monlist.Endpoint) bool { return e.ID == mon.Daemon.ID })
 	if !isNoted {
-		operator, err := w.View.OperatorNamespace(ctx, f.Namespace)
+		operator, err := w.View.OperatorNamespace(ctx, in.Namespace)
 		if err != nil {
 			return err
 		}
@@ -185,27 +185,27 @@ func noteChange(
 			Wrong:    []monlist.Endpoint{{ID: mon.Daemon.ID, Addr: method.Endpoint(mon, left)}},
 		}
 		if !after.Known() {
-			write.Wrong = append(write.Wrong, movedBefore(f, mon)...)
+			write.Wrong = append(write.Wrong, movedBefore(in, mon)...)
 		}
-		after, _ = after.After(write, f.Now)
+		after, _ = after.After(write, in.Now)
 	}
 	if isOfAll {
 		after.MonHost = v1alpha1.MonHost{Changing: true}
 	}
-	return w.WriteMemory(ctx, f, after)
+	return w.WriteMemory(ctx, in, after)
 }
 
 // movedBefore returns the other mons that can have moved since Rook read its list, at the addresses that they would
 // have left. Only the status tells which have, and it can be lost.
-func movedBefore(f method.Input, mon inventory.Daemon) []monlist.Endpoint {
+func movedBefore(in method.Input, mon inventory.Daemon) []monlist.Endpoint {
 	var moved []monlist.Endpoint
-	others, _ := others(f, mon)
+	others, _ := others(in, mon)
 	for _, other := range others {
 		left := other.Export.GlobalIP
 		if !other.KeepsClusterIP() && len(other.ClusterIPs) > 0 {
 			left = other.ClusterIPs[0]
 		}
-		if other.KeepsClusterIP() == f.LeavesGlobalIP(other) && other.Address.IsValid() {
+		if other.KeepsClusterIP() == in.LeavesGlobalIP(other) && other.Address.IsValid() {
 			at := method.Endpoint(other, cmp.Or(left, other.Address))
 			moved = append(moved, monlist.Endpoint{ID: other.Daemon.ID, Addr: at})
 		}
@@ -215,21 +215,21 @@ func movedBefore(f method.Input, mon inventory.Daemon) []monlist.Endpoint {
 
 // changesAllMons returns whether the step for this mon belongs to a migration of all mons. The repair of a few mons is
 // like an ordinary failover, after which a mgr still knows a living mon.
-func changesAllMons(f method.Input, mon inventory.Daemon) bool {
-	hasDrifted := mon.HasDrifted() && !f.LeavesGlobalIP(mon)
-	return !hasDrifted || !slices.ContainsFunc(f.Mons(), inventory.Daemon.AtGlobalIP)
+func changesAllMons(in method.Input, mon inventory.Daemon) bool {
+	hasDrifted := mon.HasDrifted() && !in.LeavesGlobalIP(mon)
+	return !hasDrifted || !slices.ContainsFunc(in.Mons(), inventory.Daemon.AtGlobalIP)
 }
 
 // publishEarly makes a mon that moves to its ClusterIP an endpoint of Rook's Service before its startup probe has
 // passed. That saves 20 s without a full quorum (measured with Rook 1.20.6), so a failure does not stop the move. Rook
 // undoes the change after its pause. Without a pause, the change would start a reconcile.
-func publishEarly(ctx context.Context, w method.Writer, f method.Input, mon inventory.Daemon, to netip.Addr) {
-	if !f.Cluster.Paused() || !slices.Contains(mon.ClusterIPs, to) {
+func publishEarly(ctx context.Context, w method.Writer, in method.Input, mon inventory.Daemon, to netip.Addr) {
+	if !in.Cluster.Paused() || !slices.Contains(mon.ClusterIPs, to) {
 		return
 	}
-	service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: f.Namespace, Name: mon.Daemon.Name()}}
+	service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: in.Namespace, Name: mon.Daemon.Name()}}
 	patch := client.RawPatch(types.MergePatchType, []byte(`{"spec":{"publishNotReadyAddresses":true}}`))
 	if err := w.Client.Patch(ctx, service, patch, client.FieldOwner(v1alpha1.Manager)); err != nil {
-		w.Log.Error(err, "Failed to set publishNotReadyAddresses", "namespace", f.Namespace, "service", service.Name)
+		w.Log.Error(err, "Failed to set publishNotReadyAddresses", "namespace", in.Namespace, "service", service.Name)
 	}
 }

@@ -32,10 +32,10 @@ func TestRooksServiceIsPublishedEarlyOnlyForAMoveToIt(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: "rook-ceph-mon-a"}}
 			w := method.Writer{Client: fake.NewClientBuilder().WithObjects(service).Build()}
-			var f method.Input
-			f.Namespace, f.Cluster = "rook-ceph", &inventory.Cluster{PausedSince: tc.pausedSince}
+			var in method.Input
+			in.Namespace, in.Cluster = "rook-ceph", &inventory.Cluster{PausedSince: tc.pausedSince}
 
-			publishEarly(t.Context(), w, f, mon, tc.to)
+			publishEarly(t.Context(), w, in, mon, tc.to)
 
 			require.NoError(t, w.Client.Get(t.Context(), mon.Daemon.Key(), service))
 			require.Equal(t, tc.want, service.Spec.PublishNotReadyAddresses)

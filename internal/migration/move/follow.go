@@ -32,13 +32,13 @@ const (
 //
 // A move that fails is a move in the other direction. So every end is confirmed by the container, which is the only one
 // to see the monmap, and the Deployment only gets the old address back when the quorum can spare the mon.
-func followMove(f method.Input, move inventory.Move) (method.Step, reason.Reason) {
-	mon, _ := inventory.Find(f.Daemons, func(d inventory.Daemon) bool { return move.Of(d.Daemon) != nil })
+func followMove(in method.Input, move inventory.Move) (method.Step, reason.Reason) {
+	mon, _ := inventory.Find(in.Daemons, func(d inventory.Daemon) bool { return move.Of(d.Daemon) != nil })
 	if mon.Daemon.ID == "" {
-		mon.Daemon = rook.Daemon{Type: rook.Mon, ID: move.Mon, Namespace: f.Namespace}
+		mon.Daemon = rook.Daemon{Type: rook.Mon, ID: move.Mon, Namespace: in.Namespace}
 	}
 	wait := method.Step{Daemon: mon.Daemon}
-	isRemoved := f.List.Mons > 0 && !mon.Listed.IsValid() && (!mon.Deployed || f.IsLeftBehind(mon))
+	isRemoved := in.List.Mons > 0 && !mon.Listed.IsValid() && (!mon.Deployed || in.IsLeftBehind(mon))
 	switch {
 	case isRemoved:
 		return method.Step{Action: EndMove, Daemon: mon.Daemon, Move: move},
@@ -51,16 +51,16 @@ func followMove(f method.Input, move inventory.Move) (method.Step, reason.Reason
 	case mon.Stopped:
 		return wait, moving(move, "Rook or an admin has stopped it")
 	case mon.Address != move.To && !move.IsReturn():
-		return beforeRestart(f, mon, move)
+		return beforeRestart(in, mon, move)
 	case mon.Listed.IsValid() && mon.Listed != move.To:
 		return moveStep(WriteList, mon, move), moving(move, "")
 	case mon.Address != move.To:
-		if why := mayRestart(f, mon); why.Code != "" {
+		if why := mayRestart(in, mon); why.Code != "" {
 			return wait, moving(move, "its restart "+why.String())
 		}
-		return writeMon(f, mon, move)
+		return writeMon(in, mon, move)
 	}
-	return afterRestart(f, mon, move)
+	return afterRestart(in, mon, move)
 }
 
 // isStoppedForRestart returns whether the leader has stopped the mon, to get a new pod. The API server can omit a scale
@@ -76,43 +76,43 @@ func moveStep(action method.Action, mon inventory.Daemon, move inventory.Move) m
 }
 
 // beforeRestart continues a move while the mon is untouched, so that it can end without a restart.
-func beforeRestart(f method.Input, mon inventory.Daemon, move inventory.Move) (method.Step, reason.Reason) {
+func beforeRestart(in method.Input, mon inventory.Daemon, move inventory.Move) (method.Step, reason.Reason) {
 	cancel := moveStep(EndMove, mon, move)
-	if !isUsed(f) || mon.Address != move.From || f.TargetOf(mon).IP != move.To {
+	if !isUsed(in) || mon.Address != move.From || in.TargetOf(mon).IP != move.To {
 		return cancel, reason.Reason{
 			Code: reason.MonNotMoved, Detail: move.To.String() + " is no longer its next address",
 		}
 	}
-	if why := notWritten(f, mon, move); why.Code != "" {
-		cancel.Migration = f.Failed(cancel.Migration)
+	if why := notWritten(in, mon, move); why.Code != "" {
+		cancel.Migration = in.Failed(cancel.Migration)
 		return cancel, why
 	}
 	untouched := mon
 	untouched.Move = nil
-	if why, isBlocked := method.First(f, untouched, whileListed); isBlocked {
+	if why, isBlocked := method.First(in, untouched, whileListed); isBlocked {
 		return cancel, why
 	}
 	if mon.Listed != move.To {
 		return moveStep(WriteList, mon, move), moving(move, "")
 	}
-	return writeMon(f, mon, move)
+	return writeMon(in, mon, move)
 }
 
 // notWritten reports a mon that was annotated, but whose address admission did not change.
-func notWritten(f method.Input, mon inventory.Daemon, move inventory.Move) reason.Reason {
+func notWritten(in method.Input, mon inventory.Daemon, move inventory.Move) reason.Reason {
 	asked := mon.Export.Asked
 	isAsked := asked.For == move.To && !asked.At.Before(move.Since) && mon.Rollout.Asked == method.AskedValue(asked)
-	return method.When(isAsked && f.Now.Sub(f.Noted(asked.At)) < restartInterval, reason.NotRewritten,
+	return method.When(isAsked && in.Now.Sub(in.Noted(asked.At)) < restartInterval, reason.NotRewritten,
 		"at %s", method.Clock(asked.At))
 }
 
 // writeMon returns the step that gives the Deployment the new address, which restarts the mon.
-func writeMon(f method.Input, mon inventory.Daemon, move inventory.Move) (method.Step, reason.Reason) {
+func writeMon(in method.Input, mon inventory.Daemon, move inventory.Move) (method.Step, reason.Reason) {
 	wait := method.Step{Daemon: mon.Daemon}
-	if why := notWritten(f, mon, move); why.Code != "" {
+	if why := notWritten(in, mon, move); why.Code != "" {
 		return wait, why
 	}
-	if f.Now.Sub(f.Noted(move.Since)) < policyDelay {
+	if in.Now.Sub(in.Noted(move.Since)) < policyDelay {
 		return wait, moving(move, "")
 	}
 	step := moveStep(method.WriteDaemon, mon, move)
@@ -121,40 +121,40 @@ func writeMon(f method.Input, mon inventory.Daemon, move inventory.Move) (method
 }
 
 // afterRestart continues a move after the Deployment has the new address.
-func afterRestart(f method.Input, mon inventory.Daemon, move inventory.Move) (method.Step, reason.Reason) {
+func afterRestart(in method.Input, mon inventory.Daemon, move inventory.Move) (method.Step, reason.Reason) {
 	wait := method.Step{Daemon: mon.Daemon}
-	pod, exists := podOf(f, mon, move)
+	pod, exists := podOf(in, mon, move)
 	// +guard=move-is-confirmed
 	switch {
 	case !exists:
-		return withoutPod(f, mon, move)
+		return withoutPod(in, mon, move)
 	case !pod.Mover.Exists:
-		return notMoved(f, mon, move, pod, "its pod started without the container "+v1alpha1.MoveMonName)
-	case !pod.Mover.Since.IsZero() && f.Now.Sub(f.Noted(pod.Mover.Since)) > markedAfter:
+		return notMoved(in, mon, move, pod, "its pod started without the container "+v1alpha1.MoveMonName)
+	case !pod.Mover.Since.IsZero() && in.Now.Sub(in.Noted(pod.Mover.Since)) > markedAfter:
 		return wait, reason.Reason{Code: reason.MonWaitsForQuorum, Detail: fmt.Sprintf(
 			"since %s, in pod %s; bring the other mons back, or see docs/recovery.md",
 			method.Clock(pod.Mover.Since), pod.Name)}
 	case !pod.Mover.HasEnded:
 		return wait, moving(move, "pod "+pod.Name+" changes the monmap")
 	case pod.Mover.MovedTo != move.To:
-		return notMoved(f, mon, move, pod,
+		return notMoved(in, mon, move, pod,
 			"its container found no quorum of the other mons, or failed before any change")
 	case pod.ReadySince.IsZero():
 		return wait, moving(move, "pod "+pod.Name+" is not Ready")
 	}
 	if move.IsReturn() && isUnserved(mon, move.To) {
 		// It may never join there, and its repair is a new move.
-		return endReturn(f, mon, move)
+		return endReturn(in, mon, move)
 	}
 	// A mon that returns has the address that it had before, whether that works or not.
-	if problem := f.Probes.Problem(mon, move.To, move.To); problem != "" && !move.IsReturn() {
-		return silent(f, mon, move, pod, problem)
+	if problem := in.Probes.Problem(mon, move.To, move.To); problem != "" && !move.IsReturn() {
+		return silent(in, mon, move, pod, problem)
 	}
-	if !hasJoined(f, mon, pod) {
+	if !hasJoined(in, mon, pod) {
 		return wait, moving(move, "Rook has not seen it in quorum yet")
 	}
 	if move.IsReturn() && move.From != move.To {
-		return endReturn(f, mon, move)
+		return endReturn(in, mon, move)
 	}
 	end := method.Step{Action: EndMove, Daemon: mon.Daemon, Move: move}
 	return end, reason.Reason{Code: reason.MonMoved, Detail: fmt.Sprintf("from %s to %s", move.From, move.To)}
@@ -165,37 +165,37 @@ const noPodCause = "its new pod was not created: see the events of its ReplicaSe
 
 // withoutPod continues with a mon that has no pod for the new address. Another admission policy can reject every pod
 // with the container, also on the way back. Then only the end of the move lets the mon start.
-func withoutPod(f method.Input, mon inventory.Daemon, move inventory.Move) (method.Step, reason.Reason) {
-	isOverdue := func(since time.Time) bool { return f.Now.Sub(f.Noted(since)) >= podTimeout }
-	hadPod := slices.ContainsFunc(f.Pods, func(pod inventory.Pod) bool {
+func withoutPod(in method.Input, mon inventory.Daemon, move inventory.Move) (method.Step, reason.Reason) {
+	isOverdue := func(since time.Time) bool { return in.Now.Sub(in.Noted(since)) >= podTimeout }
+	hadPod := slices.ContainsFunc(in.Pods, func(pod inventory.Pod) bool {
 		return pod.Deployment == mon.Daemon.Name() && pod.Mover.Exists
 	})
 	switch {
 	// A pod is also missing for a moment after its deletion, and its container can have changed the monmap.
 	case hadPod, !mon.Rollout.PodRejected, !isOverdue(move.Since), !isOverdue(mon.Export.Asked.At):
 	case !move.IsReturn():
-		return turnBack(f, mon, move, noPodCause)
+		return turnBack(in, mon, move, noPodCause)
 	case move.ReturnCause == noPodCause:
-		return endReturn(f, mon, move)
+		return endReturn(in, mon, move)
 	case move.From == move.To:
 		// The mon ran without the container after its MonMove was lost. Let it do so again.
 		drop := moveStep(DropMove, mon, move)
-		drop.Migration = f.Failed(drop.Migration)
+		drop.Migration = in.Failed(drop.Migration)
 		return drop, reason.Reason{Code: reason.MoveUnconfirmed, Detail: noPodCause}
 	}
 	return method.Step{Daemon: mon.Daemon}, moving(move, "it has no new pod yet")
 }
 
 // endReturn returns the step that ends a failed move.
-func endReturn(f method.Input, mon inventory.Daemon, move inventory.Move) (method.Step, reason.Reason) {
-	end := method.Step{Action: EndMove, Daemon: mon.Daemon, Move: move, Migration: f.Failed(mon.Export.Migration)}
+func endReturn(in method.Input, mon inventory.Daemon, move inventory.Move) (method.Step, reason.Reason) {
+	end := method.Step{Action: EndMove, Daemon: mon.Daemon, Move: move, Migration: in.Failed(mon.Export.Migration)}
 	return end, reason.Reason{Code: reason.MonNotMoved, Detail: fmt.Sprintf(
 		"%s; it is tried again at %s", move.ReturnCause, method.Clock(end.Migration.RetryAt))}
 }
 
 // podOf returns the newest pod of the mon that has the new address.
-func podOf(f method.Input, mon inventory.Daemon, move inventory.Move) (newest inventory.Pod, exists bool) {
-	for _, pod := range f.Pods {
+func podOf(in method.Input, mon inventory.Daemon, move inventory.Move) (newest inventory.Pod, exists bool) {
+	for _, pod := range in.Pods {
 		isCurrent := pod.Deployment == mon.Daemon.Name() && pod.Address == move.To && !pod.Terminating
 		if isCurrent && (!exists || pod.Created.After(newest.Created)) {
 			newest = pod
@@ -206,9 +206,9 @@ func podOf(f method.Input, mon inventory.Daemon, move inventory.Move) (newest in
 }
 
 // hasJoined returns whether a status of the CephCluster from after the start of the pod has the mon in quorum.
-func hasJoined(f method.Input, mon inventory.Daemon, pod inventory.Pod) bool {
-	isNewer := f.Health.Checked.After(f.Noted(pod.ReadySince).Add(f.Settings.Settle))
-	return isNewer && !isOut(f, mon) && unexplainedAbsence(f).Code == ""
+func hasJoined(in method.Input, mon inventory.Daemon, pod inventory.Pod) bool {
+	isNewer := in.Health.Checked.After(in.Noted(pod.ReadySince).Add(in.Settings.Settle))
+	return isNewer && !isOut(in, mon) && unexplainedAbsence(in).Code == ""
 }
 
 // isUnserved returns whether no Service leads from the address to the mon any more, because its export has another one.
@@ -220,20 +220,20 @@ func isUnserved(mon inventory.Daemon, address netip.Addr) bool {
 // notMoved continues after a pod has started the mon at the address that it had. A mon that has lost its old address
 // does not return, but restarts until the container confirms the new one.
 func notMoved(
-	f method.Input, mon inventory.Daemon, move inventory.Move, pod inventory.Pod, cause string,
+	in method.Input, mon inventory.Daemon, move inventory.Move, pod inventory.Pod, cause string,
 ) (method.Step, reason.Reason) {
 	if !move.IsReturn() && !isUnserved(mon, move.From) {
-		return turnBack(f, mon, move, cause)
+		return turnBack(in, mon, move, cause)
 	}
 	why := reason.Reason{
 		Code: reason.MoveUnconfirmed, Detail: fmt.Sprintf("it should be at %s, but %s", move.To, cause),
 	}
-	switch busy := mayRestart(f, mon); {
-	case f.MoveSupport.Missing != "":
-		why.Detail += "; install " + f.MoveSupport.Missing
+	switch busy := mayRestart(in, mon); {
+	case in.MoveSupport.Missing != "":
+		why.Detail += "; install " + in.MoveSupport.Missing
 	case busy.Code != "":
 		why.Detail += "; its next restart " + busy.String()
-	case f.Now.Sub(f.Noted(pod.Created)) >= restartInterval:
+	case in.Now.Sub(in.Noted(pod.Created)) >= restartInterval:
 		stop := moveStep(method.StopMon, mon, move)
 		stop.Migration.Generation = mon.Rollout.Generation
 		return stop, why
@@ -243,14 +243,14 @@ func notMoved(
 
 // silent continues with a mon that has moved, and does not answer at its new address. The quorum does not show that.
 func silent(
-	f method.Input, mon inventory.Daemon, move inventory.Move, pod inventory.Pod, problem string,
+	in method.Input, mon inventory.Daemon, move inventory.Move, pod inventory.Pod, problem string,
 ) (method.Step, reason.Reason) {
 	wait := method.Step{Daemon: mon.Daemon}
-	if f.Now.Sub(f.Noted(pod.ReadySince)) < min(answerTimeout, 2*f.Settings.Settle) {
+	if in.Now.Sub(in.Noted(pod.ReadySince)) < min(answerTimeout, 2*in.Settings.Settle) {
 		return wait, moving(move, "it does not answer there yet")
 	}
 	why := reason.Reason{Code: reason.MonUnreachable, Detail: fmt.Sprintf("%s: %s", move.To, problem)}
-	if old := f.Probes.Problem(mon, move.From, move.To); old != "" {
+	if old := in.Probes.Problem(mon, move.From, move.To); old != "" {
 		why.Detail += fmt.Sprintf("; it stays there, because %s does not lead to it either", move.From)
 		if isUnserved(mon, move.To) {
 			// The next move takes it to the address that its export has now.
@@ -258,18 +258,18 @@ func silent(
 		}
 		return wait, why
 	}
-	if busy := mayRestart(f, mon); busy.Code != "" {
+	if busy := mayRestart(in, mon); busy.Code != "" {
 		why.Detail += "; its return " + busy.String()
 		return wait, why
 	}
-	return turnBack(f, mon, move, fmt.Sprintf("it did not answer at %s (%s)", move.To, problem))
+	return turnBack(in, mon, move, fmt.Sprintf("it did not answer at %s (%s)", move.To, problem))
 }
 
 // turnBack returns the step that reverses a move. It restores Rook's list, and restarts nothing yet.
-func turnBack(f method.Input, mon inventory.Daemon, move inventory.Move, cause string) (method.Step, reason.Reason) {
+func turnBack(in method.Input, mon inventory.Daemon, move inventory.Move, cause string) (method.Step, reason.Reason) {
 	move.From, move.To = move.To, move.From
 	move.DeploymentUID = mon.Rollout.UID
-	move.Since = f.Timestamp()
+	move.Since = in.Timestamp()
 	move.ReturnCause = reason.Shorten(cause, reason.MaxDetail/2)
 	return moveStep(ReverseMove, mon, move), reason.Reason{Code: reason.MonNotMoved, Detail: move.ReturnCause}
 }

@@ -11,19 +11,19 @@ import (
 
 // afterLoss continues with a mon whose MonMove was lost before a container had confirmed its address. If neither the
 // mon nor its pod shows the address, a new MonMove restarts the mon with the container, as after a failed move.
-func afterLoss(f method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
+func afterLoss(in method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
 	move := inventory.Move{
-		Mon: mon.Daemon.ID, From: mon.Address, To: mon.Address, Since: f.Timestamp(),
+		Mon: mon.Daemon.ID, From: mon.Address, To: mon.Address, Since: in.Timestamp(),
 		ReturnCause: "its MonMove was lost", DeploymentUID: mon.Rollout.UID,
 	}
-	pod, _ := podOf(f, mon, move)
-	advertised := f.Probes[method.Endpoint(mon, mon.Address)].Advertised
+	pod, _ := podOf(in, mon, move)
+	advertised := in.Probes[method.Endpoint(mon, mon.Address)].Advertised
 	if cmp.Or(advertised, pod.Mover.MovedTo) == mon.Address {
 		return moveStep(ConfirmMove, mon, move), reason.Reason{Code: reason.Settling}
 	}
 	// The annotation can come from a backup, so this is a new step, which an admin can prevent.
-	gate, _ := method.Gate(f, method.Step{Action: method.StopMon, Daemon: mon.Daemon, Exception: method.MonRepair})
-	if why := cmp.Or(method.Off(f, mon), noMove(f, mon), movedInVain(f, mon), gate); why.Code != "" {
+	gate, _ := method.Gate(in, method.Step{Action: method.StopMon, Daemon: mon.Daemon, Exception: method.MonRepair})
+	if why := cmp.Or(method.Off(in, mon), noMove(in, mon), movedInVain(in, mon), gate); why.Code != "" {
 		detail := "its MonMove is lost, and it " + why.String()
 		if advertised.IsValid() {
 			detail = fmt.Sprintf("it advertises %s; %s", advertised, detail)

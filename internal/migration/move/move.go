@@ -25,88 +25,88 @@ func (Method) IsFor(kind rook.Type) bool { return kind == rook.Mon }
 
 // IsSelected implements method.Interface. A move is the default, because Ceph can give one ID to two clients when a mon
 // is added or removed.
-func (Method) IsSelected(f method.Input) bool {
-	if chosen := f.Cluster.Settings.MonMethod; chosen != "" {
+func (Method) IsSelected(in method.Input) bool {
+	if chosen := in.Cluster.Settings.MonMethod; chosen != "" {
 		return chosen == v1alpha1.MonMigrationInPlace
 	}
-	return unmetRequirement(f) == ""
+	return unmetRequirement(in) == ""
 }
 
 // Takes implements method.Interface.
 func (Method) Takes(method.Input, inventory.Daemon) bool { return true }
 
 // Rank implements method.Interface.
-func (Method) Rank(f method.Input, mon inventory.Daemon) method.Rank {
-	hasDrifted := mon.HasDrifted() && !f.LeavesGlobalIP(mon)
+func (Method) Rank(in method.Input, mon inventory.Daemon) method.Rank {
+	hasDrifted := mon.HasDrifted() && !in.LeavesGlobalIP(mon)
 	switch {
-	case hasDrifted && (noMove(f, mon).Code != "" || movedInVain(f, mon).Code != ""):
+	case hasDrifted && (noMove(in, mon).Code != "" || movedInVain(in, mon).Code != ""):
 		// The OSDs can have lost their addresses too.
 		return method.RankBlocked
-	case noTarget(f, mon).Code != "":
+	case noTarget(in, mon).Code != "":
 		return method.RankBlockedMon
-	case isLost(f, mon):
+	case isLost(in, mon):
 		return method.RankLostMon
 	}
 	return method.RankMon
 }
 
 // Needs implements method.Interface.
-func (Method) Needs(f method.Input) method.Needs {
-	isDue := isUsed(f) && slices.ContainsFunc(f.Mons(), f.Remains)
-	hasBegun := f.Move != nil || slices.ContainsFunc(f.Mons(), inventory.Daemon.HasLostMove)
-	needs := method.Needs{MovePolicy: hasBegun || slices.ContainsFunc(f.Mons(), f.Cluster.IsOffTarget)}
+func (Method) Needs(in method.Input) method.Needs {
+	isDue := isUsed(in) && slices.ContainsFunc(in.Mons(), in.Remains)
+	hasBegun := in.Move != nil || slices.ContainsFunc(in.Mons(), inventory.Daemon.HasLostMove)
+	needs := method.Needs{MovePolicy: hasBegun || slices.ContainsFunc(in.Mons(), in.Cluster.IsOffTarget)}
 	if hasBegun {
 		needs.Pods = []string{rook.MonApp}
 	}
-	canBegin := isDue && !f.IsOff() && noMove(f, inventory.Daemon{}).Code == ""
-	isBeforeRestart := slices.ContainsFunc(f.Mons(), func(mon inventory.Daemon) bool {
+	canBegin := isDue && !in.IsOff() && noMove(in, inventory.Daemon{}).Code == ""
+	isBeforeRestart := slices.ContainsFunc(in.Mons(), func(mon inventory.Daemon) bool {
 		return mon.Move != nil && !mon.Move.IsReturn() && mon.Address != mon.Move.To
 	})
-	needs.Nodes = canBegin && f.IsAtLastMon() && (!hasBegun || isBeforeRestart)
+	needs.Nodes = canBegin && in.IsAtLastMon() && (!hasBegun || isBeforeRestart)
 	if hasBegun || canBegin {
-		needs.Probes = endpoints(f)
+		needs.Probes = endpoints(in)
 	}
 	return needs
 }
 
 // Preconditions implements method.Interface.
-func (Method) Preconditions(f method.Input, mon inventory.Daemon) []method.Precondition {
-	if isRepair(f, mon) {
+func (Method) Preconditions(in method.Input, mon inventory.Daemon) []method.Precondition {
+	if isRepair(in, mon) {
 		return beforeRepair
 	}
 	return beforeMove
 }
 
 // Begin implements method.Interface.
-func (Method) Begin(f method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
+func (Method) Begin(in method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
 	move := inventory.Move{
-		Mon: mon.Daemon.ID, From: mon.Address, To: f.TargetOf(mon).IP, Since: f.Timestamp(),
+		Mon: mon.Daemon.ID, From: mon.Address, To: in.TargetOf(mon).IP, Since: in.Timestamp(),
 		DeploymentUID: mon.Rollout.UID,
 	}
 	step := method.Step{
 		Action: StartMove, NeedsPause: true, Daemon: mon.Daemon, Move: move,
 		Migration: inventory.Migration{Failed: mon.Export.Migration.Failed},
 	}
-	if isRepair(f, mon) {
+	if isRepair(in, mon) {
 		step.Exception = method.MonRepair
 	}
 	return step, moving(move, "")
 }
 
 // Continue implements method.Interface.
-func (Method) Continue(f method.Input) (method.Step, reason.Reason) {
+func (Method) Continue(in method.Input) (method.Step, reason.Reason) {
 	var step method.Step
 	var why reason.Reason
-	switch lost, hasLost := inventory.Find(f.Mons(), inventory.Daemon.HasLostMove); {
-	case f.SkipReason().Code != "":
-	case f.Move != nil:
-		step, why = followMove(f, *f.Move)
-	case f.UnfinishedMove != nil:
-		mon := rook.Daemon{Type: rook.Mon, ID: f.UnfinishedMove.Mon, Namespace: f.Namespace}
-		step = method.Step{Action: DropMove, Daemon: mon, Move: *f.UnfinishedMove}
+	switch lost, hasLost := inventory.Find(in.Mons(), inventory.Daemon.HasLostMove); {
+	case in.SkipReason().Code != "":
+	case in.Move != nil:
+		step, why = followMove(in, *in.Move)
+	case in.UnfinishedMove != nil:
+		mon := rook.Daemon{Type: rook.Mon, ID: in.UnfinishedMove.Mon, Namespace: in.Namespace}
+		step = method.Step{Action: DropMove, Daemon: mon, Move: *in.UnfinishedMove}
 		why = reason.Reason{Code: reason.Settling}
 	case hasLost:
-		step, why = afterLoss(f, lost)
+		step, why = afterLoss(in, lost)
 	}
 	step.Exception = method.MoveUnderWay
 	return step, why
@@ -119,29 +119,29 @@ func (Method) Finish(method.Input) (method.Step, reason.Reason) {
 
 // UnderWay implements method.Interface. A reconcile would ask Ceph whether it may stop the other mons, and block the
 // failover of one that is down.
-func (Method) UnderWay(f method.Input) (method.Progress, bool) {
-	if f.Move == nil {
+func (Method) UnderWay(in method.Input) (method.Progress, bool) {
+	if in.Move == nil {
 		return method.Progress{}, false
 	}
-	mon, _ := inventory.Find(f.Daemons, func(d inventory.Daemon) bool { return d.Move != nil })
-	isRecent := f.Now.Sub(f.Noted(f.Move.Since)) < movePause
+	mon, _ := inventory.Find(in.Daemons, func(d inventory.Daemon) bool { return d.Move != nil })
+	isRecent := in.Now.Sub(in.Noted(in.Move.Since)) < movePause
 	return method.Progress{
-		Daemon: mon, From: f.Move.From, To: f.Move.To, Since: f.Move.Since,
-		PausesRook: f.Cluster.Paused() && isRecent && !rookKnowsOnly(f, f.Move.Mon),
+		Daemon: mon, From: in.Move.From, To: in.Move.To, Since: in.Move.Since,
+		PausesRook: in.Cluster.Paused() && isRecent && !rookKnowsOnly(in, in.Move.Mon),
 	}, true
 }
 
 // Outlook implements method.Interface.
-func (Method) Outlook(f method.Input, daemons int) method.Outlook {
+func (Method) Outlook(in method.Input, daemons int) method.Outlook {
 	// The longest that a mon took from its restart to a full quorum (measured, Rook 1.20.6).
 	const movingTime = 30 * time.Second
 	duration := time.Duration(daemons) * movingTime
-	if daemons > 0 && daemons == f.List.Mons {
-		duration += f.Settings.Spread
+	if daemons > 0 && daemons == in.List.Mons {
+		duration += in.Settings.Spread
 	}
 	return method.Outlook{
 		Name: v1alpha1.MonMigrationInPlace, How: "moves in place", HowUnderWay: "moving",
-		Duration: duration, Steps: daemons, AtOnce: 1, Obstacle: moveObstacle(f),
+		Duration: duration, Steps: daemons, AtOnce: 1, Obstacle: moveObstacle(in),
 		Effects: "One restarts at a time, and keeps its name and its store. The other mons keep the quorum, so " +
 			"clients continue. A new connection can wait about 10s. Ceph reports MON_DOWN meanwhile. " +
 			"Another cluster that uses this one in Rook's external mode can miss a move and keep the old " +
@@ -150,37 +150,37 @@ func (Method) Outlook(f method.Input, daemons int) method.Outlook {
 }
 
 // DryRun implements method.Interface.
-func (Method) DryRun(ctx context.Context, w method.Writer, f method.Input, step method.Step) error {
+func (Method) DryRun(ctx context.Context, w method.Writer, in method.Input, step method.Step) error {
 	if step.Action == StartMove {
 		if _, err := createMove(ctx, client.NewDryRunClient(w.Client), step); err != nil {
 			return err
 		}
 	}
-	return w.DryRun(ctx, f, step)
+	return w.DryRun(ctx, in, step)
 }
 
 // Execute implements method.Interface.
-func (Method) Execute(ctx context.Context, w method.Writer, f method.Input, step method.Step) error {
+func (Method) Execute(ctx context.Context, w method.Writer, in method.Input, step method.Step) error {
 	if slices.Contains([]method.Action{StartMove, ReverseMove, EndMove, DropMove, ConfirmMove, WriteList},
 		step.Action) {
-		return executeMove(ctx, w, f, step)
+		return executeMove(ctx, w, in, step)
 	}
-	return w.Execute(ctx, f, step)
+	return w.Execute(ctx, in, step)
 }
 
-func isRepair(f method.Input, mon inventory.Daemon) bool { return mon.HasDrifted() || isLost(f, mon) }
+func isRepair(in method.Input, mon inventory.Daemon) bool { return mon.HasDrifted() || isLost(in, mon) }
 
-func isUsed(f method.Input) bool { return f.MethodFor(rook.Mon) == Method{} }
+func isUsed(in method.Input) bool { return in.MethodFor(rook.Mon) == Method{} }
 
 // endpoints returns where the mons are, and where they would move.
-func endpoints(f method.Input) (found []netip.AddrPort) {
-	for _, mon := range f.Mons() {
+func endpoints(in method.Input) (found []netip.AddrPort) {
+	for _, mon := range in.Mons() {
 		addresses := []netip.Addr{mon.Address}
 		switch {
 		case mon.Move != nil:
 			addresses = []netip.Addr{mon.Move.From, mon.Move.To}
-		case isUsed(f) && f.Remains(mon):
-			addresses = append(addresses, f.TargetOf(mon).IP)
+		case isUsed(in) && in.Remains(mon):
+			addresses = append(addresses, in.TargetOf(mon).IP)
 		}
 		for _, address := range addresses {
 			if address.IsValid() {

@@ -41,97 +41,97 @@ var (
 )
 
 // noMove returns why no mon of the cluster can move in place.
-func noMove(f method.Input, _ inventory.Daemon) reason.Reason {
-	if why := cmp.Or(f.MoveProblem(), moveObstacle(f)); why.Code != "" {
+func noMove(in method.Input, _ inventory.Daemon) reason.Reason {
+	if why := cmp.Or(in.MoveProblem(), moveObstacle(in)); why.Code != "" {
 		return why
 	}
-	return method.When(f.Cluster.Settings.MonMethod == v1alpha1.MonMigrationReplace, reason.MoveImpossible,
+	return method.When(in.Cluster.Settings.MonMethod == v1alpha1.MonMigrationReplace, reason.MoveImpossible,
 		"the label %s of the namespace forbids it", v1alpha1.MonMigrationLabel)
 }
 
 // nodeAway is method.NodeAway if all mons get other addresses. A mon that no longer answers is of no use to a node.
-func nodeAway(f method.Input, mon inventory.Daemon) reason.Reason {
-	isOfAll := changesAllMons(f, mon) || f.RookMemory.MonHost.Changing
-	if !isOfAll || isSilent(f, mon) {
+func nodeAway(in method.Input, mon inventory.Daemon) reason.Reason {
+	isOfAll := changesAllMons(in, mon) || in.RookMemory.MonHost.Changing
+	if !isOfAll || isSilent(in, mon) {
 		return reason.Reason{}
 	}
-	return method.NodeAway(f, mon)
+	return method.NodeAway(in, mon)
 }
 
 // unhealthyWithoutRepair is method.Unhealthy for a mon that needs no repair. One failed connection is enough to begin a
 // move as a repair, and the mon can answer again before its restart.
-func unhealthyWithoutRepair(f method.Input, mon inventory.Daemon) reason.Reason {
-	if isRepair(f, mon) {
+func unhealthyWithoutRepair(in method.Input, mon inventory.Daemon) reason.Reason {
+	if isRepair(in, mon) {
 		return reason.Reason{}
 	}
-	return method.Unhealthy(f, mon)
+	return method.Unhealthy(in, mon)
 }
 
 // moveObstacle returns why the method in-place is not possible, whether the namespace has chosen it or not.
-func moveObstacle(f method.Input) reason.Reason {
-	why := unmetRequirement(f)
-	if why == "" && f.MoveSupport.Missing != "" {
-		why = "install " + f.MoveSupport.Missing
+func moveObstacle(in method.Input) reason.Reason {
+	why := unmetRequirement(in)
+	if why == "" && in.MoveSupport.Missing != "" {
+		why = "install " + in.MoveSupport.Missing
 	}
 	return method.When(why != "", reason.MoveImpossible, "%s", why)
 }
 
 // unmetRequirement returns the lasting property of the cluster that excludes a move, or "". Only these select the other
 // method. For anything else, such as a missing policy or a blocked connection, the migration waits.
-func unmetRequirement(f method.Input) string {
-	replacesEarly := !f.Failover.Off && f.Failover.Timeout > 0 && f.Failover.Timeout < minMonTimeout
-	hasOldPort := slices.ContainsFunc(f.Mons(), func(mon inventory.Daemon) bool {
+func unmetRequirement(in method.Input) string {
+	replacesEarly := !in.Failover.Off && in.Failover.Timeout > 0 && in.Failover.Timeout < minMonTimeout
+	hasOldPort := slices.ContainsFunc(in.Mons(), func(mon inventory.Daemon) bool {
 		return !slices.Contains([]uint16{0, rook.MonPortV1, rook.MonPortV2}, mon.Port)
 	})
 	why := ""
 	switch {
-	case f.MoveSupport.IsTooOld:
-		why = "it needs " + f.MoveSupport.Missing
-	case f.Settings.NoProbes:
+	case in.MoveSupport.IsTooOld:
+		why = "it needs " + in.MoveSupport.Missing
+	case in.Settings.NoProbes:
 		why = "--connect-to-daemons of the manager is false, so it cannot check the new address"
-	case f.Cluster.MonCount < method.MinMons:
-		why = fmt.Sprintf("spec.mon.count is %d: set it to %d", f.Cluster.MonCount, method.MinMons)
-	case f.Failover.Stretch:
+	case in.Cluster.MonCount < method.MinMons:
+		why = fmt.Sprintf("spec.mon.count is %d: set it to %d", in.Cluster.MonCount, method.MinMons)
+	case in.Failover.Stretch:
 		why = "it was not tried in a stretch cluster"
-	case f.Failover.External || f.List.External:
+	case in.Failover.External || in.List.External:
 		why = "some mons run outside of Kubernetes"
-	case f.Floating:
+	case in.Floating:
 		why = "there is a floating mon"
 	case hasOldPort:
 		why = "a mon has the port of Rook 0.9: let Rook replace it"
 	case replacesEarly:
 		why = fmt.Sprintf(
 			"Rook would replace a mon after %s: set spec.healthCheck.daemonHealth.mon.timeout to at least %s",
-			f.Failover.Timeout, minMonTimeout)
+			in.Failover.Timeout, minMonTimeout)
 	}
 	return why
 }
 
 // noTarget returns why the mon has no address to move to.
-func noTarget(f method.Input, mon inventory.Daemon) reason.Reason {
-	if why := method.Blocked(f, mon); why.Code != "" {
+func noTarget(in method.Input, mon inventory.Daemon) reason.Reason {
+	if why := method.Blocked(in, mon); why.Code != "" {
 		return why
 	}
-	to := f.TargetOf(mon).IP
+	to := in.TargetOf(mon).IP
 	if !to.IsValid() || to.Is4() != mon.Address.Is4() {
 		return reason.Reason{Code: reason.AddressUnknown, Detail: "it has no other address of its IP family"}
 	}
 	// An OSD can still advertise the address, because it has other ports.
-	return method.About(f.Mons(), reason.UsedByAnother, to.String()+" is that of ", func(other inventory.Daemon) bool {
+	return method.About(in.Mons(), reason.UsedByAnother, to.String()+" is that of ", func(other inventory.Daemon) bool {
 		// +guard=move-to-free-address
 		return other.Daemon != mon.Daemon && other.Address == to
 	})
 }
 
 // movedInVain blocks all mons after a move has failed: for a while, and after MaxFailed attempts until an admin acts.
-func movedInVain(f method.Input, _ inventory.Daemon) reason.Reason {
-	for _, mon := range f.Mons() {
+func movedInVain(in method.Input, _ inventory.Daemon) reason.Reason {
+	for _, mon := range in.Mons() {
 		failure := mon.Export.Migration
 		switch {
-		case !f.Remains(mon) && !mon.HasLostMove():
+		case !in.Remains(mon) && !mon.HasLostMove():
 		case failure.Failed >= method.MaxFailed:
-			return f.GaveUp(reason.MonNotMoved, mon.Daemon)
-		case f.IsDelayed(failure.RetryAt):
+			return in.GaveUp(reason.MonNotMoved, mon.Daemon)
+		case in.IsDelayed(failure.RetryAt):
 			return reason.Reason{Code: reason.MonNotMoved, Detail: fmt.Sprintf(
 				"%s is tried again at %s; the events of the CephCluster have the cause",
 				mon.Daemon, method.Clock(failure.RetryAt))}
@@ -141,38 +141,38 @@ func movedInVain(f method.Input, _ inventory.Daemon) reason.Reason {
 }
 
 // rookIsBusy reports a reconcile of Rook, and the replacement of a mon.
-func rookIsBusy(f method.Input, mon inventory.Daemon) reason.Reason {
-	if why := method.NotReady(f, mon); why.Code != "" {
+func rookIsBusy(in method.Input, mon inventory.Daemon) reason.Reason {
+	if why := method.NotReady(in, mon); why.Code != "" {
 		return why
 	}
-	wanted, deployed := f.Cluster.MonCount, len(f.Mons())
-	if deployed != wanted || f.List.Mons != wanted {
-		return method.MonCount(f, mon)
+	wanted, deployed := in.Cluster.MonCount, len(in.Mons())
+	if deployed != wanted || in.List.Mons != wanted {
+		return method.MonCount(in, mon)
 	}
-	if f.Placing {
+	if in.Placing {
 		return reason.Reason{Code: reason.ClusterNotReady, Detail: "it looks for a node for a mon"}
 	}
-	return method.About(f.Mons(), reason.ClusterNotReady, "it replaces ",
+	return method.About(in.Mons(), reason.ClusterNotReady, "it replaces ",
 		func(d inventory.Daemon) bool { return d.Stopped })
 }
 
 // spreading waits until the pods have read the mon addresses that Rook last wrote. Each of the following moves then
 // leaves one of them alive, because NeedsReload stops before the last one.
-func spreading(f method.Input, _ inventory.Daemon) reason.Reason {
-	memory := f.RookMemory
+func spreading(in method.Input, _ inventory.Daemon) reason.Reason {
+	memory := in.RookMemory
 	if !memory.Known() || memory.Stale() {
 		return reason.Reason{}
 	}
 	if memory.TokenCorrectSince.IsZero() {
 		return reason.Reason{Code: reason.MonHostSpreading, Detail: "Rook has not written them yet"}
 	}
-	until := f.Noted(memory.TokenCorrectSince).Add(f.Settings.Spread)
-	return method.When(f.Now.Before(until), reason.MonHostSpreading, "until %s", method.Clock(until))
+	until := in.Noted(memory.TokenCorrectSince).Add(in.Settings.Spread)
+	return method.When(in.Now.Before(until), reason.MonHostSpreading, "until %s", method.Clock(until))
 }
 
 // newAddressSilent reports a new address that does not lead to the mon.
-func newAddressSilent(f method.Input, mon inventory.Daemon) reason.Reason {
-	to := f.TargetOf(mon).IP
-	problem := f.Probes.Problem(mon, to, mon.Address)
+func newAddressSilent(in method.Input, mon inventory.Daemon) reason.Reason {
+	to := in.TargetOf(mon).IP
+	problem := in.Probes.Problem(mon, to, mon.Address)
 	return method.When(problem != "", reason.NewAddressUnreachable, "%s: %s", to, problem)
 }

@@ -14,35 +14,35 @@ import (
 const maxUndone = 3
 
 // follow returns the next step for a mon whose replacement is under way.
-func follow(f method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
+func follow(in method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
 	attempt := mon.Export.Migration
 	wait := method.Step{Daemon: mon.Daemon}
 	switch {
-	case !mon.Deployed, f.IsLeftBehind(mon):
-		return finish(f, mon)
+	case !mon.Deployed, in.IsLeftBehind(mon):
+		return finish(in, mon)
 	case mon.Rollout.Skipped && mon.Rollout.Replicas == 0:
 		// An admin works on the store of the mon, which a running mon would open too.
 		return wait, reason.Reason{Code: reason.ReconcileSkipped, Detail: "on " + mon.Daemon.Name()}
 	case !attempt.RetryAt.IsZero():
-		return giveUp(f, mon)
+		return giveUp(in, mon)
 	case mon.Rollout.Replicas > 0:
-		return resume(f, mon)
-	case quorumLost(f, mon):
-		return restart(f, mon, "without it there is no quorum, because another mon failed")
-	case f.Now.Before(f.Noted(attempt.Since).Add(replacementTimeout(f))):
+		return resume(in, mon)
+	case quorumLost(in, mon):
+		return restart(in, mon, "without it there is no quorum, because another mon failed")
+	case in.Now.Before(in.Noted(attempt.Since).Add(replacementTimeout(in))):
 		return wait, reason.Reason{
 			Code: reason.MonStopped, Detail: fmt.Sprintf("since %s; Rook takes %s to begin, and has until %s",
-				method.Clock(attempt.Since), f.Failover.Timeout,
-				method.Clock(attempt.Since.Add(replacementTimeout(f)))),
+				method.Clock(attempt.Since), in.Failover.Timeout,
+				method.Clock(attempt.Since.Add(replacementTimeout(in)))),
 		}
 	}
-	return restart(f, mon, "it was stopped at "+method.Clock(attempt.Since))
+	return restart(in, mon, "it was stopped at "+method.Clock(attempt.Since))
 }
 
 // restart starts a mon that was not replaced. The replacement stays under way until the mon runs, so that a new leader
 // does not leave it stopped.
-func restart(f method.Input, mon inventory.Daemon, why string) (method.Step, reason.Reason) {
-	attempt, failed := mon.Export.Migration, f.Failed(mon.Export.Migration)
+func restart(in method.Input, mon inventory.Daemon, why string) (method.Step, reason.Reason) {
+	attempt, failed := mon.Export.Migration, in.Failed(mon.Export.Migration)
 	attempt.Failed = failed.Failed
 	attempt.RetryAt = failed.RetryAt
 	return method.Step{Action: method.StartMon, Daemon: mon.Daemon, Migration: attempt},
@@ -51,9 +51,9 @@ func restart(f method.Input, mon inventory.Daemon, why string) (method.Step, rea
 
 // quorumLost returns whether the mons have no quorum without the stopped one. Without a quorum, Rook replaces no mon.
 // Mons that were created since do not count, because they may not have joined.
-func quorumLost(f method.Input, stopped inventory.Daemon) bool {
+func quorumLost(in method.Input, stopped inventory.Daemon) bool {
 	all, up := 0, 0
-	for _, mon := range f.Mons() {
+	for _, mon := range in.Mons() {
 		if isLater(mon.Daemon.ID, stopped.Export.Migration.Newest) {
 			continue
 		}
@@ -66,11 +66,11 @@ func quorumLost(f method.Input, stopped inventory.Daemon) bool {
 }
 
 // giveUp starts a mon again that was not replaced in time.
-func giveUp(f method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
+func giveUp(in method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
 	attempt := mon.Export.Migration
 	why := reason.Reason{Code: reason.MonNotReplaced, Detail: "it is tried again at " + method.Clock(attempt.RetryAt)}
 	if attempt.Failed >= method.MaxFailed {
-		why = failedBefore(f, mon)
+		why = failedBefore(in, mon)
 	}
 	if mon.Rollout.Replicas == 0 {
 		return method.Step{Action: method.StartMon, Daemon: mon.Daemon, Migration: attempt}, why
@@ -82,11 +82,11 @@ func giveUp(f method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
 }
 
 // resume continues with a mon that runs during its replacement: it was not stopped yet, or Rook has started it again.
-func resume(f method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
+func resume(in method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
 	attempt := mon.Export.Migration
 	undone := mon.Rollout.Generation > attempt.Generation
-	switch off := method.Off(f, mon); {
-	case !f.Remains(mon), f.MethodFor(rook.Mon) != Method{}:
+	switch off := method.Off(in, mon); {
+	case !in.Remains(mon), in.MethodFor(rook.Mon) != Method{}:
 		// A backup can have restored the progress of an earlier migration, or the admin has chosen the other method.
 		return method.Step{Action: method.StoreProgress, Daemon: mon.Daemon}, reason.Reason{Code: reason.AlreadyRight}
 	case off.Code != "":
@@ -94,34 +94,34 @@ func resume(f method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
 			Action: method.StoreProgress, Daemon: mon.Daemon, Migration: inventory.Migration{Failed: attempt.Failed},
 		}, off
 	case undone && attempt.Undone >= maxUndone:
-		return method.Step{Action: method.StoreProgress, Daemon: mon.Daemon, Migration: f.Failed(attempt)},
+		return method.Step{Action: method.StoreProgress, Daemon: mon.Daemon, Migration: in.Failed(attempt)},
 			reason.Reason{Code: reason.MonNotReplaced}
 	}
-	if why, isBlocked := method.First(f, mon, beforeStop); isBlocked {
+	if why, isBlocked := method.First(in, mon, beforeStop); isBlocked {
 		return method.Step{Daemon: mon.Daemon}, why
 	}
 	if !undone {
-		return stop(f, mon, attempt), reason.Reason{Code: reason.MonStopped}
+		return stop(in, mon, attempt), reason.Reason{Code: reason.MonStopped}
 	}
 	attempt.Undone++
-	return stop(f, mon, attempt), reason.Reason{
+	return stop(in, mon, attempt), reason.Reason{
 		Code: reason.MonStopped, Detail: fmt.Sprintf("for time %d of %d", attempt.Undone, maxUndone),
 	}
 }
 
 // finish ends the replacement when the new mon is in quorum at its target.
-func finish(f method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
+func finish(in method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
 	attempt := mon.Export.Migration
 	if mon.Listed.IsValid() {
 		return method.Step{Daemon: mon.Daemon},
 			reason.Reason{Code: reason.MonStopped, Detail: "Rook is about to remove it"}
 	}
-	if wrong, ok := createdWrong(f, mon); ok {
+	if wrong, ok := createdWrong(in, mon); ok {
 		// Otherwise the migration would replace one new mon after the other.
-		return method.Step{Action: method.StoreProgress, Daemon: wrong.Daemon, Migration: f.Failed(attempt)},
+		return method.Step{Action: method.StoreProgress, Daemon: wrong.Daemon, Migration: in.Failed(attempt)},
 			reason.Reason{Code: reason.NotRewritten}
 	}
-	if why, isBlocked := method.First(f, mon, afterMon); isBlocked {
+	if why, isBlocked := method.First(in, mon, afterMon); isBlocked {
 		return method.Step{Daemon: mon.Daemon}, why
 	}
 	code := reason.MonReplaced
@@ -129,25 +129,25 @@ func finish(f method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
 		code = reason.MonLeftBehind
 	}
 	return method.Step{Action: method.StoreProgress, Daemon: mon.Daemon},
-		reason.Reason{Code: code, Detail: successor(f, mon)}
+		reason.Reason{Code: code, Detail: successor(in, mon)}
 }
 
 // createdWrong returns the new mon if it was not created at its target, unless that is recorded already.
-func createdWrong(f method.Input, after inventory.Daemon) (inventory.Daemon, bool) {
-	return inventory.Find(f.Mons(), func(d inventory.Daemon) bool {
-		return isLater(d.Daemon.ID, after.Export.Migration.Newest) && isDue(f, d) &&
+func createdWrong(in method.Input, after inventory.Daemon) (inventory.Daemon, bool) {
+	return inventory.Find(in.Mons(), func(d inventory.Daemon) bool {
+		return isLater(d.Daemon.ID, after.Export.Migration.Newest) && isDue(in, d) &&
 			d.Export.Migration.RetryAt.IsZero()
 	})
 }
 
 // isDue returns whether this method would replace a mon, whichever method the namespace has selected by now.
-func isDue(f method.Input, mon inventory.Daemon) bool {
-	return f.Cluster.IsOffTarget(mon) && Method{}.Takes(f, mon)
+func isDue(in method.Input, mon inventory.Daemon) bool {
+	return in.Cluster.IsOffTarget(mon) && Method{}.Takes(in, mon)
 }
 
 // successor describes the mon that Rook created last, for messages.
-func successor(f method.Input, gone inventory.Daemon) string {
-	for _, mon := range f.Mons() {
+func successor(in method.Input, gone inventory.Daemon) string {
+	for _, mon := range in.Mons() {
 		if isLater(mon.Daemon.ID, gone.Export.Migration.Newest) {
 			return fmt.Sprintf("by %s at %s", mon.Daemon, mon.Address)
 		}
@@ -161,27 +161,29 @@ func isLater(a, b string) bool {
 }
 
 // migrating returns the mon that is being replaced.
-func migrating(f method.Input) (inventory.Daemon, bool) {
-	return inventory.Find(f.Daemons, func(d inventory.Daemon) bool { return d.Export.Migration.UnderWay() })
+func migrating(in method.Input) (inventory.Daemon, bool) {
+	return inventory.Find(in.Daemons, func(d inventory.Daemon) bool { return d.Export.Migration.UnderWay() })
 }
 
 // stoppedMon returns a mon that a leader stopped. If its record was lost with the CephClusterAddresses, only
 // rook-clusterset can start it again.
-func stoppedMon(f method.Input) (inventory.Daemon, bool) {
-	return inventory.Find(f.Mons(), func(mon inventory.Daemon) bool {
+func stoppedMon(in method.Input) (inventory.Daemon, bool) {
+	return inventory.Find(in.Mons(), func(mon inventory.Daemon) bool {
 		return mon.Rollout.ScaledByMigration && mon.Rollout.Replicas == 0 && !mon.Rollout.Skipped
 	})
 }
 
-func replacementTimeout(f method.Input) time.Duration { return f.Failover.Timeout + f.Settings.Slack }
+func replacementTimeout(in method.Input) time.Duration {
+	return in.Failover.Timeout + in.Settings.Slack
+}
 
 // stop returns the step that stops a mon, for the first time or again.
-func stop(f method.Input, mon inventory.Daemon, attempt inventory.Migration) method.Step {
-	attempt.Since = f.Timestamp()
+func stop(in method.Input, mon inventory.Daemon, attempt inventory.Migration) method.Step {
+	attempt.Since = in.Timestamp()
 	attempt.Generation = mon.Rollout.Generation
 	attempt.RetryAt = time.Time{}
 	attempt.Newest = ""
-	for _, other := range f.Mons() {
+	for _, other := range in.Mons() {
 		if isLater(other.Daemon.ID, attempt.Newest) {
 			attempt.Newest = other.Daemon.ID
 		}

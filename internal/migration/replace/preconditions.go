@@ -25,49 +25,49 @@ var (
 )
 
 // noFailover returns why Rook cannot replace a mon.
-func noFailover(f method.Input, _ inventory.Daemon) reason.Reason {
+func noFailover(in method.Input, _ inventory.Daemon) reason.Reason {
 	why := ""
 	switch {
-	case f.Cluster.MonCount < method.MinMons:
-		why = fmt.Sprintf("spec.mon.count is %d: set it to %d", f.Cluster.MonCount, method.MinMons)
-	case f.Failover.External || f.List.External:
+	case in.Cluster.MonCount < method.MinMons:
+		why = fmt.Sprintf("spec.mon.count is %d: set it to %d", in.Cluster.MonCount, method.MinMons)
+	case in.Failover.External || in.List.External:
 		why = "some mons run outside of Kubernetes: remove them from the CephCluster until all are replaced"
-	case f.Floating:
+	case in.Floating:
 		why = "there is a floating mon: remove it from the CephCluster until all are replaced"
-	case f.Failover.Off:
+	case in.Failover.Off:
 		why = "spec.healthCheck.daemonHealth.mon.disabled is true"
-	case f.Failover.Timeout == 0:
+	case in.Failover.Timeout == 0:
 		why = "spec.healthCheck.daemonHealth.mon.timeout is 0"
 	}
 	return method.When(why != "", reason.NoFailover, "%s", why)
 }
 
 // noNewGlobalIP returns why the next mon that Rook creates would not get the global IP that it needs.
-func noNewGlobalIP(f method.Input, mon inventory.Daemon) reason.Reason {
-	if f.LeavesGlobalIP(mon) {
+func noNewGlobalIP(in method.Input, mon inventory.Daemon) reason.Reason {
+	if in.LeavesGlobalIP(mon) {
 		return reason.Reason{}
 	}
-	return cmp.Or(method.Restricted(f, mon), method.ProviderProblem(f, mon))
+	return cmp.Or(method.Restricted(in, mon), method.ProviderProblem(in, mon))
 }
 
 // failedBefore blocks all mons after Rook has not replaced one: for a while, and after MaxFailed attempts until an
 // admin acts.
-func failedBefore(f method.Input, _ inventory.Daemon) reason.Reason {
-	if mon, gaveUp := inventory.Find(f.Mons(), func(d inventory.Daemon) bool {
-		return isDue(f, d) && d.Export.Migration.Failed >= method.MaxFailed
+func failedBefore(in method.Input, _ inventory.Daemon) reason.Reason {
+	if mon, gaveUp := inventory.Find(in.Mons(), func(d inventory.Daemon) bool {
+		return isDue(in, d) && d.Export.Migration.Failed >= method.MaxFailed
 	}); gaveUp {
-		return f.GaveUp(reason.MonNotReplaced, mon.Daemon)
+		return in.GaveUp(reason.MonNotReplaced, mon.Daemon)
 	}
-	at := f.RetryAt(rook.Mon)
-	return method.When(f.Now.Before(at), reason.MonNotReplaced, "it is tried again at %s", method.Clock(at))
+	at := in.RetryAt(rook.Mon)
+	return method.When(in.Now.Before(at), reason.MonNotReplaced, "it is tried again at %s", method.Clock(at))
 }
 
 // otherMonsWrong reports a mon at a global IP that is not healthy, because it may not join the quorum again after a
 // restart. A rollback accepts one that a fallback Service serves, because it is the way out of that state.
-func otherMonsWrong(f method.Input, _ inventory.Daemon) reason.Reason {
-	for _, mon := range f.Mons() {
-		isServedUntilItLeaves := f.LeavesGlobalIP(mon) && mon.HasFallbackFor(mon.Address)
-		if state := f.StateOf(mon); !mon.LacksGlobalIP() && state.Code != reason.OK && !isServedUntilItLeaves {
+func otherMonsWrong(in method.Input, _ inventory.Daemon) reason.Reason {
+	for _, mon := range in.Mons() {
+		isServedUntilItLeaves := in.LeavesGlobalIP(mon) && mon.HasFallbackFor(mon.Address)
+		if state := in.StateOf(mon); !mon.LacksGlobalIP() && state.Code != reason.OK && !isServedUntilItLeaves {
 			return reason.Reason{Code: state.Code, Detail: mon.Daemon.String() + ": " + state.Detail}
 		}
 	}
@@ -76,10 +76,10 @@ func otherMonsWrong(f method.Input, _ inventory.Daemon) reason.Reason {
 
 // replacesEarly reports a timeout with which Rook would replace a mon that only restarts. By default it demands 90 s:
 // a restart took up to 54 s (measured with Rook 1.20.6).
-func replacesEarly(f method.Input, _ inventory.Daemon) reason.Reason {
-	least := 3 * f.Settings.Settle
-	isTooShort := !f.Failover.Off && f.Failover.Timeout > 0 && f.Failover.Timeout < least
+func replacesEarly(in method.Input, _ inventory.Daemon) reason.Reason {
+	least := 3 * in.Settings.Settle
+	isTooShort := !in.Failover.Off && in.Failover.Timeout > 0 && in.Failover.Timeout < least
 	return method.When(isTooShort, reason.NoFailover,
 		"after %s, it would also replace a mon that only restarts: set "+
-			"spec.healthCheck.daemonHealth.mon.timeout to at least %s", f.Failover.Timeout, least)
+			"spec.healthCheck.daemonHealth.mon.timeout to at least %s", in.Failover.Timeout, least)
 }

@@ -27,25 +27,25 @@ func (Method) IsFor(kind rook.Type) bool { return kind == rook.Mon }
 func (Method) IsSelected(method.Input) bool { return true }
 
 // Takes implements method.Interface. A mon that has drifted from one global IP to another is only reported.
-func (Method) Takes(f method.Input, mon inventory.Daemon) bool {
-	return mon.LacksGlobalIP() || f.LeavesGlobalIP(mon)
+func (Method) Takes(in method.Input, mon inventory.Daemon) bool {
+	return mon.LacksGlobalIP() || in.LeavesGlobalIP(mon)
 }
 
 // Rank implements method.Interface.
-func (Method) Rank(f method.Input, mon inventory.Daemon) method.Rank {
-	if method.Blocked(f, mon).Code != "" {
+func (Method) Rank(in method.Input, mon inventory.Daemon) method.Rank {
+	if method.Blocked(in, mon).Code != "" {
 		return method.RankBlockedMon
 	}
 	return method.RankMon
 }
 
 // Needs implements method.Interface. Each step that reads pods or nodes also needs a healthy cluster.
-func (m Method) Needs(f method.Input) method.Needs {
-	hasWork := f.MethodFor(rook.Mon) == m && slices.ContainsFunc(f.Mons(), f.Remains)
-	if !hasWork && !f.RookMemory.MonRestarts.NeedsFinal {
+func (m Method) Needs(in method.Input) method.Needs {
+	hasWork := in.MethodFor(rook.Mon) == m && slices.ContainsFunc(in.Mons(), in.Remains)
+	if !hasWork && !in.RookMemory.MonRestarts.NeedsFinal {
 		return method.Needs{}
 	}
-	if _, isBlocked := method.First(f, inventory.Daemon{}, beforeEviction); isBlocked {
+	if _, isBlocked := method.First(in, inventory.Daemon{}, beforeEviction); isBlocked {
 		return method.Needs{}
 	}
 	return method.Needs{Pods: []string{rook.MonApp}, Nodes: true}
@@ -55,25 +55,25 @@ func (m Method) Needs(f method.Input) method.Needs {
 func (Method) Preconditions(method.Input, inventory.Daemon) []method.Precondition { return beforeStop }
 
 // Begin implements method.Interface.
-func (Method) Begin(f method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
-	if step, why := restartsBefore(f, mon); why.Code != "" {
+func (Method) Begin(in method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
+	if step, why := restartsBefore(in, mon); why.Code != "" {
 		return step, why
 	}
-	return stop(f, mon, mon.Export.Migration), reason.Reason{Code: reason.MonStopped}
+	return stop(in, mon, mon.Export.Migration), reason.Reason{Code: reason.MonStopped}
 }
 
 // Continue implements method.Interface.
-func (Method) Continue(f method.Input) (method.Step, reason.Reason) {
-	skipReason := f.SkipReason().Code
-	stopped, isStopped := stoppedMon(f)
+func (Method) Continue(in method.Input) (method.Step, reason.Reason) {
+	skipReason := in.SkipReason().Code
+	stopped, isStopped := stoppedMon(in)
 	start := method.Step{Action: method.StartMon, Daemon: stopped.Daemon}
-	switch mon, isUnderWay := migrating(f); {
+	switch mon, isUnderWay := migrating(in); {
 	case isStopped && skipReason == reason.ClusterDeleting:
 		// Rook no longer replaces it, and a deletion can hang for long.
 		return start, reason.Reason{Code: reason.MonNotReplaced, Detail: "its CephCluster is being deleted"}
-	case skipReason != "", f.Move != nil:
+	case skipReason != "", in.Move != nil:
 	case isUnderWay:
-		return follow(f, mon)
+		return follow(in, mon)
 	case isStopped:
 		return start, reason.Reason{Code: reason.MonNotReplaced, Detail: "its record is lost"}
 	}
@@ -81,74 +81,74 @@ func (Method) Continue(f method.Input) (method.Step, reason.Reason) {
 }
 
 // UnderWay implements method.Interface. A full reconcile would start the stopped mon.
-func (Method) UnderWay(f method.Input) (method.Progress, bool) {
-	mon, isUnderWay := migrating(f)
+func (Method) UnderWay(in method.Input) (method.Progress, bool) {
+	mon, isUnderWay := migrating(in)
 	if !isUnderWay {
 		return method.Progress{}, false
 	}
 	since := mon.Export.Migration.Since
-	isInTime := f.Now.Before(f.Noted(since).Add(replacementTimeout(f)))
+	isInTime := in.Now.Before(in.Noted(since).Add(replacementTimeout(in)))
 	return method.Progress{
-		Daemon: mon, From: mon.Address, Since: since, PausesRook: isInTime && !f.IsOff() && !f.NeedsReload(),
+		Daemon: mon, From: mon.Address, Since: since, PausesRook: isInTime && !in.IsOff() && !in.NeedsReload(),
 	}, true
 }
 
 // Outlook implements method.Interface.
-func (Method) Outlook(f method.Input, daemons int) method.Outlook {
+func (Method) Outlook(in method.Input, daemons int) method.Outlook {
 	// The longest that Rook took from the creation of a mon to the removal of the old one (measured, Rook 1.20.6).
 	const replacing = 22 * time.Second
 	return method.Outlook{
 		Name: v1alpha1.MonMigrationReplace, How: "replaced by Rook", HowUnderWay: "being replaced",
-		Replaces: true, Steps: daemons + restartsLeft(f, daemons), AtOnce: 1,
-		Duration: time.Duration(daemons) * (f.Failover.Timeout + f.Failover.Interval + replacing),
-		Obstacle: cmp.Or(noFailover(f, inventory.Daemon{}), replacesEarly(f, inventory.Daemon{})),
+		Replaces: true, Steps: daemons + restartsLeft(in, daemons), AtOnce: 1,
+		Duration: time.Duration(daemons) * (in.Failover.Timeout + in.Failover.Interval + replacing),
+		Obstacle: cmp.Or(noFailover(in, inventory.Daemon{}), replacesEarly(in, inventory.Daemon{})),
 		Effects: fmt.Sprintf(
 			"Rook replaces a mon %s after it was stopped (spec.healthCheck.daemonHealth.mon.timeout, or "+
 				"ROOK_MON_OUT_TIMEOUT of its operator). If the mon is not replaced %s later, it is started again. The "+
 				"other mons keep the quorum, so clients continue. Ceph reports MON_DOWN, so silence alerts for it. "+
 				"Clients that you have configured with the addresses of the mons yourself need the new addresses "+
 				"afterwards. Before the first replacement and after the last, all mons but one restart. That keeps "+
-				"Ceph from giving one ID to two clients, which loses writes.", f.Failover.Timeout, f.Settings.Slack),
+				"Ceph from giving one ID to two clients, which loses writes.", in.Failover.Timeout, in.Settings.Slack),
 	}
 }
 
 // DryRun implements method.Interface.
-func (Method) DryRun(ctx context.Context, w method.Writer, f method.Input, step method.Step) error {
+func (Method) DryRun(ctx context.Context, w method.Writer, in method.Input, step method.Step) error {
 	if step.Action == method.Evict {
-		return method.EvictPod(ctx, client.NewDryRunClient(w.Client), f.Namespace, step.Pod)
+		return method.EvictPod(ctx, client.NewDryRunClient(w.Client), in.Namespace, step.Pod)
 	}
-	return w.DryRun(ctx, f, step)
+	return w.DryRun(ctx, in, step)
 }
 
 // Execute implements method.Interface.
-func (m Method) Execute(ctx context.Context, w method.Writer, f method.Input, step method.Step) error {
-	after := f.RookMemory
+func (m Method) Execute(ctx context.Context, w method.Writer, in method.Input, step method.Step) error {
+	after := in.RookMemory
 	switch step.Action {
 	case BeginRestarts:
 		// No mon must restart for a replacement that is denied.
-		if err := w.DryRun(ctx, f, method.Step{Action: method.StopMon, Daemon: step.Daemon}); err != nil {
+		if err := w.DryRun(ctx, in, method.Step{Action: method.StopMon, Daemon: step.Daemon}); err != nil {
 			return err
 		}
 		fallthrough
 	case NoteRestarts:
 		after.MonRestarts = step.MonRestarts
-		return w.WriteMemory(ctx, f, after)
+		return w.WriteMemory(ctx, in, after)
 	case method.Evict:
-		if err := m.DryRun(ctx, w, f, step); err != nil {
+		if err := m.DryRun(ctx, w, in, step); err != nil {
 			return err
 		}
 		after.MonRestarts = step.MonRestarts
-		if err := w.WriteMemory(ctx, f, after); err != nil {
+		if err := w.WriteMemory(ctx, in, after); err != nil {
 			return err
 		}
-		return method.EvictPod(ctx, w.Client, f.Namespace, step.Pod)
+		return method.EvictPod(ctx, w.Client, in.Namespace, step.Pod)
 	case method.StopMon:
 		after.MonHost = v1alpha1.MonHost{Changing: true}
 		after.MonRestarts.NeedsFinal = true
-		if err := w.WriteMemory(ctx, f, after); err != nil {
+		if err := w.WriteMemory(ctx, in, after); err != nil {
 			return err
 		}
 	default:
 	}
-	return w.Execute(ctx, f, step)
+	return w.Execute(ctx, in, step)
 }

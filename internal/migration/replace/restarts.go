@@ -35,70 +35,70 @@ const (
 )
 
 // restartsBefore returns the next step of the restarts that precede the replacement of a mon, or an empty Reason.
-func restartsBefore(f method.Input, next inventory.Daemon) (method.Step, reason.Reason) {
-	if !hasRecentRound(f) {
+func restartsBefore(in method.Input, next inventory.Daemon) (method.Step, reason.Reason) {
+	if !hasRecentRound(in) {
 		// A round that cannot end would restart the other mons each hour.
-		for _, pod := range monPods(f) {
-			if why := cannotReturn(f, pod); why.Code != "" && pod.Deployment != next.Daemon.Name() {
+		for _, pod := range monPods(in) {
+			if why := cannotReturn(in, pod); why.Code != "" && pod.Deployment != next.Daemon.Name() {
 				return method.Step{Daemon: next.Daemon}, why
 			}
 		}
-		return method.Step{Action: BeginRestarts, Daemon: next.Daemon, MonRestarts: newRound(f, false)},
+		return method.Step{Action: BeginRestarts, Daemon: next.Daemon, MonRestarts: newRound(in, false)},
 			reason.Reason{Code: reason.Settling, Detail: "the other mons restart first"}
 	}
-	return continueRound(f, next.Daemon)
+	return continueRound(in, next.Daemon)
 }
 
-func hasRecentRound(f method.Input) bool {
-	round := f.RookMemory.MonRestarts
-	return !round.IsFinal && f.Now.Sub(f.Noted(round.Since.Time)) < blockLifetime
+func hasRecentRound(in method.Input) bool {
+	round := in.RookMemory.MonRestarts
+	return !round.IsFinal && in.Now.Sub(in.Noted(round.Since.Time)) < blockLifetime
 }
 
 // Finish implements method.Interface. It restarts each mon but the newest.
-func (Method) Finish(f method.Input) (method.Step, reason.Reason) {
-	round, mons := f.RookMemory.MonRestarts, f.Mons()
+func (Method) Finish(in method.Input) (method.Step, reason.Reason) {
+	round, mons := in.RookMemory.MonRestarts, in.Mons()
 	// A mon that has lost its address may not join again, and the OSDs must not wait for its repair.
-	if !round.NeedsFinal || len(mons) < method.MinMons || slices.ContainsFunc(mons, f.Cluster.IsOffTarget) {
+	if !round.NeedsFinal || len(mons) < method.MinMons || slices.ContainsFunc(mons, in.Cluster.IsOffTarget) {
 		return method.Step{}, reason.Reason{}
 	}
-	if why, isBlocked := method.First(f, inventory.Daemon{}, beforeEviction); isBlocked {
+	if why, isBlocked := method.First(in, inventory.Daemon{}, beforeEviction); isBlocked {
 		return method.Step{}, why
 	}
 	newest := mons[len(mons)-1].Daemon
 	if !round.IsFinal {
-		return method.Step{Action: NoteRestarts, Daemon: mons[0].Daemon, MonRestarts: newRound(f, true)},
+		return method.Step{Action: NoteRestarts, Daemon: mons[0].Daemon, MonRestarts: newRound(in, true)},
 			reason.Reason{Code: reason.Settling, Detail: "all mons but the newest restart"}
 	}
-	if step, why := continueRound(f, newest); why.Code != "" {
+	if step, why := continueRound(in, newest); why.Code != "" {
 		return step, why
 	}
 	return method.Step{Action: NoteRestarts}, reason.Reason{Code: reason.Settling}
 }
 
 // newRound returns a round that begins now. The caller has checked that all mons are in quorum.
-func newRound(f method.Input, isFinal bool) v1alpha1.MonRestarts {
-	before := f.RookMemory.MonRestarts
+func newRound(in method.Input, isFinal bool) v1alpha1.MonRestarts {
+	before := in.RookMemory.MonRestarts
 	round := v1alpha1.MonRestarts{
-		Since: kube.Time(f.Timestamp()), QuorumSince: kube.Time(f.Timestamp()), Evicted: before.Evicted,
+		Since: kube.Time(in.Timestamp()), QuorumSince: kube.Time(in.Timestamp()), Evicted: before.Evicted,
 		NeedsFinal: before.NeedsFinal, IsFinal: isFinal,
 	}
-	for _, pod := range monPods(f) {
+	for _, pod := range monPods(in) {
 		round.Pods = append(round.Pods, pod.UID)
 	}
 	return round
 }
 
-func monPods(f method.Input) []inventory.Pod {
-	mons := f.Mons()
-	return slices.DeleteFunc(slices.Clone(f.Pods), func(pod inventory.Pod) bool {
+func monPods(in method.Input) []inventory.Pod {
+	mons := in.Mons()
+	return slices.DeleteFunc(slices.Clone(in.Pods), func(pod inventory.Pod) bool {
 		isOwner := func(mon inventory.Daemon) bool { return mon.Daemon.Name() == pod.Deployment }
 		return !slices.ContainsFunc(mons, isOwner)
 	})
 }
 
 // continueRound returns the next step until each mon but the spared one has a new pod, and then an empty Reason.
-func continueRound(f method.Input, spared rook.Daemon) (method.Step, reason.Reason) {
-	round, pods := f.RookMemory.MonRestarts, monPods(f)
+func continueRound(in method.Input, spared rook.Daemon) (method.Step, reason.Reason) {
+	round, pods := in.RookMemory.MonRestarts, monPods(in)
 	step := method.Step{Daemon: spared}
 	next := slices.IndexFunc(pods, func(pod inventory.Pod) bool {
 		return pod.Deployment != spared.Name() && slices.Contains(round.Pods, pod.UID)
@@ -108,33 +108,33 @@ func continueRound(f method.Input, spared rook.Daemon) (method.Step, reason.Reas
 	}
 
 	// The Deployments show an eviction only later.
-	changed := f.Noted(round.Evicted.Time)
+	changed := in.Noted(round.Evicted.Time)
 	for _, pod := range pods {
 		if pod.Terminating || pod.ReadySince.IsZero() {
 			return step, reason.Reason{Code: reason.Unavailable, Detail: "pod " + pod.Name}
 		}
-		if ready := f.Noted(pod.ReadySince); ready.After(changed) {
+		if ready := in.Noted(pod.ReadySince); ready.After(changed) {
 			changed = ready
 		}
 	}
 	settling := reason.Reason{Code: reason.Settling, Detail: "all mons have to be in quorum for a while"}
 	// A stored time lacks the fraction of its second.
-	delay := min(blockDelay+time.Second, 4*f.Settings.Settle)
-	switch full := f.Noted(round.QuorumSince.Time); {
-	case !f.Health.Checked.After(changed.Add(f.Settings.Settle)):
+	delay := min(blockDelay+time.Second, 4*in.Settings.Settle)
+	switch full := in.Noted(round.QuorumSince.Time); {
+	case !in.Health.Checked.After(changed.Add(in.Settings.Settle)):
 		return step, settling
-	case full.IsZero(), full.Before(changed) && changed.Before(f.Now):
-		round.QuorumSince = kube.Time(f.Timestamp())
+	case full.IsZero(), full.Before(changed) && changed.Before(in.Now):
+		round.QuorumSince = kube.Time(in.Timestamp())
 		return method.Step{Action: NoteRestarts, Daemon: step.Daemon, MonRestarts: round}, settling
-	case f.Now.Sub(full) < delay:
+	case in.Now.Sub(full) < delay:
 		return step, settling
 	case next < 0:
 		return method.Step{}, reason.Reason{}
 	}
-	if why := cannotReturn(f, pods[next]); why.Code != "" {
+	if why := cannotReturn(in, pods[next]); why.Code != "" {
 		return step, why
 	}
-	round.Evicted = kube.Time(f.Timestamp())
+	round.Evicted = kube.Time(in.Timestamp())
 	round.QuorumSince = metav1.Time{}
 	detail := "pod " + pods[next].Name + ", so that Ceph doesn't give one ID to two clients"
 	return method.Step{Action: method.Evict, Daemon: step.Daemon, Pod: pods[next], MonRestarts: round},
@@ -142,8 +142,8 @@ func continueRound(f method.Input, spared rook.Daemon) (method.Step, reason.Reas
 }
 
 // cannotReturn reports a node on which the next pod of a mon would not start, so that Rook would replace the mon.
-func cannotReturn(f method.Input, pod inventory.Pod) reason.Reason {
-	isClosed := slices.ContainsFunc(f.Nodes, func(node inventory.Node) bool {
+func cannotReturn(in method.Input, pod inventory.Pod) reason.Reason {
+	isClosed := slices.ContainsFunc(in.Nodes, func(node inventory.Node) bool {
 		return node.Name == pod.Node && (node.IsCordoned || !node.IsReady)
 	})
 	return method.When(isClosed, reason.NoFailover,
@@ -151,11 +151,11 @@ func cannotReturn(f method.Input, pod inventory.Pod) reason.Reason {
 }
 
 // restartsLeft returns the number of restarts around the replacement of so many mons, for an estimate.
-func restartsLeft(f method.Input, mons int) int {
-	switch perRound := max(f.List.Mons-1, 0); {
+func restartsLeft(in method.Input, mons int) int {
+	switch perRound := max(in.List.Mons-1, 0); {
 	case mons == 0:
 		return 0
-	case hasRecentRound(f):
+	case hasRecentRound(in):
 		return perRound
 	default:
 		return 2 * perRound

@@ -27,51 +27,51 @@ var (
 
 // failedBefore delays all daemons of a type after one was down at its global IP. The next would probably fail for the
 // same reason.
-func failedBefore(f method.Input, d inventory.Daemon) reason.Reason {
-	if d.Daemon.Type == rook.OSD || f.LeavesGlobalIP(d) {
+func failedBefore(in method.Input, d inventory.Daemon) reason.Reason {
+	if d.Daemon.Type == rook.OSD || in.LeavesGlobalIP(d) {
 		return reason.Reason{}
 	}
-	return delayed(f, d.Daemon.Type)
+	return delayed(in, d.Daemon.Type)
 }
 
 // osdFailedBefore is failedBefore for OSDs. It is checked once for all, because there can be thousands.
-func osdFailedBefore(f method.Input, d inventory.Daemon) reason.Reason {
+func osdFailedBefore(in method.Input, d inventory.Daemon) reason.Reason {
 	if d.Daemon.Type != rook.OSD {
 		return reason.Reason{}
 	}
-	return delayed(f, rook.OSD)
+	return delayed(in, rook.OSD)
 }
 
-func delayed(f method.Input, kind rook.Type) reason.Reason {
-	at := f.RetryAt(kind)
-	return method.When(f.Now.Before(at), reason.NotStarted, "the next try is after %s", method.Clock(at))
+func delayed(in method.Input, kind rook.Type) reason.Reason {
+	at := in.RetryAt(kind)
+	return method.When(in.Now.Before(at), reason.NotStarted, "the next try is after %s", method.Clock(at))
 }
 
 // paused waits for the reconcile that the end of a pause starts.
-func paused(f method.Input, _ inventory.Daemon) reason.Reason {
-	return method.When(f.Cluster.Paused(), reason.ClusterNotReady, "its pause ends")
+func paused(in method.Input, _ inventory.Daemon) reason.Reason {
+	return method.When(in.Cluster.Paused(), reason.ClusterNotReady, "its pause ends")
 }
 
 // notChecked reports a daemon that has changed since the leader checked the addresses.
-func notChecked(f method.Input, d inventory.Daemon) reason.Reason {
-	return method.When(f.Route(d).Verdict == reach.NotChecked, reason.Settling, "its address was not checked yet")
+func notChecked(in method.Input, d inventory.Daemon) reason.Reason {
+	return method.When(in.Route(d).Verdict == reach.NotChecked, reason.Settling, "its address was not checked yet")
 }
 
 // monHostUnwritten lets a daemon wait for the new addresses of the mons, so that it starts with them.
-func monHostUnwritten(f method.Input, _ inventory.Daemon) reason.Reason {
-	return method.When(f.AwaitsMonHost(), reason.ClusterNotReady,
+func monHostUnwritten(in method.Input, _ inventory.Daemon) reason.Reason {
+	return method.When(in.AwaitsMonHost(), reason.ClusterNotReady,
 		"it has to write the new addresses of the mons")
 }
 
 // notRewritten reports a daemon that was annotated, but whose address admission did not change.
-func notRewritten(f method.Input, d inventory.Daemon) reason.Reason {
-	asked, wanted := d.Export.Asked, f.TargetOf(d).IP
+func notRewritten(in method.Input, d inventory.Daemon) reason.Reason {
+	asked, wanted := d.Export.Asked, in.TargetOf(d).IP
 	// A daemon that was confirmed has had the address, so somebody has taken it back since.
 	isConfirmed := asked.Stage == "" && asked.For.IsValid()
 	if isConfirmed || asked.Stage == inventory.Marking || asked.Stage == inventory.Marked {
 		return reason.Reason{}
 	}
-	return method.When(asked.For == wanted && f.Now.Sub(f.Noted(asked.At)) < rewriteInterval, reason.NotRewritten,
+	return method.When(asked.For == wanted && in.Now.Sub(in.Noted(asked.At)) < rewriteInterval, reason.NotRewritten,
 		"at %s", method.Clock(asked.At))
 }
 

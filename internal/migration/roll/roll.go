@@ -29,13 +29,13 @@ func (Method) IsSelected(method.Input) bool { return true }
 func (Method) Takes(method.Input, inventory.Daemon) bool { return true }
 
 // Rank implements method.Interface.
-func (Method) Rank(f method.Input, d inventory.Daemon) method.Rank {
+func (Method) Rank(in method.Input, d inventory.Daemon) method.Rank {
 	switch {
-	case cmp.Or(method.Blocked(f, d), failedBefore(f, d), method.RouteProblem(f, d)).Code != "":
+	case cmp.Or(method.Blocked(in, d), failedBefore(in, d), method.RouteProblem(in, d)).Code != "":
 		return method.RankBlocked
-	case f.LeavesGlobalIP(d):
+	case in.LeavesGlobalIP(d):
 		return method.RankBackToPodIP
-	case len(f.Routes) >= method.MaxRoutes && f.Route(d).Verdict == reach.NotChecked:
+	case len(in.Routes) >= method.MaxRoutes && in.Route(d).Verdict == reach.NotChecked:
 		return method.RankNotChecked
 	case d.Daemon.Type == rook.OSD:
 		return method.RankOSD
@@ -44,48 +44,48 @@ func (Method) Rank(f method.Input, d inventory.Daemon) method.Rank {
 }
 
 // Needs implements method.Interface.
-func (Method) Needs(f method.Input) method.Needs {
-	return method.Needs{Routes: slices.Concat(f.RoutesTo(unconfirmed(f)), f.RoutesTo(Due(f)))}
+func (Method) Needs(in method.Input) method.Needs {
+	return method.Needs{Routes: slices.Concat(in.RoutesTo(unconfirmed(in)), in.RoutesTo(Due(in)))}
 }
 
 // Due returns the daemons that could restart now if their addresses work. The next one is first. The others follow
 // host by host, so that method.MaxRoutes divides few hosts.
-func Due(f method.Input) []inventory.Daemon {
-	f.Routes = nil
-	remaining := f.Remaining()
+func Due(in method.Input) []inventory.Daemon {
+	in.Routes = nil
+	remaining := in.Remaining()
 	if len(remaining) == 0 || remaining[0].Daemon.Type == rook.Mon {
 		return nil
 	}
 	next := remaining[0]
-	if _, isBlocked := method.First(f, next, Method{}.Preconditions(f, next)); isBlocked {
+	if _, isBlocked := method.First(in, next, Method{}.Preconditions(in, next)); isBlocked {
 		return nil
 	}
 	slices.SortStableFunc(remaining[1:], func(a, b inventory.Daemon) int {
 		return strings.Compare(a.Rollout.Host, b.Rollout.Host)
 	})
 	return inventory.Filter(remaining, func(d inventory.Daemon) bool {
-		return d.Daemon.Type != rook.Mon && method.Blocked(f, d).Code == ""
+		return d.Daemon.Type != rook.Mon && method.Blocked(in, d).Code == ""
 	})
 }
 
 // Preconditions implements method.Interface.
-func (Method) Preconditions(f method.Input, d inventory.Daemon) []method.Precondition {
+func (Method) Preconditions(in method.Input, d inventory.Daemon) []method.Precondition {
 	switch {
-	case !f.LeavesGlobalIP(d):
+	case !in.LeavesGlobalIP(d):
 		return beforeGlobalIP
-	case f.Cluster.WantsGlobalIPs():
+	case in.Cluster.WantsGlobalIPs():
 		return beforeDisabling
 	}
 	return beforeRollback
 }
 
 // Begin implements method.Interface.
-func (Method) Begin(f method.Input, d inventory.Daemon) (method.Step, reason.Reason) {
-	if f.LeavesGlobalIP(d) {
-		return restorePodIP(f, d)
+func (Method) Begin(in method.Input, d inventory.Daemon) (method.Step, reason.Reason) {
+	if in.LeavesGlobalIP(d) {
+		return restorePodIP(in, d)
 	}
 	step := method.Step{
-		Action: method.WriteDaemon, Daemon: d.Daemon, For: f.TargetOf(d).IP,
+		Action: method.WriteDaemon, Daemon: d.Daemon, For: in.TargetOf(d).IP,
 		Migration: inventory.Migration{Failed: d.Export.Migration.Failed},
 	}
 	return step, reason.Reason{Code: reason.DaemonRestarts, Detail: step.For.String()}
@@ -93,19 +93,19 @@ func (Method) Begin(f method.Input, d inventory.Daemon) (method.Step, reason.Rea
 
 // Continue implements method.Interface. An unusable MDS does not wait for a healthy cluster, because the cluster can be
 // unhealthy without it.
-func (Method) Continue(f method.Input) (method.Step, reason.Reason) {
-	if f.SkipReason().Code != "" {
+func (Method) Continue(in method.Input) (method.Step, reason.Reason) {
+	if in.SkipReason().Code != "" {
 		return method.Step{}, reason.Reason{}
 	}
-	if d, isUnusable := unusable(f); isUnusable {
-		step, why := restorePodIP(f, d)
+	if d, isUnusable := unusable(in); isUnusable {
+		step, why := restorePodIP(in, d)
 		step.Exception = method.NotServing
 		return step, why
 	}
-	if step, why := takeBack(f); why.Code != "" {
+	if step, why := takeBack(in); why.Code != "" {
 		return step, why
 	}
-	return confirm(f)
+	return confirm(in)
 }
 
 // UnderWay implements method.Interface. One write is the whole change.
@@ -120,17 +120,17 @@ func (Method) Outlook(_ method.Input, daemons int) method.Outlook {
 }
 
 // DryRun implements method.Interface.
-func (Method) DryRun(ctx context.Context, w method.Writer, f method.Input, step method.Step) error {
-	return w.DryRun(ctx, f, step)
+func (Method) DryRun(ctx context.Context, w method.Writer, in method.Input, step method.Step) error {
+	return w.DryRun(ctx, in, step)
 }
 
 // Execute implements method.Interface.
-func (Method) Execute(ctx context.Context, w method.Writer, f method.Input, step method.Step) error {
+func (Method) Execute(ctx context.Context, w method.Writer, in method.Input, step method.Step) error {
 	switch {
 	case step.Action == Confirm:
 		return storeConfirmed(ctx, w, step.Daemons)
 	case len(step.Daemons) > 0:
-		return writePodIPs(ctx, w, f, step.Daemons)
+		return writePodIPs(ctx, w, in, step.Daemons)
 	}
-	return w.Execute(ctx, f, step)
+	return w.Execute(ctx, in, step)
 }

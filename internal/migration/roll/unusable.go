@@ -18,18 +18,18 @@ const unusableTimeout = 3 * time.Minute
 
 // unusable returns an MDS or mgr that its own cluster cannot use at its global IP. It also returns one that is down for
 // another reason, because its Deployment does not show the difference.
-func unusable(f method.Input) (inventory.Daemon, bool) {
-	return inventory.Find(f.Daemons, func(d inventory.Daemon) bool {
-		isAtGlobalIP := !d.Daemon.Type.IsMonOrOSD() && d.Address.IsValid() && f.Cluster.Controls(d.Daemon)
-		isLongAgo := func(at time.Time) bool { return f.Now.Sub(at) > unusableTimeout }
+func unusable(in method.Input) (inventory.Daemon, bool) {
+	return inventory.Find(in.Daemons, func(d inventory.Daemon) bool {
+		isAtGlobalIP := !d.Daemon.Type.IsMonOrOSD() && d.Address.IsValid() && in.Cluster.Controls(d.Daemon)
+		isLongAgo := func(at time.Time) bool { return in.Now.Sub(at) > unusableTimeout }
 		// A protected daemon is never restarted, and must not hide the next one.
-		if !isAtGlobalIP || d.Rollout.Skipped || !isLongAgo(f.Noted(d.Export.Asked.At)) {
+		if !isAtGlobalIP || d.Rollout.Skipped || !isLongAgo(in.Noted(d.Export.Asked.At)) {
 			return false
 		}
-		isEnabled := slices.Contains(f.Cluster.Settings.Types, d.Daemon.Type)
-		hasOtherPorts := isEnabled && f.Cluster.WantsGlobalIPs() && f.Cluster.OtherPorts(d.Daemon.Type) != ""
+		isEnabled := slices.Contains(in.Cluster.Settings.Types, d.Daemon.Type)
+		hasOtherPorts := isEnabled && in.Cluster.WantsGlobalIPs() && in.Cluster.OtherPorts(d.Daemon.Type) != ""
 		isDownTooLong := d.Rollout.Replicas > 0 && d.Rollout.Down && isLongAgo(d.Rollout.AvailableSince)
-		isAddressLost := isAddressReleased(f, d) && isLongAgo(d.Export.Created)
+		isAddressLost := isAddressReleased(in, d) && isLongAgo(d.Export.Created)
 		return hasOtherPorts || isDownTooLong || isAddressLost
 	})
 }
@@ -37,9 +37,9 @@ func unusable(f method.Input) (inventory.Daemon, bool) {
 // isAddressReleased returns whether the global IP that an MDS advertises was released. Then Globalnet does not route it
 // in its own cluster either. While the export is Valid, an address that the sources do not report is not lost: a source
 // can have failed.
-func isAddressReleased(f method.Input, d inventory.Daemon) bool {
+func isAddressReleased(in method.Input, d inventory.Daemon) bool {
 	switch export := d.Export; {
-	case f.Cluster.Provider.Range.Contains(d.Address) && slices.Contains(f.Cluster.Settings.Types, d.Daemon.Type):
+	case in.Cluster.Provider.Range.Contains(d.Address) && slices.Contains(in.Cluster.Settings.Types, d.Daemon.Type):
 		// The provider gives it the same address again.
 		return false
 	case d.HasFallbackFor(d.Address):
@@ -55,9 +55,9 @@ func isAddressReleased(f method.Input, d inventory.Daemon) bool {
 
 // restorePodIP returns the step that gives a daemon its pod IP again. An MDS or mgr that was down at its global IP is
 // tried again after a delay.
-func restorePodIP(f method.Input, d inventory.Daemon) (method.Step, reason.Reason) {
+func restorePodIP(in method.Input, d inventory.Daemon) (method.Step, reason.Reason) {
 	step := method.Step{Action: method.WriteDaemon, Daemon: d.Daemon}
-	if f.LeavesGlobalIP(d) || isAddressReleased(f, d) {
+	if in.LeavesGlobalIP(d) || isAddressReleased(in, d) {
 		return step, reason.Reason{Code: reason.PodIPRestored}
 	}
 	before := d.Export.Migration
@@ -65,7 +65,7 @@ func restorePodIP(f method.Input, d inventory.Daemon) (method.Step, reason.Reaso
 		// It has run at its global IP, so its node may have failed.
 		before.Failed = 0
 	}
-	step.Migration = f.Failed(before)
+	step.Migration = in.Failed(before)
 	return step, reason.Reason{
 		Code: reason.NotStarted, Detail: "the next try is after " + method.Clock(step.Migration.RetryAt),
 	}

@@ -73,26 +73,26 @@ func (k *Keeper) reloadInput(
 	ctx context.Context, cluster inventory.Cluster, rookMemory monlist.RookMemory,
 ) (monlist.ReloadInput, error) {
 	namespace := cluster.Namespace
-	f := monlist.ReloadInput{Cluster: cluster, RookMemory: rookMemory}
+	in := monlist.ReloadInput{Cluster: cluster, RookMemory: rookMemory}
 	mons, err := k.view.Mons(ctx, namespace)
 	if err != nil {
-		return f, err
+		return in, err
 	}
 	endpoints, err := k.view.MonEndpoints(ctx, namespace)
 	if err != nil {
-		return f, err
+		return in, err
 	}
-	f.Failover = monlist.FailoverUnderWay(cluster, endpoints, mons)
+	in.Failover = monlist.FailoverUnderWay(cluster, endpoints, mons)
 	operator := rookMemory.Operator
 	if !rookMemory.Known() {
-		f.Lost = k.store.IsInstalled() &&
+		in.Lost = k.store.IsInstalled() &&
 			slices.ContainsFunc(slices.Collect(maps.Values(mons)), inventory.Observed.AtGlobalIP)
 		if operator, err = k.view.OperatorNamespace(ctx, namespace); err != nil {
-			return f, err
+			return in, err
 		}
 	}
-	f.Operator, err = k.view.Operator(ctx, operator)
-	return f, err
+	in.Operator, err = k.view.Operator(ctx, operator)
+	return in, err
 }
 
 // reload makes Rook read its mon endpoints again. It stores the time first, so that a failure is not repeated too soon.

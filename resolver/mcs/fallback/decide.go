@@ -45,27 +45,27 @@ type Step struct {
 }
 
 // Decide returns the steps for a namespace.
-func Decide(f Input) []Step {
-	d := decider{Input: f, at: map[netip.Addr][]*corev1.Service{}}
-	for i := range f.Services {
-		for _, address := range addressesOf(&f.Services[i]) {
-			d.at[address] = append(d.at[address], &f.Services[i])
+func Decide(in Input) []Step {
+	d := decider{Input: in, at: map[netip.Addr][]*corev1.Service{}}
+	for i := range in.Services {
+		for _, address := range addressesOf(&in.Services[i]) {
+			d.at[address] = append(d.at[address], &in.Services[i])
 		}
 	}
-	if !f.Enabled {
+	if !in.Enabled {
 		return d.removeRivalled()
 	}
 	d.isProbeFailing = d.hasUnreachableMon()
 	daemons := map[string]inventory.Daemon{}
-	for i := range f.Fallbacks {
+	for i := range in.Fallbacks {
 		// The daemon can be gone.
-		if daemon, isFallback := inventory.DaemonOfBalancer(&f.Fallbacks[i], inventory.FallbackApp); isFallback {
+		if daemon, isFallback := inventory.DaemonOfBalancer(&in.Fallbacks[i], inventory.FallbackApp); isFallback {
 			daemons[daemon.Name()] = inventory.Daemon{
-				Observed: inventory.Observed{Daemon: daemon}, Fallback: &f.Fallbacks[i],
+				Observed: inventory.Observed{Daemon: daemon}, Fallback: &in.Fallbacks[i],
 			}
 		}
 	}
-	for _, daemon := range f.Daemons {
+	for _, daemon := range in.Daemons {
 		daemons[daemon.Daemon.Name()] = daemon
 	}
 	names := slices.Sorted(maps.Keys(daemons))
