@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -66,8 +67,10 @@ type event struct {
 
 // needs returns the rights that the request needs from the roles of rook-clusterset.
 func (e event) needs() []Right {
-	byOtherRole := !strings.Contains(e.Annotations["authorization.k8s.io/reason"], `Role "rook-clusterset"`)
-	if byOtherRole && e.Annotations["authorization.k8s.io/decision"] == "allow" {
+	byOurRole := slices.ContainsFunc(rolesOfManager, func(role string) bool {
+		return strings.Contains(e.Annotations["authorization.k8s.io/reason"], `Role "`+role+`"`)
+	})
+	if !byOurRole && e.Annotations["authorization.k8s.io/decision"] == "allow" {
 		return nil
 	}
 	resource := e.ObjectRef.Resource

@@ -3,6 +3,7 @@ package audit
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -44,7 +45,7 @@ func TestCompare(t *testing.T) {
 	}
 }
 
-func TestRightsAreThoseOfBothRoles(t *testing.T) {
+func TestRightsAreThoseOfTheRolesOfTheManager(t *testing.T) {
 	rights, err := Rights(manifests.Install)
 	require.NoError(t, err)
 	var text []string
@@ -77,6 +78,10 @@ func TestReadReturnsTheRightsThatRequestsNeed(t *testing.T) {
 	}{
 		"a request": {
 			pods + byUs, []Right{{Verb: "get", Resource: "pods", Name: "mon-a", Namespace: "rook"}},
+		},
+		"a request that the role for Rook's namespaces allows": {
+			pods + strings.ReplaceAll(byUs, `Role \"rook-clusterset`, `Role \"rook-clusterset-writer`),
+			[]Right{{Verb: "get", Resource: "pods", Name: "mon-a", Namespace: "rook"}},
 		},
 		"a denied request": {
 			pods + denied, []Right{{Verb: "get", Resource: "pods", Name: "mon-a", Namespace: "rook"}},
