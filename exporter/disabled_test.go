@@ -8,7 +8,9 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
@@ -60,4 +62,21 @@ func TestOutdatedCacheDoesNotDisableANamespace(t *testing.T) {
 	l.Reconciler.view = fixture.View(view.Readers{Cached: behind.client, Live: l.client}, l.kinds)
 	_, _, events := l.reconcile()
 	require.Empty(t, events)
+}
+
+func TestRequestsOfAnUnnamedNamespaceAreIgnored(t *testing.T) {
+	l := newLoop(t, enabledNamespace(), cephClusterObject(nil), monService("rook-ceph-mon-a", "10.96.0.1"))
+	// The view has no readers, so any read would panic.
+	l.view = view.New(view.Options{Namespaces: []string{"other"}})
+	var notified []string
+	l.store.OnChange(func(namespace string) { notified = append(notified, namespace) })
+	l.requestsOf(v1alpha1.AddressesKind.GroupKind())(kube.Named(v1alpha1.AddressesKind, testNamespace, "my-cluster"))
+	for _, name := range []string{"", "rook-ceph-mon-a"} {
+		result, err := l.Reconcile(t.Context(), request{Namespace: testNamespace, Name: name})
+		require.NoError(t, err)
+		require.Zero(t, result)
+	}
+	require.Empty(t, notified, "the status and the migration would fail to read the namespace")
+	require.Empty(t, l.writes)
+	require.Empty(t, l.events)
 }

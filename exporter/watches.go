@@ -153,7 +153,7 @@ func (r *Reconciler) requestsOf(kind schema.GroupKind) func(client.Object) []req
 	case kube.CephCluster:
 		return func(o client.Object) []request {
 			// A reconcile can miss a phase.
-			if cluster, ok := o.(*unstructured.Unstructured); ok {
+			if cluster, ok := o.(*unstructured.Unstructured); ok && r.view.IsNamed(o.GetNamespace()) {
 				r.stateOf(o.GetNamespace()).ObservePhase(inventory.ReadCluster(cluster), r.Now())
 			}
 			return []request{{Namespace: o.GetNamespace()}}
@@ -170,7 +170,10 @@ func (r *Reconciler) requestsOf(kind schema.GroupKind) func(client.Object) []req
 		}
 	case v1alpha1.AddressesKind.GroupKind():
 		return func(o client.Object) []request {
-			r.store.Notify(o.GetNamespace())
+			// The controllers that get the notification can't read an unnamed namespace.
+			if r.view.IsNamed(o.GetNamespace()) {
+				r.store.Notify(o.GetNamespace())
+			}
 			return nil
 		}
 	}
