@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/controlplane"
+	"github.com/rook-clusterset/rook-clusterset/e2e/install"
 	"github.com/rook-clusterset/rook-clusterset/e2e/mcsstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/measure"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
@@ -62,7 +63,9 @@ func measureCost(ctx context.Context, s sizes, r *measure.Report) error {
 }
 
 func costOf(ctx context.Context, osds, unrelated int, settle time.Duration, r *measure.Report) (c cost, err error) {
-	w, err := world.Start(ctx, mcsstandin.Options{})
+	w, err := world.StartWith(ctx, world.Options{
+		MCS: &mcsstandin.Options{}, Settings: install.Settings{Namespaces: []string{"rook-ceph"}},
+	})
 	if err != nil {
 		return cost{}, err
 	}

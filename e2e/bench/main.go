@@ -4,6 +4,7 @@ package main
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/mcsstandin"
@@ -70,6 +71,8 @@ func (b *bench) withSharedWorld(
 	return func(ctx context.Context) (err error) {
 		if b.world == nil {
 			options := world.Options{MCS: &mcsstandin.Options{}}
+			options.Settings.Namespaces = slices.Concat(
+				[]string{"hold"}, measure.Numbered("nodes", 2), measure.Numbered("requests", 2))
 			options.Settings.LoadBalancer.CIDRs = []string{routedRange}
 			if b.world, err = world.StartWith(ctx, options); err != nil {
 				return err

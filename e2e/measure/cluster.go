@@ -38,16 +38,29 @@ const RangeAnnotation = "rook-clusterset.io/cidr"
 // Enabled returns the namespace label that enables rook-clusterset.
 func Enabled() map[string]string { return map[string]string{"rook-clusterset.io/enabled": "true"} }
 
+// Numbered returns the names of namespaces that consist of the prefix and a number, from 0.
+func Numbered(prefix string, count int) []string {
+	names := make([]string, count)
+	for i := range names {
+		names[i] = fmt.Sprintf("%s-%d", prefix, i)
+	}
+	return names
+}
+
 // NewCluster creates an empty CephCluster.
 func NewCluster(ctx context.Context, w *world.World, namespace string, labels map[string]string) (*Cluster, error) {
 	return NewClusterIn(ctx, w, metav1.ObjectMeta{Name: namespace, Labels: labels})
 }
 
-// NewClusterIn creates a namespace with the metadata, and an empty CephCluster in it.
+// NewClusterIn creates a namespace with the metadata, and an empty CephCluster in it. It can only be enabled if the
+// settings of the world name it.
 func NewClusterIn(ctx context.Context, w *world.World, metadata metav1.ObjectMeta) (*Cluster, error) {
 	namespace := metadata.Name
 	if err := w.Plane.Client.Create(ctx, &corev1.Namespace{ObjectMeta: metadata}); err != nil {
 		return nil, fmt.Errorf("create Namespace %s: %w", namespace, err)
+	}
+	if err := w.Bind(ctx, namespace); err != nil {
+		return nil, err
 	}
 	if err := rookstandin.Install(ctx, w.Plane.Config, namespace); err != nil {
 		return nil, err

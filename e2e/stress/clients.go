@@ -22,7 +22,7 @@ func clientFaults() []fault {
 		{name: "900 clients stall on the port of each replica", inject: stall(300, 15*time.Second, time.Second)},
 		{
 			name:   "500 OSDs of 5 CephClusters are created at once, without addresses for 5 s",
-			inject: createAtOnce(5, 100), maxRate: 10, allowUnserved: true, allowRejected: true, long: true,
+			inject: createAtOnce(100), maxRate: 10, allowUnserved: true, allowRejected: true, long: true,
 		},
 	}
 }
@@ -112,14 +112,16 @@ func untilClosed(ctx context.Context, conn net.Conn) {
 
 const addressDelay = 5 * time.Second
 
+var atOnceNamespaces = measure.Numbered("rook-at-once", 5)
+
 // createAtOnce creates all OSDs of new clusters at the same moment, and retries each after a second.
-func createAtOnce(clusters, osds int) func(context.Context, *environment, *callCounts) error {
+func createAtOnce(osds int) func(context.Context, *environment, *callCounts) error {
 	return func(ctx context.Context, e *environment, counts *callCounts) error {
 		ctx, cancel := context.WithTimeout(ctx, process.HangTimeout)
 		defer cancel()
 		var all []*traffic
-		for i := range clusters {
-			ceph, err := measure.NewCluster(ctx, e.world, fmt.Sprintf("rook-at-once-%d", i), measure.Enabled())
+		for _, namespace := range atOnceNamespaces {
+			ceph, err := measure.NewCluster(ctx, e.world, namespace, measure.Enabled())
 			if err != nil {
 				return err
 			}

@@ -9,6 +9,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/world"
 )
 
+const trafficNamespace = "rook-stress"
+
 // environment is a control plane with two replicas and simulated traffic.
 type environment struct {
 	world   *world.World
@@ -19,14 +21,15 @@ type environment struct {
 }
 
 // newEnvironment starts the environment. rate is the number of updates per second. With onlyDNS, no object contains a
-// global IP. The caller must call stop.
-func newEnvironment(ctx context.Context, rate int, onlyDNS bool) (*environment, error) {
+// global IP. namespaces are those that the caller enables. The caller must call stop.
+func newEnvironment(ctx context.Context, rate int, onlyDNS bool, namespaces ...string) (*environment, error) {
 	plane, err := controlplane.Start(ctx)
 	if err != nil {
 		return nil, err
 	}
 	ctx, end := context.WithCancel(ctx)
 	e := &environment{plane: plane, world: &world.World{Plane: plane}, end: end}
+	e.world.Settings.Namespaces = append([]string{trafficNamespace}, namespaces...)
 	if err := e.start(ctx, rate, onlyDNS); err != nil {
 		return nil, errors.Join(err, e.stop())
 	}
@@ -46,10 +49,10 @@ func (e *environment) start(ctx context.Context, rate int, onlyDNS bool) error {
 		return err
 	}
 	var err error
-	var args []string
+	args := e.world.Settings.Flags()
 	if onlyDNS {
 		// A new OSD is held for a shorter time than by default.
-		args = []string{"--dns-server=" + e.world.MCS.DNSAddr(), "--hold=15s"}
+		args = append(args, "--dns-server="+e.world.MCS.DNSAddr(), "--hold=15s")
 	}
 	if e.pods, err = startPods(ctx, e.plane, args...); err != nil {
 		return err
@@ -57,7 +60,7 @@ func (e *environment) start(ctx context.Context, rate int, onlyDNS bool) error {
 	if err := e.pods.waitReady(ctx); err != nil {
 		return err
 	}
-	e.traffic, err = startTraffic(ctx, e.world, "rook-stress", rate)
+	e.traffic, err = startTraffic(ctx, e.world, trafficNamespace, rate)
 	return err
 }
 

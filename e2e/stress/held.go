@@ -25,6 +25,8 @@ const (
 	heldMetric                = "rook_clusterset_held_admissions "
 )
 
+var heldNamespaces = measure.Numbered("rook-held", heldClusters)
+
 // holdWriters creates all OSDs of new clusters at the same moment, without retries, and returns the responses.
 func holdWriters(ctx context.Context, e *environment) (string, error) {
 	clusters, err := e.preparedClusters(ctx)
@@ -54,8 +56,8 @@ func holdWriters(ctx context.Context, e *environment) (string, error) {
 // preparedClusters creates the clusters and runs the prepare Jobs of their OSDs.
 func (e *environment) preparedClusters(ctx context.Context) ([]*measure.Cluster, error) {
 	var clusters []*measure.Cluster
-	for i := range heldClusters {
-		ceph, err := measure.NewCluster(ctx, e.world, fmt.Sprintf("rook-held-%d", i), measure.Enabled())
+	for _, namespace := range heldNamespaces {
+		ceph, err := measure.NewCluster(ctx, e.world, namespace, measure.Enabled())
 		if err != nil {
 			return nil, err
 		}

@@ -22,7 +22,7 @@ import (
 type run struct {
 	measure.Program
 	rate int
-	// objects is the number of objects of each kind in the part "disabled".
+	// objects is the number of objects of each kind in the part "unnamed".
 	objects int
 	// selected selects faults and attacks by parts of their names, separated by commas.
 	selected string
@@ -34,13 +34,13 @@ func main() {
 		{Name: "faults", Run: r.faults},
 		{Name: "dns", Run: r.dns, Long: true},
 		{Name: "memory", Run: r.memory},
-		{Name: "disabled", Run: r.disabled},
+		{Name: "unnamed", Run: r.unnamed},
 		{Name: "tenant", Run: r.tenant, Long: true},
 	}
 	flag.IntVar(&r.rate, "rate", 50,
 		"updates of OSDs per second; a busy machine can send fewer")
 	flag.IntVar(&r.objects, "objects", 5000,
-		"objects of each kind in the namespace that is not enabled, without -short")
+		"objects of each kind in the namespace that is not named, without -short")
 	flag.StringVar(&r.selected, "fault", "",
 		"run only the faults and attacks whose name contains one of these texts, separated by commas")
 	utilruntime.Must(apiextensionsv1.AddToScheme(scheme.Scheme))
@@ -59,7 +59,7 @@ func (r *run) dns(ctx context.Context) error {
 }
 
 func (r *run) runFaults(ctx context.Context, title string, onlyDNS bool, faults []fault) (err error) {
-	env, err := newEnvironment(ctx, r.rate, onlyDNS)
+	env, err := newEnvironment(ctx, r.rate, onlyDNS, atOnceNamespaces...)
 	if err != nil {
 		return err
 	}

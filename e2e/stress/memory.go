@@ -53,7 +53,8 @@ func (p *peak) watch(ctx context.Context, pods *pods) {
 
 // memory runs the attacks on replicas that manage 25 OSDs.
 func (r *run) memory(ctx context.Context) (err error) {
-	env, err := newEnvironment(ctx, r.rate, false)
+	env, err := newEnvironment(ctx, r.rate, false,
+		slices.Concat(heldNamespaces, []string{"large-endpoints", "enabled"})...)
 	if err != nil {
 		return err
 	}
@@ -170,7 +171,7 @@ func attacks() []attack {
 		{name: "48 YAML bodies with aliases", run: postYAML, long: true},
 		{name: "500 new OSDs of 10 CephClusters, which never get addresses", run: holdWriters, long: true},
 		{
-			name: "240 Deployments with 1 MB of arguments in a disabled namespace", run: addForeign("not-enabled", nil),
+			name: "240 Deployments with 1 MB of arguments in an unnamed namespace", run: addForeign("unnamed", nil),
 			long: true,
 		},
 		{name: "240 more in an enabled namespace", run: addForeign("enabled", measure.Enabled())},
@@ -186,6 +187,9 @@ func addForeign(namespace string, labels map[string]string) func(context.Context
 		ns.Name, ns.Labels = namespace, labels
 		if err := e.plane.Client.Create(ctx, ns); err != nil {
 			return "", fmt.Errorf("create Namespace %s: %w", namespace, err)
+		}
+		if err := e.world.Bind(ctx, namespace); err != nil {
+			return "", err
 		}
 		return "all stored", measure.CreateObjects(ctx, e.plane, foreignWriters, foreignDeployments,
 			func(i int) client.Object {

@@ -11,7 +11,6 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/controlplane"
 	"github.com/rook-clusterset/rook-clusterset/e2e/measure"
-	"github.com/rook-clusterset/rook-clusterset/manifests"
 )
 
 const (
@@ -67,7 +66,7 @@ func roll(args ...string) func(context.Context, *environment, *callCounts) error
 }
 
 func upgrade(ctx context.Context, e *environment, counts *callCounts) error {
-	if err := e.plane.Apply(ctx, manifests.Install); err != nil {
+	if err := e.world.ApplyManifests(ctx); err != nil {
 		return err
 	}
 	return roll("--hold=15s", "--max-held=80")(ctx, e, counts)

@@ -3,7 +3,7 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -24,16 +24,17 @@ const (
 
 // tenant compares the time to create clusters with and without clients in another namespace that use all holds.
 func (r *run) tenant(ctx context.Context) (err error) {
-	env, err := newEnvironment(ctx, r.rate, false)
+	quiet, beside := measure.Numbered("rook-quiet", clustersPerCase), measure.Numbered("rook-beside", clustersPerCase)
+	env, err := newEnvironment(ctx, r.rate, false, slices.Concat(quiet, beside, []string{"rook-cold", "tenant"})...)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, env.stop()) }()
 	// The first cluster fills the caches, and is not counted.
-	if _, err := env.createClusters(ctx, "rook-cold", 1); err != nil {
+	if _, err := env.createCluster(ctx, "rook-cold"); err != nil {
 		return err
 	}
-	alone, err := env.createClusters(ctx, "rook-quiet", clustersPerCase)
+	alone, err := env.createClusters(ctx, quiet)
 	if err != nil {
 		return err
 	}
@@ -44,7 +45,7 @@ func (r *run) tenant(ctx context.Context) (err error) {
 		end()
 		return err
 	}
-	busy, err := env.createClusters(ctx, "rook-beside", clustersPerCase)
+	busy, err := env.createClusters(ctx, beside)
 	end()
 	attackers.Wait()
 	if err != nil {
@@ -74,9 +75,9 @@ func seconds(all []time.Duration) string {
 }
 
 // createClusters returns how long Rook needs to create each cluster.
-func (e *environment) createClusters(ctx context.Context, name string, clusters int) (all []time.Duration, err error) {
-	for i := range clusters {
-		took, err := e.createCluster(ctx, fmt.Sprintf("%s-%d", name, i))
+func (e *environment) createClusters(ctx context.Context, namespaces []string) (all []time.Duration, err error) {
+	for _, namespace := range namespaces {
+		took, err := e.createCluster(ctx, namespace)
 		if err != nil {
 			return nil, err
 		}

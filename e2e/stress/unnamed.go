@@ -21,14 +21,14 @@ import (
 // observedNamespace is enabled, and has a healthy CephCluster.
 const observedNamespace = "rook-observed"
 
-// disabled fills a namespace that is not enabled, and then replaces the replicas. After each of the two steps, it
+// unnamed fills a namespace that the installation doesn't name, and then replaces the replicas. After each step, it
 // checks their memory and their decisions about enabled namespaces.
-func (r *run) disabled(ctx context.Context) (err error) {
+func (r *run) unnamed(ctx context.Context) (err error) {
 	each, large := r.objects, 100
 	if r.Short {
 		each, large = 50, 10
 	}
-	env, err := newEnvironment(ctx, r.rate, false)
+	env, err := newEnvironment(ctx, r.rate, false, observedNamespace)
 	if err != nil {
 		return err
 	}
@@ -40,7 +40,7 @@ func (r *run) disabled(ctx context.Context) (err error) {
 		return err
 	}
 	steps := []attack{
-		{name: fmt.Sprintf("%d objects of each kind, and %d of 1 MB", each, large), run: r.fillDisabled(each, large)},
+		{name: fmt.Sprintf("%d objects of each kind, and %d of 1 MB", each, large), run: r.fillUnnamed(each, large)},
 		{name: "both replicas start while they exist", run: replaceBoth},
 	}
 	rows := [][]string{{"step", "duration", "peak", "limit", "result"}}
@@ -58,7 +58,7 @@ func (r *run) disabled(ctx context.Context) (err error) {
 			r.checkDecisions(step.name, expected, o.decisions)
 		})
 	}
-	r.Table("Objects in a namespace that is not enabled (the largest value of all replicas)", rows...)
+	r.Table("Objects in a namespace that is not named (the largest value of all replicas)", rows...)
 	for _, check := range checks {
 		check()
 	}
@@ -99,22 +99,22 @@ func (e *environment) runStep(ctx context.Context, step attack) (o stepResult, e
 	return o, err
 }
 
-// fillDisabled creates the given number of objects of each watched kind, and large objects.
-func (r *run) fillDisabled(each, large int) func(context.Context, *environment) (string, error) {
+// fillUnnamed creates the given number of objects of each watched kind, and large objects.
+func (r *run) fillUnnamed(each, large int) func(context.Context, *environment) (string, error) {
 	return func(ctx context.Context, e *environment) (string, error) {
 		api := e.plane.Client
-		namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: disabledNamespace}}
+		namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: unnamedNamespace}}
 		if err := api.Create(ctx, namespace); err != nil {
-			return "", fmt.Errorf("create Namespace %s: %w", disabledNamespace, err)
+			return "", fmt.Errorf("create Namespace %s: %w", unnamedNamespace, err)
 		}
 		kinds := watchedKinds()
 		for _, kind := range kinds {
 			started := time.Now()
-			if err := createDisabled(ctx, api, kind, "small", each, paddingSize); err != nil {
+			if err := createUnnamed(ctx, api, kind, "small", each, paddingSize); err != nil {
 				return "", err
 			}
 			if kind.hasLarge {
-				if err := createDisabled(ctx, api, kind, "large", large/kindsWithLarge, largeObject); err != nil {
+				if err := createUnnamed(ctx, api, kind, "large", large/kindsWithLarge, largeObject); err != nil {
 					return "", err
 				}
 			}
