@@ -22,22 +22,21 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/store"
 )
 
-func newAddresses(namespace, name string, owners ...metav1.OwnerReference) *unstructured.Unstructured {
+func newAddresses(namespace, name string) *unstructured.Unstructured {
 	o := &unstructured.Unstructured{}
 	o.SetAPIVersion("rook-clusterset.io/v1alpha1")
 	o.SetKind("CephClusterAddresses")
 	o.SetNamespace(namespace)
 	o.SetName(name)
-	o.SetOwnerReferences(owners)
 	return o
 }
 
 func TestManagerCanOnlyWriteTheStatusOfCephClusterAddresses(t *testing.T) {
-	manager, admin := withPolicies(t)
-	ctx := t.Context()
+	config, admin := apiServer(t)
+	manager, ctx := managerClient(t, config), t.Context()
 	require.Eventually(t, func() bool {
-		return apierrors.IsInvalid(manager.Create(ctx, newAddresses("off", "rook-ceph")))
-	}, timeout, interval, "the kind is served, and the policy is enforced")
+		return manager.Create(ctx, newAddresses("rook-ceph", "rook-ceph"), client.DryRunAll) == nil
+	}, timeout, interval, "the kind is served")
 	created := newAddresses("rook-ceph", "rook-ceph")
 	require.NoError(t, manager.Create(ctx, created))
 	conditions, _, err := unstructured.NestedSlice(created.Object, "status", "conditions")
@@ -45,14 +44,9 @@ func TestManagerCanOnlyWriteTheStatusOfCephClusterAddresses(t *testing.T) {
 	require.Len(t, conditions, 1)
 	require.Equal(t, "Unknown", conditions[0].(map[string]any)["status"], "a new object must not count as ready")
 
-	// An admin can also create objects, even in a disabled namespace.
-	createdByAdmin := []*unstructured.Unstructured{
-		newAddresses("rook-ceph", "my-cluster"), newAddresses("off", "my-cluster"),
-	}
-	for _, o := range createdByAdmin {
-		require.NoError(t, admin.Create(ctx, o))
-	}
-	for _, o := range append(createdByAdmin, created) {
+	createdByAdmin := newAddresses("rook-ceph", "my-cluster")
+	require.NoError(t, admin.Create(ctx, createdByAdmin))
+	for _, o := range []*unstructured.Unstructured{createdByAdmin, created} {
 		wanted := fullStatus(t, o.GetUID())
 		updated := o.DeepCopy()
 		require.NoError(t, store.SetStatus(updated, wanted))
@@ -61,19 +55,13 @@ func TestManagerCanOnlyWriteTheStatusOfCephClusterAddresses(t *testing.T) {
 		require.True(t, equality.Semantic.DeepEqual(wanted, stored), "the schema must have every field: %+v", stored)
 	}
 
-	withFinalizer := newAddresses("rook-ceph", "with-finalizer")
-	withFinalizer.SetFinalizers([]string{"a.b/c"})
 	for name, attempt := range map[string]error{
 		"delete one": manager.Delete(ctx, created.DeepCopy()),
 		"label one": manager.Patch(ctx, created.DeepCopy(),
 			client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"labels":{"a":"b"}}}`))),
-		"create one with an owner": manager.Create(
-			ctx, newAddresses("rook-ceph", "a",
-				metav1.OwnerReference{APIVersion: "v1", Kind: "Secret", Name: "s", UID: "u"})),
-		"create one with a finalizer":        manager.Create(ctx, withFinalizer),
-		"create one in a disabled namespace": manager.Create(ctx, newAddresses("off", "rook-ceph")),
+		"create one in an unnamed namespace": manager.Create(ctx, newAddresses("unnamed", "rook-ceph")),
 	} {
-		require.True(t, apierrors.IsInvalid(attempt), "%s: %v", name, attempt)
+		require.True(t, apierrors.IsForbidden(attempt), "%s: %v", name, attempt)
 	}
 }
 
@@ -85,8 +73,10 @@ func fullStatus(t *testing.T, uid types.UID) v1alpha1.CephClusterAddressesStatus
 	status := v1alpha1.CephClusterAddressesStatus{
 		ObservedGeneration: 1, NamespaceUID: "u", ObjectUID: uid, Total: 6, AtGlobalIPs: 5,
 		Provider: v1alpha1.ProviderLoadBalancer, CIDR: "242.0.0.0/24",
-		Unhealthy: map[string]reason.Code{"osd-7": reason.NoAnswer},
-		Since:     map[string]metav1.Time{"osd-7": metav1.NewTime(at)},
+		AddressesComplete: true,
+		UnreachableMons:   &v1alpha1.UnreachableMons{Reason: reason.MonsUnreachable, Message: "m"},
+		Unhealthy:         map[string]reason.Code{"osd-7": reason.NoAnswer},
+		Since:             map[string]metav1.Time{"osd-7": metav1.NewTime(at)},
 		Denied: store.DeniedWrites(
 			[]inventory.Denial{{Kind: "Service", Name: "rook-ceph-osd-7", Message: "m", Since: at}}),
 		Migration: &v1alpha1.MigrationStatus{

@@ -15,7 +15,9 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -72,22 +74,27 @@ func apiServer(t *testing.T) (*rest.Config, client.Client) {
 		require.NoError(t, err)
 		admin, err := client.New(config, client.Options{Scheme: newScheme(t)})
 		require.NoError(t, err)
-		for _, object := range installed(t) {
-			if _, isWebhook := object.(*admissionregistrationv1.MutatingWebhookConfiguration); !isWebhook {
-				require.NoError(t,
-					admin.Create(t.Context(), object, client.FieldValidation(metav1.FieldValidationStrict)),
-					object.GetName())
-			}
-		}
-		require.NoError(t, admin.Create(t.Context(), serviceExportKind()))
+		// The namespaces come first, because a policy keeps one that isn't named from being enabled.
 		enabled := map[string]string{v1alpha1.EnabledLabel: "true"}
 		for name, labels := range map[string]map[string]string{
 			"enabled": enabled, "disabled": {v1alpha1.EnabledLabel: "false"}, "unlabelled": nil,
 			"rook-ceph": {v1alpha1.EnabledLabel: "true", v1alpha1.CephFSLabel: "true"},
 			"off":       {v1alpha1.EnabledLabel: "false"},
-			"cleanup":   {v1alpha1.EnabledLabel: "false"},
+			"dropped":   enabled, "to-disable": enabled, "unnamed": nil,
 		} {
 			require.NoError(t, admin.Create(t.Context(), &corev1.Namespace{ObjectMeta: named("", name, labels)}))
+		}
+		require.NoError(t, admin.Create(t.Context(), serviceExportKind()))
+		for _, object := range installed(t) {
+			switch o := object.(type) {
+			case *admissionregistrationv1.MutatingWebhookConfiguration:
+				continue
+			case *admissionregistrationv1.ValidatingAdmissionPolicy:
+				nameTestNamespaces(o.Spec.MatchConstraints.NamespaceSelector)
+			}
+			require.NoError(t,
+				admin.Create(t.Context(), object, client.FieldValidation(metav1.FieldValidationStrict)),
+				object.GetName())
 		}
 		server.installed = true
 	})
@@ -98,10 +105,36 @@ func apiServer(t *testing.T) (*rest.Config, client.Client) {
 	return server.Config, admin
 }
 
+// nameTestNamespaces adds more namespaces to a selector that has the named ones. They don't get a RoleBinding.
+func nameTestNamespaces(selector *metav1.LabelSelector) {
+	if selector == nil {
+		return
+	}
+	for i, e := range selector.MatchExpressions {
+		if e.Key == corev1.LabelMetadataName {
+			selector.MatchExpressions[i].Values = append(e.Values, "enabled", "disabled", "unlabelled", "new-and-named")
+		}
+	}
+}
+
+// managerClient returns a client that impersonates the ServiceAccount of the manager.
+// managerClient returns a client with the rights of the shipped ServiceAccount.
+func managerClient(t *testing.T, admin *rest.Config) client.Client {
+	t.Helper()
+	config := rest.CopyConfig(admin)
+	config.Impersonate = rest.ImpersonationConfig{
+		UserName: "system:serviceaccount:rook-clusterset:rook-clusterset",
+		Groups:   []string{"system:serviceaccounts", "system:serviceaccounts:rook-clusterset", "system:authenticated"},
+	}
+	c, err := client.New(config, client.Options{Scheme: newScheme(t)})
+	require.NoError(t, err)
+	return c
+}
+
 // emptyNamespaces deletes the objects of a test, so that the next test can create them again.
 func emptyNamespaces(t *testing.T, admin client.Client) {
 	t.Helper()
-	for _, namespace := range []string{"rook-ceph", "off", "cleanup"} {
+	for _, namespace := range []string{"rook-ceph", "off", "dropped", "unnamed"} {
 		for _, kind := range []client.Object{
 			&appsv1.Deployment{}, &corev1.Service{}, &corev1.ConfigMap{}, &corev1.Secret{},
 			&discoveryv1.EndpointSlice{},
@@ -181,6 +214,40 @@ func deployment(meta metav1.ObjectMeta) *appsv1.Deployment {
 	}}
 }
 
+// serviceExportKind returns the CRD of ServiceExports, without a schema.
+func serviceExportKind() *apiextensionsv1.CustomResourceDefinition {
+	return &apiextensionsv1.CustomResourceDefinition{
+		ObjectMeta: metav1.ObjectMeta{Name: "serviceexports.multicluster.x-k8s.io", Annotations: map[string]string{
+			apiextensionsv1.KubeAPIApprovedAnnotation: "unapproved, a test",
+		}},
+		Spec: apiextensionsv1.CustomResourceDefinitionSpec{
+			Group: "multicluster.x-k8s.io",
+			Scope: apiextensionsv1.NamespaceScoped,
+			Names: apiextensionsv1.CustomResourceDefinitionNames{
+				Plural: "serviceexports", Singular: "serviceexport", Kind: "ServiceExport",
+				ListKind: "ServiceExportList",
+			},
+			Versions: []apiextensionsv1.CustomResourceDefinitionVersion{{
+				Name: "v1alpha1", Served: true, Storage: true,
+				Schema: &apiextensionsv1.CustomResourceValidation{OpenAPIV3Schema: &apiextensionsv1.JSONSchemaProps{
+					Type: "object", XPreserveUnknownFields: new(true),
+				}},
+			}},
+		},
+	}
+}
+
+func serviceExport(meta metav1.ObjectMeta) *unstructured.Unstructured {
+	export := &unstructured.Unstructured{}
+	export.SetAPIVersion("multicluster.x-k8s.io/v1alpha1")
+	export.SetKind("ServiceExport")
+	export.SetNamespace(meta.Namespace)
+	export.SetName(meta.Name)
+	export.SetLabels(meta.Labels)
+	export.SetOwnerReferences(meta.OwnerReferences)
+	return export
+}
+
 func slice(meta metav1.ObjectMeta, family discoveryv1.AddressType) *discoveryv1.EndpointSlice {
 	return &discoveryv1.EndpointSlice{ObjectMeta: meta, AddressType: family, Endpoints: []discoveryv1.Endpoint{}}
 }
@@ -207,6 +274,7 @@ func installWebhooks(t *testing.T, admin client.Client) {
 	configuration := one[*admissionregistrationv1.MutatingWebhookConfiguration](t, "rook-clusterset")
 	for i := range configuration.Webhooks {
 		configuration.Webhooks[i].FailurePolicy = new(admissionregistrationv1.Fail)
+		nameTestNamespaces(configuration.Webhooks[i].NamespaceSelector)
 	}
 	require.NoError(t, admin.Create(t.Context(), configuration, client.FieldValidation(metav1.FieldValidationStrict)))
 	t.Cleanup(func() {
@@ -220,7 +288,7 @@ func installWebhooks(t *testing.T, admin client.Client) {
 func TestWebhooksReceiveOnlyTheirObjects(t *testing.T) {
 	_, admin := apiServer(t)
 	installWebhooks(t, admin)
-	for _, namespace := range []string{"enabled", "disabled", "unlabelled"} {
+	for _, namespace := range []string{"enabled", "disabled", "unlabelled", "dropped", "unnamed"} {
 		for _, r := range requests(namespace) {
 			t.Run(fmt.Sprintf("%s in the namespace %s", r.name, namespace), func(t *testing.T) {
 				err := admin.Create(t.Context(), r.object, client.DryRunAll)

@@ -2,8 +2,8 @@ package manifests
 
 // The tests of package manifests_test use these. They import e2e/install, which imports this package.
 var (
-	APIServer    = apiServer
-	WithPolicies = withPolicies
-	Decoded      = decoded
-	Event        = event
+	APIServer     = apiServer
+	ManagerClient = managerClient
+	RequireDenial = requireDenial
+	Decoded       = decoded
 )

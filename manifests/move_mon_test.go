@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -184,4 +185,15 @@ func TestPolicyIgnoresAMonMoveFromABackup(t *testing.T) {
 
 	pod.Namespace = "enabled"
 	require.False(t, moves(admitted(t, admin, pod)))
+}
+
+// setAddress sets --public-addr in the named containers.
+func setAddress(d *appsv1.Deployment, address string, containers ...string) {
+	for _, c := range slices.Concat(d.Spec.Template.Spec.InitContainers, d.Spec.Template.Spec.Containers) {
+		for i, arg := range c.Args {
+			if slices.Contains(containers, c.Name) && strings.HasPrefix(arg, "--public-addr=") {
+				c.Args[i] = "--public-addr=" + address
+			}
+		}
+	}
 }

@@ -44,11 +44,7 @@ func TestPolicyChecksTheSettingsOfANamespace(t *testing.T) {
 		{"annotations", "service-labels", "owner=storage", "a JSON object of strings"},
 	} {
 		t.Run(c.place+" "+c.key+"="+c.value, func(t *testing.T) {
-			if err := write(c.place, c.key, c.value, client.DryRunAll); c.denial == "" {
-				require.NoError(t, err)
-			} else {
-				require.ErrorContains(t, err, c.denial)
-			}
+			requireDenial(t, write(c.place, c.key, c.value, client.DryRunAll), c.denial)
 		})
 	}
 

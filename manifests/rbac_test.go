@@ -1,21 +1,29 @@
 package manifests
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	autoscalingv1 "k8s.io/api/autoscaling/v1"
+	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 func rules(t *testing.T) []rbacv1.PolicyRule {
 	t.Helper()
 	return slices.Concat(one[*rbacv1.ClusterRole](t, "rook-clusterset").Rules,
-		one[*rbacv1.Role](t, "rook-clusterset").Rules)
+		one[*rbacv1.ClusterRole](t, v1alpha1.WriterName).Rules, one[*rbacv1.Role](t, "rook-clusterset").Rules)
 }
 
 func TestRolesHaveNoWildcards(t *testing.T) {
@@ -44,6 +52,8 @@ func TestRights(t *testing.T) {
 		}
 	}
 	watched := []string{"list", "watch"}
+	const readConfigMaps = "rook-ceph-mon-endpoints,rook-ceph-operator-config,rook-config-override," +
+		"rook-clusterset-peer-tokens"
 	const movePolicy = ".admissionregistration.k8s.io rook-clusterset-move-mon"
 	require.Equal(t, map[string][]string{
 		"namespaces":                           {"get", "list", "watch"},
@@ -52,9 +62,10 @@ func TestRights(t *testing.T) {
 		"deployments/scale.apps":               {"patch"},
 		"services":                             {"get", "list", "watch", "create", "patch", "delete"},
 		"serviceexports.multicluster.x-k8s.io": {"get", "list", "watch", "create", "patch", "delete"},
-		"configmaps rook-ceph-mon-endpoints":   {"get", "update"},
+		"configmaps rook-ceph-mon-endpoints":   {"update"},
 		"configmaps rook-clusterset-reload":    {"delete"},
-		"configmaps rook-ceph-operator-config,rook-config-override,rook-clusterset-peer-tokens": {"get"},
+		"configmaps " + readConfigMaps:         {"get"},
+		"rolebindings.rbac.authorization.k8s.io rook-clusterset-writer": {"get", "list", "watch"},
 		"configmaps": {"list", "watch", "create"},
 		"cephclusteraddresses.rook-clusterset.io":                                    {"list", "watch", "create"},
 		"cephclusteraddresses/status.rook-clusterset.io":                             {"patch"},
@@ -131,4 +142,102 @@ func TestRolesAreOnlyBoundToTheServiceAccount(t *testing.T) {
 	own := one[*rbacv1.RoleBinding](t, "rook-clusterset")
 	require.Equal(t, want, own.Subjects)
 	require.Equal(t, rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: "rook-clusterset"}, own.RoleRef)
+	writer := one[*rbacv1.RoleBinding](t, v1alpha1.WriterName)
+	require.Equal(t, "rook-ceph", writer.Namespace)
+	require.Equal(t, want, writer.Subjects)
+	require.Equal(t, rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: v1alpha1.WriterName},
+		writer.RoleRef)
+}
+
+func TestRoleForTheWholeClusterChangesNoObject(t *testing.T) {
+	for _, object := range installed(t) {
+		if binding, isBinding := object.(*rbacv1.ClusterRoleBinding); isBinding {
+			require.Equal(t, v1alpha1.Name, binding.RoleRef.Name)
+		}
+	}
+	for _, rule := range one[*rbacv1.ClusterRole](t, v1alpha1.Name).Rules {
+		if slices.Equal(rule.Verbs, []string{"create"}) {
+			// The API server answers a review and doesn't store it.
+			require.Subset(t, []string{"tokenreviews", "subjectaccessreviews"}, rule.Resources)
+			continue
+		}
+		require.Subset(t, []string{"get", "list", "watch"}, rule.Verbs, rule.Resources)
+	}
+}
+
+// Uninstalling would delete any other namespace, with everything in it.
+func TestOnlyOurOwnNamespaceIsInstalled(t *testing.T) {
+	var names []string
+	for _, object := range slices.Concat(installed(t), decoded(t, KeepAddresses)) {
+		if _, isNamespace := object.(*corev1.Namespace); isNamespace {
+			names = append(names, object.GetName())
+		}
+	}
+	require.Equal(t, []string{v1alpha1.Name}, names)
+}
+
+func TestManagerCanOnlyWriteInNamedNamespaces(t *testing.T) {
+	config, admin := apiServer(t)
+	manager, ctx := managerClient(t, config), t.Context()
+	require.Eventually(t, func() bool {
+		return manager.Create(ctx, serviceExport(named("rook-ceph", "a", nil)), client.DryRunAll) == nil
+	}, timeout, interval, "the kind is served")
+	annotation := client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"annotations":{"a":"b"}}}`))
+	create := func(o client.Object) error { return manager.Create(ctx, o, client.DryRunAll) }
+	patch := func(o client.Object) error { return manager.Patch(ctx, o, annotation, client.DryRunAll) }
+	update := func(o client.Object) error { return manager.Update(ctx, o, client.DryRunAll) }
+	remove := func(o client.Object) error { return manager.Delete(ctx, o, client.DryRunAll) }
+	scale := func(o client.Object) error {
+		return manager.SubResource("scale").Patch(ctx, o,
+			client.RawPatch(types.MergePatchType, []byte(`{"spec":{"replicas":0}}`)),
+			client.WithSubResourceBody(&autoscalingv1.Scale{}), client.DryRunAll)
+	}
+	for _, namespace := range []string{"rook-ceph", "unnamed", "dropped"} {
+		stored, other := named(namespace, "stored", nil), named(namespace, "other", nil)
+		configMap := func(name string) client.Object {
+			return &corev1.ConfigMap{ObjectMeta: named(namespace, name, nil)}
+		}
+		for _, o := range []client.Object{
+			deployment(stored), service(stored), serviceExport(stored), configMap("stored"),
+			configMap(rook.MonEndpointsName), configMap(v1alpha1.ReloadName),
+		} {
+			require.NoError(t, admin.Create(ctx, o))
+		}
+		// The API server checks the right before it looks for the pod.
+		evicted := client.IgnoreNotFound(
+			manager.SubResource("eviction").Create(ctx, &corev1.Pod{ObjectMeta: other}, &policyv1.Eviction{}))
+		for name, c := range map[string]struct {
+			err            error
+			allowedIfNamed bool
+		}{
+			"create a Deployment":         {create(deployment(other)), false},
+			"patch a Deployment":          {patch(deployment(stored)), true},
+			"scale a Deployment":          {scale(deployment(stored)), true},
+			"delete a Deployment":         {remove(deployment(stored)), false},
+			"create a Service":            {create(service(other)), true},
+			"patch a Service":             {patch(service(stored)), true},
+			"delete a Service":            {remove(service(stored)), true},
+			"create a ServiceExport":      {create(serviceExport(other)), true},
+			"patch a ServiceExport":       {patch(serviceExport(stored)), true},
+			"delete a ServiceExport":      {remove(serviceExport(stored)), true},
+			"create a ConfigMap":          {create(configMap("other")), true},
+			"patch a ConfigMap":           {patch(configMap("stored")), false},
+			"delete a ConfigMap":          {remove(configMap("stored")), false},
+			"update the mon endpoints":    {update(configMap(rook.MonEndpointsName)), true},
+			"delete the reload ConfigMap": {remove(configMap(v1alpha1.ReloadName)), true},
+			"list the pods":               {manager.List(ctx, &corev1.PodList{}, client.InNamespace(namespace)), true},
+			"evict a pod":                 {evicted, true},
+		} {
+			t.Run(name+" in "+namespace, func(t *testing.T) {
+				if c.allowedIfNamed && namespace == "rook-ceph" {
+					require.NoError(t, c.err)
+					return
+				}
+				denial, isDenial := errors.AsType[*inventory.Denial](inventory.DeniedWrite("", "", c.err))
+				require.True(t, isDenial, c.err)
+				require.Contains(t, denial.Message, "is forbidden: User ")
+				require.Equal(t, reason.NoRights.Remedy(namespace, ""), denial.Remedy(namespace)+".")
+			})
+		}
+	}
 }

@@ -2,7 +2,6 @@ package manifests
 
 import (
 	"context"
-	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -34,8 +33,8 @@ func enforceAdmissions(t *testing.T, admin client.Client, name string) {
 	require.NoError(t, admin.Update(t.Context(), found, client.FieldOwner("admissionsenforcer")))
 }
 
-// Helm 4 and `kubectl apply --server-side` apply without force.
-func TestUpgradeAfterAKSHasChangedTheWebhooks(t *testing.T) {
+// Helm 4 and `kubectl apply --server-side` apply without force, so they can't change a selector that AKS has changed.
+func TestNamespacesCanBeChangedOnAKS(t *testing.T) {
 	_, admin := apiServer(t)
 	current := one[*admissionregistrationv1.MutatingWebhookConfiguration](t, "rook-clusterset")
 	current.Name = "upgraded"
@@ -47,21 +46,17 @@ func TestUpgradeAfterAKSHasChangedTheWebhooks(t *testing.T) {
 			client.ApplyConfigurationFromUnstructured(&unstructured.Unstructured{Object: object}),
 			client.FieldOwner("helm"))
 	}
-	// An older installation selects namespaces only by the label rook-clusterset.io/enabled, and has no heartbeat.
-	before := current.DeepCopy()
-	before.Webhooks = slices.DeleteFunc(before.Webhooks,
-		func(hook admissionregistrationv1.MutatingWebhook) bool { return hook.Name == heartbeat })
-	before.Annotations = nil
-	for i := range before.Webhooks {
-		selector := before.Webhooks[i].NamespaceSelector
-		selector.MatchExpressions = selector.MatchExpressions[:1]
-	}
-	require.NoError(t, apply(before))
+	require.NoError(t, apply(current))
 	t.Cleanup(func() { require.NoError(t, admin.Delete(context.WithoutCancel(t.Context()), current)) })
 	enforceAdmissions(t, admin, current.Name)
-	require.ErrorContains(t, apply(before), "conflict")
-	for range 2 {
-		require.NoError(t, apply(current))
-		enforceAdmissions(t, admin, current.Name)
+	changed := current.DeepCopy()
+	for _, hook := range changed.Webhooks {
+		nameTestNamespaces(hook.NamespaceSelector)
 	}
+	require.NoError(t, apply(changed))
+
+	changed.Annotations = nil
+	require.NoError(t, apply(changed))
+	enforceAdmissions(t, admin, current.Name)
+	require.ErrorContains(t, apply(current), "conflict", "the annotation is what keeps AKS from changing the selectors")
 }

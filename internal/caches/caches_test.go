@@ -3,6 +3,7 @@ package caches
 import (
 	"encoding/json"
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -12,6 +13,7 @@ import (
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/yaml"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -214,4 +216,20 @@ func TestCachesKeepOnlyTheFieldsOfBuiltInKindsThatAreRead(t *testing.T) {
 	for object, by := range options.ByObject {
 		require.NotNil(t, by.Transform, "%T", object)
 	}
+}
+
+func TestObjectsOfDaemonsAreOnlyCachedInNamedNamespaces(t *testing.T) {
+	named := []string{"a", "b"}
+	var limited []string
+	for _, options := range []cache.Options{
+		Options(nil, named, "rook-clusterset"), PreparedOptions(named), OverrideOptions(named), PeerTokenOptions(named),
+	} {
+		for object, by := range options.ByObject {
+			if slices.Equal(named, slices.Sorted(maps.Keys(by.Namespaces))) {
+				limited = append(limited, reflect.TypeOf(object).Elem().Name())
+			}
+		}
+	}
+	require.ElementsMatch(t,
+		[]string{"Deployment", "Service", "RoleBinding", "ConfigMap", "ConfigMap", "ConfigMap", "ConfigMap"}, limited)
 }

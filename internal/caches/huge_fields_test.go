@@ -143,7 +143,7 @@ func TestHugeFieldsOfBuiltInKindsAreDropped(t *testing.T) {
 		"the mon endpoints":           {endpoints, Options(nil, nil, "rook-clusterset")},
 		"the result of a prepare Job": {prepared, PreparedOptions(nil)},
 		"settings of Ceph":            {settings, OverrideOptions(nil)},
-		"Rook's operator":             {operator, OperatorOptions(nil)},
+		"Rook's operator":             {operator, OperatorOptions()},
 		"a Namespace":                 {&corev1.Namespace{ObjectMeta: meta}, Options(nil, nil, "rook-clusterset")},
 	} {
 		t.Run(name, func(t *testing.T) {

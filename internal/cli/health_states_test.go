@@ -148,6 +148,7 @@ func casesOfClusters() []stateCase {
 				in.Daemons[i].Export = inventory.Export{}
 			}
 		}),
+		fault(reason.NoRights, func(in *status.Input) { in.LacksRoleBinding = true }),
 		fault(reason.NamespaceDisabled, func(in *status.Input) { in.Enabled = false }),
 		fault(reason.NetworkUnsupported, func(in *status.Input) { in.Cluster.Multus = "multus" }),
 		fault(reason.VersionTooOld, func(in *status.Input) { in.Cluster.RookVersion = "v1.10.13" }),

@@ -59,27 +59,19 @@ func known(name string) corev1.Namespace {
 }
 
 func TestCachesSyncWhileTheAPIServerIsBehind(t *testing.T) {
-	type constructor func(
-		toolscache.ListerWatcher, runtime.Object, time.Duration, toolscache.Indexers,
-	) toolscache.SharedIndexInformer
-	for name, newInformer := range map[string]constructor{
-		"an informer":            NewInformer,
-		"an informer in a scope": NewScope().NewInformer(func(runtime.Object) Policy { return Policy{} }),
-	} {
-		for streams, wantLists := range map[bool]int64{true: 0, false: 1} {
-			t.Run(fmt.Sprintf("%s, of one that streams: %t", name, streams), func(t *testing.T) {
-				server := &lagging{streams: streams}
-				informer := newInformer(&toolscache.ListWatch{
-					ListWithContextFunc: server.list, WatchFuncWithContext: server.watch,
-				}, &corev1.Namespace{}, 0, nil)
-				go informer.RunWithContext(t.Context())
-				require.Eventually(t, informer.HasSynced, time.Minute, 10*time.Millisecond)
-				require.Equal(t, []string{"rook-ceph"}, informer.GetStore().ListKeys())
-				require.EqualValues(t, 2, server.asked.Load(), "the latest objects are requested first")
-				require.EqualValues(t, 1, server.stale.Load())
-				require.Equal(t, wantLists, server.lists.Load(),
-					"a list is only requested if the API server cannot stream")
-			})
-		}
+	for streams, wantLists := range map[bool]int64{true: 0, false: 1} {
+		t.Run(fmt.Sprintf("it streams: %t", streams), func(t *testing.T) {
+			server := &lagging{streams: streams}
+			informer := NewInformer(&toolscache.ListWatch{
+				ListWithContextFunc: server.list, WatchFuncWithContext: server.watch,
+			}, &corev1.Namespace{}, 0, nil)
+			go informer.RunWithContext(t.Context())
+			require.Eventually(t, informer.HasSynced, time.Minute, 10*time.Millisecond)
+			require.Equal(t, []string{"rook-ceph"}, informer.GetStore().ListKeys())
+			require.EqualValues(t, 2, server.asked.Load(), "the latest objects are requested first")
+			require.EqualValues(t, 1, server.stale.Load())
+			require.Equal(t, wantLists, server.lists.Load(),
+				"a list is only requested if the API server cannot stream")
+		})
 	}
 }

@@ -24,6 +24,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/e2e/controlplane"
+	"github.com/rook-clusterset/rook-clusterset/e2e/install"
 	"github.com/rook-clusterset/rook-clusterset/e2e/measure"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/world"
@@ -51,7 +52,8 @@ func TestAnotherProviderBringsUpANewCluster(t *testing.T) {
 	defer cancel()
 	provider := &ipam{leases: map[types.NamespacedName]netip.Addr{}}
 	runManager(ctx, t, plane, provider.register, "--max-held=40")
-	cluster, err := (&world.World{Plane: plane}).NewCluster(ctx, cephNamespace, true)
+	installed := &world.World{Plane: plane, Settings: install.Settings{Namespaces: []string{cephNamespace}}}
+	cluster, err := installed.NewCluster(ctx, cephNamespace, true)
 	require.NoError(t, err)
 	require.NoError(t, measure.BringUp(ctx, cluster, rookstandin.Options{}))
 
@@ -112,6 +114,7 @@ func TestAnotherProviderBringsUpANewCluster(t *testing.T) {
 		require.NoError(t, err, "the last error is: %v", readErr)
 		want := manager.DefaultSettings()
 		want.MaxHeld = 40
+		want.RookNamespaces = []string{cephNamespace}
 		want.ConnectToDaemons = false
 		require.Equal(t, want, settings)
 	})

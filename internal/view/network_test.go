@@ -14,6 +14,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
@@ -127,6 +128,29 @@ func TestClusterWithGlobalIPsStaysSupportedAfterItsNetworkChanged(t *testing.T) 
 			require.NoError(t, err)
 			require.Equal(t, c.want, found.Unsupported().Code)
 			require.Equal(t, reason.NetworkUnsupported, found.NetworkProblem().Code, "it is reported")
+		})
+	}
+}
+
+func TestClusterWithGlobalIPsStaysSupportedUnderAnOldRook(t *testing.T) {
+	ip := netip.MustParseAddr("242.0.0.1")
+	for name, c := range map[string]struct {
+		address string
+		mon     inventory.Record
+		want    reason.Code
+	}{
+		"a mon at its global IP": {"242.0.0.1", inventory.Record{GlobalIP: ip, Advertised: ip}, ""},
+		"a mon at its ClusterIP": {"10.96.0.1", inventory.Record{}, reason.VersionTooOld},
+	} {
+		t.Run(name, func(t *testing.T) {
+			old := deployment("rook-ceph-mon-a", c.address)
+			old.Labels[rook.RookVersionLabel] = "v1.18.8"
+			found, err := viewOf(t, cluster("my-cluster"), old,
+				recorded(namespace, map[string]inventory.Record{"rook-ceph-mon-a": c.mon})).
+				Cluster(t.Context(), namespace)
+			require.NoError(t, err)
+			require.Equal(t, c.want, found.Unsupported().Code)
+			require.Equal(t, reason.VersionTooOld, found.ReleaseProblem().Code, "it is reported")
 		})
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -63,6 +64,7 @@ func newClient(t *testing.T, objects ...client.Object) client.WithWatch {
 	scheme := runtime.NewScheme()
 	require.NoError(t, corev1.AddToScheme(scheme))
 	require.NoError(t, appsv1.AddToScheme(scheme))
+	require.NoError(t, rbacv1.AddToScheme(scheme))
 	for _, gvk := range []schema.GroupVersionKind{serviceExport, cephCluster, v1alpha1.AddressesKind} {
 		scheme.AddKnownTypeWithName(gvk, &unstructured.Unstructured{})
 		scheme.AddKnownTypeWithName(gvk.GroupVersion().WithKind(gvk.Kind+"List"), &unstructured.UnstructuredList{})
@@ -686,4 +688,39 @@ func TestExportOfAnotherOwnerOnlyConcernsADaemonWithItsName(t *testing.T) {
 	require.NoError(t, err)
 	require.Len(t, s.Daemons, 1)
 	require.Equal(t, reason.ExportForeign, s.StateOf(s.Daemons[0]).Code)
+}
+
+func TestOnlyANamedNamespaceIsEnabled(t *testing.T) {
+	binding := &rbacv1.RoleBinding{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: v1alpha1.WriterName}}
+	c := newClient(t, namespaceObject(namespace, "true"), binding, namespaceObject("restored", "true"),
+		namespaceObject("dropped", "true"), namespaceObject("other", "false"))
+	options := fixture.ViewOptions(view.Readers{Cached: c, Live: c}, everything())
+	options.Namespaces = []string{namespace, "restored", "not-created"}
+	v := view.New(options)
+
+	enabled, err := v.EnabledNamespaces(t.Context())
+	require.NoError(t, err)
+	require.Equal(t, []string{"restored", namespace}, enabled)
+	dropped, err := v.DroppedNamespaces(t.Context())
+	require.NoError(t, err)
+	require.Equal(t, []string{"dropped"}, dropped)
+
+	type facts struct{ enabled, isUnnamed, lacksRoleBinding bool }
+	for name, want := range map[string]facts{
+		namespace:     {enabled: true},
+		"restored":    {enabled: true, lacksRoleBinding: true},
+		"not-created": {lacksRoleBinding: true},
+		"dropped":     {isUnnamed: true},
+		"other":       {isUnnamed: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			isEnabled, err := v.Enabled(t.Context(), name)
+			require.NoError(t, err)
+			require.Equal(t, want.enabled, isEnabled)
+			s, err := v.Snapshot(t.Context(), name)
+			require.NoError(t, err)
+			require.Equal(t, want, facts{s.Enabled, s.IsUnnamed, s.LacksRoleBinding})
+			require.Equal(t, want.isUnnamed, s.SkipReason().Code == reason.NoRights)
+		})
+	}
 }

@@ -63,3 +63,14 @@ func TestRemovedMonsDoNotTakeAddressesFromEachOther(t *testing.T) {
 	require.Equal(t, "10.200.1.2", c.allocate("mon-b"))
 	require.NotNil(t, c.service("mon-a"))
 }
+
+func TestOnlyANamedNamespaceCanClaimARange(t *testing.T) {
+	for want, named := range map[string][]string{
+		"10.200.1.1": {testNamespace}, "range_invalid": {testNamespace, "other"},
+	} {
+		c := newCluster(t, withRange(testRange),
+			namespace("other", map[string]string{v1alpha1.CIDRAnnotation: testRange}))
+		c.options.Namespaces = named
+		require.Contains(t, c.allocate("mon-a"), want)
+	}
+}

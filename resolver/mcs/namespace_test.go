@@ -1,13 +1,11 @@
 package mcs_test
 
 import (
-	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 )
@@ -41,31 +39,6 @@ func TestSubmarinerIsTrustedOnlyInItsNamespace(t *testing.T) {
 
 			answer, err := resolver.Resolve(t.Context(), r, monA())
 			require.Equal(t, tc.isTrusted, answer.IP.IsValid(), "the address in the ServiceImport: %v", err)
-		})
-	}
-}
-
-func TestCachesIgnoreWhatObjectsOutsideOfSubmarinersNamespaceClaim(t *testing.T) {
-	kinds := mcs.New(resolver.Clients{}, mcs.Options{SubmarinerNamespace: "elsewhere"}).Registration().Kinds
-	for name, tc := range map[string]struct {
-		text string
-		// about is the namespace that has to be enabled for the caches to hold the object. It is empty for none.
-		about  string
-		isHeld bool
-	}{
-		"Submariner in its namespace":             {movedTo("elsewhere", submarinerA), "", true},
-		"Submariner of a tenant":                  {movedTo("a-tenant", submarinerA), "", false},
-		"Cluster in Submariner's namespace":       {movedTo("elsewhere", clusterB), "", true},
-		"Cluster of a tenant":                     {movedTo("a-tenant", clusterB), "", false},
-		"ServiceImport in Submariner's namespace": {movedTo("elsewhere", clusterImport), "rook-ceph", true},
-		"ServiceImport of a tenant":               {movedTo("a-tenant", clusterImport), "a-tenant", true},
-	} {
-		t.Run(name, func(t *testing.T) {
-			o := object(t, tc.text)
-			i := slices.IndexFunc(kinds, func(k kube.Kind) bool { return k.Kind == o.GetKind() })
-			about, isHeld := kinds[i].Policy().Subject(o)
-			require.Equal(t, tc.about, about)
-			require.Equal(t, tc.isHeld, isHeld)
 		})
 	}
 }

@@ -46,6 +46,10 @@ func parse(t *testing.T, manifest []byte) objects {
 		}
 		u := unstructured.Unstructured{Object: object}
 		key := u.GetKind() + "/" + u.GetName()
+		if key == "RoleBinding/rook-clusterset-writer" {
+			// Each of Rook's namespaces has one.
+			key += "/" + u.GetNamespace()
+		}
 		require.NotContains(t, found, key)
 		found[key] = object
 	}

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -29,19 +28,7 @@ func withRanges(t *testing.T, values string) objects {
 	return found
 }
 
-// policyVariable returns the expression of a variable in the policy for LoadBalancer Services.
-func (o objects) policyVariable(t *testing.T, name string) string {
-	t.Helper()
-	for _, v := range o.at(t, "ValidatingAdmissionPolicy/rook-clusterset-load-balancers", "spec", "variables").([]any) {
-		if variable := v.(map[string]any); variable["name"] == name {
-			return variable["expression"].(string)
-		}
-	}
-	require.Fail(t, "the policy has no variable "+name)
-	return ""
-}
-
-func TestManagerAndPolicyGetTheSameAnnotations(t *testing.T) {
+func TestAnnotationsBecomeFlags(t *testing.T) {
 	for name, c := range map[string]struct {
 		entry string
 		want  map[string]string
@@ -54,14 +41,13 @@ func TestManagerAndPolicyGetTheSameAnnotations(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			found := withRanges(t, balancer(delegated, c.entry))
-			args := []any{"manager", "--load-balancer-cidr=10.200.0.0/16", "--load-balancer-mode=delegated"}
+			args := []any{
+				"manager", defaultNamespaces, "--load-balancer-cidr=10.200.0.0/16", "--load-balancer-mode=delegated",
+			}
 			for key, value := range c.want {
 				args = append(args, "--load-balancer-annotation="+key+"="+value)
 			}
 			require.ElementsMatch(t, args, found.manager(t, "args"))
-			encoded, err := json.Marshal(c.want)
-			require.NoError(t, err)
-			require.Equal(t, "dyn("+string(encoded)+")", found.policyVariable(t, "configuredAnnotations"))
 		})
 	}
 }
@@ -92,6 +78,7 @@ fallback: {cidrs: [242.0.0.0/16]}
 flags: {hold: 25s}`)
 	require.Equal(t, []any{
 		"manager",
+		defaultNamespaces,
 		"--load-balancer-cidr=10.200.0.0/16,fd00:200::/48",
 		"--load-balancer-mode=delegated",
 		"--load-balancer-class=example.com/balancer",
@@ -108,7 +95,9 @@ flags: {hold: 25s}`)
 func TestOnlyAnEnabledFeatureAddsRights(t *testing.T) {
 	const status = "[patch] [services/status]"
 	const fallback = "fallback: {cidrs: [242.0.0.0/16]}"
-	rules := func(found objects) []any { return found.at(t, "ClusterRole/rook-clusterset", "rules").([]any) }
+	rules := func(found objects) []any {
+		return found.at(t, "ClusterRole/rook-clusterset-writer", "rules").([]any)
+	}
 	byDefault := rules(rendered(t, ""))
 	for name, c := range map[string]struct {
 		values string

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	monitoringv1 "github.com/prometheus-operator/prometheus-operator/pkg/apis/monitoring/v1"
@@ -12,14 +13,43 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-const deployment = "Deployment/rook-clusterset"
+const (
+	deployment        = "Deployment/rook-clusterset"
+	defaultNamespaces = "--rook-namespaces=rook-ceph"
+)
+
+// YAML would read two of the names as a number and a boolean.
+func TestNamespacesSetTheFlagTheRoleBindingsAndTheSelectors(t *testing.T) {
+	names := []any{"ceph-a", "123", "true"}
+	found := rendered(t, `namespaces: [ceph-a, "123", "true"]`)
+	require.Equal(t, []any{"manager", "--rook-namespaces=ceph-a,123,true"}, found.manager(t, "args"))
+	var bound []any
+	for key, object := range found {
+		require.NotEqual(t, "Namespace", object["kind"])
+		if strings.HasPrefix(key, "RoleBinding/rook-clusterset-writer") {
+			bound = append(bound, found.at(t, key, "metadata", "namespace"))
+		}
+	}
+	require.ElementsMatch(t, names, bound)
+	byName := func(operator string) map[string]any {
+		return map[string]any{"key": "kubernetes.io/metadata.name", "operator": operator, "values": names}
+	}
+	require.Contains(t, found.at(t, "ValidatingAdmissionPolicy/rook-clusterset-other-namespaces",
+		"spec", "matchConstraints", "namespaceSelector", "matchExpressions"), byName("NotIn"))
+	for _, h := range found.at(t, "MutatingWebhookConfiguration/rook-clusterset", "webhooks").([]any) {
+		if hook := h.(map[string]any); hook["name"] != "heartbeat.rook-clusterset.io" {
+			require.Contains(t, hook["namespaceSelector"].(map[string]any)["matchExpressions"], byName("In"))
+		}
+	}
+}
 
 func TestFlagsAreGivenToTheManager(t *testing.T) {
 	found := rendered(t,
 		`{flags: {global-cidr: [242.0.0.0/16, 242.1.0.0/16], connect-to-daemons: false, max-held: 1000000}}`)
 	require.Equal(
 		t, []any{
-			"manager", "--connect-to-daemons=false", "--global-cidr=242.0.0.0/16,242.1.0.0/16", "--max-held=1000000",
+			"manager", defaultNamespaces, "--connect-to-daemons=false", "--global-cidr=242.0.0.0/16,242.1.0.0/16",
+			"--max-held=1000000",
 		}, found.manager(t, "args"))
 }
 
@@ -77,7 +107,10 @@ func TestOnTheHostNetworkEachReplicaHasANodeAndItsPorts(t *testing.T) {
 	require.Equal(t, map[string]any{"maxUnavailable": float64(1), "maxSurge": float64(0)},
 		found.at(t, deployment, "spec", "strategy", "rollingUpdate"))
 	require.Equal(t,
-		[]any{"manager", "--webhook-port=10443", "--metrics-bind-address=:10444", "--health-probe-bind-address=:10445"},
+		[]any{
+			"manager", defaultNamespaces, "--webhook-port=10443", "--metrics-bind-address=:10444",
+			"--health-probe-bind-address=:10445",
+		},
 		found.manager(t, "args"))
 	ports := map[string]any{}
 	for _, port := range found.manager(t, "ports").([]any) {
@@ -253,6 +286,10 @@ func TestLabelsAndAnnotationsOfPods(t *testing.T) {
 func TestABadValueIsRefusedInWordsThatNameIt(t *testing.T) {
 	for name, test := range map[string]struct{ values, says string }{
 		"a value that does not exist":      {`{replica: 3}`, `'replica' not allowed`},
+		"no namespace":                     {`{namespaces: []}`, `at '/namespaces': minItems`},
+		"a namespace twice":                {`{namespaces: [a, a]}`, `at '/namespaces'`},
+		"two namespaces in one name":       {`{namespaces: ["a,b"]}`, `at '/namespaces/0'`},
+		"namespaces as a flag":             {`{flags: {rook-namespaces: [a]}}`, `'rook-namespaces' not allowed`},
 		"no replica":                       {`{replicas: 0}`, `at '/replicas': minimum: got 0, want 1`},
 		"replicas that are no number":      {`{replicas: two}`, `at '/replicas': got string, want integer`},
 		"more replicas than the quota has": {`{replicas: 16}`, `at '/replicas': maximum: got 16, want 15`},

@@ -8,6 +8,7 @@ import (
 	"net/netip"
 	"os"
 	"regexp"
+	"slices"
 	"testing"
 	"time"
 
@@ -327,8 +328,8 @@ func TestKeepAddresses(t *testing.T) {
 func TestMissingRights(t *testing.T) {
 	roles, err := managerRoles(manifests.Install)
 	require.NoError(t, err)
-	require.Len(t, roles, 2)
-	rights := append(rightsOf(roles[0]), rightsOf(roles[1])...)
+	require.Len(t, roles, 3)
+	rights := slices.Concat(rightsOf(roles[0]), rightsOf(roles[1]), rightsOf(roles[2]))
 	require.Contains(t, rights, authorizationv1.ResourceAttributes{
 		Verb: "patch", Group: "apps", Resource: "deployments", Subresource: "scale",
 	})
@@ -347,9 +348,14 @@ func TestMissingRights(t *testing.T) {
 			": list servicecidrs.networking.k8s.io",
 		},
 		"roles that are not bound": {
-			[]client.Object{roles[0], roles[1]},
+			[]client.Object{roles[0], roles[1], roles[2]},
 			func(authorizationv1.ResourceAttributes) bool { return false },
-			"lacks 2 of its",
+			"lacks 4 of its",
+		},
+		"a namespace without the RoleBinding": {
+			[]client.Object{roles[0], roles[1], roles[2]},
+			func(r authorizationv1.ResourceAttributes) bool { return r.Namespace != "ceph-b" },
+			"rights: create services in namespace ceph-b",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -363,7 +369,10 @@ func TestMissingRights(t *testing.T) {
 						return nil
 					},
 				}).Build()
-			finding, err := checkRights(t.Context(), &Env{Client: api, ManagerNamespace: v1alpha1.Name})
+			finding, err := checkRights(t.Context(), &Env{
+				Client: api, ManagerNamespace: v1alpha1.Name,
+				Settings: v1alpha1.ManagerSettings{RookNamespaces: []string{"ceph-a", "ceph-b"}},
+			})
 			require.NoError(t, err)
 			require.Equal(t, outcome.Failure, finding.Verdict)
 			require.Contains(t, finding.Found, c.want)
