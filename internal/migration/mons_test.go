@@ -167,6 +167,12 @@ func TestRestartsAroundReplacements(t *testing.T) {
 		"after the last mon":                 {[]change{replaced(3)}, "ab"},
 		"before the first mon of a rollback": {[]change{migrated, withoutOSDs, rollback, never}, "bc"},
 		"after the last mon of a rollback":   {[]change{replaced(0), withoutOSDs, rollback}, "ab"},
+		"after the last mon of a rollback, while an OSD is blocked": {
+			[]change{replaced(0), rollback, func(in *method.Input) {
+				global(&in.Daemons[osd0])
+				in.Daemons[osd0].Rollout.Skipped = true
+			}}, "ab and waits",
+		},
 		"in a rollback while the range is invalid": {
 			[]change{
 				migrated, withoutOSDs, rollback, never,

@@ -37,7 +37,7 @@ func Next(in method.Input) (method.Step, reason.Reason) {
 		return step, reason.Reason{Code: reason.Settling}
 	}
 	daemons := in.Remaining()
-	if len(daemons) == 0 || daemons[0].Daemon.Type != rook.Mon && !in.LeavesGlobalIP(daemons[0]) {
+	if len(daemons) == 0 || waitsForFinish(in, daemons[0]) {
 		for _, m := range in.Methods {
 			if step, why := m.Finish(in); why.Code != "" {
 				step.Method = m
@@ -62,6 +62,13 @@ func Next(in method.Input) (method.Step, reason.Reason) {
 		}
 	}
 	return gated(in, step, why)
+}
+
+// waitsForFinish returns whether the methods finish their work before the next daemon gets its turn. A daemon that
+// leaves its global IP goes first, unless it is blocked.
+func waitsForFinish(in method.Input, next inventory.Daemon) bool {
+	isBlocked := in.MethodFor(next.Daemon.Type).Rank(in, next) == method.RankBlocked
+	return next.Daemon.Type != rook.Mon && (!in.LeavesGlobalIP(next) || isBlocked)
 }
 
 // gated returns the step, or the wait for method.Gate.

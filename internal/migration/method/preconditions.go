@@ -84,7 +84,7 @@ func About(
 func Off(in Input, d inventory.Daemon) reason.Reason {
 	return cmp.Or(
 		in.Cluster.NetworkProblem(),
-		in.Cluster.ReleaseProblem(),
+		OldRook(in, d),
 		Mistake(in, d),
 		When(in.Cluster.Settings.MigrationOff, reason.MigrationOff, "%s on the namespace is false",
 			v1alpha1.MigrateLabel),
@@ -96,6 +96,9 @@ func (in Input) IsOff() bool { return Off(in, inventory.Daemon{}).Code != "" }
 
 // Mistake reports a wrong setting. The admin can have meant to prevent the step.
 func Mistake(in Input, _ inventory.Daemon) reason.Reason { return in.Cluster.Settings.Problem() }
+
+// OldRook reports a release of Rook whose phase doesn't show whether it is idle.
+func OldRook(in Input, _ inventory.Daemon) reason.Reason { return in.Cluster.ReleaseProblem() }
 
 // ProviderProblem blocks the whole cluster while a new daemon can get no address, or another than the admin means.
 func ProviderProblem(in Input, _ inventory.Daemon) reason.Reason { return in.ProviderProblem }

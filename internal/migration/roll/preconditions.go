@@ -22,7 +22,7 @@ var (
 		beforeRestart, method.OfDaemon(method.RouteProblem), method.Passing(notChecked))
 	beforeRollback = slices.Concat(method.Lasting(method.Off), beforeRestart)
 	// beforeDisabling is for an MDS or mgr of a disabled type. It also gets its pod IP if the migration is off.
-	beforeDisabling = slices.Concat(method.Lasting(method.Mistake), beforeRestart)
+	beforeDisabling = slices.Concat(method.Lasting(method.Mistake, method.OldRook), beforeRestart)
 )
 
 // failedBefore delays all daemons of a type after one was down at its global IP. The next would probably fail for the
