@@ -83,7 +83,11 @@ func (c connection) readPlans(ctx context.Context) ([]examined, error) {
 // planVerdict returns the error that gives plan its exit code. A migration that remains and a namespace that is not
 // enabled are what plan is for, so they are no failure.
 func planVerdict(all []examined) error {
-	enabled := slices.DeleteFunc(slices.Clone(all), func(e examined) bool { return !e.Enabled && !e.IsUnnamed })
+	enabled := slices.DeleteFunc(slices.Clone(all), func(e examined) bool {
+		// The installation need not name a CephCluster that the user hasn't asked about.
+		isMeant := len(all) == 1 || e.NamespaceSettings.Enabled
+		return !e.Enabled && (!e.IsUnnamed || !isMeant)
+	})
 	if len(enabled) == 0 {
 		return nil
 	}
@@ -171,6 +175,10 @@ func printPlans(w io.Writer, output *outputFlags, all []examined) error {
 			continue
 		}
 		printFindings(w, blocked)
+		if in.IsUnnamed {
+			printClusterFindings(w, diagnosis)
+			continue
+		}
 		if enabled {
 			printDiagnosis(w, diagnosis)
 		} else {

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
@@ -48,6 +49,8 @@ func TestCheckUninstall(t *testing.T) {
 		moveOf        string
 		isUnconfirmed bool
 		hasMarkedOSD  bool
+		// needsRestarts is true if Rook has replaced mons, and the final round of restarts is due.
+		needsRestarts bool
 		found         string
 		commands      []string
 	}{
@@ -66,6 +69,9 @@ func TestCheckUninstall(t *testing.T) {
 		"Rook restarts the OSDs": {
 			address: globalIP, list: atGlobalIP, hasMarkedOSD: true, found: "step daemons",
 			commands: []string{"status"},
+		},
+		"the last restarts of the mons are due": {
+			address: globalIP, list: atGlobalIP, needsRestarts: true, found: "mon-restarts daemons",
 		},
 		"the user ends a step": {
 			options: after, address: clusterIP, list: atClusterIP, inStep: true,
@@ -120,6 +126,12 @@ func TestCheckUninstall(t *testing.T) {
 					"mon": "a", "from": clusterIP, "to": globalIP, "objectUID": c.moveOf,
 				}
 				require.NoError(t, stored.Create(t.Context(), move))
+			}
+			if c.needsRestarts {
+				addresses := kube.Named(v1alpha1.AddressesKind, "rook-ceph", "my-cluster")
+				patch := `{"status":{"rookMemory":{"monRestarts":{"needsFinal":true}}}}`
+				require.NoError(t,
+					stored.Patch(t.Context(), addresses, client.RawPatch(types.MergePatchType, []byte(patch))))
 			}
 			if c.inStep {
 				stored = interceptor.NewClient(stored, interceptor.Funcs{List: listDuringAStep})

@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
@@ -133,8 +134,17 @@ func (r remains) steps(isUninstalled bool) (report Report) {
 		return Report{uninstallResult("step", outcome.Fail(advice.Status(r.Namespace).After("Wait until it has ended"),
 			"a step of the migration is under way in namespace %s: %s", r.Namespace, r.Sentence(step, why)))}
 	}
+	if r.RookMemory.MonRestarts.NeedsFinal {
+		report = append(report, uninstallResult("mon-restarts", outcome.Fail(
+			"Let the migration finish. If you can't, restart each mon except the newest yourself "+
+				"(docs/migration.md#client-ids).",
+			"mons in namespace %s were replaced, and Ceph can lose writes until the others have restarted",
+			r.Namespace)))
+	}
 	remedy := func(manual string) string {
 		switch {
+		case r.IsUnnamed:
+			return reason.NoRights.Remedy(r.Namespace, "")
 		case !isUninstalled && !r.Enabled:
 			return "Enable the namespace again, so that the leader can end its step."
 		case !isUninstalled:
@@ -156,6 +166,10 @@ func (r remains) steps(isUninstalled bool) (report Report) {
 		}
 		name := mon.Daemon.Name()
 		do := remedy(advice.StartDaemon(r.Namespace, name).After("Start it"))
+		if mon.Rollout.Skipped {
+			do = "An admin has protected this mon with the label " + rook.SkipReconcileLabel +
+				". Start it when that work is done."
+		}
 		if r.IsLeftBehind(mon) {
 			// No leader starts or deletes it.
 			do = advice.DeleteDaemon(r.Namespace, name).After("Rook has replaced this mon, so delete it")
