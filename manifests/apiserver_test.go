@@ -117,7 +117,6 @@ func nameTestNamespaces(selector *metav1.LabelSelector) {
 	}
 }
 
-// managerClient returns a client that impersonates the ServiceAccount of the manager.
 // managerClient returns a client with the rights of the shipped ServiceAccount.
 func managerClient(t *testing.T, admin *rest.Config) client.Client {
 	t.Helper()

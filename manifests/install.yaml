@@ -1208,13 +1208,6 @@ webhooks:
         - key: kubernetes.io/metadata.name
           operator: In
           values: ["rook-ceph"]
-        # AKS has added these expressions to earlier installations. Without them, a server-side apply would be a conflict.
-        - key: control-plane
-          operator: NotIn
-          values: ["true"]
-        - key: kubernetes.azure.com/managedby
-          operator: NotIn
-          values: [aks]
     objectSelector:
       matchExpressions:
         - key: app
@@ -1626,6 +1619,43 @@ spec:
         handSize: 2
         queueLengthLimit: 100
 ---
+# The leader only patches metadata, but another admission policy can change more in the same write, and an admin can have written a moment
+# before. Only the API server sees the object that is about to be stored, so these two checks can't be made in the manager.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: rook-clusterset-migration
+  labels:
+    app.kubernetes.io/name: rook-clusterset
+    app.kubernetes.io/version: v0.1.0
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [apps, ceph.rook.io]
+        apiVersions: [v1]
+        resources: [deployments, cephclusters]
+        operations: [UPDATE]
+        scope: Namespaced
+  matchConditions:
+    - name: service-account
+      expression: request.userInfo.username == 'system:serviceaccount:rook-clusterset:rook-clusterset'
+  variables:
+    - name: versions
+      expression: "[dyn(object), dyn(oldObject)]"
+    - name: asked
+      expression: variables.versions.map(o, o.metadata.?annotations[?'rook-clusterset.io/asked'].orValue(''))
+  validations:
+    # The leader marks many OSDs at once. If these writes changed their pods, all would restart without asking Ceph.
+    - expression: >-
+        request.kind.kind != 'Deployment' || variables.versions[0].spec.template == variables.versions[1].spec.template ||
+        !(variables.asked[0] in ['', 'next-update']) && variables.asked[0] != variables.asked[1]
+      message: this write would restart the daemon, although rook-clusterset doesn't mean to. Another admission policy has changed its pod
+    - expression: >-
+        request.kind.kind != 'CephCluster' ||
+        variables.versions[1].metadata.?labels[?'ceph.rook.io/do-not-reconcile'].orValue('rook-clusterset-').startsWith('rook-clusterset-')
+      message: another client has set the label ceph.rook.io/do-not-reconcile, so rook-clusterset may not change it
+---
 # A wrong key would be ignored, and its default can be the opposite of what the admin means. So this policy denies the whole write. It only
 # checks keys that change, so that a namespace with an older mistake can still be repaired and deleted. The leader reports such a mistake.
 apiVersion: admissionregistration.k8s.io/v1
@@ -1829,6 +1859,8 @@ spec:
     - name: service-account
       expression: request.userInfo.username == 'system:serviceaccount:rook-clusterset:rook-clusterset'
   variables:
+    - name: isDelegated
+      expression: "false"
     # The addresses that a LoadBalancer Service asks for, and those that a write of its status begins to serve.
     - name: addresses
       expression: >-
@@ -1845,10 +1877,26 @@ spec:
     - expression: >-
         object.spec.?externalIPs.orValue([]).all(a, oldObject != null && a in oldObject.spec.?externalIPs.orValue([]))
       message: rook-clusterset may not give a Service external IPs
+    # The load balancer of the cluster would give a Service of its class any address.
+    - expression: >-
+        object.spec.type != 'LoadBalancer' || oldObject != null && oldObject.spec.type == 'LoadBalancer' || variables.isDelegated ||
+        object.spec.?loadBalancerClass.orValue('') == 'rook-clusterset.io/routed'
+      message: rook-clusterset may only ask the load balancer of the cluster for an address in the delegated mode
     - expression: size(variables.addresses) == 0 || variables.inLoadBalancerRanges || variables.inFallbackRanges
       message: >-
         rook-clusterset may only serve addresses in the ranges that its installation allows. Add the range to the value loadBalancer.cidrs
         or fallback.cidrs of the chart, or to the kustomize component load-balancer or fallback
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: rook-clusterset-migration
+  labels:
+    app.kubernetes.io/name: rook-clusterset
+    app.kubernetes.io/version: v0.1.0
+spec:
+  policyName: rook-clusterset-migration
+  validationActions: [Deny]
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -39,7 +39,7 @@ func clusterIPService(external ...string) *corev1.Service {
 func balancer(address, loadBalancerIP string) *corev1.Service {
 	s := clusterIPService()
 	s.Spec.Type, s.Spec.AllocateLoadBalancerNodePorts = corev1.ServiceTypeLoadBalancer, new(false)
-	s.Spec.LoadBalancerIP = loadBalancerIP
+	s.Spec.LoadBalancerIP, s.Spec.LoadBalancerClass = loadBalancerIP, new(v1alpha1.RoutedClass)
 	if address != "" {
 		s.Annotations = map[string]string{v1alpha1.AddressAnnotation: address}
 	}
@@ -178,6 +178,22 @@ func TestPolicyLimitsTheAddressesOfOurServices(t *testing.T) {
 				t.Run(name, func(t *testing.T) { manifests.RequireDenial(t, c.write(t, manager, admin), c.denial) })
 				t.Run(name+" of another user", func(t *testing.T) { require.NoError(t, c.write(t, admin, admin)) })
 			}
+		})
+	}
+}
+
+func TestOnlyTheDelegatedModeAsksTheLoadBalancerOfTheCluster(t *testing.T) {
+	config, admin := manifests.APIServer(t)
+	manager := manifests.ManagerClient(t, config)
+	t.Cleanup(func() { enforce(context.WithoutCancel(t.Context()), t, manager, admin, install.Settings{}) })
+	withoutClass := balancer("10.200.1.1", "")
+	withoutClass.Spec.LoadBalancerClass = nil
+	for mode, denial := range map[string]string{"routed": "only ask the load balancer", "delegated": allowed} {
+		t.Run(mode, func(t *testing.T) {
+			enforce(t.Context(), t, manager, admin, install.Settings{
+				LoadBalancer: install.LoadBalancer{CIDRs: []string{"10.200.0.0/16"}, Mode: mode},
+			})
+			manifests.RequireDenial(t, create(withoutClass)(t, manager, admin), denial)
 		})
 	}
 }

@@ -137,8 +137,6 @@ func TestWebhookRules(t *testing.T) {
 			require.Equal(t, &metav1.LabelSelector{MatchExpressions: []metav1.LabelSelectorRequirement{
 				{Key: v1alpha1.EnabledLabel, Operator: metav1.LabelSelectorOpIn, Values: []string{"true"}},
 				{Key: "kubernetes.io/metadata.name", Operator: metav1.LabelSelectorOpIn, Values: []string{"rook-ceph"}},
-				{Key: "control-plane", Operator: metav1.LabelSelectorOpNotIn, Values: []string{"true"}},
-				{Key: "kubernetes.azure.com/managedby", Operator: metav1.LabelSelectorOpNotIn, Values: []string{"aks"}},
 			}}, hook.NamespaceSelector)
 			require.Equal(t, want.apps, appsOf(t, hook.ObjectSelector))
 		})

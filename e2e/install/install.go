@@ -108,7 +108,9 @@ func (s Settings) Manifest(args ...string) ([]byte, error) {
 		return nil, err
 	}
 	if s.LoadBalancer.Mode == "delegated" {
-		removeRoutedRight(objects)
+		if err := delegate(objects); err != nil {
+			return nil, fmt.Errorf("set the delegated mode: %w", err)
+		}
 	}
 	manifest, err := objects.AsYaml()
 	if err != nil {
@@ -161,19 +163,25 @@ func build(kustomization fields) (resmap.ResMap, error) {
 // building serializes builds, because kustomize keeps its schema in global variables.
 var building sync.Mutex
 
-// removeRoutedRight turns the objects of the routed mode into those of the delegated mode, which has no component.
-func removeRoutedRight(objects resmap.ResMap) {
+// delegate turns the objects of the routed mode into those of the delegated mode, which has no component.
+func delegate(objects resmap.ResMap) error {
 	for _, object := range objects.Resources() {
-		if object.GetKind() != "ClusterRole" || object.GetName() != "rook-clusterset-writer" {
-			continue
+		switch object.GetKind() + "/" + object.GetName() {
+		case "ValidatingAdmissionPolicy/rook-clusterset-services":
+			if err := object.PipeE(yaml.Lookup("spec", "variables", "[name=isDelegated]"),
+				yaml.SetField("expression", yaml.NewStringRNode("true"))); err != nil {
+				return err
+			}
+		case "ClusterRole/rook-clusterset-writer":
+			// The first rule for the status is that of the routed mode. A second one is for fallback Services.
+			rules := object.Field("rules").Value.YNode()
+			first := slices.IndexFunc(rules.Content, func(rule *yaml.Node) bool {
+				return strings.Contains(yaml.NewRNode(rule).MustString(), "services/status")
+			})
+			rules.Content = slices.Delete(rules.Content, first, first+1)
 		}
-		// The first rule for the status is that of the routed mode. A second one is for fallback Services.
-		rules := object.Field("rules").Value.YNode()
-		first := slices.IndexFunc(rules.Content, func(rule *yaml.Node) bool {
-			return strings.Contains(yaml.NewRNode(rule).MustString(), "services/status")
-		})
-		rules.Content = slices.Delete(rules.Content, first, first+1)
 	}
+	return nil
 }
 
 func toJSON(value any) string {

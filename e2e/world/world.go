@@ -144,9 +144,9 @@ func (w *World) ApplyManifests(ctx context.Context) error {
 }
 
 // Bind applies the RoleBinding of a namespace that was created after the installation. It does nothing for one that
-// Settings.Namespaces doesn't list.
+// the installation doesn't name.
 func (w *World) Bind(ctx context.Context, namespace string) error {
-	if !slices.Contains(w.Settings.Namespaces, namespace) {
+	if !slices.Contains(w.Settings.RookNamespaces(), namespace) {
 		return nil
 	}
 	manifest, err := w.Settings.Manifest()
@@ -154,7 +154,8 @@ func (w *World) Bind(ctx context.Context, namespace string) error {
 		return err
 	}
 	for document := range strings.SplitSeq(string(manifest), "\n---\n") {
-		if strings.Contains(document, "\n  namespace: "+namespace+"\n") {
+		// Helm quotes the name, and kustomize doesn't.
+		if strings.Contains(strings.ReplaceAll(document, `"`, ""), "\n  namespace: "+namespace+"\n") {
 			return w.Plane.Apply(ctx, []byte(document))
 		}
 	}

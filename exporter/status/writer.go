@@ -38,8 +38,7 @@ type Writer struct {
 	mu sync.Mutex
 }
 
-// NewWriter returns a Writer, which Setup runs. Its rights are in manifests/chart/templates/rbac.yaml, and their limits
-// in policy-addresses.yaml there.
+// NewWriter returns a Writer, which Setup runs. Its rights are in manifests/chart/templates/rbac.yaml.
 func NewWriter(v *view.View, s *store.Store) *Writer {
 	return &Writer{view: v, store: s, now: time.Now, reconciles: kube.NewLimiters(minDelay)}
 }

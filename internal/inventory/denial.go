@@ -70,8 +70,10 @@ func (d *Denial) Remedy(namespace string) string {
 	switch {
 	case strings.Contains(d.Message, "is forbidden: User "):
 		return strings.TrimSuffix(reason.NoRights.Remedy(namespace, ""), ".")
-	case strings.Contains(d.Message, "ValidatingAdmissionPolicy '"+v1alpha1.Manager+"-services'"):
+	case d.isByPolicy("services"):
 		return "Name the range in the installation, and check that no other admission policy adds external IPs"
+	case d.isByPolicy("migration") && d.Kind == "Deployment":
+		return "Exempt the ServiceAccount of rook-clusterset from the policy that changes the pod"
 	}
 	const exempt = "Exempt the ServiceAccount of rook-clusterset from that rule"
 	switch d.Kind {
@@ -83,6 +85,11 @@ func (d *Denial) Remedy(namespace string) string {
 			exempt, advice.ResumeRook(namespace, d.Name))
 	}
 	return exempt
+}
+
+// isByPolicy returns whether the admission policy rook-clusterset-NAME has denied the write.
+func (d *Denial) isByPolicy(name string) bool {
+	return strings.Contains(d.Message, "ValidatingAdmissionPolicy '"+v1alpha1.Manager+"-"+name+"'")
 }
 
 // Daemon returns the daemon whose object was denied. It returns false for an object of the whole cluster.

@@ -34,10 +34,10 @@ patches:
   - target: {kind: ValidatingAdmissionPolicy, name: rook-clusterset-services}
     patch: |
       - op: test
-        path: /spec/variables/2/name
+        path: /spec/variables/3/name
         value: inFallbackRanges
       - op: replace
-        path: /spec/variables/2/expression
+        path: /spec/variables/3/expression
         value: variables.addresses.all(a, isIP(a) && 'RANGES'.split(',').exists(r, cidr(r).containsIP(a)))
 replacements:
   - source: {kind: ConfigMap, name: rook-clusterset-fallback, fieldPath: data.cidrs}
@@ -46,5 +46,5 @@ replacements:
         fieldPaths: ["spec.template.spec.containers.0.args.[=--fallback-cidr=RANGES]"]
         options: {delimiter: "=", index: 1}
       - select: {kind: ValidatingAdmissionPolicy, name: rook-clusterset-services}
-        fieldPaths: ["spec.variables.2.expression"]
+        fieldPaths: ["spec.variables.3.expression"]
         options: {delimiter: "'", index: 1}

@@ -34,10 +34,10 @@ patches:
   - target: {kind: ValidatingAdmissionPolicy, name: rook-clusterset-services}
     patch: |
       - op: test
-        path: /spec/variables/1/name
+        path: /spec/variables/2/name
         value: inLoadBalancerRanges
       - op: replace
-        path: /spec/variables/1/expression
+        path: /spec/variables/2/expression
         value: variables.addresses.all(a, isIP(a) && 'RANGES'.split(',').exists(r, cidr(r).containsIP(a)))
 replacements:
   - source: {kind: ConfigMap, name: rook-clusterset-load-balancer, fieldPath: data.cidrs}
@@ -46,5 +46,5 @@ replacements:
         fieldPaths: ["spec.template.spec.containers.0.args.[=--load-balancer-cidr=RANGES]"]
         options: {delimiter: "=", index: 1}
       - select: {kind: ValidatingAdmissionPolicy, name: rook-clusterset-services}
-        fieldPaths: ["spec.variables.1.expression"]
+        fieldPaths: ["spec.variables.2.expression"]
         options: {delimiter: "'", index: 1}

@@ -21,6 +21,8 @@ spec:
     - name: service-account
       expression: request.userInfo.username == 'system:serviceaccount:{{ .Release.Namespace }}:rook-clusterset'
   variables:
+    - name: isDelegated
+      expression: {{ eq .Values.loadBalancer.mode "delegated" | quote }}
     # The addresses that a LoadBalancer Service asks for, and those that a write of its status begins to serve.
     - name: addresses
       expression: >-
@@ -37,6 +39,11 @@ spec:
     - expression: >-
         object.spec.?externalIPs.orValue([]).all(a, oldObject != null && a in oldObject.spec.?externalIPs.orValue([]))
       message: rook-clusterset may not give a Service external IPs
+    # The load balancer of the cluster would give a Service of its class any address.
+    - expression: >-
+        object.spec.type != 'LoadBalancer' || oldObject != null && oldObject.spec.type == 'LoadBalancer' || variables.isDelegated ||
+        object.spec.?loadBalancerClass.orValue('') == 'rook-clusterset.io/routed'
+      message: rook-clusterset may only ask the load balancer of the cluster for an address in the delegated mode
     - expression: size(variables.addresses) == 0 || variables.inLoadBalancerRanges || variables.inFallbackRanges
       message: >-
         rook-clusterset may only serve addresses in the ranges that its installation allows. Add the range to the value loadBalancer.cidrs

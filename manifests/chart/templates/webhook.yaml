@@ -42,13 +42,6 @@ webhooks:
         - key: kubernetes.io/metadata.name
           operator: In
           values: {{ toJson .Values.namespaces }}
-        # AKS has added these expressions to earlier installations. Without them, a server-side apply would be a conflict.
-        - key: control-plane
-          operator: NotIn
-          values: ["true"]
-        - key: kubernetes.azure.com/managedby
-          operator: NotIn
-          values: [aks]
     objectSelector:
       matchExpressions:
         - key: app
