@@ -9,6 +9,7 @@ import (
 	"os"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -339,27 +340,35 @@ func TestMissingRights(t *testing.T) {
 	})
 
 	for name, c := range map[string]struct {
-		stored  []client.Object
-		allowed func(authorizationv1.ResourceAttributes) bool
-		want    string
+		stored   []client.Object
+		allowed  func(authorizationv1.ResourceAttributes) bool
+		selected string
+		want     string
 	}{
 		"one right": {
 			nil, func(r authorizationv1.ResourceAttributes) bool { return r.Resource != "servicecidrs" },
-			": list servicecidrs.networking.k8s.io",
+			"", ": list servicecidrs.networking.k8s.io",
 		},
 		"roles that are not bound": {
 			[]client.Object{roles[0], roles[1], roles[2]},
 			func(authorizationv1.ResourceAttributes) bool { return false },
-			"lacks 4 of its",
+			"", "lacks 4 of its",
 		},
 		"a namespace without the RoleBinding": {
 			[]client.Object{roles[0], roles[1], roles[2]},
 			func(r authorizationv1.ResourceAttributes) bool { return r.Namespace != "ceph-b" },
-			"rights: create services in namespace ceph-b",
+			"", "rights: create services in namespace ceph-b",
+		},
+		"only the selected namespace counts": {
+			[]client.Object{roles[0], roles[1], roles[2]},
+			func(r authorizationv1.ResourceAttributes) bool { return !strings.HasPrefix(r.Namespace, "ceph-") },
+			"ceph-b", "rights: create services in namespace ceph-b",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			api := fake.NewClientBuilder().WithScheme(clientgoscheme.Scheme).WithObjects(c.stored...).
+				WithObjects(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "ceph-a"}},
+					&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "ceph-b"}}).
 				WithInterceptorFuncs(interceptor.Funcs{
 					Create: func(
 						_ context.Context, _ client.WithWatch, o client.Object, _ ...client.CreateOption,
@@ -370,8 +379,8 @@ func TestMissingRights(t *testing.T) {
 					},
 				}).Build()
 			finding, err := checkRights(t.Context(), &Env{
-				Client: api, ManagerNamespace: v1alpha1.Name,
-				Settings: v1alpha1.ManagerSettings{RookNamespaces: []string{"ceph-a", "ceph-b"}},
+				Client: api, ManagerNamespace: v1alpha1.Name, Namespace: c.selected,
+				Settings: v1alpha1.ManagerSettings{RookNamespaces: []string{"ceph-a", "ceph-b", "deleted"}},
 			})
 			require.NoError(t, err)
 			require.Equal(t, outcome.Failure, finding.Verdict)

@@ -10,7 +10,9 @@ import (
 
 	"golang.org/x/sync/errgroup"
 	authorizationv1 "k8s.io/api/authorization/v1"
+	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -46,7 +48,7 @@ func checkRights(ctx context.Context, e *Env) (outcome.Outcome, error) {
 			installed.Object = nil
 		}
 		granted := rightsOf(installed)
-		for _, namespace := range boundIn(role, e.Settings) {
+		for _, namespace := range boundIn(ctx, e, role) {
 			rights := rightsOf(role)
 			if role.GetName() == v1alpha1.WriterName {
 				rights = append(rights, rightsForRanges(e.Settings)...)
@@ -85,12 +87,16 @@ func checkRights(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	return outcome.Pass("rook-clusterset has its %d rights", total), nil
 }
 
-// boundIn returns the namespaces in which a role of the manager is bound, or "" for the whole cluster.
-func boundIn(role *unstructured.Unstructured, s v1alpha1.ManagerSettings) []string {
-	if role.GetName() == v1alpha1.WriterName {
-		return s.RookNamespaces
+// boundIn returns the namespaces in which a role of the manager must be bound, or "" for the whole cluster. It omits a
+// named namespace that doesn't exist, and those that the user hasn't selected.
+func boundIn(ctx context.Context, e *Env, role *unstructured.Unstructured) []string {
+	if role.GetName() != v1alpha1.WriterName {
+		return []string{role.GetNamespace()}
 	}
-	return []string{role.GetNamespace()}
+	return slices.DeleteFunc(slices.Clone(e.Settings.RookNamespaces), func(name string) bool {
+		isSelected := e.Namespace == "" || e.Namespace == name
+		return !isSelected || apierrors.IsNotFound(e.Client.Get(ctx, client.ObjectKey{Name: name}, &corev1.Namespace{}))
+	})
 }
 
 func describeRight(right authorizationv1.ResourceAttributes) string {
