@@ -215,7 +215,7 @@ linters:
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "webhook reads and writes through the interfaces that its caller passes"}
         cli:
-          files: ["**/internal/cli/*.go", "!$test"]
+          files: ["**/internal/plugin/*.go", "!$test"]
           list-mode: lax
           deny:
             - {pkg: gomodules.xyz/jsonpatch, desc: a command prints changes that another package planned}
@@ -227,7 +227,7 @@ linters:
           allow: [$gostd, golang.org/x/sync/errgroup, github.com/rook-clusterset/rook-clusterset/api/advice]
         # Of the webhook it has the paths, and of the manifests the rights.
         check:
-          files: ["**/internal/cli/check/*.go", "!$test"]
+          files: ["**/internal/plugin/check/*.go", "!$test"]
           list-mode: lax
           allow:
             - github.com/rook-clusterset/rook-clusterset/api/
@@ -247,16 +247,16 @@ linters:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "check writes nothing"}
         # The manager never reads a key.
         keys:
-          files: ["$all", "!$test", "!**/internal/cli/*.go", "!**/internal/volume/*.go", "!**/internal/connect/*.go", "!**/e2e/**"]
+          files: ["$all", "!$test", "!**/internal/plugin/*.go", "!**/internal/plugin/volume/*.go", "!**/internal/plugin/connect/*.go", "!**/e2e/**"]
           list-mode: lax
           deny:
-            - {pkg: github.com/rook-clusterset/rook-clusterset/internal/connect, desc: only commands read peer tokens}
-            - {pkg: github.com/rook-clusterset/rook-clusterset/internal/volume, desc: only commands use the toolbox}
-            - {pkg: github.com/rook-clusterset/rook-clusterset/internal/rbd, desc: only commands use the toolbox}
+            - {pkg: github.com/rook-clusterset/rook-clusterset/internal/plugin/connect, desc: only commands read peer tokens}
+            - {pkg: github.com/rook-clusterset/rook-clusterset/internal/plugin/volume, desc: only commands use the toolbox}
+            - {pkg: github.com/rook-clusterset/rook-clusterset/internal/plugin/rbd, desc: only commands use the toolbox}
         main:
           files: ["**/main.go", "!**/e2e/**", "!**/.ci/**", "!**/hack/**"]
           list-mode: strict
-          allow: [$gostd, sigs.k8s.io/controller-runtime, github.com/rook-clusterset/rook-clusterset/internal/cli]
+          allow: [$gostd, sigs.k8s.io/controller-runtime, github.com/rook-clusterset/rook-clusterset/internal/plugin]
         stand-ins:
           files: ["**/e2e/mcsstandin/*.go", "**/e2e/metallbstandin/*.go", "**/e2e/rookstandin/*.go", "**/e2e/rookstandin/*/*.go", "!$test"]
           list-mode: lax

@@ -140,7 +140,7 @@ e2e-volumes: export PATH := $(PATH):/usr/sbin:/sbin
 e2e-volumes: ## Cut the link between two real Ceph clusters, and check the data after the volume commands (root)
 	@[ "$$(id -u)" = 0 ] || { echo "this test needs root for network namespaces and mounts" >&2; exit 1; }
 	@e2e/assets/debian.sh
-	ROOK_CLUSTERSET_CEPH="$(RELEASES)" go test -count=1 -timeout 2h -v -run '/^Ceph' ./internal/volume
+	ROOK_CLUSTERSET_CEPH="$(RELEASES)" go test -count=1 -timeout 2h -v -run '/^Ceph' ./internal/plugin/volume
 
 # A release of Rook, its CSI driver, and the parts of docs/proof.md that run. The tests run in another directory, so they get absolute paths.
 ROOK_EXAMPLES ?=

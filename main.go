@@ -6,7 +6,7 @@ import (
 
 	ctrl "sigs.k8s.io/controller-runtime"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/cli"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin"
 )
 
 // version is set by the linker when a release is built.
@@ -16,5 +16,5 @@ var version = "devel"
 //go:generate go run ./hack/generate
 
 func main() {
-	os.Exit(cli.Main(ctrl.SetupSignalHandler(), version, os.Args, os.Stdin, os.Stdout, os.Stderr))
+	os.Exit(plugin.Main(ctrl.SetupSignalHandler(), version, os.Args, os.Stdin, os.Stdout, os.Stderr))
 }

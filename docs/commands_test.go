@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/pages"
-	"github.com/rook-clusterset/rook-clusterset/internal/cli"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin"
 )
 
 // ofCI is the name of the blocks that .ci/run runs.
@@ -80,7 +80,7 @@ var ourCommand = regexp.MustCompile(
 
 func TestDocumentedCommandsUseExistingFlags(t *testing.T) {
 	commands := map[string]*cobra.Command{}
-	for _, command := range cli.Root("", "rook-clusterset").Commands() {
+	for _, command := range plugin.Root("", "rook-clusterset").Commands() {
 		commands[command.Name()] = command
 		for _, sub := range command.Commands() {
 			commands[command.Name()+" "+sub.Name()] = sub

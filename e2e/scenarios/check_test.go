@@ -17,8 +17,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/process"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/world"
-	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
 	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/check"
 )
 
 // waitForCheck is how long `rook-clusterset check --wait` may take.

@@ -19,8 +19,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/install"
 	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/world"
-	"github.com/rook-clusterset/rook-clusterset/internal/cli/check"
 	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/check"
 )
 
 // routedOptions install no CRDs of the MCS API. The allowed ranges contain the networks of the cluster, so that a

@@ -14,7 +14,7 @@ import (
 	"os/exec"
 	"slices"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/connect"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/connect"
 )
 
 func main() {

@@ -1,0 +1,91 @@
+package plugin
+
+import (
+	"bytes"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
+)
+
+func command(t *testing.T, in string, args ...string) (out, errOut string, err error) {
+	t.Helper()
+	var stdout, stderr bytes.Buffer
+	err = run(t.Context(), "v0.0.0-test", append([]string{"rook-clusterset"}, args...), strings.NewReader(in), &stdout,
+		&stderr)
+	return stdout.String(), stderr.String(), err
+}
+
+func TestManagerRejectsInvalidFlags(t *testing.T) {
+	for flag, want := range map[string]string{
+		"--hold=40s":               "the API server waits at most 30s",
+		"--max-held=-1":            "--max-held is -1",
+		"--orphan-grace=-1s":       "--orphan-grace is -1s",
+		"--tls-min-version=1.1":    `--tls-min-version "1.1" is not known: give 1.3 or 1.2`,
+		"--global-cidr=242.0.0.10": `--global-cidr "242.0.0.10" is not a range`,
+		"--log-level=loud":         `--log-level is "loud"`,
+		"--log-format=xml":         `--log-format is "xml"`,
+	} {
+		t.Run(flag, func(t *testing.T) {
+			_, _, err := command(t, "", "manager", flag)
+			require.ErrorContains(t, err, want)
+		})
+	}
+}
+
+func TestEveryFlagOfTheManagerIsDocumented(t *testing.T) {
+	help, _, err := command(t, "", "manager", "--help")
+	require.NoError(t, err)
+	for _, flag := range []string{
+		"cluster-id", "global-cidr", "dns-server", "orphan-grace",
+		"webhook-port", "cert-dir", "tls-min-version", "metrics-bind-address", "metrics-secure",
+		"health-probe-bind-address", "log-format", "log-level", "version",
+	} {
+		require.Regexp(t, `--`+flag+` .*[a-z]`, help)
+	}
+	for _, args := range [][]string{{"--version"}, {"manager", "--version"}} {
+		out, _, err := command(t, "", args...)
+		require.NoError(t, err)
+		require.Contains(t, out, "v0.0.0-test")
+	}
+}
+
+func TestCommandsHaveTheConnectionFlagsOfKubectl(t *testing.T) {
+	for _, name := range []string{"manager", "status"} {
+		help, _, err := command(t, "", name, "--help")
+		require.NoError(t, err)
+		for _, flag := range []string{"--kubeconfig", "--context", "--as", "-n, --namespace"} {
+			require.Contains(t, help, flag, name)
+		}
+	}
+}
+
+func TestHelpShowsTheNameOfTheCalledProgram(t *testing.T) {
+	for program, want := range map[string]string{
+		"/usr/local/bin/kubectl-rook_clusterset": "  kubectl rook-clusterset status",
+		"kubectl-rook_clusterset.exe":            "  kubectl rook-clusterset status",
+		"./rook-clusterset":                      "  rook-clusterset status",
+	} {
+		var out bytes.Buffer
+		require.Zero(t, Main(t.Context(), "", []string{program, "status", "--help"}, nil, &out, io.Discard))
+		require.Contains(t, out.String(), want)
+	}
+}
+
+func TestRequestsAreNotThrottledByTheClient(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "kubeconfig")
+	require.NoError(
+		t, os.WriteFile(file,
+			[]byte("clusters: [{name: c, cluster: {server: 'https://127.0.0.1:1'}}]\ncontexts: [{name: c, context: "+
+				"{cluster: c}}]\ncurrent-context: c\n"), 0o600))
+	set := pflag.NewFlagSet("", pflag.ContinueOnError)
+	flags := newClusterFlags(set)
+	require.NoError(t, set.Set("kubeconfig", file))
+	config, err := flags.restConfig("v0.0.0-test")
+	require.NoError(t, err)
+	require.Negative(t, config.QPS)
+}

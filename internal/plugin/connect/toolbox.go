@@ -1,0 +1,77 @@
+package connect
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/rbd"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// toolboxLabel is on the pod of the toolbox, by Rook's manifest and by its chart.
+const toolboxLabel = rook.AppLabel + "=rook-ceph-tools"
+
+// ErrNoToolbox is the error of a Toolbox whose pod doesn't exist or isn't ready.
+var ErrNoToolbox = errors.New("no ready pod with the label " + toolboxLabel +
+	": start Rook's toolbox (deploy/examples/toolbox.yaml)")
+
+func findToolbox(ctx context.Context, core typedcorev1.CoreV1Interface, namespace string) (corev1.Pod, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeoutOf(ctx))
+	defer cancel()
+	pods, err := core.Pods(namespace).List(ctx, metav1.ListOptions{LabelSelector: toolboxLabel})
+	if err != nil {
+		return corev1.Pod{}, fmt.Errorf("find Rook's toolbox: %w", err)
+	}
+	i := slices.IndexFunc(pods.Items, isReady)
+	if i < 0 {
+		return corev1.Pod{}, fmt.Errorf("namespace %s has %w", namespace, ErrNoToolbox)
+	}
+	return pods.Items[i], nil
+}
+
+// NewToolbox returns a Toolbox that runs its commands in Rook's toolbox in the namespace.
+func NewToolbox(exec Exec, core typedcorev1.CoreV1Interface, namespace string) Toolbox {
+	return func(ctx context.Context, stdin []byte, command ...string) ([]byte, error) {
+		pod, err := findToolbox(ctx, core, namespace)
+		if err != nil {
+			return nil, err
+		}
+		return exec(ctx, pod, stdin, command...)
+	}
+}
+
+// NewRBD returns a Caller whose requests share one process in Rook's toolbox in the namespace. That process starts with
+// the first request, and ends with this program. Each request has the time limit of WithTimeout.
+func NewRBD(stream Stream, core typedcorev1.CoreV1Interface, namespace string) rbd.Caller {
+	session := rbd.NewSession(func(ctx context.Context, stdin io.Reader, stdout io.Writer, command ...string) error {
+		pod, err := findToolbox(ctx, core, namespace)
+		if err != nil {
+			return err
+		}
+		if err := stream(ctx, pod, stdin, stdout, command...); err != nil {
+			return fmt.Errorf("run python3 in pod %s: %w", pod.Name, err)
+		}
+		return nil
+	})
+	return func(ctx context.Context, request rbd.Request) (json.RawMessage, error) {
+		late := fmt.Errorf("the toolbox in namespace %s didn't answer within %s: %w", namespace, timeoutOf(ctx),
+			context.DeadlineExceeded)
+		ctx, cancel := context.WithTimeoutCause(ctx, timeoutOf(ctx), late)
+		defer cancel()
+		return session.Call(ctx, request)
+	}
+}
+
+func isReady(pod corev1.Pod) bool {
+	return pod.DeletionTimestamp == nil && slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
+	})
+}

@@ -1,0 +1,223 @@
+package volume
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/connect"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/rbd"
+)
+
+var (
+	errKilled   = errors.New("killed")
+	errDown     = errors.New("no route to host")
+	errDeclined = errors.New("declined")
+)
+
+// command is one run of a command, with its output.
+type command struct {
+	Run
+
+	*world
+
+	// lastWrite is the number of the write after which the command is killed, or zero. Those of the lock don't count.
+	lastWrite int
+	// before is called with the site and the text of each request to its Ceph, and afterWrite after each write.
+	before     func(s *site, text string) error
+	afterWrite func()
+
+	mu        sync.Mutex
+	writes    int
+	printed   strings.Builder
+	questions []string
+}
+
+// command selects the named PVCs of the namespace shop, or all of them.
+func (w *world) command(names ...string) *command {
+	c := &command{world: w}
+	c.Run = Run{
+		Selection: Selection{Namespace: "shop", Names: names}, Timeout: hangTimeout, Interval: 2 * time.Second,
+		Holder: "a test",
+		Confirm: func(question string) error {
+			c.questions = append(c.questions, question)
+			return nil
+		},
+		Print: func(line string) {
+			c.mu.Lock()
+			defer c.mu.Unlock()
+			c.printed.WriteString(line + "\n")
+		},
+	}
+	return c
+}
+
+func (c *command) everywhere() *command { c.Namespace = ""; return c }
+
+// impatient gives up instead of waiting, and answers no.
+func (c *command) impatient() *command {
+	c.Timeout, c.Confirm = 0, func(string) error { return errDeclined }
+	return c
+}
+
+func (c *command) output() string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.printed.String()
+}
+
+// must returns the output of a command that succeeds.
+func (c *command) must(do action) string {
+	c.t.Helper()
+	err := do(c)
+	require.NoError(c.t, err, c.output())
+	return c.output()
+}
+
+type action = func(*command) error
+
+func protect(c *command) error { return protectEvery("")(c) }
+
+func protectEvery(interval string) action {
+	return func(c *command) error {
+		return c.Protect(c.t.Context(), c.east.cluster(c), c.west.cluster(c), ProtectOptions{Interval: interval})
+	}
+}
+
+func toWest(c *command) error { return c.Failover(c.t.Context(), c.east.cluster(c), c.west.cluster(c)) }
+
+func toEast(c *command) error { return c.Failover(c.t.Context(), c.west.cluster(c), c.east.cluster(c)) }
+
+func unprotect(c *command) error {
+	return c.Unprotect(c.t.Context(), c.east.cluster(c), c.west.cluster(c))
+}
+
+func forceWest(c *command) error {
+	return c.ForceFailover(c.t.Context(), c.east.cluster(c), c.west.cluster(c))
+}
+
+func forceEast(c *command) error {
+	return c.ForceFailover(c.t.Context(), c.west.cluster(c), c.east.cluster(c))
+}
+
+func discardEast(c *command) error {
+	return c.Resync(c.t.Context(), c.west.cluster(c), c.east.cluster(c), false)
+}
+
+func discardWest(c *command) error {
+	return c.Resync(c.t.Context(), c.east.cluster(c), c.west.cluster(c), false)
+}
+
+// status returns the state of each volume by the name of its PVC.
+func (c *command) status() map[string]Status {
+	c.t.Helper()
+	states, err := c.Status(c.t.Context(), c.east.cluster(c), c.west.cluster(c), 0)
+	require.NoError(c.t, err)
+	byName := map[string]Status{}
+	for _, s := range states {
+		byName[s.Claim] = s
+	}
+	return byName
+}
+
+func (c *command) isKilled() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.lastWrite > 0 && c.writes >= c.lastWrite
+}
+
+// request sends a request, unless the site is down or the command was killed. The answer to its last write is lost.
+func (c *command) request(s *site, isWrite bool, send func() error) error {
+	switch {
+	case s.isDown.Load():
+		return errDown
+	case c.isKilled():
+		return errKilled
+	}
+	if err := send(); err != nil || !isWrite {
+		return err
+	}
+	c.mu.Lock()
+	c.writes++
+	c.mu.Unlock()
+	if c.afterWrite != nil {
+		c.afterWrite()
+	}
+	if c.isKilled() {
+		return errKilled
+	}
+	return nil
+}
+
+var readingOperations = []string{
+	"command", "pool_id", "data_pool_for", "describe", "report", "descendants", "clients", "metadata", "omap", "images",
+	"delete_delay", "space", "changed", "checksums", "compare", "saved",
+}
+
+// cluster returns the site as a command sees it, or with nil as the test does.
+func (s *site) cluster(c *command) Cluster {
+	if c == nil {
+		return Cluster{Name: s.name, Client: s.admin, RBD: func(string) rbd.Caller { return s.Call }}
+	}
+	call := func(ctx context.Context, request rbd.Request) (result json.RawMessage, err error) {
+		if c.before != nil {
+			if err := c.before(s, request.String()); err != nil {
+				return nil, err
+			}
+		}
+		err = c.request(s, !slices.Contains(readingOperations, request.Operation), func() (err error) {
+			result, err = s.Call(ctx, request)
+			return err
+		})
+		return result, err
+	}
+	return Cluster{Name: s.name, Client: s.clientFor(c), RBD: func(namespace string) rbd.Caller {
+		if namespace != "rook-"+s.name {
+			return func(context.Context, rbd.Request) (json.RawMessage, error) { return nil, connect.ErrNoToolbox }
+		}
+		return call
+	}}
+}
+
+func (s *site) clientFor(c *command) client.Client {
+	write := func(o client.Object, send func() error) error {
+		_, isLock := o.(*corev1.ConfigMap)
+		return c.request(s, !isLock, send)
+	}
+	type api = client.WithWatch
+	return interceptor.NewClient(s.admin, interceptor.Funcs{
+		Get: func(ctx context.Context, to api, key client.ObjectKey, o client.Object, _ ...client.GetOption) error {
+			return c.request(s, false, func() error { return to.Get(ctx, key, o) })
+		},
+		List: func(ctx context.Context, to api, list client.ObjectList, opts ...client.ListOption) error {
+			return c.request(s, false, func() error { return to.List(ctx, list, opts...) })
+		},
+		Create: func(ctx context.Context, to api, o client.Object, opts ...client.CreateOption) error {
+			if isDryRun := len((&client.CreateOptions{}).ApplyOptions(opts).DryRun) > 0; isDryRun {
+				return c.request(s, false, func() error { return to.Create(ctx, o, opts...) })
+			}
+			return write(o, func() error { return to.Create(ctx, o, opts...) })
+		},
+		Update: func(ctx context.Context, to api, o client.Object, _ ...client.UpdateOption) error {
+			return write(o, func() error { return to.Update(ctx, o) })
+		},
+		Patch: func(ctx context.Context, to api, o client.Object, p client.Patch, opts ...client.PatchOption) error {
+			return write(o, func() error { return to.Patch(ctx, o, p, opts...) })
+		},
+		Delete: func(ctx context.Context, to api, o client.Object, opts ...client.DeleteOption) error {
+			if _, isPod := o.(*corev1.Pod); isPod {
+				return write(o, func() error { return s.RestartMirror(ctx) })
+			}
+			return write(o, func() error { return to.Delete(ctx, o, opts...) })
+		},
+	})
+}

@@ -1,0 +1,256 @@
+package volume
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/rbd"
+)
+
+// Unprotect ends the mirroring of the selected volumes, after the user has agreed. It removes each copy with its PVC,
+// its PersistentVolume and the driver's records, and keeps the volume where it is primary. The order of the clusters
+// doesn't matter.
+func (r Run) Unprotect(ctx context.Context, a, b Cluster) error {
+	// The annotations of the primary go last, so they still mark a volume after an interruption.
+	pairs, _, err := r.findPairs(ctx, a, b, anyClass, func(v *candidate) bool {
+		return v.protection == protected || v.from.isMarked() || v.to.isMarked()
+	})
+	if err != nil {
+		return err
+	}
+	return r.work(ctx, pairs, func(ctx context.Context, r Run) error {
+		err := all(pairs, func(p pair) error { return errors.Join(r.open(ctx, p.from), r.open(ctx, p.to)) })
+		if err != nil {
+			return err
+		}
+		for i, p := range pairs {
+			if p.to.image.isWritable() && !p.from.image.isWritable() {
+				pairs[i] = pair{p.to, p.from}
+			}
+		}
+		return r.unprotect(ctx, pairs)
+	})
+}
+
+// unprotect keeps the first replica of each pair.
+func (r Run) unprotect(ctx context.Context, pairs []pair) error {
+	if err := all(pairs, func(p pair) error { return p.checkUnprotect(ctx) }); err != nil {
+		return err
+	}
+	if err := r.checkUnused(ctx, destinations(pairs)); err != nil {
+		return err
+	}
+	if err := r.awaitCopies(ctx, pairs, func(p pair) error { return p.checkFollows(ctx) }); err != nil {
+		return err
+	}
+	if err := r.confirmUnprotect(ctx, pairs); err != nil {
+		return err
+	}
+	// The answer can have taken long.
+	err := all(pairs, func(p pair) error {
+		if err := errors.Join(p.from.read(ctx), p.to.read(ctx)); err != nil {
+			return err
+		}
+		return p.checkUnprotect(ctx)
+	})
+	if err != nil {
+		return err
+	}
+	if err := r.checkUnused(ctx, destinations(pairs)); err != nil {
+		return err
+	}
+	err = all(pairs, func(p pair) error {
+		if err := r.removeObjects(ctx, p.to); err != nil {
+			return err
+		}
+		return r.endMirror(ctx, p.from)
+	})
+	if err != nil {
+		return err
+	}
+	return r.awaitCopies(ctx, pairs, func(p pair) error {
+		if !r.DryRun {
+			if err := p.to.checkRemoved(ctx); err != nil {
+				return err
+			}
+		}
+		return r.unmark(ctx, p.from)
+	})
+}
+
+func (p pair) checkUnprotect(ctx context.Context) error {
+	kept, removed := p.from, p.to
+	switch {
+	case !kept.image.isWritable():
+		return refuse("it is primary in neither cluster, so nothing is removed: finish with volume failover")
+	case kept.image.isMirrored():
+		return errors.Join(kept.checkMirrored(), p.checkSameData(), p.checkNotSplit(), p.checkPools(ctx))
+	case removed.image.isWritable():
+		return refuse("both clusters have a writable image %s, and they aren't copies of each other. Check which one "+
+			"you need, and remove the other one with its PVC and its PersistentVolume", kept.spec())
+	}
+	return nil
+}
+
+// checkFollows returns a pendingError until the copy has begun to follow its primary after a failover. rbd-mirror would
+// never delete it otherwise (findings/rbd-mirror-keeps-a-demoted-image.sh).
+func (p pair) checkFollows(ctx context.Context) error {
+	if !p.from.image.isMirrored() {
+		return nil
+	}
+	if err := p.to.read(ctx); err != nil {
+		return err
+	}
+	if newest := p.to.image.newest(); newest.Namespace.State == "demoted" || newest.isOrphan() {
+		return p.notYet(ctx, "doesn't follow the primary yet")
+	}
+	return nil
+}
+
+func (r Run) confirmUnprotect(ctx context.Context, pairs []pair) error {
+	err := all(pairs, func(p pair) error {
+		c, fate := p.to, "Its image there is already gone"
+		if c.image.exists() {
+			delay, err := c.script().DeleteDelay(ctx, c.openName())
+			if err != nil {
+				return c.cluster.unreadable("read "+rbd.DeleteDelayOption, err)
+			}
+			fate = describeFate(delay, time.Now())
+		}
+		r.say(p, "stays in %s. %s loses its copy, with its PVC and its PersistentVolume. %s",
+			p.from.cluster.Name, c.cluster.Name, fate)
+		return nil
+	})
+	if err != nil || r.DryRun {
+		return err
+	}
+	return r.Confirm("Remove these copies? The volumes will no longer survive the loss of their cluster.")
+}
+
+// removeObjects deletes the PersistentVolume last, because it leads the next run to the rest.
+func (r Run) removeObjects(ctx context.Context, c *replica) error {
+	remove := func(what string, object client.Object) error {
+		return r.change(c, "delete the "+what, func() error {
+			uid := object.GetUID()
+			return client.IgnoreNotFound(c.cluster.Client.Delete(ctx, object, client.Preconditions{UID: &uid}))
+		})
+	}
+	if c.hasVolume() && c.pv.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimRetain {
+		// The driver would otherwise try to delete the image.
+		if err := r.writeVolume(ctx, c, nil); err != nil {
+			return err
+		}
+	}
+	if c.hasClaim() && c.claim.Spec.VolumeName == c.pv.Name {
+		if err := remove("PVC", c.claim); err != nil {
+			return err
+		}
+	}
+	if err := r.releaseAttachments(ctx, c); err != nil {
+		return err
+	}
+	if err := r.removeRecords(ctx, c); err != nil || !c.hasVolume() {
+		return err
+	}
+	return remove("PersistentVolume", c.pv)
+}
+
+// endMirror makes rbd-mirror move the copy to the trash.
+func (r Run) endMirror(ctx context.Context, c *replica) error {
+	// Ceph only finds the schedule of an image that is mirrored.
+	if c.image.isMirrored() {
+		current, err := c.schedule(ctx)
+		if err != nil {
+			return err
+		}
+		if err := r.removeSchedules(ctx, c, current, 0); err != nil {
+			return err
+		}
+	}
+	// An interrupted run can leave the state disabling.
+	if c.image.Mirroring.State != "" {
+		if err := r.change(c, "disable mirroring", c.mirror(ctx, "disable")); err != nil {
+			return err
+		}
+	}
+	return r.change(c, "remove the PersistentVolume from the metadata of the image",
+		func() error { return c.script().SetMetadata(ctx, c.imageName, v1alpha1.VolumeMetadataKey, "") })
+}
+
+// checkRemoved returns a pendingError while the image or the PersistentVolume exists.
+func (c *replica) checkRemoved(ctx context.Context) error {
+	if err := c.read(ctx); err != nil {
+		return err
+	}
+	if c.image.exists() {
+		return pending("rbd-mirror in %s hasn't removed the copy yet", c.cluster.Name)
+	}
+	if !c.hasVolume() {
+		return nil
+	}
+	now := &corev1.PersistentVolume{}
+	err := c.cluster.Client.Get(ctx, client.ObjectKeyFromObject(c.pv), now)
+	if err == nil {
+		return pending("PersistentVolume %s in %s still has the finalizers %v",
+			now.Name, c.cluster.Name, now.Finalizers)
+	}
+	return c.cluster.unreadable("read its PersistentVolume", client.IgnoreNotFound(err))
+}
+
+// isBound returns whether a PersistentVolume and a PVC are bound to each other, and stay so. The reclaim policy Delete
+// would destroy the data of any other PersistentVolume at once.
+func isBound(pv *corev1.PersistentVolume, claim *corev1.PersistentVolumeClaim) bool {
+	ref := pv.Spec.ClaimRef
+	areLinked := isStored(claim) && claim.Spec.VolumeName == pv.Name && ref != nil && ref.UID == claim.UID
+	areKept := claim.DeletionTimestamp == nil && pv.DeletionTimestamp == nil
+	return areLinked && areKept && pv.Status.Phase == corev1.VolumeBound
+}
+
+// unmark makes the PersistentVolume an ordinary one again.
+func (r Run) unmark(ctx context.Context, c *replica) error {
+	before := &corev1.PersistentVolume{}
+	err := c.cluster.Client.Get(ctx, client.ObjectKeyFromObject(c.pv), before)
+	if apierrors.IsNotFound(err) || !c.hasVolume() {
+		r.say(c, "no longer protected. %s keeps its image %s, which has no PersistentVolume", c.cluster.Name, c.spec())
+		return nil
+	}
+	if err != nil {
+		return c.cluster.unreadable("read its PersistentVolume", err)
+	}
+	claim, err := c.readClaim(ctx)
+	if err != nil {
+		return err
+	}
+	pv := before.DeepCopy()
+	if policy := originalPolicy(pv); isBound(pv, claim) {
+		pv.Spec.PersistentVolumeReclaimPolicy = policy
+	} else if policy != pv.Spec.PersistentVolumeReclaimPolicy {
+		r.say(c, "PersistentVolume %s in %s isn't bound, so it keeps the reclaim policy Retain. With its original "+
+			"policy %s, its data would be deleted now", pv.Name, c.cluster.Name, policy)
+	}
+	for _, key := range []string{
+		v1alpha1.SnapshotIntervalAnnotation, v1alpha1.ClaimAnnotation, v1alpha1.ReclaimPolicyAnnotation,
+		v1alpha1.ForcedFailoverAnnotation, v1alpha1.DiscardedImageAnnotation,
+	} {
+		delete(pv.Annotations, key)
+	}
+	what := fmt.Sprintf("update the PersistentVolume (reclaim policy %s)", pv.Spec.PersistentVolumeReclaimPolicy)
+	err = r.change(c, what, func() error {
+		patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
+		return c.cluster.Client.Patch(ctx, pv, patch, client.FieldOwner(v1alpha1.Manager))
+	})
+	if apierrors.IsConflict(err) {
+		return pendingError{err}
+	}
+	if err == nil && !r.DryRun {
+		r.progress(c, "no longer protected, and only in %s", c.cluster.Name)
+	}
+	return err
+}

@@ -1,0 +1,201 @@
+// Package volume protects the RBD volumes of PVCs by mirroring, and fails them over. Only commands use it, with the
+// rights of the user. Each run reads from Ceph and Kubernetes what remains to do, so it can follow an interrupted one.
+package volume
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+	"k8s.io/apimachinery/pkg/labels"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/rbd"
+)
+
+// Cluster is one of the two Kubernetes clusters.
+type Cluster struct {
+	// Name is the context of the kubeconfig.
+	Name   string
+	Client client.Client
+	// RBD returns the way to the Ceph cluster in a namespace of Rook. It is called for each request.
+	RBD func(namespace string) rbd.Caller
+	// Err says why there is no client, for example because the kubeconfig lacks the context. Such a cluster counts as
+	// down.
+	Err error
+}
+
+// Selection selects volumes by their PVCs, which have the same namespace and name in both clusters.
+type Selection struct {
+	// Namespace is empty for all namespaces.
+	Namespace string
+	// Names are those of the PVCs. Without them, Labels selects.
+	Names  []string
+	Labels labels.Selector
+}
+
+// Run is one run of a command.
+type Run struct {
+	Selection
+	DryRun bool
+	// Verbose shows the progress of each volume, even if there are many.
+	Verbose bool
+	// SkipComparison lets a planned failover trust Ceph that a copy is complete, instead of reading both images.
+	SkipComparison bool
+	// Timeout limits each wait, and Interval is the time between two of its checks.
+	Timeout, Interval time.Duration
+	// Print shows a line of progress. It has to be safe for concurrent use.
+	Print func(line string)
+	// Confirm returns an error unless the user agrees.
+	Confirm func(question string) error
+	// Holder tells other people who has locked the volumes.
+	Holder string
+
+	// checkLock returns an error unless the run still holds its lock. See locked.
+	checkLock func() error
+	// summary is nil unless the progress is summed up.
+	summary *summary
+}
+
+// RefusedError means that the state of a volume does not allow the command, or did not come in time.
+type RefusedError struct{ error }
+
+func (e RefusedError) Unwrap() error { return e.error }
+
+func refuse(format string, args ...any) error { return RefusedError{fmt.Errorf(format, args...)} }
+
+// pendingError is a state that can end by itself.
+type pendingError struct{ error }
+
+func pending(format string, args ...any) error { return pendingError{fmt.Errorf(format, args...)} }
+
+// unreadableError means that Kubernetes or Ceph in a cluster didn't answer a question.
+type unreadableError struct {
+	error
+
+	cluster string
+}
+
+func (e unreadableError) Unwrap() error { return e.error }
+
+// unreadable returns nil if err is nil. action is what failed, such as "list the pods".
+func (c Cluster) unreadable(action string, err error) error {
+	if err == nil {
+		return nil
+	}
+	return unreadableError{fmt.Errorf("%s in %s: %w", action, c.Name, err), c.Name}
+}
+
+// maxParallel limits the volumes that are worked on at the same time. Most of that work is waiting for the mons, which
+// commit the changes of many images together.
+const maxParallel = 64
+
+// named is a volume in one cluster or in both.
+type named interface{ name() string }
+
+// each calls the function for all volumes, also after an error, and returns the result for each.
+func each[T named](volumes []T, do func(T) error) []error {
+	return eachWithLimit(maxParallel, volumes, do)
+}
+
+func eachWithLimit[T named](limit int, volumes []T, do func(T) error) []error {
+	results := make([]error, len(volumes))
+	var group errgroup.Group
+	group.SetLimit(limit)
+	for i, v := range volumes {
+		group.Go(func() error {
+			if err := do(v); err != nil {
+				results[i] = fmt.Errorf("%s: %w", v.name(), err)
+			}
+			return nil
+		})
+	}
+	_ = group.Wait()
+	return results
+}
+
+func all[T named](volumes []T, do func(T) error) error { return errors.Join(each(volumes, do)...) }
+
+// passing is all, and also returns the volumes for which the function has succeeded.
+func passing[T named](volumes []T, do func(T) error) (passed []T, err error) {
+	results := each(volumes, do)
+	for i, err := range results {
+		if err == nil {
+			passed = append(passed, volumes[i])
+		}
+	}
+	return passed, errors.Join(results...)
+}
+
+// await repeats the function for each volume while it returns a pendingError. All volumes wait at the same time.
+func await[T named](ctx context.Context, r Run, volumes []T, try func(T) error) error {
+	return awaitInRounds(ctx, r, volumes, func() func(T) error { return try })
+}
+
+// awaitInRounds is await with a new function for each round, so that the volumes can share what is read for it.
+func awaitInRounds[T named](ctx context.Context, r Run, volumes []T, round func() func(T) error) error {
+	var failed []error
+	printed := map[string]bool{}
+	show := func(reasons []error) {
+		for _, err := range reasons {
+			if !printed[err.Error()] {
+				printed[err.Error()] = true
+				r.Print(err.Error() + "; waiting")
+			}
+		}
+	}
+	if r.summary != nil {
+		show = r.summary.setWaiting
+	}
+	for deadline := time.Now().Add(r.Timeout); ; {
+		var waiting []T
+		var reasons []error
+		// A round can take long, and a volume is only refused for a state that it had after the deadline.
+		isLast := r.DryRun || !time.Now().Before(deadline)
+		for i, err := range each(volumes, round()) {
+			switch _, isPending := errors.AsType[pendingError](err); {
+			case !isPending:
+				failed = append(failed, err)
+			case isLast:
+				failed = append(failed, RefusedError{err})
+			default:
+				waiting, reasons = append(waiting, volumes[i]), append(reasons, err)
+			}
+		}
+		show(reasons)
+		if volumes = waiting; len(volumes) == 0 {
+			return errors.Join(failed...)
+		}
+		select {
+		case <-ctx.Done():
+			return errors.Join(append(failed, ctx.Err())...)
+		case <-time.After(r.Interval):
+		}
+	}
+}
+
+// work calls do with both sides of the volumes locked.
+func (r Run) work(ctx context.Context, pairs []pair, do func(context.Context, Run) error) error {
+	r, stop := r.summarize(len(pairs))
+	defer stop()
+	return r.locked(ctx, bothSides(pairs), do)
+}
+
+// change announces a write in the cluster of the replica, and makes it unless this is a dry run. Every write goes
+// through it, so none is made without the lock.
+func (r Run) change(c *replica, what string, write func() error) error {
+	if r.DryRun {
+		r.say(c, "would %s in %s", what, c.cluster.Name)
+		return nil
+	}
+	if err := r.checkLock(); err != nil {
+		return err
+	}
+	r.progress(c, "%s in %s", what, c.cluster.Name)
+	if err := write(); err != nil {
+		return fmt.Errorf("%s in %s: %w", what, c.cluster.Name, err)
+	}
+	return nil
+}
