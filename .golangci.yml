@@ -245,18 +245,22 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/internal/view$
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "check writes nothing"}
-        # The manager never reads a key.
-        keys:
-          files: ["$all", "!$test", "!**/internal/plugin/*.go", "!**/internal/plugin/volume/*.go", "!**/internal/plugin/connect/*.go", "!**/e2e/**"]
+        # The manager imports nothing of the plugin, so it never reads a key or uses the toolbox.
+        plugin:
+          files: ["$all", "!$test", "!**/main.go", "!**/internal/plugin/**", "!**/hack/**", "!**/e2e/**"]
           list-mode: lax
           deny:
-            - {pkg: github.com/rook-clusterset/rook-clusterset/internal/plugin/connect, desc: only commands read peer tokens}
-            - {pkg: github.com/rook-clusterset/rook-clusterset/internal/plugin/volume, desc: only commands use the toolbox}
-            - {pkg: github.com/rook-clusterset/rook-clusterset/internal/plugin/rbd, desc: only commands use the toolbox}
+            - {pkg: github.com/rook-clusterset/rook-clusterset/internal/plugin, desc: only the commands use the code of the plugin}
         main:
           files: ["**/main.go", "!**/e2e/**", "!**/.ci/**", "!**/hack/**"]
           list-mode: strict
-          allow: [$gostd, sigs.k8s.io/controller-runtime, github.com/rook-clusterset/rook-clusterset/internal/plugin]
+          allow:
+            - $gostd
+            - github.com/spf13/cobra
+            - sigs.k8s.io/controller-runtime
+            - github.com/rook-clusterset/rook-clusterset/internal/addaddress$
+            - github.com/rook-clusterset/rook-clusterset/internal/manager$
+            - github.com/rook-clusterset/rook-clusterset/internal/plugin$
         stand-ins:
           files: ["**/e2e/mcsstandin/*.go", "**/e2e/metallbstandin/*.go", "**/e2e/rookstandin/*.go", "**/e2e/rookstandin/*/*.go", "!$test"]
           list-mode: lax

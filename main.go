@@ -4,8 +4,11 @@ package main
 import (
 	"os"
 
+	"github.com/spf13/cobra"
 	ctrl "sigs.k8s.io/controller-runtime"
 
+	"github.com/rook-clusterset/rook-clusterset/internal/addaddress"
+	"github.com/rook-clusterset/rook-clusterset/internal/manager"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin"
 )
 
@@ -16,5 +19,13 @@ var version = "devel"
 //go:generate go run ./hack/generate
 
 func main() {
-	os.Exit(plugin.Main(ctrl.SetupSignalHandler(), version, os.Args, os.Stdin, os.Stdout, os.Stderr))
+	os.Exit(plugin.Main(ctrl.SetupSignalHandler(), rootCommand(os.Args[0]), os.Args, os.Stdin, os.Stdout, os.Stderr))
+}
+
+// rootCommand returns the commands of the kubectl plugin and those of the container image. program is the name by which
+// the user called the binary.
+func rootCommand(program string) *cobra.Command {
+	root := plugin.Root(version, program, manager.Command(version))
+	addaddress.AddCommand(root)
+	return root
 }

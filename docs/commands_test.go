@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/pages"
+	"github.com/rook-clusterset/rook-clusterset/internal/manager"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin"
 )
 
@@ -80,7 +81,7 @@ var ourCommand = regexp.MustCompile(
 
 func TestDocumentedCommandsUseExistingFlags(t *testing.T) {
 	commands := map[string]*cobra.Command{}
-	for _, command := range plugin.Root("", "rook-clusterset").Commands() {
+	for _, command := range plugin.Root("", "rook-clusterset", manager.Command("")).Commands() {
 		commands[command.Name()] = command
 		for _, sub := range command.Commands() {
 			commands[command.Name()+" "+sub.Name()] = sub

@@ -14,6 +14,7 @@ import (
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/manager"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin"
 	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 )
@@ -34,7 +35,7 @@ func Page(root string) (string, error) {
 }
 
 func writeCommands(page *strings.Builder) {
-	program := plugin.Root("", "rook-clusterset")
+	program := plugin.Root("", "rook-clusterset", manager.Command(""))
 	page.WriteString("\n## Commands and flags\n\n" +
 		"As a kubectl plugin: `kubectl rook-clusterset COMMAND`. Put the flags after the command. All commands also " +
 		"accept most\nconnection flags of kubectl, such as `--context`: see `kubectl options`.\n")

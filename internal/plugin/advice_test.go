@@ -140,7 +140,7 @@ func TestConnectPrintsTheContextOfTheClusterWithTheProblem(t *testing.T) {
 	defer server.Close()
 	o := connectOptions{twoContexts: twoContexts{kubeconfig: os.DevNull}}
 	flags := o.cluster("", "rook-ceph")
-	flags.overrides.ClusterInfo.Server = server.URL
+	flags.Overrides.ClusterInfo.Server = server.URL
 	c, err := flags.connect(t.Context(), "", "")
 	require.NoError(t, err)
 	cmd := &cobra.Command{}

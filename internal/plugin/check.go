@@ -15,6 +15,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 
+	"github.com/rook-clusterset/rook-clusterset/internal/cmdline"
 	"github.com/rook-clusterset/rook-clusterset/internal/health"
 	"github.com/rook-clusterset/rook-clusterset/internal/manager"
 	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
@@ -48,7 +49,7 @@ func checkCommand(version string) *cobra.Command {
 		Example: "  " + called + " check --pre                    # before the installation\n" +
 			"  " + called + " check -n rook-ceph --wait 1m   # after it\n" +
 			"  " + called + " check --uninstall              # what still needs it",
-		Args: noArguments,
+		Args: cmdline.NoArguments,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return runCheck(cmd, version, o)
 		},
@@ -78,7 +79,7 @@ func runCheck(cmd *cobra.Command, version string, o checkOptions) error {
 	if o.provider != "" && !o.before {
 		return errors.New("--provider needs --pre: after the installation, the namespaces select their providers")
 	}
-	o.cluster.allNamespaces = o.cluster.allNamespaces || o.cluster.overrides.Context.Namespace == ""
+	o.cluster.allNamespaces = o.cluster.allNamespaces || o.cluster.Overrides.Context.Namespace == ""
 	c, err := o.cluster.connect(cmd.Context(), version, o.dnsServer)
 	if err != nil {
 		return err

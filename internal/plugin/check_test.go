@@ -26,7 +26,7 @@ func TestCheckWithoutAnAPIServerIsUnknown(t *testing.T) {
 	require.NoError(t, os.WriteFile(kubeconfig, []byte(nowhere), 0o600))
 	for _, command := range []string{"check", "status", "plan"} {
 		var out, errOut bytes.Buffer
-		code := Main(t.Context(), "test", []string{"rook-clusterset", command, "--kubeconfig", kubeconfig},
+		code := execute(t, "test", []string{"rook-clusterset", command, "--kubeconfig", kubeconfig},
 			strings.NewReader(""), &out, &errOut)
 		require.Equal(t, exitUnknown, code)
 		require.Empty(t, out.String())

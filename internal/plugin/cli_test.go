@@ -3,19 +3,39 @@ package plugin
 import (
 	"bytes"
 	"io"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
-	"github.com/spf13/pflag"
+	"github.com/spf13/cobra"
 	"github.com/stretchr/testify/require"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/addaddress"
+	"github.com/rook-clusterset/rook-clusterset/internal/manager"
 )
+
+// wholeProgram returns the commands of the plugin, with those that main adds.
+func wholeProgram(version, program string) *cobra.Command {
+	root := Root(version, program, manager.Command(version))
+	addaddress.AddCommand(root)
+	return root
+}
+
+// execute runs the program, and returns its exit code.
+func execute(t *testing.T, version string, args []string, in io.Reader, out, errOut io.Writer) int {
+	t.Helper()
+	return Main(t.Context(), wholeProgram(version, args[0]), args, in, out, errOut)
+}
+
+// runProgram runs the program, and returns its error instead of printing it.
+func runProgram(t *testing.T, version string, args []string, in io.Reader, out, errOut io.Writer) error {
+	t.Helper()
+	return run(t.Context(), wholeProgram(version, args[0]), args, in, out, errOut)
+}
 
 func command(t *testing.T, in string, args ...string) (out, errOut string, err error) {
 	t.Helper()
 	var stdout, stderr bytes.Buffer
-	err = run(t.Context(), "v0.0.0-test", append([]string{"rook-clusterset"}, args...), strings.NewReader(in), &stdout,
+	err = runProgram(t, "v0.0.0-test", append([]string{"rook-clusterset"}, args...), strings.NewReader(in), &stdout,
 		&stderr)
 	return stdout.String(), stderr.String(), err
 }
@@ -71,21 +91,7 @@ func TestHelpShowsTheNameOfTheCalledProgram(t *testing.T) {
 		"./rook-clusterset":                      "  rook-clusterset status",
 	} {
 		var out bytes.Buffer
-		require.Zero(t, Main(t.Context(), "", []string{program, "status", "--help"}, nil, &out, io.Discard))
+		require.Zero(t, execute(t, "", []string{program, "status", "--help"}, nil, &out, io.Discard))
 		require.Contains(t, out.String(), want)
 	}
-}
-
-func TestRequestsAreNotThrottledByTheClient(t *testing.T) {
-	file := filepath.Join(t.TempDir(), "kubeconfig")
-	require.NoError(
-		t, os.WriteFile(file,
-			[]byte("clusters: [{name: c, cluster: {server: 'https://127.0.0.1:1'}}]\ncontexts: [{name: c, context: "+
-				"{cluster: c}}]\ncurrent-context: c\n"), 0o600))
-	set := pflag.NewFlagSet("", pflag.ContinueOnError)
-	flags := newClusterFlags(set)
-	require.NoError(t, set.Set("kubeconfig", file))
-	config, err := flags.restConfig("v0.0.0-test")
-	require.NoError(t, err)
-	require.Negative(t, config.QPS)
 }

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -19,13 +18,13 @@ import (
 	apiversion "k8s.io/apimachinery/pkg/version"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
-	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/certs"
+	"github.com/rook-clusterset/rook-clusterset/internal/cmdline"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/manager"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/check"
@@ -37,45 +36,22 @@ import (
 // requestTimeout is the default of --request-timeout: admission takes up to 30 s.
 const requestTimeout = 35 * time.Second
 
-// clusterFlags are the flags of kubectl that select a cluster and a namespace. Those of k8s.io/cli-runtime would link
-// kustomize.
+// clusterFlags are the flags of kubectl that select a cluster and a namespace.
 type clusterFlags struct {
-	config        clientcmd.ClientConfig
-	overrides     *clientcmd.ConfigOverrides
+	cmdline.Kubeconfig
 	allNamespaces bool
-}
-
-// newClusterFlags adds the flags without -n.
-func newClusterFlags(f *pflag.FlagSet) *clusterFlags {
-	files, overrides := clientcmd.NewDefaultClientConfigLoadingRules(),
-		&clientcmd.ConfigOverrides{ClusterDefaults: clientcmd.ClusterDefaults}
-	// Without this, the default server would hide the ServiceAccount of a pod.
-	files.DefaultClientConfig = &clientcmd.DefaultClientConfig
-	names := clientcmd.RecommendedConfigOverrideFlags("")
-	names.ContextOverrideFlags.Namespace.LongName = ""
-	names.ClusterOverrideFlags.APIServer.ShortName = "s"
-	names.AuthOverrideFlags.Username.LongName = ""
-	names.AuthOverrideFlags.Password.LongName = ""
-	kubectls := pflag.NewFlagSet("", pflag.ContinueOnError)
-	kubectls.StringVar(&files.ExplicitPath, "kubeconfig", "", "Path to the kubeconfig file to use for CLI requests.")
-	clientcmd.BindOverrideFlags(overrides, kubectls, names)
-	kubectls.VisitAll(func(flag *pflag.Flag) { flag.Hidden = flag.Name != "kubeconfig" && flag.Name != "context" })
-	f.AddFlagSet(kubectls)
-	return &clusterFlags{
-		config: clientcmd.NewNonInteractiveDeferredLoadingClientConfig(files, overrides), overrides: overrides,
-	}
 }
 
 // newNamespaceFlags adds the flags with -n, and -A for a command that can read all namespaces.
 func newNamespaceFlags(cmd *cobra.Command, version string, all bool) *clusterFlags {
-	c := newClusterFlags(cmd.Flags())
-	cmd.Flags().StringVarP(&c.overrides.Context.Namespace, "namespace", "n", "",
+	c := &clusterFlags{Kubeconfig: cmdline.AddKubeconfigFlags(cmd.Flags())}
+	cmd.Flags().StringVarP(&c.Overrides.Context.Namespace, "namespace", "n", "",
 		"namespace; by default that of the context")
 	if all {
 		cmd.Flags().BoolVarP(&c.allNamespaces, "all-namespaces", "A", false, "all namespaces")
 	}
 	completeFlag(cmd, "context", func() []string {
-		config, _ := c.config.RawConfig()
+		config, _ := c.Config.RawConfig()
 		return slices.Sorted(maps.Keys(config.Contexts))
 	})
 	completeFlag(cmd, "namespace", func() (names []string) {
@@ -96,7 +72,7 @@ func onCluster(
 	cmd *cobra.Command, version string, all bool, run func(*cobra.Command, connection) error,
 ) *cobra.Command {
 	cluster := newNamespaceFlags(cmd, version, all)
-	cmd.Args = noArguments
+	cmd.Args = cmdline.NoArguments
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		c, err := cluster.connect(cmd.Context(), version, "")
 		if err != nil {
@@ -114,20 +90,6 @@ func completeFlag(cmd *cobra.Command, flag string, values func() []string) {
 		})
 }
 
-// restConfig returns how to reach the cluster: by the flags, the kubeconfig, or the ServiceAccount of a pod.
-func (c clusterFlags) restConfig(version string) (*rest.Config, error) {
-	config, err := c.config.ClientConfig()
-	if err != nil {
-		return nil, fmt.Errorf("find the cluster: %w", err)
-	}
-	config = rest.CopyConfig(config)
-	config.UserAgent = "rook-clusterset/" + version
-	// The API server limits requests itself. The default of five requests per second would delay the responses of the
-	// webhook.
-	config.QPS = -1
-	return config, nil
-}
-
 // pageSize is the number of objects in one response of the API server, as in kubectl.
 const pageSize = 500
 
@@ -139,7 +101,7 @@ func (c pagedClient) List(ctx context.Context, list client.ObjectList, opts ...c
 
 // connect returns a connection to the cluster that the flags select, after the API server has answered.
 func (c *clusterFlags) connect(ctx context.Context, version, dnsServer string) (connection, error) {
-	config, err := c.restConfig(version)
+	config, err := c.RESTConfig(version)
 	if err != nil {
 		return connection{}, err
 	}
@@ -161,8 +123,8 @@ func (c *clusterFlags) connect(ctx context.Context, version, dnsServer string) (
 	connected.clients = clients
 	connected.kubernetes = server
 	if !c.allNamespaces {
-		connected.isDefault = c.overrides.Context.Namespace == ""
-		if connected.namespace, _, err = c.config.Namespace(); err != nil {
+		connected.isDefault = c.Overrides.Context.Namespace == ""
+		if connected.namespace, _, err = c.Config.Namespace(); err != nil {
 			return connection{}, fmt.Errorf("find the namespace: %w", err)
 		}
 	}

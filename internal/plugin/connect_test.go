@@ -22,7 +22,7 @@ func TestConnectNeedsTwoClustersAndADirection(t *testing.T) {
 		"east west --pool a --from north":       "give east or west",
 	} {
 		var errOut bytes.Buffer
-		code := Main(t.Context(), "", strings.Fields("rook-clusterset connect "+args), nil, io.Discard, &errOut)
+		code := execute(t, "", strings.Fields("rook-clusterset connect "+args), nil, io.Discard, &errOut)
 		require.Equal(t, exitUnknown, code, args)
 		require.Contains(t, errOut.String(), want, args)
 	}

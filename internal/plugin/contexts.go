@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/internal/cmdline"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	peering "github.com/rook-clusterset/rook-clusterset/internal/plugin/connect"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/rbd"
@@ -26,7 +27,7 @@ type twoContexts struct{ kubeconfig string }
 func (o *twoContexts) addTo(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&o.kubeconfig, "kubeconfig", "", "path to the kubeconfig file that has both contexts")
 	cmd.ValidArgsFunction = func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-		config, _ := o.cluster("", "").config.RawConfig()
+		config, _ := o.cluster("", "").Config.RawConfig()
 		return slices.Sorted(maps.Keys(config.Contexts)), cobra.ShellCompDirectiveNoFileComp
 	}
 }
@@ -43,9 +44,9 @@ func (o twoContexts) cluster(name, namespace string) *clusterFlags {
 	files.ExplicitPath = o.kubeconfig
 	overrides := &clientcmd.ConfigOverrides{CurrentContext: name}
 	overrides.Context.Namespace = namespace
-	return &clusterFlags{
-		config: clientcmd.NewNonInteractiveDeferredLoadingClientConfig(files, overrides), overrides: overrides,
-	}
+	return &clusterFlags{Kubeconfig: cmdline.Kubeconfig{
+		Config: clientcmd.NewNonInteractiveDeferredLoadingClientConfig(files, overrides), Overrides: overrides,
+	}}
 }
 
 // flagsFor returns the connection flags for the commands that are printed about one of the two clusters.
@@ -62,7 +63,7 @@ func (o twoContexts) flagsFor(name, peer string) advice.Connection {
 // plainClients returns a client for a context, and the way to the Ceph cluster in each of its namespaces. It sends no
 // request, and needs nothing of rook-clusterset in the cluster. timeout limits each request to the API server.
 func (o twoContexts) plainClients(name string, timeout time.Duration) (client.Client, func(string) rbd.Caller, error) {
-	config, err := o.cluster(name, "").config.ClientConfig()
+	config, err := o.cluster(name, "").Config.ClientConfig()
 	if err != nil {
 		return nil, nil, fmt.Errorf("read the context %s: %w", name, err)
 	}

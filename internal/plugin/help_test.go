@@ -12,9 +12,9 @@ import (
 )
 
 func TestHelpOutput(t *testing.T) {
-	for _, cmd := range Root("", "kubectl-rook_clusterset").Commands() {
+	for _, cmd := range wholeProgram("", "kubectl-rook_clusterset").Commands() {
 		compareText(t, "help-"+cmd.Name(), func(w io.Writer) error {
-			return run(t.Context(), "v0", []string{"kubectl-rook_clusterset", cmd.Name(), "--help"}, nil, w, w)
+			return runProgram(t, "v0", []string{"kubectl-rook_clusterset", cmd.Name(), "--help"}, nil, w, w)
 		})
 	}
 }
@@ -29,7 +29,7 @@ func TestKubectlCompletesThePlugin(t *testing.T) {
 	} {
 		var out bytes.Buffer
 		require.Zero(
-			t, Main(t.Context(), "",
+			t, execute(t, "",
 				append([]string{"/bin/kubectl_complete-rook_clusterset"}, strings.Split(args, " ")...), nil, &out,
 				io.Discard))
 		require.Contains(t, out.String(), want)
@@ -42,10 +42,10 @@ func TestExamplesContainTheNameOfTheCalledProgram(t *testing.T) {
 		"rook-clusterset":         "\n  rook-clusterset check --pre ",
 	} {
 		var out bytes.Buffer
-		require.Zero(t, Main(t.Context(), "", []string{program, "check", "--help"}, nil, &out, nil))
+		require.Zero(t, execute(t, "", []string{program, "check", "--help"}, nil, &out, nil))
 		require.Contains(t, out.String(), want)
 	}
-	for _, cmd := range Root("", "rook-clusterset").Commands() {
+	for _, cmd := range wholeProgram("", "rook-clusterset").Commands() {
 		require.NotContains(t, cmd.Example, called)
 	}
 }
@@ -65,7 +65,7 @@ func TestUsageErrors(t *testing.T) {
 	} {
 		t.Run(call, func(t *testing.T) {
 			var out, errOut bytes.Buffer
-			code := Main(t.Context(), "", append([]string{"rook-clusterset"}, strings.Fields(call)...),
+			code := execute(t, "", append([]string{"rook-clusterset"}, strings.Fields(call)...),
 				strings.NewReader(""), &out, &errOut)
 			require.Equal(t, 2, code)
 			require.Empty(t, out.String())

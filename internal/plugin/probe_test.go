@@ -22,7 +22,7 @@ func probing(t *testing.T, in string, args ...string) (int, string) {
 	t.Helper()
 	var out, errOut bytes.Buffer
 	all := append([]string{"rook-clusterset", "probe", "--timeout", "1m"}, args...)
-	code := Main(t.Context(), "v0", all, strings.NewReader(in), &out, &errOut)
+	code := execute(t, "v0", all, strings.NewReader(in), &out, &errOut)
 	return code, out.String() + errOut.String()
 }
 

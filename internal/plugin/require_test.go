@@ -81,7 +81,7 @@ func TestMissingInstallOrNamespaceIsReportedBriefly(t *testing.T) {
 		t.Run(command, func(t *testing.T) {
 			var out, errOut bytes.Buffer
 			args := append([]string{"rook-clusterset"}, strings.Fields(command)...)
-			code := Main(t.Context(), "test", append(args, "--kubeconfig", os.DevNull, "--server", server.URL), nil,
+			code := execute(t, "test", append(args, "--kubeconfig", os.DevNull, "--server", server.URL), nil,
 				&out, &errOut)
 			require.Equal(t, want.line, errOut.String())
 			require.Empty(t, out.String())

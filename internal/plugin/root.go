@@ -16,11 +16,11 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 )
 
-// Main runs the command in args, which start with the name of the program, and returns the exit code. It prints an
-// error to errOut.
-func Main(ctx context.Context, version string, args []string, in io.Reader, out, errOut io.Writer) int {
+// Main runs the subcommand of root that args name, and returns the exit code. args start with the name of the program.
+// An error is printed to errOut.
+func Main(ctx context.Context, root *cobra.Command, args []string, in io.Reader, out, errOut io.Writer) int {
 	out, errOut = newTerminal(out), newTerminal(errOut)
-	if err := run(ctx, version, args, in, out, errOut); err != nil {
+	if err := run(ctx, root, args, in, out, errOut); err != nil {
 		code, label := exitCode(err), "error: "
 		if code == exitInProgress {
 			label = "not finished: "
@@ -31,8 +31,7 @@ func Main(ctx context.Context, version string, args []string, in io.Reader, out,
 	return 0
 }
 
-func run(ctx context.Context, version string, args []string, in io.Reader, out, errOut io.Writer) error {
-	root := Root(version, args[0])
+func run(ctx context.Context, root *cobra.Command, args []string, in io.Reader, out, errOut io.Writer) error {
 	root.SetArgs(args[1:])
 	if strings.HasPrefix(filepath.Base(args[0]), "kubectl_complete-") {
 		// kubectl runs a link with this name to complete the arguments of the plugin.
@@ -45,8 +44,9 @@ func run(ctx context.Context, version string, args []string, in io.Reader, out, 
 	return errorAbout(err, connectionFlags(cmd))
 }
 
-// Root returns the root command. program is the name by which the user called it.
-func Root(version, program string) *cobra.Command {
+// Root returns the root command. program is the name by which the user called it. The other commands
+// aren't part of the plugin, but get the same form of help.
+func Root(version, program string, others ...*cobra.Command) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "rook-clusterset",
 		Short: "Clusterset IPs for the mons and OSDs of Rook",
@@ -70,7 +70,6 @@ func Root(version, program string) *cobra.Command {
 		},
 	}
 	commands := []*cobra.Command{
-		managerCommand(version),
 		statusCommand(version),
 		checkCommand(version),
 		planCommand(version),
@@ -82,18 +81,12 @@ func Root(version, program string) *cobra.Command {
 		peerSecretCommand(version),
 		gatherCommand(version),
 	}
-	for _, cmd := range commands {
+	for _, cmd := range append(commands, others...) {
 		helped(cmd, displayName(program))
 		root.AddCommand(cmd)
 	}
-	for _, command := range linuxCommands {
-		root.AddCommand(command())
-	}
 	return root
 }
-
-// linuxCommands are commands that only exist on Linux, for init containers.
-var linuxCommands []func() *cobra.Command
 
 // displayName returns how the user called the program. kubectl runs kubectl-rook_clusterset as its own subcommand.
 func displayName(program string) string {
@@ -165,14 +158,6 @@ func usage(cmd *cobra.Command) error {
 	fmt.Fprintf(out, "\nFlags:\n%s", cmd.LocalFlags().FlagUsagesWrapped(widthOf(out)))
 	if cmd.Flags().Lookup("context") != nil {
 		fmt.Fprintln(out, "\nMost connection flags of kubectl, such as --as, also work: see kubectl options.")
-	}
-	return nil
-}
-
-// noArguments rejects arguments, because the command only has flags.
-func noArguments(cmd *cobra.Command, arguments []string) error {
-	if len(arguments) > 0 {
-		return fmt.Errorf("unexpected argument %q: see %s --help", arguments[0], cmd.CommandPath())
 	}
 	return nil
 }

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/cmdline"
 	"github.com/rook-clusterset/rook-clusterset/internal/probe"
 )
 
@@ -31,7 +32,7 @@ func versionCommand(version string) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "version",
 		Short: "Print the version of this client, and the image that runs in the cluster",
-		Args:  noArguments,
+		Args:  cmdline.NoArguments,
 	}
 	cluster, output := newNamespaceFlags(cmd, version, false), newOutputFlags(cmd, "")
 	// Like kubectl version, the command accepts -n, which an alias can contain.

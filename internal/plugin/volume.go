@@ -17,6 +17,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/rook-clusterset/rook-clusterset/internal/cmdline"
 	peering "github.com/rook-clusterset/rook-clusterset/internal/plugin/connect"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/volume"
 )
@@ -41,7 +42,7 @@ func volumeCommand() *cobra.Command {
 			"Rook's toolbox, and you can repeat each after an interruption. Only one of them can change a volume at " +
 			"a time. They never stop or start an application, and only unprotect deletes a PVC.\n" +
 			"The exit code is 1 if the state of a volume does not allow the command, and 2 after another error.",
-		Args: noArguments,
+		Args: cmdline.NoArguments,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(protectCommand(), volumeStatusCommand(), failoverCommand(), resyncCommand(), unprotectCommand())
@@ -181,7 +182,7 @@ func (o *volumeOptions) selection(args []string) (s volume.Selection, err error)
 	}
 	for _, name := range args[:2] {
 		// The context of a lost cluster can be gone too.
-		namespace, _, err := o.cluster(name, o.namespace).config.Namespace()
+		namespace, _, err := o.cluster(name, o.namespace).Config.Namespace()
 		if err == nil && s.Namespace != "" && namespace != s.Namespace {
 			return s, fmt.Errorf("the contexts have the namespaces %s and %s: give -n", s.Namespace, namespace)
 		}

@@ -26,7 +26,7 @@ func TestVolumeCommandsRejectWrongArguments(t *testing.T) {
 		"disconnect west":                              "give --pool",
 	} {
 		t.Run(args, func(t *testing.T) {
-			err := run(t.Context(), "test", strings.Fields("rook-clusterset "+args), nil, io.Discard, io.Discard)
+			err := runProgram(t, "test", strings.Fields("rook-clusterset "+args), nil, io.Discard, io.Discard)
 			require.ErrorContains(t, err, want)
 		})
 	}

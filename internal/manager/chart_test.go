@@ -1,4 +1,4 @@
-package plugin
+package manager
 
 import (
 	"encoding/json"
@@ -7,6 +7,8 @@ import (
 
 	"github.com/spf13/pflag"
 	"github.com/stretchr/testify/require"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/cmdline"
 )
 
 // The chart has its own values for these flags, or its objects define them.
@@ -20,9 +22,9 @@ var notOfTheChart = []string{
 
 func TestChartHasEachFlagOfTheManager(t *testing.T) {
 	ofCluster := pflag.NewFlagSet("", pflag.ContinueOnError)
-	newClusterFlags(ofCluster)
+	cmdline.AddKubeconfigFlags(ofCluster)
 	want := map[string]string{}
-	managerCommand("").Flags().VisitAll(func(f *pflag.Flag) {
+	Command("").Flags().VisitAll(func(f *pflag.Flag) {
 		if ofCluster.Lookup(f.Name) == nil {
 			want[f.Name] = map[string]string{
 				"bool": "boolean", "int": "integer", "stringSlice": "array",

@@ -1,4 +1,4 @@
-package plugin
+package addaddress
 
 import (
 	"fmt"
@@ -21,10 +21,9 @@ const (
 	lastCephPort  = 6899
 )
 
-func init() { linuxCommands = append(linuxCommands, addAddressCommand) }
-
-func addAddressCommand() *cobra.Command {
-	return &cobra.Command{
+// AddCommand adds the command to the root command of the program. It is hidden, because no user runs it.
+func AddCommand(root *cobra.Command) {
+	root.AddCommand(&cobra.Command{
 		Use:    advertise.AddAddressCommand + " IP",
 		Short:  "Add a global IP to this pod, and redirect the connections of Ceph to it",
 		Hidden: true,
@@ -36,7 +35,7 @@ func addAddressCommand() *cobra.Command {
 			}
 			return addAddress(ip)
 		},
-	}
+	})
 }
 
 // addAddress adds the address to the loopback interface, and redirects TCP connections to Ceph's ports at any other
