@@ -59,7 +59,7 @@ linters:
       rules:
         # Only a provider knows ServiceExports, Submariner and DNS. One file of the manager selects it.
         providers:
-          files: ["$all", "!$test", "!**/resolver/mcs/*.go", "!**/resolver/mcs/fallback/*.go", "!**/internal/manager/provider.go", "!**/internal/fixture/*.go", "!**/e2e/**"]
+          files: ["$all", "!$test", "!**/resolver/mcs/*.go", "!**/resolver/mcs/fallback/*.go", "!**/internal/manager/provider.go", "!**/internal/fixture/*.go", "!**/internal/plugin/plugintest/*.go", "!**/e2e/**"]
           list-mode: lax
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset/resolver/mcs, desc: use resolver.Provider}
@@ -67,6 +67,7 @@ linters:
             - {pkg: sigs.k8s.io/mcs-api, desc: only resolver/mcs knows the Multi-Cluster Services API}
             - {pkg: golang.org/x/net/dns, desc: only resolver/mcs asks DNS for an address}
             - {pkg: github.com/rook-clusterset/rook-clusterset/internal/fixture, desc: fixture is for tests}
+            - {pkg: github.com/rook-clusterset/rook-clusterset/internal/plugin/plugintest, desc: plugintest is for tests}
         api:
           files: ["**/api/*/*.go", "!$test"]
           list-mode: lax
@@ -214,8 +215,8 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/internal/rook$
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "webhook reads and writes through the interfaces that its caller passes"}
-        cli:
-          files: ["**/internal/plugin/*.go", "!$test"]
+        commands:
+          files: ["**/internal/plugin/**", "!$test"]
           list-mode: lax
           deny:
             - {pkg: gomodules.xyz/jsonpatch, desc: a command prints changes that another package planned}
@@ -225,7 +226,7 @@ linters:
           list-mode: strict
           # It can run in a peer cluster, without access to an API server.
           allow: [$gostd, golang.org/x/sync/errgroup, github.com/rook-clusterset/rook-clusterset/api/advice]
-        # Of the webhook it has the paths, and of the manifests the rights.
+        # Of the webhook it has the paths, of the manifests the rights, and of the manager and the migration what they would do.
         check:
           files: ["**/internal/plugin/check/*.go", "!$test"]
           list-mode: lax
@@ -236,6 +237,13 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/resolver$
             - github.com/rook-clusterset/rook-clusterset/webhook
             - github.com/rook-clusterset/rook-clusterset/internal/caches$
+            - github.com/rook-clusterset/rook-clusterset/internal/cmdline$
+            - github.com/rook-clusterset/rook-clusterset/internal/manager$
+            - github.com/rook-clusterset/rook-clusterset/internal/migration$
+            - github.com/rook-clusterset/rook-clusterset/internal/migration/method$
+            - github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster$
+            - github.com/rook-clusterset/rook-clusterset/internal/plugin/output$
+            - github.com/rook-clusterset/rook-clusterset/internal/probe$
             - github.com/rook-clusterset/rook-clusterset/internal/health$
             - github.com/rook-clusterset/rook-clusterset/internal/outcome$
             - github.com/rook-clusterset/rook-clusterset/internal/inventory$

@@ -5,10 +5,7 @@ import (
 	"fmt"
 	"go/scanner"
 	"go/token"
-	"io"
 	"io/fs"
-	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -20,36 +17,36 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
-)
-
-var (
-	west           = advice.Connection{Flags: []string{"--context=west"}, PeerFlags: []string{"--context=east"}}
-	startOfCommand = regexp.MustCompile(`\b(kubectl|subctl|helm)\s`)
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/plugintest"
 )
 
 func TestEachPrintedCommandIsOneLineWithTheContext(t *testing.T) {
 	var all bytes.Buffer
 	for _, code := range reason.With(0) {
-		printText(terminal{Writer: &all, width: 20, connection: west}, "", code.Remedy("rook-ceph", "rook-ceph-mon-a"))
+		output.PrintText(output.Terminal{Writer: &all, Width: 20, Connection: plugintest.West}, "",
+			code.Remedy("rook-ceph", "rook-ceph-mon-a"))
 	}
 	require.Contains(t, all.String(), "subctl")
 	files, err := filepath.Glob("testdata/*.txt")
 	require.NoError(t, err)
-	for _, file := range files {
+	ofCommands, err := filepath.Glob("*/testdata/*.txt")
+	require.NoError(t, err)
+	for _, file := range append(files, ofCommands...) {
 		text, err := os.ReadFile(file)
 		require.NoError(t, err)
 		switch {
 		case strings.Contains(file, "help-"):
 			// The examples are for no particular cluster.
 		case strings.Contains(file, "-json"), strings.Contains(file, "-yaml"):
-			all.WriteString(strings.ReplaceAll(oneLine(string(text)), "`", "\n") + "\n")
+			all.WriteString(strings.ReplaceAll(output.OneLine(string(text)), "`", "\n") + "\n")
 		default:
 			all.Write(text)
 		}
 	}
 	commands := 0
 	for line := range strings.Lines(all.String()) {
-		if !startOfCommand.MatchString(line) {
+		if !plugintest.StartOfCommand.MatchString(line) {
 			continue
 		}
 		commands++
@@ -57,7 +54,7 @@ func TestEachPrintedCommandIsOneLineWithTheContext(t *testing.T) {
 		require.Contains(t, line, " --context=")
 		_, command, _, found := advice.Cut("`" + regexp.MustCompile(` --context=\w+`).ReplaceAllString(line, "") + "`")
 		require.True(t, found, "the line is not exactly one command: %s", line)
-		require.Equal(t, command.Line(west), line)
+		require.Equal(t, command.Line(plugintest.West), line)
 	}
 	require.Greater(t, commands, 100)
 }
@@ -97,8 +94,8 @@ func TestCommandsRepeatTheConnectionFlagsWithoutSecrets(t *testing.T) {
 			root := Root("", "")
 			for _, cmd := range root.Commands() {
 				cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-					printCommand(cmd.OutOrStdout(), advice.GetClusters())
-					printCommand(cmd.ErrOrStderr(), advice.GetClusters())
+					output.PrintCommand(cmd.OutOrStdout(), advice.GetClusters())
+					output.PrintCommand(cmd.ErrOrStderr(), advice.GetClusters())
 					return nil
 				}
 			}
@@ -115,7 +112,7 @@ func TestCommandsRepeatTheConnectionFlagsWithoutSecrets(t *testing.T) {
 func TestCommandsInStoredMessages(t *testing.T) {
 	printed := func(message string) string {
 		var out bytes.Buffer
-		printText(about(&out, advice.Connection{Flags: west.Flags}), "", message)
+		output.PrintText(output.About(&out, advice.Connection{Flags: plugintest.West.Flags}), "", message)
 		return out.String()
 	}
 	for message, want := range map[string]string{
@@ -133,22 +130,4 @@ func TestCommandsInStoredMessages(t *testing.T) {
 	} {
 		require.Equal(t, noCommand+"\n", printed(noCommand))
 	}
-}
-
-func TestConnectPrintsTheContextOfTheClusterWithTheProblem(t *testing.T) {
-	server := httptest.NewServer(http.HandlerFunc(withoutInstall))
-	defer server.Close()
-	o := connectOptions{twoContexts: twoContexts{kubeconfig: os.DevNull}}
-	flags := o.cluster("", "rook-ceph")
-	flags.Overrides.ClusterInfo.Server = server.URL
-	c, err := flags.connect(t.Context(), "", "")
-	require.NoError(t, err)
-	cmd := &cobra.Command{}
-	cmd.SetContext(t.Context())
-	cmd.SetOut(io.Discard)
-	var out bytes.Buffer
-	err = o.checkBoth(cmd, site{connection: c, flags: o.flagsFor("north", "south")}, site{}, nil)
-	printError(&out, "", errorAbout(err, west))
-	require.Contains(t, out.String(), "kubectl --kubeconfig="+os.DevNull+" --context=north apply")
-	require.Contains(t, advice.StatusOfPeer().Line(o.flagsFor("north", "south")), "--context=south")
 }

@@ -9,11 +9,14 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/plugintest"
 )
 
 func TestHelpOutput(t *testing.T) {
 	for _, cmd := range wholeProgram("", "kubectl-rook_clusterset").Commands() {
-		compareText(t, "help-"+cmd.Name(), func(w io.Writer) error {
+		plugintest.CompareText(t, "help-"+cmd.Name(), func(w io.Writer) error {
 			return runProgram(t, "v0", []string{"kubectl-rook_clusterset", cmd.Name(), "--help"}, nil, w, w)
 		})
 	}
@@ -46,7 +49,7 @@ func TestExamplesContainTheNameOfTheCalledProgram(t *testing.T) {
 		require.Contains(t, out.String(), want)
 	}
 	for _, cmd := range wholeProgram("", "rook-clusterset").Commands() {
-		require.NotContains(t, cmd.Example, called)
+		require.NotContains(t, cmd.Example, output.Program)
 	}
 }
 

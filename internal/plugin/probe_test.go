@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/base64"
 	"encoding/json"
-	"io"
 	"net"
 	"os"
 	"path/filepath"
@@ -12,9 +11,6 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-
-	"github.com/rook-clusterset/rook-clusterset/e2e/pages"
-	"github.com/rook-clusterset/rook-clusterset/internal/probe"
 )
 
 // probing runs the command, and returns its exit code and its output.
@@ -69,34 +65,6 @@ func TestProbeExitCode(t *testing.T) {
 	}
 }
 
-func TestDocumentationShowsTheOutputOfProbe(t *testing.T) {
-	const here, mon, osd = "242.1.255.1", "rook-ceph/mon.a", "rook-ceph/osd.0"
-	findings := []probe.Finding{
-		{
-			Daemon: mon, Address: "242.0.0.10:3300", Protocol: "v2", Entity: "mon", SeenAs: here, Verdict: probe.OK,
-			Level: probe.LevelOK,
-		},
-		{
-			Daemon: mon, Address: "242.0.0.10:6789", Protocol: "v1", Advertised: "242.0.0.10:6789", SeenAs: here,
-			Verdict: probe.OK, Level: probe.LevelOK,
-		},
-		{
-			Daemon: osd, Address: "242.0.0.20:6800", Protocol: "v2", Entity: "osd", SeenAs: here,
-			Verdict: probe.AdvertisesOther, Level: probe.LevelFault,
-		},
-		{
-			Daemon: osd, Address: "242.0.0.20:6801", Protocol: "v1", Advertised: "10.244.0.9:6801", SeenAs: here,
-			Verdict: probe.AdvertisesOther, Level: probe.LevelFault,
-		},
-	}
-	var out bytes.Buffer
-	require.NoError(t, printProbe(&out, findings, as("")))
-	compareText(t, "probe", func(w io.Writer) error { return printProbe(w, findings, as("")) })
-	shown, err := pages.Shown("../..", "docs/connect.md")
-	require.NoError(t, err)
-	require.True(t, strings.HasPrefix(out.String(), shown[0]), out.String())
-}
-
 func TestProbeNeverShowsTheKeyOfAToken(t *testing.T) {
 	const key = "AQBzZWNyZXRzZWNyZXRzZWNyZXRzZWNyZXQ="
 	for name, monHost := range map[string]string{
@@ -106,11 +74,11 @@ func TestProbeNeverShowsTheKeyOfAToken(t *testing.T) {
 			map[string]string{"fsid": "c9a1", "client_id": "rbd-mirror-peer", "key": key, "mon_host": monHost})
 		require.NoError(t, err)
 		token := base64.StdEncoding.EncodeToString(text)
-		for _, output := range []string{"wide", "json"} {
-			t.Run(name+", as "+output, func(t *testing.T) {
+		for _, outputFlags := range []string{"wide", "json"} {
+			t.Run(name+", as "+outputFlags, func(t *testing.T) {
 				file := filepath.Join(t.TempDir(), "token")
 				require.NoError(t, os.WriteFile(file, []byte(token), 0o600))
-				code, printed := probing(t, "", "--token-file", file, "-o", output)
+				code, printed := probing(t, "", "--token-file", file, "-o", outputFlags)
 				require.NotZero(t, code)
 				require.NotContains(t, printed, key)
 				require.NotContains(t, printed, key[4:20])

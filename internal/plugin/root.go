@@ -1,31 +1,37 @@
-// Package plugin contains the commands: their flags, their setup and their output.
+// Package plugin is the kubectl plugin: its root command, and the command version. Each other command has a package
+// below this one. They run with the rights of the user, and the manager imports none of them.
 package plugin
 
 import (
-	"cmp"
 	"context"
-	"errors"
-	"fmt"
 	"io"
 	"path/filepath"
 	"strings"
 
 	"github.com/go-logr/logr"
 	"github.com/spf13/cobra"
-	"k8s.io/klog/v2"
+	klog "k8s.io/klog/v2"
 	ctrl "sigs.k8s.io/controller-runtime"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/check"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/connect"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/gather"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/probe"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/status"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/volume"
 )
 
 // Main runs the subcommand of root that args name, and returns the exit code. args start with the name of the program.
 // An error is printed to errOut.
 func Main(ctx context.Context, root *cobra.Command, args []string, in io.Reader, out, errOut io.Writer) int {
-	out, errOut = newTerminal(out), newTerminal(errOut)
+	out, errOut = output.NewTerminal(out), output.NewTerminal(errOut)
 	if err := run(ctx, root, args, in, out, errOut); err != nil {
-		code, label := exitCode(err), "error: "
-		if code == exitInProgress {
+		code, label := output.ExitCode(err), "error: "
+		if code == output.ExitInProgress {
 			label = "not finished: "
 		}
-		printError(errOut, label, err)
+		output.PrintError(errOut, label, err)
 		return code
 	}
 	return 0
@@ -41,7 +47,7 @@ func run(ctx context.Context, root *cobra.Command, args []string, in io.Reader, 
 	root.SetOut(out)
 	root.SetErr(errOut)
 	cmd, err := root.ExecuteContextC(ctx)
-	return errorAbout(err, connectionFlags(cmd))
+	return output.ErrorAbout(err, output.ConnectionFlags(cmd))
 }
 
 // Root returns the root command. program is the name by which the user called it. The other commands
@@ -64,25 +70,25 @@ func Root(version, program string, others ...*cobra.Command) *cobra.Command {
 				ctrl.SetLogger(logr.Discard())
 				// client-go logs broken connections, which the commands report as errors themselves.
 				klog.SetLogger(logr.Discard())
-				cmd.SetOut(about(cmd.OutOrStdout(), connectionFlags(cmd)))
-				cmd.SetErr(about(cmd.ErrOrStderr(), connectionFlags(cmd)))
+				cmd.SetOut(output.About(cmd.OutOrStdout(), output.ConnectionFlags(cmd)))
+				cmd.SetErr(output.About(cmd.ErrOrStderr(), output.ConnectionFlags(cmd)))
 			}
 		},
 	}
 	commands := []*cobra.Command{
-		statusCommand(version),
-		checkCommand(version),
-		planCommand(version),
-		probeCommand(version),
+		status.Command(version),
+		check.Command(version),
+		status.PlanCommand(version),
+		probe.Command(version),
 		versionCommand(version),
-		connectCommand(version),
-		disconnectCommand(version),
-		volumeCommand(),
-		peerSecretCommand(version),
-		gatherCommand(version),
+		connect.Command(version),
+		connect.DisconnectCommand(version),
+		volume.Command(),
+		connect.PeerSecretCommand(version),
+		gather.Command(version),
 	}
 	for _, cmd := range append(commands, others...) {
-		helped(cmd, displayName(program))
+		output.SetHelp(cmd, displayName(program))
 		root.AddCommand(cmd)
 	}
 	return root
@@ -95,69 +101,4 @@ func displayName(program string) string {
 		return "kubectl " + strings.ReplaceAll(plugin, "_", "-")
 	}
 	return "rook-clusterset"
-}
-
-// The exit codes of a failed command. A script can distinguish an unhealthy cluster from an unknown state, such as
-// after a wrong flag.
-const (
-	exitUnhealthy  = 1
-	exitUnknown    = 2
-	exitInProgress = 3
-)
-
-// unhealthyError is the error of a command that found a problem in the cluster.
-type unhealthyError struct{ error }
-
-// inProgressError is the error of a command that found no problem, but a state that has not ended yet.
-type inProgressError struct{ error }
-
-func exitCode(err error) int {
-	if _, found := errors.AsType[inProgressError](err); found {
-		return exitInProgress
-	}
-	if _, found := errors.AsType[unhealthyError](err); found {
-		return exitUnhealthy
-	}
-	return exitUnknown
-}
-
-// called is the placeholder in examples for the name of the program.
-const called = "PROGRAM"
-
-// helped changes the help of a command: it has only its own flags, and its examples contain the name of the program.
-func helped(cmd *cobra.Command, name string) {
-	cmd.Example = strings.ReplaceAll(cmd.Example, called, name)
-	for _, child := range cmd.Commands() {
-		helped(child, name)
-	}
-	cmd.SetUsageFunc(usage)
-	cmd.SetHelpFunc(func(cmd *cobra.Command, _ []string) {
-		for line := range strings.Lines(cmp.Or(cmd.Long, cmd.Short)) {
-			printText(cmd.OutOrStdout(), "", line)
-		}
-		fmt.Fprintln(cmd.OutOrStdout())
-		_ = usage(cmd)
-	})
-	cmd.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
-		return fmt.Errorf("%w: see %s --help", err, cmd.CommandPath())
-	})
-}
-
-func usage(cmd *cobra.Command) error {
-	out := cmd.OutOrStdout()
-	fmt.Fprintf(out, "Usage:\n  %s\n", cmd.UseLine())
-	if cmd.HasSubCommands() {
-		fmt.Fprintln(out, "\nCommands:")
-	}
-	for _, child := range cmd.Commands() {
-		fmt.Fprintf(out, "  %-10s %s\n", child.Name(), child.Short)
-	}
-	if cmd.HasExample() {
-		fmt.Fprintf(out, "\nExamples:\n%s\n", cmd.Example)
-	}
-	fmt.Fprintf(out, "\nFlags:\n%s", cmd.LocalFlags().FlagUsagesWrapped(widthOf(out)))
-	if cmd.Flags().Lookup("context") != nil {
-		fmt.Fprintln(out, "\nMost connection flags of kubectl, such as --as, also work: see kubectl options.")
-	}
-	return nil
 }

@@ -1,5 +1,5 @@
-// Package check checks what rook-clusterset needs in a cluster: its prerequisites, the webhook, and the sources of
-// global IPs. It changes nothing. Its last check is the diagnosis of the namespaces.
+// Package check has the command check, which verifies what rook-clusterset needs in a cluster: its prerequisites, the
+// webhook, and the sources of global IPs. It changes nothing. Its last check is the diagnosis of the namespaces.
 package check
 
 import (
@@ -18,6 +18,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
@@ -121,15 +122,14 @@ func Run(ctx context.Context, env *Env) Report {
 	return report
 }
 
-// AskForRights is the remedy for a missing right of the user.
-const AskForRights = "Ask an admin to bind you to the ClusterRole rook-clusterset-diagnose (docs/security.md)."
-
 // unknown returns the finding for an error. For a missing right, it replaces the details of the API server by the
 // remedy.
 func unknown(err error) outcome.Outcome {
 	if reason.LacksRight(err) {
 		action, _, _ := strings.Cut(err.Error(), ":")
-		return outcome.Outcome{Verdict: outcome.Unknown, Found: "you lack the right to " + action, Do: AskForRights}
+		return outcome.Outcome{
+			Verdict: outcome.Unknown, Found: "you lack the right to " + action, Do: cluster.AskForRights,
+		}
 	}
 	return outcome.Outcome{Verdict: outcome.Unknown, Found: err.Error()}
 }

@@ -24,6 +24,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
@@ -74,7 +75,7 @@ func checkKinds(ctx context.Context, e *Env) (outcome.Outcome, error) {
 }
 
 func (e *Env) readSupported(ctx context.Context) ([]inventory.Snapshot, error) {
-	namespaces, err := Namespaces(ctx, e.Namespace, e.View.EnabledNamespaces)
+	namespaces, err := cluster.Namespaces(ctx, e.Namespace, e.View.EnabledNamespaces)
 	if err != nil {
 		return nil, err
 	}
@@ -91,18 +92,10 @@ func (e *Env) readSupported(ctx context.Context) ([]inventory.Snapshot, error) {
 	return supported, nil
 }
 
-// Namespaces returns the namespace that the user selected. If it is empty, it returns the result of all.
-func Namespaces(ctx context.Context, selected string, all func(context.Context) ([]string, error)) ([]string, error) {
-	if selected != "" {
-		return []string{selected}, nil
-	}
-	return all(ctx)
-}
-
 // checkPause finds a CephCluster that Rook does not reconcile because a migration has paused that and no leader ends
 // it.
 func checkPause(ctx context.Context, e *Env) (outcome.Outcome, error) {
-	namespaces, err := Namespaces(ctx, e.Namespace, e.View.ClusterNamespaces)
+	namespaces, err := cluster.Namespaces(ctx, e.Namespace, e.View.ClusterNamespaces)
 	if err != nil {
 		return outcome.Outcome{}, err
 	}
@@ -159,7 +152,7 @@ func pauseOutcome(c inventory.Cluster, s inventory.Snapshot, hasLeader bool, now
 // value "false", a CephCluster is not enabled on purpose. The namespace of Rook's operator must be enabled if one of
 // its CephClusters is.
 func checkLabels(ctx context.Context, e *Env) (outcome.Outcome, error) {
-	namespaces, err := Namespaces(ctx, e.Namespace, e.View.ClusterNamespaces)
+	namespaces, err := cluster.Namespaces(ctx, e.Namespace, e.View.ClusterNamespaces)
 	if err != nil {
 		return outcome.Outcome{}, err
 	}

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
@@ -40,7 +41,7 @@ func (e *Env) usedProviders(ctx context.Context, byDefault string) (sets.Set[str
 			used.Insert(provider.Name)
 		}
 	}
-	namespaces, err := Namespaces(ctx, e.Namespace, e.View.EnabledNamespaces)
+	namespaces, err := cluster.Namespaces(ctx, e.Namespace, e.View.EnabledNamespaces)
 	if err != nil {
 		return nil, err
 	}
@@ -85,7 +86,7 @@ func ofProviders(providers *resolver.Resolver) []Check {
 }
 
 func (e *Env) runAlways(ctx context.Context, check resolver.Check) (outcome.Outcome, error) {
-	namespaces, err := Namespaces(ctx, e.Namespace, e.View.EnabledNamespaces)
+	namespaces, err := cluster.Namespaces(ctx, e.Namespace, e.View.EnabledNamespaces)
 	if err != nil {
 		return outcome.Outcome{}, err
 	}
@@ -104,7 +105,7 @@ func (e *Env) runIfNeeded(ctx context.Context, provider string, check resolver.C
 		// The settings can replace what the objects of the provider say.
 		return outcome.Outcome{}, e.SettingsErr
 	}
-	namespaces, err := Namespaces(ctx, e.Namespace, e.View.EnabledNamespaces)
+	namespaces, err := cluster.Namespaces(ctx, e.Namespace, e.View.EnabledNamespaces)
 	if ignoreForbidden(err) != nil {
 		return outcome.Outcome{}, err
 	}

@@ -19,21 +19,16 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // UninstallPage describes the results of Uninstall.
 const UninstallPage = "https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/uninstall.md"
 
-// UninstallOptions select what Uninstall reports.
-type UninstallOptions struct {
-	// IsUninstalled is true if the Deployment of the manager is gone, and HasWebhooks if its webhooks remain.
-	IsUninstalled, HasWebhooks bool
-}
-
 // Uninstall returns the state that only rook-clusterset ends, and the daemons that still need it. After the
 // uninstallation, the remedies are the commands that clean up.
-func Uninstall(ctx context.Context, e *Env, o UninstallOptions) Report {
+func Uninstall(ctx context.Context, e *Env, o cluster.Installation) Report {
 	var report Report
 	if o.IsUninstalled && o.HasWebhooks {
 		report = append(report, uninstallResult("webhooks", outcome.Fail(advice.DeleteWebhooks().After("Delete them"),
@@ -69,11 +64,11 @@ func readRemains(ctx context.Context, e *Env) ([]remains, error) {
 	if err := e.DiscoverKinds(); err != nil {
 		return nil, err
 	}
-	withCluster, err := Namespaces(ctx, e.Namespace, e.View.ClusterNamespaces)
+	withCluster, err := cluster.Namespaces(ctx, e.Namespace, e.View.ClusterNamespaces)
 	if err != nil {
 		return nil, err
 	}
-	enabled, err := Namespaces(ctx, e.Namespace, e.View.EnabledNamespaces)
+	enabled, err := cluster.Namespaces(ctx, e.Namespace, e.View.EnabledNamespaces)
 	if err != nil {
 		return nil, err
 	}

@@ -1,5 +1,6 @@
-// Package connect gives a Ceph cluster the peer token of another one, and renews it. Only commands use it, with the
-// rights of the user, because a token contains a key. No error and no message contains that key.
+// Package connect gives a Ceph cluster the peer token of another one, and renews it. It has the commands connect,
+// disconnect and peer-secret. They use the rights of the user, because a token contains a key. No error and no message
+// contains that key.
 package connect
 
 import (

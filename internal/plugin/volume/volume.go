@@ -1,5 +1,6 @@
-// Package volume protects the RBD volumes of PVCs by mirroring, and fails them over. Only commands use it, with the
-// rights of the user. Each run reads from Ceph and Kubernetes what remains to do, so it can follow an interrupted one.
+// Package volume protects the RBD volumes of PVCs by mirroring, and fails them over. It has the command volume, which
+// uses the rights of the user. Each run reads from Ceph and Kubernetes what remains to do, so it can follow an
+// interrupted one.
 package volume
 
 import (

@@ -1,0 +1,49 @@
+package plugin
+
+import (
+	"bytes"
+	"io"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
+)
+
+func TestConnectNeedsTwoClustersAndADirection(t *testing.T) {
+	for args, want := range map[string]string{
+		"east --pool a":                         "give the contexts of two clusters",
+		"east --pool a east":                    "give the contexts of two clusters",
+		"east west":                             "give --pool or --filesystem",
+		"east west --filesystem a":              "give --from east or --from west",
+		"east west --filesystem a --from north": "give --from east or --from west",
+		"east west --pool a --from north":       "give east or west",
+	} {
+		var errOut bytes.Buffer
+		code := execute(t, "", strings.Fields("rook-clusterset connect "+args), nil, io.Discard, &errOut)
+		require.Equal(t, output.ExitUnknown, code, args)
+		require.Contains(t, errOut.String(), want, args)
+	}
+}
+
+func TestVolumeCommandsRejectWrongArguments(t *testing.T) {
+	for args, want := range map[string]string{
+		"volume protect east":                          "contexts of two clusters",
+		"volume failover east --all east":              "contexts of two clusters",
+		"volume failover east west":                    "names of PVCs, -l, --all or -A",
+		"volume failover east west data --all":         "names of PVCs, -l, --all or -A",
+		"volume protect east west data --interval 30s": "minutes, hours or days",
+		"volume resync east west data":                 "--discard east or --discard west",
+		"volume failover east west data -A":            "names of PVCs, -l, --all or -A",
+		"volume failover east west -A -n shop":         "either -n or -A",
+		"volume status east west --max-age=-1m":        "a positive duration",
+		"volume status west --kubeconfig=/dev/null":    "the other cluster wasn't named",
+		"disconnect west":                              "give --pool",
+	} {
+		t.Run(args, func(t *testing.T) {
+			err := runProgram(t, "test", strings.Fields("rook-clusterset "+args), nil, io.Discard, io.Discard)
+			require.ErrorContains(t, err, want)
+		})
+	}
+}

@@ -1,0 +1,266 @@
+package connect
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
+)
+
+type connectOptions struct {
+	cluster.TwoContexts
+
+	version                  string
+	namespace, peerNamespace string
+	pools, filesystems       []string
+	givenUp                  []string
+	from, image              string
+	dryRun, skipChecks       bool
+	timeout                  time.Duration
+}
+
+// Command returns the command connect.
+func Command(version string) *cobra.Command {
+	o := connectOptions{version: version}
+	cmd := &cobra.Command{
+		Use:   "connect CONTEXT1 CONTEXT2 {--pool POOL | --filesystem NAME}",
+		Short: "Mirror pools or file systems between two clusters, or renew their peer tokens",
+		Long: "connect checks both clusters, probes both directions, copies the peer tokens, and waits until Rook " +
+			"reports that mirroring works. A file system is mirrored in one direction, and a pool in both unless " +
+			"you give --from. A mirror that exists keeps its direction.\n" +
+			"rook-clusterset doesn't have to be installed if the daemons already reach each other, for example on " +
+			"the host network.\n" +
+			"You can run it again at any time. It renews a token that has old mons or an old key, and restarts the " +
+			"mirror daemon that uses it. When a token of a pool changes, it also restarts each rbd-mirror that " +
+			"has started with none of the current mons of its own cluster. If --dry-run finds nothing to change, " +
+			"nothing restarts.\n" +
+			"For a pool, it sets rbd_mirroring_delete_delay to 7 days unless you have set that option. It refuses " +
+			"while Ceph would delete a copy because the other cluster lacks its original, unless you name that copy " +
+			"with --give-up. The command needs Rook's toolbox.\n" +
+			"The exit code is 0 if the mirrors work, 1 if a cluster has a problem or --dry-run finds a token to " +
+			"change, and 2 after another error.",
+		Example: "  " + output.Program + " connect east west -n rook-ceph --pool replicapool\n" +
+			"  # Snapshots from east overwrite the file system in west.\n" +
+			"  " + output.Program + " connect east west -n rook-ceph --filesystem myfs --from east\n" +
+			"  # Fails if a token is outdated.\n" +
+			"  " + output.Program + " connect east west -n rook-ceph --pool replicapool --dry-run",
+		Args: func(_ *cobra.Command, contexts []string) error { return o.validate(contexts) },
+		RunE: func(cmd *cobra.Command, contexts []string) error { return o.run(cmd, contexts) },
+	}
+	o.AddTo(cmd)
+	f := cmd.Flags()
+	f.StringVarP(&o.namespace, "namespace", "n", "", "namespace of the CephClusters; by default that of each context")
+	f.StringVar(&o.peerNamespace, "peer-namespace", "", "namespace in the second cluster, if it differs")
+	f.StringSliceVar(&o.pools, "pool", nil, "names of CephBlockPools that exist in both clusters")
+	f.StringSliceVar(&o.filesystems, "filesystem", nil, "names of CephFilesystems that exist in both clusters")
+	f.StringVar(&o.from, "from", "", "the only context that sends; its file systems overwrite those in the other one")
+	o.addGiveUp(cmd)
+	f.BoolVar(&o.dryRun, "dry-run", false, "only compare the tokens, and print what would change")
+	f.BoolVar(&o.skipChecks, "skip-checks", false,
+		"omit the checks and the probe, for example to renew a token while an OSD is down")
+	f.StringVar(&o.image, "image", "", "image of the pods that probe; by default that of the installed rook-clusterset")
+	f.DurationVar(&o.timeout, "timeout", 10*time.Minute, "how long to wait for each step")
+	return cmd
+}
+
+func (o *connectOptions) addGiveUp(cmd *cobra.Command) {
+	cmd.Flags().StringSliceVar(&o.givenUp, "give-up", nil,
+		"unpromoted copies that Ceph may delete, as NAMESPACE/PVC or POOL/IMAGE")
+}
+
+// unhealthyIfLastCopies gives the refusal the exit code of a finding.
+func unhealthyIfLastCopies(err error) error {
+	if _, isRefused := errors.AsType[LastCopiesError](err); isRefused {
+		return output.Unhealthy(err)
+	}
+	return err
+}
+
+func (o connectOptions) validate(contexts []string) error {
+	switch {
+	case !cluster.AreTwoContexts(contexts):
+		return cluster.ErrContexts
+	case len(o.pools)+len(o.filesystems) == 0:
+		return errors.New("give --pool or --filesystem")
+	case len(o.filesystems) > 0 && !slices.Contains(contexts, o.from):
+		return fmt.Errorf("give --from %s or --from %s: the file system in the other cluster is overwritten",
+			contexts[0], contexts[1])
+	case o.from != "" && !slices.Contains(contexts, o.from):
+		return fmt.Errorf("--from is %s: give %s or %s", o.from, contexts[0], contexts[1])
+	}
+	return nil
+}
+
+func (o connectOptions) open(ctx context.Context, name, peer, namespace string) (site, error) {
+	c, err := o.Select(name, namespace).Connect(ctx, o.version, "")
+	if err != nil {
+		return site{}, fmt.Errorf("%s: %w", name, err)
+	}
+	s, err := readSite(ctx, c, name)
+	if err != nil {
+		return site{}, fmt.Errorf("%s: %w", name, err)
+	}
+	if s.HasOwnAddresses && s.FSID == "" {
+		return site{}, output.Unhealthy(fmt.Errorf("%s: the status of CephCluster %s has no fsid yet. Wait until "+
+			"it is Ready", name, s.snapshot.Cluster.Name))
+	}
+	s.flags = o.FlagsFor(name, peer)
+	stream := NewStream(c.Config, c.Clients.CoreV1())
+	s.Exec, s.RBD = stream.Exec, NewRBD(stream, c.Clients.CoreV1(), c.Namespace)
+	s.Toolbox = NewToolbox(s.Exec, c.Clients.CoreV1(), c.Namespace)
+	return s, nil
+}
+
+func (s site) member() Member {
+	return Member{Site: s.Site, Ranges: s.membership.GlobalCIDRs, Daemons: s.snapshot.Daemons}
+}
+
+func (o connectOptions) run(cmd *cobra.Command, contexts []string) error {
+	first, err := o.open(cmd.Context(), contexts[0], contexts[1], o.namespace)
+	if err != nil {
+		return err
+	}
+	second, err := o.open(cmd.Context(), contexts[1], contexts[0], cmp.Or(o.peerNamespace, o.namespace))
+	if err != nil {
+		return err
+	}
+	if err := CheckDistinct(first.member(), second.member()); err != nil {
+		return err
+	}
+	first.warnOfExternalMons(cmd)
+	second.warnOfExternalMons(cmd)
+	// A wrong name is reported before the checks, which can take minutes.
+	links, err := o.links(cmd, first, second)
+	if err != nil {
+		return err
+	}
+	if o.dryRun {
+		return printDryRun(cmd, links)
+	}
+	if !o.skipChecks {
+		if err := o.checkBoth(cmd, first, second, links); err != nil {
+			return err
+		}
+		if links, err = o.links(cmd, first, second); err != nil {
+			return err
+		}
+	}
+	printChanges(cmd, links, "")
+	wait := waitUntilReady(cmd, o.timeout)
+	if err := Apply(cmd.Context(), links, wait); err != nil {
+		return err
+	}
+	unchecked, err := Verify(links, wait)
+	if err != nil {
+		return err
+	}
+	for _, l := range links {
+		result := "Rook reports that mirroring works"
+		switch {
+		case slices.Contains(unchecked, l):
+			result = "Rook has the token, but its spec disables the check of the mirror"
+		case l.Kind() == Filesystem:
+			// cephfs-mirror lists a peer before it connects to it.
+			result = "Rook reports that cephfs-mirror has the peer and no failed directory. Check that a snapshot " +
+				"arrives (docs/cephfs.md)"
+		}
+		output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s", l, result))
+		if field := l.ForGit(); field != "" {
+			fmt.Fprintf(cmd.OutOrStdout(), "  If this object is in Git, set there:\n    %s\n", field)
+		}
+	}
+	return nil
+}
+
+// links returns the link for each token, as soon as all can be copied.
+func (o connectOptions) links(cmd *cobra.Command, first, second site) (links []*Link, err error) {
+	err = waitUntilReady(cmd, o.timeout)(func(ctx context.Context) error {
+		links = nil
+		for _, name := range slices.Compact(slices.Sorted(slices.Values(o.pools))) {
+			ofPool, err := o.poolLinks(ctx, name, first, second)
+			if err != nil {
+				return err
+			}
+			links = append(links, ofPool...)
+		}
+		for _, name := range slices.Compact(slices.Sorted(slices.Values(o.filesystems))) {
+			link, err := o.filesystemLink(ctx, name, first, second)
+			if err != nil {
+				return err
+			}
+			links = append(links, link)
+		}
+		PlanLocalRestarts(ctx, links)
+		return nil
+	})
+	return links, err
+}
+
+func (o connectOptions) poolLinks(ctx context.Context, name string, first, second site) (_ []*Link, err error) {
+	var tokens [2]Issued
+	for i, issuer := range []site{first, second} {
+		if tokens[i], err = issuer.issue(ctx, Mirror{Kind: Pool, Name: name}); err != nil {
+			return nil, output.ErrorAbout(err, issuer.flags)
+		}
+	}
+	links, err := PoolLinks(ctx, tokens, o.from)
+	if err != nil {
+		return nil, err
+	}
+	return links, unhealthyIfLastCopies(PlanCopies(ctx, links, o.givenUp))
+}
+
+func (o connectOptions) direction(first, second site) (source, target site) {
+	if o.from == second.Name {
+		return second, first
+	}
+	return first, second
+}
+
+// filesystemLink returns the link into the source, whose mirror daemon writes to the issuer.
+func (o connectOptions) filesystemLink(ctx context.Context, name string, first, second site) (*Link, error) {
+	source, target := o.direction(first, second)
+	issued, err := target.issue(ctx, Mirror{Kind: Filesystem, Name: name})
+	if err != nil {
+		return nil, output.ErrorAbout(err, target.flags)
+	}
+	link, err := NewLink(ctx, issued, source.Site)
+	return link, output.ErrorAbout(err, source.flags)
+}
+
+// printChanges prints the changes after a word such as "would", and returns the number of links whose token
+// changes.
+func printChanges(cmd *cobra.Command, links []*Link, word string) (changed int) {
+	for _, l := range links {
+		for _, warning := range l.Warnings {
+			output.PrintText(cmd.ErrOrStderr(), "WARNING: ", warning)
+		}
+		if source := l.Source(); source != "" {
+			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: only receives, and %s gets no key", l, source))
+		}
+		for _, change := range l.Changes() {
+			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s %s", l, word, change))
+		}
+		if l.HasCurrentToken() {
+			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: the token is current", l))
+		} else {
+			changed++
+		}
+	}
+	return changed
+}
+
+func printDryRun(cmd *cobra.Command, links []*Link) error {
+	if changed := printChanges(cmd, links, "would"); changed > 0 {
+		return output.Unhealthy(fmt.Errorf("%d of %d mirrors need a change: run this command without --dry-run",
+			changed, len(links)))
+	}
+	return nil
+}

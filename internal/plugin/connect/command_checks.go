@@ -1,0 +1,122 @@
+package connect
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/check"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/probe"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/status"
+	cephprobe "github.com/rook-clusterset/rook-clusterset/internal/probe"
+)
+
+// checkBoth does what the commands check and probe do, as far as the clusters use rook-clusterset.
+func (o connectOptions) checkBoth(cmd *cobra.Command, first, second site, links []*Link) error {
+	for _, s := range []site{first, second} {
+		if s.HasOwnAddresses {
+			continue
+		}
+		if err := o.check(cmd, s); err != nil {
+			return output.ErrorAbout(err, s.flags)
+		}
+	}
+	if first.HasOwnAddresses || second.HasOwnAddresses {
+		return o.checkReach(cmd, links)
+	}
+	if err := o.probe(cmd, first, second); err != nil {
+		return output.ErrorAbout(err, first.flags)
+	}
+	return output.ErrorAbout(o.probe(cmd, second, first), second.flags)
+}
+
+// checkReach tests the connections from the mirror daemons, because a cluster may lack the image of the probe.
+func (o connectOptions) checkReach(cmd *cobra.Command, links []*Link) error {
+	for _, l := range links {
+		err := waitUntilReady(cmd, o.timeout)(l.CheckReach)
+		if _, isUnreachable := errors.AsType[UnreachableError](err); isUnreachable {
+			return output.Unhealthy(fmt.Errorf("%w. Check the routes and firewalls between the clusters. If these are "+
+				"ClusterIPs or pod IPs, the daemons first need global IPs (docs/migration.md). To go on anyway, give "+
+				"--skip-checks", err))
+		}
+		if err != nil {
+			return err
+		}
+		output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: the mirror daemon reaches all daemons of its peer", l))
+	}
+	return nil
+}
+
+// check waits until no check fails. It only prints warnings and unknown results.
+func (o connectOptions) check(cmd *cobra.Command, s site) error {
+	if err := cluster.RequireInstall(cmd.Context(), s.connection); err != nil {
+		return fmt.Errorf("%s: %w", s.Name, err)
+	}
+	env := check.NewEnv(s.connection)
+	var report check.Report
+	failed := -1
+	output.WaitFor(cmd, o.timeout, func(ctx context.Context) error {
+		env.Now = time.Now()
+		report = check.Run(ctx, &env)
+		failed = slices.IndexFunc(report, preventsConnect)
+		if failed < 0 {
+			return nil
+		}
+		return output.ErrorAbout(fmt.Errorf("%s: %s: %s", s.Name, report[failed].Check, report[failed].Found), s.flags)
+	})
+	total := len(report)
+	problems := slices.DeleteFunc(report, func(r check.Result) bool { return r.Verdict == outcome.OK })
+	output.PrintText(cmd.OutOrStdout(), "",
+		fmt.Sprintf("%s: %d of %d checks are ok", s.Name, total-len(problems), total))
+	check.PrintReport(output.About(cmd.OutOrStdout(), s.flags), problems, &output.Flags{})
+	if failed >= 0 {
+		return output.Unhealthy(fmt.Errorf("a check fails in %s. Solve it, or give --skip-checks", s.Name))
+	}
+	return nil
+}
+
+// preventsConnect returns whether the result is a failure that has to be solved first. The check health also fails for
+// a stale token, for which connect is the remedy. What else it finds in the daemons stops the token or the probe.
+func preventsConnect(r check.Result) bool {
+	return r.Verdict == outcome.Failure && r.Check != "health"
+}
+
+// probe connects to the daemons of the peer from a pod.
+func (o connectOptions) probe(cmd *cobra.Command, from, to site) error {
+	form, err := status.ReadNamespace(cmd.Context(), to.connection, to.Namespace, nil)
+	if err != nil {
+		return output.ErrorAbout(fmt.Errorf("%s: %w", to.Name, err), to.flags)
+	}
+	encoded, err := json.Marshal(form)
+	if err != nil {
+		return fmt.Errorf("encode the status of %s: %w", to.Name, err)
+	}
+	addresses, err := cephprobe.TargetsOfStatus(encoded)
+	if err != nil {
+		return fmt.Errorf("%s: %w", to.Name, err)
+	}
+	findings, err := probe.FromPod(cmd.Context(), from.connection, o.image, o.version, addresses,
+		output.About(cmd.ErrOrStderr(), from.flags))
+	if err != nil {
+		return fmt.Errorf("%s: %w", from.Name, err)
+	}
+	if slices.ContainsFunc(findings, func(f cephprobe.Finding) bool { return f.Level != cephprobe.LevelOK }) {
+		if err := probe.Print(output.About(cmd.OutOrStdout(), from.flags), findings, &output.Flags{}); err != nil {
+			return err
+		}
+	}
+	if err := probe.Verdict(findings); err != nil {
+		return fmt.Errorf("from %s to %s, %w. Solve it, or give --skip-checks", from.Name, to.Name, err)
+	}
+	output.PrintText(cmd.OutOrStdout(), "",
+		fmt.Sprintf("%s reaches the %d daemons of %s", from.Name, len(addresses), to.Name))
+	return nil
+}

@@ -1,0 +1,108 @@
+package connect
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
+)
+
+// DisconnectCommand returns the command disconnect.
+func DisconnectCommand(version string) *cobra.Command {
+	o := connectOptions{version: version}
+	cmd := &cobra.Command{
+		Use:   "disconnect CONTEXT1 [CONTEXT2] --pool POOL",
+		Short: "End the mirroring of pools with a peer",
+		Long: "disconnect takes each cluster out of the pool of the other one, out of its Ceph and out of the " +
+			"records of rook-clusterset, and restarts rbd-mirror. If the peer is gone for good, give only the " +
+			"context of the cluster that remains.\n" +
+			"It doesn't delete any image, but the next peer makes Ceph delete each copy whose original that peer " +
+			"lacks. So the command refuses while such a copy hasn't been promoted, unless you name it with " +
+			"--give-up. You can run it again after an interruption. It needs Rook's toolbox.",
+		Example: "  " + output.Program + " disconnect east west -n rook-ceph --pool replicapool\n" +
+			"  # East is lost.\n" +
+			"  " + output.Program + " disconnect west -n rook-ceph --pool replicapool",
+		Args: func(_ *cobra.Command, contexts []string) error {
+			if isOne := len(contexts) == 1 && contexts[0] != ""; !isOne && !cluster.AreTwoContexts(contexts) {
+				return cluster.ErrContexts
+			}
+			if len(o.pools) == 0 {
+				return errors.New("give --pool")
+			}
+			return nil
+		},
+		RunE: func(cmd *cobra.Command, contexts []string) error { return o.disconnect(cmd, contexts) },
+	}
+	o.AddTo(cmd)
+	f := cmd.Flags()
+	f.StringVarP(&o.namespace, "namespace", "n", "", "namespace of the CephClusters; by default that of each context")
+	f.StringVar(&o.peerNamespace, "peer-namespace", "", "namespace in the second cluster, if it differs")
+	f.StringSliceVar(&o.pools, "pool", nil, "names of CephBlockPools")
+	o.addGiveUp(cmd)
+	f.BoolVar(&o.dryRun, "dry-run", false, "only print what would change")
+	f.DurationVar(&o.timeout, "timeout", 10*time.Minute, "how long to wait for each step")
+	return cmd
+}
+
+func (o connectOptions) removals(ctx context.Context, contexts []string) ([]*Removal, error) {
+	var sites [2]*Site
+	for i, name := range contexts {
+		namespace := []string{o.namespace, cmp.Or(o.peerNamespace, o.namespace)}[i]
+		s, err := o.open(ctx, name, contexts[len(contexts)-1-i], namespace)
+		if err != nil {
+			return nil, err
+		}
+		sites[i] = &s.Site
+	}
+	var removals []*Removal
+	for _, pool := range slices.Compact(slices.Sorted(slices.Values(o.pools))) {
+		for i := range contexts {
+			r, err := NewRemoval(ctx, *sites[i], sites[1-i], pool)
+			if err != nil {
+				return nil, err
+			}
+			if len(r.Changes()) > 0 {
+				if err := sites[i].CheckLastCopies(ctx, pool, sites[1-i], o.givenUp); err != nil {
+					return nil, unhealthyIfLastCopies(err)
+				}
+			}
+			removals = append(removals, r)
+		}
+	}
+	return removals, nil
+}
+
+func (o connectOptions) disconnect(cmd *cobra.Command, contexts []string) error {
+	removals, err := o.removals(cmd.Context(), contexts)
+	if err != nil {
+		return err
+	}
+	word := ""
+	if o.dryRun {
+		word = "would"
+	}
+	for _, r := range removals {
+		for _, change := range r.Changes() {
+			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s %s", r, word, change))
+		}
+		if len(r.Changes()) == 0 {
+			output.PrintText(cmd.OutOrStdout(), "",
+				fmt.Sprintf("%s: has no such peer. If an earlier run was interrupted, restart its rbd-mirror", r))
+		}
+	}
+	if o.dryRun {
+		return nil
+	}
+	if err := Disconnect(cmd.Context(), removals, waitUntilReady(cmd, o.timeout)); err != nil {
+		return err
+	}
+	output.PrintText(cmd.OutOrStdout(), "", "Disconnected.")
+	return nil
+}

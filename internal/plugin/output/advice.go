@@ -1,0 +1,112 @@
+package output
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
+)
+
+// repeatedFlags are the connection flags that a printed command repeats. None of them is a secret: --client-key is the
+// name of a file.
+var repeatedFlags = []string{
+	"kubeconfig", "context", "cluster", "user", "server", "tls-server-name", "certificate-authority",
+	"insecure-skip-tls-verify", "client-certificate", "client-key", "as", "as-uid", "as-group",
+}
+
+// ConnectionFlags returns the flags with which the user has selected the cluster.
+func ConnectionFlags(cmd *cobra.Command) advice.Connection {
+	var flags []string
+	for _, name := range repeatedFlags {
+		if !cmd.Flags().Changed(name) {
+			continue
+		}
+		value := cmd.Flags().Lookup(name).Value
+		values := []string{value.String()}
+		if list, isList := value.(interface{ GetSlice() []string }); isList {
+			values = list.GetSlice()
+		}
+		for _, text := range values {
+			if name == "server" {
+				text = WithoutPassword(text)
+			}
+			flags = append(flags, "--"+name+"="+text)
+		}
+	}
+	if cmd.Name() == "connect" {
+		// connect has two clusters.
+		flags = append(flags, advice.UnknownContext)
+	}
+	return advice.Connection{Flags: flags}
+}
+
+var userOfURL = regexp.MustCompile(`^(\w+://)?[^/]*@`)
+
+// WithoutPassword returns the URL of a server without the user and the password that it may contain.
+func WithoutPassword(server string) string { return userOfURL.ReplaceAllString(server, "$1") }
+
+// About returns a writer whose commands have the flags of the connection.
+func About(w io.Writer, to advice.Connection) io.Writer {
+	t, isTerminal := w.(Terminal)
+	if !isTerminal {
+		t = NewTerminal(w)
+	}
+	t.Connection = to
+	return t
+}
+
+func connectionOf(w io.Writer) advice.Connection {
+	t, _ := w.(Terminal)
+	return t.Connection
+}
+
+// PrintCommand prints a command on a line of its own, however long it is. No other function prints one for people.
+func PrintCommand(w io.Writer, command advice.Command) {
+	fmt.Fprintln(w, "    "+command.Line(connectionOf(w)))
+}
+
+// withConnection returns JSON in which each command has the connection flags.
+func withConnection(encoded []byte, to advice.Connection) []byte {
+	var result []byte
+	for rest := string(encoded); rest != ""; {
+		before, command, after, found := advice.Cut(rest)
+		result = append(result, before...)
+		if found {
+			// A string always has a JSON form.
+			quoted, _ := json.Marshal("`" + command.Line(to) + "`")
+			result = append(result, strings.Trim(string(quoted), `"`)...)
+		}
+		rest = after
+	}
+	return result
+}
+
+// clusterError is an error whose commands are for one cluster.
+type clusterError struct {
+	error
+	connection advice.Connection
+}
+
+func (e clusterError) Unwrap() error { return e.error }
+
+// ErrorAbout returns the error with the connection, unless it is nil or has one already.
+func ErrorAbout(err error, to advice.Connection) error {
+	if _, hasOne := errors.AsType[clusterError](err); hasOne || err == nil {
+		return err
+	}
+	return clusterError{error: err, connection: to}
+}
+
+// PrintError prints a label and an error. If the error comes from ErrorAbout, its commands select that cluster.
+func PrintError(w io.Writer, label string, err error) {
+	if known, found := errors.AsType[clusterError](err); found {
+		w = About(w, known.connection)
+	}
+	PrintText(w, label, err.Error())
+}

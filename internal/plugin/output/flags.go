@@ -1,0 +1,93 @@
+package output
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/spf13/cobra"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/cli-runtime/pkg/printers"
+)
+
+// Wide is the format that adds more columns to a table.
+const Wide = "wide"
+
+var formats = []string{"json", "yaml", "name", "jsonpath=TEMPLATE", Wide}
+
+// Flags are the flags of kubectl for the output, without Go templates: they would make the program half as large
+// again.
+type Flags struct {
+	Format    string
+	NoHeaders bool
+}
+
+// AddFlags adds the flags. A command without a default format prints text for people, which can have a table.
+func AddFlags(cmd *cobra.Command, format string) *Flags {
+	o := &Flags{}
+	cmd.Flags().StringVarP(&o.Format, "output", "o", format, "format: "+strings.Join(formats, ", "))
+	CompleteFlag(cmd, "output", func() []string { return formats })
+	if format == "" {
+		cmd.Flags().BoolVar(&o.NoHeaders, "no-headers", false, "print only the rows of the table")
+	}
+	cmd.PreRunE = func(*cobra.Command, []string) error {
+		_, err := o.printer(false)
+		return err
+	}
+	return o
+}
+
+// ForPeople returns whether the user wants text and tables, rather than a format for programs.
+func (o *Flags) ForPeople() bool { return o.Format == "" || o.Format == Wide }
+
+func (o *Flags) printer(withNamespace bool) (printers.ResourcePrinter, error) {
+	byFormat := map[string]printers.ResourcePrinter{
+		"json": &printers.JSONPrinter{}, "yaml": &printers.YAMLPrinter{}, "name": &printers.NamePrinter{},
+	}
+	switch template, isPath := strings.CutPrefix(o.Format, "jsonpath="); {
+	case o.ForPeople():
+		return printers.NewTablePrinter(
+			printers.PrintOptions{NoHeaders: o.NoHeaders, Wide: o.Format == Wide, WithNamespace: withNamespace}), nil
+	case byFormat[o.Format] != nil:
+		return byFormat[o.Format], nil
+	case isPath && template != "":
+		printer, err := printers.NewJSONPathPrinter(template)
+		if err != nil {
+			return nil, fmt.Errorf("parse --output %s: %w", o.Format, err)
+		}
+		printer.AllowMissingKeys(true)
+		return printer, nil
+	}
+	return nil, fmt.Errorf("--output is %q: give %s", o.Format, strings.Join(formats, ", "))
+}
+
+// Print prints a table for people, or an object for programs. It returns true if more text for people can follow.
+func (o *Flags) Print(w io.Writer, object any, t *metav1.Table, withNamespace bool) (more bool, err error) {
+	printer, err := o.printer(withNamespace)
+	if err != nil {
+		return false, err
+	}
+	objects := []runtime.Object{t}
+	switch {
+	case o.ForPeople():
+	case o.Format == "name":
+		objects = nil
+		for _, row := range t.Rows {
+			objects = append(objects, row.Object.Object)
+		}
+	default:
+		text, err := json.Marshal(object)
+		if err != nil {
+			return false, fmt.Errorf("encode the output: %w", err)
+		}
+		objects = []runtime.Object{&runtime.Unknown{Raw: withConnection(text, connectionOf(w))}}
+	}
+	for _, object := range objects {
+		if err := printer.PrintObj(object, w); err != nil {
+			return false, fmt.Errorf("print the output: %w", err)
+		}
+	}
+	return o.ForPeople() && !o.NoHeaders, nil
+}

@@ -1,0 +1,166 @@
+// Package probe has the command probe, which tests from this machine or from a temporary pod whether the daemons of
+// another cluster can be reached. The connections themselves are made by internal/probe, which the manager also uses.
+package probe
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/manager"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
+	cephprobe "github.com/rook-clusterset/rook-clusterset/internal/probe"
+)
+
+// The defaults of --timeout and --pod-timeout.
+const (
+	probeTimeout    = 5 * time.Second
+	probePodTimeout = 3 * time.Minute
+)
+
+type probeFlags struct {
+	tokenFile, statusFile string
+	globalCIDRs           []string
+	timeout               time.Duration
+	output                *output.Flags
+
+	cluster    *cluster.Flags
+	inCluster  bool
+	image      string
+	podTimeout time.Duration
+}
+
+// Command returns the command probe.
+func Command(version string) *cobra.Command {
+	var flags probeFlags
+	cmd := &cobra.Command{
+		Use:   "probe [--token-file FILE | --status FILE | ADDRESS...]",
+		Short: "Show whether this cluster reaches the mons and OSDs of another",
+		Long: "Run probe in the peer cluster. It connects to each mon and OSD of the other cluster and speaks Ceph's " +
+			"protocol up to the authentication. It needs no key and no rights, and changes nothing.\n" +
+			"ADDRESS is mon=IP, osd=IP, mds=IP, mgr=IP, IP or IP:PORT. FILE may be - for the standard input.\n" +
+			"With --in-cluster, it runs in a temporary pod of the cluster that kubectl's flags select.\n" +
+			"The exit code is 0 if all daemons can be used, 1 if one cannot, and 2 if the result is unknown.",
+		Example: "  # In the other cluster: list the daemons and their addresses.\n" +
+			"  " + output.Program + " status --context east -A -o json > east.json\n" +
+			"  # In this cluster: probe them from a pod in the namespace of rbd-mirror.\n" +
+			"  " + output.Program + " probe --context west --in-cluster -n rook-ceph \\\n" +
+			"    --status east.json --global-cidr 242.1.0.0/16",
+		RunE: func(cmd *cobra.Command, addresses []string) error {
+			ranges, err := manager.ParseRanges(flags.globalCIDRs)
+			if err != nil {
+				return err
+			}
+			if addresses, err = flags.addresses(cmd.InOrStdin(), addresses); err != nil {
+				return err
+			}
+			var targets []cephprobe.Target
+			for _, address := range addresses {
+				target, err := cephprobe.ParseTarget(address)
+				if err != nil {
+					return err
+				}
+				targets = append(targets, target)
+			}
+			var findings []cephprobe.Finding
+			if flags.inCluster {
+				findings, err = flags.runPod(cmd.Context(), version, addresses, cmd.ErrOrStderr())
+			} else {
+				findings = cephprobe.Run(cmd.Context(), targets, ranges, flags.timeout)
+			}
+			if err != nil {
+				return err
+			}
+			if err := Print(cmd.OutOrStdout(), findings, flags.output); err != nil {
+				return err
+			}
+			return Verdict(findings)
+		},
+	}
+	cmd.Flags().StringVar(&flags.tokenFile, "token-file", "",
+		"file with the bootstrap peer token of the other cluster; its key is not read")
+	cmd.Flags().StringVar(&flags.statusFile, "status", "",
+		"file with the output of kubectl rook-clusterset status -o json in the other cluster")
+	cmd.Flags().StringSliceVar(&flags.globalCIDRs, "global-cidr", nil,
+		"range of this cluster's global IPs, which daemons should see as the source address")
+	cmd.Flags().DurationVar(&flags.timeout, "timeout", probeTimeout, "time limit for each step of a connection")
+	flags.output = output.AddFlags(cmd, "")
+	flags.cluster = cluster.AddFlags(cmd, version, false)
+	cmd.Flags().Lookup("namespace").
+		Usage = "namespace of that pod: use that of rbd-mirror, because namespaces can have different global egress IPs"
+	cmd.Flags().BoolVar(&flags.inCluster, "in-cluster", false,
+		"probe from a pod in the cluster, and remove it; needs the right to create, get and delete pods and to get "+
+			"pods/log")
+	cmd.Flags().StringVar(&flags.image, "image", "",
+		"image of that pod; by default that of the rook-clusterset in the cluster, else that of this release")
+	cmd.Flags().DurationVar(&flags.podTimeout, "pod-timeout", probePodTimeout,
+		"time limit for that pod, with the time to pull its image")
+	return cmd
+}
+
+// addresses returns the texts for probe.ParseTarget from the source that the user chose.
+func (f probeFlags) addresses(in io.Reader, addresses []string) ([]string, error) {
+	if f.tokenFile == "" && f.statusFile == "" && len(addresses) > 0 {
+		return addresses, nil
+	}
+	if hasOneFile := (f.tokenFile != "") != (f.statusFile != ""); !hasOneFile || len(addresses) > 0 {
+		return nil, errors.New("give one of --token-file, --status and addresses")
+	}
+	file, read := f.tokenFile, cephprobe.TargetsOfToken
+	if f.statusFile != "" {
+		file, read = f.statusFile, cephprobe.TargetsOfStatus
+	}
+	var text []byte
+	var err error
+	if file == "-" {
+		text, err = io.ReadAll(in)
+	} else {
+		text, err = os.ReadFile(file)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read the list of daemons: %w", err)
+	}
+	defer clear(text)
+	return read(text)
+}
+
+// Print prints a row for each connection, and what to do about those that failed.
+func Print(w io.Writer, findings []cephprobe.Finding, outputFlags *output.Flags) error {
+	table := output.NewTable(5, "Daemon", "Address", "Advertises", "Sees us as", "Verdict", "Protocol", "Answers")
+	var problems []output.Finding
+	for _, f := range findings {
+		table.Rows = append(table.Rows, output.NewRow("v1 Daemon", "", f.Address,
+			f.Daemon, f.Address, f.Advertised, f.SeenAs, string(f.Verdict), f.Protocol, f.Entity))
+		if f.Level != cephprobe.LevelOK {
+			problems = append(problems, output.Finding{
+				Kind: string(f.Verdict), Name: f.Daemon + " " + f.Address,
+				Text: fmt.Sprintf("(%s): %s; %s", f.Level, f.Description, f.Do),
+			})
+		}
+	}
+	if more, err := outputFlags.Print(w, append([]cephprobe.Finding{}, findings...), table, false); !more {
+		return err
+	}
+	output.PrintFindings(w, problems)
+	return nil
+}
+
+// Verdict returns the error that gives a command the exit code of the findings, or nil if all connections work.
+func Verdict(findings []cephprobe.Finding) error {
+	count := map[cephprobe.Level]int{}
+	for _, f := range findings {
+		count[f.Level]++
+	}
+	if faults := count[cephprobe.LevelFault]; faults > 0 {
+		return output.Unhealthy(fmt.Errorf("%d of %d connections failed", faults, len(findings)))
+	}
+	if unknown := count[cephprobe.LevelUnknown]; unknown > 0 {
+		return fmt.Errorf("the result of %d of %d connections is unknown", unknown, len(findings))
+	}
+	return nil
+}

@@ -1,0 +1,104 @@
+package status
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// migrationNotes returns the number of daemons to migrate, and what the next one waits for. published is the last
+// report of the leader, and can be nil.
+func migrationNotes(in method.Input, published *v1alpha1.MigrationStatus) []string {
+	plan := migration.MakePlan(in)
+	if !in.Enabled {
+		return nil
+	}
+	if len(plan.Daemons) == 0 {
+		if plan.Next.Daemon.ID != "" {
+			return []string{fmt.Sprintf("%s: %s", in.Namespace, nextStep(in, plan, published))}
+		}
+		return nil
+	}
+	return []string{
+		fmt.Sprintf("%s: %s remain to %s", in.Namespace, counted(plan.Count()), in.Cluster.Goal().Verb),
+		fmt.Sprintf("%s: %s", in.Namespace, nextStep(in, plan, published)),
+	}
+}
+
+// driftNotes returns whether the method in-place can repair a mon that has lost its global IP.
+func driftNotes(ctx context.Context, c cluster.Connection, in method.Input) []string {
+	if in.SkipReason().Code != "" || !slices.ContainsFunc(in.Mons(), inventory.Daemon.HasDrifted) {
+		return nil
+	}
+	var err error
+	if in.MoveSupport, err = c.View.MoveSupport(ctx); err != nil {
+		return []string{fmt.Sprintf("%s: it is unknown whether a mon can move in place: %v", in.Namespace, err)}
+	}
+	return inPlaceNotes(in)
+}
+
+// inPlaceNotes recommends the method in-place only if it is possible, and the namespace has not chosen it yet.
+func inPlaceNotes(in method.Input) []string {
+	for _, other := range migration.MakePlan(in).Others {
+		if other.Name != v1alpha1.MonMigrationInPlace {
+			continue
+		}
+		if other.Obstacle.Code != "" {
+			return []string{fmt.Sprintf("%s: a mon %s", in.Namespace, other.Obstacle)}
+		}
+		choose := advice.LabelNamespace(in.Namespace, v1alpha1.MonMigrationLabel, other.Name)
+		return []string{
+			choose.After(in.Namespace +
+				": a migration can move the mon in place (docs/migration.md#move-mons-in-place)"),
+		}
+	}
+	return nil
+}
+
+// nextStep returns what the leader does next, or waits for. A command does not connect to daemons, so it takes what
+// depends on that from the report of the leader.
+func nextStep(in method.Input, plan migration.Plan, published *v1alpha1.MigrationStatus) string {
+	if published != nil && published.Message != "" {
+		isAboutMove := in.Move != nil && published.Daemon == plan.Next.Daemon.Name()
+		if isAboutMove || published.Reason.Is(reason.Probed) && plan.Why.Code != reason.MigrationOff {
+			return published.Message
+		}
+	}
+	for _, d := range in.Daemons {
+		if d.Daemon == plan.Next.Daemon && d.Denial != nil {
+			return in.Sentence(plan.Next, in.StateOf(d))
+		}
+	}
+	if in.Move == nil && plan.Next.Restarts() && plan.Next.Method != nil && plan.Next.Daemon.ID != "" {
+		return plan.Next.Daemon.String() + " " + reason.Settling.Sentence()
+	}
+	return in.Sentence(plan.Next, plan.Why)
+}
+
+func counted(daemons map[rook.Type]int) string {
+	texts := []string{count(daemons[rook.Mon], "mon"), count(daemons[rook.OSD], "OSD")}
+	if n := daemons[rook.MDS]; n > 0 {
+		texts = append(texts, count(n, "MDS daemon"))
+	}
+	if n := daemons[rook.Mgr]; n > 0 {
+		texts = append(texts, count(n, "mgr"))
+	}
+	return strings.Join(texts, " and ")
+}
+
+func count(n int, what string) string {
+	if n == 1 {
+		return "1 " + what
+	}
+	return fmt.Sprintf("%d %ss", n, what)
+}

@@ -1,0 +1,57 @@
+package status
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
+)
+
+// readersOfMonHost are the values of the label app of the daemons that start themselves again or reconnect with the
+// mon_host of their container. The leader restarts the mgrs, and an OSD ends its container instead.
+var readersOfMonHost = []string{
+	"rook-ceph-mds", "rook-ceph-rgw", "rook-ceph-nfs", "rook-ceph-rbd-mirror", "rook-ceph-fs-mirror",
+}
+
+// readOldPodNotes names the pods that started before a migration gave all mons other addresses. A user who may not list
+// pods gets no note.
+func readOldPodNotes(ctx context.Context, c cluster.Connection, in method.Input) []string {
+	written := in.RookMemory.MonHost.Written
+	if written.IsZero() {
+		return nil
+	}
+	pods, _ := c.View.Pods(ctx, in.Namespace, readersOfMonHost...)
+	return oldPodNotes(in.Namespace, pods, written.Time)
+}
+
+// oldPodNotes prints one command at a time, because the pods can be the standbys of each other. It deletes the pod,
+// because a rollout restart changes the template, and Rook would restart the daemon again.
+func oldPodNotes(namespace string, pods []inventory.Pod, written time.Time) []string {
+	isStarting := slices.ContainsFunc(pods, func(pod inventory.Pod) bool {
+		return pod.Terminating || pod.ReadySince.IsZero() && !pod.Started.Before(written)
+	})
+	var names []string
+	for _, pod := range pods {
+		if pod.Started.Before(written) && !pod.Terminating {
+			names = append(names, pod.Name)
+		}
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	next := advice.DeletePod(namespace, names[0]).After("restart one at a time, when its clients can bear that")
+	if isStarting {
+		next = "restart the next one when all others are Ready; status then shows the command"
+	}
+	return []string{
+		fmt.Sprintf("%s: these pods started with the old addresses of the mons, and find none if they have to connect "+
+			"again: %s", namespace, strings.Join(names, ", ")),
+		namespace + ": " + next,
+	}
+}

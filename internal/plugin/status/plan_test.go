@@ -1,0 +1,138 @@
+package status
+
+import (
+	"io"
+	"net/netip"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/health"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/plugintest"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// runningCluster returns a healthy cluster with three mons and two OSDs without global IPs.
+func runningCluster() method.Input {
+	now := time.Date(2026, 11, 25, 12, 0, 0, 0, time.UTC)
+	in := method.Input{
+		Methods: migration.Methods(),
+		Snapshot: inventory.Snapshot{
+			Namespace: "rook-ceph", Enabled: true,
+			Cluster: &inventory.Cluster{
+				Namespace: "rook-ceph", Name: "my-cluster", Phase: "Ready", CephVersion: "20.2.4-0",
+				RookVersion: "v1.20.6", MonCount: 3,
+			},
+			Health:   rook.Health{Status: "HEALTH_OK", Checked: now.Add(-time.Minute), Mons: 3},
+			Failover: inventory.Failover{Timeout: 10 * time.Minute, Interval: 45 * time.Second},
+			List:     inventory.MonList{Mons: 3},
+		},
+		Settings: method.DefaultSettings, Now: now,
+	}
+	for i, d := range []rook.Daemon{
+		{Type: rook.Mon, ID: "a"},
+		{Type: rook.Mon, ID: "b"},
+		{Type: rook.Mon, ID: "c"},
+		{Type: rook.OSD, ID: "0"},
+		{Type: rook.OSD, ID: "1"},
+	} {
+		d.Namespace, d.Cluster = "rook-ceph", "my-cluster"
+		facts := inventory.Daemon{Observed: inventory.Observed{
+			Daemon: d, Deployed: true,
+			Export: inventory.Export{
+				Kind: "ServiceExport", Exists: true, Managed: true, Valid: metav1.ConditionTrue,
+				Record: inventory.Record{GlobalIP: netip.AddrFrom4([4]byte{242, 0, 0, byte(i + 1)})},
+			},
+			Rollout: inventory.Rollout{
+				Replicas: 1, Generation: 1, Available: true, AvailableSince: now.Add(-time.Hour),
+			},
+		}}
+		if d.Type == rook.Mon {
+			facts.Address = netip.AddrFrom4([4]byte{10, 96, 0, byte(i + 1)})
+			facts.Listed, facts.ClusterIPs = facts.Address, []netip.Addr{facts.Address}
+		}
+		in.Daemons = append(in.Daemons, facts)
+	}
+	return in
+}
+
+func TestPlanOutput(t *testing.T) {
+	for name, edit := range map[string]func(*method.Input){
+		"healthy": func(in *method.Input) { in.RookMemory.ReconcileTook = 220 * time.Second },
+		"not-enabled": func(in *method.Input) {
+			in.Enabled = false
+			for i := range in.Daemons {
+				in.Daemons[i].Export = inventory.Export{}
+			}
+		},
+		"not-enabled-and-unhealthy": func(in *method.Input) {
+			in.Enabled, in.Health.Checks = false, []string{"MON_DOWN"}
+			for i := range in.Daemons {
+				in.Daemons[i].Export = inventory.Export{}
+			}
+		},
+		"not-enabled-with-another-public-network": func(in *method.Input) {
+			in.Enabled, in.Cluster.PublicNetwork = false, "10.244.0.0/16"
+			for i := range in.Daemons {
+				in.Daemons[i].Export = inventory.Export{}
+			}
+		},
+		"stretch-cluster": func(in *method.Input) { in.Failover.Stretch = true },
+		"two-mons":        func(in *method.Input) { in.Cluster.MonCount = 2; in.Daemons = in.Daemons[1:] },
+		"mon-down": func(in *method.Input) {
+			in.Health.Status, in.Health.Checks = "HEALTH_WARN", []string{"MON_DOWN"}
+		},
+		"paused": func(in *method.Input) { in.Cluster.Settings.MigrationOff = true },
+		"mon-being-replaced": func(in *method.Input) {
+			in.Daemons[0].Export.Migration = inventory.Migration{
+				Since: in.Now.Add(-time.Minute), Generation: 1, Newest: "c",
+			}
+			in.Daemons[0].Rollout = inventory.Rollout{Generation: 2}
+		},
+		"an-export-that-is-not-valid": func(in *method.Input) {
+			in.Daemons = in.Daemons[3:]
+			in.Failover.Timeout = 20 * time.Minute
+			in.Daemons[0].Export.Valid, in.Daemons[0].Export.ValidReason = metav1.ConditionFalse, "NoBroker"
+		},
+		"done": func(in *method.Input) { *in = healthyCluster() },
+		"drifted-mon": func(in *method.Input) {
+			*in = healthyCluster()
+			in.Daemons[0].Export.GlobalIP = netip.MustParseAddr("242.0.0.99")
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			in := runningCluster()
+			edit(&in)
+			plugintest.CompareText(t, "plan-"+name, func(w io.Writer) error {
+				diagnosis := health.Diagnose(
+					health.Input{Snapshot: in.Snapshot, RookMemory: in.RookMemory, Now: in.Now})
+				return printPlans(w, plugintest.OutputFlags(""), []cluster.Examined{{Input: in, Diagnosis: diagnosis}})
+			})
+		})
+	}
+}
+
+func TestStatusReportsTheRemainingMigration(t *testing.T) {
+	in := runningCluster()
+	require.Equal(t, []string{
+		"rook-ceph: 3 mons and 2 OSDs remain to be migrated to global IPs",
+		`rook-ceph: mon "a" is next, after the cluster has been healthy for a while`,
+	}, migrationNotes(in, nil))
+	in.Cluster.Settings.MigrationOff = true
+	in.Daemons = in.Daemons[4:]
+	require.Equal(t, []string{
+		"rook-ceph: 0 mons and 1 OSD remain to be migrated to global IPs",
+		`rook-ceph: osd "1" is not migrated, because migration is disabled (rook-clusterset.io/migrate on the ` +
+			`namespace is false)`,
+	}, migrationNotes(in, nil))
+	in.Daemons = nil
+	require.Empty(t, migrationNotes(in, nil))
+	require.Equal(t, "0 mons and 1 OSD and 2 MDS daemons and 1 mgr",
+		counted(map[rook.Type]int{rook.OSD: 1, rook.MDS: 2, rook.Mgr: 1}))
+}

@@ -1,0 +1,132 @@
+// Package status has the commands status and plan, which show the state of the daemons and the migration that remains.
+// They change nothing.
+package status
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/caches"
+	"github.com/rook-clusterset/rook-clusterset/internal/health"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/check"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// Command returns the command status.
+func Command(version string) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "status",
+		Short: "Show each mon and OSD and the address it advertises",
+		Long: "status reads the API server and prints a row for each mon and OSD, and what to do about each state " +
+			"that is not healthy. It changes nothing. Without -n, it shows all enabled namespaces, unless that of " +
+			"the context has a CephCluster.\n" +
+			"The exit code is 0 if the namespace is healthy and the webhook is available, 1 if one of them is " +
+			"unhealthy, 2 if the status is unknown, and 3 while something is in progress, such as a migration.",
+		Example: "  " + output.Program + " status -n rook-ceph\n" +
+			"  " + output.Program + " status -A -o wide --watch",
+	}
+	outputFlags := output.AddFlags(cmd, "")
+	watch := cmd.Flags().BoolP("watch", "w", false, "print the status again after each change, until you interrupt it")
+	return cluster.RunConnected(cmd, version, true, func(cmd *cobra.Command, c cluster.Connection) error {
+		c = c.OrAllNamespaces(cmd.Context())
+		if err := cluster.RequireInstall(cmd.Context(), c); err != nil {
+			return err
+		}
+		read := func(ctx context.Context) (Form, error) {
+			form, err := Read(ctx, c)
+			if err == nil && (!outputFlags.ForPeople() || outputFlags.Format == output.Wide) {
+				addSecrets(ctx, c.Client, form.Daemons)
+			}
+			return form, cluster.WithRightsAdvice(err)
+		}
+		show := func(form Form) error {
+			for _, note := range slices.Concat(form.Warnings, form.ofInstallation) {
+				output.PrintText(cmd.ErrOrStderr(), "", note)
+			}
+			return form.print(cmd.OutOrStdout(), outputFlags, c.Namespace == "")
+		}
+		if *watch {
+			w := watcher{read: read, show: show, errOut: cmd.ErrOrStderr(), interval: watchInterval}
+			return w.run(cmd.Context())
+		}
+		form, err := read(cmd.Context())
+		if err != nil {
+			return err
+		}
+		if err := show(form); err != nil {
+			return err
+		}
+		return form.verdict()
+	})
+}
+
+// Read returns the status of the selected namespaces and of the webhook.
+func Read(ctx context.Context, c cluster.Connection) (Form, error) {
+	failures, unknown := check.WebhookFailures(ctx, c.Client, c.ManagerNamespace)
+	form, err := ReadNamespace(ctx, c, c.Namespace, failures)
+	form.Warnings = append(form.Warnings, unknown...)
+	return form, err
+}
+
+// ReadNamespace returns the status of a namespace, or of all that are enabled. The problems are added to those that it
+// finds.
+func ReadNamespace(ctx context.Context, c cluster.Connection, namespace string, problems []string) (Form, error) {
+	env := check.NewEnv(c)
+	env.Namespace = namespace
+	if err := env.DiscoverKinds(); err != nil {
+		return Form{}, err
+	}
+	needed, err := env.NeededProviders(ctx)
+	if err != nil {
+		return Form{}, err
+	}
+	for _, kind := range caches.Kinds(needed.Kinds()) {
+		if _, served := c.Installed.InstalledAs(kind.GroupKind); !served && kind.Needed {
+			problems = append(problems, kind.String()+" is not installed. Install the project that has this kind")
+		}
+	}
+	all, err := c.ExamineAll(ctx, namespace)
+	if err != nil {
+		return Form{}, err
+	}
+	form := newStatusForm(time.Now(), cluster.DiagnosesOf(all), problems)
+	for i := range all {
+		e := &all[i]
+		notes := migrationNotes(e.Input, e.Published)
+		if note := c.SettingsNote(); note != "" && len(notes) > 0 {
+			notes = append(notes, note)
+		}
+		form.Warnings = slices.Concat(form.Warnings, notes, driftNotes(ctx, c, e.Input),
+			readOldPodNotes(ctx, c, e.Input))
+		// No peer can use the token of a cluster without global IPs.
+		hasGlobalIPs := slices.ContainsFunc(e.Daemons, func(d inventory.Daemon) bool {
+			return d.Daemon.Type == rook.Mon && d.AtGlobalIP()
+		})
+		if hasGlobalIPs && !e.Diagnosis.IsSkipped {
+			form.PeerTokens = append(form.PeerTokens, tokenLine(ctx, c, e.Diagnosis))
+		}
+	}
+	return form, nil
+}
+
+// tokenLine returns whether the peer token can be copied to a peer. It does not say so if peer-secret would refuse.
+func tokenLine(ctx context.Context, c cluster.Connection, d health.Diagnosis) string {
+	if d.Token.Code != reason.PeerTokenRight {
+		return d.Token.Message
+	}
+	// A user who may not read the ID of this cluster still gets the state of the token.
+	if provider, err := c.Resolver.For(ctx, d.Namespace); err == nil {
+		if m, err := provider.Membership(ctx); err == nil && m.ClusterID == "" {
+			return "the peer token of namespace " + d.Namespace + " has the global IPs of the mons, but its copy " +
+				"needs the ID of this cluster. " + reason.ClusterIDUnknown.Remedy(d.Namespace, "")
+		}
+	}
+	return d.Token.Message
+}

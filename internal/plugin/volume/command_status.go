@@ -1,0 +1,100 @@
+package volume
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/util/duration"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/connect"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
+)
+
+func statusCommand() *cobra.Command {
+	var o volumeOptions
+	var maxAge time.Duration
+	cmd := &cobra.Command{
+		Use:   "status CONTEXT1 [CONTEXT2 [PVC...]]",
+		Short: "Show where volumes are primary, and how old their copies are",
+		Long: "status shows the interval of each volume and the age of its newest complete copy, which is what a " +
+			"disaster would lose now. It also works while one cluster is down, or missing from the kubeconfig. By " +
+			"default it shows all PVCs of the namespace that are in mirrored pools, including unprotected " +
+			"ones.\n" +
+			"The exit code is 1 unless all of them are known to be protected, and 2 if neither cluster answers or " +
+			"no volume is found.",
+		Example: "  " + output.Program + " volume status east west -A",
+	}
+	o.addSelection(cmd)
+	cmd.Flags().DurationVar(&maxAge, "max-age", 0, "report a copy that is older than this; by default three intervals")
+	outputFlags := output.AddFlags(cmd, "")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		hasOneContext := len(args) == 1
+		if hasOneContext {
+			args = append(args, "the other cluster")
+		}
+		o.all = o.all || len(args) == 2 && o.selector == ""
+		selection, err := o.selection(args)
+		if err != nil {
+			return err
+		}
+		if maxAge < 0 {
+			return fmt.Errorf("--max-age is %s: give a positive duration, such as 15m", maxAge)
+		}
+		r := Run{Selection: selection, Print: func(line string) { output.PrintText(cmd.ErrOrStderr(), "", line) }}
+		second := Cluster{Name: args[1], Err: errors.New("the other cluster wasn't named")}
+		if !hasOneContext {
+			second = o.open(args[1])
+		}
+		ctx := connect.WithTimeout(cmd.Context(), o.requestTimeout)
+		states, err := r.Status(ctx, o.open(args[0]), second, maxAge)
+		if err != nil {
+			// Exit code 1 is for volumes that were found.
+			return printAllButLast(cmd, err)
+		}
+		return printVolumes(cmd.OutOrStdout(), outputFlags, selection.Namespace, states)
+	}
+	return cmd
+}
+
+// printVolumes prints the namespace of each volume if namespace is empty.
+func printVolumes(w io.Writer, outputFlags *output.Flags, namespace string, volumes []Status) error {
+	table, failed := output.NewTable(6, "PVC", "Primary", "Copy", "Age", "Interval", "State", "Image"), 0
+	for _, v := range volumes {
+		age := ""
+		if v.AgeSeconds != nil {
+			age = duration.HumanDuration(time.Duration(*v.AgeSeconds) * time.Second)
+			if v.Copy.IsUpperBound {
+				age = ">" + age
+			}
+		}
+		if v.State != Protected {
+			failed++
+		}
+		table.Rows = append(table.Rows, output.NewRow("v1 PersistentVolumeClaim", v.Namespace, v.Claim,
+			v.Claim, strings.Join(v.Primary, ","), v.CopyIn, age, v.Interval, string(v.State), v.Image))
+	}
+	more, err := outputFlags.Print(w, map[string]any{"items": volumes}, table, namespace == "")
+	if err != nil {
+		return err
+	}
+	for _, v := range volumes {
+		name := v.Claim
+		if namespace == "" {
+			name = v.Namespace + "/" + name
+		}
+		for _, text := range slices.Concat(v.Problems, v.Unknown, v.Warnings) {
+			if more {
+				output.PrintText(w, name+": ", text)
+			}
+		}
+	}
+	if failed > 0 {
+		return output.Unhealthy(fmt.Errorf("%d of %d volumes aren't known to be protected", failed, len(volumes)))
+	}
+	return nil
+}
