@@ -25,7 +25,10 @@ func main() {
 // rootCommand returns the commands of the kubectl plugin and those of the container image. program is the name by which
 // the user called the binary.
 func rootCommand(program string) *cobra.Command {
-	root := plugin.Root(version, program, manager.Command(version))
+	server := manager.Command(version)
+	// The manager runs in a pod, so a user of the plugin has no reason to see it.
+	server.Hidden = plugin.IsCalledByKubectl(program)
+	root := plugin.Root(version, program, server)
 	addaddress.AddCommand(root)
 	return root
 }

@@ -39,7 +39,7 @@ func Main(ctx context.Context, root *cobra.Command, args []string, in io.Reader,
 
 func run(ctx context.Context, root *cobra.Command, args []string, in io.Reader, out, errOut io.Writer) error {
 	root.SetArgs(args[1:])
-	if strings.HasPrefix(filepath.Base(args[0]), "kubectl_complete-") {
+	if strings.HasPrefix(filepath.Base(args[0]), completionPrefix) {
 		// kubectl runs a link with this name to complete the arguments of the plugin.
 		root.SetArgs(append([]string{cobra.ShellCompRequestCmd}, args[1:]...))
 	}
@@ -94,10 +94,23 @@ func Root(version, program string, others ...*cobra.Command) *cobra.Command {
 	return root
 }
 
+// kubectl finds a plugin, and the link that completes its arguments, by these prefixes of their names.
+const (
+	pluginPrefix     = "kubectl-"
+	completionPrefix = "kubectl_complete-"
+)
+
+// IsCalledByKubectl returns whether the program has the name of the plugin, or of the link that completes its
+// arguments.
+func IsCalledByKubectl(program string) bool {
+	name := filepath.Base(program)
+	return strings.HasPrefix(name, pluginPrefix) || strings.HasPrefix(name, completionPrefix)
+}
+
 // displayName returns how the user called the program. kubectl runs kubectl-rook_clusterset as its own subcommand.
 func displayName(program string) string {
 	name := strings.TrimSuffix(filepath.Base(program), ".exe")
-	if plugin, ok := strings.CutPrefix(name, "kubectl-"); ok {
+	if plugin, ok := strings.CutPrefix(name, pluginPrefix); ok {
 		return "kubectl " + strings.ReplaceAll(plugin, "_", "-")
 	}
 	return "rook-clusterset"

@@ -1,0 +1,29 @@
+package main
+
+import (
+	"io"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin"
+)
+
+func TestOnlyTheProgramOfTheImageOffersTheManager(t *testing.T) {
+	for call, offersManager := range map[string]bool{
+		"/usr/local/bin/rook-clusterset --help":            true,
+		"/usr/local/bin/kubectl-rook_clusterset --help":    false,
+		"kubectl-rook_clusterset.exe --help":               false,
+		"/usr/local/bin/kubectl_complete-rook_clusterset ": false,
+	} {
+		t.Run(call, func(t *testing.T) {
+			args := strings.Split(call, " ")
+			var out strings.Builder
+			require.Zero(t, plugin.Main(t.Context(), rootCommand(args[0]), args, nil, &out, io.Discard))
+			require.Contains(t, out.String(), "status")
+			require.Equal(t, offersManager, strings.Contains(out.String(), "manager"), out.String())
+			require.NotContains(t, out.String(), "add-address")
+		})
+	}
+}
