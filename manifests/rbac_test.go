@@ -89,8 +89,9 @@ func TestRights(t *testing.T) {
 		"monmoves.rook-clusterset.io":                  {"get", "list", "watch", "create", "patch", "delete"},
 		"mutatingadmissionpolicies" + movePolicy:       {"get"},
 		"mutatingadmissionpolicybindings" + movePolicy: {"get"},
-		"nodes":         {"list"},
-		"pods":          {"list"},
+		"nodes": {"list"},
+		// In the named namespaces, and in that of rook-clusterset.
+		"pods":          {"list", "list"},
 		"pods/eviction": {"create"},
 	}, rights)
 }
