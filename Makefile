@@ -26,7 +26,6 @@ CACHE := $(or $(ROOK_CLUSTERSET_CACHE),$(or $(XDG_CACHE_HOME),$(HOME)/.cache)/ro
 LINT_MODULE := .ci/tools/lint
 IMAGE_MODULE := .ci/tools/image
 CHART_MODULE := .ci/tools/chart
-RELEASE_MODULE := .ci/tools/release
 ACTIONLINT_MODULE := .ci/tools/actionlint
 # Older releases of macOS have only shasum.
 SHA256 := $(if $(shell command -v sha256sum || true),sha256sum,shasum -a 256)
@@ -61,7 +60,6 @@ test-offline: ## Run the tests that wait for nothing: the simulation, the chart 
 	go test -timeout 60m ./e2e/simulate
 	go -C $(IMAGE_MODULE) test ./...
 	go -C $(CHART_MODULE) test ./...
-	go -C $(RELEASE_MODULE) test ./...
 
 .PHONY: test-packages
 test-packages: ## Run the tests of all packages, also those that start an API server
@@ -242,7 +240,7 @@ vulnerabilities: ## Search the dependencies for known vulnerabilities (VULNERABI
 lint: $(LINTER) lint-workflows ## Run the linters, including go vet
 	$(LINTER) run --allow-serial-runners ./...
 	cd $(CHART_MODULE) && $(LINTER) run --allow-serial-runners ./...
-	for module in $(IMAGE_MODULE) $(RELEASE_MODULE); do go -C $$module vet ./...; done
+	go -C $(IMAGE_MODULE) vet ./...
 
 # actionlint would also use shellcheck and pyflakes if they are installed, so that its result would depend on the machine.
 .PHONY: lint-workflows
@@ -263,7 +261,6 @@ unit: ## Run all unit tests with the fuzz seeds, and the benchmark of package ad
 	go test $$(go list ./... | grep -v /e2e)
 	go -C $(IMAGE_MODULE) test ./...
 	go -C $(CHART_MODULE) test -count=1 ./...
-	go -C $(RELEASE_MODULE) test ./...
 	go test -run '^$$' -bench . -benchmem ./internal/advertise
 
 .PHONY: fuzz
@@ -280,7 +277,7 @@ generate: ## Generate the CRD and deep copies from api/, the manifests from the 
 
 .PHONY: verify
 verify: ## Check go.mod and go.sum of all modules, and that the generated files are current
-	@for module in . e2e/assets/programs hack/tools $(IMAGE_MODULE) $(CHART_MODULE) $(RELEASE_MODULE) $(ACTIONLINT_MODULE); do \
+	@for module in . e2e/assets/programs hack/tools $(IMAGE_MODULE) $(CHART_MODULE) $(ACTIONLINT_MODULE); do \
 	  go -C $$module mod tidy -diff; done
 	@e2e/assets/versions.sh
 	@sums() { find api docs manifests -type f -exec sha256sum {} + | sort; }; before=$$(sums); go generate .; \

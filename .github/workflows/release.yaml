@@ -16,6 +16,8 @@ jobs:
         with:
           go-version: 1.26.x
           cache-dependency-path: "**/go.sum"
+      # make release uses micromamba to install GoReleaser and Syft.
+      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
       - name: The tag is the version of the tree
         run: test "$GITHUB_REF_NAME" = "$(cat VERSION)"
       - run: make verify-release
