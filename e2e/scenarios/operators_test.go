@@ -2,7 +2,6 @@ package scenarios_test
 
 import (
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -21,20 +20,14 @@ func TestOlderReleasesOfRook(t *testing.T) {
 	msgr2 := func(spec map[string]any) {
 		spec["network"] = map[string]any{"connections": map[string]any{"requireMsgr2": true}}
 	}
-	const csiConfig, slice = "ConfigMap rook-ceph-csi-config", "EndpointSlice rook-ceph-active-mons-ipv4"
 	for name, tc := range map[string]struct {
 		release rookstandin.Release
 		edits   []func(map[string]any)
-		// copies are the objects in which the release repeats the addresses of mons.
-		copies []string
 	}{
 		"v1.18.9, only at port 3300": {
 			release: rookstandin.Release{Minor: 18, Patch: 9}, edits: []func(map[string]any){msgr2},
-			copies: []string{csiConfig, slice},
 		},
-		"v1.19.10": {
-			release: rookstandin.Release{Minor: 19, Patch: 10}, copies: []string{slice, "CephConnection NAMESPACE"},
-		},
+		"v1.19.10": {release: rookstandin.Release{Minor: 19, Patch: 10}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := shared.newNamespace(t, 1, true)
@@ -48,9 +41,7 @@ func TestOlderReleasesOfRook(t *testing.T) {
 			c.Ceph.Kill("a")
 			c.waitUntil("Rook has removed the mon", func() bool { return !c.knowsMon("a") })
 			c.waitForGlobalIPs(3)
-			for _, object := range tc.copies {
-				c.requireCopies(strings.ReplaceAll(object, "NAMESPACE", c.Namespace))
-			}
+			c.requireCopies("EndpointSlice rook-ceph-active-mons-ipv4", "CephConnection "+c.Namespace)
 		})
 	}
 }
