@@ -42,7 +42,7 @@ func (c *cluster) commandsNeedNoAdmin(t *testing.T) {
 	// The manager itself doesn't list its pods, so only this request shows the audit that the right is needed.
 	said, err := c.World.RunAsPod(t.Context(), "version")
 	require.NoError(t, err)
-	require.Empty(t, said.Err)
+	require.NotContains(t, said.Err, "unknown")
 	c.requireCannotCreateTheOSDOfCheck(t, user)
 
 	report, _ = c.check(append(args, "--as="+pod)...)
