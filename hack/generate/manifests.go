@@ -57,8 +57,9 @@ func writeManifests(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	const requirements = " Install cert-manager and create the namespace rook-ceph first.\n"
 	return errors.Join(
-		write("manifests/install.yaml", header+" Install cert-manager and create the namespace rook-ceph first.\n"+install),
+		write("manifests/install.yaml", header+requirements+install),
 		write("manifests/keep-addresses.yaml", header+"\n"+policy),
 		write("manifests/keep-addresses/policy.yaml", header+"\n"+policy),
 		writeComponent(ctx, helm, "load-balancer", "loadBalancer.cidrs"),

@@ -101,9 +101,9 @@ func planned(in method.Input, outlook method.Outlook, d inventory.Daemon) Planne
 func (p Plan) estimate(in method.Input, ofMons method.Interface) Method {
 	mons := p.Count()[rook.Mon]
 	m := Method{Outlook: ofMons.Outlook(in, mons)}
-	switch {
-	case mons == 0:
-	case mons == in.List.Mons:
+	switch mons {
+	case 0:
+	case in.List.Mons:
 		// Before the last mon, Rook has to read the addresses of the others. Two reconciles follow each pause,
 		// because the changed peer token starts the second.
 		m.Reconciles = 4
