@@ -70,7 +70,7 @@ func (p *proof) createOnThreeHosts(ctx context.Context, pt point, osds int, fiel
 }
 
 func (p *proof) migrateUnderPods(ctx context.Context, pt point) {
-	c, d, t := p.eastCeph, disk{pool: "volumes", image: "disk"}, p.terminal(ctx, pt)
+	c, d, t := p.eastCeph, disk{pool: "volumes", image: "disk"}, p.terminalOfEast(ctx, pt)
 	require.NoError(pt, realceph.CreateImage(ctx, c.shell, d.pool, d.image, imageSize))
 	before := need(realceph.MonDump(ctx, c.shell))(pt)
 	kernel := c.startKernelClient(ctx, pt, t)
@@ -94,8 +94,10 @@ func (p *proof) migrateUnderPods(ctx context.Context, pt point) {
 	mdsPods := func() string { return c.kubectl(ctx, pt, "get", "pods", "-l", "app=rook-ceph-mds", "-o", "name") }
 	firstMDSPods := mdsPods()
 
-	c.migrateInPlace(ctx, pt, observer, addAfterMove(0, "during-the-migration"))
-	require.Contains(pt, t.runPages("log-of-move"), observer.allMoves()[0].to)
+	c.migrateInPlace(ctx, pt, observer, func() {
+		addAfterMove(0, "during-the-migration")()
+		require.Contains(pt, t.runPages("log-of-move"), observer.allMoves()[0].to)
+	})
 	writers.add(ctx, pt, "after-the-migration")
 	kernel.checkMons(ctx, pt, need(realceph.MonDump(ctx, c.withCurrentMons(ctx, pt).shell))(pt))
 	c.restartOperator(ctx, pt)
