@@ -166,7 +166,8 @@ func TestKubeProxyWithoutExternalIPsIsReported(t *testing.T) {
 		return reason.OK
 	}
 	isReachable := func() bool {
-		failures, wasTried := reach.Attempts("rook-ceph")[rook.Daemon{Type: rook.Mon, ID: "a", Namespace: "rook-ceph"}]
+		mon := rook.Daemon{Type: rook.Mon, ID: "a", Namespace: "rook-ceph", Cluster: cluster.GetName()}
+		failures, wasTried := reach.Attempts("rook-ceph")[mon]
 		return wasTried && failures.Count == 0 && reported() == reason.OK
 	}
 	require.Eventually(t, isReachable, process.HangTimeout, time.Second)
