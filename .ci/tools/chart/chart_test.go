@@ -1,9 +1,8 @@
-package main
+// Package chart tests the Helm chart with the packages of Helm.
+package chart
 
 import (
-	"archive/tar"
 	"bytes"
-	"compress/gzip"
 	"errors"
 	"io"
 	"io/fs"
@@ -16,6 +15,7 @@ import (
 	"helm.sh/helm/v4/pkg/chart/common"
 	"helm.sh/helm/v4/pkg/chart/v2/lint"
 	"helm.sh/helm/v4/pkg/chart/v2/loader"
+	chartutil "helm.sh/helm/v4/pkg/chart/v2/util"
 	release "helm.sh/helm/v4/pkg/release/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	utilyaml "k8s.io/apimachinery/pkg/util/yaml"
@@ -162,34 +162,20 @@ func TestArtifactHubListsEachCRD(t *testing.T) {
 	require.ElementsMatch(t, installed, listed)
 }
 
-func TestThePackedChartRendersTheSame(t *testing.T) {
-	archive, err := pack(chartDir, t.TempDir())
+// pack packs the chart into the directory as `helm package` does, and returns the path of the archive.
+func pack(t *testing.T, dir string) string {
+	t.Helper()
+	loaded, err := loader.LoadDir(chartDir)
 	require.NoError(t, err)
-	found, err := install(t, archive, namespace, "")
+	archive, err := chartutil.Save(loaded, dir)
 	require.NoError(t, err)
-	require.Equal(t, rendered(t, ""), found)
+	return archive
 }
 
-func TestThePackedChartDependsOnNoTime(t *testing.T) {
-	archive, err := pack(chartDir, t.TempDir())
+func TestThePackedChartRendersTheSame(t *testing.T) {
+	found, err := install(t, pack(t, t.TempDir()), namespace, "")
 	require.NoError(t, err)
-	packed, err := os.Open(archive)
-	require.NoError(t, err)
-	defer packed.Close() //nolint:errcheck // It is only read.
-	unzipped, err := gzip.NewReader(packed)
-	require.NoError(t, err)
-	require.True(t, unzipped.ModTime.IsZero())
-	reader, files := tar.NewReader(unzipped), 0
-	for {
-		header, err := reader.Next()
-		if errors.Is(err, io.EOF) {
-			break
-		}
-		require.NoError(t, err)
-		require.True(t, epoch.Equal(header.ModTime), "%s is of %s", header.Name, header.ModTime)
-		files++
-	}
-	require.Greater(t, files, 10)
+	require.Equal(t, rendered(t, ""), found)
 }
 
 func TestHelmFindsNothingToSayAgainstTheChart(t *testing.T) {

@@ -1,4 +1,4 @@
-package main
+package chart
 
 import (
 	"encoding/json"
@@ -364,8 +364,7 @@ version: 0.1.0
 dependencies: [{name: rook-clusterset, version: ">=0.1.0-0", condition: rook-clusterset.enabled}]
 `), 0o600))
 	require.NoError(t, os.Mkdir(filepath.Join(dir, "charts"), 0o700))
-	_, err := pack(chartDir, filepath.Join(dir, "charts"))
-	require.NoError(t, err)
+	pack(t, filepath.Join(dir, "charts"))
 	found, err := install(t, dir, namespace, `{global: {cluster: east}, rook-clusterset: {enabled: true}}`)
 	require.NoError(t, err)
 	require.Equal(t, rendered(t, ""), found)
