@@ -98,7 +98,7 @@ func withAddress(t testing.TB, d *appsv1.Deployment, ip netip.Addr) {
 	t.Helper()
 	daemon, _ := rook.IdentifyManaged(d)
 	decision := advertise.Decide(advertise.Input{
-		Daemon: daemon, New: d, Stored: &appsv1.Deployment{},
+		Daemon: daemon, New: d, Cluster: &inventory.Cluster{Name: daemon.Cluster},
 		Export: inventory.Export{Record: inventory.Record{Advertised: ip}},
 	})
 	require.NotEmpty(t, decision.Changes)

@@ -28,7 +28,7 @@ func TestRulesOfAdmissionForDeployments(t *testing.T) {
 		return func(t *testing.T) admission.Request { return creation(t, d) }
 	}
 	replace := func(d, old *appsv1.Deployment) func(*testing.T) admission.Request {
-		return func(t *testing.T) admission.Request { return update(t, upgraded(d), old) }
+		return func(t *testing.T) admission.Request { return update(t, askedNow(upgraded(d)), old) }
 	}
 	for name, tc := range map[string]struct {
 		world   func(*fakeCluster)
@@ -314,7 +314,7 @@ func TestNewDaemonUsesTheExportFromTheAPIServer(t *testing.T) {
 	require.False(t, response.Allowed, "another daemon can have the former address")
 	require.Equal(t, reason.ExportNotValid, reasonOf(response))
 	w.deployments["rook-ceph-osd-4"] = osd("4")
-	require.True(t, s.handle(t.Context(), DeploymentPath, update(t, upgraded(osd("4")), osd("4"))).Allowed,
+	require.True(t, s.handle(t.Context(), DeploymentPath, update(t, askedNow(osd("4")), osd("4"))).Allowed,
 		"an existing OSD can change its address later")
 
 	w.change(func(w *fakeCluster) { w.latest["d"] = inventory.Observed{Export: ready("242.1.255.9")} })
@@ -349,7 +349,7 @@ func TestOSDIsRefusedWhileTheAPIServerDoesNotAnswer(t *testing.T) {
 	response := s.handle(t.Context(), DeploymentPath, creation(t, osd("4")))
 	require.False(t, response.Allowed, "another daemon can have the address of a deleted OSD")
 	require.Contains(t, response.Result.Message, "the API server does not answer")
-	require.True(t, s.handle(t.Context(), DeploymentPath, update(t, upgraded(osd("4")), osd("4"))).Allowed,
+	require.True(t, s.handle(t.Context(), DeploymentPath, update(t, askedNow(osd("4")), osd("4"))).Allowed,
 		"an update contains the stored Deployment")
 	require.True(t, s.handle(t.Context(), DeploymentPath, creation(t, mon("d", "242.1.255.1"))).Allowed,
 		"a mon that is created again keeps its address")
@@ -391,19 +391,26 @@ func TestNewDaemonIsRefusedIfItsAddressIsInUse(t *testing.T) {
 	}
 }
 
+// askedNow returns a copy whose write asks for the global IP.
+func askedNow(d *appsv1.Deployment) *appsv1.Deployment {
+	d = d.DeepCopy()
+	d.Annotations = map[string]string{v1alpha1.AskedAnnotation: "now"}
+	return d
+}
+
 func TestOSDKeepsItsAddressIfTheNewOneIsInUse(t *testing.T) {
 	w := newFakeCluster()
 	w.exports["rook-ceph-osd-4"] = ready("242.1.255.4")
 	w.inUseBy = map[netip.Addr]string{netip.MustParseAddr("242.1.255.4"): "other/rook-ceph-mon-b"}
 	s := newStage(t, w, Options{Hold: shortHold, MaxHeld: 1})
-	response := s.handle(t.Context(), DeploymentPath, update(t, upgraded(osd("4")), osdAt("4", "242.1.255.9")))
+	response := s.handle(t.Context(), DeploymentPath, update(t, askedNow(osd("4")), osdAt("4", "242.1.255.9")))
 	require.Equal(t, reason.AddressKept, reasonOf(response))
-	response = s.handle(t.Context(), DeploymentPath, update(t, upgraded(osd("4")), osd("4")))
+	response = s.handle(t.Context(), DeploymentPath, update(t, askedNow(osd("4")), osd("4")))
 	require.True(t, response.Allowed)
 	require.Equal(t, reason.UsedByAnother, reasonOf(response))
 
 	w.change(func(w *fakeCluster) { w.inUseBy = nil })
-	response = s.handle(t.Context(), DeploymentPath, update(t, upgraded(osd("4")), osdAt("4", "242.1.255.9")))
+	response = s.handle(t.Context(), DeploymentPath, update(t, askedNow(osd("4")), osdAt("4", "242.1.255.9")))
 	require.Equal(t, reason.Rewritten, reasonOf(response))
 }
 
@@ -425,7 +432,7 @@ func TestOSDOnlyMovesToAnAddressThatTheSourcesConfirm(t *testing.T) {
 			w.latest, w.latestUnreadable = map[string]inventory.Observed{"4": {Deployed: true, Export: c.latest}},
 				c.unreadable
 			response := newStage(t, w, Options{}).handle(t.Context(), DeploymentPath,
-				update(t, upgraded(osd("4")), osdAt("4", current)))
+				update(t, askedNow(osd("4")), osdAt("4", current)))
 			require.True(t, response.Allowed)
 			require.Contains(t, string(response.Patch), "--public-addr="+c.want)
 		})
@@ -472,7 +479,7 @@ func TestOSDThatTheLeaderMarkedGetsTheAddressFromTheAPIServer(t *testing.T) {
 			require.True(t, response.Allowed)
 			require.Equal(t, c.want, reasonOf(response))
 			response = s.handle(t.Context(), DeploymentPath, update(t, upgraded(written), written))
-			require.Equal(t, reason.AddressUnknown, reasonOf(response), "other writes do not ask the API server")
+			require.Equal(t, reason.AlreadyRight, reasonOf(response), "other writes do not ask the API server")
 		})
 	}
 }

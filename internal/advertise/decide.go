@@ -46,7 +46,7 @@ type Input struct {
 }
 
 // Decide decides on the write of a Deployment. It only holds or refuses new mons and OSDs. An existing daemon keeps its
-// pod template, unless the write is meant to restart it.
+// address, unless the write asks for another one.
 func Decide(in Input) admit.Decision {
 	if in.New.Spec.Template.Spec.HostNetwork {
 		return admit.Allowed(reason.HostNetwork)
@@ -65,6 +65,11 @@ func Decide(in Input) admit.Decision {
 		if skip := in.cluster().Unsupported(); skip.Code != "" {
 			return admit.Allowed(skip.Code)
 		}
+	}
+	if in.Stored != nil && !in.MayChangeAddress() {
+		return in.keepAddress()
+	}
+	if in.Cluster != nil {
 		if in.Cluster.TargetOf(in.Observed()).Kind == inventory.PodIP {
 			return in.atPodIP(reason.NotRookDaemon)
 		}
@@ -73,8 +78,7 @@ func Decide(in Input) admit.Decision {
 		}
 	}
 	switch {
-	case in.Daemon.Type != rook.Mon && in.IsAsked() &&
-		strings.HasPrefix(in.New.Annotations[v1alpha1.AskedAnnotation], v1alpha1.AskedForPodIP):
+	case in.IsAsked() && strings.HasPrefix(in.New.Annotations[v1alpha1.AskedAnnotation], v1alpha1.AskedForPodIP):
 		return in.atPodIP(reason.AlreadyRight)
 	case in.Stored != nil:
 		return decideUpdate(in)
@@ -126,19 +130,24 @@ func (in Input) DropsNextUpdate() bool {
 		in.New.Annotations[v1alpha1.AskedAnnotation] == ""
 }
 
+// MayChangeAddress returns whether the leader or an admin has asked for the write that gives an existing OSD, MDS or
+// mgr its target. A restart for any other reason doesn't count, because nothing has checked that the address works.
+func (in Input) MayChangeAddress() bool {
+	isNextUpdate := in.DropsNextUpdate() && in.ByOperator
+	return in.Daemon.Type != rook.Mon && (in.IsAsked() || isNextUpdate)
+}
+
 // keepsTemplate returns whether the write must not restart an existing daemon, because no client means it to.
 func (in Input) keepsTemplate() bool {
 	if in.Stored == nil {
 		return false
 	}
-	isAsked := in.IsAsked() && in.Daemon.Type != rook.Mon
-	isNextUpdate := in.DropsNextUpdate() && in.ByOperator
 	_, hasAddress := rook.Address(in.New)
 	// In its own multi-cluster mode, Rook chooses the addresses.
 	isChosenByRook := hasAddress && in.Cluster != nil && in.Cluster.NativeMultiCluster
 	// A mon cannot run without an address, so it has none to keep.
 	repairsMon := hasAddress && in.Daemon.Type == rook.Mon && !in.isRewritten()
-	if isAsked || isNextUpdate || isChosenByRook || repairsMon {
+	if in.MayChangeAddress() || isChosenByRook || repairsMon {
 		return false
 	}
 	return differsOnlyInAddress(in.Daemon.Type, &in.New.Spec.Template, &in.Stored.Spec.Template)
@@ -179,13 +188,24 @@ func (in Input) atPodIP(unchanged reason.Code) admit.Decision {
 	return in.rewriteTo(netip.Addr{}, reason.PodIPRestored)
 }
 
-// decideUpdate decides on an update that restarts the daemon. It keeps the address of a mon, and gives any other daemon
-// the global IP of its export.
+// keepAddress returns the decision to let an existing daemon restart at the address that it has.
+func (in Input) keepAddress() admit.Decision {
+	if stored, ok := rook.Address(in.Stored); ok {
+		return in.rewriteTo(stored, reason.AddressKept)
+	}
+	switch {
+	case in.Daemon.Type != rook.Mon:
+		return in.atPodIP(reason.AlreadyRight)
+	case in.Export.Advertised.IsValid():
+		return in.rewriteTo(in.Export.Advertised, reason.AddressKept)
+	}
+	return admit.Allowed(reason.Malformed)
+}
+
+// decideUpdate gives an OSD, MDS or mgr the global IP of its export, in a write that asks for it.
 func decideUpdate(in Input) admit.Decision {
 	otherwise := admit.Allowed(reason.AddressUnknown)
 	switch {
-	case in.Daemon.Type == rook.Mon:
-		otherwise = admit.Allowed(reason.Malformed)
 	case in.Cluster != nil && in.Cluster.Provider.Excludes(in.Export.GlobalIP):
 		// The leader replaces the Service, and the daemon takes its address at a later update.
 	case in.Export.Ready() && in.InUseBy != "":
@@ -201,11 +221,8 @@ func decideUpdate(in Input) admit.Decision {
 		// Keep the address that it has.
 		otherwise = d
 	}
-	if stored, ok := rook.Address(in.Stored); ok {
-		return in.rewriteTo(stored, reason.AddressKept)
-	}
-	if in.Export.Advertised.IsValid() {
-		return in.rewriteTo(in.Export.Advertised, reason.AddressKept)
+	if in.isRewritten() {
+		return in.keepAddress()
 	}
 	return otherwise
 }

@@ -401,7 +401,7 @@ func TestDecideDeployment(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			if c.facts.Stored != nil {
 				// TestOnlyAnIntendedRestartChangesAnAddress has the other updates.
-				c.facts.New = restarted(c.facts.New)
+				c.facts.New = asked(restarted(c.facts.New), "now")
 			}
 			before := c.facts.New.DeepCopy()
 			d := decide(c.facts)

@@ -36,12 +36,14 @@ func TestAnMDSAdvertisesItsGlobalIPAndNeverWaitsForIt(t *testing.T) {
 	write := func(t *testing.T, in advertise.Input) (*appsv1.Deployment, reason.Code) {
 		t.Helper()
 		if in.Stored != nil {
-			// The stored pod differs, so the write restarts it anyway.
 			in.Stored = restarted(in.Stored)
+		}
+		stored := in.New.DeepCopy()
+		if in.Stored != nil && in.New.Annotations[v1alpha1.AskedAnnotation] == "" {
+			in.New = asked(in.New, "now")
 		}
 		d := decide(in)
 		require.Contains(t, []admit.Action{admit.Allow, admit.Rewrite}, d.Action, d.Message)
-		stored := in.New.DeepCopy()
 		patch.MustApply(stored, d.Changes)
 		return stored, d.Code
 	}

@@ -85,10 +85,6 @@ func TestOnlyAnIntendedRestartChangesAnAddress(t *testing.T) {
 		"an admin asks for a marked OSD": {
 			written: asked(drifted, "by-hand"), stored: asked(drifted, next), moves: true,
 		},
-		"the pod restarts anyway": {written: restarted(plain), stored: plain, moves: true},
-		"another cluster network is set": {
-			written: osdWith("--foreground", "--cluster-addr=10.9.0.1"), stored: drifted, moves: true,
-		},
 		"Rook updates a marked OSD": {written: plain, stored: asked(drifted, next), byOperator: true, moves: true},
 		"Rook's own mode sets an address": {
 			written: osdAt(global), stored: plain, cluster: inventory.Cluster{NativeMultiCluster: true}, moves: true,
@@ -164,8 +160,36 @@ func TestOSDDoesNotTakeARecordedAddressOfAFormerRange(t *testing.T) {
 			Provider: inventory.Provider{ChoosesAddresses: true, Range: netip.MustParsePrefix(inRange)},
 		}
 		address, _ := rook.Address(admitted(advertise.Input{
-			New: restarted(atPodIP), Stored: atPodIP, Cluster: cluster, Export: fixture.ReadyExport("10.200.1.32"),
+			New: asked(atPodIP, "now"), Stored: atPodIP, Cluster: cluster, Export: fixture.ReadyExport("10.200.1.32"),
 		}))
 		require.Equal(t, want, rook.AddressText(address), inRange)
+	}
+}
+
+func TestRestartThatNobodyAskedForKeepsTheAddress(t *testing.T) {
+	plain := osdWith("--foreground")
+	for name, c := range map[string]struct {
+		written, stored *appsv1.Deployment
+		settings        settings.Namespace
+		want            string
+	}{
+		"an OSD at its pod IP":           {written: restarted(plain), stored: plain},
+		"the write has an address":       {written: restarted(osdAt("242.0.0.10")), stored: plain},
+		"an OSD at another global IP":    {written: restarted(plain), stored: osdAt("242.0.0.77"), want: "242.0.0.77"},
+		"an admin restarts a marked OSD": {written: restarted(plain), stored: asked(plain, v1alpha1.AskedAtNextUpdate)},
+		"during a rollback": {
+			written: restarted(plain), stored: osdAt("242.0.0.10"), settings: settings.Namespace{Rollback: true},
+			want: "242.0.0.10",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			after := admitted(advertise.Input{
+				New: c.written, Stored: c.stored, Cluster: &inventory.Cluster{Name: "rook-ceph", Settings: c.settings},
+				Export: fixture.ReadyExport("242.0.0.10"),
+			})
+			address, _ := rook.Address(after)
+			require.Equal(t, c.want, rook.AddressText(address))
+			require.Equal(t, c.written.Spec.Template.Annotations, after.Spec.Template.Annotations)
+		})
 	}
 }

@@ -51,21 +51,18 @@ webhooks:
       - name: pod-network
         expression: "!object.spec.template.spec.?hostNetwork.orValue(false)"
       # An update is sent if it changes the annotation "asked", except to next-update or by removing another value. It is also sent if it
-      # changes the pod template, and either changes address flags or is of a mon or OSD without an address. So labels, annotations and
-      # unchanged objects need no replica. MDS daemons and mgrs do not wait for the webhook: one at its pod IP is not sent until the leader
-      # sets the annotation. exists() binds a name to a value.
+      # changes the address flags. So labels, annotations and the updates of a daemon at its pod IP need no replica. exists() binds a name
+      # to a value.
       - name: address-can-change
         expression: >-
           request.operation == 'CREATE' ? !(object.metadata.labels.app in ['rook-ceph-mds', 'rook-ceph-mgr']) :
           [[object, oldObject].map(o, o.metadata.?annotations[?'rook-clusterset.io/asked'].orValue(''))
           ].exists(asked, asked[0] != asked[1] && (asked[1] == 'next-update' || !(asked[0] in ['', 'next-update']))) ||
-          ([[object, oldObject].map(o, (o.spec.template.spec.containers + o.spec.template.spec.?initContainers.orValue([]))
+          [[object, oldObject].map(o, (o.spec.template.spec.containers + o.spec.template.spec.?initContainers.orValue([]))
             .filter(c, c.name in ['mds', 'mgr', 'mon', 'osd', 'init-mon-fs'])
             .map(c, c.?args.orValue([]).filter(a, a.matches('^--(public|cluster)[-_]') &&
               (!(c.name in ['mds', 'mgr']) || a.matches('^--public-addr=[0-9a-f:]')))))
-          ].exists(flags, flags[0] != flags[1] || (!(object.metadata.?labels.?app.orValue('') in ['rook-ceph-mds', 'rook-ceph-mgr']) &&
-            !flags[0].exists(c, c.exists(a, a.startsWith('--public-addr='))))) &&
-          object.spec.template != oldObject.spec.template)
+          ].exists(flags, flags[0] != flags[1])
     failurePolicy: Fail
     matchPolicy: Equivalent
     reinvocationPolicy: IfNeeded
