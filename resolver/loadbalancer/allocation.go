@@ -110,7 +110,8 @@ func (p *Provider) plan(self daemon, others []daemon, cluster inventory.Cluster,
 	if refusal != nil {
 		return step{}, refusal
 	}
-	wanted := services.NewBalancer(self.Daemon, cluster, p.balancer(address, l.sourceRanges))
+	recorded, sourceRanges := l.written(self, address)
+	wanted := services.NewBalancer(self.Daemon, cluster, p.balancer(address, recorded, sourceRanges))
 	existing := self.service
 	switch {
 	case existing == nil:
@@ -155,7 +156,7 @@ func (p *Provider) plan(self daemon, others []daemon, cluster inventory.Cluster,
 	case l.problem == nil && services.NeedsUpdate(existing, wanted, cluster.Settings):
 		s.apply = wanted
 	}
-	hasSourceRanges := s.apply != nil || slices.Equal(existing.Spec.LoadBalancerSourceRanges, l.sourceRanges)
+	hasSourceRanges := s.apply != nil || slices.Equal(existing.Spec.LoadBalancerSourceRanges, sourceRanges)
 	if inventory.IsRouted(existing) && !self.isServed() && hasSourceRanges && !isRefused {
 		s.serve = existing
 	}
@@ -163,7 +164,7 @@ func (p *Provider) plan(self daemon, others []daemon, cluster inventory.Cluster,
 }
 
 // balancer returns the settings of the Service for an address.
-func (p *Provider) balancer(address netip.Addr, sourceRanges []string) services.Balancer {
+func (p *Provider) balancer(address netip.Addr, recorded netip.Prefix, sourceRanges []string) services.Balancer {
 	b := services.Balancer{
 		App: inventory.ExportApp, Address: address, Class: v1alpha1.RoutedClass,
 		Annotations: map[string]string{}, SourceRanges: sourceRanges,
@@ -180,6 +181,6 @@ func (p *Provider) balancer(address netip.Addr, sourceRanges []string) services.
 			}
 		}
 	}
-	b.Annotations[v1alpha1.CIDRAnnotation] = p.inRange.Prefix.String()
+	b.Annotations[v1alpha1.CIDRAnnotation] = recorded.String()
 	return b
 }

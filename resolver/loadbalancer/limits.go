@@ -18,8 +18,13 @@ import (
 // each address is checked by itself.
 type limits struct {
 	// problem is why the settings are not written into existing Services. It can be nil.
-	problem      *reason.Reason
-	sourceRanges []string
+	problem *reason.Reason
+	// checkedRange is the range that Services record. While there is a problem, it is the last one that passed its
+	// checks, or invalid if the mons don't show one.
+	checkedRange netip.Prefix
+	// sourceRanges are those in force. They must not be written if lacksSourceRanges is true.
+	sourceRanges      []string
+	lacksSourceRanges bool
 	// isSpared returns whether the problem does not concern an address.
 	isSpared func(netip.Addr) bool
 	held     map[netip.Addr]string
@@ -37,6 +42,24 @@ func (l limits) refusal(address netip.Addr) *reason.Reason {
 	return nil
 }
 
+// written returns the range and the source ranges for the Service of a daemon at an address. Everything that is written
+// into a Service passes through here, because a recorded range counts as checked from then on, and takes precedence
+// over the range of another namespace.
+func (l limits) written(self daemon, address netip.Addr) (recorded netip.Prefix, sourceRanges []string) {
+	switch {
+	case l.problem != nil && self.recorded().Contains(address):
+		recorded = self.recorded()
+	case l.checkedRange.Contains(address):
+		recorded = l.checkedRange
+	default:
+		recorded = single(address)
+	}
+	if l.lacksSourceRanges && self.service != nil {
+		return recorded, self.service.Spec.LoadBalancerSourceRanges
+	}
+	return recorded, l.sourceRanges
+}
+
 func (p *Provider) limits(ctx context.Context, asked settings.Namespace) (limits, error) {
 	problem, err := p.Problem(ctx)
 	if err != nil && !p.isInUse {
@@ -46,13 +69,15 @@ func (p *Provider) limits(ctx context.Context, asked settings.Namespace) (limits
 	if problem == nil && asked.ServicesInDoubt {
 		problem = new(asked.Problem())
 	}
-	// Problem has the error.
-	n, _ := p.readNetworks(ctx)
-	l := limits{
-		problem: problem, sourceRanges: splitRanges(p.sourceRanges), held: n.held,
-		isSpared: func(netip.Addr) bool { return false },
+	n, unread := p.readNetworks(ctx)
+	l := limits{held: n.held, problem: problem, isSpared: func(netip.Addr) bool { return false }}
+	if problem == nil {
+		l.checkedRange = p.inRange.Prefix
+		l.sourceRanges = splitRanges(p.sourceRanges)
+		return l, nil
 	}
-	if problem == nil || !p.isInUse {
+	if !p.isInUse {
+		l.lacksSourceRanges = true
 		return l, nil
 	}
 
@@ -67,8 +92,12 @@ func (p *Provider) limits(ctx context.Context, asked settings.Namespace) (limits
 	// A copy of a namespace must not take a free address of the original, whose next mon needs it.
 	isCopy := !slices.ContainsFunc(mons, daemon.isServed) &&
 		(networks{routed: n.routed}).ownerOf(p.inRange.Prefix) != ""
-	sourceRanges, areKnown := p.sourceRangesInForce(n, mons, asked)
+	if i := slices.IndexFunc(mons, daemon.isServed); i >= 0 {
+		l.checkedRange = mons[i].recorded()
+	}
+	sourceRanges, areKnown := p.sourceRangesInForce(n, unread == nil, mons, asked)
 	l.sourceRanges = sourceRanges
+	l.lacksSourceRanges = !areKnown
 	l.isSpared = func(address netip.Addr) bool {
 		isFree := n.ownerOf(single(address)) == "" && rivals.ownerOf(single(address)) == ""
 		return areKnown && !isCopy && isFree && p.isGranted(address, mons)
@@ -93,7 +122,9 @@ func (p *Provider) isGranted(address netip.Addr, mons []daemon) bool {
 
 // sourceRangesInForce returns the source ranges of a new Service. It returns false if each choice would cut the daemon
 // off, or could let in more clients than the admin wants.
-func (p *Provider) sourceRangesInForce(n networks, mons []daemon, asked settings.Namespace) ([]string, bool) {
+func (p *Provider) sourceRangesInForce(
+	n networks, isCurrent bool, mons []daemon, asked settings.Namespace,
+) ([]string, bool) {
 	written := splitRanges(p.sourceRanges)
 	prefixes, malformed := resolver.ParseCIDRs(written...)
 	if len(malformed) == 0 {
@@ -101,7 +132,9 @@ func (p *Provider) sourceRangesInForce(n networks, mons []daemon, asked settings
 		written = splitRanges(resolver.Joined(prefixes))
 	}
 	canBeMisspelled := len(written) == 0 && asked.ServicesInDoubt
-	if !canBeMisspelled && n.sourceRangesProblem(p.namespace, strings.Join(written, ","), p.inRange.Prefix) == nil {
+	canBeChecked := isCurrent || len(written) == 0
+	if !canBeMisspelled && canBeChecked &&
+		n.sourceRangesProblem(p.namespace, strings.Join(written, ","), p.inRange.Prefix) == nil {
 		return written, true
 	}
 	i := slices.IndexFunc(mons, daemon.isServed)
@@ -109,6 +142,5 @@ func (p *Provider) sourceRangesInForce(n networks, mons []daemon, asked settings
 		return nil, false
 	}
 	last := mons[i].service.Spec.LoadBalancerSourceRanges
-
 	return last, canBeMisspelled || len(malformed) > 0 || slices.Equal(last, written)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -187,4 +188,58 @@ func TestServiceWithoutAStatusIsNoExportOfAnotherNamespace(t *testing.T) {
 		require.NoError(t, err)
 		require.Len(t, exports, want)
 	}
+}
+
+func TestRefusedRangeIsNotRecordedByANewService(t *testing.T) {
+	neighbour := namespace("other", map[string]string{v1alpha1.CIDRAnnotation: "10.200.0.0/24"})
+	c := withMonA(t, map[string]string{"cidr": "10.200.0.0/23"}, nil, neighbour)
+	require.ErrorContains(t, c.problem(), "the range of namespace other")
+
+	require.Equal(t, "10.200.1.2", c.allocate("mon-b"), "Rook can still replace a mon")
+	require.Equal(t, testRange, c.service("mon-b").Annotations[v1alpha1.CIDRAnnotation])
+	require.ErrorContains(t, c.problem(), "the range of namespace other")
+	require.Contains(t, c.allocate("osd-225"), "range_invalid", "its address would be 10.200.0.1")
+}
+
+func TestSourceRangesMustLetRunningPodsIn(t *testing.T) {
+	const ranges = "192.168.0.0/24,10.244.0.0/16"
+	for name, c := range map[string]struct {
+		status    corev1.PodStatus
+		isRefused bool
+	}{
+		"a mon in the pod network of its node": {status: corev1.PodStatus{PodIP: "10.244.0.7"}},
+		"a mon outside of it":                  {status: corev1.PodStatus{PodIP: "192.168.190.65"}, isRefused: true},
+		"its second address is outside": {
+			status:    corev1.PodStatus{PodIP: "fd00::7", PodIPs: []corev1.PodIP{{IP: "fd00::7"}, {IP: "172.16.0.7"}}},
+			isRefused: true,
+		},
+		"a pod that has ended": {status: corev1.PodStatus{PodIP: "192.168.190.65", Phase: corev1.PodSucceeded}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: testNamespace, Name: "mon"}, Status: c.status}
+			cluster := withMonA(t, nil, nil, pod)
+			require.Nil(t, cluster.problem())
+			patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%q}}}`, v1alpha1.SourceRangesAnnotation, ranges)
+			require.NoError(t, cluster.api.Patch(t.Context(), withRange(""), client.RawPatch(types.MergePatchType, patch)))
+
+			if c.isRefused {
+				require.ErrorContains(t, cluster.problem(), "(pod mon)")
+				cluster.allocate("mon-a")
+				require.Empty(t, cluster.service("mon-a").Spec.LoadBalancerSourceRanges)
+			} else {
+				require.Nil(t, cluster.problem())
+			}
+		})
+	}
+}
+
+func TestRepairDoesNotWriteRefusedSourceRanges(t *testing.T) {
+	service := served("mon-a", "10.200.1.1", testRange)
+	delete(service.Annotations, v1alpha1.MetadataHashAnnotation)
+	annotations := map[string]string{
+		v1alpha1.CIDRAnnotation: testRange, v1alpha1.SourceRangesAnnotation: "192.0.2.0/24",
+	}
+	c := newCluster(t, namespace(testNamespace, annotations), service, nodeAt("n0", "192.168.0.1"))
+	c.allocate("mon-a")
+	require.Empty(t, c.service("mon-a").Spec.LoadBalancerSourceRanges)
 }

@@ -40,6 +40,8 @@ type networkCache struct {
 type cachedNetworks struct {
 	networks
 	at time.Time
+	// sourceRanges is the annotation that they were read for. A new one is checked against the pods that run now.
+	sourceRanges string
 }
 
 // Problem implements resolver.Provider.
@@ -128,7 +130,7 @@ func (p *Provider) readNetworks(ctx context.Context) (networks, error) {
 	cache.mu.Lock()
 	last, isKnown := cache.byNamespace[p.namespace]
 	cache.mu.Unlock()
-	if age := now.Sub(last.at); isKnown && age < networksAge {
+	if age := now.Sub(last.at); isKnown && age < networksAge && last.sourceRanges == p.sourceRanges {
 		if age < networksAgeWithProblem || !p.isChoosing && p.problemWith(last.networks) == nil {
 			return last.networks, nil
 		}
@@ -138,7 +140,7 @@ func (p *Provider) readNetworks(ctx context.Context) (networks, error) {
 		n.pods = append(n.pods, network{prefix, "--pod-cidr"})
 	}
 	for _, add := range []func(context.Context, *networks) error{
-		p.addServed, p.addServiceNetworks, p.addNodes,
+		p.addServed, p.addServiceNetworks, p.addNodes, p.addClients,
 	} {
 		if err := ignoreForbidden(add(ctx, &n), p.clients); err != nil {
 			if isKnown {
@@ -152,7 +154,7 @@ func (p *Provider) readNetworks(ctx context.Context) (networks, error) {
 	if cache.byNamespace == nil {
 		cache.byNamespace = map[string]cachedNetworks{}
 	}
-	cache.byNamespace[p.namespace] = cachedNetworks{networks: n, at: now}
+	cache.byNamespace[p.namespace] = cachedNetworks{networks: n, at: now, sourceRanges: p.sourceRanges}
 	return n, nil
 }
 
@@ -211,6 +213,31 @@ func (p *Provider) addNodes(ctx context.Context, n *networks) error {
 	paged := kube.Paged{Reader: p.clients.Live, Size: kube.PageSize, Keep: add}
 	if err := paged.List(ctx, &corev1.NodeList{}); err != nil {
 		return fmt.Errorf("list the nodes: %w", err)
+	}
+	return nil
+}
+
+// addClients adds the addresses of the pods in the namespace, which source ranges must let in. The nodes don't always
+// name the pod network, because many network plugins ignore their spec.podCIDRs.
+func (p *Provider) addClients(ctx context.Context, n *networks) error {
+	if len(splitRanges(p.sourceRanges)) == 0 {
+		return nil
+	}
+	add := func(object runtime.Object) runtime.Object {
+		pod, _ := object.(*corev1.Pod)
+		if pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed {
+			return nil
+		}
+		for _, entry := range append(pod.Status.PodIPs, corev1.PodIP{IP: pod.Status.PodIP}) {
+			if address := rook.AddressOrNone(entry.IP); address.IsValid() {
+				n.clients = append(n.clients, network{single(address), "pod " + pod.Name})
+			}
+		}
+		return nil
+	}
+	paged := kube.Paged{Reader: p.clients.Live, Size: kube.PageSize, Keep: add}
+	if err := paged.List(ctx, &corev1.PodList{}, client.InNamespace(p.namespace)); err != nil {
+		return fmt.Errorf("list the pods of namespace %s: %w", p.namespace, err)
 	}
 	return nil
 }

@@ -28,6 +28,8 @@ func (n network) String() string {
 // networks are the addresses that are in use in the cluster, apart from those of one namespace.
 type networks struct {
 	pods, nodes []network
+	// clients are the pods of the namespace itself. They are only read if it has source ranges.
+	clients []network
 	// others are the networks of Services, the external addresses of nodes, and the addresses of other namespaces.
 	others []network
 	// routed are the addresses that the leader serves for other namespaces.
@@ -104,7 +106,7 @@ func (n networks) sourceRangesProblem(namespace, text string, prefix netip.Prefi
 		return refuse("must include the pod network, which no node names: set --pod-cidr of the manager " +
 			"(loadBalancer.podCIDRs of the chart)")
 	}
-	for _, used := range slices.Concat(n.pods, n.nodes) {
+	for _, used := range slices.Concat(n.pods, n.nodes, n.clients) {
 		isIncluded := slices.ContainsFunc(sources, func(source netip.Prefix) bool {
 			return covers(source, used.prefix)
 		})
