@@ -498,6 +498,11 @@ spec:
                   Total is the number of daemons, without those that were removed, and without mgrs and MDS daemons on the host
                   network.
                 type: integer
+              unchecked:
+                description: |-
+                  Unchecked describes the running mons and OSDs that the leader reaches at none of their addresses, so that it
+                  can't tell whether their global IPs work.
+                type: string
               unhealthy:
                 additionalProperties:
                   description: Code is a stable snake_case name of a reason. An empty
@@ -506,14 +511,24 @@ spec:
                 description: Unhealthy has the state of each daemon that is not healthy.
                 type: object
                 x-kubernetes-map-type: atomic
+              unreachableFrom:
+                description: UnreachableFrom is the node from which the leader found
+                  the daemons that have the state daemon_unreachable.
+                type: string
               unreachableMons:
-                description: |-
-                  UnreachableMons is set while mons don't answer at their global IPs. A new leader keeps it until its own attempts
-                  to connect have a result.
+                description: UnreachableMons is set while mons don't answer at their
+                  global IPs. A mon stays there until it answers.
                 properties:
                   message:
-                    description: Message names the mons.
+                    description: Message names the mons, and the node from which they
+                      were checked.
                     type: string
+                  mons:
+                    description: Mons are their IDs.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
                   reason:
                     description: Reason is mons_unreachable, or quorum_endangered
                       if Ceph doesn't report all mons in quorum.
@@ -691,6 +706,18 @@ rules:
   - apiGroups: [""]
     resources: [nodes]
     verbs: [list]
+  # Whether the PV of a mon ties it to a node, and whether a migration has left its budget behind.
+  - apiGroups: [""]
+    resources: [persistentvolumeclaims, persistentvolumes]
+    verbs: [get]
+  - apiGroups: [policy]
+    resources: [poddisruptionbudgets]
+    resourceNames: [rook-clusterset-mons]
+    verbs: [get]
+  # Whether the leader may connect to the daemons. The check cephfs reads them too.
+  - apiGroups: [networking.k8s.io]
+    resources: [networkpolicies]
+    verbs: [list]
   # The installation.
   - apiGroups: [admissionregistration.k8s.io]
     resources: [mutatingwebhookconfigurations]
@@ -729,9 +756,6 @@ rules:
     resourceNames: [cilium-config, kube-proxy, kube-proxy-config]
     verbs: [get, list]
   # The check cephfs.
-  - apiGroups: [networking.k8s.io]
-    resources: [networkpolicies]
-    verbs: [list]
   - apiGroups: [security.openshift.io]
     resources: [securitycontextconstraints]
     resourceNames: [rook-ceph]
@@ -822,10 +846,19 @@ rules:
   - apiGroups: [authorization.k8s.io]
     resources: [subjectaccessreviews]
     verbs: [create]
-  # The last mon of a migration waits for nodes that are not Ready. The range of a namespace must not contain a node or its pods.
+  # A migration only restarts a daemon that has a node to start on. The range of a namespace must not contain a node or its pods.
   - apiGroups: [""]
     resources: [nodes]
     verbs: [list]
+  # The PV of a mon can tie it to a node or a zone.
+  - apiGroups: [""]
+    resources: [persistentvolumes]
+    verbs: [get]
+  # The leader and check --uninstall look for the budget that a migration can have left behind.
+  - apiGroups: [policy]
+    resources: [poddisruptionbudgets]
+    resourceNames: [rook-clusterset-mons]
+    verbs: [get]
 ---
 # This role has all writes outside of the namespace of rook-clusterset. It is only bound in the namespaces that the installation names.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -886,6 +919,22 @@ rules:
   - apiGroups: [""]
     resources: [pods/eviction]
     verbs: [create]
+  # The PVC of a mon names its PV.
+  - apiGroups: [""]
+    resources: [persistentvolumeclaims]
+    verbs: [get]
+  # While a migration has taken a mon down, a budget keeps drains from evicting the others. RBAC cannot restrict a creation by name.
+  - apiGroups: [policy]
+    resources: [poddisruptionbudgets]
+    verbs: [create]
+  - apiGroups: [policy]
+    resources: [poddisruptionbudgets]
+    resourceNames: [rook-clusterset-mons]
+    verbs: [delete]
+  # The CSI driver gets the new address of a mon that has moved while Rook is paused.
+  - apiGroups: [csi.ceph.io]
+    resources: [cephconnections]
+    verbs: [get, update]
 ---
 # Bind the ServiceAccount of Prometheus to this role.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -1104,6 +1153,11 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
+            # A failed connection to a daemon is reported with the node from which it was made.
+            - name: NODE_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: spec.nodeName
             # The heap grows by half before the next collection, instead of doubling.
             - name: GOGC
               value: "50"
@@ -1221,21 +1275,18 @@ webhooks:
       - name: pod-network
         expression: "!object.spec.template.spec.?hostNetwork.orValue(false)"
       # An update is sent if it changes the annotation "asked", except to next-update or by removing another value. It is also sent if it
-      # changes the pod template, and either changes address flags or is of a mon or OSD without an address. So labels, annotations and
-      # unchanged objects need no replica. MDS daemons and mgrs do not wait for the webhook: one at its pod IP is not sent until the leader
-      # sets the annotation. exists() binds a name to a value.
+      # changes the address flags. So labels, annotations and the updates of a daemon at its pod IP need no replica. exists() binds a name
+      # to a value.
       - name: address-can-change
         expression: >-
           request.operation == 'CREATE' ? !(object.metadata.labels.app in ['rook-ceph-mds', 'rook-ceph-mgr']) :
           [[object, oldObject].map(o, o.metadata.?annotations[?'rook-clusterset.io/asked'].orValue(''))
           ].exists(asked, asked[0] != asked[1] && (asked[1] == 'next-update' || !(asked[0] in ['', 'next-update']))) ||
-          ([[object, oldObject].map(o, (o.spec.template.spec.containers + o.spec.template.spec.?initContainers.orValue([]))
+          [[object, oldObject].map(o, (o.spec.template.spec.containers + o.spec.template.spec.?initContainers.orValue([]))
             .filter(c, c.name in ['mds', 'mgr', 'mon', 'osd', 'init-mon-fs'])
             .map(c, c.?args.orValue([]).filter(a, a.matches('^--(public|cluster)[-_]') &&
               (!(c.name in ['mds', 'mgr']) || a.matches('^--public-addr=[0-9a-f:]')))))
-          ].exists(flags, flags[0] != flags[1] || (!(object.metadata.?labels.?app.orValue('') in ['rook-ceph-mds', 'rook-ceph-mgr']) &&
-            !flags[0].exists(c, c.exists(a, a.startsWith('--public-addr='))))) &&
-          object.spec.template != oldObject.spec.template)
+          ].exists(flags, flags[0] != flags[1])
     failurePolicy: Fail
     matchPolicy: Equivalent
     reinvocationPolicy: IfNeeded

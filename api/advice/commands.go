@@ -18,10 +18,14 @@ var (
 	AnnotateNamespace = define(inCluster, "kubectl annotate namespace %s --overwrite %s=%s")
 	ResumeRook        = define(inCluster, "kubectl -n %s label cephcluster %s ceph.rook.io/do-not-reconcile-")
 	StartDaemon       = define(inCluster, "kubectl -n %s scale deployment %s --replicas=1")
-	UnannotateApp     = define(inCluster, "kubectl -n %s annotate service -l app=%s %s-")
+	ReturnOSDs        = define(inCluster,
+		"kubectl -n %s annotate deployment -l 'app=rook-ceph-osd,ceph-osd-id in (%s)' "+
+			"--overwrite rook-clusterset.io/asked=pod-ip")
+	UnannotateApp = define(inCluster, "kubectl -n %s annotate service -l app=%s %s-")
 
 	DeletePod       = define(inCluster, "kubectl -n %s delete pod %s")
 	DeleteDaemon    = define(inCluster, "kubectl -n %s delete deployment %s")
+	DeleteMonBudget = define(inCluster, "kubectl -n %s delete poddisruptionbudget rook-clusterset-mons")
 	DeleteAddresses = define(inCluster, "kubectl -n %s delete cephclusteraddresses %s")
 	DeleteManaged   = define(inCluster, "kubectl -n %s delete %s -l rook-clusterset.io/managed=true")
 	DeleteWebhooks  = define(inCluster, "kubectl delete mutatingwebhookconfiguration rook-clusterset")

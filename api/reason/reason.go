@@ -72,7 +72,7 @@ var (
 	NotStarted = define("not_started", State|Warning|Migration, 0,
 		"uses its pod IP for now, because a daemon of this type was down or did not answer at its global IP")
 	DaemonUnreachable = define("daemon_unreachable", State|Warning|Migration|Probed, 0,
-		"answers at its pod IP, but not at the global IP that it advertises, so its clients wait")
+		"answered the leader at its pod IP, but not at the global IP that it advertises, so clients may be waiting")
 	NotAdvertised  = define("not_advertised", State, 0, "does not advertise its global IP")
 	EndpointWrong  = define("endpoint_wrong", State, 0, "has another address in Rook's mon endpoints")
 	AddressDrifted = define("address_drifted", State|Warning, 0,
@@ -213,7 +213,9 @@ var (
 	NewAddressUnreachable = define("new_address_unreachable", Migration|Warning|Probed, 0,
 		"does not move, because its new address does not lead to it")
 	AddressUnchecked = define("address_unchecked", Migration|Warning|Probed, 0,
-		"waits, because the leader reaches it neither at its global IP nor at its pod IP")
+		"can't be checked, because the leader's connections aren't answered at any address")
+	CannotStart = define("cannot_start", Migration|Warning, 0,
+		"isn't restarted, because no node would take its new pod")
 	NodeAway = define("node_away", Migration, 0,
 		"waits for a node, whose kernel may know no other mon")
 	PodRestarts = define("pod_restarts", Migration, 0,
@@ -222,6 +224,8 @@ var (
 		"lets Rook restart its OSDs, one failure domain at a time")
 	OSDUpdateStopped = define("osd_update_stopped", Migration|Warning, 0,
 		"no longer lets Rook restart its remaining OSDs")
+	OSDSkipped = define("osd_skipped", Migration|Warning, 0,
+		"was skipped in Rook's last update of the OSDs")
 	NoQuorum = define("no_quorum", Migration|Warning|Probed, 0,
 		"is not restarted, because the other mons have no quorum at their addresses: see docs/recovery.md")
 	MonHostSpreading = define("mon_host_spreading", Migration, 0,
@@ -231,7 +235,7 @@ var (
 	MonWaitsForQuorum = define("mon_waits_for_quorum", Migration|Warning, 0,
 		"cannot start, because its move has begun and needs a quorum of the other mons")
 	MonUnreachable = define("mon_unreachable", Migration|Warning|Probed, 0,
-		"has moved, and does not answer at its new address")
+		"waits, because the leader doesn't reach a mon at the address that this mon advertises")
 	MoveUnconfirmed = define("move_unconfirmed", State|Migration|Warning, 0,
 		"can be at another address than Rook lists, because no container has confirmed its address")
 	DaemonRestarts = define("daemon_restarts", State|Migration, 0, "gets its global IP and restarts once")

@@ -91,7 +91,8 @@ var remedies = map[Code]remedy{
 		Unhealthy, "Find out why its pod did not start, or what blocks its address (docs/messages.md#not_started).",
 	},
 	DaemonUnreachable: {
-		Unhealthy, "Look for a firewall rule against this address (docs/messages.md#daemon_unreachable). " + runCheck,
+		Unhealthy, "Find out which nodes are affected, and look for a firewall rule there " +
+			"(docs/messages.md#daemon_unreachable). " + runCheck,
 	},
 	NotAdvertised: {InProgress, runPlan},
 	EndpointWrong: {InProgress, runCheck},
@@ -180,8 +181,15 @@ var remedies = map[Code]remedy{
 	},
 	NewAddressUnreachable: {Unhealthy, "Check that no firewall or NetworkPolicy blocks the address. " + runCheck},
 	AddressUnchecked: {
-		Unhealthy, "Allow these connections. To go on without the check, one OSD at a time, give the manager " +
-			"the flag --connect-to-daemons=false.",
+		Unknown, "Allow these connections (docs/migration.md#network-policies). To do without the checks, start " +
+			"rook-clusterset with --connect-to-daemons=false.",
+	},
+	CannotStart: {
+		InProgress, "Uncordon the node or bring it back when its maintenance is over. The migration then continues.",
+	},
+	OSDSkipped: {
+		InProgress, "Check that the node of the OSD isn't cordoned, and that spec.storage of the CephCluster still " +
+			"includes it (docs/messages.md#osd_skipped).",
 	},
 	NodeAway: {
 		InProgress, "Bring the node back. If it has no volumes of this cluster, or reboots before it returns, add " +

@@ -87,9 +87,13 @@ type CephClusterAddressesStatus struct {
 	// AddressesComplete is true if the CephCluster has all its mons and every daemon is healthy. It first becomes true
 	// when Rook has finished a reconcile, and the leader stores it so that later reconciles don't make Ready False.
 	AddressesComplete bool `json:"addressesComplete,omitempty"`
-	// UnreachableMons is set while mons don't answer at their global IPs. A new leader keeps it until its own attempts
-	// to connect have a result.
+	// UnreachableMons is set while mons don't answer at their global IPs. A mon stays there until it answers.
 	UnreachableMons *UnreachableMons `json:"unreachableMons,omitempty"`
+	// UnreachableFrom is the node from which the leader found the daemons that have the state daemon_unreachable.
+	UnreachableFrom string `json:"unreachableFrom,omitempty"`
+	// Unchecked describes the running mons and OSDs that the leader reaches at none of their addresses, so that it
+	// can't tell whether their global IPs work.
+	Unchecked string `json:"unchecked,omitempty"`
 	// Migration is the state of the migration to global IPs.
 	Migration *MigrationStatus `json:"migration,omitempty"`
 	// RookMemory is what the writes of Rook's operator have shown of the mon addresses in its memory.
@@ -179,7 +183,11 @@ type DeniedWrite struct {
 type UnreachableMons struct {
 	// Reason is mons_unreachable, or quorum_endangered if Ceph doesn't report all mons in quorum.
 	Reason reason.Code `json:"reason"`
-	// Message names the mons.
+	// Mons are their IDs.
+	//
+	// +listType=atomic
+	Mons []string `json:"mons,omitempty"`
+	// Message names the mons, and the node from which they were checked.
 	Message string `json:"message,omitempty"`
 }
 

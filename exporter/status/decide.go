@@ -13,7 +13,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/health"
@@ -33,6 +32,8 @@ type Input struct {
 	Attempts Attempts
 	// Routes are the checks of the other daemons. It is nil if they are disabled.
 	Routes Routes
+	// Node is the node from which the daemons are checked, or empty if it is unknown.
+	Node string
 	// Name and Generation are those of the object.
 	Name       string
 	Generation int64
@@ -52,7 +53,9 @@ func Decide(in Input, before v1alpha1.CephClusterAddressesStatus, now time.Time)
 		after.Migration = cmp.Or(in.Migration, before.Migration)
 	}
 	after.UnreachableMons = in.unreachableMons(before.UnreachableMons, now)
-	observed := in.healthInput(before, after.UnreachableMons, now)
+	after.Unchecked = in.unchecked(before.Unchecked)
+	after.UnreachableFrom = in.unreachableFrom(before)
+	observed := in.healthInput(before, after, now)
 	diagnosis := health.Diagnose(observed)
 	after.Since = diagnosis.Since
 	switch {
@@ -83,9 +86,7 @@ func Decide(in Input, before v1alpha1.CephClusterAddressesStatus, now time.Time)
 }
 
 // healthInput returns the input of the diagnosis, with what the new status is going to report.
-func (in Input) healthInput(
-	before v1alpha1.CephClusterAddressesStatus, unreachable *v1alpha1.UnreachableMons, now time.Time,
-) health.Input {
+func (in Input) healthInput(before, after v1alpha1.CephClusterAddressesStatus, now time.Time) health.Input {
 	observed := health.Input{Snapshot: in.Snapshot, RookMemory: in.RookMemory, Now: now}
 	if in.Cluster != nil && in.Cluster.Name != in.Name {
 		observed.Cluster = nil
@@ -98,7 +99,9 @@ func (in Input) healthInput(
 		delete(observed.Reported.Since, health.MigrationKey)
 	}
 	observed.Reported.AddressesComplete = before.AddressesComplete
-	observed.Reported.UnreachableMons = unreachable
+	observed.Reported.UnreachableMons = after.UnreachableMons
+	observed.Reported.UnreachableFrom = after.UnreachableFrom
+	observed.Reported.Unchecked = after.Unchecked
 	return observed
 }
 
@@ -247,41 +250,6 @@ func classOf(diagnosis health.Diagnosis) metav1.Condition {
 	return metav1.Condition{
 		Type: v1alpha1.ConditionHealthy, Status: statusOfClass[diagnosis.Class], Reason: diagnosis.Class.Event(),
 		Message: reason.Shorten(cause.String(), maxMessage),
-	}
-}
-
-// unreachableMons returns the mons that don't answer at their global IPs, or nil. It keeps the previous result until
-// the new one is final, so that neither a restart of a mon nor a new leader changes it.
-func (in Input) unreachableMons(before *v1alpha1.UnreachableMons, now time.Time) *v1alpha1.UnreachableMons {
-	if in.Attempts == nil || in.Cluster == nil || in.Cluster.Name != in.Name {
-		return nil
-	}
-	if !in.Cluster.WantsGlobalIPs() && len(in.Attempts) == 0 {
-		// No mon is at a global IP any more.
-		return nil
-	}
-	unreachable, final := in.Attempts.unreachable()
-	if !final {
-		return before
-	}
-	if len(unreachable) == 0 {
-		return nil
-	}
-	state := reason.Reason{Code: reason.MonsUnreachable}
-	if !in.Health.HasQuorum(now) {
-		state.Code = reason.QuorumEndangered
-	}
-	var names []string
-	for _, mon := range unreachable {
-		name := mon.String()
-		if other := in.Attempts[mon].Advertised; other.IsValid() {
-			name += fmt.Sprintf(" advertises %s instead, so let Rook replace it", other)
-		}
-		names = append(names, name)
-	}
-	state.Detail = strings.Join(names, ", ") + advice.CheckAll().After("; find the cause")
-	return &v1alpha1.UnreachableMons{
-		Reason: state.Code, Message: reason.Shorten("CephCluster "+in.Name+" "+state.String(), maxMessage),
 	}
 }
 

@@ -39,7 +39,9 @@ type Reach struct {
 	view    *view.View
 	store   *store.Store
 	connect reach.Connect
-	log     logr.Logger
+	// node is the name of the node that this process runs on, or empty.
+	node string
+	log  logr.Logger
 
 	mu       sync.Mutex
 	attempts map[string]Attempts
@@ -47,20 +49,34 @@ type Reach struct {
 	routes map[string]Routes
 }
 
-// Attempts has the failed attempts since the last success, for each mon that was available and answered at some
-// address.
+// Attempts has the failed attempts since the last success, for each mon that advertises its global IP.
 type Attempts map[rook.Daemon]Failures
 
 // Failures are the failed attempts to connect to one mon.
 type Failures struct {
+	// Count has those in which the mon answered, but not as it should at its global IP.
 	Count int
+	// Unanswered has the latest attempts in a row in which it didn't answer at any address, although its pod is Ready.
+	Unanswered int
+	// Works is true if the last attempt succeeded.
+	Works bool
 	// Advertised is the other address that the mon has named in its answer. It is invalid if the mon has not answered.
 	Advertised netip.Addr
 }
 
 // NewReach returns a Reach, which the manager of the leader has to run.
-func NewReach(v *view.View, s *store.Store, connect reach.Connect, log logr.Logger) *Reach {
-	return &Reach{view: v, store: s, connect: connect, log: log.WithName("reach"), attempts: map[string]Attempts{}}
+func NewReach(v *view.View, s *store.Store, connect reach.Connect, node string, log logr.Logger) *Reach {
+	return &Reach{
+		view: v, store: s, connect: connect, node: node, log: log.WithName("reach"), attempts: map[string]Attempts{},
+	}
+}
+
+// Node returns the name of the node from which the daemons are checked. It is empty if that is unknown, or r is nil.
+func (r *Reach) Node() string {
+	if r == nil {
+		return ""
+	}
+	return r.node
 }
 
 // Start implements manager.Runnable.
@@ -104,10 +120,14 @@ func (r *Reach) connectAll(ctx context.Context) error {
 					r.try(ctx, mon, failures, results)
 					return nil
 				})
-			} else if failures.Count >= maxFailures {
-				// It restarts, or its node is down. An unreachable mon stays so until it answers.
-				r.set(results, mon.Daemon, failures)
+				continue
 			}
+			// It restarts, or its node is down. An unreachable mon stays so until it answers.
+			if failures.Count < maxFailures {
+				failures = Failures{}
+			}
+			failures.Unanswered = 0
+			r.set(results, mon.Daemon, failures)
 		}
 	}
 	_ = group.Wait()
@@ -140,14 +160,16 @@ func (r *Reach) try(ctx context.Context, mon inventory.Observed, failures Failur
 		// Ceph's clients disconnect from such a mon.
 		r.set(results, mon.Daemon, Failures{Count: failures.Count + 1, Advertised: advertised})
 	case err == nil:
-		r.set(results, mon.Daemon, Failures{})
+		r.set(results, mon.Daemon, Failures{Works: true})
 	case slices.ContainsFunc(mon.ClusterIPs, answers):
 		if failures.Count == 0 {
 			r.log.Info("Failed to connect to a mon at its global IP", "namespace", mon.Daemon.Namespace, "daemon",
 				mon.Daemon.Name(), "error", err.Error())
 		}
 		r.set(results, mon.Daemon, Failures{Count: failures.Count + 1})
-	case failures.Count > 0:
+	default:
+		failures.Unanswered = min(failures.Unanswered+1, maxFailures)
+		failures.Works = false
 		r.set(results, mon.Daemon, failures)
 	}
 }
@@ -171,25 +193,22 @@ func (r *Reach) Attempts(namespace string) Attempts {
 	return Attempts{}
 }
 
-// unreachable returns the mons that count as unreachable. The result is final unless a mon needs more attempts.
-func (a Attempts) unreachable() (mons []rook.Daemon, final bool) {
-	final = len(a) > 0
+// unreachable returns the mons that count as unreachable, sorted. Those whose IDs were reported before do so until
+// they answer.
+func (a Attempts) unreachable(reported []string) (mons []rook.Daemon) {
 	for mon, failures := range a {
-		switch {
-		case failures.Count >= maxFailures:
+		if failures.Count >= maxFailures || !failures.Works && slices.Contains(reported, mon.ID) {
 			mons = append(mons, mon)
-		case failures.Count > 0:
-			final = false
 		}
 	}
 	slices.SortFunc(mons, func(a, b rook.Daemon) int { return strings.Compare(a.ID, b.ID) })
-	return mons, final || len(mons) > 0
+	return mons
 }
 
 // Unreachable returns the mons of a namespace that answer at their ClusterIPs, but not at their global IPs. It returns
 // none if r is nil.
 func (r *Reach) Unreachable(namespace string) []rook.Daemon {
 	attempts := r.Attempts(namespace)
-	mons, _ := attempts.unreachable()
+	mons := attempts.unreachable(nil)
 	return slices.DeleteFunc(mons, func(mon rook.Daemon) bool { return attempts[mon].Advertised.IsValid() })
 }

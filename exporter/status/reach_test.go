@@ -112,7 +112,7 @@ func newReachFixture(t *testing.T) *reachFixture {
 }
 
 func (f *reachFixture) newLeader() {
-	f.reach = NewReach(f.writer.view, f.writer.store, f.network.connect, logr.Discard())
+	f.reach = NewReach(f.writer.view, f.writer.store, f.network.connect, "worker-1", logr.Discard())
 	f.writer.reach, f.writer.events = f.reach, f.events
 }
 
@@ -213,18 +213,45 @@ func TestRestartOfAMonIsNotReported(t *testing.T) {
 	require.Empty(t, f.rounds(t, 1), "Rook has replaced it")
 }
 
-func TestBlockedEgressIsNotReported(t *testing.T) {
+func TestBlockedEgressRaisesNoAlarm(t *testing.T) {
 	f := newReachFixture(t)
 	for i := 1; i <= 3; i++ {
 		f.network.dead[fmt.Sprintf("242.0.0.%d", i)], f.network.dead[fmt.Sprintf("10.96.0.1%d", i)] = true, true
 	}
 	require.Empty(t, f.rounds(t, 2*maxFailures), "no mon answers at any address")
-	require.Empty(t, f.event())
+	_, status := f.object(t, "my-cluster")
+	require.Regexp(t, `^from node worker-1: mon "a", mon "b", mon "c"; .* ports 3300 and 6789 `, status.Unchecked)
 
 	for i := 1; i <= 3; i++ {
 		delete(f.network.dead, fmt.Sprintf("10.96.0.1%d", i))
 	}
 	require.Equal(t, reason.MonsUnreachable, f.rounds(t, maxFailures))
+	_, status = f.object(t, "my-cluster")
+	require.Empty(t, status.Unchecked)
+	require.Contains(t, status.UnreachableMons.Message, "from node worker-1")
+}
+
+func TestLeaderThatCannotSeeAMonKeepsItsAlarm(t *testing.T) {
+	f := newReachFixture(t)
+	f.network.dead["242.0.0.1"] = true
+	require.Equal(t, reason.MonsUnreachable, f.rounds(t, maxFailures))
+	f.network.dead["10.96.0.11"] = true
+	require.Equal(t, reason.MonsUnreachable, f.rounds(t, 2*maxFailures))
+	f.newLeader()
+	require.Equal(t, reason.MonsUnreachable, f.rounds(t, 2*maxFailures), "the other mons answer")
+	f.network.dead = nil
+	require.Empty(t, f.rounds(t, 1))
+}
+
+func TestUncheckedDaemonsAreNeitherHealthyNorBroken(t *testing.T) {
+	in := healthy()
+	in.Attempts = Attempts{in.Daemons[0].Daemon: {Unanswered: maxFailures}}
+	status := Decide(in, v1alpha1.CephClusterAddressesStatus{}, noon)
+	status = Decide(in, status, noon.Add(24*time.Hour))
+	require.Equal(t, "True (Ok)", readyOf(status))
+	condition := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionHealthy)
+	require.Equal(t, metav1.ConditionUnknown, condition.Status)
+	require.Contains(t, condition.Message, "ports 3300 and 6789")
 }
 
 func TestOnlyMonsAtGlobalIPsAreDialed(t *testing.T) {
@@ -252,7 +279,7 @@ func TestUnreachableMonsAloneMakeReadyFalse(t *testing.T) {
 	in.Attempts = Attempts{}
 	require.Equal(t, status, Decide(in, status, noon), "a new leader has made no attempt yet")
 
-	in.Attempts = Attempts{in.Daemons[0].Daemon: {}}
+	in.Attempts = Attempts{in.Daemons[0].Daemon: {Works: true}}
 	require.Equal(t, "True (Ok)", readyOf(Decide(in, status, noon)))
 }
 

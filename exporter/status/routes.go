@@ -27,7 +27,12 @@ type Routes map[reach.Route]RouteChecks
 type RouteChecks struct {
 	// Age is the number of rounds since the last check, and Failures that of the failed checks in a row.
 	Age, Failures int
-	IsChecked     bool
+	// Unanswered is the number of checks in a row in which a Ready OSD didn't answer at any address.
+	Unanswered int
+	// Works is true if the last check succeeded.
+	Works bool
+	// ShouldAnswer is true for an OSD whose pod is Ready. A standby mgr doesn't listen.
+	ShouldAnswer bool
 }
 
 // checkRoutes checks some daemons of each enabled namespace. That only changes what the status reports.
@@ -46,7 +51,7 @@ func (r *Reach) checkRoutes(ctx context.Context) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for namespace, routes := range all {
-		if !maps.Equal(routes.unreachable(nil), r.routes[namespace].unreachable(nil)) {
+		if !maps.Equal(routes.withoutAges(), r.routes[namespace].withoutAges()) {
 			r.store.Notify(namespace)
 		}
 	}
@@ -74,17 +79,22 @@ func (r Routes) aged(snapshot inventory.Snapshot) Routes {
 			route := reach.RouteTo(snapshot.ClusterOrSettings(), d.Observed)
 			checks := r[route]
 			checks.Age++
+			checks.ShouldAnswer = d.Daemon.Type == rook.OSD && d.Rollout.Available
+			if !checks.ShouldAnswer {
+				checks.Unanswered = 0
+			}
 			routes[route] = checks
 		}
 	}
 	return routes
 }
 
-// due returns the routes that were not checked for longest, and those that have failed.
+// due returns the routes that were not checked for longest, and those that have had no success.
 func (r Routes) due() (due []reach.Route) {
 	oldestFirst := slices.SortedFunc(maps.Keys(r), func(a, b reach.Route) int { return r[b].Age - r[a].Age })
 	for i, route := range oldestFirst {
-		if i < routesPerRound || r[route].Failures > 0 && len(due) < 2*routesPerRound {
+		isDoubtful := r[route].Failures > 0 || r[route].Unanswered > 0
+		if i < routesPerRound || isDoubtful && len(due) < 2*routesPerRound {
 			due = append(due, route)
 		}
 	}
@@ -92,19 +102,41 @@ func (r Routes) due() (due []reach.Route) {
 }
 
 func (r Routes) add(results map[reach.Route]reach.Result) {
+	seesOthers := slices.ContainsFunc(slices.Collect(maps.Values(results)), func(result reach.Result) bool {
+		return result.Verdict == reach.Works
+	})
 	for route, result := range results {
-		switch result.Verdict {
-		case reach.NotChecked:
-		case reach.Fails:
-			r[route] = RouteChecks{IsChecked: true, Failures: r[route].Failures + 1}
-		case reach.Works, reach.Unknown:
-			r[route] = RouteChecks{IsChecked: true}
+		before := r[route]
+		checks := RouteChecks{ShouldAnswer: before.ShouldAnswer}
+		isStandby := result.Verdict == reach.Unknown && route.Daemon.Type == rook.Mgr && seesOthers
+		switch {
+		case result.Verdict == reach.NotChecked:
+			continue
+		case result.Verdict == reach.Works, isStandby:
+			checks.Works = true
+		case result.Verdict == reach.Fails:
+			checks.Failures = min(before.Failures+1, maxRouteFailures)
+		case before.Failures == maxRouteFailures:
+			checks.Failures = before.Failures
 		}
+		if result.Verdict == reach.Unknown && before.ShouldAnswer {
+			checks.Unanswered = min(before.Unanswered+1, maxFailures)
+		}
+		r[route] = checks
 	}
 }
 
-// unreachable returns the daemons with reason.DaemonUnreachable, as the status has them. A new leader keeps those of
-// the stored status until it has a result of its own.
+func (r Routes) withoutAges() Routes {
+	routes := make(Routes, len(r))
+	for route, checks := range r {
+		checks.Age = 0
+		routes[route] = checks
+	}
+	return routes
+}
+
+// unreachable returns the daemons with reason.DaemonUnreachable, as the status has them. Those of the stored status
+// stay until they answer.
 func (r Routes) unreachable(stored map[string]reason.Code) map[string]reason.Code {
 	if r == nil {
 		return nil
@@ -119,7 +151,7 @@ func (r Routes) unreachable(stored map[string]reason.Code) map[string]reason.Cod
 		switch key := store.Key(route.Daemon.Name()); {
 		case checks.Failures >= maxRouteFailures:
 			states[key] = reason.DaemonUnreachable
-		case checks.IsChecked && checks.Failures == 0:
+		case checks.Works:
 			delete(states, key)
 		}
 	}

@@ -135,6 +135,10 @@ func (e *examination) problems() (findings []Finding) {
 		}
 	}
 	findings = append(findings, e.unreachableMons()...)
+	if detail := e.Reported.Unchecked; detail != "" {
+		// However long this lasts, it says nothing about the daemons.
+		findings = append(findings, e.ofCluster(reason.Reason{Code: reason.AddressUnchecked, Detail: detail}, ""))
+	}
 	add(e.PeerTokenProblem(), "")
 	return findings
 }

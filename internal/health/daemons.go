@@ -32,6 +32,9 @@ func (e *examination) daemon(d inventory.Daemon) Finding {
 	isAtGlobalIP := state.Code == reason.OK || state.Code == reason.DaemonRestarts
 	if isAtGlobalIP && e.Reported.Unhealthy[store.Key(d.Daemon.Name())] == reason.DaemonUnreachable {
 		state = reason.Reason{Code: reason.DaemonUnreachable, Detail: d.Address.String()}
+		if node := e.Reported.UnreachableFrom; node != "" {
+			state.Detail += ", from node " + node
+		}
 	}
 	f := ofDaemon(d, state)
 	limit := daemonLimit

@@ -75,6 +75,10 @@ func (e *examination) migration(daemons []Daemon, others []Finding) (f Finding, 
 	case needsAdmin:
 	case e.Now.Sub(since) > clusterLimit+e.Failover.Timeout:
 		stuck.Detail = fmt.Sprintf("no progress since %s: %s", since.UTC().Format(time.RFC3339), stuck.Detail)
+	case step.Reason.Class() == reason.Unknown && !isReported:
+		f = e.ofCluster(reason.Reason{Code: step.Reason}, "")
+		f.Message = "the migration waits: " + step.Message
+		return f, true
 	default:
 		return e.ofCluster(state, ""), true
 	}

@@ -22,6 +22,8 @@ type Daemon struct {
 	Denial *Denial
 	// Fallback is the Service by which the leader serves the address of the daemon, or nil.
 	Fallback *corev1.Service
+	// Unschedulable is only set in the input of a migration.
+	Unschedulable Unschedulable
 }
 
 // LacksGlobalIP returns whether a mon was created with another address than a global IP. One that advertises its

@@ -17,6 +17,8 @@ type Node struct {
 	// IsGone is true if the node is being deleted, or is tainted as out of service.
 	IsGone     bool
 	IsCordoned bool
+	Labels     map[string]string
+	Taints     []corev1.Taint
 }
 
 // ReadNode reads a Node.
@@ -27,6 +29,7 @@ func ReadNode(node *corev1.Node) Node {
 	n := Node{
 		Name: node.Name, Created: node.CreationTimestamp.UTC(),
 		IsGone: isOutOfService || node.DeletionTimestamp != nil, IsCordoned: node.Spec.Unschedulable,
+		Labels: node.Labels, Taints: node.Spec.Taints,
 	}
 	for _, condition := range node.Status.Conditions {
 		if condition.Type == corev1.NodeReady {

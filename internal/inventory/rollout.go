@@ -39,6 +39,8 @@ type Rollout struct {
 	AtNextUpdate, ForcesUpdate bool
 	// Host is the CRUSH host of an OSD.
 	Host string
+	// Placement says on which nodes its pod may run.
+	Placement Placement
 	// HostNetwork is true if the daemon uses the address of its node, and Skipped if it has the label
 	// SkipReconcileLabel.
 	HostNetwork, Skipped bool
@@ -63,6 +65,7 @@ func ReadRollout(d *appsv1.Deployment) Rollout {
 	r.AtNextUpdate = d.Annotations[v1alpha1.AskedAnnotation] == v1alpha1.AskedAtNextUpdate
 	r.ForcesUpdate = r.AtNextUpdate && d.Labels[rook.CreatedByLabel] == ""
 	r.Host = d.Labels[rook.HostLabel]
+	r.Placement = readPlacement(d.Labels, &d.Spec.Template.Spec)
 	r.Replaced = isReplaced(d) && (skipped || r.Replicas == 0)
 	status := d.Status
 	r.Available = r.Replicas > 0 && status.ObservedGeneration >= d.Generation &&
@@ -110,6 +113,7 @@ func isReplicaFailure(c appsv1.DeploymentCondition) bool {
 // trimRollout keeps what ReadRollout reads.
 func trimRollout(trimmed, d *appsv1.Deployment) {
 	trimmed.Spec.Replicas = d.Spec.Replicas
+	readPlacement(d.Labels, &d.Spec.Template.Spec).writeTo(&trimmed.Spec.Template.Spec)
 	if slices.ContainsFunc(d.ManagedFields, isScaledByMigration) {
 		trimmed.ManagedFields = []metav1.ManagedFieldsEntry{{Manager: v1alpha1.Manager, Subresource: "scale"}}
 	}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -24,6 +25,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
 	"github.com/rook-clusterset/rook-clusterset/internal/probe"
+	"github.com/rook-clusterset/rook-clusterset/internal/reach"
 	"github.com/rook-clusterset/rook-clusterset/internal/store"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
@@ -156,10 +158,12 @@ func (o *Options) addLeader(ctx context.Context, r replica) error {
 	if err != nil {
 		return err
 	}
-	var reach *status.Reach
+	node := os.Getenv("NODE_NAME")
+	connect := reach.Connect(probe.Advertised).From(node)
+	var checks *status.Reach
 	if o.settings.ConnectToDaemons {
-		reach = status.NewReach(r.view, r.store, probe.Advertised, r.mgr.GetLogger())
-		if err := leader.Add(reach); err != nil {
+		checks = status.NewReach(r.view, r.store, connect, node, r.mgr.GetLogger())
+		if err := leader.Add(checks); err != nil {
 			return fmt.Errorf("add the connections to mons: %w", err)
 		}
 	}
@@ -167,12 +171,12 @@ func (o *Options) addLeader(ctx context.Context, r replica) error {
 	ensurer := exporter.NewEnsurer(r.view, r.store, r.resolver, r.mgr.GetClient(), r.mgr.GetAPIReader())
 	configMaps := []cache.Cache{r.caches.prepared, r.caches.overrides, r.caches.operators, r.caches.peerTokens}
 	return errors.Join(
-		o.addFallback(ctx, r, leader, reach),
+		o.addFallback(ctx, r, leader, checks),
 		exporter.Setup(leader, configMaps, r.view, ensurer, r.installed, o.settings.OrphanGrace.Duration),
-		writer.Setup(leader, reach),
+		writer.Setup(leader, checks),
 		migration.Setup(leader, migration.Options{
 			View: r.view, Store: r.store, Settings: MigrationSettings(o.settings), WriteStatus: writer.Write,
-			Connect: probe.Advertised,
+			Connect: connect,
 		}),
 		leader.Add(&publisher{mgr: r.mgr, namespace: o.namespace, settings: o.settings}),
 	)

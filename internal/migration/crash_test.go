@@ -17,6 +17,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	autoscalingv1 "k8s.io/api/autoscaling/v1"
 	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -86,6 +87,7 @@ func newCluster(t *testing.T) *aCluster {
 	scheme := runtime.NewScheme()
 	require.NoError(t, corev1.AddToScheme(scheme))
 	require.NoError(t, appsv1.AddToScheme(scheme))
+	require.NoError(t, policyv1.AddToScheme(scheme))
 	for _, gvk := range everythingServed {
 		scheme.AddKnownTypeWithName(gvk, &unstructured.Unstructured{})
 		scheme.AddKnownTypeWithName(gvk.GroupVersion().WithKind(gvk.Kind+"List"), &unstructured.UnstructuredList{})
@@ -243,7 +245,7 @@ func (c *aCluster) admit(ctx context.Context, w client.Client, o client.Object) 
 	}
 	daemon, _ := rook.IdentifyManaged(d)
 	patch.MustApply(d, advertise.Decide(advertise.Input{
-		Daemon: daemon, New: d, Stored: &appsv1.Deployment{},
+		Daemon: daemon, New: d, Cluster: &inventory.Cluster{Name: daemon.Cluster},
 		Export: inventory.Export{Record: inventory.Record{Advertised: globalIP(d.Name)}},
 	}).Changes)
 	d.Generation++

@@ -3,7 +3,10 @@ package migration
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
+
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
@@ -44,14 +47,37 @@ func ReadInput(
 		wanted = needs(in)
 	}
 	if wanted.Nodes {
-		if in.Nodes, err = v.Nodes(ctx); err != nil {
-			return in, err
-		}
-	}
-	if len(wanted.Pods) > 0 {
-		in.Pods, err = v.Pods(ctx, namespace, wanted.Pods...)
+		err = ReadNodes(ctx, v, &in)
 	}
 	return in, err
+}
+
+// ReadNodes adds the nodes and the pods to an input, and sets Unschedulable of each daemon.
+func ReadNodes(ctx context.Context, v *view.View, in *method.Input) (err error) {
+	if in.Pods, err = v.Pods(ctx, in.Namespace, rook.MonApp, rook.Mgr.App(), rook.MDS.App()); err != nil {
+		return err
+	}
+	if in.Nodes, err = v.Nodes(ctx); err != nil {
+		return err
+	}
+	if len(in.Nodes) == 0 {
+		// The pods run in a way that this API server doesn't show.
+		return nil
+	}
+	scheduler := inventory.Scheduler{Nodes: in.Nodes, Pods: in.Pods, Volumes: map[string]*corev1.NodeSelector{}}
+	for _, mon := range in.Mons() {
+		if claim := mon.Rollout.Placement.Claim; claim != "" {
+			if scheduler.Volumes[claim], err = v.VolumeAffinity(ctx, in.Namespace, claim); err != nil {
+				return err
+			}
+		}
+	}
+	for _, daemons := range [][]inventory.Daemon{in.Daemons, in.AtPodIPs} {
+		for i := range daemons {
+			daemons[i].Unschedulable = scheduler.Check(daemons[i])
+		}
+	}
+	return nil
 }
 
 // needs returns what has to be read for the next step, besides the snapshot.
@@ -63,14 +89,15 @@ func needs(in method.Input) (all method.Needs) {
 		own := m.Needs(in)
 		all.MovePolicy = all.MovePolicy || own.MovePolicy
 		all.Nodes = all.Nodes || own.Nodes
-		all.Pods = append(all.Pods, own.Pods...)
 		all.Routes = append(all.Routes, own.Routes...)
 		if !in.Settings.NoProbes {
 			all.Probes = append(all.Probes, own.Probes...)
 		}
 	}
-	if restartsMgrs(in) || in.AwaitsMonHost() {
-		all.Pods = append(all.Pods, rook.Mgr.App())
-	}
+	// Nothing begins while a mon is stopped, and a failed read must not keep that mon from being started again.
+	_, isMonStopped := stoppedMon(in)
+	hasWork := slices.ContainsFunc(in.Daemons, in.Remains) || in.RookMemory.MonRestarts.NeedsFinal
+	canBegin := hasWork && !in.IsOff() && !isMonStopped
+	all.Nodes = all.Nodes || canBegin || restartsMgrs(in) || in.AwaitsMonHost()
 	return all
 }

@@ -51,6 +51,7 @@ const (
 type loop struct {
 	view     *view.View
 	live     *view.View
+	reader   client.Reader
 	store    *store.Store
 	writer   method.Writer
 	connect  reach.Connect
@@ -63,6 +64,9 @@ type loop struct {
 	reconciles *kube.Limiters
 	// backoffs has the namespaces in which the last step failed during a pause.
 	backoffs map[string]backoff
+	// budgets has the last result of ReadBudget, and routes the last checks, for each namespace.
+	budgets map[string]string
+	routes  map[string]map[reach.Route]reach.Result
 
 	mu sync.Mutex
 	// published has the last published progress of each namespace.
@@ -84,11 +88,18 @@ func (l *loop) Reconcile(ctx context.Context, namespace string) (ctrl.Result, er
 		delete(l.published, namespace)
 		l.mu.Unlock()
 		delete(l.backoffs, namespace)
+		delete(l.routes, namespace)
 		l.store.ClearDenial(namespace, stepTask)
-		return ctrl.Result{}, l.resumeDisabled(ctx, namespace)
+		hasBudget, err := l.endBudgetOfDisabled(ctx, namespace)
+		if err = errors.Join(err, l.resumeDisabled(ctx, namespace)); err != nil || !hasBudget {
+			return ctrl.Result{}, err
+		}
+		return ctrl.Result{RequeueAfter: intervalOf(l.settings)}, nil
 	}
 	input, err := ReadInput(ctx, l.view, namespace, l.settings, l.now())
 	if err == nil {
+		// setBudget reports the error. It must not keep a stopped mon from being started.
+		_ = l.readBudget(ctx, namespace)
 		l.connectTo(ctx, &input)
 		err = l.step(ctx, input)
 	} else {
@@ -102,7 +113,7 @@ func (l *loop) Reconcile(ctx context.Context, namespace string) (ctrl.Result, er
 		return ctrl.Result{}, fmt.Errorf("migrate the cluster in %s: %w", namespace, err)
 	}
 	interval := intervalOf(l.settings)
-	if isFinal(input) {
+	if isFinal(input) && l.budgets[namespace] == "" {
 		l.reconciles.SetInterval(namespace, l.now(),
 			max(interval, min(time.Duration(len(input.Daemons))*intervalPerDaemon, time.Minute)))
 		return ctrl.Result{}, nil
@@ -116,14 +127,16 @@ func intervalOf(s method.Settings) time.Duration {
 	return max(min(s.Settle, longestInterval), shortestInterval)
 }
 
-// step does the next step for a cluster, if there is one, and begins or ends the pause of Rook's reconciles.
+// step does the next step for a cluster, if there is one. It also begins or ends the pause of Rook's reconciles, and the
+// budget of the mons.
 func (l *loop) step(ctx context.Context, input method.Input) error {
 	step, why := Next(input)
 	timeout := method.StepTimeout + time.Duration(len(input.Daemons)+len(input.Nodes))*timePerDaemon +
 		time.Duration(len(step.Daemons))*timePerWrite
 	stepCtx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	if step.Action != method.Wait || ChangesPause(input, step) {
+	budget := l.budgets[input.Namespace]
+	if step.Action != method.Wait || ChangesPause(input, step) || MonInBudget(input, step, budget) != budget {
 		// The cache can be outdated, and Rook may have started a reconcile since.
 		live, err := ReadInput(stepCtx, l.live, input.Namespace, l.settings, l.now())
 		if err != nil {
@@ -134,9 +147,12 @@ func (l *loop) step(ctx context.Context, input method.Input) error {
 		input = live
 		step, why = Next(input)
 	}
-	// Rook may have begun a reconcile just before its pause changes, so the mon is only stopped after the next read.
-	isPostponed := step.NeedsPause && ChangesPause(input, step)
-	if isPostponed && !input.Cluster.Paused() && input.Now.Before(l.backoffs[input.Namespace].until) {
+	// Rook may have begun a reconcile just before its pause, and a drain may have evicted a mon just before the budget.
+	// So the mon is only stopped after the next read.
+	lacksPause := step.NeedsPause && ChangesPause(input, step)
+	lacksBudget := restartsMon(step) && budget != step.Daemon.ID && step.Exception != method.MoveUnderWay
+	isPostponed := lacksPause || lacksBudget
+	if lacksPause && !input.Cluster.Paused() && input.Now.Before(l.backoffs[input.Namespace].until) {
 		return nil
 	}
 	err := l.try(stepCtx, input, step, isPostponed)
@@ -149,8 +165,17 @@ func (l *loop) step(ctx context.Context, input method.Input) error {
 	case err == nil && !isPostponed:
 		l.publish(input, step, why)
 	}
+	begun := step
+	if err != nil || denial != nil {
+		begun = method.Step{}
+	}
+	var budgetErr error
+	// A restart that has failed can still have had its effect, which only the next read shows.
+	if mayHaveRestarted := err != nil && denial == nil && restartsMon(step) && !isPostponed; !mayHaveRestarted {
+		budgetErr = l.setBudget(ctx, input, MonInBudget(input, begun, l.budgets[input.Namespace]))
+	}
 	if input.Cluster == nil {
-		return err
+		return errors.Join(err, budgetErr)
 	}
 	pause := pausesRook(input, step)
 	switch {
@@ -167,17 +192,26 @@ func (l *loop) step(ctx context.Context, input method.Input) error {
 	case step.Action != method.Wait && !isPostponed:
 		delete(l.backoffs, input.Namespace)
 	}
-	return errors.Join(err, l.setPause(ctx, *input.Cluster, pause))
+	return errors.Join(err, budgetErr, l.setPause(ctx, *input.Cluster, pause))
 }
 
-// try does a step, unless it is postponed. It begins with a dry run if Rook is about to be paused for the step, or if
-// it was denied before.
+// try does a step, or prepares one that is postponed. It begins with a dry run if the step is postponed, or if it was
+// denied before.
 func (l *loop) try(ctx context.Context, input method.Input, step method.Step, isPostponed bool) (err error) {
 	if step.Action == method.Wait {
 		return nil
 	}
-	if step.Restarts() && step.Method != nil && (isPostponed || l.store.Denial(input.Namespace, stepTask) != nil) {
+	needsBudget := isPostponed && restartsMon(step)
+	if needsBudget && l.budgets[input.Namespace] != step.Daemon.ID {
+		// The budget for the previous mon would fail the dry run of an eviction.
+		err = l.setBudget(ctx, input, "")
+	}
+	if err == nil && step.Restarts() && step.Method != nil &&
+		(isPostponed || l.store.Denial(input.Namespace, stepTask) != nil) {
 		err = step.Method.DryRun(ctx, l.writer, input, step)
+	}
+	if err == nil && needsBudget {
+		err = l.setBudget(ctx, input, step.Daemon.ID)
 	}
 	if err == nil && !isPostponed {
 		err = l.execute(ctx, input, step)
@@ -221,8 +255,9 @@ func NewReconciler(o Options) reconcile.TypedReconciler[string] { return newLoop
 
 func newLoop(o Options) *loop {
 	return &loop{
-		view: o.View,
-		live: o.View.Uncached(),
+		view:   o.View,
+		live:   o.View.Uncached(),
+		reader: o.Live,
 		writer: method.Writer{
 			Client: o.Writer, View: o.View, Store: o.Store, Log: o.Log, WriteStatus: o.WriteStatus,
 			Keeper: keeper.New(o.View, o.Store, o.Writer, o.Live),
@@ -235,6 +270,8 @@ func newLoop(o Options) *loop {
 		now:        o.Now,
 		reconciles: kube.NewLimiters(intervalOf(o.Settings)),
 		backoffs:   map[string]backoff{},
+		budgets:    map[string]string{},
+		routes:     map[string]map[reach.Route]reach.Result{},
 		published:  map[string]progress{},
 	}
 }

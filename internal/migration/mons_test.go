@@ -186,11 +186,7 @@ func TestRestartsAroundReplacements(t *testing.T) {
 			}, " and waits",
 		},
 		"a node is cordoned": {
-			[]change{
-				never, func(in *method.Input) {
-					in.Nodes = []inventory.Node{{Name: "c", IsReady: true, IsCordoned: true}}
-				},
-			},
+			[]change{never, ofMon(monC, cordoned)},
 			" and waits",
 		},
 		"the migration is suspended": {

@@ -261,8 +261,13 @@ func TestStartOfAMove(t *testing.T) {
 		},
 		"two drifted mons that do not answer": {
 			inPlace(migrated, drifted(monA, "242.0.0.8"), drifted(monB, "242.0.0.9"), silent("242.0.0.1"),
-				silent("242.0.0.2")),
+				silent("242.0.0.2"), out(monB)),
 			wait, "a", reason.NoQuorum,
+		},
+		"the leader doesn't reach two mons that Ceph has in quorum": {
+			inPlace(migrated, drifted(monA, "242.0.0.8"), drifted(monB, "242.0.0.9"), silent("242.0.0.1"),
+				silent("242.0.0.2")),
+			wait, "a", reason.MonUnreachable,
 		},
 		"a drifted mon waits for the address that another one leaves": {
 			inPlace(migrated, drifted(monA, "242.0.0.2"), drifted(monB, "242.0.0.9")), start, "b", reason.MonMoving,
@@ -381,7 +386,8 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 			inPlace(restarted, confirmed, silent("242.0.0.1"), out(monB)), wait, "a", reason.MonUnreachable,
 		},
 		"no answer at either address": {
-			inPlace(restarted, confirmed, silent("242.0.0.1"), silent("10.96.0.1")), wait, "a", reason.MonUnreachable,
+			inPlace(restarted, confirmed, silent("242.0.0.1"), silent("10.96.0.1")), wait, "a",
+			reason.AddressUnchecked,
 		},
 
 		"the return restores the list at once": {

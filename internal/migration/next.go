@@ -38,8 +38,12 @@ func Next(in method.Input) (method.Step, reason.Reason) {
 	}
 	daemons := in.Remaining()
 	if len(daemons) == 0 || waitsForFinish(in, daemons[0]) {
+		isRepair := len(daemons) > 0 && roll.IsRepair(daemons[0]) && !isLeftUntilLast(in, daemons[0])
 		for _, m := range in.Methods {
-			if step, why := m.Finish(in); why.Code != "" {
+			step, why := m.Finish(in)
+			// A repair doesn't wait for the restarts of the mons, which need a healthy cluster, or for a dead daemon.
+			isOvertaken := isRepair && (m.IsFor(rook.Mon) || why.Code == reason.Unavailable)
+			if why.Code != "" && !isOvertaken {
 				step.Method = m
 				return gated(in, step, why)
 			}
@@ -56,7 +60,7 @@ func Next(in method.Input) (method.Step, reason.Reason) {
 	}
 	step, why := m.Begin(in, next)
 	step.Method = m
-	if step.Exception == method.NoException {
+	if step.Exception == method.NoException || step.Exception == method.Replacement {
 		if later, why := laterObstacle(in, daemons); why.Code != "" {
 			return method.Step{Daemon: later}, why
 		}
@@ -67,8 +71,11 @@ func Next(in method.Input) (method.Step, reason.Reason) {
 // waitsForFinish returns whether the methods finish their work before the next daemon gets its turn. A daemon that
 // leaves its global IP goes first, unless it is blocked.
 func waitsForFinish(in method.Input, next inventory.Daemon) bool {
-	isBlocked := in.MethodFor(next.Daemon.Type).Rank(in, next) == method.RankBlocked
-	return next.Daemon.Type != rook.Mon && (!in.LeavesGlobalIP(next) || isBlocked)
+	return next.Daemon.Type != rook.Mon && (!in.LeavesGlobalIP(next) || isLeftUntilLast(in, next))
+}
+
+func isLeftUntilLast(in method.Input, d inventory.Daemon) bool {
+	return in.MethodFor(d.Daemon.Type).Rank(in, d) == method.RankBlocked
 }
 
 // gated returns the step, or the wait for method.Gate.
@@ -88,7 +95,7 @@ func laterObstacle(in method.Input, daemons []inventory.Daemon) (rook.Daemon, re
 	for _, d := range daemons {
 		kind := d.Daemon.Type
 		hasOtherGoal := in.LeavesGlobalIP(d) != in.LeavesGlobalIP(first)
-		if isChecked[kind] || hasOtherGoal || in.MethodFor(kind).Rank(in, d) == method.RankBlocked {
+		if isChecked[kind] || hasOtherGoal || isLeftUntilLast(in, d) {
 			continue
 		}
 		isChecked[kind] = kind != rook.Mon

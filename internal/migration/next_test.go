@@ -123,6 +123,13 @@ func withMDS(change func(*inventory.Daemon)) *method.Input {
 	return in
 }
 
+// neverStarted gives a daemon a global IP at which it has been down since.
+func neverStarted(d *inventory.Daemon) {
+	global(d)
+	notRunning(d)
+	d.Export.Asked = inventory.Asked{For: d.Address, At: now.Add(-time.Hour), Stage: inventory.Written}
+}
+
 func TestMigrationWaits(t *testing.T) {
 	mon := func(edit func(*method.Input)) *method.Input { in := healthyCluster(); edit(in); return in }
 	osd := func(edit func(*method.Input)) *method.Input { in := monsDone(); edit(in); return in }
@@ -716,22 +723,13 @@ func TestNextStep(t *testing.T) {
 		}(), method.WriteDaemon, "rook-ceph-mds-myfs-a", reason.PodIPRestored, ""},
 		"an MDS that does not start gets its pod IP": {withMDS(func(d *inventory.Daemon) {
 			global(d)
-			d.Export.Asked = inventory.Asked{For: d.Address, At: now.Add(-4 * time.Minute)}
+			d.Export.Asked = inventory.Asked{For: d.Address, At: now.Add(-4 * time.Minute), Stage: inventory.Written}
 			d.Export.Migration.Failed = 1
 			d.Rollout.Available, d.Rollout.Down, d.Rollout.AvailableSince = false, true,
 				now.Add(-4*time.Minute+10*time.Second)
 		}), method.WriteDaemon, "rook-ceph-mds-myfs-a", reason.NotStarted, "failed=2 retry-at=2026-11-25T14:00:00Z"},
-		"an MDS whose node fails later is tried again sooner": {withMDS(func(d *inventory.Daemon) {
-			global(d)
-			d.Export.Migration.Failed = 1
-			d.Export.Asked = inventory.Asked{For: d.Address, At: now.Add(-time.Hour)}
-			d.Rollout.Available, d.Rollout.Down, d.Rollout.AvailableSince = false, true, now.Add(-10*time.Minute)
-		}), method.WriteDaemon, "rook-ceph-mds-myfs-a", reason.NotStarted, "failed=1 retry-at=2026-11-25T12:30:00Z"},
 		"an MDS that is down does not wait for a mon": {
-			stopped(withMDS(func(d *inventory.Daemon) {
-				global(d)
-				d.Rollout.Available, d.Rollout.Down = false, true
-			}), func(*inventory.Daemon) {}), method.WriteDaemon, "rook-ceph-mds-myfs-a", reason.NotStarted,
+			stopped(withMDS(neverStarted), func(*inventory.Daemon) {}), method.WriteDaemon, "rook-ceph-mds-myfs-a", reason.NotStarted,
 			"failed=1 retry-at=2026-11-25T12:30:00Z",
 		},
 		"an MDS that restarts keeps its global IP": {withMDS(func(d *inventory.Daemon) {

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
@@ -69,12 +70,38 @@ func notRunning(d *inventory.Daemon) {
 	d.Rollout.Down = true
 }
 
+func justDown(d *inventory.Daemon) {
+	notRunning(d)
+	d.Rollout.AvailableSince = now.Add(-2 * time.Minute)
+}
+
+// writtenSince is restartedSince for a daemon that the leader has restarted itself.
+func writtenSince(ago time.Duration) func(*inventory.Daemon) {
+	return func(d *inventory.Daemon) {
+		restartedSince(ago)(d)
+		d.Export.Asked.Stage = inventory.Written
+	}
+}
+
+func cordoned(d *inventory.Daemon) { d.Unschedulable.Cause = "node n1 is cordoned" }
+
+func lostAddress(d *inventory.Daemon) { d.Address = addr("242.9.9." + d.Daemon.ID) }
+
+func suspended(in *method.Input) { in.Cluster.Settings.MigrationOff = true }
+
+func withFlags(flags ...string) change {
+	return func(in *method.Input) {
+		unhealthyCluster("OSDMAP_FLAGS")(in)
+		in.Health.Flags = flags
+	}
+}
+
 // checkRoutes checks what the methods ask for, like the leader.
 func checkRoutes(in *method.Input, verdictOf func(id string) reach.Verdict) {
 	results := map[reach.Route]reach.Result{}
 	for _, m := range in.Methods {
 		for _, route := range m.Needs(*in).Routes {
-			results[route] = reach.Result{Verdict: verdictOf(route.Daemon.ID)}
+			results[route] = reach.Result{Verdict: verdictOf(route.Daemon.ID), Failures: 3}
 		}
 	}
 	in.Routes = results
@@ -91,16 +118,28 @@ func TestNextStepForOSDs(t *testing.T) {
 	}
 	labelled := func(value string) change { return func(in *method.Input) { in.Cluster.Settings.OSDMethod = value } }
 	skipsChecks := func(in *method.Input) { in.OSDUpdates.IgnoresCeph = "spec.skipUpgradeChecks" }
-	oneHost := ofOSDs("012345", func(d *inventory.Daemon) { d.Rollout.Host = "host" })
+	written := writtenSince(2 * time.Minute)
 	type changes = []change
-	for name, c := range map[string]struct {
+	type testCase struct {
 		changes changes
 		// fails, unknown and osds have the IDs of OSDs as digits.
 		fails, unknown string
 		action         method.Action
 		osds           string
 		code           reason.Code
-	}{
+	}
+	stays := func(because change) testCase {
+		return testCase{
+			changes: changes{ofOSDs("1", written), because}, fails: "1", osds: "1", code: reason.DaemonUnreachable,
+		}
+	}
+	repairs := func(despite ...change) testCase {
+		return testCase{
+			changes: append(changes{migrated, ofOSDs("2", lostAddress)}, despite...), action: method.WriteDaemon,
+			osds: "2",
+		}
+	}
+	for name, c := range map[string]testCase{
 		"the first restarts alone":          {action: method.WriteDaemon, osds: "0"},
 		"one bad address holds up no other": {fails: "0", action: method.WriteDaemon, osds: "1"},
 		"a firewall":                        {fails: "012345", osds: "0", code: reason.NewAddressUnreachable},
@@ -139,8 +178,28 @@ func TestNextStepForOSDs(t *testing.T) {
 			changes: changes{first, labelled("one-at-a-time")}, action: method.WriteDaemon, osds: "1",
 		},
 		"not those that Rook has skipped": {
-			changes: changes{first, ofOSDs("12345", markedSince(5*time.Minute), unmarked)}, action: method.WriteDaemon,
-			osds: "1",
+			changes: changes{first, ofOSDs("12345", markedSince(5*time.Minute), unmarked)}, osds: "1",
+			code: reason.OSDSkipped,
+		},
+		"but those are marked again later": {
+			changes: changes{first, ofOSDs("12345", markedSince(30*time.Minute), unmarked)}, action: method.MarkOSDs,
+			osds: "12345",
+		},
+		"not those of a cordoned node": {
+			changes: changes{first, ofOSDs("14", cordoned)}, action: method.MarkOSDs, osds: "235",
+		},
+		"the first one isn't on a cordoned node": {
+			changes: changes{ofOSDs("03", cordoned)}, action: method.WriteDaemon, osds: "1",
+		},
+		"those of a cordoned node are reported": {
+			changes: changes{ofOSDs("0235", global), ofOSDs("14", cordoned)}, osds: "1", code: reason.CannotStart,
+		},
+		"the last one is marked when its node is back": {
+			changes: changes{ofOSDs("02345", global)}, action: method.MarkOSDs, osds: "1",
+		},
+		"a node is cordoned during Rook's update": {
+			changes: changes{updating, ofOSDs("25", cordoned)}, action: batch.Unmark, osds: "25",
+			code: reason.CannotStart,
 		},
 
 		"Rook works":            {changes: changes{updating}, unknown: "1", code: reason.OSDUpdateStarted},
@@ -172,32 +231,50 @@ func TestNextStepForOSDs(t *testing.T) {
 			})}, action: method.WriteDaemon, osds: "2",
 		},
 		"Rook has finished without them": {
-			changes: changes{updating, func(in *method.Input) { in.Cluster.Phase = "Ready" }}, action: batch.TakeOver,
+			changes: changes{updating, func(in *method.Input) { in.Cluster.Phase = "Ready" }}, action: batch.UnmarkSkipped,
 			osds: "235",
 		},
 		"Rook has not begun": {
 			changes: changes{first, ofOSDs("12345", markedSince(10*time.Minute))}, code: reason.OSDUpdateStarted,
 		},
 
-		"one host returns at a time": {
-			changes: changes{ofOSDs("1245", back)}, fails: "1245", action: method.WriteDaemon, osds: "14",
+		"the first one returns": {
+			changes: changes{ofOSDs("1", written)}, fails: "1", action: method.WriteDaemon, osds: "1",
 			code: reason.NotStarted,
 		},
-		"on a single host, one OSD returns at a time": {
-			changes: changes{oneHost, ofOSDs("14", back)}, fails: "14", action: method.WriteDaemon, osds: "1",
-			code: reason.NotStarted,
+		"those that Rook has restarted don't": {
+			changes: changes{ofOSDs("1245", back)}, fails: "1245", osds: "1", code: reason.DaemonUnreachable,
 		},
-		"none returns while another host is down": {
-			changes: changes{ofOSDs("1", back), ofOSDs("2", notRunning)}, fails: "1", osds: "1",
-			code: reason.DaemonUnreachable,
-		},
-		"none returns while Ceph misses an OSD": {
-			changes: changes{ofOSDs("1", back), unhealthyCluster("OSD_DOWN")}, fails: "1", osds: "1",
-			code: reason.DaemonUnreachable,
-		},
+		"none returns while another is down":    stays(ofOSDs("2", justDown)),
+		"none returns while Ceph misses an OSD": stays(unhealthyCluster("OSD_DOWN")),
+		"none returns while PGs are degraded":   stays(unhealthyCluster("PG_DEGRADED")),
+		"none returns on a cordoned node":       stays(ofOSDs("1", cordoned)),
+		"none returns at HEALTH_ERR":            stays(func(in *method.Input) { in.Health.Status = rook.HealthError }),
+		"none returns in a suspended migration": stays(suspended),
 		"none returns before kube-proxy has had time": {
-			changes: changes{ofOSDs("1", restartedSince(time.Second))}, fails: "1", osds: "1",
+			changes: changes{ofOSDs("1", writtenSince(time.Second))}, fails: "1", osds: "1",
 			code: reason.DaemonRestarts,
+		},
+
+		"a repair doesn't wait for nodeep-scrub": repairs(withFlags("nodeep-scrub", "noout")),
+		"a repair doesn't wait for a mon":        repairs(out(monB)),
+		"a repair doesn't wait for a dead OSD":   repairs(ofOSDs("0", notRunning, lostAddress)),
+		"a repair doesn't wait for a dead OSD without data": repairs(ofOSDs("0", notRunning),
+			unhealthyCluster("OSD_DOWN")),
+		"a repair doesn't wait for the restarts of the mons": repairs(withFlags("noscrub"), func(in *method.Input) {
+			in.RookMemory.MonRestarts.NeedsFinal = true
+		}),
+		"a repair waits for noup": {
+			changes: changes{migrated, ofOSDs("2", lostAddress), withFlags("noup")}, osds: "2",
+			code: reason.CephUnhealthy,
+		},
+		"a repair waits for degraded PGs": {
+			changes: changes{migrated, ofOSDs("2", lostAddress), unhealthyCluster("PG_DEGRADED")}, osds: "2",
+			code: reason.CephUnhealthy,
+		},
+		"a repair waits for an OSD that has just stopped": {
+			changes: changes{migrated, ofOSDs("2", lostAddress), ofOSDs("0", justDown)}, osds: "2",
+			code: reason.Unavailable,
 		},
 		"all wait after a return": {
 			changes: changes{
@@ -230,6 +307,44 @@ func TestNextStepForOSDs(t *testing.T) {
 			if c.code != "" {
 				require.Equal(t, c.code, why.Code)
 			}
+		})
+	}
+}
+
+func TestOneFailedCheckTakesNothingBack(t *testing.T) {
+	in := withOSDs(6, 3)
+	ofOSDs("1", writtenSince(2*time.Minute))(in)
+	route := reach.RouteTo(*in.Cluster, in.Daemons[osd1].Observed)
+	in.Routes = map[reach.Route]reach.Result{route: {Verdict: reach.Fails, Failures: 2}}
+	step, why := migration.Next(*in)
+	require.Equal(t, method.Wait, step.Action)
+	require.Equal(t, reason.DaemonRestarts, why.Code)
+}
+
+func TestCommandThatBringsOSDsBackIsSafeToPaste(t *testing.T) {
+	for name, c := range map[string]struct {
+		hosts  int
+		change change
+		want   string
+	}{
+		"it has the OSDs of one host":  {3, ofOSDs(""), "ceph-osd-id in (1,4)'"},
+		"it has one OSD with one host": {1, ofOSDs(""), "ceph-osd-id in (1)'"},
+		"it omits a protected OSD": {
+			3, ofOSDs("4", func(d *inventory.Daemon) { d.Rollout.Skipped = true }), "ceph-osd-id in (1)'",
+		},
+		"there is none while PGs are degraded": {3, unhealthyCluster("PG_DEGRADED"), ""},
+		"there is none for a cordoned node":    {3, ofOSDs("14", cordoned), ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			in := withOSDs(6, c.hosts)
+			ofOSDs("1245", restartedSince(2*time.Minute))(in)
+			c.change(in)
+			checkRoutes(in, func(string) reach.Verdict { return reach.Fails })
+			_, why := migration.Next(*in)
+			require.Equal(t, reason.DaemonUnreachable, why.Code)
+			_, command, _, found := advice.Cut(why.Detail)
+			require.Equal(t, c.want != "", found, why.Detail)
+			require.Contains(t, command.String(), c.want)
 		})
 	}
 }

@@ -34,4 +34,12 @@ func (l *loop) connectTo(ctx context.Context, in *method.Input) {
 		// The results report it. Other steps, such as the removal of marks, must go on.
 		l.log.Error(err, "Failed to check the addresses of daemons", "namespace", in.Namespace)
 	}
+	before := l.routes[in.Namespace]
+	for route, result := range in.Routes {
+		if result.Verdict == reach.Fails {
+			result.Failures = before[route].Failures + 1
+			in.Routes[route] = result
+		}
+	}
+	l.routes[in.Namespace] = in.Routes
 }

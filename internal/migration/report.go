@@ -2,6 +2,7 @@ package migration
 
 import (
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -69,9 +70,9 @@ func (l *loop) publishAs(in method.Input, step method.Step, why reason.Reason, a
 	now.text = text
 	l.published[in.Namespace] = now
 	l.mu.Unlock()
-	// Only a move and the waits before it have details that an admin waits for.
-	hasNews := (in.Move != nil || why.Code == reason.MonHostSpreading || why.Code == reason.NodeAway) &&
-		before.text != text
+	// Only a move and these waits have details that an admin waits for.
+	waits := []reason.Code{reason.MonHostSpreading, reason.NodeAway, reason.CannotStart, reason.DaemonUnreachable}
+	hasNews := (in.Move != nil || slices.Contains(waits, why.Code)) && before.text != text
 	if !same || hasNews || !maps.Equal(before.remaining, now.remaining) {
 		l.store.SetMigrationStatus(in.Namespace, now.status(text))
 	}

@@ -44,7 +44,7 @@ func TestRollbackWaitsForTheOSDThatHasJustGotItsPodIP(t *testing.T) {
 			namespace.Labels[v1alpha1.RollbackLabel] = "true"
 			require.NoError(t, c.world.Update(ctx, namespace))
 			require.NoError(t, c.world.Get(ctx, client.ObjectKey{Namespace: ns, Name: "rook-ceph-osd-1"}, next))
-			next.Spec.Template.Spec.Containers[0].Args = []string{"--public-addr=242.0.0.9"}
+			next.Spec.Template.Spec.Containers[0].Args = []string{"--public-addr=242.0.1.1"}
 			require.NoError(t, c.world.Update(ctx, next))
 			require.NoError(t, c.world.Get(ctx, client.ObjectKey{Namespace: ns, Name: "rook-ceph-osd-0"}, first))
 			tc.change(&first.Status, leader.now())

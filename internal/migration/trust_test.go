@@ -109,8 +109,7 @@ func TestTimeFromTheFutureStopsNothing(t *testing.T) {
 func TestMDSThatIsDownIsNotRestartedWhileAnAdminProtectsIt(t *testing.T) {
 	for isProtected, want := range map[bool]method.Action{false: method.WriteDaemon, true: method.Wait} {
 		step, _ := migration.Next(*withMDS(func(d *inventory.Daemon) {
-			global(d)
-			d.Rollout.Down = true
+			neverStarted(d)
 			d.Rollout.Skipped = isProtected
 		}))
 		require.Equal(t, want, step.Action)
@@ -119,8 +118,7 @@ func TestMDSThatIsDownIsNotRestartedWhileAnAdminProtectsIt(t *testing.T) {
 
 func TestProtectedMDSHidesNoOtherThatIsDown(t *testing.T) {
 	in := withMDS(func(d *inventory.Daemon) {
-		global(d)
-		d.Rollout.Down = true
+		neverStarted(d)
 		d.Rollout.Skipped = true
 	})
 	other := in.Daemons[len(in.Daemons)-1]

@@ -23,6 +23,29 @@ const Timeout = 3 * time.Second
 // Over msgr2 that is invalid, because a daemon does not tell it before the authentication.
 type Connect func(ctx context.Context, to netip.AddrPort, timeout time.Duration) (advertised netip.Addr, err error)
 
+// From returns a Connect whose errors name the node on which this process runs, because a failure can concern this node
+// alone. An empty node changes nothing.
+func (c Connect) From(node string) Connect {
+	return func(ctx context.Context, to netip.AddrPort, timeout time.Duration) (netip.Addr, error) {
+		advertised, err := c(ctx, to, timeout)
+		if err != nil && node != "" {
+			err = fmt.Errorf("from node %s: %w", node, err)
+		}
+		return advertised, err
+	}
+}
+
+// AllowMons returns the advice for mons that the leader can't check.
+func AllowMons() string { return allow([2]uint16{rook.MonPortV2, rook.MonPortV1}, "mons") }
+
+// Allow returns the advice for an OSD that the leader can't check.
+func (r Route) Allow() string { return allow(r.Ports, "OSDs") }
+
+func allow(ports [2]uint16, daemons string) string {
+	return fmt.Sprintf("allow TCP from the rook-clusterset pods to ports %d and %d of the %s",
+		ports[0], ports[1], daemons)
+}
+
 // Route is an address that should lead to a daemon.
 type Route struct {
 	Daemon  rook.Daemon
@@ -62,6 +85,8 @@ const (
 type Result struct {
 	Verdict Verdict
 	Problem string
+	// Failures is the number of checks in a row that have had the verdict Fails. Only the migration counts them.
+	Failures int
 }
 
 // Checker checks routes.

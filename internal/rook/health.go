@@ -25,6 +25,8 @@ type Health struct {
 	Quorum []string
 	// DownOSDs is the number in the check OSD_DOWN, or zero.
 	DownOSDs int
+	// Flags are those in the check OSDMAP_FLAGS, such as noout.
+	Flags []string
 }
 
 // HealthError is the worst status.
@@ -65,6 +67,11 @@ func ReadHealth(u *unstructured.Unstructured) Health {
 	osdDown, _, _ := unstructured.NestedString(details, "OSD_DOWN", "message")
 	down, _, _ := strings.Cut(osdDown, " ")
 	h.DownOSDs, _ = strconv.Atoi(down)
+	// The message is "noout,nodeep-scrub flag(s) set".
+	flags, _, _ := unstructured.NestedString(details, "OSDMAP_FLAGS", "message")
+	if names, _, found := strings.Cut(flags, " "); found {
+		h.Flags = strings.Split(names, ",")
+	}
 	versions, _, _ := unstructured.NestedMap(content, "versions", "mon")
 	for _, count := range versions {
 		number, _ := count.(int64)

@@ -14,7 +14,7 @@ import (
 // nodePage is larger than kube.PageSize, because a step has only seconds to read thousands of nodes.
 const nodePage = 250
 
-// Nodes returns all nodes. It reads the API server, because only a few steps of a migration need them.
+// Nodes returns all nodes. It reads the API server, because only a migration needs them.
 func (v *View) Nodes(ctx context.Context) ([]inventory.Node, error) {
 	var nodes []inventory.Node
 	read := func(object runtime.Object) runtime.Object {
@@ -27,4 +27,23 @@ func (v *View) Nodes(ctx context.Context) ([]inventory.Node, error) {
 		return nil, fmt.Errorf("list the nodes: %w", err)
 	}
 	return nodes, nil
+}
+
+// VolumeAffinity returns the nodes that can use the PV of a PVC. It returns nil if all can, or if there is no PV.
+func (v *View) VolumeAffinity(ctx context.Context, namespace, name string) (*corev1.NodeSelector, error) {
+	claim, err := kube.Get(ctx, v.from.Live, namespace, name, "PVC", &corev1.PersistentVolumeClaim{})
+	if err != nil {
+		return nil, err
+	}
+	if claim == nil || claim.Spec.VolumeName == "" {
+		return nil, nil
+	}
+	volume, err := kube.Get(ctx, v.from.Live, "", claim.Spec.VolumeName, "PV", &corev1.PersistentVolume{})
+	if err != nil {
+		return nil, err
+	}
+	if volume == nil || volume.Spec.NodeAffinity == nil {
+		return nil, nil
+	}
+	return volume.Spec.NodeAffinity.Required, nil
 }

@@ -16,15 +16,12 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Method implements method.Interface. The first OSD, and each that Rook skips, restarts as with roll.Method, which
-// also checks all OSDs after their restarts.
+// Method implements method.Interface. The first OSD restarts as with roll.Method, which also
+// checks all OSDs after their restarts.
 type Method struct{ roll.Method }
 
 // minOSDs is the number of OSDs from which Rook asks Ceph before it stops one.
 const minOSDs = 3
-
-// minMarked is the number of OSDs from which a reconcile saves time.
-const minMarked = 2
 
 // IsFor implements method.Interface.
 func (Method) IsFor(kind rook.Type) bool { return kind == rook.OSD }
@@ -59,7 +56,7 @@ func (m Method) Needs(in method.Input) method.Needs {
 	if m.IsSelected(in) && len(roll.Due(in)) > 0 {
 		routes = append(routes, in.RoutesTo(firstMigrated(in))...)
 	}
-	return method.Needs{Routes: routes}
+	return method.Needs{Routes: routes, Nodes: slices.ContainsFunc(in.Daemons, inventory.Daemon.IsMarked)}
 }
 
 // firstMigrated returns an OSD that is at its target, or none.
@@ -70,20 +67,14 @@ func firstMigrated(in method.Input) []inventory.Daemon {
 	return migrated[:min(len(migrated), 1)]
 }
 
-// isForRook returns whether Rook can restart an OSD. It cannot if it was asked to before. An OSD that has lost its
-// global IP already takes the new one in each update of Rook.
-func isForRook(in method.Input, d inventory.Daemon) bool {
-	target, asked := in.TargetOf(d), d.Export.Asked
-	wasSkipped := asked.Stage == inventory.Marked && asked.For == target.IP
-	hasDrifted := d.Address.IsValid() && target.Kind == inventory.GlobalIP
-	return d.Daemon.Type == rook.OSD && !wasSkipped && !hasDrifted
-}
+// isForRook returns whether Rook should restart a daemon. An OSD that has lost its global IP doesn't wait for that.
+func isForRook(d inventory.Daemon) bool { return d.Daemon.Type == rook.OSD && !roll.IsRepair(d) }
 
 // Begin implements method.Interface.
 func (m Method) Begin(in method.Input, next inventory.Daemon) (method.Step, reason.Reason) {
 	works := func(d inventory.Daemon) bool { return in.Route(d).Verdict == reach.Works }
-	osds := inventory.Filter(roll.Due(in), func(d inventory.Daemon) bool { return isForRook(in, d) && works(d) })
-	if !slices.ContainsFunc(firstMigrated(in), works) || len(osds) < minMarked || whyRookDoesNotAsk(in) != "" {
+	osds := inventory.Filter(roll.Due(in), func(d inventory.Daemon) bool { return isForRook(d) && works(d) })
+	if !isForRook(next) || !slices.ContainsFunc(firstMigrated(in), works) || whyRookDoesNotAsk(in) != "" {
 		return m.Method.Begin(in, next)
 	}
 	osds = osds[:min(len(osds), method.MaxRoutes)]

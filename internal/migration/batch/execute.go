@@ -32,7 +32,7 @@ func (m Method) Execute(ctx context.Context, w method.Writer, in method.Input, s
 	case Unmark:
 		return errors.Join(record(ctx, w, in, step.Daemons, inventory.Marking), unmark(ctx, w.Client, step.Daemons),
 			w.StoreProgress(ctx, in.Namespace))
-	case TakeOver:
+	case UnmarkSkipped:
 		return unmark(ctx, w.Client, step.Daemons)
 	default:
 		return m.Method.Execute(ctx, w, in, step)

@@ -16,8 +16,8 @@ import (
 const (
 	// Unmark lets Rook try again when the cluster is healthy.
 	Unmark method.Action = "remove the marks of the OSDs in"
-	// TakeOver lets the leader restart them one at a time.
-	TakeOver method.Action = "take over the OSDs that Rook skips in"
+	// UnmarkSkipped keeps their records, which delay the next attempt.
+	UnmarkSkipped method.Action = "remove the marks of the OSDs that Rook skips in"
 )
 
 // progressTimeout is the time without a restart after which Rook gives up its own update.
@@ -36,6 +36,11 @@ func (Method) Continue(in method.Input) (method.Step, reason.Reason) {
 	if cause := cmp.Or(clusterProblem(in), osdProblem(in)); cause != "" {
 		return end(Unmark, cause)
 	}
+	// Rook skips some OSDs of a cordoned node, but it would stop those on PVCs.
+	isStuck := func(d inventory.Daemon) bool { return method.CannotStart(in, d).Code != "" }
+	if stuck := inventory.Filter(osds, isStuck); len(stuck) > 0 {
+		return method.Step{Action: Unmark, Daemon: stuck[0].Daemon, Daemons: stuck}, method.CannotStart(in, stuck[0])
+	}
 	lastChange := in.LastChange(inventory.Filter(in.OSDs(), func(d inventory.Daemon) bool { return !d.IsMarked() }))
 	since := in.Noted(osds[0].Export.Asked.At)
 	idle := min(in.Now.Sub(lastChange), in.Now.Sub(since))
@@ -43,7 +48,7 @@ func (Method) Continue(in method.Input) (method.Step, reason.Reason) {
 	hasEnded := lastChange.After(since) && idle > 2*in.Settings.Settle
 	switch {
 	case in.Cluster.IsReady() && (hasEnded || idle > progressTimeout):
-		return end(TakeOver, "Rook has skipped them, so they restart one at a time")
+		return end(UnmarkSkipped, "Rook has skipped them")
 	case idle > progressTimeout:
 		return end(Unmark, fmt.Sprintf("Rook has restarted none for %s; the log of its operator says why",
 			progressTimeout))

@@ -3,7 +3,6 @@ package batch
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -21,14 +20,14 @@ const (
 // Outlook implements method.Interface. It assumes that the failure domain is the host.
 func (m Method) Outlook(in method.Input, daemons int) method.Outlook {
 	forRook := inventory.Filter(in.Daemons, func(d inventory.Daemon) bool {
-		return in.Remains(d) && (isForRook(in, d) || d.IsMarked())
+		return in.Remains(d) && (isForRook(d) || d.IsMarked())
 	})
 	if len(firstMigrated(in)) == 0 && len(forRook) > 0 {
 		forRook = forRook[1:]
 	}
 	why := cmp.Or(excludedBy(in), whyRookDoesNotAsk(in))
-	if why == "" && len(forRook) < minMarked && !slices.ContainsFunc(forRook, inventory.Daemon.IsMarked) {
-		why = "too few remain that Rook can restart"
+	if why == "" && len(forRook) == 0 {
+		why = "none remain that Rook can restart"
 	}
 	if why != "" {
 		outlook := m.Method.Outlook(in, daemons)

@@ -48,6 +48,9 @@ func Unhealthy(in Input, d inventory.Daemon) reason.Reason {
 			complaints = append(complaints, check)
 		}
 	}
+	if i := slices.Index(complaints, "OSDMAP_FLAGS"); i >= 0 && len(in.Health.Flags) > 0 {
+		complaints[i] += " " + strings.Join(in.Health.Flags, ",")
+	}
 	for _, mon := range in.List.OutOfQuorum {
 		complaints = append(complaints, "mon "+mon+" out of quorum")
 	}
@@ -96,7 +99,11 @@ func Unavailable(in Input, next inventory.Daemon) reason.Reason {
 
 // Settling waits until Rook has read the health of Ceph some time after the last change of a daemon.
 func Settling(in Input, next inventory.Daemon) reason.Reason {
-	settled := in.LastChange(in.neighbours(next)).Add(in.Settings.Settle)
+	return in.settlingAfter(in.neighbours(next))
+}
+
+func (in Input) settlingAfter(daemons []inventory.Daemon) reason.Reason {
+	settled := in.LastChange(daemons).Add(in.Settings.Settle)
 	return When(!in.Health.Checked.After(settled), reason.Settling,
 		"it needs a status of the CephCluster that is newer than %s", Clock(settled))
 }

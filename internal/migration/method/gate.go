@@ -5,31 +5,40 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Exception is why a restart does not wait for a healthy cluster.
+// Exception is why a restart doesn't wait for all that an ordinary one does.
 type Exception int
 
 // The exceptions.
 const (
 	NoException Exception = iota
+	// Replacement stops a mon so that Rook creates another one, which also works if its node is gone.
+	Replacement
 	// MonRepair moves a mon that has lost its address. The data can be unhealthy for the same reason.
 	MonRepair
+	// OSDRepair restarts an OSD that has lost its address.
+	OSDRepair
 	// MoveUnderWay continues a move. A half-finished one is worse than its restart, and it checks the quorum itself.
 	MoveUnderWay
 	// NotServing restarts an MDS or mgr that is down or cannot be reached. The cluster can be unhealthy without it.
 	NotServing
-	// TakeBack gives OSDs their pod IPs again, because no client reaches them. Ceph reports slow requests meanwhile.
+	// TakeBack gives an OSD its pod IP again, because its new address doesn't work. Ceph reports slow requests
+	// meanwhile.
 	TakeBack
 )
 
-// gates has what a restart waits for. None is exempt from the label with which an admin protects a Deployment.
+// gates has what a restart waits for. None is exempt from the label with which an admin protects a Deployment, or from
+// the check of the nodes.
 var gates = map[Exception][]Precondition{
-	NoException:  slices.Concat(Passing(protected, Mistake, Skipped), Calm),
-	MonRepair:    Passing(protected, Mistake, Skipped, NotReady, StatusOld),
-	MoveUnderWay: Passing(protected),
-	NotServing:   Passing(protected, clusterSkipped),
-	TakeBack:     Passing(protected, clusterSkipped, StatusOld, otherDomainDown),
+	NoException:  slices.Concat(Passing(protected, CannotStart, Mistake, Skipped), Calm),
+	Replacement:  slices.Concat(Passing(protected, CannotStartOnItsNode, Mistake, Skipped), Calm),
+	MonRepair:    Passing(protected, CannotStart, Mistake, Skipped, NotReady, StatusOld),
+	OSDRepair:    Passing(protected, CannotStart, Mistake, clusterSkipped, NotReady, StatusOld, RedundancyAtRisk),
+	MoveUnderWay: Passing(protected, CannotStart),
+	NotServing:   Passing(protected, CannotStart, clusterSkipped),
+	TakeBack:     Passing(protected, CannotStart, Off, clusterSkipped, StatusOld, healthError, RedundancyAtRisk),
 }
 
 // Gate returns why a step must not stop or restart its daemon now. Each step passes it, whatever its method checks.
@@ -41,6 +50,25 @@ func Gate(in Input, step Step) (reason.Reason, bool) {
 		return d.Daemon.Type == step.Daemon.Type && d.Daemon.ID == step.Daemon.ID
 	})
 	return First(in, daemon, gates[step.Exception])
+}
+
+// CannotStart reports a daemon whose new pod would stay Pending. The methods also use it to leave such a daemon until
+// last.
+func CannotStart(_ Input, d inventory.Daemon) reason.Reason {
+	return When(d.Unschedulable.Cause != "", reason.CannotStart, "%s", d.Unschedulable.Cause)
+}
+
+// CannotStartOnItsNode is CannotStart for a mon that Rook is going to replace. The mon has to start again if that
+// fails, unless its node is gone and it is lost either way.
+func CannotStartOnItsNode(in Input, mon inventory.Daemon) reason.Reason {
+	if mon.Unschedulable.IsNodeGone {
+		return reason.Reason{}
+	}
+	return CannotStart(in, mon)
+}
+
+func healthError(in Input, _ inventory.Daemon) reason.Reason {
+	return When(in.Health.Status == rook.HealthError, reason.CephUnhealthy, rook.HealthError)
 }
 
 func protected(_ Input, d inventory.Daemon) reason.Reason {

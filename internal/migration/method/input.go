@@ -34,10 +34,12 @@ type Input struct {
 	RookMemory monlist.RookMemory
 	// MoveSupport is only read if a mon has to get another address.
 	MoveSupport inventory.MoveSupport
-	// Pods are those of the mons during a move, and those of the mons or mgrs before their restart.
-	Pods   []inventory.Pod
-	Nodes  []inventory.Node
-	Probes Probes
+	// Nodes, and the Pods of the mons, mgrs and MDS daemons, are only read while a restart can be due.
+	Nodes []inventory.Node
+	Pods  []inventory.Pod
+	// LooksAhead makes the preconditions also report what only blocks a later step.
+	LooksAhead bool
+	Probes     Probes
 	// Routes has the checks of the other daemons. It is nil in a command, which assumes that all addresses work.
 	Routes map[reach.Route]reach.Result
 	// Methods are all methods. For each type of daemons, the last one is always selected.

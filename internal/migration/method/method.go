@@ -54,6 +54,8 @@ type Rank int
 const (
 	// RankLostMon is for a mon that the others cannot count on. It blocks every other step.
 	RankLostMon Rank = iota
+	// RankLostOSD is for an OSD that advertises an address which it has lost, so that its clients wait.
+	RankLostOSD
 	// RankBackToPodIP comes early, because a disabled type does not wait for a migration that is off.
 	RankBackToPodIP
 	RankMon
@@ -69,13 +71,11 @@ const (
 type Needs struct {
 	// MovePolicy asks for Input.MoveSupport.
 	MovePolicy bool
-	// Pods has the values of rook.AppLabel of Input.Pods.
-	Pods []string
 	// Probes are the endpoints of Input.Probes. The method is asked for them after the rest was read.
 	Probes []netip.AddrPort
 	// Routes are the keys of Input.Routes.
 	Routes []reach.Route
-	// Nodes asks for Input.Nodes.
+	// Nodes asks for Input.Nodes and Input.Pods. They are also read while daemons remain and the migration is on.
 	Nodes bool
 }
 

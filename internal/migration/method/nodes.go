@@ -20,13 +20,10 @@ const (
 	maxNodes = 5
 )
 
-// IsAtLastMon returns whether all mons but one have their new addresses.
-func (in Input) IsAtLastMon() bool { return len(inventory.Filter(in.Mons(), in.Remains)) == 1 }
-
 // NodeAway keeps the last old address of a mon for the nodes that can have missed the new ones. A client in the kernel
 // knows only the last monmap that it got. Without a mon its I/O goes on at first, and waits hours later.
 func NodeAway(in Input, _ inventory.Daemon) reason.Reason {
-	if !in.IsAtLastMon() {
+	if isLastMon := len(inventory.Filter(in.Mons(), in.Remains)) == 1; !isLastMon && !in.LooksAhead {
 		return reason.Reason{}
 	}
 	changed := inventory.Filter(in.Mons(), func(mon inventory.Daemon) bool {

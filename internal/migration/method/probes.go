@@ -3,8 +3,10 @@ package method
 import (
 	"fmt"
 	"net/netip"
+	"slices"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/reach"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
@@ -25,18 +27,36 @@ func Endpoint(mon inventory.Daemon, address netip.Addr) netip.AddrPort {
 	return netip.AddrPortFrom(address, mon.Port)
 }
 
-// Problem returns why an address does not lead to the mon, or "". advertised is the address that the mon has now.
-func (p Probes) Problem(mon inventory.Daemon, address, advertised netip.Addr) string {
+// Addresses returns each address that should lead to a mon.
+func Addresses(mon inventory.Daemon) []netip.Addr {
+	addresses := append([]netip.Addr{mon.Address, mon.Export.GlobalIP}, mon.ClusterIPs...)
+	if mon.Move != nil {
+		addresses = append(addresses, mon.Move.From, mon.Move.To)
+	}
+	slices.SortFunc(addresses, netip.Addr.Compare)
+	return slices.DeleteFunc(slices.Compact(addresses), func(address netip.Addr) bool { return !address.IsValid() })
+}
+
+// Result returns whether an address leads to the mon. advertised is the address that the mon has now. A failed
+// connection only counts against the address if the mon answers at another one.
+func (p Probes) Result(mon inventory.Daemon, address, advertised netip.Addr) reach.Result {
 	if p == nil {
-		return ""
+		return reach.Result{Verdict: reach.Works}
+	}
+	answers := func(other netip.Addr) bool {
+		probe, wasTried := p[Endpoint(mon, other)]
+		return wasTried && probe.Err == nil
 	}
 	switch probe, wasTried := p[Endpoint(mon, address)]; {
 	case !wasTried:
-		return "it was not tried yet"
+		return reach.Result{Verdict: reach.Unknown, Problem: "it was not tried yet"}
+	case probe.Err != nil && !slices.ContainsFunc(Addresses(mon), answers):
+		return reach.Result{Verdict: reach.Unknown, Problem: probe.Err.Error()}
 	case probe.Err != nil:
-		return probe.Err.Error()
+		return reach.Result{Verdict: reach.Fails, Problem: probe.Err.Error()}
 	case probe.Advertised.IsValid() && probe.Advertised != advertised:
-		return fmt.Sprintf("the daemon there advertises %s, not %s", probe.Advertised, advertised)
+		problem := fmt.Sprintf("the daemon there advertises %s, not %s", probe.Advertised, advertised)
+		return reach.Result{Verdict: reach.Fails, Problem: problem}
 	}
-	return ""
+	return reach.Result{Verdict: reach.Works}
 }

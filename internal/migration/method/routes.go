@@ -45,10 +45,8 @@ func RouteProblem(in Input, d inventory.Daemon) reason.Reason {
 	case result.Verdict == reach.Fails:
 		return reason.Reason{Code: reason.NewAddressUnreachable, Detail: result.Problem}
 	case result.Verdict == reach.Unknown && d.Daemon.Type == rook.OSD:
-		ports := reach.RouteTo(*in.Cluster, d.Observed).Ports
-		return *reason.Errorf(reason.AddressUnchecked,
-			"%s; allow TCP from the pods of rook-clusterset to ports %d and %d of the OSDs",
-			result.Problem, ports[0], ports[1])
+		allow := reach.RouteTo(*in.Cluster, d.Observed).Allow()
+		return *reason.Errorf(reason.AddressUnchecked, "%s; %s", result.Problem, allow)
 	}
 	return reason.Reason{}
 }

@@ -164,7 +164,15 @@ func endMove(ctx context.Context, w method.Writer, in method.Input, step method.
 	if err := deleteMove(ctx, w.Client, step); err != nil {
 		return err
 	}
-	return w.Keeper.CorrectLatest(ctx, *in.Cluster)
+	if err := w.Keeper.CorrectLatest(ctx, *in.Cluster); err != nil {
+		return err
+	}
+	// Rook is paused, so during the next move the CSI driver would only know one mon that answers. It still has that
+	// one if this fails.
+	if err := w.Keeper.CorrectConnection(ctx, in.Namespace); err != nil {
+		w.Log.Error(err, "Failed to give the CSI driver the new address of a mon", "namespace", in.Namespace)
+	}
+	return nil
 }
 
 // noteChange records that Rook's memory has an address that a mon has left, so that Rook is made to read its list

@@ -1,6 +1,7 @@
 package move
 
 import (
+	"cmp"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
+	"github.com/rook-clusterset/rook-clusterset/internal/reach"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
@@ -134,6 +136,9 @@ func afterRestart(in method.Input, mon inventory.Daemon, move inventory.Move) (m
 		return wait, reason.Reason{Code: reason.MonWaitsForQuorum, Detail: fmt.Sprintf(
 			"since %s, in pod %s; bring the other mons back, or see docs/recovery.md",
 			method.Clock(pod.Mover.Since), pod.Name)}
+	case !pod.Mover.HasEnded && pod.Node == "":
+		return wait, moving(move, "pod "+pod.Name+" waits for a node: "+
+			cmp.Or(mon.Unschedulable.Cause, "see its events"))
 	case !pod.Mover.HasEnded:
 		return wait, moving(move, "pod "+pod.Name+" changes the monmap")
 	case pod.Mover.MovedTo != move.To:
@@ -147,8 +152,8 @@ func afterRestart(in method.Input, mon inventory.Daemon, move inventory.Move) (m
 		return endReturn(in, mon, move)
 	}
 	// A mon that returns has the address that it had before, whether that works or not.
-	if problem := in.Probes.Problem(mon, move.To, move.To); problem != "" && !move.IsReturn() {
-		return silent(in, mon, move, pod, problem)
+	if result := in.Probes.Result(mon, move.To, move.To); result.Verdict != reach.Works && !move.IsReturn() {
+		return silent(in, mon, move, pod, result)
 	}
 	if !hasJoined(in, mon, pod) {
 		return wait, moving(move, "Rook has not seen it in quorum yet")
@@ -243,15 +248,18 @@ func notMoved(
 
 // silent continues with a mon that has moved, and does not answer at its new address. The quorum does not show that.
 func silent(
-	in method.Input, mon inventory.Daemon, move inventory.Move, pod inventory.Pod, problem string,
+	in method.Input, mon inventory.Daemon, move inventory.Move, pod inventory.Pod, result reach.Result,
 ) (method.Step, reason.Reason) {
 	wait := method.Step{Daemon: mon.Daemon}
 	if in.Now.Sub(in.Noted(pod.ReadySince)) < min(answerTimeout, 2*in.Settings.Settle) {
 		return wait, moving(move, "it does not answer there yet")
 	}
-	why := reason.Reason{Code: reason.MonUnreachable, Detail: fmt.Sprintf("%s: %s", move.To, problem)}
-	if old := in.Probes.Problem(mon, move.From, move.To); old != "" {
+	why := reason.Reason{Code: reason.MonUnreachable, Detail: fmt.Sprintf("%s: %s", move.To, result.Problem)}
+	if in.Probes.Result(mon, move.From, move.To).Verdict != reach.Works {
 		why.Detail += fmt.Sprintf("; it stays there, because %s does not lead to it either", move.From)
+		if result.Verdict == reach.Unknown {
+			why = unchecked(mon, result)
+		}
 		if isUnserved(mon, move.To) {
 			// The next move takes it to the address that its export has now.
 			return moveStep(EndMove, mon, move), why
@@ -262,7 +270,7 @@ func silent(
 		why.Detail += "; its return " + busy.String()
 		return wait, why
 	}
-	return turnBack(in, mon, move, fmt.Sprintf("it did not answer at %s (%s)", move.To, problem))
+	return turnBack(in, mon, move, fmt.Sprintf("it did not answer at %s (%s)", move.To, result.Problem))
 }
 
 // turnBack returns the step that reverses a move. It restores Rook's list, and restarts nothing yet.

@@ -55,14 +55,8 @@ func (Method) Needs(in method.Input) method.Needs {
 	isDue := isUsed(in) && slices.ContainsFunc(in.Mons(), in.Remains)
 	hasBegun := in.Move != nil || slices.ContainsFunc(in.Mons(), inventory.Daemon.HasLostMove)
 	needs := method.Needs{MovePolicy: hasBegun || slices.ContainsFunc(in.Mons(), in.Cluster.IsOffTarget)}
-	if hasBegun {
-		needs.Pods = []string{rook.MonApp}
-	}
+	needs.Nodes = hasBegun
 	canBegin := isDue && !in.IsOff() && noMove(in, inventory.Daemon{}).Code == ""
-	isBeforeRestart := slices.ContainsFunc(in.Mons(), func(mon inventory.Daemon) bool {
-		return mon.Move != nil && !mon.Move.IsReturn() && mon.Address != mon.Move.To
-	})
-	needs.Nodes = canBegin && in.IsAtLastMon() && (!hasBegun || isBeforeRestart)
 	if hasBegun || canBegin {
 		needs.Probes = endpoints(in)
 	}
@@ -175,17 +169,8 @@ func isUsed(in method.Input) bool { return in.MethodFor(rook.Mon) == Method{} }
 // endpoints returns where the mons are, and where they would move.
 func endpoints(in method.Input) (found []netip.AddrPort) {
 	for _, mon := range in.Mons() {
-		addresses := []netip.Addr{mon.Address}
-		switch {
-		case mon.Move != nil:
-			addresses = []netip.Addr{mon.Move.From, mon.Move.To}
-		case isUsed(in) && in.Remains(mon):
-			addresses = append(addresses, in.TargetOf(mon).IP)
-		}
-		for _, address := range addresses {
-			if address.IsValid() {
-				found = append(found, method.Endpoint(mon, address))
-			}
+		for _, address := range method.Addresses(mon) {
+			found = append(found, method.Endpoint(mon, address))
 		}
 	}
 	return found

@@ -10,6 +10,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
+	"github.com/rook-clusterset/rook-clusterset/internal/reach"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
@@ -21,16 +22,17 @@ const minMonTimeout = 3 * time.Minute
 var (
 	// whileListed has to pass from the decision for a move until the Deployment of the mon is written.
 	whileListed = method.Passing(
-		method.Off, noMove, noTarget, noQuorum, rookIsBusy, othersOutOfQuorum, othersSettling, newAddressSilent,
-		nodeAway, unhealthyWithoutRepair)
+		method.Off, noMove, noTarget, noQuorum, rookIsBusy, othersOutOfQuorum, othersSettling,
+		othersUnchecked, newAddressSilent, nodeAway, unhealthyWithoutRepair)
 
 	beforeEach = slices.Concat(
 		method.Lasting(method.Off, noMove, method.OutsideNetwork, movedInVain),
-		method.OfDaemon(method.Blocked),
+		method.OfDaemon(method.Blocked, method.CannotStart),
 		method.Lasting(noTarget),
 		method.Passing(method.Skipped),
 		method.Lasting(noQuorum),
 		method.Passing(method.FailoverRunning, rookIsBusy, method.StatusOld, othersOutOfQuorum, method.Settling),
+		method.Lasting(othersUnchecked),
 		method.AfterReconcile(nodeAway, spreading))
 	// beforeRepair has to pass before a mon moves that has lost its address. It does not wait for healthy data, because
 	// the data can be unhealthy for the same reason.
@@ -109,7 +111,7 @@ func unmetRequirement(in method.Input) string {
 
 // noTarget returns why the mon has no address to move to.
 func noTarget(in method.Input, mon inventory.Daemon) reason.Reason {
-	if why := method.Blocked(in, mon); why.Code != "" {
+	if why := cmp.Or(method.Blocked(in, mon), method.CannotStart(in, mon)); why.Code != "" {
 		return why
 	}
 	to := in.TargetOf(mon).IP
@@ -173,6 +175,14 @@ func spreading(in method.Input, _ inventory.Daemon) reason.Reason {
 // newAddressSilent reports a new address that does not lead to the mon.
 func newAddressSilent(in method.Input, mon inventory.Daemon) reason.Reason {
 	to := in.TargetOf(mon).IP
-	problem := in.Probes.Problem(mon, to, mon.Address)
-	return method.When(problem != "", reason.NewAddressUnreachable, "%s: %s", to, problem)
+	switch result := in.Probes.Result(mon, to, mon.Address); {
+	case result.Verdict == reach.Works:
+		return reason.Reason{}
+	case result.Verdict == reach.Fails:
+		return *reason.Errorf(reason.NewAddressUnreachable, "%s: %s", to, result.Problem)
+	case mon.Rollout.Down:
+		return reason.Reason{Code: reason.Unavailable, Detail: mon.Daemon.String()}
+	default:
+		return unchecked(mon, result)
+	}
 }

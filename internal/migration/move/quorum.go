@@ -1,6 +1,7 @@
 package move
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -8,6 +9,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/reach"
 )
 
 // isOut returns whether a mon is known to be out of quorum. Rook's mon check and the Deployment can both be the first
@@ -24,7 +26,24 @@ func isLost(in method.Input, mon inventory.Daemon) bool {
 
 // isSilent returns whether a mon that does not move fails to answer at its address.
 func isSilent(in method.Input, mon inventory.Daemon) bool {
-	return mon.Move == nil && in.Probes.Problem(mon, mon.Address, mon.Address) != ""
+	return mon.Move == nil && in.Probes.Result(mon, mon.Address, mon.Address).Verdict == reach.Fails
+}
+
+// othersUnchecked reports another mon that Ceph has in quorum, but that the leader reaches at none of its addresses.
+// That doesn't make it lost, but a restart needs to know that it isn't.
+func othersUnchecked(in method.Input, mon inventory.Daemon) reason.Reason {
+	all, _ := others(in, mon)
+	for _, other := range all {
+		result := in.Probes.Result(other, other.Address, other.Address)
+		if result.Verdict == reach.Unknown && !isOut(in, other) {
+			return unchecked(other, result)
+		}
+	}
+	return reason.Reason{}
+}
+
+func unchecked(mon inventory.Daemon, result reach.Result) reason.Reason {
+	return *reason.Errorf(reason.AddressUnchecked, "%s, %s; %s", mon.Daemon, result.Problem, reach.AllowMons())
 }
 
 // others returns the other mons, and those of them that are lost.
@@ -41,11 +60,17 @@ func noQuorum(in method.Input, mon inventory.Daemon) reason.Reason {
 	if 2*(len(all)-len(lost)) > len(all)+1 {
 		return reason.Reason{}
 	}
-	code := reason.NoQuorum
-	if hasQuorumWithIt := !isLost(in, mon) && 2*(len(all)-len(lost)+1) > len(all)+1; hasQuorumWithIt {
-		code = reason.CephUnhealthy
+	hasQuorumWithIt := !isLost(in, mon) && 2*(len(all)-len(lost)+1) > len(all)+1
+	isOnlySilent := !slices.ContainsFunc(lost, func(d inventory.Daemon) bool { return isOut(in, d) })
+	switch {
+	case isOnlySilent && len(lost) > 0 && in.Health.HasQuorum(in.Now):
+		// The leader's own node can be at fault, and the recovery of a lost quorum would stop all mons.
+		problem := in.Probes.Result(lost[0], lost[0].Address, lost[0].Address).Problem
+		return *reason.Errorf(reason.MonUnreachable, "%s, %s; Ceph reports all mons in quorum", lost[0].Daemon, problem)
+	case hasQuorumWithIt:
+		return aboutLost(lost, reason.CephUnhealthy)
 	}
-	return aboutLost(lost, code)
+	return aboutLost(lost, reason.NoQuorum)
 }
 
 // othersOutOfQuorum reports another mon that is not in quorum. The move of a mon that is lost itself takes nothing from
@@ -102,7 +127,7 @@ func mayRestart(in method.Input, mon inventory.Daemon) reason.Reason {
 	if why := unexplainedAbsence(in); why.Code != "" {
 		return why
 	}
-	if why := othersUnknown(in, mon); why.Code != "" {
+	if why := cmp.Or(othersUnchecked(in, mon), othersUnknown(in, mon)); why.Code != "" {
 		return why
 	}
 	// A mon that has just come back can be Ready before it is in quorum.

@@ -188,5 +188,7 @@ func stop(in method.Input, mon inventory.Daemon, attempt inventory.Migration) me
 			attempt.Newest = other.Daemon.ID
 		}
 	}
-	return method.Step{Action: method.StopMon, NeedsPause: true, Daemon: mon.Daemon, Migration: attempt}
+	return method.Step{
+		Action: method.StopMon, NeedsPause: true, Exception: method.Replacement, Daemon: mon.Daemon, Migration: attempt,
+	}
 }

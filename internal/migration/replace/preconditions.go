@@ -15,7 +15,8 @@ var (
 	// beforeStop has to pass before a mon is stopped. What needs an admin comes first.
 	beforeStop = slices.Concat(
 		method.Lasting(method.Off, noFailover, noNewGlobalIP, method.OutsideNetwork, failedBefore, replacesEarly),
-		method.OfDaemon(method.Blocked), method.Passing(method.Skipped), afterMon,
+		method.OfDaemon(method.Blocked, method.CannotStartOnItsNode), method.Lasting(roundCannotEnd),
+		method.Passing(method.Skipped), afterMon,
 		method.AfterReconcile(method.NodeAway))
 	// beforeEviction has to pass before a mon restarts. beforeStop includes it.
 	beforeEviction = slices.Concat(

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -33,23 +32,14 @@ func (Method) Takes(in method.Input, mon inventory.Daemon) bool {
 
 // Rank implements method.Interface.
 func (Method) Rank(in method.Input, mon inventory.Daemon) method.Rank {
-	if method.Blocked(in, mon).Code != "" {
+	if cmp.Or(method.Blocked(in, mon), method.CannotStartOnItsNode(in, mon)).Code != "" {
 		return method.RankBlockedMon
 	}
 	return method.RankMon
 }
 
-// Needs implements method.Interface. Each step that reads pods or nodes also needs a healthy cluster.
-func (m Method) Needs(in method.Input) method.Needs {
-	hasWork := in.MethodFor(rook.Mon) == m && slices.ContainsFunc(in.Mons(), in.Remains)
-	if !hasWork && !in.RookMemory.MonRestarts.NeedsFinal {
-		return method.Needs{}
-	}
-	if _, isBlocked := method.First(in, inventory.Daemon{}, beforeEviction); isBlocked {
-		return method.Needs{}
-	}
-	return method.Needs{Pods: []string{rook.MonApp}, Nodes: true}
-}
+// Needs implements method.Interface.
+func (Method) Needs(method.Input) method.Needs { return method.Needs{} }
 
 // Preconditions implements method.Interface.
 func (Method) Preconditions(method.Input, inventory.Daemon) []method.Precondition { return beforeStop }

@@ -37,12 +37,6 @@ const (
 // restartsBefore returns the next step of the restarts that precede the replacement of a mon, or an empty Reason.
 func restartsBefore(in method.Input, next inventory.Daemon) (method.Step, reason.Reason) {
 	if !hasRecentRound(in) {
-		// A round that cannot end would restart the other mons each hour.
-		for _, pod := range monPods(in) {
-			if why := cannotReturn(in, pod); why.Code != "" && pod.Deployment != next.Daemon.Name() {
-				return method.Step{Daemon: next.Daemon}, why
-			}
-		}
 		return method.Step{Action: BeginRestarts, Daemon: next.Daemon, MonRestarts: newRound(in, false)},
 			reason.Reason{Code: reason.Settling, Detail: "the other mons restart first"}
 	}
@@ -131,9 +125,6 @@ func continueRound(in method.Input, spared rook.Daemon) (method.Step, reason.Rea
 	case next < 0:
 		return method.Step{}, reason.Reason{}
 	}
-	if why := cannotReturn(in, pods[next]); why.Code != "" {
-		return step, why
-	}
 	round.Evicted = kube.Time(in.Timestamp())
 	round.QuorumSince = metav1.Time{}
 	detail := "pod " + pods[next].Name + ", so that Ceph doesn't give one ID to two clients"
@@ -141,13 +132,18 @@ func continueRound(in method.Input, spared rook.Daemon) (method.Step, reason.Rea
 		reason.Reason{Code: reason.PodRestarts, Detail: detail}
 }
 
-// cannotReturn reports a node on which the next pod of a mon would not start, so that Rook would replace the mon.
-func cannotReturn(in method.Input, pod inventory.Pod) reason.Reason {
-	isClosed := slices.ContainsFunc(in.Nodes, func(node inventory.Node) bool {
-		return node.Name == pod.Node && (node.IsCordoned || !node.IsReady)
-	})
-	return method.When(isClosed, reason.NoFailover,
-		"mon %q has to restart, and its node %s is cordoned or not Ready", pod.ID, pod.Node)
+// roundCannotEnd reports another mon that has to restart before this one is replaced, but couldn't start again. The
+// round would otherwise restart the remaining mons every hour.
+func roundCannotEnd(in method.Input, next inventory.Daemon) reason.Reason {
+	for _, mon := range in.Mons() {
+		isDue := !hasRecentRound(in) || slices.ContainsFunc(in.Pods, func(pod inventory.Pod) bool {
+			return pod.Deployment == mon.Daemon.Name() && slices.Contains(in.RookMemory.MonRestarts.Pods, pod.UID)
+		})
+		if why := method.CannotStart(in, mon); why.Code != "" && isDue && mon.Daemon != next.Daemon {
+			return *reason.Errorf(why.Code, "%s has to restart first, but %s", mon.Daemon, why.Detail)
+		}
+	}
+	return reason.Reason{}
 }
 
 // restartsLeft returns the number of restarts around the replacement of so many mons, for an estimate.

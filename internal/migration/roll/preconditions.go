@@ -1,6 +1,7 @@
 package roll
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -13,7 +14,7 @@ import (
 
 var (
 	beforeRestart = slices.Concat(
-		method.OfDaemon(method.Blocked, failedBefore), method.AfterReconcile(notRewritten, paused),
+		method.OfDaemon(blocked, failedBefore), method.AfterReconcile(notRewritten, paused),
 		method.Passing(method.Skipped),
 		method.Calm)
 	beforeGlobalIP = slices.Concat(
@@ -21,9 +22,38 @@ var (
 		method.AfterReconcile(monHostUnwritten),
 		beforeRestart, method.OfDaemon(method.RouteProblem), method.Passing(notChecked))
 	beforeRollback = slices.Concat(method.Lasting(method.Off), beforeRestart)
+	// beforeRepair doesn't wait for a healthy cluster, because the clients of the OSD are waiting.
+	beforeRepair = slices.Concat(
+		method.Lasting(method.Off, method.OutsideNetwork, osdFailedBefore), method.OfDaemon(blocked),
+		method.AfterReconcile(notRewritten, paused),
+		method.Passing(method.NotReady, method.StatusOld, method.RedundancyAtRisk),
+		method.OfDaemon(method.RouteProblem), method.Passing(notChecked))
 	// beforeDisabling is for an MDS or mgr of a disabled type. It also gets its pod IP if the migration is off.
 	beforeDisabling = slices.Concat(method.Lasting(method.Mistake, method.OldRook), beforeRestart)
 )
+
+// blocked returns why this daemon has to wait while the others go on.
+func blocked(in method.Input, d inventory.Daemon) reason.Reason {
+	isDead := IsRepair(d) && d.Rollout.Down && IsOverdue(in, d)
+	return cmp.Or(method.Blocked(in, d), method.CannotStart(in, d), skippedByRook(in, d),
+		method.When(isDead, reason.Unavailable, "%s", d.Daemon))
+}
+
+// skippedByRook delays an OSD that was marked, and is neither marked nor at its target now. Marking it again at once
+// would keep Rook reconciling.
+func skippedByRook(in method.Input, d inventory.Daemon) reason.Reason {
+	asked := d.Export.Asked
+	retryAt := in.Noted(asked.At).Add(rewriteInterval)
+	if asked.Stage != inventory.Marked || asked.For != in.TargetOf(d).IP || d.IsMarked() || !in.Now.Before(retryAt) {
+		return reason.Reason{}
+	}
+	code := reason.OSDSkipped
+	if d.Rollout.AvailableSince.After(asked.At) {
+		// Rook has restarted it, so the admin has taken it back since.
+		code = reason.NotStarted
+	}
+	return *reason.Errorf(code, "the next try is after %s", method.Clock(retryAt))
+}
 
 // failedBefore delays all daemons of a type after one was down at its global IP. The next would probably fail for the
 // same reason.
@@ -75,5 +105,5 @@ func notRewritten(in method.Input, d inventory.Daemon) reason.Reason {
 		"at %s", method.Clock(asked.At))
 }
 
-// rewriteInterval is the time until such a daemon is annotated again.
+// rewriteInterval is the time until such a daemon is annotated or marked again.
 const rewriteInterval = 30 * time.Minute

@@ -31,8 +31,10 @@ func (Method) Takes(method.Input, inventory.Daemon) bool { return true }
 // Rank implements method.Interface.
 func (Method) Rank(in method.Input, d inventory.Daemon) method.Rank {
 	switch {
-	case cmp.Or(method.Blocked(in, d), failedBefore(in, d), method.RouteProblem(in, d)).Code != "":
+	case cmp.Or(blocked(in, d), failedBefore(in, d), method.RouteProblem(in, d)).Code != "":
 		return method.RankBlocked
+	case IsRepair(d):
+		return method.RankLostOSD
 	case in.LeavesGlobalIP(d):
 		return method.RankBackToPodIP
 	case len(in.Routes) >= method.MaxRoutes && in.Route(d).Verdict == reach.NotChecked:
@@ -45,8 +47,18 @@ func (Method) Rank(in method.Input, d inventory.Daemon) method.Rank {
 
 // Needs implements method.Interface.
 func (Method) Needs(in method.Input) method.Needs {
-	return method.Needs{Routes: slices.Concat(in.RoutesTo(unconfirmed(in)), in.RoutesTo(Due(in)))}
+	_, isUnusable := unusable(in)
+	isDisabled := func(d inventory.Daemon) bool {
+		return in.Remains(d) && in.LeavesGlobalIP(d) && in.Cluster.WantsGlobalIPs()
+	}
+	return method.Needs{
+		Routes: slices.Concat(in.RoutesTo(unconfirmed(in)), in.RoutesTo(Due(in))),
+		Nodes:  isUnusable || len(unconfirmed(in)) > 0 || slices.ContainsFunc(in.Daemons, isDisabled),
+	}
 }
+
+// IsRepair returns whether the daemon is an OSD that advertises a global IP which it has lost.
+func IsRepair(d inventory.Daemon) bool { return d.Daemon.Type == rook.OSD && d.HasDrifted() }
 
 // Due returns the daemons that could restart now if their addresses work. The next one is first. The others follow
 // host by host, so that method.MaxRoutes divides few hosts.
@@ -64,13 +76,15 @@ func Due(in method.Input) []inventory.Daemon {
 		return strings.Compare(a.Rollout.Host, b.Rollout.Host)
 	})
 	return inventory.Filter(remaining, func(d inventory.Daemon) bool {
-		return d.Daemon.Type != rook.Mon && method.Blocked(in, d).Code == ""
+		return d.Daemon.Type != rook.Mon && blocked(in, d).Code == ""
 	})
 }
 
 // Preconditions implements method.Interface.
 func (Method) Preconditions(in method.Input, d inventory.Daemon) []method.Precondition {
 	switch {
+	case IsRepair(d):
+		return beforeRepair
 	case !in.LeavesGlobalIP(d):
 		return beforeGlobalIP
 	case in.Cluster.WantsGlobalIPs():
@@ -80,15 +94,20 @@ func (Method) Preconditions(in method.Input, d inventory.Daemon) []method.Precon
 }
 
 // Begin implements method.Interface.
-func (Method) Begin(in method.Input, d inventory.Daemon) (method.Step, reason.Reason) {
+func (Method) Begin(in method.Input, d inventory.Daemon) (step method.Step, why reason.Reason) {
 	if in.LeavesGlobalIP(d) {
-		return restorePodIP(in, d)
+		step, why = restorePodIP(in, d)
+	} else {
+		step = method.Step{
+			Action: method.WriteDaemon, Daemon: d.Daemon, For: in.TargetOf(d).IP,
+			Migration: inventory.Migration{Failed: d.Export.Migration.Failed},
+		}
+		why = reason.Reason{Code: reason.DaemonRestarts, Detail: step.For.String()}
 	}
-	step := method.Step{
-		Action: method.WriteDaemon, Daemon: d.Daemon, For: in.TargetOf(d).IP,
-		Migration: inventory.Migration{Failed: d.Export.Migration.Failed},
+	if IsRepair(d) {
+		step.Exception = method.OSDRepair
 	}
-	return step, reason.Reason{Code: reason.DaemonRestarts, Detail: step.For.String()}
+	return step, why
 }
 
 // Continue implements method.Interface. An unusable MDS does not wait for a healthy cluster, because the cluster can be
@@ -126,11 +145,8 @@ func (Method) DryRun(ctx context.Context, w method.Writer, in method.Input, step
 
 // Execute implements method.Interface.
 func (Method) Execute(ctx context.Context, w method.Writer, in method.Input, step method.Step) error {
-	switch {
-	case step.Action == Confirm:
+	if step.Action == Confirm {
 		return storeConfirmed(ctx, w, step.Daemons)
-	case len(step.Daemons) > 0:
-		return writePodIPs(ctx, w, in, step.Daemons)
 	}
 	return w.Execute(ctx, in, step)
 }

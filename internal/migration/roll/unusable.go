@@ -11,26 +11,37 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 )
 
-// unusableTimeout is how long an MDS or mgr may be down at its global IP, or advertise one that a new export does not
+// unusableTimeout is how long an MDS or mgr may fail to start at its global IP, or advertise one that a new export does not
 // have. The image of its init container can be unavailable, or a policy can forbid the capability, and a file system
 // without an MDS is worse than one that peers do not reach.
 const unusableTimeout = 3 * time.Minute
 
-// unusable returns an MDS or mgr that its own cluster cannot use at its global IP. It also returns one that is down for
-// another reason, because its Deployment does not show the difference.
+// unusable returns an MDS or mgr that its own cluster cannot use at its global IP.
 func unusable(in method.Input) (inventory.Daemon, bool) {
 	return inventory.Find(in.Daemons, func(d inventory.Daemon) bool {
 		isAtGlobalIP := !d.Daemon.Type.IsMonOrOSD() && d.Address.IsValid() && in.Cluster.Controls(d.Daemon)
 		isLongAgo := func(at time.Time) bool { return in.Now.Sub(at) > unusableTimeout }
-		// A protected daemon is never restarted, and must not hide the next one.
-		if !isAtGlobalIP || d.Rollout.Skipped || !isLongAgo(in.Noted(d.Export.Asked.At)) {
+		// A daemon that can't be restarted must not hide the next one.
+		if !isAtGlobalIP || d.Rollout.Skipped || d.Unschedulable.Cause != "" || !isLongAgo(in.Noted(d.Export.Asked.At)) {
 			return false
 		}
 		isEnabled := slices.Contains(in.Cluster.Settings.Types, d.Daemon.Type)
 		hasOtherPorts := isEnabled && in.Cluster.WantsGlobalIPs() && in.Cluster.OtherPorts(d.Daemon.Type) != ""
 		isDownTooLong := d.Rollout.Replicas > 0 && d.Rollout.Down && isLongAgo(d.Rollout.AvailableSince)
+		// The address can only be at fault if the daemon has never worked there, and if its pod had the chance.
+		failsToStart := isDownTooLong && (d.IsUnconfirmed() || in.LeavesGlobalIP(d)) && !waitsForNode(in, d)
 		isAddressLost := isAddressReleased(in, d) && isLongAgo(d.Export.Created)
-		return hasOtherPorts || isDownTooLong || isAddressLost
+		return hasOtherPorts || failsToStart || isAddressLost
+	})
+}
+
+// waitsForNode returns whether the pod of a daemon isn't scheduled, or is on a node that doesn't run it.
+func waitsForNode(in method.Input, d inventory.Daemon) bool {
+	return slices.ContainsFunc(in.Pods, func(pod inventory.Pod) bool {
+		isNodeDown := slices.ContainsFunc(in.Nodes, func(n inventory.Node) bool {
+			return n.Name == pod.Node && !n.IsReady
+		})
+		return pod.Deployment == d.Daemon.Name() && (pod.Node == "" || isNodeDown)
 	})
 }
 
@@ -53,19 +64,14 @@ func isAddressReleased(in method.Input, d inventory.Daemon) bool {
 	}
 }
 
-// restorePodIP returns the step that gives a daemon its pod IP again. An MDS or mgr that was down at its global IP is
-// tried again after a delay.
+// restorePodIP returns the step that gives a daemon its pod IP again. An MDS or mgr that didn't start at its global
+// IP is tried again after a delay.
 func restorePodIP(in method.Input, d inventory.Daemon) (method.Step, reason.Reason) {
 	step := method.Step{Action: method.WriteDaemon, Daemon: d.Daemon}
 	if in.LeavesGlobalIP(d) || isAddressReleased(in, d) {
 		return step, reason.Reason{Code: reason.PodIPRestored}
 	}
-	before := d.Export.Migration
-	if d.Rollout.AvailableSince.Sub(d.Export.Asked.At) > method.RetryDelays[0] {
-		// It has run at its global IP, so its node may have failed.
-		before.Failed = 0
-	}
-	step.Migration = in.Failed(before)
+	step.Migration = in.Failed(d.Export.Migration)
 	return step, reason.Reason{
 		Code: reason.NotStarted, Detail: "the next try is after " + method.Clock(step.Migration.RetryAt),
 	}

@@ -3,12 +3,14 @@
 package keeper
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -119,6 +121,37 @@ func (k *Keeper) CorrectLatest(ctx context.Context, cluster inventory.Cluster) e
 	}
 	return nil
 }
+
+// CorrectConnection copies the stored mon endpoints into the CephConnection, from which the CSI driver gets its mons.
+// Rook keeps that in the namespace of its operator. Nothing is written if there is none.
+func (k *Keeper) CorrectConnection(ctx context.Context, namespace string) error {
+	operator, err := k.view.OperatorNamespace(ctx, namespace)
+	if err != nil {
+		return err
+	}
+	key := client.ObjectKey{Namespace: cmp.Or(operator, namespace), Name: namespace}
+	connection, err := kube.Get(ctx, k.live, key.Namespace, key.Name, connectionKind.Kind, kube.Object(connectionKind))
+	if err != nil {
+		return err
+	}
+	endpoints, err := kube.Get(ctx, k.live, namespace, rook.MonEndpointsName, "ConfigMap", &corev1.ConfigMap{})
+	if err != nil {
+		return err
+	}
+	if connection == nil {
+		return nil
+	}
+	connection = connection.DeepCopy()
+	if !monlist.ReadStoredMons(endpoints).UpdateCephConnection(connection) {
+		return nil
+	}
+	if err := k.writer.Update(ctx, connection, client.FieldOwner(v1alpha1.Manager)); err != nil {
+		return fmt.Errorf("correct CephConnection %s: %w", key, err)
+	}
+	return nil
+}
+
+var connectionKind = schema.GroupVersionKind{Group: "csi.ceph.io", Version: "v1", Kind: "CephConnection"}
 
 // corrected returns the mon endpoints with the addresses of the mons, or nil if they are correct.
 func corrected(

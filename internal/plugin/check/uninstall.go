@@ -56,6 +56,8 @@ type remains struct {
 	method.Input
 	// managed are the resources that have managed objects.
 	managed []string
+	// hasBudget is true if the PodDisruptionBudget of a migration exists.
+	hasBudget bool
 }
 
 // readRemains reads only namespaces that are enabled or have a CephCluster, so that other users cannot block an
@@ -82,7 +84,11 @@ func readRemains(ctx context.Context, e *Env) ([]remains, error) {
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, remains{Input: input, managed: managed})
+		mon, err := migration.ReadBudget(ctx, e.Client, namespace)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, remains{Input: input, managed: managed, hasBudget: mon != ""})
 	}
 	return all, nil
 }
@@ -171,6 +177,15 @@ func (r remains) steps(isUninstalled bool) (report Report) {
 		}
 		report = append(report, uninstallResult("stopped-mon",
 			outcome.Fail(do, "a migration has scaled Deployment %s/%s to 0", r.Namespace, name)))
+	}
+	if r.hasBudget {
+		do := "Wait until all mons are in quorum. The leader then deletes it."
+		if isUninstalled || r.IsUnnamed {
+			do = advice.DeleteMonBudget(r.Namespace).After("When all mons are in quorum, delete it")
+		}
+		report = append(report, uninstallResult("budget", outcome.Fail(do,
+			"PodDisruptionBudget %s/%s of a migration blocks the drain of nodes with mons",
+			r.Namespace, v1alpha1.MonBudgetName)))
 	}
 	if r.Cluster != nil && r.Cluster.Paused() {
 		name := r.Cluster.Name

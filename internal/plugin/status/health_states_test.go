@@ -162,7 +162,7 @@ func casesOfClusters() []stateCase {
 		}),
 		fault(reason.MonsUnreachable, unreachable),
 		fault(reason.DaemonUnreachable, func(in *leader.Input) {
-			in.Routes = leader.Routes{{Daemon: in.Daemons[len(in.Daemons)-1].Daemon}: {IsChecked: true, Failures: 2}}
+			in.Routes = leader.Routes{{Daemon: in.Daemons[len(in.Daemons)-1].Daemon}: {Failures: 2}}
 		}),
 		fault(reason.QuorumEndangered, func(in *leader.Input) {
 			unreachable(in)
@@ -206,6 +206,7 @@ func casesOfMigrations() []stateCase {
 			in.Daemons = nil
 			in.Migration = &v1alpha1.MigrationStatus{Reason: reason.MigrationIncomplete}
 		}},
+		{"the leader sees no mon", reason.AddressUnchecked, unknown, unhealthy, atStep(reason.AddressUnchecked)},
 		{"a migration is paused", reason.MigrationOff, inProgress, inProgress, atStep(reason.MigrationOff)},
 		{"a rollback is under way", reason.RollingBack, inProgress, unhealthy, rollback(reason.PodIPRestored)},
 		{"a rollback has not begun", reason.RollingBack, inProgress, unhealthy, rollback(reason.MigrationDone)},
@@ -236,11 +237,11 @@ var (
 		reason.MonHostSpreading,
 		reason.NodeAway, reason.PodRestarts, reason.OSDUpdateStarted, reason.OSDUpdateStopped,
 		reason.MonMoved, reason.DaemonRestarts, reason.PodIPRestored,
-		reason.StepFailed,
+		reason.StepFailed, reason.CannotStart, reason.OSDSkipped,
 	}
 	stepsThatNeedAnAdmin = []reason.Code{
 		reason.NoFailover, reason.OutsideNetwork, reason.MonNotReplaced, reason.MoveImpossible,
-		reason.NewAddressUnreachable, reason.AddressUnchecked, reason.NoQuorum, reason.MonNotMoved,
+		reason.NewAddressUnreachable, reason.NoQuorum, reason.MonNotMoved,
 		reason.MonWaitsForQuorum,
 		reason.MonUnreachable, reason.MoveUnconfirmed, reason.NotRewritten,
 	}

@@ -137,10 +137,6 @@ func requireSameAnswers(t *testing.T, golden string) {
 			}
 			decision := advertise.Decide(facts)
 			shown := cmp.Or(row.Deployment, row.GlobalIP)
-			if daemon.Type == rook.OSD && d.Export.Ready() {
-				// Unlike a mon, an OSD takes its global IP at an update.
-				shown = row.GlobalIP
-			}
 			if shown == "" {
 				require.Equal(t, admit.Hold, decision.Action)
 				require.Equal(t, row.State, string(decision.Code), "both have the same reason")

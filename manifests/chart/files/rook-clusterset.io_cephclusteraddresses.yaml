@@ -431,6 +431,11 @@ spec:
                   Total is the number of daemons, without those that were removed, and without mgrs and MDS daemons on the host
                   network.
                 type: integer
+              unchecked:
+                description: |-
+                  Unchecked describes the running mons and OSDs that the leader reaches at none of their addresses, so that it
+                  can't tell whether their global IPs work.
+                type: string
               unhealthy:
                 additionalProperties:
                   description: Code is a stable snake_case name of a reason. An empty
@@ -439,14 +444,24 @@ spec:
                 description: Unhealthy has the state of each daemon that is not healthy.
                 type: object
                 x-kubernetes-map-type: atomic
+              unreachableFrom:
+                description: UnreachableFrom is the node from which the leader found
+                  the daemons that have the state daemon_unreachable.
+                type: string
               unreachableMons:
-                description: |-
-                  UnreachableMons is set while mons don't answer at their global IPs. A new leader keeps it until its own attempts
-                  to connect have a result.
+                description: UnreachableMons is set while mons don't answer at their
+                  global IPs. A mon stays there until it answers.
                 properties:
                   message:
-                    description: Message names the mons.
+                    description: Message names the mons, and the node from which they
+                      were checked.
                     type: string
+                  mons:
+                    description: Mons are their IDs.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
                   reason:
                     description: Reason is mons_unreachable, or quorum_endangered
                       if Ceph doesn't report all mons in quorum.

@@ -97,6 +97,11 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
+            # A failed connection to a daemon is reported with the node from which it was made.
+            - name: NODE_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: spec.nodeName
             # The heap grows by half before the next collection, instead of doubling.
             - name: GOGC
               value: "50"

@@ -53,6 +53,18 @@ rules:
   - apiGroups: [""]
     resources: [nodes]
     verbs: [list]
+  # Whether the PV of a mon ties it to a node, and whether a migration has left its budget behind.
+  - apiGroups: [""]
+    resources: [persistentvolumeclaims, persistentvolumes]
+    verbs: [get]
+  - apiGroups: [policy]
+    resources: [poddisruptionbudgets]
+    resourceNames: [rook-clusterset-mons]
+    verbs: [get]
+  # Whether the leader may connect to the daemons. The check cephfs reads them too.
+  - apiGroups: [networking.k8s.io]
+    resources: [networkpolicies]
+    verbs: [list]
   # The installation.
   - apiGroups: [admissionregistration.k8s.io]
     resources: [mutatingwebhookconfigurations]
@@ -91,9 +103,6 @@ rules:
     resourceNames: [cilium-config, kube-proxy, kube-proxy-config]
     verbs: [get, list]
   # The check cephfs.
-  - apiGroups: [networking.k8s.io]
-    resources: [networkpolicies]
-    verbs: [list]
   - apiGroups: [security.openshift.io]
     resources: [securitycontextconstraints]
     resourceNames: [rook-ceph]

@@ -78,10 +78,19 @@ rules:
   - apiGroups: [authorization.k8s.io]
     resources: [subjectaccessreviews]
     verbs: [create]
-  # The last mon of a migration waits for nodes that are not Ready. The range of a namespace must not contain a node or its pods.
+  # A migration only restarts a daemon that has a node to start on. The range of a namespace must not contain a node or its pods.
   - apiGroups: [""]
     resources: [nodes]
     verbs: [list]
+  # The PV of a mon can tie it to a node or a zone.
+  - apiGroups: [""]
+    resources: [persistentvolumes]
+    verbs: [get]
+  # The leader and check --uninstall look for the budget that a migration can have left behind.
+  - apiGroups: [policy]
+    resources: [poddisruptionbudgets]
+    resourceNames: [rook-clusterset-mons]
+    verbs: [get]
 ---
 # This role has all writes outside of the namespace of rook-clusterset. It is only bound in the namespaces that the installation names.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -141,6 +150,22 @@ rules:
   - apiGroups: [""]
     resources: [pods/eviction]
     verbs: [create]
+  # The PVC of a mon names its PV.
+  - apiGroups: [""]
+    resources: [persistentvolumeclaims]
+    verbs: [get]
+  # While a migration has taken a mon down, a budget keeps drains from evicting the others. RBAC cannot restrict a creation by name.
+  - apiGroups: [policy]
+    resources: [poddisruptionbudgets]
+    verbs: [create]
+  - apiGroups: [policy]
+    resources: [poddisruptionbudgets]
+    resourceNames: [rook-clusterset-mons]
+    verbs: [delete]
+  # The CSI driver gets the new address of a mon that has moved while Rook is paused.
+  - apiGroups: [csi.ceph.io]
+    resources: [cephconnections]
+    verbs: [get, update]
   {{- if and .Values.loadBalancer.cidrs (eq .Values.loadBalancer.mode "routed") }}
   # kube-proxy serves the address in the status of a routed Service. policy-services.yaml restricts this write.
   - apiGroups: [""]

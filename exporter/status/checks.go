@@ -1,0 +1,115 @@
+package status
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/reach"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// A check of an address works, fails, or has no result. Only one that fails reports a daemon as unreachable, and only
+// one that works ends such a report.
+
+// unreachableMons returns the mons that don't answer at their global IPs, or nil.
+func (in Input) unreachableMons(before *v1alpha1.UnreachableMons, now time.Time) *v1alpha1.UnreachableMons {
+	if in.Attempts == nil || in.Cluster == nil || in.Cluster.Name != in.Name {
+		return nil
+	}
+	if len(in.Attempts) == 0 && in.Cluster.WantsGlobalIPs() {
+		// This leader hasn't tried yet.
+		return before
+	}
+	var reported []string
+	if before != nil {
+		reported = before.Mons
+	}
+	unreachable := in.Attempts.unreachable(reported)
+	if len(unreachable) == 0 {
+		return nil
+	}
+	if len(in.Attempts.unreachable(nil)) == 0 && len(unreachable) == len(reported) {
+		// The report is that of an earlier leader, and names its node.
+		return before
+	}
+	state := reason.Reason{Code: reason.MonsUnreachable}
+	if !in.Health.HasQuorum(now) {
+		state.Code = reason.QuorumEndangered
+	}
+	var ids, names []string
+	for _, mon := range unreachable {
+		name := mon.String()
+		if other := in.Attempts[mon].Advertised; other.IsValid() {
+			name += fmt.Sprintf(" advertises %s instead, so let Rook replace it", other)
+		}
+		ids = append(ids, mon.ID)
+		names = append(names, name)
+	}
+	state.Detail = in.fromNode() + strings.Join(names, ", ") + advice.CheckAll().After("; find the cause")
+	return &v1alpha1.UnreachableMons{
+		Reason: state.Code, Mons: ids, Message: reason.Shorten("CephCluster "+in.Name+" "+state.String(), maxMessage),
+	}
+}
+
+func (in Input) fromNode() string {
+	if in.Node == "" {
+		return ""
+	}
+	return "from node " + in.Node + ": "
+}
+
+// unreachableFrom returns the node from which other daemons than mons were found unreachable, or "".
+func (in Input) unreachableFrom(before v1alpha1.CephClusterAddressesStatus) string {
+	switch {
+	case len(in.Routes.unreachable(nil)) > 0:
+		return in.Node
+	case len(in.Routes.unreachable(before.Unhealthy)) > 0:
+		return before.UnreachableFrom
+	}
+	return ""
+}
+
+// unchecked describes the running mons and OSDs that haven't answered at any address for a while, or returns "". It
+// keeps the earlier text while that may still be true.
+func (in Input) unchecked(before string) string {
+	if in.Attempts == nil || in.skipReason().Code != "" {
+		return ""
+	}
+	isUndecided := len(in.Attempts)+len(in.Routes) == 0 && in.Cluster.WantsGlobalIPs()
+	var daemons []rook.Daemon
+	remedies := map[string]bool{}
+	note := func(d rook.Daemon, unanswered int, remedy string) {
+		isUndecided = isUndecided || unanswered > 0
+		if unanswered >= maxFailures {
+			daemons = append(daemons, d)
+			remedies[remedy] = true
+		}
+	}
+	for mon, failures := range in.Attempts {
+		note(mon, failures.Unanswered, reach.AllowMons())
+	}
+	for route, checks := range in.Routes {
+		note(route.Daemon, checks.Unanswered, route.Allow())
+	}
+	if len(daemons) == 0 && isUndecided {
+		return before
+	}
+	if len(daemons) == 0 {
+		return ""
+	}
+	slices.SortFunc(daemons, func(a, b rook.Daemon) int { return strings.Compare(a.Name(), b.Name()) })
+	var names []string
+	for _, d := range daemons[:min(len(daemons), maxNamed)] {
+		names = append(names, d.String())
+	}
+	if more := len(daemons) - len(names); more > 0 {
+		names = append(names, fmt.Sprintf("and %d more", more))
+	}
+	return in.fromNode() + strings.Join(names, ", ") + "; " + strings.Join(slices.Sorted(maps.Keys(remedies)), "; ")
+}

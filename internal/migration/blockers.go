@@ -1,0 +1,106 @@
+package migration
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/roll"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// Blocker is something that a step of the migration would have to wait for.
+type Blocker struct {
+	// Daemon is the first daemon that would wait. It has no ID if the whole cluster is skipped.
+	Daemon rook.Daemon
+	Why    reason.Reason
+}
+
+// Blockers returns everything that would block any of the remaining steps if it were due now. It leaves out the waits
+// that are a normal part of a migration, and that the admin has suspended it. The input must have its nodes.
+func Blockers(in method.Input) []Blocker {
+	if in.Cluster == nil {
+		return nil
+	}
+	in.LooksAhead = true
+	isBusy, remaining := isBusy(in), in.Remaining()
+	ignored := []reason.Code{"", reason.Settling, reason.MonHostSpreading, reason.MigrationOff}
+	var blockers []Blocker
+	add := func(d rook.Daemon, why reason.Reason, isOfDaemon bool) {
+		isKnown := !isOfDaemon && slices.ContainsFunc(blockers, func(b Blocker) bool {
+			return b.Why.Code == why.Code && strings.HasPrefix(b.Why.Detail, why.Detail)
+		})
+		if !isKnown && !slices.Contains(ignored, why.Code) {
+			blockers = append(blockers, Blocker{Daemon: d, Why: why})
+		}
+	}
+	if len(remaining) > 0 {
+		add(rook.Daemon{}, in.SkipReason(), false)
+	}
+	change, _ := underWay(in)
+	isChecked := map[rook.Type]bool{}
+	for _, d := range remaining {
+		if d.Daemon == change.Daemon.Daemon {
+			continue
+		}
+		isFirst := !isChecked[d.Daemon.Type] || d.Daemon.Type == rook.Mon
+		isChecked[d.Daemon.Type] = !roll.IsRepair(d)
+		for _, p := range in.MethodFor(d.Daemon.Type).Preconditions(in, d) {
+			if !p.IsOfDaemon && !isFirst || isBusy && !p.EndsPause {
+				continue
+			}
+			why := p.Check(in, d)
+			isOwnEffect := why.Code == reason.ClusterNotReady || why.Code == reason.CephUnhealthy
+			if !isBusy || !isOwnEffect {
+				add(d.Daemon, why, p.IsOfDaemon)
+			}
+		}
+		if isBusy && isFirst && !d.HasDrifted() {
+			add(d.Daemon, method.Skipped(in, d), false)
+			add(d.Daemon, method.Unhealthy(withoutRestarts(in), d), false)
+		}
+	}
+	for _, d := range restartedLast(in, remaining) {
+		add(d.Daemon, method.CannotStart(in, d), true)
+	}
+	return blockers
+}
+
+// restartedLast returns the mons and mgrs that don't get another address, but restart after the mons have got theirs.
+func restartedLast(in method.Input, remaining []inventory.Daemon) []inventory.Daemon {
+	hasMons := slices.ContainsFunc(remaining, func(d inventory.Daemon) bool { return d.Daemon.Type == rook.Mon })
+	return inventory.Filter(slices.Concat(in.Daemons, in.AtPodIPs), func(d inventory.Daemon) bool {
+		isOldMgr := d.Daemon.Type == rook.Mgr && (hasMons || in.AwaitsMonHost() || restartsMgrs(in))
+		isOldMon := d.Daemon.Type == rook.Mon && in.RookMemory.MonRestarts.NeedsFinal
+		return d.Deployed && !in.Remains(d) && !in.IsLeftBehind(d) && (isOldMgr || isOldMon)
+	})
+}
+
+// afterStep is how long Ceph and Rook can show the effects of a restart.
+const afterStep = 5 * time.Minute
+
+// isBusy returns whether the migration itself can be why daemons are down or Rook is reconciling.
+func isBusy(in method.Input) bool {
+	if _, m := underWay(in); m != nil || in.Cluster.Paused() || in.List.Stale > 0 {
+		return true
+	}
+	all := slices.Concat(in.Daemons, in.AtPodIPs)
+	isRecent := func(at time.Time) bool { return in.Now.Sub(in.Noted(at)) < afterStep }
+	return isRecent(in.RookMemory.MonRestarts.Evicted.Time) || isRecent(in.RookMemory.TokenCorrectSince) ||
+		slices.ContainsFunc(all, func(d inventory.Daemon) bool {
+			return d.IsMarked() || d.IsUnconfirmed() || isRecent(d.Export.Asked.At)
+		})
+}
+
+// withoutRestarts returns the input without the health checks that the restart of a daemon causes.
+func withoutRestarts(in method.Input) method.Input {
+	in.List.OutOfQuorum = nil
+	in.Health.Checks = slices.DeleteFunc(slices.Clone(in.Health.Checks), func(check string) bool {
+		return strings.HasSuffix(check, "_DOWN") ||
+			slices.Contains([]string{"PG_DEGRADED", "PG_AVAILABILITY", "FS_DEGRADED"}, check)
+	})
+	return in
+}

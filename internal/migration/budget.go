@@ -1,0 +1,175 @@
+package migration
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	policyv1 "k8s.io/api/policy/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// Rook's PodDisruptionBudget only counts the pods that exist. While a mon is scaled to 0, or between two of its pods,
+// it therefore lets a drain evict a second mon. So the leader keeps a budget of its own, which allows no eviction of
+// the other mons. It leaves out the mon that is down, because a pod under two budgets can't be evicted at all, and some
+// steps evict that mon.
+
+// MonInBudget returns the ID of the mon that the budget has to leave out during the step, or "" if there should be no
+// budget. current is the same for the budget that exists.
+func MonInBudget(in method.Input, step method.Step, current string) string {
+	stopped, isStopped := stoppedMon(in)
+	switch isManaged := in.SkipReason().Code == ""; {
+	case in.Cluster == nil:
+	case restartsMon(step):
+		return step.Daemon.ID
+	case isManaged && in.Move != nil:
+		return in.Move.Mon
+	case isManaged && isStopped:
+		return stopped.Daemon.ID
+	case current != "" && !isBack(in, current):
+		return current
+	}
+	return ""
+}
+
+// stoppedMon returns the mon that a leader has scaled to 0.
+func stoppedMon(in method.Input) (inventory.Daemon, bool) {
+	return inventory.Find(in.Mons(), func(mon inventory.Daemon) bool {
+		return mon.Stopped && (mon.Rollout.ScaledByMigration || mon.Export.Migration.UnderWay())
+	})
+}
+
+func restartsMon(step method.Step) bool { return step.Restarts() && step.Daemon.Type == rook.Mon }
+
+// isBack returns whether a mon, or the one that has replaced it, is in quorum. It ignores all other daemons, because a
+// drain that has evicted them must be able to finish.
+func isBack(in method.Input, id string) bool {
+	mons := in.Mons()
+	if len(mons) == 0 {
+		return true
+	}
+	mon, exists := inventory.Find(mons, func(d inventory.Daemon) bool { return d.Daemon.ID == id })
+	if !exists {
+		mon = mons[len(mons)-1]
+	}
+	// The Deployment shows an eviction only later.
+	changed := in.ChangedAt(mon)
+	if evicted := in.Noted(in.RookMemory.MonRestarts.Evicted.Time); evicted.After(changed) {
+		changed = evicted
+	}
+	if method.StatusOld(in, mon).Code != "" {
+		return mon.Rollout.Available && in.Now.Sub(changed) > method.StatusAge
+	}
+	isInQuorum := in.Health.HasQuorum(in.Now) || slices.Contains(in.Health.Quorum, mon.Daemon.ID)
+	return mon.Rollout.Available && isInQuorum && in.Health.Checked.After(changed.Add(in.Settings.Settle))
+}
+
+func newBudget(cluster inventory.Cluster, mon string) *policyv1.PodDisruptionBudget {
+	return &policyv1.PodDisruptionBudget{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: cluster.Namespace, Name: v1alpha1.MonBudgetName, Labels: v1alpha1.ManagedLabels(),
+			OwnerReferences: []metav1.OwnerReference{inventory.ControlledBy(cluster)},
+		},
+		Spec: policyv1.PodDisruptionBudgetSpec{
+			MaxUnavailable: new(intstr.FromInt32(0)),
+			Selector: &metav1.LabelSelector{
+				MatchLabels: map[string]string{rook.AppLabel: rook.MonApp},
+				MatchExpressions: []metav1.LabelSelectorRequirement{
+					{Key: rook.DaemonIDLabel, Operator: metav1.LabelSelectorOpNotIn, Values: []string{mon}},
+				},
+			},
+		},
+	}
+}
+
+// ReadBudget returns the ID of the mon that the leader's PodDisruptionBudget leaves out, or "" if the namespace doesn't
+// have that budget. It returns "unknown" if another client has changed the selector.
+func ReadBudget(ctx context.Context, live client.Reader, namespace string) (string, error) {
+	budget, err := kube.Get(ctx, live, namespace, v1alpha1.MonBudgetName, budgetKind, &policyv1.PodDisruptionBudget{})
+	if err != nil {
+		return "", err
+	}
+	if budget == nil || !v1alpha1.IsManaged(budget.Labels) {
+		return "", nil
+	}
+	if s := budget.Spec.Selector; s != nil && len(s.MatchExpressions) == 1 && len(s.MatchExpressions[0].Values) == 1 {
+		return s.MatchExpressions[0].Values[0], nil
+	}
+	return "unknown", nil
+}
+
+const budgetKind = "PodDisruptionBudget"
+
+// readBudget updates l.budgets. Only the leader creates a budget, so there is no request once it has seen none.
+func (l *loop) readBudget(ctx context.Context, namespace string) error {
+	if mon, isKnown := l.budgets[namespace]; isKnown && mon == "" {
+		return nil
+	}
+	mon, err := ReadBudget(ctx, l.reader, namespace)
+	if err != nil {
+		delete(l.budgets, namespace)
+		return err
+	}
+	l.budgets[namespace] = mon
+	return nil
+}
+
+// setBudget makes the budget leave out this mon, or deletes it for "".
+func (l *loop) setBudget(ctx context.Context, in method.Input, mon string) error {
+	current, isKnown := l.budgets[in.Namespace]
+	if !isKnown {
+		if err := l.readBudget(ctx, in.Namespace); err != nil {
+			return err
+		}
+		current = l.budgets[in.Namespace]
+	}
+	if current == mon {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, method.StepTimeout)
+	defer cancel()
+	// A request that fails can still have had its effect.
+	delete(l.budgets, in.Namespace)
+	var err error
+	if current != "" {
+		meta := metav1.ObjectMeta{Namespace: in.Namespace, Name: v1alpha1.MonBudgetName}
+		err = client.IgnoreNotFound(l.writer.Client.Delete(ctx, &policyv1.PodDisruptionBudget{ObjectMeta: meta}))
+	}
+	if err == nil && mon != "" {
+		err = l.writer.Client.Create(ctx, newBudget(*in.Cluster, mon), client.FieldOwner(v1alpha1.Manager))
+	}
+	if err != nil {
+		return fmt.Errorf("write %s %s/%s: %w", budgetKind, in.Namespace, v1alpha1.MonBudgetName,
+			inventory.DeniedWrite(budgetKind, v1alpha1.MonBudgetName, err))
+	}
+	l.budgets[in.Namespace] = mon
+	return nil
+}
+
+// endBudgetOfDisabled deletes the budget in a namespace that was disabled during a step, once the mon is back. It
+// returns whether the budget remains.
+func (l *loop) endBudgetOfDisabled(ctx context.Context, namespace string) (bool, error) {
+	if !l.view.IsNamed(namespace) {
+		return false, nil
+	}
+	if err := l.readBudget(ctx, namespace); err != nil {
+		return false, err
+	}
+	if l.budgets[namespace] == "" {
+		return false, nil
+	}
+	in, err := ReadInput(ctx, l.live, namespace, l.settings, l.now())
+	if err != nil {
+		return false, err
+	}
+	mon := MonInBudget(in, method.Step{}, l.budgets[namespace])
+	return mon != "", l.setBudget(ctx, in, mon)
+}
