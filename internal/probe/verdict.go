@@ -98,6 +98,8 @@ const mdsAdvice = `. The mgr of this cluster must reach the MDS too, to import t
 
 // Finding is the result for one port of a daemon.
 type Finding struct {
+	// Node is the node from which a pod made the connection. It is empty for a connection from this machine.
+	Node       string `json:"node,omitempty"`
 	Daemon     string `json:"daemon"`
 	Address    string `json:"address"`
 	Protocol   string `json:"protocol,omitempty"`
@@ -129,6 +131,25 @@ func Judge(target Target, conversations []Conversation, ranges []netip.Prefix) [
 			result = judge(cmp.Or(target.Want, kindAt(result.Endpoint.Port())), result, conversations, ranges)
 		}
 		findings = append(findings, finding(target, result))
+	}
+	return findings
+}
+
+// NotProbed returns the finding for a node from which no connection could be tried.
+func NotProbed(node string, cause error) Finding {
+	f := finding(Target{}, Conversation{Verdict: CouldNotBeProbed, Problem: cause.Error()})
+	f.Node = node
+	return f
+}
+
+// BeforeMigration returns the findings for daemons that don't advertise their global IPs yet. It is then enough that a
+// daemon of the right kind answers there.
+func BeforeMigration(findings []Finding) []Finding {
+	findings = slices.Clone(findings)
+	for i := range findings {
+		if f := &findings[i]; f.Verdict == AdvertisesOther {
+			f.Verdict, f.Level, f.Description, f.Do = OK, LevelOK, "", ""
+		}
 	}
 	return findings
 }

@@ -6,9 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/check"
@@ -89,7 +92,7 @@ func preventsConnect(r check.Result) bool {
 	return r.Verdict == outcome.Failure && r.Check != "health"
 }
 
-// probe connects to the daemons of the peer from a pod.
+// probe connects to the daemons of the peer from the nodes of the mirror daemons, or from any node if none runs yet.
 func (o connectOptions) probe(cmd *cobra.Command, from, to site) error {
 	form, err := status.ReadNamespace(cmd.Context(), to.connection, to.Namespace, nil)
 	if err != nil {
@@ -103,7 +106,15 @@ func (o connectOptions) probe(cmd *cobra.Command, from, to site) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", to.Name, err)
 	}
-	findings, err := probe.FromPod(cmd.Context(), from.connection, o.image, o.version, addresses,
+	var mirrors []corev1.Pod
+	for _, kind := range []Kind{Pool, Filesystem} {
+		pods, err := from.daemonPods(cmd.Context(), kind)
+		if err != nil {
+			return err
+		}
+		mirrors = append(mirrors, pods...)
+	}
+	findings, err := probe.FromPods(cmd.Context(), from.connection, probe.OriginOf(mirrors), o.image, o.version, addresses,
 		output.About(cmd.ErrOrStderr(), from.flags))
 	if err != nil {
 		return fmt.Errorf("%s: %w", from.Name, err)
@@ -116,7 +127,11 @@ func (o connectOptions) probe(cmd *cobra.Command, from, to site) error {
 	if err := probe.Verdict(findings); err != nil {
 		return fmt.Errorf("from %s to %s, %w. Solve it, or give --skip-checks", from.Name, to.Name, err)
 	}
-	output.PrintText(cmd.OutOrStdout(), "",
-		fmt.Sprintf("%s reaches the %d daemons of %s", from.Name, len(addresses), to.Name))
+	nodes := sets.New[string]()
+	for _, f := range findings {
+		nodes.Insert(f.Node)
+	}
+	output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s reaches the %d daemons of %s from node %s",
+		from.Name, len(addresses), to.Name, strings.Join(sets.List(nodes), ", ")))
 	return nil
 }

@@ -73,27 +73,9 @@ func probePod(namespace, name, image string, args []string, deadline time.Durati
 	}
 }
 
-// FromPod probes the addresses from a temporary pod in the namespace of the connection, with the default time limits.
-// If image is empty, the pod uses that of the installation, or else that of the version.
-func FromPod(
-	ctx context.Context, c cluster.Connection, image, version string, addresses []string, errOut io.Writer,
-) ([]cephprobe.Finding, error) {
-	flags := probeFlags{image: image, timeout: probeTimeout, podTimeout: probePodTimeout}
-	return flags.runPodIn(ctx, c, version, addresses, errOut)
-}
-
+// runPod probes the addresses from one pod. Without a node, the scheduler chooses one.
 func (f probeFlags) runPod(
-	ctx context.Context, version string, addresses []string, errOut io.Writer,
-) ([]cephprobe.Finding, error) {
-	connected, err := f.cluster.Connect(ctx, version, "")
-	if err != nil {
-		return nil, err
-	}
-	return f.runPodIn(ctx, connected, version, addresses, errOut)
-}
-
-func (f probeFlags) runPodIn(
-	ctx context.Context, connected cluster.Connection, version string, addresses []string, errOut io.Writer,
+	ctx context.Context, connected cluster.Connection, node, version string, addresses []string, errOut io.Writer,
 ) ([]cephprobe.Finding, error) {
 	image := cmp.Or(f.image, manager.InstalledImage(connected.Manager, version))
 	args := []string{"probe", "--output=json", "--timeout=" + f.timeout.String()}
@@ -102,6 +84,12 @@ func (f probeFlags) runPodIn(
 	}
 	args = append(append(args, "--"), addresses...)
 	pod := probePod(connected.Namespace, probeName+"-"+utilrand.String(5), image, args, f.podTimeout)
+	pod.Spec.HostNetwork = f.origin.HostNetwork
+	if node != "" {
+		// A node that is cordoned or tainted can still have clients.
+		pod.Spec.NodeName = node
+		pod.Spec.Tolerations = []corev1.Toleration{{Operator: corev1.TolerationOpExists}}
+	}
 	text, err := outputOf(ctx, connected.Clients, pod, f.podTimeout, errOut)
 	if err != nil {
 		return nil, err
@@ -109,6 +97,9 @@ func (f probeFlags) runPodIn(
 	var found []cephprobe.Finding
 	if err := json.Unmarshal(onlyJSON(text), &found); err != nil {
 		return nil, fmt.Errorf("read the result of the pod: it printed %q", text[:min(len(text), 500)])
+	}
+	for i := range found {
+		found[i].Node = pod.Spec.NodeName
 	}
 	return found, nil
 }
@@ -125,7 +116,7 @@ func onlyJSON(log []byte) []byte {
 	return kept
 }
 
-// outputOf runs a pod until it ends, returns its output, and always deletes it.
+// outputOf runs a pod until it ends, returns its output, and always deletes it. It sets the node of the pod.
 func outputOf(
 	ctx context.Context, clients kubernetes.Interface, pod *corev1.Pod, timeout time.Duration, errOut io.Writer,
 ) (text []byte, err error) {
@@ -141,6 +132,7 @@ func outputOf(
 		found, err := clients.CoreV1().Pods(pod.Namespace).Get(ctx, pod.Name, metav1.GetOptions{})
 		var ended bool
 		if err == nil {
+			pod.Spec.NodeName = found.Spec.NodeName
 			ended, waiting, err = progressOf(found)
 		} else if !apierrors.IsNotFound(err) && !apierrors.IsForbidden(err) {
 			// The API server can recover.

@@ -3,10 +3,13 @@
 package probe
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"os"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -27,10 +30,13 @@ type probeFlags struct {
 	tokenFile, statusFile string
 	globalCIDRs           []string
 	timeout               time.Duration
+	beforeMigration       bool
 	output                *output.Flags
 
 	cluster    *cluster.Flags
 	inCluster  bool
+	origin     Origin
+	allNodes   bool
 	image      string
 	podTimeout time.Duration
 }
@@ -44,7 +50,9 @@ func Command(version string) *cobra.Command {
 		Long: "Run probe in the peer cluster. It connects to each mon and OSD of the other cluster and speaks Ceph's " +
 			"protocol up to the authentication. It needs no key and no rights, and changes nothing.\n" +
 			"ADDRESS is mon=IP, osd=IP, mds=IP, mgr=IP, IP or IP:PORT. FILE may be - for the standard input.\n" +
-			"With --in-cluster, it runs in a temporary pod of the cluster that kubectl's flags select.\n" +
+			"With --in-cluster, it runs in a temporary pod of the cluster that kubectl's flags select. " +
+			"With --all-nodes and --host-network, it connects from where the kernel clients of each node do. Use " +
+			"that in the cluster's own network before a migration, with --before-migration.\n" +
 			"The exit code is 0 if all daemons can be used, 1 if one cannot, and 2 if the result is unknown.",
 		Example: "  # In the other cluster: list the daemons and their addresses.\n" +
 			"  " + output.Program + " status --context east -A -o json > east.json\n" +
@@ -68,13 +76,19 @@ func Command(version string) *cobra.Command {
 				targets = append(targets, target)
 			}
 			var findings []cephprobe.Finding
-			if flags.inCluster {
-				findings, err = flags.runPod(cmd.Context(), version, addresses, cmd.ErrOrStderr())
+			if flags.inCluster || flags.allNodes || flags.origin.HostNetwork || len(flags.origin.Nodes) > 0 {
+				var connected cluster.Connection
+				if connected, err = flags.cluster.Connect(cmd.Context(), version, ""); err == nil {
+					findings, err = flags.runPods(cmd.Context(), connected, version, addresses, cmd.ErrOrStderr())
+				}
 			} else {
 				findings = cephprobe.Run(cmd.Context(), targets, ranges, flags.timeout)
 			}
 			if err != nil {
 				return err
+			}
+			if flags.beforeMigration {
+				findings = cephprobe.BeforeMigration(findings)
 			}
 			if err := Print(cmd.OutOrStdout(), findings, flags.output); err != nil {
 				return err
@@ -96,6 +110,13 @@ func Command(version string) *cobra.Command {
 	cmd.Flags().BoolVar(&flags.inCluster, "in-cluster", false,
 		"probe from a pod in the cluster, and remove it; needs the right to create, get and delete pods and to get "+
 			"pods/log")
+	cmd.Flags().StringSliceVar(&flags.origin.Nodes, "node", nil, "probe from a pod on each of these nodes")
+	cmd.Flags().BoolVar(&flags.allNodes, "all-nodes", false, "probe from a pod on every node")
+	cmd.MarkFlagsMutuallyExclusive("node", "all-nodes")
+	cmd.Flags().BoolVar(&flags.origin.HostNetwork, "host-network", false,
+		"probe from the host network, where the kernel clients are; the namespace must allow such pods, as Rook's does")
+	cmd.Flags().BoolVar(&flags.beforeMigration, "before-migration", false,
+		"accept a daemon that answers at its global IP, but doesn't advertise it yet")
 	cmd.Flags().StringVar(&flags.image, "image", "",
 		"image of that pod; by default that of the rook-clusterset in the cluster, else that of this release")
 	cmd.Flags().DurationVar(&flags.podTimeout, "pod-timeout", probePodTimeout,
@@ -131,15 +152,24 @@ func (f probeFlags) addresses(in io.Reader, addresses []string) ([]string, error
 
 // Print prints a row for each connection, and what to do about those that failed.
 func Print(w io.Writer, findings []cephprobe.Finding, outputFlags *output.Flags) error {
-	table := output.NewTable(5, "Daemon", "Address", "Advertises", "Sees us as", "Verdict", "Protocol", "Answers")
+	columns := []string{"Daemon", "Address", "Advertises", "Sees us as", "Verdict", "Protocol", "Answers"}
+	hasNodes := slices.ContainsFunc(findings, func(f cephprobe.Finding) bool { return f.Node != "" })
+	table := output.NewTable(5, columns...)
+	if hasNodes {
+		table = output.NewTable(6, slices.Insert(columns, 0, "From node")...)
+	}
 	var problems []output.Finding
 	for _, f := range findings {
-		table.Rows = append(table.Rows, output.NewRow("v1 Daemon", "", f.Address,
-			f.Daemon, f.Address, f.Advertised, f.SeenAs, string(f.Verdict), f.Protocol, f.Entity))
+		name := strings.TrimSpace(f.Daemon + " " + f.Address)
+		cells := []string{f.Daemon, f.Address, f.Advertised, f.SeenAs, string(f.Verdict), f.Protocol, f.Entity}
+		if hasNodes {
+			name = cmp.Or(name, "the probe") + " from node " + f.Node
+			cells = slices.Insert(cells, 0, f.Node)
+		}
+		table.Rows = append(table.Rows, output.NewRow("v1 Daemon", "", f.Address, cells...))
 		if f.Level != cephprobe.LevelOK {
 			problems = append(problems, output.Finding{
-				Kind: string(f.Verdict), Name: f.Daemon + " " + f.Address,
-				Text: fmt.Sprintf("(%s): %s; %s", f.Level, f.Description, f.Do),
+				Kind: string(f.Verdict), Name: name, Text: fmt.Sprintf("(%s): %s; %s", f.Level, f.Description, f.Do),
 			})
 		}
 	}
