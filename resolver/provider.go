@@ -53,7 +53,14 @@ type Exports interface {
 // Planner is a Provider with a limited number of addresses.
 type Planner interface {
 	// Usage returns how many of them a cluster needs. The command plan prints the result as text or as JSON.
-	Usage(s inventory.Snapshot) fmt.Stringer
+	Usage(s inventory.Snapshot) Usage
+}
+
+// Usage is the result of Planner.Usage.
+type Usage interface {
+	fmt.Stringer
+	// Shortage says which daemons wouldn't get an address and what to do about it, or returns "".
+	Shortage() string
 }
 
 // Verifier is a Provider with checks of its own. They run after Guard has accepted the address, so they can be

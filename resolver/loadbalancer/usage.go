@@ -9,6 +9,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
 // addressCount is how many addresses of its range a cluster with the provider loadbalancer needs.
@@ -29,7 +30,7 @@ type blockCount struct {
 
 // Usage implements resolver.Planner. It counts the addresses of the daemons that exist. A failover needs one more for a
 // mon, and an OSD needs those of all lower IDs too.
-func (p *Provider) Usage(s inventory.Snapshot) fmt.Stringer {
+func (p *Provider) Usage(s inventory.Snapshot) resolver.Usage {
 	c := addressCount{Mons: blockCount{Available: monAddresses}, MgrsAndMDS: blockCount{Available: sharedAddresses}}
 	if p.inRange.Prefix.IsValid() {
 		c.Range = p.inRange.Prefix.String()
@@ -61,13 +62,23 @@ func (p *Provider) Usage(s inventory.Snapshot) fmt.Stringer {
 
 // String returns the counts in sentences.
 func (c addressCount) String() string {
-	text := fmt.Sprintf(
+	return fmt.Sprintf(
 		"%d of %d for mons (one is for a failover), %d of %d for mgrs and MDS daemons, and %d of %d for "+
 			"OSDs, in %s. That takes %d LoadBalancer Services.",
 		c.Mons.Needed, c.Mons.Available, c.MgrsAndMDS.Needed, c.MgrsAndMDS.Available, c.OSDs.Needed, c.OSDs.Available,
 		cmp.Or(c.Range, "no valid range"), c.Services)
-	if c.Range != "" && c.OSDs.Needed > c.OSDs.Available {
-		text += " The range is too small: widen the annotation " + v1alpha1.CIDRAnnotation + "."
+}
+
+// Shortage implements resolver.Usage.
+func (c addressCount) Shortage() string {
+	switch {
+	case c.Range == "":
+	case c.OSDs.Needed > c.OSDs.Available:
+		return fmt.Sprintf("The OSDs need %d addresses, but the range %s only has %d for them. Widen it in the %s "+
+			"annotation of the namespace.", c.OSDs.Needed, c.Range, c.OSDs.Available, v1alpha1.CIDRAnnotation)
+	case c.MgrsAndMDS.Needed > c.MgrsAndMDS.Available:
+		return fmt.Sprintf("The mgrs and MDS daemons need %d addresses, but a range only has %d for them. Disable "+
+			"the global IPs of one of these types.", c.MgrsAndMDS.Needed, c.MgrsAndMDS.Available)
 	}
-	return text
+	return ""
 }

@@ -22,8 +22,6 @@ type Examined struct {
 	Diagnosis health.Diagnosis
 	// Published is the last report of the leader about the migration, or nil.
 	Published *v1alpha1.MigrationStatus
-	// Usage is how many addresses of the provider the cluster needs, or nil. Only plan sets it.
-	Usage fmt.Stringer
 }
 
 // Examine returns the diagnosis of a namespace that was read.

@@ -135,7 +135,7 @@ func (m moment) requireClassInCommands(t *testing.T) {
 		return
 	}
 	var text, forPrograms bytes.Buffer
-	require.NoError(t, printPlans(&forPrograms, plugintest.OutputFlags("json"), []cluster.Examined{m.Examined}))
+	require.NoError(t, printPlans(&forPrograms, plugintest.OutputFlags("json"), []planned{{Examined: m.Examined}}))
 	var plans struct {
 		Items []struct{ Class reason.Class }
 	}
@@ -145,10 +145,10 @@ func (m moment) requireClassInCommands(t *testing.T) {
 		return
 	}
 	require.NoError(t, printPlans(output.About(&text, plugintest.West), plugintest.OutputFlags(""),
-		[]cluster.Examined{m.Examined}))
+		[]planned{{Examined: m.Examined}}))
 	require.Contains(t, text.String(), " is "+m.want.Words()+"\n")
 	if m.want != inProgress {
-		require.Equal(t, exitCodes[m.want], codeOf(planVerdict([]cluster.Examined{m.Examined})))
+		require.Equal(t, exitCodes[m.want], codeOf(planVerdict([]planned{{Examined: m.Examined}})))
 		require.Contains(t, output.OneLine(text.String()), output.OneLine(shown.String()))
 	}
 }

@@ -59,7 +59,8 @@ func TestNamespaceWithoutRightsIsReportedWithTheRemedy(t *testing.T) {
 			t.Run("plan", func(t *testing.T) {
 				plans, err := readPlans(t.Context(), connected)
 				require.NoError(t, err)
-				requireReport(t, cluster.DiagnosesOf(plans))
+				require.Len(t, plans, 1)
+				requireReport(t, []health.Diagnosis{plans[0].Diagnosis})
 				require.Equal(t, isReported, codeOf(planVerdict(plans)) == 1)
 			})
 			t.Run("metrics", func(t *testing.T) {

@@ -22,7 +22,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
 // PlanCommand returns the command plan.
@@ -30,11 +29,11 @@ func PlanCommand(version string) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "plan",
 		Short: "Show how an existing cluster would be migrated to global IPs",
-		Long: "plan prints which mons and OSDs would be migrated, in which order, what blocks them, how long it " +
-			"takes, what clients notice, and how to start and to suspend the migration. It also works for a " +
-			"namespace that is not enabled, and changes nothing.\n" +
-			"For an enabled namespace it also prints the diagnosis of status. The exit code is 1 if that is " +
-			"unhealthy, 2 if it is unknown, and otherwise 0, also while a migration is in progress.",
+		Long: "plan first prints everything that would block a step of the migration now. It then prints which mons " +
+			"and OSDs would be migrated, in which order, how long it takes, what clients notice, and how to start " +
+			"and to suspend the migration. It also works for a namespace that is not enabled, and changes nothing.\n" +
+			"For an enabled namespace it also prints the diagnosis of status. The exit code is 1 if something " +
+			"blocks the migration or the diagnosis is unhealthy, 2 if the diagnosis is unknown, and otherwise 0.",
 		Example: "  " + output.Program + " plan -n rook-ceph",
 	}
 	outputFlags := output.AddFlags(cmd, "")
@@ -46,6 +45,11 @@ func PlanCommand(version string) *cobra.Command {
 		if note := c.SettingsNote(); note != "" {
 			output.PrintText(cmd.ErrOrStderr(), "WARNING: ", note)
 		}
+		for i := range all {
+			for _, warning := range all[i].unread {
+				output.PrintText(cmd.ErrOrStderr(), "WARNING: ", warning)
+			}
+		}
 		if err := printPlans(cmd.OutOrStdout(), outputFlags, all); err != nil {
 			return err
 		}
@@ -54,7 +58,7 @@ func PlanCommand(version string) *cobra.Command {
 }
 
 // readPlans reads the selected namespace, or each that has a CephCluster.
-func readPlans(ctx context.Context, c cluster.Connection) ([]cluster.Examined, error) {
+func readPlans(ctx context.Context, c cluster.Connection) ([]planned, error) {
 	namespaces, err := cluster.Namespaces(ctx, c.Namespace, c.View.ClusterNamespaces)
 	if err != nil {
 		return nil, err
@@ -62,21 +66,10 @@ func readPlans(ctx context.Context, c cluster.Connection) ([]cluster.Examined, e
 	if len(namespaces) == 0 && c.IsDefault {
 		return nil, errors.New("no CephCluster was found in any namespace")
 	}
-	all := make([]cluster.Examined, len(namespaces))
+	all := make([]planned, len(namespaces))
 	for i, namespace := range namespaces {
-		input, err := c.ReadCephCluster(ctx, namespace)
-		if err != nil {
+		if all[i], err = readPlanned(ctx, c, namespace); err != nil {
 			return nil, err
-		}
-		if all[i], err = c.Examine(ctx, input); err != nil {
-			return nil, err
-		}
-		provider, err := c.Resolver.For(ctx, namespace)
-		if err != nil {
-			return nil, err
-		}
-		if planner, isLimited := provider.Provider.(resolver.Planner); isLimited {
-			all[i].Usage = planner.Usage(input.Snapshot)
 		}
 	}
 	return all, nil
@@ -84,12 +77,21 @@ func readPlans(ctx context.Context, c cluster.Connection) ([]cluster.Examined, e
 
 // planVerdict returns the error that gives plan its exit code. A migration that remains and a namespace that is not
 // enabled are what plan is for, so they are no failure.
-func planVerdict(all []cluster.Examined) error {
-	enabled := slices.DeleteFunc(slices.Clone(all), func(e cluster.Examined) bool {
-		// The installation need not name a CephCluster that the user hasn't asked about.
-		isMeant := len(all) == 1 || e.NamespaceSettings.Enabled
-		return !e.Enabled && (!e.IsUnnamed || !isMeant)
-	})
+func planVerdict(all []planned) error {
+	var enabled []cluster.Examined
+	for i := range all {
+		p := &all[i]
+		// A CephCluster that the user hasn't asked about needn't be fit for a migration.
+		if isMeant := len(all) == 1 || p.Enabled || p.NamespaceSettings.Enabled; !isMeant {
+			continue
+		}
+		if len(p.blockers()) > 0 {
+			return output.Unhealthy(fmt.Errorf("the migration in namespace %s is blocked", p.Namespace))
+		}
+		if p.Enabled || p.IsUnnamed {
+			enabled = append(enabled, p.Examined)
+		}
+	}
 	if len(enabled) == 0 {
 		return nil
 	}
@@ -102,14 +104,11 @@ func planVerdict(all []cluster.Examined) error {
 
 // printPlans prints the migration of each CephCluster. For a namespace that is not enabled, it prints what would happen
 // after enabling it.
-func printPlans(w io.Writer, outputFlags *output.Flags, all []cluster.Examined) error {
+func printPlans(w io.Writer, outputFlags *output.Flags, all []planned) error {
 	items, rows := []map[string]any{}, &metav1.Table{}
 	for i := range all {
-		in, diagnosis, usage := all[i].Input, all[i].Diagnosis, all[i].Usage
-		enabled := in.Enabled
-		if !enabled {
-			in = afterEnabling(in)
-		}
+		in, diagnosis, usage := all[i].ahead(), all[i].Diagnosis, all[i].usage
+		enabled, blockers := all[i].Enabled, all[i].blockers()
 		plan := migration.MakePlan(in)
 		now := "Nothing to migrate: it " + plan.Why.String()
 		switch {
@@ -118,7 +117,7 @@ func printPlans(w io.Writer, outputFlags *output.Flags, all []cluster.Examined) 
 		case plan.Why.Code == reason.MigrationDone:
 			now = "Nothing to migrate"
 		}
-		table, blocked := planTable(plan)
+		table := planTable(plan, blockers)
 		if !outputFlags.ForPeople() {
 			rows.Rows = append(rows.Rows, table.Rows...)
 			methods := []map[string]any{methodItem(plan.Method)}
@@ -131,6 +130,7 @@ func printPlans(w io.Writer, outputFlags *output.Flags, all []cluster.Examined) 
 				"osdMethod": plan.OSDs.Name, "osdsDownAtOnce": plan.OSDs.AtOnce,
 				"methods": methods, "daemons": output.Records(table),
 				"class": diagnosis.Class, "cause": diagnosis.Cause(),
+				"blockers": append([]blocker{}, blockers...),
 			}
 			if usage != nil {
 				item["addresses"] = usage
@@ -143,21 +143,26 @@ func printPlans(w io.Writer, outputFlags *output.Flags, all []cluster.Examined) 
 				fmt.Sprintf("CephCluster %s/%s, Rook %s, Ceph %s", in.Namespace, in.Cluster.Name,
 					cmp.Or(in.Cluster.RookVersion, "of unknown version"),
 					cmp.Or(in.Cluster.CephVersion, "of unknown version")))
+			printBlockers(w, blockers)
 		}
 		if more, err := outputFlags.Print(w, nil, table, false); err != nil {
 			return err
 		} else if !more {
 			continue
 		}
-		output.PrintFindings(w, blocked)
 		if in.IsUnnamed {
-			printClusterFindings(w, diagnosis)
+			if len(blockers) == 0 {
+				printClusterFindings(w, diagnosis)
+			}
 			continue
 		}
 		if enabled {
 			printDiagnosis(w, diagnosis)
 		} else {
 			output.PrintText(w, "", "Nothing is done, because the namespace is not enabled. After it is enabled:")
+		}
+		if isSaid := slices.ContainsFunc(blockers, func(b blocker) bool { return b.Code == plan.Why.Code }); isSaid {
+			now = "Now: the migration is blocked"
 		}
 		output.PrintText(w, "", now+".")
 		if usage != nil {
@@ -174,6 +179,20 @@ func printPlans(w io.Writer, outputFlags *output.Flags, all []cluster.Examined) 
 	}
 	_, err := outputFlags.Print(w, map[string]any{"items": items}, rows, false)
 	return err
+}
+
+// printBlockers prints what blocks the migration, with the remedies.
+func printBlockers(w io.Writer, blockers []blocker) {
+	if len(blockers) == 0 {
+		return
+	}
+	findings := make([]output.Finding, len(blockers))
+	for i, b := range blockers {
+		findings[i] = b.finding()
+	}
+	fmt.Fprintln(w, "The migration can't finish until these problems are solved:")
+	output.PrintFindings(w, findings)
+	fmt.Fprintln(w)
 }
 
 // printDiagnosis prints the diagnosis without the daemons that are healthy or in progress, which the plan shows.
@@ -203,21 +222,23 @@ func afterEnabling(in method.Input) method.Input {
 	return in
 }
 
-// planTable returns the daemons in the order of their migration, and what blocks them.
-func planTable(plan migration.Plan) (*metav1.Table, []output.Finding) {
+// planTable returns the daemons in the order of their migration, and the first reason for which each would wait.
+func planTable(plan migration.Plan, blockers []blocker) *metav1.Table {
 	table := output.NewTable(5, "Name", "From", "To", "How", "Blocked")
-	var blocked []output.Finding
+	var earlier reason.Code
 	for _, m := range plan.Daemons {
-		from := cmp.Or(rook.AddressText(m.From), "its pod IP")
-		if m.BlockedBy.Code != "" {
-			blocked = append(blocked,
-				output.Finding{Kind: string(m.BlockedBy.Code), Name: m.Daemon.String(), Text: m.BlockedBy.String()})
+		// What doesn't concern just one daemon also blocks all that come after it.
+		for _, b := range blockers {
+			if b.Daemon == "" || b.Daemon == m.Daemon.Name() && m.BlockedBy.Code == "" {
+				earlier = cmp.Or(earlier, b.Code)
+			}
 		}
+		from := cmp.Or(rook.AddressText(m.From), "its pod IP")
 		table.Rows = append(table.Rows,
 			output.NewRow(daemonKind, m.Daemon.Namespace, m.Daemon.Name(), m.Daemon.Name(), from, destination(m), m.How,
-				string(m.BlockedBy.Code)))
+				string(cmp.Or(m.BlockedBy.Code, earlier))))
 	}
-	return table, blocked
+	return table
 }
 
 // destination returns where a daemon goes, for the table.

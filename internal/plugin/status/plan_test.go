@@ -112,7 +112,8 @@ func TestPlanOutput(t *testing.T) {
 			plugintest.CompareText(t, "plan-"+name, func(w io.Writer) error {
 				diagnosis := health.Diagnose(
 					health.Input{Snapshot: in.Snapshot, RookMemory: in.RookMemory, Now: in.Now})
-				return printPlans(w, plugintest.OutputFlags(""), []cluster.Examined{{Input: in, Diagnosis: diagnosis}})
+				examined := cluster.Examined{Input: in, Diagnosis: diagnosis}
+				return printPlans(w, plugintest.OutputFlags(""), []planned{{Examined: examined}})
 			})
 		})
 	}
