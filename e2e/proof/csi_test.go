@@ -85,9 +85,9 @@ func (c *cluster) addGuest(ctx context.Context, pt point, images ...string) {
 		time.Since(began).Seconds())
 }
 
-func (p *proof) addGuestWithDriver(ctx context.Context, pt point, c *cluster) {
-	c.addGuest(ctx, pt, filepath.Join(p.paths.csi, "cephcsi.tar"),
-		filepath.Join(p.paths.csi, "csi-node-driver-registrar.tar"))
+func (p *proof) addGuestWithDriver(ctx context.Context, pt point, c *cluster, images ...string) {
+	c.addGuest(ctx, pt, append(images, filepath.Join(p.paths.csi, "cephcsi.tar"),
+		filepath.Join(p.paths.csi, "csi-node-driver-registrar.tar"))...)
 	p.startDriver(ctx, pt, c)
 	// The pod of the node plugin is Ready long before the plugin answers.
 	require.NoError(pt, until(ctx, func() error {

@@ -24,20 +24,23 @@ spec:
 
 func (p *proof) migrationSteps() []step {
 	return []step{
-		{"0", "east has two nodes, with Rook and a pod of rook-clusterset on each", p.startEastWithWorker},
+		{"0", "east has two nodes, with Rook and a pod of rook-clusterset on each", p.startEastWithWorker()},
 		{"1", "a Ceph cluster at ClusterIPs has mons on both nodes, and pools of size 3", p.createExistingCluster},
 		{"2", "east gets a guest, and the CSI driver", p.addGuestsWithDriver},
 		{"3", "it is migrated in place and rolled back while pods, the kernel and librados write", p.migrateUnderPods},
 	}
 }
 
-func (p *proof) startEastWithWorker(ctx context.Context, pt point) {
-	p.east = need(p.startSite(ctx, sites[0]))(pt)
-	p.east.worker = need(p.east.node.AddWorker(ctx))(pt)
-	p.installRook(ctx, pt, p.east)
-	p.east.installProduct(ctx, pt)
-	// As on bare metal, the nodes don't have a zone.
-	p.east.requireOnBothNodes(ctx, pt, "rook-clusterset", "app.kubernetes.io/name=rook-clusterset")
+// startEastWithWorker returns a step that starts east with two nodes. rook-clusterset gets the flags.
+func (p *proof) startEastWithWorker(flags ...string) func(context.Context, point) {
+	return func(ctx context.Context, pt point) {
+		p.east = need(p.startSite(ctx, sites[0]))(pt)
+		p.east.worker = need(p.east.node.AddWorker(ctx))(pt)
+		p.installRook(ctx, pt, p.east)
+		p.east.installProduct(ctx, pt, flags...)
+		// As on bare metal, the nodes don't have a zone.
+		p.east.requireOnBothNodes(ctx, pt, "rook-clusterset", "app.kubernetes.io/name=rook-clusterset")
+	}
 }
 
 func (c *cluster) requireOnBothNodes(ctx context.Context, pt point, namespace, selector string) {
@@ -78,16 +81,10 @@ func (p *proof) migrateUnderPods(ctx context.Context, pt point) {
 	writers := &writingPods{cluster: p.east}
 	writers.add(ctx, pt, "from-the-start")
 	observer := c.observeMigration(pt)
-	// Rook is paused until two mons have moved, so the driver has to work with a list of mons that is out of date.
 	addAfterMove := func(index int, name string) func() {
 		return func() {
-			observer.waitForMove(ctx, pt, func(move) bool {
-				moves := observer.allMoves()
-				return len(moves) > index && moves[index].hasEnded()
-			})
+			c.awaitMoveInDriver(ctx, pt, observer, index)
 			writers.add(ctx, pt, name)
-			require.Contains(pt, c.kubectl(ctx, pt, "get", "configmap", "ceph-csi-config", "-o", "yaml"),
-				observer.allMoves()[index].from+":", "the mount has waited until the driver knew the new address")
 		}
 	}
 	clients := c.startClients(ctx, pt, d, 10*time.Second)
@@ -111,4 +108,23 @@ func (p *proof) migrateUnderPods(ctx context.Context, pt point) {
 	writers.stopAndVerify(ctx, pt)
 	kernel.stopAndVerify(ctx, pt)
 	checkClients(pt, clients.stop(ctx, pt))
+}
+
+// awaitMoveInDriver waits until a move has ended, and asserts that the CSI driver learns of it while Rook is paused.
+func (c *cephCluster) awaitMoveInDriver(ctx context.Context, pt point, observer *migrationObserver, index int) {
+	observer.waitForMove(ctx, pt, func(move) bool {
+		moves := observer.allMoves()
+		return len(moves) > index && moves[index].hasEnded()
+	})
+	ended := observer.allMoves()[index]
+	require.NoError(pt, until(ctx, func() error {
+		config := c.kubectl(ctx, pt, "get", "configmap", "ceph-csi-config", "-o", "yaml")
+		if !strings.Contains(config, ended.to+":") {
+			return fmt.Errorf("the configuration of the driver doesn't have %s", ended.to)
+		}
+		return nil
+	}))
+	moves := observer.allMoves()
+	require.False(pt, len(moves) > index+1 && moves[index+1].hasEnded(), "the driver has waited for the next move")
+	pt.logf("the driver had the new address of mon.%s after %.0fs", ended.mon, time.Since(ended.ended).Seconds())
 }

@@ -39,13 +39,14 @@ func TestRook(t *testing.T) {
 		"mcs": (*proof).mcsSteps, "tutorial": (*proof).tutorialSteps, "peers": (*proof).peersSteps,
 		"migration": (*proof).migrationSteps, "volumes": (*proof).volumesSteps, "consumer": (*proof).consumerSteps,
 		"osds": (*proof).osdSteps, "by-hand": (*proof).byHandSteps, "host-network": (*proof).hostNetworkSteps,
-		"rollback": (*proof).rollbackSteps,
+		"rollback": (*proof).rollbackSteps, "nodes": (*proof).nodesSteps,
 	}
 	all := []string{
-		"mcs", "tutorial", "peers", "host-network", "migration", "rollback", "osds", "by-hand", "volumes", "consumer",
+		"mcs", "tutorial", "peers", "host-network", "migration", "nodes", "rollback", "osds", "by-hand", "volumes",
+		"consumer",
 	}
 	// rook-inputs.sh has the same list.
-	withDriver := []string{"tutorial", "peers", "host-network", "migration"}
+	withDriver := []string{"tutorial", "peers", "host-network", "migration", "nodes"}
 	selected := all
 	if names := os.Getenv(partsVariable); names != "" {
 		selected = strings.Split(names, ",")

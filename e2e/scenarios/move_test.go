@@ -3,7 +3,6 @@ package scenarios_test
 import (
 	"maps"
 	"net/netip"
-	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -174,22 +173,20 @@ func (c *cluster) requireMonStates(state string) {
 	require.Equal(c.t, c.Ceph.Monmap(), shown)
 }
 
-// lastMonWaitsForANode also delays the last mons of other scenarios until its end.
 func lastMonWaitsForANode(t *testing.T) {
-	c := withNetwork.newNamespace(t, 1, false)
+	// The node would block the plans of other scenarios.
+	c := withNetwork.newNamespace(t, networkSlots, false)
 	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "away"}}
 	node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionUnknown}}
 	require.NoError(t, c.World.Plane.Client.Create(t.Context(), node))
 	defer func() { require.NoError(t, c.World.Plane.Client.Delete(t.Context(), node)) }()
 	c.createClusterForMoves("10m")
 	clusterIPs := c.endpoints()
+	require.Contains(t, c.blockedPlan(), "node away is not Ready", "before any mon has moved")
 	c.label("enabled", "true")
 	c.waitForMigration(reason.NodeAway)
 	c.waitForRookStatus()
-	// The wait for the node ends Rook's pause, so plan reports Rook's reconcile for a while.
-	c.waitUntil("plan names the node", func() bool {
-		return regexp.MustCompile(`node\s+away\s+is\s+not\s+Ready`).MatchString(c.command("plan"))
-	})
+	require.Contains(t, c.blockedPlan(), "node away is not Ready")
 	require.Equal(t, clusterIPs["c"], c.Ceph.Monmap()["c"])
 	require.Len(t, c.Ceph.InQuorum(), 3)
 	require.False(t, c.isPaused())

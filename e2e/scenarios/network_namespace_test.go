@@ -55,6 +55,8 @@ func TestWithNetwork(t *testing.T) {
 	t.Run("OSDs", rookRestartsOSDs)
 	t.Run("killed leader", marksSurviveTheLeader)
 	t.Run("node", lastMonWaitsForANode)
+	t.Run("cordon", migrationRespectsNodesAndPolicies)
+	t.Run("drain", drainsWaitForAStoppedMon)
 	t.Run("released address", driftedMonIsReplaced)
 }
 

@@ -9,7 +9,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -42,13 +44,18 @@ func newClusterWithOSDsToMigrate(t *testing.T, weight int64) *cluster {
 func (c *cluster) returnOSDsToPodIPs() {
 	c.t.Helper()
 	c.label("migrate", "false")
-	for _, id := range sixOSDs {
+	c.askForPodIPs(sixOSDs...)
+	c.waitForOSDs("", "")
+	c.waitForMigration(reason.MigrationOff)
+}
+
+func (c *cluster) askForPodIPs(osds ...string) {
+	c.t.Helper()
+	for _, id := range osds {
 		c.patch(&appsv1.Deployment{}, "rook-ceph-osd-"+id, map[string]any{
 			"metadata": map[string]any{"annotations": map[string]any{v1alpha1.AskedAnnotation: "pod-ip"}},
 		})
 	}
-	c.waitForOSDs("", "")
-	c.waitForMigration(reason.MigrationOff)
 }
 
 // waitForOSDs waits until all daemons run, and exactly these OSDs are at their global IPs and are marked.
@@ -97,11 +104,11 @@ func rookRestartsOSDs(t *testing.T) {
 	c.step("with a NetworkPolicy, the commands name the ports and the flag", func(t *testing.T) {
 		c.label("migrate", nil)
 		c.waitForMigration(reason.AddressUnchecked)
-		for _, command := range []string{"plan", "status"} {
-			said, err := c.World.RunAsPod(t.Context(), command, "-n", c.Namespace)
-			require.NoError(t, err)
-			require.Regexp(t, `6800\s+and\s+6801\s+of`, said.Out+said.Err)
-			require.Contains(t, said.Out+said.Err, "--connect-to-daemons=false")
+		said, err := c.World.RunAsPod(t.Context(), "status", "-n", c.Namespace)
+		require.NoError(t, err)
+		for _, text := range []string{c.blockedPlan(), said.Out + said.Err} {
+			require.Regexp(t, `6800\s+and\s+6801\s+of`, text)
+			require.Contains(t, text, "--connect-to-daemons=false")
 		}
 	})
 	c.step("behind a firewall, no OSD restarts", func(*testing.T) {
@@ -109,6 +116,12 @@ func rookRestartsOSDs(t *testing.T) {
 		c.waitForMigration(reason.NewAddressUnreachable)
 		c.waitForRookStatus()
 		c.waitForOSDs("", "")
+	})
+	c.step("an OSD that restarts for another reason wouldn't get the dead address", func(t *testing.T) {
+		osd := c.deployment("rook-ceph-osd-0")
+		metav1.SetMetaDataAnnotation(&osd.Spec.Template.ObjectMeta, "example.com/owner", "storage")
+		require.NoError(t, c.World.Plane.Client.Update(t.Context(), osd, client.DryRunAll))
+		require.NotContains(t, strings.Join(osd.Spec.Template.Spec.Containers[0].Args, " "), "--public-addr")
 	})
 	c.step("the OSDs that are not ok to stop stay marked", func(*testing.T) {
 		allowGlobalIPs()
@@ -124,11 +137,19 @@ func rookRestartsOSDs(t *testing.T) {
 		c.waitForOSDs("03", "")
 		c.waitForMigration(reason.MigrationOff)
 	})
-	c.step("a firewall during Rook's update takes the OSDs of that update back", func(t *testing.T) {
+	c.step("a firewall during Rook's update stops it, and status says how to bring its OSDs back", func(t *testing.T) {
 		c.Ceph.NeedHostsOf("2")
 		c.label("migrate", nil)
 		c.waitForOSDs("0134", "25")
 		allowGlobalIPs = c.block(c.osdGlobalIP)
+		c.waitForOSDs("0134", "")
+		c.waitUntil("status prints the command", func() bool {
+			said, err := c.World.Run(t.Context(), "status", "-n", c.Namespace)
+			require.NoError(t, err)
+			return strings.Contains(said.Out+said.Err, "annotate deployment -l 'app=rook-ceph-osd,ceph-osd-id in (1,4)'")
+		})
+		c.waitForOSDs("0134", "")
+		c.askForPodIPs("1", "4")
 		c.waitForOSDs("03", "")
 		c.Ceph.NeedHostsOf()
 		c.waitUntil("status reports the earlier OSDs", func() bool {

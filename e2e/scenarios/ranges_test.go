@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -97,6 +98,19 @@ func TestRanges(t *testing.T) {
 			}
 			return true
 		})
+	})
+	c.step("source ranges that shut out a running pod are refused", func(t *testing.T) {
+		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "outside"}}
+		pod.Spec.Containers = []corev1.Container{{Name: "client", Image: "client"}}
+		require.NoError(t, c.World.Plane.Client.Create(t.Context(), pod))
+		c.waitUntil("the pod runs", func() bool { return get(c, pod.Name, pod).Status.Phase == corev1.PodRunning })
+		pod.Status.PodIP, pod.Status.PodIPs = "172.31.0.5", []corev1.PodIP{{IP: "172.31.0.5"}}
+		require.NoError(t, c.World.Plane.Client.Status().Update(t.Context(), pod))
+		c.annotate("source-ranges", "10.244.0.0/16,192.168.0.0/24,203.0.113.0/24")
+		c.requireRangeProblem("RangeInvalid", "172.31.0.5")
+		require.Len(t, c.loadBalancers()["mon-a"].Spec.LoadBalancerSourceRanges, 2)
+		require.NoError(t, c.World.Plane.Client.Delete(t.Context(), pod))
+		c.annotate("source-ranges", "10.244.0.0/16,192.168.0.0/24")
 	})
 	for _, tc := range []struct {
 		name string

@@ -60,6 +60,8 @@ type moveRun struct {
 	// overwritten has the mons to which Rook gave another address while the namespace was disabled, until they move
 	// again.
 	overwritten map[string]bool
+	// downByLeader has the mons that the leader has stopped or restarted, until they run again.
+	downByLeader map[string]bool
 	// decoded is the status in the object decodedFrom.
 	decoded     v1alpha1.CephClusterAddressesStatus
 	decodedFrom client.Object
@@ -81,8 +83,9 @@ func withMoves(kinds installed) installed {
 func (w *world) startMoves(ctx context.Context) error {
 	m := &moveRun{
 		world: w, pods: map[string]*pod{}, overwritten: map[string]bool{}, moveFaults: newMoveFaults(),
-		cluster:   newSimulatedCluster(w, movesNamespace, 3),
-		onlyMsgr2: w.rng.IntN(2) == 0, joinsWithoutRoute: w.rng.IntN(3) > 0,
+		downByLeader: map[string]bool{},
+		cluster:      newSimulatedCluster(w, movesNamespace, 3),
+		onlyMsgr2:    w.rng.IntN(2) == 0, joinsWithoutRoute: w.rng.IntN(3) > 0,
 	}
 	// These runs take longer, so there are few of them.
 	switch w.rng.IntN(16) {
@@ -118,6 +121,7 @@ func (w *world) startMoves(ctx context.Context) error {
 		}
 	}
 	m.installPolicy(true)
+	m.stepOfNodes()
 	if w.provider.isLoadBalancer() {
 		w.restoreRanges(ctx)
 	}
@@ -211,6 +215,7 @@ func (m *moveRun) tick(ctx context.Context) {
 	if m.faulty && len(m.answering) == 0 {
 		m.stepOfFaults(ctx)
 	}
+	m.stepOfNodes()
 	m.stepOfPods(ctx)
 	m.stepOfCaches()
 	m.stepOfRookStatus(ctx)

@@ -23,6 +23,10 @@ type moveFaults struct {
 	crashed, partitioned map[string]time.Time
 	// outSince is when a fault last took each mon out of the quorum.
 	outSince map[string]time.Time
+	// cordoned has the nodes that take no new pod. The mons of drained are evicted while it is one of them.
+	cordoned   map[string]time.Time
+	drained    string
+	blindUntil time.Time
 	// blocked has the addresses that lead nowhere.
 	blocked map[netip.Addr]time.Time
 	// The API server refuses the writes of rook-clusterset to refusedKind.
@@ -42,7 +46,7 @@ type moveFaults struct {
 func newMoveFaults() moveFaults {
 	return moveFaults{
 		crashed: map[string]time.Time{}, partitioned: map[string]time.Time{}, outSince: map[string]time.Time{},
-		blocked: map[netip.Addr]time.Time{},
+		blocked: map[netip.Addr]time.Time{}, cordoned: map[string]time.Time{},
 	}
 }
 
@@ -57,6 +61,9 @@ var faultsOfMoves = []faultAction{
 	{"mon partitioned", 3, ofMoves((*moveRun).partitionMon)},
 	{"pod deleted", 8, ofMoves((*moveRun).deletePod)},
 	{"address blocked", 8, ofMoves((*moveRun).blockAddress)},
+	{"node cordoned", 4, ofMoves((*moveRun).cordonNode)},
+	{"node drained", 6, ofMoves((*moveRun).drainNode)},
+	{"leader blinded", 4, ofMoves((*moveRun).blindLeader)},
 	{"policy removed or restored", 3, ofMoves((*moveRun).togglePolicy)},
 	{"policy late", 2, ofMoves((*moveRun).delayPolicy)},
 	{"pods rejected", 3, ofMoves((*moveRun).rejectPods)},
@@ -207,7 +214,7 @@ func (m *moveRun) delayPolicy(context.Context) bool {
 }
 
 func (m *moveRun) refuseKind(context.Context) bool {
-	kinds := []schema.GroupKind{configMapKind, deploymentKind, moveKind, addressesKind, clusterKind}
+	kinds := []schema.GroupKind{configMapKind, deploymentKind, moveKind, addressesKind, clusterKind, budgetKind}
 	m.refusedKind, m.refusedUntil = kinds[m.rng.IntN(len(kinds))], m.faultEnd()
 	m.logf("rook-clusterset cannot write a %s until %s", m.refusedKind.Kind, m.refusedUntil.Format(time.TimeOnly))
 	return true

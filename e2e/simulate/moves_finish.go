@@ -101,6 +101,8 @@ func (m *moveRun) problem(step v1alpha1.MigrationStatus) string {
 		return fmt.Sprintf("Rook has %v in its memory", m.rookMemory())
 	case isPaused(m.store.get(clusterKind, clusterKey)):
 		return "Rook is paused"
+	case len(m.store.all(budgetKind, movesNamespace)) > 0:
+		return "the budget of the mons remains"
 	case migrates && step.Reason != done:
 		return "the migration is not done"
 	}

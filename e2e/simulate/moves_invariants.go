@@ -31,6 +31,7 @@ const (
 	countedMoves     = "mon restarted for a move"
 	countedReturns   = "mon restarted for a return"
 	countedEvictions = "mon evicted"
+	countedDrained   = "mon evicted by a drain"
 	countedMarks     = "OSD marked"
 	countedUnmarks   = "OSD unmarked"
 	countedTakeBacks = "OSD taken back"
@@ -85,6 +86,9 @@ func (m *moveRun) observeDeployment(ctx context.Context, before *appsv1.Deployme
 	m.logf("%s stops %s, which gets %s", cmp.Or(actorOf(ctx), "Rook"), before.Name, addressOf(after))
 	if isOfMon && addressOf(after) != addressOf(before) && m.label("rook-clusterset.io/enabled") == "" {
 		m.overwritten[id] = true
+	}
+	if actorOf(ctx) == actorLeader {
+		m.checkCanStart(before.Name)
 	}
 	if isOfMon && actorOf(ctx) == actorLeader {
 		m.checkQuorumRemains(id)

@@ -225,6 +225,10 @@ func (s subresourceWriter) Create(
 				m.logf("the leader evicts pod %s", p.name)
 				m.faults[countedEvictions]++
 				m.checkQuorumRemains(p.mon)
+				m.checkCanStart(monPrefix + p.mon)
+				if m.isUnderOurBudget(p) {
+					m.violate("the leader evicts pod %s, which its own budget covers", p.name)
+				}
 				p.isOutdated = true
 			}
 		}

@@ -51,6 +51,9 @@ func (m *moveRun) monAt(address netip.Addr) string {
 
 // connect is the probe of the leader. It runs concurrently, so it changes nothing.
 func (m *moveRun) connect(_ context.Context, to netip.AddrPort, _ time.Duration) (netip.Addr, error) {
+	if m.now.Before(m.blindUntil) {
+		return netip.Addr{}, errors.New("no answer")
+	}
 	if to.Port() == rook.PortV2 || to.Port() == rook.PortV1 {
 		return m.connectToOSD(to.Addr())
 	}

@@ -49,7 +49,10 @@ type pod struct {
 	mon     string
 	address netip.Addr
 	created time.Time
-	phase   podPhase
+	// node is the one in its node selector, or empty if any will do.
+	node        string
+	isScheduled bool
+	phase       podPhase
 	// since is when the phase began, and until when it ends at the earliest.
 	since, until time.Time
 	// isOutdated is set if the pod has to be replaced.
@@ -136,6 +139,8 @@ func (m *moveRun) createPod(d *appsv1.Deployment) bool {
 	if id, isOfMon := strings.CutPrefix(d.Name, monPrefix); isOfMon {
 		p.mon = id
 	}
+	p.node = d.Spec.Template.Spec.NodeSelector[corev1.LabelHostname]
+	p.isScheduled = !m.isCordoned(p.node)
 	p.moves = m.getsContainer(p)
 	if p.moves && m.rejectsPods {
 		return false
@@ -160,6 +165,10 @@ func (m *moveRun) stepOfPod(ctx context.Context, deployment string, p *pod) {
 	case m.now.Before(p.until):
 	case p.phase == podTerminating:
 		m.removePod(deployment)
+	case !p.isScheduled:
+		if p.isScheduled = !m.isCordoned(p.node); p.isScheduled {
+			m.enter(deployment, p, podPending, 0)
+		}
 	case isDown:
 	case p.phase == podPending && p.moves:
 		m.enter(deployment, p, podMoving, 0)
@@ -172,6 +181,7 @@ func (m *moveRun) stepOfPod(ctx context.Context, deployment string, p *pod) {
 		m.enter(deployment, p, podStarted, m.between(0, joinTime))
 	case p.phase == podStarted:
 		p.phase = podJoined
+		delete(m.downByLeader, p.mon)
 		m.startMon(ctx, p)
 	}
 }
@@ -222,6 +232,9 @@ func (p *pod) object(deployment string) *corev1.Pod {
 	}}
 	o.Spec.Containers = []corev1.Container{{Name: "mon", Args: []string{"--public-addr=" + p.address.String()}}}
 	o.UID = types.UID(p.name)
+	if p.isScheduled {
+		o.Spec.NodeName = p.node
+	}
 	if id, isOfOSD := strings.CutPrefix(deployment, osdPrefix); isOfOSD {
 		o.Labels["app"] = "rook-ceph-osd"
 		o.Labels["ceph_daemon_id"] = id

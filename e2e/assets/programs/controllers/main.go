@@ -10,15 +10,19 @@ import (
 	"golang.org/x/sync/errgroup"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/discovery/cached/memory"
+	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/metadata"
 	"k8s.io/client-go/metadata/metadatainformer"
+	"k8s.io/client-go/rest"
 	"k8s.io/client-go/restmapper"
+	"k8s.io/client-go/scale"
 	"k8s.io/client-go/tools/clientcmd"
 	"k8s.io/controller-manager/pkg/informerfactory"
 	"k8s.io/klog/v2"
 	"k8s.io/kubernetes/pkg/controller/deployment"
+	"k8s.io/kubernetes/pkg/controller/disruption"
 	"k8s.io/kubernetes/pkg/controller/endpointslice"
 	"k8s.io/kubernetes/pkg/controller/garbagecollector"
 	"k8s.io/kubernetes/pkg/controller/namespace"
@@ -39,8 +43,9 @@ const (
 	endpointsPerSlice = 100
 )
 
-// startKubernetes starts the controllers that turn Deployments into pods, fill EndpointSlices, create the default
-// ServiceAccount of a namespace, and delete what an owner or a namespace leaves behind.
+// startKubernetes starts the controllers that turn Deployments into pods, fill EndpointSlices, count the pods of
+// PodDisruptionBudgets, create the default ServiceAccount of a namespace, and delete what an owner or a namespace
+// leaves behind.
 func startKubernetes(ctx context.Context, group *errgroup.Group, kubeconfig string) error {
 	config, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
 	if err != nil {
@@ -85,6 +90,14 @@ func startKubernetes(ctx context.Context, group *errgroup.Group, kubeconfig stri
 	if err != nil {
 		return fmt.Errorf("create the garbage collector: %w", err)
 	}
+	scales, err := scale.NewForConfig(rest.CopyConfig(config), mapper, dynamic.LegacyAPIPathResolverFunc,
+		scale.NewDiscoveryScaleKindResolver(client.Discovery()))
+	if err != nil {
+		return fmt.Errorf("create the scale client: %w", err)
+	}
+	budgets := disruption.NewDisruptionController(ctx, core.Pods(), shared.Policy().V1().PodDisruptionBudgets(),
+		core.ReplicationControllers(), apps.ReplicaSets(), apps.Deployments(), apps.StatefulSets(), client, mapper,
+		scales, client.Discovery())
 	all.Start(ctx.Done())
 	close(started)
 
@@ -93,6 +106,7 @@ func startKubernetes(ctx context.Context, group *errgroup.Group, kubeconfig stri
 		func() { deployments.Run(ctx, 1) },
 		func() { replicaSets.Run(ctx, 1) },
 		func() { accounts.Run(ctx, 1) },
+		func() { budgets.Run(ctx, 1) },
 		func() { slices.Run(ctx, workers) },
 		func() { namespaces.Run(ctx, workers) },
 		func() { garbage.Run(ctx, workers, resync) },
