@@ -215,7 +215,7 @@ var (
 	AddressUnchecked = define("address_unchecked", Migration|Warning|Probed, 0,
 		"can't be checked, because the leader's connections aren't answered at any address")
 	CannotStart = define("cannot_start", Migration|Warning, 0,
-		"isn't restarted, because no node would take its new pod")
+		"waits, because no node would take its new pod")
 	NodeAway = define("node_away", Migration, 0,
 		"waits for a node, whose kernel may know no other mon")
 	PodRestarts = define("pod_restarts", Migration, 0,

@@ -105,6 +105,8 @@ func (p *Plane) environment(ctx context.Context) ([]string, error) {
 			env = append(env, v.Name+"="+v.Value)
 		case from.FieldRef != nil && from.FieldRef.FieldPath == "metadata.namespace":
 			env = append(env, v.Name+"="+d.Namespace)
+		case from.FieldRef != nil && from.FieldRef.FieldPath == "spec.nodeName":
+			env = append(env, v.Name+"=node-1")
 		case from.ResourceFieldRef != nil && from.ResourceFieldRef.Resource == "limits.memory":
 			env = append(env, v.Name+"="+strconv.FormatInt(container.Resources.Limits.Memory().Value(), 10))
 		default:

@@ -27,11 +27,11 @@ type Routes map[reach.Route]RouteChecks
 type RouteChecks struct {
 	// Age is the number of rounds since the last check, and Failures that of the failed checks in a row.
 	Age, Failures int
-	// Unanswered is the number of checks in a row in which a Ready OSD didn't answer at any address.
+	// Unanswered is the number of checks in a row in which a Ready OSD or MDS didn't answer at any address.
 	Unanswered int
 	// Works is true if the last check succeeded.
 	Works bool
-	// ShouldAnswer is true for an OSD whose pod is Ready. A standby mgr doesn't listen.
+	// ShouldAnswer is true for an OSD or MDS whose pod is Ready. A standby mgr doesn't listen.
 	ShouldAnswer bool
 }
 
@@ -79,7 +79,7 @@ func (r Routes) aged(snapshot inventory.Snapshot) Routes {
 			route := reach.RouteTo(snapshot.ClusterOrSettings(), d.Observed)
 			checks := r[route]
 			checks.Age++
-			checks.ShouldAnswer = d.Daemon.Type == rook.OSD && d.Rollout.Available
+			checks.ShouldAnswer = d.Daemon.Type != rook.Mgr && d.Rollout.Available
 			if !checks.ShouldAnswer {
 				checks.Unanswered = 0
 			}
@@ -102,13 +102,10 @@ func (r Routes) due() (due []reach.Route) {
 }
 
 func (r Routes) add(results map[reach.Route]reach.Result) {
-	seesOthers := slices.ContainsFunc(slices.Collect(maps.Values(results)), func(result reach.Result) bool {
-		return result.Verdict == reach.Works
-	})
 	for route, result := range results {
 		before := r[route]
 		checks := RouteChecks{ShouldAnswer: before.ShouldAnswer}
-		isStandby := result.Verdict == reach.Unknown && route.Daemon.Type == rook.Mgr && seesOthers
+		isStandby := result.IsRefused && route.Daemon.Type == rook.Mgr
 		switch {
 		case result.Verdict == reach.NotChecked:
 			continue

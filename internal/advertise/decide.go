@@ -133,7 +133,9 @@ func (in Input) DropsNextUpdate() bool {
 // MayChangeAddress returns whether the leader or an admin has asked for the write that gives an existing OSD, MDS or
 // mgr its target. A restart for any other reason doesn't count, because nothing has checked that the address works.
 func (in Input) MayChangeAddress() bool {
-	isNextUpdate := in.DropsNextUpdate() && in.ByOperator
+	// The annotation can be older than the admin's wish that no address changes.
+	isSuspended := in.Cluster != nil && in.Cluster.Settings.MigrationOff
+	isNextUpdate := in.DropsNextUpdate() && in.ByOperator && !isSuspended
 	return in.Daemon.Type != rook.Mon && (in.IsAsked() || isNextUpdate)
 }
 

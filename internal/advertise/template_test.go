@@ -67,6 +67,10 @@ func TestOnlyAnIntendedRestartChangesAnAddress(t *testing.T) {
 		"Rook changes the stored object": {
 			written: asked(drifted, next), stored: asked(drifted, next), byOperator: true,
 		},
+		"Rook updates a marked OSD while the migration is suspended": {
+			written: plain, stored: asked(drifted, next), byOperator: true,
+			cluster: inventory.Cluster{Settings: settings.Namespace{MigrationOff: true}},
+		},
 		"Rook updates an OSD that is not marked": {written: plain, stored: drifted, byOperator: true},
 		"Rook updates an OSD without an address": {written: plain, stored: plain, byOperator: true},
 		"an old value of the annotation is repeated": {

@@ -108,6 +108,12 @@ func (s Scheduler) Check(d Daemon) Unschedulable {
 	}
 	if len(causes) == 0 {
 		causes = []string{"no node matches its placement"}
+		// A label can have been removed from the node on which it still runs.
+		result.IsNodeGone = !slices.ContainsFunc(s.Pods, func(pod Pod) bool {
+			return pod.Deployment == d.Daemon.Name() && slices.ContainsFunc(s.Nodes, func(n Node) bool {
+				return n.Name == pod.Node && n.IsReady && !n.IsGone
+			})
+		})
 	}
 	result.Cause = strings.Join(causes[:min(len(causes), maxCauses)], ", ")
 	return result

@@ -17,6 +17,7 @@ func TestWhetherADaemonCanStartAgain(t *testing.T) {
 		MatchExpressions: []corev1.NodeSelectorRequirement{{Key: host, Operator: "In", Values: []string{"n1"}}},
 	}}}
 	pinned := corev1.PodSpec{NodeSelector: map[string]string{host: "n1"}}
+	labelled := corev1.PodSpec{NodeSelector: map[string]string{"role": "storage"}}
 	tolerant := *pinned.DeepCopy()
 	tolerant.Tolerations = []corev1.Toleration{{Operator: corev1.TolerationOpExists}}
 	onClaim := func(name string) corev1.PodSpec {
@@ -53,10 +54,8 @@ func TestWhetherADaemonCanStartAgain(t *testing.T) {
 		"its volume is local":         {pod: onClaim("local"), n1: cordoned, cause: isCordoned},
 		"the other node has a mon":    {pod: apart, n1: cordoned, cause: isCordoned},
 		"it may stay on its own node": {pod: apart, n1: ready},
-		"its node was deleted": {
-			pod: corev1.PodSpec{NodeSelector: map[string]string{host: "n0"}}, n1: ready,
-			cause: "no node matches its placement", isGone: true,
-		},
+		"its node has lost a label":   {pod: labelled, n1: ready, cause: "no node matches its placement"},
+		"and is down":                 {pod: labelled, cause: "no node matches its placement", isGone: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c.n1.Name, c.n1.Labels = "n1", map[string]string{host: "n1"}

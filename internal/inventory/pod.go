@@ -23,6 +23,8 @@ type Pod struct {
 	Created             time.Time
 	// Started is the earliest start of a container that runs now, or else Created. A container reads mon_host then.
 	Started time.Time
+	// Scheduled is when it got its node, or zero.
+	Scheduled time.Time
 	// ReadySince is zero if the pod is not Ready.
 	ReadySince  time.Time
 	Terminating bool
@@ -83,6 +85,9 @@ func ReadPod(pod *corev1.Pod) (Pod, bool) {
 	for _, condition := range pod.Status.Conditions {
 		if condition.Type == corev1.PodReady && condition.Status == corev1.ConditionTrue {
 			p.ReadySince = condition.LastTransitionTime.UTC()
+		}
+		if condition.Type == corev1.PodScheduled && condition.Status == corev1.ConditionTrue {
+			p.Scheduled = condition.LastTransitionTime.UTC()
 		}
 	}
 	for _, container := range pod.Spec.Containers {

@@ -37,10 +37,19 @@ func Blockers(in method.Input) []Blocker {
 			blockers = append(blockers, Blocker{Daemon: d, Why: why})
 		}
 	}
+	// addLasting adds what every restart waits for, and that no restart causes.
+	addLasting := func(d inventory.Daemon) {
+		for _, check := range []method.Check{method.Skipped, method.StatusOld, method.Unhealthy} {
+			add(d.Daemon, check(withoutRestarts(in), d), false)
+		}
+	}
 	if len(remaining) > 0 {
 		add(rook.Daemon{}, in.SkipReason(), false)
 	}
 	change, _ := underWay(in)
+	if mon := change.Daemon; mon.Move != nil && (!mon.Rollout.Available || mon.Address != mon.Move.To) {
+		add(mon.Daemon, method.CannotStart(in, mon), true)
+	}
 	isChecked := map[rook.Type]bool{}
 	for _, d := range remaining {
 		if d.Daemon == change.Daemon.Daemon {
@@ -59,12 +68,14 @@ func Blockers(in method.Input) []Blocker {
 			}
 		}
 		if isBusy && isFirst && !d.HasDrifted() {
-			add(d.Daemon, method.Skipped(in, d), false)
-			add(d.Daemon, method.Unhealthy(withoutRestarts(in), d), false)
+			addLasting(d)
 		}
 	}
 	for _, d := range restartedLast(in, remaining) {
 		add(d.Daemon, method.CannotStart(in, d), true)
+		if len(remaining) == 0 {
+			addLasting(d)
+		}
 	}
 	return blockers
 }
@@ -91,7 +102,7 @@ func isBusy(in method.Input) bool {
 	isRecent := func(at time.Time) bool { return in.Now.Sub(in.Noted(at)) < afterStep }
 	return isRecent(in.RookMemory.MonRestarts.Evicted.Time) || isRecent(in.RookMemory.TokenCorrectSince) ||
 		slices.ContainsFunc(all, func(d inventory.Daemon) bool {
-			return d.IsMarked() || d.IsUnconfirmed() || isRecent(d.Export.Asked.At)
+			return d.IsMarked() || d.IsUnconfirmed() && !roll.IsOverdue(in, d) || isRecent(d.Export.Asked.At)
 		})
 }
 

@@ -30,7 +30,7 @@ func MonInBudget(in method.Input, step method.Step, current string) string {
 	case in.Cluster == nil:
 	case restartsMon(step):
 		return step.Daemon.ID
-	case isManaged && in.Move != nil:
+	case isManaged && in.Move != nil && (isAboutToMove(in) || !isBack(in, in.Move.Mon)):
 		return in.Move.Mon
 	case isManaged && isStopped:
 		return stopped.Daemon.ID
@@ -44,6 +44,13 @@ func MonInBudget(in method.Input, step method.Step, current string) string {
 func stoppedMon(in method.Input) (inventory.Daemon, bool) {
 	return inventory.Find(in.Mons(), func(mon inventory.Daemon) bool {
 		return mon.Stopped && (mon.Rollout.ScaledByMigration || mon.Export.Migration.UnderWay())
+	})
+}
+
+// isAboutToMove returns whether a move is about to restart its mon. A return can wait for long before it does.
+func isAboutToMove(in method.Input) bool {
+	return !in.Move.IsReturn() && slices.ContainsFunc(in.Mons(), func(mon inventory.Daemon) bool {
+		return mon.Move != nil && mon.Address != mon.Move.To
 	})
 }
 

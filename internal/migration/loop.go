@@ -64,9 +64,9 @@ type loop struct {
 	reconciles *kube.Limiters
 	// backoffs has the namespaces in which the last step failed during a pause.
 	backoffs map[string]backoff
-	// budgets has the last result of ReadBudget, and routes the last checks, for each namespace.
+	// budgets has the last result of ReadBudget, and checks the last connections, for each namespace.
 	budgets map[string]string
-	routes  map[string]map[reach.Route]reach.Result
+	checks  map[string]checks
 
 	mu sync.Mutex
 	// published has the last published progress of each namespace.
@@ -88,7 +88,7 @@ func (l *loop) Reconcile(ctx context.Context, namespace string) (ctrl.Result, er
 		delete(l.published, namespace)
 		l.mu.Unlock()
 		delete(l.backoffs, namespace)
-		delete(l.routes, namespace)
+		delete(l.checks, namespace)
 		l.store.ClearDenial(namespace, stepTask)
 		hasBudget, err := l.endBudgetOfDisabled(ctx, namespace)
 		if err = errors.Join(err, l.resumeDisabled(ctx, namespace)); err != nil || !hasBudget {
@@ -150,7 +150,7 @@ func (l *loop) step(ctx context.Context, input method.Input) error {
 	// Rook may have begun a reconcile just before its pause, and a drain may have evicted a mon just before the budget.
 	// So the mon is only stopped after the next read.
 	lacksPause := step.NeedsPause && ChangesPause(input, step)
-	lacksBudget := restartsMon(step) && budget != step.Daemon.ID && step.Exception != method.MoveUnderWay
+	lacksBudget := restartsMon(step) && budget != step.Daemon.ID
 	isPostponed := lacksPause || lacksBudget
 	if lacksPause && !input.Cluster.Paused() && input.Now.Before(l.backoffs[input.Namespace].until) {
 		return nil
@@ -271,7 +271,7 @@ func newLoop(o Options) *loop {
 		reconciles: kube.NewLimiters(intervalOf(o.Settings)),
 		backoffs:   map[string]backoff{},
 		budgets:    map[string]string{},
-		routes:     map[string]map[reach.Route]reach.Result{},
+		checks:     map[string]checks{},
 		published:  map[string]progress{},
 	}
 }

@@ -43,7 +43,7 @@ func at(address netip.Addr) netip.AddrPort { return netip.AddrPortFrom(address, 
 
 func silent(address string) change {
 	return func(in *method.Input) {
-		in.Probes[at(addr(address))] = method.Probe{Err: errors.New("i/o timeout")}
+		in.Probes[at(addr(address))] = method.Probe{Err: errors.New("i/o timeout"), Failures: method.MinFailures}
 	}
 }
 

@@ -41,8 +41,8 @@ func Next(in method.Input) (method.Step, reason.Reason) {
 		isRepair := len(daemons) > 0 && roll.IsRepair(daemons[0]) && !isLeftUntilLast(in, daemons[0])
 		for _, m := range in.Methods {
 			step, why := m.Finish(in)
-			// A repair doesn't wait for the restarts of the mons, which need a healthy cluster, or for a dead daemon.
-			isOvertaken := isRepair && (m.IsFor(rook.Mon) || why.Code == reason.Unavailable)
+			// A repair only waits for a daemon that is still restarting. Everything else can last.
+			isOvertaken := isRepair && why.Code != reason.DaemonRestarts
 			if why.Code != "" && !isOvertaken {
 				step.Method = m
 				return gated(in, step, why)

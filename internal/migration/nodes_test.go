@@ -1,6 +1,7 @@
 package migration_test
 
 import (
+	"errors"
 	"testing"
 	"time"
 
@@ -42,7 +43,10 @@ func TestOnlyADaemonThatCanStartIsRestarted(t *testing.T) {
 			inPlace(listed, ofMon(monA, cordoned)), move.EndMove, "a", reason.CannotStart,
 		},
 		"a mon doesn't restart for its return": {
-			inPlace(restarted, reversed, listedBack, ofMon(monA, cordoned)), wait, "a", reason.CannotStart,
+			inPlace(restarted, reversed, listedBack, ofMon(monA, cordoned)), wait, "a", reason.MonMoving,
+		},
+		"a move isn't reversed": {
+			inPlace(restarted, confirmed, silent("242.0.0.1"), ofMon(monA, cordoned)), wait, "a", reason.MonUnreachable,
 		},
 		"a mon isn't stopped": {byReplacement(othersDone, ofMon(monA, cordoned)), wait, "a", reason.CannotStart},
 		"a mon whose node is gone is replaced": {
@@ -52,6 +56,13 @@ func TestOnlyADaemonThatCanStartIsRestarted(t *testing.T) {
 			byReplacement(beforeRound, ofMon(monC, cordoned)), wait, "a", reason.CannotStart,
 		},
 	})
+}
+
+func TestOneFailedConnectionReversesNoMove(t *testing.T) {
+	in := inPlace(restarted, confirmed)
+	in.Probes[at(in.Move.To)] = method.Probe{Err: errors.New("i/o timeout"), Failures: 1}
+	step, _ := migration.Next(*in)
+	require.Equal(t, method.Wait, step.Action)
 }
 
 func TestPendingMonIsNotSaidToChangeTheMonmap(t *testing.T) {
@@ -68,6 +79,7 @@ func TestOnlyAnMDSThatNeverWorkedIsTakenBack(t *testing.T) {
 		"it doesn't start":       {inventory.Written, "up", true},
 		"it has worked there":    {"", "up", false},
 		"its pod has no node":    {inventory.Written, "", false},
+		"its node is just back":  {inventory.Written, "back", false},
 		"its node isn't running": {inventory.Written, "down", false},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -77,7 +89,9 @@ func TestOnlyAnMDSThatNeverWorkedIsTakenBack(t *testing.T) {
 				d.Export.Asked = inventory.Asked{For: d.Address, At: now.Add(-time.Hour), Stage: c.stage}
 			})
 			in.Pods = []inventory.Pod{{Deployment: "rook-ceph-mds-myfs-a", Node: c.node}}
-			in.Nodes = []inventory.Node{{Name: "up", IsReady: true}, {Name: "down"}}
+			in.Nodes = []inventory.Node{
+				{Name: "up", IsReady: true}, {Name: "down"}, {Name: "back", IsReady: true, Since: now},
+			}
 			step, _ := migration.Next(*in)
 			require.Equal(t, c.isTakenBack, step.Action == method.WriteDaemon)
 		})
@@ -136,9 +150,10 @@ func TestBudgetOfTheMons(t *testing.T) {
 		"it stays until the new mon has joined": {
 			in: byReplacement(replaced, startedAt(monC, now)), current: "a", want: "a",
 		},
-		"it ends when the mon is back":     {in: byReplacement(), current: "a"},
-		"it ends when the mon is replaced": {in: byReplacement(replaced), current: "a"},
-		"it doesn't wait for another mon":  {in: byReplacement(out(monB), quorum("a", "c")), current: "a"},
+		"it ends if only the check of a move remains": {in: inPlace(restarted), current: "a"},
+		"it ends when the mon is back":                {in: byReplacement(), current: "a"},
+		"it ends when the mon is replaced":            {in: byReplacement(replaced), current: "a"},
+		"it doesn't wait for another mon":             {in: byReplacement(out(monB), quorum("a", "c")), current: "a"},
 		"it doesn't wait for OSDs of the drain": {
 			in: byReplacement(unhealthyCluster("OSD_DOWN"), ofOSDs("0", justDown)), current: "a",
 		},
@@ -168,6 +183,16 @@ func TestBlockersOfAllSteps(t *testing.T) {
 		"a range that only the OSDs wait for":     {inPlace(wrongRange), []reason.Code{reason.RangeInvalid}},
 		"the node of the last OSD":                {inPlace(ofOSDs("1", cordoned)), []reason.Code{reason.CannotStart}},
 		"a flag, while a mon moves":               {inPlace(moving, withFlags("noscrub")), []reason.Code{reason.CephUnhealthy}},
+		"the node of the mon that moves":          {inPlace(moving, ofMon(monA, cordoned)), []reason.Code{reason.CannotStart}},
+		"an operator that has stopped": {
+			inPlace(moving, func(in *method.Input) { in.Health.Checked = now.Add(-time.Hour) }),
+			[]reason.Code{reason.StatusOld},
+		},
+		"a flag before the last restarts": {
+			byReplacement(migrated, withFlags("noscrub"), func(in *method.Input) {
+				in.RookMemory.MonRestarts.NeedsFinal = true
+			}), []reason.Code{reason.CephUnhealthy},
+		},
 		"several at once, although it is suspended": {
 			byReplacement(suspended, nodeAway, wrongRange, withFlags("noscrub")),
 			[]reason.Code{reason.NodeAway, reason.RangeInvalid, reason.CephUnhealthy},

@@ -264,6 +264,13 @@ func TestNextStepForOSDs(t *testing.T) {
 		"a repair doesn't wait for the restarts of the mons": repairs(withFlags("noscrub"), func(in *method.Input) {
 			in.RookMemory.MonRestarts.NeedsFinal = true
 		}),
+		"a repair doesn't wait for the next attempt of another OSD": repairs(ofOSDs("0", func(d *inventory.Daemon) {
+			d.Export.Migration.RetryAt = now.Add(time.Hour)
+		})),
+		"a repair doesn't wait for an OSD that the admin has to bring back": {
+			changes: changes{migrated, ofOSDs("2", lostAddress), ofOSDs("4", back)}, fails: "4",
+			action: method.WriteDaemon, osds: "2",
+		},
 		"a repair waits for noup": {
 			changes: changes{migrated, ofOSDs("2", lostAddress), withFlags("noup")}, osds: "2",
 			code: reason.CephUnhealthy,
@@ -357,11 +364,21 @@ func TestFirewallIsReportedForMoreOSDsThanAreChecked(t *testing.T) {
 	require.Equal(t, reason.NewAddressUnreachable, why.Code)
 }
 
-func TestDaemonThatDoesNotListenHoldsNothingUp(t *testing.T) {
+func TestMDSThatCannotBeCheckedWaits(t *testing.T) {
+	in := withMDS(func(*inventory.Daemon) {})
+	checkRoutes(in, func(string) reach.Verdict { return reach.Unknown })
+	_, why := migration.Next(*in)
+	require.Equal(t, reason.AddressUnchecked, why.Code)
+}
+
+func TestMgrThatDoesNotListenHoldsNothingUp(t *testing.T) {
 	for want, state := range map[method.Action]func(*inventory.Daemon){
 		method.WriteDaemon: func(*inventory.Daemon) {}, roll.Confirm: restartedSince(2 * time.Minute),
 	} {
-		in := withMDS(state)
+		in := withMDS(func(d *inventory.Daemon) {
+			d.Daemon.Type, d.Daemon.Cluster = rook.Mgr, "my-cluster"
+			state(d)
+		})
 		checkRoutes(in, func(string) reach.Verdict { return reach.Unknown })
 		step, _ := migration.Next(*in)
 		require.Equal(t, want, step.Action)

@@ -34,12 +34,24 @@ func (l *loop) connectTo(ctx context.Context, in *method.Input) {
 		// The results report it. Other steps, such as the removal of marks, must go on.
 		l.log.Error(err, "Failed to check the addresses of daemons", "namespace", in.Namespace)
 	}
-	before := l.routes[in.Namespace]
+	before := l.checks[in.Namespace]
+	for to, probe := range in.Probes {
+		if probe.Err != nil {
+			probe.Failures = before.probes[to].Failures + 1
+			in.Probes[to] = probe
+		}
+	}
 	for route, result := range in.Routes {
 		if result.Verdict == reach.Fails {
-			result.Failures = before[route].Failures + 1
+			result.Failures = before.routes[route].Failures + 1
 			in.Routes[route] = result
 		}
 	}
-	l.routes[in.Namespace] = in.Routes
+	l.checks[in.Namespace] = checks{in.Probes, in.Routes}
+}
+
+// checks are the results of one round of connections.
+type checks struct {
+	probes method.Probes
+	routes map[reach.Route]reach.Result
 }

@@ -10,6 +10,7 @@ import (
 	"maps"
 	"net/netip"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
@@ -38,8 +39,13 @@ func (c Connect) From(node string) Connect {
 // AllowMons returns the advice for mons that the leader can't check.
 func AllowMons() string { return allow([2]uint16{rook.MonPortV2, rook.MonPortV1}, "mons") }
 
-// Allow returns the advice for an OSD that the leader can't check.
-func (r Route) Allow() string { return allow(r.Ports, "OSDs") }
+// Allow returns the advice for an OSD or MDS that the leader can't check.
+func (r Route) Allow() string {
+	if r.Daemon.Type == rook.MDS {
+		return allow(r.Ports, "MDS daemons")
+	}
+	return allow(r.Ports, "OSDs")
+}
 
 func allow(ports [2]uint16, daemons string) string {
 	return fmt.Sprintf("allow TCP from the rook-clusterset pods to ports %d and %d of the %s",
@@ -85,6 +91,8 @@ const (
 type Result struct {
 	Verdict Verdict
 	Problem string
+	// IsRefused is true if the verdict is Unknown because the connection was refused, as by a standby mgr.
+	IsRefused bool
 	// Failures is the number of checks in a row that have had the verdict Fails. Only the migration counts them.
 	Failures int
 }
@@ -151,7 +159,7 @@ func (c Checker) compare(ctx context.Context, r Route, podIP netip.Addr) Result 
 			result.Verdict = Works
 		} else if result.Verdict == Unknown || errors.Is(err, errOtherDaemon) {
 			// Each daemon that listens does so on the first port.
-			return Result{Verdict: Unknown, Problem: err.Error()}
+			return Result{Verdict: Unknown, Problem: err.Error(), IsRefused: errors.Is(err, syscall.ECONNREFUSED)}
 		}
 	}
 	return result

@@ -14,7 +14,12 @@ import (
 type Probe struct {
 	Advertised netip.Addr
 	Err        error
+	// Failures is the number of connections in a row that have failed.
+	Failures int
 }
+
+// MinFailures is the number of failed checks in a row after which the leader undoes a change of address.
+const MinFailures = 3
 
 // Probes are the results of the leader's connections to mons. They are nil in a command, which assumes that all answer.
 type Probes map[netip.AddrPort]Probe
@@ -53,10 +58,10 @@ func (p Probes) Result(mon inventory.Daemon, address, advertised netip.Addr) rea
 	case probe.Err != nil && !slices.ContainsFunc(Addresses(mon), answers):
 		return reach.Result{Verdict: reach.Unknown, Problem: probe.Err.Error()}
 	case probe.Err != nil:
-		return reach.Result{Verdict: reach.Fails, Problem: probe.Err.Error()}
+		return reach.Result{Verdict: reach.Fails, Problem: probe.Err.Error(), Failures: probe.Failures}
 	case probe.Advertised.IsValid() && probe.Advertised != advertised:
 		problem := fmt.Sprintf("the daemon there advertises %s, not %s", probe.Advertised, advertised)
-		return reach.Result{Verdict: reach.Fails, Problem: problem}
+		return reach.Result{Verdict: reach.Fails, Problem: problem, Failures: MinFailures}
 	}
 	return reach.Result{Verdict: reach.Works}
 }

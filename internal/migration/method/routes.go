@@ -36,15 +36,15 @@ func (in Input) Route(d inventory.Daemon) reach.Result {
 	return in.Routes[reach.RouteTo(*in.Cluster, d.Observed)]
 }
 
-// RouteProblem reports a global IP that does not lead to its daemon. Only an OSD waits if that is unknown, because a
-// standby mgr does not listen.
+// RouteProblem reports a global IP that does not lead to its daemon. Only a mgr doesn't wait if that is unknown,
+// because a standby doesn't listen.
 func RouteProblem(in Input, d inventory.Daemon) reason.Reason {
 	switch result := in.Route(d); {
 	case result.Verdict == reach.Fails && d.AtGlobalIP():
 		return reason.Reason{Code: reason.DaemonUnreachable, Detail: result.Problem}
 	case result.Verdict == reach.Fails:
 		return reason.Reason{Code: reason.NewAddressUnreachable, Detail: result.Problem}
-	case result.Verdict == reach.Unknown && d.Daemon.Type == rook.OSD:
+	case result.Verdict == reach.Unknown && d.Daemon.Type != rook.Mgr:
 		allow := reach.RouteTo(*in.Cluster, d.Observed).Allow()
 		return *reason.Errorf(reason.AddressUnchecked, "%s; %s", result.Problem, allow)
 	}

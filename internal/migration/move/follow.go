@@ -251,7 +251,8 @@ func silent(
 	in method.Input, mon inventory.Daemon, move inventory.Move, pod inventory.Pod, result reach.Result,
 ) (method.Step, reason.Reason) {
 	wait := method.Step{Daemon: mon.Daemon}
-	if in.Now.Sub(in.Noted(pod.ReadySince)) < min(answerTimeout, 2*in.Settings.Settle) {
+	isStarting := in.Now.Sub(in.Noted(pod.ReadySince)) < min(answerTimeout, 2*in.Settings.Settle)
+	if isStarting || result.Verdict == reach.Fails && result.Failures < method.MinFailures {
 		return wait, moving(move, "it does not answer there yet")
 	}
 	why := reason.Reason{Code: reason.MonUnreachable, Detail: fmt.Sprintf("%s: %s", move.To, result.Problem)}

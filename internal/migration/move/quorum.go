@@ -60,17 +60,21 @@ func noQuorum(in method.Input, mon inventory.Daemon) reason.Reason {
 	if 2*(len(all)-len(lost)) > len(all)+1 {
 		return reason.Reason{}
 	}
-	hasQuorumWithIt := !isLost(in, mon) && 2*(len(all)-len(lost)+1) > len(all)+1
-	isOnlySilent := !slices.ContainsFunc(lost, func(d inventory.Daemon) bool { return isOut(in, d) })
-	switch {
-	case isOnlySilent && len(lost) > 0 && in.Health.HasQuorum(in.Now):
-		// The leader's own node can be at fault, and the recovery of a lost quorum would stop all mons.
-		problem := in.Probes.Result(lost[0], lost[0].Address, lost[0].Address).Problem
-		return *reason.Errorf(reason.MonUnreachable, "%s, %s; Ceph reports all mons in quorum", lost[0].Daemon, problem)
+	// The leader's own node can be at fault, and the recovery of a lost quorum would stop all mons.
+	silent := inventory.Filter(lost, func(d inventory.Daemon) bool { return !isMissedByCeph(in, d) })
+	switch hasQuorumWithIt := !isLost(in, mon) && 2*(len(all)-len(lost)+1) > len(all)+1; {
+	case len(silent) > 0 && !slices.Contains(in.Health.Checks, "error"):
+		problem := in.Probes.Result(silent[0], silent[0].Address, silent[0].Address).Problem
+		return *reason.Errorf(reason.MonUnreachable, "%s, %s; Ceph doesn't report it as down",
+			silent[0].Daemon, problem)
 	case hasQuorumWithIt:
 		return aboutLost(lost, reason.CephUnhealthy)
 	}
 	return aboutLost(lost, reason.NoQuorum)
+}
+
+func isMissedByCeph(in method.Input, mon inventory.Daemon) bool {
+	return isOut(in, mon) || len(in.Health.Quorum) > 0 && !slices.Contains(in.Health.Quorum, mon.Daemon.ID)
 }
 
 // othersOutOfQuorum reports another mon that is not in quorum. The move of a mon that is lost itself takes nothing from
@@ -117,6 +121,9 @@ func unexplainedAbsence(in method.Input) reason.Reason {
 
 // mayRestart returns why the mon that moves must not restart now: all other mons have to be in quorum.
 func mayRestart(in method.Input, mon inventory.Daemon) reason.Reason {
+	if why := method.CannotStart(in, mon); why.Code != "" {
+		return why
+	}
 	_, lost := others(in, mon)
 	// A drifted mon is in quorum without an answer, and cannot be repaired before this move ends.
 	isOnlyDrifted := len(lost) == 1 && lost[0].HasDrifted() && !isOut(in, lost[0])

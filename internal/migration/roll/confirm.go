@@ -17,9 +17,6 @@ const Confirm method.Action = "confirm the new addresses in"
 // returnTimeout is how long a restarted daemon may take to answer. Rook goes on with the next OSDs after 10 minutes.
 const returnTimeout = 5 * time.Minute
 
-// minFailures is the number of failed checks in a row after which a new address counts as broken.
-const minFailures = 3
-
 // IsOverdue returns whether a daemon has had enough time since it stopped or started.
 func IsOverdue(in method.Input, d inventory.Daemon) bool {
 	return in.Now.Sub(in.ChangedAt(d)) > returnTimeout
@@ -49,7 +46,7 @@ func notBack(in method.Input, d inventory.Daemon) reason.Reason {
 		return reason.Reason{Code: reason.Unavailable, Detail: d.Daemon.String()}
 	case verdict == reach.NotChecked, verdict != reach.Works && !hasSettled(in, d):
 		return restarts
-	case verdict == reach.Fails && result.Failures < minFailures:
+	case verdict == reach.Fails && result.Failures < method.MinFailures:
 		return restarts
 	case verdict == reach.Fails, IsOverdue(in, d):
 		return problem

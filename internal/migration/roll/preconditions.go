@@ -24,7 +24,7 @@ var (
 	beforeRollback = slices.Concat(method.Lasting(method.Off), beforeRestart)
 	// beforeRepair doesn't wait for a healthy cluster, because the clients of the OSD are waiting.
 	beforeRepair = slices.Concat(
-		method.Lasting(method.Off, method.OutsideNetwork, osdFailedBefore), method.OfDaemon(blocked),
+		method.Lasting(method.Off, method.OutsideNetwork), method.OfDaemon(blocked),
 		method.AfterReconcile(notRewritten, paused),
 		method.Passing(method.NotReady, method.StatusOld, method.RedundancyAtRisk),
 		method.OfDaemon(method.RouteProblem), method.Passing(notChecked))

@@ -35,13 +35,14 @@ func unusable(in method.Input) (inventory.Daemon, bool) {
 	})
 }
 
-// waitsForNode returns whether the pod of a daemon isn't scheduled, or is on a node that doesn't run it.
+// waitsForNode returns whether the pod of a daemon hasn't had a running node for unusableTimeout.
 func waitsForNode(in method.Input, d inventory.Daemon) bool {
+	isRecent := func(at time.Time) bool { return in.Now.Sub(in.Noted(at)) <= unusableTimeout }
 	return slices.ContainsFunc(in.Pods, func(pod inventory.Pod) bool {
-		isNodeDown := slices.ContainsFunc(in.Nodes, func(n inventory.Node) bool {
-			return n.Name == pod.Node && !n.IsReady
+		wasNodeDown := slices.ContainsFunc(in.Nodes, func(n inventory.Node) bool {
+			return n.Name == pod.Node && (!n.IsReady || isRecent(n.Since))
 		})
-		return pod.Deployment == d.Daemon.Name() && (pod.Node == "" || isNodeDown)
+		return pod.Deployment == d.Daemon.Name() && (pod.Node == "" || isRecent(pod.Scheduled) || wasNodeDown)
 	})
 }
 

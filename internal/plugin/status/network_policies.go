@@ -32,8 +32,8 @@ type endpoint struct {
 	policies []networkingv1.NetworkPolicy
 }
 
-// readClosedPorts reports the NetworkPolicies that would keep the leader from checking the mons or the OSDs. The leader
-// only finds that out itself after the migration has begun.
+// readClosedPorts reports the NetworkPolicies that would keep the leader from checking the daemons. The leader only
+// finds that out itself after the migration has begun.
 func readClosedPorts(ctx context.Context, c cluster.Connection, in method.Input) (blockers []blocker, _ error) {
 	leader, err := readEndpoint(ctx, c, c.ManagerNamespace)
 	if err != nil {
@@ -47,7 +47,7 @@ func readClosedPorts(ctx context.Context, c cluster.Connection, in method.Input)
 		return nil, nil
 	}
 	leader.labels = labels.Merge(labels.Set{"app.kubernetes.io/name": v1alpha1.Name}, c.Manager.Spec.Template.Labels)
-	for _, kind := range []rook.Type{rook.Mon, rook.OSD} {
+	for _, kind := range []rook.Type{rook.Mon, rook.OSD, rook.MDS} {
 		d, remains := inventory.Find(in.Remaining(), func(d inventory.Daemon) bool { return d.Daemon.Type == kind })
 		if !remains {
 			continue
