@@ -144,7 +144,7 @@ func TestKubeProxyWithoutExternalIPsIsReported(t *testing.T) {
 			return err
 		})
 		return advertised, err
-	}, logr.Discard())
+	}, "", logr.Discard())
 	require.NoError(t, status.NewWriter(v, records).Setup(mgr, reach))
 	go func() { _ = mgr.Start(ctx) }()
 	<-mgr.Elected()
