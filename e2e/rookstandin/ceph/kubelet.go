@@ -26,7 +26,12 @@ func runKubelet(ctx context.Context, c client.WithWatch, namespace string, nodes
 	for _, node := range nodes {
 		object := shapes.Make[corev1.Node](nil, "node",
 			shapes.Values{"name": node.Name, "address": node.Address, "now": metav1.Now()})
-		if err := client.IgnoreAlreadyExists(c.Create(ctx, object)); err != nil {
+		err := c.Create(ctx, object)
+		if err == nil {
+			// The API server taints a new node as not ready, and no controller runs that would remove the taint.
+			err = c.Patch(ctx, object, client.RawPatch(types.MergePatchType, []byte(`{"spec":{"taints":null}}`)))
+		}
+		if client.IgnoreAlreadyExists(err) != nil {
 			return fmt.Errorf("create Node %s: %w", node.Name, err)
 		}
 	}
