@@ -73,10 +73,10 @@ func fullStatus(t *testing.T, uid types.UID) v1alpha1.CephClusterAddressesStatus
 	status := v1alpha1.CephClusterAddressesStatus{
 		ObservedGeneration: 1, NamespaceUID: "u", ObjectUID: uid, Total: 6, AtGlobalIPs: 5,
 		Provider: v1alpha1.ProviderLoadBalancer, CIDR: "242.0.0.0/24",
-		AddressesComplete: true,
-		UnreachableMons:   &v1alpha1.UnreachableMons{Reason: reason.MonsUnreachable, Message: "m"},
-		Unhealthy:         map[string]reason.Code{"osd-7": reason.NoAnswer},
-		Since:             map[string]metav1.Time{"osd-7": metav1.NewTime(at)},
+		AddressesComplete: true, UnreachableFrom: "n1", Unchecked: "m",
+		UnreachableMons: &v1alpha1.UnreachableMons{Reason: reason.MonsUnreachable, Mons: []string{"a"}, Message: "m"},
+		Unhealthy:       map[string]reason.Code{"osd-7": reason.NoAnswer},
+		Since:           map[string]metav1.Time{"osd-7": metav1.NewTime(at)},
 		Denied: store.DeniedWrites(
 			[]inventory.Denial{{Kind: "Service", Name: "rook-ceph-osd-7", Message: "m", Since: at}}),
 		Migration: &v1alpha1.MigrationStatus{

@@ -30,6 +30,7 @@ import (
 	patchtest "github.com/rook-clusterset/rook-clusterset/e2e/patch"
 	"github.com/rook-clusterset/rook-clusterset/internal/admit"
 	"github.com/rook-clusterset/rook-clusterset/internal/advertise"
+	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/settings"
@@ -56,9 +57,10 @@ func (r *rewriter) Handle(_ context.Context, req admission.Request) admission.Re
 	response := admission.Allowed("")
 	daemon, _ := rook.IdentifyManaged(d)
 	facts := advertise.Input{
-		Daemon: daemon, New: d, Stored: &appsv1.Deployment{}, Image: "any",
+		Daemon: daemon, New: asked(d), Stored: &appsv1.Deployment{}, Image: "any",
 		Export: inventory.Export{
-			Managed: true, Valid: metav1.ConditionTrue, Record: inventory.Record{GlobalIP: r.ip, Advertised: r.ip},
+			Exists: true, Managed: true, Valid: metav1.ConditionTrue,
+			Record: inventory.Record{GlobalIP: r.ip, Advertised: r.ip},
 		},
 	}
 	if daemon.Type == rook.MDS {
@@ -70,6 +72,13 @@ func (r *rewriter) Handle(_ context.Context, req admission.Request) admission.Re
 		response.PatchType = new(admissionv1.PatchTypeJSONPatch)
 	}
 	return response
+}
+
+// asked returns a copy whose write asks for the global IP.
+func asked(d *appsv1.Deployment) *appsv1.Deployment {
+	d = d.DeepCopy()
+	metav1.SetMetaDataAnnotation(&d.ObjectMeta, v1alpha1.AskedAnnotation, "now")
+	return d
 }
 
 // take returns the updates since the last call, and sets the global IP for the next ones.
@@ -222,8 +231,8 @@ func TestUpdatesWithoutAReplicaKeepThePodTemplate(t *testing.T) {
 		daemon, _ := rook.IdentifyManaged(d)
 		d = d.DeepCopy()
 		patchtest.MustApply(d, advertise.Decide(advertise.Input{
-			Daemon: daemon, New: d, Stored: &appsv1.Deployment{}, Image: "any",
-			Export: inventory.Export{Record: inventory.Record{Advertised: netip.MustParseAddr("242.0.0.9")}},
+			Daemon: daemon, New: asked(d), Stored: &appsv1.Deployment{}, Image: "any",
+			Export: fixture.ReadyExport("242.0.0.9"),
 		}).Changes)
 		change(&d.Spec.Template.Spec)
 		return d

@@ -44,15 +44,11 @@ func blocked(in method.Input, d inventory.Daemon) reason.Reason {
 func skippedByRook(in method.Input, d inventory.Daemon) reason.Reason {
 	asked := d.Export.Asked
 	retryAt := in.Noted(asked.At).Add(rewriteInterval)
-	if asked.Stage != inventory.Marked || asked.For != in.TargetOf(d).IP || d.IsMarked() || !in.Now.Before(retryAt) {
-		return reason.Reason{}
-	}
-	code := reason.OSDSkipped
-	if d.Rollout.AvailableSince.After(asked.At) {
-		// Rook has restarted it, so the admin has taken it back since.
-		code = reason.NotStarted
-	}
-	return *reason.Errorf(code, "the next try is after %s", method.Clock(retryAt))
+	wasMarked := asked.Stage == inventory.Marked && asked.For == in.TargetOf(d).IP && !d.IsMarked()
+	// If it has restarted since, Rook has given it the address, and the admin has taken it back.
+	hasRestarted := d.Rollout.AvailableSince.After(asked.At)
+	return method.When(wasMarked && !hasRestarted && in.Now.Before(retryAt), reason.OSDSkipped,
+		"the next try is after %s", method.Clock(retryAt))
 }
 
 // failedBefore delays all daemons of a type after one was down at its global IP. The next would probably fail for the
