@@ -102,6 +102,11 @@ const globalAddress, podAddress = "--public-addr=242.0.0.9", "--public-addr=$(RO
 
 func TestDaemonsOfADroppedNamespaceCannotLoseTheirAddresses(t *testing.T) {
 	admin := withOtherNamespacesPolicy(t)
+	require.Eventually(t, func() bool {
+		_, err := updateIn(t, admin, "dropped",
+			daemonWith(rook.MonApp, "mon", globalAddress), daemonWith(rook.MonApp, "mon", podAddress))
+		return err != nil
+	}, timeout, interval, "the policy of an earlier test no longer restores the address")
 	for _, kind := range []rook.Type{rook.Mon, rook.OSD, rook.MDS, rook.Mgr} {
 		for name, c := range map[string]struct {
 			before, after []string

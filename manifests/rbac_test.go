@@ -93,6 +93,12 @@ func TestRights(t *testing.T) {
 		// In the named namespaces, and in that of rook-clusterset.
 		"pods":          {"list", "list"},
 		"pods/eviction": {"create"},
+
+		"persistentvolumeclaims":                           {"get"},
+		"persistentvolumes":                                {"get"},
+		"poddisruptionbudgets.policy":                      {"create"},
+		"poddisruptionbudgets.policy rook-clusterset-mons": {"get", "delete"},
+		"cephconnections.csi.ceph.io":                      {"get", "update"},
 	}, rights)
 }
 
@@ -113,10 +119,11 @@ func TestObjectsOfRookCannotBeDeleted(t *testing.T) {
 		}
 	}
 	require.Equal(t, map[string][]string{
-		"serviceexports": nil,
-		"services":       nil,
-		"monmoves":       nil,
-		"configmaps":     {v1alpha1.ReloadName},
+		"serviceexports":       nil,
+		"services":             nil,
+		"monmoves":             nil,
+		"configmaps":           {v1alpha1.ReloadName},
+		"poddisruptionbudgets": {v1alpha1.MonBudgetName},
 	}, deletable)
 }
 
