@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -58,6 +59,7 @@ func TestCheckUninstall(t *testing.T) {
 		moveOf        string
 		isUnconfirmed bool
 		hasMarkedOSD  bool
+		hasBudget     bool
 		// needsRestarts is true if Rook has replaced mons, and the final round of restarts is due.
 		needsRestarts bool
 		found         string
@@ -81,6 +83,10 @@ func TestCheckUninstall(t *testing.T) {
 		},
 		"the last restarts of the mons are due": {
 			address: globalIP, list: atGlobalIP, needsRestarts: true, found: "mon-restarts daemons",
+		},
+		"a budget is left behind": {
+			options: after, address: globalIP, list: atGlobalIP, hasBudget: true, found: "budget daemons",
+			commands: []string{"delete poddisruptionbudget rook-clusterset-mons"},
 		},
 		"the user ends a step": {
 			options: after, address: clusterIP, list: atClusterIP, inStep: true,
@@ -128,6 +134,12 @@ func TestCheckUninstall(t *testing.T) {
 				osd.Annotations = map[string]string{v1alpha1.AskedAnnotation: v1alpha1.AskedAtNextUpdate}
 				delete(osd.Labels, "app.kubernetes.io/created-by")
 				require.NoError(t, stored.Create(t.Context(), osd))
+			}
+			if c.hasBudget {
+				budget := &policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{
+					Namespace: "rook-ceph", Name: v1alpha1.MonBudgetName, Labels: v1alpha1.ManagedLabels(),
+				}}
+				require.NoError(t, stored.Create(t.Context(), budget))
 			}
 			if c.moveOf != "" {
 				stored.RESTMapper().(*meta.DefaultRESTMapper).Add(v1alpha1.MonMoveKind, meta.RESTScopeNamespace)

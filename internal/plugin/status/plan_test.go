@@ -7,8 +7,11 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/health"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
@@ -136,4 +139,37 @@ func TestStatusReportsTheRemainingMigration(t *testing.T) {
 	require.Empty(t, migrationNotes(in, nil))
 	require.Equal(t, "0 mons and 1 OSD and 2 MDS daemons and 1 mgr",
 		counted(map[rook.Type]int{rook.OSD: 1, rook.MDS: 2, rook.Mgr: 1}))
+}
+
+func TestPlanFailsWithoutAnInstallation(t *testing.T) {
+	mon := plugintest.Mon{Advertised: plugintest.ClusterIP}
+	service := &corev1.Service{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: "rook-ceph-mon-a", Labels: map[string]string{
+			rook.AppLabel: rook.MonApp, rook.DaemonTypeLabel: "mon", rook.DaemonIDLabel: "a",
+		}},
+		Spec: corev1.ServiceSpec{ClusterIP: plugintest.ClusterIP, ClusterIPs: []string{plugintest.ClusterIP}},
+	}
+	api := plugintest.InstalledIn(v1alpha1.Name, mon.Stored(t, service))
+	plans, err := readPlans(t.Context(), cluster.NewConnection(t.Context(), api, ""))
+	require.NoError(t, err)
+	require.Equal(t, "rook-clusterset isn't installed.", plans[0].blockers()[0].Message)
+	require.Equal(t, 1, codeOf(planVerdict(plans)))
+}
+
+func TestPlanFailsWithoutAUsableRange(t *testing.T) {
+	for want, edit := range map[string]func(*method.Input){
+		"has no range": func(in *method.Input) { in.Cluster.Provider.LacksExportKind = true },
+		"overlaps": func(in *method.Input) {
+			in.ProviderProblem = reason.Reason{Code: reason.RangeInvalid, Detail: "it overlaps"}
+		},
+	} {
+		t.Run(want, func(t *testing.T) {
+			in := runningCluster()
+			in.Enabled = false
+			edit(&in)
+			plan := planned{Examined: cluster.Examined{Input: in}, hasRanges: true}
+			require.Contains(t, plan.blockers()[0].Message, want)
+			require.Equal(t, 1, codeOf(planVerdict([]planned{plan})))
+		})
+	}
 }
