@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"os/exec"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -32,7 +33,7 @@ func (p *proof) osdSteps() []step {
 	return []step{
 		{"0", "east runs, with Rook and rook-clusterset", p.startEast()},
 		{"1", "a Ceph cluster has mons at global IPs, and 12 OSDs at pod IPs on 3 CRUSH hosts", p.createManyOSDs},
-		{"2", "no OSD stays at an address that a firewall blocks", p.migrateOSDsBehindFirewall},
+		{"2", "a firewall stops the migration, and its OSDs can return", p.migrateOSDsBehindFirewall},
 		{"3", "Rook restarts the OSDs host by host while the kernel writes", p.compareOSDMethods},
 	}
 }
@@ -180,13 +181,25 @@ func (p *proof) migrateOSDsBehindFirewall(ctx context.Context, pt point) {
 	c.kubectl(ctx, pt, "delete", "cephclusteraddresses", "my-cluster")
 	c.waitForWrittenOSDs(ctx, pt, 2)
 	allow = p.blockOSDs(ctx, pt)
-	observer.waitForReason(ctx, pt, "not_started")
-	c.waitForGlobalOSDs(ctx, pt, 1)
+	observer.waitForReason(ctx, pt, "daemon_unreachable")
+	t := p.terminalOfEast(ctx, pt)
+	var command string
+	require.NoError(pt, until(ctx, func() error {
+		status := t.run("kubectl rook-clusterset status -n rook-ceph || true")
+		if command = regexp.MustCompile(`(?m)kubectl .*annotate deployment .*$`).FindString(status); command == "" {
+			return fmt.Errorf("status prints no command:\n%s", status)
+		}
+		return nil
+	}))
+	written := c.writtenOSDs(ctx, pt)
+	require.Len(pt, observer.restartedOSDs(), written, "no OSD has returned by itself")
+	t.run(command)
+	c.waitForGlobalOSDs(ctx, pt, written-1)
 	require.Empty(pt, c.kubectl(ctx, pt, "get", "deployments", "-o", "name",
 		"-l", "app=rook-ceph-osd,!app.kubernetes.io/created-by"))
 	require.Less(pt, len(observer.restartedOSDs()), c.osds)
-	pt.logf("the rule came during Rook's update: its OSDs are back, no mark remains, and the restarts are %v",
-		observer.restartedOSDs())
+	pt.logf("the rule came during Rook's update: no mark remains, %s has worked, and the restarts are %v",
+		command, observer.restartedOSDs())
 	allow()
 	c.returnOSDs(ctx, pt)
 }
