@@ -46,7 +46,7 @@ func (p *proof) migrateWithCordon(ctx context.Context, pt point) {
 	t.run("until kubectl -n rook-ceph get cephaddr -o json | jq -e '.items[0].status.daemons | length == 6'; do " +
 		"sleep 2; done")
 	probed := t.runPages("probe-nodes")
-	for _, node := range strings.Fields(c.kubectl(ctx, pt, "get", "nodes", "-o", "jsonpath={..metadata.name}")) {
+	for node := range strings.FieldsSeq(c.kubectl(ctx, pt, "get", "nodes", "-o", "jsonpath={..metadata.name}")) {
 		require.Regexp(pt, node+` +rook-ceph/osd.0 .* ok`, probed)
 	}
 	t.run("kubectl rook-clusterset plan -n rook-ceph")

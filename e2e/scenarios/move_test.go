@@ -51,12 +51,12 @@ func monsMoveThereAndBack(t *testing.T) {
 		})
 		c.waitUntilReady()
 		c.requireMonStates("ok")
-		require.Contains(t, c.command("plan"), "Nothing to migrate")
+		require.Contains(t, c.plan(), "Nothing to migrate")
 	}
 	back := func(t *testing.T) {
 		c.label("migrate", "false")
 		c.label("rollback", "true")
-		require.Regexp(t, `(?s)rook-ceph-mon-a .*`+clusterIPs["a"].String()+`.*[Pp]eer`, c.command("plan"))
+		require.Regexp(t, `(?s)rook-ceph-mon-a .*`+clusterIPs["a"].String()+`.*[Pp]eer`, c.plan())
 		migrate(func() {
 			c.label("migrate", nil)
 			c.waitUntil("all daemons are back", func() bool { return c.monsAreAt(clusterIPs) && c.osdsAtClusterIPs(1) })
@@ -74,7 +74,7 @@ func monsMoveThereAndBack(t *testing.T) {
 	}
 
 	c.step("plan shows both methods", func(t *testing.T) {
-		require.Regexp(t, `(?s)in-place.*about`, c.command("plan"))
+		require.Regexp(t, `(?s)in-place.*about`, c.plan())
 	})
 	c.step("to the global IPs of MCS", toGlobalIPs)
 	c.step("back from MCS", back)

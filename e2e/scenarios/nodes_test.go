@@ -22,6 +22,19 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/world"
 )
 
+// plan waits until plan finds no problem, such as an OSD that is still starting, and returns its output.
+func (c *cluster) plan() (output string) {
+	c.t.Helper()
+	c.waitUntil("plan exits with 0", func() bool {
+		said, err := c.World.Run(c.t.Context(), "plan", "-n", c.Namespace)
+		require.NoError(c.t, err)
+		require.Less(c.t, said.Code, 2, said.Err)
+		output = said.Out
+		return said.Code == 0
+	})
+	return output
+}
+
 // blockedPlan asserts that plan exits with 1, and returns the problems that it begins with in one line.
 func (c *cluster) blockedPlan() string {
 	c.t.Helper()
@@ -163,7 +176,9 @@ func (c *cluster) putOnLocalVolume(deployment, node string) {
 			Capacity: size, AccessModes: modes,
 			PersistentVolumeSource: corev1.PersistentVolumeSource{Local: &corev1.LocalVolumeSource{Path: "/mnt/mon"}},
 			NodeAffinity: &corev1.VolumeNodeAffinity{Required: &corev1.NodeSelector{
-				NodeSelectorTerms: []corev1.NodeSelectorTerm{{MatchExpressions: []corev1.NodeSelectorRequirement{onNode}}},
+				NodeSelectorTerms: []corev1.NodeSelectorTerm{
+					{MatchExpressions: []corev1.NodeSelectorRequirement{onNode}},
+				},
 			}},
 		},
 	}

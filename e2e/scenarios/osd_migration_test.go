@@ -146,7 +146,8 @@ func rookRestartsOSDs(t *testing.T) {
 		c.waitUntil("status prints the command", func() bool {
 			said, err := c.World.Run(t.Context(), "status", "-n", c.Namespace)
 			require.NoError(t, err)
-			return strings.Contains(said.Out+said.Err, "annotate deployment -l 'app=rook-ceph-osd,ceph-osd-id in (1,4)'")
+			const remedy = "annotate deployment -l 'app=rook-ceph-osd,ceph-osd-id in (1,4)'"
+			return strings.Contains(said.Out+said.Err, remedy)
 		})
 		c.waitForOSDs("0134", "")
 		c.askForPodIPs("1", "4")

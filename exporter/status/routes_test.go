@@ -58,10 +58,12 @@ func TestUnreachableDaemons(t *testing.T) {
 		"a standby mgr or a NetworkPolicy": {nil, []reach.Verdict{reach.Unknown, reach.Unknown}, 0},
 		"a new leader has no result":       {reported, nil, 1},
 		"a new leader fails once":          {reported, []reach.Verdict{reach.Fails}, 1},
-		"the leader goes blind":            {nil, []reach.Verdict{reach.Fails, reach.Fails, reach.Unknown, reach.Unknown}, 1},
-		"a new leader is blind":            {reported, []reach.Verdict{reach.Unknown, reach.Unknown}, 1},
-		"the failures are not in a row":    {nil, []reach.Verdict{reach.Fails, reach.Unknown, reach.Fails}, 0},
-		"it works again":                   {reported, []reach.Verdict{reach.Fails, reach.Fails, reach.Works}, 0},
+		"the leader goes blind": {
+			nil, []reach.Verdict{reach.Fails, reach.Fails, reach.Unknown, reach.Unknown}, 1,
+		},
+		"a new leader is blind":         {reported, []reach.Verdict{reach.Unknown, reach.Unknown}, 1},
+		"the failures are not in a row": {nil, []reach.Verdict{reach.Fails, reach.Unknown, reach.Fails}, 0},
+		"it works again":                {reported, []reach.Verdict{reach.Fails, reach.Fails, reach.Works}, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			require.Len(t, afterRounds(t, osdsAtGlobalIPs(1), c.verdicts...).unreachable(c.stored), c.want)

@@ -70,8 +70,8 @@ func (w *Writer) readAndWrite(ctx context.Context, namespace string) (inventory.
 
 func (w *Writer) writeSnapshot(ctx context.Context, snapshot inventory.Snapshot) error {
 	in := Input{
-		Snapshot: snapshot, Attempts: w.reach.Attempts(snapshot.Namespace), Routes: w.reach.Routes(snapshot.Namespace), Node: w.reach.Node(),
-		Migration: w.store.MigrationStatus(snapshot.Namespace),
+		Snapshot: snapshot, Attempts: w.reach.Attempts(snapshot.Namespace), Routes: w.reach.Routes(snapshot.Namespace),
+		Node: w.reach.Node(), Migration: w.store.MigrationStatus(snapshot.Namespace),
 	}
 	objects, err := w.store.Objects(ctx, snapshot.Namespace)
 	if err != nil {

@@ -22,7 +22,8 @@ func TestWhetherADaemonCanStartAgain(t *testing.T) {
 	tolerant.Tolerations = []corev1.Toleration{{Operator: corev1.TolerationOpExists}}
 	onClaim := func(name string) corev1.PodSpec {
 		claim := &corev1.PersistentVolumeClaimVolumeSource{ClaimName: name}
-		return corev1.PodSpec{Volumes: []corev1.Volume{{VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: claim}}}}
+		source := corev1.VolumeSource{PersistentVolumeClaim: claim}
+		return corev1.PodSpec{Volumes: []corev1.Volume{{VolumeSource: source}}}
 	}
 	apart := corev1.PodSpec{Affinity: &corev1.Affinity{PodAntiAffinity: &corev1.PodAntiAffinity{
 		RequiredDuringSchedulingIgnoredDuringExecution: []corev1.PodAffinityTerm{{TopologyKey: host}},

@@ -127,8 +127,8 @@ func intervalOf(s method.Settings) time.Duration {
 	return max(min(s.Settle, longestInterval), shortestInterval)
 }
 
-// step does the next step for a cluster, if there is one. It also begins or ends the pause of Rook's reconciles, and the
-// budget of the mons.
+// step does the next step for a cluster, if there is one. It also begins or ends the pause of Rook's reconciles, and
+// the budget of the mons.
 func (l *loop) step(ctx context.Context, input method.Input) error {
 	step, why := Next(input)
 	timeout := method.StepTimeout + time.Duration(len(input.Daemons)+len(input.Nodes))*timePerDaemon +

@@ -729,8 +729,8 @@ func TestNextStep(t *testing.T) {
 				now.Add(-4*time.Minute+10*time.Second)
 		}), method.WriteDaemon, "rook-ceph-mds-myfs-a", reason.NotStarted, "failed=2 retry-at=2026-11-25T14:00:00Z"},
 		"an MDS that is down does not wait for a mon": {
-			stopped(withMDS(neverStarted), func(*inventory.Daemon) {}), method.WriteDaemon, "rook-ceph-mds-myfs-a", reason.NotStarted,
-			"failed=1 retry-at=2026-11-25T12:30:00Z",
+			stopped(withMDS(neverStarted), func(*inventory.Daemon) {}), method.WriteDaemon, "rook-ceph-mds-myfs-a",
+			reason.NotStarted, "failed=1 retry-at=2026-11-25T12:30:00Z",
 		},
 		"an MDS that restarts keeps its global IP": {withMDS(func(d *inventory.Daemon) {
 			global(d)

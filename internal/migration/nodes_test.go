@@ -182,8 +182,12 @@ func TestBlockersOfAllSteps(t *testing.T) {
 		"a node that only the last mon waits for": {inPlace(nodeAway), []reason.Code{reason.NodeAway}},
 		"a range that only the OSDs wait for":     {inPlace(wrongRange), []reason.Code{reason.RangeInvalid}},
 		"the node of the last OSD":                {inPlace(ofOSDs("1", cordoned)), []reason.Code{reason.CannotStart}},
-		"a flag, while a mon moves":               {inPlace(moving, withFlags("noscrub")), []reason.Code{reason.CephUnhealthy}},
-		"the node of the mon that moves":          {inPlace(moving, ofMon(monA, cordoned)), []reason.Code{reason.CannotStart}},
+		"a flag, while a mon moves": {
+			inPlace(moving, withFlags("noscrub")), []reason.Code{reason.CephUnhealthy},
+		},
+		"the node of the mon that moves": {
+			inPlace(moving, ofMon(monA, cordoned)), []reason.Code{reason.CannotStart},
+		},
 		"an operator that has stopped": {
 			inPlace(moving, func(in *method.Input) { in.Health.Checked = now.Add(-time.Hour) }),
 			[]reason.Code{reason.StatusOld},

@@ -231,8 +231,8 @@ func TestNextStepForOSDs(t *testing.T) {
 			})}, action: method.WriteDaemon, osds: "2",
 		},
 		"Rook has finished without them": {
-			changes: changes{updating, func(in *method.Input) { in.Cluster.Phase = "Ready" }}, action: batch.UnmarkSkipped,
-			osds: "235",
+			changes: changes{updating, func(in *method.Input) { in.Cluster.Phase = "Ready" }},
+			action:  batch.UnmarkSkipped, osds: "235",
 		},
 		"Rook has not begun": {
 			changes: changes{first, ofOSDs("12345", markedSince(10*time.Minute))}, code: reason.OSDUpdateStarted,

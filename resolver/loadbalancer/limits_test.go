@@ -220,7 +220,8 @@ func TestSourceRangesMustLetRunningPodsIn(t *testing.T) {
 			cluster := withMonA(t, nil, nil, pod)
 			require.Nil(t, cluster.problem())
 			patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%q}}}`, v1alpha1.SourceRangesAnnotation, ranges)
-			require.NoError(t, cluster.api.Patch(t.Context(), withRange(""), client.RawPatch(types.MergePatchType, patch)))
+			require.NoError(t,
+				cluster.api.Patch(t.Context(), withRange(""), client.RawPatch(types.MergePatchType, patch)))
 
 			if c.isRefused {
 				require.ErrorContains(t, cluster.problem(), "(pod mon)")

@@ -11,9 +11,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 )
 
-// unusableTimeout is how long an MDS or mgr may fail to start at its global IP, or advertise one that a new export does not
-// have. The image of its init container can be unavailable, or a policy can forbid the capability, and a file system
-// without an MDS is worse than one that peers do not reach.
+// unusableTimeout is how long an MDS or mgr may fail to start at its global IP, or advertise one that a new export does
+// not have. The image of its init container can be unavailable, or a policy can forbid the capability, and a file
+// system without an MDS is worse than one that peers do not reach.
 const unusableTimeout = 3 * time.Minute
 
 // unusable returns an MDS or mgr that its own cluster cannot use at its global IP.
@@ -22,7 +22,8 @@ func unusable(in method.Input) (inventory.Daemon, bool) {
 		isAtGlobalIP := !d.Daemon.Type.IsMonOrOSD() && d.Address.IsValid() && in.Cluster.Controls(d.Daemon)
 		isLongAgo := func(at time.Time) bool { return in.Now.Sub(at) > unusableTimeout }
 		// A daemon that can't be restarted must not hide the next one.
-		if !isAtGlobalIP || d.Rollout.Skipped || d.Unschedulable.Cause != "" || !isLongAgo(in.Noted(d.Export.Asked.At)) {
+		canRestart := !d.Rollout.Skipped && d.Unschedulable.Cause == ""
+		if !isAtGlobalIP || !canRestart || !isLongAgo(in.Noted(d.Export.Asked.At)) {
 			return false
 		}
 		isEnabled := slices.Contains(in.Cluster.Settings.Types, d.Daemon.Type)

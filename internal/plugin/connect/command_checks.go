@@ -114,8 +114,8 @@ func (o connectOptions) probe(cmd *cobra.Command, from, to site) error {
 		}
 		mirrors = append(mirrors, pods...)
 	}
-	findings, err := probe.FromPods(cmd.Context(), from.connection, probe.OriginOf(mirrors), o.image, o.version, addresses,
-		output.About(cmd.ErrOrStderr(), from.flags))
+	findings, err := probe.FromPods(cmd.Context(), from.connection, probe.OriginOf(mirrors), o.image, o.version,
+		addresses, output.About(cmd.ErrOrStderr(), from.flags))
 	if err != nil {
 		return fmt.Errorf("%s: %w", from.Name, err)
 	}
