@@ -77,7 +77,9 @@ func migrationRespectsNodesAndPolicies(t *testing.T) {
 	c.step("a leader that reaches no mon doesn't report a lost quorum", func(t *testing.T) {
 		c.label("migrate", "false")
 		c.label("enabled", "true")
-		c.waitUntil("all daemons have global IPs", func() bool { return c.ready() != "" && len(c.addresses().Daemons) == 4 })
+		c.waitUntil("all daemons have global IPs", func() bool {
+			return c.ready() != "" && len(c.addresses().Daemons) == 4
+		})
 		var cut []netip.Addr
 		for id, clusterIP := range clusterIPs {
 			cut = append(cut, clusterIP, c.globalIP("rook-ceph-mon-"+id))
