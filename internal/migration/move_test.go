@@ -131,6 +131,13 @@ func lostAddressOfB(in *method.Input) {
 	silent("242.0.0.2")(in)
 }
 
+// quorumOf makes the status of the CephCluster report that only these mons are in quorum.
+func quorumOf(ids ...string) change {
+	return func(in *method.Input) {
+		in.Health.Quorum, in.Health.Mons, in.Health.Checks = ids, len(ids), []string{"MON_DOWN"}
+	}
+}
+
 func fromLostAddress(in *method.Input) {
 	in.Move.From = addr("242.0.0.7")
 	silent("242.0.0.7")(in)
@@ -248,6 +255,12 @@ func TestStartOfAMove(t *testing.T) {
 				in.Health.Checks = []string{"PG_DEGRADED"}
 			}),
 			start, "b", reason.MonMoving,
+		},
+		"a drifted mon that Ceph misses before Rook lists it as out": {
+			inPlace(migrated, drifted(monB, "242.0.0.9"), quorumOf("a", "c")), start, "b", reason.MonMoving,
+		},
+		"a drifted mon while Ceph misses another one": {
+			inPlace(migrated, drifted(monB, "242.0.0.9"), quorumOf("a", "b")), wait, "b", reason.CephUnhealthy,
 		},
 		"two drifted mons that answer": {
 			inPlace(migrated, drifted(monA, "242.0.0.8"), drifted(monB, "242.0.0.9")), start, "a", reason.MonMoving,

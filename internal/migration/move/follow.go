@@ -213,7 +213,7 @@ func podOf(in method.Input, mon inventory.Daemon, move inventory.Move) (newest i
 // hasJoined returns whether a status of the CephCluster from after the start of the pod has the mon in quorum.
 func hasJoined(in method.Input, mon inventory.Daemon, pod inventory.Pod) bool {
 	isNewer := in.Health.Checked.After(in.Noted(pod.ReadySince).Add(in.Settings.Settle))
-	return isNewer && !isOut(in, mon) && unexplainedAbsence(in).Code == ""
+	return isNewer && !isOut(in, mon) && unexplainedAbsence(in, inventory.Daemon{}).Code == ""
 }
 
 // isUnserved returns whether no Service leads from the address to the mon any more, because its export has another one.

@@ -84,7 +84,7 @@ func othersOutOfQuorum(in method.Input, mon inventory.Daemon) reason.Reason {
 	if !isLost(in, mon) && len(lost) > 0 {
 		return aboutLost(lost, reason.CephUnhealthy)
 	}
-	return unexplainedAbsence(in)
+	return unexplainedAbsence(in, mon)
 }
 
 // othersSettling reports another mon that has just started. It is Ready and answers before it is in quorum.
@@ -96,21 +96,25 @@ func othersSettling(in method.Input, mon inventory.Daemon) reason.Reason {
 }
 
 // unexplainedAbsence reports that the quorum in the status of the CephCluster lacks a mon that is not known to be out.
-func unexplainedAbsence(in method.Input) reason.Reason {
+// The mon that restarts next, if any, may be missing if it has lost its address, because that restart is its repair.
+func unexplainedAbsence(in method.Input, next inventory.Daemon) reason.Reason {
 	if why := method.StatusOld(in, inventory.Daemon{}); why.Code != "" {
 		return why
 	}
 	if slices.Contains(in.Health.Checks, "error") {
 		return reason.Reason{Code: reason.CephUnhealthy, Detail: "Rook gets no answer from the mons"}
 	}
+	isExplained := func(mon inventory.Daemon) bool {
+		return isOut(in, mon) || mon.Daemon == next.Daemon && mon.HasDrifted() && isMissedByCeph(in, mon)
+	}
 	// Rook's list can still name a mon that has joined again, so the numbers can agree while another mon is missing.
 	missing := method.About(in.Mons(), reason.CephUnhealthy, "MON_DOWN, without ", func(mon inventory.Daemon) bool {
-		return len(in.Health.Quorum) > 0 && !slices.Contains(in.Health.Quorum, mon.Daemon.ID) && !isOut(in, mon)
+		return isMissedByCeph(in, mon) && !isExplained(mon)
 	})
 	if missing.Code != "" {
 		return missing
 	}
-	all, out := len(in.Mons()), inventory.Filter(in.Mons(), func(d inventory.Daemon) bool { return isOut(in, d) })
+	all, out := len(in.Mons()), inventory.Filter(in.Mons(), isExplained)
 	if in.Health.Mons >= all-len(out) && (len(out) > 0 || !slices.Contains(in.Health.Checks, "MON_DOWN")) {
 		return reason.Reason{}
 	}
@@ -131,7 +135,7 @@ func mayRestart(in method.Input, mon inventory.Daemon) reason.Reason {
 	if len(lost) > 0 && !isOnlyDrifted {
 		return aboutLost(lost, reason.CephUnhealthy)
 	}
-	if why := unexplainedAbsence(in); why.Code != "" {
+	if why := unexplainedAbsence(in, mon); why.Code != "" {
 		return why
 	}
 	if why := cmp.Or(othersUnchecked(in, mon), othersUnknown(in, mon)); why.Code != "" {
