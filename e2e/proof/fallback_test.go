@@ -154,7 +154,8 @@ func (c *cephCluster) reuseAddress(ctx context.Context, pt point, d disk) {
 		return err
 	}))
 
-	// An OSD takes a new address with Rook's next update.
+	// An OSD takes a new address with Rook's next update, but not while the migration is suspended.
+	need(c.node.Kubectl(ctx, nil, "label", "namespace", c.namespace, "rook-clusterset.io/migrate-"))(pt)
 	require.NoError(pt, until(ctx, func() error {
 		c.operator.Reconcile()
 		return c.checkOSDsAtGlobalIPs(ctx)

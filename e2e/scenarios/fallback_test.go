@@ -55,7 +55,7 @@ func TestFallback(t *testing.T) {
 		c.annotate("cidr", nil)
 		c.waitUntilReady()
 	})
-	// Only Rook's reconciles give OSDs new addresses from here on.
+	// The OSDs keep their addresses while the migration is suspended.
 	c.label("migrate", "false")
 	first := c.advertised()
 
@@ -90,10 +90,12 @@ func TestFallback(t *testing.T) {
 		require.Equal(t, first, c.advertised())
 	})
 	c.step("a Service is removed when its OSD advertises another address", func(*testing.T) {
+		c.label("migrate", nil)
 		c.waitUntil("the OSDs have their new addresses", func() bool {
 			c.reconcile()
 			return c.osdsAtGlobalIPs(3)
 		})
+		c.label("migrate", "false")
 		c.waitForFallbacks(first, "mon-b")
 	})
 	confirmed := c.advertised()

@@ -100,7 +100,10 @@ func TestHarmlessWritesRestartNoDaemon(t *testing.T) {
 			return c.deployment("rook-ceph-osd-1").Annotations[v1alpha1.AskedAnnotation] == v1alpha1.AskedAtNextUpdate
 		})
 		c.requireHarmlessWrites()
+		templates := c.templates()
 		c.reconcile()
+		require.Equal(t, templates, c.templates(), "the migration is suspended")
+		c.label("migrate", nil)
 		c.waitForGlobalIPs(3)
 	})
 }
