@@ -55,15 +55,22 @@ func others(in method.Input, mon inventory.Daemon) (all, lost []inventory.Daemon
 // noQuorum reports that the other mons have no quorum without this one. A move needs theirs, and would cost the last
 // working mon.
 func noQuorum(in method.Input, mon inventory.Daemon) reason.Reason {
-	all, lost := others(in, mon)
+	// If Rook gets no answer from the mons either, a mon that answers the leader nowhere counts as lost.
+	hasError := slices.Contains(in.Health.Checks, "error")
+	isGone := func(d inventory.Daemon) bool {
+		isUnchecked := d.Move == nil && in.Probes.Result(d, d.Address, d.Address).Verdict == reach.Unknown
+		return isLost(in, d) || hasError && isUnchecked
+	}
+	all, _ := others(in, mon)
+	lost := inventory.Filter(all, isGone)
 	// +guard=move-needs-quorum
 	if 2*(len(all)-len(lost)) > len(all)+1 {
 		return reason.Reason{}
 	}
 	// The leader's own node can be at fault, and the recovery of a lost quorum would stop all mons.
 	silent := inventory.Filter(lost, func(d inventory.Daemon) bool { return !isMissedByCeph(in, d) })
-	switch hasQuorumWithIt := !isLost(in, mon) && 2*(len(all)-len(lost)+1) > len(all)+1; {
-	case len(silent) > 0 && !slices.Contains(in.Health.Checks, "error"):
+	switch hasQuorumWithIt := !isGone(mon) && 2*(len(all)-len(lost)+1) > len(all)+1; {
+	case len(silent) > 0 && !hasError:
 		problem := in.Probes.Result(silent[0], silent[0].Address, silent[0].Address).Problem
 		return *reason.Errorf(reason.MonUnreachable, "%s, %s; Ceph doesn't report it as down",
 			silent[0].Daemon, problem)
