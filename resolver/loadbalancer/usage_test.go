@@ -16,11 +16,12 @@ func TestPlanCountsTheAddresses(t *testing.T) {
 		return inventory.Daemon{Observed: inventory.Observed{Daemon: rook.Daemon{Type: kind, ID: id}, Deployed: true}}
 	}
 	const begin = "4 of 10 for mons (one is for a failover), 1 of 21 for mgrs and MDS daemons, and "
-	for name, c := range map[string]struct{ highestOSD, want string }{
-		"all fit": {"31", begin + "32 of 32 for OSDs, in 10.200.1.0/26. That takes 6 LoadBalancer Services."},
+	for name, c := range map[string]struct{ highestOSD, want, shortage string }{
+		"all fit": {"31", begin + "32 of 32 for OSDs, in 10.200.1.0/26. That takes 6 LoadBalancer Services.", ""},
 		"an ID is too high": {
-			"32", begin + "33 of 32 for OSDs, in 10.200.1.0/26. That takes 6 LoadBalancer Services. The range is too " +
-				"small: widen the annotation rook-clusterset.io/cidr.",
+			"32", begin + "33 of 32 for OSDs, in 10.200.1.0/26. That takes 6 LoadBalancer Services.",
+			"The OSDs need 33 addresses, but the range 10.200.1.0/26 only has 32 for them. Widen it in the " +
+				"rook-clusterset.io/cidr annotation of the namespace.",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -34,6 +35,7 @@ func TestPlanCountsTheAddresses(t *testing.T) {
 			}
 			p := &Provider{choice: choice{inRange: layout{Prefix: netip.MustParsePrefix("10.200.1.0/26")}}}
 			require.Equal(t, c.want, p.Usage(s).String())
+			require.Equal(t, c.shortage, p.Usage(s).Shortage())
 		})
 	}
 }
