@@ -277,6 +277,11 @@ func TestStartOfAMove(t *testing.T) {
 				silent("242.0.0.2"), out(monB)),
 			wait, "a", reason.NoQuorum,
 		},
+		"two mons answer nowhere, and Rook gets no answer either": {
+			inPlace(migrated, drifted(monA, "242.0.0.8"), silent("242.0.0.2"), silent("242.0.0.3"),
+				func(in *method.Input) { in.Health.Checks = []string{"error"} }),
+			wait, "a", reason.NoQuorum,
+		},
 		"the leader doesn't reach two mons that Ceph has in quorum": {
 			inPlace(migrated, drifted(monA, "242.0.0.8"), drifted(monB, "242.0.0.9"), silent("242.0.0.1"),
 				silent("242.0.0.2")),
