@@ -126,6 +126,10 @@ func Run(ctx context.Context, env *Env) Report {
 // remedy.
 func unknown(err error) outcome.Outcome {
 	if reason.LacksRight(err) {
+		// The text of a Reason describes a daemon, and not an action.
+		if source, isReason := err.(*reason.Reason); isReason { //nolint:errorlint // A wrapper names the action.
+			err = source.Cause()
+		}
 		action, _, _ := strings.Cut(err.Error(), ":")
 		return outcome.Outcome{
 			Verdict: outcome.Unknown, Found: "you lack the right to " + action, Do: cluster.AskForRights,
