@@ -46,8 +46,8 @@ func TestSourceChangeEnqueuesItsDaemon(t *testing.T) {
 		"a ServiceImport in Submariner's namespace": {
 			sourceObject("ServiceImport", "submariner-operator", "x", importedBySubmariner), []request{toMonA}, false,
 		},
-		"a Submariner": {
-			sourceObject("Submariner", "submariner-operator", "submariner", nil), []request{toCluster}, true,
+		"a Cluster of Submariner": {
+			sourceObject("Cluster", "submariner-operator", "east", nil), []request{toCluster}, true,
 		},
 		"a ServiceExport": {sourceObject("ServiceExport", testNamespace, monA, nil), []request{toMonA}, false},
 		"a CephCluster":   {sourceObject("CephCluster", testNamespace, testCluster, nil), []request{toCluster}, false},
@@ -138,7 +138,7 @@ func (neverLooked) Wait(ctx context.Context) error {
 func TestEventHandlersDoNotWaitForKinds(t *testing.T) {
 	o := fixture.ViewOptions(view.Readers{Cached: newLoop(t).client}, neverLooked{})
 	r := NewReconciler(view.New(o), NewEnsurer(nil, o.Store, o.Resolver, nil, nil), nil, 0)
-	submariner := sourceObject("Submariner", "submariner-operator", "submariner", nil)
+	submariner := sourceObject("Cluster", "submariner-operator", "east", nil)
 	require.Empty(t, enqueued(r, submariner))
 }
 

@@ -693,9 +693,8 @@ rules:
   - apiGroups: [submariner.io]
     resources: [globalingressips]
     verbs: [get, list]
-  # The Submariner object has the ID of this cluster. It can also have the token of the broker and the key of the tunnel.
   - apiGroups: [submariner.io]
-    resources: [submariners, clusters]
+    resources: [clusters]
     verbs: [list]
   - apiGroups: [about.k8s.io]
     resources: [clusterproperties]
@@ -820,8 +819,9 @@ rules:
   - apiGroups: [submariner.io]
     resources: [globalingressips]
     verbs: [get, list, watch]
+  # A Cluster has the ID and the range of global IPs of one member of the clusterset.
   - apiGroups: [submariner.io]
-    resources: [submariners, clusters]
+    resources: [clusters]
     verbs: [list, watch]
   - apiGroups: [about.k8s.io]
     resources: [clusterproperties]

@@ -72,7 +72,6 @@ func TestRights(t *testing.T) {
 		"cephclusters.ceph.rook.io":                                                  {"list", "watch", "patch"},
 		"serviceimports.multicluster.x-k8s.io":                                       {"get", "list", "watch"},
 		"globalingressips.submariner.io":                                             {"get", "list", "watch"},
-		"submariners.submariner.io":                                                  watched,
 		"clusters.submariner.io":                                                     watched,
 		"clusterproperties.about.k8s.io":                                             watched,
 		"endpointslices.discovery.k8s.io":                                            {"list"},

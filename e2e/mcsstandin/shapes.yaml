@@ -130,7 +130,12 @@ status:
 ---
 apiVersion: submariner.io/v1
 kind: Cluster
-metadata: {name: {{.ClusterID}}, namespace: submariner-operator}
+metadata:
+  name: {{.ClusterID}}
+  namespace: submariner-operator
+  {{- if ne .ClusterID $.Own.ClusterID}}
+  labels: {submariner-io/clusterID: {{.ClusterID}}}
+  {{- end}}
 spec:
   cluster_id: {{.ClusterID}}
   cluster_cidr: [10.244.0.0/16]

@@ -180,9 +180,11 @@ func TestKubeProxyWithoutExternalIPsIsReported(t *testing.T) {
 	_, err = n.Kubectl(ctx, []byte(kubeProxyPod), "apply", "-f", "-")
 	require.NoError(t, err)
 	clients := resolver.Clients{Cached: api, Live: api, Installed: kube.Discovered{Mapper: api.RESTMapper()}}
-	submariner := kube.Named(mcsstandin.SubmarinerKind, metav1.NamespaceDefault, "submariner")
-	submariner.Object["spec"] = map[string]any{"clusterID": "east", "globalCIDR": netip.PrefixFrom(ip, 16).String()}
-	require.NoError(t, api.Create(ctx, submariner))
+	member := kube.Named(mcsstandin.ClusterKind, metav1.NamespaceDefault, "east")
+	member.Object["spec"] = map[string]any{
+		"cluster_id": "east", "global_cidr": []any{netip.PrefixFrom(ip, 16).String()},
+	}
+	require.NoError(t, api.Create(ctx, member))
 	finding, err := mcs.New(clients, mcs.Options{SubmarinerNamespace: metav1.NamespaceDefault}).CheckNetwork(ctx,
 		resolver.CheckInput{Client: api, Namespace: "rook-ceph"})
 	require.NoError(t, err)

@@ -28,7 +28,7 @@ var (
 	sliceKind      = schema.GroupKind{Group: "discovery.k8s.io", Kind: "EndpointSlice"}
 	importKind     = schema.GroupKind{Group: mcsprovider.ServiceExport.Group, Kind: "ServiceImport"}
 	ingressIPKind  = mcsstandin.GlobalIngressIPKind.GroupKind()
-	submarinerKind = mcsstandin.SubmarinerKind.GroupKind()
+	memberKind     = mcsstandin.ClusterKind.GroupKind()
 	clusterKind    = rookstandin.CephClusterKind.GroupKind()
 	addressesKind  = v1alpha1.AddressesKind.GroupKind()
 	connectionKind = rookstandin.CephConnectionKind.GroupKind()
@@ -42,7 +42,7 @@ var served = installed{
 	mcsprovider.ServiceExport: exportVersion,
 	importKind:                importKind.WithVersion("v1alpha1"),
 	ingressIPKind:             mcsstandin.GlobalIngressIPKind,
-	submarinerKind:            mcsstandin.SubmarinerKind,
+	memberKind:                mcsstandin.ClusterKind,
 	clusterKind:               rookstandin.CephClusterKind,
 	addressesKind:             v1alpha1.AddressesKind,
 }
@@ -53,7 +53,7 @@ var servedWithoutMCS = installed{clusterKind: served[clusterKind], addressesKind
 // cachedKinds are the kinds in the caches of a replica.
 var cachedKinds = []schema.GroupKind{
 	namespaceKind, deploymentKind, serviceKind, configMapKind, mcsprovider.ServiceExport, clusterKind, ingressIPKind,
-	importKind, submarinerKind,
+	importKind, memberKind,
 	addressesKind,
 }
 

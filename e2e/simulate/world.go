@@ -161,9 +161,9 @@ func (w *world) networkObjects() []client.Object {
 		services.Spec.CIDRs = []string{clusterIPRange}
 		return []client.Object{node, services, namespaceOf(operatorNamespace)}
 	}
-	submariner := newObject(mcsstandin.SubmarinerKind, mcsstandin.OperatorNamespace, "submariner")
-	submariner.Object["spec"] = map[string]any{"clusterID": mcsClusterID, "globalCIDR": globalCIDR}
-	return []client.Object{submariner, namespaceOf(operatorNamespace), namespaceOf(mcsstandin.OperatorNamespace)}
+	member := newObject(mcsstandin.ClusterKind, mcsstandin.OperatorNamespace, mcsClusterID)
+	member.Object["spec"] = map[string]any{"cluster_id": mcsClusterID, "global_cidr": []any{globalCIDR}}
+	return []client.Object{member, namespaceOf(operatorNamespace), namespaceOf(mcsstandin.OperatorNamespace)}
 }
 
 func monCount(count int) func(map[string]any) {

@@ -103,12 +103,6 @@ kind: GlobalIngressIP
 metadata: {name: i, namespace: ns, uid: u, resourceVersion: "1", annotations: {a: b}, finalizers: [f]}
 spec: {target: ClusterIPService, serviceRef: {name: s}}
 status: {allocatedIP: 242.0.0.1, conditions: [{type: Allocated, status: "False"}]}`,
-	"Submariner": `
-apiVersion: submariner.io/v1alpha1
-kind: Submariner
-metadata: {name: i, namespace: ns, uid: u, resourceVersion: "1"}
-spec: {clusterID: c, globalCIDR: 242.0.0.0/16, broker: k8s}
-status: {clusterID: c, globalCIDR: 242.0.0.0/16, gateways: [{haStatus: active}]}`,
 	"Cluster": `
 apiVersion: submariner.io/v1
 kind: Cluster
@@ -155,7 +149,6 @@ func TestCachesKeepOnlyTheFieldsOfCustomResourcesThatAreRead(t *testing.T) {
 		"GlobalIngressIP": {
 			"spec.serviceRef.name", "status.allocatedIP", "status.conditions[].status", "status.conditions[].type",
 		},
-		"Submariner":      {"spec.clusterID", "spec.globalCIDR", "status.clusterID", "status.globalCIDR"},
 		"Cluster":         {"spec.cluster_id", "spec.global_cidr[]"},
 		"ClusterProperty": {"spec.value"},
 		"MonMove":         {"spec.from", "spec.mon", "spec.to"},

@@ -30,8 +30,6 @@ type Kind struct {
 	Indexes map[string]client.IndexerFunc
 	// Home is the namespace of the project that owns the kind, or empty.
 	Home string
-	// HasSecrets is true if objects must not be part of a bug report.
-	HasSecrets bool
 }
 
 // SameName returns the Service that has the name of the object. It is a value for Kind.About.

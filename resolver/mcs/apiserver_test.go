@@ -60,7 +60,7 @@ func TestAPIServerFindsServicesAndServiceCIDRs(t *testing.T) {
 		service.Spec.Ports = []corev1.ServicePort{{Port: 3300}}
 		require.NoError(t, live.Create(t.Context(), service))
 	}
-	r := fakeCluster{objects: objects(t, submarinerA, ingressIP), realAPIServer: live}.resolver(t)
+	r := fakeCluster{objects: objects(t, clusterA, ingressIP), realAPIServer: live}.resolver(t)
 	_, err = resolver.Resolve(t.Context(), r,
 		resolver.Request{Namespace: "rook-ceph", Name: "rook-ceph-mon-a", Permanent: true})
 	requireRefusal(t, err, reason.SourceUnreadable, "too many Services")

@@ -354,11 +354,11 @@ func TestDNSIsOnlyQueriedIfNoObjectHasAnAddress(t *testing.T) {
 			want: "242.0.255.1", asked: true,
 		},
 		{
-			name: "if an object has an address, DNS is not queried", objects: []string{submarinerA, ingressIP},
+			name: "if an object has an address, DNS is not queried", objects: []string{clusterA, ingressIP},
 			handle: answering, want: "242.0.255.253",
 		},
 		{
-			name: "if an object waits for its address, DNS is not queried", objects: []string{submarinerA, pending},
+			name: "if an object waits for its address, DNS is not queried", objects: []string{clusterA, pending},
 			handle: answering, code: reason.GlobalIPNotAllocated,
 		},
 		{
@@ -373,7 +373,7 @@ func TestDNSIsOnlyQueriedIfNoObjectHasAnAddress(t *testing.T) {
 		},
 		{
 			name:    "if no source has an address, the results of DNS and of the objects are reported",
-			objects: []string{submarinerA},
+			objects: []string{clusterA},
 			handle:  rcode(dns.RcodeNameError), code: reason.NoAnswer, asked: true,
 			particulars: []string{
 				prefixed, "there is no GlobalIngressIP rook-ceph/rook-ceph-mon-a", "there is no ServiceImport",
@@ -381,7 +381,7 @@ func TestDNSIsOnlyQueriedIfNoObjectHasAnAddress(t *testing.T) {
 		},
 		{
 			name:    "an address from DNS must be in the range of this cluster",
-			objects: []string{submarinerA, clusterA, clusterB},
+			objects: []string{clusterA, clusterB},
 			handle:  records(map[string][]string{prefixed: {prefixed + " 5 IN A 242.1.0.1"}}),
 			code:    reason.OutsideGlobalCIDR, particulars: []string{"DNS says 242.1.0.1", "cluster-b"}, asked: true,
 		},

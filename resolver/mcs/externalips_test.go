@@ -52,12 +52,14 @@ var globalnet = Membership{
 
 // providerIn returns a provider in a cluster with the ranges and the Submariner of the membership.
 func providerIn(m Membership) *Provider {
-	kind := submarinerKind.WithVersion("v1alpha1")
+	kind := submarinerClusterKind.WithVersion("v1")
 	mapper := meta.NewDefaultRESTMapper([]schema.GroupVersion{kind.GroupVersion()})
 	mapper.Add(kind, meta.RESTScopeNamespace)
 	cached := fake.NewClientBuilder()
 	if m.Submariner.Namespace != "" {
-		cached.WithObjects(kube.Named(kind, m.Submariner.Namespace, "submariner"))
+		member := kube.Named(kind, m.Submariner.Namespace, "east")
+		member.Object["spec"] = map[string]any{"cluster_id": "east"}
+		cached.WithObjects(member)
 	}
 	return New(resolver.Clients{Cached: cached.Build(), Installed: kube.Discovered{Mapper: mapper}},
 		Options{GlobalCIDRs: m.GlobalCIDRs})

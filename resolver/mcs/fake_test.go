@@ -57,7 +57,6 @@ func everything() served {
 	return served{
 		kind("ServiceImport"):   "v1alpha1",
 		kind("GlobalIngressIP"): "v1",
-		kind("Submariner"):      "v1alpha1",
 		kind("Cluster"):         "v1",
 		kind("ClusterProperty"): "v1alpha1",
 	}
@@ -212,13 +211,6 @@ func requireRefusal(t *testing.T, err error, code reason.Code, particulars ...st
 var errFlaky = errors.New("etcd has no leader")
 
 const (
-	submarinerA = `
-apiVersion: submariner.io/v1alpha1
-kind: Submariner
-metadata: {name: submariner, namespace: submariner-operator}
-spec: {clusterID: cluster-a, globalCIDR: 242.0.0.0/16}
-status: {clusterID: cluster-a, globalCIDR: 242.0.0.0/16}
-`
 	clusterA = `
 apiVersion: submariner.io/v1
 kind: Cluster
@@ -228,7 +220,7 @@ spec: {cluster_id: cluster-a, global_cidr: [242.0.0.0/16]}
 	clusterB = `
 apiVersion: submariner.io/v1
 kind: Cluster
-metadata: {name: cluster-b, namespace: submariner-operator}
+metadata: {name: cluster-b, namespace: submariner-operator, labels: {submariner-io/clusterID: cluster-b}}
 spec: {cluster_id: cluster-b, global_cidr: [242.1.0.0/16]}
 `
 	propertyA = `

@@ -66,7 +66,7 @@ func TestInternalServiceResolvesAConflictOfSources(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := fakeCluster{objects: objects(t, submarinerA, ingressIP, stale), live: c.live, fault: c.fault}
+			w := fakeCluster{objects: objects(t, clusterA, ingressIP, stale), live: c.live, fault: c.fault}
 			got, err := resolve(t.Context(), w.resolver(t))
 			if c.code != "" {
 				requireRefusal(t, err, c.code, c.particulars...)
@@ -107,7 +107,7 @@ func TestMonWaitsWhileGlobalnetsInternalServiceDiffers(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			asked := 0
 			r := fakeCluster{
-				objects: objects(t, submarinerA, ingressIP, clusterImport), live: c.live, asked: &asked,
+				objects: objects(t, clusterA, ingressIP, clusterImport), live: c.live, asked: &asked,
 			}.resolver(t)
 			request := monA()
 			request.Permanent = true
@@ -133,7 +133,7 @@ func TestMonWaitsWhileGlobalnetsInternalServiceDiffers(t *testing.T) {
 }
 
 func TestNewMonNeedsAnInternalServiceForTheAddressOfAServiceImport(t *testing.T) {
-	r := fakeCluster{objects: objects(t, submarinerA, clusterImport)}.resolver(t)
+	r := fakeCluster{objects: objects(t, clusterA, clusterImport)}.resolver(t)
 	request := monA()
 	request.Permanent = true
 	_, err := resolver.Resolve(t.Context(), r, request)
@@ -144,7 +144,7 @@ func TestNewMonNeedsAnInternalServiceForTheAddressOfAServiceImport(t *testing.T)
 func TestMonDoesNotUseAStaleServiceImport(t *testing.T) {
 	other := strings.NewReplacer("242.0.255.253", "242.0.255.1").Replace(clusterImport)
 	r := fakeCluster{
-		objects: objects(t, submarinerA, ingressIP, other), live: []client.Object{carrying("242.0.255.1")},
+		objects: objects(t, clusterA, ingressIP, other), live: []client.Object{carrying("242.0.255.1")},
 	}.resolver(t)
 	request := monA()
 	request.Permanent = true
@@ -158,7 +158,7 @@ func TestMonDoesNotUseAStaleServiceImport(t *testing.T) {
 }
 
 func TestClusterIPIsRefusedIfSubmarinerRunsWithoutGlobalnet(t *testing.T) {
-	submariner := strings.ReplaceAll(submarinerA, ", globalCIDR: 242.0.0.0/16", "")
+	submariner := strings.ReplaceAll(clusterA, ", globalCIDR: 242.0.0.0/16", "")
 	own := strings.ReplaceAll(clusterImport, "242.0.255.253", "10.96.7.1")
 	r := fakeCluster{objects: objects(t, submariner, own), live: clientObjects(t, own)}.resolver(t)
 	request := monA()

@@ -29,7 +29,7 @@ func TestAddressOfANewMonIsReadFromTheAPIServer(t *testing.T) {
 		"the GlobalIngressIP was deleted": {nil, "", reason.NoAnswer},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r := fakeCluster{objects: objects(t, submarinerA, ingressIP), live: c.live}.resolver(t)
+			r := fakeCluster{objects: objects(t, clusterA, ingressIP), live: c.live}.resolver(t)
 			request := monA()
 			request.Permanent, request.Latest = true, true
 			got, err := resolver.Resolve(t.Context(), r, request)
@@ -70,7 +70,7 @@ func TestOSDTakesNoAddressThatCanBelongToAnotherService(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r := fakeCluster{objects: objects(t, append(c.cached, submarinerA)...), live: c.live}.resolver(t)
+			r := fakeCluster{objects: objects(t, append(c.cached, clusterA)...), live: c.live}.resolver(t)
 			request := monA()
 			request.Permanent, request.New, request.Latest = false, true, true
 			got, err := resolver.Resolve(t.Context(), r, request)

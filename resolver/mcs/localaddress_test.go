@@ -137,7 +137,7 @@ func TestServicesAreOnlyListedForNewAddressesFromOtherSources(t *testing.T) {
 	require.NoError(t, err)
 	require.Zero(t, asked, "a known address is not checked again")
 
-	_, err = resolve(t.Context(), of(submarinerA, clusterImport))
+	_, err = resolve(t.Context(), of(clusterA, clusterImport))
 	require.NoError(t, err)
 	require.Zero(t, asked)
 }

@@ -53,10 +53,6 @@ func (p *Provider) Membership(ctx context.Context) (resolver.Membership, error) 
 // Submariner over the ClusterProperty, because Submariner uses its ID in the names of objects and DNS records. Every
 // error is a *reason.Reason.
 func (p *Provider) ReadMembership(ctx context.Context) (Membership, error) {
-	own, err := p.submariner(ctx)
-	if err != nil {
-		return Membership{}, reason.OfSource(err)
-	}
 	clusters, err := p.submarinerClusters(ctx)
 	if err != nil {
 		return Membership{}, reason.OfSource(err)
@@ -64,12 +60,15 @@ func (p *Provider) ReadMembership(ctx context.Context) (Membership, error) {
 	m := Membership{
 		ClusterID:   p.options.ClusterID,
 		GlobalCIDRs: resolver.Masked(p.options.GlobalCIDRs),
-		Submariner:  own.Submariner,
 		Origin:      resolver.Origin{ClusterID: "--cluster-id", GlobalCIDRs: "--global-cidr"},
 	}
+	own := localCluster(clusters)
+	if len(clusters) > 0 {
+		m.Submariner = Submariner{Namespace: p.options.SubmarinerNamespace, ID: own.id}
+	}
 	if m.ClusterID == "" {
-		m.ClusterID = own.ID
-		m.Origin.ClusterID = own.String()
+		m.ClusterID = own.id
+		m.Origin.ClusterID = "Submariner's Cluster " + own.id
 	}
 	if m.ClusterID == "" {
 		m.Origin.ClusterID = "ClusterProperty " + clusterPropertyName
@@ -77,13 +76,20 @@ func (p *Provider) ReadMembership(ctx context.Context) (Membership, error) {
 			return Membership{}, reason.OfSource(err)
 		}
 	}
-	if len(m.GlobalCIDRs) == 0 {
-		m.Origin.GlobalCIDRs = own.String()
-		if m.GlobalCIDRs, err = own.ranges(); err != nil {
-			return Membership{}, reason.OfSource(err)
+	// Without its range, this cluster would accept the addresses of other clusters.
+	if len(m.GlobalCIDRs) == 0 && len(own.malformed) > 0 {
+		return Membership{}, reason.Errorf(reason.SourceUnreadable,
+			"Cluster %s/%s has the global CIDR %q: set --global-cidr", m.Submariner.Namespace, own.id, own.malformed[0])
+	}
+	ranges := map[string][]netip.Prefix{}
+	for _, cluster := range clusters {
+		for _, r := range cluster.ranges {
+			if !slices.Contains(ranges[cluster.id], r) {
+				ranges[cluster.id] = append(ranges[cluster.id], r)
+			}
 		}
 	}
-	return m.withClusters(clusters), nil
+	return m.withClusters(ranges), nil
 }
 
 // withClusters adds the ranges in Submariner's list of clusters. The list contains this cluster too, which must not
@@ -132,100 +138,67 @@ func (p *Provider) clusterProperty(ctx context.Context) (string, error) {
 	return strings.TrimSpace(text(object, []string{"spec", "value"})), nil
 }
 
-type submarinerSelf struct {
-	Submariner
-	name       string
-	globalCIDR string
+// syncedFromLabel marks an object that Submariner has copied from its broker, and names the cluster that it came from
+// (admiral 0.19 pkg/syncer).
+const syncedFromLabel = "submariner-io/clusterID"
+
+// submarinerCluster is one member of the clusterset. The Submariner object would have the same facts about this
+// cluster, but it can also contain the key of the tunnel and the token of the broker, so it isn't read.
+type submarinerCluster struct {
+	id string
+	// ranges is empty if Submariner runs without Globalnet. malformed has the ranges that can't be parsed.
+	ranges    []netip.Prefix
+	malformed []string
+	isSynced  bool
 }
 
-func (s submarinerSelf) String() string { return "Submariner " + s.Namespace + "/" + s.name }
-
-// submariner reads the Submariner object. The status has the current values, and the spec the wanted ones.
-func (p *Provider) submariner(ctx context.Context) (submarinerSelf, error) {
-	found, err := p.cached.List(ctx, submarinerKind.GroupKind, client.InNamespace(p.options.SubmarinerNamespace))
-	if err != nil {
-		return submarinerSelf{}, err
-	}
-	if len(found) == 0 {
-		return submarinerSelf{}, nil
-	}
-	object := slices.MinFunc(found, func(a, b unstructured.Unstructured) int {
-		return strings.Compare(a.GetName(), b.GetName())
-	})
-	return submarinerSelf{
-		Submariner: Submariner{
-			Namespace: object.GetNamespace(),
-			ID:        text(&object, []string{"status", "clusterID"}, []string{"spec", "clusterID"}),
-		},
-		name:       object.GetName(),
-		globalCIDR: text(&object, []string{"status", "globalCIDR"}, []string{"spec", "globalCIDR"}),
-	}, nil
-}
-
-// ranges returns no range if Submariner runs without Globalnet. A malformed range is an error, because without it
-// addresses of other clusters would be accepted.
-func (s submarinerSelf) ranges() ([]netip.Prefix, error) {
-	ranges, malformed := resolver.ParseCIDRs(strings.Split(s.globalCIDR, ",")...)
-	if len(malformed) > 0 {
-		return nil, reason.Errorf(reason.SourceUnreadable,
-			"%s has the global CIDR %q: set --global-cidr", s, s.globalCIDR)
-	}
-	return ranges, nil
-}
-
-// submarinerClusters returns the ranges of every cluster in the clusterset by ID. It omits malformed ranges, so that a
-// peer cannot stop this cluster.
-func (p *Provider) submarinerClusters(ctx context.Context) (map[string][]netip.Prefix, error) {
+// submarinerClusters returns the members of the clusterset.
+func (p *Provider) submarinerClusters(ctx context.Context) ([]submarinerCluster, error) {
 	found, err := p.cached.List(ctx, submarinerClusterKind.GroupKind, client.InNamespace(p.options.SubmarinerNamespace))
-	clusters := make(map[string][]netip.Prefix, len(found))
+	var clusters []submarinerCluster
 	for i := range found {
-		id := text(&found[i], []string{"spec", "cluster_id"})
-		if id == "" {
+		cluster := submarinerCluster{id: text(&found[i], []string{"spec", "cluster_id"})}
+		if cluster.id == "" {
 			continue
 		}
 		cidrs, _, _ := unstructured.NestedStringSlice(found[i].Object, "spec", "global_cidr")
-		ranges, _ := resolver.ParseCIDRs(cidrs...)
-		for _, r := range ranges {
-			if !slices.Contains(clusters[id], r) {
-				clusters[id] = append(clusters[id], r)
-			}
-		}
+		cluster.ranges, cluster.malformed = resolver.ParseCIDRs(cidrs...)
+		_, cluster.isSynced = found[i].GetLabels()[syncedFromLabel]
+		clusters = append(clusters, cluster)
 	}
 	return clusters, err
+}
+
+// localCluster returns the member that the gateway of this cluster has written. It returns the zero value if there is
+// none, or if several are, for example after the cluster has joined again under another ID.
+func localCluster(clusters []submarinerCluster) submarinerCluster {
+	local := slices.DeleteFunc(slices.Clone(clusters), func(c submarinerCluster) bool { return c.isSynced })
+	if len(local) != 1 {
+		return submarinerCluster{}
+	}
+	return local[0]
 }
 
 func overlap(a, b []netip.Prefix) bool {
 	return slices.ContainsFunc(a, func(p netip.Prefix) bool { return slices.ContainsFunc(b, p.Overlaps) })
 }
 
-// text returns the string at the first of the paths that has one.
-func text(object *unstructured.Unstructured, paths ...[]string) string {
-	for _, path := range paths {
-		if value, _, err := unstructured.NestedString(object.Object, path...); err == nil && value != "" {
-			return value
-		}
-	}
-	return ""
+// text returns the string at the path, or "" if there is none.
+func text(object *unstructured.Unstructured, path []string) string {
+	value, _, _ := unstructured.NestedString(object.Object, path...)
+	return value
 }
 
 const submarinerGroup = "submariner.io"
 
 // The kinds that Membership reads. Their changes concern every Service.
 var (
-	submarinerKind = kube.Kind{
-		GroupKind:  schema.GroupKind{Group: submarinerGroup, Kind: "Submariner"},
-		Plural:     "submariners",
-		HasSecrets: true,
-		Versions:   []string{"v1alpha1"},
-		Keep: kube.KeepFields(
-			[]string{"spec", "clusterID"}, []string{"spec", "globalCIDR"},
-			[]string{"status", "clusterID"}, []string{"status", "globalCIDR"}),
-	}
 	submarinerClusterKind = kube.Kind{
 		GroupKind: schema.GroupKind{Group: submarinerGroup, Kind: "Cluster"},
 		Plural:    "clusters",
 		Versions:  []string{"v1"},
-		Keep:      kube.KeepFields([]string{"spec", "cluster_id"}, []string{"spec", "global_cidr"}),
+		Keep: kube.KeepFields([]string{"spec", "cluster_id"}, []string{"spec", "global_cidr"},
+			[]string{"metadata", "labels", syncedFromLabel}),
 	}
 	clusterPropertyKind = kube.Kind{
 		GroupKind: schema.GroupKind{Group: "about.k8s.io", Kind: "ClusterProperty"},

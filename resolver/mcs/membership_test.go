@@ -21,8 +21,10 @@ func TestMembership(t *testing.T) {
 		}
 		return all
 	}
-	noGlobalnet := edit("globalCIDR: 242.0.0.0/16", `globalCIDR: ""`).Replace(submarinerA)
 	own := mcs.Submariner{Namespace: "submariner-operator", ID: "cluster-a"}
+	installed := mcs.Submariner{Namespace: "submariner-operator"}
+	// After a cluster has joined again under another ID, two Clusters lack the label.
+	former := edit("cluster-a", "former", "242.0.", "242.9.").Replace(clusterA)
 	peerB := map[string][]netip.Prefix{"cluster-b": prefixes("242.1.0.0/16")}
 	tests := []struct {
 		name    string
@@ -37,34 +39,14 @@ func TestMembership(t *testing.T) {
 		{name: "without any objects, nothing is known"},
 		{
 			name:    "Submariner has the ID, the range and the peers",
-			objects: []string{submarinerA, clusterA, clusterB},
+			objects: []string{clusterA, clusterB},
 			want: mcs.Membership{
 				Submariner: own, ClusterID: "cluster-a", GlobalCIDRs: prefixes("242.0.0.0/16"), PeerCIDRs: peerB,
 			},
 		},
 		{
-			name:    "the spec of Submariner is used if the status is empty",
-			objects: []string{status(submarinerA, "{}")},
-			want:    mcs.Membership{Submariner: own, ClusterID: "cluster-a", GlobalCIDRs: prefixes("242.0.0.0/16")},
-		},
-		{
-			name:    "the status of Submariner is preferred to the spec",
-			objects: []string{status(submarinerA, "{clusterID: cluster-x, globalCIDR: 242.9.0.0/16}")},
-			want: mcs.Membership{
-				Submariner: mcs.Submariner{Namespace: "submariner-operator", ID: "cluster-x"}, ClusterID: "cluster-x",
-				GlobalCIDRs: prefixes("242.9.0.0/16"),
-			},
-		},
-		{
-			name: "the first of two Submariners by name is used",
-			objects: []string{
-				edit("name: submariner,", "name: z,", "cluster-a", "cluster-z").Replace(submarinerA), submarinerA,
-			},
-			want: mcs.Membership{Submariner: own, ClusterID: "cluster-a", GlobalCIDRs: prefixes("242.0.0.0/16")},
-		},
-		{
 			name:    "several ranges are read, and host bits are ignored",
-			objects: []string{status(submarinerA, `{clusterID: cluster-a, globalCIDR: "242.0.7.7/16, 242.5.0.0/24"}`)},
+			objects: []string{edit("[242.0.0.0/16]", "[242.0.7.7/16, 242.5.0.0/24]").Replace(clusterA)},
 			want: mcs.Membership{
 				Submariner: own, ClusterID: "cluster-a", GlobalCIDRs: prefixes("242.0.0.0/16", "242.5.0.0/24"),
 			},
@@ -72,7 +54,7 @@ func TestMembership(t *testing.T) {
 		{
 			name: "objects of Submariner in another namespace are ignored",
 			objects: []string{
-				submarinerA, edit("submariner-operator", "a-tenant", "242.0.", "242.9.").Replace(submarinerA),
+				clusterA, edit("submariner-operator", "a-tenant", "242.0.", "242.9.").Replace(clusterA),
 				edit("submariner-operator", "a-tenant", "242.1.", "242.0.").Replace(clusterB),
 			},
 			want: mcs.Membership{ClusterID: "cluster-a", GlobalCIDRs: prefixes("242.0.0.0/16"), Submariner: own},
@@ -81,7 +63,6 @@ func TestMembership(t *testing.T) {
 			name:    "Submariner can be in another namespace",
 			options: mcs.Options{SubmarinerNamespace: "elsewhere"},
 			objects: []string{
-				edit("submariner-operator", "elsewhere").Replace(submarinerA),
 				edit("submariner-operator", "elsewhere").Replace(clusterA),
 				edit("submariner-operator", "elsewhere").Replace(clusterB),
 			},
@@ -93,7 +74,7 @@ func TestMembership(t *testing.T) {
 		{
 			name: "the Clusters in the namespace of the broker are ignored",
 			objects: []string{
-				submarinerA, clusterA, clusterB,
+				clusterA, clusterB,
 				edit("submariner-operator", "submariner-k8s-broker").Replace(clusterA),
 				edit("submariner-operator", "submariner-k8s-broker").Replace(clusterB),
 			},
@@ -103,15 +84,8 @@ func TestMembership(t *testing.T) {
 		},
 		{
 			name:    "Submariner without Globalnet has no range",
-			objects: []string{noGlobalnet, edit("[242.0.0.0/16]", "[]").Replace(clusterA)},
+			objects: []string{edit("[242.0.0.0/16]", "[]").Replace(clusterA)},
 			want:    mcs.Membership{Submariner: own, ClusterID: "cluster-a"},
-		},
-		{
-			name:    "the range is read from the Cluster if Submariner has none",
-			objects: []string{noGlobalnet, clusterA, clusterB},
-			want: mcs.Membership{
-				Submariner: own, ClusterID: "cluster-a", GlobalCIDRs: prefixes("242.0.0.0/16"), PeerCIDRs: peerB,
-			},
 		},
 		{
 			name: "the ID is read from the ClusterProperty", objects: []string{propertyA},
@@ -123,7 +97,7 @@ func TestMembership(t *testing.T) {
 		},
 		{
 			name:    "the ID of Submariner is preferred to the ClusterProperty",
-			objects: []string{edit("cluster-a", "east").Replace(propertyA), submarinerA, clusterA, clusterB},
+			objects: []string{edit("cluster-a", "east").Replace(propertyA), clusterA, clusterB},
 			want: mcs.Membership{
 				Submariner: own, ClusterID: "cluster-a", GlobalCIDRs: prefixes("242.0.0.0/16"), PeerCIDRs: peerB,
 			},
@@ -131,51 +105,58 @@ func TestMembership(t *testing.T) {
 		{
 			name:    "settings are preferred, and a peer stays a peer if --cluster-id has its ID",
 			options: mcs.Options{ClusterID: "cluster-b", GlobalCIDRs: prefixes("198.18.3.0/15")},
-			objects: []string{propertyA, submarinerA, clusterA, clusterB},
+			objects: []string{propertyA, clusterA, clusterB},
 			want: mcs.Membership{
 				Submariner: own, ClusterID: "cluster-b", GlobalCIDRs: prefixes("198.18.0.0/15"), PeerCIDRs: peerB,
 			},
 		},
 		{
-			name:    "without a Submariner, the Cluster is found by its ID",
-			options: mcs.Options{ClusterID: "cluster-a"}, objects: []string{clusterA, clusterB},
-			want: mcs.Membership{ClusterID: "cluster-a", GlobalCIDRs: prefixes("242.0.0.0/16"), PeerCIDRs: peerB},
+			name:    "a peer is never taken for this cluster",
+			objects: []string{clusterB}, want: mcs.Membership{Submariner: installed},
 		},
 		{
-			name:    "without an ID, the Cluster is found by its range",
-			options: mcs.Options{GlobalCIDRs: prefixes("242.0.0.0/16")}, objects: []string{clusterA, clusterB},
-			want: mcs.Membership{GlobalCIDRs: prefixes("242.0.0.0/16"), PeerCIDRs: peerB},
+			name:    "of two local Clusters, neither is guessed",
+			objects: []string{clusterA, former, clusterB}, want: mcs.Membership{Submariner: installed},
 		},
 		{
-			name:    "if no Cluster has the ID, it is found by its range",
-			options: mcs.Options{ClusterID: "east", GlobalCIDRs: prefixes("242.0.0.0/16")},
-			objects: []string{clusterA, clusterB},
-			want:    mcs.Membership{ClusterID: "east", GlobalCIDRs: prefixes("242.0.0.0/16"), PeerCIDRs: peerB},
+			name:    "of two local Clusters, --cluster-id selects one",
+			options: mcs.Options{ClusterID: "cluster-a"}, objects: []string{clusterA, former},
+			want: mcs.Membership{
+				Submariner: installed, ClusterID: "cluster-a", GlobalCIDRs: prefixes("242.0.0.0/16"),
+				PeerCIDRs: map[string][]netip.Prefix{"former": prefixes("242.9.0.0/16")},
+			},
+		},
+		{
+			name:    "of two local Clusters, --global-cidr selects one",
+			options: mcs.Options{GlobalCIDRs: prefixes("242.0.0.0/16")}, objects: []string{clusterA, former},
+			want: mcs.Membership{
+				Submariner: installed, GlobalCIDRs: prefixes("242.0.0.0/16"),
+				PeerCIDRs: map[string][]netip.Prefix{"former": prefixes("242.9.0.0/16")},
+			},
 		},
 		{
 			name:    "if no Cluster has the ID, all others are peers",
 			options: mcs.Options{ClusterID: "cluster-a"}, objects: []string{clusterB},
-			want: mcs.Membership{ClusterID: "cluster-a", PeerCIDRs: peerB},
+			want: mcs.Membership{Submariner: installed, ClusterID: "cluster-a", PeerCIDRs: peerB},
 		},
-		{name: "without an ID and a range, there are no peers", objects: []string{clusterA, clusterB}},
 		{
 			name: "Clusters with a malformed range or without an ID are ignored",
 			objects: []string{
-				submarinerA, edit("[242.1.0.0/16]", `["", nonsense]`).Replace(clusterB),
+				clusterA, edit("[242.1.0.0/16]", `["", nonsense]`).Replace(clusterB),
 				edit("name: cluster-b", "name: nameless", "cluster_id: cluster-b", `cluster_id: ""`).Replace(clusterB),
 			},
 			want: mcs.Membership{Submariner: own, ClusterID: "cluster-a", GlobalCIDRs: prefixes("242.0.0.0/16")},
 		},
 		{
 			name:    "a malformed range of this cluster is an error",
-			objects: []string{status(submarinerA, "{clusterID: cluster-a, globalCIDR: 242.0.0.0}")},
+			objects: []string{edit("/16", "").Replace(clusterA)},
 			code:    reason.SourceUnreadable,
-			detail:  "submariner-operator/submariner has the global CIDR \"242.0.0.0\": set --global-cidr",
+			detail:  "submariner-operator/cluster-a has the global CIDR \"242.0.0.0\": set --global-cidr",
 		},
 		{
 			name:    "a malformed range of this cluster is ignored with --global-cidr",
 			options: mcs.Options{GlobalCIDRs: prefixes("242.0.0.0/16")},
-			objects: []string{status(submarinerA, "{clusterID: cluster-a, globalCIDR: 242.0.0.0}")},
+			objects: []string{edit("/16", "").Replace(clusterA)},
 			want:    mcs.Membership{Submariner: own, ClusterID: "cluster-a", GlobalCIDRs: prefixes("242.0.0.0/16")},
 		},
 	}
@@ -195,23 +176,19 @@ func TestMembership(t *testing.T) {
 }
 
 func TestMembershipNamesItsOrigin(t *testing.T) {
-	const object = "Submariner submariner-operator/submariner"
+	const object = "Submariner's Cluster cluster-a"
 	set := mcs.Options{ClusterID: "east", GlobalCIDRs: []netip.Prefix{netip.MustParsePrefix("242.0.0.0/16")}}
 	for name, c := range map[string]struct {
 		w    fakeCluster
 		want resolver.Origin
 	}{
 		"settings": {
-			fakeCluster{options: set, objects: objects(t, submarinerA)},
+			fakeCluster{options: set, objects: objects(t, clusterA)},
 			resolver.Origin{ClusterID: "--cluster-id", GlobalCIDRs: "--global-cidr"},
 		},
 		"Submariner": {
-			fakeCluster{objects: objects(t, submarinerA, clusterA)},
+			fakeCluster{objects: objects(t, clusterA)},
 			resolver.Origin{ClusterID: object, GlobalCIDRs: object},
-		},
-		"Cluster of Submariner": {
-			fakeCluster{options: mcs.Options{ClusterID: "cluster-a"}, objects: objects(t, clusterA)},
-			resolver.Origin{ClusterID: "--cluster-id", GlobalCIDRs: "Submariner's Cluster cluster-a"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -224,11 +201,11 @@ func TestMembershipNamesItsOrigin(t *testing.T) {
 
 func TestPeerWithAnOverlappingRangeIsReported(t *testing.T) {
 	everything := strings.NewReplacer("[242.1.0.0/16]", "[0.0.0.0/0]").Replace(clusterB)
-	m, err := fakeCluster{objects: objects(t, submarinerA, clusterA, everything)}.resolver(t).Membership(t.Context())
+	m, err := fakeCluster{objects: objects(t, clusterA, everything)}.resolver(t).Membership(t.Context())
 	require.NoError(t, err)
 	require.Equal(t, []string{"cluster-b announces 0.0.0.0/0, this cluster has 242.0.0.0/16"}, m.Overlaps())
 
-	m, err = fakeCluster{objects: objects(t, submarinerA, clusterA, clusterB)}.resolver(t).Membership(t.Context())
+	m, err = fakeCluster{objects: objects(t, clusterA, clusterB)}.resolver(t).Membership(t.Context())
 	require.NoError(t, err)
 	require.Empty(t, m.Overlaps())
 }

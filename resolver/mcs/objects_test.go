@@ -43,7 +43,7 @@ func TestResolveObjects(t *testing.T) {
 		// GlobalIngressIP
 		{
 			name:    "an allocated GlobalIngressIP is used",
-			objects: []string{submarinerA, ingressIP}, want: "242.0.255.253", source: "GlobalIngressIP",
+			objects: []string{clusterA, ingressIP}, want: "242.0.255.253", source: "GlobalIngressIP",
 		},
 		{
 			name:    "a GlobalIngressIP is used if the cluster ID and the range are unknown",
@@ -84,7 +84,7 @@ func TestResolveObjects(t *testing.T) {
 		},
 		{
 			name:    "a ServiceImport is not used if the GlobalIngressIP has no address",
-			objects: []string{submarinerA, status(ingressIP, `{}`), clusterImport},
+			objects: []string{clusterA, status(ingressIP, `{}`), clusterImport},
 			code:    reason.GlobalIPNotAllocated,
 		},
 		{
@@ -96,12 +96,12 @@ func TestResolveObjects(t *testing.T) {
 		},
 		{
 			name:    "a GlobalIngressIP of another Service is ignored",
-			objects: []string{submarinerA, edit("{name: rook-ceph-mon-a}}", "{name: web}}").Replace(ingressIP)},
+			objects: []string{clusterA, edit("{name: rook-ceph-mon-a}}", "{name: web}}").Replace(ingressIP)},
 			code:    reason.NoAnswer, particulars: []string{"is of Service web"},
 		},
 		{
 			name:    "a GlobalIngressIP in another namespace is ignored",
-			objects: []string{submarinerA, edit("namespace: rook-ceph}", "namespace: other}").Replace(ingressIP)},
+			objects: []string{clusterA, edit("namespace: rook-ceph}", "namespace: other}").Replace(ingressIP)},
 			code:    reason.NoAnswer, particulars: []string{"there is no GlobalIngressIP rook-ceph/rook-ceph-mon-a"},
 		},
 		{
@@ -114,13 +114,13 @@ func TestResolveObjects(t *testing.T) {
 		// Submariner's ServiceImport
 		{
 			name:    "the ServiceImport of Submariner for this cluster is used",
-			objects: []string{submarinerA, clusterImport}, want: "242.0.255.253", source: "SubmarinerServiceImport",
+			objects: []string{clusterA, clusterImport}, want: "242.0.255.253", source: "SubmarinerServiceImport",
 		},
 		{
 			name:    "the ServiceImport is found by the namespace and cluster ID of Submariner",
 			options: mcs.Options{SubmarinerNamespace: "elsewhere"},
 			objects: []string{
-				edit("submariner-operator", "elsewhere").Replace(submarinerA),
+				edit("submariner-operator", "elsewhere").Replace(clusterA),
 				edit("cluster-a", "east").Replace(propertyA),
 				edit("submariner-operator", "elsewhere").Replace(clusterImport),
 			},
@@ -128,37 +128,37 @@ func TestResolveObjects(t *testing.T) {
 		},
 		{
 			name:    "the ServiceImport is found if --cluster-id differs from the ID of Submariner",
-			options: mcs.Options{ClusterID: "east"}, objects: []string{submarinerA, clusterImport},
+			options: mcs.Options{ClusterID: "east"}, objects: []string{clusterA, clusterImport},
 			want: "242.0.255.253", source: "SubmarinerServiceImport",
 		},
 		{
 			name: "the ServiceImport of Submariner is used in v1beta1", kinds: betaKinds,
-			objects: []string{submarinerA, beta.Replace(clusterImport)}, want: "242.0.255.253",
+			objects: []string{clusterA, beta.Replace(clusterImport)}, want: "242.0.255.253",
 			source: "SubmarinerServiceImport",
 		},
 		{
 			name:    "the ServiceImport of Submariner is used without labels",
-			objects: []string{submarinerA, edit("labels:", "annotations:").Replace(clusterImport)},
+			objects: []string{clusterA, edit("labels:", "annotations:").Replace(clusterImport)},
 			want:    "242.0.255.253", source: "SubmarinerServiceImport",
 		},
 		{
 			name: "the IPv4 address of a dual-stack ServiceImport is used",
 			objects: []string{
-				submarinerA, edit("[242.0.255.253]", `["fd00:96::7", 242.0.255.253]`).Replace(clusterImport),
+				clusterA, edit("[242.0.255.253]", `["fd00:96::7", 242.0.255.253]`).Replace(clusterImport),
 			},
 			want: "242.0.255.253", source: "SubmarinerServiceImport",
 		},
 		{
 			name: "a ServiceImport with the same address twice is used",
 			objects: []string{
-				submarinerA, edit("[242.0.255.253]", `[242.0.255.253, "::ffff:242.0.255.253"]`).Replace(clusterImport),
+				clusterA, edit("[242.0.255.253]", `[242.0.255.253, "::ffff:242.0.255.253"]`).Replace(clusterImport),
 			},
 			want: "242.0.255.253", source: "SubmarinerServiceImport",
 		},
 		{
 			name: "two different addresses are rejected",
 			objects: []string{
-				submarinerA, edit("[242.0.255.253]", "[242.0.255.253, 242.0.255.252]").Replace(clusterImport),
+				clusterA, edit("[242.0.255.253]", "[242.0.255.253, 242.0.255.252]").Replace(clusterImport),
 			},
 			code: reason.SourcesDisagree,
 			particulars: []string{
@@ -167,7 +167,7 @@ func TestResolveObjects(t *testing.T) {
 		},
 		{
 			name: "a ServiceImport with the same name and the labels of another Service is ignored",
-			objects: []string{submarinerA, edit(
+			objects: []string{clusterA, edit(
 				"service-name: rook-ceph-mon-a", "service-name: rook-ceph-mon-a-rook",
 				"sourceNamespace: rook-ceph", "sourceNamespace: ceph").Replace(clusterImport)},
 			code: reason.NoAnswer,
@@ -178,25 +178,25 @@ func TestResolveObjects(t *testing.T) {
 		{
 			name: "a ServiceImport for another namespace is ignored",
 			objects: []string{
-				submarinerA, edit("sourceNamespace: rook-ceph", "sourceNamespace: other").Replace(clusterImport),
+				clusterA, edit("sourceNamespace: rook-ceph", "sourceNamespace: other").Replace(clusterImport),
 			},
 			code: reason.NoAnswer, particulars: []string{"sourceNamespace is other"},
 		},
 		{
 			name: "a ServiceImport of a peer is ignored",
 			objects: []string{
-				submarinerA, edit("source-cluster: cluster-a", "source-cluster: cluster-b").Replace(clusterImport),
+				clusterA, edit("source-cluster: cluster-a", "source-cluster: cluster-b").Replace(clusterImport),
 			},
 			code: reason.NoAnswer, particulars: []string{"source-cluster is cluster-b"},
 		},
 		{
 			name:    "a ServiceImport without an IP is ignored",
-			objects: []string{submarinerA, edit("[242.0.255.253]", "[]").Replace(clusterImport)},
+			objects: []string{clusterA, edit("[242.0.255.253]", "[]").Replace(clusterImport)},
 			code:    reason.NoAnswer, particulars: []string{"rook-ceph-mon-a-rook-ceph-cluster-a has no IP"},
 		},
 		{
 			name:    "a malformed IP of a ServiceImport is rejected",
-			objects: []string{submarinerA, edit("[242.0.255.253]", "[pending]").Replace(clusterImport)},
+			objects: []string{clusterA, edit("[242.0.255.253]", "[pending]").Replace(clusterImport)},
 			code:    reason.OutsideGlobalCIDR, particulars: []string{`"pending"`},
 		},
 		{
@@ -270,25 +270,25 @@ func TestResolveObjects(t *testing.T) {
 		},
 		{
 			name:    "the clusterset IP of Submariner is ignored",
-			objects: []string{submarinerA, edit("242.0.255.253", "243.0.0.1").Replace(serviceImport)},
+			objects: []string{clusterA, edit("242.0.255.253", "243.0.0.1").Replace(serviceImport)},
 			code:    reason.NoAnswer, particulars: []string{"shares between clusters"},
 		},
 
 		// several sources
 		{
 			name:    "if sources agree, the most reliable one is reported",
-			objects: []string{submarinerA, ingressIP, clusterImport}, want: "242.0.255.253", source: "GlobalIngressIP",
+			objects: []string{clusterA, ingressIP, clusterImport}, want: "242.0.255.253", source: "GlobalIngressIP",
 		},
 		{
 			name: "sources agree if one has the IPv4-mapped address",
 			objects: []string{
-				submarinerA, ingressIP, edit("[242.0.255.253]", `["::ffff:242.0.255.253"]`).Replace(clusterImport),
+				clusterA, ingressIP, edit("[242.0.255.253]", `["::ffff:242.0.255.253"]`).Replace(clusterImport),
 			},
 			want: "242.0.255.253", source: "GlobalIngressIP",
 		},
 		{
 			name:    "a stale ServiceImport is a conflict",
-			objects: []string{submarinerA, ingressIP, edit("242.0.255.253", "242.0.255.1").Replace(clusterImport)},
+			objects: []string{clusterA, ingressIP, edit("242.0.255.253", "242.0.255.1").Replace(clusterImport)},
 			code:    reason.SourcesDisagree,
 			particulars: []string{
 				"GlobalIngressIP says 242.0.255.253", "SubmarinerServiceImport says 242.0.255.1",
@@ -302,7 +302,7 @@ func TestResolveObjects(t *testing.T) {
 		{
 			name: "two addresses in one source are a conflict, although another source has one of them",
 			objects: []string{
-				submarinerA, ingressIP,
+				clusterA, ingressIP,
 				edit("[242.0.255.253]", "[242.0.255.253, 242.0.255.252]").Replace(clusterImport),
 			},
 			code: reason.SourcesDisagree,
@@ -314,12 +314,12 @@ func TestResolveObjects(t *testing.T) {
 		},
 		{
 			name:    "the clusterset IP of Submariner is no conflict",
-			objects: []string{submarinerA, ingressIP, edit("242.0.255.253", "243.0.0.1").Replace(serviceImport)},
+			objects: []string{clusterA, ingressIP, edit("242.0.255.253", "243.0.0.1").Replace(serviceImport)},
 			want:    "242.0.255.253", source: "GlobalIngressIP",
 		},
 		{
 			name:    "an address in the range of a peer is rejected, and the message names the source",
-			objects: []string{submarinerA, clusterA, clusterB, status(ingressIP, `{allocatedIP: 242.1.0.7}`)},
+			objects: []string{clusterA, clusterB, status(ingressIP, `{allocatedIP: 242.1.0.7}`)},
 			code:    reason.OutsideGlobalCIDR, particulars: []string{"GlobalIngressIP says 242.1.0.7", "cluster-b"},
 		},
 		{
@@ -329,7 +329,7 @@ func TestResolveObjects(t *testing.T) {
 		{
 			name:    "--global-cidr is preferred to the range of Submariner",
 			options: mcs.Options{GlobalCIDRs: []netip.Prefix{netip.MustParsePrefix("198.18.0.0/15")}},
-			objects: []string{submarinerA, ingressIP},
+			objects: []string{clusterA, ingressIP},
 			code:    reason.OutsideGlobalCIDR, particulars: []string{"198.18.0.0/15"},
 		},
 		{
@@ -364,13 +364,13 @@ func TestRefusalNamesItsSource(t *testing.T) {
 		source  string
 	}{
 		"an address outside of the range": {
-			[]string{submarinerA, ingressIP}, mcs.Options{GlobalCIDRs: ranges("198.18.0.0/15")}, "GlobalIngressIP",
+			[]string{clusterA, ingressIP}, mcs.Options{GlobalCIDRs: ranges("198.18.0.0/15")}, "GlobalIngressIP",
 		},
 		"a malformed address": {
-			[]string{submarinerA, status(ingressIP, `{allocatedIP: nonsense}`)}, mcs.Options{}, "GlobalIngressIP",
+			[]string{clusterA, status(ingressIP, `{allocatedIP: nonsense}`)}, mcs.Options{}, "GlobalIngressIP",
 		},
-		"a failed DNS query":              {[]string{submarinerA}, mcs.Options{DNSServer: "127.0.0.1:1"}, "DNS"},
-		"a conflict has no single source": {[]string{submarinerA, ingressIP, stale}, mcs.Options{}, ""},
+		"a failed DNS query":              {[]string{clusterA}, mcs.Options{DNSServer: "127.0.0.1:1"}, "DNS"},
+		"a conflict has no single source": {[]string{clusterA, ingressIP, stale}, mcs.Options{}, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got, err := resolve(t.Context(),
@@ -383,7 +383,7 @@ func TestRefusalNamesItsSource(t *testing.T) {
 
 func TestKindThatIsInstalledLaterIsUsed(t *testing.T) {
 	kinds := served{}
-	r := fakeCluster{kinds: kinds, objects: objects(t, submarinerA, ingressIP)}.resolver(t)
+	r := fakeCluster{kinds: kinds, objects: objects(t, clusterA, ingressIP)}.resolver(t)
 
 	_, err := resolve(t.Context(), r)
 	requireRefusal(t, err, reason.ClusterIDUnknown)
@@ -396,7 +396,7 @@ func TestKindThatIsInstalledLaterIsUsed(t *testing.T) {
 	require.NoError(t, err)
 	require.Empty(t, m.ClusterID)
 
-	kinds[kind("Submariner")] = "v1alpha1"
+	kinds[kind("Cluster")] = "v1"
 	m, err = r.Membership(t.Context())
 	require.NoError(t, err)
 	require.Equal(t, "cluster-a", m.ClusterID)
@@ -414,8 +414,8 @@ func TestRemovedKindIsIgnored(t *testing.T) {
 	for name, fault := range gone {
 		t.Run(name, func(t *testing.T) {
 			w := fakeCluster{
-				objects: objects(t, submarinerA, clusterB, propertyA, ingressIP, clusterImport),
-				fault:   map[string]error{"GlobalIngressIP": fault, "SubmarinerList": fault, "ClusterList": fault},
+				objects: objects(t, clusterA, clusterB, propertyA, ingressIP, clusterImport),
+				fault:   map[string]error{"GlobalIngressIP": fault, "ClusterList": fault},
 			}
 			got, err := resolve(t.Context(), w.resolver(t))
 			require.NoError(t, err)
@@ -431,11 +431,11 @@ func TestRemovedKindIsIgnored(t *testing.T) {
 
 func TestUnreadableSourceIsReported(t *testing.T) {
 	for _, kind := range []string{
-		"GlobalIngressIP", "ServiceImport", "SubmarinerList", "ClusterList", "ClusterProperty",
+		"GlobalIngressIP", "ServiceImport", "ClusterList", "ClusterProperty",
 	} {
 		t.Run(kind, func(t *testing.T) {
 			w := fakeCluster{
-				objects: objects(t, submarinerA, clusterB, propertyA, ingressIP, clusterImport),
+				objects: objects(t, clusterA, clusterB, propertyA, ingressIP, clusterImport),
 				fault:   map[string]error{kind: errFlaky},
 			}
 			if kind == "ClusterProperty" {

@@ -105,10 +105,9 @@ func (*Provider) Obstacle(context.Context, rook.Daemon, settings.Namespace) (*re
 
 // Kinds returns the kinds that a Provider reads, given the namespace of Submariner.
 func Kinds(submarinerNamespace string) []kube.Kind {
-	submariners, clusters, imports := submarinerKind, submarinerClusterKind, importKind
-	submariners.Home = submarinerNamespace
+	clusters, imports := submarinerClusterKind, importKind
 	clusters.Home = submarinerNamespace
 	imports.Home = submarinerNamespace
 	imports.About = func(o metav1.Object) types.NamespacedName { return importedService(o, submarinerNamespace) }
-	return []kube.Kind{exportKind, submariners, clusters, clusterPropertyKind, ingressIPKind, imports}
+	return []kube.Kind{exportKind, clusters, clusterPropertyKind, ingressIPKind, imports}
 }

@@ -251,9 +251,15 @@ func TestFindings(t *testing.T) {
 		},
 		"the user may not read the source": {
 			sourceOutcome(osd, netip.Addr{}, reason.OfSource(apierrors.NewForbidden(
-				schema.GroupResource{Group: "submariner.io", Resource: "submariners"}, "",
-				errors.New(`User "dev" cannot list resource "submariners"`)))),
+				schema.GroupResource{Group: "submariner.io", Resource: "clusters"}, "",
+				errors.New(`User "dev" cannot list resource "clusters"`)))),
 			outcome.Unknown, "you lack the right to read the sources",
+		},
+		"a provider lacks a right": {
+			unknown(reason.OfSource(fmt.Errorf("list the Clusters: %w", apierrors.NewForbidden(
+				schema.GroupResource{Group: "submariner.io", Resource: "clusters"}, "",
+				errors.New(`User "dev" cannot list resource "clusters"`))))),
+			outcome.Unknown, "you lack the right to list the Clusters",
 		},
 		"the source fails": {
 			sourceOutcome(osd, netip.Addr{}, reason.Errorf(reason.NoAnswer, "none")), outcome.Failure,

@@ -93,7 +93,7 @@ func selections(c cluster.Connection, namespaces []string) []selection {
 			selection{kind: core.WithKind("Event"), namespace: in})
 	}
 	for _, kind := range caches.Kinds(c.Resolver.Kinds()) {
-		if gvk, isInstalled := c.Installed.InstalledAs(kind.GroupKind); isInstalled && !kind.HasSecrets {
+		if gvk, isInstalled := c.Installed.InstalledAs(kind.GroupKind); isInstalled {
 			all = append(all, selectionsOf(c, kind, gvk, namespaces)...)
 		}
 	}

@@ -95,10 +95,10 @@ func (d Mon) Stored(t *testing.T, more ...client.Object) client.WithWatch {
 		scheme.AddKnownTypeWithName(gvk, &unstructured.Unstructured{})
 		scheme.AddKnownTypeWithName(gvk.GroupVersion().WithKind(gvk.Kind+"List"), &unstructured.UnstructuredList{})
 	}
-	submariner := schema.GroupVersionKind{Group: "submariner.io", Version: "v1alpha1", Kind: "Submariner"}
+	submariner := schema.GroupVersionKind{Group: "submariner.io", Version: "v1", Kind: "Cluster"}
 	mapper.Add(submariner, meta.RESTScopeNamespace)
 	scheme.AddKnownTypeWithName(submariner, &unstructured.Unstructured{})
-	scheme.AddKnownTypeWithName(submariner.GroupVersion().WithKind("SubmarinerList"), &unstructured.UnstructuredList{})
+	scheme.AddKnownTypeWithName(submariner.GroupVersion().WithKind("ClusterList"), &unstructured.UnstructuredList{})
 	for _, kind := range []string{"Service", "ConfigMap", "Secret"} {
 		mapper.Add(corev1.SchemeGroupVersion.WithKind(kind), meta.RESTScopeNamespace)
 	}

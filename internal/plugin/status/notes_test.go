@@ -184,10 +184,10 @@ func TestStatusReportsThePeerToken(t *testing.T) {
 }
 
 func submarinerOfCluster() client.Object {
-	submariner := kube.Object(schema.GroupVersionKind{Group: "submariner.io", Version: "v1alpha1", Kind: "Submariner"})
+	submariner := kube.Object(schema.GroupVersionKind{Group: "submariner.io", Version: "v1", Kind: "Cluster"})
 	submariner.SetNamespace("submariner-operator")
-	submariner.SetName("submariner")
-	submariner.Object["spec"] = map[string]any{"clusterID": "cluster-a", "globalCIDR": "242.0.0.0/16"}
+	submariner.SetName("cluster-a")
+	submariner.Object["spec"] = map[string]any{"cluster_id": "cluster-a", "global_cidr": []any{"242.0.0.0/16"}}
 	return submariner
 }
 

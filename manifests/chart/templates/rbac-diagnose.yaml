@@ -40,9 +40,8 @@ rules:
   - apiGroups: [submariner.io]
     resources: [globalingressips]
     verbs: [get, list]
-  # The Submariner object has the ID of this cluster. It can also have the token of the broker and the key of the tunnel.
   - apiGroups: [submariner.io]
-    resources: [submariners, clusters]
+    resources: [clusters]
     verbs: [list]
   - apiGroups: [about.k8s.io]
     resources: [clusterproperties]

@@ -52,8 +52,9 @@ rules:
   - apiGroups: [submariner.io]
     resources: [globalingressips]
     verbs: [get, list, watch]
+  # A Cluster has the ID and the range of global IPs of one member of the clusterset.
   - apiGroups: [submariner.io]
-    resources: [submariners, clusters]
+    resources: [clusters]
     verbs: [list, watch]
   - apiGroups: [about.k8s.io]
     resources: [clusterproperties]
