@@ -155,6 +155,21 @@ e2e-rook: ## Test with the real Rook, CSI driver and Ceph 20 (ROOK_EXAMPLES, ROO
 	@$(MAKE) e2e-prepare CEPH=20 PACKAGES="$(GUEST_PACKAGES) jq"
 	$(ROOK) ROOK_CLUSTERSET_PARTS=$(PARTS) $(PROOF) -run '^TestRook$$' ./e2e/proof
 
+# The programs of Submariner's Globalnet and Lighthouse agent, and a directory with the CRDs of the same release.
+GLOBALNET ?=
+LIGHTHOUSE_AGENT ?=
+SUBMARINER_CRDS ?=
+
+.PHONY: e2e-submariner
+e2e-submariner: export PATH := $(PATH):/usr/sbin:/sbin
+e2e-submariner: ## Lose and restore global IPs with the real Submariner (root, GLOBALNET, LIGHTHOUSE_AGENT, SUBMARINER_CRDS)
+	@[ "$$(id -u)" = 0 ] || { echo "this test needs root for network namespaces and iptables" >&2; exit 1; }
+	@[ -x "$(GLOBALNET)" ] && [ -x "$(LIGHTHOUSE_AGENT)" ] && [ -d "$(SUBMARINER_CRDS)" ] || { \
+	  echo "Set GLOBALNET, LIGHTHOUSE_AGENT and SUBMARINER_CRDS. See docs/proof.md#with-the-real-submariner." >&2; exit 1; }
+	@e2e/assets/debian.sh
+	SUBMARINER_GLOBALNET="$(abspath $(GLOBALNET))" SUBMARINER_AGENT="$(abspath $(LIGHTHOUSE_AGENT))" \
+	  SUBMARINER_CRDS="$(abspath $(SUBMARINER_CRDS))" go test -count=1 -timeout 60m -v -run '^TestRealSubmariner$$' ./e2e/scenarios
+
 .PHONY: bench-volumes
 bench-volumes: ## Compare the volume commands with another build of the plugin (BASELINE, and the inputs of e2e-rook)
 	@[ -x "$(BASELINE)" ] || { echo "Set BASELINE to the path of the program to compare with." >&2; exit 1; }

@@ -32,9 +32,10 @@ func (p *planner) advertised() netip.Addr {
 
 func (p *planner) planAddress(wanted *inventory.Export) {
 	switch {
-	case !p.in.export.Exists:
+	case !p.in.export.Exists, p.in.ensured.IsWithdrawn:
 		// Its new export gets an address of its own.
 		wanted.ForgetAddress()
+		wanted.WithdrawnIP = p.in.ensured.WithdrawnIP
 		wanted.SetRefusal(p.in.ensured.Refusal)
 	case wanted.Valid != metav1.ConditionTrue:
 		wanted.SetRefusal(p.in.ensured.Refusal)
@@ -43,6 +44,7 @@ func (p *planner) planAddress(wanted *inventory.Export) {
 		// +guard=drift-is-reported
 		if p.in.resolution.answer.IP.IsValid() {
 			wanted.GlobalIP = p.in.resolution.answer.IP
+			wanted.WithdrawnIP = netip.Addr{}
 		}
 		p.refuse(wanted, p.in.resolution.refusal)
 	}

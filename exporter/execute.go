@@ -19,7 +19,7 @@ import (
 // ensure lets the provider make its writes. An object of another owner is reported, and not tried again before
 // something changes.
 func (c clusterReconciler) ensure(ctx context.Context, in input) (resolver.Result, error) {
-	leader := &resolver.Leader{Objects: in.objects(), Now: in.now, Enqueue: c.Enqueue}
+	leader := &resolver.Leader{Objects: in.objects(), Now: in.now, Enqueue: c.Enqueue, MonAt: c.view.MonAt}
 	leader.Read = func(ctx context.Context, daemon rook.Daemon, from resolver.Freshness) (resolver.Objects, error) {
 		other, err := c.gather(ctx, from, daemon)
 		return other.objects(), err

@@ -16,6 +16,7 @@ func withRunningMon(t *testing.T) *loop {
 	t.Helper()
 	l := newLoop(t, enabledNamespace(), cephClusterObject(nil), monService(monA, "10.96.0.1"), deployment(monA, lostIP),
 		usedUpTo("0", "a="+lostIP+":6789"))
+	l.withExports(monA)
 	l.settle()
 	l.allocate(monA, lostIP)
 	return l
@@ -34,7 +35,8 @@ func TestRecordKeepsAConfirmedAddressThatTheDaemonStillAdvertises(t *testing.T) 
 	require.False(t, l.export(monA).FormerIP.IsValid())
 
 	require.NoError(t, l.client.Delete(t.Context(), l.exportObject(monA)))
-	l.settle()
+	delete(l.answers, monA)
+	l.exportWrites(restoreSettle)
 	require.Equal(t, addr(lostIP), l.export(monA).FormerIP, "after the export was deleted")
 	l.allocate(monA, otherIP)
 	l.restart()

@@ -28,6 +28,7 @@ func TestExportsOfRunningDaemonsStayAfterTheirCephClusterIsDeleted(t *testing.T)
 		o.SetOwnerReferences(nil)
 	}
 	l.create(service, mon, osd)
+	l.withExports(monA, osd0)
 	l.answers = map[string]string{monA: "242.0.0.1", osd0: "242.0.1.0"}
 	l.settle()
 	l.report(monA, "True", "Valid")
@@ -54,6 +55,7 @@ func TestOrphansAreRemovedWithoutACephCluster(t *testing.T) {
 	l := newLoop(t, enabledNamespace(), cephClusterObject(nil))
 	osd, mon, service := deployment(osd0, "242.0.1.0"), deployment(monA, "242.0.0.1"), monService(monA, "10.96.0.1")
 	l.create(osd, mon, service)
+	l.withExports(monA, osd0)
 	l.settle()
 	l.storeRecords()
 	require.NoError(t, l.client.Delete(t.Context(), cephClusterObject(nil)))

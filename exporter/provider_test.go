@@ -81,6 +81,20 @@ func (r withIngressIPs) Get(ctx context.Context, key client.ObjectKey, o client.
 	return nil
 }
 
+func (r withIngressIPs) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
+	if list.GetObjectKind().GroupVersionKind().Kind != globalIngressIP.Kind+"List" {
+		return r.Reader.List(ctx, list, opts...)
+	}
+	found := list.(*unstructured.UnstructuredList)
+	wanted := (&client.ListOptions{}).ApplyOptions(opts).FieldSelector.Requirements()[0].Value
+	for name, ip := range r.l.answers {
+		if ip == wanted {
+			found.Items = append(found.Items, *kube.Named(globalIngressIP, testNamespace, name))
+		}
+	}
+	return nil
+}
+
 // objects selects the Service and the export of a daemon.
 type objects struct{ service, export bool }
 
@@ -97,8 +111,9 @@ func planWithMCS(t *testing.T, in input) planned { return newLoop(t).plan(in) }
 func (l *loop) plan(in input) (p planned) {
 	ctx, name := l.t.Context(), in.daemon.Name()
 	var err error
-	in.ensured, err = clusterReconciler{Reconciler: l.Reconciler, provider: resolver.Selected{Provider: l.provider}}.
-		ensure(ctx, in)
+	in.ensured, err = clusterReconciler{
+		Reconciler: l.Reconciler, view: l.view, provider: resolver.Selected{Provider: l.provider},
+	}.ensure(ctx, in)
 	require.NoError(l.t, err)
 	p.step = makePlan(in)
 	p.create = slices.Contains(l.writes, "create ServiceExport "+name)

@@ -281,6 +281,14 @@ func (l *loop) settle() {
 	l.t.Fatalf("still writing: %v", l.writes)
 }
 
+// withExports creates the exports that running daemons have had since their creation.
+func (l *loop) withExports(names ...string) {
+	l.t.Helper()
+	for _, name := range names {
+		l.create(newExport(serviceExport, rookDaemon(name)))
+	}
+}
+
 func (l *loop) asked() []string {
 	var names []string
 	for _, q := range l.questions {
@@ -641,7 +649,9 @@ func TestRunningDaemonKeepsItsExportWithAnyOwner(t *testing.T) {
 			canary := deployment(osd1, "")
 			canary.Labels[rook.CanaryLabel] = "true"
 			l.create(service, mon, osd, canary)
-			l.settle()
+			l.exportWrites(restoreSettle)
+			l.report(osd0, "True", "Valid")
+			l.exportWrites(restoreSettle)
 			require.Equal(t, "242.0.0.1", l.export(monA).Advertised.String())
 			require.True(t, l.export(osd0).Exists)
 			require.False(t, l.export(osd1).Exists, "a canary is not exported")
@@ -817,6 +827,7 @@ func (l *loop) exportObject(name string) *unstructured.Unstructured {
 func TestUnverifiedAddressIsResolvedAgain(t *testing.T) {
 	l := newLoop(t, enabledNamespace(), cephClusterObject(nil), monService(monA, "10.96.0.1"),
 		deployment(monA, "242.0.0.1"))
+	l.withExports(monA)
 	l.answers = map[string]string{monA: "242.0.0.1"}
 	l.settle()
 	l.report(monA, "True", "Valid")
@@ -839,6 +850,7 @@ func TestUnverifiedAddressIsResolvedAgain(t *testing.T) {
 func TestDriftIsReportedWhenTheInternalServiceChangesLate(t *testing.T) {
 	l := newLoop(t, enabledNamespace(), cephClusterObject(nil), monService(monA, "10.96.0.1"),
 		deployment(monA, "242.0.0.1"))
+	l.withExports(monA)
 	l.answers = map[string]string{monA: "242.0.0.1"}
 	l.settle()
 	l.report(monA, "True", "Valid")

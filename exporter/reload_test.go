@@ -237,6 +237,7 @@ func TestReloadIsRequestedOnceIfRookMemoryIsUnknown(t *testing.T) {
 	service.Labels[rook.OperatorNamespaceLabel] = "rook-system"
 	l := newLoop(t, enabledNamespace(), cephClusterObject(nil), deployment(monA, "242.0.0.1"), service,
 		endpointsOf("a=242.0.0.1:6789"), operator(1))
+	l.withExports(monA)
 	l.answers = map[string]string{monA: "242.0.0.1"}
 	l.settle()
 	l.report(monA, "True", "Valid")

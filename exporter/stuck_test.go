@@ -1,82 +1,68 @@
 package exporter
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
-	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 )
 
+// withoutAddress is the reason of Lighthouse for an export whose address it hasn't seen.
+const withoutAddress = "ServiceGlobalIPUnavailable"
+
 func TestStuckExportIsReportedAfterAMoment(t *testing.T) {
-	none := func(e *inventory.Export) {
-		e.Valid, e.ValidReason, e.ValidMessage = metav1.ConditionFalse, "ServiceGlobalIPUnavailable",
-			"Service doesn't have a global IP yet"
-		e.New = true
-	}
 	for name, c := range map[string]struct {
-		export       func(*inventory.Export)
-		age          time.Duration
-		allocated    string
-		want         reason.Code
-		requeueAfter time.Duration
+		valid, why, allocated string
+		passing               time.Duration
+		want                  reason.Code
 	}{
-		"Globalnet has allocated an address for a mon": {none, 15 * time.Second, "242.0.0.1", reason.ExportStuck, 0},
-		"the export is new":                            {none, 5 * time.Second, "242.0.0.1", "", 10 * time.Second},
-		"Globalnet has allocated no address":           {none, time.Minute, "", "", 0},
-		"the export has another reason": {
-			func(e *inventory.Export) { none(e); e.ValidReason = "ServiceUnavailable" }, time.Minute, "242.0.0.1", "",
-			0,
-		},
-		"the export is Valid": {
-			func(e *inventory.Export) { none(e); e.Valid = metav1.ConditionTrue }, time.Minute, "242.0.0.1", "", 0,
-		},
-		"the export is not managed": {
-			func(e *inventory.Export) { none(e); e.Managed = false }, time.Minute, "242.0.0.1", "", 0,
-		},
+		"Globalnet has allocated an address": {"False", withoutAddress, "242.0.0.1", 15 * time.Second, reason.ExportStuck},
+		"the address is new":                 {"False", withoutAddress, "242.0.0.1", 14 * time.Second, ""},
+		"Globalnet has allocated no address": {"False", withoutAddress, "", time.Minute, ""},
+		"the export has another reason":      {"False", "ServiceUnavailable", "242.0.0.1", time.Minute, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := aCluster()
-			f.services[monA] = monService(monA, "10.96.0.1")
-			e := known(monA, c.export)
-			e.Created = noon.Add(-c.age)
-			f.exports[monA] = e
-			facts := f.of(monA)
-			l := newLoop(t)
+			l := newLoop(t, enabledNamespace(), cephClusterObject(nil), monService(monA, "10.96.0.1"))
+			l.settle()
 			l.allocated = map[string]string{monA: c.allocated}
-			p := l.plan(facts)
-			var refused reason.Code
-			if p.record != nil {
-				refused = p.record.Refused
-			}
-			require.Equal(t, c.want, refused)
-			require.Equal(t, c.requeueAfter, p.requeueAfter)
-			if c.want != "" {
-				require.Equal(
-					t, "the GlobalIngressIP has 242.0.0.1, and the ServiceExport says ServiceGlobalIPUnavailable: "+
-						"Service doesn't have a global IP yet", p.record.RefusedDetail)
-				require.Equal(t, c.want,
-					(inventory.Export{
-						Exists: true, Managed: true, Valid: metav1.ConditionFalse, Record: *p.record,
-					}).NotReadyReason(facts.daemon).Code)
-			}
+			l.report(monA, c.valid, c.why)
+			l.exportWrites(c.passing)
+			require.Equal(t, c.want, l.export(monA).Refused)
+			l.restart()
+			l.settle()
+			require.Equal(t, c.want, l.export(monA).Refused, "with a new leader")
+
+			l.allocated = nil
+			l.allocate(monA, "242.0.0.1")
+			require.True(t, l.export(monA).Ready())
 		})
 	}
 }
 
-func TestAllocatedAddressIsReadForAnExportWithoutOne(t *testing.T) {
-	l := newLoop(t, enabledNamespace(), cephClusterObject(nil), monService(monA, "10.96.0.1"))
+func TestBusyLighthouseIsNotReported(t *testing.T) {
+	l := newLoop(t, enabledNamespace(), cephClusterObject(nil))
+	var names []string
+	for id := range maxPendingExports {
+		names = append(names, fmt.Sprint("rook-ceph-osd-", id))
+		l.create(deployment(names[id], ""))
+	}
 	l.settle()
-	l.allocated = map[string]string{monA: "242.0.0.1"}
-	l.report(monA, "False", "ServiceGlobalIPUnavailable")
-	l.settle()
-	require.Equal(t, reason.ExportStuck, l.export(monA).Refused)
-	l.answers = map[string]string{monA: "242.0.0.1"}
-	l.report(monA, "True", "Valid")
-	l.settle()
-	require.Empty(t, l.export(monA).Refused)
-	require.Equal(t, addr("242.0.0.1"), l.export(monA).GlobalIP)
+	l.allocated = map[string]string{}
+	for id, name := range names {
+		l.allocated[name] = fmt.Sprint("242.0.0.", id+1)
+		l.report(name, "False", withoutAddress)
+	}
+	// Lighthouse first works through its queue, and then confirms one export after the other.
+	passing := time.Duration(len(names)) * 2 * time.Second
+	for _, name := range names {
+		l.exportWrites(passing)
+		for _, other := range names {
+			require.NotEqual(t, reason.ExportStuck, l.export(other).Refused, other)
+		}
+		l.allocate(name, l.allocated[name])
+		passing = 2 * time.Second
+	}
 }

@@ -336,6 +336,11 @@ spec:
                     refusedDetail:
                       description: RefusedDetail has the details of this reason.
                       type: string
+                    withdrawnIP:
+                      description: |-
+                        WithdrawnIP is the address of a mon that the last ServiceExport of this daemon got. The ServiceExport was
+                        deleted, and isn't created again while it would get the same address.
+                      type: string
                   type: object
                 description: Details has more about each daemon for which its global
                   IP does not say everything.

@@ -33,9 +33,11 @@ type Leader struct {
 	// NAMESPACE/NAME. Both can be empty.
 	Answer  netip.Addr
 	InUseBy string
-	// Read returns the objects of a daemon in the same namespace, and Enqueue reconciles one.
+	// Read returns the objects of a daemon, and Enqueue reconciles one.
 	Read    func(ctx context.Context, daemon rook.Daemon, from Freshness) (Objects, error)
 	Enqueue func(daemon types.NamespacedName)
+	// MonAt returns the mon of an enabled namespace that advertises the address, according to the caches.
+	MonAt func(ctx context.Context, address netip.Addr) (mon rook.Daemon, found bool, err error)
 }
 
 // Result is what Ensure has done.
@@ -44,6 +46,10 @@ type Result struct {
 	Created bool
 	// IsPostponed is true if a write is needed, and was not tried yet.
 	IsPostponed bool
+	// IsWithdrawn is true if Ensure has deleted the export, because it had the address of a mon.
+	IsWithdrawn bool
+	// WithdrawnIP is that address, for as long as a new export would get it again. The leader stores it.
+	WithdrawnIP netip.Addr
 	// KeepsRecord is true if the objects in the Need are no basis for the record, for example because Ensure has
 	// replaced them.
 	KeepsRecord bool

@@ -21,7 +21,7 @@ const (
 	Wrong
 	// Migration is for the events of a migration.
 	Migration
-	// NoAllocation means that the provider loadbalancer creates no export for a daemon.
+	// NoAllocation means that the provider doesn't create an export for a daemon.
 	NoAllocation
 	// Probed means that only the leader can find it, because it connects to the daemons.
 	Probed

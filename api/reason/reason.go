@@ -28,7 +28,11 @@ var (
 		"is blocked, because the API server denies a write of rook-clusterset")
 	HostNetwork = define("host_network", State, 0,
 		"runs on the host network and advertises the address of its node")
-	ExportMissing = define("export_missing", State, 0, "has no export yet")
+	ExportMissing   = define("export_missing", State, 0, "has no export yet")
+	ExportPostponed = define("export_postponed", State|NoAllocation, 0,
+		"waits for its ServiceExport, because lost global IPs are requested again one at a time")
+	ExportWithdrawn = define("export_withdrawn", State|Warning|NoAllocation, 0,
+		"has no ServiceExport, because Globalnet would give it the address of a mon")
 	ExportForeign = define("export_foreign", State|Warning, 0,
 		"has an export that rook-clusterset did not create, and does not change")
 	ExportNotValid      = define("export_not_valid", State, 0, "has a ServiceExport that is not Valid")
@@ -76,7 +80,7 @@ var (
 	NotAdvertised  = define("not_advertised", State, 0, "does not advertise its global IP")
 	EndpointWrong  = define("endpoint_wrong", State, 0, "has another address in Rook's mon endpoints")
 	AddressDrifted = define("address_drifted", State|Warning, 0,
-		"advertises another global IP than its export has now, and keeps it until it is moved or replaced")
+		"advertises a global IP that its export no longer has")
 	MonReplacing = define("mon_being_replaced", State, 0,
 		"belongs to a failover, in which Rook replaces a stopped mon by a new one")
 	MonMoving   = define("mon_moving", State|Migration, 0, "moves to another address, and restarts once")

@@ -22,6 +22,10 @@ var (
 	seeCluster = advice.Describe(anyNamespace, "cephcluster").After("See what Rook waits for")
 )
 
+// RestoreAddresses is the remedy for daemons that advertise global IPs that Globalnet has released.
+const RestoreAddresses = "Restore the lost addresses, which doesn't restart any daemon " +
+	"(docs/recovery.md#restore-lost-global-ips)."
+
 const (
 	readRookLog = "Read the log of Rook's operator."
 	seeRecovery = "Bring the other mons back. If they are lost, follow docs/recovery.md."
@@ -37,7 +41,9 @@ var remedies = map[Code]remedy{
 		Unhealthy,
 		"Take the daemon off the host network (docs/requirements.md#networks), or let the peers reach its node.",
 	},
-	ExportMissing: {InProgress, runCheck},
+	ExportMissing:   {InProgress, runCheck},
+	ExportPostponed: {InProgress, "Check that Submariner's Globalnet runs. " + RestoreAddresses},
+	ExportWithdrawn: {Unhealthy, RestoreAddresses + " Exporting then continues by itself."},
 	ExportForeign: {
 		Unhealthy, "If the daemon does not run and no other client needs the export, delete the export. " +
 			"rook-clusterset then creates its own.",
@@ -94,17 +100,14 @@ var remedies = map[Code]remedy{
 		Unhealthy, "Find out which nodes are affected, and look for a firewall rule there " +
 			"(docs/messages.md#daemon_unreachable). " + runCheck,
 	},
-	NotAdvertised: {InProgress, runPlan},
-	EndpointWrong: {InProgress, runCheck},
-	AddressDrifted: {
-		Unhealthy, "Let Rook replace the mon, unless status shows that it can move " +
-			"(docs/recovery.md#a-mon-has-lost-its-global-ip).",
-	},
-	MonReplacing: {Healthy, readRookLog},
-	MonMoving:    {InProgress, runPlan},
-	AtClusterIP:  {class: Healthy},
-	Leaving:      {class: Healthy},
-	OK:           {class: Healthy},
+	NotAdvertised:  {InProgress, runPlan},
+	EndpointWrong:  {InProgress, runCheck},
+	AddressDrifted: {Unhealthy, RestoreAddresses},
+	MonReplacing:   {Healthy, readRookLog},
+	MonMoving:      {InProgress, runPlan},
+	AtClusterIP:    {class: Healthy},
+	Leaving:        {class: Healthy},
+	OK:             {class: Healthy},
 
 	// States of a CephCluster or a namespace.
 	Served: {class: Healthy},

@@ -127,6 +127,9 @@ type DaemonDetails struct {
 	Advertised string `json:"advertised,omitempty"`
 	// FormerIP is the address that the daemon still advertises, if the provider once reported it and no longer does.
 	FormerIP string `json:"formerIP,omitempty"`
+	// WithdrawnIP is the address of a mon that the last ServiceExport of this daemon got. The ServiceExport was
+	// deleted, and isn't created again while it would get the same address.
+	WithdrawnIP string `json:"withdrawnIP,omitempty"`
 	// New is true for a mon that is not created yet.
 	New bool `json:"new,omitempty"`
 	// Refused is why the address that the provider reports is not used.

@@ -24,6 +24,8 @@ type Fault struct {
 	NoAllocation bool
 	// PeerAddress publishes an address from the range of the first peer.
 	PeerAddress bool
+	// SecondHighest passes over the highest free address, as if another Service had it at that moment.
+	SecondHighest bool
 	// DNSOnly publishes the address only in DNS.
 	DNSOnly bool
 	// Delay is added to the delay of the allocation.

@@ -36,6 +36,9 @@ var (
 // EndpointSlice, aggregation, Ready.
 func (s *Standin) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
 	wait, err := s.step(ctx, req.NamespacedName)
+	if wait == 0 && err == nil {
+		s.leaveLine(req.NamespacedName)
+	}
 	return reconcile.Result{RequeueAfter: wait}, err
 }
 
@@ -81,6 +84,7 @@ func (s *Standin) step(ctx context.Context, key types.NamespacedName) (time.Dura
 			condition("Valid", metav1.ConditionFalse, f.NeverValid.Reason, f.NeverValid.Message))
 	}
 	if wait := s.remaining(&s.lighthouseBack); wait > 0 {
+		s.leaveLine(key)
 		return wait, s.setConditions(ctx, export, noAddressYet)
 	}
 	return s.publish(ctx, export, service, r, f)
@@ -101,6 +105,10 @@ func (s *Standin) globalnet(
 ) (time.Duration, error) {
 	e := exportedService{Cluster: s.options.ClusterID, Service: service}
 	e.PublishNotReady = service.Spec.PublishNotReadyAddresses && s.options.Release != V019
+	key := client.ObjectKeyFromObject(export)
+	if f.Delay > 0 {
+		s.leaveLine(key)
+	}
 	if wait := s.remaining(&s.globalnetBack); wait > 0 {
 		if !r.own.IsValid() {
 			return wait, s.setConditions(ctx, export, noAddressYet)
@@ -118,7 +126,12 @@ func (s *Standin) globalnet(
 	if err := s.loseAddress(ctx, r, e); err != nil {
 		return 0, err
 	}
-	if f.NoAllocation || !s.allocate(r, f) {
+	if s.mustQueue(key, r) {
+		return retryAllocation, nil
+	}
+	isAllocated := !f.NoAllocation && s.allocate(r, f)
+	s.leaveLine(key)
+	if !isAllocated {
 		if err := s.putIngress(ctx, r, e, exhausted); err != nil {
 			return 0, err
 		}

@@ -111,6 +111,10 @@ func (s *Standin) allocate(r *record, f Fault) bool {
 	defer s.mu.Unlock()
 	var err error
 	if !r.own.IsValid() {
+		if f.SecondHighest {
+			highest, _ := s.pool.Draw()
+			defer s.pool.Free(highest)
+		}
 		if r.own, err = s.pool.Draw(); err != nil {
 			return false
 		}

@@ -97,6 +97,8 @@ type Standin struct {
 	records map[types.NamespacedName]*record
 	remote  map[types.NamespacedName][]remoteExport
 	members []*Standin
+	// line has the exports that Globalnet has yet to look at, in its order.
+	line []types.NamespacedName
 	// lists is nil until Lighthouse reads it after a start of its agent.
 	lists *namespaceLists
 	// The times at which stopped components are up again.
@@ -161,6 +163,9 @@ func Start(ctx context.Context, o Options) (*Standin, error) {
 		return nil, err
 	}
 	if err := s.adoptAllocations(ctx); err != nil {
+		return nil, err
+	}
+	if err := s.startInOrder(ctx); err != nil {
 		return nil, err
 	}
 	mgr, err := s.newManager(cfg)
@@ -263,7 +268,7 @@ func (s *Standin) newManager(cfg *rest.Config) (ctrl.Manager, error) {
 	}
 	err = ctrl.NewControllerManagedBy(mgr).
 		Named("globalnet").
-		For(&mcsv1alpha1.ServiceExport{}, builder.WithPredicates(changed)).
+		For(&mcsv1alpha1.ServiceExport{}, builder.WithPredicates(s.lineUp(), changed)).
 		Watches(&corev1.Service{}, handler.EnqueueRequestsFromMapFunc(s.mapToExport(mgr.GetClient(), exportOfService))).
 		Watches(&discoveryv1.EndpointSlice{},
 			handler.EnqueueRequestsFromMapFunc(s.mapToExport(mgr.GetClient(), exportOfSlice))).

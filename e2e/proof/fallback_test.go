@@ -28,6 +28,9 @@ func (p *proof) loseGlobalnet(ctx context.Context, pt point) {
 	require.NoError(pt, realceph.CreateImage(ctx, c.shell, d.pool, d.image, imageSize))
 	before := need(c.backendsInRules(ctx))(pt)
 	require.Len(pt, before, 12, "both ports of 6 daemons")
+	monA, _ := c.globalIP(c.namespace, "rook-ceph-mon-a")
+	monB, _ := c.globalIP(c.namespace, "rook-ceph-mon-b")
+	require.True(pt, monA.Less(monB), "Globalnet would give %s and %s to these mons in any case", monA, monB)
 	clients := c.startClients(ctx, pt, d, time.Second)
 
 	c.stopSubmariner()
@@ -42,7 +45,11 @@ func (p *proof) loseGlobalnet(ctx context.Context, pt point) {
 	mcsstandin.Join(p.east.mcs, p.west.mcs)
 	require.NoError(pt, until(ctx, func() error { return c.checkHealthy(ctx) }))
 	require.NoError(pt, need(c.backendsInServices(ctx))(pt).checkUnique())
-	pt.logf("Globalnet runs again with the same addresses, and status is ok")
+	for name, want := range map[string]netip.Addr{"rook-ceph-mon-a": monA, "rook-ceph-mon-b": monB} {
+		got, _ := c.globalIP(c.namespace, name)
+		require.Equal(pt, want, got, name)
+	}
+	pt.logf("Globalnet runs again, each daemon has its address back, and status is ok")
 
 	all := clients.stop(ctx, pt)
 	for _, what := range []string{"image", "object", "status", "new"} {
@@ -67,7 +74,7 @@ func (c *cluster) fallbackServices(ctx context.Context) (names []string, err err
 	return names, nil
 }
 
-// deleteGlobalIPs deletes the internal Services of Globalnet and all ServiceExports.
+// deleteGlobalIPs deletes the objects of Globalnet and all ServiceExports.
 func (c *cephCluster) deleteGlobalIPs(ctx context.Context, pt point) {
 	var internal corev1.ServiceList
 	require.NoError(pt, c.node.Client.List(ctx, &internal, client.HasLabels{mcsstandin.ExportedServiceLabel}))
@@ -77,9 +84,10 @@ func (c *cephCluster) deleteGlobalIPs(ctx context.Context, pt point) {
 		require.NoError(pt, c.node.Client.Update(ctx, &service))
 		require.NoError(pt, c.node.Client.Delete(ctx, &service))
 	}
-	// The leader creates them again at once, so kubectl must not wait until they are missing.
-	need(c.node.Kubectl(ctx, nil, "-n", c.namespace, "delete", "serviceexports", "--all", "--wait=false"))(pt)
-	pt.logf("%s: Globalnet is stopped, and its 6 internal Services and all ServiceExports are deleted", c.name)
+	// The leader creates an export again, so kubectl must not wait until they are missing.
+	need(c.node.Kubectl(ctx, nil, "-n", c.namespace, "delete", "globalingressips,serviceexports", "--all",
+		"--wait=false"))(pt)
+	pt.logf("%s: Globalnet is stopped, and its objects and all ServiceExports are deleted", c.name)
 }
 
 // checkServedByFallback returns an error unless kube-proxy serves all daemons, and has no rule of Globalnet left.

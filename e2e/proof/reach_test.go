@@ -17,6 +17,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/e2e/mcsstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/realceph"
 )
 
@@ -31,6 +32,8 @@ const (
 
 // createCephClusters creates both Ceph clusters and checks the addresses of all daemons.
 func (p *proof) createCephClusters(ctx context.Context, pt point) {
+	// As in a migrated cluster, the names and the addresses have different orders. Point 10 depends on that.
+	p.west.mcs.SetFault(cephNamespace, "rook-ceph-mon-a", mcsstandin.Fault{SecondHighest: true})
 	var err error
 	p.eastCeph, p.westCeph, err = both(func(i int, m member) (*cephCluster, error) {
 		return createCephCluster(ctx, [2]*cluster{p.east, p.west}[i], p.report,

@@ -126,6 +126,9 @@ func (c *cluster) globalIP(deployment string) netip.Addr {
 	if c.cidr.IsValid() {
 		return servedAddress(c.loadBalancer(strings.TrimPrefix(deployment, "rook-ceph-")))
 	}
+	if c.World.MCS == nil {
+		return c.ingressIP(c.Namespace, deployment)
+	}
 	address, _ := c.World.MCS.GlobalIP(c.Namespace, deployment)
 	return address
 }
@@ -297,8 +300,10 @@ func (c *cluster) metrics() string {
 // statusOutput is the output of `rook-clusterset status`.
 type statusOutput struct {
 	world.Output
-	Daemons []struct{ Type, ID, Service, GlobalIP, Deployment, Endpoint, State string }
+	Daemons []statusDaemon
 }
+
+type statusDaemon struct{ Type, ID, Service, GlobalIP, Deployment, Endpoint, State string }
 
 // status runs the command with the rights of a pod of rook-clusterset.
 func (c *cluster) status() statusOutput {

@@ -153,7 +153,7 @@ func (s *stage) enter(t *testing.T, weight int64) {
 		ctx := context.WithoutCancel(t.Context())
 		options := s.options()
 		options.Args = slices.Concat(managerFlags, options.Args)
-		options.Settings.Namespaces = []string{deniedNamespace}
+		options.Settings.Namespaces = append(options.Settings.Namespaces, deniedNamespace)
 		for i := range s.namespaces {
 			options.Settings.Namespaces = append(options.Settings.Namespaces, fmt.Sprint("rook-", i+1))
 		}

@@ -138,6 +138,11 @@ func (w *world) problemsOf(ctx context.Context, c *simulatedCluster) []string {
 	case w.provider == providerFallback:
 		problems = w.fallbackProblems(c)
 	}
+	problems = append(problems, w.misroutedMons(c)...)
+	if w.awaitsRepair(ctx) {
+		w.waiting[string(reason.ExportWithdrawn)] = true
+		return problems
+	}
 	if w.isBlocked(c, snapshot) {
 		w.waiting["new daemon "+string(reason.UsedByAnother)] = true
 		return problems
@@ -196,6 +201,35 @@ func (w *world) leftoverExport(c *simulatedCluster, facts inventory.Daemon) []st
 		return nil
 	}
 	return []string{key.String() + " was removed, but its export has no grace period"}
+}
+
+// misroutedMons returns the mons whose addresses Globalnet has given to another running mon.
+func (w *world) misroutedMons(c *simulatedCluster) (problems []string) {
+	for _, key := range w.running.keys(c.namespace) {
+		for _, other := range w.othersAt(key, w.mcs.allocated[key]) {
+			if isMon(key) && isMon(other) && !w.provider.isLoadBalancer() {
+				problems = append(problems, fmt.Sprintf("the address of %s leads to %s", other, key))
+			}
+		}
+	}
+	return problems
+}
+
+// awaitsRepair reports whether exporting has stopped, because the address of a mon is free and would go to another
+// daemon. Only an admin can restore the addresses then.
+func (w *world) awaitsRepair(ctx context.Context) bool {
+	for _, c := range w.clusters {
+		snapshot, err := w.replicas[w.leading].view.Snapshot(ctx, c.namespace)
+		w.noError(err)
+		for _, d := range snapshot.Daemons {
+			address := d.Export.WithdrawnIP
+			if d.Export.Refused == reason.ExportWithdrawn && slices.Contains(w.mcs.free, address) &&
+				slices.ContainsFunc(w.othersAt(d.Daemon.Key(), address), isMon) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // isBlocked reports whether a daemon cannot be created, and its status says why: Globalnet allocated it the address

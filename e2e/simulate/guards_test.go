@@ -44,6 +44,10 @@ var guards = []guard{
 		marker: "address-in-other-namespace", bypass: `if other.Namespace != "rook-ceph" { continue }`,
 	},
 	{
+		name: "an export with the address of another mon is withdrawn", seed: 1, often: addressFaults,
+		marker: "export-has-no-mon-address", bypass: "return false",
+	},
+	{
 		name: "the ClusterIP that Rook requests for a deleted Service is removed", seed: 5,
 		marker: "requested-cluster-ip", bypass: "isClusterIP = true",
 	},

@@ -32,6 +32,9 @@ func (m *moveRun) awaitEnd(ctx context.Context) {
 		step := ptr.Deref(m.status().Migration, v1alpha1.MigrationStatus{})
 		problem := m.problem(step)
 		obstacle := m.obstacle(step)
+		if obstacle == "" && m.awaitsRepair(ctx) {
+			obstacle = string(reason.ExportWithdrawn)
+		}
 		if obstacle == "" {
 			movedOn = m.now
 		}

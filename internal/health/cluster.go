@@ -3,6 +3,7 @@ package health
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
@@ -134,13 +135,47 @@ func (e *examination) problems() (findings []Finding) {
 			add(e.Denied[i].State(e.Namespace), "")
 		}
 	}
-	findings = append(findings, e.unreachableMons()...)
+	findings = append(findings, e.monProblems()...)
 	if detail := e.Reported.Unchecked; detail != "" {
 		// However long this lasts, it says nothing about the daemons.
 		findings = append(findings, e.ofCluster(reason.Reason{Code: reason.AddressUnchecked, Detail: detail}, ""))
 	}
 	add(e.PeerTokenProblem(), "")
 	return findings
+}
+
+// monProblems returns a finding if mons can't be reached at the addresses that they advertise. The objects come first,
+// because they also show the cause.
+func (e *examination) monProblems() []Finding {
+	if f, isEndangered := e.lostQuorum(); isEndangered {
+		return []Finding{f}
+	}
+	return e.unreachableMons()
+}
+
+// lostQuorum reports that too few mons for a quorum still have a Service at their addresses. Ceph can hide that for a
+// long time, because established connections keep working.
+func (e *examination) lostQuorum() (f Finding, isEndangered bool) {
+	if !e.Enabled || e.ClusterOrSettings().Provider.ChoosesAddresses {
+		return Finding{}, false
+	}
+	mons := inventory.Filter(e.Daemons, func(d inventory.Daemon) bool {
+		return d.Daemon.Type == rook.Mon && d.Deployed && !e.IsLeftBehind(d)
+	})
+	var lost []string
+	for _, mon := range mons {
+		hasLost := mon.HasDrifted() || mon.Address.IsValid() && mon.Address == mon.Export.FormerIP
+		if hasLost && !mon.AtGlobalIP() && mon.Move == nil && !mon.HasFallbackFor(mon.Address) {
+			lost = append(lost, mon.Daemon.String())
+		}
+	}
+	if len(lost) == 0 || 2*(len(mons)-len(lost)) > len(mons) {
+		return Finding{}, false
+	}
+	f = e.ofCluster(*reason.Errorf(reason.QuorumEndangered,
+		"%d of %d have lost their addresses: %s", len(lost), len(mons), strings.Join(lost, ", ")), "")
+	f.Remedy = "Don't restart or replace any mon. " + reason.RestoreAddresses
+	return f, true
 }
 
 // unreachableMons returns a finding if the leader has reported mons that don't answer at their global IPs. The leader

@@ -78,6 +78,7 @@ func ofDaemon(d inventory.Daemon, state reason.Reason) Finding {
 // refusals are the states in which the provider has answered, but without an address.
 var refusals = []reason.Code{
 	reason.ExportNotValid, reason.NoAnswer, reason.GlobalIPNotAllocated, reason.LoadBalancerPending,
+	reason.ExportPostponed,
 }
 
 // hasLostAddress returns whether a running daemon advertises an address that its provider no longer serves. The same

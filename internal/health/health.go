@@ -80,7 +80,7 @@ func Diagnose(in Input) Diagnosis {
 	}
 	if d.IsSkipped {
 		skipped := e.skipped()
-		d.Findings = append([]Finding{skipped}, e.unreachableMons()...)
+		d.Findings = append([]Finding{skipped}, e.monProblems()...)
 		d.Daemons = e.skippedDaemons(skipped)
 		d.Token = skipped
 	} else {

@@ -1,14 +1,19 @@
 package health_test
 
 import (
+	"net/netip"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
 	"github.com/rook-clusterset/rook-clusterset/internal/health"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/services"
 	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 )
 
@@ -31,4 +36,45 @@ func TestOnlyDaemonsThatRunAtTheirGlobalIPsCountAsThere(t *testing.T) {
 	total, atGlobalIPs := health.Diagnose(health.Input{Snapshot: snapshot}).Count()
 	require.Equal(t, 4, total)
 	require.Equal(t, 2, atGlobalIPs)
+}
+
+func TestLostAddressesThatCostTheQuorumComeFirst(t *testing.T) {
+	type change = func(*inventory.Daemon)
+	intact := func(*inventory.Daemon) {}
+	drifted := func(d *inventory.Daemon) { d.Export.GlobalIP = netip.MustParseAddr("242.0.0.99") }
+	unexported := func(d *inventory.Daemon) { d.Export = inventory.Export{Record: inventory.Record{FormerIP: d.Address}} }
+	unrecorded := func(d *inventory.Daemon) { d.Export.Record = inventory.Record{} }
+	withFallback := func(d *inventory.Daemon) {
+		unexported(d)
+		d.Fallback = services.NewBalancer(d.Daemon, inventory.Cluster{},
+			services.Balancer{App: inventory.FallbackApp, Address: d.Address, Class: v1alpha1.RoutedClass})
+		d.Fallback.Status.LoadBalancer.Ingress = []corev1.LoadBalancerIngress{{IP: d.Address.String()}}
+	}
+	for name, c := range map[string]struct {
+		mons         []change
+		isEndangered bool
+	}{
+		"two of three have other addresses":   {[]change{drifted, intact, drifted}, true},
+		"two of three have no export":         {[]change{unexported, unexported, intact}, true},
+		"two of four have other addresses":    {[]change{drifted, drifted, intact, intact}, true},
+		"one of three has another address":    {[]change{drifted, intact, intact}, false},
+		"a fallback Service keeps the quorum": {[]change{unexported, withFallback, intact}, false},
+		"only the records are lost":           {[]change{unrecorded, unrecorded, unrecorded}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			snapshot := inventory.Snapshot{Enabled: true, Cluster: &inventory.Cluster{}}
+			for i, apply := range c.mons {
+				d := inventory.Daemon{Observed: fixture.CreatedMon("242.0.0.1", "10.96.0.1")}
+				d.Daemon = rook.Daemon{Type: rook.Mon, ID: string(rune('a' + i))}
+				d.Listed = d.Address
+				apply(&d)
+				snapshot.Daemons = append(snapshot.Daemons, d)
+			}
+			cause := health.Diagnose(health.Input{Snapshot: snapshot}).Cause()
+			require.Equal(t, c.isEndangered, cause.Code == reason.QuorumEndangered, cause)
+			if c.isEndangered {
+				require.Contains(t, cause.Remedy, "Don't restart or replace any mon. Restore the lost addresses")
+			}
+		})
+	}
 }

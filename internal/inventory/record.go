@@ -15,6 +15,8 @@ type Record struct {
 	Advertised netip.Addr
 	// FormerIP is the address that the daemon still advertises, if the sources once reported it and no longer do.
 	FormerIP netip.Addr
+	// WithdrawnIP is the address of a mon that the last export of this daemon got, and because of which it was deleted.
+	WithdrawnIP netip.Addr
 	// New is true for a mon that was observed before it was created. Its letter does not say whether it was, because a
 	// mon with a later letter can be created first.
 	New bool
@@ -45,6 +47,7 @@ func (r *Record) HasConfirmed(address netip.Addr) bool {
 // ForgetAddress removes the global IP and its refusal.
 func (r *Record) ForgetAddress() {
 	r.GlobalIP = netip.Addr{}
+	r.WithdrawnIP = netip.Addr{}
 	r.SetRefusal(nil)
 }
 

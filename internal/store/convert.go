@@ -62,6 +62,7 @@ func detailsOf(r inventory.Record) v1alpha1.DaemonDetails {
 	return v1alpha1.DaemonDetails{
 		Advertised:    rook.AddressText(r.Advertised),
 		FormerIP:      rook.AddressText(r.FormerIP),
+		WithdrawnIP:   rook.AddressText(r.WithdrawnIP),
 		New:           r.New,
 		Refused:       r.Refused,
 		RefusedDetail: reason.Shorten(r.RefusedDetail, reason.MaxDetail),
@@ -85,6 +86,7 @@ func recordOf(globalIP netip.Addr, d v1alpha1.DaemonDetails) inventory.Record {
 		GlobalIP:      globalIP,
 		Advertised:    rook.AddressOrNone(d.Advertised),
 		FormerIP:      rook.AddressOrNone(d.FormerIP),
+		WithdrawnIP:   rook.AddressOrNone(d.WithdrawnIP),
 		New:           d.New,
 		OrphanedSince: d.OrphanedSince.UTC(),
 		Migration: inventory.Migration{

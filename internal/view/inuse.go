@@ -31,25 +31,13 @@ func (v *View) InUseBy(ctx context.Context, state inventory.Observed) (string, e
 	if !state.Export.Ready() || keepsAddress {
 		return "", nil
 	}
-	others, err := v.Advertisers(ctx, wanted)
+	others, err := v.enabledAdvertisers(ctx, wanted)
 	if err != nil {
 		return "", err
-	}
-	namespaces, err := v.EnabledNamespaces(ctx)
-	if err != nil {
-		return "", err
-	}
-	for _, namespace := range namespaces {
-		sleeping, err := v.sleepingMonAt(ctx, namespace, wanted)
-		if err != nil {
-			return "", err
-		}
-		others = append(others, sleeping...)
 	}
 	// +guard=address-in-use
 	for _, other := range others {
-		if other == (types.NamespacedName{Namespace: state.Daemon.Namespace, Name: state.Daemon.Name()}) ||
-			!slices.Contains(namespaces, other.Namespace) {
+		if other == state.Daemon.Key() {
 			continue
 		}
 		// +guard=address-in-other-namespace
@@ -67,6 +55,39 @@ func (v *View) InUseBy(ctx context.Context, state inventory.Observed) (string, e
 		return other.String(), nil
 	}
 	return "", nil
+}
+
+// MonAt returns the mon in an enabled namespace that advertises the address.
+func (v *View) MonAt(ctx context.Context, address netip.Addr) (mon rook.Daemon, found bool, err error) {
+	daemons, err := v.enabledAdvertisers(ctx, address)
+	for _, daemon := range daemons {
+		if kind, id, _ := rook.ParseName(daemon.Name); kind == rook.Mon {
+			return rook.Daemon{Type: kind, ID: id, Namespace: daemon.Namespace}, true, nil
+		}
+	}
+	return rook.Daemon{}, false, err
+}
+
+// enabledAdvertisers returns the daemons of enabled namespaces that advertise the address, or will after a maintenance.
+func (v *View) enabledAdvertisers(ctx context.Context, address netip.Addr) ([]types.NamespacedName, error) {
+	daemons, err := v.Advertisers(ctx, address)
+	if err != nil {
+		return nil, err
+	}
+	namespaces, err := v.EnabledNamespaces(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, namespace := range namespaces {
+		sleeping, err := v.sleepingMonAt(ctx, namespace, address)
+		if err != nil {
+			return nil, err
+		}
+		daemons = append(daemons, sleeping...)
+	}
+	return slices.DeleteFunc(daemons, func(daemon types.NamespacedName) bool {
+		return !slices.Contains(namespaces, daemon.Namespace)
+	}), nil
 }
 
 // sleepingMonAt returns the mon that Rook lists at the address, and whose Deployment has no address because it runs

@@ -33,28 +33,47 @@ func (p *Provider) Ensure(ctx context.Context, need resolver.Need) (resolver.Res
 	}
 	// The ports of a Service follow from the CephCluster.
 	if !need.IsWanted || need.Cluster.Name == "" || need.Cluster.Deleting {
+		p.leaveQueue(daemon, leader)
 		return resolver.Result{}, nil
 	}
 	if !leader.Export.Exists {
 		return p.createInTurn(ctx, daemon, leader, service.apply)
 	}
+	found, err := allocationOf(ctx, p.cached, daemon)
+	if err != nil {
+		return resolver.Result{}, err
+	}
+	withdrawn, err := p.withdraw(ctx, daemon, leader, found.address)
+	switch {
+	case err != nil:
+		return resolver.Result{KeepsRecord: true}, err
+	case withdrawn.IsWithdrawn, withdrawn.KeepsRecord:
+		return withdrawn, nil
+	}
 	swapped, err := p.swapWithDrifted(ctx, daemon, leader)
 	if err != nil || swapped.Code != "" {
 		return resolver.Result{KeepsRecord: true, Event: swapped, RequeueAfter: swapRelease}, err
 	}
-	return p.maintain(ctx, daemon, leader, service)
+	return p.maintain(ctx, daemon, leader, service, found)
 }
 
 // createInTurn creates an export, unless other exports have to get their addresses first.
 func (p *Provider) createInTurn(
 	ctx context.Context, daemon rook.Daemon, leader *resolver.Leader, service *corev1.Service,
 ) (resolver.Result, error) {
-	awaitsSwap, err := p.awaitsSwap(ctx, daemon, leader)
+	await := p.awaitTurn
+	if p.swaps.includes(daemon, leader.Now) {
+		await = p.awaitSwap
+	}
+	waiting, err := await(ctx, daemon, leader)
 	switch {
 	case err != nil:
-		return resolver.Result{}, err
-	case awaitsSwap:
-		return resolver.Result{IsPostponed: true, RequeueAfter: swapRelease / 4}, nil
+		return resolver.Result{KeepsRecord: true}, err
+	case waiting.IsPostponed && service != nil:
+		// An admin who restores the address needs the Service.
+		return waiting, p.services.Apply(ctx, service)
+	case waiting.IsPostponed:
+		return waiting, nil
 	case !p.pending.begin(daemon, leader.Now):
 		return resolver.Result{IsPostponed: true, RequeueAfter: pendingTimeout}, nil
 	}
@@ -72,21 +91,16 @@ func (p *Provider) create(ctx context.Context, daemon rook.Daemon, service *core
 	return resolver.Result{Created: err == nil}, err
 }
 
-// stuckAfter is the age after which an export should be Valid. A healthy one is within seconds.
-const stuckAfter = 15 * time.Second
-
 // allocationDelay is when to check again whether an export has its address, so that its Service can be updated.
 const allocationDelay = 5 * time.Second
 
 // maintain corrects the Service of an existing export, and reports an export that is stuck.
 func (p *Provider) maintain(
-	ctx context.Context, daemon rook.Daemon, leader *resolver.Leader, service servicePlan,
+	ctx context.Context, daemon rook.Daemon, leader *resolver.Leader, service servicePlan, found allocation,
 ) (result resolver.Result, err error) {
-	if stuck := p.Stuck(ctx, daemon.Key(), leader.Export); stuck != nil {
-		result.RequeueAfter = max(0, stuckAfter-leader.Now.Sub(leader.Export.Created))
-		if result.RequeueAfter == 0 {
-			result.Refusal = stuck
-		}
+	result.Refusal, result.RequeueAfter = p.unconfirmed.observe(daemon.Key(), leader.Export, found, leader.Now)
+	if p.followAllocation(ctx, daemon, leader, found) {
+		result.RequeueAfter = restoreInterval
 	}
 	if service.awaitsAllocation {
 		result.RequeueAfter = allocationDelay

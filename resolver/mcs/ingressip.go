@@ -93,26 +93,6 @@ func allocatedAddress(object *unstructured.Unstructured, owner string) (netip.Ad
 	return parseAddress(ip, owner)
 }
 
-// noAddress is the reason of Lighthouse for an export that is not Valid because it has no global IP (lighthouse 0.19
-// pkg/agent/controller/globalingressip.go).
-const noAddress = "ServiceGlobalIPUnavailable"
-
-// Stuck finds an export that lacks the global IP that Globalnet has allocated for it.
-// The API server rejects the status of a Lighthouse that does not match the ServiceExport CRD, and Lighthouse only
-// retries after a restart.
-func (p *Provider) Stuck(ctx context.Context, service types.NamespacedName, export resolver.Export) *reason.Reason {
-	if export.Valid != metav1.ConditionFalse || export.ValidReason != noAddress {
-		return nil
-	}
-	ip, _ := p.globalIngressIP(ctx, p.cached, resolver.Request{Namespace: service.Namespace, Name: service.Name},
-		Membership{})
-	if !ip.IsValid() {
-		return nil
-	}
-	return reason.Errorf(reason.ExportStuck,
-		"the GlobalIngressIP has %s, and the ServiceExport says %s: %s", ip, export.ValidReason, export.ValidMessage)
-}
-
 // verifyUnique returns why a daemon cannot take the address yet, or nil. While Globalnet moves an address, the
 // GlobalIngressIPs of two Services have it. Both daemons could take it then, each before the cache has the Deployment
 // of the other.

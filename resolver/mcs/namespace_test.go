@@ -29,7 +29,7 @@ func TestSubmarinerIsTrustedOnlyInItsNamespace(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			r := fakeCluster{
 				options: mcs.Options{SubmarinerNamespace: tc.setting},
-				objects: objects(t, propertyA, movedTo(tc.objectsIn, clusterA), movedTo(tc.objectsIn, clusterA),
+				objects: objects(t, propertyA, movedTo(tc.objectsIn, clusterA),
 					movedTo(tc.objectsIn, clusterB), movedTo(tc.objectsIn, clusterImport)),
 			}.resolver(t)
 			membership, err := r.Membership(t.Context())

@@ -36,9 +36,11 @@ type Provider struct {
 	options        Options
 	services       services.Writer
 
-	// Only the leader has pending exports and swaps.
-	pending pendingExports
-	swaps   swaps
+	// Only the leader uses the following.
+	pending     pendingExports
+	unconfirmed unconfirmedExports
+	restoring   restoreQueue
+	swaps       swaps
 }
 
 var _ interface {

@@ -40,6 +40,12 @@ func (s *swaps) last(namespace string) swap {
 	return last
 }
 
+// includes returns whether a swap of the daemon is under way.
+func (s *swaps) includes(daemon rook.Daemon, now time.Time) bool {
+	last := s.last(daemon.Namespace)
+	return now.Sub(last.since) < swapTimeout && (daemon.Key() == last.first.Key() || daemon.Key() == last.second.Key())
+}
+
 // swapWithDrifted begins a swap if a new mon has the address of a drifted daemon in its namespace. It then returns the
 // event for it.
 func (p *Provider) swapWithDrifted(
@@ -84,19 +90,18 @@ func (p *Provider) swapWithDrifted(
 		next.first, next.second = next.second, next.first
 	}
 	p.swaps.byNamespace.Store(mon.Namespace, next)
-	if err := p.releaseForSwap(ctx, drifted, ofDrifted.Export); err != nil {
+	if err := p.deleteDespiteStatus(ctx, drifted, ofDrifted.Export); err != nil {
 		return none, err
 	}
-	if err := p.releaseForSwap(ctx, mon, ofMon.Export); err != nil {
+	if err := p.deleteDespiteStatus(ctx, mon, ofMon.Export); err != nil {
 		return none, err
 	}
 	return *reason.Errorf(reason.AddressesSwapped, "%s still advertises %s", drifted, advertised), nil
 }
 
-// releaseForSwap deletes an export, also if its status has changed since it was read. A swap begins when the address of
-// the new mon appears, and the MCS implementation then still writes the conditions of its export. A conflict would cost
-// the attempt, and in the same order each time.
-func (p *Provider) releaseForSwap(ctx context.Context, daemon rook.Daemon, export resolver.Export) error {
+// deleteDespiteStatus deletes an export, also if its status has changed since it was read. The callers react to a new
+// address, and the MCS implementation then still writes the conditions of the export.
+func (p *Provider) deleteDespiteStatus(ctx context.Context, daemon rook.Daemon, export resolver.Export) error {
 	return retry.RetryOnConflict(retry.DefaultRetry, func() error {
 		latest, err := p.Get(ctx, daemon.Key(), resolver.Live)
 		if err != nil {
@@ -109,18 +114,18 @@ func (p *Provider) releaseForSwap(ctx context.Context, daemon rook.Daemon, expor
 	})
 }
 
-// awaitsSwap returns whether the export of a daemon must not be created yet, because it is part of a swap.
-func (p *Provider) awaitsSwap(ctx context.Context, daemon rook.Daemon, leader *resolver.Leader) (bool, error) {
+// awaitSwap returns a postponed Result if the export of a daemon in a swap must not be created yet.
+func (p *Provider) awaitSwap(
+	ctx context.Context, daemon rook.Daemon, leader *resolver.Leader,
+) (resolver.Result, error) {
 	current := p.swaps.last(daemon.Namespace)
-	age := leader.Now.Sub(current.since)
-	switch {
-	case age >= swapTimeout:
-		return false, nil
-	case daemon.Name() == current.first.Name():
-		return age < swapRelease, nil
-	case daemon.Name() != current.second.Name():
-		return false, nil
+	mustWait := leader.Now.Sub(current.since) < swapRelease
+	if daemon.Key() == current.second.Key() {
+		first, err := leader.Read(ctx, current.first, resolver.Cached)
+		if err != nil {
+			return resolver.Result{}, err
+		}
+		mustWait = mustWait || !first.Export.Ready()
 	}
-	first, err := leader.Read(ctx, current.first, resolver.Cached)
-	return age < swapRelease || !first.Export.Ready(), err
+	return resolver.Result{IsPostponed: mustWait, RequeueAfter: swapRelease / 4}, nil
 }

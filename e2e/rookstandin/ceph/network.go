@@ -9,6 +9,7 @@ import (
 	"net/netip"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -23,6 +24,7 @@ type Network struct {
 	services client.Reader
 	// clusters has the Ceph clusters by namespace, and cut the addresses that lead nowhere.
 	clusters, cut sync.Map
+	onlyPodIPs    atomic.Bool
 }
 
 // Listen starts a Network on the ports of mons and OSDs at all local addresses, until ctx ends. The process needs a
@@ -47,6 +49,10 @@ func Listen(ctx context.Context, services client.Reader) (*Network, error) {
 // Add connects the mons of a cluster to the network.
 func (n *Network) Add(c *Cluster) { n.clusters.Store(c.namespace, c) }
 
+// OnlyPodIPs ends the simulation of kube-proxy, so that the real one can do its work. Mons and OSDs then answer at their
+// pod IPs, and nowhere else.
+func (n *Network) OnlyPodIPs() { n.onlyPodIPs.Store(true) }
+
 // Cut makes an address lead nowhere, until Restore.
 func (n *Network) Cut(address netip.Addr) { n.cut.Store(address, true) }
 
@@ -59,6 +65,9 @@ func (n *Network) greet(ctx context.Context, conn net.Conn) {
 	daemonAt := n.monAt
 	if dialled.Port() == osdPortV2 || dialled.Port() == osdPortV1 {
 		daemonAt = n.osdAt
+	}
+	if n.onlyPodIPs.Load() {
+		daemonAt = n.podAt
 	}
 	advertised, answers := daemonAt(ctx, dialled.Addr())
 	switch {
@@ -86,6 +95,24 @@ func (n *Network) monAt(ctx context.Context, address netip.Addr) (netip.Addr, bo
 				break
 			}
 			return c.(*Cluster).greeting(s.Spec.Selector["ceph_daemon_id"])
+		}
+	}
+	return netip.Addr{}, false
+}
+
+// podAt returns the address that the mon or OSD with this pod IP advertises. It returns false if none runs there.
+func (n *Network) podAt(ctx context.Context, podIP netip.Addr) (netip.Addr, bool) {
+	pods := &corev1.PodList{}
+	_ = n.services.List(ctx, pods, client.MatchingFields{"status.podIP": podIP.String()})
+	for i := range pods.Items {
+		pod := &pods.Items[i]
+		c, known := n.clusters.Load(pod.Namespace)
+		switch app := pod.Labels["app"]; {
+		case !known || pod.DeletionTimestamp != nil:
+		case app == shapes.MonApp:
+			return c.(*Cluster).greeting(pod.Labels["ceph_daemon_id"])
+		case app == shapes.OSDApp:
+			return cmp.Or(PublicAddr(pod.Spec.Containers, "osd"), podIP), true
 		}
 	}
 	return netip.Addr{}, false

@@ -93,7 +93,7 @@ func TestCheckBlamesNoObjectForAFailedRequest(t *testing.T) {
 	} {
 		failing := interceptor.NewClient(plugintest.Mon{}.Stored(t), interceptor.Funcs{
 			List: func(ctx context.Context, c client.WithWatch, l client.ObjectList, opts ...client.ListOption) error {
-				if l.GetObjectKind().GroupVersionKind().Kind == "SubmarinerList" {
+				if l.GetObjectKind().GroupVersionKind().Kind == "ClusterList" {
 					return failure
 				}
 				return c.List(ctx, l, opts...)

@@ -78,7 +78,7 @@ func (d Mon) Stored(t *testing.T, more ...client.Object) client.WithWatch {
 	mapper := meta.NewDefaultRESTMapper([]schema.GroupVersion{
 		{Group: kube.CephCluster.Group, Version: "v1"},
 		{Group: mcs.ServiceExport.Group, Version: "v1beta1"},
-		{Group: "submariner.io", Version: "v1alpha1"},
+		{Group: "submariner.io", Version: "v1"},
 		v1alpha1.AddressesKind.GroupVersion(), corev1.SchemeGroupVersion,
 	})
 	mapper.Add(corev1.SchemeGroupVersion.WithKind("Namespace"), meta.RESTScopeRoot)

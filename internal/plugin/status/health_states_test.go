@@ -59,13 +59,14 @@ func casesOfNewMons() (cases []stateCase) {
 			reason.ExportMissing, reason.ExportNotValid, reason.AddressUnknown, reason.NoAnswer,
 			reason.GlobalIPNotAllocated, reason.LoadBalancerPending, reason.NoDeployment, reason.KeepsClusterIP,
 			reason.AddressForeign, reason.NotAdvertised, reason.EndpointWrong, reason.MonMoving,
+			reason.ExportPostponed,
 		},
 		{unhealthy, unhealthy}: {
 			reason.WriteDenied, reason.HostNetwork, reason.ExportForeign, reason.NamespaceRestricted,
 			reason.ExportStuck, reason.ClusterIDUnknown, reason.DNSFailed, reason.SeveralExporters,
 			reason.SourcesDisagree, reason.ServiceAddress, reason.OutsideGlobalCIDR,
 			reason.UsedByAnother, reason.RangeFull, reason.LoadBalancerUnsuitable,
-			reason.ServedByFallback, reason.NotStarted, reason.AddressDrifted,
+			reason.ServedByFallback, reason.NotStarted, reason.AddressDrifted, reason.ExportWithdrawn,
 		},
 	} {
 		for _, state := range states {

@@ -89,7 +89,7 @@ func TestStatusAndMetricsHaveTheSameState(t *testing.T) {
 			c := d.Stored(t)
 			form := statusOf(t, c, "")
 			rows := form.Daemons
-			require.Empty(t, form.Problems)
+			require.Equal(t, want == reason.AddressDrifted, len(form.Problems) > 0, "a single mon is the quorum")
 			require.Len(t, rows, 1)
 			require.Equal(t, string(want), rows[0].State)
 			require.Equal(t, string(want), metric(t, c))

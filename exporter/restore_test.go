@@ -1,0 +1,191 @@
+package exporter
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+)
+
+const (
+	monB, monC, monD = "rook-ceph-mon-b", "rook-ceph-mon-c", "rook-ceph-mon-d"
+	restoreSettle    = 5 * time.Second
+)
+
+// migrated has addresses in another order than the names. highestFirst has the names in the order of the addresses.
+var (
+	migrated     = map[string]string{monA: "242.0.0.7", monB: "242.0.0.6", monC: "242.0.0.9", osd0: "242.0.0.8"}
+	highestFirst = []string{monC, osd0, monA, monB}
+)
+
+// withLostAddresses returns a loop in which all exports are deleted, and Globalnet has yet to release the addresses.
+func withLostAddresses(t *testing.T) *loop {
+	t.Helper()
+	l := newLoop(t, enabledNamespace(), cephClusterObject(nil),
+		usedUpTo("2", "a=242.0.0.7:6789,b=242.0.0.6:6789,c=242.0.0.9:6789"),
+		monService(monA, "10.96.0.1"), monService(monB, "10.96.0.2"), monService(monC, "10.96.0.3"))
+	for name, address := range migrated {
+		l.create(deployment(name, address), newExport(serviceExport, rookDaemon(name)))
+		l.answers[name] = address
+		l.report(name, "True", "")
+	}
+	l.settle()
+	for name := range migrated {
+		require.NoError(t, l.client.Delete(t.Context(), l.exportObject(name)))
+	}
+	return l
+}
+
+// exportWrites lets time pass, and returns the writes of ServiceExports.
+func (l *loop) exportWrites(passing time.Duration) []string {
+	l.t.Helper()
+	var all []string
+	for _, step := range []time.Duration{0, passing} {
+		l.clock = l.clock.Add(step)
+		_, writes, _ := l.reconcile()
+		all = append(all, writes...)
+	}
+	return slices.DeleteFunc(all, func(write string) bool { return !strings.Contains(write, "ServiceExport") })
+}
+
+func created(name string) []string { return []string{"create ServiceExport " + name} }
+
+func deleted(name string) []string { return []string{"delete ServiceExport " + name} }
+
+func (l *loop) answer(name, address string) {
+	l.t.Helper()
+	l.answers[name] = address
+	l.report(name, "True", "")
+}
+
+// reserve writes an address into Globalnet's objects, as an admin does.
+func (l *loop) reserve(name, address string) {
+	l.t.Helper()
+	l.answers[name] = address
+	l.create(&corev1.Service{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: testNamespace, Name: "internal-" + name,
+			Labels: map[string]string{"submariner.io/exportedServiceRef": name},
+		},
+		Spec: corev1.ServiceSpec{ExternalIPs: []string{address}},
+	})
+}
+
+func TestLostAddressesAreRequestedOneAtATime(t *testing.T) {
+	l := withLostAddresses(t)
+	require.Empty(t, l.exportWrites(time.Minute), "Globalnet has not released the addresses")
+	delete(l.answers, monC)
+	require.Empty(t, l.exportWrites(time.Minute), "it has only released the highest")
+	clear(l.answers)
+	require.Empty(t, l.exportWrites(restoreSettle-time.Second), "more exports can be about to disappear")
+
+	for _, name := range highestFirst {
+		require.Equal(t, created(name), l.exportWrites(restoreSettle))
+		l.restart()
+		require.Empty(t, l.exportWrites(time.Minute), "%s has no address yet", name)
+		l.answer(name, migrated[name])
+	}
+	require.Empty(t, l.exportWrites(time.Minute))
+	for name, address := range migrated {
+		require.Equal(t, addr(address), l.export(name).GlobalIP)
+		require.Empty(t, l.export(name).Refused)
+	}
+}
+
+func TestNewDaemonsWaitWhileAMonLacksItsAddress(t *testing.T) {
+	l := withLostAddresses(t)
+	clear(l.answers)
+	require.Equal(t, created(monC), l.exportWrites(restoreSettle))
+	l.create(monService(monD, "10.96.0.4"))
+	require.NoError(t, l.ensurer.EnsureExport(t.Context(), rookDaemon(monD), aCluster().cluster))
+	require.Empty(t, l.exportWrites(time.Minute))
+	require.False(t, l.export(monD).Exists)
+	require.Equal(t, reason.ExportPostponed, l.export(monD).Refused)
+
+	for i, name := range highestFirst {
+		l.answer(name, migrated[name])
+		require.Equal(t, created(append(highestFirst, monD)[i+1]), l.exportWrites(restoreSettle))
+	}
+}
+
+func TestAddressOfAnotherDaemon(t *testing.T) {
+	for name, c := range map[string]struct {
+		address string
+		want    []string
+	}{
+		"an unrelated address is kept":      {"242.0.0.10", created(osd0)},
+		"the address of an OSD is kept":     {migrated[osd0], created(osd0)},
+		"the address of a mon is withdrawn": {migrated[monA], deleted(monC)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := withLostAddresses(t)
+			clear(l.answers)
+			require.Equal(t, created(monC), l.exportWrites(restoreSettle))
+			l.answer(monC, c.address)
+			require.Equal(t, c.want, l.exportWrites(time.Minute))
+		})
+	}
+}
+
+func TestExportingStaysStoppedUntilTheConflictEnds(t *testing.T) {
+	for name, c := range map[string]struct {
+		end  func(*loop)
+		want []string
+	}{
+		"an admin restores the addresses": {
+			func(l *loop) {
+				for name, address := range migrated {
+					l.reserve(name, address)
+				}
+			},
+			slices.Concat(created(monA), created(monB), created(monC), created(osd0)),
+		},
+		"the other mon leaves the address": {
+			func(l *loop) { require.NoError(l.t, l.client.Update(l.t.Context(), deployment(monA, "10.96.0.1"))) },
+			created(monC),
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := withLostAddresses(t)
+			clear(l.answers)
+			l.exportWrites(restoreSettle)
+			l.answer(monC, migrated[monA])
+			require.Equal(t, deleted(monC), l.exportWrites(0))
+			require.Empty(t, l.exportWrites(time.Minute), "before Globalnet has released the address")
+			clear(l.answers)
+			l.restart()
+			require.Empty(t, l.exportWrites(time.Minute), "with a new leader")
+			require.Equal(t, `has no ServiceExport, because Globalnet would give it the address of a mon `+
+				`(mon "a" in namespace rook-ceph advertises 242.0.0.7)`,
+				l.export(monC).NotReadyReason(rookDaemon(monC)).String())
+			for name, address := range migrated {
+				require.Equal(t, addr(address), l.export(name).FormerIP, "its fallback Service needs this")
+			}
+
+			c.end(l)
+			require.ElementsMatch(t, c.want, l.exportWrites(restoreSettle))
+		})
+	}
+}
+
+func TestMonsThatGlobalnetHasSwappedGetTheirAddressesBack(t *testing.T) {
+	l := withLostAddresses(t)
+	for _, name := range slices.Sorted(maps.Keys(migrated)) {
+		l.create(newExport(serviceExport, rookDaemon(name)))
+		l.report(name, "True", "")
+	}
+	l.answers[monA], l.answers[monC] = migrated[monC], migrated[monA]
+	require.ElementsMatch(t, slices.Concat(deleted(monA), deleted(monC)), l.exportWrites(0))
+	delete(l.answers, monA)
+	delete(l.answers, monC)
+	require.Equal(t, created(monC), l.exportWrites(restoreSettle))
+	l.answer(monC, migrated[monC])
+	require.Equal(t, created(monA), l.exportWrites(restoreSettle))
+}
