@@ -19,6 +19,20 @@ import (
 // ensure lets the provider make its writes. An object of another owner is reported, and not tried again before
 // something changes.
 func (c clusterReconciler) ensure(ctx context.Context, in input) (resolver.Result, error) {
+	return c.callProvider(ctx, in, in.wantsExport())
+}
+
+// withdrawIfHarmful lets the provider delete an export that isn't kept up, if it has the address of a mon. That can't
+// happen with a provider that chooses the addresses itself.
+func (c clusterReconciler) withdrawIfHarmful(ctx context.Context, in input) error {
+	if !in.export.Managed || in.cluster.Provider.ChoosesAddresses {
+		return nil
+	}
+	_, err := c.callProvider(ctx, in, false)
+	return err
+}
+
+func (c clusterReconciler) callProvider(ctx context.Context, in input, isWanted bool) (resolver.Result, error) {
 	leader := &resolver.Leader{Objects: in.objects(), Now: in.now, Enqueue: c.Enqueue, MonAt: c.view.MonAt}
 	leader.Read = func(ctx context.Context, daemon rook.Daemon, from resolver.Freshness) (resolver.Objects, error) {
 		other, err := c.gather(ctx, from, daemon)
@@ -29,7 +43,7 @@ func (c clusterReconciler) ensure(ctx context.Context, in input) (resolver.Resul
 		leader.InUseBy = in.resolution.holder
 	}
 	result, err := c.provider.Ensure(ctx,
-		resolver.Need{Cluster: in.cluster, Daemon: in.daemon, IsWanted: in.wantsExport(), Leader: leader})
+		resolver.Need{Cluster: in.cluster, Daemon: in.daemon, IsWanted: isWanted, Leader: leader})
 	if refusal, isRefused := errors.AsType[*reason.Reason](err); isRefused {
 		return resolver.Result{Event: *refusal, KeepsRecord: true}, nil
 	}

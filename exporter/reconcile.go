@@ -163,6 +163,9 @@ func (c clusterReconciler) runOrphan(ctx context.Context, daemon rook.Daemon) (t
 	if !in.export.Managed || in.isOnHostNetwork() {
 		return 0, nil
 	}
+	if err := c.withdrawIfHarmful(ctx, in); err != nil {
+		return 0, err
+	}
 	if in.deployment != nil && in.export.Valid != metav1.ConditionTrue {
 		// A CephCluster that is created again needs its mons.
 		if _, err := c.ensure(ctx, in); err != nil {

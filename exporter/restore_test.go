@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 )
 
 const (
@@ -148,7 +149,10 @@ func TestExportingStaysStoppedUntilTheConflictEnds(t *testing.T) {
 			slices.Concat(created(monA), created(monB), created(monC), created(osd0)),
 		},
 		"the other mon leaves the address": {
-			func(l *loop) { require.NoError(l.t, l.client.Update(l.t.Context(), deployment(monA, "10.96.0.1"))) },
+			func(l *loop) {
+				require.NoError(l.t, l.client.Update(l.t.Context(), deployment(monA, "10.96.0.1")))
+				require.NoError(l.t, l.client.Update(l.t.Context(), usedUpTo("2", "a=10.96.0.1:6789")))
+			},
 			created(monC),
 		},
 	} {
@@ -188,4 +192,32 @@ func TestMonsThatGlobalnetHasSwappedGetTheirAddressesBack(t *testing.T) {
 	require.Equal(t, created(monC), l.exportWrites(restoreSettle))
 	l.answer(monC, migrated[monC])
 	require.Equal(t, created(monA), l.exportWrites(restoreSettle))
+}
+
+func TestEachExportGivesUpTheAddressOfAMon(t *testing.T) {
+	for name, change := range map[string]func(*loop){
+		"its daemon has rolled back": func(l *loop) {
+			l.relabel(map[string]string{v1alpha1.EnabledLabel: "true", v1alpha1.RollbackLabel: "true"})
+			require.NoError(l.t, l.client.Update(l.t.Context(), deployment(monC, "10.96.0.3")))
+			require.NoError(l.t, l.client.Update(l.t.Context(), usedUpTo("2", "a=242.0.0.7:6789,c=10.96.0.3:6789")))
+		},
+		"the CephCluster is deleted": func(l *loop) {
+			require.NoError(l.t, l.client.Delete(l.t.Context(), cephClusterObject(nil)))
+		},
+		"Rook has yet to create the Deployment of the mon again": func(l *loop) {
+			require.NoError(l.t, l.client.Delete(l.t.Context(), deployment(monA, "")))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := withLostAddresses(t)
+			for name := range migrated {
+				l.withExports(name)
+				l.report(name, "True", "")
+			}
+			change(l)
+			require.Empty(t, l.exportWrites(0))
+			l.answers[monA], l.answers[monC] = "242.0.0.20", migrated[monA]
+			require.Equal(t, deleted(monC), l.exportWrites(0))
+		})
+	}
 }

@@ -26,6 +26,9 @@ func (in input) needsExport() bool {
 
 // runUnneeded creates no export, and removes an existing one after the grace period.
 func (c clusterReconciler) runUnneeded(ctx context.Context, in input) (time.Duration, error) {
+	if err := c.withdrawIfHarmful(ctx, in); err != nil {
+		return 0, err
+	}
 	s := makeUnneededPlan(in)
 	if s.release {
 		// The removal needs the API server, and the daemons of other namespaces.

@@ -40,6 +40,7 @@ func TestOSDWithAnOldAddressIsMarkedOnce(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLoop(t, enabledNamespace(), cephClusterObject(nil), deployment(osd0, c.at))
+			l.withExports(osd0)
 			l.answers[osd0] = "242.0.0.5"
 			l.settle()
 			l.report(osd0, "True", "Valid")

@@ -36,8 +36,8 @@ type Leader struct {
 	// Read returns the objects of a daemon, and Enqueue reconciles one.
 	Read    func(ctx context.Context, daemon rook.Daemon, from Freshness) (Objects, error)
 	Enqueue func(daemon types.NamespacedName)
-	// MonAt returns the mon of an enabled namespace that advertises the address, according to the caches.
-	MonAt func(ctx context.Context, address netip.Addr) (mon rook.Daemon, found bool, err error)
+	// MonAt returns a mon other than except that runs or can start at the address, according to the caches.
+	MonAt func(ctx context.Context, address netip.Addr, except rook.Daemon) (mon rook.Daemon, found bool, err error)
 }
 
 // Result is what Ensure has done.

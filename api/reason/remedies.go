@@ -100,14 +100,17 @@ var remedies = map[Code]remedy{
 		Unhealthy, "Find out which nodes are affected, and look for a firewall rule there " +
 			"(docs/messages.md#daemon_unreachable). " + runCheck,
 	},
-	NotAdvertised:  {InProgress, runPlan},
-	EndpointWrong:  {InProgress, runCheck},
-	AddressDrifted: {Unhealthy, RestoreAddresses},
-	MonReplacing:   {Healthy, readRookLog},
-	MonMoving:      {InProgress, runPlan},
-	AtClusterIP:    {class: Healthy},
-	Leaving:        {class: Healthy},
-	OK:             {class: Healthy},
+	NotAdvertised: {InProgress, runPlan},
+	EndpointWrong: {InProgress, runCheck},
+	AddressDrifted: {
+		Unhealthy, "With Submariner, restore the old address. If that isn't possible, the mon has to move or be " +
+			"replaced, which needs a quorum (docs/recovery.md).",
+	},
+	MonReplacing: {Healthy, readRookLog},
+	MonMoving:    {InProgress, runPlan},
+	AtClusterIP:  {class: Healthy},
+	Leaving:      {class: Healthy},
+	OK:           {class: Healthy},
 
 	// States of a CephCluster or a namespace.
 	Served: {class: Healthy},

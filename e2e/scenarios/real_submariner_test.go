@@ -1,16 +1,20 @@
 package scenarios_test
 
 import (
+	"context"
 	"fmt"
 	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
@@ -58,6 +62,8 @@ func TestRealSubmariner(t *testing.T) {
 
 // realSubmariner runs the controllers of one cluster, which is also its own broker.
 type realSubmariner struct {
+	test      *testing.T
+	failed    sync.Once
 	world     *world.World
 	logs      string
 	globalnet *process.Process
@@ -117,7 +123,7 @@ func startSubmariner(t *testing.T, w *world.World) *realSubmariner {
 	out, err := exec.CommandContext(t.Context(), "ip", "address", "add", "192.0.2.1/32", "dev", "lo").CombinedOutput()
 	require.NoError(t, err, "%s", out)
 
-	s := &realSubmariner{world: w, logs: t.TempDir()}
+	s := &realSubmariner{test: t, world: w, logs: t.TempDir()}
 	kubeProxy, err := assets.Program(t.Context(), "kube-proxy")
 	require.NoError(t, err)
 	s.runDuring(t, s.run(t, "kube-proxy", nil, kubeProxy, "--kubeconfig="+w.Plane.Kubeconfig, "--proxy-mode=iptables",
@@ -136,6 +142,12 @@ func startSubmariner(t *testing.T, w *world.World) *realSubmariner {
 func (s *realSubmariner) run(t *testing.T, name string, env []string, command ...string) *process.Process {
 	p, err := process.Start(s.logs, name, command[0], env, command[1:]...)
 	require.NoError(t, err)
+	// The steps would otherwise wait in silence for a program that has failed.
+	go wait.UntilWithContext(s.test.Context(), func(context.Context) {
+		if err := p.EndedByItself(); err != nil {
+			s.failed.Do(func() { s.test.Error(err) })
+		}
+	}, time.Second)
 	return p
 }
 
@@ -178,8 +190,8 @@ func (s *realSubmariner) startAgent(t *testing.T) *process.Process {
 }
 
 func (s *realSubmariner) start(t *testing.T) {
-	s.globalnet = s.run(t, "globalnet", append([]string{"SUBMARINER_METRICSPORT=18081"}, submarinerEnv...),
-		os.Getenv(globalnetVariable), "--kubeconfig", s.world.Plane.Kubeconfig)
+	env := append([]string{"SUBMARINER_METRICSPORT=18081", "NODE_NAME=gateway"}, submarinerEnv...)
+	s.globalnet = s.run(t, "globalnet", env, os.Getenv(globalnetVariable), "--kubeconfig", s.world.Plane.Kubeconfig)
 }
 
 func (s *realSubmariner) stop(t *testing.T) {

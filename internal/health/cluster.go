@@ -164,8 +164,9 @@ func (e *examination) lostQuorum() (f Finding, isEndangered bool) {
 	})
 	var lost []string
 	for _, mon := range mons {
-		hasLost := mon.HasDrifted() || mon.Address.IsValid() && mon.Address == mon.Export.FormerIP
-		if hasLost && !mon.AtGlobalIP() && mon.Move == nil && !mon.HasFallbackFor(mon.Address) {
+		isExported := mon.Export.Exists && mon.Address == mon.Export.GlobalIP
+		hasLost := mon.HasDrifted() || mon.Export.HasConfirmed(mon.Address) && !isExported
+		if hasLost && mon.Move == nil && !mon.HasFallbackFor(mon.Address) {
 			lost = append(lost, mon.Daemon.String())
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"path"
+	"strings"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -80,7 +81,7 @@ func (r Reader) List(
 		if Absent(err) {
 			return nil, nil
 		}
-		return nil, fmt.Errorf("list the %ss: %w", gk.Kind, err)
+		return nil, fmt.Errorf("list the %ss: %w", strings.TrimSuffix(gk.Kind, "s"), err)
 	}
 	return found.Items, nil
 }

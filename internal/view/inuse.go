@@ -57,15 +57,48 @@ func (v *View) InUseBy(ctx context.Context, state inventory.Observed) (string, e
 	return "", nil
 }
 
-// MonAt returns the mon in an enabled namespace that advertises the address.
-func (v *View) MonAt(ctx context.Context, address netip.Addr) (mon rook.Daemon, found bool, err error) {
-	daemons, err := v.enabledAdvertisers(ctx, address)
-	for _, daemon := range daemons {
-		if kind, id, _ := rook.ParseName(daemon.Name); kind == rook.Mon {
-			return rook.Daemon{Type: kind, ID: id, Namespace: daemon.Namespace}, true, nil
+// MonAt returns a mon other than except that advertises the address, that Rook lists there, or that moves away from it.
+// It looks in all enabled namespaces.
+func (v *View) MonAt(ctx context.Context, address netip.Addr, except rook.Daemon) (rook.Daemon, bool, error) {
+	advertisers, err := v.Advertisers(ctx, address)
+	if err != nil {
+		return rook.Daemon{}, false, err
+	}
+	namespaces, err := v.EnabledNamespaces(ctx)
+	if err != nil {
+		return rook.Daemon{}, false, err
+	}
+	for _, namespace := range namespaces {
+		endpoints, err := v.MonEndpoints(ctx, namespace)
+		if err != nil {
+			return rook.Daemon{}, false, err
+		}
+		move, err := v.Move(ctx, namespace)
+		if err != nil {
+			return rook.Daemon{}, false, err
+		}
+		var ids []string
+		for id, listed := range monlist.Listed(endpoints) {
+			if listed == address {
+				ids = append(ids, id)
+			}
+		}
+		if move != nil && move.From == address {
+			ids = append(ids, move.Mon)
+		}
+		for _, daemon := range advertisers {
+			if kind, id, _ := rook.ParseName(daemon.Name); kind == rook.Mon && daemon.Namespace == namespace {
+				ids = append(ids, id)
+			}
+		}
+		slices.Sort(ids)
+		for _, id := range ids {
+			if mon := (rook.Daemon{Type: rook.Mon, ID: id, Namespace: namespace}); mon.Key() != except.Key() {
+				return mon, true, nil
+			}
 		}
 	}
-	return rook.Daemon{}, false, err
+	return rook.Daemon{}, false, nil
 }
 
 // enabledAdvertisers returns the daemons of enabled namespaces that advertise the address, or will after a maintenance.

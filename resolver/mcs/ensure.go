@@ -25,6 +25,18 @@ func (p *Provider) Ensure(ctx context.Context, need resolver.Need) (resolver.Res
 	if found, err := p.adopt(ctx, daemon, leader.Objects); found {
 		return resolver.Result{KeepsRecord: true}, err
 	}
+	found, err := allocationOf(ctx, p.cached, daemon)
+	if err != nil {
+		return resolver.Result{KeepsRecord: true}, err
+	}
+	// Also an export that is no longer wanted can get the address of a mon.
+	withdrawn, err := p.withdraw(ctx, daemon, leader, found.address)
+	switch {
+	case err != nil:
+		return resolver.Result{KeepsRecord: true}, err
+	case withdrawn.IsWithdrawn, withdrawn.KeepsRecord:
+		return withdrawn, nil
+	}
 	service := planService(need.Cluster, daemon, leader.Objects)
 	// The exporter reports an export of another owner, which is the more useful message.
 	isForeign := leader.Export.Exists && !leader.Export.Managed
@@ -38,17 +50,6 @@ func (p *Provider) Ensure(ctx context.Context, need resolver.Need) (resolver.Res
 	}
 	if !leader.Export.Exists {
 		return p.createInTurn(ctx, daemon, leader, service.apply)
-	}
-	found, err := allocationOf(ctx, p.cached, daemon)
-	if err != nil {
-		return resolver.Result{}, err
-	}
-	withdrawn, err := p.withdraw(ctx, daemon, leader, found.address)
-	switch {
-	case err != nil:
-		return resolver.Result{KeepsRecord: true}, err
-	case withdrawn.IsWithdrawn, withdrawn.KeepsRecord:
-		return withdrawn, nil
 	}
 	swapped, err := p.swapWithDrifted(ctx, daemon, leader)
 	if err != nil || swapped.Code != "" {

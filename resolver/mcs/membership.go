@@ -3,7 +3,6 @@ package mcs
 import (
 	"cmp"
 	"context"
-	"maps"
 	"net/netip"
 	"slices"
 	"strings"
@@ -62,13 +61,17 @@ func (p *Provider) ReadMembership(ctx context.Context) (Membership, error) {
 		GlobalCIDRs: resolver.Masked(p.options.GlobalCIDRs),
 		Origin:      resolver.Origin{ClusterID: "--cluster-id", GlobalCIDRs: "--global-cidr"},
 	}
-	own := localCluster(clusters)
+	local := slices.DeleteFunc(slices.Clone(clusters), func(c submarinerCluster) bool { return c.isSynced })
 	if len(clusters) > 0 {
-		m.Submariner = Submariner{Namespace: p.options.SubmarinerNamespace, ID: own.id}
+		m.Submariner.Namespace = p.options.SubmarinerNamespace
+	}
+	// An old Cluster can remain if this cluster has joined again under another ID.
+	if len(local) == 1 {
+		m.Submariner.ID = local[0].id
 	}
 	if m.ClusterID == "" {
-		m.ClusterID = own.id
-		m.Origin.ClusterID = "Submariner's Cluster " + own.id
+		m.ClusterID = m.Submariner.ID
+		m.Origin.ClusterID = "Submariner's Cluster " + m.Submariner.ID
 	}
 	if m.ClusterID == "" {
 		m.Origin.ClusterID = "ClusterProperty " + clusterPropertyName
@@ -76,54 +79,32 @@ func (p *Provider) ReadMembership(ctx context.Context) (Membership, error) {
 			return Membership{}, reason.OfSource(err)
 		}
 	}
-	// Without its range, this cluster would accept the addresses of other clusters.
-	if len(m.GlobalCIDRs) == 0 && len(own.malformed) > 0 {
-		return Membership{}, reason.Errorf(reason.SourceUnreadable,
-			"Cluster %s/%s has the global CIDR %q: set --global-cidr", m.Submariner.Namespace, own.id, own.malformed[0])
-	}
-	ranges := map[string][]netip.Prefix{}
-	for _, cluster := range clusters {
-		for _, r := range cluster.ranges {
-			if !slices.Contains(ranges[cluster.id], r) {
-				ranges[cluster.id] = append(ranges[cluster.id], r)
-			}
-		}
-	}
-	return m.withClusters(ranges), nil
+	return m.withRanges(clusters)
 }
 
-// withClusters adds the ranges in Submariner's list of clusters. The list contains this cluster too, which must not
-// count as a peer, because then all its addresses would be refused. If its ID is unknown and not listed, it is the
-// cluster with the same range, or else one with an overlapping range. If nothing is known of this cluster, there are no
-// peers.
-func (m Membership) withClusters(all map[string][]netip.Prefix) Membership {
-	id := cmp.Or(m.Submariner.ID, m.ClusterID)
-	self := map[string]bool{}
-	if _, listed := all[id]; listed {
-		self[id] = true
-	} else if m.Submariner.ID == "" {
-		same := func(ranges []netip.Prefix) bool { return slices.Equal(ranges, m.GlobalCIDRs) }
-		if !slices.ContainsFunc(slices.Collect(maps.Values(all)), same) {
-			same = func(ranges []netip.Prefix) bool { return overlap(ranges, m.GlobalCIDRs) }
-		}
-		for other, ranges := range all {
-			self[other] = same(ranges)
-		}
-	}
-	known := id != "" || len(m.GlobalCIDRs) > 0
-	for id, ranges := range all {
+// withRanges adds the ranges of the peers, and that of this cluster unless a flag has set it. A peer's malformed range
+// is left out, so that a peer can't stop this cluster.
+func (m Membership) withRanges(clusters []submarinerCluster) (Membership, error) {
+	for _, cluster := range clusters {
+		isOwn := !cluster.isSynced && cluster.id == cmp.Or(m.Submariner.ID, m.ClusterID)
 		switch {
-		case self[id] && len(m.GlobalCIDRs) == 0:
-			m.GlobalCIDRs = ranges
-			m.Origin.GlobalCIDRs = "Submariner's Cluster " + id
-		case !self[id] && known && len(ranges) > 0:
+		case cluster.isSynced && len(cluster.ranges) > 0:
 			if m.PeerCIDRs == nil {
 				m.PeerCIDRs = map[string][]netip.Prefix{}
 			}
-			m.PeerCIDRs[id] = ranges
+			m.PeerCIDRs[cluster.id] = cluster.ranges
+		case !isOwn || len(m.GlobalCIDRs) > 0:
+		case len(cluster.malformed) > 0:
+			// Without its range, this cluster would accept the addresses of other clusters.
+			return Membership{}, reason.Errorf(reason.SourceUnreadable,
+				"Cluster %s/%s has the global CIDR %q: set --global-cidr",
+				m.Submariner.Namespace, cluster.id, cluster.malformed[0])
+		default:
+			m.GlobalCIDRs = cluster.ranges
+			m.Origin.GlobalCIDRs = "Submariner's Cluster " + cluster.id
 		}
 	}
-	return m
+	return m, nil
 }
 
 // clusterProperty returns the cluster ID from the About API, or "".
@@ -167,20 +148,6 @@ func (p *Provider) submarinerClusters(ctx context.Context) ([]submarinerCluster,
 		clusters = append(clusters, cluster)
 	}
 	return clusters, err
-}
-
-// localCluster returns the member that the gateway of this cluster has written. It returns the zero value if there is
-// none, or if several are, for example after the cluster has joined again under another ID.
-func localCluster(clusters []submarinerCluster) submarinerCluster {
-	local := slices.DeleteFunc(slices.Clone(clusters), func(c submarinerCluster) bool { return c.isSynced })
-	if len(local) != 1 {
-		return submarinerCluster{}
-	}
-	return local[0]
-}
-
-func overlap(a, b []netip.Prefix) bool {
-	return slices.ContainsFunc(a, func(p netip.Prefix) bool { return slices.ContainsFunc(b, p.Overlaps) })
 }
 
 // text returns the string at the path, or "" if there is none.

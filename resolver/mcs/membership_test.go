@@ -112,26 +112,18 @@ func TestMembership(t *testing.T) {
 		},
 		{
 			name:    "a peer is never taken for this cluster",
-			objects: []string{clusterB}, want: mcs.Membership{Submariner: installed},
+			objects: []string{clusterB}, want: mcs.Membership{Submariner: installed, PeerCIDRs: peerB},
 		},
 		{
 			name:    "of two local Clusters, neither is guessed",
-			objects: []string{clusterA, former, clusterB}, want: mcs.Membership{Submariner: installed},
+			objects: []string{clusterA, former, clusterB},
+			want:    mcs.Membership{Submariner: installed, PeerCIDRs: peerB},
 		},
 		{
-			name:    "of two local Clusters, --cluster-id selects one",
+			name:    "of two local Clusters, --cluster-id selects one, and the other is no peer",
 			options: mcs.Options{ClusterID: "cluster-a"}, objects: []string{clusterA, former},
 			want: mcs.Membership{
 				Submariner: installed, ClusterID: "cluster-a", GlobalCIDRs: prefixes("242.0.0.0/16"),
-				PeerCIDRs: map[string][]netip.Prefix{"former": prefixes("242.9.0.0/16")},
-			},
-		},
-		{
-			name:    "of two local Clusters, --global-cidr selects one",
-			options: mcs.Options{GlobalCIDRs: prefixes("242.0.0.0/16")}, objects: []string{clusterA, former},
-			want: mcs.Membership{
-				Submariner: installed, GlobalCIDRs: prefixes("242.0.0.0/16"),
-				PeerCIDRs: map[string][]netip.Prefix{"former": prefixes("242.9.0.0/16")},
 			},
 		},
 		{

@@ -35,6 +35,7 @@ type unconfirmedExports struct {
 }
 
 type unconfirmedExport struct {
+	uid types.UID
 	// allocated is since when Globalnet has had an address for it, or zero.
 	allocated time.Time
 	seen      time.Time
@@ -60,6 +61,9 @@ func (u *unconfirmedExports) observe(
 	maps.DeleteFunc(u.waiting, func(_ types.NamespacedName, e unconfirmedExport) bool {
 		return now.Sub(e.seen) > stuckExpiry
 	})
+	if state.uid != export.UID {
+		state = unconfirmedExport{uid: export.UID}
+	}
 	state.seen = now
 	switch {
 	case !found.address.IsValid() || export.ValidReason != noAddress:

@@ -18,10 +18,11 @@ import (
 func (p *Provider) withdraw(
 	ctx context.Context, daemon rook.Daemon, leader *resolver.Leader, address netip.Addr,
 ) (resolver.Result, error) {
-	if !address.IsValid() || usesAddress(leader.Observed(daemon), address) || p.swaps.includes(daemon, leader.Now) {
+	hasOtherAddress := address.IsValid() && !usesAddress(leader.Observed(daemon), address)
+	if !leader.Export.Managed || !hasOtherAddress || p.swaps.includes(daemon, leader.Now) {
 		return resolver.Result{}, nil
 	}
-	mon, found, err := leader.MonAt(ctx, address)
+	mon, found, err := leader.MonAt(ctx, address, daemon)
 	if err != nil || !found {
 		return resolver.Result{}, err
 	}
@@ -92,7 +93,7 @@ func (p *Provider) lastingConflict(
 	if !address.IsValid() {
 		return nil, nil
 	}
-	mon, found, err := leader.MonAt(ctx, address)
+	mon, found, err := leader.MonAt(ctx, address, daemon)
 	if err != nil || !found {
 		return nil, err
 	}
