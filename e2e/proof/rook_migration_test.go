@@ -60,6 +60,14 @@ func (p *proof) createOnThreeHosts(ctx context.Context, pt point, osds int, fiel
 	p.eastCeph = newRookCluster(ctx, pt, p.east, osds)
 	c := p.eastCeph
 	c.create(ctx, pt, fields...)
+	c.spreadOverThreeHosts(ctx, pt)
+	c.apply(ctx, pt, filesystem)
+	c.createVolumesPool(ctx, pt, "host")
+	c.waitForPhaseReady(ctx, pt, "cephfilesystem/files")
+}
+
+// spreadOverThreeHosts makes Ceph take the OSDs for those of three hosts.
+func (c *cephCluster) spreadOverThreeHosts(ctx context.Context, pt point) {
 	require.NoError(pt, until(ctx, func() error { return c.checkAllUp(ctx) }))
 	// An OSD would otherwise return to the host of its node at each start.
 	need(c.shell.Run(ctx, nil, "ceph", "config", "set", "osd", "osd_crush_update_on_start", "false"))(pt)
@@ -67,9 +75,6 @@ func (p *proof) createOnThreeHosts(ctx context.Context, pt point, osds int, fiel
 		need(c.shell.Run(ctx, nil, "ceph", "osd", "crush", "set", fmt.Sprintf("osd.%d", id), "0.01", "root=default",
 			fmt.Sprintf("host=host%d", id%3)))(pt)
 	}
-	c.apply(ctx, pt, filesystem)
-	c.createVolumesPool(ctx, pt, "host")
-	c.waitForPhaseReady(ctx, pt, "cephfilesystem/files")
 }
 
 func (p *proof) migrateUnderPods(ctx context.Context, pt point) {

@@ -39,14 +39,14 @@ func TestRook(t *testing.T) {
 		"mcs": (*proof).mcsSteps, "tutorial": (*proof).tutorialSteps, "peers": (*proof).peersSteps,
 		"migration": (*proof).migrationSteps, "volumes": (*proof).volumesSteps, "consumer": (*proof).consumerSteps,
 		"osds": (*proof).osdSteps, "by-hand": (*proof).byHandSteps, "host-network": (*proof).hostNetworkSteps,
-		"rollback": (*proof).rollbackSteps, "nodes": (*proof).nodesSteps,
+		"rollback": (*proof).rollbackSteps, "nodes": (*proof).nodesSteps, "quick-start": (*proof).quickStartSteps,
 	}
 	all := []string{
 		"mcs", "tutorial", "peers", "host-network", "migration", "nodes", "rollback", "osds", "by-hand", "volumes",
-		"consumer",
+		"consumer", "quick-start",
 	}
 	// rook-inputs.sh has the same list.
-	withDriver := []string{"tutorial", "peers", "host-network", "migration", "nodes"}
+	withDriver := []string{"tutorial", "peers", "host-network", "migration", "nodes", "quick-start"}
 	selected := all
 	if names := os.Getenv(partsVariable); names != "" {
 		selected = strings.Split(names, ",")

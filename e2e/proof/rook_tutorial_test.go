@@ -37,6 +37,12 @@ func (p *proof) tutorialSteps() []step {
 }
 
 func (p *proof) installTutorial(ctx context.Context, pt point) {
+	p.startTutorialSites(ctx, pt)
+	require.NotContains(pt, p.terminal(ctx, pt).runPages("install-routed"), "failure")
+}
+
+// startTutorialSites starts two clusters with the routes of the tutorial, cert-manager and Rook's operator.
+func (p *proof) startTutorialSites(ctx context.Context, pt point) {
 	p.startSites(ctx, pt, tutorialSites)
 	require.NoError(pt, p.createRouterPair(ctx))
 	t := p.terminal(ctx, pt)
@@ -46,7 +52,6 @@ func (p *proof) installTutorial(ctx context.Context, pt point) {
 		require.NoError(pt, c.installCertManager(ctx))
 	}
 	p.installRook(ctx, pt, p.east, p.west)
-	require.NotContains(pt, t.runPages("install-routed"), "failure")
 }
 
 func (p *proof) connectTutorial(ctx context.Context, pt point) {

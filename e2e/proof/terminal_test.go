@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"syscall"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -27,6 +28,8 @@ type terminal struct {
 	dir string
 	// prefix is the command that starts Bash.
 	prefix []string
+	// limit is the time that each block may take.
+	limit time.Duration
 }
 
 // edit replaces the matches of a regular expression in the blocks of a page with a literal text.
@@ -51,7 +54,7 @@ func (p *proof) terminal(ctx context.Context, pt point) terminal {
 		require.NoError(pt, os.Symlink(filepath.Join(p.paths.programs, "kubectl"), filepath.Join(dir, "kubectl")))
 		require.NoError(pt, os.WriteFile(filepath.Join(dir, "state"), nil, 0o600))
 	}
-	return terminal{ctx: ctx, pt: pt, dir: dir, prefix: []string{
+	return terminal{ctx: ctx, pt: pt, dir: dir, limit: process.HangTimeout, prefix: []string{
 		"env", "-i", "HOME=" + dir, "PATH=" + dir + ":" + os.Getenv("PATH"), "KUBECONFIG=" + p.kubeconfig(ctx, pt),
 		examplesVariable + "=" + os.Getenv(examplesVariable),
 	}}
@@ -98,7 +101,7 @@ func (t terminal) run(script string) string { return need(t.try(script))(t.pt) }
 
 func (t terminal) try(script string) (string, error) {
 	const keepState = "source ~/state; set -ae; trap '{ export -p; declare -f; } >~/state' EXIT\n"
-	ctx, cancel := context.WithTimeout(t.ctx, process.HangTimeout)
+	ctx, cancel := context.WithTimeout(t.ctx, t.limit)
 	defer cancel()
 	command := slices.Concat(t.prefix, []string{"bash", "-c", keepState + script})
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
