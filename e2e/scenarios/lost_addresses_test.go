@@ -90,6 +90,7 @@ func loseAndRestoreAddresses(t *testing.T, w *world.World, g globalnet) {
 	var advertised map[string]string
 	var templates map[string]corev1.PodTemplateSpec
 	isRestored := func(t *testing.T) {
+		c.waitUntil("all daemons are exported", func() bool { return len(c.exports()) == len(advertised) })
 		c.waitUntil("each daemon has its address again", func() bool { return maps.Equal(advertised, c.allocated()) })
 		c.waitUntilReady()
 		c.waitUntilEachDaemonAnswers()
@@ -213,11 +214,9 @@ func (c *cluster) exportIn(namespace, name string, labels map[string]string) {
 	require.NoError(c.t, c.World.Plane.Client.Create(c.t.Context(), export))
 }
 
-// deleteExports deletes all ServiceExports, and waits until the leader has noticed that.
 func (c *cluster) deleteExports() {
 	c.t.Helper()
 	newUser(c).run("kubectl -n " + c.Namespace + " delete serviceexports.multicluster.x-k8s.io --all --wait=false")
-	c.waitUntil("no address is recorded", func() bool { return len(c.addresses().Daemons) == 0 })
 }
 
 func (c *cluster) deleteInternalServices() {
