@@ -75,6 +75,15 @@ test-scenarios: ## Run all scenarios on a real API server
 	@# Without a package in its arguments, go test shows the times that the scenarios print.
 	go -C e2e/scenarios test -timeout 60m
 
+# The tag or commit from which test-upgrade starts. The default is the last release.
+FROM ?=
+
+.PHONY: test-upgrade
+test-upgrade: build ## Upgrade from the last release (or FROM) to this tree while a mon is moving
+	@e2e/assets/program.sh etcd kube-apiserver controllers cert-manager >/dev/null
+	earlier=$$(e2e/assets/earlier.sh $(FROM)); go test -count=1 -timeout 30m -v -run '^TestUpgrade$$' ./e2e/scenarios \
+	  -upgrade-from "$$earlier" -upgrade-to "$(CURDIR)/bin/rook-clusterset"
+
 .PHONY: race
 race: ## Run the unit tests with the race detector, if gcc is installed
 	@if command -v gcc >/dev/null; then CGO_ENABLED=1 go test -short -race $$(go list ./... | grep -v /e2e/); fi

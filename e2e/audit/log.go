@@ -41,6 +41,9 @@ func Enable() (string, error) {
 	return dir, errors.Join(err, os.Setenv(dirVariable, dir))
 }
 
+// Disable undoes Enable for the API servers that this process starts afterwards.
+func Disable() error { return os.Unsetenv(dirVariable) }
+
 // Flags returns the flags with which kube-apiserver writes its audit log, if audit logs are enabled. It writes the
 // policy to the directory of the control plane.
 func Flags(planeDir string) ([]string, error) {

@@ -3,15 +3,18 @@
 package world
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/controlplane"
 	"github.com/rook-clusterset/rook-clusterset/e2e/install"
@@ -29,6 +32,8 @@ type World struct {
 	Replicas []*controlplane.Replica
 	// Settings are those of the installed objects and of all replicas.
 	Settings install.Settings
+	// Manifests replace the shipped manifests and the Settings, as long as they are set.
+	Manifests [][]byte
 	// Network leads to the mons. It is nil without Options.Network.
 	Network *ceph.Network
 
@@ -42,6 +47,8 @@ type Options struct {
 	MCS *mcsstandin.Options
 	// Settings name the namespaces, and enable the provider loadbalancer and fallback Services.
 	Settings install.Settings
+	// Manifests are installed in place of the shipped ones, for example those of an earlier release.
+	Manifests [][]byte
 	// Args are more arguments of the first replicas.
 	Args []string
 	// Network lets the replicas connect to the mons and move them. Mons then run only while their pods run. The process
@@ -68,7 +75,7 @@ func StartWith(ctx context.Context, options Options) (*World, error) {
 		return nil, err
 	}
 	ctx, end := context.WithCancel(ctx)
-	w := &World{Plane: plane, Settings: options.Settings, end: end}
+	w := &World{Plane: plane, Settings: options.Settings, Manifests: options.Manifests, end: end}
 	if err := w.start(ctx, options); err != nil {
 		return nil, errors.Join(err, w.Stop())
 	}
@@ -129,6 +136,9 @@ func (w *World) install(ctx context.Context, mcs *mcsstandin.Options) error {
 
 // ApplyManifests applies the shipped manifests with the settings of the world. Running replicas keep their flags.
 func (w *World) ApplyManifests(ctx context.Context) error {
+	if w.Manifests != nil {
+		return w.Plane.Apply(ctx, bytes.Join(w.Manifests, []byte("\n---\n")))
+	}
 	manifest, err := w.Settings.Manifest()
 	if err != nil {
 		return err
@@ -146,6 +156,9 @@ func (w *World) ApplyManifests(ctx context.Context) error {
 // Bind applies the RoleBinding of a namespace that was created after the installation. It does nothing for one that
 // the installation doesn't name.
 func (w *World) Bind(ctx context.Context, namespace string) error {
+	if w.Manifests != nil {
+		return w.ApplyManifests(ctx)
+	}
 	if !slices.Contains(w.Settings.RookNamespaces(), namespace) {
 		return nil
 	}
@@ -165,7 +178,10 @@ func (w *World) Bind(ctx context.Context, namespace string) error {
 // AddReplica starts a replica with the settings of the world, and adds it to the Service. The replica uses the
 // simulated DNS of the clusterset, if there is one.
 func (w *World) AddReplica(ctx context.Context, name string, args ...string) error {
-	flags := w.Settings.Flags()
+	flags, err := w.installedFlags(ctx)
+	if err != nil {
+		return err
+	}
 	if w.MCS != nil {
 		flags = append(flags, "--dns-server="+w.MCS.DNSAddr())
 	}
@@ -179,6 +195,20 @@ func (w *World) AddReplica(ctx context.Context, name string, args ...string) err
 	w.Replicas = append(w.Replicas, replica)
 	w.Plane.Serve(w.Replicas...)
 	return nil
+}
+
+// installedFlags returns the flags that the manager has in its Deployment.
+func (w *World) installedFlags(ctx context.Context) ([]string, error) {
+	if w.Manifests == nil {
+		return w.Settings.Flags(), nil
+	}
+	manager := &appsv1.Deployment{}
+	key := client.ObjectKey{Namespace: controlplane.Namespace, Name: "rook-clusterset"}
+	if err := w.Plane.Client.Get(ctx, key, manager); err != nil {
+		return nil, fmt.Errorf("read the flags of the manager: %w", err)
+	}
+	// The first argument is the command.
+	return manager.Spec.Template.Spec.Containers[0].Args[1:], nil
 }
 
 // Stop stops everything. The API server stops last, because it waits for open watches.
