@@ -270,7 +270,7 @@ lint: $(LINTER) lint-workflows ## Run the linters, including go vet
 .PHONY: lint-workflows
 lint-workflows: ## Check the GitHub workflows with actionlint, and that each action is pinned to a commit
 	go tool -modfile=$(ACTIONLINT_MODULE)/go.mod actionlint -shellcheck= -pyflakes= .github/workflows/*.yaml
-	@if grep -nE '^[ -]*uses:' .github/workflows/*.yaml | grep -vE '@[0-9a-f]{40} # v[0-9]+\.[0-9]+\.[0-9]+$$'; then \
+	@if grep -nE '^[ -]*uses:' .github/workflows/*.yaml | grep -vE 'uses: \./|@[0-9a-f]{40} # v[0-9]+\.[0-9]+\.[0-9]+$$'; then \
 	  echo "Pin these actions to the commit of a release, and name the release in a comment." >&2; exit 1; fi
 
 $(LINTER):

@@ -34,6 +34,8 @@ jobs:
       # The short measurements have a time limit, which the first compilation would exceed.
       - run: make demo
       - run: make ${{ matrix.target }}
+  upgrade:
+    uses: ./.github/workflows/upgrade.yaml
   # The release of Rook and its CSI driver are inputs of the test. They come from Rook's repository and from the official images.
   rook:
     strategy:

@@ -3,11 +3,18 @@ on:
   push:
     tags: ["v*"]
 permissions:
-  contents: write
-  packages: write
-  id-token: write # for cosign
+  contents: read
 jobs:
+  test:
+    uses: ./.github/workflows/test.yaml
+  upgrade:
+    uses: ./.github/workflows/upgrade.yaml
   release:
+    needs: [test, upgrade]
+    permissions:
+      contents: write
+      packages: write
+      id-token: write # for cosign
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
