@@ -17,6 +17,7 @@ checksum:
 builds:
   - &build
     id: unix
+    # .ci/release passes the same platforms to hack/notices.
     targets: [linux_amd64, linux_arm64, darwin_amd64, darwin_arm64]
     # kubectl looks for this name when it runs `kubectl rook-clusterset`.
     binary: kubectl-rook_clusterset
@@ -38,6 +39,10 @@ archives:
       - &license
         src: LICENSE
         info: &readable {owner: root, group: root, mode: 0644, mtime: "{{ .Env.COMMIT_DATE }}"}
+      - &notices
+        src: bin/THIRD_PARTY_NOTICES
+        strip_parent: true
+        info: *readable
       # The completion is a script and not a symbolic link, because krew rejects archives that contain links.
       - src: hack/kubectl_complete-rook_clusterset
         strip_parent: true
@@ -47,7 +52,7 @@ archives:
     formats: [zip]
     name_template: *name
     builds_info: *executable
-    files: [*license]
+    files: [*license, *notices]
 
 nfpms:
   # The name of a deb package can't contain an underscore.
@@ -69,6 +74,9 @@ nfpms:
         file_info: {mode: 0777, mtime: "{{ .Env.COMMIT_DATE }}"}
       - src: LICENSE
         dst: /usr/share/doc/kubectl-rook-clusterset/copyright
+        file_info: *readable
+      - src: bin/THIRD_PARTY_NOTICES
+        dst: /usr/share/doc/kubectl-rook-clusterset/THIRD_PARTY_NOTICES
         file_info: *readable
 
 krews:

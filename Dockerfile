@@ -7,9 +7,11 @@ RUN go mod download
 COPY . .
 RUN CGO_ENABLED=0 GOOS=$TARGETOS GOARCH=$TARGETARCH go build -trimpath \
     -ldflags "-s -w -X main.version=$(cat VERSION)" -o /rook-clusterset .
+RUN hack/notices $TARGETOS/$TARGETARCH >/THIRD_PARTY_NOTICES
 
 FROM scratch
 COPY LICENSE /LICENSE
+COPY --from=build /THIRD_PARTY_NOTICES /THIRD_PARTY_NOTICES
 COPY --from=build /rook-clusterset /usr/local/bin/rook-clusterset
 ENV PATH=/usr/local/bin
 # The user is numeric, because the kubelet can only verify runAsNonRoot for a numeric ID.

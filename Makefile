@@ -237,7 +237,9 @@ build: ## Build bin/rook-clusterset for this machine. It is also the kubectl plu
 .PHONY: image
 image: ## Build bin/rook-clusterset-image.tar, an OCI archive for Linux on ARCH, without a container engine
 	GOOS=linux GOARCH=$(ARCH) $(BUILD) -o bin/linux-$(ARCH)/rook-clusterset .
+	@hack/notices linux/$(ARCH) >bin/linux-$(ARCH)/THIRD_PARTY_NOTICES
 	@go -C $(IMAGE_MODULE) run . -binary $(CURDIR)/bin/linux-$(ARCH)/rook-clusterset -license $(CURDIR)/LICENSE \
+	  -notices $(CURDIR)/bin/linux-$(ARCH)/THIRD_PARTY_NOTICES \
 	  -arch $(ARCH) -reference $(IMAGE) -o $(CURDIR)/bin/rook-clusterset-image.tar
 
 .PHONY: site

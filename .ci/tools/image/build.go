@@ -32,7 +32,7 @@ type file struct {
 	content []byte
 }
 
-func contents(binary, license string) ([]file, error) {
+func contents(binary, license, notices string) ([]file, error) {
 	program, err := os.ReadFile(binary)
 	if err != nil {
 		return nil, fmt.Errorf("read the program: %w", err)
@@ -41,8 +41,13 @@ func contents(binary, license string) ([]file, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the licence: %w", err)
 	}
+	termsOfOthers, err := os.ReadFile(notices)
+	if err != nil {
+		return nil, fmt.Errorf("read the notices: %w", err)
+	}
 	return []file{
 		{path: "LICENSE", mode: 0o444, content: terms},
+		{path: "THIRD_PARTY_NOTICES", mode: 0o444, content: termsOfOthers},
 		{path: "etc/group", mode: 0o444, content: []byte("root:x:0:\nnonroot:x:65532:\n")},
 		{
 			path: "etc/passwd", mode: 0o444,

@@ -25,7 +25,9 @@ func packed(t *testing.T) string {
 		filepath.Join(dir, "image.tar")
 	require.NoError(t, os.WriteFile(binary, []byte("program"), 0o600))
 	require.NoError(t, os.WriteFile(license, []byte("terms"), 0o600))
-	require.NoError(t, run(binary, license, "arm64", reference, out))
+	notices := filepath.Join(dir, "notices")
+	require.NoError(t, os.WriteFile(notices, []byte("terms of others"), 0o600))
+	require.NoError(t, run(binary, license, notices, "arm64", reference, out))
 	return out
 }
 
@@ -84,8 +86,8 @@ func TestTheImageRunsTheProgramAsNobody(t *testing.T) {
 		modes[header.Name] = header.Mode
 	})
 	require.Equal(t, map[string]int64{
-		"LICENSE": 0o444,
-		"etc":     0o755, "etc/group": 0o444, "etc/passwd": 0o444,
+		"LICENSE": 0o444, "THIRD_PARTY_NOTICES": 0o444,
+		"etc": 0o755, "etc/group": 0o444, "etc/passwd": 0o444,
 		"usr": 0o755, "usr/local": 0o755, "usr/local/bin": 0o755, "usr/local/bin/rook-clusterset": 0o555,
 	}, modes)
 }

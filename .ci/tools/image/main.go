@@ -11,18 +11,19 @@ import (
 func main() {
 	binary := flag.String("binary", "bin/linux-amd64/rook-clusterset", "static program for Linux")
 	license := flag.String("license", "LICENSE", "licence")
+	notices := flag.String("notices", "bin/linux-amd64/THIRD_PARTY_NOTICES", "output of hack/notices")
 	arch := flag.String("arch", "amd64", "architecture of the program")
 	reference := flag.String("reference", "", "name of the image, with its tag")
 	out := flag.String("o", "bin/rook-clusterset-image.tar", "archive to write")
 	flag.Parse()
-	if err := run(*binary, *license, *arch, *reference, *out); err != nil {
+	if err := run(*binary, *license, *notices, *arch, *reference, *out); err != nil {
 		fmt.Fprintf(os.Stderr, "error: %v\n", err)
 		os.Exit(1)
 	}
 }
 
-func run(binary, license, arch, reference, out string) error {
-	files, err := contents(binary, license)
+func run(binary, license, notices, arch, reference, out string) error {
+	files, err := contents(binary, license, notices)
 	if err != nil {
 		return err
 	}
