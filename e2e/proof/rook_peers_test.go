@@ -59,7 +59,7 @@ func (p *proof) replaceEast(ctx context.Context, pt point) {
 	t.on(p.routerOf(p.east)).runPages("routes-east", edit{"route add", "route replace"})
 	require.NoError(pt, p.east.installCertManager(ctx))
 	p.installRook(ctx, pt, p.east)
-	t.runPages("install-routed", onlyIn(p.east), edit{`kubectl --context west .*`, ""})
+	t.runPages("install-routed", localImage, onlyIn(p.east), edit{`kubectl --context west .*`, ""})
 	p.eastCeph = newRookCluster(ctx, pt, p.east, 3)
 	createFromPage(t, "{}", p.eastCeph)
 	t.runPages("storage-class")

@@ -3,13 +3,10 @@ package proof_test
 import (
 	"context"
 	_ "embed"
-	"os"
-	"path/filepath"
 	"strings"
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/assets"
 	"github.com/rook-clusterset/rook-clusterset/e2e/process"
 )
 
@@ -78,8 +75,6 @@ func (p *proof) startMyApp(ctx context.Context, pt point) {
 
 func (p *proof) installQuickStart(ctx context.Context, pt point) {
 	t := p.terminal(ctx, pt)
-	helm := filepath.Join(need(assets.Helm(ctx))(pt), "helm")
-	require.NoError(pt, os.Symlink(helm, filepath.Join(t.dir, "helm")))
 	before := p.eastCeph.daemonRestarts(ctx, pt)
 	pt.logf("%s", t.runPages("quick-start-install", localImage))
 	require.Equal(pt, before, p.eastCeph.daemonRestarts(ctx, pt), "the first step doesn't restart anything")

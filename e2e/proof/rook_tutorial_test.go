@@ -3,8 +3,12 @@ package proof_test
 import (
 	"context"
 	"fmt"
+	"os"
+	"path/filepath"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/rook-clusterset/rook-clusterset/e2e/assets"
 )
 
 // tutorialSites has the addresses of docs/mirror.md.
@@ -38,14 +42,17 @@ func (p *proof) tutorialSteps() []step {
 
 func (p *proof) installTutorial(ctx context.Context, pt point) {
 	p.startTutorialSites(ctx, pt)
-	require.NotContains(pt, p.terminal(ctx, pt).runPages("install-routed"), "failure")
+	require.NotContains(pt, p.terminal(ctx, pt).runPages("install-routed", localImage), "failure")
 }
 
-// startTutorialSites starts two clusters with the routes of the tutorial, cert-manager and Rook's operator.
+// startTutorialSites starts two clusters with the routes of the tutorial, cert-manager and Rook's operator. The
+// terminal gets Helm.
 func (p *proof) startTutorialSites(ctx context.Context, pt point) {
 	p.startSites(ctx, pt, tutorialSites)
 	require.NoError(pt, p.createRouterPair(ctx))
 	t := p.terminal(ctx, pt)
+	helm := filepath.Join(need(assets.Helm(ctx))(pt), "helm")
+	require.NoError(pt, os.Symlink(helm, filepath.Join(t.dir, "helm")))
 	t.on(p.routerOf(p.east)).runPages("routes-east")
 	t.on(p.routerOf(p.west)).runPages("routes-west")
 	for _, c := range p.clusters() {
