@@ -104,7 +104,7 @@ recording: ## Record the suggestions of the playground in docs/playground.svg (t
 	go test -count=1 -timeout 60m ./e2e/demo -asciicast $(CURDIR)/bin/playground.cast
 	termtosvg render bin/playground.cast docs/playground.svg --template window_frame --max-frame-duration 6000 --loop-delay 6000
 
-# `make e2e POINTS=0,1,10` runs only these points of docs/proof.md.
+# `make e2e POINTS=0,1,10` runs only these points of docs/testing.md.
 POINTS ?=
 # With KEEP=1, the clusters run until Ctrl-C, after the last point or after a failure.
 KEEP ?=
@@ -149,7 +149,7 @@ e2e-volumes: ## Cut the link between two real Ceph clusters, and check the data 
 	@e2e/assets/debian.sh
 	ROOK_CLUSTERSET_CEPH="$(RELEASES)" go test -count=1 -timeout 2h -v -run '/^Ceph' ./internal/plugin/volume
 
-# A release of Rook, its CSI driver, and the parts of docs/proof.md that run. The tests run in another directory, so they get absolute paths.
+# A release of Rook, its CSI driver, and the parts of docs/testing.md that run. The tests run in another directory, so they get absolute paths.
 ROOK_EXAMPLES ?=
 ROOK_IMAGE ?=
 ROOK_PROGRAM ?=
@@ -174,7 +174,7 @@ e2e-submariner: export PATH := $(PATH):/usr/sbin:/sbin
 e2e-submariner: ## Lose and restore global IPs with the real Submariner (root, GLOBALNET, LIGHTHOUSE_AGENT, SUBMARINER_CRDS)
 	@[ "$$(id -u)" = 0 ] || { echo "this test needs root for network namespaces and iptables" >&2; exit 1; }
 	@[ -x "$(GLOBALNET)" ] && [ -x "$(LIGHTHOUSE_AGENT)" ] && [ -d "$(SUBMARINER_CRDS)" ] || { \
-	  echo "Set GLOBALNET, LIGHTHOUSE_AGENT and SUBMARINER_CRDS. See docs/proof.md#with-the-real-submariner." >&2; exit 1; }
+	  echo "Set GLOBALNET, LIGHTHOUSE_AGENT and SUBMARINER_CRDS. See docs/testing.md#with-the-real-submariner." >&2; exit 1; }
 	@e2e/assets/debian.sh
 	SUBMARINER_GLOBALNET="$(abspath $(GLOBALNET))" SUBMARINER_AGENT="$(abspath $(LIGHTHOUSE_AGENT))" \
 	  SUBMARINER_CRDS="$(abspath $(SUBMARINER_CRDS))" go test -count=1 -timeout 60m -v -run '^TestRealSubmariner$$' ./e2e/scenarios

@@ -56,7 +56,7 @@ func TestTheDesignNamesEachDirectoryOfTheEndToEndTests(t *testing.T) {
 }
 
 // developerPages are not for users. They can name tests.
-var developerPages = []string{"design.md", "performance.md", "proof.md", "reliability.md", "simulation.md"}
+var developerPages = []string{"design.md", "testing.md"}
 
 func TestPagesForUsersAreWrittenForUsers(t *testing.T) {
 	unclear := regexp.MustCompile(

@@ -25,7 +25,7 @@ ROOT = Path(__file__).resolve().parents[2]
 DOCS = ROOT / "docs"
 INDEX = "README.md"
 # Links to these pages lead to GitHub.
-FOR_DEVELOPERS = ("decisions/", "design.md", "performance.md", "proof.md", "reliability.md", "simulation.md")
+FOR_DEVELOPERS = ("decisions/", "design.md")
 # The search prefers this page, because its readers have no time.
 URGENT = "disaster.md"
 # Messages of earlier builds name these pages.

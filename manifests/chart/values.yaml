@@ -29,7 +29,7 @@ imagePullSecrets: []
 # create mons and OSDs.
 replicas: 2
 
-# docs/performance.md has measurements. Do not set a CPU limit, because it would delay API requests.
+# docs/testing.md has measurements. Do not set a CPU limit, because it would delay API requests.
 resources:
   requests:
     cpu: 50m
