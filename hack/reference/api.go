@@ -13,9 +13,9 @@ import (
 )
 
 const apiIntroduction = "# API reference\n\n<!-- Made from the types in api/v1alpha1 by `go generate`. -->\n\n" +
-	"This page lists the fields of the custom resources of rook-clusterset. [Status](status.md) explains how to " +
-	"read them, and\n[Reference](reference.md) lists the labels and annotations. In the name of a field, `[]` " +
-	"stands for each item of a list, and `*` for each\nkey of a map.\n"
+	"This page lists the fields of rook-clusterset's custom resources. See [Status](status.md) for how to " +
+	"interpret them, and the\n[reference](reference.md) for labels and annotations. In a field path, `[]` " +
+	"stands for any item of a list, and `*` for any\nkey of a map.\n"
 
 // API returns docs/api.md, given the root of the repository. It reads the CRDs that controller-gen makes from api/, so
 // the page shows what the API server validates.

@@ -26,7 +26,8 @@ func Page(root string) (string, error) {
 	s := &source{root: root}
 	var page strings.Builder
 	page.WriteString("# Reference\n\n<!-- Made from the code by `go generate`. -->\n\n" +
-		"All flags, labels, annotations and metrics. [Messages](messages.md) has the reasons and states.\n")
+		"This page lists the commands, flags, labels, annotations and metrics of rook-clusterset. To look up an " +
+		"error, an event or\na state, see [Messages](messages.md).\n")
 	writeCommands(&page)
 	writeSettings(&page)
 	s.writeNames(&page)
@@ -37,8 +38,9 @@ func Page(root string) (string, error) {
 func writeCommands(page *strings.Builder) {
 	program := plugin.Root("", "rook-clusterset", manager.Command(""))
 	page.WriteString("\n## Commands and flags\n\n" +
-		"As a kubectl plugin: `kubectl rook-clusterset COMMAND`. Put the flags after the command. All commands also " +
-		"accept most\nconnection flags of kubectl, such as `--context`: see `kubectl options`.\n")
+		"Run a command as `kubectl rook-clusterset COMMAND`, and put any flags after the command name. All " +
+		"commands also accept\nmost of kubectl's connection flags, such as `--context`. Run `kubectl options` to " +
+		"list them.\n")
 	kubectl := pflag.NewFlagSet("", pflag.ContinueOnError)
 	flags := genericclioptions.NewConfigFlags(true)
 	flags.Namespace = nil
@@ -91,16 +93,20 @@ func cell(text string) string {
 }
 
 func writeSettings(page *strings.Builder) {
-	page.WriteString("\n## Settings of a namespace\n\nSet these on the Namespace of the CephCluster. The API server " +
-		"denies a wrong key, value or place. The leader reports a mistake that is\nolder than the installation as " +
-		"[`setting_invalid`](messages.md#setting_invalid).\n\n| name | place and values | meaning |\n|---|---|---|\n")
+	page.WriteString("\n## Settings of a namespace\n\n" +
+		"You configure rook-clusterset with these labels and annotations on the CephCluster's namespace. The API " +
+		"server rejects\nunknown keys, invalid values, and a label that should be an annotation or vice versa. " +
+		"Mistakes that were made before you\ninstalled rook-clusterset are reported as " +
+		"[`setting_invalid`](messages.md#setting_invalid).\n\n| name | type and values | meaning |\n|---|---|---|\n")
 	for _, key := range settings.Keys() {
 		fmt.Fprintf(page, "| `%s` | %s: %s | %s |\n", key.Name, key.Place, cell(key.Allowed), cell(key.Meaning))
 	}
 }
 
 func (s *source) writeNames(page *strings.Builder) {
-	page.WriteString("\n## Labels and annotations\n\nrook-clusterset writes these.\n\n| name | meaning |\n|---|---|\n")
+	page.WriteString("\n## Labels and annotations\n\n" +
+		"rook-clusterset uses these labels and annotations on the objects that it manages.\n\n" +
+		"| name | meaning |\n|---|---|\n")
 	for _, c := range s.constants(filepath.Join(s.root, "api", "v1alpha1", "labels.go")) {
 		if strings.Contains(c.value, "/") && c.value != domain && c.words != "" &&
 			!strings.Contains(c.value, "rook.io/") {
@@ -110,10 +116,12 @@ func (s *source) writeNames(page *strings.Builder) {
 }
 
 func (s *source) writeMetrics(page *strings.Builder) {
-	page.WriteString("\n## Events\n\nThe CephCluster has the events. Their action is `Export`, `Migrate`, or for a " +
-		"denied write `Write` and the kind, such as\n`WriteService`. Their reason is one of [these](messages.md). " +
-		"`related` is the ServiceExport of the daemon.\n\n## Metrics\n\nThe labels `state` and `reason` contain " +
-		"[codes](messages.md). Each replica also has the metrics of controller-runtime and of Go.\n\n" +
+	page.WriteString("\n## Events\n\n" +
+		"Events are recorded on the CephCluster, and [Messages](messages.md) explains their reasons. The `action` " +
+		"field is `Export`\nor `Migrate`. If the API server denied a write, it is `Write` followed by the kind, " +
+		"such as `WriteService`. The `related`\nfield refers to the daemon's ServiceExport.\n\n## Metrics\n\n" +
+		"In addition to the metrics below, each rook-clusterset pod exposes the standard controller-runtime and Go " +
+		"metrics.\n[Messages](messages.md) explains the values of the `state` and `reason` labels.\n\n" +
 		"| metric and type | meaning and labels |\n|---|---|\n")
 	for _, m := range s.metrics() {
 		lines := []string{cell(m.help)}
