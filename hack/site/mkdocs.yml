@@ -20,6 +20,7 @@ theme:
     logo: material/set-center
   features: [navigation.sections, search.highlight]
 extra_css: [site.css]
+extra_javascript: [tabs.js]
 plugins:
   - search:
       # theme/main.html splits a query at these characters too.
