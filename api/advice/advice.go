@@ -60,6 +60,9 @@ func (c Command) Line(to Connection) string {
 	if words[0] == "subctl" || words[1] == "rook-clusterset" {
 		position = 3
 	}
+	if words[0] == "echo" {
+		position = slices.Index(words, "kubectl") + 1
+	}
 	for i, flag := range flags {
 		words = slices.Insert(words, position+i, quote(flag))
 	}

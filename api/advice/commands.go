@@ -30,6 +30,16 @@ var (
 	DeleteManaged   = define(inCluster, "kubectl -n %s delete %s -l rook-clusterset.io/managed=true")
 	DeleteWebhooks  = define(inCluster, "kubectl delete mutatingwebhookconfiguration rook-clusterset")
 
+	MirrorPool = define(inCluster,
+		`kubectl -n %s patch cephblockpool %s --type merge -p '{"spec":{"mirroring":{"enabled":true,"mode":"image"}}}'`)
+	MirrorFilesystem = define(inCluster,
+		`kubectl -n %s patch cephfilesystem %s --type merge -p '{"spec":{"mirroring":{"enabled":true}}}'`)
+	// These use create, which unlike apply can't change a daemon that exists.
+	CreateRBDMirror = define(inCluster, `echo '{"apiVersion":"ceph.rook.io/v1","kind":"CephRBDMirror",`+
+		`"metadata":{"name":"rbd-mirror"},"spec":{"count":1}}' | kubectl -n %s create -f -`)
+	CreateFilesystemMirror = define(inCluster, `echo '{"apiVersion":"ceph.rook.io/v1","kind":"CephFilesystemMirror",`+
+		`"metadata":{"name":"fs-mirror"},"spec":{}}' | kubectl -n %s create -f -`)
+
 	DiagnoseSubmariner = define(inCluster, "subctl diagnose all")
 	ShowConnections    = define(inCluster, "subctl show connections")
 

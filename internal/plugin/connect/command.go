@@ -134,6 +134,9 @@ func (o connectOptions) run(cmd *cobra.Command, contexts []string) error {
 	if err := CheckDistinct(first.member(), second.member()); err != nil {
 		return err
 	}
+	if err := o.checkPrerequisites(cmd.Context(), cmd.ErrOrStderr(), [2]site{first, second}); err != nil {
+		return err
+	}
 	first.warnOfExternalMons(cmd)
 	second.warnOfExternalMons(cmd)
 	// A wrong name is reported before the checks, which can take minutes.
@@ -211,6 +214,13 @@ func (o connectOptions) poolLinks(ctx context.Context, name string, first, secon
 		}
 	}
 	links, err := PoolLinks(ctx, tokens, o.from)
+	if missing, isMissing := errors.AsType[noDaemonError](err); isMissing {
+		flags := first.flags
+		if missing.site.Name == second.Name {
+			flags = second.flags
+		}
+		return nil, output.ErrorAbout(output.Unhealthy(err), flags)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -69,7 +69,7 @@ func (l *Link) warn(format string, args ...any) {
 }
 
 // NewLink reads what the importer has of the token, and plans the changes. It writes nothing. The error is a
-// NotReadyError if no mirror daemon runs.
+// NotReadyError while Rook starts the mirror daemon.
 func NewLink(ctx context.Context, issued Issued, importer Site) (*Link, error) {
 	l, m := &Link{issued: issued, importer: importer}, issued.Mirror
 	object, err := importer.enabledMirror(ctx, m)
@@ -87,13 +87,8 @@ func NewLink(ctx context.Context, issued Issued, importer Site) (*Link, error) {
 	if err := checkKeyType(issued, importer); err != nil {
 		return nil, err
 	}
-	pods, err := importer.daemonPods(ctx, m.Kind)
-	if err != nil {
+	if err := importer.checkDaemon(ctx, m.Kind); err != nil {
 		return nil, err
-	}
-	if len(pods) == 0 {
-		return nil, notReady("%s has no pod of %s: create a %s there",
-			importer.Name, kinds[m.Kind].daemon, kinds[m.Kind].daemonKind)
 	}
 	if err := l.readStored(ctx, secretNamesOf(object)); err != nil {
 		return nil, fmt.Errorf("%s: %w", l, err)
@@ -102,6 +97,26 @@ func NewLink(ctx context.Context, issued Issued, importer Site) (*Link, error) {
 		return nil, fmt.Errorf("%s: %w", l, err)
 	}
 	return l, nil
+}
+
+// checkDaemon returns an error unless the mirror daemon has a pod. It is a NotReadyError if Rook may still start one.
+func (s Site) checkDaemon(ctx context.Context, kind Kind) error {
+	pods, err := s.daemonPods(ctx, kind)
+	if err != nil {
+		return err
+	}
+	if len(pods) > 0 {
+		return nil
+	}
+	isMissing, err := s.lacksDaemon(ctx, kind)
+	if err != nil {
+		return err
+	}
+	if isMissing {
+		return noDaemonError{site: s, kind: kind}
+	}
+	return notReady("Rook hasn't started %s in %s yet. Check that a %s exists there, and look at its status",
+		kinds[kind].daemon, s.Name, kinds[kind].daemonKind)
 }
 
 // listsTokenOf returns whether one of the Secrets has a token of the peer, as far as the user may read them.
@@ -116,6 +131,24 @@ func (s Site) listsTokenOf(ctx context.Context, peer Site, m Mirror, secretNames
 
 // enabledMirror returns the pool or file system, or an error if it does not enable mirroring.
 func (s Site) enabledMirror(ctx context.Context, m Mirror) (*unstructured.Unstructured, error) {
+	object, err := s.mirrorable(ctx, m)
+	if err != nil {
+		return nil, err
+	}
+	if !enablesMirroring(object) {
+		return nil, fmt.Errorf("mirroring isn't enabled for %s in %s. Run this command again to see how to enable it",
+			m, s.Name)
+	}
+	return object, nil
+}
+
+func enablesMirroring(object *unstructured.Unstructured) bool {
+	enabled, _, _ := unstructured.NestedBool(object.Object, "spec", "mirroring", "enabled")
+	return enabled
+}
+
+// mirrorable returns the pool or file system, or an error if Ceph can't mirror it.
+func (s Site) mirrorable(ctx context.Context, m Mirror) (*unstructured.Unstructured, error) {
 	object, err := s.rookObject(ctx, string(m.Kind), m.Name)
 	if err != nil {
 		return nil, err
@@ -125,9 +158,6 @@ func (s Site) enabledMirror(ctx context.Context, m Mirror) (*unstructured.Unstru
 			fmt.Errorf("%s in %s is erasure-coded, so Ceph cannot mirror it: set its spec.mirroring.enabled to "+
 				"false, and connect the replicated pool that has the metadata of the images, which is the "+
 				"parameter pool of their StorageClass", m, s.Name)
-	}
-	if enabled, _, _ := unstructured.NestedBool(object.Object, "spec", "mirroring", "enabled"); !enabled {
-		return nil, fmt.Errorf("%s in %s is not mirrored: set spec.mirroring.enabled to true", m, s.Name)
 	}
 	return object, nil
 }

@@ -17,7 +17,10 @@ import (
 )
 
 // toolboxLabel is on the pod of the toolbox, by Rook's manifest and by its chart.
-const toolboxLabel = rook.AppLabel + "=rook-ceph-tools"
+const (
+	toolboxApp   = "rook-ceph-tools"
+	toolboxLabel = rook.AppLabel + "=" + toolboxApp
+)
 
 // ErrNoToolbox is the error of a Toolbox whose pod doesn't exist or isn't ready.
 var ErrNoToolbox = errors.New("no ready pod with the label " + toolboxLabel +
