@@ -28,7 +28,7 @@ func versionCommand(version string) *cobra.Command {
 		Short: "Print the version of this client, and the image that runs in the cluster",
 		Args:  cmdline.NoArguments,
 	}
-	clusterFlags, outputFlags := cluster.AddFlags(cmd, version, false), output.AddFlags(cmd, "")
+	clusterFlags, outputFlags := cluster.AddFlags(cmd, false), output.AddFlags(cmd, "")
 	// Like kubectl version, the command accepts -n, which an alias can contain.
 	cmd.Flags().Lookup("namespace").Hidden, cmd.Flags().Lookup("no-headers").Hidden = true, true
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {

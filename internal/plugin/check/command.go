@@ -52,7 +52,7 @@ func Command(version string) *cobra.Command {
 			return runCommand(cmd, version, o)
 		},
 	}
-	o.cluster = cluster.AddFlags(cmd, version, true)
+	o.cluster = cluster.AddFlags(cmd, true)
 	cmd.Flags().Lookup("namespace").Usage = "only this namespace; by default all, because the cluster is checked"
 	o.output = output.AddFlags(cmd, "")
 	cmd.Flags().BoolVar(&o.before, "pre", false, "only check what must exist before the installation")

@@ -18,10 +18,18 @@ type TwoContexts struct{ Kubeconfig string }
 // AddTo adds --kubeconfig to the command, and lets the shell complete its arguments with the names of contexts.
 func (o *TwoContexts) AddTo(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&o.Kubeconfig, "kubeconfig", "", "path to the kubeconfig file that has both contexts")
-	cmd.ValidArgsFunction = func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-		config, _ := o.Select("", "").Config.RawConfig()
-		return slices.Sorted(maps.Keys(config.Contexts)), cobra.ShellCompDirectiveNoFileComp
+	cmd.ValidArgsFunction = func(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+		return o.unusedContexts(args), cobra.ShellCompDirectiveNoFileComp
 	}
+}
+
+// unusedContexts returns the contexts that can follow the arguments.
+func (o TwoContexts) unusedContexts(args []string) []string {
+	if len(args) >= 2 {
+		return nil
+	}
+	config, _ := o.Select("", "").Config.RawConfig()
+	return without(slices.Sorted(maps.Keys(config.Contexts)), args)
 }
 
 // ErrContexts is the error for arguments that don't name two contexts.

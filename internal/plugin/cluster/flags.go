@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/spf13/cobra"
-	corev1 "k8s.io/api/core/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/cmdline"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
@@ -17,8 +16,9 @@ type Flags struct {
 	AllNamespaces bool
 }
 
-// AddFlags adds the flags with -n, and -A for a command that can read all namespaces.
-func AddFlags(cmd *cobra.Command, version string, all bool) *Flags {
+// AddFlags adds the flags with -n, and -A for a command that can read all namespaces. It also lets the shell
+// complete --pool and --filesystem, if the command has them.
+func AddFlags(cmd *cobra.Command, all bool) *Flags {
 	c := &Flags{Kubeconfig: cmdline.AddKubeconfigFlags(cmd.Flags())}
 	cmd.Flags().StringVarP(&c.Overrides.Context.Namespace, "namespace", "n", "",
 		"namespace; by default that of the context")
@@ -29,16 +29,12 @@ func AddFlags(cmd *cobra.Command, version string, all bool) *Flags {
 		config, _ := c.Config.RawConfig()
 		return slices.Sorted(maps.Keys(config.Contexts))
 	})
-	output.CompleteFlag(cmd, "namespace", func() (names []string) {
-		found := &corev1.NamespaceList{}
-		if connected, err := c.Connect(cmd.Context(), version, ""); err == nil &&
-			connected.List(cmd.Context(), found) == nil {
-			for i := range found.Items {
-				names = append(names, found.Items[i].Name)
-			}
+	output.CompleteFlag(cmd, "namespace", func() []string { return c.Names(cmd.Context(), NamespaceNames) })
+	for flag, resource := range map[string]Resource{"pool": PoolNames, "filesystem": FilesystemNames} {
+		if cmd.Flags().Lookup(flag) != nil {
+			output.CompleteFlag(cmd, flag, func() []string { return c.Names(cmd.Context(), resource) })
 		}
-		return names
-	})
+	}
 	return c
 }
 
@@ -46,7 +42,7 @@ func AddFlags(cmd *cobra.Command, version string, all bool) *Flags {
 func RunConnected(
 	cmd *cobra.Command, version string, all bool, run func(*cobra.Command, Connection) error,
 ) *cobra.Command {
-	clusterFlags := AddFlags(cmd, version, all)
+	clusterFlags := AddFlags(cmd, all)
 	cmd.Args = cmdline.NoArguments
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		c, err := clusterFlags.Connect(cmd.Context(), version, "")

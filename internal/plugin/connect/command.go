@@ -67,7 +67,17 @@ func Command(version string) *cobra.Command {
 		"omit the checks and the probe, for example to renew a token while an OSD is down")
 	f.StringVar(&o.image, "image", "", "image of the pods that probe; by default that of the installed rook-clusterset")
 	f.DurationVar(&o.timeout, "timeout", 10*time.Minute, "how long to wait for each step")
+	o.addCompletions(cmd)
+	o.CompleteFlag(cmd, "filesystem", cluster.FilesystemNames)
+	cluster.CompleteWithContexts(cmd, "from")
 	return cmd
+}
+
+// addCompletions completes the flags that connect and disconnect share.
+func (o *connectOptions) addCompletions(cmd *cobra.Command) {
+	o.CompleteFlag(cmd, "namespace", cluster.NamespaceNames)
+	o.CompleteFlag(cmd, "peer-namespace", cluster.NamespaceNames)
+	o.CompleteFlag(cmd, "pool", cluster.PoolNames)
 }
 
 func (o *connectOptions) addGiveUp(cmd *cobra.Command) {

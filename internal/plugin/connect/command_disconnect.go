@@ -48,6 +48,7 @@ func DisconnectCommand(version string) *cobra.Command {
 	o.addGiveUp(cmd)
 	f.BoolVar(&o.dryRun, "dry-run", false, "only print what would change")
 	f.DurationVar(&o.timeout, "timeout", 10*time.Minute, "how long to wait for each step")
+	o.addCompletions(cmd)
 	return cmd
 }
 

@@ -104,7 +104,7 @@ func Command(version string) *cobra.Command {
 		"range of this cluster's global IPs, which daemons should see as the source address")
 	cmd.Flags().DurationVar(&flags.timeout, "timeout", probeTimeout, "time limit for each step of a connection")
 	flags.output = output.AddFlags(cmd, "")
-	flags.cluster = cluster.AddFlags(cmd, version, false)
+	flags.cluster = cluster.AddFlags(cmd, false)
 	cmd.Flags().Lookup("namespace").
 		Usage = "namespace of that pod: use that of rbd-mirror, because namespaces can have different global egress IPs"
 	cmd.Flags().BoolVar(&flags.inCluster, "in-cluster", false,

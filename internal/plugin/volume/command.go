@@ -69,6 +69,7 @@ func protectCommand() *cobra.Command {
 		"StorageClass of the peer that names its driver and its Secrets, if several have the pool")
 	cmd.Flags().BoolVar(&protect.OnlyNew, "only-new", false,
 		"leave protected volumes alone, and go on after a refusal; meant for a run on a schedule")
+	o.CompleteFlag(cmd, "storage-class", cluster.StorageClassNames)
 	return o.changes(cmd, func(ctx context.Context, r Run, contexts []string) error {
 		if protect.Interval != "" && !IsInterval(protect.Interval) {
 			return fmt.Errorf("--interval is %q: give minutes, hours or days, such as 5m, 2h or 1d", protect.Interval)
@@ -120,6 +121,7 @@ func resyncCommand() *cobra.Command {
 		Example: "  " + output.Program + " volume resync east west -n shop --all --discard east",
 	}
 	cmd.Flags().StringVar(&discard, "discard", "", "context whose images are discarded")
+	cluster.CompleteWithContexts(cmd, "discard")
 	cmd.Flags().BoolVar(&isPermanent, "permanently", false, "also discard images that Ceph won't keep in the trash")
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "do not ask")
 	return o.changes(cmd, func(ctx context.Context, r Run, contexts []string) error {
@@ -156,6 +158,8 @@ func (o *volumeOptions) addSelection(cmd *cobra.Command) {
 	f.BoolVarP(&o.allNamespaces, "all-namespaces", "A", false, "select the PVCs of all namespaces")
 	f.DurationVar(&o.requestTimeout, "request-timeout", time.Minute,
 		"how long to wait for a single answer of an API server or of Ceph")
+	o.CompletePVCs(cmd)
+	o.CompleteFlag(cmd, "namespace", cluster.NamespaceNames)
 }
 
 // selection returns the PVCs that follow the two contexts in the arguments, or that the flags select.
