@@ -15,10 +15,10 @@ func TestConnectNeedsTwoClustersAndADirection(t *testing.T) {
 	for args, want := range map[string]string{
 		"east --pool a":                         "give the contexts of two clusters",
 		"east --pool a east":                    "give the contexts of two clusters",
-		"east west":                             "give --pool or --filesystem",
-		"east west --filesystem a":              "give --from east or --from west",
-		"east west --filesystem a --from north": "give --from east or --from west",
-		"east west --pool a --from north":       "give east or west",
+		"east west":                             "with --pool or --filesystem",
+		"east west --filesystem a":              "with --from east or --from west",
+		"east west --filesystem a --from north": "with --from east or --from west",
+		"east west --pool a --from north":       "must be east or west",
 	} {
 		var errOut bytes.Buffer
 		code := execute(t, "", strings.Fields("rook-clusterset connect "+args), nil, io.Discard, &errOut)
@@ -39,7 +39,7 @@ func TestVolumeCommandsRejectWrongArguments(t *testing.T) {
 		"volume failover east west -A -n shop":         "either -n or -A",
 		"volume status east west --max-age=-1m":        "a positive duration",
 		"volume status west --kubeconfig=/dev/null":    "the other cluster wasn't named",
-		"disconnect west":                              "give --pool",
+		"disconnect west":                              "disconnect with --pool",
 	} {
 		t.Run(args, func(t *testing.T) {
 			err := runProgram(t, "test", strings.Fields("rook-clusterset "+args), nil, io.Discard, io.Discard)

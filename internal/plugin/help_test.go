@@ -63,7 +63,7 @@ func TestUsageErrors(t *testing.T) {
 		"status --kubeconfig /missing":    "find the cluster: stat /missing: no such file or directory",
 		"plan rook-ceph":                  `unexpected argument "rook-ceph": see rook-clusterset plan --help`,
 		"probe --foo":                     "unknown flag: --foo: see rook-clusterset probe --help",
-		"probe --status a --token-file b": "give one of --token-file, --status and addresses",
+		"probe --status a --token-file b": "specify exactly one of --token-file, --status or a list of addresses",
 		"statsu":                          `unknown command "statsu" for "rook-clusterset" Did you mean this? status`,
 	} {
 		t.Run(call, func(t *testing.T) {

@@ -48,12 +48,13 @@ var known = map[Verdict]struct {
 	OK: {LevelOK, ""},
 	EgressNotGlobal: {
 		LevelWarning,
-		"with Submariner, check the range, its gateway, and the ClusterGlobalEgressIP. With the provider " +
-			"loadbalancer, a daemon sees an address of a node, so omit --global-cidr",
+		"with Submariner, check the range, its gateway, and the ClusterGlobalEgressIP. With the loadbalancer " +
+			"provider, the daemons see a node's address, so omit --global-cidr",
 	},
 	NotRouted: {
 		LevelFault,
-		"check the route to the global IPs of the other cluster: on the node ip route get ADDRESS, and with " +
+		"run ip route get ADDRESS on the node to check the route to the other cluster's global IPs. Also check the " +
+			"tunnel if you use " +
 			advice.ShowConnections().After("Submariner"),
 	},
 	ConnRefused: {
@@ -63,14 +64,14 @@ var known = map[Verdict]struct {
 	ConnSwallowed: {
 		LevelFault,
 		"look for a firewall or a NetworkPolicy between the clusters, and check in the other cluster that the " +
-			"Service still has this global IP. With the provider loadbalancer, also check the way back: this " +
-			"cluster must masquerade its pods to their nodes, the node networks of both clusters must differ, and " +
-			"the other cluster needs a route to these nodes",
+			"Service still has this global IP. With the loadbalancer provider, also check the way back: this cluster " +
+			"must masquerade its pods to their nodes, the node networks of both clusters must differ, and the other " +
+			"cluster needs a route to these nodes",
 	},
 	NoResponse: {
 		LevelFault,
-		"the daemon may be starting or stopping: probe again in a minute, then read its log. Or a proxy or load " +
-			"balancer has no backend",
+		"the daemon may be starting or stopping: probe again in a minute, and then read its log. If the daemon is " +
+			"running, look for a proxy or load balancer without a backend",
 	},
 	OtherServer: {
 		LevelFault, advice.AddressesOfPeer().After("find the owner of this address in the other cluster"),
@@ -89,7 +90,7 @@ var known = map[Verdict]struct {
 	NoAddress: {
 		LevelUnknown, "the daemon has no global IP. " + seePeer,
 	},
-	CouldNotBeProbed: {LevelUnknown, "solve the problem in the message, and probe again"},
+	CouldNotBeProbed: {LevelUnknown, "fix the error shown for this address, and probe again"},
 }
 
 // mdsAdvice names two effects of an unreachable MDS that look like other faults (measured with Ceph 20.2.4).

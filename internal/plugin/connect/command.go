@@ -32,40 +32,46 @@ func Command(version string) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "connect CONTEXT1 CONTEXT2 {--pool POOL | --filesystem NAME}",
 		Short: "Mirror pools or file systems between two clusters, or renew their peer tokens",
-		Long: "connect checks both clusters, probes both directions, copies the peer tokens, and waits until Rook " +
-			"reports that mirroring works. A file system is mirrored in one direction, and a pool in both unless " +
-			"you give --from. A mirror that exists keeps its direction.\n" +
-			"rook-clusterset doesn't have to be installed if the daemons already reach each other, for example on " +
-			"the host network.\n" +
-			"You can run it again at any time. It renews a token that has old mons or an old key, and restarts the " +
-			"mirror daemon that uses it. When a token of a pool changes, it also restarts each rbd-mirror that " +
-			"has started with none of the current mons of its own cluster. If --dry-run finds nothing to change, " +
-			"nothing restarts.\n" +
-			"For a pool, it sets rbd_mirroring_delete_delay to 7 days unless you have set that option. It refuses " +
-			"while Ceph would delete a copy because the other cluster lacks its original, unless you name that copy " +
-			"with --give-up. The command needs Rook's toolbox.\n" +
-			"The exit code is 0 if the mirrors work, 1 if a cluster has a problem or --dry-run finds a token to " +
-			"change, and 2 after another error.",
+		Long: "Set up mirroring for pools or file systems between two clusters. The command checks both clusters, " +
+			"tests the connection in both directions, exchanges the peer tokens, and waits until Rook reports that " +
+			"mirroring works. If mirroring isn't enabled yet or a mirror daemon is missing, it prints the commands " +
+			"that fix this. Rook's toolbox must be running in both clusters.\n" +
+			"A pool is mirrored in both directions unless you specify --from, and an existing mirror keeps its " +
+			"direction. A file system is always mirrored in one direction. You don't need to install rook-clusterset " +
+			"if the Ceph daemons can already reach each other, for example with host networking.\n" +
+			"Run the command again to renew a token whose mons or key are outdated. This restarts the mirror daemon " +
+			"that uses the token. When the token of a pool changes, an rbd-mirror daemon is also restarted if all " +
+			"the mons that it started with have since been replaced. Use --dry-run to see the restarts in advance. " +
+			"If it finds nothing to change, nothing is restarted.\n" +
+			"For a pool, the command sets rbd_mirroring_delete_delay to 7 days, unless you have already set it. If " +
+			"connecting would make Ceph delete a copy whose original is missing from the other cluster, the command " +
+			"stops. To accept the loss of such a copy, name it with --give-up.\n" +
+			"The exit code is 0 if mirroring works, 1 if a cluster has a problem or --dry-run finds a token to " +
+			"renew, and 2 for any other error.",
 		Example: "  " + output.Program + " connect east west -n rook-ceph --pool replicapool\n" +
-			"  # Snapshots from east overwrite the file system in west.\n" +
+			"  # Mirror a file system. This overwrites its files in west.\n" +
 			"  " + output.Program + " connect east west -n rook-ceph --filesystem myfs --from east\n" +
-			"  # Fails if a token is outdated.\n" +
+			"  # Check whether the peer tokens are still current.\n" +
 			"  " + output.Program + " connect east west -n rook-ceph --pool replicapool --dry-run",
 		Args: func(_ *cobra.Command, contexts []string) error { return o.validate(contexts) },
 		RunE: func(cmd *cobra.Command, contexts []string) error { return o.run(cmd, contexts) },
 	}
 	o.AddTo(cmd)
 	f := cmd.Flags()
-	f.StringVarP(&o.namespace, "namespace", "n", "", "namespace of the CephClusters; by default that of each context")
-	f.StringVar(&o.peerNamespace, "peer-namespace", "", "namespace in the second cluster, if it differs")
+	f.StringVarP(&o.namespace, "namespace", "n", "", "namespace of the CephClusters (default: the namespace of each "+
+		"context)")
+	f.StringVar(&o.peerNamespace, "peer-namespace", "", "namespace of the CephCluster in the second cluster, if it's "+
+		"different")
 	f.StringSliceVar(&o.pools, "pool", nil, "names of CephBlockPools that exist in both clusters")
 	f.StringSliceVar(&o.filesystems, "filesystem", nil, "names of CephFilesystems that exist in both clusters")
-	f.StringVar(&o.from, "from", "", "the only context that sends; its file systems overwrite those in the other one")
+	f.StringVar(&o.from, "from", "", "mirror only from this context; for a file system, this overwrites the files in "+
+		"the other cluster")
 	o.addGiveUp(cmd)
-	f.BoolVar(&o.dryRun, "dry-run", false, "only compare the tokens, and print what would change")
+	f.BoolVar(&o.dryRun, "dry-run", false, "compare the tokens and print what would change, without changing anything")
 	f.BoolVar(&o.skipChecks, "skip-checks", false,
-		"omit the checks and the probe, for example to renew a token while an OSD is down")
-	f.StringVar(&o.image, "image", "", "image of the pods that probe; by default that of the installed rook-clusterset")
+		"skip the checks and the connection test, for example to renew a token while an OSD is down")
+	f.StringVar(&o.image, "image", "", "image for the probe pods (default: the image of the installed "+
+		"rook-clusterset)")
 	f.DurationVar(&o.timeout, "timeout", 10*time.Minute, "how long to wait for each step")
 	o.addCompletions(cmd)
 	o.CompleteFlag(cmd, "filesystem", cluster.FilesystemNames)
@@ -82,7 +88,7 @@ func (o *connectOptions) addCompletions(cmd *cobra.Command) {
 
 func (o *connectOptions) addGiveUp(cmd *cobra.Command) {
 	cmd.Flags().StringSliceVar(&o.givenUp, "give-up", nil,
-		"unpromoted copies that Ceph may delete, as NAMESPACE/PVC or POOL/IMAGE")
+		"let Ceph delete these unpromoted copies, given as NAMESPACE/PVC or POOL/IMAGE")
 }
 
 // unhealthyIfLastCopies gives the refusal the exit code of a finding.
@@ -98,12 +104,13 @@ func (o connectOptions) validate(contexts []string) error {
 	case !cluster.AreTwoContexts(contexts):
 		return cluster.ErrContexts
 	case len(o.pools)+len(o.filesystems) == 0:
-		return errors.New("give --pool or --filesystem")
+		return errors.New("specify what to mirror with --pool or --filesystem")
 	case len(o.filesystems) > 0 && !slices.Contains(contexts, o.from):
-		return fmt.Errorf("give --from %s or --from %s: the file system in the other cluster is overwritten",
+		return fmt.Errorf("specify the source with --from %s or --from %s. The file system in the other cluster will "+
+			"be overwritten",
 			contexts[0], contexts[1])
 	case o.from != "" && !slices.Contains(contexts, o.from):
-		return fmt.Errorf("--from is %s: give %s or %s", o.from, contexts[0], contexts[1])
+		return fmt.Errorf("--from is %s, but it must be %s or %s", o.from, contexts[0], contexts[1])
 	}
 	return nil
 }
@@ -118,8 +125,8 @@ func (o connectOptions) open(ctx context.Context, name, peer, namespace string) 
 		return site{}, fmt.Errorf("%s: %w", name, err)
 	}
 	if s.HasOwnAddresses && s.FSID == "" {
-		return site{}, output.Unhealthy(fmt.Errorf("%s: the status of CephCluster %s has no fsid yet. Wait until "+
-			"it is Ready", name, s.snapshot.Cluster.Name))
+		return site{}, output.Unhealthy(fmt.Errorf("%s: CephCluster %s doesn't report an fsid yet. Wait until it is "+
+			"Ready", name, s.snapshot.Cluster.Name))
 	}
 	s.flags = o.FlagsFor(name, peer)
 	stream := NewStream(c.Config, c.Clients.CoreV1())
@@ -178,7 +185,8 @@ func (o connectOptions) run(cmd *cobra.Command, contexts []string) error {
 		result := "Rook reports that mirroring works"
 		switch {
 		case slices.Contains(unchecked, l):
-			result = "Rook has the token, but its spec disables the check of the mirror"
+			result = "Rook has the token, but mirroring couldn't be verified, because Rook doesn't check it with " +
+				"these settings"
 		case l.Kind() == Filesystem:
 			// cephfs-mirror lists a peer before it connects to it.
 			result = "Rook reports that cephfs-mirror has the peer and no failed directory. Check that a snapshot " +
@@ -186,7 +194,7 @@ func (o connectOptions) run(cmd *cobra.Command, contexts []string) error {
 		}
 		output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s", l, result))
 		if field := l.ForGit(); field != "" {
-			fmt.Fprintf(cmd.OutOrStdout(), "  If this object is in Git, set there:\n    %s\n", field)
+			fmt.Fprintf(cmd.OutOrStdout(), "  If Git or Helm manages this object, add this there:\n    %s\n", field)
 		}
 	}
 	return nil
@@ -263,7 +271,8 @@ func printChanges(cmd *cobra.Command, links []*Link, word string) (changed int) 
 			output.PrintText(cmd.ErrOrStderr(), "WARNING: ", warning)
 		}
 		if source := l.Source(); source != "" {
-			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: only receives, and %s gets no key", l, source))
+			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: this cluster only receives data, so %s doesn't "+
+				"get its key", l, source))
 		}
 		for _, change := range l.Changes() {
 			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s %s", l, word, change))

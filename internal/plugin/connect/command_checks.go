@@ -46,9 +46,9 @@ func (o connectOptions) checkReach(cmd *cobra.Command, links []*Link) error {
 	for _, l := range links {
 		err := waitUntilReady(cmd, o.timeout)(l.CheckReach)
 		if _, isUnreachable := errors.AsType[UnreachableError](err); isUnreachable {
-			return output.Unhealthy(fmt.Errorf("%w. Check the routes and firewalls between the clusters. If these are "+
-				"ClusterIPs or pod IPs, the daemons first need global IPs (docs/migration.md). To go on anyway, give "+
-				"--skip-checks", err))
+			return output.Unhealthy(fmt.Errorf("%w. Check the routes and firewalls between the clusters. If these "+
+				"are ClusterIPs or pod IPs, the daemons first need global IPs (docs/migration.md). To continue "+
+				"anyway, add --skip-checks", err))
 		}
 		if err != nil {
 			return err
@@ -81,7 +81,8 @@ func (o connectOptions) check(cmd *cobra.Command, s site) error {
 		fmt.Sprintf("%s: %d of %d checks are ok", s.Name, total-len(problems), total))
 	check.PrintReport(output.About(cmd.OutOrStdout(), s.flags), problems, &output.Flags{})
 	if failed >= 0 {
-		return output.Unhealthy(fmt.Errorf("a check fails in %s. Solve it, or give --skip-checks", s.Name))
+		return output.Unhealthy(fmt.Errorf("a check failed in %s. Fix the problem above, or add --skip-checks to "+
+			"continue anyway", s.Name))
 	}
 	return nil
 }
@@ -125,7 +126,8 @@ func (o connectOptions) probe(cmd *cobra.Command, from, to site) error {
 		}
 	}
 	if err := probe.Verdict(findings); err != nil {
-		return fmt.Errorf("from %s to %s, %w. Solve it, or give --skip-checks", from.Name, to.Name, err)
+		return fmt.Errorf("from %s to %s, %w. Fix the problem above, or add --skip-checks "+
+			"to continue anyway", from.Name, to.Name, err)
 	}
 	nodes := sets.New[string]()
 	for _, f := range findings {

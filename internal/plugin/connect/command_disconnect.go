@@ -19,22 +19,23 @@ func DisconnectCommand(version string) *cobra.Command {
 	o := connectOptions{version: version}
 	cmd := &cobra.Command{
 		Use:   "disconnect CONTEXT1 [CONTEXT2] --pool POOL",
-		Short: "End the mirroring of pools with a peer",
-		Long: "disconnect takes each cluster out of the pool of the other one, out of its Ceph and out of the " +
-			"records of rook-clusterset, and restarts rbd-mirror. If the peer is gone for good, give only the " +
-			"context of the cluster that remains.\n" +
-			"It doesn't delete any image, but the next peer makes Ceph delete each copy whose original that peer " +
-			"lacks. So the command refuses while such a copy hasn't been promoted, unless you name it with " +
-			"--give-up. You can run it again after an interruption. It needs Rook's toolbox.",
+		Short: "Stop mirroring pools to a peer cluster",
+		Long: "Stop mirroring pools between two clusters. In each cluster, the command removes the peer from the " +
+			"CephBlockPool, from Ceph and from rook-clusterset's token records, and then restarts rbd-mirror. If the " +
+			"peer is permanently lost, specify only the context of the remaining cluster.\n" +
+			"The command doesn't delete any images. However, when you later connect a new peer, Ceph deletes every " +
+			"unpromoted copy whose original doesn't exist in that peer. The command therefore stops if it finds a " +
+			"copy that is at risk. Fail that volume over first, or accept its loss with --give-up.\n" +
+			"Rook's toolbox must be running. If the command is interrupted, you can safely run it again.",
 		Example: "  " + output.Program + " disconnect east west -n rook-ceph --pool replicapool\n" +
-			"  # East is lost.\n" +
+			"  # Disconnect west after east was lost.\n" +
 			"  " + output.Program + " disconnect west -n rook-ceph --pool replicapool",
 		Args: func(_ *cobra.Command, contexts []string) error {
 			if isOne := len(contexts) == 1 && contexts[0] != ""; !isOne && !cluster.AreTwoContexts(contexts) {
 				return cluster.ErrContexts
 			}
 			if len(o.pools) == 0 {
-				return errors.New("give --pool")
+				return errors.New("specify the pools to disconnect with --pool")
 			}
 			return nil
 		},
@@ -42,11 +43,13 @@ func DisconnectCommand(version string) *cobra.Command {
 	}
 	o.AddTo(cmd)
 	f := cmd.Flags()
-	f.StringVarP(&o.namespace, "namespace", "n", "", "namespace of the CephClusters; by default that of each context")
-	f.StringVar(&o.peerNamespace, "peer-namespace", "", "namespace in the second cluster, if it differs")
+	f.StringVarP(&o.namespace, "namespace", "n", "", "namespace of the CephClusters (default: the namespace of each "+
+		"context)")
+	f.StringVar(&o.peerNamespace, "peer-namespace", "", "namespace of the CephCluster in the second cluster, if it's "+
+		"different")
 	f.StringSliceVar(&o.pools, "pool", nil, "names of CephBlockPools")
 	o.addGiveUp(cmd)
-	f.BoolVar(&o.dryRun, "dry-run", false, "only print what would change")
+	f.BoolVar(&o.dryRun, "dry-run", false, "print what would change, without changing anything")
 	f.DurationVar(&o.timeout, "timeout", 10*time.Minute, "how long to wait for each step")
 	o.addCompletions(cmd)
 	return cmd
@@ -95,7 +98,8 @@ func (o connectOptions) disconnect(cmd *cobra.Command, contexts []string) error 
 		}
 		if len(r.Changes()) == 0 {
 			output.PrintText(cmd.OutOrStdout(), "",
-				fmt.Sprintf("%s: has no such peer. If an earlier run was interrupted, restart its rbd-mirror", r))
+				fmt.Sprintf("%s: this peer is already disconnected. If an earlier run was interrupted, restart "+
+					"rbd-mirror in this cluster", r))
 		}
 	}
 	if o.dryRun {

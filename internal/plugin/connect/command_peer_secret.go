@@ -25,20 +25,22 @@ func PeerSecretCommand(version string) *cobra.Command {
 	var timeout time.Duration
 	cmd := &cobra.Command{
 		Use:   "peer-secret {--pool POOL | --filesystem NAME}",
-		Short: "Print the Secret with the peer token of a pool or file system for the peer cluster",
-		Long: "peer-secret waits until Rook's peer token contains the global IPs of the mons, and prints it as a " +
-			"Secret for the peer cluster. Add the name of the Secret to spec.mirroring.peers.secretNames of the pool " +
-			"or file system there. The Secret contains a key of Ceph.\nIt records the mons of the token in this " +
-			"cluster, so that the leader reports when the token is outdated. With access to both clusters, use " +
-			"connect instead.",
+		Short: "Print a peer token as a Secret to apply in the other cluster",
+		Long: "Print this cluster's peer token for a pool or file system as a Secret. Use this command if you can't " +
+			"reach both clusters from one machine. Otherwise, use connect.\n" +
+			"The command waits until Rook's token contains the global IPs of the mons. Apply the Secret in the peer " +
+			"cluster, and add its name to spec.mirroring.peers.secretNames of the pool or file system there. The " +
+			"Secret contains a Ceph key, so treat it like a password.\n" +
+			"The command also records which mons are in the token, so that rook-clusterset can warn you when the " +
+			"token becomes outdated.",
 		Example: "  " + output.Program + " peer-secret --context east -n rook-ceph --pool replicapool \\\n" +
 			"    --peer west | kubectl --context west -n rook-ceph apply -f -",
 	}
 	outputFlags := output.AddFlags(cmd, "yaml")
-	cmd.Flags().StringVar(&pool, "pool", "", "name of the CephBlockPool, which is the same in both clusters")
+	cmd.Flags().StringVar(&pool, "pool", "", "name of the CephBlockPool, which must be the same in both clusters")
 	cmd.Flags().StringVar(&filesystem, "filesystem", "", "name of the CephFilesystem that receives the snapshots")
 	cmd.Flags().StringVar(&peer, "peer", "",
-		"cluster ID of the peer, for the record; by default that of the only other cluster in the clusterset")
+		"ID of the cluster that will receive the token (default: the only other cluster in the clusterset)")
 	cmd.Flags().DurationVar(&timeout, "timeout", 2*time.Minute, "how long to wait for the global IPs")
 	cmd.MarkFlagsOneRequired("pool", "filesystem")
 	cmd.MarkFlagsMutuallyExclusive("pool", "filesystem")
@@ -69,13 +71,15 @@ func peerSecret(
 	if s.HasOwnAddresses {
 		// Unlike connect, this command can't test whether the peer reaches the addresses in the token.
 		return issued, fmt.Errorf("namespace %s is not enabled or is skipped, so its mons have no global IPs. If the "+
-			"peer reaches their own addresses, use connect. Otherwise, run plan to see what the label %s=true would do",
+			"peer can already reach the mons, use connect instead. Otherwise, run plan to see what the label %s=true "+
+			"would do",
 			c.Namespace, v1alpha1.EnabledLabel)
 	}
 	if peer == "" {
 		peers := slices.Collect(maps.Keys(s.membership.PeerCIDRs))
 		if len(peers) != 1 {
-			return issued, errors.New("the record of the token needs the cluster ID of the peer: give it with --peer")
+			return issued, errors.New("can't tell which cluster will receive the token. Specify its cluster ID with " +
+				"--peer")
 		}
 		peer = peers[0]
 	}
@@ -93,7 +97,7 @@ func peerSecret(
 	}
 	if isIgnored {
 		output.PrintText(cmd.ErrOrStderr(), "WARNING: ", fmt.Sprintf(
-			"%s already has a token of %s, and Ceph ignores a second one, so the record stays as it is. Renew the "+
+			"%s already has a token of %s, and Ceph ignores a second one, so the record wasn't updated. Renew the "+
 				"token with connect. If Ceph no longer has the peer, remove the record "+
 				"(docs/connect.md#stale-peer-tokens), and run this command again", peer, what))
 		return issued, nil
@@ -155,17 +159,17 @@ func readSite(ctx context.Context, c cluster.Connection, name string) (site, err
 	if s.ID = s.membership.ClusterID; s.ID == "" {
 		// Two peers of a cluster would get the same name.
 		return site{},
-			errors.New("the name of the Secret needs the ID of this cluster, which is unknown. Set --cluster-id in " +
-				"the Deployment rook-clusterset")
+			errors.New("this cluster's ID is unknown, and it is needed to name the Secret. Set --cluster-id in the " +
+				"rook-clusterset Deployment")
 	}
 	return s, nil
 }
 
 func (s site) warnOfExternalMons(cmd *cobra.Command) {
 	if s.snapshot.List.External && !s.HasOwnAddresses {
-		output.PrintText(cmd.ErrOrStderr(), "WARNING: ", s.Name+" has external mons. They are in its token, but "+
-			"have no global IPs. A peer that cannot reach them uses the other mons, and can take longer to "+
-			"connect")
+		output.PrintText(cmd.ErrOrStderr(), "WARNING: ", s.Name+" has external mons, which are in its token but "+
+			"don't have global IPs. A peer that can't reach them falls back to the other mons, so it may take longer "+
+			"to connect")
 	}
 }
 

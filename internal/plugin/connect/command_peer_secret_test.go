@@ -155,7 +155,7 @@ func TestPeerSecretRefuses(t *testing.T) {
 			func(p *peerSecretCase) { p.token = clusterIP }, output.ExitUnhealthy, "old mons (" + clusterIP + ")",
 		},
 		"a token that Rook has not written": {
-			func(p *peerSecretCase) { p.token = "" }, output.ExitUnhealthy, "has not written",
+			func(p *peerSecretCase) { p.token = "" }, output.ExitUnhealthy, "hasn't created",
 		},
 		"a mon that is not created yet": {
 			func(p *peerSecretCase) {
@@ -194,7 +194,7 @@ func TestPeerSecretRefuses(t *testing.T) {
 		"an unknown ID of this cluster": {
 			func(p *peerSecretCase) { p.settings = "{}" }, output.ExitUnknown, "Set --cluster-id",
 		},
-		"an unknown peer": {func(p *peerSecretCase) { p.peer = "" }, output.ExitUnknown, "give it with --peer"},
+		"an unknown peer": {func(p *peerSecretCase) { p.peer = "" }, output.ExitUnknown, "cluster ID with --peer"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := newPeerSecretCase()

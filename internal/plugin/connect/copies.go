@@ -37,8 +37,8 @@ func (e LastCopiesError) Error() string {
 		cause = e.peer + " doesn't have their originals, so Ceph would delete them"
 	}
 	return fmt.Sprintf("pool %s in %s has copies that haven't been promoted: %s. %s. To keep them, run volume "+
-		"failover for exactly these PVCs, with --force and with %[2]s as the second context. A copy without a PVC "+
-		"first needs a static PersistentVolume. If you no longer need them, name them with --give-up",
+		"failover --force for exactly these PVCs, with %[2]s as the second context. A copy without a PVC first needs "+
+		"a static PersistentVolume. If you no longer need them, name them with --give-up",
 		e.pool, e.site, reason.Foreign(strings.Join(e.Names, ", ")), cause)
 }
 

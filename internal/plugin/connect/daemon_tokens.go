@@ -85,8 +85,8 @@ func (s Site) checkDaemonTokensUnlisted(ctx context.Context, pool string, unlist
 	tokens, err := s.daemonTokens(ctx, pool)
 	for _, t := range tokens {
 		if slices.ContainsFunc(unlisted, func(u daemonToken) bool { return u.removal() == t.removal() }) {
-			return fmt.Errorf("another client, such as a GitOps tool, has restored a list in %s. In its source, %s, "+
-				"and run the command again", s.Name, t.removal())
+			return fmt.Errorf("another client, such as a GitOps tool, has restored a list in %s. In the source "+
+				"manifest, %s, and then run the command again", s.Name, t.removal())
 		}
 	}
 	return err

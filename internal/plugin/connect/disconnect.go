@@ -57,7 +57,7 @@ func NewRemoval(ctx context.Context, site Site, peer *Site, pool string) (*Remov
 		if secret := setup.secrets[name]; secret != nil {
 			token, _ = ParseToken(secret.Data[tokenKey])
 		} else if !slices.Contains(setup.missing, name) {
-			return nil, fmt.Errorf("%s lists Secret %s: you need the right to get it", r, name)
+			return nil, fmt.Errorf("%s lists Secret %s, which you don't have permission to read", r, name)
 		}
 		if r.isPeer(token.field(fsidField)) || slices.Contains(setup.missing, name) {
 			r.unlisted = append(r.unlisted, name)
@@ -185,8 +185,8 @@ func (r *Removal) checkUnlisted(ctx context.Context) error {
 		return err
 	}
 	if sets.New(secretNamesOf(object)...).HasAny(r.unlisted...) {
-		return fmt.Errorf("another client, such as a GitOps tool, has restored secretNames. Put this into its source, "+
-			"and run the command again: %s", secretNamesText(r.remaining()))
+		return fmt.Errorf("another client, such as a GitOps tool, has restored secretNames. Add this setting to the "+
+			"source manifest, and then run the command again: %s", secretNamesText(r.remaining()))
 	}
 	if err := r.setup.site.checkDaemonTokensUnlisted(ctx, r.pool.Name, r.unlistedFromDaemons); err != nil {
 		return err

@@ -63,8 +63,8 @@ func Issue(ctx context.Context, issuer Site, s inventory.Snapshot, m Mirror) (Is
 	secret := &corev1.Secret{}
 	err = issuer.Client.Get(ctx, key, secret)
 	if apierrors.IsNotFound(err) {
-		return Issued{}, notReady("Rook has not written Secret %s in %s. A CephFilesystem gets it with "+
-			"spec.mirroring.enabled, and a CephCluster when it is Ready", key, issuer.Name)
+		return Issued{}, notReady("Rook hasn't created Secret %s in %s yet. Rook creates it once the CephCluster is "+
+			"Ready or, for a CephFilesystem, once mirroring is enabled", key, issuer.Name)
 	}
 	if err != nil {
 		return Issued{}, fmt.Errorf("read the peer token of %s: %w", issuer.Name, err)
@@ -89,7 +89,8 @@ func (s Site) checkGlobalIPs(snapshot inventory.Snapshot, kind Kind) error {
 			"%s=true. Read docs/cephfs.md before you set it", s.Name, s.Namespace, v1alpha1.CephFSLabel)
 	}
 	if mon, found := inventory.MonWithoutGlobalIP(snapshot.Daemons); found {
-		return notReady("the token of %s cannot be copied, because %s is not at its global IP: see status",
+		return notReady("the token of %s cannot be copied yet, because %s is not at its global IP. The status "+
+			"command shows why",
 			s.Name, mon.Daemon)
 	}
 	return nil

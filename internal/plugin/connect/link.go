@@ -156,8 +156,8 @@ func (s Site) mirrorable(ctx context.Context, m Mirror) (*unstructured.Unstructu
 	if chunks, _, _ := unstructured.NestedInt64(object.Object, "spec", "erasureCoded", "dataChunks"); chunks > 0 {
 		return nil,
 			fmt.Errorf("%s in %s is erasure-coded, so Ceph cannot mirror it: set its spec.mirroring.enabled to "+
-				"false, and connect the replicated pool that has the metadata of the images, which is the "+
-				"parameter pool of their StorageClass", m, s.Name)
+				"false, and connect the replicated pool that holds the image metadata instead. The pool parameter of "+
+				"the StorageClass names that pool", m, s.Name)
 	}
 	return object, nil
 }

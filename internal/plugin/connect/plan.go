@@ -179,7 +179,7 @@ func (p *plan) compareSecret(issued Issued, secret *corev1.Secret) error {
 	}
 	if fsid := token.field(fsidField); fsid != issued.Token.field(fsidField) {
 		return fmt.Errorf("Secret %s has the token of another Ceph cluster, with the fsid %s. If that cluster no "+
-			"longer exists, remove it with the command disconnect. Otherwise, give %s another cluster ID",
+			"longer exists, remove it with the disconnect command. Otherwise, give %s another cluster ID",
 			secret.Name, fsid, issued.Issuer.Name)
 	}
 	if outdated := token.Outdated(issued.Token); outdated != "" {

@@ -37,7 +37,8 @@ func TestConnectPrintsAllThatIsMissingAtOnce(t *testing.T) {
 	}{
 		"a pool keeps the mode that it has": {east: ready, west: ready},
 		"two ordinary pools": {
-			east: ordinary, west: ordinary, want: []string{patch("east"), create("east"), patch("west"), create("west")},
+			east: ordinary, west: ordinary,
+			want: []string{patch("east"), create("east"), patch("west"), create("west")},
 		},
 		"the source of a one-way mirror needs no daemon": {
 			east: ordinary, west: ordinary, from: "east", want: []string{patch("east"), patch("west"), create("west")},

@@ -43,8 +43,8 @@ func CheckDistinct(a, b Member) error {
 		}
 	}
 	if a.Site.ID == b.Site.ID {
-		return fmt.Errorf("%s and %s both have the cluster ID %s: give each its own with --cluster-id in the "+
-			"Deployment rook-clusterset", a.Site.Name, b.Site.Name, a.Site.ID)
+		return fmt.Errorf("%s and %s both have the cluster ID %s: give each its own ID with --cluster-id in the "+
+			"rook-clusterset Deployment", a.Site.Name, b.Site.Name, a.Site.ID)
 	}
 	return nil
 }

@@ -109,8 +109,8 @@ func (s poolSetup) directions(token Token) sets.Set[string] {
 
 // checkImport returns why Rook or Ceph would not import the token.
 func (s poolSetup) checkImport(issued Issued) error {
-	const onePeer = "Ceph imports only one peer for a pool: use another pool, or remove that peer " +
-		"with the command disconnect"
+	const onePeer = "Ceph imports only one peer for a pool: use another pool, or remove that peer with the " +
+		"disconnect command"
 	hasToken := false
 	for _, name := range s.listed {
 		_, isCopy := copyOf(issued.Token, s.secrets[name])
@@ -118,8 +118,8 @@ func (s poolSetup) checkImport(issued Issued) error {
 		switch {
 		case isCopy, name == issued.Secret().Name:
 		case slices.Contains(s.missing, name):
-			return fmt.Errorf("%s in %s lists Secret %s, which does not exist, so Rook imports no further token: "+
-				"remove it from spec.mirroring.peers.secretNames", issued.Mirror, s.site.Name, name)
+			return fmt.Errorf("%s in %s lists Secret %s, which does not exist, and this stops Rook from importing "+
+				"other tokens. Remove it from spec.mirroring.peers.secretNames", issued.Mirror, s.site.Name, name)
 		default:
 			return fmt.Errorf("%s in %s lists Secret %s, which is not known to be a token of %s. %s",
 				issued.Mirror, s.site.Name, name, issued.Issuer.Name, onePeer)
@@ -160,7 +160,7 @@ func PoolLinks(ctx context.Context, tokens [2]Issued, from string) ([]*Link, err
 	}
 	if from != "" && from != existing && len(directions[0])+len(directions[1]) > 0 {
 		return nil,
-			fmt.Errorf("%s is already mirrored to %s: omit --from for this pool, or run the command disconnect first",
+			fmt.Errorf("%s is already mirrored to %s: omit --from for this pool, or disconnect it first",
 				tokens[0].Mirror, from)
 	}
 	from = cmp.Or(from, existing)

@@ -112,7 +112,7 @@ func (l *Link) checkWorks(ctx context.Context, m Mirror, outdated string) error 
 		return notReady("%s in %s: %s. %s", m, l.importer.Name, problem, l.importer.lastWarning(ctx, m))
 	}
 	if o.Status.Mirroring.LastChecked == outdated {
-		return notReady("%s in %s: Rook has not checked the mirror again. By default, it does once a minute",
+		return notReady("%s in %s: Rook has not checked the mirror again yet. By default, it checks once a minute",
 			m, l.importer.Name)
 	}
 	return nil
@@ -129,8 +129,8 @@ func (l *Link) checkListed(ctx context.Context) error {
 		wanted = l.stored.secretNames
 	}
 	if !sets.New(secretNamesOf(object)...).Equal(sets.New(wanted...)) {
-		return fmt.Errorf("%s: another client, such as a GitOps tool, has changed secretNames. Put this into its "+
-			"source, and run the command again: %s", l, secretNamesText(wanted))
+		return fmt.Errorf("%s: another client, such as a GitOps tool, has changed secretNames. Add this setting to "+
+			"the source manifest, and then run the command again: %s", l, secretNamesText(wanted))
 	}
 	return l.importer.checkDaemonTokensUnlisted(ctx, l.issued.Mirror.Name, l.plan.unlistFromDaemons)
 }

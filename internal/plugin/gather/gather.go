@@ -28,15 +28,18 @@ func Command(version string) *cobra.Command {
 	var file string
 	cmd := &cobra.Command{
 		Use:   "gather",
-		Short: "Write an archive for a bug report",
-		Long: "gather writes an archive with the output of status and check, the CephCluster, the Deployments and " +
-			"Services of its daemons, the mon endpoints, the events, the exports and sources of global IPs, and " +
-			"the webhook configuration and logs of rook-clusterset. It has no objects of other namespaces, and reads " +
-			"no Secrets. What cannot be read is listed in errors.json. It fails if the namespace does not exist, or " +
-			"if nothing of it can be read.",
+		Short: "Collect diagnostic information for a bug report",
+		Long: "Collect diagnostic information into a zip archive that you can attach to a bug report.\n" +
+			"The archive contains the output of status and check, the CephCluster, the Deployments and Services of " +
+			"its daemons, the mon endpoints, events, the objects that provide the global IPs, and rook-clusterset's " +
+			"webhook configuration and logs. The command never reads Secrets, and leaves out objects from unrelated " +
+			"namespaces.\n" +
+			"Anything that can't be read is listed in errors.json in the archive. The command fails if the namespace " +
+			"doesn't exist or if nothing in it can be read.",
 		Example: "  " + output.Program + " gather -n rook-ceph",
 	}
-	cmd.Flags().StringVarP(&file, "filename", "f", "", "name of the new archive; by default rook-clusterset-TIME.zip")
+	cmd.Flags().StringVarP(&file, "filename", "f", "", "name of the archive to create (default: "+
+		"rook-clusterset-TIME.zip)")
 	return cluster.RunConnected(cmd, version, true, func(cmd *cobra.Command, c cluster.Connection) error {
 		file = cmp.Or(file, time.Now().Format("rook-clusterset-20060102-150405.zip"))
 		if err := gatherInto(cmd.Context(), c, version, file); err != nil {

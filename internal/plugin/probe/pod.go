@@ -166,14 +166,14 @@ func progressOf(pod *corev1.Pod) (ended bool, waiting string, err error) {
 		state := pod.Status.ContainerStatuses[i].State
 		switch {
 		case state.Terminated != nil && state.Terminated.Reason == "StartError":
-			return false, "", fmt.Errorf("it cannot start (%s); give another image with --image",
+			return false, "", fmt.Errorf("it cannot start (%s). Specify another image with --image",
 				reason.Foreign(state.Terminated.Message))
 		case state.Terminated != nil && pod.Status.Reason == "":
 			return true, "", nil
 		case state.Waiting != nil && state.Waiting.Reason != "":
 			waiting = state.Waiting.Reason + ": " + reason.Foreign(state.Waiting.Message)
 			if slices.Contains(hopeless, state.Waiting.Reason) {
-				return false, waiting, fmt.Errorf("it cannot start (%s); give another image with --image", waiting)
+				return false, waiting, fmt.Errorf("it cannot start (%s). Specify another image with --image", waiting)
 			}
 		}
 	}

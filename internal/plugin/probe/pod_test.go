@@ -62,7 +62,7 @@ func TestProgressOfAPodIsReported(t *testing.T) {
 		},
 		"the image cannot be pulled": {
 			podIn(corev1.PodPending, waits("ImagePullBackOff", "not found")), false, "ImagePullBackOff: not found",
-			"give another image",
+			"Specify another image",
 		},
 		"the image is for another CPU": {podIn(corev1.PodFailed, cannotStart), false, "", "exec format error"},
 		"the pod runs": {

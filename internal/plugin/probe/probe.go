@@ -46,17 +46,20 @@ func Command(version string) *cobra.Command {
 	var flags probeFlags
 	cmd := &cobra.Command{
 		Use:   "probe [--token-file FILE | --status FILE | ADDRESS...]",
-		Short: "Show whether this cluster reaches the mons and OSDs of another",
-		Long: "Run probe in the peer cluster. It connects to each mon and OSD of the other cluster and speaks Ceph's " +
-			"protocol up to the authentication. It needs no key and no rights, and changes nothing.\n" +
-			"ADDRESS is mon=IP, osd=IP, mds=IP, mgr=IP, IP or IP:PORT. FILE may be - for the standard input.\n" +
-			"With --in-cluster, it runs in a temporary pod of the cluster that kubectl's flags select. " +
-			"With --all-nodes and --host-network, it connects from where the kernel clients of each node do. Use " +
-			"that in the cluster's own network before a migration, with --before-migration.\n" +
-			"The exit code is 0 if all daemons can be used, 1 if one cannot, and 2 if the result is unknown.",
-		Example: "  # In the other cluster: list the daemons and their addresses.\n" +
+		Short: "Test whether this cluster can reach another cluster's Ceph daemons",
+		Long: "Test whether the mons and OSDs of another cluster can be reached from here. The probe connects to " +
+			"each daemon and follows Ceph's protocol up to the point of authentication, so it doesn't need a Ceph " +
+			"key and doesn't change anything in Ceph.\n" +
+			"List the daemons with --status, with --token-file, or as arguments. ADDRESS is mon=IP, osd=IP, mds=IP, " +
+			"mgr=IP, IP or IP:PORT. Use - as FILE to read from standard input.\n" +
+			"By default, the probe runs on your own machine. With --in-cluster, it runs in a temporary pod in the " +
+			"cluster that you select with kubectl's usual flags.\n" +
+			"Before a migration, check that the kernel clients on every node will be able to reach the new " +
+			"addresses: probe the cluster's own daemons with --all-nodes, --host-network and --before-migration.\n" +
+			"The exit code is 0 if all daemons are usable, 1 if at least one isn't, and 2 if the result is unknown.",
+		Example: "  # Save the list of east's daemons and their addresses.\n" +
 			"  " + output.Program + " status --context east -A -o json > east.json\n" +
-			"  # In this cluster: probe them from a pod in the namespace of rbd-mirror.\n" +
+			"  # Probe them from a pod in west, in the namespace where rbd-mirror runs.\n" +
 			"  " + output.Program + " probe --context west --in-cluster -n rook-ceph \\\n" +
 			"    --status east.json --global-cidr 242.1.0.0/16",
 		RunE: func(cmd *cobra.Command, addresses []string) error {
@@ -97,30 +100,31 @@ func Command(version string) *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&flags.tokenFile, "token-file", "",
-		"file with the bootstrap peer token of the other cluster; its key is not read")
+		"file with the other cluster's peer token; only its mon addresses are used")
 	cmd.Flags().StringVar(&flags.statusFile, "status", "",
 		"file with the output of kubectl rook-clusterset status -o json in the other cluster")
 	cmd.Flags().StringSliceVar(&flags.globalCIDRs, "global-cidr", nil,
-		"range of this cluster's global IPs, which daemons should see as the source address")
+		"this cluster's range of global IPs; warn if a daemon sees a source address outside it")
 	cmd.Flags().DurationVar(&flags.timeout, "timeout", probeTimeout, "time limit for each step of a connection")
 	flags.output = output.AddFlags(cmd, "")
 	flags.cluster = cluster.AddFlags(cmd, false)
 	cmd.Flags().Lookup("namespace").
-		Usage = "namespace of that pod: use that of rbd-mirror, because namespaces can have different global egress IPs"
+		Usage = "namespace for the probe pod; use the one where rbd-mirror runs, because the egress IP can differ " +
+		"between namespaces"
 	cmd.Flags().BoolVar(&flags.inCluster, "in-cluster", false,
-		"probe from a pod in the cluster, and remove it; needs the right to create, get and delete pods and to get "+
-			"pods/log")
+		"probe from a temporary pod; you need permission to create, get and delete pods and to get pods/log")
 	cmd.Flags().StringSliceVar(&flags.origin.Nodes, "node", nil, "probe from a pod on each of these nodes")
 	cmd.Flags().BoolVar(&flags.allNodes, "all-nodes", false, "probe from a pod on every node")
 	cmd.MarkFlagsMutuallyExclusive("node", "all-nodes")
 	cmd.Flags().BoolVar(&flags.origin.HostNetwork, "host-network", false,
-		"probe from the host network, where the kernel clients are; the namespace must allow such pods, as Rook's does")
+		"probe from the host network, as kernel clients do; the namespace must allow host network pods")
 	cmd.Flags().BoolVar(&flags.beforeMigration, "before-migration", false,
 		"accept a daemon that answers at its global IP, but doesn't advertise it yet")
 	cmd.Flags().StringVar(&flags.image, "image", "",
-		"image of that pod; by default that of the rook-clusterset in the cluster, else that of this release")
+		"image for the probe pod (default: the image of the installed rook-clusterset, or else the one for this "+
+			"release)")
 	cmd.Flags().DurationVar(&flags.podTimeout, "pod-timeout", probePodTimeout,
-		"time limit for that pod, with the time to pull its image")
+		"time limit for the probe pod, including the image pull")
 	return cmd
 }
 
@@ -130,7 +134,7 @@ func (f probeFlags) addresses(in io.Reader, addresses []string) ([]string, error
 		return addresses, nil
 	}
 	if hasOneFile := (f.tokenFile != "") != (f.statusFile != ""); !hasOneFile || len(addresses) > 0 {
-		return nil, errors.New("give one of --token-file, --status and addresses")
+		return nil, errors.New("specify exactly one of --token-file, --status or a list of addresses")
 	}
 	file, read := f.tokenFile, cephprobe.TargetsOfToken
 	if f.statusFile != "" {

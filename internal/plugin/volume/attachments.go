@@ -92,6 +92,6 @@ func (r Run) prepareForPods(ctx context.Context, c *replica) {
 		r.say(c, "warning: a pod may have to wait for up to five minutes: %v", err)
 	}
 	if err := r.grow(ctx, c); err != nil {
-		r.say(c, "warning: its PVC or its PersistentVolume shows less than the size of its image: %v", err)
+		r.say(c, "warning: its PVC or PersistentVolume shows a smaller size than its image has: %v", err)
 	}
 }

@@ -153,7 +153,7 @@ func (c *replica) checkClaimName() error {
 	case c.claim.Namespace == "":
 		return refuse("PersistentVolume %s in %s doesn't name a PVC: set its spec.claimRef", c.pv.Name, c.cluster.Name)
 	case c.pv.DeletionTimestamp != nil:
-		return refuse("PersistentVolume %s in %s is being deleted, and waits for its PVC to go. Make sure that its "+
+		return refuse("PersistentVolume %s in %s is being deleted, but its PVC still exists. Make sure that its "+
 			"reclaim policy is Retain, delete the PVC, and run this command again", c.pv.Name, c.cluster.Name)
 	case stored != nil && stored.DeletionTimestamp != nil:
 		return refuse("its PVC in %s is being deleted: run this command again when it is gone", c.cluster.Name)
@@ -170,7 +170,7 @@ func (c *replica) errOtherClaim() error {
 	}
 	if !c.hasVolume() && slices.ContainsFunc(c.cluster.volumes, isProtected) {
 		return refuse("the PVC of this name in %s still has the copy of an earlier volume, PersistentVolume %s. If "+
-			"you no longer need that one, run volume unprotect for this name, and then volume protect",
+			"you no longer need that volume, run volume unprotect for this PVC, and then volume protect",
 			c.cluster.Name, stored.Spec.VolumeName)
 	}
 	text := fmt.Sprintf("the PVC of this name in %s is for other data, and not for PersistentVolume %s. ",

@@ -98,7 +98,7 @@ func TestAdviceForAStatefulSetThatHasShrunkAndGrown(t *testing.T) {
 		w.withProtected("db-2").east.deleteClaim("db-2")
 		w.east.provision("db-2", "second")
 		want := w.east.write("second", "new")
-		require.ErrorContains(t, protect(w.command()), "run volume unprotect for this name, and then volume protect")
+		require.ErrorContains(t, protect(w.command()), "run volume unprotect for this PVC, and then volume protect")
 		w.command("db-2").must(unprotect)
 		w.command().must(protect)
 		w.command().must(toWest)

@@ -72,8 +72,8 @@ func (i *inventory) classFor(source *replica, chosen string) (storagev1.StorageC
 	}
 	switch {
 	case len(fitting) == 0:
-		return storagev1.StorageClass{}, refuse("%s has no StorageClass for pool %s: create one, because it "+
-			"names the driver and the Secrets there", i.Name, source.pool)
+		return storagev1.StorageClass{}, refuse("%s has no StorageClass for pool %s: create one, because the copy "+
+			"takes its CSI driver and Secrets from it", i.Name, source.pool)
 	case len(fitting) > 1 || chosen != "":
 		return storagev1.StorageClass{}, refuse("the StorageClasses for pool %s in %s are %s. Choose one with "+
 			"volume protect --storage-class, or create one named %s",

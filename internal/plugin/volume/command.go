@@ -38,12 +38,16 @@ type volumeOptions struct {
 func Command() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "volume COMMAND",
-		Short: "Protect RBD volumes by mirroring, and fail them over",
-		Long: "These commands take the contexts of two clusters whose pools are connected. Select PVCs by name, by " +
-			"label, with --all for a namespace, or with -A for the whole cluster. The commands use your rights and " +
-			"Rook's toolbox, and you can repeat each after an interruption. Only one of them can change a volume at " +
-			"a time. They never stop or start an application, and only unprotect deletes a PVC.\n" +
-			"The exit code is 1 if the state of a volume does not allow the command, and 2 after another error.",
+		Short: "Mirror PVCs to another cluster and fail them over",
+		Long: "Disaster recovery for RBD volumes: mirror PVCs to a second cluster, fail them over, and fail them " +
+			"back.\n" +
+			"Each command takes the kubeconfig contexts of two clusters whose pools are already connected. " +
+			"Select PVCs by name, by label with -l, for a whole namespace with --all, or for the whole cluster with " +
+			"-A.\n" +
+			"The commands run with your own permissions and need Rook's toolbox. If one is interrupted, you can " +
+			"safely run it again. Only one command can change a volume at a time. They never stop or start your " +
+			"application, and only unprotect deletes a PVC.\n" +
+			"The exit code is 1 if the state of a volume doesn't allow the command, and 2 for any other error.",
 		Args: cmdline.NoArguments,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
@@ -56,23 +60,26 @@ func protectCommand() *cobra.Command {
 	var protect ProtectOptions
 	cmd := &cobra.Command{
 		Use:   "protect FROM TO [PVC...]",
-		Short: "Mirror volumes, and create their PVCs in the peer",
-		Long: "protect enables snapshot mirroring for the image of each PVC, schedules its snapshots, and " +
-			"waits until a new snapshot has arrived. It then creates the PersistentVolume and the PVC in the " +
-			"peer, so that the application's manifests bind the copy there. Both PersistentVolumes get the reclaim " +
-			"policy Retain.",
+		Short: "Start mirroring volumes and create their PVCs in the other cluster",
+		Long: "Start mirroring PVCs from the cluster FROM to the cluster TO. For each PVC, the command enables " +
+			"snapshot mirroring of its RBD image, schedules the snapshots, and waits until a new snapshot has " +
+			"arrived.\n" +
+			"It then creates a matching PersistentVolume and PVC in the second cluster, so that your application " +
+			"finds its data when you deploy it there. The reclaim policy of both PersistentVolumes is set to Retain.",
 		Example: "  " + output.Program + " volume protect east west -n shop data",
 	}
 	cmd.Flags().StringVar(&protect.Interval, "interval", "",
-		"time between two snapshots; by default the one that already applies, or "+DefaultInterval)
+		"time between snapshots, which determines the RPO; defaults to the volume's "+
+			"current interval, or "+DefaultInterval)
 	cmd.Flags().StringVar(&protect.StorageClass, "storage-class", "",
-		"StorageClass of the peer that names its driver and its Secrets, if several have the pool")
+		"StorageClass in the second cluster to take the CSI driver and Secrets from, if several use the pool")
 	cmd.Flags().BoolVar(&protect.OnlyNew, "only-new", false,
-		"leave protected volumes alone, and go on after a refusal; meant for a run on a schedule")
+		"skip volumes that are already protected, and continue if one can't be protected; useful in a scheduled job")
 	o.CompleteFlag(cmd, "storage-class", cluster.StorageClassNames)
 	return o.changes(cmd, func(ctx context.Context, r Run, contexts []string) error {
 		if protect.Interval != "" && !IsInterval(protect.Interval) {
-			return fmt.Errorf("--interval is %q: give minutes, hours or days, such as 5m, 2h or 1d", protect.Interval)
+			return fmt.Errorf("--interval is %q, but it must be in minutes, hours or days, such as 5m, "+
+				"2h or 1d", protect.Interval)
 		}
 		return r.Protect(ctx, o.open(contexts[0]), o.open(contexts[1]), protect)
 	})
@@ -83,20 +90,25 @@ func failoverCommand() *cobra.Command {
 	var force, skipComparison bool
 	cmd := &cobra.Command{
 		Use:   "failover FROM TO [PVC...]",
-		Short: "Make volumes writable in the other cluster",
-		Long: "failover checks that no pod, node or client uses the volumes, and that their mirrors work. It then " +
-			"compares the data of both clusters, sends what a copy lacks, demotes the volumes, and promotes them in " +
-			"the second cluster. No data is lost. To go back, swap the contexts.\n" +
-			"After a disaster, add --force. The command then only needs the second cluster. It shows the time of " +
-			"the newest complete copy of each volume, and asks for confirmation. All later writes are lost.",
+		Short: "Fail volumes over to the other cluster, or fail them back",
+		Long: "Move volumes from the cluster FROM to the cluster TO. For a failback, swap the two contexts.\n" +
+			"A planned failover doesn't lose any data. Stop the application first: the command refuses to start " +
+			"while a volume is in use or its mirror isn't working. It compares the data in both clusters, sends " +
+			"anything that the copy is missing, and then demotes the volumes in the first cluster and promotes them " +
+			"in the second.\n" +
+			"After a disaster, add --force, which only needs the second cluster. The command shows how old the " +
+			"newest complete copy of each volume is, and asks for confirmation. Everything written after that copy " +
+			"is lost. The first cluster isn't demoted, so keep the application from running there.",
 		Example: "  " + output.Program + " volume failover east west -n shop --all\n" +
-			"  # East is down.\n" +
+			"  # Fail over all volumes while east is down.\n" +
 			"  " + output.Program + " volume failover east west -A --force",
 	}
-	cmd.Flags().BoolVar(&force, "force", false, "promote the copies without the first cluster")
+	cmd.Flags().BoolVar(&force, "force", false, "promote the copies even though the first cluster is down; writes "+
+		"that haven't been mirrored are lost")
 	cmd.Flags().BoolVar(&skipComparison, "skip-comparison", false,
-		"don't read all data first; this is faster for large volumes, but trusts Ceph that the copies are complete")
-	cmd.Flags().BoolVar(&o.yes, "yes", false, "do not ask")
+		"don't compare the data first; this is faster for large volumes, but relies on Ceph's report that the copies "+
+			"are complete")
+	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
 	return o.changes(cmd, func(ctx context.Context, r Run, contexts []string) error {
 		from, to := o.open(contexts[0]), o.open(contexts[1])
 		r.SkipComparison = skipComparison
@@ -113,21 +125,25 @@ func resyncCommand() *cobra.Command {
 	var isPermanent bool
 	cmd := &cobra.Command{
 		Use:   "resync CONTEXT1 CONTEXT2 [PVC...] --discard CONTEXT",
-		Short: "Discard one version of volumes after a split-brain",
-		Long: "resync shows which images it discards, and asks. It then waits until that cluster has copied the " +
-			"images of the other one. It refuses a volume that is in use where it would be discarded, or that is " +
-			"not primary in the other cluster. Ceph keeps the discarded images in the trash until " +
-			"rbd_mirroring_delete_delay has passed, so the pool needs room for both versions.",
+		Short: "Resolve a split-brain by discarding one cluster's version of the volumes",
+		Long: "Resolve a split-brain, for example when a cluster comes back after a forced failover. The cluster " +
+			"that you name with --discard drops its version of each volume and copies the other cluster's version.\n" +
+			"The command lists the images that it will discard, asks for confirmation, and waits until the new " +
+			"copies are complete. It refuses to discard a volume that is in use, or that isn't primary in the other " +
+			"cluster.\n" +
+			"Ceph keeps the discarded images in the trash until rbd_mirroring_delete_delay has passed, so the pool " +
+			"needs room for both versions.",
 		Example: "  " + output.Program + " volume resync east west -n shop --all --discard east",
 	}
-	cmd.Flags().StringVar(&discard, "discard", "", "context whose images are discarded")
+	cmd.Flags().StringVar(&discard, "discard", "", "context of the cluster whose version is discarded")
 	cluster.CompleteWithContexts(cmd, "discard")
-	cmd.Flags().BoolVar(&isPermanent, "permanently", false, "also discard images that Ceph won't keep in the trash")
-	cmd.Flags().BoolVar(&o.yes, "yes", false, "do not ask")
+	cmd.Flags().BoolVar(&isPermanent, "permanently", false, "discard images even if Ceph won't keep them in the trash")
+	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
 	return o.changes(cmd, func(ctx context.Context, r Run, contexts []string) error {
 		i := slices.Index(contexts, discard)
 		if i < 0 {
-			return fmt.Errorf("give --discard %s or --discard %s", contexts[0], contexts[1])
+			return fmt.Errorf("choose which version to discard with --discard %s "+
+				"or --discard %s", contexts[0], contexts[1])
 		}
 		return r.Resync(ctx, o.open(contexts[1-i]), o.open(discard), isPermanent)
 	})
@@ -137,13 +153,14 @@ func unprotectCommand() *cobra.Command {
 	var o volumeOptions
 	cmd := &cobra.Command{
 		Use:   "unprotect CONTEXT1 CONTEXT2 [PVC...]",
-		Short: "Stop mirroring volumes, and remove their copies",
-		Long: "unprotect keeps each volume in the cluster where it is primary. After you have confirmed, it deletes " +
-			"the PVC and the PersistentVolume in the other cluster, and Ceph deletes the copy after its delete " +
-			"delay. The remaining PersistentVolume gets its original reclaim policy back if it is bound to its PVC.",
+		Short: "Stop mirroring volumes and delete their copies",
+		Long: "Stop mirroring PVCs. Each volume stays in the cluster where it is primary. After asking for " +
+			"confirmation, the command deletes the PVC and the PersistentVolume in the other cluster, and Ceph " +
+			"deletes the copy once rbd_mirroring_delete_delay has passed.\n" +
+			"If the remaining PersistentVolume is bound to its PVC, it gets its original reclaim policy back.",
 		Example: "  " + output.Program + " volume unprotect east west -n shop data",
 	}
-	cmd.Flags().BoolVar(&o.yes, "yes", false, "do not ask")
+	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
 	return o.changes(cmd, func(ctx context.Context, r Run, contexts []string) error {
 		return r.Unprotect(ctx, o.open(contexts[0]), o.open(contexts[1]))
 	})
@@ -152,12 +169,12 @@ func unprotectCommand() *cobra.Command {
 func (o *volumeOptions) addSelection(cmd *cobra.Command) {
 	o.AddTo(cmd)
 	f := cmd.Flags()
-	f.StringVarP(&o.namespace, "namespace", "n", "", "namespace of the PVCs; by default that of the contexts")
-	f.StringVarP(&o.selector, "selector", "l", "", "select the PVCs by their labels")
-	f.BoolVar(&o.all, "all", false, "select all PVCs of the namespace")
-	f.BoolVarP(&o.allNamespaces, "all-namespaces", "A", false, "select the PVCs of all namespaces")
+	f.StringVarP(&o.namespace, "namespace", "n", "", "namespace of the PVCs (default: the namespace of the contexts)")
+	f.StringVarP(&o.selector, "selector", "l", "", "select PVCs by label")
+	f.BoolVar(&o.all, "all", false, "select all PVCs in the namespace")
+	f.BoolVarP(&o.allNamespaces, "all-namespaces", "A", false, "select PVCs in all namespaces")
 	f.DurationVar(&o.requestTimeout, "request-timeout", time.Minute,
-		"how long to wait for a single answer of an API server or of Ceph")
+		"how long to wait for each response from an API server or from Ceph")
 	o.CompletePVCs(cmd)
 	o.CompleteFlag(cmd, "namespace", cluster.NamespaceNames)
 }
@@ -168,21 +185,22 @@ func (o *volumeOptions) selection(args []string) (s Selection, err error) {
 		return s, cluster.ErrContexts
 	}
 	if o.requestTimeout <= 0 {
-		return s, fmt.Errorf("--request-timeout is %s: give a positive duration, such as 2m", o.requestTimeout)
+		return s, fmt.Errorf("--request-timeout is %s, but it must be a positive duration, "+
+			"such as 2m", o.requestTimeout)
 	}
 	s.Names = args[2:]
 	selectsAll := o.all || o.allNamespaces && o.selector == ""
 	ways := slices.DeleteFunc([]bool{len(s.Names) > 0, o.selector != "", selectsAll},
 		func(isUsed bool) bool { return !isUsed })
 	if len(ways) != 1 {
-		return s, errors.New("give either the names of PVCs, -l, --all or -A")
+		return s, errors.New("select the volumes in exactly one way: with the names of PVCs, -l, --all or -A")
 	}
 	if s.Labels, err = labels.Parse(o.selector); err != nil {
 		return s, fmt.Errorf("parse --selector: %w", err)
 	}
 	if o.allNamespaces {
 		if o.namespace != "" {
-			return s, errors.New("give either -n or -A")
+			return s, errors.New("use either -n or -A, not both")
 		}
 		return s, nil
 	}
@@ -190,7 +208,8 @@ func (o *volumeOptions) selection(args []string) (s Selection, err error) {
 		// The context of a lost cluster can be gone too.
 		namespace, _, err := o.Select(name, o.namespace).Config.Namespace()
 		if err == nil && s.Namespace != "" && namespace != s.Namespace {
-			return s, fmt.Errorf("the contexts have the namespaces %s and %s: give -n", s.Namespace, namespace)
+			return s, fmt.Errorf("the contexts have different namespaces, %s and %s. Choose "+
+				"one with -n", s.Namespace, namespace)
 		}
 		s.Namespace = cmp.Or(s.Namespace, namespace)
 	}
@@ -203,7 +222,8 @@ func (o *volumeOptions) changes(
 	cmd *cobra.Command, do func(ctx context.Context, r Run, contexts []string) error,
 ) *cobra.Command {
 	o.addSelection(cmd)
-	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "only check the volumes, and print what would change")
+	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "check the volumes and print what would change, without "+
+		"changing anything")
 	cmd.Flags().DurationVar(&o.timeout, "timeout", time.Hour, "how long to wait for each step")
 	cmd.Flags().BoolVar(&o.verbose, "verbose", false, "show the progress of each volume, even if there are many")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -262,9 +282,10 @@ func (o *volumeOptions) confirm(cmd *cobra.Command, question string) error {
 	output.PrintText(cmd.OutOrStdout(), "", question)
 	in, isFile := cmd.InOrStdin().(*os.File)
 	if !isFile || !term.IsTerminal(int(in.Fd())) {
-		return errors.New("nothing was changed, because there is no terminal to ask: give --yes")
+		return errors.New("nothing was changed, because there is no terminal to ask for confirmation. Add --yes to " +
+			"confirm")
 	}
-	fmt.Fprint(cmd.OutOrStdout(), "Type yes to go on: ")
+	fmt.Fprint(cmd.OutOrStdout(), "Type yes to continue: ")
 	answers := make(chan string, 1)
 	go func() {
 		answer, _ := bufio.NewReader(in).ReadString('\n')

@@ -20,17 +20,19 @@ func statusCommand() *cobra.Command {
 	var maxAge time.Duration
 	cmd := &cobra.Command{
 		Use:   "status CONTEXT1 [CONTEXT2 [PVC...]]",
-		Short: "Show where volumes are primary, and how old their copies are",
-		Long: "status shows the interval of each volume and the age of its newest complete copy, which is what a " +
-			"disaster would lose now. It also works while one cluster is down, or missing from the kubeconfig. By " +
-			"default it shows all PVCs of the namespace that are in mirrored pools, including unprotected " +
+		Short: "Show which cluster each volume is primary in, and how old its copy is",
+		Long: "Show the mirroring state of PVCs. AGE is the age of the newest complete copy, so it tells you how " +
+			"much data a disaster would lose right now (the actual RPO). The command also works while one cluster is " +
+			"down or missing from the kubeconfig.\n" +
+			"By default, it lists all PVCs in the namespace that are in a mirrored pool, including unprotected " +
 			"ones.\n" +
-			"The exit code is 1 unless all of them are known to be protected, and 2 if neither cluster answers or " +
-			"no volume is found.",
+			"The exit code is 0 if all volumes are known to be protected, 1 if at least one isn't, and 2 if neither " +
+			"cluster responds or no volume is found.",
 		Example: "  " + output.Program + " volume status east west -A",
 	}
 	o.addSelection(cmd)
-	cmd.Flags().DurationVar(&maxAge, "max-age", 0, "report a copy that is older than this; by default three intervals")
+	cmd.Flags().DurationVar(&maxAge, "max-age", 0, "report copies that are older than this (default: three snapshot "+
+		"intervals)")
 	outputFlags := output.AddFlags(cmd, "")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		hasOneContext := len(args) == 1
@@ -43,7 +45,7 @@ func statusCommand() *cobra.Command {
 			return err
 		}
 		if maxAge < 0 {
-			return fmt.Errorf("--max-age is %s: give a positive duration, such as 15m", maxAge)
+			return fmt.Errorf("--max-age is %s, but it must be a positive duration, such as 15m", maxAge)
 		}
 		r := Run{Selection: selection, Print: func(line string) { output.PrintText(cmd.ErrOrStderr(), "", line) }}
 		second := Cluster{Name: args[1], Err: errors.New("the other cluster wasn't named")}

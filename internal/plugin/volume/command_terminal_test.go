@@ -15,7 +15,7 @@ func TestQuestionWithoutATerminalNeedsYes(t *testing.T) {
 	cmd := &cobra.Command{}
 	cmd.SetIn(strings.NewReader("yes\n"))
 	cmd.SetOut(io.Discard)
-	require.ErrorContains(t, (&volumeOptions{}).confirm(cmd, "Discard?"), "give --yes")
+	require.ErrorContains(t, (&volumeOptions{}).confirm(cmd, "Discard?"), "Add --yes")
 	require.NoError(t, (&volumeOptions{yes: true}).confirm(cmd, "Discard?"))
 }
 

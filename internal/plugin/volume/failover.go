@@ -99,7 +99,7 @@ func (r Run) failOver(ctx context.Context, pairs []pair, found []*candidate) err
 		return fmt.Errorf("%w. To keep them, go back: %s. Then stop any client, and fail over again", err, wayBack)
 	}
 	if slices.ContainsFunc(pairs, func(p pair) bool { return !p.from.image.isPrimary() }) {
-		r.Print("To go on, run the same command again. To go back, " + wayBack + ".")
+		r.Print("To continue, run the same command again. To go back, " + wayBack + ".")
 	}
 	return err
 }
@@ -144,7 +144,8 @@ func (r Run) confirmFailover(ctx context.Context, pairs []pair, found []*candida
 	err := all(pairs, func(p pair) error { return p.from.checkReceives(ctx) })
 	if _, isOneWay := errors.AsType[RefusedError](err); isOneWay {
 		isRisky = true
-		r.Print("The mirror is one-way: after the failover, these volumes have no second copy and can't return.")
+		r.Print("The mirror is one-way: after the failover, these volumes won't have a second copy, and you can't " +
+			"fail them back.")
 	} else if err != nil {
 		return err
 	}

@@ -63,7 +63,7 @@ func TestOneRefusedVolumeChangesNoOther(t *testing.T) {
 		},
 		"pools with other peers": {
 			[]step{inModel(func(m *model) { m.east.peer, m.west.peer = m.newSite("north"), m.newSite("south") })},
-			protect, "another cluster than west",
+			protect, "a cluster other than west",
 		},
 		"resync with two contexts of one cluster": {
 			[]step{protected, func(w *world) { w.west = w.east }}, discardEast, "the same image",
@@ -123,7 +123,7 @@ func TestOneRefusedVolumeChangesNoOther(t *testing.T) {
 				refused := w.command().impatient()
 				require.ErrorContains(t, c.command(refused), c.want)
 				require.Zero(t, refused.writes)
-				require.NotContains(t, refused.output(), "To go on")
+				require.NotContains(t, refused.output(), "To continue")
 			})
 		})
 	}
@@ -146,7 +146,7 @@ func TestLateClientStopsThePromotionAndKeepsItsWrites(t *testing.T) {
 			err := toWest(attempt)
 			require.ErrorContains(t, err, "a: a client in east has written to it after the demotion")
 			require.ErrorContains(t, err, "run the same command with west before east")
-			require.NotContains(t, attempt.output(), "To go on")
+			require.NotContains(t, attempt.output(), "To continue")
 			require.False(t, w.west.isMountable("a") || w.west.isMountable("b"))
 		}
 

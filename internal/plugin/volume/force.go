@@ -202,8 +202,8 @@ func (t *takeover) checkCopy() error {
 	}
 	if t.isDiscarded() {
 		return refuse("%s has no complete copy, but only the version that volume resync was about to discard. To "+
-			"promote that one anyway, remove the annotation %s from PersistentVolume %s. Ceph will then still replace "+
-			"it by a new copy after its next demotion",
+			"promote that one anyway, remove the annotation %s from PersistentVolume %s. Ceph will still replace it "+
+			"with a new copy the next time it is demoted",
 			t.cluster.Name, v1alpha1.DiscardedImageAnnotation, t.pv.Name)
 	}
 	if t.peer != nil && t.peer.hasOverruled(t.replica) && !t.image.lastCopy().isOwn() {
@@ -265,8 +265,8 @@ func (t *takeover) plan(ctx context.Context) error {
 	}
 	plan, isUsable := planRecovery(t.image, comparison)
 	if !isUsable {
-		return refuse("%s has no complete copy, because the interrupted one has overwritten a part of the first. It "+
-			"isn't promoted (docs/disaster.md#if-the-command-keeps-a-second-image)", t.cluster.Name)
+		return refuse("%s has no complete copy, because an interrupted transfer overwrote part of the only one. The "+
+			"volume isn't promoted (docs/disaster.md#if-the-command-keeps-a-second-image)", t.cluster.Name)
 	}
 	t.recovery = &plan
 	t.data.IsUpperBound = t.data.IsUpperBound || plan.isOlder
@@ -278,9 +278,10 @@ func (r Run) showPlan(t *takeover) {
 	if t.recovery == nil || t.recovery.alternative == 0 {
 		return
 	}
-	doubt := "the interrupted copy may have changed a part of this data"
+	doubt := "an interrupted transfer may have changed a part of this data"
 	if t.recovery.isOlder {
-		doubt = "the interrupted copy may have damaged the newest data, so the volume gets that of the copy before"
+		doubt = "an interrupted transfer may have damaged the newest data, so the volume is restored from the " +
+			"previous copy"
 	}
 	r.say(t, "warning: %s. The other state is kept as image %s/%s "+
 		"(docs/disaster.md#if-the-command-keeps-a-second-image)", doubt, t.pool, t.alternativeName(*t.recovery))

@@ -226,8 +226,8 @@ func (l *lock) acquire(ctx context.Context, r Run) error {
 func (l *lock) removeExpired(entries map[string]string) error {
 	for key, text := range l.others {
 		if other := decodeLock(text); entries[key] != text {
-			return heldError{refuse("another command was changing the same volumes in %s a moment ago (%s, since %s). "+
-				"Agree with that person on what to do, or break the lock (docs/failover.md#one-command-at-a-time)",
+			return heldError{refuse("another command was changing the same volumes in %s a moment ago (%s, since "+
+				"%s). Check with that person first, or break the lock (docs/failover.md#one-command-at-a-time)",
 				l.cluster.Name, reason.Foreign(other.Holder), other.Since.Format(time.RFC3339)), other.Images}
 		}
 	}

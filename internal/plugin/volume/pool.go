@@ -61,7 +61,8 @@ func (c *replica) readPool(ctx context.Context, wrongDirection string) (mirrorPo
 		return pool, err
 	}
 	if pool.Mode != "image" {
-		return pool, refuse("pool %s in %s has the mirroring mode %s: enable spec.mirroring with the mode image",
+		return pool, refuse("pool %s in %s has the mirroring mode %s, but these commands need image mode. Check "+
+			"spec.mirroring of the CephBlockPool",
 			c.pool, c.cluster.Name, pool.Mode)
 	}
 	if !slices.ContainsFunc(pool.Peers, func(p mirrorPeer) bool { return p.Direction != wrongDirection }) {
@@ -90,7 +91,7 @@ func (p pair) checkPools(ctx context.Context) error {
 	}
 	// One entry is enough, because the other can have the former name of a site.
 	if !sender.lists(receiver) && !receiver.lists(sender) {
-		return refuse("pool %s in %s is connected to another cluster than %s: check the contexts",
+		return refuse("pool %s in %s is connected to a cluster other than %s. Check the contexts",
 			p.from.pool, p.from.cluster.Name, p.to.cluster.Name)
 	}
 	return nil

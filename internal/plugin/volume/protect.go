@@ -184,7 +184,7 @@ func (c *replica) checkSource() error {
 			return err
 		}
 		if !c.image.isPrimary() {
-			return refuse("it is not primary in %s: list the cluster in which it is primary first", c.cluster.Name)
+			return refuse("it is not primary in %s: list the cluster where it is primary first", c.cluster.Name)
 		}
 	}
 	return nil

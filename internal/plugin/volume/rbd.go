@@ -101,7 +101,7 @@ func (c *replica) checkMirrored() error {
 	case !c.image.isMirrored():
 		return c.errNotMirrored()
 	case c.image.Mirroring.Mode != "snapshot":
-		return refuse("its image is mirrored with a journal, and these commands need snapshots")
+		return refuse("its image is mirrored with a journal, but these commands only support snapshot mirroring")
 	}
 	return nil
 }
@@ -114,11 +114,11 @@ func (c *replica) errNotMirrored() error {
 func (c *replica) checkWritable() error {
 	if c.isHidden && !c.image.isPrimary() {
 		return refuse("a forced failover to %s was interrupted before the promotion. If the other cluster is down, "+
-			"run it again. Otherwise, volume protect takes it back", c.cluster.Name)
+			"run it again. Otherwise, run volume protect to undo it", c.cluster.Name)
 	}
 	if c.isHidden || c.image.hasReadOnlyFlag() {
 		return refuse("its promotion in %[1]s hasn't finished, so it can't be mounted. To finish it, run volume "+
-			"failover with --force and with %[1]s as the second context", c.cluster.Name)
+			"failover --force with %[1]s as the second context", c.cluster.Name)
 	}
 	return nil
 }

@@ -114,9 +114,9 @@ func (r Run) restore(ctx context.Context, c *replica) error {
 	}
 	switch needsData := saved != nil && saved.ImageID == c.image.ID; {
 	case needsData && !c.isHidden:
-		return refuse("something else has promoted it in %s after an interrupted run of this command, so it may have "+
-			"older data than was shown, and newer writes. Image %s/%s has the data that was shown. Keep what you "+
-			"need, and then remove that image (docs/disaster.md#if-the-command-keeps-a-second-image)",
+		return refuse("something else has promoted it in %s after an interrupted run of this command, so it may "+
+			"contain older data than was shown, as well as newer writes. Image %s/%s has the data that was shown. "+
+			"Keep what you need, and then remove that image (docs/disaster.md#if-the-command-keeps-a-second-image)",
 			c.cluster.Name, c.pool, c.savedName())
 	case needsData:
 		err := r.change(c, "write the saved data back",

@@ -76,7 +76,8 @@ func locate(pv *corev1.PersistentVolume) (location, error) {
 	}
 	switch {
 	case isTrue(attributes["encrypted"]):
-		return l, refuse("it is encrypted, and the peer would not find its key: see docs/volume-replication.md")
+		return l, refuse("it is encrypted, and the other cluster wouldn't have its key: see " +
+			"docs/volume-replication.md")
 	case attributes["radosNamespace"] != "":
 		return l, refuse("its image is in a RADOS namespace: see docs/volume-replication.md")
 	case !l.hasPool() || !plainName.MatchString(l.imageName):

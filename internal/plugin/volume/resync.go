@@ -42,7 +42,7 @@ func (r Run) resync(ctx context.Context, pairs []pair, isPermanent bool) error {
 		return !p.from.image.isPrimary()
 	})
 	if len(pairs) == 0 && isSplit {
-		return refuse("these volumes are not primary in %s, so nothing is discarded. If you want to keep its "+
+		return refuse("these volumes are not primary in %s, so nothing is discarded. To keep that cluster's "+
 			"versions, first promote them there with volume failover --force", kept)
 	}
 	if len(pairs) == 0 {

@@ -170,8 +170,8 @@ func (s *Status) examineSide(ctx context.Context, c *replica) bool {
 	case s.note(c.checkClaimName()) && !c.hasClaim():
 		warning := fmt.Sprintf("%[1]s has no PVC for it, but a failover to %[1]s creates one", c.cluster.Name)
 		if ref := c.pv.Spec.ClaimRef; ref == nil || ref.UID != "" {
-			warning += ". A PVC that you create there before that gets an empty volume, unless you run volume " +
-				"protect first"
+			warning += ". If you create the PVC there yourself before the failover, it gets an empty volume. Run " +
+				"volume protect to prevent that"
 		}
 		s.Warnings = append(s.Warnings, warning)
 	}
@@ -269,7 +269,7 @@ func (s *Status) checkAge(now time.Time, every interval, maxAge time.Duration) {
 	s.AgeSeconds = new(int64(age.Seconds()))
 	switch {
 	case maxAge > 0 && age > maxAge:
-		s.note(refuse("the copy has the data of %s, and --max-age is %s", s.Copy, maxAge))
+		s.note(refuse("the copy has the data of %s, which is older than --max-age (%s)", s.Copy, maxAge))
 	case maxAge == 0 && age > staleIntervals*every.duration():
 		s.note(refuse("the copy is %s old, although a new one should arrive every %s",
 			duration.HumanDuration(age), every))

@@ -169,8 +169,8 @@ func (p pair) deploymentWarnings() (warnings []string) {
 		return nil
 	}
 	if field := differingField(p.from.claim.Spec, c.claim.Spec); field != "" && p.from.hasClaim() && c.hasClaim() {
-		warnings = append(warnings, fmt.Sprintf("the PVC in %s has another %s than in %s, so the same manifest can't "+
-			"be applied to both. If you need that, delete the PVC in %[1]s and run volume protect",
+		warnings = append(warnings, fmt.Sprintf("the PVC in %s has a different %s than in %s, so the same manifest "+
+			"can't be applied to both. If you need that, delete the PVC in %[1]s and run volume protect",
 			c.cluster.Name, field, p.from.cluster.Name))
 	}
 	name := ptr.Deref(c.claim.Spec.StorageClassName, "")
@@ -185,8 +185,8 @@ func (p pair) deploymentWarnings() (warnings []string) {
 			"spec.csi.controllerExpandSecretRef", c.cluster.Name, name))
 	}
 	if isFromManifest(p.from.pv) && !equality.Semantic.DeepEqual(p.from.pv.Spec.CSI, c.pv.Spec.CSI) {
-		warnings = append(warnings, fmt.Sprintf("its PersistentVolume is one of your manifests, but needs another "+
-			"spec.csi in %s. Leave the PersistentVolume out when you deploy there", c.cluster.Name))
+		warnings = append(warnings, fmt.Sprintf("its PersistentVolume comes from your own manifests, but needs a "+
+			"different spec.csi in %s. Leave the PersistentVolume out when you deploy there", c.cluster.Name))
 	}
 	owner := metav1.GetControllerOf(p.from.claim)
 	if owner != nil && !slices.Contains([]string{"StatefulSet", "Pod", "DataVolume"}, owner.Kind) {
