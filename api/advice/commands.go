@@ -36,7 +36,7 @@ var (
 		`kubectl -n %s patch cephfilesystem %s --type merge -p '{"spec":{"mirroring":{"enabled":true}}}'`)
 	// These use create, which unlike apply can't change a daemon that exists.
 	CreateRBDMirror = define(inCluster, `echo '{"apiVersion":"ceph.rook.io/v1","kind":"CephRBDMirror",`+
-		`"metadata":{"name":"rbd-mirror"},"spec":{"count":1}}' | kubectl -n %s create -f -`)
+		`"metadata":{"name":"mirror"},"spec":{"count":1}}' | kubectl -n %s create -f -`)
 	CreateFilesystemMirror = define(inCluster, `echo '{"apiVersion":"ceph.rook.io/v1","kind":"CephFilesystemMirror",`+
 		`"metadata":{"name":"fs-mirror"},"spec":{}}' | kubectl -n %s create -f -`)
 

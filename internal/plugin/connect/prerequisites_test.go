@@ -22,7 +22,7 @@ func TestConnectPrintsAllThatIsMissingAtOnce(t *testing.T) {
 			`-p '{"spec":{"mirroring":{"enabled":true,"mode":"image"}}}'`
 	}
 	create := func(context string) string {
-		return `echo '{"apiVersion":"ceph.rook.io/v1","kind":"CephRBDMirror","metadata":{"name":"rbd-mirror"},` +
+		return `echo '{"apiVersion":"ceph.rook.io/v1","kind":"CephRBDMirror","metadata":{"name":"mirror"},` +
 			`"spec":{"count":1}}' | kubectl --context=` + context + " -n rook create -f -"
 	}
 	ordinary := func(s *testSite) {
