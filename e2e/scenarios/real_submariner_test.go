@@ -43,6 +43,8 @@ func TestRealSubmariner(t *testing.T) {
 		runInNetworkNamespace(t)
 		return
 	}
+	// The real kube-proxy needs a few seconds to find a new pod.
+	managerFlags = append(managerFlags, "--migrate-settle=10s")
 	w := startWithoutSubmariner(t)
 	s := startSubmariner(t, w)
 
