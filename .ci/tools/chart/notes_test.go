@@ -1,0 +1,28 @@
+package chart
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"helm.sh/helm/v4/pkg/action"
+	"helm.sh/helm/v4/pkg/chart/common"
+	"helm.sh/helm/v4/pkg/chart/v2/loader"
+	release "helm.sh/helm/v4/pkg/release/v1"
+)
+
+func TestTheNotesAskForARangeIfTheProviderNeedsOne(t *testing.T) {
+	notes := func(values map[string]any) string {
+		loaded, err := loader.Load(chartDir)
+		require.NoError(t, err)
+		client := action.NewInstall(&action.Configuration{})
+		client.KubeVersion = &common.KubeVersion{Version: "v1.31.0", Major: "1", Minor: "31"}
+		client.DryRunStrategy, client.ReleaseName, client.Namespace = action.DryRunClient, "storage", "storage"
+		rendered, err := client.RunWithContext(t.Context(), loaded, values)
+		require.NoError(t, err)
+		return rendered.(*release.Release).Info.Notes
+	}
+	require.NotContains(t, notes(nil), "annotate")
+	withRanges := notes(map[string]any{"loadBalancer": map[string]any{"cidrs": []any{"10.200.0.0/16"}}})
+	require.Contains(t, withRanges, "inside 10.200.0.0/16")
+	require.Contains(t, withRanges, "kubectl annotate namespace rook-ceph rook-clusterset.io/cidr=")
+}
