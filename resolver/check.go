@@ -5,6 +5,7 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 )
 
@@ -29,6 +30,8 @@ type CheckInput struct {
 	Namespaces []string
 	// SettingsErr is why the providers only have the default settings, or nil.
 	SettingsErr error
+	// Installer says how the admin changes the settings.
+	Installer advice.Installer
 	// Namespace is for dry runs.
 	Namespace string
 	// KubernetesMinor is x of the version 1.x, or zero.

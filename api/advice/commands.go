@@ -4,6 +4,7 @@ package advice
 var (
 	Check    = define(inCluster, "kubectl rook-clusterset check -n %s")
 	CheckAll = define(inCluster, "kubectl rook-clusterset check")
+	CheckPre = define(inCluster, "kubectl rook-clusterset check --pre")
 	Plan     = define(inCluster, "kubectl rook-clusterset plan -n %s")
 	Status   = define(inCluster, "kubectl rook-clusterset status -n %s")
 
@@ -12,7 +13,6 @@ var (
 	Describe     = define(inCluster, "kubectl -n %s describe %s")
 	ReadinessLog = define(inCluster, "kubectl -n %s logs -l app.kubernetes.io/name=rook-clusterset | grep readiness")
 
-	Install           = define(inCluster, "kubectl apply -f manifests/install.yaml")
 	LabelNamespace    = define(inCluster, "kubectl label namespace %s --overwrite %s=%s")
 	UnlabelNamespace  = define(inCluster, "kubectl label namespace %s %s-")
 	AnnotateNamespace = define(inCluster, "kubectl annotate namespace %s --overwrite %s=%s")

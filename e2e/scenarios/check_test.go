@@ -24,10 +24,10 @@ import (
 // waitForCheck is how long `rook-clusterset check --wait` may take.
 var waitForCheck = process.HangTimeout.String()
 
-// check runs `rook-clusterset check`.
+// check runs `rook-clusterset check --strict`, so that --wait also waits until the warnings are gone.
 func (c *cluster) check(args ...string) (check.Report, int) {
 	c.t.Helper()
-	said, err := c.World.Run(c.t.Context(), append([]string{"check", "-o", "json"}, args...)...)
+	said, err := c.World.Run(c.t.Context(), append([]string{"check", "--strict", "-o", "json"}, args...)...)
 	require.NoError(c.t, err)
 	var report check.Report
 	require.NoError(c.t, json.Unmarshal([]byte(said.Out), &report), said.Err)
@@ -48,12 +48,12 @@ var foundInFaultyCluster = map[string]string{
 	"clusterset":            "shares its range of global IPs with a peer",
 	"external-ips":          "Cilium replaces kube-proxy",
 	"rights":                "lacks 1 of its",
-	"policies":              "no binding that denies: rook-clusterset-services",
-	"webhook-configuration": "no webhook calls",
+	"policies":              "aren't enforced: rook-clusterset-services",
+	"webhook-configuration": "webhooks for these paths are missing",
 	"webhook-endpoints":     "has no ready endpoints",
-	"leader":                "no replica is the leader",
-	"labels":                "without the label",
-	"admission":             "cannot call the webhook",
+	"leader":                "pod is the leader",
+	"labels":                "looks like Rook's operator",
+	"admission":             "can't call the webhook",
 	"sources":               "is in 242.0.128.0/17 of cluster west",
 	"health":                "shares its range of global IPs with a peer",
 }

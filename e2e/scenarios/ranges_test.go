@@ -28,7 +28,7 @@ func TestRanges(t *testing.T) {
 		name, cidr, sources, reason string
 		texts                       []string
 	}{
-		{"outside of the allowed ranges", "172.20.0.0/24", "", "RangeInvalid", []string{"--load-balancer-cidr"}},
+		{"outside of the allowed ranges", "172.20.0.0/24", "", "RangeInvalid", []string{"the allowed ranges"}},
 		{"that is too small", "10.200.4.0/27", "", "RangeInvalid", []string{"10.200.4.0/27", "64"}},
 		{"in the Service network", "10.96.0.0/24", "", "RangeInvalid", []string{"Service network"}},
 		{"in the pod network", "10.244.5.0/24", "", "RangeInvalid", []string{"10.244.0.0/16"}},

@@ -18,8 +18,10 @@ import (
 func TestMissingInstallOrNamespaceIsReportedBriefly(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(plugintest.WithoutInstall))
 	defer server.Close()
-	notInstalled := "error: rook-clusterset is not installed. To install it:\n" +
-		"    kubectl --kubeconfig=" + os.DevNull + " --server=" + server.URL + " apply -f manifests/install.yaml\n"
+	notInstalled := "error: rook-clusterset isn't installed in this cluster. To install it with Helm or with plain\n" +
+		"       manifests, see https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/install.md\n" +
+		"       and first check the prerequisites:\n" +
+		"    kubectl rook-clusterset check --kubeconfig=" + os.DevNull + " --server=" + server.URL + " --pre\n"
 	const notFound = "error: namespace \"typo\" not found\n"
 	for command, want := range map[string]struct {
 		line string
@@ -50,7 +52,7 @@ func TestMissingInstallOrNamespaceIsReportedBriefly(t *testing.T) {
 			server.URL)
 		require.Error(t, err)
 		require.Empty(t, errOut)
-		require.Regexp(t, `^ok +kubernetes: Kubernetes v1.34.2\n`, out)
+		require.Regexp(t, `(?m)^ok +kubernetes: Kubernetes v1.34.2 is supported$`, out)
 	})
 }
 

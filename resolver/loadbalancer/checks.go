@@ -3,41 +3,126 @@ package loadbalancer
 import (
 	"context"
 	"fmt"
+	"net/netip"
+	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
+	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
+// RangeUse is what a namespace asks for, and what the installation allows.
+type RangeUse struct {
+	Namespace string
+	// Annotation is the value of v1alpha1.CIDRAnnotation.
+	Annotation string
+	// Provider is the one that the namespace uses.
+	Provider  inventory.Provider
+	Allowed   []netip.Prefix
+	Installer advice.Installer
+}
+
+// Missing reports a namespace that can only use this provider, because the cluster has no other one, but has no range.
+// The remedy has no command: only the admin knows which ranges the other clusters use.
+func (u RangeUse) Missing() (_ outcome.Outcome, isMissing bool) {
+	if u.Annotation != "" || len(u.Allowed) == 0 || !u.Provider.LacksExportKind {
+		return outcome.Outcome{}, false
+	}
+	return outcome.Fail(
+		fmt.Sprintf("Annotate the namespace with %s, and give it a range inside %s that no other cluster uses "+
+			"(docs/load-balancer.md#enable-it). If Ceph already runs in an enabled namespace, this starts the "+
+			"migration, which restarts its mons and OSDs.", v1alpha1.CIDRAnnotation, resolver.Joined(u.Allowed)),
+		"namespace %s has no range of global IPs yet", u.Namespace), true
+}
+
+// Disallowed reports a range that the installation doesn't allow.
+func (u RangeUse) Disallowed() (_ outcome.Outcome, isDisallowed bool) {
+	asked, err := netip.ParsePrefix(u.Annotation)
+	if err != nil || u.Provider.Name != v1alpha1.ProviderLoadBalancer {
+		return outcome.Outcome{}, false
+	}
+	isInUse := u.Provider.Range.IsValid()
+	usesAnotherRange := isInUse && u.Provider.Range != asked
+	isAllowed := slices.ContainsFunc(u.Allowed, func(outer netip.Prefix) bool { return covers(outer, asked) })
+	if usesAnotherRange || isAllowed {
+		return outcome.Outcome{}, false
+	}
+	do := u.Installer.Set(advice.AllowedRanges, "a list that covers "+asked.String())
+	if len(u.Allowed) == 0 {
+		if isInUse {
+			do += " An upgrade has probably dropped this setting. Keep the annotation of the namespace as it is. " +
+				"Running daemons keep their addresses in the meantime."
+		}
+		return outcome.Fail(do, "namespace %s has the range %s, but the installation doesn't allow any range",
+			u.Namespace, asked), true
+	}
+	if isInUse {
+		do += " If you have widened the range by mistake, restore the annotation instead. Running daemons keep " +
+			"their addresses in the meantime."
+	} else {
+		do = "Change the " + v1alpha1.CIDRAnnotation + " annotation of the namespace to a range inside the " +
+			"allowed ones, or allow this range. " + do
+	}
+	return outcome.Fail(do, "the range %s on namespace %s is outside the allowed ranges (%s)",
+		asked, u.Namespace, resolver.Joined(u.Allowed)), true
+}
+
 // checkRange reports annotations of this provider that are not followed. It needs no CephCluster.
-func checkRange(ctx context.Context, in resolver.CheckInput) (outcome.Outcome, error) {
+func (s *Selector) checkRange(ctx context.Context, in resolver.CheckInput) (outcome.Outcome, error) {
 	var ranges []string
+	withoutRanges := outcome.Pass("not needed, because no namespace has the %s annotation", v1alpha1.CIDRAnnotation)
 	for _, namespace := range in.Namespaces {
 		provider, err := in.Providers.For(ctx, namespace)
 		if err != nil {
 			return outcome.Outcome{}, err
 		}
-		isOurs := provider.Properties().Name == v1alpha1.ProviderLoadBalancer
+		use := RangeUse{
+			Namespace: namespace, Provider: provider.Properties(), Allowed: s.options.Allowed, Installer: in.Installer,
+		}
+		isOurs := use.Provider.Name == v1alpha1.ProviderLoadBalancer
 		if isOurs && apierrors.IsForbidden(in.SettingsErr) {
 			return outcome.Outcome{}, in.SettingsErr
 		}
-		problem := provider.Report(ctx)
-		switch {
-		case problem.Code == reason.SourceUnreadable:
-			return outcome.Outcome{}, problem.Cause()
-		case problem.Code != "":
-			return outcome.Fail("Correct this. Running daemons keep their addresses meanwhile.",
-				"%s: %s", problem.Code, problem.Detail), nil
-		case isOurs:
-			ranges = append(ranges, fmt.Sprintf("%s has %s", namespace, provider.Properties().Range))
+		if problem := provider.Report(ctx); problem.Code != "" {
+			return explainProblem(ctx, in, use, problem)
+		}
+		if isOurs {
+			ranges = append(ranges, fmt.Sprintf("namespace %s has the range %s", namespace, use.Provider.Range))
+		}
+		if missing, isMissing := use.Missing(); isMissing && withoutRanges.Verdict == outcome.OK {
+			// This can be the namespace of Rook's operator, which needs no range. With a CephCluster, health fails.
+			withoutRanges = outcome.Warn(missing.Do, "%s", missing.Found)
 		}
 	}
 	if len(ranges) == 0 {
-		return outcome.Pass("no namespace has the annotation %s", v1alpha1.CIDRAnnotation), nil
+		return withoutRanges, nil
 	}
-	return outcome.Pass("namespace %s", strings.Join(ranges, ", ")), nil
+	return outcome.Pass("%s", strings.Join(ranges, ", ")), nil
+}
+
+func explainProblem(
+	ctx context.Context, in resolver.CheckInput, use RangeUse, problem reason.Reason,
+) (outcome.Outcome, error) {
+	if problem.Code == reason.SourceUnreadable {
+		return outcome.Outcome{}, problem.Cause()
+	}
+	namespace := &corev1.Namespace{}
+	if err := in.Client.Get(ctx, client.ObjectKey{Name: use.Namespace}, namespace); err != nil {
+		return outcome.Outcome{}, fmt.Errorf("read namespace %s: %w", use.Namespace, err)
+	}
+	use.Annotation = settings.Read(namespace).CIDR
+	if found, isDisallowed := use.Disallowed(); isDisallowed && in.SettingsErr == nil {
+		return found, nil
+	}
+	return outcome.Fail("Running daemons keep their addresses until you have corrected this.", "%s", problem.Detail),
+		nil
 }

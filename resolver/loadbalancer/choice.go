@@ -44,10 +44,10 @@ func readWish(namespace, text string, allowed []netip.Prefix) wish {
 	w.prefix = prefix
 	switch {
 	case len(allowed) == 0:
-		return invalid("the manager allows no range, so set its --load-balancer-cidr, or remove the annotation")
+		return invalid("the installation doesn't allow any range, so set the Helm value loadBalancer.cidrs, or " +
+			"add the load-balancer kustomize component")
 	case !slices.ContainsFunc(allowed, func(outer netip.Prefix) bool { return covers(outer, prefix) }):
-		return invalid("choose a range inside of %s, which --load-balancer-cidr of the manager allows",
-			resolver.Joined(allowed))
+		return invalid("this is outside the allowed ranges (%s)", resolver.Joined(allowed))
 	}
 	return w
 }

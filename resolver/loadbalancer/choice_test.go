@@ -50,9 +50,9 @@ func TestChoiceOfProviderAndRange(t *testing.T) {
 		},
 		"too small": {annotation: "10.200.1.0/27", problem: reason.RangeInvalid, detail: "at least 64 addresses (/26)"},
 		"not allowed": {
-			annotation: "10.201.1.0/24", problem: reason.RangeInvalid, detail: "inside of 10.200.0.0/16",
+			annotation: "10.201.1.0/24", problem: reason.RangeInvalid, detail: "ranges (10.200.0.0/16",
 		},
-		"wider than allowed": {annotation: "10.200.0.0/15", problem: reason.RangeInvalid, detail: "inside of"},
+		"wider than allowed": {annotation: "10.200.0.0/15", problem: reason.RangeInvalid, detail: "outside the"},
 		"unchanged":          {annotation: testRange, objects: running(), want: testRange},
 		"grown":              {annotation: "10.200.0.0/22", objects: running(), want: "10.200.0.0/22"},
 		"shrunk around all daemons": {
@@ -118,7 +118,7 @@ func TestManagerWithoutRangesKeepsTheProviderOfRunningDaemons(t *testing.T) {
 	c := newCluster(t, withRange(testRange), deployment("mon-a", "10.200.1.1"),
 		withoutStatus(served("mon-a", "10.200.1.1", testRange)))
 	c.options.Allowed = nil
-	require.Contains(t, c.problem().Detail, "the manager allows no range")
+	require.Contains(t, c.problem().Detail, "loadBalancer.cidrs")
 	require.Contains(t, c.allocate("mon-a"), "load_balancer_pending", "it must write nothing")
 	require.Contains(t, c.allocate("osd-0"), "range_invalid")
 }

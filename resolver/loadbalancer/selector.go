@@ -100,7 +100,7 @@ func optionsOf(s v1alpha1.ManagerSettings) Options {
 func (s *Selector) Registration() resolver.Registration {
 	return resolver.Registration{
 		Name: v1alpha1.ProviderLoadBalancer, IsConfigured: len(s.options.Allowed) > 0, Exports: s, Choose: s.Choose,
-		Checks: []resolver.Check{{Name: "range", Always: true, Run: checkRange}},
+		Checks: []resolver.Check{{Name: "range", Always: true, Run: s.checkRange}},
 	}
 }
 

@@ -6,66 +6,73 @@ import (
 	"net/netip"
 	"strings"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-func (p *Provider) checkClusterset(ctx context.Context, _ resolver.CheckInput) (outcome.Outcome, error) {
+func (p *Provider) checkClusterset(ctx context.Context, in resolver.CheckInput) (outcome.Outcome, error) {
 	m, err := p.Membership(ctx)
 	if reason.LacksRight(err) {
 		return outcome.Outcome{}, fmt.Errorf("read the objects of the clusterset: %w", err)
 	}
 	if err != nil {
-		return outcome.Fail("Correct this object, or set --global-cidr in the Deployment rook-clusterset.",
+		return outcome.Fail("Correct this object, or name the range yourself. "+setGlobalRange(in.Installer),
 			"%v", err), nil
 	}
-	return clustersetOutcome(m), nil
+	return clustersetOutcome(m, in.Installer), nil
 }
 
-func clustersetOutcome(m resolver.Membership) outcome.Outcome {
+func setGlobalRange(installer advice.Installer) string {
+	return installer.Set(advice.GlobalRange, "this cluster's range of global IPs")
+}
+
+func clustersetOutcome(m resolver.Membership, installer advice.Installer) outcome.Outcome {
 	switch overlaps := m.Overlaps(); {
 	case len(overlaps) > 0:
 		return outcome.Fail("Give each cluster its own range, with --globalnet-cidr when it joins the clusterset.",
-			"this cluster %s: %s", reason.PeerCIDROverlaps.Sentence(), strings.Join(overlaps, "; "))
+			"this cluster shares its range of global IPs with a peer: %s", strings.Join(overlaps, "; "))
 	case len(m.GlobalCIDRs) == 0:
-		return outcome.Warn("Run Submariner with Globalnet, or set --global-cidr in the Deployment rook-clusterset.",
-			"the range of global IPs is unknown, so addresses from ServiceImports and DNS are rejected")
+		return outcome.Warn(
+			"Run Submariner with Globalnet, or name the range yourself. "+setGlobalRange(installer),
+			"this cluster's range of global IPs is unknown, so rook-clusterset can't verify addresses from "+
+				"ServiceImports and DNS, and rejects them")
 	case m.ClusterID == "":
-		return outcome.Warn("Set --cluster-id in the Deployment rook-clusterset.",
-			"the ID of this cluster is unknown, so the clusterset DNS is not asked")
+		return outcome.Warn(installer.Set(advice.ClusterID, "this cluster's ID in the clusterset"),
+			"the ID of this cluster is unknown, so rook-clusterset can't look up addresses in the clusterset DNS")
 	}
-	return outcome.Pass("cluster %q (%s) has the global IPs %v (%s)",
-		m.ClusterID, m.Origin.ClusterID, m.GlobalCIDRs, m.Origin.GlobalCIDRs)
+	return outcome.Pass("cluster %q (%s) has the range of global IPs %s (%s)",
+		m.ClusterID, m.Origin.ClusterID, resolver.Joined(m.GlobalCIDRs), m.Origin.GlobalCIDRs)
 }
 
 // checkFallback recommends fallback Services where the range of global IPs is known.
-func (p *Provider) checkFallback(ctx context.Context, _ resolver.CheckInput) (outcome.Outcome, error) {
+func (p *Provider) checkFallback(ctx context.Context, in resolver.CheckInput) (outcome.Outcome, error) {
 	m, err := p.Membership(ctx)
 	if err != nil {
 		return outcome.Outcome{}, err
 	}
-	return fallbackOutcome(m.GlobalCIDRs, p.options), nil
+	return fallbackOutcome(m.GlobalCIDRs, p.options, in.Installer), nil
 }
 
 // fallbackOutcome passes without the setting, because that is a choice of the admin.
-func fallbackOutcome(global []netip.Prefix, options Options) outcome.Outcome {
+func fallbackOutcome(global []netip.Prefix, options Options, installer advice.Installer) outcome.Outcome {
 	allowed := options.FallbackCIDRs
 	if len(global) == 0 {
-		return outcome.Pass("not needed without a range of global IPs")
+		return outcome.Pass("not needed, because this cluster has no range of global IPs")
 	}
+	do := installer.Set(advice.FallbackRanges, resolver.Joined(global))
 	if len(allowed) == 0 {
-		finding := outcome.Pass("off: a daemon that loses its global IP cannot be reached in this cluster either")
-		finding.Do = fmt.Sprintf(
-			"With Submariner's Globalnet, we recommend fallback Services: set fallback.cidrs to %s "+
-				"(docs/install.md).", resolver.Joined(global))
+		finding := outcome.Pass("fallback Services are off, so a daemon that loses its global IP is unreachable " +
+			"even inside this cluster")
+		finding.Do = "We recommend fallback Services with Submariner's Globalnet (docs/fallback.md). " + do
 		return finding
 	}
 	for _, prefix := range global {
 		if outer, isInside := resolver.Within(allowed, prefix.Addr()); !isInside || outer.Bits() > prefix.Bits() {
-			return outcome.Warn("Set fallback.cidrs to "+resolver.Joined(global)+" (docs/install.md).",
-				"--fallback-cidr is %s, which lacks global IPs of %s", resolver.Joined(allowed), prefix)
+			return outcome.Warn(do, "fallback Services are enabled for %s, which doesn't cover all global IPs in %s",
+				resolver.Joined(allowed), prefix)
 		}
 	}
-	return outcome.Pass("the leader serves lost addresses of %s in this cluster", resolver.Joined(allowed))
+	return outcome.Pass("fallback Services are enabled for %s", resolver.Joined(allowed))
 }

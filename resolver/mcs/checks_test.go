@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
@@ -27,7 +28,7 @@ func TestFallbackOutcome(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			allowed, _ := resolver.ParseCIDRs(c.setting...)
-			finding := fallbackOutcome(c.global, Options{FallbackCIDRs: allowed})
+			finding := fallbackOutcome(c.global, Options{FallbackCIDRs: allowed}, advice.Installer{})
 			require.Equal(t, c.want, finding.Verdict)
 			if c.recommends {
 				require.Contains(t, finding.Do, "242.0.0.0/16")
@@ -55,7 +56,7 @@ func TestCheckOfTheClusterset(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got := clustersetOutcome(c.membership)
+			got := clustersetOutcome(c.membership, advice.Installer{})
 			require.Equal(t, c.want, got.Verdict)
 			require.Contains(t, got.Found, c.text)
 		})

@@ -43,33 +43,30 @@ type externalIPs struct {
 }
 
 func (e externalIPs) finding() outcome.Outcome {
-	const otherwise = ", or use a Submariner that routes without external IPs."
+	const enableGate = "Set featureGates.AllowServiceExternalIPs to true in kube-proxy's configuration, and restart " +
+		"kube-proxy."
 	switch {
 	case e.denied != "":
 		return outcome.Warn(
-			"If Globalnet is denied too, allow it to use spec.externalIPs of Services: remove DenyServiceExternalIPs "+
-				"from the API server's admission plugins, or add an exception for the global CIDR to the policy"+
-				otherwise,
-			"Services with external IPs are denied for this user, and Globalnet needs them: %s", e.denied)
+			"Look in Globalnet's log to see whether it is denied too. If so, remove DenyServiceExternalIPs from the "+
+				"API server's admission plugins, or exempt the range of global IPs from your policy.",
+			"Globalnet needs Services with external IPs, but the API server doesn't let you create one: %s", e.denied)
 	case e.ciliumReplacesKubeProxy:
 		return outcome.Warn(
-			"Run the command probe in a peer. If it reaches no daemon, run kube-proxy and set "+
-				"kubeProxyReplacement=false in Cilium"+otherwise,
-			"Cilium replaces kube-proxy (ConfigMap cilium-config), and peers may not reach the global IPs of Globalnet")
+			"Run the probe command in the peer cluster. If it doesn't reach any daemon, run kube-proxy in this "+
+				"cluster, and set kubeProxyReplacement=false in Cilium.",
+			"Cilium replaces kube-proxy (see ConfigMap cilium-config), so peers may be unable to reach Globalnet's "+
+				"global IPs")
 	case e.gate == "false":
-		return outcome.Fail(
-			"Set featureGates.AllowServiceExternalIPs to true in the configuration of kube-proxy, and restart it"+
-				otherwise,
-			"kube-proxy ignores external IPs (feature gate AllowServiceExternalIPs=false), so no global IP can be "+
-				"reached")
+		return outcome.Fail(enableGate,
+			"kube-proxy ignores external IPs (feature gate AllowServiceExternalIPs=false), so all global IPs are "+
+				"unreachable")
 	case e.gate == "" && e.minor >= gateOffMinor:
-		return outcome.Warn(
-			"Set featureGates.AllowServiceExternalIPs to true in the configuration of kube-proxy, and restart it"+
-				otherwise,
-			"kube-proxy of Kubernetes 1.%d can ignore external IPs by default, and then no global IP can be reached",
-			e.minor)
+		return outcome.Warn(enableGate,
+			"in Kubernetes 1.%d, kube-proxy may ignore external IPs by default, which makes all global IPs "+
+				"unreachable", e.minor)
 	}
-	return outcome.Pass("Services can have external IPs, by which Globalnet routes global IPs")
+	return outcome.Pass("Services can have external IPs, which Globalnet needs")
 }
 
 // CheckNetwork finds out whether global IPs of Globalnet can be reached. Other implementations need no external IPs.

@@ -31,6 +31,9 @@ func TestWebhookIsOnlyBlamedForAnOSDThatItShouldDeny(t *testing.T) {
 	}{
 		"a supported cluster": {inventory.Cluster{}, outcome.Failure},
 		"a rollback":          {inventory.Cluster{Settings: settings.Namespace{Rollback: true}}, outcome.OK},
+		"a wrong range keeps the migration from beginning": {
+			inventory.Cluster{CannotBegin: true}, outcome.OK,
+		},
 		"a setting that is not supported": {
 			inventory.Cluster{Network: rook.Network{HostNetwork: "x"}, HasGlobalIPs: true}, outcome.OK,
 		},

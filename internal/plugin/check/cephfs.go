@@ -48,9 +48,10 @@ func checkCephFS(ctx context.Context, e *Env) (outcome.Outcome, error) {
 			return finding, nil
 		}
 	}
-	return outcome.Pass(
-		"namespaces that give MDS daemons or mgrs global IPs: %d; nothing known prevents their init container",
-		enabled), nil
+	if enabled == 0 {
+		return outcome.Pass("not needed, because no namespace gives its MDS daemons or mgrs global IPs"), nil
+	}
+	return outcome.Pass("found nothing that would block the init container of the MDS daemons and mgrs"), nil
 }
 
 // cephFSObjects are the objects that decide whether file systems of a namespace can be mirrored. Missing ones are
@@ -108,8 +109,8 @@ func (f *cephFSObjects) finding() outcome.Outcome {
 	}
 	allowed, _, _ := unstructured.NestedStringSlice(f.scc.Object, "allowedCapabilities")
 	if f.scc.GetName() != "" && !slices.Contains(allowed, "NET_ADMIN") && !slices.Contains(allowed, "*") {
-		return outcome.Warn("Add NET_ADMIN to its allowedCapabilities.",
-			"SCC %s does not allow the capability NET_ADMIN", f.scc.GetName())
+		return outcome.Warn("Add NET_ADMIN to the allowedCapabilities of this SCC.",
+			"SCC %s doesn't allow the NET_ADMIN capability, which the init container needs", f.scc.GetName())
 	}
 	for i := range f.pods.Items {
 		pod := &f.pods.Items[i]
@@ -125,18 +126,19 @@ func (f *cephFSObjects) finding() outcome.Outcome {
 		}
 		if policy := confiningPolicy(f.policies.Items, pod); policy != "" && kind == rook.Mgr &&
 			f.Cluster.GivesGlobalIPs(rook.MDS) {
-			return outcome.Warn("Allow egress to the global IPs of the peer. The mgr connects to the mons and the "+
-				"MDS there when it imports a peer token.",
-				"NetworkPolicy %s/%s lets pod %s reach no other cluster", f.Namespace, policy, pod.Name)
+			return outcome.Warn("Allow egress to the peer's global IPs. The mgr connects to the peer's mons and "+
+				"MDS when it imports a peer token.",
+				"NetworkPolicy %s/%s doesn't let pod %s reach other clusters", f.Namespace, policy, pod.Name)
 		}
 	}
 	if i := slices.IndexFunc(f.Daemons, func(d inventory.Daemon) bool {
 		return d.Daemon.Type == rook.MDS && d.Deployed && !d.Address.IsValid()
 	}); i >= 0 {
 		return outcome.Warn(
-			`Until the MDS has its global IP, a peer can reach a daemon of its own, which logs "could not decrypt `+
-				`ticket info" although the keys are correct. `+advice.Status(f.Namespace).After("See why it waits"),
-			"%s in namespace %s advertises its pod IP", f.Daemons[i].Daemon, f.Namespace)
+			`Until the MDS has its global IP, the peer may reach one of its own daemons at that pod IP, which `+
+				`logs "could not decrypt ticket info" although the keys are correct. `+
+				advice.Status(f.Namespace).After("See what the MDS is waiting for"),
+			"%s in namespace %s still advertises its pod IP", f.Daemons[i].Daemon, f.Namespace)
 	}
 	return outcome.Outcome{Verdict: outcome.OK}
 }
@@ -168,7 +170,8 @@ func initContainerOutcome(
 	if level := namespace.Labels[podSecurityLabel]; level == "baseline" || level == "restricted" {
 		return outcome.Fail(
 			advice.LabelNamespace(namespace.Name, podSecurityLabel, "privileged").After("Allow the capability"),
-			"the Pod Security level %s of namespace %s forbids the capability NET_ADMIN", level, namespace.Name)
+			"namespace %s enforces the %s Pod Security level, which forbids the NET_ADMIN capability that the init "+
+				"container needs", namespace.Name, level)
 	}
 	for i := range pods {
 		pod := &pods[i]
@@ -178,7 +181,7 @@ func initContainerOutcome(
 				return outcome.Fail(
 					"Make the image available to the nodes, or add its pull secret to ServiceAccount "+
 						pod.Spec.ServiceAccountName+".",
-					"pod %s/%s cannot pull the image %s: %s",
+					"pod %s/%s can't pull the image %s: %s",
 					namespace.Name, pod.Name, container.Image, reason.Foreign(waiting.Message))
 			}
 		}
@@ -187,7 +190,7 @@ func initContainerOutcome(
 	if i := slices.IndexFunc(daemons, func(d inventory.Daemon) bool {
 		return d.State(global).Code == reason.NotStarted
 	}); i >= 0 {
-		return outcome.Fail("Read the events of its ReplicaSet and pods.",
+		return outcome.Fail("Look at the events of the daemon's ReplicaSet and pods.",
 			"%s in namespace %s %s", daemons[i].Daemon, namespace.Name, daemons[i].State(global))
 	}
 	return outcome.Outcome{Verdict: outcome.OK}

@@ -42,12 +42,12 @@ func TestCheckOfCephFS(t *testing.T) {
 		"nothing is missing":           {objects: []string{mds, mgr}},
 		"the MDS uses other ports":     {ports: "a setting", found: "each mds keeps its pod IP"},
 		"the MDS is at its pod IP":     {atPodIP: true, found: "could not decrypt ticket info"},
-		"the SCC lacks the capability": {objects: []string{scc("MKNOD")}, found: "SCC rook-ceph does not allow"},
+		"the SCC lacks the capability": {objects: []string{scc("MKNOD")}, found: "SCC rook-ceph doesn't allow"},
 		"the SCC has the capability":   {objects: []string{scc("MKNOD, NET_ADMIN")}},
 		"the MDS lacks a pull secret":  {objects: []string{manager, mds}, found: "pod rook-ceph/mds has none"},
 		"a disabled mgr needs none":    {objects: []string{manager, pod("mds", secret), mgr}},
 		"the mgr only reaches pods": {
-			objects: []string{mds, mgr, local}, found: "rook-ceph/local lets pod mgr reach no other cluster",
+			objects: []string{mds, mgr, local}, found: "rook-ceph/local doesn't let pod mgr reach other clusters",
 		},
 		"a second policy allows the peer": {
 			objects: []string{

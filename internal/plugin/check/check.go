@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/version"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/health"
@@ -44,7 +45,10 @@ type Env struct {
 	Settings v1alpha1.ManagerSettings
 	// SettingsErr is why Settings are only the defaults, or nil.
 	SettingsErr error
-	Now         time.Time
+	// Installer and Versions say how rook-clusterset was installed, and in which release.
+	Installer advice.Installer
+	Versions  cluster.Versions
+	Now       time.Time
 	// Diagnose returns the diagnosis of each namespace to check.
 	Diagnose func(context.Context) ([]health.Diagnosis, error)
 
@@ -66,6 +70,7 @@ type Check struct {
 func Checks(providers *resolver.Resolver) []Check {
 	return slices.Concat([]Check{
 		{"kubernetes", true, checkVersion},
+		{"version", false, checkRelease},
 		{"kinds", true, checkKinds},
 	}, ofProviders(providers), []Check{
 		{"encryption", false, checkEncryption},

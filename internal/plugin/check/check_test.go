@@ -35,6 +35,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
@@ -90,7 +91,7 @@ func TestFindings(t *testing.T) {
 			edit(&hook)
 			all = append(all, hook)
 		}
-		return configurationOutcome(all)
+		return new(Env).configurationOutcome(all)
 	}
 	unchanged := func(*admissionregistrationv1.MutatingWebhook) {}
 	endpoints := func(ready ...bool) outcome.Outcome {
@@ -126,7 +127,7 @@ func TestFindings(t *testing.T) {
 		binding := admissionregistrationv1.ValidatingAdmissionPolicyBinding{}
 		binding.Spec.PolicyName, binding.Spec.ValidationActions = boundTo,
 			[]admissionregistrationv1.ValidationAction{action}
-		return policiesOutcome([]string{"wanted"},
+		return policiesOutcome(advice.Installer{}, []string{"wanted"},
 			[]admissionregistrationv1.ValidatingAdmissionPolicy{{ObjectMeta: metav1.ObjectMeta{Name: name}}},
 			[]admissionregistrationv1.ValidatingAdmissionPolicyBinding{binding})
 	}
@@ -146,13 +147,13 @@ func TestFindings(t *testing.T) {
 			}, daemons)
 	}
 	admission := func(message string) outcome.Outcome {
-		finding, err := admissionOutcome(v1alpha1.Name, errors.New(message))
+		finding, err := new(Env).admissionOutcome(errors.New(message))
 		require.NoError(t, err)
 		return finding
 	}
-	accepted, err := admissionOutcome(v1alpha1.Name, nil)
+	accepted, err := new(Env).admissionOutcome(nil)
 	require.NoError(t, err)
-	_, err = admissionOutcome(v1alpha1.Name, errors.New("exceeded quota"))
+	_, err = new(Env).admissionOutcome(errors.New("exceeded quota"))
 	require.Error(t, err, "another webhook or a quota denied it")
 
 	osd := inventory.Daemon{
@@ -178,7 +179,7 @@ func TestFindings(t *testing.T) {
 		"certificate overdue": {
 			certificate(cmmeta.ConditionTrue, 24*time.Hour, -2*time.Hour), outcome.Warning, "overdue",
 		},
-		"certificate not reported": {finding(&certmanagerv1.Certificate{}), outcome.Failure, "no condition Ready"},
+		"certificate not reported": {finding(&certmanagerv1.Certificate{}), outcome.Failure, "hasn't issued"},
 		"webhooks":                 {hooks(unchanged, webhookPaths...), outcome.OK, ""},
 		"a webhook is missing":     {hooks(unchanged, webhookPaths[1:]...), outcome.Failure, webhookPaths[0]},
 		"a webhook has no CA": {
@@ -194,16 +195,16 @@ func TestFindings(t *testing.T) {
 		"no replica":          {endpoints(false), outcome.Failure, "no ready endpoints"},
 		"a leader":            {leader("rook-clusterset-1", -2*time.Second), outcome.OK, "rook-clusterset-1"},
 		"the leader is gone": {
-			leader("rook-clusterset-1", -10*time.Minute), outcome.Failure, "no replica is the leader",
+			leader("rook-clusterset-1", -10*time.Minute), outcome.Failure, "pod is the leader",
 		},
-		"the Lease was released": {leader("", 0), outcome.Failure, "no replica is the leader"},
+		"the Lease was released": {leader("", 0), outcome.Failure, "pod is the leader"},
 		"a migration":            {pause(-time.Minute, true, inventory.Snapshot{}), outcome.OK, ""},
 		"a pause without a leader": {
 			pause(-time.Minute, false, inventory.Snapshot{}), outcome.Failure,
 			"paused Rook's reconciles of CephCluster rook-ceph/my-cluster",
 		},
 		"a pause that does not end": {
-			pause(-35*time.Minute, true, inventory.Snapshot{}), outcome.Failure, "did not resume them",
+			pause(-35*time.Minute, true, inventory.Snapshot{}), outcome.Failure, "hasn't resumed them",
 		},
 		"a pause for a stopped mon": {pause(-35*time.Minute, true, replacing), outcome.OK, ""},
 		"a pause that cannot end":   {pause(-time.Minute, true, denied), outcome.Failure, "changes are frozen"},
@@ -218,7 +219,7 @@ func TestFindings(t *testing.T) {
 		"an MDS can start": {initContainer("privileged", "PodInitializing"), outcome.OK, ""},
 		"Pod Security forbids it": {
 			initContainer("baseline", ""), outcome.Failure,
-			"level baseline of namespace rook-ceph forbids the capability NET_ADMIN",
+			"namespace rook-ceph enforces the baseline Pod Security level",
 		},
 		"an MDS was down": {
 			initContainer("", "", inventory.Daemon{Observed: inventory.Observed{
@@ -228,7 +229,7 @@ func TestFindings(t *testing.T) {
 			outcome.Failure, `mds "myfs-a" in namespace rook-ceph uses its pod IP`,
 		},
 		"its image is not pulled": {
-			initContainer("", "ImagePullBackOff"), outcome.Failure, "cannot pull the image rook-clusterset:v1",
+			initContainer("", "ImagePullBackOff"), outcome.Failure, "can't pull the image rook-clusterset:v1",
 		},
 		"a right is missing": {
 			unknown(fmt.Errorf("list the pods of type mds: %w",
@@ -240,7 +241,7 @@ func TestFindings(t *testing.T) {
 			admission(`admission webhook "deployments.rook-clusterset.io" denied the request: no global IP`),
 			outcome.OK, "",
 		},
-		"the webhook is not called": {accepted, outcome.Failure, "does not call the webhook"},
+		"the webhook is not called": {accepted, outcome.Failure, "doesn't call the webhook"},
 		"the webhook is down": {
 			admission(`failed calling webhook "deployments.rook-clusterset.io": connection refused`), outcome.Failure,
 			"connection refused",
@@ -289,7 +290,7 @@ func TestMissingKinds(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, outcome.Failure, finding.Verdict)
 		require.Equal(
-			t, "not installed: ServiceExport.multicluster.x-k8s.io (v1beta1 or v1alpha1), "+own+
+			t, "these CRDs aren't installed: ServiceExport.multicluster.x-k8s.io (v1beta1 or v1alpha1), "+own+
 				"Certificate.cert-manager.io (v1)", finding.Found)
 	}
 }
@@ -308,9 +309,9 @@ func TestKeepAddresses(t *testing.T) {
 					ObjectMeta: metav1.ObjectMeta{Name: keepAddresses},
 				},
 			},
-			outcome.OK, "without a replica",
+			outcome.OK, "even while rook-clusterset is down",
 		},
-		"not installed":          {nil, nil, outcome.Warning, "is not installed"},
+		"not installed":          {nil, nil, outcome.Warning, "isn't installed"},
 		"Kubernetes before 1.36": {&meta.NoKindMatchError{}, nil, outcome.OK, "before 1.36"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -363,12 +364,12 @@ func TestMissingRights(t *testing.T) {
 		"a namespace without the RoleBinding": {
 			[]client.Object{roles[0], roles[1], roles[2]},
 			func(r authorizationv1.ResourceAttributes) bool { return r.Namespace != "ceph-b" },
-			"", "rights: create services in namespace ceph-b",
+			"", "permissions: create services in namespace ceph-b",
 		},
 		"only the selected namespace counts": {
 			[]client.Object{roles[0], roles[1], roles[2]},
 			func(r authorizationv1.ResourceAttributes) bool { return !strings.HasPrefix(r.Namespace, "ceph-") },
-			"ceph-b", "rights: create services in namespace ceph-b",
+			"ceph-b", "permissions: create services in namespace ceph-b",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -463,7 +464,8 @@ func TestNamespacesOfRookNeedALabel(t *testing.T) {
 				require.NotContains(t, finding.Found+finding.Do, "=true")
 				return
 			}
-			require.Equal(t, "namespaces of Rook without the label "+label+"=true: "+c.missing, finding.Found)
+			require.Equal(t, "Rook uses these namespaces, but they don't have the label "+label+"=true: "+c.missing,
+				finding.Found)
 		})
 	}
 }
@@ -472,10 +474,10 @@ func TestAdviceStartsNoMigration(t *testing.T) {
 	mons := []appsv1.Deployment{{ObjectMeta: metav1.ObjectMeta{Namespace: "running"}}}
 	require.Contains(t, labelsOutcome([]string{"new"}, mons).Do,
 		"kubectl label namespace new --overwrite rook-clusterset.io/enabled=true")
-	advice := labelsOutcome([]string{"new", "running"}, mons).Do
-	require.NotContains(t, advice, "kubectl label")
-	require.Contains(t, advice, "starts a migration")
-	require.Contains(t, advice, "rook-clusterset plan -n running")
+	do := labelsOutcome([]string{"new", "running"}, mons).Do
+	require.NotContains(t, do, "kubectl label")
+	require.Contains(t, do, "starts a migration")
+	require.Contains(t, do, "rook-clusterset plan -n running")
 }
 
 func providers(installed kube.Installed) *resolver.Resolver {

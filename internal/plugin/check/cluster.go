@@ -39,9 +39,10 @@ func checkVersion(_ context.Context, e *Env) (outcome.Outcome, error) {
 func versionOutcome(v *version.Info) outcome.Outcome {
 	minor, err := strconv.Atoi(strings.TrimRight(v.Minor, "+"))
 	if err == nil && v.Major == "1" && minor < minMinor {
-		return outcome.Fail("Upgrade Kubernetes.", "Kubernetes %s is older than 1.%d", v.GitVersion, minMinor)
+		return outcome.Fail("Upgrade Kubernetes.",
+			"Kubernetes %s is older than 1.%d, the oldest supported version", v.GitVersion, minMinor)
 	}
-	return outcome.Pass("Kubernetes %s", v.GitVersion)
+	return outcome.Pass("Kubernetes %s is supported", v.GitVersion)
 }
 
 var certificateKind = kube.Kind{
@@ -53,7 +54,8 @@ func checkKinds(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	if err != nil {
 		return outcome.Outcome{}, err
 	}
-	var supported, missing []string
+	var supported, missing, remedies []string
+	isOnlyOwnMissing := true
 	for _, kind := range append(caches.Kinds(needed.Kinds()), certificateKind) {
 		if !kind.Needed && !kind.Own {
 			continue
@@ -64,14 +66,36 @@ func checkKinds(ctx context.Context, e *Env) (outcome.Outcome, error) {
 			supported = append(supported, kind.Kind+" "+gvk.Version)
 		case kind.Needed || !e.Before:
 			missing = append(missing, fmt.Sprintf("%s (%s)", kind, strings.Join(kind.Versions, " or ")))
+			remedies = append(remedies, e.installKind(kind))
+			isOnlyOwnMissing = isOnlyOwnMissing && kind.Own
 		}
 	}
-	if len(missing) > 0 {
-		return outcome.Fail("Install the project that has the kind: Rook, an implementation of the Multi-Cluster "+
-			"Services API, cert-manager or rook-clusterset. The provider loadbalancer needs no ServiceExport.",
-			"not installed: %s", strings.Join(missing, ", ")), nil
+	if len(missing) == 0 {
+		return outcome.Pass("the required CRDs are installed: %s", strings.Join(supported, ", ")), nil
 	}
-	return outcome.Pass("%s", strings.Join(supported, ", ")), nil
+	found := outcome.Fail(strings.Join(slices.Compact(remedies), " "),
+		"these CRDs aren't installed: %s", strings.Join(missing, ", "))
+	if isOnlyOwnMissing {
+		return e.lacking("CRDs", found), nil
+	}
+	return found, nil
+}
+
+// installKind returns the remedy for a kind that is missing.
+func (e *Env) installKind(kind kube.Kind) string {
+	switch {
+	case kind.Own:
+		return e.Installer.Reapply()
+	case kind.Group == certificateKind.Group:
+		return "Install cert-manager."
+	case kind.Group == kube.CephCluster.Group:
+		return "Install Rook."
+	case e.Before:
+		return "To use the mcs provider, install Submariner. To use the loadbalancer provider, which doesn't need " +
+			"ServiceExports, repeat this check with --provider loadbalancer."
+	}
+	return "To use the mcs provider, install Submariner. To use the loadbalancer provider instead, allow its " +
+		"ranges. " + e.Installer.Set(advice.AllowedRanges, "the ranges that your clusters may use")
 }
 
 func (e *Env) readSupported(ctx context.Context) ([]inventory.Snapshot, error) {
@@ -120,7 +144,7 @@ func checkPause(ctx context.Context, e *Env) (outcome.Outcome, error) {
 			return finding, nil
 		}
 	}
-	return outcome.Pass("no migration has left Rook's reconciles paused"), nil
+	return outcome.Pass("no migration has left Rook paused"), nil
 }
 
 // pauseSlack is the time that the leader may take to end a pause at its limit.
@@ -130,7 +154,7 @@ const pauseSlack = 2 * time.Minute
 func pauseOutcome(c inventory.Cluster, s inventory.Snapshot, hasLeader bool, now time.Time) outcome.Outcome {
 	resume := advice.ResumeRook(c.Namespace, c.Name).After("Let Rook reconcile again")
 	found := fmt.Sprintf(
-		"a migration has paused Rook's reconciles of CephCluster %s/%s since %s, and did not resume them",
+		"a migration paused Rook's reconciles of CephCluster %s/%s at %s, and hasn't resumed them",
 		c.Namespace, c.Name, c.PausedSince.Format(time.RFC3339))
 	if i := slices.IndexFunc(s.Denied, func(d inventory.Denial) bool {
 		return d.Kind == rook.CephClusterKind
@@ -198,13 +222,15 @@ func checkLabels(ctx context.Context, e *Env) (outcome.Outcome, error) {
 		}
 		if len(unverified) > 0 {
 			return outcome.Warn(
-				"Any user can create such a Deployment. Find out who did (docs/troubleshooting.md#labels).",
-				"namespaces without the label %s have a Deployment that looks like Rook's operator, but no mon of "+
-					"an enabled namespace confirms that: %s",
+				"Any user can create such a Deployment, so only enable the namespace if you installed Rook there "+
+					"yourself (docs/troubleshooting.md#labels).",
+				"these namespaces don't have the %s label, but contain a Deployment that looks like Rook's "+
+					"operator: %s",
 				v1alpha1.EnabledLabel, reason.Shorten(strings.Join(unverified, ", "), reason.MaxDetail)), nil
 		}
 	}
-	return outcome.Pass("each namespace of Rook has the label %s; disabled: %d", v1alpha1.EnabledLabel, disabled), nil
+	return outcome.Pass("all of Rook's namespaces have the %s label (%d set to false)",
+		v1alpha1.EnabledLabel, disabled), nil
 }
 
 // namedOperators returns the namespaces of Rook's operator that the mon Services of a namespace name.
@@ -245,7 +271,7 @@ func unlabelledOperators(ctx context.Context, e *Env, labels map[string]string) 
 // labelsOutcome reports namespaces without the label. It prints no command that starts the migration of a running
 // cluster.
 func labelsOutcome(missing []string, mons []appsv1.Deployment) outcome.Outcome {
-	do := "Label them before mons run there:"
+	do := "Add the label before you create a CephCluster there:"
 	for _, namespace := range missing {
 		do += " " + advice.LabelNamespace(namespace, v1alpha1.EnabledLabel, "true").String()
 	}
@@ -253,12 +279,13 @@ func labelsOutcome(missing []string, mons []appsv1.Deployment) outcome.Outcome {
 		return slices.Contains(missing, d.Namespace)
 	}); i >= 0 {
 		do = fmt.Sprintf(
-			"Mons run in %s, so the label starts a migration there: it stops one mon after the other, and restarts "+
-				"each OSD. This command shows the steps, and how to start them: %s",
+			"Ceph already runs in %s, so adding the label starts a migration, which stops the mons one at a time and "+
+				"restarts every OSD. This command shows the steps and how to start them: %s",
 			mons[i].Namespace, advice.Plan(mons[i].Namespace))
 	}
 	return outcome.Warn(do,
-		"namespaces of Rook without the label %s=true: %s", v1alpha1.EnabledLabel, strings.Join(missing, ", "))
+		"Rook uses these namespaces, but they don't have the label %s=true: %s",
+		v1alpha1.EnabledLabel, strings.Join(missing, ", "))
 }
 
 // maxAsked limits how many daemons checkSources asks for. The command status reports all of them.
@@ -290,6 +317,9 @@ func checkSources(ctx context.Context, e *Env) (outcome.Outcome, error) {
 			return finding, nil
 		}
 	}
+	if asked == 0 {
+		return outcome.Pass("not checked, because no daemon has a global IP yet"), nil
+	}
 	return outcome.Pass("the sources report the global IPs of %d daemons", asked), nil
 }
 
@@ -302,8 +332,8 @@ func (e *Env) askSources(ctx context.Context, d inventory.Daemon) outcome.Outcom
 }
 
 func sourceOutcome(d inventory.Daemon, address netip.Addr, refusal *reason.Reason) outcome.Outcome {
-	const do = "If this lasts for minutes, restart the controller that publishes the addresses, such as Submariner's " +
-		"Lighthouse agent or the load balancer."
+	const do = "If this lasts for several minutes, restart the controller that publishes the addresses, such as " +
+		"Submariner's Lighthouse agent or the load balancer."
 	name, stored := d.Daemon.Namespace+"/"+d.Daemon.Name(), d.Export.GlobalIP
 	switch {
 	case refusal != nil && reason.LacksRight(refusal):

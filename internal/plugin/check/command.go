@@ -1,11 +1,9 @@
 package check
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"slices"
 	"strings"
@@ -17,7 +15,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/cmdline"
 	"github.com/rook-clusterset/rook-clusterset/internal/health"
 	"github.com/rook-clusterset/rook-clusterset/internal/manager"
-	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
 	"github.com/rook-clusterset/rook-clusterset/internal/probe"
@@ -30,6 +27,7 @@ type options struct {
 	dnsServer string
 	before    bool
 	uninstall bool
+	strict    bool
 	provider  string
 	wait      time.Duration
 }
@@ -39,43 +37,48 @@ func Command(version string) *cobra.Command {
 	var o options
 	cmd := &cobra.Command{
 		Use:   "check",
-		Short: "Check the requirements of rook-clusterset",
-		Long: "check verifies what rook-clusterset needs: the installed kinds, the clusterset, rights, the webhook, " +
-			"the leader, and the sources of global IPs. The last check is the diagnosis that status shows in detail. " +
-			"It writes only dry runs and access reviews.\nThe exit code is 0 if all checks succeed, 1 after a " +
-			"failure or warning, 2 if a result is unknown, and 3 while something is in progress, such as a migration.",
-		Example: "  " + output.Program + " check --pre                    # before the installation\n" +
-			"  " + output.Program + " check -n rook-ceph --wait 1m   # after it\n" +
-			"  " + output.Program + " check --uninstall              # what still needs it",
+		Short: "Check the prerequisites and the installation of rook-clusterset",
+		Long: "Check that the cluster meets the prerequisites, that rook-clusterset is installed correctly, and that " +
+			"the enabled namespaces are healthy. The results are grouped by verdict, and each problem comes with " +
+			"advice on how to fix it. The command doesn't change anything: it only reads objects, and sends dry " +
+			"runs and access reviews.\n\n" +
+			"The exit code is 0 if there are at most warnings, 1 if a check failed, 2 if a result is unknown, and " +
+			"3 while something is still in progress, such as a migration. With --strict or --uninstall, a warning " +
+			"counts as a failure.",
+		Example: "  " + output.Program + " check --pre                    # before you install\n" +
+			"  " + output.Program + " check -n rook-ceph --wait 1m   # after you install\n" +
+			"  " + output.Program + " check --strict                 # also fail on warnings\n" +
+			"  " + output.Program + " check --uninstall              # before you uninstall",
 		Args: cmdline.NoArguments,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return runCommand(cmd, version, o)
 		},
 	}
 	o.cluster = cluster.AddFlags(cmd, true)
-	cmd.Flags().Lookup("namespace").Usage = "only this namespace; by default all, because the cluster is checked"
+	cmd.Flags().Lookup("namespace").Usage = "check only this namespace, instead of all enabled ones"
 	o.output = output.AddFlags(cmd, "")
-	cmd.Flags().BoolVar(&o.before, "pre", false, "only check what must exist before the installation")
+	cmd.Flags().BoolVar(&o.before, "pre", false, "check only the prerequisites, before rook-clusterset is installed")
+	cmd.Flags().BoolVar(&o.strict, "strict", false, "treat warnings as failures")
 	cmd.Flags().StringVar(&o.provider, "provider", "",
-		"with --pre, the provider that you will use: mcs or loadbalancer; by default the namespaces decide")
+		"with --pre, the provider that you plan to use: mcs (Submariner) or loadbalancer")
 	cmd.Flags().BoolVar(&o.uninstall, "uninstall", false,
-		"only list what still needs rook-clusterset; after the uninstallation, print the commands that clean up")
+		"list what still depends on rook-clusterset, or what is left to clean up after you have uninstalled it")
 	cmd.MarkFlagsMutuallyExclusive("pre", "uninstall")
-	cmd.Flags().DurationVar(&o.wait, "wait", 0, "how long to repeat the checks until all succeed")
+	cmd.Flags().DurationVar(&o.wait, "wait", 0, "repeat the checks until they pass, for at most this long")
 	cmd.Flags().StringVar(&o.dnsServer, "dns-server", "",
-		"DNS server (host or host:port) for clusterset.local; by default the manager's, and in a pod those of "+
-			"/etc/resolv.conf")
+		"DNS server for clusterset.local, as host or host:port; by default the one that rook-clusterset uses, or "+
+			"in a pod those in /etc/resolv.conf")
 	return cmd
 }
 
 func runCommand(cmd *cobra.Command, version string, o options) error {
 	providers := manager.NewResolver(manager.Providers(), manager.DefaultSettings(), resolver.Clients{}).Names()
 	if o.provider != "" && !slices.Contains(providers, o.provider) {
-		return fmt.Errorf("--provider is %q: give %s", o.provider, strings.Join(providers, " or "))
+		return fmt.Errorf("--provider must be %s, not %q", strings.Join(providers, " or "), o.provider)
 	}
 
 	if o.provider != "" && !o.before {
-		return errors.New("--provider needs --pre: after the installation, the namespaces select their providers")
+		return errors.New("--provider needs --pre, because after the installation each namespace selects its provider")
 	}
 	o.cluster.AllNamespaces = o.cluster.AllNamespaces || o.cluster.Overrides.Context.Namespace == ""
 	c, err := o.cluster.Connect(cmd.Context(), version, o.dnsServer)
@@ -95,7 +98,7 @@ func runCommand(cmd *cobra.Command, version string, o options) error {
 		env.Now = time.Now()
 		report = run(ctx, &env)
 		for _, r := range report {
-			if r.Verdict != outcome.OK {
+			if o.verdict(Report{r}) != nil {
 				return errors.New(r.Check + ": " + r.Found)
 			}
 		}
@@ -103,7 +106,7 @@ func runCommand(cmd *cobra.Command, version string, o options) error {
 	})
 	if o.output.ForPeople() {
 		PrintReport(cmd.OutOrStdout(), report, o.output)
-		return Verdict(report)
+		return o.verdict(report)
 	}
 	names := &metav1.Table{}
 	for _, r := range report {
@@ -111,6 +114,15 @@ func runCommand(cmd *cobra.Command, version string, o options) error {
 	}
 	if _, err := o.output.Print(cmd.OutOrStdout(), report, names, false); err != nil {
 		return err
+	}
+	return o.verdict(report)
+}
+
+// verdict returns the error for the exit code. The warnings of --uninstall count, because they name daemons that still
+// need rook-clusterset, and a script must not go on to uninstall it.
+func (o options) verdict(report Report) error {
+	if o.strict || o.uninstall {
+		return StrictVerdict(report)
 	}
 	return Verdict(report)
 }
@@ -148,6 +160,8 @@ func NewEnv(c cluster.Connection) Env {
 		ManagerNamespace: c.ManagerNamespace,
 		Settings:         c.Settings,
 		SettingsErr:      c.SettingsErr,
+		Installer:        c.Installer(),
+		Versions:         c.Versions(),
 		ReachesDNS:       inPod,
 		Now:              time.Now(),
 		Diagnose: func(ctx context.Context) ([]health.Diagnosis, error) {
@@ -155,52 +169,4 @@ func NewEnv(c cluster.Connection) Env {
 			return cluster.DiagnosesOf(all), err
 		},
 	}
-}
-
-var marks = map[outcome.Verdict]string{
-	outcome.OK: "✓", outcome.Warning: "!", outcome.Failure: "✗", outcome.Unknown: "?",
-	outcome.Pending: "…",
-}
-
-// PrintReport prints a line for each check and, without --no-headers, what to do about those that did not succeed or
-// have a recommendation.
-func PrintReport(w io.Writer, report Report, outputFlags *output.Flags) {
-	var help []output.Finding
-	for _, r := range report {
-		mark := fmt.Sprintf("%-9s", r.Verdict)
-		if t, ok := w.(output.Terminal); ok && t.Colours {
-			mark = marks[r.Verdict] + " "
-		}
-		output.PrintText(w, mark, r.Check+": "+r.Found)
-		if r.Verdict != outcome.OK || r.Do != "" {
-			help = append(help, output.Finding{
-				Kind: r.Do, Name: r.Check + ":", Text: cmp.Or(r.Do, "See the page below."),
-			})
-		}
-	}
-	if len(help) > 0 && !outputFlags.NoHeaders {
-		fmt.Fprintln(w)
-		output.PrintFindings(w, help)
-		page, _, _ := strings.Cut(report[0].Link, "#")
-		fmt.Fprintln(w, cmp.Or(page, Page))
-	}
-}
-
-// Verdict returns the error that gives a command the exit code of the report, or nil if all checks succeeded.
-func Verdict(report Report) error {
-	count := map[outcome.Verdict]int{}
-	for _, r := range report {
-		count[r.Verdict]++
-	}
-	if problems := count[outcome.Failure] + count[outcome.Warning]; problems > 0 {
-		return output.Unhealthy(
-			fmt.Errorf("%d of %d checks found a problem. Solve the first one first", problems, len(report)))
-	}
-	if unknown := count[outcome.Unknown]; unknown > 0 {
-		return fmt.Errorf("the result of %d of %d checks is unknown", unknown, len(report))
-	}
-	if i := slices.IndexFunc(report, func(r Result) bool { return r.Verdict == outcome.Pending }); i >= 0 {
-		return output.InProgress(errors.New(report[i].Found))
-	}
-	return nil
 }

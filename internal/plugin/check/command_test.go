@@ -33,16 +33,49 @@ func TestReportContainsTheRemedy(t *testing.T) {
 		Check: "rights", Outcome: outcome.Outcome{Verdict: outcome.Warning, Found: "one is missing", Do: "Add it."},
 		Link: "https://page#rights",
 	})
-	require.Equal(t, output.ExitUnhealthy, output.ExitCode(Verdict(report)))
 	var out bytes.Buffer
 	PrintReport(&out, report, plugintest.OutputFlags(""))
-	require.Equal(t, `ok       kinds: all are installed
-unknown  leader: forbidden: ok leader
-warning  rights: one is missing
+	require.Equal(t, `OK (1)
+ok       kinds: all are installed
 
-leader: See the page below.
-rights: Add it.
+Warnings (1)
+warning  rights: one is missing
+         → Add it.
+
+Unknown (1)
+unknown  leader: forbidden: ok leader
+
+Each check is explained here:
 `+Page+"\n", out.String())
+}
+
+func TestExitCode(t *testing.T) {
+	const ok, warning, failure = outcome.OK, outcome.Warning, outcome.Failure
+	for name, c := range map[string]struct {
+		options  options
+		verdicts []outcome.Verdict
+		want     int
+	}{
+		"a warning passes":          {options{}, []outcome.Verdict{ok, warning}, 0},
+		"--strict fails on it":      {options{strict: true}, []outcome.Verdict{ok, warning}, 1},
+		"--uninstall fails on it":   {options{uninstall: true}, []outcome.Verdict{warning}, 1},
+		"--strict without warnings": {options{strict: true}, []outcome.Verdict{ok}, 0},
+		"a failure":                 {options{}, []outcome.Verdict{outcome.Unknown, warning, failure}, 1},
+		"an unknown result":         {options{}, []outcome.Verdict{warning, outcome.Unknown}, 2},
+		"a migration":               {options{}, []outcome.Verdict{warning, outcome.Pending}, 3},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var report Report
+			for _, verdict := range c.verdicts {
+				report = append(report, Result{Outcome: outcome.Outcome{Verdict: verdict}})
+			}
+			code := 0
+			if err := c.options.verdict(report); err != nil {
+				code = output.ExitCode(err)
+			}
+			require.Equal(t, c.want, code)
+		})
+	}
 }
 
 func TestCheckOutput(t *testing.T) {
@@ -78,7 +111,7 @@ func TestCheckOutput(t *testing.T) {
 	var out bytes.Buffer
 	PrintReport(output.Terminal{Writer: &out, Width: output.MaxWidth, Colours: true}, report[:1],
 		plugintest.OutputFlags(""))
-	require.Equal(t, "\x1b[32m✓\x1b[0m kubernetes: Kubernetes v1.37.2\n", out.String())
+	require.Equal(t, "OK (1)\n\x1b[32m✓\x1b[0m kubernetes: Kubernetes v1.37.2\n", out.String())
 }
 
 func TestCheckInAPodReachesTheClustersetDNS(t *testing.T) {

@@ -19,14 +19,22 @@ func checkHealth(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	if err != nil {
 		return outcome.Outcome{}, err
 	}
-	return HealthOutcome(diagnoses), nil
+	found := HealthOutcome(diagnoses)
+	if found.Verdict != outcome.Failure {
+		return found, nil
+	}
+	if worst := health.Worst(diagnoses); worst.Cause().Code == reason.RangeInvalid {
+		// The range check has the cause and the remedy.
+		return outcome.Fail("", "%s because of its range (see the range check)", worst.Summary()), nil
+	}
+	return found, nil
 }
 
 // HealthOutcome returns the worst of the diagnoses as the result of a check.
 func HealthOutcome(diagnoses []health.Diagnosis) outcome.Outcome {
 	diagnoses = slices.DeleteFunc(slices.Clone(diagnoses), health.Diagnosis.IsEmpty)
 	if len(diagnoses) == 0 {
-		return outcome.Pass("there is no CephCluster yet")
+		return outcome.Pass("there is no CephCluster in an enabled namespace yet")
 	}
 	worst := health.Worst(diagnoses)
 	switch {

@@ -35,11 +35,12 @@ func encryptionOutcome(supported []inventory.Snapshot) outcome.Outcome {
 		}
 	}
 	if len(unencrypted) == 0 {
-		return outcome.Pass("no CephCluster sends clear text through LoadBalancer Services")
+		return outcome.Pass("no CephCluster sends unencrypted traffic through LoadBalancer Services")
 	}
 	return outcome.Warn(
-		"Set spec.network.connections.encryption.enabled to true, unless a VPN protects the route. Rook then restarts "+
-			"the daemons, and kernel clients need Linux 5.11.",
-		"everybody on the route can read the data of CephCluster %s, because its traffic is not encrypted",
+		"If the link between the sites is private or has a VPN, you can ignore this. Otherwise, set "+
+			"spec.network.connections.encryption.enabled to true in the CephCluster. Rook then restarts the daemons, "+
+			"and kernel clients need Linux 5.11 or later.",
+		"the traffic of CephCluster %s isn't encrypted, so anyone on the network path can read its data",
 		strings.Join(unencrypted, ", "))
 }

@@ -43,12 +43,12 @@ func isServing(pod corev1.Pod) bool {
 	})
 }
 
-// sharedNodeOutcome only warns if moving the pod is possible, because a warning makes check fail.
+// sharedNodeOutcome only warns if moving the pod is possible, because a warning makes check --strict fail.
 func sharedNodeOutcome(pod corev1.Pod, nodes []corev1.Node) outcome.Outcome {
 	for _, node := range nodes {
 		if node.Name != pod.Spec.NodeName && canRun(node, pod) {
 			return outcome.Warn(
-				advice.DeletePod(pod.Namespace, pod.Name).After("Let the scheduler move one of them"),
+				advice.DeletePod(pod.Namespace, pod.Name).After("Delete one pod, so that it is scheduled again"),
 				"all ready rook-clusterset pods run on node %s, although node %s could run one. If %[1]s fails, Rook "+
 					"can't create mons or OSDs", pod.Spec.NodeName, node.Name)
 		}

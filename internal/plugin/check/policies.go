@@ -8,6 +8,7 @@ import (
 
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 	"github.com/rook-clusterset/rook-clusterset/manifests"
 )
@@ -32,11 +33,11 @@ func checkPolicies(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	if err := e.Client.List(ctx, bindings); err != nil {
 		return outcome.Outcome{}, fmt.Errorf("list the ValidatingAdmissionPolicyBindings: %w", err)
 	}
-	return policiesOutcome(wanted, policies.Items, bindings.Items), nil
+	return e.lacking("policies", policiesOutcome(e.Installer, wanted, policies.Items, bindings.Items)), nil
 }
 
 func policiesOutcome(
-	wanted []string, policies []admissionregistrationv1.ValidatingAdmissionPolicy,
+	installer advice.Installer, wanted []string, policies []admissionregistrationv1.ValidatingAdmissionPolicy,
 	bindings []admissionregistrationv1.ValidatingAdmissionPolicyBinding,
 ) outcome.Outcome {
 	var missing []string
@@ -52,11 +53,11 @@ func policiesOutcome(
 		}
 	}
 	if len(missing) > 0 {
-		return outcome.Fail(reinstall,
-			"these ValidatingAdmissionPolicies are missing, or have no binding that denies: %s",
+		return outcome.Fail(installer.Reapply(),
+			"these ValidatingAdmissionPolicies are missing or aren't enforced: %s",
 			strings.Join(missing, ", "))
 	}
-	return outcome.Pass("the %d admission policies are in force", len(wanted))
+	return outcome.Pass("all %d admission policies are enforced", len(wanted))
 }
 
 // checkWrites reports writes of the leader that the API server denies.
@@ -69,9 +70,9 @@ func checkWrites(_ context.Context, e *Env) (outcome.Outcome, error) {
 		if len(s.Denied) > 0 {
 			first := &s.Denied[0]
 			return outcome.Fail(first.Remedy(s.Namespace)+".",
-				"the API server denies writes in namespace %s (%d), first that of %s %s: %s",
-				s.Namespace, len(s.Denied), first.Kind, first.Name, first.Message), nil
+				"the API server doesn't let rook-clusterset write %s %s/%s (denied objects in total: %d): %s",
+				first.Kind, s.Namespace, first.Name, len(s.Denied), first.Message), nil
 		}
 	}
-	return outcome.Pass("the API server denies no write of the leader"), nil
+	return outcome.Pass("the API server accepts rook-clusterset's writes"), nil
 }

@@ -56,7 +56,9 @@ func (e *Env) usedProviders(ctx context.Context, byDefault string) (sets.Set[str
 		}
 		// The namespace of Rook's operator is enabled too, and needs no provider.
 		hasDaemons := cluster != nil && cluster.Unsupported().Code == ""
-		if name := provider.Properties().Name; hasDaemons || name != byDefault {
+		// If only another provider is set up, the namespace lacks the setting for that one, and not the default one.
+		isUndecided := provider.Properties().LacksExportKind && len(e.Settings.LoadBalancerCIDRs) > 0
+		if name := provider.Properties().Name; !isUndecided && (hasDaemons || name != byDefault) {
 			used.Insert(name)
 		}
 	}
@@ -99,7 +101,7 @@ func (e *Env) runIfNeeded(ctx context.Context, provider string, check resolver.C
 		return outcome.Outcome{}, err
 	}
 	if !slices.Contains(needed.Names(), provider) {
-		return outcome.Pass("not needed by the provider %s", strings.Join(needed.Names(), ", ")), nil
+		return outcome.Pass("not needed with the %s provider", strings.Join(needed.Names(), ", ")), nil
 	}
 	if !e.Before && apierrors.IsForbidden(e.SettingsErr) {
 		// The settings can replace what the objects of the provider say.
@@ -115,7 +117,7 @@ func (e *Env) runIfNeeded(ctx context.Context, provider string, check resolver.C
 func (e *Env) checkInput(namespaces []string) resolver.CheckInput {
 	in := resolver.CheckInput{
 		Client: e.Client, Providers: e.Resolver, Namespaces: namespaces, SettingsErr: e.SettingsErr,
-		Namespace: append(namespaces, metav1.NamespaceDefault)[0],
+		Installer: e.Installer, Namespace: append(namespaces, metav1.NamespaceDefault)[0],
 	}
 	if e.Version != nil {
 		in.KubernetesMinor, _ = strconv.Atoi(strings.TrimRight(e.Version.Minor, "+"))

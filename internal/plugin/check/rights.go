@@ -25,8 +25,8 @@ import (
 
 const maxReviews = 8
 
-const setRanges = "Set the ranges with the values loadBalancer and fallback of the chart, or with the kustomize " +
-	"components load-balancer and fallback. A flag of the manager alone changes no right and no policy."
+const setRanges = "Set ranges with the chart's loadBalancer and fallback values, or with the kustomize components " +
+	"for them. Adding only the flag to the Deployment doesn't grant the permissions that the ranges need."
 
 // checkRights compares the rights of the manager with those of this release.
 func checkRights(ctx context.Context, e *Env) (outcome.Outcome, error) {
@@ -77,14 +77,14 @@ func checkRights(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	}
 	if len(missing) > 0 {
 		slices.Sort(missing)
-		remedy := reinstall
-		if len(rightsForRanges(e.Settings)) > 0 {
+		remedy := e.Installer.Reapply()
+		if len(rightsForRanges(e.Settings)) > 0 && e.Installer.HelmRelease == "" {
 			remedy += " " + setRanges
 		}
-		return outcome.Fail(remedy,
-			"rook-clusterset lacks %d of its %d rights: %s", len(missing), total, strings.Join(missing, ", ")), nil
+		return e.lacking("permissions", outcome.Fail(remedy, "rook-clusterset lacks %d of its %d permissions: %s",
+			len(missing), total, strings.Join(missing, ", "))), nil
 	}
-	return outcome.Pass("rook-clusterset has its %d rights", total), nil
+	return outcome.Pass("rook-clusterset has all %d permissions that it needs", total), nil
 }
 
 // boundIn returns the namespaces in which a role of the manager must be bound, or "" for the whole cluster. It omits a

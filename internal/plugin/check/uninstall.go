@@ -32,7 +32,7 @@ func Uninstall(ctx context.Context, e *Env, o cluster.Installation) Report {
 	var report Report
 	if o.IsUninstalled && o.HasWebhooks {
 		report = append(report, uninstallResult("webhooks", outcome.Fail(advice.DeleteWebhooks().After("Delete them"),
-			"the webhooks remain without a replica, so the API server denies writes of Rook")))
+			"rook-clusterset is gone but its webhooks remain, so the API server rejects Rook's changes")))
 	}
 	all, err := readRemains(ctx, e)
 	if err != nil {
@@ -44,7 +44,7 @@ func Uninstall(ctx context.Context, e *Env, o cluster.Installation) Report {
 	if len(report) > 0 {
 		return report
 	}
-	return Report{uninstallResult("uninstall", outcome.Pass("nothing needs rook-clusterset"))}
+	return Report{uninstallResult("uninstall", outcome.Pass("nothing depends on rook-clusterset"))}
 }
 
 func uninstallResult(name string, found outcome.Outcome) Result {
@@ -147,19 +147,19 @@ func (r remains) steps(isUninstalled bool) (report Report) {
 		case r.IsUnnamed:
 			return reason.NoRights.Remedy(r.Namespace, "")
 		case !isUninstalled && !r.Enabled:
-			return "Enable the namespace again, so that the leader can end its step."
+			return "Enable the namespace again, so that rook-clusterset can finish the current step."
 		case !isUninstalled:
 			return advice.LabelNamespace(r.Namespace, v1alpha1.MigrateLabel, "false").
-				After("Suspend the migration, and wait until the leader has ended its step")
+				After("Suspend the migration, and wait until the current step has finished")
 		case r.isMoving():
 			// A reconcile of Rook can start the mon at another address than the monmap has.
-			return "Install rook-clusterset again, and restart no mon until status is healthy."
+			return "Install rook-clusterset again, and don't restart any mon until status reports a healthy namespace."
 		}
 		return manual
 	}
 	if r.isMoving() {
 		report = append(report, uninstallResult("move",
-			outcome.Fail(remedy(""), "a mon in namespace %s is between two addresses", r.Namespace)))
+			outcome.Fail(remedy(""), "a mon in namespace %s hasn't finished its move", r.Namespace)))
 	}
 	for _, mon := range r.Daemons {
 		if mon.Daemon.Type != rook.Mon || !mon.Rollout.ScaledByMigration || mon.Rollout.Replicas > 0 {
@@ -179,12 +179,12 @@ func (r remains) steps(isUninstalled bool) (report Report) {
 			outcome.Fail(do, "a migration has scaled Deployment %s/%s to 0", r.Namespace, name)))
 	}
 	if r.hasBudget {
-		do := "Wait until all mons are in quorum. The leader then deletes it."
+		do := "Wait until all mons are in quorum. rook-clusterset then deletes the budget."
 		if isUninstalled || r.IsUnnamed {
 			do = advice.DeleteMonBudget(r.Namespace).After("When all mons are in quorum, delete it")
 		}
 		report = append(report, uninstallResult("budget", outcome.Fail(do,
-			"PodDisruptionBudget %s/%s of a migration blocks the drain of nodes with mons",
+			"a migration has left PodDisruptionBudget %s/%s, which keeps you from draining nodes with mons",
 			r.Namespace, v1alpha1.MonBudgetName)))
 	}
 	if r.Cluster != nil && r.Cluster.Paused() {
@@ -219,13 +219,13 @@ func (r remains) dependents(isUninstalled bool) (report Report) {
 	mgrsWait := !r.RookMemory.MonHost.Written.IsZero() && !r.RookMemory.MonHost.MgrsRestarted
 	if r.RookMemory.Stale() || mgrsWait {
 		report = append(report, uninstallResult("old-addresses", outcome.Warn(
-			advice.Status(r.Namespace).After("Wait until the leader has renewed them. See what it waits for"),
+			advice.Status(r.Namespace).After("Wait until they are updated. To see the progress, run"),
 			"Rook's operator or a mgr still has old addresses of the mons in namespace %s", r.Namespace)))
 	}
 	if names := r.atGlobalIPs(); len(names) > 0 {
 		return append(report, uninstallResult("daemons", outcome.Warn(
-			"Go back to ClusterIPs (docs/uninstall.md). Until then, keep the exports and Services of these daemons, "+
-				"and for an MDS or mgr the image of rook-clusterset.",
+			"Move these daemons back to ClusterIPs (docs/uninstall.md). Until then, keep their ServiceExports and "+
+				"Services. An MDS or a mgr also needs the rook-clusterset image to start.",
 			"these daemons in namespace %s advertise global IPs: %s", r.Namespace, strings.Join(names, ", "))))
 	}
 	if r.isMoving() {

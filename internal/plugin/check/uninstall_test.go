@@ -167,7 +167,7 @@ func TestCheckUninstall(t *testing.T) {
 				names = append(names, result.Check)
 			}
 			require.Equal(t, c.found, strings.Join(names, " "), out.String())
-			require.Equal(t, c.found == "uninstall", Verdict(report) == nil)
+			require.Equal(t, c.found == "uninstall", options{uninstall: true}.verdict(report) == nil)
 			commands := regexp.MustCompile(`kubectl .*--context=west .*`).FindAllString(out.String(), -1)
 			require.Len(t, commands, len(c.commands), out.String())
 			for i, want := range c.commands {

@@ -30,24 +30,19 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/webhook"
 )
 
-const (
-	// reinstall names no file, because the stock manifest would reset the image and the flags of any other
-	// installation.
-	reinstall = "Apply your installation again, with the tool and the settings that you installed it with, for " +
-		"example by an upgrade of the Helm release with your values."
-)
-
 func seeLogs(namespace string) string {
-	return advice.ReadinessLog(namespace).After("See why")
+	return advice.ReadinessLog(namespace).After("The logs say why a pod isn't ready")
 }
 
 // WebhookFailures returns what prevents the API server from calling the webhook, each with its remedy, and what the
 // user cannot read about that.
-func WebhookFailures(ctx context.Context, c client.Client, managerNamespace string) (failures, unread []string) {
+func WebhookFailures(ctx context.Context, e *Env) (failures, unread []string) {
 	for _, run := range []func(context.Context, *Env) (outcome.Outcome, error){checkConfiguration, checkEndpoints} {
-		switch finding, err := run(ctx, &Env{Client: c, ManagerNamespace: managerNamespace}); {
+		switch finding, err := run(ctx, e); {
 		case err != nil:
 			unread = append(unread, "the state of the webhook is unknown: "+unknown(err).Found)
+		case finding.Verdict == outcome.Unknown:
+			unread = append(unread, finding.Found+". "+finding.Do)
 		case finding.Verdict == outcome.Failure:
 			failures = append(failures, finding.Found+". "+finding.Do)
 		}
@@ -69,7 +64,7 @@ const renewalGrace = time.Hour
 
 // certificateOutcome does not use the Go types of cert-manager, which would link those of the Gateway API.
 func certificateOutcome(c *unstructured.Unstructured, now time.Time) outcome.Outcome {
-	describeCertificate := advice.Describe(c.GetNamespace(), "certificate").After("See why")
+	describeCertificate := advice.Describe(c.GetNamespace(), "certificate").After("See what cert-manager reports")
 	isPast := func(field string, grace time.Duration) bool {
 		text, _, _ := unstructured.NestedString(c.Object, "status", field)
 		at, err := time.Parse(time.RFC3339, text)
@@ -79,14 +74,14 @@ func certificateOutcome(c *unstructured.Unstructured, now time.Time) outcome.Out
 	case isPast("notAfter", 0):
 		return outcome.Fail(describeCertificate, "Certificate %s has expired", c.GetName())
 	case ready == nil:
-		return outcome.Fail(describeCertificate, "Certificate %s has no condition Ready", c.GetName())
+		return outcome.Fail(describeCertificate, "cert-manager hasn't issued Certificate %s yet", c.GetName())
 	case ready.Status != metav1.ConditionTrue:
-		return outcome.Fail(describeCertificate, "Certificate %s is not Ready: %s", c.GetName(),
+		return outcome.Fail(describeCertificate, "Certificate %s isn't ready: %s", c.GetName(),
 			reason.Foreign(ready.Message))
 	case isPast("renewalTime", renewalGrace):
 		return outcome.Warn(describeCertificate, "Certificate %s is overdue for renewal", c.GetName())
 	}
-	return outcome.Pass("Certificate %s is Ready", c.GetName())
+	return outcome.Pass("Certificate %s is ready", c.GetName())
 }
 
 var webhookPaths = webhook.Paths()
@@ -100,33 +95,34 @@ func checkConfiguration(ctx context.Context, e *Env) (outcome.Outcome, error) {
 			certs.WebhookConfigurationName, err)
 	}
 	if len(found.Items) == 0 {
-		return outcome.Fail(reinstall,
-			"MutatingWebhookConfiguration %s is not installed: what Rook writes is not corrected",
+		return outcome.Fail(e.Installer.Reapply(),
+			"MutatingWebhookConfiguration %s is missing, so Rook creates mons and OSDs without global IPs",
 			certs.WebhookConfigurationName), nil
 	}
-	return configurationOutcome(found.Items[0].Webhooks), nil
+	return e.configurationOutcome(found.Items[0].Webhooks), nil
 }
 
-func configurationOutcome(hooks []admissionregistrationv1.MutatingWebhook) outcome.Outcome {
+func (e *Env) configurationOutcome(hooks []admissionregistrationv1.MutatingWebhook) outcome.Outcome {
 	missing := slices.Clone(webhookPaths)
 	for _, hook := range hooks {
 		if service := hook.ClientConfig.Service; service != nil && service.Path != nil {
 			missing = slices.DeleteFunc(missing, func(path string) bool { return path == *service.Path })
 		}
 		if len(hook.ClientConfig.CABundle) == 0 {
-			return outcome.Fail(advice.Get("cert-manager", "pods").After("See why"),
-				"webhook %s has no CA, which cert-manager's cainjector adds", hook.Name)
+			return outcome.Fail(advice.Get("cert-manager", "pods").After("Check that cert-manager's cainjector runs"),
+				"webhook %s has no CA bundle, so the API server can't call it", hook.Name)
 		}
 		if hook.Name == deploymentHook && ptr.Deref(hook.FailurePolicy, "") == admissionregistrationv1.Ignore {
-			return outcome.Warn(reinstall,
-				"webhook %s has the failure policy Ignore, so a mon can be created with a wrong address during an "+
-					"outage", hook.Name)
+			return outcome.Warn(e.Installer.Reapply(),
+				"webhook %s has the failure policy Ignore, so Rook can create a mon with the wrong address while "+
+					"rook-clusterset is down", hook.Name)
 		}
 	}
 	if len(missing) > 0 {
-		return outcome.Fail(reinstall, "no webhook calls %s", strings.Join(missing, ", "))
+		return e.lacking("webhooks", outcome.Fail(e.Installer.Reapply(),
+			"the webhooks for these paths are missing: %s", strings.Join(missing, ", ")))
 	}
-	return outcome.Pass("%d webhooks have a CA", len(hooks))
+	return outcome.Pass("all %d webhooks are configured and have a CA bundle", len(hooks))
 }
 
 // keepAddresses is the name of the objects in keep-addresses.yaml.
@@ -139,17 +135,27 @@ func checkKeepAddresses(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	switch {
 	case kube.Absent(err):
 		return outcome.Pass(
-			"Kubernetes before 1.36 has no MutatingAdmissionPolicy, so Rook needs a replica to update mons and " +
-				"OSDs"), nil
+			"Kubernetes before 1.36 has no MutatingAdmissionPolicies, so Rook can only update mons and OSDs while " +
+				"rook-clusterset runs"), nil
 	case err != nil:
 		return outcome.Outcome{}, fmt.Errorf("read MutatingAdmissionPolicyBinding %s: %w", keepAddresses, err)
 	case len(found.Items) == 0:
-		return outcome.Warn("With Helm, upgrade the release with your values. Without Helm, add "+
-			"manifests/keep-addresses.yaml to your installation.",
-			"MutatingAdmissionPolicyBinding %s is not installed, so Rook needs a replica to update mons and OSDs",
-			keepAddresses), nil
+		return outcome.Warn(addKeepAddresses(e.Installer),
+			"MutatingAdmissionPolicyBinding %s isn't installed, so Rook can only update mons and OSDs while "+
+				"rook-clusterset runs", keepAddresses), nil
 	}
-	return outcome.Pass("Rook can update existing mons and OSDs without a replica"), nil
+	return outcome.Pass("Rook can update existing mons and OSDs even while rook-clusterset is down"), nil
+}
+
+func addKeepAddresses(installer advice.Installer) string {
+	switch {
+	case installer.HelmRelease != "":
+		return "Upgrade Helm release " + installer.HelmRelease + " with your values, which adds the policy."
+	case installer.IsManifests:
+		return "Add keep-addresses.yaml to your manifests. If they are rendered from the chart, set its " +
+			"keepAddresses.force value instead."
+	}
+	return "With Helm, upgrade the release with your values. Without Helm, add keep-addresses.yaml to your manifests."
 }
 
 func checkEndpoints(ctx context.Context, e *Env) (outcome.Outcome, error) {
@@ -174,10 +180,10 @@ func endpointsOutcome(namespace string, all []discoveryv1.EndpointSlice) outcome
 	switch ready {
 	case 0:
 		return outcome.Fail(seeLogs(namespace),
-			"Service %s/%s %s", namespace, certs.ServiceName, reason.WebhookUnserved.Sentence())
+			"Service %s/%s has no ready endpoints, so Rook can't create mons or OSDs", namespace, certs.ServiceName)
 	case 1:
 		return outcome.Warn(seeLogs(namespace),
-			"only one endpoint is ready. Without it, Rook cannot create mons or OSDs")
+			"only one endpoint is ready. If that pod stops, Rook can't create mons or OSDs")
 	}
 	return outcome.Pass("%d endpoints are ready", ready)
 }
@@ -198,7 +204,7 @@ func leaderOutcome(namespace string, lease coordinationv1.LeaseSpec, now time.Ti
 	if ptr.Deref(lease.HolderIdentity, "") == "" || lease.RenewTime == nil ||
 		now.Sub(lease.RenewTime.Time) > maxRenewal {
 		return outcome.Fail(seeLogs(namespace),
-			"no replica is the leader, so new daemons are not exported and their addresses are not updated")
+			"no rook-clusterset pod is the leader, so new daemons aren't exported and addresses aren't updated")
 	}
 	return outcome.Pass("the leader is %s", *lease.HolderIdentity)
 }
@@ -218,14 +224,14 @@ func checkAdmission(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	}
 	i := slices.IndexFunc(supported, givesOSDsGlobalIPs)
 	if i < 0 {
-		return outcome.Pass("not tried, because no CephCluster gives new OSDs global IPs"), nil
+		return outcome.Pass("not checked, because no CephCluster gives its new OSDs global IPs at the moment"), nil
 	}
 	osd, err := runtime.DefaultUnstructuredConverter.ToUnstructured(newOSD(*supported[i].Cluster))
 	if err != nil {
 		return outcome.Outcome{}, fmt.Errorf("convert the OSD for the dry run: %w", err)
 	}
 	// RBAC can limit an apply to this name, but not a create.
-	return admissionOutcome(e.ManagerNamespace, e.Client.Apply(ctx,
+	return e.admissionOutcome(e.Client.Apply(ctx,
 		client.ApplyConfigurationFromUnstructured(&unstructured.Unstructured{Object: osd}),
 		client.DryRunAll, client.FieldOwner(v1alpha1.Name+"-check")))
 }
@@ -233,7 +239,7 @@ func checkAdmission(ctx context.Context, e *Env) (outcome.Outcome, error) {
 // givesOSDsGlobalIPs returns whether the webhook demands a global IP for a new OSD. Otherwise it accepts the OSD, which
 // looks as if it was not called.
 func givesOSDsGlobalIPs(s inventory.Snapshot) bool {
-	return s.Cluster.NetworkProblem().Code == "" && s.Cluster.GivesGlobalIPs(rook.OSD)
+	return s.Cluster.NetworkProblem().Code == "" && s.Cluster.GivesGlobalIPs(rook.OSD) && s.Cluster.HoldsNewDaemons()
 }
 
 func newOSD(cluster inventory.Cluster) *appsv1.Deployment {
@@ -259,15 +265,15 @@ func newOSD(cluster inventory.Cluster) *appsv1.Deployment {
 	}
 }
 
-func admissionOutcome(namespace string, err error) (outcome.Outcome, error) {
+func (e *Env) admissionOutcome(err error) (outcome.Outcome, error) {
 	switch {
 	case err == nil:
-		return outcome.Fail(reinstall,
-			"the API server accepted the dry run of an OSD without a global IP, so it does not call the webhook"), nil
+		return outcome.Fail(e.Installer.Reapply(),
+			"the API server doesn't call the webhook: in a dry run, it accepted an OSD without a global IP"), nil
 	case !strings.Contains(err.Error(), deploymentHook):
 		return outcome.Outcome{}, fmt.Errorf("create an OSD as a dry run: %w", err)
 	case strings.Contains(err.Error(), "denied the request"):
 		return outcome.Pass("the webhook denies the dry run of an OSD without a global IP"), nil
 	}
-	return outcome.Fail(seeLogs(namespace), "the API server cannot call the webhook: %v", err), nil
+	return outcome.Fail(seeLogs(e.ManagerNamespace), "the API server can't call the webhook: %v", err), nil
 }

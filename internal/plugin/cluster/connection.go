@@ -63,6 +63,7 @@ func (c *Flags) Connect(ctx context.Context, version, dnsServer string) (Connect
 	connected.Config = config
 	connected.Clients = clients
 	connected.Kubernetes = server
+	connected.PluginVersion = version
 	if !c.AllNamespaces {
 		connected.IsDefault = c.Overrides.Context.Namespace == ""
 		if connected.Namespace, _, err = c.Config.Namespace(); err != nil {
@@ -93,6 +94,8 @@ type Connection struct {
 	Clients kubernetes.Interface
 	// Kubernetes is the version of the API server.
 	Kubernetes *apiversion.Info
+	// PluginVersion is the version of this program.
+	PluginVersion string
 	// Namespace is the selected one, or empty for all.
 	Namespace string
 	// IsDefault is true if the user gave neither -n nor -A.

@@ -14,6 +14,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/health"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
+	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 )
 
 // Examined is a namespace as status, plan and check show it.
@@ -22,6 +23,8 @@ type Examined struct {
 	Diagnosis health.Diagnosis
 	// Published is the last report of the leader about the migration, or nil.
 	Published *v1alpha1.MigrationStatus
+	// Explained has the cause and the remedy for each state that follows from the settings of the installation.
+	Explained map[reason.Code]outcome.Outcome
 }
 
 // Examine returns the diagnosis of a namespace that was read.
@@ -36,6 +39,8 @@ func (c Connection) Examine(ctx context.Context, input method.Input) (Examined, 
 		in.ProviderProblem = reason.Reason{Code: reason.SourceUnreadable, Detail: c.SettingsErr.Error()}
 	}
 	e := Examined{Input: input, Diagnosis: health.Diagnose(in), Published: in.Reported.Migration}
+	e.Explained = c.explain(input.Snapshot)
+	rewrite(&e.Diagnosis, e.Explained)
 	if e.Diagnosis.Class == reason.Unhealthy && !e.Diagnosis.IsSkipped {
 		// Without its MonMove, a mon that moves looks like one that has drifted.
 		key := client.ObjectKey{Namespace: input.Namespace, Name: v1alpha1.MonMoveName}

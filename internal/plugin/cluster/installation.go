@@ -80,8 +80,14 @@ func RequireInstall(ctx context.Context, c Connection) error {
 	if !state.IsUninstalled || state.HasWebhooks {
 		return nil
 	}
-	return output.Unhealthy(errors.New(advice.Install().After("rook-clusterset is not installed. To install it")))
+	return output.Unhealthy(errors.New(advice.CheckPre().After("rook-clusterset isn't installed in this cluster. " +
+		"To install it with Helm or with plain manifests, see " + InstallPage +
+		" and first check the prerequisites")))
 }
+
+// InstallPage describes each way to install. A command would choose one for the user, and objects that were applied
+// from the manifests make a later `helm install` fail.
+const InstallPage = "https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/install.md"
 
 // UnknownVersion is the result of RunningVersion if the images don't tell the version.
 const UnknownVersion = "unknown"

@@ -22,7 +22,7 @@ func TestWebhookConfigurationWithoutDeploymentIsNotReportedAsNotInstalled(t *tes
 		Build()
 	require.NoError(t, RequireInstall(t.Context(), NewConnection(t.Context(), c, "")))
 	require.NoError(t, c.Delete(t.Context(), configuration))
-	require.ErrorContains(t, RequireInstall(t.Context(), NewConnection(t.Context(), c, "")), "not installed")
+	require.ErrorContains(t, RequireInstall(t.Context(), NewConnection(t.Context(), c, "")), "isn't installed")
 }
 
 func TestServerVersionIsThatOfTheImageThatRuns(t *testing.T) {

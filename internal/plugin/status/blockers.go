@@ -84,7 +84,7 @@ func installationBlockers(ctx context.Context, c cluster.Connection) (blockers [
 			Remedy: "Install it (docs/install.md).",
 		}}
 	}
-	failures, _ := check.WebhookFailures(ctx, c.Client, c.ManagerNamespace)
+	failures, _ := check.WebhookFailures(ctx, new(check.NewEnv(c)))
 	for _, failure := range failures {
 		blockers = append(blockers, blocker{Code: reason.WebhookUnserved, Message: failure})
 	}
@@ -113,6 +113,9 @@ func (p planned) blockers() []blocker {
 		if b.Why.Code == reason.NoServiceExportKind && p.hasRanges {
 			found.Message = "Namespace " + in.Namespace + " has no range of global IPs yet."
 			found.Remedy = "Set its " + v1alpha1.CIDRAnnotation + " annotation (docs/load-balancer.md#enable-it)."
+		}
+		if cause, isExplained := p.Explained[b.Why.Code]; isExplained {
+			found = blocker{Code: b.Why.Code, Message: cause.Found, Remedy: cause.Do}
 		}
 		all = append(all, found)
 	}

@@ -67,10 +67,10 @@ func TestStatusReportsAnUnavailableWebhook(t *testing.T) {
 		return s
 	}
 	const (
-		unserved = "Service rook-clusterset/rook-clusterset-webhook has no ready endpoints, so Rook cannot create " +
-			"mons or OSDs. See why: `kubectl"
-		missing = "MutatingWebhookConfiguration rook-clusterset is not installed: what Rook writes is not " +
-			"corrected. Apply your installation again"
+		unserved = "Service rook-clusterset/rook-clusterset-webhook has no ready endpoints, so Rook can't create " +
+			"mons or OSDs. The logs say why a pod isn't ready: `kubectl"
+		missing = "MutatingWebhookConfiguration rook-clusterset is missing, so Rook creates mons and OSDs without " +
+			"global IPs. Apply your installation again"
 	)
 	for name, c := range map[string]struct {
 		stored []client.Object
@@ -90,7 +90,8 @@ func TestStatusReportsAnUnavailableWebhook(t *testing.T) {
 				WithIndex(configuration, "metadata.name", func(o client.Object) []string {
 					return []string{o.GetName()}
 				}).Build()
-			failures, unread := check.WebhookFailures(t.Context(), stored, v1alpha1.Name)
+			failures, unread := check.WebhookFailures(t.Context(),
+				&check.Env{Client: stored, ManagerNamespace: v1alpha1.Name})
 			require.Empty(t, unread)
 			require.Len(t, failures, len(c.want))
 			for i, want := range c.want {
@@ -139,7 +140,7 @@ func TestStatusWithRightsInOneNamespace(t *testing.T) {
 	form := statusOf(t, c, "rook-ceph")
 	require.True(t, form.Daemons[0].Healthy)
 	require.Empty(t, form.Problems)
-	failures, unread := check.WebhookFailures(t.Context(), c, v1alpha1.Name)
+	failures, unread := check.WebhookFailures(t.Context(), &check.Env{Client: c, ManagerNamespace: v1alpha1.Name})
 	require.Empty(t, failures)
 	require.Len(t, unread, 2)
 }

@@ -69,7 +69,7 @@ func Command(version string) *cobra.Command {
 
 // Read returns the status of the selected namespaces and of the webhook.
 func Read(ctx context.Context, c cluster.Connection) (Form, error) {
-	failures, unknown := check.WebhookFailures(ctx, c.Client, c.ManagerNamespace)
+	failures, unknown := check.WebhookFailures(ctx, new(check.NewEnv(c)))
 	form, err := ReadNamespace(ctx, c, c.Namespace, failures)
 	form.Warnings = append(form.Warnings, unknown...)
 	return form, err
