@@ -214,7 +214,7 @@ var remedies = map[Code]remedy{
 	MonUnreachable:    {Unhealthy, runCheck},
 	MoveUnconfirmed: {
 		Unhealthy, "Check that the MutatingAdmissionPolicy rook-clusterset-move-mon is installed, and that the " +
-			"migration is not suspended (docs/migration.md#if-the-monmove-is-lost-or-restored).",
+			"migration is not suspended (docs/migration-internals.md#if-the-monmove-is-lost-or-restored).",
 	},
 	DaemonRestarts: {InProgress, runPlan},
 	PodIPRestored:  {InProgress, runPlan},

@@ -138,7 +138,7 @@ func (r remains) steps(isUninstalled bool) (report Report) {
 	if r.RookMemory.MonRestarts.NeedsFinal {
 		report = append(report, uninstallResult("mon-restarts", outcome.Fail(
 			"Let the migration finish. If you can't, restart each mon except the newest yourself "+
-				"(docs/migration.md#client-ids).",
+				"(docs/migration-internals.md#client-ids).",
 			"mons in namespace %s were replaced, and Ceph can lose writes until the others have restarted",
 			r.Namespace)))
 	}
