@@ -52,7 +52,7 @@ var foundInFaultyCluster = map[string]string{
 	"webhook-configuration": "webhooks for these paths are missing",
 	"webhook-endpoints":     "has no ready endpoints",
 	"leader":                "pod is the leader",
-	"labels":                "looks like Rook's operator",
+	"labels":                "don't have the",
 	"admission":             "can't call the webhook",
 	"sources":               "is in 242.0.128.0/17 of cluster west",
 	"health":                "shares its range of global IPs with a peer",
