@@ -53,6 +53,6 @@ func TestConnectPrintsTheContextOfTheClusterWithTheProblem(t *testing.T) {
 	var out bytes.Buffer
 	err = o.checkBoth(cmd, site{connection: c, flags: o.FlagsFor("north", "south")}, site{}, nil)
 	output.PrintError(&out, "", output.ErrorAbout(err, plugintest.West))
-	require.Contains(t, out.String(), "kubectl --kubeconfig="+os.DevNull+" --context=north apply")
+	require.Contains(t, out.String(), "check --kubeconfig="+os.DevNull+" --context=north --pre")
 	require.Contains(t, advice.StatusOfPeer().Line(o.FlagsFor("north", "south")), "--context=south")
 }
