@@ -38,8 +38,8 @@ func TestDisabledNamespaceWithExportsIsReportedOnce(t *testing.T) {
 	require.Empty(t, writes)
 	require.Equal(
 		t, []string{
-			"NamespaceDisabled: Namespace rook-ceph is disabled but has exported daemons: their addresses are no " +
-				"longer kept, and what Rook writes is not corrected: label it rook-clusterset.io/enabled=true again, " +
+			"NamespaceDisabled: Namespace rook-ceph is disabled but still has exported daemons, whose addresses " +
+				"rook-clusterset no longer maintains: label it rook-clusterset.io/enabled=true again, " +
 				"which migrates daemons that lost their global IPs, or delete its exports once no daemon " +
 				"advertises a global IP",
 		}, events)

@@ -576,8 +576,8 @@ func TestPublicNetworkWithoutGlobalIPsIsReportedForANewCluster(t *testing.T) {
 	_, _, events := l.reconcile()
 	require.Equal(
 		t, []string{
-			"OutsidePublicNetwork: CephCluster rook-ceph/my-cluster waits until Ceph's public_network contains the " +
-				"range of global IPs: it is 10.244.0.0/16",
+			"OutsidePublicNetwork: CephCluster rook-ceph/my-cluster is waiting until Ceph's public_network includes " +
+				"the range of global IPs: it is 10.244.0.0/16",
 		}, events)
 }
 
@@ -719,7 +719,7 @@ func TestExportOfAnotherClientIsReportedOnce(t *testing.T) {
 	require.Empty(t, writes)
 	require.Equal(
 		t, []string{
-			`ExportForeign: mon "a" has an export that rook-clusterset did not create, and does not change: ` +
+			`ExportForeign: mon "a" has an export that rook-clusterset didn't create and won't change: ` +
 				`ServiceExport rook-ceph/rook-ceph-mon-a`,
 		}, events)
 	_, _, events = l.reconcile()

@@ -160,8 +160,8 @@ func TestCorrectPeerTokenIsReportedAfterAReconcileOfRook(t *testing.T) {
 	require.Equal(t, []string{patchAddresses}, writes)
 	require.Equal(
 		t, []string{
-			"PeerTokenRight: Secret rook-ceph/cluster-peer-token-my-cluster contains the global IPs of the mons from " +
-				"now on, and can be copied to a peer",
+			"PeerTokenRight: Secret rook-ceph/cluster-peer-token-my-cluster now contains the global IPs of the " +
+				"mons, and can be copied to a peer",
 		}, events)
 	require.Equal(t, noon.Add(time.Minute), l.memory().TokenCorrectSince)
 	_, writes, events = l.reconcile()

@@ -115,7 +115,7 @@ func TestRulesOfAdmissionForDeployments(t *testing.T) {
 			},
 			request: create(osd("3")),
 			reason:  reason.ServiceUnexpected,
-			refused: `osd "3" could not be exported: has a Service that is not as it should be ` +
+			refused: `osd "3" could not be exported: has a Service with unexpected settings ` +
 				`(rook-ceph/rook-ceph-osd-3); Rook will retry`,
 			ensured: []string{"rook-ceph-osd-3"},
 		},
@@ -125,8 +125,8 @@ func TestRulesOfAdmissionForDeployments(t *testing.T) {
 			},
 			request: create(osd("3")),
 			reason:  reason.ExportForeign,
-			refused: `osd "3" is not ready for its global IP: it has an export that rook-clusterset did not ` +
-				`create, and does not change (ServiceExport rook-ceph/rook-ceph-osd-3); Rook will retry`,
+			refused: `osd "3" is not ready for its global IP: it has an export that rook-clusterset didn't ` +
+				`create and won't change (ServiceExport rook-ceph/rook-ceph-osd-3); Rook will retry`,
 		},
 		"a new OSD of an unknown CephCluster is rejected and not exported": {
 			world:   func(w *fakeCluster) { w.cluster = nil },

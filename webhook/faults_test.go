@@ -111,7 +111,7 @@ func TestInternalErrorsOnlyRefuseNewDaemons(t *testing.T) {
 		require.Equal(t, reason.APIServerSilent, reasonOf(response),
 			"the cause is the API server, and not rook-clusterset")
 		require.Contains(t, response.Result.Message,
-			"Deployment rook-ceph/rook-ceph-osd-3 cannot be decided on while the API server does not answer (read "+
+			"Deployment rook-ceph/rook-ceph-osd-3 can't be processed while the API server isn't responding (read "+
 				"Service")
 		require.Contains(t, response.Result.Message, "Rook will retry")
 	})

@@ -10,85 +10,90 @@ type Code string
 // Decisions on a Deployment.
 var (
 	Rewritten     = define("rewritten", 0, 0, "now advertises its global IP")
-	AlreadyRight  = define("already_right", 0, 0, "is already as it should be")
+	AlreadyRight  = define("already_right", 0, 0, "doesn't need any change")
 	NotRookDaemon = define("not_a_rook_daemon", WarnsWriter, 0,
-		"is not a mon or OSD that Rook wrote for a CephCluster of its namespace")
-	Canary                = define("mon_canary", 0, 0, "is a mon canary, which never serves")
-	FloatingMon           = define("floating_mon", 0, 0, "is a floating mon, whose address is in a shell script")
+		"isn't a mon or OSD that Rook created for a CephCluster in this namespace")
+	Canary      = define("mon_canary", 0, 0, "is a mon canary, which doesn't serve clients")
+	FloatingMon = define("floating_mon", 0, 0,
+		"is a floating mon, whose address is set in a shell script")
 	AddressKept           = define("address_kept", 0, 0, "keeps the address that it already advertises")
 	AddressFamilyMismatch = define("address_family_mismatch", WarnsWriter, 0,
-		"cannot bind an address of the family of its global IP")
+		"can't use its global IP, because it listens on a different IP family")
 	// Malformed is also for the mon endpoints and their copies.
-	Malformed = define("malformed", WarnsWriter, 0, "is not written as Rook writes it")
+	Malformed = define("malformed", WarnsWriter, 0, "isn't in the format that Rook writes")
 )
 
 // States of a daemon.
 var (
 	WriteDenied = define("write_denied", State|Warning|Migration, 0,
-		"is blocked, because the API server denies a write of rook-clusterset")
+		"is blocked, because the API server denies a write by rook-clusterset")
 	HostNetwork = define("host_network", State, 0,
 		"runs on the host network and advertises the address of its node")
 	ExportMissing   = define("export_missing", State, 0, "has no export yet")
 	ExportPostponed = define("export_postponed", State|NoAllocation, 0,
-		"waits for its ServiceExport, because lost global IPs are requested again one at a time")
+		"is waiting for its ServiceExport, because lost global IPs are requested again one at a time")
 	ExportWithdrawn = define("export_withdrawn", State|Warning|NoAllocation, 0,
 		"has no ServiceExport, because Globalnet would give it the address of a mon")
 	ExportForeign = define("export_foreign", State|Warning, 0,
-		"has an export that rook-clusterset did not create, and does not change")
+		"has an export that rook-clusterset didn't create and won't change")
 	ExportNotValid      = define("export_not_valid", State, 0, "has a ServiceExport that is not Valid")
 	NamespaceRestricted = define("namespace_restricted", State|Warning|Migration, 0,
-		"is in a namespace from which Submariner exports nothing")
+		"is in a namespace that Submariner doesn't export Services from")
 	ExportStuck = define("export_stuck", State|Warning, 0,
-		"has a ServiceExport without the global IP that Globalnet allocated; "+
-			"most likely the releases of Lighthouse and of the ServiceExport CRD do not match")
-	AddressUnknown       = define("address_unknown", State, 0, "has no global IP yet")
-	NoAnswer             = define("no_answer", State|Warning, 0, "has no global IP in any source")
+		"has a ServiceExport that doesn't show the global IP that Globalnet allocated, probably because the versions "+
+			"of Lighthouse and the ServiceExport CRD don't match")
+	AddressUnknown = define("address_unknown", State, 0, "has no global IP yet")
+	NoAnswer       = define("no_answer", State|Warning, 0,
+		"hasn't been given a global IP by the MCS implementation yet")
 	GlobalIPNotAllocated = define("global_ip_not_allocated", State|Warning, 0,
 		"has no global IP from Submariner's Globalnet yet")
 	ClusterIDUnknown = define("cluster_id_unknown", State|Warning, 0,
-		"cannot be looked up: the ID of this cluster is not known")
+		"can't be looked up, because this cluster's ID is unknown")
 	DNSFailed = define("dns_failed", State|Warning, 0,
-		"could not be looked up: the DNS server failed or did not answer in time")
-	SourceUnreadable = define("source_unreadable", State|Warning, 0, "could not be looked up: a source failed")
+		"couldn't be looked up, because the DNS server failed or didn't answer in time")
+	SourceUnreadable = define("source_unreadable", State|Warning, 0,
+		"has an unknown global IP, because the lookup failed")
 	SeveralExporters = define("several_exporters", State|Warning, 0,
 		"shares its ServiceImport with another cluster")
 	SourcesDisagree = define("sources_disagree", State|Warning|Wrong, 0,
-		"has more than one global IP in its sources")
+		"is reported with more than one global IP")
 	ServiceAddress = define("service_address", State|Warning|Wrong, 0,
-		"was given an address of a Service, which is only valid in this cluster")
+		"was given a ClusterIP, which only works inside this cluster")
 	OutsideGlobalCIDR = define("outside_global_cidr", State|Warning|Wrong, 0,
-		"was given an address that is not known to be in this cluster's global CIDR")
+		"was given an address outside this cluster's known range of global IPs")
 	UsedByAnother = define("used_by_another_daemon", State|Warning|Wrong|NoAllocation, 0,
 		"was given the global IP of another daemon")
 	RangeFull = define("range_full", State|Warning|NoAllocation, 0,
-		"has no free address in the range of its namespace")
+		"can't get a global IP, because the range of its namespace is full")
 	LoadBalancerPending = define("load_balancer_pending", State, 0,
-		"has a LoadBalancer Service that reports no address")
+		"has a LoadBalancer Service that doesn't have an address yet")
 	LoadBalancerUnsuitable = define("load_balancer_unsuitable", State|Warning|Wrong, 0,
-		"did not get the address that its LoadBalancer Service asks for, or not in a form that the nodes serve")
+		"didn't get the address that its LoadBalancer Service requests, or got it in a form that the nodes can't "+
+			"serve")
 	ServedByFallback = define("served_by_fallback", State|Warning, 0,
-		"depends on a fallback Service of rook-clusterset: this cluster reaches it, but peers may not")
+		"is only reachable through a fallback Service, which works in this cluster but may not work for peers")
 	NoDeployment   = define("no_deployment", State, 0, "has no Deployment")
 	KeepsClusterIP = define("mon_keeps_cluster_ip", State, 0,
 		"was created with its ClusterIP and keeps it until it is migrated")
 	AddressForeign = define("address_foreign", State, 0,
 		"advertises an address that is neither its ClusterIP nor a global IP of this cluster")
 	NotStarted = define("not_started", State|Warning|Migration, 0,
-		"uses its pod IP for now, because a daemon of this type was down or did not answer at its global IP")
+		"uses its pod IP for now, because a daemon of the same type went down or didn't answer at its global IP")
 	DaemonUnreachable = define("daemon_unreachable", State|Warning|Migration|Probed, 0,
-		"answered the leader at its pod IP, but not at the global IP that it advertises, so clients may be waiting")
-	NotAdvertised  = define("not_advertised", State, 0, "does not advertise its global IP")
-	EndpointWrong  = define("endpoint_wrong", State, 0, "has another address in Rook's mon endpoints")
+		"answered at its pod IP but not at the global IP that it advertises, so its clients may be stalled")
+	NotAdvertised = define("not_advertised", State, 0, "does not advertise its global IP")
+	EndpointWrong = define("endpoint_wrong", State, 0,
+		"is listed with a different address in Rook's mon endpoints")
 	AddressDrifted = define("address_drifted", State|Warning, 0,
 		"advertises a global IP that its export no longer has")
 	MonReplacing = define("mon_being_replaced", State, 0,
-		"belongs to a failover, in which Rook replaces a stopped mon by a new one")
-	MonMoving   = define("mon_moving", State|Migration, 0, "moves to another address, and restarts once")
+		"is part of a mon failover, in which Rook replaces a stopped mon with a new one")
+	MonMoving   = define("mon_moving", State|Migration, 0, "is moving to a new address, which restarts it once")
 	AtClusterIP = define("at_cluster_ip", State, 0,
-		"advertises its ClusterIP, as the rollback of its namespace demands")
+		"advertises its ClusterIP, because its namespace is set to roll back")
 	Leaving = define("leaving", State, 0,
-		"no longer exists, and its export is removed after the grace period")
-	OK = define("ok", State, 0, "advertises its global IP wherever it should")
+		"no longer exists, and its export will be removed after the grace period")
+	OK = define("ok", State, 0, "advertises its global IP")
 )
 
 // States of a CephCluster or a namespace.
@@ -97,38 +102,39 @@ var (
 	NamespaceNotEnabled = define("namespace_not_enabled", 0, 0,
 		"is in a namespace without the label rook-clusterset.io/enabled=true")
 	NamespaceDisabled = define("namespace_disabled", Warning, 0,
-		"is disabled but has exported daemons: their addresses are no longer kept, and what Rook writes is not "+
-			"corrected")
+		"is disabled but still has exported daemons, whose addresses rook-clusterset no longer maintains")
 	NoRights           = define("no_rights", Warning, 0, "is in a namespace in which rook-clusterset has no rights")
 	WebhookUnserved    = define("webhook_unserved", 0, 0, "has no ready endpoints, so Rook cannot create mons or OSDs")
 	ClusterUnknown     = define("cephcluster_unknown", 0, 0, "belongs to an unknown CephCluster")
 	ClusterDeleting    = define("cephcluster_deleting", 0, 0, "belongs to a CephCluster that is being deleted")
 	NetworkUnsupported = define("network_unsupported", Warning, 0,
-		"belongs to a CephCluster whose network does not support global IPs")
+		"belongs to a CephCluster whose network settings don't support global IPs")
 	ExternalCluster = define("external_cluster", Warning, 0,
 		"belongs to an external CephCluster, which has no daemons here")
-	VersionTooOld       = define("version_too_old", Warning, 0, "belongs to a CephCluster of a release that is too old")
+	VersionTooOld = define("version_too_old", Warning, 0,
+		"belongs to a CephCluster whose Rook or Ceph version is too old")
 	NoServiceExportKind = define("no_service_export_kind", Warning, 0,
 		"cannot be exported: the ServiceExport kind (multicluster.x-k8s.io) is not installed")
 	SettingInvalid = define("setting_invalid", State|Warning|NoAllocation, 0,
-		"is in a namespace with a wrong setting")
+		"is blocked by an invalid setting on its namespace")
 	RangeInvalid = define("range_invalid", State|Warning|Migration|NoAllocation, 0,
-		"is in a namespace whose range of global IPs or source ranges cannot be used as they are set")
+		"is blocked by an invalid address range on its namespace")
 	Migrating   = define("migrating", 0, 0, "is being migrated to global IPs")
 	RollingBack = define("rolling_back", 0, 0,
-		"leaves its global IPs, because its namespace has the label rook-clusterset.io/rollback=true")
-	MigrationStuck = define("migration_stuck", 0, 0, "has a migration or a rollback that does not continue")
+		"is being rolled back from its global IPs, because its namespace has the rook-clusterset.io/rollback=true "+
+			"label")
+	MigrationStuck = define("migration_stuck", 0, 0, "has a migration or rollback that is stuck")
 	RolledBack     = define("rolled_back", 0, 0,
-		"is in a namespace with the label rook-clusterset.io/rollback=true, so peers cannot use it")
+		"can't be used by peers, because its namespace has the rook-clusterset.io/rollback=true label")
 	MoveForeign = define("move_foreign", Warning, 0,
-		"is in a namespace with a MonMove from a backup or from another client, which has no effect")
+		"has a MonMove that is ignored, because it was restored from a backup or created by another client")
 	PeerCIDROverlaps = define("peer_cidr_overlaps", Warning, 0, "shares its range of global IPs with a peer")
 	StatusNotStored  = define("status_not_stored", Warning, 0,
-		"has an outdated CephClusterAddresses, because a write failed")
+		"has an outdated CephClusterAddresses object, because updating it failed")
 	MonsUnreachable = define("mons_unreachable", Warning, 0,
-		"has mons that do not answer at their global IPs: peers cannot use them, but they have their quorum")
+		"has mons that don't answer at their global IPs, so peers can't use them, but the quorum is intact")
 	QuorumEndangered = define("quorum_endangered", Warning, 0,
-		"can lose its quorum, because its mons do not answer at their global IPs")
+		"could lose its quorum, because its mons don't answer at their global IPs")
 )
 
 // Requests that were rejected before a decision, or that did not wait.
@@ -138,8 +144,9 @@ var (
 	ShuttingDown    = define("shutting_down", 0, 1, "was not held because this replica is stopping")
 	ClientGone      = define("client_gone", 0, 0, "was cancelled by the client")
 	InternalFault   = define("internal_fault", WarnsWriter, 0, "caused an internal error in rook-clusterset")
-	APIServerSilent = define("api_server_silent", 0, 0, "cannot be decided on while the API server does not answer")
-	BodyRejected    = define("body_rejected", 0, 0,
+	APIServerSilent = define("api_server_silent", 0, 0,
+		"can't be processed while the API server isn't responding")
+	BodyRejected = define("body_rejected", 0, 0,
 		"is not an AdmissionReview in JSON of at most 3 MiB, needs too much memory, or did not arrive in time")
 	TooBusy = define("too_busy", 0, 0, "needs more memory than is free now: try again")
 )
@@ -147,13 +154,12 @@ var (
 // Events about exports.
 var (
 	Exported          = define("exported", 0, 0, "is exported")
-	ServiceUnexpected = define("service_unexpected", Warning, 0,
-		"has a Service that is not as it should be")
-	AddressResolved  = define("address_resolved", 0, 0, "has a global IP")
-	AddressesSwapped = define("addresses_swapped", 0, 0,
-		"was given the address of a drifted daemon, so both are exported again")
+	ServiceUnexpected = define("service_unexpected", Warning, 0, "has a Service with unexpected settings")
+	AddressResolved   = define("address_resolved", 0, 0, "has a global IP")
+	AddressesSwapped  = define("addresses_swapped", 0, 0,
+		"was given an address that another daemon still advertises, so both are being exported again")
 	FallbackRemoved = define("fallback_removed", Warning, 0,
-		"lost its fallback Service, because another Service has its address and port; clients cannot reach it")
+		"is unreachable for clients, because another Service took the address and port of its fallback Service")
 	ExportRemoved = define("export_removed", 0, 0, "no longer needs this export, which was removed")
 )
 
@@ -169,85 +175,83 @@ var (
 		"requested a global IP as its ClusterIP, which the API server would reject")
 	ReloadRequested = define("reload_requested", 0, 0, "has to read the mon endpoints again")
 	PeerTokenRight  = define("peer_token_right", 0, 0,
-		"contains the global IPs of the mons from now on, and can be copied to a peer")
+		"now contains the global IPs of the mons, and can be copied to a peer")
 	PeerTokenStale = define("peer_token_stale", 0, 0,
-		"can contain ClusterIPs until Rook reconciles: do not copy it to a peer yet")
+		"may contain ClusterIPs until Rook reconciles, so don't copy it to a peer yet")
 )
 
 // States of the tokens that peers have stored.
 var (
-	PeersUpToDate     = define("peers_up_to_date", 0, 0, "has peers whose tokens need no renewal")
+	PeersUpToDate     = define("peers_up_to_date", 0, 0, "has peers whose tokens are up to date")
 	PeerTokenOutdated = define("peer_token_outdated", Warning, 0,
-		"has a peer whose token is outdated, so mirroring can stop: renew it with the command connect")
+		"has a peer whose token is outdated, so mirroring could stop until you run connect again")
 	PeerRecordInvalid = define("peer_record_invalid", Warning, 0,
-		"has an invalid record of a peer token, which is not checked: remove its key, and run the command connect")
+		"has an invalid record of a peer token, so that token isn't being checked")
 )
 
 // Steps of a migration.
 var (
-	MigrationDone       = define("migration_done", Migration, 0, "has no daemon left to migrate")
-	RollbackDone        = define("rollback_done", Migration, 0, "has no daemon at a global IP any more")
+	MigrationDone       = define("migration_done", Migration, 0, "has no daemons left to migrate")
+	RollbackDone        = define("rollback_done", Migration, 0, "no longer has any daemons at global IPs")
 	MigrationIncomplete = define("migration_incomplete", Migration, 0,
-		"has daemons at other addresses than they should have, which the migration cannot change")
-	MigrationOff = define("migration_off", Migration, 0, "is not migrated, because migration is disabled")
-	NoFailover   = define("no_failover", Migration|Warning, 0,
-		"is not migrated, because Rook cannot replace its mons")
+		"has daemons at the wrong addresses, which the migration can't change")
+	MigrationOff = define("migration_off", Migration, 0,
+		"isn't being migrated, because the migration is suspended")
+	NoFailover = define("no_failover", Migration|Warning, 0,
+		"can't be migrated, because Rook can't replace mons in this cluster")
 	ReconcileSkipped = define("do_not_reconcile", Migration, 0,
-		"waits, because Rook does not reconcile with the label ceph.rook.io/do-not-reconcile")
+		"is waiting, because the ceph.rook.io/do-not-reconcile label has paused Rook")
 	ClusterNotReady = define("cephcluster_not_ready", Migration, 0,
-		"waits for Rook to finish its work on the CephCluster")
+		"is waiting for Rook to finish reconciling the CephCluster")
 	StatusOld = define("status_old", Migration|Warning, 0,
-		"waits for a recent status of the CephCluster: Rook's operator and a mgr have to run")
+		"is waiting for an up-to-date CephCluster status, which requires the Rook operator and a mgr to be running")
 	OutsideNetwork = define("outside_public_network", Migration|Warning, 0,
-		"waits until Ceph's public_network contains the range of global IPs")
-	CephUnhealthy   = define("ceph_unhealthy", Migration, 0, "waits for Ceph to be healthy")
+		"is waiting until Ceph's public_network includes the range of global IPs")
+	CephUnhealthy   = define("ceph_unhealthy", Migration, 0, "is waiting for Ceph to be healthy")
 	MonCountDiffers = define("mon_count_differs", Migration, 0,
-		"waits for the mons to be as many as spec.mon.count says")
+		"is waiting for the number of mons to match spec.mon.count")
 	Unavailable = define("daemon_unavailable", Migration, 0,
-		"waits for a daemon whose Deployment is not available")
-	Settling   = define("settling", 0, 0, "is next, after the cluster has been healthy for a while")
+		"is waiting for a daemon whose Deployment is not available")
+	Settling   = define("settling", 0, 0, "is next, once the cluster has been healthy for a while")
 	MonStopped = define("mon_stopped", Migration, 0,
-		"is stopped, so that Rook replaces it by one at the new address")
+		"is stopped, so that Rook replaces it with a mon at the new address")
 	MonReplaced    = define("mon_replaced", Migration, 0, "was replaced by Rook")
-	MonNotReplaced = define("mon_not_replaced", Migration|Warning, 0,
-		"was not replaced by Rook: the log of its operator says why")
-	MonLeftBehind = define("mon_left_behind", Migration|Warning, 0,
-		"was replaced, but Rook failed to delete its Deployment: delete it")
+	MonNotReplaced = define("mon_not_replaced", Migration|Warning, 0, "wasn't replaced by Rook")
+	MonLeftBehind  = define("mon_left_behind", Migration|Warning, 0,
+		"was replaced, but Rook left its Deployment behind, so you need to delete it")
 	MoveImpossible        = define("move_impossible", Migration|Warning, 0, "cannot move in place")
 	NewAddressUnreachable = define("new_address_unreachable", Migration|Warning|Probed, 0,
-		"does not move, because its new address does not lead to it")
+		"isn't being moved, because it can't be reached at its new address")
 	AddressUnchecked = define("address_unchecked", Migration|Warning|Probed, 0,
-		"can't be checked, because the leader's connections aren't answered at any address")
+		"can't be checked, because rook-clusterset's test connections aren't answered at any address")
 	CannotStart = define("cannot_start", Migration|Warning, 0,
-		"waits, because no node would take its new pod")
+		"is waiting, because no node could run its new pod")
 	NodeAway = define("node_away", Migration, 0,
-		"waits for a node, whose kernel may know no other mon")
-	PodRestarts = define("pod_restarts", Migration, 0,
-		"restarts once as part of the change of the mon addresses")
+		"is waiting for an offline node, which may only know this mon's old address")
+	PodRestarts      = define("pod_restarts", Migration, 0, "restarts once, because the mon addresses are changing")
 	OSDUpdateStarted = define("osd_update_started", Migration, 0,
-		"lets Rook restart its OSDs, one failure domain at a time")
+		"is having Rook restart its OSDs, one failure domain at a time")
 	OSDUpdateStopped = define("osd_update_stopped", Migration|Warning, 0,
-		"no longer lets Rook restart its remaining OSDs")
+		"has stopped Rook from restarting the remaining OSDs")
 	OSDSkipped = define("osd_skipped", Migration|Warning, 0,
 		"was skipped in Rook's last update of the OSDs")
 	NoQuorum = define("no_quorum", Migration|Warning|Probed, 0,
-		"is not restarted, because the other mons have no quorum at their addresses: see docs/recovery.md")
+		"isn't being restarted, because the other mons have no quorum at their addresses; see docs/recovery.md")
 	MonHostSpreading = define("mon_host_spreading", Migration, 0,
-		"waits until all pods have the addresses of the other mons")
+		"is waiting until all pods have received the addresses of the other mons")
 	MonMoved          = define("mon_moved", Migration, 0, "is in quorum at its new address")
 	MonNotMoved       = define("mon_not_moved", Migration|Warning, 0, "keeps its old address for now")
 	MonWaitsForQuorum = define("mon_waits_for_quorum", Migration|Warning, 0,
-		"cannot start, because its move has begun and needs a quorum of the other mons")
+		"can't start until the other mons have a quorum, because its move has already begun")
 	MonUnreachable = define("mon_unreachable", Migration|Warning|Probed, 0,
-		"waits, because the leader doesn't reach a mon at the address that this mon advertises")
+		"is waiting, because rook-clusterset can't reach one of the mons at its advertised address")
 	MoveUnconfirmed = define("move_unconfirmed", State|Migration|Warning, 0,
-		"can be at another address than Rook lists, because no container has confirmed its address")
+		"may not be at the address that Rook lists, because no container has confirmed its address")
 	DaemonRestarts = define("daemon_restarts", State|Migration, 0, "gets its global IP and restarts once")
-	PodIPRestored  = define("pod_ip_restored", Migration, 0, "gets its pod IP again and restarts once")
+	PodIPRestored  = define("pod_ip_restored", Migration, 0, "goes back to its pod IP and restarts once")
 	StepFailed     = define("step_failed", Migration|Warning, 0,
-		"is not migrated yet, because a request to the API server failed; Rook is not paused meanwhile")
-	NotRewritten = define("not_rewritten", Migration|Warning, 0,
-		"did not get its new address: check the webhook")
+		"isn't migrated yet, because a request to the API server failed; Rook is not paused in the meantime")
+	NotRewritten = define("not_rewritten", Migration|Warning, 0, "didn't get its new address from the webhook")
 )
 
 // Event returns the code in CamelCase, for the reason of a Kubernetes event.

@@ -24,8 +24,8 @@ func TestReasonFormat(t *testing.T) {
 
 func TestErrorContainsItsDetail(t *testing.T) {
 	require.EqualError(t, reason.Errorf(reason.DNSFailed, "192.0.2.53 after %s", "2s"),
-		"could not be looked up: the DNS server failed or did not answer in time (192.0.2.53 after 2s)")
-	require.EqualError(t, &reason.Reason{Code: reason.NoAnswer}, "has no global IP in any source")
+		"couldn't be looked up, because the DNS server failed or didn't answer in time (192.0.2.53 after 2s)")
+	require.EqualError(t, &reason.Reason{Code: reason.AddressUnknown}, "has no global IP yet")
 	require.Equal(t, "not_in_the_table", reason.Code("not_in_the_table").Sentence())
 	require.Equal(t, "OutsideGlobalCIDR", reason.OutsideGlobalCIDR.Event())
 }

@@ -16,10 +16,13 @@ const (
 	anyDaemon    = "DAEMON"
 )
 
+// migrateLabel is v1alpha1.MigrateLabel. That package imports this one.
+const migrateLabel = "rook-clusterset.io/migrate"
+
 var (
-	runCheck   = advice.Check(anyNamespace).After("Solve the first problem that this command finds")
-	runPlan    = advice.Plan(anyNamespace).After("See what the migration waits for")
-	seeCluster = advice.Describe(anyNamespace, "cephcluster").After("See what Rook waits for")
+	runCheck   = advice.Check(anyNamespace).After("Run check, and fix the first problem that it reports")
+	runPlan    = advice.Plan(anyNamespace).After("Run plan to see what the migration is waiting for")
+	seeCluster = advice.Describe(anyNamespace, "cephcluster").After("See what Rook is waiting for")
 )
 
 // RestoreAddresses is the remedy for daemons that advertise global IPs that Globalnet has released.
@@ -27,74 +30,90 @@ const RestoreAddresses = "Restore the lost addresses, which doesn't restart any 
 	"(docs/recovery.md#restore-lost-global-ips)."
 
 const (
-	readRookLog = "Read the log of Rook's operator."
+	readRookLog = "Check the Rook operator's log."
 	seeRecovery = "Bring the other mons back. If they are lost, follow docs/recovery.md."
-	renewToken  = "Run the command connect for this peer again, or remove a former peer " +
+	renewToken  = "Run connect again for this peer. If it is no longer a peer, remove its record " +
 		"(docs/connect.md#stale-peer-tokens)."
 )
 
 // remedies has each state of a daemon, of a CephCluster and of a migration.
 var remedies = map[Code]remedy{
 	// States of a daemon.
-	WriteDenied: {Unhealthy, "Allow the write, as the message says. The leader repeats it."},
+	WriteDenied: {
+		Unhealthy, "Change the policy or permission that denies the write. rook-clusterset retries automatically.",
+	},
 	HostNetwork: {
-		Unhealthy,
-		"Take the daemon off the host network (docs/requirements.md#networks), or let the peers reach its node.",
+		Unhealthy, "Move the daemon off the host network (docs/requirements.md#networks), or make sure that peers " +
+			"can reach its node.",
 	},
 	ExportMissing:   {InProgress, runCheck},
-	ExportPostponed: {InProgress, "Check that Submariner's Globalnet runs. " + RestoreAddresses},
-	ExportWithdrawn: {Unhealthy, RestoreAddresses + " Exporting then continues by itself."},
+	ExportPostponed: {InProgress, "Check that Submariner's Globalnet is running. " + RestoreAddresses},
+	ExportWithdrawn: {Unhealthy, RestoreAddresses + " Exports then resume automatically."},
 	ExportForeign: {
-		Unhealthy, "If the daemon does not run and no other client needs the export, delete the export. " +
+		Unhealthy, "If the daemon isn't running and nothing else needs the export, delete the export. " +
 			"rook-clusterset then creates its own.",
 	},
-	ExportNotValid: {InProgress, "Solve the problem that the MCS implementation reports in the parentheses."},
+	ExportNotValid: {
+		InProgress, "Fix the problem that the MCS implementation reports in the conditions of the ServiceExport.",
+	},
 	NamespaceRestricted: {
 		Unhealthy, "Allow namespace NAMESPACE in Submariner's Lighthouse (docs/messages.md#namespace_restricted).",
 	},
 	ExportStuck: {
-		Unhealthy, "Install the ServiceExport CRD of Submariner, or upgrade Lighthouse. Then restart its agent.",
+		Unhealthy, "Install Submariner's version of the ServiceExport CRD, or upgrade Lighthouse. Then restart the " +
+			"Lighthouse agent.",
 	},
 	AddressUnknown: {InProgress, runCheck},
-	NoAnswer:       {InProgress, "Check that the MCS implementation runs. If only DNS is used, check --cluster-id."},
+	NoAnswer: {
+		InProgress, "Check that the MCS implementation is running. If addresses are only looked up in DNS, also " +
+			"check --cluster-id.",
+	},
 	GlobalIPNotAllocated: {
 		InProgress, advice.Describe(anyNamespace, "globalingressip/"+anyDaemon).After("See what Globalnet reports"),
 	},
 	ClusterIDUnknown: {Unhealthy, "Set --cluster-id in the Deployment rook-clusterset."},
 	DNSFailed: {
-		Unhealthy, "Check that CoreDNS forwards clusterset.local, that Lighthouse's DNS runs, and that no " +
-			"NetworkPolicy blocks DNS.",
+		Unhealthy, "Check that CoreDNS forwards clusterset.local, that the Lighthouse DNS server is running, and " +
+			"that no NetworkPolicy blocks DNS.",
 	},
-	SourceUnreadable: {Unknown, "Solve the error in the parentheses."},
+	SourceUnreadable: {
+		Unknown, "The lookup is retried. If it keeps failing, check that the API server is reachable and that RBAC " +
+			"allows reading the object.",
+	},
 	SeveralExporters: {Unhealthy, advice.DiagnoseSubmariner().After("Check Globalnet")},
-	SourcesDisagree:  {Unhealthy, "Restart the agent of Submariner's Lighthouse, which can report an old address."},
+	SourcesDisagree: {
+		Unhealthy, "Restart Submariner's Lighthouse agent, which may still be reporting an old address.",
+	},
 	ServiceAddress: {
 		Unhealthy, "Run Submariner with Globalnet. If the networks of the clusters don't overlap, peers can use the " +
 			"ClusterIPs, and you don't need rook-clusterset.",
 	},
 	OutsideGlobalCIDR: {
-		Unhealthy, "Check --global-cidr and --cluster-id (docs/troubleshooting.md#clusterset). If they are right, " +
-			"correct the object in the parentheses.",
+		Unhealthy, "Check --global-cidr and --cluster-id (docs/troubleshooting.md#clusterset). If both are correct, " +
+			"fix the object that reported the address.",
 	},
 	UsedByAnother: {
-		Unhealthy, "Give the daemon that does not advertise this address a new export " +
+		Unhealthy, "Recreate the export of the daemon that doesn't advertise this address yet " +
 			"(docs/messages.md#used_by_another_daemon).",
 	},
-	RangeFull: {Unhealthy, "For an OSD, widen the range (docs/load-balancer.md#grow-the-range)."},
+	RangeFull: {
+		Unhealthy, "If the daemon is an OSD, widen the range (docs/load-balancer.md#grow-the-range).",
+	},
 	LoadBalancerPending: {
 		InProgress,
-		advice.Check(anyNamespace).After("In the delegated mode, read the events of the Service. Otherwise run"),
+		advice.Check(anyNamespace).After("In delegated mode, read the events of the Service. Otherwise, run check"),
 	},
 	LoadBalancerUnsuitable: {
-		Unhealthy, "Check the annotations for your load balancer, and its pool (docs/load-balancer.md#delegated). " +
-			"If it cannot assign the address, use the routed mode.",
+		Unhealthy, "Check your load balancer's annotations and address pool (docs/load-balancer.md#delegated). If it " +
+			"can't assign the requested address, use routed mode.",
 	},
 	ServedByFallback: {Unhealthy, "Repair Submariner or kube-proxy (docs/fallback.md)."},
 	NoDeployment:     {InProgress, readRookLog},
 	KeepsClusterIP:   {InProgress, runPlan},
-	AddressForeign:   {InProgress, advice.Check(anyNamespace).After("Check the range of global IPs")},
+	AddressForeign:   {InProgress, advice.Check(anyNamespace).After("Run check to verify the range of global IPs")},
 	NotStarted: {
-		Unhealthy, "Find out why its pod did not start, or what blocks its address (docs/messages.md#not_started).",
+		Unhealthy, "Find out why the pod didn't start, or what is blocking its address " +
+			"(docs/messages.md#not_started).",
 	},
 	DaemonUnreachable: {
 		Unhealthy, "Find out which nodes are affected, and look for a firewall rule there " +
@@ -103,8 +122,8 @@ var remedies = map[Code]remedy{
 	NotAdvertised: {InProgress, runPlan},
 	EndpointWrong: {InProgress, runCheck},
 	AddressDrifted: {
-		Unhealthy, "With Submariner, restore the old address. If that isn't possible, the mon has to move or be " +
-			"replaced, which needs a quorum (docs/recovery.md).",
+		Unhealthy, "If you use Submariner, restore the old address. Otherwise the mon has to be moved or replaced, " +
+			"which requires a quorum (docs/recovery.md).",
 	},
 	MonReplacing: {Healthy, readRookLog},
 	MonMoving:    {InProgress, runPlan},
@@ -115,79 +134,96 @@ var remedies = map[Code]remedy{
 	// States of a CephCluster or a namespace.
 	Served: {class: Healthy},
 	NamespaceNotEnabled: {
-		Unhealthy, advice.Plan(anyNamespace).After("If a peer uses this CephCluster, see how to enable it"),
+		Unhealthy, advice.Plan(anyNamespace).After("If peers need this CephCluster, run plan to see how to enable it"),
 	},
-	NamespaceDisabled: {Unhealthy, "If Ceph runs there, enable it again, or finish the way back (docs/uninstall.md)."},
+	NamespaceDisabled: {
+		Unhealthy, "If Ceph still runs in this namespace, enable the namespace again or finish the rollback " +
+			"(docs/uninstall.md).",
+	},
 	NoRights: {
 		Unhealthy, "Apply the installation of rook-clusterset again, with NAMESPACE among its namespaces " +
 			"(docs/install.md#name-rooks-namespaces).",
 	},
-	WebhookUnserved: {Unhealthy, "Start the replicas of rook-clusterset (docs/operate.md#no-replica-runs)."},
+	WebhookUnserved: {
+		Unhealthy, "Get the rook-clusterset pods running again (docs/operate.md#no-replica-runs).",
+	},
 	ClusterUnknown:  {Unknown, advice.GetClusters().After("Check the namespace and the name")},
 	ClusterDeleting: {InProgress, seeCluster},
 	NetworkUnsupported: {
-		Unhealthy, "Remove the setting in the parentheses (docs/requirements.md#cephcluster).",
+		Unhealthy, "Remove the unsupported setting from the CephCluster (docs/requirements.md#cephcluster).",
 	},
 	ExternalCluster:     {class: Healthy},
 	VersionTooOld:       {Unhealthy, "Upgrade to Rook 1.18.9 and Ceph 17.2.6 or later."},
 	NoServiceExportKind: {Unhealthy, "Install an MCS implementation, such as Submariner."},
-	SettingInvalid:      {Unhealthy, "Correct this label or annotation. No step of a migration begins until then."},
+	SettingInvalid: {
+		Unhealthy, "Correct the label or annotation. The migration won't start another step until you do.",
+	},
 	RangeInvalid: {
 		Unhealthy, "Correct the annotation of namespace NAMESPACE. Running daemons keep their addresses meanwhile.",
 	},
-	Migrating:        {InProgress, runPlan},
-	RollingBack:      {InProgress, runPlan},
-	MigrationStuck:   {Unhealthy, runPlan},
-	RolledBack:       {class: Healthy},
-	MoveForeign:      {Unhealthy, "Delete MonMove current in namespace NAMESPACE. No mon can move until then."},
+	Migrating:      {InProgress, runPlan},
+	RollingBack:    {InProgress, runPlan},
+	MigrationStuck: {Unhealthy, runPlan},
+	RolledBack:     {class: Healthy},
+	MoveForeign: {
+		Unhealthy, "Delete the MonMove named current in namespace NAMESPACE. Mons can't move until you do.",
+	},
 	PeerCIDROverlaps: {Unhealthy, "Give each cluster its own range of global IPs."},
 	StatusNotStored: {
-		Unhealthy, "Solve the error in the parentheses. If the object is too large or invalid, delete it.",
+		Unhealthy, "The update is retried. If the API server rejects the object as too large or invalid, delete the " +
+			"object so that it is recreated.",
 	},
 	MonsUnreachable:  {Unhealthy, runCheck},
-	QuorumEndangered: {Unhealthy, "Do not restart any mon. " + runCheck},
+	QuorumEndangered: {Unhealthy, "Don't restart any mon. " + runCheck},
 	PeerTokenRight:   {class: Healthy},
 	PeerTokenStale: {
-		InProgress, "Check that Rook's operator runs and finishes its reconcile. Then check for a Service of a mon " +
-			"that Rook has removed (docs/troubleshooting.md#rook-has-left-the-service-of-a-mon).",
+		InProgress, "Check that the Rook operator is running and finishes reconciling. Then look for a leftover " +
+			"Service of a removed mon (docs/troubleshooting.md#rook-has-left-the-service-of-a-mon).",
 	},
 
 	// States of the tokens that peers have stored.
 	PeersUpToDate:     {class: Healthy},
 	PeerTokenOutdated: {Unhealthy, renewToken},
 	PeerRecordInvalid: {
-		Unhealthy, "Remove this key from ConfigMap rook-clusterset-peer-tokens (docs/connect.md#stale-peer-tokens).",
+		Unhealthy, "Remove the invalid key from the rook-clusterset-peer-tokens ConfigMap, and run connect again " +
+			"(docs/connect.md#stale-peer-tokens).",
 	},
 
 	// Steps of a migration. An unhealthy step makes the migration stuck at once.
-	MigrationDone:       {class: Healthy},
-	RollbackDone:        {class: Healthy},
-	MigrationIncomplete: {InProgress, "Follow the advice for these daemons (docs/messages.md#migration_incomplete)."},
-	MigrationOff: {
-		InProgress, advice.Plan(anyNamespace).After("When you want to continue, see how"),
+	MigrationDone: {class: Healthy},
+	RollbackDone:  {class: Healthy},
+	MigrationIncomplete: {
+		InProgress, "Follow the advice that status prints for each of these daemons " +
+			"(docs/messages.md#migration_incomplete).",
 	},
-	NoFailover:       {Unhealthy, "Change the setting that the message names."},
-	ReconcileSkipped: {InProgress, "Remove the label after the maintenance."},
+	MigrationOff: {
+		InProgress, advice.UnlabelNamespace(anyNamespace, migrateLabel).After("To resume the migration, run"),
+	},
+	NoFailover:       {Unhealthy, "Change the setting that keeps Rook from replacing mons."},
+	ReconcileSkipped: {InProgress, "Remove the label when your maintenance is finished."},
 	ClusterNotReady:  {InProgress, seeCluster},
-	StatusOld:        {InProgress, "Start Rook's operator, or a mgr."},
+	StatusOld:        {InProgress, "Make sure that the Rook operator and a mgr are running."},
 	OutsideNetwork: {
 		Unhealthy, "Add the range of global IPs to Ceph's public_network (docs/messages.md#outside_public_network).",
 	},
-	CephUnhealthy:   {InProgress, "Solve the problems that ceph health detail shows."},
+	CephUnhealthy: {
+		InProgress, "Run ceph health detail in the Rook toolbox, and fix the problems that it lists.",
+	},
 	MonCountDiffers: {InProgress, readRookLog},
-	Unavailable:     {InProgress, "Look at the pod of the daemon that is not available."},
+	Unavailable:     {InProgress, "Check the events and logs of the unavailable daemon's pod."},
 	Settling:        {InProgress, advice.Get(anyNamespace, "pods").After("Look for a daemon that keeps restarting")},
 	MonStopped:      {InProgress, readRookLog},
 	MonReplaced:     {InProgress, runPlan},
-	MonNotReplaced:  {Unhealthy, "Solve the error in the log of Rook's operator (docs/messages.md#mon_not_replaced)."},
-	MonLeftBehind:   {InProgress, "Delete the Deployment and the Service of the mon that Rook has replaced."},
+	MonNotReplaced: {
+		Unhealthy, "Look for the cause in the Rook operator's log (docs/messages.md#mon_not_replaced).",
+	},
+	MonLeftBehind: {InProgress, "Delete the Deployment and the Service of the mon that Rook has replaced."},
 	MoveImpossible: {
-		Unhealthy, "Solve the problem that the message names. If you cannot, let Rook replace the mons " +
-			"(docs/migration.md#select-the-method).",
+		Unhealthy, "Remove the obstacle, or have Rook replace the mons instead (docs/migration.md#select-the-method).",
 	},
 	NewAddressUnreachable: {Unhealthy, "Check that no firewall or NetworkPolicy blocks the address. " + runCheck},
 	AddressUnchecked: {
-		Unknown, "Allow these connections (docs/migration.md#network-policies). To do without the checks, start " +
+		Unknown, "Allow these connections (docs/migration.md#network-policies). To skip the checks instead, run " +
 			"rook-clusterset with --connect-to-daemons=false.",
 	},
 	CannotStart: {
@@ -198,26 +234,30 @@ var remedies = map[Code]remedy{
 			"includes it (docs/messages.md#osd_skipped).",
 	},
 	NodeAway: {
-		InProgress, "Bring the node back. If it has no volumes of this cluster, or reboots before it returns, add " +
-			"it to the annotation rook-clusterset.io/ignore-nodes of namespace NAMESPACE.",
+		InProgress, "Bring the node back. If it doesn't use any volumes of this cluster, or will reboot before it " +
+			"returns, you can instead add it to the rook-clusterset.io/ignore-nodes annotation of namespace " +
+			"NAMESPACE.",
 	},
 	PodRestarts:      {InProgress, runPlan},
 	OSDUpdateStarted: {InProgress, readRookLog},
 	OSDUpdateStopped: {InProgress, runPlan},
 	NoQuorum:         {Unhealthy, seeRecovery},
-	MonHostSpreading: {InProgress, "Check that Rook's operator runs and finishes its reconcile."},
+	MonHostSpreading: {InProgress, "Check that the Rook operator is running and finishes reconciling."},
 	MonMoved:         {InProgress, runPlan},
 	MonNotMoved: {
-		Unhealthy, advice.Describe(anyNamespace, "cephcluster").After("Solve the cause in the events"),
+		Unhealthy, advice.Describe(anyNamespace, "cephcluster").After("Look for the cause in the events"),
 	},
 	MonWaitsForQuorum: {Unhealthy, seeRecovery},
 	MonUnreachable:    {Unhealthy, runCheck},
 	MoveUnconfirmed: {
-		Unhealthy, "Check that the MutatingAdmissionPolicy rook-clusterset-move-mon is installed, and that the " +
-			"migration is not suspended (docs/migration-internals.md#if-the-monmove-is-lost-or-restored).",
+		Unhealthy, "Check that the rook-clusterset-move-mon MutatingAdmissionPolicy is installed, and that the " +
+			"migration isn't suspended (docs/migration-internals.md#if-the-monmove-is-lost-or-restored).",
 	},
 	DaemonRestarts: {InProgress, runPlan},
 	PodIPRestored:  {InProgress, runPlan},
-	StepFailed:     {InProgress, "Solve the error that the message quotes."},
-	NotRewritten:   {Unhealthy, runCheck},
+	StepFailed: {
+		InProgress, "The step is retried. If it keeps failing, check that the API server is healthy and accepts the " +
+			"request.",
+	},
+	NotRewritten: {Unhealthy, runCheck},
 }

@@ -114,7 +114,7 @@ func (f fault) check(t *testing.T, l lab) {
 	} else {
 		require.NoError(t, err)
 	}
-	var findings []struct {
+	type finding struct {
 		Address    string        `json:"address"`
 		Entity     string        `json:"entity"`
 		Advertised string        `json:"advertised"`
@@ -122,9 +122,10 @@ func (f fault) check(t *testing.T, l lab) {
 		Verdict    probe.Verdict `json:"verdict"`
 		Message    string        `json:"message"`
 	}
+	var findings struct{ Items []finding }
 	require.NoError(t, json.Unmarshal(out, &findings), string(out))
 	var got []probe.Verdict
-	for _, found := range findings {
+	for _, found := range findings.Items {
 		got = append(got, found.Verdict)
 		t.Logf("%s: %s answers, advertises %s, sees the probe at %s: %s %s",
 			found.Address, found.Entity, found.Advertised, found.SeenAs, found.Verdict, found.Message)

@@ -125,8 +125,11 @@ func (c *cluster) loadBalancerIP(ctx context.Context, namespace, daemon string) 
 func (p *proof) routeAndProbe(ctx context.Context, pt point) {
 	for _, c := range []*cephCluster{p.eastCeph, p.westCeph} {
 		require.NoError(pt, until(ctx, func() error { return c.checkHealthy(ctx) }))
-		var results []struct{ Check, Verdict, Found string }
-		need(c.commandJSON(ctx, &results, "", "check"))(pt)
+		var report struct {
+			Items []struct{ Check, Verdict, Found string }
+		}
+		need(c.commandJSON(ctx, &report, "", "check"))(pt)
+		results := report.Items
 		problems := map[string]string{}
 		for _, r := range results {
 			if r.Verdict != "ok" && r.Verdict != "pending" {
@@ -155,11 +158,11 @@ func (p *proof) routeAndProbe(ctx context.Context, pt point) {
 func (c *cephCluster) probe(ctx context.Context, pt point, peer *cephCluster) map[string]int {
 	daemons, _, err := peer.command(ctx, "", "status", "-o", "json")
 	require.NoError(pt, err)
-	var findings []struct{ Verdict string }
+	var findings struct{ Items []struct{ Verdict string } }
 	need(c.commandJSON(ctx, &findings, daemons, "probe", "--in-cluster", "--status", "-"))(pt)
-	require.Len(pt, findings, 12)
+	require.Len(pt, findings.Items, 12)
 	verdicts := map[string]int{}
-	for _, f := range findings {
+	for _, f := range findings.Items {
 		verdicts[f.Verdict]++
 	}
 	return verdicts

@@ -29,9 +29,9 @@ func (c *cluster) check(args ...string) (check.Report, int) {
 	c.t.Helper()
 	said, err := c.World.Run(c.t.Context(), append([]string{"check", "--strict", "-o", "json"}, args...)...)
 	require.NoError(c.t, err)
-	var report check.Report
+	var report struct{ Items check.Report }
 	require.NoError(c.t, json.Unmarshal([]byte(said.Out), &report), said.Err)
-	return report, said.Code
+	return report.Items, said.Code
 }
 
 // createRookDeployment creates the Deployment of Rook's operator, which runs in the test. rook-clusterset looks for its

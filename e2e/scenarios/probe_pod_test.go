@@ -36,10 +36,12 @@ func TestProbeInCluster(t *testing.T) {
 	said, err := shared.Run(t.Context(), "probe", "--in-cluster", "-n", namespace, "-o", "json", "mon=127.0.0.1")
 	require.NoError(t, err)
 	require.Equal(t, 1, said.Code, said.Err)
-	var findings []struct{ Daemon, Verdict string }
+	var findings struct {
+		Items []struct{ Daemon, Verdict string }
+	}
 	require.NoError(t, json.Unmarshal([]byte(said.Out), &findings), said.Out)
-	require.NotEmpty(t, findings)
-	require.Equal(t, "refused", findings[0].Verdict)
+	require.NotEmpty(t, findings.Items)
+	require.Equal(t, "refused", findings.Items[0].Verdict)
 
 	pod := <-pods
 	require.Empty(t, pod.Spec.Volumes, "the pod has no token for the API server")

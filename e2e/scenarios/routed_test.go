@@ -125,7 +125,7 @@ func (c *cluster) commandsShow(t *testing.T, want map[string]string) {
 	require.Equal(t, "loadbalancer", stored.Provider)
 	require.Equal(t, c.cidr.String(), stored.CIDR)
 
-	require.Regexp(t, `(?s)Addresses: 4 of 10 for mons.*`+c.cidr.String(), c.plan())
+	require.Regexp(t, `Addresses: In the range `+c.cidr.String()+`, the cluster needs 4 of the 10 `, c.plan())
 	pool := world.Object("ceph.rook.io/v1", "CephBlockPool", c.Namespace, "replicapool")
 	require.NoError(t, c.World.Plane.Client.Create(t.Context(), pool))
 	require.Contains(t, c.command("peer-secret", "--pool=replicapool", "--peer=west", "--timeout="+waitForCheck),

@@ -105,16 +105,16 @@ func TestReadyHasTheReasonOfTheFirstProblem(t *testing.T) {
 		"one of three mons is missing": {
 			func(in *Input) { in.Daemons = in.Daemons[1:] },
 			"False (MonCountDiffers)",
-			"it waits for the mons to be as many as spec.mon.count says (of 3 there are 2)",
+			"it is waiting for the number of mons to match spec.mon.count (2 of 3 mons exist)",
 		},
 		"there are no daemons": {
 			func(in *Input) { in.Daemons, in.Cluster.MonCount = nil, 0 },
-			"False (MonCountDiffers)", "there are 0",
+			"False (MonCountDiffers)", "0 of 0 mons exist",
 		},
 		"Rook has not finished its reconcile": {
 			func(in *Input) { in.Cluster.Phase = "Progressing" },
 			"False (CephClusterNotReady)",
-			"it waits for Rook to finish its work on the CephCluster",
+			"it is waiting for Rook to finish reconciling the CephCluster",
 		},
 		"Rook has a wrong address in memory": {
 			func(in *Input) {
@@ -123,15 +123,15 @@ func TestReadyHasTheReasonOfTheFirstProblem(t *testing.T) {
 				}
 			},
 			"False (PeerTokenStale)",
-			"Secret rook-ceph/cluster-peer-token-my-cluster can contain ClusterIPs",
+			"Secret rook-ceph/cluster-peer-token-my-cluster may contain ClusterIPs",
 		},
 		"Rook has reloaded, and not written the token yet": {
 			func(in *Input) { in.RookMemory = monlist.RookMemory{Version: "1"} },
-			"False (PeerTokenStale)", "can contain ClusterIPs",
+			"False (PeerTokenStale)", "may contain ClusterIPs",
 		},
 		"the memory of Rook is unknown": {
 			func(in *Input) { in.RookMemory = monlist.RookMemory{} },
-			"False (PeerTokenStale)", "can contain ClusterIPs",
+			"False (PeerTokenStale)", "may contain ClusterIPs",
 		},
 		"the namespace was disabled": {
 			func(in *Input) { in.Enabled = false },
@@ -181,7 +181,7 @@ func TestReadyHasTheReasonOfTheFirstProblem(t *testing.T) {
 }
 
 func TestMessageOfReadyHasEachProblem(t *testing.T) {
-	const daemon, token, mons = `osd "0"`, "do not copy it to a peer", `do not answer at their global IPs`
+	const daemon, token, mons = `osd "0"`, "don't copy it to a peer", `don't answer at their global IPs`
 	message := func(in Input) string {
 		conditions := Decide(in, v1alpha1.CephClusterAddressesStatus{}, noon).Conditions
 		return meta.FindStatusCondition(conditions, v1alpha1.ConditionReady).Message

@@ -173,7 +173,7 @@ func TestDeadGlobalIPsAreReportedWithinTwoMinutes(t *testing.T) {
 	require.Equal(t, reason.MonsUnreachable, f.rounds(t, 1))
 	require.Less(t, maxFailures*reachInterval+reach.Timeout+time.Second+maxDelay, 2*time.Minute)
 	require.Contains(t, f.event(),
-		`Warning MonsUnreachable CephCluster my-cluster has mons that do not answer at their global IPs`)
+		`Warning MonsUnreachable CephCluster my-cluster has mons that don't answer at their global IPs`)
 	_, status := f.object(t, "my-cluster")
 	require.Equal(t, metav1.ConditionFalse, meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionReady).Status)
 

@@ -142,8 +142,8 @@ func TestDecideDeployment(t *testing.T) {
 				}),
 			},
 			action: admit.Refuse, code: reason.OutsideGlobalCIDR,
-			message: `osd "0" is not ready for its global IP: it was given an address that is not known to be in ` +
-				`this cluster's global CIDR (1.2.3.4 is not in 242.0.0.0/16); Rook will retry`,
+			message: `osd "0" is not ready for its global IP: it was given an address outside ` +
+				`this cluster's known range of global IPs (1.2.3.4 is not in 242.0.0.0/16); Rook will retry`,
 		},
 		"a new mon whose export has another owner is rejected at once": {
 			facts: advertise.Input{
@@ -151,8 +151,8 @@ func TestDecideDeployment(t *testing.T) {
 				Export: fixture.ExportWith(func(e *inventory.Export) { e.Managed = false }),
 			},
 			action: admit.Refuse, code: reason.ExportForeign,
-			message: `mon "a" is not ready for its global IP: it has an export that rook-clusterset did not ` +
-				`create, and does not change (ServiceExport rook-ceph/rook-ceph-mon-a); Rook will retry`,
+			message: `mon "a" is not ready for its global IP: it has an export that rook-clusterset didn't ` +
+				`create and won't change (ServiceExport rook-ceph/rook-ceph-mon-a); Rook will retry`,
 		},
 		"a new OSD of an unknown CephCluster is held": {
 			facts:  advertise.Input{New: newOSD, Export: osdReady},
@@ -183,8 +183,8 @@ func TestDecideDeployment(t *testing.T) {
 				New: newMon, Cluster: cluster, Export: ready, Listed: netip.MustParseAddr("242.0.0.9"),
 			},
 			action: admit.Refuse, code: reason.EndpointWrong,
-			message: `mon "a" cannot be given its global IP 242.0.0.10: it has another address in Rook's mon ` +
-				`endpoints, 242.0.0.9; Rook will retry`,
+			message: `mon "a" cannot be given its global IP 242.0.0.10: it is listed with a different address in ` +
+				`Rook's mon endpoints, 242.0.0.9; Rook will retry`,
 		},
 		"a new mon that is not in Rook's list is rewritten, as in a failover before Rook 1.20.5": {
 			facts:  advertise.Input{New: newMon, Cluster: cluster, Export: ready},
@@ -202,14 +202,14 @@ func TestDecideDeployment(t *testing.T) {
 				own.Args = append(own.Args, "--ms-bind-ipv4=false")
 			}), Cluster: cluster, Export: ready},
 			action: admit.Refuse, code: reason.AddressFamilyMismatch,
-			message: `mon "a" cannot be given its global IP 242.0.0.10: its Deployment cannot bind an address of the ` +
-				`family of its global IP; Rook will retry`,
+			message: `mon "a" cannot be given its global IP 242.0.0.10: its Deployment can't use its global IP, ` +
+				`because it listens on a different IP family; Rook will retry`,
 		},
 		"a malformed new mon is rejected": {
 			facts:  advertise.Input{New: renamed(monAt("10.96.0.1"), "other"), Cluster: cluster, Export: ready},
 			action: admit.Refuse, code: reason.Malformed,
-			message: `mon "a" cannot be given its global IP 242.0.0.10: its Deployment is not written as Rook writes ` +
-				`it; Rook will retry`,
+			message: `mon "a" cannot be given its global IP 242.0.0.10: its Deployment isn't in the format that ` +
+				`Rook writes; Rook will retry`,
 		},
 		"a new OSD that cannot bind its address is allowed": {
 			facts:  advertise.Input{New: osdWith("--ms-bind-ipv4=false"), Cluster: cluster, Export: osdReady},

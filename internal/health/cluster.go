@@ -1,6 +1,7 @@
 package health
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,15 +17,35 @@ import (
 // cluster and the recovery after a restart can each take more than an hour.
 const clusterLimit = 2 * time.Hour
 
-// ofCluster returns the finding for a state of the cluster. between follows the name, and precedes the state.
-func (e *examination) ofCluster(state reason.Reason, between string) Finding {
+// skipCauses say why a CephCluster is skipped.
+var skipCauses = map[reason.Code]string{
+	reason.ClusterDeleting:     "it is being deleted",
+	reason.ExternalCluster:     "it is external and has no daemons here",
+	reason.NetworkUnsupported:  "its network settings don't support global IPs",
+	reason.VersionTooOld:       "its Rook or Ceph version is too old",
+	reason.NoServiceExportKind: "the ServiceExport kind (multicluster.x-k8s.io) is not installed",
+	reason.NoRights:            "rook-clusterset has no rights in its namespace",
+	reason.SettingInvalid:      "its namespace has an invalid setting",
+	reason.RangeInvalid:        "its namespace has an invalid address range",
+}
+
+// ofCluster returns the finding for a state of the cluster, with the usual sentence of that state.
+func (e *examination) ofCluster(state reason.Reason) Finding {
+	return e.worded(state, state.Code.Sentence())
+}
+
+// worded returns the finding for a state of the cluster. predicate follows the name of the cluster.
+func (e *examination) worded(state reason.Reason, predicate string) Finding {
 	subject := "namespace " + e.Namespace
 	if e.Cluster != nil {
 		subject = "CephCluster " + e.Namespace + "/" + e.Cluster.Name
 	}
+	message := subject + " " + predicate
+	if state.Detail != "" {
+		message += ": " + state.Detail
+	}
 	return withoutNeedlessRemedy(Finding{
-		Code: state.Code, Class: state.Code.Class(), Message: subject + between + " " + state.String(),
-		Remedy: state.Code.Remedy(e.Namespace, ""),
+		Code: state.Code, Class: state.Code.Class(), Message: message, Remedy: state.Code.Remedy(e.Namespace, ""),
 	})
 }
 
@@ -69,7 +90,7 @@ func disabled(namespace string, exports int) Finding {
 // skipped returns why no daemon of the namespace is managed.
 func (e *examination) skipped() Finding {
 	why := e.SkipReason()
-	f := e.ofCluster(why, " is skipped: each daemon")
+	f := e.worded(why, "is skipped, because "+cmp.Or(skipCauses[why.Code], "it "+why.Code.Sentence()))
 	exports := len(inventory.Filter(e.Daemons, func(d inventory.Daemon) bool { return d.Export.Managed }))
 	switch {
 	case e.IsUnnamed:
@@ -77,9 +98,10 @@ func (e *examination) skipped() Finding {
 	case !e.Enabled && exports > 0:
 		return disabled(e.Namespace, exports)
 	case !e.Enabled && e.ClusterOrSettings().Settings.HasMistake():
-		return e.ofCluster(e.ClusterOrSettings().Settings.Problem(), " is not enabled, and")
+		return e.worded(e.ClusterOrSettings().Settings.Problem(),
+			"is not enabled, and its namespace has an invalid setting")
 	case !e.Enabled:
-		f.Message = fmt.Sprintf("namespace %s has no label %s=true", e.Namespace, v1alpha1.EnabledLabel)
+		f.Message = fmt.Sprintf("namespace %s doesn't have the %s=true label", e.Namespace, v1alpha1.EnabledLabel)
 	case e.Cluster == nil:
 		f.Message = "no CephCluster was found in namespace " + e.Namespace
 	default:
@@ -95,18 +117,18 @@ func (e *examination) cluster(daemons []Daemon, token Finding) []Finding {
 		return append(findings, migration)
 	}
 	if why := e.Cluster.Goal().ExcludesPeers; why.Code != "" {
-		return append(findings, e.ofCluster(why, ""))
+		return append(findings, e.ofCluster(why))
 	}
 	// A daemon that is not healthy also explains a missing mon and a token that cannot be used.
 	if !slices.ContainsFunc(daemons, func(d Daemon) bool { return d.Class != reason.Healthy }) {
 		if why := e.WaitForRook(); why.Code != "" {
-			findings = append(findings, e.limited(e.ofCluster(why, "")))
+			findings = append(findings, e.limited(e.ofCluster(why)))
 		} else if token.Code == reason.PeerTokenStale {
 			findings = append(findings, e.limited(token))
 		}
 	}
 	if len(findings) == 0 {
-		served := e.ofCluster(reason.Reason{Code: reason.Served}, "")
+		served := e.ofCluster(reason.Reason{Code: reason.Served})
 		served.Message = "CephCluster " + e.Namespace + "/" + e.Cluster.Name + " is supported"
 		return []Finding{served}
 	}
@@ -115,20 +137,20 @@ func (e *examination) cluster(daemons []Daemon, token Finding) []Finding {
 
 // problems returns the settings and faults that concern the whole cluster.
 func (e *examination) problems() (findings []Finding) {
-	add := func(state reason.Reason, between string) {
+	add := func(state reason.Reason, predicate string) {
 		// A metric has one series for each state.
 		isNew := !slices.ContainsFunc(findings, func(f Finding) bool { return f.Code == state.Code })
 		if state.Code != "" && isNew {
-			findings = append(findings, e.limited(e.ofCluster(state, between)))
+			findings = append(findings, e.limited(e.worded(state, cmp.Or(predicate, state.Code.Sentence()))))
 		}
 	}
-	between := map[reason.Reason]string{
-		e.Cluster.NetworkProblem(): " keeps its global IPs, but new OSDs get none: each",
-		e.Cluster.ReleaseProblem(): " keeps its global IPs, but can't be migrated or rolled back: each daemon",
-		e.Cluster.PortProblem():    " has a daemon that",
+	predicates := map[reason.Reason]string{
+		e.Cluster.NetworkProblem(): "keeps its global IPs, but its network settings prevent new OSDs from getting one",
+		e.Cluster.ReleaseProblem(): "keeps its global IPs, but its version is too old for a migration or rollback",
+		e.Cluster.PortProblem():    "has daemons that can't use global IPs",
 	}
 	for _, problem := range e.ClusterProblems() {
-		add(problem, between[problem])
+		add(problem, predicates[problem])
 	}
 	for i := range e.Denied {
 		if _, ofDaemon := e.Denied[i].Daemon(e.Namespace); !ofDaemon {
@@ -138,7 +160,7 @@ func (e *examination) problems() (findings []Finding) {
 	findings = append(findings, e.monProblems()...)
 	if detail := e.Reported.Unchecked; detail != "" {
 		// However long this lasts, it says nothing about the daemons.
-		findings = append(findings, e.ofCluster(reason.Reason{Code: reason.AddressUnchecked, Detail: detail}, ""))
+		findings = append(findings, e.ofCluster(reason.Reason{Code: reason.AddressUnchecked, Detail: detail}))
 	}
 	add(e.PeerTokenProblem(), "")
 	return findings
@@ -174,7 +196,7 @@ func (e *examination) lostQuorum() (f Finding, isEndangered bool) {
 		return Finding{}, false
 	}
 	f = e.ofCluster(*reason.Errorf(reason.QuorumEndangered,
-		"%d of %d have lost their addresses: %s", len(lost), len(mons), strings.Join(lost, ", ")), "")
+		"%d of %d have lost their addresses (%s)", len(lost), len(mons), strings.Join(lost, ", ")))
 	f.Remedy = "Don't restart or replace any mon. " + reason.RestoreAddresses
 	return f, true
 }
@@ -190,7 +212,7 @@ func (e *examination) unreachableMons() []Finding {
 	if reported.Reason == reason.QuorumEndangered {
 		code = reason.QuorumEndangered
 	}
-	f := e.ofCluster(reason.Reason{Code: code}, "")
+	f := e.ofCluster(reason.Reason{Code: code})
 	f.Message = reported.Message
 	return []Finding{f}
 }
@@ -204,7 +226,7 @@ func (in Input) WaitForRook() reason.Reason {
 	switch {
 	case mons == 0 || mons < in.Cluster.MonCount:
 		return reason.Reason{
-			Code: reason.MonCountDiffers, Detail: fmt.Sprintf("of %d there are %d", in.Cluster.MonCount, mons),
+			Code: reason.MonCountDiffers, Detail: fmt.Sprintf("%d of %d mons exist", mons, in.Cluster.MonCount),
 		}
 	case !in.Reported.AddressesComplete && !in.Cluster.IsReady():
 		return reason.Reason{Code: reason.ClusterNotReady}

@@ -44,7 +44,7 @@ func (e *examination) daemon(d inventory.Daemon) Finding {
 		return f
 	case f.Code == reason.KeepsClusterIP && d.Floating:
 		f.Class = reason.Unhealthy
-		f.Remedy = "A floating mon cannot be migrated. Remove it from the CephCluster, so that peers reach every mon."
+		f.Remedy = "A floating mon can't be migrated. Remove it from the CephCluster so that peers can reach all mons."
 		return f
 	case f.Code == reason.KeepsClusterIP && e.IsLeftBehind(d):
 		f.Remedy = reason.MonLeftBehind.Remedy(e.Namespace, d.Daemon.Name())

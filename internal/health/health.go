@@ -156,7 +156,7 @@ func (d Diagnosis) Cause() Finding {
 // Advice returns the remedy as it follows the message, or "".
 func (f Finding) Advice() string {
 	if f.Class == reason.InProgress && f.Code != reason.MigrationOff && f.Remedy != "" {
-		return "If this lasts: " + f.Remedy
+		return "If this persists: " + f.Remedy
 	}
 	return f.Remedy
 }
@@ -189,7 +189,7 @@ func (e *examination) start(key string) time.Time {
 func (e *examination) limit(f Finding, key string, limit time.Duration) Finding {
 	if since := e.start(key); e.Now.Sub(since) > limit {
 		f.Class = reason.Unhealthy
-		f.Message += fmt.Sprintf(", since %s", since.UTC().Format(time.RFC3339))
+		f.Message += fmt.Sprintf("; unchanged since %s", since.UTC().Format(time.RFC3339))
 	}
 	return f
 }

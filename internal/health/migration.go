@@ -59,30 +59,39 @@ func (e *examination) migration(daemons []Daemon, others []Finding) (f Finding, 
 	if waiting == 0 && !restartsMgrs && !restartsMons && !isIncomplete {
 		return Finding{}, false
 	}
-	state := reason.Reason{Code: e.Cluster.Goal().UnderWay, Detail: fmt.Sprintf("daemons that remain: %d", waiting)}
+	state := reason.Reason{Code: e.Cluster.Goal().UnderWay, Detail: remaining(waiting)}
 
 	if step.Reason == reason.MigrationOff {
 		state.Code = reason.MigrationOff
-		return e.ofCluster(state, ""), true
+		return e.ofCluster(state), true
 	}
 	isReported := slices.ContainsFunc(others, func(f Finding) bool { return f.Code == step.Reason }) ||
 		slices.ContainsFunc(daemons, func(d Daemon) bool {
 			return d.Code == step.Reason && d.Class == reason.Unhealthy
 		})
 	needsAdmin := step.Reason.Class() == reason.Unhealthy && !isReported
-	stuck := reason.Reason{Code: reason.MigrationStuck, Detail: cmp.Or(step.Message, "no leader has reported a step")}
+	stuck := reason.Reason{Code: reason.MigrationStuck, Detail: cmp.Or(step.Message, "no step has been reported")}
 	switch since := e.start(MigrationKey); {
 	case needsAdmin:
 	case e.Now.Sub(since) > clusterLimit+e.Failover.Timeout:
-		stuck.Detail = fmt.Sprintf("no progress since %s: %s", since.UTC().Format(time.RFC3339), stuck.Detail)
+		stuck.Detail = fmt.Sprintf("%s. There has been no progress since %s",
+			stuck.Detail, since.UTC().Format(time.RFC3339))
 	case step.Reason.Class() == reason.Unknown && !isReported:
-		f = e.ofCluster(reason.Reason{Code: step.Reason}, "")
-		f.Message = "the migration waits: " + step.Message
+		f = e.ofCluster(reason.Reason{Code: step.Reason})
+		f.Message = "the migration is waiting: " + step.Message
 		return f, true
 	default:
-		return e.ofCluster(state, ""), true
+		return e.ofCluster(state), true
 	}
-	f = e.ofCluster(stuck, "")
+	f = e.ofCluster(stuck)
 	f.Remedy = cmp.Or(step.Reason.Remedy(e.Namespace, step.Daemon), f.Remedy)
 	return f, true
+}
+
+// remaining returns the number of daemons that still have to be migrated, in words.
+func remaining(daemons int) string {
+	if daemons == 1 {
+		return "1 daemon remains"
+	}
+	return fmt.Sprintf("%d daemons remain", daemons)
 }

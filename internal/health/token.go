@@ -16,26 +16,26 @@ import (
 func (e *examination) token() Finding {
 	secret := "Secret " + e.Namespace + "/" + monlist.PeerTokenName(e.Cluster.Name)
 	if why := e.Cluster.Goal().ExcludesPeers; why.Code != "" {
-		return e.ofCluster(why, "")
+		return e.ofCluster(why)
 	}
 	if mon, found := inventory.MonWithoutGlobalIP(e.Daemons); found {
 		f := ofDaemon(mon, e.StateOf(mon))
 		if f.Class == reason.Healthy {
 			f = ofDaemon(mon, reason.Reason{Code: reason.PeerTokenStale})
 		}
-		f.Message = fmt.Sprintf("%s contains %s, which is not at its global IP: do not copy it to a peer",
+		f.Message = fmt.Sprintf("%s contains %s, which isn't at its global IP, so don't copy the Secret to a peer",
 			secret, mon.Daemon)
 		return f
 	}
 	since := e.RookMemory.TokenCorrectSince
 	if e.RookMemory.Stale() || since.IsZero() || e.removesMon() {
-		f := e.ofCluster(reason.Reason{Code: reason.PeerTokenStale}, "")
+		f := e.ofCluster(reason.Reason{Code: reason.PeerTokenStale})
 		f.Message = secret + " " + reason.PeerTokenStale.Sentence()
 		return f
 	}
 	return Finding{
 		Code: reason.PeerTokenRight, Class: reason.Healthy,
-		Message: fmt.Sprintf("%s contains the global IPs of the mons since %s, and can be copied to a peer",
+		Message: fmt.Sprintf("%s has had the global IPs of the mons since %s, and can be copied to a peer",
 			secret, since.Format(time.RFC3339)),
 	}
 }

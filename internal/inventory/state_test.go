@@ -21,7 +21,7 @@ func TestDaemonState(t *testing.T) {
 	}{
 		"all addresses are the same": {
 			change: func(*inventory.Daemon) {},
-			want:   reason.Reason{Code: reason.OK}, text: "advertises its global IP wherever it should",
+			want:   reason.Reason{Code: reason.OK}, text: "advertises its global IP",
 		},
 		"the mon is at its ClusterIP without an export": {
 			change: func(m *inventory.Daemon) {
@@ -42,7 +42,7 @@ func TestDaemonState(t *testing.T) {
 		"the export has another owner": {
 			change: func(m *inventory.Daemon) { m.Export.Managed = false },
 			want:   reason.Reason{Code: reason.ExportForeign, Detail: "ServiceExport rook-ceph/rook-ceph-mon-a"},
-			text: "has an export that rook-clusterset did not create, and does not change (ServiceExport " +
+			text: "has an export that rook-clusterset didn't create and won't change (ServiceExport " +
 				"rook-ceph/rook-ceph-mon-a)",
 		},
 		"the export is not Valid": {
@@ -60,7 +60,7 @@ func TestDaemonState(t *testing.T) {
 					"1.2.3.4"
 			},
 			want: reason.Reason{Code: reason.OutsideGlobalCIDR, Detail: "1.2.3.4"},
-			text: "was given an address that is not known to be in this cluster's global CIDR (1.2.3.4)",
+			text: "was given an address outside this cluster's known range of global IPs (1.2.3.4)",
 		},
 		"no source has an address": {
 			change: func(m *inventory.Daemon) { m.Export.GlobalIP = netip.Addr{} },
@@ -72,8 +72,7 @@ func TestDaemonState(t *testing.T) {
 		"the export has a new address": {
 			change: func(m *inventory.Daemon) { m.Export.GlobalIP = other },
 			want:   reason.Reason{Code: reason.AddressDrifted, Detail: "10.96.0.7"},
-			text: "advertises another global IP than its export has now, and keeps it until it is moved or replaced " +
-				"(10.96.0.7)",
+			text: "advertises a global IP that its export no longer has (10.96.0.7)",
 		},
 		"a missing Deployment is reported before a wrong entry": {
 			change: func(m *inventory.Daemon) { m.Deployed, m.Address, m.Listed = false, netip.Addr{}, other },
@@ -92,12 +91,12 @@ func TestDaemonState(t *testing.T) {
 		"Rook's list has another address": {
 			change: func(m *inventory.Daemon) { m.Listed = other },
 			want:   reason.Reason{Code: reason.EndpointWrong, Detail: "Rook keeps 10.96.0.7"},
-			text:   "has another address in Rook's mon endpoints (Rook keeps 10.96.0.7)",
+			text:   "is listed with a different address in Rook's mon endpoints (Rook keeps 10.96.0.7)",
 		},
 		"Rook's list does not have the mon": {
 			change: func(m *inventory.Daemon) { m.Listed = netip.Addr{} },
 			want:   reason.Reason{Code: reason.EndpointWrong, Detail: "Rook keeps none"},
-			text:   "has another address in Rook's mon endpoints (Rook keeps none)",
+			text:   "is listed with a different address in Rook's mon endpoints (Rook keeps none)",
 		},
 		"the daemon was deleted, and its export is an orphan": {
 			change: func(m *inventory.Daemon) {
@@ -105,7 +104,7 @@ func TestDaemonState(t *testing.T) {
 					fixture.Noon
 			},
 			want: reason.Reason{Code: reason.Leaving, Detail: "missed since 2026-03-01T12:00:00Z"},
-			text: "no longer exists, and its export is removed after the grace period (missed since " +
+			text: "no longer exists, and its export will be removed after the grace period (missed since " +
 				"2026-03-01T12:00:00Z)",
 		},
 		"Rook deleted the mon a moment ago": {
@@ -114,11 +113,11 @@ func TestDaemonState(t *testing.T) {
 					"False"
 			},
 			want: reason.Reason{Code: reason.Leaving},
-			text: "no longer exists, and its export is removed after the grace period",
+			text: "no longer exists, and its export will be removed after the grace period",
 		},
 		"the daemon was recreated": {
 			change: func(m *inventory.Daemon) { m.Export.OrphanedSince = fixture.Noon },
-			want:   reason.Reason{Code: reason.OK}, text: "advertises its global IP wherever it should",
+			want:   reason.Reason{Code: reason.OK}, text: "advertises its global IP",
 		},
 		"the address is neither a ClusterIP nor global, although the export has the same": {
 			change: func(m *inventory.Daemon) {
@@ -131,7 +130,7 @@ func TestDaemonState(t *testing.T) {
 			change: func(m *inventory.Daemon) {
 				m.Daemon, m.Listed = rook.Daemon{Type: rook.OSD, ID: "0"}, netip.Addr{}
 			},
-			want: reason.Reason{Code: reason.OK}, text: "advertises its global IP wherever it should",
+			want: reason.Reason{Code: reason.OK}, text: "advertises its global IP",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -55,10 +55,10 @@ func run(ctx context.Context, root *cobra.Command, args []string, in io.Reader, 
 func Root(version, program string, others ...*cobra.Command) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "rook-clusterset",
-		Short: "Clusterset IPs for the mons and OSDs of Rook",
-		Long: "rook-clusterset makes each mon and OSD of Rook advertise the global IP of its\n" +
-			"exported Service, so that Kubernetes clusters whose pod and service networks\n" +
-			"overlap can mirror Ceph data.",
+		Short: "Connect Rook Ceph clusters for mirroring and disaster recovery",
+		Long: "rook-clusterset gives Rook's mons and OSDs global IPs that other Kubernetes\n" +
+			"clusters can reach, even if their pod and service networks overlap. Use these\n" +
+			"commands to check a cluster, connect it to a peer, and fail over PVCs.",
 		Version:       version,
 		Annotations:   map[string]string{cobra.CommandDisplayNameAnnotation: displayName(program)},
 		SilenceUsage:  true,

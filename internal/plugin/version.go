@@ -25,14 +25,20 @@ type versions struct {
 func versionCommand(version string) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "version",
-		Short: "Print the version of this client, and the image that runs in the cluster",
-		Args:  cmdline.NoArguments,
+		Short: "Show the versions of the plugin and of rook-clusterset in the cluster",
+		Long: "Show the version of this plugin, the version and image of rook-clusterset in the cluster, and the " +
+			"Kubernetes version. Use --client to show only the plugin's version, without connecting to a cluster.",
+		Args: cmdline.NoArguments,
 	}
 	clusterFlags, outputFlags := cluster.AddFlags(cmd, false), output.AddFlags(cmd, "")
 	// Like kubectl version, the command accepts -n, which an alias can contain.
 	cmd.Flags().Lookup("namespace").Hidden, cmd.Flags().Lookup("no-headers").Hidden = true, true
+	clientOnly := cmd.Flags().Bool("client", false, "show only the plugin's version, without connecting to a cluster")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		v := versions{Client: version}
+		if *clientOnly {
+			return v.print(cmd.OutOrStdout(), cmd.ErrOrStderr(), outputFlags)
+		}
 		c, err := clusterFlags.Connect(cmd.Context(), version, "")
 		if err == nil {
 			pods, listErr := c.ManagerPods(cmd.Context())
@@ -53,7 +59,14 @@ func versionCommand(version string) *cobra.Command {
 func (v versions) print(out, errOut io.Writer, outputFlags *output.Flags) (err error) {
 	switch {
 	case !outputFlags.ForPeople():
-		_, err = outputFlags.Print(out, v,
+		object := struct {
+			metav1.TypeMeta
+			versions
+		}{metav1.TypeMeta{APIVersion: probe.StatusVersion, Kind: "Version"}, v}
+		if v.Server == cluster.UnknownVersion {
+			object.Server = ""
+		}
+		_, err = outputFlags.Print(out, object,
 			&metav1.Table{Rows: []metav1.TableRow{output.NewRow(probe.StatusVersion+" Version", "", v.Client)}}, false)
 	case v.Server == "":
 		fmt.Fprintf(out, "Client Version: %s\n", v.Client)
@@ -66,8 +79,8 @@ func (v versions) print(out, errOut io.Writer, outputFlags *output.Flags) (err e
 	}
 	if v.Server != v.Client && v.Server != "" && v.Server != cluster.UnknownVersion {
 		output.PrintText(errOut, "WARNING: ",
-			"check and plan can be wrong, because the client and the server have different versions. Install the "+
-				"client "+v.Server)
+			"The plugin and rook-clusterset in the cluster have different versions, so the results of check and plan "+
+				"may be wrong. Install version "+v.Server+" of the plugin.")
 	}
 	return err
 }

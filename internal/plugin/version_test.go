@@ -1,8 +1,11 @@
 package plugin
 
 import (
+	"bytes"
 	"io"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/plugintest"
@@ -28,4 +31,11 @@ func TestVersionOutput(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestClientVersionNeedsNoCluster(t *testing.T) {
+	var out bytes.Buffer
+	args := []string{"rook-clusterset", "version", "--client", "--kubeconfig=/does/not/exist"}
+	require.Zero(t, execute(t, "v0.1.0", args, nil, &out, &out))
+	require.Equal(t, "Client Version: v0.1.0\n", out.String())
 }

@@ -62,11 +62,15 @@ func (p *Provider) Usage(s inventory.Snapshot) resolver.Usage {
 
 // String returns the counts in sentences.
 func (c addressCount) String() string {
-	return fmt.Sprintf(
-		"%d of %d for mons (one is for a failover), %d of %d for mgrs and MDS daemons, and %d of %d for "+
-			"OSDs, in %s. That takes %d LoadBalancer Services.",
-		c.Mons.Needed, c.Mons.Available, c.MgrsAndMDS.Needed, c.MgrsAndMDS.Available, c.OSDs.Needed, c.OSDs.Available,
-		cmp.Or(c.Range, "no valid range"), c.Services)
+	if c.Range == "" {
+		return fmt.Sprintf("The cluster needs %d addresses for mons (including a spare for failover), %d for mgrs and "+
+			"MDS daemons, and %d for OSDs, but the namespace doesn't have a valid range yet.",
+			c.Mons.Needed, c.MgrsAndMDS.Needed, c.OSDs.Needed)
+	}
+	return fmt.Sprintf("In the range %s, the cluster needs %d of the %d addresses for mons (including a spare for "+
+		"failover), %d of the %d for mgrs and MDS daemons, and %d of the %d for OSDs. It uses %d LoadBalancer "+
+		"Services.", c.Range, c.Mons.Needed, c.Mons.Available, c.MgrsAndMDS.Needed, c.MgrsAndMDS.Available,
+		c.OSDs.Needed, c.OSDs.Available, c.Services)
 }
 
 // Shortage implements resolver.Usage.

@@ -15,11 +15,12 @@ func TestPlanCountsTheAddresses(t *testing.T) {
 	deployed := func(kind rook.Type, id string) inventory.Daemon {
 		return inventory.Daemon{Observed: inventory.Observed{Daemon: rook.Daemon{Type: kind, ID: id}, Deployed: true}}
 	}
-	const begin = "4 of 10 for mons (one is for a failover), 1 of 21 for mgrs and MDS daemons, and "
+	const begin = "In the range 10.200.1.0/26, the cluster needs 4 of the 10 addresses for mons (including a spare " +
+		"for failover), 1 of the 21 for mgrs and MDS daemons, and "
 	for name, c := range map[string]struct{ highestOSD, want, shortage string }{
-		"all fit": {"31", begin + "32 of 32 for OSDs, in 10.200.1.0/26. That takes 6 LoadBalancer Services.", ""},
+		"all fit": {"31", begin + "32 of the 32 for OSDs. It uses 6 LoadBalancer Services.", ""},
 		"an ID is too high": {
-			"32", begin + "33 of 32 for OSDs, in 10.200.1.0/26. That takes 6 LoadBalancer Services.",
+			"32", begin + "33 of the 32 for OSDs. It uses 6 LoadBalancer Services.",
 			"The OSDs need 33 addresses, but the range 10.200.1.0/26 only has 32 for them. Widen it in the " +
 				"rook-clusterset.io/cidr annotation of the namespace.",
 		},
@@ -36,6 +37,7 @@ func TestPlanCountsTheAddresses(t *testing.T) {
 			p := &Provider{choice: choice{inRange: layout{Prefix: netip.MustParsePrefix("10.200.1.0/26")}}}
 			require.Equal(t, c.want, p.Usage(s).String())
 			require.Equal(t, c.shortage, p.Usage(s).Shortage())
+			require.Contains(t, (&Provider{}).Usage(s).String(), "OSDs, but the namespace doesn't have a valid range")
 		})
 	}
 }

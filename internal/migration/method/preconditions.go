@@ -86,7 +86,7 @@ func Off(in Input, d inventory.Daemon) reason.Reason {
 		in.Cluster.NetworkProblem(),
 		OldRook(in, d),
 		Mistake(in, d),
-		When(in.Cluster.Settings.MigrationOff, reason.MigrationOff, "%s on the namespace is false",
+		When(in.Cluster.Settings.MigrationOff, reason.MigrationOff, "the namespace has the %s=false label",
 			v1alpha1.MigrateLabel),
 	)
 }

@@ -136,10 +136,10 @@ func (Method) Outlook(in method.Input, daemons int) method.Outlook {
 	return method.Outlook{
 		Name: v1alpha1.MonMigrationInPlace, How: "moves in place", HowUnderWay: "moving",
 		Duration: duration, Steps: daemons, AtOnce: 1, Obstacle: moveObstacle(in),
-		Effects: "One restarts at a time, and keeps its name and its store. The other mons keep the quorum, so " +
-			"clients continue. A new connection can wait about 10s. Ceph reports MON_DOWN meanwhile. " +
-			"Another cluster that uses this one in Rook's external mode can miss a move and keep the old " +
-			"addresses: correct them there afterwards (docs/external-clients.md#after-mons-have-moved).",
+		Effects: "They restart one at a time and keep their names and data. The other mons keep the quorum, so " +
+			"clients keep working, but a new connection can take about 10s and Ceph reports MON_DOWN. " +
+			"A cluster that uses this one in Rook's external mode can miss a move and keep the old " +
+			"addresses, so correct them there afterwards (docs/external-clients.md#after-mons-have-moved).",
 	}
 }
 

@@ -93,12 +93,13 @@ func (Method) Outlook(in method.Input, daemons int) method.Outlook {
 		Duration: time.Duration(daemons) * (in.Failover.Timeout + in.Failover.Interval + replacing),
 		Obstacle: cmp.Or(noFailover(in, inventory.Daemon{}), replacesEarly(in, inventory.Daemon{})),
 		Effects: fmt.Sprintf(
-			"Rook replaces a mon %s after it was stopped (spec.healthCheck.daemonHealth.mon.timeout, or "+
-				"ROOK_MON_OUT_TIMEOUT of its operator). If the mon is not replaced %s later, it is started again. The "+
-				"other mons keep the quorum, so clients continue. Ceph reports MON_DOWN, so silence alerts for it. "+
-				"Clients that you have configured with the addresses of the mons yourself need the new addresses "+
-				"afterwards. Before the first replacement and after the last, all mons but one restart. That keeps "+
-				"Ceph from giving one ID to two clients, which loses writes.", in.Failover.Timeout, in.Settings.Slack),
+			"Each mon is stopped, and Rook replaces it after %s (spec.healthCheck.daemonHealth.mon.timeout, or "+
+				"ROOK_MON_OUT_TIMEOUT in the operator). If Rook hasn't done so %s later, the mon is started again. "+
+				"The other mons keep the quorum, so clients keep working, but you may want to silence alerts for "+
+				"MON_DOWN. Clients that you have configured with mon addresses yourself need the new addresses "+
+				"afterwards. Before the first replacement and after the last, all mons but one restart. This keeps "+
+				"Ceph from giving the same ID to two clients, which would lose writes.",
+			in.Failover.Timeout, in.Settings.Slack),
 	}
 }
 

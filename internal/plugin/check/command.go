@@ -112,7 +112,7 @@ func runCommand(cmd *cobra.Command, version string, o options) error {
 	for _, r := range report {
 		names.Rows = append(names.Rows, output.NewRow(probe.StatusVersion+" Check", "", r.Check))
 	}
-	if _, err := o.output.Print(cmd.OutOrStdout(), report, names, false); err != nil {
+	if _, err := o.output.Print(cmd.OutOrStdout(), output.NewList("CheckList", report), names, false); err != nil {
 		return err
 	}
 	return o.verdict(report)

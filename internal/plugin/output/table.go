@@ -6,6 +6,8 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/probe"
 )
 
 // NewTable returns a table without rows. The columns after the first ones are only printed with -o wide.
@@ -21,17 +23,18 @@ func NewTable(first int, columns ...string) *metav1.Table {
 	return t
 }
 
-// Records returns the rows for programs, by the names of the columns.
-func Records(t *metav1.Table) []map[string]any {
-	all := []map[string]any{}
-	for _, row := range t.Rows {
-		record := map[string]any{}
-		for i, cell := range row.Cells {
-			record[strings.ToLower(t.ColumnDefinitions[i].Name)] = cell
-		}
-		all = append(all, record)
+// List is what a command prints for programs if its result has several items.
+type List[T any] struct {
+	metav1.TypeMeta `json:",inline"`
+
+	Items []T `json:"items"`
+}
+
+// NewList returns a list of the kind, such as "CheckList". Its items are never null in JSON.
+func NewList[T any](kind string, items []T) List[T] {
+	return List[T]{
+		TypeMeta: metav1.TypeMeta{APIVersion: probe.StatusVersion, Kind: kind}, Items: append([]T{}, items...),
 	}
-	return all
 }
 
 // NewRow returns the row of an object, such as "apps/v1 Deployment".

@@ -143,7 +143,7 @@ func PrintFindings(w io.Writer, findings []Finding) {
 			names = append(names[:maxNamed], fmt.Sprintf("%d more", more))
 		}
 		if len(names) > 0 {
-			text = strings.TrimSuffix(text, ".") + ". The same: " + strings.Join(names, ", ")
+			text = strings.TrimSuffix(text, ".") + ". The same applies to " + strings.Join(names, ", ")
 		}
 		PrintText(w, "", text)
 		if f.Remedy != "" {

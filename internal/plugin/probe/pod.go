@@ -23,6 +23,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/manager"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
 	cephprobe "github.com/rook-clusterset/rook-clusterset/internal/probe"
 )
 
@@ -94,10 +95,11 @@ func (f probeFlags) runPod(
 	if err != nil {
 		return nil, err
 	}
-	var found []cephprobe.Finding
-	if err := json.Unmarshal(onlyJSON(text), &found); err != nil {
+	var list output.List[cephprobe.Finding]
+	if err := json.Unmarshal(onlyJSON(text), &list); err != nil {
 		return nil, fmt.Errorf("read the result of the pod: it printed %q", text[:min(len(text), 500)])
 	}
+	found := list.Items
 	for i := range found {
 		found[i].Node = pod.Spec.NodeName
 	}

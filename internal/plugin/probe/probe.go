@@ -177,7 +177,7 @@ func Print(w io.Writer, findings []cephprobe.Finding, outputFlags *output.Flags)
 			})
 		}
 	}
-	if more, err := outputFlags.Print(w, append([]cephprobe.Finding{}, findings...), table, false); !more {
+	if more, err := outputFlags.Print(w, output.NewList("ProbeList", findings), table, false); !more {
 		return err
 	}
 	output.PrintFindings(w, problems)

@@ -68,7 +68,7 @@ func readPlanned(ctx context.Context, c cluster.Connection, namespace string) (p
 	p.outside = append(p.outside, closed...)
 	for _, err := range []error{nodesErr, policiesErr} {
 		if apierrors.IsForbidden(err) {
-			p.unread = append(p.unread, fmt.Sprintf("The plan can be missing something that blocks it: %v", err))
+			p.unread = append(p.unread, fmt.Sprintf("The plan may not show everything that blocks it: %v", err))
 		} else if err != nil {
 			return planned{}, err
 		}

@@ -40,11 +40,13 @@ type Form struct {
 	Problems []string `json:"problems"`
 	Warnings []string `json:"warnings"`
 	// PeerTokens describe for each CephCluster whether its peer token can be copied.
-	PeerTokens []string `json:"peerTokens"`
+	PeerTokens []string `json:"-"`
 
 	diagnoses []health.Diagnosis
 	// ofInstallation are the problems that are not part of a diagnosis.
 	ofInstallation []string
+	// showsFindings is true if the output explains the findings, so that notes and the error needn't repeat them.
+	showsFindings bool
 }
 
 type namespaceStatus struct {
@@ -53,18 +55,22 @@ type namespaceStatus struct {
 	Class     reason.Class `json:"class"`
 	// Findings are the states of the cluster as a whole.
 	Findings []health.Finding `json:"findings"`
+	// PeerToken says whether the peer token can be copied. It is nil for a cluster without global IPs.
+	PeerToken *health.Finding `json:"peerToken,omitempty"`
 }
 
 type daemonStatus struct {
-	Namespace  string       `json:"namespace"`
-	Type       string       `json:"type"`
-	ID         string       `json:"id"`
-	Service    string       `json:"service"`
-	Valid      string       `json:"valid"`
-	GlobalIP   string       `json:"globalIP"`
-	Exported   *metav1.Time `json:"exported,omitempty"`
-	Deployment string       `json:"deployment"`
-	Endpoint   string       `json:"endpoint"`
+	Namespace string `json:"namespace"`
+	Type      string `json:"type"`
+	ID        string `json:"id"`
+	Service   string `json:"service"`
+	// Valid and ValidReason are those of the export's Valid condition. They are empty if it has none.
+	Valid       string       `json:"valid"`
+	ValidReason string       `json:"validReason,omitempty"`
+	GlobalIP    string       `json:"globalIP"`
+	Exported    *metav1.Time `json:"exported,omitempty"`
+	Deployment  string       `json:"deployment"`
+	Endpoint    string       `json:"endpoint"`
 	// Secret is the address of the mon in Rook's Secret. It is empty if the user cannot read the Secret.
 	Secret  string       `json:"secret,omitempty"`
 	State   string       `json:"state"`
@@ -72,13 +78,17 @@ type daemonStatus struct {
 	Healthy bool         `json:"healthy"`
 	Message string       `json:"message,omitempty"`
 	Remedy  string       `json:"remedy,omitempty"`
+
+	// conditions is the EXPORT VALID column.
+	conditions string
 }
 
 func statusRow(diagnosed health.Daemon) daemonStatus {
 	d := diagnosed.Observed
 	row := daemonStatus{
 		Namespace: d.Daemon.Namespace, Type: string(d.Daemon.Type), ID: d.Daemon.ID, Service: d.Daemon.Name(),
-		Valid: validText(d.Export), GlobalIP: rook.AddressText(d.Export.GlobalIP),
+		Valid: string(d.Export.Valid), ValidReason: d.Export.ValidReason, conditions: validText(d.Export),
+		GlobalIP:   rook.AddressText(d.Export.GlobalIP),
 		Deployment: rook.AddressText(d.Address), Endpoint: rook.AddressText(d.Listed),
 		State: string(diagnosed.Code), Class: diagnosed.Class, Healthy: diagnosed.Class == reason.Healthy,
 		Remedy: diagnosed.Remedy,
@@ -114,7 +124,8 @@ func newStatusForm(now time.Time, diagnoses []health.Diagnosis, problems []strin
 		diagnoses: diagnoses, ofInstallation: problems,
 	}
 	for _, d := range diagnoses {
-		form.Namespaces = append(form.Namespaces, namespaceStatus{d.Namespace, d.Cluster, d.Class, d.Findings})
+		form.Namespaces = append(form.Namespaces,
+			namespaceStatus{Namespace: d.Namespace, Cluster: d.Cluster, Class: d.Class, Findings: d.Findings})
 		for _, finding := range d.Findings {
 			if finding.Class == reason.Unhealthy {
 				form.Problems = append(form.Problems, finding.String())
@@ -140,34 +151,49 @@ func (f Form) cause() (reason.Class, string) {
 	}
 	worst := health.Worst(f.diagnoses)
 	if worst.IsEmpty() {
-		return worst.Class, worst.Cause().Message + ": select the namespace of the CephCluster with -n, or all with -A"
+		return worst.Class, worst.Cause().Message + ". Select the CephCluster's namespace with -n, or use -A"
 	}
 	return worst.Class, worst.Cause().Message
 }
 
 // verdict returns the error that gives the command its exit code.
-func (f Form) verdict() error { return output.ClassError(f.cause()) }
+func (f Form) verdict() error {
+	class, cause := f.cause()
+	isPrinted := len(f.ofInstallation) > 0 || len(f.diagnoses) > 0 && !health.Worst(f.diagnoses).IsEmpty()
+	if f.showsFindings && isPrinted {
+		cause = "see the messages above"
+	}
+	return output.ClassError(class, cause)
+}
+
+// notes returns the warnings and the problems of the installation, without those that a printed finding quotes.
+func (f Form) notes() []string {
+	warnings := slices.DeleteFunc(slices.Clone(f.Warnings), func(warning string) bool {
+		return f.showsFindings && slices.ContainsFunc(f.diagnoses, func(d health.Diagnosis) bool {
+			text, isOfNamespace := strings.CutPrefix(warning, d.Namespace+": ")
+			return isOfNamespace && isQuoted(d, text)
+		})
+	})
+	return append(warnings, f.ofInstallation...)
+}
 
 func (f Form) print(w io.Writer, outputFlags *output.Flags, withNamespace bool) error {
 	table := output.NewTable(5, "Name", "Global IP", "Advertises", "Export age", "State", "Class", "In mon endpoints",
 		"In mon_host", "Export valid")
 	for _, d := range f.Daemons {
 		table.Rows = append(table.Rows, output.NewRow(daemonKind, d.Namespace, d.Service, d.Service, d.GlobalIP,
-			d.Deployment, d.age(f.Time.Time), d.State, string(d.Class), d.Endpoint, d.Secret, d.Valid))
+			d.Deployment, d.age(f.Time.Time), d.State, string(d.Class), d.Endpoint, d.Secret, d.conditions))
 	}
 	if more, err := outputFlags.Print(w, f, table, withNamespace); !more {
 		return err
 	}
-	printDaemonFindings(w, f.diagnoses)
+	printFindings(w, findingsOf(f.diagnoses...))
 	output.PrintText(w, "", f.summary())
 	for _, d := range f.diagnoses {
-		printClusterFindings(w, d)
+		output.PrintText(w, "", d.Summary())
 	}
 	for _, line := range f.PeerTokens {
-		isPrinted := slices.ContainsFunc(f.diagnoses, func(d health.Diagnosis) bool {
-			return slices.ContainsFunc(d.Findings, func(f health.Finding) bool { return f.Message == line })
-		})
-		if !isPrinted {
+		if !slices.ContainsFunc(f.diagnoses, func(d health.Diagnosis) bool { return isQuoted(d, line) }) {
 			output.PrintText(w, "", line)
 		}
 	}

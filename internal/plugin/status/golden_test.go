@@ -136,7 +136,7 @@ func everyState(t *testing.T) Form {
 	}
 	f.Warnings = append(f.Warnings, "rook-ceph: 1 mon and 0 OSDs remain to be migrated to global IPs")
 	f.PeerTokens = append(f.PeerTokens,
-		"Secret rook-ceph/cluster-peer-token-my-cluster contains the global IPs of the mons since "+
+		"Secret rook-ceph/cluster-peer-token-my-cluster has had the global IPs of the mons since "+
 			"2026-03-01T11:00:00Z, and can be copied to a peer")
 	return f
 }
@@ -192,7 +192,7 @@ func TestStatusWithoutDaemons(t *testing.T) {
 	require.Equal(t, output.ExitUnknown, output.ExitCode(f.verdict()))
 	require.Equal(t, "no daemons\n", printed(t, f, ""))
 	for _, want := range []string{
-		`"daemons": []`, `"problems": []`, `"warnings": []`, `"peerTokens": []`, `"states": {}`, `"healthy": false`,
+		`"daemons": []`, `"problems": []`, `"warnings": []`, `"states": {}`, `"healthy": false`,
 	} {
 		require.Contains(t, printed(t, f, "json"), want)
 	}
@@ -201,7 +201,7 @@ func TestStatusWithoutDaemons(t *testing.T) {
 func TestSameProblemOfManyOSDsNeedsFewLines(t *testing.T) {
 	daemons := slices.Repeat([]inventory.Daemon{daemonIn(reason.NoAnswer, "a")}, 1000)
 	lines := strings.Split(strings.TrimSpace(printed(t, newStatusForm(lookedAt, diagnosed(daemons...), nil), "")), "\n")
-	require.Len(t, lines, 1+1000+3+1+2, "the table, the state, its remedy and the summary")
+	require.Len(t, lines, 1+1000+3+2+2, "the table, the state, its remedy and the summary")
 	require.Contains(t, lines[1003], "994 more")
 	require.Equal(t, "1000 daemons: 1000 no_answer", lines[len(lines)-2])
 }

@@ -66,7 +66,7 @@ func readClosedPorts(ctx context.Context, c cluster.Connection, in method.Input)
 		if names := deniedBy(leader, daemon, int32(port)); len(names) > 0 && isChecked {
 			blockers = append(blockers, blocker{
 				Code: reason.AddressUnchecked, Remedy: reason.AddressUnchecked.Remedy(in.Namespace, ""),
-				Message: fmt.Sprintf("NetworkPolicy %s would keep the leader from checking the new addresses: %s.",
+				Message: fmt.Sprintf("NetworkPolicy %s would keep rook-clusterset from checking the new addresses: %s.",
 					strings.Join(names, ", "), allow),
 			})
 		}

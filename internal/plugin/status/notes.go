@@ -29,10 +29,12 @@ func migrationNotes(in method.Input, published *v1alpha1.MigrationStatus) []stri
 		}
 		return nil
 	}
-	return []string{
-		fmt.Sprintf("%s: %s remain to %s", in.Namespace, counted(plan.Count()), in.Cluster.Goal().Verb),
-		fmt.Sprintf("%s: %s", in.Namespace, nextStep(in, plan, published)),
+	notes := []string{fmt.Sprintf("%s: %s remain to %s", in.Namespace, counted(plan.Count()), in.Cluster.Goal().Verb)}
+	// The diagnosis already says that the migration is suspended, once the leader has reported it.
+	if plan.Why.Code == reason.MigrationOff && published != nil && published.Reason == reason.MigrationOff {
+		return notes
 	}
+	return append(notes, fmt.Sprintf("%s: %s", in.Namespace, nextStep(in, plan, published)))
 }
 
 // driftNotes returns whether the method in-place can repair a mon that has lost its global IP.
@@ -42,7 +44,7 @@ func driftNotes(ctx context.Context, c cluster.Connection, in method.Input) []st
 	}
 	var err error
 	if in.MoveSupport, err = c.View.MoveSupport(ctx); err != nil {
-		return []string{fmt.Sprintf("%s: it is unknown whether a mon can move in place: %v", in.Namespace, err)}
+		return []string{fmt.Sprintf("%s: couldn't find out whether mons can move in place: %v", in.Namespace, err)}
 	}
 	return inPlaceNotes(in)
 }
@@ -93,7 +95,8 @@ func counted(daemons map[rook.Type]int) string {
 	if n := daemons[rook.Mgr]; n > 0 {
 		texts = append(texts, count(n, "mgr"))
 	}
-	return strings.Join(texts, " and ")
+	last := len(texts) - 1
+	return strings.Join(texts[:last], ", ") + " and " + texts[last]
 }
 
 func count(n int, what string) string {

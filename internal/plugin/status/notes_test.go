@@ -107,9 +107,9 @@ func TestStatusReportsADisabledNamespaceWithExports(t *testing.T) {
 	require.NoError(t, c.Get(t.Context(), client.ObjectKey{Name: "rook-ceph"}, off))
 	off.Labels = nil
 	require.NoError(t, c.Update(t.Context(), off))
-	const want = "namespace rook-ceph is disabled but has exported daemons: their addresses are no longer kept, and " +
-		"what Rook writes is not corrected (exports: 1). If Ceph runs there, enable it again, or finish the way back " +
-		"(docs/uninstall.md)."
+	const want = "namespace rook-ceph is disabled but still has exported daemons, whose addresses rook-clusterset no " +
+		"longer maintains (exports: 1). If Ceph still runs in this namespace, enable the namespace again or finish " +
+		"the rollback (docs/uninstall.md)."
 	for _, asked := range []string{"", "rook-ceph"} {
 		form := statusOf(t, c, asked)
 		require.Equal(t, []string{want}, form.Problems)
@@ -118,7 +118,7 @@ func TestStatusReportsADisabledNamespaceWithExports(t *testing.T) {
 
 	require.NoError(t, c.DeleteAllOf(t.Context(), exportKind(), client.InNamespace("rook-ceph")))
 	require.EqualError(t, statusOf(t, c, "rook-ceph").verdict(),
-		"namespace rook-ceph has no label rook-clusterset.io/enabled=true")
+		"namespace rook-ceph doesn't have the rook-clusterset.io/enabled=true label")
 	require.Empty(t, statusOf(t, c, "").Problems)
 }
 
@@ -147,7 +147,7 @@ func TestStatusWithRightsInOneNamespace(t *testing.T) {
 
 func TestStatusReportsThePeerToken(t *testing.T) {
 	const secret = "Secret rook-ceph/cluster-peer-token-my-cluster "
-	const wrong = secret + "can contain ClusterIPs until Rook reconciles: do not copy it to a peer yet"
+	const wrong = secret + "may contain ClusterIPs until Rook reconciles, so don't copy it to a peer yet"
 	for name, test := range map[string]struct {
 		mon        string
 		rookMemory monlist.RookMemory
@@ -163,7 +163,7 @@ func TestStatusReportsThePeerToken(t *testing.T) {
 			globalIP,
 			monlist.RookMemory{TokenCorrectSince: time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)},
 			[]string{
-				secret + "contains the global IPs of the mons since 2026-03-01T12:00:00Z, and can be copied to a peer",
+				secret + "has had the global IPs of the mons since 2026-03-01T12:00:00Z, and can be copied to a peer",
 			},
 		},
 		"the CephCluster is not migrated": {clusterIP, monlist.RookMemory{ReconcileTook: time.Minute}, []string{}},

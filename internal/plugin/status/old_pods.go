@@ -45,12 +45,12 @@ func oldPodNotes(namespace string, pods []inventory.Pod, written time.Time) []st
 	if len(names) == 0 {
 		return nil
 	}
-	next := advice.DeletePod(namespace, names[0]).After("restart one at a time, when its clients can bear that")
+	next := advice.DeletePod(namespace, names[0]).After("restart these pods one at a time, when clients can tolerate it")
 	if isStarting {
-		next = "restart the next one when all others are Ready; status then shows the command"
+		next = "wait until all of these pods are Ready, then run status again to get the next restart command"
 	}
 	return []string{
-		fmt.Sprintf("%s: these pods started with the old addresses of the mons, and find none if they have to connect "+
+		fmt.Sprintf("%s: these pods still have the old mon addresses, and won't find a mon if they have to connect "+
 			"again: %s", namespace, strings.Join(names, ", ")),
 		namespace + ": " + next,
 	}

@@ -29,11 +29,11 @@ func PlanCommand(version string) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "plan",
 		Short: "Show how an existing cluster would be migrated to global IPs",
-		Long: "plan first prints everything that would block a step of the migration now. It then prints which mons " +
-			"and OSDs would be migrated, in which order, how long it takes, what clients notice, and how to start " +
-			"and to suspend the migration. It also works for a namespace that is not enabled, and changes nothing.\n" +
-			"For an enabled namespace it also prints the diagnosis of status. The exit code is 1 if something " +
-			"blocks the migration or the diagnosis is unhealthy, 2 if the diagnosis is unknown, and otherwise 0.",
+		Long: "Show which mons and OSDs would be migrated and in what order, how long that would take, what clients " +
+			"would notice, and how to start or suspend the migration. Anything that would block the migration is " +
+			"listed first. The command doesn't change anything, and you can run it before you enable the namespace.\n" +
+			"For an enabled namespace, it also shows the problems that status reports. The exit code is 1 if the " +
+			"migration is blocked or the namespace is unhealthy, 2 if its state is unknown, and 0 otherwise.",
 		Example: "  " + output.Program + " plan -n rook-ceph",
 	}
 	outputFlags := output.AddFlags(cmd, "")
@@ -105,44 +105,23 @@ func planVerdict(all []planned) error {
 // printPlans prints the migration of each CephCluster. For a namespace that is not enabled, it prints what would happen
 // after enabling it.
 func printPlans(w io.Writer, outputFlags *output.Flags, all []planned) error {
-	items, rows := []map[string]any{}, &metav1.Table{}
+	var items []planItem
+	rows := &metav1.Table{}
 	for i := range all {
-		in, diagnosis, usage := all[i].ahead(), all[i].Diagnosis, all[i].usage
-		enabled, blockers := all[i].Enabled, all[i].blockers()
+		p := &all[i]
+		in, blockers := p.ahead(), p.blockers()
 		plan := migration.MakePlan(in)
-		now := "Nothing to migrate: it " + plan.Why.String()
-		switch {
-		case len(plan.Daemons) > 0, plan.Next.Daemon.ID != "":
-			now = "Now: " + output.OneLine(nextStep(in, plan, all[i].Published))
-		case plan.Why.Code == reason.MigrationDone:
-			now = "Nothing to migrate"
-		}
 		table := planTable(plan, blockers)
 		if !outputFlags.ForPeople() {
 			rows.Rows = append(rows.Rows, table.Rows...)
-			methods := []map[string]any{methodItem(plan.Method)}
-			for _, other := range plan.Others {
-				methods = append(methods, methodItem(other))
-			}
-			item := map[string]any{
-				"namespace": in.Namespace, "cluster": in.Cluster.Name, "enabled": enabled, "now": now,
-				"method": plan.Method.Name, "estimate": plan.Method.Estimate.String(),
-				"osdMethod": plan.OSDs.Name, "osdsDownAtOnce": plan.OSDs.AtOnce,
-				"methods": methods, "daemons": output.Records(table),
-				"class": diagnosis.Class, "cause": diagnosis.Cause(),
-				"blockers": append([]blocker{}, blockers...),
-			}
-			if usage != nil {
-				item["addresses"] = usage
-			}
-			items = append(items, item)
+			items = append(items, newPlanItem(p, plan, blockers))
 			continue
 		}
 		if !outputFlags.NoHeaders {
 			output.PrintText(w, "",
 				fmt.Sprintf("CephCluster %s/%s, Rook %s, Ceph %s", in.Namespace, in.Cluster.Name,
-					cmp.Or(in.Cluster.RookVersion, "of unknown version"),
-					cmp.Or(in.Cluster.CephVersion, "of unknown version")))
+					cmp.Or(in.Cluster.RookVersion, "version unknown"),
+					cmp.Or(in.Cluster.CephVersion, "version unknown")))
 			printBlockers(w, blockers)
 		}
 		if more, err := outputFlags.Print(w, nil, table, false); err != nil {
@@ -152,33 +131,52 @@ func printPlans(w io.Writer, outputFlags *output.Flags, all []planned) error {
 		}
 		if in.IsUnnamed {
 			if len(blockers) == 0 {
-				printClusterFindings(w, diagnosis)
+				printDiagnosis(w, p.Diagnosis, blockers)
 			}
 			continue
 		}
-		if enabled {
-			printDiagnosis(w, diagnosis)
-		} else {
-			output.PrintText(w, "", "Nothing is done, because the namespace is not enabled. After it is enabled:")
+		if p.Enabled {
+			printDiagnosis(w, p.Diagnosis, blockers)
 		}
-		if isSaid := slices.ContainsFunc(blockers, func(b blocker) bool { return b.Code == plan.Why.Code }); isSaid {
-			now = "Now: the migration is blocked"
-		}
-		output.PrintText(w, "", now+".")
-		if usage != nil {
-			output.PrintText(w, "Addresses: ", usage.String())
+		output.PrintText(w, "", outlook(p, plan, blockers))
+		if p.usage != nil {
+			output.PrintText(w, "Addresses: ", p.usage.String())
 		}
 		if len(plan.Daemons) > 0 {
 			printMethods(w, in, plan)
 			printEffects(w, in, plan)
-			printMigrationCommands(w, in, enabled)
+			printMigrationCommands(w, in, p.Enabled)
 		}
 	}
 	if outputFlags.ForPeople() {
 		return nil
 	}
-	_, err := outputFlags.Print(w, map[string]any{"items": items}, rows, false)
+	_, err := outputFlags.Print(w, output.NewList("PlanList", items), rows, false)
 	return err
+}
+
+// outlook returns what happens next, in sentences.
+func outlook(p *planned, plan migration.Plan, blockers []blocker) string {
+	hasWork := len(plan.Daemons) > 0 || plan.Next.Daemon.ID != ""
+	isBlocked := slices.ContainsFunc(blockers, func(b blocker) bool { return b.Code == plan.Why.Code })
+	const notEnabled = "The namespace isn't enabled yet. "
+	switch {
+	case isBlocked && !p.Enabled:
+		return notEnabled + "Fix the problems above before you enable it."
+	case isBlocked:
+		return "The migration is blocked by the problems above."
+	case !hasWork && plan.Why.Code == reason.MigrationDone:
+		return "Nothing to migrate."
+	case !hasWork:
+		return "Nothing to migrate: the cluster " + plan.Why.String() + "."
+	case plan.Why.Code == reason.MigrationOff && !p.Enabled:
+		return notEnabled + "The migration is also suspended, so enabling the namespace wouldn't start it."
+	case plan.Why.Code == reason.MigrationOff:
+		return "The migration is suspended."
+	case !p.Enabled:
+		return notEnabled + "Enabling it would start this migration."
+	}
+	return "Current step: " + output.OneLine(nextStep(p.ahead(), plan, p.Published)) + "."
 }
 
 // printBlockers prints what blocks the migration, with the remedies.
@@ -190,21 +188,30 @@ func printBlockers(w io.Writer, blockers []blocker) {
 	for i, b := range blockers {
 		findings[i] = b.finding()
 	}
-	fmt.Fprintln(w, "The migration can't finish until these problems are solved:")
-	output.PrintFindings(w, findings)
+	fmt.Fprintln(w, "The migration can't finish until these problems are fixed:")
+	printFindings(w, findings)
 	fmt.Fprintln(w)
 }
 
-// printDiagnosis prints the diagnosis without the daemons that are healthy or in progress, which the plan shows.
-func printDiagnosis(w io.Writer, d health.Diagnosis) {
+// printDiagnosis prints the diagnosis without what the plan and its blockers already show.
+func printDiagnosis(w io.Writer, d health.Diagnosis, blockers []blocker) {
+	isBlocker := func(code reason.Code) bool {
+		return slices.ContainsFunc(blockers, func(b blocker) bool { return b.Code == code })
+	}
 	d.Daemons = slices.DeleteFunc(slices.Clone(d.Daemons), func(daemon health.Daemon) bool {
 		return daemon.Class == reason.Healthy || daemon.Class == reason.InProgress
 	})
-	d.Findings = slices.DeleteFunc(slices.Clone(d.Findings), func(f health.Finding) bool {
-		return slices.Contains([]reason.Code{reason.Migrating, reason.RollingBack, reason.MigrationOff}, f.Code)
-	})
-	printDaemonFindings(w, []health.Diagnosis{d})
-	printClusterFindings(w, d)
+	var shown []string
+	for _, f := range d.Findings {
+		isUnderWay := slices.Contains([]reason.Code{reason.Migrating, reason.RollingBack, reason.MigrationOff}, f.Code)
+		if isUnderWay || isBlocker(f.Code) {
+			shown = append(shown, f.Message)
+		}
+	}
+	printFindings(w, slices.DeleteFunc(findingsOf(d), func(f output.Finding) bool {
+		return slices.Contains(shown, f.Text)
+	}))
+	output.PrintText(w, "", d.Summary())
 }
 
 // afterEnabling returns the input as they will be after the namespace is enabled and all Services are exported.
@@ -225,20 +232,30 @@ func afterEnabling(in method.Input) method.Input {
 // planTable returns the daemons in the order of their migration, and the first reason for which each would wait.
 func planTable(plan migration.Plan, blockers []blocker) *metav1.Table {
 	table := output.NewTable(5, "Name", "From", "To", "How", "Blocked")
+	blocked := blockedBy(plan, blockers)
+	for i, m := range plan.Daemons {
+		from := cmp.Or(rook.AddressText(m.From), "its pod IP")
+		table.Rows = append(table.Rows,
+			output.NewRow(daemonKind, m.Daemon.Namespace, m.Daemon.Name(), m.Daemon.Name(), from, destination(m), m.How,
+				string(blocked[i])))
+	}
+	return table
+}
+
+// blockedBy returns the first reason for which each daemon of the plan would wait, or an empty code.
+func blockedBy(plan migration.Plan, blockers []blocker) []reason.Code {
+	codes := make([]reason.Code, len(plan.Daemons))
 	var earlier reason.Code
-	for _, m := range plan.Daemons {
+	for i, m := range plan.Daemons {
 		// What doesn't concern just one daemon also blocks all that come after it.
 		for _, b := range blockers {
 			if b.Daemon == "" || b.Daemon == m.Daemon.Name() && m.BlockedBy.Code == "" {
 				earlier = cmp.Or(earlier, b.Code)
 			}
 		}
-		from := cmp.Or(rook.AddressText(m.From), "its pod IP")
-		table.Rows = append(table.Rows,
-			output.NewRow(daemonKind, m.Daemon.Namespace, m.Daemon.Name(), m.Daemon.Name(), from, destination(m), m.How,
-				string(cmp.Or(m.BlockedBy.Code, earlier))))
+		codes[i] = cmp.Or(m.BlockedBy.Code, earlier)
 	}
-	return table
+	return codes
 }
 
 // destination returns where a daemon goes, for the table.
@@ -256,16 +273,19 @@ func destination(p migration.Planned) string {
 	return "a global IP"
 }
 
-// printMigrationCommands prints how to start and to suspend the migration.
+// printMigrationCommands prints the commands that change the state of the migration.
 func printMigrationCommands(w io.Writer, in method.Input, enabled bool) {
-	fmt.Fprintln(w, "To start it, or to continue:")
+	isSuspended := in.Cluster.Settings.MigrationOff
 	if !enabled {
+		fmt.Fprintln(w, "To enable the namespace:")
 		output.PrintCommand(w, advice.LabelNamespace(in.Namespace, v1alpha1.EnabledLabel, "true"))
 	}
-	if enabled || in.Cluster.Settings.MigrationOff {
+	if isSuspended {
+		fmt.Fprintln(w, "To resume the migration:")
 		output.PrintCommand(w, advice.UnlabelNamespace(in.Namespace, v1alpha1.MigrateLabel))
+		return
 	}
-	fmt.Fprintln(w, "To suspend it after the current step:")
+	fmt.Fprintln(w, "To suspend the migration after the current step:")
 	output.PrintCommand(w, advice.LabelNamespace(in.Namespace, v1alpha1.MigrateLabel, "false"))
 }
 
@@ -273,23 +293,23 @@ func printEffects(w io.Writer, in method.Input, plan migration.Plan) {
 	daemons := plan.Count()
 	if !in.Cluster.WantsGlobalIPs() {
 		output.PrintText(w, "WARNING: ",
-			"This is a rollback. Peers and clients outside of this cluster lose their access, and "+
-				"mirroring from this cluster stops.")
+			"This is a rollback. Peers and other clients outside this cluster will lose access, and mirroring from "+
+				"this cluster will stop.")
 	}
 	if daemons[rook.Mon] > 0 {
 		output.PrintText(w, "Mons: ", plan.Method.Effects+" At the end, each mgr restarts once.")
 	}
 	if daemons[rook.Mon] > 0 && in.Failover.Stretch {
 		output.PrintText(w, "Stretch cluster: ",
-			"While a mon is stopped, the loss of a site can cost the quorum. Do no maintenance on a site meanwhile.")
+			"Losing a site while a mon is stopped can break the quorum, so postpone any site maintenance.")
 	}
 	if daemons[rook.OSD] > 0 {
-		output.PrintText(w, "OSDs: ", plan.OSDs.Effects+" Reads and writes of a PG pause until another OSD takes "+
-			"over, as at any restart. Ceph reports OSD_DOWN and PG_DEGRADED meanwhile."+aboutChecks(in))
+		output.PrintText(w, "OSDs: ", plan.OSDs.Effects+" As with any OSD restart, I/O to a PG pauses until "+
+			"another OSD takes over, and Ceph reports OSD_DOWN and PG_DEGRADED."+aboutChecks(in))
 	}
 	if daemons[rook.MDS] > 0 {
 		output.PrintText(w, "MDS daemons: ",
-			"One restarts at a time. Its file system pauses until a standby takes over, or without one, until it "+
-				"runs again.")
+			"They restart one at a time. A filesystem pauses until a standby MDS takes over or, if there is no "+
+				"standby, until its MDS is running again.")
 	}
 }

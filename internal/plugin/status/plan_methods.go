@@ -17,32 +17,28 @@ import (
 // printMethods prints the estimate for the chosen method. If mons remain, it also prints the other method, or why that
 // is not possible.
 func printMethods(w io.Writer, in method.Input, plan migration.Plan) {
-	output.PrintText(w, "How long: ", fmt.Sprintf("about %s, as an estimate, if nothing blocks it.%s",
-		plan.Method.Estimate.Round(time.Minute), aboutReconciles(in, plan.Method)))
+	output.PrintText(w, "Estimated time: ", fmt.Sprintf("about %s if nothing blocks the migration.%s",
+		minutes(plan.Method.Estimate), aboutReconciles(in, plan.Method)))
 	if plan.Count()[rook.Mon] == 0 {
 		return
 	}
-	fmt.Fprintf(w, "Methods for the mons (label %s):\n", v1alpha1.MonMigrationLabel)
+	fmt.Fprintf(w, "Methods for migrating the mons (set by the %s label):\n", v1alpha1.MonMigrationLabel)
 	for _, m := range append([]migration.Method{plan.Method}, plan.Others...) {
-		text := fmt.Sprintf("about %s in all", m.Estimate.Round(time.Minute))
+		text := "about " + minutes(m.Estimate) + " for the whole migration"
 		if m.Obstacle.Code != "" {
-			text = "not possible: " + m.Obstacle.Detail
+			text = "not possible (" + m.Obstacle.Detail + ")"
 		}
 		name := m.Name
 		if m == plan.Method {
-			name += " (chosen, " + whyChosen(in, m) + ")"
+			name += " (selected " + whyChosen(in, m) + ")"
 		}
 		output.PrintText(w, "  "+name+": ", text+".")
 	}
 }
 
-// methodItem returns a method for the output in JSON and YAML.
-func methodItem(m migration.Method) map[string]any {
-	item := map[string]any{"name": m.Name, "estimate": m.Estimate.String()}
-	if m.Obstacle.Code != "" {
-		item["obstacle"] = m.Obstacle.Detail
-	}
-	return item
+// minutes returns a duration in words, rounded to minutes.
+func minutes(d time.Duration) string {
+	return count(max(int(d.Round(time.Minute).Minutes()), 1), "minute")
 }
 
 // aboutReconciles returns how the full reconciles of Rook count in the estimate.
@@ -52,9 +48,9 @@ func aboutReconciles(in method.Input, m migration.Method) string {
 	case m.Reconciles == 0:
 		return ""
 	case in.RookMemory.ReconcileTook == 0:
-		return " Add the time of " + reconciles + " of Rook. None was observed since the namespace was enabled."
+		return " This doesn't include " + reconciles + " by Rook, because none has been timed yet."
 	}
-	return fmt.Sprintf(" This includes %s of Rook. The last one took %s.", reconciles, in.RookMemory.ReconcileTook)
+	return fmt.Sprintf(" This includes %s by Rook. The last one took %s.", reconciles, in.RookMemory.ReconcileTook)
 }
 
 func whyChosen(in method.Input, m migration.Method) string {
@@ -62,9 +58,9 @@ func whyChosen(in method.Input, m migration.Method) string {
 	case in.Cluster.Settings.MonMethod == m.Name:
 		return "by the label"
 	case m.Replaces:
-		return "because no move is possible"
+		return "because the mons can't move in place"
 	}
-	return "as the default"
+	return "by default"
 }
 
 // aboutChecks returns whether the leader connects to the OSDs, as a sentence that follows another.
@@ -74,9 +70,9 @@ func aboutChecks(in method.Input) string {
 	case in.LeavesGlobalIP(osd):
 		return ""
 	case !in.ChecksAddress(osd):
-		return " Their global IPs are not checked: if one does not work, clients wait."
+		return " Their global IPs aren't checked, so clients will stall if one of them doesn't work."
 	}
 	ports := reach.RouteTo(*in.Cluster, osd.Observed).Ports
-	return fmt.Sprintf(" The leader checks each global IP before and after the restart, at TCP ports %d and %d.",
+	return fmt.Sprintf(" rook-clusterset tests each global IP on TCP ports %d and %d before and after the restart.",
 		ports[0], ports[1])
 }

@@ -126,18 +126,18 @@ func TestStatusReportsTheRemainingMigration(t *testing.T) {
 	in := runningCluster()
 	require.Equal(t, []string{
 		"rook-ceph: 3 mons and 2 OSDs remain to be migrated to global IPs",
-		`rook-ceph: mon "a" is next, after the cluster has been healthy for a while`,
+		`rook-ceph: mon "a" is next, once the cluster has been healthy for a while`,
 	}, migrationNotes(in, nil))
 	in.Cluster.Settings.MigrationOff = true
 	in.Daemons = in.Daemons[4:]
 	require.Equal(t, []string{
 		"rook-ceph: 0 mons and 1 OSD remain to be migrated to global IPs",
-		`rook-ceph: osd "1" is not migrated, because migration is disabled (rook-clusterset.io/migrate on the ` +
-			`namespace is false)`,
+		`rook-ceph: osd "1" isn't being migrated, because the migration is suspended (the namespace has the ` +
+			`rook-clusterset.io/migrate=false label)`,
 	}, migrationNotes(in, nil))
 	in.Daemons = nil
 	require.Empty(t, migrationNotes(in, nil))
-	require.Equal(t, "0 mons and 1 OSD and 2 MDS daemons and 1 mgr",
+	require.Equal(t, "0 mons, 1 OSD, 2 MDS daemons and 1 mgr",
 		counted(map[rook.Type]int{rook.OSD: 1, rook.MDS: 2, rook.Mgr: 1}))
 }
 

@@ -17,7 +17,7 @@ import (
 
 func TestCommandsUseThePublishedSettings(t *testing.T) {
 	const (
-		slack   = "If the mon is not replaced 7m0s later"
+		slack   = "If Rook hasn't done so 7m0s later"
 		assumed = "the default settings of the manager are assumed"
 	)
 	for name, tc := range map[string]struct {

@@ -23,17 +23,17 @@ import (
 func Command(version string) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "status",
-		Short: "Show each mon and OSD and the address it advertises",
-		Long: "status reads the API server and prints a row for each mon and OSD, and what to do about each state " +
-			"that is not healthy. It changes nothing. Without -n, it shows all enabled namespaces, unless that of " +
-			"the context has a CephCluster.\n" +
-			"The exit code is 0 if the namespace is healthy and the webhook is available, 1 if one of them is " +
-			"unhealthy, 2 if the status is unknown, and 3 while something is in progress, such as a migration.",
+		Short: "Show the global IP and state of each Ceph daemon",
+		Long: "Show the global IP and state of each mon and OSD, and what to do about any problems. The command " +
+			"doesn't change anything. Without -n, it shows the current namespace if that has a CephCluster, and " +
+			"otherwise all enabled namespaces.\n" +
+			"The exit code is 0 if the namespace is healthy and the webhook is available, 1 if either is unhealthy, " +
+			"2 if the status is unknown, and 3 while a migration or another change is in progress.",
 		Example: "  " + output.Program + " status -n rook-ceph\n" +
 			"  " + output.Program + " status -A -o wide --watch",
 	}
 	outputFlags := output.AddFlags(cmd, "")
-	watch := cmd.Flags().BoolP("watch", "w", false, "print the status again after each change, until you interrupt it")
+	watch := cmd.Flags().BoolP("watch", "w", false, "keep running, and print the status again whenever it changes")
 	return cluster.RunConnected(cmd, version, true, func(cmd *cobra.Command, c cluster.Connection) error {
 		c = c.OrAllNamespaces(cmd.Context())
 		if err := cluster.RequireInstall(cmd.Context(), c); err != nil {
@@ -44,10 +44,11 @@ func Command(version string) *cobra.Command {
 			if err == nil && (!outputFlags.ForPeople() || outputFlags.Format == output.Wide) {
 				addSecrets(ctx, c.Client, form.Daemons)
 			}
+			form.showsFindings = outputFlags.ForPeople() && !outputFlags.NoHeaders
 			return form, cluster.WithRightsAdvice(err)
 		}
 		show := func(form Form) error {
-			for _, note := range slices.Concat(form.Warnings, form.ofInstallation) {
+			for _, note := range form.notes() {
 				output.PrintText(cmd.ErrOrStderr(), "", note)
 			}
 			return form.print(cmd.OutOrStdout(), outputFlags, c.Namespace == "")
@@ -89,7 +90,7 @@ func ReadNamespace(ctx context.Context, c cluster.Connection, namespace string, 
 	}
 	for _, kind := range caches.Kinds(needed.Kinds()) {
 		if _, served := c.Installed.InstalledAs(kind.GroupKind); !served && kind.Needed {
-			problems = append(problems, kind.String()+" is not installed. Install the project that has this kind")
+			problems = append(problems, kind.String()+" is not installed. Install the project that provides this CRD")
 		}
 	}
 	all, err := c.ExamineAll(ctx, namespace)
@@ -110,23 +111,29 @@ func ReadNamespace(ctx context.Context, c cluster.Connection, namespace string, 
 			return d.Daemon.Type == rook.Mon && d.AtGlobalIP()
 		})
 		if hasGlobalIPs && !e.Diagnosis.IsSkipped {
-			form.PeerTokens = append(form.PeerTokens, tokenLine(ctx, c, e.Diagnosis))
+			token := peerToken(ctx, c, e.Diagnosis)
+			form.Namespaces[i].PeerToken = &token
+			form.PeerTokens = append(form.PeerTokens, token.Message)
 		}
 	}
 	return form, nil
 }
 
-// tokenLine returns whether the peer token can be copied to a peer. It does not say so if peer-secret would refuse.
-func tokenLine(ctx context.Context, c cluster.Connection, d health.Diagnosis) string {
+// peerToken returns whether the peer token can be copied to a peer. It does not say so if peer-secret would refuse.
+func peerToken(ctx context.Context, c cluster.Connection, d health.Diagnosis) health.Finding {
 	if d.Token.Code != reason.PeerTokenRight {
-		return d.Token.Message
+		return d.Token
 	}
 	// A user who may not read the ID of this cluster still gets the state of the token.
 	if provider, err := c.Resolver.For(ctx, d.Namespace); err == nil {
 		if m, err := provider.Membership(ctx); err == nil && m.ClusterID == "" {
-			return "the peer token of namespace " + d.Namespace + " has the global IPs of the mons, but its copy " +
-				"needs the ID of this cluster. " + reason.ClusterIDUnknown.Remedy(d.Namespace, "")
+			code := reason.ClusterIDUnknown
+			return health.Finding{
+				Code: code, Class: code.Class(),
+				Message: "the peer token of namespace " + d.Namespace + " contains the global IPs of the mons, but " +
+					"copying it requires this cluster's ID. " + code.Remedy(d.Namespace, ""),
+			}
 		}
 	}
-	return d.Token.Message
+	return d.Token
 }

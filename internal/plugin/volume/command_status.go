@@ -80,7 +80,7 @@ func printVolumes(w io.Writer, outputFlags *output.Flags, namespace string, volu
 		table.Rows = append(table.Rows, output.NewRow("v1 PersistentVolumeClaim", v.Namespace, v.Claim,
 			v.Claim, strings.Join(v.Primary, ","), v.CopyIn, age, v.Interval, string(v.State), v.Image))
 	}
-	more, err := outputFlags.Print(w, map[string]any{"items": volumes}, table, namespace == "")
+	more, err := outputFlags.Print(w, output.NewList("VolumeList", volumes), table, namespace == "")
 	if err != nil {
 		return err
 	}

@@ -1,0 +1,78 @@
+package status
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/health"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/plugintest"
+)
+
+func commandsIn(text string) (commands []string) {
+	for line := range strings.Lines(text) {
+		if plugintest.StartOfCommand.MatchString(line) {
+			commands = append(commands, strings.TrimSpace(line))
+		}
+	}
+	return commands
+}
+
+func TestStatusPrintsEachCommandOnce(t *testing.T) {
+	text := printed(t, everyState(t), "")
+	require.NotEmpty(t, commandsIn(text))
+	for _, command := range commandsIn(text) {
+		require.Equal(t, 1, strings.Count(text, command+"\n"), command)
+	}
+}
+
+func TestStatusPrintsEachCauseOnce(t *testing.T) {
+	const cause = "as the source says it"
+	in := healthyCluster()
+	in.ProviderProblem = reason.Reason{Code: reason.RangeInvalid, Detail: cause}
+	in.Daemons = []inventory.Daemon{daemonIn(reason.RangeInvalid, "a"), daemonIn(reason.RangeInvalid, "b")}
+	f := newStatusForm(lookedAt, []health.Diagnosis{health.Diagnose(health.Input{Snapshot: in.Snapshot})}, nil)
+	f.Warnings, f.showsFindings = []string{"rook-ceph: " + cause}, true
+	all := strings.Join(f.notes(), " ") + printed(t, f, "") + f.verdict().Error()
+	require.Equal(t, 1, strings.Count(output.OneLine(all), cause), all)
+}
+
+func TestSuspendedMigrationOnlyPrintsTheCommandThatResumesIt(t *testing.T) {
+	resume := []string{"kubectl --context=west label namespace rook-ceph " + v1alpha1.MigrateLabel + "-"}
+	for _, monMethod := range []string{v1alpha1.MonMigrationInPlace, v1alpha1.MonMigrationReplace} {
+		t.Run(monMethod, func(t *testing.T) {
+			in := runningCluster()
+			in.Cluster.Settings.MigrationOff, in.Cluster.Settings.MonMethod = true, monMethod
+			step := &v1alpha1.MigrationStatus{Reason: reason.MigrationOff}
+			d := health.Diagnose(health.Input{
+				Snapshot: in.Snapshot, Reported: v1alpha1.CephClusterAddressesStatus{Migration: step}, Now: in.Now,
+			})
+			status := printed(t, newStatusForm(in.Now, []health.Diagnosis{d}, nil), "")
+			require.Equal(t, resume, commandsIn(status), status)
+			require.Len(t, migrationNotes(in, step), 1, "only the number of daemons")
+
+			var plan bytes.Buffer
+			require.NoError(t, printPlans(output.About(&plan, plugintest.West), plugintest.OutputFlags(""),
+				[]planned{{Examined: cluster.Examined{Input: in, Diagnosis: d}}}))
+			require.Equal(t, resume, commandsIn(plan.String()))
+		})
+	}
+}
+
+func TestPlanAsJSON(t *testing.T) {
+	in := runningCluster()
+	in.Daemons[4].Export = inventory.Export{}
+	in.Enabled = false
+	d := health.Diagnose(health.Input{Snapshot: in.Snapshot, Now: in.Now})
+	var out bytes.Buffer
+	require.NoError(t, printPlans(&out, plugintest.OutputFlags("json"),
+		[]planned{{Examined: cluster.Examined{Input: in, Diagnosis: d}}}))
+	plugintest.CompareGolden(t, "plan-json", out.Bytes())
+}
