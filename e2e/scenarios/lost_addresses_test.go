@@ -87,6 +87,14 @@ func (g *simulatedGlobalnet) stop(*testing.T) { g.end() }
 
 func loseAndRestoreAddresses(t *testing.T, w *world.World, g globalnet) {
 	c := newCluster(t, w, "rook-ceph", false)
+	c.createRookDeployment()
+	c.createCephCluster(func(spec map[string]any) {
+		spec["healthCheck"] = map[string]any{"daemonHealth": map[string]any{"mon": map[string]any{"timeout": "10m"}}}
+	})
+	c.startOperator(func(o *rookstandin.Options) {
+		o.Timing.QuorumTries = 300
+		o.Timing.StatusInterval, o.Timing.PrepareJob = time.Second, 1500*time.Millisecond
+	})
 	var advertised map[string]string
 	var templates map[string]corev1.PodTemplateSpec
 	isRestored := func(t *testing.T) {
@@ -99,14 +107,6 @@ func loseAndRestoreAddresses(t *testing.T, w *world.World, g globalnet) {
 	}
 
 	c.step("a cluster is migrated, and its names and addresses have different orders", func(t *testing.T) {
-		c.createRookDeployment()
-		c.createCephCluster(func(spec map[string]any) {
-			spec["healthCheck"] = map[string]any{"daemonHealth": map[string]any{"mon": map[string]any{"timeout": "10m"}}}
-		})
-		c.startOperator(func(o *rookstandin.Options) {
-			o.Timing.QuorumTries = 300
-			o.Timing.StatusInterval, o.Timing.PrepareJob = time.Second, 1500*time.Millisecond
-		})
 		c.waitForRook()
 		c.export("rook-ceph-mon-c", map[string]string{"rook-clusterset.io/managed": "true"})
 		c.label("enabled", "true")
