@@ -152,14 +152,18 @@ var remedies = map[Code]remedy{
 	NetworkUnsupported: {
 		Unhealthy, "Remove the unsupported setting from the CephCluster (docs/requirements.md#cephcluster).",
 	},
-	ExternalCluster:     {class: Healthy},
-	VersionTooOld:       {Unhealthy, "Upgrade to Rook 1.18.9 and Ceph 17.2.6 or later."},
-	NoServiceExportKind: {Unhealthy, "Install an MCS implementation, such as Submariner."},
+	ExternalCluster: {class: Healthy},
+	VersionTooOld:   {Unhealthy, "Upgrade to Rook 1.18.9 and Ceph 17.2.6 or later."},
+	NoServiceExportKind: {
+		Unhealthy, "For the loadbalancer provider, annotate namespace NAMESPACE with a range " +
+			"(docs/load-balancer.md#enable-it). For the mcs provider, install Submariner.",
+	},
 	SettingInvalid: {
 		Unhealthy, "Correct the label or annotation. The migration won't start another step until you do.",
 	},
 	RangeInvalid: {
-		Unhealthy, "Correct the annotation of namespace NAMESPACE. Running daemons keep their addresses meanwhile.",
+		Unhealthy, "Correct the annotation of namespace NAMESPACE, or the ranges that the installation allows " +
+			"(docs/troubleshooting.md#range). Running daemons keep their addresses in the meantime.",
 	},
 	Migrating:      {InProgress, runPlan},
 	RollingBack:    {InProgress, runPlan},

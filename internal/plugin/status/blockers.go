@@ -8,7 +8,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
-	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/check"
@@ -24,8 +23,6 @@ type planned struct {
 	usage resolver.Usage
 	// outside has the blockers that the objects of the migration don't show.
 	outside []blocker
-	// hasRanges is true if the installation allows ranges for the loadbalancer provider.
-	hasRanges bool
 	// unread has a warning for each check that the user lacks the rights for.
 	unread []string
 }
@@ -48,7 +45,7 @@ func readPlanned(ctx context.Context, c cluster.Connection, namespace string) (p
 	if err != nil {
 		return planned{}, err
 	}
-	p := planned{hasRanges: len(c.Settings.LoadBalancerCIDRs) > 0}
+	var p planned
 	if p.Examined, err = c.Examine(ctx, input); err != nil {
 		return planned{}, err
 	}
@@ -110,10 +107,6 @@ func (p planned) blockers() []blocker {
 			found.why = b.Why
 		}
 		found.Remedy = b.Why.Code.Remedy(in.Namespace, found.Daemon)
-		if b.Why.Code == reason.NoServiceExportKind && p.hasRanges {
-			found.Message = "Namespace " + in.Namespace + " has no range of global IPs yet."
-			found.Remedy = "Set its " + v1alpha1.CIDRAnnotation + " annotation (docs/load-balancer.md#enable-it)."
-		}
 		if cause, isExplained := p.Explained[b.Why.Code]; isExplained {
 			found = blocker{Code: b.Why.Code, Message: cause.Found, Remedy: cause.Do}
 		}

@@ -16,6 +16,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
+	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/plugintest"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
@@ -167,7 +168,9 @@ func TestPlanFailsWithoutAUsableRange(t *testing.T) {
 			in := runningCluster()
 			in.Enabled = false
 			edit(&in)
-			plan := planned{Examined: cluster.Examined{Input: in}, hasRanges: true}
+			plan := planned{Examined: cluster.Examined{Input: in, Explained: map[reason.Code]outcome.Outcome{
+				reason.NoServiceExportKind: outcome.Fail("Annotate it.", "the namespace has no range"),
+			}}}
 			require.Contains(t, plan.blockers()[0].Message, want)
 			require.Equal(t, 1, codeOf(planVerdict([]planned{plan})))
 		})
