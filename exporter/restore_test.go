@@ -13,6 +13,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 )
 
 const (
@@ -184,6 +185,10 @@ func TestMonsThatGlobalnetHasSwappedGetTheirAddressesBack(t *testing.T) {
 	for _, name := range slices.Sorted(maps.Keys(migrated)) {
 		l.create(newExport(serviceExport, rookDaemon(name)))
 		l.report(name, "True", "")
+	}
+	// Without records, nothing shows that these exports had addresses before.
+	for name := range migrated {
+		require.NoError(t, l.store.SetRecord(t.Context(), rookDaemon(name), inventory.Record{}))
 	}
 	l.answers[monA], l.answers[monC] = migrated[monC], migrated[monA]
 	require.ElementsMatch(t, slices.Concat(deleted(monA), deleted(monC)), l.exportWrites(0))

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"maps"
 	"net/netip"
 	"slices"
 	"strings"
@@ -223,8 +224,11 @@ func (w *world) awaitsRepair(ctx context.Context) bool {
 		w.noError(err)
 		for _, d := range snapshot.Daemons {
 			address := d.Export.WithdrawnIP
-			if d.Export.Refused == reason.ExportWithdrawn && slices.Contains(w.mcs.free, address) &&
-				slices.ContainsFunc(w.othersAt(d.Daemon.Key(), address), isMon) {
+			// A mon can also start at either address of its move.
+			isOfMon := slices.ContainsFunc(w.othersAt(d.Daemon.Key(), address), isMon) ||
+				slices.Contains(slices.Collect(maps.Values(c.ceph.Monmap())), address) ||
+				snapshot.Move != nil && (address == snapshot.Move.From || address == snapshot.Move.To)
+			if d.Export.Refused == reason.ExportWithdrawn && slices.Contains(w.mcs.free, address) && isOfMon {
 				return true
 			}
 		}

@@ -93,6 +93,9 @@ func (v *View) withObstacle(ctx context.Context, d inventory.Observed) (inventor
 	}
 	// An error only makes the message less exact. The leader reports it.
 	obstacle, _ := provider.Obstacle(ctx, d.Daemon, asked)
-	d.Export.SetRefusal(obstacle)
+	// Only the leader knows why another provider postpones an export, and the record has that.
+	if obstacle != nil || provider.Properties().ChoosesAddresses {
+		d.Export.SetRefusal(obstacle)
+	}
 	return d, nil
 }

@@ -103,6 +103,13 @@ func (q *restoreQueue) leave(daemon rook.Daemon) (next types.NamespacedName, fou
 	return q.next()
 }
 
+func (q *restoreQueue) has(daemon rook.Daemon) bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	_, isQueued := q.daemons[daemon.Key()]
+	return isQueued
+}
+
 // hasMon returns whether a mon waits for its address, which any new export could take.
 func (q *restoreQueue) hasMon(now time.Time) bool {
 	q.mu.Lock()

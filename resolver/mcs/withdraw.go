@@ -51,7 +51,8 @@ func (p *Provider) withdraw(
 	result := resolver.Result{IsWithdrawn: true, Refusal: conflictWith(mon, address), RequeueAfter: restoreInterval}
 	state := isReleasing
 	// If Globalnet has replaced the address of an older export, the right order hasn't been tried yet.
-	if !leader.Export.GlobalIP.IsValid() {
+	isNew := !leader.Export.GlobalIP.IsValid() && (!lost.IsValid() || p.restoring.has(daemon))
+	if isNew {
 		result.WithdrawnIP, state = address, isWithdrawn
 	}
 	if lost.IsValid() {
