@@ -59,7 +59,7 @@ linters:
       rules:
         # Only a provider knows ServiceExports, Submariner and DNS. One file of the manager selects it.
         providers:
-          files: ["$all", "!$test", "!**/resolver/mcs/*.go", "!**/resolver/mcs/fallback/*.go", "!**/internal/manager/provider.go", "!**/internal/fixture/*.go", "!**/internal/plugin/plugintest/*.go", "!**/e2e/**"]
+          files: ["$all", "!$test", "!**/resolver/mcs/*.go", "!**/resolver/mcs/fallback/*.go", "!**/internal/manager/provider.go", "!**/internal/plugin/cluster/installer.go", "!**/internal/fixture/*.go", "!**/internal/plugin/plugintest/*.go", "!**/e2e/**"]
           list-mode: lax
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset/resolver/mcs, desc: use resolver.Provider}

@@ -34,7 +34,7 @@ var (
 		`kubectl -n %s patch cephblockpool %s --type merge -p '{"spec":{"mirroring":{"enabled":true,"mode":"image"}}}'`)
 	MirrorFilesystem = define(inCluster,
 		`kubectl -n %s patch cephfilesystem %s --type merge -p '{"spec":{"mirroring":{"enabled":true}}}'`)
-	// These use create, which unlike apply can't change a daemon that exists.
+	// CreateRBDMirror and CreateFilesystemMirror use create, which unlike apply can't change a daemon that exists.
 	CreateRBDMirror = define(inCluster, `echo '{"apiVersion":"ceph.rook.io/v1","kind":"CephRBDMirror",`+
 		`"metadata":{"name":"mirror"},"spec":{"count":1}}' | kubectl -n %s create -f -`)
 	CreateFilesystemMirror = define(inCluster, `echo '{"apiVersion":"ceph.rook.io/v1","kind":"CephFilesystemMirror",`+

@@ -72,7 +72,7 @@ func TestDaemonState(t *testing.T) {
 		"the export has a new address": {
 			change: func(m *inventory.Daemon) { m.Export.GlobalIP = other },
 			want:   reason.Reason{Code: reason.AddressDrifted, Detail: "10.96.0.7"},
-			text: "advertises a global IP that its export no longer has (10.96.0.7)",
+			text:   "advertises a global IP that its export no longer has (10.96.0.7)",
 		},
 		"a missing Deployment is reported before a wrong entry": {
 			change: func(m *inventory.Daemon) { m.Deployed, m.Address, m.Listed = false, netip.Addr{}, other },

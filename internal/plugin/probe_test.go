@@ -40,7 +40,8 @@ func TestProbeExitCode(t *testing.T) {
 		code int
 		says string
 	}{
-		"no target": {"", nil, 2, "specify exactly one of --token-file, --status or a list of addresses"},
+		"no target": {"", nil, 2,
+			"specify exactly one of --token-file, --status or a list of addresses"},
 		"two kinds of targets": {
 			newMon, []string{"--status", "-", "mon=127.0.0.1"}, 2, "specify exactly one of --token-file, --status or a list of addresses",
 		},

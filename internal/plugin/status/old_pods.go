@@ -45,7 +45,8 @@ func oldPodNotes(namespace string, pods []inventory.Pod, written time.Time) []st
 	if len(names) == 0 {
 		return nil
 	}
-	next := advice.DeletePod(namespace, names[0]).After("restart these pods one at a time, when clients can tolerate it")
+	next := advice.DeletePod(namespace, names[0]).
+		After("restart these pods one at a time, when clients can tolerate it")
 	if isStarting {
 		next = "wait until all of these pods are Ready, then run status again to get the next restart command"
 	}
