@@ -8,8 +8,6 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
-	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -67,25 +65,12 @@ func (l *loop) answer(name, address string) {
 	l.report(name, "True", "")
 }
 
-// reserve writes an address into Globalnet's objects, as an admin does.
-func (l *loop) reserve(name, address string) {
-	l.t.Helper()
-	l.answers[name] = address
-	l.create(&corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: testNamespace, Name: "internal-" + name,
-			Labels: map[string]string{"submariner.io/exportedServiceRef": name},
-		},
-		Spec: corev1.ServiceSpec{ExternalIPs: []string{address}},
-	})
-}
-
 func TestLostAddressesAreRequestedOneAtATime(t *testing.T) {
 	l := withLostAddresses(t)
-	require.Empty(t, l.exportWrites(time.Minute), "Globalnet has not released the addresses")
-	delete(l.answers, monC)
-	require.Empty(t, l.exportWrites(time.Minute), "it has only released the highest")
-	clear(l.answers)
+	for _, name := range highestFirst {
+		require.Empty(t, l.exportWrites(restoreSettle-time.Second), "Globalnet has yet to release %s", name)
+		delete(l.answers, name)
+	}
 	require.Empty(t, l.exportWrites(restoreSettle-time.Second), "more exports can be about to disappear")
 
 	for _, name := range highestFirst {
@@ -142,11 +127,7 @@ func TestExportingStaysStoppedUntilTheConflictEnds(t *testing.T) {
 		want []string
 	}{
 		"an admin restores the addresses": {
-			func(l *loop) {
-				for name, address := range migrated {
-					l.reserve(name, address)
-				}
-			},
+			func(l *loop) { maps.Copy(l.answers, migrated) },
 			slices.Concat(created(monA), created(monB), created(monC), created(osd0)),
 		},
 		"the other mon leaves the address": {

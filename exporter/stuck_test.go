@@ -19,10 +19,10 @@ func TestStuckExportIsReportedAfterAMoment(t *testing.T) {
 		passing               time.Duration
 		want                  reason.Code
 	}{
-		"Globalnet has allocated an address": {"False", withoutAddress, "242.0.0.1", 15 * time.Second, reason.ExportStuck},
-		"the address is new":                 {"False", withoutAddress, "242.0.0.1", 14 * time.Second, ""},
-		"Globalnet has allocated no address": {"False", withoutAddress, "", time.Minute, ""},
-		"the export has another reason":      {"False", "ServiceUnavailable", "242.0.0.1", time.Minute, ""},
+		"the address stays unconfirmed": {"False", withoutAddress, "242.0.0.1", 15 * time.Second, reason.ExportStuck},
+		"the address is new":            {"False", withoutAddress, "242.0.0.1", 14 * time.Second, ""},
+		"no address is allocated":       {"False", withoutAddress, "", time.Minute, ""},
+		"the export has another reason": {"False", "ServiceUnavailable", "242.0.0.1", time.Minute, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLoop(t, enabledNamespace(), cephClusterObject(nil), monService(monA, "10.96.0.1"))

@@ -17,7 +17,7 @@ import (
 // Globalnet allocates for one export after the other: first for those that it finds at its start, in the order of their
 // names, and then in the order of creation. The stand-in reconciles many at once, so they line up for the allocation.
 
-// startInOrder releases the addresses of exports that were deleted while Globalnet was stopped, and lines up the others.
+// startInOrder releases the addresses of exports that were deleted in the meantime, and lines up the others.
 func (s *Standin) startInOrder(ctx context.Context) error {
 	exports := &mcsv1alpha1.ServiceExportList{}
 	if err := s.client.List(ctx, exports); err != nil {

@@ -300,10 +300,8 @@ func (c *cluster) metrics() string {
 // statusOutput is the output of `rook-clusterset status`.
 type statusOutput struct {
 	world.Output
-	Daemons []statusDaemon
+	Daemons []struct{ Type, ID, Service, GlobalIP, Deployment, Endpoint, State string }
 }
-
-type statusDaemon struct{ Type, ID, Service, GlobalIP, Deployment, Endpoint, State string }
 
 // status runs the command with the rights of a pod of rook-clusterset.
 func (c *cluster) status() statusOutput {

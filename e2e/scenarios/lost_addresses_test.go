@@ -126,28 +126,24 @@ func loseAndRestoreAddresses(t *testing.T, w *world.World, g globalnet) {
 		isRestored(t)
 		require.NotContains(t, c.events(), "ExportWithdrawn")
 	})
-	c.step("the same happens while Globalnet is stopped and its Services are gone", func(t *testing.T) {
+	c.step("the same happens while Globalnet is stopped and its objects are gone", func(t *testing.T) {
 		g.stop(t)
-		c.deleteInternalServices()
-		c.deleteExports()
-		c.waitUntil("all daemons wait", func() bool {
-			return !slices.ContainsFunc(c.status().Daemons, func(d statusDaemon) bool {
-				return d.State != "export_postponed"
-			})
-		})
+		c.deleteObjectsOfGlobalnet()
+		c.waitUntil("the first daemon is exported", func() bool { return len(c.exports()) > 0 })
+		require.Equal(t, []string{"rook-ceph-mon-c"}, slices.Collect(maps.Keys(c.exports())))
 		c.waitUntilEachDaemonAnswers()
 		g.start(t)
 		isRestored(t)
 	})
 	c.step("another Service takes an address, and exporting stops", func(t *testing.T) {
 		g.stop(t)
-		c.deleteInternalServices()
-		c.deleteExports()
-		newUser(c).run("kubectl -n rook-ceph delete globalingressips --all")
+		c.deleteObjectsOfGlobalnet()
 		newUser(c).run("kubectl -n default create service clusterip web --tcp=80")
 		c.exportIn("default", "web", nil)
 		g.start(t)
-		c.waitUntil("an export is withdrawn", func() bool { return c.addresses().Unhealthy["mon-c"] == "export_withdrawn" })
+		c.waitUntil("an export is withdrawn", func() bool {
+			return c.addresses().Unhealthy["mon-c"] == "export_withdrawn"
+		})
 		c.waitUntil("its address is released", func() bool { return len(c.exports())+len(c.allocated()) == 0 })
 		c.waitUntilEachDaemonAnswers()
 		require.Equal(t, advertised, c.served())
@@ -174,6 +170,23 @@ func loseAndRestoreAddresses(t *testing.T, w *world.World, g globalnet) {
 			address := c.ingressIP("default", "web")
 			return address.IsValid() && !slices.Contains(slices.Collect(maps.Values(advertised)), address.String())
 		})
+	})
+	// Globalnet 0.19 then allocates all addresses again, in the order of the names. OSDs can get each other's.
+	c.step("the mons keep their addresses if Globalnet starts without its Services", func(t *testing.T) {
+		g.stop(t)
+		c.deleteInternalServices()
+		c.deleteExports()
+		c.waitUntil("all daemons are exported", func() bool { return len(c.exports()) == len(advertised) })
+		g.start(t)
+		c.waitUntil("Globalnet has created its Services", func() bool {
+			return len(c.internalServices()) == len(advertised)
+		})
+		c.waitForGlobalIPs(3)
+		c.waitUntilReady()
+		c.waitUntilEachDaemonAnswers()
+		for _, mon := range []string{"mon-a", "mon-b", "mon-c"} {
+			require.Equal(t, templates[mon], c.templates()[mon], "%s has not restarted", mon)
+		}
 	})
 }
 
@@ -219,14 +232,27 @@ func (c *cluster) deleteExports() {
 	newUser(c).run("kubectl -n " + c.Namespace + " delete serviceexports.multicluster.x-k8s.io --all --wait=false")
 }
 
+// deleteObjectsOfGlobalnet deletes what an uninstallation of Submariner does.
+func (c *cluster) deleteObjectsOfGlobalnet() {
+	c.t.Helper()
+	c.deleteInternalServices()
+	newUser(c).run("kubectl -n " + c.Namespace + " delete globalingressips --all --wait=false")
+	c.deleteExports()
+}
+
+func (c *cluster) internalServices() []corev1.Service {
+	c.t.Helper()
+	services := &corev1.ServiceList{}
+	require.NoError(c.t, c.World.Plane.Client.List(c.t.Context(), services, client.InNamespace(c.Namespace),
+		client.HasLabels{mcsstandin.ExportedServiceLabel}))
+	return services.Items
+}
+
 func (c *cluster) deleteInternalServices() {
 	c.t.Helper()
-	api, services := c.World.Plane.Client, &corev1.ServiceList{}
-	require.NoError(c.t, api.List(c.t.Context(), services, client.InNamespace(c.Namespace),
-		client.HasLabels{mcsstandin.ExportedServiceLabel}))
-	for _, service := range services.Items {
+	for _, service := range c.internalServices() {
 		c.patch(&corev1.Service{}, service.Name, map[string]any{"metadata": map[string]any{"finalizers": nil}})
-		require.NoError(c.t, api.Delete(c.t.Context(), &service))
+		require.NoError(c.t, c.World.Plane.Client.Delete(c.t.Context(), &service))
 	}
 }
 

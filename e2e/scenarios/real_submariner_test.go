@@ -44,7 +44,7 @@ func TestRealSubmariner(t *testing.T) {
 		return
 	}
 	// The real kube-proxy needs a few seconds to find a new pod.
-	managerFlags = append(managerFlags, "--migrate-settle=10s")
+	managerFlags = append(managerFlags, "--migrate-settle=5s")
 	w := startWithoutSubmariner(t)
 	s := startSubmariner(t, w)
 
@@ -183,7 +183,7 @@ func (s *realSubmariner) startAgent(t *testing.T) *process.Process {
 	}, submarinerEnv...)
 	const script = `set -e
 		target=/run/secrets/kubernetes.io/serviceaccount
-		mount -t tmpfs tmpfs /run
+		mount -t tmpfs none /run
 		mkdir -p $target
 		cp "$1"/* $target
 		exec "$2"`

@@ -42,7 +42,9 @@ func TestLostAddressesThatCostTheQuorumComeFirst(t *testing.T) {
 	type change = func(*inventory.Daemon)
 	intact := func(*inventory.Daemon) {}
 	drifted := func(d *inventory.Daemon) { d.Export.GlobalIP = netip.MustParseAddr("242.0.0.99") }
-	unexported := func(d *inventory.Daemon) { d.Export = inventory.Export{Record: inventory.Record{FormerIP: d.Address}} }
+	unexported := func(d *inventory.Daemon) {
+		d.Export = inventory.Export{Record: inventory.Record{FormerIP: d.Address}}
+	}
 	unrecorded := func(d *inventory.Daemon) { d.Export.Record = inventory.Record{} }
 	withFallback := func(d *inventory.Daemon) {
 		unexported(d)

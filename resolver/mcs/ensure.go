@@ -49,7 +49,7 @@ func (p *Provider) Ensure(ctx context.Context, need resolver.Need) (resolver.Res
 		return resolver.Result{}, nil
 	}
 	if !leader.Export.Exists {
-		return p.createInTurn(ctx, daemon, leader, service.apply)
+		return p.createInTurn(ctx, daemon, leader, service.apply, found)
 	}
 	swapped, err := p.swapWithDrifted(ctx, daemon, leader)
 	if err != nil || swapped.Code != "" {
@@ -60,13 +60,15 @@ func (p *Provider) Ensure(ctx context.Context, need resolver.Need) (resolver.Res
 
 // createInTurn creates an export, unless other exports have to get their addresses first.
 func (p *Provider) createInTurn(
-	ctx context.Context, daemon rook.Daemon, leader *resolver.Leader, service *corev1.Service,
+	ctx context.Context, daemon rook.Daemon, leader *resolver.Leader, service *corev1.Service, found allocation,
 ) (resolver.Result, error) {
-	await := p.awaitTurn
+	var waiting resolver.Result
+	var err error
 	if p.swaps.includes(daemon, leader.Now) {
-		await = p.awaitSwap
+		waiting, err = p.awaitSwap(ctx, daemon, leader)
+	} else {
+		waiting, err = p.awaitTurn(ctx, daemon, leader, found)
 	}
-	waiting, err := await(ctx, daemon, leader)
 	switch {
 	case err != nil:
 		return resolver.Result{KeepsRecord: true}, err

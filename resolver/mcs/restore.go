@@ -3,7 +3,6 @@ package mcs
 import (
 	"context"
 	"net/netip"
-	"slices"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -66,15 +65,19 @@ func (a allocation) isPending(export resolver.Export) bool {
 
 // awaitTurn returns a postponed Result if the missing export of a daemon must not be created yet.
 func (p *Provider) awaitTurn(
-	ctx context.Context, daemon rook.Daemon, leader *resolver.Leader,
+	ctx context.Context, daemon rook.Daemon, leader *resolver.Leader, found allocation,
 ) (resolver.Result, error) {
 	result := resolver.Result{
 		IsPostponed: true, Refusal: &reason.Reason{Code: reason.ExportPostponed}, RequeueAfter: restoreInterval,
 	}
 	lost := lostAddress{address: p.advertisedGlobalIP(ctx, daemon, leader.Objects)}
-	var err error
-	if lost.state, err = p.leftoverState(ctx, daemon, lost.address); err != nil {
-		return resolver.Result{}, err
+	switch {
+	case !found.exists, !lost.address.IsValid():
+		lost.state = isReleased
+	case found.address == lost.address:
+		lost.state = isReserved
+	default:
+		lost.state = isReleasing
 	}
 	if lost.state != isReserved {
 		conflict, err := p.lastingConflict(ctx, daemon, leader)
@@ -98,31 +101,6 @@ func (p *Provider) awaitTurn(
 		return result, nil
 	}
 	return resolver.Result{}, nil
-}
-
-// leftoverState returns what remains in Globalnet of the missing export of a daemon with this lost address.
-func (p *Provider) leftoverState(ctx context.Context, daemon rook.Daemon, lost netip.Addr) (restoreState, error) {
-	if !lost.IsValid() {
-		return isReleased, nil
-	}
-	found, err := allocationOf(ctx, p.cached, daemon)
-	switch {
-	case err != nil:
-		return isReleased, err
-	case !found.exists:
-		return isReleased, nil
-	case found.address != lost:
-		return isReleasing, nil
-	}
-	// Without the internal Service, Globalnet 0.19 allocates another address when it starts.
-	served, refusal := p.externalIPs(ctx, resolver.Request{Namespace: daemon.Namespace, Name: daemon.Name()})
-	switch {
-	case refusal != nil:
-		return isReleased, refusal.Cause()
-	case slices.Equal(served, []netip.Addr{lost}):
-		return isReserved, nil
-	}
-	return isReleasing, nil
 }
 
 // followAllocation keeps the next daemon waiting until an export has its answer, and returns whether it still lacks it.

@@ -27,8 +27,8 @@ const (
 	isReleased restoreState = iota
 	// isReleasing means that Globalnet has yet to remove the objects of the deleted export.
 	isReleasing
-	// isReserved means that Globalnet's objects have the lost address, so a new export doesn't allocate anything. If
-	// that lasts, Globalnet is stopped, and it would remove the objects at its start unless the export exists.
+	// isReserved means that the GlobalIngressIP has the lost address, so a new export doesn't allocate anything. If
+	// that lasts, Globalnet is stopped, and it would release the address at its start unless the export exists.
 	isReserved
 	// isAllocating means that the new export has no answer yet.
 	isAllocating

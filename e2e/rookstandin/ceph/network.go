@@ -49,8 +49,8 @@ func Listen(ctx context.Context, services client.Reader) (*Network, error) {
 // Add connects the mons of a cluster to the network.
 func (n *Network) Add(c *Cluster) { n.clusters.Store(c.namespace, c) }
 
-// OnlyPodIPs ends the simulation of kube-proxy, so that the real one can do its work. Mons and OSDs then answer at their
-// pod IPs, and nowhere else.
+// OnlyPodIPs ends the simulation of kube-proxy, so that the real one can do its work. Mons and OSDs then answer at
+// their pod IPs, and nowhere else.
 func (n *Network) OnlyPodIPs() { n.onlyPodIPs.Store(true) }
 
 // Cut makes an address lead nowhere, until Restore.
