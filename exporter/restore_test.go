@@ -86,6 +86,14 @@ func TestLostAddressesAreRequestedOneAtATime(t *testing.T) {
 	}
 }
 
+func TestNothingIsRequestedWhileGlobalnetHasAnotherAddressForADeletedExport(t *testing.T) {
+	l := withLostAddresses(t)
+	l.answers = map[string]string{monB: migrated[monC]}
+	require.Empty(t, l.exportWrites(time.Minute))
+	clear(l.answers)
+	require.Equal(t, created(monC), l.exportWrites(restoreSettle))
+}
+
 func TestNewDaemonsWaitWhileAMonLacksItsAddress(t *testing.T) {
 	l := withLostAddresses(t)
 	clear(l.answers)

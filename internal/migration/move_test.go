@@ -279,6 +279,7 @@ func TestStartOfAMove(t *testing.T) {
 		},
 		"two mons answer nowhere, and Rook gets no answer either": {
 			inPlace(migrated, drifted(monA, "242.0.0.8"), silent("242.0.0.2"), silent("242.0.0.3"),
+				silent("10.96.0.2"), silent("10.96.0.3"),
 				func(in *method.Input) { in.Health.Checks = []string{"error"} }),
 			wait, "a", reason.NoQuorum,
 		},
