@@ -40,10 +40,12 @@ func TestProbeExitCode(t *testing.T) {
 		code int
 		says string
 	}{
-		"no target": {"", nil, 2,
-			"specify exactly one of --token-file, --status or a list of addresses"},
+		"no target": {
+			"", nil, 2, "specify exactly one of --token-file, --status or a list of addresses",
+		},
 		"two kinds of targets": {
-			newMon, []string{"--status", "-", "mon=127.0.0.1"}, 2, "specify exactly one of --token-file, --status or a list of addresses",
+			newMon, []string{"--status", "-", "mon=127.0.0.1"}, 2,
+			"specify exactly one of --token-file, --status or a list of addresses",
 		},
 		"a host name":    {"", []string{"mon=mon.example"}, 2, "is no IP address"},
 		"a missing file": {"", []string{"--status", "missing.json"}, 2, "read the list of daemons"},
