@@ -54,7 +54,7 @@ func (m Method) Outlook(in method.Input, daemons int) method.Outlook {
 		between = "Between two hosts, Rook waits for clean PGs (spec.upgradeOSDRequiresHealthyPGs)."
 	}
 	outlook.Effects = fmt.Sprintf("The first restarts alone. Rook then restarts those of one host together: up to %d "+
-		"are down at once, or up to %d with a larger failure domain. %s For one at a time, set the label %s=%s.",
+		"at a time, or up to %d with a larger failure domain. %s For one at a time, set the label %s=%s.",
 		outlook.AtOnce, limit, between, v1alpha1.OSDMigrationLabel, v1alpha1.OSDMigrationOneAtATime)
 	return outlook
 }
