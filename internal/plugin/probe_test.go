@@ -44,7 +44,9 @@ func TestProbeExitCode(t *testing.T) {
 			"", nil, 2, "specify exactly one of --token-file, --status or a list of addresses",
 		},
 		"two kinds of targets": {
-			newMon, []string{"--status", "-", "mon=127.0.0.1"}, 2,
+			newMon,
+			[]string{"--status", "-", "mon=127.0.0.1"},
+			2,
 			"specify exactly one of --token-file, --status or a list of addresses",
 		},
 		"a host name":    {"", []string{"mon=mon.example"}, 2, "is no IP address"},
