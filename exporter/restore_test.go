@@ -1,6 +1,8 @@
 package exporter
 
 import (
+	"context"
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -8,6 +10,10 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	appsv1 "k8s.io/api/apps/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -170,11 +176,7 @@ func TestExportingStaysStoppedUntilTheConflictEnds(t *testing.T) {
 }
 
 func TestMonsThatGlobalnetHasSwappedGetTheirAddressesBack(t *testing.T) {
-	l := withLostAddresses(t)
-	for _, name := range slices.Sorted(maps.Keys(migrated)) {
-		l.create(newExport(serviceExport, rookDaemon(name)))
-		l.report(name, "True", "")
-	}
+	l := withExportsAgain(t)
 	// Without records, nothing shows that these exports had addresses before.
 	for name := range migrated {
 		require.NoError(t, l.store.SetRecord(t.Context(), rookDaemon(name), inventory.Record{}))
@@ -203,15 +205,82 @@ func TestEachExportGivesUpTheAddressOfAMon(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			l := withLostAddresses(t)
-			for name := range migrated {
-				l.withExports(name)
-				l.report(name, "True", "")
-			}
+			l := withExportsAgain(t)
 			change(l)
 			require.Empty(t, l.exportWrites(0))
 			l.answers[monA], l.answers[monC] = "242.0.0.20", migrated[monA]
 			require.Equal(t, deleted(monC), l.exportWrites(0))
 		})
 	}
+}
+
+// withExportsAgain returns a loop in which all daemons have their exports and their addresses.
+func withExportsAgain(t *testing.T) *loop {
+	t.Helper()
+	l := withLostAddresses(t)
+	for name := range migrated {
+		l.withExports(name)
+		l.report(name, "True", "")
+	}
+	return l
+}
+
+func TestExportWithTheAddressOfAMonIsKept(t *testing.T) {
+	for name, change := range map[string]func(*loop){
+		"its own daemon advertises the address too": func(l *loop) {
+			require.NoError(l.t, l.client.Update(l.t.Context(), deployment(monC, migrated[monA])))
+		},
+		"somebody else has created it": func(l *loop) {
+			export := l.exportObject(monC)
+			export.SetLabels(nil)
+			require.NoError(l.t, l.client.Update(l.t.Context(), export))
+		},
+		"only the cache still has the mon at the address": func(l *loop) {
+			l.readFrom(withOldDeployment{l.client, deployment(monA, migrated[monA])})
+			require.NoError(l.t, l.client.Update(l.t.Context(), deployment(monA, "242.0.0.20")))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := withExportsAgain(t)
+			change(l)
+			l.answers[monA], l.answers[monC] = "242.0.0.20", migrated[monA]
+			require.Empty(t, l.exportWrites(time.Minute))
+		})
+	}
+}
+
+// withOldDeployment is a cache that has missed the changes of one Deployment.
+type withOldDeployment struct {
+	client.Reader
+	old *appsv1.Deployment
+}
+
+func (r withOldDeployment) Get(
+	ctx context.Context, key client.ObjectKey, o client.Object, _ ...client.GetOption,
+) error {
+	if found, isDeployment := o.(*appsv1.Deployment); isDeployment && key.Name == r.old.Name {
+		r.old.DeepCopyInto(found)
+		return nil
+	}
+	return r.Reader.Get(ctx, key, o)
+}
+
+func TestDeniedWithdrawalIsReportedAndStopsTheNextExport(t *testing.T) {
+	l := withLostAddresses(t)
+	clear(l.answers)
+	require.Equal(t, created(monC), l.exportWrites(restoreSettle))
+	l.deny = func(write string) error {
+		if write == deleted(monC)[0] {
+			return apierrors.NewForbidden(schema.GroupResource{}, monC, errors.New("protected"))
+		}
+		return nil
+	}
+	l.answer(monC, migrated[monA])
+	_, _, events := l.reconcile()
+	require.Contains(t, strings.Join(events, "\n"), "WriteDenied")
+	require.Empty(t, l.exportWrites(time.Minute))
+	require.NotEqual(t, addr(migrated[monA]), l.export(monC).GlobalIP, "a move would take the mon there")
+
+	l.deny = nil
+	require.Equal(t, deleted(monC), l.exportWrites(time.Minute))
 }

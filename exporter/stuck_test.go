@@ -42,6 +42,20 @@ func TestStuckExportIsReportedAfterAMoment(t *testing.T) {
 	}
 }
 
+func TestNewExportDoesNotInheritTheWaitOfAnEarlierOne(t *testing.T) {
+	l := newLoop(t, enabledNamespace(), cephClusterObject(nil), monService(monA, "10.96.0.1"))
+	l.settle()
+	l.allocated = map[string]string{monA: "242.0.0.1"}
+	l.report(monA, "False", withoutAddress)
+	l.settle()
+	require.NoError(t, l.client.Delete(t.Context(), l.exportObject(monA)))
+	l.withExports(monA)
+	l.report(monA, "False", withoutAddress)
+	l.clock = l.clock.Add(time.Minute)
+	l.settle()
+	require.Empty(t, l.export(monA).Refused)
+}
+
 func TestBusyLighthouseIsNotReported(t *testing.T) {
 	l := newLoop(t, enabledNamespace(), cephClusterObject(nil))
 	var names []string

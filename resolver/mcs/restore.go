@@ -29,7 +29,8 @@ func (p *Provider) advertisedGlobalIP(ctx context.Context, daemon rook.Daemon, o
 	// Submariner can be uninstalled, and then the ranges are unknown. Only a mon ever advertises a ClusterIP.
 	m, _ := p.ReadMembership(ctx)
 	isKnownGlobal := daemon.Type != rook.Mon || o.Export.HasConfirmed(observed.Address)
-	if len(m.GlobalCIDRs) == 0 && isKnownGlobal || observed.AdvertisesGlobalIP(m.GlobalCIDRs) {
+	isGlobalWithoutRanges := len(m.GlobalCIDRs) == 0 && isKnownGlobal
+	if isGlobalWithoutRanges || observed.AdvertisesGlobalIP(m.GlobalCIDRs) {
 		return observed.Address
 	}
 	return netip.Addr{}
