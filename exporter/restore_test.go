@@ -236,7 +236,8 @@ func TestExportWithTheAddressOfAMonIsKept(t *testing.T) {
 			require.NoError(l.t, l.client.Update(l.t.Context(), export))
 		},
 		"only the cache still has the mon at the address": func(l *loop) {
-			l.readFrom(withOldDeployment{l.client, deployment(monA, migrated[monA])})
+			cache := withOldDeployment{l.client, deployment(monA, migrated[monA])}
+			l.readFrom(oldList{cache, usedUpTo("2", "a=242.0.0.7:6789,b=242.0.0.6:6789,c=242.0.0.9:6789")})
 			require.NoError(l.t, l.client.Update(l.t.Context(), deployment(monA, "242.0.0.20")))
 		},
 	} {
@@ -245,6 +246,10 @@ func TestExportWithTheAddressOfAMonIsKept(t *testing.T) {
 			change(l)
 			l.answers[monA], l.answers[monC] = "242.0.0.20", migrated[monA]
 			require.Empty(t, l.exportWrites(time.Minute))
+
+			require.NoError(t, l.client.Delete(t.Context(), l.exportObject(monB)))
+			delete(l.answers, monB)
+			require.Equal(t, created(monB), l.exportWrites(restoreSettle), "other daemons don't wait for it")
 		})
 	}
 }
