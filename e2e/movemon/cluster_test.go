@@ -169,7 +169,7 @@ func (c *cluster) cephMon(mon string, args ...string) []string {
 	isIPv6 := netip.MustParseAddr(c.a).Is6()
 	return append([]string{
 		"ceph-mon", "--id=" + mon, "--fsid=" + fsid, "--setuser=ceph", "--setgroup=ceph", "--log-to-file=false",
-		"--mon-cluster-log-to-file=false", "--mon-data-avail-crit=0", "--run-dir=/var/lib/ceph/mon",
+		"--mon-cluster-log-to-file=false", "--mon-data-avail-crit=-1", "--run-dir=/var/lib/ceph/mon",
 		fmt.Sprint("--ms-bind-ipv4=", !isIPv6), fmt.Sprint("--ms-bind-ipv6=", isIPv6),
 		fmt.Sprint("--ms-bind-msgr1=", c.msgr1),
 	}, args...)

@@ -36,7 +36,7 @@ clusterDNS: ["{{.FirstIP}}"]
 clusterDomain: cluster.local
 resolvConf: {{.Dir}}/resolv.conf
 # Never delete images, and ignore the disk usage of the machine.
-evictionHard: {memory.available: 100Mi, nodefs.available: 1%, imagefs.available: 1%}
+evictionHard: {memory.available: 100Mi, nodefs.available: 100Mi, imagefs.available: 100Mi}
 imageGCHighThresholdPercent: 100
 localStorageCapacityIsolation: false
 volumeStatsAggPeriod: -1s

@@ -34,6 +34,8 @@ osd_crush_chooseleaf_type = 0
 paxos_propose_interval = 0.05
 osd_client_watch_timeout = 15
 [mon]
+mon_data_avail_warn = -1
+mon_data_avail_crit = -1
 public_addr = $address
 [mgr]
 public_addr = $address

@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -181,7 +182,8 @@ func (c *cephCluster) rejectedMonLists(ctx context.Context, pt point) int {
 	return c.operator.Journal().Refusals()["ConfigMap"]
 }
 
-// journal returns the log of Rook's operator, the state of its pods, and the last logs of rook-clusterset.
+// journal returns the log of Rook's operator, the state of its pods, and the last logs of rook-clusterset and of
+// the containers that have failed.
 func (c *cephCluster) journal() string {
 	var text strings.Builder
 	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
@@ -203,7 +205,31 @@ func (c *cephCluster) journal() string {
 		"--all-pods=true")
 	// These explain why a volume isn't provisioned or mounted.
 	events, _ := c.node.Kubectl(ctx, nil, "-n", "default", "events")
-	return text.String() + objects + logs + events
+	return text.String() + objects + logs + events + c.failedContainerLogs(ctx)
+}
+
+// failedContainerLogs returns the last lines of each container that has exited with an error and doesn't run now.
+func (c *cephCluster) failedContainerLogs(ctx context.Context) string {
+	pods := &corev1.PodList{}
+	if err := c.node.Client.List(ctx, pods, client.InNamespace(c.namespace)); err != nil {
+		return fmt.Sprintf("list the pods of %s: %v\n", c.name, err)
+	}
+	var text strings.Builder
+	for _, pod := range pods.Items {
+		for _, status := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
+			exit := status.State.Terminated
+			if status.State.Waiting != nil {
+				exit = status.LastTerminationState.Terminated
+			}
+			if exit == nil || exit.ExitCode == 0 {
+				continue
+			}
+			log, _ := c.node.Kubectl(ctx, nil, "-n", c.namespace, "logs", pod.Name, "-c", status.Name, "--tail=10")
+			fmt.Fprintf(&text, "Container %s of pod %s exited with status %d:\n%s", status.Name, pod.Name,
+				exit.ExitCode, log)
+		}
+	}
+	return text.String()
 }
 
 // podOf returns the pod of a daemon that is not being deleted.

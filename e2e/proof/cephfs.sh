@@ -114,6 +114,8 @@ start_ceph() { # CLUSTER
 		admin_socket = /etc/ceph/run/\$name.\$pid.asok
 		log_to_file = false
 		mon_cluster_log_to_file = false
+		mon_data_avail_warn = -1
+		mon_data_avail_crit = -1
 		osd_pool_default_size = 1
 		osd_crush_chooseleaf_type = 0
 		mon_allow_pool_size_one = true
