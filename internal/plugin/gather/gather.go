@@ -110,7 +110,7 @@ func writeArchive(ctx context.Context, c cluster.Connection, version string, w i
 	form, err := status.Read(ctx, c)
 	a.addObject("status", form, err)
 	env := check.NewEnv(c)
-	a.addObject("check", check.Run(ctx, &env), nil)
+	a.addObject("check", output.NewList("CheckList", check.Run(ctx, &env)), nil)
 	a.addObject("errors", a.unreadable, nil)
 	if ctx.Err() != nil {
 		return errors.New("gather was interrupted")

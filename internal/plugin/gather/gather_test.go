@@ -67,7 +67,7 @@ func TestGatherHasTheObjectsOfTheClusterAndNoOthers(t *testing.T) {
 		for name, want := range map[string]string{
 			"CephCluster.json": "my-cluster", "Deployment.json": "--public-addr=" + globalIP,
 			"Service.json": "rook-ceph-mon-a", "ConfigMap.json": "a=" + globalIP,
-			"MutatingWebhookConfiguration.json": "clientConfig",
+			"MutatingWebhookConfiguration.json": "clientConfig", "check.json": `"kind": "CheckList"`,
 		} {
 			require.Contains(t, files[name], want, name)
 		}
