@@ -188,7 +188,9 @@ func (e *examination) lostQuorum() (f Finding, isEndangered bool) {
 	for _, mon := range mons {
 		isExported := mon.Export.Exists && mon.Address == mon.Export.GlobalIP
 		hasLost := mon.HasDrifted() || mon.Export.HasConfirmed(mon.Address) && !isExported
-		if hasLost && mon.Move == nil && !mon.HasFallbackFor(mon.Address) {
+		// A mon that is about to move away from its ClusterIP can look drifted.
+		hasService := slices.Contains(mon.ClusterIPs, mon.Address) || mon.HasFallbackFor(mon.Address)
+		if hasLost && !hasService {
 			lost = append(lost, mon.Daemon.String())
 		}
 	}

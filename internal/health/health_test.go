@@ -52,6 +52,14 @@ func TestLostAddressesThatCostTheQuorumComeFirst(t *testing.T) {
 			services.Balancer{App: inventory.FallbackApp, Address: d.Address, Class: v1alpha1.RoutedClass})
 		d.Fallback.Status.LoadBalancer.Ingress = []corev1.LoadBalancerIngress{{IP: d.Address.String()}}
 	}
+	driftedAndMoving := func(d *inventory.Daemon) {
+		drifted(d)
+		d.Move = &inventory.Move{Mon: d.Daemon.ID, From: d.Address, To: d.Export.GlobalIP}
+	}
+	leavingItsClusterIP := func(d *inventory.Daemon) {
+		d.Address, d.Listed = d.ClusterIPs[0], d.ClusterIPs[0]
+		d.Move = &inventory.Move{Mon: d.Daemon.ID, From: d.Address, To: d.Export.GlobalIP}
+	}
 	for name, c := range map[string]struct {
 		mons         []change
 		isEndangered bool
@@ -61,6 +69,8 @@ func TestLostAddressesThatCostTheQuorumComeFirst(t *testing.T) {
 		"two of four have other addresses":    {[]change{drifted, drifted, intact, intact}, true},
 		"one of three has another address":    {[]change{drifted, intact, intact}, false},
 		"a fallback Service keeps the quorum": {[]change{unexported, withFallback, intact}, false},
+		"one of the two is still moving away": {[]change{driftedAndMoving, drifted, intact}, true},
+		"another mon is only being migrated":  {[]change{leavingItsClusterIP, drifted, intact}, false},
 		"only the records are lost":           {[]change{unrecorded, unrecorded, unrecorded}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
