@@ -41,8 +41,8 @@ func (c clusterReconciler) runDisabled(ctx context.Context, to request) (time.Du
 	}
 	c.recordNews(ctx, remaining[0], []note{{
 		code: reason.NamespaceDisabled, subject: "Namespace " + to.Namespace,
-		detail: "label it " + v1alpha1.EnabledLabel +
-			"=true again, which migrates daemons that lost their global IPs, or delete its exports " +
+		detail: "restore the " + v1alpha1.EnabledLabel +
+			"=true label, which migrates daemons that lost their global IPs, or delete the exports " +
 			"once no daemon advertises a global IP",
 	}})
 	return c.disabledDelay(), nil

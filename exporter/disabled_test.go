@@ -39,8 +39,8 @@ func TestDisabledNamespaceWithExportsIsReportedOnce(t *testing.T) {
 	require.Equal(
 		t, []string{
 			"NamespaceDisabled: Namespace rook-ceph is disabled but still has exported daemons, whose addresses " +
-				"rook-clusterset no longer maintains: label it rook-clusterset.io/enabled=true again, " +
-				"which migrates daemons that lost their global IPs, or delete its exports once no daemon " +
+				"rook-clusterset no longer maintains: restore the rook-clusterset.io/enabled=true label, " +
+				"which migrates daemons that lost their global IPs, or delete the exports once no daemon " +
 				"advertises a global IP",
 		}, events)
 	_, _, events = l.reconcile()

@@ -60,7 +60,7 @@ func (c clusterReconciler) removeLeftovers(ctx context.Context) (time.Duration, 
 		}
 		c.record(ctx, name, note{
 			code: reason.ExportRemoved, subject: in.daemon.String(),
-			detail: "that of its former provider",
+			detail: "the export belonged to its former provider",
 			common: "an unused export of the former provider was removed",
 		})
 	}

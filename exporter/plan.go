@@ -256,10 +256,10 @@ func (p *planner) reportChanges(after inventory.Export) {
 	if after.GlobalIP.IsValid() && after.GlobalIP != before.GlobalIP {
 		switch {
 		case before.GlobalIP.IsValid() && before.GlobalIP == before.Advertised:
-			p.report(reason.AddressDrifted, "%s instead of %s", after.GlobalIP, after.Advertised)
+			p.report(reason.AddressDrifted, "the export has %s instead of %s", after.GlobalIP, after.Advertised)
 		case before.GlobalIP.IsValid() && p.in.deployment != nil && p.in.daemon.Type == rook.OSD:
 			p.report(reason.AddressResolved,
-				"%s instead of %s, with Rook's next update", after.GlobalIP, before.GlobalIP)
+				"%s replaces %s at Rook's next update", after.GlobalIP, before.GlobalIP)
 		default:
 			p.report(reason.AddressResolved, "%s from %s", after.GlobalIP, p.in.resolution.answer.Source)
 			if p.in.daemon.Type == rook.OSD {

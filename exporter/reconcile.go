@@ -203,8 +203,9 @@ func (c clusterReconciler) runCluster(ctx context.Context) (time.Duration, error
 		notes = append(notes, note{code: why.Code, subject: whole, detail: why.Detail})
 	}
 	if !c.cluster.AcceptsAny(in.GlobalCIDRs) {
-		notes = append(notes,
-			note{code: reason.OutsideNetwork, subject: whole, detail: "it is " + c.cluster.PublicNetwork})
+		notes = append(notes, note{
+			code: reason.OutsideNetwork, subject: whole, detail: "public_network is " + c.cluster.PublicNetwork,
+		})
 	}
 	c.recordNews(ctx, "", notes)
 	if err := c.enqueueAll(ctx, problem); err != nil {

@@ -498,7 +498,7 @@ func TestExportCreatedByAdmissionIsReportedOnce(t *testing.T) {
 	l.changes.Add(1)
 	_, _, events = l.reconcile()
 	require.Equal(t,
-		[]string{`AddressResolved: osd "0" has a global IP: 242.0.1.9 instead of 242.0.1.0, with Rook's next update`},
+		[]string{`AddressResolved: osd "0" has a global IP: 242.0.1.9 replaces 242.0.1.0 at Rook's next update`},
 		events)
 }
 
@@ -577,7 +577,7 @@ func TestPublicNetworkWithoutGlobalIPsIsReportedForANewCluster(t *testing.T) {
 	require.Equal(
 		t, []string{
 			"OutsidePublicNetwork: CephCluster rook-ceph/my-cluster is waiting until Ceph's public_network includes " +
-				"the range of global IPs: it is 10.244.0.0/16",
+				"the range of global IPs: public_network is 10.244.0.0/16",
 		}, events)
 }
 
@@ -858,7 +858,7 @@ func TestDriftIsReportedWhenTheInternalServiceChangesLate(t *testing.T) {
 
 	l.answers = nil
 	l.refusal = reason.Errorf(reason.GlobalIPNotAllocated,
-		"GlobalIngressIP says 242.0.0.9, its internal Service carries 242.0.0.1")
+		"GlobalIngressIP says 242.0.0.9, but Globalnet's internal Service has 242.0.0.1")
 	requeueAfter, _, events := l.reconcile()
 	require.Empty(t, events, "the GlobalIngressIP does not change the address")
 	require.NotZero(t, requeueAfter, "no watch will report a change")

@@ -79,5 +79,5 @@ func inUse(answer resolver.Answer, holder string) *reason.Reason {
 	if holder == "" {
 		return nil
 	}
-	return reason.Errorf(reason.UsedByAnother, "%s says %s, which is that of %s", answer.Source, answer.IP, holder)
+	return reason.Errorf(reason.UsedByAnother, "%s says %s, which belongs to %s", answer.Source, answer.IP, holder)
 }

@@ -42,7 +42,7 @@ func Resolve(ctx context.Context, provider Provider, req Request) (Answer, error
 // start, so a wrong one is worse than none.
 func Guard(ip netip.Addr, req Request, m Membership) *reason.Reason {
 	if !ip.IsValid() {
-		return reason.Errorf(reason.OutsideGlobalCIDR, "there is none")
+		return reason.Errorf(reason.OutsideGlobalCIDR, "there is no address")
 	}
 	ip = ip.Unmap()
 	if kind := unroutable(ip); kind != "" {
@@ -57,8 +57,8 @@ func Guard(ip netip.Addr, req Request, m Membership) *reason.Reason {
 		// cluster's, this cluster has the wrong one.
 		if r, ok := Within(m.PeerCIDRs[peer], ip); ok && (!inside || r.Bits() > own.Bits()) {
 			return reason.Errorf(reason.OutsideGlobalCIDR,
-				"%s is in %s of cluster %s, and this one is %s: is --cluster-id right?",
-				ip, r, peer, cmp.Or(m.ClusterID, "not known"))
+				"%s is in the range %s of cluster %s, but this cluster's ID is %s: check --cluster-id",
+				ip, r, peer, cmp.Or(m.ClusterID, "unknown"))
 		}
 	}
 	switch {
@@ -66,12 +66,12 @@ func Guard(ip netip.Addr, req Request, m Membership) *reason.Reason {
 		return nil
 	case len(m.GlobalCIDRs) > 0:
 		return reason.Errorf(reason.OutsideGlobalCIDR,
-			"%s is not in %s: is --global-cidr right?", ip, Joined(m.GlobalCIDRs))
+			"%s is not in %s: check --global-cidr", ip, Joined(m.GlobalCIDRs))
 	}
 	if r, special := Within(specialPurpose, ip); special {
 		return reason.Errorf(reason.OutsideGlobalCIDR,
-			"%s is in the special-purpose range %s, and it is not known to be of this cluster's range: set "+
-				"--global-cidr if it is", ip, r)
+			"%s is in the special-purpose range %s: set --global-cidr if this cluster really uses that "+
+				"range for global IPs", ip, r)
 	}
 	return nil
 }

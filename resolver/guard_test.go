@@ -100,7 +100,7 @@ func TestGuard(t *testing.T) {
 				GlobalCIDRs: []netip.Prefix{prefix("242.0.0.0/8")},
 				PeerCIDRs:   member.PeerCIDRs,
 			},
-			code: reason.OutsideGlobalCIDR, particulars: []string{"this one is not known"},
+			code: reason.OutsideGlobalCIDR, particulars: []string{"this cluster's ID is unknown"},
 		},
 		{
 			name: "an address is rejected if it is in the IPv4-mapped range of a peer", ip: addr("242.1.3.4"),

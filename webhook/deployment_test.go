@@ -363,7 +363,7 @@ func TestNewMonIsRejectedIfRooksListHasItsAddressForAnotherMon(t *testing.T) {
 	response := s.handle(t.Context(), DeploymentPath, creation(t, mon("d", "10.96.0.4")))
 	require.False(t, response.Allowed)
 	require.Equal(t, reason.UsedByAnother, reasonOf(response))
-	require.Contains(t, response.Result.Message, `which is that of mon "a" in Rook's list`)
+	require.Contains(t, response.Result.Message, `which belongs to mon "a" in Rook's list`)
 	w.change(func(w *fakeCluster) { w.liveEndpoints = monEndpointsOf("a=242.1.255.9:6789,d=242.1.255.4:6789") })
 	require.True(t, s.handle(t.Context(), DeploymentPath, creation(t, mon("d", "10.96.0.4"))).Allowed)
 }
@@ -383,7 +383,7 @@ func TestNewDaemonIsRefusedIfItsAddressIsInUse(t *testing.T) {
 			response := s.handle(t.Context(), DeploymentPath, creation(t, c.created))
 			require.False(t, response.Allowed)
 			require.Equal(t, reason.UsedByAnother, reasonOf(response))
-			require.Contains(t, response.Result.Message, "which is that of other/rook-ceph-mon-b")
+			require.Contains(t, response.Result.Message, "which belongs to other/rook-ceph-mon-b")
 
 			response = s.handle(t.Context(), DeploymentPath, update(t, c.existing, c.existing))
 			require.True(t, response.Allowed, "an existing daemon is never rejected")

@@ -293,8 +293,8 @@ func TestInvalidMonIDIsAllowedAndReported(t *testing.T) {
 		require.Equal(t, reason.Malformed, reasonOf(response))
 		require.Len(t, response.Warnings, 1)
 		require.Contains(t, response.Warnings[0],
-			`mon endpoint "ext-mon-1=203.0.113.9:6789" has an ID that Rook gives to no mon, and that externalMons `+
-				`does not list`)
+			`mon endpoint "ext-mon-1=203.0.113.9:6789" has an ID that Rook wouldn't give to a mon and that `+
+				`isn't listed in externalMons`)
 	})
 }
 

@@ -99,7 +99,7 @@ func (p *proof) stopSecondMonEarly(ctx context.Context, pt point) {
 	pt.logf("mon.%s has started at its old address, and the quorum is back without mon.c", m.mon)
 	require.NoError(pt, second.Signal(syscall.SIGCONT))
 	back := c.checkEndOfMove(ctx, pt, observer, m.from)
-	require.Contains(pt, back.returnCause, "no quorum")
+	require.Contains(pt, back.returnCause, "didn't find the other mons in quorum")
 	require.Equal(pt, podsWith(map[string]int{m.mon: 3}), observer.PodCounts())
 	c.forgetFailedMove(ctx, pt)
 }

@@ -110,7 +110,7 @@ func TestDecideDeployment(t *testing.T) {
 			facts:  advertise.Input{New: newMon, Cluster: cluster, Export: ready, InUseBy: "other/rook-ceph-mon-b"},
 			action: admit.Hold, code: reason.UsedByAnother,
 			message: `mon "a" is not ready for its global IP: it was given the global IP of another daemon, ` +
-				`242.0.0.10, which is that of other/rook-ceph-mon-b; Rook will retry`,
+				`242.0.0.10, which belongs to other/rook-ceph-mon-b; Rook will retry`,
 		},
 		"a new OSD whose address is in use is rejected after the hold": {
 			facts: advertise.Input{
@@ -119,7 +119,7 @@ func TestDecideDeployment(t *testing.T) {
 			},
 			action: admit.Refuse, code: reason.UsedByAnother,
 			message: `osd "0" is not ready for its global IP: it was given the global IP of another daemon, ` +
-				`242.0.0.10, which is that of other/rook-ceph-mon-b; Rook will retry`,
+				`242.0.0.10, which belongs to other/rook-ceph-mon-b; Rook will retry`,
 		},
 		"a mon that was stopped for maintenance restarts with its address": {
 			facts: advertise.Input{
@@ -286,7 +286,7 @@ func TestDecideDeployment(t *testing.T) {
 				InUseBy: "rook-ceph-mon-a in rook-ceph",
 			},
 			action: admit.Allow, code: reason.UsedByAnother,
-			message: "it was given the global IP of another daemon, 242.0.0.10, which is that of rook-ceph-mon-a in " +
+			message: "it was given the global IP of another daemon, 242.0.0.10, which belongs to rook-ceph-mon-a in " +
 				"rook-ceph",
 		},
 		"an OSD keeps its address while its export is not Valid": {

@@ -75,11 +75,11 @@ func BalancerProblem(service *corev1.Service) *reason.Reason {
 	name := "Service " + service.Namespace + "/" + service.Name
 	ingress := service.Status.LoadBalancer.Ingress
 	if len(ingress) == 0 {
-		remedy := "see its events, and check that a pool of the load balancer has this address"
+		remedy := "check the Service's events, and that one of the load balancer's pools contains this address"
 		if IsRouted(service) {
-			remedy = "the leader of rook-clusterset writes it"
+			remedy = "the rook-clusterset leader assigns this address"
 		}
-		return reason.Errorf(reason.LoadBalancerPending, "%s asks for %s; %s", name, requested, remedy)
+		return reason.Errorf(reason.LoadBalancerPending, "%s requests %s; %s", name, requested, remedy)
 	}
 	hasAddress := false
 	for _, entry := range ingress {
@@ -88,8 +88,8 @@ func BalancerProblem(service *corev1.Service) *reason.Reason {
 			// Some load balancers report a name, and the address in another entry.
 		case rook.AddressOrNone(entry.IP) != requested:
 			return reason.Errorf(reason.LoadBalancerUnsuitable,
-				"%s asks for %s and has %s; check that --load-balancer-annotation is the one by which this load "+
-					"balancer takes a request", name, requested, entry.IP)
+				"%s requests %s but got %s; check that --load-balancer-annotation is the annotation that this load "+
+					"balancer uses for address requests", name, requested, entry.IP)
 		case entry.IPMode != nil && *entry.IPMode == corev1.LoadBalancerIPModeProxy:
 			return reason.Errorf(reason.LoadBalancerUnsuitable,
 				"%s has ipMode Proxy; turn off the PROXY protocol, or use --load-balancer-mode=routed", name)
@@ -99,7 +99,7 @@ func BalancerProblem(service *corev1.Service) *reason.Reason {
 	}
 	if !hasAddress {
 		return reason.Errorf(reason.LoadBalancerUnsuitable,
-			"%s asks for %s and has %q; use a load balancer that reports an IP, or --load-balancer-mode=routed",
+			"%s requests %s but got %q; use a load balancer that reports an IP, or --load-balancer-mode=routed",
 			name, requested, ingress[0].Hostname)
 	}
 	return nil

@@ -190,7 +190,7 @@ func (c Cluster) SkipReason() reason.Reason {
 	if c.Deleting {
 		return reason.Reason{
 			Code:   reason.ClusterDeleting,
-			Detail: "if that lasts, its condition DeletionIsBlocked names what Rook waits for",
+			Detail: "if this persists, the DeletionIsBlocked condition shows what Rook is waiting for",
 		}
 	}
 	if skip := c.Unsupported(); skip.Code != "" {

@@ -71,14 +71,14 @@ func (d *Denial) Remedy(namespace string) string {
 	case strings.Contains(d.Message, "is forbidden: User "):
 		return strings.TrimSuffix(reason.NoRights.Remedy(namespace, ""), ".")
 	case d.isByPolicy("services"):
-		return "Name the range in the installation, and check that no other admission policy adds external IPs"
+		return "Allow the range in the installation, and check that no other admission policy adds external IPs"
 	case d.isByPolicy("migration") && d.Kind == "Deployment":
 		return "Exempt the ServiceAccount of rook-clusterset from the policy that changes the pod"
 	}
 	const exempt = "Exempt the ServiceAccount of rook-clusterset from that rule"
 	switch d.Kind {
 	case "Service":
-		return fmt.Sprintf("%s, or add what it demands with the annotations %s and %s of the namespace",
+		return fmt.Sprintf("%s, or add the required metadata with the %s and %s annotations on the namespace",
 			exempt, v1alpha1.ServiceLabelsAnnotation, v1alpha1.ServiceAnnotationsAnnotation)
 	case rook.CephClusterKind:
 		return fmt.Sprintf("%s. If a migration has paused Rook, resume it: %s",

@@ -22,7 +22,7 @@ func TestRemedyDependsOnWhoHasDeniedTheWrite(t *testing.T) {
 		},
 		"our policy": {
 			`services "a" is forbidden: ValidatingAdmissionPolicy 'rook-clusterset-services' with binding`,
-			"Name the range in the installation",
+			"Allow the range in the installation",
 		},
 		"another policy": {
 			`services "a" is forbidden: ValidatingAdmissionPolicy 'owners' with binding`, "Exempt the ServiceAccount",

@@ -74,7 +74,7 @@ func (e Export) NotReadyReason(d rook.Daemon) *reason.Reason {
 // conditions.
 func (e Export) condition() string {
 	if e.Valid == "" {
-		return "its condition Valid is not reported yet" + e.OtherProblems()
+		return "the Valid condition hasn't been reported yet" + e.OtherProblems()
 	}
 	return JoinReason(e.ValidReason, e.ValidMessage) + e.OtherProblems()
 }

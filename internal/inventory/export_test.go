@@ -55,7 +55,7 @@ func TestDaemonNeedsAnAddressOfAValidManagedExport(t *testing.T) {
 		},
 		"not reported": {
 			change: func(e *inventory.Export) { e.Valid = "" },
-			why:    reason.Errorf(reason.ExportNotValid, "%s: its condition Valid is not reported yet", export),
+			why:    reason.Errorf(reason.ExportNotValid, "%s: the Valid condition hasn't been reported yet", export),
 		},
 		"refused": {
 			change: func(e *inventory.Export) {

@@ -27,10 +27,11 @@ func (m Daemon) HasFallbackFor(address netip.Addr) bool {
 // FallbackState returns the state of a daemon that needs this fallback Service, with the remedy.
 func FallbackState(service *corev1.Service) reason.Reason {
 	address := RequestedAddress(service)
-	detail := fmt.Sprintf("no other Service leads from %s to it: check that Submariner's Globalnet runs", address)
+	detail := fmt.Sprintf("no other Service forwards %s to the daemon: check that Submariner's Globalnet is running",
+		address)
 	if service.Annotations[v1alpha1.CauseAnnotation] == v1alpha1.CauseMonsUnreachable {
 		detail = fmt.Sprintf(
-			"mons did not answer at their global IPs. Find the cause: %s. When that is solved: %s",
+			"mons did not answer at their global IPs. Find the cause: %s. Once it is fixed: %s",
 			advice.Check(service.Namespace),
 			advice.UnannotateApp(service.Namespace, FallbackApp, v1alpha1.CauseAnnotation))
 	}

@@ -107,7 +107,7 @@ func (m Observed) AddressLost(before Observed) error {
 
 // InUseMessage returns the clause which says that another daemon advertises the address.
 func InUseMessage(address netip.Addr, otherDaemon string) string {
-	return fmt.Sprintf("it %s, %s, which is that of %s", reason.UsedByAnother.Sentence(), address, otherDaemon)
+	return fmt.Sprintf("it %s, %s, which belongs to %s", reason.UsedByAnother.Sentence(), address, otherDaemon)
 }
 
 // HasDrifted returns whether a daemon advertises a global IP that its export no longer has.

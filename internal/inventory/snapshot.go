@@ -84,7 +84,7 @@ func (s Snapshot) SkipReason() reason.Reason {
 
 // Unnamed returns the reason for a namespace that the installation doesn't name.
 func Unnamed(namespace string) reason.Reason {
-	return *reason.Errorf(reason.NoRights, "its installation doesn't name namespace %s", namespace)
+	return *reason.Errorf(reason.NoRights, "the installation doesn't list namespace %s", namespace)
 }
 
 func (s Snapshot) roleBindingProblem() reason.Reason {
@@ -128,7 +128,8 @@ func (s Snapshot) MoveProblem() reason.Reason {
 	if s.ForeignMove == nil {
 		return reason.Reason{}
 	}
-	return *reason.Errorf(reason.MoveForeign, "it names mon %q and %s", s.ForeignMove.Mon, s.ForeignMove.To)
+	return *reason.Errorf(reason.MoveForeign, "the MonMove is for moving mon %q to %s",
+		s.ForeignMove.Mon, s.ForeignMove.To)
 }
 
 // ClusterProblems returns the settings and faults that concern a whole CephCluster, for its events and its diagnosis.

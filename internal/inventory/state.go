@@ -22,14 +22,14 @@ func (m Daemon) State(target Target) reason.Reason {
 			return reason.Reason{Code: reason.Leaving}
 		}
 		return reason.Reason{
-			Code: reason.Leaving, Detail: "missed since " + m.Export.OrphanedSince.Format(time.RFC3339),
+			Code: reason.Leaving, Detail: "missing since " + m.Export.OrphanedSince.Format(time.RFC3339),
 		}
 	case m.Move != nil:
 		return reason.Reason{
 			Code: reason.MonMoving, Detail: "from " + m.Move.From.String() + " to " + m.Move.To.String(),
 		}
 	case m.HasLostMove():
-		return reason.Reason{Code: reason.MoveUnconfirmed, Detail: "its MonMove is lost"}
+		return reason.Reason{Code: reason.MoveUnconfirmed, Detail: "its MonMove was lost"}
 	case target.Kind == ClusterIP && m.KeepsClusterIP():
 		return reason.Reason{Code: reason.AtClusterIP}
 	case m.Foreign:
@@ -38,23 +38,25 @@ func (m Daemon) State(target Target) reason.Reason {
 		return reason.Reason{Code: reason.KeepsClusterIP}
 	case m.Daemon.Type != rook.Mon && !m.Address.IsValid() && !m.Export.Migration.RetryAt.IsZero():
 		return reason.Reason{
-			Code: reason.NotStarted, Detail: "the next try is after " + m.Export.Migration.RetryAt.Format(time.RFC3339),
+			Code:   reason.NotStarted,
+			Detail: "the next attempt is after " + m.Export.Migration.RetryAt.Format(time.RFC3339),
 		}
 	case m.Replacing && (why == nil || !why.Code.Is(reason.Warning)):
 		return reason.Reason{Code: reason.MonReplacing}
 	case why != nil:
 		return reason.Reason{Code: why.Code, Detail: why.Detail}
 	case m.Daemon.Type == rook.Mon && m.Address.IsValid() && m.Address != m.Export.GlobalIP:
-		return reason.Reason{Code: reason.AddressDrifted, Detail: m.Export.GlobalIP.String()}
+		return reason.Reason{Code: reason.AddressDrifted, Detail: "the export now has " + m.Export.GlobalIP.String()}
 	case !m.Deployed:
 		return reason.Reason{Code: reason.NoDeployment}
 	case m.Address != m.Export.GlobalIP:
 		return reason.Reason{
-			Code: reason.NotAdvertised, Detail: "it advertises " + cmp.Or(rook.AddressText(m.Address), "none"),
+			Code:   reason.NotAdvertised,
+			Detail: "it advertises " + cmp.Or(rook.AddressText(m.Address), "no explicit address"),
 		}
 	case m.Daemon.Type == rook.Mon && m.Listed != m.Export.GlobalIP:
 		return reason.Reason{
-			Code: reason.EndpointWrong, Detail: "Rook keeps " + cmp.Or(rook.AddressText(m.Listed), "none"),
+			Code: reason.EndpointWrong, Detail: "Rook lists " + cmp.Or(rook.AddressText(m.Listed), "no address"),
 		}
 	case m.FallbackCause() != "":
 		return FallbackState(m.Fallback)

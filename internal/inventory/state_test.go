@@ -71,8 +71,8 @@ func TestDaemonState(t *testing.T) {
 		},
 		"the export has a new address": {
 			change: func(m *inventory.Daemon) { m.Export.GlobalIP = other },
-			want:   reason.Reason{Code: reason.AddressDrifted, Detail: "10.96.0.7"},
-			text:   "advertises a global IP that its export no longer has (10.96.0.7)",
+			want:   reason.Reason{Code: reason.AddressDrifted, Detail: "the export now has 10.96.0.7"},
+			text:   "advertises a global IP that its export no longer has (the export now has 10.96.0.7)",
 		},
 		"a missing Deployment is reported before a wrong entry": {
 			change: func(m *inventory.Daemon) { m.Deployed, m.Address, m.Listed = false, netip.Addr{}, other },
@@ -85,26 +85,26 @@ func TestDaemonState(t *testing.T) {
 		},
 		"the Deployment advertises no address": {
 			change: func(m *inventory.Daemon) { m.Address = netip.Addr{} },
-			want:   reason.Reason{Code: reason.NotAdvertised, Detail: "it advertises none"},
-			text:   "does not advertise its global IP (it advertises none)",
+			want:   reason.Reason{Code: reason.NotAdvertised, Detail: "it advertises no explicit address"},
+			text:   "does not advertise its global IP (it advertises no explicit address)",
 		},
 		"Rook's list has another address": {
 			change: func(m *inventory.Daemon) { m.Listed = other },
-			want:   reason.Reason{Code: reason.EndpointWrong, Detail: "Rook keeps 10.96.0.7"},
-			text:   "is listed with a different address in Rook's mon endpoints (Rook keeps 10.96.0.7)",
+			want:   reason.Reason{Code: reason.EndpointWrong, Detail: "Rook lists 10.96.0.7"},
+			text:   "is listed with a different address in Rook's mon endpoints (Rook lists 10.96.0.7)",
 		},
 		"Rook's list does not have the mon": {
 			change: func(m *inventory.Daemon) { m.Listed = netip.Addr{} },
-			want:   reason.Reason{Code: reason.EndpointWrong, Detail: "Rook keeps none"},
-			text:   "is listed with a different address in Rook's mon endpoints (Rook keeps none)",
+			want:   reason.Reason{Code: reason.EndpointWrong, Detail: "Rook lists no address"},
+			text:   "is listed with a different address in Rook's mon endpoints (Rook lists no address)",
 		},
 		"the daemon was deleted, and its export is an orphan": {
 			change: func(m *inventory.Daemon) {
 				m.Deployed, m.Address, m.Listed, m.Export.OrphanedSince = false, netip.Addr{}, netip.Addr{},
 					fixture.Noon
 			},
-			want: reason.Reason{Code: reason.Leaving, Detail: "missed since 2026-03-01T12:00:00Z"},
-			text: "no longer exists, and its export will be removed after the grace period (missed since " +
+			want: reason.Reason{Code: reason.Leaving, Detail: "missing since 2026-03-01T12:00:00Z"},
+			text: "no longer exists, and its export will be removed after the grace period (missing since " +
 				"2026-03-01T12:00:00Z)",
 		},
 		"Rook deleted the mon a moment ago": {

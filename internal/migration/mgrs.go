@@ -78,6 +78,6 @@ func nextMgr(in method.Input) (method.Step, reason.Reason) {
 	if next.ReadySince.IsZero() || slices.Contains(in.Health.Checks, "MGR_DOWN") {
 		step.Exception = method.NotServing
 	}
-	detail := "pod " + next.Name + ", so that it knows the new addresses"
+	detail := "pod " + next.Name + ", so that the mgr learns the new addresses"
 	return step, reason.Reason{Code: reason.PodRestarts, Detail: detail}
 }

@@ -171,7 +171,7 @@ func last(in method.Input) (method.Step, reason.Reason) {
 	switch {
 	case in.AwaitsMonHost():
 		return method.Step{}, reason.Reason{
-			Code: reason.ClusterNotReady, Detail: "it has to write the new addresses of the mons",
+			Code: reason.ClusterNotReady, Detail: "Rook has to write the new mon addresses",
 		}
 	case restartsMgrs(in):
 		return nextMgr(in)

@@ -231,7 +231,7 @@ func TestMigrationWaits(t *testing.T) {
 			"12:03:01",
 		},
 		"no health status": {
-			mon(func(in *method.Input) { in.Health.Checked = time.Time{} }), reason.StatusOld, "none",
+			mon(func(in *method.Input) { in.Health.Checked = time.Time{} }), reason.StatusOld, "hasn't been reported",
 		},
 		"mon, HEALTH_ERR": {
 			mon(func(in *method.Input) { in.Health.Status, in.Health.Checks = "HEALTH_ERR", []string{"error"} }),
@@ -257,7 +257,7 @@ func TestMigrationWaits(t *testing.T) {
 			reason.MonCountDiffers, "4 deployed",
 		},
 		"mons are missing": {
-			mon(func(in *method.Input) { in.Cluster.MonCount = 5 }), reason.MonCountDiffers, "5 are wanted",
+			mon(func(in *method.Input) { in.Cluster.MonCount = 5 }), reason.MonCountDiffers, "5 wanted",
 		},
 		"a mon is not listed": {mon(func(in *method.Input) { in.List.Mons = 2 }), reason.MonCountDiffers, "2 listed"},
 		"the monmap has one mon too many": {

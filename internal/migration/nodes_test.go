@@ -67,7 +67,7 @@ func TestOneFailedConnectionReversesNoMove(t *testing.T) {
 
 func TestPendingMonIsNotSaidToChangeTheMonmap(t *testing.T) {
 	_, why := migration.Next(*inPlace(restarted, withPod(inventory.Mover{Exists: true}), ofMon(monA, cordoned)))
-	require.Contains(t, why.Detail, "waits for a node: node n1 is cordoned")
+	require.Contains(t, why.Detail, "is waiting for a node: node n1 is cordoned")
 }
 
 func TestOnlyAnMDSThatNeverWorkedIsTakenBack(t *testing.T) {

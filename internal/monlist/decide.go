@@ -108,7 +108,7 @@ func (in Input) correct(entries []monEntry) Decision {
 		}
 		if !rook.Mon.IsID(e.ID) && !isExternal(in.New, e.ID) {
 			malformed = append(malformed,
-				fmt.Sprintf("mon endpoint %q has an ID that Rook gives to no mon, and that %s does not list",
+				fmt.Sprintf("mon endpoint %q has an ID that Rook wouldn't give to a mon and that isn't listed in %s",
 					e.Endpoint, rook.EndpointsExternalMons))
 		}
 	}

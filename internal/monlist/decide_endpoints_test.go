@@ -288,7 +288,7 @@ func TestDecideEndpoints(t *testing.T) {
 			},
 			action: admit.Hold, code: reason.EndpointUnknown,
 			message: `mon "b" is not ready for its global IP: it was given the global IP of another daemon, ` +
-				`242.0.0.2, which is that of other/rook-ceph-osd-1; Rook will retry`,
+				`242.0.0.2, which belongs to other/rook-ceph-osd-1; Rook will retry`,
 		},
 		"new mons are rejected if too many requests are held": {
 			write: endpointsMap("b=10.96.0.2:6789,a=10.96.0.1:6789"), mons: mons{"a": aWaiting, "b": bWaiting},
@@ -428,8 +428,8 @@ func TestDecideEndpoints(t *testing.T) {
 		"a mon with an ID that Rook never gives is allowed": {
 			write: endpointsMap("a=242.0.0.1:6789,ext-mon-1=203.0.113.9:6789"), mons: mons{"a": aCreated},
 			action: admit.Allow, code: reason.Malformed,
-			message: `mon endpoint "ext-mon-1=203.0.113.9:6789" has an ID that Rook gives to no mon, and that ` +
-				`externalMons does not list`,
+			message: `mon endpoint "ext-mon-1=203.0.113.9:6789" has an ID that Rook wouldn't give to a mon and ` +
+				`that isn't listed in externalMons`,
 		},
 		"a mon with a space before its ID is allowed": {
 			write: endpointsMap("a=242.0.0.1:6789, b=10.96.0.2:6789"), mons: mons{"a": aCreated, "b": bWaiting},
@@ -439,9 +439,9 @@ func TestDecideEndpoints(t *testing.T) {
 		"mons with capital letters or digits in their IDs are allowed": {
 			write: endpointsMap("A=10.96.0.1:6789,b2=10.96.0.2:6789"), mons: mons{},
 			action: admit.Allow, code: reason.Malformed,
-			message: `mon endpoint "A=10.96.0.1:6789" has an ID that Rook gives to no mon, and that externalMons ` +
-				`does not list; mon endpoint "b2=10.96.0.2:6789" has an ID that Rook gives to no mon, and that ` +
-				`externalMons does not list`,
+			message: `mon endpoint "A=10.96.0.1:6789" has an ID that Rook wouldn't give to a mon and that ` +
+				`isn't listed in externalMons; mon endpoint "b2=10.96.0.2:6789" has an ID that Rook wouldn't give ` +
+				`to a mon and that isn't listed in externalMons`,
 		},
 		"an external mon can have any ID": {
 			write: fixture.Changed(endpointsMap("ext-mon-1=203.0.113.9:6789"), func(c *corev1.ConfigMap) {

@@ -49,11 +49,11 @@ func TestStaleTokensAreFound(t *testing.T) {
 		},
 		"two of three mons were replaced": {
 			Pool, abc, "242.0.0.4:6789,242.0.0.5:6789,242.0.0.3:6789", 1, reason.PeerTokenOutdated,
-			"the token of pool a in peer west has 1 of its 3 mons left",
+			"the token of pool a in peer west has a current address for 1 of its 3 mons",
 		},
 		"all mons were replaced": {
 			Filesystem, abc, "242.0.0.4:6789,242.0.0.5:6789,242.0.0.6:6789", 1, reason.PeerTokenOutdated,
-			"the token of filesystem a in peer west has 0 of its 3 mons left",
+			"the token of filesystem a in peer west has a current address for 0 of its 3 mons",
 		},
 		"the only mon of the token is still there": {Pool, "242.0.0.1", listed, 1, "", ""},
 		"new mons at the same addresses only serve msgr2": {
@@ -61,11 +61,11 @@ func TestStaleTokensAreFound(t *testing.T) {
 		},
 		"the token only has msgr1, which the mons no longer serve": {
 			Pool, listed, "242.0.0.1:3300,242.0.0.2:3300,242.0.0.3:6789", 1, reason.PeerTokenOutdated,
-			"the token of pool a in peer west has 1 of its 3 mons left",
+			"the token of pool a in peer west has a current address for 1 of its 3 mons",
 		},
 		"the key was rotated": {
 			Pool, abc, listed, 2, reason.PeerTokenOutdated,
-			"the token of pool a in peer west has the key of generation 1, not 2",
+			"the token of pool a in peer west has key generation 1 instead of 2",
 		},
 		"a file system has another key":       {Filesystem, abc, listed, 2, "", ""},
 		"the CephCluster has lost its status": {Pool, abc, listed, 0, "", ""},

@@ -55,10 +55,10 @@ func (r Record) String() string {
 func parse(value string) (Record, error) {
 	var r Record
 	if err := json.Unmarshal([]byte(value), &r); err != nil {
-		return Record{}, errors.New("it is not a record in JSON")
+		return Record{}, errors.New("the value isn't a JSON record")
 	}
 	if len(r.Mons) == 0 {
-		return Record{}, errors.New("its field mons is empty")
+		return Record{}, errors.New("the mons field is empty")
 	}
 	return r, nil
 }

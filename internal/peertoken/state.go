@@ -57,7 +57,7 @@ func (r Record) Problem(now Issuer) reason.Reason {
 	if r.Kind == Pool && now.KeyGeneration > r.KeyGeneration {
 		return reason.Reason{
 			Code:   reason.PeerTokenOutdated,
-			Detail: fmt.Sprintf("%s has the key of generation %d, not %d", r, r.KeyGeneration, now.KeyGeneration),
+			Detail: fmt.Sprintf("%s has key generation %d instead of %d", r, r.KeyGeneration, now.KeyGeneration),
 		}
 	}
 	all, left := sets.New[netip.Addr](), sets.New[netip.Addr]()
@@ -70,7 +70,7 @@ func (r Record) Problem(now Issuer) reason.Reason {
 	if left.Len() < all.Len() && left.Len() <= 1 {
 		return reason.Reason{
 			Code:   reason.PeerTokenOutdated,
-			Detail: fmt.Sprintf("%s has %d of its %d mons left", r, left.Len(), all.Len()),
+			Detail: fmt.Sprintf("%s has a current address for %d of its %d mons", r, left.Len(), all.Len()),
 		}
 	}
 	return reason.Reason{}

@@ -139,7 +139,7 @@ func (c Checker) Check(ctx context.Context, routes []Route) (map[Route]Result, e
 // starts or stops at that moment does not look like this.
 func (c Checker) compare(ctx context.Context, r Route, podIP netip.Addr) Result {
 	if !podIP.IsValid() {
-		return Result{Verdict: Unknown, Problem: "it has no Ready pod"}
+		return Result{Verdict: Unknown, Problem: "the daemon has no Ready pod"}
 	}
 	advertised := r.Advertised
 	if !advertised.IsValid() {

@@ -140,14 +140,14 @@ func (n Network) Obstacle(ipv6GlobalIPs bool) string {
 	case n.HostNetwork != "":
 		why = "its daemons use the host network: " + n.HostNetwork
 	case n.Multus != "":
-		why = "its daemons use Multus networks, to which no Service leads: " + n.Multus
+		why = "its daemons use Multus networks, which Services can't reach: " + n.Multus
 	case n.AddressRanges != "":
-		why = "Ceph chooses the addresses of its daemons, which excludes global IPs: " + n.AddressRanges
+		why = "Ceph chooses the addresses of its daemons, which rules out global IPs: " + n.AddressRanges
 	case n.OSDPorts != "":
 		why = fmt.Sprintf("its OSDs do not listen on ports %d and %d: %s", PortV2, PortV1, n.OSDPorts)
 	case n.IPv6 != "" && !ipv6GlobalIPs:
-		why = "its daemons listen on IPv6, and global IPs are IPv4 unless --global-cidr or the range of the " +
-			"namespace is IPv6: " + n.IPv6
+		why = "its daemons listen on IPv6, and global IPs are IPv4 unless --global-cidr or the " +
+			"namespace's range is IPv6: " + n.IPv6
 	}
 	return reason.Shorten(why, reason.MaxDetail)
 }

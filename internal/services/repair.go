@@ -54,7 +54,7 @@ const sourceRangesField = "source ranges"
 // Event returns the report of the repair.
 func (r *Repair) Event() reason.Reason {
 	return *reason.Errorf(reason.ServiceUnexpected,
-		"another client had changed the %s of Service %s/%s, which was undone",
+		"another client changed the %s of Service %s/%s, and the change was reverted",
 		strings.Join(r.fields, " and the "), r.existing.Namespace, r.existing.Name)
 }
 

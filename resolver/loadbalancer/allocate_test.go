@@ -39,8 +39,8 @@ func TestAddressOfADaemon(t *testing.T) {
 		"an OSD with IPv6": {"fd00:200:1::/64", "osd-70000", nil, "fd00:200:1::1:1190"},
 		"an OSD beyond the range": {
 			testRange, "osd-224", nil,
-			"range_full: 10.200.1.0/24 has addresses for the OSDs 0 to 223; widen the annotation " +
-				"rook-clusterset.io/cidr of namespace rook-ceph to 10.200.0.0/23, and route that range",
+			"range_full: 10.200.1.0/24 only has addresses for OSDs 0 to 223; widen the " +
+				"rook-clusterset.io/cidr annotation on namespace rook-ceph to 10.200.0.0/23, and route that range",
 		},
 		"an OSD after the range grew downwards":       {"10.200.0.0/23", "osd-0", mons(), "10.200.1.32"},
 		"an OSD in the half that was added":           {"10.200.0.0/23", "osd-224", mons(), "10.200.0.0"},
@@ -71,7 +71,7 @@ func TestAddressOfADaemon(t *testing.T) {
 		"a mgr that advertises the address of an MDS": {
 			testRange, "mgr-a",
 			[]client.Object{deployment("mds-fs-a", "10.200.1.11"), deployment("mgr-a", "10.200.1.11")},
-			`used_by_another_daemon: mds "fs-a" advertises 10.200.1.11 too`,
+			`used_by_another_daemon: mds "fs-a" also advertises 10.200.1.11`,
 		},
 		"a new mon while the old one is listed": {testRange, "mon-c", mons(monList(1, "a=10.200.1.1")), "10.200.1.3"},
 		"a new mon while the old one has a Deployment": {
@@ -90,7 +90,7 @@ func TestAddressOfADaemon(t *testing.T) {
 		"the eleventh mon": {
 			testRange, "mon-k", tenMons,
 			"range_full: all 10 addresses for mons in 10.200.1.0/24 are taken; remove the Deployments and Services " +
-				"of mons that Rook gave up",
+				"of mons that Rook no longer uses",
 		},
 		"a mon whose Service is of a range that nobody used": {
 			"10.200.2.0/24", "mon-a", []client.Object{served("mon-a", "10.200.1.1", testRange)}, "10.200.2.1",
@@ -182,9 +182,9 @@ func TestAnswerOfALoadBalancer(t *testing.T) {
 		"the address":                  {ingress{{IP: requested}}, requested},
 		"a name, and then the address": {ingress{{Hostname: "lb.example"}, {IP: requested}}, requested},
 		"nothing": {
-			nil, "load_balancer_pending: Service rook-ceph/rook-clusterset-osd-0 asks for",
+			nil, "load_balancer_pending: Service rook-ceph/rook-clusterset-osd-0 requests",
 		},
-		"another address":  {ingress{{IP: "10.200.1.33"}}, "asks for 10.200.1.32 and has 10.200.1.33"},
+		"another address":  {ingress{{IP: "10.200.1.33"}}, "requests 10.200.1.32 but got 10.200.1.33"},
 		"a second address": {ingress{{IP: requested}, {IP: "192.0.2.1"}}, "load_balancer_unsuitable"},
 		"a name":           {ingress{{Hostname: "lb.example"}}, "load_balancer_unsuitable"},
 		"a proxy": {

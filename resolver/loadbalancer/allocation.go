@@ -28,7 +28,7 @@ func (r layout) addressFor(self daemon, others []daemon, l limits) (netip.Addr, 
 		for _, other := range others {
 			if other.advertised == self.advertised && self.requested() != self.advertised {
 				return netip.Addr{}, reason.Errorf(reason.UsedByAnother,
-					"%s advertises %s too", other.Daemon, self.advertised)
+					"%s also advertises %s", other.Daemon, self.advertised)
 			}
 		}
 		if refusal := l.refusal(self.advertised); refusal != nil && self.requested() != self.advertised {
@@ -73,19 +73,20 @@ func (r layout) full(d rook.Daemon) *reason.Reason {
 	switch d.Type {
 	case rook.Mon:
 		return reason.Errorf(reason.RangeFull,
-			"all %d addresses for mons in %s are taken; remove the Deployments and Services of mons that Rook gave up",
+			"all %d addresses for mons in %s are taken; remove the Deployments and Services of mons that Rook "+
+				"no longer uses",
 			monAddresses, r.Prefix)
 	case rook.OSD:
 		wider := netip.PrefixFrom(r.origin, r.origin.BitLen()-bitsFor(d)).Masked()
 		return reason.Errorf(reason.RangeFull,
-			"%s has addresses for the OSDs 0 to %d; widen the annotation %s of namespace %s to %s, and route that "+
+			"%s only has addresses for OSDs 0 to %d; widen the %s annotation on namespace %s to %s, and route that "+
 				"range",
 			r.Prefix, r.OSDs()-1, v1alpha1.CIDRAnnotation, d.Namespace, wider)
 	case rook.MDS, rook.Mgr:
 	}
 	return reason.Errorf(reason.RangeFull,
-		"all %d addresses for mgrs and MDS daemons in %s are taken; that of a removed one is free after the grace "+
-			"period",
+		"all %d addresses for mgrs and MDS daemons in %s are taken; a removed daemon's address is freed after "+
+			"the grace period",
 		sharedAddresses, r.Prefix)
 }
 

@@ -35,11 +35,11 @@ func readWish(namespace, text string, allowed []netip.Prefix) wish {
 	prefix, err := netip.ParsePrefix(text)
 	switch {
 	case err != nil, prefix.Addr().Is4In6():
-		return invalid("write one range, such as 10.200.1.0/24")
+		return invalid("specify a single range, such as 10.200.1.0/24")
 	case prefix != prefix.Masked():
-		return invalid("write the first address of the range, %s", prefix.Masked())
+		return invalid("use the range's network address, %s", prefix.Masked())
 	case hostBits(prefix) < minHostBits:
-		return invalid("give it at least %d addresses (/%d)", 1<<minHostBits, prefix.Addr().BitLen()-minHostBits)
+		return invalid("use a range of at least %d addresses (/%d)", 1<<minHostBits, prefix.Addr().BitLen()-minHostBits)
 	}
 	w.prefix = prefix
 	switch {
@@ -95,7 +95,8 @@ func choose(w wish, allowed []netip.Prefix, daemons []daemon) choice {
 		// A mon whose Service was lost can also advertise an unknown address, which is its old ClusterIP.
 		if d.isDeployed && d.advertised.IsValid() && (d.hasOtherExport || !hasServices) {
 			return choice{problem: reason.Errorf(reason.RangeInvalid,
-				"%s, but %s advertises %s of another provider. Remove the annotation, or first go back to ClusterIPs",
+				"%s, but %s advertises %s from another provider. Remove the annotation, or roll back to "+
+					"ClusterIPs first",
 				w, d.Daemon, d.advertised)}
 		}
 	}
@@ -148,7 +149,8 @@ func keepRange(w wish, users, daemons []daemon) choice {
 	return choice{
 		isChosen: true, inRange: layout{Prefix: needed, origin: origin},
 		problem: reason.Errorf(reason.RangeInvalid,
-			"%s, but daemons advertise addresses of %s. They keep them, and new daemons may wait. To set it again: %s",
+			"%s, but daemons advertise addresses in %s. They keep these addresses, but new daemons may have to "+
+				"wait. To restore the annotation: %s",
 			w, needed, advice.AnnotateNamespace(w.namespace, v1alpha1.CIDRAnnotation, needed)),
 	}
 }

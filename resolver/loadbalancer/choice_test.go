@@ -44,9 +44,9 @@ func TestChoiceOfProviderAndRange(t *testing.T) {
 			objects: []client.Object{deployment("mon-a", "10.200.1.1")}, exported: []string{"mon-a"},
 			want: otherProvider,
 		},
-		"not a range": {annotation: "10.200.1.0", problem: reason.RangeInvalid, detail: "write one range"},
+		"not a range": {annotation: "10.200.1.0", problem: reason.RangeInvalid, detail: "specify a single range"},
 		"not the first address": {
-			annotation: "10.200.1.1/24", problem: reason.RangeInvalid, detail: "of the range, 10.200.1.0/24",
+			annotation: "10.200.1.1/24", problem: reason.RangeInvalid, detail: "network address, 10.200.1.0/24",
 		},
 		"too small": {annotation: "10.200.1.0/27", problem: reason.RangeInvalid, detail: "at least 64 addresses (/26)"},
 		"not allowed": {

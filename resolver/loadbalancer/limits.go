@@ -36,8 +36,8 @@ func (l limits) refusal(address netip.Addr) *reason.Reason {
 	case l.problem != nil && !l.isSpared(address):
 		return l.problem
 	case l.held[address] != "":
-		return reason.Errorf(reason.UsedByAnother, "%s has %s; give that Service another address", l.held[address],
-			address)
+		return reason.Errorf(reason.UsedByAnother, "%s already uses %s; give that Service a different address",
+			l.held[address], address)
 	}
 	return nil
 }

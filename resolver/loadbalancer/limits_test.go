@@ -86,7 +86,7 @@ func TestNewMonGetsAnAddressWhileOneWorks(t *testing.T) {
 		},
 		"a source range has host bits": {
 			annotations: entries{"source-ranges": "10.244.0.0/16,192.168.0.1/24"}, want: "10.200.1.2",
-			problem: "first address", wantSourceRanges: inCluster,
+			problem: "network address", wantSourceRanges: inCluster,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -164,7 +164,7 @@ func TestChangedServiceIsRepairedAndKeepsItsAddress(t *testing.T) {
 				require.Equal(t, "10.200.1.1", c.allocate("mon-a"))
 				require.Equal(t, want.Spec, c.service("mon-a").Spec)
 				require.Equal(t, want.UID, c.service("mon-a").UID)
-				require.Contains(t, c.events, "had changed the "+field)
+				require.Contains(t, c.events, "another client changed the "+field)
 			})
 		}
 	}

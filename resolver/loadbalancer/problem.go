@@ -63,7 +63,7 @@ func (n networks) overlapProblem(namespace string, prefix netip.Prefix) *reason.
 			"--node-ip instead"
 	}
 	return reason.Errorf(reason.RangeInvalid,
-		"%s overlaps with %s; set the annotation %s of namespace %s to a range that nothing else uses%s",
+		"%s overlaps with %s; set the %s annotation on namespace %s to a range that nothing else uses%s",
 		prefix, owner, v1alpha1.CIDRAnnotation, namespace, hint)
 }
 
@@ -96,22 +96,22 @@ func (n networks) sourceRangesProblem(namespace, text string, prefix netip.Prefi
 	for _, entry := range entries {
 		source, err := netip.ParsePrefix(entry)
 		if err != nil || source != source.Masked() {
-			return refuse("has %q: write ranges with their first address, such as 192.168.0.0/24,10.244.0.0/16",
+			return refuse("contains %q: use CIDRs with their network address, such as 192.168.0.0/24,10.244.0.0/16",
 				reason.Shorten(entry, 64))
 		}
 		sources = append(sources, source)
 	}
 	isOfFamily := func(used network) bool { return used.prefix.Addr().Is4() == prefix.Addr().Is4() }
 	if !slices.ContainsFunc(n.pods, isOfFamily) {
-		return refuse("must include the pod network, which no node names: set --pod-cidr of the manager " +
-			"(loadBalancer.podCIDRs of the chart)")
+		return refuse("must include the pod network, but no node reports that network: set --pod-cidr " +
+			"(the Helm value loadBalancer.podCIDRs)")
 	}
 	for _, used := range slices.Concat(n.pods, n.nodes, n.clients) {
 		isIncluded := slices.ContainsFunc(sources, func(source netip.Prefix) bool {
 			return covers(source, used.prefix)
 		})
 		if isOfFamily(used) && !isIncluded {
-			return refuse("lacks %s: add the whole pod network and node network of this cluster", used)
+			return refuse("doesn't include %s: add the whole pod network and node network of this cluster", used)
 		}
 	}
 	return nil

@@ -86,17 +86,17 @@ func TestProblemsOfARange(t *testing.T) {
 		},
 		"source ranges without the pods": {
 			objects: []client.Object{usual}, sourceRanges: "192.168.0.0/24",
-			want: refused + "lacks 10.244.1.0/24 (the pod network of node n1)",
+			want: refused + "doesn't include 10.244.1.0/24 (the pod network of node n1)",
 		},
 		"source ranges without the nodes": {
 			objects: []client.Object{usual}, sourceRanges: "10.244.0.0/16",
-			want: refused + "lacks 192.168.0.5 (node n1)",
+			want: refused + "doesn't include 192.168.0.5 (node n1)",
 		},
 		"source ranges while the pod network is unknown": {
 			objects: []client.Object{node("192.168.0.5")}, sourceRanges: "192.168.0.0/24",
-			want: refused + "must include the pod network, which no node names: set --pod-cidr",
+			want: refused + "must include the pod network, but no node reports that network: set --pod-cidr",
 		},
-		"malformed source ranges": {sourceRanges: "192.168.0.1", want: refused + `has "192.168.0.1"`},
+		"malformed source ranges": {sourceRanges: "192.168.0.1", want: refused + `contains "192.168.0.1"`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			own := withRange(testRange)

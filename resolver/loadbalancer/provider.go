@@ -126,7 +126,7 @@ func (p *Provider) Lookup(ctx context.Context, req resolver.Request) (resolver.A
 		return refused, p.problem
 	case !p.inRange.isFor(d, address):
 		return refused, reason.Errorf(reason.OutsideGlobalCIDR,
-			"%s has %s, which is no address of this daemon in %s", name, address, p.inRange.Prefix)
+			"%s has %s, which isn't a valid address for this daemon in %s", name, address, p.inRange.Prefix)
 	case slices.Contains(rook.ClusterIPs(service), address):
 		return refused, reason.Errorf(reason.ServiceAddress, "%s is also the ClusterIP of %s", address, name)
 	}

@@ -31,7 +31,8 @@ func (p *Provider) clusterImport(
 ) (netip.Addr, error) {
 	id := cmp.Or(m.Submariner.ID, m.ClusterID)
 	if id == "" {
-		return netip.Addr{}, reason.Errorf(reason.NoAnswer, "Submariner's ServiceImport is named after the cluster ID")
+		return netip.Addr{}, reason.Errorf(reason.NoAnswer,
+			"Submariner's ServiceImport can't be looked up without the cluster ID")
 	}
 	key := types.NamespacedName{
 		Namespace: p.options.SubmarinerNamespace,

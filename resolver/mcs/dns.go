@@ -124,7 +124,7 @@ func (p *Provider) names(req resolver.Request, m Membership) ([]string, *reason.
 	}
 	if len(names) == 0 {
 		return nil, reason.Errorf(reason.ClusterIDUnknown,
-			"the DNS is asked for <cluster ID>.%s: set --cluster-id", plain)
+			"the DNS name to look up is <cluster ID>.%s: set --cluster-id", plain)
 	}
 	return names, nil
 }

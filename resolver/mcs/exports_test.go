@@ -82,8 +82,8 @@ func TestOtherConditionsWithProblemsAreReported(t *testing.T) {
 			nil,
 			[]*metav1.Condition{of("Ready", "Unknown", "", ""), of("Conflict", "True", "", "c")},
 			"Ready Unknown (no reason given), Conflict True (c)",
-			"ServiceExport ns/rook-ceph-mon-a: its condition Valid is not reported yet; Ready Unknown (no reason " +
-				"given), Conflict True (c)",
+			"ServiceExport ns/rook-ceph-mon-a: the Valid condition hasn't been reported yet; " +
+				"Ready Unknown (no reason given), Conflict True (c)",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -72,7 +72,7 @@ func (*Provider) globalIngressIP(
 		return netip.Addr{}, err
 	}
 	if service := text(object, serviceRefName); service != "" && service != r.Name {
-		return netip.Addr{}, reason.Errorf(reason.NoAnswer, "%s is of Service %s", owner, service)
+		return netip.Addr{}, reason.Errorf(reason.NoAnswer, "%s belongs to Service %s", owner, service)
 	}
 	return allocatedAddress(object, owner)
 }
@@ -107,7 +107,7 @@ func (p *Provider) verifyUnique(ctx context.Context, answer resolver.Answer, req
 	for i := range found {
 		if other := client.ObjectKeyFromObject(&found[i]); other.Namespace != req.Namespace || other.Name != req.Name {
 			return reason.Errorf(reason.UsedByAnother,
-				"%s says %s, which GlobalIngressIP %s has too", answer.Source, answer.IP, other)
+				"%s says %s, which is also allocated to GlobalIngressIP %s", answer.Source, answer.IP, other)
 		}
 	}
 	return nil

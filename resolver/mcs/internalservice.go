@@ -28,7 +28,7 @@ func (p *Provider) externalIPs(ctx context.Context, req resolver.Request) ([]net
 	}
 	if internal.Continue != "" {
 		return nil, reason.Errorf(reason.SourceUnreadable,
-			"too many Services have the label %s=%s: delete those that are not Globalnet's",
+			"too many Services have the label %s=%s: delete the ones that don't belong to Globalnet",
 			exportedServiceLabel, req.Name)
 	}
 	var ips []netip.Addr
@@ -84,8 +84,8 @@ func (p *Provider) breakTie(
 	first := answers[0]
 	other := answers[slices.IndexFunc(answers, func(a resolver.Answer) bool { return a.IP != first.IP })]
 	return resolver.Answer{}, reason.Errorf(reason.SourcesDisagree,
-		"%s says %s, %s says %s, its internal Service carries %s",
-		first.Source, first.IP, other.Source, other.IP, cmp.Or(resolver.Joined(ips), "nothing"))
+		"%s says %s, %s says %s, and Globalnet's internal Service has %s",
+		first.Source, first.IP, other.Source, other.IP, cmp.Or(resolver.Joined(ips), "no address"))
 }
 
 // verifyAllocation returns why an address from Globalnet cannot be used yet, or nil. Globalnet can still give the
@@ -113,8 +113,8 @@ func (p *Provider) verifyAllocation(ctx context.Context, answer resolver.Answer,
 		}
 	}
 	if !slices.Equal(ips, []netip.Addr{answer.IP}) {
-		return reason.Errorf(reason.GlobalIPNotAllocated, "%s says %s, its internal Service carries %s",
-			answer.Source, answer.IP, cmp.Or(resolver.Joined(ips), "nothing"))
+		return reason.Errorf(reason.GlobalIPNotAllocated, "%s says %s, but Globalnet's internal Service has %s",
+			answer.Source, answer.IP, cmp.Or(resolver.Joined(ips), "no address"))
 	}
 	return nil
 }

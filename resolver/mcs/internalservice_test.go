@@ -47,13 +47,13 @@ func TestInternalServiceResolvesAConflictOfSources(t *testing.T) {
 		},
 		"it has a third address": {
 			live: []client.Object{carrying("242.0.255.7")}, code: reason.SourcesDisagree,
-			particulars: []string{"its internal Service carries 242.0.255.7"},
+			particulars: []string{"Globalnet's internal Service has 242.0.255.7"},
 		},
 		"it has both addresses": {
 			live: []client.Object{carrying("242.0.255.253", "242.0.255.1")}, code: reason.SourcesDisagree,
-			particulars: []string{"carries 242.0.255.253, 242.0.255.1"},
+			particulars: []string{"Service has 242.0.255.253, 242.0.255.1"},
 		},
-		"it does not exist": {code: reason.SourcesDisagree, particulars: []string{"carries nothing"}},
+		"it does not exist": {code: reason.SourcesDisagree, particulars: []string{"Service has no address"}},
 		"only other Services have one": {
 			live: []client.Object{
 				internalService("rook-ceph", "submariner-abc", "web", "242.0.255.253"),
@@ -89,7 +89,7 @@ func TestMonWaitsWhileGlobalnetsInternalServiceDiffers(t *testing.T) {
 		"it has the same address": {live: []client.Object{carrying("242.0.255.253")}, reads: 1},
 		"it has another address": {
 			live: []client.Object{carrying("242.0.255.7")}, reads: 1, code: reason.GlobalIPNotAllocated,
-			want: "its internal Service carries 242.0.255.7",
+			want: "Globalnet's internal Service has 242.0.255.7",
 		},
 		"it has two addresses": {
 			live: []client.Object{carrying("242.0.255.253", "242.0.255.7")}, reads: 1,
@@ -101,7 +101,7 @@ func TestMonWaitsWhileGlobalnetsInternalServiceDiffers(t *testing.T) {
 		"only another Service has one": {
 			live:  []client.Object{internalService("rook-ceph", "submariner-b", "rook-ceph-mon-b", "242.0.255.7")},
 			reads: 2,
-			code:  reason.GlobalIPNotAllocated, want: "its internal Service carries nothing",
+			code:  reason.GlobalIPNotAllocated, want: "Globalnet's internal Service has no address",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -138,7 +138,7 @@ func TestNewMonNeedsAnInternalServiceForTheAddressOfAServiceImport(t *testing.T)
 	request.Permanent = true
 	_, err := resolver.Resolve(t.Context(), r, request)
 	requireRefusal(t, err, reason.GlobalIPNotAllocated,
-		"SubmarinerServiceImport says 242.0.255.253, its internal Service carries nothing")
+		"SubmarinerServiceImport says 242.0.255.253, but Globalnet's internal Service has no address")
 }
 
 func TestMonDoesNotUseAStaleServiceImport(t *testing.T) {

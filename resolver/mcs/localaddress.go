@@ -36,7 +36,7 @@ func (p *Provider) verifyLocal(
 		return nil
 	case len(m.GlobalCIDRs) == 0:
 		return reason.Errorf(reason.OutsideGlobalCIDR,
-			"%s says %s, and the range is not known: set --global-cidr", answer.Source, answer.IP)
+			"%s says %s, but the range of global IPs is unknown: set --global-cidr", answer.Source, answer.IP)
 	case answer.IP == req.Known:
 		return nil
 	}
@@ -69,7 +69,7 @@ func (p *Provider) serviceWith(ctx context.Context, ip netip.Addr) (string, erro
 		return "", err
 	}
 	if len(services.Items) > 0 {
-		return "that of Service " + client.ObjectKeyFromObject(&services.Items[0]).String(), nil
+		return "the ClusterIP of Service " + client.ObjectKeyFromObject(&services.Items[0]).String(), nil
 	}
 	// Kubernetes before 1.33 does not serve them.
 	cidrs := &networkingv1.ServiceCIDRList{}

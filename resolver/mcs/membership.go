@@ -97,7 +97,7 @@ func (m Membership) withRanges(clusters []submarinerCluster) (Membership, error)
 		case len(cluster.malformed) > 0:
 			// Without its range, this cluster would accept the addresses of other clusters.
 			return Membership{}, reason.Errorf(reason.SourceUnreadable,
-				"Cluster %s/%s has the global CIDR %q: set --global-cidr",
+				"Cluster %s/%s has an invalid global CIDR %q: set --global-cidr",
 				m.Submariner.Namespace, cluster.id, cluster.malformed[0])
 		default:
 			m.GlobalCIDRs = cluster.ranges

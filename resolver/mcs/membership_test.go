@@ -143,7 +143,7 @@ func TestMembership(t *testing.T) {
 			name:    "a malformed range of this cluster is an error",
 			objects: []string{edit("/16", "").Replace(clusterA)},
 			code:    reason.SourceUnreadable,
-			detail:  "submariner-operator/cluster-a has the global CIDR \"242.0.0.0\": set --global-cidr",
+			detail:  "submariner-operator/cluster-a has an invalid global CIDR \"242.0.0.0\": set --global-cidr",
 		},
 		{
 			name:    "a malformed range of this cluster is ignored with --global-cidr",

@@ -97,7 +97,7 @@ func TestResolveObjects(t *testing.T) {
 		{
 			name:    "a GlobalIngressIP of another Service is ignored",
 			objects: []string{clusterA, edit("{name: rook-ceph-mon-a}}", "{name: web}}").Replace(ingressIP)},
-			code:    reason.NoAnswer, particulars: []string{"is of Service web"},
+			code:    reason.NoAnswer, particulars: []string{"belongs to Service web"},
 		},
 		{
 			name:    "a GlobalIngressIP in another namespace is ignored",
@@ -202,7 +202,7 @@ func TestResolveObjects(t *testing.T) {
 		{
 			name:    "the ServiceImport of Submariner needs a cluster ID",
 			objects: []string{clusterImport},
-			code:    reason.ClusterIDUnknown, particulars: []string{"--cluster-id", "named after the cluster ID"},
+			code:    reason.ClusterIDUnknown, particulars: []string{"--cluster-id", "without the cluster ID"},
 		},
 
 		// the ServiceImport beside the Service
@@ -253,20 +253,21 @@ func TestResolveObjects(t *testing.T) {
 			code:    reason.NoAnswer,
 		},
 		{
-			name:    "a ServiceImport that only a peer exports is ignored",
-			objects: []string{propertyA, otherCluster.Replace(serviceImport)},
-			code:    reason.NoAnswer, particulars: []string{"exported by cluster cluster-b, and this one is cluster-a"},
+			name:        "a ServiceImport that only a peer exports is ignored",
+			objects:     []string{propertyA, otherCluster.Replace(serviceImport)},
+			code:        reason.NoAnswer,
+			particulars: []string{"exported by cluster cluster-b, but this cluster is cluster-a"},
 		},
 		{
 			name:    "a ServiceImport without exporting clusters is ignored",
 			objects: []string{propertyA, status(serviceImport, "{}")},
-			code:    reason.NoAnswer, particulars: []string{"names no exporting cluster"},
+			code:    reason.NoAnswer, particulars: []string{"doesn't list an exporting cluster"},
 		},
 		{
 			name:        "a ServiceImport needs a cluster ID",
 			objects:     []string{serviceImport},
 			code:        reason.ClusterIDUnknown,
-			particulars: []string{"exported by cluster cluster-a, and it is not known whether that is this one"},
+			particulars: []string{"exported by cluster cluster-a, but this cluster's ID is unknown"},
 		},
 		{
 			name:    "the clusterset IP of Submariner is ignored",

@@ -18,7 +18,7 @@ func parseAddress(text, owner string) (netip.Addr, error) {
 	ip, err := netip.ParseAddr(strings.TrimSpace(text))
 	if err != nil {
 		return netip.Addr{}, reason.Errorf(reason.OutsideGlobalCIDR,
-			"%s says %q, which is no IP address", owner, reason.Shorten(text, maxAddressShown))
+			"%s says %q, which isn't an IP address", owner, reason.Shorten(text, maxAddressShown))
 	}
 	return ip.Unmap(), nil
 }

@@ -96,16 +96,16 @@ func (p *Provider) serviceImport(
 	switch {
 	case len(exporters) > 1:
 		return netip.Addr{}, reason.Errorf(reason.SeveralExporters,
-			"%s has the clusters %s", owner, strings.Join(exporters, ", "))
+			"%s lists the clusters %s", owner, strings.Join(exporters, ", "))
 	case len(exporters) == 0:
-		return netip.Addr{}, reason.Errorf(reason.NoAnswer, "%s names no exporting cluster", owner)
+		return netip.Addr{}, reason.Errorf(reason.NoAnswer, "%s doesn't list an exporting cluster", owner)
 	case m.ClusterID == "":
 		return netip.Addr{}, reason.Errorf(reason.NoAnswer,
-			"%s is exported by cluster %s, and it is not known whether that is this one: set --cluster-id",
+			"%s is exported by cluster %s, but this cluster's ID is unknown: set --cluster-id",
 			owner, exporters[0])
 	case exporters[0] != m.ClusterID:
 		return netip.Addr{}, reason.Errorf(reason.NoAnswer,
-			"%s is exported by cluster %s, and this one is %s", owner, exporters[0], m.ClusterID)
+			"%s is exported by cluster %s, but this cluster is %s", owner, exporters[0], m.ClusterID)
 	}
 	return oneAddress(ips, m.GlobalCIDRs, owner)
 }

@@ -81,6 +81,6 @@ func (u *unconfirmedExports) observe(
 	if remaining > 0 && export.Refused != reason.ExportStuck {
 		return nil, min(remaining, stuckRecheck)
 	}
-	return reason.Errorf(reason.ExportStuck, "the GlobalIngressIP has %s, and the ServiceExport says %s: %s",
+	return reason.Errorf(reason.ExportStuck, "the GlobalIngressIP has %s, but the ServiceExport says %s: %s",
 		found.address, export.ValidReason, export.ValidMessage), 0
 }

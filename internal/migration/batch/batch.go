@@ -33,11 +33,11 @@ func (Method) IsSelected(in method.Input) bool { return excludedBy(in) == "" }
 func excludedBy(in method.Input) string {
 	switch {
 	case in.Cluster.Settings.OSDMethod != "":
-		return "the namespace has the label " + v1alpha1.OSDMigrationLabel
+		return "the namespace has the " + v1alpha1.OSDMigrationLabel + " label"
 	case in.OSDUpdates.IgnoresCeph != "":
 		return "with " + in.OSDUpdates.IgnoresCeph + ", Rook would stop OSDs that Ceph needs"
 	case in.Settings.NoProbes:
-		return "--connect-to-daemons of the manager is false"
+		return "rook-clusterset runs with --connect-to-daemons=false"
 	}
 	return ""
 }
@@ -45,7 +45,7 @@ func excludedBy(in method.Input) string {
 // whyRookDoesNotAsk returns why Rook would stop the OSDs of this cluster without asking Ceph, or "".
 func whyRookDoesNotAsk(in method.Input) string {
 	if len(in.OSDs()) < minOSDs {
-		return fmt.Sprintf("with fewer than %d OSDs, Rook would not ask Ceph", minOSDs)
+		return fmt.Sprintf("with fewer than %d OSDs, Rook wouldn't ask Ceph before stopping one", minOSDs)
 	}
 	return ""
 }
@@ -82,7 +82,7 @@ func (m Method) Begin(in method.Input, next inventory.Daemon) (method.Step, reas
 }
 
 func marked(osds []inventory.Daemon) reason.Reason {
-	return *reason.Errorf(reason.OSDUpdateStarted, "OSDs that are marked: %d", len(osds))
+	return *reason.Errorf(reason.OSDUpdateStarted, "OSDs marked for restart: %d", len(osds))
 }
 
 // Finish implements method.Interface.

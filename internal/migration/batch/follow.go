@@ -48,9 +48,9 @@ func (Method) Continue(in method.Input) (method.Step, reason.Reason) {
 	hasEnded := lastChange.After(since) && idle > 2*in.Settings.Settle
 	switch {
 	case in.Cluster.IsReady() && (hasEnded || idle > progressTimeout):
-		return end(UnmarkSkipped, "Rook has skipped them")
+		return end(UnmarkSkipped, "Rook skipped these OSDs")
 	case idle > progressTimeout:
-		return end(Unmark, fmt.Sprintf("Rook has restarted none for %s; the log of its operator says why",
+		return end(Unmark, fmt.Sprintf("Rook hasn't restarted any OSD for %s; check the Rook operator's log",
 			progressTimeout))
 	}
 	return method.Step{}, marked(osds)
@@ -76,13 +76,13 @@ func osdProblem(in method.Input) string {
 		isStarting := !d.IsMarked() && problem.Code == reason.AddressUnchecked && !roll.IsOverdue(in, d)
 		switch {
 		case d.IsMarked() && (!in.Remains(d) || asked.Stage != "" && asked.For != in.TargetOf(d).IP):
-			return d.Daemon.String() + " needs another address now"
+			return d.Daemon.String() + " now needs a different address"
 		case d.IsMarked() && asked.Stage != inventory.Marked:
-			return "the leader was interrupted while it changed the marks"
+			return "the rook-clusterset leader was interrupted while marking or unmarking the OSDs"
 		case problem.Code != "" && !isStarting && (d.IsMarked() || d.IsUnconfirmed()):
 			return d.Daemon.String() + " " + problem.String()
 		case d.Rollout.Down && roll.IsOverdue(in, d):
-			return d.Daemon.String() + " has not returned"
+			return d.Daemon.String() + " hasn't come back up"
 		}
 	}
 	return ""

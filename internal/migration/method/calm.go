@@ -20,10 +20,10 @@ func NotReady(in Input, _ inventory.Daemon) reason.Reason {
 // StatusOld reports that the health of Ceph is not known.
 func StatusOld(in Input, _ inventory.Daemon) reason.Reason {
 	if in.Health.Checked.IsZero() {
-		return reason.Reason{Code: reason.StatusOld, Detail: "there is none"}
+		return reason.Reason{Code: reason.StatusOld, Detail: "Ceph's health hasn't been reported yet"}
 	}
 	return When(in.Now.Sub(in.Health.Checked).Abs() > StatusAge, reason.StatusOld,
-		"it is of %s", Clock(in.Health.Checked))
+		"the status was last updated at %s", Clock(in.Health.Checked))
 }
 
 // Unreachable reports what OutsideNetwork does, but from Ceph, because public_network can also be set with ceph config
@@ -52,7 +52,7 @@ func Unhealthy(in Input, d inventory.Daemon) reason.Reason {
 		complaints[i] += " " + strings.Join(in.Health.Flags, ",")
 	}
 	for _, mon := range in.List.OutOfQuorum {
-		complaints = append(complaints, "mon "+mon+" out of quorum")
+		complaints = append(complaints, "mon "+mon+" is out of quorum")
 	}
 	bad := isError || in.Health.Status == "" || len(complaints) > 0
 	return When(bad, reason.CephUnhealthy, "%s", strings.Join(complaints, ", "))
@@ -74,11 +74,11 @@ var fileSystemChecks = []string{"FS_DEGRADED", "FS_WITH_FAILED_MDS"}
 func FailoverRunning(in Input, _ inventory.Daemon) reason.Reason {
 	switch {
 	case in.NeedsReload():
-		return reason.Reason{Code: reason.ClusterNotReady, Detail: "it has to read its mon endpoints again"}
+		return reason.Reason{Code: reason.ClusterNotReady, Detail: "Rook has to reload the mon endpoints"}
 	case in.Placing:
-		return reason.Reason{Code: reason.ClusterNotReady, Detail: "it looks for a node for a mon"}
+		return reason.Reason{Code: reason.ClusterNotReady, Detail: "Rook is looking for a node for a new mon"}
 	}
-	return About(in.Daemons, reason.ClusterNotReady, "it is about to create ", func(d inventory.Daemon) bool {
+	return About(in.Daemons, reason.ClusterNotReady, "Rook is about to create ", func(d inventory.Daemon) bool {
 		return d.Listed.IsValid() && !d.Deployed
 	})
 }
@@ -87,7 +87,7 @@ func FailoverRunning(in Input, _ inventory.Daemon) reason.Reason {
 func MonCount(in Input, _ inventory.Daemon) reason.Reason {
 	wanted, deployed := in.Cluster.MonCount, len(in.Mons())
 	return When(deployed != wanted || in.List.Mons != wanted || in.Health.Mons != wanted, reason.MonCountDiffers,
-		"%d are wanted, %d deployed, %d listed by Rook, %d in quorum", wanted, deployed, in.List.Mons, in.Health.Mons)
+		"%d wanted, %d deployed, %d listed by Rook, %d in quorum", wanted, deployed, in.List.Mons, in.Health.Mons)
 }
 
 // Unavailable reports the daemons that do not run.
@@ -105,7 +105,7 @@ func Settling(in Input, next inventory.Daemon) reason.Reason {
 func (in Input) settlingAfter(daemons []inventory.Daemon) reason.Reason {
 	settled := in.LastChange(daemons).Add(in.Settings.Settle)
 	return When(!in.Health.Checked.After(settled), reason.Settling,
-		"it needs a status of the CephCluster that is newer than %s", Clock(settled))
+		"waiting for a CephCluster status newer than %s", Clock(settled))
 }
 
 // neighbours returns the daemons that the next one has to wait for. If it leaves its global IP, those that did so

@@ -72,9 +72,9 @@ func healthError(in Input, _ inventory.Daemon) reason.Reason {
 }
 
 func protected(_ Input, d inventory.Daemon) reason.Reason {
-	return When(d.Rollout.Skipped, reason.ReconcileSkipped, "on %s", d.Daemon.Name())
+	return When(d.Rollout.Skipped, reason.ReconcileSkipped, "the label is on %s", d.Daemon.Name())
 }
 
 func clusterSkipped(in Input, _ inventory.Daemon) reason.Reason {
-	return When(in.Failover.Skipped, reason.ReconcileSkipped, "on the CephCluster")
+	return When(in.Failover.Skipped, reason.ReconcileSkipped, "the label is on the CephCluster")
 }

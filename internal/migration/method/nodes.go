@@ -40,7 +40,7 @@ func NodeAway(in Input, _ inventory.Daemon) reason.Reason {
 		case !node.IsReady:
 			away = append(away, "node "+node.Name+" is not Ready")
 		case wasAway && in.Now.Before(until):
-			away = append(away, "node "+node.Name+" is back, and has time until "+Clock(until))
+			away = append(away, "node "+node.Name+" is back and has until "+Clock(until)+" to catch up")
 		}
 	}
 	if len(away) > maxNodes {

@@ -110,10 +110,11 @@ func Blocked(in Input, d inventory.Daemon) reason.Reason {
 		return reason.Reason{Code: reason.HostNetwork}
 	case d.Rollout.Replaced:
 		return reason.Reason{
-			Code: reason.Unavailable, Detail: "Rook replaces its disk, and then creates it with its global IP",
+			Code:   reason.Unavailable,
+			Detail: "Rook is replacing the OSD's disk, and will recreate the OSD with its global IP",
 		}
 	case d.Rollout.Skipped:
-		return reason.Reason{Code: reason.ReconcileSkipped, Detail: "on " + d.Daemon.Name()}
+		return reason.Reason{Code: reason.ReconcileSkipped, Detail: "the label is on " + d.Daemon.Name()}
 	case in.LeavesGlobalIP(d):
 		return reason.Reason{}
 	case d.Export.Refused != "":
@@ -139,15 +140,15 @@ func Restricted(in Input, _ inventory.Daemon) reason.Reason {
 func OutsideNetwork(in Input, d inventory.Daemon) reason.Reason {
 	ip := d.Export.GlobalIP
 	return When(ip.IsValid() && !in.LeavesGlobalIP(d) && !in.Cluster.Accepts(ip), reason.OutsideNetwork,
-		"it is %s", in.Cluster.PublicNetwork)
+		"public_network is %s", in.Cluster.PublicNetwork)
 }
 
 // Skipped concerns the whole cluster, because the label on the Deployment of one mon disables the failover of all.
 func Skipped(in Input, _ inventory.Daemon) reason.Reason {
 	if in.Failover.Skipped {
-		return reason.Reason{Code: reason.ReconcileSkipped, Detail: "on the CephCluster"}
+		return reason.Reason{Code: reason.ReconcileSkipped, Detail: "the label is on the CephCluster"}
 	}
-	return About(in.Mons(), reason.ReconcileSkipped, "on ", func(mon inventory.Daemon) bool {
+	return About(in.Mons(), reason.ReconcileSkipped, "the label is on ", func(mon inventory.Daemon) bool {
 		return mon.Rollout.Skipped
 	})
 }

@@ -54,7 +54,7 @@ func (p Probes) Result(mon inventory.Daemon, address, advertised netip.Addr) rea
 	}
 	switch probe, wasTried := p[Endpoint(mon, address)]; {
 	case !wasTried:
-		return reach.Result{Verdict: reach.Unknown, Problem: "it was not tried yet"}
+		return reach.Result{Verdict: reach.Unknown, Problem: "no connection has been attempted yet"}
 	case probe.Err != nil && !slices.ContainsFunc(Addresses(mon), answers):
 		return reach.Result{Verdict: reach.Unknown, Problem: probe.Err.Error()}
 	case probe.Err != nil:

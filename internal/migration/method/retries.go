@@ -22,8 +22,8 @@ func (in Input) Failed(attempt inventory.Migration) inventory.Migration {
 // GaveUp returns why no further attempt follows after MaxFailed, with the command that starts the attempts again.
 func (in Input) GaveUp(code reason.Code, mon rook.Daemon) reason.Reason {
 	return *reason.Errorf(code,
-		"%s is not tried again after %d attempts; the events of the CephCluster have their causes. When these are "+
-			"solved: %s", mon, MaxFailed, advice.DeleteAddresses(in.Namespace, in.Cluster.Name))
+		"gave up on %s after %d attempts; see the CephCluster's events for the causes. Once they are "+
+			"fixed: %s", mon, MaxFailed, advice.DeleteAddresses(in.Namespace, in.Cluster.Name))
 }
 
 // RetryAt returns when the next daemon of the type can be migrated. It ignores the records of removed daemons.

@@ -44,14 +44,14 @@ func followMove(in method.Input, move inventory.Move) (method.Step, reason.Reaso
 	switch {
 	case isRemoved:
 		return method.Step{Action: EndMove, Daemon: mon.Daemon, Move: move},
-			reason.Reason{Code: reason.MonReplaced, Detail: "during its move"}
+			reason.Reason{Code: reason.MonReplaced, Detail: "while it was being moved"}
 	case !mon.Deployed, !mon.Address.IsValid():
-		return wait, moving(move, "it has no Deployment that runs the mon")
+		return wait, moving(move, "no Deployment is running the mon")
 	case isStoppedForRestart(mon):
 		return method.Step{Action: method.StartMon, Daemon: mon.Daemon, Migration: mon.Export.Migration},
-			moving(move, "it restarts")
+			moving(move, "the mon is restarting")
 	case mon.Stopped:
-		return wait, moving(move, "Rook or an admin has stopped it")
+		return wait, moving(move, "Rook or an admin has stopped the mon")
 	case mon.Address != move.To && !move.IsReturn():
 		return beforeRestart(in, mon, move)
 	case mon.Listed.IsValid() && mon.Listed != move.To:
@@ -82,7 +82,7 @@ func beforeRestart(in method.Input, mon inventory.Daemon, move inventory.Move) (
 	cancel := moveStep(EndMove, mon, move)
 	if !isUsed(in) || mon.Address != move.From || in.TargetOf(mon).IP != move.To {
 		return cancel, reason.Reason{
-			Code: reason.MonNotMoved, Detail: move.To.String() + " is no longer its next address",
+			Code: reason.MonNotMoved, Detail: move.To.String() + " is no longer its target address",
 		}
 	}
 	if why := notWritten(in, mon, move); why.Code != "" {
@@ -105,7 +105,7 @@ func notWritten(in method.Input, mon inventory.Daemon, move inventory.Move) reas
 	asked := mon.Export.Asked
 	isAsked := asked.For == move.To && !asked.At.Before(move.Since) && mon.Rollout.Asked == method.AskedValue(asked)
 	return method.When(isAsked && in.Now.Sub(in.Noted(asked.At)) < restartInterval, reason.NotRewritten,
-		"at %s", method.Clock(asked.At))
+		"last attempt at %s", method.Clock(asked.At))
 }
 
 // writeMon returns the step that gives the Deployment the new address, which restarts the mon.
@@ -131,19 +131,19 @@ func afterRestart(in method.Input, mon inventory.Daemon, move inventory.Move) (m
 	case !exists:
 		return withoutPod(in, mon, move)
 	case !pod.Mover.Exists:
-		return notMoved(in, mon, move, pod, "its pod started without the container "+v1alpha1.MoveMonName)
+		return notMoved(in, mon, move, pod, "its pod started without the "+v1alpha1.MoveMonName+" container")
 	case !pod.Mover.Since.IsZero() && in.Now.Sub(in.Noted(pod.Mover.Since)) > markedAfter:
 		return wait, reason.Reason{Code: reason.MonWaitsForQuorum, Detail: fmt.Sprintf(
-			"since %s, in pod %s; bring the other mons back, or see docs/recovery.md",
-			method.Clock(pod.Mover.Since), pod.Name)}
+			"pod %s has been waiting since %s; bring the other mons back, or see docs/recovery.md",
+			pod.Name, method.Clock(pod.Mover.Since))}
 	case !pod.Mover.HasEnded && pod.Node == "":
-		return wait, moving(move, "pod "+pod.Name+" waits for a node: "+
+		return wait, moving(move, "pod "+pod.Name+" is waiting for a node: "+
 			cmp.Or(mon.Unschedulable.Cause, "see its events"))
 	case !pod.Mover.HasEnded:
-		return wait, moving(move, "pod "+pod.Name+" changes the monmap")
+		return wait, moving(move, "pod "+pod.Name+" is updating the monmap")
 	case pod.Mover.MovedTo != move.To:
 		return notMoved(in, mon, move, pod,
-			"its container found no quorum of the other mons, or failed before any change")
+			"its init container didn't find the other mons in quorum, or failed before changing anything")
 	case pod.ReadySince.IsZero():
 		return wait, moving(move, "pod "+pod.Name+" is not Ready")
 	}
@@ -156,7 +156,7 @@ func afterRestart(in method.Input, mon inventory.Daemon, move inventory.Move) (m
 		return silent(in, mon, move, pod, result)
 	}
 	if !hasJoined(in, mon, pod) {
-		return wait, moving(move, "Rook has not seen it in quorum yet")
+		return wait, moving(move, "Rook hasn't seen the mon in quorum yet")
 	}
 	if move.IsReturn() && move.From != move.To {
 		return endReturn(in, mon, move)
@@ -188,14 +188,14 @@ func withoutPod(in method.Input, mon inventory.Daemon, move inventory.Move) (met
 		drop.Migration = in.Failed(drop.Migration)
 		return drop, reason.Reason{Code: reason.MoveUnconfirmed, Detail: noPodCause}
 	}
-	return method.Step{Daemon: mon.Daemon}, moving(move, "it has no new pod yet")
+	return method.Step{Daemon: mon.Daemon}, moving(move, "the new pod doesn't exist yet")
 }
 
 // endReturn returns the step that ends a failed move.
 func endReturn(in method.Input, mon inventory.Daemon, move inventory.Move) (method.Step, reason.Reason) {
 	end := method.Step{Action: EndMove, Daemon: mon.Daemon, Move: move, Migration: in.Failed(mon.Export.Migration)}
 	return end, reason.Reason{Code: reason.MonNotMoved, Detail: fmt.Sprintf(
-		"%s; it is tried again at %s", move.ReturnCause, method.Clock(end.Migration.RetryAt))}
+		"%s; the move will be retried at %s", move.ReturnCause, method.Clock(end.Migration.RetryAt))}
 }
 
 // podOf returns the newest pod of the mon that has the new address.
@@ -253,11 +253,11 @@ func silent(
 	wait := method.Step{Daemon: mon.Daemon}
 	isStarting := in.Now.Sub(in.Noted(pod.ReadySince)) < min(answerTimeout, 2*in.Settings.Settle)
 	if isStarting || result.Verdict == reach.Fails && result.Failures < method.MinFailures {
-		return wait, moving(move, "it does not answer there yet")
+		return wait, moving(move, "the mon isn't answering at that address yet")
 	}
 	why := reason.Reason{Code: reason.MonUnreachable, Detail: fmt.Sprintf("%s: %s", move.To, result.Problem)}
 	if in.Probes.Result(mon, move.From, move.To).Verdict != reach.Works {
-		why.Detail += fmt.Sprintf("; it stays there, because %s does not lead to it either", move.From)
+		why.Detail += fmt.Sprintf("; the mon stays there, because it can't be reached at %s either", move.From)
 		if result.Verdict == reach.Unknown {
 			why = unchecked(mon, result)
 		}
@@ -268,7 +268,7 @@ func silent(
 		return wait, why
 	}
 	if busy := mayRestart(in, mon); busy.Code != "" {
-		why.Detail += "; its return " + busy.String()
+		why.Detail += "; moving it back " + busy.String()
 		return wait, why
 	}
 	return turnBack(in, mon, move, fmt.Sprintf("it did not answer at %s (%s)", move.To, result.Problem))

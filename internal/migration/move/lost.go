@@ -24,7 +24,7 @@ func afterLoss(in method.Input, mon inventory.Daemon) (method.Step, reason.Reaso
 	// The annotation can come from a backup, so this is a new step, which an admin can prevent.
 	gate, _ := method.Gate(in, method.Step{Action: method.StopMon, Daemon: mon.Daemon, Exception: method.MonRepair})
 	if why := cmp.Or(method.Off(in, mon), noMove(in, mon), movedInVain(in, mon), gate); why.Code != "" {
-		detail := "its MonMove is lost, and it " + why.String()
+		detail := "its MonMove was lost, and the mon " + why.String()
 		if advertised.IsValid() {
 			detail = fmt.Sprintf("it advertises %s; %s", advertised, detail)
 		}

@@ -48,7 +48,7 @@ func noMove(in method.Input, _ inventory.Daemon) reason.Reason {
 		return why
 	}
 	return method.When(in.Cluster.Settings.MonMethod == v1alpha1.MonMigrationReplace, reason.MoveImpossible,
-		"the label %s of the namespace forbids it", v1alpha1.MonMigrationLabel)
+		"the namespace's %s label doesn't allow it", v1alpha1.MonMigrationLabel)
 }
 
 // nodeAway is method.NodeAway if all mons get other addresses. A mon that no longer answers is of no use to a node.
@@ -88,19 +88,19 @@ func unmetRequirement(in method.Input) string {
 	why := ""
 	switch {
 	case in.MoveSupport.IsTooOld:
-		why = "it needs " + in.MoveSupport.Missing
+		why = "this requires " + in.MoveSupport.Missing
 	case in.Settings.NoProbes:
-		why = "--connect-to-daemons of the manager is false, so it cannot check the new address"
+		why = "rook-clusterset runs with --connect-to-daemons=false, so it can't check the new address"
 	case in.Cluster.MonCount < method.MinMons:
 		why = fmt.Sprintf("spec.mon.count is %d: set it to %d", in.Cluster.MonCount, method.MinMons)
 	case in.Failover.Stretch:
-		why = "it was not tried in a stretch cluster"
+		why = "in-place moves haven't been tested in stretch clusters"
 	case in.Failover.External || in.List.External:
 		why = "some mons run outside of Kubernetes"
 	case in.Floating:
 		why = "there is a floating mon"
 	case hasOldPort:
-		why = "a mon has the port of Rook 0.9: let Rook replace it"
+		why = "a mon still uses the port from Rook 0.9: let Rook replace that mon"
 	case replacesEarly:
 		why = fmt.Sprintf(
 			"Rook would replace a mon after %s: set spec.healthCheck.daemonHealth.mon.timeout to at least %s",
@@ -116,10 +116,10 @@ func noTarget(in method.Input, mon inventory.Daemon) reason.Reason {
 	}
 	to := in.TargetOf(mon).IP
 	if !to.IsValid() || to.Is4() != mon.Address.Is4() {
-		return reason.Reason{Code: reason.AddressUnknown, Detail: "it has no other address of its IP family"}
+		return reason.Reason{Code: reason.AddressUnknown, Detail: "no new address is available in the mon's IP family"}
 	}
 	// An OSD can still advertise the address, because it has other ports.
-	return method.About(in.Mons(), reason.UsedByAnother, to.String()+" is that of ", func(other inventory.Daemon) bool {
+	return method.About(in.Mons(), reason.UsedByAnother, to.String()+" belongs to ", func(other inventory.Daemon) bool {
 		// +guard=move-to-free-address
 		return other.Daemon != mon.Daemon && other.Address == to
 	})
@@ -135,7 +135,7 @@ func movedInVain(in method.Input, _ inventory.Daemon) reason.Reason {
 			return in.GaveUp(reason.MonNotMoved, mon.Daemon)
 		case in.IsDelayed(failure.RetryAt):
 			return reason.Reason{Code: reason.MonNotMoved, Detail: fmt.Sprintf(
-				"%s is tried again at %s; the events of the CephCluster have the cause",
+				"moving %s will be retried at %s; see the CephCluster's events for the cause",
 				mon.Daemon, method.Clock(failure.RetryAt))}
 		}
 	}
@@ -152,9 +152,9 @@ func rookIsBusy(in method.Input, mon inventory.Daemon) reason.Reason {
 		return method.MonCount(in, mon)
 	}
 	if in.Placing {
-		return reason.Reason{Code: reason.ClusterNotReady, Detail: "it looks for a node for a mon"}
+		return reason.Reason{Code: reason.ClusterNotReady, Detail: "Rook is looking for a node for a new mon"}
 	}
-	return method.About(in.Mons(), reason.ClusterNotReady, "it replaces ",
+	return method.About(in.Mons(), reason.ClusterNotReady, "Rook is replacing ",
 		func(d inventory.Daemon) bool { return d.Stopped })
 }
 
@@ -166,7 +166,7 @@ func spreading(in method.Input, _ inventory.Daemon) reason.Reason {
 		return reason.Reason{}
 	}
 	if memory.TokenCorrectSince.IsZero() {
-		return reason.Reason{Code: reason.MonHostSpreading, Detail: "Rook has not written them yet"}
+		return reason.Reason{Code: reason.MonHostSpreading, Detail: "Rook hasn't written the addresses yet"}
 	}
 	until := in.Noted(memory.TokenCorrectSince).Add(in.Settings.Spread)
 	return method.When(in.Now.Before(until), reason.MonHostSpreading, "until %s", method.Clock(until))

@@ -55,7 +55,7 @@ func others(in method.Input, mon inventory.Daemon) (all, lost []inventory.Daemon
 // noQuorum reports that the other mons have no quorum without this one. A move needs theirs, and would cost the last
 // working mon.
 func noQuorum(in method.Input, mon inventory.Daemon) reason.Reason {
-	// If Rook gets no answer from the mons either, a mon that answers the leader nowhere counts as lost.
+	// If the mons aren't answering Rook either, a mon that answers the leader nowhere counts as lost.
 	hasError := slices.Contains(in.Health.Checks, "error")
 	isGone := func(d inventory.Daemon) bool {
 		isUnchecked := d.Move == nil && in.Probes.Result(d, d.Address, d.Address).Verdict == reach.Unknown
@@ -97,7 +97,7 @@ func othersOutOfQuorum(in method.Input, mon inventory.Daemon) reason.Reason {
 // othersSettling reports another mon that has just started. It is Ready and answers before it is in quorum.
 func othersSettling(in method.Input, mon inventory.Daemon) reason.Reason {
 	all, _ := others(in, mon)
-	return method.About(all, reason.Settling, "after the start of ", func(d inventory.Daemon) bool {
+	return method.About(all, reason.Settling, "recently started: ", func(d inventory.Daemon) bool {
 		return !d.Rollout.Down && !in.Health.Checked.After(in.Noted(d.Rollout.AvailableSince).Add(in.Settings.Settle))
 	})
 }
@@ -109,15 +109,16 @@ func unexplainedAbsence(in method.Input, next inventory.Daemon) reason.Reason {
 		return why
 	}
 	if slices.Contains(in.Health.Checks, "error") {
-		return reason.Reason{Code: reason.CephUnhealthy, Detail: "Rook gets no answer from the mons"}
+		return reason.Reason{Code: reason.CephUnhealthy, Detail: "the mons aren't answering Rook"}
 	}
 	isExplained := func(mon inventory.Daemon) bool {
 		return isOut(in, mon) || mon.Daemon == next.Daemon && mon.HasDrifted() && isMissedByCeph(in, mon)
 	}
 	// Rook's list can still name a mon that has joined again, so the numbers can agree while another mon is missing.
-	missing := method.About(in.Mons(), reason.CephUnhealthy, "MON_DOWN, without ", func(mon inventory.Daemon) bool {
-		return isMissedByCeph(in, mon) && !isExplained(mon)
-	})
+	missing := method.About(in.Mons(), reason.CephUnhealthy, "MON_DOWN, out of quorum: ",
+		func(mon inventory.Daemon) bool {
+			return isMissedByCeph(in, mon) && !isExplained(mon)
+		})
 	if missing.Code != "" {
 		return missing
 	}
@@ -126,7 +127,7 @@ func unexplainedAbsence(in method.Input, next inventory.Daemon) reason.Reason {
 		return reason.Reason{}
 	}
 	return reason.Reason{
-		Code: reason.CephUnhealthy, Detail: fmt.Sprintf("MON_DOWN, %d of %d mons", in.Health.Mons, all),
+		Code: reason.CephUnhealthy, Detail: fmt.Sprintf("MON_DOWN, %d of %d mons in quorum", in.Health.Mons, all),
 	}
 }
 
@@ -159,7 +160,7 @@ func othersUnknown(in method.Input, mon inventory.Daemon) reason.Reason {
 		return reason.Reason{}
 	}
 	if rookKnowsOnly(in, mon.Daemon.ID) {
-		return reason.Reason{Code: reason.ClusterNotReady, Detail: "it has to read its mon endpoints again"}
+		return reason.Reason{Code: reason.ClusterNotReady, Detail: "Rook has to reload the mon endpoints"}
 	}
 	return spreading(in, mon)
 }
@@ -173,7 +174,7 @@ func rookKnowsOnly(in method.Input, id string) bool {
 }
 
 func aboutLost(lost []inventory.Daemon, code reason.Code) reason.Reason {
-	return method.About(lost, code, "out of quorum, or no answer at its address: ", func(inventory.Daemon) bool {
+	return method.About(lost, code, "out of quorum or not answering: ", func(inventory.Daemon) bool {
 		return true
 	})
 }

@@ -22,21 +22,21 @@ func follow(in method.Input, mon inventory.Daemon) (method.Step, reason.Reason) 
 		return finish(in, mon)
 	case mon.Rollout.Skipped && mon.Rollout.Replicas == 0:
 		// An admin works on the store of the mon, which a running mon would open too.
-		return wait, reason.Reason{Code: reason.ReconcileSkipped, Detail: "on " + mon.Daemon.Name()}
+		return wait, reason.Reason{Code: reason.ReconcileSkipped, Detail: "the label is on " + mon.Daemon.Name()}
 	case !attempt.RetryAt.IsZero():
 		return giveUp(in, mon)
 	case mon.Rollout.Replicas > 0:
 		return resume(in, mon)
 	case quorumLost(in, mon):
-		return restart(in, mon, "without it there is no quorum, because another mon failed")
+		return restart(in, mon, "another mon failed, so this one is needed for quorum")
 	case in.Now.Before(in.Noted(attempt.Since).Add(replacementTimeout(in))):
 		return wait, reason.Reason{
-			Code: reason.MonStopped, Detail: fmt.Sprintf("since %s; Rook takes %s to begin, and has until %s",
+			Code: reason.MonStopped, Detail: fmt.Sprintf("since %s; Rook starts after %s and has until %s to finish",
 				method.Clock(attempt.Since), in.Failover.Timeout,
 				method.Clock(attempt.Since.Add(replacementTimeout(in)))),
 		}
 	}
-	return restart(in, mon, "it was stopped at "+method.Clock(attempt.Since))
+	return restart(in, mon, "the mon was stopped at "+method.Clock(attempt.Since))
 }
 
 // restart starts a mon that was not replaced. The replacement stays under way until the mon runs, so that a new leader
@@ -68,7 +68,7 @@ func quorumLost(in method.Input, stopped inventory.Daemon) bool {
 // giveUp starts a mon again that was not replaced in time.
 func giveUp(in method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
 	attempt := mon.Export.Migration
-	why := reason.Reason{Code: reason.MonNotReplaced, Detail: "it is tried again at " + method.Clock(attempt.RetryAt)}
+	why := reason.Reason{Code: reason.MonNotReplaced, Detail: "the next attempt is at " + method.Clock(attempt.RetryAt)}
 	if attempt.Failed >= method.MaxFailed {
 		why = failedBefore(in, mon)
 	}
@@ -105,7 +105,8 @@ func resume(in method.Input, mon inventory.Daemon) (method.Step, reason.Reason) 
 	}
 	attempt.Undone++
 	return stop(in, mon, attempt), reason.Reason{
-		Code: reason.MonStopped, Detail: fmt.Sprintf("for time %d of %d", attempt.Undone, maxUndone),
+		Code:   reason.MonStopped,
+		Detail: fmt.Sprintf("stopped again after being scaled back up, retry %d of %d", attempt.Undone, maxUndone),
 	}
 }
 
@@ -114,7 +115,7 @@ func finish(in method.Input, mon inventory.Daemon) (method.Step, reason.Reason) 
 	attempt := mon.Export.Migration
 	if mon.Listed.IsValid() {
 		return method.Step{Daemon: mon.Daemon},
-			reason.Reason{Code: reason.MonStopped, Detail: "Rook is about to remove it"}
+			reason.Reason{Code: reason.MonStopped, Detail: "Rook is about to remove the mon"}
 	}
 	if wrong, ok := createdWrong(in, mon); ok {
 		// Otherwise the migration would replace one new mon after the other.
@@ -149,7 +150,7 @@ func isDue(in method.Input, mon inventory.Daemon) bool {
 func successor(in method.Input, gone inventory.Daemon) string {
 	for _, mon := range in.Mons() {
 		if isLater(mon.Daemon.ID, gone.Export.Migration.Newest) {
-			return fmt.Sprintf("by %s at %s", mon.Daemon, mon.Address)
+			return fmt.Sprintf("its replacement is %s at %s", mon.Daemon, mon.Address)
 		}
 	}
 	return ""

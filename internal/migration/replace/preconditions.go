@@ -32,9 +32,9 @@ func noFailover(in method.Input, _ inventory.Daemon) reason.Reason {
 	case in.Cluster.MonCount < method.MinMons:
 		why = fmt.Sprintf("spec.mon.count is %d: set it to %d", in.Cluster.MonCount, method.MinMons)
 	case in.Failover.External || in.List.External:
-		why = "some mons run outside of Kubernetes: remove them from the CephCluster until all are replaced"
+		why = "some mons run outside of Kubernetes: remove them from the CephCluster until all other mons are replaced"
 	case in.Floating:
-		why = "there is a floating mon: remove it from the CephCluster until all are replaced"
+		why = "there is a floating mon: remove it from the CephCluster until all other mons are replaced"
 	case in.Failover.Off:
 		why = "spec.healthCheck.daemonHealth.mon.disabled is true"
 	case in.Failover.Timeout == 0:
@@ -60,7 +60,7 @@ func failedBefore(in method.Input, _ inventory.Daemon) reason.Reason {
 		return in.GaveUp(reason.MonNotReplaced, mon.Daemon)
 	}
 	at := in.RetryAt(rook.Mon)
-	return method.When(in.Now.Before(at), reason.MonNotReplaced, "it is tried again at %s", method.Clock(at))
+	return method.When(in.Now.Before(at), reason.MonNotReplaced, "the next attempt is at %s", method.Clock(at))
 }
 
 // otherMonsWrong reports a mon at a global IP that is not healthy, because it may not join the quorum again after a
@@ -81,6 +81,6 @@ func replacesEarly(in method.Input, _ inventory.Daemon) reason.Reason {
 	least := 3 * in.Settings.Settle
 	isTooShort := !in.Failover.Off && in.Failover.Timeout > 0 && in.Failover.Timeout < least
 	return method.When(isTooShort, reason.NoFailover,
-		"after %s, it would also replace a mon that only restarts: set "+
+		"after %s, Rook would also replace a mon that is only restarting: set "+
 			"spec.healthCheck.daemonHealth.mon.timeout to at least %s", in.Failover.Timeout, least)
 }

@@ -65,7 +65,7 @@ func (Method) Continue(in method.Input) (method.Step, reason.Reason) {
 	case isUnderWay:
 		return follow(in, mon)
 	case isStopped:
-		return start, reason.Reason{Code: reason.MonNotReplaced, Detail: "its record is lost"}
+		return start, reason.Reason{Code: reason.MonNotReplaced, Detail: "its migration record was lost"}
 	}
 	return method.Step{}, reason.Reason{}
 }

@@ -38,7 +38,7 @@ const (
 func restartsBefore(in method.Input, next inventory.Daemon) (method.Step, reason.Reason) {
 	if !hasRecentRound(in) {
 		return method.Step{Action: BeginRestarts, Daemon: next.Daemon, MonRestarts: newRound(in, false)},
-			reason.Reason{Code: reason.Settling, Detail: "the other mons restart first"}
+			reason.Reason{Code: reason.Settling, Detail: "the other mons have to restart first"}
 	}
 	return continueRound(in, next.Daemon)
 }
@@ -61,7 +61,7 @@ func (Method) Finish(in method.Input) (method.Step, reason.Reason) {
 	newest := mons[len(mons)-1].Daemon
 	if !round.IsFinal {
 		return method.Step{Action: NoteRestarts, Daemon: mons[0].Daemon, MonRestarts: newRound(in, true)},
-			reason.Reason{Code: reason.Settling, Detail: "all mons but the newest restart"}
+			reason.Reason{Code: reason.Settling, Detail: "all mons except the newest have to restart"}
 	}
 	if step, why := continueRound(in, newest); why.Code != "" {
 		return step, why
@@ -127,7 +127,7 @@ func continueRound(in method.Input, spared rook.Daemon) (method.Step, reason.Rea
 	}
 	round.Evicted = kube.Time(in.Timestamp())
 	round.QuorumSince = metav1.Time{}
-	detail := "pod " + pods[next].Name + ", so that Ceph doesn't give one ID to two clients"
+	detail := "pod " + pods[next].Name + ", so that Ceph doesn't give the same ID to two clients"
 	return method.Step{Action: method.Evict, Daemon: step.Daemon, Pod: pods[next], MonRestarts: round},
 		reason.Reason{Code: reason.PodRestarts, Detail: detail}
 }

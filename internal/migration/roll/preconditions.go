@@ -48,7 +48,7 @@ func skippedByRook(in method.Input, d inventory.Daemon) reason.Reason {
 	// If it has restarted since, Rook has given it the address, and the admin has taken it back.
 	hasRestarted := d.Rollout.AvailableSince.After(asked.At)
 	return method.When(wasMarked && !hasRestarted && in.Now.Before(retryAt), reason.OSDSkipped,
-		"the next try is after %s", method.Clock(retryAt))
+		"the next attempt is after %s", method.Clock(retryAt))
 }
 
 // failedBefore delays all daemons of a type after one was down at its global IP. The next would probably fail for the
@@ -70,23 +70,23 @@ func osdFailedBefore(in method.Input, d inventory.Daemon) reason.Reason {
 
 func delayed(in method.Input, kind rook.Type) reason.Reason {
 	at := in.RetryAt(kind)
-	return method.When(in.Now.Before(at), reason.NotStarted, "the next try is after %s", method.Clock(at))
+	return method.When(in.Now.Before(at), reason.NotStarted, "the next attempt is after %s", method.Clock(at))
 }
 
 // paused waits for the reconcile that the end of a pause starts.
 func paused(in method.Input, _ inventory.Daemon) reason.Reason {
-	return method.When(in.Cluster.Paused(), reason.ClusterNotReady, "its pause ends")
+	return method.When(in.Cluster.Paused(), reason.ClusterNotReady, "Rook is being unpaused")
 }
 
 // notChecked reports a daemon that has changed since the leader checked the addresses.
 func notChecked(in method.Input, d inventory.Daemon) reason.Reason {
-	return method.When(in.Route(d).Verdict == reach.NotChecked, reason.Settling, "its address was not checked yet")
+	return method.When(in.Route(d).Verdict == reach.NotChecked, reason.Settling, "its address hasn't been checked yet")
 }
 
 // monHostUnwritten lets a daemon wait for the new addresses of the mons, so that it starts with them.
 func monHostUnwritten(in method.Input, _ inventory.Daemon) reason.Reason {
 	return method.When(in.AwaitsMonHost(), reason.ClusterNotReady,
-		"it has to write the new addresses of the mons")
+		"Rook has to write the new mon addresses")
 }
 
 // notRewritten reports a daemon that was annotated, but whose address admission did not change.
@@ -98,7 +98,7 @@ func notRewritten(in method.Input, d inventory.Daemon) reason.Reason {
 		return reason.Reason{}
 	}
 	return method.When(asked.For == wanted && in.Now.Sub(in.Noted(asked.At)) < rewriteInterval, reason.NotRewritten,
-		"at %s", method.Clock(asked.At))
+		"last attempt at %s", method.Clock(asked.At))
 }
 
 // rewriteInterval is the time until such a daemon is annotated or marked again.

@@ -23,7 +23,7 @@ func takeBack(in method.Input) (method.Step, reason.Reason) {
 		}
 		step := takeBackStep(in, d)
 		if _, isBlocked := method.Gate(in, step); !isBlocked {
-			return step, *reason.Errorf(reason.NotStarted, "%s; the next try is after %s",
+			return step, *reason.Errorf(reason.NotStarted, "%s; the next attempt is after %s",
 				in.Route(d).Problem, method.Clock(step.Migration.RetryAt))
 		}
 	}

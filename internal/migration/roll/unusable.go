@@ -75,6 +75,6 @@ func restorePodIP(in method.Input, d inventory.Daemon) (method.Step, reason.Reas
 	}
 	step.Migration = in.Failed(d.Export.Migration)
 	return step, reason.Reason{
-		Code: reason.NotStarted, Detail: "the next try is after " + method.Clock(step.Migration.RetryAt),
+		Code: reason.NotStarted, Detail: "the next attempt is after " + method.Clock(step.Migration.RetryAt),
 	}
 }

@@ -63,7 +63,7 @@ func (k *Keeper) FollowRookMemory(
 	}
 	detail := "Rook last wrote " + monlist.Format(rookMemory.Mons)
 	if !rookMemory.Known() {
-		detail = "the mon addresses in its memory are not known"
+		detail = "the mon addresses in Rook's memory are unknown"
 	}
 	subject := "CephCluster " + cluster.Namespace + "/" + cluster.Name
 	return Outcome{RequeueAfter: requeueAfter, Code: reason.ReloadRequested, Subject: subject, Detail: detail}, nil
