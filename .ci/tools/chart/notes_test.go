@@ -25,4 +25,8 @@ func TestTheNotesAskForARangeIfTheProviderNeedsOne(t *testing.T) {
 	withRanges := notes(map[string]any{"loadBalancer": map[string]any{"cidrs": []any{"10.200.0.0/16"}}})
 	require.Contains(t, withRanges, "inside 10.200.0.0/16")
 	require.Contains(t, withRanges, "kubectl annotate namespace rook-ceph rook-clusterset.io/cidr=")
+
+	// The first namespace can be that of Rook's operator.
+	withTwo := notes(map[string]any{"namespaces": []any{"rook-operator", "rook-ceph"}})
+	require.Contains(t, withTwo, "plan -n NAMESPACE")
 }
