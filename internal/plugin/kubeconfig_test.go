@@ -76,6 +76,29 @@ func TestEachCommandLogsInWithOIDC(t *testing.T) {
 	}
 }
 
+func TestFailedLoginNamesItsCause(t *testing.T) {
+	for name, c := range map[string]struct{ config, want string }{
+		"the issuer is down": {
+			`"https://127.0.0.1:2", refresh-token: old`,
+			"the request to https://127.0.0.1:2/.well-known/openid-configuration failed: connection refused",
+		},
+		"the token can't be refreshed": {
+			`"https://127.0.0.1:3"`, "cannot refresh without refresh-token (https://127.0.0.1:1)",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			text := fmt.Sprintf(twoSites, "https://127.0.0.1:1", "")
+			text = strings.Replace(text, `"https://issuer.example"`, c.config, 1)
+			kubeconfig := filepath.Join(t.TempDir(), "kubeconfig")
+			require.NoError(t, os.WriteFile(kubeconfig, []byte(text), 0o600))
+			var errOut bytes.Buffer
+			execute(t, "test", []string{"rook-clusterset", "status", "--kubeconfig", kubeconfig}, nil, io.Discard,
+				&errOut)
+			require.Contains(t, strings.Join(strings.Fields(errOut.String()), " "), c.want)
+		})
+	}
+}
+
 func TestTheShellCompletesNamesFromTheClusters(t *testing.T) {
 	names := map[string]string{
 		"/api/v1/namespaces":                                        "rook-ceph shop",
@@ -83,6 +106,7 @@ func TestTheShellCompletesNamesFromTheClusters(t *testing.T) {
 		"/api/v1/namespaces/billing/persistentvolumeclaims":         "invoices",
 		"/apis/storage.k8s.io/v1/storageclasses":                    "rook-ceph-block",
 		"/apis/ceph.rook.io/v1/namespaces/rook-ceph/cephblockpools": "replicapool",
+		"/apis/ceph.rook.io/v1/namespaces/pools/cephblockpools":     "fast slow",
 		"/apis/ceph.rook.io/v1/namespaces/files/cephfilesystems":    "myfs",
 	}
 	useTwoSites(t, func(w http.ResponseWriter, r *http.Request) {
@@ -104,6 +128,8 @@ func TestTheShellCompletesNamesFromTheClusters(t *testing.T) {
 		"connect east west -n files --filesystem":  "myfs",
 		"disconnect west -n rook-ceph --pool":      "replicapool",
 		"peer-secret -n rook-ceph --pool":          "replicapool",
+		"connect east west -n pools --pool fast,":  "fast,slow",
+		"check --pre --provider":                   "loadbalancer mcs",
 		"status -n":                                "rook-ceph shop",
 		"status --context lost -n":                 "",
 		"volume status east":                       "lost west",
@@ -116,10 +142,13 @@ func TestTheShellCompletesNamesFromTheClusters(t *testing.T) {
 	} {
 		t.Run(args, func(t *testing.T) {
 			var out bytes.Buffer
-			call := append(strings.Fields("kubectl_complete-rook_clusterset "+args), "")
+			call := strings.Fields("kubectl_complete-rook_clusterset " + args)
+			if !strings.HasSuffix(args, ",") {
+				call = append(call, "")
+			}
 			require.Zero(t, execute(t, "", call, nil, &out, io.Discard))
 			// The last line tells the shell not to offer the names of files.
-			require.Equal(t, strings.Fields(want+" :4"), strings.Fields(out.String()))
+			require.ElementsMatch(t, strings.Fields(want+" :4"), strings.Fields(out.String()))
 		})
 	}
 }

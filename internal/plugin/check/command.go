@@ -61,6 +61,7 @@ func Command(version string) *cobra.Command {
 	cmd.Flags().BoolVar(&o.strict, "strict", false, "treat warnings as failures")
 	cmd.Flags().StringVar(&o.provider, "provider", "",
 		"with --pre, the provider that you plan to use: mcs (Submariner) or loadbalancer")
+	output.CompleteFlag(cmd, "provider", providerNames)
 	cmd.Flags().BoolVar(&o.uninstall, "uninstall", false,
 		"list what still depends on rook-clusterset, or what is left to clean up after you have uninstalled it")
 	cmd.MarkFlagsMutuallyExclusive("pre", "uninstall")
@@ -71,8 +72,12 @@ func Command(version string) *cobra.Command {
 	return cmd
 }
 
+func providerNames() []string {
+	return manager.NewResolver(manager.Providers(), manager.DefaultSettings(), resolver.Clients{}).Names()
+}
+
 func runCommand(cmd *cobra.Command, version string, o options) error {
-	providers := manager.NewResolver(manager.Providers(), manager.DefaultSettings(), resolver.Clients{}).Names()
+	providers := providerNames()
 	if o.provider != "" && !slices.Contains(providers, o.provider) {
 		return fmt.Errorf("--provider must be %s, not %q", strings.Join(providers, " or "), o.provider)
 	}

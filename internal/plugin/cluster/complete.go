@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -84,10 +85,19 @@ func (o TwoContexts) Names(ctx context.Context, of Resource, args []string, name
 // CompleteFlag lets the shell complete the flag with the result of Names, for the namespace in the command's -n.
 func (o *TwoContexts) CompleteFlag(cmd *cobra.Command, flag string, of Resource) {
 	_ = cmd.RegisterFlagCompletionFunc(flag,
-		func(cmd *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+		func(cmd *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
 			namespace, _ := cmd.Flags().GetString("namespace")
-			return o.Names(cmd.Context(), of, args, namespace), cobra.ShellCompDirectiveNoFileComp
+			return continueList(typed, o.Names(cmd.Context(), of, args, namespace)), cobra.ShellCompDirectiveNoFileComp
 		})
+}
+
+// continueList returns the ways to complete the last item of a comma-separated list with one of the names.
+func continueList(typed string, names []string) (lists []string) {
+	earlier := typed[:strings.LastIndex(typed, ",")+1]
+	for _, name := range without(names, strings.Split(earlier, ",")) {
+		lists = append(lists, earlier+name)
+	}
+	return lists
 }
 
 // CompleteWithContexts lets the shell complete the flag with the contexts in the arguments.

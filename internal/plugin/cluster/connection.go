@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/url"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -73,17 +74,27 @@ func (c *Flags) Connect(ctx context.Context, version, dnsServer string) (Connect
 	return connected, nil
 }
 
+// maxCause limits the cause of an error, which can be a whole page from a proxy.
+const maxCause = 200
+
 // unreachable returns the cause of an error of a client in one line.
 func unreachable(host string, err error) error {
+	var requests []string
 	for cause := err; cause != nil; cause = errors.Unwrap(cause) {
 		err = cause
+		if request, isRequest := cause.(*url.Error); isRequest { //nolint:errorlint // The loop unwraps.
+			requests = append(requests, request.URL)
+		}
 	}
-	cause := err.Error()
+	cause := reason.Shorten(err.Error(), maxCause)
 	if lookup, failed := errors.AsType[*net.DNSError](err); failed {
 		cause = lookup.Err
 	}
-	message := fmt.Sprintf("cannot use the API server: %s (%s)", cause, host)
-	return errors.New(reason.Shorten(message, output.MaxWidth-len("error: ...")))
+	// A request that is sent for another one gets its credentials, for example from an OIDC issuer.
+	if len(requests) > 1 {
+		return fmt.Errorf("cannot log in to the API server, because the request to %s failed: %s", requests[1], cause)
+	}
+	return fmt.Errorf("cannot use the API server: %s (%s)", cause, host)
 }
 
 // Connection is a client for one cluster with the rights of the user, and what is known about the installation of
