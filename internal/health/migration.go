@@ -46,12 +46,20 @@ func (e *examination) waitsForMigration(d inventory.Daemon) bool {
 	return isAtFormerIP && step != reason.MigrationOff
 }
 
+// remains returns whether the daemon counts as work of the migration. One that has lost its global IP has an unhealthy
+// state of its own, but the admin also has to learn that a suspension holds up its repair.
+func (e *examination) remains(d inventory.Daemon) bool {
+	isSuspended := e.step().Reason == reason.MigrationOff
+	needsRepair := e.Cluster.IsOffTarget(d) && !d.Rollout.HostNetwork && !e.IsLeftBehind(d)
+	return e.waitsForMigration(d) || isSuspended && needsRepair
+}
+
 // migration returns the state of a migration or a rollback that is under way. others are the other findings of the
 // cluster.
 func (e *examination) migration(daemons []Daemon, others []Finding) (f Finding, isUnderWay bool) {
 	step, monHost := e.step(), e.RookMemory.MonHost
 	restartsMgrs := monHost.Changing || !monHost.Written.IsZero() && !monHost.MgrsRestarted
-	waiting := len(inventory.Filter(e.Daemons, e.waitsForMigration))
+	waiting := len(inventory.Filter(e.Daemons, e.remains))
 	// Without this, the cluster would count as rolled back.
 	isIncomplete := step.Reason == reason.MigrationIncomplete && !e.Cluster.WantsGlobalIPs()
 	restartsMons := e.RookMemory.MonRestarts.NeedsFinal && step.Reason != reason.MigrationIncomplete &&
